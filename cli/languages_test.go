@@ -31,7 +31,7 @@ var wrongNodes = []struct {
 	{"python", "print", checker.Invalid, "printed a line to stdout that is not a message"},
 	{"python", "text", checker.Invalid, ", which is a string, although the client had sent a number."},
 	{"javascript", "", checker.Valid, "none lost"},
-	{"javascript", "silent", checker.Invalid, "stopped replying at "},
+	{"javascript", "silent", checker.Invalid, "stopped replying to clients at "},
 	{"javascript", "string-ids", checker.Invalid, "The client ignored that reply, because in_reply_to is not the integer 1."},
 	{"javascript", "endless", checker.Valid, `nodes never stop sending: `},
 	{"go", "", checker.Valid, "none lost"},

@@ -30,7 +30,8 @@ func TestNodeThatStopsAnsweringInvalidatesTheRun(t *testing.T) {
 		t.Fatalf("verdict %v, problems %+v", out.Results.Valid, out.Results.Problems)
 	}
 	p := out.Results.Problems[0]
-	if p.Node != "n1" || p.Kind != cluster.KindSilence || !strings.HasPrefix(p.Text, "stopped replying at 0.") || !strings.Contains(p.Text, "although no fault was active at the end; the first was of type ") {
+	if p.Node != "n1" || p.Kind != cluster.KindSilence || !strings.HasPrefix(p.Text, "stopped replying to clients at 0.") ||
+		!strings.Contains(p.Text, ", the first of type ") || !strings.HasSuffix(p.Text, "although no fault was active at the end.") {
 		t.Errorf("problem %+v", p)
 	}
 	if !slices.Equal(out.Run.Hang.Nodes, []string{"n1"}) {
@@ -62,7 +63,7 @@ func TestSilenceBeginsAfterTheLastReply(t *testing.T) {
 	if len(out.Results.Problems) != 1 {
 		t.Fatalf("problems %+v", out.Results.Problems)
 	}
-	if p := out.Results.Problems[0]; p.First < 2*time.Second || p.First > 3*time.Second || !strings.HasPrefix(p.Text, "stopped replying at 2.") {
+	if p := out.Results.Problems[0]; p.First < 2*time.Second || p.First > 3*time.Second || !strings.HasPrefix(p.Text, "stopped replying to clients at 2.") {
 		t.Errorf("problem %+v", p)
 	}
 }

@@ -111,8 +111,11 @@ func (l *findings) merged() []*Finding {
 // text formats the finding as a sentence that omits its subject, the node.
 func (f *Finding) text() string {
 	text := fmt.Sprintf("%s (at %.3f s)", f.What, f.first.Seconds())
-	if f.count > 1 {
+	switch {
+	case f.count > 1:
 		text = fmt.Sprintf("%s (%d times, first at %.3f s)", f.What, f.count, f.first.Seconds())
+	case f.Kind == KindSilence: // It is recorded at the end of the run, and its text says when it began.
+		text = f.What
 	}
 	if len(f.others) > 0 {
 		text += "; " + nodeList(f.others) + " did the same"

@@ -112,11 +112,12 @@ func (s *SilenceDetector) Finding(n *Node, allSilent bool) (f Finding, found boo
 		return Finding{}, false
 	}
 	since := max(u.since, u.replied) // The node may have replied to other requests while the first one was waiting.
-	what := fmt.Sprintf("stopped replying at %.3f s: %s got no reply within %v, although no fault was active at the end",
-		since.Seconds(), report.Plural(u.requests, "request", "requests"), s.Timeout)
+	requests := report.Plural(u.requests, "request", "requests")
 	if u.firstType != "" {
-		what += "; the first was of type " + jsontext.Abbreviate([]byte(u.firstType), 40)
+		requests += ", the first of type " + jsontext.Abbreviate([]byte(u.firstType), 40) + ","
 	}
+	what := fmt.Sprintf("stopped replying to clients at %.3f s: %s got no reply within %v, although no fault was active at the end",
+		since.Seconds(), requests, s.Timeout)
 	if out := &n.output; out.unfinished > 0 {
 		what += fmt.Sprintf("; its last %d bytes of output do not end with a newline: %s", out.unfinished, jsontext.Abbreviate(out.unfinishedStart, findingLineBytesMax))
 	}
