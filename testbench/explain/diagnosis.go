@@ -41,6 +41,9 @@ func OfSimulated(open func() (*trace.Run, error), again Again, out *testbench.Ou
 	d := diagnose(run, again, out)
 	cause := d.cause()
 	out.Meta.Cause = capitalized(d.withIncidents(cause, d.withUnreadWrite(cause, d.text(cause)))) + d.faultRemark(cause)
+	if cause != nil && cause.Request != "" {
+		return cause.Request
+	}
 	return d.follow()
 }
 

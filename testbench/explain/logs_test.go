@@ -19,6 +19,16 @@ func kafkaCause(t *testing.T, anomaly string, messages ...string) string {
 	return out.Meta.Cause
 }
 
+func TestRequestInTheExplanationIsFollowed(t *testing.T) {
+	r := checker.Results{Witnesses: []checker.Witness{{Kind: analysis.InternalNonmonotonicPoll, Note: "key 7"}}}
+	out := outcomeOf(t, r, history.History{{Type: history.Invoke, F: "send"}},
+		`1 send 1 c3 n0 {"type":"poll","offsets":{"7":0},"msg_id":4}`,
+		`2 send 2 n0 c3 {"type":"poll_ok","msgs":{"7":[[1,2],[0,1]]},"in_reply_to":4}`)
+	if follow := Of(out.Meta.Dir, out); follow != "c3/4" {
+		t.Errorf("%q is followed for: %s", follow, out.Meta.Cause)
+	}
+}
+
 func TestSkippedEntryIsExplainedByItsOwnSend(t *testing.T) {
 	// n0 handles two sends concurrently, and a poll of n1 skips the first.
 	run := func(casReply, offset string, rest ...string) string {

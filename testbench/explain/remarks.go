@@ -31,7 +31,7 @@ func (d *diagnosis) remarks() (all []claim.Claim) {
 		remark(claim.Claim{Mechanism: claim.WrongReply, Text: whoseEcho(d.out, w)})
 	case w.Kind == checker.Duplicated && len(w.Events) > 1:
 		remark(d.killedBetween(w.Events[0], w.Events[1]))
-		remark(claim.Claim{Mechanism: claim.WrongReply, Text: roundedIDs(d.History, string(w.Value))})
+		remark(claim.Claim{Mechanism: claim.WrongReply, Text: roundedIDs(d.History, string(w.Value), w.Events[1].Time-w.Events[0].Time)})
 		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.clockInID(w.Events[0], w.Events[1])})
 		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.sameIDs(w.Events[0], w.Events[1])})
 		remark(claim.Claim{Mechanism: claim.WrongReply, Text: narrowIDs(d.History, string(w.Value))})

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"strconv"
+	"time"
 
 	"eddy/workload/history"
 	"eddy/workload/report"
@@ -14,12 +15,16 @@ import (
 // chance.
 const roundedIDsMin = 16
 
+// roundedApartMax is the longest time between two equal IDs for which rounding is blamed. Rounding merges only
+// neighbouring numbers, which clocks and counters produce in quick succession. Random numbers are hardly ever that close.
+const roundedApartMax = time.Second
+
 // roundedIDs explains a duplicated ID above 2^53 as a rounding error, provided
 // that every ID of that size in the run is exactly the printed form of a
-// float64. Otherwise it returns "".
-func roundedIDs(h history.History, duplicate string) string {
+// float64. Otherwise it returns "". apart is the time between the two replies.
+func roundedIDs(h history.History, duplicate string, apart time.Duration) string {
 	id, large := largeNumber(duplicate)
-	if !large {
+	if !large || apart.Abs() > roundedApartMax {
 		return ""
 	}
 	ids := make(map[float64]bool)

@@ -73,6 +73,9 @@ type Claim struct {
 
 	// MayHaveArrived is set if the node that misses a value received an equal one in a collection of unknown meaning.
 	MayHaveArrived bool
+
+	// Request is the name of the client's request that Text is about, if that may differ from the checker's witness.
+	Request string
 }
 
 // Action is something that a node should have done with a value during a

@@ -47,7 +47,7 @@ func Claims(r *claim.Recording, anomalies []string) ([]claim.Claim, error) {
 		all = append(all, claim.Claim{})
 	}
 	for i := range all {
-		all[i].Text = f.text + all[i].Text
+		all[i].Text, all[i].Request = f.text+all[i].Text, f.reply.name
 		all[i].Events = append(all[i].Events, claim.Event{Kind: claim.Sent, At: f.reply.replied, Src: f.reply.node})
 	}
 	return all, t.err

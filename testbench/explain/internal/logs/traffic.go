@@ -17,6 +17,7 @@ import (
 
 // request is a client's request to a node.
 type request struct {
+	name          string // name of the message
 	typ           string
 	node          string        // the node that replied, or else the one that received the request
 	forwarded     bool          // whether another node than the receiver replied
@@ -138,7 +139,7 @@ func (t *traffic) log(key string) *log {
 }
 
 func (t *traffic) addRequest(m *trace.Message) *request {
-	r := &request{node: m.Dest, sent: m.At, replied: claim.Forever, stay: stay{m.Dest, t.position, never}}
+	r := &request{name: m.Name(), node: m.Dest, sent: m.At, replied: claim.Forever, stay: stay{m.Dest, t.position, never}}
 	switch r.typ, _ = jsontext.Text(jsontext.Field(m.Body, "type")); r.typ {
 	case "send":
 		r.key, _ = jsontext.Text(jsontext.Field(m.Body, "key"))
