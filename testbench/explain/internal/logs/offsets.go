@@ -46,8 +46,9 @@ func (t *traffic) wrongOffset(first, second *request) *finding {
 		used := t.keysWritten(first, accesses)
 		f.causes = slices.Concat(f.causes, t.changedBetween(first, second, used), staleRead(second, accesses, used),
 			rejected(second, accesses), rejected(first, accesses), t.unusedStep(first, second, accesses),
-			t.rejectedOffset(first, second, accesses), unconditionalWrite(first, second, accesses), t.removedFromLog(first, second), t.notWritten(first, second, accesses),
-			t.neverWritten(first, second, accesses), appendedAfter(first, second, accesses))
+			t.rejectedOffset(first, second, accesses), unconditionalWrite(first, second, accesses),
+			t.removedFromLog(first, second), t.notWritten(first, second, accesses), t.neverWritten(first, second, accesses),
+			appendedAfter(first, second, accesses))
 	}
 	// If a store has a counter, the messages between the nodes say nothing about the offsets.
 	if !slices.ContainsFunc(accesses, func(a *stores.Access) bool { return a.Type != "read" && counts(a.Key, a.Value, second) }) &&
