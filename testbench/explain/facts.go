@@ -234,8 +234,9 @@ func firstUnsuccessful(out *testbench.Outcome) (text string, ops []int) {
 		if reply.Type == history.Info {
 			outcome = "with an unknown outcome"
 		}
+		why := strings.TrimSuffix(strings.TrimPrefix(errorText(reply.Error), "indeterminate: "), ".")
 		return fmt.Sprintf("%s%s and ended at %s %s: %s.", text, report.Seconds(op.Time, reply.Time),
-			report.Seconds(reply.Time, op.Time), outcome, strings.TrimPrefix(errorText(reply.Error), "indeterminate: ")), []int{i}
+			report.Seconds(reply.Time, op.Time), outcome, why), []int{i}
 	}
 	return "", nil
 }
