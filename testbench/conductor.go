@@ -344,7 +344,12 @@ func (c *Conductor) Status() Status {
 	s := Status{
 		Phase: c.phase.String(), Elapsed: c.clock.Now(),
 		Invoked: c.entries.counts.invoked, OK: c.entries.counts.ok, Failed: c.entries.counts.failed, Unknown: c.entries.counts.unknown,
-		Cuts: c.network.Cuts(), Problems: len(c.cluster.Findings.List),
+		Cuts: c.network.Cuts(),
+	}
+	for _, f := range c.cluster.Findings.List {
+		if !f.Warning {
+			s.Problems++
+		}
 	}
 	for _, n := range c.cluster.Nodes {
 		if n.State != cluster.NodeUp {

@@ -32,6 +32,7 @@ type Storm struct {
 	toStore    bool   // the repeated message is a request to a store
 	tooLong    bool   // the work was spread over the operations and took a while to build up, so a shorter run may finish
 	spins      bool   // the work consisted of loops that did not wait
+	computes   bool   // the work consisted of the programs' own statements
 	unfinished bool   // the run's operations had not completed
 }
 
@@ -134,6 +135,12 @@ func (b *workBound) checkRecovery(n int) {
 // done too much work.
 func (c *Conductor) Spun(node string) { c.work.stop(c.work.current().Spun(c.clock.Now(), node)) }
 
+// Computed reports that a node has executed some statements, one of them at the given place. It ends the run if the
+// nodes have done too much work.
+func (c *Conductor) Computed(node, place string, statements int) {
+	c.work.stop(c.work.current().Computed(c.clock.Now(), node, place, statements))
+}
+
 // Logged reports that a node has written n bytes to its log. They count towards the bound on the run's work.
 func (c *Conductor) Logged(n int) { c.work.current().Logged(n) }
 
@@ -151,8 +158,9 @@ func (b *workBound) stop(s *storm.Storm) {
 	polls := emptyPolls(c.entries.history)
 	b.found = Storm{
 		Text: fmt.Sprintf("the run was stopped at %s: %s%s", when, s.Text, polls), Summary: s.Summary, Nodes: []string{s.Node},
-		example: s.Example, instant: s.Instant, toStore: s.ToStore, spins: s.Spins, unfinished: !c.Probing(),
-		tooLong: s.PerOperation && polls == "" && !c.Probing() && c.clock.Now() >= shortRun,
+		example: s.Example, instant: s.Instant, toStore: s.ToStore, spins: s.Spins, computes: s.Computes,
+		unfinished: !c.Probing(),
+		tooLong:    (s.PerOperation || s.Computes && c.phase == phaseMain) && polls == "" && !c.Probing() && c.clock.Now() >= shortRun,
 	}
 	if s.Node == "" {
 		b.found.Nodes = c.options.Nodes()
@@ -223,6 +231,9 @@ func (r *Run) stormWarning(o *Options) string {
 	}
 	if s.spins {
 		text += " If a loop polls, as a select with an empty default case does, make it block or sleep."
+	}
+	if s.computes {
+		text += " Check whether the program loops over data that keeps growing."
 	}
 	if s.tooLong {
 		text += " A shorter --time-limit may give a verdict."

@@ -186,6 +186,14 @@ func (g *Guest) Spun() {
 	}
 }
 
+// Computed counts statements that the program has executed towards the bound on the run's work. place is the position
+// of one of them.
+func (g *Guest) Computed(place string, statements int) {
+	if bench, can := g.bench.(interface{ Computed(string, int) }); can {
+		bench.Computed(place, statements)
+	}
+}
+
 // Spinning records for how many steps the program has been spinning, and returns the total of all running nodes. It
 // returns 0 if the program is not spinning.
 func (g *Guest) Spinning(steps int) (total int) {

@@ -32,6 +32,7 @@ const (
 	recordFileData = 7
 	recordPaused   = 10
 	recordSpun     = 11
+	recordComputed = 12
 
 	recordHeadBytes = 5
 
@@ -363,6 +364,9 @@ func (p *process) take() (waits guest.Wait, idle bool) {
 			if place := p.home.program.place(binary.LittleEndian.Uint32(content)); place != "" {
 				p.spinsAt = ", at " + place
 			}
+		case recordComputed:
+			place, statements := binary.LittleEndian.Uint32(content), binary.LittleEndian.Uint32(content[4:])
+			p.node.Computed(p.home.program.place(place), int(statements))
 		case recordIdle:
 			idle = true
 			waits.Input = content[8]&waitReads != 0

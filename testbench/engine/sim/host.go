@@ -182,6 +182,11 @@ func (n *host) LineTooLong(start []byte, limit int) { n.run.conductor.LineTooLon
 // Spun accounts for a loop of the node that the engine had to interrupt.
 func (n *host) Spun() { n.run.conductor.Spun(n.id) }
 
+// Computed accounts for statements that the node has executed, one of them at the given place.
+func (n *host) Computed(place string, statements int) {
+	n.run.conductor.Computed(n.id, place, statements)
+}
+
 // Logged accounts for bytes that the node wrote to its standard error.
 func (n *host) Logged(bytes int) { n.run.conductor.Logged(bytes) }
 

@@ -1,14 +1,16 @@
 // Package storm stops simulated runs that would take too long to finish. It counts work rather than CPU time, so a seed
 // always stops at the same message.
 //
-// Work is measured in four ways: the number of messages between nodes and services, their size in bytes, the number of
-// simulator steps, and the number of spins, which are loops that the simulator had to interrupt. For each measure, a
-// phase of a run has a fixed reserve, plus an allowance for every operation and every second of virtual time. The
-// allowances grow with the number of links, so that flooding a full mesh stays within them.
+// Work is measured in five ways: the number of messages between nodes and services, their size in bytes, the number of
+// simulator steps, the number of spins, which are loops that the simulator had to interrupt, and the number of
+// statements that native Go programs execute. For each measure, a phase of a run has a fixed reserve, plus an allowance
+// for every operation and every second of virtual time. The allowances for messages grow with the number of links, so
+// that flooding a full mesh stays within them.
 //
 // While a run is exceeding its allowance, the [Detector] also examines the messages. If they are merely repetitions,
 // and their rate would use up the reserve before the end of the run, it stops the run immediately. Fewer
-// repetitions suffice if the nodes log a lot meanwhile. It also stops an expensive run whose history is already invalid.
+// repetitions suffice if the nodes log a lot meanwhile. It also stops an expensive run whose history is already invalid,
+// and a run that keeps executing statements at a rate that would use up their reserve.
 //
 // The detector sees only part of the messages in detail, so the counts in its descriptions are lower bounds.
 package storm
@@ -27,9 +29,10 @@ const (
 	extraBytes // bytes in excess of plainBytes per message
 	steps
 	spins
+	statements
 )
 
-type work [spins + 1]float64
+type work [statements + 1]float64
 
 // These constants define the reserve of a phase and the allowances. They are documented in docs/sim.md.
 const (
@@ -37,6 +40,12 @@ const (
 	reserveBytes    = 256 << 20
 	reserveSteps    = 2_000_000
 	reserveSpins    = 100
+
+	// The reserve of statements takes minutes of CPU time. It is that large because some correct programs are slow, for
+	// example those that search a list for every value in a message.
+	reserveStatements      = 1e10
+	statementsPerSecond    = 1e8
+	statementsPerOperation = 1e5
 
 	// spinsPerNode adds enough spins to the reserve for the engine to recognise a loop that never waits on every node.
 	// Such a run is invalid rather than unknown.
@@ -97,6 +106,8 @@ type Storm struct {
 	PerOperation bool
 	// Spins is set if the work consisted of loops that did not wait. Node is then the node that ran the last one.
 	Spins bool
+	// Computes is set if the work consisted of statements. Node is then the node that executed the most.
+	Computes bool
 }
 
 // size holds the number of some messages, the bytes of their bodies, and the bytes that were logged meanwhile.
@@ -125,7 +136,8 @@ type Detector struct {
 	phase, run size    // totals of this phase and of all phases
 	checked    float64 // the cost of the run when Config.Invalid was last called
 
-	writes writes
+	writes  writes
+	profile profile
 }
 
 // New returns a detector for a run that is in its first phase.
@@ -137,13 +149,14 @@ func New(c Config) *Detector {
 		extraBytes: c.Factor * reserveBytes,
 		steps:      scale * (reserveSteps + stepsPerMessage*greetings),
 		spins:      c.Factor * (reserveSpins + spinsPerNode*n),
+		statements: c.Factor * reserveStatements,
 	}}
 }
 
 // NextPhase starts a phase, which has a reserve of its own.
 func (d *Detector) NextPhase(now time.Duration) {
 	d.advance(now)
-	d.began, d.used, d.excess, d.phase = now, work{}, work{}, size{}
+	d.began, d.used, d.excess, d.phase, d.profile = now, work{}, work{}, size{}, profile{}
 }
 
 // Operation grants the allowance of an operation: enough to pass it over every link twice, with replies.
@@ -153,7 +166,7 @@ func (d *Detector) Operation() {
 		d.tally.operations++
 	}
 	links := float64(d.config.Nodes) * float64(d.config.Nodes)
-	d.grant(d.messagesPerOperation(), 16+4*links, 0)
+	d.grant(d.messagesPerOperation(), 16+4*links, 0, statementsPerOperation)
 }
 
 func (d *Detector) messagesPerOperation() float64 {
@@ -176,16 +189,17 @@ func (d *Detector) advance(now time.Duration) {
 	d.now = now
 	if d.config.Speed == 0 {
 		d.began, d.used, d.excess, d.recent, d.tally = now, work{}, work{}, work{}, nil
-		d.phase, d.run, d.checked = size{}, size{}, 0
+		d.phase, d.run, d.checked, d.profile = size{}, size{}, 0, profile{}
 		return
 	}
-	d.grant(seconds*messages, seconds*messages/10, seconds*spinsPerSecond)
+	d.grant(seconds*messages, seconds*messages/10, seconds*spinsPerSecond, seconds*statementsPerSecond)
 }
 
-// grant adds an allowance for the given numbers of ordinary messages, transfers of a node's whole state, and spins.
-func (d *Detector) grant(plain, states, loops float64) {
+// grant adds an allowance for the given numbers of ordinary messages, transfers of a node's whole state, spins, and
+// statements.
+func (d *Detector) grant(plain, states, loops, executed float64) {
 	plain *= max(1, d.config.Speed)
-	allowed := work{plain, states * (plainBytes + stateBytesPerOp*d.operations), plain * stepsPerMessage, loops}
+	allowed := work{plain, states * (plainBytes + stateBytesPerOp*d.operations), plain * stepsPerMessage, loops, executed}
 	for i, amount := range allowed {
 		d.excess[i] -= d.config.Factor * amount
 		d.recent[i] = max(0, d.recent[i]-d.config.Factor*amount)

@@ -24,7 +24,8 @@ const (
 	hostRecordIdle   = 3 // the time of the next timer (eight bytes, 0 for none) and flags (one byte; see hostWaitReads)
 	hostRecordWarn   = 4 // an unsupported operation that the program attempted
 
-	hostRecordSpun = 11 // the place of a goroutine that has been found spinning (four bytes)
+	hostRecordSpun     = 11 // the place of a goroutine that has been found spinning (four bytes)
+	hostRecordComputed = 12 // the place of a sampled statement, and the number of statements that it stands for (four bytes each)
 )
 
 const hostRecordHead = 5

@@ -125,7 +125,22 @@ func hostBorn(parent, gp *g) {
 func HostPoint(place uint32, weight int64) {
 	gp := getg()
 	gp.hostPlace = place
+	if hostUnsampled--; hostUnsampled == 0 {
+		hostSample(place)
+	}
 	hostPass(gp, weight)
+}
+
+// hostSampleEvery is the number of statements between two samples, by which the simulator bounds the program's work.
+// It is prime, so that the samples of a loop do not all fall on one of its statements.
+const hostSampleEvery = 1_000_003
+
+var hostUnsampled = hostSampleEvery // number of statements until the next sample
+
+func hostSample(place uint32) {
+	hostUnsampled = hostSampleEvery
+	sample := [2]uint32{place, hostSampleEvery}
+	hostSend(hostRecordComputed, noescape(unsafe.Pointer(&sample)), int32(unsafe.Sizeof(sample)))
 }
 
 func hostPass(gp *g, weight int64) {

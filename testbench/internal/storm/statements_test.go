@@ -1,0 +1,70 @@
+package storm
+
+import (
+	"testing"
+	"time"
+)
+
+// compute reports the given millions of statements in each second of a run of the given length, in samples of a
+// million. A quarter of them belong to n0 and to line 1.
+func compute(length time.Duration, factor float64, millionsIn func(second int) int) *Storm {
+	var now time.Duration
+	d := New(Config{Nodes: 2, Speed: 1, Factor: factor, Remaining: func() time.Duration { return length - now }})
+	for second := range int(length / time.Second) {
+		n := millionsIn(second)
+		for i := range n {
+			now = time.Duration(second)*time.Second + time.Duration(i)*time.Second/time.Duration(n)
+			node, place := "n1", "main.go:2"
+			if i%4 == 0 {
+				node, place = "n0", "main.go:1"
+			}
+			if s := d.Computed(now, node, place, 1e6); s != nil {
+				return s
+			}
+		}
+	}
+	return nil
+}
+
+func TestComputationIsStoppedOnlyIfItCannotFinish(t *testing.T) {
+	steady := func(n int) func(int) int { return func(int) int { return n } }
+	burst := func(n, every int) func(int) int {
+		return func(second int) int {
+			if second%every == 0 {
+				return n
+			}
+			return 1
+		}
+	}
+	for _, c := range []struct {
+		name       string
+		length     time.Duration
+		factor     float64
+		millionsIn func(int) int
+		want       string
+	}{
+		{"long and within the allowance", time.Hour, 1, steady(100), ""},
+		{"within the reserve", 30 * time.Second, 1, steady(250), ""},
+		{"one long computation", time.Hour, 1, burst(5000, 3600), ""},
+		{"occasional computations", 30 * time.Second, 1, burst(2000, 5), ""},
+		{"a higher bound", 30 * time.Second, 10, steady(1000), ""},
+		{"too fast", 30 * time.Second, 1, steady(1000), "the nodes executed about 2,385 million statements between 0.000 s and " +
+			"2.384 s, 385 million of them since 2.000 s. The busiest line was main.go:2, with 75 % of the sampled statements"},
+		{"beyond the reserve", 30 * time.Second, 1, burst(20000, 30), "the nodes executed about 10,051 million statements " +
+			"between 0.000 s and 0.503 s. The busiest line was main.go:2, with 75 % of the sampled statements"},
+	} {
+		switch s := compute(c.length, c.factor, c.millionsIn); {
+		case s == nil && c.want != "":
+			t.Errorf("%s: the run was not stopped", c.name)
+		case s != nil && (s.Text != c.want || s.Node != "n1" || s.Summary != "the nodes kept computing at main.go:2"):
+			t.Errorf("%s: %+v", c.name, s)
+		}
+	}
+}
+
+func TestStatementsDoNotStartTheExaminationOfMessages(t *testing.T) {
+	d := detector(2, 1, time.Minute)
+	if s := d.Computed(0, "n0", "", reserveStatements/2); s != nil || d.tally != nil {
+		t.Errorf("the storm is %+v, and the tally is %v", s, d.tally)
+	}
+}
