@@ -111,11 +111,6 @@ func pollsOf(r *request, reply []byte) (all []*poll) {
 // check returns a function that describes what is wrong with a poll, or nil if
 // the poll is correct.
 func (t *traffic) check(p *poll) func() *finding {
-	evident := func(format string, args ...any) func() *finding {
-		return func() *finding {
-			return &finding{text: p.asked() + fmt.Sprintf(format, args...), reply: p.request, evident: true}
-		}
-	}
 	l := t.log(p.key)
 	for i, e := range p.entries {
 		send := l.byMessage[e.message]
@@ -123,14 +118,14 @@ func (t *traffic) check(p *poll) func() *finding {
 		case send != nil && send.failed && t.found(analysis.AbortedRead):
 			return func() *finding { return t.abortedEntry(p, e, send) }
 		case i > 0 && e.offset <= p.entries[i-1].offset && t.found(analysis.InternalNonmonotonicPoll, analysis.InconsistentOffsets):
-			return evident(", and returned offset %d after offset %d. The offsets in a reply must increase.", e.offset,
-				p.entries[i-1].offset)
+			return func() *finding { return t.unsorted(p, p.entries[i-1], e) }
 		case contradicts(l, p, e) && t.found(analysis.InconsistentOffsets, analysis.Duplicate, analysis.Unsent, analysis.FutureRead):
 			return func() *finding { return t.wrongEntry(p, e) }
 		case send != nil && send.polled && send.polledAt != e.offset && t.found(analysis.Duplicate):
 			return func() *finding { return t.wrongEntry(p, e) }
 		case e.offset < p.from && t.found(analysis.NonmonotonicPoll):
-			return evident(", but returned the earlier offset %d.", e.offset)
+			text := fmt.Sprintf("%s, but returned the earlier offset %d.", p.asked(), e.offset)
+			return func() *finding { return &finding{text: text, reply: p.request, evident: true} }
 		case send != nil:
 			if send.polled, send.polledAt = true, e.offset; send.ok && send.offset == e.offset {
 				t.agreed++

@@ -366,6 +366,28 @@ func slowShift(n *node, logs map[string][][2]int) func(string, *message) {
 	}
 }
 
+// lateAppend takes an offset at once, but appends every other entry only after a delay.
+func lateAppend(n *node, logs map[string][][2]int) func(string, *message) {
+	next := map[string]int{}
+	return func(key string, m *message) {
+		offset := next[key]
+		next[key]++
+		n.after(time.Duration(1-offset%2)*200*time.Millisecond, func() {
+			logs[key] = append(logs[key], [2]int{offset, m.Msg})
+			n.write(key, logs[key], nil, func() { n.reply(m, object{"offset": offset}) })
+		})
+	}
+}
+
+// slowPrepend is slow enough for sends to overlap, but its only mistake is to keep each log in reverse order.
+func slowPrepend(n *node, logs map[string][][2]int) func(string, *message) {
+	return func(key string, m *message) {
+		offset := len(logs[key])
+		logs[key] = slices.Insert(logs[key], 0, [2]int{offset, m.Msg})
+		n.after(200*time.Millisecond, func() { n.reply(m, object{"offset": offset}) })
+	}
+}
+
 func TestSendsAreFollowedThroughTheNodes(t *testing.T) {
 	for name, c := range map[string]struct {
 		program     program
@@ -378,6 +400,8 @@ func TestSendsAreFollowedThroughTheNodes(t *testing.T) {
 		"other message":      {memoryLog(sharedBuffer), 1, `open on n0 at the same time`, "given to two"},
 		"swapped pairs":      {memoryLog(swappedPairs), 1, `read as \[message, offset\]`, "same time"},
 		"shared counter":     {memoryLog(sharedCounter), 1, `A send that was open at the same time got the same offset`, "given to two"},
+		"late append":        {memoryLog(lateAppend), 1, `must increase.* open at the same time.* offset \d*[13579] was added to .* first`, "given to two"},
+		"order, not a race":  {memoryLog(slowPrepend), 1, `must increase`, "same time"},
 		"shift, not a race":  {memoryLog(slowShift), 1, `although n0 acknowledged it with offset`, "same time"},
 	} {
 		t.Run(name, func(t *testing.T) {
