@@ -112,8 +112,8 @@ func unknownCommand(root *cobra.Command, args []string) error {
 	return fmt.Errorf("unknown command %q%s", name, adviceFor(root, name, names))
 }
 
-// unknownFlag improves the error for an unknown flag. The flag may be misspelled, or it may be a node flag, which
-// belongs after "--".
+// unknownFlag improves the error for an unknown flag. The flag may be misspelled, or belong to the simulator, or it
+// may be a node flag, which belongs after "--".
 func (l commandLine) unknownFlag(cmd *cobra.Command, err error) error {
 	var missing *pflag.NotExistError
 	if !errors.As(err, &missing) || missing.GetSpecifiedShortnames() != "" {
@@ -125,6 +125,11 @@ func (l commandLine) unknownFlag(cmd *cobra.Command, err error) error {
 		s.Flags(flags)
 		if flags.Lookup(name) != nil {
 			return fmt.Errorf("--%s is a flag of the nodes, not of %s: put it after --, as in %s %s -- --%s", name, cmd.Name(), cmd.CommandPath(), s.Workload.Name, name)
+		}
+	}
+	for _, other := range l.subcommands() {
+		if cmd.Name() == "test" && other.name == "sim" && other.cobra().Flags().Lookup(name) != nil {
+			return fmt.Errorf("%w; it is a flag of %s sim", err, cmd.Root().Name())
 		}
 	}
 	return cmdline.ExplainUnknown(err, cmd.Flags())

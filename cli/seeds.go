@@ -61,13 +61,14 @@ func tellMissed(to io.Writer, r *many.Result) {
 }
 
 // tellUntested prints the "not tested" notes that apply to at least half of a sweep's runs. It uses the wording of the
-// first run that has each note.
+// first run that has each note, and calls it an example if the figures of other runs differ.
 func tellUntested(to io.Writer, r *many.Result) {
 	var firsts []string
-	counts := make(map[string]int)
+	counts, copies := make(map[string]int), make(map[string]int) // by the kind of a note, and by its exact text
 	kindOf := func(text string) string { return numbers().ReplaceAllString(text, "") }
 	for _, v := range r.All {
 		for _, text := range v.Untested {
+			copies[text]++
 			if counts[kindOf(text)]++; counts[kindOf(text)] == 1 {
 				firsts = append(firsts, text)
 			}
@@ -75,7 +76,11 @@ func tellUntested(to io.Writer, r *many.Result) {
 	}
 	for _, text := range firsts {
 		if n := counts[kindOf(text)]; 2*n >= len(r.All) {
-			fmt.Fprintf(to, "  %-15s in %d of %d seeds: %s\n", "not tested", min(n, len(r.All)), len(r.All), report.OneLine(text))
+			example := ""
+			if copies[text] < n {
+				example = ", for example"
+			}
+			fmt.Fprintf(to, "  %-15s in %d of %d seeds%s: %s\n", "not tested", min(n, len(r.All)), len(r.All), example, report.OneLine(text))
 		}
 	}
 }

@@ -18,6 +18,7 @@ func TestNamesThatAreNearlyRightAreCorrected(t *testing.T) {
 		{"serve kafak", "did you mean kafka?"},
 		{"sim broadcast --tim-limit 3", "unknown flag: --tim-limit; did you mean --time-limit?"},
 		{"test broadcast -node-count 3", "unknown shorthand flag: 'n' in -node-count; did you mean --node-count?"},
+		{"test broadcast --seeds 3", "unknown flag: --seeds; it is a flag of eddy sim"},
 		{"sim broadcast --keep-going", "--keep-going requires --seeds"},
 		{"bench broadcast --vary-test kill-target=one", "did you mean kill-targets?"},
 		{"bench --replay /no/such", "--replay: "},

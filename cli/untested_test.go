@@ -26,7 +26,7 @@ func TestSweepReportsWhatMostOfItsRunsDidNotTest(t *testing.T) {
 	}}
 	var out strings.Builder
 	tellUntested(&out, r)
-	if want := "  not tested      in 2 of 3 seeds: For 4.9s of 5s all clients waited.\n"; out.String() != want {
+	if want := "  not tested      in 2 of 3 seeds, for example: For 4.9s of 5s all clients waited.\n"; out.String() != want {
 		t.Errorf("got %q, want %q", out.String(), want)
 	}
 }

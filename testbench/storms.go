@@ -239,7 +239,7 @@ func (r *Run) stormWarning(o *Options) string {
 		text += " A shorter --time-limit may give a verdict."
 	}
 	text += fmt.Sprintf(" If this work is intended, raise the limit with --max-work %d.", 10*max(1, o.MaxWork))
-	if len(s.Stack) > 0 {
+	if len(s.Stack) > 0 && !s.computes { // A goroutine that computes has usually finished by the time the run stops.
 		text += " When the run was stopped: " + strings.Join(s.Stack, "; ") + "."
 	}
 	return text

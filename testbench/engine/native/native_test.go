@@ -373,27 +373,26 @@ func TestProgramThatKeepsComputingIsStopped(t *testing.T) {
 	testscale.CheckOnly(t)
 	p := loadText(t, `package main
 
-import ("bufio"; "encoding/json"; "os")
-
-var sum int
+import ("bufio"; "encoding/json"; "os"; "slices"; "time")
 
 func main() {
+	list, began := make([]int32, 1_000_000), time.Now()
 	for in := bufio.NewScanner(os.Stdin); in.Scan(); {
 		var m struct { Src, Dest string; Body map[string]any }
 		json.Unmarshal(in.Bytes(), &m)
-		for i := range 10_000_000 { sum += i }
+		for range 10 << (time.Since(began) / time.Second) { list[0] += int32(slices.Index(list, 1)) }
 		m.Body["type"], m.Body["in_reply_to"] = m.Body["type"].(string)+"_ok", m.Body["msg_id"]
 		json.NewEncoder(os.Stdout).Encode(map[string]any{"src": m.Dest, "dest": m.Src, "body": m.Body})
 	}
 }
 `)
 	o := options("echo")
-	o.TimeLimit = 4 * time.Second
+	o.TimeLimit = 3 * time.Second
 	if out := run(o, p); out.Results.Valid != checker.Valid {
 		t.Errorf("a short run: verdict %v, error %v, storm %q", out.Results.Valid, out.Err, out.Run.Storm.Text)
 	}
 	o.TimeLimit = time.Hour
-	want := regexp.MustCompile(`stopped at [23]\.\d+ s: the nodes executed about [\d,]+ million statements.* line was main.go:11, with 100 %`)
+	want := regexp.MustCompile(`stopped at [45]\.\d+ s: the nodes executed about [\d,]+ million statements.* line was main.go:10, with 100 %`)
 	if out := run(o, p); out.Results.Valid != checker.Unknown || !want.MatchString(out.Run.Storm.Text) {
 		t.Errorf("a long run: verdict %v, error %v, storm %q", out.Results.Valid, out.Err, out.Run.Storm.Text)
 	}

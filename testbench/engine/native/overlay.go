@@ -74,6 +74,10 @@ var edits = []edit{
 	{"internal/runtime/maps/runtime_fast32SWISS.go", mapIsWritten + everywhere, mapIsWritten + "\thostMeets()\n"},
 	{"internal/runtime/maps/runtime_fast64SWISS.go", mapIsWritten + everywhere, mapIsWritten + "\thostMeets()\n"},
 	{"internal/runtime/maps/runtime_faststrSWISS.go", mapIsWritten + everywhere, mapIsWritten + "\thostMeets()\n"},
+	// Searching and sorting a slice count towards the bound on statements, like the loops that they replace. They are
+	// weighted by their cost: about eight comparisons take as long as a statement with its pause point.
+	{"slices/slices.go", "\t\tif v == s[i] {\n\t\t\treturn i\n\t\t}\n\t}\n\treturn -1\n}\n", "\t\tif v == s[i] {\n\t\t\thostComputes(i / 8)\n\t\t\treturn i\n\t\t}\n\t}\n\thostComputes(len(s) / 8)\n\treturn -1\n}\n\n//go:linkname hostComputes\nfunc hostComputes(statements int)\n"},
+	{"slices/sort.go", "\tpdqsortOrdered(x, 0, n, ", "\thostComputes(n / 2)\n\tpdqsortOrdered(x, 0, n, "},
 	// A goroutine that polls with Gosched lets time advance.
 	{"runtime/proc.go", "func Gosched() {\n", "func Gosched() {\n\tif hostPolls(sys.GetCallerPC()) {\n\t\treturn\n\t}\n"},
 	// The race detector does not change the order of goroutines.

@@ -184,6 +184,7 @@ func (n *host) Spun() { n.run.conductor.Spun(n.id) }
 
 // Computed accounts for statements that the node has executed, one of them at the given place.
 func (n *host) Computed(place string, statements int) {
+	n.run.attendDue = true
 	n.run.conductor.Computed(n.id, place, statements)
 }
 

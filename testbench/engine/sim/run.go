@@ -95,8 +95,8 @@ type Config struct {
 	// PrintedMax limits the total number of bytes that the nodes print. The run is interrupted when it exceeds the
 	// limit. Zero means no limit.
 	PrintedMax int64
-	// Attend, if not nil, is called every few thousand steps of the simulator, to show progress or to interrupt the
-	// run.
+	// Attend, if not nil, is called every few thousand steps of the simulator, and sooner if a native Go program computes
+	// a lot. It can show progress or interrupt the run.
 	Attend func(*testbench.Conductor)
 
 	overrides []string // the values of --actor; each must match an actor by the end of the run

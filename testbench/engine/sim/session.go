@@ -37,6 +37,7 @@ type Session struct {
 	unchosen    bool               // the most recent step was not a choice
 
 	steps     int
+	attendDue bool  // enough work has been done since the last call to Attend
 	printed   int64 // total number of bytes printed by all nodes
 	invariant string
 	broken    error
@@ -194,9 +195,11 @@ func (s *Session) choose(choices []testbench.Choice, open bool) bool {
 func (s *Session) continues() bool {
 	if s.steps++; s.steps%attendEvery == 0 {
 		s.conductor.Stepped(attendEvery)
-		if s.config.Attend != nil {
-			s.config.Attend(s.conductor)
-		}
+		s.attendDue = true
+	}
+	if s.attendDue && s.config.Attend != nil {
+		s.attendDue = false
+		s.config.Attend(s.conductor)
 	}
 	if most := s.config.PrintedMax; most > 0 && s.printed > most && !s.over {
 		s.conductor.Interrupt()

@@ -191,6 +191,26 @@ func TestNodeThatSpinsBetweenRequestsIsStopped(t *testing.T) {
 	}
 }
 
+// computing is a node that serves requests, and reports a million statements at its start.
+type computing struct{ *scripted }
+
+func (n computing) Close() {}
+
+func (n computing) Attach(b Bench) {
+	n.after(time.Millisecond, func() { b.(interface{ Computed(string, int) }).Computed("main.go:1", 1e6) })
+}
+
+func TestRunThatComputesCanBeInterruptedAfterFewSteps(t *testing.T) {
+	o := testbench.Defaults(builtin.Workloads())
+	o.Workload, o.NodeCount, o.TimeLimit, o.Seed = "echo", 1, time.Second, 1
+	out := Run(o, Config{Attend: (*testbench.Conductor).Interrupt, Start: func(w *actor.Simulator, id string, out func([]byte)) Process {
+		return computing{&scripted{simulator: w, id: id, out: out, handle: retrying(0)}}
+	}})
+	if !out.Interrupted || out.Run.Elapsed > 100*time.Millisecond {
+		t.Errorf("the run ended at %v; interrupted: %v", out.Run.Elapsed, out.Interrupted)
+	}
+}
+
 func TestRecoveryOfYearsEndsQuickly(t *testing.T) {
 	long := func(o *testbench.Options) { o.Recovery = 100_000 * time.Hour }
 	reply := func(n *scripted, m *received) { n.reply(m, `,"value":[]`) }

@@ -16,11 +16,26 @@ type profile struct {
 	second    time.Duration // the start of the virtual second of the last sample
 	current   float64       // number of statements in that second so far
 	overspent int           // number of consecutive seconds before it that exceeded their allowance
+	peak      float64       // the highest number of statements in an earlier second
+	rises     int           // number of earlier seconds that clearly exceeded all seconds before them
 }
 
-// overspentMin is the number of whole seconds for which a program must have exceeded its allowance before its rate is
-// extrapolated. A single long computation says nothing about the rest of the run.
-const overspentMin = 2
+// The rate of statements is extrapolated only if it keeps growing, because a constant rate may belong to a computation
+// that soon ends. The step from an idle program to a busy one accounts for at most three rises.
+const (
+	overspentMin = 2
+	risesMin     = 4   // including the current second
+	riseFactor   = 1.1 // by which a second must exceed the peak
+	usedMin      = 0.1 // fraction of the reserve that a run may use in any case
+)
+
+// rising reports whether the current second has clearly more statements than any earlier one. Small numbers vary too
+// much to count.
+func (p *profile) rising(allowed float64) bool { return p.current > max(riseFactor*p.peak, allowed/4) }
+
+func (p *profile) growing(allowed float64) bool {
+	return p.overspent >= overspentMin && p.rising(allowed) && p.rises+1 >= risesMin
+}
 
 func (p *profile) add(now time.Duration, node, place string, n int, allowed float64) {
 	if p.byNode == nil {
@@ -32,7 +47,10 @@ func (p *profile) add(now time.Duration, node, place string, n int, allowed floa
 		if p.overspent++; second > p.second+time.Second || p.current <= allowed {
 			p.overspent = 0
 		}
-		p.second, p.current = second, 0
+		if p.rising(allowed) {
+			p.rises++
+		}
+		p.second, p.peak, p.current = second, max(p.peak, p.current), 0
 	}
 	p.current += float64(n)
 }
@@ -47,8 +65,9 @@ func (d *Detector) Computed(now time.Duration, node, place string, n int) *Storm
 	p, allowed := &d.profile, d.config.Factor*statementsPerSecond
 	p.add(now, node, place, n, allowed)
 	expected := d.excess[statements]
-	if p.overspent >= overspentMin {
-		expected += max(0, p.current-allowed) * d.config.Remaining().Seconds()
+	growing := p.growing(allowed) && d.used[statements] >= usedMin*d.reserve[statements]
+	if growing {
+		expected += (p.current - allowed) * d.config.Remaining().Seconds()
 	}
 	if expected <= d.reserve[statements] {
 		return nil
@@ -56,11 +75,10 @@ func (d *Detector) Computed(now time.Duration, node, place string, n int) *Storm
 
 	s := &Storm{Node: largest(p.byNode), Computes: true, Summary: "the nodes kept computing"}
 	s.Text = fmt.Sprintf("the nodes executed about %s million statements %s", millions(d.used[statements]), span{d.began, now})
-	if p.overspent >= overspentMin {
-		s.Text += fmt.Sprintf(", %s million of them since %s", millions(p.current), report.Seconds(p.second))
+	if growing {
+		s.Text += fmt.Sprintf(". The rate had kept rising, to %s million since %s", millions(p.current), report.Seconds(p.second))
 	}
 	if hot := largest(p.byPlace); hot != "" {
-		s.Summary += " at " + hot
 		s.Text += fmt.Sprintf(". The busiest line was %s, with %.0f %% of the sampled statements", hot,
 			100*float64(p.byPlace[hot])/d.used[statements])
 	}

@@ -28,6 +28,14 @@ func compute(length time.Duration, factor float64, millionsIn func(second int) i
 
 func TestComputationIsStoppedOnlyIfItCannotFinish(t *testing.T) {
 	steady := func(n int) func(int) int { return func(int) int { return n } }
+	listed := func(counts ...int) func(int) int {
+		return func(second int) int {
+			if second < len(counts) {
+				return counts[second]
+			}
+			return 0
+		}
+	}
 	burst := func(n, every int) func(int) int {
 		return func(second int) int {
 			if second%every == 0 {
@@ -47,16 +55,20 @@ func TestComputationIsStoppedOnlyIfItCannotFinish(t *testing.T) {
 		{"within the reserve", 30 * time.Second, 1, steady(250), ""},
 		{"one long computation", time.Hour, 1, burst(5000, 3600), ""},
 		{"occasional computations", 30 * time.Second, 1, burst(2000, 5), ""},
-		{"a higher bound", 30 * time.Second, 10, steady(1000), ""},
-		{"too fast", 30 * time.Second, 1, steady(1000), "the nodes executed about 2,385 million statements between 0.000 s and " +
-			"2.384 s, 385 million of them since 2.000 s. The busiest line was main.go:2, with 75 % of the sampled statements"},
+		{"a warm-up", time.Hour, 1, listed(30, 200, 500, 510, 490, 505, 100), ""},
+		{"a warm-up after an idle start", time.Hour, 1, listed(1, 2, 4, 8, 16, 300, 900, 900, 900), ""},
+		{"growth within the reserve", 30 * time.Second, 1, func(second int) int { return second * second / 2 }, ""},
+		{"a higher bound", 30 * time.Second, 10, listed(50, 100, 200, 400, 800), ""},
+		{"growth", 30 * time.Second, 1, listed(50, 100, 200, 400, 800), "the nodes executed about 1,214 million statements between " +
+			"0.000 s and 4.579 s. The rate had kept rising, to 464 million since 4.000 s. The busiest line was main.go:2, with 75 % " +
+			"of the sampled statements"},
 		{"beyond the reserve", 30 * time.Second, 1, burst(20000, 30), "the nodes executed about 10,051 million statements " +
 			"between 0.000 s and 0.503 s. The busiest line was main.go:2, with 75 % of the sampled statements"},
 	} {
 		switch s := compute(c.length, c.factor, c.millionsIn); {
 		case s == nil && c.want != "":
 			t.Errorf("%s: the run was not stopped", c.name)
-		case s != nil && (s.Text != c.want || s.Node != "n1" || s.Summary != "the nodes kept computing at main.go:2"):
+		case s != nil && (s.Text != c.want || s.Node != "n1" || s.Summary != "the nodes kept computing"):
 			t.Errorf("%s: %+v", c.name, s)
 		}
 	}

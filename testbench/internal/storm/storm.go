@@ -10,7 +10,7 @@
 // While a run is exceeding its allowance, the [Detector] also examines the messages. If they are merely repetitions,
 // and their rate would use up the reserve before the end of the run, it stops the run immediately. Fewer
 // repetitions suffice if the nodes log a lot meanwhile. It also stops an expensive run whose history is already invalid,
-// and a run that keeps executing statements at a rate that would use up their reserve.
+// and a run that executes ever more statements, at a rate that would use up their reserve.
 //
 // The detector sees only part of the messages in detail, so the counts in its descriptions are lower bounds.
 package storm

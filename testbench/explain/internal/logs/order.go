@@ -3,6 +3,7 @@ package logs
 import (
 	"cmp"
 	"fmt"
+	"strconv"
 
 	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
@@ -20,7 +21,10 @@ func (t *traffic) unsorted(p *poll, before, e entry) *finding {
 	}
 	text := fmt.Sprintf(" The sends that got those offsets were open at the same time: %s, and %s.", lower.period(), higher.period())
 	a, b := t.storageOf(higher, p.request).stored, t.storageOf(lower, p.request).stored
-	if a != nil && b != nil && place(a) == place(b) && a.At < b.At {
+	if a != nil && b != nil && place(a) == place(b) {
+		if a.At >= b.At { // Nothing shows that the sends have left the entries in the wrong order.
+			return f
+		}
 		text += fmt.Sprintf(" The entry with offset %d was added to %s first, at %s, and the one with offset %d at %s.",
 			higher.offset, place(a), report.Seconds(a.At, b.At), lower.offset, report.Seconds(b.At, a.At))
 	}
@@ -40,19 +44,23 @@ func (r *request) period() string {
 }
 
 // onlyOverlapsAreUnsorted reports whether the sends of all adjacent entries that a poll returned in the wrong order were
-// open at the same time. That distinguishes a race between sends from a poll that ignores the order.
+// open at the same time. That distinguishes a race between sends from a poll that ignores the order. It returns false if
+// all polls were sorted in another way: by their messages, or by their offsets as text.
 func (t *traffic) onlyOverlapsAreUnsorted() bool {
 	if t.Run.Sampled > 0 || t.probed != claim.Forever {
 		return false
 	}
-	only := true
+	only, byMessage, asText := true, true, true
 	err := t.each(func(m *trace.Message) bool {
 		if r := t.polls[m.ID]; r != nil && m.Kind == trace.MessageSent {
 			for _, p := range pollsOf(r, m.Body) {
 				sends := t.log(p.key).byMessage
 				for i := 1; i < len(p.entries) && only; i++ {
-					if p.entries[i].offset < p.entries[i-1].offset {
-						a, b := sends[p.entries[i-1].message], sends[p.entries[i].message]
+					before, e := p.entries[i-1], p.entries[i]
+					byMessage = byMessage && cmp.Or(len(before.message)-len(e.message), cmp.Compare(before.message, e.message)) < 0
+					asText = asText && strconv.FormatInt(before.offset, 10) < strconv.FormatInt(e.offset, 10)
+					if e.offset < before.offset {
+						a, b := sends[before.message], sends[e.message]
 						only = a != nil && b != nil && a.stay.overlaps(b.stay)
 					}
 				}
@@ -61,5 +69,5 @@ func (t *traffic) onlyOverlapsAreUnsorted() bool {
 		return only
 	})
 	t.err = cmp.Or(t.err, err)
-	return only
+	return only && !byMessage && !asText
 }

@@ -388,6 +388,18 @@ func slowPrepend(n *node, logs map[string][][2]int) func(string, *message) {
 	}
 }
 
+// sortsByMessage lets some sends overtake others, which is harmless, but then sorts each log by its messages.
+func sortsByMessage(n *node, logs map[string][][2]int) func(string, *message) {
+	return func(key string, m *message) {
+		n.after(time.Duration(m.Msg%2)*200*time.Millisecond, func() {
+			offset := len(logs[key])
+			logs[key] = append(logs[key], [2]int{offset, m.Msg})
+			slices.SortFunc(logs[key], func(a, b [2]int) int { return a[1] - b[1] })
+			n.reply(m, object{"offset": offset})
+		})
+	}
+}
+
 func TestSendsAreFollowedThroughTheNodes(t *testing.T) {
 	for name, c := range map[string]struct {
 		program     program
@@ -402,6 +414,7 @@ func TestSendsAreFollowedThroughTheNodes(t *testing.T) {
 		"shared counter":     {memoryLog(sharedCounter), 1, `A send that was open at the same time got the same offset`, "given to two"},
 		"late append":        {memoryLog(lateAppend), 1, `must increase.* open at the same time.* offset \d*[13579] was added to .* first`, "given to two"},
 		"order, not a race":  {memoryLog(slowPrepend), 1, `must increase`, "same time"},
+		"sorted by message":  {memoryLog(sortsByMessage), 1, `must increase`, "same time"},
 		"shift, not a race":  {memoryLog(slowShift), 1, `although n0 acknowledged it with offset`, "same time"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -125,9 +125,7 @@ func hostBorn(parent, gp *g) {
 func HostPoint(place uint32, weight int64) {
 	gp := getg()
 	gp.hostPlace = place
-	if hostUnsampled--; hostUnsampled == 0 {
-		hostSample(place)
-	}
+	hostComputes(1)
 	hostPass(gp, weight)
 }
 
@@ -137,10 +135,21 @@ const hostSampleEvery = 1_000_003
 
 var hostUnsampled = hostSampleEvery // number of statements until the next sample
 
-func hostSample(place uint32) {
-	hostUnsampled = hostSampleEvery
-	sample := [2]uint32{place, hostSampleEvery}
-	hostSend(hostRecordComputed, noescape(unsafe.Pointer(&sample)), int32(unsafe.Sizeof(sample)))
+// hostComputes counts statements, and attributes them to the program's current statement.
+func hostComputes(statements int) {
+	if hostUnsampled -= statements; hostUnsampled <= 0 {
+		hostSample()
+	}
+}
+
+//go:linkname slices_hostComputes slices.hostComputes
+func slices_hostComputes(statements int) { hostComputes(statements) }
+
+func hostSample() {
+	for ; hostUnsampled <= 0; hostUnsampled += hostSampleEvery {
+		sample := [2]uint32{getg().hostPlace, hostSampleEvery}
+		hostSend(hostRecordComputed, noescape(unsafe.Pointer(&sample)), int32(unsafe.Sizeof(sample)))
+	}
 }
 
 func hostPass(gp *g, weight int64) {
