@@ -390,9 +390,10 @@ func (c *Cluster) Start(w *actor.Simulator, id string, out func(line []byte)) si
 	return g
 }
 
-// findings adds the nodes' pauses, goroutine stacks and data races to run.
+// findings adds the nodes' pauses, goroutine stacks and data races to run, and a warning about the clock.
 func (c *Cluster) findings(run *testbench.Run) {
 	run.Pauses = c.pauses
+	run.Warnings = append(run.Warnings, c.clockWarnings(run.Problems)...)
 	c.waits = make(map[string][]string)
 	for i, p := range run.Problems {
 		if p.Kind == cluster.KindSilence {

@@ -398,6 +398,43 @@ func main() {
 	}
 }
 
+func TestProgramWithALaterEpochIsToldHowToSetTheClock(t *testing.T) {
+	testscale.CheckOnly(t)
+	p := loadText(t, `package main
+
+import ("bufio"; "encoding/json"; "os"; "time")
+
+func main() {
+	for in := bufio.NewScanner(os.Stdin); in.Scan(); {
+		var m struct { Src, Dest string; Body map[string]any }
+		json.Unmarshal(in.Bytes(), &m)
+		if m.Body["type"] == "echo" && time.Now().Year() < 2026 { panic(os.Args[1]) }
+		m.Body["type"], m.Body["in_reply_to"] = m.Body["type"].(string)+"_ok", m.Body["msg_id"]
+		json.NewEncoder(os.Stdout).Encode(map[string]any{"src": m.Dest, "dest": m.Src, "body": m.Body})
+	}
+}
+`)
+	o := options("echo")
+	o.NodeCount = 2
+	advice := func(reason string) []string {
+		return regexp.MustCompile(`--actions '(.*)'`).FindStringSubmatch(strings.Join(run(o, p, reason).Meta.Warnings, "\n"))
+	}
+	if other := advice("out of luck"); other != nil {
+		t.Errorf("another panic got the advice %q", other)
+	}
+	actions := advice("the clock moved backward")
+	if actions == nil {
+		t.Fatal("there is no advice")
+	}
+	var err error
+	if o.Actions, err = action.Parse(actions[1]); err != nil {
+		t.Fatal(err)
+	}
+	if out := run(o, p, "the clock moved backward"); out.Results.Valid != checker.Valid {
+		t.Errorf("with %s: verdict %v, error %v", actions[0], out.Results.Valid, out.Err)
+	}
+}
+
 // wantEnd runs a node that terminates on its first request, in the way that do selects, and checks that the reported
 // reason contains want.
 func wantEnd(t *testing.T, do, want string) {

@@ -12,8 +12,8 @@ import (
 	"eddy/workload/report"
 )
 
-// Hold is a period during which a node had a value but had not yet sent the
-// message that first delivered it to a neighbour.
+// Hold is a period during which a node had a value but had not yet sent it to a
+// neighbour that first received it from this node. Messages that were lost do not end a hold.
 type Hold struct {
 	Node  string        `json:"node"`
 	Actor string        `json:"actor,omitempty"` // the sending actor; empty if the nodes recorded nothing
@@ -50,8 +50,9 @@ func (v *ValueTrace) holds(recording *claim.Recording) ([]Hold, error) {
 			continue
 		}
 		has, known := v.LearnedBy(first.Src)
-		if arrived, learned := v.LearnedBy(node); known && learned && arrived.At >= first.Received && first.Sent-has.At >= holdMin {
-			all = append(all, Hold{Node: first.Src, Actor: first.actor, To: node, From: has.At, Until: first.Sent, cause: first.cause})
+		sent := v.firstOnLink(first, has.At)
+		if arrived, learned := v.LearnedBy(node); known && learned && arrived.At >= first.Received && sent.Sent-has.At >= holdMin {
+			all = append(all, Hold{Node: first.Src, Actor: sent.actor, To: node, From: has.At, Until: sent.Sent, cause: sent.cause})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Hold) int { return cmp.Compare(b.Until-b.From, a.Until-a.From) })

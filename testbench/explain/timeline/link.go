@@ -131,15 +131,15 @@ func (l *link) claims() []claim.Claim {
 }
 
 func (l *link) inFlight(had Arrival) claim.Claim {
-	last := &l.transfers[len(l.transfers)-1]
-	text := l.delayText(had, last) + ". The message was still in flight when the run ended"
-	if len(l.reads) > 0 && last.Sent >= l.readBegan {
-		text = fmt.Sprintf("%s, and the last read of %s began at %s", l.delayText(had, last), l.node,
-			report.Seconds(l.readBegan, last.Sent))
+	t := l.firstOnLink(&l.transfers[len(l.transfers)-1], had.At)
+	text := l.delayText(had, t) + ". The message was still in flight when the run ended"
+	if len(l.reads) > 0 && t.Sent >= l.readBegan {
+		text = fmt.Sprintf("%s, and the last read of %s began at %s", l.delayText(had, t), l.node,
+			report.Seconds(l.readBegan, t.Sent))
 	}
 	return claim.Claim{
 		Mechanism: claim.Late, Detail: string(InFlight), Text: text,
-		Events: []claim.Event{l.eventOf(had), {Kind: claim.Sent, At: last.Sent, Src: l.src, Dest: l.dest}},
+		Events: []claim.Event{l.eventOf(had), {Kind: claim.Sent, At: t.Sent, Src: l.src, Dest: l.dest}},
 	}
 }
 

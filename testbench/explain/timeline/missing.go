@@ -215,6 +215,7 @@ func (m *absence) late(node string) claim.Claim {
 		}
 		had, _ := m.LearnedBy(t.Src)
 		if delay := t.Received - had.At; delay > longest {
+			t = m.firstOnLink(t, had.At)
 			longest, c.Src, c.Dest, c.Text = delay, t.Src, t.Dest, m.delayText(had, t)
 			c.Events = []claim.Event{m.eventOf(had), {Kind: claim.Sent, At: t.Sent, Src: t.Src, Dest: t.Dest}}
 		}

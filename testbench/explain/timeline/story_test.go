@@ -223,6 +223,26 @@ func TestTheActorThatHeldAValueIsNamed(t *testing.T) {
 	}
 }
 
+func TestAHoldEndsWithTheFirstMessageThatIsNotLost(t *testing.T) {
+	sends := []string{`0 send 8 n0 n1 {"type":"hello"}`, `0 send 9 n1 n0 {"type":"hello"}`,
+		`0 send 1 c1 n0 {"type":"broadcast","message":45,"msg_id":1}`, `0 recv 1 c1 n0`,
+		`0 send 2 n0 c1 {"type":"broadcast_ok","in_reply_to":1}`,
+		`400 send 3 n0 n1 {"type":"gossip","values":[45]}`, `500 send 4 n0 n1 {"type":"gossip","values":[45]}`}
+	for name, lines := range map[string][]string{
+		"both in flight": sends,
+		"overtaken":      append(sends[:len(sends):len(sends)], `510 recv 4 n0 n1`, `520 recv 3 n0 n1`),
+	} {
+		s, err := timeline.Follow(tracetest.Untraced(t, lines...), "45")
+		if err != nil {
+			t.Fatal(err)
+		}
+		var text bytes.Buffer
+		if err := s.WriteText(&text); err != nil || !strings.Contains(text.String(), "n0 held it for 400 ms before sending it to n1 at 0.400 s") {
+			t.Errorf("%s: %v: %s", name, err, text.String())
+		}
+	}
+}
+
 func TestAValueThatDiedWithItsNodeNamesTheCrash(t *testing.T) {
 	run := tracetest.Untraced(t, `0 send 0 n1 n0 {"type":"hello"}`, `0 send 1 n0 n1 {"type":"hello"}`, `0 send 2 n2 n0 {"type":"hello"}`, `0 send 3 n0 n2 {"type":"hello"}`,
 		`1 send 4 c1 n0 {"type":"broadcast","message":45,"msg_id":1}`, `1 recv 4 c1 n0`, `2 send 5 n0 c1 {"type":"broadcast_ok","in_reply_to":1}`)

@@ -490,6 +490,18 @@ func (v *ValueTrace) firstDelivery(node string) (first *Transfer) {
 	return first
 }
 
+// firstOnLink returns the first message with the value on the link of t that was not lost, from the given time on. It
+// differs from t if t was a further copy, or overtook it.
+func (v *ValueTrace) firstOnLink(t *Transfer, since time.Duration) *Transfer {
+	for i := range v.Transfers {
+		other := &v.Transfers[i]
+		if other.Src == t.Src && other.Dest == t.Dest && other.Lost == "" && since <= other.Sent && other.Sent < t.Sent {
+			t = other
+		}
+	}
+	return t
+}
+
 // awaitsReply reports whether a client's request with the value was never answered.
 func (v *ValueTrace) awaitsReply() bool { return len(v.open) > 0 }
 
