@@ -49,7 +49,7 @@ type workBound struct {
 func newWorkBound(c *Conductor, speed float64) workBound {
 	return workBound{conductor: c, detector: storm.New(storm.Config{
 		Nodes: len(c.options.Nodes()), Speed: speed, Factor: float64(max(1, c.options.MaxWork)), Remaining: c.remaining,
-		Invalid: c.alreadyInvalid, NoLatency: c.options.LatencyMs == 0,
+		Loading: c.loading, Invalid: c.alreadyInvalid, NoLatency: c.options.LatencyMs == 0,
 		Exited: func() bool { return slices.ContainsFunc(c.cluster.Nodes, (*cluster.Node).Mute) },
 		Calm:   func(since time.Duration) bool { return c.cluster.Silence.Calm(since) },
 	})}
@@ -70,6 +70,14 @@ func (c *Conductor) alreadyInvalid() bool {
 	return err == nil && r.Valid == checker.Invalid
 }
 
+// loading returns for how much longer the clients will begin operations, or 0 outside that phase.
+func (c *Conductor) loading() time.Duration {
+	if c.phase != phaseMain {
+		return 0
+	}
+	return max(0, c.main.cutoff-c.clock.Now())
+}
+
 // remaining estimates the virtual time left until the end of the run. It allows one client timeout for stuck requests.
 func (c *Conductor) remaining() time.Duration {
 	left := c.cluster.Silence.Timeout
@@ -79,7 +87,7 @@ func (c *Conductor) remaining() time.Duration {
 	case c.phase < phaseMain:
 		left += c.options.TimeLimit
 	case c.phase == phaseMain:
-		left += max(0, c.main.cutoff-c.clock.Now())
+		left += c.loading()
 	}
 	switch {
 	case c.phase == phaseRecovery:

@@ -10,7 +10,7 @@
 // While a run is exceeding its allowance, the [Detector] also examines the messages. If they are merely repetitions,
 // and their rate would use up the reserve before the end of the run, it stops the run immediately. Fewer
 // repetitions suffice if the nodes log a lot meanwhile. It also stops an expensive run whose history is already invalid,
-// and a run that executes ever more statements, at a rate that would use up their reserve.
+// and a run whose messages or statements keep growing so fast that they would use up their reserve.
 //
 // The detector sees only part of the messages in detail, so the counts in its descriptions are lower bounds.
 package storm
@@ -85,6 +85,8 @@ type Config struct {
 	Calm func(since time.Duration) bool
 	// Remaining returns the virtual time that the run is still expected to take.
 	Remaining func() time.Duration
+	// Loading returns for how much longer the clients will begin operations, or 0 if they do not now. It may be nil.
+	Loading func() time.Duration
 	// Invalid reports whether the history is invalid in a way that no later operation can repair. It may be nil.
 	Invalid func() bool
 	// Exited reports whether a node has exited or violated the protocol, which makes the run invalid. It may be nil.
@@ -138,6 +140,7 @@ type Detector struct {
 
 	writes  writes
 	profile profile
+	growth  growth
 }
 
 // New returns a detector for a run that is in its first phase.
@@ -156,7 +159,7 @@ func New(c Config) *Detector {
 // NextPhase starts a phase, which has a reserve of its own.
 func (d *Detector) NextPhase(now time.Duration) {
 	d.advance(now)
-	d.began, d.used, d.excess, d.phase, d.profile = now, work{}, work{}, size{}, profile{}
+	d.began, d.used, d.excess, d.phase, d.profile, d.growth = now, work{}, work{}, size{}, profile{}, growth{}
 }
 
 // Operation grants the allowance of an operation: enough to pass it over every link twice, with replies.
@@ -189,7 +192,7 @@ func (d *Detector) advance(now time.Duration) {
 	d.now = now
 	if d.config.Speed == 0 {
 		d.began, d.used, d.excess, d.recent, d.tally = now, work{}, work{}, work{}, nil
-		d.phase, d.run, d.checked, d.profile = size{}, size{}, 0, profile{}
+		d.phase, d.run, d.checked, d.profile, d.growth = size{}, size{}, 0, profile{}, growth{}
 		return
 	}
 	d.grant(seconds*messages, seconds*messages/10, seconds*spinsPerSecond, seconds*statementsPerSecond)
@@ -204,7 +207,7 @@ func (d *Detector) grant(plain, states, loops, executed float64) {
 		d.excess[i] -= d.config.Factor * amount
 		d.recent[i] = max(0, d.recent[i]-d.config.Factor*amount)
 	}
-	if d.recent == (work{}) {
+	if d.recent == (work{}) && d.growth.since == 0 {
 		d.tally = nil
 	}
 }
@@ -231,6 +234,7 @@ func (d *Detector) Sent(now time.Duration, m *network.Message) *Storm {
 			"the history was already invalid, and the nodes and services had sent each other %s for %s operations",
 			d.run, report.Grouped(int(d.operations)))}
 	}
+	outgrows := d.outgrows()
 	if d.tally == nil {
 		return nil
 	}
@@ -243,6 +247,8 @@ func (d *Detector) Sent(now time.Duration, m *network.Message) *Storm {
 	// A loop that guesses the old value of a key sends a different cas each time, but makes no progress either.
 	case tooMany, float64(d.tally.stuck) >= d.config.Factor*repeatsMin && d.willExhaust():
 		return d.exhausted("the nodes and services sent each other "+d.phase.String(), messages)
+	case outgrows:
+		return d.outgrown()
 	}
 	return nil
 }

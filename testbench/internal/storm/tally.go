@@ -59,6 +59,7 @@ type tally struct {
 	most      int                       // the largest number of copies of one content
 	stuck     int                       // the most consecutive rejections of a cas that found the same value in one key
 	requests  int                       // number of compared messages that are not replies
+	copies    int                       // number of those that are equal to an earlier one
 	rejected  map[rejectionKind]*rejections
 }
 
@@ -163,6 +164,7 @@ func (t *tally) add(now time.Duration, m *network.Message) {
 	c.body, c.isReply = body, isReply
 	if !isReply {
 		t.requests++
+		t.copies += min(1, c.count-1)
 	}
 	if c.count == 1 && wire.IsService(m.Dest) && storeKey != nil {
 		c.storeKey = history.Canonical(storeKey)

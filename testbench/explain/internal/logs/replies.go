@@ -310,6 +310,8 @@ func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 	case send.ok:
 		f.text += fmt.Sprintf(", although %s acknowledged it with offset %d at %s.", send.node, send.offset,
 			report.Seconds(send.replied))
+	case send.polled && send.polledAt != e.offset && slices.Contains(p.entries, entry{send.polledAt, e.message}):
+		f.text += fmt.Sprintf(", although the same reply also had it at offset %d.", send.polledAt)
 	case send.polled && send.polledAt != e.offset:
 		f.text += fmt.Sprintf(", although a poll had already returned it at offset %d.", send.polledAt)
 	default:
@@ -322,6 +324,9 @@ func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 	}
 	if holder != nil && holder.sent <= p.replied {
 		f.text += " " + holder.acknowledged() + "."
+		if send == nil && t.agreed > 0 && holder.stay.overlaps(p.stay) {
+			f.text += " That send was open at the same time as the poll."
+		}
 		// The other causes explain a missing entry, but not a wrong one.
 		f.causes = slices.DeleteFunc(t.whyMissing(holder, p), func(c claim.Claim) bool {
 			return c.Mechanism != claim.LostUpdate && c.Mechanism != claim.KeyCollision && c.Mechanism != claim.Kill

@@ -400,6 +400,20 @@ func sortsByMessage(n *node, logs map[string][][2]int) func(string, *message) {
 	}
 }
 
+// placeholder publishes an entry before it fills in the message. It is correct during the first second.
+func placeholder(n *node, logs map[string][][2]int) func(string, *message) {
+	return func(key string, m *message) {
+		offset := len(logs[key])
+		if logs[key] = append(logs[key], [2]int{offset, m.Msg}); n.now() >= time.Second {
+			logs[key][offset][1] = -1
+		}
+		n.after(80*time.Millisecond, func() {
+			logs[key][offset][1] = m.Msg
+			n.reply(m, object{"offset": offset})
+		})
+	}
+}
+
 func TestSendsAreFollowedThroughTheNodes(t *testing.T) {
 	for name, c := range map[string]struct {
 		program     program
@@ -415,6 +429,7 @@ func TestSendsAreFollowedThroughTheNodes(t *testing.T) {
 		"late append":        {memoryLog(lateAppend), 1, `must increase.* open at the same time.* offset \d*[13579] was added to .* first`, "given to two"},
 		"order, not a race":  {memoryLog(slowPrepend), 1, `must increase`, "same time"},
 		"sorted by message":  {memoryLog(sortsByMessage), 1, `must increase`, "same time"},
+		"placeholder":        {memoryLog(placeholder), 1, `no client had sent .* open at the same time as the poll`, "given to two"},
 		"shift, not a race":  {memoryLog(slowShift), 1, `although n0 acknowledged it with offset`, "same time"},
 	} {
 		t.Run(name, func(t *testing.T) {

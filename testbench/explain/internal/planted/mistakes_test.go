@@ -167,7 +167,7 @@ func TestCommonMistakesAreNamed(t *testing.T) {
 			`overwrote .* had read .* Unlike a cas`},
 		"constant offset":   {scenario{workload: "kafka", program: constantOffsets, nodes: 1}, `All \d+ acknowledged sends of the run got that offset\.$`},
 		"offsets in memory": {scenario{workload: "kafka", program: ownOffsets, nodes: 2}, `kept both, but the send still got offset`},
-		"forwarded twice":   {scenario{workload: "kafka", program: forwardingLog(2), nodes: 2}, `already returned it .* received that message from n1 at [\d.]+ s, and again at`},
+		"forwarded twice":   {scenario{workload: "kafka", program: forwardingLog(2), nodes: 2}, `the same reply also had it .* received that message from n1 at [\d.]+ s, and again at`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, texts := range c.failures(t, 2) {

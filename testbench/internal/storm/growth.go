@@ -1,0 +1,110 @@
+package storm
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"eddy/workload/report"
+)
+
+// The messages of a phase are growing if each quarter of its time had growthFactor times as many as the one before.
+// The second quarter must also have had 1/steepestGrowth of the last one's, which rules out a few separate bursts.
+const (
+	growthFactor   = 1.25
+	steepestGrowth = 8
+	markEvery      = 50 * time.Millisecond
+
+	// growthFrom is the fraction of the reserve from which growth is extrapolated. The run then continues until its
+	// messages have doubled, to confirm the growth and to find out what they are.
+	growthFrom = 1.0 / 3
+
+	copiesShownMin = 5 // fewer copies of a message are not worth mentioning
+)
+
+// growth follows the number of messages in a phase over time.
+type growth struct {
+	marks    []mark
+	since    float64    // the number of messages when the growth first threatened the reserve; 0 if it does not now
+	quarters [4]float64 // messages per second in each quarter of the phase, as of the last mark
+}
+
+// mark holds the number of messages that the phase had before a time.
+type mark struct {
+	at       time.Duration
+	messages float64
+}
+
+// before returns the number of messages before a time. It interpolates between marks.
+func (g *growth) before(t time.Duration) float64 {
+	i, exact := slices.BinarySearchFunc(g.marks, t, func(m mark, t time.Duration) int { return cmp.Compare(m.at, t) })
+	if exact || i == 0 {
+		return g.marks[i].messages
+	}
+	a, b := g.marks[i-1], g.marks[i]
+	return a.messages + (b.messages-a.messages)*min(1, float64(t-a.at)/float64(markEvery))
+}
+
+// outgrows reports whether the messages have kept growing so fast that they will use up the reserve before the
+// operations end. It is called for every message.
+func (d *Detector) outgrows() bool {
+	g, used := &d.growth, d.used[messages]
+	if d.config.Loading == nil || len(g.marks) > 0 && d.now < g.marks[len(g.marks)-1].at+markEvery {
+		return false
+	}
+	g.marks = append(g.marks, mark{d.now, used})
+	if used < growthFrom*d.reserve[messages] || d.expectedExcess() <= d.reserve[messages] {
+		g.since = 0
+		return false
+	}
+	if g.since = cmp.Or(g.since, used); d.tally == nil {
+		d.tally = newTally(d.now, &d.writes)
+	}
+	return used >= 2*g.since && d.tally.sent > 0
+}
+
+// expectedExcess returns by how many messages the phase will have exceeded its allowance when the operations end, if
+// their rate keeps rising linearly. It returns 0 if the rate has not been rising, or if a fault may explain the rise.
+func (d *Detector) expectedExcess() float64 {
+	g, left, quarter := &d.growth, d.config.Loading().Seconds(), (d.now-d.began)/4
+	if left <= 0 || quarter < markEvery || d.config.Calm != nil && !d.config.Calm(d.began) {
+		return 0
+	}
+	q := &g.quarters
+	for i := range q {
+		from := d.began + time.Duration(i)*quarter
+		if q[i] = (g.before(from+quarter) - g.before(from)) / quarter.Seconds(); i > 0 && q[i] < growthFactor*q[i-1] {
+			return 0
+		}
+	}
+	if steepestGrowth*q[1] < q[3] {
+		return 0
+	}
+	slope := min(q[2]-q[1], q[3]-q[2]) / quarter.Seconds()
+	allowed := (d.used[messages] - d.excess[messages]) / (d.now - d.began).Seconds()
+	return d.excess[messages] + (q[3]-allowed)*left + slope*left*left/2
+}
+
+// outgrown describes a phase for which outgrows has returned true.
+func (d *Detector) outgrown() *Storm {
+	t, q := d.tally, &d.growth.quarters
+	s := d.exhausted("the nodes and services sent each other "+d.phase.String(), messages)
+	s.Text += fmt.Sprintf(". The total rate had kept rising, from about %s messages per second in the first quarter of the phase to %s in the last",
+		report.Grouped(int(q[0])), report.Grouped(int(q[3])))
+	if c := t.mostCopied(); c != nil && c.count >= copiesShownMin && 2*t.copies > t.requests {
+		s.Text += fmt.Sprintf(". Most requests since %s were copies of earlier ones: %s", report.Seconds(t.since), t.describe(c))
+		s.Node, s.Summary = c.node(), fmt.Sprintf("%s kept sending the same %s to %s", c.src, c.name(), c.dest)
+	}
+	return s
+}
+
+// mostCopied returns the request that has the most copies, or nil if there is none.
+func (t *tally) mostCopied() *content {
+	requests := slices.DeleteFunc(slices.Collect(maps.Values(t.contents)), func(c *content) bool { return c.isReply })
+	if len(requests) == 0 {
+		return nil
+	}
+	return slices.MaxFunc(requests, func(a, b *content) int { return cmp.Or(a.count-b.count, b.order-a.order) })
+}

@@ -1,0 +1,40 @@
+package storm
+
+import (
+	"regexp"
+	"testing"
+	"time"
+)
+
+func TestGrowingTrafficIsStoppedOnlyIfItCannotFinish(t *testing.T) {
+	const length, tick = 20 * time.Second, 100 * time.Millisecond
+	for _, c := range []struct {
+		name   string
+		faulty bool
+		values func(ticks int) int // the number of messages in a tick, each with another value
+		want   string
+	}{
+		{"resends", false, func(ticks int) int { return 60 * ticks }, `^the nodes and services sent each other at least 1\d\d,\d{3} messages .*` +
+			` rising, from about [\d,]+ messages per second .* were copies of earlier ones: n0 sent the same copy to n1 at least 2\d times`},
+		{"resends during a fault", true, func(ticks int) int { return 60 * ticks }, ""},
+		{"slow growth", false, func(ticks int) int { return 40 * ticks }, ""},
+		{"a steady flood after a slow start", false, func(ticks int) int { return 400 * min(ticks, 10) }, ""},
+		{"bursts", false, func(ticks int) int { return ticks/5 + 500*ticks*(1-min(1, ticks%30)) }, ""},
+	} {
+		var now time.Duration
+		d := New(Config{Nodes: 11, Speed: 1, Factor: 1, Calm: func(time.Duration) bool { return !c.faulty },
+			Remaining: func() time.Duration { return length - now }, Loading: func() time.Duration { return length - now }})
+		d.reserve[messages] = 60_000 // A smaller reserve keeps the test quick.
+		text := ""
+		for ; now < length/2 && text == ""; now += tick {
+			for value := 0; value < c.values(int(now/tick)) && text == ""; value++ {
+				if s := d.Sent(now, message(0, 1, `{"type":"copy","value":%d}`, value)); s != nil {
+					text = s.Text
+				}
+			}
+		}
+		if (text == "") != (c.want == "") || !regexp.MustCompile(c.want).MatchString(text) {
+			t.Errorf("%s: %q", c.name, text)
+		}
+	}
+}
