@@ -271,6 +271,6 @@ func malformedReply(f string, m *workload.MalformedError) cluster.Finding {
 		}
 		kind += ";"
 	}
-	return cluster.Finding{Kind: cluster.KindMalformedReply, About: kind, Line: m.Body, Warning: true, Ignored: true, Expected: m.Want.String(),
+	return cluster.Finding{Kind: cluster.KindMalformedReply, About: kind, Line: m.Body, Warning: true, Expected: m.Want.String(),
 		What: fmt.Sprintf("sent a malformed reply to %s, so the outcome is unknown: %s", f, strings.Join(m.Faults, "; "))}
 }

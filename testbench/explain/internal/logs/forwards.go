@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -39,6 +40,7 @@ type handover struct {
 	// answered is set if the sender may have had a reply when it acknowledged the send. Any message counts that a node
 	// sent after the handover had arrived.
 	answered bool
+	offset   string // the offset in the other node's reply to that message; empty if there was none
 }
 
 // handoverOf returns the handover of a send, or nil if none is recognised.
@@ -73,7 +75,9 @@ func (t *traffic) handoverOf(send *request) *handover {
 		case arrived && m.Dest == send.stay.node:
 			answers[m.ID] = true
 			if m.Src == h.node && msgID != "" && string(jsontext.Field(m.Body, "in_reply_to")) == msgID {
-				h.until = min(h.until, t.position)
+				if t.position < h.until {
+					h.until, h.offset = t.position, string(jsontext.Field(m.Body, "offset"))
+				}
 			}
 		}
 		return m.At-delayMax <= send.replied && (h == nil || t.position < send.stay.until)
@@ -143,6 +147,20 @@ func (t *traffic) notAwaited(send *request) string {
 	}
 	return fmt.Sprintf(" %s passed message %s to %s at %s, and acknowledged it before any reply to that could have arrived.",
 		send.node, send.message, h.node, report.Seconds(h.at, send.replied))
+}
+
+// replacedOffset returns a sentence if a node forwarded a send, got an offset in reply, and acknowledged the send with a
+// different one. A difference of one may be a convention between the nodes, so it then returns "", as in all other cases.
+func (t *traffic) replacedOffset(send *request) string {
+	h := t.handoverOf(send)
+	if h == nil || h.copied || !h.answered || send.forwarded || h.until > send.stay.until {
+		return ""
+	}
+	offset, err := strconv.ParseInt(h.offset, 10, 64)
+	if err != nil || send.offset-1 <= offset && offset <= send.offset+1 {
+		return ""
+	}
+	return fmt.Sprintf(" %s had forwarded message %s to %s, which answered with offset %d.", send.node, send.message, h.node, offset)
 }
 
 // uncoordinated describes how two sends with wrong offsets passed through the nodes.

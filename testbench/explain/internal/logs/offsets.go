@@ -38,6 +38,10 @@ func (t *traffic) wrongOffset(first, second *request) *finding {
 		}
 		return f
 	}
+	if replaced := t.replacedOffset(first) + t.replacedOffset(second); replaced != "" {
+		f.text, f.evident = f.text+replaced, true
+		return f
+	}
 	accesses := t.accessesOf(first, second)
 	if shown := lastOfEach(t.leadingTo(accesses, first, second), first, second); len(shown) > 0 {
 		f.text += " While these sends were open, " + describeAccesses(shown) + "."

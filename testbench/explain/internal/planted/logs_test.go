@@ -319,6 +319,19 @@ func racyLeader(n *node, logs map[string][][2]int) func(string, *message) {
 	}
 }
 
+// deafFollower forwards a send to n0 and waits for the reply, but ignores its offset.
+func deafFollower(n *node, logs map[string][][2]int) func(string, *message) {
+	return func(key string, m *message) {
+		if n.id != "n0" {
+			n.call("n0", object{"type": "append", "key": key, "msg": m.Msg}, func(*message) { n.reply(m, object{"offset": -2}) })
+			return
+		}
+		offset := len(logs[key])
+		logs[key] = append(logs[key], [2]int{offset, m.Msg})
+		n.after(80*time.Millisecond, func() { n.reply(m, object{"offset": offset}) })
+	}
+}
+
 // hastyFollower forwards a send to n0, and does not wait for its offset.
 func hastyFollower(n *node, logs map[string][][2]int) func(string, *message) {
 	return func(key string, m *message) {
@@ -430,6 +443,7 @@ func TestSendsAreFollowedThroughTheNodes(t *testing.T) {
 		"order, not a race":  {memoryLog(slowPrepend), 1, `must increase`, "same time"},
 		"sorted by message":  {memoryLog(sortsByMessage), 1, `must increase`, "same time"},
 		"placeholder":        {memoryLog(placeholder), 1, `no client had sent .* open at the same time as the poll`, "given to two"},
+		"offset replaced":    {memoryLog(deafFollower), 2, `n1 had forwarded message \d+ to n0, which answered with offset \d`, "same time"},
 		"shift, not a race":  {memoryLog(slowShift), 1, `although n0 acknowledged it with offset`, "same time"},
 	} {
 		t.Run(name, func(t *testing.T) {
