@@ -229,7 +229,7 @@ func (r *Run) stormWarning(o *Options) string {
 	if s.example != "" {
 		text += " The repeated message is " + s.example + "."
 		if o.LatencyMs == 0 && s.instant {
-			text += " With --latency 0, an exchange of messages takes no virtual time; --latency 10 slows it down."
+			text += " If each copy is sent in response to another message, --latency 10 slows the exchange down; at latency 0 it takes no virtual time."
 		} else if o.LatencyMs == 0 {
 			text += " If a timer sends it, check the timer's interval."
 		}
