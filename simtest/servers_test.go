@@ -43,6 +43,9 @@ func TestRealServersStayLinearizable(t *testing.T) {
 						return err
 					},
 				}
+				if fault == "kill" || fault == "process" {
+					c.Rate = 40 // The cluster is often without a leader, and at the default rate no cas may succeed.
+				}
 				if fault == "process" {
 					c.Faults, c.Options = []string{"kill"}, func(o *testbench.Options) { o.KillProcess = true }
 				}
