@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-func TestGrowingTrafficIsStoppedOnlyIfItCannotFinish(t *testing.T) {
+// The test covers only the first half of each run, because later some of them reach the bound itself.
+func TestOnlyFastSteadyGrowthIsStoppedEarly(t *testing.T) {
 	const length, tick = 20 * time.Second, 100 * time.Millisecond
 	for _, c := range []struct {
 		name   string

@@ -150,7 +150,7 @@ func (t *traffic) notAwaited(send *request) string {
 }
 
 // replacedOffset returns a sentence if a node forwarded a send, got an offset in reply, and acknowledged the send with a
-// different one. A difference of one may be a convention between the nodes, so it then returns "", as in all other cases.
+// different one. Otherwise it returns "". It ignores a difference of one, which may be a convention between the nodes.
 func (t *traffic) replacedOffset(send *request) string {
 	h := t.handoverOf(send)
 	if h == nil || h.copied || !h.answered || send.forwarded || h.until > send.stay.until {

@@ -379,7 +379,7 @@ func slowShift(n *node, logs map[string][][2]int) func(string, *message) {
 	}
 }
 
-// lateAppend takes an offset at once, but appends every other entry only after a delay.
+// lateAppend assigns an offset immediately, but delays appending the entry if that offset is even.
 func lateAppend(n *node, logs map[string][][2]int) func(string, *message) {
 	next := map[string]int{}
 	return func(key string, m *message) {
