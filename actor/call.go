@@ -52,6 +52,7 @@ const maxIdleCallers = 64
 type caller struct {
 	sys      *System
 	outcomes chan *signal  // has capacity 1; nil is sent only to wake the caller
+	turn     chan struct{} // holds a token while a goroutine may have taken an outcome out in order to compare it
 	expired  chan struct{} // holds a token once the caller must give up; it is not reused then
 	seq      uint32        // sequence number of the current call; stored in its request's gen field
 
@@ -64,7 +65,9 @@ type caller struct {
 }
 
 func newCaller(s *System) *caller {
-	return &caller{sys: s, outcomes: make(chan *signal, 1), expired: make(chan struct{}, 1)}
+	return &caller{
+		sys: s, outcomes: make(chan *signal, 1), turn: make(chan struct{}, 1), expired: make(chan struct{}, 1),
+	}
 }
 
 // begin makes c the requester of a new request to l.
@@ -110,28 +113,41 @@ func (c *caller) deliver(sig *signal) {
 
 // receive stores an outcome. If the channel is full, it keeps the outcome that belongs to the later call. Of two
 // outcomes of the same call, it keeps the one that arrived first.
+//
+// To compare two outcomes, receive takes one out of the channel. A failure therefore always waits for its turn, or it
+// could overtake a reply that is out of the channel. A reply waits only if the channel is full, because it is a true
+// outcome even if it overtakes a failure.
 func (c *caller) receive(sig *signal) {
-	for {
-		select {
-		case c.outcomes <- sig:
-			return
-		default:
-		}
-		select {
-		case other := <-c.outcomes:
-			if other != nil && (sig == nil || int32(other.request.gen-sig.request.gen) >= 0) {
-				sig = other
-			}
-		default:
+	if _, failed := sig.action.(*requestFailure); !failed && c.offer(sig) {
+		return
+	}
+	c.turn <- struct{}{}
+	for !c.offer(sig) {
+		if other := c.poll(); other != nil && int32(other.request.gen-sig.request.gen) >= 0 {
+			sig = other
 		}
 	}
+	<-c.turn
 }
+
+// offer puts sig into the channel and reports true, unless the channel is full.
+func (c *caller) offer(sig *signal) bool {
+	select {
+	case c.outcomes <- sig:
+		return true
+	default:
+		return false
+	}
+}
+
+// wake makes the caller check whether it must give up. If the channel is full, its content wakes the caller.
+func (c *caller) wake() { c.offer(nil) }
 
 // expire makes the caller give up. Any goroutine may call it.
 func (c *caller) expire() {
 	select {
 	case c.expired <- struct{}{}:
-		c.receive(nil)
+		c.wake()
 	default:
 	}
 }
@@ -158,10 +174,23 @@ func (c *caller) wakeUps() <-chan *signal {
 // isCurrent reports whether sig is the outcome of the current call.
 func (c *caller) isCurrent(sig *signal) bool { return sig != nil && sig.request.gen == c.seq }
 
-// poll returns the outcome of the call, or nil if there is none yet. It is for executors that have a single goroutine.
+// poll takes the content out of the channel. It returns nil if there is no outcome.
 func (c *caller) poll() *signal {
-	if len(c.outcomes) == 0 {
+	select {
+	case sig := <-c.outcomes:
+		return sig
+	default:
 		return nil
 	}
-	return <-c.outcomes
+}
+
+// lastChance is called when the call has expired. It returns the call's outcome if that has arrived, and otherwise nil.
+func (c *caller) lastChance() *signal {
+	c.turn <- struct{}{}
+	sig := c.poll()
+	<-c.turn
+	if !c.isCurrent(sig) {
+		return nil
+	}
+	return sig
 }

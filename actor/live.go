@@ -73,12 +73,12 @@ func (l *live) beginCall(ctx context.Context, s *System, timeout time.Duration) 
 }
 
 func (*live) await(c *caller) *signal {
-	for !c.hasGivenUp() || len(c.outcomes) > 0 {
+	for !c.hasGivenUp() {
 		if sig := <-c.outcomes; c.isCurrent(sig) {
 			return sig
 		}
 	}
-	return nil
+	return c.lastChance()
 }
 
 // endCall keeps the caller for reuse, unless it has expired or is about to.
@@ -100,7 +100,7 @@ func newLiveCaller(s *System) *caller {
 	c.alarm = callAlarm{rang: newCounter(), ringsAt: never}
 	c.alarm.timer = time.AfterFunc(never, func() {
 		c.alarm.rang.increment()
-		c.receive(nil)
+		c.wake()
 	})
 	c.unregister = context.AfterFunc(s.extras.lifetime, func() {
 		c.expire()
