@@ -80,6 +80,9 @@ var edits = []edit{
 	{"slices/sort.go", "\tpdqsortOrdered(x, 0, n, ", "\thostComputes(n / 2)\n\tpdqsortOrdered(x, 0, n, "},
 	// A goroutine that polls with Gosched lets time advance.
 	{"runtime/proc.go", "func Gosched() {\n", "func Gosched() {\n\tif hostPolls(sys.GetCallerPC()) {\n\t\treturn\n\t}\n"},
+	// A handler's goroutine starts with enough stack to decode and encode JSON. Growing each stack in steps would take
+	// about a sixth of a typical node's time. See also environment.
+	{"runtime/stack.go", "var startingStackSize uint32 = fixedStack", "var startingStackSize uint32 = max(fixedStack, 8<<10)"},
 	// The race detector does not change the order of goroutines.
 	{"runtime/proc.go", "const randomizeScheduler = raceenabled", "const randomizeScheduler = false"},
 	{"sync/pool.go", "if runtime_randn(4) == 0 {", "if false && runtime_randn(4) == 0 {"},

@@ -62,8 +62,12 @@ type process struct {
 // environment returns a program's environment, which is the same on every machine. GOMAXPROCS and asyncpreemptoff
 // ensure that only the seed determines the order of goroutines. Memory profiling is disabled because it draws
 // random numbers depending on how many bytes the program has allocated, which would change all later draws.
+//
+// Stacks keep the starting size that the overlay sets, and never shrink. Moving the stack of a goroutine that waits for
+// a mutex can visit all other waiters, so shrinking would take quadratic time when a storm piles up handlers.
 func environment(dir string) []string {
-	return []string{"GOMAXPROCS=1", "GODEBUG=asyncpreemptoff=1,netdns=go,memprofilerate=0", "HOME=" + dir, "TMPDIR=" + dir + "/tmp", "PATH=/usr/local/bin:/usr/bin:/bin", "TZ=UTC"}
+	const debug = "GODEBUG=asyncpreemptoff=1,netdns=go,memprofilerate=0,adaptivestackstart=0,gcshrinkstackoff=1"
+	return []string{"GOMAXPROCS=1", debug, "HOME=" + dir, "TMPDIR=" + dir + "/tmp", "PATH=/usr/local/bin:/usr/bin:/bin", "TZ=UTC"}
 }
 
 // Start implements [guest.Home]. The new process blocks until the first step sends it its seed.

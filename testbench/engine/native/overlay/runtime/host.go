@@ -75,15 +75,17 @@ func time_now() (sec int64, nsec int32, mono int64) {
 }
 
 // write is the function that the runtime itself uses to print panics, fatal errors and println output. It flushes
-// immediately, because the process may exit right afterwards.
+// immediately, because the process may exit right afterwards. The final dump of all stacks is flushed only at its end,
+// since it consists of dozens of writes for each goroutine.
 //
 //go:nowritebarrierrec
 func write(fd uintptr, p unsafe.Pointer, n int32) int32 {
 	if fd != 1 && fd != 2 {
 		return write1(fd, p, n)
 	}
-	hostSend(byte(fd), p, n)
-	hostFlush()
+	if hostSend(byte(fd), p, n); hostGrant.now >= 0 {
+		hostFlush()
+	}
 	return n
 }
 
@@ -180,6 +182,7 @@ func hostResume() {
 	hostReceive(unsafe.Pointer(grant), unsafe.Sizeof(*grant))
 	if grant.now < 0 { // The run is over, and the simulator has requested the goroutines' stacks.
 		tracebackothers(getg())
+		hostFlush()
 		exit(0)
 	}
 	faketime, hostAhead = max(faketime, grant.now), grant.ahead
