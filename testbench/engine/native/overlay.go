@@ -34,6 +34,8 @@ var edits = []edit{
 	{"runtime/rand.go", "\tmp := getg().m\n\tc := &mp.chacha8\n", "\tmp := getg().m\n\tc := &hostDrawer().chacha8\n"},
 	{"runtime/rand.go", "func cheaprand() uint32 {\n\tmp := getg().m\n", "func cheaprand() uint32 {\n\tmp := hostDrawer()\n"},
 	{"runtime/lock_spinbit.go", "cheaprandn(" + everywhere, "hostThreadDraw("},
+	// How often the runtime misses its cache of frame sizes depends on the binary's layout and on the growth of stacks.
+	{"runtime/symtab.go", "ci := cheaprandn(", "ci := hostThreadDraw("},
 	{"runtime/rand.go", "\tmp.CHEAPRAND = rand()\n", "\tmp.CHEAPRAND = rand()\n\thostBeginDraws(mp)\n"},
 	{"runtime/proc.go", "\tmp.nextp.set(pp)\n\tnotewakeup(&mp.park)\n\tstopm()\n", "\tmp.nextp.set(pp)\n\thostHandOff(mp)\n"},
 	{"runtime/proc.go", "\texithook.Run(code)\n", "\texithook.Run(code)\n\thostFlush()\n"},

@@ -38,8 +38,8 @@ func hostDrawer() *m {
 	return &hostDraws
 }
 
-// hostThreadDraw returns a number less than n for a thread that is waiting for a lock held by another thread. How
-// often threads wait depends on the machine, so this must not affect later random numbers.
+// hostThreadDraw returns a number less than n without affecting later random numbers. It is for choices that the program
+// cannot observe and whose number depends on the machine, such as those of a thread that waits for another one's lock.
 //
 //go:nosplit
 func hostThreadDraw(n uint32) uint32 { return uint32(cputicks()) % n }
