@@ -40,7 +40,8 @@ func OfSimulated(open func() (*trace.Run, error), again Again, out *testbench.Ou
 	run, _ := open() // Even without the files, the results and the history are available.
 	d := diagnose(run, again, out)
 	cause := d.cause()
-	out.Meta.Cause = capitalized(d.withIncidents(cause, d.withUnreadWrite(cause, d.text(cause)))) + d.faultRemark(cause)
+	text := d.withInputs(cause, d.withUnreadWrite(cause, d.text(cause)))
+	out.Meta.Cause = capitalized(d.withIncidents(cause, text)) + d.faultRemark(cause)
 	if cause != nil && cause.Request != "" {
 		return cause.Request
 	}

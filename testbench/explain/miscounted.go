@@ -10,8 +10,6 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/testbench"
 	"eddy/testbench/explain/internal/claim"
-	"eddy/testbench/explain/internal/payload"
-	"eddy/testbench/explain/stores"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 	"eddy/workload/history"
@@ -145,10 +143,6 @@ func (c *miscount) repeated(times int64) claim.Claim {
 			report.Seconds(wrong.at))
 		return found
 	}
-	if reads := c.repeatedReads(times); reads != "" {
-		found.Text += reads
-		return found
-	}
 	until := c.Symptom.At
 	if own := slices.IndexFunc(c.seen.shown, func(s sighting) bool {
 		return s.times > 1 &&
@@ -167,30 +161,6 @@ func (c *miscount) repeated(times int64) claim.Claim {
 			{Kind: claim.Delivered, At: b.at, Src: b.src, Dest: b.dest}}
 	}
 	return found
-}
-
-// repeatedReads returns a sentence if the wrong sum is the given multiple of a value that was read that often from one
-// key during the wrong read. Otherwise it returns "".
-func (c *miscount) repeatedReads(times int64) (text string) {
-	if len(c.requests) == 0 {
-		return ""
-	}
-	x, readers := &c.requests[0], make(map[[3]string][]string) // keyed by store, key and value
-	err := stores.ReplayUntil(c.Run, x.replied, func(a *stores.Access) {
-		value, ok := payload.Amount(a.Value)
-		if !ok || a.Type != "read" || a.At < x.sent || value.Mul(value, big.NewInt(times)).Cmp(c.Symptom.Sum.Got) != 0 {
-			return
-		}
-		same := [3]string{a.Store, a.Key, a.Value}
-		if readers[same] = append(readers[same], a.Node); int64(len(readers[same])) >= times {
-			text = fmt.Sprintf(". The sum is %d times the %s in key %s of %s, which %s read during the wrong read", times,
-				report.Clip(a.Value), report.Clip(a.Key), a.Store, listed(slices.Compact(slices.Sorted(slices.Values(readers[same])))))
-		}
-	})
-	if err != nil {
-		c.warn(err)
-	}
-	return text
 }
 
 // lostReply returns a clause stating that the reply to d was lost, or "" if it

@@ -3,6 +3,7 @@ package planted
 import (
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -127,6 +128,54 @@ func TestSimpleFactsAreStated(t *testing.T) {
 		}
 		if texts, _, _ := s.explanations(t, o); !strings.Contains(texts[0], c.want) || !strings.Contains(texts[1], c.want) {
 			t.Errorf("%q is missing from:\n%s\n%s", c.want, texts[0], texts[1])
+		}
+	}
+}
+
+// collecting returns a counter in which each node stores its own total. For a read, it asks the given nodes for their
+// stored totals, and returns what result makes of their sum.
+func collecting(asked []string, result func(sum int64) int64) program {
+	return func(n *node) func(*message) {
+		var own int64
+		n.every(100*time.Millisecond, func() { n.write(n.id, own, nil, func() {}) })
+		return func(m *message) {
+			switch m.Type {
+			case "add":
+				own += m.Delta
+				n.reply(m, object{})
+			case "total":
+				n.read(n.id, func(r *message) { n.reply(m, object{"value": decode[int64](r.Value)}) })
+			case "read":
+				sum, left := int64(0), len(asked)
+				for _, peer := range asked {
+					n.call(peer, object{"type": "total"}, func(r *message) {
+						sum += decode[int64](r.Value)
+						if left--; left == 0 {
+							n.reply(m, object{"value": result(sum)})
+						}
+					})
+				}
+			}
+		}
+	}
+}
+
+func TestNumbersThatAWrongReadCollectedAreListed(t *testing.T) {
+	from := func(node string) string {
+		return fmt.Sprintf(`\d+ from %s \(which had just read that from key "%[1]s" of [a-z]+-kv\)`, node)
+	}
+	for _, c := range []struct {
+		program program
+		want    string
+	}{
+		{collecting([]string{"n1", "n1"}, func(sum int64) int64 { return sum }),
+			"received " + from("n1") + " and " + from("n1") + `\. These add up to its result\.`},
+		{collecting([]string{"n0", "n1"}, func(int64) int64 { return 0 }),
+			"received " + from(`n\d`) + " and " + from(`n\d`) + `\. A result of \d+ would have been right\.`},
+	} {
+		s := scenario{workload: "g-counter", program: c.program, nodes: 2}
+		if texts, _, _ := s.explanations(t, s.options(1)); !regexp.MustCompile(c.want).MatchString(texts[0]) {
+			t.Errorf("%s does not match: %s", c.want, texts[0])
 		}
 	}
 }
