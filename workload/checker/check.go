@@ -110,7 +110,11 @@ func (c *Checker) Results(workload string, h history.History, options Options) (
 // markStopped marks the results as those of a run that the test bench stopped. If the run was unfinished, it discards
 // every verdict that later operations could have changed.
 func (c *Checker) markStopped(r *Results, options Options) {
+	reason := options.Stopped
 	if options.Unfinished {
+		if w, ok := r.Workload.(surplusReporter); ok && w.Surplus() != "" {
+			reason += ". " + w.Surplus()
+		}
 		r.Stats.Valid, r.Availability.Valid = Unknown, Unknown
 		if r.Workload.Verdict() != Invalid || !c.Lasting && !c.ChecksUnfinished {
 			r.Workload = &Unparsed{Valid: Unknown, JSON: json.RawMessage(`{"valid?":"unknown"}`)}
@@ -118,8 +122,12 @@ func (c *Checker) markStopped(r *Results, options Options) {
 		}
 		r.Valid = Merge(r.Workload.Verdict(), VerdictOf(len(r.Problems) == 0))
 	}
-	r.Valid, r.Stopped, r.Unjudged = Merge(r.Valid, Unknown), true, options.Stopped
+	r.Valid, r.Stopped, r.Unjudged = Merge(r.Valid, Unknown), true, reason
 }
+
+// surplusReporter is implemented by results that can report data which the nodes made up or multiplied. Later operations
+// cannot undo that observation, and such data may be why a run did too much work.
+type surplusReporter interface{ Surplus() string }
 
 // figures computes the metrics that all workloads share: statistics, availability, latencies and message counts.
 func (c *Checker) figures(h history.History, pairs history.Pairing, options Options) Results {

@@ -3,6 +3,7 @@ package set
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 
 	"eddy/workload/checker"
@@ -86,6 +87,22 @@ func (s *Results) Warnings(loc report.Locator) []string {
 		all = append(all, s.repeatedText())
 	}
 	return all
+}
+
+// Surplus describes the values that reads returned although no client had added them, or returned more than once, for
+// the report of a run that was stopped. The text has no final full stop, and is empty if there are no such values.
+func (s *Results) Surplus() string {
+	var all []string
+	if u := s.Unknown; u != nil {
+		all = append(all, fmt.Sprintf("Reads had returned %s that no client had added, such as %s",
+			report.Plural(u.Count, "value", "values"), report.Clip(string(u.Some[0]))))
+	}
+	if len(s.Repeated) > 0 {
+		most := slices.MaxFunc(s.Repeated, func(a, b checker.Multiplicity) int { return a.Times - b.Times })
+		all = append(all, fmt.Sprintf("One read had returned %s copies of the value %s", report.Grouped(most.Times),
+			report.Clip(string(most.Value))))
+	}
+	return strings.Join(all, ". ")
 }
 
 func (s *Results) repeatedText() string {

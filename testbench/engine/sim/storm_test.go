@@ -156,6 +156,13 @@ func TestStoppedRunIsInvalidOnlyIfItsHistoryAlreadyIs(t *testing.T) {
 	}
 }
 
+func TestStoppedRunNamesValuesThatNoClientAdded(t *testing.T) {
+	replies := map[string]string{"read": `,"messages":[-7,-7,-7,-8]`}
+	out := runScripted("broadcast", nil, chatter(func(m *received) string { return replies[m.Body.Type] }))
+	expectStopped(t, &out, checker.Unknown,
+		`Reads had returned 2 values that no client had added, such as -7\. One read had returned 3 copies of the value -7`)
+}
+
 func TestEndlessTimersAreStopped(t *testing.T) {
 	out := runScripted("echo", nil, func(n *scripted, _ *received) {
 		var spin func()

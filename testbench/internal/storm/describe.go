@@ -179,3 +179,18 @@ func (t *tally) rejectionsBeside(f *flow, r *rejections) string {
 	}
 	return fmt.Sprintf(". %s rejected at least %s of those with %s%s", r.dest, report.Grouped(r.total), r.err, r.details(""))
 }
+
+// updatesBeside returns a sentence, preceded by a full stop, if f consists of reads of a store that has acknowledged at
+// least half as many updates of the same node. The node is then not merely polling. Otherwise it returns "".
+func (t *tally) updatesBeside(f *flow) string {
+	if f.typ != "read" || !wire.IsService(f.dest) {
+		return ""
+	}
+	for _, typ := range []string{"cas", "write"} {
+		if acks := t.flows[flowKey{f.dest, f.src, typ + "_ok"}]; acks != nil && 2*acks.count >= f.count {
+			return fmt.Sprintf(". It also sent %s at least %s %s requests that succeeded, while the clients began about %s",
+				f.dest, report.Grouped(acks.count), typ, report.Plural(t.operations, "operation", "operations"))
+		}
+	}
+	return ""
+}

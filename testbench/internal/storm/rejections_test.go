@@ -113,3 +113,25 @@ func TestCASThatGuessesIsStoppedBeforeTheBound(t *testing.T) {
 		t.Errorf("stopped after %d rounds", rounds)
 	}
 }
+
+func TestSuccessfulUpdatesAreNamedBesideTheReads(t *testing.T) {
+	for _, every := range []int{1, 10} {
+		s := stormOf(t, func(_ *Detector, i int) []string {
+			round := []string{
+				fmt.Sprintf(`n0 lin-kv {"type":"read","key":%d,"msg_id":1}`, i),
+				`lin-kv n0 {"type":"read_ok","value":1,"in_reply_to":1}`,
+				fmt.Sprintf(`n0 lin-kv {"type":"read","key":"k%d","msg_id":2}`, i),
+				`lin-kv n0 {"type":"read_ok","value":1,"in_reply_to":2}`,
+			}
+			for j := 0; j < 2 && i%every == 0 && i > 1000; j++ {
+				round = append(round, fmt.Sprintf(`n0 lin-kv {"type":"cas","key":%d,"from":%d,"to":2,"msg_id":3}`, i, j),
+					`lin-kv n0 {"type":"cas_ok","in_reply_to":3}`)
+			}
+			return round
+		})
+		expectText(t, s, "of type read to lin-kv")
+		if strings.Contains(s.Text, "cas requests that succeeded") != (every == 1) {
+			t.Errorf("with updates in one of %d rounds: %s", every, s.Text)
+		}
+	}
+}

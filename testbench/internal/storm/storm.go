@@ -333,6 +333,8 @@ func (d *Detector) exhausted(what string, measure int) *Storm {
 		}
 		if r := d.tally.mostRejected(top.node(), top.count); r != nil {
 			s.Text += d.tally.rejectionsBeside(top, r)
+		} else {
+			s.Text += d.tally.updatesBeside(top)
 		}
 	}
 	return s
