@@ -8,6 +8,7 @@ import (
 	"crypto/rand"
 	"crypto/x509"
 	"encoding/hex"
+	"fmt"
 	"math/big"
 	"os"
 	"path/filepath"
@@ -524,6 +525,36 @@ func main() {
 `)
 	if out := run(options("echo"), p); out.Err != nil || out.Results.Valid != checker.Valid {
 		t.Errorf("err %v, failure %q, problems %v", out.Err, sim.Failure(&out), out.Results.Problems)
+	}
+}
+
+// The runtime walks a stack when it grows. How much work that takes depends on the binary, so it must not change the
+// random choices that the program sees.
+func TestWalkingAStackDoesNotChangeTheChoicesOfSelect(t *testing.T) {
+	p := loadText(t, `package main
+
+import ("os"; "runtime")
+
+func main() {
+	if os.Args[1] == "walk" { runtime.Callers(0, make([]uintptr, 10)) }
+	a, b, choices := make(chan int), make(chan int), ""
+	close(a)
+	close(b)
+	for len(choices) < 64 {
+		select {
+		case <-a: choices += "a"
+		case <-b: choices += "b"
+		}
+	}
+	os.Stderr.WriteString(choices + "\n")
+}
+`)
+	choices := func(arg string) string {
+		out := run(options("echo"), p, arg)
+		return regexp.MustCompile(`[ab]{64}`).FindString(fmt.Sprint(out.Err, out.Results.Problems))
+	}
+	if plain, walked := choices("stay"), choices("walk"); plain == "" || plain != walked {
+		t.Errorf("the choices are %q, and %q after a walk", plain, walked)
 	}
 }
 
