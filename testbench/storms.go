@@ -163,12 +163,12 @@ func (b *workBound) stop(s *storm.Storm) {
 	if c.Probing() {
 		when += ", while it waited for failed requests to succeed again"
 	}
-	polls := emptyPolls(c.entries.history)
+	symptoms := emptyPolls(c.entries.history) + mostlyFailing(c.entries.history, c.workload.Checker.MayFail)
 	b.found = Storm{
-		Text: fmt.Sprintf("the run was stopped at %s: %s%s", when, s.Text, polls), Summary: s.Summary, Nodes: []string{s.Node},
+		Text: fmt.Sprintf("the run was stopped at %s: %s%s", when, s.Text, symptoms), Summary: s.Summary, Nodes: []string{s.Node},
 		example: s.Example, instant: s.Instant, toStore: s.ToStore, spins: s.Spins, computes: s.Computes,
 		unfinished: !c.Probing(),
-		tooLong:    (s.PerOperation || s.Computes && c.phase == phaseMain) && polls == "" && !c.Probing() && c.clock.Now() >= shortRun,
+		tooLong:    (s.PerOperation || s.Computes && c.phase == phaseMain) && symptoms == "" && !c.Probing() && c.clock.Now() >= shortRun,
 	}
 	if s.Node == "" {
 		b.found.Nodes = c.options.Nodes()
@@ -178,6 +178,33 @@ func (b *workBound) stop(s *storm.Storm) {
 
 // shortRun is the time before which a run is not helped by a shorter time limit.
 const shortRun = 2 * time.Second
+
+// mostlyFailing returns a sentence, preceded by a full stop, if many operations of one type have failed, and more than
+// have succeeded. Otherwise it returns "". Clients may react to failures with more work, as kafka's clients do when
+// their polls do not advance. It ignores the types in mayFail, and cas, which mostly fails in a correct run too.
+func mostlyFailing(h history.History, mayFail []string) string {
+	const many = 100
+	ok, failed := make(map[string]int), make(map[string]int)
+	var firsts []*history.Op // the first failure of each type
+	for i := range h {
+		switch op := &h[i]; {
+		case op.Type == history.OK:
+			ok[op.F]++
+		case op.Type == history.Fail && op.F != "cas" && !slices.Contains(mayFail, op.F):
+			if failed[op.F]++; failed[op.F] == 1 {
+				firsts = append(firsts, op)
+			}
+		}
+	}
+	for _, op := range firsts {
+		if n := failed[op.F]; n >= many && n > ok[op.F] {
+			return fmt.Sprintf(". %s operations of type %s had failed, and %s had succeeded. The first failed at %s with the error %s",
+				report.Grouped(n), op.F, report.Grouped(ok[op.F]), report.Seconds(op.Time),
+				report.Printable(jsontext.Abbreviate(op.Error, 160)))
+		}
+	}
+	return ""
+}
 
 // emptyPolls returns a sentence, preceded by a full stop, if many polls of a kafka history succeeded and none returned a
 // message, although many sends were acknowledged. Otherwise it returns "". The checker cannot call that an anomaly in
@@ -235,7 +262,7 @@ func (r *Run) stormWarning(o *Options) string {
 		}
 	}
 	if s.instant && s.toStore && slices.ContainsFunc(r.Pauses, func(p goroutines.Pause) bool { return p.At+p.For > r.Elapsed }) {
-		text += " The simulator had paused a goroutine at that moment. If the loop only waits for it, --pauses never ends the storm."
+		text += " The simulator had paused a goroutine at that moment. If the loop only waits for that goroutine, avoid the storm by adding --pauses never."
 	}
 	if s.spins {
 		text += " If a loop polls, as a select with an empty default case does, make it block or sleep."
