@@ -72,7 +72,7 @@ func TestReplyWithAnIDThatIsNoIntegerIsTheCause(t *testing.T) {
 	}
 	h, messages := echoed(`{"type":"echo_ok","in_reply_to":12}`)
 	out := outcomeOf(t, checker.Results{Stats: checker.CheckStats(h, nil)}, h, messages...)
-	if Of(out.Meta.Dir, out); !strings.HasSuffix(out.Meta.Cause, " and did not reply.") {
+	if Of(out.Meta.Dir, out); !strings.HasSuffix(out.Meta.Cause, ", and the client got no reply.") {
 		t.Errorf("a reply to another request: %s", out.Meta.Cause)
 	}
 	out = outcomeOf(t, checker.Results{Stats: checker.CheckStats(h, nil)}, h, messages[0], `1 lost 0 c2 n0 "killed"`)

@@ -325,7 +325,7 @@ func TestUnansweredFinalReadIsExplainedByWhereGoroutinesWait(t *testing.T) {
 		{Index: 3, Time: 6 * time.Second, Type: history.Info, Process: 1, F: "read", Final: true, Error: json.RawMessage(`"net-timeout"`)},
 	}, `1000 send 0 c2 n0 {"type":"read","msg_id":1}`, `1000 recv 0 c2 n0`)
 	out.Run.Hang.Stack = []string{"n1: 1 goroutine waits at main.go:9", "n0: 3 goroutines wait at main.go:31"}
-	const want = `^No final read succeeded\. The first was sent to n0 at 1\.000 s .* did not reply\. On n0 at the end of the run, 3 goroutines wait at main\.go:31\.$`
+	const want = `^No final read succeeded\. The first was sent to n0 at 1\.000 s .*, and the client got no reply\. On n0 at the end of the run, 3 goroutines wait at main\.go:31\.$`
 	if Of(out.Meta.Dir, out); !regexp.MustCompile(want).MatchString(out.Meta.Cause) {
 		t.Error(out.Meta.Cause)
 	}

@@ -112,7 +112,7 @@ func (d *diagnosis) incidents() (all []incident) {
 		all = append(all, failed)
 	}
 	if run := &d.out.Run; len(all) == 0 && run.Unanswered != "" && len(run.Hang.Nodes) > 0 {
-		all = append(all, incident{at: claim.Forever, always: true, mentions: []string{run.Unanswered, atTheEnd, "did not reply"},
+		all = append(all, incident{at: claim.Forever, always: true, mentions: []string{run.Unanswered, atTheEnd, "got no reply."},
 			text: run.Unanswered + "." + waitingPlaces(run.Hang.Nodes[0], run.Hang.Stack)})
 	}
 	if d.Run != nil {

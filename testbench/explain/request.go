@@ -44,7 +44,7 @@ func (x *request) String() string {
 		return fmt.Sprintf("%s. Its next message to that client, %s, has no in_reply_to, so it is not a reply.", text, x.unlinked)
 	}
 	if x.reply == "" {
-		return text + " and did not reply."
+		return text + ", and the client got no reply." // The node may have written one after its output was ignored.
 	}
 	who := " and"
 	if x.answeredBy != "" {

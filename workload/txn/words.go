@@ -52,7 +52,7 @@ func (t *Results) Reason() string {
 func (t *Results) afterRecovery() (all []string) {
 	switch {
 	case t.DivergedCount > 0:
-		all = append(all, fmt.Sprintf("nodes disagree on %s after recovery: some writes were not replicated", report.Plural(t.DivergedCount, "key", "keys")))
+		all = append(all, fmt.Sprintf("nodes disagree on %s after recovery", report.Plural(t.DivergedCount, "key", "keys")))
 	case t.Unreadable > 0:
 		all = append(all, fmt.Sprintf("%s failed after recovery", report.Plural(t.Unreadable, "read", "reads")))
 	}
