@@ -2,8 +2,8 @@ package actor
 
 import "testing"
 
-// A handler replies and then fails the same request, by replying again or by panicking. Meanwhile another goroutine
-// disturbs the caller's channel. The reply must remain the outcome.
+// A handler replies twice, so that a failure follows the reply. Meanwhile another goroutine disturbs the caller's
+// channel. The first reply must remain the outcome.
 func TestFailureDoesNotOvertakeTheReplyToACall(t *testing.T) {
 	for name, disturb := range map[string]func(c *caller, earlier *requestHead){
 		"wake-ups":                    func(c *caller, _ *requestHead) { c.wake() },

@@ -83,7 +83,7 @@ var edits = []edit{
 	// A goroutine that polls with Gosched lets time advance.
 	{"runtime/proc.go", "func Gosched() {\n", "func Gosched() {\n\tif hostPolls(sys.GetCallerPC()) {\n\t\treturn\n\t}\n"},
 	// A handler's goroutine starts with enough stack to decode and encode JSON. Growing each stack in steps would take
-	// about a sixth of a typical node's time. See also environment.
+	// about a sixth of a typical node's time. The GODEBUG settings in [environment] keep this size fixed.
 	{"runtime/stack.go", "var startingStackSize uint32 = fixedStack", "var startingStackSize uint32 = max(fixedStack, 8<<10)"},
 	// The race detector does not change the order of goroutines.
 	{"runtime/proc.go", "const randomizeScheduler = raceenabled", "const randomizeScheduler = false"},
