@@ -66,9 +66,7 @@ const ExitCouldNot = 2
 func Judge(options Options, run Run, meta report.Meta) Outcome {
 	meta.Workload = options.Workload
 	meta.Warnings = slices.Concat(meta.Warnings, run.Warnings)
-	if run.Storm.Text != "" {
-		meta.Warnings = append(meta.Warnings, run.stormWarning(&options))
-	}
+	stormAt := len(meta.Warnings)
 	meta.MessageFaults = messageFaults(run.Net.Harm)
 	if n := partitionsOf(run.History); n > 0 && run.Net.All.Sends > 0 && run.Net.Harm.LostInPartition == 0 {
 		meta.MessageFaults = append(meta.MessageFaults, "no message lost in "+report.Plural(n, "partition", "partitions")+", so the run does not test partitions")
@@ -117,6 +115,10 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 	out.Results, err = options.Workloads.Check(options.Workload, run.History, checks)
 	if err != nil {
 		out.Err = fmt.Errorf("the run cannot be checked: %w", err)
+	}
+	if run.Storm.Text != "" {
+		hasSymptoms := out.Results.Unjudged != run.Storm.Text
+		out.Meta.Warnings = slices.Insert(out.Meta.Warnings, stormAt, run.stormWarning(&options, hasSymptoms))
 	}
 	// The problem already explains why the run ended. In the results, Stopped means that there was too much work.
 	if run.Broken != nil {

@@ -1,11 +1,8 @@
 package testbench
 
 import (
-	"encoding/json"
 	"fmt"
-	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -163,12 +160,12 @@ func (b *workBound) stop(s *storm.Storm) {
 	if c.Probing() {
 		when += ", while it waited for failed requests to succeed again"
 	}
-	symptoms := emptyPolls(c.entries.history) + mostlyFailing(c.entries.history, c.workload.Checker.MayFail)
+	failures := mostlyFailing(c.entries.history, c.workload.Checker.MayFail)
 	b.found = Storm{
-		Text: fmt.Sprintf("the run was stopped at %s: %s%s", when, s.Text, symptoms), Summary: s.Summary, Nodes: []string{s.Node},
+		Text: fmt.Sprintf("the run was stopped at %s: %s%s", when, s.Text, failures), Summary: s.Summary, Nodes: []string{s.Node},
 		example: s.Example, instant: s.Instant, toStore: s.ToStore, spins: s.Spins, computes: s.Computes,
 		unfinished: !c.Probing(),
-		tooLong:    (s.PerOperation || s.Computes && c.phase == phaseMain) && symptoms == "" && !c.Probing() && c.clock.Now() >= shortRun,
+		tooLong:    (s.PerOperation || s.Computes && c.phase == phaseMain) && failures == "" && !c.Probing() && c.clock.Now() >= shortRun,
 	}
 	if s.Node == "" {
 		b.found.Nodes = c.options.Nodes()
@@ -206,51 +203,9 @@ func mostlyFailing(h history.History, mayFail []string) string {
 	return ""
 }
 
-// emptyPolls returns a sentence, preceded by a full stop, if many polls of a kafka history succeeded and none returned a
-// message, although many sends were acknowledged. Otherwise it returns "". The checker cannot call that an anomaly in
-// an unfinished run, but it makes the clients poll ever more keys.
-func emptyPolls(h history.History) string {
-	const many = 100
-	polls, sends, lowest, highest := 0, 0, int64(math.MaxInt64), int64(math.MinInt64)
-	for i := range h {
-		op := &h[i]
-		if op.Type != history.OK || op.F != "poll" && op.F != "send" {
-			continue
-		}
-		var mops [][]json.RawMessage // [["poll", {key: entries}]] or [["send", key, [offset, message]]]
-		if json.Unmarshal(op.Value, &mops) != nil || len(mops) != 1 || len(mops[0]) < 2 {
-			return ""
-		}
-		for part := jsontext.In(mops[0][len(mops[0])-1]); part.Next(); {
-			if op.F == "send" {
-				offset, err := strconv.ParseInt(string(part.Value), 10, 64)
-				if err != nil {
-					return ""
-				}
-				sends, lowest, highest = sends+1, min(lowest, offset), max(highest, offset)
-				break
-			}
-			if entries := jsontext.In(part.Value); entries.Next() {
-				return ""
-			}
-		}
-		if op.F == "poll" {
-			polls++
-		}
-	}
-	if polls < many || sends < many {
-		return ""
-	}
-	offsets := fmt.Sprintf("with offsets from %d to %d", lowest, highest)
-	if lowest == highest {
-		offsets = fmt.Sprintf("all with offset %d", lowest)
-	}
-	return fmt.Sprintf(". All %s successful polls were empty, although %s sends were acknowledged, %s",
-		report.Grouped(polls), report.Grouped(sends), offsets)
-}
-
-// stormWarning returns a warning that describes the run's storm and explains how to let the run continue.
-func (r *Run) stormWarning(o *Options) string {
+// stormWarning returns a warning that describes the run's storm and explains how to let the run continue. If the
+// workload found symptoms of a mistake, the warning does not suggest a shorter run.
+func (r *Run) stormWarning(o *Options, hasSymptoms bool) string {
 	s := &r.Storm
 	text := "The nodes did too much work for the simulator to finish the run."
 	if s.example != "" {
@@ -270,7 +225,7 @@ func (r *Run) stormWarning(o *Options) string {
 	if s.computes {
 		text += " Check whether the program loops over data that keeps growing."
 	}
-	if s.tooLong {
+	if s.tooLong && !hasSymptoms {
 		text += " A shorter --time-limit may give a verdict."
 	}
 	text += fmt.Sprintf(" If this work is intended, raise the limit with --max-work %d.", 10*max(1, o.MaxWork))

@@ -98,7 +98,7 @@ func (c *Checker) Results(workload string, h history.History, options Options) (
 	r.Valid = Merge(r.Stats.Valid, r.Availability.Valid, outcome.Verdict(), VerdictOf(len(r.Problems) == 0))
 	r.MarkVacuous(h)
 	if options.Stopped != "" {
-		c.markStopped(&r, options)
+		c.markStopped(&r, h, options)
 	}
 	if options.Interrupted {
 		r.Valid, r.Interrupted, r.Witnesses = Unknown, true, nil
@@ -109,11 +109,11 @@ func (c *Checker) Results(workload string, h history.History, options Options) (
 
 // markStopped marks the results as those of a run that the test bench stopped. If the run was unfinished, it discards
 // every verdict that later operations could have changed.
-func (c *Checker) markStopped(r *Results, options Options) {
+func (c *Checker) markStopped(r *Results, h history.History, options Options) {
 	reason := options.Stopped
 	if options.Unfinished {
-		if w, ok := r.Workload.(surplusReporter); ok && w.Surplus() != "" {
-			reason += ". " + w.Surplus()
+		if w, ok := r.Workload.(symptomReporter); ok {
+			reason = strings.Join(append([]string{reason}, w.Symptoms(h)...), ". ")
 		}
 		r.Stats.Valid, r.Availability.Valid = Unknown, Unknown
 		if r.Workload.Verdict() != Invalid || !c.Lasting && !c.ChecksUnfinished {
@@ -125,9 +125,12 @@ func (c *Checker) markStopped(r *Results, options Options) {
 	r.Valid, r.Stopped, r.Unjudged = Merge(r.Valid, Unknown), true, reason
 }
 
-// surplusReporter is implemented by results that can report data which the nodes made up or multiplied. Later operations
-// cannot undo that observation, and such data may be why a run did too much work.
-type surplusReporter interface{ Surplus() string }
+// symptomReporter is implemented by the results of a workload that can describe signs of a mistake in an unfinished run.
+// They do not decide its verdict, but they may be why the run did too much work. Each symptom is a sentence without its
+// final full stop.
+type symptomReporter interface {
+	Symptoms(h history.History) []string
+}
 
 // figures computes the metrics that all workloads share: statistics, availability, latencies and message counts.
 func (c *Checker) figures(h history.History, pairs history.Pairing, options Options) Results {

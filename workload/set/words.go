@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"eddy/workload/checker"
+	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
@@ -89,9 +90,9 @@ func (s *Results) Warnings(loc report.Locator) []string {
 	return all
 }
 
-// Surplus describes the values that reads returned although no client had added them, or returned more than once, for
-// the report of a run that was stopped. The text has no final full stop, and is empty if there are no such values.
-func (s *Results) Surplus() string {
+// Symptoms describes the values that reads returned although no client had added them, or returned more than once, for
+// the report of a run that was stopped. The sentences have no final full stop.
+func (s *Results) Symptoms(history.History) []string {
 	var all []string
 	if u := s.Unknown; u != nil {
 		all = append(all, fmt.Sprintf("Reads had returned %s that no client had added, such as %s",
@@ -102,7 +103,7 @@ func (s *Results) Surplus() string {
 		all = append(all, fmt.Sprintf("One read had returned %s copies of the value %s", report.Grouped(most.Times),
 			report.Clip(string(most.Value))))
 	}
-	return strings.Join(all, ". ")
+	return all
 }
 
 func (s *Results) repeatedText() string {
