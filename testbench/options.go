@@ -257,7 +257,7 @@ func (o *Options) Validate() error {
 		}
 	}
 	unknown := without(o.Nemesis, nemesis.Known())
-	check(len(unknown) == 0, "nemesis", strings.Join(unknown, ","), "one of "+strings.Join(nemesis.Known(), ", "))
+	check(len(unknown) == 0, "nemesis", strings.Join(unknown, ","), "one of "+strings.Join(nemesis.Known(), ", ")+", or '' for no faults")
 	if len(o.ConsistencyModels) > 0 {
 		models := o.Workloads.Models()
 		known := func(model string) bool { return slices.Contains(models, strings.TrimSpace(model)) }
