@@ -237,7 +237,7 @@ func messageName(src, dest string, body []byte) string {
 		name, _, _ := bytes.Cut(body[at+len(mark):], []byte{'@'})
 		return string(name)
 	}
-	msgID, inReplyTo := jsontext.Field(body, "msg_id"), jsontext.Field(body, "in_reply_to")
+	msgID, inReplyTo := jsontext.NonNull(body, "msg_id"), jsontext.NonNull(body, "in_reply_to")
 	own := wire.IsClient(src) || wire.IsService(src)
 	switch {
 	case own && msgID != nil:

@@ -15,6 +15,15 @@ func Field(object []byte, name string) []byte {
 	return nil
 }
 
+// NonNull is like [Field], but also returns nil if the field is null. Many programs encode an absent msg_id or
+// in_reply_to that way.
+func NonNull(object []byte, name string) []byte {
+	if value := Field(object, name); string(value) != "null" {
+		return value
+	}
+	return nil
+}
+
 // EachField calls f for each field of a valid JSON object, with the decoded name and the raw value. It returns false,
 // without calling f, if the text is not an object.
 func EachField(object []byte, f func(name string, value []byte)) bool {

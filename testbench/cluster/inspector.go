@@ -206,7 +206,7 @@ func (i *inspector) unknownAddress(n *Node, line []byte, e *network.UnknownEndpo
 	case wire.IsClient(e.ID):
 		f.What = fmt.Sprintf("sent a message to client %q, which does not exist", e.ID)
 		if i.cluster.Clients.had(e.ID) {
-			f.What = fmt.Sprintf("replied to client %s, which had already closed (clients wait %v for a reply)", e.ID, i.cluster.Silence.Timeout)
+			f.What = fmt.Sprintf("replied to client %s, which had already closed (clients wait at most %v for a reply)", e.ID, i.cluster.Silence.Timeout)
 		}
 		f.Expected = `one reply to each request, with the request's "src" as its "dest", before the client's timeout`
 	default:

@@ -352,3 +352,14 @@ func TestLateReplyIsExplainedByWhatHappenedMeanwhile(t *testing.T) {
 		t.Error(out.Meta.Cause)
 	}
 }
+
+func TestASecondReplyToAClosedClientIsNotBlamedOnADelay(t *testing.T) {
+	late := checker.Problem{Node: "n0", Kind: "unknown address", Text: "replied to client c2, which had already closed.",
+		Line: `{"src":"n0","dest":"c2","body":{"in_reply_to":1}}`, First: time.Second}
+	out := outcomeOf(t, checker.Results{Problems: []checker.Problem{late}}, nil, `2 send 0 c2 n1 {"type":"add","msg_id":1}`,
+		`3 send 1 lin-kv n0 {"type":"error","code":22,"in_reply_to":1}`, `4 send 2 n1 c2 {"type":"add_ok","in_reply_to":1}`)
+	const want = ` was sent at 0.002 s. n1 had already answered it at 0.004 s, so this was a second reply.`
+	if Of(out.Meta.Dir, out); !strings.HasSuffix(out.Meta.Cause, want) {
+		t.Error(out.Meta.Cause)
+	}
+}

@@ -120,7 +120,7 @@ type question struct {
 }
 
 func (c *collection) sent(m *trace.Message) {
-	q, isReply := c.asked[requestID{m.Dest, m.Src, string(jsontext.Field(m.Body, "in_reply_to"))}]
+	q, isReply := c.asked[requestID{m.Dest, m.Src, string(jsontext.NonNull(m.Body, "in_reply_to"))}]
 	if value, ok := integer(jsontext.Field(m.Body, "value")); ok && isReply {
 		in := input{from: m.Src, key: q.key, value: value}
 		since := c.received[m.Src][q.known:]
@@ -130,7 +130,7 @@ func (c *collection) sent(m *trace.Message) {
 		}
 		c.inFlight[m.ID] = in
 	}
-	if id := jsontext.Field(m.Body, "msg_id"); id != nil && !isReply {
+	if id := jsontext.NonNull(m.Body, "msg_id"); id != nil && !isReply {
 		q := question{known: len(c.received[m.Dest])}
 		if wire.IsService(m.Dest) && workload.ParseReply(m.Body).Type == "read" {
 			q.key = string(jsontext.Field(m.Body, "key"))

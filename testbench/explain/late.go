@@ -13,7 +13,7 @@ import (
 )
 
 // lateReply returns sentences about what happened while a request was open, if the problem is that its reply came after
-// the client had closed. Otherwise it returns "".
+// the client had closed. If the request had been answered before, it says so instead. Otherwise it returns "".
 func (d *diagnosis) lateReply(p *checker.Problem) string {
 	if d.Run == nil || !strings.Contains(p.Text, "had already closed") {
 		return ""
@@ -21,15 +21,17 @@ func (d *diagnosis) lateReply(p *checker.Problem) string {
 	line := []byte(p.Line)
 	client, _ := jsontext.Text(jsontext.Field(line, "dest"))
 	id := string(jsontext.Field(jsontext.Field(line, "body"), "in_reply_to"))
-	var body string
+	var body, answered string
 	var sent time.Duration
 	rejected, lost := 0, 0
 	err := d.Run.EachMessage(func(m *trace.Message) error {
 		switch {
 		case m.At > p.First:
-		case m.Kind == trace.MessageSent && m.Src == client && m.Dest == p.Node && string(jsontext.Field(m.Body, "msg_id")) == id:
+		case m.Kind == trace.MessageSent && m.Src == client && string(jsontext.Field(m.Body, "msg_id")) == id:
 			body, sent = jsontext.Abbreviate(m.Body, bodyBytesMax), m.At
-		case body == "":
+		case body == "", answered != "":
+		case m.Kind == trace.MessageSent && m.Dest == client && m.At < p.First && string(jsontext.Field(m.Body, "in_reply_to")) == id:
+			answered = fmt.Sprintf(" %s had already answered it at %s, so this was a second reply.", m.Src, report.Seconds(m.At, sent))
 		case m.Kind == trace.MessageSent && wire.IsService(m.Src) && m.Dest == p.Node && errorCode(m.Body) != "":
 			rejected++
 		case m.Kind == trace.MessageLost && m.Src == p.Node:
@@ -41,6 +43,9 @@ func (d *diagnosis) lateReply(p *checker.Problem) string {
 		return ""
 	}
 	text := fmt.Sprintf(" That request, %s, was sent at %s.", body, report.Seconds(sent))
+	if answered != "" {
+		return text + answered
+	}
 	if rejected > 0 {
 		text += fmt.Sprintf(" While it was open, stores rejected at least %s of %s.", report.Plural(rejected, "request", "requests"), p.Node)
 	}

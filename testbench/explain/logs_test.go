@@ -211,3 +211,48 @@ func TestListedOffsetAboveTheLastCommit(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestRejectedCASIsNotCalledIgnoredIfItWasRetried(t *testing.T) {
+	const ignored, moved = "although lin-kv had rejected the cas", "n1 stored message 5 at offset 2 instead"
+	for _, c := range []struct{ retry, want string }{
+		{"", ignored},
+		{`[[1,4],[2,5]]`, moved},
+		{`"a form that Eddy does not know"`, ""},
+	} {
+		messages := []string{
+			`1 send 1 c1 n0 {"type":"send","key":"7","msg":4,"msg_id":1}`,
+			`1 send 2 c2 n1 {"type":"send","key":"7","msg":5,"msg_id":1}`,
+			`2 send 3 n0 lin-kv {"type":"cas","key":"7","from":[],"to":[[1,4]],"create_if_not_exists":true,"msg_id":1}`,
+			`2 send 4 lin-kv n0 {"type":"cas_ok","in_reply_to":1}`,
+			`3 send 5 n1 lin-kv {"type":"cas","key":"7","from":[],"to":[[1,5]],"msg_id":1}`,
+			`3 send 6 lin-kv n1 {"type":"error","code":22,"in_reply_to":1}`,
+			`4 send 7 n0 c1 {"type":"send_ok","offset":1,"in_reply_to":1}`,
+		}
+		if c.retry != "" {
+			messages = append(messages, `5 send 8 n1 lin-kv {"type":"cas","key":"7","from":[[1,4]],"to":`+c.retry+`,"msg_id":2}`,
+				`5 send 9 lin-kv n1 {"type":"cas_ok","in_reply_to":2}`)
+		}
+		got := kafkaCause(t, analysis.InconsistentOffsets, append(messages, `6 send 10 n1 c2 {"type":"send_ok","offset":1,"in_reply_to":1}`)...)
+		for _, sentence := range []string{ignored, moved} {
+			if strings.Contains(got, sentence) != (sentence == c.want) {
+				t.Errorf("retry %s: got %s\nwant %q", c.retry, got, c.want)
+			}
+		}
+	}
+}
+
+// Lines that a process writes together are recorded with the same time.
+func TestMessageAfterAReplyIsNotPartOfItsRequest(t *testing.T) {
+	got := kafkaCause(t, analysis.InconsistentOffsets,
+		`1 send 1 c1 n0 {"type":"send","key":"7","msg":4,"msg_id":1}`,
+		`1 send 2 c2 n1 {"type":"send","key":"7","msg":5,"msg_id":1}`,
+		`2 send 3 n0 c1 {"type":"send_ok","offset":1,"in_reply_to":1}`,
+		`2 send 4 n0 n1 {"type":"copy","key":"7","msg":4,"in_reply_to":null}`,
+		`3 send 5 n1 c2 {"type":"send_ok","offset":1,"in_reply_to":1}`,
+		`3 send 6 n1 n0 {"type":"copy","key":"7","msg":5,"in_reply_to":null}`)
+	for _, want := range []string{"Neither node sent a message", "n0 acknowledged message 4 before it passed it to n1"} {
+		if !strings.Contains(got, want) {
+			t.Errorf("got %s\nwant %s", got, want)
+		}
+	}
+}

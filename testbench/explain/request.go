@@ -108,7 +108,7 @@ func requestsOf(run *trace.Run, all []operation) ([]request, error) {
 			case m.Dest == w.node && wire.IsClient(m.Src) && m.At >= w.began && m.At <= w.began+requestSlack && workload.ParseReply(m.Body).Type != "init" && len(candidates[i]) < candidatesMax:
 				candidates[i] = append(candidates[i], candidate{
 					request: request{name: m.Name(), node: w.node, body: jsontext.Abbreviate(m.Body, bodyBytesMax), sent: m.At, alone: true},
-					client:  m.Src, msgID: string(jsontext.Field(m.Body, "msg_id")), number: m.ID, fits: w.fits(m.Body),
+					client:  m.Src, msgID: string(jsontext.NonNull(m.Body, "msg_id")), number: m.ID, fits: w.fits(m.Body),
 				})
 			case m.Src == w.node && !wire.IsClient(m.Dest):
 				for j := range candidates[i] {
@@ -139,13 +139,13 @@ func (c *candidate) answer(m *trace.Message) {
 	if c.reply != "" || m.Dest != c.client {
 		return
 	}
-	if !c.addressed && jsontext.Field(m.Body, "in_reply_to") == nil {
+	if !c.addressed && jsontext.NonNull(m.Body, "in_reply_to") == nil {
 		c.unlinked = jsontext.Abbreviate(trace.WithoutMark(m.Body), bodyBytesMax)
 	}
 	if c.addressed = true; !answers(m.Body, c.msgID) {
 		return
 	}
-	if string(jsontext.Field(m.Body, "in_reply_to")) != c.msgID {
+	if string(jsontext.NonNull(m.Body, "in_reply_to")) != c.msgID {
 		c.id = c.msgID
 	}
 	if m.Src != c.node {
@@ -192,7 +192,7 @@ func (w *operation) untilEnd(c *candidate) time.Duration {
 // answers reports whether body is a reply to the request with the given msg_id,
 // even if its in_reply_to is a string or a float.
 func answers(body []byte, id string) bool {
-	to := strings.Trim(string(jsontext.Field(body, "in_reply_to")), `"`)
+	to := strings.Trim(string(jsontext.NonNull(body, "in_reply_to")), `"`)
 	whole, _, _ := strings.Cut(to, ".")
 	return whole == id
 }

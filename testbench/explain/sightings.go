@@ -68,7 +68,7 @@ type delivery struct {
 
 func (s *sightings) delivery(at time.Duration, m *network.Message) delivery {
 	return delivery{at, m.ID, m.Src, m.Dest, workload.ParseReply(m.Body).Type,
-		string(jsontext.Field(m.Body, "msg_id")), string(jsontext.Field(m.Body, "in_reply_to")), s.carriers[m.ID]}
+		string(jsontext.NonNull(m.Body, "msg_id")), string(jsontext.NonNull(m.Body, "in_reply_to")), s.carriers[m.ID]}
 }
 
 // has is the value of a field that is added to each recorded message that

@@ -106,13 +106,13 @@ func (s *sharing) readTellings(nodes map[string]*told) error {
 		t, of := tellings[m.ID], nodes[m.Dest]
 		switch {
 		case !wire.IsNode(m.Src) || of == nil || m.Src == m.Dest:
-		case m.Kind == trace.MessageSent && len(jsontext.Field(m.Body, "in_reply_to")) > 0:
-			replies[m.ID] = m.Dest + " " + m.Src + string(jsontext.Field(m.Body, "in_reply_to"))
+		case m.Kind == trace.MessageSent && len(jsontext.NonNull(m.Body, "in_reply_to")) > 0:
+			replies[m.ID] = m.Dest + " " + m.Src + string(jsontext.NonNull(m.Body, "in_reply_to"))
 		case m.Kind == trace.MessageSent:
 			if t = tellingOf(m, asked); t.value != 0 {
 				of.count++
 				tellings[m.ID] = t
-				arrived[m.Src+" "+m.Dest+string(jsontext.Field(m.Body, "msg_id"))] = t
+				arrived[m.Src+" "+m.Dest+string(jsontext.NonNull(m.Body, "msg_id"))] = t
 			}
 		case m.Kind == trace.MessageLost && t.value != 0:
 			if len(of.lost) == 0 {

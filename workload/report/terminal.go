@@ -159,7 +159,7 @@ func padded(text string, width int) string {
 
 func (p *Page) headline(r checker.Results, meta Meta) {
 	if meta.Interrupted {
-		p.Line(p.doubt("INTERRUPTED") + ": no verdict, because operations were still pending")
+		p.Line(p.doubt("INTERRUPTED") + ": no verdict, because the test did not finish")
 	} else {
 		p.Line(p.verdict(r.Valid, strings.ToUpper(r.Valid.String())) + ": " + Reasons(r) + beyond(r))
 	}

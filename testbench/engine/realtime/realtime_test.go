@@ -163,7 +163,7 @@ func TestProblemsOfNodesAreExplained(t *testing.T) {
 		{"garbage", "malformed line", "n0", "printed a line to stdout that is not a message: the line is not JSON"},
 		{"unknown-client", "unknown address", "n0", `sent a message to client "c999", which does not exist`},
 		{"unknown-node", "unknown address", "n0", `sent a message to "n77", which does not exist`},
-		{"late", "unknown address", "n0", "which had already closed (clients wait 2s for a reply)"},
+		{"late", "unknown address", "n0", "which had already closed (clients wait at most 2s for a reply)"},
 		{"exits", "exit", "n0", "panic: index out of range\ngoroutine 1 [running]"},
 		{"half-line", "malformed line", "", "unexpected end of JSON input"},
 	}

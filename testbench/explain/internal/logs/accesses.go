@@ -196,25 +196,3 @@ func (t *traffic) otherRequests(a *stores.Access, send *request) string {
 	}
 	return strings.Join(names, "")
 }
-
-// rejected proposes that a store rejected a write of a send's message, and that no other write stored it.
-func rejected(send *request, accesses []*stores.Access) []claim.Claim {
-	var last *stores.Access
-	for _, a := range accesses {
-		if a.Type == "read" || !holds(a.Key, a.Value, send) {
-			continue
-		}
-		if !a.Failed {
-			return nil
-		}
-		if !holds(a.Key, a.From, send) { // Otherwise the cas is for a later send.
-			last = a
-		}
-	}
-	if last == nil {
-		return nil
-	}
-	return []claim.Claim{{Mechanism: claim.RejectedCAS, Events: eventOf(last), Text: fmt.Sprintf(
-		" %s acknowledged message %s although %s had rejected the %s that would have stored it in key %s, at %s.",
-		send.node, send.message, last.Store, last.Type, clip(last.Key), report.Seconds(last.At))}}
-}

@@ -66,15 +66,15 @@ func (t *traffic) handoverOf(send *request) *handover {
 		case m.ID == send.replyID && h != nil && m.Src == h.node:
 			h.until = t.position
 		case !wire.IsNode(m.Dest):
-		case m.Src == send.stay.node && jsontext.Field(m.Body, "in_reply_to") == nil:
+		case m.Src == send.stay.node && jsontext.NonNull(m.Body, "in_reply_to") == nil:
 			found, withOffset := passesOn(m.Body, send)
 			if copies[m.ID] = found; found && h == nil {
 				h = &handover{stay: stay{m.Dest, never, never}, at: m.At, sent: t.position, copied: withOffset}
-				firstID, msgID = m.ID, string(jsontext.Field(m.Body, "msg_id"))
+				firstID, msgID = m.ID, string(jsontext.NonNull(m.Body, "msg_id"))
 			}
 		case arrived && m.Dest == send.stay.node:
 			answers[m.ID] = true
-			if m.Src == h.node && msgID != "" && string(jsontext.Field(m.Body, "in_reply_to")) == msgID {
+			if m.Src == h.node && msgID != "" && string(jsontext.NonNull(m.Body, "in_reply_to")) == msgID {
 				if t.position < h.until {
 					h.until, h.offset = t.position, string(jsontext.Field(m.Body, "offset"))
 				}

@@ -101,7 +101,7 @@ func (t *traffic) offsetOfRejectedCAS(send *request, during []*stores.Access) (t
 
 // notStored explains why a poll missed a message that no store had received by then.
 func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
-	all, remote := rejected(send, s.during), t.lastStay(send).node != p.node
+	all, remote := t.rejected(send, s.during), t.lastStay(send).node != p.node
 	if remote {
 		all = append(all, t.lostOnTheWay(send, p, p.replied)...)
 	}
@@ -272,7 +272,7 @@ func (t *traffic) passedOn(p *poll) (found bool) {
 	err := t.each(func(m *trace.Message) bool {
 		if m.Kind == trace.MessageSent && t.position > p.stay.from && m.Src == p.node && wire.IsNode(m.Dest) {
 			typ, _ := jsontext.Text(jsontext.Field(m.Body, "type"))
-			found = strings.Contains(strings.ToLower(typ), "poll") && jsontext.Field(m.Body, "in_reply_to") == nil
+			found = strings.Contains(strings.ToLower(typ), "poll") && jsontext.NonNull(m.Body, "in_reply_to") == nil
 		}
 		return !found && t.position < p.stay.until
 	})
@@ -312,6 +312,8 @@ func (t *traffic) lostOnTheWay(send *request, p *poll, until time.Duration) []cl
 			report.Seconds(received.At, p.sent, p.replied))
 		if received.At > p.replied {
 			text += ", after the poll's reply"
+		} else {
+			text += ", after the poll had begun"
 		}
 		return []claim.Claim{{Mechanism: claim.Late, Text: text + "."}}
 	}

@@ -49,7 +49,7 @@ func (t *traffic) wrongOffset(first, second *request) *finding {
 	if len(accesses) > 0 {
 		used := t.keysWritten(first, accesses)
 		f.causes = slices.Concat(f.causes, t.changedBetween(first, second, used), staleRead(second, accesses, used),
-			rejected(second, accesses), rejected(first, accesses), t.unusedStep(first, second, accesses),
+			t.rejected(second, accesses), t.rejected(first, accesses), t.unusedStep(first, second, accesses),
 			t.rejectedOffset(first, second, accesses), unconditionalWrite(first, second, accesses),
 			t.removedFromLog(first, second), t.notWritten(first, second, accesses), t.neverWritten(first, second, accesses),
 			appendedAfter(first, second, accesses))
@@ -118,7 +118,8 @@ func (t *traffic) chosenAlone(first, second *request) []claim.Claim {
 	switch {
 	case first.node != second.node:
 		return []claim.Claim{{Mechanism: claim.Isolation,
-			Text: " Neither node sent a message to another node or to a store between its request and its reply."}}
+			Text: " Neither node sent a message to another node or to a store between its request and its reply." +
+				t.notAwaited(first) + t.notAwaited(second)}}
 	case first.stay.overlaps(second.stay):
 		return []claim.Claim{{Mechanism: claim.WrongReply, Text: fmt.Sprintf(
 			" Both sends were open on %s at the same time, and it sent no message to another node or to a store meanwhile.", first.node)}}

@@ -56,7 +56,7 @@ type traffic struct {
 	requests     []*request
 	polls        map[int64]*request // keyed by the network ID of the reply
 	logs         map[string]*log
-	contacts     map[string][]time.Duration // when each node sent a message to a node or a service
+	contacts     map[string][]int // the positions of each node's messages to nodes and services
 	usesStore    bool
 	betweenNodes bool              // whether any node sent a message to a node
 	probed       time.Duration     // when the progress check first repeated a send, or [claim.Forever]
@@ -93,7 +93,7 @@ func (t *traffic) each(f func(m *trace.Message) bool) error {
 
 func readTraffic(r *claim.Recording) (*traffic, error) {
 	t := &traffic{Recording: r, polls: make(map[int64]*request), logs: make(map[string]*log),
-		contacts: make(map[string][]time.Duration), missed: make(map[*request]bool), probed: claim.Forever,
+		contacts: make(map[string][]int), missed: make(map[*request]bool), probed: claim.Forever,
 		handovers: make(map[*request]*handover)}
 	open := make(map[string]*request) // keyed by client and msg_id
 	inFlight := make(map[int64]*request)
@@ -119,7 +119,7 @@ func readTraffic(r *claim.Recording) (*traffic, error) {
 				t.addReply(r, m)
 			}
 		default:
-			t.contacts[m.Src] = append(t.contacts[m.Src], m.At)
+			t.contacts[m.Src] = append(t.contacts[m.Src], t.position)
 			t.usesStore = t.usesStore || wire.IsService(m.Dest)
 			t.betweenNodes = t.betweenNodes || wire.IsNode(m.Src) && wire.IsNode(m.Dest)
 		}
@@ -198,9 +198,9 @@ func hasEntries(reply []byte) bool {
 
 // alone reports whether a node sent nothing to another node or a service while it handled a request.
 func (t *traffic) alone(r *request) bool {
-	times := t.contacts[r.node]
-	i, _ := slices.BinarySearch(times, r.sent)
-	return !r.forwarded && (i == len(times) || times[i] > r.replied)
+	positions := t.contacts[r.node]
+	i, _ := slices.BinarySearch(positions, r.stay.from)
+	return !r.forwarded && (i == len(positions) || positions[i] > r.stay.until)
 }
 
 // handling returns the requests that a node was handling at the given time.
