@@ -41,6 +41,36 @@ func Report(stderr []string) string {
 	return ""
 }
 
+// First is like [Report], but describes the first report in a log, whose program may have kept running afterwards.
+func First(log []string) string {
+	const linesMax = 200
+	from := -1
+	for i := range log {
+		begins := beginsReport(log, i)
+		switch {
+		case from < 0 && begins:
+			from = i
+		case from >= 0 && (begins && i > from+1 || i == from+linesMax): // Python names the thread before its traceback.
+			return Report(log[from:i])
+		}
+	}
+	if from < 0 {
+		return ""
+	}
+	return Report(log[from:])
+}
+
+// beginsReport reports whether a line is the first one of a report. A log may be long, so cheap tests come first.
+func beginsReport(log []string, i int) bool {
+	line := log[i]
+	if strings.Contains(line, "Error") || strings.Contains(line, "Exception") {
+		if i+1 < len(log) && call().MatchString(log[i+1]) && !strings.HasPrefix(line, causedBy) || ruby().MatchString(line) {
+			return true
+		}
+	}
+	return strings.HasPrefix(line, "Traceback (most recent call last)") || opening().MatchString(line)
+}
+
 // Excerpt returns at most so many lines that a report should show: the last ones or, if the line that says why the program
 // ended stands before them, that line and those after it. The last two are then replaced if necessary, so that the
 // excerpt has the innermost call of the program itself.

@@ -66,6 +66,22 @@ func TestTheReasonIsFoundBeforeOrAfterALongTrace(t *testing.T) {
 	}
 }
 
+func TestTheFirstReportIsFoundInTheLogOfARunningProgram(t *testing.T) {
+	const ordinary, later = "got a message\n    at main.rs:3\nError: no reply yet\n", "panic: something else\n"
+	lines := func(text string) []string { return strings.FieldsFunc(text, func(r rune) bool { return r == '\n' }) }
+	for _, name := range []string{"Go", "JavaScript", "Ruby", "Java", "Python", "Rust", "Elixir"} {
+		if got := First(lines(ordinary + reports[name].text + "\nsent a reply\n" + later)); got != reports[name].reason {
+			t.Errorf("%s: %q, expected %q", name, got, reports[name].reason)
+		}
+	}
+	if got := First(lines("Exception in thread gossip:\n" + reports["Python"].text + later)); got != reports["Python"].reason {
+		t.Errorf("a Python thread: %q", got)
+	}
+	if got := First(lines(ordinary)); got != "" {
+		t.Errorf("without a report: %q", got)
+	}
+}
+
 func TestEveryPackageOfGoIsRecognisedAsLibrary(t *testing.T) {
 	list, err := exec.Command("go", "list", "std").Output()
 	if err != nil {

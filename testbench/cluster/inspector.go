@@ -397,7 +397,7 @@ const usedIDsMax = 1024
 // several nodes.
 func (i *inspector) checkID(n *Node, line, body, raw []byte) {
 	ids := &n.output.usedIDs
-	if ids.reported || raw == nil {
+	if ids.reported || raw == nil || string(raw) == "null" {
 		return
 	}
 	id, digest := string(raw), crc64.Checksum(body, crc64.MakeTable(crc64.ECMA))

@@ -59,8 +59,8 @@ func (c *Cluster) UnansweredBetweenNodes(nodes map[*Node]bool) string {
 	for _, n := range c.Nodes {
 		named := make(map[*Node]bool)
 		for _, r := range n.awaited {
-			// A request that was sent during a fault may have been lost.
-			overdue := c.Silence.Calm(r.sent) && c.Silence.Overdue(r.sent)
+			// A request that was sent during a fault may have been lost, and the reply to one may have been ignored.
+			overdue := c.Silence.Calm(r.sent) && c.Silence.Overdue(r.sent) && !r.to.output.ignoring
 			if overdue && (nodes[n] || nodes[r.to]) && !named[r.to] {
 				named[r.to] = true
 				oldest = append(oldest, r)

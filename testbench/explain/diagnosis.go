@@ -9,6 +9,7 @@ import (
 
 	"eddy/internal/lazy"
 	"eddy/testbench"
+	"eddy/testbench/cluster"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
@@ -41,7 +42,7 @@ func OfSimulated(open func() (*trace.Run, error), again Again, out *testbench.Ou
 	d := diagnose(run, again, out)
 	cause := d.cause()
 	text := d.withInputs(cause, d.withUnreadWrite(cause, d.text(cause)))
-	out.Meta.Cause = capitalized(d.withIncidents(cause, text)) + d.faultRemark(cause)
+	out.Meta.Cause = capitalized(d.withIncidents(cause, text)) + d.loggedError() + d.faultRemark(cause)
 	if cause != nil && cause.Request != "" {
 		return cause.Request
 	}
@@ -56,16 +57,17 @@ type diagnosis struct {
 	witness  *checker.Witness // nil if the workload's checker found nothing
 	failure  string           // describes the symptom in a sentence
 	requests []request        // requests of the operations that show the symptom
+
+	circulation *circulation // nil if no value circulates
 }
 
 func diagnose(run *trace.Run, again Again, out *testbench.Outcome) *diagnosis {
 	r := &claim.Recording{Run: run, History: out.History, NodeOf: out.Meta.NodeOf,
 		Stops: claim.Stops(out.Results.Problems)}
 	d := &diagnosis{Checker: &claim.Checker{Recording: r}, out: out, again: again, witness: firstWitness(out.Results)}
-	d.Symptom.At = shownAt(out)
+	d.Symptom.At, d.circulation = shownAt(out), findCirculation(run)
 	if d.isLoss() {
-		d.failure = knownValue(d.witness, d.NodeOf) + ", is missing" + d.onReader() + "."
-		d.Reads = func(node string) []claim.Read { return r.SetReads(node, string(d.witness.Value)) }
+		d.describeLoss()
 	} else {
 		d.describe()
 	}
@@ -75,12 +77,32 @@ func diagnose(run *trace.Run, again Again, out *testbench.Outcome) *diagnosis {
 
 func (d *diagnosis) isLoss() bool { return d.witness != nil && d.witness.Kind == checker.Lost }
 
+// describeLoss sets the description and the details of a lost value. If all nodes fell silent, the value might still have
+// arrived, so the silence is the symptom instead.
+func (d *diagnosis) describeLoss() {
+	value := string(d.witness.Value)
+	d.failure = knownValue(d.witness, d.NodeOf) + ", is missing" + d.onReader() + "."
+	d.Reads = func(node string) []claim.Read { return d.SetReads(node, value) }
+	problems := d.out.Results.Problems
+	i := slices.IndexFunc(problems, func(p checker.Problem) bool { return p.Kind == cluster.KindSilence })
+	if i >= 0 && !slices.ContainsFunc(d.History, func(op history.Op) bool { return op.Final && op.Type == history.OK }) {
+		d.failure = d.explainProblem(&problems[i]) + " " + capitalized(strings.TrimSuffix(d.failure, ".")) +
+			", but there was no successful final read to show whether it arrived later."
+		d.witness, d.Reads, d.Symptom.At = nil, nil, claim.Forever
+	}
+}
+
+// explainProblem describes a protocol violation, and what the messages show about it.
+func (d *diagnosis) explainProblem(p *checker.Problem) string {
+	return describeProblem(p) + d.lateReply(p) + d.beforeSilence(p)
+}
+
 // describe sets the description and the details of a symptom other than a lost value.
 func (d *diagnosis) describe() {
 	var ops []int
 	d.failure, ops = describeFailure(d.out)
 	if problems := d.out.Results.Problems; d.witness == nil && len(problems) > 0 {
-		d.failure += d.lateReply(&problems[0])
+		d.failure = d.explainProblem(&problems[0])
 	}
 	if polls := d.out.Results.Stats.ByF["poll"]; polls.Valid == checker.Invalid && polls.InfoCount > 0 &&
 		d.witness != nil && d.witness.Kind == analysis.Unseen {
@@ -166,18 +188,21 @@ func (d *diagnosis) warn(err error) {
 // cause returns the first claim that passes the check, or nil. The claim's text
 // is a complete explanation.
 func (d *diagnosis) cause() *claim.Claim {
+	if net := d.out.Results.Net; d.circulation != nil && net != nil && net.Servers.MsgCount > circulationMessagesMax {
+		return &d.circulatingValue()[0]
+	}
 	if d.witness == nil {
 		return d.First(slices.Values(append(d.passedOnError(), d.stuckCAS()...)))
 	}
 	sources := []func() []claim.Claim{d.alteredReply, d.wrongLogs, d.exitedNode, d.passedOnError, d.stuckCAS,
-		d.isolation, d.dirtyRead, d.keptWrites, d.missedWrites, d.lostUpdates, d.ignoredRejection, d.remarks}
+		d.isolation, d.dirtyRead, d.intermediateWrite, d.keptWrites, d.missedWrites, d.lostUpdates, d.ignoredRejection, d.remarks}
 	switch {
 	case d.isLoss():
 		sources = []func() []claim.Claim{d.isolation, d.overwrittenValue, d.ignoredRejection, d.lostValue, d.otherForm}
 	case d.Symptom.Sum != nil:
 		sources = []func() []claim.Claim{d.isolation, d.staleSum, d.isolatedReader, d.wrongSteps, d.unlikelyFormula,
 			d.storedSum, d.strandedAdds, d.ignoredRejection, d.staleValues, d.miscounted, d.wrongShares, d.wrongFormula,
-			d.excessWrite}
+			d.excessWrite, d.unbalanced, d.circulatingValue}
 	}
 	for _, propose := range append(sources, d.neededKill) {
 		if c := d.First(slices.Values(propose())); c != nil {

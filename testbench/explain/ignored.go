@@ -97,10 +97,10 @@ func (u *update) observe(a *stores.Access, alone bool) {
 
 func (u *update) describe() string {
 	a := u.rejected
-	return fmt.Sprintf("%s was sent the %s %s at %s. While that was its only open update, %s rejected its cas of key %s, at %s."+
-		" %s still acknowledged the %s at %s, and made no successful write to a store in between",
+	return fmt.Sprintf("%s was sent the %s %s at %s. While that was its only open update, %s rejected its cas of key %s from %s to %s, at %s."+
+		" %s still acknowledged the %s, and had made no successful write in its place when the client got that reply at %s",
 		u.node, u.f, report.Clip(string(u.invoked.Value)), report.Seconds(u.began, a.At), a.Store, report.Clip(a.Key),
-		report.Seconds(a.At, u.began, u.end), u.node, u.f, report.Seconds(u.end, a.At))
+		report.Clip(a.From), report.Clip(a.Value), report.Seconds(a.At, u.began, u.end), u.node, u.f, report.Seconds(u.end, a.At))
 }
 
 // involves reports whether an update is one of the operations that show the symptom, or wrote a value that the symptom

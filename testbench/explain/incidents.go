@@ -91,10 +91,13 @@ func (d *diagnosis) incidents() (all []incident) {
 		if i < 0 {
 			return
 		}
-		found := incident{at: problems[i].First, text: describeProblem(&problems[i]) + d.lateReply(&problems[i]),
+		found := incident{at: problems[i].First, text: d.explainProblem(&problems[i]),
 			mentions: []string{problems[i].Text}}
 		for _, stop := range claim.Stops(problems[i : i+1]) {
 			found.mentions, found.stop = append(found.mentions, stop.Text), "the protocol error of "+problems[i].Node
+		}
+		if others := d.mutedBesides(problems[i].Node); found.stop != "" && len(others) > 0 {
+			found.text, found.stop = found.text+" The output of "+listed(others)+" was also ignored after such an error.", "the protocol errors"
 		}
 		all = append(all, found)
 	}
@@ -105,6 +108,11 @@ func (d *diagnosis) incidents() (all []incident) {
 	if i := slices.IndexFunc(d.Stops, func(s claim.Stop) bool { return s.Exited }); i >= 0 {
 		s := &d.Stops[i]
 		all = append(all, incident{at: s.At, text: s.Text + ".", mentions: []string{s.Text}, stop: "the exit of " + s.Node, always: true})
+	}
+	if c := d.circulation; c != nil {
+		all = append(all, incident{at: c.at, text: c.text, mentions: []string{c.text}, stop: "the copies of that value"})
+	} else if text := d.out.Run.Runaway; text != "" {
+		all = append(all, incident{at: claim.Forever, always: true, text: text + ".", mentions: []string{text}})
 	}
 	// Requests that fail after one of the incidents above may fail because of it.
 	failed, found := d.failedRequests()
@@ -123,6 +131,16 @@ func (d *diagnosis) incidents() (all []incident) {
 	}
 	slices.SortStableFunc(all, func(a, b incident) int { return cmp.Compare(a.at, b.at) })
 	return all
+}
+
+// mutedBesides returns the other nodes whose output was ignored before the failure became visible.
+func (d *diagnosis) mutedBesides(node string) (others []string) {
+	for _, s := range d.Stops {
+		if !s.Exited && s.Node != node && s.At <= d.Symptom.At && !slices.Contains(others, s.Node) {
+			others = append(others, s.Node)
+		}
+	}
+	return others
 }
 
 // failedRequests explains the first operation of a kind that never succeeded, if there is such a kind.

@@ -29,6 +29,7 @@ type request struct {
 
 	errorCode  string // empty unless the reply is an error
 	answeredBy string // the node that replied, if it is not the one that received the request
+	ambiguous  bool   // whether the reply has a later in_reply_to with another value
 	unlinked   string // the node's next message to the client, if it has no in_reply_to
 }
 
@@ -53,6 +54,9 @@ func (x *request) String() string {
 	text += fmt.Sprintf("%s replied %s at %s", who, x.reply, report.Seconds(x.replied, x.sent))
 	if x.alone && x.answeredBy == "" {
 		text += ", without contacting another node"
+	}
+	if x.ambiguous {
+		return text + ". That reply has several fields named in_reply_to, and only the last one counts."
 	}
 	if x.id != "" {
 		return text + fmt.Sprintf(". The client ignored that reply, because in_reply_to is not the integer %s.", x.id)
@@ -147,6 +151,11 @@ func (c *candidate) answer(m *trace.Message) {
 	}
 	if string(jsontext.NonNull(m.Body, "in_reply_to")) != c.msgID {
 		c.id = c.msgID
+	}
+	for field := jsontext.In(m.Body); field.Next(); {
+		if string(field.Name) == "in_reply_to" {
+			c.ambiguous = c.id == "" && string(field.Value) != c.msgID
+		}
 	}
 	if m.Src != c.node {
 		c.answeredBy = m.Src

@@ -1,16 +1,77 @@
 package explain
 
 import (
+	"cmp"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"math/big"
 	"slices"
 
 	"eddy/internal/jsontext"
 	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/explain/internal/payload"
 	"eddy/testbench/explain/stores"
 	"eddy/workload/history"
+	"eddy/workload/report"
 )
+
+// staleRead is a stale read of a store, and the amount by which it changes a sum.
+type staleRead struct {
+	access *stores.Access
+	change *big.Int
+}
+
+// staleSum proposes as causes the stale values that a node read from a store
+// while computing a sum, if the latest values would have given the right sum.
+func (d *diagnosis) staleSum() (all []claim.Claim) {
+	for _, x := range d.requests {
+		var reads []staleRead
+		for _, a := range d.staleDuring(&x) {
+			read, _ := payload.Amount(a.Value)
+			if latest, _ := payload.Amount(a.Held.Value); read != nil && latest != nil {
+				reads = append(reads, staleRead{a, read.Sub(read, latest)})
+			}
+		}
+		all = append(all, d.accountFor(reads)...)
+	}
+	return d.leadingToSymptom(all...)
+}
+
+// accountFor proposes each stale read that accounts for the wrong sum by itself, and then all of them together if they
+// do. Any other read may belong to another request.
+func (d *diagnosis) accountFor(reads []staleRead) (all []claim.Claim) {
+	var accesses []*stores.Access
+	total := new(big.Int)
+	for _, r := range reads {
+		if r.change.Sign() != 0 {
+			all = append(all, staleClaim([]*stores.Access{r.access}, claim.OnSum(r.change)))
+			accesses, total = append(accesses, r.access), total.Add(total, r.change)
+		}
+	}
+	if len(accesses) > 1 {
+		all = append(all, staleClaim(accesses, claim.OnSum(total)))
+	}
+	return slices.DeleteFunc(all, func(c claim.Claim) bool { return d.Symptom.Sum.Fit(c.Effect) != claim.Exactly })
+}
+
+// staleClaim describes stale reads that have the given effect together.
+func staleClaim(reads []*stores.Access, effect claim.Effect) claim.Claim {
+	const readsShown = 4
+	c := claim.Claim{Mechanism: claim.StaleRead, Text: reads[0].StaleText(), Events: []claim.Event{storeReply(reads[0])}, Effect: effect}
+	var others []string
+	for _, a := range reads[1:min(len(reads), readsShown)] {
+		others = append(others, fmt.Sprintf("%s instead of %s from key %s", report.Clip(cmp.Or(a.Value, "nothing")),
+			report.Clip(a.Held.Value), report.Clip(a.Key)))
+	}
+	if more := len(reads) - readsShown; more > 0 {
+		others = append(others, report.Plural(more, "more stale value", "more stale values"))
+	}
+	if len(others) > 0 {
+		c.Text += fmt.Sprintf(". That was key %s, and %s also read %s", report.Clip(reads[0].Key), reads[0].Node, listed(others))
+	}
+	return c
+}
 
 // staleValues proposes a stale read of a store during the wrong read of a counter, whatever the form of the value. It
 // requires either that the latest values of one field would have given the right sum, or that another final read was
@@ -20,31 +81,21 @@ func (d *diagnosis) staleValues() (all []claim.Claim) {
 		return nil
 	}
 	sum, stale := d.Symptom.Sum, d.lastStaleReads(&d.requests[0])
-	propose := func(a *stores.Access, effect claim.Effect) claim.Claim {
-		return claim.Claim{Mechanism: claim.StaleRead, Text: a.StaleText(), Events: []claim.Event{storeReply(a)}, Effect: effect}
-	}
-	totals := make(map[string]*big.Int) // keyed by field
+	byField := make(map[string][]staleRead)
 	for _, a := range stale {
 		read, latest := integerFields(a.Value), integerFields(a.Held.Value)
-		for _, field := range slices.Sorted(maps.Keys(latest)) {
-			change := new(big.Int).Neg(latest[field])
-			if read[field] != nil {
-				change.Add(change, read[field])
-			}
-			if totals[field] == nil {
-				totals[field] = new(big.Int)
-			}
-			effect := claim.OnSum(change)
-			effect.Total = totals[field].Add(totals[field], change)
-			all = append(all, propose(a, effect))
+		for field, value := range latest {
+			byField[field] = append(byField[field], staleRead{a, new(big.Int).Sub(cmp.Or(read[field], new(big.Int)), value)})
 		}
 	}
-	all = slices.DeleteFunc(all, func(c claim.Claim) bool { return sum.Fit(c.Effect) != claim.Exactly })
+	for _, field := range slices.Sorted(maps.Keys(byField)) {
+		all = append(all, d.accountFor(byField[field])...)
+	}
 	if len(all) == 0 && len(stale) > 0 && slices.ContainsFunc(d.History, func(op history.Op) bool {
 		value, ok := integer(op.Value)
 		return op.Final && op.Type == history.OK && ok && sum.Possible(value)
 	}) {
-		c := propose(stale[0], claim.Effect{Sign: sum.Got.Cmp(sum.Acknowledged)})
+		c := staleClaim(stale[:1], claim.Effect{Sign: sum.Got.Cmp(sum.Acknowledged)})
 		c.Text = "While that read was open, " + c.Text
 		all = append(all, c)
 	}

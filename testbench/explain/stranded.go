@@ -40,7 +40,11 @@ func (d *diagnosis) strandedAdds() []claim.Claim {
 		return d.leadingToSymptom(*c)
 	}
 	if c := d.strandedClaim(slices.DeleteFunc(all, func(s *stranding) bool { return s.node == reader })); c != nil {
-		return d.leadingToSymptom(*c)
+		// If most of the difference has another cause, the last few adds are probably stranded because of it too.
+		sum := d.Symptom.Sum
+		if twice := new(big.Int).Lsh(c.Effect.Change, 1); twice.CmpAbs(new(big.Int).Sub(sum.Got, sum.Acknowledged)) >= 0 {
+			return d.leadingToSymptom(*c)
+		}
 	}
 	return nil
 }

@@ -90,7 +90,31 @@ func (s *sharing) toldAdds(reader string) []claim.Claim {
 		}
 		return []claim.Claim{{Mechanism: claim.Miscounted, Text: text, Effect: claim.OnSum(big.NewInt(t.repeatedSum))}}
 	}
-	return nil
+	return lostTogether(s.out.Options.Nodes(), nodes, sum, s.out.History)
+}
+
+// lostTogether proposes that the adds in all lost messages are missing from every final read, as they are if the nodes
+// forward each add once to a leader. sum is the total of the acknowledged adds.
+func lostTogether(names []string, nodes map[string]*told, sum int64, h history.History) []claim.Claim {
+	var first *told
+	var count int
+	var lostSum int64
+	for _, name := range names {
+		t := nodes[name]
+		if len(t.lost) > 0 && (first == nil || t.firstLoss.At < first.firstLoss.At) {
+			first = t
+		}
+		count, lostSum = count+len(t.lost), lostSum+t.lostSum
+	}
+	if first == nil || slices.ContainsFunc(h, func(op history.Op) bool {
+		return op.Final && op.Type == history.OK && string(op.Value) != strconv.FormatInt(sum-lostSum, 10)
+	}) {
+		return nil
+	}
+	return []claim.Claim{{Mechanism: claim.LostMessage, Events: []claim.Event{first.firstLoss}, Fault: &first.firstLoss,
+		Effect: claim.OnSum(big.NewInt(-lostSum)), Text: fmt.Sprintf(
+			"the network lost %s with adds of %d in total, not counting adds of 0. The first was %s, from %s to %s",
+			report.Plural(count, "message", "messages"), lostSum, first.lost[0], first.firstLoss.Src, first.firstLoss.Dest)}}
 }
 
 func (s *sharing) readTellings(nodes map[string]*told) error {

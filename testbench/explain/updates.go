@@ -48,6 +48,19 @@ func (d *diagnosis) wrongSteps() []claim.Claim {
 	return d.leadingToSymptom(claims...)
 }
 
+// unbalanced proposes that the nodes changed a store by other totals than their adds, if that accounts for the sum. A
+// node that was stopped has a reason for such a difference.
+func (d *diagnosis) unbalanced() []claim.Claim {
+	if d.Run == nil || len(d.Stops) > 0 || len(d.Kills("", 0, claim.Forever)) > 0 {
+		return nil
+	}
+	claims, err := stores.Unbalanced(d.Run)
+	if err != nil {
+		d.warn(err)
+	}
+	return d.leadingToSymptom(slices.DeleteFunc(claims, func(c claim.Claim) bool { return d.Symptom.Sum.Fit(c.Effect) != claim.Exactly })...)
+}
+
 // excessWrite proposes the first write that stored more than the clients had added.
 func (d *diagnosis) excessWrite() []claim.Claim {
 	if d.Run == nil || d.NodeOf == nil || d.witness.Known == nil {
@@ -179,28 +192,6 @@ func hasToken(text, key string) bool {
 }
 
 func lastByte(text string) string { return text[max(0, len(text)-1):] }
-
-// staleSum proposes as causes the stale values that a node read from a store
-// while computing a sum, if the latest values would have given the right sum.
-func (d *diagnosis) staleSum() (all []claim.Claim) {
-	for _, x := range d.requests {
-		total := new(big.Int)
-		for _, a := range d.staleDuring(&x) {
-			read, _ := payload.Amount(a.Value)
-			latest, _ := payload.Amount(a.Held.Value)
-			if read == nil || latest == nil {
-				continue
-			}
-			effect := claim.OnSum(read.Sub(read, latest))
-			effect.Total = total.Add(total, effect.Change)
-			all = append(all, claim.Claim{Mechanism: claim.StaleRead, Text: a.StaleText(),
-				Events: []claim.Event{storeReply(a)}, Effect: effect})
-		}
-	}
-	// The other reads may belong to other requests.
-	all = slices.DeleteFunc(all, func(c claim.Claim) bool { return d.Symptom.Sum.Fit(c.Effect) != claim.Exactly })
-	return d.leadingToSymptom(all...)
-}
 
 func integer(value json.RawMessage) (*big.Int, bool) {
 	return new(big.Int).SetString(string(value), 10)

@@ -31,7 +31,8 @@ func Reasons(r checker.Results) string {
 	}
 	var all []string
 	add := func(reason string) {
-		if reason != "" {
+		fact, _, _ := strings.Cut(reason, ", so ") // The workload and the test bench may draw conclusions from the same fact.
+		if reason != "" && !slices.ContainsFunc(all, func(earlier string) bool { return strings.HasPrefix(earlier, fact+", so ") }) {
 			all = append(all, reason)
 		}
 	}

@@ -41,6 +41,9 @@ func readLink(r *trace.Run, v *absence, src, dest string) (*link, error) {
 			l.transfers = append(l.transfers, t)
 		}
 	}
+	if r.Untraced() { // All records would be made from the journal, which has no states or failures.
+		return l, nil
+	}
 	_, err := r.Records(func(e *trace.Record) error {
 		if e.Node != src && e.Node != dest {
 			return nil
@@ -116,6 +119,9 @@ func (l *link) claims() []claim.Claim {
 	for i := range all {
 		c := &all[i]
 		c.Src, c.Dest, c.MayHaveArrived = l.src, l.dest, l.mentionReached(l.node)
+		if stop := l.muted(); stop != nil && c.Omission != nil && c.Omission.Node == l.src {
+			c.Text += fmt.Sprintf(", as far as can be seen: the output of %s was ignored from %s on", l.src, report.Seconds(stop.At))
+		}
 		if len(l.failures) > 0 && (c.Mechanism == claim.NotSent || c.Mechanism == claim.NotKept) {
 			c.Text += " (" + strings.Join(l.failures, "; ") + ")"
 		}
@@ -128,6 +134,15 @@ func (l *link) claims() []claim.Claim {
 		}
 	}
 	return all
+}
+
+// muted returns the protocol error after which the sender's output was ignored, if that came before the last read.
+func (l *link) muted() *claim.Stop {
+	had, _ := l.LearnedBy(l.src)
+	if stop := l.checker.StopOf(l.src, had.At, l.readBegan); stop != nil && !stop.Exited {
+		return stop
+	}
+	return nil
 }
 
 func (l *link) inFlight(had Arrival) claim.Claim {
@@ -187,7 +202,7 @@ func (l *link) neverSent(had Arrival) []claim.Claim {
 		c.Mechanism, c.Detail = claim.NotKept, string(NotKept)
 		c.Text = received + ", but did not include it in any later message or read"
 	// A message sent after the last read may be missing from the recording.
-	case len(l.reads) > 0 && l.readBegan > had.At:
+	case len(l.reads) > 0 && l.readBegan > had.At && l.muted() == nil:
 		c.Text += fmt.Sprintf(" in the %s before the last read", Short(l.readBegan-had.At))
 	}
 	return append(l.interruptions(send, events, received, "sent it to "+l.dest), c)

@@ -1,0 +1,125 @@
+package explain
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"eddy/actor/node/wire"
+	"eddy/internal/jsontext"
+	"eddy/testbench/explain/internal/claim"
+	"eddy/trace"
+	"eddy/workload/report"
+)
+
+// This file finds a client's value that nodes keep passing to each other, as they do if they forward duplicates.
+
+// valueFields are the fields in which clients send the values that nodes forward.
+var valueFields = []string{"message", "element", "delta"}
+
+const (
+	// A value circulates if a node has received circulationCopies copies of it from one node for each client request
+	// with that value, and has sent as many on one link.
+	circulationCopies = 10
+
+	// circulationEvents is the number of events at the start of a journal that are searched for such a value.
+	circulationEvents = 400_000
+
+	// A run in which a value circulates is not searched for other causes if it has more than circulationMessagesMax
+	// messages, because each cause would read all of them again.
+	circulationMessagesMax = 100_000
+)
+
+// circulation describes a value that circulates.
+type circulation struct {
+	at      time.Duration // when a client first sent the value
+	request string        // the name of that request
+	text    string        // complete sentences
+}
+
+// copies counts the deliveries of one value between nodes.
+type copies struct {
+	first    trace.Message // the first client request with the value
+	requests int
+	onLink   map[[2]string]int // keyed by sender and receiver
+	mostTo   map[string]int    // for each receiver, the highest count of any link
+	example  string            // the body of a message between nodes
+}
+
+// errEnough ends a pass over the messages.
+var errEnough = errors.New("enough messages have been read")
+
+// findCirculation returns the first value that circulates, or nil.
+func findCirculation(run *trace.Run) *circulation {
+	if run == nil {
+		return nil
+	}
+	values, inFlight := make(map[string]*copies), make(map[int64]*copies)
+	var found *copies
+	var link [2]string
+	var until time.Duration
+	var requests, events int
+	_ = run.EachMessage(func(m *trace.Message) error { // Other causes report a journal that cannot be read.
+		c := inFlight[m.ID]
+		delete(inFlight, m.ID)
+		switch events++; {
+		case events > circulationEvents, run.Sampled > 0 && m.At >= run.Sampled:
+			return errEnough
+		case m.Kind == trace.MessageReceived && c != nil:
+			on := [2]string{m.Src, m.Dest}
+			c.onLink[on]++
+			c.mostTo[m.Dest] = max(c.mostTo[m.Dest], c.onLink[on])
+			if found == nil && min(c.onLink[on], c.mostTo[m.Src]) >= circulationCopies*c.requests {
+				found, link = c, on
+			}
+			if c == found && on == link {
+				until, requests = m.At, c.requests
+			}
+		case m.Kind == trace.MessageSent && wire.IsNode(m.Dest) && m.Src != m.Dest:
+			value := valueIn(m.Body)
+			switch c = values[value]; {
+			case value == "":
+			case wire.IsClient(m.Src) && c == nil:
+				values[value] = &copies{first: *m, requests: 1, onLink: make(map[[2]string]int), mostTo: make(map[string]int)}
+				values[value].first.Body = slices.Clone(m.Body)
+			case wire.IsClient(m.Src):
+				c.requests++
+			case wire.IsNode(m.Src) && c != nil:
+				if inFlight[m.ID] = c; c.example == "" {
+					c.example = jsontext.Abbreviate(m.Body, bodyBytesMax)
+				}
+			}
+		}
+		return nil
+	})
+	if found == nil {
+		return nil
+	}
+	first := &found.first
+	return &circulation{at: first.At, request: first.Name(), text: fmt.Sprintf(
+		"%s was sent %s at %s, and the nodes kept passing that value on, in messages such as %s. By %s, %s had"+
+			" received it %s times from %s alone, although clients had sent it in only %s.", first.Dest,
+		jsontext.Abbreviate(first.Body, bodyBytesMax), report.Seconds(first.At), found.example, report.Seconds(until), link[1],
+		report.Grouped(found.onLink[link]), link[0], report.Plural(requests, "request", "requests"))}
+}
+
+// valueIn returns the name and the content of the value field of a message, or "" if it has none or is a reply.
+func valueIn(body []byte) string {
+	for _, field := range valueFields {
+		if value := jsontext.NonNull(body, field); value != nil && jsontext.NonNull(body, "in_reply_to") == nil {
+			return field + " " + string(value)
+		}
+	}
+	return ""
+}
+
+// circulatingValue proposes a circulating value as the cause of a failure.
+func (d *diagnosis) circulatingValue() []claim.Claim {
+	c := d.circulation
+	if c == nil {
+		return nil
+	}
+	return []claim.Claim{{Mechanism: claim.Miscounted, Request: c.request, Effect: claim.Effect{Sign: 1},
+		Events: []claim.Event{{Kind: claim.Sent, At: c.at}}, Text: c.text + " The checker found: " + d.failure}}
+}

@@ -1,0 +1,114 @@
+package explain
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"eddy/actor/node/wire"
+	"eddy/internal/crash"
+	"eddy/internal/jsontext"
+	"eddy/testbench/cluster"
+	"eddy/testbench/explain/internal/claim"
+	"eddy/trace"
+	"eddy/workload/checker"
+	"eddy/workload/report"
+)
+
+// This file describes nodes whose process keeps running after one of its threads or handlers has failed.
+
+// logBytesMax is the total size of the logs that are searched for an error. Each node gets an equal share.
+const logBytesMax = 64 << 20
+
+// loggedError returns a sentence about the first report of an error in the log of a node that did not exit, or "" if
+// there is none. It prefers the nodes that left requests unanswered.
+func (d *diagnosis) loggedError() string {
+	if d.Run == nil {
+		return ""
+	}
+	var nodes []string
+	for _, p := range d.out.Results.Problems {
+		if p.Kind == cluster.KindSilence {
+			nodes = append(append(nodes, p.Node), p.Others...)
+		}
+	}
+	for _, x := range d.requests {
+		nodes = append(nodes, x.node)
+	}
+	searched := make(map[string]bool)
+	for _, node := range slices.Concat(nodes, d.out.Run.Hang.Nodes, d.out.Options.Nodes()) {
+		i := slices.IndexFunc(d.Run.Logs, func(path string) bool { return filepath.Base(path) == node+".log" })
+		if i < 0 || searched[node] || slices.ContainsFunc(d.Stops, func(s claim.Stop) bool { return s.Exited && s.Node == node }) {
+			continue
+		}
+		searched[node] = true
+		if reason := firstErrorIn(d.Run.Logs[i], logBytesMax/int64(len(d.Run.Logs))); reason != "" {
+			const reasonBytesMax = 300
+			return fmt.Sprintf(" The log of %s, which did not exit, reports an error: %s.", node,
+				strings.TrimSuffix(jsontext.Abbreviate([]byte(reason), reasonBytesMax), "."))
+		}
+	}
+	return ""
+}
+
+// firstErrorIn returns the first report of an error at the start of a file, or "" if there is none or the file cannot be
+// read.
+func firstErrorIn(path string, bytesMax int64) string {
+	file, err := os.Open(path)
+	if err != nil {
+		return ""
+	}
+	defer file.Close()
+	text, _ := io.ReadAll(io.LimitReader(file, bytesMax))
+	return crash.First(strings.FieldsFunc(string(text), func(c rune) bool { return c == '\n' || c == '\r' }))
+}
+
+// beforeSilence returns a sentence about a node that has stopped replying, if it got its first message of some type from
+// another node just before that. Otherwise it returns "".
+func (d *diagnosis) beforeSilence(p *checker.Problem) string {
+	if d.Run == nil || p.Kind != cluster.KindSilence {
+		return ""
+	}
+	// news is the first message of a new type since the node's last request arrived. Once a request has followed it, it
+	// is a suspect until the node replies to a client again.
+	var news, suspect string
+	var waiting int // the number of requests that have arrived, and have not been answered
+	types, inFlight := make(map[string]bool), make(map[int64]string)
+	err := d.Run.EachMessage(func(m *trace.Message) error {
+		body, isNew := inFlight[m.ID]
+		delete(inFlight, m.ID)
+		switch {
+		case m.At > p.First+claim.Slack:
+			return errEnough
+		case m.Kind == trace.MessageSent && m.Src == p.Node && wire.IsClient(m.Dest):
+			waiting, suspect = waiting-1, ""
+		case m.Dest != p.Node:
+		case m.Kind == trace.MessageSent && wire.IsNode(m.Src):
+			if typ := string(jsontext.Field(m.Body, "type")); !types[typ] {
+				inFlight[m.ID] = string(m.Body)
+			}
+		case m.Kind != trace.MessageReceived:
+		case wire.IsClient(m.Src):
+			if waiting++; waiting == 1 {
+				suspect = news
+			}
+			news = ""
+		case isNew:
+			typ := string(jsontext.Field([]byte(body), "type"))
+			if !types[typ] && news == "" {
+				news = fmt.Sprintf("%s from %s at %s", jsontext.Abbreviate([]byte(body), bodyBytesMax), m.Src, report.Seconds(m.At))
+			}
+			types[typ] = true
+		}
+		return nil
+	})
+	if err != nil && !errors.Is(err, errEnough) || suspect == "" {
+		return ""
+	}
+	return fmt.Sprintf(" Between the last request that it answered and the next one, %s received %s. That was the first"+
+		" message of its type from a node.", p.Node, suspect)
+}

@@ -1,0 +1,78 @@
+package explain
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/testbench"
+	"eddy/testbench/cluster"
+	"eddy/workload/checker"
+	"eddy/workload/history"
+)
+
+// silentRun returns a run in which n0 gets the given messages, and then stops replying.
+func silentRun(t *testing.T, messages ...string) *testbench.Outcome {
+	t.Helper()
+	silence := checker.Problem{Node: "n0", Kind: cluster.KindSilence, Text: "stopped replying.", First: 9 * time.Millisecond}
+	return outcomeOf(t, checker.Results{Problems: []checker.Problem{silence}}, nil,
+		append(messages, `9 send 9 c1 n0 {"type":"read","msg_id":9}`, `9 recv 9 c1 n0`)...)
+}
+
+func TestErrorInTheLogOfASilentNodeIsQuoted(t *testing.T) {
+	out := silentRun(t)
+	logs := filepath.Join(out.Meta.Dir, "node-logs")
+	if err := os.Mkdir(logs, 0o755); err != nil {
+		t.Fatal(err)
+	}
+	for node, place := range map[string]string{"n0": "src/lib.rs:87:18", "n1": "src/other.rs:1:1"} {
+		log := "started\n\nthread 'reader' panicked at " + place + ":\nbad input\nstill running\n"
+		if err := os.WriteFile(filepath.Join(logs, node+".log"), []byte(log), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	const want = "n0 stopped replying. The log of n0, which did not exit, reports an error: thread 'reader' panicked at src/lib.rs:87:18: bad input."
+	if Of(out.Meta.Dir, out); out.Meta.Cause != want {
+		t.Error(out.Meta.Cause)
+	}
+}
+
+func TestNewKindOfMessageBeforeASilenceIsShown(t *testing.T) {
+	gossip := []string{`1 send 1 n1 n0 {"type":"gossip"}`, `1 recv 1 n1 n0`}
+	answered := []string{`2 send 2 c1 n0 {"type":"read","msg_id":1}`, `2 recv 2 c1 n0`, `3 send 3 n0 c1 {"type":"read_ok","in_reply_to":1}`}
+	again := []string{`4 send 4 n1 n0 {"type":"gossip"}`, `4 recv 4 n1 n0`}
+	for _, c := range []struct {
+		messages []string
+		shown    bool
+	}{{gossip, true}, {append(gossip, answered...), false}, {append(append(gossip, answered...), again...), false}} {
+		out := silentRun(t, c.messages...)
+		if Of(out.Meta.Dir, out); strings.Contains(out.Meta.Cause, `n0 received {"type":"gossip"} from n1 at 0.001 s`) != c.shown ||
+			strings.Contains(out.Meta.Cause, "first message of its type") != c.shown {
+			t.Errorf("%q: %s", c.messages, out.Meta.Cause)
+		}
+	}
+}
+
+func TestLossIsNotExplainedIfAllNodesFellSilent(t *testing.T) {
+	out := silentRun(t, `1 send 1 c1 n0 {"type":"broadcast","message":7,"msg_id":1}`, `1 recv 1 c1 n0`,
+		`1 send 2 n0 n1 {"type":"gossip","message":7}`, `1 lost 2 n0 n1 "partition"`, `2 send 3 n0 c1 {"type":"broadcast_ok","in_reply_to":1}`)
+	out.History = history.History{{Type: history.Invoke, F: "broadcast", Value: json.RawMessage("7")}}
+	out.Results.Witnesses = []checker.Witness{{Kind: checker.Lost, Value: json.RawMessage("7"),
+		Known: &checker.Event{F: "broadcast", Time: 2 * time.Millisecond}, LastMissed: &checker.Event{Time: 5 * time.Millisecond}}}
+	const want = "n0 stopped replying. The value 7, acknowledged by n0 at 0.002 s, is missing from a read of n0 at 0.005 s, but there" +
+		" was no successful final read to show whether it arrived later."
+	if Of(out.Meta.Dir, out); out.Meta.Cause != want {
+		t.Error(out.Meta.Cause)
+	}
+}
+
+func TestReplyWithTwoIDsIsPointedOut(t *testing.T) {
+	h, messages := echoed(`{"in_reply_to":1,"type":"echo_ok","in_reply_to":2}`)
+	out := outcomeOf(t, checker.Results{Stats: checker.CheckStats(h, nil)}, h, messages...)
+	if Of(out.Meta.Dir, out); !strings.HasSuffix(out.Meta.Cause, "several fields named in_reply_to, and only the last one counts.") {
+		t.Error(out.Meta.Cause)
+	}
+}

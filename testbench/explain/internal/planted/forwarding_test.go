@@ -1,0 +1,175 @@
+package planted
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+)
+
+// bouncingCounter forwards every add, also one that it got from another node.
+func bouncingCounter(n *node) func(*message) {
+	var sum int64
+	return func(m *message) {
+		if m.Type == "read" {
+			n.reply(m, object{"value": sum})
+			return
+		}
+		sum += m.Delta
+		n.after(10*time.Millisecond, func() { n.send(n.peers()[0], object{"type": "add", "delta": m.Delta}) })
+		if m.MsgID != 0 {
+			n.reply(m, object{})
+		}
+	}
+}
+
+// leaderCounter sends each add to n0 once. Only n0 has the sum, which it announces periodically.
+func leaderCounter(n *node) func(*message) {
+	var sum int64
+	n.every(time.Second, func() {
+		for _, peer := range n.peers() {
+			if n.id == "n0" {
+				n.send(peer, object{"type": "sum", "parts": []string{string(encode(sum))}})
+			}
+		}
+	})
+	return func(m *message) {
+		switch {
+		case m.Type == "read":
+			n.reply(m, object{"value": sum})
+		case m.Type == "sum":
+			sum = decode[int64]([]byte(m.Parts[0]))
+		case n.id == "n0":
+			sum += m.Delta
+		default:
+			n.send("n0", object{"type": "forward", "delta": m.Delta})
+		}
+		if m.Type == "add" {
+			n.reply(m, object{})
+		}
+	}
+}
+
+// forgetfulBatches collects adds, and writes them with a cas. It discards those that arrive during a successful cas.
+func forgetfulBatches(n *node) func(*message) {
+	var pending int64
+	var flush func()
+	flush = func() {
+		n.read("sum", func(old *message) {
+			from := decode[int64](old.Value)
+			n.call("lin-kv", object{"type": "cas", "key": "sum", "from": from, "to": from + pending, "create_if_not_exists": true},
+				func(reply *message) {
+					if reply.Type != "error" {
+						pending = 0
+					}
+					n.after(100*time.Millisecond, flush)
+				})
+		})
+	}
+	n.after(100*time.Millisecond, flush)
+	return func(m *message) {
+		if m.Type == "add" {
+			pending += m.Delta
+			n.reply(m, object{})
+			return
+		}
+		n.read("sum", func(sum *message) { n.reply(m, object{"value": decode[int64](sum.Value)}) })
+	}
+}
+
+// piecemealRegisters sends each write of a transaction to the other nodes before it makes the next one.
+func piecemealRegisters(n *node) func(*message) {
+	registers := map[any]any{}
+	return func(m *message) {
+		for i, op := range m.Txn {
+			if op[0] == "r" {
+				m.Txn[i][2] = registers[op[1]]
+				continue
+			}
+			if registers[op[1]] = op[2]; m.Type == "txn" {
+				n.after(time.Duration(i)*200*time.Millisecond, func() { n.send(n.peers()[0], object{"type": "copy", "txn": [][3]any{op}}) })
+			}
+		}
+		if m.Type == "txn" {
+			n.reply(m, object{"txn": m.Txn})
+		}
+	}
+}
+
+func TestMistakesInPassingUpdatesOnAreNamed(t *testing.T) {
+	for name, c := range map[string]struct {
+		scenario
+		want string
+	}{
+		"circulating adds": {scenario{workload: "g-counter", program: bouncingCounter, nodes: 2},
+			`kept passing that value on, in messages such as {"delta":\d,"type":"add"}`},
+		"adds lost on the way to a leader": {scenario{workload: "g-counter", program: leaderCounter, faults: "partition"},
+			`The network lost \d+ messages? with adds of \d+ in total.* to n0\. That accounts for the difference`},
+		"adds discarded after a cas": {scenario{workload: "g-counter", program: forgetfulBatches, nodes: 1},
+			`The changes that n0 made to the store did not match its adds from .* That accounts for the difference`},
+		"intermediate write": {scenario{workload: "txn-rw-register", program: piecemealRegisters, nodes: 2},
+			`The intermediate value reached n\d from n\d at [\d.]+ s, in {"txn":\[\["w",\d+,\d+\]\],"type":"copy"}`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := c.options(1)
+			o.TimeLimit, o.Recovery, o.LatencyMs = 4*time.Second, 3*time.Second, 10
+			if c.workload == "txn-rw-register" {
+				o.ConsistencyModels = []string{"read-committed"}
+			}
+			texts, _, failed := c.explanations(t, o)
+			// The second text comes from the run's files alone, as for a run with real processes.
+			if !failed || !regexp.MustCompile(c.want).MatchString(texts[1]) || strings.Contains(texts[0], "could not determine") {
+				t.Errorf("failed: %v\n%s", failed, strings.Join(texts[:], "\n"))
+			}
+		})
+	}
+}
+
+// shardedCounter keeps each node's total in its own key of seq-kv, and reads all keys without a barrier.
+func shardedCounter(n *node) func(*message) {
+	var own int64
+	return func(m *message) {
+		if m.Type == "add" {
+			own += m.Delta
+			n.call("seq-kv", object{"type": "write", "key": n.id, "value": own}, func(*message) { n.reply(m, object{}) })
+			return
+		}
+		sum, missing := int64(0), len(n.nodes)
+		for _, key := range n.nodes {
+			n.call("seq-kv", object{"type": "read", "key": key}, func(total *message) {
+				if sum, missing = sum+decode[int64](total.Value), missing-1; missing == 0 {
+					n.reply(m, object{"value": sum})
+				}
+			})
+		}
+	}
+}
+
+func TestStaleReadsThatAreSaidToAccountForASumDo(t *testing.T) {
+	difference := regexp.MustCompile(`(\d+) less than`)
+	reads := regexp.MustCompile(`read (\w+) from seq-kv at [\d.]+ s, although the key had held (\d+)|(\w+) instead of (\d+) from key`)
+	several := 0
+	for seed := range uint64(20) {
+		s := scenario{workload: "g-counter", program: shardedCounter, nodes: 3}
+		texts, _, failed := s.explanations(t, s.options(seed+1))
+		if !failed || !strings.Contains(texts[0], "That accounts for the difference") {
+			continue
+		}
+		named, total := reads.FindAllStringSubmatch(texts[0], -1), 0
+		for _, m := range named {
+			read, _ := strconv.Atoi(m[1] + m[3]) // A missing key counts as 0.
+			latest, _ := strconv.Atoi(m[2] + m[4])
+			total += latest - read
+		}
+		if m := difference.FindStringSubmatch(texts[0]); m == nil || m[1] != strconv.Itoa(total) {
+			t.Errorf("seed %d: the reads account for %d in: %s", seed+1, total, texts[0])
+		}
+		if len(named) > 1 {
+			several++
+		}
+	}
+	if several == 0 {
+		t.Error("no sum was wrong because of several stale reads")
+	}
+}
