@@ -103,9 +103,18 @@ func WithoutTrace(stderr []string) []string {
 const causedBy = "Caused by: "
 
 func rootCause(lines []string) string {
-	for _, line := range slices.Backward(lines) {
+	for i, line := range slices.Backward(lines) {
 		if strings.HasPrefix(line, causedBy) {
 			return line
+		}
+		if line != rustCauses {
+			continue
+		}
+		for i+1 < len(lines) && strings.HasPrefix(lines[i+1], "    ") {
+			i++
+		}
+		if lines[i] != rustCauses {
+			return causedBy + causeNumber().ReplaceAllString(lines[i], "")
 		}
 	}
 	return ""
@@ -120,11 +129,13 @@ var (
 	caret = lazy.Regexp(`^\s*\^+$`)
 	// call is a line of a trace of calls that begins with a word.
 	call = lazy.Regexp(`^\s+(at|from) `)
-	// place is where a call stands in the source.
-	place = lazy.Regexp(`([^\s("']+\.[a-z]+)(?::|", line )(\d+)`)
+	// causeNumber matches the start of a line in Rust's list of causes, which is numbered if there are several.
+	causeNumber = lazy.Regexp(`^\s+(\d+: )?`)
+	// place is where a call stands in the source. A script may have no extension, but its path then has a directory.
+	place = lazy.Regexp(`([^\s("']+\.[a-z]+|[^\s("']*/[^\s("':]+)(?::|", line )(\d+)`)
 	// library matches the files of a runtime or a library, except Go's standard library.
 	library = lazy.Regexp(`/pkg/mod/|@v\d|^node:|/node_modules/|/rustc/|/\.cargo/|^<internal:|/lib/ruby/|/gems/|^java\.|` +
-		`/(site|dist)-packages/|/lib/python[\d.]+/`)
+		`/(site|dist)-packages/|/lib/python[\d.]+/|^\./(csu|nptl|misc)/`)
 	// goLibrary matches a function of Go's standard library. A trace names it in the line before its file, whose path
 	// depends on where Go is installed and on -trimpath.
 	goLibrary = lazy.Regexp(`^(created by )?(panic\(|(archive|bufio|bytes|cmp|compress|container|context|crypto|database|` +
@@ -137,7 +148,7 @@ var (
 func begin(lines []string) int {
 	for i, line := range slices.Backward(lines) {
 		switch {
-		case opening().MatchString(line), ruby().MatchString(line):
+		case opening().MatchString(line), ruby().MatchString(line), returnedError(lines, i):
 			return i
 		case strings.TrimLeft(line, " \t") != line:
 			continue
@@ -150,6 +161,14 @@ func begin(lines []string) int {
 		}
 	}
 	return -1
+}
+
+// rustCauses begins the list of causes of an error in Rust. They follow on indented lines, with the root cause last.
+const rustCauses = "Caused by:"
+
+// returnedError reports whether a line begins the report of an error that the main function of a Rust program returned.
+func returnedError(lines []string, i int) bool {
+	return strings.HasPrefix(lines[i], "Error: ") && i+1 < len(lines) && (lines[i+1] == rustCauses || lines[i+1] == "Stack backtrace:")
 }
 
 // beginOfMessage finds the first line of a message of JavaScript, which may have several, by its last.

@@ -45,6 +45,13 @@ var reports = map[string]struct{ text, reason string }{
 		"ValueError: settings.yml is missing\n", "ValueError: settings.yml is missing, at node.py:9"},
 	"Rust": {"thread 'main' panicked at src/main.rs:14:9:\nsettings.yml is missing\nstack backtrace:\n" + strings.Repeat("   3: node::again\n             at ./src/main.rs:20:5\n", calls) +
 		"note: Some details are omitted, run with `RUST_BACKTRACE=full` for a verbose backtrace.\n", "thread 'main' panicked at src/main.rs:14:9: settings.yml is missing"},
+	"Rust, an error from main": {"Error: failed to process a message\nCaused by:\n    0: no reply\n    1: 5 s have passed\nStack backtrace:\n" +
+		strings.Repeat("   3: node::again\n", calls) + "   8: __libc_start_call_main\n             at ./csu/../csu/libc-start.c:360:3\n  10: _start\n",
+		"Error: failed to process a message, caused by 5 s have passed"},
+	"Python, a script without an extension": {"Traceback (most recent call last):\n  File \"/srv/library.py\", line 167, in run\n    handle()\n" +
+		"  File \"/srv/node\", line 31, in poll\n    return logs\nNameError: no logs\n", "NameError: no logs, at node:31"},
+	"JavaScript, a script without an extension": {"TypeError: no logs\n    at poll (/srv/node:31:5)\n    at run (/srv/library.js:167:3)\n",
+		"TypeError: no logs, at node:31"},
 	"Elixir": {"** (RuntimeError) settings.yml is missing\n    node.exs:4: Node.load/0\n" + strings.Repeat("    node.exs:9: Node.again/1\n", calls),
 		"** (RuntimeError) settings.yml is missing, at node.exs:4"},
 	"a message":          {"listening\n2026/12/24 04:00:01 settings.yml is missing\n", "2026/12/24 04:00:01 settings.yml is missing"},

@@ -22,6 +22,10 @@ func (d *diagnosis) wrongLogs() []claim.Claim {
 	if err != nil {
 		d.warn(err)
 	}
+	// A poll may lag behind, so one that misses a message says less than the exit of the node that had the message.
+	if !slices.ContainsFunc(claims, func(c claim.Claim) bool { return c.Mechanism != "" }) && len(d.exitedNode()) > 0 {
+		return nil
+	}
 	if len(claims) > 0 { // The claim may concern a different reply than the first witness does.
 		d.Symptom.At = claims[0].Events[len(claims[0].Events)-1].At
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"eddy/workload/checker"
 	"eddy/workload/history"
@@ -254,5 +255,21 @@ func TestMessageAfterAReplyIsNotPartOfItsRequest(t *testing.T) {
 		if !strings.Contains(got, want) {
 			t.Errorf("got %s\nwant %s", got, want)
 		}
+	}
+}
+
+func TestLaggingPollIsNotShownIfAnExitExplainsTheUnseenMessage(t *testing.T) {
+	r := checker.Results{
+		Witnesses: []checker.Witness{{Kind: analysis.Unseen, Note: "key 7: 1 message never polled", Events: []checker.Event{{Index: 1}}}},
+		Problems:  []checker.Problem{{Node: "n0", Kind: checker.Exit, First: 9 * time.Millisecond, Stderr: []string{"panic: bad"}}},
+	}
+	out := outcomeOf(t, r, history.History{{Type: history.Invoke, F: "send"}, {Index: 1, Type: history.OK, F: "send"}},
+		`1 send 1 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`,
+		`2 send 2 n0 c1 {"type":"send_ok","offset":0,"in_reply_to":1}`,
+		`3 send 3 c2 n1 {"type":"poll","offsets":{"7":0,"8":0},"msg_id":1}`,
+		`4 send 4 n1 c2 {"type":"poll_ok","msgs":{"8":[[0,1]]},"in_reply_to":1}`,
+		`5 send 5 n0 n1 {"type":"heartbeat"}`)
+	if Of(out.Meta.Dir, out); out.Meta.Cause != "n0 panicked at 0.009 s (bad). The checker found: key 7: 1 message never polled." {
+		t.Error(out.Meta.Cause)
 	}
 }

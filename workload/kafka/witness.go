@@ -158,11 +158,11 @@ func describe(kind string, c analysis.Case) string {
 	}
 	switch kind {
 	case analysis.CommitWentBack:
-		now := "none"
+		now := "no committed offset"
 		if c.Offsets[1] >= 0 {
-			now = strconv.FormatInt(c.Offsets[1], 10)
+			now = "the committed offset " + strconv.FormatInt(c.Offsets[1], 10)
 		}
-		return key + fmt.Sprintf("a node listed the committed offset %s after it had listed or acknowledged %d", now, c.Offsets[0])
+		return key + fmt.Sprintf("a node listed %s after it had listed or acknowledged %d", now, c.Offsets[0])
 	case analysis.Duplicate:
 		return key + fmt.Sprintf("message %s has several offsets: %s", value, strings.Trim(strings.ReplaceAll(fmt.Sprint(c.Offsets[:min(checker.WitnessesMax, len(c.Offsets))]), " ", ", "), "[]"))
 	case analysis.AbortedRead:

@@ -271,8 +271,8 @@ func unconditionalWrite(first, second *request, accesses []*stores.Access) []cla
 					break
 				}
 				return []claim.Claim{{Mechanism: claim.LostUpdate, Events: eventOf(w), Text: fmt.Sprintf(
-					" Key %s changed between a read of %s and its write at %s. Unlike a cas, a write succeeds even then.",
-					clip(w.Key), w.Node, report.Seconds(w.At))}}
+					" Key %s changed between a read of %s and its write at %s, which replaced %s with %s. Unlike a cas, a write succeeds even then.",
+					clip(w.Key), w.Node, report.Seconds(w.At), clip(w.Held.Value), clip(w.Value))}}
 			}
 		}
 	}
