@@ -245,7 +245,7 @@ func TestAnOldStateIsTheReasonOnlyIfTheLatestMakesTheAnswerRight(t *testing.T) {
 			`6 send 8 n0 seq-kv {"type":"read","key":"x","msg_id":2}`, `6 recv 8 n0 seq-kv`, // for another client
 			`7 send 6 seq-kv n0 {"type":"read_ok","value":26,"in_reply_to":1}`, `8 recv 6 seq-kv n0`, `8 send 9 seq-kv n0 {"type":"read_ok","value":26,"in_reply_to":2}`, `9 send 7 n0 c1 {"type":"read_ok","value":26,"in_reply_to":1}`)
 		Of(out.Meta.Dir, out)
-		if got := strings.Contains(out.Meta.Cause, "n0 read 26 from seq-kv at 0.007 s, although the key had held 30"); got != blamed {
+		if got := strings.Contains(out.Meta.Cause, `n0 read 26 from seq-kv at 0.007 s, although key "x" had held 30`); got != blamed {
 			t.Errorf("sum %d: %s", sum, out.Meta.Cause)
 		}
 	}

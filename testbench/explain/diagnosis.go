@@ -94,7 +94,7 @@ func (d *diagnosis) describeLoss() {
 
 // explainProblem describes a protocol violation, and what the messages show about it.
 func (d *diagnosis) explainProblem(p *checker.Problem) string {
-	return describeProblem(p) + d.lateReply(p) + d.beforeSilence(p)
+	return describeProblem(p) + d.lateReply(p) + d.beforeSilence(p) + d.lastOutput(p)
 }
 
 // describe sets the description and the details of a symptom other than a lost value.
@@ -201,8 +201,8 @@ func (d *diagnosis) cause() *claim.Claim {
 		sources = []func() []claim.Claim{d.isolation, d.overwrittenValue, d.ignoredRejection, d.lostValue, d.otherForm}
 	case d.Symptom.Sum != nil:
 		sources = []func() []claim.Claim{d.isolation, d.staleSum, d.isolatedReader, d.wrongSteps, d.unlikelyFormula,
-			d.storedSum, d.strandedAdds, d.ignoredRejection, d.staleValues, d.miscounted, d.wrongShares, d.wrongFormula,
-			d.excessWrite, d.unbalanced, d.circulatingValue}
+			d.storedSum, d.strandedAdds, d.ignoredRejection, d.staleValues, d.miscounted, d.wrongShares, d.unheardAdds,
+			d.wrongFormula, d.mergedTotals, d.excessWrite, d.unbalanced, d.circulatingValue}
 	}
 	for _, propose := range append(sources, d.neededKill) {
 		if c := d.First(slices.Values(propose())); c != nil {

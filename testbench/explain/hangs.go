@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"eddy/actor/node/wire"
 	"eddy/internal/crash"
@@ -112,3 +113,41 @@ func (d *diagnosis) beforeSilence(p *checker.Problem) string {
 	return fmt.Sprintf(" Between the last request that it answered and the next one, %s received %s. That was the first"+
 		" message of its type from a node.", p.Node, suspect)
 }
+
+// lastOutput returns a sentence about a node that has stopped replying, if it then sent nothing at all, and its last
+// message went to a node or a store. The node may be waiting for the reply. Otherwise it returns "".
+func (d *diagnosis) lastOutput(p *checker.Problem) string {
+	if d.Run == nil || p.Kind != cluster.KindSilence || d.Run.Sampled > 0 {
+		return ""
+	}
+	var last trace.Message
+	var reply, outcome string
+	var replyID int64
+	err := d.Run.EachMessage(func(m *trace.Message) error {
+		switch {
+		case m.Kind == trace.MessageSent && m.Src == p.Node:
+			if m.At > p.First+lastOutputDelay {
+				return errEnough
+			}
+			last, reply, outcome = *m, "", ""
+			last.Body = slices.Clone(m.Body)
+		case m.Kind == trace.MessageLost && m.ID == last.ID && m.Src == p.Node:
+			outcome = " It was " + trace.LossWords(m.Why) + "."
+		case m.Kind == trace.MessageSent && m.Src == last.Dest && m.Dest == p.Node && reply == "":
+			if id := jsontext.NonNull(last.Body, "msg_id"); id != nil && answers(m.Body, string(id)) {
+				reply, replyID = jsontext.Abbreviate(m.Body, bodyBytesMax), m.ID
+			}
+		case m.Kind == trace.MessageReceived && reply != "" && m.ID == replyID:
+			outcome = fmt.Sprintf(" The reply, %s, was delivered at %s.", reply, report.Seconds(m.At, last.At))
+		}
+		return nil
+	})
+	if err != nil || last.Body == nil || wire.IsClient(last.Dest) {
+		return ""
+	}
+	return fmt.Sprintf(" The last message that %s sent in the whole run was %s, to %s at %s.%s", p.Node,
+		jsontext.Abbreviate(trace.WithoutMark(last.Body), bodyBytesMax), last.Dest, report.Seconds(last.At), outcome)
+}
+
+// lastOutputDelay is how long after its first unanswered request a node may send its last message.
+const lastOutputDelay = time.Second

@@ -56,6 +56,20 @@ func TestNewKindOfMessageBeforeASilenceIsShown(t *testing.T) {
 	}
 }
 
+func TestLastMessageOfASilentNodeIsShownWithItsReply(t *testing.T) {
+	request := []string{`5 send 1 n0 seq-kv {"type":"read","msg_id":3}`, `6 send 2 seq-kv n0 {"type":"read_ok","in_reply_to":3}`, `7 recv 2 seq-kv n0`}
+	out := silentRun(t, request...)
+	const want = `n0 stopped replying. The last message that n0 sent in the whole run was {"type":"read","msg_id":3}, to seq-kv at 0.005 s.` +
+		` The reply, {"type":"read_ok","in_reply_to":3}, was delivered at 0.007 s.`
+	if Of(out.Meta.Dir, out); out.Meta.Cause != want {
+		t.Error(out.Meta.Cause)
+	}
+	out = silentRun(t, append(request, `2000 send 3 n0 n1 {"type":"gossip"}`)...)
+	if Of(out.Meta.Dir, out); out.Meta.Cause != "n0 stopped replying." {
+		t.Errorf("with later gossip: %s", out.Meta.Cause)
+	}
+}
+
 func TestLossIsNotExplainedIfAllNodesFellSilent(t *testing.T) {
 	out := silentRun(t, `1 send 1 c1 n0 {"type":"broadcast","message":7,"msg_id":1}`, `1 recv 1 c1 n0`,
 		`1 send 2 n0 n1 {"type":"gossip","message":7}`, `1 lost 2 n0 n1 "partition"`, `2 send 3 n0 c1 {"type":"broadcast_ok","in_reply_to":1}`)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"eddy/internal/jsontext"
 	"eddy/testbench/cluster"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/stores"
@@ -161,7 +162,12 @@ func (d *diagnosis) alteredReply() []claim.Claim {
 	if i < 0 || r.Workload == nil || r.Workload.Verdict() != checker.Valid {
 		return nil
 	}
-	return []claim.Claim{{Mechanism: claim.WrongReply, Text: describeProblem(&r.Problems[i])}}
+	line := []byte(r.Problems[i].Line)
+	c := claim.Claim{Mechanism: claim.WrongReply, Text: describeProblem(&r.Problems[i])}
+	if client, ok := jsontext.Text(jsontext.Field(line, "dest")); ok {
+		c.Request = client + "/" + string(jsontext.Field(jsontext.Field(line, "body"), "in_reply_to"))
+	}
+	return []claim.Claim{c}
 }
 
 func isAlteredReply(p checker.Problem) bool { return p.Kind == cluster.KindAlteredReply }

@@ -68,7 +68,7 @@ func staleClaim(reads []*stores.Access, effect claim.Effect) claim.Claim {
 		others = append(others, report.Plural(more, "more stale value", "more stale values"))
 	}
 	if len(others) > 0 {
-		c.Text += fmt.Sprintf(". That was key %s, and %s also read %s", report.Clip(reads[0].Key), reads[0].Node, listed(others))
+		c.Text += fmt.Sprintf(". %s also read %s", reads[0].Node, listed(others))
 	}
 	return c
 }

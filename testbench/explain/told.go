@@ -23,12 +23,25 @@ type told struct {
 	lostSum     int64
 	repeated    []string // descriptions of the messages that were retransmitted after their reply was lost
 	repeatedSum int64
+	// undelivered maps each different message to its add, or to 0 once a copy of it has arrived.
+	undelivered map[string]int64
 	adds        int64 // number of adds made on other nodes
+}
+
+// neverArrived returns the number of messages of which no copy arrived, and the total of their adds.
+func (t *told) neverArrived() (count int, sum int64) {
+	for _, value := range t.undelivered {
+		if value != 0 {
+			count, sum = count+1, sum+value
+		}
+	}
+	return count, sum
 }
 
 // telling is a message that informs another node of one add.
 type telling struct {
 	name, content string // content is the message without its msg_id
+	whole         string // the sender and the whole message
 	value         int64
 }
 
@@ -38,7 +51,7 @@ type telling struct {
 func (s *sharing) toldAdds(reader string) []claim.Claim {
 	nodes := make(map[string]*told)
 	for _, node := range s.out.Options.Nodes() {
-		nodes[node] = &told{}
+		nodes[node] = &told{undelivered: make(map[string]int64)}
 	}
 	if nodes[reader] == nil || s.readTellings(nodes) != nil {
 		return nil
@@ -54,7 +67,7 @@ func (s *sharing) toldAdds(reader string) []claim.Claim {
 			sum += a.value
 		}
 	}
-	lost, repeated := true, true // whether losses or repeats explain all final reads
+	lost, undelivered, repeated := true, true, true // whether each kind of event explains all final reads
 	for _, op := range s.out.History {
 		if value, err := strconv.ParseInt(string(op.Value), 10, 64); op.Final && op.Type == history.OK && err == nil {
 			t := nodes[s.out.Meta.NodeOf(op.Process)]
@@ -62,15 +75,24 @@ func (s *sharing) toldAdds(reader string) []claim.Claim {
 				return nil // The run's options do not list this node.
 			}
 			lost = lost && sum-value == t.lostSum && int64(t.count) == t.adds // No message was retransmitted.
+			_, missing := t.neverArrived()
+			undelivered = undelivered && sum-value == missing
 			repeated = repeated && value-sum == t.repeatedSum
 		}
 	}
 	switch t := nodes[reader]; {
-	case lost && len(t.lost) > 0:
+	case (lost || undelivered) && len(t.lost) > 0:
 		text := fmt.Sprintf("a message to %s was lost and never retransmitted: %s", reader, t.lost[0])
 		if len(t.lost) > 1 {
 			text = fmt.Sprintf("%d messages to %s were lost and never retransmitted, not counting adds of 0. The first was %s", len(t.lost),
 				reader, t.lost[0])
+		}
+		count, missing := t.neverArrived()
+		if lost {
+			missing = t.lostSum
+		} else {
+			text = fmt.Sprintf("the network lost every copy of %s to %s, with adds of %d in total",
+				report.Plural(count, "message", "messages"), reader, missing)
 		}
 		// A run without the fault passes only if the messages to the other nodes arrive too.
 		fault := t.firstLoss
@@ -80,7 +102,7 @@ func (s *sharing) toldAdds(reader string) []claim.Claim {
 			}
 		}
 		return []claim.Claim{{
-			Mechanism: claim.LostMessage, Text: text, Events: []claim.Event{t.firstLoss}, Fault: &fault, Effect: claim.OnSum(big.NewInt(-t.lostSum)),
+			Mechanism: claim.LostMessage, Text: text, Events: []claim.Event{t.firstLoss}, Fault: &fault, Effect: claim.OnSum(big.NewInt(-missing)),
 		}}
 	case repeated && len(t.repeated) > 0:
 		text := fmt.Sprintf("judging by its final sum, %s counted %s", reader, t.repeated[0])
@@ -134,6 +156,9 @@ func (s *sharing) readTellings(nodes map[string]*told) error {
 			replies[m.ID] = m.Dest + " " + m.Src + string(jsontext.NonNull(m.Body, "in_reply_to"))
 		case m.Kind == trace.MessageSent:
 			if t = tellingOf(m, asked); t.value != 0 {
+				if _, known := of.undelivered[t.whole]; !known {
+					of.undelivered[t.whole] = t.value
+				}
 				of.count++
 				tellings[m.ID] = t
 				arrived[m.Src+" "+m.Dest+string(jsontext.NonNull(m.Body, "msg_id"))] = t
@@ -149,6 +174,7 @@ func (s *sharing) readTellings(nodes map[string]*told) error {
 				unanswered[m.Src+request.content] = request.name
 			}
 		case t.value != 0:
+			of.undelivered[t.whole] = 0
 			if first := unanswered[m.Dest+t.content]; first != "" {
 				of.repeatedSum += t.value
 				of.repeated = append(of.repeated,
@@ -164,7 +190,7 @@ func (s *sharing) readTellings(nodes map[string]*told) error {
 // tellingOf returns the telling for a node's message. Its value is 0 if the
 // message does not mention an add.
 func tellingOf(m *trace.Message, asked map[string]ownAdd) telling {
-	t := telling{name: m.Name(), content: m.Src}
+	t := telling{name: m.Name(), content: m.Src, whole: m.Src + " " + string(m.Body)}
 	for part := jsontext.In(m.Body); part.Next(); {
 		if string(part.Name) != "msg_id" {
 			t.content += fmt.Sprintf(" %s:%s", part.Name, part.Value)

@@ -72,6 +72,12 @@ func Reasons(r checker.Results) string {
 	if n := len(protocol); n > 0 {
 		add(Plural(n, "protocol violation", "protocol violations"))
 	}
+	// A run that ended early proves nothing, but the reason why it ended matters more.
+	if len(exited)+len(protocol) > 0 {
+		if i := slices.IndexFunc(all, func(reason string) bool { return strings.HasSuffix(reason, "the run proves nothing") }); i >= 0 {
+			all = append(slices.Concat(all[:i], all[i+1:]), all[i])
+		}
+	}
 	if len(all) == 0 {
 		add("the results give no reason")
 	}

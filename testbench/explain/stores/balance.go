@@ -19,6 +19,8 @@ type balance struct {
 	added, changed big.Int
 	// since holds the first adds and changes after the last moment at which the totals were equal.
 	since []step
+	// pending is the total of the adds since that moment, as long as the node has made no change.
+	pending *big.Int
 }
 
 // step is an add or a change, as a clause without its time.
@@ -29,6 +31,23 @@ type step struct {
 
 // stepsShown is the number of steps that a claim lists.
 const stepsShown = 5
+
+// add records an add. It merges consecutive adds before the first change, of which there may be many.
+func (b *balance) add(a *add) {
+	b.added.Add(&b.added, a.delta)
+	switch {
+	case len(b.since) == 0:
+		b.pending = new(big.Int).Set(a.delta)
+	case b.pending != nil:
+		b.pending.Add(b.pending, a.delta)
+		if len(b.since) > 1 {
+			b.since = b.since[:1]
+			b.record(a.at, "was sent more adds, which brought their total to %s", b.pending)
+			return
+		}
+	}
+	b.record(a.at, "was sent an add of %s", a.delta)
+}
 
 // record notes a step that has just changed one of the totals.
 func (b *balance) record(at time.Duration, format string, args ...any) {
@@ -57,9 +76,8 @@ func Unbalanced(r *trace.Run) ([]claim.Claim, error) {
 	}
 	addUntil := func(at time.Duration) {
 		for ; len(adds) > 0 && adds[0].at <= at; adds = adds[1:] {
-			if b, a := of(adds[0].node), adds[0]; a.delta.Sign() != 0 {
-				b.added.Add(&b.added, a.delta)
-				b.record(a.at, "was sent an add of %s", a.delta)
+			if a := adds[0]; a.delta.Sign() != 0 {
+				of(a.node).add(a)
 			}
 		}
 	}
@@ -77,6 +95,7 @@ func Unbalanced(r *trace.Run) ([]claim.Claim, error) {
 		default:
 			swapped[key{a.Store, a.Key}] = true
 			b.changed.Add(&b.changed, by)
+			b.pending = nil
 			b.record(a.At, "changed key %s from %s to %s", clip(a.Key), from, a.Value)
 		}
 	})

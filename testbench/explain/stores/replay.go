@@ -53,10 +53,17 @@ type knowledge struct {
 	key
 }
 
+// request is an access that awaits its reply, and its key in replay.open.
+type request struct {
+	id     string
+	access *Access
+}
+
 type replay struct {
 	held  map[key][]*Version // recent versions of each key, oldest first
 	knows map[knowledge]*Version
 	open  map[string]*Access   // unanswered requests, keyed by node and msg_id
+	sent  map[int64]request    // requests in flight, keyed by network ID
 	reads map[int64]*knowledge // read replies in flight, keyed by network ID
 	saw   map[int64]*Version
 	past  pastStates
@@ -82,7 +89,7 @@ var errUntil = errors.New("the replay has reached its time")
 func ReplayUntil(r *trace.Run, until time.Duration, each func(a *Access)) error {
 	p := replay{
 		held: make(map[key][]*Version), knows: make(map[knowledge]*Version), open: make(map[string]*Access),
-		reads: make(map[int64]*knowledge), saw: make(map[int64]*Version),
+		sent: make(map[int64]request), reads: make(map[int64]*knowledge), saw: make(map[int64]*Version),
 		past: pastStates{doubts: make(map[key]*doubt), current: make(map[string]time.Duration)},
 	}
 	err := r.EachMessage(func(m *trace.Message) error {
@@ -90,6 +97,12 @@ func ReplayUntil(r *trace.Run, until time.Duration, each func(a *Access)) error 
 		case m.At > until:
 			return errUntil
 		case r.Sampled > 0 && m.At >= r.Sampled:
+		case m.Kind != trace.MessageSent && isStore(m.Dest):
+			// Requests may share a msg_id or have none. A store replies to each before it receives the next.
+			if q, known := p.sent[m.ID]; known && m.Kind == trace.MessageReceived {
+				p.open[q.id] = q.access
+			}
+			delete(p.sent, m.ID)
 		case m.Kind == trace.MessageReceived:
 			if who := p.reads[m.ID]; who != nil {
 				p.knows[*who] = p.saw[m.ID]
@@ -127,12 +140,13 @@ func (p *replay) request(m *trace.Message) {
 	case "cas":
 		a.From, a.Value = canonical(m.Body, "from"), canonical(m.Body, "to")
 	}
-	p.open[m.Src+"/"+string(jsontext.Field(m.Body, "msg_id"))] = a
+	id := m.Src + "/" + string(jsontext.NonNull(m.Body, "msg_id"))
+	p.open[id], p.sent[m.ID] = a, request{id, a}
 }
 
 // reply returns the access that a store's message replies to, or nil.
 func (p *replay) reply(m *trace.Message) *Access {
-	id := m.Dest + "/" + string(jsontext.Field(m.Body, "in_reply_to"))
+	id := m.Dest + "/" + string(jsontext.NonNull(m.Body, "in_reply_to"))
 	a := p.open[id]
 	if a == nil {
 		return nil

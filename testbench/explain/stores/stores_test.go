@@ -2,6 +2,7 @@ package stores_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -184,5 +185,26 @@ func TestAReadShowsThatAWriteOfAnOldValueTookEffect(t *testing.T) {
 		if err != nil || len(claims) != want || want > 0 && !strings.Contains(claims[0].Text, "or a later one of the same value overwrote n0's 3") {
 			t.Errorf("after %s: %v, %v", read, claims, err)
 		}
+	}
+}
+
+func TestRequestsWithoutAnIDAreMatchedWithTheirReplies(t *testing.T) {
+	const journal = `{"time":1,"type":"send","id":1,"src":"n0","dest":"lin-kv","body":{"type":"write","key":"k","value":1,"msg_id":null}}
+{"time":1,"type":"send","id":2,"src":"n0","dest":"lin-kv","body":{"type":"cas","key":"k","from":5,"to":6}}
+{"time":2,"type":"recv","id":1,"src":"n0","dest":"lin-kv"}
+{"time":2,"type":"send","id":3,"src":"lin-kv","dest":"n0","body":{"type":"write_ok"}}
+{"time":3,"type":"recv","id":2,"src":"n0","dest":"lin-kv"}
+{"time":3,"type":"send","id":4,"src":"lin-kv","dest":"n0","body":{"type":"error","code":22,"in_reply_to":null}}
+`
+	run, err := trace.Held(map[string][]byte{trace.MessagesFile: []byte(journal)}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	if err := stores.Replay(run, func(a *stores.Access) { got = append(got, fmt.Sprint(a.Type, " ", a.Wrote)) }); err != nil {
+		t.Fatal(err)
+	}
+	if want := []string{"write true", "cas false"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -48,11 +48,11 @@ func (a *Access) Stale() bool {
 // StaleText returns a clause that describes a stale read.
 func (a *Access) StaleText() string {
 	if a.uncertain {
-		return fmt.Sprintf("%s read %s from %s at %s, although %s had written %s to the key at %s; %[3]s may return stale values",
-			a.Node, clip(a.Value), a.Store, report.Seconds(a.At), a.Held.Node, clip(a.Held.Value), report.Seconds(a.Held.Since))
+		return fmt.Sprintf("%s read %s from %s at %s, although %s had written %s to key %s at %s; %[3]s may return stale values",
+			a.Node, clip(a.Value), a.Store, report.Seconds(a.At), a.Held.Node, clip(a.Held.Value), clip(a.Key), report.Seconds(a.Held.Since))
 	}
-	return fmt.Sprintf("%s read %s from %s at %s, although the key had held %s since %s; %[3]s may return stale values",
-		a.Node, clip(a.Value), a.Store, report.Seconds(a.At), clip(a.Held.Value), report.Seconds(a.Held.Since))
+	return fmt.Sprintf("%s read %s from %s at %s, although key %s had held %s since %s; %[3]s may return stale values",
+		a.Node, clip(a.Value), a.Store, report.Seconds(a.At), clip(a.Key), clip(a.Held.Value), report.Seconds(a.Held.Since))
 }
 
 // StaleReplies returns the reads that were answered from an old state.

@@ -51,6 +51,70 @@ func leaderCounter(n *node) func(*message) {
 	}
 }
 
+// totalsSentOnce sends its own total to the other nodes after each add, and at no other time.
+func totalsSentOnce(n *node) func(*message) {
+	totals := map[string]int64{}
+	return func(m *message) {
+		switch m.Type {
+		case "read":
+			var sum int64
+			for _, total := range totals {
+				sum += total
+			}
+			n.reply(m, object{"value": sum})
+		case "add":
+			totals[n.id] += m.Delta
+			for _, peer := range n.peers() {
+				n.send(peer, object{"type": "total", "blob": string(encode(totals[n.id]))})
+			}
+			n.reply(m, object{})
+		default:
+			totals[m.src] = decode[int64]([]byte(m.Blob))
+		}
+	}
+}
+
+// deltasSentTwice sends two copies of each add to the other nodes, which count it once.
+func deltasSentTwice(n *node) func(*message) {
+	var sum int64
+	seen := map[string]bool{}
+	return func(m *message) {
+		switch {
+		case m.Type == "read":
+			n.reply(m, object{"value": sum})
+		case m.Type == "add":
+			sum += m.Delta
+			body := object{"type": "copy", "delta": m.Delta, "add": m.src + "/" + strconv.Itoa(m.MsgID)}
+			for _, peer := range n.peers() {
+				n.send(peer, body)
+				n.after(200*time.Millisecond, func() { n.send(peer, body) })
+			}
+			n.reply(m, object{})
+		case !seen[m.Add]:
+			seen[m.Add], sum = true, sum+m.Delta
+		}
+	}
+}
+
+// mergingCounter keeps a single total, which it sends periodically and merges with those of the other nodes.
+func mergingCounter(merge func(own, received int64) int64) program {
+	return func(n *node) func(*message) {
+		var sum int64
+		n.every(100*time.Millisecond, func() { n.send(n.peers()[0], object{"type": "total", "message": sum}) })
+		return func(m *message) {
+			switch m.Type {
+			case "read":
+				n.reply(m, object{"value": sum})
+			case "add":
+				sum += m.Delta
+				n.reply(m, object{})
+			default:
+				sum = merge(sum, int64(m.Message))
+			}
+		}
+	}
+}
+
 // forgetfulBatches collects adds, and writes them with a cas. It discards those that arrive during a successful cas.
 func forgetfulBatches(n *node) func(*message) {
 	var pending int64
@@ -108,12 +172,23 @@ func TestMistakesInPassingUpdatesOnAreNamed(t *testing.T) {
 			`The network lost \d+ messages? with adds of \d+ in total.* to n0\. That accounts for the difference`},
 		"adds discarded after a cas": {scenario{workload: "g-counter", program: forgetfulBatches, nodes: 1},
 			`The changes that n0 made to the store did not match its adds from .* That accounts for the difference`},
+		"last totals lost": {scenario{workload: "g-counter", program: totalsSentOnce, faults: "partition"},
+			`The last \d+ messages? from n\d to n\d \w+ lost, .* That accounts for the difference`},
+		"retries that give up": {scenario{workload: "g-counter", program: deltasSentTwice, faults: "partition"},
+			`The network lost every copy of \d+ messages? to n\d, .* That accounts for the difference`},
+		"larger total kept": {scenario{workload: "g-counter", program: mergingCounter(func(own, got int64) int64 { return max(own, got) })},
+			`Eddy infers that a node keeps the larger`},
+		"total replaced": {scenario{workload: "g-counter", program: mergingCounter(func(_, got int64) int64 { return got })},
+			`Eddy infers that a node replaces its own total`},
 		"intermediate write": {scenario{workload: "txn-rw-register", program: piecemealRegisters, nodes: 2},
 			`The intermediate value reached n\d from n\d at [\d.]+ s, in {"txn":\[\["w",\d+,\d+\]\],"type":"copy"}`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := c.options(1)
 			o.TimeLimit, o.Recovery, o.LatencyMs = 4*time.Second, 3*time.Second, 10
+			if c.workload == "g-counter" && c.nodes == 0 {
+				o.Rate = 100
+			}
 			if c.workload == "txn-rw-register" {
 				o.ConsistencyModels = []string{"read-committed"}
 			}
@@ -148,7 +223,7 @@ func shardedCounter(n *node) func(*message) {
 
 func TestStaleReadsThatAreSaidToAccountForASumDo(t *testing.T) {
 	difference := regexp.MustCompile(`(\d+) less than`)
-	reads := regexp.MustCompile(`read (\w+) from seq-kv at [\d.]+ s, although the key had held (\d+)|(\w+) instead of (\d+) from key`)
+	reads := regexp.MustCompile(`read (\w+) from seq-kv at [\d.]+ s, although key "n\d" had held (\d+)|(\w+) instead of (\d+) from key`)
 	several := 0
 	for seed := range uint64(20) {
 		s := scenario{workload: "g-counter", program: shardedCounter, nodes: 3}
