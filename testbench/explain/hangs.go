@@ -89,7 +89,7 @@ func (d *diagnosis) beforeSilence(p *checker.Problem) string {
 			waiting, suspect = waiting-1, ""
 		case m.Dest != p.Node:
 		case m.Kind == trace.MessageSent && wire.IsNode(m.Src):
-			if typ := string(jsontext.Field(m.Body, "type")); !types[typ] {
+			if !types[string(jsontext.Field(m.Body, "type"))] {
 				inFlight[m.ID] = string(m.Body)
 			}
 		case m.Kind != trace.MessageReceived:
