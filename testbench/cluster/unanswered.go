@@ -68,11 +68,12 @@ func (u *unansweredRequests) Nodes() (ids []string) {
 // Finding returns a clause that describes the unanswered requests. It leaves
 // out requests to the nodes in silent, which already have a finding.
 func (u *unansweredRequests) Finding(silent map[*Node]bool) string {
-	count := 0
+	count, requests := 0, "request"
 	var id requestID
 	var first unansweredRequest
 	for i, r := range u.all {
 		if silent[r.node] {
+			requests = "other request"
 			continue
 		}
 		before := cmp.Or(cmp.Compare(r.sent, first.sent), cmp.Compare(i.client, id.client), cmp.Compare(i.msgID, id.msgID)) < 0
@@ -84,5 +85,5 @@ func (u *unansweredRequests) Finding(silent map[*Node]bool) string {
 		return ""
 	}
 	return fmt.Sprintf("%s never answered although no fault was active; the first was %s %s/%d to %s at %.3f s",
-		report.Plural(count, "request was", "requests were"), jsontext.Abbreviate([]byte(first.f), 40), id.client, id.msgID, first.node.ID, first.sent.Seconds())
+		report.Plural(count, requests+" was", requests+"s were"), jsontext.Abbreviate([]byte(first.f), 40), id.client, id.msgID, first.node.ID, first.sent.Seconds())
 }

@@ -121,6 +121,7 @@ func (d *diagnosis) lookUp(ops []int) {
 	var shown []operation
 	for _, index := range ops {
 		if op, ok := operationAt(d.History, pairs, index, d.NodeOf); ok {
+			op.txn = d.nameOfTxn(index)
 			shown, d.Symptom.At = append(shown, op), max(d.Symptom.At, op.end)
 		}
 	}
@@ -132,6 +133,18 @@ func (d *diagnosis) lookUp(ops []int) {
 	if d.witness != nil {
 		d.describeWitness(pairs)
 	}
+}
+
+// nameOfTxn returns the name that the description of the failure uses for an operation, such as T1, or "" if it has none.
+func (d *diagnosis) nameOfTxn(index int) string {
+	if d.witness == nil || len(d.witness.Because) == 0 {
+		return ""
+	}
+	name := fmt.Sprint("T", 1+slices.IndexFunc(d.witness.Events, func(e checker.Event) bool { return e.Index == index }))
+	if !strings.Contains(d.failure, name) {
+		return ""
+	}
+	return name
 }
 
 // mentioned matches the numbers in a checker's description, along with any
@@ -242,7 +255,7 @@ func (d *diagnosis) facts(remark string) string {
 		x.alone = x.alone && shared // This matters only if a node cannot know the latest value on its own.
 		text += " " + x.String()
 		if x.reply == "" && x.lost == "" && x.unlinked == "" {
-			text += waitingPlaces(x.node, d.out.Run.Hang.Stack)
+			text += d.lastStep(&x) + waitingPlaces(x.node, d.out.Run.Hang.Stack)
 		}
 	}
 	return text

@@ -49,7 +49,7 @@ func (d *diagnosis) loggedError() string {
 		searched[node] = true
 		if reason := firstErrorIn(d.Run.Logs[i], logBytesMax/int64(len(d.Run.Logs))); reason != "" {
 			const reasonBytesMax = 300
-			return fmt.Sprintf(" The log of %s, which did not exit, reports an error: %s.", node,
+			return fmt.Sprintf(" The log of %s, which did not exit, reports an error at some point in the run: %s.", node,
 				strings.TrimSuffix(jsontext.Abbreviate([]byte(reason), reasonBytesMax), "."))
 		}
 	}
@@ -117,37 +117,65 @@ func (d *diagnosis) beforeSilence(p *checker.Problem) string {
 // lastOutput returns a sentence about a node that has stopped replying, if it then sent nothing at all, and its last
 // message went to a node or a store. The node may be waiting for the reply. Otherwise it returns "".
 func (d *diagnosis) lastOutput(p *checker.Problem) string {
-	if d.Run == nil || p.Kind != cluster.KindSilence || d.Run.Sampled > 0 {
+	if p.Kind != cluster.KindSilence {
 		return ""
+	}
+	at, text := d.lastExchange(p.Node, 0, func(*trace.Message) bool { return false })
+	if text == "" || at > p.First+lastOutputDelay {
+		return ""
+	}
+	return fmt.Sprintf(" The last message that %s sent in the whole run was %s", p.Node, text)
+}
+
+// lastOutputDelay is how long after a request a message may be sent that is shown as the node's last step for it.
+const lastOutputDelay = time.Second
+
+// lastStep returns a sentence about a request that got no reply, if its node sent a message to a node or a store before
+// the next request arrived. Otherwise it returns "".
+func (d *diagnosis) lastStep(x *request) string {
+	at, text := d.lastExchange(x.node, x.sent, func(m *trace.Message) bool {
+		return m.At > x.ended || m.Kind == trace.MessageSent && m.At > x.sent && m.Dest == x.node && wire.IsClient(m.Src)
+	})
+	if text == "" || at > x.sent+lastOutputDelay {
+		return ""
+	}
+	return fmt.Sprintf(" Until that request ended or the next one came, the last message that %s sent was %s", x.node, text)
+}
+
+// lastExchange describes the last message that a node sent from a time until the first event for which ends returns
+// true, and the reply to it. The text is the end of a sentence, and further sentences. It is empty if there is no such
+// message, or if it went to a client.
+func (d *diagnosis) lastExchange(node string, from time.Duration, ends func(*trace.Message) bool) (at time.Duration, text string) {
+	if d.Run == nil || d.Run.Sampled > 0 {
+		return 0, ""
 	}
 	var last trace.Message
 	var reply, outcome string
 	var replyID int64
+	var delivered time.Duration
+	ended := false
 	err := d.Run.EachMessage(func(m *trace.Message) error {
-		switch {
-		case m.Kind == trace.MessageSent && m.Src == p.Node:
-			if m.At > p.First+lastOutputDelay {
-				return errEnough
-			}
-			last, reply, outcome = *m, "", ""
+		switch ended = ended || m.At >= from && ends(m); {
+		case m.At < from:
+		case ended && (last.Body == nil || m.At > last.At+lastOutputDelay):
+			return errEnough
+		case m.Kind == trace.MessageSent && m.Src == node && !ended:
+			last, reply, outcome, delivered = *m, "", "", m.At
 			last.Body = slices.Clone(m.Body)
-		case m.Kind == trace.MessageLost && m.ID == last.ID && m.Src == p.Node:
+		case m.Kind == trace.MessageLost && m.ID == last.ID && m.Src == node:
 			outcome = " It was " + trace.LossWords(m.Why) + "."
-		case m.Kind == trace.MessageSent && m.Src == last.Dest && m.Dest == p.Node && reply == "":
+		case m.Kind == trace.MessageSent && m.Src == last.Dest && m.Dest == node && reply == "":
 			if id := jsontext.NonNull(last.Body, "msg_id"); id != nil && answers(m.Body, string(id)) {
 				reply, replyID = jsontext.Abbreviate(m.Body, bodyBytesMax), m.ID
 			}
 		case m.Kind == trace.MessageReceived && reply != "" && m.ID == replyID:
-			outcome = fmt.Sprintf(" The reply, %s, was delivered at %s.", reply, report.Seconds(m.At, last.At))
+			outcome, delivered = fmt.Sprintf(" The reply, %s, was delivered at %s.", reply, report.Seconds(m.At, last.At)), m.At
 		}
 		return nil
 	})
-	if err != nil || last.Body == nil || wire.IsClient(last.Dest) {
-		return ""
+	if err != nil && !errors.Is(err, errEnough) || last.Body == nil || wire.IsClient(last.Dest) {
+		return 0, ""
 	}
-	return fmt.Sprintf(" The last message that %s sent in the whole run was %s, to %s at %s.%s", p.Node,
-		jsontext.Abbreviate(trace.WithoutMark(last.Body), bodyBytesMax), last.Dest, report.Seconds(last.At), outcome)
+	return last.At, fmt.Sprintf("%s, to %s at %s.%s", jsontext.Abbreviate(trace.WithoutMark(last.Body), bodyBytesMax), last.Dest,
+		report.Seconds(last.At, delivered), outcome)
 }
-
-// lastOutputDelay is how long after its first unanswered request a node may send its last message.
-const lastOutputDelay = time.Second

@@ -34,7 +34,7 @@ func TestErrorInTheLogOfASilentNodeIsQuoted(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	const want = "n0 stopped replying. The log of n0, which did not exit, reports an error: thread 'reader' panicked at src/lib.rs:87:18: bad input."
+	const want = "n0 stopped replying. The log of n0, which did not exit, reports an error at some point in the run: thread 'reader' panicked at src/lib.rs:87:18: bad input."
 	if Of(out.Meta.Dir, out); out.Meta.Cause != want {
 		t.Error(out.Meta.Cause)
 	}
@@ -87,6 +87,20 @@ func TestReplyWithTwoIDsIsPointedOut(t *testing.T) {
 	h, messages := echoed(`{"in_reply_to":1,"type":"echo_ok","in_reply_to":2}`)
 	out := outcomeOf(t, checker.Results{Stats: checker.CheckStats(h, nil)}, h, messages...)
 	if Of(out.Meta.Dir, out); !strings.HasSuffix(out.Meta.Cause, "several fields named in_reply_to, and only the last one counts.") {
+		t.Error(out.Meta.Cause)
+	}
+}
+
+func TestUnansweredRequestIsShownWithWhatItsNodeDidUntilItEnded(t *testing.T) {
+	const cas, rejection = ` n0 lin-kv {"type":"cas","key":"k","from":1,"to":2,"msg_id":7}`, ` lin-kv n0 {"type":"error","code":22,"in_reply_to":7}`
+	h, _ := echoed("")
+	out := outcomeOf(t, checker.Results{Stats: checker.CheckStats(h, nil)}, h,
+		`0 send 0 n1 lin-kv {"type":"write","key":"k","value":5,"msg_id":1}`, `0 send 1 lin-kv n1 {"type":"write_ok","in_reply_to":1}`,
+		`1 send 2 c2 n0 {"type":"echo","echo":"a","msg_id":1}`, `2 send 3`+cas, `3 send 4`+rejection, `4 recv 4 lin-kv n0`,
+		`20 send 5`+cas, `21 send 6`+rejection, `30 send 7`+cas, `31 send 8`+rejection) // The request has ended at 9 ms.
+	const want = `the last message that n0 sent was {"type":"cas","key":"k","from":1,"to":2,"msg_id":7}, to lin-kv at 0.002 s.` +
+		` The reply, {"type":"error","code":22,"in_reply_to":7}, was delivered at 0.004 s.`
+	if Of(out.Meta.Dir, out); !strings.HasSuffix(out.Meta.Cause, want) {
 		t.Error(out.Meta.Cause)
 	}
 }

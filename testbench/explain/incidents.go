@@ -41,7 +41,7 @@ func (d *diagnosis) withIncidents(cause *claim.Claim, text string) string {
 		text = strings.Replace(text, d.failure, d.failure+" "+fact, 1)
 	}
 	var before, after []string
-	for _, i := range d.incidents() {
+	for _, i := range d.incidents(text) {
 		switch {
 		case i.isIn(text), i.at > d.Symptom.At && !i.always:
 		case i.at > began, i.at == claim.Forever:
@@ -84,8 +84,9 @@ func isForeignReply(p checker.Problem) bool {
 	return strings.Contains(p.Text, "replied to a request that")
 }
 
-// incidents returns the first incident of each kind, in chronological order.
-func (d *diagnosis) incidents() (all []incident) {
+// incidents returns the first incident of each kind, in chronological order. explanation is the text that they
+// will accompany.
+func (d *diagnosis) incidents(explanation string) (all []incident) {
 	addFirst := func(problems []checker.Problem, is func(checker.Problem) bool) {
 		i := slices.IndexFunc(problems, is)
 		if i < 0 {
@@ -96,7 +97,7 @@ func (d *diagnosis) incidents() (all []incident) {
 		for _, stop := range claim.Stops(problems[i : i+1]) {
 			found.mentions, found.stop = append(found.mentions, stop.Text), "the protocol error of "+problems[i].Node
 		}
-		if others := d.mutedBesides(problems[i].Node); found.stop != "" && len(others) > 0 {
+		if others := d.stoppedBesides(&claim.Stop{Node: problems[i].Node}, explanation); found.stop != "" && len(others) > 0 {
 			found.text, found.stop = found.text+" The output of "+listed(others)+" was also ignored after such an error.", "the protocol errors"
 		}
 		all = append(all, found)
@@ -107,7 +108,11 @@ func (d *diagnosis) incidents() (all []incident) {
 	addFirst(d.out.Run.Tolerated, func(p checker.Problem) bool { return strings.Contains(p.Text, network.SecondMessage) })
 	if i := slices.IndexFunc(d.Stops, func(s claim.Stop) bool { return s.Exited }); i >= 0 {
 		s := &d.Stops[i]
-		all = append(all, incident{at: s.At, text: s.Text + ".", mentions: []string{s.Text}, stop: "the exit of " + s.Node, always: true})
+		text := s.Text + "."
+		if others := d.stoppedBesides(s, explanation); len(others) > 0 {
+			text += " " + listed(others) + " exited too."
+		}
+		all = append(all, incident{at: s.At, text: text, mentions: []string{s.Text}, stop: "the exit of " + s.Node, always: true})
 	}
 	if c := d.circulation; c != nil {
 		all = append(all, incident{at: c.at, text: c.text, mentions: []string{c.text}, stop: "the copies of that value"})
@@ -133,10 +138,12 @@ func (d *diagnosis) incidents() (all []incident) {
 	return all
 }
 
-// mutedBesides returns the other nodes whose output was ignored before the failure became visible.
-func (d *diagnosis) mutedBesides(node string) (others []string) {
+// stoppedBesides returns the other nodes that stopped in the same way before the failure became visible, except
+// those whose stop an explanation already describes.
+func (d *diagnosis) stoppedBesides(first *claim.Stop, explanation string) (others []string) {
 	for _, s := range d.Stops {
-		if !s.Exited && s.Node != node && s.At <= d.Symptom.At && !slices.Contains(others, s.Node) {
+		if s.Exited == first.Exited && s.Node != first.Node && s.At <= d.Symptom.At && !slices.Contains(others, s.Node) &&
+			!strings.Contains(explanation, s.Text) {
 			others = append(others, s.Node)
 		}
 	}

@@ -43,6 +43,6 @@ func (d *diagnosis) intermediateWrite() []claim.Claim {
 		return nil
 	})
 	return []claim.Claim{{Mechanism: claim.WrongReply, Events: []claim.Event{{Kind: claim.Delivered, At: t.Received, Src: t.Src, Dest: node}},
-		Text: d.facts(fmt.Sprintf(" T1 ran on %s, and T2 on %s. The intermediate value reached %[1]s from %[3]s at %[4]s%[5]s.",
-			node, d.NodeOf(writer.Process), t.Src, report.Seconds(t.Received, reader.Answered), body))}}
+		Text: d.facts(fmt.Sprintf(" The intermediate value reached %s from %s at %s%s.",
+			node, t.Src, report.Seconds(t.Received, reader.Answered), body))}}
 }

@@ -12,6 +12,9 @@ import (
 	"eddy/workload/report"
 )
 
+// backlogMin is the number of messages to a node that are worth mentioning as a possible reason for a late reply.
+const backlogMin = 1000
+
 // lateReply returns sentences about what happened while a request was open, if the problem is that its reply came after
 // the client had closed. If the request had been answered before, it says so instead. Otherwise it returns "".
 func (d *diagnosis) lateReply(p *checker.Problem) string {
@@ -23,7 +26,7 @@ func (d *diagnosis) lateReply(p *checker.Problem) string {
 	id := string(jsontext.Field(jsontext.Field(line, "body"), "in_reply_to"))
 	var body, answered string
 	var sent time.Duration
-	rejected, lost := 0, 0
+	rejected, lost, received := 0, 0, 0
 	err := d.Run.EachMessage(func(m *trace.Message) error {
 		switch {
 		case m.At > p.First:
@@ -34,6 +37,8 @@ func (d *diagnosis) lateReply(p *checker.Problem) string {
 			answered = fmt.Sprintf(" %s had already answered it at %s, so this was a second reply.", m.Src, report.Seconds(m.At, sent))
 		case m.Kind == trace.MessageSent && wire.IsService(m.Src) && m.Dest == p.Node && errorCode(m.Body) != "":
 			rejected++
+		case m.Kind == trace.MessageReceived && m.Dest == p.Node && wire.IsNode(m.Src):
+			received++
 		case m.Kind == trace.MessageLost && m.Src == p.Node:
 			lost++
 		}
@@ -49,7 +54,9 @@ func (d *diagnosis) lateReply(p *checker.Problem) string {
 	if rejected > 0 {
 		text += fmt.Sprintf(" While it was open, stores rejected at least %s of %s.", report.Plural(rejected, "request", "requests"), p.Node)
 	}
-	if lost > 0 {
+	if received >= backlogMin {
+		text += fmt.Sprintf(" While it was open, nodes delivered at least %s messages to %s.", report.Grouped(received), p.Node)
+	} else if lost > 0 {
 		text += fmt.Sprintf(" While it was open, the network lost at least %s of %s.", report.Plural(lost, "message", "messages"), p.Node)
 	}
 	return text

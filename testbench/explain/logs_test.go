@@ -273,3 +273,48 @@ func TestLaggingPollIsNotShownIfAnExitExplainsTheUnseenMessage(t *testing.T) {
 		t.Error(out.Meta.Cause)
 	}
 }
+
+func TestPollThatReturnsOnlyAFirstPageIsNotBlamed(t *testing.T) {
+	for entries, blamed := range map[string]bool{`[[0,1]]`: false, `[]`: true} {
+		got := kafkaCause(t, analysis.Unseen,
+			`1 send 1 c1 n0 {"type":"send","key":"7","msg":2,"msg_id":1}`,
+			`2 send 2 n0 lin-kv {"type":"write","key":"7-1","value":2,"msg_id":1}`,
+			`2 send 3 lin-kv n0 {"type":"write_ok","in_reply_to":1}`,
+			`3 send 4 n0 c1 {"type":"send_ok","offset":1,"in_reply_to":1}`,
+			`4 send 5 c1 n0 {"type":"poll","offsets":{"7":0},"msg_id":2}`,
+			`5 send 6 n0 c1 {"type":"poll_ok","msgs":{"7":`+entries+`},"in_reply_to":2}`)
+		if !strings.Contains(got, "no poll returned it") || strings.Contains(got, "did not read that key") != blamed {
+			t.Errorf("the poll returned %s: %s", entries, got)
+		}
+	}
+}
+
+func TestCounterThatIsSetBackBetweenTwoStepsIsNamed(t *testing.T) {
+	got := kafkaCause(t, analysis.InconsistentOffsets,
+		`1 send 1 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`,
+		`1 send 2 c2 n1 {"type":"send","key":"7","msg":2,"msg_id":1}`,
+		`2 send 3 n0 lin-kv {"type":"cas","key":"next-7","from":4,"to":5,"create_if_not_exists":true,"msg_id":1}`,
+		`2 send 4 lin-kv n0 {"type":"cas_ok","in_reply_to":1}`,
+		`3 send 5 n1 lin-kv {"type":"write","key":"next-7","value":4,"msg_id":1}`,
+		`3 send 6 lin-kv n1 {"type":"write_ok","in_reply_to":1}`,
+		`4 send 7 n1 lin-kv {"type":"cas","key":"next-7","from":4,"to":5,"msg_id":2}`,
+		`4 send 8 lin-kv n1 {"type":"cas_ok","in_reply_to":2}`,
+		`5 send 9 n0 c1 {"type":"send_ok","offset":5,"in_reply_to":1}`,
+		`6 send 10 n1 c2 {"type":"send_ok","offset":5,"in_reply_to":1}`)
+	if !strings.HasSuffix(got, `n1 overwrote n0's 5 with 4 in key "next-7" of lin-kv at 0.003 s.`) {
+		t.Error(got)
+	}
+}
+
+func TestSendThatIsForwardedInTheNameOfItsClientIsFollowed(t *testing.T) {
+	got := kafkaCause(t, analysis.InconsistentOffsets,
+		`1 send 1 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`,
+		`2 send 2 n0 c1 {"type":"send_ok","offset":0,"in_reply_to":1}`,
+		`3 send 3 c2 n1 {"type":"send","key":"7","msg":2,"msg_id":1}`,
+		`4 send 4 c2 n0 {"type":"send","key":"7","msg":2,"msg_id":1}`,
+		`5 send 5 n1 c2 {"type":"send_ok","offset":0,"in_reply_to":1}`,
+		`6 send 6 n0 c2 {"type":"send_ok","offset":1,"in_reply_to":1}`)
+	if !strings.HasPrefix(got, "Offset 0 of key 7 was given to two") || !strings.HasSuffix(got, "got a second reply, from n0 at 0.006 s, with offset 1.") {
+		t.Error(got)
+	}
+}

@@ -76,7 +76,7 @@ func (d *diagnosis) stuckCAS() []claim.Claim {
 		case a.Wrote:
 			rejected = slices.DeleteFunc(rejected, func(r *stores.Access) bool { return r.Store == a.Store && r.Key == a.Key })
 		case a.Type == "cas" && a.Failed && a.Held != nil && a.Node == x.node && x.sent <= a.At &&
-			(x.reply == "" || a.At <= x.replied) && len(rejected) < rejectionsMax:
+			a.At <= x.ended && (x.reply == "" || a.At <= x.replied) && len(rejected) < rejectionsMax:
 			rejected = append(rejected, a)
 		}
 	})

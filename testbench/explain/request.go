@@ -24,8 +24,10 @@ type request struct {
 	reply   string // empty if there was none
 	id      string // the msg_id, if the reply's in_reply_to gives it as a string or a float
 	replied time.Duration
-	lost    string // why the request was lost; empty if it arrived
-	alone   bool   // whether the node replied without contacting another node or service
+	ended   time.Duration // when its operation ended
+	txn     string        // the name of its transaction in the checker's description, if any
+	lost    string        // why the request was lost; empty if it arrived
+	alone   bool          // whether the node replied without contacting another node or service
 
 	errorCode  string // empty unless the reply is an error
 	answeredBy string // the node that replied, if it is not the one that received the request
@@ -38,6 +40,9 @@ const bodyBytesMax = 160
 
 func (x *request) String() string {
 	text := fmt.Sprintf("%s was sent %s at %s", x.node, x.body, report.Seconds(x.sent, x.replied))
+	if x.txn != "" {
+		text = "For " + x.txn + ", " + text
+	}
 	if x.lost != "" {
 		return text + ", but the request was " + trace.LossWords(x.lost) + "."
 	}
@@ -73,6 +78,7 @@ type operation struct {
 	f          string
 	values     []string // scalars of the invocation's value
 	began, end time.Duration
+	txn        string // see [request]
 }
 
 // requestSlack is the maximum delay between the start of an operation and the
@@ -111,7 +117,7 @@ func requestsOf(run *trace.Run, all []operation) ([]request, error) {
 			switch {
 			case m.Dest == w.node && wire.IsClient(m.Src) && m.At >= w.began && m.At <= w.began+requestSlack && workload.ParseReply(m.Body).Type != "init" && len(candidates[i]) < candidatesMax:
 				candidates[i] = append(candidates[i], candidate{
-					request: request{name: m.Name(), node: w.node, body: jsontext.Abbreviate(m.Body, bodyBytesMax), sent: m.At, alone: true},
+					request: request{name: m.Name(), node: w.node, body: jsontext.Abbreviate(m.Body, bodyBytesMax), sent: m.At, ended: w.end, txn: w.txn, alone: true},
 					client:  m.Src, msgID: string(jsontext.NonNull(m.Body, "msg_id")), number: m.ID, fits: w.fits(m.Body),
 				})
 			case m.Src == w.node && !wire.IsClient(m.Dest):

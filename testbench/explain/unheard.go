@@ -3,6 +3,7 @@ package explain
 import (
 	"fmt"
 	"math/big"
+	"strings"
 	"time"
 
 	"eddy/actor/node/wire"
@@ -19,9 +20,9 @@ type lastWord struct {
 	firstLoss claim.Event
 }
 
-// unheardAdds proposes that the last messages to the node with the wrong sum were lost, if the adds that their senders
-// acknowledged after the last message that arrived are exactly what the sum lacks. It does not look at the contents of
-// messages, so it applies to any way of sending totals.
+// unheardAdds proposes the adds that each node acknowledged after it sent the last message that reached the node with the
+// wrong sum, if they are exactly what that sum lacks. It does not look at the contents of messages, so it applies to any
+// way of sending totals.
 func (d *diagnosis) unheardAdds() []claim.Claim {
 	pairs, err := d.History.Pair()
 	if err != nil || d.Run == nil || d.NodeOf == nil || d.witness.Known == nil || d.Run.Sampled > 0 {
@@ -40,39 +41,49 @@ func (d *diagnosis) unheardAdds() []claim.Claim {
 		if op.F != "add" || op.Type != history.OK || !paired || !isNumber {
 			continue
 		}
-		if node := d.NodeOf(op.Process); links[node] != nil && links[node].lost > 0 && d.History[begin].Time > links[node].sent {
+		if node := d.NodeOf(op.Process); links[node] != nil && d.History[begin].Time > links[node].sent {
 			if missed[node] != nil {
 				delta.Add(delta, missed[node])
 			}
 			missed[node] = delta
 		}
 	}
-	c, change := claim.Claim{Mechanism: claim.LostMessage}, new(big.Int)
-	var others []string
+	c, change := claim.Claim{Mechanism: claim.NotSent}, new(big.Int)
+	var sentences []string
 	for _, node := range d.out.Options.Nodes() {
-		l := links[node]
 		if missed[node] == nil || missed[node].Sign() == 0 {
 			continue
 		}
-		if change.Sub(change, missed[node]); c.Fault != nil {
-			others = append(others, fmt.Sprintf("%s (adds of %s)", node, missed[node]))
-			if l.firstLoss.At < c.Fault.At {
-				c.Fault = &l.firstLoss
-			}
-			continue
+		l := links[node]
+		change.Sub(change, missed[node])
+		sentences = append(sentences, l.describe(node, reader, missed[node]))
+		if l.lost > 0 && (c.Fault == nil || l.firstLoss.At < c.Fault.At) {
+			c.Mechanism, c.Events, c.Fault = claim.LostMessage, []claim.Event{l.firstLoss}, &l.firstLoss
 		}
-		c.Events, c.Fault = []claim.Event{l.firstLoss}, &l.firstLoss
-		c.Text = fmt.Sprintf("the last %s from %s to %s %s lost, from %s on, and %[2]s sent it nothing more before that read."+
-			" After its last message that arrived, %[2]s acknowledged adds of %[6]s", report.Plural(l.lost, "message", "messages"), node,
-			reader, map[bool]string{true: "was", false: "were"}[l.lost == 1], report.Seconds(l.firstLoss.At), missed[node])
 	}
-	if c.Effect = claim.OnSum(change); c.Fault == nil || d.Symptom.Sum.Fit(c.Effect) != claim.Exactly {
+	if c.Effect = claim.OnSum(change); len(sentences) == 0 || d.Symptom.Sum.Fit(c.Effect) != claim.Exactly {
 		return nil
 	}
-	if len(others) > 0 {
-		c.Text += ". The same happened with " + listed(others)
+	const nodesShown = 3
+	if more := len(sentences) - nodesShown; more > 0 {
+		sentences = append(sentences[:nodesShown], "The last adds of "+report.Plural(more, "other node", "other nodes")+" did not get through either")
 	}
+	c.Text = strings.Join(sentences, ". ")
 	return d.leadingToSymptom(c)
+}
+
+// describe returns a sentence, without its full stop, about the adds that a node made after its last word to the reader.
+func (l *lastWord) describe(node, reader string, missed *big.Int) string {
+	text := fmt.Sprintf("%s acknowledged adds of %s in total, and no message from it reached %s", node, missed, reader)
+	if l.sent >= 0 {
+		text = fmt.Sprintf("%s acknowledged adds of %s after %s, when it sent the last message that reached %s before that read", node,
+			missed, report.Seconds(l.sent), reader)
+	}
+	if l.lost > 0 {
+		text += fmt.Sprintf("; the network lost %s on that link from %s on", report.Plural(l.lost, "message", "messages"),
+			report.Seconds(l.firstLoss.At))
+	}
+	return text
 }
 
 // lastWords follows the messages of each node to the reader until the given time.

@@ -128,7 +128,7 @@ func (l *link) claims() []claim.Claim {
 		if l.dest != l.node && strings.Contains(c.Text, " "+l.dest) {
 			either := "it did not reach %s either. %s"
 			if l.mentionReached(l.dest) {
-				either = "it did not reach %s in a field that holds values. %s"
+				either = "it did not reach %s in the usual field. %s"
 			}
 			c.Text = fmt.Sprintf(either, l.dest, c.Text)
 		}
@@ -191,9 +191,10 @@ func (l *link) neverSent(had Arrival) []claim.Claim {
 		report.Seconds(had.At))
 	c := claim.Claim{Mechanism: claim.NotSent, Detail: string(NotSent), Events: events, Omission: send}
 	c.Text = fmt.Sprintf("%s, but never sent it to %s", received, l.dest)
-	mentioned := len(l.mentionsAfter(had.At-1)) > 0
+	mentions := l.mentionsAfter(had.At - 1)
+	mentioned := len(mentions) > 0
 	if mentioned {
-		c.Text += " in a field that holds values"
+		c.Text += " in the usual field"
 	}
 	switch {
 	case l.src == l.origin && l.awaitsReply():
@@ -204,6 +205,9 @@ func (l *link) neverSent(had Arrival) []claim.Claim {
 	// A message sent after the last read may be missing from the recording.
 	case len(l.reads) > 0 && l.readBegan > had.At && l.muted() == nil:
 		c.Text += fmt.Sprintf(" in the %s before the last read", Short(l.readBegan-had.At))
+	}
+	if mentioned {
+		c.Text += ". " + l.describeMentions(mentions)
 	}
 	return append(l.interruptions(send, events, received, "sent it to "+l.dest), c)
 }
@@ -304,7 +308,7 @@ func (l *link) whyNotRetransmitted(first, last Transfer) (Kind, string) {
 	}
 	notAgain := fmt.Sprintf("%s did not send it to %s again", l.src, l.dest)
 	if later := l.mentionsAfter(last.Sent); len(later) > 0 {
-		return NotRepeated, l.describeMentions(later)
+		return NotRepeated, notAgain + " in the same field. " + l.describeMentions(later)
 	}
 	if len(l.transfers) > 1 {
 		return GaveUp, notAgain
@@ -315,7 +319,7 @@ func (l *link) whyNotRetransmitted(first, last Transfer) (Kind, string) {
 	return NotRepeated, fmt.Sprintf("%s never retransmitted it to %s", l.src, l.dest)
 }
 
-// describeMentions returns sentences about later messages on the link that may or may not have carried the value.
+// describeMentions returns a sentence about later messages on the link that may or may not have carried the value.
 func (l *link) describeMentions(later []Transfer) string {
 	arrived := 0
 	for _, t := range later {
@@ -332,8 +336,8 @@ func (l *link) describeMentions(later []Transfer) string {
 	case arrived == 0:
 		fate = "none of them arrived either"
 	}
-	return fmt.Sprintf("%s did not send it to %s again in the same field. An equal value was in another field of %s to %[2]s, and %[4]s",
-		l.src, l.dest, report.Plural(len(later), "later message", "later messages"), fate)
+	return fmt.Sprintf("An equal value was in another field of %s to %s, and %s",
+		report.Plural(len(later), "later message", "later messages"), l.dest, fate)
 }
 
 // lastRetryBefore returns the link's last retransmission if it preceded the

@@ -199,7 +199,7 @@ func (t *traffic) storedAfterPoll(s *storage, send *request, p *poll) (all []cla
 func readTooEarly(read, w *stores.Access, send *request) claim.Claim {
 	text := fmt.Sprintf(" %s stored it in %s only at %s, after %s had read that key at %s.", w.Node, place(w),
 		report.Seconds(w.At, read.At), read.Node, report.Seconds(read.At, w.At))
-	if send.replied < w.At {
+	if send.replied < w.At && send.replied <= read.At { // Otherwise the poll was free to miss the message.
 		text += " The send was acknowledged before that write."
 	}
 	return claim.Claim{Mechanism: claim.Late, Events: eventOf(read), Text: text}

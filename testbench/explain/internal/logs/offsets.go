@@ -32,6 +32,10 @@ func (t *traffic) wrongOffset(first, second *request) *finding {
 	}
 	constant := t.constantOffset(second)
 	f.text, f.evident = f.text+constant, constant != ""
+	if again := first.answeredAgain + second.answeredAgain; again != "" {
+		f.text, f.evident = f.text+again, true
+		return f
+	}
 	if t.alone(first) && t.alone(second) {
 		if constant == "" { // Neither a race nor a lack of messages explains an offset that never changes.
 			f.causes = append(f.causes, t.chosenAlone(first, second)...)
@@ -161,7 +165,7 @@ func (t *traffic) firstPollOf(send *request) (found *poll, offset int64) {
 	return found, offset
 }
 
-// changedBetween proposes the last write between two sends to a key that the first wrote and the second read, if it
+// changedBetween proposes the last write between two sends to a key that the first wrote and the second used, if it
 // lowered a number or stored other data. It prefers a write that lowered a number.
 func (t *traffic) changedBetween(first, second *request, used keySet) []claim.Claim {
 	var between *stores.Access
@@ -171,7 +175,8 @@ func (t *traffic) changedBetween(first, second *request, used keySet) []claim.Cl
 			return
 		}
 		last := writes[place(a)]
-		if a.Type == "read" && second.made(a) && between == nil {
+		consults := a.Type == "read" || a.Type == "cas" && a.Wrote && t.yields(a, second)
+		if consults && second.made(a) && last != nil && (between == nil || lowers(last) && !lowers(between)) {
 			between = last
 		}
 		if a.Wrote && a.Held != nil && a.Value != a.Held.Value && a.At > first.sent && (last == nil || lowers(a) || !lowers(last)) {

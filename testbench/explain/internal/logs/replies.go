@@ -231,7 +231,12 @@ func (t *traffic) neverPolled() *finding {
 		text += fmt.Sprintf(" Every poll_ok of the run was empty, although %s asked for messages that had already been acknowledged.",
 			report.Plural(len(t.missed), "poll", "polls"))
 	}
-	return &finding{text: text, reply: p.request, causes: t.whyMissing(send, p), evident: allEmpty}
+	f := &finding{text: text, reply: p.request, evident: allEmpty}
+	// A poll may return only a first part of a log. It is then not to blame if no poll for the rest was answered.
+	if len(p.entries) == 0 || p.entries[len(p.entries)-1].offset > send.offset {
+		f.causes = t.whyMissing(send, p)
+	}
+	return f
 }
 
 // abortedEntry describes an entry of a poll whose send has failed.

@@ -3,6 +3,7 @@ package logs
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"slices"
 	"strconv"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"eddy/trace"
 	"eddy/workload"
 	"eddy/workload/history"
+	"eddy/workload/report"
 )
 
 // request is a client's request to a node.
@@ -33,6 +35,8 @@ type request struct {
 	polledAt     int64    // the offset at which it did
 	polledBy     *request // a poll that returned it and counts, or else the first that returned it
 	missedBy     *poll    // the last poll that should have returned the message
+
+	answeredAgain string // a sentence about a second reply to a send, with another offset
 
 	offsets string   // the "offsets" field of a poll, of a commit, or of the reply to list_committed_offsets
 	commit  *request // the commit with which the client completed a poll, if any
@@ -95,7 +99,7 @@ func readTraffic(r *claim.Recording) (*traffic, error) {
 	t := &traffic{Recording: r, polls: make(map[int64]*request), logs: make(map[string]*log),
 		contacts: make(map[string][]int), missed: make(map[*request]bool), probed: claim.Forever,
 		handovers: make(map[*request]*handover)}
-	open := make(map[string]*request) // keyed by client and msg_id
+	known := make(map[string]*request) // keyed by client and msg_id
 	inFlight := make(map[int64]*request)
 	last := make(map[string]*request) // keyed by client
 	err := t.each(func(m *trace.Message) bool {
@@ -106,17 +110,24 @@ func readTraffic(r *claim.Recording) (*traffic, error) {
 				r.stay.from = t.position
 			}
 		case wire.IsClient(m.Src):
+			id := m.Src + "/" + string(jsontext.Field(m.Body, "msg_id"))
+			if r := known[id]; r != nil { // A node has forwarded the request in the name of its client.
+				t.contacts[r.stay.node], t.betweenNodes = append(t.contacts[r.stay.node], t.position), true
+				break
+			}
 			r := t.addRequest(m)
 			if p := last[m.Src]; p != nil && r != nil && p.typ == "poll" && r.typ == "commit_offsets" {
 				p.commit = r
 			}
 			last[m.Src] = r
-			open[m.Src+"/"+string(jsontext.Field(m.Body, "msg_id"))], inFlight[m.ID] = r, r
+			known[id], inFlight[m.ID] = r, r
 		case wire.IsClient(m.Dest):
-			id := m.Dest + "/" + string(jsontext.Field(m.Body, "in_reply_to"))
-			if r := open[id]; r != nil {
-				delete(open, id)
+			switch r := known[m.Dest+"/"+string(jsontext.Field(m.Body, "in_reply_to"))]; {
+			case r == nil:
+			case r.replied == claim.Forever:
 				t.addReply(r, m)
+			default:
+				r.addSecondReply(m)
 			}
 		default:
 			t.contacts[m.Src] = append(t.contacts[m.Src], t.position)
@@ -183,6 +194,15 @@ func (t *traffic) addReply(r *request, m *trace.Message) {
 		l.byOffset[offset], l.acked = r, append(l.acked, r)
 	case t.collision[0] == nil:
 		t.collision = [2]*request{l.byOffset[offset], r}
+	}
+}
+
+// addSecondReply notes a further reply to a send that contradicts the first.
+func (r *request) addSecondReply(m *trace.Message) {
+	offset := jsontext.Field(m.Body, "offset")
+	if r.typ == "send" && r.ok && r.answeredAgain == "" && jsontext.IsWhole(offset) && string(offset) != r.offsetText() {
+		r.answeredAgain = fmt.Sprintf(" The send of message %s got a second reply, from %s at %s, with offset %s.", r.message, m.Src,
+			report.Seconds(m.At, r.replied), offset)
 	}
 }
 

@@ -173,7 +173,7 @@ func TestMistakesInPassingUpdatesOnAreNamed(t *testing.T) {
 		"adds discarded after a cas": {scenario{workload: "g-counter", program: forgetfulBatches, nodes: 1},
 			`The changes that n0 made to the store did not match its adds from .* That accounts for the difference`},
 		"last totals lost": {scenario{workload: "g-counter", program: totalsSentOnce, faults: "partition"},
-			`The last \d+ messages? from n\d to n\d \w+ lost, .* That accounts for the difference`},
+			`acknowledged adds of \d+ after .* the network lost \d+ messages? on that link .* That accounts for the difference`},
 		"retries that give up": {scenario{workload: "g-counter", program: deltasSentTwice, faults: "partition"},
 			`The network lost every copy of \d+ messages? to n\d, .* That accounts for the difference`},
 		"larger total kept": {scenario{workload: "g-counter", program: mergingCounter(func(own, got int64) int64 { return max(own, got) })},
