@@ -145,6 +145,9 @@ func TestMsgIDOfTwoMessagesIsToldAndOfCopiesIsNot(t *testing.T) {
 	if told := starting(different, "n1 used msg_id 1 for two different messages"); len(told) != 1 {
 		t.Errorf("warnings %q", different)
 	}
+	if none := reuse(func(i int) string { return fmt.Sprintf(`"type":"x","msg_id":null,"value":%d`, i) }); len(none) != 0 {
+		t.Errorf("with a null msg_id: warnings %q", none)
+	}
 	if same := reuse(func(i int) string { return fmt.Sprintf(`"type":"x","msg_id":%d,"value":%d`, i, i) }); len(same) != 0 {
 		t.Errorf("warnings %q", same)
 	}

@@ -28,7 +28,7 @@ const logBytesMax = 64 << 20
 // loggedError returns a sentence about the first report of an error in the log of a node that did not exit, or "" if
 // there is none. It prefers the nodes that left requests unanswered.
 func (d *diagnosis) loggedError() string {
-	if d.Run == nil {
+	if d.Run == nil || d.Run.Dir == "" { // A run in memory has no log files.
 		return ""
 	}
 	var nodes []string
@@ -49,7 +49,7 @@ func (d *diagnosis) loggedError() string {
 		searched[node] = true
 		if reason := firstErrorIn(d.Run.Logs[i], logBytesMax/int64(len(d.Run.Logs))); reason != "" {
 			const reasonBytesMax = 300
-			return fmt.Sprintf(" The log of %s, which did not exit, reports an error at some point in the run: %s.", node,
+			return fmt.Sprintf(" The log of %s reports an error at some point in the run: %s.", node,
 				strings.TrimSuffix(jsontext.Abbreviate([]byte(reason), reasonBytesMax), "."))
 		}
 	}

@@ -34,7 +34,7 @@ func TestErrorInTheLogOfASilentNodeIsQuoted(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	const want = "n0 stopped replying. The log of n0, which did not exit, reports an error at some point in the run: thread 'reader' panicked at src/lib.rs:87:18: bad input."
+	const want = "n0 stopped replying. The log of n0 reports an error at some point in the run: thread 'reader' panicked at src/lib.rs:87:18: bad input."
 	if Of(out.Meta.Dir, out); out.Meta.Cause != want {
 		t.Error(out.Meta.Cause)
 	}

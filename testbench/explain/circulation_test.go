@@ -1,0 +1,62 @@
+package explain
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/testbench"
+	"eddy/testbench/stored"
+	"eddy/workload/checker"
+)
+
+// missingOnN2 returns a run in which n0 acknowledges the value 7, the given messages follow, and n2 misses the value.
+func missingOnN2(t *testing.T, messages ...string) *testbench.Outcome {
+	t.Helper()
+	known, missed := checker.Event{Time: 2 * time.Millisecond, F: "broadcast"}, checker.Event{Process: 1, Time: time.Minute, F: "read"}
+	r := checker.Results{Witnesses: []checker.Witness{{Kind: checker.Lost, Value: json.RawMessage(`7`), Known: &known, LastMissed: &missed}}}
+	out := outcomeOf(t, r, nil, append([]string{`1 send 1 c2 n0 {"type":"broadcast","message":7,"msg_id":1}`, `1 recv 1 c2 n0`,
+		`2 send 2 n0 c2 {"type":"broadcast_ok","in_reply_to":1}`}, messages...)...)
+	out.Meta.NodeOf = func(process int) string { return []string{"n0", "n2"}[process] }
+	return out
+}
+
+func TestValueCirculatesOnlyIfItsSenderKeepsReceivingIt(t *testing.T) {
+	const circulates = "kept passing that value on"
+	exchange := func(links ...string) (messages []string) {
+		for i := range 2 * circulationCopies * len(links) {
+			link := links[i%len(links)]
+			messages = append(messages, fmt.Sprintf(`3 send %d %s {"type":"gossip","message":7}`, 10+i, link), fmt.Sprintf(`3 recv %d %s`, 10+i, link))
+		}
+		return messages
+	}
+	retries := missingOnN2(t, exchange("n0 n1")...)
+	if Of(retries.Meta.Dir, retries); strings.Contains(retries.Meta.Cause, circulates) {
+		t.Errorf("retries on one link: %s", retries.Meta.Cause)
+	}
+	flood := missingOnN2(t, exchange("n0 n1", "n1 n0")...)
+	flood.Results.Net = &checker.Net{Servers: checker.NetFigures{MsgCount: circulationMessagesMax + 1}}
+	const end = "n0 had received it 20 times from n1 alone, although clients had sent it in only 1 request. The checker found:" +
+		" the value 7, acknowledged by n0 at 0.002 s, is missing from a read of n2 at 60.000 s."
+	if follow := Of(flood.Meta.Dir, flood); !strings.HasSuffix(flood.Meta.Cause, end) || follow != "c2/1" {
+		t.Errorf("a large flood: follow %q: %s", follow, flood.Meta.Cause)
+	}
+}
+
+func TestNodeWhoseOutputIsIgnoredMayHaveSentTheValue(t *testing.T) {
+	var messages []string // n0 usually forwards a value within a millisecond.
+	for i := 3; i < 7; i++ {
+		messages = append(messages, fmt.Sprintf(`%d send %[1]d c2 n0 {"type":"broadcast","message":%[1]d,"msg_id":%[1]d}`, i),
+			fmt.Sprintf(`%d send 1%[1]d n0 n2 {"type":"gossip","message":%[1]d}`, i))
+	}
+	out := missingOnN2(t, messages...)
+	out.Results.Problems = []checker.Problem{{Node: "n0", Kind: "unknown address", Text: "replied too late.", First: 20 * time.Second}}
+	if err := (&stored.Manifest{Values: []string{"message"}}).Write(out.Meta.Dir); err != nil {
+		t.Fatal(err)
+	}
+	if Of(out.Meta.Dir, out); !strings.Contains(out.Meta.Cause, ", as far as can be seen: the output of n0 was ignored from 20.000 s on.") {
+		t.Error(out.Meta.Cause)
+	}
+}
