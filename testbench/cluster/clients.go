@@ -16,6 +16,7 @@ type clients struct {
 	network *network.Network
 	clock   network.Clock
 	opened  int
+	sent    int // number of requests that all clients have sent
 	finals  int // number of clients opened before the final reads; 0 until those begin
 	open    map[string]*Client
 	nodes   map[string]*Node
@@ -87,6 +88,7 @@ type Client struct {
 	of     *clients
 	id     string
 	lastID int64   // msg_id of the last request
+	number int     // position of the last request among those of all clients
 	node   string  // the node that this client sends all its requests to
 	open   []int64 // msg_ids of unanswered requests, including those that timed out
 
@@ -135,6 +137,8 @@ func (cl *Client) Close() {
 // reply, or with answered set to false if the request times out.
 func (cl *Client) Request(node string, body func(msgID int64) []byte, timeout time.Duration, done func(r workload.Reply, answered bool)) {
 	cl.lastID++
+	cl.of.sent++
+	cl.number = cl.of.sent
 	cl.open = append(cl.open, cl.lastID)
 	cl.node = node
 	cl.waiting, cl.done, cl.doomed = true, done, false

@@ -37,6 +37,7 @@ type SilenceDetector struct {
 type unanswered struct {
 	requests    int
 	firstType   string        // type of the first request, if it is known
+	firstNumber int           // see [Client.number]
 	calm        bool          // whether no fault was active during the latest request
 	since, last time.Duration // when the first was sent, and when the latest timed out
 	replied     time.Duration // when the node last sent anything to a client

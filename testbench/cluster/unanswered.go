@@ -32,8 +32,8 @@ type unansweredRequest struct {
 // TimedOut records that the client's last request to n, of type f, timed out. After a
 // fault, nodes are given one client timeout to recover.
 func (u *unansweredRequests) TimedOut(n *Node, cl *Client, f string) {
-	if n.unanswered.requests == 0 {
-		n.unanswered.firstType = f
+	if n.unanswered.requests == 0 || cl.number < n.unanswered.firstNumber { // Equal deadlines expire in any order.
+		n.unanswered.firstType, n.unanswered.firstNumber = f, cl.number
 	}
 	s := u.silence
 	sent := s.clock.Now() - s.Timeout

@@ -23,12 +23,13 @@ const (
 	// with that value, and has sent as many on one link.
 	circulationCopies = 10
 
-	// circulationEvents is the number of events at the start of a journal that are searched for such a value.
-	circulationEvents = 400_000
+	// searchedEvents is the number of events at the start of a journal that are searched for repetitions.
+	searchedEvents = 400_000
 
-	// A run in which a value circulates is not searched for other causes if it has more than circulationMessagesMax
-	// messages, because each cause would read all of them again.
+	// A run is not searched for other causes if a value circulates in more than circulationMessagesMax messages, or if
+	// the nodes never stop sending and have sent more than runawayMessagesMax. Each cause would read all of them again.
 	circulationMessagesMax = 100_000
+	runawayMessagesMax     = 1_000_000
 )
 
 // circulation describes a value that circulates.
@@ -64,7 +65,7 @@ func findCirculation(run *trace.Run) *circulation {
 		c := inFlight[m.ID]
 		delete(inFlight, m.ID)
 		switch events++; {
-		case events > circulationEvents, run.Sampled > 0 && m.At >= run.Sampled:
+		case events > searchedEvents, run.Sampled > 0 && m.At >= run.Sampled:
 			return errEnough
 		case m.Kind == trace.MessageReceived && c != nil:
 			on := [2]string{m.Src, m.Dest}
@@ -112,6 +113,21 @@ func valueIn(body []byte) string {
 		}
 	}
 	return ""
+}
+
+// flood describes the traffic of a run that has too many messages to be searched for other causes. It returns nil for
+// other runs.
+func (d *diagnosis) flood() *claim.Claim {
+	switch net := d.out.Results.Net; {
+	case net == nil:
+	case d.circulation != nil && net.Servers.MsgCount > circulationMessagesMax:
+		return &d.circulatingValue()[0]
+	case d.out.Run.Runaway != "" && net.Servers.MsgCount > runawayMessagesMax:
+		return &claim.Claim{Mechanism: claim.Miscounted, Events: []claim.Event{{Kind: claim.Sent}}, Text: fmt.Sprintf(
+			"the nodes and services sent each other %s messages, too many to search for other causes; %s%s%s",
+			report.Grouped(net.Servers.MsgCount), d.out.Run.Runaway, uncheckedLink, d.failure)}
+	}
+	return nil
 }
 
 // circulatingValue proposes a circulating value as the cause of a failure.

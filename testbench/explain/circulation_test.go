@@ -60,3 +60,15 @@ func TestNodeWhoseOutputIsIgnoredMayHaveSentTheValue(t *testing.T) {
 		t.Error(out.Meta.Cause)
 	}
 }
+
+func TestHugeRunawayIsNotSearched(t *testing.T) {
+	out := missingOnN2(t, `3 send 3 n0 n2 {"type":"gossip","message":7}`, `3 lost 3 n0 n2 "partition"`)
+	out.Run.Runaway = "nodes never stop sending"
+	for count, searched := range map[int]bool{runawayMessagesMax: true, runawayMessagesMax + 1: false} {
+		out.Results.Net = &checker.Net{Servers: checker.NetFigures{MsgCount: count}}
+		if Of(out.Meta.Dir, out); strings.Contains(out.Meta.Cause, "lost in a partition") != searched ||
+			strings.Count(out.Meta.Cause, "never stop sending") != 1 {
+			t.Errorf("%d messages: %s", count, out.Meta.Cause)
+		}
+	}
+}

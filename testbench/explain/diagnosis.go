@@ -67,28 +67,29 @@ func diagnose(run *trace.Run, again Again, out *testbench.Outcome) *diagnosis {
 	d := &diagnosis{Checker: &claim.Checker{Recording: r}, out: out, again: again, witness: firstWitness(out.Results)}
 	d.Symptom.At, d.circulation = shownAt(out), findCirculation(run)
 	if d.isLoss() {
-		d.describeLoss()
+		d.failure = knownValue(d.witness, d.NodeOf) + ", is missing" + d.onReader() + "."
+		d.Reads = func(node string) []claim.Read { return r.SetReads(node, string(d.witness.Value)) }
 	} else {
 		d.describe()
 	}
+	d.preferSilence()
 	d.Rerun = d.newRerun()
 	return d
 }
 
 func (d *diagnosis) isLoss() bool { return d.witness != nil && d.witness.Kind == checker.Lost }
 
-// describeLoss sets the description and the details of a lost value. If all nodes fell silent, the value might still have
-// arrived, so the silence is the symptom instead.
-func (d *diagnosis) describeLoss() {
-	value := string(d.witness.Value)
-	d.failure = knownValue(d.witness, d.NodeOf) + ", is missing" + d.onReader() + "."
-	d.Reads = func(node string) []claim.Read { return d.SetReads(node, value) }
+// preferSilence makes a node's silence the symptom instead of a lost value or an unseen message, if no final read
+// succeeded. Such data might still have been returned.
+func (d *diagnosis) preferSilence() {
+	if !d.isLoss() && (d.witness == nil || d.witness.Kind != analysis.Unseen) {
+		return
+	}
 	problems := d.out.Results.Problems
 	i := slices.IndexFunc(problems, func(p checker.Problem) bool { return p.Kind == cluster.KindSilence })
 	if i >= 0 && !slices.ContainsFunc(d.History, func(op history.Op) bool { return op.Final && op.Type == history.OK }) {
-		d.failure = d.explainProblem(&problems[i]) + " " + capitalized(strings.TrimSuffix(d.failure, ".")) +
-			", but there was no successful final read to show whether it arrived later."
-		d.witness, d.Reads, d.Symptom.At = nil, nil, claim.Forever
+		d.failure = d.explainProblem(&problems[i]) + " No final read succeeded, so the checker went by earlier reads, and found: " + d.failure
+		d.witness, d.Reads, d.requests, d.Symptom.At = nil, nil, nil, claim.Forever
 	}
 }
 
@@ -201,8 +202,8 @@ func (d *diagnosis) warn(err error) {
 // cause returns the first claim that passes the check, or nil. The claim's text
 // is a complete explanation.
 func (d *diagnosis) cause() *claim.Claim {
-	if net := d.out.Results.Net; d.circulation != nil && net != nil && net.Servers.MsgCount > circulationMessagesMax {
-		return &d.circulatingValue()[0]
+	if c := d.flood(); c != nil {
+		return c
 	}
 	if d.witness == nil {
 		return d.First(slices.Values(append(d.passedOnError(), d.stuckCAS()...)))
@@ -301,7 +302,7 @@ func (d *diagnosis) follow() string {
 	if len(d.requests) > 0 { // The request was found in the journal, so there is no need to read it again.
 		return d.requests[len(d.requests)-1].name
 	}
-	if w := firstWitness(d.out.Results); w != nil && len(w.Value) > 0 && d.Run != nil {
+	if w := firstWitness(d.out.Results); w != nil && len(w.Value) > 0 && d.Run != nil && d.flood() == nil {
 		if story, err := timeline.Follow(d.Run, string(w.Value)); err == nil && !story.Empty() {
 			return string(w.Value)
 		}

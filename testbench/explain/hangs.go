@@ -68,15 +68,16 @@ func firstErrorIn(path string, bytesMax int64) string {
 	return crash.First(strings.FieldsFunc(string(text), func(c rune) bool { return c == '\n' || c == '\r' }))
 }
 
-// beforeSilence returns a sentence about a node that has stopped replying, if it got its first message of some type from
-// another node just before that. Otherwise it returns "".
+// beforeSilence returns a sentence about a node that has stopped replying, if it got its first messages of some types from
+// another node or a store just before that. Otherwise it returns "".
 func (d *diagnosis) beforeSilence(p *checker.Problem) string {
 	if d.Run == nil || p.Kind != cluster.KindSilence {
 		return ""
 	}
-	// news is the first message of a new type since the node's last request arrived. Once a request has followed it, it
-	// is a suspect until the node replies to a client again.
-	var news, suspect string
+	// news holds the messages of new types since the node's last request arrived. Once a request has followed them, they
+	// are suspects until the node replies to a client again.
+	const suspectsMax = 3
+	var news, suspects []string
 	var waiting int // the number of requests that have arrived, and have not been answered
 	types, inFlight := make(map[string]bool), make(map[int64]string)
 	err := d.Run.EachMessage(func(m *trace.Message) error {
@@ -86,32 +87,32 @@ func (d *diagnosis) beforeSilence(p *checker.Problem) string {
 		case m.At > p.First+claim.Slack:
 			return errEnough
 		case m.Kind == trace.MessageSent && m.Src == p.Node && wire.IsClient(m.Dest):
-			waiting, suspect = waiting-1, ""
+			waiting, suspects = waiting-1, nil
 		case m.Dest != p.Node:
-		case m.Kind == trace.MessageSent && wire.IsNode(m.Src):
+		case m.Kind == trace.MessageSent && !wire.IsClient(m.Src):
 			if !types[string(jsontext.Field(m.Body, "type"))] {
 				inFlight[m.ID] = string(m.Body)
 			}
 		case m.Kind != trace.MessageReceived:
 		case wire.IsClient(m.Src):
 			if waiting++; waiting == 1 {
-				suspect = news
+				suspects = news
 			}
-			news = ""
+			news = nil
 		case isNew:
 			typ := string(jsontext.Field([]byte(body), "type"))
-			if !types[typ] && news == "" {
-				news = fmt.Sprintf("%s from %s at %s", jsontext.Abbreviate([]byte(body), bodyBytesMax), m.Src, report.Seconds(m.At))
+			if !types[typ] && len(news) < suspectsMax {
+				news = append(news, fmt.Sprintf("%s from %s at %s", jsontext.Abbreviate([]byte(body), bodyBytesMax), m.Src, report.Seconds(m.At)))
 			}
 			types[typ] = true
 		}
 		return nil
 	})
-	if err != nil && !errors.Is(err, errEnough) || suspect == "" {
+	if err != nil && !errors.Is(err, errEnough) || len(suspects) == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" Between the last request that it answered and the next one, %s received %s. That was the first"+
-		" message of its type from a node.", p.Node, suspect)
+	return fmt.Sprintf(" Between the last request that it answered and the next one, %s received %s. It had received no such"+
+		" type of message from a node or a store before.", p.Node, listed(suspects))
 }
 
 // lastOutput returns a sentence about a node that has stopped replying, if it then sent nothing at all, and its last

@@ -2,6 +2,7 @@ package explain
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -50,7 +51,7 @@ func TestNewKindOfMessageBeforeASilenceIsShown(t *testing.T) {
 	}{{gossip, true}, {append(gossip, answered...), false}, {append(append(gossip, answered...), again...), false}} {
 		out := silentRun(t, c.messages...)
 		if Of(out.Meta.Dir, out); strings.Contains(out.Meta.Cause, `n0 received {"type":"gossip"} from n1 at 0.001 s`) != c.shown ||
-			strings.Contains(out.Meta.Cause, "first message of its type") != c.shown {
+			strings.Contains(out.Meta.Cause, "no such type of message") != c.shown {
 			t.Errorf("%q: %s", c.messages, out.Meta.Cause)
 		}
 	}
@@ -59,13 +60,13 @@ func TestNewKindOfMessageBeforeASilenceIsShown(t *testing.T) {
 func TestLastMessageOfASilentNodeIsShownWithItsReply(t *testing.T) {
 	request := []string{`5 send 1 n0 seq-kv {"type":"read","msg_id":3}`, `6 send 2 seq-kv n0 {"type":"read_ok","in_reply_to":3}`, `7 recv 2 seq-kv n0`}
 	out := silentRun(t, request...)
-	const want = `n0 stopped replying. The last message that n0 sent in the whole run was {"type":"read","msg_id":3}, to seq-kv at 0.005 s.` +
+	const want = ` The last message that n0 sent in the whole run was {"type":"read","msg_id":3}, to seq-kv at 0.005 s.` +
 		` The reply, {"type":"read_ok","in_reply_to":3}, was delivered at 0.007 s.`
-	if Of(out.Meta.Dir, out); out.Meta.Cause != want {
+	if Of(out.Meta.Dir, out); !strings.HasSuffix(out.Meta.Cause, want) {
 		t.Error(out.Meta.Cause)
 	}
 	out = silentRun(t, append(request, `2000 send 3 n0 n1 {"type":"gossip"}`)...)
-	if Of(out.Meta.Dir, out); out.Meta.Cause != "n0 stopped replying." {
+	if Of(out.Meta.Dir, out); strings.Contains(out.Meta.Cause, "The last message") {
 		t.Errorf("with later gossip: %s", out.Meta.Cause)
 	}
 }
@@ -76,8 +77,8 @@ func TestLossIsNotExplainedIfAllNodesFellSilent(t *testing.T) {
 	out.History = history.History{{Type: history.Invoke, F: "broadcast", Value: json.RawMessage("7")}}
 	out.Results.Witnesses = []checker.Witness{{Kind: checker.Lost, Value: json.RawMessage("7"),
 		Known: &checker.Event{F: "broadcast", Time: 2 * time.Millisecond}, LastMissed: &checker.Event{Time: 5 * time.Millisecond}}}
-	const want = "n0 stopped replying. The value 7, acknowledged by n0 at 0.002 s, is missing from a read of n0 at 0.005 s, but there" +
-		" was no successful final read to show whether it arrived later."
+	const want = "n0 stopped replying. No final read succeeded, so the checker went by earlier reads, and found: the value 7," +
+		" acknowledged by n0 at 0.002 s, is missing from a read of n0 at 0.005 s."
 	if Of(out.Meta.Dir, out); out.Meta.Cause != want {
 		t.Error(out.Meta.Cause)
 	}
@@ -102,5 +103,26 @@ func TestUnansweredRequestIsShownWithWhatItsNodeDidUntilItEnded(t *testing.T) {
 		` The reply, {"type":"error","code":22,"in_reply_to":7}, was delivered at 0.004 s.`
 	if Of(out.Meta.Dir, out); !strings.HasSuffix(out.Meta.Cause, want) {
 		t.Error(out.Meta.Cause)
+	}
+}
+
+func TestRetriesAreFutileOnlyIfNoneSucceeds(t *testing.T) {
+	var messages []string
+	answer := func(i int, reply string) {
+		messages = append(messages, fmt.Sprintf(`1 send %d n0 lin-kv {"type":"cas","key":"k","msg_id":%[1]d}`, 100+i),
+			fmt.Sprintf(`2 send 1%d lin-kv n0 {%s,"in_reply_to":%[1]d}`, 100+i, reply))
+	}
+	for i := range futileRetriesMin {
+		answer(i, `"type":"error","code":22`)
+	}
+	out := silentRun(t, messages...)
+	const want = `n0 kept sending {"type":"cas","key":"k","msg_id":100} to lin-kv, and got an error 100 times in a row`
+	if Of(out.Meta.Dir, out); !strings.HasPrefix(out.Meta.Cause, want) {
+		t.Error(out.Meta.Cause)
+	}
+	answer(futileRetriesMin, `"type":"cas_ok"`)
+	out = silentRun(t, messages...)
+	if Of(out.Meta.Dir, out); strings.Contains(out.Meta.Cause, "kept sending") {
+		t.Errorf("after a success: %s", out.Meta.Cause)
 	}
 }

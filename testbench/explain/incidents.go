@@ -119,6 +119,9 @@ func (d *diagnosis) incidents(explanation string) (all []incident) {
 	} else if text := d.out.Run.Runaway; text != "" {
 		all = append(all, incident{at: claim.Forever, always: true, text: text + ".", mentions: []string{text}})
 	}
+	if retried, found := d.futileRetries(); found {
+		all = append(all, retried)
+	}
 	// Requests that fail after one of the incidents above may fail because of it.
 	failed, found := d.failedRequests()
 	if found && !slices.ContainsFunc(all, func(i incident) bool { return i.at <= failed.at }) {

@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -30,6 +31,7 @@ func (d *diagnosis) lateReply(p *checker.Problem) string {
 	err := d.Run.EachMessage(func(m *trace.Message) error {
 		switch {
 		case m.At > p.First:
+			return errEnough
 		case m.Kind == trace.MessageSent && m.Src == client && string(jsontext.Field(m.Body, "msg_id")) == id:
 			body, sent = jsontext.Abbreviate(m.Body, bodyBytesMax), m.At
 		case body == "", answered != "":
@@ -44,7 +46,7 @@ func (d *diagnosis) lateReply(p *checker.Problem) string {
 		}
 		return nil
 	})
-	if err != nil || body == "" {
+	if err != nil && !errors.Is(err, errEnough) || body == "" {
 		return ""
 	}
 	text := fmt.Sprintf(" That request, %s, was sent at %s.", body, report.Seconds(sent))

@@ -190,11 +190,8 @@ func (s *sharing) readTellings(nodes map[string]*told) error {
 // tellingOf returns the telling for a node's message. Its value is 0 if the
 // message does not mention an add.
 func tellingOf(m *trace.Message, asked map[string]ownAdd) telling {
-	t := telling{name: m.Name(), content: m.Src, whole: m.Src + " " + string(m.Body)}
+	t := telling{name: m.Name(), content: m.Src + withoutID(m.Body), whole: m.Src + " " + string(m.Body)}
 	for part := jsontext.In(m.Body); part.Next(); {
-		if string(part.Name) != "msg_id" {
-			t.content += fmt.Sprintf(" %s:%s", part.Name, part.Value)
-		}
 		if a, is := asked[m.Src+" "+string(part.Value)]; is && a.asked <= m.At && !trace.IsProtocolField(part.Name) {
 			t.value = a.value
 		}

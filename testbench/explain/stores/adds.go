@@ -112,7 +112,7 @@ func dropped(r *trace.Run) ([]claim.Claim, error) {
 		}
 		all := open[a.Node]
 		for i, of := range slices.Backward(all) {
-			if of.delta.Cmp(change) != 0 {
+			if of.delta.Cmp(change) != 0 || of.at > a.requested {
 				continue
 			}
 			if a.Wrote {

@@ -208,3 +208,22 @@ func TestRequestsWithoutAnIDAreMatchedWithTheirReplies(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestRetryIsNotAttributedToAnAddThatCameAfterIt(t *testing.T) {
+	const journal = `{"time":1,"type":"send","id":1,"src":"c1","dest":"n0","body":{"type":"add","delta":1,"msg_id":1}}
+{"time":1,"type":"send","id":2,"src":"n0","dest":"c1","body":{"type":"add_ok","in_reply_to":1}}
+{"time":2,"type":"send","id":3,"src":"n0","dest":"lin-kv","body":{"type":"cas","key":"k","from":0,"to":1,"msg_id":1}}
+{"time":3,"type":"send","id":4,"src":"lin-kv","dest":"n0","body":{"type":"error","code":22,"in_reply_to":1}}
+{"time":4,"type":"send","id":5,"src":"n0","dest":"lin-kv","body":{"type":"cas","key":"k","from":5,"to":6,"msg_id":2}}
+{"time":5,"type":"send","id":6,"src":"c1","dest":"n0","body":{"type":"add","delta":1,"msg_id":2}}
+{"time":5,"type":"send","id":7,"src":"n0","dest":"c1","body":{"type":"add_ok","in_reply_to":2}}
+{"time":6,"type":"send","id":8,"src":"lin-kv","dest":"n0","body":{"type":"cas_ok","in_reply_to":2}}
+`
+	run, err := trace.Held(map[string][]byte{trace.MessagesFile: []byte(journal)}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if text, err := stores.Dropped(run); text != "" || err != nil {
+		t.Errorf("got %q, %v", text, err)
+	}
+}

@@ -110,6 +110,8 @@ func stopOf(p *checker.Problem, node string, at time.Duration) Stop {
 		s.Text = fmt.Sprintf("%s panicked %s (%s)", node, when, text)
 	case reason != "":
 		s.Text = fmt.Sprintf("%s crashed %s (%s)", node, when, strings.TrimSuffix(reason, "."))
+	case crash.Error(p.Stderr) != "" && crash.Error(p.Stderr) != strings.TrimSpace(p.Stderr[len(p.Stderr)-1]):
+		s.Text = fmt.Sprintf("%s exited %s (the second to last line of its log was %q)", node, when, crash.Error(p.Stderr))
 	case len(p.Stderr) > 0: // The line may have nothing to do with the exit.
 		s.Text = fmt.Sprintf("%s exited %s (the last line of its log was %q)", node, when,
 			strings.TrimSpace(p.Stderr[len(p.Stderr)-1]))
