@@ -169,8 +169,8 @@ func TestEveryFailureIsInTheHeadline(t *testing.T) {
 	}
 	r := run(t, "g-set", checker.Options{Availability: checker.AvailabilityGoal{AtLeast: 0.5}, Problems: []checker.Problem{{Node: "n0", Kind: "exit"}}}, failed...)
 	headline, _, _ := strings.Cut(terminal(t, r, report.Meta{Workload: "g-set"}), "\n")
-	if want := "INVALID: no value was added, so the run proves nothing; 0 of 1 read operations succeeded; " +
-		"only 0 % of the operations succeeded, below the required availability; 1 node exited"; headline != want {
+	if want := "INVALID: 0 of 1 read operations succeeded; only 0 % of the operations succeeded, below the required " +
+		"availability; 1 node exited; no value was added, so the run proves nothing"; headline != want {
 		t.Errorf("headline %q, want %q", headline, want)
 	}
 }
