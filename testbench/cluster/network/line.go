@@ -141,10 +141,13 @@ func AppendLine(line []byte, m *Message) []byte {
 	return append(line, "}\n"...)
 }
 
-// Output splits what a node prints into lines.
+// Output splits what a node prints into lines. As in Maelstrom, a line ends with a line feed, a carriage return, or a
+// carriage return followed by a line feed.
 type Output struct {
 	LineMax int    // maximum length of a line, in bytes
-	Rest    []byte // the output after the last line feed
+	Rest    []byte // the output after the last line ending
+
+	afterReturn bool // the last byte was a carriage return
 }
 
 // Split consumes more output and returns the lines that it completes, without
@@ -161,7 +164,10 @@ const reusedBytesMax = 4 << 20
 // Each is like [Output.Split], but passes each line to f instead of copying it. The line is valid until f returns.
 func (o *Output) Each(text []byte, f func(line []byte)) (tooLong bool) {
 	for {
-		line, more, ended := bytes.Cut(text, []byte("\n"))
+		if o.afterReturn && len(text) > 0 {
+			text, o.afterReturn = bytes.TrimPrefix(text, []byte("\n")), false
+		}
+		line, more, ended := o.cut(text)
 		tooLong = len(o.Rest)+len(line) > o.LineMax
 		if len(o.Rest) > 0 || tooLong || !ended {
 			o.Rest = append(o.Rest, line...)
@@ -170,11 +176,30 @@ func (o *Output) Each(text []byte, f func(line []byte)) (tooLong bool) {
 		if tooLong || !ended {
 			return tooLong
 		}
-		f(bytes.TrimSuffix(line, []byte("\r")))
+		f(line)
 		if o.Rest, text = o.Rest[:0], more; cap(o.Rest) > reusedBytesMax {
 			o.Rest = nil
 		}
 	}
+}
+
+// cut is like [bytes.Cut] for the first carriage return or line feed, and notes whether it was a carriage return.
+func (o *Output) cut(text []byte) (line, more []byte, ended bool) {
+	const step = 4096 // Searching all of text for a byte that it lacks would take quadratic time.
+	for from := 0; from < len(text); from += step {
+		part := text[from:min(from+step, len(text))]
+		end := bytes.IndexByte(part, '\n')
+		if end >= 0 {
+			part = part[:end]
+		}
+		if i := bytes.IndexByte(part, '\r'); i >= 0 {
+			end, o.afterReturn = i, true
+		}
+		if end >= 0 {
+			return text[:from+end], text[from+end+1:], true
+		}
+	}
+	return text, nil, false
 }
 
 // tolerate extracts the first JSON value from a malformed line, and returns it

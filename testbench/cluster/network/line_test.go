@@ -3,6 +3,7 @@ package network
 import (
 	"encoding/json"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -105,4 +106,22 @@ func FuzzFastPathAgreesWithTheGeneralParser(f *testing.F) {
 			t.Errorf("got %q and %v, want %q and %v", got, gotErr, want, wantErr)
 		}
 	})
+}
+
+func TestLinesEndAsInMaelstromWhereverOutputIsCut(t *testing.T) {
+	long := strings.Repeat("x", 5000)
+	text := "a\nb\r\nc\rd\n\r" + long + "\r\r\ne"
+	want := []string{"a", "b", "c", "d", "", long, ""}
+	for cut := range len(text) {
+		o := Output{LineMax: len(long)}
+		var got []string
+		for _, part := range []string{text[:cut], "", text[cut:]} {
+			if o.Each([]byte(part), func(line []byte) { got = append(got, string(line)) }) {
+				t.Fatalf("cut at %d: a line is too long", cut)
+			}
+		}
+		if !slices.Equal(got, want) || string(o.Rest) != "e" {
+			t.Fatalf("cut at %d: lines %.10q, rest %.10q", cut, got, o.Rest)
+		}
+	}
 }
