@@ -107,8 +107,9 @@ func (r *Run) beyond() (all []checker.Problem) {
 
 // A Hang describes the nodes that never answered a request, although no fault was active.
 type Hang struct {
-	Nodes []string // ordered by their first unanswered request
-	Stack []string // where their goroutines are blocked at the end of the run, if the engine reports it
+	Nodes []string      // ordered by their first unanswered request
+	Stack []string      // where their goroutines are blocked at the end of the run, if the engine reports it
+	First time.Duration // when the first of those requests timed out
 }
 
 // Stalls describes the stalls of the actors in a run.
@@ -241,7 +242,7 @@ func (c *Conductor) Run() Run {
 		run.Runaway = "" // The storm describes the same traffic.
 	} else if !c.interrupted {
 		run.Unanswered, run.Stall = c.cluster.Unanswered.Finding(silent), c.progress.stall()
-		run.Hang.Nodes = c.cluster.Unanswered.Nodes()
+		run.Hang.Nodes, run.Hang.First = c.cluster.Unanswered.Nodes(), c.cluster.Unanswered.FirstTimeout()
 	}
 	if c.interrupted {
 		run.Warnings = append(run.Warnings, fmt.Sprintf("The run was interrupted after %v with operations still pending, so some values may appear to be lost.", report.Brief(run.Elapsed)))

@@ -316,6 +316,7 @@ func (i *inspector) reply(n *Node, cl *Client, line []byte, r *workload.Reply) {
 	case cl.node != n.ID:
 		f.Kind, f.About = kindStrayReply, "request of another node"
 		f.What = fmt.Sprintf("replied to a request that %s had sent to %s", cl.id, cl.node)
+		f.Expected = "a reply from the node that received the request"
 	case !slices.Contains(cl.open, r.InReplyTo):
 		f.Kind, f.About = kindSecondReply, "second reply"
 		f.What = fmt.Sprintf("sent a duplicate reply to request %d from %s; the client used the first reply", r.InReplyTo, cl.id) + i.meantFor(n, cl, r.InReplyTo)

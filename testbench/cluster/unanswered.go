@@ -65,6 +65,16 @@ func (u *unansweredRequests) Nodes() (ids []string) {
 	return ids
 }
 
+// FirstTimeout returns the time at which the first unanswered request timed out, or 0 if there is none.
+func (u *unansweredRequests) FirstTimeout() (first time.Duration) {
+	for _, r := range u.all {
+		if at := r.sent + u.silence.Timeout; first == 0 || at < first {
+			first = at
+		}
+	}
+	return first
+}
+
 // Finding returns a clause that describes the unanswered requests. It leaves
 // out requests to the nodes in silent, which already have a finding.
 func (u *unansweredRequests) Finding(silent map[*Node]bool) string {

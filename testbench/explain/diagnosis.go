@@ -12,13 +12,14 @@ import (
 	"eddy/testbench/cluster"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/timeline"
+	"eddy/testbench/internal/storm"
 	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/kafka/analysis"
 )
 
-// Of explains an invalid run whose files are in dir, and stores the text in
+// Of explains a failed run whose files are in dir, and stores the text in
 // out.Meta.Cause. It returns a suitable argument for `eddy trace --follow`: a
 // value, the name of a message, or "".
 func Of(dir string, out *testbench.Outcome) (follow string) {
@@ -58,7 +59,8 @@ type diagnosis struct {
 	failure  string           // describes the symptom in a sentence
 	requests []request        // requests of the operations that show the symptom
 
-	circulation *circulation // nil if no value circulates
+	circulation *circulation   // nil if no value circulates
+	counter     *storm.Counter // the result of repeats, once it has been called
 }
 
 func diagnose(run *trace.Run, again Again, out *testbench.Outcome) *diagnosis {

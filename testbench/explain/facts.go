@@ -150,7 +150,27 @@ func describeFailure(out *testbench.Outcome) (text string, ops []int) {
 	if len(r.Problems) > 0 {
 		return describeProblem(&r.Problems[0]), nil
 	}
+	if r.Valid == checker.Valid && out.Run.Unanswered != "" {
+		return out.Run.Unanswered + ".", firstUnanswered(out)
+	}
 	return firstUnsuccessful(out)
+}
+
+// firstUnanswered returns the index of the operation with the first request that was never answered although no fault
+// was active. The result is empty if the history has no such operation.
+func firstUnanswered(out *testbench.Outcome) (ops []int) {
+	hang := &out.Run.Hang
+	if len(hang.Nodes) == 0 || out.Meta.NodeOf == nil {
+		return nil
+	}
+	for i, op := range out.History {
+		// Earlier operations may have timed out during a fault.
+		if op.Time >= hang.First && op.Process != history.Nemesis && op.Type != history.Invoke && op.Type != history.OK &&
+			out.Meta.NodeOf(op.Process) == hang.Nodes[0] {
+			return []int{i}
+		}
+	}
+	return nil
 }
 
 // whoseEcho returns a sentence that names the most recent other request whose

@@ -107,22 +107,45 @@ func TestUnansweredRequestIsShownWithWhatItsNodeDidUntilItEnded(t *testing.T) {
 }
 
 func TestRetriesAreFutileOnlyIfNoneSucceeds(t *testing.T) {
+	const futileRetriesMin = 100
 	var messages []string
 	answer := func(i int, reply string) {
-		messages = append(messages, fmt.Sprintf(`1 send %d n0 lin-kv {"type":"cas","key":"k","msg_id":%[1]d}`, 100+i),
-			fmt.Sprintf(`2 send 1%d lin-kv n0 {%s,"in_reply_to":%[1]d}`, 100+i, reply))
+		messages = append(messages, fmt.Sprintf(`%d send %[1]d n0 lin-kv {"type":"cas","key":"k","msg_id":%[1]d}`, 100+i),
+			fmt.Sprintf(`%d send 1%[1]d lin-kv n0 {%s,"in_reply_to":%[1]d}`, 100+i, reply))
 	}
 	for i := range futileRetriesMin {
 		answer(i, `"type":"error","code":22`)
 	}
-	out := silentRun(t, messages...)
-	const want = `n0 kept sending {"type":"cas","key":"k","msg_id":100} to lin-kv, and got an error 100 times in a row`
+	h, _ := echoed("")
+	h[0].Time, h[1].Time = time.Second, 2*time.Second
+	failed := checker.Results{Stats: checker.CheckStats(h, nil)}
+	out := outcomeOf(t, failed, h, messages...)
+	const want = `n0 sent the same cas of key "k" to lin-kv at least 100 times between 0.100 s and 0.199 s, and each was rejected with error 22`
 	if Of(out.Meta.Dir, out); !strings.HasPrefix(out.Meta.Cause, want) {
 		t.Error(out.Meta.Cause)
 	}
 	answer(futileRetriesMin, `"type":"cas_ok"`)
-	out = silentRun(t, messages...)
-	if Of(out.Meta.Dir, out); strings.Contains(out.Meta.Cause, "kept sending") {
+	out = outcomeOf(t, failed, h, messages...)
+	if Of(out.Meta.Dir, out); strings.Contains(out.Meta.Cause, "sent the same") {
 		t.Errorf("after a success: %s", out.Meta.Cause)
+	}
+}
+
+func TestValidRunShowsItsFirstUnansweredRequest(t *testing.T) {
+	const ms = time.Millisecond
+	h := history.History{
+		{Index: 0, Type: history.Invoke, F: "echo", Value: json.RawMessage(`"during a fault"`), Time: ms},
+		{Index: 1, Type: history.Info, F: "echo", Time: 9 * ms},
+		{Index: 2, Type: history.Invoke, Process: 1, F: "echo", Value: json.RawMessage(`"b"`), Time: 20 * ms},
+		{Index: 3, Type: history.Info, Process: 1, F: "echo", Time: 28 * ms},
+	}
+	out := outcomeOf(t, checker.Results{}, h, `1 send 0 c1 n0 {"type":"echo","echo":"during a fault","msg_id":1}`,
+		`20 send 1 c2 n0 {"type":"echo","echo":"b","msg_id":1}`, `21 send 2 n0 n1 {"type":"ask","msg_id":5}`)
+	out.Results.Valid, out.Run.Unanswered = checker.Valid, "1 request was never answered"
+	out.Run.Hang = testbench.Hang{Nodes: []string{"n0"}, First: 28 * ms}
+	const want = `1 request was never answered. n0 was sent {"type":"echo","echo":"b","msg_id":1} at 0.020 s, and the client got no reply.` +
+		` Until that request ended or the next one came, the last message that n0 sent was {"type":"ask","msg_id":5}, to n1 at 0.021 s.`
+	if follow := Of(out.Meta.Dir, out); out.Meta.Cause != want || follow != "c2/1" {
+		t.Errorf("follow %q: %s", follow, out.Meta.Cause)
 	}
 }

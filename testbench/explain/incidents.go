@@ -117,10 +117,10 @@ func (d *diagnosis) incidents(explanation string) (all []incident) {
 	if c := d.circulation; c != nil {
 		all = append(all, incident{at: c.at, text: c.text, mentions: []string{c.text}, stop: "the copies of that value"})
 	} else if text := d.out.Run.Runaway; text != "" {
-		all = append(all, incident{at: claim.Forever, always: true, text: text + ".", mentions: []string{text}})
+		all = append(all, incident{at: claim.Forever, always: true, text: d.runaway(), mentions: []string{text}})
 	}
-	if retried, found := d.futileRetries(); found {
-		all = append(all, retried)
+	if at, text := d.repeats().Futile(); text != "" {
+		all = append(all, incident{at: at, text: text, mentions: []string{text, "repeatedly rejected a cas"}})
 	}
 	// Requests that fail after one of the incidents above may fail because of it.
 	failed, found := d.failedRequests()

@@ -5,6 +5,7 @@ import (
 	"math/big"
 	"slices"
 	"strconv"
+	"strings"
 
 	"eddy/actor/node/wire"
 	"eddy/internal/jsontext"
@@ -197,4 +198,15 @@ func tellingOf(m *trace.Message, asked map[string]ownAdd) telling {
 		}
 	}
 	return t
+}
+
+// withoutID returns the fields of a message other than msg_id, in a form that can be compared.
+func withoutID(body []byte) string {
+	var text strings.Builder
+	for field := jsontext.In(trace.WithoutMark(body)); field.Next(); {
+		if string(field.Name) != "msg_id" {
+			fmt.Fprintf(&text, " %s:%s", field.Name, field.Value)
+		}
+	}
+	return text.String()
 }

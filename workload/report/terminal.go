@@ -395,7 +395,11 @@ func missedTargets(r checker.Results, meta Meta) string {
 	if missed == 0 {
 		return ""
 	}
-	return fmt.Sprintf(", but %d of %s missed", missed, Plural(len(meta.Targets), "target", "targets"))
+	conjunction := "but"
+	if beyond(r) != "" {
+		conjunction = "and"
+	}
+	return fmt.Sprintf(", %s %d of %s missed", conjunction, missed, Plural(len(meta.Targets), "target", "targets"))
 }
 
 // MissedTargets counts the targets that a run has missed. It is 0 if the run did not use the official flags.

@@ -43,13 +43,20 @@ func Run(s sim.Simulation, out *testbench.Outcome, follow Follow) {
 	Keep(out)
 }
 
-// NeedsCause reports whether a run should be explained: it has [Failed], or its verdict is unknown and most of its
-// operations, or all of its final reads, did not succeed.
+// NeedsCause reports whether a run should be explained: it has [Failed], a node left requests unanswered although no
+// fault was active, or its verdict is unknown and most of its operations, or all of its final reads, did not succeed.
 func NeedsCause(out *testbench.Outcome) bool {
 	r := &out.Results
 	unsuccessful := r.Stats.FailCount + r.Stats.InfoCount
-	return Failed(out) || out.Err == nil && !out.Interrupted && r.Valid == checker.Unknown && !r.Stopped &&
-		(unsuccessful > r.Stats.OKCount || unsuccessful > 0 && r.Unjudged != "")
+	switch {
+	case out.Err != nil, out.Interrupted:
+		return false
+	case r.Valid == checker.Valid:
+		return out.Run.Unanswered != ""
+	case r.Valid == checker.Unknown:
+		return !r.Stopped && (unsuccessful > r.Stats.OKCount || unsuccessful > 0 && r.Unjudged != "")
+	}
+	return Failed(out)
 }
 
 // onlyBreaksRules reports whether a run failed only because it broke the rules
@@ -123,7 +130,8 @@ func findCause(s sim.Simulation, out *testbench.Outcome, follow Follow) {
 	if sim.ExplainInvariant(out, func() sim.Config { return s.Config(nil) }) {
 		return
 	}
-	if out.Results.Stopped { // A rerun would use up the whole limit on work again.
+	// A rerun of a stopped run would use up the whole limit on work again, and a valid run has no failure to reproduce.
+	if out.Results.Stopped || out.Results.Valid == checker.Valid {
 		if out.Meta.Dir != "" {
 			out.Meta.Commands = follow(out, explain.Of(out.Meta.Dir, out))
 		}

@@ -33,3 +33,10 @@ func TestRunWithoutASuccessfulFinalReadNeedsACause(t *testing.T) {
 		t.Error("the run is not explained")
 	}
 }
+
+func TestValidRunWithUnansweredRequestsNeedsACause(t *testing.T) {
+	out := &testbench.Outcome{Results: checker.Results{Valid: checker.Valid}, Run: testbench.Run{Unanswered: "1 request was never answered"}}
+	if !NeedsCause(out) {
+		t.Error("the run is not explained")
+	}
+}

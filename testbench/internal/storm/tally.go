@@ -107,6 +107,7 @@ type content struct {
 	reply    string // describes the replies if they are all of one kind
 	mixed    bool   // the replies are of several kinds
 	rejected int    // number of replies that are errors
+	failing  int    // number of those since the last reply that was not an error
 
 	current, longest streak // equal replies to a read of a store
 }
@@ -236,8 +237,10 @@ func (t *tally) addReply(c *content, typ string, body []byte) {
 		text := e.Text
 		e.Code, e.Text = e.Code[:min(len(e.Code), nameBytesMax)], nil
 		err := e.Error()
-		reply, c.rejected = "rejected with "+err, c.rejected+1
+		reply, c.rejected, c.failing = "rejected with "+err, c.rejected+1, c.failing+1
 		t.addRejection(c, err, text)
+	} else {
+		c.failing = 0
 	}
 	c.mixed = c.mixed || c.replies > 0 && reply != c.reply
 	c.replies, c.reply = c.replies+1, reply

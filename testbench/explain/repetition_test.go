@@ -72,3 +72,17 @@ func TestHugeRunawayIsNotSearched(t *testing.T) {
 		}
 	}
 }
+
+func TestRunawayNamesItsMostRepeatedMessage(t *testing.T) {
+	var messages []string
+	for i := 100; i < 160; i++ {
+		messages = append(messages, fmt.Sprintf(`%d send %[1]d n0 n1 {"type":"sync","known":[7],"msg_id":%[1]d}`, i))
+	}
+	out := missingOnN2(t, messages...)
+	out.Run.Runaway = "nodes never stop sending"
+	const want = `never stop sending. n0 sent the same sync to n1 at least 60 times between 0.100 s and 0.159 s.` +
+		` The repeated message is {"type":"sync","known":[7],`
+	if Of(out.Meta.Dir, out); !strings.Contains(out.Meta.Cause, want) {
+		t.Error(out.Meta.Cause)
+	}
+}

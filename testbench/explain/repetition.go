@@ -4,16 +4,20 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"eddy/actor/node/wire"
 	"eddy/internal/jsontext"
+	"eddy/testbench/cluster/network"
 	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/internal/storm"
 	"eddy/trace"
 	"eddy/workload/report"
 )
 
-// This file finds a client's value that nodes keep passing to each other, as they do if they forward duplicates.
+// This file describes repetition in runs that were not stopped for it: messages that nodes send again and again, and a
+// client's value that they keep passing to each other, as they do if they forward duplicates.
 
 // valueFields are the fields in which clients send the values that nodes forward.
 var valueFields = []string{"message", "element", "delta"}
@@ -124,10 +128,38 @@ func (d *diagnosis) flood() *claim.Claim {
 		return &d.circulatingValue()[0]
 	case d.out.Run.Runaway != "" && net.Servers.MsgCount > runawayMessagesMax:
 		return &claim.Claim{Mechanism: claim.Miscounted, Events: []claim.Event{{Kind: claim.Sent}}, Text: fmt.Sprintf(
-			"the nodes and services sent each other %s messages, too many to search for other causes; %s%s%s",
-			report.Grouped(net.Servers.MsgCount), d.out.Run.Runaway, uncheckedLink, d.failure)}
+			"the nodes and services sent each other %s messages, too many to search for other causes; %s The checker found: %s",
+			report.Grouped(net.Servers.MsgCount), d.runaway(), d.failure)}
 	}
 	return nil
+}
+
+// runaway returns sentences about nodes that never stop sending, and about the message that they repeat the most.
+func (d *diagnosis) runaway() string {
+	return strings.TrimSpace(d.out.Run.Runaway + ". " + d.repeats().MostCopied())
+}
+
+// repeats counts the copies of the first messages of the run. It counts none if the run was stopped as a storm, whose
+// description already says what repeats, or if the journal does not show the contents of all messages.
+func (d *diagnosis) repeats() *storm.Counter {
+	if d.counter != nil {
+		return d.counter
+	}
+	d.counter = storm.NewCounter()
+	if r := &d.out.Results; d.Run == nil || r.Stopped || r.Net != nil && r.Net.Packets > 0 {
+		return d.counter
+	}
+	events := 0
+	_ = d.Run.EachMessage(func(m *trace.Message) error { // Other causes report a journal that cannot be read.
+		if events++; events > searchedEvents || d.Run.Sampled > 0 && m.At >= d.Run.Sampled {
+			return errEnough
+		}
+		if m.Kind == trace.MessageSent {
+			d.counter.Sent(m.At, &network.Message{Src: m.Src, Dest: m.Dest, Body: trace.WithoutMark(m.Body)})
+		}
+		return nil
+	})
+	return d.counter
 }
 
 // circulatingValue proposes a circulating value as the cause of a failure.
