@@ -409,3 +409,17 @@ func TestLateCrashIsNotTheReasonWhyAValueWasNotSent(t *testing.T) {
 		t.Error(out.Meta.Cause)
 	}
 }
+
+func TestMessageToTheClientNamesItsSenderIfThatIsAnotherNode(t *testing.T) {
+	for reply, want := range map[string]string{
+		`{"type":"error","code":13,"in_reply_to":1}`: `, and n1 replied {"type":"error","code":13,"in_reply_to":1} at 0.002 s.`,
+		`{"type":"echo_ok"}`:                         `The next message to that client, {"type":"echo_ok"} from n1, has no in_reply_to, so it is not a reply.`,
+	} {
+		h, messages := echoed(reply)
+		messages[2], messages[3] = `2 send 1 n1 c2 `+reply, `3 recv 1 n1 c2`
+		out := outcomeOf(t, checker.Results{Stats: checker.CheckStats(h, nil)}, h, messages...)
+		if Of(out.Meta.Dir, out); !strings.HasSuffix(out.Meta.Cause, want) {
+			t.Error(out.Meta.Cause)
+		}
+	}
+}

@@ -123,13 +123,19 @@ func (d *diagnosis) incidents(explanation string) (all []incident) {
 		all = append(all, incident{at: at, text: text, mentions: []string{text, "repeatedly rejected a cas"}})
 	}
 	// Requests that fail after one of the incidents above may fail because of it.
-	failed, found := d.failedRequests()
-	if found && !slices.ContainsFunc(all, func(i incident) bool { return i.at <= failed.at }) {
+	precedes := func(at time.Duration) bool {
+		return slices.ContainsFunc(all, func(i incident) bool { return i.at <= at })
+	}
+	if failed, found := d.failedRequests(); found && !precedes(failed.at) {
 		all = append(all, failed)
 	}
-	if run := &d.out.Run; len(all) == 0 && run.Unanswered != "" && len(run.Hang.Nodes) > 0 {
-		all = append(all, incident{at: claim.Forever, always: true, mentions: []string{run.Unanswered, atTheEnd, "got no reply."},
-			text: run.Unanswered + "." + waitingPlaces(run.Hang.Nodes[0], run.Hang.Stack)})
+	if run := &d.out.Run; run.Unanswered != "" && len(run.Hang.Nodes) > 0 && !precedes(run.Hang.First) {
+		own := d.about(run.Unanswered+".", firstUnanswered(d.out))
+		text := own.facts("")
+		if len(own.requests) == 0 { // The description of a request includes these places.
+			text += waitingPlaces(run.Hang.Nodes[0], run.Hang.Stack)
+		}
+		all = append(all, incident{at: claim.Forever, always: true, text: text, mentions: []string{run.Unanswered, atTheEnd, "got no reply."}})
 	}
 	if d.Run != nil {
 		if panics, err := d.Run.Panics(); err == nil && len(panics) > 0 {
@@ -162,7 +168,13 @@ func (d *diagnosis) failedRequests() (i incident, found bool) {
 	if len(ops) == 0 {
 		return incident{}, false
 	}
+	own := d.about(failure, ops)
+	return incident{at: own.Symptom.At, text: own.text(own.cause()), mentions: []string{failure}}, true
+}
+
+// about returns the diagnosis of another failure in the same run. ops are the indices of the operations that show it.
+func (d *diagnosis) about(failure string, ops []int) *diagnosis {
 	own := &diagnosis{Checker: &claim.Checker{Recording: d.Recording}, out: d.out, failure: failure}
 	own.lookUp(ops)
-	return incident{at: own.Symptom.At, text: own.text(own.cause()), mentions: []string{failure}}, true
+	return own
 }

@@ -318,3 +318,40 @@ func TestSendThatIsForwardedInTheNameOfItsClientIsFollowed(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestOverwriteOfAThirdEntryDoesNotExplainADuplicateOffset(t *testing.T) {
+	const one, other = `{"offset":1,"value":1}`, `{"offset":2,"value":3}`
+	access := func(at, node, request, reply string) []string {
+		return []string{
+			at + ` send ` + at + `0 ` + node + ` lin-kv {` + request + `,"key":"7","msg_id":` + at + `}`,
+			at + ` send ` + at + `1 lin-kv ` + node + ` {` + reply + `,"in_reply_to":` + at + `}`,
+		}
+	}
+	got := kafkaCause(t, analysis.InconsistentOffsets, slices.Concat(
+		[]string{`1 send 1 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`, `1 send 2 c2 n1 {"type":"send","key":"7","msg":2,"msg_id":1}`},
+		access("2", "n0", `"type":"read"`, `"type":"error","code":20`),
+		access("3", "n1", `"type":"write","value":[`+other+`]`, `"type":"write_ok"`),
+		access("4", "n0", `"type":"write","value":[`+one+`]`, `"type":"write_ok"`),
+		[]string{`4 send 3 n0 c1 {"type":"send_ok","offset":1,"in_reply_to":1}`},
+		access("5", "n1", `"type":"read"`, `"type":"read_ok","value":[`+one+`]`),
+		access("6", "n1", `"type":"write","value":[`+one+`,{"offset":1,"value":2}]`, `"type":"write_ok"`),
+		[]string{`6 send 4 n1 c2 {"type":"send_ok","offset":1,"in_reply_to":1}`})...)
+	if !strings.HasSuffix(got, "and kept both, but the send still got offset 1.") || strings.Contains(got, "Unlike a cas") {
+		t.Error(got)
+	}
+}
+
+func TestCopyThatArrivedButBecameVisibleLate(t *testing.T) {
+	got := kafkaCause(t, analysis.InternalPollSkip,
+		`1 send 1 c1 n0 {"type":"send","key":"7","msg":5,"msg_id":1}`,
+		`2 send 2 n0 n1 {"type":"copy","key":"7","offset":1,"msg":5}`, `2 recv 2 n0 n1`,
+		`2 send 3 n0 c1 {"type":"send_ok","offset":1,"in_reply_to":1}`,
+		`3 send 4 c1 n1 {"type":"send","key":"7","msg":6,"msg_id":2}`, `3 send 5 n1 c1 {"type":"send_ok","offset":2,"in_reply_to":2}`,
+		`4 send 6 c2 n1 {"type":"poll","offsets":{"7":0},"msg_id":1}`, `4 send 7 n1 c2 {"type":"poll_ok","msgs":{"7":[[2,6]]},"in_reply_to":1}`,
+		`5 send 8 c3 n1 {"type":"poll","offsets":{"7":0},"msg_id":1}`, `5 send 9 n1 c3 {"type":"poll_ok","msgs":{"7":[[1,5],[2,6]]},"in_reply_to":1}`)
+	const want = "A message with that entry had reached n1 from n0 at 0.002 s, before the poll. n1 did return its entry at 0.005 s." +
+		" So the entry was not lost, but a higher offset became visible before it."
+	if !strings.HasSuffix(got, want) {
+		t.Error(got)
+	}
+}

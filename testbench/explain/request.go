@@ -32,7 +32,7 @@ type request struct {
 	errorCode  string // empty unless the reply is an error
 	answeredBy string // the node that replied, if it is not the one that received the request
 	ambiguous  bool   // whether the reply has a later in_reply_to with another value
-	unlinked   string // the node's next message to the client, if it has no in_reply_to
+	unlinked   string // the next message to the client, if it has no in_reply_to
 }
 
 // bodyBytesMax is the length to which quoted message bodies are truncated.
@@ -47,7 +47,7 @@ func (x *request) String() string {
 		return text + ", but the request was " + trace.LossWords(x.lost) + "."
 	}
 	if x.reply == "" && x.unlinked != "" {
-		return fmt.Sprintf("%s. Its next message to that client, %s, has no in_reply_to, so it is not a reply.", text, x.unlinked)
+		return fmt.Sprintf("%s. The next message to that client, %s, has no in_reply_to, so it is not a reply.", text, x.unlinked)
 	}
 	if x.reply == "" {
 		return text + ", and the client got no reply." // The node may have written one after its output was ignored.
@@ -90,7 +90,7 @@ type candidate struct {
 	request
 	client, msgID string
 	number        int64 // ID of the message in the network
-	addressed     bool  // whether the node has sent the client a message since the request
+	addressed     bool  // whether any node has sent the client a message since the request
 	fits          int   // how well it matches the operation; higher is better
 }
 
@@ -124,7 +124,7 @@ func requestsOf(run *trace.Run, all []operation) ([]request, error) {
 				for j := range candidates[i] {
 					candidates[i][j].alone = candidates[i][j].alone && candidates[i][j].reply != ""
 				}
-			case m.Src == w.node:
+			case wire.IsClient(m.Dest):
 				for j := range candidates[i] {
 					candidates[i][j].answer(m)
 				}
@@ -151,6 +151,9 @@ func (c *candidate) answer(m *trace.Message) {
 	}
 	if !c.addressed && jsontext.NonNull(m.Body, "in_reply_to") == nil {
 		c.unlinked = jsontext.Abbreviate(trace.WithoutMark(m.Body), bodyBytesMax)
+		if m.Src != c.node {
+			c.unlinked += " from " + m.Src
+		}
 	}
 	if c.addressed = true; !answers(m.Body, c.msgID) {
 		return

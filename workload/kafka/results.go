@@ -35,6 +35,7 @@ type Results struct {
 	Error json.RawMessage `json:"error,omitempty"`
 
 	strictFindings []string
+	unfinished     bool // the run was cut short before its final polls
 }
 
 // Verdict returns Invalid if BadErrorTypes is not empty.
@@ -93,6 +94,8 @@ func check(h history.History, pairs history.Pairing, options checker.Options) (c
 		BadErrorTypes: []string{}, ErrorTypes: []string{}, InfoTxnCauses: causesOf(found.Unknown),
 		Anomalies: map[string]Anomaly{},
 		Messages:  &Messages{Keys: found.Keys, Acknowledged: found.Sent, Polled: found.Polled},
+
+		unfinished: options.Unfinished,
 	}
 	if len(wentBack) > 0 && !options.Strict {
 		k.strictFindings = []string{fmt.Sprintf("%s: %s", analysis.CommitWentBack, describe(analysis.CommitWentBack, wentBack[0]))}

@@ -11,14 +11,18 @@ import (
 // WriteFigures writes the numbers of acknowledged and polled messages, and the lag of polls.
 func (k *Results) WriteFigures(p *report.Page) {
 	if m := k.Messages; m != nil {
-		p.Row("messages", fmt.Sprintf("%s acknowledged in %s: %s polled, %s never polled",
-			report.Grouped(m.Acknowledged), report.Plural(m.Keys, "key", "keys"), report.Grouped(m.Polled), report.Grouped(m.Acknowledged-m.Polled)))
+		rest := "never polled"
+		if k.unfinished {
+			rest = "not yet polled"
+		}
+		p.Row("messages", fmt.Sprintf("%s acknowledged in %s: %s polled, %s %s",
+			report.Grouped(m.Acknowledged), report.Plural(m.Keys, "key", "keys"), report.Grouped(m.Polled), report.Grouped(m.Acknowledged-m.Polled), rest))
 	}
 	p.Quantiles("realtime lag", k.RealtimeLags)
 	if lag := k.WorstRealtimeLag; lag.Process != nil && lag.LagS > 0 {
 		text := fmt.Sprintf("%.3f s, process %d at %.3f s on key %s", lag.LagS, *lag.Process, lag.TimeS, report.Clip(string(lag.Key)))
 		if lag.Final {
-			text += ", in a final poll"
+			text += ", in a final poll, which the row above leaves out"
 		}
 		p.Row("worst lag", text)
 	}

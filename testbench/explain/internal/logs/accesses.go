@@ -66,7 +66,7 @@ func eventOf(a *stores.Access) []claim.Event {
 
 // clip shortens a value. It keeps the end, where two versions of a log differ.
 func clip(value string) string {
-	const head, tail = 8, 32
+	const head, tail = 8, 56
 	if value == "" {
 		return "nothing"
 	}

@@ -123,6 +123,10 @@ func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
 	}
 	switch late = t.outOfTouch(send, p) + late; {
 	case late != "":
+		if d := t.deliveryOf(send, p, p.sent); d.explicit && d.received.At < p.sent {
+			did = fmt.Sprintf(" A message with that entry had reached %s from %s at %s, before the poll.", p.node, d.received.Src,
+				report.Seconds(d.received.At, p.sent))
+		}
 		all = append(all, claim.Claim{Mechanism: claim.Late, Text: did + late})
 	case len(own) > 0:
 		c := claim.Claim{Text: did}
@@ -148,11 +152,15 @@ func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
 	return all
 }
 
-// visibleLate returns sentences about a poll that overlapped a send and skipped its entry, provided that the same node
-// returned the entry in a later poll. Otherwise it returns "".
+// visibleLate returns sentences about a poll that skipped the entry of a send, provided that the same node returned the
+// entry in a later poll. Otherwise it returns "".
 func (t *traffic) visibleLate(send *request, p *poll) (text string) {
-	if send.stay.until < p.stay.from || len(p.entries) == 0 || p.entries[len(p.entries)-1].offset < send.offset {
+	if len(p.entries) == 0 || p.entries[len(p.entries)-1].offset < send.offset {
 		return ""
+	}
+	before := " That send had not been acknowledged when the poll began, and"
+	if send.stay.until < p.stay.from {
+		before = ""
 	}
 	err := t.each(func(m *trace.Message) bool {
 		r := t.polls[m.ID]
@@ -161,8 +169,8 @@ func (t *traffic) visibleLate(send *request, p *poll) (text string) {
 		}
 		for _, later := range pollsOf(r, m.Body) {
 			if later.key == send.key && slices.Contains(later.entries, entry{send.offset, send.message}) {
-				text = fmt.Sprintf(" That send had not been acknowledged when the poll began, and %s did return its entry at %s."+
-					" So the entry was not lost, but a higher offset became visible before it.", p.node, report.Seconds(r.replied, p.replied))
+				text = fmt.Sprintf("%s %s did return its entry at %s. So the entry was not lost, but a higher offset became visible before it.",
+					before, p.node, report.Seconds(r.replied, p.replied))
 			}
 		}
 		return text == ""
@@ -280,33 +288,47 @@ func (t *traffic) passedOn(p *poll) (found bool) {
 	return found
 }
 
-// lostOnTheWay proposes that the messages that carried an entry to the polled
-// node were lost or arrived after the poll. It considers the messages that were
-// sent until the given time.
-func (t *traffic) lostOnTheWay(send *request, p *poll, until time.Duration) []claim.Claim {
-	carriers := make(map[int64]bool)
-	var first, lost, received trace.Message
-	losses := 0
+// delivery describes the messages that carried an entry to a polled node, up to the first that arrived.
+type delivery struct {
+	first, lost, received trace.Message // the first that was sent, the last that was lost, and the one that arrived
+	sent, losses          int
+	explicit              bool // whether the one that arrived has a field "offset", so that its numbers did not match by chance
+}
+
+// deliveryOf follows the messages with the entry of a send that were sent to the polled node until the given time.
+func (t *traffic) deliveryOf(send *request, p *poll, until time.Duration) (d delivery) {
+	carriers, explicit := make(map[int64]bool), make(map[int64]bool)
 	err := t.each(func(m *trace.Message) bool {
 		switch {
-		case m.At > until && losses == len(carriers):
+		case m.At > until && d.losses == d.sent:
 			return false
 		case m.At < send.sent || m.Dest != p.node || !wire.IsNode(m.Src):
 		case m.Kind == trace.MessageSent && m.At <= until && carries(m.Body, send):
-			if carriers[m.ID] = true; len(carriers) == 1 {
-				first = *m
+			carriers[m.ID], explicit[m.ID] = true, jsontext.IsWhole(jsontext.Field(m.Body, "offset"))
+			if d.sent++; d.sent == 1 {
+				d.first = *m
 			}
 		case m.Kind == trace.MessageLost && carriers[m.ID]:
-			lost, losses = *m, losses+1
+			d.lost, d.losses = *m, d.losses+1
 		case m.Kind == trace.MessageReceived && carriers[m.ID]:
-			received = *m
+			d.received, d.explicit = *m, explicit[m.ID]
 			return false
 		}
 		return true
 	})
-	if err != nil || len(carriers) == 0 {
+	t.err = cmp.Or(t.err, err)
+	return d
+}
+
+// lostOnTheWay proposes that the messages that carried an entry to the polled
+// node were lost or arrived after the poll. It considers the messages that were
+// sent until the given time.
+func (t *traffic) lostOnTheWay(send *request, p *poll, until time.Duration) []claim.Claim {
+	d := t.deliveryOf(send, p, until)
+	if d.sent == 0 {
 		return nil
 	}
+	first, lost, received, losses := &d.first, &d.lost, &d.received, d.losses
 	if received.At > p.sent {
 		text := fmt.Sprintf(" The first message with that entry reached %s only at %s", p.node,
 			report.Seconds(received.At, p.sent, p.replied))
@@ -317,7 +339,7 @@ func (t *traffic) lostOnTheWay(send *request, p *poll, until time.Duration) []cl
 		}
 		return []claim.Claim{{Mechanism: claim.Late, Text: text + "."}}
 	}
-	if losses < len(carriers) || lost.At > p.replied {
+	if losses < d.sent || lost.At > p.replied {
 		return nil
 	}
 	loss := claim.Event{Kind: claim.Lost, At: lost.At, Src: lost.Src, Dest: lost.Dest}

@@ -54,9 +54,8 @@ func (t *traffic) wrongOffset(first, second *request) *finding {
 		used := t.keysWritten(first, accesses)
 		f.causes = slices.Concat(f.causes, t.changedBetween(first, second, used), staleRead(second, accesses, used),
 			t.rejected(second, accesses), t.rejected(first, accesses), t.unusedStep(first, second, accesses),
-			t.rejectedOffset(first, second, accesses), unconditionalWrite(first, second, accesses),
-			t.removedFromLog(first, second), t.notWritten(first, second, accesses), t.neverWritten(first, second, accesses),
-			appendedAfter(first, second, accesses))
+			t.rejectedOffset(first, second, accesses), appendedAfter(first, second, accesses), unconditionalWrite(first, second, accesses),
+			t.removedFromLog(first, second), t.notWritten(first, second, accesses), t.neverWritten(first, second, accesses))
 	}
 	// If a store has a counter, the messages between the nodes say nothing about the offsets.
 	if !slices.ContainsFunc(accesses, func(a *stores.Access) bool { return a.Type != "read" && counts(a.Key, a.Value, second) }) &&
@@ -265,7 +264,8 @@ func unconditionalWrite(first, second *request, accesses []*stores.Access) []cla
 		for _, pair := range [][2]*request{{second, first}, {first, second}} {
 			send, other := pair[0], pair[1]
 			if w.Type != "write" || !w.Wrote || w.Held == nil || w.Uncertain() || !send.made(w) || w.Held.Node != other.node ||
-				!other.open(w.Held.Since) || !holds(w.Key, w.Value, send) && !counts(w.Key, w.Value, send) || roleOf(w.Key, send) == ofEntry {
+				!other.open(w.Held.Since) || !reflects(w.Key, w.Value, send) || !reflects(w.Key, w.Held.Value, other) ||
+				roleOf(w.Key, send) == ofEntry {
 				continue
 			}
 			for _, r := range slices.Backward(accesses[:i]) {
@@ -282,6 +282,11 @@ func unconditionalWrite(first, second *request, accesses []*stores.Access) []cla
 		}
 	}
 	return nil
+}
+
+// reflects reports whether a stored value has the entry of a send, or is a counter that yields its offset.
+func reflects(storeKey, value string, send *request) bool {
+	return holds(storeKey, value, send) || counts(storeKey, value, send)
 }
 
 // rejectedOffset proposes that a node assigned an offset although its cas on
