@@ -5,10 +5,8 @@ import (
 	"math/big"
 	"slices"
 	"strconv"
-	"time"
 
 	"eddy/testbench/explain/internal/claim"
-	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"
 )
@@ -134,28 +132,4 @@ func (d *diagnosis) finalReadsMatching(f formula, adds []ownAdd) (matches int) {
 		matches++
 	}
 	return matches
-}
-
-// impossibleRead describes the first read of a counter whose result lies outside the range of the sums of all subsets
-// of the adds that had been sent. No loss of messages or nodes explains such a result. text is empty if there is none.
-func (d *diagnosis) impossibleRead() (text string, at time.Duration) {
-	if d.witness == nil || d.witness.Kind != checker.WrongSum || d.NodeOf == nil {
-		return "", 0
-	}
-	least, most := new(big.Int), new(big.Int)
-	for i := range d.History {
-		op := &d.History[i]
-		value, ok := integer(op.Value)
-		switch {
-		case !ok:
-		case op.F == "add" && op.Type == history.Invoke && value.Sign() < 0:
-			least.Add(least, value)
-		case op.F == "add" && op.Type == history.Invoke:
-			most.Add(most, value)
-		case op.F == "read" && op.Type == history.OK && (value.Cmp(least) < 0 || value.Cmp(most) > 0):
-			return fmt.Sprintf("%s returned %s at %s, although any selection of the adds sent until then has a sum from %s to %s.",
-				d.NodeOf(op.Process), value, report.Seconds(op.Time), least, most), op.Time
-		}
-	}
-	return "", 0
 }

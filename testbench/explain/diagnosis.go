@@ -97,7 +97,7 @@ func (d *diagnosis) preferSilence() {
 
 // explainProblem describes a protocol violation, and what the messages show about it.
 func (d *diagnosis) explainProblem(p *checker.Problem) string {
-	return describeProblem(p) + d.lateReply(p) + d.beforeSilence(p) + d.lastOutput(p)
+	return describeProblem(p) + d.lateReply(p) + d.foreignWrite(p) + d.beforeSilence(p) + d.lastOutput(p)
 }
 
 // describe sets the description and the details of a symptom other than a lost value.

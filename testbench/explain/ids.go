@@ -2,6 +2,7 @@ package explain
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -115,8 +116,9 @@ func (d *diagnosis) concurrentIDs(id string) string {
 
 // narrowIDs describes the IDs that differ from a duplicate only in their final number, if these numbers are in no order
 // and repeat about as often as random numbers from their range would.
-func narrowIDs(h history.History, duplicate string) string {
+func (d *diagnosis) narrowIDs(duplicate string) string {
 	const idsMin = 100
+	h, byNode := d.History, make(map[string][]int64)
 	prefix := strings.TrimRight(strings.Trim(duplicate, `"`), "0123456789")
 	var ids []int64
 	descents := 0
@@ -135,6 +137,9 @@ func narrowIDs(h history.History, duplicate string) string {
 				descents++
 			}
 			ids, last[op.Process] = append(ids, id), id
+			if d.NodeOf != nil {
+				byNode[d.NodeOf(op.Process)] = append(byNode[d.NodeOf(op.Process)], id)
+			}
 		}
 	}
 	if len(ids) < idsMin || 3*descents < len(ids) {
@@ -143,8 +148,14 @@ func narrowIDs(h history.History, duplicate string) string {
 	slices.Sort(ids)
 	low, high, count := ids[0], ids[len(ids)-1], len(ids)
 	size, repeats := float64(high)-float64(low)+1, count-len(slices.Compact(ids))
-	expected := float64(count) + size*math.Expm1(float64(count)*math.Log1p(-1/size))
-	if !(expected >= 0.05 && math.Abs(float64(repeats)-expected) <= 1+4*math.Sqrt(expected)) {
+	fits := func(expected float64) bool {
+		return expected >= 0.05 && math.Abs(float64(repeats)-expected) <= 1+4*math.Sqrt(expected)
+	}
+	expected, condition := float64(count)+size*math.Expm1(float64(count)*math.Log1p(-1/size)), ""
+	if !fits(expected) {
+		expected, condition = repeatsBetweenNodes(byNode, size), " if each node avoided its own earlier ones"
+	}
+	if !fits(expected) {
 		return ""
 	}
 	form := "are integers"
@@ -152,5 +163,20 @@ func narrowIDs(h history.History, duplicate string) string {
 		form = fmt.Sprintf("that begin with %q end in an integer", report.Clip(prefix))
 	}
 	return fmt.Sprintf(" All %s IDs %s from %d to %d. As many random numbers from that range would repeat an earlier one"+
-		" %.1f times on average, and these do so %s.", report.Grouped(count), form, low, high, expected, report.Plural(repeats, "time", "times"))
+		" %.1f times on average%s, and these do so %s.", report.Grouped(count), form, low, high, expected, condition,
+		report.Plural(repeats, "time", "times"))
+}
+
+// repeatsBetweenNodes returns the expected number of repeats if each node draws as many different numbers as it has IDs,
+// at random from a range of the given size. It returns 0 if a node has repeated one of its own IDs.
+func repeatsBetweenNodes(byNode map[string][]int64, size float64) float64 {
+	var count, logUnused float64 // logUnused is the logarithm of the probability that no node draws a given number.
+	for _, node := range slices.Sorted(maps.Keys(byNode)) {
+		ids := byNode[node]
+		if slices.Sort(ids); len(slices.Compact(ids)) < len(ids) {
+			return 0
+		}
+		count, logUnused = count+float64(len(ids)), logUnused+math.Log1p(-float64(len(ids))/size)
+	}
+	return count + size*math.Expm1(logUnused)
 }

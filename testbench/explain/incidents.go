@@ -33,14 +33,17 @@ func (i *incident) isIn(text string) bool {
 // the text claims no order and no connection between an incident and the failure.
 func (d *diagnosis) withIncidents(cause *claim.Claim, text string) string {
 	began := d.began(cause)
-	if fact, at := d.impossibleRead(); fact != "" && cause == nil {
+	var before, after []string
+	switch fact, at := d.impossibleRead(); {
+	case fact != "" && d.isLoss():
+		before = append(before, fact)
+	case fact != "" && cause == nil:
 		// A sum that no loss can explain goes first, so that an incident is not taken for its cause.
 		if began = -1; at < d.Symptom.At {
 			fact = "Earlier, " + fact
 		}
 		text = strings.Replace(text, d.failure, d.failure+" "+fact, 1)
 	}
-	var before, after []string
 	for _, i := range d.incidents(text) {
 		switch {
 		case i.isIn(text), i.at > d.Symptom.At && !i.always:

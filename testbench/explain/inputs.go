@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"errors"
 	"fmt"
 	"math/big"
 	"slices"
@@ -85,14 +86,18 @@ func (d *diagnosis) withInputs(cause *claim.Claim, text string) string {
 // another node are left out.
 func inputsOf(run *trace.Run, x *request) ([]input, error) {
 	c := collection{asked: make(map[requestID]question), inFlight: make(map[int64]input), received: make(map[string][]input)}
-	open := false
+	begun, own := false, -1 // own is the number of inputs that the node had when it replied
 	err := run.EachMessage(func(m *trace.Message) error {
 		switch sent := m.Kind == trace.MessageSent; {
+		case m.At > x.replied+lastOutputDelay: // Until then, the node may still pass a number on.
+			return errEnough
 		case wire.IsClient(m.Src):
-			open = open || sent && m.At == x.sent && m.Name() == x.name
-		case !open:
+			begun = begun || sent && m.At == x.sent && m.Name() == x.name
+		case !begun:
 		case wire.IsClient(m.Dest):
-			open = !sent || m.Src != x.node || m.At < x.replied
+			if own < 0 && sent && m.Src == x.node && m.At >= x.replied {
+				own = len(c.received[x.node])
+			}
 		case sent:
 			c.sent(m)
 		case m.Kind == trace.MessageReceived:
@@ -102,7 +107,10 @@ func inputsOf(run *trace.Run, x *request) ([]input, error) {
 		}
 		return nil
 	})
-	return slices.DeleteFunc(c.received[x.node], func(in input) bool { return in.passedOn }), err
+	if err != nil && !errors.Is(err, errEnough) {
+		return nil, err
+	}
+	return slices.DeleteFunc(c.received[x.node][:max(own, 0)], func(in input) bool { return in.passedOn }), nil
 }
 
 // collection follows the requests of all nodes, and the numbers in the replies.

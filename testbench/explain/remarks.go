@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/jsontext"
-	"eddy/testbench/cluster"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/stores"
 	"eddy/testbench/explain/timeline"
@@ -35,7 +33,7 @@ func (d *diagnosis) remarks() (all []claim.Claim) {
 		remark(claim.Claim{Mechanism: claim.WrongReply, Text: roundedIDs(d.History, string(w.Value), w.Events[1].Time-w.Events[0].Time)})
 		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.clockInID(w.Events[0], w.Events[1])})
 		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.sameIDs(w.Events[0], w.Events[1])})
-		remark(claim.Claim{Mechanism: claim.WrongReply, Text: narrowIDs(d.History, string(w.Value))})
+		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.narrowIDs(string(w.Value))})
 		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.constantID(w.Events[1], string(w.Value))})
 		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.concurrentIDs(string(w.Value))})
 	case d.onlyNode() != "":
@@ -152,25 +150,6 @@ func (d *diagnosis) staleDuring(x *request) []*stores.Access {
 		return a.Node != x.node || a.At < x.sent || x.reply != "" && a.At > x.replied
 	})
 }
-
-// alteredReply proposes a reply that echoed the requested operations incorrectly as the failure itself, if the
-// workload's checker allows the anomalies that it found. Nothing connects such a reply with an anomaly, so in other
-// runs it is only an [incident].
-func (d *diagnosis) alteredReply() []claim.Claim {
-	r := &d.out.Results
-	i := slices.IndexFunc(r.Problems, isAlteredReply)
-	if i < 0 || r.Workload == nil || r.Workload.Verdict() != checker.Valid {
-		return nil
-	}
-	line := []byte(r.Problems[i].Line)
-	c := claim.Claim{Mechanism: claim.WrongReply, Text: describeProblem(&r.Problems[i])}
-	if client, ok := jsontext.Text(jsontext.Field(line, "dest")); ok {
-		c.Request = client + "/" + string(jsontext.Field(jsontext.Field(line, "body"), "in_reply_to"))
-	}
-	return []claim.Claim{c}
-}
-
-func isAlteredReply(p checker.Problem) bool { return p.Kind == cluster.KindAlteredReply }
 
 // missedWrites proposes that a write named by the witness reached the reader's
 // node too late or not at all.

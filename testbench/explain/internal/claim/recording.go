@@ -93,6 +93,14 @@ func Stops(problems []checker.Problem) (all []Stop) {
 // endlessLoop matches the description of an exit that the simulator has forced.
 var endlessLoop = lazy.Regexp(`^exited [a-z ]*with (a (?:goroutine|loop) that [a-z ]+(?:, at \S+:\d+)?)`)
 
+// quote quotes a line of a log. It uses backquotes for a line that has double quotes, so that JSON stays readable.
+func quote(line string) string {
+	if strings.Contains(line, `"`) {
+		return fmt.Sprintf("%#q", line)
+	}
+	return fmt.Sprintf("%q", line)
+}
+
 func stopOf(p *checker.Problem, node string, at time.Duration) Stop {
 	s, when := Stop{Node: node, At: at, Exited: p.Kind == checker.Exit}, "at "+report.Seconds(at)
 	if p.AfterFirst {
@@ -111,10 +119,10 @@ func stopOf(p *checker.Problem, node string, at time.Duration) Stop {
 	case reason != "":
 		s.Text = fmt.Sprintf("%s crashed %s (%s)", node, when, strings.TrimSuffix(reason, "."))
 	case crash.Error(p.Stderr) != "" && crash.Error(p.Stderr) != strings.TrimSpace(p.Stderr[len(p.Stderr)-1]):
-		s.Text = fmt.Sprintf("%s exited %s (the second to last line of its log was %q)", node, when, crash.Error(p.Stderr))
+		s.Text = fmt.Sprintf("%s exited %s (the second to last line of its log was %s)", node, when, quote(crash.Error(p.Stderr)))
 	case len(p.Stderr) > 0: // The line may have nothing to do with the exit.
-		s.Text = fmt.Sprintf("%s exited %s (the last line of its log was %q)", node, when,
-			strings.TrimSpace(p.Stderr[len(p.Stderr)-1]))
+		s.Text = fmt.Sprintf("%s exited %s (the last line of its log was %s)", node, when,
+			quote(strings.TrimSpace(p.Stderr[len(p.Stderr)-1])))
 	default:
 		s.Text = fmt.Sprintf("%s exited %s", node, when)
 	}
