@@ -168,7 +168,8 @@ func (c *Cluster) restarted(n *Node, client string) {
 // joined records that a restarted node has replied to init, and reconnects it
 // to the rest of the network.
 func (c *Cluster) joined(n *Node) {
-	n.State, n.Ready, n.unanswered = NodeUp, true, unanswered{}
+	n.State, n.Ready = NodeUp, true
+	c.Silence.joined(n)
 	c.Changes++
 	n.output.usedIDs = usedIDs{}
 	c.Network.Up(n.ID)

@@ -41,6 +41,7 @@ type unanswered struct {
 	calm        bool          // whether no fault was active during the latest request
 	since, last time.Duration // when the first was sent, and when the latest timed out
 	replied     time.Duration // when the node last sent anything to a client
+	recovered   time.Duration // when a node that has not replied since its restart has had time to recover
 }
 
 func (s *SilenceDetector) FaultChanged(f string, now time.Duration) {
@@ -73,6 +74,11 @@ func (s *SilenceDetector) Overdue(since time.Duration) bool {
 func (s *SilenceDetector) replied(n *Node) {
 	s.lastReply = s.clock.Now()
 	n.unanswered = unanswered{replied: s.lastReply}
+}
+
+// joined records that a restarted node has replied to init. As after any fault, it has one client timeout to recover.
+func (s *SilenceDetector) joined(n *Node) {
+	n.unanswered = unanswered{replied: s.clock.Now(), recovered: s.clock.Now() + s.Timeout}
 }
 
 // TimedOut records that a request to n timed out. It reports whether all nodes
@@ -108,11 +114,11 @@ func (s *SilenceDetector) AllMute(nodes []*Node) bool {
 // has a finding.
 func (s *SilenceDetector) Finding(n *Node, allSilent bool) (f Finding, found bool) {
 	u := n.unanswered
-	long := allSilent && u.requests > 0 || u.requests > 1 && u.last-u.since >= 2*s.Timeout
+	since := max(u.since, u.replied) // The node may have replied to other requests while the first one was waiting.
+	long := allSilent && u.requests > 0 || u.requests > 1 && u.last-max(since, u.recovered) >= 2*s.Timeout
 	if !long || !u.calm || n.exited || n.output.ignoring || n.State != NodeUp {
 		return Finding{}, false
 	}
-	since := max(u.since, u.replied) // The node may have replied to other requests while the first one was waiting.
 	requests := report.Plural(u.requests, "request", "requests")
 	if u.firstType != "" {
 		requests += ", the first of type " + jsontext.Abbreviate([]byte(u.firstType), 40) + ","
