@@ -40,7 +40,10 @@ func TestEveryCommandOfEveryREADMEWorks(t *testing.T) {
 					t.Skipf("%s is not installed: nodes in %s are not tried", program, lang)
 				}
 			}
-			t.Parallel()
+			// One project fills the build cache first. Otherwise each of them would compile and analyse all of Eddy.
+			if lang != "go" || workload != Workloads()[0] {
+				t.Parallel()
+			}
 			r.follow(t, lang, workload)
 		})
 	})
