@@ -129,6 +129,22 @@ func TestLateAnswerToAFinalPollIsNoProblem(t *testing.T) {
 	}
 }
 
+// Kafka's operation assign consists of a request of another type, and the node's author knows only that type.
+func TestMalformedReplyIsNamedAfterItsRequest(t *testing.T) {
+	o := smallOptions()
+	o.Workload, o.NodeCount, o.Rate = "kafka", 1, 200
+	out := simulate(t, o, func(n *fakeNode, src string, b body) bool {
+		fields := map[string]string{"send": `,"offset":1`, "poll": `,"msgs":{}`, "list_committed_offsets": `,"msgs":{}`}[b.Type]
+		if fields != "" {
+			n.reply(src, b, fmt.Sprintf(`"type":"%s_ok"%s`, b.Type, fields))
+		}
+		return fields != ""
+	}).judge(t, o)
+	if len(starting(out.Meta.Warnings, "n0 sent a malformed reply to list_committed_offsets,")) != 1 {
+		t.Errorf("warnings %q", out.Meta.Warnings)
+	}
+}
+
 // A read that times out counts as failed, so its client stays open and ignores a late reply.
 func TestLateAnswerToALivingClientIsPassedOver(t *testing.T) {
 	o := smallOptions()

@@ -30,6 +30,7 @@ type Storm struct {
 	tooLong    bool   // the work was spread over the operations and took a while to build up, so a shorter run may finish
 	spins      bool   // the work consisted of loops that did not wait
 	computes   bool   // the work consisted of the programs' own statements
+	decided    bool   // the work was within the bound, but the history was already invalid
 	unfinished bool   // the run's operations had not completed
 }
 
@@ -164,8 +165,8 @@ func (b *workBound) stop(s *storm.Storm) {
 	b.found = Storm{
 		Text: fmt.Sprintf("the run was stopped at %s: %s%s", when, s.Text, failures), Summary: s.Summary, Nodes: []string{s.Node},
 		example: s.Example, instant: s.Instant, toStore: s.ToStore, spins: s.Spins, computes: s.Computes,
-		unfinished: !c.Probing(),
-		tooLong:    (s.PerOperation || s.Computes && c.phase == phaseMain) && failures == "" && !c.Probing() && c.clock.Now() >= shortRun,
+		decided: s.Decided, unfinished: !c.Probing(),
+		tooLong: (s.PerOperation || s.Computes && c.phase == phaseMain) && failures == "" && !c.Probing() && c.clock.Now() >= shortRun,
 	}
 	if s.Node == "" {
 		b.found.Nodes = c.options.Nodes()
@@ -207,6 +208,11 @@ func mostlyFailing(h history.History, mayFail []string) string {
 // workload found symptoms of a mistake, the warning does not suggest a shorter run.
 func (r *Run) stormWarning(o *Options, hasSymptoms bool) string {
 	s := &r.Storm
+	raised := 10 * max(1, o.MaxWork)
+	if s.decided {
+		return fmt.Sprintf("Eddy stopped the run early to save time, because no later operation could make it valid. "+
+			"To let it run for longer, add --max-work %d.", raised)
+	}
 	text := "The nodes did too much work for the simulator to finish the run."
 	if s.example != "" {
 		text += " The repeated message is " + s.example + "."
@@ -228,7 +234,7 @@ func (r *Run) stormWarning(o *Options, hasSymptoms bool) string {
 	if s.tooLong && !hasSymptoms {
 		text += " A shorter --time-limit may give a verdict."
 	}
-	text += fmt.Sprintf(" If this work is intended, raise the limit with --max-work %d.", 10*max(1, o.MaxWork))
+	text += fmt.Sprintf(" If this work is intended, raise the limit with --max-work %d.", raised)
 	if len(s.Stack) > 0 && !s.computes { // A goroutine that computes has usually finished by the time the run stops.
 		text += " When the run was stopped: " + strings.Join(s.Stack, "; ") + "."
 	}

@@ -170,11 +170,19 @@ func (ws *workers) replied(w *worker, r workload.Reply, answered bool) {
 		ws.follow(w, asReset(w.logic.TimedOut()))
 		return
 	}
-	// An operation may consist of requests of several types, as a poll and its commit do.
-	ws.cluster.Unanswered.TimedOut(ws.cluster.ByID[w.node], w.client, workload.ParseReply(w.request(0)).Type)
+	ws.cluster.Unanswered.TimedOut(ws.cluster.ByID[w.node], w.client, w.requestType())
 	if !ws.cluster.Silence.TimedOut(ws.cluster.ByID[w.node]) || !ws.silent() {
 		ws.follow(w, w.logic.TimedOut())
 	}
+}
+
+// requestType returns the type of the worker's latest request. It may differ from the name of the operation, which
+// may also consist of requests of several types, as a poll and its commit do.
+func (w *worker) requestType() string {
+	if w.request == nil { // A workload's client may complete an operation without a request.
+		return w.invocation.F
+	}
+	return workload.ParseReply(w.request(0)).Type
 }
 
 // measureBlocking is called when cl's request has finished. If cl and all other clients were waiting for killed
@@ -247,7 +255,7 @@ func (ws *workers) complete(w *worker, done workload.Completion) {
 			What: done.Remark + "; Maelstrom accepts this"})
 	}
 	if done.Malformed != nil {
-		ws.cluster.Findings.Add(ws.cluster.ByID[w.node], malformedReply(w.invocation.F, done.Malformed))
+		ws.cluster.Findings.Add(ws.cluster.ByID[w.node], malformedReply(w.requestType(), done.Malformed))
 	}
 	if done.Type == history.Info {
 		w.process += ws.threads.workers
@@ -257,13 +265,13 @@ func (ws *workers) complete(w *worker, done workload.Completion) {
 }
 
 // malformedReply returns a finding for a reply that is malformed or contains operations other than those requested.
-func malformedReply(f string, m *workload.MalformedError) cluster.Finding {
+func malformedReply(request string, m *workload.MalformedError) cluster.Finding {
 	if m.Altered {
 		return cluster.Finding{Kind: cluster.KindAlteredReply, About: "altered", Line: m.Body, Expected: "a reply that repeats the requested operations, with the reads filled in",
-			What: fmt.Sprintf("replied to a %s with operations that differ from those requested, so the outcome is unknown: %s", f, strings.Join(m.Faults, "; "))}
+			What: fmt.Sprintf("replied to a %s with operations that differ from those requested, so the outcome is unknown: %s", request, strings.Join(m.Faults, "; "))}
 	}
 	// Replies with the same defects are grouped into one finding, regardless of the values they contain.
-	kind := f + " "
+	kind := request + " "
 	for _, fault := range m.Faults {
 		field, quoted, _ := strings.Cut(fault, " is ")
 		if kind += field; quoted == "missing" {
@@ -272,5 +280,5 @@ func malformedReply(f string, m *workload.MalformedError) cluster.Finding {
 		kind += ";"
 	}
 	return cluster.Finding{Kind: cluster.KindMalformedReply, About: kind, Line: m.Body, Warning: true, Expected: m.Want.String(),
-		What: fmt.Sprintf("sent a malformed reply to %s, so the outcome is unknown: %s", f, strings.Join(m.Faults, "; "))}
+		What: fmt.Sprintf("sent a malformed reply to %s, so the outcome is unknown: %s", request, strings.Join(m.Faults, "; "))}
 }

@@ -156,6 +156,24 @@ func TestStoppedRunIsInvalidOnlyIfItsHistoryAlreadyIs(t *testing.T) {
 	}
 }
 
+func TestRunThatIsStoppedWithinItsBoundIsNotBlamedForItsWork(t *testing.T) {
+	replies := map[string]string{"send": `,"offset":0`, "poll": `,"msgs":{}`, "list_committed_offsets": `,"offsets":{}`}
+	out := runScripted("kafka", func(o *testbench.Options) { o.Rate = 500 }, func(n *scripted, m *received) {
+		if m.Body.Type == "note" {
+			return
+		}
+		n.reply(m, replies[m.Body.Type])
+		for range 100 {
+			n.send("n0", fmt.Sprintf(`"type":"note","number":%d`, n.lastID))
+		}
+	})
+	expectStopped(t, &out, checker.Invalid, "the history was already invalid")
+	warnings := strings.Join(out.Meta.Warnings, " ")
+	if !strings.Contains(warnings, "no later operation could make it valid") || strings.Contains(warnings, "too much work") {
+		t.Errorf("warnings: %s", warnings)
+	}
+}
+
 func TestStoppedRunNamesValuesThatNoClientAdded(t *testing.T) {
 	replies := map[string]string{"read": `,"messages":[-7,-7,-7,-8]`}
 	out := runScripted("broadcast", nil, chatter(func(m *received) string { return replies[m.Body.Type] }))

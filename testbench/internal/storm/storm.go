@@ -110,6 +110,8 @@ type Storm struct {
 	Spins bool
 	// Computes is set if the work consisted of statements. Node is then the node that executed the most.
 	Computes bool
+	// Decided is set if the run is within its bound, and stops only because its history is already invalid.
+	Decided bool
 }
 
 // size holds the number of some messages, the bytes of their bodies, and the bytes that were logged meanwhile.
@@ -230,7 +232,7 @@ func (d *Detector) Sent(now time.Duration, m *network.Message) *Storm {
 	d.count(size{messages: 1, bytes: len(m.Body)})
 	tooMany, tooLarge := d.spend(messages, 1), d.spend(extraBytes, float64(max(0, len(m.Body)-plainBytes)))
 	if d.notWorthFinishing() {
-		return &Storm{Text: fmt.Sprintf(
+		return &Storm{Decided: true, Text: fmt.Sprintf(
 			"the history was already invalid, and the nodes and services had sent each other %s for %s operations",
 			d.run, report.Grouped(int(d.operations)))}
 	}
