@@ -370,6 +370,38 @@ func main() {
 	}
 }
 
+// encodingNode is an echo node that encodes a small value as many times as its argument says before each reply.
+const encodingNode = `package main
+
+import ("bufio"; "encoding/json"; "os"; "strconv")
+
+func main() {
+	times, _ := strconv.Atoi(os.Args[1])
+	for in := bufio.NewScanner(os.Stdin); in.Scan(); {
+		var m struct { Src, Dest string; Body map[string]any }
+		json.Unmarshal(in.Bytes(), &m)
+		for i := 0; i != times && m.Body["type"] != "init"; i++ { json.Marshal(map[string]any{"a": make([]byte, 1000), "b": m.Body}) }
+		m.Body["type"], m.Body["in_reply_to"] = m.Body["type"].(string)+"_ok", m.Body["msg_id"]
+		json.NewEncoder(os.Stdout).Encode(map[string]any{"src": m.Dest, "dest": m.Src, "body": m.Body})
+	}
+}
+`
+
+func TestLoopThatSpendsItsTimeInALibraryIsFoundByItsAllocations(t *testing.T) {
+	testscale.CheckOnly(t)
+	p, o := loadText(t, encodingNode), options("echo")
+	o.NodeCount, o.TimeLimit, o.Rate, o.Pauses = 1, time.Second, 10, goroutines.PausesNever
+	problems := run(o, p, "-1").Results.Problems
+	if len(problems) == 0 || !strings.Contains(problems[0].Text, "a goroutine that spins and never waits, at main.go:10") {
+		t.Errorf("an endless loop: the problems are %+v", problems)
+	}
+	// About 50 MiB for each request take no virtual time.
+	out := run(o, p, "20000")
+	if out.Results.Valid != checker.Valid || out.Results.Latencies["echo"].MaxMs >= 10 {
+		t.Errorf("a long loop: verdict %v, latencies %+v", out.Results.Valid, out.Results.Latencies)
+	}
+}
+
 func TestProgramThatKeepsComputingIsStopped(t *testing.T) {
 	testscale.CheckOnly(t)
 	p := loadText(t, `package main

@@ -212,6 +212,9 @@ const (
 const (
 	longSpinsMax = 50
 	spinTime     = 10 * time.Millisecond // how long the program's runtime suspends a spinning goroutine
+	// A goroutine may resume this much later than the simulator expects, because the program's clock runs ahead of the
+	// simulator's when it is read; see hostAheadMax in overlay/runtime/pauses.go.
+	clockAheadMax = 200 * time.Microsecond
 )
 
 // spinWarning tells the user that the end of a spinning program, and its effects, are due to the simulator.
@@ -239,7 +242,7 @@ func (p *process) countSpins(spun bool) {
 	if spun {
 		p.spins, p.longSpins, p.heldUntil = p.spins+1, p.longSpins+1, max(p.heldUntil, now+spinTime)
 		p.node.Spun()
-	} else if p.spins = 0; now >= p.heldUntil {
+	} else if p.spins = 0; now >= p.heldUntil+clockAheadMax {
 		p.longSpins = 0
 	}
 }

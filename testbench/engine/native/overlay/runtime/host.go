@@ -287,6 +287,7 @@ func syscall_hostRead(p []byte) int {
 //go:linkname syscall_hostSend syscall.hostSend
 func syscall_hostSend(kind byte, p unsafe.Pointer, n int) {
 	if kind == hostRecordStdout {
+		hostAllocated = 0
 		hostMeets(hostLockWeight)
 	}
 	for n > 1<<30 {

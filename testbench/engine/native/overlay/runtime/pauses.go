@@ -103,7 +103,7 @@ func hostPlanPause() {
 
 // hostRested is called at the start of each step. All goroutines were blocked, so it resets the detection of spinning.
 func hostRested() {
-	hostSpinAt, hostYields = hostPassed+hostSpinWeight, 0
+	hostSpinAt, hostYields, hostAllocated = hostPassed+hostSpinWeight, 0, 0
 	if hostStreak > 0 && faketime > hostUntil+2*hostAheadMax {
 		hostStreak = 0
 		hostPlanPause()
@@ -126,7 +126,42 @@ func HostPoint(place uint32, weight int64) {
 	gp := getg()
 	gp.hostPlace = place
 	hostComputes(1)
+	if hostStatements++; hostStatements%hostAllocEvery == 0 {
+		hostCountAllocations()
+	}
 	hostPass(gp, weight)
+}
+
+// A loop that spends its time in a library passes few pause points, so it would take many seconds to reach
+// hostSpinWeight. Such a loop nearly always allocates. A goroutine therefore also counts as spinning once the program
+// has allocated hostSpinBytes without waiting and without writing to its standard output. That amount is large, so
+// that a wasteful computation is left alone. To confirm the finding quickly, less suffices for a short time after it.
+const (
+	hostSpinBytes      = 128 << 20
+	hostSpinAgainBytes = 16 << 20
+	hostSpinAgainTime  = 200e6
+
+	hostAllocEvery = 64      // number of statements between two looks at the heap
+	hostAllocMax   = 1 << 20 // most bytes that count for one look, so that a few large buffers are not taken for a loop
+)
+
+var (
+	hostStatements     uint32 // number of statements so far; it may overflow
+	hostAllocTotal     uint64 // total bytes that the program had allocated at the last look
+	hostAllocated      uint64 // bytes that count towards hostSpinBytes
+	hostSpinAgainUntil int64  // time until which hostSpinAgainBytes applies
+)
+
+// hostCountAllocations makes the next pause point suspend its goroutine as spinning, if the program has allocated
+// too much.
+func hostCountAllocations() {
+	total := gcController.totalAlloc.Load()
+	hostAllocated += min(total-hostAllocTotal, hostAllocMax)
+	hostAllocTotal = total
+	if hostAllocated >= hostSpinBytes || hostAllocated >= hostSpinAgainBytes && faketime < hostSpinAgainUntil {
+		hostAllocated = hostSpinAgainBytes - hostSpinAgainBytes/64 // Detect any other spinning goroutines sooner.
+		hostSpinAt, hostNext, hostSpinAgainUntil = hostPassed, hostPassed, faketime+hostSpinAgainTime
+	}
 }
 
 // hostSampleEvery is the number of statements between two samples, by which the simulator bounds the program's work.
