@@ -353,6 +353,23 @@ func TestLateReplyIsExplainedByWhatHappenedMeanwhile(t *testing.T) {
 	}
 }
 
+func TestLateReplyNamesTheCallThatTookAsLong(t *testing.T) {
+	late := checker.Problem{Node: "n0", Kind: "unknown address", Text: "replied to client c2, which had already closed.",
+		Line: `{"src":"n0","dest":"c2","body":{"in_reply_to":1}}`, First: 6 * time.Second}
+	for arrival, want := range map[string]string{
+		"5999": ` was sent at 0.002 s. n0 sent {"type":"copy","msg_id":2} to n2 at 0.003 s, repeated it 1 time, and received the first reply only at 5.999 s.`,
+		"3000": ` was sent at 0.002 s.`,
+	} {
+		out := outcomeOf(t, checker.Results{Problems: []checker.Problem{late}}, nil, `2 send 0 c2 n0 {"type":"add","msg_id":1}`,
+			`3 send 1 n0 n1 {"type":"copy","msg_id":1}`, `3 send 2 n0 n2 {"type":"copy","msg_id":2}`,
+			`4 send 3 n1 n0 {"type":"copy_ok","in_reply_to":1}`, `4 recv 3 n1 n0`, `2000 send 4 n0 n2 {"type":"copy","msg_id":3}`,
+			`2001 send 5 n2 n0 {"type":"copy_ok","in_reply_to":3}`, arrival+` recv 5 n2 n0`)
+		if Of(out.Meta.Dir, out); !strings.HasSuffix(out.Meta.Cause, want) {
+			t.Errorf("with a reply at %s ms: %s", arrival, out.Meta.Cause)
+		}
+	}
+}
+
 func TestASecondReplyToAClosedClientIsNotBlamedOnADelay(t *testing.T) {
 	late := checker.Problem{Node: "n0", Kind: "unknown address", Text: "replied to client c2, which had already closed.",
 		Line: `{"src":"n0","dest":"c2","body":{"in_reply_to":1}}`, First: time.Second}

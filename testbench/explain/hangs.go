@@ -145,7 +145,7 @@ func (d *diagnosis) lastStep(x *request) string {
 
 // lastExchange describes the last message that a node sent from a time until the first event for which ends returns
 // true, and the reply to it. The text is the end of a sentence, and further sentences. It is empty if there is no such
-// message, or if it went to a client.
+// message, or if it is a reply or went to a client.
 func (d *diagnosis) lastExchange(node string, from time.Duration, ends func(*trace.Message) bool) (at time.Duration, text string) {
 	if d.Run == nil || d.Run.Sampled > 0 {
 		return 0, ""
@@ -174,7 +174,8 @@ func (d *diagnosis) lastExchange(node string, from time.Duration, ends func(*tra
 		}
 		return nil
 	})
-	if err != nil && !errors.Is(err, errEnough) || last.Body == nil || wire.IsClient(last.Dest) {
+	if err != nil && !errors.Is(err, errEnough) || last.Body == nil || wire.IsClient(last.Dest) ||
+		jsontext.NonNull(last.Body, "in_reply_to") != nil {
 		return 0, ""
 	}
 	return last.At, fmt.Sprintf("%s, to %s at %s.%s", jsontext.Abbreviate(trace.WithoutMark(last.Body), bodyBytesMax), last.Dest,

@@ -38,11 +38,13 @@ func (d *diagnosis) withIncidents(cause *claim.Claim, text string) string {
 	case fact != "" && d.isLoss():
 		before = append(before, fact)
 	case fact != "" && cause == nil:
-		// A sum that no loss can explain goes first, so that an incident is not taken for its cause.
+		// A sum that no loss can explain precedes the incidents, so that none of them is taken for its cause. It follows
+		// the other facts, because they refer to the read in the failure as "that read".
 		if began = -1; at < d.Symptom.At {
 			fact = "Earlier, " + fact
 		}
-		text = strings.Replace(text, d.failure, d.failure+" "+fact, 1)
+		facts, _, _ := strings.Cut(text, undetermined)
+		text = facts + " " + fact + text[len(facts):]
 	}
 	for _, i := range d.incidents(text) {
 		switch {

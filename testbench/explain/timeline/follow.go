@@ -161,6 +161,15 @@ func (d *ValueTrace) timeline(r *trace.Run) (*Timeline, error) {
 	s.order()
 	recording := claim.Open(r)
 	without := slices.Concat(d.Without(), d.missedByLastRead(recording))
+	for _, node := range d.Nodes {
+		if d.exitBeforeArrival(recording, node) != nil && !slices.Contains(without, node) {
+			without = append(without, node)
+		}
+	}
+	// The network also delivers messages to a node that has exited, but that node learns nothing from them.
+	s.Steps = slices.DeleteFunc(s.Steps, func(step Step) bool {
+		return r.Untraced() && step.Event == trace.State && recording.ExitBefore(step.Node, step.At) != nil
+	})
 	s.Has = s.Nodes - len(without)
 	for _, node := range without[:min(len(without), missingShown)] {
 		c, err := d.explain(recording, node)
@@ -230,6 +239,16 @@ func (d *ValueTrace) missedByLastRead(r *claim.Recording) (nodes []string) {
 		}
 	}
 	return nodes
+}
+
+// exitBeforeArrival returns the exit of a node if the value reached it only afterwards, and the node never restarted.
+// Otherwise it returns nil.
+func (d *ValueTrace) exitBeforeArrival(r *claim.Recording, node string) *claim.Stop {
+	arrival, arrived := d.LearnedBy(node)
+	if !arrived || len(r.Kills(node, arrival.At, claim.Forever)) > 0 {
+		return nil
+	}
+	return r.ExitBefore(node, arrival.At)
 }
 
 // missingShown is the maximum number of nodes for which a missing value is

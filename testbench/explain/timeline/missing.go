@@ -75,6 +75,9 @@ func (v *ValueTrace) explain(r *claim.Recording, node string) (Cause, error) {
 			Text: fmt.Sprintf("%s received it at %s, but never recorded that it had learned it", a.Node,
 				report.Seconds(a.At))}, nil
 	}
+	if exit := v.exitBeforeArrival(r, node); exit != nil {
+		return Cause{Value: v.Value, Node: node, Kind: LostInCrash, At: exit.At, Text: exit.Text + ", before the value arrived"}, nil
+	}
 	for c, err := range v.Claims(&k, node) {
 		if err != nil {
 			return Cause{}, err

@@ -86,3 +86,22 @@ func TestOrdinaryLogLineIsNotQuotedAsTheReasonForAnExit(t *testing.T) {
 		}
 	}
 }
+
+func TestNodeThatHasExitedDoesNotLearnAValue(t *testing.T) {
+	for exit, has := range map[string]int{`"first_ns":5000000`: 1, `"first_ns":500000000`: 2} {
+		r := tracetest.Untraced(t, `1 send 0 c1 n0 {"type":"broadcast","message":7,"msg_id":1}`, `1 recv 0 c1 n0`,
+			`100 send 1 n0 n1 {"type":"gossip","all":[7]}`, `100 recv 1 n0 n1`, `101 send 2 n1 n0 {"type":"gossip_ok"}`)
+		results := `{"problems":[{"node":"n1","kind":"exit",` + exit + `}]}`
+		if err := os.WriteFile(filepath.Join(r.Dir, trace.ResultsFile), []byte(results), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		s, err := timeline.Follow(r, "7")
+		if err != nil {
+			t.Fatal(err)
+		}
+		learned := slices.ContainsFunc(s.Steps, func(step timeline.Step) bool { return step.Node == "n1" && step.Event == trace.State })
+		if s.Has != has || learned != (has == 2) || has == 1 && s.Missing[0].Text != "n1 exited at 0.005 s, before the value arrived" {
+			t.Errorf("%s: %+v", exit, s)
+		}
+	}
+}

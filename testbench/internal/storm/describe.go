@@ -113,7 +113,7 @@ func (t *tally) describe(c *content) string {
 		text += ", and each was " + c.reply
 	case c.count-c.replies <= c.count/100 && !t.forgotten: // The last copies are still in flight.
 		text += ", and nearly all were " + c.reply
-	case wire.IsService(c.dest) || c.rejected > 0: // A node that has only fallen behind with its replies is no finding.
+	default:
 		text += fmt.Sprintf(", and at least %s of them were %s", report.Grouped(c.replies), c.reply)
 	}
 	return text

@@ -91,3 +91,12 @@ func TestNodeThatTheSimulatorStoppedIsNotSaidToExit(t *testing.T) {
 		t.Error(stops[0].Text)
 	}
 }
+
+func TestLoggedMessageWithoutATypeIsPointedOut(t *testing.T) {
+	for body, want := range map[string]bool{`{"msg_id":1}`: true, `{"body":{"type":"poll"}}`: true, `{"type":"poll"}`: false, `{"in_reply_to":1}`: false} {
+		text := Stops([]checker.Problem{{Node: "n0", Kind: checker.Exit, Stderr: []string{`No handler for {"src":"n1","body":` + body + "}"}}})[0].Text
+		if strings.HasSuffix(text, `; the body of that message has no "type")`) != want {
+			t.Error(text)
+		}
+	}
+}

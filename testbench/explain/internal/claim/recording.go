@@ -67,6 +67,7 @@ type Stop struct {
 	Node   string
 	At     time.Duration
 	Exited bool
+	Vague  bool   // At is only the earliest possible time
 	Text   string // a description, as a sentence without the final full stop
 }
 
@@ -91,7 +92,7 @@ func Stops(problems []checker.Problem) (all []Stop) {
 }
 
 // endlessLoop matches the description of an exit that the simulator has forced.
-var endlessLoop = lazy.Regexp(`^exited [a-z ]*with (a (?:goroutine|loop) that [a-z ]+(?:, at \S+:\d+)?)`)
+var endlessLoop = lazy.Regexp(`^exited [a-z ]*with (a (?:goroutine|loop|step|system call) that [a-z ]+(?:, at \S+:\d+)?)`)
 
 // quote quotes a line of a log. It uses backquotes for a line that has double quotes, so that JSON stays readable.
 func quote(line string) string {
@@ -101,8 +102,19 @@ func quote(line string) string {
 	return fmt.Sprintf("%q", line)
 }
 
+// missingType returns a clause if a line of a log ends with a message that is no reply and has no type. Libraries
+// report such a message as one without a handler, which sends the user looking in the wrong place.
+func missingType(line string) string {
+	var m struct{ Body map[string]json.RawMessage }
+	i := strings.IndexByte(line, '{')
+	if i < 0 || json.Unmarshal([]byte(line[i:]), &m) != nil || m.Body == nil || m.Body["type"] != nil || m.Body["in_reply_to"] != nil {
+		return ""
+	}
+	return `; the body of that message has no "type"`
+}
+
 func stopOf(p *checker.Problem, node string, at time.Duration) Stop {
-	s, when := Stop{Node: node, At: at, Exited: p.Kind == checker.Exit}, "at "+report.Seconds(at)
+	s, when := Stop{Node: node, At: at, Exited: p.Kind == checker.Exit, Vague: p.AfterFirst}, "at "+report.Seconds(at)
 	if p.AfterFirst {
 		when = "some time after " + report.Seconds(at)
 	}
@@ -121,8 +133,8 @@ func stopOf(p *checker.Problem, node string, at time.Duration) Stop {
 	case crash.Error(p.Stderr) != "" && crash.Error(p.Stderr) != strings.TrimSpace(p.Stderr[len(p.Stderr)-1]):
 		s.Text = fmt.Sprintf("%s exited %s (the second to last line of its log was %s)", node, when, quote(crash.Error(p.Stderr)))
 	case len(p.Stderr) > 0: // The line may have nothing to do with the exit.
-		s.Text = fmt.Sprintf("%s exited %s (the last line of its log was %s)", node, when,
-			quote(strings.TrimSpace(p.Stderr[len(p.Stderr)-1])))
+		line := strings.TrimSpace(p.Stderr[len(p.Stderr)-1])
+		s.Text = fmt.Sprintf("%s exited %s (the last line of its log was %s%s)", node, when, quote(line), missingType(line))
 	default:
 		s.Text = fmt.Sprintf("%s exited %s", node, when)
 	}
@@ -140,6 +152,14 @@ func (r *Recording) StopOf(node string, from, until time.Duration) *Stop {
 		if matches(node, s.Node) && s.At <= until && len(r.Kills(s.Node, s.At, from)) == 0 {
 			return s
 		}
+	}
+	return nil
+}
+
+// ExitBefore returns the exit of a node that was certainly no longer running at the given time, or nil.
+func (r *Recording) ExitBefore(node string, at time.Duration) *Stop {
+	if s := r.StopOf(node, at, at); s != nil && s.Exited && !s.Vague && s.At < at-Slack {
+		return s
 	}
 	return nil
 }

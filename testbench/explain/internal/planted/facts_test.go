@@ -170,6 +170,9 @@ func TestNumbersThatAWrongReadCollectedAreListed(t *testing.T) {
 	}{
 		{collecting([]string{"n1", "n1"}, func(sum int64) int64 { return sum }),
 			"received " + from("n1") + " and " + from("n1") + `\. These add up to its result\.`},
+		// The sentence about an earlier read must not separate the wrong read from the numbers that it collected.
+		{collecting([]string{"n0", "n1"}, func(sum int64) int64 { return sum + 1000 }),
+			`acknowledged\. While that read was open, .* Earlier, n\d returned \d+ at`},
 		{collecting([]string{"n0", "n1"}, func(int64) int64 { return 0 }),
 			"received " + from(`n\d`) + " and " + from(`n\d`) + `\. A result of \d+ would have been right\.`},
 	} {
