@@ -146,6 +146,17 @@ func TestReportWithoutResultsSaysWhatWasInTheWay(t *testing.T) {
 	golden(t, "could-not-run.txt", text.String())
 }
 
+func TestOperationsThatNeverEndedAreCounted(t *testing.T) {
+	r := checker.Results{MayFail: []string{"crash"}, Availability: checker.Availability{OKFraction: 6.0 / 9}, Stats: checker.Stats{
+		Counts: checker.Counts{Count: 7, OKCount: 6, InfoCount: 1}, ByF: map[string]checker.Counts{"crash": {Count: 1, InfoCount: 1}}}}
+	if text := terminal(t, r, report.Meta{}); !strings.Contains(text, "counting 2 operations that never ended") {
+		t.Error(text)
+	}
+	if ppm, _ := report.NotOK(1).Measure(r); ppm != 250_000 {
+		t.Errorf("%v ppm did not succeed, want 2 of 8", ppm)
+	}
+}
+
 func TestLastLineAndExitStatusAgree(t *testing.T) {
 	for _, c := range []struct {
 		verdict checker.Verdict

@@ -174,9 +174,9 @@ func describe(kind string, c analysis.Case) string {
 	case analysis.InconsistentOffsets:
 		return key + fmt.Sprintf("offset %d holds different messages: %s", c.Offset, listed(c.Values))
 	case analysis.InternalPollSkip:
-		return key + fmt.Sprintf("one poll returned message %s, then %s, and skipped %s", last, next, listed(c.Skipped))
+		return key + fmt.Sprintf("one poll returned message %s, then %s, and skipped %s", last, next, skipped(c.Skipped, last, next))
 	case analysis.PollSkip:
-		return key + fmt.Sprintf("a process polled up to message %s, then continued at %s and skipped %s", last, next, listed(c.Skipped))
+		return key + fmt.Sprintf("a process polled up to message %s, then continued at %s and skipped %s", last, next, skipped(c.Skipped, last, next))
 	case analysis.LostWrite:
 		return key + fmt.Sprintf("message %s was acknowledged but never polled, although later messages for the same key were polled", value)
 	}
@@ -202,4 +202,14 @@ func listed(values []json.RawMessage) string {
 		all = append(all, fmt.Sprintf("and %d more", len(values)-checker.WitnessesMax))
 	}
 	return strings.Join(slices.Clip(all), ", ")
+}
+
+// skipped lists the messages between last and next. One of those two is among them if it has several offsets.
+func skipped(between []json.RawMessage, last, next string) string {
+	for _, message := range between {
+		if m := string(message); m == last || m == next {
+			return fmt.Sprintf("%s (message %s has several offsets)", listed(between), m)
+		}
+	}
+	return listed(between)
 }

@@ -117,10 +117,10 @@ func NotOK(belowPPM float64) Target {
 			unpromised += r.Stats.ByF[f].Count
 			promised.OKCount -= r.Stats.ByF[f].OKCount
 		}
-		completed := r.Stats.Count - unpromised
-		if unpromised == 0 || completed <= 0 {
+		invoked := r.Stats.Count + openOperations(r) - unpromised
+		if unpromised == 0 || invoked <= 0 {
 			return 1e6 * (1 - float64(r.Availability.OKFraction)), true
 		}
-		return 1e6 * float64(completed-promised.OKCount) / float64(completed), true
+		return 1e6 * float64(invoked-promised.OKCount) / float64(invoked), true
 	}}
 }

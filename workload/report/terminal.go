@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"os"
 	"slices"
 	"strings"
@@ -205,7 +206,7 @@ func (p *Page) figures(r checker.Results, meta Meta) {
 		p.Row("strategy", strings.Join(meta.Strategy, " "))
 	}
 	p.operations(r.Stats)
-	p.Row("ok fraction", Percent(r.Availability.OKFraction))
+	p.Row("ok fraction", okFraction(r))
 	p.latencies(r.Latencies)
 	if r.Net != nil && r.Net.Servers.MsgsPerOp != nil {
 		p.Row("messages per op", fmt.Sprintf("%s between nodes (%s messages), %s in total",
@@ -244,6 +245,26 @@ func (p *Page) latencies(l checker.Latencies) {
 		}
 		p.Row(f+" latency", text)
 	}
+}
+
+// okFraction formats the fraction of operations that succeeded. Unlike the counts of outcomes, it includes the operations
+// that were open when the run ended.
+func okFraction(r checker.Results) string {
+	text := Percent(r.Availability.OKFraction)
+	if open := openOperations(r); open > 0 {
+		text += ", counting " + Plural(open, "operation", "operations") + " that never ended"
+	}
+	return text
+}
+
+// openOperations returns the number of operations that were open when the run ended. It is derived from the fraction that
+// succeeded, so it returns 0 if none did, or if there are too many for the precision of that fraction.
+func openOperations(r checker.Results) int {
+	const exactMax = 1 << 22
+	if r.Availability.OKFraction == 0 || r.Stats.Count > exactMax {
+		return 0
+	}
+	return max(0, int(math.Round(float64(r.Stats.OKCount)/float64(r.Availability.OKFraction)))-r.Stats.Count)
 }
 
 func endings(c checker.Counts) string {

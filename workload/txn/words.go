@@ -57,7 +57,7 @@ func (t *Results) afterRecovery() (all []string) {
 		all = append(all, fmt.Sprintf("%s failed after recovery", report.Plural(t.Unreadable, "read", "reads")))
 	}
 	if t.LostWrites > 0 {
-		all = append(all, fmt.Sprintf("%s an overwritten value after recovery, so a write was lost", report.Plural(t.LostWrites, "key has", "keys have")))
+		all = append(all, fmt.Sprintf("%s an overwritten value after recovery, so a write was lost or is not returned", report.Plural(t.LostWrites, "key has", "keys have")))
 	}
 	return all
 }
