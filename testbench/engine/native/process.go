@@ -367,7 +367,9 @@ func (p *process) take() (waits guest.Wait, idle bool) {
 			p.node.Paused(p.home.program.place(place), int(visit), pause)
 			p.heldUntil = max(p.heldUntil, p.node.Simulator.Elapsed()+pause)
 		case recordSpun:
-			p.spinsAt = ""
+			if p.longSpins == 0 { // Otherwise the loop is the same, even if this step interrupted a goroutine without a place.
+				p.spinsAt = ""
+			}
 			if place := p.home.program.place(binary.LittleEndian.Uint32(content)); place != "" {
 				p.spinsAt = ", at " + place
 			}
