@@ -119,6 +119,21 @@ func TestADuplicatedIDIsShownByTheAnswersThatTheSentenceNames(t *testing.T) {
 	}
 }
 
+func TestOutageBeforeTheFinalReadsIsShownByItsFirstFailure(t *testing.T) {
+	h := history.History{
+		{Type: history.Invoke}, {Type: history.Fail}, {Type: history.Invoke}, {Type: history.OK, Time: time.Second},
+		{Type: history.Invoke}, {Type: history.Info}, {Type: history.Invoke, Final: true}, {Type: history.Info, Final: true},
+	}
+	out := outcomeOf(t, checker.Results{Witnesses: []checker.Witness{{Kind: checker.Unreadable, Count: 1, Known: &checker.Event{Index: 7}}}}, h)
+	if text, ops := describeFailure(out); !strings.Contains(text, "No operation on n0 had succeeded since 1.000 s") || !slices.Equal(ops, []int{5}) {
+		t.Errorf("%v: %s", ops, text)
+	}
+	h[1].Process = history.Nemesis // The operation may have failed because of a fault.
+	if text, ops := describeFailure(out); !slices.Equal(ops, []int{7}) {
+		t.Errorf("with a fault: %v: %s", ops, text)
+	}
+}
+
 func TestReadsAfterRecoveryThatFailAsAllTransactionsDidAreNotTheFirstThing(t *testing.T) {
 	w := checker.Witness{Kind: checker.Unreadable, Count: 1, Known: &checker.Event{Index: 3}}
 	out := &testbench.Outcome{History: history.History{

@@ -111,10 +111,13 @@ func describeFailure(out *testbench.Outcome) (text string, ops []int) {
 			return firstUnsuccessful(out) // Every operation of this kind failed, not only the final reads.
 		}
 		text := report.Plural(w.Count, "read", "reads") + " after recovery failed."
-		if w.Known != nil {
-			ops = []int{w.Known.Index}
+		if w.Known == nil {
+			return text, nil
 		}
-		return text, ops
+		if earlier, first := outage(out, w.Known.Process); earlier != "" {
+			return text + earlier, []int{first}
+		}
+		return text, []int{w.Known.Index}
 	}
 	if w != nil {
 		for _, e := range decisiveEvents(w) {
@@ -154,6 +157,33 @@ func describeFailure(out *testbench.Outcome) (text string, ops []int) {
 		return out.Run.Unanswered + ".", firstUnanswered(out)
 	}
 	return firstUnsuccessful(out)
+}
+
+// outage returns sentences if the operations on the node of a process had stopped succeeding before the final reads, in
+// a run without faults, and the index of the first that failed. Otherwise text is empty.
+func outage(out *testbench.Outcome, process int) (text string, first int) {
+	nodeOf := out.Meta.NodeOf
+	if nodeOf == nil {
+		return "", 0
+	}
+	node, success := nodeOf(process), -1
+	first = -1
+	for i, op := range out.History {
+		switch {
+		case op.Process == history.Nemesis:
+			return "", 0
+		case op.Type == history.Invoke || nodeOf(op.Process) != node:
+		case op.Type == history.OK:
+			success, first = i, -1
+		case first < 0:
+			first = i
+		}
+	}
+	if success < 0 || first < 0 || out.History[first].Final {
+		return "", 0
+	}
+	return fmt.Sprintf(" No operation on %s had succeeded since %s, and the following was the first to fail after that.", node,
+		report.Seconds(out.History[success].Time)), first
 }
 
 // firstUnanswered returns the index of the operation with the first request that was never answered although no fault

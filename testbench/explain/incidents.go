@@ -18,6 +18,8 @@ type incident struct {
 	text string // one or more sentences
 	// mentions are phrases by which an explanation may already have reported the incident.
 	mentions []string
+	// brief is the phrase by which a cause refers to a protocol error, without saying what the node wrote.
+	brief string
 	// stop names the incident if it ended a node's output, for example "the exit of n1".
 	stop string
 	// always is set if the incident is worth mentioning even if it came after the failure.
@@ -48,7 +50,10 @@ func (d *diagnosis) withIncidents(cause *claim.Claim, text string) string {
 	}
 	for _, i := range d.incidents(text) {
 		switch {
-		case i.isIn(text), i.at > d.Symptom.At && !i.always:
+		case i.isIn(text):
+		case i.brief != "" && strings.Contains(text, i.brief):
+			text += " The violation was that " + i.text
+		case i.at > d.Symptom.At && !i.always:
 		case i.at > began, i.at == claim.Forever:
 			after = append(after, i.text)
 		default:
@@ -100,7 +105,7 @@ func (d *diagnosis) incidents(explanation string) (all []incident) {
 		found := incident{at: problems[i].First, text: d.explainProblem(&problems[i]),
 			mentions: []string{problems[i].Text}}
 		for _, stop := range claim.Stops(problems[i : i+1]) {
-			found.mentions, found.stop = append(found.mentions, stop.Text), "the protocol error of "+problems[i].Node
+			found.brief, found.stop = stop.Text, "the protocol error of "+problems[i].Node
 		}
 		if others := d.stoppedBesides(&claim.Stop{Node: problems[i].Node}, explanation); found.stop != "" && len(others) > 0 {
 			found.text, found.stop = found.text+" The output of "+listed(others)+" was also ignored after such an error.", "the protocol errors"

@@ -261,9 +261,12 @@ func (l *link) lost() []claim.Claim {
 	sent := claim.Event{Kind: claim.Sent, At: first.Sent, Src: l.src, Dest: l.dest}
 	text := fmt.Sprintf("%s sent it to %s at %s%s, but the message was %s", l.src, l.dest, report.Seconds(first.Sent),
 		first.label(), trace.LossWords(first.Lost))
-	if retries := len(l.transfers) - 1; retries == 1 {
+	switch retries := len(l.transfers) - 1; {
+	case retries > 0 && last.Sent-first.Sent < time.Millisecond: // The sender did not wait for anything between the copies.
+		text += fmt.Sprintf(". So was every copy that it sent at that time (%d in all)", len(l.transfers))
+	case retries == 1:
 		text += fmt.Sprintf(". Its retransmission at %s was lost too", report.Seconds(last.Sent))
-	} else if retries > 1 {
+	case retries > 1:
 		text += fmt.Sprintf(". Its %d retransmissions up to %s were lost too", retries, report.Seconds(last.Sent))
 	}
 	retransmit := &claim.Action{Node: l.src, Peer: l.dest, Origin: l.origin, Retransmit: true, From: last.Sent,
@@ -279,7 +282,11 @@ func (l *link) lost() []claim.Claim {
 		c.Omission = nil
 		return []claim.Claim{c}
 	}
-	return append(l.interruptions(retransmit, []claim.Event{sent}, text, "retransmitted it to "+l.dest), c)
+	action := "retransmitted it to " + l.dest
+	if len(l.transfers) > 1 {
+		action += " again"
+	}
+	return append(l.interruptions(retransmit, []claim.Event{sent}, text, action), c)
 }
 
 // whyNotRetransmitted finds the mistake that kept a lost value from being

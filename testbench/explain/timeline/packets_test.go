@@ -105,3 +105,25 @@ func TestNodeThatHasExitedDoesNotLearnAValue(t *testing.T) {
 		}
 	}
 }
+
+func TestCopiesThatAreSentTogetherAreNotCalledRetransmissions(t *testing.T) {
+	r := tracetest.Untraced(t, `0 send 0 n1 n0 {"type":"hello"}`, `1 send 1 c1 n0 {"type":"broadcast","message":77,"msg_id":1}`, `1 recv 1 c1 n0`,
+		`2 send 2 n0 n1 {"type":"gossip","message":77}`, `2 lost 2 n0 n1 "partition"`,
+		`2 send 3 n0 n1 {"type":"gossip","message":77}`, `2 lost 3 n0 n1 "partition"`)
+	if text := explainValue(t, r, "n1").Text; !strings.Contains(text, "So was every copy that it sent at that time (2 in all). n0 did not send it") {
+		t.Error(text)
+	}
+}
+
+func TestCrashAfterLostRetransmissionsDoesNotDenyThem(t *testing.T) {
+	r := tracetest.Untraced(t, `0 send 0 n1 n0 {"type":"hello"}`, `1 send 1 c1 n0 {"type":"broadcast","message":77,"msg_id":1}`, `1 recv 1 c1 n0`,
+		`2 send 2 n0 n1 {"type":"gossip","message":77}`, `2 lost 2 n0 n1 "partition"`,
+		`9 send 3 n0 n1 {"type":"gossip","message":77}`, `9 lost 3 n0 n1 "partition"`)
+	results := `{"problems":[{"node":"n0","kind":"exit","first_ns":50000000}]}`
+	if err := os.WriteFile(filepath.Join(r.Dir, trace.ResultsFile), []byte(results), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if text := explainValue(t, r, "n1").Text; !strings.HasSuffix(text, "was lost too. n0 exited at 0.050 s, before it had retransmitted it to n1 again") {
+		t.Error(text)
+	}
+}

@@ -119,6 +119,7 @@ func TestSimpleFactsAreStated(t *testing.T) {
 		{"unique-ids", 1, generating(func(n *node) any { return fmt.Sprint("x", random.IntN(1000)) }), `begin with "x" end in an integer`},
 		{"unique-ids", 1, racy, "Both requests were open on n0 at the same time"},
 		{"broadcast", 5, downwards, "and was never sent to any other node."},
+		{"broadcast", 5, set{batch: true, garbage: 2 * time.Second}.program, "The violation was that n0 "},
 		{"echo", 1, unlinked, "has no in_reply_to, so it is not a reply."},
 	} {
 		s := scenario{workload: c.workload, program: c.program, nodes: c.nodes}
