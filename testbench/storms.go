@@ -47,7 +47,7 @@ type workBound struct {
 func newWorkBound(c *Conductor, speed float64) workBound {
 	return workBound{conductor: c, detector: storm.New(storm.Config{
 		Nodes: len(c.options.Nodes()), Speed: speed, Factor: float64(max(1, c.options.MaxWork)), Remaining: c.remaining,
-		Loading: c.loading, Invalid: c.alreadyInvalid, NoLatency: c.options.LatencyMs == 0,
+		Loading: c.loading, Recovery: c.recovery(), Invalid: c.alreadyInvalid, NoLatency: c.options.LatencyMs == 0,
 		Exited: func() bool { return slices.ContainsFunc(c.cluster.Nodes, (*cluster.Node).Mute) },
 		Calm:   func(since time.Duration) bool { return c.cluster.Silence.Calm(since) },
 	})}
@@ -90,10 +90,18 @@ func (c *Conductor) remaining() time.Duration {
 	switch {
 	case c.phase == phaseRecovery:
 		left += c.traffic.quietFrom + c.options.Recovery - c.clock.Now()
-	case c.phase < phaseRecovery && c.workload.Final != nil:
-		left += c.options.Recovery
+	case c.phase < phaseRecovery:
+		left += c.recovery()
 	}
 	return left
+}
+
+// recovery returns the length of the recovery phase, which only a workload with final reads has.
+func (c *Conductor) recovery() time.Duration {
+	if c.workload.Final == nil {
+		return 0
+	}
+	return c.options.Recovery
 }
 
 // current returns the detector, first notifying it if the run has entered a new phase.

@@ -108,6 +108,8 @@ func (c *content) name() string {
 func (t *tally) describe(c *content) string {
 	text := fmt.Sprintf("%s sent the same %s to %s at least %s times %s", c.src, c.name(), c.dest, report.Grouped(c.count), c.span)
 	switch {
+	case c.replies == 0 && c.asks && 2*c.timed > c.count:
+		text += t.missingReplies(c)
 	case c.mixed || c.replies < copiesMin:
 	case c.replies == c.count && !t.forgotten:
 		text += ", and each was " + c.reply
@@ -117,6 +119,27 @@ func (t *tally) describe(c *content) string {
 		text += fmt.Sprintf(", and at least %s of them were %s", report.Grouped(c.replies), c.reply)
 	}
 	return text
+}
+
+// missingReplies returns a clause about a request that is repeated at regular intervals, if its receiver hardly ever
+// replies to its sender. Otherwise it returns "".
+func (t *tally) missingReplies(c *content) string {
+	replies := 0
+	for key, f := range t.flows {
+		if f.isReply && key.src == c.dest && key.dest == c.src {
+			replies += f.count
+		}
+	}
+	f := t.flows[c.flowKey]
+	if f == nil || 10*replies > f.count {
+		return ""
+	}
+	few := "no reply"
+	if replies > 0 {
+		few = "only " + report.Plural(replies, "reply", "replies")
+	}
+	return fmt.Sprintf(", at regular intervals. Since %s, %s had sent back %s for %s requests of that type",
+		report.Seconds(t.since), c.dest, few, report.Grouped(f.count))
 }
 
 // stored returns sentences about the key that a request to a store names, each preceded by a full stop: the value that

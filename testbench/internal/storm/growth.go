@@ -19,7 +19,7 @@ const (
 
 	// growthFrom is the fraction of the reserve from which growth is extrapolated. The run then continues until its
 	// messages have doubled, to confirm the growth and to find out what they are.
-	growthFrom = 1.0 / 3
+	growthFrom = 1.0 / 6
 
 	copiesShownMin = 5 // fewer copies of a message are not worth mentioning
 )
@@ -48,43 +48,46 @@ func (g *growth) before(t time.Duration) float64 {
 }
 
 // outgrows reports whether the messages have kept growing so fast that they will use up the reserve before the
-// operations end. It is called for every message.
+// operations end or, if timers send them, during the recovery. It is called for every message.
 func (d *Detector) outgrows() bool {
 	g, used := &d.growth, d.used[messages]
 	if d.config.Loading == nil || len(g.marks) > 0 && d.now < g.marks[len(g.marks)-1].at+markEvery {
 		return false
 	}
 	g.marks = append(g.marks, mark{d.now, used})
-	if used < growthFrom*d.reserve[messages] || d.expectedExcess() <= d.reserve[messages] {
+	loaded, recovering := d.expectedExcess()
+	if used < growthFrom*d.reserve[messages] || max(loaded, recovering) <= d.reserve[messages] {
 		g.since = 0
 		return false
 	}
 	if g.since = cmp.Or(g.since, used); d.tally == nil {
 		d.tally = newTally(d.now, &d.writes)
 	}
-	return used >= 2*g.since && d.tally.sent > 0
+	return used >= 2*g.since && d.tally.sent > 0 && (loaded > d.reserve[messages] || 2*d.tally.timed > d.tally.compared)
 }
 
 // expectedExcess returns by how many messages the phase will have exceeded its allowance when the operations end, if
-// their rate keeps rising linearly. It returns 0 if the rate has not been rising, or if a fault may explain the rise.
-func (d *Detector) expectedExcess() float64 {
+// their rate keeps rising linearly, and by how many the recovery would exceed its own at the final rate. It returns
+// zeros if the rate has not been rising, or if a fault may explain the rise.
+func (d *Detector) expectedExcess() (loaded, recovering float64) {
 	g, left, quarter := &d.growth, d.config.Loading().Seconds(), (d.now-d.began)/4
 	if left <= 0 || quarter < markEvery || d.config.Calm != nil && !d.config.Calm(d.began) {
-		return 0
+		return 0, 0
 	}
 	q := &g.quarters
 	for i := range q {
 		from := d.began + time.Duration(i)*quarter
 		if q[i] = (g.before(from+quarter) - g.before(from)) / quarter.Seconds(); i > 0 && q[i] < growthFactor*q[i-1] {
-			return 0
+			return 0, 0
 		}
 	}
 	if steepestGrowth*q[1] < q[3] {
-		return 0
+		return 0, 0
 	}
 	slope := min(q[2]-q[1], q[3]-q[2]) / quarter.Seconds()
 	allowed := (d.used[messages] - d.excess[messages]) / (d.now - d.began).Seconds()
-	return d.excess[messages] + (q[3]-allowed)*left + slope*left*left/2
+	forTimers := d.config.Factor * max(1, d.config.Speed) * d.messagesPerSecond()
+	return d.excess[messages] + (q[3]-allowed)*left + slope*left*left/2, (q[3] + slope*left - forTimers) * d.config.Recovery.Seconds()
 }
 
 // outgrown describes a phase for which outgrows has returned true.

@@ -39,3 +39,27 @@ func TestOnlyFastSteadyGrowthIsStoppedEarly(t *testing.T) {
 		}
 	}
 }
+
+// The messages grow too slowly to exceed the bound before the operations end.
+func TestGrowthIsStoppedForTheRecoveryOnlyIfTimersCauseIt(t *testing.T) {
+	const length = 20 * time.Second
+	for _, regular := range []bool{true, false} {
+		var now time.Duration
+		d := New(Config{Nodes: 11, Speed: 1, Factor: 1, Recovery: 10 * time.Second,
+			Remaining: func() time.Duration { return length - now }, Loading: func() time.Duration { return length - now }})
+		d.reserve[messages] = 60_000
+		var found *Storm
+		for round := 0; now < length/2 && found == nil; round++ {
+			for value := 0; value < 40*round && found == nil; value++ {
+				found = d.Sent(now, message(0, 1, `{"type":"copy","value":%d,"msg_id":%d}`, value, round*10_000+value))
+			}
+			if now += 100 * time.Millisecond; !regular {
+				now += time.Duration(round%2*60-30) * time.Millisecond
+			}
+		}
+		want := regexp.MustCompile(`at regular intervals\. Since [\d.]+ s, n1 had sent back no reply for [\d,]+ requests`)
+		if (found != nil) != regular || regular && !want.MatchString(found.Text) {
+			t.Errorf("regular: %v: %+v", regular, found)
+		}
+	}
+}

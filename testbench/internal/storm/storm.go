@@ -87,6 +87,8 @@ type Config struct {
 	Remaining func() time.Duration
 	// Loading returns for how much longer the clients will begin operations, or 0 if they do not now. It may be nil.
 	Loading func() time.Duration
+	// Recovery is the time for which the nodes keep running after the operations, before the final reads.
+	Recovery time.Duration
 	// Invalid reports whether the history is invalid in a way that no later operation can repair. It may be nil.
 	Invalid func() bool
 	// Exited reports whether a node has exited or violated the protocol, which makes the run invalid. It may be nil.

@@ -30,6 +30,9 @@ const (
 	verboseRepeatsMin      = 1000
 )
 
+// Two intervals count as the same if they differ by at most 1/timerTolerance.
+const timerTolerance = 10
+
 // openMax is a margin for the operations that were already in flight when a tally began.
 const openMax = copiesMin / 2
 
@@ -60,6 +63,7 @@ type tally struct {
 	stuck     int                       // the most consecutive rejections of a cas that found the same value in one key
 	requests  int                       // number of compared messages that are not replies
 	copies    int                       // number of those that are equal to an earlier one
+	timed     int                       // number of those that came at the same interval as the previous copy
 	rejected  map[rejectionKind]*rejections
 }
 
@@ -95,6 +99,10 @@ type content struct {
 	count int
 	span  span
 	body  uint64 // hash of the message without its link
+
+	interval time.Duration // between the last two copies
+	timed    int           // number of copies that came at the same interval as the previous one
+	asks     bool          // whether the message has a msg_id
 
 	// These fields are set once count has reached copiesMin.
 	example string
@@ -162,7 +170,7 @@ func (t *tally) add(now time.Duration, m *network.Message) {
 	body := h.Sum64()
 	h.WriteString(m.Src + " " + m.Dest)
 	c := t.addContent(h.Sum64(), key, m.Body)
-	c.body, c.isReply = body, isReply
+	c.body, c.isReply, c.asks = body, isReply, msgID != nil
 	if !isReply {
 		t.requests++
 		t.copies += min(1, c.count-1)
@@ -218,7 +226,11 @@ func (t *tally) addContent(hash uint64, key flowKey, body []byte) *content {
 		t.contents[hash] = c
 	}
 	t.compared++
-	c.span.last, c.count = t.now, c.count+1
+	interval := t.now - c.span.last
+	if interval > 0 && (interval-c.interval).Abs() <= interval/timerTolerance {
+		c.timed, t.timed = c.timed+1, t.timed+1
+	}
+	c.span.last, c.count, c.interval = t.now, c.count+1, interval
 	t.most = max(t.most, c.count)
 	switch {
 	case c.count == copiesMin:
