@@ -162,7 +162,7 @@ func TestKafkaRepliesAreExplainedByOtherRequests(t *testing.T) {
 			`3 send 3 c3 n0 {"type":"poll","offsets":{"9":2},"msg_id":2}`, `4 send 4 n0 c3 {"type":"poll_ok","msgs":{"9":[[3,8]]},"in_reply_to":2}`,
 			`5 send 5 n0 c2 {"type":"send_ok","offset":2,"in_reply_to":1}`,
 			`6 send 6 c3 n0 {"type":"poll","offsets":{"9":2},"msg_id":3}`, `7 send 7 n0 c3 {"type":"poll_ok","msgs":{"9":[[2,7],[3,8]]},"in_reply_to":3}`,
-		}, "n0 did return its entry at 0.007 s. So the entry was not lost, but a higher offset became visible before it."},
+		}, "n0 did return the skipped entry at 0.007 s, so it was not lost."},
 		"inconsistent-offsets": {[]string{
 			`1 send 0 c2 n0 {"type":"send","key":"9","msg":7,"msg_id":1}`, `2 send 1 n0 c2 {"type":"send_ok","offset":3,"in_reply_to":1}`,
 			`3 send 2 c2 n0 {"type":"commit_offsets","offsets":{"9":2},"msg_id":2}`, `4 send 3 n0 c2 {"type":"commit_offsets_ok","in_reply_to":2}`,

@@ -43,7 +43,8 @@ func OfSimulated(open func() (*trace.Run, error), again Again, out *testbench.Ou
 	d := diagnose(run, again, out)
 	cause := d.cause()
 	text := d.withInputs(cause, d.withUnreadWrite(cause, d.text(cause)))
-	out.Meta.Cause = capitalized(d.withIncidents(cause, text)) + d.loggedError() + d.faultRemark(cause)
+	text = capitalized(d.withIncidents(cause, text))
+	out.Meta.Cause = text + d.beforeExit(text) + d.loggedError() + d.faultRemark(cause)
 	if cause != nil && cause.Request != "" {
 		return cause.Request
 	}
@@ -97,7 +98,7 @@ func (d *diagnosis) preferSilence() {
 
 // explainProblem describes a protocol violation, and what the messages show about it.
 func (d *diagnosis) explainProblem(p *checker.Problem) string {
-	return describeProblem(p) + d.lateReply(p) + d.foreignWrite(p) + d.beforeSilence(p) + d.lastOutput(p)
+	return describeProblem(p) + d.lateReply(p) + d.foreignWrite(p) + d.finalError(p) + d.beforeSilence(p) + d.lastOutput(p)
 }
 
 // describe sets the description and the details of a symptom other than a lost value.

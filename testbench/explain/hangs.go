@@ -68,6 +68,32 @@ func firstErrorIn(path string, bytesMax int64) string {
 	return crash.First(strings.FieldsFunc(string(text), func(c rune) bool { return c == '\n' || c == '\r' }))
 }
 
+// finalError returns a sentence about a node that has stopped replying, if its last reply was its first error. Otherwise
+// it returns "". A handler that returns an error may leave a lock behind.
+func (d *diagnosis) finalError(p *checker.Problem) (text string) {
+	if d.Run == nil || p.Kind != cluster.KindSilence || d.Run.Sampled > 0 {
+		return ""
+	}
+	err := d.Run.EachMessage(func(m *trace.Message) error {
+		switch {
+		case m.At > p.First+claim.Slack:
+			return errEnough
+		case m.Kind != trace.MessageSent || m.Src != p.Node || !wire.IsClient(m.Dest):
+		case text != "":
+			text = ""
+			return errEnough
+		case errorCode(m.Body) != "":
+			text = fmt.Sprintf(" The last reply of %s, at %s, was the first error that it had returned: %s.", p.Node,
+				report.Seconds(m.At), jsontext.Abbreviate(trace.WithoutMark(m.Body), bodyBytesMax))
+		}
+		return nil
+	})
+	if err != nil && !errors.Is(err, errEnough) {
+		return ""
+	}
+	return text
+}
+
 // beforeSilence returns a sentence about a node that has stopped replying, if it got its first messages of some types from
 // another node or a store just before that. Otherwise it returns "".
 func (d *diagnosis) beforeSilence(p *checker.Problem) string {

@@ -11,6 +11,7 @@ import (
 
 	"eddy/testbench"
 	"eddy/testbench/cluster"
+	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 )
@@ -53,6 +54,32 @@ func TestNewKindOfMessageBeforeASilenceIsShown(t *testing.T) {
 		if Of(out.Meta.Dir, out); strings.Contains(out.Meta.Cause, `n0 received {"type":"gossip"} from n1 at 0.001 s`) != c.shown ||
 			strings.Contains(out.Meta.Cause, "no such type of message") != c.shown {
 			t.Errorf("%q: %s", c.messages, out.Meta.Cause)
+		}
+	}
+}
+
+func TestFirstErrorJustBeforeASilenceIsShown(t *testing.T) {
+	const failed, served = `1 send 1 n0 c1 {"type":"error","code":20,"in_reply_to":1}`, `1 send 2 n0 c2 {"type":"read_ok","in_reply_to":1}`
+	for _, c := range []struct {
+		replies []string
+		shown   bool
+	}{{[]string{served, failed}, true}, {[]string{failed, served}, false}, {[]string{failed, failed}, false}} {
+		out := silentRun(t, c.replies...)
+		if Of(out.Meta.Dir, out); strings.Contains(out.Meta.Cause, `was the first error that it had returned: {"type":"error","code":20`) != c.shown {
+			t.Errorf("%q: %s", c.replies, out.Meta.Cause)
+		}
+	}
+}
+
+func TestLastInputOfANodeThatPanickedIsShown(t *testing.T) {
+	const want = ` The last message delivered to n0 by 0.005 s was {"type":"read_ok","value":{}}, from seq-kv at 0.004 s.`
+	for reason, shown := range map[string]bool{"panic: boom": true, "fatal error: concurrent map writes": false} {
+		out := outcomeOf(t, checker.Results{Problems: []checker.Problem{{Node: "n0", Kind: checker.Exit, First: 5 * time.Millisecond, Stderr: []string{reason}}}},
+			nil, `3 send 1 seq-kv n0 {"type":"read_ok","value":{}}`, `4 recv 1 seq-kv n0`, `9 send 2 n1 n0 {"type":"gossip"}`, `9 recv 2 n1 n0`)
+		OfSimulated(func() (*trace.Run, error) { return trace.Open(out.Meta.Dir) },
+			func(testbench.Options, testbench.Recorder) testbench.Outcome { return *out }, out)
+		if strings.HasSuffix(out.Meta.Cause, want) != shown {
+			t.Error(out.Meta.Cause)
 		}
 	}
 }

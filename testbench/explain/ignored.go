@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 
 	"eddy/internal/jsontext"
 	"eddy/testbench/explain/internal/claim"
@@ -12,10 +13,12 @@ import (
 	"eddy/workload/report"
 )
 
-// update is an operation that asks a node to change its state.
+// update is an operation that asks a node to change its state. A transaction that only reads counts too, because many
+// nodes write their state back after every transaction.
 type update struct {
 	operation
 	invoked, completed *history.Op // completed is nil unless the operation succeeded
+	writes             bool        // false for a transaction that only reads
 
 	rejected *stores.Access  // the node's last write while the operation was open, if that was a rejected cas
 	written  map[string]bool // the store keys that the node wrote while the operation was open
@@ -31,8 +34,8 @@ func (d *diagnosis) ignoredRejection() (all []claim.Claim) {
 	}
 	var updates []*update
 	for i := range d.History {
-		if op := &d.History[i]; op.Type == history.Invoke && changesState(op) {
-			u := &update{invoked: op}
+		if op := &d.History[i]; op.Type == history.Invoke && (changesState(op) || op.F == "txn") {
+			u := &update{invoked: op, writes: changesState(op)}
 			u.operation, _ = operationAt(d.History, pairs, i, d.NodeOf)
 			if end, ended := pairs.Of(i); ended && d.History[end].Type == history.OK {
 				u.completed = &d.History[end]
@@ -53,8 +56,14 @@ func (d *diagnosis) ignoredRejection() (all []claim.Claim) {
 		if len(open[a.Node]) == 0 && a.Wrote && a.Held != nil && a.Held.Value != a.Value {
 			unprompted[a.Node] = true
 		}
+		writers := 0
 		for _, u := range open[a.Node] {
-			u.observe(a, len(open[a.Node]) == 1)
+			if u.writes {
+				writers++
+			}
+		}
+		for _, u := range open[a.Node] {
+			u.observe(a, len(open[a.Node]) == 1 || writers == 1 && a.Failed && u.isAddedBy(a))
 		}
 	})
 	if err != nil {
@@ -62,7 +71,7 @@ func (d *diagnosis) ignoredRejection() (all []claim.Claim) {
 		return nil
 	}
 	updates = slices.DeleteFunc(updates, func(u *update) bool {
-		return u.completed == nil || u.rejected == nil || unprompted[u.node] || d.Run.Sampled > 0 && u.end >= d.Run.Sampled
+		return u.completed == nil || u.rejected == nil || !u.writes || unprompted[u.node] || d.Run.Sampled > 0 && u.end >= d.Run.Sampled
 	})
 	for _, u := range updates {
 		c := claim.Claim{Mechanism: claim.RejectedCAS, Events: []claim.Event{storeReply(u.rejected)}}
@@ -81,8 +90,8 @@ func (d *diagnosis) ignoredRejection() (all []claim.Claim) {
 	return d.leadingToSymptom(all...)
 }
 
-// observe records an access of the update's node. alone reports whether the node had no other open update.
-func (u *update) observe(a *stores.Access, alone bool) {
+// observe records an access of the update's node. own reports whether a cas can only belong to this update.
+func (u *update) observe(a *stores.Access, own bool) {
 	switch key := a.Store + " " + a.Key; {
 	case a.Type == "read":
 	case !a.Failed:
@@ -90,9 +99,17 @@ func (u *update) observe(a *stores.Access, alone bool) {
 			u.written = make(map[string]bool)
 		}
 		u.rejected, u.written[key] = nil, true
-	case a.Type == "cas" && a.From != a.Value && alone && !u.written[key]:
+	case a.Type == "cas" && a.From != a.Value && own && !u.written[key]:
 		u.rejected = a
 	}
+}
+
+// isAddedBy reports whether the new value of a cas mentions a value that the update writes more often than the old one.
+func (u *update) isAddedBy(a *stores.Access) (added bool) {
+	eachWrite(u.invoked, func(_, value json.RawMessage) {
+		added = added || strings.Count(a.Value, string(value)) > strings.Count(a.From, string(value))
+	})
+	return added
 }
 
 func (u *update) describe() string {

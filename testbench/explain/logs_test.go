@@ -341,6 +341,17 @@ func TestOverwriteOfAThirdEntryDoesNotExplainADuplicateOffset(t *testing.T) {
 	}
 }
 
+func TestSkippedEntryThatWasAcknowledgedBeforeTheNextSendBegan(t *testing.T) {
+	got := kafkaCause(t, analysis.InternalPollSkip, `1 send 0 c2 n0 {"type":"poll","offsets":{"7":0},"msg_id":1}`,
+		`2 send 1 c1 n0 {"type":"send","key":"7","msg":5,"msg_id":1}`, `3 send 2 n0 c1 {"type":"send_ok","offset":1,"in_reply_to":1}`,
+		`4 send 3 c1 n0 {"type":"send","key":"7","msg":6,"msg_id":2}`, `5 send 4 n0 c1 {"type":"send_ok","offset":2,"in_reply_to":2}`,
+		`6 send 5 n0 c2 {"type":"poll_ok","msgs":{"7":[[2,6]]},"in_reply_to":1}`,
+		`7 send 6 c3 n0 {"type":"poll","offsets":{"7":0},"msg_id":1}`, `8 send 7 n0 c3 {"type":"poll_ok","msgs":{"7":[[1,5],[2,6]]},"in_reply_to":1}`)
+	if !strings.Contains(got, "The send that got offset 2 began only after that, at 0.004 s, and the poll was answered at 0.006 s.") {
+		t.Error(got)
+	}
+}
+
 func TestCopyThatArrivedButBecameVisibleLate(t *testing.T) {
 	got := kafkaCause(t, analysis.InternalPollSkip,
 		`1 send 1 c1 n0 {"type":"send","key":"7","msg":5,"msg_id":1}`,
@@ -349,8 +360,8 @@ func TestCopyThatArrivedButBecameVisibleLate(t *testing.T) {
 		`3 send 4 c1 n1 {"type":"send","key":"7","msg":6,"msg_id":2}`, `3 send 5 n1 c1 {"type":"send_ok","offset":2,"in_reply_to":2}`,
 		`4 send 6 c2 n1 {"type":"poll","offsets":{"7":0},"msg_id":1}`, `4 send 7 n1 c2 {"type":"poll_ok","msgs":{"7":[[2,6]]},"in_reply_to":1}`,
 		`5 send 8 c3 n1 {"type":"poll","offsets":{"7":0},"msg_id":1}`, `5 send 9 n1 c3 {"type":"poll_ok","msgs":{"7":[[1,5],[2,6]]},"in_reply_to":1}`)
-	const want = "A message with that entry had reached n1 from n0 at 0.002 s, before the poll. n1 did return its entry at 0.005 s." +
-		" So the entry was not lost, but a higher offset became visible before it."
+	const want = "A message with that entry had reached n1 from n0 at 0.002 s, before the poll. n1 did return the skipped entry at 0.005 s," +
+		" so it was not lost."
 	if !strings.HasSuffix(got, want) {
 		t.Error(got)
 	}

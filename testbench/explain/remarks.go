@@ -32,9 +32,9 @@ func (d *diagnosis) remarks() (all []claim.Claim) {
 		remark(d.killedBetween(w.Events[0], w.Events[1]))
 		remark(claim.Claim{Mechanism: claim.WrongReply, Text: roundedIDs(d.History, string(w.Value), w.Events[1].Time-w.Events[0].Time)})
 		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.clockInID(w.Events[0], w.Events[1])})
+		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.constantID(w.Events[1], string(w.Value))})
 		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.sameIDs(w.Events[0], w.Events[1])})
 		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.narrowIDs(string(w.Value))})
-		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.constantID(w.Events[1], string(w.Value))})
 		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.concurrentIDs(string(w.Value))})
 	case d.onlyNode() != "":
 		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.interleaved()})

@@ -118,6 +118,11 @@ func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
 		did = fmt.Sprintf(" While that send was open, %s.", describeAccesses(own))
 	}
 	late := t.visibleLate(send, p)
+	if higher := t.overtaker(send, p); late != "" && higher != nil && higher.sent > send.replied {
+		// The two sends did not overlap, so the order of their store accesses is not to blame.
+		did = fmt.Sprintf(" The send that got offset %d began only after that, at %s, and the poll was answered at %s.",
+			higher.offset, report.Seconds(higher.sent, send.replied), report.Seconds(p.replied, higher.sent))
+	}
 	if late == "" && send.sent < p.replied && p.replied < send.replied {
 		did += " The poll was answered before that send was acknowledged."
 	}
@@ -158,7 +163,7 @@ func (t *traffic) visibleLate(send *request, p *poll) (text string) {
 	if len(p.entries) == 0 || p.entries[len(p.entries)-1].offset < send.offset {
 		return ""
 	}
-	before := " That send had not been acknowledged when the poll began, and"
+	before := " The send of the skipped entry had not been acknowledged when the poll began, and"
 	if send.stay.until < p.stay.from {
 		before = ""
 	}
@@ -169,14 +174,23 @@ func (t *traffic) visibleLate(send *request, p *poll) (text string) {
 		}
 		for _, later := range pollsOf(r, m.Body) {
 			if later.key == send.key && slices.Contains(later.entries, entry{send.offset, send.message}) {
-				text = fmt.Sprintf("%s %s did return its entry at %s. So the entry was not lost, but a higher offset became visible before it.",
-					before, p.node, report.Seconds(r.replied, p.replied))
+				text = fmt.Sprintf("%s %s did return the skipped entry at %s, so it was not lost.", before, p.node,
+					report.Seconds(r.replied, p.replied))
 			}
 		}
 		return text == ""
 	})
 	t.err = cmp.Or(t.err, err)
 	return text
+}
+
+// overtaker returns the send of the first entry that a poll returned after skipping the offset of another send, or nil.
+func (t *traffic) overtaker(send *request, p *poll) *request {
+	i := slices.IndexFunc(p.entries, func(e entry) bool { return e.offset > send.offset })
+	if i < 0 || t.logs[send.key] == nil {
+		return nil
+	}
+	return t.logs[send.key].byOffset[p.entries[i].offset]
 }
 
 // delayMax limits how far past the replies the search for a late write or
