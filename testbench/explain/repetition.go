@@ -26,6 +26,8 @@ const (
 	// A value circulates if a node has received circulationCopies copies of it from one node for each client request
 	// with that value, and has sent as many on one link.
 	circulationCopies = 10
+	// Once a copy has been lost, a correct node may keep resending the value for a while, so more copies are needed.
+	circulationCopiesAfterLoss = 100
 
 	// searchedEvents is the number of events at the start of a journal that are searched for repetitions.
 	searchedEvents = 400_000
@@ -47,9 +49,18 @@ type circulation struct {
 type copies struct {
 	first    trace.Message // the first client request with the value
 	requests int
+	lost     bool              // whether a copy has been lost
 	onLink   map[[2]string]int // keyed by sender and receiver
 	mostTo   map[string]int    // for each receiver, the highest count of any link
 	example  string            // the body of a message between nodes
+}
+
+// needed returns the number of copies on one link from which the value counts as circulating.
+func (c *copies) needed() int {
+	if c.lost {
+		return circulationCopiesAfterLoss * c.requests
+	}
+	return circulationCopies * c.requests
 }
 
 // errEnough ends a pass over the messages.
@@ -71,11 +82,13 @@ func findCirculation(run *trace.Run) *circulation {
 		switch events++; {
 		case events > searchedEvents, run.Sampled > 0 && m.At >= run.Sampled:
 			return errEnough
+		case m.Kind == trace.MessageLost && c != nil:
+			c.lost = true
 		case m.Kind == trace.MessageReceived && c != nil:
 			on := [2]string{m.Src, m.Dest}
 			c.onLink[on]++
 			c.mostTo[m.Dest] = max(c.mostTo[m.Dest], c.onLink[on])
-			if found == nil && min(c.onLink[on], c.mostTo[m.Src]) >= circulationCopies*c.requests {
+			if found == nil && min(c.onLink[on], c.mostTo[m.Src]) >= c.needed() {
 				found, link = c, on
 			}
 			if c == found && on == link {

@@ -36,6 +36,11 @@ func TestValueCirculatesOnlyIfItsSenderKeepsReceivingIt(t *testing.T) {
 	if Of(retries.Meta.Dir, retries); strings.Contains(retries.Meta.Cause, circulates) {
 		t.Errorf("retries on one link: %s", retries.Meta.Cause)
 	}
+	afterLoss := missingOnN2(t, append([]string{`3 send 9 n1 n2 {"type":"gossip","message":7}`, `3 lost 9 n1 n2 "partition"`},
+		exchange("n0 n1", "n1 n0")...)...)
+	if Of(afterLoss.Meta.Dir, afterLoss); strings.Contains(afterLoss.Meta.Cause, circulates) {
+		t.Errorf("retries after a loss: %s", afterLoss.Meta.Cause)
+	}
 	flood := missingOnN2(t, exchange("n0 n1", "n1 n0")...)
 	flood.Results.Net = &checker.Net{Servers: checker.NetFigures{MsgCount: circulationMessagesMax + 1}}
 	const end = "n0 had received it 20 times from n1 alone, although clients had sent it in only 1 request. The checker found:" +

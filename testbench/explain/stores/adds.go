@@ -91,14 +91,15 @@ func dropped(r *trace.Run) ([]claim.Claim, error) {
 		return nil, err
 	}
 	inOrder := adds
-	acknowledged, written := make(map[amountOf]int), make(map[amountOf]int)
+	acknowledged, tried, written := make(map[amountOf]int), make(map[amountOf]int), make(map[amountOf]int)
 	for _, a := range adds {
 		if a.answered {
 			acknowledged[amountOf{a.node, a.delta.String()}]++
 		}
 	}
 	refused := make(map[*add]*Access)
-	open := make(map[string][]*add) // adds that have not been written yet, keyed by node
+	background := make(map[amountOf]bool) // whether a write was sent after the reply to the add that it was attributed to
+	open := make(map[string][]*add)       // adds that have not been written yet, keyed by node
 	err = Replay(r, func(a *Access) {
 		for ; len(adds) > 0 && adds[0].at <= a.At; adds = adds[1:] {
 			open[adds[0].node] = append(open[adds[0].node], adds[0])
@@ -107,13 +108,16 @@ func dropped(r *trace.Run) ([]claim.Claim, error) {
 		if a.Type == "read" || !whole || change.Sign() == 0 {
 			return
 		}
-		if a.Wrote {
+		if tried[amountOf{a.Node, change.String()}]++; a.Wrote {
 			written[amountOf{a.Node, change.String()}]++
 		}
 		all := open[a.Node]
 		for i, of := range slices.Backward(all) {
 			if of.delta.Cmp(change) != 0 || of.at > a.requested {
 				continue
+			}
+			if of.until < a.requested {
+				background[amountOf{a.Node, change.String()}] = true
 			}
 			if a.Wrote {
 				open[a.Node] = slices.Delete(all, i, i+1)
@@ -135,6 +139,9 @@ func dropped(r *trace.Run) ([]claim.Claim, error) {
 		cas, amount := refused[a], amountOf{a.node, a.delta.String()}
 		if cas == nil || !a.answered || written[amount] >= acknowledged[amount] || !slices.Contains(open[a.node], a) {
 			continue
+		}
+		if tried[amount] > acknowledged[amount] && background[amount] {
+			continue // The node retries in the background, so nothing shows which add a cas or a write belongs to.
 		}
 		during := sent[a.node].between(a.at, a.until+claim.Slack)
 		if during.anyArrived() { // Another node may have written the add.

@@ -109,6 +109,10 @@ func TestAnAddThatTheStoreRefusedAndNobodyRepeatedIsNamed(t *testing.T) {
 	if text, err := stores.Dropped(asked(t, append(refused, "n0 cas=3>5 cas_ok")...)); err != nil || text != "" {
 		t.Errorf("repeated: %s, %v", text, err)
 	}
+	retries := append(refused, "n0 add=2", "n0 added", "n0 cas=0>2 error", "n0 cas=3>5 cas_ok")
+	if text, err := stores.Dropped(asked(t, retries...)); err != nil || text != "" {
+		t.Errorf("retries in the background, of which one succeeds: %s, %v", text, err)
+	}
 }
 
 func TestAWriteIsBasedOnAnOldValueOnlyIfItsNodeHasReadNoNewerOne(t *testing.T) {
