@@ -86,7 +86,8 @@ func TestRunawayNamesItsMostRepeatedMessage(t *testing.T) {
 	out := missingOnN2(t, messages...)
 	out.Run.Runaway = "nodes never stop sending"
 	const want = `never stop sending. n0 sent the same sync to n1 at least 60 times between 0.100 s and 0.159 s, at regular` +
-		` intervals. Since 0.000 s, n1 had sent back no reply for 60 requests of that type. The repeated message is {"type":"sync","known":[7],`
+		` intervals. Since 0.000 s, n1 had sent back no reply for 60 requests of that type. The repeated message is` +
+		` {"type":"sync","known":[7],"msg_id":149}, although its msg_id changes.`
 	if Of(out.Meta.Dir, out); !strings.Contains(out.Meta.Cause, want) {
 		t.Error(out.Meta.Cause)
 	}

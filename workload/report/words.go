@@ -82,7 +82,7 @@ func Reasons(r checker.Results) string {
 		add("the results give no reason")
 	}
 	if onlyStatistics(r) {
-		return strings.Join(all, "; ") + "; the data is correct: " + r.Workload.Summary()
+		return strings.Join(all, "; ") + "; the operations that succeeded show no anomaly"
 	}
 	return strings.Join(all, "; ")
 }

@@ -15,6 +15,7 @@ import (
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/goroutines"
 	"eddy/workload/checker"
+	"eddy/workload/report"
 )
 
 // waiter is an echo node whose argument selects how it waits.
@@ -33,10 +34,12 @@ func reply(m message) {
 	fmt.Printf("{\"src\":%q,\"dest\":%q,\"body\":%s}\n", m.Dest, m.Src, body)
 }
 
-func deadlock(m message, forever bool) {
+func deadlock(m message, mistake string) {
 	lock.Lock() // line 17
-	if forever {
-		<-make(chan int) // line 19
+	switch mistake {
+	case "block": <-make(chan int) // line 19
+	case "relock": lock.Lock() // line 20
+	case "return": return
 	}
 	lock.Unlock()
 	reply(m)
@@ -65,8 +68,8 @@ func main() {
 		switch os.Args[1] {
 		case "poll":
 			work <- m
-		case "deadlock":
-			go deadlock(m, i == 5)
+		case "block", "relock", "return":
+			go deadlock(m, map[int]string{5: os.Args[1]}[i])
 		case "loop":
 			for range 2000 {
 				time.Now()
@@ -97,10 +100,26 @@ func TestWaitingGoroutines(t *testing.T) {
 	t.Run("a deadlock is reported with its source lines", func(t *testing.T) {
 		o := options("echo")
 		o.TimeLimit = 30 * time.Second
-		problems := run(o, p, "deadlock").Results.Problems
-		want := []string{"n0: 1 goroutine waits at main.go:17 [sync.Mutex.Lock]", "n0: 1 goroutine waits at main.go:19 [chan receive]"}
-		if len(problems) != 1 || !slices.Equal(problems[0].Stack, want) {
-			t.Errorf("problems %+v, want one with %q", problems, want)
+		const (
+			held   = " for a lock that has been held since T, when it was taken at main.go:17 by a goroutine that "
+			waiter = "n0: 1 goroutine waits at main.go:17 [sync.Mutex.Lock]"
+		)
+		for mistake, want := range map[string][]string{
+			"block": {"n0: 1 goroutine waits" + held + "now waits at main.go:19 [chan receive]", waiter,
+				"n0: 1 goroutine waits at main.go:19 [chan receive]"},
+			"relock": {"n0: 2 goroutines wait" + held + "now tries to take it again at main.go:20",
+				"n0: 1 goroutine waits at main.go:20 [sync.Mutex.Lock]", waiter},
+			"return": {"n0: 1 goroutine waits" + held + "has ended", waiter},
+		} {
+			problems := run(o, p, mistake).Results.Problems
+			if len(problems) != 1 {
+				t.Fatalf("%s: problems %+v, want one", mistake, problems)
+			}
+			got := problems[0].Stack
+			got[0] = strings.Replace(got[0], report.Seconds(problems[0].First), "T", 1) // The lock was taken for that request.
+			if !slices.Equal(got[:1], want[:1]) || !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(want))) {
+				t.Errorf("%s at %v: stack %q, want %q", mistake, problems[0].First, got, want)
+			}
 		}
 	})
 	t.Run("a long loop pauses only a few times", func(t *testing.T) {

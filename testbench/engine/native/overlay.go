@@ -62,20 +62,22 @@ var edits = []edit{
 	// the program, but not those that the program itself issues for a time in the near future.
 	{"crypto/x509/verify.go", "if now.Before(c.NotBefore) {", "if now.Before(c.NotBefore) && c.NotBefore.Sub(now) < 24*time.Hour {"},
 	// Goroutines may pause at points where they can interact with other goroutines; see overlay/runtime/pauses.go.
-	{"runtime/runtime2.go", "\tparentGoid ", "\thostPlace  uint32\n\thostLow    bool\n\tparentGoid "},
+	{"runtime/runtime2.go", "\tparentGoid ", "\thostPlace  uint32\n\thostLow    bool\n\thostMutex  uintptr\n\tparentGoid "},
 	{"runtime/proc.go", "\tnewg.goid = pp.goidcache\n", "\tnewg.goid = pp.goidcache\n\thostBorn(callergp, newg)\n"},
 	{"runtime/chan.go", "func chansend(c *hchan, ep unsafe.Pointer, block bool, callerpc uintptr) bool {\n", "func chansend(c *hchan, ep unsafe.Pointer, block bool, callerpc uintptr) bool {\n\tif block {\n\t\thostMeets(hostLockWeight)\n\t}\n"},
 	{"runtime/chan.go", "func chanrecv(c *hchan, ep unsafe.Pointer, block bool) (selected, received bool) {\n", "func chanrecv(c *hchan, ep unsafe.Pointer, block bool) (selected, received bool) {\n\tif block {\n\t\thostMeets(hostLockWeight)\n\t}\n"},
 	{"runtime/select.go", "nsends, nrecvs int, block bool) (int, bool) {\n", "nsends, nrecvs int, block bool) (int, bool) {\n\thostMeets(hostLockWeight)\n"},
 	{"internal/sync/runtime.go", "func throw(string)\n", "func throw(string)\n\n//go:linkname hostMeets\nfunc hostMeets()\n"},
-	{"internal/sync/mutex.go", "func (m *Mutex) Lock() {\n", "func (m *Mutex) Lock() {\n\thostMeets()\n"},
-	{"internal/sync/mutex.go", "func (m *Mutex) Unlock() {\n", "func (m *Mutex) Unlock() {\n\thostMeets()\n"},
 	{"internal/runtime/maps/runtime.go", "func fatal(s string)\n", "func fatal(s string)\n\n//go:linkname hostMeets\nfunc hostMeets()\n"},
 	{"internal/runtime/maps/map.go", mapIsWritten + everywhere, mapIsWritten + "\thostMeets()\n"},
 	{"internal/runtime/maps/runtimeSWISS.go", mapIsWritten + everywhere, mapIsWritten + "\thostMeets()\n"},
 	{"internal/runtime/maps/runtime_fast32SWISS.go", mapIsWritten + everywhere, mapIsWritten + "\thostMeets()\n"},
 	{"internal/runtime/maps/runtime_fast64SWISS.go", mapIsWritten + everywhere, mapIsWritten + "\thostMeets()\n"},
 	{"internal/runtime/maps/runtime_faststrSWISS.go", mapIsWritten + everywhere, mapIsWritten + "\thostMeets()\n"},
+	// A mutex has pause points too, and its holder is recorded; see overlay/runtime/locks.go.
+	{"internal/sync/runtime.go", "func fatal(string)\n", "func fatal(string)\n\n//go:linkname hostLocking\nfunc hostLocking(uintptr)\n\n//go:linkname hostLocked\nfunc hostLocked(uintptr)\n\n//go:linkname hostUnlocking\nfunc hostUnlocking(uintptr)\n"},
+	{"internal/sync/mutex.go", "func (m *Mutex) Lock() {\n", "func (m *Mutex) Lock() {\n\thostMeets()\n\thostLocking(uintptr(unsafe.Pointer(m)))\n\tm.lock()\n\thostLocked(uintptr(unsafe.Pointer(m)))\n}\n\nfunc (m *Mutex) lock() {\n"},
+	{"internal/sync/mutex.go", "func (m *Mutex) Unlock() {\n", "func (m *Mutex) Unlock() {\n\thostMeets()\n\thostUnlocking(uintptr(unsafe.Pointer(m)))\n"},
 	// Searching and sorting a slice count towards the bound on statements, like the loops that they replace. They are
 	// weighted by their cost: about eight comparisons take as long as a statement with its pause point.
 	{"slices/slices.go", "\t\tif v == s[i] {\n\t\t\treturn i\n\t\t}\n\t}\n\treturn -1\n}\n", "\t\tif v == s[i] {\n\t\t\thostComputes(i / 8)\n\t\t\treturn i\n\t\t}\n\t}\n\thostComputes(len(s) / 8)\n\treturn -1\n}\n\n//go:linkname hostComputes\nfunc hostComputes(statements int)\n"},
@@ -99,6 +101,7 @@ var replaced = map[string]string{
 	"runtime/time_fake.go":        "overlay/runtime/host.go",
 	"runtime/vgetrandom_linux.go": "overlay/runtime/random.go",
 	"runtime/host_pauses.go":      "overlay/runtime/pauses.go",
+	"runtime/host_locks.go":       "overlay/runtime/locks.go",
 	"runtime/host_disk.go":        "overlay/runtime/disk.go",
 	"syscall/host_disk.go":        "overlay/syscall/disk.go",
 	"syscall/time_fake.go":        "overlay/syscall/host.go",

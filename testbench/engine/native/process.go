@@ -33,6 +33,7 @@ const (
 	recordPaused   = 10
 	recordSpun     = 11
 	recordComputed = 12
+	recordLock     = 13
 
 	recordHeadBytes = 5
 

@@ -14,37 +14,43 @@ import (
 	"eddy/workload/report"
 )
 
-// Waiting describes where the program's goroutines are blocked, with one line for each location. It terminates the
-// program, and appends the full stacks to its log.
+// Waiting describes where the program's goroutines are blocked, with one line for each location, after lines about the
+// locks that they wait for. It terminates the program, and appends the full stacks to its log.
 func (p *process) Waiting() []string {
 	if p.failure != nil {
 		return nil
 	}
-	dump := p.dumpStacks()
+	dump, locks := p.dumpStacks()
 	if dump == "" {
 		return nil
 	}
 	p.node.Complain([]byte("\nThese are the goroutines of the node at the end of the run:\n" + dump))
-	return waitingPlaces(goroutine.Parse(dump), p.home.program.module)
+	stacks, module := goroutine.Parse(dump), p.home.program.module
+	return append(locks.describe(p.node.Simulator.Elapsed(), stacks, module), waitingPlaces(stacks, module)...)
 }
 
-// dumpStacks returns the stacks of all goroutines. It sends the program a negative time, which makes the program
-// print the stacks and exit.
-func (p *process) dumpStacks() string {
+// dumpStacks returns the stacks of all goroutines, and the locks that they wait for. It sends the program a negative
+// time, which makes the program report them and exit.
+func (p *process) dumpStacks() (string, heldLocks) {
 	if p.resumeAt(-1) != nil {
-		return ""
+		return "", nil
 	}
 	for p.receive() {
 	}
 	var dump strings.Builder
+	locks := make(heldLocks)
 	for b := p.buffer; len(b) >= recordHeadBytes; {
-		end := min(len(b), recordHeadBytes+int(binary.LittleEndian.Uint32(b[1:])))
-		if b[0] == recordStderr {
+		size := recordHeadBytes + int(binary.LittleEndian.Uint32(b[1:]))
+		end := min(len(b), size)
+		switch {
+		case b[0] == recordStderr:
 			dump.Write(b[recordHeadBytes:end])
+		case b[0] == recordLock && end == size:
+			locks.add(b[recordHeadBytes:end], p.home.program)
 		}
 		b = b[end:]
 	}
-	return dump.String()
+	return dump.String(), locks
 }
 
 // waitingPlacesMax limits the number of locations that are listed for one node.
@@ -56,6 +62,13 @@ type waitingPlace struct {
 	call     string // the function that the line called; empty if state is sufficient
 	state    string // such as "chan send" or "sync.Mutex.Lock"
 	own      bool   // the line is in the program's own module
+}
+
+func (w waitingPlace) String() string {
+	if w.call == "" {
+		return w.position + " [" + w.state + "]"
+	}
+	return w.position + " in " + w.call + " [" + w.state + "]"
 }
 
 // rank orders places by how likely they are to explain a deadlock: locks first, and the program's own code before its
@@ -85,11 +98,7 @@ func waitingPlaces(stacks []goroutine.Stack, module string) (lines []string) {
 		return cmp.Or(cmp.Compare(a.rank(), b.rank()), cmp.Compare(counts[b], counts[a]))
 	})
 	for _, place := range places[:min(len(places), waitingPlacesMax)] {
-		line := fmt.Sprintf("%s at %s", report.Plural(counts[place], "goroutine waits", "goroutines wait"), place.position)
-		if place.call != "" {
-			line += " in " + place.call
-		}
-		lines = append(lines, line+" ["+place.state+"]")
+		lines = append(lines, fmt.Sprintf("%s at %s", report.Plural(counts[place], "goroutine waits", "goroutines wait"), place))
 	}
 	if more := len(places) - waitingPlacesMax; more > 0 {
 		lines = append(lines, "goroutines wait at "+report.Plural(more, "other place", "other places")+"; the node's log has all stacks")

@@ -72,6 +72,8 @@ type Timeline struct {
 	Nodes    int     `json:"nodes,omitempty"`
 	Missing  []Cause `json:"missing,omitempty"` // why the other nodes do not have it
 	Held     []Hold  `json:"held,omitempty"`    // the nodes that held it longest before forwarding it
+
+	inferred bool // the nodes recorded nothing, so the causes of the steps come from the times of messages
 }
 
 // stepsMax is the maximum number of steps in a timeline.
@@ -79,6 +81,14 @@ const stepsMax = 2000
 
 // Follow returns the timeline of a value, a message ID or a key.
 func Follow(r *trace.Run, of string) (*Timeline, error) {
+	s, err := follow(r, of)
+	if s != nil {
+		s.inferred = r.Untraced()
+	}
+	return s, err
+}
+
+func follow(r *trace.Run, of string) (*Timeline, error) {
 	if isMessageID(of) {
 		return followMessage(r, of)
 	}

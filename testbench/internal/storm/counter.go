@@ -46,7 +46,7 @@ func (c *Counter) Futile() (first time.Duration, text string) {
 	if found.mixed {
 		text += fmt.Sprintf(", and at least %s in a row were rejected", report.Grouped(found.failing))
 	}
-	return found.span.first, text + ". The repeated message is " + found.example + "."
+	return found.span.first, text + ". The repeated message is " + found.quote() + "."
 }
 
 // MostCopied returns sentences about the message that has the most copies on one link. It returns "" unless that
@@ -57,5 +57,5 @@ func (c *Counter) MostCopied() string {
 		return ""
 	}
 	top = c.tally.driver(top)
-	return c.tally.describe(top) + ". The repeated message is " + top.example + "."
+	return c.tally.describe(top) + ". The repeated message is " + top.quote() + "."
 }

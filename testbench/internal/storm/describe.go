@@ -56,7 +56,7 @@ func (t *tally) repetition(noLatency bool) *Storm {
 			rejected = nil
 		}
 	}
-	s := &Storm{Text: t.describe(c), Node: c.node(), Example: c.example, Instant: t.isInstant(c), ToStore: c.storeKey != "",
+	s := &Storm{Text: t.describe(c), Node: c.node(), Example: c.quote(), Instant: t.isInstant(c), ToStore: c.storeKey != "",
 		Summary: fmt.Sprintf("%s kept sending the same %s to %s", c.src, c.name(), c.dest)}
 	switch {
 	case noLatency && !s.Instant && wire.IsNode(c.dest) && c.span.last > c.span.first:
@@ -102,6 +102,15 @@ func (c *content) name() string {
 		return c.typ
 	}
 	return c.typ + " of key " + keyName(c.storeKey)
+}
+
+// quote returns a copy of the message. For a message to a node, it says if the copies differ in their msg_id, because
+// the receiver may rely on that field to recognise a duplicate.
+func (c *content) quote() string {
+	if c.renumbered && wire.IsNode(c.dest) {
+		return c.example + ", although its msg_id changes"
+	}
+	return c.example
 }
 
 // describe returns a clause about the copies of a message and their replies.

@@ -104,6 +104,9 @@ type content struct {
 	timed    int           // number of copies that came at the same interval as the previous one
 	asks     bool          // whether the message has a msg_id
 
+	msgID      uint64 // hash of the first copy's msg_id
+	renumbered bool   // a later copy had another msg_id
+
 	// These fields are set once count has reached copiesMin.
 	example string
 	began   int // the number of messages compared by then; an earlier stray copy hardly affects it
@@ -171,6 +174,11 @@ func (t *tally) add(now time.Duration, m *network.Message) {
 	h.WriteString(m.Src + " " + m.Dest)
 	c := t.addContent(h.Sum64(), key, m.Body)
 	c.body, c.isReply, c.asks = body, isReply, msgID != nil
+	if id := maphash.Bytes(t.seed, msgID); c.count == 1 {
+		c.msgID = id
+	} else if id != c.msgID {
+		c.renumbered = true
+	}
 	if !isReply {
 		t.requests++
 		t.copies += min(1, c.count-1)

@@ -182,6 +182,7 @@ func hostResume() {
 	hostReceive(unsafe.Pointer(grant), unsafe.Sizeof(*grant))
 	if grant.now < 0 { // The run is over, and the simulator has requested the goroutines' stacks.
 		tracebackothers(getg())
+		hostReportLocks()
 		hostFlush()
 		exit(0)
 	}
