@@ -240,6 +240,11 @@ func TestNodeThatDoesNotJoinIsNamed(t *testing.T) {
 			n.reply(src, b, `"type":"error","code":14,"text":"no disk"`)
 			return true
 		}, []string{`node n0 replied to init with error 14 (abort): "no disk"`}},
+		{"text after the reply", func(n *fakeNode, src string, b body) bool {
+			n.reply(src, b, `"type":"init_ok"`)
+			n.run.FromNode(n.id, []byte("ready"))
+			return true
+		}, []string{"node n0 violated the protocol just after replying to init", "Line: ready"}},
 		{"wrong reply", func(n *fakeNode, src string, b body) bool {
 			n.reply(src, b, `"type":"ok"`)
 			return true
@@ -336,5 +341,22 @@ func TestMalformedRepliesOfOneKindAreToldOnceWhateverTheyHold(t *testing.T) {
 	})
 	if told := starting(out.Warnings, "n1 sent a malformed reply to read"); reads < 8 || len(told) != 2 || !strings.Contains(told[0], " times, first at") {
 		t.Errorf("%d reads, %q", reads, told)
+	}
+}
+
+func TestRunThatCouldNotStartShowsTheViolationOfAnotherNode(t *testing.T) {
+	var clock *virtualClock
+	s := simulateWith(t, smallOptions(), func(n *fakeNode, src string, b body) bool {
+		if b.Type == "init" && n.id == "n0" {
+			n.reply(src, b, `"type":"init_ok"`)
+			clock.At(time.Second, func() {
+				n.run.FromNode("n0", []byte("ready"))
+				n.send("n1", `"type":"leader"`)
+			})
+		}
+		return b.Type == "init"
+	}, func(_ *Conductor, c *virtualClock) { clock = c })
+	if warnings := strings.Join(s.Warnings, " "); s.Err == nil || !strings.Contains(warnings, "On n0: it printed") || !strings.Contains(warnings, "Line: ready") {
+		t.Errorf("error %v, warnings %q", s.Err, warnings)
 	}
 }

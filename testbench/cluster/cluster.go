@@ -287,5 +287,10 @@ func (c *Cluster) IgnoredText() string {
 	if len(nodes) > nodesNamedMax {
 		of = fmt.Sprintf("%d nodes", len(nodes))
 	}
-	return fmt.Sprintf("Ignored %s of output from %s after a protocol violation.", report.Plural(sum, "line", "lines"), of)
+	text := fmt.Sprintf("Ignored %s of output from %s after a protocol violation.", report.Plural(sum, "line", "lines"), of)
+	// A run that could not be completed has no list of violations, but this one may be why another node could not start.
+	if err, violation := c.Ending.Err(), c.Findings.last(nodes[0]); err != nil && !strings.Contains(err.Error(), violation) {
+		text += " On " + nodes[0] + ": " + violation
+	}
+	return text
 }

@@ -193,8 +193,18 @@ func (i *inspector) ignoreOutput(n *Node, f Finding) {
 	f.What += "; all its further output is ignored, as in Maelstrom"
 	i.cluster.Findings.Add(n, f)
 	if n.State == NodeUp && !n.Ready {
-		i.cluster.Ending.abort(n, "sent no valid reply to init: "+i.cluster.Findings.last(n.ID))
+		what := "sent no valid reply to init: "
+		if i.hasSentInitReply(n) {
+			what = "violated the protocol just after replying to init: "
+		}
+		i.cluster.Ending.abort(n, what+i.cluster.Findings.last(n.ID))
 	}
+}
+
+// hasSentInitReply reports whether the reply of a starting node to init is on its way to the client.
+func (i *inspector) hasSentInitReply(n *Node) bool {
+	cl := i.cluster.Clients.open[n.initClient]
+	return n.State == NodeUp && cl != nil && len(cl.open) == 0
 }
 
 func (i *inspector) unknownAddress(n *Node, line []byte, e *network.UnknownEndpointError) Finding {
@@ -244,9 +254,12 @@ func (i *inspector) Exited(n *Node, status string, lastStderr []string) {
 	n.exited = true
 	i.cluster.Changes++
 	what := fmt.Sprintf("exited during the run with %s", status)
-	if !n.Ready {
+	switch {
+	case i.hasSentInitReply(n):
+		what = fmt.Sprintf("exited with %s just after replying to init", status)
+	case !n.Ready:
 		what = fmt.Sprintf("exited with %s before replying to init", status)
-	} else if n.asksTopology {
+	case n.asksTopology:
 		what = fmt.Sprintf("exited with %s before replying to topology", status)
 	}
 	silent := len(lastStderr) == 0

@@ -2,6 +2,7 @@ package explain
 
 import (
 	"encoding/json"
+	"fmt"
 	"math/big"
 	"os"
 	"path/filepath"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"eddy/testbench"
+	"eddy/testbench/goroutines"
 	"eddy/testbench/stored"
 	"eddy/trace"
 	"eddy/workload/checker"
@@ -420,6 +422,55 @@ func TestMessageToTheClientNamesItsSenderIfThatIsAnotherNode(t *testing.T) {
 		out := outcomeOf(t, checker.Results{Stats: checker.CheckStats(h, nil)}, h, messages...)
 		if Of(out.Meta.Dir, out); !strings.HasSuffix(out.Meta.Cause, want) {
 			t.Error(out.Meta.Cause)
+		}
+	}
+}
+
+func TestWriteThatLoweredASumIsNamedUnlessTheKeyWasRepaired(t *testing.T) {
+	for last, named := range map[string]bool{"4": true, "9": false} {
+		read := history.Op{Index: 1, Type: history.OK, F: "read", Value: json.RawMessage(`4`), Time: 30 * time.Millisecond}
+		r := checker.Results{Workload: sumOf(9), Witnesses: []checker.Witness{{Kind: checker.WrongSum, Value: read.Value, Known: checker.EventOf(read), Note: "wrong"}}}
+		var messages []string
+		access := func(at int, node, request, reply string) {
+			messages = append(messages, fmt.Sprintf(`%d send %[1]d0 %s lin-kv {%s,"key":"x","msg_id":%[1]d}`, at, node, request),
+				fmt.Sprintf(`%d recv %[1]d0 %s lin-kv`, at, node),
+				fmt.Sprintf(`%d send %[1]d1 lin-kv %s {%s,"in_reply_to":%[1]d}`, at, node, reply), fmt.Sprintf(`%d recv %[1]d1 lin-kv %s`, at, node))
+		}
+		write := func(at int, node, value string) {
+			access(at, node, `"type":"write","value":`+value, `"type":"write_ok"`)
+		}
+		messages = append(messages, `1 send 1 c1 n2 {"type":"add","delta":9,"msg_id":1}`, `1 send 2 n2 c1 {"type":"add_ok","in_reply_to":1}`)
+		write(2, "n0", "1")
+		write(3, "n1", "6")
+		write(4, "n0", "3")
+		write(5, "n0", "4")
+		access(6, "n0", `"type":"read"`, `"type":"read_ok","value":4`)
+		if last != "4" {
+			write(7, "n1", last)
+		}
+		out := outcomeOf(t, r, historyOf(`1 0 invoke add 9`, `1 0 ok add 9`), messages...)
+		if Of(out.Meta.Dir, out); strings.Contains(out.Meta.Cause, `n0 overwrote n1's 6 with 3 in key "x"`) != named {
+			t.Errorf("last write %s: %s", last, out.Meta.Cause)
+		}
+	}
+}
+
+func TestFailureWithoutACauseIsRepeatedWithoutPauses(t *testing.T) {
+	for withoutPauses, named := range map[checker.Verdict]bool{checker.Valid: true, checker.Invalid: false} {
+		h, messages := echoed(`{"type":"echo_ok","echo":"x","in_reply_to":1}`)
+		w := checker.Witness{Kind: checker.Duplicated, Value: json.RawMessage(`1`), Events: []checker.Event{*checker.EventOf(h[0])}}
+		out := outcomeOf(t, checker.Results{Net: new(checker.Net), Witnesses: []checker.Witness{w}}, h, messages...)
+		out.Run.Pauses = []goroutines.Pause{{Node: "n0", Place: "main.go:9", At: time.Millisecond, For: time.Millisecond},
+			{Node: "n1", Place: "other.go:1", For: time.Second}, {Node: "n0", Place: "other.go:2", At: time.Second, For: time.Second}}
+		OfSimulated(func() (*trace.Run, error) { return trace.Open(out.Meta.Dir) }, func(o testbench.Options, _ testbench.Recorder) testbench.Outcome {
+			if o.Pauses != goroutines.PausesNever {
+				return *out
+			}
+			return testbench.Outcome{Results: checker.Results{Valid: withoutPauses}}
+		}, out)
+		if strings.HasSuffix(out.Meta.Cause, "the simulator paused a goroutine of n0 at main.go:9 from 0.001 s to 0.002 s.") != named ||
+			strings.Contains(out.Meta.Cause, "--pauses never") != named {
+			t.Errorf("%v without pauses: %s", withoutPauses, out.Meta.Cause)
 		}
 	}
 }

@@ -44,7 +44,7 @@ func OfSimulated(open func() (*trace.Run, error), again Again, out *testbench.Ou
 	cause := d.cause()
 	text := d.withInputs(cause, d.withUnreadWrite(cause, d.text(cause)))
 	text = capitalized(d.withIncidents(cause, text))
-	out.Meta.Cause = text + d.beforeExit(text) + d.loggedError() + d.faultRemark(cause)
+	out.Meta.Cause = text + d.beforeExit(text) + d.loggedError() + d.faultRemark(cause, text)
 	if cause != nil && cause.Request != "" {
 		return cause.Request
 	}
@@ -90,7 +90,7 @@ func (d *diagnosis) preferSilence() {
 	}
 	problems := d.out.Results.Problems
 	i := slices.IndexFunc(problems, func(p checker.Problem) bool { return p.Kind == cluster.KindSilence })
-	if i >= 0 && !slices.ContainsFunc(d.History, func(op history.Op) bool { return op.Final && op.Type == history.OK }) {
+	if i >= 0 && !d.readFinally("") {
 		d.failure = d.explainProblem(&problems[i]) + " No final read succeeded, so the checker went by earlier reads, and found: " + d.failure
 		d.witness, d.Reads, d.requests, d.Symptom.At = nil, nil, nil, claim.Forever
 	}

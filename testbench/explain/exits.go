@@ -16,7 +16,14 @@ import (
 // inputDelayMax is how long before an exit a message may have arrived that is shown as the node's last input.
 const inputDelayMax = 100 * time.Millisecond
 
-// beforeExit returns a sentence about the last message that reached a node before it exited, or "" if there is none.
+// Messages that arrive within togetherMax of each other may be handled in any order. If more than inputsShown do, none
+// of them is worth showing.
+const (
+	togetherMax = time.Millisecond
+	inputsShown = 3
+)
+
+// beforeExit returns a sentence about the last messages that reached a node before it exited, or "" if there are none.
 // It describes the first exit of the run, provided that the explanation mentions it. Only a simulator knows the time of
 // an exit exactly enough.
 func (d *diagnosis) beforeExit(explanation string) string {
@@ -35,7 +42,8 @@ func (d *diagnosis) beforeExit(explanation string) string {
 		}
 	}
 	inFlight := make(map[int64]string)
-	var last string
+	var last []string // the last message, and those that arrived together with it
+	var lastAt time.Duration
 	err := d.Run.EachMessage(func(m *trace.Message) error {
 		switch body := inFlight[m.ID]; {
 		case m.At > exit.At:
@@ -45,13 +53,19 @@ func (d *diagnosis) beforeExit(explanation string) string {
 			inFlight[m.ID] = jsontext.Abbreviate(trace.WithoutMark(m.Body), bodyBytesMax)
 		default:
 			if delete(inFlight, m.ID); m.Kind == trace.MessageReceived && body != "" && m.At >= exit.At-inputDelayMax {
-				last = fmt.Sprintf("%s, from %s at %s", body, m.Src, report.Seconds(m.At))
+				if m.At > lastAt+togetherMax {
+					last = nil
+				}
+				last, lastAt = append(last, fmt.Sprintf("%s, from %s at %s", body, m.Src, report.Seconds(m.At))), m.At
 			}
 		}
 		return nil
 	})
-	if err != nil && !errors.Is(err, errEnough) || last == "" {
+	if err != nil && !errors.Is(err, errEnough) || len(last) == 0 || len(last) > inputsShown {
 		return ""
 	}
-	return fmt.Sprintf(" The last message delivered to %s by %s was %s.", exit.Node, report.Seconds(exit.At), last)
+	if len(last) > 1 {
+		return fmt.Sprintf(" The last messages delivered to %s by %s were %s.", exit.Node, report.Seconds(exit.At), strings.Join(last, "; "))
+	}
+	return fmt.Sprintf(" The last message delivered to %s by %s was %s.", exit.Node, report.Seconds(exit.At), last[0])
 }

@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/goroutines"
 	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/history"
@@ -27,9 +29,10 @@ const (
 
 // faultRemark names each kind of fault whose removal makes the run pass, except
 // for a kind that the cause already blames. It also names the last kill, unless
-// a rerun shows that kills are irrelevant. The result is either empty or begins
-// with " Faults: ".
-func (d *diagnosis) faultRemark(cause *claim.Claim) string {
+// a rerun shows that kills are irrelevant. If the explanation found no cause, the
+// pauses of goroutines count as a kind of fault. The result is either empty or
+// begins with " Faults: ".
+func (d *diagnosis) faultRemark(cause *claim.Claim, explanation string) string {
 	o, budget := d.out.Options, 0
 	if net := d.out.Results.Net; net != nil && d.again != nil && !o.Ordered() && !d.out.Results.Stopped {
 		budget = min(faultRunsMax, faultRunsMessagesMax/max(1, net.All.MsgCount+net.Packets))
@@ -56,9 +59,19 @@ func (d *diagnosis) faultRemark(cause *claim.Claim) string {
 			needed = append(needed, "without --p-loss")
 		}
 	}
+	var paused []string
+	if without := o; strings.Contains(explanation, undetermined) && len(d.out.Run.Pauses) > 0 && budget >= seedsWithoutFault {
+		if without.Pauses = goroutines.PausesNever; d.passes(without, &budget) {
+			needed = append(needed, "with --pauses never, which hides most races between goroutines")
+			paused = d.pausesDuringRequests()
+		}
+	}
 	var remarks []string
 	if len(needed) > 0 {
 		remarks = append(remarks, "this seed and the next two pass "+strings.Join(needed, ", and also "))
+	}
+	if len(paused) > 0 {
+		remarks = append(remarks, "around those requests, the simulator paused "+listed(paused))
 	}
 	if len(kills) > 0 && !blames(cause, nemesis.FaultKill) {
 		last := kills[len(kills)-1]
@@ -71,6 +84,24 @@ func (d *diagnosis) faultRemark(cause *claim.Claim) string {
 		return ""
 	}
 	return " Faults: " + strings.Join(remarks, "; ") + "."
+}
+
+// pausesShown is the number of pauses that an explanation lists.
+const pausesShown = 3
+
+// pausesDuringRequests describes the longest pauses that overlapped the requests which show the symptom, on their nodes.
+func (d *diagnosis) pausesDuringRequests() (texts []string) {
+	during := slices.DeleteFunc(slices.Clone(d.out.Run.Pauses), func(p goroutines.Pause) bool {
+		return p.Place == "" || !slices.ContainsFunc(d.requests, func(x request) bool {
+			return x.node == p.Node && p.At <= x.ended && x.sent <= p.At+p.For
+		})
+	})
+	slices.SortStableFunc(during, func(a, b goroutines.Pause) int { return cmp.Compare(b.For, a.For) })
+	for _, p := range during[:min(len(during), pausesShown)] {
+		texts = append(texts, fmt.Sprintf("a goroutine of %s at %s from %s to %s", p.Node, p.Place,
+			report.Seconds(p.At, p.At+p.For), report.Seconds(p.At+p.For, p.At)))
+	}
+	return texts
 }
 
 // killFirst returns the faults in the order in which they are tested.

@@ -176,3 +176,27 @@ func TestValidRunShowsItsFirstUnansweredRequest(t *testing.T) {
 		t.Errorf("follow %q: %s", follow, out.Meta.Cause)
 	}
 }
+
+func TestInputsThatArrivedTogetherBeforeAnExitAreAllShown(t *testing.T) {
+	out := outcomeOf(t, checker.Results{Problems: []checker.Problem{{Node: "n0", Kind: checker.Exit, First: 9 * time.Millisecond, Stderr: []string{"panic: boom"}}}},
+		nil, `1 send 1 n1 n0 {"type":"early"}`, `1 recv 1 n1 n0`, `9 send 2 n1 n0 {"type":"gossip"}`, `9 recv 2 n1 n0`, `9 send 3 c1 n0 {"type":"read"}`, `9 recv 3 c1 n0`)
+	OfSimulated(func() (*trace.Run, error) { return trace.Open(out.Meta.Dir) },
+		func(testbench.Options, testbench.Recorder) testbench.Outcome { return *out }, out)
+	if !strings.HasSuffix(out.Meta.Cause, ` were {"type":"gossip"}, from n1 at 0.009 s; {"type":"read"}, from c1 at 0.009 s.`) {
+		t.Error(out.Meta.Cause)
+	}
+}
+
+func TestDelayIsNotBlamedIfTheReaderExitedBeforeItsFinalRead(t *testing.T) {
+	for _, exits := range []bool{false, true} {
+		out := missingOnN2(t, `250 send 3 n0 n2 {"type":"gossip","message":7}`, `260 recv 3 n0 n2`)
+		out.History = historyOf(`100 1 invoke read null`, `101 1 ok read []`)
+		out.Results.Witnesses[0].LastMissed.Time = 100 * time.Millisecond
+		if exits {
+			out.Results.Problems = []checker.Problem{{Node: "n2", Kind: checker.Exit, First: 300 * time.Millisecond, Stderr: []string{"panic: boom"}}}
+		}
+		if Of(out.Meta.Dir, out); strings.HasPrefix(out.Meta.Cause, "n2 panicked") != exits || strings.Contains(out.Meta.Cause, "n0 held it") == exits {
+			t.Errorf("exits %v: %s", exits, out.Meta.Cause)
+		}
+	}
+}

@@ -34,28 +34,58 @@ func (d *diagnosis) clockInID(a, b checker.Event) string {
 	for last > 0 && (d.History[last].Type != history.OK || d.History[last].F != "generate") {
 		last--
 	}
-	timeIn := func(index int, unit time.Duration) string {
+	timeIn := func(index int, find clockFinder, unit time.Duration) string {
 		op, ok := operationAt(d.History, pairs, index, d.NodeOf)
 		if !ok {
 			return ""
 		}
 		completion, _ := pairs.Of(index)
-		return clockValue(string(d.History[max(index, completion)].Value), op.began-clockSlack, op.end+clockSlack, unit)
+		return find(string(d.History[max(index, completion)].Value), op.began-clockSlack, op.end+clockSlack, unit)
+	}
+	inAll := func(find clockFinder, unit time.Duration) string {
+		if value := timeIn(a.Index, find, unit); value == timeIn(b.Index, find, unit) && timeIn(last, find, unit) != "" {
+			return value
+		}
+		return ""
 	}
 	for _, unit := range []struct {
 		name   string
 		length time.Duration
 	}{{"nanoseconds", time.Nanosecond}, {"microseconds", time.Microsecond}, {"milliseconds", time.Millisecond}, {"seconds", time.Second}} {
-		if value := timeIn(a.Index, unit.length); value != "" && value == timeIn(b.Index, unit.length) && timeIn(last, unit.length) != "" {
+		if value := inAll(clockValue, unit.length); value != "" {
 			return fmt.Sprintf(" The ID contains %s, which matches the simulated Unix time of both requests, in %s.",
 				value, unit.name)
+		}
+	}
+	if value := inAll(fractionValue, time.Nanosecond); value != "" {
+		return fmt.Sprintf(" The ID contains %s, which matches the nanoseconds within the current second for both requests."+
+			" That part of the time repeats every second.", value)
+	}
+	return ""
+}
+
+// A clockFinder returns the digits in id that stand for a moment in the given period, in the given unit. It returns "" if
+// there are none.
+type clockFinder func(id string, from, until, unit time.Duration) string
+
+// fractionPeriodMax is the longest period in which a match with the fraction of a second is unlikely to be by chance.
+const fractionPeriodMax = 50 * time.Millisecond
+
+// fractionValue is a [clockFinder] for the time since the last full second.
+func fractionValue(id string, from, until, unit time.Duration) string {
+	for _, number := range digits().FindAllString(id, -1) {
+		n, err := strconv.ParseInt(number, 10, 64)
+		if err != nil || until-from > fractionPeriodMax || n >= int64(time.Second/unit) {
+			continue
+		}
+		if at := from.Truncate(time.Second) + time.Duration(n)*unit; from <= at && at <= until {
+			return number
 		}
 	}
 	return ""
 }
 
-// clockValue returns the digits in id that are the simulated Unix time, in the given unit, of a moment in the given
-// period. It returns "" if there are none.
+// clockValue is a [clockFinder] for the simulated Unix time.
 func clockValue(id string, from, until, unit time.Duration) string {
 	epoch := actor.NewSimulator(0).Now() // Every simulated run begins at the same time of day.
 	first, last := epoch.Add(from).UnixNano()/int64(unit), epoch.Add(until).UnixNano()/int64(unit)

@@ -120,7 +120,7 @@ func TestASendIsAcknowledgedByTheNodeThatReplied(t *testing.T) {
 		`3 send 3 c2 n1 {"type":"send","key":"7","msg":2,"msg_id":1}`,
 		`4 send 4 n1 c1 {"type":"send_ok","offset":0,"in_reply_to":1}`,
 		`5 send 5 n1 c2 {"type":"send_ok","offset":0,"in_reply_to":1}`)
-	if !strings.Contains(got, "n1 acknowledged message 1 at 0.004 s, and n1 message 2") || strings.Contains(got, "without a message") {
+	if !strings.Contains(got, "n1 acknowledged message 1 at 0.004 s, and n1 acknowledged message 2") || strings.Contains(got, "without a message") {
 		t.Errorf("got %s", got)
 	}
 }
@@ -364,5 +364,17 @@ func TestCopyThatArrivedButBecameVisibleLate(t *testing.T) {
 		" so it was not lost."
 	if !strings.HasSuffix(got, want) {
 		t.Error(got)
+	}
+}
+
+func TestOffsetsThatAreCountedFromTheRequestedOne(t *testing.T) {
+	for msgs, relative := range map[string]bool{`[[0,5],[1,6]]`: true, `[[0,5],[2,6]]`: false} {
+		got := kafkaCause(t, analysis.InconsistentOffsets,
+			`1 send 1 c1 n0 {"type":"send","key":"7","msg":5,"msg_id":1}`, `1 send 2 n0 c1 {"type":"send_ok","offset":48,"in_reply_to":1}`,
+			`2 send 3 c1 n0 {"type":"send","key":"7","msg":6,"msg_id":2}`, `2 send 4 n0 c1 {"type":"send_ok","offset":49,"in_reply_to":2}`,
+			`3 send 5 c2 n0 {"type":"poll","offsets":{"7":48},"msg_id":1}`, `3 send 6 n0 c2 {"type":"poll_ok","msgs":{"7":`+msgs+`},"in_reply_to":1}`)
+		if strings.Contains(got, "the acknowledged one minus 48") != relative {
+			t.Errorf("%s: %s", msgs, got)
+		}
 	}
 }

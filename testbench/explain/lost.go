@@ -26,7 +26,7 @@ func (d *diagnosis) isolation() []claim.Claim {
 		kind == checker.Duplicated || d.onlyNode() != "" || d.needsOneNode() {
 		return nil
 	}
-	text := fmt.Sprintf("%s The %d nodes never sent each other a message, and used no store.", d.failure, len(nodes))
+	text := fmt.Sprintf("%s The %d nodes never sent each other a message, and used no store.", d.failure, len(nodes)) + d.separateDisks()
 	if len(d.Stops) > 0 {
 		text += " Later, " + d.Stops[0].Text + "."
 	}
@@ -111,6 +111,13 @@ func (d *diagnosis) lostValue() (all []claim.Claim) {
 			continue
 		}
 		outcome := "never reached " + node
+		if stop := d.StopOf(node, d.Symptom.At, claim.Forever); c.Mechanism == claim.Late && stop != nil && !d.readFinally(node) {
+			// The delay shows as a loss only because the node answered no later read.
+			c.Mechanism, c.Events = claim.NodeStopped, nil
+			c.Text = fmt.Sprintf("%s, and answered no final read. So the checker went by its earlier reads, and found: %s", stop.Text, d.failure)
+			all = append(all, c)
+			continue
+		}
 		if c.Mechanism == claim.Late {
 			outcome = "did not reach " + node + " in time"
 		} else if received || c.MayHaveArrived {
@@ -120,6 +127,13 @@ func (d *diagnosis) lostValue() (all []claim.Claim) {
 		all = append(all, c)
 	}
 	return all
+}
+
+// readFinally reports whether a final read succeeded on a node, or on any node if node is "".
+func (d *diagnosis) readFinally(node string) bool {
+	return slices.ContainsFunc(d.History, func(op history.Op) bool {
+		return op.Final && op.Type == history.OK && (node == "" || d.NodeOf(op.Process) == node)
+	})
 }
 
 // claimsOf collects the reasons why a node may be missing a value.

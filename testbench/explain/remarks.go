@@ -94,7 +94,15 @@ func (d *diagnosis) sameIDs(a, b checker.Event) string {
 		return ""
 	}
 	return fmt.Sprintf(" The first %d IDs of %s are the same as those of %s. Eddy infers that an ID does not depend on its node.",
-		sameIDsMin, first, second)
+		sameIDsMin, first, second) + d.separateDisks()
+}
+
+// separateDisks returns a sentence if simulated nodes have used files. Under Maelstrom, they would share a directory.
+func (d *diagnosis) separateDisks() string {
+	if d.out.Meta.Disks == "" {
+		return ""
+	}
+	return " The program also used files; in the simulator, each node has a disk of its own."
 }
 
 // exitedNode proposes a node's exit as the cause of a failure that consists

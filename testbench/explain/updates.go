@@ -61,7 +61,7 @@ func (d *diagnosis) unbalanced() []claim.Claim {
 	return d.leadingToSymptom(slices.DeleteFunc(claims, func(c claim.Claim) bool { return d.Symptom.Sum.Fit(c.Effect) != claim.Exactly })...)
 }
 
-// excessWrite proposes the first write that stored more than the clients had added.
+// excessWrite proposes the first write that stored more than the clients had added, or less than before.
 func (d *diagnosis) excessWrite() []claim.Claim {
 	if d.Run == nil || d.NodeOf == nil || d.witness.Known == nil {
 		return nil

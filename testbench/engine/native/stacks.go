@@ -126,7 +126,8 @@ func placeOf(stack goroutine.Stack, module string) (place waitingPlace, found bo
 	return place, true
 }
 
-// isPoint reports whether a frame is a call that the simulator has added to the program in order to pause it.
+// isPoint reports whether a frame is a call that the simulator has added to the program in order to pause it. A
+// goroutine that keeps reading the clock is paused there.
 func isPoint(f goroutine.Frame) bool {
-	return f.Function == "runtime.HostPoint" || strings.HasSuffix(f.Function, ".hostMeets")
+	return f.Function == "runtime.HostPoint" || f.Function == "time.now" || strings.HasSuffix(f.Function, ".hostMeets")
 }

@@ -15,53 +15,80 @@ import (
 	"eddy/workload/report"
 )
 
-// excess follows one key, and holds the first write that raised it above the total of the adds sent until then.
-type excess struct {
-	write    *Access // nil if there is none
-	total    *big.Int
+// course follows one key, and holds the writes that a sum of positive adds does not allow.
+type course struct {
+	raised   *Access  // the first write above the total of the adds sent until then; nil if there is none
+	total    *big.Int // that total
+	lowered  []*Access
+	last     *big.Int // the amount that was written last
 	lastRead *big.Int // the amount that the reader last got; nil if there is none
 }
 
-// ExcessWrite proposes the first write that raised a key above the total of all adds that clients had sent by then. sum is
-// the wrong result that the reader returned at the given time, and must be the amount that it had last read from that
-// key. ExcessWrite proposes nothing if an add is negative. It is intended for package explain, which checks the claims.
+// ExcessWrite proposes the first write that raised a key above the total of all adds that clients had sent by then, and
+// the first write that lowered it. sum is the wrong result that the reader returned at the given time, and must be the
+// amount that it had last read from that key. ExcessWrite proposes nothing if an add is negative. It is intended for
+// package explain, which checks the claims.
 func ExcessWrite(r *trace.Run, reader string, sum *big.Int, at time.Duration) ([]claim.Claim, error) {
 	adds, err := addsOf(r, false)
 	if err != nil || len(adds) == 0 || r.Sampled > 0 || slices.ContainsFunc(adds, func(a *add) bool { return a.delta.Sign() < 0 }) {
 		return nil, err
 	}
-	var raised []*excess
-	byKey, total := make(map[key]*excess), new(big.Int)
+	var keys []*course
+	byKey, total := make(map[key]*course), new(big.Int)
 	err = ReplayUntil(r, at, func(a *Access) {
 		for ; len(adds) > 0 && adds[0].at <= a.At; adds = adds[1:] {
 			total.Add(total, adds[0].delta)
 		}
 		e := byKey[key{a.Store, a.Key}]
 		if e == nil {
-			e = new(excess)
-			byKey[key{a.Store, a.Key}] = e
+			e = new(course)
+			byKey[key{a.Store, a.Key}], keys = e, append(keys, e)
 		}
 		switch value, isAmount := payload.Amount(a.Value); {
 		case a.Type == "read" && a.Node == reader:
 			e.lastRead = value
-		case a.Wrote && isAmount && e.write == nil && value.Cmp(total) > 0:
-			e.write, e.total = a, new(big.Int).Set(total)
-			raised = append(raised, e)
+		case a.Wrote && isAmount:
+			if e.raised == nil && value.Cmp(total) > 0 {
+				e.raised, e.total = a, new(big.Int).Set(total)
+			}
+			if e.last != nil && value.Cmp(e.last) < 0 && a.LosesUpdate() && !a.uncertain {
+				e.lowered = append(e.lowered, a)
+			}
+			e.last = value
 		}
 	})
-	i := slices.IndexFunc(raised, func(e *excess) bool { return e.lastRead != nil && e.lastRead.Cmp(sum) == 0 })
-	if err != nil || i < 0 || raised[i].write.uncertain {
-		return nil, err
-	}
-	w := raised[i].write
-	in, err := inputsOf(r, w)
 	if err != nil {
 		return nil, err
 	}
-	return []claim.Claim{{Mechanism: claim.Miscounted, Events: []claim.Event{w.event()}, Effect: claim.Effect{Sign: 1},
-		Text: fmt.Sprintf("the first write that raised key %s of %s above the total of all adds sent until then was at %s:"+
-			" %s changed it from %s to %s, when clients had sent adds of %s in total. %s", clip(w.Key), w.Store,
-			report.Seconds(w.At), w.Node, clip(w.replaced()), clip(w.Value), raised[i].total, in.describe(w))}}, nil
+	var claims []claim.Claim
+	for _, e := range keys {
+		if e.lastRead == nil || e.lastRead.Cmp(sum) != 0 {
+			continue
+		}
+		if len(e.lowered) > 0 && e.last.Cmp(total) < 0 { // Otherwise the nodes have repaired the loss.
+			claims = append(claims, e.lowering(total))
+		}
+		if w := e.raised; w != nil && !w.uncertain {
+			in, err := inputsOf(r, w)
+			if err != nil {
+				return nil, err
+			}
+			return append(claims, claim.Claim{Mechanism: claim.Miscounted, Events: []claim.Event{w.event()}, Effect: claim.Effect{Sign: 1},
+				Text: fmt.Sprintf("the first write that raised key %s of %s above the total of all adds sent until then was at %s:"+
+					" %s changed it from %s to %s, when clients had sent adds of %s in total. %s", clip(w.Key), w.Store,
+					report.Seconds(w.At), w.Node, clip(w.replaced()), clip(w.Value), e.total, in.describe(w))}), nil
+		}
+	}
+	return claims, nil
+}
+
+// lowering describes the writes that lowered the key. total is the sum of all adds.
+func (e *course) lowering(total *big.Int) claim.Claim {
+	w := e.lowered[0]
+	return claim.Claim{Mechanism: claim.LostUpdate, Events: []claim.Event{w.event()}, Effect: claim.Effect{Sign: -1},
+		Text: fmt.Sprintf("%s. Unlike a cas, a write succeeds even if the key has changed. No add was negative, but at least %s"+
+			" the key in this way, and it ended at %s after adds of %s in total", w.LostText(),
+			report.Plural(len(e.lowered), "write lowered", "writes lowered"), e.last, total)}
 }
 
 // inputs holds what a node had received when it sent a write.

@@ -86,3 +86,16 @@ func TestNoMatchHasAReason(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheCausesOfAnUntracedRunAreMarkedAsInferred(t *testing.T) {
+	for of, r := range map[string]*trace.Run{"c4/9": tracetest.Gossiped(t), "n1:1": tracetest.Story(t, tracetest.StoryJournal)} {
+		story, err := timeline.Follow(r, of)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var text strings.Builder
+		if err := story.WriteText(&text); err != nil || strings.Contains(text.String(), "is inferred") != (of == "c4/9") {
+			t.Errorf("%s: %v\n%s", of, err, &text)
+		}
+	}
+}

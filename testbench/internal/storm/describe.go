@@ -119,7 +119,7 @@ func (t *tally) describe(c *content) string {
 	switch {
 	case c.replies == 0 && c.asks && 2*c.timed > c.count:
 		text += t.missingReplies(c)
-	case c.mixed || c.replies < copiesMin:
+	case c.mixed || c.replies == 0 || c.replies < min(copiesMin, c.count/2):
 	case c.replies == c.count && !t.forgotten:
 		text += ", and each was " + c.reply
 	case c.count-c.replies <= c.count/100 && !t.forgotten: // The last copies are still in flight.

@@ -270,3 +270,14 @@ func TestSpinsSoonStopARunInWhichANodeHasExited(t *testing.T) {
 		}
 	}
 }
+
+func TestRepliesToAFewCopiesAreMentioned(t *testing.T) {
+	tally := newTally(0, nil)
+	for id := range 7 {
+		tally.add(0, message(0, 1, `{"type":"gossip","msg_id":%d}`, id))
+		tally.add(0, message(1, 0, `{"type":"gossip_ok","in_reply_to":%d}`, id))
+	}
+	if text := tally.describe(tally.mostCopied()); !strings.HasSuffix(text, "and each was answered with gossip_ok") {
+		t.Error(text)
+	}
+}

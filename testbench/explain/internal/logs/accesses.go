@@ -92,6 +92,8 @@ func describeAccesses(all []*stores.Access) string {
 		}
 		var did string
 		switch {
+		case a.Type == "read" && a.Value == "":
+			did = fmt.Sprintf("%s read %s and got no value", a.Node, where)
 		case a.Type == "read":
 			did = fmt.Sprintf("%s read %s from %s", a.Node, clip(a.Value), where)
 		case a.Failed && a.Type == "cas":

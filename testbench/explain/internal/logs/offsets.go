@@ -20,7 +20,7 @@ const accessesShown = 4
 // send's.
 func (t *traffic) wrongOffset(first, second *request) *finding {
 	f := &finding{reply: second, text: fmt.Sprintf(
-		"offset %d of key %s was given to two messages: %s acknowledged message %s at %s, and %s message %s at %s.",
+		"offset %d of key %s was given to two messages: %s acknowledged message %s at %s, and %s acknowledged message %s at %s.",
 		first.offset, first.key, first.node, first.message, report.Seconds(first.replied, second.replied),
 		second.node, second.message, report.Seconds(second.replied, first.replied))}
 	if first.offset != second.offset {

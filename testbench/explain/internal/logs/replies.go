@@ -315,6 +315,10 @@ func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 	case send.ok:
 		f.text += fmt.Sprintf(", although %s acknowledged it with offset %d at %s.", send.node, send.offset,
 			report.Seconds(send.replied))
+		if isRelative(l, p) {
+			f.text += fmt.Sprintf(" Each offset for that key in the reply is the acknowledged one minus %d, the offset that the poll asked for.", p.from)
+			return f
+		}
 	case send.polled && send.polledAt != e.offset && slices.Contains(p.entries, entry{send.polledAt, e.message}):
 		f.text += fmt.Sprintf(", although the same reply also had it at offset %d.", send.polledAt)
 	case send.polled && send.polledAt != e.offset:
@@ -340,6 +344,15 @@ func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 	f.causes = slices.Concat(f.causes, t.foreignEntry(p, e), t.forwardedTwice(send, p), t.foreignMessage(p, e),
 		t.raced(holder, send, p), t.sharedOffset(send, e.offset))
 	return f
+}
+
+// isRelative reports whether the offsets of a poll are counted from the requested offset. It requires an offset above 1,
+// because a difference of 1 has other common causes.
+func isRelative(l *log, p *poll) bool {
+	return p.from > 1 && !slices.ContainsFunc(p.entries, func(e entry) bool {
+		send := l.byMessage[e.message]
+		return send == nil || !send.ok || send.offset-p.from != e.offset
+	})
 }
 
 // swapped reports whether every entry of a poll has the message of a send in the place of its offset, and vice versa.

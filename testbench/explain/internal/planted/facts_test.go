@@ -115,6 +115,7 @@ func TestSimpleFactsAreStated(t *testing.T) {
 		{"g-counter", 1, counting(func(int64) int64 { return 1 }), "exactly the number of acknowledged adds."},
 		{"pn-counter", 1, counting(func(v int64) int64 { return v + 100 }), "any selection of the adds sent until then has a sum from"},
 		{"unique-ids", 1, generating(func(n *node) any { return fmt.Sprint("t", 1735689600+int(n.now().Seconds())) }), "Unix time of both requests, in seconds."},
+		{"unique-ids", 1, generating(func(n *node) any { return (n.now() % time.Second).Truncate(time.Millisecond) }), "nanoseconds within the current second"},
 		{"unique-ids", 1, generating(func(n *node) any { return n.id }), "IDs of n0 are that one."},
 		{"unique-ids", 1, generating(func(n *node) any { return fmt.Sprint("x", random.IntN(1000)) }), `begin with "x" end in an integer`},
 		{"unique-ids", 1, racy, "Both requests were open on n0 at the same time"},
