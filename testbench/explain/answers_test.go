@@ -2,7 +2,6 @@ package explain
 
 import (
 	"encoding/json"
-	"fmt"
 	"math/big"
 	"os"
 	"path/filepath"
@@ -431,20 +430,15 @@ func TestWriteThatLoweredASumIsNamedUnlessTheKeyWasRepaired(t *testing.T) {
 		read := history.Op{Index: 1, Type: history.OK, F: "read", Value: json.RawMessage(`4`), Time: 30 * time.Millisecond}
 		r := checker.Results{Workload: sumOf(9), Witnesses: []checker.Witness{{Kind: checker.WrongSum, Value: read.Value, Known: checker.EventOf(read), Note: "wrong"}}}
 		var messages []string
-		access := func(at int, node, request, reply string) {
-			messages = append(messages, fmt.Sprintf(`%d send %[1]d0 %s lin-kv {%s,"key":"x","msg_id":%[1]d}`, at, node, request),
-				fmt.Sprintf(`%d recv %[1]d0 %s lin-kv`, at, node),
-				fmt.Sprintf(`%d send %[1]d1 lin-kv %s {%s,"in_reply_to":%[1]d}`, at, node, reply), fmt.Sprintf(`%d recv %[1]d1 lin-kv %s`, at, node))
-		}
 		write := func(at int, node, value string) {
-			access(at, node, `"type":"write","value":`+value, `"type":"write_ok"`)
+			messages = append(messages, storeAccess(at, node, `"type":"write","key":"x","value":`+value, `"type":"write_ok"`)...)
 		}
 		messages = append(messages, `1 send 1 c1 n2 {"type":"add","delta":9,"msg_id":1}`, `1 send 2 n2 c1 {"type":"add_ok","in_reply_to":1}`)
 		write(2, "n0", "1")
 		write(3, "n1", "6")
 		write(4, "n0", "3")
 		write(5, "n0", "4")
-		access(6, "n0", `"type":"read"`, `"type":"read_ok","value":4`)
+		messages = append(messages, storeAccess(6, "n0", `"type":"read","key":"x"`, `"type":"read_ok","value":4`)...)
 		if last != "4" {
 			write(7, "n1", last)
 		}

@@ -67,6 +67,12 @@ func (d *diagnosis) withIncidents(cause *claim.Claim, text string) string {
 		before = append(before, text)
 	}
 	all := strings.Join(append(before, after...), " In addition, ")
+	for _, node := range d.out.Run.Hang.Nodes { // Both a silence and an unanswered request may list these places.
+		if places := waitingPlaces(node, d.out.Run.Hang.Stack); places != "" && strings.Count(all, places) > 1 {
+			head, tail, _ := strings.Cut(all, places)
+			all = head + places + strings.ReplaceAll(tail, places, "")
+		}
+	}
 	if text != "" && slices.ContainsFunc(d.out.Run.Tolerated, isForeignReply) {
 		all += " In this run, some requests were answered by another node than the one that received them, so an" +
 			" operation may be listed under either node."

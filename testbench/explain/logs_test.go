@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -376,5 +377,30 @@ func TestOffsetsThatAreCountedFromTheRequestedOne(t *testing.T) {
 		if strings.Contains(got, "the acknowledged one minus 48") != relative {
 			t.Errorf("%s: %s", msgs, got)
 		}
+	}
+}
+
+func TestLostUpdateOfACounterIsFoundDespiteAThirdWrite(t *testing.T) {
+	got := kafkaCause(t, analysis.InconsistentOffsets, slices.Concat(
+		storeAccess(1, "n1", `"type":"write","key":"next7","value":5`, `"type":"write_ok"`),
+		[]string{`2 send 1 c1 n0 {"type":"send","key":"7","msg":100,"msg_id":1}`},
+		storeAccess(3, "n0", `"type":"read","key":"next7"`, `"type":"read_ok","value":5`),
+		[]string{`4 send 2 c2 n1 {"type":"send","key":"7","msg":200,"msg_id":1}`},
+		storeAccess(5, "n1", `"type":"read","key":"next7"`, `"type":"read_ok","value":5`),
+		storeAccess(6, "n1", `"type":"write","key":"next7","value":6`, `"type":"write_ok"`),
+		[]string{`7 send 3 n1 c2 {"type":"send_ok","offset":6,"in_reply_to":1}`},
+		storeAccess(8, "n1", `"type":"write","key":"next7","value":7`, `"type":"write_ok"`),
+		storeAccess(9, "n0", `"type":"write","key":"next7","value":6`, `"type":"write_ok"`),
+		[]string{`10 send 4 n0 c1 {"type":"send_ok","offset":6,"in_reply_to":1}`})...)
+	if !strings.Contains(got, "changed between a read of n0 and its write at 0.009 s, which replaced 7 with 6") {
+		t.Error(got)
+	}
+}
+
+// storeAccess returns the messages of a request to lin-kv and its reply, all at the given millisecond.
+func storeAccess(at int, node, request, reply string) []string {
+	return []string{
+		fmt.Sprintf(`%d send %[1]d0 %s lin-kv {%s,"msg_id":%[1]d}`, at, node, request), fmt.Sprintf(`%d recv %[1]d0 %s lin-kv`, at, node),
+		fmt.Sprintf(`%d send %[1]d1 lin-kv %s {%s,"in_reply_to":%[1]d}`, at, node, reply), fmt.Sprintf(`%d recv %[1]d1 lin-kv %s`, at, node),
 	}
 }

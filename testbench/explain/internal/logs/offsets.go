@@ -257,22 +257,26 @@ func staleRead(send *request, accesses []*stores.Access, used keySet) []claim.Cl
 	return nil
 }
 
-// unconditionalWrite proposes that the write for one send overwrote the write
-// for the other, which had happened after the node last read that key.
+// unconditionalWrite proposes that the write for one send overwrote the write for the other, or a later one, which had
+// happened after the node last read that key.
 func unconditionalWrite(first, second *request, accesses []*stores.Access) []claim.Claim {
 	for i, w := range accesses {
 		for _, pair := range [][2]*request{{second, first}, {first, second}} {
 			send, other := pair[0], pair[1]
-			if w.Type != "write" || !w.Wrote || w.Held == nil || w.Uncertain() || !send.made(w) || w.Held.Node != other.node ||
-				!other.open(w.Held.Since) || !reflects(w.Key, w.Value, send) || !reflects(w.Key, w.Held.Value, other) ||
+			if w.Type != "write" || !w.Wrote || w.Held == nil || w.Uncertain() || !send.made(w) || !reflects(w.Key, w.Value, send) ||
 				roleOf(w.Key, send) == ofEntry {
 				continue
 			}
+			overwrote := w.Held.Node == other.node && other.open(w.Held.Since) && reflects(w.Key, w.Held.Value, other)
 			for _, r := range slices.Backward(accesses[:i]) {
-				if r.Type != "read" || !send.made(r) || place(r) != place(w) {
+				if place(r) != place(w) {
 					continue
 				}
-				if held(r) == w.Held.Value {
+				if r.Type != "read" || !send.made(r) {
+					overwrote = overwrote || r.Wrote && other.made(r) && reflects(r.Key, r.Value, other)
+					continue
+				}
+				if !overwrote || held(r) == w.Held.Value {
 					break
 				}
 				return []claim.Claim{{Mechanism: claim.LostUpdate, Events: eventOf(w), Text: fmt.Sprintf(
