@@ -368,6 +368,17 @@ func TestCopyThatArrivedButBecameVisibleLate(t *testing.T) {
 	}
 }
 
+func TestEmptyPollsFromAnOffsetThatNoSendGot(t *testing.T) {
+	for offset, named := range map[string]bool{"1": true, "0": false} {
+		got := kafkaCause(t, analysis.Unseen,
+			`1 send 1 c1 n0 {"type":"send","key":"7","msg":5,"msg_id":1}`, `1 send 2 n0 c1 {"type":"send_ok","offset":`+offset+`,"in_reply_to":1}`,
+			`3 send 3 c2 n0 {"type":"poll","offsets":{"7":0},"msg_id":1}`, `3 send 4 n0 c2 {"type":"poll_ok","msgs":{},"in_reply_to":1}`)
+		if !strings.Contains(got, "Every poll_ok") || strings.Contains(got, "No send to any key got offset 0") != named {
+			t.Errorf("offset %s: %s", offset, got)
+		}
+	}
+}
+
 func TestOffsetsThatAreCountedFromTheRequestedOne(t *testing.T) {
 	for msgs, relative := range map[string]bool{`[[0,5],[1,6]]`: true, `[[0,5],[2,6]]`: false} {
 		got := kafkaCause(t, analysis.InconsistentOffsets,

@@ -369,7 +369,7 @@ func (p *Page) problems(heading string, problems []checker.Problem) {
 			p.Paragraph("expected  ", "expected  ", problem.Expected, "      ")
 		}
 		for _, line := range problem.Stack {
-			p.Line("      " + ClipRunes(OneLine(line), stderrRunesMax))
+			p.Line("      " + ClipRunes(OneLine(line), 2*stderrRunesMax)) // A line about a lock names two positions.
 		}
 		for i, line := range problem.Stderr {
 			if i == 0 {

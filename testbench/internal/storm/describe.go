@@ -119,6 +119,8 @@ func (t *tally) describe(c *content) string {
 	switch {
 	case c.replies == 0 && c.asks && 2*c.timed > c.count:
 		text += t.missingReplies(c)
+	case c.replies == 0 && !c.isReply:
+		text += t.unlinkedReplies(c)
 	case c.mixed || c.replies == 0 || c.replies < min(copiesMin, c.count/2):
 	case c.replies == c.count && !t.forgotten:
 		text += ", and each was " + c.reply
@@ -128,6 +130,16 @@ func (t *tally) describe(c *content) string {
 		text += fmt.Sprintf(", and at least %s of them were %s", report.Grouped(c.replies), c.reply)
 	}
 	return text
+}
+
+// unlinkedReplies returns a clause about acknowledgements that match the copies of a message by their type and number,
+// although they do not name a request. It returns "" if there are none.
+func (t *tally) unlinkedReplies(c *content) string {
+	acks := t.flows[flowKey{c.dest, c.src, c.typ + "_ok"}]
+	if acks == nil || 2*acks.count < c.count {
+		return ""
+	}
+	return fmt.Sprintf(", and %s sent back at least %s of type %s %s", c.dest, report.Plural(acks.count, "message", "messages"), acks.typ, acks.span)
 }
 
 // missingReplies returns a clause about a request that is repeated at regular intervals, if its receiver hardly ever

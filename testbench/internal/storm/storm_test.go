@@ -281,3 +281,14 @@ func TestRepliesToAFewCopiesAreMentioned(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+func TestAcknowledgementsThatNameNoRequestAreMentioned(t *testing.T) {
+	tally := newTally(0, nil)
+	for range 7 {
+		tally.add(0, message(0, 1, `{"type":"gossip"}`))
+		tally.add(0, message(1, 0, `{"type":"gossip_ok","in_reply_to":0}`))
+	}
+	if text := tally.describe(tally.mostCopied()); !strings.Contains(text, "n1 sent back at least 7 messages of type gossip_ok") {
+		t.Error(text)
+	}
+}

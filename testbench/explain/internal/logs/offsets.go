@@ -52,10 +52,14 @@ func (t *traffic) wrongOffset(first, second *request) *finding {
 	}
 	if len(accesses) > 0 {
 		used := t.keysWritten(first, accesses)
+		appended, unwritten := appendedAfter(first, second, accesses), t.neverWritten(first, second, accesses)
+		if len(appended) > 0 && len(unwritten) > 0 { // The log is intact, so the offset may come from the other key.
+			appended[0].Text += unwritten[0].Text
+		}
 		f.causes = slices.Concat(f.causes, t.changedBetween(first, second, used), staleRead(second, accesses, used),
 			t.rejected(second, accesses), t.rejected(first, accesses), t.unusedStep(first, second, accesses),
-			t.rejectedOffset(first, second, accesses), appendedAfter(first, second, accesses), unconditionalWrite(first, second, accesses),
-			t.removedFromLog(first, second), t.notWritten(first, second, accesses), t.neverWritten(first, second, accesses))
+			t.rejectedOffset(first, second, accesses), appended, unconditionalWrite(first, second, accesses),
+			t.removedFromLog(first, second), t.notWritten(first, second, accesses), unwritten)
 	}
 	// If a store has a counter, the messages between the nodes say nothing about the offsets.
 	if !slices.ContainsFunc(accesses, func(a *stores.Access) bool { return a.Type != "read" && counts(a.Key, a.Value, second) }) &&

@@ -230,6 +230,9 @@ func (t *traffic) neverPolled() *finding {
 	if allEmpty {
 		text += fmt.Sprintf(" Every poll_ok of the run was empty, although %s asked for messages that had already been acknowledged.",
 			report.Plural(len(t.missed), "poll", "polls"))
+		if !slices.ContainsFunc(t.requests, func(r *request) bool { return r.typ == "send" && r.ok && r.offset <= p.from }) {
+			text += fmt.Sprintf(" No send to any key got offset %d; a poll from an offset without an entry must return the later ones.", p.from)
+		}
 	}
 	f := &finding{text: text, reply: p.request, evident: allEmpty}
 	// A poll may return only a first part of a log. It is then not to blame if no poll for the rest was answered.
