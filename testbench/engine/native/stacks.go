@@ -71,8 +71,8 @@ func (w waitingPlace) String() string {
 	return w.position + " in " + w.call + " [" + w.state + "]"
 }
 
-// rank orders places by how likely they are to explain a deadlock: locks and nil channels first, and the program's own code before its
-// dependencies.
+// rank orders places by how likely they are to explain a deadlock: locks and nil channels first, and the program's own
+// code before its dependencies.
 func (w waitingPlace) rank() (rank int) {
 	if !strings.Contains(w.state, "Mutex") && !strings.Contains(w.state, "nil chan") {
 		rank += 2
