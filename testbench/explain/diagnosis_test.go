@@ -362,7 +362,8 @@ func TestLateReplyIsExplainedByWhatHappenedMeanwhile(t *testing.T) {
 	const rejection = ` lin-kv n0 {"type":"error","code":22,"in_reply_to":1}`
 	out := outcomeOf(t, checker.Results{Problems: []checker.Problem{late}}, nil, `1 send 0`+rejection,
 		`2 send 1 c2 n0 {"type":"add","msg_id":1}`, `3 send 2`+rejection, `4 send 3`+rejection, `7000 send 4`+rejection)
-	const want = ` That request, {"type":"add","msg_id":1}, was sent at 0.002 s. While it was open, stores rejected at least 2 requests of n0.`
+	const want = ` That request, {"type":"add","msg_id":1}, was sent at 0.002 s. While it was open, stores rejected at least 2 requests of n0,` +
+		` at 0.003 s and 0.004 s. The last error was {"type":"error","code":22,"in_reply_to":1} from lin-kv.`
 	if Of(out.Meta.Dir, out); !strings.HasSuffix(out.Meta.Cause, want) {
 		t.Error(out.Meta.Cause)
 	}

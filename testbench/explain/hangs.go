@@ -142,16 +142,23 @@ func (d *diagnosis) beforeSilence(p *checker.Problem) string {
 }
 
 // lastOutput returns a sentence about a node that has stopped replying, if it then sent nothing at all, and its last
-// message went to a node or a store. The node may be waiting for the reply. Otherwise it returns "".
+// message went to a node or a store. The node may be waiting for the reply. If the node kept sending and no goroutine is
+// known to wait, it describes the node's last step for the first such request. Otherwise it returns "".
 func (d *diagnosis) lastOutput(p *checker.Problem) string {
 	if p.Kind != cluster.KindSilence {
 		return ""
 	}
 	at, text := d.lastExchange(p.Node, 0, func(*trace.Message) bool { return false })
-	if text == "" || at > p.First+lastOutputDelay {
+	if text != "" && at <= p.First+lastOutputDelay {
+		return fmt.Sprintf(" The last message that %s sent in the whole run was %s", p.Node, text)
+	}
+	if hang := &d.out.Run.Hang; len(p.Stack) > 0 || len(hang.Nodes) == 0 || hang.Nodes[0] != p.Node {
 		return ""
 	}
-	return fmt.Sprintf(" The last message that %s sent in the whole run was %s", p.Node, text)
+	if own := d.about("", firstUnanswered(d.out)); len(own.requests) > 0 && d.lastStep(&own.requests[0]) != "" {
+		return own.facts("")
+	}
+	return ""
 }
 
 // lastOutputDelay is how long after a request a message may be sent that is shown as the node's last step for it.

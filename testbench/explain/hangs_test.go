@@ -200,3 +200,14 @@ func TestDelayIsNotBlamedIfTheReaderExitedBeforeItsFinalRead(t *testing.T) {
 		}
 	}
 }
+
+func TestSilentNodeThatKeepsSendingIsExplainedByItsFirstUnansweredRequest(t *testing.T) {
+	silence := checker.Problem{Node: "n0", Kind: cluster.KindSilence, Text: "stopped replying.", First: time.Millisecond}
+	out := outcomeOf(t, checker.Results{Problems: []checker.Problem{silence}}, historyOf(`1 0 invoke add 1`, `5001 0 info add 1`),
+		`1 send 1 c1 n0 {"type":"add","delta":1,"msg_id":1}`, `1 recv 1 c1 n0`, `2 send 2 n0 lin-kv {"type":"write","key":"first","msg_id":1}`,
+		`6000 send 3 n0 lin-kv {"type":"write","key":"later","msg_id":2}`)
+	out.Run.Hang = testbench.Hang{Nodes: []string{"n0"}, First: 5 * time.Second}
+	if Of(out.Meta.Dir, out); !strings.Contains(out.Meta.Cause, `the last message that n0 sent was {"type":"write","key":"first"`) {
+		t.Error(out.Meta.Cause)
+	}
+}

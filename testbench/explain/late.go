@@ -17,6 +17,9 @@ import (
 // backlogMin is the number of messages to a node that are worth mentioning as a possible reason for a late reply.
 const backlogMin = 1000
 
+// rejectionsShown is the number of rejections whose times are listed. Their intervals show whether a node waits to retry.
+const rejectionsShown = 5
+
 // lateReply returns sentences about what happened while a request was open, if the problem is that its reply came after
 // the client had closed. If the request had been answered before, it says so instead. Otherwise it returns "".
 func (d *diagnosis) lateReply(p *checker.Problem) string {
@@ -28,7 +31,9 @@ func (d *diagnosis) lateReply(p *checker.Problem) string {
 	id := string(jsontext.Field(jsontext.Field(line, "body"), "in_reply_to"))
 	var body, answered string
 	var sent time.Duration
-	rejected, lost, received := 0, 0, 0
+	var rejections []string // their times
+	var lastError string
+	lost, received := 0, 0
 	var calls *slowCalls
 	err := d.Run.EachMessage(func(m *trace.Message) error {
 		if m.At > p.First {
@@ -45,7 +50,8 @@ func (d *diagnosis) lateReply(p *checker.Problem) string {
 		case m.Kind == trace.MessageSent && m.Dest == client && m.At < p.First && string(jsontext.Field(m.Body, "in_reply_to")) == id:
 			answered = fmt.Sprintf(" %s had already answered it at %s, so this was a second reply.", m.Src, report.Seconds(m.At, sent))
 		case m.Kind == trace.MessageSent && wire.IsService(m.Src) && m.Dest == p.Node && errorCode(m.Body) != "":
-			rejected++
+			rejections = append(rejections, report.Seconds(m.At))
+			lastError = fmt.Sprintf("%s from %s", jsontext.Abbreviate(m.Body, bodyBytesMax), m.Src)
 		case m.Kind == trace.MessageReceived && m.Dest == p.Node && wire.IsNode(m.Src):
 			received++
 		case m.Kind == trace.MessageLost && m.Src == p.Node:
@@ -60,8 +66,13 @@ func (d *diagnosis) lateReply(p *checker.Problem) string {
 	if answered != "" {
 		return text + answered
 	}
-	if rejected > 0 {
-		text += fmt.Sprintf(" While it was open, stores rejected at least %s of %s.", report.Plural(rejected, "request", "requests"), p.Node)
+	if n := len(rejections); n > 0 {
+		when := "at"
+		if n > rejectionsShown {
+			when = "the last ones at"
+		}
+		text += fmt.Sprintf(" While it was open, stores rejected at least %s of %s, %s %s. The last error was %s.",
+			report.Plural(n, "request", "requests"), p.Node, when, listed(rejections[max(0, n-rejectionsShown):]), lastError)
 	}
 	if received >= backlogMin {
 		text += fmt.Sprintf(" While it was open, nodes delivered at least %s messages to %s.", report.Grouped(received), p.Node)

@@ -3,8 +3,10 @@
 package native
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -25,7 +27,7 @@ import ("bufio"; "encoding/json"; "fmt"; "os"; "runtime"; "sync"; "time")
 
 type message struct { Src, Dest string; Body map[string]any }
 
-var lock, output sync.Mutex
+var lock, output sync.RWMutex
 
 func reply(m message) {
 	body, _ := json.Marshal(map[string]any{"type": m.Body["type"].(string) + "_ok", "in_reply_to": m.Body["msg_id"], "echo": m.Body["echo"]})
@@ -42,6 +44,10 @@ func deadlock(m message, mistake string) {
 	case "return": return
 	}
 	lock.Unlock()
+	lock.RLock() // line 24
+	if mistake != "read" {
+		lock.RUnlock()
+	}
 	reply(m)
 }
 
@@ -68,7 +74,7 @@ func main() {
 		switch os.Args[1] {
 		case "poll":
 			work <- m
-		case "block", "relock", "return":
+		case "block", "relock", "return", "read":
 			go deadlock(m, map[int]string{5: os.Args[1]}[i])
 		case "loop":
 			for range 2000 {
@@ -109,6 +115,8 @@ func TestWaitingGoroutines(t *testing.T) {
 				"n0: 1 goroutine waits at main.go:19 [chan receive]"},
 			"relock": {"n0: 2 goroutines wait" + held + "now tries to take it again at main.go:20",
 				"n0: 1 goroutine waits at main.go:20 [sync.Mutex.Lock]", waiter},
+			"read": {"n0: 2 goroutines wait" + strings.Replace(held, "at main.go:17", "for reading at main.go:24", 1) + "has ended",
+				"n0: 1 goroutine waits at main.go:17 [sync.RWMutex.Lock]", waiter},
 			"return": {"n0: 1 goroutine waits" + held + "has ended", waiter},
 		} {
 			problems := run(o, p, mistake).Results.Problems
@@ -116,6 +124,9 @@ func TestWaitingGoroutines(t *testing.T) {
 				t.Fatalf("%s: problems %+v, want one", mistake, problems)
 			}
 			got := problems[0].Stack
+			if mistake == "read" { // The node still answers the request for which it took the lock.
+				got[0] = regexp.MustCompile(`\d+\.\d+ s`).ReplaceAllString(got[0], "T")
+			}
 			got[0] = strings.Replace(got[0], report.Seconds(problems[0].First), "T", 1) // The lock was taken for that request.
 			if !slices.Equal(got[:1], want[:1]) || !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(want))) {
 				t.Errorf("%s at %v: stack %q, want %q", mistake, problems[0].First, got, want)
@@ -159,5 +170,17 @@ func TestPauseModulesAddsPausesToADependency(t *testing.T) {
 	}
 	if _, err := (Build{PauseModules: "example.org/none"}).Load(dir, cacheDir()); err == nil || !strings.Contains(err.Error(), "uses no downloaded module") {
 		t.Errorf("with an unknown module: %v", err)
+	}
+}
+
+func TestOnlyALoopThatMerelyWaitsGetsAHigherWeight(t *testing.T) {
+	for loop, waits := range map[string]bool{
+		"for !done {}": true, "for !done { continue }": true, "for i := 0; i < 9; i++ {}": false, "for i < 9 { i++ }": false,
+	} {
+		p := points{places: []string{""}}
+		text := string(p.insert("main.go", []byte("package main\nfunc main() {\n"+loop+"\n}")))
+		if _, body, _ := strings.Cut(text, "for "); strings.Contains(body, fmt.Sprintf(", %d);", callWeight)) != waits {
+			t.Errorf("%s became %s", loop, text)
+		}
 	}
 }

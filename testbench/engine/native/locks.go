@@ -18,6 +18,7 @@ type heldLock struct {
 	since   time.Duration // when it was taken
 	place   string        // the program's statement that took it, or "" if that is not known
 	holder  uint64        // the number of the goroutine that took it, or 0 if that has ended
+	reads   bool          // whether it is a read lock
 	waiters []uint64
 }
 
@@ -29,7 +30,8 @@ func (all heldLocks) add(content []byte, program *Program) {
 	field := func(i int) uint64 { return binary.LittleEndian.Uint64(content[8*i:]) }
 	waiter, mutex := field(0), field(2)
 	if all[mutex] == nil {
-		all[mutex] = &heldLock{holder: field(1), since: time.Duration(field(3)) - clockOrigin, place: program.place(uint32(field(4)))}
+		all[mutex] = &heldLock{holder: field(1), since: time.Duration(field(3)) - clockOrigin, place: program.place(uint32(field(4))),
+			reads: field(5) != 0}
 	}
 	all[mutex].waiters = append(all[mutex].waiters, waiter)
 }
@@ -53,8 +55,12 @@ func (all heldLocks) describe(now time.Duration, stacks []goroutine.Stack, modul
 		return cmp.Or(cmp.Compare(a.since, b.since), cmp.Compare(a.waiters[0], b.waiters[0]))
 	})
 	for _, l := range locks[:min(len(locks), locksShown)] {
-		lines = append(lines, fmt.Sprintf("%s for a lock that has been held since %s, when it was taken at %s%s",
-			report.Plural(len(l.waiters), "goroutine waits", "goroutines wait"), report.Seconds(l.since), l.place, l.byWhom(stacks, module)))
+		taken := "taken"
+		if l.reads {
+			taken = "taken for reading"
+		}
+		lines = append(lines, fmt.Sprintf("%s for a lock that has been held since %s, when it was %s at %s%s",
+			report.Plural(len(l.waiters), "goroutine waits", "goroutines wait"), report.Seconds(l.since), taken, l.place, l.byWhom(stacks, module)))
 	}
 	return lines
 }

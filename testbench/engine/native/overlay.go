@@ -78,6 +78,10 @@ var edits = []edit{
 	{"internal/sync/runtime.go", "func fatal(string)\n", "func fatal(string)\n\n//go:linkname hostLocking\nfunc hostLocking(uintptr)\n\n//go:linkname hostLocked\nfunc hostLocked(uintptr)\n\n//go:linkname hostUnlocking\nfunc hostUnlocking(uintptr)\n"},
 	{"internal/sync/mutex.go", "func (m *Mutex) Lock() {\n", "func (m *Mutex) Lock() {\n\thostMeets()\n\thostLocking(uintptr(unsafe.Pointer(m)))\n\tm.lock()\n\thostLocked(uintptr(unsafe.Pointer(m)))\n}\n\nfunc (m *Mutex) lock() {\n"},
 	{"internal/sync/mutex.go", "func (m *Mutex) Unlock() {\n", "func (m *Mutex) Unlock() {\n\thostMeets()\n\thostUnlocking(uintptr(unsafe.Pointer(m)))\n"},
+	{"sync/runtime.go", "func fatal(string)\n", "func fatal(string)\n\n//go:linkname hostAwaiting\nfunc hostAwaiting(uintptr)\n\n//go:linkname hostAwaited\nfunc hostAwaited(uintptr)\n\n//go:linkname hostReadLocked\nfunc hostReadLocked(uintptr)\n\n//go:linkname hostReadUnlocking\nfunc hostReadUnlocking(uintptr)\n"},
+	{"sync/rwmutex.go", "func (rw *RWMutex) RLock() {\n", "func (rw *RWMutex) RLock() {\n\trw.readLock()\n\thostReadLocked(uintptr(unsafe.Pointer(rw)))\n}\n\nfunc (rw *RWMutex) readLock() {\n"},
+	{"sync/rwmutex.go", "func (rw *RWMutex) RUnlock() {\n", "func (rw *RWMutex) RUnlock() {\n\thostReadUnlocking(uintptr(unsafe.Pointer(rw)))\n"},
+	{"sync/rwmutex.go", "\t\truntime_SemacquireRWMutex(&rw.writerSem, false, 0)\n", "\t\thostAwaiting(uintptr(unsafe.Pointer(rw)))\n\t\truntime_SemacquireRWMutex(&rw.writerSem, false, 0)\n\t\thostAwaited(uintptr(unsafe.Pointer(rw)))\n"},
 	// Searching and sorting a slice count towards the bound on statements, like the loops that they replace. They are
 	// weighted by their cost: about eight comparisons take as long as a statement with its pause point.
 	{"slices/slices.go", "\t\tif v == s[i] {\n\t\t\treturn i\n\t\t}\n\t}\n\treturn -1\n}\n", "\t\tif v == s[i] {\n\t\t\thostComputes(i / 8)\n\t\t\treturn i\n\t\t}\n\t}\n\thostComputes(len(s) / 8)\n\treturn -1\n}\n\n//go:linkname hostComputes\nfunc hostComputes(statements int)\n"},

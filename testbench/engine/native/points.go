@@ -128,7 +128,9 @@ func (p *points) insert(name string, text []byte) []byte {
 		case *ast.CommClause:
 			statements(n.Body)
 		case *ast.ForStmt:
-			if len(n.Body.List) == 0 { // An empty loop is waiting for another goroutine.
+			if onlyWaits(n) { // With a higher weight, the simulator interrupts it sooner.
+				point(n.Body.Lbrace+1, callWeight)
+			} else if len(n.Body.List) == 0 {
 				point(n.Body.Rbrace, plainWeight)
 			}
 		}
@@ -148,6 +150,18 @@ func (p *points) insert(name string, text []byte) []byte {
 	}
 	out.Write(text[done:])
 	return out.Bytes()
+}
+
+// onlyWaits reports whether a loop neither counts nor does anything in its body. It is waiting for another goroutine.
+func onlyWaits(loop *ast.ForStmt) bool {
+	if loop.Post != nil {
+		return false
+	}
+	if len(loop.Body.List) == 0 {
+		return true
+	}
+	first, isBranch := loop.Body.List[0].(*ast.BranchStmt)
+	return isBranch && first.Tok == token.CONTINUE && first.Label == nil
 }
 
 func isClause(s ast.Stmt) bool {

@@ -15,16 +15,22 @@ type hostLockWait struct {
 	mutex          uint64
 	since          int64 // when the holder took the mutex
 	place          uint64
+	reads          uint64 // 1 if the holder took a read lock
 }
 
-// hostLock describes a mutex that is locked.
+// hostLock describes a mutex that is locked, or the read locks of one goroutine on a [sync.RWMutex]. Such a mutex has the
+// same address as the plain mutex inside it, which its writers take first.
 type hostLock struct {
 	mutex  uintptr // 0 if the entry is free
 	holder guintptr
 	goid   uint64 // the holder's number; the runtime reuses the g of a goroutine that has ended
 	since  int64
 	place  uint32
+	reads  uint32 // number of read locks; 0 for a plain mutex
 }
+
+// hostAwaitsReaders is added to the hostMutex of a writer that has the inner mutex, and waits for the readers.
+const hostAwaitsReaders = 1
 
 const hostLockBits = 12
 
@@ -43,7 +49,7 @@ func sync_hostLocking(mutex uintptr) { getg().hostMutex = mutex }
 func sync_hostLocked(mutex uintptr) {
 	gp := getg()
 	gp.hostMutex = 0
-	if entry := hostLockEntry(mutex); entry.mutex == 0 || entry.mutex == mutex {
+	if entry := hostLockEntry(mutex); entry.mutex == 0 || entry.mutex == mutex && entry.reads == 0 {
 		*entry = hostLock{mutex: mutex, goid: gp.goid, since: faketime, place: gp.hostPlace}
 		entry.holder.set(gp)
 	}
@@ -51,19 +57,80 @@ func sync_hostLocked(mutex uintptr) {
 
 //go:linkname sync_hostUnlocking internal/sync.hostUnlocking
 func sync_hostUnlocking(mutex uintptr) {
-	if entry := hostLockEntry(mutex); entry.mutex == mutex {
+	if entry := hostLockEntry(mutex); entry.mutex == mutex && entry.reads == 0 {
 		entry.mutex = 0
 	}
+}
+
+//go:linkname sync_hostAwaiting sync.hostAwaiting
+func sync_hostAwaiting(mutex uintptr) { getg().hostMutex = mutex + hostAwaitsReaders }
+
+//go:linkname sync_hostAwaited sync.hostAwaited
+func sync_hostAwaited(mutex uintptr) { sync_hostLocked(mutex) }
+
+func hostReaderEntry(mutex uintptr, gp *g) *hostLock {
+	return hostLockEntry(mutex + uintptr(gp.goid)<<20)
+}
+
+//go:linkname sync_hostReadLocked sync.hostReadLocked
+func sync_hostReadLocked(mutex uintptr) {
+	gp := getg()
+	switch entry := hostReaderEntry(mutex, gp); {
+	case entry.mutex == 0:
+		*entry = hostLock{mutex: mutex, goid: gp.goid, since: faketime, place: gp.hostPlace, reads: 1}
+		entry.holder.set(gp)
+	case entry.mutex == mutex && entry.goid == gp.goid && entry.reads > 0:
+		entry.reads++
+	}
+}
+
+//go:linkname sync_hostReadUnlocking sync.hostReadUnlocking
+func sync_hostReadUnlocking(mutex uintptr) {
+	gp := getg()
+	if entry := hostReaderEntry(mutex, gp); entry.mutex == mutex && entry.goid == gp.goid && entry.reads > 0 {
+		if entry.reads--; entry.reads == 0 {
+			entry.mutex = 0
+		}
+		return
+	}
+	for i := range hostLocks { // The goroutine may be releasing the lock of any other reader.
+		if entry := &hostLocks[i]; entry.mutex == mutex && entry.reads > 0 {
+			entry.mutex = 0
+		}
+	}
+}
+
+// hostBlocker returns the entry of the goroutine that keeps others from taking a mutex, or nil if that is not known. If
+// a writer is waiting for readers, that is the reader which came first.
+func hostBlocker(mutex uintptr) *hostLock {
+	entry := hostLockEntry(mutex)
+	if entry.mutex != mutex || entry.reads > 0 {
+		return nil
+	}
+	if holder := entry.holder.ptr(); holder.goid != entry.goid || holder.hostMutex != mutex+hostAwaitsReaders {
+		return entry
+	}
+	var first *hostLock
+	for i := range hostLocks {
+		if e := &hostLocks[i]; e.mutex == mutex && e.reads > 0 && (first == nil || e.since < first.since) {
+			first = e
+		}
+	}
+	return first
 }
 
 // hostReportLocks sends a hostRecordLock for each goroutine that waits for a mutex whose holder is known.
 func hostReportLocks() {
 	forEachGRace(func(gp *g) {
-		entry := hostLockEntry(gp.hostMutex)
-		if gp.hostMutex == 0 || entry.mutex != gp.hostMutex {
+		if gp.hostMutex == 0 {
 			return
 		}
-		wait := hostLockWait{waiter: gp.goid, mutex: uint64(entry.mutex), since: entry.since, place: uint64(entry.place)}
+		entry := hostBlocker(gp.hostMutex &^ hostAwaitsReaders)
+		if entry == nil {
+			return
+		}
+		wait := hostLockWait{waiter: gp.goid, mutex: uint64(entry.mutex), since: entry.since, place: uint64(entry.place),
+			reads: uint64(min(entry.reads, 1))}
 		if holder := entry.holder.ptr(); holder.goid == entry.goid && readgstatus(holder) != _Gdead {
 			wait.holder = entry.goid
 		}

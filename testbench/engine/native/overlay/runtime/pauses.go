@@ -31,8 +31,8 @@ type hostPause struct {
 const (
 	hostPlaces = 1 << 20
 
-	// A goroutine is considered to be spinning if this much weight is passed without all goroutines blocking. An
-	// empty loop takes 100 ms to reach it.
+	// A goroutine is considered to be spinning if this much weight is passed without all goroutines blocking. A
+	// loop of plain statements takes 100 ms or more to reach it.
 	hostSpinWeight = 50e6
 	hostLockWeight = 8
 	hostMapWeight  = 2
