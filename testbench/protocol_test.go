@@ -269,6 +269,10 @@ func TestNodeThatDoesNotJoinIsNamed(t *testing.T) {
 			}
 			return false
 		}, []string{`node n1 exited with exit status 3 before replying to init`, "no such flag: -x"}},
+		{"main returns", func(n *fakeNode, src string, b body) bool {
+			n.run.Exited(n.id, "exit status 0", nil)
+			return true
+		}, []string{"without any output. Check that main runs the loop"}},
 		{"no handler", func(n *fakeNode, src string, b body) bool { // This imitates Maelstrom's Go library.
 			if b.Type == "topology" {
 				n.run.Exited(n.id, "exit status 1", []string{"No handler for topology"})

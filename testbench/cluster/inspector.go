@@ -276,6 +276,9 @@ func (i *inspector) Exited(n *Node, status string, lastStderr []string) {
 	}
 	i.cluster.Findings.Add(n, f)
 	if n.State == NodeUp && (!n.Ready || n.asksTopology) {
+		if !n.output.printed && silent && status == "exit status 0" {
+			what += ", without any output. Check that main runs the loop that reads stdin, such as the library's Run"
+		}
 		if len(lastStderr) > 0 {
 			what += "; last lines on stderr:\n  " + strings.Join(f.stderr, "\n  ")
 		}

@@ -453,7 +453,7 @@ func TestFailureWithoutACauseIsRepeatedWithoutPauses(t *testing.T) {
 	for withoutPauses, named := range map[checker.Verdict]bool{checker.Valid: true, checker.Invalid: false} {
 		h, messages := echoed(`{"type":"echo_ok","echo":"x","in_reply_to":1}`)
 		w := checker.Witness{Kind: checker.Duplicated, Value: json.RawMessage(`1`), Events: []checker.Event{*checker.EventOf(h[0])}}
-		out := outcomeOf(t, checker.Results{Net: new(checker.Net), Witnesses: []checker.Witness{w}}, h, messages...)
+		out := outcomeOf(t, checker.Results{Net: new(checker.Net), Witnesses: slices.Repeat([]checker.Witness{w}, recurrencesMin)}, h, messages...)
 		out.Run.Pauses = []goroutines.Pause{{Node: "n0", Place: "main.go:9", At: time.Millisecond, For: time.Millisecond},
 			{Node: "n1", Place: "other.go:1", For: time.Second}, {Node: "n0", Place: "other.go:2", At: time.Second, For: time.Second}}
 		OfSimulated(func() (*trace.Run, error) { return trace.Open(out.Meta.Dir) }, func(o testbench.Options, _ testbench.Recorder) testbench.Outcome {

@@ -60,7 +60,8 @@ func (d *diagnosis) faultRemark(cause *claim.Claim, explanation string) string {
 		}
 	}
 	var paused []string
-	if without := o; strings.Contains(explanation, undetermined) && len(d.out.Run.Pauses) > 0 && budget >= seedsWithoutFault {
+	if without := o; strings.Contains(explanation, undetermined) && len(d.out.Run.Pauses) > 0 && budget >= seedsWithoutFault &&
+		len(d.out.Results.Witnesses) >= recurrencesMin {
 		if without.Pauses = goroutines.PausesNever; d.passes(without, &budget) {
 			needed = append(needed, "with --pauses never, which hides most races between goroutines")
 			paused = d.pausesDuringRequests()
@@ -86,14 +87,19 @@ func (d *diagnosis) faultRemark(cause *claim.Claim, explanation string) string {
 	return " Faults: " + strings.Join(remarks, "; ") + "."
 }
 
+// recurrencesMin is how often a failure must show in a run before pauses are tested. A rarer one is too likely to vanish
+// by chance.
+const recurrencesMin = 3
+
 // pausesShown is the number of pauses that an explanation lists.
 const pausesShown = 3
 
-// pausesDuringRequests describes the longest pauses that overlapped the requests which show the symptom, on their nodes.
+// pausesDuringRequests describes the longest pauses that overlapped the answered requests which show the symptom, on
+// their nodes.
 func (d *diagnosis) pausesDuringRequests() (texts []string) {
 	during := slices.DeleteFunc(slices.Clone(d.out.Run.Pauses), func(p goroutines.Pause) bool {
 		return p.Place == "" || !slices.ContainsFunc(d.requests, func(x request) bool {
-			return x.node == p.Node && p.At <= x.ended && x.sent <= p.At+p.For
+			return x.node == p.Node && x.reply != "" && p.At <= x.ended && x.sent <= p.At+p.For
 		})
 	})
 	slices.SortStableFunc(during, func(a, b goroutines.Pause) int { return cmp.Compare(b.For, a.For) })

@@ -92,3 +92,21 @@ func TestRunawayNamesItsMostRepeatedMessage(t *testing.T) {
 		t.Error(out.Meta.Cause)
 	}
 }
+
+func TestTimeInWhichANodeDidNotSendAValueEndsWithItsExit(t *testing.T) {
+	var others []string // They show that n0 usually sends a value at once.
+	for value := 3; value <= 5; value++ {
+		others = append(others, fmt.Sprintf(`%d send %[1]d0 c2 n0 {"type":"broadcast","message":%[1]d,"msg_id":%[1]d}`, value),
+			fmt.Sprintf(`%d recv %[1]d0 c2 n0`, value),
+			fmt.Sprintf(`%d send %[1]d1 n0 n2 {"type":"gossip","message":%[1]d}`, value), fmt.Sprintf(`%d recv %[1]d1 n0 n2`, value))
+	}
+	out := missingOnN2(t, others...)
+	if err := (&stored.Manifest{Values: []string{"message"}}).Write(out.Meta.Dir); err != nil {
+		t.Fatal(err)
+	}
+	out.History = historyOf(`60000 1 invoke read null`, `60001 1 ok read []`)
+	out.Results.Problems = []checker.Problem{{Node: "n0", Kind: checker.Exit, First: 20001 * time.Millisecond}}
+	if Of(out.Meta.Dir, out); !strings.Contains(out.Meta.Cause, "s before it exited") {
+		t.Error(out.Meta.Cause)
+	}
+}

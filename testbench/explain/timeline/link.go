@@ -204,7 +204,11 @@ func (l *link) neverSent(had Arrival) []claim.Claim {
 		c.Text = received + ", but did not include it in any later message or read"
 	// A message sent after the last read may be missing from the recording.
 	case len(l.reads) > 0 && l.readBegan > had.At && l.muted() == nil:
-		c.Text += fmt.Sprintf(" in the %s before the last read", Short(l.readBegan-had.At))
+		if exit := l.checker.StopOf(l.src, had.At, l.readBegan); exit != nil && exit.At > had.At {
+			c.Text += fmt.Sprintf(" in the %s before it exited", Short(exit.At-had.At))
+		} else {
+			c.Text += fmt.Sprintf(" in the %s before the last read", Short(l.readBegan-had.At))
+		}
 	}
 	if mentioned {
 		c.Text += ". " + l.describeMentions(mentions)

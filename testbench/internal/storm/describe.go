@@ -104,10 +104,10 @@ func (c *content) name() string {
 	return c.typ + " of key " + keyName(c.storeKey)
 }
 
-// quote returns a copy of the message. For a message to a node, it says if the copies differ in their msg_id, because
+// quote returns a copy of the message. For a message to a node, it says if most copies had a new msg_id, because
 // the receiver may rely on that field to recognise a duplicate.
 func (c *content) quote() string {
-	if c.renumbered && wire.IsNode(c.dest) {
+	if 2*c.renumbered > c.count && wire.IsNode(c.dest) {
 		return c.example + ", although its msg_id changes"
 	}
 	return c.example

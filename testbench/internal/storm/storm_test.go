@@ -292,3 +292,15 @@ func TestAcknowledgementsThatNameNoRequestAreMentioned(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+func TestIDsOfAFewForwardedRequestsAreNotSaidToChange(t *testing.T) {
+	for different, changes := range map[int]bool{5: false, 100: true} {
+		tally := newTally(0, nil)
+		for i := range 100 {
+			tally.add(0, message(0, 1, `{"type":"txn","msg_id":%d}`, 1+i%different))
+		}
+		if text := tally.mostCopied().quote(); strings.Contains(text, "its msg_id changes") != changes {
+			t.Errorf("%d IDs: %s", different, text)
+		}
+	}
+}

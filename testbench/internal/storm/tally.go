@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"hash/maphash"
 	"maps"
+	"strconv"
 	"strings"
 	"time"
 
@@ -104,8 +105,8 @@ type content struct {
 	timed    int           // number of copies that came at the same interval as the previous one
 	asks     bool          // whether the message has a msg_id
 
-	msgID      uint64 // hash of the first copy's msg_id
-	renumbered bool   // a later copy had another msg_id
+	highestID  int64 // the highest msg_id of a copy
+	renumbered int   // number of copies with a higher msg_id than any before
 
 	// These fields are set once count has reached copiesMin.
 	example string
@@ -174,10 +175,10 @@ func (t *tally) add(now time.Duration, m *network.Message) {
 	h.WriteString(m.Src + " " + m.Dest)
 	c := t.addContent(h.Sum64(), key, m.Body)
 	c.body, c.isReply, c.asks = body, isReply, msgID != nil
-	if id := maphash.Bytes(t.seed, msgID); c.count == 1 {
-		c.msgID = id
-	} else if id != c.msgID {
-		c.renumbered = true
+	if c.asks {
+		if id, err := strconv.ParseInt(string(msgID), 10, 64); err == nil && id > c.highestID {
+			c.highestID, c.renumbered = id, c.renumbered+1
+		}
 	}
 	if !isReply {
 		t.requests++
