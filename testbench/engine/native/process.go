@@ -203,6 +203,7 @@ func (p *process) resumeAt(now time.Duration) error {
 const (
 	lookEvery    = 50 * time.Millisecond
 	preemptAfter = 100 * time.Millisecond // CPU time after which other goroutines get to run
+	signalEvery  = 40 * time.Millisecond  // CPU time between two signals, so that a busy machine causes no preemption
 	spinsMax     = 20
 	stepMax      = 10 * time.Second // CPU time after which a step is considered endless
 	blockedMax   = time.Minute      // time that a program may block in a system call without using the CPU
@@ -290,6 +291,8 @@ type longStep struct {
 	first time.Duration // CPU time when the long step was first noticed
 	last  time.Duration
 	moved time.Time // when the CPU time last increased
+
+	signalled time.Duration // CPU time at the last signal
 }
 
 // look checks on a long step. It preempts a goroutine that is starving the others, and returns an error if the step
@@ -311,7 +314,8 @@ func (l *longStep) look(pid int) error {
 		return errors.New("a step that does not end")
 	case now.Sub(l.moved) > blockedMax:
 		return errors.New("a system call that does not end")
-	case used-l.first > preemptAfter:
+	case used-l.first > preemptAfter && used-l.signalled >= signalEvery:
+		l.signalled = used
 		_ = syscall.Kill(pid, syscall.SIGURG)
 	}
 	return nil

@@ -308,7 +308,7 @@ var (
 	hostSeen    int64  // value of hostPassed at the last signal
 )
 
-// hostSignalsMax is the number of signals, sent 50 ms apart, after which a goroutine is preempted.
+// hostSignalsMax is the number of signals, at least 40 ms of CPU time apart, after which a goroutine is preempted.
 const hostSignalsMax = 10
 
 // hostPreempts handles a signal from the simulator. After hostSignalsMax signals during which no pause point was
