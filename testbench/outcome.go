@@ -113,14 +113,6 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 		checks.KillsForget = options.NodeOf()
 	}
 	out.Results, err = options.Workloads.Check(options.Workload, run.History, checks)
-	if run.shortened != "" && checks.Stopped == "" {
-		if out.Results.Valid == checker.Valid { // A shorter test than the one requested can fail, but it cannot pass.
-			checks.Stopped = run.shortened
-			out.Results, err = options.Workloads.Check(options.Workload, run.History, checks)
-		}
-		out.Meta.Warnings = append(out.Meta.Warnings, fmt.Sprintf("To save time, %s. To let them continue, add --max-work %d.",
-			run.shortened, raisedWork(&options)))
-	}
 	if err != nil {
 		out.Err = fmt.Errorf("the run cannot be checked: %w", err)
 	}

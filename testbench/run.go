@@ -79,7 +79,6 @@ type Run struct {
 	Err error
 
 	blockedByKills time.Duration // how long all clients were waiting for killed nodes
-	shortened      string        // a clause about why the operations were ended early, if they were
 }
 
 // stopped returns the reason why the test bench stopped the run, or "" if it did not. It also reports whether the
@@ -239,7 +238,7 @@ func (c *Conductor) Run() Run {
 			run.Problems[i].Text = strings.TrimSpace(p.Text + " " + c.cluster.UnansweredBetweenNodes(silent))
 		}
 	}
-	if run.Storm, run.shortened = storm, c.work.shortened; storm.unfinished {
+	if run.Storm = storm; storm.unfinished {
 		run.Runaway = "" // The storm describes the same traffic.
 	} else if !c.interrupted {
 		run.Unanswered, run.Stall = c.cluster.Unanswered.Finding(silent), c.progress.stall()

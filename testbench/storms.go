@@ -40,7 +40,6 @@ type workBound struct {
 	detector  *storm.Detector
 	phase     phase // the last phase reported to the detector
 	found     Storm
-	shortened string // why the operations were ended early; see checkExpensive
 
 	recoverySteps int // steps of the recovery since the nodes have settled; see checkRecovery
 }
@@ -48,18 +47,15 @@ type workBound struct {
 func newWorkBound(c *Conductor, speed float64) workBound {
 	return workBound{conductor: c, detector: storm.New(storm.Config{
 		Nodes: len(c.options.Nodes()), Speed: speed, Factor: float64(max(1, c.options.MaxWork)), Remaining: c.remaining,
-		Loading: c.loading, Recovery: c.recovery(), Invalid: c.checkExpensive, NoLatency: c.options.LatencyMs == 0,
+		Loading: c.loading, Recovery: c.recovery(), Invalid: c.alreadyInvalid, NoLatency: c.options.LatencyMs == 0,
 		Exited: func() bool { return slices.ContainsFunc(c.cluster.Nodes, (*cluster.Node).Mute) },
 		Calm:   func(since time.Duration) bool { return c.cluster.Silence.Calm(since) },
 	})}
 }
 
-// checkExpensive checks the history of a run that has become expensive. It reports whether the operations or the final
-// reads are still running, and the history has an anomaly that no later operation can repair.
-//
-// If the history has only symptoms of a mistake, but would be invalid if it ended here, the final reads can decide the
-// verdict. In that case checkExpensive ends the operations.
-func (c *Conductor) checkExpensive() (invalid bool) {
+// alreadyInvalid reports whether the operations or the final reads are still running, and the history so far has an
+// anomaly that no later operation can repair.
+func (c *Conductor) alreadyInvalid() bool {
 	if c.phase < phaseMain || c.phase == phaseOver || c.Probing() || !c.workload.Checker.ChecksUnfinished {
 		return false
 	}
@@ -69,24 +65,7 @@ func (c *Conductor) checkExpensive() (invalid bool) {
 		checks.KillsForget = o.NodeOf()
 	}
 	r, err := o.Workloads.Check(o.Workload, c.entries.history, checks)
-	if err != nil || r.Valid == checker.Invalid {
-		return err == nil
-	}
-	now := c.clock.Now()
-	symptoms, found := strings.CutPrefix(r.Unjudged, checks.Stopped+". ")
-	if !found || c.loading() == 0 || o.Ordered() || c.lastAction() >= now {
-		return false
-	}
-	if mostlyFailing(c.entries.history, c.workload.Checker.MayFail) != "" {
-		return false // If few updates succeed, the reads may rightly have nothing new to return.
-	}
-	checks.Stopped, checks.Unfinished = "", false
-	if r, err = o.Workloads.Check(o.Workload, c.entries.history, checks); err == nil && r.Workload.Verdict() == checker.Invalid {
-		c.main.cutoff, c.workers.cutoff = now, now
-		c.work.shortened = fmt.Sprintf("the operations were ended early, at %s, because the nodes did a lot of work without a result. %s",
-			report.Seconds(now), symptoms)
-	}
-	return false
+	return err == nil && r.Valid == checker.Invalid
 }
 
 // loading returns for how much longer the clients will begin operations, or 0 outside that phase.
@@ -233,14 +212,11 @@ func mostlyFailing(h history.History, mayFail []string) string {
 	return ""
 }
 
-// raisedWork returns the value of --max-work that a warning suggests.
-func raisedWork(o *Options) int { return 10 * max(1, o.MaxWork) }
-
 // stormWarning returns a warning that describes the run's storm and explains how to let the run continue. If the
 // workload found symptoms of a mistake, the warning does not suggest a shorter run.
 func (r *Run) stormWarning(o *Options, hasSymptoms bool) string {
 	s := &r.Storm
-	raised := raisedWork(o)
+	raised := 10 * max(1, o.MaxWork)
 	if s.decided {
 		return fmt.Sprintf("Eddy stopped the run early to save time, because no later operation could make it valid. "+
 			"To let it run for longer, add --max-work %d.", raised)

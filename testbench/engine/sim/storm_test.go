@@ -31,10 +31,6 @@ type received struct {
 		Type  string
 		MsgID int `json:"msg_id"`
 		Echo  json.RawMessage
-
-		Key     string
-		Msg     int
-		Offsets map[string]int
 	}
 }
 
@@ -254,38 +250,5 @@ func TestRecoveryOfYearsEndsQuickly(t *testing.T) {
 	})
 	if out.Err == nil || !strings.Contains(out.Err.Error(), "--recovery 100000h0m0s is too long") {
 		t.Errorf("with timers, the error is %v", out.Err)
-	}
-}
-
-func TestFinalPollsDecideAnExpensiveRunWhosePollsAreAllEmpty(t *testing.T) {
-	const limit = 10 * time.Second
-	for recovers, want := range map[bool]checker.Verdict{false: checker.Invalid, true: checker.Unknown} {
-		logs := make(map[string][][2]int) // The nodes share them.
-		out := runScripted("kafka", func(o *testbench.Options) { o.Rate, o.TimeLimit = 500, limit }, func(n *scripted, m *received) {
-			switch b := &m.Body; b.Type {
-			case "note":
-				return
-			case "send":
-				logs[b.Key] = append(logs[b.Key], [2]int{len(logs[b.Key]) + 1, b.Msg})
-				n.reply(m, fmt.Sprintf(`,"offset":%d`, len(logs[b.Key])))
-			case "poll":
-				found := make(map[string][][2]int)
-				for key, from := range b.Offsets {
-					if recovers && n.simulator.Elapsed() > limit && len(logs[key]) > 0 {
-						found[key] = logs[key][max(from-1, 0):]
-					}
-				}
-				msgs, _ := json.Marshal(found)
-				n.reply(m, `,"msgs":`+string(msgs))
-			default:
-				n.reply(m, map[string]string{"list_committed_offsets": `,"offsets":{}`}[b.Type])
-			}
-			for i := 0; i < 100 && n.simulator.Elapsed() < limit; i++ {
-				n.send("n0", fmt.Sprintf(`"type":"note","number":%d`, n.lastID))
-			}
-		})
-		if warnings := strings.Join(out.Meta.Warnings, " "); out.Results.Valid != want || !strings.Contains(warnings, "the operations were ended early") {
-			t.Errorf("recovers %v: %v, %s; %v; warnings: %s", recovers, out.Results.Valid, report.Reasons(out.Results), out.Err, warnings)
-		}
 	}
 }
