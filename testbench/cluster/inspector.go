@@ -201,7 +201,7 @@ func (i *inspector) ignoreOutput(n *Node, f Finding) {
 	}
 }
 
-// hasSentInitReply reports whether the reply of a starting node to init is on its way to the client.
+// hasSentInitReply reports whether n has sent a reply to init that its client has not received yet.
 func (i *inspector) hasSentInitReply(n *Node) bool {
 	cl := i.cluster.Clients.open[n.initClient]
 	return n.State == NodeUp && cl != nil && len(cl.open) == 0

@@ -16,8 +16,8 @@ import (
 // inputDelayMax is how long before an exit a message may have arrived that is shown as the node's last input.
 const inputDelayMax = 100 * time.Millisecond
 
-// Messages that arrive within togetherMax of each other may be handled in any order. If more than inputsShown do, none
-// of them is worth showing.
+// Messages that arrive within togetherMax of each other may be handled in any order, so they are listed together. If
+// there are more than inputsShown of them, the list is omitted.
 const (
 	togetherMax = time.Millisecond
 	inputsShown = 3

@@ -68,7 +68,8 @@ func (d *diagnosis) clockInID(a, b checker.Event) string {
 // there are none.
 type clockFinder func(id string, from, until, unit time.Duration) string
 
-// fractionPeriodMax is the longest period in which a match with the fraction of a second is unlikely to be by chance.
+// fractionPeriodMax limits the duration of a request whose ID is compared with the fraction of a second. For a longer
+// request, a chance match would be too likely.
 const fractionPeriodMax = 50 * time.Millisecond
 
 // fractionValue is a [clockFinder] for the time since the last full second.

@@ -94,7 +94,8 @@ func TestRunawayNamesItsMostRepeatedMessage(t *testing.T) {
 }
 
 func TestTimeInWhichANodeDidNotSendAValueEndsWithItsExit(t *testing.T) {
-	var others []string // They show that n0 usually sends a value at once.
+	// Three other values establish that n0 normally forwards a value without delay.
+	var others []string
 	for value := 3; value <= 5; value++ {
 		others = append(others, fmt.Sprintf(`%d send %[1]d0 c2 n0 {"type":"broadcast","message":%[1]d,"msg_id":%[1]d}`, value),
 			fmt.Sprintf(`%d recv %[1]d0 c2 n0`, value),

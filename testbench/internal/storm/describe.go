@@ -104,8 +104,8 @@ func (c *content) name() string {
 	return c.typ + " of key " + keyName(c.storeKey)
 }
 
-// quote returns a copy of the message. For a message to a node, it says if most copies had a new msg_id, because
-// the receiver may rely on that field to recognise a duplicate.
+// quote returns the text of the repeated message. If the receiver is a node and most copies had a new msg_id, it adds
+// a remark about that, because the node may rely on that field to recognise a duplicate.
 func (c *content) quote() string {
 	if 2*c.renumbered > c.count && wire.IsNode(c.dest) {
 		return c.example + ", although its msg_id changes"
