@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/orders"
-	"eddy/internal/schedule"
+	"eddy/internal/actorkit/orders"
+	"eddy/internal/actorkit/schedule"
 )
 
 func init() {

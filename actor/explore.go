@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/orders"
+	"eddy/internal/actorkit/orders"
 )
 
 // Tester is the part of [testing.TB] that [Explore] uses.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/orders"
-	"eddy/internal/panicsite"
+	"eddy/internal/actorkit/orders"
+	"eddy/internal/actorkit/panicsite"
 )
 
 // exploredRun is one call of the test function of [Explore]. Its steps are chosen by search or priorities if one of

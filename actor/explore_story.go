@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"eddy/internal/inspect"
+	"eddy/internal/actorkit/inspect"
 )
 
 // story is the readable list of the steps of an [exploredRun]. A nil story records nothing.

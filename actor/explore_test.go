@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 // tester collects what Explore reports.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/goroutine"
+	"eddy/internal/actorkit/goroutine"
 )
 
 // BlockedError describes a handler that has not returned; see [Simulator.Guard] and [WithWatchdog].

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/recording"
+	"eddy/internal/actorkit/recording"
 )
 
 // hook observes one actor. Tracing, metrics, the watchdog, profile labels and recording are hooks, and this is the only

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 // onBoth runs a test live and in the simulator, which must behave the same.

@@ -3,7 +3,7 @@ package actor
 import (
 	"time"
 
-	"eddy/internal/histogram"
+	"eddy/internal/actorkit/histogram"
 )
 
 // meter counts what one actor does. Except for stamp and collect, its methods belong to the actor.

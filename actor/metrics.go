@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/histogram"
+	"eddy/internal/actorkit/histogram"
 )
 
 // Metrics describe what one actor did during an interval; see [MeterTo].

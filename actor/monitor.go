@@ -3,7 +3,7 @@ package actor
 import (
 	"time"
 
-	"eddy/internal/goroutine"
+	"eddy/internal/actorkit/goroutine"
 )
 
 // monitor follows live actors from a goroutine of its own, and finds out in rounds which of them are stuck in a

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 func TestIdleOnDemandActorHasNoGoroutine(t *testing.T) {

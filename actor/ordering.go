@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/eventqueue"
-	"eddy/internal/orders"
+	"eddy/internal/actorkit/eventqueue"
+	"eddy/internal/actorkit/orders"
 )
 
 // ordering replaces the seed of a [Simulator] as the source of its decisions. It lists what can happen next, and

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/schedule"
+	"eddy/internal/actorkit/schedule"
 )
 
 // idleCounter counts the calls of Idle that come while its own message is on the way.

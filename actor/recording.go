@@ -9,7 +9,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"eddy/internal/recording"
+	"eddy/internal/actorkit/recording"
 )
 
 // Program is a program that can be recorded and replayed. It creates its systems and actors on the given executor, and

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/inspect"
-	"eddy/internal/recording"
+	"eddy/internal/actorkit/inspect"
+	"eddy/internal/actorkit/recording"
 )
 
 // Replay executes a [Recording] again, one step at a time, in the calling goroutine and as fast as it can. It checks

@@ -17,8 +17,8 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/recording"
-	"eddy/internal/testscale"
+	"eddy/internal/actorkit/recording"
+	"eddy/internal/test/testscale"
 )
 
 // hop is a message that actors pass on at random until it has no hops left.

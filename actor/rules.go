@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"eddy/actor/internal/ownership"
-	"eddy/internal/goroutine"
+	"eddy/internal/actorkit/goroutine"
 )
 
 // Violation is a breach of the rules for actors that a [Simulator] has observed. See [Simulator.CheckRules].

@@ -8,8 +8,8 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"eddy/internal/eventqueue"
-	"eddy/internal/goroutine"
+	"eddy/internal/actorkit/eventqueue"
+	"eddy/internal/actorkit/goroutine"
 )
 
 // Simulator is the executor that runs actors in virtual time. One goroutine, the caller of Step or Run, steps every

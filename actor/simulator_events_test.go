@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/eventqueue"
+	"eddy/internal/actorkit/eventqueue"
 )
 
 func TestCancelledEventsDoNotAccumulate(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 
-	"eddy/internal/inspect"
+	"eddy/internal/actorkit/inspect"
 )
 
 // State is the state of one actor between two steps.

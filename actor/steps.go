@@ -4,7 +4,7 @@ import (
 	"hash/crc64"
 	"time"
 
-	"eddy/internal/inspect"
+	"eddy/internal/actorkit/inspect"
 )
 
 // Step describes one step of an actor: its start, or the handling of a message, a reply or its due timers.

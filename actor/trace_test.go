@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/schedule"
+	"eddy/internal/actorkit/schedule"
 )
 
 // traceLog is a tracer that keeps all records. They pass through a channel, because in a live system they come from

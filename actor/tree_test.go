@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 // actorChain returns the constructor of a chain of actors, each the child of the previous one. bottom constructs the last.

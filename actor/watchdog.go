@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/goroutine"
+	"eddy/internal/actorkit/goroutine"
 )
 
 // WithWatchdog reports each actor of a live system whose handler has not returned for the given time, with a record of

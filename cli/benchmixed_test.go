@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 func TestBenchRunsProgramsTogetherWithMixedOrAnOldFile(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"eddy/cli/cmdline"
-	"eddy/internal/redact"
+	"eddy/internal/text/redact"
 	"eddy/testbench/many/sweep"
 )
 

@@ -21,7 +21,7 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/service"
 	"eddy/cli/workers"
-	"eddy/internal/replay"
+	"eddy/internal/actorkit/replay"
 	"eddy/internal/setting"
 	"eddy/testbench"
 	"eddy/workload/report"

@@ -12,7 +12,7 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/program"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/workload/checker"
 )

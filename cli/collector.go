@@ -19,7 +19,7 @@ import (
 	"time"
 	"unicode"
 
-	"eddy/internal/redact"
+	"eddy/internal/text/redact"
 	"eddy/trace"
 	"eddy/workload/report"
 )

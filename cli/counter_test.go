@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"testing"
 
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/workload/checker"
 	"eddy/workload/counter"
 )

@@ -9,7 +9,7 @@ import (
 
 	"eddy/actor"
 	"eddy/cli/progress"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/cluster/nemesis"

@@ -11,7 +11,7 @@ import (
 	"eddy/actor/node/nodetest"
 	"eddy/counter"
 	"eddy/gossip"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/kafka"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/progress"
-	"eddy/internal/stalls"
+	"eddy/internal/actorkit/stalls"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain/again"

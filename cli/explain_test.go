@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"eddy/gossip"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/explain/again"
 	"eddy/testbench/explain/timeline"

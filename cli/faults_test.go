@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/testruns"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testruns"
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/engine/sim"

@@ -14,7 +14,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/program"
 	"eddy/cli/progress"
-	"eddy/internal/suggest"
+	"eddy/internal/text/suggest"
 	"eddy/testbench"
 	"eddy/testbench/engine"
 	"eddy/testbench/engine/realtime"

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"eddy/cli/builtin"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/show/challenges"
 	"eddy/workload/checker"

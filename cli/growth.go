@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/inspect"
-	"eddy/internal/replay"
+	"eddy/internal/actorkit/inspect"
+	"eddy/internal/actorkit/replay"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/stored"
 	"eddy/trace"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"eddy/cli/progress"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/sim"

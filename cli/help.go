@@ -12,7 +12,7 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/program"
-	"eddy/internal/textfile"
+	"eddy/internal/text/textfile"
 )
 
 const helpWidth = 79

@@ -9,7 +9,7 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/workers"
-	"eddy/internal/textfile"
+	"eddy/internal/text/textfile"
 	"eddy/testbench"
 )
 

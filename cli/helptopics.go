@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"eddy/internal/suggest"
+	"eddy/internal/text/suggest"
 )
 
 // helpTopics names the pages in help/topics. Their flags are those of the sim command.

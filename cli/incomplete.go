@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/loggap"
-	"eddy/internal/textfile"
+	"eddy/internal/text/loggap"
+	"eddy/internal/text/textfile"
 	"eddy/testbench/stored"
 	"eddy/trace"
 	"eddy/workload/checker"

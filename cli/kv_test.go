@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/workload/checker"
 	"eddy/workload/linkv"

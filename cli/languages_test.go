@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"eddy/cli/configurations"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/engine/realtime"
 	"eddy/testbench/many/sweep"

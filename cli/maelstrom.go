@@ -16,7 +16,7 @@ import (
 	"eddy/cli/internal/runsize"
 	"eddy/cli/program"
 	"eddy/internal/setting"
-	"eddy/internal/suggest"
+	"eddy/internal/text/suggest"
 	"eddy/testbench"
 	"eddy/testbench/engine"
 	"eddy/testbench/engine/realtime"

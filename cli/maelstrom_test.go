@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"eddy/cli/cmdline"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/show/jepsen"
 	"eddy/workload/checker"

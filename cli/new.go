@@ -10,7 +10,7 @@ import (
 
 	"eddy/cli/program"
 	"eddy/cli/scaffold"
-	"eddy/internal/suggest"
+	"eddy/internal/text/suggest"
 )
 
 // offersNew reports whether the program supports every workload that has a template, so that it can test any node that

@@ -19,7 +19,7 @@ import (
 	"eddy/cli/lessons"
 	"eddy/cli/program"
 	"eddy/cli/scaffold"
-	"eddy/internal/inspect"
+	"eddy/internal/actorkit/inspect"
 	"eddy/testbench"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/engine/sim"

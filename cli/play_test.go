@@ -20,7 +20,7 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/internal/cputime"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/engine/sim"

@@ -10,7 +10,7 @@ import (
 
 	"eddy/actor/node/journal"
 	"eddy/cli/builtin"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/engine/realtime"
 	"eddy/workload/checker"

@@ -19,7 +19,7 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/workers"
 	"eddy/gossip"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/remote"
 )
 

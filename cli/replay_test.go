@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 // liveRuns cover every service, with faults, with and without journals, and with mailboxes that overflow.

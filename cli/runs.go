@@ -14,7 +14,7 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/program"
-	"eddy/internal/suggest"
+	"eddy/internal/text/suggest"
 	"eddy/testbench/stored"
 	"eddy/trace"
 	"eddy/workload/history"

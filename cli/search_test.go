@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/engine/sim"

@@ -16,7 +16,7 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
-	"eddy/internal/replay"
+	"eddy/internal/actorkit/replay"
 )
 
 // serveCommand implements `eddy serve`, which has a subcommand for each service. If the field only names a service, the

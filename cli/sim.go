@@ -16,7 +16,7 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
-	"eddy/internal/stalls"
+	"eddy/internal/actorkit/stalls"
 	"eddy/testbench"
 	"eddy/testbench/engine"
 	"eddy/testbench/engine/programs"

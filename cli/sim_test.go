@@ -18,7 +18,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/progress"
 	"eddy/gossip"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/engine/sim"

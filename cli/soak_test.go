@@ -12,7 +12,7 @@ import (
 	"eddy/actor/node/journal"
 	"eddy/actor/node/nodetest"
 	"eddy/counter"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/kafka"
 	"eddy/kv"
 	"eddy/testbench/engine/sim"

@@ -8,7 +8,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/scratch"
 	"eddy/cli/program"
-	"eddy/internal/jepsenlog"
+	"eddy/internal/text/jepsenlog"
 	"eddy/testbench"
 	"eddy/testbench/engine/maelstrom"
 	"eddy/testbench/stored"

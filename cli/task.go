@@ -10,7 +10,7 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/program"
-	"eddy/internal/suggest"
+	"eddy/internal/text/suggest"
 	"eddy/testbench"
 	"eddy/testbench/goroutines"
 	"eddy/workload/report"

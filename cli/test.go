@@ -19,7 +19,7 @@ import (
 	"eddy/cli/internal/scratch"
 	"eddy/cli/program"
 	"eddy/cli/workers"
-	"eddy/internal/overrides"
+	"eddy/internal/actorkit/overrides"
 	"eddy/testbench"
 	"eddy/testbench/engine"
 	"eddy/testbench/engine/programs"

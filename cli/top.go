@@ -15,8 +15,8 @@ import (
 	"eddy/cli/internal/terminal"
 	"eddy/cli/internal/top"
 	"eddy/cli/progress"
-	"eddy/internal/jsontext"
-	"eddy/internal/suggest"
+	"eddy/internal/text/jsontext"
+	"eddy/internal/text/suggest"
 	"eddy/testbench/stored"
 )
 

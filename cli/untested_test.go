@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/goroutines"
 	"eddy/testbench/many"

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/recording"
+	"eddy/internal/actorkit/recording"
 	"eddy/testbench/stored"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/internal/link"
-	"eddy/internal/route"
+	"eddy/internal/peer/link"
+	"eddy/internal/peer/route"
 )
 
 type (

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/link"
-	"eddy/internal/route"
+	"eddy/internal/peer/link"
+	"eddy/internal/peer/route"
 )
 
 // linkCommand is an input to a crdtLink.

@@ -8,7 +8,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/nodetest"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 // sabotage is a timer message that makes the counter panic, or a link about every 200 ms for 10 s.

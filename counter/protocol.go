@@ -2,8 +2,8 @@ package counter
 
 import (
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
-	"eddy/internal/route"
+	"eddy/internal/peer/route"
+	"eddy/internal/text/jsontext"
 )
 
 // stateType is the type of the messages between nodes with the CRDT strategy.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"eddy/actor/node/nodetest"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 // ringOfMajorities returns a function that cuts the links between nodes that are more than a quarter of the way apart

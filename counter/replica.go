@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/jsontext"
-	"eddy/internal/route"
+	"eddy/internal/peer/route"
+	"eddy/internal/text/jsontext"
 )
 
 // replica is the state machine that owns a node's shards with the CRDT strategy. It merges the shards that neighbours

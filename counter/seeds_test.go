@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"eddy/counter"
-	"eddy/internal/testruns"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testruns"
+	"eddy/internal/test/testscale"
 	"eddy/simtest"
 	"eddy/testbench"
 	workload "eddy/workload/counter"

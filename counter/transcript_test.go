@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/route"
-	"eddy/internal/transcript"
+	"eddy/internal/peer/route"
+	"eddy/internal/test/transcript"
 )
 
 type testRoster []string

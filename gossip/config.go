@@ -10,7 +10,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/gossip/internal/star"
-	"eddy/internal/overrides"
+	"eddy/internal/actorkit/overrides"
 	"eddy/internal/setting"
 )
 

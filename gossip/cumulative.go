@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"eddy/gossip/internal/preview"
-	"eddy/internal/link"
+	"eddy/internal/peer/link"
 )
 
 // cumulative is the sender for --ack cumulative. It uses package link to give the values sequence numbers, and

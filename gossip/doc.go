@@ -17,7 +17,7 @@
 // A message from a peer goes to the store first, which learns its values, and then to the link, which acknowledges
 // them. The store (store.go) leaves the exchange with peers to one of two parts: pacedStar (paced.go) for the strategy
 // paced, whose protocol is in internal/star, and relay (relay.go) for all others. The links are deterministic state
-// machines, and the transcripts in testdata show them at work. Package eddy/internal/link runs them as actors.
+// machines, and the transcripts in testdata show them at work. Package eddy/internal/peer/link runs them as actors.
 //
 // # State
 //
@@ -76,7 +76,7 @@
 //     partitions, and with any capacity and overflow policy of the mailboxes. With cumulative acknowledgements, a peer
 //     that has lost its memory is sent everything again.
 //   - With paced, values also take indirect paths while links are cut or hubs are down; see package
-//     eddy/internal/route.
+//     eddy/internal/peer/route.
 //   - Without a journal, a kill or a panic of the store loses the values that no other node has. A panic of a link
 //     loses nothing.
 //

@@ -8,7 +8,7 @@ import (
 
 	"eddy/actor/node/journal"
 	"eddy/actor/node/nodetest"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 // restarted spreads 300 values over five nodes in 30 s, kills some nodes, and restarts them on their disks or on new

@@ -5,8 +5,8 @@ import (
 
 	"eddy/gossip/internal/star"
 	"eddy/gossip/set"
-	"eddy/internal/jsontext"
-	"eddy/internal/link"
+	"eddy/internal/peer/link"
+	"eddy/internal/text/jsontext"
 )
 
 // Invariant implements [link.Checked]. Only cumulative acknowledgements identify the incarnation of the peer that has

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"eddy/gossip/set"
-	"eddy/internal/link"
+	"eddy/internal/peer/link"
 )
 
 // linkCommand is an input to a relayLink.

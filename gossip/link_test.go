@@ -6,8 +6,8 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/gossip/set"
-	"eddy/internal/link"
-	"eddy/internal/transcript"
+	"eddy/internal/peer/link"
+	"eddy/internal/test/transcript"
 )
 
 // The test plays the store of a node whose incarnation is 1.

@@ -9,8 +9,8 @@ import (
 	"eddy/actor/node/journal"
 	"eddy/gossip/internal/star"
 	"eddy/gossip/set"
-	"eddy/internal/link"
-	"eddy/internal/route"
+	"eddy/internal/peer/link"
+	"eddy/internal/peer/route"
 )
 
 // The messages of the paced strategy.

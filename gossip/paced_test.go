@@ -13,7 +13,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
 	"eddy/gossip/paced"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 // starCluster is a simulated paced star whose network has the latency hop and can be partitioned. Every node is read

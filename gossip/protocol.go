@@ -2,7 +2,7 @@ package gossip
 
 import (
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 // The bodies of client requests; see broadcast and g-set in Maelstrom's doc/workloads.md.

@@ -8,7 +8,7 @@ import (
 	"eddy/actor/node/journal"
 	"eddy/actor/node/wire"
 	"eddy/gossip/internal/star"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 // record is an entry in the journal. It usually holds values that were received together.

@@ -10,7 +10,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
 	"eddy/gossip/set"
-	"eddy/internal/link"
+	"eddy/internal/peer/link"
 )
 
 // The messages of the relay strategies.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 var full = flag.Bool("full", false, "run the tests of repairs at the sizes that docs/broadcast.md reports")

@@ -7,8 +7,8 @@ import (
 
 	"eddy/actor/node"
 	"eddy/gossip"
-	"eddy/internal/testruns"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testruns"
+	"eddy/internal/test/testscale"
 	"eddy/simtest"
 	"eddy/testbench"
 	"eddy/workload/broadcast"

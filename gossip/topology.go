@@ -8,7 +8,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/setting"
-	"eddy/internal/suggest"
+	"eddy/internal/text/suggest"
 )
 
 // topology computes the neighbours of a node from its index in the cluster's node list. With the kind "given", a node

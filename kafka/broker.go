@@ -12,8 +12,8 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
-	"eddy/internal/link"
+	"eddy/internal/peer/link"
+	"eddy/internal/text/jsontext"
 )
 
 // message is a message for the broker.

@@ -8,8 +8,8 @@ import (
 	"strconv"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
-	"eddy/internal/spans"
+	"eddy/internal/peer/spans"
+	"eddy/internal/text/jsontext"
 )
 
 // chain is a node's cached copy of one key's log in lin-kv.

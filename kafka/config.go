@@ -6,7 +6,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
-	"eddy/internal/overrides"
+	"eddy/internal/actorkit/overrides"
 	"eddy/internal/setting"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"eddy/actor/node/journal"
 	"eddy/actor/node/nodetest"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 func TestJournalKeepsEntriesAndLastCommit(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/simtest"
 	"eddy/testbench"
 	workload "eddy/workload/kafka"

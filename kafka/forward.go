@@ -7,7 +7,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node/wire"
-	"eddy/internal/spans"
+	"eddy/internal/peer/spans"
 )
 
 // forwarder numbers the messages from this node's clients, and forwards them to the owners of their keys. The number

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"eddy/actor"
-	"eddy/internal/link"
+	"eddy/internal/peer/link"
 )
 
 // declareInvariants declares what must hold for the logs and the committed offsets of the replicated strategies.

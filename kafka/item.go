@@ -4,7 +4,7 @@ import (
 	"bytes"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 // item is a message of the replication protocol, such as a log entry or a committed offset. Links carry items between

@@ -3,7 +3,7 @@ package kafka
 import (
 	"time"
 
-	"eddy/internal/link"
+	"eddy/internal/peer/link"
 )
 
 // linkCommand is an input to a peerLink.

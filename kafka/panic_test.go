@@ -8,7 +8,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/nodetest"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/simtest"
 	"eddy/testbench"
 	workload "eddy/workload/kafka"

@@ -6,7 +6,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/internal/link"
+	"eddy/internal/peer/link"
 )
 
 // peers manages the broker's link actors, one for each other node. It collects the items of the current window, and

@@ -5,7 +5,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node/wire"
-	"eddy/internal/link"
+	"eddy/internal/peer/link"
 )
 
 // pendingRequests holds the requests whose replies wait for lin-kv or another node.

@@ -8,8 +8,8 @@ import (
 
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
-	"eddy/internal/link"
+	"eddy/internal/peer/link"
+	"eddy/internal/text/jsontext"
 )
 
 // The client requests; see kafka in Maelstrom's doc/workloads.md.

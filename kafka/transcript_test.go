@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/link"
-	"eddy/internal/transcript"
+	"eddy/internal/peer/link"
+	"eddy/internal/test/transcript"
 )
 
 // The test acts as the broker of a node whose incarnation is 1. The window is 100 ms.

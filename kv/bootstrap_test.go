@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 // bootstraps holds the bootstrap state machines of a cluster, and the messages in flight between them.

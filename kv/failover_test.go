@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"eddy/actor/node/nodetest"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 // untilNextWrite kills the leader of a busy cluster and returns the time until the next write is acknowledged.

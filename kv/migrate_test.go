@@ -18,7 +18,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 // database returns the contents of a database file that was written by a node of release c4817e2.

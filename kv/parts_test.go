@@ -9,7 +9,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 func TestPartsInAnyOrderMakeTheMessage(t *testing.T) {

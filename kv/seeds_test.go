@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/kv"
 	"eddy/simtest"
 	"eddy/testbench"

@@ -11,7 +11,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 // store is the replicated state machine. It holds the value of each key and the recent results of each client. Only

@@ -3,7 +3,7 @@ package lock_test
 import (
 	"testing"
 
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/kv"
 	"eddy/lock"
 	"eddy/simtest"

@@ -15,7 +15,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/cluster/service"
 )

@@ -11,7 +11,7 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 // cluster starts a cluster of three servers and returns their URLs.

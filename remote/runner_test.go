@@ -16,7 +16,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 // hostOf starts a runner whose work is a shell command, which Eddy's own runners never accept. It returns a function

@@ -14,7 +14,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/testbench/cluster/service"
 )
 

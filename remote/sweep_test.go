@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 func TestMain(m *testing.M) {

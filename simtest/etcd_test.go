@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/simtest"
 	"eddy/testbench"
 	"eddy/testbench/cluster/action"

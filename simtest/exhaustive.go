@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/stalls"
+	"eddy/internal/actorkit/stalls"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/many"

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/actorkit/stalls"
 	"eddy/internal/lazy"
-	"eddy/internal/stalls"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain"

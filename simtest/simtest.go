@@ -57,8 +57,8 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/actorkit/stalls"
 	"eddy/internal/pool"
-	"eddy/internal/stalls"
 	"eddy/testbench"
 	"eddy/testbench/engine/native"
 	"eddy/testbench/engine/programs"

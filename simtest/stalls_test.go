@@ -11,7 +11,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/internal/stalls"
+	"eddy/internal/actorkit/stalls"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/many/search"

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/actorkit/stalls"
 	"eddy/internal/setting"
-	"eddy/internal/stalls"
 	"eddy/testbench/cluster"
 )
 

@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"eddy/internal/orders"
+	"eddy/internal/actorkit/orders"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/cluster/nemesis"

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/histogram"
+	"eddy/internal/actorkit/histogram"
 	"eddy/workload"
 	"eddy/workload/history"
 )

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/actorkit/overrides"
 	"eddy/internal/lazy"
-	"eddy/internal/overrides"
 	"eddy/internal/setting"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/action"

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/jsontext"
-	"eddy/internal/orders"
+	"eddy/internal/actorkit/orders"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/cluster/nemesis"

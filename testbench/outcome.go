@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/overrides"
-	"eddy/internal/stalls"
+	"eddy/internal/actorkit/overrides"
+	"eddy/internal/actorkit/stalls"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/goroutines"

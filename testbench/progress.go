@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster"
 	"eddy/workload"
 	"eddy/workload/report"

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"eddy/actor/node"
-	"eddy/internal/overrides"
+	"eddy/internal/actorkit/overrides"
 	"eddy/testbench/stored"
 )
 

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/overrides"
-	"eddy/internal/stalls"
+	"eddy/internal/actorkit/overrides"
+	"eddy/internal/actorkit/stalls"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/delays"

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/redact"
+	"eddy/internal/text/redact"
 	"eddy/testbench/chart/latency"
 	"eddy/testbench/stored"
 	"eddy/workload/checker"

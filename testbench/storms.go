@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/jsontext"
 	"eddy/internal/setting"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/goroutines"

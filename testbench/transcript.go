@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/jsontext"
 	"eddy/internal/setting"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/cluster/network"

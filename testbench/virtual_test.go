@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/eventqueue"
+	"eddy/internal/actorkit/eventqueue"
 	"eddy/testbench/cluster/network"
 	"eddy/workload/builtin"
 	"eddy/workload/history"

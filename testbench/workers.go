@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/jsontext"
-	"eddy/internal/panicsite"
+	"eddy/internal/actorkit/panicsite"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster"
 	"eddy/workload"
 	"eddy/workload/history"

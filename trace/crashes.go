@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"eddy/internal/crash"
-	"eddy/internal/textfile"
+	"eddy/internal/text/crash"
+	"eddy/internal/text/textfile"
 	"eddy/workload/checker"
 )
 

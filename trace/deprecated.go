@@ -1,7 +1,7 @@
 package trace
 
 import (
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 // Field returns a field of a JSON object, or nil.

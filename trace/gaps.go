@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/loggap"
+	"eddy/internal/text/loggap"
 )
 
 // Incomplete returns the paths of the logs from which records are missing. Either the log says that lines were dropped,

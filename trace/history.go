@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"slices"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/workload/history"
 )
 

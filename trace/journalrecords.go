@@ -9,7 +9,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 // If the nodes of a run recorded nothing, records are made from the network's journal: a message that enters or leaves

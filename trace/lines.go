@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"io"
 
-	"eddy/internal/textfile"
+	"eddy/internal/text/textfile"
 )
 
 // readBytes is the buffer of a file that is read alone.

@@ -7,7 +7,7 @@ import (
 	"io"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 // WriteOTLP writes a run as OpenTelemetry spans in OTLP JSON, and returns the number of spans. There is a span for each

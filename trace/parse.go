@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 // parser turns lines into records. It keeps one string for each name, so that repeated names cost no memory.

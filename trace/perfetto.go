@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"time"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 // WritePerfetto writes a run in the JSON trace event format, which Perfetto and chrome://tracing read, and returns the

@@ -2,7 +2,7 @@ package trace
 
 import (
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 // Relation links a message to its cause. Both are identified by the hashes of their IDs.

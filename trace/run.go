@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/jepsenlog"
-	"eddy/internal/textfile"
+	"eddy/internal/text/jepsenlog"
+	"eddy/internal/text/textfile"
 	"eddy/workload/history"
 )
 

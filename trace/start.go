@@ -5,7 +5,7 @@ import (
 	"errors"
 	"math"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 // Of each log so many lines, and of the journal so many messages, are read to find the start: a node's init comes

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 // prefixBytesMax is the length of the longest prefix of a line that is skipped.

@@ -12,8 +12,8 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/jepsenlog"
-	"eddy/internal/textfile"
+	"eddy/internal/text/jepsenlog"
+	"eddy/internal/text/textfile"
 )
 
 // Watcher reads the logs of a run while its nodes write them. It is not safe for concurrent use.

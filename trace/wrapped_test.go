@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/loggap"
+	"eddy/internal/text/loggap"
 )
 
 func TestRecordsAreReadFromWrappedLogs(t *testing.T) {

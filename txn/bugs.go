@@ -1,6 +1,6 @@
 package txn
 
-import "eddy/internal/link"
+import "eddy/internal/peer/link"
 
 // Bug names a deliberate bug, which tests are expected to detect.
 type Bug string

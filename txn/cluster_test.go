@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"eddy/actor/node/nodetest"
-	"eddy/internal/link"
+	"eddy/internal/peer/link"
 )
 
 type cluster struct {

@@ -5,8 +5,8 @@ import (
 
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
-	"eddy/internal/link"
-	"eddy/internal/overrides"
+	"eddy/internal/actorkit/overrides"
+	"eddy/internal/peer/link"
 	"eddy/internal/setting"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"eddy/actor/node/journal"
 	"eddy/actor/node/nodetest"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 // storm writes a different key in each transaction while all nodes are repeatedly killed and syncs occasionally fail.

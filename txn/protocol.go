@@ -2,7 +2,7 @@ package txn
 
 import (
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 // txnBody is the body of a client request; see txn-rw-register in Maelstrom's doc/workloads.md.

@@ -2,7 +2,7 @@ package txn
 
 import (
 	"eddy/actor"
-	"eddy/internal/link"
+	"eddy/internal/peer/link"
 )
 
 // With a journal, the store waits until a client transaction's record is durable before it applies the transaction,

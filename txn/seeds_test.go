@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
-	"eddy/internal/testruns"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testruns"
+	"eddy/internal/test/testscale"
 	"eddy/simtest"
 	"eddy/testbench"
 	"eddy/txn"

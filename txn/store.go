@@ -12,7 +12,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/actor/node/wire"
-	"eddy/internal/link"
+	"eddy/internal/peer/link"
 )
 
 type (

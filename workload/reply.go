@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/workload/history"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 // Neighbours lists the peers that a topology suggests for a node.

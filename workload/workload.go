@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"

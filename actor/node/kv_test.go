@@ -14,7 +14,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/nodetest"
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster/service"
 )
 

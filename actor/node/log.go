@@ -11,7 +11,7 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
-	"eddy/internal/loggap"
+	"eddy/internal/text/loggap"
 )
 
 // An actor writes the log, so that no handler blocks on standard error. That actor has its own system, which stops last

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"eddy/actor"
-	"eddy/internal/overrides"
+	"eddy/internal/actorkit/overrides"
 )
 
 // ActorsVariable is the name of the environment variable that holds additional [Options.Actors] overrides for a live

@@ -15,7 +15,7 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor"
-	"eddy/internal/replay"
+	"eddy/internal/actorkit/replay"
 )
 
 // RecordOptions configure the recording of a live node's execution, which `eddy replay` can reproduce. See

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/inspect"
-	"eddy/internal/jsontext"
+	"eddy/internal/actorkit/inspect"
+	"eddy/internal/text/jsontext"
 )
 
 // recordWriter encodes the trace records of one goroutine as JSON lines, and passes them to [TraceOptions.To] in

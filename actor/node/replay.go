@@ -12,9 +12,9 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor"
-	"eddy/internal/goroutine"
-	"eddy/internal/recording"
-	"eddy/internal/replay"
+	"eddy/internal/actorkit/goroutine"
+	"eddy/internal/actorkit/recording"
+	"eddy/internal/actorkit/replay"
 )
 
 // serveReplay decodes a replay request from value, executes it, and writes the result. The value comes from the

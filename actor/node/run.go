@@ -12,8 +12,8 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
-	"eddy/internal/overrides"
-	"eddy/internal/replay"
+	"eddy/internal/actorkit/overrides"
+	"eddy/internal/actorkit/replay"
 )
 
 // Options configure a node. The zero value is valid.

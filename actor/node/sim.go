@@ -8,7 +8,7 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
-	"eddy/internal/overrides"
+	"eddy/internal/actorkit/overrides"
 )
 
 // Simulated represents a simulated node, which runs in an [actor.Simulator]. It parses, handles and writes messages

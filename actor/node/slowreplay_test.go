@@ -10,7 +10,7 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor"
-	"eddy/internal/replay"
+	"eddy/internal/actorkit/replay"
 )
 
 func TestReplayWaitsForAHandlerAsLongAsTheRecordingJustifies(t *testing.T) {

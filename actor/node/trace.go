@@ -12,8 +12,8 @@ import (
 	"eddy/actor"
 	"eddy/actor/internal/active"
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
 	"eddy/internal/setting"
+	"eddy/internal/text/jsontext"
 )
 
 // TraceMode selects which messages a node records.

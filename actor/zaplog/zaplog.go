@@ -22,7 +22,7 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
-	"eddy/internal/inspect"
+	"eddy/internal/actorkit/inspect"
 )
 
 // bodyMax is the number of bytes recorded of each message.

@@ -11,7 +11,7 @@ import (
 	"eddy/cli/service"
 	"eddy/counter"
 	"eddy/gossip"
-	"eddy/internal/suggest"
+	"eddy/internal/text/suggest"
 	"eddy/kafka"
 	"eddy/kv"
 	"eddy/lock"

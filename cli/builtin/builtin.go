@@ -10,7 +10,7 @@ import (
 
 	"eddy/cli/service"
 	"eddy/echo"
-	"eddy/internal/textfile"
+	"eddy/internal/text/textfile"
 	workloads "eddy/workload/builtin"
 	workload "eddy/workload/echo"
 )

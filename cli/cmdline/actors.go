@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"eddy/internal/overrides"
+	"eddy/internal/actorkit/overrides"
 )
 
 // actorFlags holds the flags that configure the actors of any service.

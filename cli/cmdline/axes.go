@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"eddy/internal/suggest"
+	"eddy/internal/text/suggest"
 	"eddy/testbench"
 	"eddy/testbench/engine/programs"
 	"eddy/testbench/many/sweep"

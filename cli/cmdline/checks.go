@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/service"
-	"eddy/internal/overrides"
-	"eddy/internal/stalls"
+	"eddy/internal/actorkit/overrides"
+	"eddy/internal/actorkit/stalls"
 	"eddy/testbench"
 	"eddy/workload"
 )

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/internal/lazy"
-	"eddy/internal/suggest"
-	"eddy/internal/textfile"
+	"eddy/internal/text/suggest"
+	"eddy/internal/text/textfile"
 	"eddy/testbench"
 	"eddy/testbench/stored"
 	"eddy/workload"

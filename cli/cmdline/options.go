@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/service"
-	"eddy/internal/suggest"
+	"eddy/internal/text/suggest"
 	"eddy/testbench"
 	"eddy/workload"
 	"eddy/workload/history"

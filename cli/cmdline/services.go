@@ -11,7 +11,7 @@ import (
 
 	"eddy/cli/internal/runsize"
 	"eddy/cli/service"
-	"eddy/internal/suggest"
+	"eddy/internal/text/suggest"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/workload"

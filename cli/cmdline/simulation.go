@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"eddy/internal/stalls"
+	"eddy/internal/actorkit/stalls"
 	"eddy/testbench"
 )
 

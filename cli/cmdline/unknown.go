@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"eddy/internal/suggest"
+	"eddy/internal/text/suggest"
 )
 
 // ExplainUnknown extends an error about an unknown flag by suggesting a similar flag. It passes other errors to

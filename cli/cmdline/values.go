@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"eddy/internal/overrides"
+	"eddy/internal/actorkit/overrides"
 	"eddy/testbench"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/cluster/network"

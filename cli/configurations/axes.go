@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/overrides"
+	"eddy/internal/actorkit/overrides"
 	"eddy/testbench/many/sweep"
 )
 

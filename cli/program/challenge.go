@@ -9,8 +9,8 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/service"
-	"eddy/internal/stalls"
-	"eddy/internal/suggest"
+	"eddy/internal/actorkit/stalls"
+	"eddy/internal/text/suggest"
 	"eddy/testbench"
 	"eddy/workload"
 )

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 // needs lists, for each language, the programs that are required to build and run its nodes.

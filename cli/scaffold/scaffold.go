@@ -31,7 +31,7 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/internal/lazy"
-	"eddy/internal/textfile"
+	"eddy/internal/text/textfile"
 )
 
 //go:embed templates

@@ -15,7 +15,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"eddy/internal/textfile"
+	"eddy/internal/text/textfile"
 	"eddy/remote"
 	"eddy/testbench"
 	"eddy/testbench/engine"

@@ -8,7 +8,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/gossip/internal/star"
 	"eddy/gossip/set"
-	"eddy/internal/route"
+	"eddy/internal/peer/route"
 )
 
 // Config holds the timing and the limits of a node. Window, AckDelay, Retry and BatchBytes must be set.

@@ -16,7 +16,7 @@ import (
 	"eddy/actor"
 	"eddy/internal/crashmodel"
 	"eddy/internal/disk"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/engine/guest"
 	"eddy/testbench/engine/native"

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/suggest"
+	"eddy/internal/text/suggest"
 )
 
 // Setting is one setting of a configuration. Its texts name other settings in braces, as the formats of [Errorf] do.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/workload"
 )
 

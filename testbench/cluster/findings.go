@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster/network"
 	"eddy/workload/checker"
 )

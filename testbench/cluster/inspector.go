@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/crash"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/crash"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/cluster/service"
 	"eddy/workload"

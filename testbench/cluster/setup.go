@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/workload"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/cluster/network"
 	"eddy/workload/report"

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"eddy/internal/histogram"
+	"eddy/internal/actorkit/histogram"
 	"eddy/workload/report"
 )
 

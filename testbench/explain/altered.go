@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/workload/checker"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench"
 	"eddy/testbench/cluster"
 	"eddy/testbench/explain/internal/claim"

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/crash"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/crash"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"

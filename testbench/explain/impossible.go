@@ -6,7 +6,7 @@ import (
 	"math/big"
 	"time"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"

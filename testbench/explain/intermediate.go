@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"

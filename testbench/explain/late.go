@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/report"

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
 	"eddy/workload/report"

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"eddy/internal/jsontext"
 	"eddy/internal/lazy"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/internal/payload"
 	"eddy/testbench/explain/stores"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/internal/storm"

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/stored"

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/stored"

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
 	"eddy/workload/history"

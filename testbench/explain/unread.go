@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/internal/payload"
 	"eddy/workload/history"

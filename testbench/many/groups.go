@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/redact"
 	"eddy/internal/setting"
-	"eddy/internal/textfile"
+	"eddy/internal/text/redact"
+	"eddy/internal/text/textfile"
 	"eddy/testbench/many/sweep"
 )
 

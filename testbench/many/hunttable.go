@@ -13,7 +13,7 @@ import (
 	"text/tabwriter"
 
 	"eddy/internal/setting"
-	"eddy/internal/textfile"
+	"eddy/internal/text/textfile"
 	"eddy/testbench/many/search"
 	"eddy/testbench/many/sweep"
 )

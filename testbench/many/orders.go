@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"strings"
 
-	"eddy/internal/stalls"
+	"eddy/internal/actorkit/stalls"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain"

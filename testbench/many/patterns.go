@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"eddy/internal/overrides"
+	"eddy/internal/actorkit/overrides"
 )
 
 // Unmatched lists the values of --actor that matched no actor in a run, and the actors that the run had.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/overrides"
+	"eddy/internal/actorkit/overrides"
 	"eddy/testbench"
 	"eddy/workload/checker"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/orders"
+	"eddy/internal/actorkit/orders"
 	"eddy/internal/pool"
 	"eddy/internal/setting"
 	"eddy/testbench"

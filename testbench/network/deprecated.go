@@ -7,7 +7,7 @@ import (
 	"bytes"
 	"math/rand/v2"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster/network"
 	"eddy/trace"
 )

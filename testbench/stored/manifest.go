@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"eddy/internal/textfile"
+	"eddy/internal/text/textfile"
 	"eddy/testbench/cluster"
 	"eddy/trace"
 )

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster/network"
 	"eddy/trace"
 	"eddy/workload/history"

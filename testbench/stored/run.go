@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/textfile"
+	"eddy/internal/text/textfile"
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/history"

@@ -171,7 +171,7 @@ func fromThisSystem() (version string, completions []file, err error) {
 }
 
 // notInArchives are the files that neither programs nor readers need.
-var notInArchives = regexp.MustCompile(`^(\.|bench/|tools/|internal/otlpcheck/|docs/refresh/)|_test\.go$|/testdata/`)
+var notInArchives = regexp.MustCompile(`^(\.|bench/|tools/|internal/test/otlpcheck/|docs/refresh/)|_test\.go$|/testdata/`)
 
 // committedFiles returns the documentation, and Eddy's source without tests in the directory source. The examples are
 // in both: the documentation refers to them, and those in Go need the module around them.

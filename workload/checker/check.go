@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/panicsite"
+	"eddy/internal/actorkit/panicsite"
 	"eddy/workload/history"
 )
 

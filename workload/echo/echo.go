@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/history"

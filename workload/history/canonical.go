@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 // Canonical returns the canonical form of a JSON value. Two values are equal if and only if their canonical forms are.

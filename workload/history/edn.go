@@ -7,7 +7,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 // ednReader converts EDN, Clojure's data notation, to JSON, form by form and without intermediate values, so that

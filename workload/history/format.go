@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strconv"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 // FormatVersion is the format version of a history.jsonl that contains a [List]. The version is announced before the

@@ -8,8 +8,8 @@ import (
 	"io"
 	"time"
 
-	"eddy/internal/jsontext"
 	"eddy/internal/lazy"
+	"eddy/internal/text/jsontext"
 )
 
 // opLine matches an operation as Jepsen prints it, either in history.txt or after the logger's name in a log. The

@@ -9,7 +9,7 @@ import (
 	"io"
 	"os"
 
-	"eddy/internal/textfile"
+	"eddy/internal/text/textfile"
 )
 
 // ReadFile reads a history in any of the formats that docs/verdicts.md lists, optionally gzipped. It recognises the

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/workload"
 	"eddy/workload/history"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 // offsets is a map from keys to offsets that keeps the order of insertion.

@@ -4,7 +4,7 @@ import (
 	"math"
 	"strconv"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 // This file reads the messages of a poll, {key: [[offset, message], ...], ...}. They make up most of the bytes that a

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/kafka/analysis"

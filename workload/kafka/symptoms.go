@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"math"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/workload/history"
 	"eddy/workload/report"
 )

@@ -23,7 +23,7 @@ import (
 	"strconv"
 	"time"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/history"

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 )

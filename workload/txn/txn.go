@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/history"

@@ -2,7 +2,7 @@
 // for which the program has not named one. No behaviour of an actor depends on it.
 package active
 
-import "eddy/internal/goroutine"
+import "eddy/internal/actorkit/goroutine"
 
 // Actor is the *actor.Context of an actor, whatever its message type.
 type Actor interface{ Path() string }

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"eddy/actor/internal/contract"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 var (

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/simtest"
 	"eddy/workload/echo"
 )

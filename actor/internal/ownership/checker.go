@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/goroutine"
+	"eddy/internal/actorkit/goroutine"
 )
 
 // Violation is memory that was modified while two actors shared it.

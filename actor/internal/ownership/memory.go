@@ -5,7 +5,7 @@ import (
 	"math"
 	"reflect"
 
-	"eddy/internal/opaque"
+	"eddy/internal/actorkit/opaque"
 )
 
 // region is a piece of memory that a message refers to: a map, the elements of a slice, or the target of a pointer.

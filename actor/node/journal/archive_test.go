@@ -17,7 +17,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/actor/node/nodetest"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 // The messages of an archive.

@@ -17,7 +17,7 @@ import (
 	"eddy/actor/node/journal"
 	"eddy/actor/node/nodetest"
 	"eddy/internal/disk"
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 // list returns a service that stores the numbers that it receives, in order.

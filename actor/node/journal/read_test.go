@@ -11,7 +11,7 @@ import (
 
 func TestReadFollowsTheListOfSegments(t *testing.T) {
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS("../../../internal/released/testdata/6edf5685/journals/broadcast")); err != nil {
+	if err := os.CopyFS(dir, os.DirFS("../../../internal/test/released/testdata/6edf5685/journals/broadcast")); err != nil {
 		t.Fatal(err)
 	}
 	file := filepath.Join(dir, "n1.journal")

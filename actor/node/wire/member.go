@@ -1,7 +1,7 @@
 package wire
 
 import (
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 import "bytes"

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/overrides"
+	"eddy/internal/actorkit/overrides"
 	"eddy/testbench"
 	"eddy/trace"
 )

@@ -20,8 +20,8 @@ import (
 	"time"
 
 	"eddy/cli/internal/trust"
-	"eddy/internal/recording"
-	"eddy/internal/replay"
+	"eddy/internal/actorkit/recording"
+	"eddy/internal/actorkit/replay"
 	"eddy/testbench/stored"
 	"eddy/trace"
 )

@@ -16,7 +16,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/headofline"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/trace"
 )
 

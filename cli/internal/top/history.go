@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/histogram"
+	"eddy/internal/actorkit/histogram"
 	"eddy/trace"
 )
 

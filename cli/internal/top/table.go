@@ -12,7 +12,7 @@ import (
 	"unicode/utf8"
 
 	"eddy/actor"
-	"eddy/internal/actorpath"
+	"eddy/internal/actorkit/actorpath"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 	"eddy/workload/report"

@@ -3,7 +3,7 @@ package star
 import (
 	"time"
 
-	"eddy/internal/route"
+	"eddy/internal/peer/route"
 )
 
 // Command is an input to a [Link]: an instruction from the [Coordinator], or one of the link's timers.

@@ -6,7 +6,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/gossip/set"
-	"eddy/internal/route"
+	"eddy/internal/peer/route"
 )
 
 // Config holds the timing and the limits of a node. Package paced documents the fields.

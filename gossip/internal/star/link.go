@@ -6,8 +6,8 @@ import (
 
 	"eddy/actor"
 	"eddy/gossip/internal/preview"
-	"eddy/internal/link"
-	"eddy/internal/route"
+	"eddy/internal/peer/link"
+	"eddy/internal/peer/route"
 )
 
 // MessageType is the type of the messages between nodes.

@@ -3,8 +3,8 @@ package star
 import (
 	"eddy/actor/node/wire"
 	"eddy/gossip/set"
-	"eddy/internal/jsontext"
-	"eddy/internal/route"
+	"eddy/internal/peer/route"
+	"eddy/internal/text/jsontext"
 )
 
 // Body is the only message that the nodes of a paced star send each other. Any message may carry any of its parts.

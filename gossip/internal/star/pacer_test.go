@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/transcript"
+	"eddy/internal/test/transcript"
 )
 
 // arrivals runs a leaf that sends a batch in each window, and returns how long before the hub's close each batch

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/route"
+	"eddy/internal/peer/route"
 )
 
 // This file holds the part of a [Link] that waits for acknowledgements and pongs.

@@ -8,8 +8,8 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/gossip/set"
-	"eddy/internal/route"
-	"eddy/internal/transcript"
+	"eddy/internal/peer/route"
+	"eddy/internal/test/transcript"
 )
 
 var testConfig = Config{

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"eddy/internal/spans"
+	"eddy/internal/peer/spans"
 )
 
 // incarnation is one lifetime of a node's memory, from start to kill.

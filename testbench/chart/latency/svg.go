@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/redact"
+	"eddy/internal/text/redact"
 	"eddy/testbench/chart"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/workload/checker"

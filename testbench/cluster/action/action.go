@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/jsontext"
-	"eddy/internal/suggest"
+	"eddy/internal/text/jsontext"
+	"eddy/internal/text/suggest"
 	"eddy/testbench/cluster/service"
 )
 

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/jsontext"
 	"eddy/internal/lazy"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/cluster/network"

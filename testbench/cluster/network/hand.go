@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/eventqueue"
+	"eddy/internal/actorkit/eventqueue"
 	"eddy/trace"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 // Parsed is a parsed line of a node's output. Src and Dest are decoded. Body is

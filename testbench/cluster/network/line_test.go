@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 func TestLineOfAMessageParsesBack(t *testing.T) {

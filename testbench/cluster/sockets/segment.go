@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"strings"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 // describe returns the body with which a packet appears in the run's records. Its type consists of the protocol, the

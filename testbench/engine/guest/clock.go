@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"eddy/internal/crash"
 	"eddy/internal/lazy"
+	"eddy/internal/text/crash"
 	"eddy/workload/checker"
 )
 

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/crash"
-	"eddy/internal/jepsenlog"
 	"eddy/internal/lazy"
-	"eddy/internal/textfile"
+	"eddy/internal/text/crash"
+	"eddy/internal/text/jepsenlog"
+	"eddy/internal/text/textfile"
 	"eddy/testbench"
 	"eddy/testbench/stored"
 	"eddy/workload/checker"

@@ -9,7 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 
-	"eddy/internal/textfile"
+	"eddy/internal/text/textfile"
 )
 
 // Variable is the environment variable that holds the path of the Maelstrom executable or its directory.

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/jepsenlog"
-	"eddy/internal/loggap"
+	"eddy/internal/text/jepsenlog"
+	"eddy/internal/text/loggap"
 	"eddy/testbench"
 	"eddy/testbench/engine/child"
 	"eddy/testbench/engine/realtime"

@@ -7,7 +7,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/headofline"
-	"eddy/internal/jepsenlog"
+	"eddy/internal/text/jepsenlog"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/delays"

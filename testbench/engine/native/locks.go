@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/goroutine"
+	"eddy/internal/actorkit/goroutine"
 	"eddy/workload/report"
 )
 

@@ -21,7 +21,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/engine/guest"

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/testbench/engine/guest"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/goroutines"

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/goroutine"
+	"eddy/internal/actorkit/goroutine"
 	"eddy/workload/report"
 )
 

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/workload/checker"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/loggap"
+	"eddy/internal/text/loggap"
 	"eddy/testbench"
 	"eddy/workload/report"
 )

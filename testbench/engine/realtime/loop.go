@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/eventqueue"
+	"eddy/internal/actorkit/eventqueue"
 )
 
 // loop is the event loop that owns the state of a run. On a single goroutine, it runs the clock's callbacks when

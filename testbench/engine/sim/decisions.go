@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/stalls"
+	"eddy/internal/actorkit/stalls"
 	"eddy/testbench"
 	"eddy/testbench/cluster/action"
 )

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/crash"
+	"eddy/internal/text/crash"
 	"eddy/testbench"
 	"eddy/workload/checker"
 	"eddy/workload/history"

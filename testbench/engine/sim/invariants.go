@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"eddy/actor"
-	"eddy/internal/schedule"
+	"eddy/internal/actorkit/schedule"
 	"eddy/testbench"
 )
 

@@ -11,7 +11,7 @@ import (
 	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
 
-	"eddy/internal/loggap"
+	"eddy/internal/text/loggap"
 	"eddy/workload/report"
 )
 

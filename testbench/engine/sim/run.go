@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/orders"
+	"eddy/internal/actorkit/orders"
 	"eddy/testbench"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/stored"

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/actorkit/overrides"
+	"eddy/internal/actorkit/schedule"
+	"eddy/internal/actorkit/stalls"
 	"eddy/internal/crashmodel"
-	"eddy/internal/overrides"
-	"eddy/internal/schedule"
-	"eddy/internal/stalls"
 	"eddy/testbench"
 	"eddy/workload/checker"
 )

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/loggap"
+	"eddy/internal/text/loggap"
 	"eddy/testbench"
 	"eddy/testbench/engine/netlog"
 	"eddy/testbench/stored"

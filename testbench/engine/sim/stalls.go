@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/stalls"
+	"eddy/internal/actorkit/stalls"
 	"eddy/testbench"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/engine/guest"
 	"eddy/testbench/engine/sim"

@@ -15,7 +15,7 @@ import (
 	"github.com/tetratelabs/wazero/experimental"
 
 	"eddy/internal/gobuild"
-	"eddy/internal/textfile"
+	"eddy/internal/text/textfile"
 )
 
 // Host compiles programs and runs them. It is safe for concurrent use.

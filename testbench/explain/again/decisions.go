@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/stalls"
+	"eddy/internal/actorkit/stalls"
 	"eddy/testbench"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/engine/sim"

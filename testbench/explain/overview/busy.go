@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"eddy/internal/histogram"
+	"eddy/internal/actorkit/histogram"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 )

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/histogram"
+	"eddy/internal/actorkit/histogram"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 	"eddy/workload/report"

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/histogram"
+	"eddy/internal/actorkit/histogram"
 	"eddy/testbench/explain/timeline"
 )
 

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/actorpath"
-	"eddy/internal/histogram"
+	"eddy/internal/actorkit/actorpath"
+	"eddy/internal/actorkit/histogram"
 	"eddy/testbench/cluster/sockets"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/actorpath"
+	"eddy/internal/actorkit/actorpath"
 	"eddy/testbench/explain/timeline"
 	"eddy/workload/report"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/trace"
 	"eddy/workload/report"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/trace"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/internal/payload"
 	"eddy/trace"
 )

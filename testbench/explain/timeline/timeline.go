@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/trace"
 	"eddy/workload/report"
 )

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/workload/report"
 )
 

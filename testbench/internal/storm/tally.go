@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster/network"
 	"eddy/workload"
 	"eddy/workload/history"

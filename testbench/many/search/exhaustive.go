@@ -4,7 +4,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"eddy/internal/orders"
+	"eddy/internal/actorkit/orders"
 	"eddy/testbench"
 )
 

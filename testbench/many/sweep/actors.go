@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"eddy/internal/overrides"
+	"eddy/internal/actorkit/overrides"
 )
 
 // This file finds the actor settings among the values of a row, and determines whether they can have had an effect.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/overrides"
+	"eddy/internal/actorkit/overrides"
 	"eddy/workload/report"
 )
 

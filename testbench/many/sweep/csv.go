@@ -15,7 +15,7 @@ import (
 	"strconv"
 	"strings"
 
-	"eddy/internal/textfile"
+	"eddy/internal/text/textfile"
 )
 
 // A sweep file consists of one comment line followed by CSV. The comment holds the arguments that reproduce the sweep,

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/suggest"
+	"eddy/internal/text/suggest"
 	"eddy/workload/report"
 )
 

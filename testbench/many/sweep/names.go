@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/overrides"
+	"eddy/internal/actorkit/overrides"
 )
 
 // This file formats the names of rows and metrics for reports.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"eddy/internal/overrides"
+	"eddy/internal/actorkit/overrides"
 	"eddy/workload/report"
 )
 

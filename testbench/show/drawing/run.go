@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/textfile"
+	"eddy/internal/text/textfile"
 	"eddy/testbench/explain"
 	"eddy/testbench/show/picture"
 	"eddy/testbench/stored"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 )
 
 // These lists name the fields whose values have a different type in EDN than in

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/jsontext"
-	"eddy/internal/redact"
+	"eddy/internal/text/jsontext"
+	"eddy/internal/text/redact"
 	"eddy/testbench"
 	"eddy/workload/history"
 )

@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/jsontext"
 	"eddy/internal/lazy"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/chart"
 	"eddy/trace"
 	"eddy/workload"

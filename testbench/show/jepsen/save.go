@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench"
 	"eddy/workload/checker"
 )

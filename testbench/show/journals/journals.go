@@ -11,7 +11,7 @@ import (
 
 	"eddy/actor/node/journal"
 	"eddy/internal/disk"
-	"eddy/internal/textfile"
+	"eddy/internal/text/textfile"
 	"eddy/workload/report"
 )
 

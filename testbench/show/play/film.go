@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/jsontext"
 	"eddy/internal/setting"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/network"

@@ -10,7 +10,7 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor/node"
-	"eddy/internal/suggest"
+	"eddy/internal/text/suggest"
 	"eddy/testbench/engine/sim"
 )
 

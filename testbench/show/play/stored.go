@@ -12,7 +12,7 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/suggest"
+	"eddy/internal/text/suggest"
 	"eddy/testbench"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/nemesis"

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/workload/history"
 )
 

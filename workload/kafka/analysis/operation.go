@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strconv"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/workload/history"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/workload/history"
 	"eddy/workload/report"
 )

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"eddy/internal/crash"
 	"eddy/internal/lazy"
-	"eddy/internal/textfile"
+	"eddy/internal/text/crash"
+	"eddy/internal/text/textfile"
 	"eddy/testbench/cluster"
 	"eddy/testbench/explain/internal/payload"
 	"eddy/trace"

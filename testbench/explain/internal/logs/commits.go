@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
 	"eddy/workload/report"

@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"eddy/internal/jsontext"
 	"eddy/internal/lazy"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/internal/payload"
 )
 

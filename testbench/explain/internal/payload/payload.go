@@ -7,7 +7,7 @@ import (
 	"encoding/json"
 	"math/big"
 
-	"eddy/internal/jsontext"
+	"eddy/internal/text/jsontext"
 	"eddy/trace"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/internal/testscale"
+	"eddy/internal/test/testscale"
 )
 
 // logNode is a kafka node with configurable ways to choose offsets, store

@@ -1,0 +1,105 @@
+package inspect
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+
+	"eddy/internal/actorkit/opaque"
+	"eddy/internal/text/jsontext"
+)
+
+// shape is what the renderer needs to know about a type. Asking package reflect for it takes longer than rendering a
+// value, so a trace keeps the shapes of the messages that it has seen.
+type shape struct {
+	of      reflect.Type
+	omitted bool
+	shared  bool // see [shared]
+	special bool // the type may be one that renderer.special knows
+	fields  []fieldShape
+}
+
+// fieldShape describes a visible field of a struct.
+type fieldShape struct {
+	index int
+	shape *shape
+	key   []byte // the name as JSON, with its colon
+	flat  bool   // an embedded request, whose fields take its place
+}
+
+type shapes map[reflect.Type]*shape
+
+func (s shapes) of(t reflect.Type) *shape {
+	if known := s[t]; known != nil {
+		return known
+	}
+	made := &shape{of: t, omitted: opaque.Hidden(t)}
+	if s[t] = made; t.Kind() != reflect.Struct {
+		return made
+	}
+	made.shared = shared(t)
+	switch t.PkgPath() {
+	case "time", "eddy/actor", "errors", "fmt", diskPackage:
+		made.special = true
+	}
+	for i := range t.NumField() {
+		field := t.Field(i)
+		if field.Name == "_" || field.Tag.Get("eddy") == "-" || opaque.Hidden(field.Type) {
+			continue
+		}
+		flat := field.Anonymous && t.NumField() == 1 && field.Type.Kind() == reflect.Struct &&
+			strings.HasPrefix(field.Type.Name(), "Request[")
+		made.fields = append(made.fields, fieldShape{i, s.of(field.Type), append(jsontext.AppendString(nil, field.Name), ':'), flat})
+	}
+	return made
+}
+
+// shared reports whether a value of this type is meant for several goroutines: it holds a lock or an atomic value, or
+// refers to locks. Reading its fields without the lock would be a data race, and iterating over a map that another
+// goroutine modifies terminates the program.
+func shared(t reflect.Type) bool {
+	switch {
+	case opaque.Synchronizes(t):
+		return true
+	case t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice || t.Kind() == reflect.Map:
+		return onlyLocks(t, lockDepthMax)
+	case t.Kind() == reflect.Array:
+		return shared(t.Elem())
+	case t.Kind() == reflect.Struct:
+		for i := range t.NumField() {
+			if shared(t.Field(i).Type) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// lockDepthMax is the number of nested types that onlyLocks examines. Types can be recursive.
+const lockDepthMax = 5
+
+// onlyLocks reports whether a type consists of locks and nothing else, as a slice of striped locks does. Such locks
+// must protect memory outside the type. A struct that has both a lock and data is assumed to protect only that data.
+func onlyLocks(t reflect.Type, depth int) bool {
+	if t.PkgPath() == "sync" {
+		return slices.Contains([]string{"Mutex", "RWMutex", "Cond", "Locker"}, t.Name())
+	}
+	if depth == 0 {
+		return false
+	}
+	switch t.Kind() {
+	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
+		return onlyLocks(t.Elem(), depth-1)
+	case reflect.Struct:
+		found := false
+		for i := range t.NumField() {
+			if field := t.Field(i); field.Name != "_" { // The blank fields are padding.
+				if found = onlyLocks(field.Type, depth-1); !found {
+					return false
+				}
+			}
+		}
+		return found
+	}
+	return false
+}

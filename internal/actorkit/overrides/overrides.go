@@ -1,0 +1,172 @@
+// Package overrides parses and checks the values of --actor, which change the options of the actors whose paths match a
+// pattern: 'gossip/link/*:mailbox=16,overflow=drop-oldest'.
+package overrides
+
+import (
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"eddy/actor"
+	"eddy/internal/text/suggest"
+)
+
+// Separator separates the overrides in a list that has to be one string.
+const Separator = ";"
+
+// Everything is the pattern that matches every actor of a service.
+const Everything = "**"
+
+// MailboxMax is the largest mailbox. Each live actor allocates its whole mailbox when it is spawned.
+const MailboxMax = 1 << 20
+
+// Override is one value of --actor.
+type Override struct {
+	Text    string
+	Pattern string
+	Keys    []string
+	Options []actor.Option
+}
+
+var keys = []string{"mailbox", "overflow", "on-demand", "service-time"}
+
+var policies = map[string]actor.Overflow{"reject": actor.Reject, "drop-newest": actor.DropNewest, "drop-oldest": actor.DropOldest}
+
+// ParseAll parses a list of overrides. Its errors begin with the flag.
+func ParseAll(texts []string) (all []Override, err error) {
+	for _, text := range texts {
+		o, err := parse(text)
+		if err != nil {
+			return nil, fmt.Errorf("--actor %s: %w", text, err)
+		}
+		all = append(all, o)
+	}
+	return all, nil
+}
+
+func parse(text string) (Override, error) {
+	colon := strings.LastIndexByte(text, ':')
+	if colon <= 0 {
+		return Override{}, errors.New("expected PATTERN:KEY=VALUE, such as 'gossip/link/*:mailbox=16'")
+	}
+	o := Override{Text: text, Pattern: strings.TrimSpace(text[:colon])}
+	if _, err := path.Match(o.Pattern, ""); err != nil {
+		return o, errors.New("the pattern is malformed; * matches any part of a name, and ** matches every actor")
+	}
+	for setting := range strings.SplitSeq(text[colon+1:], ",") {
+		key, value, _ := strings.Cut(strings.TrimSpace(setting), "=")
+		option, err := optionOf(key, value)
+		if err != nil {
+			return o, err
+		}
+		o.Keys, o.Options = append(o.Keys, key), append(o.Options, option)
+	}
+	if o.Matches("stdout") && slices.Contains(o.Keys, "overflow") {
+		return o, errors.New("the overflow policy of stdout is fixed: " + OutputReason + "; the pattern ** excludes it")
+	}
+	return o, nil
+}
+
+// OutputReason says why the overflow policy of a node's writer is fixed.
+const OutputReason = "a line of output must never be dropped"
+
+func optionOf(key, value string) (actor.Option, error) {
+	switch key {
+	case "mailbox":
+		n, err := strconv.Atoi(value)
+		if err != nil || n < 1 || n > MailboxMax {
+			return nil, fmt.Errorf("mailbox=%s: expected a number of messages from 1 to %d", value, MailboxMax)
+		}
+		return actor.Capacity(n), nil
+	case "overflow":
+		policy, known := policies[value]
+		if !known {
+			return nil, fmt.Errorf("overflow=%s: expected reject, drop-newest or drop-oldest", value)
+		}
+		return actor.WhenFull(policy), nil
+	case "on-demand":
+		switch value {
+		case "", "true":
+			return actor.OnDemand(), nil
+		case "false":
+			return actor.OwnGoroutine(), nil
+		}
+		return nil, fmt.Errorf("on-demand=%s: expected true or false", value)
+	case "service-time":
+		d, err := time.ParseDuration(value)
+		if err != nil || d < 0 || d > time.Hour {
+			return nil, fmt.Errorf("service-time=%s: expected a time from 0s to 1h, such as 2ms", value)
+		}
+		return actor.ServiceTime(d), nil
+	}
+	return nil, fmt.Errorf("there is no setting %q%s", key, suggest.Among(key, keys))
+}
+
+// Matches reports whether the override names the actor with the given path.
+func (o Override) Matches(actor string) bool {
+	if o.Pattern == Everything {
+		return actor != "stdout"
+	}
+	matches, _ := path.Match(o.Pattern, actor)
+	return matches
+}
+
+// ChangesMailbox reports whether the override sets the capacity or the overflow policy of mailboxes.
+func (o Override) ChangesMailbox() bool {
+	return slices.Contains(o.Keys, "mailbox") || slices.Contains(o.Keys, "overflow")
+}
+
+// CheckLive rejects settings that only the simulator can honour.
+func CheckLive(texts []string) error {
+	all, err := ParseAll(texts)
+	for _, o := range all {
+		if slices.Contains(o.Keys, "service-time") {
+			return fmt.Errorf("--actor %s: service-time works only in the simulator; it cannot change how long real handlers take", o.Text)
+		}
+	}
+	return err
+}
+
+// Seen is what the nodes of a run have reported about their actors.
+type Seen struct {
+	Paths    []string // the paths of all actors that were spawned, with duplicates
+	Rejected []string // the reasons why overrides were rejected
+}
+
+// pathsShown bounds the list of paths in an error.
+const pathsShown = 40
+
+// UnmatchedError reports patterns that matched no actor in a run. Some actors are spawned only when they are needed, so
+// such a pattern may still match in another run.
+type UnmatchedError struct {
+	Overrides []Override
+	Paths     []string // the actors of the run, sorted
+}
+
+func (e *UnmatchedError) Error() string {
+	paths := e.Paths
+	if len(paths) > pathsShown {
+		paths = append(slices.Clone(paths[:pathsShown]), "…")
+	}
+	return fmt.Sprintf("--actor %s: the pattern matched no actor on any node. The actors are: %s", e.Overrides[0].Text, strings.Join(paths, ", "))
+}
+
+// Check returns an error if an override was rejected, or an [UnmatchedError] if one has matched no actor on any node.
+func (s Seen) Check(texts []string) error {
+	all, err := ParseAll(texts)
+	if len(s.Rejected) > 0 {
+		return errors.New("--actor: " + s.Rejected[0])
+	}
+	all = slices.DeleteFunc(all, func(o Override) bool { return slices.ContainsFunc(s.Paths, o.Matches) })
+	switch {
+	case len(all) == 0:
+		return err
+	case len(s.Paths) == 0:
+		return fmt.Errorf("--actor %s: no node has reported any actor; the nodes must be built on package actor/node, and run for at least a second", all[0].Text)
+	}
+	return &UnmatchedError{Overrides: all, Paths: slices.Compact(slices.Sorted(slices.Values(s.Paths)))}
+}

@@ -1,0 +1,93 @@
+package route
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/internal/test/transcript"
+)
+
+// The test plays the host of one router. The window is 400 ms.
+//
+//	start n2 5 0        this node is n2 of 5, and the width of the groups is 0
+//	silent n0           the link to n0 reports that its peer is silent
+//	receive n1 {...}    a message from n1, with the fields of a Header
+//	restarted n1        n1 has restarted
+//	children            shows the children
+func TestTranscripts(t *testing.T) {
+	transcript.Check(t, "testdata/*.txt", func(_ *testing.T, s *transcript.Script) func(transcript.Input) {
+		h := &scriptHost{Script: s}
+		return func(in transcript.Input) {
+			switch in.Verb {
+			case "start":
+				h.r = New(h, Config{Layout: Layout{in.Int(1), in.Int(2)}, Self: in.Int(0), Window: 400 * time.Millisecond})
+			case "silent":
+				h.r.Silent(in.Int(0))
+			case "receive":
+				m := transcript.Decode[struct {
+					Version int64   `json:"version"`
+					Parent  int     `json:"parent"`
+					Path    []int64 `json:"path"`
+					Missing []int64 `json:"missing"`
+					Probe   int64   `json:"probe"`
+					Pong    int64   `json:"pong"`
+				}](in, in.Word(1))
+				h.r.Receive(in.Int(0), Header{Advert: Advert{m.Version, m.Parent, m.Path, m.Missing}, Probe: m.Probe, Pong: m.Pong})
+			case "restarted":
+				h.r.Restarted(in.Int(0))
+			case "children":
+				s.Printf("%v", h.r.Children())
+			default:
+				in.Unknown()
+			}
+		}
+	})
+}
+
+type scriptHost struct {
+	*transcript.Script
+	r *Router
+}
+
+func (h *scriptHost) SetTimer(t Timer, after time.Duration) {
+	h.After(t, after, func() { h.r.Expire(t) })
+}
+
+func (h *scriptHost) Send(peer int, probe, _ int64) {
+	if probe != 0 {
+		h.Printf("probe n%d", peer)
+	} else {
+		h.Printf("pong n%d", peer)
+	}
+}
+
+func (h *scriptHost) Check(parent int) { h.Printf("check n%d", parent) }
+
+func (h *scriptHost) Changed(int) {
+	a := h.r.Advert()
+	h.Printf("%s", strings.TrimSuffix(fmt.Sprintf("parent n%d, path %v, missing %v", a.Parent, a.Path, a.Missing), ", missing []"))
+}
+
+func TestValidRejectsUnknownNodesAndForeignPaths(t *testing.T) {
+	for _, a := range []Advert{{Parent: 3}, {Parent: -1}, {Path: Path{7, 1}}, {Path: Path{0, 2}}, {Missing: []int64{-1}}} {
+		if a.Valid(1, 3) {
+			t.Errorf("%+v is valid from n1 of 3 nodes", a)
+		}
+	}
+	if a := (Advert{Parent: 2, Path: Path{0, 2, 1}, Missing: []int64{1}}); !a.Valid(1, 3) {
+		t.Errorf("%+v is not valid from n1 of 3 nodes", a)
+	}
+}
+
+func TestSearchesOfLargeClustersAreLimited(t *testing.T) {
+	for layout, want := range map[Layout]int{{Nodes: 256}: 255, {Nodes: 1000}: relayNodes, {Nodes: 1024, Width: 32}: 62} {
+		r := New(nil, Config{Layout: layout, Self: 100, Thrifty: true})
+		first, rest := r.splitCandidates()
+		if all := slices.Sorted(slices.Values(slices.Concat(first, rest))); len(all) != want || !slices.Equal(all, r.candidates()) {
+			t.Errorf("%+v: n100 probes %v and then %v, want each of its %d candidates once", layout, first, rest, want)
+		}
+	}
+}

@@ -1,0 +1,102 @@
+//go:build unix
+
+package ci
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const script = "../../../.ci/run"
+
+// fakeTool replaces go and gofmt. It fails if its arguments contain $FAIL.
+const fakeTool = `#!/bin/sh
+case "$*" in *"$FAIL"*) exit 3 ;; esac
+`
+
+// run runs the script with fake tools, which fail for arguments that contain fail.
+func run(t *testing.T, fail string, args ...string) (output string, status int) {
+	t.Helper()
+	tools := t.TempDir()
+	for _, name := range []string{"go", "gofmt"} {
+		if err := os.WriteFile(filepath.Join(tools, name), []byte(fakeTool), 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+	command := exec.Command("bash", append([]string{script}, args...)...)
+	command.Env = append(os.Environ(), "PATH="+tools+":"+os.Getenv("PATH"), "FAIL="+fail)
+	out, err := command.CombinedOutput()
+	if command.ProcessState == nil {
+		t.Fatal(err)
+	}
+	return string(out), command.ProcessState.ExitCode()
+}
+
+// matches returns the first group of each match of a pattern.
+func matches(pattern, text string) (found []string) {
+	for _, match := range regexp.MustCompile(`(?m)`+pattern).FindAllStringSubmatch(text, -1) {
+		found = append(found, match[1])
+	}
+	return found
+}
+
+func listed(t *testing.T, args ...string) []string {
+	t.Helper()
+	out, status := run(t, "never", append([]string{"--list"}, args...)...)
+	if status != 0 {
+		t.Fatalf("--list %q: status %d:\n%s", args, status, out)
+	}
+	return matches(`^(\S+)`, out)
+}
+
+func TestFullRunHasEveryStepExceptShort(t *testing.T) {
+	text, err := os.ReadFile(script)
+	if err != nil {
+		t.Fatal(err)
+	}
+	every, defined := listed(t), matches(`^step_(\w+)\(\)`, string(text))
+	if !slices.Equal(slices.Sorted(slices.Values(every)), slices.Sorted(slices.Values(defined))) {
+		t.Errorf("the table lists %q, but the script defines %q", every, defined)
+	}
+	want := slices.DeleteFunc(every, func(step string) bool { return step == "short" })
+	if got := listed(t, "--from", want[0]); !slices.Equal(got, want) {
+		t.Errorf("the default selection is %q, expected %q", got, want)
+	}
+}
+
+func TestFailurePrintsCommandThatResumes(t *testing.T) {
+	// The failing command is neither the first nor the last one of the step "tools".
+	out, status := run(t, "bench/codec", "staticcheck", "tools", "gofmt", "vet", "gofmt")
+	if started := matches(`^== (\w+)`, out); status != 1 || !slices.Equal(started, []string{"gofmt", "vet", "tools"}) {
+		t.Fatalf("status %d:\n%s", status, out)
+	}
+	resume := matches(`resume with: bash \.ci/run (.*)$`, out)
+	if len(resume) != 1 {
+		t.Fatalf("expected one command that resumes:\n%s", out)
+	}
+	out, status = run(t, "never", strings.Fields(resume[0])...)
+	if passed := matches(`^-- (\w+)`, out); status != 0 || !slices.Equal(passed, []string{"tools", "staticcheck"}) {
+		t.Errorf("%s: status %d:\n%s", resume[0], status, out)
+	}
+}
+
+func TestInvalidArgumentsRunNothing(t *testing.T) {
+	for want, args := range map[string][]string{
+		`unknown step or set "test"`:          {"gofmt", "test"},
+		`unknown step or set ""`:              {""},
+		`unknown step or set "*"`:             {"*"},
+		`unknown flag "--form"`:               {"--form", "vet"},
+		`--from needs the name of a step`:     {"--from"},
+		`unknown step "quick"`:                {"--from=quick"},
+		`"race" is not part of the selection`: {"--from", "race", "quick"},
+	} {
+		if out, status := run(t, "never", args...); status != 2 || !strings.Contains(out, want) || strings.Contains(out, "==") {
+			t.Errorf("%q: status %d, expected 2 and %q:\n%s", args, status, want, out)
+		}
+	}
+}

@@ -1,0 +1,100 @@
+// Package jepsenlog reads the times of a run from jepsen.log, which Maelstrom writes while the run is in progress.
+package jepsenlog
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"eddy/internal/text/textfile"
+)
+
+// File is the name of the log in the directory of a run in Maelstrom's store.
+const File = "jepsen.log"
+
+// Exists reports whether dir has a log.
+func Exists(dir string) bool {
+	_, err := os.Stat(filepath.Join(dir, File))
+	return err == nil
+}
+
+// Start returns the time from which the history of the run in dir counts. It returns the zero time if the log has not
+// announced that yet. The result is truncated to milliseconds.
+func Start(dir string) (start time.Time) {
+	_ = eachLine(dir, func(line []byte, at time.Time) bool { // A log that cannot be read announces nothing.
+		if bytes.HasSuffix(bytes.TrimSpace(line), []byte("Relative time begins now")) {
+			start = at
+		}
+		return start.IsZero()
+	})
+	return start
+}
+
+// Span returns the times of the first and the last entry of the log.
+func Span(dir string) (first, last time.Time) {
+	_ = eachLine(dir, func(_ []byte, at time.Time) bool { // A log that cannot be read has no entries.
+		if last = at; first.IsZero() {
+			first = at
+		}
+		return true
+	})
+	return first, last
+}
+
+// Operations returns the entries from the first operation up to an interruption, and the time of the first one. The
+// operations after an interruption say nothing about the nodes, which are being stopped.
+func Operations(dir string) (entries []byte, first time.Time, err error) {
+	err = eachLine(dir, func(line []byte, at time.Time) bool {
+		if first.IsZero() && bytes.Contains(line, []byte("jepsen.util: ")) && bytes.Contains(line, []byte("\t:")) {
+			first = at
+		}
+		if bytes.Contains(line, []byte("[Jepsen shutdown hook]")) {
+			return false
+		}
+		if !first.IsZero() {
+			entries = append(entries, line...)
+		}
+		return true
+	})
+	return entries, first, err
+}
+
+const stampLayout = "2006-01-02 15:04:05,000"
+
+// eachLine calls each for every complete line that begins with a timestamp, until each returns false.
+func eachLine(dir string, each func(line []byte, at time.Time) bool) error {
+	file, err := textfile.OpenBinary(filepath.Join(dir, File))
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	zone := zoneOf(dir)
+	for in := bufio.NewReader(file); ; {
+		line, err := in.ReadBytes('\n')
+		if errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		at, err := time.ParseInLocation(stampLayout, string(line[:min(len(line), len(stampLayout))]), zone)
+		if err == nil && !each(line, at) {
+			return nil
+		}
+	}
+}
+
+// zoneOf returns the time zone of a run. The log has local times, although it labels them "{GMT}". Only the name of the
+// run's directory has the offset.
+func zoneOf(dir string) *time.Location {
+	if resolved, err := filepath.EvalSymlinks(dir); err == nil {
+		dir = resolved
+	}
+	if at, err := time.Parse("20060102T150405.000Z0700", filepath.Base(dir)); err == nil {
+		return at.Location()
+	}
+	return time.Local
+}
