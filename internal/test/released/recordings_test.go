@@ -8,11 +8,15 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"eddy/internal/actorkit/recording"
 )
+
+// firstToRecord is the oldest release that could record a node.
+const firstToRecord = "ed9e8bc3"
 
 // recordedNodes are the nodes whose recordings are stored for each release, with the requests that follow init.
 var recordedNodes = []struct {
@@ -26,10 +30,9 @@ var recordedNodes = []struct {
 }
 
 func TestRecordingsOfEveryReleaseOpen(t *testing.T) {
-	for _, r := range releases(t) {
-		if _, err := os.Stat(filepath.Join(r.source(t), "internal", "recording")); err != nil {
-			continue // This release could not record.
-		}
+	all := releases(t)
+	first := slices.IndexFunc(all, func(r release) bool { return r.commit == firstToRecord })
+	for _, r := range all[first:] {
 		for _, n := range recordedNodes {
 			t.Run(r.commit+"/"+n.service, func(t *testing.T) {
 				t.Parallel()
