@@ -18,7 +18,8 @@ func (b *backlog) pop(restarting bool) (p parcel, found bool) {
 		return b.kept.remove(0), true
 	}
 	for b.entries.len() > 0 {
-		if p = b.entries.remove(0); !restarting || !p.sig.isMessage() {
+		p = b.entries.remove(0)
+		if !restarting || !p.sig.isMessage() {
 			return p, true
 		}
 		b.kept.push(p)

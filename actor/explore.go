@@ -184,7 +184,8 @@ func (e *explorer) replay(text string) {
 	}
 	r := following(order)
 	r.story = &story{}
-	if e.run(r); !slices.Equal(r.order, order) {
+	e.run(r)
+	if !slices.Equal(r.order, order) {
 		e.t.Logf("%s=%v does not fit this test, which may have changed since, so it runs in the order %v", orderVariable, order, r.order)
 	}
 	if r.err != nil {
@@ -206,7 +207,8 @@ func (e *explorer) checkDeterminism() bool {
 	for range determinismRuns {
 		r := following(nil)
 		r.checksums = []Step{}
-		if e.run(r); r.failedTest {
+		e.run(r)
+		if r.failedTest {
 			return false
 		}
 		first = cmp.Or(first, r)
@@ -249,7 +251,8 @@ func (e *explorer) search() bool {
 			e.result.Orders++
 		}
 		longest = max(longest, r.steps)
-		if spent, more = spent+r.cost(), search.Next(); more && spent >= e.bounds.Runs {
+		spent, more = spent+r.cost(), search.Next()
+		if more && spent >= e.bounds.Runs {
 			gaps = append(gaps, fmt.Sprintf("Bounds.Runs (%d) ended it before it had tried the alternatives at step %d of %d",
 				e.bounds.Runs, search.FirstOpen()+1, r.steps))
 			break
@@ -264,7 +267,8 @@ func (e *explorer) search() bool {
 	count := 0
 	for spent := 0; spent <= e.bounds.Runs/randomShare; count++ {
 		r := e.run(&exploredRun{priorities: newPriorities(rand.New(rand.NewPCG(uint64(count), 0)), longest)})
-		if spent += r.cost(); !e.passes(r) {
+		spent += r.cost()
+		if !e.passes(r) {
 			return false
 		}
 	}

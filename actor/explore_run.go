@@ -168,7 +168,8 @@ func (r *exploredRun) take() choiceKind {
 	}
 	c := o.choices[i]
 	r.story.add(o, c, i > 0)
-	if o.take(c); r.steps > maxSteps {
+	o.take(c)
+	if r.steps > maxSteps {
 		r.fail(fmt.Errorf("the test has not ended after %d steps, at %v of virtual time", maxSteps, o.sim.time))
 	}
 	if r.err != nil {

@@ -73,7 +73,8 @@ func (s *story) String() string {
 		if line.dull && !line.deviates && len(line.sends) == 0 {
 			continue
 		}
-		if number++; !line.deviates && number > maxStoryLines/2 && i < len(s.lines)-maxStoryLines/2 {
+		number++
+		if !line.deviates && number > maxStoryLines/2 && i < len(s.lines)-maxStoryLines/2 {
 			if !skipped {
 				text.WriteString("       …\n")
 			}
@@ -81,7 +82,8 @@ func (s *story) String() string {
 			continue
 		}
 		mark := ' '
-		if skipped = false; line.deviates {
+		skipped = false
+		if line.deviates {
 			mark = '*'
 		}
 		fmt.Fprintf(&text, "%c %3d. %s\n", mark, number, strings.Join(append([]string{line.text}, line.sends...), "; "))

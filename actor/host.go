@@ -33,7 +33,8 @@ func (h *Host) SetClock(ahead time.Duration) {
 // Pause suspends the host as SIGSTOP suspends a process. Until [Host.Resume] is called, none of its actors handles a
 // message and none of their timers fires. Messages to its actors are queued.
 func (h *Host) Pause() {
-	if h.simulator.ordering.touchAll(); !h.paused {
+	h.simulator.ordering.touchAll()
+	if !h.paused {
 		h.paused = true
 		h.simulator.pausedHosts++
 	}
@@ -42,7 +43,8 @@ func (h *Host) Pause() {
 // Resume ends a pause. Actors receive the queued messages in order of arrival, and the timers that became due. The
 // functions that were passed to [Host.Enter] during the pause run immediately.
 func (h *Host) Resume() {
-	if h.simulator.ordering.touchAll(); !h.paused {
+	h.simulator.ordering.touchAll()
+	if !h.paused {
 		return
 	}
 	h.paused = false

@@ -194,11 +194,13 @@ func (c *core) endIncarnation(next phase) {
 // release enters the last phase, and lets go of everything that the actor holds, including what it has acquired in
 // Stopped.
 func (c *core) release() {
-	if c.phase = ended; c.bonds != nil {
+	c.phase = ended
+	if c.bonds != nil {
 		c.releaseBonds(cmp.Or(c.cause(), ErrStopped))
 	}
 	c.family.cancelWork()
-	if c.timers.clear(); c.timers != nil {
+	c.timers.clear()
+	if c.timers != nil {
 		c.timers.waker.cancel()
 	}
 }
@@ -262,7 +264,8 @@ func (c *core) checkStop() {
 		return
 	}
 	if f := c.failure; f != nil {
-		if f.backsOff = now < f.restartAt; f.backsOff {
+		f.backsOff = now < f.restartAt
+		if f.backsOff {
 			c.armTimer()
 			return
 		}

@@ -51,7 +51,8 @@ func (*live) prepare(a *loop, o options) {
 	}
 	a.typed.makeChannel(o.capacity + reservedSlots)
 	a.box.queue, a.box.signals, a.box.held = liveQueue{a}, newCounter(), newCounter()
-	if a.box.onDemand = o.onDemand; o.onDemand {
+	a.box.onDemand = o.onDemand
+	if o.onDemand {
 		a.box.done, a.runFunc = make(chan *loop, 1), a.run
 	}
 }
@@ -84,7 +85,8 @@ func (*live) await(c *caller) *signal {
 // endCall keeps the caller for reuse, unless it has expired or is about to.
 func (*live) endCall(c *caller) {
 	reusable := (c.disarm == nil || c.disarm()) && len(c.expired) == 0
-	if c.disarm = nil; reusable {
+	c.disarm = nil
+	if reusable {
 		select {
 		case c.sys.callers <- c:
 			return
@@ -120,7 +122,8 @@ type callAlarm struct {
 
 // set sets the deadline of a call that begins now.
 func (a *callAlarm) set(now, timeout time.Duration) {
-	if a.deadline = later(now, timeout); a.deadline < a.ringsAt {
+	a.deadline = later(now, timeout)
+	if a.deadline < a.ringsAt {
 		a.ringsAt = a.deadline
 		a.timer.Reset(timeout)
 	}

@@ -61,7 +61,8 @@ func (q liveQueue) put(p parcel) bool {
 
 // offer puts p into the channel if there is space.
 func (q liveQueue) offer(p parcel) bool {
-	if q.entering(p); !q.typed.offer(p) {
+	q.entering(p)
+	if !q.typed.offer(p) {
 		q.left(p)
 		return false
 	}
@@ -94,7 +95,8 @@ func (q liveQueue) evict() (parcel, bool) {
 // evictFromChannel removes the first message from the channel. A marker may move to the end, because it carries no
 // entry.
 func (q liveQueue) evictFromChannel() (p parcel, found bool) {
-	switch p, found = q.typed.poll(); p.sig {
+	p, found = q.typed.poll()
+	switch p.sig {
 	case tombstoneSignal:
 		q.seal(1)
 		return parcel{}, false
@@ -183,7 +185,8 @@ func (q liveQueue) takeFromBacklog() (p parcel, found bool) {
 // burst is called with the length of the channel after the actor has received from it. It returns how many further
 // entries the actor may receive in a row. There are none if senders evict entries, or if hooks observe each step.
 func (q liveQueue) burst(length int) int {
-	if q.noteDepth(length + 1); q.box.overflow == DropOldest || q.hooks != nil {
+	q.noteDepth(length + 1)
+	if q.box.overflow == DropOldest || q.hooks != nil {
 		return 0
 	}
 	return length
@@ -192,7 +195,8 @@ func (q liveQueue) burst(length int) int {
 // received is called by the actor with each entry from its channel that it cannot simply handle. It reports whether the
 // entry must be dispatched.
 func (q liveQueue) received(p parcel) bool {
-	switch q.left(p); {
+	q.left(p)
+	switch {
 	case p.sig == markerSignal:
 		q.atMarker = true
 	case p.sig.isMessage() && q.phase == restarting:

@@ -75,7 +75,8 @@ func (l *loop) afterPump(p parcel, from source) {
 
 // attach is called when a goroutine begins to run a live actor, and starts the actor if it is new.
 func (l *loop) attach() {
-	if l.hooks.attach(); l.phase == starting {
+	l.hooks.attach()
+	if l.phase == starting {
 		l.handle(parcel{sig: startSignal})
 		l.settle()
 	}
@@ -90,7 +91,8 @@ func (l *loop) resume() {
 // step makes the actor handle one entry of its mailbox, or startSignal.
 func (l *loop) step(p parcel) {
 	l.handle(p)
-	if l.settle(); l.phase == finishing {
+	l.settle()
+	if l.phase == finishing {
 		l.finish()
 	}
 }
@@ -213,10 +215,12 @@ func (l *loop) failStep(value any, p parcel) {
 	if l.phase == finishing {
 		err = fmt.Errorf("while stopping: %w", err)
 	}
-	if l.fail(err); value != nil {
+	l.fail(err)
+	if value != nil {
 		return
 	}
-	if l.hooks.idle(); isLive(l.id.sys.exec) { // This goroutine is exiting.
+	l.hooks.idle()
+	if isLive(l.id.sys.exec) { // This goroutine is exiting.
 		go l.resume()
 	}
 }

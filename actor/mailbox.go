@@ -146,7 +146,8 @@ func (l *loop) countRejected(p parcel, reason string) {
 // safeMessageName is messageName for callers that must not fail if the message's MessageType method panics.
 func (l *loop) safeMessageName(message any) (name string) {
 	defer func() {
-		if _ = recover(); name == "" {
+		_ = recover()
+		if name == "" {
 			name = l.typeName()
 		}
 	}()

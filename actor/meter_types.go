@@ -48,7 +48,8 @@ func (t *typeTimer) isDue() bool { return t != nil && t.meter.actor.received >= 
 func (t *typeTimer) start(message any) {
 	skipped := t.meter.actor.received - t.last
 	t.last, t.inInterval = t.meter.actor.received, t.inInterval+skipped
-	if t.next = t.last + 1; t.inInterval >= exactTimings {
+	t.next = t.last + 1
+	if t.inInterval >= exactTimings {
 		stride := min(8*t.inInterval/exactTimings, maxStride)
 		t.next += rand.Uint64N(2*stride - 1) // A fixed stride could always hit the same type.
 	}

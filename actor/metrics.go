@@ -139,7 +139,8 @@ func (c *collector) run(ticker *time.Ticker, report func(time.Duration, []Metric
 		case u := <-c.monitor.updates:
 			c.add(u)
 		case <-ticker.C:
-			if requestedAt, replyDeadline = time.Now(), nil; c.requestSamples(requestedAt) {
+			requestedAt, replyDeadline = time.Now(), nil
+			if c.requestSamples(requestedAt) {
 				replyDeadline = time.After(c.interval / 10)
 			} else {
 				finish()
@@ -163,7 +164,8 @@ func (c *collector) requestSamples(now time.Time) (anyBusy bool) {
 	for p := range c.monitor.probes {
 		p.depth = p.actor.box.queue.messages()
 		woke, rounds := p.sensor.Sample()
-		if p.running = false; rounds == 0 {
+		p.running = false
+		if rounds == 0 {
 			if s := p.meter.collect(); s != nil {
 				c.add(update{from: p, sample: s})
 			} else { // The actor may just have woken up.
@@ -173,7 +175,8 @@ func (c *collector) requestSamples(now time.Time) (anyBusy bool) {
 		if rounds <= 1 {
 			p.stuckSince = now
 		}
-		if p.running = rounds > 0; p.running { // The actor has been busy ever since it published its progress.
+		p.running = rounds > 0
+		if p.running { // The actor has been busy ever since it published its progress.
 			p.known.handled = max(p.known.handled, woke.handled)
 			p.known.busy = max(p.known.busy, woke.busy+p.actor.id.sys.exec.elapsed()-woke.busyUntil)
 			anyBusy = true
@@ -184,18 +187,21 @@ func (c *collector) requestSamples(now time.Time) (anyBusy bool) {
 
 // add adds an actor's sample to the totals of the current interval.
 func (c *collector) add(u update) {
-	if c.monitor.apply(u); u.sample == nil {
+	c.monitor.apply(u)
+	if u.sample == nil {
 		return
 	}
 	p, s, t := u.from, u.sample, c.totalsFor(u.from.actor)
-	if p.known.handled = max(p.known.handled, s.handled); !p.running || u.final {
+	p.known.handled = max(p.known.handled, s.handled)
+	if !p.running || u.final {
 		p.known.busy = max(p.known.busy, s.busy)
 	}
 	t.Deepest = max(t.Deepest, s.maxDepth)
 	t.Restarts += int64(max(s.restarts-p.restarts, 0))
 	t.waits.Merge(&s.waits)
 	t.byType.merge(s.byType)
-	if p.restarts = max(p.restarts, s.restarts); u.final {
+	p.restarts = max(p.restarts, s.restarts)
+	if u.final {
 		p.credit(t)
 	}
 }

@@ -27,7 +27,8 @@ func newMonitor(closed <-chan struct{}) *monitor {
 
 // apply runs in the monitor's goroutine.
 func (m *monitor) apply(u update) {
-	if m.probes[u.from] = struct{}{}; u.final {
+	m.probes[u.from] = struct{}{}
+	if u.final {
 		delete(m.probes, u.from)
 	}
 }
@@ -80,7 +81,8 @@ func (p *probe) begin(sig *signal) {
 // wake begins a period in which the actor is awake. Such a period starts before the actor takes its sample back, and
 // ends after it has left it again. So the collector always finds the actor awake or its sample at rest.
 func (p *probe) wake() {
-	if p.awake = true; p.meter == nil {
+	p.awake = true
+	if p.meter == nil {
 		p.sensor.Begin(progress{})
 		return
 	}
@@ -110,11 +112,13 @@ func (p *probe) idle() {
 	if !p.awake {
 		return
 	}
-	if p.awake = false; p.meter == nil || p.actor.phase == ended {
+	p.awake = false
+	if p.meter == nil || p.actor.phase == ended {
 		p.sensor.End()
 		return
 	}
-	if p.meter.rest(); p.sensor.End() {
+	p.meter.rest()
+	if p.sensor.End() {
 		if s := p.meter.collect(); s != nil {
 			p.send(update{sample: s})
 		}

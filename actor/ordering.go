@@ -123,7 +123,8 @@ func (o *ordering) collectDue() {
 			continue
 		}
 		q := e.token.timerOf
-		if q.ordered.timer, q.ordered.timerAt = e, at; !slices.Contains(o.timers, q) {
+		q.ordered.timer, q.ordered.timerAt = e, at
+		if !slices.Contains(o.timers, q) {
 			o.timers = append(o.timers, q)
 		}
 	}
@@ -187,7 +188,8 @@ func (o *ordering) take(c choice) {
 	case actorSteps:
 		o.run(q)
 		sim.ready = slices.DeleteFunc(sim.ready, func(other *simQueue) bool { return other == q })
-		if q.ready = q.ordered.coroutine != nil; q.ready {
+		q.ready = q.ordered.coroutine != nil
+		if q.ready {
 			sim.ready = slices.Insert(sim.ready, 0, q)
 		} else if q.hasWork() {
 			q.makeReady()
@@ -289,10 +291,12 @@ func (q *simQueue) admitting() {
 	if a == nil {
 		return
 	}
-	if q.read(aspectLife); a.idles != o.idles {
+	q.read(aspectLife)
+	if a.idles != o.idles {
 		a.idles, a.load = o.idles, q.queued
 	}
-	if a.load++; a.load > int(q.actor.box.capacity) {
+	a.load++
+	if a.load > int(q.actor.box.capacity) {
 		o.search.Mark(a.id)
 	}
 	q.touchLength()
@@ -300,7 +304,8 @@ func (q *simQueue) admitting() {
 
 // arrived notes that the current step has put p into the mailbox.
 func (q *simQueue) arrived(p parcel) {
-	if q.touch(aspectTail); p.sig.isMessage() {
+	q.touch(aspectTail)
+	if p.sig.isMessage() {
 		q.touchLength()
 	}
 	q.ordered.arrivals = append(q.ordered.arrivals, q.simulator.ordering.now())
@@ -319,7 +324,8 @@ func (q *simQueue) left(p parcel) {
 // beginOrderedStep notes what a step of the actor touches, whatever its handler does.
 func (q *simQueue) beginOrderedStep() {
 	l, o := q.actor, q.simulator.ordering
-	if q.touch(aspectState); l.parent == nil && l.phase != starting {
+	q.touch(aspectState)
+	if l.parent == nil && l.phase != starting {
 		q.touch(aspectFamily)
 	}
 	if l.phase != starting && l.box.capacity < DefaultCapacity { // Another sender may need the slot that this step frees.

@@ -33,7 +33,8 @@ func Fixed(option Option, reason string) Option {
 	a, b := option(options{capacity: -1, overflow: Reject}), option(options{capacity: -2, overflow: Wait, onDemand: true})
 	return func(o options) options {
 		fixed := fixedOptions{}
-		if o = option(o); o.fixed != nil {
+		o = option(o)
+		if o.fixed != nil {
 			fixed = *o.fixed
 		}
 		if a.capacity == b.capacity {

@@ -72,7 +72,8 @@ func (r *relay) serve(request relayRequest) {
 // push appends p to a backlog. It returns false if the actor has terminated.
 func (r *relay) push(q liveQueue, p parcel) (ok bool) {
 	r.do(q, func(b *liveBacklog) {
-		if ok = !q.hasEnded(); ok {
+		ok = !q.hasEnded()
+		if ok {
 			q.entering(p)
 			q.box.held.increment()
 			b.entries.push(p)
@@ -100,7 +101,8 @@ func (r *relay) take(q liveQueue) (p parcel, found bool) {
 		if !q.atMarker && (b.kept.len() == 0 || q.phase == restarting) {
 			return
 		}
-		if p, found = b.pop(q.phase == restarting); p.sig == boundarySignal {
+		p, found = b.pop(q.phase == restarting)
+		if p.sig == boundarySignal {
 			b.marked = false
 		} else {
 			b.removed(q, p)
@@ -115,8 +117,10 @@ func (r *relay) evict(q liveQueue) (p parcel, found bool) {
 		if q.hasEnded() || q.messages() < int(q.box.capacity) {
 			return
 		}
-		if p, found = b.kept.evict(); !found {
-			if p, found = q.evictFromChannel(); found {
+		p, found = b.kept.evict()
+		if !found {
+			p, found = q.evictFromChannel()
+			if found {
 				return
 			}
 			p, found = b.entries.evict()

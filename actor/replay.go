@@ -171,7 +171,8 @@ func (p *player) step() bool {
 		return false
 	}
 	next, err := p.reader.Next()
-	if p.err = err; next == nil {
+	p.err = err
+	if next == nil {
 		return false
 	}
 	s, outer := p.resolve(next), p.current // outer is non-nil if this step is nested in one that is blocked in Call.
@@ -203,7 +204,8 @@ func (p *player) step() bool {
 func (p *player) runStep(s *replayStep) {
 	l, isStart := s.to, s.parcel.sig == startSignal
 	if s.Op == recording.Receive || s.Op == recording.Reject {
-		if delete(p.inFlight, s.Number); !isStart {
+		delete(p.inFlight, s.Number)
+		if !isStart {
 			replayQueueOf(l).pending--
 		}
 	}

@@ -165,7 +165,8 @@ func (c *core) joinRound(child *core) {
 	if order != nil {
 		last--
 	}
-	if r.round, r.doneRound, r.seenRound = last, last, last; order != nil {
+	r.round, r.doneRound, r.seenRound = last, last, last
+	if order != nil {
 		child.deliverRound(*order)
 	}
 }

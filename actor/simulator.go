@@ -202,7 +202,8 @@ func (sim *Simulator) newWaker() waker        { return &simWaker{simulator: sim}
 
 func (sim *Simulator) prepare(a *loop, o options) {
 	q := &simQueue{actor: a, simulator: sim, serviceTime: o.serviceTime, hasServiceTime: o.hasServiceTime}
-	if a.box.queue = q; sim.ordering != nil {
+	a.box.queue = q
+	if sim.ordering != nil {
 		q.ordered = &orderedActor{}
 	}
 }
@@ -221,7 +222,8 @@ func (sim *Simulator) launch(a *loop) {
 		out.after(q.launch)
 		return
 	}
-	if q.launch(); out != nil {
+	q.launch()
+	if out != nil {
 		out.hasSent = true
 	}
 }

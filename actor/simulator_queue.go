@@ -29,7 +29,8 @@ func (q *simQueue) len() int      { return q.kept.len() + q.entries.len() }
 func (q *simQueue) messages() int { return q.queued }
 
 func (q *simQueue) put(p parcel) bool {
-	if q.read(aspectLife); q.actor.hasEnded() {
+	q.read(aspectLife)
+	if q.actor.hasEnded() {
 		return false
 	}
 	sim := q.simulator
@@ -48,14 +49,16 @@ func (q *simQueue) put(p parcel) bool {
 
 // enqueue appends an entry whose send takes effect. If it was held back, the actor may have terminated since.
 func (q *simQueue) enqueue(p parcel) {
-	if q.read(aspectLife); q.actor.phase == ended && q.actor.hasEnded() {
+	q.read(aspectLife)
+	if q.actor.phase == ended && q.actor.hasEnded() {
 		q.actor.discard(p, ErrStopped)
 		return
 	}
 	if p.sig.isMessage() {
 		q.queued++
 	}
-	if q.entries.push(p); q.ordered != nil {
+	q.entries.push(p)
+	if q.ordered != nil {
 		q.arrived(p)
 	}
 	q.makeReady()
@@ -74,7 +77,8 @@ func (q *simQueue) launch() {
 func (q *simQueue) evict() (p parcel, found bool) {
 	q.touch(aspectState)
 	q.touch(aspectTail)
-	if p, found = q.kept.evict(); !found {
+	p, found = q.kept.evict()
+	if !found {
 		p, found = q.entries.evict()
 	}
 	if found {
@@ -133,7 +137,8 @@ func (q *simQueue) wait(p parcel, s sender) (queued bool) {
 	case !q.outbox.isEmpty():
 		q.outbox.flush(sim)
 	case q.hasWork():
-		if q.step(false); q.hasWork() {
+		q.step(false)
+		if q.hasWork() {
 			q.makeReady()
 		}
 	case sim.inEvent || sim.running != nil || !sim.Step(): // The receiver is restarting, and time must not pass inside a step.
@@ -169,7 +174,8 @@ func (q *simQueue) advance() {
 		q.ready = false
 		return
 	}
-	if q.step(true); q.outbox.isEmpty() {
+	q.step(true)
+	if q.outbox.isEmpty() {
 		q.endTurn()
 		return
 	}
@@ -180,7 +186,8 @@ func (q *simQueue) advance() {
 }
 
 func (q *simQueue) endTurn() {
-	if q.ready = false; q.hasWork() {
+	q.ready = false
+	if q.hasWork() {
 		q.makeReady()
 	}
 }
@@ -188,7 +195,8 @@ func (q *simQueue) endTurn() {
 // step starts the actor, makes it handle its next entry, or terminates it. splits says whether sends may be held back.
 func (q *simQueue) step(splits bool) {
 	sim, l := q.simulator, q.actor
-	if q.outbox.splits, q.outbox.hasSent = splits, false; q.ordered != nil {
+	q.outbox.splits, q.outbox.hasSent = splits, false
+	if q.ordered != nil {
 		q.beginOrderedStep()
 	}
 	if sim.checksMemory() {
@@ -200,12 +208,14 @@ func (q *simQueue) step(splits bool) {
 	} else if l.phase != starting {
 		l.noteDepth(q.len())
 		var found bool
-		if s.parcel, found = q.pop(l.phase == restarting); !found {
+		s.parcel, found = q.pop(l.phase == restarting)
+		if !found {
 			return
 		}
 		q.removed(s.parcel)
 	}
-	if sim.observe(s); q.ordered != nil {
+	sim.observe(s)
+	if q.ordered != nil {
 		q.ordered.step = s
 	}
 	sim.invariants.beginStep(s)
@@ -213,7 +223,8 @@ func (q *simQueue) step(splits bool) {
 	if sim.guard != nil && sim.running == nil {
 		sim.guard.Begin(s)
 	}
-	if sim.running, q.stepping = l, true; l.isWorker() {
+	sim.running, q.stepping = l, true
+	if l.isWorker() {
 		sim.working++
 	}
 	if l.phase != finishing {
@@ -237,7 +248,8 @@ func (finish) name() string { return "finish" }
 // endStep runs the checks that follow a step. outer is the actor in whose handler the step was nested, or nil.
 func (q *simQueue) endStep(s stepInProgress, outer *loop) {
 	sim, l := q.simulator, q.actor
-	if sim.running, q.stepping = outer, false; l.isWorker() {
+	sim.running, q.stepping = outer, false
+	if l.isWorker() {
 		sim.working--
 	}
 	if sim.checksMemory() {

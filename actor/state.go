@@ -31,7 +31,8 @@ func (s *System) States() (all []State) {
 	}
 	for next := []*core{&s.root.core}; len(next) > 0; next = next[1:] {
 		l := next[0].inbox.(*loop)
-		if next = append(next, l.family.members()...); l != s.root && !l.isWorker() && l.phase != ended {
+		next = append(next, l.family.members()...)
+		if l != s.root && !l.isWorker() && l.phase != ended {
 			all = append(all, State{l.id.path, l.received, l.box.queue.len(), l.censusWithView().stats.View, inspect.Append(nil, l.typed.incarnation(), stateLimits)})
 		}
 	}

@@ -32,7 +32,8 @@ func (pool *coroutines) get() *coroutine {
 	co.resume, co.stop = iter.Pull(func(yield func(struct{}) bool) {
 		for co.yield = yield; ; {
 			co.actor.step(false)
-			if co.actor = nil; !yield(struct{}{}) {
+			co.actor = nil
+			if !yield(struct{}{}) {
 				return
 			}
 		}
@@ -129,7 +130,8 @@ func (o *ordering) awaitSpace(q *simQueue, s sender) bool {
 	ready := func() bool {
 		return q.queued < int(l.box.capacity) || l.hasEnded() || s.caller.checkExpiry() || admits()
 	}
-	if q.read(aspectState); o.inTest() {
+	q.read(aspectState)
+	if o.inTest() {
 		o.exploring.drive(never, ready)
 	} else if !admits() && !o.reportCycle(q) {
 		o.current.ordered.awaits = q
@@ -148,7 +150,8 @@ func (o *ordering) awaitSpace(q *simQueue, s sender) bool {
 func (o *ordering) reportCycle(to *simQueue) bool {
 	paths := []string{o.current.actor.id.path}
 	for q := to; q != o.current; q = q.ordered.awaits {
-		if q.read(aspectState); q.ordered.awaits == nil || q.ordered.ready() {
+		q.read(aspectState)
+		if q.ordered.awaits == nil || q.ordered.ready() {
 			return false
 		}
 		paths = append(paths, q.actor.id.path)

@@ -208,11 +208,14 @@ func (tr *trail) sampleRoot() bool {
 
 func (tr *trail) end(failed bool) {
 	t := tr.tag
-	if tr.next, tr.due, tr.tag = nil, nil, nil; t == nil {
+	tr.next, tr.due, tr.tag = nil, nil, nil
+	if t == nil {
 		return
 	}
-	if tr.idleSince = tr.now(); !t.source.Skipped {
-		if tr.record.Took = tr.idleSince - tr.record.At; failed {
+	tr.idleSince = tr.now()
+	if !t.source.Skipped {
+		tr.record.Took = tr.idleSince - tr.record.At
+		if failed {
 			tr.record.Text = "panic"
 		}
 		tr.out.Record(&tr.record)
@@ -233,7 +236,8 @@ func (tr *trail) event(r Record) {
 		return
 	}
 	r.At, r.Path, r.Type, r.Clock = tr.now(), tr.actor.id.path, cutTypeArguments(r.Type), tr.clock
-	if r.Cause = tr.current().ID; r.Err != nil {
+	r.Cause = tr.current().ID
+	if r.Err != nil {
 		r.Text = r.Err.Error()
 	}
 	tr.out.Record(&r)

@@ -51,7 +51,8 @@ func (s *System) runWatchdog(m *monitor, origin time.Time, interval time.Duratio
 		case <-m.closed:
 			return
 		case u := <-m.updates:
-			if m.apply(u); u.final && u.from.reported {
+			m.apply(u)
+			if u.final && u.from.reported {
 				s.record(&Record{Kind: RecordUnblocked, Path: u.from.actor.id.path})
 			}
 		case <-timer.C:
@@ -118,7 +119,8 @@ func readActorStacks() actorStacks {
 func (s actorStacks) isInCycle(address string) bool {
 	next := address
 	for range s {
-		if next = s[next].waitsFor; next == address || next == "" {
+		next = s[next].waitsFor
+		if next == address || next == "" {
 			break
 		}
 	}
