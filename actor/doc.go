@@ -117,6 +117,12 @@
 // one step at a time, and [System.States] returns the state of each actor between steps. I/O must go through [Do] or
 // [External] so that its results are recorded.
 //
+// # Reading the source
+//
+// This package holds the public types. Begin with context.go, ref.go, ask.go and system.go. Tickers, [Do] and tracing
+// are built here, on the interfaces of internal/kernel, which has the mailboxes, the life cycle and the live executor.
+// Packages internal/sim, internal/replay and internal/monitor add the simulator, recordings and metrics.
+//
 // # Channels only
 //
 // Outside its tests, this project imports neither sync nor sync/atomic; a test enforces that. Go implements channels

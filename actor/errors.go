@@ -1,25 +1,24 @@
 package actor
 
 import (
-	"errors"
 	"fmt"
-	"runtime/debug"
 	"strings"
 	"time"
 
-	"eddy/internal/actorkit/panicsite"
+	"eddy/actor/internal/kernel"
+	"eddy/internal/actorkit/goroutine"
 )
 
 var (
 	// ErrTimeout means that no reply arrived before the deadline. The request may or may not have been handled.
-	ErrTimeout = errors.New("actor: no reply before the deadline")
+	ErrTimeout = kernel.ErrTimeout
 	// ErrStopped means that the actor terminated before it handled the message. For a request that was passed to
 	// [Reply.Keep], or made by [Call] while the system stops, it means that there was no reply before the termination.
-	ErrStopped = errors.New("actor: the actor has stopped")
+	ErrStopped = kernel.ErrStopped
 	// ErrAnswered means that the request already has a reply.
-	ErrAnswered = errors.New("actor: the request already has a reply")
+	ErrAnswered = kernel.ErrAnswered
 	// ErrFull means that the message was rejected because the mailbox was full.
-	ErrFull = errors.New("actor: the mailbox is full")
+	ErrFull = kernel.ErrFull
 )
 
 // PanicError describes a panic in a handler. The panic causes a restart, and the request that was being handled fails
@@ -29,15 +28,6 @@ type PanicError struct {
 	Value any    // the argument of panic
 	Stack []byte // the goroutine's stack at the time of the panic
 	Place string // source position of the panic, as FILE:LINE; empty if unknown
-}
-
-// newPanicError describes the panic that is being recovered. It must be called, directly or indirectly, by a deferred
-// function. value is nil if the goroutine is exiting instead.
-func newPanicError(path string, value any) *PanicError {
-	if value == nil {
-		value = goexit
-	}
-	return &PanicError{Path: path, Value: value, Stack: debug.Stack(), Place: strings.TrimPrefix(panicsite.Here(), " at ")}
 }
 
 func (e *PanicError) Error() string { return fmt.Sprintf("actor %s panicked: %v", e.Path, e.Value) }
@@ -71,4 +61,35 @@ type HungError struct {
 
 func (e *HungError) Error() string {
 	return fmt.Sprintf("actor: still busy %v after being asked to stop: %s", e.Within, strings.Join(e.Paths, ", "))
+}
+
+// BlockedError describes a handler that has not returned; see [Simulator.Guard] and [WithWatchdog].
+type BlockedError struct {
+	Step            // the step that has not finished
+	Contents string // the message being handled, as truncated JSON; empty if unknown
+	State    string // goroutine state as shown in a traceback, such as "chan receive" or "running"
+	Position string // FILE:LINE of the innermost call in the handler's own code; empty if it is not known
+	Stack    string // stack frames of the handler and the functions that it called, one per line
+}
+
+func (e *BlockedError) Error() string {
+	return fmt.Sprintf("actor %s of %s has not returned from %s (%s%s)", e.Path, e.System, strings.TrimSpace(e.Message+" "+e.Contents),
+		e.State, goroutine.At(e.Position))
+}
+
+func newBlockedError(b *kernel.Blocked) error {
+	return &BlockedError{Step(b.Step), b.Contents, b.State, b.Position, b.Stack}
+}
+
+// systemOwner implements [kernel.Owner].
+type systemOwner struct{ system *System }
+
+func (systemOwner) PanicError(p *kernel.Panic) error { return (*PanicError)(p) }
+
+func (systemOwner) BudgetError(path string, restarts int, window time.Duration, cause error) error {
+	return &BudgetError{Path: path, Restarts: restarts, Window: window, Cause: cause}
+}
+
+func (systemOwner) HungError(paths []string, timeout time.Duration) error {
+	return &HungError{Paths: paths, Within: timeout}
 }

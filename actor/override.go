@@ -3,7 +3,8 @@ package actor
 import (
 	"fmt"
 	"path"
-	"time"
+
+	"eddy/actor/internal/kernel"
 )
 
 // WithOverride applies options to the actors whose paths match a pattern, after the options that they were spawned
@@ -15,7 +16,7 @@ import (
 // record of the kind [RecordOverrideRejected].
 func WithOverride(pattern string, opts ...Option) SystemOption {
 	return func(s *System) {
-		s.extras.overrides = append(s.extras.overrides, override{pattern, opts})
+		s.settings.overrides = append(s.settings.overrides, override{pattern, opts})
 	}
 }
 
@@ -30,20 +31,21 @@ type override struct {
 // ** skips fixed settings without an error.
 func Fixed(option Option, reason string) Option {
 	// Find out which fields the option sets: apply it to two different values, and see which fields become equal.
-	a, b := option(options{capacity: -1, overflow: Reject}), option(options{capacity: -2, overflow: Wait, onDemand: true})
+	a := option(options{Options: kernel.Options{Capacity: -1, Overflow: kernel.Reject}})
+	b := option(options{Options: kernel.Options{Capacity: -2, Overflow: kernel.Wait, OnDemand: true}})
 	return func(o options) options {
 		fixed := fixedOptions{}
 		o = option(o)
 		if o.fixed != nil {
 			fixed = *o.fixed
 		}
-		if a.capacity == b.capacity {
+		if a.Capacity == b.Capacity {
 			fixed.capacity = reason
 		}
-		if a.overflow == b.overflow {
+		if a.Overflow == b.Overflow {
 			fixed.overflow = reason
 		}
-		if a.onDemand == b.onDemand {
+		if a.OnDemand == b.OnDemand {
 			fixed.onDemand = reason
 		}
 		o.fixed = &fixed
@@ -54,21 +56,9 @@ func Fixed(option Option, reason string) Option {
 // fixedOptions holds the reason for each setting that cannot be overridden.
 type fixedOptions struct{ capacity, overflow, onDemand string }
 
-// OwnGoroutine gives a live actor a goroutine for its whole life. This is the default, so it is only useful to override
-// [OnDemand].
-func OwnGoroutine() Option {
-	return func(o options) options { o.onDemand = false; return o }
-}
-
-// ServiceTime sets the virtual time that the actor takes for each message on a [Simulator], in place of
-// [Simulator.Busy]. It has no effect on a live actor.
-func ServiceTime(d time.Duration) Option {
-	return func(o options) options { o.serviceTime, o.hasServiceTime = max(d, 0), true; return o }
-}
-
 // applyOverrides applies the system's matching overrides to an actor's options, and returns the result.
 func (s *System) applyOverrides(actor string, o options) options {
-	for _, override := range s.extras.overrides {
+	for _, override := range s.settings.overrides {
 		all := override.pattern == "**"
 		if matches, _ := path.Match(override.pattern, actor); !matches && !all {
 			continue
@@ -82,12 +72,12 @@ func (s *System) applyOverrides(actor string, o options) options {
 		}
 		reject := func(setting, reason string) {
 			if !all {
-				s.record(&Record{Kind: RecordOverrideRejected, Path: actor, Err: fmt.Errorf("the %s of %s is fixed: %s", setting, actor, reason)})
+				s.inner.Report(&kernel.Event{Kind: kernel.EventOverrideRejected, Path: actor, Err: fmt.Errorf("the %s of %s is fixed: %s", setting, actor, reason)})
 			}
 		}
-		restoreFixed(&o.capacity, original.capacity, "mailbox", original.fixed.capacity, reject)
-		restoreFixed(&o.overflow, original.overflow, "overflow policy", original.fixed.overflow, reject)
-		restoreFixed(&o.onDemand, original.onDemand, "on-demand option", original.fixed.onDemand, reject)
+		restoreFixed(&o.Capacity, original.Capacity, "mailbox", original.fixed.capacity, reject)
+		restoreFixed(&o.Overflow, original.Overflow, "overflow policy", original.fixed.overflow, reject)
+		restoreFixed(&o.OnDemand, original.OnDemand, "on-demand option", original.fixed.onDemand, reject)
 	}
 	return o
 }

@@ -1,11 +1,9 @@
 package actor
 
 import (
-	"errors"
-	"fmt"
-	"io"
-	"os"
 	"time"
+
+	"eddy/actor/internal/kernel"
 )
 
 // RecordKind identifies what happened to an actor.
@@ -46,11 +44,6 @@ var RecordKinds = []RecordKind{
 	RecordReceive, RecordSend, RecordTick, RecordTimeout, RecordRetry, RecordDrop, RecordState,
 	RecordSpawn, RecordRestart, RecordStop, RecordPanic, RecordEscalate, RecordHung, RecordRejected, RecordDeadLetter, RecordLate,
 	RecordBlocked, RecordUnblocked, RecordBlockingCall, RecordOverrideRejected,
-}
-
-// isFailure reports whether a system without an observer writes records of this kind to standard error.
-func (k RecordKind) isFailure() bool {
-	return k == RecordPanic || k == RecordRestart || k == RecordEscalate || k == RecordOverrideRejected || k == RecordBlocked || k == RecordBlockingCall
 }
 
 // Observer receives records about actors. It may observe a system ([WithObserver]), one actor and its messages
@@ -100,34 +93,7 @@ const (
 	FactForgot  = "forgot"  // the peer lost its state, and the numbering restarts
 )
 
-// failureReporter writes failures to standard error. It is the default observer of a [System].
-type failureReporter struct{ w io.Writer }
-
-func newFailureReporter() Observer { return failureReporter{os.Stderr} }
-
-func (o failureReporter) Record(r *Record) {
-	name := r.System
-	if r.Path != "" {
-		name += "/" + r.Path
-	}
-	line := ""
-	switch r.Kind {
-	case RecordPanic:
-		var failure *PanicError
-		if errors.As(r.Err, &failure) {
-			line = fmt.Sprintf("actor %s panicked at %s: %v", name, failure.Place, failure.Value)
-		}
-	case RecordBlocked, RecordBlockingCall, RecordOverrideRejected:
-		line = r.Err.Error()
-	case RecordRestart:
-		line = fmt.Sprintf("actor %s restarts (%s)", name, r.Text)
-	case RecordEscalate:
-		line = fmt.Sprintf("actor %s stops: %v", name, r.Err)
-		if r.Path == "" {
-			line = fmt.Sprintf("system %s stops, with all its actors", name)
-		}
-	default:
-		return
-	}
-	_, _ = fmt.Fprintln(o.w, line)
+// recordOf returns the record of an event, without its time and its system.
+func recordOf(e kernel.Event) Record {
+	return Record{Kind: RecordKind(e.Kind), Path: e.Path, Type: e.Type, Count: e.Count, Text: e.Text, Err: e.Err}
 }

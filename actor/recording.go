@@ -1,21 +1,23 @@
 package actor
 
 import (
-	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
+	"strings"
 	"time"
 
-	"eddy/internal/actorkit/recording"
+	"eddy/actor/internal/kernel"
+	"eddy/actor/internal/replay"
 )
 
 // Program is a program that can be recorded and replayed. It creates its systems and actors on the given executor, and
 // returns the function that turns each input from outside into messages. An input is any encoding that the program
 // chooses. The function may keep the bytes.
 type Program func(on Executor) (input func(data []byte))
+
+// start runs the program on an executor of package replay.
+func (p Program) start(on kernel.Executor) func([]byte) { return p(internalExecutor{on}) }
 
 // RecordingOptions configure a [Recording]. The zero value is valid.
 type RecordingOptions struct {
@@ -34,188 +36,91 @@ type RecordingOptions struct {
 // Actors never wait for the recording, and it reaches its writer within about 50 ms. It ends early, with a reason that
 // a replay shows, if the writer cannot keep up, if a result is not plain data, or if a message comes from a goroutine
 // other than an actor or [Recording.Input]. A stop from outside the actors ends it without an error.
-type Recording struct {
-	recorder *recorder
-	input    func([]byte)
-}
+type Recording struct{ inner *replay.Recording }
 
 // StartRecording starts a program and records it. The caller must close the Recording.
 func StartRecording(to io.Writer, program Program, o RecordingOptions) *Recording {
-	r := &recorder{live: newLive()}
-	mainFile := recording.MainFile()
-	header := func() recording.Header {
-		return recording.Header{Began: r.start, Program: recording.Self(mainFile), Note: o.Note}
-	}
-	r.log = recording.NewWriter(to, header, r.elapsed, cmp.Or(o.BytesMax, recording.DefaultSize), o.Ended)
-	r.log.BeginInput(nil)
-	defer r.log.End()
-	return &Recording{r, program(r)}
+	return &Recording{replay.StartRecording(to, program.start, replay.RecordingOptions(o))}
 }
 
 // Input records an input and passes it to the program, in the calling goroutine. Any goroutine other than an actor may
 // call it. The caller must not modify data afterwards.
-func (r *Recording) Input(data []byte) {
-	r.recorder.log.BeginInput(data)
-	defer r.recorder.log.End()
-	r.input(data)
-}
+func (r *Recording) Input(data []byte) { r.inner.Input(data) }
 
 // Close ends the recording, and waits until it is written. It does not stop the actors. It returns the reason if the
 // recording has ended early.
-func (r *Recording) Close() error { return r.recorder.log.Close() }
+func (r *Recording) Close() error { return r.inner.Close() }
 
-// recorder is the executor of a Recording.
-type recorder struct {
-	*live
-	log *recording.Writer
+// Replay executes a [Recording] again, one step at a time, in the calling goroutine and as fast as it can. It checks
+// that each step has the recorded effects: the same sends to the same actors, the same spawns, and the same
+// [System.Output]. The work of [Do] and [External] is not repeated.
+type Replay struct{ inner *replay.Replay }
+
+// ReplayOptions configure a [Replay]. The zero value is valid.
+type ReplayOptions struct {
+	// OtherBuild allows replaying a recording that was made by a program built from different source code. The replay
+	// then shows where the behaviour first differs.
+	OtherBuild bool
 }
 
-// recordedActor is the hook that logs the sends to one actor, and its steps. A step lasts until the actor begins its
-// next one or becomes idle, so it includes what [loop.settle] does.
-type recordedActor struct {
-	noHook
-	recorder *recorder
-	actor    recording.Actor
-	self     recording.Ticket // identifies the actor's start, and steps that are not caused by a message
-}
+// ErrOtherBuild is wrapped by the error that [NewReplay] returns if the recording may have been made by a program built
+// from different source code.
+var ErrOtherBuild = replay.ErrOtherBuild
 
-func (r *recorder) prepare(l *loop, o options) {
-	r.live.prepare(l, o)
-	a := &recordedActor{recorder: r, actor: recording.Actor{Path: l.id.path}}
-	a.self.To = &a.actor
-	r.log.LogSend(recording.Spawn, &a.self, false)
-	l.addHook(a)
-}
-
-// isSpontaneous reports whether a signal is sent from outside any actor's step: by a timer, by the [relay], or as a
-// request for statistics.
-func (s *signal) isSpontaneous() bool {
-	if s != nil {
-		switch s.action.(type) {
-		case wakeUp, poke, censusRequest:
-			return true
-		}
-	}
-	return false
-}
-
-func (a *recordedActor) sending(sig *signal, _ *core) *signal {
-	if sig.isSpontaneous() {
-		return sig
-	}
-	n := withNote(sig)
-	_, stops := n.sig.action.(stopRequest)
-	n.ticket = recording.Ticket{To: &a.actor}
-	a.recorder.log.LogSend(recording.Send, &n.ticket, stops)
-	return &n.sig
-}
-
-func (a *recordedActor) begin(sig *signal) {
-	op, ticket := recording.Poke, &a.self
-	switch {
-	case sig == startSignal:
-		op = recording.Receive
-	case sig == wakeSignal:
-		op = recording.Wake
-	case !sig.isSpontaneous():
-		op, ticket = recording.Receive, &sig.note.ticket
-	}
-	a.recorder.log.Begin(op, ticket)
-}
-
-func (a *recordedActor) idle() { a.recorder.log.End() }
-
-func (a *recordedActor) event(r Record) {
-	if err, ok := r.Err.(*PanicError); ok && r.Kind == RecordPanic && err.Value == goexit {
-		a.recorder.log.Abort(goexitReason(r.Path))
-	}
-}
-
-// goexitReason is the reason for ending a recording in a step that has called runtime.Goexit. A replay must not take
-// that step, which would end the caller's goroutine.
-func goexitReason(path string) string { return "a handler of " + path + " called runtime.Goexit" }
-
-func (r *recorder) send(to *loop, p parcel, s sender) Delivery {
-	delivery := to.admit(p, s)
-	if delivery != Accepted && p.sig.isMessage() {
-		r.log.Log(recording.Delivery, int64(delivery))
-	}
-	return delivery
-}
-
-// discard records the side effects of discarding p, such as a reply from Refuse, as a separate step, because the
-// current step of the calling goroutine may have begun before p was sent.
-func (r *recorder) discard(l *loop, p parcel, cause error) {
-	if !p.sig.isSpontaneous() {
-		r.log.BeginReject(&p.sig.note.ticket, cause == ErrFull)
-		defer r.log.End()
-	}
-	l.discard(p, cause)
-}
-
-func (r *recorder) clock() time.Duration {
-	now := r.elapsed()
-	r.log.Log(recording.Clock, int64(now))
-	return now
-}
-
-// now returns the time of day without a monotonic reading, which a replay could not reproduce.
-func (r *recorder) now() time.Time {
-	now := time.Now().Round(0)
-	r.log.Log(recording.WallClock, int64(now.Sub(r.start)))
-	return now
-}
-
-func (r *recorder) backlog(l *loop) int { return r.value(l.box.queue.len) }
-
-func (r *recorder) value(read func() int) int {
-	n := read()
-	r.log.Log(recording.Value, int64(n))
-	return n
-}
-
-func (r *recorder) external(result any, f func()) {
-	r.log.Outside(f)
-	data, err := recording.Encode(result)
+// NewReplay reads and verifies a recording. The program must be the one that was recorded; it starts in the first step.
+func NewReplay(from io.Reader, program Program, o ReplayOptions) (*Replay, error) {
+	inner, err := replay.New(from, program.start, o.OtherBuild, func(d replay.Divergence) error {
+		return &DivergedError{Step(d.Step), d.Contents, d.Got, d.Want}
+	})
 	if err != nil {
-		r.log.Abort(fmt.Sprintf("a result of actor.Do or actor.External cannot be recorded: %v; return plain data, or declare the work Pure", err))
-		return
+		return nil, err
 	}
-	r.log.LogData(data)
+	return &Replay{inner}, nil
 }
 
-func (r *recorder) output(line []byte) { r.log.Log(recording.Output, int64(recording.Checksum(line))) }
-
-func (r *recorder) seeds(*identity, int) (uint64, uint64) {
-	var seeds [2]uint64
-	r.external(&seeds, func() { seeds = [2]uint64{rand.Uint64(), rand.Uint64()} })
-	return seeds[0], seeds[1]
+// Next describes the step that Step would take. The Path of a step that handles an input is empty. ok is false if there
+// is no step.
+func (r *Replay) Next() (step Step, ok bool) {
+	next, ok := r.inner.Next()
+	return Step(next), ok
 }
 
-// The possible results of spawning a top-level actor, as stored in a recording.
-const (
-	adopted = iota
-	parentStopped
-	nameRejected
-)
+// Step replays the next step. It returns false at the end of the recording, or if the replay has diverged from the
+// recording; see [Replay.Err].
+func (r *Replay) Step() bool { return r.inner.Step() }
 
-// adopt always asks the root, so that a change of its children is one of its recorded steps.
-func (r *recorder) adopt(root *loop, child *core) error {
-	err, result := <-requestAdoption(root, child), adopted
-	if errors.Is(err, ErrStopped) {
-		result = parentStopped
-	} else if err != nil {
-		result = nameRejected
+// Err returns nil while the replay agrees with the recording. Otherwise it returns a [*DivergedError], or an error
+// about a damaged recording.
+func (r *Replay) Err() error { return r.inner.Err() }
+
+// Ended returns why the recording ends, after Step has returned false: nil if it was closed, [io.ErrUnexpectedEOF] if
+// it was cut off, as by SIGKILL, and otherwise the reason that was given to [RecordingOptions.Ended].
+func (r *Replay) Ended() error { return r.inner.Ended() }
+
+// Outputs returns the number of output lines ([System.Output]) that have matched the recording so far.
+func (r *Replay) Outputs() int { return r.inner.Outputs() }
+
+// Began returns the time of day at which the recording began.
+func (r *Replay) Began() time.Time { return r.inner.Began() }
+
+// Elapsed returns the recorded time of the current step, since the recording began.
+func (r *Replay) Elapsed() time.Duration { return r.inner.Elapsed() }
+
+// Note returns [RecordingOptions.Note].
+func (r *Replay) Note() json.RawMessage { return r.inner.Note() }
+
+// DivergedError describes the first step of a [Replay] whose effects differ from the recorded ones.
+type DivergedError struct {
+	Step            // the diverging step; Path is empty if it handles an external input
+	Contents string // the message or input being handled, truncated; empty if there is none
+	Got      string // what the step did, such as "sends a message to gossip/link/n7"
+	Want     string // what the same step did in the recording
+}
+
+func (e *DivergedError) Error() string {
+	prefix := "actor " + e.Path + " handles " + strings.TrimSpace(e.Message+" "+e.Contents) + " and"
+	if e.Path == "" {
+		prefix = "the program handles " + strings.TrimSpace(e.Message+" "+e.Contents) + " and"
 	}
-	r.log.Resume()
-	r.log.Log(recording.Value, int64(result))
-	return err
-}
-
-// await records whether a [Call] has completed or expired.
-func (r *recorder) await(c *caller) *signal {
-	outcome := r.live.await(c)
-	r.log.Resume()
-	decide(r, func() bool { return outcome != nil })
-	return outcome
+	return fmt.Sprintf("%s %s, but in the recording it %s", prefix, e.Got, e.Want)
 }

@@ -71,6 +71,15 @@ func TestPackagesImportOnlyLowerLayers(t *testing.T) {
 	})
 }
 
+func TestFeaturesOfTheRuntimeImportOnlyTheKernel(t *testing.T) {
+	features := []string{"actor/internal/sim", "actor/internal/replay", "actor/internal/monitor"}
+	eachImport(t, func(path, name string) {
+		if slices.Contains(features, strings.TrimPrefix(name, "eddy/")) && pathpkg.Dir(path) != "actor" {
+			t.Errorf("%s imports %s, which only package actor may", path, name)
+		}
+	})
+}
+
 // TestTopLevelInternalIsShared checks that no package of the top-level internal directory could move to a lower one.
 func TestTopLevelInternalIsShared(t *testing.T) {
 	users := make(map[string]map[string]bool) // by package, the top-level directories that import it

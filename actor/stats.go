@@ -2,7 +2,11 @@ package actor
 
 import (
 	"cmp"
+	"encoding/json"
 	"slices"
+
+	"eddy/actor/internal/kernel"
+	"eddy/internal/actorkit/inspect"
 )
 
 // Stats holds the counters of one actor since it was spawned.
@@ -22,56 +26,51 @@ type Stats struct {
 // between steps. View must not modify the state.
 type Viewer interface{ View() string }
 
-// censusRequest asks an actor for a snapshot of its counters. The channel must have space for the reply.
-type censusRequest chan<- *census
-
-func (censusRequest) name() string        { return "stats" }
-func (r censusRequest) undelivered(*loop) { r <- nil }
-func (r censusRequest) apply(l *loop)     { r <- l.census() }
-
-// census is a snapshot of an actor's counters, together with its children.
-type census struct {
-	stats    Stats
-	children []*loop
-}
-
-func (l *loop) census() *census {
-	out := &census{stats: Stats{
-		Path:     l.id.path,
-		Received: l.received,
-		Rejected: len(l.box.rejections),
-		Restarts: int(l.restarts),
-		Deepest:  int(l.maxDepth),
-		Waiting:  l.box.queue.len(),
-		Late:     uint64(l.late),
-	}}
-	for _, d := range l.timers.all() {
-		if _, isRequest := d.owner.(pendingRequest); isRequest && d.at != never {
-			out.stats.Asking++
-		}
-	}
-	for _, child := range l.family.members() {
-		out.children = append(out.children, child.inbox.(*loop))
-	}
-	return out
-}
-
 // Stats returns the counters of all actors, sorted by path. It omits actors that do not respond within a second. It
 // blocks, so handlers must not call it.
 func (s *System) Stats() []Stats {
 	var all []Stats
-	queue := []*loop{s.root}
+	queue := []*kernel.Actor{s.inner.Root()}
 	for len(queue) > 0 {
-		result := s.exec.census(queue[0])
+		result := s.inner.Executor().Census(queue[0])
 		queue = queue[1:]
 		if result == nil {
 			continue
 		}
-		queue = append(queue, result.children...)
-		if result.stats.Path != "" {
-			all = append(all, result.stats)
+		queue = append(queue, result.Children...)
+		if result.Stats.Path != "" {
+			all = append(all, Stats(result.Stats))
 		}
 	}
 	slices.SortFunc(all, func(a, b Stats) int { return cmp.Compare(a.Path, b.Path) })
+	return all
+}
+
+// State is the state of one actor between two steps.
+type State struct {
+	Path    string `json:"actor"`
+	Handled uint64 `json:"handled"`        // the number of messages handled so far
+	Queued  int    `json:"queued"`         // the messages and signals that were sent to it and have not been handled
+	View    string `json:"view,omitempty"` // the actor's own description; see [Viewer]
+	// Fields is the actor's state as JSON, obtained by reflection. Map keys are sorted, and values that are too deeply
+	// nested or too long are replaced by a string that begins with "…". Fields with the tag `eddy:"-"` are omitted. It
+	// is null for a [Func].
+	Fields json.RawMessage `json:"fields"`
+}
+
+// States returns the states of all actors, sorted by path. The system must belong to a [Simulator] or a [Replay], and
+// the call must be made between steps. For a live system, whose states belong to other goroutines, States returns nil.
+func (s *System) States() (all []State) {
+	if kernel.IsLive(s.inner.Executor()) {
+		return nil
+	}
+	for next := []*kernel.Actor{s.inner.Root()}; len(next) > 0; next = next[1:] {
+		actor := next[0]
+		next = append(next, actor.Children()...)
+		if actor != s.inner.Root() && !actor.IsWorker() && actor.Phase() != kernel.Terminated {
+			all = append(all, State{actor.Path(), actor.Received(), actor.Queue().Len(), actor.CensusWithView().Stats.View, inspect.Append(nil, actor.Incarnation(), kernel.StateLimits)})
+		}
+	}
+	slices.SortFunc(all, func(a, b State) int { return cmp.Compare(a.Path, b.Path) })
 	return all
 }

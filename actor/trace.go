@@ -76,7 +76,7 @@ func TraceTo(to Tracer, every int) *Tracing {
 func (t *Tracing) Name(of string) { t.idPrefix = of }
 
 // WithTracing traces the system, unless t is nil.
-func WithTracing(t *Tracing) SystemOption { return func(s *System) { s.tracing = t } }
+func WithTracing(t *Tracing) SystemOption { return func(s *System) { s.settings.tracing = t } }
 
 // Source is the origin of a message in a trace. The zero Source is an unknown origin.
 type Source struct {

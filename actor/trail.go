@@ -4,17 +4,18 @@ import (
 	"fmt"
 	"reflect"
 	"strconv"
-	"strings"
 	"time"
 
 	"eddy/actor/internal/active"
 	"eddy/actor/internal/fact"
+	"eddy/actor/internal/kernel"
+	"eddy/actor/internal/sim"
 )
 
 // trail is the hook that records the messages of one traced actor. The methods that [Context] calls accept a nil trail.
 type trail struct {
-	noHook
-	actor       *loop
+	kernel.NoHook
+	actor       *kernel.Actor
 	tracing     *Tracing
 	out         Trail
 	bodies      BodyTrail // out, if it is a BodyTrail; otherwise nil
@@ -25,8 +26,9 @@ type trail struct {
 	dynamicType bool      // the type name depends on the message, which is an interface or a MessageTyper
 
 	clock     uint64        // the actor's Lamport clock
-	next      *note         // the note of a message that has left the mailbox, until its handler is called
-	due       *deadline     // the deadline that is expiring, until its handler is called
+	next      *kernel.Note  // the note of a message that has left the mailbox, until its handler is called
+	due       *Source       // the cause of the deadline that is expiring, until its handler is called
+	dueKind   RecordKind    // the kind of record for that deadline
 	tag       *tag          // the tag of the message that is being handled, or nil
 	record    Record        // the record of the message that is being handled
 	idleSince time.Duration // when the previous handler returned
@@ -36,47 +38,60 @@ type trail struct {
 	outer   *active.Actor // the actor that it named before; a simulation can nest steps
 }
 
-// tag is the part of a [note] that belongs to a trace.
+// tag is the part of a [kernel.Note] that belongs to a trace.
 type tag struct {
 	id          MessageID // ID of the message; zero until it is assigned
 	source      Source    // origin of the message; source.ID is its cause
 	replySource *Source   // for [Ref.SendFrom]: where the receiver stores the origin of its reply
 }
 
-func newTrail(l *loop) *trail {
-	tracing, messages := l.id.sys.tracing, l.typed.messageType()
-	to := tracing.tracer.Trail(l.id.path)
+// trailOf returns the trail of an actor, or nil if it is not traced.
+func trailOf(a *kernel.Actor) *trail {
+	tr, _ := a.Tracer().(*trail)
+	return tr
+}
+
+// tagOf returns the tag in a note, which may be nil, or nil if there is none.
+func tagOf(n *kernel.Note) (t *tag) {
+	if n != nil {
+		t, _ = n.Tag.(*tag)
+	}
+	return t
+}
+
+func newTrail(a *kernel.Actor, tracing *Tracing) *trail {
+	messages := a.MessageType()
+	to := tracing.tracer.Trail(a.Path())
 	bodies, _ := to.(BodyTrail)
 	return &trail{
-		actor: l, context: l.typed.(active.Actor), tracing: tracing, out: to, bodies: bodies, typeName: shortTypeName(messages),
+		actor: a, context: a.Context().(active.Actor), tracing: tracing, out: to, bodies: bodies, typeName: kernel.ShortTypeName(messages),
 		dynamicType: messages.Kind() == reflect.Interface || messages.Implements(reflect.TypeFor[MessageTyper]()),
 	}
 }
 
-func (tr *trail) now() time.Duration { return tr.actor.id.sys.exec.elapsed() }
+func (tr *trail) now() time.Duration { return tr.actor.System().Executor().Elapsed() }
 
-// sending tags messages, and the signals that become messages.
-func (tr *trail) sending(sig *signal, from *core) *signal {
+// Sending tags messages, and the signals that become messages.
+func (tr *trail) Sending(sig *kernel.Signal, from *kernel.Actor) *kernel.Signal {
 	var source *Source
 	switch {
-	case sig.getNote() != nil:
+	case sig.Note() != nil:
 		return sig
-	case sig.isMessage():
+	case sig.IsMessage():
 		if from != nil {
-			return tr.tagged(sig, tag{source: from.hooks.tracer().source()})
+			return tr.tagged(sig, tag{source: trailOf(from).source()})
 		}
 		if sender, known := tr.tracing.active.Current().(Scope); known {
-			return tr.tagged(sig, tag{source: sender.owner().hooks.tracer().source()})
+			return tr.tagged(sig, tag{source: trailOf(sender.owner()).source()})
 		}
-	case sig.request != nil:
-		source = sig.request.replySource
+	case sig.Request() != nil:
+		source, _ = sig.Request().Cause.(*Source)
 	default:
-		switch action := sig.action.(type) {
-		case *watchNotice:
-			source = &Source{From: action.ended.Path}
-		case *job:
-			source = action.cause
-		default:
+		if path, ok := sig.EndedPath(); ok {
+			source = &Source{From: path}
+		} else if j, ok := sig.Action().(*job); ok {
+			source = j.cause
+		} else {
 			return sig
 		}
 	}
@@ -86,18 +101,18 @@ func (tr *trail) sending(sig *signal, from *core) *signal {
 	return tr.tagged(sig, tag{source: *source})
 }
 
-func (tr *trail) tagged(sig *signal, t tag) *signal {
+func (tr *trail) tagged(sig *kernel.Signal, t tag) *kernel.Signal {
 	both := &struct { // The trail is the first hook, so the entry has no note yet.
-		note
+		kernel.Note
 		own tag
 	}{own: t}
-	n := both.attachTo(sig)
-	n.tag, n.sentAt, n.timed = &both.own, tr.now(), true
-	return &n.sig
+	n := both.AttachTo(sig)
+	n.Tag, n.SentAt, n.Timed = &both.own, tr.now(), true
+	return n.Signal()
 }
 
 // entering returns the signal for a message from [Ref.SendFrom].
-func (tr *trail) entering(from interface{ origin() *Source }) *signal {
+func (tr *trail) entering(from interface{ origin() *Source }) *kernel.Signal {
 	if tr == nil {
 		return nil
 	}
@@ -111,49 +126,46 @@ func (tr *trail) entering(from interface{ origin() *Source }) *signal {
 	return tr.tagged(nil, tag{id: source.ID, source: Source{Clock: source.Clock, Skipped: source.Skipped}, replySource: source})
 }
 
-// activate makes the actor the sender of whatever the calling goroutine sends, until idle is called.
-func (tr *trail) activate() {
-	if tr != nil && !tr.awake {
+// Activate makes the actor the sender of whatever the calling goroutine sends, until idle is called.
+func (tr *trail) Activate() {
+	if !tr.awake {
 		tr.awake, tr.outer = true, tr.tracing.active.Swap(&tr.context)
 	}
 }
 
-// begin opens the record of a signal. That of a message waits for receive, because the actor may reject it instead.
-func (tr *trail) begin(sig *signal) {
-	tr.activate()
-	switch n := sig.getNote(); {
-	case n == nil || n.tag == nil:
-	case sig.isMessage():
+// Begin opens the record of a signal. That of a message waits for receive, because the actor may reject it instead.
+func (tr *trail) Begin(sig *kernel.Signal) {
+	tr.Activate()
+	switch n := sig.Note(); {
+	case tagOf(n) == nil:
+	case sig.IsMessage():
 		tr.next = n
-	case tr.actor.phase.active():
-		tr.open(n.tag, RecordReceive, sig.action.name(), n.sentAt)
+	case tr.actor.Phase().Active():
+		tr.open(tagOf(n), RecordReceive, sig.Name(), n.SentAt)
 	}
 }
 
-// receive is called with each message before its handler.
-func (tr *trail) receive(message any) {
+// Receive is called with each message before its handler.
+func (tr *trail) Receive(message any) {
 	switch n, due := tr.next, tr.due; {
 	case n != nil:
-		tr.open(n.tag, RecordReceive, tr.typeName, n.sentAt)
+		tr.open(tagOf(n), RecordReceive, tr.typeName, n.SentAt)
 		switch source := tr.current(); { // This step is the origin of the reply.
-		case n.tag.replySource != nil:
-			*n.tag.replySource = source
-		case n.sig.request != nil:
-			n.sig.request.replySource = &source
+		case tagOf(n).replySource != nil:
+			*tagOf(n).replySource = source
+		case n.Signal().Request() != nil:
+			n.Signal().Request().Cause = &source
 		}
 	case due != nil:
-		t, kind := &tag{source: *due.cause}, RecordTick
-		t.source.From, t.source.Skipped = tr.actor.id.path, !tr.sampleRoot()
-		if _, isRequest := due.owner.(pendingRequest); isRequest {
-			kind = RecordTimeout
-		}
-		tr.open(t, kind, tr.typeName, never)
+		t := &tag{source: *due}
+		t.source.From, t.source.Skipped = tr.actor.Path(), !tr.sampleRoot()
+		tr.open(t, tr.dueKind, tr.typeName, kernel.Never)
 	}
 	if tr.tag == nil || tr.tag.source.Skipped {
 		return
 	}
 	if tr.dynamicType { // Otherwise the name of a signal says more than the actor's only message type.
-		tr.record.Type = messageTypeName(message, tr.typeName)
+		tr.record.Type = kernel.MessageTypeName(message, tr.typeName)
 	}
 	if tr.bodies != nil {
 		tr.bodies.Body(message)
@@ -165,17 +177,17 @@ func (tr *trail) receive(message any) {
 func (tr *trail) open(t *tag, kind RecordKind, typ string, sentAt time.Duration) {
 	tr.assignID(t)
 	tr.tag, tr.clock = t, max(tr.clock, t.source.Clock)+1
-	r, queued := &tr.record, never
+	r, queued := &tr.record, kernel.Never
 	*r = Record{
-		At: tr.now(), Kind: kind, Path: tr.actor.id.path, Type: typ, ID: t.id, Cause: t.source.ID, From: t.source.From,
-		Depth: tr.actor.box.queue.len(), Clock: tr.clock,
+		At: tr.now(), Kind: kind, Path: tr.actor.Path(), Type: typ, ID: t.id, Cause: t.source.ID, From: t.source.From,
+		Depth: tr.actor.Queue().Len(), Clock: tr.clock,
 	}
-	if sentAt != never {
+	if sentAt != kernel.Never {
 		queued = r.At - sentAt
 		r.Depth, r.Waited = r.Depth+1, queued
 	}
-	if q, simulated := tr.actor.box.queue.(*simQueue); simulated { // The service time has elapsed before the handler runs.
-		spent := min(q.timePerMessage(), queued, r.At-tr.idleSince)
+	if serviceTime, simulated := sim.ServiceTimeOf(tr.actor); simulated { // The service time has elapsed before the handler runs.
+		spent := min(serviceTime, queued, r.At-tr.idleSince)
 		r.At, r.Waited = r.At-spent, max(r.Waited-spent, 0)
 	}
 }
@@ -191,8 +203,8 @@ func (tr *trail) assignID(t *tag) {
 	}
 	if tr.idPrefix == "" {
 		position := "" // the actor's position in the supervision tree, such as "2.1."
-		for c := &tr.actor.core; c.parent != nil; c = c.parent {
-			position = strconv.Itoa(c.serial) + "." + position
+		for c := tr.actor; c.Parent() != nil; c = c.Parent() {
+			position = strconv.Itoa(c.Serial()) + "." + position
 		}
 		tr.idPrefix = tr.tracing.idPrefix + position
 	}
@@ -206,7 +218,7 @@ func (tr *trail) sampleRoot() bool {
 	return (tr.rootCount-1)%tr.tracing.sampleInterval == 0
 }
 
-func (tr *trail) end(failed bool) {
+func (tr *trail) End(failed bool) {
 	t := tr.tag
 	tr.next, tr.due, tr.tag = nil, nil, nil
 	if t == nil {
@@ -222,7 +234,7 @@ func (tr *trail) end(failed bool) {
 	}
 }
 
-func (tr *trail) idle() {
+func (tr *trail) Idle() {
 	if tr.awake {
 		tr.tracing.active.Swap(tr.outer)
 		tr.awake, tr.outer = false, nil
@@ -230,12 +242,32 @@ func (tr *trail) idle() {
 	tr.out.Flush()
 }
 
-// event records something other than a message, such as a restart or a [Fact].
-func (tr *trail) event(r Record) {
+func (tr *trail) Event(e kernel.Event) { tr.add(recordOf(e)) }
+
+func (tr *trail) Cause() any { return tr.cause() }
+
+// cause returns the step that the actor is taking, as the cause of a deadline or of work. It is nil without a trace.
+func (tr *trail) cause() *Source {
+	if tr == nil {
+		return nil
+	}
+	cause := tr.current()
+	return &cause
+}
+
+func (tr *trail) BeginDue(cause any, isRequest bool) {
+	tr.due, tr.dueKind = cause.(*Source), RecordTick
+	if isRequest {
+		tr.dueKind = RecordTimeout
+	}
+}
+
+// add records something other than a message, such as a restart or a [Fact].
+func (tr *trail) add(r Record) {
 	if !tr.enabled() {
 		return
 	}
-	r.At, r.Path, r.Type, r.Clock = tr.now(), tr.actor.id.path, cutTypeArguments(r.Type), tr.clock
+	r.At, r.Path, r.Type, r.Clock = tr.now(), tr.actor.Path(), kernel.CutTypeArguments(r.Type), tr.clock
 	r.Cause = tr.current().ID
 	if r.Err != nil {
 		r.Text = r.Err.Error()
@@ -261,26 +293,26 @@ func (tr *trail) trace(kind RecordKind, what any) {
 	default:
 		panic(fmt.Sprint("actor: Context.Trace takes a Fact or a string, not ", reflect.TypeOf(what)))
 	}
-	tr.event(r)
+	tr.add(r)
 }
 
-// dropped records a message that will never be handled. Any goroutine may call it, so it uses a separate Trail.
-func (tr *trail) dropped(p parcel, reason string) {
-	l, lost := tr.actor, p.sig.note.tag
+// Dropped records a message that will never be handled. Any goroutine may call it, so it uses a separate Trail.
+func (tr *trail) Dropped(p kernel.Parcel, reason string) {
+	a, lost := tr.actor, tagOf(p.Signal.Note())
 	known := lost.id.Of != "" || lost.source.ID.Of != ""
-	if l.box.overflow == Wait || lost.source.Skipped || !known && tr.tracing.sampleInterval > 1 {
+	if a.Overflow() == kernel.Wait || lost.source.Skipped || !known && tr.tracing.sampleInterval > 1 {
 		return
 	}
-	to := tr.tracing.tracer.Trail(l.id.path)
+	to := tr.tracing.tracer.Trail(a.Path())
 	if bodies, ok := to.(BodyTrail); ok {
-		bodies.Body(p.message)
+		bodies.Body(p.Message)
 	}
 	depth := 0
-	if !l.hasEnded() {
-		depth = l.box.queue.len()
+	if !a.HasEnded() {
+		depth = a.Queue().Len()
 	}
 	to.Record(&Record{
-		At: tr.now(), Kind: RecordDrop, Path: l.id.path, Type: l.messageName(p.message),
+		At: tr.now(), Kind: RecordDrop, Path: a.Path(), Type: a.MessageName(p.Message),
 		ID: lost.id, Cause: lost.source.ID, From: lost.source.From, Depth: depth, Clock: lost.source.Clock, Text: reason,
 	})
 	to.Flush()
@@ -295,9 +327,9 @@ func (tr *trail) current() Source {
 	case tr == nil:
 		return Source{}
 	case tr.tag == nil:
-		return Source{Clock: tr.clock, From: tr.actor.id.path}
+		return Source{Clock: tr.clock, From: tr.actor.Path()}
 	}
-	return Source{ID: tr.tag.id, Clock: tr.clock, From: tr.actor.id.path, Skipped: tr.tag.source.Skipped}
+	return Source{ID: tr.tag.id, Clock: tr.clock, From: tr.actor.Path(), Skipped: tr.tag.source.Skipped}
 }
 
 // source returns the cause of a message that is sent now.
@@ -306,35 +338,4 @@ func (tr *trail) source() Source {
 		tr.clock++
 	}
 	return tr.current()
-}
-
-// messageName returns the name of one of the actor's messages in records.
-func (l *loop) messageName(m any) string {
-	return messageTypeName(m, shortTypeName(l.typed.messageType()))
-}
-
-// messageTypeName returns the name of a message: the result of [MessageTyper], or else the name of its type.
-func messageTypeName(m any, staticName string) string {
-	if named, ok := m.(MessageTyper); ok {
-		return named.MessageType()
-	}
-	if m == nil || staticName != "" {
-		return staticName
-	}
-	return cutTypeArguments(reflect.TypeOf(m).String())
-}
-
-// shortTypeName returns the name of a type without type arguments, or "" for an interface, whose values have their own
-// names.
-func shortTypeName(t reflect.Type) string {
-	if t.Kind() == reflect.Interface {
-		return ""
-	}
-	return cutTypeArguments(t.String())
-}
-
-// cutTypeArguments removes the type arguments from the name of a type.
-func cutTypeArguments(name string) string {
-	short, _, _ := strings.Cut(name, "[")
-	return strings.TrimPrefix(short, "*")
 }

@@ -12,7 +12,8 @@ import (
 	"eddy/internal/test/testscale"
 )
 
-// actorChain returns the constructor of a chain of actors, each the child of the previous one. bottom constructs the last.
+// actorChain returns the constructor of a chain of actors, each the child of the previous one. bottom constructs the
+// last.
 func actorChain(levels int, bottom actor.Constructor[int]) actor.Constructor[int] {
 	return func(c *actor.Context[int]) actor.Actor[int] {
 		if levels == 2 {

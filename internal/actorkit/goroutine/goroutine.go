@@ -5,9 +5,13 @@ package goroutine
 import (
 	"bytes"
 	"os"
+	"reflect"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
+
+	"eddy/internal/actorkit/modpath"
 )
 
 // Key distinguishes the goroutines that exist at one time. A new goroutine may get the Key of one that has exited.
@@ -126,9 +130,22 @@ func Origin(frames []Frame) string {
 	return ""
 }
 
+// At returns " at " followed by a position, or "" if the position is unknown.
+func At(position string) string {
+	if position == "" {
+		return ""
+	}
+	return " at " + position
+}
+
+// libraries are Eddy's packages, apart from the runtime, that lie between a user's code and a call of [Here].
+var libraries = []string{modpath.Node, modpath.Actor + "/internal/ownership", reflect.TypeFor[Key]().PkgPath()}
+
 func isLibrary(function string) bool {
+	if path := modpath.PackageOf(function); modpath.IsRuntime(path) || slices.Contains(libraries, path) {
+		return true
+	}
 	for _, prefix := range []string{
-		"eddy/actor.", "eddy/actor/node.", "eddy/internal/actorkit/goroutine.", "eddy/actor/internal/ownership.", "eddy/internal/actorkit/opaque.",
 		"go.uber.org/zap", "runtime.", "runtime/", "internal/", "time.", "sync.", "os.", "os/", "syscall.", "io.", "bufio.", "net.", "net/",
 	} {
 		if strings.HasPrefix(function, prefix) {

@@ -18,6 +18,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"eddy/internal/actorkit/modpath"
 	"eddy/internal/text/jsontext"
 )
 
@@ -173,20 +174,18 @@ func isOneLineOfJSON(b []byte) bool {
 	return jsontext.IsPlainInteger(b) || json.Valid(b) && utf8.Valid(b) && !slices.Contains(b, '\n') && !slices.Contains(b, '\r')
 }
 
-const diskPackage = "eddy/internal/disk"
-
 // special renders the structs whose fields would mean nothing to a reader, and reports whether v is one of them.
 func (r *renderer) special(v reflect.Value) bool {
 	switch t := v.Type(); {
 	case t == reflect.TypeFor[time.Time]():
 		r.text(timeOf(v).UTC().Format(time.RFC3339Nano))
-	case t.PkgPath() == "eddy/actor" && strings.HasPrefix(t.Name(), "Ref["):
+	case t.PkgPath() == modpath.Actor && strings.HasPrefix(t.Name(), "Ref["):
 		if context := v.Field(0); context.IsNil() {
 			r.out = append(r.out, "null"...)
 		} else {
-			r.text("actor " + context.Elem().FieldByName("loop").FieldByName("id").FieldByName("path").String())
+			r.text("actor " + context.Elem().FieldByName("cell").FieldByName("actor").FieldByName("id").FieldByName("path").String())
 		}
-	case t.PkgPath() == diskPackage && t.Name() == "File":
+	case t.PkgPath() == modpath.Disk && t.Name() == "File":
 		r.text("file " + cmp.Or(v.FieldByName("name").String(), "(first)") + ", " + strconv.FormatInt(v.FieldByName("size").Int(), 10) + " bytes")
 	case t.PkgPath() == "errors" && t.Name() == "errorString", t.PkgPath() == "fmt" && t.Name() == "wrapError":
 		r.text(v.Field(0).String())

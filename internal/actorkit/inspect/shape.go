@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"eddy/internal/actorkit/modpath"
 	"eddy/internal/actorkit/opaque"
 	"eddy/internal/text/jsontext"
 )
@@ -39,7 +40,7 @@ func (s shapes) of(t reflect.Type) *shape {
 	}
 	made.shared = shared(t)
 	switch t.PkgPath() {
-	case "time", "eddy/actor", "errors", "fmt", diskPackage:
+	case "time", modpath.Actor, "errors", "fmt", modpath.Disk:
 		made.special = true
 	}
 	for i := range t.NumField() {

@@ -7,6 +7,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"eddy/internal/actorkit/modpath"
 )
 
 // traits is a set of the ways in which the types of a package differ from plain data.
@@ -24,15 +26,18 @@ const (
 // whose work returns its types.
 func traitsOf(t reflect.Type) traits {
 	switch path := t.PkgPath(); path {
-	case "eddy/actor", "eddy/actor/node", "os", "net", "sync":
+	case modpath.Node, "os", "net", "sync":
 		return hidden | shareable | live
-	case "eddy/internal/disk", "context", "net/http", "log", "log/slog", "testing", "reflect":
+	case modpath.Disk, "context", "net/http", "log", "log/slog", "testing", "reflect":
 		return hidden | shareable
 	case "sync/atomic", "time", "regexp":
 		return shareable
 	case "math/rand", "math/rand/v2":
 		return hidden
 	default:
+		if modpath.IsRuntime(path) {
+			return hidden | shareable | live
+		}
 		if strings.HasPrefix(path, "go.uber.org/zap") {
 			return hidden | shareable
 		}
@@ -44,11 +49,11 @@ func traitsOf(t reflect.Type) traits {
 func isData(t reflect.Type) bool {
 	name, _, _ := strings.Cut(t.Name(), "[")
 	switch t.PkgPath() {
-	case "eddy/actor":
+	case modpath.Actor:
 		return slices.Contains([]string{"Ref", "Answer", "Ended", "Pace", "Fact", "PanicError", "BudgetError", "HungError"}, name)
-	case "eddy/actor/node":
+	case modpath.Node:
 		return !slices.Contains([]string{"Node", "origin", "KV", "departure"}, name)
-	case "eddy/internal/disk":
+	case modpath.Disk:
 		return name == "File" || name == "Opened"
 	}
 	return false

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/actorkit/modpath"
 	"eddy/internal/text/redact"
 )
 
@@ -61,7 +62,7 @@ func (p *Program) addModules(info *debug.BuildInfo) {
 	for _, m := range info.Deps {
 		if fmt.Fprintln(h, m.Path, m.Version, m.Sum); m.Replace != nil && m.Replace.Sum == "" {
 			p.Local = append(p.Local, m.Replace.Path)
-		} else if m.Path == "eddy" && m.Version == "(devel)" { // In a workspace.
+		} else if m.Path == modpath.Module && m.Version == "(devel)" { // In a workspace.
 			_, file, _, _ := runtime.Caller(0)
 			p.Local = append(p.Local, moduleOf(filepath.Dir(file)))
 		}

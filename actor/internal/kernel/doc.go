@@ -1,0 +1,19 @@
+// Package kernel is the core of the actor runtime. It owns mailboxes, the life cycle and supervision, timers, requests,
+// and the live executor. Package actor is its public face, and documents the behaviour.
+//
+// The kernel knows no optional feature. Features attach through three interfaces, and it imports none of them:
+//
+//   - An [Executor] decides who runs next and what time it is, and gives each actor its [Queue]. Packages sim and replay
+//     implement it.
+//   - A [Hook] observes the steps of one actor. Package monitor, recordings and traces implement it.
+//   - An [Action] is a signal that runs in its receiver's goroutine, such as the result of actor.Do.
+//
+// Read the files in this order:
+//
+//  1. actor.go and cell.go: an actor, without and with its message type, and the path of a message to its handler.
+//  2. mailbox.go and signal.go: the rules of delivery, which are the same on every executor.
+//  3. loop.go: one step, and what follows a panic.
+//  4. phase.go, lifecycle.go, family.go and restart.go: stopping, children and supervision.
+//  5. timer.go, ask.go, call.go and watch.go: the ways to wait for something.
+//  6. executor.go, live.go and live_queue.go: goroutines, and a mailbox made of channels.
+package kernel

@@ -1,0 +1,72 @@
+package kernel
+
+import (
+	"fmt"
+	"os"
+)
+
+// EventKind identifies what has happened to an actor. The values are those of actor.EventKind, which explains them.
+type EventKind string
+
+// The kinds of events.
+const (
+	EventSpawn            EventKind = "spawn"
+	EventRestart          EventKind = "restart"
+	EventStop             EventKind = "stop"
+	EventPanic            EventKind = "panic"
+	EventEscalate         EventKind = "escalate"
+	EventHung             EventKind = "hung"
+	EventRejected         EventKind = "rejected"
+	EventDeadLetter       EventKind = "dead-letter"
+	EventLate             EventKind = "late-answer"
+	EventOverrideRejected EventKind = "override-rejected"
+	EventBlocked          EventKind = "blocked"
+	EventUnblocked        EventKind = "unblocked"
+	EventBlockingCall     EventKind = "blocking-call"
+)
+
+// Event is something that has happened to an actor, other than the handling of a message.
+type Event struct {
+	Kind  EventKind
+	Path  string
+	Type  string // the type of the message, if one is concerned
+	Count int    // running count of restarts, rejections or late replies, depending on Kind
+	Text  string // the reason for the event
+	Err   error
+	Panic *Panic // set for EventPanic
+}
+
+// Report passes an event to the system's observer. Any goroutine may call it.
+func (s *System) Report(e *Event) {
+	switch {
+	case s.observer != nil:
+		s.observer(*e)
+	case !s.observed && e.Kind != EventSpawn && e.Kind != EventStop:
+		s.printFailure(e)
+	}
+}
+
+// printFailure writes an event to standard error if it is a failure. It stands in for the observer of a system.
+func (s *System) printFailure(e *Event) {
+	name := s.name
+	if e.Path != "" {
+		name += "/" + e.Path
+	}
+	line := ""
+	switch e.Kind {
+	case EventPanic:
+		line = fmt.Sprintf("actor %s panicked at %s: %v", name, e.Panic.Place, e.Panic.Value)
+	case EventBlocked, EventBlockingCall, EventOverrideRejected:
+		line = e.Err.Error()
+	case EventRestart:
+		line = fmt.Sprintf("actor %s restarts (%s)", name, e.Text)
+	case EventEscalate:
+		line = fmt.Sprintf("actor %s stops: %v", name, e.Err)
+		if e.Path == "" {
+			line = fmt.Sprintf("system %s stops, with all its actors", name)
+		}
+	default:
+		return
+	}
+	_, _ = fmt.Fprintln(os.Stderr, line)
+}

@@ -1,0 +1,63 @@
+package sim
+
+import (
+	"slices"
+	"time"
+
+	"eddy/actor/internal/kernel"
+	"eddy/internal/actorkit/orders"
+	"eddy/internal/actorkit/schedule"
+)
+
+// Control returns the controls through which the test bench schedules the actors.
+func (sim *Simulator) Control() schedule.Control { return &control{sim: sim} }
+
+// control implements [schedule.Control], through which the test bench schedules a simulator's actors.
+type control struct {
+	sim   *Simulator
+	steps []schedule.Step
+}
+
+func (c *control) Stall(delay func(system, path string) time.Duration) { c.sim.stallFor = delay }
+func (c *control) Order(search *orders.Search) {
+	c.sim.ordering = newOrdering(c.sim, search, new(coroutines))
+}
+func (c *control) Take(i int)   { c.sim.ordering.take(c.sim.ordering.choices[i]) }
+func (c *control) Waited() bool { return c.sim.waited }
+
+func (c *control) Close() {
+	if o := c.sim.ordering; o != nil && o.current == nil { // Otherwise a handler is still blocked.
+		o.finishSteps()
+		o.pool.close()
+	}
+}
+
+func (c *control) Inspect(at time.Duration, system, path string) {
+	c.sim.ensureInvariants().inspected = &kernel.Step{At: at, System: system, Path: path}
+}
+
+func (c *control) Steps() []schedule.Step {
+	o := c.sim.ordering
+	automatic := func(c choice) bool {
+		return c.kind == eventRuns || c.kind == actorSteps && c.actor.actor.Overflow() == kernel.Wait
+	}
+	for o.list(); slices.ContainsFunc(o.choices, automatic); o.list() {
+		o.take(o.choices[slices.IndexFunc(o.choices, automatic)])
+	}
+	c.steps = c.steps[:0]
+	for _, next := range o.choices {
+		a := next.actor.actor
+		c.steps = append(c.steps, schedule.Step{ID: o.offer(next).ID, System: a.System().Name(), Path: a.Path(), What: next.describe(false)})
+	}
+	return c.steps
+}
+
+func (c *control) PassTime() bool {
+	o := c.sim.ordering
+	_, found := c.sim.events.next()
+	if found {
+		o.idles++
+		o.take(choice{kind: timePasses})
+	}
+	return found
+}

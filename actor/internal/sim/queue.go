@@ -1,0 +1,307 @@
+package sim
+
+import (
+	"fmt"
+	"time"
+
+	"eddy/actor/internal/kernel"
+	"eddy/actor/internal/ownership"
+)
+
+// queue is the [kernel.Queue] of a simulated actor, together with the state that the Simulator needs to schedule it.
+type queue struct {
+	kernel.Backlog
+	actor          *kernel.Actor
+	simulator      *Simulator
+	queued         int           // number of messages in the backlog
+	serviceTime    time.Duration // the virtual time for each message, if hasServiceTime is set
+	hasServiceTime bool
+	ready          bool             // the actor is scheduled to take a step
+	stepping       bool             // the actor is taking a step, in which other actors' steps may be nested
+	holder         *ownership.Actor // the actor's entry in the shared-memory checker; created on first use
+	outbox         outbox
+	blocked        []*Host       // the hosts whose input waits for space
+	ordered        *orderedActor // nil unless the simulator has an ordering
+	invariants     []*invariant  // those that the actor has declared
+	watched        *watchedActor // nil unless an invariant reads the actor's state
+
+	// These fields are used only for the root of a system.
+	systemInvariants []*invariant // those that the system itself has declared
+	replaced         bool         // a later system has the same name
+}
+
+// queueOf returns the queue of a simulated actor.
+func queueOf(a *kernel.Actor) *queue { return a.Queue().(*queue) }
+
+// rootOf returns the queue of the root of a simulated system.
+func rootOf(s *kernel.System) *queue { return queueOf(s.Root()) }
+
+// ServiceTimeOf returns the virtual time that an actor takes for each message, if it is simulated.
+func ServiceTimeOf(a *kernel.Actor) (d time.Duration, simulated bool) {
+	if q, ok := a.Queue().(*queue); ok {
+		return q.timePerMessage(), true
+	}
+	return 0, false
+}
+
+func (q *queue) Len() int      { return q.Kept.Len() + q.Entries.Len() }
+func (q *queue) Messages() int { return q.queued }
+
+func (q *queue) Put(p kernel.Parcel) bool {
+	q.read(aspectLife)
+	if q.actor.HasEnded() {
+		return false
+	}
+	sim := q.simulator
+	if sim.checksMemory() {
+		sim.checkSend(q.actor, p)
+	}
+	if sim.steps != nil && sim.running != nil {
+		sim.steps.addSend(q.actor, p.Contents())
+	}
+	if q.queued > 0 && sim.running == nil && p.Signal.IsMessage() && q.actor.Phase() != kernel.Starting && q.actor.Overflow() != kernel.Wait {
+		sim.waited = true
+	}
+	effect{to: q, parcel: p}.send(sim)
+	return true
+}
+
+// enqueue appends an entry whose send takes effect. If it was held back, the actor may have terminated since.
+func (q *queue) enqueue(p kernel.Parcel) {
+	q.read(aspectLife)
+	if q.actor.Phase() == kernel.Terminated && q.actor.HasEnded() {
+		q.actor.Discard(p, kernel.ErrStopped)
+		return
+	}
+	if p.Signal.IsMessage() {
+		q.queued++
+	}
+	q.Entries.Push(p)
+	if q.ordered != nil {
+		q.arrived(p)
+	}
+	q.makeReady()
+}
+
+// launch schedules the first step of a new actor.
+func (q *queue) launch() {
+	if q.ordered != nil {
+		q.ordered.launched = q.simulator.ordering.now()
+	}
+	if q.hasWork() {
+		q.makeReady()
+	}
+}
+
+func (q *queue) Evict() (p kernel.Parcel, found bool) {
+	q.touch(aspectState)
+	q.touch(aspectTail)
+	p, found = q.Kept.Evict()
+	if !found {
+		p, found = q.Entries.Evict()
+	}
+	if found {
+		q.removed(p)
+	}
+	return p, found
+}
+
+// removed counts an entry that has left the queue.
+func (q *queue) removed(p kernel.Parcel) {
+	if p.Signal.IsMessage() {
+		q.queued--
+		q.releaseInput()
+	}
+	if q.holder != nil {
+		q.holder.Took()
+	}
+	if q.ordered != nil {
+		q.left(p)
+	}
+}
+
+func (q *queue) Close() {
+	q.outbox.flush(q.simulator)
+	q.simulator.ordering.operate()
+	q.touch(aspectLife)
+	q.touch(aspectTail)
+	q.actor.MarkEnded()
+	rest := q.Backlog
+	q.Backlog, q.queued = kernel.Backlog{}, 0
+	q.releaseInput()
+	q.actor.DiscardAll(rest.Kept.All())
+	q.actor.DiscardAll(rest.Entries.All())
+}
+
+// Wait runs the simulation for a moment, because a simulated sender cannot be suspended. If the receiver can take a
+// step, it does so immediately, which models back-pressure without advancing virtual time. Where waiting is impossible,
+// the mailbox takes the message beyond its capacity, so that nothing is lost. The input of a [Host] can wait, so it
+// does not cut a service time short.
+func (q *queue) Wait(p kernel.Parcel, s kernel.Sender) (queued bool) {
+	sim := q.simulator
+	if o := sim.ordering; o.inHandler() || o.inTest() {
+		return !o.awaitSpace(q, s) && q.Put(p)
+	}
+	sim.ordering.touchAll()
+	switch {
+	case checkExpiry(s.Caller):
+	case q.stepping:
+		sim.reportDeadlock(q.actor)
+		return q.Put(p)
+	case q.pausedHost() != nil:
+		return q.Put(p)
+	case s.Blocks && sim.entering != nil && sim.running == nil && sim.ordering == nil && q.timePerMessage() > 0:
+		q.blockInput(sim.entering)
+		return q.Put(p)
+	case !q.outbox.isEmpty():
+		q.outbox.flush(sim)
+	case q.hasWork():
+		q.step(false)
+		if q.hasWork() {
+			q.makeReady()
+		}
+	case sim.inEvent || sim.running != nil || !sim.Step(): // The receiver is restarting, and time must not pass inside a step.
+		return q.Put(p)
+	}
+	return false
+}
+
+// timePerMessage returns the virtual time that the actor takes for each message.
+func (q *queue) timePerMessage() time.Duration {
+	if q.hasServiceTime {
+		return q.serviceTime
+	}
+	return q.simulator.serviceTime
+}
+
+// hasWork reports whether the actor can take a step.
+func (q *queue) hasWork() bool {
+	return q.actor.Phase() == kernel.Starting || q.actor.Phase() == kernel.Finishing || q.Entries.Len() > 0 || q.Kept.Len() > 0 && q.actor.Phase() != kernel.Restarting
+}
+
+// makeReady schedules the actor to take a step, unless it is already scheduled.
+func (q *queue) makeReady() {
+	if !q.ready {
+		q.ready = true
+		q.simulator.ready = append(q.simulator.ready, q)
+	}
+}
+
+// advance takes the step for which the actor was scheduled, and schedules it again if it has more to do.
+func (q *queue) advance() {
+	if q.stepping { // A sender has run the actor out of turn, and schedules it again afterwards.
+		q.ready = false
+		return
+	}
+	q.step(true)
+	if q.outbox.isEmpty() {
+		q.endTurn()
+		return
+	}
+	q.simulator.At(kernel.Later(q.simulator.time, q.outbox.stall), func() {
+		q.outbox.flush(q.simulator)
+		q.endTurn()
+	})
+}
+
+func (q *queue) endTurn() {
+	q.ready = false
+	if q.hasWork() {
+		q.makeReady()
+	}
+}
+
+// step starts the actor, makes it handle its next entry, or terminates it. splits says whether sends may be held back.
+func (q *queue) step(splits bool) {
+	sim, a := q.simulator, q.actor
+	q.outbox.splits, q.outbox.hasSent = splits, false
+	if q.ordered != nil {
+		q.beginOrderedStep()
+	}
+	if sim.checksMemory() {
+		sim.rules.memory.Before(holderOf(a))
+	}
+	s := kernel.StepInProgress{Actor: a, Parcel: kernel.Parcel{Signal: kernel.StartSignal}, At: sim.time}
+	if a.Phase() == kernel.Finishing {
+		s.Parcel.Signal = finishSignal
+	} else if a.Phase() != kernel.Starting {
+		a.NoteDepth(q.Len())
+		var found bool
+		s.Parcel, found = q.Pop(a.Phase() == kernel.Restarting)
+		if !found {
+			return
+		}
+		q.removed(s.Parcel)
+	}
+	sim.observe(s)
+	if q.ordered != nil {
+		q.ordered.step = s
+	}
+	sim.invariants.beginStep(s)
+	defer q.endStep(s, sim.running)
+	if sim.guard != nil && sim.running == nil {
+		sim.guard.Begin(s)
+	}
+	sim.running, q.stepping = a, true
+	if a.IsWorker() {
+		sim.working++
+	}
+	if a.Phase() != kernel.Finishing {
+		a.Step(s.Parcel)
+	}
+	// Others must not see that the actor has terminated before its sends have taken effect.
+	if a.Phase() == kernel.Finishing && (s.Parcel.Signal == finishSignal || q.outbox.isEmpty()) {
+		a.Finish()
+	}
+	a.Pause()
+}
+
+// finishSignal stands for the step in which a simulated actor terminates, if that is not part of its previous step.
+var finishSignal = kernel.NewSignal(finish{})
+
+type finish struct{}
+
+func (finish) Apply(*kernel.Actor) {}
+func (finish) Name() string        { return "finish" }
+
+// endStep runs the checks that follow a step. outer is the actor in whose handler the step was nested, or nil.
+func (q *queue) endStep(s kernel.StepInProgress, outer *kernel.Actor) {
+	sim, a := q.simulator, q.actor
+	sim.running, q.stepping = outer, false
+	if a.IsWorker() {
+		sim.working--
+	}
+	if sim.checksMemory() {
+		sim.rules.memory.After(holderOf(a))
+		if a.Phase() == kernel.Terminated {
+			holderOf(a).Terminated()
+		}
+	}
+	if sim.steps != nil {
+		sim.steps.finishStep(s.Describe())
+	}
+	sim.invariants.endStep(q, s, outer != nil)
+	if sim.guard != nil && outer == nil { // The guard covers the checks of invariants too.
+		sim.guard.End()
+	}
+}
+
+// observe reports a step to the writer of [Simulator.Trace], if there is one.
+func (sim *Simulator) observe(s kernel.StepInProgress) {
+	if sim.trace == nil {
+		return
+	}
+	a, kind, typ, text := s.Actor, "spawn", "", ""
+	if s.Parcel.Signal.IsMessage() {
+		kind, typ = "receive", a.TypeName()
+		if m, ok := s.Parcel.Message.(fmt.Stringer); ok {
+			text = m.String()
+		}
+	} else if s.Parcel.Signal != kernel.StartSignal {
+		kind, typ = "signal", s.Parcel.Signal.Name()
+	}
+	if text != "" {
+		text = " " + text
+	}
+	_, _ = fmt.Fprintf(sim.trace, "%d %s %s %s %s%s\n", sim.time, a.System().Name(), a.Path(), kind, typ, text) // An error must not stop the simulator.
+}
