@@ -2,7 +2,8 @@
 // library: how long the same work takes, how much memory an idle actor needs, and what happens to messages in a
 // failure.
 //
-// It is a module of its own, so that the peers stay outside the product's module graph. It has only tests:
+// It is a module of its own, so that the peers stay outside the product's module graph. The command in savina compares
+// whole programs. This package has only tests:
 //
 //	go test -run Behaviour -v .     a full mailbox, a panic, a stop with a full queue, against testdata/behaviour.md
 //	for i in $(seq 30); do go test -run '^$' -bench Work -benchtime 20ms .; done | go run eddy/bench/table -own eddy
