@@ -80,7 +80,7 @@ func (r *Run) eachOf(messages []Message, each func(m *Message) error) error {
 			r.Sampled = cmp.Or(r.Sampled, m.At)
 			continue
 		}
-		m.untraced = r.untraced
+		m.untraced = r.Inferred()
 		if err := each(m); err != nil {
 			return err
 		}

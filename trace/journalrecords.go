@@ -12,7 +12,7 @@ import (
 	"eddy/internal/text/jsontext"
 )
 
-// If the nodes of a run recorded nothing, records are made from the network's journal: a message that enters or leaves
+// If the nodes did not record their input, records are made from the network's journal: a message that enters or leaves
 // a node is a record of its stdin or stdout. The cause of a message is the request that it replies to; without one, it
 // is the last message that the node received, unless that is longer ago than causeWithin: then a timer sent it. A node
 // learns a value when it first receives a message that contains it, in any field.

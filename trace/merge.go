@@ -16,10 +16,14 @@ const mergeBytes = 32 << 20
 // Merged calls each for the records of all logs, merged by time and then by Lamport clock. It preserves the order
 // within each log, and reads all logs concurrently.
 func (r *Run) Merged(each func(e *Record) error) error {
-	if r.untraced {
-		_, err := r.recordsOfJournal(nil, each)
-		return err
+	if r.Inferred() {
+		return r.Together(func(*Message) error { return nil }, each)
 	}
+	return r.mergeLogs(each)
+}
+
+// mergeLogs is like Merged, but makes no records from the network's journal.
+func (r *Run) mergeLogs(each func(e *Record) error) error {
 	var open []*cursor
 	defer func() {
 		for _, c := range open {
@@ -75,7 +79,7 @@ func (r *Run) Together(message func(m *Message) error, record func(e *Record) er
 	}
 	var failed error
 	next, stop := iter.Pull(func(yield func(*Record) bool) {
-		failed = r.Merged(func(e *Record) error {
+		failed = r.mergeLogs(func(e *Record) error {
 			if !yield(e) {
 				return errStop
 			}
@@ -84,7 +88,12 @@ func (r *Run) Together(message func(m *Message) error, record func(e *Record) er
 	})
 	defer stop()
 	each := r.EachMessage
-	if says, err := r.saysLearned(); err != nil {
+	if r.actorsOnly {
+		each = func(message func(*Message) error) error {
+			_, err := r.recordsOfJournal(message, record)
+			return err
+		}
+	} else if says, err := r.saysLearned(); err != nil {
 		return err
 	} else if !says {
 		each = func(message func(*Message) error) error { return r.LearnedByMessages(message, record) }

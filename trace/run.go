@@ -33,12 +33,13 @@ type Run struct {
 	// the journal is complete.
 	Sampled time.Duration
 
-	began     int64
-	started   int64             // by run.json or Maelstrom's log; 0 if they do not say
-	maelstrom bool              // Maelstrom runs the test, and announces its start only after the nodes have started
-	simulated int64             // when a run in virtual time was made; 0 for others
-	untraced  bool              // there is a journal, and no node recorded anything
-	held      map[string][]byte // the files of a run in memory
+	began      int64
+	started    int64             // by run.json or Maelstrom's log; 0 if they do not say
+	maelstrom  bool              // Maelstrom runs the test, and announces its start only after the nodes have started
+	simulated  int64             // when a run in virtual time was made; 0 for others
+	untraced   bool              // there is a journal, and no node recorded anything
+	actorsOnly bool              // there is a journal, and the nodes recorded their actors but not their input and output
+	held       map[string][]byte // the files of a run in memory
 }
 
 // FormatVersion is the format version of a run's files, which is stored in run.json. A run has version 1 if run.json
@@ -249,7 +250,12 @@ func (r *Run) Records(each func(e *Record) error) (Tally, error) {
 			t.Silent = append(t.Silent, strings.TrimSuffix(filepath.Base(path), ".log"))
 		}
 	}
-	return t, nil
+	if !r.actorsOnly {
+		return t, nil
+	}
+	derived, err := r.recordsOfJournal(nil, each)
+	t.Records += derived.Records
+	return t, err
 }
 
 // LogRecords reads the log at path and passes every record to the callback.
@@ -302,6 +308,10 @@ func (r *Run) eachLine(path string, each func(line []byte, whole bool) error) er
 
 // Untraced reports whether no node recorded anything, so that all records come from the network's journal.
 func (r *Run) Untraced() bool { return r.untraced }
+
+// Inferred reports whether the records of the nodes' input and output come from the network's journal, so that their
+// causes are inferred. That is the case if the nodes recorded nothing, or only their actors.
+func (r *Run) Inferred() bool { return r.untraced || r.actorsOnly }
 
 // Virtual reports whether the run used the simulator's virtual time, so that its seed determines every record.
 func (r *Run) Virtual() bool {

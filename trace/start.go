@@ -28,6 +28,13 @@ func (r *Run) findStart() error {
 		r.began = cmp.Or(r.started, firstMetrics)
 		return nil
 	}
+	if len(inits) == 0 && r.Messages != "" {
+		found, err := r.recordsMessages()
+		if err != nil {
+			return err
+		}
+		r.actorsOnly = !found
+	}
 	if r.started != 0 {
 		r.began = r.started
 		return nil
@@ -52,6 +59,20 @@ func (r *Run) findStart() error {
 		r.began = least
 	}
 	return err
+}
+
+// recordsMessages reports whether one of the first records is of a message that entered or left a node.
+func (r *Run) recordsMessages() (found bool, err error) {
+	records := 0
+	_, err = r.Records(func(e *Record) error {
+		records++
+		found = e.Src != "" || e.Dest != ""
+		if found || records == startMessagesMax {
+			return errStop
+		}
+		return nil
+	})
+	return found, err
 }
 
 // initTimes reads the head of each log: when each node recorded its init, the time of the first record, and the

@@ -180,7 +180,7 @@ func Summarise(r *trace.Run) (*Summary, error) {
 	} else if gaps { // A node may have a value even though the trace has no record of it.
 		c.values = newSpreads()
 	}
-	if len(c.values.values) == 0 && r.Messages != "" && !r.Untraced() {
+	if len(c.values.values) == 0 && r.Messages != "" && !r.Inferred() {
 		err := r.LearnedByMessages(nil, func(e *trace.Record) error {
 			value, _ := e.Learned()
 			c.values.add(value, e)

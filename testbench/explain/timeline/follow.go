@@ -73,7 +73,7 @@ type Timeline struct {
 	Missing  []Cause `json:"missing,omitempty"` // why the other nodes do not have it
 	Held     []Hold  `json:"held,omitempty"`    // the nodes that held it longest before forwarding it
 
-	inferred bool // the nodes recorded nothing, so the causes of the steps come from the times of messages
+	inferred bool // the nodes did not trace their output, so its causes come from the times of messages
 }
 
 // stepsMax is the maximum number of steps in a timeline.
@@ -83,7 +83,7 @@ const stepsMax = 2000
 func Follow(r *trace.Run, of string) (*Timeline, error) {
 	s, err := follow(r, of)
 	if s != nil {
-		s.inferred = r.Untraced()
+		s.inferred = r.Inferred()
 	}
 	return s, err
 }
@@ -162,7 +162,7 @@ func (d *ValueTrace) timeline(r *trace.Run) (*Timeline, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !r.Untraced() {
+	if !r.Inferred() {
 		s.addUnrecorded(d)
 	}
 	if err := s.addLogged(r, func(cause string) bool { _, wanted := ids[cause]; return wanted }); err != nil {
@@ -178,7 +178,7 @@ func (d *ValueTrace) timeline(r *trace.Run) (*Timeline, error) {
 	}
 	// The network also delivers messages to a node that has exited, but that node learns nothing from them.
 	s.Steps = slices.DeleteFunc(s.Steps, func(step Step) bool {
-		return r.Untraced() && step.Event == trace.State && recording.ExitBefore(step.Node, step.At) != nil
+		return r.Inferred() && step.Event == trace.State && recording.ExitBefore(step.Node, step.At) != nil
 	})
 	s.Has = s.Nodes - len(without)
 	for _, node := range without[:min(len(without), missingShown)] {

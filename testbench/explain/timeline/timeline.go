@@ -29,7 +29,7 @@ func (s *Timeline) WriteText(w io.Writer) error {
 		p.Line("and %s more", report.Grouped(s.More))
 	}
 	if s.inferred && slices.ContainsFunc(s.Steps, func(step Step) bool { return step.Actor == trace.Stdout && step.Cause != "" }) {
-		p.Line(`The nodes recorded no traces. Except for a reply, "because of" is inferred: it names the last message received.`)
+		p.Line(`The nodes did not trace their output. Except for a reply, "because of" is inferred: it names the last message received.`)
 	}
 	if len(s.Held) > 0 {
 		p.Line("")

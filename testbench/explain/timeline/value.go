@@ -352,7 +352,7 @@ func (v *ValueTrace) readRecords(r *trace.Run) error {
 			v.Nodes = append(v.Nodes, e.Node)
 		}
 		switch {
-		case r.Untraced():
+		case r.Inferred():
 		case e.Kind == trace.State:
 			learned, ok := e.Learned()
 			v.hasStates = v.hasStates || ok && v.key == ""
