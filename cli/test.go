@@ -140,6 +140,10 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 		if len(actorFlags) > 0 && c.engine != workers.EngineNATS {
 			liveactors.Read(&outcome, actorFlags)
 		}
+		if errors.Is(outcome.Err, overrides.ErrNotApplied) { // The verdict holds for the nodes' own settings.
+			outcome.Meta.Warnings = append(outcome.Meta.Warnings, outcome.Err.Error()+".")
+			outcome.Err = nil
+		}
 		if !noteBlocked(&outcome) { // A blocked handler already explains any failures that follow from it.
 			explainTest(&outcome, traced)
 		}

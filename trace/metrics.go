@@ -20,6 +20,8 @@ type MetricsLine struct {
 	Actors   []actor.Metrics `json:"actors"`
 	// ReaderBusy is the time in which the node's stdin reader decoded and routed messages.
 	ReaderBusy time.Duration `json:"reader_busy_ns,omitempty"`
+	// Overrides are the values of --actor that the node applies to these actors.
+	Overrides []string `json:"overrides,omitempty"`
 }
 
 // metricsKey occurs in every metrics line. Searching for it is much faster than parsing the other lines.

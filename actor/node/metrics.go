@@ -42,14 +42,24 @@ func newInstruments(o Options) *instruments {
 		to = linesWriter(o.Trace.To)
 	}
 	log := newJSONLog(zapcore.AddSync(to), zapcore.InfoLevel)
+	applied := zap.Skip()
+	if len(o.Actors) > 0 {
+		applied = zap.Strings("overrides", o.Actors)
+	}
 	inst.reader = newReaderMeter(interval)
 	inst.metering = actor.MeterTo(interval, func(interval time.Duration, actors []actor.Metrics) {
 		if id := inst.nodeID(); id != "" {
 			log.Info("metrics", zap.String("node", id), zap.Int64("interval_ns", int64(interval)),
-				zap.Int64("reader_busy_ns", int64(inst.reader.take())), zap.Reflect("actors", actors))
+				zap.Int64("reader_busy_ns", int64(inst.reader.take())), zap.Reflect("actors", actors), applied)
 		}
 	})
 	return inst
+}
+
+// setNode sets the id of the node, and starts the profiler.
+func (inst *instruments) setNode(id string) {
+	inst.id, inst.profiler = id, startProfiler(id, inst.log)
+	close(inst.idSet)
 }
 
 // nodeID returns the id of the node, or "" before init. Any goroutine may call it.
@@ -73,8 +83,7 @@ func (inst *instruments) systemOption() actor.SystemOption {
 // wrapService returns a service that passes the node's id to the instruments and then runs s.
 func (inst *instruments) wrapService(s Service) Service {
 	return func(n *Node) error {
-		inst.id, inst.profiler = n.id, startProfiler(n.id, inst.log)
-		close(inst.idSet)
+		inst.setNode(n.id)
 		inst.setLabels("stdin")
 		return s(n)
 	}

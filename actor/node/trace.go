@@ -146,19 +146,27 @@ func (t *tracer) systemOption() actor.SystemOption {
 
 // setNode sets the node's ID and its peers when init arrives.
 func (t *tracer) setNode(n *Node) {
-	t.startNanos = n.Began().UnixNano()
-	t.nodeJSON = jsontext.AppendString(nil, n.id)
-	t.nodeID, t.peers = n.id, n.nodes.positions
-	incarnation := ""
-	if _, simulated := n.Executor().(*actor.Host); !simulated {
-		incarnation = "." + strconv.FormatInt(n.Began().UnixMilli()/100%incarnationTags, 36)
-	} else if n.Incarnation() > 0 {
-		incarnation = "." + strconv.Itoa(n.Incarnation())
-	}
-	t.idPrefix = n.id + incarnation + "/"
+	t.setName(n.id, n.System)
+	t.peers = n.nodes.positions
 	if t.tracing != nil {
-		t.tracing.Name(n.id + incarnation + ":")
 		n.nameActorInLog()
+	}
+}
+
+// setName sets the node's ID in records and in message IDs.
+func (t *tracer) setName(id string, sys *actor.System) {
+	t.startNanos = sys.Began().UnixNano()
+	t.nodeJSON = jsontext.AppendString(nil, id)
+	t.nodeID = id
+	incarnation := ""
+	if _, simulated := sys.Executor().(*actor.Host); !simulated {
+		incarnation = "." + strconv.FormatInt(sys.Began().UnixMilli()/100%incarnationTags, 36)
+	} else if sys.Incarnation() > 0 {
+		incarnation = "." + strconv.Itoa(sys.Incarnation())
+	}
+	t.idPrefix = id + incarnation + "/"
+	if t.tracing != nil {
+		t.tracing.Name(id + incarnation + ":")
 	}
 }
 

@@ -6,6 +6,8 @@
 // If the logger encodes JSON, `eddy trace FILE` and `eddy top FILE` read its output. The lines have the fields that
 // docs/log-formats.md describes, with the name of the system as the node, and the level info.
 //
+// A Maelstrom node that is built on another library should use node.Instrument instead, which also applies --actor.
+//
 // Each actor calls the logger from its own goroutine after a handler returns, so a slow destination slows the actors
 // down. [zapcore.BufferedWriteSyncer] helps with that. The logger's sampling does not apply, because a trace with gaps
 // would show wrong causes.

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"maps"
 	"os"
 	"slices"
 	"time"
@@ -15,8 +16,8 @@ import (
 	"eddy/trace"
 )
 
-// Read sets out.Run.Actors from the metrics in the node logs. If one of the values of --actor was rejected, or matched no
-// actor, it sets out.Err.
+// Read sets out.Run.Actors from the metrics in the node logs. If one of the values of --actor was rejected, was not
+// applied or matched no actor, it sets out.Err.
 func Read(out *testbench.Outcome, actorFlags []string) {
 	if out.Err != nil || out.Interrupted || out.Meta.Dir == "" {
 		return
@@ -26,7 +27,7 @@ func Read(out *testbench.Outcome, actorFlags []string) {
 	if run, err := trace.Open(out.Meta.Dir); err == nil {
 		all, _ := run.Metrics(0, 0) // A log that cannot be read has no metrics.
 		for _, m := range all {
-			if seen.Paths = append(seen.Paths, m.Path); m.Path != "stdout" { // As in the simulator.
+			if m.Path != "stdout" { // As in the simulator.
 				out.Run.Actors.Add(m.Node, actor.Stats{Path: m.Path, Received: uint64(m.Handled), Rejected: int(m.Rejected), Deepest: m.Deepest})
 			}
 		}
@@ -44,13 +45,33 @@ func Read(out *testbench.Outcome, actorFlags []string) {
 			most := slices.MaxFunc(loaded, func(a, b trace.ActorMetrics) int { return cmp.Compare(a.BusyShare(), b.BusyShare()) })
 			out.Run.Actors.Hottest, out.Run.Actors.BusyShare = most.Path, most.BusyShare()
 		}
-		for _, log := range run.Logs {
-			if len(actorFlags) > 0 {
+		if len(actorFlags) > 0 {
+			seen.Paths = configurable(run)
+			for _, log := range run.Logs {
 				seen.Rejected = append(seen.Rejected, rejections(log)...)
 			}
 		}
 	}
 	out.NoteOverrides(seen.Check(actorFlags))
+}
+
+// configurable returns the paths of the actors whose nodes apply --actor. Other programs may log metrics too, with
+// package zaplog. Nodes that were built with release 97b6acb6 or earlier do not list their overrides, and are recognised
+// by the actor that writes their output.
+func configurable(run *trace.Run) []string {
+	paths, hasWriter := map[string]bool{}, map[string]bool{}
+	_ = run.EachMetricsLine(func(line *trace.MetricsLine) error { // A log that cannot be read has no metrics.
+		if slices.ContainsFunc(line.Actors, func(m actor.Metrics) bool { return m.Path == trace.Stdout }) {
+			hasWriter[line.Node] = true
+		}
+		if len(line.Overrides) > 0 || hasWriter[line.Node] {
+			for _, m := range line.Actors {
+				paths[m.Path] = true
+			}
+		}
+		return nil
+	})
+	return slices.Sorted(maps.Keys(paths))
 }
 
 // readerBusy returns the utilisation of the busiest stdin reader, in the intervals that end in the range (from, to].

@@ -137,6 +137,10 @@ type Seen struct {
 	Rejected []string // the reasons why overrides were rejected
 }
 
+// ErrNotApplied reports that no node of a run had actors that overrides can reach.
+var ErrNotApplied = errors.New("no node has applied this setting; a node must call node.Run, or give its actor system " +
+	"the option node.Instrument(), and run for at least a second")
+
 // pathsShown bounds the list of paths in an error.
 const pathsShown = 40
 
@@ -166,7 +170,7 @@ func (s Seen) Check(texts []string) error {
 	case len(all) == 0:
 		return err
 	case len(s.Paths) == 0:
-		return fmt.Errorf("--actor %s: no node has reported any actor; the nodes must be built on package actor/node, and run for at least a second", all[0].Text)
+		return fmt.Errorf("--actor %s: %w", all[0].Text, ErrNotApplied)
 	}
 	return &UnmatchedError{Overrides: all, Paths: slices.Compact(slices.Sorted(slices.Values(s.Paths)))}
 }
