@@ -217,7 +217,6 @@ func TestActorThatNeverStartsCanBeStopped(t *testing.T) {
 func TestCallTimesOutWhileItWaitsForSpace(t *testing.T) {
 	onBoth(t, func(t *testing.T, on actor.Executor) {
 		sys := actor.NewSystem("s", on, actor.WithObserver(nil))
-		defer stop(t, sys)
 		ref := actor.Spawn(sys, "sink", newStepper, actor.Capacity(1), actor.WhenFull(actor.Wait), actor.Backoff(time.Hour, time.Hour))
 		ref.Send(func(*actor.Context[step]) { panic("down") })
 		for range 10 {
@@ -225,6 +224,7 @@ func TestCallTimesOutWhileItWaitsForSpace(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+		expectPanicError(t, sys.Stop(testTimeout), "down")
 	})
 }
 

@@ -26,14 +26,15 @@ const (
 type Option func(options) options
 
 // Capacity sets the number of messages that the mailbox can hold, at least 1. Replies, timers and other signals from
-// the runtime do not count.
+// the runtime do not count. With the policy [Grow], it is the number above which back-pressure begins. A live mailbox
+// reserves memory for at most 1,024 messages, and takes the rest only while it needs it.
 func Capacity(messages int) Option {
 	return func(o options) options { o.Capacity = min(max(messages, 1), math.MaxInt32); return o }
 }
 
 // WhenFull sets the overflow policy, which determines what happens to a message that is sent to a full mailbox.
 func WhenFull(policy Overflow) Option {
-	return func(o options) options { o.Overflow = kernel.Overflow(policy); return o }
+	return func(o options) options { o.Overflow, o.HasOverflow = kernel.Overflow(policy), true; return o }
 }
 
 // OnDemand gives a live actor a goroutine only while it has messages. An idle actor then needs about a third of the

@@ -130,8 +130,11 @@ func recordMesh(t *testing.T, m *mesh, last ...string) []byte {
 		recording.Input([]byte(input))
 	}
 	settleMesh(m)
-	if err := errors.Join(recording.Close(), m.sys.Stop(testTimeout)); err != nil {
+	if err := recording.Close(); err != nil {
 		t.Fatal(err)
+	}
+	if err := m.sys.Stop(testTimeout); err != nil { // A timer may still cause a panic.
+		expectPanicError(t, err, "on purpose")
 	}
 	return file.Bytes()
 }
@@ -206,8 +209,11 @@ func TestRecordingClosedMidStepReplays(t *testing.T) {
 		for i := range 30 {
 			recording.Input(make([]byte, i))
 		}
-		if err := errors.Join(recording.Close(), m.sys.Stop(testTimeout)); err != nil {
+		if err := recording.Close(); err != nil {
 			t.Fatal(err)
+		}
+		if err := m.sys.Stop(testTimeout); err != nil { // The actors are still busy, and some of their messages panic.
+			expectPanicError(t, err, "on purpose")
 		}
 		replay, err := replayAll(file.Bytes(), (&mesh{seed: seed}).program)
 		if err != nil {

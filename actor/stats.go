@@ -30,17 +30,9 @@ type Viewer interface{ View() string }
 // blocks, so handlers must not call it.
 func (s *System) Stats() []Stats {
 	var all []Stats
-	queue := []*kernel.Actor{s.inner.Root()}
-	for len(queue) > 0 {
-		result := s.inner.Executor().Census(queue[0])
-		queue = queue[1:]
-		if result == nil {
-			continue
-		}
-		queue = append(queue, result.Children...)
-		if result.Stats.Path != "" {
-			all = append(all, Stats(result.Stats))
-		}
+	responding, _ := s.inner.Stats()
+	for _, stats := range responding {
+		all = append(all, Stats(stats))
 	}
 	slices.SortFunc(all, func(a, b Stats) int { return cmp.Compare(a.Path, b.Path) })
 	return all

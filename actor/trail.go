@@ -84,6 +84,8 @@ func (tr *trail) Sending(sig *kernel.Signal, from *kernel.Actor) *kernel.Signal 
 		if sender, known := tr.tracing.active.Current().(Scope); known {
 			return tr.tagged(sig, tag{source: trailOf(sender.owner()).source()})
 		}
+	case sig.Ticker() != nil:
+		return tr.tagged(sig, tag{source: trailOf(sig.Ticker()).source()})
 	case sig.Request() != nil:
 		source, _ = sig.Request().Cause.(*Source)
 	default:

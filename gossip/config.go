@@ -159,7 +159,7 @@ func (c *Config) Settings() setting.List {
 			Help: "maximum bytes of values per message; a longer value is sent alone"},
 		{Name: "mailbox", Field: &c.Mailbox, Default: 256, Max: overrides.MailboxMax, Help: "capacity of each actor's mailbox, in messages"},
 		{Name: "overflow", Field: &c.Overflow, Default: node.Reject,
-			Choices: setting.Names(node.Reject, node.DropNewest, node.DropOldest),
+			Choices: setting.Names(node.Reject, node.DropNewest, node.DropOldest, node.Grow),
 			Help:    "overflow policy of a full mailbox"},
 	}, journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "the set")...)
 }

@@ -95,7 +95,7 @@ func (c *Config) Settings() setting.List {
 			Help: "has no effect, because idle logs use memory only for their entries"},
 		{Name: "mailbox", Field: &c.Mailbox, Default: 256, Max: overrides.MailboxMax, Help: "capacity of each actor's mailbox, in messages"},
 		{Name: "overflow", Field: &c.Overflow, Default: node.Reject,
-			Choices: setting.Names(node.Reject, node.DropNewest, node.DropOldest),
+			Choices: setting.Names(node.Reject, node.DropNewest, node.DropOldest, node.Grow),
 			Help:    "overflow policy of a full mailbox"},
 		{Name: "retention", Field: &c.Retention,
 			Default: setting.Words("all"),

@@ -63,7 +63,7 @@ func (c *Config) Settings() setting.List {
 		{Name: "batch-bytes", Field: &c.BatchBytes, Default: 64 << 10, Help: "maximum bytes of writes per message"},
 		{Name: "queue-max", Field: &c.QueueMax, Default: 1 << 16, Help: "number of transactions to queue for an unresponsive node; beyond that, the node is sent the full state instead"},
 		{Name: "mailbox", Field: &c.Mailbox, Default: 256, Max: overrides.MailboxMax, Help: "capacity of each actor's mailbox, in messages"},
-		{Name: "overflow", Field: &c.Overflow, Default: node.Reject, Choices: setting.Names(node.Reject, node.DropNewest, node.DropOldest), Help: "overflow policy of a full mailbox"},
+		{Name: "overflow", Field: &c.Overflow, Default: node.Reject, Choices: setting.Names(node.Reject, node.DropNewest, node.DropOldest, node.Grow), Help: "overflow policy of a full mailbox"},
 	}, journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "the registers")...)
 }
 

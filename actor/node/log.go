@@ -210,6 +210,9 @@ func (o logObserver) Record(e *actor.Record) {
 	if e.Count > 0 {
 		fields = append(fields, zap.Int("count", e.Count))
 	}
+	if e.Text != "" && (e.Kind == actor.RecordRejected || e.Kind == actor.RecordDeadLetter) {
+		fields = append(fields, zap.String("text", e.Text))
+	}
 	if e.Err != nil {
 		fields = append(fields, zap.Error(e.Err))
 	}

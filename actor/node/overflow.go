@@ -10,9 +10,10 @@ const (
 	Reject     Overflow = "reject" // the sender retries later
 	DropNewest Overflow = "drop-newest"
 	DropOldest Overflow = "drop-oldest"
+	Grow       Overflow = "grow"
 )
 
 // Option returns the actor option that selects this policy.
 func (o Overflow) Option() actor.Option {
-	return actor.WhenFull(map[Overflow]actor.Overflow{DropNewest: actor.DropNewest, DropOldest: actor.DropOldest}[o])
+	return actor.WhenFull(map[Overflow]actor.Overflow{DropNewest: actor.DropNewest, DropOldest: actor.DropOldest, Grow: actor.Grow}[o])
 }

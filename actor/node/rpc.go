@@ -1,6 +1,7 @@
 package node
 
 import (
+	"math"
 	"time"
 
 	"eddy/actor"
@@ -121,12 +122,20 @@ func (p *pendingCall) nextRetryDelay() time.Duration {
 		if !(factor >= 1) {
 			factor = 2
 		}
-		p.wait = time.Duration(min(float64(p.wait)*factor, float64(bound)))
+		p.wait = min(scale(p.wait, factor), bound)
 	}
 	return p.wait
 }
 
 // jittered applies the jitter to a delay. random is a number between 0 and 1.
 func (p *pendingCall) jittered(delay time.Duration, random float64) time.Duration {
-	return time.Duration(float64(delay) * (1 + min(max(p.retry.Jitter, 0), 1)*(2*random-1)))
+	return scale(delay, 1+min(max(p.retry.Jitter, 0), 1)*(2*random-1))
+}
+
+// scale multiplies a duration without overflow.
+func scale(d time.Duration, factor float64) time.Duration {
+	if product := float64(d) * factor; product < math.MaxInt64 {
+		return time.Duration(product)
+	}
+	return math.MaxInt64
 }

@@ -12,6 +12,7 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
+	"eddy/actor/internal/kernel"
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/actorkit/replay"
 )
@@ -186,17 +187,18 @@ func (in *ingress) rejectLongLine(tooLong *lineTooLongError) {
 }
 
 // drain runs before any actor stops. It waits until the actors have handled the remaining input and all messages that
-// result from it. It polls the counters of all actors until they no longer change, no mailbox holds a message, and no
+// result from it. It polls the counters of all actors until all respond, the counters no longer change, no mailbox holds a message, and no
 // request with a deadline is outstanding. Replies from other nodes can no longer arrive at this point.
 func (in *ingress) drain(timeout time.Duration, input func([]byte)) {
 	n, interval, handled := in.node, 10*time.Microsecond, uint64(0)
-	for deadline := n.now() + timeout; n.now() < deadline; {
+	for deadline := kernel.Later(n.now(), timeout); n.now() < deadline; {
 		if !in.endDelivered {
 			input([]byte(inputEnded))
 		}
-		before, outstanding := handled, 0
+		stats, busy := kernel.SystemOf(n.System).Stats()
+		before, outstanding := handled, len(busy)
 		handled = 0
-		for _, s := range n.Stats() {
+		for _, s := range stats {
 			handled += s.Received
 			outstanding += s.Waiting + s.Asking
 		}

@@ -10,6 +10,7 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor"
+	"eddy/actor/internal/kernel"
 	"eddy/actor/node/wire"
 )
 
@@ -48,7 +49,7 @@ type rpcTable interface {
 type rpcTableRef struct{ to actor.Ref[rpcMessage] }
 
 func (r rpcTableRef) call(call *pendingCall, by actor.Asker[wire.Raw]) {
-	actor.AskBy(by, r.to, call.within+requestTableGrace, func(answer actor.Reply[wire.Raw]) rpcMessage {
+	actor.AskBy(by, r.to, kernel.Later(call.within, requestTableGrace), func(answer actor.Reply[wire.Raw]) rpcMessage {
 		call.answer = answer
 		return rpcMessage{kind: rpcCall, call: call}
 	})
@@ -72,7 +73,7 @@ type requestTable struct {
 	nextLateLog int                    // the value of lateCount at which to log next
 }
 
-// rpcCapacity is the mailbox capacity of the request table.
+// rpcCapacity is the number of queued calls and replies above which the request table delays the node's input.
 const rpcCapacity = 1024
 
 // spawnRPC spawns the request table. A late reply must never match a request of a later incarnation. Therefore msg_ids
@@ -85,7 +86,7 @@ func spawnRPC(n *Node) actor.Ref[rpcMessage] {
 			last = c.Now().Sub(msgIDEpoch).Abs().Microseconds()
 		}
 		return &requestTable{node: n, lastMsgID: &last, outstanding: make(map[int64]*pendingCall), nextLateLog: 1}
-	}, actor.Capacity(rpcCapacity))
+	}, actor.Capacity(rpcCapacity), actor.WhenFull(actor.Grow))
 }
 
 // msgIDEpoch is the reference time for msg_ids: a node that starts at this time begins with msg_id 1. A Simulator's
@@ -119,7 +120,7 @@ var errInputEnded = fmt.Errorf("the input has ended: %w", actor.ErrTimeout)
 
 // startCall sends the first step of a call. If the input has ended, the call then fails immediately.
 func (t *requestTable) startCall(c *actor.Context[rpcMessage], call *pendingCall) {
-	call.failsAt = c.Elapsed() + call.within
+	call.failsAt = kernel.Later(c.Elapsed(), call.within)
 	msgID := t.add(c, call)
 	if t.inputEnded {
 		t.remove(msgID).answer.Fail(errInputEnded)

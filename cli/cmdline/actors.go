@@ -26,7 +26,7 @@ func declareActorFlags(flags *pflag.FlagSet) *actorFlags {
 		flags.IntVar(&f.mailbox, "mailbox", 0, "capacity of every actor's mailbox, in messages (default: each actor's own)")
 	}
 	if flags.Lookup("overflow") == nil {
-		flags.StringVar(&f.overflow, "overflow", "", "overflow policy of every mailbox: reject, drop-newest or drop-oldest (default: each actor's own)")
+		flags.StringVar(&f.overflow, "overflow", "", "overflow policy of every mailbox: grow, reject, drop-newest or drop-oldest (default: each actor's own)")
 	}
 	return f
 }
@@ -41,7 +41,7 @@ func (f *actorFlags) overrides() (all []string, err error) {
 	if f.overflow != "" {
 		all = append(all, overrides.Everything+":overflow="+f.overflow)
 		if _, err := overrides.ParseAll(all); err != nil {
-			return nil, fmt.Errorf("--overflow %s: expected reject, drop-newest or drop-oldest", f.overflow)
+			return nil, fmt.Errorf("--overflow %s: expected grow, reject, drop-newest or drop-oldest", f.overflow)
 		}
 	}
 	all = append(all, f.given...)

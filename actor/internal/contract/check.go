@@ -22,6 +22,8 @@ func (h *History) Check() []Violation {
 		x.checkStop(l)
 		x.checkDeadlines(l)
 		x.checkCounters(l)
+		x.checkCleanups(l)
+		x.checkStopResult(l)
 	}
 	for _, f := range x.items {
 		x.checkOutcome(f)
@@ -34,6 +36,7 @@ func (h *History) Check() []Violation {
 			x.checkWatch(f)
 		case work:
 			x.checkWork(f)
+			x.checkWorkIsNotLost(f)
 		case spawn, respawn:
 			if i := f.first(returned); i != absent && x.events[i].err != nil {
 				x.report(endedIsFinal, "Spawn panics although the name is free", i)
@@ -54,7 +57,7 @@ func (x *index) checkSteps(l *life) {
 			return
 		}
 		switch {
-		case e.kind == left:
+		case e.kind == left || e.kind == cleaned:
 		case i > l.stopped || i > l.terminated:
 			x.report(oneAtATime, "an actor takes a step after Stopped", i)
 		case e.kind == constructed:
@@ -124,7 +127,7 @@ func (x *index) checkSend(f *fate) {
 		if refusedAt != absent {
 			x.report(noSilentLoss, "a message is refused although it was left with its sender", refusedAt)
 		}
-		if f.waits || f.to.overflow == actor.DropOldest || (d == actor.Rejected) != (f.to.overflow == actor.Reject) {
+		if f.waits || f.to.overflow == actor.DropOldest || f.to.overflow == actor.Grow || (d == actor.Rejected) != (f.to.overflow == actor.Reject) {
 			x.report(backPressure, "the result of a send does not match the policy", f.first(returned))
 		}
 		x.checkWasFull(f, f.first(returned))
@@ -151,7 +154,7 @@ func (x *index) checkRefusal(f *fate, at int, cause error) {
 	to := x.lives[f.to]
 	switch {
 	case errors.Is(cause, actor.ErrFull):
-		if f.to.isSink() || f.kind == send && f.to.overflow != actor.DropOldest {
+		if f.to.isSink() || f.to.overflow == actor.Grow || f.kind == send && f.to.overflow != actor.DropOldest {
 			x.report(backPressure, "an accepted message is thrown away", at)
 		}
 		x.checkWasFull(f, at)
@@ -215,6 +218,10 @@ const reservedSlots = 4
 // by one message for each send that is concurrent with another, by the message that the actor is just taking, and by
 // one that takes the place of a signal that is in transit.
 func (x *index) checkCapacity(l *life) {
+	if l.overflow == actor.Grow {
+		x.checkThrottle(l)
+		return
+	}
 	for _, f := range l.inbox {
 		if d, known := x.delivery(f); !known || d != actor.Accepted || x.cannotWait(f) {
 			continue
@@ -335,8 +342,8 @@ func (x *index) checkWatch(f *fate) {
 		x.report(endedIsFinal, "Ended is reported before the termination", at)
 	case e.err != actor.ErrStopped && (e.err == nil) != (x.events[to.terminated].err == nil):
 		x.report(endedIsFinal, "Ended has the wrong error", to.terminated, at)
-	case e.err == actor.ErrStopped && f.first(returned) < x.lastStep(to):
-		x.report(endedIsFinal, "Ended has ErrStopped for an actor that was alive", f.first(returned), at)
+	case e.err == actor.ErrStopped && (f.withSpawn || f.first(returned) < x.lastStep(to)):
+		x.report(endedIsFinal, "Ended has ErrStopped for an actor that was alive or had just been spawned", f.first(returned), at)
 	default:
 		for _, later := range to.inbox {
 			if d, known := x.delivery(later); known && later.first(invoked) > at && d != actor.Stopped {
@@ -629,7 +636,7 @@ func (x *index) checkSystemStop() {
 	if x.root.reverse {
 		x.checkReverse(slices.DeleteFunc(top, func(l *life) bool { return l.spawn.first(returned) > x.systemStops }))
 	}
-	if err := x.events[x.systemStopped].err; err != nil && (!x.hurried || !errors.As(err, new(*actor.HungError))) {
+	if err := x.events[x.systemStopped].err; err != nil && !errors.As(err, new(*actor.PanicError)) && (!x.hurried || !errors.As(err, new(*actor.HungError))) {
 		x.report(stopping, "an ordinary stop returns an error", x.systemStopped)
 	}
 }

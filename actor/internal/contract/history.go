@@ -29,6 +29,7 @@ type spec struct {
 	reverse                         bool // the actor stops its children in reverse order
 	idler                           bool // the actor has an Idle method
 	ticker                          bool // the actor is the receiver of a ticker, whose ticks are not in the history
+	cleanups                        int  // the number of cleanups that each incarnation registers
 	quiet                           bool // the actor does nothing in its constructor and in Stopped
 	flaky                           bool // its first incarnations fail by themselves
 }
@@ -64,6 +65,7 @@ type item struct {
 	waits       bool            // the sender blocks while the mailbox is full
 	after       *item           // for a timer: the timer whose handler set it, or nil
 	inWork      bool            // the call was made by work that was started by Do
+	withSpawn   bool            // for a watch: the same step has spawned its target
 	fails       bool            // the item's handler panics
 	holds       <-chan struct{} // if not nil, the item's handler blocks until this is closed
 
@@ -96,12 +98,13 @@ const (
 	kept      eventKind = "kept"      // the receiver of a request has called Reply.Keep
 	cancelled eventKind = "cancelled" // Timer.Cancel has returned
 
-	// These events are calls of the program by the runtime. Each of the first five begins a step, and left ends it.
+	// These events are calls of the program by the runtime. Each of the first six begins a step, and left ends it.
 	constructed eventKind = "constructed"
 	handled     eventKind = "handled"  // a message or a request has reached its handler
 	resolved    eventKind = "resolved" // the outcome of a request, a timer, a watch or work has reached its handler
 	idled       eventKind = "idled"
 	stopped     eventKind = "stopped"
+	cleaned     eventKind = "cleaned" // a cleanup runs; value is its number
 	left        eventKind = "left"
 	refused     eventKind = "refused"
 	working     eventKind = "working"
@@ -112,6 +115,7 @@ const (
 	escalated  eventKind = "escalated"
 	terminated eventKind = "terminated"
 	abandoned  eventKind = "abandoned"
+	lostWork   eventKind = "lost work"
 
 	// These events are steps of the test itself.
 	settled       eventKind = "settled" // everything that must happen has happened

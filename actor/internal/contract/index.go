@@ -47,7 +47,8 @@ type life struct {
 	inbox        []*fate // the messages and requests that were sent to the actor
 	stops        []*fate // the requests to stop it
 	children     []*life
-	stats        int // the counted event
+	lostWork     bool // the observer has been told that work or its result was discarded
+	stats        int  // the counted event
 
 	stopped, terminated, escalated, abandoned int
 }
@@ -55,9 +56,10 @@ type life struct {
 // incarnation holds the events of one incarnation of an actor.
 type incarnation struct {
 	constructed int
-	started     int // the normal end of the constructor
-	failed      int // the end of a step by a panic
-	restarted   int // the record of the restart that ended the incarnation
+	started     int   // the normal end of the constructor
+	failed      int   // the end of a step by a panic
+	cleanups    []int // the beginnings of its cleanups
+	restarted   int   // the record of the restart that ended the incarnation
 }
 
 // ended returns a position by which the incarnation of an actor has certainly ended.
@@ -137,10 +139,13 @@ func (l *life) addEvent(i int, e *event) {
 	case stopped:
 		l.stopped = min(l.stopped, i)
 		fallthrough
-	case constructed, handled, resolved, idled:
+	case constructed, handled, resolved, idled, cleaned:
+		if e.kind == cleaned {
+			current.cleanups = append(current.cleanups, i)
+		}
 		l.steps = append(l.steps, i)
 	case left:
-		if !e.ok && l.stopped == absent {
+		if !e.ok && l.stopped == absent && len(current.cleanups) == 0 {
 			current.failed = min(current.failed, i)
 		} else if l.steps[len(l.steps)-1] == current.constructed {
 			current.started = i
@@ -154,6 +159,8 @@ func (l *life) addEvent(i int, e *event) {
 		l.terminated = i
 	case abandoned:
 		l.abandoned = i
+	case lostWork:
+		l.lostWork = true
 	case counted:
 		l.stats = i
 	}

@@ -92,6 +92,22 @@ func (m *member) Stopped() {
 	})
 }
 
+func (m *member) cleanUp(number int) {
+	m.step(event{kind: cleaned, value: uint64(number)}, func() {
+		switch n := m.random.IntN(10); {
+		case m.spec.quiet:
+		case n == 0:
+			panic("as planned")
+		case n == 1 && m.run.world.survivesGoexit():
+			runtime.Goexit()
+		case n == 2:
+			m.doer(m.random, maxDepth, m.peers, nil).setTimer(0)
+		case n == 3:
+			m.doer(m.random, maxDepth, m.peers, nil).startWork()
+		}
+	})
+}
+
 func (r *run) constructor(s *spec, peers []peer) actor.Constructor[message] {
 	return func(c *actor.Context[message]) actor.Actor[message] {
 		m := &member{run: r, spec: s, c: c, incarnation: c.Restarts(), state: new(ballast), idleActions: 2}
@@ -100,6 +116,9 @@ func (r *run) constructor(s *spec, peers []peer) actor.Constructor[message] {
 		m.step(event{kind: constructed, state: weak.Make(m.state)}, func() {
 			c.Rand().Uint64()
 			c.Now()
+			for i := range s.cleanups {
+				c.Cleanup(func() { m.cleanUp(i) })
+			}
 			if s.flaky && m.incarnation < 6 {
 				m.failLater()
 			}
@@ -244,7 +263,7 @@ func (d *doer) act() {
 	case n < 67:
 		d.cancelTimer()
 	case n < 76:
-		d.watch(d.target())
+		d.watch(d.target(), false)
 	case n < 82:
 		d.answerDeferred()
 	case n < 88:
@@ -469,8 +488,8 @@ func (d *doer) cancelTimer() {
 	}
 }
 
-func (d *doer) watch(target peer) {
-	m, it := d.member, d.invoke(item{kind: watch, to: target.spec})
+func (d *doer) watch(target peer, withSpawn bool) {
+	m, it := d.member, d.invoke(item{kind: watch, to: target.spec, withSpawn: withSpawn})
 	wrap := m.wrap(it)
 	actor.Watch(m.c, target.ref, func(e actor.Ended) message {
 		a := actor.Answer[uint64]{Err: e.Err}
@@ -523,7 +542,7 @@ func (d *doer) spawnChild() {
 			child := d.peers[len(d.peers)-1]
 			d.stop(child)
 			d.run.world.stall(briefly)
-			d.watch(child)
+			d.watch(child, true)
 		}
 	}
 }
@@ -562,7 +581,7 @@ func (r *run) newSpec(random *rand.Rand, parent *spec, depth int) *spec {
 	s := &spec{
 		seed: random.Uint64(), parent: parent, depth: depth,
 		capacity:   pick(random, 1, 1, 1, 2, 3, 8, 64, 0, -1),
-		overflow:   pick(random, actor.Reject, actor.Reject, actor.DropNewest, actor.DropOldest, actor.DropOldest, actor.Wait),
+		overflow:   pick(random, actor.Reject, actor.Reject, actor.DropNewest, actor.DropOldest, actor.DropOldest, actor.Wait, actor.Grow, actor.Grow, actor.Grow),
 		restarts:   pick(random, 0, 1, 2, 3, 20, 20, -1, math.MaxInt, math.MaxInt),
 		window:     pick(random, time.Hour, time.Hour, forever, shortTime, shortTime/4, 0, -1),
 		workers:    pick(random, 1, 1, 2, 0, -1, math.MaxInt),
@@ -570,6 +589,7 @@ func (r *run) newSpec(random *rand.Rand, parent *spec, depth int) *spec {
 		onDemand:   random.IntN(3) == 0,
 		idler:      random.IntN(3) == 0,
 		endsAlone:  parent == nil || random.IntN(2) == 0,
+		cleanups:   pick(random, 0, 0, 1, 3),
 		reverse:    random.IntN(3) == 0,
 	}
 	s.name = fmt.Sprintf("%x", s.seed>>16)

@@ -68,6 +68,9 @@ func (r *run) Record(record *actor.Record) {
 	kind := map[actor.RecordKind]eventKind{
 		actor.RecordRestart: restarted, actor.RecordEscalate: escalated, actor.RecordStop: terminated, actor.RecordHung: abandoned,
 	}[record.Kind]
+	if record.Kind == actor.RecordDeadLetter && record.Type == "work" {
+		kind = lostWork
+	}
 	if kind != "" && record.Path != "" {
 		r.log(event{kind: kind, path: record.Path, err: record.Err})
 	}

@@ -22,7 +22,7 @@ func (r *run) plainSpec(random *rand.Rand) *spec {
 // startTicker adds an actor that receives ticks for a while.
 func (r *run) startTicker(d *doer) {
 	s := r.newSpec(d.random, nil, 0)
-	s.ticker, s.overflow = true, actor.Reject
+	s.ticker, s.overflow = true, pick(d.random, actor.Reject, actor.DropNewest, actor.DropOldest, actor.Grow)
 	d.spawn(r.sys, s, spawn)
 	ticker := actor.SpawnTicker(r.sys, "ticker", d.duration(), message{}, d.peers[len(d.peers)-1].ref)
 	ticker.Send(actor.Pace{Every: pick(d.random, shortTime, forever, 0, -1)})

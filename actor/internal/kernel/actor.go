@@ -21,15 +21,14 @@ type Actor struct {
 	stopRequested bool // the actor has called actor.Context.Stop
 	isWorker      bool // see [Options]
 	isIdler       bool // the incarnation is an Idler
-	atMarker      bool // the next entries are in the backlog of a [liveQueue]
-	hasKept       bool // that backlog may hold messages that were kept during a restart
+	spills        bool // the next entry may be in the [spillway]
 }
 
 // init initialises an actor that has not started yet.
 func (a *Actor) init(c typed, sys *System, path string, o Options) {
 	a.id, a.inbox, a.limits = identity{sys: sys, path: path}, a, o.Limits.shared()
 	a.typed, a.isWorker = c, o.Worker
-	a.box = mailbox{rejections: newCounter(), capacity: int32(o.Capacity), overflow: o.Overflow}
+	a.box.init(o)
 	a.addHooks()
 	a.box.queue = sys.exec.Prepare(a, o)
 	if a.box.done == nil {

@@ -69,14 +69,14 @@ type typed interface {
 // Send sends a message. sig is the signal of a request, or nil, from is the sending actor if it is known, and call is
 // set for a [Call].
 //
-// If the channel of a live actor has space and nothing waits in its backlog, every rule of [Actor.Admit] agrees that
+// If the channel of a live actor has space and nothing waits in its spillway, every rule of [Actor.Admit] agrees that
 // the message goes into the channel, so Send does only that.
 func (c *Cell[M, C]) Send(m M, sig *Signal, from *Actor, call *Caller) Delivery {
 	a := &c.actor
 	if a.hooks != nil {
 		sig = a.hooks.sending(sig, from)
 	}
-	if len(c.channel) < int(a.box.capacity) && len(a.box.held) == 0 {
+	if len(c.channel) < int(a.box.capacity) && len(a.box.held) == 0 && (call == nil || len(a.id.sys.congested) == 0) {
 		select {
 		case c.channel <- envelope[M]{m, sig}: // An actor that is not live has a nil channel, which is never ready.
 			if a.box.onDemand {
@@ -95,7 +95,7 @@ func (c *Cell[M, C]) SendWait(m M, sig *Signal) Delivery {
 	if a.hooks != nil {
 		sig = a.hooks.sending(sig, nil)
 	}
-	if len(a.box.held) == 0 {
+	if len(a.box.held) == 0 && len(a.id.sys.congested) == 0 {
 		select { // A blocking select takes three times as long.
 		case c.channel <- envelope[M]{m, sig}:
 			if a.box.onDemand {
@@ -123,9 +123,9 @@ func (c *Cell[M, C]) pump() (Parcel, source) {
 		}
 	}()
 	for q := (liveQueue{a}); ; env = (envelope[M]{}) { // An idle actor must not retain its last message.
-		if a.atMarker || a.hasKept {
-			if p, found := q.takeFromBacklog(); found {
-				return p, fromBacklog
+		if a.spills {
+			if p, found := a.box.annex.spillway.next(); found {
+				return p, fromSpillway
 			}
 		}
 		for (a.box.onDemand || a.hooks != nil) && len(c.channel) == 0 {

@@ -11,9 +11,10 @@
 // Read the files in this order:
 //
 //  1. actor.go and cell.go: an actor, without and with its message type, and the path of a message to its handler.
-//  2. mailbox.go and signal.go: the rules of delivery, which are the same on every executor.
+//  2. mailbox.go, signal.go and loss.go: the rules of delivery, which are the same on every executor.
 //  3. loop.go: one step, and what follows a panic.
-//  4. phase.go, lifecycle.go, family.go and restart.go: stopping, children and supervision.
-//  5. timer.go, ask.go, call.go and watch.go: the ways to wait for something.
+//  4. phase.go, lifecycle.go, family.go, restart.go and cleanup.go: stopping, children and supervision.
+//  5. timer.go, tick.go, ask.go, call.go and watch.go: the ways to wait for something.
 //  6. executor.go, live.go and live_queue.go: goroutines, and a mailbox made of channels.
+//  7. spillway.go and throttle.go: what does not fit into a channel, and the back-pressure that limits it.
 package kernel

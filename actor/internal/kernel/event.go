@@ -46,7 +46,8 @@ func (s *System) Report(e *Event) {
 	}
 }
 
-// printFailure writes an event to standard error if it is a failure. It stands in for the observer of a system.
+// printFailure writes an event to standard error if it is a failure or a warning. It stands in for the observer of a
+// system.
 func (s *System) printFailure(e *Event) {
 	name := s.name
 	if e.Path != "" {
@@ -58,6 +59,13 @@ func (s *System) printFailure(e *Event) {
 		line = fmt.Sprintf("actor %s panicked at %s: %v", name, e.Panic.Place, e.Panic.Value)
 	case EventBlocked, EventBlockingCall, EventOverrideRejected:
 		line = e.Err.Error()
+	case EventRejected, EventDeadLetter:
+		if e.Text == "" {
+			return
+		}
+		line = fmt.Sprintf("actor %s has not handled %s: %s", name, e.Type, e.Text)
+	case EventHung:
+		line = fmt.Sprintf("actor %s is still busy at the deadline of its stop, and is abandoned", name)
 	case EventRestart:
 		line = fmt.Sprintf("actor %s restarts (%s)", name, e.Text)
 	case EventEscalate:

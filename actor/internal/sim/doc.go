@@ -5,7 +5,7 @@
 // Read the files in this order:
 //
 //  1. simulator.go, queue.go and events.go: a run whose steps a seed chooses.
-//  2. call.go, host.go and outbox.go: callers that block, machines that pause, and handlers that stall.
+//  2. call.go, throttle.go, host.go and outbox.go: callers that block, machines that pause, and handlers that stall.
 //  3. rules.go, guard.go and invariant.go: the checks.
 //  4. ordering.go and suspend.go: a run whose steps a search chooses. control.go offers that to the test bench.
 //  5. explore.go, explore_run.go and explore_story.go: [Explore], one of its runs, and its report.

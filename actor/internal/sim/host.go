@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"time"
 
 	"eddy/actor/internal/kernel"
@@ -15,7 +16,7 @@ type Host struct {
 	paused         bool
 	deferredActors []*queue // actors that became runnable during the pause
 	deferredCalls  []func() // functions that were passed to Enter while the host was paused or its input was blocked
-	blockedOn      *queue   // the full mailbox for which the host's input waits, or nil
+	blockedOn      int      // the number of mailboxes for which the host's input waits
 }
 
 // NewHost returns a running host.
@@ -51,7 +52,7 @@ func (h *Host) Resume() {
 
 // enterDeferred calls the deferred functions, until one of them pauses the host or blocks its input.
 func (h *Host) enterDeferred() {
-	for len(h.deferredCalls) > 0 && !h.paused && h.blockedOn == nil {
+	for len(h.deferredCalls) > 0 && !h.paused && h.blockedOn == 0 {
 		call := h.deferredCalls[0]
 		h.deferredCalls[0], h.deferredCalls = nil, h.deferredCalls[1:]
 		h.Enter(call)
@@ -63,7 +64,7 @@ func (h *Host) Paused() bool { return h.paused }
 
 // Enter calls f as the goroutine that reads the host's input, as soon as that is neither paused nor blocked.
 func (h *Host) Enter(f func()) {
-	if h.paused || h.blockedOn != nil {
+	if h.paused || h.blockedOn > 0 {
 		h.deferredCalls = append(h.deferredCalls, f)
 		return
 	}
@@ -73,25 +74,33 @@ func (h *Host) Enter(f func()) {
 	f()
 }
 
-// blockInput defers the input of a host until the mailbox of q no longer exceeds its capacity.
-func (q *queue) blockInput(h *Host) {
-	if h.blockedOn == nil {
-		h.blockedOn, q.blocked = q, append(q.blocked, h)
-	}
+// blockedInput is the input of a host that waits for one mailbox.
+type blockedInput struct {
+	host  *Host
+	ready func() bool
 }
 
-// releaseInput lets the hosts that are blocked on q continue, if its mailbox has space for their messages.
+// blockInput defers the input of a host until ready returns true, which a step of the actor must bring about.
+func (q *queue) blockInput(h *Host, ready func() bool) {
+	h.blockedOn++
+	q.blocked = append(q.blocked, blockedInput{h, ready})
+}
+
+// releaseInput lets the hosts continue that no longer have to wait for q.
 func (q *queue) releaseInput() {
-	if len(q.blocked) == 0 || q.queued > q.actor.Capacity() {
+	if len(q.blocked) == 0 {
 		return
 	}
-	for _, h := range q.blocked {
+	q.blocked = slices.DeleteFunc(q.blocked, func(b blockedInput) bool {
+		if !b.ready() {
+			return false
+		}
 		q.simulator.At(q.simulator.time, func() {
-			h.blockedOn = nil
-			h.enterDeferred()
+			b.host.blockedOn--
+			b.host.enterDeferred()
 		})
-	}
-	q.blocked = nil
+		return true
+	})
 }
 
 func (h *Host) Now() time.Time { return h.simulator.Now().Add(h.clockOffset) }

@@ -16,17 +16,20 @@ type queue struct {
 	queued         int           // number of messages in the backlog
 	serviceTime    time.Duration // the virtual time for each message, if hasServiceTime is set
 	hasServiceTime bool
+	taken          uint64           // number of messages that have left the backlog
+	listed         bool             // the actor is in the list congested of its root
 	ready          bool             // the actor is scheduled to take a step
 	stepping       bool             // the actor is taking a step, in which other actors' steps may be nested
 	holder         *ownership.Actor // the actor's entry in the shared-memory checker; created on first use
 	outbox         outbox
-	blocked        []*Host       // the hosts whose input waits for space
-	ordered        *orderedActor // nil unless the simulator has an ordering
-	invariants     []*invariant  // those that the actor has declared
-	watched        *watchedActor // nil unless an invariant reads the actor's state
+	blocked        []blockedInput // the hosts whose input waits for this actor
+	ordered        *orderedActor  // nil unless the simulator has an ordering
+	invariants     []*invariant   // those that the actor has declared
+	watched        *watchedActor  // nil unless an invariant reads the actor's state
 
 	// These fields are used only for the root of a system.
 	systemInvariants []*invariant // those that the system itself has declared
+	congested        []*queue     // the mailboxes that may be congested
 	replaced         bool         // a later system has the same name
 }
 
@@ -44,8 +47,9 @@ func ServiceTimeOf(a *kernel.Actor) (d time.Duration, simulated bool) {
 	return 0, false
 }
 
-func (q *queue) Len() int      { return q.Kept.Len() + q.Entries.Len() }
-func (q *queue) Messages() int { return q.queued }
+func (q *queue) Len() int        { return q.Kept.Len() + q.Entries.Len() }
+func (q *queue) PassedOver() int { return q.Kept.Len() }
+func (q *queue) Messages() int   { return q.queued }
 
 func (q *queue) Put(p kernel.Parcel) bool {
 	q.read(aspectLife)
@@ -75,6 +79,7 @@ func (q *queue) enqueue(p kernel.Parcel) {
 	}
 	if p.Signal.IsMessage() {
 		q.queued++
+		q.listIfCongested()
 	}
 	q.Entries.Push(p)
 	if q.ordered != nil {
@@ -96,10 +101,7 @@ func (q *queue) launch() {
 func (q *queue) Evict() (p kernel.Parcel, found bool) {
 	q.touch(aspectState)
 	q.touch(aspectTail)
-	p, found = q.Kept.Evict()
-	if !found {
-		p, found = q.Entries.Evict()
-	}
+	p, found = q.Backlog.Evict()
 	if found {
 		q.removed(p)
 	}
@@ -110,6 +112,7 @@ func (q *queue) Evict() (p kernel.Parcel, found bool) {
 func (q *queue) removed(p kernel.Parcel) {
 	if p.Signal.IsMessage() {
 		q.queued--
+		q.taken++
 		q.releaseInput()
 	}
 	if q.holder != nil {
@@ -151,7 +154,7 @@ func (q *queue) Wait(p kernel.Parcel, s kernel.Sender) (queued bool) {
 	case q.pausedHost() != nil:
 		return q.Put(p)
 	case s.Blocks && sim.entering != nil && sim.running == nil && sim.ordering == nil && q.timePerMessage() > 0:
-		q.blockInput(sim.entering)
+		q.blockInput(sim.entering, func() bool { return q.queued <= q.actor.Capacity() })
 		return q.Put(p)
 	case !q.outbox.isEmpty():
 		q.outbox.flush(sim)
@@ -279,6 +282,9 @@ func (q *queue) endStep(s kernel.StepInProgress, outer *kernel.Actor) {
 	}
 	if sim.steps != nil {
 		sim.steps.finishStep(s.Describe())
+	}
+	if q.actor.Phase() == kernel.Restarting {
+		q.releaseInput()
 	}
 	sim.invariants.endStep(q, s, outer != nil)
 	if sim.guard != nil && outer == nil { // The guard covers the checks of invariants too.

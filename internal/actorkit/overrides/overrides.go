@@ -21,7 +21,7 @@ const Separator = ";"
 // Everything is the pattern that matches every actor of a service.
 const Everything = "**"
 
-// MailboxMax is the largest mailbox. Each live actor allocates its whole mailbox when it is spawned.
+// MailboxMax is the largest mailbox.
 const MailboxMax = 1 << 20
 
 // Override is one value of --actor.
@@ -34,7 +34,7 @@ type Override struct {
 
 var keys = []string{"mailbox", "overflow", "on-demand", "service-time"}
 
-var policies = map[string]actor.Overflow{"reject": actor.Reject, "drop-newest": actor.DropNewest, "drop-oldest": actor.DropOldest}
+var policies = map[string]actor.Overflow{"grow": actor.Grow, "reject": actor.Reject, "drop-newest": actor.DropNewest, "drop-oldest": actor.DropOldest}
 
 // ParseAll parses a list of overrides. Its errors begin with the flag.
 func ParseAll(texts []string) (all []Override, err error) {
@@ -85,7 +85,7 @@ func optionOf(key, value string) (actor.Option, error) {
 	case "overflow":
 		policy, known := policies[value]
 		if !known {
-			return nil, fmt.Errorf("overflow=%s: expected reject, drop-newest or drop-oldest", value)
+			return nil, fmt.Errorf("overflow=%s: expected grow, reject, drop-newest or drop-oldest", value)
 		}
 		return actor.WhenFull(policy), nil
 	case "on-demand":

@@ -1,0 +1,85 @@
+package contract
+
+import "eddy/actor"
+
+// checkCleanups checks that the cleanups of an incarnation run once, in reverse order, after its other steps and its
+// children, and before the next incarnation or the termination.
+func (x *index) checkCleanups(l *life) {
+	for n, i := range l.incarnations {
+		if isOver := n+1 < len(l.incarnations) || l.terminated != absent; isOver && len(i.cleanups) != l.cleanups {
+			x.report(memory, "the cleanups of an incarnation do not all run once", i.constructed)
+		}
+		for k, at := range i.cleanups {
+			if e := x.events[at]; e.incarnation != n || int(e.value) != l.cleanups-1-k || at < l.ended(n) || at > l.terminated {
+				x.report(memory, "a cleanup runs out of order", at)
+			}
+			for _, child := range l.children {
+				if child.spawn.incarnation == n && !x.neverStarts(child) && min(child.terminated, child.abandoned) > at {
+					x.report(memory, "a cleanup runs before a child has terminated", child.path, at)
+				}
+			}
+		}
+	}
+}
+
+// checkStopResult checks that a termination has an error if the actor has panicked in Stopped or afterwards, or has not
+// handled a message that was sent before its stop. The system's stop must then fail too.
+func (x *index) checkStopResult(l *life) {
+	if l.terminated == absent {
+		return
+	}
+	if err := x.events[l.terminated].err; err != nil {
+		bySystem := l.parent == nil && len(l.stops) == 0 && l.escalated == absent
+		if bySystem && x.systemStopped != absent && x.events[x.systemStopped].err == nil {
+			x.report(stopping, "the stop of the system hides a failure", l.terminated)
+		}
+		return
+	}
+	for _, i := range l.steps {
+		if e := x.events[i]; i > l.stopped && e.kind == left && !e.ok {
+			x.report(stopping, "a termination hides a panic", i, l.terminated)
+		}
+	}
+	for _, f := range l.inbox {
+		if at := f.first(refused); at != absent && x.events[at].err == actor.ErrStopped && f.sent() < x.mayStopAt(l) {
+			x.report(stopping, "a termination hides that a message was not handled", at, l.terminated)
+		}
+	}
+}
+
+// checkWorkIsNotLost checks that work without a result is reported, and that an ordinary stop calls all queued work.
+func (x *index) checkWorkIsNotLost(f *fate) {
+	l := x.lives[f.from]
+	if f.first(resolved) != absent || l.terminated == absent || x.hurried {
+		return
+	}
+	if !l.lostWork {
+		x.report(noSilentLoss, "work is discarded without a report", f.first(invoked))
+	}
+	if f.first(invoked) < l.stopped && x.neverFailed(l) && f.first(worked) > l.terminated {
+		x.report(stopping, "a stop does not finish the queued work", f.first(invoked), l.terminated)
+	}
+}
+
+// checkThrottle checks that SendWait, to any actor, does not return while the messages that were queued before it
+// still exceed the capacity of a mailbox with the policy Grow. Live senders race for the list of such mailboxes, so one
+// of them can miss an entry.
+func (x *index) checkThrottle(l *life) {
+	if !x.sequential || !x.neverFailed(l) {
+		return
+	}
+	for _, f := range x.items {
+		if d, known := x.delivery(f); !known || d != actor.Accepted || !f.waits || f.to.isSink() || x.cannotWait(f) {
+			continue
+		}
+		waiting := 0
+		for _, other := range l.inbox {
+			if h := other.first(handled); other.sent() < f.first(invoked) && h > f.first(returned) && h != absent {
+				waiting++
+			}
+		}
+		if waiting > max(l.capacity, 1) {
+			x.report(backPressure, "SendWait does not wait for a backlog", l.path, f.first(returned))
+		}
+	}
+}

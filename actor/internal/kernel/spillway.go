@@ -1,0 +1,279 @@
+package kernel
+
+import "slices"
+
+// spillway holds the entries of one live mailbox that are not in its typed channel. They take this path:
+//
+//	sender -> intake (a channel) -> batches -> front -> handler
+//
+// Senders put entries into the intake, and a marker into the typed channel. When the actor reaches the marker, it
+// empties the intake into batches, and takes these one at a time. If the intake fills up first, the sender starts a
+// goroutine that empties it. The right to do so, with the batches, rests in the channel store while neither that
+// goroutine nor the actor has it. No code of a user runs while it is taken.
+//
+// The oldest entries are those in front, followed by the typed channel, the batches and the intake. A sender may have
+// seen an unused spillway, and put its message into the typed channel only after the marker. What it sends next must
+// not overtake that message, so the actor takes a batch only if it finds the typed channel empty.
+type spillway struct {
+	queue  liveQueue
+	intake chan Parcel
+	store  chan *batches
+	marked flag // a marker is in the typed channel, or the actor has reached it
+
+	progress     flag // wakes one sender that waits; see await
+	awaitsOthers flag // the actor's restart is waiting for other actors
+	backsOff     flag // the actor's restart is waiting for its backoff
+
+	listed flag     // the spillway is in System.congested
+	lap    chan lap // holds the most recent lap
+
+	// These fields belong to the actor. With [DropOldest], senders evict from front, so it is used only by whoever has
+	// taken the batches.
+	front      Backlog
+	atMarker   bool
+	restarting bool // awaitsOthers or backsOff is set
+}
+
+// batchSize is the capacity of an intake and of a batch.
+const batchSize = 128
+
+// batches is a queue whose memory follows its length.
+type batches struct {
+	all   []Parcels // oldest first
+	spare Parcels   // an empty batch for reuse
+}
+
+func newSpillway(q liveQueue) *spillway {
+	s := &spillway{
+		queue: q, intake: make(chan Parcel, batchSize), store: make(chan *batches, 1), lap: make(chan lap, 1),
+		marked: newFlag(), progress: newFlag(), awaitsOthers: newFlag(), backsOff: newFlag(), listed: newFlag(),
+	}
+	s.store <- &batches{}
+	return s
+}
+
+func (q liveQueue) spillway() *spillway { return q.box.ensureAnnex().spillway }
+
+// collect moves the entries of an intake to the end of the queue.
+func (b *batches) collect(intake <-chan Parcel) {
+	for n := len(intake); n > 0; n-- {
+		if len(b.all) == 0 || b.all[len(b.all)-1].Len() >= batchSize {
+			b.all = append(b.all, Parcels{items: slices.Grow(b.spare.items[:0], n)})
+			b.spare = Parcels{}
+		}
+		b.all[len(b.all)-1].Push(<-intake)
+	}
+}
+
+// shift removes the first batch.
+func (b *batches) shift() Parcels {
+	first := b.all[0]
+	b.all[0] = Parcels{}
+	if len(b.all) == 1 && cap(b.all) == 1 {
+		b.all = b.all[:0]
+	} else if len(b.all) == 1 {
+		b.all = nil
+	} else {
+		b.all = b.all[1:]
+	}
+	return first
+}
+
+// push appends an entry. If the actor terminates meanwhile, push discards the entry.
+func (s *spillway) push(p Parcel) {
+	q := s.queue
+	q.entering(p)
+	q.box.held.increment()
+	select {
+	case s.intake <- p:
+	default:
+		s.pushToFull(p)
+	}
+	if q.HasEnded() {
+		s.discardBatches()
+		return
+	}
+	s.mark()
+	if q.box.overflow == Grow && p.Signal.IsMessage() {
+		s.listIfCongested()
+	}
+}
+
+// pushToFull puts p into an intake that is full, and starts the goroutine that makes space if nobody else does so.
+func (s *spillway) pushToFull(p Parcel) {
+	for {
+		select {
+		case s.intake <- p:
+			return
+		case b := <-s.store:
+			go func() {
+				b.collect(s.intake)
+				s.store <- b
+			}()
+		}
+	}
+}
+
+// mark makes sure that the actor will look at the intake.
+func (s *spillway) mark() {
+	if s.marked.set() {
+		s.queue.mark()
+	}
+}
+
+// borrowFront lets the actor use s.front until it passes the result to giveBack.
+func (s *spillway) borrowFront() *batches {
+	if s.queue.box.overflow != DropOldest {
+		return nil
+	}
+	return <-s.store
+}
+
+func (s *spillway) giveBack(b *batches) {
+	if b != nil {
+		s.store <- b
+	}
+}
+
+// keep sets aside a message that a restarting actor has taken from its typed channel.
+func (s *spillway) keep(p Parcel) {
+	defer s.giveBack(s.borrowFront())
+	s.queue.box.held.increment()
+	s.front.Kept.Push(p)
+}
+
+// passedOver returns the number of messages that are set aside.
+func (s *spillway) passedOver() int {
+	defer s.giveBack(s.borrowFront())
+	return s.front.Kept.Len()
+}
+
+// next returns the actor's next entry, unless that must come from the typed channel.
+func (s *spillway) next() (p Parcel, found bool) {
+	q := s.queue
+	restarting, wasAtMarker := q.phase == Restarting, s.atMarker
+	if restarting || s.restarting {
+		s.publishRestart()
+	}
+	b := s.borrowFront()
+	p, found = s.front.Pop(restarting)
+	for !found && s.atMarker {
+		if b == nil {
+			b = <-s.store
+		}
+		s.takeBatch(b)
+		p, found = s.front.Pop(restarting)
+	}
+	if found {
+		s.removed(p)
+	}
+	q.spills = restarting || s.atMarker || s.front.Kept.Len()+s.front.Entries.Len() > 0
+	s.giveBack(b)
+	if !found && wasAtMarker { // The marker has counted as an entry, so the actor must notice if nothing follows it.
+		return Parcel{Signal: PokeSignal}, true
+	}
+	return p, found
+}
+
+// takeBatch moves the next batch to the front if its turn has come.
+func (s *spillway) takeBatch(b *batches) {
+	q := s.queue
+	q.NoteDepth(q.Len())
+	b.collect(s.intake)
+	if q.typed.len() > 0 {
+		s.atMarker = false
+		q.mark()
+		return
+	}
+	if len(b.all) > 0 {
+		b.spare, s.front.Entries = s.front.Entries, b.shift()
+	}
+	if len(b.all) == 0 {
+		s.atMarker = false
+		s.marked.clear()
+		if len(s.intake) > 0 {
+			s.mark()
+		}
+	}
+}
+
+// removed counts an entry that has left the spillway.
+func (s *spillway) removed(p Parcel) {
+	s.queue.box.held.decrement()
+	s.queue.left(p)
+	s.progress.set()
+}
+
+// publishRestart tells senders what the actor's restart is waiting for, if anything.
+func (s *spillway) publishRestart() {
+	s.restarting = s.queue.phase == Restarting
+	awaitsOthers := s.queue.restartAwaitsOthers()
+	backsOff := s.restarting && !awaitsOthers
+	if awaitsOthers != s.awaitsOthers.isSet() || backsOff != s.backsOff.isSet() {
+		s.awaitsOthers.setTo(awaitsOthers)
+		s.backsOff.setTo(backsOff)
+		s.progress.set()
+	}
+}
+
+// await blocks a sender until ready returns true, the actor terminates, or it receives from interrupt. The actor wakes
+// one sender, and each sender that can continue wakes the next.
+func (s *spillway) await(interrupt <-chan *Signal, ready func() bool) {
+	for !s.queue.HasEnded() && !ready() {
+		select {
+		case <-s.progress:
+		case <-interrupt:
+			return
+		}
+	}
+	s.progress.set()
+}
+
+// evict removes the oldest message of a mailbox that is still full. That message may be in the typed channel.
+func (s *spillway) evict() (p Parcel, found bool) {
+	q, b := s.queue, <-s.store
+	defer s.giveBack(b)
+	if q.HasEnded() || q.Messages() < q.Capacity() {
+		return p, false
+	}
+	b.collect(s.intake)
+	p, found = s.front.Evict()
+	if !found {
+		if p, found := q.evictFromChannel(); found {
+			return p, true
+		}
+	}
+	for i := 0; !found && i < len(b.all); i++ {
+		p, found = b.all[i].Evict()
+		if found && b.all[i].Len() == 0 {
+			b.all = slices.Delete(b.all, i, i+1)
+		}
+	}
+	if found {
+		s.removed(p)
+	}
+	return p, found
+}
+
+// close discards all entries of an actor that has terminated, including those in its typed channel.
+func (s *spillway) close() {
+	b := s.borrowFront() // Evictions must be over before the first tombstone enters the channel.
+	q, front := s.queue, s.front
+	s.front = Backlog{}
+	s.giveBack(b)
+	s.progress.set()
+	q.DiscardAll(front.Kept.All())
+	q.DiscardAll(front.Entries.All())
+	q.seal(q.typed.cap())
+	s.discardBatches()
+}
+
+// discardBatches discards the batches and the intake of an actor that has terminated.
+func (s *spillway) discardBatches() {
+	b := <-s.store
+	b.collect(s.intake)
+	s.store <- &batches{}
+	for _, batch := range b.all {
+		s.queue.DiscardAll(batch.All())
+	}
+}

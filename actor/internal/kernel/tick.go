@@ -1,0 +1,57 @@
+package kernel
+
+// A tick is an ordinary message while the mailbox has space. Otherwise it is a signal, so that other messages can delay
+// it but not starve it. The receiver acknowledges such a tick, and the sender skips further ones until then.
+
+// tickSignal accompanies a tick that is a message. Its request only serves to recognise it and its copies.
+var tickSignal = &Signal{request: new(RequestHead)}
+
+func (s *Signal) isTick() bool { return s != nil && s.request == tickSignal.request }
+
+// Ticks connects a ticker with one receiver. It belongs to the ticker.
+type Ticks struct{ pending bool }
+
+// Tick sends m from a ticker to the receiver of t.
+func Tick[M, C any](t *Ticks, from *Actor, to *Cell[M, C], m M) {
+	if t.pending || to == nil {
+		return
+	}
+	if to.actor.box.overflow != DropOldest { // That policy could drop every tick before its turn.
+		if d := to.Send(m, tickSignal, from, nil); d == Accepted || d == Stopped {
+			return
+		}
+	}
+	t.pending = true
+	to.actor.Deliver(&Signal{action: &urgentTick{t, from, func() { to.HandleDerived(m) }}})
+}
+
+// urgentTick is a tick that takes no capacity.
+type urgentTick struct {
+	ticks  *Ticks
+	ticker *Actor
+	handle func()
+}
+
+func (*urgentTick) Name() string   { return "tick" }
+func (*urgentTick) Effect() string { return "handles a tick" }
+
+func (t *urgentTick) Apply(a *Actor) {
+	t.ticker.Deliver(&Signal{action: tickTaken{t.ticks}})
+	if a.handlesMessages() {
+		t.handle()
+	}
+}
+
+// Ticker returns the sender of a signal that is a tick, and otherwise nil.
+func (s *Signal) Ticker() *Actor {
+	if t, ok := s.action.(*urgentTick); ok {
+		return t.ticker
+	}
+	return nil
+}
+
+// tickTaken acknowledges an urgentTick.
+type tickTaken struct{ ticks *Ticks }
+
+func (tickTaken) Name() string   { return "tick-taken" }
+func (t tickTaken) Apply(*Actor) { t.ticks.pending = false }

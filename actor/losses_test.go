@@ -1,0 +1,139 @@
+package actor_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"eddy/actor"
+)
+
+func expectPanicError(t *testing.T, err error, value string) {
+	t.Helper()
+	if p, ok := errors.AsType[*actor.PanicError](err); !ok || p.Value != value {
+		t.Errorf("got %v instead of the panic %q", err, value)
+	}
+}
+
+func ignoreResult(actor.Answer[int]) step { return doNothing }
+
+func TestOverloadDoesNotStarveTicks(t *testing.T) {
+	for _, policy := range []actor.Overflow{actor.Reject, actor.DropNewest, actor.DropOldest, actor.Grow} {
+		inVirtualTime(t, func(t *testing.T, on virtualTime) {
+			sys, ticks := actor.NewSystem("s", on.Executor), 0
+			ref := spawnWith(sys, "a", func(_ *actor.Context[bool], isTick bool) {
+				on.work(time.Millisecond)
+				if isTick {
+					ticks++
+				}
+			}, actor.WhenFull(policy), actor.Capacity(8), actor.ServiceTime(time.Millisecond))
+			actor.SpawnTicker(sys, "ticker", 100*time.Millisecond+time.Microsecond, true, ref)
+			for sys.Elapsed() < 1050*time.Millisecond {
+				if policy == actor.Grow {
+					ref.SendWait(false)
+				} else {
+					ref.Send(false)
+				}
+				on.run(100 * time.Microsecond)
+			}
+			stop(t, sys)
+			if ticks != 10 {
+				t.Errorf("with the policy %d, %d of 10 ticks have arrived", policy, ticks)
+			}
+		})
+	}
+}
+
+func TestTicksDoNotPileUpInAGrowingMailbox(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T, on virtualTime) {
+		sys := newGrowingSystem(on.Executor)
+		defer stop(t, sys)
+		ref := spawnWith(sys, "a", func(*actor.Context[int], int) { on.work(10 * time.Millisecond) }, actor.ServiceTime(10*time.Millisecond))
+		actor.SpawnTicker(sys, "ticker", time.Millisecond, 0, ref)
+		on.run(5 * time.Second)
+		if s := sys.Stats()[0]; s.Path != "a" || s.Deepest > actor.DefaultCapacity+4 {
+			t.Errorf("the counters are %+v", s)
+		}
+	})
+}
+
+func TestStopCallsQueuedWork(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T, on virtualTime) {
+		stderr, sys := captureStderr(t), actor.NewSystem("s", on.Executor)
+		var calls atomic.Int64
+		do(t, actor.Spawn(sys, "a", newStepper), func(c *actor.Context[step]) {
+			for range 50 {
+				actor.Do(c, func(ctx context.Context) (int, error) {
+					<-ctx.Done()
+					calls.Add(1)
+					return 0, ctx.Err()
+				}, ignoreResult, actor.Takes(time.Hour))
+			}
+		})
+		stop(t, sys)
+		if calls.Load() != 50 || sys.Elapsed() > 0 || strings.Count(stderr(), "context canceled") != 1 {
+			t.Errorf("%d of 50 calls in %v; standard error has %q", calls.Load(), sys.Elapsed(), stderr())
+		}
+	})
+}
+
+func TestLossesAreReportedWithoutAnObserver(t *testing.T) {
+	work := func(context.Context) (int, error) { return 0, nil }
+	for want, m := range map[string]step{
+		"left 12 of the functions": func(c *actor.Context[step]) {
+			for range actor.DefaultWorkers + 12 {
+				actor.Do(c, work, ignoreResult)
+			}
+			panic("on purpose")
+		},
+		"do the work directly": func(c *actor.Context[step]) { c.Cleanup(func() { actor.Do(c, work, ignoreResult) }) },
+		"a/child has not handled actor_test.step: it has stopped": func(c *actor.Context[step]) {
+			child := actor.Spawn(c, "child", newStepper)
+			c.Cleanup(func() { child.Send(doNothing); child.Send(doNothing) })
+		},
+	} {
+		inVirtualTime(t, func(t *testing.T, on virtualTime) {
+			stderr, sys := captureStderr(t), actor.NewSystem("s", on.Executor)
+			actor.Spawn(sys, "a", newStepper).Send(m)
+			on.run(time.Second)
+			stop(t, sys)
+			if strings.Count(stderr(), want) != 1 {
+				t.Errorf("expected %q once, but standard error has %q", want, stderr())
+			}
+		})
+	}
+}
+
+func TestStopReturnsAPanicFromDeepInTheTree(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T, on virtualTime) {
+		sys := actor.NewSystem("s", on.Executor, actor.WithObserver(nil))
+		do(t, actor.Spawn(sys, "a", newStepper), func(c *actor.Context[step]) {
+			actor.Spawn(c, "b", newStepper).Send(func(c *actor.Context[step]) { c.Cleanup(func() { panic("no flush") }) })
+		})
+		expectPanicError(t, sys.Stop(time.Second), "no flush")
+	})
+}
+
+func TestCleanupRunsBeforeTheBackoff(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T, on virtualTime) {
+		sys := actor.NewSystem("s", on.Executor, actor.WithObserver(nil))
+		var log []string
+		actor.Spawn(sys, "a", func(c *actor.Context[step]) actor.Actor[step] {
+			log = append(log, fmt.Sprint("open at ", c.Elapsed()))
+			c.Cleanup(func() { log = append(log, fmt.Sprint("close at ", c.Elapsed())) })
+			if c.Restarts() == 0 {
+				panic("on purpose")
+			}
+			return newStepper(c)
+		}, actor.Backoff(time.Second, time.Second))
+		on.run(2 * time.Second)
+		stop(t, sys)
+		if got := strings.Join(log, ", "); got != "open at 0s, close at 0s, open at 1s, close at 2s" {
+			t.Error(got)
+		}
+	})
+}

@@ -1,0 +1,203 @@
+package actor
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"eddy/actor/internal/kernel"
+	"eddy/actor/internal/sim"
+)
+
+// workerPool is the pool of child actors that run the jobs of one incarnation.
+type workerPool struct {
+	owner     *kernel.Actor
+	ctx       context.Context
+	cancel    context.CancelFunc
+	idle      []worker        // workers without a job
+	workers   []*kernel.Actor // all workers
+	discarded int             // number of results that arrived after the end of the incarnation
+	warned    bool            // the error of such a result has been reported
+	queue     []job           // jobs that are waiting for a worker
+}
+
+func newWorkerPool(owner *kernel.Actor) kernel.Work {
+	w := &workerPool{owner: owner}
+	w.ctx, w.cancel = context.WithCancel(context.Background())
+	return w
+}
+
+// add queues a job.
+func (w *workerPool) add(j job) {
+	if !w.owner.Phase().Active() {
+		w.reportLoss(1, "actor.Do was called after the end of the incarnation. In Stopped and in a cleanup, do the work directly")
+		return
+	}
+	j.pool, j.cause = w, trailOf(w.owner).cause()
+	if w.owner.HasHooks() {
+		j.queuedAt = w.owner.System().Executor().Elapsed()
+	}
+	w.queue = append(w.queue, j)
+	w.dispatch()
+}
+
+// End cancels the context of all jobs, and divides the queued ones among the workers, which are about to be stopped.
+func (w *workerPool) End(deadline time.Duration) {
+	sim.CancellingWork(w.owner)
+	w.cancel()
+	queue := w.queue
+	w.queue = nil
+	if len(w.idle) == len(w.workers) {
+		return
+	}
+	if deadline == 0 {
+		w.reportUncalled(len(queue))
+		queue = nil
+	}
+	for i, worker := range w.workers {
+		last := &lastJobs{pool: w, deadline: deadline}
+		for k := i; k < len(queue); k += len(w.workers) {
+			queue[k].wasQueued = true
+			last.jobs = append(last.jobs, queue[k])
+		}
+		worker.Deliver(kernel.NewSignal(last))
+	}
+}
+
+// discard reports a result that has arrived after the end of the incarnation. It warns of the first error, unless that
+// is the expected end of work that was running when it was cancelled.
+func (w *workerPool) discard(j *job) {
+	w.discarded++
+	if err := j.task.err(); err != nil && !w.warned && (j.wasQueued || !errors.Is(err, context.Canceled)) {
+		w.warned = true
+		w.reportLoss(w.discarded, "a function that was passed to actor.Do has failed after the end of the incarnation: "+err.Error())
+	} else if w.discarded&(w.discarded-1) == 0 { // As for messages, only powers of two are reported.
+		w.reportLoss(w.discarded, "")
+	}
+}
+
+// reportUncalled reports a number of jobs that will never run. Any goroutine may call it.
+func (w *workerPool) reportUncalled(n int) {
+	if n > 0 {
+		w.reportLoss(n, fmt.Sprintf("a failure or the deadline of a stop has left %d of the functions that were passed to actor.Do uncalled", n))
+	}
+}
+
+func (w *workerPool) reportLoss(count int, warning string) {
+	w.owner.System().Report(&kernel.Event{Kind: kernel.EventDeadLetter, Path: w.owner.Path(), Type: job{}.MessageType(), Count: count, Text: warning})
+}
+
+// spawnWorker starts another worker.
+func (w *workerPool) spawnWorker(sys *System) worker {
+	c := newContext(sys, w.owner.Path()+"/work/"+strconv.Itoa(len(w.workers)+1), newWorker, []Option{
+		Fixed(Capacity(1), "a worker gets one job at a time"),
+		func(o options) options { o.Worker = true; return o },
+	})
+	if c.owner().HasHooks() {
+		c.owner().AddHook(jobWait{pool: w})
+	}
+	sys.inner.Spawn(w.owner, c.owner())
+	w.workers = append(w.workers, c.owner())
+	return c.Self()
+}
+
+// dispatch hands queued jobs to workers, as far as the option [Workers] allows.
+func (w *workerPool) dispatch() {
+	s := w.owner.Context().(Scope)
+	for len(w.queue) > 0 {
+		if len(w.idle) == 0 {
+			if len(w.workers) == w.owner.MaxWorkers() {
+				return
+			}
+			w.idle = append(w.idle, w.spawnWorker(s.system()))
+		}
+		last := len(w.idle) - 1
+		worker := w.idle[last]
+		w.idle = w.idle[:last]
+		worker.SendBy(s, w.queue[0])
+		w.queue[0] = job{}
+		w.queue = w.queue[1:]
+	}
+}
+
+// jobWait is the last hook of a worker. A job enters the worker's mailbox only when the worker is free, so jobWait
+// replaces the time and the cause of that send with those of the call of [Do].
+type jobWait struct {
+	kernel.NoHook
+	pool *workerPool
+}
+
+func (h jobWait) Sending(sig *kernel.Signal, from *kernel.Actor) *kernel.Signal {
+	if n := sig.Note(); n != nil && n.Timed && from != nil && sig.IsMessage() {
+		j := &h.pool.queue[0]
+		n.SentAt = j.queuedAt
+		if t := tagOf(n); j.cause != nil && t != nil {
+			t.source.ID, t.source.Skipped = j.cause.ID, j.cause.Skipped
+		}
+	}
+	return sig
+}
+
+// workerState is an actor that runs the jobs of [Do].
+type workerState struct {
+	delayed *job  // on a Simulator: the job whose virtual time is passing, or nil
+	timer   Timer // ends that time
+}
+
+func newWorker(*Context[job]) Actor[job] { return &workerState{} }
+
+func (s *workerState) Receive(c *Context[job], j job) {
+	if _, simulated := sim.ServiceTimeOf(c.owner()); simulated && j.takes > 0 && s.delayed == nil {
+		s.delayed, s.timer = &j, c.After(j.takes, j)
+		return
+	}
+	if tr := trailOf(c.owner()); tr != nil && s.delayed != nil { // In a trace, the worker has been busy while its timer ran.
+		tr.record.At -= j.takes
+	}
+	s.delayed, s.timer, j.worker = nil, Timer{}, c.Self()
+	j.run(c.owner())
+}
+
+// run runs the job in a worker, and sends it back with its result.
+func (j *job) run(worker *kernel.Actor) {
+	j.task.run(j.pool.ctx, worker, j.pure)
+	j.pool.owner.Deliver(kernel.NewSignal(j))
+}
+
+// lastJobs tells a worker what to run before it stops. Their context is cancelled, so they take no virtual time.
+type lastJobs struct {
+	pool     *workerPool
+	jobs     []job
+	deadline time.Duration // no job starts after this time
+}
+
+func (*lastJobs) Name() string { return "last-work" }
+
+func (l *lastJobs) Apply(worker *kernel.Actor) {
+	jobs := l.jobs
+	if s := worker.Incarnation().(*workerState); s.timer.Cancel() {
+		jobs = slices.Insert(jobs, 0, *s.delayed)
+	}
+	for ; len(jobs) > 0 && worker.System().Executor().Clock() < l.deadline; jobs = jobs[1:] {
+		jobs[0].run(worker)
+	}
+	l.pool.reportUncalled(len(jobs))
+}
+
+func (*job) Name() string   { return "worked" }
+func (*job) Effect() string { return "handles the result of Do" }
+
+// Apply passes the result of a finished job to the actor that started it.
+func (j *job) Apply(a *kernel.Actor) {
+	w := j.pool
+	if w.ctx.Err() != nil {
+		w.discard(j)
+		return
+	}
+	w.idle = append(w.idle, j.worker)
+	w.dispatch()
+	j.task.finish()
+}
