@@ -20,6 +20,18 @@
 //
 // With Store, it has only counter (store.go) and, for write-behind, counter/ticker.
 //
+// # Reading order
+//
+//	service.go     spawns the actor counter, and routes requests to it
+//	shard.go       one node's part of the sum; saved.go keeps it in the journal
+//
+//	crdt.go        the actor counter with CRDT; spawns the links and the ticker
+//	replica.go     its shards; tree.go chooses its neighbours
+//	link.go        the actor counter/link/n7; protocol.go is its wire format
+//
+//	store.go       the actor counter with Store, which writes this node's shard; spawns the ticker
+//	peershards.go  how it reads the other nodes' shards
+//
 // # State
 //
 // Each entry names a piece of state, the type that holds it, the actor that owns it, and what wakes that actor.

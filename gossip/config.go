@@ -9,6 +9,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
+	"eddy/gossip/internal/relay"
 	"eddy/gossip/internal/star"
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/setting"
@@ -169,8 +170,15 @@ func (c *Config) mailboxOptions() []actor.Option {
 	return []actor.Option{actor.Capacity(c.Mailbox), c.Overflow.Option()}
 }
 
-// sendsToAll reports whether a node sends its clients' values directly to every other node.
-func (c *Config) sendsToAll() bool { return c.Dissemination == Origin || c.Dissemination == Detour }
+// rules returns how a strategy other than Paced spreads values.
+func (c *Config) rules() relay.Rules {
+	direct := c.Dissemination == Origin || c.Dissemination == Batch && c.Topology == "mesh"
+	return relay.Rules{
+		SendsToAll: c.Dissemination == Origin || c.Dissemination == Detour,
+		Forwards:   !direct,
+		Batches:    c.Dissemination == Batch,
+	}
+}
 
 // withDefaults returns c with its defaults filled in, or an error if c is invalid.
 func (c Config) withDefaults() (Config, error) {

@@ -15,16 +15,31 @@
 //	          `- gossip/ticker       when a batch is due
 //
 // A message from a peer goes to the store first, which learns its values, and then to the link, which acknowledges
-// them. The store (store.go) leaves the exchange with peers to one of two parts: pacedStar (paced.go) for the strategy
-// paced, whose protocol is in internal/star, and relay (relay.go) for all others. The links are deterministic state
-// machines, and the transcripts in testdata show them at work. Package eddy/internal/peer/link runs them as actors.
+// them.
+//
+// # Reading order
+//
+// Begin with examples/gset, which shows a set and a ticker in one file. Then read:
+//
+//	service.go      spawns the store, and routes messages to it
+//	store.go        the actor gossip, which leaves the exchange with peers to a strategy
+//
+//	relay.go        the strategies with a fixed topology (topology.go); spawns their links and tickers
+//	internal/relay  the actor gossip/link/n7 of these strategies
+//	storage.go      their journal; record.go is its format
+//
+//	paced.go        the strategy paced; spawns its links and its ticker
+//	internal/star   its protocol: coordinator.go runs in the store, and link.go is the actor gossip/link/n7
+//
+// The links are deterministic state machines, and the transcripts in their testdata show them at work. Package
+// eddy/internal/peer/link runs them as actors.
 //
 // # State
 //
 // Each entry names a piece of state, the type that holds it, the actor that owns it, and what wakes that actor.
 //
 //	set        the values, in the order in which the node learned them
-//	           relay, or star.Coordinator
+//	           relayer, or star.Coordinator
 //	           gossip
 //	           client requests, messages from peers, ticks, completed journal writes
 //
@@ -39,12 +54,12 @@
 //	           messages from peers, reports from links, ticks
 //
 //	acks       what a peer has acknowledged, and what must be retransmitted
-//	           relayLink (link.go) with cumulative or each, or star.Link
+//	           relay.Link with cumulative or each, or star.Link
 //	           gossip/link/n7
 //	           new values, ticks and the peer's messages, all from the store; timers
 //
 //	timing     when the peer sends its batches, so that a leaf can send just before
-//	           rhythm in relayLink, or the pacer in star.Link
+//	           rhythm in relay.Link, or the pacer in star.Link
 //	           gossip/link/n7
 //	           the peer's batches
 //

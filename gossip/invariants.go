@@ -3,24 +3,25 @@ package gossip
 import (
 	"fmt"
 
+	"eddy/gossip/internal/relay"
 	"eddy/gossip/internal/star"
 	"eddy/gossip/set"
 	"eddy/internal/peer/link"
 	"eddy/internal/text/jsontext"
 )
 
+// relayLink adds the invariant to the machine of a link of the strategies with a fixed topology.
+type relayLink struct{ *relay.Link }
+
 // Invariant implements [link.Checked]. Only cumulative acknowledgements identify the incarnation of the peer that has
 // sent them. With the others, a value that the peer does not have may be one that it has lost.
-func (l *relayLink) Invariant(peer link.Peer) func() error {
-	s, isCumulative := l.sender.(*cumulative)
-	if !isCumulative {
+func (l relayLink) Invariant(peer link.Peer) func() error {
+	if l.Connection() == nil {
 		return func() error { return nil }
 	}
-	return s.endpoint.Invariant(peer.ID, func() *link.Link {
-		if other, ok := peer.Machine().(*relayLink); ok {
-			if s, ok := other.sender.(*cumulative); ok {
-				return s.endpoint.Link
-			}
+	return l.Connection().Invariant(peer.ID, func() *link.Link {
+		if other, ok := peer.Machine().(relayLink); ok {
+			return other.Connection()
 		}
 		return nil
 	}, func(value []byte) error {

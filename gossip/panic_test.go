@@ -43,7 +43,7 @@ func (s saboteur) Receive(c *actor.Context[message], m message) {
 		if strategy.links.Has(peer) {
 			strategy.links.Send(peer, nil)
 		}
-	case *relay:
+	case *relayer:
 		if strategy.links.Has(peer) {
 			strategy.links.Send(peer, nil)
 		}

@@ -7,6 +7,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/actor/node/wire"
+	"eddy/gossip/internal/relay"
 	"eddy/gossip/internal/star"
 	"eddy/internal/text/jsontext"
 )
@@ -20,17 +21,11 @@ type record struct {
 	// DiskID identifies the disk. It is chosen at random when the journal is created.
 	DiskID int64 `json:"disk,omitempty"`
 	// Positions records how much of the log each peer has.
-	Positions map[string]position `json:"has,omitempty"`
+	Positions map[string]relay.Position `json:"has,omitempty"`
 
 	// From and IDs are used by the paced strategy; see [star.Part].
 	From int     `json:"from,omitempty"`
 	IDs  []int64 `json:"of,omitempty"`
-}
-
-// position records how many values of this node's log a peer has on its disk.
-type position struct {
-	DiskID int64 `json:"disk,omitempty"` // identifies the peer's disk; 0 if unknown
-	UpTo   int   `json:"up_to"`
 }
 
 // snapshotBytes bounds the size of the values in one record of a snapshot.

@@ -9,6 +9,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/gossip/internal/relay"
 	"eddy/gossip/set"
 	"eddy/internal/peer/link"
 )
@@ -21,7 +22,7 @@ type (
 	}
 	// batchMessage is a message from a peer with --ack each or none.
 	batchMessage struct {
-		node.Request[gossipBody, node.None]
+		node.Request[relay.Body, node.None]
 	}
 	// frameMessage is a message from a peer with --ack cumulative.
 	frameMessage struct {
@@ -39,22 +40,23 @@ func (frameMessage) isMessage()       {}
 func (hubTick) isMessage()            {}
 func (timerSavePositions) isMessage() {}
 
-// relay implements the strategies with a fixed topology: flood, origin, detour and batch. It offers new values to its
+// relayer implements the strategies with a fixed topology: flood, origin, detour and batch. It offers new values to its
 // links, and each link decides when to send them.
 //
 // Every command for a link carries a snapshot of the whole log, and the link remembers how much of the log it has seen.
 // Any command therefore replaces those that a full mailbox has dropped.
-type relay struct {
+type relayer struct {
 	c        *actor.Context[message]
 	node     *node.Node
 	config   Config `eddy:"-"`
 	topology topology
+	rules    relay.Rules `eddy:"-"`
 	set      set.Set
 	storage  *storage
 	started  bool // the node has handled its first message
 	greeting bool // the node may have restarted, so its links announce it
 
-	links     *link.Set[message, linkCommand, linkReport] // by index of the peer
+	links     *link.Set[message, relay.Command, relay.Position] // by index of the peer
 	peers     []*peer
 	byID      map[string]*peer `eddy:"-"`
 	interval  time.Duration    // time between ticks; 0 for none
@@ -65,24 +67,24 @@ type relay struct {
 // peer is a node that this one sends values to, or has received a message from.
 type peer struct {
 	id           string
-	index        int32 // position in relay.peers, as in [set.Origin]
-	role         linkRole
+	index        int32 // position in relayer.peers, as in [set.Origin]
+	role         relay.Role
 	pendingTicks int // number of further ticks to deliver to the link
 }
 
-func newRelay(c *actor.Context[message], n *node.Node, config Config, saved savedState) *relay {
+func newRelayer(c *actor.Context[message], n *node.Node, config Config, saved savedState) *relayer {
 	t, err := parseTopology(config.Topology)
 	if err != nil {
 		panic(err) // Config.Check rejects such a topology
 	}
-	r := &relay{
-		c: c, node: n, config: config, topology: t, byID: make(map[string]*peer),
+	r := &relayer{
+		c: c, node: n, config: config, topology: t, rules: config.rules(), byID: make(map[string]*peer),
 		ticker:    link.NewTicker[message](c, "ticker", tick{}),
 		hubTicker: link.NewTicker[message](c, "ticker/hubs", hubTick{}),
 	}
-	r.links = link.NewSet(c, link.Spec[linkCommand, linkReport]{
+	r.links = link.NewSet(c, link.Spec[relay.Command, relay.Position]{
 		Node: n, Options: config.mailboxOptions(), Open: r.openLink, Resync: r.resyncLink,
-		OnReport: func(index int, p linkReport) { r.storage.setPosition(r.peers[index].id, p) },
+		OnReport: func(index int, p relay.Position) { r.storage.setPosition(r.peers[index].id, p) },
 	})
 	r.storage = openStorage(c, saved, &r.set)
 	self, _ := n.Place(n.ID())
@@ -94,10 +96,10 @@ func newRelay(c *actor.Context[message], n *node.Node, config Config, saved save
 	return r
 }
 
-func (r *relay) values() *set.Set { return &r.set }
-func (r *relay) view() string     { return r.set.String() }
+func (r *relayer) values() *set.Set { return &r.set }
+func (r *relayer) view() string     { return r.set.String() }
 
-func (r *relay) handshake(topology bool) {
+func (r *relayer) handshake(topology bool) {
 	if r.started {
 		return
 	}
@@ -107,11 +109,11 @@ func (r *relay) handshake(topology bool) {
 	}
 	r.greeting = true
 	for _, p := range r.peers {
-		r.tell(p, handshake{r.set.Log})
+		r.tell(p, relay.Handshake{Log: r.set.Log})
 	}
 }
 
-func (r *relay) add(v set.Value, done func(error)) {
+func (r *relayer) add(v set.Value, done func(error)) {
 	if r.set.Knows(v) {
 		r.storage.saveReceived(r.set.Len(), done) // the value may not be durable yet
 		return
@@ -125,21 +127,21 @@ func (r *relay) add(v set.Value, done func(error)) {
 	})
 }
 
-func (r *relay) receive(m message) {
+func (r *relayer) receive(m message) {
 	switch m := m.(type) {
 	case frameMessage:
-		r.receiveValues(m.From, m.Body.Items, decodeNote(m.Body.Note).returned, func(saved bool) linkCommand {
+		r.receiveValues(m.From, m.Body.Items, relay.Returned(&m.Body), func(saved bool) relay.Command {
 			if !saved {
 				m.Body.Items = nil
 			}
-			return receivedFrame{r.set.Log, m.Body}
+			return relay.ReceivedFrame{Log: r.set.Log, Frame: m.Body}
 		})
 	case batchMessage:
-		r.receiveValues(m.From, m.Body.Values, false, func(saved bool) linkCommand {
+		r.receiveValues(m.From, m.Body.Values, false, func(saved bool) relay.Command {
 			if !saved {
 				m.Body.ID = 0
 			}
-			return receivedBatch{r.set.Log, m.Body.ID, m.Body.Acked}
+			return relay.ReceivedBatch{Log: r.set.Log, ID: m.Body.ID, Acked: m.Body.Acked}
 		})
 	case topologyRequest:
 		r.applyTopology(m)
@@ -156,7 +158,7 @@ func (r *relay) receive(m message) {
 // that are in the set and, with --data, on the disk are acknowledged. If the disk fails, the link gets the message
 // without the values, and the peer retransmits them. Clients and other nodes may see the values before they are on this
 // disk, because the node that received them from a client has them on its own.
-func (r *relay) receiveValues(from string, values []wire.Raw, returned bool, command func(saved bool) linkCommand) {
+func (r *relayer) receiveValues(from string, values []wire.Raw, returned bool, command func(saved bool) relay.Command) {
 	r.handshake(false)
 	p := r.byID[from]
 	if p == nil {
@@ -165,7 +167,7 @@ func (r *relay) receiveValues(from string, values []wire.Raw, returned bool, com
 		}
 		p = r.addPeer(from)
 	}
-	origin := set.Origin{Link: p.index, Hub: p.role.betweenHubs}
+	origin := set.Origin{Link: p.index, Hub: p.role.BetweenHubs}
 	if returned {
 		origin = set.Origin{Link: set.FromClient} // these may be this node's own values, so send them to all nodes
 	}
@@ -183,12 +185,12 @@ func (r *relay) receiveValues(from string, values []wire.Raw, returned bool, com
 
 // offerAll offers new values with the given origin to the links that carry them. With a journal it offers them to the
 // other links too, so that those links can advance their log positions past the new values.
-func (r *relay) offerAll(origin set.Origin) {
-	var command linkCommand = offer{r.set.Log}
+func (r *relayer) offerAll(origin set.Origin) {
+	var command relay.Command = relay.Offer{Log: r.set.Log}
 	for _, p := range r.peers {
 		switch {
 		case p.index == origin.Link: // this link gets the log with the peer's message
-		case r.storage.diskID == 0 && !p.role.carries(&r.config, origin):
+		case r.storage.diskID == 0 && !p.role.Carries(r.rules, origin):
 		default:
 			r.tell(p, command)
 		}
@@ -197,35 +199,37 @@ func (r *relay) offerAll(origin set.Origin) {
 
 // tell sends a command to the link to a peer, and makes sure that the link gets the next two ticks: one to send what is
 // queued, and one to notice that it is idle. Apart from ticks, every command must go through tell.
-func (r *relay) tell(p *peer, command linkCommand) {
-	if p.pendingTicks = 2; p.role.interval > 0 {
-		r.tickerOf(p).Next(p.role.interval)
+func (r *relayer) tell(p *peer, command relay.Command) {
+	p.pendingTicks = 2
+	if p.role.Interval > 0 {
+		r.tickerOf(p).Next(p.role.Interval)
 	}
 	r.links.Send(int(p.index), command)
 }
 
-func (r *relay) tickerOf(p *peer) *link.Ticker[message] {
-	if p.role.interval != r.interval {
+func (r *relayer) tickerOf(p *peer) *link.Ticker[message] {
+	if p.role.Interval != r.interval {
 		return r.hubTicker
 	}
 	return r.ticker
 }
 
 // endInterval passes a tick to the active links of a ticker. The ticker pauses when there are none.
-func (r *relay) endInterval(ticker *link.Ticker[message]) {
-	var command linkCommand = batchDue{r.set.Log}
+func (r *relayer) endInterval(ticker *link.Ticker[message]) {
+	var command relay.Command = relay.BatchDue{Log: r.set.Log}
 	for _, p := range r.peers {
-		if p.pendingTicks == 0 || p.role.interval == 0 || r.tickerOf(p) != ticker {
+		if p.pendingTicks == 0 || p.role.Interval == 0 || r.tickerOf(p) != ticker {
 			continue
 		}
 		r.links.Send(int(p.index), command)
-		if p.pendingTicks--; p.pendingTicks > 0 {
-			ticker.Next(p.role.interval)
+		p.pendingTicks--
+		if p.pendingTicks > 0 {
+			ticker.Next(p.role.Interval)
 		}
 	}
 }
 
-func (r *relay) applyTopology(m topologyRequest) {
+func (r *relayer) applyTopology(m topologyRequest) {
 	r.handshake(true)
 	neighbours, err := givenTo(r.node.ID(), m.Body.Topology)
 	if err != nil {
@@ -243,13 +247,13 @@ func (r *relay) applyTopology(m topologyRequest) {
 }
 
 // connect sets this node's neighbours. With origin and detour, all other nodes become peers too.
-func (r *relay) connect(neighbours []string) {
+func (r *relayer) connect(neighbours []string) {
 	r.interval = r.config.Interval
 	if len(neighbours) == 1 {
 		r.interval = r.config.LeafInterval
 	}
 	ids := neighbours
-	if r.config.sendsToAll() {
+	if r.rules.SendsToAll {
 		ids = r.node.IDs()
 	}
 	for _, id := range ids {
@@ -258,45 +262,49 @@ func (r *relay) connect(neighbours []string) {
 		}
 	}
 	for _, p := range r.peers {
-		if p.role = r.role(p.id, neighbours); r.links.Has(int(p.index)) {
+		p.role = r.role(p.id, neighbours)
+		if r.links.Has(int(p.index)) {
 			r.resyncLink(int(p.index), 0)
 		}
-		if p.role.interval > 0 {
-			r.tickerOf(p).Next(p.role.interval) // the first tick sets the phase of all later ticks
+		if p.role.Interval > 0 {
+			r.tickerOf(p).Next(p.role.Interval) // the first tick sets the phase of all later ticks
 		}
 	}
 }
 
 // role returns how the link to a peer is used, given this node's neighbours.
-func (r *relay) role(id string, neighbours []string) linkRole {
+func (r *relayer) role(id string, neighbours []string) relay.Role {
 	self, _ := r.node.Place(r.node.ID())
 	other, _ := r.node.Place(id)
-	role := linkRole{
-		neighbour: slices.Contains(neighbours, id), interval: r.interval,
-		betweenHubs: r.topology.betweenHubs(self, other),
+	role := relay.Role{
+		Neighbour: slices.Contains(neighbours, id), Interval: r.interval,
+		BetweenHubs: r.topology.betweenHubs(self, other),
 	}
-	if role.betweenHubs && r.config.HubInterval > 0 && role.interval > 0 {
-		role.interval = r.config.HubInterval
+	if role.BetweenHubs && r.config.HubInterval > 0 && role.Interval > 0 {
+		role.Interval = r.config.HubInterval
 	}
 	return role
 }
 
-func (r *relay) addPeer(id string) *peer {
+func (r *relayer) addPeer(id string) *peer {
 	p := &peer{id: id, index: int32(len(r.peers))}
 	r.peers, r.byID[id] = append(r.peers, p), p
 	return p
 }
 
-func (r *relay) openLink(index int) (string, link.Constructor[linkCommand, linkReport]) {
+func (r *relayer) openLink(index int) (string, link.Constructor[relay.Command, relay.Position]) {
 	p := r.peers[index]
-	config := linkConfig{Config: r.config, index: p.index, diskID: r.storage.diskID, role: p.role}
-	config.resume = r.storage.position(p.id)
-	return p.id, func(env linkEnv, start link.Start) link.Machine[linkCommand] {
-		return newRelayLink(env, &config, start.Incarnation(), start.Restarts > 0)
+	config := relay.Config{
+		Rules: r.rules, Index: p.index, DiskID: r.storage.diskID, Role: p.role, Resume: r.storage.position(p.id),
+		Ack: relay.Ack(r.config.Ack), AckDelay: r.config.AckDelay, Retry: r.config.Retry, RetryMax: r.config.RetryMax,
+		BatchBytes: r.config.BatchBytes, Bug: r.config.Bug,
+	}
+	return p.id, func(env relay.Env, start link.Start) link.Machine[relay.Command] {
+		return relayLink{relay.NewLink(env, &config, start.Incarnation(), start.Restarts > 0)}
 	}
 }
 
-func (r *relay) resyncLink(index, _ int) {
+func (r *relayer) resyncLink(index, _ int) {
 	p := r.peers[index]
-	r.tell(p, resync{r.set.Log, p.role, r.greeting})
+	r.tell(p, relay.Resync{Log: r.set.Log, Role: p.role, Greet: r.greeting})
 }

@@ -3,6 +3,7 @@ package gossip
 import (
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/gossip/internal/relay"
 	"eddy/gossip/internal/star"
 	"eddy/internal/setting"
 )
@@ -49,7 +50,7 @@ func serve(n *node.Node, config Config, service, replyField string, build constr
 		if config.Dissemination == Paced {
 			return build(c, newPacedStar(c, n, config, saved), replyField)
 		}
-		return build(c, newRelay(c, n, config, saved), replyField)
+		return build(c, newRelayer(c, n, config, saved), replyField)
 	}, append(config.mailboxOptions(), saved.journal.Restarts())...)
 
 	node.Route[readRequest](n, "read", to)
@@ -67,9 +68,9 @@ func serve(n *node.Node, config Config, service, replyField string, build constr
 	case config.Dissemination == Paced:
 		node.Route[starMessage](n, star.MessageType, to)
 	case config.Ack == AckCumulative:
-		node.Route[frameMessage](n, gossipType, to)
+		node.Route[frameMessage](n, relay.MessageType, to)
 	default:
-		node.Route[batchMessage](n, gossipType, to)
+		node.Route[batchMessage](n, relay.MessageType, to)
 	}
 	return nil
 }

@@ -7,10 +7,11 @@ import (
 	"eddy/actor"
 	"eddy/actor/node/journal"
 	"eddy/actor/node/wire"
+	"eddy/gossip/internal/relay"
 	"eddy/gossip/set"
 )
 
-// storage keeps a relay's set in the journal, together with how much of it each peer has. Without --data it stores
+// storage keeps a relayer's set in the journal, together with how much of it each peer has. Without --data it stores
 // nothing, and calls all callbacks immediately.
 //
 // A peer's position is an index into this node's log, so a restarted node must rebuild the log in the same order.
@@ -21,8 +22,8 @@ type storage struct {
 	diskID  int64      // identifies this node's disk; stored in the journal, and 0 without one
 	unsaved []wire.Raw // values from peers that could not be written; the next record includes them
 
-	positions   map[string]position // how much of the log each peer has; persisted by timerSavePositions
-	savePending bool                // timerSavePositions is set
+	positions   map[string]relay.Position // how much of the log each peer has; persisted by timerSavePositions
+	savePending bool                      // timerSavePositions is set
 	// frozen is set once a write has failed. The journal then has later values in a different order than the log, so
 	// positions must not advance until the next restart.
 	frozen bool
@@ -31,24 +32,24 @@ type storage struct {
 // positionsEvery is the minimum time between journal writes that record how much of the log each peer has.
 const positionsEvery = time.Second
 
-// openStorage returns the storage of a relay, and loads the saved records into values, which must be empty. It
+// openStorage returns the storage of a relayer, and loads the saved records into values, which must be empty. It
 // initializes the journal if the journal is new.
 func openStorage(c *actor.Context[message], saved savedState, values *set.Set) *storage {
 	s := &storage{c: c, journal: saved.journal, set: values}
 	if s.journal == nil {
 		return s
 	}
-	s.positions = make(map[string]position)
+	s.positions = make(map[string]relay.Position)
 	for _, r := range saved.records {
 		s.diskID = max(s.diskID, r.DiskID)
 		maps.Copy(s.positions, r.Positions)
 	}
 	s.restore(saved.records)
 	for peer, p := range s.positions {
-		s.positions[peer] = position{p.DiskID, min(p.UpTo, values.Len())}
+		s.positions[peer] = relay.Position{DiskID: p.DiskID, UpTo: min(p.UpTo, values.Len())}
 	}
 	if s.diskID == 0 {
-		s.diskID = 1 + c.Rand().Int64N(maxDiskID)
+		s.diskID = 1 + c.Rand().Int64N(relay.MaxDiskID)
 		// If this write fails, the next start treats the disk as a new one, which is safe.
 		s.journal.Append(c, record{DiskID: s.diskID}.encode(), func(error) {})
 	}
@@ -129,16 +130,16 @@ func (s *storage) saveReceived(first int, done func(error)) {
 func (s *storage) freeze(upTo int) {
 	s.frozen = true
 	for peer, p := range s.positions {
-		s.positions[peer] = position{p.DiskID, min(p.UpTo, upTo)}
+		s.positions[peer] = relay.Position{DiskID: p.DiskID, UpTo: min(p.UpTo, upTo)}
 	}
 }
 
 // position returns how much of the log a peer is known to have.
-func (s *storage) position(peer string) position { return s.positions[peer] }
+func (s *storage) position(peer string) relay.Position { return s.positions[peer] }
 
 // setPosition records how much of the log a peer has. The positions of all peers are written to the journal later, in
 // one record.
-func (s *storage) setPosition(peer string, p position) {
+func (s *storage) setPosition(peer string, p relay.Position) {
 	if s.frozen {
 		return
 	}

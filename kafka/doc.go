@@ -17,10 +17,11 @@
 // the broker to the link, which reports the new items back in order. The replication protocol and the links are
 // deterministic state machines, and the transcripts in testdata show example exchanges.
 //
-// # Files
+// # Reading order
 //
-//	broker.go       the actor, and the interface of a strategy
-//	peers.go        the broker's side of the links; link.go is the links' own side
+//	broker.go       the actor kafka, and the interface of a strategy
+//	peers.go        spawns the links and the ticker, and collects the items of a window
+//	link.go         the actor kafka/link/n7
 //	pending.go      requests whose replies wait for lin-kv or another node
 //	forward.go      messages that are forwarded to the owner of their key; ownership.go chooses the owner
 //

@@ -31,6 +31,9 @@ func (e envelope[C, R]) MessageType() string {
 	if e.kind == kindWatch {
 		return "link.watchReports"
 	}
+	if named, ok := any(e.command).(actor.MessageTyper); ok {
+		return named.MessageType()
+	}
 	return reflect.TypeOf(e.command).String()
 }
 

@@ -1,8 +1,9 @@
-package gossip
+package relay
 
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"eddy/actor/node/wire"
 	"eddy/gossip/set"
@@ -19,7 +20,7 @@ import (
 //	view                     shows the link's view
 func TestLinkTranscripts(t *testing.T) {
 	transcript.Check(t, "testdata/link-*.txt", func(t *testing.T, s *transcript.Script) func(transcript.Input) {
-		var l *relayLink
+		var l *Link
 		var values set.Set
 		learn := func(origin int32, texts ...wire.Raw) {
 			for _, text := range texts {
@@ -30,30 +31,37 @@ func TestLinkTranscripts(t *testing.T) {
 		return func(in transcript.Input) {
 			switch in.Verb {
 			case "start":
-				c, err := Config{Dissemination: Dissemination(in.Word(0)), Ack: Ack(in.Word(1))}.withDefaults()
-				if err != nil {
-					t.Fatal(err)
+				config := &Config{
+					Ack: Ack(in.Word(1)), Retry: time.Second, RetryMax: 2 * time.Second, BatchBytes: 64 << 10,
+					Role: Role{Neighbour: true},
 				}
-				config := &linkConfig{Config: c, role: linkRole{neighbour: true, interval: c.Interval}}
+				if in.Word(0) == "batch" {
+					config.Rules.Batches, config.Role.Interval = true, 250*time.Millisecond
+				}
+				if config.Ack == AckCumulative {
+					config.AckDelay = max(3*config.Role.Interval, 250*time.Millisecond)
+					config.Retry += config.AckDelay
+					config.RetryMax = config.Retry
+				}
 				if strings.HasSuffix(in.Rest, " disk") {
-					config.diskID = 2
+					config.DiskID = 2
 				}
-				env := transcript.NewEnv[linkCommand, linkReport](s, func(c linkCommand) { l.Handle(c) })
-				l = newRelayLink(env, config, 1, false)
+				env := transcript.NewEnv[Command, Position](s, func(c Command) { l.Handle(c) })
+				l = NewLink(env, config, 1, false)
 			case "add":
 				learn(set.FromClient, wire.Raw(in.Rest))
-				l.Handle(offer{values.Log})
+				l.Handle(Offer{values.Log})
 			case "tick":
-				l.Handle(batchDue{values.Log})
+				l.Handle(BatchDue{values.Log})
 			case "receive":
 				if l.config.Ack == AckCumulative {
 					frame := transcript.Decode[link.Frame](in, in.Rest)
 					learn(0, frame.Items...)
-					l.Handle(receivedFrame{values.Log, frame})
+					l.Handle(ReceivedFrame{values.Log, frame})
 				} else {
-					body := transcript.Decode[gossipBody](in, in.Rest)
+					body := transcript.Decode[Body](in, in.Rest)
 					learn(0, body.Values...)
-					l.Handle(receivedBatch{values.Log, body.ID, body.Acked})
+					l.Handle(ReceivedBatch{values.Log, body.ID, body.Acked})
 				}
 			case "view":
 				s.Printf("%s", l.View())

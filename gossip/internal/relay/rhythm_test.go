@@ -1,4 +1,4 @@
-package gossip
+package relay
 
 import (
 	"math/rand/v2"

@@ -1,4 +1,4 @@
-package gossip
+package relay
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 
 	"eddy/actor"
 	"eddy/gossip/internal/preview"
+	"eddy/internal/peer/link"
 )
 
 // each implements [sender] for --ack each and --ack none. It retransmits every message with values until the peer
@@ -13,8 +14,8 @@ import (
 // duplication, reordering and partitions, but not a peer that loses its memory. With [AckNone] it sends each value only
 // once.
 type each struct {
-	env     linkEnv
-	config  *linkConfig `eddy:"-"`
+	env     Env
+	config  *Config `eddy:"-"`
 	queue   [][]byte
 	lastID  int64            // ID of the last message sent
 	unacked map[int64]*batch // unacknowledged messages, by ID
@@ -37,7 +38,7 @@ const retryJitter = 0.1
 
 // newEach returns a sender whose message IDs count up from the incarnation number, so that an acknowledgement meant for
 // an earlier incarnation matches none of its messages.
-func newEach(env linkEnv, config *linkConfig, incarnation int64) *each {
+func newEach(env Env, config *Config, incarnation int64) *each {
 	return &each{env: env, config: config, lastID: incarnation, unacked: make(map[int64]*batch)}
 }
 
@@ -52,7 +53,7 @@ func (s *each) flush(time.Duration) {
 		b := &batch{values: s.queue[:n:n], retry: s.config.Retry}
 		s.queue = s.queue[n:]
 		if s.config.Ack == AckNone {
-			s.env.Send(gossipType, outgoing{values: b.values})
+			s.env.Send(MessageType, outgoing{values: b.values})
 			continue
 		}
 		s.lastID++
@@ -65,7 +66,8 @@ func (s *each) flush(time.Duration) {
 func (s *each) batchLen() int {
 	bytes := 0
 	for i, value := range s.queue {
-		if bytes += len(value) + 1; bytes > s.config.BatchBytes && i > 0 {
+		bytes += len(value) + 1
+		if bytes > s.config.BatchBytes && i > 0 {
 			return i
 		}
 	}
@@ -73,8 +75,8 @@ func (s *each) batchLen() int {
 }
 
 func (s *each) send(id int64, b *batch) {
-	s.env.Send(gossipType, outgoing{id: id, values: b.values})
-	if s.config.Bug == SkipRetries {
+	s.env.Send(MessageType, outgoing{id: id, values: b.values})
+	if s.config.Bug == link.SkipRetries {
 		return
 	}
 	s.env.SetJitteredTimer(timerRetryBatch{id}, b.retry, retryJitter)
@@ -85,7 +87,7 @@ func (s *each) send(id int64, b *batch) {
 // argument of 0 means that there is no such message.
 func (s *each) receive(id, acked int64) {
 	if id != 0 {
-		s.env.Send(gossipType, outgoing{acked: id})
+		s.env.Send(MessageType, outgoing{acked: id})
 	}
 	if s.unacked[acked] != nil {
 		s.env.StopTimer(timerRetryBatch{acked})
@@ -96,7 +98,7 @@ func (s *each) receive(id, acked int64) {
 	}
 }
 
-func (t timerRetryBatch) apply(l *relayLink) {
+func (t timerRetryBatch) apply(l *Link) {
 	s := l.sender.(*each)
 	s.env.Trace(actor.RecordRetry, actor.Fact{About: actor.FactSent, Last: t.id})
 	s.send(t.id, s.unacked[t.id])

@@ -1,4 +1,4 @@
-package gossip
+package relay
 
 import (
 	"time"
@@ -13,9 +13,9 @@ import (
 //
 // The store learns values as they arrive, even after a gap, because a set has no order.
 type cumulative struct {
-	env      linkEnv
+	env      Env
 	diskID   int64 // identifies this node's disk; 0 for none
-	endpoint *link.Endpoint[linkCommand, linkReport]
+	endpoint *link.Endpoint[Command, Position]
 	queue    [][]byte // values waiting for the end of the interval, or for capacity in endpoint
 
 	pushed       int64 // number of the last value pushed to endpoint, in its current epoch
@@ -45,14 +45,14 @@ const (
 	maxUnacked = 1 << 16
 )
 
-func newCumulative(env linkEnv, c *linkConfig, incarnation int64) *cumulative {
+func newCumulative(env Env, c *Config, incarnation int64) *cumulative {
 	l := link.New(incarnation, link.Config{
 		Retry: c.Retry, RetryMax: c.RetryMax, Tries: tries, AckDelay: c.AckDelay,
 		Bytes: c.BatchBytes, ProbeBytes: probeBytes, QueueMax: maxUnacked, Bug: c.Bug,
 	})
 	return &cumulative{
-		env: env, diskID: c.diskID, peerDiskID: c.resume.DiskID,
-		endpoint: link.NewEndpoint[linkCommand](l, env, timerRetransmit{}, 0),
+		env: env, diskID: c.DiskID, peerDiskID: c.Resume.DiskID,
+		endpoint: link.NewEndpoint[Command](l, env, timerRetransmit{}, 0),
 	}
 }
 
@@ -76,14 +76,15 @@ func (s *cumulative) flush(interval time.Duration) {
 		s.total++
 		s.endpoint.Push(value, s.total)
 	}
-	if s.queue = s.queue[n:]; len(s.queue) == 0 {
+	s.queue = s.queue[n:]
+	if len(s.queue) == 0 {
 		s.queue = nil // Let the garbage collector free the array.
 	}
 	s.pushed += int64(n)
 	s.endpoint.Flush(func(o link.Outgoing) { s.send(o, interval) })
 }
 
-func (timerRetransmit) apply(l *relayLink) {
+func (timerRetransmit) apply(l *Link) {
 	s := l.sender.(*cumulative)
 	s.endpoint.Expire(func(o link.Outgoing) { s.send(o, 0) })
 }
@@ -101,7 +102,7 @@ func (s *cumulative) send(o link.Outgoing, interval time.Duration) {
 		}
 		s.arrived = 0
 	}
-	s.env.Send(gossipType, o)
+	s.env.Send(MessageType, o)
 }
 
 func (s *cumulative) handshake() {
@@ -182,9 +183,9 @@ type note struct {
 	returned bool  // the frame's values are being returned to a receiver that lost its memory
 }
 
-// maxDiskID is the largest disk ID. It is small enough that every JSON parser decodes a [note] without losing
+// MaxDiskID is the largest disk ID. It is small enough that every JSON parser decodes a [note] without losing
 // precision.
-const maxDiskID = link.IncarnationMax / 2
+const MaxDiskID = link.IncarnationMax / 2
 
 func (n note) encode() int64 {
 	if n.returned {
@@ -194,5 +195,8 @@ func (n note) encode() int64 {
 }
 
 func decodeNote(n int64) note { return note{diskID: n >> 1, returned: n&1 != 0} }
+
+// Returned reports whether the values in a frame are being returned to a receiver that has lost its memory.
+func Returned(f *link.Frame) bool { return decodeNote(f.Note).returned }
 
 func fromMicros(us int64) time.Duration { return time.Duration(us) * time.Microsecond }

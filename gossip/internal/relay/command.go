@@ -1,0 +1,72 @@
+package relay
+
+import (
+	"eddy/gossip/set"
+	"eddy/internal/peer/link"
+)
+
+// Command is an input to a [Link].
+type Command interface {
+	apply(*Link)
+	// MessageType returns the name of the command in traces.
+	MessageType() string
+}
+
+// The commands from the store. Each carries a snapshot of the store's log.
+type (
+	// Offer tells the link that the log has new values.
+	Offer struct {
+		Log set.Log `eddy:"-"`
+	}
+	// BatchDue ends a batch interval.
+	BatchDue struct {
+		Log set.Log `eddy:"-"`
+	}
+	// Handshake makes the link announce this node, which may have lost its memory.
+	Handshake struct {
+		Log set.Log `eddy:"-"`
+	}
+	// Resync carries everything that a link needs from the store. It is sent when the link's role has changed, and when
+	// the link has missed a command.
+	Resync struct {
+		Log   set.Log `eddy:"-"`
+		Role  Role
+		Greet bool // the command includes a handshake
+	}
+	// ReceivedFrame is a message from the peer with [AckCumulative], after the store has learned its values.
+	ReceivedFrame struct {
+		Log   set.Log `eddy:"-"`
+		Frame link.Frame
+	}
+	// ReceivedBatch is like ReceivedFrame, for [AckEach] and [AckNone]; see [Body].
+	ReceivedBatch struct {
+		Log       set.Log `eddy:"-"`
+		ID, Acked int64
+	}
+)
+
+// timerBatch is a timer message. It signals that the queued values must be sent now to arrive before the peer sends its
+// next batch; see [rhythm].
+type timerBatch struct{}
+
+// Users filter traces by these names, so they carry the name of the service rather than that of this package.
+
+func (Offer) MessageType() string           { return "gossip.offer" }
+func (BatchDue) MessageType() string        { return "gossip.batchDue" }
+func (Handshake) MessageType() string       { return "gossip.handshake" }
+func (Resync) MessageType() string          { return "gossip.resync" }
+func (ReceivedFrame) MessageType() string   { return "gossip.receivedFrame" }
+func (ReceivedBatch) MessageType() string   { return "gossip.receivedBatch" }
+func (timerBatch) MessageType() string      { return "gossip.timerBatch" }
+func (timerRetransmit) MessageType() string { return "gossip.timerRetransmit" }
+func (timerRetryBatch) MessageType() string { return "gossip.timerRetryBatch" }
+
+// Position records how many values of this node's log a peer has on its disk. If the node has a journal, a link reports
+// it to the store, which saves it.
+type Position struct {
+	DiskID int64 `json:"disk,omitempty"` // identifies the peer's disk; 0 if unknown
+	UpTo   int   `json:"up_to"`
+}
+
+// Env is the environment of a [Link].
+type Env = link.Env[Command, Position]
