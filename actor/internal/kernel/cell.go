@@ -59,7 +59,6 @@ type typed interface {
 	// is in the channel, or a receive from mailbox.done or interrupt succeeds.
 	makeChannel(slots int)
 	len() int
-	cap() int
 	poll() (p Parcel, found bool)
 	offer(Parcel) bool
 	wait(p Parcel, interrupt <-chan *Signal) (sent bool)
@@ -79,9 +78,7 @@ func (c *Cell[M, C]) Send(m M, sig *Signal, from *Actor, call *Caller) Delivery 
 	if len(c.channel) < int(a.box.capacity) && len(a.box.held) == 0 && (call == nil || len(a.id.sys.congested) == 0) {
 		select {
 		case c.channel <- envelope[M]{m, sig}: // An actor that is not live has a nil channel, which is never ready.
-			if a.box.onDemand {
-				a.wake()
-			}
+			a.afterSend()
 			return Accepted
 		default:
 		}
@@ -98,13 +95,11 @@ func (c *Cell[M, C]) SendWait(m M, sig *Signal) Delivery {
 	if len(a.box.held) == 0 && len(a.id.sys.congested) == 0 {
 		select { // A blocking select takes three times as long.
 		case c.channel <- envelope[M]{m, sig}:
-			if a.box.onDemand {
-				a.wake()
-			}
+			a.afterSend()
 			return Accepted
 		default:
 		}
-		if cap(c.channel) > int(a.box.capacity) && put(c, envelope[M]{m, sig}, nil) {
+		if cap(c.channel) >= int(a.box.capacity) && put(c, envelope[M]{m, sig}, nil) {
 			return Accepted
 		}
 	}
@@ -220,7 +215,6 @@ func (c *Cell[M, C]) incarnation() any          { return c.receiver }
 func (c *Cell[M, C]) messageType() reflect.Type { return reflect.TypeFor[M]() }
 func (c *Cell[M, C]) makeChannel(slots int)     { c.channel = make(chan envelope[M], slots) }
 func (c *Cell[M, C]) len() int                  { return len(c.channel) }
-func (c *Cell[M, C]) cap() int                  { return cap(c.channel) }
 
 func (c *Cell[M, C]) receive(message any) {
 	m, _ := message.(M) // a message may be nil
@@ -253,9 +247,7 @@ func (c *Cell[M, C]) wait(p Parcel, interrupt <-chan *Signal) bool {
 func put[M, C any](c *Cell[M, C], env envelope[M], interrupt <-chan *Signal) (sent bool) {
 	select {
 	case c.channel <- env:
-		if c.actor.box.onDemand {
-			c.actor.wake()
-		}
+		c.actor.afterSend()
 		return true
 	case <-interrupt:
 	case idle, parked := <-c.actor.box.done:

@@ -1,6 +1,10 @@
 package kernel
 
-import "slices"
+import (
+	"runtime"
+	"slices"
+	"time"
+)
 
 // spillway holds the entries of one live mailbox that are not in its typed channel. They take this path:
 //
@@ -96,6 +100,24 @@ func (s *spillway) push(p Parcel) {
 	s.mark()
 	if q.box.overflow == Grow && p.Signal.IsMessage() {
 		s.listIfCongested()
+		if len(q.box.held) == yieldAt {
+			s.yield()
+		}
+	}
+}
+
+const (
+	yieldAt      = 2 // the number of entries in a spillway at which a sender yields
+	maxYields    = 64
+	maxYieldTime = 20 * time.Microsecond
+)
+
+// yield lets other goroutines run for a moment, so that an actor that is as fast as its sender can empty the spillway.
+// Otherwise a stream of messages would stay on this path, which costs several times as much as the typed channel.
+func (s *spillway) yield() {
+	began := time.Now()
+	for i := 0; i < maxYields && len(s.queue.box.held) > 0 && time.Since(began) < maxYieldTime; i++ {
+		runtime.Gosched()
 	}
 }
 
@@ -257,14 +279,14 @@ func (s *spillway) evict() (p Parcel, found bool) {
 
 // close discards all entries of an actor that has terminated, including those in its typed channel.
 func (s *spillway) close() {
-	b := s.borrowFront() // Evictions must be over before the first tombstone enters the channel.
+	b := s.borrowFront()
 	q, front := s.queue, s.front
 	s.front = Backlog{}
 	s.giveBack(b)
 	s.progress.set()
 	q.DiscardAll(front.Kept.All())
 	q.DiscardAll(front.Entries.All())
-	q.seal(q.typed.cap())
+	q.seal()
 	s.discardBatches()
 }
 
