@@ -3,7 +3,8 @@
 //
 // Most programs need only these names:
 //
-//   - [NewSystem] creates a tree of actors, and [Spawn] starts an [Actor] in it.
+//   - [NewSystem] creates a tree of actors, and [Spawn] starts an [Actor] in it. With [System.DefaultOverflow] and
+//     [Grow], their mailboxes absorb bursts.
 //   - [Ref] is the typed sending half of an actor's mailbox. [Ref.Send] sends a message.
 //   - [Ask] sends a request from a handler, and [Call] sends one from outside the actors. The receiver responds through
 //     a [Reply].
@@ -48,6 +49,7 @@
 //
 //	simulator := actor.NewSimulator(1) // in virtual time; actor.Live() for goroutines and the wall clock
 //	sys := actor.NewSystem("house", simulator)
+//	sys.DefaultOverflow(actor.Grow) // mailboxes absorb bursts instead of rejecting messages
 //	ref := actor.Spawn(sys, "thermostat", newThermostat)
 //	ref.Send(set{21})
 //	ask := func(r actor.Reply[int]) message { return current{r} }
@@ -87,10 +89,10 @@
 //
 // # Failure
 //
-// A panic terminates one incarnation of one actor. The actor then restarts: its children stop, its constructor runs
-// again, and the messages in its mailbox are kept. Siblings that depend on each other can restart together
-// ([OneForAll]). When an actor exhausts its restart budget ([Restarts]), its parent fails, and so on up to the root,
-// which terminates the [System] with an error.
+// A panic terminates one incarnation of one actor. The actor then restarts: its children stop, its cleanups run
+// ([Context.Cleanup]), its constructor runs again, and the messages in its mailbox are kept. Siblings that depend on
+// each other can restart together ([OneForAll]). When an actor exhausts its restart budget ([Restarts]), its parent
+// fails, and so on up to the root, which terminates the [System] with an error.
 //
 // An actor that stops handles its queued messages, rejects new ones and stops its children, all together or one at a
 // time ([StopInReverse]). A stop has a deadline, after which it returns the paths of the actors that are still busy.

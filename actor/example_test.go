@@ -76,6 +76,7 @@ func newThermostat(*actor.Context[message]) actor.Actor[message] { return &therm
 func Example_first() {
 	simulator := actor.NewSimulator(1) // in virtual time; actor.Live() for goroutines and the wall clock
 	sys := actor.NewSystem("house", simulator)
+	sys.DefaultOverflow(actor.Grow) // mailboxes absorb bursts instead of rejecting messages
 	ref := actor.Spawn(sys, "thermostat", newThermostat)
 	ref.Send(set{21})
 	ask := func(r actor.Reply[int]) message { return current{r} }
@@ -489,4 +490,23 @@ func ExampleReply_Fail() {
 	_, err := actor.Call(ref, time.Second, func(r actor.Reply[int]) message { return current{r} })
 	fmt.Println(err, sys.Stop(time.Second))
 	// Output: no sensor <nil>
+}
+
+// Each incarnation releases its resource before the next one begins.
+func ExampleContext_Cleanup() {
+	simulator := actor.NewSimulator(1)
+	sys := actor.NewSystem("house", simulator, actor.WithObserver(nil))
+	actor.Spawn(sys, "store", func(c *actor.Context[string]) actor.Actor[string] {
+		fmt.Println("open")
+		c.Cleanup(func() { fmt.Println("close") })
+		return actor.Func[string](func(_ *actor.Context[string], m string) { panic(m) })
+	}).Send("torn page")
+	simulator.Run(time.Second)
+	fmt.Println(sys.Stop(time.Second))
+	// Output:
+	// open
+	// close
+	// open
+	// close
+	// <nil>
 }

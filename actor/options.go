@@ -40,7 +40,7 @@ func WhenFull(policy Overflow) Option {
 // OnDemand gives a live actor a goroutine only while it has messages. An idle actor then needs about a third of the
 // memory, and a message to it takes longer, because the sender starts a goroutine. It has no effect on a [Simulator].
 //
-// Unlike the rest of this package, OnDemand depends on more than Go's memory model: it assumes that the runtime does
+// OnDemand depends on more than Go's memory model: it assumes that the runtime does
 // not reorder a goroutine's operations on two different channels. If a Go release did, a message could wait in the
 // mailbox until the next one arrives. A stress test checks the assumption.
 func OnDemand() Option {

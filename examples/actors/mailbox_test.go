@@ -24,27 +24,30 @@ func Example_fullMailbox() {
 	// stopped
 }
 
-// The mailbox of the printer holds one job. The shop sends the others later, in order.
-func Example_refusedSend() {
-	simulator := actor.NewSimulator(1)
-	sys := actor.NewSystem("n1", simulator)
-	printer := actor.Spawn(sys, "printer", func(*actor.Context[string]) actor.Actor[string] {
-		return actor.Func[string](func(c *actor.Context[string], job string) { fmt.Println(c.Elapsed(), job) })
-	}, actor.Capacity(1))
-	shop := actor.Spawn(sys, "shop", func(*actor.Context[[]string]) actor.Actor[[]string] {
-		return actor.Func[[]string](func(c *actor.Context[[]string], jobs []string) {
-			for i, job := range jobs {
-				if printer.Send(job) == actor.Rejected {
-					c.After(10*time.Millisecond, jobs[i:]) // to itself
-					return
-				}
+// The shop sends far more jobs than the capacity of the printer's mailbox. All arrive, even if the system stops early.
+func Example_burst() {
+	sys := actor.NewSystem("n1", actor.Live(), actor.WithStopInReverse())
+	sys.DefaultOverflow(actor.Grow)
+	printer := actor.Spawn(sys, "printer", func(*actor.Context[int]) actor.Actor[int] {
+		printed := 0
+		return actor.Func[int](func(_ *actor.Context[int], job int) {
+			printed++
+			if printed%5000 == 0 {
+				fmt.Println("job", job, "is number", printed)
 			}
 		})
 	})
-	shop.Send([]string{"letter", "poster", "book"})
-	simulator.Run(time.Second)
+	shop := actor.Spawn(sys, "shop", func(*actor.Context[int]) actor.Actor[int] {
+		return actor.Func[int](func(_ *actor.Context[int], jobs int) {
+			for job := range jobs {
+				printer.Send(job + 1)
+			}
+		})
+	})
+	shop.SendWait(10_000)
+	fmt.Println(sys.Stop(time.Minute))
 	// Output:
-	// 0s letter
-	// 10ms poster
-	// 20ms book
+	// job 5000 is number 5000
+	// job 10000 is number 10000
+	// <nil>
 }
