@@ -181,7 +181,9 @@ func (l *lastJobs) Apply(worker *kernel.Actor) {
 	if s := worker.Incarnation().(*workerState); s.timer.Cancel() {
 		jobs = slices.Insert(jobs, 0, *s.delayed)
 	}
-	for ; len(jobs) > 0 && worker.System().Executor().Clock() < l.deadline; jobs = jobs[1:] {
+	e := worker.System().Executor()
+	inTime := func() bool { return e.Elapsed() < l.deadline }
+	for ; len(jobs) > 0 && kernel.Decide(e, inTime); jobs = jobs[1:] {
 		jobs[0].run(worker)
 	}
 	l.pool.reportUncalled(len(jobs))
