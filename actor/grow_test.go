@@ -105,6 +105,26 @@ func TestLargeDropOldestMailboxKeepsTheNewest(t *testing.T) {
 	})
 }
 
+func TestBlockedSendersDoNotDisplaceMessagesFromADrain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys, handled := newGrowingSystem(actor.Live(), actor.WithObserver(nil)), false
+		ref := actor.Spawn(sys, "a", newStepper, actor.Capacity(1))
+		ref.Send(func(c *actor.Context[step]) {
+			time.Sleep(time.Second)
+			ref.Send(func(*actor.Context[step]) { handled = true })
+			c.Stop()
+		})
+		for range 10 {
+			go ref.SendWait(doNothing)
+		}
+		time.Sleep(time.Minute)
+		stop(t, sys)
+		if !handled {
+			t.Error("a message that was sent before the stop was not handled")
+		}
+	})
+}
+
 type countedMessage struct{ ended *atomic.Int64 }
 
 func (m countedMessage) Refuse(error) { m.ended.Add(1) }

@@ -21,6 +21,7 @@ type Actor struct {
 	stopRequested bool // the actor has called actor.Context.Stop
 	isWorker      bool // see [Options]
 	isIdler       bool // the incarnation is an Idler
+	mayOvertake   bool // the current entry has come from the channel while others are in the spillway
 	spills        bool // the next entry may be in the [spillway]
 }
 
