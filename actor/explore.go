@@ -17,7 +17,8 @@ type Tester interface {
 
 // Bounds limits the search of [Explore]. Fields with a zero value take their documented default.
 type Bounds struct {
-	// Runs is the maximum number of runs. A run counts once for every 100 steps that it begins. The default is 100,000.
+	// Runs is the maximum number of runs of the systematic search. A run counts once for every 100 steps that it
+	// begins. Simple and random orders may each add a tenth. The default is 100,000.
 	Runs int
 	// Steps is the number of steps of a run whose order is varied. Later ones take the default order. The default is
 	// 1,000.
@@ -34,8 +35,8 @@ type Bounds struct {
 type Exploration struct {
 	Orders int // the number of distinct orders that have passed
 	Runs   int // the number of calls of the test function, which includes some that repeat an order
-	// NotCovered says which orders were left out because Bounds.Runs or Bounds.Steps was reached. It is empty if all
-	// orders have passed, and after a failure.
+	// NotCovered says which orders were left out because Bounds.Runs or Bounds.Steps was reached, or because two
+	// timers of an actor could not be varied. It is empty if all orders have passed, and after a failure.
 	NotCovered string
 }
 
@@ -51,8 +52,10 @@ type Exploration struct {
 // An order fails if test returns an error or panics, if an [Invariant] is broken, if actors wait for space in each
 // other's mailboxes, or if an actor panics in a system that has no [WithObserver] option. Explore then fails t with a
 // failing order that deviates as little as possible from the default order, as a list of steps, and with the command
-// that replays it. If test fails t itself, Explore prints the current order. If the bounds are reached, Explore tries
-// some random orders as well, and logs what it has not covered.
+// that replays it. If test fails t itself, Explore prints the current order.
+//
+// Unless the search is small, the orders with the fewest deviations and some random ones come early. If it is not
+// complete, Explore logs what it has not covered.
 func Explore(t Tester, bounds Bounds, test func(*Simulator) error) Exploration {
 	t.Helper()
 	return Exploration(sim.Explore(t, sim.Bounds(bounds), func(s *sim.Simulator) error { return test(wrapSimulator(s)) }))

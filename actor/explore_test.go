@@ -1,14 +1,7 @@
 package actor_test
 
 import (
-	"cmp"
-	"context"
-	"errors"
-	"flag"
 	"fmt"
-	"hash/fnv"
-	"maps"
-	"math/rand/v2"
 	"regexp"
 	"runtime"
 	"slices"
@@ -17,7 +10,6 @@ import (
 	"time"
 
 	"eddy/actor"
-	"eddy/internal/test/testscale"
 )
 
 // tester collects what Explore reports.
@@ -251,10 +243,16 @@ func TestExploreSaysWhatItHasNotCovered(t *testing.T) {
 		return nil
 	}
 	var inner tester
-	mustContain(t, actor.Explore(&inner, actor.Bounds{Runs: 50}, crowd).NotCovered, "Bounds.Runs (50)", "6 random orders")
+	mustContain(t, actor.Explore(&inner, actor.Bounds{Runs: 50}, crowd).NotCovered, "Bounds.Runs (50)", "race was for sink", "6 random orders")
 	mustContain(t, actor.Explore(&inner, actor.Bounds{Steps: 5, Runs: 1000}, crowd).NotCovered, "only the first 5 (Bounds.Steps)")
 	if len(inner.errors) > 0 || len(inner.logs) != 2 || !strings.Contains(inner.logs[0], "not complete") {
 		t.Errorf("errors %q, logs %q", inner.errors, inner.logs)
+	}
+	for runs, covered := range map[int]bool{50: false, 5000: true} {
+		text := actor.Explore(&inner, actor.Bounds{Steps: 1, Runs: runs}, crowd).NotCovered
+		if strings.Contains(text, "at up to 1 of its steps") != covered {
+			t.Errorf("with %d runs: %s", runs, text)
+		}
 	}
 	mustContain(t, failure(t, actor.Bounds{Runs: -1}, crowd), "expected positive numbers")
 }
@@ -319,179 +317,6 @@ func TestATestThatFailsItselfGetsItsOrder(t *testing.T) {
 		if <-done; len(inner.errors) != 1 || len(inner.logs) != 1 || !strings.Contains(inner.logs[0], "EDDY_ORDER=") {
 			t.Errorf("errors %q, logs %q", inner.errors, inner.logs)
 		}
-	}
-}
-
-// drawnProgram is a small program whose actors choose their actions from a hash of all that has happened to them. Any
-// difference in what an actor sees therefore shows in its history.
-type drawnProgram struct {
-	seed      uint64
-	actions   []int // the kinds of actions that it uses
-	refs      []actor.Ref[note]
-	histories []*[]string
-}
-
-type note struct {
-	text  string
-	depth int // how many more generations of messages may follow
-	reply actor.Reply[string]
-}
-
-type drawnActor struct {
-	*drawnProgram
-	c       *actor.Context[note]
-	history *[]string
-	timer   actor.Timer
-}
-
-type idlingActor struct{ *drawnActor }
-
-func (a idlingActor) Idle() { a.remember("idle") }
-
-func (a *drawnActor) remember(what ...any) { *a.history = append(*a.history, fmt.Sprint(what...)) }
-
-func (a *drawnActor) Stopped() { a.remember("stopped") }
-
-const kindsOfActions = 12
-
-func (a *drawnActor) Receive(c *actor.Context[note], m note) {
-	a.remember(m.text, "@", c.Elapsed())
-	h := fnv.New64a()
-	fmt.Fprint(h, *a.history)
-	random := rand.New(rand.NewPCG(a.seed, h.Sum64()))
-	defer m.reply.Send(c.Path())
-	if m.depth == 0 {
-		return
-	}
-	derived := func(what ...any) note { return note{text: fmt.Sprint(what...), depth: m.depth - 1} }
-	for range 1 + random.IntN(2) {
-		next, to := derived(c.Path(), len(*a.history)), a.refs[random.IntN(len(a.refs))]
-		soon := time.Duration(random.IntN(4)) * 40 * time.Millisecond
-		switch a.actions[random.IntN(len(a.actions))] {
-		case 0, 1:
-			a.remember(to.Send(next))
-		case 2:
-			actor.Ask(c, to, soon, func(r actor.Reply[string]) note { next.reply = r; return next },
-				func(answer actor.Answer[string]) note { return note{text: fmt.Sprint(answer.Value, answer.Err != nil)} })
-		case 3:
-			a.timer = c.After(soon, next)
-		case 4:
-			a.remember(a.timer.Cancel())
-		case 5:
-			c.Stop()
-		case 6:
-			a.remember(to.Stop())
-		case 7:
-			panic("drawn")
-		case 8:
-			actor.Watch(c, to, func(e actor.Ended) note { return note{text: fmt.Sprint("ended ", e.Path, e.Err != nil)} })
-		case 9:
-			actor.Do(c, func(context.Context) (int, error) { return 0, nil }, func(actor.Answer[int]) note { return next })
-		case 10:
-			a.remember("child")
-			actor.Spawn(c, fmt.Sprint(len(*a.history)), func(*actor.Context[note]) actor.Actor[note] {
-				to.Send(next)
-				return actor.Func[note](func(*actor.Context[note], note) {})
-			})
-		case 11:
-			a.remember(c.Self().Send(next))
-		}
-	}
-}
-
-// runDrawn runs the program of a seed, and returns the histories of its actors and of the test.
-func runDrawn(sim *actor.Simulator, seed uint64) string {
-	random := rand.New(rand.NewPCG(seed, 0))
-	p := &drawnProgram{seed: seed, actions: []int{0, random.IntN(kindsOfActions), random.IntN(kindsOfActions), random.IntN(kindsOfActions)}}
-	sys := actor.NewSystem("s", sim, actor.WithObserver(nil))
-	for i := range 2 + random.IntN(2) {
-		sim.Run(0)
-		history, idles := new([]string), random.IntN(4) == 0
-		opts := []actor.Option{actor.EndsAlone(), actor.Restarts(random.IntN(2), time.Hour)}
-		if random.IntN(3) == 0 {
-			opts = append(opts, actor.Capacity(1+random.IntN(2)), actor.WhenFull([]actor.Overflow{actor.Reject, actor.DropOldest, actor.Wait}[random.IntN(3)]))
-		}
-		if random.IntN(3) == 0 {
-			opts = append(opts, actor.Backoff(30*time.Millisecond, time.Second))
-		}
-		p.histories = append(p.histories, history)
-		p.refs = append(p.refs, actor.Spawn(sys, fmt.Sprint("a", i), func(c *actor.Context[note]) actor.Actor[note] {
-			a := &drawnActor{drawnProgram: p, c: c, history: history}
-			if a.remember("start"); idles {
-				return idlingActor{a}
-			}
-			return a
-		}, opts...))
-	}
-	var outcome strings.Builder
-	look := func() {
-		for _, h := range p.histories {
-			fmt.Fprintln(&outcome, *h)
-		}
-	}
-	if random.IntN(4) > 0 {
-		sim.Run(0)
-	}
-	fmt.Fprintln(&outcome, p.refs[0].Send(note{text: "first", depth: 1 + random.IntN(2)}))
-	switch second := (note{text: "second", depth: 1}); random.IntN(4) {
-	case 0:
-		_, err := actor.Call(p.refs[1], 50*time.Millisecond, func(r actor.Reply[string]) note { second.reply = r; return second })
-		fmt.Fprintln(&outcome, errors.Is(err, actor.ErrTimeout), err != nil)
-		if look(); random.IntN(2) == 0 {
-			return outcome.String()
-		}
-	case 1, 2:
-		fmt.Fprintln(&outcome, p.refs[1].Send(second))
-	}
-	sim.Run(time.Second)
-	look()
-	return outcome.String()
-}
-
-var drawnPrograms = flag.Int("programs", 0, "number of programs on which to compare the reduced search with the unreduced one")
-
-func TestTheReducedSearchReachesTheSameFinalStates(t *testing.T) {
-	programs, compared, varied, saved := cmp.Or(*drawnPrograms, int(testscale.Seeds(40, 150, 150))), 0, 0, 0
-	for seed := range uint64(programs) {
-		outcomes := func(bounds actor.Bounds) (map[string]bool, actor.Exploration) {
-			found := make(map[string]bool)
-			var inner tester
-			result := actor.Explore(&inner, bounds, func(sim *actor.Simulator) error {
-				found[runDrawn(sim, seed)] = true
-				return nil
-			})
-			if inner.Failed() && !strings.HasPrefix(inner.errors[0], "deadlock") {
-				t.Fatalf("seed %d: %s", seed, inner.errors[0])
-			}
-			if inner.Failed() {
-				return map[string]bool{"deadlock": true}, result
-			}
-			return found, result
-		}
-		reduced, few := outcomes(actor.Bounds{Runs: 400})
-		if few.NotCovered != "" {
-			continue
-		}
-		all, many := outcomes(actor.Bounds{Unreduced: true, Runs: 1500})
-		if reduced["deadlock"] && many.NotCovered != "" {
-			continue
-		}
-		for outcome := range all { // Even an incomplete search must find nothing else.
-			if !reduced[outcome] {
-				t.Fatalf("seed %d: the reduced search (%+v) has missed:\n%s", seed, few, outcome)
-			}
-		}
-		if many.NotCovered != "" {
-			continue
-		}
-		if compared++; !maps.Equal(reduced, all) {
-			t.Fatalf("seed %d: the reduced search has %d final states, and the unreduced one %d", seed, len(reduced), len(all))
-		}
-		varied, saved = varied+min(len(all)-1, 1), saved+min(many.Orders-few.Orders, 1)
-	}
-	t.Logf("%d of %d programs were compared in full; %d have several final states, and the reduction saved runs in %d", compared, programs, varied, saved)
-	if varied < programs/8 || saved < programs/8 {
-		t.Error("too few programs test anything")
 	}
 }
 

@@ -9,4 +9,6 @@
 //  3. rules.go, guard.go and invariant.go: the checks.
 //  4. ordering.go and suspend.go: a run whose steps a search chooses. control.go offers that to the test bench.
 //  5. explore.go, explore_run.go and explore_story.go: [Explore], one of its runs, and its report.
+//  6. explore_search.go, explore_notices.go and explore_timers.go: which orders come first, which terminations it
+//     leaves out, and how it varies an actor's timers.
 package sim

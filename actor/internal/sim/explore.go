@@ -3,7 +3,6 @@ package sim
 import (
 	"cmp"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"regexp"
 	"slices"
@@ -68,7 +67,6 @@ const (
 
 	stepsPerRun     = 100 // see [Bounds.Runs]
 	determinismRuns = 4   // how often the default order is repeated
-	randomShare     = 10  // an incomplete search adds one random order for so many runs
 
 	// orderVariable is the environment variable that makes [Explore] run only one order.
 	orderVariable = "EDDY_ORDER"
@@ -81,6 +79,7 @@ type explorer struct {
 	test         func(*Simulator) error
 	failedBefore bool // t had failed before the call
 	result       Exploration
+	longest      int // the largest number of steps in a run of the systematic search
 	pool         coroutines
 }
 
@@ -207,51 +206,4 @@ func (e *explorer) notDeterministic(evidence string) {
 	e.t.Helper()
 	e.t.Errorf("the test is not deterministic: %s. The usual reasons are a variable that is kept from one call to the next, "+
 		"the iteration order of a map, time.Now instead of Context.Now, math/rand instead of Context.Rand, and a goroutine.", evidence)
-}
-
-// search runs the orders.
-func (e *explorer) search() bool {
-	e.t.Helper()
-	var search orders.Search
-	var r exploredRun
-	var gaps []string
-	longest := 0
-	for spent, more := 0, true; more; {
-		r = exploredRun{search: &search, order: r.order[:0], choices: r.choices[:0], offers: r.offers}
-		if !e.passes(e.run(&r)) {
-			return false
-		}
-		if search.Diverged() {
-			e.notDeterministic(fmt.Sprintf("two runs took the same %d steps, and then different steps were possible", search.Depth()))
-			return false
-		}
-		if search.Restarts() {
-			e.result.Orders = 0
-		} else if !search.Blocked() {
-			e.result.Orders++
-		}
-		longest = max(longest, r.steps)
-		spent, more = spent+r.cost(), search.Next()
-		if more && spent >= e.bounds.Runs {
-			gaps = append(gaps, fmt.Sprintf("Bounds.Runs (%d) ended it before it had tried the alternatives at step %d of %d",
-				e.bounds.Runs, search.FirstOpen()+1, r.steps))
-			break
-		}
-	}
-	if longest > e.bounds.Steps {
-		gaps = append(gaps, fmt.Sprintf("runs took up to %d steps, and only the first %d (Bounds.Steps) were varied", longest, e.bounds.Steps))
-	}
-	if len(gaps) == 0 {
-		return true
-	}
-	count := 0
-	for spent := 0; spent <= e.bounds.Runs/randomShare; count++ {
-		r := e.run(&exploredRun{priorities: newPriorities(rand.New(rand.NewPCG(uint64(count), 0)), longest)})
-		spent += r.cost()
-		if !e.passes(r) {
-			return false
-		}
-	}
-	e.result.NotCovered = fmt.Sprintf("%s. %d random orders passed as well", strings.Join(gaps, ", and "), count)
-	return true
 }

@@ -20,20 +20,23 @@ type exploredRun struct {
 	priorities *priorities
 	follows    orders.Order
 
-	story     *story        // receives the steps; may be nil
-	inspected *kernel.Step  // see [invariants]; may be nil
-	checksums []kernel.Step // receives the results of [Simulator.OnStep] unless it is nil
+	timerRaces timerRaces    // receives the races between timers; may be nil
+	story      *story        // receives the steps; may be nil
+	inspected  *kernel.Step  // see [invariants]; may be nil
+	checksums  []kernel.Step // receives the results of [Simulator.OnStep] unless it is nil
 
 	ordering    *ordering
+	actors      []*queue // all that were spawned
 	offers      []orders.Choice
 	resumableAt time.Duration // since when the waiting test could continue, or never
 
-	order      orders.Order // the choices that were made
-	choices    []int        // the number of choices at each step
-	steps      int
-	waits      int   // how often the test has waited for the actors
-	err        error // why the run has failed
-	failedTest bool  // the test function has failed its Tester
+	order       orders.Order // the choices that were made
+	choices     []int        // the number of choices at each step
+	steps       int
+	waits       int   // how often the test has waited for the actors
+	err         error // why the run has failed
+	countsSteps bool  // the test has called [Simulator.Step], and so can observe any step
+	failedTest  bool  // the test function has failed its Tester
 }
 
 // following returns a run of the given order.
@@ -103,7 +106,7 @@ func (r *exploredRun) pause() {
 		o.list()
 		since := min(o.waitingSince(), paused)
 		o.choices = slices.Insert(o.choices, 0, choice{kind: testOperates})
-		if at, found := o.sim.events.next(); found && at <= kernel.Later(since, r.bounds.Delay) {
+		if at, found := o.nextTime(); found && at <= kernel.Later(since, r.bounds.Delay) {
 			o.choices = append(o.choices, choice{kind: timePasses})
 		}
 		if r.take() == testOperates {
@@ -115,6 +118,7 @@ func (r *exploredRun) pause() {
 // stepOnce implements [Simulator.Step]. The test may look at anything afterwards.
 func (r *exploredRun) stepOnce() bool {
 	r.resumableAt, r.waits = kernel.Never, r.waits+1
+	r.countsSteps = true
 	stepped := r.step(kernel.Never, nil)
 	if stepped && r.ordering.inTest() {
 		r.ordering.choices = append(r.ordering.choices[:0], choice{kind: testContinues})
@@ -133,7 +137,7 @@ func (r *exploredRun) step(until time.Duration, resumable func() bool) bool {
 		idle, since = false, min(since, r.resumableAt)
 		o.choices = append(o.choices, choice{kind: testContinues})
 	}
-	at, found := o.sim.events.next()
+	at, found := o.nextTime()
 	soon := found && at <= until && at <= kernel.Later(since, r.bounds.Delay)
 	if soon || idle && found && at <= until {
 		o.choices = append(o.choices, choice{kind: timePasses})
@@ -168,7 +172,12 @@ func (r *exploredRun) take() choiceKind {
 	}
 	c := o.choices[i]
 	r.story.add(o, c, i > 0)
+	search := o.search
+	if c.isHidden() {
+		o.search = nil
+	}
 	o.take(c)
+	o.search = search
 	if r.steps > maxSteps {
 		r.fail(fmt.Errorf("the test has not ended after %d steps, at %v of virtual time", maxSteps, o.sim.time))
 	}
@@ -191,6 +200,9 @@ func (r *exploredRun) choose() int {
 		o.touchAll()
 		o.search = nil
 		return 0
+	}
+	if i := slices.IndexFunc(o.choices, choice.isHidden); i >= 0 {
+		return i
 	}
 	r.offers = r.offers[:0]
 	for _, c := range o.choices {

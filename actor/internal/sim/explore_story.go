@@ -32,7 +32,7 @@ func (s *story) add(o *ordering, c choice, deviates bool) {
 	case continues && !deviates && (s.latest == c || c.kind == testOperates && wasTest):
 		return
 	case c.kind == timePasses:
-		at, _ := o.sim.events.next()
+		at, _ := o.nextTime()
 		line.text = fmt.Sprintf("time passes until %v", at)
 	case c.actor != nil:
 		a := c.actor.actor

@@ -28,6 +28,7 @@ type ordering struct {
 	idles   int // number of moments so far at which nothing was left to do
 
 	testID, eventID, clockID, outsideID orders.ID
+	congestionID                        orders.ID // marked if a mailbox with the policy Grow can be congested
 
 	pool        *coroutines
 	current     *queue // the actor whose coroutine is running, or nil
@@ -53,12 +54,20 @@ type orderedActor struct {
 	awaits    *queue                // the full mailbox for which it waits, or nil
 
 	load, idles int // the messages that were sent to it since ordering.idles had that value
+
+	notices    noticeState
+	childPaths []string // the paths of all its children so far
+	timerHistory
 }
 
 // arrival identifies a step that has given an actor something to do.
 type arrival struct {
 	depth int // see [orders.Search.Depth]
 	at    time.Duration
+
+	signal *kernel.Signal // the signal of the entry that has arrived
+	notice bool           // see [kernel.Signal.IsNotice]
+	hidden bool           // the entry is a notice that the search does not see
 }
 
 // These are the aspects of an actor that steps touch.
@@ -94,6 +103,7 @@ func newOrdering(sim *Simulator, search *orders.Search, pool *coroutines) *order
 	return &ordering{
 		sim: sim, search: search, pool: pool,
 		testID: search.Name(0, -1), eventID: search.Name(0, -2), clockID: search.Name(0, -3), outsideID: search.Name(0, -4),
+		congestionID: search.Name(0, -5),
 	}
 }
 
@@ -174,8 +184,10 @@ func (o *ordering) waitingSince() time.Duration {
 			} else if a.coroutine != nil || c.actor.Kept.Len() > 0 {
 				since = min(since, a.stepped)
 			}
-			if len(a.arrivals) > 0 && phase != kernel.Restarting {
-				since = min(since, a.arrivals[0].at)
+			// Whether a notice is queued behind a running handler depends on an order that the search does not vary.
+			oldest := slices.IndexFunc(a.arrivals, func(e arrival) bool { return !e.notice || a.coroutine == nil })
+			if oldest >= 0 && phase != kernel.Restarting {
+				since = min(since, a.arrivals[oldest].at)
 			}
 		}
 	}
@@ -206,7 +218,7 @@ func (o *ordering) take(c choice) {
 	case testOperates, testContinues:
 		o.acted = false
 	case timePasses:
-		sim.time, _ = sim.events.next()
+		sim.time, _ = o.nextTime()
 	}
 	sim.raiseBroken()
 }
@@ -222,12 +234,16 @@ func (o *ordering) identify(q *queue) {
 		a.id = o.search.Name(0, o.systems)
 	} else {
 		a.id = o.search.Name(queueOf(actor.Parent()).ordered.id, actor.Serial())
+		queueOf(actor.Parent()).spawned(actor)
 	}
 	a.timerID = o.search.Name(a.id, 0)
+	if r := o.exploring; r != nil {
+		r.actors = append(r.actors, q)
+	}
 }
 
 // now identifies the current step.
-func (o *ordering) now() arrival { return arrival{o.search.Depth(), o.sim.time} }
+func (o *ordering) now() arrival { return arrival{depth: o.search.Depth(), at: o.sim.time} }
 
 // touch notes that the current step writes an aspect of the actor, and read that it reads one.
 func (q *queue) touch(aspect uint8) {
@@ -296,26 +312,51 @@ func (q *queue) admitting() {
 	a.load++
 	if a.load > q.actor.Capacity() {
 		o.search.Mark(a.id)
+		if q.actor.Overflow() == kernel.Grow {
+			o.search.Mark(o.congestionID)
+		}
 	}
 	q.touchLength()
 }
 
+// readCongestion notes that the current step depends on which mailboxes are congested, in this order or in any other.
+func (o *ordering) readCongestion() {
+	if o != nil && o.search.Marked(o.congestionID) {
+		o.touchAll()
+	}
+}
+
+// resumeSend notes that a send to the actor, which has waited for a congested mailbox, belongs to the current step.
+func (q *queue) resumeSend() {
+	if q.ordered != nil {
+		q.simulator.ordering.acted = true
+		q.admitting()
+	}
+}
+
 // arrived notes that the current step has put p into the mailbox.
 func (q *queue) arrived(p kernel.Parcel) {
-	q.touch(aspectTail)
+	entry := q.simulator.ordering.now()
+	entry.signal, entry.notice = p.Signal, p.Signal.IsNotice()
+	if entry.notice {
+		entry.hidden = q.noticeArrived(p.Signal)
+	} else {
+		q.touch(aspectTail)
+	}
 	if p.Signal.IsMessage() {
 		q.touchLength()
 	}
-	q.ordered.arrivals = append(q.ordered.arrivals, q.simulator.ordering.now())
+	q.ordered.arrivals = append(q.ordered.arrivals, entry)
 }
 
-// left notes that the current step has taken p out of the mailbox. A step that takes any entry but the first touches
-// the tail, and so follows all arrivals; the list of arrivals therefore only has to keep its length.
+// left notes that the current step has taken p out of the mailbox. Entries with the same signal leave in order.
 func (q *queue) left(p kernel.Parcel) {
 	a := q.ordered
 	if p.Signal.IsMessage() {
 		q.touchLength()
 	}
+	i := slices.IndexFunc(a.arrivals, func(e arrival) bool { return e.signal == p.Signal })
+	copy(a.arrivals[1:], a.arrivals[:i])
 	a.arrivals = a.arrivals[1:]
 }
 
@@ -329,9 +370,14 @@ func (q *queue) beginOrderedStep() {
 	if a.Phase() != kernel.Starting && a.Capacity() < kernel.DefaultCapacity { // Another sender may need the slot that this step frees.
 		o.acted = true
 	}
+	if o.exploring != nil {
+		o.exploring.checkTimerRaces(q)
+	}
 	switch {
 	case a.Phase() == kernel.Starting:
 		o.search.After(q.ordered.launched.depth)
+	case a.Phase() == kernel.Restarting && q.Entries.Len() > 0 && !q.Entries.All()[0].Signal.IsMessage():
+		o.search.After(q.ordered.arrivals[q.Kept.Len()].depth)
 	case a.Phase() == kernel.Restarting: // It looks through the mailbox for a signal.
 		q.touch(aspectTail)
 	case len(q.ordered.arrivals) > 0:

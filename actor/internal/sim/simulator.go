@@ -239,7 +239,7 @@ func (sim *Simulator) Send(to *kernel.Actor, p kernel.Parcel, s kernel.Sender) k
 func (sim *Simulator) Backlog(a *kernel.Actor) int {
 	q := queueOf(a)
 	sim.ordering.operate()
-	q.read(aspectTail)
+	q.touch(aspectTail) // A read would be independent of the arrival of a notice.
 	return q.Len() + q.outbox.count(q, false)
 }
 
@@ -277,5 +277,6 @@ func (sim *Simulator) Adopt(root, child *kernel.Actor) error {
 
 func (sim *Simulator) Census(target *kernel.Actor) *kernel.Census {
 	sim.ordering.touchAll()
+	queueOf(target).noteInterest(kernel.DistinguishesNotices)
 	return target.CensusWithView()
 }

@@ -61,12 +61,19 @@ func (o *ordering) run(q *queue) {
 	current, running, acted := o.current, o.sim.running, o.acted
 	o.current, o.sim.running, o.acted, a.stepped = q, nil, false, o.sim.time
 	q.touch(aspectState)
+	q.noteInterest(kernel.IgnoresNotices)
+	restarts := q.actor.Restarts()
 	if _, alive := a.coroutine.resume(); !alive {
 		a.coroutine = nil // A call of runtime.Goexit has ended it.
 	} else if a.coroutine.actor == nil {
 		*o.pool, a.coroutine = append(*o.pool, a.coroutine), nil
 	}
 	o.current, o.sim.running, o.acted = current, running, acted
+	if q.actor.Restarts() == restarts {
+		q.noteInterest(kernel.IgnoresNotices)
+	} else { // The restart may be over already, but would have waited for any notice that was still to come.
+		q.noteInterest(kernel.CountsNotices)
+	}
 }
 
 // finishSteps lets all suspended handlers run to their end, so that their coroutines can be reused. No step can follow.

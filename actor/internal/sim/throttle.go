@@ -34,6 +34,7 @@ func (q *queue) startLap(receiver *queue) (isOver func() bool) {
 // its next one. Other events and steps cannot wait.
 func (q *queue) Throttle(caller *kernel.Caller) (expired bool) {
 	sim, root := q.simulator, rootOf(q.actor.System())
+	sim.ordering.readCongestion()
 	root.congested = slices.DeleteFunc(root.congested, func(other *queue) bool {
 		other.listed = other.isCongested()
 		return !other.listed
@@ -55,6 +56,7 @@ func (q *queue) Throttle(caller *kernel.Caller) (expired bool) {
 	for _, isOver := range laps {
 		if !isOver() {
 			sim.runUntil(func() bool { return isOver() || checkExpiry(caller) })
+			q.resumeSend()
 		}
 	}
 	return len(laps) > 0 && checkExpiry(caller)

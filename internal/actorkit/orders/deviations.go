@@ -67,36 +67,51 @@ func Simplest(failing Order, maxRuns int, run func(Order) (choices []int, fails 
 			failing = shorter
 		}
 	}
-	// Each level holds the orders with one deviation more than the previous level.
-	for level := []Order{nil}; len(level) > 0 && len(level[0]) < len(failing); {
-		var next []Order
-		for _, o := range level {
-			if maxRuns--; maxRuns < 0 {
-				return failing, false
-			}
-			choices, fails := run(o)
-			if fails {
-				return o, true
-			}
-			if len(o)+1 < len(failing) && len(next) <= maxRuns { // Any further orders would not be reached.
-				next = appendDeviations(next, o, choices)
-			}
+	all := NewBreadthFirst(maxRuns)
+	for all.More() && len(all.Order()) < len(failing) {
+		choices, fails := run(all.Order())
+		if fails {
+			return all.Order(), true
 		}
-		level = next
+		all.Advance(choices)
 	}
-	return failing, true
+	return failing, all.Covered() >= len(failing)-1
 }
 
-// appendDeviations appends the orders that follow o and then deviate once more.
-func appendDeviations(all []Order, o Order, choices []int) []Order {
-	last := 0
+// BreadthFirst enumerates a limited number of orders, those with the fewest deviations first.
+type BreadthFirst struct {
+	queue   []Order // holds one order beyond the limit, if there is one
+	left    int     // the number of orders until the limit
+	covered int
+}
+
+// NewBreadthFirst returns an enumeration that begins with the default order.
+func NewBreadthFirst(limit int) *BreadthFirst {
+	return &BreadthFirst{queue: []Order{nil}, left: limit, covered: -1}
+}
+
+// More reports whether there is a current order.
+func (b *BreadthFirst) More() bool { return b.left > 0 && len(b.queue) > 0 }
+
+// Order returns the current order.
+func (b *BreadthFirst) Order() Order { return b.queue[0] }
+
+// Covered returns the number of deviations up to which all orders have been run. It is -1 at first.
+func (b *BreadthFirst) Covered() int { return b.covered }
+
+// Advance moves to the next order. choices holds the number of choices at each step of the current one.
+func (b *BreadthFirst) Advance(choices []int) {
+	o, last := b.Order(), 0
+	b.queue, b.left = b.queue[1:], b.left-1
 	if len(o) > 0 {
 		last = o[len(o)-1].Step
 	}
 	for step := last + 1; step <= len(choices); step++ {
-		for choice := 1; choice < choices[step-1]; choice++ {
-			all = append(all, append(slices.Clip(o), Deviation{step, choice}))
+		for choice := 1; choice < choices[step-1] && len(b.queue) <= b.left; choice++ {
+			b.queue = append(b.queue, append(slices.Clip(o), Deviation{step, choice}))
 		}
 	}
-	return all
+	if len(b.queue) == 0 || len(b.Order()) > len(o) {
+		b.covered = len(o)
+	}
 }

@@ -28,14 +28,20 @@ func (o *option) dependsOn(other *option) bool {
 	if o.id == other.id || f.mask&g.mask != 0 || f.mask == Everything && !g.isEmpty() || g.mask == Everything && !f.isEmpty() {
 		return true
 	}
+	_, found := f.conflict(g)
+	return found
+}
+
+// conflict returns a thing that one footprint writes and the other touches, apart from their masks.
+func (f *footprint) conflict(g *footprint) (id ID, found bool) {
 	for _, a := range f.accesses {
 		for _, b := range g.accesses {
 			if a.id == b.id && a.aspect == b.aspect && (a.writes || b.writes) {
-				return true
+				return a.id, true
 			}
 		}
 	}
-	return false
+	return 0, false
 }
 
 // Read notes that the current step reads an aspect of id.
@@ -141,7 +147,23 @@ func (s *Search) reverse(i, j int) {
 	}
 	if first != nil {
 		first.want()
+		id, _ := s.path[i].step().touched.conflict(&s.path[j].step().touched)
+		if s.contention == nil {
+			s.contention = make(map[ID]int)
+		}
+		s.contention[id]++
 	}
+}
+
+// MostContended returns the thing whose races have called for the most runs. It returns 0 if masks have called for
+// more, or if there were no races.
+func (s *Search) MostContended() (most ID) {
+	for id, n := range s.contention {
+		if n > s.contention[most] || n == s.contention[most] && id < most {
+			most = id
+		}
+	}
+	return most
 }
 
 // bitset is a set of the numbers of steps.

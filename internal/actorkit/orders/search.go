@@ -46,6 +46,8 @@ type Search struct {
 	names   map[[2]ID]ID
 	marked  map[ID]bool
 	restart bool // the current run has changed marked
+
+	contention map[ID]int // the number of runs that the races for each thing have called for
 }
 
 // point is a step of the current run, with its alternatives.
