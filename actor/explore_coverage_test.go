@@ -82,9 +82,23 @@ func TestExploreDoesNotMultiplyUnobservableTerminations(t *testing.T) {
 			sim.Run(time.Minute)
 			return sys.Stop(5 * time.Second)
 		})
-		if result.Orders != test.orders || result.NotCovered != "" {
+		if result.Orders != test.orders || result.Runs > test.orders+10 || result.NotCovered != "" {
 			t.Errorf("%s: %+v, expected %d orders", test.name, result, test.orders)
 		}
+	}
+}
+
+func TestExploreHasOneOrderForAStopThatFollowsMessagesImmediately(t *testing.T) {
+	result := actor.Explore(t, actor.Bounds{Runs: 20}, func(sim *actor.Simulator) error {
+		sys := actor.NewSystem("s", sim)
+		spawnTree(sys, 3, 2)
+		for i := range 9 {
+			collector(sys, fmt.Sprint("sink", i), new([]int)).Send(i)
+		}
+		return sys.Stop(5 * time.Second)
+	})
+	if result.Orders != 1 || result.NotCovered != "" {
+		t.Errorf("got %+v", result)
 	}
 }
 

@@ -102,14 +102,17 @@ func (s *Search) endStep(next []Choice) {
 	p.before = p.before.reset(n)
 	var few [8]int
 	races := few[:0]
+	stepped := false // The source has taken another step since step i.
 	for i := n - 1; i >= 0; i-- {
+		earlier := &s.path[i]
+		stepped = stepped || earlier.step().id == p.step().id
 		if p.before.has(i) {
 			continue
 		}
-		earlier := &s.path[i]
 		dependent, caused := p.step().dependsOn(earlier.step()), p.last || slices.Contains(p.causes, i)
-		// A cause is a race too if the source had another step on offer, which the cause may have replaced.
-		if dependent && earlier.step().id != p.step().id && !p.last && (!caused || earlier.find(p.step().id) != nil) {
+		// A cause is a race too if the source had another step on offer and has not taken it, because the cause may
+		// have replaced that step.
+		if dependent && earlier.step().id != p.step().id && !p.last && (!caused || !stepped && earlier.find(p.step().id) != nil) {
 			races = append(races, i)
 		}
 		if dependent || caused {
