@@ -135,6 +135,12 @@ func (tr *trail) Activate() {
 	}
 }
 
+// Join implements [kernel.Joiner].
+func (tr *trail) Join() (leave func()) {
+	tr.tracing.active.Swap(&tr.context)
+	return func() { tr.tracing.active.Swap(nil) }
+}
+
 // Begin opens the record of a signal. That of a message waits for receive, because the actor may reject it instead.
 func (tr *trail) Begin(sig *kernel.Signal) {
 	tr.Activate()

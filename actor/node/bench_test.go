@@ -15,6 +15,8 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/actor/node/task"
+	"eddy/actor/node/wire"
 )
 
 const benchRequests = 200_000
@@ -46,6 +48,15 @@ func echoing(n *node.Node) error {
 	return nil
 }
 
+// echoingSequentially is the same service with a handler of package task.
+func echoingSequentially(n *node.Node) error {
+	type payload struct {
+		Echo wire.Raw `json:"echo" wire:"required"`
+	}
+	task.Handle(n, "echo", func(_ *task.Task, p payload) (payload, error) { return p, nil })
+	return nil
+}
+
 // runLibrary runs an echo service on the Node of Maelstrom's Go library, as that library's demo does.
 func runLibrary(in io.Reader, out io.Writer) error {
 	n := maelstrom.NewNode()
@@ -66,12 +77,17 @@ func runLibrary(in io.Reader, out io.Writer) error {
 // the speedup of this node.
 //
 //	go test -run '^$' -bench EchoNode -benchtime 5x ./actor/node
-func BenchmarkEchoNode(b *testing.B) {
+func BenchmarkEchoNode(b *testing.B) { compareWithLibrary(b, echoing) }
+
+// BenchmarkEchoHandler is BenchmarkEchoNode with a sequential handler.
+func BenchmarkEchoHandler(b *testing.B) { compareWithLibrary(b, echoingSequentially) }
+
+func compareWithLibrary(b *testing.B, service node.Service) {
 	stdlog.SetOutput(io.Discard)
 	stdlog.SetFlags(0)
 	in := echoInput()
 	ours := measured{run: func(in io.Reader, out io.Writer) error {
-		return node.Run(echoing, node.Options{In: in, Out: out})
+		return node.Run(service, node.Options{In: in, Out: out})
 	}}
 	theirs := measured{run: runLibrary}
 	for b.Loop() {

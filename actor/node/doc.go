@@ -1,7 +1,8 @@
 // Package node runs Maelstrom nodes that consist of actors. It reads messages from standard input, decodes them with
 // package wire, and routes them by type to the mailboxes of a service's actors. One actor writes all output.
 //
-// Most services need only these names:
+// Package [eddy/actor/node/task] adds sequential request handlers, which are the simplest way to write a node. A service
+// whose actors receive the requests directly needs only these names:
 //
 //   - A [Service] spawns the actors of a [Node] and declares its routes.
 //   - [Route] and [Handle] deliver messages of one type to an actor, each as a [Request] that the actor replies to.

@@ -35,7 +35,7 @@ func newIngress(sys *actor.System, log *zap.Logger, output output, service Servi
 		loggedUnknown: make(map[string]bool),
 		node: &Node{
 			System: sys, log: log, output: output, rpc: rpcTableRef{}, routes: make(map[string]route), tracer: tracer,
-			now: sys.Elapsed, replyTimeout: clientTimeout - replyMargin,
+			now: sys.Elapsed, replyTimeout: clientTimeout - replyMargin, handlers: new(any),
 		},
 	}
 }

@@ -35,6 +35,7 @@ type Node struct {
 	output             output
 	rpc                rpcTable         // tracks outstanding RPCs
 	routes             map[string]route // keyed by message type
+	handlers           *any             // holds the Ref of the actor that runs the handlers of package task
 	tracer             *tracer          // nil if the node is not traced
 	readerMeter        *readerMeter     // nil unless the node is live and logs metrics
 	minSharedListBytes int              // size from which a list is passed in Line.List; 0 means never

@@ -30,6 +30,7 @@ func (c *control) Close() {
 		o.finishSteps()
 		o.pool.close()
 	}
+	c.sim.releaseCoroutines()
 }
 
 func (c *control) Inspect(at time.Duration, system, path string) {

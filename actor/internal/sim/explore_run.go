@@ -55,6 +55,7 @@ func (r *exploredRun) run(test func(*Simulator) error, pool *coroutines) {
 	sim := New(1)
 	r.ordering = newOrdering(sim, r.search, pool)
 	sim.ordering, r.ordering.exploring = r.ordering, r
+	defer sim.releaseCoroutines()
 	defer r.ordering.finishSteps()
 	if r.inspected != nil {
 		sim.ensureInvariants().inspected = &kernel.Step{At: r.inspected.At, System: r.inspected.System, Path: r.inspected.Path}

@@ -23,7 +23,7 @@ func (sim *Simulator) Guard(run func()) *kernel.Blocked {
 			return false
 		}
 		if stall.Elapsed == 0 && stall.Stack.State == "sleep" && rules != nil {
-			rules.report(blockingCall(s.Actor, "time.Sleep", goroutine.Origin(stall.Stack.Frames()), "Use Context.After, which sends a message later"))
+			rules.report(blockingCall(s.Actor, "time.Sleep", goroutine.Origin(stall.Stack.Frames()), "Use Context.After, which sends a message later, or Task.Sleep"))
 		}
 		return stall.Blocked >= 3*time.Second || stall.Elapsed >= 10*time.Second
 	})

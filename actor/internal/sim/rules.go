@@ -22,6 +22,7 @@ const (
 func (sim *Simulator) CheckRules() {
 	if sim.rules == nil {
 		sim.rules = &ruleChecker{memory: ownership.NewChecker(), reported: make(chan Violation, maxPendingViolations)}
+		sim.rules.coroutines = goroutine.NewLocal[queue]()
 	}
 }
 
@@ -44,6 +45,8 @@ type ruleChecker struct {
 	memory   *ownership.Checker // detects memory that actors share
 	found    []Violation        // violations other than shared memory, without duplicates
 	reported chan Violation     // violations that other goroutines have found
+
+	coroutines goroutine.Local[queue] // the actor of each goroutine that has called [queue.Join]
 }
 
 // maxPendingViolations bounds the violations that other goroutines can report between two calls of collect.
@@ -98,7 +101,7 @@ func (q *queue) holdings() any {
 
 // checkSend passes a parcel that has entered a mailbox to the ownership checker.
 func (sim *Simulator) checkSend(to *kernel.Actor, p kernel.Parcel) {
-	if sim.guard != nil && !sim.guard.IsCurrent() && sim.working == 0 {
+	if sim.guard != nil && !sim.guard.IsCurrent() && sim.working == 0 && sim.rules.coroutines.Get() == nil {
 		position := goroutine.Origin(goroutine.Here().Frames())
 		sim.rules.report(Violation{ruleGoroutine, "", position, fmt.Sprintf("a goroutine that is not an actor sent a message%s. The seed "+
 			"does not determine when it runs. Start blocking work with actor.Do, and send messages from the handler of its result.",

@@ -38,6 +38,7 @@ type Simulator struct {
 	reportBroken func(*Broken)                           // nil if invariants are ignored, or one is broken
 	ordering     *ordering                               // nil if the seed chooses the steps
 	stallFor     func(system, path string) time.Duration // nil unless the test bench stalls actors
+	closers      []*closer                               // see [queue.OnClose]
 	waited       bool                                    // a message from outside has been queued behind another one
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"maps"
 	"math"
 	"path"
 	"slices"
@@ -149,6 +150,9 @@ func (r *Row) add(a *trace.ActorMetrics) {
 
 // mainType returns the type of message that took most of the row's handler time, with its share of that time.
 func (r *Row) mainType() string {
+	if r.Actor == actorpath.Handlers && len(r.Types) > 0 {
+		return r.requestTypes()
+	}
 	var all time.Duration
 	for _, t := range r.Types {
 		all += t.Busy
@@ -157,6 +161,27 @@ func (r *Row) mainType() string {
 		return "-"
 	}
 	return fmt.Sprintf("%3.0f%% %s", 100*float64(r.Types[0].Busy)/float64(all), report.ClipRunes(r.Types[0].Type, 40))
+}
+
+// requestTypes lists the types of requests that a node's handlers have served, with their shares of the handler time.
+// In a simulation, where handlers take no time, it lists only the names.
+func (r *Row) requestTypes() string {
+	var all time.Duration
+	busy := make(map[string]time.Duration)
+	for _, t := range r.Types {
+		busy[actorpath.RequestType(t.Type)] += t.Busy
+		all += t.Busy
+	}
+	names := slices.SortedFunc(maps.Keys(busy), func(a, b string) int {
+		return cmp.Or(cmp.Compare(busy[b], busy[a]), strings.Compare(a, b))
+	})
+	for i, name := range names {
+		names[i] = report.ClipRunes(name, 40)
+		if all > 0 {
+			names[i] = fmt.Sprintf("%.0f%% %s", 100*float64(busy[name])/float64(all), names[i])
+		}
+	}
+	return strings.Join(names, ", ")
 }
 
 func (r *Row) key(sort string) float64 {

@@ -12,3 +12,17 @@ func IsWorker(actor string) bool {
 	parent, name := path.Split(actor)
 	return strings.HasSuffix(parent, "/work/") && (name == "*" || name != "" && strings.Trim(name, "0123456789") == "")
 }
+
+// Handlers is the path of the actor that runs a node's request handlers; see package task.
+const Handlers = "handlers"
+
+// That actor continues and terminates a handler with messages whose types are the request's type and these suffixes.
+const (
+	Resumed = ".resume"
+	Expired = ".deadline"
+)
+
+// RequestType returns the type of the request to which a message of that actor belongs.
+func RequestType(messageType string) string {
+	return strings.TrimSuffix(strings.TrimSuffix(messageType, Resumed), Expired)
+}

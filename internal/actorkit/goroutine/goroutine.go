@@ -1,5 +1,6 @@
 // Package goroutine identifies goroutines and reads their stacks. The actor runtime uses it only to observe: to
 // attribute events in a recording, and to report handlers that block. No behaviour of an actor depends on it.
+// The package also has a [Coroutine] whose stack these reports can follow.
 package goroutine
 
 import (
@@ -43,7 +44,7 @@ func All() []Stack {
 		dump = make([]byte, 4*len(dump))
 		n = runtime.Stack(dump, true)
 	}
-	return Parse(string(dump[:n]))
+	return joinCoroutines(Parse(string(dump[:n])))
 }
 
 // Parse splits a dump of goroutines, as the runtime prints it, into their stacks.
@@ -147,6 +148,7 @@ func isLibrary(function string) bool {
 	}
 	for _, prefix := range []string{
 		"go.uber.org/zap", "runtime.", "runtime/", "internal/", "time.", "sync.", "os.", "os/", "syscall.", "io.", "bufio.", "net.", "net/",
+		modpath.Task + ".", "iter.",
 	} {
 		if strings.HasPrefix(function, prefix) {
 			return true

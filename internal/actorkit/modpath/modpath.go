@@ -16,6 +16,7 @@ var (
 	Actor  = Module + "/actor"
 	Kernel = Actor + "/internal/kernel"
 	Node   = Actor + "/node"
+	Task   = Node + "/task"
 	Disk   = Module + "/internal/disk"
 )
 

@@ -32,6 +32,8 @@ func traitsOf(t reflect.Type) traits {
 		return hidden | shareable
 	case "sync/atomic", "time", "regexp":
 		return shareable
+	case modpath.Task: // It keeps a request only to show it, even after the handler has given its memory away.
+		return shareable
 	case "math/rand", "math/rand/v2":
 		return hidden
 	default:

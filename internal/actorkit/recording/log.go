@@ -157,6 +157,13 @@ func (w *Writer) Begin(op Op, t *Ticket) {
 	w.publish(l) // The handler may never return.
 }
 
+// Join makes the calling goroutine a part of the steps of an actor, until it calls leave. It must run only while such a
+// step waits for it.
+func (w *Writer) Join(a *Actor) (leave func()) {
+	w.current.Swap(a.log)
+	return func() { w.current.Swap(nil) }
+}
+
 // BeginInput begins a step of the kind [Input]. It lasts until [Writer.End]. The data must not change afterwards.
 func (w *Writer) BeginInput(data []byte) { w.interrupt(event{op: Input, data: data}) }
 

@@ -1,0 +1,49 @@
+package task
+
+import (
+	"cmp"
+	"strconv"
+)
+
+// maxSteps limits the concurrent steps of one host. Each call of Each gets at least one, so nested calls cannot
+// deadlock.
+const maxSteps = 20_000
+
+// Each calls step for all items concurrently, and waits until all calls have returned. It returns their results in the
+// order of the items, even if some have failed, and the error of the first item that has one.
+//
+// Steps use the Task of their caller, and may call Each themselves. They start in order, and only one runs at a time,
+// until it waits. So they may use the caller's local variables without a lock. A panic in a step terminates the task.
+//
+// If 20,000 steps of a node's handlers are already waiting, further steps start as the earlier steps of their own call
+// return.
+func Each[I, R any](t *Task, items []I, step func(item I) (R, error)) ([]R, error) {
+	results, errs := make([]R, len(items)), make([]error, len(items))
+	t.running().each(len(items), func(i int) { results[i], errs[i] = step(items[i]) })
+	return results, cmp.Or(errs...)
+}
+
+// each calls step for the indexes up to count. A new strand is needed only when all earlier ones are waiting.
+func (s *strand) each(count int, step func(i int)) {
+	t, h, next := s.task, s.task.host, 0
+	remains := func() bool { return next < count && t.cause == nil }
+	work := func() {
+		for remains() {
+			h.running.timeout = s.timeout
+			next++
+			step(next - 1)
+		}
+	}
+	s.calls++
+	s.steps = make(map[uint64]*strand)
+	for remains() && (h.steps < maxSteps || len(s.steps) == 0) {
+		child := &strand{parent: s, work: work}
+		child.init(t)
+		s.steps[child.id] = child
+		h.steps++
+		child.resume()
+	}
+	if len(s.steps) > 0 || t.cause != nil {
+		s.wait(func() string { return "its steps, " + strconv.Itoa(count) + " in all" })
+	}
+}

@@ -1,0 +1,157 @@
+package task
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"go.uber.org/zap"
+
+	"eddy/actor"
+	"eddy/actor/internal/kernel"
+	"eddy/actor/node"
+	"eddy/internal/actorkit/actorpath"
+)
+
+// The messages of a host. The other two are request and background, which start a task.
+type (
+	message interface {
+		actor.MessageTyper
+		handle(*host)
+	}
+
+	// resumption carries the result for which a strand waits.
+	resumption struct {
+		Value  any
+		Err    error
+		strand *strand `eddy:"-"`
+		serial int     `eddy:"-"` // the value of strand.calls for this call
+	}
+
+	// expiry is sent by the timer for a task's deadline.
+	expiry struct {
+		task *Task `eddy:"-"`
+	}
+)
+
+// The reasons, apart from a panic, for which a task is terminated.
+var (
+	errDeadline = fmt.Errorf("the handler was still waiting at its client's timeout: %w", actor.ErrTimeout)
+	errStopped  = errors.New("the node stopped while the handler was waiting")
+)
+
+// kind holds what the tasks for one type of request have in common. Its counters belong to the host.
+type kind struct {
+	name, resumed string // the message types of a request and of its resumptions
+	waiting       int
+	rejected      uint
+}
+
+func newKind(name string) *kind { return &kind{name: name, resumed: name + actorpath.Resumed} }
+
+// host is the actor that runs tasks. Its coroutines use it too, because only one of them or the actor runs at a time.
+type host struct {
+	context *actor.Context[message]
+	node    *node.Node
+	log     *zap.Logger
+	actor   *kernel.Actor
+
+	tasks    map[uint64]*Task `eddy:"-"` // the tasks that have waited and not finished, by the ID of their main strand
+	running  *strand          `eddy:"-"` // nil while the actor itself runs
+	lastID   uint64           `eddy:"-"` // the ID of the latest strand
+	steps    int              `eddy:"-"` // the number of strands that run steps of Each
+	sleeping kernel.Sleeps    `eddy:"-"` // the number of strands of handlers that are in Sleep
+	idle     []*worker        `eddy:"-"`
+
+	// These fields are nil in a live node, whose state cannot be inspected.
+	waiting   map[uint64]*status // by the ID of the strand
+	positions positions          `eddy:"-"`
+}
+
+func newHost(c *actor.Context[message], n *node.Node) *host {
+	h := &host{context: c, node: n, log: n.Log(), actor: kernel.ActorOf(c), tasks: make(map[uint64]*Task)}
+	if !h.isLive() {
+		h.waiting, h.positions = make(map[uint64]*status), make(positions)
+	}
+	c.Cleanup(h.release)
+	if simulated, ok := h.actor.Queue().(kernel.Closable); ok {
+		cancel := simulated.OnClose(h.release)
+		c.Cleanup(cancel)
+	}
+	return h
+}
+
+func (h *host) isLive() bool { return kernel.IsLive(h.actor.System().Executor()) }
+
+func (h *host) Receive(_ *actor.Context[message], m message) { m.handle(h) }
+
+// Sleeping implements [kernel.Sleeper].
+func (h *host) Sleeping() kernel.Sleeps { return h.sleeping }
+
+func (m *resumption) MessageType() string { return m.strand.task.kind.resumed }
+
+func (m *resumption) handle(h *host) {
+	if s := m.strand; !s.finished && s.calls == m.serial {
+		h.advance(s)
+	}
+}
+
+func (m expiry) MessageType() string { return m.task.kind.name + actorpath.Expired }
+func (m expiry) handle(h *host)      { h.terminate(m.task, errDeadline) }
+
+// start runs a new task until it first waits. A task that never waits needs no timer and no entry in the table.
+func (h *host) start(t *Task) {
+	t.host = h
+	t.main.init(t)
+	h.advance(&t.main)
+	if t.main.finished {
+		return
+	}
+	h.tasks[t.main.id] = t
+	t.kind.waiting++
+	if t.deadline != never {
+		t.timer = h.context.After(t.deadline-t.Elapsed(), expiry{t})
+	}
+}
+
+// advance resumes a strand, and then each caller of Each whose last step has thereby finished.
+func (h *host) advance(s *strand) {
+	t := s.task
+	s.resume()
+	for t.cause == nil && s.finished && s.parent != nil && len(s.parent.steps) == 0 {
+		s = s.parent
+		s.resume()
+	}
+	if t.cause != nil || t.main.finished {
+		h.finish(t)
+	}
+}
+
+// terminate ends a task that is waiting.
+func (h *host) terminate(t *Task, cause error) {
+	t.cause = cause
+	h.finish(t)
+}
+
+// finish unwinds the remaining strands of a task, and removes it from the table.
+func (h *host) finish(t *Task) {
+	t.main.unwind()
+	if h.tasks[t.main.id] != nil {
+		delete(h.tasks, t.main.id)
+		t.kind.waiting--
+		t.timer.Cancel()
+	}
+	t.job.ended(h, t.cause)
+}
+
+// release terminates all tasks, the oldest first, and makes all coroutines exit.
+func (h *host) release() {
+	for _, id := range slices.Sorted(maps.Keys(h.tasks)) {
+		h.terminate(h.tasks[id], errStopped)
+	}
+	for _, w := range h.idle {
+		w.exit()
+	}
+	h.idle = nil
+}
