@@ -1,5 +1,6 @@
 // Command eddyvet reports code that breaks the rules of actors: a handler never blocks, it sees time and randomness
-// only through its Context, and every piece of state has one owner.
+// only through its Context, and every piece of state has one owner. It also checks the sequential handlers of package
+// task, which own only their local variables.
 //
 //	go build -C cmd/eddyvet -o "$PWD/eddyvet" .
 //	go vet -vettool="$PWD/eddyvet" ./...
@@ -23,11 +24,13 @@ import (
 	"eddy/cmd/eddyvet/internal/clock"
 	"eddy/cmd/eddyvet/internal/globals"
 	"eddy/cmd/eddyvet/internal/ignore"
+	"eddy/cmd/eddyvet/internal/locals"
 	"eddy/cmd/eddyvet/internal/maporder"
 )
 
 var rules = []*analysis.Analyzer{
-	alias.Analyzer, blocking.Analyzer, capture.Analyzer, clock.Analyzer, globals.Analyzer, maporder.Analyzer,
+	alias.Analyzer, blocking.Analyzer, capture.Analyzer, clock.Analyzer, globals.Analyzer, locals.Analyzer,
+	maporder.Analyzer,
 }
 
 func main() { multichecker.Main(append(rules, ignore.Analyzer)...) }

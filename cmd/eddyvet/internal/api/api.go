@@ -13,6 +13,7 @@ import (
 const (
 	Actor = "eddy/actor"
 	Node  = "eddy/actor/node"
+	Task  = Node + "/task"
 )
 
 // InRuntime reports whether the package is package actor or one below it.
@@ -65,8 +66,16 @@ func named(t types.Type) *types.Named {
 	return n
 }
 
-// IsContext reports whether t is an actor's Context.
-func IsContext(t types.Type) bool { return TypeName(t) == Actor+".Context" }
+// IsContext reports whether t is an actor's Context, or a Task, which has the same role in a sequential handler.
+func IsContext(t types.Type) bool { return TypeName(t) == Actor+".Context" || isTask(t) }
+
+func isTask(t types.Type) bool { return TypeName(t) == Task+".Task" }
+
+// TakesTask reports whether f is the signature of a function that runs in a task.
+func TakesTask(f *types.Signature) bool {
+	context := ContextParam(f)
+	return context != nil && isTask(context.Type())
+}
 
 // IsDelivery reports whether t is the result of a send. Its zero value is actor.Accepted.
 func IsDelivery(t types.Type) bool { return TypeName(t) == Actor+".Delivery" }
@@ -75,7 +84,8 @@ func IsDelivery(t types.Type) bool { return TypeName(t) == Actor+".Delivery" }
 // any goroutine may call it.
 func IsConcurrencySafe(name string) bool {
 	method, ok := strings.CutPrefix(name, Actor+".Context.")
-	return ok && slices.Contains([]string{"Self", "Path", "System"}, method)
+	return ok && slices.Contains([]string{"Self", "Path", "System"}, method) ||
+		name == Task+".Task.Node" || name == Task+".Task.From"
 }
 
 // ReadsClock reports whether the function is a method of Context that only reads the clock, which all actors of a
@@ -84,7 +94,7 @@ func ReadsClock(name string) bool {
 	return name == Actor+".Context.Now" || name == Actor+".Context.Elapsed"
 }
 
-// ContextParam returns the parameter that is an actor's Context, or nil.
+// ContextParam returns the parameter that is an actor's Context or a Task, or nil.
 func ContextParam(f *types.Signature) *types.Var {
 	for param := range f.Params().Variables() {
 		if IsContext(param.Type()) {
@@ -103,7 +113,7 @@ func actorContext(t types.Type) *types.Var {
 		return nil
 	}
 	member, _, _ := types.LookupFieldOrMethod(t, true, nil, "Receive")
-	if method, ok := member.(*types.Func); ok {
+	if method, ok := member.(*types.Func); ok && !TakesTask(method.Signature()) {
 		return ContextParam(method.Signature())
 	}
 	return nil
@@ -112,6 +122,9 @@ func actorContext(t types.Type) *types.Var {
 // Mailbox returns the type of the messages of the actor in which a function runs, or nil if its signature does not
 // show one. The function either takes a Context, or it is a method of a message that takes the actor's state.
 func Mailbox(f *types.Signature) types.Type {
+	if TakesTask(f) {
+		return nil
+	}
 	if context := ContextParam(f); context != nil {
 		return messageType(context)
 	}
@@ -144,7 +157,7 @@ var (
 	// Builds are the functions that pass the result of a function argument to another actor.
 	Builds = map[string]int{
 		Actor + ".Ask": 3, Actor + ".AskBy": 3, Actor + ".AskFor": 3, Actor + ".Call": 2, Actor + ".CallContext": 2,
-		Spawn: 2,
+		Spawn: 2, Task + ".Call": 2,
 	}
 	// Starts are the functions that run a function argument in another goroutine.
 	Starts = map[string]int{
@@ -160,6 +173,8 @@ const Spawn = Actor + ".Spawn"
 var encodes = []string{
 	Node + ".Node.Send", Node + ".RPC", Node + ".Request.Reply", Node + ".Request.ReplyWith", Node + ".Request.Fail",
 	Node + ".Read", Node + ".ReadFresh", Node + ".Write", Node + ".CompareAndSet", Node + ".Timestamp",
+	Task + ".RPC", Task + ".Read", Task + ".ReadOr", Task + ".Write", Task + ".CompareAndSet", Task + ".Update",
+	Task + ".Freshen",
 }
 
 // Emits reports whether the function produces a message of any kind, so that the order of its calls is observable.
@@ -167,7 +182,8 @@ func Emits(name string) bool {
 	_, sends := Sends[name]
 	_, builds := Builds[name]
 	return sends || builds || slices.Contains(encodes, name) ||
-		name == Actor+".Reply.Fail" || name == Actor+".Context.After" || name == Actor+".Do"
+		name == Actor+".Reply.Fail" || name == Actor+".Context.After" || name == Actor+".Do" ||
+		name == Task+".Each" || name == Task+".Spawn" || name == Task+".Task.Sleep"
 }
 
 // CallsBack reports whether a function that is not analyzed calls its function argument i in the caller's goroutine,
@@ -177,7 +193,8 @@ func CallsBack(f *types.Func, i int) bool {
 		return false
 	}
 	name := Name(f)
-	if work, starts := Starts[name]; starts && work == i || name == Spawn || name == Node+".Handle" {
+	elsewhere := []string{Spawn, Node + ".Handle", Task + ".Handle", Task + ".Spawn"}
+	if work, starts := Starts[name]; starts && work == i || slices.Contains(elsewhere, name) {
 		return false
 	}
 	return InRuntime(f.Pkg()) || slices.Contains([]string{"slices", "maps", "sort", "strings", "bytes"}, f.Pkg().Path())

@@ -23,13 +23,18 @@ var Analyzer = &analysis.Analyzer{
 While a handler blocks, its actor handles no other message, and a simulation
 cannot advance. The rule reports sleeps, channel operations outside a select with
 a default case, locks, actor.Call, Ref.SendWait, and file and network I/O.
-Use Context.After, actor.Ask or actor.Do, whose results arrive as messages.`,
+Use Context.After, actor.Ask or actor.Do, whose results arrive as messages.
+Stopped and the functions for Context.Cleanup may block, to release resources.`,
 	Requires:  reach.Requires,
 	FactTypes: []analysis.Fact{new(blocks)},
 	Run: reach.Rule{
-		Root: program.IsHandler, Instruction: channelOperation, Call: call,
+		Root: mustNotBlock, Exempt: api.Actor + ".Context.Cleanup", Instruction: channelOperation, Call: call,
 		Fact: func() (analysis.Fact, *reach.Operation) { f := new(blocks); return f, &f.Operation },
 	}.Run,
+}
+
+func mustNotBlock(f *ssa.Function) bool {
+	return program.IsHandler(f) && (f.Name() != "Stopped" || f.Signature.Params().Len() > 0)
 }
 
 // blocks is the fact that a function may wait.
@@ -95,7 +100,8 @@ func call(f *types.Func, call *ssa.CallCommon) *reach.Operation {
 }
 
 func operation(what, remedy string) *reach.Operation {
-	return &reach.Operation{Problem: what + " blocks the actor", Remedy: remedy}
+	const inTask = "wait with Task.Sleep, task.Call or task.Each, and leave state and I/O to an actor"
+	return &reach.Operation{Problem: what + " blocks the actor", Remedy: remedy, InTask: inTask}
 }
 
 func isStream(v ssa.Value) bool {

@@ -43,18 +43,18 @@ func (*nondeterministic) AFact() {}
 
 func call(f *types.Func, _ *ssa.CallCommon) *reach.Operation {
 	name := api.Name(f)
-	operation := func(problem, remedy string) *reach.Operation {
-		return &reach.Operation{Problem: api.Short(name) + " " + problem, Remedy: remedy}
+	operation := func(problem, remedy, inTask string) *reach.Operation {
+		return &reach.Operation{Problem: api.Short(name) + " " + problem, Remedy: remedy, InTask: inTask}
 	}
 	switch name {
 	case "time.Now", "time.Since", "time.Until":
-		return operation("reads the wall clock", "use Context.Now or Context.Elapsed")
+		return operation("reads the wall clock", "use Context.Now or Context.Elapsed", "use Task.Now or Task.Elapsed")
 	case "time.After", "time.AfterFunc", "time.NewTimer", "time.NewTicker", "time.Tick",
 		"context.WithTimeout", "context.WithDeadline":
-		return operation("uses the wall clock", "use Context.After or actor.SpawnTicker")
+		return operation("uses the wall clock", "use Context.After or actor.SpawnTicker", "use Task.Sleep or Task.SetTimeout")
 	}
 	if isRandom(f, name) {
-		return operation("ignores the simulation's seed", "use Context.Rand")
+		return operation("ignores the simulation's seed", "use Context.Rand", "use Task.Rand")
 	}
 	return nil
 }

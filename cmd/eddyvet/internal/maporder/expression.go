@@ -177,6 +177,8 @@ func (w *walker) call(call *ast.CallExpr) taint {
 	case w.pass.TypesInfo.Types[call.Fun].IsType() || slices.Contains(preserves, name),
 		strings.HasPrefix(name, "slices.Sorted") && all.chosen:
 		return all
+	case name == api.Task+".Handle" && len(args) == 3:
+		w.sent(taint{origin: taints[2].origin}.union(w.resultOf(args[2])), call.Pos())
 	case api.Emits(name):
 		w.sent(w.message(name, taints), call.Pos())
 		w.emits([]string{api.Short(name)}, call.Pos())
@@ -190,6 +192,15 @@ func (w *walker) call(call *ast.CallExpr) taint {
 		return w.apply(call, args, taints)
 	}
 	return taint{}
+}
+
+// resultOf returns the taint of the results of the function or method that e names.
+func (w *walker) resultOf(e ast.Expr) taint {
+	s := cmp.Or(w.locals[w.place(e).variable], w.summaryOf(w.callee(&ast.CallExpr{Fun: e})))
+	if s == nil || !s.Unordered {
+		return taint{}
+	}
+	return w.source(cmp.Or(s.origin, e.Pos()))
 }
 
 // message returns the taint of the arguments that make up a message, which are all but the Context and the request.

@@ -26,13 +26,16 @@ func (f *function) call(site ssa.CallInstruction) value {
 	var v value
 	callee, args := f.eval(call.Value), f.evalAll(call.Args)
 	if b := f.bind(callee, args); b != nil && !call.IsInvoke() {
-		f.called[program.Origin(call.StaticCallee())], b.args = true, call.Args
+		b.args = call.Args
+		if f.fn.Synthetic == "" || !api.TakesTask(f.fn.Signature) { // A method value for task.Handle is no caller.
+			f.called[program.Origin(call.StaticCallee())] = true
+		}
 		if v = b.apply(); call.Signature().Results().Len() == 1 {
 			v = v.part(index(0))
 		}
 	} else {
 		name := api.Name(program.Callee(call))
-		f.callUnknown(callee, methodName(call), args)
+		f.callAny(callee, methodName(call), args)
 		f.passContexts(name, call.Args)
 		v = f.library(name, call.Args, results)
 	}
@@ -76,7 +79,7 @@ func (f *function) runtime(site ssa.CallInstruction) {
 			if b != nil && slices.Contains(f.program.Calls(f.fn), program.Call{Site: site, Callee: b.callee}) {
 				b.applyPossibly()
 			} else if b == nil && api.CallsBack(program.Callee(call), i) {
-				f.callUnknown(f.eval(arg), "", nil)
+				f.callAny(f.eval(arg), "", nil)
 			}
 		}
 	}
@@ -254,19 +257,7 @@ func (b *binding) atCall(a Access) Access {
 func (b *binding) apply() value {
 	f := b.f
 	f.heap.forget(b.site)
-	for _, u := range b.contexts() {
-		u.Access = b.atCall(u.Access)
-		f.use(u)
-	}
-	for p, shallow := range b.Reads {
-		f.read(b.resolve(p), shallow)
-	}
-	for _, w := range b.Writes {
-		f.write(b.resolve(w.Path), b.access(w))
-	}
-	for _, p := range b.Appends {
-		f.appendTo(b.resolve(p))
-	}
+	b.applyAccesses()
 	b.callBack()
 	shares := func(list []Share, h *heap, add func(Share)) {
 		for _, s := range list {
@@ -303,6 +294,24 @@ func (b *binding) apply() value {
 	shares(b.Kept, f.heap, f.give)
 	f.heap.given = unchanged
 	return b.translate(b.Results)
+}
+
+// applyAccesses records the reads and writes of the call, and its uses of Contexts.
+func (b *binding) applyAccesses() {
+	f := b.f
+	for _, u := range b.contexts() {
+		u.Access = b.atCall(u.Access)
+		f.use(u)
+	}
+	for p, shallow := range b.Reads {
+		f.read(b.resolve(p), shallow)
+	}
+	for _, w := range b.Writes {
+		f.write(b.resolve(w.Path), b.access(w))
+	}
+	for _, p := range b.Appends {
+		f.appendTo(b.resolve(p))
+	}
 }
 
 // applyPossibly has the effects of a function that may never be called, or later. What it stores is only possible.

@@ -95,12 +95,28 @@ func (b *binding) callBack() {
 			f.start(b.dispatch(c, callee))
 			continue
 		}
-		if inner := f.bind(callee, args); inner == nil || c.Method != "" {
-			f.callUnknown(callee, c.Method, args)
-		} else if f.nesting < nestingMax && !inner.isLoopBody() {
+		f.callAny(callee, c.Method, args)
+	}
+}
+
+// callAny interprets a call of any of the functions that callee may be, as when a branch has reassigned its variable.
+// Of several functions, only the accesses count, which bounds the work.
+func (f *function) callAny(callee value, method string, args []value) {
+	if b := f.bind(callee, args); b != nil && method == "" {
+		if f.nesting < nestingMax && !b.isLoopBody() {
 			f.nesting++
-			inner.applyPossibly()
+			b.applyPossibly()
 			f.nesting--
+		}
+		return
+	}
+	f.callUnknown(callee, method, args)
+	if method != "" || !f.final {
+		return
+	}
+	for _, r := range callee {
+		if b := f.bind(value{r}, args); b != nil {
+			b.applyAccesses()
 		}
 	}
 }
@@ -186,6 +202,7 @@ func (f *function) start(c Callback, callee value) {
 		if s.Written && s.Path[0] == global {
 			f.write(pointerTo(s.Path), s.Access)
 		} else {
+			f.checkFieldWrite(s)
 			f.give(s)
 		}
 	}
@@ -194,6 +211,18 @@ func (f *function) start(c Callback, callee value) {
 	}
 	for _, unknown := range t.unknown {
 		f.leaveToCallers(unknown)
+	}
+}
+
+// checkFieldWrite reports another goroutine's write to a field of the actor, which cannot be handed over. The heap keeps
+// one share for each path, so a second use of the field in the same handler would hide this one.
+func (f *function) checkFieldWrite(s Share) {
+	if !f.final || !s.Written || !program.IsHandler(f.fn) {
+		return
+	}
+	s.Path = f.actorState(s.Path)
+	if s.Path != "" && !strings.Contains(string(s.Path), deref) {
+		f.modifiesState(s)
 	}
 }
 

@@ -105,7 +105,9 @@ func (f *function) unusedContexts(p Path) (steps []string) {
 func (p *pkg) contextLeaves(in *ssa.Function, s Share) {
 	problem := s.By + " takes the Context out of its actor"
 	remedy := "pass on Context.Self instead, and use the Context when a message arrives"
-	if s.Spawned {
+	if p.inTask[in] {
+		problem, remedy = s.By+" takes the Task out of its handler", "use task.Each for concurrent steps, and send only data"
+	} else if s.Spawned {
 		problem = "the constructor of the new actor runs in that actor's goroutine, but uses the Context of its parent"
 		remedy = "use the constructor's own parameter, or use the parent's Context before the call of Spawn"
 	}

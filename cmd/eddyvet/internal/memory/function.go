@@ -59,6 +59,7 @@ func (f *function) run() {
 	if exit != nil {
 		f.summarize(exit)
 		f.noteStoredFunctions(exit)
+		f.checkTasks(exit)
 	}
 	for _, variable := range f.fn.FreeVars {
 		f.summary.Captures = append(f.summary.Captures, references(variable.Type()))

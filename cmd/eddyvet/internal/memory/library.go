@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
+
+	"eddy/cmd/eddyvet/internal/api"
 )
 
 // builtin interprets a call of a built-in function.
@@ -127,6 +129,8 @@ func (f *function) library(name string, args []ssa.Value, results types.Type) va
 		return f.clone(first, elementType(results), nil)
 	case prefix("maps.Values", "maps.Keys", "maps.All", "slices.Values", "slices.Grow"):
 		return first
+	case name == api.Task+".Call":
+		return f.reply(results.(*types.Tuple).At(0).Type()).as(index(0))
 	case name == "slices.Clip":
 		return first.change(func(r ref) ref { r.Truncated = false; return r })
 	case name == "maps.Copy":
@@ -144,4 +148,16 @@ func (f *function) library(name string, args []ssa.Value, results types.Type) va
 		f.write(first.address(element), f.here())
 	}
 	return f.unknown(results)
+}
+
+// reply returns a reply of type t that a task has received. Like a message, it is named by its type.
+func (f *function) reply(t types.Type) value {
+	if typeRoot(t) == "" || types.IsInterface(t) {
+		return f.unknown(t)
+	}
+	box := pointerTo(Path(string(received) + ":" + typeRoot(t)))
+	if isReference(t) {
+		return box
+	}
+	return f.heap.load(box, t)
 }

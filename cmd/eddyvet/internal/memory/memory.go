@@ -1,5 +1,5 @@
-// Package memory finds memory that an actor shares with other goroutines. The rules alias, capture and globals report
-// its findings.
+// Package memory finds memory that an actor shares with other goroutines. The rules alias, capture, globals and locals
+// report its findings.
 //
 // It interprets each function once, callees first, over the names of memory (see [Path]). The resulting [Summary]
 // says what the function reads, writes and gives away, and is a fact for other packages. A finding is memory that is
@@ -22,6 +22,7 @@ import (
 	"golang.org/x/tools/go/analysis"
 	"golang.org/x/tools/go/ssa"
 
+	"eddy/cmd/eddyvet/internal/api"
 	"eddy/cmd/eddyvet/internal/ignore"
 	"eddy/cmd/eddyvet/internal/program"
 )
@@ -91,10 +92,12 @@ type pkg struct {
 	summaries map[*ssa.Function]*Summary // nil while it is computed
 	called    map[*ssa.Function]bool     // the targets of static calls
 	inActor   map[*ssa.Function]bool     // the functions that handlers reach
+	inTask    map[*ssa.Function]bool     // those of them that tasks reach
 	functions map[string]*ssa.Function   // by the end of the root of their values
 	imported  map[string]*Summary        // the same for the function literals of other packages
 	stored    map[Path]task              // what the function values in actors' states use, by [stateName]
 	sentTwice []Share
+	taskReads []Share // the captured memory that tasks read, by [stateName]
 	findings  []analysis.Diagnostic
 }
 
@@ -104,12 +107,16 @@ func run(pass *analysis.Pass) (any, error) {
 		ignore:    pass.ResultOf[ignore.Analyzer].(*ignore.Set),
 		summaries: map[*ssa.Function]*Summary{}, called: map[*ssa.Function]bool{}, inActor: map[*ssa.Function]bool{},
 		functions: map[string]*ssa.Function{}, imported: map[string]*Summary{}, stored: map[Path]task{},
+		inTask: map[*ssa.Function]bool{},
 	}
 	var handlers []*ssa.Function
 	for _, f := range p.program.Funcs {
 		if program.IsHandler(f) {
 			handlers = append(handlers, f)
-			p.enter(f)
+			p.mark(p.inActor, f)
+		}
+		if api.TakesTask(f.Signature) {
+			p.mark(p.inTask, f)
 		}
 	}
 	for _, f := range p.program.Funcs {
@@ -125,11 +132,12 @@ func run(pass *analysis.Pass) (any, error) {
 	return p.findings, nil
 }
 
-func (p *pkg) enter(f *ssa.Function) {
-	if !p.inActor[f] {
-		p.inActor[f] = true
+// mark adds f and all functions that it calls to a set.
+func (p *pkg) mark(set map[*ssa.Function]bool, f *ssa.Function) {
+	if !set[f] {
+		set[f] = true
 		for _, call := range p.program.Calls(f) {
-			p.enter(call.Callee)
+			p.mark(set, call.Callee)
 		}
 	}
 }

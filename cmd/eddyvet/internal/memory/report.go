@@ -49,6 +49,11 @@ func (p *pkg) conflict(in *ssa.Function, s Share, state Path, write Access) {
 	}
 }
 
+// modifiesState reports another goroutine's write to the state that s.Path names.
+func (p *pkg) modifiesState(s Share) {
+	p.report(s.Rule(), s.Access, s.By+" modifies "+stateText(s.Path)+", which belongs to the actor", remedyOfTask)
+}
+
 // checkGlobals reports the writes of handlers to package-level variables.
 func (p *pkg) checkGlobals(handlers []*ssa.Function) {
 	var writes []Access

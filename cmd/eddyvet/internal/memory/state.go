@@ -18,6 +18,7 @@ func (p *pkg) checkState(handlers []*ssa.Function) {
 	entries := slices.DeleteFunc(slices.Clone(handlers), func(f *ssa.Function) bool {
 		return p.summaries[f] == nil || p.called[f] && !(f.Signature.Recv() != nil && isMessage(f, f.Params[0].Type()))
 	})
+	p.checkTaskReads(entries)
 	writes := p.stateWrites(entries)
 	receiverWrites := slices.Concat(writes, p.messageWrites(entries, writes))
 	checkReceiver := func(s Share, problem string) {
@@ -43,8 +44,7 @@ func (p *pkg) checkState(handlers []*ssa.Function) {
 		}
 		for _, s := range shares {
 			if s.Written {
-				problem := s.By + " modifies " + stateText(s.Path) + ", which belongs to the actor"
-				p.report(s.Rule(), s.Access, problem, remedyOfTask)
+				p.modifiesState(s)
 			} else if w, ok := firstConflict(s, writes); ok {
 				p.conflict(f, s, s.Path, w)
 			} else {
@@ -89,7 +89,8 @@ func (p *pkg) messageWrites(entries []*ssa.Function, stateWrites []Access) (writ
 	for _, f := range entries {
 		// If several actors take a plain slice or map of the same type, it is unknown which of them gets a message.
 		mailbox := api.Mailbox(f.Signature)
-		if mailbox == nil || typeRoot(mailbox) != "" && receivers[typeRoot(mailbox)] > 1 {
+		ambiguous := mailbox == nil || typeRoot(mailbox) != "" && receivers[typeRoot(mailbox)] > 1
+		if ambiguous && !api.TakesTask(f.Signature) { // The messages of a task are the replies to its calls.
 			continue
 		}
 		s := p.summaries[f]

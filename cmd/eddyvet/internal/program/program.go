@@ -78,10 +78,11 @@ func (p *Program) add(f *ssa.Function) {
 }
 
 // IsHandler reports whether f runs in an actor's goroutine by its declaration: it takes a Context, as Receive and
-// constructors do, it handles a message, or it is one of the optional methods of an actor.
+// constructors do, or a Task, it handles a message, or it is one of the optional methods of an actor.
 func IsHandler(f *ssa.Function) bool {
 	receiver, optional := f.Signature.Recv(), slices.Contains([]string{"Idle", "Stopped", "View"}, f.Name())
-	return api.Mailbox(f.Signature) != nil || receiver != nil && optional && api.IsActor(receiver.Type())
+	return api.Mailbox(f.Signature) != nil || api.TakesTask(f.Signature) ||
+		receiver != nil && optional && api.IsActor(receiver.Type())
 }
 
 // Instructions returns the instructions of f.

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/tools/go/analysis"
 	"golang.org/x/tools/go/ssa"
 
+	"eddy/cmd/eddyvet/internal/api"
 	"eddy/cmd/eddyvet/internal/ignore"
 	"eddy/cmd/eddyvet/internal/program"
 )
@@ -23,6 +24,7 @@ var Requires = []*analysis.Analyzer{program.Analyzer, ignore.Analyzer}
 type Operation struct {
 	Problem string   // such as "time.Sleep blocks the actor"
 	Remedy  string   // what to do instead
+	InTask  string   // what a task should do instead
 	Chain   []string // the functions that lead to it, outermost first
 	Where   string   // its position, if it is in another package
 }
@@ -42,6 +44,8 @@ func (o *Operation) Message() string {
 type Rule struct {
 	// Root reports whether the search starts at f.
 	Root func(f *ssa.Function) bool
+	// Exempt names a function of the runtime whose function arguments the search does not enter. It may be empty.
+	Exempt string
 	// Instruction returns the operation that an instruction is, or nil. It may be nil.
 	Instruction func(ssa.Instruction) *Operation
 	// Call returns the operation that a call of f is, or nil.
@@ -112,11 +116,12 @@ func (s search) from(roots []*ssa.Function, found func(token.Pos, Operation) boo
 		f     *ssa.Function
 		chain []string
 		site  token.Pos // the position of the call to f; it is used for wrappers, which have no source
+		task  bool      // the chain begins in a task
 	}
 	var queue []step
 	seen := map[*ssa.Function]bool{}
 	for _, f := range roots {
-		queue, seen[f] = append(queue, step{f, []string{program.Label(f)}, f.Pos()}), true
+		queue, seen[f] = append(queue, step{f, []string{program.Label(f)}, f.Pos(), api.TakesTask(f.Signature)}), true
 	}
 	for ; len(queue) > 0; queue = queue[1:] {
 		at := queue[0]
@@ -125,6 +130,9 @@ func (s search) from(roots []*ssa.Function, found func(token.Pos, Operation) boo
 				return false
 			}
 			o.Chain = slices.Concat(at.chain, o.Chain)
+			if at.task {
+				o.Remedy = o.InTask
+			}
 			return !found(cmp.Or(pos, at.site), *o)
 		}
 		for instruction := range program.Instructions(at.f) {
@@ -133,6 +141,9 @@ func (s search) from(roots []*ssa.Function, found func(token.Pos, Operation) boo
 			}
 		}
 		for _, call := range s.program.Calls(at.f) {
+			if s.rule.Exempt != "" && api.Name(program.Callee(call.Site.Common())) == s.rule.Exempt {
+				continue
+			}
 			pos := call.Site.Pos()
 			if call.Callee.Blocks == nil {
 				if stop(pos, s.external(call)) {
@@ -144,7 +155,7 @@ func (s search) from(roots []*ssa.Function, found func(token.Pos, Operation) boo
 				if call.Callee.Synthetic == "" {
 					chain = append(slices.Clip(chain), program.Label(call.Callee))
 				}
-				queue = append(queue, step{call.Callee, chain, cmp.Or(pos, at.site)})
+				queue = append(queue, step{call.Callee, chain, cmp.Or(pos, at.site), at.task})
 			}
 		}
 	}

@@ -1,0 +1,111 @@
+package memory
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"golang.org/x/tools/go/ssa"
+
+	"eddy/cmd/eddyvet/internal/api"
+	"eddy/cmd/eddyvet/internal/program"
+)
+
+// This file checks that the functions which take a *task.Task own only their local variables.
+
+const remedyOfLocals = "keep the state in an actor, and reach it with task.Call or Ref.Send"
+
+// checkTasks checks the function literals and method values for tasks that f creates. Whatever they capture outlives a
+// request, unless f itself runs in a task and calls them there.
+func (f *function) checkTasks(exit *heap) {
+	for f.at = range program.Instructions(f.fn) {
+		made, ok := f.at.(*ssa.MakeClosure)
+		if ok && api.TakesTask(made.Fn.(*ssa.Function).Signature) && (!f.inTask[f.fn] || isSpawned(made)) {
+			f.heap = exit.clone()
+			at := Access{Chain: []string{program.Label(made.Fn.(*ssa.Function))}, pos: made.Pos()}
+			if !at.pos.IsValid() {
+				at.pos = made.Fn.Pos()
+			}
+			f.checkCaptures(at, f.eval(made), nil, 0)
+		}
+	}
+}
+
+func isSpawned(made *ssa.MakeClosure) bool {
+	return slices.ContainsFunc(*made.Referrers(), func(use ssa.Instruction) bool {
+		call, ok := use.(*ssa.Call)
+		return ok && api.Name(program.Callee(&call.Call)) == api.Task+".Spawn"
+	})
+}
+
+// checkCaptures reports the writes of a task to captured memory, and records its reads for [pkg.checkTaskReads]. callee
+// is the task's function, or a captured function that it calls.
+func (f *function) checkCaptures(at Access, callee value, args []value, nesting int) {
+	for _, r := range callee {
+		b := f.bind(value{r}, args)
+		if b == nil {
+			continue
+		}
+		for _, w := range b.Writes {
+			if w.Path[0] == global || w.Path[0] == received || len(b.resolve(w.Path).withoutNil()) == 0 {
+				continue
+			}
+			if !w.pos.IsValid() {
+				w.pos = at.pos
+			}
+			w.Chain = slices.Compact(slices.Clone(w.Chain))
+			f.report("locals", w, "a task modifies "+b.describe(w.Path)+", which is not one of its local variables", remedyOfLocals)
+		}
+		for _, p := range slices.Sorted(maps.Keys(b.Reads)) {
+			for _, at.Path = range b.stateNames(p) {
+				f.taskReads = append(f.taskReads, Share{Access: at, Shallow: b.Reads[p]})
+			}
+		}
+		for _, c := range b.Callbacks {
+			if c.Method == "" && nesting < nestingMax {
+				f.checkCaptures(at, b.resolve(c.Path), b.arguments(c), nesting+1)
+			}
+		}
+	}
+}
+
+// describe returns the callee's name for memory, for a report.
+func (b *binding) describe(p Path) string {
+	if b.callee == nil || input(b.callee, p) == nil {
+		return "memory"
+	}
+	v := input(b.callee, p)
+	_, steps := p.split()
+	if b.callee.Synthetic != "" { // v is the receiver of a method value.
+		return stateText(Path(typeRoot(v.Type()) + steps))
+	}
+	return stateText(Path("." + v.Name() + steps))
+}
+
+// stateNames returns the names under which actors may know the memory that the callee calls p; see [stateName].
+func (b *binding) stateNames(p Path) (names []Path) {
+	if b.callee != nil && p[0] == captured {
+		names = append(names, stateName(b.callee, p))
+	}
+	given := b.f.heap.given
+	for _, r := range b.resolve(p).withoutNil() {
+		names = append(names, b.f.actorState(r.To))
+		for _, start := range slices.Sorted(maps.Keys(given)) {
+			if steps, ok := r.To.below(start); ok && given[start].As != "" {
+				names = append(names, given[start].As+Path(steps))
+			}
+		}
+	}
+	return slices.DeleteFunc(names, func(name Path) bool { return name == "" })
+}
+
+// checkTaskReads reports the tasks that read memory which an actor modifies. entries are as in [pkg.checkState].
+func (p *pkg) checkTaskReads(entries []*ssa.Function) {
+	writes := p.stateWrites(slices.DeleteFunc(slices.Clone(entries), func(f *ssa.Function) bool { return p.inTask[f] }))
+	for _, read := range p.taskReads {
+		if w, ok := firstConflict(read, writes); ok {
+			problem := fmt.Sprintf("a task reads %s, which an actor modifies (%s)", stateText(read.Path), p.where(w))
+			p.report("locals", read.Access, problem, remedyOfLocals)
+		}
+	}
+}
