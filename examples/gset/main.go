@@ -1,70 +1,81 @@
 // Command gset is a complete Maelstrom node that implements a grow-only set. Twice a second, it sends its whole set to
-// a random node, so it tolerates lost messages without needing acknowledgements. See examples/README.md for how to run
-// it.
+// the other nodes, so it tolerates lost messages without acknowledgements. See examples/README.md for how to run it.
 package main
 
 import (
 	"os"
-	"slices"
 	"time"
 
 	"eddy/actor"
 	"eddy/actor/node"
-)
-
-// Messages to the actor. Each knows its handler.
-type (
-	message interface {
-		handle(*owner, *actor.Context[message])
-	}
-	add struct {
-		node.Request[element, node.None]
-	}
-	read  struct{ node.Request[node.None, set] }
-	merge struct{ node.Request[set, node.None] }
-	beat  struct{} // of the ticker
+	"eddy/actor/node/task"
 )
 
 type element struct {
 	Element int64 `json:"element" wire:"required"`
 }
 
-type set struct {
+type elements struct {
 	Value []int64 `json:"value" wire:"required"`
 }
 
-// owner is the actor. Only its goroutine touches the set, so it needs no lock.
-type owner struct {
+// Messages to the set.
+type (
+	message interface{ handle(*set) }
+	learn   struct {
+		elements []int64
+		reply    actor.Reply[node.None]
+	}
+	list struct{ reply actor.Reply[elements] }
+	tick struct{}
+)
+
+// set is the actor that owns the elements. Only its goroutine uses it, so it needs no lock.
+type set struct {
 	node *node.Node
-	set
+	held []int64 // only appended to, so replies can share it
+	seen map[int64]bool
 }
 
-func (o *owner) Receive(c *actor.Context[message], m message) { m.handle(o, c) }
+func (s *set) Receive(_ *actor.Context[message], m message) { m.handle(s) }
 
-func (m add) handle(o *owner, _ *actor.Context[message]) {
-	o.learn(m.Body.Element)
-	m.Reply(node.None{})
+func (m list) handle(s *set) { m.reply.Send(elements{s.held}) }
+
+func (m learn) handle(s *set) {
+	for _, e := range m.elements {
+		if !s.seen[e] {
+			s.seen[e] = true
+			s.held = append(s.held, e)
+		}
+	}
+	m.reply.Send(node.None{})
 }
 
-func (m read) handle(o *owner, _ *actor.Context[message])  { m.Reply(o.set) }
-func (m merge) handle(o *owner, _ *actor.Context[message]) { o.learn(m.Body.Value...) }
-
-func (beat) handle(o *owner, c *actor.Context[message]) {
-	o.node.Send(o.node.IDs()[c.Rand().IntN(len(o.node.IDs()))], "merge", o.set)
+// The next tick replaces any message that the network loses.
+func (tick) handle(s *set) {
+	for _, peer := range s.node.IDs() {
+		if peer != s.node.ID() {
+			s.node.Send(peer, "merge", elements{s.held})
+		}
+	}
 }
 
-func (o *owner) learn(v ...int64) {
-	o.Value = slices.Compact(slices.Sorted(slices.Values(append(o.Value, v...))))
-}
-
+// serve spawns the actor and a ticker, and declares the handlers.
 func serve(n *node.Node) error {
-	to := actor.Spawn(n, "set", func(*actor.Context[message]) actor.Actor[message] {
-		return &owner{node: n}
+	n.DefaultOverflow(actor.Grow)
+	owner := actor.Spawn(n, "set", func(*actor.Context[message]) actor.Actor[message] {
+		return &set{node: n, seen: map[int64]bool{}}
 	})
-	node.Route[add](n, "add", to)
-	node.Route[read](n, "read", to)
-	node.Route[merge](n, "merge", to)
-	actor.SpawnTicker[message](n, "ticker", 500*time.Millisecond, beat{}, to)
+	actor.SpawnTicker[message](n, "ticker", 500*time.Millisecond, tick{}, owner)
+	task.Handle(n, "add", func(t *task.Task, e element) (node.None, error) {
+		return task.Call(t, owner, func(r actor.Reply[node.None]) message { return learn{[]int64{e.Element}, r} })
+	})
+	task.Handle(n, "merge", func(t *task.Task, e elements) (node.None, error) {
+		return task.Call(t, owner, func(r actor.Reply[node.None]) message { return learn{e.Value, r} })
+	})
+	task.Handle(n, "read", func(t *task.Task, _ node.None) (elements, error) {
+		return task.Call(t, owner, func(r actor.Reply[elements]) message { return list{r} })
+	})
 	return nil
 }
 

@@ -64,8 +64,9 @@ func Example() {
 
 	report := make(chan string, 2)
 	sys := actor.NewSystem("jobs", actor.Live())
+	sys.DefaultOverflow(actor.Grow)
 	jobs := actor.Spawn(sys, "queue", func(*actor.Context[message]) actor.Actor[message] { return &queue{report} },
-		actor.Workers(4), actor.Capacity(1000))
+		actor.Workers(4))
 	for _, name := range []string{"a.txt", "missing.txt"} {
 		jobs.SendWait(job{path: filepath.Join(dir, name)})
 	}

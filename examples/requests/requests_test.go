@@ -9,27 +9,8 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/actor/node/task"
 	"eddy/actor/node/wire"
-)
-
-// Messages to the library. Each knows its handler.
-type (
-	message interface {
-		handle(*library, *actor.Context[message])
-	}
-
-	count  struct{ node.Request[query, books] } // how many books by an author does this node have?
-	total  struct{ node.Request[query, books] } // how many do all nodes have?
-	lookup struct{ node.Request[shelf, found] } // which value does lin-kv have for a key?
-
-	counted struct { // one node's answer to total's question
-		asked *sum
-		actor.Answer[books]
-	}
-	lookedUp struct { // lin-kv's answer
-		request lookup
-		actor.Answer[wire.Raw]
-	}
 )
 
 type query struct {
@@ -48,68 +29,44 @@ type found struct {
 	Value wire.Raw `json:"value"`
 }
 
-// sum is a total under way.
-type sum struct {
-	request total
-	missing int
-	books   int64
+// count is the message to a library.
+type count struct {
+	author string
+	reply  actor.Reply[books]
 }
 
-// library is the actor. It never waits: questions go out, answers come in.
-type library struct {
-	node  *node.Node
-	books map[string]int64 // number of books by each author
+// library is the actor that owns this node's number of books by each author.
+type library map[string]int64
+
+func (l library) Receive(_ *actor.Context[count], m count) { m.reply.Send(books{l[m.author]}) }
+
+// total asks all nodes for their counts.
+func total(t *task.Task, q query) (sum books, err error) {
+	counts, err := task.Each(t, t.Node().IDs(), func(id string) (books, error) {
+		return task.RPC[books](t, node.Call{Dest: id, Type: "count", Fields: q, Retry: node.DefaultRetry})
+	})
+	for _, c := range counts {
+		sum.Books += c.Books
+	}
+	return sum, err
 }
 
-func (l *library) Receive(c *actor.Context[message], m message) { m.handle(l, c) }
-
-func (m count) handle(l *library, _ *actor.Context[message]) { m.Reply(books{l.books[m.Body.Author]}) }
-
-func (m total) handle(l *library, c *actor.Context[message]) {
-	asked := &sum{request: m, missing: len(l.node.IDs())}
-	for _, id := range l.node.IDs() {
-		call := node.Call{Dest: id, Type: "count", Fields: query{Author: m.Body.Author}, Within: 3 * time.Second, Retry: node.DefaultRetry}
-		node.RPC(c, l.node, call, func(a actor.Answer[books]) message { return counted{asked, a} })
-	}
-}
-
-func (m counted) handle(*library, *actor.Context[message]) { m.asked.add(m.Answer) }
-
-func (m lookup) handle(l *library, c *actor.Context[message]) {
-	node.Read(c, l.node.LinKV(), m.Body.Key, node.KVOptions{}, func(a actor.Answer[wire.Raw]) message { return lookedUp{m, a} })
-}
-
-func (m lookedUp) handle(*library, *actor.Context[message]) {
-	if m.Err != nil {
-		m.request.Fail(m.Err) // an error of lin-kv keeps its code
-		return
-	}
-	m.request.Reply(found{m.Value})
-}
-
-// add handles one answer, and answers the client with the last one.
-func (s *sum) add(a actor.Answer[books]) {
-	if s.missing == 0 {
-		return // has failed already
-	}
-	if a.Err != nil {
-		s.missing = 0
-		s.request.Fail(a.Err)
-		return
-	}
-	s.books += a.Value.Books
-	if s.missing--; s.missing == 0 {
-		s.request.Reply(books{s.books})
-	}
+// lookup reads a key from lin-kv, whose errors keep their codes.
+func lookup(t *task.Task, s shelf) (found, error) {
+	value, err := task.Read[wire.Raw](t, t.Node().LinKV(), s.Key)
+	return found{value}, err
 }
 
 func serve(n *node.Node) error {
-	to := actor.Spawn(n, "library", func(*actor.Context[message]) actor.Actor[message] {
-		return &library{node: n, books: map[string]int64{"Eliot": int64(100 * len(n.ID()))}}
+	n.DefaultOverflow(actor.Grow)
+	owner := actor.Spawn(n, "library", func(*actor.Context[count]) actor.Actor[count] {
+		return library{"Eliot": int64(100 * len(n.ID()))}
 	})
-	node.Route[count](n, "count", to)
-	node.Route[total](n, "total", to)
-	node.Route[lookup](n, "lookup", to)
+	task.Handle(n, "count", func(t *task.Task, q query) (books, error) {
+		return task.Call(t, owner, func(r actor.Reply[books]) count { return count{q.Author, r} })
+	})
+	task.Handle(n, "total", total)
+	task.Handle(n, "lookup", lookup)
 	return nil
 }
 

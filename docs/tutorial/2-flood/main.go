@@ -7,25 +7,13 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/actor/node/task"
 	"eddy/cli"
 	"eddy/cli/service"
 	workload "eddy/workload/broadcast"
 )
 
-// Messages to the actor. Each knows its handler.
-type (
-	message interface {
-		handle(*store, *actor.Context[message])
-	}
-
-	topology  struct{ node.Request[links, node.None] }
-	broadcast struct{ node.Request[value, node.None] }
-	read      struct {
-		node.Request[node.None, values]
-	}
-)
-
-type links struct {
+type topology struct {
 	Topology map[string][]string `json:"topology" wire:"required"`
 }
 
@@ -36,6 +24,23 @@ type value struct {
 type values struct {
 	Messages []int64 `json:"messages"`
 }
+
+// Messages to the actor. Each has a method that handles it.
+type (
+	message interface {
+		handle(*store, *actor.Context[message])
+	}
+	connect struct {
+		neighbours []string
+		reply      actor.Reply[node.None]
+	}
+	add struct {
+		value int64
+		from  string
+		reply actor.Reply[node.None]
+	}
+	list struct{ reply actor.Reply[values] }
+)
 
 // store is the actor. Only its goroutine touches it, so it needs no lock.
 type store struct {
@@ -48,18 +53,18 @@ type store struct {
 
 func (s *store) Receive(c *actor.Context[message], m message) { m.handle(s, c) }
 
-func (m topology) handle(s *store, _ *actor.Context[message]) {
-	s.neighbours = m.Body.Topology[s.node.ID()]
-	m.Reply(node.None{})
+func (m connect) handle(s *store, _ *actor.Context[message]) {
+	s.neighbours = m.neighbours
+	m.reply.Send(node.None{})
 }
 
 // handle learns a value of a client or a neighbour. Only the client waits for the reply.
-func (m broadcast) handle(s *store, _ *actor.Context[message]) {
-	s.learn(m.Body.Message, m.From)
-	m.Reply(node.None{})
+func (m add) handle(s *store, _ *actor.Context[message]) {
+	s.learn(m.value, m.from)
+	m.reply.Send(node.None{})
 }
 
-func (m read) handle(s *store, _ *actor.Context[message]) { m.Reply(values{s.known}) }
+func (m list) handle(s *store, _ *actor.Context[message]) { m.reply.Send(values{s.known}) }
 
 // learn stores a new value, and sends it to all neighbours except its sender.
 func (s *store) learn(v int64, from string) {
@@ -81,15 +86,22 @@ func (s *store) send(neighbour string, v int64) {
 	}
 }
 
-// serve spawns the actor and routes messages to it.
+// serve spawns the actor, and declares the handlers.
 func serve(copies int) node.Service {
 	return func(n *node.Node) error {
-		to := actor.Spawn(n, "store", func(*actor.Context[message]) actor.Actor[message] {
+		n.DefaultOverflow(actor.Grow)
+		owner := actor.Spawn(n, "store", func(*actor.Context[message]) actor.Actor[message] {
 			return &store{node: n, copies: copies, seen: map[int64]bool{}}
 		})
-		node.Route[topology](n, "topology", to)
-		node.Route[broadcast](n, "broadcast", to)
-		node.Route[read](n, "read", to)
+		task.Handle(n, "topology", func(t *task.Task, all topology) (node.None, error) {
+			return task.Call(t, owner, func(r actor.Reply[node.None]) message { return connect{all.Topology[n.ID()], r} })
+		})
+		task.Handle(n, "broadcast", func(t *task.Task, v value) (node.None, error) {
+			return task.Call(t, owner, func(r actor.Reply[node.None]) message { return add{v.Message, t.From(), r} })
+		})
+		task.Handle(n, "read", func(t *task.Task, _ node.None) (values, error) {
+			return task.Call(t, owner, func(r actor.Reply[values]) message { return list{r} })
+		})
 		return nil
 	}
 }

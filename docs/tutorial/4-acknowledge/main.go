@@ -6,32 +6,13 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/actor/node/task"
 	"eddy/cli"
 	"eddy/cli/service"
 	workload "eddy/workload/broadcast"
 )
 
-// Messages to the actor. Each knows its handler.
-type (
-	message interface {
-		handle(*store, *actor.Context[message])
-	}
-
-	topology  struct{ node.Request[links, node.None] }
-	broadcast struct{ node.Request[value, node.None] }
-	read      struct {
-		node.Request[node.None, values]
-	}
-
-	// answered is the result of sending a value.
-	answered struct {
-		neighbour string
-		value     int64
-		err       error
-	}
-)
-
-type links struct {
+type topology struct {
 	Topology map[string][]string `json:"topology" wire:"required"`
 }
 
@@ -43,6 +24,30 @@ type values struct {
 	Messages []int64 `json:"messages"`
 }
 
+// Messages to the actor. Each has a method that handles it.
+type (
+	message interface {
+		handle(*store, *actor.Context[message])
+	}
+	connect struct {
+		neighbours []string
+		reply      actor.Reply[node.None]
+	}
+	add struct {
+		value int64
+		from  string
+		reply actor.Reply[node.None]
+	}
+	list struct{ reply actor.Reply[values] }
+
+	// answered is the result of sending a value.
+	answered struct {
+		neighbour string
+		value     int64
+		err       error
+	}
+)
+
 // store is the actor. Only its goroutine touches it, so it needs no lock.
 type store struct {
 	node       *node.Node
@@ -53,15 +58,15 @@ type store struct {
 
 func (s *store) Receive(c *actor.Context[message], m message) { m.handle(s, c) }
 
-func (m topology) handle(s *store, _ *actor.Context[message]) {
-	s.neighbours = m.Body.Topology[s.node.ID()]
-	m.Reply(node.None{})
+func (m connect) handle(s *store, _ *actor.Context[message]) {
+	s.neighbours = m.neighbours
+	m.reply.Send(node.None{})
 }
 
 // handle learns a value of a client or a neighbour. Both wait for the reply.
-func (m broadcast) handle(s *store, c *actor.Context[message]) {
-	s.learn(c, m.Body.Message, m.From)
-	m.Reply(node.None{})
+func (m add) handle(s *store, c *actor.Context[message]) {
+	s.learn(c, m.value, m.from)
+	m.reply.Send(node.None{})
 }
 
 func (m answered) handle(s *store, c *actor.Context[message]) {
@@ -70,7 +75,7 @@ func (m answered) handle(s *store, c *actor.Context[message]) {
 	}
 }
 
-func (m read) handle(s *store, _ *actor.Context[message]) { m.Reply(values{s.known}) }
+func (m list) handle(s *store, _ *actor.Context[message]) { m.reply.Send(values{s.known}) }
 
 // learn stores a new value, and sends it to all neighbours except its sender.
 func (s *store) learn(c *actor.Context[message], v int64, from string) {
@@ -92,14 +97,21 @@ func (s *store) send(c *actor.Context[message], neighbour string, v int64) {
 	node.RPC(c, s.node, call, func(a actor.Answer[node.None]) message { return answered{neighbour, v, a.Err} })
 }
 
-// serve spawns the actor and routes messages to it.
+// serve spawns the actor, and declares the handlers.
 func serve(n *node.Node) error {
-	to := actor.Spawn(n, "store", func(*actor.Context[message]) actor.Actor[message] {
+	n.DefaultOverflow(actor.Grow)
+	owner := actor.Spawn(n, "store", func(*actor.Context[message]) actor.Actor[message] {
 		return &store{node: n, seen: map[int64]bool{}}
 	})
-	node.Route[topology](n, "topology", to)
-	node.Route[broadcast](n, "broadcast", to)
-	node.Route[read](n, "read", to)
+	task.Handle(n, "topology", func(t *task.Task, all topology) (node.None, error) {
+		return task.Call(t, owner, func(r actor.Reply[node.None]) message { return connect{all.Topology[n.ID()], r} })
+	})
+	task.Handle(n, "broadcast", func(t *task.Task, v value) (node.None, error) {
+		return task.Call(t, owner, func(r actor.Reply[node.None]) message { return add{v.Message, t.From(), r} })
+	})
+	task.Handle(n, "read", func(t *task.Task, _ node.None) (values, error) {
+		return task.Call(t, owner, func(r actor.Reply[values]) message { return list{r} })
+	})
 	return nil
 }
 

@@ -3,41 +3,19 @@
 package main
 
 import (
-	"slices"
 	"time"
 
 	"github.com/spf13/pflag"
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/actor/node/task"
 	"eddy/cli"
 	"eddy/cli/service"
 	workload "eddy/workload/broadcast"
 )
 
-// Messages to the actor. Each knows its handler.
-type (
-	message interface {
-		handle(*store, *actor.Context[message])
-	}
-
-	topology  struct{ node.Request[links, node.None] }
-	broadcast struct{ node.Request[value, node.None] }
-	read      struct {
-		node.Request[node.None, values]
-	}
-	batch struct{ node.Request[items, node.None] }
-	tick  struct{}
-
-	// answered is the result of sending a batch.
-	answered struct {
-		neighbour string
-		count     int
-		err       error
-	}
-)
-
-type links struct {
+type topology struct {
 	Topology map[string][]string `json:"topology" wire:"required"`
 }
 
@@ -53,25 +31,120 @@ type values struct {
 	Messages []int64 `json:"messages"`
 }
 
-// store is the actor. Only its goroutine touches it, so it needs no lock.
+// Messages to the store. Each has a method that handles it.
+type (
+	message interface {
+		handle(*store, *actor.Context[message])
+	}
+	connect struct {
+		neighbours []string
+		eager      bool // the links do not wait for a tick
+		reply      actor.Reply[node.None]
+	}
+	add struct {
+		values []int64
+		from   string
+		reply  actor.Reply[node.None]
+	}
+	list struct{ reply actor.Reply[values] }
+)
+
+// store is the actor that owns the values. The links and the ticker are its children.
 type store struct {
 	node       *node.Node
-	star       bool // all values pass through the first node, the hub
-	neighbours []string
+	interval   time.Duration
 	known      []int64
 	seen       map[int64]bool
-	missing    map[string][]int64 // by neighbour: what it has not acknowledged
-	asked      map[string]bool    // neighbours that have not answered their last batch yet
+	neighbours []string
+	links      []actor.Ref[linkMessage] // one for each neighbour
 }
 
 func (s *store) Receive(c *actor.Context[message], m message) { m.handle(s, c) }
 
-func (m topology) handle(s *store, _ *actor.Context[message]) {
-	s.neighbours = m.Body.Topology[s.node.ID()]
-	if s.star {
-		s.neighbours = star(s.node) // Maelstrom's topology is an offer
+func (m connect) handle(s *store, c *actor.Context[message]) {
+	if s.neighbours == nil && len(m.neighbours) > 0 { // Only the first topology counts.
+		s.neighbours = m.neighbours
+		s.spawnLinks(c, m.eager)
 	}
-	m.Reply(node.None{})
+	m.reply.Send(node.None{})
+}
+
+func (s *store) spawnLinks(c *actor.Context[message], eager bool) {
+	for _, id := range s.neighbours {
+		s.links = append(s.links, actor.Spawn(c, "link/"+id, func(*actor.Context[linkMessage]) actor.Actor[linkMessage] {
+			return &link{node: s.node, neighbour: id, eager: eager}
+		}))
+	}
+	actor.SpawnTicker[linkMessage](c, "ticker", s.interval, tick{}, s.links...)
+}
+
+func (m add) handle(s *store, _ *actor.Context[message]) {
+	for _, v := range m.values {
+		s.learn(v, m.from)
+	}
+	m.reply.Send(node.None{})
+}
+
+func (m list) handle(s *store, _ *actor.Context[message]) { m.reply.Send(values{s.known}) }
+
+// learn stores a new value, and offers it to the links of all neighbours except its sender.
+func (s *store) learn(v int64, from string) {
+	if s.seen[v] {
+		return
+	}
+	s.seen[v] = true
+	s.known = append(s.known, v)
+	for i, neighbour := range s.neighbours {
+		if neighbour != from {
+			s.links[i].Send(offer{v})
+		}
+	}
+}
+
+// Messages to a link.
+type (
+	linkMessage interface {
+		handle(*link, *actor.Context[linkMessage])
+	}
+	offer   struct{ value int64 }
+	tick    struct{}
+	replied struct{ err error } // the result of the batch in flight
+)
+
+// link is the actor that owns the values that one neighbour has not acknowledged.
+type link struct {
+	node      *node.Node
+	neighbour string
+	eager     bool
+	pending   []int64
+	inFlight  int // the number of values in the batch that waits for its reply
+}
+
+func (l *link) Receive(c *actor.Context[linkMessage], m linkMessage) { m.handle(l, c) }
+
+func (m offer) handle(l *link, c *actor.Context[linkMessage]) {
+	l.pending = append(l.pending, m.value)
+	if l.eager {
+		l.send(c)
+	}
+}
+
+func (tick) handle(l *link, c *actor.Context[linkMessage]) { l.send(c) }
+
+func (l *link) send(c *actor.Context[linkMessage]) {
+	if len(l.pending) == 0 || l.inFlight > 0 {
+		return
+	}
+	l.inFlight = len(l.pending)
+	call := node.Call{Dest: l.neighbour, Type: "batch", Fields: items{l.pending}, Within: 500 * time.Millisecond}
+	node.RPC(c, l.node, call, func(a actor.Answer[node.None]) linkMessage { return replied{a.Err} })
+}
+
+func (m replied) handle(l *link, _ *actor.Context[linkMessage]) {
+	if m.err == nil {
+		l.pending = l.pending[l.inFlight:]
+	}
+	l.inFlight = 0
 }
 
 // star returns the neighbours of a node: all others for the hub, the hub for the others.
@@ -82,72 +155,30 @@ func star(n *node.Node) []string {
 	return n.IDs()[:1]
 }
 
-func (m broadcast) handle(s *store, c *actor.Context[message]) {
-	s.learn(m.Body.Message, m.From)
-	m.Reply(node.None{})
-	if s.star && s.node.ID() != s.node.IDs()[0] {
-		s.send(c, s.neighbours[0]) // at once: only the hub waits, to send more together
-	}
-}
-
-func (m batch) handle(s *store, _ *actor.Context[message]) {
-	for _, v := range m.Body.Items {
-		s.learn(v, m.From)
-	}
-	m.Reply(node.None{})
-}
-
-func (tick) handle(s *store, c *actor.Context[message]) {
-	for _, neighbour := range s.neighbours {
-		s.send(c, neighbour)
-	}
-}
-
-func (m answered) handle(s *store, _ *actor.Context[message]) {
-	s.asked[m.neighbour] = false
-	if m.err == nil {
-		s.missing[m.neighbour] = s.missing[m.neighbour][m.count:]
-	}
-}
-
-func (m read) handle(s *store, _ *actor.Context[message]) { m.Reply(values{s.known}) }
-
-// learn stores a new value, and queues it for all neighbours except its sender.
-func (s *store) learn(v int64, from string) {
-	if s.seen[v] {
-		return
-	}
-	s.seen[v] = true
-	s.known = append(s.known, v)
-	for _, neighbour := range s.neighbours {
-		if neighbour != from {
-			s.missing[neighbour] = append(s.missing[neighbour], v)
-		}
-	}
-}
-
-// send sends a neighbour its queue, unless the last batch has no reply yet.
-func (s *store) send(c *actor.Context[message], neighbour string) {
-	lacks := slices.Clone(s.missing[neighbour])
-	if len(lacks) == 0 || s.asked[neighbour] {
-		return
-	}
-	s.asked[neighbour] = true
-	call := node.Call{Dest: neighbour, Type: "batch", Fields: items{lacks}, Within: 500 * time.Millisecond}
-	node.RPC(c, s.node, call, func(a actor.Answer[node.None]) message { return answered{neighbour, len(lacks), a.Err} })
-}
-
-// serve spawns the actor and a ticker, and routes messages to the actor.
-func serve(interval time.Duration, star bool) node.Service {
+// serve spawns the store, and declares the handlers.
+func serve(interval time.Duration, useStar bool) node.Service {
 	return func(n *node.Node) error {
-		to := actor.Spawn(n, "store", func(*actor.Context[message]) actor.Actor[message] {
-			return &store{node: n, star: star, seen: map[int64]bool{}, missing: map[string][]int64{}, asked: map[string]bool{}}
+		n.DefaultOverflow(actor.Grow)
+		owner := actor.Spawn(n, "store", func(*actor.Context[message]) actor.Actor[message] {
+			return &store{node: n, interval: interval, seen: map[int64]bool{}}
 		})
-		actor.SpawnTicker[message](n, "ticker", interval, tick{}, to)
-		node.Route[topology](n, "topology", to)
-		node.Route[broadcast](n, "broadcast", to)
-		node.Route[batch](n, "batch", to)
-		node.Route[read](n, "read", to)
+		task.Handle(n, "topology", func(t *task.Task, all topology) (node.None, error) {
+			neighbours := all.Topology[n.ID()]
+			if useStar {
+				neighbours = star(n)
+			}
+			eager := useStar && n.ID() != n.IDs()[0] // In a star, only the hub collects values.
+			return task.Call(t, owner, func(r actor.Reply[node.None]) message { return connect{neighbours, eager, r} })
+		})
+		task.Handle(n, "broadcast", func(t *task.Task, v value) (node.None, error) {
+			return task.Call(t, owner, func(r actor.Reply[node.None]) message { return add{[]int64{v.Message}, t.From(), r} })
+		})
+		task.Handle(n, "batch", func(t *task.Task, b items) (node.None, error) {
+			return task.Call(t, owner, func(r actor.Reply[node.None]) message { return add{b.Items, t.From(), r} })
+		})
+		task.Handle(n, "read", func(t *task.Task, _ node.None) (values, error) {
+			return task.Call(t, owner, func(r actor.Reply[values]) message { return list{r} })
+		})
 		return nil
 	}
 }

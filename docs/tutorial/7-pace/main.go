@@ -11,27 +11,10 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/actor/node/task"
 	"eddy/cli"
 	"eddy/cli/service"
 	workload "eddy/workload/broadcast"
-)
-
-// Messages to the actor. Each knows its handler.
-type (
-	message interface {
-		handle(*store, *actor.Context[message])
-	}
-
-	topology struct {
-		node.Request[node.None, node.None]
-	}
-	broadcast struct{ node.Request[value, node.None] }
-	batch     struct{ node.Request[items, node.None] }
-	read      struct {
-		node.Request[node.None, values]
-	}
-	tick struct{} // a window is over
-	beat struct{} // a message that leaves now reaches the hub in time
 )
 
 type value struct {
@@ -67,6 +50,24 @@ type link struct {
 	arrived   time.Duration // when its last message came; of the hub 0 once it has told that
 }
 
+// Messages to the actor. Each has a method that handles it.
+type (
+	message interface {
+		handle(*store, *actor.Context[message])
+	}
+	add struct {
+		value int64
+		reply actor.Reply[node.None]
+	}
+	batch struct {
+		items
+		from string
+	}
+	list struct{ reply actor.Reply[values] }
+	tick struct{} // a window is over
+	beat struct{} // a message that leaves now reaches the hub in time
+)
+
 // store is the actor. Only its goroutine touches it, so it needs no lock.
 type store struct {
 	node   *node.Node
@@ -82,13 +83,9 @@ type store struct {
 
 func (s *store) Receive(c *actor.Context[message], m message) { m.handle(s, c) }
 
-func (m topology) handle(*store, *actor.Context[message]) {
-	m.Reply(node.None{}) // an offer: the nodes make a star
-}
-
-func (m broadcast) handle(s *store, c *actor.Context[message]) {
-	s.learn(m.Body.Message, "")
-	m.Reply(node.None{})
+func (m add) handle(s *store, c *actor.Context[message]) {
+	s.learn(m.value, "")
+	m.reply.Send(node.None{})
 	if !s.isHub() {
 		s.beatAfter(c, s.untilBeat(c.Elapsed()))
 	}
@@ -109,7 +106,7 @@ func (beat) handle(s *store, c *actor.Context[message]) {
 	s.flush(c, s.links[0])
 }
 
-func (m read) handle(s *store, _ *actor.Context[message]) { m.Reply(values{s.known}) }
+func (m list) handle(s *store, _ *actor.Context[message]) { m.reply.Send(values{s.known}) }
 
 // isHub reports whether this node is the hub, which is the first node.
 func (s *store) isHub() bool { return s.node.ID() == s.node.IDs()[0] }
@@ -130,22 +127,22 @@ func (s *store) learn(v int64, from string) {
 
 // take handles a message of a neighbour: what it acknowledges, its values, and for a node that is not the hub when to send.
 func (s *store) take(c *actor.Context[message], m batch) {
-	l := s.links[slices.IndexFunc(s.links, func(l *link) bool { return l.neighbour == m.From })]
-	if n := m.Body.Got - l.acked; n > 0 {
+	l := s.links[slices.IndexFunc(s.links, func(l *link) bool { return l.neighbour == m.from })]
+	if n := m.Got - l.acked; n > 0 {
 		l.out, l.acked, l.sent = l.out[n:], l.acked+n, max(0, l.sent-n)
 	}
-	for i, v := range m.Body.Items {
-		if m.Body.First+i == l.got { // else it came before
+	for i, v := range m.Items {
+		if m.First+i == l.got { // else it came before
 			l.got++
-			s.learn(v, m.From)
+			s.learn(v, m.from)
 		}
 	}
-	l.owes = l.owes || len(m.Body.Items) > 0
+	l.owes = l.owes || len(m.Items) > 0
 	l.arrived = c.Elapsed()
 	if s.isHub() {
 		return
 	}
-	if early := time.Duration(m.Body.Early) * time.Millisecond; early > 0 {
+	if early := time.Duration(m.Early) * time.Millisecond; early > 0 {
 		s.delay = (s.delay + early - margin + s.window) % s.window
 	}
 	s.beatAfter(c, s.delay)
@@ -184,10 +181,11 @@ func (s *store) untilBeat(now time.Duration) time.Duration {
 	return (last + s.delay - now + 3*s.window) % s.window
 }
 
-// serve spawns the actor and a ticker, and routes messages to the actor.
+// serve spawns the actor and a ticker, and declares the handlers.
 func serve(window time.Duration) node.Service {
 	return func(n *node.Node) error {
-		to := actor.Spawn(n, "store", func(*actor.Context[message]) actor.Actor[message] {
+		n.DefaultOverflow(actor.Grow)
+		owner := actor.Spawn(n, "store", func(*actor.Context[message]) actor.Actor[message] {
 			s := &store{node: n, window: window, seen: map[int64]bool{}}
 			for i, id := range n.IDs() {
 				if id != n.ID() && (s.isHub() || i == 0) {
@@ -196,11 +194,18 @@ func serve(window time.Duration) node.Service {
 			}
 			return s
 		})
-		actor.SpawnTicker[message](n, "ticker", window, tick{}, to)
-		node.Route[topology](n, "topology", to)
-		node.Route[broadcast](n, "broadcast", to)
-		node.Route[batch](n, "batch", to)
-		node.Route[read](n, "read", to)
+		actor.SpawnTicker[message](n, "ticker", window, tick{}, owner)
+		task.Handle(n, "topology", func(*task.Task, node.None) (node.None, error) { return node.None{}, nil })
+		task.Handle(n, "broadcast", func(t *task.Task, v value) (node.None, error) {
+			return task.Call(t, owner, func(r actor.Reply[node.None]) message { return add{v.Message, r} })
+		})
+		task.Handle(n, "batch", func(t *task.Task, b items) (node.None, error) {
+			owner.Send(batch{b, t.From()})
+			return node.None{}, nil
+		})
+		task.Handle(n, "read", func(t *task.Task, _ node.None) (values, error) {
+			return task.Call(t, owner, func(r actor.Reply[values]) message { return list{r} })
+		})
 		return nil
 	}
 }
