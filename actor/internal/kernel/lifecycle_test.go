@@ -163,3 +163,16 @@ func TestStopDuringRestartTerminatesActor(t *testing.T) {
     finishing
 `)
 }
+
+func TestRoundEndsWhenItsChildrenAreAbandoned(t *testing.T) {
+	s, a, _ := newStage()
+	a.limits.restart = &restartState{oneForAll: true}
+	s.it.handleRound(&roundSignal{child: a})
+	s.it.fail(errors.New("first"))
+	s.at(time.Minute, "wake", s.wakes)
+	next := s.actor("next")
+	next.parent, next.limits.restart, s.it.phase = a.parent, &restartState{oneForAll: true}, Running
+	if err := s.it.adopt(next); err != nil || strings.Contains(s.transcript.String(), "to next") {
+		t.Errorf("adopt returns %v, and the transcript is\n%s", err, &s.transcript)
+	}
+}
