@@ -276,3 +276,24 @@ func TestOnlyUnexpectedRejectionsWarnAndOnlyOnce(t *testing.T) {
 		})
 	}
 }
+
+func TestEdgeDoesNotWaitForAnAbandonedActor(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T, on virtualTime) {
+		sys := newGrowingSystem(on.Executor, actor.WithObserver(nil))
+		defer stop(t, sys)
+		parent := actor.Spawn(sys, "parent", newStepper)
+		parent.Send(func(c *actor.Context[step]) {
+			hung := spawnWith(c, "hung", func(*actor.Context[int], int) { on.work(time.Minute) }, actor.ServiceTime(time.Minute))
+			for i := range 100 {
+				hung.Send(i)
+			}
+			panic("on purpose")
+		})
+		on.run(time.Second)
+		do(t, parent, doNothing)
+		if sys.Elapsed() > actor.DefaultStopWithin {
+			t.Errorf("the call has returned after %v", sys.Elapsed())
+		}
+		on.run(2 * time.Hour)
+	})
+}

@@ -137,3 +137,30 @@ func TestCleanupRunsBeforeTheBackoff(t *testing.T) {
 		}
 	})
 }
+
+func TestStopReportsEachKindOfFailureOfQueuedWork(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T, on virtualTime) {
+		stderr, sys := captureStderr(t), actor.NewSystem("s", on.Executor)
+		do(t, actor.Spawn(sys, "a", newStepper, actor.Workers(2)), func(c *actor.Context[step]) {
+			for i := range 10 {
+				actor.Do(c, func(ctx context.Context) (int, error) {
+					<-ctx.Done()
+					switch i {
+					case 0:
+						on.work(time.Minute) // The other worker must take all remaining jobs.
+					case 7:
+						return 0, errors.New("disk full")
+					case 8:
+						panic("torn page")
+					}
+					return 0, ctx.Err()
+				}, ignoreResult, actor.Takes(time.Hour))
+			}
+		})
+		expectPanicError(t, sys.Stop(time.Second), "torn page")
+		if !strings.Contains(stderr(), "disk full") {
+			t.Errorf("standard error has %q", stderr())
+		}
+		on.run(time.Hour)
+	})
+}

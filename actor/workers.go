@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
+	"math/bits"
 	"strconv"
 	"time"
 
@@ -20,7 +20,9 @@ type workerPool struct {
 	idle      []worker        // workers without a job
 	workers   []*kernel.Actor // all workers
 	discarded int             // number of results that arrived after the end of the incarnation
-	warned    bool            // the error of such a result has been reported
+	failed    int             // how many of those were errors other than the cancellation
+	skipped   bool            // a job that was queued has returned the cancellation
+	lap       *kernel.WorkLap // nil unless the input has to wait for the queue
 	queue     []job           // jobs that are waiting for a worker
 }
 
@@ -44,10 +46,11 @@ func (w *workerPool) add(j job) {
 	w.dispatch()
 }
 
-// End cancels the context of all jobs, and divides the queued ones among the workers, which are about to be stopped.
+// End cancels the context of all jobs, and leaves the queued ones to the workers, which are about to be stopped.
 func (w *workerPool) End(deadline time.Duration) {
 	sim.CancellingWork(w.owner)
 	w.cancel()
+	w.advanceLap(len(w.queue))
 	queue := w.queue
 	w.queue = nil
 	if len(w.idle) == len(w.workers) {
@@ -57,24 +60,55 @@ func (w *workerPool) End(deadline time.Duration) {
 		w.reportUncalled(len(queue))
 		queue = nil
 	}
-	for i, worker := range w.workers {
-		last := &lastJobs{pool: w, deadline: deadline}
-		for k := i; k < len(queue); k += len(w.workers) {
-			queue[k].wasQueued = true
-			last.jobs = append(last.jobs, queue[k])
-		}
+	last := &lastJobs{pool: w, jobs: queue, left: make(chan int, len(queue)), deadline: deadline}
+	for i := range queue {
+		queue[i].wasQueued = true
+		last.left <- i
+	}
+	if len(queue) > 0 {
+		w.owner.Cleanup(func() { w.reportUncalled(w.owner.System().Executor().Value(func() int { return len(last.left) })) })
+	}
+	for _, worker := range w.workers {
 		worker.Deliver(kernel.NewSignal(last))
 	}
 }
 
-// discard reports a result that has arrived after the end of the incarnation. It warns of the first error, unless that
-// is the expected end of work that was running when it was cancelled.
+// startLap applies back-pressure to a node's input if the queue is long.
+func (w *workerPool) startLap() {
+	if w.lap == nil && w.owner.Overflow() == kernel.Grow && len(w.queue) > w.owner.Capacity() {
+		w.lap = w.owner.System().StartWorkLap(len(w.queue))
+	}
+}
+
+func (w *workerPool) advanceLap(jobs int) {
+	if w.lap != nil && w.lap.Advance(jobs) {
+		w.lap = nil
+	}
+}
+
+// discard reports a result that has arrived after the end of the incarnation, unless it is the expected end of work
+// that was running when it was cancelled. As for messages, only counts that are powers of two are reported.
 func (w *workerPool) discard(j *job) {
+	err := j.task.err()
+	_, panicked := err.(*PanicError)
+	cancelled := !panicked && errors.Is(err, context.Canceled)
+	if cancelled && !j.wasQueued {
+		return
+	}
 	w.discarded++
-	if err := j.task.err(); err != nil && !w.warned && (j.wasQueued || !errors.Is(err, context.Canceled)) {
-		w.warned = true
+	warns := panicked
+	switch {
+	case panicked:
+		w.owner.FailStop(err)
+	case cancelled:
+		warns, w.skipped = !w.skipped, true
+	case err != nil:
+		w.failed++
+		warns = bits.OnesCount(uint(w.failed)) == 1
+	}
+	if warns {
 		w.reportLoss(w.discarded, "a function that was passed to actor.Do has failed after the end of the incarnation: "+err.Error())
-	} else if w.discarded&(w.discarded-1) == 0 { // As for messages, only powers of two are reported.
+	} else if bits.OnesCount(uint(w.discarded)) == 1 {
 		w.reportLoss(w.discarded, "")
 	}
 }
@@ -106,6 +140,7 @@ func (w *workerPool) spawnWorker(sys *System) worker {
 
 // dispatch hands queued jobs to workers, as far as the option [Workers] allows.
 func (w *workerPool) dispatch() {
+	defer w.startLap()
 	s := w.owner.Context().(Scope)
 	for len(w.queue) > 0 {
 		if len(w.idle) == 0 {
@@ -120,6 +155,7 @@ func (w *workerPool) dispatch() {
 		worker.SendBy(s, w.queue[0])
 		w.queue[0] = job{}
 		w.queue = w.queue[1:]
+		w.advanceLap(1)
 	}
 }
 
@@ -167,26 +203,49 @@ func (j *job) run(worker *kernel.Actor) {
 	j.pool.owner.Deliver(kernel.NewSignal(j))
 }
 
-// lastJobs tells a worker what to run before it stops. Their context is cancelled, so they take no virtual time.
+// lastJobs holds the jobs that the workers run before they stop. Their context is cancelled, so they take no virtual
+// time.
 type lastJobs struct {
 	pool     *workerPool
 	jobs     []job
+	left     chan int      // the indexes of the jobs that no worker has taken
 	deadline time.Duration // no job starts after this time
 }
 
 func (*lastJobs) Name() string { return "last-work" }
 
 func (l *lastJobs) Apply(worker *kernel.Actor) {
-	jobs := l.jobs
-	if s := worker.Incarnation().(*workerState); s.timer.Cancel() {
-		jobs = slices.Insert(jobs, 0, *s.delayed)
-	}
 	e := worker.System().Executor()
-	inTime := func() bool { return e.Elapsed() < l.deadline }
-	for ; len(jobs) > 0 && kernel.Decide(e, inTime); jobs = jobs[1:] {
-		jobs[0].run(worker)
+	if s := worker.Incarnation().(*workerState); s.timer.Cancel() {
+		if e.Elapsed() < l.deadline {
+			s.delayed.run(worker)
+		} else {
+			l.pool.reportUncalled(1)
+		}
 	}
-	l.pool.reportUncalled(len(jobs))
+	for j := l.take(e); j != nil; j = l.take(e) {
+		j.run(worker)
+	}
+}
+
+// take returns the next job, or nil. The workers race for the jobs, so the executor must see the result.
+func (l *lastJobs) take(e kernel.Executor) *job {
+	if len(l.jobs) == 0 {
+		return nil
+	}
+	index := -1
+	err := e.External(&index, func() {
+		if e.Elapsed() < l.deadline {
+			select {
+			case index = <-l.left:
+			default:
+			}
+		}
+	})
+	if err != nil || index < 0 {
+		return nil
+	}
+	return &l.jobs[index]
 }
 
 func (*job) Name() string   { return "worked" }

@@ -65,10 +65,59 @@ func TestInputWaitsForASlowActorTwoHopsAway(t *testing.T) {
 			return nil
 		}
 	}
-	runJobs(t, pipeline(time.Millisecond), jobs)
+	overload(t, pipeline, jobs)
+}
+
+func TestInputWaitsForQueuedWork(t *testing.T) {
+	overload(t, func(work time.Duration) node.Service {
+		return func(n *node.Node) error {
+			n.DefaultOverflow(actor.Grow)
+			queued := 0
+			node.Handle(n, "job", spawnStage(n, "a", func(c *actor.Context[job], j job) {
+				if !j.WantsReply() {
+					return
+				}
+				queued++
+				if queued == 8*actor.DefaultCapacity {
+					t.Error("the node reads more than it can serve")
+				}
+				actor.Do(c, func(context.Context) (int, error) { time.Sleep(work); return 0, nil }, func(actor.Answer[int]) job {
+					queued--
+					j.Reply(node.None{})
+					return job{}
+				}, actor.Takes(time.Millisecond))
+			}, actor.Workers(1)), func(j job) job { return j })
+			return nil
+		}
+	}, 2000)
+}
+
+func TestInputGetsPastWorkThatWaitsForIt(t *testing.T) {
+	runJobs(t, func(n *node.Node) error {
+		n.DefaultOverflow(actor.Grow)
+		seen, last := 0, make(chan struct{})
+		node.Handle(n, "job", spawnStage(n, "a", func(c *actor.Context[job], j job) {
+			if !j.WantsReply() {
+				return
+			}
+			j.Reply(node.None{})
+			actor.Do(c, func(context.Context) (int, error) { <-last; return 0, nil }, func(actor.Answer[int]) job { return job{} })
+			seen++
+			if seen == 500 {
+				close(last)
+			}
+		}), func(j job) job { return j })
+		return nil
+	}, 500)
+}
+
+// overload sends more jobs than a service can take, live and simulated, and checks that all get replies. The service
+// takes a millisecond for each, and its argument is how much of that it must spend asleep.
+func overload(t *testing.T, service func(time.Duration) node.Service, jobs int) {
+	runJobs(t, service(time.Millisecond), jobs)
 
 	simulator, replies := actor.NewSimulator(1), 0
-	simulated := node.Simulate(simulator, "n0", pipeline(0), func(node.Line) { replies++ }, node.Options{})
+	simulated := node.Simulate(simulator, "n0", service(0), func(node.Line) { replies++ }, node.Options{})
 	for _, line := range jobLines(jobs) {
 		simulated.Feed([]byte(line))
 		simulator.Run(time.Millisecond / 2)
@@ -112,5 +161,35 @@ func TestCallWithTheLongestTimeoutWaitsForItsReply(t *testing.T) {
 	simulator.Run(time.Second)
 	if len(outcomes) != 1 || outcomes[0].Err != nil || sent != 3 {
 		t.Errorf("the outcomes are %v, after %d lines", outcomes, sent)
+	}
+}
+
+func TestRepliesDoNotWaitForABacklog(t *testing.T) {
+	type outcome = actor.Answer[node.None]
+	simulator, replies := actor.NewSimulator(1), 0
+	simulated := node.Simulate(simulator, "n0", func(n *node.Node) error {
+		n.DefaultOverflow(actor.Grow)
+		slow := spawnStage(n, "slow", func(*actor.Context[job], job) {}, actor.ServiceTime(time.Second))
+		actor.Spawn(n, "a", func(c *actor.Context[outcome]) actor.Actor[outcome] {
+			for range 100 {
+				slow.Send(job{})
+				node.RPC(c, n, node.Call{Dest: "n1", Type: "job"}, func(o outcome) outcome { return o })
+			}
+			return actor.Func[outcome](func(_ *actor.Context[outcome], o outcome) {
+				if o.Err == nil {
+					replies++
+				}
+			})
+		})
+		return nil
+	}, func(node.Line) {}, node.Options{})
+	simulated.Feed([]byte(jobLines(0)[0]))
+	simulator.Run(time.Millisecond)
+	for i := range 100 {
+		simulated.Feed(fmt.Appendf(nil, `{"src":"n1","dest":"n0","body":{"type":"job_ok","in_reply_to":%d}}`, i+1))
+	}
+	simulator.Run(time.Hour)
+	if replies != 100 {
+		t.Errorf("%d of 100 calls have succeeded", replies)
 	}
 }

@@ -81,6 +81,7 @@ const rpcCapacity = 1024
 // the msg_ids used before the node was killed. The clock may be skewed, even to a time before msgIDEpoch.
 func spawnRPC(n *Node) actor.Ref[rpcMessage] {
 	var last int64
+	kernel.SystemOf(n.System).ExemptFromThrottle("rpc") // A reply that waited for a backlog could miss its deadline.
 	return actor.Spawn(n, "rpc", func(c *actor.Context[rpcMessage]) actor.Actor[rpcMessage] {
 		if c.Restarts() == 0 {
 			last = c.Now().Sub(msgIDEpoch).Abs().Microseconds()

@@ -30,6 +30,7 @@ func (a *Actor) init(c typed, sys *System, path string, o Options) {
 	a.id, a.inbox, a.limits = identity{sys: sys, path: path}, a, o.Limits.shared()
 	a.typed, a.isWorker = c, o.Worker
 	a.box.init(o)
+	a.box.unthrottled = path == sys.unthrottled
 	a.addHooks()
 	a.box.queue = sys.exec.Prepare(a, o)
 	if a.box.done == nil {

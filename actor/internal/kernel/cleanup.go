@@ -5,6 +5,9 @@ type cleanups struct{ all []func() }
 
 // Cleanup registers a function that runs when the current incarnation has ended and its children are gone.
 func (a *Actor) Cleanup(f func()) {
+	if f == nil {
+		panic("actor: Cleanup needs a function, but got nil")
+	}
 	a.checkOwner("register a cleanup")
 	if a.cleanups == nil {
 		a.cleanups = &cleanups{}

@@ -91,14 +91,32 @@ func (a *Actor) warnFull(p Parcel) string {
 	return ""
 }
 
-// warnStopped returns a warning for the first message in the system that a stop discards without notifying anyone, and
+// maxStopWarnings is the number of actors for which a system warns of discarded messages while it runs, and again while
+// it stops.
+const maxStopWarnings = 8
+
+// warnStopped returns a warning for the first message that the actor's stop discards without notifying anyone, and
 // otherwise "".
 func (a *Actor) warnStopped(p Parcel) string {
 	_, isRefusable := p.Message.(refusable)
-	if isRefusable || p.Signal.Request() != nil || p.Signal.isTick() || !a.id.sys.warnedOfStop.set() {
+	if isRefusable || p.Signal.Request() != nil || p.Signal.isTick() || !a.box.ensureAnnex().warnedOfStop.set() {
 		return ""
 	}
-	return "it has stopped. Stop senders before their receivers, for example with actor.WithStopInReverse or actor.StopInReverse"
+	select {
+	case a.id.sys.stopWarnings <- struct{}{}:
+		return "it has stopped. If it was stopped together with its sender, see actor.WithStopInReverse and actor.StopInReverse"
+	default:
+		return ""
+	}
+}
+
+func (s *System) renewStopWarnings() {
+	for range maxStopWarnings {
+		select {
+		case <-s.stopWarnings:
+		default:
+		}
+	}
 }
 
 // refusable is implemented by messages that are notified if they will never be handled.

@@ -19,6 +19,18 @@ func (lap) Name() string         { return "lap" }
 func (l lap) Apply(*Actor)       { close(l) }
 func (l lap) undelivered(*Actor) { close(l) }
 
+// ExemptFromThrottle lets messages to the actor with that path pass any backlog. It is for an actor that receives the
+// replies to the system's own requests, and must be called before any actor is spawned.
+func (sys *System) ExemptFromThrottle(path string) { sys.unthrottled = path }
+
+// IsAbandoned reports whether the actor's parent has given up on it. Nobody waits for its backlog then.
+func (a *Actor) IsAbandoned() bool {
+	return a.box.hasAnnex() && isClosed(a.box.ensureAnnex().abandoned)
+}
+
+// awaitedLap is a lap together with the channel that is closed if its actor is abandoned.
+type awaitedLap struct{ done, abandoned <-chan struct{} }
+
 // isCongested does not count the marker.
 func (s *spillway) isCongested() bool { return s.queue.Len() > s.queue.Capacity()+1 }
 
@@ -51,14 +63,14 @@ func (s *spillway) currentLap() (current lap) {
 }
 
 // startLaps returns a lap for each congested mailbox, and removes the others from the list.
-func (sys *System) startLaps() (laps []lap) {
+func (sys *System) startLaps() (laps []awaitedLap) {
 	for range len(sys.congested) {
 		select {
 		case s := <-sys.congested:
 			s.listed.clear()
-			if s.isCongested() && !s.queue.HasEnded() {
+			if s.isCongested() && !s.queue.HasEnded() && !s.queue.IsAbandoned() {
 				s.listIfCongested()
-				laps = append(laps, s.currentLap())
+				laps = append(laps, awaitedLap{s.currentLap(), s.queue.box.ensureAnnex().abandoned})
 			}
 		default:
 		}
@@ -73,9 +85,10 @@ func (q liveQueue) Throttle(caller *Caller) (expired bool) {
 		return false
 	}
 	for _, lap := range laps {
-		for !isClosed(lap) && !caller.HasGivenUp() && !sys.HasStopped() {
+		for !isClosed(lap.done) && !isClosed(lap.abandoned) && !caller.HasGivenUp() && !sys.HasStopped() {
 			select {
-			case <-lap:
+			case <-lap.done:
+			case <-lap.abandoned:
 			case <-caller.wakeUps():
 			case <-sys.Done():
 			}

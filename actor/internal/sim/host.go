@@ -16,7 +16,7 @@ type Host struct {
 	paused         bool
 	deferredActors []*queue // actors that became runnable during the pause
 	deferredCalls  []func() // functions that were passed to Enter while the host was paused or its input was blocked
-	blockedOn      int      // the number of mailboxes for which the host's input waits
+	blockedOn      int      // the number of mailboxes and laps for which the host's input waits
 }
 
 // NewHost returns a running host.
@@ -86,6 +86,14 @@ func (q *queue) blockInput(h *Host, ready func() bool) {
 	q.blocked = append(q.blocked, blockedInput{h, ready})
 }
 
+// unblock ends one of the waits of the input, after the current step.
+func (h *Host) unblock() {
+	h.simulator.At(h.simulator.time, func() {
+		h.blockedOn--
+		h.enterDeferred()
+	})
+}
+
 // releaseInput lets the hosts continue that no longer have to wait for q.
 func (q *queue) releaseInput() {
 	if len(q.blocked) == 0 {
@@ -95,10 +103,7 @@ func (q *queue) releaseInput() {
 		if !b.ready() {
 			return false
 		}
-		q.simulator.At(q.simulator.time, func() {
-			b.host.blockedOn--
-			b.host.enterDeferred()
-		})
+		b.host.unblock()
 		return true
 	})
 }

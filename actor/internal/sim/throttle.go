@@ -9,7 +9,7 @@ import (
 // This file holds the back-pressure of simulated mailboxes with the policy Grow. The kernel's throttle.go explains it.
 
 func (q *queue) isCongested() bool {
-	return q.actor.Overflow() == kernel.Grow && q.queued > q.actor.Capacity()
+	return q.actor.Overflow() == kernel.Grow && q.queued > q.actor.Capacity() && !q.actor.IsAbandoned()
 }
 
 // listIfCongested makes a congested mailbox known to the edge.
@@ -60,4 +60,30 @@ func (q *queue) Throttle(caller *kernel.Caller) (expired bool) {
 		}
 	}
 	return len(laps) > 0 && checkExpiry(caller)
+}
+
+// AwaitWork defers the next input of the host until the lap ends or makes no progress.
+func (h *Host) AwaitWork(lap *kernel.WorkLap) {
+	sim := h.simulator
+	if sim.entering != h || sim.ordering != nil {
+		return
+	}
+	h.blockedOn++
+	patience := &cancelToken{}
+	lap.OnDone = func() {
+		lap.OnDone = nil
+		sim.events.cancel(patience)
+		h.unblock()
+	}
+	var wait func()
+	wait = func() {
+		sim.cancellableAt(kernel.Later(sim.time, kernel.WorkPatience), patience, func() {
+			if lap.HasAdvanced() {
+				wait()
+			} else {
+				lap.OnDone()
+			}
+		})
+	}
+	wait()
 }
