@@ -198,6 +198,23 @@ func TestSpawnInTerminatedSystemReturnsStoppedRef(t *testing.T) {
 	})
 }
 
+func TestTickerTicksOnceOnRequest(t *testing.T) {
+	w := actor.NewSimulator(1)
+	sys := actor.NewSystem("n1", w)
+	var at []time.Duration
+	ref := actor.Spawn(sys, "p", func(*actor.Context[string]) actor.Actor[string] {
+		return actor.Func[string](func(c *actor.Context[string], _ string) { at = append(at, c.Elapsed()) })
+	})
+	ticker := actor.SpawnTicker(sys, "ticker", 100*time.Millisecond, "tick", ref)
+	for _, delay := range []time.Duration{300 * time.Millisecond, 0, -time.Second} {
+		ticker.Send(actor.Pace{Every: delay, Once: true})
+		w.Run(time.Second)
+	}
+	if got := fmt.Sprint(at); got != "[300ms 1s 2s]" {
+		t.Errorf("ticks at %s", got)
+	}
+}
+
 func TestTickerIntervalCanChange(t *testing.T) {
 	w := actor.NewSimulator(1)
 	sys := actor.NewSystem("n1", w)

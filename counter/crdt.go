@@ -24,6 +24,8 @@ type (
 	}
 	// timerHandshake ends the wait for the neighbours' replies to the handshake.
 	timerHandshake struct{}
+	// timerRetryLinks fires when the links whose mailboxes were full have had time to make space.
+	timerRetryLinks struct{}
 	// replicaTimer is a timer of the replica.
 	replicaTimer struct{ route.Timer }
 )
@@ -37,7 +39,6 @@ type crdtCounter struct {
 	saved   *saved[crdtMessage]
 	replica *replica
 	links   *link.Set[crdtMessage, linkCommand, peerSilent] // by index of the peer
-	ticker  *link.Ticker[crdtMessage]
 	timers  map[route.Timer]actor.Timer
 
 	handshakeStarted bool   // startHandshake has been called
@@ -63,11 +64,10 @@ func newCRDTCounter(
 	c *actor.Context[crdtMessage], n *node.Node, config Config, s *saved[crdtMessage],
 ) actor.Actor[crdtMessage] {
 	r := &crdtCounter{
-		c: c, config: config, node: n, saved: s,
-		ticker: link.NewTicker[crdtMessage](c, "ticker", tick{}), timers: make(map[route.Timer]actor.Timer),
+		c: c, config: config, node: n, saved: s, timers: make(map[route.Timer]actor.Timer),
 	}
-	r.links = link.NewSet(c, link.Spec[linkCommand, peerSilent]{
-		Node: n, Open: r.openLink,
+	r.links = link.NewSet[crdtMessage](c, timerRetryLinks{}, link.Spec[linkCommand, peerSilent]{
+		Node: n, Options: []actor.Option{actor.WhenFull(actor.Reject)}, Open: r.openLink,
 		OnReport: func(peer int, _ peerSilent) { r.replica.silent(peer) },
 		Resync:   func(peer, _ int) { r.replica.check(peer) },
 	})
@@ -83,7 +83,7 @@ func newCRDTCounter(
 		r.replica.setOwn(s.durable)
 	}
 	if len(n.IDs()) > 1 {
-		r.ticker.Next(config.Interval)
+		actor.SpawnTicker[crdtMessage](c, "ticker", config.Interval, tick{}, c.Self())
 	}
 	r.declareInvariant()
 	return r
@@ -143,10 +143,11 @@ func (m stateMessage) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage])
 }
 
 func (tick) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
-	r.ticker.Next(r.config.Interval)
 	r.startHandshake(c)
 	r.replica.tick()
 }
+
+func (timerRetryLinks) applyToCRDT(r *crdtCounter, _ *actor.Context[crdtMessage]) { r.links.Retry() }
 
 func (timerHandshake) applyToCRDT(r *crdtCounter, _ *actor.Context[crdtMessage]) { r.releaseReads() }
 

@@ -52,9 +52,9 @@
 //	           ticks and the neighbour's messages, both from counter; a timer
 //
 //	schedule   when the current interval ends
-//	           link.Ticker, or with Store a ticker of package actor
+//	           the ticker of package actor
 //	           counter/ticker
-//	           a timer; with CRDT also the request for the next tick
+//	           a timer
 //
 //	journal    with --data: the adds that this node accepted
 //	           package journal; saved (saved.go)

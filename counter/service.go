@@ -66,7 +66,7 @@ func spawn[M any](n *node.Node, config Config, s *saved[M], strategy constructor
 			s = &saved[M]{} // a restarted actor starts from zero
 		}
 		return strategy(c, n.For(c), config, s)
-	}, actor.Capacity(mailboxCapacity), s.journal.Restarts())
+	}, actor.Capacity(mailboxCapacity), actor.WhenFull(actor.Reject), s.journal.Restarts())
 	node.Route[read](n, "read", to)
 	node.Route[add](n, "add", to)
 	return to

@@ -23,12 +23,13 @@
 //
 //	service.go      spawns the store, and routes messages to it
 //	store.go        the actor gossip, which leaves the exchange with peers to a strategy
+//	ticker.go       spawns the actor gossip/ticker, and requests its ticks
 //
-//	relay.go        the strategies with a fixed topology (topology.go); spawns their links and tickers
+//	relay.go        the strategies with a fixed topology (topology.go); spawns their links
 //	internal/relay  the actor gossip/link/n7 of these strategies
 //	storage.go      their journal; record.go is its format
 //
-//	paced.go        the strategy paced; spawns its links and its ticker
+//	paced.go        the strategy paced; spawns its links
 //	internal/star   its protocol: coordinator.go runs in the store, and link.go is the actor gossip/link/n7
 //
 // The links are deterministic state machines, and the transcripts in their testdata show them at work. Package
@@ -64,7 +65,7 @@
 //	           the peer's batches
 //
 //	schedule   when the current interval or window ends
-//	           link.Ticker
+//	           the ticker of package actor
 //	           gossip/ticker, and gossip/ticker/hubs for the links between the hubs of clusters
 //	           the store's request for the next tick, a timer
 //

@@ -37,7 +37,7 @@ type pacedStar struct {
 	config      Config `eddy:"-"`
 	coordinator *star.Coordinator
 	links       *link.Set[message, star.Command, star.Report] // by the index of their peer
-	ticker      *link.Ticker[message]
+	ticker      *ticks
 	timers      map[star.Timer]actor.Timer
 	journal     *journal.Journal[message] // nil without --data
 }
@@ -45,10 +45,10 @@ type pacedStar struct {
 func newPacedStar(c *actor.Context[message], n *node.Node, config Config, saved savedState) *pacedStar {
 	s := &pacedStar{
 		c: c, node: n, config: config, journal: saved.journal,
-		ticker: link.NewTicker[message](c, "ticker", tick{}),
+		ticker: &ticks{name: "ticker", message: tick{}},
 		timers: make(map[star.Timer]actor.Timer),
 	}
-	s.links = link.NewSet(c, link.Spec[star.Command, star.Report]{
+	s.links = link.NewSet[message](c, timerRetryLinks{}, link.Spec[star.Command, star.Report]{
 		Node: n, Options: config.mailboxOptions(), Open: s.openLink,
 		OnReport: func(peer int, r star.Report) { s.coordinator.Report(peer, r) },
 		Resync:   func(peer, _ int) { s.coordinator.Resync(peer) },
@@ -92,7 +92,10 @@ func (s *pacedStar) receive(m message) {
 	switch m := m.(type) {
 	case starMessage:
 		s.receiveFromPeer(m)
+	case timerRetryLinks:
+		s.links.Retry()
 	case tick:
+		s.ticker.pending = false
 		s.coordinator.Expire(star.TimerWindow)
 	case starTimer:
 		s.coordinator.Expire(m.Timer)
@@ -146,7 +149,7 @@ func (s *pacedStar) Learned(value []byte) { traceLearned(s.c, value) }
 
 func (s *pacedStar) SetTimer(t star.Timer, after time.Duration) {
 	if t == star.TimerWindow {
-		s.ticker.At(s.Now() + after)
+		s.ticker.after(s.c, after)
 		return
 	}
 	s.timers[t].Cancel()

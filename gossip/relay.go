@@ -60,8 +60,8 @@ type relayer struct {
 	peers     []*peer
 	byID      map[string]*peer `eddy:"-"`
 	interval  time.Duration    // time between ticks; 0 for none
-	ticker    *link.Ticker[message]
-	hubTicker *link.Ticker[message] // ticks for the links between hubs, if their interval differs
+	ticker    *ticks
+	hubTicker *ticks // ticks for the links between hubs, if their interval differs
 }
 
 // peer is a node that this one sends values to, or has received a message from.
@@ -79,10 +79,10 @@ func newRelayer(c *actor.Context[message], n *node.Node, config Config, saved sa
 	}
 	r := &relayer{
 		c: c, node: n, config: config, topology: t, rules: config.rules(), byID: make(map[string]*peer),
-		ticker:    link.NewTicker[message](c, "ticker", tick{}),
-		hubTicker: link.NewTicker[message](c, "ticker/hubs", hubTick{}),
+		ticker:    &ticks{name: "ticker", message: tick{}},
+		hubTicker: &ticks{name: "ticker/hubs", message: hubTick{}},
 	}
-	r.links = link.NewSet(c, link.Spec[relay.Command, relay.Position]{
+	r.links = link.NewSet[message](c, timerRetryLinks{}, link.Spec[relay.Command, relay.Position]{
 		Node: n, Options: config.mailboxOptions(), Open: r.openLink, Resync: r.resyncLink,
 		OnReport: func(index int, p relay.Position) { r.storage.setPosition(r.peers[index].id, p) },
 	})
@@ -145,6 +145,8 @@ func (r *relayer) receive(m message) {
 		})
 	case topologyRequest:
 		r.applyTopology(m)
+	case timerRetryLinks:
+		r.links.Retry()
 	case tick:
 		r.endInterval(r.ticker)
 	case hubTick:
@@ -202,12 +204,12 @@ func (r *relayer) offerAll(origin set.Origin) {
 func (r *relayer) tell(p *peer, command relay.Command) {
 	p.pendingTicks = 2
 	if p.role.Interval > 0 {
-		r.tickerOf(p).Next(p.role.Interval)
+		r.tickerOf(p).next(r.c, p.role.Interval)
 	}
 	r.links.Send(int(p.index), command)
 }
 
-func (r *relayer) tickerOf(p *peer) *link.Ticker[message] {
+func (r *relayer) tickerOf(p *peer) *ticks {
 	if p.role.Interval != r.interval {
 		return r.hubTicker
 	}
@@ -215,7 +217,8 @@ func (r *relayer) tickerOf(p *peer) *link.Ticker[message] {
 }
 
 // endInterval passes a tick to the active links of a ticker. The ticker pauses when there are none.
-func (r *relayer) endInterval(ticker *link.Ticker[message]) {
+func (r *relayer) endInterval(ticker *ticks) {
+	ticker.pending = false
 	var command relay.Command = relay.BatchDue{Log: r.set.Log}
 	for _, p := range r.peers {
 		if p.pendingTicks == 0 || p.role.Interval == 0 || r.tickerOf(p) != ticker {
@@ -224,7 +227,7 @@ func (r *relayer) endInterval(ticker *link.Ticker[message]) {
 		r.links.Send(int(p.index), command)
 		p.pendingTicks--
 		if p.pendingTicks > 0 {
-			ticker.Next(p.role.Interval)
+			ticker.next(r.c, p.role.Interval)
 		}
 	}
 }
@@ -267,7 +270,7 @@ func (r *relayer) connect(neighbours []string) {
 			r.resyncLink(int(p.index), 0)
 		}
 		if p.role.Interval > 0 {
-			r.tickerOf(p).Next(p.role.Interval) // the first tick sets the phase of all later ticks
+			r.tickerOf(p).next(r.c, p.role.Interval) // the first tick sets the phase of all later ticks
 		}
 	}
 }

@@ -36,11 +36,15 @@ type (
 // tick ends a batch interval or a window. All strategies handle it.
 type tick struct{}
 
+// timerRetryLinks fires when the links whose mailboxes were full have had time to make space.
+type timerRetryLinks struct{}
+
 func (broadcastRequest) isMessage() {}
 func (addRequest) isMessage()       {}
 func (readRequest) isMessage()      {}
 func (topologyNotice) isMessage()   {}
 func (timerGreet) isMessage()       {}
+func (timerRetryLinks) isMessage()  {}
 func (tick) isMessage()             {}
 
 // greetAfter is how long a node that receives no message waits after init before it contacts its neighbours. In a new

@@ -22,14 +22,18 @@ type message interface{ isMessage() }
 // tick ends the current batching window.
 type tick struct{}
 
+// timerRetryLinks fires when the links whose mailboxes were full have had time to make space.
+type timerRetryLinks struct{}
+
 // The messages that the broker handles itself. Each strategy declares additional message types.
-func (send) isMessage()         {}
-func (poll) isMessage()         {}
-func (commit) isMessage()       {}
-func (list) isMessage()         {}
-func (peerMessage) isMessage()  {}
-func (tick) isMessage()         {}
-func (timerRequest) isMessage() {}
+func (send) isMessage()            {}
+func (poll) isMessage()            {}
+func (commit) isMessage()          {}
+func (list) isMessage()            {}
+func (peerMessage) isMessage()     {}
+func (timerRetryLinks) isMessage() {}
+func (tick) isMessage()            {}
+func (timerRequest) isMessage()    {}
 
 // broker is the actor that owns a node's logs. It validates requests, exchanges items with the link actors, and leaves
 // everything else to its strategy.
@@ -95,6 +99,8 @@ func (b *broker) Receive(c *actor.Context[message], m message) {
 		b.strategy.list(c, m)
 	case peerMessage:
 		b.passToLink(m)
+	case timerRetryLinks:
+		b.peers.links.Retry()
 	case tick:
 		b.peers.flush(func() int64 {
 			b.strategy.endWindow()

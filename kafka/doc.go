@@ -60,8 +60,8 @@
 //	           kafka/link/n7
 //	           batches and the peer's frames, both from the broker; a timer
 //
-//	schedule   when the last window ended
-//	           link.Ticker
+//	schedule   when the current window ends
+//	           the ticker of package actor
 //	           kafka/ticker
 //	           the broker's request for a tick, a timer
 //

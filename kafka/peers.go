@@ -18,8 +18,10 @@ type peers struct {
 	incarnation int64
 	onReport    func(from int, r linkReport)
 	links       *link.Set[message, linkCommand, linkReport] // by index in all
-	ticker      *link.Ticker[message]
-	flushing    bool // flush is running, so new items need no further tick
+
+	ticker      actor.Ref[actor.Pace] // zero until the first tick is requested
+	tickPending bool                  // a tick has been requested or is being handled, so new items need no further one
+	nextWindow  time.Duration         // the earliest time for the next tick
 
 	self  int            // index of this node among all nodes
 	all   []*peer        // the other nodes, in the cluster's order
@@ -50,10 +52,9 @@ func newPeers(
 	c *actor.Context[message], n *node.Node, config Config, incarnation int64, onReport func(int, linkReport),
 ) *peers {
 	p := &peers{
-		c: c, node: n, config: config, incarnation: incarnation, onReport: onReport,
-		ticker: link.NewTicker[message](c, "ticker", tick{}), index: make(map[string]int),
+		c: c, node: n, config: config, incarnation: incarnation, onReport: onReport, index: make(map[string]int),
 	}
-	p.links = link.NewSet(c, link.Spec[linkCommand, linkReport]{
+	p.links = link.NewSet[message](c, timerRetryLinks{}, link.Spec[linkCommand, linkReport]{
 		Node: n, Options: config.mailboxOptions(), Open: p.openLink, OnReport: p.handleReport, Resync: p.resyncLink,
 	})
 	for i, id := range n.IDs() {
@@ -88,21 +89,27 @@ func (p *peers) greet(to int) {
 
 // flushSoon schedules the end of the current window. If the node has been idle, the window ends immediately.
 func (p *peers) flushSoon() {
-	if !p.flushing {
-		p.ticker.Soon(p.config.Window)
+	if p.tickPending {
+		return
 	}
+	if p.ticker.IsZero() {
+		p.ticker = actor.SpawnTicker[message](p.c, "ticker", 0, tick{}, p.c.Self())
+	}
+	now := p.c.Elapsed()
+	due := max(now, p.nextWindow)
+	p.tickPending, p.nextWindow = true, due+p.config.Window
+	p.ticker.Send(actor.Pace{Every: due - now, Once: true})
 }
 
 // flush ends the window. It first calls finish, which may push further items and returns the clock.
 func (p *peers) flush(finish func() (clock int64)) {
-	p.flushing = true
 	for i, q := range p.all {
 		if q.flushed > maxQueuedItems { // the link actor is stuck
 			p.lose(i)
 		}
 	}
 	clock := finish()
-	p.flushing = false
+	p.tickPending = false
 	for i, q := range p.all {
 		if q.due {
 			q.due, q.flushed = false, len(q.outbox)

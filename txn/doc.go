@@ -6,8 +6,8 @@
 //
 // # State
 //
-// Each node has one actor, the store (store.go). Each entry below lists a piece of state, its owner, the owner's actor
-// path, and the messages that wake that actor.
+// Each node has one actor with state, the store (store.go), and a ticker that ends its windows (schedule.go). Each
+// entry below lists a piece of state, its owner, the owner's actor path, and the messages that wake that actor.
 //
 //	registers   the value with the latest timestamp for each key (registers.go)
 //	            store

@@ -99,7 +99,7 @@ func (s *store) savePeers(c *actor.Context[message], p *peer, r *recordBody, new
 		if p.progress.asked { // the peer may have dropped its reply along with its queue
 			p.link.Push(record{kind: itemAsk}.encode(), 0)
 		}
-		s.window.Soon(c)
+		s.flushSoon(c)
 	case itemHas:
 		has := r.Next
 		if s.resume.regained {
@@ -107,7 +107,7 @@ func (s *store) savePeers(c *actor.Context[message], p *peer, r *recordBody, new
 		}
 		if p.progress.asked && len(s.registers.byKey) > 0 && (has == 0 || has <= s.resume.published) {
 			p.link.Push(s.since(has), 0)
-			s.window.Soon(c)
+			s.flushSoon(c)
 		}
 		p.progress.asked = false
 	}

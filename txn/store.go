@@ -28,7 +28,8 @@ type (
 	replicate struct {
 		node.Request[link.Frame, node.None]
 	}
-	timerWindow struct{} // messages to peers may be due
+	timerWindow struct{} // the tick that ends a window
+	timerLinks  struct{} // a retransmission or an acknowledgement may be due
 	timerAlone  struct{} // no message has arrived since the start, although all peers should be running
 )
 
@@ -46,10 +47,10 @@ type store struct {
 	registers   registers
 	journal     *journal.Journal[message] // nil if the state is kept only in memory
 
-	peers   []*peer
-	window  *link.Window[message]
-	greeted bool
-	resume  resume // used only with a journal
+	peers    []*peer
+	schedule schedule
+	greeted  bool
+	resume   resume // used only with a journal
 }
 
 type peer struct {
@@ -63,13 +64,11 @@ type peer struct {
 func newStore(c *actor.Context[message], n *node.Node, config Config, j *journal.Journal[message], records []recordBody) actor.Actor[message] {
 	place, _ := n.Place(n.ID())
 	s := &store{config: config, node: n, place: place, incarnation: 1 + c.Rand().Int64N(link.IncarnationMax), registers: newRegisters(config.Bug), journal: j}
-	s.window = link.NewWindow[message](config.Interval, timerWindow{})
 	for _, id := range n.IDs() {
 		if id != n.ID() && config.Strategy != Local {
 			l := link.New(s.incarnation, config.link())
 			place, _ := n.Place(id)
 			s.peers = append(s.peers, &peer{id: id, place: place, link: l})
-			s.window.Add(id, l)
 		}
 	}
 	if j != nil {
@@ -95,7 +94,7 @@ func (s *store) greet(c *actor.Context[message]) {
 	for _, p := range s.peers {
 		p.link.Greet()
 	}
-	s.window.Soon(c)
+	s.flushSoon(c)
 }
 
 func (r txn) handle(s *store, c *actor.Context[message]) {
@@ -168,7 +167,7 @@ func (s *store) publish(c *actor.Context[message], groups []group) {
 			}
 		}
 	}
-	s.window.Soon(c)
+	s.flushSoon(c)
 }
 
 // handle applies the writes from a peer. Whole transactions are applied in the peer's order, and individual writes as
@@ -180,7 +179,7 @@ func (r replicate) handle(s *store, c *actor.Context[message]) {
 		return
 	}
 	p := s.peers[at]
-	h := link.Receive(c, p.link, p.id, &r.Body)
+	h := p.link.ReceiveTraced(c.Elapsed(), &r.Body, peerTracer{c, p.id})
 	if h.Present && s.journal != nil {
 		p.progress.on(r.Body.Note)
 	}
@@ -198,7 +197,7 @@ func (r replicate) handle(s *store, c *actor.Context[message]) {
 	for _, item := range h.Items {
 		s.receiveItem(c, p, item, true)
 	}
-	s.window.Arm(c)
+	s.watchLinks(c)
 }
 
 // receiveItem applies an item from a peer. An item that arrives out of order may be delivered again later.
@@ -227,7 +226,7 @@ func (s *store) receiveItem(c *actor.Context[message], p *peer, item wire.Raw, i
 
 func (s *store) sendWhole(c *actor.Context[message], p *peer) {
 	p.whole = true
-	s.window.Soon(c)
+	s.flushSoon(c)
 }
 
 // isLost reports whether g, which is new to this node, was written by one of its earlier incarnations. That incarnation
@@ -274,10 +273,7 @@ func (s *store) flush(c *actor.Context[message]) {
 		}
 		p.whole = false
 	}
-	s.window.Flush(c, func(to string, o link.Outgoing) {
-		o.Note = s.resume.disk
-		s.node.Send(to, replicateType, o)
-	})
+	s.sendDue(c)
 }
 
 // since returns an item that contains all registers written at the given time or later.

@@ -27,11 +27,11 @@ func NewEndpoint[C, R any](l *Link, env Env[C, R], timer C, quiet time.Duration)
 }
 
 // Receive handles a frame from the peer. The caller must then call Schedule or Flush.
-func (e *Endpoint[C, R]) Receive(m *Frame) Received { return e.receiveTraced(e.env.Now(), m, e.env) }
+func (e *Endpoint[C, R]) Receive(m *Frame) Received { return e.ReceiveTraced(e.env.Now(), m, e.env) }
 
 // Flush calls send for each message that is due, and sets the timer for the next message.
 func (e *Endpoint[C, R]) Flush(send func(Outgoing)) {
-	if now := e.env.Now(); e.flushTraced(now, e.env, send) {
+	if now := e.env.Now(); e.FlushTraced(now, e.env, send) {
 		e.notBefore = now + e.minInterval
 	}
 	e.Schedule()
@@ -58,8 +58,8 @@ func (e *Endpoint[C, R]) Schedule() {
 	e.timerSet = wanted
 }
 
-// flushTraced calls send for each message that is due, and reports whether it sent any messages.
-func (l *Link) flushTraced(now time.Duration, t Tracer, send func(Outgoing)) bool {
+// FlushTraced calls send for each message that is due, and reports whether it sent any messages.
+func (l *Link) FlushTraced(now time.Duration, t Tracer, send func(Outgoing)) bool {
 	acked, tries, retransmitted := l.acked, l.tries, false
 	due := l.Due(now)
 	for _, o := range due {
@@ -77,8 +77,8 @@ func (l *Link) flushTraced(now time.Duration, t Tracer, send func(Outgoing)) boo
 	return len(due) > 0
 }
 
-// receiveTraced calls [Link.Receive] and traces what changed.
-func (l *Link) receiveTraced(now time.Duration, m *Frame, t Tracer) Received {
+// ReceiveTraced calls [Link.Receive] and traces what changed.
+func (l *Link) ReceiveTraced(now time.Duration, m *Frame, t Tracer) Received {
 	epoch, acked := l.epoch, l.acked
 	current, peerEpoch, received := l.peer.current, l.peerEpoch, l.receivedUpTo
 	r := l.Receive(now, m)

@@ -2,6 +2,7 @@ package link
 
 import (
 	"errors"
+	"math"
 	"slices"
 	"time"
 
@@ -36,8 +37,8 @@ type Set[M, C, R any] struct {
 	c       *actor.Context[M]
 	spec    Spec[C, R] `eddy:"-"`
 	links   map[int]*handle[C, R]
-	blocked []*handle[C, R] // links whose mailbox was full; they are retried at the next tick of retry
-	retry   *Ticker[M]
+	blocked []*handle[C, R] // links whose mailbox was full; a timer is set while there are any
+	retry   M               // the message of that timer
 }
 
 // handle is the owner's state for one link actor.
@@ -54,15 +55,18 @@ type handle[C, R any] struct {
 // retryDelay is how long a link gets to make space in its mailbox.
 const retryDelay = 5 * time.Millisecond
 
+// noDeadline is the timeout of a request for reports. A node whose input has ended waits for open requests, but not for
+// those without a deadline.
+const noDeadline = math.MaxInt64
+
 // supervision restarts a link that panics. The delays soon grow so long that the budget is never exhausted, so a link
 // never fails its owner, which would lose the owner's data.
 var supervision = []actor.Option{actor.Restarts(32, 10*time.Second), actor.Backoff(5*time.Millisecond, time.Second)}
 
-// NewSet returns an empty set of links that belongs to the calling actor.
-func NewSet[M, C, R any](c *actor.Context[M], spec Spec[C, R]) *Set[M, C, R] {
-	s := &Set[M, C, R]{c: c, spec: spec, links: make(map[int]*handle[C, R])}
-	s.retry = &Ticker[M]{c: c, name: "ticker/overflow", onTick: s.retryBlocked}
-	return s
+// NewSet returns an empty set of links that belongs to the calling actor. When that actor receives the message retry,
+// it must call [Set.Retry].
+func NewSet[M, C, R any](c *actor.Context[M], retry M, spec Spec[C, R]) *Set[M, C, R] {
+	return &Set[M, C, R]{c: c, spec: spec, retry: retry, links: make(map[int]*handle[C, R])}
 }
 
 // Has reports whether the link with the given key has been spawned.
@@ -119,7 +123,8 @@ func (s *Set[M, C, R]) watch(h *handle[C, R]) {
 }
 
 func (s *Set[M, C, R]) deliver(h *handle[C, R], reply status[R]) {
-	if h.restarts = reply.restarts; reply.missed {
+	h.restarts = reply.restarts
+	if reply.missed {
 		s.spec.Resync(h.key, h.restarts)
 	}
 	for _, report := range reply.reports {
@@ -130,12 +135,14 @@ func (s *Set[M, C, R]) deliver(h *handle[C, R], reply status[R]) {
 func (s *Set[M, C, R]) block(h *handle[C, R]) {
 	if !h.blocked {
 		h.blocked, s.blocked = true, append(s.blocked, h)
-		s.retry.At(s.c.Elapsed() + retryDelay)
+		if len(s.blocked) == 1 {
+			s.c.After(retryDelay, s.retry)
+		}
 	}
 }
 
-// retryBlocked sends each blocked link what it could not take.
-func (s *Set[M, C, R]) retryBlocked() {
+// Retry sends each blocked link what it could not take.
+func (s *Set[M, C, R]) Retry() {
 	blocked := s.blocked
 	s.blocked = nil
 	for _, h := range blocked {

@@ -1,7 +1,6 @@
 package link_test
 
 import (
-	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -36,7 +35,7 @@ type ownerMessage string
 
 const (
 	step  ownerMessage = "step"
-	tick  ownerMessage = "tick"
+	retry ownerMessage = "retry"
 	noise ownerMessage = "noise"
 )
 
@@ -61,7 +60,7 @@ func countTo(t *testing.T, seed uint64, options []actor.Option, last, panics int
 	cluster := runOwner(t, seed, options, func(c *actor.Context[ownerMessage], n *node.Node) func(ownerMessage) {
 		var links *link.Set[ownerMessage, int, int]
 		total := 0
-		links = link.NewSet(c, link.Spec[int, int]{
+		links = link.NewSet(c, retry, link.Spec[int, int]{
 			Node: n, Options: options,
 			Open: func(int) (string, link.Constructor[int, int]) {
 				return "n1", func(env link.Env[int, int], start link.Start) link.Machine[int] {
@@ -79,6 +78,9 @@ func countTo(t *testing.T, seed uint64, options []actor.Option, last, panics int
 		})
 		c.After(0, step)
 		return func(m ownerMessage) {
+			if m == retry {
+				links.Retry()
+			}
 			if m != step || total == last {
 				return
 			}
@@ -122,33 +124,6 @@ func TestLinkThatPanicsIsRestartedAndResynced(t *testing.T) {
 		reports, _ := countTo(t, seed, nil, 200, 6)
 		if len(reports) < 200 || !slices.Equal(reports[len(reports)-200:], upTo(200)) {
 			t.Fatalf("seed %d: the last incarnation has reported\n%v", seed, reports)
-		}
-	}
-}
-
-func TestTickerKeepsScheduleWithFullMailbox(t *testing.T) {
-	const ms = time.Millisecond
-	for name, test := range map[string]struct {
-		request func(t *link.Ticker[ownerMessage], now time.Duration)
-		want    string // in units of 100 ms
-	}{
-		"Next": {func(t *link.Ticker[ownerMessage], _ time.Duration) { t.Next(300 * ms) }, "[3 6 9 12 15 18]"},
-		"Soon": {func(t *link.Ticker[ownerMessage], _ time.Duration) { t.Soon(300 * ms) }, "[0 3 6 9 12 15 18]"},
-		"At":   {func(t *link.Ticker[ownerMessage], now time.Duration) { t.At(2*now + 200*ms) }, "[2 6 14]"},
-	} {
-		var ticks []int
-		options := []actor.Option{actor.Capacity(1), actor.WhenFull(actor.DropOldest)}
-		runOwner(t, 1, options, func(c *actor.Context[ownerMessage], _ *node.Node) func(ownerMessage) {
-			ticker := link.NewTicker(c, "ticker", tick)
-			return func(m ownerMessage) {
-				if m == tick {
-					ticks = append(ticks, int(c.Elapsed()/(100*ms)))
-				}
-				test.request(ticker, c.Elapsed()) // has no effect while a tick is pending
-			}
-		}).Healthy()
-		if got := fmt.Sprint(ticks); got != test.want {
-			t.Errorf("%s: ticks at %s, want %s", name, got, test.want)
 		}
 	}
 }

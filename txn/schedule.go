@@ -1,0 +1,75 @@
+package txn
+
+import (
+	"time"
+
+	"eddy/actor"
+	"eddy/internal/peer/link"
+)
+
+// schedule decides when a store sends to its peers: to all together, and at most once per interval. After an idle
+// period, new writes are sent immediately.
+type schedule struct {
+	ticker      actor.Ref[actor.Pace] // zero until the first tick is requested
+	tickPending bool
+	nextWindow  time.Duration // the earliest time for the next tick
+	linkTimer   actor.Timer   // delivers timerLinks
+}
+
+// flushSoon requests a tick for the end of the current window.
+func (s *store) flushSoon(c *actor.Context[message]) {
+	w := &s.schedule
+	if w.tickPending || len(s.peers) == 0 {
+		return
+	}
+	if w.ticker.IsZero() {
+		w.ticker = actor.SpawnTicker[message](c, "ticker", 0, timerWindow{}, c.Self())
+	}
+	w.tickPending = true
+	w.ticker.Send(actor.Pace{Every: w.nextWindow - c.Elapsed(), Once: true})
+}
+
+// watchLinks sets timerLinks for the earliest time at which a link has a message due.
+func (s *store) watchLinks(c *actor.Context[message]) {
+	s.schedule.linkTimer.Cancel()
+	if s.schedule.tickPending {
+		return
+	}
+	now := c.Elapsed()
+	first, found := now, false
+	for _, p := range s.peers {
+		if at, wanted := p.link.Next(now); wanted && (!found || at < first) {
+			first, found = at, true
+		}
+	}
+	if found {
+		s.schedule.linkTimer = c.After(first-now, timerLinks{})
+	}
+}
+
+func (timerLinks) handle(s *store, c *actor.Context[message]) { s.flushSoon(c) }
+
+// sendDue ends a window by sending the messages that are due.
+func (s *store) sendDue(c *actor.Context[message]) {
+	now := c.Elapsed()
+	s.schedule.tickPending = false
+	for _, p := range s.peers {
+		p.link.FlushTraced(now, peerTracer{c, p.id}, func(o link.Outgoing) {
+			o.Note = s.resume.disk
+			s.node.Send(p.id, replicateType, o)
+			s.schedule.nextWindow = now + s.config.Interval
+		})
+	}
+	s.watchLinks(c)
+}
+
+// peerTracer is the [link.Tracer] of the link to one peer.
+type peerTracer struct {
+	c    *actor.Context[message]
+	peer string
+}
+
+func (t peerTracer) Trace(kind actor.RecordKind, fact actor.Fact) {
+	fact.Peer = t.peer
+	t.c.Trace(kind, fact)
+}
