@@ -53,6 +53,7 @@ type snapshot struct {
 	lastChange int64
 	neighbour  bool         // the link's peer is a neighbour at present
 	advert     route.Advert // empty in a mesh
+	timing     route.Timing // empty in a mesh
 }
 
 // version identifies a state of a shard.
@@ -84,9 +85,10 @@ type linkConfig struct {
 // incarnation, it is confirmed only when it acknowledges a change that is newer than its first message, which an
 // earlier incarnation cannot do. Until then the link keeps sending hellos.
 //
-// In a star, the link also detects failures for the router. If an acknowledgement is overdue, it sends a hello with a
-// ping. If that gets no reply either, the neighbour is silent until it sends a pong. A silent neighbour is pinged
-// in every second interval. The pings carry the shards, in case messages pass in one direction.
+// In a star, the link also detects failures for the router. If an acknowledgement is overdue, it pings the neighbour
+// with a hello. If that gets no reply either, the neighbour is silent until it sends a pong. A silent neighbour is
+// pinged in every second interval. The pings carry the shards, in case messages pass in one direction. Every
+// acknowledgement measures a round trip, from which the router derives the timeout.
 type crdtLink struct {
 	env    link.Env[linkCommand, peerSilent]
 	config linkConfig `eddy:"-"`
@@ -112,11 +114,17 @@ type crdtLink struct {
 	asked      int64         // the last change for which a message has requested an acknowledgement
 	watched    int64         // the change that must be acknowledged before timerOverdue fires
 	watching   bool          // timerOverdue is set
-	pinged     bool          // it was set for a ping
+	pings      int           // number of pings since the link began to watch
 	silent     bool          // the link has reported peerSilent, and no pong has arrived since
 	pingedAt   time.Duration // when the last ping was sent
-	roundTrip  time.Duration // round-trip time of the last ping; 0 if unknown
+	replyAt    time.Duration // when the neighbour would reply if messages took no time
+	heard      bool          // a message has arrived since the link began to watch
+	peerPing   int64         // the neighbour's last ping, if it has not had its pong
+	peerPingAt time.Duration // when that ping arrived
 }
+
+// maxPings is the number of pings that a neighbour may miss if its other messages arrive. Otherwise it may miss one.
+const maxPings = 2
 
 func newCRDTLink(env link.Env[linkCommand, peerSilent], config linkConfig) *crdtLink {
 	return &crdtLink{env: env, config: config, covered: make(map[int]int64)}
@@ -138,8 +146,9 @@ func (m handshake) apply(l *crdtLink) {
 }
 
 func (m check) apply(l *crdtLink) {
-	switch l.move(m.state); {
-	case !m.state.neighbour || l.pinged:
+	l.move(m.state)
+	switch {
+	case !m.state.neighbour || l.pings > 0:
 	case l.silent:
 		l.env.Report(peerSilent{}) // batchDue keeps pinging
 	default:
@@ -148,35 +157,38 @@ func (m check) apply(l *crdtLink) {
 }
 
 func (m flush) apply(l *crdtLink) {
-	if l.move(m.state); !m.state.neighbour || l.silent {
+	l.move(m.state)
+	if !m.state.neighbour || l.silent {
 		return
 	}
 	relays := slices.ContainsFunc(l.missingShards(m.state, l.sent), func(e entry) bool { return e.owner != m.own })
-	if relays || m.advert && l.hasNewAdvert(m.state) {
+	if relays || m.advert && m.state.advert.Differs(l.advertised) {
 		l.send(m.state, false)
 	}
 }
 
 func (m routing) apply(l *crdtLink) {
-	if l.move(m.state); l.silent && m.probe != 0 {
+	l.move(m.state)
+	if l.silent && m.probe != 0 {
 		// The router also takes the reply to a ping as an offer, so one message serves both.
-		if l.env.Now()-l.pingedAt >= l.config.interval {
+		if l.env.Now()-l.pingedAt >= min(l.config.interval, m.state.timing.Timeout) {
 			l.ping(m.state)
 		}
 		return
 	}
 	l.env.Send(stateType, outgoing{stateHeader: stateHeader{
 		From: l.config.incarnation, To: m.to, Bare: true,
-		Header: route.Header{Advert: m.state.advert, Probe: m.probe, Pong: m.pong},
+		Header: route.Header{Advert: m.state.advert, Probe: m.probe, Pong: m.pong, Advice: m.state.timing.Advice},
 	}})
 }
 
 func (timerOverdue) apply(l *crdtLink) {
-	if !l.pinged {
+	if l.pings == 0 || l.heard && l.pings < maxPings && !l.silent {
 		l.ping(l.state)
 		return
 	}
-	l.watching, l.pinged, l.silent = false, false, true
+	l.stopWatching()
+	l.silent = true
 	l.env.Report(peerSilent{})
 }
 
@@ -197,26 +209,19 @@ func (m batchDue) apply(l *crdtLink) {
 	case overdue && !l.confirmed:
 		l.send(m.state, true)
 	case !m.state.neighbour:
-	case l.owesReply || l.hasNewAdvert(m.state) || len(l.missingShards(m.state, since)) > 0:
+	case l.owesReply || m.state.advert.Differs(l.advertised) || len(l.missingShards(m.state, since)) > 0:
 		l.send(m.state, false)
 	}
 }
 
-// hasNewAdvert reports whether the neighbour is missing a change of the advert. The version alone does not show that,
-// because a parent is not sent the list of missing nodes.
-func (l *crdtLink) hasNewAdvert(s snapshot) bool {
-	sent, now := l.advertised, s.advert
-	return now.Version != sent.Version &&
-		(now.Parent != sent.Parent || !slices.Equal(now.Path, sent.Path) || !slices.Equal(now.Missing, sent.Missing))
-}
-
 // isOverdue reports whether the reply to a message that was sent at the given time should have arrived by this tick.
 func (l *crdtLink) isOverdue(sentAt time.Duration) bool {
-	return l.env.Now()-sentAt > l.config.interval*3/2 && l.config.bug != TellsOnce
+	return l.env.Now()-sentAt > max(l.config.interval*3/2, min(l.state.timing.Timeout, route.MaxRetryInterval)) && l.config.bug != TellsOnce
 }
 
 func (m received) apply(l *crdtLink) {
 	h := m.header
+	l.heard = l.watching
 	l.move(m.state)
 	if h.From != l.peerIncarnation {
 		if l.peerIncarnation != 0 {
@@ -224,7 +229,11 @@ func (m received) apply(l *crdtLink) {
 		}
 		l.peerIncarnation, l.confirmed = h.From, false
 		l.acked, l.sent, l.receivedUpTo = 0, 0, 0
+		l.peerPing = 0
 		clear(l.covered)
+	}
+	if h.Ping != 0 {
+		l.peerPing, l.peerPingAt = h.Ping, l.env.Now()
 	}
 	for _, v := range m.covered {
 		l.covered[v.position] = v.change
@@ -242,13 +251,17 @@ func (m received) apply(l *crdtLink) {
 	}
 	l.owesReply = l.owesReply || h.WantsAck
 	if h.Hello {
-		l.transmit(m.state, stateHeader{Header: route.Header{Pong: h.Ping}})
+		l.send(m.state, false)
 	}
 }
 
 // move adopts the node's position in the tree. A link that leaves the tree stops detecting failures.
 func (l *crdtLink) move(s snapshot) {
-	l.state.neighbour, l.state.advert = s.neighbour, s.advert
+	retimed := s.timing.Timeout != l.state.timing.Timeout
+	l.state.neighbour, l.state.advert, l.state.timing = s.neighbour, s.advert, s.timing
+	if retimed && l.watching {
+		l.setTimer()
+	}
 	if !s.neighbour {
 		l.silent = false
 		l.stopWatching()
@@ -258,10 +271,11 @@ func (l *crdtLink) move(s snapshot) {
 // receiveReply handles a message that may show that the neighbour hears this node.
 func (l *crdtLink) receiveReply(h stateHeader) {
 	if h.Pong != 0 {
-		l.silent, l.roundTrip = false, l.env.Now()-time.Duration(h.Pong)*time.Microsecond
+		l.silent = false
 	}
 	if l.watching && h.Ack >= l.watched {
-		if l.stopWatching(); l.acked < l.asked {
+		l.stopWatching()
+		if l.acked < l.asked {
 			l.watch(l.config.interval)
 		}
 	}
@@ -272,14 +286,23 @@ func (l *crdtLink) receiveReply(h stateHeader) {
 func (l *crdtLink) watch(heldBack time.Duration) {
 	inStar := len(l.state.advert.Path) > 0
 	if inStar && l.state.neighbour && l.config.bug != TellsOnce && l.config.bug != HearsAll {
-		l.watching, l.watched, l.pinged = true, l.asked, heldBack == 0
-		l.env.SetTimer(timerOverdue{}, heldBack+route.PongTimeout(l.roundTrip))
+		if !l.watching {
+			l.watching, l.watched = true, l.asked
+		}
+		l.replyAt = l.env.Now() + heldBack
+		l.setTimer()
 	}
+}
+
+// setTimer sets timerOverdue. The timeout doubles with each further ping.
+func (l *crdtLink) setTimer() {
+	timeout := l.state.timing.Timeout << max(l.pings-1, 0)
+	l.env.SetTimer(timerOverdue{}, max(l.replyAt+timeout-l.env.Now(), 0))
 }
 
 func (l *crdtLink) stopWatching() {
 	if l.watching {
-		l.watching, l.pinged = false, false
+		l.watching, l.pings, l.heard = false, 0, false
 		l.env.StopTimer(timerOverdue{})
 	}
 }
@@ -287,8 +310,11 @@ func (l *crdtLink) stopWatching() {
 // ping sends a hello that must be replied to within a round trip.
 func (l *crdtLink) ping(s snapshot) {
 	l.pingedAt = l.env.Now()
-	l.transmit(s, stateHeader{Hello: true, Ping: route.Stamp(l.pingedAt)})
-	l.watch(0)
+	l.send(s, true)
+	if l.watching {
+		l.pings++
+		l.watch(0)
+	}
 }
 
 // acknowledge records that the neighbour has all changes up to and including change.
@@ -308,19 +334,28 @@ func (l *crdtLink) missingShards(s snapshot, since int64) (missing []entry) {
 }
 
 // send sends the neighbour the shards that it may be missing. If hello is true, it requests an immediate reply.
-func (l *crdtLink) send(s snapshot, hello bool) { l.transmit(s, stateHeader{Hello: hello}) }
-
-// transmit completes a header, and sends it with the shards that the neighbour may be missing.
-func (l *crdtLink) transmit(s snapshot, h stateHeader) {
+func (l *crdtLink) send(s snapshot, hello bool) {
+	h := stateHeader{Hello: hello}
 	shards := l.missingShards(s, l.acked)
 	wantsAck := h.Hello || len(shards) > 0 || !l.confirmed && !l.awaitingReply
 	h.From, h.To, h.UpTo, h.Ack = l.config.incarnation, l.peerIncarnation, s.lastChange, l.receivedUpTo
-	h.WantsAck, h.Advert = wantsAck, s.advert
+	h.WantsAck, h.Advert, h.Advice = wantsAck, s.advert, s.timing.Advice
+	if wantsAck && len(s.advert.Path) > 0 {
+		h.Ping = route.Stamp(l.env.Now())
+	}
+	if l.peerPing != 0 {
+		h.Pong, l.peerPing = route.Echo(l.peerPing, l.env.Now()-l.peerPingAt), 0
+	}
 	l.env.Send(stateType, outgoing{h, shards, l.config.ids})
 	l.state, l.advertised = s, s.advert
 	if wantsAck {
-		if l.asked = s.lastChange; !l.watching && !l.silent {
-			l.watch(l.config.interval)
+		l.asked = s.lastChange
+		if !l.watching && !l.silent {
+			heldBack := l.config.interval
+			if h.Hello {
+				heldBack = 0
+			}
+			l.watch(heldBack)
 		}
 	}
 	l.sent, l.sentAt, l.sentShards = s.lastChange, l.env.Now(), len(shards)

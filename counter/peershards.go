@@ -6,6 +6,7 @@ import (
 	"time"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
+	"go.uber.org/zap"
 
 	"eddy/actor"
 	"eddy/actor/node"
@@ -230,6 +231,8 @@ func (p *peerShards) recordShard(c *actor.Context[storeMessage], m shardFetched)
 	case m.Err == nil:
 		p.shards[m.index] = m.Value
 	case p.counter.config.Read == FromOwners:
+		p.counter.node.Log().Warn("reads use the last known shard of a peer; if it is only slow, raise --patience",
+			zap.String("peer", p.peers[m.index]), zap.Error(m.Err))
 		p.skipUntil[m.index] = c.Elapsed() + skipFactor*p.counter.config.Patience
 	default:
 		p.err = m.Err

@@ -1,6 +1,8 @@
 package counter
 
 import (
+	"time"
+
 	"eddy/actor/node/wire"
 	"eddy/internal/peer/route"
 	"eddy/internal/text/jsontext"
@@ -28,6 +30,7 @@ type stateBody struct {
 	Probe   int64   `json:"probe"`
 	Ping    int64   `json:"ping"`
 	Pong    int64   `json:"pong"`
+	Advice  int32   `json:"timeout"` // in milliseconds
 	Bare    bool    `json:"bare"`
 }
 
@@ -41,7 +44,7 @@ type stateHeader struct {
 	Hello    bool  // requests an immediate reply
 
 	route.Header
-	Ping int64 // in a hello, the sender's time, which the reply returns in Pong
+	Ping int64 // with WantsAck in a star, the sender's time, which the reply returns in Pong; see [route.Echo]
 	Bare bool  // the message is only for the router, and omits the shards that the receiver is missing
 }
 
@@ -51,7 +54,7 @@ func (b *stateBody) header() stateHeader {
 		Ping: b.Ping, Bare: b.Bare,
 		Header: route.Header{
 			Advert: route.Advert{Version: b.Version, Parent: b.Parent, Path: b.Path, Missing: b.Missing},
-			Probe:  b.Probe, Pong: b.Pong,
+			Probe:  b.Probe, Pong: b.Pong, Advice: time.Duration(b.Advice) * time.Millisecond,
 		},
 	}
 }
@@ -71,7 +74,8 @@ type outgoing struct {
 func (o outgoing) AppendFields(dst []byte) []byte {
 	dst = jsontext.Object(dst).Int("from", o.From).Int("to", o.To).Int("upto", o.UpTo).Int("ack", o.Ack)
 	dst = jsontext.Object(dst).Int("parent", int64(o.Parent)).Int("move", o.Version).Ints("path", o.Path).
-		Ints("missing", o.Missing).Int("probe", o.Probe).Int("ping", o.Ping).Int("pong", o.Pong)
+		Ints("missing", o.Missing).Int("probe", o.Probe).Int("ping", o.Ping).Int("pong", o.Pong).
+		Int("timeout", o.Advice.Milliseconds())
 	if o.Bare {
 		dst = append(jsontext.Object(dst).Name("bare"), "true"...)
 	}

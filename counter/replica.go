@@ -70,6 +70,7 @@ func newReplica(host replicaHost, nodes roster, config Config, own owner, incarn
 	if config.Topology != Mesh {
 		r.router = route.New(routerHost{r}, route.Config{
 			Layout: route.Layout{Nodes: len(nodes.IDs())}, Self: own.node, Window: min(config.Interval, maxRouterWindow),
+			InitialTimeout: initialTimeout,
 		})
 		r.flushed = r.router.Advert()
 	}
@@ -170,9 +171,7 @@ func (r *replica) merge(o owner, state shard) (position int, covers bool) {
 func (r *replica) position(peer int) snapshot {
 	s := snapshot{lastChange: r.lastChange, neighbour: r.isNeighbour(peer)}
 	if r.router != nil {
-		if s.advert = r.router.Advert(); !r.router.IsChild(peer) {
-			s.advert.Missing = nil
-		}
+		s.advert, s.timing = r.router.AdvertFor(peer), r.router.Timing(peer)
 	}
 	return s
 }

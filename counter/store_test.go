@@ -250,3 +250,14 @@ func TestFailedShardReadIsRetried(t *testing.T) {
 	l.expect("add_ok", l.add("n0", 2))
 	l.expectReads("2")
 }
+
+// A peer that is slower than Patience cannot be told from an unreachable one, so a read does without its shard.
+func TestReadFromOwnersIsExactOnlyWithinPatience(t *testing.T) {
+	for patience, want := range map[time.Duration]string{time.Second: "0", 2 * time.Second: "5"} {
+		l := newLab(t, GCounter(Config{Strategy: Store, Read: FromOwners, Patience: patience}), "n0", "n1")
+		l.expectReads("0")
+		l.expect("add_ok", l.add("n1", 5))
+		l.Latency = func() time.Duration { return 600 * ms }
+		l.expect(want, l.read("n0"))
+	}
+}

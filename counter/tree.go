@@ -21,6 +21,9 @@ const flushDelay = 20 * time.Millisecond
 // repairs.
 const maxRouterWindow = 500 * time.Millisecond
 
+// initialTimeout is how long a node waits for a reply until it has measured a round trip, which its handshake does.
+const initialTimeout = 2500 * time.Millisecond
+
 // isNeighbour reports whether this node sends its shards to a peer.
 func (r *replica) isNeighbour(peer int) bool {
 	return r.router == nil || peer == r.router.Parent() || r.router.IsChild(peer)
@@ -49,6 +52,8 @@ func (r *replica) observe(peer int, h *stateHeader, changed bool) {
 		h.Pong = 0 // the ping came from an earlier incarnation
 	case len(h.Path) == 0:
 		h.Pong = route.Stamp(r.host.now()) // the peer predates pongs, but has heard from this node
+	default:
+		h.RoundTrip = route.RoundTrip(r.host.now(), h.Pong)
 	}
 	r.router.Receive(peer, h.Header)
 	if changed && r.relays() {

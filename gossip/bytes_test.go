@@ -59,3 +59,38 @@ func TestReturningNodeIsSentLittleMoreThanItIsMissing(t *testing.T) {
 		})
 	}
 }
+
+// n2 misses 2 MB of values, and returns over a link of limited bandwidth.
+func TestBacklogCrossesASlowLinkAboutOnce(t *testing.T) {
+	const values, size = 200, 10_000
+	for _, bytesPerSecond := range []time.Duration{50e3, 200e3, 1e6, 100e6} {
+		k := newStarCluster(t, 1, 3)
+		k.unread = true
+		k.give(0, 1, 1, 2)
+		k.divide(2, 4*time.Second, 20*time.Second)
+		k.simulator.Run(5 * time.Second)
+		for i := range values {
+			k.ask(0, fmt.Sprintf(`"type":"broadcast","message":"%0*d"`, size, i))
+		}
+		k.simulator.Run(15 * time.Second)
+		var busyUntil time.Duration
+		sent, delivered := 0, make(map[string]bool)
+		k.delay = func(m sentPaced) time.Duration {
+			if m.to != 2 {
+				return 0
+			}
+			sent += m.bytes
+			for _, v := range m.body.Values {
+				delivered[string(v)] = true
+			}
+			busyUntil = max(busyUntil, m.at) + time.Duration(m.bytes)*time.Second/bytesPerSecond
+			return busyUntil - m.at
+		}
+		k.simulator.Run(10*time.Second + 2*values*size*time.Second/bytesPerSecond)
+		ratio := float64(sent) / (values * size)
+		t.Logf("%d bytes per second: %.2f times the missing bytes", bytesPerSecond, ratio)
+		if ratio > 2 || len(delivered) != values {
+			t.Errorf("%d values were sent, want %d in at most twice their bytes", len(delivered), values)
+		}
+	}
+}

@@ -159,3 +159,23 @@ func TestIdleLeavesOfKilledClusterHubsAreWoken(t *testing.T) {
 		t.Logf("%v killed: %v", killed, k.slowestDelivery(t, nodesExcept(16, killed...)))
 	}
 }
+
+// A search probes only a few of these nodes, so the news must travel from node to node, and their trees must merge.
+func TestALargeStarReplacesItsHub(t *testing.T) {
+	t.Parallel()
+	n := int(scale(64, 100, 256))
+	for _, killed := range [][]int{{0}, {0, 1, 2, 3, 4, 5}} {
+		k, running := newStarCluster(t, 1, n), nodesExcept(n, killed...)
+		k.unread = true
+		for _, i := range killed {
+			k.simulator.At(2*time.Second, k.nodes[i].Kill)
+		}
+		k.give(0, 4*time.Second, 3*time.Second, n/2)
+		k.simulator.Run(10 * time.Second)
+		longest := k.slowestDelivery(t, running)
+		t.Logf("%v of %d killed: %v", killed, n, longest)
+		if longest > 5*time.Second {
+			t.Error("want at most 5s")
+		}
+	}
+}

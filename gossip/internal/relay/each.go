@@ -7,18 +7,20 @@ import (
 	"eddy/actor"
 	"eddy/gossip/internal/preview"
 	"eddy/internal/peer/link"
+	"eddy/internal/peer/rtt"
 )
 
 // each implements [sender] for --ack each and --ack none. It retransmits every message with values until the peer
 // acknowledges that message: first after Retry, then after twice as long, up to RetryMax. This survives loss,
 // duplication, reordering and partitions, but not a peer that loses its memory. With [AckNone] it sends each value only
-// once.
+// once. The first timeout is longer than Retry if the measured round trips require it.
 type each struct {
-	env     Env
-	config  *Config `eddy:"-"`
-	queue   [][]byte
-	lastID  int64            // ID of the last message sent
-	unacked map[int64]*batch // unacknowledged messages, by ID
+	env        Env
+	config     *Config `eddy:"-"`
+	queue      [][]byte
+	lastID     int64            // ID of the last message sent
+	unacked    map[int64]*batch // unacknowledged messages, by ID
+	roundTrips rtt.Estimator    // of the messages that were sent only once
 
 	watchedID      int64 // value of lastID when watch was last called
 	watchedUnacked int   // number of unacknowledged messages up to watchedID
@@ -27,7 +29,8 @@ type each struct {
 // batch is a message that has not been acknowledged.
 type batch struct {
 	values [][]byte
-	retry  time.Duration // delay of the next retransmission
+	sends  int // number of times that it has been sent
+	sentAt time.Duration
 }
 
 // timerRetryBatch retransmits the batch with this ID.
@@ -50,7 +53,7 @@ func (s *each) handshake()                      {}
 func (s *each) flush(time.Duration) {
 	for len(s.queue) > 0 {
 		n := s.batchLen()
-		b := &batch{values: s.queue[:n:n], retry: s.config.Retry}
+		b := &batch{values: s.queue[:n:n]}
 		s.queue = s.queue[n:]
 		if s.config.Ack == AckNone {
 			s.env.Send(MessageType, outgoing{values: b.values})
@@ -79,8 +82,10 @@ func (s *each) send(id int64, b *batch) {
 	if s.config.Bug == link.SkipRetries {
 		return
 	}
-	s.env.SetJitteredTimer(timerRetryBatch{id}, b.retry, retryJitter)
-	b.retry = min(2*b.retry, s.config.RetryMax)
+	timeout := max(s.config.Retry, s.roundTrips.Timeout())
+	s.env.SetJitteredTimer(timerRetryBatch{id}, rtt.Backoff(timeout, b.sends, s.config.RetryMax), retryJitter)
+	b.sends++
+	b.sentAt = s.env.Now()
 }
 
 // receive acknowledges the peer's message id, and records that the peer has acknowledged this node's message acked. An
@@ -89,7 +94,10 @@ func (s *each) receive(id, acked int64) {
 	if id != 0 {
 		s.env.Send(MessageType, outgoing{acked: id})
 	}
-	if s.unacked[acked] != nil {
+	if b := s.unacked[acked]; b != nil {
+		if b.sends == 1 {
+			s.roundTrips.Add(s.env.Now() - b.sentAt)
+		}
 		s.env.StopTimer(timerRetryBatch{acked})
 		delete(s.unacked, acked)
 		if acked <= s.watchedID {

@@ -35,6 +35,7 @@ type snapshot struct {
 	items   []item `eddy:"-"` // the history; a prefix of an append-only slice
 	role    role
 	advert  route.Advert
+	timing  route.Timing
 	inbound inbound       // what has arrived from the link's peer
 	closes  time.Duration // when this node's current window closes
 	window  time.Duration // the length of that window; 0 if no window is open

@@ -69,7 +69,9 @@ func NewCoordinator(host Host, config Config, layout route.Layout, self int, inc
 		host: host, config: config, layout: layout, self: self, incarnation: incarnation,
 		members: make(map[int]*member), windows: newWindows(config),
 	}
-	c.router = route.New(routerHost{c}, route.Config{Layout: layout, Self: self, Window: config.Window, Thrifty: true})
+	c.router = route.New(routerHost{c}, route.Config{
+		Layout: layout, Self: self, Window: config.Window, Thrifty: true,
+	})
 	return c
 }
 
@@ -189,6 +191,8 @@ func (c *Coordinator) Receive(from int, b *Body) {
 	header := b.header()
 	if b.AckIncarnation != c.incarnation {
 		header.Pong = 0 // the ping came from an earlier incarnation
+	} else {
+		header.RoundTrip = b.roundTrip(c.host.Now())
 	}
 	c.router.Receive(from, header)
 
@@ -256,7 +260,10 @@ func (c *Coordinator) member(index int) *member {
 }
 
 func (c *Coordinator) snapshot(peer int) snapshot {
-	s := snapshot{items: slices.Clip(c.history.items), advert: c.router.Advert(), inbound: c.member(peer).inbound}
+	s := snapshot{
+		items: slices.Clip(c.history.items), inbound: c.member(peer).inbound,
+		advert: c.router.AdvertFor(peer), timing: c.router.Timing(peer),
+	}
 	switch {
 	case peer == c.router.Parent():
 		s.role = roleHub

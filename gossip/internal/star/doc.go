@@ -29,5 +29,7 @@
 //
 // A hub acknowledges a batch when its window closes. If that acknowledgement is overdue, the link retransmits the batch
 // with a ping, and if the pong is overdue too, the router looks for another hub. With a latency of 100 ms, that is
-// about 600 ms after the batch. A leaf may delay its acknowledgements, so a hub waits for Retry before it pings.
+// about 600 ms after the batch. A leaf may delay its acknowledgements, so a hub waits for Retry before it pings. The
+// timeouts follow the round trips that the router has measured, and double with each ping that gets no pong. A send
+// window (flight.go) limits the bytes that are unacknowledged.
 package star

@@ -40,14 +40,15 @@ type Link struct {
 
 	next       Body          // the ping and the pong for the next message
 	sentAt     time.Duration // when the last message with values was sent
-	advertised int64         // version of the advert in the last message
+	advertised route.Advert  // the advert in the last message
 
 	awaiting    bool          // timerRetry is set
 	pingedAt    int64         // the oldest ping that has had no pong; 0 for none
 	heardLately bool          // a message has arrived since the link began to wait
 	ackedLately bool          // an acknowledgement has arrived since the last timeout, while a pong was outstanding
 	retries     int           // number of timeouts since the last pong
-	roundTrip   time.Duration // round-trip time of the last ping; 0 if unknown
+	missedPings int           // number of those timeouts that were for a ping
+	awaitedWith time.Duration // the timeout from which timerRetry was computed
 
 	owesAck    bool // the peer has sent values that this node has not acknowledged yet
 	gapPending bool // timerGap is set
@@ -137,7 +138,7 @@ func (l *Link) peerRestarted() {
 	// If the hub was back before it was missed, it still has all its leaves, and each would send it the whole history.
 	if l.node.role == roleHub && !l.silent() {
 		l.progress.ownOnly = true
-		l.env.SetTimer(timerSendAll{}, settleWindows*l.config.Window+l.pongTimeout())
+		l.env.SetTimer(timerSendAll{}, settleWindows*l.config.Window+l.retryTimeout())
 	}
 	l.stopAwaiting()
 	l.pacer, l.owesAck = pacer{}, false // the new process has a different clock
@@ -206,7 +207,7 @@ func (f flush) apply(l *Link) {
 		return
 	}
 	l.sendPending()
-	if !l.silent() && (f.acks && l.owesAck || l.advertised != l.node.advert.Version) {
+	if !l.silent() && (f.acks && l.owesAck || l.node.advert.Differs(l.advertised)) {
 		l.send(Outgoing{})
 	}
 }
@@ -254,7 +255,7 @@ func (timerSendAll) apply(l *Link) {
 
 // pending reports whether there are values that the link may send.
 func (l *Link) pending() bool {
-	return (l.progress.synced || l.silent()) && l.progress.pending(l.node.items)
+	return (l.progress.synced && !l.progress.flight.full() || l.silent()) && l.progress.pending(l.node.items)
 }
 
 // scheduleBatch sends the hub what it is missing, at the time that the pacer chooses.
@@ -280,12 +281,17 @@ func (l *Link) sendPending() {
 	for more := l.pending(); more; {
 		m := l.progress.next(l.node.items, l.config.BatchBytes)
 		l.sentAt = l.env.Now()
-		if more = l.pending(); more {
+		if !l.silent() {
+			l.progress.flight.add(l.sentAt, &m)
+		}
+		more = l.pending()
+		if more {
 			l.transmit(m)
 			continue
 		}
-		if l.silent() {
-			l.ping() // saves the separate message that timerRetry would send
+		// A ping saves the separate message that timerRetry would send a silent peer, and its pong opens a full window.
+		if l.silent() || l.progress.flight.full() {
+			l.ping()
 		}
 		l.send(m)
 		l.awaitAck()
@@ -295,7 +301,8 @@ func (l *Link) sendPending() {
 // send sends m with the ping and the pong that are due.
 func (l *Link) send(m Outgoing) {
 	m.Ping, m.Pong, m.WantsVersions = l.next.Ping, l.next.Pong, l.next.WantsVersions
-	if l.next = (Body{}); m.WantsVersions != 0 {
+	l.next = Body{}
+	if m.WantsVersions != 0 {
 		m.Versions = l.ownVersions.list(l.node.items)
 	}
 	l.transmit(m)
@@ -306,7 +313,7 @@ func (l *Link) transmit(m Outgoing) {
 	a, in, now := &l.node.advert, &l.node.inbound, l.env.Now()
 	m.Incarnation, m.Hub, m.Moves, m.Path = l.config.incarnation, int64(a.Parent), a.Version, a.Path
 	m.AckIncarnation, m.AckEpoch, m.Ack = in.incarnation, in.epoch, in.upTo
-	l.advertised = a.Version
+	l.advertised = *a
 	if l.owesAck {
 		l.owesAck = false
 		l.env.StopTimer(timerAck{})

@@ -1,6 +1,8 @@
 package star
 
 import (
+	"time"
+
 	"eddy/actor/node/wire"
 	"eddy/gossip/set"
 	"eddy/internal/peer/route"
@@ -69,6 +71,14 @@ func (b *Body) header() route.Header {
 		h.Probe = b.Ping
 	}
 	return h
+}
+
+// roundTrip returns the round-trip time that a body shows on its arrival, or 0 if it shows none.
+func (b *Body) roundTrip(now time.Duration) time.Duration {
+	if b.ArrivedOf != 0 && b.Pong == 0 {
+		return route.RoundTrip(now, route.Echo(b.ArrivedOf, fromMicros(b.SentAt-b.Arrived)))
+	}
+	return route.RoundTrip(now, b.Pong)
 }
 
 // isProbe reports whether the ping in the body is for the router. A sender without a path predates the router, and

@@ -82,18 +82,6 @@ func (p *pacer) aim(now time.Duration) time.Duration {
 	return now + slices.Min(p.upDelays) + p.allowance() + p.untilClose(now)
 }
 
-// roundTrip returns the longest recent round-trip time, or 0 if it is unknown. It ignores outliers, such as the
-// messages that waited for a paused node.
-func (p *pacer) roundTrip() time.Duration {
-	if len(p.upDelays) == 0 || len(p.downDelays) == 0 {
-		return 0
-	}
-	typical := median(p.upDelays) + median(p.downDelays)
-	return max(min(slices.Max(p.upDelays)+slices.Max(p.downDelays), 3*typical), 1)
-}
-
-func median(d []time.Duration) time.Duration { return slices.Sorted(slices.Values(d))[(len(d)-1)/2] }
-
 // ackWait returns how long a batch that is sent now waits at the hub for the end of a window, which acknowledges it. If
 // the hub's schedule is unknown, it returns the given window.
 func (p *pacer) ackWait(now, window time.Duration) time.Duration {

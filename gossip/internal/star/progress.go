@@ -28,6 +28,7 @@ type progress struct {
 	lostBefore    int           // the peer may have lost the values before this position, so resend even those it sent
 	ownOnly       bool          // for now, only values that started on this node are sent
 	lastGapResent int           // start of the last gap that was retransmitted; -1 for none
+	flight        flight        // the messages between acked and sent, except those to a silent peer
 }
 
 // epochsPerStart is the number of epochs that are reserved for each start of a link actor.
@@ -44,10 +45,11 @@ func newProgress(c LinkConfig, restarts int) progress {
 func (p *progress) startEpoch() {
 	p.epoch++
 	p.acked, p.sent, p.scanned, p.lastGapResent = 0, 0, 0, -1
+	p.flight = flight{}
 }
 
-// rewind restarts sending from the last acknowledged position.
-func (p *progress) rewind() { p.sent, p.scanned = p.acked, p.acked }
+// rewind restarts sending from the last acknowledged position, with the smallest send window.
+func (p *progress) rewind() { p.sent, p.scanned, p.flight = p.acked, p.acked, flight{} }
 
 // forget discards what is known about a peer that has restarted.
 func (p *progress) forget() {

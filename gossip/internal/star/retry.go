@@ -5,6 +5,7 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/peer/route"
+	"eddy/internal/peer/rtt"
 )
 
 // This file holds the part of a [Link] that waits for acknowledgements and pongs.
@@ -14,22 +15,19 @@ const (
 	maxRetries = 3
 	// retryJitter is the random jitter of the retransmission timeout, as a fraction of the timeout.
 	retryJitter = 0.05
-	// handshakeTimeout is how long a link waits for the reply to a handshake before it has measured a round trip.
-	handshakeTimeout = 500 * time.Millisecond
 )
 
 // silent reports whether the link has given up retransmitting.
 func (l *Link) silent() bool { return l.retries > maxRetries }
 
-// knownRoundTrip returns the round-trip time to the peer, or 0 if it is unknown.
-func (l *Link) knownRoundTrip() time.Duration { return max(l.pacer.roundTrip(), l.roundTrip) }
-
-func (l *Link) pongTimeout() time.Duration {
-	roundTrip := l.knownRoundTrip()
-	if roundTrip == 0 && !l.progress.synced {
-		return handshakeTimeout
+// retryTimeout returns how long the link waits for a reply before it tries again. A leaf that rarely sends has measured
+// few round trips, but the hub's batches show it how much latencies vary.
+func (l *Link) retryTimeout() time.Duration {
+	timeout := l.node.timing.Timeout
+	if delays := l.pacer.downDelays; l.node.timing.Samples < route.TrustedSamples && len(delays) > 0 {
+		timeout = max(timeout, 3*spread(delays))
 	}
-	return route.PongTimeout(roundTrip)
+	return min(timeout, route.MaxRetryInterval)
 }
 
 // ping adds a ping to the next message, and waits for the pong. If the link does not know what the peer has, the two
@@ -43,31 +41,32 @@ func (l *Link) ping() {
 		l.next.WantsVersions = 1
 	}
 	if l.silent() {
-		l.await(route.RoundInterval(l.config.Window))
+		l.await(l.node.timing.Round)
 	} else {
-		l.await(l.pongTimeout())
+		l.await(rtt.Backoff(l.retryTimeout(), l.missedPings, max(l.node.timing.Round, l.retryTimeout())))
 	}
 }
 
 // awaitAck waits for the acknowledgement of the values that have been sent, unless the link is waiting already. A hub
-// acknowledges at the end of its window, whereas a leaf may wait for AckDelay.
+// acknowledges at the end of its window, whereas a leaf may wait for AckDelay. Retry covers that and a usual round
+// trip, and is extended if round trips take longer.
 func (l *Link) awaitAck() {
 	switch {
 	case l.awaiting || !l.progress.unacked():
 	case l.node.role == roleHub:
-		l.await(l.pacer.ackWait(l.env.Now(), l.config.Window) + l.pongTimeout())
+		l.await(l.pacer.ackWait(l.env.Now(), l.config.Window) + l.retryTimeout())
 	case l.node.role == roleLeaf:
-		l.await(l.config.Retry)
+		l.await(l.config.Retry + max(l.retryTimeout()-max(l.config.Retry-l.config.AckDelay, route.MinTimeout), 0))
 	}
 }
 
 func (l *Link) await(timeout time.Duration) {
-	l.awaiting = true
+	l.awaiting, l.awaitedWith = true, l.retryTimeout()
 	l.env.SetJitteredTimer(timerRetry{}, timeout, retryJitter)
 }
 
 func (l *Link) stopAwaiting() {
-	l.awaiting, l.pingedAt, l.retries = false, 0, 0
+	l.awaiting, l.pingedAt, l.retries, l.missedPings = false, 0, 0, 0
 	l.heardLately, l.ackedLately = false, false
 	l.env.StopTimer(timerRetry{})
 }
@@ -75,30 +74,44 @@ func (l *Link) stopAwaiting() {
 // receiveAck handles the acknowledgement and the pong in a message for this incarnation.
 func (l *Link) receiveAck(b *Body) {
 	p, now := &l.progress, l.env.Now()
+	wasFull := p.flight.full()
 	advanced := p.ack(b, len(l.node.items))
 	if advanced {
+		p.flight.ack(now, p.acked)
 		l.ackedLately = true
 		l.trace(actor.RecordState, actor.FactAcked, 0, int64(p.acked))
 	}
 	ponged := l.pingedAt != 0 && l.pingedAt <= b.Pong && b.Pong <= route.Stamp(now)
-	// The peer's router may have delayed the pong for a probe, so that is only a first estimate.
-	if ponged || b.Pong != 0 && (b.WantsVersions != 0 || l.roundTrip == 0 || l.node.role == roleNone) {
-		l.roundTrip = max(now-fromMicros(b.Pong), 1)
-	}
-	if advanced && l.pingedAt == 0 && l.pacer.roundTrip() != 0 {
-		l.roundTrip = 0 // batches are acknowledged in time, so the pacer's estimate is good enough and more recent
-	}
 	if ponged || advanced && l.pingedAt == 0 {
 		l.stopAwaiting()
 		if p.synced {
 			l.awaitAck()
 		}
 	}
-	// Values are lost if a later ping has arrived without them.
-	overtaken := ponged && p.unacked() && route.Stamp(l.sentAt) < b.Pong
-	if p.synced && l.node.role != roleNone && (overtaken || p.reportsGap(b)) && !l.config.SkipRetries {
+	// Values are lost if a later ping has arrived without them. While more are being sent, allow for reordering.
+	overtaken := ponged && p.unacked() &&
+		(route.Stamp(l.sentAt) < b.Pong || p.flight.sentBefore(fromMicros(b.Pong)-l.retryTimeout()))
+	switch {
+	case !p.synced || l.node.role == roleNone:
+	case (overtaken || p.reportsGap(b)) && !l.config.SkipRetries:
 		l.retransmit()
+	case wasFull:
+		l.sendPending()
 	}
+}
+
+// suspects reports whether the peer must be reported, now that a ping has timed out. A peer whose other messages arrive
+// gets a second ping, or all attempts if the timeout is only a guess.
+func (l *Link) suspects() bool {
+	switch {
+	case l.ackedLately:
+		return false
+	case !l.heardLately:
+		return true
+	case l.node.timing.Samples > 0:
+		return l.missedPings > 1
+	}
+	return l.retries >= maxRetries
 }
 
 func (timerRetry) apply(l *Link) {
@@ -106,19 +119,30 @@ func (timerRetry) apply(l *Link) {
 	if l.pingedAt == 0 && !l.progress.unacked() || l.config.SkipRetries {
 		return
 	}
-	// If the peer is sending, and the link has no round trip to go by, the timeout may just be too short.
-	unsure := l.heardLately && l.knownRoundTrip() == 0 && l.retries < maxRetries
-	if l.pingedAt != 0 && !l.ackedLately && !unsure {
-		l.env.Report(peerSilent)
+	if grown := l.retryTimeout() - l.awaitedWith; grown > 0 && !l.silent() {
+		l.await(grown)
+		return
+	}
+	if l.pingedAt != 0 {
+		if timeout := l.node.timing.Timeout; timeout > l.retryTimeout() && l.env.Now()-fromMicros(l.pingedAt) < timeout {
+			l.ping() // it is time to try again, but the pong is not overdue yet
+			return
+		}
+		l.missedPings++
+		if l.suspects() {
+			l.env.Report(peerSilent)
+		}
 	}
 	l.ackedLately = false
-	if l.retries++; l.retries == maxRetries+1 {
-		if !l.progress.known { // the peer may have any part of the history, so send it only what is new
+	l.retries++
+	if l.retries == maxRetries+1 {
+		// Send only what is new if the peer may have any part of the history, or if there is a backlog.
+		if !l.progress.known || l.progress.flight.full() {
 			l.progress.skipTo(len(l.node.items))
 		}
 		l.progress.synced = false // the peer may now get values from other nodes
 	}
-	if l.progress.synced && l.progress.unacked() {
+	if l.progress.synced && l.progress.unacked() && l.progress.flight.bytes <= maxBlindBytes {
 		l.retransmit()
 	}
 	if !l.awaiting {
@@ -133,7 +157,8 @@ func (l *Link) retransmit() {
 
 // catchUp sends everything that the peer has not acknowledged and is not known to have.
 func (l *Link) catchUp() {
-	if l.progress.rewind(); l.pending() {
+	l.progress.rewind()
+	if l.pending() {
 		l.ping()
 		l.sendPending()
 	}

@@ -29,7 +29,7 @@ var testConfig = Config{
 func TestLinkTranscripts(t *testing.T) {
 	transcript.Check(t, "testdata/link-*.txt", func(_ *testing.T, s *transcript.Script) func(transcript.Input) {
 		var l *Link
-		var node snapshot
+		node := snapshot{timing: route.Timing{Timeout: route.MinTimeout, Round: 2 * time.Second}}
 		var peer member
 		env := transcript.NewEnv[Command, Report](s, func(c Command) { l.Handle(c) })
 		return func(in transcript.Input) {

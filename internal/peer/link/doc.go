@@ -4,8 +4,8 @@
 //
 // A service has one actor that owns its data, and one link actor per peer that owns that peer's acknowledgements. The
 // protocol of a link is a deterministic [Machine]. A [Set] runs the machines as actors, sends them the owner's
-// commands, and passes their reports to the owner. A [Ticker] notifies the owner when a batch is due. gossip, counter
-// and kafka all use this one actor, each with a machine for its wire format.
+// commands, and passes their reports to the owner. gossip, counter and kafka all use this one actor, each with a
+// machine for its wire format.
 //
 // Commands wait only in the link's mailbox, so its capacity and overflow policy have their ordinary effect, and any
 // command may be lost. A link that panics restarts without its state. One rule covers both cases: the owner keeps
@@ -23,7 +23,7 @@
 //	for _, m := range l.Due(now) { send(peer, m) } // no later than the time that Next returns
 //	r := l.Receive(now, &frame)                    // r.Items are new, and in order
 //
-// An [Endpoint] drives a Link inside a Machine. A [Window] drives several in one actor.
+// An [Endpoint] drives a Link inside a Machine.
 //
 // # Delivery
 //
@@ -35,7 +35,8 @@
 // those items, once. If an item is not acknowledged within Retry, the sender retransmits all items from that one on
 // (go-back-N). After Tries attempts it sends a single message, and the rest only when that is acknowledged, so a silent
 // peer costs one message per RetryMax. If the first message from the peer shows that it has just started, the link
-// immediately retransmits what it sent before. An idle link sends nothing.
+// immediately retransmits what it sent before. An idle link sends nothing. If round trips are long or vary, the
+// timeout grows from Retry up to RetryMax; see package rtt.
 //
 // # Incarnations
 //
@@ -56,5 +57,6 @@
 //     a message from the peer arrives. Then [Received].Lost is true, as after a restart of the peer.
 //   - At most QueueMax items wait behind a gap.
 //   - The link challenges at most 4 incarnations at a time, and keeps at most 16 messages from each.
+//   - About 4 MiB of items are in flight at most.
 //   - One call of Due returns at most about 1 MiB.
 package link

@@ -18,7 +18,7 @@ type Frame struct {
 	Of    int64      `json:"of"`    // the receiver's epoch that Ack refers to
 	Ack   int64      `json:"ack"`   // cumulative ack: all items up to this sequence number have arrived
 	Gap   int64      `json:"gap"`   // first item received after a gap; those between Ack and Gap are missing
-	Hello int64      `json:"hello"` // 1 in a handshake frame, which requests an immediate reply
+	Hello int64      `json:"hello"` // 1 requests an immediate reply, as in a handshake
 	// Challenge is a nonce. If To matches the receiver's incarnation, the receiver sends the nonce back in Echo.
 	Challenge int64 `json:"challenge"`
 	Echo      int64 `json:"echo"`

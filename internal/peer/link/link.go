@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/peer/rtt"
 )
 
 // Link is one node's end of the connection to a peer. It belongs to one goroutine.
@@ -44,6 +45,11 @@ type Link struct {
 	reached     int64         // highest item.mark that the peer has acknowledged
 	overflowed  bool          // the queue grew too long and was cleared, and Receive has not reported that yet
 
+	// Round trips. One item at a time is timed, and not if it is retransmitted (Karn's rule).
+	roundTrips rtt.Estimator // without AckDelay
+	timed      int64         // number of that item; 0 for none
+	timedAt    time.Duration // when it was sent
+
 	// Handshake.
 	helloPending bool          // the peer has not confirmed this incarnation yet
 	helloAt      time.Duration // when to send the next hello
@@ -52,15 +58,18 @@ type Link struct {
 
 // item is an encoded value in the send queue.
 type item struct {
-	data []byte
-	mark int64 // caller-defined progress value passed to Push; see [Link.Reached]
+	data   []byte
+	mark   int64 // caller-defined progress value passed to Push; see [Link.Reached]
+	offset int64 // position of data in a stream of all items; only differences matter
 }
+
+func (it *item) end() int64 { return it.offset + int64(len(it.data)) }
 
 // Config holds the timing and the limits of a link. All fields except Tries, AckDelay, ProbeBytes and Bug must be
 // positive.
 type Config struct {
-	Retry    time.Duration // time until items are retransmitted; must exceed AckDelay plus a round trip
-	RetryMax time.Duration // retry interval for an unresponsive peer
+	Retry    time.Duration // minimum time until items are retransmitted; must exceed AckDelay plus a round trip
+	RetryMax time.Duration // maximum of that time, and the retry interval for an unresponsive peer
 	Tries    int           // number of retransmissions before the peer is considered unresponsive
 	AckDelay time.Duration // how long an acknowledgement waits to be piggybacked on another message
 	Bytes    int           // maximum size of the items in a message; a longer item is sent alone
@@ -72,8 +81,9 @@ type Config struct {
 }
 
 const (
-	maxBurstBytes = 1 << 20 // maximum size of the messages from one call of Due
-	maxReplies    = 16      // maximum number of challenges and echoes from one call of Due
+	maxFlightBytes = 4 << 20 // the send window: no further message is sent while this much is unacknowledged
+	maxBurstBytes  = 1 << 20 // maximum size of the messages from one call of Due
+	maxReplies     = 16      // maximum number of challenges and echoes from one call of Due
 
 	// gapTimeout is how long to wait for reordered messages before reporting a gap.
 	gapTimeout = 100 * time.Millisecond
@@ -97,13 +107,26 @@ func (l *Link) Push(data []byte, mark int64) {
 		l.helloPending = true // the peer's reply will show that it is reachable again
 	}
 	if !l.overflowed {
-		l.queue = append(l.queue, item{data, mark})
+		l.enqueue(item{data: data, mark: mark})
 	}
+}
+
+func (l *Link) enqueue(it item) {
+	if len(l.queue) > 0 {
+		it.offset = l.queue[len(l.queue)-1].end()
+	}
+	l.queue = append(l.queue, it)
 }
 
 // Requeue queues the items that the previous incarnation of the peer did not acknowledge. Call it when [Received].Lost
 // is true, but the peer still has the items that it acknowledged.
-func (l *Link) Requeue() { l.queue, l.discarded = append(l.discarded, l.queue...), nil }
+func (l *Link) Requeue() {
+	later := l.queue
+	l.queue, l.discarded = l.discarded, nil
+	for _, it := range later {
+		l.enqueue(it)
+	}
+}
 
 // Queued returns the number of unacknowledged items.
 func (l *Link) Queued() int { return len(l.queue) }
@@ -231,6 +254,7 @@ func (l *Link) startPeerEpoch(epoch int64) {
 // startEpoch starts a new epoch with an empty queue.
 func (l *Link) startEpoch() {
 	l.epoch++
+	l.timed = 0
 	l.queue, l.acked, l.sent, l.highestSent, l.probing, l.tries, l.gapEnd, l.lastGapAck = nil, 0, 0, 0, false, 0, 0, -1
 }
 
@@ -283,12 +307,17 @@ func (l *Link) handleAck(now time.Duration, upTo int64) {
 	for _, i := range l.queue[:n] {
 		l.reached = max(l.reached, i.mark)
 	}
-	if l.queue = l.queue[n:]; len(l.queue) == 0 {
+	if l.timed != 0 && l.timed <= upTo {
+		l.roundTrips.Add(now - l.timedAt - l.config.AckDelay)
+		l.timed = 0
+	}
+	l.queue = l.queue[n:]
+	if len(l.queue) == 0 {
 		l.queue = nil
 	}
 	l.acked, l.probing, l.tries = upTo, false, 0
 	l.sent = max(l.sent, upTo)
-	l.retryAt = now + l.config.Retry
+	l.retryAt = now + l.retryDelay()
 }
 
 // Due returns the messages to send now.
@@ -303,7 +332,7 @@ func (l *Link) Due(now time.Duration) []Outgoing {
 		out = append(out, o)
 		from += int64(len(o.items))
 		bytes += o.itemBytes()
-		l.retryAt = now + l.config.Retry
+		l.retryAt = now + l.retryDelay()
 	}
 	l.gapEnd = 0
 	for l.canSend() && bytes < maxBurstBytes {
@@ -311,8 +340,14 @@ func (l *Link) Due(now time.Duration) []Outgoing {
 			l.retryAt = now + l.retryDelay()
 		}
 		o := l.newOutgoing(l.sent, l.acked+int64(len(l.queue)))
-		out = append(out, o)
 		l.sent += int64(len(o.items))
+		if l.timed == 0 && !o.retransmission {
+			l.timed, l.timedAt = l.sent, now
+		}
+		if l.flightBytes() >= maxFlightBytes/2 {
+			o.hello = 1 // a delayed acknowledgement would let the window fill
+		}
+		out = append(out, o)
 		bytes += o.itemBytes()
 	}
 	if l.config.Bug == TrustsTheNetwork {
@@ -339,12 +374,20 @@ func (l *Link) retryDelay() time.Duration {
 	if l.probing {
 		return l.config.RetryMax
 	}
-	return l.config.Retry
+	return max(l.config.Retry, min(l.config.AckDelay+l.roundTrips.Timeout(), l.config.RetryMax))
+}
+
+// flightBytes returns the size of the items in flight.
+func (l *Link) flightBytes() int64 {
+	if l.sent == l.acked {
+		return 0
+	}
+	return l.queue[l.sent-l.acked-1].end() - l.queue[0].offset
 }
 
 // canSend reports whether there are items to send. While probing, only one message is in flight.
 func (l *Link) canSend() bool {
-	return l.sent-l.acked < int64(len(l.queue)) && !(l.probing && l.sent > l.acked)
+	return l.sent-l.acked < int64(len(l.queue)) && !(l.probing && l.sent > l.acked) && l.flightBytes() < maxFlightBytes
 }
 
 // newOutgoing returns a message with the items whose sequence numbers are in the range (from, to], or as many of them
@@ -363,13 +406,17 @@ func (l *Link) newOutgoing(from, to int64) Outgoing {
 		limit = min(limit, l.config.ProbeBytes)
 	}
 	for i, it := range o.items {
-		if bytes += len(it.data) + 1; bytes > limit && i > 0 {
+		bytes += len(it.data) + 1
+		if bytes > limit && i > 0 {
 			o.items = o.items[:i]
 			break
 		}
 	}
 	_, last := o.Numbers()
 	o.retransmission, l.highestSent = o.first <= l.highestSent, max(l.highestSent, last)
+	if o.retransmission {
+		l.timed = 0
+	}
 	return o
 }
 

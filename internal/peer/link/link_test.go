@@ -376,3 +376,35 @@ func TestStateForUnprovenIncarnationsIsBounded(t *testing.T) {
 		}
 	}
 }
+
+func TestBytesInFlightAreLimited(t *testing.T) {
+	l, item := newLink(1), make([]byte, 1<<20)
+	for range 20 {
+		l.Push(item, 0)
+	}
+	sendAll := func() (sent []Outgoing) {
+		for due := l.Due(0); len(due) > 0; due = l.Due(0) {
+			sent = append(sent, due...)
+		}
+		return sent
+	}
+	if sent := sendAll(); len(sent) != 4 || sent[3].hello == 0 {
+		t.Errorf("%d MiB in flight, want 4 and a request for an immediate acknowledgement", len(sent))
+	}
+	l.Receive(0, &Frame{From: 2, Epoch: 1, To: 1, Of: 1, Ack: 3})
+	if sent := sendAll(); len(sent) != 3 {
+		t.Errorf("%d MiB sent after 3 were acknowledged", len(sent))
+	}
+}
+
+func TestTimeoutGrowsWithRoundTrips(t *testing.T) {
+	l := newLink(1)
+	l.Push([]byte("1"), 0)
+	l.Due(0)
+	l.Receive(480*ms, &Frame{From: 2, Epoch: 1, To: 1, Of: 1, Ack: 1})
+	l.Push([]byte("2"), 0)
+	l.Due(time.Second)
+	if at, _ := l.Next(time.Second); at != 1670*ms {
+		t.Errorf("retransmits at %v, want AckDelay and 1.5 round trips of 380 ms after 1 s", at)
+	}
+}

@@ -20,7 +20,7 @@ type Advert struct {
 	Version int64   // increases with every change, so that a receiver can ignore a delayed advert
 	Parent  int     // the node that this one sends its data to; for a root, its home
 	Path    Path    // empty in a message from a node that predates this package; see legacy.go
-	Missing []int64 // nodes that the sender or one of its ancestors cannot reach; only sent to children
+	Missing []int64 // nodes that the sender or one of its ancestors cannot reach; see [Router.AdvertFor]
 }
 
 // Header is the part of a message that concerns the router. Pings and pongs are times by the clock of the node that
@@ -31,10 +31,18 @@ type Header struct {
 	Pong  int64 // the ping that this message replies to, which may have come from the router or from a link
 	// Confirms is set if the message shows, like a pong, that its sender has recently heard from the receiver.
 	Confirms bool
+	// RoundTrip is a round-trip time that the receiver has measured with this message; 0 for none.
+	RoundTrip time.Duration
+	// Advice is the sender's timeout, for a receiver that has measured too few round trips itself; 0 for none.
+	Advice time.Duration
 }
 
-// Stamp returns a time in microseconds. It never returns 0, because 0 marks an absent field in a message.
-func Stamp(now time.Duration) int64 { return max(1, now.Microseconds()) }
+// Differs reports whether a peer that was sent the advert old must be sent a. The version alone does not show that,
+// because each peer is sent only some of the missing nodes.
+func (a *Advert) Differs(old Advert) bool {
+	return a.Version != old.Version &&
+		(a.Parent != old.Parent || !slices.Equal(a.Path, old.Path) || !slices.Equal(a.Missing, old.Missing))
+}
 
 // Valid reports whether an advert from the given sender is consistent, in a cluster with the given number of nodes.
 func (a *Advert) Valid(from, nodes int) bool {

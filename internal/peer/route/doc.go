@@ -17,7 +17,7 @@
 // Links detect failures, because only a node that waits for an acknowledgement can tell silence from idleness. They
 // report a silent peer to the router, which applies three rules:
 //
-//  1. A node whose parent is silent becomes a root, and probes all its candidates.
+//  1. A node whose parent is silent becomes a root. It probes a few candidates, and more if the parent stays silent.
 //  2. A node that is probed replies if its own path would be better for the sender, which then becomes its child. If
 //     the node has not heard from its own parent recently, it checks the parent first. In this way a probe also wakes
 //     the idle nodes that the same failure has cut off.
@@ -27,6 +27,30 @@
 //
 // A node moves only after a reply, which proves that messages pass in both directions. A root still sends its data to
 // its home, and the home to its silent children, in case messages pass in one direction.
+//
+// # Stability
+//
+// A slow peer looks like a failed one, so some suspicions are false. Each makes other nodes check their parents, and
+// each check can cause another suspicion. The cluster falls silent only if one false suspicion causes less than one
+// further one on average.
+//
+// The router keeps the round-trip estimates for all links (see [Timing]). By the bound in package rtt, at most 1/8 of
+// the pongs take longer than a timeout, and at most 1/16 longer than two. Now follow one check of a healthy parent:
+//
+//   - With a probability of at most 1/8 its pong is late. The node probes 6 candidates, each of which makes at most one
+//     check.
+//   - It probes up to 24 more only if that pong misses a second timeout, and the reply to a further ping is late too.
+//     The probability is at most 1/16 × 1/8.
+//
+// So a check causes at most 6/8 + 24/128 < 1 further checks in a search, at any size of the cluster. A parent that
+// suspects a child likewise involves only 6 other children, until the child has missed several pings over three
+// timeouts.
+//
+// The argument assumes independent delays and accurate estimates. It leaves out the few checks of a node that has moved
+// and returns home, for which usual distributions leave ample room: far fewer than 1/8 of their pongs are late. When the
+// estimates are too low, as at the start or when the network slows down, every node may search. That costs a bounded
+// number of probes per node, and ends itself, because each late pong is a sample that raises the timeout. Package
+// eddy/internal/test/stability tests the result.
 //
 // A Router is a deterministic state machine without a clock or I/O. The transcripts in testdata show it at work.
 package route

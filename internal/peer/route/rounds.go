@@ -6,10 +6,54 @@ const (
 	// Missing nodes are probed in the first round after the list has grown, and then in one of searchRounds rounds.
 	searchRounds = 3
 	// maxRoundProbes limits how many of the nodes that it misses itself a node probes in one round.
-	maxRoundProbes = 64
-	// maxHelpProbes does the same for the nodes that its ancestors miss.
-	maxHelpProbes = 8
+	maxRoundProbes = 4 * fanout
+	// maxSmallCluster is the number of candidates up to which even a thrifty router has little to save.
+	maxSmallCluster = 8
 )
+
+// AdvertFor returns the advert to send to a peer. Only children are asked to look for missing nodes. A child that has
+// just fallen silent may merely be slow, so at first only fanout others are asked to look for it.
+func (r *Router) AdvertFor(node int) Advert {
+	a := r.advert
+	switch {
+	case !r.IsChild(node):
+		a.Missing = nil
+	case len(r.longMissing) < len(a.Missing):
+		if r.helpers == nil {
+			r.assignHelpers()
+		}
+		a.Missing = slices.Concat(r.helpers[node], r.longMissing)
+	}
+	return a
+}
+
+// newlySilent reports whether a node is a child that is silent, but may only be slow.
+func (r *Router) newlySilent(node int64) bool {
+	p := r.peers[int(node)]
+	return p != nil && p.silent && r.host.Now()-p.silentAt < r.longSilence(p.index)
+}
+
+// assignHelpers assigns each newly silent child to the next fanout children that are not missing.
+func (r *Router) assignHelpers() {
+	r.helpers = make(map[int][]int64)
+	present := slices.DeleteFunc(slices.Clone(r.Children()), func(node int) bool { return has(r.advert.Missing, int64(node)) })
+	for _, node := range r.advert.Missing {
+		if has(r.longMissing, node) {
+			continue
+		}
+		next, _ := slices.BinarySearch(present, int(node))
+		for i := range min(fanout, len(present)) {
+			helper := present[(next+i)%len(present)]
+			r.helpers[helper] = append(r.helpers[helper], node)
+		}
+	}
+}
+
+// has reports whether a sorted list contains a node.
+func has(sorted []int64, node int64) bool {
+	_, found := slices.BinarySearch(sorted, node)
+	return found
+}
 
 // inherit keeps those of the parent's missing nodes that this node should help to find. With groups, a leaf thus looks
 // only for the nodes of its own group, unless its whole group is cut off.
@@ -60,13 +104,14 @@ func (r *Router) isAway() bool {
 // round sends the periodic probes.
 func (r *Router) round() {
 	r.publish(r.advert.Parent, r.advert.Path)
-	if r.roundPending = r.needsRounds(); !r.roundPending {
+	r.roundPending = r.needsRounds()
+	if !r.roundPending {
 		r.quietRounds = 0
 		return
 	}
-	interval := RoundInterval(r.window)
+	interval := r.roundInterval()
 	r.host.SetTimer(timerRound, interval)
-	if !r.IsRoot() && r.host.Now()-r.peer(r.advert.Parent).heardAt > interval {
+	if !r.IsRoot() && r.host.Now()-r.peer(r.advert.Parent).heardAt > min(r.longSilence(r.advert.Parent), searchRounds*interval) {
 		r.host.Check(r.advert.Parent) // it may have failed, or an advert from it may have been lost
 	}
 	// A home whose index is lower than the root's is not in this tree, and it is for the root to find it.
@@ -92,8 +137,8 @@ func (r *Router) probeMissing() {
 			r.host.Check(node) // a late link may have reported the child after its pong had arrived
 		}
 	}
-	count := min(len(r.inherited), maxHelpProbes)
-	if r.economizes() {
+	count := min(len(r.inherited), fanout)
+	if r.thrifty && len(r.candidates()) > maxSmallCluster {
 		count = min(count, 1)
 	}
 	for i := range count { // neighbours start at different nodes
@@ -110,7 +155,7 @@ func (r *Router) probeMissing() {
 func (r *Router) roundTargets() (targets []int) {
 	for _, node := range r.ownMissing(r.advert.Path) {
 		targets = append(targets, node)
-		if heardAt := r.peer(node).heardAt; heardAt == 0 || r.host.Now()-heardAt > searchRounds*RoundInterval(r.window) {
+		if heardAt := r.peer(node).heardAt; heardAt == 0 || r.host.Now()-heardAt > searchRounds*r.roundInterval() {
 			targets = append(targets, r.layout.children(node)...)
 		}
 	}

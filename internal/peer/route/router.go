@@ -3,6 +3,8 @@ package route
 import (
 	"slices"
 	"time"
+
+	"eddy/internal/peer/rtt"
 )
 
 // Host is the environment of a [Router]. Its methods may read the router, but must not pass it any input.
@@ -27,6 +29,7 @@ type Timer string
 const (
 	timerChoose Timer = "ChooseParent" // the other replies to a probe have had time to arrive
 	timerWiden  Timer = "WidenSearch"  // the first probes of a search have timed out
+	timerVerify Timer = "VerifyParent" // a busy parent would have sent another message since the last probe
 	timerRound  Timer = "ProbeRound"   // the next round of probes is due
 )
 
@@ -43,20 +46,29 @@ type Router struct {
 	advert  Advert
 	peers   map[int]*peer
 
+	initialTimeout time.Duration
+	roundTrips     rtt.Estimator // round trips to all peers
+	advised        time.Duration // the last [Header.Advice] from the home
+
 	children      []int // in ascending order; valid if childrenKnown is set
 	childrenKnown bool
 
 	searchUntil   time.Duration // until then, the node has recently lost its parent, and takes any better path
+	suspect       *peer         // the parent whose loss has caused the search; nil once it has replied with a usable path
+	unprobed      []int         // the candidates that the current search may still probe
+	doubtedAt     time.Duration // when timerVerify was set
 	movedAt       time.Duration // when the node last chose a parent
 	best          *peer         // the best parent that has replied since timerChoose was set; nil if it is not set
 	heard         *peer         // a peer with a better path that has not been probed yet, or nil
 	courted       *peer         // the last peer that was probed because of its path, or nil
 	probesWaiting bool          // a peer may have a probe that has not been replied to
 
-	inherited    []int64 // the relevant part of the parent's list of missing nodes
-	roundPending bool    // timerRound is set
-	quietRounds  int     // number of rounds since a node was last added to the list of missing nodes
-	turn         int     // number of times that missing nodes have been probed
+	inherited    []int64         // the relevant part of the parent's list of missing nodes
+	longMissing  []int64         // the nodes in advert.Missing that all children are asked to look for
+	helpers      map[int][]int64 // by child, the other missing nodes that it is asked to look for; nil if out of date
+	roundPending bool            // timerRound is set
+	quietRounds  int             // number of rounds since a node was last added to the list of missing nodes
+	turn         int             // number of times that missing nodes have been probed
 }
 
 // peer is what a router has learned about another node.
@@ -67,39 +79,17 @@ type peer struct {
 	path    Path
 	legacy  bool
 
+	roundTrips rtt.Estimator
+
 	heardAt     time.Duration // when its last message arrived; 0 before the first
 	confirmedAt time.Duration // when it last showed that it hears this node; 0 for never
 	probedAt    time.Duration // when it was last probed, or its probe was replied to
 	offeredAt   time.Duration // when it last replied with a better path that this node did not take; 0 for never
 	silent      bool          // it is a child that does not reply
+	silentAt    time.Duration // when silent was set
 
 	probe   int64         // its last probe, if that has not been replied to
 	probeAt time.Duration // when that probe arrived
-}
-
-const (
-	// chooseDelay is how long a node waits for better replies after the first useful one.
-	chooseDelay = 20 * time.Millisecond
-	// replyTime is the time after which a probe is assumed to have had its reply, if there is one.
-	replyTime = 300 * time.Millisecond
-	// maxPongTimeout bounds [PongTimeout].
-	maxPongTimeout = 4 * time.Second
-	// maxFreshWindow limits how long a message from the parent counts as recent, if the windows are long.
-	maxFreshWindow = 500 * time.Millisecond
-	// settleTime is how long a node waits after a move before it offers its path to others.
-	settleTime = time.Second
-	// maxProbeWait is how long a probe waits for this node to find a better path.
-	maxProbeWait = 2 * time.Second
-	// maxReplyAge limits how old a probe may be when its reply arrives.
-	maxReplyAge = 6 * time.Second
-)
-
-// RoundInterval returns the time between attempts to reach a node that is considered unreachable.
-func RoundInterval(window time.Duration) time.Duration { return max(4*window, 2*time.Second) }
-
-// PongTimeout returns how long a link waits for a pong, given the round-trip time, which is 0 if it is unknown.
-func PongTimeout(roundTrip time.Duration) time.Duration {
-	return min(max(roundTrip*3/2, replyTime), maxPongTimeout)
 }
 
 // Config is the configuration of a [Router].
@@ -107,6 +97,9 @@ type Config struct {
 	Layout Layout
 	Self   int           // index of this node
 	Window time.Duration // time between two messages from a busy parent
+	// InitialTimeout is how long to wait for a reply until a round trip has been measured, if that is
+	// longer than [MinTimeout].
+	InitialTimeout time.Duration
 	// Thrifty makes the router send fewer probes. In return, it may take longer to find a node that is idle, and has
 	// therefore not noticed a failure itself.
 	Thrifty bool
@@ -115,7 +108,8 @@ type Config struct {
 // New returns a router that assumes that all nodes are at home.
 func New(host Host, c Config) *Router {
 	return &Router{
-		host: host, layout: c.Layout, self: c.Self, window: c.Window, thrifty: c.Thrifty, peers: make(map[int]*peer),
+		host: host, layout: c.Layout, self: c.Self, window: c.Window, initialTimeout: c.InitialTimeout,
+		thrifty: c.Thrifty, peers: make(map[int]*peer),
 		advert: Advert{Parent: c.Layout.Home(c.Self), Path: c.Layout.path(c.Self)},
 	}
 }
@@ -163,10 +157,19 @@ func (r *Router) Receive(from int, h Header) {
 	now, p := r.host.Now(), r.peer(from)
 	p.heardAt = now
 	r.record(p, h.Advert)
-	sentAt := time.Duration(h.Pong) * time.Microsecond
-	replied := h.Pong != 0 && h.Pong <= Stamp(now) && now-sentAt <= maxReplyAge
+	if h.RoundTrip > 0 {
+		p.roundTrips.Add(h.RoundTrip)
+		r.roundTrips.Add(h.RoundTrip)
+	}
+	if from == r.layout.Home(r.self) {
+		r.advised = h.Advice
+	}
+	replied := h.Pong != 0
 	if replied || h.Confirms {
 		p.confirmedAt = now
+	}
+	if replied && p == r.suspect && p.path.admits(r.self) {
+		r.suspect = nil
 	}
 	if p.silent && (replied || !r.IsChild(from)) {
 		p.silent = false // the next round publishes this, together with the other children that return
@@ -181,12 +184,22 @@ func (r *Router) Receive(from int, h Header) {
 		r.court(p)
 	}
 	if h.Probe != 0 {
-		p.probe, p.probeAt = h.Probe, now
-		// The failure that made the peer probe may have cut this node off too.
-		if !r.answer(p) && !r.IsRoot() && from != r.advert.Parent &&
-			(r.couldAdopt(p) || !r.recent(r.peer(r.advert.Parent).heardAt)) {
-			r.host.Check(r.advert.Parent)
-		}
+		r.receiveProbe(p, h.Probe)
+	}
+}
+
+// receiveProbe handles a probe. The failure that made the peer probe may have cut this node off too, so it checks its
+// parent: immediately, or when the parent's last message is no longer recent.
+func (r *Router) receiveProbe(p *peer, probe int64) {
+	p.probe, p.probeAt = probe, r.host.Now()
+	answered := r.answer(p)
+	switch parent := r.peer(r.advert.Parent); {
+	case r.IsRoot() || p == parent:
+	case !answered && (r.couldAdopt(p) || !r.recent(parent.heardAt)):
+		r.host.Check(parent.index)
+	case len(p.path) == 1 && p.path.root() != 0:
+		r.doubtedAt = r.host.Now()
+		r.host.SetTimer(timerVerify, parent.heardAt+r.freshness()-r.doubtedAt)
 	}
 }
 
@@ -200,8 +213,9 @@ func (r *Router) Silent(node int) {
 	case p.parent == r.self && r.layout.Home(node) != r.self: // a guest, which checks its parent in every round
 		p.parent, r.childrenKnown = r.layout.Home(node), false
 	default:
-		p.silent = true
-		r.probeAll(r.layout.children(node))
+		p.silent, p.silentAt = true, r.host.Now()
+		leaves := r.layout.children(node)
+		r.probeAll(leaves[:min(len(leaves), fanout)]) // they wake the others
 		r.publish(r.advert.Parent, r.advert.Path)
 	}
 }
@@ -211,8 +225,13 @@ func (r *Router) Expire(t Timer) {
 	switch t {
 	case timerChoose:
 		best := r.best
-		if r.best = nil; r.prefers(r.self, r.advert.Parent, r.advert.Path, best.path) {
+		r.best = nil
+		if r.prefers(r.self, r.advert.Parent, r.advert.Path, best.path) {
 			r.join(best)
+		}
+	case timerVerify:
+		if parent := r.peer(r.advert.Parent); !r.IsRoot() && parent.heardAt <= r.doubtedAt {
+			r.host.Check(parent.index)
 		}
 	case timerWiden:
 		r.widen()
@@ -241,7 +260,8 @@ func (r *Router) record(p *peer, a Advert) {
 	r.childrenKnown = r.childrenKnown && a.Parent == p.parent
 	p.version, p.parent, p.path = a.Version, a.Parent, a.Path
 	if len(a.Path) == 0 {
-		if p.path = legacyPath(p.index, a.Parent); !p.legacy {
+		p.path = legacyPath(p.index, a.Parent)
+		if !p.legacy {
 			p.legacy = true
 			r.noteLegacy(p.index)
 		}
@@ -284,16 +304,19 @@ func (r *Router) pathThrough(parent *peer) Path {
 // publish updates the advert, and keeps the rounds running for as long as the tree needs repair.
 func (r *Router) publish(parent int, path Path) {
 	old, missing := r.advert, r.missing(path)
-	if slices.ContainsFunc(missing, func(node int64) bool { return !slices.Contains(old.Missing, node) }) {
+	if slices.ContainsFunc(missing, func(node int64) bool { return !has(old.Missing, node) }) {
 		r.quietRounds = 0
 	}
-	if parent != old.Parent || !slices.Equal(path, old.Path) || !slices.Equal(missing, old.Missing) {
+	long := slices.DeleteFunc(slices.Clone(missing), r.newlySilent)
+	if parent != old.Parent || !slices.Equal(path, old.Path) || !slices.Equal(missing, old.Missing) ||
+		!slices.Equal(long, r.longMissing) {
+		r.longMissing, r.helpers = long, nil
 		r.advert = Advert{old.Version + 1, parent, path, missing}
 		r.childrenKnown = r.childrenKnown && parent == old.Parent
 		r.host.Changed(old.Parent)
 	}
 	if !r.roundPending && r.needsRounds() {
 		r.roundPending = true
-		r.host.SetTimer(timerRound, replyTime)
+		r.host.SetTimer(timerRound, r.retryInterval())
 	}
 }

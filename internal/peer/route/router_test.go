@@ -82,12 +82,50 @@ func TestValidRejectsUnknownNodesAndForeignPaths(t *testing.T) {
 	}
 }
 
-func TestSearchesOfLargeClustersAreLimited(t *testing.T) {
-	for layout, want := range map[Layout]int{{Nodes: 256}: 255, {Nodes: 1000}: relayNodes, {Nodes: 1024, Width: 32}: 62} {
-		r := New(nil, Config{Layout: layout, Self: 100, Thrifty: true})
-		first, rest := r.splitCandidates()
-		if all := slices.Sorted(slices.Values(slices.Concat(first, rest))); len(all) != want || !slices.Equal(all, r.candidates()) {
-			t.Errorf("%+v: n100 probes %v and then %v, want each of its %d candidates once", layout, first, rest, want)
+// countingHost counts probes. Its timers never fire.
+type countingHost struct {
+	now    time.Duration
+	probes int
+}
+
+func (h *countingHost) Now() time.Duration          { return h.now }
+func (h *countingHost) Send(int, int64, int64)      { h.probes++ }
+func (*countingHost) SetTimer(Timer, time.Duration) {}
+func (*countingHost) Check(int)                     {}
+func (*countingHost) Changed(int)                   {}
+
+func TestSearchesAreBoundedAndEndWhenTheSuspectReplies(t *testing.T) {
+	for _, layout := range []Layout{{Nodes: 256}, {Nodes: 1000}, {Nodes: 1024, Width: 32}} {
+		for replies, want := range map[bool]int{true: 1 + fanout, false: 1 + fanout + wideFanout} {
+			h, home := &countingHost{now: time.Second}, layout.Home(100)
+			r := New(h, Config{Layout: layout, Self: 100})
+			r.Silent(home)
+			if replies {
+				r.Receive(home, Header{Advert: Advert{Path: layout.path(home)}, Pong: 1})
+			}
+			r.Expire(timerWiden)
+			if h.probes != want {
+				t.Errorf("%+v, the suspect replies: %v: %d probes, want %d", layout, replies, h.probes, want)
+			}
 		}
+	}
+}
+
+func TestFewChildrenLookForOneThatHasJustFallenSilent(t *testing.T) {
+	h := &countingHost{now: time.Second}
+	r := New(h, Config{Layout: Layout{Nodes: 256}})
+	r.Silent(100)
+	for _, want := range []int{fanout, 255} {
+		helpers := 0
+		for _, child := range r.Children() {
+			if slices.Contains(r.AdvertFor(child).Missing, 100) {
+				helpers++
+			}
+		}
+		if helpers != want {
+			t.Errorf("at %v, %d children look for it, want %d", h.now, helpers, want)
+		}
+		h.now += time.Minute
+		r.Expire(timerRound)
 	}
 }

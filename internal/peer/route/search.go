@@ -7,45 +7,76 @@ import (
 )
 
 const (
-	// The first probes of a thrifty search go to half of the candidates, but to at least minFirstProbes. They include
-	// the firstLowest candidates with the lowest indices, one of which is likely to become the root if node 0 has
-	// failed.
-	minFirstProbes = 8
-	firstLowest    = 3
+	// fanout is the number of nodes that one suspicion involves at first. The package comment explains why it must be
+	// less than 8.
+	fanout = 6
+	// wideFanout limits the further candidates that a search probes if the suspect stays silent.
+	wideFanout = 24
+	// chooseDelay is how long a node waits for better replies after the first useful one.
+	chooseDelay = 20 * time.Millisecond
+	// settleTime is how long a node waits after a move before it offers its path to others.
+	settleTime = time.Second
 )
 
-// search makes the node a root after it has lost its parent, and probes its candidates for a new one. One failure makes
-// many nodes search, so a thrifty one probes some candidates at first, and the others if it is still a root after that.
+// search makes the node a root after it has lost its parent, and probes some candidates for a new one.
 func (r *Router) search() {
-	r.searchUntil, r.inherited = r.host.Now()+RoundInterval(r.window), nil
+	r.suspect = r.peer(r.advert.Parent)
+	r.searchUntil, r.inherited = r.host.Now()+r.roundInterval(), nil
 	r.publish(r.layout.Home(r.self), Path{int64(r.self)})
-	first, _ := r.splitCandidates()
 	r.answerWaiting()
-	r.probeAll(first)
-	r.host.SetTimer(timerWiden, replyTime)
+	r.unprobed = r.searchOrder()
+	r.probe(r.peer(r.layout.Home(r.self)))
+	r.probeNext(fanout)
+	r.host.SetTimer(timerWiden, r.timeout())
 }
 
-// economizes reports whether the router saves probes. In a small cluster there is little to save.
-func (r *Router) economizes() bool { return r.thrifty && len(r.candidates()) > minFirstProbes }
-
-// splitCandidates returns the candidates for the first probes of a search, and the others. The first ones mostly follow
-// this node in the node list, so that different nodes probe different candidates.
-func (r *Router) splitCandidates() (first, rest []int) {
-	all := r.candidates()
-	if !r.economizes() {
-		return all, nil
+// searchOrder returns the candidates, apart from the home, in the order in which a search probes them. Those that have
+// just shown a path to node 0 come first. Of the others, every third is the one with the lowest index, which may become
+// the root if node 0 has failed. The rest begin at a position that differs for each node, so that together the first
+// probes of all nodes form a de Bruijn graph, in which news of a failure reaches every node in a few steps.
+func (r *Router) searchOrder() (order []int) {
+	var rest []int
+	for _, node := range r.candidates() {
+		switch p := r.peers[node]; {
+		case node == r.layout.Home(r.self):
+		case p != nil && p.heardAt != 0 && r.host.Now()-p.heardAt < r.roundInterval() && p.path.root() == 0:
+			order = append(order, node)
+		default:
+			rest = append(rest, node)
+		}
 	}
-	others := all[firstLowest:]
-	next, _ := slices.BinarySearch(others, r.self)
-	all = slices.Concat(all[:firstLowest], others[next:], others[:next])
-	n := max(minFirstProbes, len(all)/2)
-	return all[:n], all[n:]
+	next := r.self * (fanout * 2 / 3) % max(len(rest), 1)
+	for len(rest) > 0 && len(order) < fanout+wideFanout {
+		next %= len(rest)
+		i := next
+		if len(order)%3 == 0 {
+			i, next = 0, max(next-1, 0)
+		}
+		order = append(order, rest[i])
+		rest = slices.Delete(rest, i, i+1)
+	}
+	return order
 }
 
-// widen completes the search of a node that has not found a parent yet.
+// probeNext probes the next candidates of a search.
+func (r *Router) probeNext(count int) {
+	count = min(count, len(r.unprobed))
+	r.probeAll(r.unprobed[:count])
+	r.unprobed = r.unprobed[count:]
+}
+
+// widen completes a search, unless the suspect has replied in the meantime. The better the node's path is by now, the
+// fewer candidates it probes.
 func (r *Router) widen() {
-	if _, rest := r.splitCandidates(); r.IsRoot() && r.best == nil {
-		r.probeAll(slices.DeleteFunc(rest, r.IsChild))
+	r.unprobed = slices.DeleteFunc(r.unprobed, r.IsChild)
+	switch {
+	case r.suspect == nil || !r.isAway():
+	case r.IsRoot() && r.best == nil:
+		r.probeNext(wideFanout)
+	case r.advert.Path.root() != 0:
+		r.probeNext(wideFanout / 2)
+	default:
+		r.probeNext(fanout) // only to wake the nodes that have not noticed the failure
 	}
 }
 
@@ -74,11 +105,8 @@ func (r *Router) probe(p *peer) {
 	}
 }
 
-func (r *Router) awaits(p *peer) bool { return p.probedAt != 0 && r.host.Now()-p.probedAt < replyTime }
-
-// recent reports whether a message that arrived at the given time can be the latest one from a busy parent.
-func (r *Router) recent(at time.Duration) bool {
-	return at != 0 && r.host.Now()-at <= min(r.window, maxFreshWindow)+replyTime/2
+func (r *Router) awaits(p *peer) bool {
+	return p.probedAt != 0 && r.host.Now()-p.probedAt < r.retryInterval()
 }
 
 // couldAdopt reports whether this node would be a better parent for a peer.
@@ -97,7 +125,7 @@ func (r *Router) answer(p *peer) bool {
 		r.probesWaiting = true
 		return false
 	}
-	r.host.Send(p.index, 0, p.probe)
+	r.host.Send(p.index, 0, Echo(p.probe, r.host.Now()-p.probeAt))
 	p.probe, p.probedAt = 0, r.host.Now() // the reply makes a probe unnecessary
 	return true
 }
@@ -109,7 +137,7 @@ func (r *Router) answerWaiting() {
 	}
 	r.probesWaiting = false
 	for _, node := range slices.Sorted(maps.Keys(r.peers)) {
-		if p := r.peers[node]; p.probe != 0 && r.host.Now()-p.probeAt <= maxProbeWait {
+		if p := r.peers[node]; p.probe != 0 && r.host.Now()-p.probeAt <= r.roundInterval() {
 			r.answer(p)
 		}
 	}
@@ -134,7 +162,7 @@ func (r *Router) court(p *peer) {
 // heals, the root of the separate tree therefore moves first, and the data that either side has missed crosses over
 // only once.
 func (r *Router) considerOffer(p *peer) {
-	now, interval := r.host.Now(), RoundInterval(r.window)
+	now, interval := r.host.Now(), r.roundInterval()
 	switch since := now - p.offeredAt; {
 	case r.searching() && p.path.root() < r.advert.Path.root(),
 		p.offeredAt != 0 && interval/2 <= since && since <= 3*interval:

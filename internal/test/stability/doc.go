@@ -1,0 +1,12 @@
+// Package stability tests gossip, counter and kafka over the whole space of their settings. Each seed draws a service,
+// a strategy, a cluster, a network, faults and mailbox settings, and the run must have these properties:
+//
+//   - The workload's checker finds it valid.
+//   - After the last fault and request, every node returns to its usual parent, and the cluster falls silent.
+//   - In no second do the nodes send more messages than a bound that is linear in the size of the cluster.
+//
+// Continuous integration runs a sample. After a change to a protocol, run more:
+//
+//	go test ./internal/test/stability -runs 1000
+//	go test ./internal/test/stability -runs 1000 -v -run 'Drawn/^17$'  # one seed, with its settings and message counts
+package stability

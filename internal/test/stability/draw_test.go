@@ -1,0 +1,164 @@
+package stability
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"eddy/actor/node"
+	"eddy/actor/node/journal"
+	"eddy/counter"
+	"eddy/gossip"
+	"eddy/kafka"
+	"eddy/testbench"
+	"eddy/testbench/cluster/nemesis"
+	"eddy/testbench/cluster/network"
+	"eddy/workload"
+	"eddy/workload/broadcast"
+	counterworkload "eddy/workload/counter"
+	"eddy/workload/gset"
+	kafkaworkload "eddy/workload/kafka"
+)
+
+// strategy is a service with its configuration, and the part of the space in which it is meant to work.
+type strategy struct {
+	name   string
+	config any // a gossip.Config, counter.Config or kafka.Config
+
+	maxNodes     int
+	maxLatencyMs int64
+	// In one second, the cluster may send perNode messages for each node. A strategy that does not batch may also send
+	// perRequest messages for each node and each request per second.
+	perNode, perRequest float64
+}
+
+// routed lists the strategies that have a router. They get two thirds of the runs.
+var routed = []strategy{
+	{"paced", gossip.Config{Dissemination: gossip.Paced}, 256, 2500, 50, 0},
+	{"paced, target", gossip.Config{Dissemination: gossip.Paced, LatencyTarget: 560 * time.Millisecond}, 256, 2500, 50, 0},
+	{"paced, slow", gossip.Config{Dissemination: gossip.Paced, Interval: 1500 * time.Millisecond}, 256, 2500, 50, 0},
+	{"paced, clusters", gossip.Config{Dissemination: gossip.Paced, Topology: "clusters:8"}, 256, 2500, 50, 0},
+	{"crdt", counter.Config{}, 256, 2500, 50, 0},
+	{"crdt, fast", counter.Config{Interval: 300 * time.Millisecond}, 128, 2500, 50, 0},
+}
+
+// fixed lists the other strategies. Those in which all pairs of nodes exchange messages are linear only in the number
+// of pairs, and get small clusters. Those that reply only after several round trips get latencies at which they can do
+// so before the request times out.
+var fixed = []strategy{
+	{"batch", gossip.Config{}, 256, 2500, 15, 0.5},
+	{"batch, clusters", gossip.Config{Topology: "clusters:8"}, 128, 2500, 25, 0.5},
+	{"flood", gossip.Config{Dissemination: gossip.Flood}, 16, 2500, 15, 25},
+	{"origin", gossip.Config{Dissemination: gossip.Origin}, 16, 2500, 15, 15},
+	{"detour", gossip.Config{Dissemination: gossip.Detour, Ack: gossip.AckCumulative}, 16, 2500, 50, 5},
+	{"crdt, mesh", counter.Config{Topology: counter.Mesh}, 16, 2500, 50, 0},
+	{"seq-kv", counter.Config{Strategy: counter.Store}, 16, 100, 50, 5},
+	{"seq-kv, behind", counter.Config{Strategy: counter.Store, Write: counter.Behind}, 16, 100, 50, 5},
+	{"seq-kv, owners", counter.Config{Strategy: counter.Store, Read: counter.FromOwners, Patience: 3 * time.Second}, 16, 100, 50, 5},
+	{"leaderless", kafka.Config{}, 16, 2500, 200, 0},
+	{"leaderless, acks", kafka.Config{Acks: kafka.AcksAll}, 8, 300, 50, 15},
+	{"owner", kafka.Config{Strategy: kafka.Owner}, 16, 300, 50, 5},
+	{"cas", kafka.Config{Strategy: kafka.CAS}, 16, 100, 50, 10},
+	{"fallback", kafka.Config{Strategy: kafka.Fallback}, 16, 100, 50, 10},
+}
+
+// scenario is one drawn run.
+type scenario struct {
+	strategy
+	service node.Service
+	options testbench.Options
+}
+
+func pick[T any](r *rand.Rand, from ...T) T { return from[r.IntN(len(from))] }
+
+// logUniform returns a number from low to high, whose logarithm is uniformly distributed. One draw in ten is high.
+func logUniform(r *rand.Rand, low, high float64) float64 {
+	return math.Round(low * math.Pow(high/low, min(r.Float64()/0.9, 1)))
+}
+
+func draw(seed uint64) scenario {
+	r := rand.New(rand.NewPCG(seed, 0))
+	s := scenario{strategy: pick(r, pick(r, routed, routed, fixed)...)}
+	faults := drawFaults(r)
+	service, load := s.start(r, slices.Contains(faults, nemesis.FaultKill))
+
+	o := testbench.Defaults(workload.Workloads{load})
+	o.Seed, o.SameWorld, o.NoActorChecks = seed, true, true
+	o.NodeCount = int(logUniform(r, 2, float64(s.maxNodes)))
+	o.Rate, o.TimeLimit = logUniform(r, 3, 100), pick(r, 5*time.Second, 10*time.Second, 15*time.Second)
+	o.LatencyDist = pick(r, network.Distributions()...)
+	if r.IntN(10) > 0 {
+		o.LatencyMs = int64(logUniform(r, 20, float64(s.maxLatencyMs)))
+	} else {
+		o.LatencyDist = network.Constant
+		faults = slices.DeleteFunc(faults, func(fault string) bool { return fault == nemesis.FaultLatency })
+	}
+	latency := time.Duration(o.LatencyMs) * time.Millisecond
+	if slices.Contains(faults, nemesis.FaultLatency) {
+		latency *= 10 // the fault's factor; its messages are still in flight, and block others, after it has ended
+	}
+	o.Recovery = settleTime + settleLatencies*latency + silence
+	if latency > 250*time.Millisecond {
+		o.ClientTimeout = 20 * latency // a request waits behind the messages that are in flight to its node
+	}
+	o.Nemesis, o.NemesisInterval = faults, pick(r, 2*time.Second, 5*time.Second)
+	o.Faults.Partition.Shapes = nemesis.AllShapes()
+	o.Stalls = pick(r, "off", "on")
+	if r.IntN(3) == 0 {
+		capacity, overflow := pick(r, 1, 2, 16), pick(r, "reject", "drop-newest", "drop-oldest")
+		if r.IntN(4) == 0 {
+			overflow = "grow"
+		}
+		o.Overrides = []string{fmt.Sprintf("**:mailbox=%d,overflow=%s", capacity, overflow)}
+	}
+	s.service, s.options = service, o
+	return s
+}
+
+// drawFaults returns no faults for about a third of the runs.
+func drawFaults(r *rand.Rand) (faults []string) {
+	if r.IntN(3) == 0 {
+		return nil
+	}
+	for _, fault := range []string{"partition", "loss", "duplicate", "reorder", "latency", "pause", "skew", "kill"} {
+		if r.IntN(5) < 2 {
+			faults = append(faults, fault)
+		}
+	}
+	return faults
+}
+
+// start returns the strategy's service and a workload for it. If durable is true, the service survives kills.
+func (s strategy) start(r *rand.Rand, durable bool) (node.Service, workload.Workload) {
+	var disk journal.Options
+	if durable {
+		disk.Dir = "simulated"
+	}
+	switch c := s.config.(type) {
+	case gossip.Config:
+		c.Journal = disk
+		if r.IntN(3) == 0 {
+			return gossip.GSet(c), gset.New()
+		}
+		return gossip.Broadcast(c), broadcast.New()
+	case counter.Config:
+		if c.Strategy != counter.Store || c.Write == counter.Behind {
+			c.Journal = disk
+		}
+		return counter.PNCounter(c), counterworkload.PN()
+	case kafka.Config:
+		if c.Strategy != kafka.CAS && c.Strategy != kafka.Fallback {
+			c.Journal = disk
+		}
+		return kafka.Service(c), kafkaworkload.New()
+	}
+	panic("unknown type of configuration in strategy " + s.name)
+}
+
+func (s scenario) String() string {
+	o := &s.options
+	return fmt.Sprintf("%s (%s), %d nodes, rate %v for %v, latency %d ms %s, faults %v, stalls %s, actors %v",
+		o.Workload, s.name, o.NodeCount, o.Rate, o.TimeLimit, o.LatencyMs, o.LatencyDist, o.Nemesis, o.Stalls, o.Overrides)
+}

@@ -1,0 +1,122 @@
+package stability
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"eddy/gossip"
+	"eddy/internal/test/testscale"
+	"eddy/testbench"
+	"eddy/testbench/cluster/network"
+	"eddy/testbench/engine/sim"
+	"eddy/workload/checker"
+)
+
+var runs = flag.Uint64("runs", 0, "number of drawn runs; 0 for a sample")
+
+// After the last fault and request, a cluster must fall silent within settleTime plus settleLatencies times the mean
+// latency. It is then observed for the duration silence.
+const (
+	settleTime      = 30 * time.Second
+	settleLatencies = 40
+	silence         = 30 * time.Second
+)
+
+func TestDrawnRunsAreValidCheapAndFallSilent(t *testing.T) {
+	count := *runs
+	if count == 0 {
+		count = testscale.Seeds(10, 20, 50)
+	}
+	for seed := uint64(1); seed <= count; seed++ {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { check(t, draw(seed)) })
+	}
+}
+
+func check(t *testing.T, s scenario) {
+	o := s.options
+	if err := o.Validate(); err != nil {
+		t.Fatalf("%v: %v", s, err)
+	}
+	sim.CollectLess(&o)
+	seen := &traffic{recovery: o.Recovery, perSecond: make(map[time.Duration]int), lastBody: make(map[string][]byte)}
+	simulation := sim.Simulation{Options: o, Actors: sim.Actors{Service: s.service}}
+	config := simulation.Config(nil)
+	config.Recorder = seen
+	out := sim.Run(o, config)
+	t.Logf("%v: %d messages, at most %d per second", s, seen.total, seen.peak)
+	if out.Err != nil {
+		t.Fatal(out.Err)
+	}
+	// A run is vacuous if its faults let no operation of some kind succeed.
+	if out.Results.Valid != checker.Valid && !sim.Vacuous(&out) {
+		t.Errorf("the run is not valid: %.300s", fmt.Sprintf("%+v %+v", out.Results.Problems, out.Results.Workload))
+	}
+	if seen.silentFor < silence {
+		t.Errorf("after a recovery of %v, the cluster has been silent for %v, want %v", o.Recovery, seen.silentFor, silence)
+	}
+	if bound := int(float64(o.NodeCount) * (s.perNode + s.perRequest*o.Rate)); seen.peak > bound {
+		t.Errorf("%d messages in one second, want at most %d", seen.peak, bound)
+	}
+	if slices.ContainsFunc(routed, func(r strategy) bool { return r.name == s.name }) {
+		checkParents(t, s, seen)
+	}
+}
+
+// checkParents checks that the last message of each node names its usual parent.
+func checkParents(t *testing.T, s scenario, seen *traffic) {
+	width := s.options.NodeCount
+	if c, ok := s.config.(gossip.Config); ok && c.Topology != "" {
+		width = 8
+	}
+	for i, id := range s.options.Nodes() {
+		if seen.lastBody[id] == nil {
+			continue
+		}
+		var body struct{ Hub, Parent int } // gossip sets the first, and the counter the second
+		if err := json.Unmarshal(seen.lastBody[id], &body); err != nil {
+			t.Fatal(err)
+		}
+		home := i - i%width
+		if home == i {
+			home = 0
+		}
+		if parent := max(body.Hub, body.Parent); parent != home {
+			t.Errorf("the parent of %s is n%d, want n%d", id, parent, home)
+		}
+	}
+}
+
+// traffic is a recorder that counts the messages between servers, up to the final reads.
+type traffic struct {
+	testbench.Discard
+	recovery time.Duration
+
+	total, peak int
+	perSecond   map[time.Duration]int
+	lastBody    map[string][]byte // by sender
+
+	lastServerAt, lastRequestAt time.Duration
+	recovered                   bool          // the final reads have begun
+	silentFor                   time.Duration // time between the last message and the final reads
+}
+
+func (r *traffic) Sent(at time.Duration, m *network.Message) {
+	switch {
+	case r.recovered:
+	case !m.InvolvesClient():
+		second := at.Truncate(time.Second)
+		r.total++
+		r.perSecond[second]++
+		r.peak = max(r.peak, r.perSecond[second])
+		r.lastServerAt, r.lastBody[m.Src] = at, m.Body
+	case m.Src[0] != 'c':
+	case at-r.lastRequestAt >= r.recovery:
+		r.recovered, r.silentFor = true, at-r.lastServerAt
+	default:
+		r.lastRequestAt = at
+	}
+}
