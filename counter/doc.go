@@ -66,6 +66,7 @@
 //   - Eventually every node counts each acknowledged add exactly once, despite loss, duplication, reordering, pauses
 //     and partitions. With write-through or --data, this includes kills. Otherwise a kill loses the adds of the last
 //     interval that no other node has received.
+//   - With [FromOwners], a read misses the recent adds of a peer whose reply takes longer than [Config.Patience].
 //   - Sums are exact. An add that would overflow 64 bits, as far as its node knows, gets error 22. Concurrent adds on
 //     several nodes can still cause an overflow; reads then get error 22 until the sum is back in range.
 //   - With CRDT, adds take indirect paths while links are cut, and a panic of a link loses nothing.

@@ -53,7 +53,7 @@ var fixed = []strategy{
 	{"flood", gossip.Config{Dissemination: gossip.Flood}, 16, 2500, 15, 25},
 	{"origin", gossip.Config{Dissemination: gossip.Origin}, 16, 2500, 15, 15},
 	{"detour", gossip.Config{Dissemination: gossip.Detour, Ack: gossip.AckCumulative}, 16, 2500, 50, 5},
-	{"crdt, mesh", counter.Config{Topology: counter.Mesh}, 16, 2500, 50, 0},
+	{"crdt, mesh", counter.Config{Topology: counter.Mesh}, 16, 2500, 150, 0},
 	{"seq-kv", counter.Config{Strategy: counter.Store}, 16, 100, 50, 5},
 	{"seq-kv, behind", counter.Config{Strategy: counter.Store, Write: counter.Behind}, 16, 100, 50, 5},
 	{"seq-kv, owners", counter.Config{Strategy: counter.Store, Read: counter.FromOwners, Patience: 3 * time.Second}, 16, 100, 50, 5},

@@ -42,7 +42,7 @@ func check(t *testing.T, s scenario) {
 		t.Fatalf("%v: %v", s, err)
 	}
 	sim.CollectLess(&o)
-	seen := &traffic{recovery: o.Recovery, perSecond: make(map[time.Duration]int), lastBody: make(map[string][]byte)}
+	seen := &traffic{recovery: o.Recovery, perSecond: make(map[time.Duration]int), lastBody: make(map[[2]string][]byte)}
 	simulation := sim.Simulation{Options: o, Actors: sim.Actors{Service: s.service}}
 	config := simulation.Config(nil)
 	config.Recorder = seen
@@ -55,6 +55,9 @@ func check(t *testing.T, s scenario) {
 	if out.Results.Valid != checker.Valid && !sim.Vacuous(&out) {
 		t.Errorf("the run is not valid: %.300s", fmt.Sprintf("%+v %+v", out.Results.Problems, out.Results.Workload))
 	}
+	if !seen.recovered { // kafka has no final reads if no send has succeeded
+		seen.silentFor = seen.lastRequestAt + o.Recovery - seen.lastServerAt
+	}
 	if seen.silentFor < silence {
 		t.Errorf("after a recovery of %v, the cluster has been silent for %v, want %v", o.Recovery, seen.silentFor, silence)
 	}
@@ -66,23 +69,24 @@ func check(t *testing.T, s scenario) {
 	}
 }
 
-// checkParents checks that the last message of each node names its usual parent.
+// checkParents checks that each node's last message to its usual parent names that node as its parent.
 func checkParents(t *testing.T, s scenario, seen *traffic) {
 	width := s.options.NodeCount
 	if c, ok := s.config.(gossip.Config); ok && c.Topology != "" {
 		width = 8
 	}
 	for i, id := range s.options.Nodes() {
-		if seen.lastBody[id] == nil {
-			continue
-		}
-		var body struct{ Hub, Parent int } // gossip sets the first, and the counter the second
-		if err := json.Unmarshal(seen.lastBody[id], &body); err != nil {
-			t.Fatal(err)
-		}
 		home := i - i%width
 		if home == i {
 			home = 0
+		}
+		last := seen.lastBody[[2]string{id, fmt.Sprint("n", home)}]
+		if last == nil {
+			continue
+		}
+		var body struct{ Hub, Parent int } // gossip sets the first, and the counter the second
+		if err := json.Unmarshal(last, &body); err != nil {
+			t.Fatal(err)
 		}
 		if parent := max(body.Hub, body.Parent); parent != home {
 			t.Errorf("the parent of %s is n%d, want n%d", id, parent, home)
@@ -97,7 +101,7 @@ type traffic struct {
 
 	total, peak int
 	perSecond   map[time.Duration]int
-	lastBody    map[string][]byte // by sender
+	lastBody    map[[2]string][]byte // by sender and receiver
 
 	lastServerAt, lastRequestAt time.Duration
 	recovered                   bool          // the final reads have begun
@@ -112,7 +116,7 @@ func (r *traffic) Sent(at time.Duration, m *network.Message) {
 		r.total++
 		r.perSecond[second]++
 		r.peak = max(r.peak, r.perSecond[second])
-		r.lastServerAt, r.lastBody[m.Src] = at, m.Body
+		r.lastServerAt, r.lastBody[[2]string{m.Src, m.Dest}] = at, m.Body
 	case m.Src[0] != 'c':
 	case at-r.lastRequestAt >= r.recovery:
 		r.recovered, r.silentFor = true, at-r.lastServerAt
