@@ -37,11 +37,7 @@ type (
 	// check makes the link send a hello to a neighbour, and report if there is no reply.
 	check struct{ state snapshot }
 	// routing makes the link send a bare message for the router.
-	routing struct {
-		to          int64 // the peer's incarnation, which the link may not have seen yet
-		probe, pong int64
-		state       snapshot
-	}
+	routing struct{ state snapshot }
 )
 
 // timerOverdue is a timer of the link. It fires when an acknowledgement is overdue.
@@ -51,9 +47,11 @@ type timerOverdue struct{}
 type snapshot struct {
 	shards     []entry `eddy:"-"`
 	lastChange int64
-	neighbour  bool         // the link's peer is a neighbour at present
-	advert     route.Advert // empty in a mesh
-	timing     route.Timing // empty in a mesh
+	neighbour  bool          // the link's peer is a neighbour at present
+	advert     route.Advert  // empty in a mesh
+	timing     route.Timing  // empty in a mesh
+	signals    route.Signals // empty in a mesh
+	to         int64         // in a star, the peer's incarnation, which the link may not have seen yet
 }
 
 // version identifies a state of a shard.
@@ -110,6 +108,7 @@ type crdtLink struct {
 
 	// Failure detection.
 	state      snapshot      // the snapshot of the last message, with the latest position in the tree
+	signalled  route.Signals // the router's probe and pong that were sent last
 	advertised route.Advert  // the advert in the last message
 	asked      int64         // the last change for which a message has requested an acknowledgement
 	watched    int64         // the change that must be acknowledged before timerOverdue fires
@@ -146,6 +145,9 @@ func (m handshake) apply(l *crdtLink) {
 }
 
 func (m check) apply(l *crdtLink) {
+	if l.signalled != m.state.signals && m.state.signals != (route.Signals{}) { // the link has missed a command
+		routing(m).apply(l)
+	}
 	l.move(m.state)
 	switch {
 	case !m.state.neighbour || l.pings > 0:
@@ -169,7 +171,8 @@ func (m flush) apply(l *crdtLink) {
 
 func (m routing) apply(l *crdtLink) {
 	l.move(m.state)
-	if l.silent && m.probe != 0 {
+	s := l.signalled.Advance(m.state.signals)
+	if l.silent && s.Probe != 0 && s.Pong == 0 {
 		// The router also takes the reply to a ping as an offer, so one message serves both.
 		if l.env.Now()-l.pingedAt >= min(l.config.interval, m.state.timing.Timeout) {
 			l.ping(m.state)
@@ -177,8 +180,8 @@ func (m routing) apply(l *crdtLink) {
 		return
 	}
 	l.env.Send(stateType, outgoing{stateHeader: stateHeader{
-		From: l.config.incarnation, To: m.to, Bare: true,
-		Header: route.Header{Advert: m.state.advert, Probe: m.probe, Pong: m.pong, Advice: m.state.timing.Advice},
+		From: l.config.incarnation, To: m.state.to, Bare: true,
+		Header: route.Header{Advert: m.state.advert, Probe: s.Probe, Pong: s.Pong, Advice: m.state.timing.Advice},
 	}})
 }
 

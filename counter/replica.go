@@ -172,6 +172,7 @@ func (r *replica) position(peer int) snapshot {
 	s := snapshot{lastChange: r.lastChange, neighbour: r.isNeighbour(peer)}
 	if r.router != nil {
 		s.advert, s.timing = r.router.AdvertFor(peer), r.router.Timing(peer)
+		s.signals, s.to = r.router.Signals(peer), r.incarnations[peer]
 	}
 	return s
 }

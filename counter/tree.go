@@ -108,14 +108,14 @@ func (h routerHost) Now() time.Duration                          { return h.r.ho
 func (h routerHost) SetTimer(t route.Timer, after time.Duration) { h.r.host.setTimer(t, after) }
 func (h routerHost) Check(peer int)                              { h.r.check(peer) }
 
-func (h routerHost) Send(peer int, probe, pong int64) {
-	h.r.host.sendToLink(peer, routing{h.r.incarnations[peer], probe, pong, h.r.snapshot(peer)})
+func (h routerHost) Send(peer int) {
+	h.r.host.sendToLink(peer, routing{h.r.snapshot(peer)})
 }
 
 func (h routerHost) Changed(previous int) {
 	if parent := h.r.router.Parent(); parent != previous {
 		h.Check(parent)
-		h.Send(previous, 0, 0)
+		h.Send(previous)
 	}
 	h.r.flushSoon()
 }

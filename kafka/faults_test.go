@@ -50,6 +50,7 @@ func TestOverflowingMailboxesLoseNoEntries(t *testing.T) {
 					Faults: []string{"partition", "loss", "kill"}, Seeds: int(testscale.Seeds(1, 1, 15)),
 					Options: func(o *testbench.Options) {
 						o.Concurrency, o.Operations.KeyCount, o.ServiceTime = "2n", 4, time.Millisecond
+						o.SameWorld = true // a change to the service must not turn a seed into one whose nodes are always down
 					},
 				})
 			})

@@ -36,6 +36,7 @@ type snapshot struct {
 	role    role
 	advert  route.Advert
 	timing  route.Timing
+	signals route.Signals
 	inbound inbound       // what has arrived from the link's peer
 	closes  time.Duration // when this node's current window closes
 	window  time.Duration // the length of that window; 0 if no window is open
@@ -60,11 +61,8 @@ type (
 	}
 	// check makes the link exchange version vectors with the peer, and report if there is no reply.
 	check struct{ snapshot }
-	// routing makes the link send a probe or a pong for the router.
-	routing struct {
-		probe, pong int64
-		snapshot
-	}
+	// routing tells a link that the router has a new probe or pong to send.
+	routing struct{ snapshot }
 )
 
 // The timers of a link.

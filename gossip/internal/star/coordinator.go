@@ -262,7 +262,7 @@ func (c *Coordinator) member(index int) *member {
 func (c *Coordinator) snapshot(peer int) snapshot {
 	s := snapshot{
 		items: slices.Clip(c.history.items), inbound: c.member(peer).inbound,
-		advert: c.router.AdvertFor(peer), timing: c.router.Timing(peer),
+		advert: c.router.AdvertFor(peer), timing: c.router.Timing(peer), signals: c.router.Signals(peer),
 	}
 	switch {
 	case peer == c.router.Parent():
@@ -283,8 +283,8 @@ func (h routerHost) Now() time.Duration { return h.c.host.Now() }
 
 func (h routerHost) SetTimer(t route.Timer, after time.Duration) { h.c.host.SetTimer(Timer(t), after) }
 
-func (h routerHost) Send(peer int, probe, pong int64) {
-	h.c.host.Tell(peer, routing{probe, pong, h.c.snapshot(peer)})
+func (h routerHost) Send(peer int) {
+	h.c.host.Tell(peer, routing{h.c.snapshot(peer)})
 }
 
 func (h routerHost) Check(peer int) { h.c.host.Tell(peer, check{h.c.snapshot(peer)}) }

@@ -40,6 +40,7 @@ type Link struct {
 
 	next       Body          // the ping and the pong for the next message
 	sentAt     time.Duration // when the last message with values was sent
+	signalled  route.Signals // the router's probe and pong that were sent last
 	advertised route.Advert  // the advert in the last message
 
 	awaiting    bool          // timerRetry is set
@@ -83,6 +84,7 @@ func (l *Link) Handle(command Command) {
 	if instruction, ok := command.(interface{ state() snapshot }); ok {
 		l.observe(instruction.state())
 	}
+	l.sendSignals()
 	command.apply(l)
 	if l.node.role != roleNone && !l.progress.synced && l.pingedAt == 0 {
 		l.ping()
@@ -218,9 +220,16 @@ func (check) apply(l *Link) {
 	}
 }
 
-func (r routing) apply(l *Link) {
-	m := Outgoing{Body: Body{Ping: r.probe, Pong: r.pong}}
-	if r.probe != 0 {
+func (routing) apply(*Link) {}
+
+// sendSignals sends the router's probe and pong, if they are new.
+func (l *Link) sendSignals() {
+	s := l.signalled.Advance(l.node.signals)
+	if s == (route.Signals{}) {
+		return
+	}
+	m := Outgoing{Body: Body{Ping: s.Probe, Pong: s.Pong}}
+	if s.Probe != 0 {
 		m.HubSilent = 1
 	}
 	l.transmit(m)

@@ -50,3 +50,19 @@ func (a *Advert) Valid(from, nodes int) bool {
 	return !unknown(int64(a.Parent)) && !slices.ContainsFunc(a.Path, unknown) &&
 		!slices.ContainsFunc(a.Missing, unknown) && (len(a.Path) == 0 || a.Path.last() == from)
 }
+
+// Signals holds the latest probe and the latest pong for a peer. A host passes them to the link with every command,
+// because a full mailbox may drop the command for a pong each time, and the peer would then never return home.
+type Signals struct{ Probe, Pong int64 }
+
+// Advance sets s to latest, and returns the signals that have changed.
+func (s *Signals) Advance(latest Signals) (changed Signals) {
+	if latest.Probe != s.Probe {
+		changed.Probe = latest.Probe
+	}
+	if latest.Pong != s.Pong {
+		changed.Pong = latest.Pong
+	}
+	*s = latest
+	return changed
+}

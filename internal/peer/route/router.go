@@ -12,8 +12,8 @@ type Host interface {
 	Now() time.Duration
 	// SetTimer calls [Router.Expire] after a delay. It replaces a pending timer of the same kind.
 	SetTimer(t Timer, after time.Duration)
-	// Send sends a peer a message with the current advert, and with a probe or a pong. The message may be lost.
-	Send(peer int, probe, pong int64)
+	// Send sends a peer a message with the current advert, and with its new [Signals]. The message may be lost.
+	Send(peer int)
 	// Check makes the link to the parent or a child ping it, unless it is waiting for a pong already. If there is no
 	// reply, the host calls [Router.Silent].
 	Check(peer int)
@@ -80,6 +80,7 @@ type peer struct {
 	legacy  bool
 
 	roundTrips rtt.Estimator
+	signals    Signals
 
 	heardAt     time.Duration // when its last message arrived; 0 before the first
 	confirmedAt time.Duration // when it last showed that it hears this node; 0 for never
@@ -116,6 +117,9 @@ func New(host Host, c Config) *Router {
 
 // Advert returns the node's current advert.
 func (r *Router) Advert() Advert { return r.advert }
+
+// Signals returns the latest probe and pong for a peer.
+func (r *Router) Signals(node int) Signals { return r.peer(node).signals }
 
 // Parent returns the node that this one sends its data to. It is the node itself only for node 0.
 func (r *Router) Parent() int { return r.advert.Parent }

@@ -49,15 +49,17 @@ func TestTranscripts(t *testing.T) {
 
 type scriptHost struct {
 	*transcript.Script
-	r *Router
+	r    *Router
+	sent [16]Signals // by peer
 }
 
 func (h *scriptHost) SetTimer(t Timer, after time.Duration) {
 	h.After(t, after, func() { h.r.Expire(t) })
 }
 
-func (h *scriptHost) Send(peer int, probe, _ int64) {
-	if probe != 0 {
+func (h *scriptHost) Send(peer int) {
+	changed := h.sent[peer].Advance(h.r.Signals(peer))
+	if changed.Probe != 0 {
 		h.Printf("probe n%d", peer)
 	} else {
 		h.Printf("pong n%d", peer)
@@ -89,7 +91,7 @@ type countingHost struct {
 }
 
 func (h *countingHost) Now() time.Duration          { return h.now }
-func (h *countingHost) Send(int, int64, int64)      { h.probes++ }
+func (h *countingHost) Send(int)                    { h.probes++ }
 func (*countingHost) SetTimer(Timer, time.Duration) {}
 func (*countingHost) Check(int)                     {}
 func (*countingHost) Changed(int)                   {}

@@ -100,8 +100,8 @@ func (r *Router) probeAll(nodes []int) {
 // probe probes a peer, unless the reply to an earlier probe may still arrive.
 func (r *Router) probe(p *peer) {
 	if now := r.host.Now(); !r.awaits(p) {
-		p.probedAt = now
-		r.host.Send(p.index, Stamp(now), 0)
+		p.probedAt, p.signals.Probe = now, Stamp(now)
+		r.host.Send(p.index)
 	}
 }
 
@@ -125,7 +125,8 @@ func (r *Router) answer(p *peer) bool {
 		r.probesWaiting = true
 		return false
 	}
-	r.host.Send(p.index, 0, Echo(p.probe, r.host.Now()-p.probeAt))
+	p.signals.Pong = Echo(p.probe, r.host.Now()-p.probeAt)
+	r.host.Send(p.index)
 	p.probe, p.probedAt = 0, r.host.Now() // the reply makes a probe unnecessary
 	return true
 }

@@ -36,6 +36,9 @@ func TestDrawnRunsAreValidCheapAndFallSilent(t *testing.T) {
 	}
 }
 
+// In this run, the mailbox of a link drops the command for every pong that would bring a leaf back to the hub.
+func TestLeafReturnsAlthoughAMailboxDropsItsPongs(t *testing.T) { check(t, draw(700)) }
+
 func check(t *testing.T, s scenario) {
 	o := s.options
 	if err := o.Validate(); err != nil {
