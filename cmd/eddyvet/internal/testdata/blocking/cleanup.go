@@ -13,4 +13,4 @@ func (s *closing) Receive(c *actor.Context[int], _ int) {
 	s.file.Sync() // want `blocks the actor`
 }
 
-func (s *closing) Stopped() { s.file.Sync() }
+func (s *closing) Stopped() { s.file.Sync() } // want Stopped:`blocks the actor`
