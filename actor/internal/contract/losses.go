@@ -62,14 +62,17 @@ func (x *index) checkWorkIsNotLost(f *fate) {
 }
 
 // checkThrottle checks that SendWait, to any actor, does not return while the messages that were queued before it
-// still exceed the capacity of a mailbox with the policy Grow. Live senders race for the list of such mailboxes, so one
-// of them can miss an entry.
+// still exceed the capacity of a mailbox with the policy Grow, unless its actor has been abandoned. Live senders race for
+// the list of such mailboxes, so one of them can miss an entry.
 func (x *index) checkThrottle(l *life) {
 	if !x.sequential || !x.neverFailed(l) {
 		return
 	}
 	for _, f := range x.items {
 		if d, known := x.delivery(f); !known || d != actor.Accepted || !f.waits || f.to.isSink() || x.cannotWait(f) {
+			continue
+		}
+		if l.abandoned < f.first(returned) {
 			continue
 		}
 		waiting := 0
