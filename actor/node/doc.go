@@ -22,9 +22,9 @@
 //	stdin -> reader (may wait) -> the actor of its route -> stdout (a sink)
 //	                           -> rpc, the request table, if it is a reply
 //
-// The reader blocks while the receiving actor's mailbox is full, or any mailbox with the policy [actor.Grow] has a backlog, which passes back-pressure on to the pipe. Messages
-// from one sender reach an actor in the order in which they were read. Messages that arrive before init are queued
-// until it has been handled.
+// The reader blocks while the receiving actor's mailbox is full, or any mailbox with the policy [actor.Grow] has a
+// backlog. That passes back-pressure on to the pipe. Messages from one sender reach an actor in the order in which they
+// were read. Messages that arrive before init are queued until it has been handled.
 //
 // # Guarantees
 //

@@ -187,8 +187,9 @@ func (in *ingress) rejectLongLine(tooLong *lineTooLongError) {
 }
 
 // drain runs before any actor stops. It waits until the actors have handled the remaining input and all messages that
-// result from it. It polls the counters of all actors until all respond, the counters no longer change, no mailbox holds a message, and no
-// request with a deadline is outstanding. Replies from other nodes can no longer arrive at this point.
+// result from it. It polls the counters of all actors until all respond, the counters no longer change, no mailbox
+// holds a message, and no request with a deadline is outstanding. Replies from other nodes can no longer arrive at this
+// point.
 func (in *ingress) drain(timeout time.Duration, input func([]byte)) {
 	n, interval, handled := in.node, 10*time.Microsecond, uint64(0)
 	for deadline := kernel.Later(n.now(), timeout); n.now() < deadline; {
