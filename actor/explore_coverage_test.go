@@ -293,3 +293,18 @@ func TestExploreLetsAnotherMailboxThrottleACall(t *testing.T) {
 		t.Errorf("the request has arrived: %v; expected that it can also expire while it is throttled", outcomes)
 	}
 }
+
+func TestExploreIgnoresTheCapacityOfAGrowingMailbox(t *testing.T) {
+	result := actor.Explore(t, actor.Bounds{}, func(sim *actor.Simulator) error {
+		sys := actor.NewSystem("s", sim)
+		sink := collector(sys, "sink", new([]int), actor.Capacity(1), actor.WhenFull(actor.Grow))
+		for i := range 4 {
+			spawnHandler(sys, fmt.Sprint(i), func(*actor.Context[int], int) { sink.Send(i) }).Send(0)
+		}
+		sim.Run(time.Second)
+		return nil
+	})
+	if result.Orders != 24 {
+		t.Errorf("four senders give %d orders, want 24", result.Orders)
+	}
+}

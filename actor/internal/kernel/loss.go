@@ -9,7 +9,7 @@ import (
 
 // RejectFull counts a message that a full mailbox leaves with its sender, and returns the result of the send.
 func (a *Actor) RejectFull(p Parcel) Delivery {
-	if p.Signal.isTick() { // Its sender delivers it as a signal instead.
+	if p.Signal.IsTick() { // Its sender delivers it as a signal instead.
 		return Rejected
 	}
 	a.countRejected(p, "the mailbox is full", a.warnFull(p))
@@ -99,7 +99,7 @@ const maxStopWarnings = 8
 // otherwise "".
 func (a *Actor) warnStopped(p Parcel) string {
 	_, isRefusable := p.Message.(refusable)
-	if isRefusable || p.Signal.Request() != nil || p.Signal.isTick() || !a.box.ensureAnnex().warnedOfStop.set() {
+	if isRefusable || p.Signal.Request() != nil || p.Signal.IsTick() || !a.box.ensureAnnex().warnedOfStop.set() {
 		return ""
 	}
 	select {

@@ -6,7 +6,8 @@ package kernel
 // tickSignal accompanies a tick that is a message. Its request only serves to recognise it and its copies.
 var tickSignal = &Signal{request: new(RequestHead)}
 
-func (s *Signal) isTick() bool { return s != nil && s.request == tickSignal.request }
+// IsTick reports whether s accompanies a tick.
+func (s *Signal) IsTick() bool { return s != nil && s.request == tickSignal.request }
 
 // Ticks connects a ticker with one receiver. It belongs to the ticker.
 type Ticks struct{ pending bool }

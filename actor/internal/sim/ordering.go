@@ -299,8 +299,9 @@ func (q *queue) touchLength() {
 	}
 }
 
-// admitting notes that the current step is about to send a message to the actor.
-func (q *queue) admitting() {
+// admitting notes that the current step is about to send a message to the actor. With the policy Grow, the length of the
+// mailbox matters only to a tick, and to a sender that is throttled.
+func (q *queue) admitting(isTick bool) {
 	a, o := q.ordered, q.simulator.ordering
 	if a == nil {
 		return
@@ -311,9 +312,12 @@ func (q *queue) admitting() {
 	}
 	a.load++
 	if a.load > q.actor.Capacity() {
-		o.search.Mark(a.id)
-		if q.actor.Overflow() == kernel.Grow {
+		grows := q.actor.Overflow() == kernel.Grow
+		if grows {
 			o.search.Mark(o.congestionID)
+		}
+		if !grows || isTick {
+			o.search.Mark(a.id)
 		}
 	}
 	q.touchLength()
@@ -326,11 +330,18 @@ func (o *ordering) readCongestion() {
 	}
 }
 
+// throttling notes that the current step waits for the actor's mailbox to become shorter.
+func (q *queue) throttling() {
+	if q.ordered != nil {
+		q.simulator.ordering.search.Mark(q.ordered.id)
+	}
+}
+
 // resumeSend notes that a send to the actor, which has waited for a congested mailbox, belongs to the current step.
 func (q *queue) resumeSend() {
 	if q.ordered != nil {
 		q.simulator.ordering.acted = true
-		q.admitting()
+		q.admitting(false)
 	}
 }
 

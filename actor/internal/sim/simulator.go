@@ -230,7 +230,7 @@ func (sim *Simulator) Send(to *kernel.Actor, p kernel.Parcel, s kernel.Sender) k
 	}
 	sim.ordering.operate()
 	if q := queueOf(to); p.Signal.IsMessage() && (sim.ordering != nil || sim.stallFor != nil) {
-		q.admitting()
+		q.admitting(p.Signal.IsTick())
 		sim.sender().makeExact(q)
 	}
 	return to.Admit(p, s)

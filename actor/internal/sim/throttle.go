@@ -45,6 +45,7 @@ func (q *queue) Throttle(caller *kernel.Caller) (expired bool) {
 	sim.ordering.touchAll()
 	var laps []func() bool
 	for _, other := range root.congested {
+		other.throttling()
 		switch isOver := other.startLap(q); {
 		case isOver():
 		case sim.entering != nil && sim.ordering == nil:
