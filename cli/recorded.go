@@ -54,7 +54,7 @@ func openRecorded(path string) (*recordedRun, error) {
 		return nil, fmt.Errorf("%s was simulated, so it needs no recording; its seed reproduces it: %s", path, program.Command(append([]string{"sim"}, made.Again...)))
 	case len(all) == 0:
 		return nil, fmt.Errorf("%s has no recordings. Nodes that are built on Eddy are recorded in local runs of eddy test, "+
-			"unless --no-record is given, and by eddy serve --record DIR", path)
+			"unless --no-record is given, and by eddy serve --record DIR. Nodes that keep maelstrom.Node cannot be recorded", path)
 	}
 	if r.started.IsZero() {
 		for _, rec := range r.recordings {

@@ -54,6 +54,19 @@ func TestLiveRunsReplayIdentically(t *testing.T) {
 	}
 }
 
+func TestAServedNodeObeysTheTraceVariableUnlessItHasTheFlag(t *testing.T) {
+	t.Parallel()
+	run := inShell(t)
+	for flags, want := range map[string]bool{"": true, "--trace off": false} {
+		text, status := run(`EDDY_TRACE=full 'my tools/eddy' serve echo ` + flags + ` <<END
+{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}
+END`)
+		if traced := strings.Contains(text, `"actor":`); status != 0 || traced != want {
+			t.Errorf("with the flags %q: status %d, traced %v:\n%s", flags, status, traced, text)
+		}
+	}
+}
+
 func TestAServedNodeIsReplayedAndInspected(t *testing.T) {
 	t.Parallel()
 	run, dir := inShell(t), t.TempDir()

@@ -78,6 +78,9 @@ func serveOne(s Service) *cobra.Command {
 			log.Warn(text)
 		}
 		made.Trace.To = records
+		if !cmd.Flags().Changed("trace") {
+			made.Trace.Mode = "" // The node then obeys node.TraceVariable.
+		}
 		options := node.Options{LineMax: made.LineMax, Log: log, Trace: made.Trace, Metrics: metrics, Record: recorded, Actors: made.Overrides}
 		defer runtime.KeepAlive(newBallast())
 		if cluster.Given(cmd.Flags()) {

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -114,16 +115,18 @@ const watchdogTimeout = 3 * time.Second
 func (o Options) withDefaults() (Options, func()) {
 	closeLog := func() {}
 	fromEnv := TraceOptions{}
-	if o.Trace.Mode == "" && o.Trace.To == nil {
+	if o.Trace.Mode == "" {
 		fromEnv = traceOptionsFromEnv()
 	}
+	if fromEnv.On() {
+		fromEnv.To = o.Trace.To
+		o.Trace = fromEnv
+	}
 	switch {
-	case fromEnv.On():
-		log, records, end := NewTracedLog(os.Stderr, zapcore.WarnLevel)
-		o.Trace, closeLog = fromEnv, end
-		if o.Trace.To = records; o.Log == nil {
-			o.Log = log
-		}
+	case fromEnv.On() && o.Trace.To == nil:
+		var log *zap.Logger
+		log, o.Trace.To, closeLog = NewTracedLog(os.Stderr, zapcore.WarnLevel)
+		o.Log = cmp.Or(o.Log, log)
 	case o.Log == nil:
 		o.Log, closeLog = defaultLog()
 	}

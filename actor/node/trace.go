@@ -42,8 +42,8 @@ type TraceOptions struct {
 // [TraceOptions.BodyMax].
 const TraceBodyMaxDefault = 256
 
-// TraceVariable is the name of the environment variable that provides the [TraceOptions] if the program does not set
-// them. Its value is the mode, optionally followed by BodyMax and Sample, as in "full" or "full,1024,10". `eddy test
+// TraceVariable is the name of the environment variable that provides the [TraceOptions] if the program sets no
+// mode. Its value is the mode, optionally followed by BodyMax and Sample, as in "full" or "full,1024,10". `eddy test
 // --bin` sets it for --trace.
 const TraceVariable = "EDDY_TRACE"
 
