@@ -11,8 +11,9 @@ import (
 	"eddy/actor/node/wire"
 )
 
-// Error is an error in Maelstrom's protocol, with a code and a text. Maelstrom's doc/protocol.md defines the codes.
-// Codes of 1000 and above are free for other uses.
+// Error is an error in Maelstrom's protocol, with the fields Code and Text. Maelstrom's doc/protocol.md defines the
+// codes, and its Go library names them, as in [maelstrom.PreconditionFailed]. Codes of 1000 and above are free for
+// other uses.
 type Error = maelstrom.RPCError
 
 // Errorf returns an [Error] with a formatted text.

@@ -10,6 +10,7 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor"
+	"eddy/actor/node/internal/handlers"
 	"eddy/actor/node/wire"
 )
 
@@ -76,6 +77,7 @@ func (in *ingress) startService(m wire.Message, id string, nodes *roster) error 
 		return err
 	}
 	in.initialised = true
+	*in.node.handlers = handlers.Closed{}
 	if !in.node.initHeld {
 		in.acknowledgeInit(m)
 	}

@@ -95,7 +95,13 @@ func Handle[Q, R, M any](n *Node, typ string, to actor.Ref[M], wrap func(Request
 	n.checkRoute(typ, err, to.IsZero(), reflect.TypeFor[M]())
 	replyType := typ + "_ok"
 	_, isNone := any(*new(Q)).(None) // None has no fields to decode
+	// Only the first request is checked against these names.
+	untagged := untaggedFields(reflect.TypeFor[Q]())
 	n.routes[typ] = func(m wire.Message, arrived time.Duration) error {
+		if untagged != nil {
+			n.warnOfSpelling(typ, untagged, m.Body)
+			untagged = nil
+		}
 		r := Request[Q, R]{From: m.Src, origin: origin{
 			node: n, from: m.Src, typ: replyType, id: m.MsgID, wantsReply: wantsReply(m), arrived: arrived,
 		}}

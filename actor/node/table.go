@@ -1,7 +1,6 @@
 package node
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -11,6 +10,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/internal/kernel"
+	"eddy/actor/node/internal/handlers"
 	"eddy/actor/node/wire"
 )
 
@@ -110,21 +110,17 @@ func (t *requestTable) Receive(c *actor.Context[rpcMessage], m rpcMessage) {
 	case rpcInputEnd:
 		t.inputEnded = true
 		for _, msgID := range slices.Sorted(maps.Keys(t.outstanding)) {
-			t.remove(msgID).answer.Fail(errInputEnded)
+			t.remove(msgID).answer.Fail(handlers.ErrInputEnded)
 		}
 	}
 }
-
-// errInputEnded is the error of calls that cannot get a reply because the input has ended. The outcome is indefinite:
-// the request may have taken effect.
-var errInputEnded = fmt.Errorf("the input has ended: %w", actor.ErrTimeout)
 
 // startCall sends the first step of a call. If the input has ended, the call then fails immediately.
 func (t *requestTable) startCall(c *actor.Context[rpcMessage], call *pendingCall) {
 	call.failsAt = kernel.Later(c.Elapsed(), call.within)
 	msgID := t.add(c, call)
 	if t.inputEnded {
-		t.remove(msgID).answer.Fail(errInputEnded)
+		t.remove(msgID).answer.Fail(handlers.ErrInputEnded)
 	}
 }
 

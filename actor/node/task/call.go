@@ -1,10 +1,14 @@
 package task
 
 import (
+	"cmp"
+	"errors"
+	"fmt"
 	"time"
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/actor/node/internal/handlers"
 	"eddy/actor/node/wire"
 )
 
@@ -14,22 +18,40 @@ import (
 func Call[M, A any](t *Task, to actor.Ref[M], build func(actor.Reply[A]) M) (A, error) {
 	s := t.running()
 	result := s.expect()
-	actor.Ask(t.host.context, to, s.askTimeout(), build, withAnswer[A](result))
-	s.wait(func() string { return "a reply from the actor " + to.Path() })
+	actor.Ask(t.host.context, to, s.limit(s.timeout, never), build, withAnswer[A](result))
+	s.await(result, func() string { return "a reply from the actor " + to.Path() })
 	value, _ := result.Value.(A) // The assertion fails for a nil interface value.
 	return value, result.Err
 }
 
-// askTimeout returns the timeout of a request to an actor. Without a timeout of its own, the request expires soon after
-// the task, so that the runtime does not keep it for ever.
-func (s *strand) askTimeout() time.Duration {
-	switch t := s.task; {
-	case s.timeout > 0:
-		return s.timeout
-	case t.deadline == never:
-		return never
-	default:
-		return max(t.deadline-t.Elapsed(), 0) + deadlineMargin
+// limit returns the timeout of a request, which is fallback unless timeout is positive. In any case the request expires
+// soon after its task, so that it is neither kept nor retransmitted for longer.
+func (s *strand) limit(timeout, fallback time.Duration) time.Duration {
+	if timeout <= 0 {
+		timeout = fallback
+	}
+	if t := s.task; t.deadline != never {
+		return min(timeout, max(t.deadline-t.Elapsed(), 0)+deadlineMargin)
+	}
+	return timeout
+}
+
+// maxFutileCalls is the number of calls in a row that may fail for a permanent reason. Such calls take no time, so a
+// loop that retries them would flood the output, and would never reach its deadline in a simulation.
+const maxFutileCalls = 1000
+
+// await waits for the result of a call. It terminates the task if its calls cannot succeed any more.
+func (s *strand) await(result *resumption, describe func() string) {
+	s.wait(describe)
+	if !errors.Is(result.Err, actor.ErrStopped) && !errors.Is(result.Err, handlers.ErrInputEnded) {
+		s.futileCalls = 0
+		return
+	}
+	s.futileCalls++
+	if s.futileCalls == maxFutileCalls {
+		s.task.cause = fmt.Errorf("%d calls in a row have failed for a permanent reason: %v", maxFutileCalls, result.Err)
+		s.task.host.logTermination(s, describe)
+		s.beginUnwinding()
 	}
 }
 
@@ -37,12 +59,10 @@ func (s *strand) askTimeout() time.Duration {
 // the same errors as [node.RPC]. If call.Within is zero, the task's timeout applies; see [Task.SetTimeout].
 func RPC[A any](t *Task, call node.Call) (A, error) {
 	s := t.running()
-	if call.Within <= 0 {
-		call.Within = s.timeout
-	}
+	call.Within = s.limit(call.Within, cmp.Or(s.timeout, node.WithinDefault))
 	result := s.expect()
 	node.RPC(t.host.context, t.host.node, call, withAnswer[wire.Raw](result))
-	s.wait(func() string { return "a reply to " + call.Type + " from " + call.Dest })
+	s.await(result, func() string { return "a reply to " + call.Type + " from " + call.Dest })
 	return decode[A](result)
 }
 

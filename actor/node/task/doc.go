@@ -27,6 +27,10 @@
 // needs no limit of its own. If a deferred function then calls an actor, a peer or a store, the request is sent, but
 // that call does not return either.
 //
+// A task is also terminated after 1,000 calls in a row that failed because their actor had stopped or the node's input
+// had ended, unless it sleeps between them. The node logs this termination, and the one at a deadline, with the line at
+// which the task was waiting.
+//
 // A waiting task occupies a goroutine. The test bench, simtest and [actor.Explore] release these when a run ends. A test
 // that steps an [actor.Simulator] itself releases them by killing its nodes and running the simulator.
 //

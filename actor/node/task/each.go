@@ -15,8 +15,8 @@ const maxSteps = 20_000
 // Steps use the Task of their caller, and may call Each themselves. They start in order, and only one runs at a time,
 // until it waits. So they may use the caller's local variables without a lock. A panic in a step terminates the task.
 //
-// If 20,000 steps of a node's handlers are already waiting, further steps start as the earlier steps of their own call
-// return.
+// At most 20,000 steps of a node's handlers wait at a time, plus one for each call. A call that has reached this limit
+// starts further steps whenever one of its own returns.
 func Each[I, R any](t *Task, items []I, step func(item I) (R, error)) ([]R, error) {
 	results, errs := make([]R, len(items)), make([]error, len(items))
 	t.running().each(len(items), func(i int) { results[i], errs[i] = step(items[i]) })
@@ -29,21 +29,29 @@ func (s *strand) each(count int, step func(i int)) {
 	remains := func() bool { return next < count && t.cause == nil }
 	work := func() {
 		for remains() {
-			h.running.timeout = s.timeout
+			h.running.timeout, h.running.futileCalls = s.timeout, 0
 			next++
 			step(next - 1)
+			if s.throttled && h.steps < maxSteps {
+				return // The caller can now start more steps than this strand could.
+			}
 		}
 	}
 	s.calls++
 	s.steps = make(map[uint64]*strand)
-	for remains() && (h.steps < maxSteps || len(s.steps) == 0) {
-		child := &strand{parent: s, work: work}
-		child.init(t)
-		s.steps[child.id] = child
-		h.steps++
-		child.resume()
-	}
-	if len(s.steps) > 0 || t.cause != nil {
+	for {
+		s.throttled = false
+		for remains() && (h.steps < maxSteps || len(s.steps) == 0) {
+			child := &strand{parent: s, work: work}
+			child.init(t)
+			s.steps[child.id] = child
+			h.steps++
+			child.resume()
+		}
+		if len(s.steps) == 0 && t.cause == nil {
+			return
+		}
+		s.throttled = remains()
 		s.wait(func() string { return "its steps, " + strconv.Itoa(count) + " in all" })
 	}
 }

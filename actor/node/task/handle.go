@@ -56,6 +56,9 @@ func Handle[Q, R any](n *node.Node, typ string, handler func(t *Task, request Q)
 // handlersOf returns the actor that runs the node's handlers, and spawns it if necessary.
 func handlersOf(n *node.Node) actor.Ref[message] {
 	slot := handlers.Slot(n)
+	if *slot == (handlers.Closed{}) {
+		panic("task: Handle was called after the service had returned: declare all handlers in the service")
+	}
 	if *slot == nil {
 		*slot = actor.Spawn(n, actorpath.Handlers, func(c *actor.Context[message]) actor.Actor[message] {
 			return newHost(c, n)
@@ -117,7 +120,10 @@ func (r *request[Q, R]) fail(h *host, err error) {
 // replyError returns the error to reply with. Package node would report an actor's rejection as definite, but the
 // handler may have had other effects before it.
 func replyError(err error) error {
-	if errors.Is(err, actor.ErrFull) || errors.Is(err, actor.ErrStopped) {
+	switch {
+	case errors.Is(err, actor.ErrFull):
+		return node.Errorf(maelstrom.Crash, "%v; a service whose actors should absorb bursts calls DefaultOverflow(actor.Grow)", err)
+	case errors.Is(err, actor.ErrStopped):
 		return node.Errorf(maelstrom.Crash, "%v", err)
 	}
 	return err

@@ -46,6 +46,7 @@ type kind struct {
 	name, resumed string // the message types of a request and of its resumptions
 	waiting       int
 	rejected      uint
+	terminated    uint // at their deadline, or after futile calls
 }
 
 func newKind(name string) *kind { return &kind{name: name, resumed: name + actorpath.Resumed} }
@@ -115,11 +116,11 @@ func (h *host) start(t *Task) {
 	}
 }
 
-// advance resumes a strand, and then each caller of Each whose last step has thereby finished.
+// advance resumes a strand, and then each caller of Each that can thereby return or start further steps.
 func (h *host) advance(s *strand) {
 	t := s.task
 	s.resume()
-	for t.cause == nil && s.finished && s.parent != nil && len(s.parent.steps) == 0 {
+	for t.cause == nil && s.finished && s.parent != nil && (len(s.parent.steps) == 0 || s.parent.throttled) {
 		s = s.parent
 		s.resume()
 	}

@@ -89,8 +89,8 @@ func read(t *Task, kv node.KV, key any) *resumption {
 func callStore(t *Task, kv node.KV, operation string, key any, send func(node.KVOptions, *resumption)) *resumption {
 	s := t.running()
 	result := s.expect()
-	send(node.KVOptions{Within: s.timeout}, result)
-	s.wait(func() string { return "a reply to " + operation + describeKey(key) + " from " + handlers.Store(kv) })
+	send(node.KVOptions{Within: s.limit(s.timeout, node.WithinDefault)}, result)
+	s.await(result, func() string { return "a reply to " + operation + describeKey(key) + " from " + handlers.Store(kv) })
 	return result
 }
 

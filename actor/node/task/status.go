@@ -1,8 +1,11 @@
 package task
 
 import (
+	"math/bits"
 	"path"
 	"strconv"
+
+	"go.uber.org/zap"
 
 	"eddy/internal/actorkit/goroutine"
 )
@@ -28,15 +31,33 @@ func (s *strand) status(waitsFor string) *status {
 	return &status{handles: handles, request: t.job.body(), at: t.host.positions.of(goroutine.Here()), waitsFor: waitsFor}
 }
 
+// logTermination logs where the calling strand was waiting when its task was terminated. To limit the log volume, it
+// logs only when the count for the type of request is a power of two.
+func (h *host) logTermination(s *strand, describe func() string) {
+	t := s.task
+	if t.counted {
+		return
+	}
+	t.counted = true
+	t.kind.terminated++
+	if bits.OnesCount(t.kind.terminated) == 1 {
+		t.Log().Warn("terminated a task", zap.Error(t.cause), zap.String("at", position(goroutine.Here())),
+			zap.String("waits_for", describe()), zap.Uint("count", t.kind.terminated))
+	}
+}
+
 // positions caches the source positions of calls, because resolving one takes longer than a simulated message.
 type positions map[goroutine.Callers]string
 
 func (p positions) of(callers goroutine.Callers) string {
-	position, known := p[callers]
-	if !known {
-		dir, file := path.Split(goroutine.Origin(callers.Frames()))
-		position = path.Join(path.Base(dir), file)
-		p[callers] = position
+	if _, known := p[callers]; !known {
+		p[callers] = position(callers)
 	}
-	return position
+	return p[callers]
+}
+
+// position returns the DIRECTORY/FILE:LINE of the innermost call in the user's code.
+func position(callers goroutine.Callers) string {
+	dir, file := path.Split(goroutine.Origin(callers.Frames()))
+	return path.Join(path.Base(dir), file)
 }

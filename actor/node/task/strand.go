@@ -18,10 +18,12 @@ type strand struct {
 	work   func()             // runs steps of the parent; nil for the main strand
 	steps  map[uint64]*strand // the unfinished strands of this strand's call of Each, by ID
 
-	timeout   time.Duration // see [Task.SetTimeout]
-	calls     int           // the number of waits so far; a resumption for an earlier one is ignored
-	unwinding bool          // the strand has noticed that its task is terminated
-	finished  bool
+	timeout     time.Duration // see [Task.SetTimeout]
+	futileCalls int           // the number of calls in a row that have failed for a permanent reason
+	throttled   bool          // the strand's call of Each has steps that wait for [maxSteps]
+	calls       int           // the number of waits so far; a resumption for an earlier one is ignored
+	unwinding   bool          // the strand has noticed that its task is terminated
+	finished    bool
 }
 
 // errUnwind is the value of the panic that unwinds a strand.
@@ -98,10 +100,18 @@ func (s *strand) wait(describe func() string) {
 	}
 	s.worker.coroutine.Yield()
 	delete(h.waiting, s.id)
-	if s.task.cause != nil {
-		s.unwinding = true
-		panic(errUnwind)
+	if s.task.cause == errDeadline {
+		h.logTermination(s, describe)
 	}
+	if s.task.cause != nil {
+		s.beginUnwinding()
+	}
+}
+
+// beginUnwinding runs the deferred functions of the calling strand, whose task is terminated. It does not return.
+func (s *strand) beginUnwinding() {
+	s.unwinding = true
+	panic(errUnwind)
 }
 
 // unwind runs the deferred functions of a strand whose task is terminated, after those of its steps.

@@ -22,6 +22,7 @@ type Task struct {
 	timer    actor.Timer   // fires at the deadline; set when the task first waits
 	main     strand        // runs the task's function
 	cause    error         // why the task is being terminated, or nil
+	counted  bool          // its termination has been counted in kind.terminated
 }
 
 // never is the deadline of a task that has none.
@@ -63,6 +64,9 @@ func (t *Task) Log() *zap.Logger {
 // Sleep suspends the task for d. Other tasks run in the meantime.
 func (t *Task) Sleep(d time.Duration) {
 	s, h := t.running(), t.host
+	if d > 0 {
+		s.futileCalls = 0
+	}
 	timer := h.context.After(d, s.expect())
 	defer timer.Cancel()
 	if t.deadline != never {

@@ -279,6 +279,42 @@ func TestEachRunsStepsConcurrently(t *testing.T) {
 	}
 }
 
+func TestEachCatchesUpWhenOtherStepsHaveReturned(t *testing.T) {
+	c := start(t, serving(func(t *task.Task, sum actor.Ref[add], count int) (int, error) {
+		_, err := task.Each(t, indexes(count), func(int) (int, error) { return sleep(t, sum, 1000) })
+		return count, err
+	}))
+	c.Ask("n0", `"type":"work","n":20000`)
+	c.Run(500 * time.Millisecond)
+	wantReply(t, c.Call("n0", `"type":"work","n":25`), "work_ok")
+	if at := c.Simulator.Elapsed(); at != 2500*time.Millisecond {
+		t.Errorf("the second request returned at %v, want one step alone and then all others together", at)
+	}
+}
+
+func TestRetransmissionsEndWithTheirHandler(t *testing.T) {
+	c := start(t, serving(func(t *task.Task, _ actor.Ref[add], _ int) (int, error) {
+		_, err := task.RPC[number](t, node.Call{Dest: "n1", Type: "add", Within: time.Hour, Retry: node.DefaultRetry})
+		return 0, err
+	}))
+	c.Cut = func(_, dest string) bool { return dest == "n1" }
+	wantReply(t, c.Call("n0", `"type":"work"`), `"code":0`)
+	c.Run(time.Second)
+	sent := c.Sent
+	c.Run(time.Minute)
+	if sent < 2 || c.Sent != sent {
+		t.Errorf("%d messages were sent during the handler, and %d after it", sent, c.Sent-sent)
+	}
+}
+
+func TestHandleAfterTheServicePanics(t *testing.T) {
+	c := start(t, serving(func(t *task.Task, _ actor.Ref[add], _ int) (int, error) {
+		task.Handle(t.Node(), "late", func(*task.Task, node.None) (node.None, error) { return node.None{}, nil })
+		return 0, nil
+	}))
+	wantReply(t, c.Call("n0", `"type":"work"`), "declare all handlers in the service")
+}
+
 func TestEachReturnsAllResultsAndTheErrorOfTheFirstItem(t *testing.T) {
 	c := start(t, serving(func(t *task.Task, _ actor.Ref[add], _ int) (int, error) {
 		got, err := task.Each(t, []int{3, 2, 1}, func(n int) (int, error) {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"go.uber.org/zap"
+	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
 	"eddy/actor/node"
@@ -71,6 +72,70 @@ func TestEndOfInputWaitsForHandlersAndStopTerminatesThem(t *testing.T) {
 		}
 		wantMatches(t, out.String(), c.want)
 	}
+}
+
+// runLogged runs a live node on init and the lines, and returns its output and its log.
+func runLogged(t *testing.T, service node.Service, lines string) (output, log string) {
+	t.Helper()
+	var out, logged bytes.Buffer
+	encoder := zapcore.NewJSONEncoder(zap.NewProductionEncoderConfig())
+	logger := zap.New(zapcore.NewCore(encoder, zapcore.Lock(zapcore.AddSync(&logged)), zap.WarnLevel))
+	err := node.Run(service, node.Options{In: strings.NewReader(initLine + lines), Out: &out, DrainFor: time.Minute, Log: logger})
+	if err != nil {
+		t.Error(err)
+	}
+	return out.String(), logged.String()
+}
+
+func TestRetryLoopEndsAfterTheInput(t *testing.T) {
+	checkLeaks(t)
+	out, log := runLogged(t, func(n *node.Node) error {
+		n.AnswerWithin(time.Hour)
+		return serving(func(t *task.Task, _ actor.Ref[add], _ int) (int, error) {
+			for task.Write(t, t.Node().LinKV(), 1, 1) != nil {
+			}
+			return 0, nil
+		})(n)
+	}, line("work", 1, 0))
+	wantMatches(t, out, `"code":13,"text":"1000 calls in a row`)
+	wantMatches(t, log, `terminated a task.*the input has ended.*task/tools_test.go:\d+.*write 1 from lin-kv`)
+	if writes := strings.Count(out, `"type":"write"`); writes > 1100 {
+		t.Errorf("the handler has sent %d requests", writes)
+	}
+}
+
+func TestRetryLoopEndsIfItsActorHasStopped(t *testing.T) {
+	for pause, want := range map[time.Duration]string{0: `"code":13,"text":"1000 calls in a row`, time.Millisecond: `"code":0`} {
+		c := start(t, serving(func(t *task.Task, sum actor.Ref[add], _ int) (int, error) {
+			sum.Stop()
+			for {
+				_, _ = callAdd(t, sum, 1)
+				t.Sleep(pause)
+			}
+		}))
+		wantReply(t, c.Call("n0", `"type":"work"`), want)
+	}
+}
+
+func TestDeadlineIsLoggedWithTheLineOfTheWait(t *testing.T) {
+	checkLeaks(t)
+	_, log := runLogged(t, func(n *node.Node) error {
+		n.AnswerWithin(300 * time.Millisecond)
+		return serving(sleep)(n)
+	}, line("work", 1, 3_600_000)+line("work", 2, 3_600_000)+line("work", 3, 3_600_000))
+	wantMatches(t, log, `terminated a task.*"type":"work".*task/task_test.go:\d+.*a sleep of 1h`)
+	if lines := strings.Count(log, "terminated a task"); lines != 2 {
+		t.Errorf("three terminations were logged in %d lines, want 2:\n%s", lines, log)
+	}
+}
+
+func TestMissingTagIsReportedOnce(t *testing.T) {
+	type untagged struct{ N, Other int }
+	_, log := runLogged(t, func(n *node.Node) error {
+		task.Handle(n, "work", func(*task.Task, untagged) (node.None, error) { return node.None{}, nil })
+		return nil
+	}, line("work", 1, 5)+line("work", 2, 5))
+	wantMatches(t, log, `^[^\n]*case-sensitive.*"field":"N".*json:\\"n\\"[^\n]*\n$`)
 }
 
 // loopback is the network of a live node that calls itself. It ends the input after a number of replies to clients.

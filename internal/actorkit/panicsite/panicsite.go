@@ -10,8 +10,8 @@ import (
 
 const framesMax = 64
 
-// Here is " at FILE:LINE", where the panic that is being recovered from began; empty if that is unknown. It is for a
-// deferred function, or one that such a function calls.
+// Here returns " at FILE:LINE" for the current panic or call of runtime.Goexit, or "" if the line is unknown. It must be
+// called, directly or indirectly, by a deferred function.
 func Here() string {
 	callers := make([]uintptr, framesMax)
 	frames := runtime.CallersFrames(callers[:runtime.Callers(1, callers)])
@@ -19,7 +19,7 @@ func Here() string {
 	for {
 		frame, more := frames.Next()
 		switch of := strings.HasPrefix(frame.Function, "runtime."); {
-		case of && frame.Function == "runtime.gopanic":
+		case of && (frame.Function == "runtime.gopanic" || frame.Function == "runtime.Goexit"):
 			panicking = true
 		case panicking && !of && frame.File != "":
 			return fmt.Sprintf(" at %s:%d", frame.File, frame.Line)

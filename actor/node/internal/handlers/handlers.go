@@ -2,7 +2,19 @@
 // node sets the functions.
 package handlers
 
-import "time"
+import (
+	"fmt"
+	"time"
+
+	"eddy/actor"
+)
+
+// ErrInputEnded is the error of calls that cannot get a reply because the node's input has ended. The outcome is
+// indefinite: the request may have taken effect.
+var ErrInputEnded = fmt.Errorf("the input has ended: %w", actor.ErrTimeout)
+
+// Closed is the value in a node's [Slot] once its service has returned.
+type Closed struct{}
 
 var (
 	// Slot returns the variable in which a *node.Node keeps the Ref of the actor that runs its handlers.
