@@ -186,7 +186,11 @@ func (m routing) apply(l *crdtLink) {
 }
 
 func (timerOverdue) apply(l *crdtLink) {
-	if l.pings == 0 || l.heard && l.pings < maxPings && !l.silent {
+	allowed := 1
+	if l.heard {
+		allowed = maxPings
+	}
+	if l.pings == 0 || l.pings < allowed+l.state.timing.Retries && !l.silent {
 		l.ping(l.state)
 		return
 	}
@@ -297,9 +301,9 @@ func (l *crdtLink) watch(heldBack time.Duration) {
 	}
 }
 
-// setTimer sets timerOverdue. The timeout doubles with each further ping.
+// setTimer sets timerOverdue. The timeout doubles with each further ping, apart from the router's retries.
 func (l *crdtLink) setTimer() {
-	timeout := l.state.timing.Timeout << max(l.pings-1, 0)
+	timeout := l.state.timing.Timeout << max(l.pings-1-l.state.timing.Retries, 0)
 	l.env.SetTimer(timerOverdue{}, max(l.replyAt+timeout-l.env.Now(), 0))
 }
 

@@ -81,6 +81,22 @@ func TestValuesSpreadSoonAfterTheHubFails(t *testing.T) {
 	}
 }
 
+// The pings that wait for a paused hub look like long round trips, which must not delay the next failover.
+func TestValuesSpreadSoonAfterTheHubFailsAgain(t *testing.T) {
+	t.Parallel()
+	k := newStarCluster(t, 1, 9)
+	k.unread = true
+	running := nodesExcept(9, 0)
+	k.giveRandomly(1, 0, 45*time.Second, 10, running)
+	k.simulator.At(3*time.Second, k.nodes[0].Pause)
+	k.simulator.At(33*time.Second, k.nodes[0].Resume)
+	k.simulator.At(40*time.Second, k.nodes[0].Kill)
+	k.simulator.Run(2 * time.Minute)
+	if longest := k.slowestDelivery(t, running); longest > failover {
+		t.Errorf("a value took %v, want at most %v", longest, failover)
+	}
+}
+
 // Each run leaves only the links of a random tree, so there is exactly one path between any two nodes. With one value,
 // all nodes but one are idle.
 func TestValuesTakeAnyPathThatExists(t *testing.T) {

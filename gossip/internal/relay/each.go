@@ -96,7 +96,8 @@ func (s *each) receive(id, acked int64) {
 	}
 	if b := s.unacked[acked]; b != nil {
 		if b.sends == 1 {
-			s.roundTrips.Add(s.env.Now() - b.sentAt)
+			now := s.env.Now()
+			s.roundTrips.Add(now, now-b.sentAt)
 		}
 		s.env.StopTimer(timerRetryBatch{acked})
 		delete(s.unacked, acked)

@@ -49,6 +49,7 @@ type Link struct {
 	ackedLately bool          // an acknowledgement has arrived since the last timeout, while a pong was outstanding
 	retries     int           // number of timeouts since the last pong
 	missedPings int           // number of those timeouts that were for a ping
+	extraPings  int           // number of further pings since the last pong; see [route.Timing.Retries]
 	awaitedWith time.Duration // the timeout from which timerRetry was computed
 
 	owesAck    bool // the peer has sent values that this node has not acknowledged yet

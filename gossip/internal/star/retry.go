@@ -66,7 +66,8 @@ func (l *Link) await(timeout time.Duration) {
 }
 
 func (l *Link) stopAwaiting() {
-	l.awaiting, l.pingedAt, l.retries, l.missedPings = false, 0, 0, 0
+	l.awaiting, l.pingedAt = false, 0
+	l.retries, l.missedPings, l.extraPings = 0, 0, 0
 	l.heardLately, l.ackedLately = false, false
 	l.env.StopTimer(timerRetry{})
 }
@@ -126,6 +127,11 @@ func (timerRetry) apply(l *Link) {
 	if l.pingedAt != 0 {
 		if timeout := l.node.timing.Timeout; timeout > l.retryTimeout() && l.env.Now()-fromMicros(l.pingedAt) < timeout {
 			l.ping() // it is time to try again, but the pong is not overdue yet
+			return
+		}
+		if l.extraPings < l.node.timing.Retries && l.missedPings == 0 && !l.silent() {
+			l.extraPings++
+			l.ping()
 			return
 		}
 		l.missedPings++

@@ -308,7 +308,7 @@ func (l *Link) handleAck(now time.Duration, upTo int64) {
 		l.reached = max(l.reached, i.mark)
 	}
 	if l.timed != 0 && l.timed <= upTo {
-		l.roundTrips.Add(now - l.timedAt - l.config.AckDelay)
+		l.roundTrips.Add(now, now-l.timedAt-l.config.AckDelay)
 		l.timed = 0
 	}
 	l.queue = l.queue[n:]

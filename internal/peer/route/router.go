@@ -49,6 +49,7 @@ type Router struct {
 	initialTimeout time.Duration
 	roundTrips     rtt.Estimator // round trips to all peers
 	advised        time.Duration // the last [Header.Advice] from the home
+	losses         lossHistory
 
 	children      []int // in ascending order; valid if childrenKnown is set
 	childrenKnown bool
@@ -86,6 +87,7 @@ type peer struct {
 	confirmedAt time.Duration // when it last showed that it hears this node; 0 for never
 	probedAt    time.Duration // when it was last probed, or its probe was replied to
 	offeredAt   time.Duration // when it last replied with a better path that this node did not take; 0 for never
+	suspectedAt time.Duration // when it was suspected, if no round trip has been measured since; otherwise 0
 	silent      bool          // it is a child that does not reply
 	silentAt    time.Duration // when silent was set
 
@@ -162,8 +164,7 @@ func (r *Router) Receive(from int, h Header) {
 	p.heardAt = now
 	r.record(p, h.Advert)
 	if h.RoundTrip > 0 {
-		p.roundTrips.Add(h.RoundTrip)
-		r.roundTrips.Add(h.RoundTrip)
+		r.measure(p, h.RoundTrip)
 	}
 	if from == r.layout.Home(r.self) {
 		r.advised = h.Advice
@@ -212,12 +213,13 @@ func (r *Router) Silent(node int) {
 	p := r.peer(node)
 	switch {
 	case node == r.advert.Parent && !r.IsRoot():
+		p.suspectedAt = r.host.Now()
 		r.search()
 	case !r.IsChild(node) || p.silent:
 	case p.parent == r.self && r.layout.Home(node) != r.self: // a guest, which checks its parent in every round
 		p.parent, r.childrenKnown = r.layout.Home(node), false
 	default:
-		p.silent, p.silentAt = true, r.host.Now()
+		p.silent, p.silentAt, p.suspectedAt = true, r.host.Now(), r.host.Now()
 		leaves := r.layout.children(node)
 		r.probeAll(leaves[:min(len(leaves), fanout)]) // they wake the others
 		r.publish(r.advert.Parent, r.advert.Path)

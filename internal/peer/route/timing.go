@@ -19,6 +19,8 @@ type Timing struct {
 	Timeout time.Duration // time after which the reply to a ping is overdue
 	Round   time.Duration // time between attempts to reach a peer that is considered unreachable
 	Samples int           // number of round trips to this peer that have been measured
+	// Retries is the number of additional pings that the link sends, one for each timeout, before it reports the peer.
+	Retries int
 	Advice  time.Duration // the value of [Header.Advice] for messages to the peer
 }
 
@@ -30,7 +32,27 @@ func (r *Router) Timing(node int) Timing {
 	if own.Samples() < TrustedSamples {
 		timeout = max(own.Floor(), r.timeout())
 	}
-	return Timing{Timeout: timeout, Round: r.roundInterval(), Samples: own.Samples(), Advice: r.advice()}
+	return Timing{Timeout: timeout, Round: r.roundInterval(), Samples: own.Samples(), Retries: r.losses.retries, Advice: r.advice()}
+}
+
+// measure records a round trip to a peer that has just ended.
+func (r *Router) measure(p *peer, roundTrip time.Duration) {
+	now := r.host.Now()
+	// If the first reply after a suspicion is for a later ping, the overdue one was lost rather than delayed.
+	wasLost := p.suspectedAt != 0 && now-roundTrip > p.suspectedAt-MinTimeout/2
+	if wasLost && now-p.suspectedAt < 2*r.roundInterval() {
+		r.losses.falseSuspicion(p.suspectedAt, now)
+	} else {
+		r.losses.success()
+	}
+	p.suspectedAt = 0
+
+	own := roundTrip
+	if p.roundTrips.Samples() == 0 && r.roundTrips.Samples() > 0 {
+		own = min(own, r.roundTrips.Limit()) // An estimator cannot tell whether its first sample is an outlier.
+	}
+	p.roundTrips.Add(now, own)
+	r.roundTrips.Add(now, roundTrip)
 }
 
 // timeout returns how long to wait for a reply from any peer.

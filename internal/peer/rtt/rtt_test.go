@@ -17,13 +17,14 @@ func TestFewerThanOneRoundTripInEightIsLate(t *testing.T) {
 	} {
 		const samples = 10_000
 		var e Estimator
-		late := 0
+		late, now := 0, time.Duration(0)
 		for range samples {
 			sample := time.Duration((latency() + latency()) * float64(time.Second))
 			if sample > e.Timeout() {
 				late++
 			}
-			e.Add(sample)
+			now += sample
+			e.Add(now, sample)
 		}
 		t.Logf("%s: %d of %d are late", name, late, samples)
 		if late >= samples/8 {
@@ -32,19 +33,45 @@ func TestFewerThanOneRoundTripInEightIsLate(t *testing.T) {
 	}
 }
 
-func TestTimeoutFollowsASlowNetworkButNotASinglePause(t *testing.T) {
+// steady returns an estimator that has measured round trips of 200 ms for ten seconds.
+func steady() *Estimator {
 	var e Estimator
-	for range 10 {
-		e.Add(200 * time.Millisecond)
+	for i := range 10 {
+		e.Add(time.Duration(i+1)*time.Second, 200*time.Millisecond)
 	}
-	e.Add(time.Minute)
+	return &e
+}
+
+func TestPauseIsForgottenAfterOneRoundTrip(t *testing.T) {
+	e, resumed := steady(), 70*time.Second
+	before := e.Timeout()
+	for sent := 10 * time.Second; sent < resumed; sent += 2 * time.Second {
+		e.Add(resumed, resumed-sent)
+	}
 	if e.Timeout() > 2*time.Second {
 		t.Errorf("the timeout is %v after one pause", e.Timeout())
 	}
-	e.Add(5 * time.Second)
-	e.Add(5 * time.Second)
+	e.Add(resumed+200*time.Millisecond, 200*time.Millisecond)
+	if e.Timeout() != before {
+		t.Errorf("the timeout is %v after the next round trip, want %v", e.Timeout(), before)
+	}
+}
+
+func TestTimeoutFollowsANetworkThatSlowsDownAndRecovers(t *testing.T) {
+	e, now := steady(), 10*time.Second
+	for range 3 {
+		now += 5 * time.Second
+		e.Add(now, 5*time.Second)
+	}
 	if e.Timeout() < 5*time.Second {
-		t.Errorf("the timeout is %v after round trips of 5 s", e.Timeout())
+		t.Errorf("the timeout is %v after three round trips of 5 s", e.Timeout())
+	}
+	for range 4 {
+		now += time.Second
+		e.Add(now, 20*time.Millisecond)
+	}
+	if e.Timeout() > time.Second {
+		t.Errorf("the timeout is %v after four round trips of 20 ms", e.Timeout())
 	}
 }
 

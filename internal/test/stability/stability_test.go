@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"eddy/testbench"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/engine/sim"
+	"eddy/workload"
 	"eddy/workload/checker"
 )
 
@@ -38,6 +40,21 @@ func TestDrawnRunsAreValidCheapAndFallSilent(t *testing.T) {
 
 // In this run, the mailbox of a link drops the command for every pong that would bring a leaf back to the hub.
 func TestLeafReturnsAlthoughAMailboxDropsItsPongs(t *testing.T) { check(t, draw(700)) }
+
+// The drawn faults end before the recovery. This loss does not, so suspicions keep being false.
+func TestIdleClusterFallsSilentDespiteSteadyLoss(t *testing.T) {
+	for _, strategy := range routed {
+		for seed := range testscale.Seeds(1, 1, 3) {
+			s := scenario{strategy: strategy}
+			service, load := s.start(rand.New(rand.NewPCG(seed, 0)), false)
+			o := testbench.Defaults(workload.Workloads{load})
+			o.Seed, o.NodeCount, o.Rate, o.TimeLimit, o.Stalls = seed, 25, 30, 5*time.Second, "off"
+			o.LatencyMs, o.Loss, o.Recovery = 100, 0.3, 2*time.Minute
+			s.service, s.options = service, o
+			check(t, s)
+		}
+	}
+}
 
 func check(t *testing.T, s scenario) {
 	o := s.options

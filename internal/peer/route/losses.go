@@ -1,0 +1,35 @@
+package route
+
+import "time"
+
+const (
+	// maxRetries limits [Timing.Retries], and thereby the delay that losses add to the detection of a failure.
+	maxRetries = 7
+	// successesPerRetry is the number of round trips after which a router tries one retry less.
+	successesPerRetry = 32
+)
+
+// lossHistory decides how many pings a peer may miss. A longer timeout does not help if messages are lost, so each
+// suspicion that a loss has caused doubles the number of pings, and successful round trips slowly lower it again. The
+// idea is that of local health in Lifeguard (Dadgar, Phillips and Currey, 2018).
+type lossHistory struct {
+	retries   int
+	raisedAt  time.Duration // when retries was last raised
+	successes int           // number of round trips since retries last changed
+}
+
+// falseSuspicion records that a peer has replied soon after a suspicion. Suspicions from before the last increase do
+// not show that it was too small.
+func (h *lossHistory) falseSuspicion(suspectedAt, now time.Duration) {
+	if suspectedAt > h.raisedAt {
+		h.retries, h.raisedAt, h.successes = min(2*h.retries+1, maxRetries), now, 0
+	}
+}
+
+// success records any other round trip.
+func (h *lossHistory) success() {
+	h.successes++
+	if h.successes == successesPerRetry {
+		h.retries, h.successes = max(h.retries-1, 0), 0
+	}
+}
