@@ -170,35 +170,41 @@ func fromThisSystem() (version string, completions []file, err error) {
 	return words[1], completions, nil
 }
 
-// notInArchives are the files that neither programs nor readers need.
-var notInArchives = regexp.MustCompile(`^(\.|bench/|tools/|internal/test/otlpcheck/|docs/refresh/)|_test\.go$|/testdata/`)
+// notInArchives matches the files that neither programs nor readers need. Of the tools, only go.mod and go.sum are
+// needed, to run Task.
+var notInArchives = regexp.MustCompile(`^(\.|bench/|tools/[^/]+/|tools/rename$|internal/test/otlpcheck/|docs/refresh/)|_test\.go$|/testdata/`)
 
-// committedFiles returns the documentation, and Eddy's source without tests in the directory source. The examples are
-// in both: the documentation refers to them, and those in Go need the module around them.
+// pathsInArchive returns the paths under which an archive has a file of the repository. The directory source is
+// Eddy's module without its tests, so that the manual's commands work there. The manual and the examples, to which it
+// refers, are also at the top.
+func pathsInArchive(name string) []string {
+	example := strings.HasPrefix(name, "examples/")
+	switch {
+	case !example && notInArchives.MatchString(name):
+		return nil
+	case example || strings.HasPrefix(name, "docs/") || name == "README.md" || name == "CHANGELOG.md":
+		return []string{name, "source/" + name}
+	}
+	return []string{"source/" + name}
+}
+
+// committedFiles returns the files that an archive takes from the repository.
 func committedFiles() (files []file, err error) {
 	listed, err := output(exec.Command("git", "ls-files"))
 	if err != nil {
 		return nil, err
 	}
 	for name := range strings.FieldsSeq(string(listed)) {
-		example := strings.HasPrefix(name, "examples/")
-		if !example && notInArchives.MatchString(name) {
-			continue
-		}
-		text, err := os.ReadFile(name)
-		if err != nil {
-			return nil, err
-		}
-		page := strings.HasPrefix(name, "docs/") || name == "README.md" || name == "CHANGELOG.md"
-		mode := os.FileMode(0o644)
-		if bytes.HasPrefix(text, []byte("#!")) {
-			mode = 0o755
-		}
-		if page || example {
-			files = append(files, file{name, text, mode})
-		}
-		if !page {
-			files = append(files, file{"source/" + name, text, mode})
+		for _, path := range pathsInArchive(name) {
+			text, err := os.ReadFile(name)
+			if err != nil {
+				return nil, err
+			}
+			mode := os.FileMode(0o644)
+			if bytes.HasPrefix(text, []byte("#!")) {
+				mode = 0o755
+			}
+			files = append(files, file{path, text, mode})
 		}
 	}
 	return files, nil
