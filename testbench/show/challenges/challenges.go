@@ -23,8 +23,9 @@ type Row struct {
 	Targets   map[string]float64 `json:"targets"` // exclusive upper bounds
 	Measured  map[string]float64 `json:"measured"`
 	Failure   string             `json:"failure,omitempty"`
+	Warnings  []string           `json:"warnings,omitempty"` // the run's warnings, if the challenge has failed
 
-	Line   string `json:"-"` // the formatted table row
+	Line   string `json:"-"` // the formatted table row, followed by a line for each warning
 	Status int    `json:"-"`
 }
 
@@ -66,6 +67,12 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 	row.Line = fmt.Sprintf(form, c.Number, name, strings.Join(asked, ", "), strings.Join(measured, ", "), row.words())
 	if !row.Met {
 		row.Status = max(row.Status, 1)
+	}
+	if row.Status != 0 { // A warning may show that the machine is to blame, rather than the nodes.
+		row.Warnings = o.Meta.Warnings
+	}
+	for _, warning := range row.Warnings {
+		row.Line += "\n  warning: " + report.OneLine(warning)
 	}
 	return row
 }

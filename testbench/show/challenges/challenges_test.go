@@ -1,0 +1,28 @@
+package challenges
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"eddy/testbench"
+	"eddy/workload"
+	"eddy/workload/checker"
+	"eddy/workload/report"
+)
+
+func TestOnlyAFailedChallengeShowsTheWarningsOfItsRun(t *testing.T) {
+	const warning = "The machine is too busy."
+	for _, c := range []struct {
+		verdict checker.Verdict
+		latency float64
+		shown   bool
+	}{{checker.Valid, 1, false}, {checker.Valid, 3, true}, {checker.Invalid, 1, true}} {
+		target := report.Target{Name: "latency", Below: 2, Measure: func(checker.Results) (float64, bool) { return c.latency, true }}
+		out := testbench.Outcome{Results: checker.Results{Valid: c.verdict}, Meta: report.Meta{Warnings: []string{warning}}}
+		row := Of(workload.Challenge{Number: "1", Targets: []report.Target{target}}, "echo", &out)
+		if strings.Contains(row.Line, warning) != c.shown || slices.Contains(row.Warnings, warning) != c.shown {
+			t.Errorf("%+v: the row is %+v", c, row)
+		}
+	}
+}
