@@ -25,7 +25,7 @@ type Outcome struct {
 	Results     checker.Results
 	History     history.History
 	Interrupted bool // the run was stopped early
-	Run         Run  // zero if the test ran under Maelstrom
+	Run         Run  // has no metrics if the test ran under Maelstrom
 	// Meta holds the metadata for the report, such as the engine, the run's directory and the warnings.
 	Meta report.Meta
 	// Untested describes, in one sentence each, the faults and operations that the run did not exercise. These

@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"eddy/testbench"
+	"eddy/testbench/engine/internal/prerequisites"
 	"eddy/testbench/engine/maelstrom"
 	"eddy/testbench/engine/realtime"
 	"eddy/workload"
@@ -24,7 +25,7 @@ import (
 // An Engine executes test runs.
 type Engine struct {
 	Name    string // name used with --engine
-	Says    string // sentence that tells the user which engine is running
+	Says    string // tells the user which engine is running, followed by any warnings about it
 	Virtual bool   // whether the engine uses virtual time, so that a seed determines the run
 	Missing error  // why the engine is unavailable on this machine; nil if it is available
 	Run     func(job Job) testbench.Outcome
@@ -66,7 +67,12 @@ func DrawSeed() uint64 { return rand.Uint64N(1_000_000_000) }
 // log is true, [Job.Progress] receives all of that output; otherwise it receives only status updates.
 func Maelstrom(log bool) Engine {
 	program, err := maelstrom.Find()
-	return Engine{Name: NameMaelstrom, Says: "Running under Maelstrom, " + program + ".", Missing: err, Run: func(job Job) testbench.Outcome {
+	says := "Running under Maelstrom, " + program + "."
+	warnings, _ := prerequisites.Check(program) // Find has returned the error.
+	for _, warning := range warnings {
+		says += "\nwarning: " + warning
+	}
+	return Engine{Name: NameMaelstrom, Says: says, Missing: err, Run: func(job Job) testbench.Outcome {
 		config := maelstrom.Config{Program: program, Meta: job.Meta, Store: job.Store, Interrupts: job.Interrupts}
 		switch {
 		case log:
@@ -103,9 +109,9 @@ func ForWorkload(w *workload.Workload, name string, all ...Engine) (Engine, erro
 		return Pick(name, all...)
 	}
 	chosen, err := Pick(NameMaelstrom, all...)
-	if errors.Is(err, maelstrom.ErrNotFound) {
+	if missing := err; errors.Is(missing, maelstrom.ErrNotFound) {
 		chosen, err = Pick(NameBuiltin, all...)
-		chosen.Says = "Running on the built-in bench: Maelstrom is neither in $MAELSTROM nor on the PATH."
+		chosen.Says = "Running on the built-in bench: " + missing.Error()
 	}
 	return chosen, err
 }

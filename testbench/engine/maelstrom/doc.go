@@ -5,6 +5,7 @@
 // its own store there. Run adds the files that every engine writes, and derives messages.jsonl from Maelstrom's message
 // journal, which is in the Fressian format.
 //
-// The verdict is Maelstrom's own. An interrupted run has no verdict, and its metrics come from the operations in
-// Maelstrom's log. Run returns an error if an option asks for something that Maelstrom cannot do.
+// The history is checked by [testbench.Judge], as on every engine, and the worse of that verdict and Maelstrom's
+// applies. An interrupted run has no verdict, and its metrics come from the operations in Maelstrom's log. Run returns
+// an error if an option asks for something that Maelstrom cannot do.
 package maelstrom

@@ -1,6 +1,7 @@
 package maelstrom
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -8,10 +9,12 @@ import (
 	"time"
 
 	"eddy/internal/lazy"
+	"eddy/internal/setting"
 	"eddy/internal/text/crash"
 	"eddy/internal/text/jepsenlog"
 	"eddy/internal/text/textfile"
 	"eddy/testbench"
+	"eddy/testbench/engine/internal/prerequisites"
 	"eddy/testbench/stored"
 	"eddy/workload/checker"
 	"eddy/workload/history"
@@ -28,22 +31,22 @@ var nodeCrash = lazy.Regexp(`(?s)Node (\S+) crashed with exit status (-?\d+)\. .
 func noResults(dir string, e ending) error {
 	path := filepath.Join(dir, OutputFile)
 	log, _ := textfile.ReadFile(path, textfile.ReportBytesMax) // If the log is unreadable, the last lines are used.
-	if cause := causeOfFailure(string(log)); cause != "" {
-		return fmt.Errorf("maelstrom exited with %s and left no results (its log is %s):\n%s", e.status, path, cause)
-	}
-	return fmt.Errorf("maelstrom exited with %s and left no results. Its last output (the full log is %s):\n%s",
-		e.status, path, e.lastLines)
-}
-
-// causeOfFailure describes the exception that ended a test, or returns "" if Maelstrom's output has none.
-func causeOfFailure(log string) string {
-	_, exception, _ := strings.Cut(log, "Jepsen broke. Here's why:\n")
+	_, exception, _ := strings.Cut(string(log), "Jepsen broke. Here's why:\n")
 	if found := nodeCrash().FindStringSubmatch(exception); found != nil {
-		return found[1] + " " + exitProblem(found, found[4]).Text + " Its stderr is in " + found[4]
+		exit := exitProblem(found, found[4])
+		lines := slices.Concat([]string{exit.Node + " " + exit.Text + " Its stderr is in " + found[4]}, exit.Stderr)
+		return fmt.Errorf("maelstrom exited with %s and left no results (its log is %s):\n%s", e.status, path, strings.Join(lines, "\n    "))
 	}
 	message, _, _ := strings.Cut(exception, "\n\tat ")
 	lines := strings.Split(strings.TrimSpace(message), "\n")
-	return strings.Join(lines[:min(len(lines), outputLines)], "\n")
+	cause := cmp.Or(strings.Join(lines[:min(len(lines), outputLines)], "\n"), e.lastLines)
+	return failure(fmt.Sprintf("maelstrom exited with %s and left no results (its log is %s)", e.status, path), cause)
+}
+
+// failure returns the error for a Maelstrom that has failed with the given output. It ends with the remedies.
+func failure(summary, output string) error {
+	return setting.Errorf("%s:\n%s\n%sTo test without Maelstrom, use {engine} builtin.",
+		summary, cmp.Or(output, "It printed nothing."), strings.TrimLeft(prerequisites.Remedy(output)+" ", " "))
 }
 
 // exitProblem describes a match of nodeCrash. log is the path of the node's stderr.
@@ -85,15 +88,13 @@ func readCrashed(out *testbench.Outcome) (isCrash bool, err error) {
 	}
 	exit := exitProblem(found, filepath.Join(store, stored.LogDir, filepath.Base(found[1])+".log"))
 	exit.First, exit.AfterFirst = lastServed(h, exit.Node, out.Options.NodeOf()), true
-	out.History = h
-	out.Results, err = out.Options.Workloads.Check(out.Options.Workload, h, checker.Options{
-		ConsistencyModels: out.Options.ConsistencyModels, NodeOf: out.Options.NodeOf(), Problems: []checker.Problem{exit},
-		Latency: time.Duration(out.Options.LatencyMs) * time.Millisecond,
+	judge(out, testbench.Run{
+		History: h, Problems: []checker.Problem{exit},
+		Warnings: []string{"Maelstrom checks nothing after a node has exited, so these results are from Eddy's checker."},
 	})
-	if err != nil {
-		return true, fmt.Errorf("%s %s The run cannot be checked: %w", exit.Node, exit.Text, err)
+	if out.Err != nil {
+		return true, fmt.Errorf("%s %s Also, %w", exit.Node, exit.Text, out.Err)
 	}
-	out.Meta.Warnings = append(out.Meta.Warnings, "Maelstrom checks nothing after a node has exited, so these results are from Eddy's checker.")
 	keep(out, "current", true)
 	return true, nil
 }

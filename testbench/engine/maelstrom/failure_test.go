@@ -23,9 +23,10 @@ func TestRunWithoutResultsNamesItsCause(t *testing.T) {
 	crashed := broke + "clojure.lang.ExceptionInfo: Node n1 crashed with exit status 2. Before crashing, it wrote to STDOUT:\n\n" +
 		"{}\n\nAnd to STDERR:\n\nValueError: quoted\n\nFull STDERR logs are available in "
 	for log, want := range map[string]string{
-		crashed + stderr + stack:                            "n1 exited during the run with exit status 2 (panic: full, at store.go:44)",
-		crashed + stderr + ".missing" + stack:               "exit status 2 (ValueError: quoted)",
-		broke + "java.io.IOException: no such file" + stack: "\njava.io.IOException: no such file",
+		crashed + stderr + stack:              "n1 exited during the run with exit status 2 (panic: full, at store.go:44)",
+		crashed + stderr + ".missing" + stack: "exit status 2 (ValueError: quoted)",
+		strings.Replace(crashed, "ValueError: quoted", "python3: can't open file 'node.py'", 1) + ".missing": "can't open file 'node.py'",
+		broke + "java.io.IOException: no such file" + stack:                                                  "\njava.io.IOException: no such file",
 		"Killed": "the last lines",
 	} {
 		if err := os.WriteFile(filepath.Join(dir, OutputFile), []byte(log), 0o644); err != nil {

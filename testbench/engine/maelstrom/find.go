@@ -8,26 +8,76 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 
+	"eddy/internal/lazy"
 	"eddy/internal/text/textfile"
+	"eddy/testbench/engine/internal/prerequisites"
 )
 
 // Variable is the environment variable that holds the path of the Maelstrom executable or its directory.
 const Variable = "MAELSTROM"
 
 // ErrNotFound means that Maelstrom is not installed in any of the places that [Find] searches.
-var ErrNotFound = errors.New("no Maelstrom found: set $" + Variable + " to its program or directory, or add maelstrom to the PATH (https://github.com/jepsen-io/maelstrom)")
+var ErrNotFound = errors.New("no Maelstrom found")
 
 // Find returns the absolute path of the Maelstrom executable: the one that $MAELSTROM names, or otherwise maelstrom
-// on the PATH. It returns [ErrNotFound] if $MAELSTROM is unset and maelstrom is not on the PATH, or if the
-// executable is really Eddy standing in for Maelstrom. An invalid $MAELSTROM causes a different error, so that a
-// typo does not silently select another engine.
+// on the PATH. The error wraps [ErrNotFound] if $MAELSTROM is unset and maelstrom is not on the PATH, or if the
+// executable is really Eddy standing in for Maelstrom. An invalid $MAELSTROM, or a Maelstrom that cannot run because
+// Java or Git is missing, causes a different error, so that it does not silently select another engine.
 func Find() (string, error) {
 	program, err := find()
-	if err == nil && isEddy(program) {
-		return "", ErrNotFound
+	if err == nil && (program == "" || isEddy(program)) {
+		return "", notFound()
+	}
+	if err == nil {
+		_, err = prerequisites.Check(program)
 	}
 	return program, err
+}
+
+// notFound returns an error that wraps [ErrNotFound] and gives the remedy. It mentions a release that is unpacked in
+// one of the usual places. Find does not choose that release, because Eddy should not execute a file merely because
+// it is in the current directory.
+func notFound() error {
+	places := []string{filepath.Join("maelstrom", "maelstrom"), "maelstrom"}
+	if home, err := os.UserHomeDir(); err == nil {
+		places = append(places, filepath.Join(home, places[0]))
+	}
+	remedy := "docs/install.md explains how to install it"
+	for _, place := range places {
+		path, _ := filepath.Abs(place) // If this fails, so does Stat.
+		if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && !isEddy(path) {
+			remedy = fmt.Sprintf("to use the unpacked release, run: export %s=%s", Variable, shellWord(filepath.Dir(path)))
+			break
+		}
+	}
+	return fmt.Errorf("%w in $%s or on the PATH; %s", ErrNotFound, Variable, remedy)
+}
+
+// plainWord matches a word that needs no quotes in a shell.
+var plainWord = lazy.Regexp(`^[\w./+-]+$`)
+
+// shellWord quotes a word for a POSIX shell, if that is necessary.
+func shellWord(word string) string {
+	if plainWord().MatchString(word) {
+		return word
+	}
+	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+}
+
+// onPath returns the absolute path of maelstrom on the PATH, or "" if there is none. Like a shell, and unlike
+// [exec.LookPath], it accepts relative directories. It skips directories of games, because Debian's package maelstrom
+// is an arcade game.
+func onPath() string {
+	for _, dir := range filepath.SplitList(os.Getenv("PATH")) {
+		if dir, err := filepath.Abs(dir); err == nil && filepath.Base(dir) != "games" {
+			if found, err := exec.LookPath(filepath.Join(dir, "maelstrom")); err == nil {
+				return found
+			}
+		}
+	}
+	return ""
 }
 
 // isEddy reports whether the program was built from this module. It searches for the list of modules that every Go
@@ -38,14 +88,11 @@ func isEddy(program string) bool {
 	return err == nil && (bytes.Contains(text, []byte("\nmod\teddy\t")) || bytes.Contains(text, []byte("\ndep\teddy\t")))
 }
 
+// find returns the executable that $MAELSTROM or the PATH leads to, or "" if there is none.
 func find() (string, error) {
 	named := os.Getenv(Variable)
 	if named == "" {
-		found, err := exec.LookPath("maelstrom")
-		if err != nil {
-			return "", ErrNotFound
-		}
-		return filepath.Abs(found)
+		return onPath(), nil
 	}
 	info, err := os.Stat(named)
 	if err == nil && info.IsDir() {

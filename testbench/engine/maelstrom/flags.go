@@ -14,6 +14,7 @@ import (
 	"eddy/internal/setting"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
+	"eddy/workload/report"
 )
 
 // arguments returns the arguments that make Maelstrom run a test of the program bin: the flags that differ from
@@ -121,9 +122,10 @@ func checkFaults(program string, o testbench.Options) error {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), helpTimeout)
 	defer cancel()
-	text, err := exec.CommandContext(ctx, program, "test", "--help").Output()
+	text, err := exec.CommandContext(ctx, program, "test", "--help").CombinedOutput()
 	if err != nil {
-		return fmt.Errorf("list supported faults with maelstrom test --help: %w", err)
+		return failure(fmt.Sprintf("maelstrom test --help, which lists the supported faults, failed with %v", err),
+			strings.Join(report.LastLines(text, outputLines), "\n"))
 	}
 	found := nemesisHelp().FindSubmatch(text)
 	for _, fault := range o.Nemesis {

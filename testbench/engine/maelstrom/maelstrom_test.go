@@ -81,7 +81,7 @@ func TestRecordedRunsBecomeOutcomes(t *testing.T) {
 			if out.Meta.Engine != "Maelstrom" || out.Meta.Workload != c.workload || len(out.Meta.Flags) != 1 {
 				t.Errorf("%+v", out.Meta)
 			}
-			if want := "called with: test -w " + c.workload + " --bin /bin/sh\n"; output.String() != want {
+			if want := "called with: test -w " + c.workload + " --bin " + filepath.Join(out.Meta.Dir, launcherFile) + "\n"; output.String() != want {
 				t.Errorf("output %q, want %q", output.String(), want)
 			}
 			h, err := history.ReadFile(filepath.Join(store, "latest", stored.HistoryFile))
@@ -269,7 +269,7 @@ func TestMessagesComeFromTheJournal(t *testing.T) {
 	t.Setenv("JOURNAL", "1")
 	t.Setenv("STATUS", "1")
 	o := options("broadcast")
-	o.LatencyMs = 60
+	o.LatencyMs, o.Rate, o.TimeLimit = 60, 10, 20*time.Second
 	out := Run(o, Config{Program: fake(t), Store: t.TempDir()})
 	if out.Err != nil || len(out.Meta.Warnings) > 0 {
 		t.Fatal(out.Err, out.Meta.Warnings)

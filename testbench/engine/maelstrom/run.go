@@ -1,25 +1,21 @@
 package maelstrom
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"time"
 
-	"eddy/internal/text/jepsenlog"
 	"eddy/internal/text/loggap"
 	"eddy/testbench"
 	"eddy/testbench/engine/child"
 	"eddy/testbench/engine/realtime"
-	"eddy/testbench/goroutines"
 	"eddy/testbench/stored"
-	"eddy/workload/checker"
-	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
@@ -54,10 +50,6 @@ func run(out *testbench.Outcome, config Config) error {
 	if err != nil {
 		return err
 	}
-	args, err := arguments(out.Options, bin)
-	if err != nil {
-		return err
-	}
 	if err := checkFaults(config.Program, out.Options); err != nil {
 		return err
 	}
@@ -65,6 +57,14 @@ func run(out *testbench.Outcome, config Config) error {
 		config.Store = stored.DefaultStore
 	}
 	out.Meta.Dir, err = stored.NewRunDir(config.Store, out.Options.Workload, time.Now())
+	if err != nil {
+		return err
+	}
+	launcher, err := writeLauncher(out.Meta.Dir, bin)
+	if err != nil {
+		return fmt.Errorf("write the script that starts the nodes: %w", err)
+	}
+	args, err := arguments(out.Options, launcher)
 	if err != nil {
 		return err
 	}
@@ -89,14 +89,42 @@ func run(out *testbench.Outcome, config Config) error {
 	if ended.interrupted {
 		return readUnfinished(out)
 	}
-	return read(out, ended)
+	if hasResults(out.Meta.Dir) {
+		return readFinished(out, false)
+	}
+	if isCrash, err := readCrashed(out); isCrash {
+		return err
+	}
+	return noResults(out.Meta.Dir, ended)
+}
+
+// launcherFile is the name of the script in the run's directory with which Maelstrom starts a node.
+const launcherFile = "start-node"
+
+// writeLauncher writes a script to dir that runs bin in the current directory, and returns the script's absolute path.
+// Maelstrom itself would run bin in the temporary directory, where relative arguments mean something else. It would
+// also resolve symlinks, which takes Python out of its virtual environment. Windows cannot run such a script, so there
+// writeLauncher returns bin.
+func writeLauncher(dir, bin string) (string, error) {
+	if runtime.GOOS == "windows" {
+		return bin, nil
+	}
+	current, err := os.Getwd()
+	if err != nil {
+		return "", err
+	}
+	script := fmt.Sprintf("#!/bin/sh\ncd %s && exec %s \"$@\"\n", shellWord(current), shellWord(bin))
+	path := filepath.Join(dir, launcherFile)
+	if err := os.WriteFile(path, []byte(script), 0o755); err != nil {
+		return "", err
+	}
+	return filepath.Abs(path)
 }
 
 // outputLines is the number of lines of Maelstrom's output to include in the error for a run without results.
 const outputLines = 20
 
 type ending struct {
-	code        int // exit status: 0 valid, 1 invalid, 2 unknown, 254 invalid flags, 255 crashed
 	status      string
 	interrupted bool
 	lastLines   string
@@ -134,7 +162,7 @@ func execute(args, env []string, dir string, config Config) (ending, error) {
 	if command.ProcessState == nil {
 		return e, fmt.Errorf("wait for maelstrom: %w", err)
 	}
-	e.code, e.status, e.lastLines = command.ProcessState.ExitCode(), command.ProcessState.String(), strings.Join(last.Lines(outputLines), "\n")
+	e.status, e.lastLines = command.ProcessState.String(), strings.Join(last.Lines(outputLines), "\n")
 	return e, nil
 }
 
@@ -157,85 +185,10 @@ func await(command *exec.Cmd, process *child.Process, interrupts <-chan os.Signa
 	}
 }
 
-// read reads the results in Maelstrom's store into the outcome.
-func read(out *testbench.Outcome, e ending) error {
-	store := resultsDir(out.Meta.Dir)
-	results, err := history.ReadResultsFile(filepath.Join(store, "results.edn"))
-	if errors.Is(err, os.ErrNotExist) {
-		if isCrash, err := readCrashed(out); isCrash {
-			return err
-		}
-		return noResults(out.Meta.Dir, e)
-	}
-	if err != nil {
-		return err
-	}
-	w, err := out.Options.Workloads.Named(out.Options.Workload)
-	if err != nil {
-		return err
-	}
-	if out.Results, err = w.Decode(results); err != nil {
-		return err
-	}
-	if out.History, err = history.ReadFile(filepath.Join(store, "history.edn")); err != nil {
-		out.Results = checker.Results{}
-		return err
-	}
-	out.Results.Latencies = checker.LatenciesOf(out.History)
-	if out.Results.Valid == checker.Invalid { // Maelstrom reports the anomaly, but not the operations that cause it.
-		options := checker.Options{ConsistencyModels: out.Options.ConsistencyModels, NodeOf: out.Options.NodeOf()}
-		if checked, err := w.Check(out.History, options); err == nil {
-			out.Results.Witnesses = checked.Witnesses
-		}
-	}
-	for _, race := range goroutines.RacesIn(out.Meta.Dir) {
-		out.Results.StrictFindings = append(out.Results.StrictFindings, "data race: "+race)
-	}
-	keep(out, "latest", true)
-	return nil
-}
-
-// readUnfinished reads a run for which Maelstrom has no results, because it was interrupted or is still running. The
-// outcome has the metrics of the operations so far, and no verdict.
-func readUnfinished(out *testbench.Outcome) (err error) {
-	out.Interrupted, out.Meta.Interrupted = true, true
-	store := currentDir(out.Meta.Dir)
-	// Maelstrom writes the history after it has closed the journal. Until then, most of the journal is still buffered.
-	out.History, err = history.ReadFile(filepath.Join(store, "history.edn"))
-	hasJournal := err == nil
-	if !hasJournal {
-		if out.History, err = loggedHistory(store); err != nil {
-			return err
-		}
-		out.Meta.Warnings = append(out.Meta.Warnings, "Maelstrom did not finish, so the operations are from its log, with times "+
-			"in whole milliseconds, and the messages are missing. Some operations were still pending, so values may appear to be lost.")
-	}
-	out.Results, err = out.Options.Workloads.Check(out.Options.Workload, out.History, checker.Options{
-		ConsistencyModels: out.Options.ConsistencyModels, NodeOf: out.Options.NodeOf(), Interrupted: true,
-		Latency: time.Duration(out.Options.LatencyMs) * time.Millisecond,
-	})
-	if err != nil {
-		return fmt.Errorf("the interrupted run cannot be checked: %w", err)
-	}
-	keep(out, "current", hasJournal)
-	return nil
-}
-
-// loggedHistory reconstructs the history from the log of a run in Maelstrom's store.
-func loggedHistory(dir string) (history.History, error) {
-	entries, first, err := jepsenlog.Operations(dir)
-	if errors.Is(err, os.ErrNotExist) || err == nil && first.IsZero() {
-		return nil, nil // Maelstrom was still starting.
-	} else if err != nil {
-		return nil, err
-	}
-	h, err := history.Read(bytes.NewReader(entries), filepath.Join(dir, jepsenlog.File))
-	if start := jepsenlog.Start(dir); !start.IsZero() {
-		for i := range h {
-			h[i].Time += first.Sub(start)
-		}
-	}
-	return h, err
+// hasResults reports whether Maelstrom has stored results in the run directory dir.
+func hasResults(dir string) bool {
+	_, err := os.Stat(filepath.Join(resultsDir(dir), "results.edn"))
+	return err == nil
 }
 
 // currentDir returns the directory of Maelstrom's current or most recent test, within the run directory dir.
@@ -327,8 +280,8 @@ func Import(from, to string, options testbench.Options, meta report.Meta) testbe
 	if out.Err != nil {
 		return out
 	}
-	if _, err := os.Stat(filepath.Join(from, "results.edn")); err == nil {
-		out.Err = read(&out, ending{})
+	if hasResults(to) {
+		out.Err = readFinished(&out, true)
 	} else if isCrash, err := readCrashed(&out); isCrash {
 		out.Err = err
 	} else {

@@ -2,6 +2,7 @@ package maelstrom
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"eddy/testbench/delays"
 	"eddy/testbench/stored"
 	"eddy/trace"
+	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
@@ -86,6 +88,29 @@ func busyWarning(out *testbench.Outcome) string {
 	}
 	return fmt.Sprintf("Maelstrom delivered messages late (%v): the machine is too slow or too busy for this cluster, "+
 		"and measured latencies may be too high by the same amount. Run the test again when the machine is idle.", late)
+}
+
+// These limits keep rateWarning silent about ordinary runs. Maelstrom falls up to a fifth short of the rate on an idle
+// machine, and its intervals are random, so a small number of operations varies widely.
+const (
+	startedShareMin = 2.0 / 3
+	expectedOpsMin  = 100
+)
+
+// rateWarning returns a warning if a finished run has far fewer operations than the options ask for.
+func rateWarning(h history.History, o *testbench.Options) []string {
+	started, expected := 0, o.Rate*o.TimeLimit.Seconds()
+	for _, op := range h {
+		if op.Type == history.Invoke && op.Process != history.Nemesis && !op.Final {
+			started++
+		}
+	}
+	if expected < expectedOpsMin || float64(started) >= startedShareMin*expected {
+		return nil
+	}
+	return []string{fmt.Sprintf("Maelstrom started only %s of the %s operations that --rate asks for, so messages per operation may be too high. "+
+		"Either the machine is too slow or too busy, or every client was waiting for a reply; in that case, increase --concurrency.",
+		report.Grouped(started), report.Figure(math.Round(expected)))}
 }
 
 // lateDeliveries measures by how much the messages of a run exceeded their configured latency. Client messages have

@@ -1,0 +1,82 @@
+// Package prerequisites lists the programs that Maelstrom runs, and explains how to install one that is missing. It
+// owns no state, and imports no other part of the test bench.
+package prerequisites
+
+import (
+	"fmt"
+	"os/exec"
+	"strings"
+
+	"eddy/internal/lazy"
+	"eddy/internal/setting"
+	"eddy/internal/text/textfile"
+)
+
+// A tool is a program that Maelstrom runs.
+type tool struct {
+	command string
+	name    string // name under which users know it
+	debian  string // name of the package in Debian and Ubuntu
+	purpose string // what Maelstrom cannot do without the tool; empty if it cannot run at all
+}
+
+var tools = []tool{
+	{"java", "Java 11 or later", "default-jre", ""},
+	{"git", "Git", "git", ""},
+	{"gnuplot", "gnuplot", "gnuplot", "draw its plots or check kafka"},
+	{"dot", "Graphviz", "graphviz", "report the anomalies of transactions"},
+}
+
+func (t tool) remedy() string {
+	return fmt.Sprintf("Install %s, for example with apt install %s.", t.name, t.debian)
+}
+
+// startsJava matches the line with which the script in Maelstrom's release starts the java on the PATH.
+var startsJava = lazy.Regexp(`(?m)^\s*(exec\s+)?java\s`)
+
+// Check looks on the PATH for the programs that the given Maelstrom executable needs. It returns an error if Maelstrom
+// cannot run, and a warning for each missing program that it can run without. It checks only a script like the one in
+// Maelstrom's release, because other wrappers, such as that of Nix, bring their own programs.
+func Check(program string) (warnings []string, err error) {
+	script, _ := textfile.ReadFile(program, textfile.ReportBytesMax) // If it is unreadable, starting it reports that.
+	if !startsJava().Match(script) || strings.Contains(string(script), "PATH=") {
+		return nil, nil
+	}
+	var commands, remedies []string
+	for _, t := range tools {
+		if _, err := exec.LookPath(t.command); err == nil {
+			continue
+		}
+		if t.purpose != "" {
+			warnings = append(warnings, fmt.Sprintf("Maelstrom cannot %s, because %s is not on the PATH. %s", t.purpose, t.command, t.remedy()))
+			continue
+		}
+		commands, remedies = append(commands, t.command), append(remedies, t.remedy())
+	}
+	if commands != nil {
+		err = setting.Errorf("%s cannot run, because the PATH has no %s. %s To test without Maelstrom, use {engine} builtin.",
+			program, strings.Join(commands, " and no "), strings.Join(remedies, " "))
+	}
+	return warnings, err
+}
+
+// failedCommand matches the messages with which a shell, the JVM, Jepsen and Elle report that a program is missing or
+// too old. One of its groups captures the command, except in the messages about the version or the absence of a JVM.
+var failedCommand = lazy.Regexp(`\b(java): (?:command )?not found|Cannot run program \\?"(\w+)|(gnuplot) is (?:installed|missing)|` +
+	`UnsupportedClassVersionError|Unable to locate a Java Runtime`)
+
+// Remedy returns a sentence that explains how to install the program that Maelstrom's output reports as missing. It
+// returns "" if the output reports none.
+func Remedy(output string) string {
+	found := failedCommand().FindStringSubmatch(output)
+	if found == nil {
+		return ""
+	}
+	command := strings.Join(found[1:], "")
+	for _, t := range tools {
+		if t.command == command || command == "" && t.command == "java" {
+			return t.remedy()
+		}
+	}
+	return ""
+}
