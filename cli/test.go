@@ -120,6 +120,9 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 	meta.Warnings = append(meta.Warnings, nodes.Warnings...)
 	warn(meta.Warnings)
 	fmt.Fprintln(c.to.out(), chosen.Says)
+	if o.Strict && chosen.Name == engine.NameMaelstrom {
+		fmt.Fprintln(c.to.out(), "Some checks of --strict need --engine builtin; docs/verdicts.md lists them.")
+	}
 	meta.NodeOf = o.NodeOf()
 	return repeated(c.to.out(), c.times, func(i int) error {
 		if err := program.CheckUnused(nodes.Data); err != nil {
@@ -149,6 +152,7 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 		}
 		dir := outcome.Meta.Dir
 		if c.to.noStore {
+			scratch.KeepIfNamed(c.to.store, outcome.Err)
 			outcome.Meta.Dir = ""
 			outcome.Meta.Commands = slices.DeleteFunc(outcome.Meta.Commands, func(command string) bool { return strings.Contains(command, c.to.store) })
 		}

@@ -103,7 +103,8 @@ func (s *Set) makeRunnable(c *Configuration) error {
 	return err
 }
 
-// runProcesses implements [Set.makeRunnable] for real processes. The files of each run are deleted when it finishes.
+// runProcesses implements [Set.makeRunnable] for real processes. The files of each run are deleted when it finishes,
+// unless it could not start and its error refers to them.
 func (s *Set) runProcesses(c *Configuration) error {
 	o := c.Options
 	if err := errors.Join(o.Validate(), cmdline.CheckProcesses(&o)); err != nil {
@@ -140,6 +141,10 @@ func (s *Set) runProcesses(c *Configuration) error {
 		out := notingInterrupts(interrupts, func(interrupts <-chan os.Signal) testbench.Outcome {
 			return chosen.Run(engine.Job{Options: o, Store: store, Interrupts: interrupts})
 		})
+		if out.Err != nil && len(out.History) == 0 && !out.Interrupted {
+			scratch.KeepIfNamed(store, out.Err)
+			out.Err = startError{out.Err}
+		}
 		liveactors.Read(&out, slices.Concat(nodes.Overrides, o.Overrides))
 		return out
 	}
@@ -153,6 +158,12 @@ func (s *Set) runProcesses(c *Configuration) error {
 	}
 	return err
 }
+
+// startError is the error of a run with real processes that failed before its first operation. Such a run is no
+// evidence about its configuration, so it stops the benchmark.
+type startError struct{ error }
+
+func (e startError) Unwrap() error { return e.error }
 
 // metricsEvery is the interval at which nodes log their metrics. The last interval is lost, because the nodes are
 // killed at the end of a run.

@@ -81,6 +81,9 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 		row, _ := work.Job(job)
 		seed := work.Seed(job)
 		out := all[row].Run(seed, r.Interrupts)
+		if errors.As(out.Err, new(startError)) { // Real processes run one job at a time, so this does not race.
+			r.Err = out.Err
+		}
 		if search := all[row].search; search != nil {
 			searches[job] = *search
 		}
@@ -140,8 +143,8 @@ func (r *Runs) take(row int, v many.Verdict, search *capacitySearch) {
 	run.Extra, run.Hottest, run.BusyShare = v.Extra, v.Hottest, v.BusyShare
 	run.Rejecting, run.DeepestWatched = v.Rejecting, new(v.DeepestWatched)
 	run.Curve, run.Limit, run.GeneratorLimit = search.curve, search.limit, search.generator
-	// These errors would recur in every further run.
-	if strings.HasPrefix(v.Trouble, "--actor") || strings.HasPrefix(v.Trouble, "the Maelstrom engine does not support") {
+	// This error would recur in every further run.
+	if strings.HasPrefix(v.Trouble, "--actor") {
 		r.Err = cmp.Or(r.Err, errors.New(v.Trouble))
 	}
 	if r.Searches && !r.resolved && run.Failure == "" {

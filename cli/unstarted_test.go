@@ -1,0 +1,43 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"eddy/testbench/engine/maelstrom"
+)
+
+func TestRunThatCannotStartStopsTheCommandAndKeepsItsLog(t *testing.T) {
+	run, dir := inShell(t), t.TempDir()
+	program, calls := filepath.Join(dir, "broken"), filepath.Join(dir, "calls")
+	if err := os.WriteFile(program, []byte("#!/bin/sh\necho >>'"+calls+"'\necho 'java: not found' >&2\nexit 127\n"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv(maelstrom.Variable, program)
+	var logs []string
+	commands := []string{
+		"bench broadcast --engine maelstrom --vary 'gossip/link/*:mailbox=1,256'",
+		"bench broadcast --engine maelstrom --vary interval=50ms,1s --goal request-p99 --time-limit 1",
+		"test echo --no-store",
+		"bench echo --engine builtin --node-count 1 --bin '" + program + "'",
+	}
+	for i, command := range commands {
+		text, status := run("TMPDIR='" + dir + "' 'my tools/eddy' " + command + " --quiet")
+		called, _ := os.ReadFile(calls)
+		if status != 2 || !strings.Contains(text, "java: not found") || strings.Contains(text, "invalid") || len(called) != i+1 {
+			t.Errorf("%s: exit status %d after %d starts in total\n%s", command, status, len(called), text)
+		}
+		logs = append(logs, regexp.MustCompile(`/\S+\.log`).FindAllString(text, -1)...)
+	}
+	if len(logs) < 3 {
+		t.Errorf("the errors name only the logs %q", logs)
+	}
+	for _, log := range logs { // Later commands must not have removed them either.
+		if _, err := os.Stat(log); err != nil {
+			t.Error(err)
+		}
+	}
+}
