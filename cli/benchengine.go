@@ -69,12 +69,14 @@ func (c *benchCommand) announcement() string {
 
 const noBytesUnderMaelstrom = "Maelstrom does not count the bytes between nodes"
 
-// unmeasured returns a further line for an announcement if the table will lack a column because of the engine.
+// unmeasured returns further lines for an announcement if the table will lack a column because of the engine. They
+// include the engine's warnings.
 func (c *benchCommand) unmeasured() string {
 	if c.engine != engine.NameMaelstrom {
 		return ""
 	}
-	return "\n" + noBytesUnderMaelstrom + ", so bytes/op is unknown."
+	_, warnings, _ := strings.Cut(engine.Maelstrom(false).Says, "\n")
+	return strings.TrimSuffix("\n"+noBytesUnderMaelstrom+", so bytes/op is unknown.\n"+warnings, "\n")
 }
 
 // round returns the number of valid configurations and the total time needed to run each of them once.

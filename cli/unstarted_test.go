@@ -30,6 +30,9 @@ func TestRunThatCannotStartStopsTheCommandAndKeepsItsLog(t *testing.T) {
 		if status != 2 || !strings.Contains(text, "java: not found") || strings.Contains(text, "invalid") || len(called) != i+1 {
 			t.Errorf("%s: exit status %d after %d starts in total\n%s", command, status, len(called), text)
 		}
+		if i == 0 && !strings.Contains(text, "mailbox=1") {
+			t.Errorf("the error does not name the configuration:\n%s", text)
+		}
 		logs = append(logs, regexp.MustCompile(`/\S+\.log`).FindAllString(text, -1)...)
 	}
 	if len(logs) < 3 {

@@ -11,6 +11,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
+	"eddy/internal/text/redact"
 	"eddy/testbench/many"
 	"eddy/testbench/many/sweep"
 	"eddy/workload/report"
@@ -82,7 +83,7 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 		seed := work.Seed(job)
 		out := all[row].Run(seed, r.Interrupts)
 		if errors.As(out.Err, new(startError)) { // Real processes run one job at a time, so this does not race.
-			r.Err = out.Err
+			r.Err = r.inConfiguration(rows[row], out.Err)
 		}
 		if search := all[row].search; search != nil {
 			searches[job] = *search
@@ -104,6 +105,21 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 	r.Shown.Clear()
 	r.Err = cmp.Or(r.Err, failed)
 	return !r.stopped()
+}
+
+// inConfiguration adds the values of a row to the error of one of its runs, if several rows are compared.
+func (r *Runs) inConfiguration(row int, err error) error {
+	if len(r.For.Rows) < 2 {
+		return err
+	}
+	var values []string
+	for i, a := range r.Of.Axes {
+		if value := r.For.Rows[row].Values[i]; value != sweep.NotApplicable {
+			text := strings.Join(redact.Args(cmdline.AxisArguments(a, value)), " ")
+			values = append(values, strings.Replace(text, "--"+a.Flag+"=", a.Flag+"=", 1))
+		}
+	}
+	return fmt.Errorf("%w\nThe configuration of this run: %s", err, strings.Join(values, " "))
 }
 
 // Failure returns the error that stopped the runs, if any. Otherwise it returns an error if a pattern matched no actor
