@@ -11,6 +11,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
+	"eddy/internal/text/redact"
 	"eddy/testbench/many"
 	"eddy/testbench/many/sweep"
 	"eddy/workload/report"
@@ -81,6 +82,9 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 		row, _ := work.Job(job)
 		seed := work.Seed(job)
 		out := all[row].Run(seed, r.Interrupts)
+		if errors.As(out.Err, new(startError)) { // Real processes run one job at a time, so this does not race.
+			r.Err = r.inConfiguration(rows[row], out.Err)
+		}
 		if search := all[row].search; search != nil {
 			searches[job] = *search
 		}
@@ -101,6 +105,21 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 	r.Shown.Clear()
 	r.Err = cmp.Or(r.Err, failed)
 	return !r.stopped()
+}
+
+// inConfiguration adds the values of a row to the error of one of its runs, if several rows are compared.
+func (r *Runs) inConfiguration(row int, err error) error {
+	if len(r.For.Rows) < 2 {
+		return err
+	}
+	var values []string
+	for i, a := range r.Of.Axes {
+		if value := r.For.Rows[row].Values[i]; value != sweep.NotApplicable {
+			text := strings.Join(redact.Args(cmdline.AxisArguments(a, value)), " ")
+			values = append(values, strings.Replace(text, "--"+a.Flag+"=", a.Flag+"=", 1))
+		}
+	}
+	return fmt.Errorf("%w\nThe configuration of this run: %s", err, strings.Join(values, " "))
 }
 
 // Failure returns the error that stopped the runs, if any. Otherwise it returns an error if a pattern matched no actor
@@ -140,8 +159,8 @@ func (r *Runs) take(row int, v many.Verdict, search *capacitySearch) {
 	run.Extra, run.Hottest, run.BusyShare = v.Extra, v.Hottest, v.BusyShare
 	run.Rejecting, run.DeepestWatched = v.Rejecting, new(v.DeepestWatched)
 	run.Curve, run.Limit, run.GeneratorLimit = search.curve, search.limit, search.generator
-	// These errors would recur in every further run.
-	if strings.HasPrefix(v.Trouble, "--actor") || strings.HasPrefix(v.Trouble, "the Maelstrom engine does not support") {
+	// This error would recur in every further run.
+	if strings.HasPrefix(v.Trouble, "--actor") {
 		r.Err = cmp.Or(r.Err, errors.New(v.Trouble))
 	}
 	if r.Searches && !r.resolved && run.Failure == "" {
