@@ -11,6 +11,7 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
+	"eddy/internal/actorkit/lifecycle"
 	"eddy/internal/text/loggap"
 )
 
@@ -155,14 +156,20 @@ func (c actorCore) With(fields []zapcore.Field) zapcore.Core {
 	return actorCore{c.Core.With(fields), c.node}
 }
 
+// Check lets the wrapped core select the destinations, because its hooks, levels and sampling all act in that method.
 func (c actorCore) Check(e zapcore.Entry, to *zapcore.CheckedEntry) *zapcore.CheckedEntry {
-	if c.Enabled(e.Level) {
-		return to.AddCore(e, c)
+	if to = c.Core.Check(e, to); to == nil {
+		return nil
 	}
-	return to
+	return to.Before(e, c.addActor)
 }
 
+// Write is called only by a core that wraps this one and does not call its Check.
 func (c actorCore) Write(e zapcore.Entry, fields []zapcore.Field) error {
+	return c.Core.Write(c.addActor(e, fields))
+}
+
+func (c actorCore) addActor(e zapcore.Entry, fields []zapcore.Field) (zapcore.Entry, []zapcore.Field) {
 	var prefix []zapcore.Field
 	if ctx, ok := c.node.actor().(interface {
 		Path() string
@@ -173,7 +180,7 @@ func (c actorCore) Write(e zapcore.Entry, fields []zapcore.Field) error {
 			prefix = append(prefix, zap.Stringer("cause", id))
 		}
 	}
-	return c.Core.Write(e, append(prefix, fields...))
+	return e, append(prefix, fields...)
 }
 
 // defaultLog returns the logger that is used if [Options.Log] is nil, and a function that closes it.
@@ -223,6 +230,23 @@ func (o logObserver) Record(e *actor.Record) {
 		fields = append(fields, zap.String("state", blocked.State), zap.String("at", blocked.Position), zap.String("stack", blocked.Stack))
 	}
 	entry.Write(fields...)
+}
+
+func init() {
+	lifecycle.Observe = func(simulated any, each func(*actor.Record)) { simulated.(*Simulated).observe = each }
+}
+
+// simObserver passes the events of a simulated node to its log, and to the function of [lifecycle.Observe].
+type simObserver struct {
+	log  logObserver
+	node *Simulated
+}
+
+func (o simObserver) Record(e *actor.Record) {
+	if o.node.observe != nil && !o.node.killed {
+		o.node.observe(e)
+	}
+	o.log.Record(e)
 }
 
 // errorField returns err as a log field, truncated if it is long.

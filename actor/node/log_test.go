@@ -11,6 +11,7 @@ import (
 
 	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
+	"go.uber.org/zap/zaptest/observer"
 
 	"eddy/actor"
 )
@@ -127,5 +128,28 @@ func TestWarningsNameTheNodeAndTheRejectedMessage(t *testing.T) {
 			!strings.Contains(log, `"event":"rejected","node":"n1","actor":"store","type":"node.tick"`) {
 			t.Errorf("%s:\n%s", engine, log)
 		}
+	}
+}
+
+func TestNamingTheActorKeepsHooksLevelsAndSampling(t *testing.T) {
+	all, lines := observer.New(zap.InfoLevel)
+	errorsOnly, errorLines := observer.New(zap.ErrorLevel)
+	hooks := 0
+	core := zapcore.RegisterHooks(zapcore.NewTee(all, errorsOnly), func(zapcore.Entry) error { hooks++; return nil })
+	w := actor.NewSimulator(1)
+	s := Simulate(w, "n0", func(n *Node) error {
+		actor.Spawn(n, "talker", func(c *actor.Context[int]) actor.Actor[int] {
+			for range 100 {
+				n.For(c).Log().With(zap.Int("own", 1)).Info("hello")
+			}
+			return actor.Func[int](func(*actor.Context[int], int) {})
+		})
+		return nil
+	}, func(Line) {}, Options{Log: zap.New(zapcore.NewSamplerWithOptions(core, time.Hour, 5, 0))})
+	s.Feed([]byte(`{"src":"c1","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}`))
+	w.Run(time.Second)
+	named := lines.FilterMessage("hello").FilterField(zap.String("actor", "talker")).FilterField(zap.Int("own", 1))
+	if named.Len() != 5 || hooks != lines.Len() || errorLines.Len() != 0 {
+		t.Errorf("%d calls of the hook, %d error lines, and the log %v", hooks, errorLines.Len(), lines.All())
 	}
 }

@@ -28,6 +28,8 @@ type Simulated struct {
 	spawns      *spawnLog // nil without Options.Actors
 	exitErr     error     // the error with which the node has exited, if known
 	killed      bool
+
+	observe func(*actor.Record) // see [simObserver]; may be nil
 }
 
 // Simulate starts a node in the simulator w. The node then waits for an init message. name is the name of its actor
@@ -47,7 +49,7 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 	}
 	s.options, _ = o.withDefaults()
 	log := o.Log.WithOptions(zap.WithClock(virtualClock{w}), zap.WrapCore(func(c zapcore.Core) zapcore.Core { return aliveCore{c, s} }))
-	events := logObserver{log, s.nodeID}
+	events := simObserver{logObserver{log, s.nodeID}, s}
 	observer := actor.WithObserver(events)
 	if len(o.Actors) > 0 {
 		s.spawns = &spawnLog{Observer: events, paths: make(map[string]bool)}

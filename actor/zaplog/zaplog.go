@@ -9,8 +9,9 @@
 // A Maelstrom node that is built on another library should use node.Instrument instead, which also applies --actor.
 //
 // Each actor calls the logger from its own goroutine after a handler returns, so a slow destination slows the actors
-// down. [zapcore.BufferedWriteSyncer] helps with that. The logger's sampling does not apply, because a trace with gaps
-// would show wrong causes.
+// down. [zapcore.BufferedWriteSyncer] helps with that. The logger's hooks and levels apply to these lines. Its
+// sampling applies only to the program's own lines, because a trace with gaps would show wrong causes. The exception is
+// a sampler inside a core whose type is a pointer and is not part of zap: put such a core inside the sampler instead.
 //
 // The package may import package actor and zap. Package actor itself does not import zap.
 package zaplog
@@ -35,7 +36,7 @@ const bodyMax = 256
 func Trace(log *zap.Logger) actor.SystemOption {
 	return func(s *actor.System) {
 		Metrics(log)(s)
-		tracing := actor.TraceTo(tracer{core: log.Core(), node: s.Name(), began: s.Began()}, 1)
+		tracing := actor.TraceTo(tracer{core: unsampled(log.Core()), node: s.Name(), began: s.Began()}, 1)
 		tracing.Name(s.Name() + ":")
 		actor.WithTracing(tracing)(s)
 	}
@@ -49,12 +50,13 @@ func Metrics(log *zap.Logger) actor.SystemOption {
 		case *actor.Simulator, *actor.Host:
 			return
 		}
+		core := unsampled(log.Core())
 		metering := actor.MeterTo(time.Second, func(interval time.Duration, actors []actor.Metrics) {
 			select {
 			case <-s.Done(): // The report is late, and the program may have closed the log.
 			default:
 				now := time.Now()
-				write(log.Core(), now, "metrics", []zap.Field{
+				write(core, now, "metrics", []zap.Field{
 					zap.Int64("time", now.UnixNano()), zap.String("event", "metrics"), zap.String("node", s.Name()),
 					zap.Int64("interval_ns", int64(interval)), zap.Reflect("actors", actors),
 				})
@@ -66,20 +68,10 @@ func Metrics(log *zap.Logger) actor.SystemOption {
 	}
 }
 
-// write logs a line at level info, even if a sampler would drop it.
-//
-// Only Check knows which of a core's destinations want the line, so it cannot be skipped. But a sampler starts counting
-// afresh whenever an entry is later than its current period, and lets the first entry of a period pass. So Check gets
-// the latest possible time. The end of that period overflows into the past, which leaves the sampling of the program's
-// own lines intact.
+// write logs a line at level info, even if a sampler would drop it. It calls Check, because only that method selects the
+// destinations and the hooks of a line.
 func write(core zapcore.Core, at time.Time, message string, fields []zap.Field) {
-	entry := zapcore.Entry{Level: zapcore.InfoLevel, Time: time.Unix(0, 1<<63-1), Message: message}
-	if checked := core.Check(entry, nil); checked != nil {
-		checked.Time = at
-		checked.Write(fields...)
-	} else if entry.Time = at; core.Enabled(entry.Level) { // The sampler does not even pass the first entry.
-		_ = core.Write(entry, fields) // like zap, the actors work without their log
-	}
+	unsampled(core).Check(zapcore.Entry{Level: zapcore.InfoLevel, Time: at, Message: message}, nil).Write(fields...)
 }
 
 type tracer struct {

@@ -23,6 +23,13 @@ func TestRecordsPassSamplersAndRespectLevels(t *testing.T) {
 			other, _ := observer.New(zap.InfoLevel)
 			return zapcore.NewTee(sampled(all), other)
 		},
+		"lazy fields": func(all, _ zapcore.Core) zapcore.Core {
+			return zapcore.NewLazyWith(sampled(all), []zap.Field{zap.Int("own", 1)})
+		},
+		"increased level": func(all, _ zapcore.Core) zapcore.Core {
+			core, _ := zapcore.NewIncreaseLevelCore(sampled(all), zap.InfoLevel)
+			return core
+		},
 		"tee in a sampler": func(all, errors zapcore.Core) zapcore.Core { return sampled(zapcore.NewTee(all, errors)) },
 	} {
 		all, lines := observer.New(zap.InfoLevel)
@@ -40,6 +47,19 @@ func TestRecordsPassSamplersAndRespectLevels(t *testing.T) {
 		if own := lines.Len() - 100; own != 2 {
 			t.Errorf("%s: the sampler passed %d of the program's own lines, want 2", name, own)
 		}
+	}
+}
+
+func TestRecordsRunHooksAndDoNotResetSampling(t *testing.T) {
+	all, lines := observer.New(zap.InfoLevel)
+	hooks := 0
+	log := zap.New(zapcore.NewSamplerWithOptions(all, time.Hour, 2, 0), zap.Hooks(func(zapcore.Entry) error { hooks++; return nil }))
+	for range 100 {
+		write(log.Core(), time.Now(), "stop", nil)
+		log.Info("stop", zap.Bool("own", true))
+	}
+	if own := lines.FilterFieldKey("own").Len(); own != 2 || lines.Len() != 102 || hooks != 102 {
+		t.Errorf("%d lines, of which %d are the program's own, and %d calls of the hook", lines.Len(), own, hooks)
 	}
 }
 
