@@ -90,3 +90,39 @@ func TestBodiesOmitMemoryThatALockProtects(t *testing.T) {
 		}
 	}
 }
+
+func TestStateShowsStructsWhoseMutexIsFree(t *testing.T) {
+	type storage struct {
+		sync.Mutex
+		entries []int
+	}
+	type child struct {
+		mu   *sync.Mutex
+		name string
+	}
+	state := struct {
+		log   *storage
+		stats struct {
+			hits atomic.Int64
+			last string
+		}
+		nested struct {
+			mu    sync.Mutex
+			child child
+		}
+	}{log: &storage{entries: []int{7}}}
+	state.stats.last, state.nested.child = "k", child{&state.nested.mu, "c"}
+	render := func() string {
+		return string(Append(nil, &state, Limits{Depth: 8, Elements: 8, Bytes: 1000, Once: true}))
+	}
+	const rest = `"stats":{"hits":{"v":0},"last":"k"},"nested":{"child":{"name":"c"}}}`
+	if got := render(); got != `{"log":{"entries":[7]},`+rest {
+		t.Errorf("with free mutexes: %s", got)
+	}
+	if !state.log.TryLock() {
+		t.Fatal("the mutex was not released")
+	}
+	if got := render(); got != `{"log":"… (shared)",`+rest {
+		t.Errorf("with a locked mutex: %s", got)
+	}
+}

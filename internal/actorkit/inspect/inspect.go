@@ -4,7 +4,8 @@
 // Unexported fields are included, and no method of the value is called. The output is deterministic: map keys are
 // sorted, and addresses never appear. A field with the tag `eddy:"-"` is left out. So are functions, channels, and the
 // handles that an actor holds on the runtime and on its log; a reference to an actor appears as "actor PATH". A struct
-// with a lock or an atomic value appears as "… (shared)", because other goroutines may be modifying it.
+// with a lock or an atomic value appears as "… (shared)", because other goroutines may be modifying it; but see
+// [Limits.Once].
 package inspect
 
 import (
@@ -19,6 +20,7 @@ import (
 	"unicode/utf8"
 
 	"eddy/internal/actorkit/modpath"
+	"eddy/internal/actorkit/opaque"
 	"eddy/internal/text/jsontext"
 )
 
@@ -27,8 +29,10 @@ type Limits struct {
 	Depth    int // levels of nested structs, lists and maps
 	Elements int // entries of one list or map
 	Bytes    int // approximate size of the whole output; the closing of open lists and objects comes on top
-	// Once is for the state of an actor. A struct to which several pointers lead is rendered only the first time, and
-	// the outermost struct is rendered even if it has a lock, because the actor owns it.
+	// Once is for the state of an actor in a simulation or a replay that is stopped. A struct to which several pointers
+	// lead is rendered only the first time. No other actor is running, so a struct with a lock or an atomic value is
+	// rendered too. The program may have other goroutines, so the renderer takes the struct's mutexes, and leaves the
+	// struct out if one of them is locked.
 	Once bool
 }
 
@@ -50,6 +54,7 @@ type renderer struct {
 	end    int              // the length of out at which the renderer starts to leave things out
 	path   []address        // the pointers that lead to the current value, to detect cycles
 	seen   map[address]bool // with Limits.Once: the structs that have been rendered
+	locked []mutex          // with Limits.Once: the mutexes of the structs around the current value
 }
 
 type address struct {
@@ -101,20 +106,64 @@ func (r *renderer) shaped(v reflect.Value, s *shape, depth int) {
 	case kind == reflect.Pointer:
 		r.pointer(v, depth)
 	case s.special && r.special(v):
-	case s.shared && !(r.limits.Once && depth == 0):
+	case s.shared && !r.limits.Once:
 		r.text("… (shared)")
 	case kind == reflect.Slice && v.Type().Elem().Kind() == reflect.Uint8 && r.bytes(v.Bytes()):
 	case depth >= r.limits.Depth:
 		r.text("…")
 	case kind == reflect.Struct:
-		r.out = append(r.out, '{')
-		r.fields(v, s, depth)
-		r.out = append(r.out, '}')
+		r.object(v, s, depth)
 	case kind == reflect.Map:
 		r.entries(v, depth)
 	default:
 		r.list(v, depth)
 	}
+}
+
+func (r *renderer) object(v reflect.Value, s *shape, depth int) {
+	if s.shared && depth > 0 { // The outermost struct is the actor itself.
+		defer r.unlockFrom(len(r.locked))
+		if !r.lock(v) {
+			r.text("… (shared)")
+			return
+		}
+	}
+	r.out = append(r.out, '{')
+	r.fields(v, s, depth)
+	r.out = append(r.out, '}')
+}
+
+// mutex is implemented by the standard library's mutexes.
+type mutex interface {
+	TryLock() bool
+	Unlock()
+}
+
+// lock takes the mutexes among the fields of a struct, and reports whether all of them were free.
+func (r *renderer) lock(v reflect.Value) bool {
+	for i := range v.NumField() {
+		field := reflect.Indirect(v.Field(i))
+		if !field.CanAddr() || !opaque.Synchronizes(field.Type()) {
+			continue
+		}
+		m, ok := reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Interface().(mutex)
+		if !ok || slices.Contains(r.locked, m) {
+			continue
+		}
+		if !m.TryLock() {
+			return false
+		}
+		r.locked = append(r.locked, m)
+	}
+	return true
+}
+
+// unlockFrom releases the mutexes that were taken after the first n.
+func (r *renderer) unlockFrom(n int) {
+	for _, m := range r.locked[n:] {
+		m.Unlock()
+	}
+	r.locked = r.locked[:n]
 }
 
 func (r *renderer) float(f float64, bits int) {
