@@ -1,6 +1,8 @@
 package trace
 
 import (
+	"bytes"
+
 	"eddy/actor/node/wire"
 	"eddy/internal/text/jsontext"
 )
@@ -19,7 +21,12 @@ func (r *Run) Relations(hash func(id []byte) uint64) (all []Relation, err error)
 		case e.Actor == Stdout && wire.IsService(e.Dest):
 			asked[e.Node+"/"+e.Dest+"/"+string(jsontext.Field(e.BodyText(), "msg_id"))] = hash(e.ID)
 		case e.Actor == Stdin && wire.IsService(e.Src):
-			if request, known := asked[e.Node+"/"+e.Src+"/"+string(jsontext.Field(e.BodyText(), "in_reply_to"))]; known && len(e.ID) > 0 {
+			// The body may be truncated before its in_reply_to, but the node also puts that number into the ID.
+			msgID, found := bytes.CutPrefix(e.ID, []byte(e.Src+"/"+e.Node+"-"))
+			if !found {
+				msgID = jsontext.Field(e.BodyText(), "in_reply_to")
+			}
+			if request, known := asked[e.Node+"/"+e.Src+"/"+string(msgID)]; known && len(e.ID) > 0 {
 				all = append(all, Relation{hash(e.ID), request, false})
 			}
 		}

@@ -28,11 +28,15 @@ type Summary struct {
 	Nodes    []NodeSummary    `json:"nodes"`
 	Actors   []ActorSummary   `json:"actors"`            // actors with the same path, combined across nodes
 	Ops      int64            `json:"ops"`               // number of operations that clients invoked
-	Messages int64            `json:"messages"`          // number of messages between nodes
+	Messages int64            `json:"messages"`          // number of messages between nodes, and to and from services
 	Packets  int64            `json:"packets,omitempty"` // number of packets on the nodes' own connections
 	Lost     map[string]int64 `json:"lost"`
 	Types    []Traffic        `json:"types"` // messages between nodes by type, most frequent first
 	Links    []Traffic        `json:"links"` // messages by link, busiest first
+
+	// Requests lists the requests of the nodes by destination and type. If the network's journal became too large to
+	// record every message, it covers only the time before that.
+	Requests []Requests `json:"requests,omitempty"`
 
 	Slowest []Spread `json:"slowest"` // values that took longest to reach the last node
 	Missing []Spread `json:"missing"` // values that some node does not have
@@ -150,6 +154,7 @@ type counting struct {
 	clientOps int64 // client requests that appear in the records
 	requests  int64 // client requests that the network delivered
 	values    *spreads
+	outgoing  *requestCounter
 }
 
 // Summarise reads a run's logs, its network's journal and its history.
@@ -157,17 +162,21 @@ func Summarise(r *trace.Run) (*Summary, error) {
 	c := &counting{
 		nodes: make(map[string]*NodeSummary), actors: make(map[actorKey]*actorCount),
 		types: make(map[string]int64), links: make(map[linkKey]*Traffic), values: newSpreads(),
+		outgoing: newRequestCounter(),
 	}
 	c.from = 1<<63 - 1
 	tally, err := r.Records(func(e *trace.Record) error {
 		c.add(e)
+		if r.Messages == "" {
+			c.outgoing.addRecord(e)
+		}
 		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
 	s := &Summary{Tally: tally, Untraced: r.Untraced(), From: min(c.from, c.to), To: c.to, Ops: c.clientOps, Lost: make(map[string]int64)}
-	if err := c.countLosses(r, s); err != nil {
+	if err := c.readJournal(r, s); err != nil {
 		return nil, err
 	}
 	if ops, known, err := r.CountOps(); err != nil {
@@ -304,6 +313,9 @@ func (c *counting) addReceived(e *trace.Record, n *NodeSummary) {
 		n.Incarnations++
 	case wire.IsClient(e.Src) && e.Type != "topology":
 		c.clientOps++
+	case wire.IsService(e.Src): // A service has no records in which this message is sent.
+		c.types[e.Type]++
+		c.link(e.Src, e.Node).Messages++
 	}
 }
 
@@ -330,10 +342,13 @@ func (c *counting) hasGaps(r *trace.Run) (bool, error) {
 	return len(logs) > 0 || 4*c.clientOps < 3*(c.requests-2*int64(len(c.nodes))), err
 }
 
-// countLosses counts the messages that the network lost and the client requests
-// that it delivered.
-func (c *counting) countLosses(r *trace.Run, s *Summary) error {
+// readJournal counts the messages that the network lost, the client requests
+// that it delivered, and the requests of the nodes.
+func (c *counting) readJournal(r *trace.Run, s *Summary) error {
 	return r.EachMessage(func(m *trace.Message) error {
+		if r.Sampled == 0 || m.At < r.Sampled {
+			c.outgoing.addMessage(m)
+		}
 		if m.Kind == trace.MessageReceived && wire.IsClient(m.Src) {
 			c.requests++
 		}
@@ -378,6 +393,7 @@ func (c *counting) conclude(s *Summary) {
 	slices.SortStableFunc(s.Links, most(func(t Traffic) int64 { return t.Messages }))
 	slices.SortStableFunc(s.Retriers, most(func(t Traffic) int64 { return t.Retries }))
 	s.Retriers = s.Retriers[:min(len(s.Retriers), standOut)]
+	s.Requests = c.outgoing.summary()
 	c.summariseActors(s)
 	c.values.conclude(s)
 }

@@ -36,6 +36,7 @@ func (s *Summary) WriteText(w io.Writer) error {
 	// A program that does not run as a node has no network traffic.
 	if slices.ContainsFunc(s.Nodes, func(n NodeSummary) bool { return n.In+n.Out > 0 }) {
 		s.trafficTables(p)
+		s.requestTable(p)
 	}
 	s.standsOut(p)
 	return p.Err()
@@ -136,6 +137,15 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 	for _, f := range s.Panics[:min(len(s.Panics), standOut)] {
 		p.Line("  %s", f.String())
 	}
+	for _, a := range s.Actors {
+		if a.Drops > 0 {
+			p.Line("  %s dropped %s", a.Path, report.Plural(int(a.Drops), "message", "messages"))
+		}
+		if a.Restarts > 0 {
+			p.Line("  %s restarted %s", a.Path, times(a.Restarts))
+		}
+	}
+	s.unansweredLine(p)
 	if s.Cause != nil {
 		p.Line("  value %s is missing on %s: %s", report.Clip(s.Cause.Value), s.Cause.Node, s.Cause.Text)
 	}
@@ -165,14 +175,6 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 				depth = fmt.Sprintf(", %d deep", a.Deepest)
 			}
 			p.Line("  %s %s: messages waited up to %s%s", a.Node, a.Path, timeline.Short(a.WaitMax), depth)
-		}
-	}
-	for _, a := range s.Actors {
-		if a.Drops > 0 {
-			p.Line("  %s dropped %s", a.Path, report.Plural(int(a.Drops), "message", "messages"))
-		}
-		if a.Restarts > 0 {
-			p.Line("  %s restarted %s", a.Path, times(a.Restarts))
 		}
 	}
 	if s.Unseen > 0 {

@@ -90,7 +90,10 @@ func Follow(r *trace.Run, of string) (*Timeline, error) {
 
 func follow(r *trace.Run, of string) (*Timeline, error) {
 	if isMessageID(of) {
-		return followMessage(r, of)
+		// A key such as kafka/0/9 has the form of an ID.
+		if s, err := followMessage(r, of); err != nil || !s.Empty() {
+			return s, err
+		}
 	}
 	d, err := TraceValue(r, of)
 	if err != nil {

@@ -1,0 +1,197 @@
+package overview
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/actor/node/wire"
+	"eddy/internal/actorkit/histogram"
+	"eddy/internal/text/jsontext"
+	"eddy/testbench/explain/timeline"
+	"eddy/trace"
+	"eddy/workload/report"
+)
+
+// Requests describes the requests of one type that the nodes sent to one node or service. A request is a message that
+// has a msg_id and is not a reply. Its latency is the time until the sender received the reply.
+type Requests struct {
+	Dest       string           `json:"dest"`
+	Type       string           `json:"type"`
+	Sent       int64            `json:"sent"`
+	Errors     map[string]int64 `json:"errors,omitempty"` // number of error replies, by code
+	Unanswered int64            `json:"unanswered"`
+	P50        time.Duration    `json:"p50_ns"`
+	P99        time.Duration    `json:"p99_ns"`
+	Max        time.Duration    `json:"max_ns"`
+}
+
+// requestCounter pairs the requests of the nodes with their replies.
+type requestCounter struct {
+	groups  map[[2]string]*requestGroup // by destination and type
+	pending map[requestID]pendingRequest
+	replies map[int64]reply // replies in flight, by the network's number
+}
+
+type requestGroup struct {
+	Requests
+	latency histogram.Histogram
+}
+
+type requestID struct{ src, dest, msgID string }
+
+type pendingRequest struct {
+	group *requestGroup
+	sent  time.Duration
+}
+
+type reply struct {
+	to   requestID
+	code string // empty unless the reply is an error
+}
+
+func newRequestCounter() *requestCounter {
+	return &requestCounter{
+		groups: make(map[[2]string]*requestGroup), pending: make(map[requestID]pendingRequest), replies: make(map[int64]reply),
+	}
+}
+
+// addMessage adds a line of the network's journal, whose bodies are complete.
+func (c *requestCounter) addMessage(m *trace.Message) {
+	switch {
+	case wire.IsClient(m.Src) || wire.IsClient(m.Dest):
+	case m.Kind != trace.MessageSent:
+		if r, isReply := c.replies[m.ID]; isReply && m.Kind == trace.MessageReceived {
+			c.addReply(r, m.At)
+		}
+		delete(c.replies, m.ID)
+	default:
+		if msgID := jsontext.NonNull(m.Body, "in_reply_to"); msgID != nil {
+			c.replies[m.ID] = reply{requestID{m.Dest, m.Src, string(msgID)}, errorCode(m.Body)}
+		} else {
+			c.addRequest(m.Src, m.Dest, m.Body, m.At)
+		}
+	}
+}
+
+// addRecord adds a record of a node. It is for logs that come without the network's journal.
+func (c *requestCounter) addRecord(e *trace.Record) {
+	if !e.Crossing() || wire.IsClient(e.Src) || wire.IsClient(e.Dest) {
+		return
+	}
+	body := e.BodyText()
+	msgID := string(jsontext.NonNull(body, "in_reply_to"))
+	if number, found := strings.CutPrefix(string(e.ID), e.Src+"/"+e.Node+"-"); found {
+		msgID = number // The body may be truncated.
+	}
+	if e.Kind == trace.Receive && msgID != "" {
+		c.addReply(reply{requestID{e.Node, e.Src, msgID}, errorCode(body)}, e.At)
+	} else if e.Kind == trace.Send && msgID == "" {
+		c.addRequest(e.Node, e.Dest, body, e.At)
+	}
+}
+
+func typeOf(body []byte) string { return strings.Trim(string(jsontext.Field(body, "type")), `"`) }
+
+func errorCode(body []byte) string {
+	if typeOf(body) != "error" {
+		return ""
+	}
+	return cmp.Or(string(jsontext.NonNull(body, "code")), "unknown")
+}
+
+func (c *requestCounter) addRequest(src, dest string, body []byte, at time.Duration) {
+	msgID := jsontext.NonNull(body, "msg_id")
+	if msgID == nil {
+		return
+	}
+	key := [2]string{dest, typeOf(body)}
+	g := c.groups[key]
+	if g == nil {
+		g = &requestGroup{Requests: Requests{Dest: key[0], Type: key[1]}}
+		c.groups[key] = g
+	}
+	g.Sent++
+	g.Unanswered++
+	c.pending[requestID{src, dest, string(msgID)}] = pendingRequest{g, at}
+}
+
+func (c *requestCounter) addReply(r reply, at time.Duration) {
+	request, found := c.pending[r.to]
+	if !found {
+		return
+	}
+	delete(c.pending, r.to)
+	g := request.group
+	g.Unanswered--
+	g.latency.Add(at - request.sent)
+	if r.code == "" {
+		return
+	}
+	if g.Errors == nil {
+		g.Errors = make(map[string]int64)
+	}
+	g.Errors[r.code]++
+}
+
+// summary returns the groups of requests. Those with errors or missing replies come first, and then the largest.
+func (c *requestCounter) summary() (all []Requests) {
+	for _, g := range c.groups {
+		g.P50, g.P99, g.Max = g.latency.Quantile(0.5), g.latency.Quantile(0.99), g.latency.Max
+		all = append(all, g.Requests)
+	}
+	slices.SortFunc(all, func(a, b Requests) int {
+		return cmp.Or(cmp.Compare(b.failed(), a.failed()), cmp.Compare(b.Sent, a.Sent), trace.CompareNames(a.Dest, b.Dest), cmp.Compare(a.Type, b.Type))
+	})
+	return all
+}
+
+func (r Requests) failed() int64 {
+	n := r.Unanswered
+	for _, count := range r.Errors {
+		n += count
+	}
+	return n
+}
+
+func (s *Summary) requestTable(p *timeline.Printer) {
+	if len(s.Requests) == 0 {
+		return
+	}
+	p.Line("")
+	p.Line("Requests that the nodes sent")
+	rows := [][]string{{"to", "type", "sent", "latency p50", "p99", "max", "no reply", "errors"}}
+	for _, r := range s.Requests[:min(len(s.Requests), 2*standOut)] {
+		var codes []string
+		for _, code := range slices.SortedFunc(maps.Keys(r.Errors), trace.CompareNames) {
+			codes = append(codes, fmt.Sprintf("%s with code %s", grouped(r.Errors[code]), report.Clip(code)))
+		}
+		latencies := []string{timeline.Short(r.P50), timeline.Short(r.P99), timeline.Short(r.Max)}
+		if r.Unanswered == r.Sent {
+			latencies = []string{"-", "-", "-"}
+		}
+		rows = append(rows, slices.Concat([]string{r.Dest, r.Type, grouped(r.Sent)}, latencies, []string{count(r.Unanswered), cmp.Or(strings.Join(codes, ", "), "-")}))
+	}
+	p.Table(rows)
+	if more := len(s.Requests) - 2*standOut; more > 0 {
+		p.Line("  and %s; --json has all of them", report.Plural(more, "more row", "more rows"))
+	}
+}
+
+// unansweredLine writes a line about the requests without a reply, if there are any.
+func (s *Summary) unansweredLine(p *timeline.Printer) {
+	var total int64
+	var most Requests
+	for _, r := range s.Requests {
+		if total += r.Unanswered; r.Unanswered > most.Unanswered {
+			most = r
+		}
+	}
+	if total > 0 {
+		p.Line("  no reply is recorded for %s of the nodes, including %s of type %s to %s",
+			report.Plural(int(total), "request", "requests"), grouped(most.Unanswered), most.Type, most.Dest)
+	}
+}
