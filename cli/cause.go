@@ -126,7 +126,7 @@ func (c *causeCommand) fromFiles(dir string, o testbench.Options, why error) err
 		return fmt.Errorf("%s is valid: specify a failed run", dir)
 	}
 	explain.Of(dir, &out)
-	fmt.Fprintf(c.to.out(), "%s: %s\nThis analysis uses only the run's stored files, which do not show when the failure became inevitable: %v.\n\nWhat went wrong first: %s\n",
-		o.Workload, report.OneLine(sim.Failure(&out)), why, report.OneLine(out.Meta.Cause))
+	fmt.Fprintf(c.to.out(), "%s: %s\nThis analysis uses only the run's stored files, which do not show when the failure became inevitable: %v. %s.\n\nWhat went wrong first: %s\n",
+		o.Workload, report.OneLine(sim.Failure(&out)), why, useItsVersion, report.OneLine(out.Meta.Cause))
 	return nil
 }

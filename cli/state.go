@@ -34,6 +34,9 @@ type stateQuestion struct {
 	message string // the ID of the message; empty if the query is for the time at
 }
 
+// useItsVersion is the remedy for a simulated run that this program cannot reproduce.
+const useItsVersion = "To reproduce the run, use the version of the program that made it, with the same command and without --bin"
+
 // endOfRun is a time that is later than any step of a run.
 const endOfRun = 1_000_000 * time.Hour
 
@@ -63,8 +66,11 @@ func (c *traceCommand) runState(to io.Writer, dir string) error {
 	var states nodeStates
 	made, _, err := stored.ReadManifest(dir)
 	if len(made.Again) > 0 {
-		if o, _, _ := cmdline.Parse(c.program.Workloads, made.Again); o.Bin != "" || c.bin != "" {
+		if o, _, _ := cmdline.Parse(c.program.Workloads, made.Again); o.Bin != "" {
 			return errors.New("--state cannot inspect programs that were simulated with --bin, because their actors do not run in the simulator itself")
+		}
+		if c.bin != "" {
+			return fmt.Errorf("--bin selects the program that replays a recording, but %s is a simulated run. %s", dir, useItsVersion)
 		}
 	}
 	switch {
@@ -194,6 +200,9 @@ func simulatedStates(p *program.Program, dir string, q stateQuestion) (states no
 	run, err := session.Run()
 	if err == nil {
 		err = program.CheckSame(dir, run.History)
+	}
+	if errors.Is(err, program.ErrOtherRun) {
+		err = fmt.Errorf("%w. %s", err, useItsVersion)
 	}
 	return states, err
 }
