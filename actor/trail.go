@@ -10,6 +10,7 @@ import (
 	"eddy/actor/internal/fact"
 	"eddy/actor/internal/kernel"
 	"eddy/actor/internal/sim"
+	"eddy/internal/actorkit/panicsite"
 )
 
 // trail is the hook that records the messages of one traced actor. The methods that [Context] calls accept a nil trail.
@@ -279,6 +280,9 @@ func (tr *trail) add(r Record) {
 	r.Cause = tr.current().ID
 	if r.Err != nil {
 		r.Text = r.Err.Error()
+	}
+	if panicked, ok := r.Err.(*PanicError); ok && r.Kind == RecordPanic {
+		r.Text = panicsite.Insert(r.Text, panicked.Place)
 	}
 	tr.out.Record(&r)
 }

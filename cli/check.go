@@ -79,6 +79,9 @@ func (c *checkCommand) run(flags *pflag.FlagSet, args []string) error {
 	}
 	results, meta, err := c.checkHistory(name, path, c.options, c.availability)
 	meta.NodeOf = c.options.NodeOf
+	if known {
+		meta.Actors = stored.Mishaps(filepath.Dir(path))
+	}
 	if err != nil {
 		_ = report.CouldNotRun(reports, setting.Flags(err), meta)
 		return exitStatus(testbench.ExitCouldNot)

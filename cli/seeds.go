@@ -45,6 +45,20 @@ func tellRuns(to io.Writer, kind string, runs []many.Verdict) {
 	}
 }
 
+// tellActors prints the number of runs in which actors panicked, restarted or rejected messages. It describes the first
+// of the runs with the most kinds of such events.
+func tellActors(to io.Writer, r *many.Result) {
+	runs := slices.DeleteFunc(slices.Clone(r.All), func(v many.Verdict) bool { return len(v.Actors) == 0 })
+	if len(runs) == 0 {
+		return
+	}
+	worst := slices.MaxFunc(runs, func(a, b many.Verdict) int { return cmp.Compare(len(a.Actors), len(b.Actors)) })
+	fmt.Fprintf(to, "  %-15s panicked, restarted or rejected messages in %d of %d seeds, such as seed %d:\n", "actors", len(runs), len(r.All), worst.Seed)
+	for _, text := range worst.Actors {
+		fmt.Fprintf(to, "  %-15s %s\n", "", report.OneLine(text))
+	}
+}
+
 // tellMissed prints each missed target, the number of runs that missed it, and the first seed that did.
 func tellMissed(to io.Writer, r *many.Result) {
 	first, times := map[string]uint64{}, map[string]int{}
@@ -196,6 +210,7 @@ func (c *simCommand) report(b many.Sweep, r *many.Result) (why map[uint64]string
 	why = map[uint64]string{}
 	failures := r.Failures
 	if len(failures) == 0 {
+		tellActors(c.to.out(), r)
 		tellRanges(c.to.out(), r)
 		tellVacuous(c.to.out(), b, r, c.search)
 		tellRuns(c.to.out(), "finding", r.Found)

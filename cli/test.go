@@ -24,6 +24,7 @@ import (
 	"eddy/testbench/engine"
 	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/realtime"
+	"eddy/testbench/stored"
 	"eddy/workload/report"
 )
 
@@ -144,6 +145,7 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 			outcome.Meta.Warnings = append(outcome.Meta.Warnings, outcome.Err.Error()+".")
 			outcome.Err = nil
 		}
+		outcome.Meta.Actors = stored.Mishaps(outcome.Meta.Dir)
 		if !noteBlocked(&outcome) { // A blocked handler already explains any failures that follow from it.
 			explainTest(&outcome, traced)
 		}

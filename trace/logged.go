@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/actorkit/panicsite"
 	"eddy/internal/text/jsontext"
 	"eddy/workload/report"
 )
@@ -39,7 +40,7 @@ type Failure struct {
 	Node  string        `json:"node"`
 	Actor string        `json:"actor"`
 	Type  string        `json:"type,omitempty"`  // the type of the message that caused the panic
-	Text  string        `json:"text"`            // the error message
+	Text  string        `json:"text"`            // the error message, with the source line
 	Count int           `json:"count,omitempty"` // how often this actor panicked with this error
 
 	earliest bool // the time is unknown, and At is the earliest that is possible
@@ -82,7 +83,8 @@ func (r *Run) failures(read func(each func(e *Record) error) error) ([]Failure, 
 		if e.Kind != Panic {
 			return nil
 		}
-		f := Failure{At: e.At, Node: e.Node, Actor: e.Actor, Type: e.Type, Text: unescaped(e.Text), Count: 1}
+		f := Failure{At: e.At, Node: e.Node, Actor: e.Actor, Type: e.Type, Count: 1}
+		f.Text = panicsite.Insert(unescaped(e.Text), panicsite.InLogLine(e.Raw))
 		i := slices.IndexFunc(all, func(o Failure) bool { return o.Node == f.Node && o.Actor == f.Actor && o.Text == f.Text })
 		switch {
 		case i >= 0:

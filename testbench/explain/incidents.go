@@ -2,6 +2,7 @@ package explain
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -9,7 +10,9 @@ import (
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/explain/internal/claim"
+	"eddy/trace"
 	"eddy/workload/checker"
+	"eddy/workload/report"
 )
 
 // incident is something that went wrong in a run, whether or not it caused the failure that is being explained.
@@ -153,14 +156,71 @@ func (d *diagnosis) incidents(explanation string) (all []incident) {
 		}
 		all = append(all, incident{at: claim.Forever, always: true, text: text, mentions: []string{run.Unanswered, atTheEnd, "got no reply."}})
 	}
-	if d.Run != nil {
-		if panics, err := d.Run.Panics(); err == nil && len(panics) > 0 {
-			text := strings.TrimSuffix(panics[0].String(), ".")
-			all = append(all, incident{at: panics[0].At, text: text + ".", mentions: []string{text}})
-		}
-	}
+	all = append(all, d.panics(explanation)...)
 	slices.SortStableFunc(all, func(a, b incident) int { return cmp.Compare(a.at, b.at) })
 	return all
+}
+
+// panickingNodesMax is the number of nodes whose panics an explanation describes.
+const panickingNodesMax = 2
+
+// panics returns the first panic of each node that an explanation names, with the restarts on that node. If none of
+// these nodes had a panic, it returns the first panic of the run.
+func (d *diagnosis) panics(explanation string) (all []incident) {
+	if d.Run == nil {
+		return nil
+	}
+	panics, err := d.Run.Panics()
+	if err != nil || len(panics) == 0 {
+		return nil
+	}
+	var chosen []trace.Failure
+	for _, word := range strings.Fields(explanation) {
+		onNode := func(f trace.Failure) bool { return f.Node == strings.TrimRight(word, ".,:;") }
+		if i := slices.IndexFunc(panics, onNode); i >= 0 && panics[i].At <= d.Symptom.At && !slices.ContainsFunc(chosen, onNode) {
+			chosen = append(chosen, panics[i])
+		}
+	}
+	if chosen == nil {
+		chosen = panics[:1]
+	}
+	for _, f := range chosen[:min(len(chosen), panickingNodesMax)] {
+		text := strings.TrimSuffix(f.String(), ".")
+		all = append(all, incident{at: f.At, text: text + "." + d.restarts(f.Node), mentions: []string{text}})
+	}
+	return all
+}
+
+// restartsShown is the number of restarted actors that an explanation names for one node.
+const restartsShown = 3
+
+// restarts returns a sentence about the actors of a node that restarted before the failure became visible, or "" if the
+// trace has no such records. Supervisors come first, because their restarts discard the most state.
+func (d *diagnosis) restarts(node string) string {
+	var paths []string
+	times := make(map[string][]time.Duration)
+	_, err := d.Run.Records(func(e *trace.Record) error {
+		if e.Kind == trace.Restart && e.Node == node && e.At <= d.Symptom.At {
+			if times[e.Actor] == nil {
+				paths = append(paths, e.Actor)
+			}
+			times[e.Actor] = append(times[e.Actor], e.At)
+		}
+		return nil
+	})
+	if err != nil || paths == nil {
+		return ""
+	}
+	slices.SortStableFunc(paths, func(a, b string) int { return cmp.Compare(strings.Count(a, "/"), strings.Count(b, "/")) })
+	var parts []string
+	for _, path := range paths[:min(len(paths), restartsShown)] {
+		part := fmt.Sprintf("%s at %s", path, report.Seconds(times[path][0]))
+		if n := len(times[path]); n > 1 {
+			part += fmt.Sprintf(" (%d times)", n)
+		}
+		parts = append(parts, part)
+	}
+	return fmt.Sprintf(" Restarts on %s discarded the state of %s.", node, listed(parts))
 }
 
 // stoppedBesides returns the other nodes that stopped in the same way before the failure became visible, except

@@ -28,6 +28,7 @@ type Verdict struct {
 	Finding     string           `json:"finding,omitempty"`  // first finding of a valid run
 	Missed      []string         `json:"missed,omitempty"`   // targets that a valid run missed
 	Untested    []string         `json:"untested,omitempty"` // see [testbench.Outcome]
+	Actors      []string         `json:"actors,omitempty"`   // see [report.Meta]
 	Status      int              `json:"status,omitempty"`
 	Busiest     string           `json:"busiest,omitempty"` // set if any mailbox overflowed; see [sweep.Run]
 	Figures     sweep.Sample     `json:"figures"`
@@ -63,7 +64,7 @@ func Judge(seed uint64, out *testbench.Outcome) Verdict {
 		Seed: seed, Failure: sim.Failure(out), Vacuous: sim.Vacuous(out), Status: out.ExitStatus(), Types: out.Run.Types,
 		Figures: sweep.Measure(out), Extra: sweep.MeasureExtra(out),
 		Interrupted: out.Interrupted, Elapsed: out.Run.Elapsed, Digest: out.Run.Digest, Untested: out.Untested,
-		Stalled: out.Meta.Stalls != "", Waited: out.Run.Actors.Waited,
+		Stalled: out.Meta.Stalls != "", Waited: out.Run.Actors.Waited, Actors: out.Meta.Actors,
 	}
 	if v.Unmatched = unmatchedOf(out.Err); v.Failure == "" || v.Unmatched != nil {
 		if len(out.Results.StrictFindings) > 0 {

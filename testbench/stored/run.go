@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"eddy/internal/text/textfile"
+	"eddy/testbench/internal/mishap"
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/history"
@@ -110,6 +111,9 @@ func (r *Entry) judged(results checker.Results) {
 	r.Figures = figuresOf(results)
 }
 
+// Mishaps returns the value of [report.Meta.Actors] for the run in dir, from the logs of its nodes.
+func Mishaps(dir string) []string { return mishap.InRun(dir) }
+
 // Report writes the report of a run, in the form in which it was printed when the run finished.
 func (s *Store) Report(to io.Writer, dir string) error {
 	run, results, err := s.read(dir)
@@ -117,6 +121,7 @@ func (s *Store) Report(to io.Writer, dir string) error {
 		return err
 	}
 	meta := report.Meta{Workload: run.Workload, Engine: run.Engine, Flags: run.Flags, Cause: results.Cause, Interrupted: results.Interrupted}
+	meta.Actors = Mishaps(dir)
 	if made, known, err := ReadManifest(dir); err == nil && known {
 		meta.NodeOf = made.Layout().NodeOf()
 	}

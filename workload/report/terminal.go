@@ -16,11 +16,13 @@ import (
 	"eddy/workload/checker"
 )
 
-// Terminal writes the report of a run: the verdict, a table of metrics, warnings, the evidence for any failure, the
-// run's directory, and the verdict again as the last line. It returns an error only if writing to w fails.
+// Terminal writes the report of a run: the verdict, the mishaps of actors, a table of metrics, warnings, the evidence
+// for any failure, the run's directory, and the verdict again as the last line. It returns an error only if writing to w
+// fails.
 func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 	p := newPage(w)
 	p.headline(r, meta)
+	p.actors(meta.Actors)
 	invariants, rules, failures, protocol := splitProblems(r.Problems)
 	p.problems("The run was stopped", invariants)
 	p.problems("Violations of the rules for actors", rules)
@@ -84,6 +86,7 @@ func CouldNotRun(w io.Writer, reason error, meta Meta) error {
 		}
 		p.Line(line)
 	}
+	p.actors(meta.Actors)
 	p.warnings(checker.Results{}, meta.Warnings, nil)
 	p.files(meta.Dir)
 	p.section()
@@ -198,6 +201,17 @@ func (p *Page) verdict(v checker.Verdict, text string) string {
 		return p.doubt(text)
 	}
 	return p.Bad(text)
+}
+
+func (p *Page) actors(sentences []string) {
+	if len(sentences) == 0 {
+		return
+	}
+	p.section()
+	p.Line("  " + p.strong("What the actors did"))
+	for _, text := range sentences {
+		p.Paragraph("", "", text, "    ")
+	}
 }
 
 func (p *Page) figures(r checker.Results, meta Meta) {

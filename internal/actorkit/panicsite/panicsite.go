@@ -3,9 +3,13 @@
 package panicsite
 
 import (
+	"encoding/json"
 	"fmt"
+	"path"
 	"runtime"
 	"strings"
+
+	"eddy/internal/text/jsontext"
 )
 
 const framesMax = 64
@@ -28,4 +32,37 @@ func Here() string {
 			return ""
 		}
 	}
+}
+
+// InLogLine returns the FILE:LINE at which a panic began, from the field "stack" of a JSON log line. It returns "" if
+// the line has no stack of a panic.
+func InLogLine(line []byte) string {
+	var stack string
+	if json.Unmarshal(jsontext.Field(line, "stack"), &stack) != nil {
+		return ""
+	}
+	_, stack, _ = strings.Cut(stack, "\npanic(")
+	lines := strings.Split(stack, "\n")
+	for i := 2; i+1 < len(lines); i += 2 { // Each frame has a line for its function and one for its position.
+		if !strings.HasPrefix(lines[i], "runtime.") {
+			place, _, _ := strings.Cut(strings.TrimSpace(lines[i+1]), " +0x")
+			return place
+		}
+	}
+	return ""
+}
+
+// Short removes the directory from a FILE:LINE, so that a report does not depend on where the program was built.
+func Short(place string) string {
+	_, file := path.Split(place)
+	return file
+}
+
+// Insert adds a FILE:LINE to the text of an actor.PanicError, unless the text has one already.
+func Insert(text, place string) string {
+	before, after, found := strings.Cut(text, " panicked: ")
+	if !found || place == "" || strings.Contains(before, " panicked at ") {
+		return text
+	}
+	return before + " panicked at " + Short(place) + ": " + after
 }

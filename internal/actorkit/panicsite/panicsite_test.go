@@ -1,6 +1,8 @@
 package panicsite
 
 import (
+	"encoding/json"
+	"runtime/debug"
 	"strings"
 	"testing"
 )
@@ -16,6 +18,10 @@ func TestAPanicIsFoundWhereItBegan(t *testing.T) {
 				_ = recover()
 				if site := Here(); !strings.Contains(site, "panicsite_test.go:") {
 					t.Errorf("%s: %q", name, site)
+				}
+				line, _ := json.Marshal(map[string]string{"stack": string(debug.Stack())})
+				if logged := " at " + InLogLine(line); logged != Here() {
+					t.Errorf("%s: the stack gives %q, want %q", name, logged, Here())
 				}
 			}()
 			broken()

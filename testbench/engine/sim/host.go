@@ -6,7 +6,9 @@ import (
 	"hash/crc32"
 	"time"
 
+	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/actorkit/lifecycle"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/cluster/network"
@@ -47,6 +49,9 @@ func (n *host) begin() {
 			n.run.printed += int64(len(l.Data) - len("\n") + len(l.List))
 			n.run.conductor.FromNodeSharing(n.id, bytes.TrimSuffix(l.Data, []byte("\n")), l.List)
 		})
+	}
+	if p, ok := n.process.(*node.Simulated); ok {
+		lifecycle.Observe(p, func(r *actor.Record) { n.run.mishaps.Add(n.id, n.run.simulator.Elapsed(), r) })
 	}
 	if attached, ok := n.process.(Attached); ok {
 		attached.Attach(n)

@@ -106,16 +106,16 @@ type Config struct {
 // Run executes a run and checks it. If the run could not be executed, the outcome's Err field holds the reason.
 func Run(options testbench.Options, config Config) testbench.Outcome {
 	config.Meta.Workload, config.Meta.Engine = options.Workload, "simulator"
-	run, err := conduct(options, config)
+	run, err := conduct(options, &config)
 	if err != nil {
 		return testbench.Outcome{Options: options, Meta: config.Meta, Err: err}
 	}
 	return testbench.Judge(options, run, config.Meta)
 }
 
-// conduct steps the simulator until the run is over.
-func conduct(options testbench.Options, config Config) (testbench.Run, error) {
-	s, err := Begin(options, config)
+// conduct steps the simulator until the run is over, and adds the mishaps of the actors to config.Meta.
+func conduct(options testbench.Options, config *Config) (testbench.Run, error) {
+	s, err := Begin(options, *config)
 	if err != nil {
 		return testbench.Run{}, err
 	}
@@ -123,7 +123,9 @@ func conduct(options testbench.Options, config Config) (testbench.Run, error) {
 	if err := s.stepAll(); err != nil {
 		return testbench.Run{}, err
 	}
-	return s.Run()
+	run, err := s.Run()
+	config.Meta.Actors = s.mishaps.Lines()
+	return run, err
 }
 
 // clock adapts a simulator to the conductor's [testbench.Clock] interface.

@@ -12,6 +12,7 @@ import (
 	"eddy/internal/actorkit/stalls"
 	"eddy/internal/crashmodel"
 	"eddy/testbench"
+	"eddy/testbench/internal/mishap"
 	"eddy/workload/checker"
 )
 
@@ -23,6 +24,7 @@ type Session struct {
 	nodes     []*host
 	conductor *testbench.Conductor
 	seen      overrides.Seen // filled only if the actors have overrides
+	mishaps   mishap.Log
 	over      bool
 	unchecked bool // the rules for actors are not checked
 	skews     int
@@ -288,6 +290,7 @@ func (s *Session) result() testbench.Run {
 		all, _ := s.Stats(i)
 		for _, a := range all {
 			run.Actors.Add(n.id, a)
+			s.mishaps.AddStats(n.id, a)
 		}
 	}
 	if len(s.config.overrides) > 0 && run.Err == nil && s.broken == nil && !run.Interrupted && run.Storm.Text == "" {

@@ -21,7 +21,7 @@ type link struct {
 	retries   []numbers     // ranges that src retransmitted
 	acked     []numbers     // ranges that src considered acknowledged
 	received  []numbers     // ranges that dest considered received
-	failures  []string      // failures of the actors involved
+	failures  []failure     // failures of the actors involved
 	reset     time.Duration // when one end last forgot the other, which invalidates earlier sequence numbers
 }
 
@@ -94,10 +94,37 @@ func (l *link) addFailure(e *trace.Record) {
 	if e.Node == l.dest {
 		other = l.src
 	}
-	if peer := linkPeer(e.Actor); peer != "" && peer != other || len(l.failures) == failuresShown {
+	if peer := linkPeer(e.Actor); peer != "" && peer != other {
 		return
 	}
-	l.failures = append(l.failures, fmt.Sprintf("%s %s: %s %s at %s", e.Node, e.Actor, e.Kind, e.Words(), report.Seconds(e.At)))
+	what := fmt.Sprintf("%s %s: %s %s", e.Node, e.Actor, e.Kind, e.Words())
+	if e.Kind == trace.Drop {
+		what = fmt.Sprintf("%s %s dropped a message, because %s,", e.Node, e.Actor, e.Words())
+	}
+	if i := slices.IndexFunc(l.failures, func(f failure) bool { return f.what == what }); i >= 0 {
+		l.failures[i].count++
+	} else if len(l.failures) < failuresShown {
+		l.failures = append(l.failures, failure{what: what, first: e.At, count: 1})
+	}
+}
+
+// failure counts the equal failures of one actor.
+type failure struct {
+	what  string
+	first time.Duration
+	count int
+}
+
+func (l *link) describeFailures() string {
+	var parts []string
+	for _, f := range l.failures {
+		when := "at"
+		if f.count > 1 {
+			when = report.Grouped(f.count) + " times from"
+		}
+		parts = append(parts, fmt.Sprintf("%s %s %s", f.what, when, report.Seconds(f.first)))
+	}
+	return strings.Join(parts, "; ")
 }
 
 // claims proposes the reasons why the receiver does not have the value.
@@ -123,7 +150,7 @@ func (l *link) claims() []claim.Claim {
 			c.Text += fmt.Sprintf(", as far as can be seen: the output of %s was ignored from %s on", l.src, report.Seconds(stop.At))
 		}
 		if len(l.failures) > 0 && (c.Mechanism == claim.NotSent || c.Mechanism == claim.NotKept) {
-			c.Text += " (" + strings.Join(l.failures, "; ") + ")"
+			c.Text += " (" + l.describeFailures() + ")"
 		}
 		if l.dest != l.node && strings.Contains(c.Text, " "+l.dest) {
 			either := "it did not reach %s either. %s"

@@ -1,0 +1,222 @@
+// Package mishap collects what the runtime knows for certain about the actors of a run: their panics, their restarts,
+// and the messages that their full mailboxes rejected. A report states these facts before anything that it infers.
+//
+// The simulator passes the events to a [Log] as they happen. For real processes, [InRun] reads them from the nodes'
+// logs. The package may import package trace and its dependencies.
+package mishap
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/actor"
+	"eddy/internal/actorkit/panicsite"
+	"eddy/trace"
+	"eddy/workload/report"
+)
+
+// Log counts the events of a run for each actor. Its zero value is empty.
+type Log struct {
+	tallies []*tally // in the order of their first events
+	index   map[key]*tally
+}
+
+type key struct {
+	kind       actor.RecordKind
+	node, path string
+	place      string // source position of a panic
+}
+
+// tally counts the events of one kind at one actor.
+type tally struct {
+	key
+	text    string        // value of the first panic
+	first   time.Duration // time of the first event; valid if timed is set
+	timed   bool
+	count   int
+	mailbox int  // the part of count that the actor's latest mailbox rejected
+	inexact bool // count is only a lower bound
+}
+
+// These constants limit the memory of a log and the length of its lines.
+const (
+	talliesMax   = 1 << 16
+	placesShown  = 5
+	actorsShown  = 6
+	textRunesMax = 160
+)
+
+func (l *Log) tally(k key) *tally {
+	t := l.index[k]
+	if t != nil {
+		return t
+	}
+	if l.index == nil {
+		l.index = make(map[key]*tally)
+	}
+	t = &tally{key: k}
+	if len(l.tallies) < talliesMax {
+		l.index[k], l.tallies = t, append(l.tallies, t)
+	}
+	return t
+}
+
+func (l *Log) tallyAt(k key, at time.Duration) *tally {
+	t := l.tally(k)
+	if !t.timed {
+		t.first, t.timed = at, true
+	}
+	return t
+}
+
+// Add adds a life cycle event of an actor. It ignores the kinds of events that are normal.
+func (l *Log) Add(node string, at time.Duration, r *actor.Record) {
+	k := key{kind: r.Kind, node: node, path: r.Path}
+	switch r.Kind {
+	case actor.RecordPanic:
+		if panicked, ok := errors.AsType[*actor.PanicError](r.Err); ok {
+			k.place = panicsite.Short(panicked.Place)
+			t := l.tallyAt(k, at)
+			t.text = cmp.Or(t.text, fmt.Sprint(panicked.Value))
+			t.count++
+		}
+	case actor.RecordRestart:
+		l.tallyAt(k, at).count++
+	case actor.RecordRejected:
+		// A mailbox reports its 1st, 2nd, 4th rejection and so on, so only its counter has the exact number.
+		t := l.tallyAt(k, at)
+		if r.Count == 1 {
+			t.mailbox = 0 // The actor has been spawned again.
+		}
+		t.count += max(0, r.Count-t.mailbox)
+		t.mailbox, t.inexact = max(t.mailbox, r.Count), true
+	}
+}
+
+// AddStats adds the counters of an actor that exists at the end of the run.
+func (l *Log) AddStats(node string, s actor.Stats) {
+	if s.Rejected == 0 {
+		return
+	}
+	t := l.tally(key{kind: actor.RecordRejected, node: node, path: s.Path})
+	earlier := t.count - t.mailbox // rejected by the mailboxes of actors that have terminated
+	t.count, t.mailbox, t.inexact = earlier+s.Rejected, s.Rejected, earlier > 0
+}
+
+// addTotal adds a count that covers the whole run, except perhaps its last moments.
+func (l *Log) addTotal(k key, total int64) {
+	if total == 0 {
+		return
+	}
+	if t := l.tally(k); int(total) >= t.count {
+		t.count, t.inexact = int(total), false
+	}
+}
+
+// InRun returns the [Log.Lines] of the stored run in dir. A log that cannot be read contributes nothing.
+func InRun(dir string) []string {
+	run, err := trace.Open(dir)
+	if err != nil {
+		return nil
+	}
+	var l Log
+	_ = run.EachLogLine(func(e *trace.Record) error {
+		r := actor.Record{Kind: actor.RecordKind(e.Kind), Path: e.Actor, Count: e.Count}
+		if r.Kind == actor.RecordPanic {
+			// A service may log a line with the same text, but not with the runtime's error.
+			if value, ok := strings.CutPrefix(e.Words(), "actor "+e.Actor+" panicked: "); ok {
+				r.Err = &actor.PanicError{Value: value, Place: panicsite.InLogLine(e.Raw)}
+			}
+		}
+		if e.Actor != "" && (r.Err != nil || r.Count > 0) {
+			l.Add(e.Node, e.At, &r)
+		}
+		return nil
+	})
+	metrics, _ := run.Metrics(0, 0)
+	for _, m := range metrics {
+		l.addTotal(key{kind: actor.RecordRejected, node: m.Node, path: m.Path}, m.Rejected)
+		l.addTotal(key{kind: actor.RecordRestart, node: m.Node, path: m.Path}, m.Restarts)
+	}
+	return l.Lines()
+}
+
+// Lines returns a sentence for each place at which actors panicked, one for the restarts, and one for the rejected
+// messages. It returns nil if none of these happened.
+func (l *Log) Lines() (lines []string) {
+	of := func(kind actor.RecordKind, place string) []*tally {
+		return slices.DeleteFunc(slices.Clone(l.tallies), func(t *tally) bool { return t.kind != kind || t.place != place })
+	}
+	var places []string
+	for _, t := range l.tallies {
+		if t.kind != actor.RecordPanic || slices.Contains(places, t.place) {
+			continue
+		}
+		if places = append(places, t.place); len(places) > placesShown {
+			lines = append(lines, "Actors also panicked at other places; see the nodes' logs.")
+			break
+		}
+		where := ""
+		if t.place != "" {
+			where = " at " + t.place
+		}
+		all := of(t.kind, t.place)
+		lines = append(lines, fmt.Sprintf("%s%s (%s): %s.", total(all, "panic", "panics"), where, report.ClipRunes(t.text, textRunesMax), byActor(all)))
+	}
+	if all := of(actor.RecordRestart, ""); len(all) > 0 {
+		lines = append(lines, fmt.Sprintf("%s, in which an actor loses its state: %s.", total(all, "restart", "restarts"), byActor(all)))
+	}
+	if all := of(actor.RecordRejected, ""); len(all) > 0 {
+		slices.SortStableFunc(all, func(a, b *tally) int { return cmp.Compare(b.count, a.count) })
+		lines = append(lines, fmt.Sprintf("Full mailboxes rejected or dropped %s: %s.", total(all, "message", "messages"), byActor(all)))
+	}
+	for i, line := range lines {
+		lines[i] = report.OneLine(line)
+	}
+	return lines
+}
+
+// total returns the sum of the counts, with a noun.
+func total(all []*tally, one, many string) string {
+	sum, prefix := 0, ""
+	for _, t := range all {
+		if sum += t.count; t.inexact {
+			prefix = "at least "
+		}
+	}
+	return prefix + report.Plural(sum, one, many)
+}
+
+// byActor lists the first few actors with their counts. Actors with a similar path on many nodes would hide a single
+// other one, such as their supervisor, so the first actor of each kind has priority.
+func byActor(all []*tally) string {
+	var firsts, others []*tally
+	seen := make(map[string]bool)
+	for _, t := range all {
+		kind := strings.TrimRight(t.path, "0123456789")
+		if seen[kind] {
+			others = append(others, t)
+		} else {
+			seen[kind], firsts = true, append(firsts, t)
+		}
+	}
+	var parts []string
+	for _, t := range slices.Concat(firsts, others)[:min(len(all), actorsShown)] {
+		part := fmt.Sprintf("%s in %s on %s", report.Grouped(t.count), t.path, t.node)
+		switch {
+		case t.timed && t.count == 1 && !t.inexact:
+			part += " at " + report.Seconds(t.first)
+		case t.timed:
+			part += " from " + report.Seconds(t.first)
+		}
+		parts = append(parts, part)
+	}
+	if len(all) > actorsShown {
+		parts = append(parts, "and the rest in "+report.Plural(len(all)-actorsShown, "other actor", "other actors"))
+	}
+	return strings.Join(parts, ", ")
+}
