@@ -57,8 +57,7 @@ type benchCommand struct {
 	all   configurations.Set
 	trial sweep.Trial
 
-	heavier []string // flags for a load that fills the mailboxes, if the given load does not
-	oneNode bool     // the throughput goal has defaulted the cluster to one node
+	oneNode bool // the throughput goal has defaulted the cluster to one node
 }
 
 // seedsOfBudget limits the seeds that --budget adds to a comparison without a goal.
@@ -199,7 +198,8 @@ func (c *benchCommand) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	c.trial.Command = c.arguments(args, settings, c.vary, given)
-	status, err := c.tell(earlier, c.redactedArguments(args, settings, given))
+	command := c.redactedArguments(args, settings, given)
+	status, err := c.tell(earlier, command)
 	switch {
 	case c.goal != "":
 		if ended != "" {
@@ -214,6 +214,8 @@ func (c *benchCommand) run(cmd *cobra.Command, args []string) error {
 		fmt.Fprintf(c.reports, "\n%s %s\n", ended, when)
 		tellResume(c.reports, c.remote, sameFiles(flags, c.trial.Command))
 		status = testbench.ExitCouldNot
+	case ended == "" && c.capacity == nil:
+		c.tellHeavierLoad(command)
 	}
 	if ended == configurations.Interrupted {
 		status = testbench.ExitCouldNot
@@ -389,9 +391,6 @@ func (c *benchCommand) make() (ended string, err error) {
 		fmt.Fprintf(c.reports, "%s\n\n", c.announcement())
 		c.trial.SeedsMax = seedsOfBudget
 		c.trial.Compare(c.seeds, c.budget > 0)
-		if runs.Ended == "" && runs.Failure() == nil {
-			c.findHeavierLoad(runs.Interrupts)
-		}
 		return runs.Ended, c.explainPattern(configurations.AsVaried(runs.Failure(), c.trial.Axes))
 	}
 	if err := c.affordable(); err != nil {
@@ -436,7 +435,7 @@ func (c *benchCommand) arguments(args, settings []string, axes []sweep.Axis, nod
 // tell prints the sweep and writes its output files, which record command as their command line. The --csv file also
 // includes the rows that a search abandoned.
 func (c *benchCommand) tell(earlier sweep.Sweep, command []string) (status int, err error) {
-	made, all := c.withHeavierLoad(redactedSweep(c.trial.Result(), command)), redactedSweep(c.trial.All(), command)
+	made, all := redactedSweep(c.trial.Result(), command), redactedSweep(c.trial.All(), command)
 	targets := sweep.TargetsOf(c.meta.Targets)
 	if _, err = fmt.Fprint(c.reports, made.Table()); c.against != "" {
 		fmt.Fprintf(c.reports, "\nAgainst %s:\n\n%s", c.against, made.Against(earlier))

@@ -103,3 +103,11 @@ func TestBenchExplainsWhatItDoesWithItsFlags(t *testing.T) {
 		}
 	}
 }
+
+func TestTableComesBeforeSearchForHeavierLoad(t *testing.T) {
+	t.Parallel()
+	text, _ := inShell(t)("'my tools/eddy' bench echo --node-count 1 --time-limit 1 --seeds 1 --quiet --vary 'echo:mailbox=8,16'")
+	if table := strings.Index(text, "\nrank "); table < 0 || strings.Index(text, "with heavier loads") < table {
+		t.Error(text)
+	}
+}

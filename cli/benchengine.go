@@ -3,7 +3,6 @@ package cli
 import (
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -13,7 +12,7 @@ import (
 	"eddy/cli/program"
 	"eddy/testbench/engine"
 	"eddy/testbench/engine/maelstrom"
-	"eddy/testbench/many/sweep"
+	"eddy/testbench/engine/realtime"
 	"eddy/workload/report"
 )
 
@@ -98,24 +97,33 @@ func (c *benchCommand) affordable() error {
 		c.engine, runs, all, c.budget, 4*all.Seconds())
 }
 
-// findHeavierLoad looks for a load that fills the mailboxes, if the comparison has not filled any.
-func (c *benchCommand) findHeavierLoad(interrupts <-chan os.Signal) {
-	if light := c.trial.Result().LightLoad(); light != nil && c.capacity == nil {
-		c.heavier, c.trial.NeverFills = c.all.HeavierLoad(light, interrupts)
+// tellHeavierLoad looks for a load that fills the mailboxes, if the comparison has not filled any, and prints the result.
+// command holds the arguments of the comparison.
+func (c *benchCommand) tellHeavierLoad(command []string) {
+	light := c.trial.Result().LightLoad()
+	if light == nil {
+		return
+	}
+	interrupts, release := realtime.Interrupts()
+	defer release()
+	fmt.Fprintln(c.reports, "\nTrying a few short runs with heavier loads; Ctrl-C skips them.")
+	switch heavier, neverFills := c.all.HeavierLoad(light, interrupts); {
+	case neverFills:
+		fmt.Fprintln(c.reports, "Even a much heavier load did not fill the mailboxes.")
+	case heavier == nil:
+		fmt.Fprintln(c.reports, "The search ended without a valid run that fills the mailboxes.")
+	default:
+		fmt.Fprintf(c.reports, "This command fills the mailboxes:\n  %s\n", withFlags(command, heavier))
 	}
 }
 
-// withHeavierLoad adds to s the command that reruns the sweep with a heavier load, if such a load was found.
-func (c *benchCommand) withHeavierLoad(s sweep.Sweep) sweep.Sweep {
-	if c.heavier == nil {
-		return s
-	}
-	dash := slices.Index(append(slices.Clone(s.Command), "--"), "--")
+// withFlags returns the command line of a comparison in which flags replace the arguments that set the same options.
+func withFlags(command, flags []string) string {
+	dash := slices.Index(append(slices.Clone(command), "--"), "--")
 	replaced := func(arg string) bool {
 		name := arg[:strings.LastIndexByte(arg, '=')+1] // such as --rate= or --actor=gossip:mailbox=
-		return name != "" && slices.ContainsFunc(c.heavier, func(flag string) bool { return strings.HasPrefix(flag, name) })
+		return name != "" && slices.ContainsFunc(flags, func(flag string) bool { return strings.HasPrefix(flag, name) })
 	}
-	kept := slices.Concat([]string{"bench"}, slices.DeleteFunc(slices.Clone(s.Command[:dash]), replaced), s.Command[dash:])
-	s.HeavierCommand = program.Command(cmdline.With(kept, c.heavier...))
-	return s
+	kept := slices.Concat([]string{"bench"}, slices.DeleteFunc(slices.Clone(command[:dash]), replaced), command[dash:])
+	return program.Command(cmdline.With(kept, flags...))
 }

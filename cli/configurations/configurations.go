@@ -25,6 +25,7 @@ import (
 	"eddy/testbench/engine"
 	"eddy/testbench/engine/maelstrom"
 	"eddy/testbench/engine/realtime"
+	"eddy/testbench/engine/sim"
 	"eddy/testbench/many/sweep"
 	"eddy/workload/report"
 )
@@ -49,7 +50,8 @@ type Configuration struct {
 	Wrong    string // why the configuration cannot run; empty if it can
 	Run      func(seed uint64, interrupts <-chan os.Signal) testbench.Outcome
 
-	search *capacitySearch // nil unless [Set.Capacity] is set
+	search    *capacitySearch // nil unless [Set.Capacity] is set
+	simulated sim.Simulation  // zero if the nodes are real processes
 }
 
 // At returns the configuration that has the given value on each axis.
@@ -99,6 +101,7 @@ func (s *Set) makeRunnable(c *Configuration) error {
 		return s.runProcesses(c)
 	}
 	simulated, err := s.Program.NewSimulation(c.Options, c.NodeArgs, report.Meta{})
+	c.simulated = simulated
 	c.Run = func(seed uint64, _ <-chan os.Signal) testbench.Outcome { return simulated.Seeded(seed).Run() }
 	return err
 }

@@ -18,11 +18,15 @@ import (
 const (
 	heavierClientsMax       = 512 // clients per node
 	heavierSimulatedRateMax = 2500
+	// heavierAttendsMax limits the work of a simulated run, because the nodes may retry without end when they are
+	// overloaded. It counts the calls of [sim.Config.Attend], and amounts to about two million steps.
+	heavierAttendsMax = 500
 )
 
 // HeavierLoad looks for a load that fills the mailboxes, for a comparison whose own load was too light. It tries a few
 // loads with one short run each, and returns the flags of the first load whose run is valid and fills a mailbox.
-// neverFills is true if all the runs were valid and none of them filled a mailbox.
+// neverFills is true if all the runs were valid and none of them filled a mailbox. The search gives up at an interrupt,
+// and at the first simulated run that exceeds a bound on its work.
 func (s *Set) HeavierLoad(light *sweep.LightLoad, interrupts <-chan os.Signal) (flags []string, neverFills bool) {
 	neverFills = true
 	for _, load := range s.heavierLoads(light) {
@@ -39,7 +43,7 @@ func (s *Set) HeavierLoad(light *sweep.LightLoad, interrupts <-chan os.Signal) (
 		if c.Wrong != "" {
 			return nil, false
 		}
-		switch out := c.Run(s.Options.Seed, interrupts); {
+		switch out := trial.runBounded(&c, interrupts); {
 		case out.Interrupted:
 			return nil, false
 		case sim.Failure(&out) != "":
@@ -49,6 +53,27 @@ func (s *Set) HeavierLoad(light *sweep.LightLoad, interrupts <-chan os.Signal) (
 		}
 	}
 	return nil, neverFills
+}
+
+// runBounded runs a configuration once. Unlike [Configuration.Run], it can interrupt a simulation.
+func (s *Set) runBounded(c *Configuration, interrupts <-chan os.Signal) testbench.Outcome {
+	if s.Processes {
+		return c.Run(s.Options.Seed, interrupts)
+	}
+	simulated := c.simulated.Seeded(s.Options.Seed)
+	config, attends := simulated.Config(nil), 0
+	config.Attend = func(run *testbench.Conductor) {
+		select {
+		case <-interrupts:
+			attends = heavierAttendsMax
+		default:
+			attends++
+		}
+		if attends >= heavierAttendsMax {
+			run.Interrupt()
+		}
+	}
+	return sim.Run(simulated.Options, config)
 }
 
 // heavierLoads returns the loads to try, lightest first. Each load is a list of test flags, represented as axes with a

@@ -1,0 +1,184 @@
+package cli
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/cli/configurations"
+	"eddy/testbench"
+	"eddy/testbench/explain/overview"
+	"eddy/testbench/explain/timeline"
+	"eddy/testbench/many/sweep"
+	"eddy/testbench/stored"
+	"eddy/trace"
+	"eddy/workload/report"
+)
+
+type (
+	carelessValue struct {
+		Message int `json:"message"`
+	}
+	carelessValues struct {
+		Messages []int `json:"messages"`
+	}
+	carelessMessage  interface{ handle(*careless) }
+	carelessTopology struct {
+		node.Request[node.None, node.None]
+	}
+	carelessAdd struct {
+		node.Request[carelessValue, node.None]
+	}
+	carelessRead struct {
+		node.Request[node.None, carelessValues]
+	}
+)
+
+// careless is a broadcast node without peers. It panics when it has five values, which its restart discards.
+type careless struct{ values []int }
+
+func (m carelessTopology) handle(*careless) { m.Reply(node.None{}) }
+func (m carelessRead) handle(s *careless)   { m.Reply(carelessValues{append([]int{}, s.values...)}) }
+func (m carelessAdd) handle(s *careless) {
+	if s.values = append(s.values, m.Body.Message); m.Body.Message == 5 {
+		panic("five")
+	}
+	m.Reply(node.None{})
+}
+
+// carelessService also sends ten messages to a mailbox for three, and ignores the results.
+func carelessService(n *node.Node) error {
+	to := actor.Spawn(n, "set", func(*actor.Context[carelessMessage]) actor.Actor[carelessMessage] {
+		s := &careless{}
+		return actor.Func[carelessMessage](func(_ *actor.Context[carelessMessage], m carelessMessage) { m.handle(s) })
+	})
+	small := actor.Spawn(n, "small", func(*actor.Context[int]) actor.Actor[int] {
+		return actor.Func[int](func(*actor.Context[int], int) {})
+	}, actor.Capacity(3), actor.WhenFull(actor.Reject))
+	for i := range 10 {
+		small.Send(i)
+	}
+	node.Route[carelessTopology](n, "topology", to)
+	node.Route[carelessAdd](n, "broadcast", to)
+	node.Route[carelessRead](n, "read", to)
+	return nil
+}
+
+func shortOptions(workload string, nodes int) testbench.Options {
+	o := testbench.Defaults(eddy.Workloads)
+	o.Workload, o.NodeCount, o.Rate, o.TimeLimit, o.Seed, o.Stalls = workload, nodes, 20, 2*time.Second, 1, "off"
+	return o
+}
+
+func expectMatches(t *testing.T, text string, patterns ...string) {
+	t.Helper()
+	for _, pattern := range patterns {
+		if !regexp.MustCompile(pattern).MatchString(strings.Join(strings.Fields(text), " ")) {
+			t.Errorf("nothing matches %s in\n%s", pattern, text)
+		}
+	}
+}
+
+func TestReportBeginsWithPanicsRestartsAndRejections(t *testing.T) {
+	t.Parallel()
+	s := simulated(t, shortOptions("broadcast", 1), "")
+	s.Actors.Service = carelessService
+	const panicked = `1 panic at mishaps_test.go:\d+ \(five\): 1 in set on n0 at \d`
+	out := s.Run() // This run has no logs.
+	var text bytes.Buffer
+	if err := report.Terminal(&text, out.Results, out.Meta); err != nil {
+		t.Fatal(err)
+	}
+	expectMatches(t, text.String(), `What the actors did `+panicked+`.* 1 restart.* 1 in set on n0 .* dropped 7 messages: 7 in small on n0 .* ok fraction`)
+
+	out = s.Record(t.TempDir(), nil)
+	expectMatches(t, strings.Join(stored.Mishaps(out.Meta.Dir), " "), panicked, `at least 4 messages: 4 in small on n0`)
+	explainRun(s, &out)
+	expectMatches(t, out.Meta.Cause, `actor set panicked at mishaps_test.go:\d+: five`, `Restarts on n0 discarded the state of set at \d`)
+	run, err := trace.Open(out.Meta.Dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text.Reset()
+	if err := timeline.List(&text, run, trace.Filter{Event: trace.Panic}, 0, false); err != nil {
+		t.Fatal(err)
+	}
+	expectMatches(t, text.String(), `mishaps_test.go:\d+`)
+}
+
+func TestTraceCountsAndFollowsStoreRequests(t *testing.T) {
+	t.Parallel()
+	o := shortOptions("kafka", 2)
+	o.Concurrency, o.Rate, o.TimeLimit, o.LatencyMs = "4n", 200, time.Second, 5
+	s := simulated(t, o, "--strategy cas")
+	s.Actors.Trace = node.TraceOptions{Mode: node.TraceFull, BodyMax: 64}
+	out := s.Record(t.TempDir(), nil)
+	logs, _ := filepath.Glob(filepath.Join(out.Meta.Dir, stored.LogDir, "*.log"))
+	for _, paths := range [][]string{{out.Meta.Dir}, logs} {
+		run, err := trace.Open(paths...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		summary, err := overview.Summarise(run)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var text bytes.Buffer
+		if err := summary.WriteText(&text); err != nil || int(summary.Messages) != out.Results.Net.Servers.MsgCount {
+			t.Errorf("%d messages, but the report has %d: %v", summary.Messages, out.Results.Net.Servers.MsgCount, err)
+		}
+		expectMatches(t, text.String(), `lin-kv cas [\d,]+ \d.* ms - \d+ with code 22`, `lin-kv read \d+ \d\S* ms \d\S* ms \d\S* ms - `)
+
+		key, err := timeline.Follow(run, "kafka/0/9")
+		if err != nil || key.Empty() {
+			t.Fatalf("the key has no records: %v", err)
+		}
+		for _, step := range key.Steps[len(key.Steps)*3/4:] {
+			if step.Actor != trace.Stdout || step.Type != "read" {
+				continue
+			}
+			text.Reset()
+			if request, err := timeline.Follow(run, step.ID); err != nil || request.WriteText(&text) != nil || !strings.Contains(text.String(), "from lin-kv") {
+				t.Errorf("%s has no reply: %v\n%s", step.ID, err, text.String())
+			}
+		}
+	}
+}
+
+func TestStateOfAnotherVersionNamesTheRemedy(t *testing.T) {
+	t.Parallel()
+	dir := simulated(t, shortOptions("echo", 1), "").Record(t.TempDir(), nil).Meta.Dir
+	o := shortOptions("echo", 1)
+	o.Seed++
+	other, err := os.ReadFile(filepath.Join(simulated(t, o, "").Record(t.TempDir(), nil).Meta.Dir, stored.HistoryFile))
+	if err != nil || os.WriteFile(filepath.Join(dir, stored.HistoryFile), other, 0o644) != nil {
+		t.Fatal("the history cannot be replaced:", err)
+	}
+	for _, bin := range []string{"", "./eddy-old"} {
+		err := (&traceCommand{program: eddy, state: "n0", bin: bin}).runState(&bytes.Buffer{}, dir)
+		if err == nil || !strings.Contains(err.Error(), useItsVersion) || strings.Contains(err.Error(), "simulated with --bin") {
+			t.Errorf("--bin %q: %v", bin, err)
+		}
+	}
+}
+
+func TestSearchForHeavierLoadStopsAtAnInterrupt(t *testing.T) {
+	t.Parallel()
+	axis := sweep.Axis{Flag: "gossip/link/*:mailbox", Values: []string{"2"}, OfTest: true}
+	all := configurations.Set{Program: eddy, Options: shortOptions("broadcast", 3), NodeArgs: []string{"--strategy=flood"}, Axes: []sweep.Axis{axis}}
+	light := &sweep.LightLoad{Values: axis.Values, Pattern: "gossip/link/*", Size: 2}
+	if flags, _ := all.HeavierLoad(light, nil); flags == nil {
+		t.Fatal("no load fills the mailboxes")
+	}
+	interrupts := make(chan os.Signal, 1)
+	interrupts <- os.Interrupt
+	if flags, neverFills := all.HeavierLoad(light, interrupts); flags != nil || neverFills {
+		t.Errorf("the search has continued, and found %v", flags)
+	}
+}
