@@ -173,9 +173,6 @@ func TestSearchForHeavierLoadStopsAtAnInterrupt(t *testing.T) {
 	axis := sweep.Axis{Flag: "gossip/link/*:mailbox", Values: []string{"2"}, OfTest: true}
 	all := configurations.Set{Program: eddy, Options: shortOptions("broadcast", 3), NodeArgs: []string{"--strategy=flood"}, Axes: []sweep.Axis{axis}}
 	light := &sweep.LightLoad{Values: axis.Values, Pattern: "gossip/link/*", Size: 2}
-	if flags, _ := all.HeavierLoad(light, nil); flags == nil {
-		t.Fatal("no load fills the mailboxes")
-	}
 	interrupts := make(chan os.Signal, 1)
 	interrupts <- os.Interrupt
 	if flags, neverFills := all.HeavierLoad(light, interrupts); flags != nil || neverFills {

@@ -18,17 +18,18 @@ import (
 const (
 	heavierClientsMax       = 512 // clients per node
 	heavierSimulatedRateMax = 2500
-	// heavierAttendsMax limits the work of a simulated run, because the nodes may retry without end when they are
-	// overloaded. It counts the calls of [sim.Config.Attend], and amounts to about two million steps.
-	heavierAttendsMax = 500
+	// heavierTimeMax limits the real time of the simulated runs together. Overloaded nodes may retry without end, and a
+	// limit on steps would not help, because one step can handle any number of timers.
+	heavierTimeMax = 15 * time.Second
 )
 
 // HeavierLoad looks for a load that fills the mailboxes, for a comparison whose own load was too light. It tries a few
 // loads with one short run each, and returns the flags of the first load whose run is valid and fills a mailbox.
 // neverFills is true if all the runs were valid and none of them filled a mailbox. The search gives up at an interrupt,
-// and at the first simulated run that exceeds a bound on its work.
+// and when its simulated runs have taken 15 seconds.
 func (s *Set) HeavierLoad(light *sweep.LightLoad, interrupts <-chan os.Signal) (flags []string, neverFills bool) {
 	neverFills = true
+	deadline := time.Now().Add(heavierTimeMax)
 	for _, load := range s.heavierLoads(light) {
 		trial := Set{Program: s.Program, Options: s.Options, NodeArgs: s.NodeArgs, Processes: s.Processes, Axes: slices.Concat(s.Axes, load)}
 		values, flags := slices.Clone(light.Values), []string(nil)
@@ -43,7 +44,7 @@ func (s *Set) HeavierLoad(light *sweep.LightLoad, interrupts <-chan os.Signal) (
 		if c.Wrong != "" {
 			return nil, false
 		}
-		switch out := trial.runBounded(&c, interrupts); {
+		switch out := trial.runUntil(&c, deadline, interrupts); {
 		case out.Interrupted:
 			return nil, false
 		case sim.Failure(&out) != "":
@@ -55,22 +56,21 @@ func (s *Set) HeavierLoad(light *sweep.LightLoad, interrupts <-chan os.Signal) (
 	return nil, neverFills
 }
 
-// runBounded runs a configuration once. Unlike [Configuration.Run], it can interrupt a simulation.
-func (s *Set) runBounded(c *Configuration, interrupts <-chan os.Signal) testbench.Outcome {
+// runUntil runs a configuration once. Unlike [Configuration.Run], it stops a simulation at an interrupt or a deadline.
+func (s *Set) runUntil(c *Configuration, deadline time.Time, interrupts <-chan os.Signal) testbench.Outcome {
 	if s.Processes {
 		return c.Run(s.Options.Seed, interrupts)
 	}
 	simulated := c.simulated.Seeded(s.Options.Seed)
-	config, attends := simulated.Config(nil), 0
+	config := simulated.Config(nil)
 	config.Attend = func(run *testbench.Conductor) {
 		select {
 		case <-interrupts:
-			attends = heavierAttendsMax
-		default:
-			attends++
-		}
-		if attends >= heavierAttendsMax {
 			run.Interrupt()
+		default:
+			if time.Now().After(deadline) {
+				run.Interrupt()
+			}
 		}
 	}
 	return sim.Run(simulated.Options, config)

@@ -56,25 +56,24 @@ func (w *writer) recommend(p *preference) string {
 	tied := slices.DeleteFunc(slices.Clone(valid), func(i int) bool { return p.rank[i] > 1 })
 	var sentences []string
 	var cost string
+	flawed := w.flawed(p.order, names.short)
 	switch {
 	case len(tied) == len(p.order) && !p.effective():
-		sentences = append(sentences, w.noEffect(p))
+		sentences = append(sentences, w.noEffect(p), flawed)
 	case len(tied) == len(p.order):
-		sentences = append(sentences, w.noDifference(p, names))
+		sentences = append(sentences, w.noDifference(p, names), flawed)
+	case len(tied) == len(valid) && p.effective() && w.unproven(tied, w.comparable(), large, names.short) != "":
+		sentences = append(sentences, flawed, "No clear difference between the other settings.", w.unproven(tied, w.comparable(), large, names.short))
 	default:
-		verdict, doubt := "Use "+names.full(best)+".", ""
 		rest := valid[len(tied):]
-		if n := slices.IndexFunc(rest, func(i int) bool { return p.unsure(i, best) }); n >= 0 {
-			verdict, doubt, rest = "Probably use "+names.full(best)+".", w.tooFewSeeds(best), rest[n:]
-		}
 		if p.effective() {
-			cost = w.cost(best, valid[len(tied):], nil, names.short)
+			cost = w.cost(best, valid[1:], nil, names.short)
 		}
-		sentences = append(sentences, verdict)
+		sentences = append(sentences, "Use "+names.full(best)+".", flawed)
 		if len(rest) > 0 {
-			sentences = append(sentences, fmt.Sprintf("With %s, %s.", names.short(rest[0]), w.drawbacks(p, rest[0], cost == "" && doubt == "")))
+			sentences = append(sentences, fmt.Sprintf("With %s, %s.", names.short(rest[0]), w.drawbacks(p, rest[0], cost == "")))
 		}
-		sentences = append(sentences, doubt, cost, w.invalid(p.order, names.short), w.equals(p, tied, names))
+		sentences = append(sentences, cost, w.equals(p, valid, tied, names))
 		if p.varied[keyOverflow] && p.varied[keyMailbox] && !w.Rows[best].rejects() {
 			sentences = append(sentences, "The overflow policy has no effect while no mailbox overflows.")
 		}
@@ -82,7 +81,7 @@ func (w *writer) recommend(p *preference) string {
 	if p.varied[keyOnDemand] && !p.processes {
 		sentences = append(sentences, "The simulator has no goroutines, so on-demand has no effect there; compare it with --engine builtin.")
 	}
-	if slices.ContainsFunc(valid, func(i int) bool { return !w.Rows[i].rejects() }) {
+	if slices.ContainsFunc(p.order, func(i int) bool { return w.Rows[i].Failed == 0 && !w.Rows[i].rejects() }) {
 		sentences = append(sentences, w.rejecting(best, names.short(best)))
 	} else {
 		w.quoted = append(w.quoted, RefusedMessages)
@@ -97,19 +96,22 @@ func (w *writer) recommend(p *preference) string {
 	return paragraph(sentences...)
 }
 
-func (s Sweep) tooFewSeeds(row int) string {
-	return fmt.Sprintf("With %s, this may be noise; more --seeds would tell.", report.Plural(s.Rows[row].Runs, "seed", "seeds"))
-}
-
-// equals returns a sentence about the rows that share the rank of the first one, or "" if there are none.
-func (w *writer) equals(p *preference, tied []int, names rowNames) string {
+// equals returns a sentence about a valid row that may overflow less than the first one, or else about the rows that
+// share the rank of the first one. It returns "" if there are none.
+func (w *writer) equals(p *preference, valid, tied []int, names rowNames) string {
+	looksBetter := func(f Figure, row int) string {
+		w.quoted = append(w.quoted, f)
+		return fmt.Sprintf("In %s, %s looks better; more --seeds would tell.", f.noun(), names.short(row))
+	}
+	if rival := w.extremes(valid, RefusedMessages).other; w.worseBy(comparison{tied[0], rival, RefusedMessages}) >= matters && !w.missesSurely(rival) {
+		return looksBetter(RefusedMessages, rival)
+	}
 	if len(tied) < 2 {
 		return ""
 	}
 	for _, f := range w.comparable() {
 		if rival := w.extremes(tied, f).other; p.effective() && w.worseBy(comparison{tied[0], rival, f}) >= large {
-			w.quoted = append(w.quoted, f)
-			return fmt.Sprintf("In %s, %s looks better; more --seeds would tell.", f.noun(), names.short(rival))
+			return looksBetter(f, rival)
 		}
 	}
 	return names.noBetter(tied[1:])
@@ -167,7 +169,11 @@ func (w *writer) noDifference(p *preference, names rowNames) string {
 	if hint := w.unproven(p.order, w.comparable(), large, names.short); hint != "" {
 		return fmt.Sprintf("No clear difference with %s of each setting%s. %s The simplest is %s", runs, filled, hint, simplest)
 	}
-	return fmt.Sprintf("No difference found in %s, with %s of each setting%s. Any of them will do; the simplest is %s", listed(measured, "or"), runs, filled, simplest)
+	verdict := "No difference found"
+	if w.worseBy(w.extremes(p.order, RefusedMessages)) > 1 {
+		verdict = "No clear difference"
+	}
+	return fmt.Sprintf("%s in %s, with %s of each setting%s. Any of them will do; the simplest is %s", verdict, listed(measured, "or"), runs, filled, simplest)
 }
 
 // drawbacks explains why a valid row ranks below the best row of its group. It gives the criterion that separated them

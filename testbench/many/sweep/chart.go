@@ -198,7 +198,7 @@ func (d *drawing) legend() (all []legendEntry) {
 			all = append(all, legendEntry{-1, letter(n) + ": " + value})
 		}
 	}
-	text := "Points are geometric means, and bars are 95 % confidence intervals."
+	text := "Points are the means of the table, and bars are 95 % confidence intervals."
 	if d.winner >= 0 {
 		text += " A ring marks the best configuration."
 	}
@@ -209,17 +209,15 @@ func (d *drawing) legend() (all []legendEntry) {
 	return all
 }
 
-// interval returns the 95% confidence interval of the geometric mean of a metric. With only one run, low and high are
+// interval returns the 95% confidence interval of the typical value of a metric. With only one run, low and high are
 // equal.
 func (r *Row) interval(f Figure) (low, high float64) {
-	var logs []float64
-	for _, x := range r.measured(f) {
-		log, _ := f.log(x)
-		logs = append(logs, log)
-	}
-	e := estimated(logs)
+	e := r.logs(f)
 	if e.N < 2 {
 		return r.typical(f), r.typical(f)
+	}
+	if mean := r.estimate(f); f.bursty() {
+		return max(0, mean.Mean-mean.Half), mean.Mean + mean.Half
 	}
 	return max(0, math.Exp(e.Mean-e.Half)-about[f].step), math.Exp(e.Mean+e.Half) - about[f].step
 }

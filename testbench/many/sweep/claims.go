@@ -135,25 +135,43 @@ func (w *writer) misses(row int) string {
 	return verb + listed(missed, "and")
 }
 
-// valid returns the rows that have no invalid run.
+// valid returns the rows that can be recommended. They have no invalid run, and no finding unless all valid rows have.
 func (s Sweep) valid(rows []int) []int {
-	return slices.DeleteFunc(slices.Clone(rows), func(i int) bool { return s.Rows[i].Failed > 0 })
+	flawless := slices.ContainsFunc(rows, func(i int) bool { return s.Rows[i].flaws() == 0 })
+	return slices.DeleteFunc(slices.Clone(rows), func(i int) bool {
+		return s.Rows[i].Failed > 0 || flawless && s.Rows[i].flaws() > 0
+	})
 }
 
-// invalid returns a sentence about those of the rows that have invalid runs, or "" if there are none.
-func (s Sweep) invalid(rows []int, name func(row int) string) string {
-	rows = slices.DeleteFunc(slices.Clone(rows), func(i int) bool { return s.Rows[i].Failed == 0 })
-	switch len(rows) {
-	case 0:
-		return ""
-	case 1:
-		r, verb := &s.Rows[rows[0]], "were"
+// flawed returns sentences about those of the rows that have invalid runs or findings, or "" if there are none.
+func (s Sweep) flawed(rows []int, name func(row int) string) string {
+	var invalid, found []int
+	for _, i := range rows {
+		if s.Rows[i].Failed > 0 {
+			invalid = append(invalid, i)
+		} else if len(s.Rows[i].Found) > 0 {
+			found = append(found, i)
+		}
+	}
+	var sentences []string
+	if len(invalid) == 1 {
+		r, verb := &s.Rows[invalid[0]], "were"
 		if r.Failed == 1 {
 			verb = "was"
 		}
-		return fmt.Sprintf("With %s, %d of %s %s invalid.", name(rows[0]), r.Failed, report.Plural(r.Runs, "run", "runs"), verb)
+		sentences = append(sentences, fmt.Sprintf("With %s, %d of %s %s invalid.", name(invalid[0]), r.Failed, report.Plural(r.Runs, "run", "runs"), verb))
+	} else if len(invalid) > 1 {
+		sentences = append(sentences, fmt.Sprintf("%d configurations have invalid runs.", len(invalid)))
 	}
-	return fmt.Sprintf("%d configurations have invalid runs.", len(rows))
+	if len(found) > 1 {
+		sentences = append(sentences, fmt.Sprintf("%d configurations have findings.", len(found)))
+	}
+	if len(found) > 0 {
+		r := &s.Rows[found[0]]
+		finding, _, _ := strings.Cut(report.OneLine(r.Finding), ". ") // The note below the table has all of it.
+		sentences = append(sentences, fmt.Sprintf("With %s, %d of %s had a finding: %s.", name(found[0]), len(r.Found), report.Plural(r.Runs, "run", "runs"), finding))
+	}
+	return paragraph(sentences...)
 }
 
 // paragraph joins the sentences that are not empty.

@@ -44,7 +44,7 @@ func generated(rng *rand.Rand) Sweep {
 }
 
 var (
-	favoured    = regexp.MustCompile(`^(?:Use|Probably use) mailbox=(\d+)|: mailbox=(\d+), with|^No clear difference with \d seeds?\. In [^,]+, mailbox=(\d+) looks best`)
+	favoured    = regexp.MustCompile(`^Use mailbox=(\d+)|: mailbox=(\d+), with|^No clear difference with \d seeds?\. In [^,]+, mailbox=(\d+) looks best`)
 	runnerUp    = regexp.MustCompile(`The runner-up, mailbox=(\d+),`)
 	drawback    = regexp.MustCompile(`With (\d+), (?:full mailboxes rejected|the (.+?) was) `)
 	noBetter    = regexp.MustCompile(`\. ([\d, and]+) (?:is|are) no better`)
@@ -89,7 +89,7 @@ func falseClaim(s Sweep, seen map[string]int) string {
 	if m := runnerUp.FindStringSubmatch(text); claims("runner-up") && rows[m[1]].Failed > 0 {
 		return "the runner-up is invalid"
 	}
-	if (claims("Probably") || claims("looks b")) && !strings.Contains(text, "--seeds") {
+	if claims("looks b") && !strings.Contains(text, "--seeds") {
 		return "no remedy for the doubt"
 	}
 	var cells []string
@@ -114,8 +114,10 @@ func falseClaim(s Sweep, seen map[string]int) string {
 		return "the winner's rejections are hidden"
 	case muchWorse(winner, valid, 2, unnamed) && !claims("The cost"):
 		return "the winner's cost is hidden"
-	case s.Goal.Chosen && muchWorse(winner, valid, 1.05, []Figure{s.Goal.Objective}), !s.Goal.Chosen && muchWorse(winner, valid, 1.05, costs[:1]):
+	case s.Goal.Chosen && muchWorse(winner, valid, 1.05, []Figure{s.Goal.Objective}):
 		return "the winner is not the best"
+	case !s.Goal.Chosen && muchWorse(winner, valid, 1.05, costs[:1]) && !claims("In rejected or dropped messages, "):
+		return "the headline hides a row with fewer rejections"
 	}
 	if m := drawback.FindStringSubmatch(text); m != nil {
 		f := costs[max(0, slices.IndexFunc(costs, func(f Figure) bool { return f.subject() == m[2] }))]
@@ -141,7 +143,7 @@ func TestHeadlinesFollowFromTheRows(t *testing.T) {
 			t.Fatalf("seed %d: %s\n%s", seed, problem, s.Table())
 		}
 	}
-	for _, claim := range []string{"invalid", "Any of them will do", "runner-up", "Probably", "looks b", "The cost", "no better", "Every valid setting rejected"} {
+	for _, claim := range []string{"invalid", "Any of them will do", "runner-up", "looks b", "The cost", "no better", "Every valid setting rejected"} {
 		if seen[claim] == 0 {
 			t.Errorf("no headline had %q", claim)
 		}
@@ -163,10 +165,14 @@ func rejecting(counts ...[]float64) Sweep {
 	return s
 }
 
-func TestFewerRejectionsWinBeforeTheSeedsProveIt(t *testing.T) {
+func TestFewerRejectionsWinOnlyWhenTheSeedsProveIt(t *testing.T) {
 	s := rejecting([]float64{1038, 1053}, []float64{86, 390})
-	const want = "Probably use mailbox=2. With 1, full mailboxes rejected 1,045 messages per run instead of 183. With 2 seeds, this may be noise; more --seeds would tell."
-	if !strings.HasPrefix(s.Headline(), want) || ranks(s) != "[1–2 1–2]" {
+	const want = "In rejected or dropped messages, 2 looks best, with 238 against 1,046; more --seeds would tell."
+	if text := s.Headline(); !strings.HasPrefix(text, "No clear difference") || !strings.Contains(text, want) || ranks(s) != "[1 1]" {
+		t.Error(s.Table())
+	}
+	s = rejecting([]float64{1038, 1053, 990, 1100, 1020}, []float64{86, 390, 200, 150, 240})
+	if !strings.HasPrefix(s.Headline(), "Use mailbox=2.") || ranks(s) != "[2 1]" {
 		t.Error(s.Table())
 	}
 }

@@ -69,6 +69,51 @@ func compared(a, b *Row, f Figure) contrast {
 	return contrasted(logs, noise/float64(max(1, len(logs))))
 }
 
+// unpaired is like [compared], but treats the runs of the two rows as independent samples with a common variance.
+func unpaired(a, b *Row, f Figure) contrast {
+	x, y := a.logs(f), b.logs(f)
+	if x.N < 2 || y.N < 2 {
+		return contrast{}
+	}
+	n, m := float64(x.N), float64(y.N)
+	variance := (n*(n-1)*x.err()*x.err() + m*(m-1)*y.err()*y.err()) / (n + m - 2)
+	_, u := f.log(a.typical(f))
+	_, v := f.log(b.typical(f))
+	// The field n exceeds the degrees of freedom by one.
+	return contrast{n: x.N + y.N - 1, mean: y.Mean - x.Mean, err: math.Sqrt(max(variance, (u*u+v*v)/2) * (1/n + 1/m))}
+}
+
+// logs estimates the mean logarithm of a metric over the valid runs.
+func (r *Row) logs(f Figure) Estimate {
+	values := r.measured(f)
+	for i, x := range values {
+		values[i], _ = f.log(x)
+	}
+	return estimated(values)
+}
+
+// runsMin is the number of runs of real processes below which no difference is significant. A t test does not allow for
+// bursts: if half of all runs have one, it would separate two equal rows of three runs in one trial out of 32.
+const runsMin = 4
+
+// difference compares a metric of two rows. The result p is the probability of such a difference between equal
+// configurations, and is 0 if the difference is exact.
+//
+// Pairing the runs by seed removes the variation that the seeds cause, but halves the degrees of freedom. That is a
+// loss if the machine causes the variation, so p is the better of both tests, with Bonferroni's correction.
+func (s Sweep) difference(a, b *Row, f Figure) (c contrast, p float64) {
+	c = change(a, b, f)
+	switch processes := s.onProcesses(); {
+	case c.n == 0 || c.same() || processes && c.n < runsMin:
+		return c, 1
+	case !processes && f == RefusedMessages && a.rejects() != b.rejects():
+		return c, 0 // The simulator gives equal configurations equal results, so the setting has caused the overflow.
+	case c.n == 1:
+		return c, c.chance()
+	}
+	return c, min(1, 2*c.chance(), 2*unpaired(a, b, f).chance())
+}
+
 // index builds the map from seeds to valid runs that comparisons use.
 func (r *Row) index() {
 	r.of = make(map[uint64]*Run, len(r.Seeds))
@@ -118,7 +163,8 @@ func (c contrast) seeds(chance float64) int {
 	}
 	size, needed := math.Abs(c.mean), float64(c.n+1)
 	for range 6 {
-		half := studentT(int(needed)-1, chance) * c.err * math.Sqrt(float64(c.n))
+		// Beyond 100 degrees of freedom, the critical value hardly changes, but takes ever longer to compute.
+		half := studentT(min(int(needed)-1, 100), chance) * c.err * math.Sqrt(float64(c.n))
 		needed = min(max(math.Ceil(math.Pow(half/max(size, math.Log(alike)-size), 2)), float64(c.n+1)), seedsMax)
 	}
 	return int(needed)
@@ -140,12 +186,12 @@ func (c contrast) String() string {
 
 // typical returns the geometric mean of a metric over the valid runs, or NaN if there are none. An arithmetic mean
 // would be dominated by the few seeds in which long partitions increase the latencies of every configuration a
-// hundredfold.
+// hundredfold. For a [Figure.bursty] metric, it returns the arithmetic mean.
 func (r *Row) typical(f Figure) float64 {
-	values := r.measured(f)
-	if len(r.Seeds) == 0 {
-		return r.estimate(f).Mean // The row was read from a file.
+	if len(r.Seeds) == 0 || f.bursty() { // A row without seeds was read from a file.
+		return r.estimate(f).Mean
 	}
+	values := r.measured(f)
 	sum := 0.0
 	for _, x := range values {
 		log, _ := f.log(x)
@@ -157,3 +203,7 @@ func (r *Row) typical(f Figure) float64 {
 	}
 	return toDigits(mean, 9)
 }
+
+// bursty reports whether the metric counts losses, of which most runs may have none and a few very many. A geometric
+// mean would hide those few runs.
+func (f Figure) bursty() bool { return f == RefusedMessages || f == failedRequests }

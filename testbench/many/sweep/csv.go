@@ -25,7 +25,7 @@ import (
 //	interval,messages_per_op,messages_per_op_ci95,median_ms,median_ms_ci95,max_ms,max_ms_ci95,runs,invalid,note
 //	50ms,2.31,0.04,122,1.2,301,4.1,5,0,
 //
-// Each metric is the geometric mean over the valid runs, as in the table. A _ci95 column holds the half-width of the
+// Each metric is the mean over the valid runs that the table shows. A _ci95 column holds the half-width of the
 // 95% confidence interval of the runs' mean. Metrics that were not measured are empty. A skipped row has 0 runs, and
 // its note gives the reason. The remaining metrics follow the note, and then comes the column "format", which holds the
 // version of the file format. New columns are added at the end, because programs may read the existing ones by
@@ -138,15 +138,19 @@ func SeedsFile(path string) string {
 }
 
 // These are the columns of the seeds file that are neither flags nor metrics.
-const seedColumn, invalidColumn = "seed", "invalid"
+const seedColumn, invalidColumn, findingColumn = "seed", "invalid", "finding"
 
 // WriteSeeds writes a CSV file with a row for each run. The row holds the flags, the seed, the metrics and, for an
-// invalid run, the reason.
+// invalid run, the reason. If any run has a finding, the last column holds the findings.
 func (s Sweep) WriteSeeds(w io.Writer) error {
 	out := csv.NewWriter(w)
 	header := append(s.header()[:len(s.Axes)], seedColumn)
 	for _, a := range about {
 		header = append(header, a.column)
+	}
+	findings := slices.ContainsFunc(s.Rows, func(r Row) bool { return len(r.Found) > 0 })
+	if findings {
+		header = append(header, findingColumn)
 	}
 	invalidAt := len(s.Axes) + 1 + int(indexed)                    // Released columns keep their positions.
 	_ = out.Write(slices.Insert(header, invalidAt, invalidColumn)) // out.Error reports any error below.
@@ -155,6 +159,9 @@ func (s Sweep) WriteSeeds(w io.Writer) error {
 			record := append(slices.Clone(r.Values), strconv.FormatUint(run.Seed, 10))
 			for f := range figures {
 				record = append(record, cell(run.value(f), 1, 1))
+			}
+			if findings {
+				record = append(record, run.Finding)
 			}
 			_ = out.Write(asText(slices.Insert(record, invalidAt, run.Failure)))
 		}
@@ -183,7 +190,7 @@ func (s *Sweep) addSeeds(r io.Reader) error {
 		if run.Seed, err = strconv.ParseUint(cells[seedColumn], 10, 64); err != nil {
 			return fmt.Errorf("%s is %q: expected an integer", seedColumn, cells[seedColumn])
 		}
-		run.Failure = cells[invalidColumn]
+		run.Failure, run.Finding = cells[invalidColumn], cells[findingColumn]
 		for f, a := range about {
 			x := math.NaN()
 			if text := cells[a.column]; text != "" {

@@ -11,21 +11,24 @@
 //
 // # Ranks
 //
-// Ranks come from paired t tests on the logarithms of a metric, with Holm's correction, so at most one table in twenty
-// contains a wrong rank. If the seeds vary by 3 %, five seeds detect a difference of 10 % in nine cases out of ten.
-// Rows that are within 1 % of each other, or equal for every seed, share a rank. After a single seed, only rows that
-// are far apart get separate ranks.
+// Correctness comes first: a row with invalid runs ranks last, and a row with a finding ranks below every row without.
+// Other ranks come from paired t tests on the logarithms of a metric, with Holm's correction, so at most one table in
+// twenty contains a wrong rank. If the seeds vary by 3 %, five seeds detect a difference of 10 % in nine cases out of
+// ten. Rows that are within 1 % of each other, or equal for every seed, share a rank. After a single seed, only rows
+// that are far apart get separate ranks.
 //
 // # Actor settings
 //
 // Rows that differ only in the size or overflow policy of mailboxes, or in on-demand goroutines, send about the same
-// messages. Unless the user has chosen a goal, they are ranked by these criteria, in this order: valid runs, the bounds
+// messages. Unless the user has chosen a goal, they are ranked by these criteria, in this order: correctness, the bounds
 // of a challenge, rejected or dropped messages, request latency, CPU time, memory, and then stable latency, throughput,
-// messages per operation and failed requests. A metric is decisive if the tests above find a difference of at least
-// 5 %. A row with any rejected messages ranks below a row with none. A few seeds rarely prove anything, so a factor of
-// two, or 5 % in rejected messages, also orders two rows; they then get ranges of ranks. In a tie, the default or the
-// smaller setting comes first. If the settings cannot have had an effect, because no mailbox filled, all differences
-// count as noise.
+// messages per operation and failed requests.
+//
+// A metric is decisive if the rows differ by at least 5 %, and a paired or an unpaired t test on its logarithms is
+// significant. Both tests, all metrics and all pairs of rows share one significance level, which is 5 % in the simulator
+// and 2.5 % for real processes. Real processes also need at least four runs. The simulator is deterministic, so there a
+// row with rejected messages ranks below a row with none without a test. In a tie, the default or the smaller setting
+// comes first. If the settings cannot have had an effect, because no mailbox filled, all differences count as noise.
 //
 // # Headlines
 //

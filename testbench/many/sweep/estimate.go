@@ -111,6 +111,21 @@ func tail(t float64, freedom int) float64 {
 // studentT returns the two-sided critical value of Student's t distribution: the distance from 0 that is exceeded with
 // the given probability.
 func studentT(freedom int, probability float64) float64 {
+	if probability == chance && freedom < len(usualT) {
+		return usualT[freedom]
+	}
+	return bisectT(freedom, probability)
+}
+
+// usualT holds the critical values that every estimate needs, by degrees of freedom.
+var usualT = func() (all [32]float64) {
+	for freedom := 1; freedom < len(all); freedom++ {
+		all[freedom] = bisectT(freedom, chance)
+	}
+	return all
+}()
+
+func bisectT(freedom int, probability float64) float64 {
 	low, high := 0.0, 1.0
 	for tail(high, freedom) > probability {
 		low, high = high, 2*high

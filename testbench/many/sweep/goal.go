@@ -233,7 +233,14 @@ func (b Bound) room(r *Row) contrast {
 			logs[len(logs)-1] = log - limit
 		}
 	}
-	return contrasted(logs, noise/float64(max(1, len(logs))))
+	room := contrasted(logs, noise/float64(max(1, len(logs))))
+	if b.bursty() && room.n > 0 && !room.same() { // The bound applies to the value that the table shows.
+		log, _ := b.log(r.typical(b.Figure))
+		if room.mean = limit - log; b.Above {
+			room.mean = log - limit
+		}
+	}
+	return room
 }
 
 // beyond returns the amount by which the row's typical value misses the bound, or 0 if it meets the bound.

@@ -185,9 +185,10 @@ func Collect(values []string, runs []Run) Row {
 }
 
 // measured returns the values of a metric in the valid runs that measured it.
-func (r Row) measured(f Figure) (values []float64) {
-	for _, run := range r.Seeds {
-		if x := run.value(f); run.Failure == "" && !math.IsNaN(x) {
+func (r *Row) measured(f Figure) []float64 {
+	values := make([]float64, 0, len(r.Seeds))
+	for i := range r.Seeds {
+		if x := r.Seeds[i].value(f); r.Seeds[i].Failure == "" && !math.IsNaN(x) {
 			values = append(values, x)
 		}
 	}
@@ -258,10 +259,12 @@ func (s Sweep) made() (rows []int) {
 }
 
 // onFrontier reports for each row whether it is on the Pareto frontier, that is, whether no other row dominates it in
-// messages per op and latency. Rows with an invalid run are never on the frontier.
+// messages per op and latency. Rows with an invalid run are never on the frontier, and neither are rows with findings
+// if another row has none.
 func onFrontier(rows []Row, latency Figure) []bool {
 	on := make([]bool, len(rows))
-	eligible := func(r Row) bool { return r.Measured() && r.Failed == 0 }
+	flawless := slices.ContainsFunc(rows, func(r Row) bool { return r.Measured() && r.flaws() == 0 })
+	eligible := func(r Row) bool { return r.Measured() && r.Failed == 0 && (!flawless || r.flaws() == 0) }
 	for i, r := range rows {
 		on[i] = eligible(r)
 		for _, other := range rows {

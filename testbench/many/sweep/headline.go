@@ -40,13 +40,15 @@ func (w *writer) byGoal() string {
 		return allInvalid
 	}
 	name := func(row int) string { return cmp.Or(names.keyed(row), w.label(&w.Rows[row])) }
-	best, invalid := valid[0], w.invalid(order, name)
+	best, invalid := valid[0], w.flawed(order, name)
 	if !w.Goal.Chosen && len(names.differ) > 0 && !slices.ContainsFunc(names.differ, func(a int) bool { return !w.Axes[a].ofServiceTime() }) {
 		return paragraph("There is no setting to recommend: service-time only sets how slow the simulated actors are.",
 			fmt.Sprintf("To find a mailbox size for each time, add --vary '%s:mailbox=1,256'.", cmp.Or(names.pattern, "**")), invalid)
 	}
 	var text string
 	switch meets := w.Goal.beyond(&w.Rows[best]) == 0; {
+	case meets && len(valid) == 1 && slices.ContainsFunc(order, func(i int) bool { return w.Rows[i].flaws() == 1 }):
+		return paragraph(fmt.Sprintf("Use %s.", w.label(&w.Rows[best])), invalid, w.rejecting(best, name(best)))
 	case meets && len(valid) == 1:
 		return paragraph(fmt.Sprintf("Use %s, the only configuration without invalid runs.", w.label(&w.Rows[best])), w.rejecting(best, name(best)))
 	case meets && w.equal(valid):
@@ -63,6 +65,9 @@ func (w *writer) byGoal() string {
 }
 
 func (s Sweep) competitors(valid []int) string {
+	if slices.ContainsFunc(s.made(), func(i int) bool { return s.Rows[i].flaws() == 1 && !slices.Contains(valid, i) }) {
+		return "the configurations without findings"
+	}
 	if len(valid) < len(s.made()) {
 		return "the valid configurations"
 	}
@@ -79,7 +84,7 @@ func (w *writer) winner(valid []int, name func(row int) string) string {
 		_, bounds, _ := strings.Cut(w.Goal.String(), ", ")
 		text = fmt.Sprintf("No configuration meets %s. The closest", bounds)
 		if len(valid) < len(w.made()) {
-			text = strings.Replace(text, "No", "No valid", 1)
+			text = strings.Replace(text, "No configuration", "None of "+w.competitors(valid), 1)
 		}
 	case w.Goal.Bounds != nil:
 		text = fmt.Sprintf("Best for %s", w.Goal)
@@ -149,7 +154,7 @@ func (s Sweep) tied(valid []int) bool {
 		level = level && change(best, &s.Rows[i], objective).same()
 	}
 	spread := s.worseBy(s.extremes(valid, objective))
-	if spread >= large || slices.Contains(differing, objective) {
+	if spread >= large && !s.onProcesses() || slices.Contains(differing, objective) {
 		return false
 	}
 	return s.onProcesses() || level && slices.Contains(differing, RefusedMessages) || len(differing) == 0 && best.Runs > 1 && spread < matters

@@ -3,6 +3,7 @@ package sweep
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -33,12 +34,17 @@ func (r *Row) mistakes() (notes []note) {
 	return notes
 }
 
-// notesOn returns the notes about a row: its invalid runs and findings, followed by either its bottleneck or the actor
-// that rejected or dropped the most messages.
+// notesOn returns the notes about a row: its invalid runs and findings, followed by either its bottleneck or the runs
+// and the actor in which mailboxes overflowed.
 func (s Sweep) notesOn(r *Row) []note {
 	notes := r.mistakes()
 	if run := r.limiting(); run != nil {
 		return append(notes, note{text: "limited by " + run.Limit})
+	}
+	counts := r.measured(RefusedMessages)
+	if bursts := slices.DeleteFunc(slices.Clone(counts), func(n float64) bool { return n == 0 }); len(bursts) > 0 && len(bursts) < len(counts) {
+		total := int(math.Round(r.typical(RefusedMessages) * float64(len(counts))))
+		notes = append(notes, note{text: fmt.Sprintf("%s %s, in %d of %d runs", report.Plural(total, "message", "messages"), s.overflowVerb(r), len(bursts), len(counts))})
 	}
 	run := r.refusing()
 	if run == nil {

@@ -10,7 +10,7 @@ import (
 const (
 	matters  = 1.05 // a smaller difference never makes one actor setting preferable to another
 	large    = 1.25 // a headline never treats values that differ by this much as equal
-	striking = 2    // such a difference counts even if there are too few seeds to prove it
+	striking = 2    // a headline names such a cost even if there are too few seeds to prove it
 )
 
 // costs lists the metrics that rank actor settings, most important first.
@@ -21,16 +21,16 @@ var costs = []Figure{
 
 // These are the criteria that precede the [costs]. They are not metrics.
 const (
-	byValidity Figure = -2
-	byBounds   Figure = -1
+	byFlaws  Figure = -2
+	byBounds Figure = -1
 )
 
 // preference ranks a group of rows that differ only in actor settings.
 //
-// It applies the criteria one after the other: valid runs, the bounds of a challenge, and then the [costs]. Each
-// removes the rows that look worse than another remaining row, and all rows that are no better than those. The rows
-// that are left share a rank, and the procedure is repeated for the others. The order therefore follows the values in
-// the table, and the statistical tests determine how certain it is.
+// It applies the criteria one after the other: correctness, the bounds of a challenge, and then the [costs]. Each
+// removes the rows that are clearly worse than another remaining row, and all rows that are no better than those. The
+// rows that are left share a rank, and the procedure is repeated for the others. The order therefore follows the values
+// in the table.
 type preference struct {
 	exercise
 	order    []int       // row indices, best first
@@ -50,7 +50,7 @@ type comparison struct {
 func (s Sweep) preferences() (all []preference) {
 	groups := s.actorGroups()
 	for _, rows := range groups {
-		all = append(all, s.prefer(rows, chance/math.Pow(2, float64(s.Looks))/float64(len(groups))))
+		all = append(all, s.prefer(rows, s.level()/math.Pow(2, float64(s.Looks))/float64(len(groups))))
 	}
 	slices.SortStableFunc(all, func(a, b preference) int { return s.Goal.Compare(&s.Rows[a.order[0]], &s.Rows[b.order[0]]) })
 	return all
@@ -59,7 +59,7 @@ func (s Sweep) preferences() (all []preference) {
 // prefer ranks a group. allowed is the probability that noise makes any row look clearly worse than another.
 func (s Sweep) prefer(rows []int, allowed float64) preference {
 	p := preference{exercise: s.exercised(rows), rank: make(map[int]int), clear: make(map[comparison]bool), decisive: make(map[[2]int]Figure)}
-	criteria := []Figure{byValidity, byBounds}
+	criteria := []Figure{byFlaws, byBounds}
 	if p.effective() { // Otherwise, every difference is noise.
 		p.test(s, rows, allowed)
 		criteria = append(criteria, costs...)
@@ -76,7 +76,7 @@ func (s Sweep) prefer(rows []int, allowed float64) preference {
 		for _, f := range criteria {
 			score, cut := scores[f], math.Inf(1)
 			for _, i := range best {
-				if slices.ContainsFunc(best, func(j int) bool { return p.looksWorse(comparison{i, j, f}, score[i]-score[j]) }) {
+				if slices.ContainsFunc(best, func(j int) bool { return score[i] > score[j] && (f < 0 || p.clear[comparison{i, j, f}]) }) {
 					cut = min(cut, score[i])
 				}
 			}
@@ -103,10 +103,12 @@ func (s Sweep) prefer(rows []int, allowed float64) preference {
 // scores is the logarithm of the ratio between the values.
 func (s Sweep) score(row int, f Figure) float64 {
 	switch {
-	case f == byValidity:
-		return s.Rows[row].invalidShare()
+	case f == byFlaws:
+		return s.Rows[row].flaws()
 	case f == byBounds && s.missesSurely(row):
 		return 1
+	case f == byBounds && s.onProcesses() && s.Goal.beyond(&s.Rows[row]) > 0:
+		return math.NaN() // The row may be as bad as one that surely misses the bound.
 	case f == byBounds:
 		return 0
 	}
@@ -122,58 +124,26 @@ func (s Sweep) worseBy(c comparison) float64 {
 	return math.Exp(s.score(c.row, c.figure) - s.score(c.other, c.figure))
 }
 
-// looksWorse reports whether a difference between two scores is enough to order the rows.
-func (p *preference) looksWorse(c comparison, difference float64) bool {
-	enough := math.Log(striking)
-	if c.figure == RefusedMessages { // These counts vary too much for a few seeds to prove anything.
-		enough = math.Log(matters)
-	}
-	return difference >= enough || difference > 0 && (c.figure < 0 || p.clear[c])
-}
-
-// unsure reports whether row ranks below better because of a difference that may be noise.
-func (p *preference) unsure(row, better int) bool {
-	f, below := p.decisive[[2]int{row, better}]
-	return below && f >= 0 && !p.clear[comparison{row, better, f}]
-}
-
-// standing returns the range of ranks that a row may have.
-func (p *preference) standing(row int) Standing {
-	s := Standing{First: p.rank[row], Last: p.rank[row]}
-	for _, other := range p.order {
-		if p.unsure(row, other) {
-			s.First--
-		} else if p.unsure(other, row) {
-			s.Last = max(s.Last, p.rank[other])
-		}
-	}
-	return s
-}
-
 // test finds the metrics in which one row is clearly worse than another, meaning that the difference is both
-// statistically significant and large enough to matter. If only one of the two rows has rejected messages, that row is
-// worse and no statistical test is needed.
+// statistically significant and large enough to matter, or that it is exact.
 func (p *preference) test(s Sweep, rows []int, allowed float64) {
 	type result struct {
 		comparison
 		contrast
+		p float64
 	}
 	var results []result
 	var chances []float64
 	for n, i := range rows {
 		for _, j := range rows[:n] {
 			for _, f := range costs {
-				a, b := &s.Rows[j], &s.Rows[i]
-				r := result{comparison{i, j, f}, change(a, b, f)}
+				r := result{comparison: comparison{i, j, f}}
+				r.contrast, r.p = s.difference(&s.Rows[j], &s.Rows[i], f)
 				if r.mean < 0 != about[f].rises {
 					r.row, r.other = j, i
 				}
-				switch {
-				case r.n == 0 || r.same():
-				case f == RefusedMessages && a.rejects() != b.rejects():
-					p.clear[r.comparison] = true
-				default:
-					results, chances = append(results, r), append(chances, r.chance())
+				if r.n > 0 && !r.same() {
+					results, chances = append(results, r), append(chances, r.p)
 				}
 			}
 		}
@@ -181,8 +151,8 @@ func (p *preference) test(s Sweep, rows []int, allowed float64) {
 	limit, each := holm(chances, allowed)
 	for _, r := range results {
 		switch size := math.Abs(r.mean); {
-		case r.chance() <= limit:
-			p.clear[r.comparison] = size >= math.Log(matters)
+		case r.p <= limit:
+			p.clear[r.comparison] = size >= math.Log(matters) || r.figure == RefusedMessages && !s.Rows[r.other].rejects()
 		case size+r.half(each) >= math.Log(matters):
 			p.seeds = max(p.seeds, r.contrast.seeds(each))
 		}
@@ -199,7 +169,15 @@ func (p *preference) decides(f Figure) bool {
 	return false
 }
 
-func (r *Row) invalidShare() float64 { return float64(r.Failed) / float64(cmp.Or(r.Runs, 1)) }
+// flaws orders rows by correctness. It is 0 if all runs are valid and have no finding, 1 if they are valid but some have
+// a finding, and otherwise 1 plus the share of invalid runs. One run proves that a configuration can go wrong, so no
+// statistical test is needed.
+func (r *Row) flaws() float64 {
+	if r.Failed == 0 && len(r.Found) == 0 {
+		return 0
+	}
+	return 1 + float64(r.Failed)/float64(cmp.Or(r.Runs, 1))
+}
 
 // missesSurely reports whether a row misses a bound of the goal by more than noise can explain.
 func (s Sweep) missesSurely(row int) bool {

@@ -33,7 +33,7 @@ func (s Sweep) Standings() (all []Standing, seeds int) {
 	}
 	for _, p := range preferences {
 		for _, i := range p.order {
-			all[i] = p.standing(i)
+			all[i] = Standing{First: p.rank[i], Last: p.rank[i]}
 		}
 		seeds = max(seeds, p.seeds)
 	}
@@ -70,7 +70,7 @@ func (s Sweep) ranksByGoal() (all []Standing, seeds int) {
 			}
 		}
 	}
-	limit, each := holm(chances, chance/math.Pow(2, float64(s.Looks)))
+	limit, each := holm(chances, s.level()/math.Pow(2, float64(s.Looks)))
 	for _, p := range pairs {
 		if p.n == 1 {
 			seeds = max(seeds, seedsFirst) // With one seed, the variation between seeds is only an assumption.
@@ -92,6 +92,15 @@ func (s Sweep) ranksByGoal() (all []Standing, seeds int) {
 		all[i].Last = worst
 	}
 	return all, seeds
+}
+
+// level returns the significance level of a family of tests. With real processes it is half of [chance], because their
+// metrics are not log-normal, and because a second family decides a tie in the objective of a goal.
+func (s Sweep) level() float64 {
+	if s.onProcesses() {
+		return chance / 2
+	}
+	return chance
 }
 
 // holm applies Holm's method (1979) to the p-values in chances. Rejecting the hypotheses whose p-values are at most
@@ -122,9 +131,9 @@ func (s Sweep) ranked() (order []int) {
 	return order
 }
 
-// Compare orders two rows by the goal. It prefers, in this order, a smaller share of invalid runs, typical values that
-// meet the bounds or come closest to them, a better objective, fewer rejected messages, and fewer messages per
-// operation.
+// Compare orders two rows by the goal. It prefers, in this order, a smaller share of invalid runs, no findings,
+// typical values that meet the bounds or come closest to them, a better objective, fewer rejected messages, and fewer
+// messages per operation.
 func (g Goal) Compare(a, b *Row) int {
 	value := func(r *Row) float64 {
 		x := r.typical(g.Objective)
@@ -136,21 +145,27 @@ func (g Goal) Compare(a, b *Row) int {
 		}
 		return x
 	}
-	return cmp.Or(cmp.Compare(a.invalidShare(), b.invalidShare()), cmp.Compare(g.beyond(a), g.beyond(b)), cmp.Compare(value(a), value(b)),
+	return cmp.Or(cmp.Compare(a.flaws(), b.flaws()), cmp.Compare(g.beyond(a), g.beyond(b)), cmp.Compare(value(a), value(b)),
 		cmp.Compare(a.typical(RefusedMessages), b.typical(RefusedMessages)), cmp.Compare(a.typical(MessagesPerOp), b.typical(MessagesPerOp)))
 }
 
 // evidence returns the contrast that determines how certain it is that worse ranks below better, where [Goal.Compare]
-// has put better first. Invalid runs are sufficient evidence. A better objective is not sufficient if the better row
-// may miss a bound.
+// has put better first. Invalid runs and findings are sufficient evidence. A better objective is not sufficient if the
+// better row may miss a bound.
 func (g Goal) evidence(better, worse *Row) contrast {
 	switch {
 	case better.Failed > 0:
 		return contrast{n: 1} // Both rows have invalid runs, so neither is usable.
-	case worse.Failed > 0:
+	case worse.flaws() > better.flaws():
 		return contrast{n: 2, mean: 1}
 	}
 	weakest := compared(better, worse, g.Objective)
+	if g.Objective.bursty() && g.beyond(worse) == 0 && !weakest.same() {
+		// The test compares logarithms, which may contradict the arithmetic means that order the rows.
+		if weakest.mean < 0 || better.Figures[PerSecond].N > 0 && weakest.n < runsMin {
+			weakest.mean = 0
+		}
+	}
 	switch costs := weakest.mean > 0 != about[g.Objective].rises; {
 	case g.beyond(better) > 0:
 		return compared(better, worse, g.missed(worse).Figure)

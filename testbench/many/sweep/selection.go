@@ -63,7 +63,7 @@ func (s Sweep) spread(f Figure) float64 {
 }
 
 // differing returns the metrics in which at least two rows differ significantly. The probability that any metric is
-// listed by chance is at most 5%. Rejected messages count as differing whenever one row has some and another has none.
+// listed by chance is at most 5%.
 func (s Sweep) differing() []Figure { return s.differingAmong(s.made()) }
 
 func (s Sweep) differingAmong(rows []int) []Figure {
@@ -73,16 +73,13 @@ func (s Sweep) differingAmong(rows []int) []Figure {
 		lowest[f] = 1
 		for n, i := range rows {
 			for _, j := range rows[:n] {
-				a, b := &s.Rows[i], &s.Rows[j]
-				if c := change(a, b, f); c.n > 0 && f == RefusedMessages && a.rejects() != b.rejects() {
-					lowest[f] = math.Inf(-1)
-				} else if c.n > 0 && !c.same() && !c.alike(chance) {
-					chances, lowest[f] = append(chances, c.chance()), min(lowest[f], c.chance())
+				if c, p := s.difference(&s.Rows[i], &s.Rows[j], f); c.n > 0 && !c.same() && (p == 0 || !c.alike(chance)) {
+					chances, lowest[f] = append(chances, p), min(lowest[f], p)
 				}
 			}
 		}
 	}
-	limit, _ := holm(chances, chance)
+	limit, _ := holm(chances, s.level())
 	return slices.DeleteFunc(distinct(slices.Concat(tradeOffs, allFigures())), func(f Figure) bool { return !s.has(f) || lowest[f] > limit })
 }
 

@@ -139,6 +139,8 @@ func (s Sweep) ratio(row int, f Figure) string {
 		return "baseline"
 	case s.Rows[row].typical(f) == 0:
 		return "0"
+	case f.bursty():
+		return number(toDigits(s.Rows[row].typical(f)/s.Rows[s.Baseline].typical(f), 3))
 	}
 	return compared(&s.Rows[s.Baseline], &s.Rows[row], f).String()
 }
