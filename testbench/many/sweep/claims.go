@@ -107,7 +107,8 @@ func (w *writer) rejecting(winner int, name string) string {
 // it. It returns "" if there is none.
 func (w *writer) unproven(rows []int, figures []Figure, least float64, name func(row int) string) string {
 	for _, f := range figures {
-		if c := w.extremes(rows, f); w.worseBy(c) >= least {
+		c := w.extremes(rows, f)
+		if w.worseBy(c) >= least && f.format(w.Rows[c.row].typical(f)) != f.format(w.Rows[c.other].typical(f)) {
 			return fmt.Sprintf("In %s, %s looks best, with %s against %s; more --seeds would tell.", f.noun(), name(c.other), w.quote(c.other, f), w.quote(c.row, f))
 		}
 	}

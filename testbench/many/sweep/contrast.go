@@ -100,7 +100,8 @@ const runsMin = 4
 // configurations, and is 0 if the difference is exact.
 //
 // Pairing the runs by seed removes the variation that the seeds cause, but halves the degrees of freedom. That is a
-// loss if the machine causes the variation, so p is the better of both tests, with Bonferroni's correction.
+// loss if the machine causes the variation, so for real processes p is the better of the paired and the unpaired test,
+// with Bonferroni's correction.
 func (s Sweep) difference(a, b *Row, f Figure) (c contrast, p float64) {
 	c = change(a, b, f)
 	switch processes := s.onProcesses(); {
@@ -108,7 +109,7 @@ func (s Sweep) difference(a, b *Row, f Figure) (c contrast, p float64) {
 		return c, 1
 	case !processes && f == RefusedMessages && a.rejects() != b.rejects():
 		return c, 0 // The simulator gives equal configurations equal results, so the setting has caused the overflow.
-	case c.n == 1:
+	case !processes:
 		return c, c.chance()
 	}
 	return c, min(1, 2*c.chance(), 2*unpaired(a, b, f).chance())

@@ -24,11 +24,11 @@
 // of a challenge, rejected or dropped messages, request latency, CPU time, memory, and then stable latency, throughput,
 // messages per operation and failed requests.
 //
-// A metric is decisive if the rows differ by at least 5 %, and a paired or an unpaired t test on its logarithms is
-// significant. Both tests, all metrics and all pairs of rows share one significance level, which is 5 % in the simulator
-// and 2.5 % for real processes. Real processes also need at least four runs. The simulator is deterministic, so there a
-// row with rejected messages ranks below a row with none without a test. In a tie, the default or the smaller setting
-// comes first. If the settings cannot have had an effect, because no mailbox filled, all differences count as noise.
+// A metric is decisive if the rows differ by at least 5 %, and a paired t test on its logarithms is significant. All
+// metrics and all pairs of rows share one significance level of 5 %. For real processes, the level is 2.5 %, it also
+// covers an unpaired test, and each row needs at least four runs. The simulator is deterministic, so there a row with
+// rejected messages ranks below a row with none without a test. In a tie, the default or the smaller setting comes
+// first. If the settings cannot have had an effect, because no mailbox filled, all differences count as noise.
 //
 // # Headlines
 //
