@@ -648,6 +648,9 @@ func (x *index) checkCounters(l *life) {
 		return
 	}
 	quiet := slices.IndexFunc(x.events, func(e *event) bool { return e.kind == settled })
+	if l.spawn.kind == respawn && l.spawn.first(returned) > quiet {
+		return // Counters are identified by a path, so these may have been read from the actor's predecessor.
+	}
 	stats := x.events[l.stats].stats
 	var received, rejected struct{ least, most int }
 	for _, i := range l.steps {
