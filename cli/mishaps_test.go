@@ -98,7 +98,7 @@ func TestReportBeginsWithPanicsRestartsAndRejections(t *testing.T) {
 	expectMatches(t, text.String(), `What the actors did `+panicked+`.* 1 restart.* 1 in set on n0 .* dropped 7 messages: 7 in small on n0 .* ok fraction`)
 
 	out = s.Record(t.TempDir(), nil)
-	expectMatches(t, strings.Join(stored.Mishaps(out.Meta.Dir), " "), panicked, `at least 4 messages: 4 in small on n0`)
+	expectMatches(t, strings.Join(stored.Mishaps(out.Meta.Dir), " "), panicked, `\. 1 restart.* 1 in set on n0`, `at least 4 messages: 4 in small on n0`)
 	explainRun(s, &out)
 	expectMatches(t, out.Meta.Cause, `actor set panicked at mishaps_test.go:\d+: five`, `Restarts on n0 discarded the state of set at \d`)
 	run, err := trace.Open(out.Meta.Dir)

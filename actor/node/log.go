@@ -197,7 +197,7 @@ func (o logObserver) Record(e *actor.Record) {
 	switch e.Kind {
 	case actor.RecordSpawn, actor.RecordStop:
 		level = zapcore.DebugLevel
-	case actor.RecordLate, actor.RecordRestart: // The panic before a restart has already been logged.
+	case actor.RecordLate:
 		level = zapcore.InfoLevel
 	case actor.RecordPanic, actor.RecordEscalate, actor.RecordHung, actor.RecordBlocked, actor.RecordOverrideRejected:
 		level = zapcore.ErrorLevel

@@ -120,8 +120,8 @@ func TestHandlerPanicGetsError13AndNodeContinues(t *testing.T) {
 	wantError(t, got.out, "c1", 5, 13)
 	wantEcho(t, got.out, "c1", 6, `3`)
 	w := got.warnings()
-	if len(w) != 2 || !strings.Contains(w[0], "told to") || !strings.Contains(w[0], "harness_test.go") {
-		t.Errorf("logged %q, expected one line each, with the stack", w)
+	if len(w) != 4 || !strings.Contains(w[0], "told to") || !strings.Contains(w[0], "harness_test.go") || !strings.HasPrefix(w[1], "warn restart") {
+		t.Errorf("logged %q, expected one line for each panic, with the stack, and one for each restart", w)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"path"
 	"runtime"
+	"slices"
 	"strings"
 
 	"eddy/internal/text/jsontext"
@@ -19,34 +20,53 @@ const framesMax = 64
 func Here() string {
 	callers := make([]uintptr, framesMax)
 	frames := runtime.CallersFrames(callers[:runtime.Callers(1, callers)])
-	panicking := false
-	for {
-		frame, more := frames.Next()
-		switch of := strings.HasPrefix(frame.Function, "runtime."); {
-		case of && (frame.Function == "runtime.gopanic" || frame.Function == "runtime.Goexit"):
-			panicking = true
-		case panicking && !of && frame.File != "":
-			return fmt.Sprintf(" at %s:%d", frame.File, frame.Line)
-		}
-		if !more {
-			return ""
-		}
+	var stack []frame
+	for more := true; more; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		stack = append(stack, frame{f.Function, fmt.Sprintf("%s:%d", f.File, f.Line)})
 	}
+	if place := find(stack); place != "" {
+		return " at " + place
+	}
+	return ""
 }
 
 // InLogLine returns the FILE:LINE at which a panic began, from the field "stack" of a JSON log line. It returns "" if
 // the line has no stack of a panic.
 func InLogLine(line []byte) string {
-	var stack string
-	if json.Unmarshal(jsontext.Field(line, "stack"), &stack) != nil {
+	var text string
+	if json.Unmarshal(jsontext.Field(line, "stack"), &text) != nil {
 		return ""
 	}
-	_, stack, _ = strings.Cut(stack, "\npanic(")
-	lines := strings.Split(stack, "\n")
-	for i := 2; i+1 < len(lines); i += 2 { // Each frame has a line for its function and one for its position.
-		if !strings.HasPrefix(lines[i], "runtime.") {
-			place, _, _ := strings.Cut(strings.TrimSpace(lines[i+1]), " +0x")
-			return place
+	var stack []frame
+	lines := strings.Split(text, "\n")
+	for i := 1; i < len(lines); i++ { // Each frame has a line for its function, and an indented one for its position.
+		if place, indented := strings.CutPrefix(lines[i], "\t"); indented {
+			function, _, _ := strings.Cut(lines[i-1], "(")
+			place, _, _ = strings.Cut(place, " +0x")
+			stack = append(stack, frame{function, place})
+		}
+	}
+	return find(stack)
+}
+
+// frame is a call on a stack.
+type frame struct{ function, place string }
+
+// find returns the position of the innermost call that led to a panic and is outside the standard library. In a program
+// that was built with -trimpath, it recognises only package runtime as part of that library.
+func find(stack []frame) string {
+	start := slices.IndexFunc(stack, func(f frame) bool {
+		return f.function == "panic" || f.function == "runtime.gopanic" || f.function == "runtime.Goexit"
+	})
+	if start < 0 {
+		return ""
+	}
+	library := path.Dir(path.Dir(stack[start].place)) + "/" // That call is in GOROOT/src/runtime.
+	for _, f := range stack[start+1:] {
+		if !strings.HasPrefix(f.function, "runtime.") && !strings.HasPrefix(f.place, library) {
+			return f.place
 		}
 	}
 	return ""

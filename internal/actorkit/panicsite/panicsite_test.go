@@ -11,6 +11,7 @@ func TestAPanicIsFoundWhereItBegan(t *testing.T) {
 	var none map[string]int
 	for name, broken := range map[string]func(){
 		"panic":   func() { panic("broken") },
+		"library": func() { _ = strings.Repeat("a", len(none)-1) },
 		"runtime": func() { none["a"] = 1 },
 	} {
 		func() {

@@ -107,13 +107,13 @@ func (l *Log) AddStats(node string, s actor.Stats) {
 	t.count, t.mailbox, t.inexact = earlier+s.Rejected, s.Rejected, earlier > 0
 }
 
-// addTotal adds a count that covers the whole run, except perhaps its last moments.
+// addTotal adds a count from the metrics. It is a lower bound, because the nodes are killed within their last interval.
 func (l *Log) addTotal(k key, total int64) {
 	if total == 0 {
 		return
 	}
-	if t := l.tally(k); int(total) >= t.count {
-		t.count, t.inexact = int(total), false
+	if t := l.tally(k); int(total) > t.count {
+		t.count, t.inexact = int(total), true
 	}
 }
 
