@@ -3,6 +3,7 @@ package overview
 import (
 	"cmp"
 	"fmt"
+	"hash/crc32"
 	"maps"
 	"slices"
 	"strings"
@@ -17,16 +18,18 @@ import (
 )
 
 // Requests describes the requests of one type that the nodes sent to one node or service. A request is a message that
-// has a msg_id and is not a reply. Its latency is the time until the sender received the reply.
+// has a msg_id and is not a reply. Its latency is the time from its first transmission until the sender received the
+// reply.
 type Requests struct {
-	Dest       string           `json:"dest"`
-	Type       string           `json:"type"`
-	Sent       int64            `json:"sent"`
-	Errors     map[string]int64 `json:"errors,omitempty"` // number of error replies, by code
-	Unanswered int64            `json:"unanswered"`
-	P50        time.Duration    `json:"p50_ns"`
-	P99        time.Duration    `json:"p99_ns"`
-	Max        time.Duration    `json:"max_ns"`
+	Dest          string           `json:"dest"`
+	Type          string           `json:"type"`
+	Sent          int64            `json:"sent"`
+	Retransmitted int64            `json:"retransmitted,omitempty"` // further copies of requests that had no reply yet
+	Errors        map[string]int64 `json:"errors,omitempty"`        // number of error replies, by code
+	Unanswered    int64            `json:"unanswered"`
+	P50           time.Duration    `json:"p50_ns"`
+	P99           time.Duration    `json:"p99_ns"`
+	Max           time.Duration    `json:"max_ns"`
 }
 
 // requestCounter pairs the requests of the nodes with their replies.
@@ -46,6 +49,7 @@ type requestID struct{ src, dest, msgID string }
 type pendingRequest struct {
 	group *requestGroup
 	sent  time.Duration
+	body  uint32 // checksum, because some programs use the same msg_id for different requests
 }
 
 type reply struct {
@@ -114,9 +118,14 @@ func (c *requestCounter) addRequest(src, dest string, body []byte, at time.Durat
 		g = &requestGroup{Requests: Requests{Dest: key[0], Type: key[1]}}
 		c.groups[key] = g
 	}
+	id, checksum := requestID{src, dest, string(msgID)}, crc32.ChecksumIEEE(body)
+	if earlier := c.pending[id]; earlier.group == g && earlier.body == checksum {
+		g.Retransmitted++
+		return
+	}
 	g.Sent++
 	g.Unanswered++
-	c.pending[requestID{src, dest, string(msgID)}] = pendingRequest{g, at}
+	c.pending[id] = pendingRequest{g, at, checksum}
 }
 
 func (c *requestCounter) addReply(r reply, at time.Duration) {
@@ -173,7 +182,11 @@ func (s *Summary) requestTable(p *timeline.Printer) {
 		if r.Unanswered == r.Sent {
 			latencies = []string{"-", "-", "-"}
 		}
-		rows = append(rows, slices.Concat([]string{r.Dest, r.Type, grouped(r.Sent)}, latencies, []string{count(r.Unanswered), cmp.Or(strings.Join(codes, ", "), "-")}))
+		sent := grouped(r.Sent)
+		if r.Retransmitted > 0 {
+			sent += " + " + grouped(r.Retransmitted) + " retransmitted"
+		}
+		rows = append(rows, slices.Concat([]string{r.Dest, r.Type, sent}, latencies, []string{count(r.Unanswered), cmp.Or(strings.Join(codes, ", "), "-")}))
 	}
 	p.Table(rows)
 	if more := len(s.Requests) - 2*standOut; more > 0 {

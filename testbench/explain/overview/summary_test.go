@@ -130,6 +130,7 @@ func TestRequestWithoutReplyStandsOut(t *testing.T) {
 {"time":2,"type":"recv","id":1,"src":"n0","dest":"n1"}
 {"time":3,"type":"send","id":2,"src":"n1","dest":"n0","body":{"type":"ping_ok","in_reply_to":1}}
 {"time":4,"type":"lost","id":2,"src":"n1","dest":"n0","why":"loss"}
+{"time":4,"type":"send","id":9,"src":"n0","dest":"n1","body":{"type":"ping","msg_id":1}}
 {"time":5,"type":"send","id":3,"src":"n0","dest":"n1","body":{"type":"ping","msg_id":2}}
 {"time":6,"type":"recv","id":3,"src":"n0","dest":"n1"}
 {"time":7,"type":"send","id":4,"src":"n1","dest":"n0","body":{"type":"error","code":11,"in_reply_to":2}}
@@ -139,7 +140,7 @@ func TestRequestWithoutReplyStandsOut(t *testing.T) {
 	if err != nil || len(s.Requests) != 1 {
 		t.Fatalf("%+v, %v", s, err)
 	}
-	if r := s.Requests[0]; r.Dest != "n1" || r.Type != "ping" || r.Sent != 2 || r.Unanswered != 1 || r.Errors["11"] != 1 || r.Max != 4 {
+	if r := s.Requests[0]; r.Dest != "n1" || r.Type != "ping" || r.Sent != 2 || r.Retransmitted != 1 || r.Unanswered != 1 || r.Errors["11"] != 1 || r.Max != 4 {
 		t.Errorf("the requests are %+v", r)
 	}
 	var text bytes.Buffer
