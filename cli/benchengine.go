@@ -110,6 +110,8 @@ func (c *benchCommand) tellHeavierLoad(command []string) {
 	defer release()
 	fmt.Fprintln(c.reports, "\nTrying a few short runs with heavier loads; Ctrl-C skips them.")
 	switch heavier, neverFills := c.all.HeavierLoad(light, interrupts); {
+	case neverFills && light.Size == 0: // The search has looked only for rejections.
+		fmt.Fprintln(c.reports, "Even with a much heavier load, no message was rejected or dropped.")
 	case neverFills:
 		fmt.Fprintln(c.reports, "Even a much heavier load did not fill the mailboxes.")
 	case heavier == nil:

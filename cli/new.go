@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"eddy/cli/cmdline"
 	"eddy/cli/program"
 	"eddy/cli/scaffold"
 	"eddy/internal/text/suggest"
@@ -54,7 +55,7 @@ func (c *newCommand) cobra() *cobra.Command {
 			for _, f := range written.Files {
 				fmt.Printf("  %s\n", f)
 			}
-			fmt.Printf("\nNext:\n  cd %s\n", args[0])
+			fmt.Printf("\nNext:\n  %s\n", cmdline.Shell([]string{"cd", args[0]}))
 			for _, line := range written.Next {
 				fmt.Printf("  %s\n", line)
 			}

@@ -27,6 +27,7 @@ import (
 	"eddy/testbench/engine/realtime"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/many/sweep"
+	"eddy/testbench/stored"
 	"eddy/workload/report"
 )
 
@@ -148,6 +149,7 @@ func (s *Set) runProcesses(c *Configuration) error {
 			scratch.KeepIfNamed(store, out.Err)
 			out.Err = startError{out.Err}
 		}
+		out.Meta.Actors = stored.Mishaps(out.Meta.Dir)
 		liveactors.Read(&out, slices.Concat(nodes.Overrides, o.Overrides))
 		return out
 	}

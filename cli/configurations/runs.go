@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -36,6 +37,7 @@ type Runs struct {
 	finished int           // number of finished runs with real processes
 	patterns *patternChecks
 	warned   bool // a warning about an unmatched pattern has been printed
+	failures bool // a warning about panics and restarts has been printed
 	resolved bool // the goal has been resolved against the metrics that the runs measure
 }
 
@@ -96,6 +98,7 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 		}
 		row, _ := work.Job(job)
 		r.checkPatterns(&all[row], &v)
+		r.warnOfFailures(rows[row], &v)
 		r.take(rows[row], v, &searches[job])
 		if done++; !r.Of.Processes {
 			r.Shown.Show(progress.Bar(done, jobs, fmt.Sprintf("runs, comparing %s with %s each", report.Plural(len(rows), "configuration", "configurations"), report.Plural(first+count, "seed", "seeds"))))
@@ -105,6 +108,18 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 	r.Shown.Clear()
 	r.Err = cmp.Or(r.Err, failed)
 	return !r.stopped()
+}
+
+// warnOfFailures prints the panics and restarts of the first run that has any. The table shows only rejected messages.
+func (r *Runs) warnOfFailures(row int, v *many.Verdict) {
+	lines := slices.DeleteFunc(slices.Clone(v.Actors), func(line string) bool { return strings.HasPrefix(line, "Full mailboxes") })
+	if r.failures || len(lines) == 0 {
+		return
+	}
+	r.failures = true
+	r.Shown.Clear()
+	warning := fmt.Errorf("actors failed in the run with seed %d, which can distort its results. %s", v.Seed, strings.Join(lines, " "))
+	fmt.Fprintf(os.Stderr, "warning: %v\n", r.inConfiguration(row, warning))
 }
 
 // inConfiguration adds the values of a row to the error of one of its runs, if several rows are compared.

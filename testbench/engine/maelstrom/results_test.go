@@ -160,7 +160,7 @@ func TestMaelstromThatCannotStartGivesTheCauseAndTheRemedy(t *testing.T) {
 		"maelstrom: line 6: exec: java: not found":                           "Install Java 11 or later",
 		"java.lang.UnsupportedClassVersionError: class file version 55.0":    "Install Java 11 or later",
 		`java.io.IOException: Cannot run program "git": error=2, No such...`: "Install Git",
-		"Error: Unable to access jarfile":                                    "",
+		"Error: Unable to access jarfile":                                    "Download maelstrom.tar.bz2",
 	} {
 		program := writeFile(t, filepath.Join(t.TempDir(), "maelstrom"), "#!/bin/sh\necho '"+output+"' >&2\nexit 127\n")
 		for _, faults := range [][]string{nil, {"kill"}} {

@@ -167,6 +167,10 @@ func (w *writer) noDifference(p *preference, names rowNames) string {
 		filled = fmt.Sprintf(", although up to %d messages were queued", p.deepest)
 	}
 	if hint := w.unproven(p.order, w.comparable(), large, names.short); hint != "" {
+		if w.worseBy(comparison{p.order[0], w.extremes(p.order, RefusedMessages).other, RefusedMessages}) >= large {
+			// To name the simplest setting would suggest the one that has lost more messages.
+			return fmt.Sprintf("No clear difference with %s of each setting%s. %s", runs, filled, hint)
+		}
 		return fmt.Sprintf("No clear difference with %s of each setting%s. %s The simplest is %s", runs, filled, hint, simplest)
 	}
 	verdict := "No difference found"

@@ -68,6 +68,9 @@ var failedCommand = lazy.Regexp(`\b(java): (?:command )?not found|Cannot run pro
 // Remedy returns a sentence that explains how to install the program that Maelstrom's output reports as missing. It
 // returns "" if the output reports none.
 func Remedy(output string) string {
+	if strings.Contains(output, "Unable to access jarfile") {
+		return "Download maelstrom.tar.bz2 from Maelstrom's releases; the source code has no jar."
+	}
 	found := failedCommand().FindStringSubmatch(output)
 	if found == nil {
 		return ""
