@@ -20,7 +20,7 @@ type each struct {
 	queue      [][]byte
 	lastID     int64            // ID of the last message sent
 	unacked    map[int64]*batch // unacknowledged messages, by ID
-	roundTrips rtt.Estimator    // of the messages that were sent only once
+	roundTrips rtt.Estimator    // measures only the messages that were not retransmitted
 
 	watchedID      int64 // value of lastID when watch was last called
 	watchedUnacked int   // number of unacknowledged messages up to watchedID

@@ -5,13 +5,13 @@ import "time"
 const (
 	// maxRetries limits [Timing.Retries], and thereby the delay that losses add to the detection of a failure.
 	maxRetries = 7
-	// successesPerRetry is the number of round trips after which a router tries one retry less.
+	// successesPerRetry is the number of round trips after which a router lowers its retries by one.
 	successesPerRetry = 32
 )
 
 // lossHistory decides how many pings a peer may miss. A longer timeout does not help if messages are lost, so each
 // suspicion that a loss has caused doubles the number of pings, and successful round trips slowly lower it again. The
-// idea is that of local health in Lifeguard (Dadgar, Phillips and Currey, 2018).
+// local health multiplier of Lifeguard (Dadgar, Phillips and Currey, 2018) works in a similar way.
 type lossHistory struct {
 	retries   int
 	raisedAt  time.Duration // when retries was last raised

@@ -36,7 +36,7 @@ var startsJava = lazy.Regexp(`(?m)^\s*(exec\s+)?java\s`)
 
 // Check looks on the PATH for the programs that the given Maelstrom executable needs. It returns an error if Maelstrom
 // cannot run, and a warning for each missing program that it can run without. It checks only a script like the one in
-// Maelstrom's release, because other wrappers, such as that of Nix, bring their own programs.
+// Maelstrom's release, because other wrappers, such as the Nix package, bring their own programs.
 func Check(program string) (warnings []string, err error) {
 	script, _ := textfile.ReadFile(program, textfile.ReportBytesMax) // If it is unreadable, starting it reports that.
 	if !startsJava().Match(script) || strings.Contains(string(script), "PATH=") {
