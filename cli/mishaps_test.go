@@ -40,7 +40,7 @@ type (
 	}
 )
 
-// careless is a broadcast node without peers. It panics when it has five values, which its restart discards.
+// careless is a broadcast node without peers. It panics at the value 5, and its restart discards all values.
 type careless struct{ values []int }
 
 func (m carelessTopology) handle(*careless) { m.Reply(node.None{}) }
