@@ -1,0 +1,114 @@
+package kv
+
+import (
+	"fmt"
+
+	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
+
+	"eddy/actor"
+)
+
+// handle decodes the Raft messages from a peer and passes them to the Raft library.
+func (m raftMessage) handle(r *replica, c *actor.Context[message]) {
+	place, known := r.node.Place(m.From)
+	if !known || r.bootstrap != nil && r.bootstrap.decided == nil {
+		return
+	}
+	if m.Body.NotAMember {
+		r.members.excluded = true
+		return
+	}
+	if !r.members.excluded && r.members.isVoter(r.id) && r.members.mustNotify(place, r.ticks, r.config.Heartbeat) {
+		r.node.Send(m.From, raftType, raftBody{NotAMember: true})
+	}
+	r.replyNow = r.replyNow || m.Body.ReplyNow
+	if r.leader != nil {
+		r.leader.received(place, r.ticks)
+	}
+	messages := m.Body.Messages
+	if p := m.Body.Part; p != nil {
+		if r.partly[place] == nil {
+			r.partly[place] = new(assembly)
+		}
+		if whole := r.partly[place].add(p); whole != nil {
+			messages = append(messages, whole)
+		}
+	}
+	for _, encoded := range messages {
+		message := &pb.Message{}
+		if err := proto.Unmarshal(encoded, message); err != nil || placeOf(message.GetFrom()) != place || placeOf(message.GetTo()) != placeOf(r.id) {
+			r.node.Log().Warn(fmt.Sprintf("dropped a Raft message from %s that has the wrong sender or receiver ID", m.From))
+			continue
+		}
+		if message.GetTo() != r.id {
+			continue // the message is addressed to an earlier incarnation
+		}
+		r.step(c, message, m.Body)
+		for _, forged := range r.config.Bug.forge(message, r.members.conf.GetVoters()) {
+			r.step(c, forged, raftBody{})
+		}
+	}
+}
+
+// step passes one message to the Raft library, unless the replica ignores the message or replies to it directly.
+func (r *replica) step(c *actor.Context[message], m *pb.Message, in raftBody) {
+	if r.election.ignores(m) {
+		return
+	}
+	if k := m.GetType(); k == pb.MsgApp || k == pb.MsgSnap || k == pb.MsgHeartbeat {
+		r.checkOrigin(m, in.Migrated)
+	}
+	status := r.raft.BasicStatus()
+	leads := status.RaftState == raft.StateLeader
+	if m.GetType() == pb.MsgReadIndex {
+		if r.leader.holdsLease(c.Elapsed()) {
+			r.outbox.add(&pb.Message{
+				Type: pb.MsgReadIndexResp.Enum(), From: proto.Uint64(r.id), To: m.From, Term: proto.Uint64(r.term),
+				Index: proto.Uint64(status.GetCommit()), Entries: m.Entries,
+			}, r.ticks)
+			return
+		}
+		if leads {
+			r.readIndex.add(status.GetTerm(), contextOf(m))
+			if in.Term == status.GetTerm() {
+				r.readIndex.last = m
+			}
+		}
+	}
+	if leads && r.leader != nil && (m.GetType() == pb.MsgProp || m.GetType() == pb.MsgReadIndex) {
+		r.leader.followers[placeOf(m.GetFrom())].requested = true
+	}
+	if leads && m.GetType() == pb.MsgAppResp && !m.GetReject() && m.GetTerm() == status.GetTerm() {
+		if last, err := r.storage.log.LastIndex(); err == nil && m.GetIndex() > last {
+			panic(fmt.Sprintf("kv: %s has committed entries up to %d, but the leader has none after %d: most nodes have lost their data. Stop all nodes, and restore their --data directories", r.nameOf(m.GetFrom()), m.GetIndex(), last))
+		}
+	}
+	if err := r.raft.Step(m); err != nil {
+		return // for example, a proposal arrived while there is no leader; its sender will retry
+	}
+	switch m.GetType() {
+	case pb.MsgApp, pb.MsgHeartbeat, pb.MsgSnap:
+		if r.raft.BasicStatus().GetTerm() == m.GetTerm() {
+			r.election.reset(in.Silence)
+			r.members.excluded = false
+		}
+	case pb.MsgReadIndexResp:
+		if m.GetFrom() == r.lead && m.GetTerm() == r.term {
+			r.election.reset(in.Silence)
+		}
+	}
+}
+
+// checkOrigin stops this replica if its log and the leader's have different origins, one imported from a database and
+// the other not. Raft would otherwise overwrite one with the other.
+func (r *replica) checkOrigin(m *pb.Message, migrated bool) {
+	switch {
+	case r.storage.migrated == migrated || r.storage.journal == nil || m.GetTerm() < r.term:
+	case migrated && r.state.store.isEmpty() && !hasCommands(r.storage.log):
+		r.storage.migrated, r.storage.first = true, append(r.storage.first, migratedRecord)
+	default:
+		panic(fmt.Sprintf("kv: the data of %s and of %s are not from the same cluster: one node imported a legacy %s database, and the other did not; stop all nodes and move the data of one of these two to another directory", r.nameOf(m.GetFrom()), r.node.ID(), databaseSuffix))
+	}
+}

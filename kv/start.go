@@ -1,0 +1,107 @@
+package kv
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
+
+	"eddy/actor"
+)
+
+// begin initialises the log from the raft IDs of the initial members. A replica that is not among them has no log until
+// a leader sends it one.
+func (r *replica) begin(members []uint64) error {
+	r.members.know(members)
+	if !slices.Contains(members, r.id) {
+		r.members.excluded = len(idsAt(members, placeOf(r.id))) == 0
+		return nil
+	}
+	return r.storage.found(&pb.ConfState{Voters: slices.Sorted(slices.Values(members))})
+}
+
+func (r *replica) startRaft() error {
+	s, err := r.storage.log.Snapshot()
+	if err != nil {
+		return err
+	}
+	if !raft.IsEmptySnap(s) {
+		if err := r.state.restore(s); err != nil {
+			return err
+		}
+	}
+	r.raft, err = raft.NewRawNode(&raft.Config{
+		ID: r.id, Storage: r.storage.log, Applied: r.state.applied,
+		ElectionTick: r.config.quorumCheck(), HeartbeatTick: r.config.Heartbeat,
+		PreVote: true, CheckQuorum: true, StepDownOnRemoval: true,
+		MaxSizePerMsg: uint64(r.config.BatchBytes), MaxInflightMsgs: inflightMax, MaxUncommittedEntriesSize: uncommittedBytesMax,
+		Logger: newLogger(r.node.Log()),
+	})
+	if err != nil {
+		return fmt.Errorf("start Raft: %w", err)
+	}
+	r.term = r.raft.BasicStatus().GetTerm()
+	return nil
+}
+
+const (
+	inflightMax         = 256
+	uncommittedBytesMax = 64 << 20
+)
+
+// start starts an incarnation. Without a disk, it gets a new raft ID, and has no log until the bootstrap has determined
+// the initial members.
+func (r *replica) start(c *actor.Context[message]) {
+	r.node = r.node.For(c)
+	incarnation := c.Rand().Uint64()
+	r.election.rng = c.Rand()
+	r.election.reset(0)
+	if r.bootstrap != nil {
+		r.id = raftID(placeOf(r.id), max(incarnation>>placeBits, 1))
+		r.bootstrap.self = r.id
+		must("start Raft", r.startRaft())
+	}
+	r.requests = newRequests(r.id, incarnation, r.config.Bug)
+	r.reads = reads{incarnation: incarnation}
+}
+
+// initDelayMax limits how long the reply to init waits for the bootstrap. Clients and faults start only when every node
+// has replied to init, for which a node has 10 s.
+const initDelayMax = 3 * time.Second
+
+func (m bootstrapRequest) handle(r *replica, _ *actor.Context[message]) {
+	place, known := r.node.Place(m.From)
+	if !known || r.bootstrap == nil || placeOf(m.Body.ID) != place {
+		return
+	}
+	if m.Body.Kind == bootstrapHello {
+		r.members.join(m.Body.ID)
+	}
+	r.bootstrap.step(place, m.Body)
+	r.advanceBootstrap()
+}
+
+// advanceBootstrap sends the bootstrap's outgoing messages, and starts Raft once the initial members are known.
+func (r *replica) advanceBootstrap() {
+	for _, m := range r.bootstrap.out {
+		r.node.Send(r.node.IDs()[m.to], bootstrapType, m.body)
+	}
+	r.bootstrap.out = nil
+	members := r.bootstrap.decided
+	if members == nil || r.bootstrapped {
+		if time.Duration(r.ticks)*r.config.Latency >= initDelayMax {
+			r.replyToInit()
+		}
+		return
+	}
+	r.bootstrapped = true
+	if !slices.Contains(members, r.id) && len(idsAt(members, placeOf(r.id))) > 0 {
+		r.node.Log().Warn(fmt.Sprintf("%s was killed and has no disk, so its votes, its log and its store are gone. It will rejoin the cluster as a learner and become a voter once it has caught up", r.node.ID()))
+	}
+	r.replyToInit()
+	must("initialize the log", r.begin(members))
+	must("start Raft", r.startRaft())
+	r.election.reset(0)
+}
