@@ -84,13 +84,13 @@ func (b *broker) Receive(c *actor.Context[message], m message) {
 		m.Body.Msg = wire.Compact(m.Body.Msg) // logs, journals and peers all store compact JSON
 		b.strategy.send(c, m)
 	case poll:
-		if err := m.Body.check(); err != nil {
+		if err := m.Body.Check(); err != nil {
 			m.Fail(err)
 			return
 		}
 		b.strategy.poll(c, m)
 	case commit:
-		if err := m.Body.check(); err != nil {
+		if err := m.Body.Check(); err != nil {
 			m.Fail(err)
 			return
 		}

@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"eddy/actor/node/journal"
+	"eddy/kafka/internal/protocol"
 )
 
 // log holds the entries of one key, ordered by offset. Entries may be added in any order.
@@ -297,8 +298,7 @@ func encodePage(entries []entry) (page []byte) {
 	}
 	page = slices.Grow(page, size)
 	for i, e := range entries {
-		page = strconv.AppendInt(append(page, "[,"[min(i, 1)], '['), e.offset, 10)
-		page = append(append(append(page, ','), e.value...), ']')
+		page = protocol.AppendEntry(page, i, e.offset, e.value)
 	}
 	if len(entries) > 0 {
 		page = append(page, ']')

@@ -6,6 +6,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node/wire"
 	"eddy/internal/peer/link"
+	"eddy/kafka/internal/protocol"
 )
 
 // pendingRequests holds the requests whose replies wait for lin-kv or another node.
@@ -117,5 +118,5 @@ const (
 
 // pollBudget returns each key's equal share of a poll's limits.
 func (c Config) pollBudget(keys int) budget {
-	return budget{max(1, c.PollCount/max(keys, 1)), max(1, c.PollBytes/max(keys, 1))}
+	return budget{protocol.Share(c.PollCount, keys), protocol.Share(c.PollBytes, keys)}
 }
