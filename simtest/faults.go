@@ -17,6 +17,15 @@ const (
 	FaultMembership = nemesis.FaultMembership
 )
 
+// Maintenance faults, which can also be listed in [Cluster.Faults]. Each affects one node at a time, after the cluster
+// has been idle and free of other faults for the recovery time.
+const (
+	FaultReplace = nemesis.FaultReplace // restarts a node with an empty disk
+	FaultRestore = nemesis.FaultRestore // restarts a node with an older copy of its disk
+	FaultRoll    = nemesis.FaultRoll    // restarts all nodes, one at a time
+	FaultRetire  = nemesis.FaultRetire  // kills a node for the rest of the run
+)
+
 // Targets select the nodes that the kill, pause and membership faults affect.
 const (
 	TargetOne           = nemesis.TargetOne

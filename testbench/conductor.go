@@ -95,6 +95,7 @@ type Conductor struct {
 
 	phase       phase
 	main        mainPhase
+	maintenance maintenance
 	final       finalPhase
 	rate        rateMeter
 	bursts      burster
@@ -116,6 +117,7 @@ func New(options Options, env Environment) (*Conductor, error) {
 	if env.Recorder == nil {
 		env.Recorder = Discard{}
 	}
+	options.Actions = action.Expand(options.Actions)
 	c := &Conductor{
 		clock: env.Clock, options: options, workload: w,
 		random: newRandomSources(&options, env.Rand), ended: env.Ended, loadMeter: loadMeter{notify: env.OnLoad},

@@ -36,7 +36,7 @@ func (c *Conductor) addFaults() error {
 		}
 		c.nemesis.Add(injector, *f.Duration)
 	}
-	return nil
+	return c.addMaintenance()
 }
 
 func (c *Conductor) injectFault(op nemesis.Op) {

@@ -23,11 +23,26 @@ func (c *Conductor) runAction(a action.Action) {
 	case a.Do == action.DoRate:
 		c.options.Rate = a.Number
 	case a.Do == action.DoEnd:
-		c.main.cutoff = c.clock.Now()
+		c.main.cutoff, c.maintenance.steps, c.traffic.suspended = c.clock.Now(), nil, false
 		c.step()
+	case a.Do == action.DoIdle:
+		c.main.next = max(c.main.next, c.clock.Now()+a.For)
 	default:
-		if reason := c.hands.Do(a); reason != "" {
-			c.hands.Refuse(a, reason)
+		c.perform(&c.hands, a)
+	}
+}
+
+// perform applies an action to the cluster. The workers of a node that it retires perform no more operations.
+func (c *Conductor) perform(hands *action.Hands, a action.Action) {
+	if reason := hands.Do(a); reason != "" {
+		hands.Refuse(a, reason)
+	}
+	if a.Do != action.DoRetire {
+		return
+	}
+	for _, w := range c.workers.all {
+		if c.cluster.ByID[w.node].Retired {
+			c.threads.retire(w.thread)
 		}
 	}
 }
@@ -45,6 +60,10 @@ func (c *Conductor) lastAction() time.Duration {
 
 // requestOperation invokes the operation described by a, as soon as one of the target node's clients is free.
 func (c *Conductor) requestOperation(a action.Action) {
+	if c.cluster.ByID[a.Nodes[0]].Retired {
+		c.hands.Refuse(a, "the node was retired")
+		return
+	}
 	if c.phase != phaseMain || c.clock.Now() >= c.main.cutoff {
 		c.hands.Refuse(a, "the node's clients were all busy until the workload finished")
 		return

@@ -149,7 +149,7 @@ func (o *Options) Settings() setting.List {
 		{Name: "time-limit", Field: &o.TimeLimit, Default: 60 * time.Second, Help: "how long clients keep starting new operations", Refusal: "expected a positive duration, such as 20"},
 		{Name: "latency", Field: &o.LatencyMs, Max: cluster.LatencyMsMax, Help: "mean latency between nodes", Refusal: fmt.Sprintf("expected a whole number of milliseconds from 0 to %d", cluster.LatencyMsMax)},
 		{Name: "latency-dist", Field: &o.LatencyDist, Default: network.Constant, Choices: setting.Names(network.Distributions()...), Help: "distribution of latencies", Refusal: oneOf(setting.Names(network.Distributions()...))},
-		{Name: "nemesis", Field: &o.Nemesis, Help: "`faults` to inject, comma-separated: " + strings.Join(nemesis.Known(), ", ")},
+		{Name: "nemesis", Field: &o.Nemesis, Help: "`faults` to inject, comma-separated: " + strings.Join(faultNames(), ", ")},
 		{Name: "nemesis-interval", Field: &o.NemesisInterval, Default: 10 * time.Second, Help: "mean time between faults", Refusal: "expected a positive duration, such as 10"},
 		{Name: "topology", Field: &o.Topology, Default: "grid", Choices: workload.Topologies(), Help: "network topology to suggest to broadcast nodes", Refusal: oneOf(workload.Topologies())},
 		{Name: "availability", Field: &o.Availability, Help: "`fraction` of operations that must succeed, such as 0.99, or total"},
@@ -196,6 +196,9 @@ func (o *Options) Settings() setting.List {
 	}
 	return all
 }
+
+// faultNames returns the names that [Options.Nemesis] may contain.
+func faultNames() []string { return append(nemesis.Known(), nemesis.Maintenance()...) }
 
 func oneOf(names []string) string { return "expected one of " + strings.Join(names, ", ") }
 
@@ -256,8 +259,13 @@ func (o *Options) Validate() error {
 			check(workers%group == 0, "concurrency", o.Concurrency, "a multiple of %d clients, such as 4n, because clients of %s work in groups of two per node", group, o.Workload)
 		}
 	}
-	unknown := without(o.Nemesis, nemesis.Known())
-	check(len(unknown) == 0, "nemesis", strings.Join(unknown, ","), "one of "+strings.Join(nemesis.Known(), ", ")+", or '' for no faults")
+	unknown := without(o.Nemesis, faultNames())
+	check(len(unknown) == 0, "nemesis", strings.Join(unknown, ","), "one of "+strings.Join(faultNames(), ", ")+", or '' for no faults")
+	for _, f := range without(o.maintenanceFaults(), []string{nemesis.FaultRoll}) {
+		if o.NodeCount >= 0 && o.NodeCount <= NodesMax {
+			check(len(o.Nodes()) >= maintenanceNodesMin, "node-count", len(o.Nodes()), "at least %d nodes, so that a majority survives {nemesis} "+f, maintenanceNodesMin)
+		}
+	}
 	if len(o.ConsistencyModels) > 0 {
 		models := o.Workloads.Models()
 		known := func(model string) bool { return slices.Contains(models, strings.TrimSpace(model)) }

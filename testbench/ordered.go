@@ -364,7 +364,7 @@ func (o *Options) checkOrdered(check func(ok bool, name string, value any, allow
 	if !o.Ordered() {
 		return
 	}
-	if len(without(o.Nemesis, nemesis.Known())) == 0 {
+	if len(without(o.Nemesis, faultNames())) == 0 {
 		timed := without(o.Nemesis, OrderedFaults())
 		check(len(timed) == 0, "nemesis", strings.Join(timed, ","), "one or more of "+strings.Join(OrderedFaults(), ", ")+" in an ordered run")
 	}

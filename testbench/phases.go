@@ -73,6 +73,7 @@ func (c *Conductor) startOperations() {
 	}
 	c.main.healing = c.nemesis.Final()
 	c.rate.start(now)
+	c.planMaintenance(true)
 	for _, a := range c.asked {
 		c.runAction(a)
 	}
@@ -106,9 +107,12 @@ func (c *Conductor) stepMain() (more bool) {
 		return c.stepOrdered()
 	}
 	now := c.clock.Now()
+	if len(c.maintenance.steps) > 0 && now >= c.maintenance.due {
+		return c.stepMaintenance(now)
+	}
 	at, next := c.soonest(now)
 	switch {
-	case next == startNothing && c.options.Rate > 0:
+	case next == startNothing && c.options.Rate > 0 && !c.threads.allFree():
 		return false // step is called again when a thread becomes free.
 	case next == startNothing || at >= c.main.cutoff:
 		return c.leaveMain(now)
@@ -232,7 +236,7 @@ func (c *Conductor) leaveMain(now time.Duration) (more bool) {
 		c.wakeAt(last + 1) // At a low rate, actions may follow the last operation.
 		return false
 	}
-	if !c.threads.allFree() {
+	if !c.threads.allFree() || len(c.maintenance.steps) > 0 {
 		return false
 	}
 	c.stopMeters(now)
@@ -293,7 +297,7 @@ func (c *Conductor) nextFinal(thread int) {
 	inv, due, more := c.final.scripts[thread].Next(now, c.random.operations)
 	due = max(now, due)
 	switch {
-	case !more || c.final.cutoff > 0 && due >= c.final.cutoff:
+	case !more || c.threads.retired[thread] || c.final.cutoff > 0 && due >= c.final.cutoff:
 		c.final.open--
 	case due == now:
 		c.workers.invoke(thread, inv)

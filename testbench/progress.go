@@ -96,6 +96,9 @@ func (p *progress) begin() bool {
 		everServed[s.f] = everServed[s.f] || s.served > 0
 	}
 	for _, s := range p.order {
+		if p.cluster.ByID[s.node].Retired {
+			continue
+		}
 		if s.request != nil && everServed[s.f] && (p.served[s.node] < s.failed || s.calmFailures >= calmFailuresMin) {
 			p.stalled = append(p.stalled, s)
 		}

@@ -14,6 +14,7 @@ import (
 // test bench was late, or no worker was free.
 type rateMeter struct {
 	started, stopped time.Duration
+	suspended        time.Duration     // total length of the maintenance windows
 	freeSince        time.Duration     // time since which at least one worker has been free
 	late             delays.Collection // delays caused by the test bench
 	held             delays.Collection // delays caused by the lack of a free worker
@@ -65,10 +66,10 @@ func (m *rateMeter) begun(now, due, mean time.Duration) time.Duration {
 }
 
 func (m *rateMeter) perSecond() float64 {
-	if m.stopped <= m.started {
+	if m.stopped <= m.started+m.suspended {
 		return 0
 	}
-	return float64(m.late.Figures().Count+m.held.Figures().Count+int64(m.unscheduled)) / (m.stopped - m.started).Seconds()
+	return float64(m.late.Figures().Count+m.held.Figures().Count+int64(m.unscheduled)) / (m.stopped - m.started - m.suspended).Seconds()
 }
 
 // heldShareMax is the fraction of the run that operations may spend waiting for a free worker before a warning is

@@ -16,7 +16,9 @@ type threads struct {
 	free        []byte // indexed by thread; 1 if the thread is free
 	workers     int
 	next        int
-	idle        int // number of free workers
+	idle        int    // number of free workers
+	busy        int    // number of workers with an operation in flight
+	retired     []bool // indexed by thread; a retired worker never becomes free again
 	skipNemesis bool
 	sameWorld   bool
 	nodes       int
@@ -25,7 +27,7 @@ type threads struct {
 
 func newThreads(workers int, o *Options) *threads {
 	return &threads{skipNemesis: o.Independent(), sameWorld: o.SameWorld, free: bytes.Repeat([]byte{1}, workers+1), workers: workers, idle: workers,
-		nodes: len(o.Nodes()), node: -1}
+		nodes: len(o.Nodes()), node: -1, retired: make([]bool, workers+1)}
 }
 
 // keepNode sets whether the next operation prefers a worker on the same node as the given worker.
@@ -47,13 +49,14 @@ func (t *threads) ofKeptNode(from, to int) (worker int, any bool) {
 
 func (t *threads) nemesis() int           { return t.workers }
 func (t *threads) isFree(thread int) bool { return t.free[thread] == 1 }
-func (t *threads) allFree() bool          { return t.idle == t.workers && t.isFree(t.nemesis()) }
+func (t *threads) allFree() bool          { return t.busy == 0 && t.isFree(t.nemesis()) }
 
 // acquire marks a free thread as busy and advances the rotation.
 func (t *threads) acquire(thread int) {
 	t.free[thread] = 0
 	if thread < t.workers {
 		t.idle--
+		t.busy++
 	} else if t.skipNemesis {
 		return
 	}
@@ -66,6 +69,19 @@ func (t *threads) release(thread int) {
 	t.free[thread] = 1
 	if thread < t.workers {
 		t.idle++
+		t.busy--
+	}
+	if t.retired[thread] {
+		t.retire(thread)
+	}
+}
+
+// retire takes a worker out of the rotation, once it has completed its current operation.
+func (t *threads) retire(worker int) {
+	t.retired[worker] = true
+	if t.isFree(worker) {
+		t.free[worker] = 0
+		t.idle--
 	}
 }
 

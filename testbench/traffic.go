@@ -20,6 +20,7 @@ type traffic struct {
 	quietTo   time.Duration
 
 	noRecovery bool // the run ended without a recovery period
+	suspended  bool // messages are not counted, because the cluster is idle for maintenance
 }
 
 // second counts the inter-node messages and the operations in one second of the run.
@@ -191,7 +192,7 @@ func (c counted) Sent(at time.Duration, m *network.Message) {
 	if m.InvolvesClient() {
 		return
 	}
-	if !m.Packet {
+	if !m.Packet && !c.traffic.suspended {
 		c.traffic.message(at, m.Body)
 	}
 	c.work.sent(at, m)

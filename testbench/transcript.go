@@ -89,6 +89,9 @@ func FaultsOfMessages(faults []string) (some []string) {
 // writtenFaults converts the nemesis operations in h into groups of actions. Each operation appears in the history
 // twice, as an invocation and as a completion.
 func writtenFaults(o *Options, h history.History) (groups [][]action.Action, err error) {
+	if faults := o.maintenanceFaults(); len(faults) > 0 { // Without the idle periods, even a correct service would fail.
+		return nil, setting.Errorf("{nemesis} %s cannot be converted to actions", faults[0])
+	}
 	open := make(map[string][]int) // for each fault, the indices of the groups that have no ending action yet
 	var asked *history.Op
 	for i := range h {

@@ -60,10 +60,24 @@ func (s *Simulated) Open() *Opened {
 func (s *Simulated) Files() *crashmodel.Disk {
 	if s.files == nil {
 		s.files = crashmodel.New()
-		s.files.Root().Link(s.fileName(""), s.files.NewFile(0o600))
-		s.files.Root().Sync()
+		s.createFirst()
 	}
 	return s.files
+}
+
+func (s *Simulated) createFirst() {
+	s.files.Root().Link(s.fileName(""), s.files.NewFile(0o600))
+	s.files.Root().Sync()
+}
+
+// Replace terminates the current incarnation, and replaces all files with copies of those on another disk, which may be
+// empty.
+func (s *Simulated) Replace(with *crashmodel.Disk) {
+	s.incarnation++
+	s.Files().CopyFrom(with)
+	if s.files.Root().Lookup(s.fileName("")) == nil {
+		s.createFirst()
+	}
 }
 
 // fileName returns the name that a file would have in a real directory.

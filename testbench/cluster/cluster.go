@@ -81,6 +81,8 @@ type Node struct {
 	Ahead  time.Duration // how far the node's clock is ahead of the true time
 	Harmed bool          // whether the node's disk has an active fault
 
+	Retired bool // whether the node is down for the rest of the run
+
 	asksTopology               bool          // whether the topology request is still pending
 	initClient, topologyClient string        // IDs of the clients that send init and topology
 	admitted                   string        // the client that sends init after a restart
@@ -153,6 +155,18 @@ func (c *Cluster) Kill(id string) (state json.RawMessage) {
 	} else {
 		n.Port.(nemesis.Killable).Kill()
 	}
+	return stateKilled
+}
+
+// Retire kills a node for the rest of the run.
+func (c *Cluster) Retire(id string) (state json.RawMessage) {
+	c.Kill(id)
+	n := c.ByID[id]
+	if n.Retired || n.State != NodeKilled {
+		return nil
+	}
+	n.Retired = true
+	c.Silence.Disturbed(c.clock.Now())
 	return stateKilled
 }
 

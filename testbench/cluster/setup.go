@@ -150,7 +150,7 @@ func (s *setup) RestartKilled(done func(map[string]json.RawMessage)) {
 		}
 	}
 	for _, n := range s.cluster.Nodes {
-		if n.State == NodeKilled {
+		if n.State == NodeKilled && !n.Retired {
 			open++
 			s.Restart(n, func(state json.RawMessage) {
 				states[n.ID] = state

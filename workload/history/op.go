@@ -66,7 +66,7 @@ type Op struct {
 
 // Killed returns the names of the nodes that a nemesis operation killed, in no particular order.
 func (o *Op) Killed() (nodes []string) {
-	if o.Process != Nemesis || o.F != "kill" {
+	if o.Process != Nemesis || o.F != "kill" && o.F != "retire" {
 		return nil
 	}
 	var states map[string]string

@@ -35,7 +35,7 @@ type Action struct {
 	// For drop and delay, Message is the message's ID in the network. For lose,
 	// late and twice, it selects a future message, where 1 is the next.
 	Message int64
-	For     time.Duration // duration for delay, late, twice and skew
+	For     time.Duration // duration for delay, late, twice, skew, idle and roll
 	Harm    string        // for disk: one of [nemesis.DiskHarms]
 	F       string        // for ask: the name of the operation, whose argument is in Value
 	Value   json.RawMessage
@@ -63,6 +63,13 @@ const (
 	DoRate    = "rate"
 	DoLatency = "latency"
 	DoEnd     = "end"
+	DoIdle    = "idle"
+	DoReboot  = "reboot"
+	DoRoll    = "roll"
+	DoBackup  = "backup"
+	DoRestore = "restore"
+	DoReplace = "replace"
+	DoRetire  = "retire"
 )
 
 // String formats the action for [Parse].
@@ -186,7 +193,7 @@ func Check(all []Action, nodes, operations []string) error {
 			return fmt.Errorf("action %q: unknown operation %q%s", d, d.F, suggest.Among(d.F, operations))
 		}
 	}
-	return nil
+	return checkBackups(all)
 }
 
 // DelaysReplies reports whether the action may delay a reply past the client's timeout.

@@ -1,6 +1,7 @@
 package action
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -14,6 +15,7 @@ import (
 type Hands struct {
 	Cluster *cluster.Cluster
 	Record  func(f string, value json.RawMessage) // records a nemesis operation in the history
+	Cause   string                                // the value with which those operations are invoked; the default is "by hand"
 
 	Open        []string // faults that must end before the recovery
 	Ineffective []string // one sentence for each action that had no effect
@@ -38,7 +40,7 @@ func (m *Hands) record(f string, value any) {
 	if err != nil {
 		panic("actions: " + err.Error()) // cannot happen: values are names and raw JSON
 	}
-	m.Record(f, json.RawMessage(`"by hand"`))
+	m.Record(f, fmt.Appendf(nil, "%q", cmp.Or(m.Cause, "by hand")))
 	m.Record(f, text)
 	fault, _, begins := nemesis.Begins(f)
 	if !begins {
@@ -125,10 +127,14 @@ func (m *Hands) repairDisks(nodes []string) (reason string) {
 func (m *Hands) restart(nodes []string) (reason string) {
 	reason = "none of its nodes was down"
 	for _, id := range nodes {
-		if n := m.Cluster.ByID[id]; n.State == cluster.NodeKilled {
+		n := m.Cluster.ByID[id]
+		if n.Retired && reason != "" {
+			reason = id + " was retired"
+		}
+		if n.State == cluster.NodeKilled && !n.Retired {
 			reason = ""
 			m.Cluster.Setup.Restart(n, func(state json.RawMessage) {
-				if !m.Cluster.Any(func(n *cluster.Node) bool { return n.State != cluster.NodeUp }) {
+				if !m.Cluster.Any(func(n *cluster.Node) bool { return n.State != cluster.NodeUp && !n.Retired }) {
 					m.record("start", map[string]json.RawMessage{id: state})
 				}
 			})

@@ -53,8 +53,9 @@ const (
 	WeighsNothing // for actions that only end another action
 )
 
+const noneRunning = "none of its nodes was running"
+
 var actionKinds = lazy.Of(func() []actionKind {
-	const noneRunning = "none of its nodes was running"
 	of := func(a Action) string {
 		if a.Message > 1 {
 			return fmt.Sprintf("message %d from %s to %s", a.Message, a.Nodes[0], a.Others[0])
@@ -63,6 +64,10 @@ var actionKinds = lazy.Of(func() []actionKind {
 	}
 	ends := func(do string, inject func(m *Hands, a Action) string, args ...argument) actionKind {
 		return actionKind{do: do, args: args, weight: WeighsNothing, inject: inject}
+	}
+	maintains := func(do, done string, inject func(m *Hands, a Action) string) actionKind {
+		words := func(a Action, began, _ string) string { return a.nodes() + " " + done + " at " + began }
+		return actionKind{do: do, args: []argument{nodesArg}, inject: inject, words: words}
 	}
 	return []actionKind{
 		{
@@ -152,6 +157,15 @@ var actionKinds = lazy.Of(func() []actionKind {
 			},
 		},
 		{do: DoEnd, weight: WeighsLittle},
+		{do: DoIdle, args: []argument{idleArg}, weight: WeighsLittle},
+		{do: DoRoll, args: []argument{nodesArg, idleArg}}, // see [Expand]
+		{do: DoBackup, args: []argument{nodesArg}, weight: WeighsLittle, inject: (*Hands).backUp},
+		maintains(DoReboot, "rebooted", (*Hands).reboot),
+		maintains(DoRestore, "restored from a backup", (*Hands).reboot),
+		maintains(DoReplace, "given an empty disk", (*Hands).reboot),
+		maintains(DoRetire, "lost for good", func(m *Hands, a Action) string {
+			return m.change(DoRetire, a.Nodes, "its nodes were already retired", m.Cluster.Retire)
+		}),
 	}
 })
 
@@ -346,6 +360,16 @@ var (
 		parse: func(a *Action, word string) (err error) {
 			if a.Number, err = strconv.ParseFloat(word, 64); err != nil || !(a.Number >= 1 && a.Number <= 1e6) {
 				return fmt.Errorf("invalid slowdown %q: expected a factor from 1 to 1000000", word)
+			}
+			return nil
+		},
+	}
+	idleArg = argument{
+		name: "TIME", text: func(a *Action) string { return a.For.String() },
+		parse: func(a *Action, word string) (err error) {
+			a.For, err = time.ParseDuration(word)
+			if err != nil || a.For <= 0 || a.For > 24*time.Hour {
+				return fmt.Errorf("invalid duration %q: it must be positive and at most 24h", word)
 			}
 			return nil
 		},

@@ -149,7 +149,7 @@ func Label(fault string, value json.RawMessage) (label string, nodes []string) {
 	return all[i].Label(value), nodes
 }
 
-// Known lists the names of all faults.
+// Known lists the names of all faults except those of [Maintenance].
 func Known() []string {
 	var names []string
 	for _, f := range known() {

@@ -134,6 +134,13 @@ func (n *Nemesis) Apply(op Op, done func(value json.RawMessage)) {
 	panic(fmt.Sprintf("nemesis: unknown fault operation %q", op.F)) // operations come from Take and Final only
 }
 
+// Postpone delays the next operation of every fault.
+func (n *Nemesis) Postpone(by time.Duration) {
+	for i := range n.faults {
+		n.faults[i].next += by
+	}
+}
+
 // Final returns the operations that end all faults, in order.
 func (n *Nemesis) Final() []Op {
 	var ops []Op

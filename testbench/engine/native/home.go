@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"eddy/internal/crashmodel"
 	"eddy/testbench/engine/guest"
 	"eddy/testbench/engine/internal/drive"
 )
@@ -58,6 +59,21 @@ func (h *home) appendDiskState(b []byte) []byte {
 
 // Killed simulates a power cut on the disk. The process must have exited.
 func (h *home) Killed(rng *rand.Rand) { h.mirror.powerCut(rng) }
+
+// Replace replaces all files with copies of those on another disk. The process must have exited.
+func (h *home) Replace(with *crashmodel.Disk) {
+	if h.failure != nil {
+		return
+	}
+	m := h.mirror
+	m.endProcess()
+	m.fail(os.RemoveAll(h.dir))
+	m.fail(os.Mkdir(h.dir, 0o700))
+	h.Files().CopyFrom(with)
+	m.restoreNames(nil)
+	m.fail(os.MkdirAll(filepath.Join(h.dir, "tmp"), 0o700))
+	m.load()
+}
 
 // Remove removes the real files. The in-memory copy remains.
 func (h *home) Remove() {

@@ -57,6 +57,8 @@ func (d *actorDisk) Killed(rng *rand.Rand)   { d.files.Kill(rng) }
 func (d *actorDisk) Files() *crashmodel.Disk { return d.files.Files() }
 func (d *actorDisk) Unsynced() bool          { return d.files.Unsynced() }
 
+func (d *actorDisk) Replace(with *crashmodel.Disk) { d.files.Replace(with) }
+
 // BreakDisk injects a disk fault and reports whether it did so. It returns false if the node does not use its disk.
 func (d *actorDisk) BreakDisk(harm string, slowdown int) bool {
 	if !d.files.Used() {

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -47,6 +48,44 @@ func (n *host) DuringSync(skip int, timeout time.Duration, do func()) {
 			do()
 		}
 	})
+}
+
+// replaceable is a [Disk] whose files can be replaced with copies of others while its node is down.
+type replaceable interface {
+	modelled
+	Replace(with *crashmodel.Disk)
+}
+
+var errForeignDisk = errors.New("the simulator cannot copy or replace a custom Disk")
+
+// BackUp implements [eddy/testbench/cluster/nemesis.Restorable].
+func (n *host) BackUp() error {
+	n.backup = crashmodel.New()
+	return n.withDisk(func(d replaceable) { n.backup.CopyFrom(d.Files()) })
+}
+
+// ReplaceDisk implements [eddy/testbench/cluster/nemesis.Restorable].
+func (n *host) ReplaceDisk(restore bool) error {
+	with := crashmodel.New()
+	if restore {
+		with = n.backup
+	}
+	if with == nil {
+		return errors.New("the node has no backup")
+	}
+	return n.withDisk(func(d replaceable) { d.Replace(with) })
+}
+
+// withDisk calls do with the node's disk, if it has one.
+func (n *host) withDisk(do func(replaceable)) error {
+	switch d := n.disk().(type) {
+	case nil:
+	case replaceable:
+		do(d)
+	default:
+		return errForeignDisk
+	}
+	return nil
 }
 
 // notePowerCut records what the node's files lost in the power cut that has just occurred.

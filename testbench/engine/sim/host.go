@@ -9,6 +9,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/actorkit/lifecycle"
+	"eddy/internal/crashmodel"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/cluster/network"
@@ -21,7 +22,8 @@ type host struct {
 	id      string
 	process Process
 	ended   bool
-	ahead   time.Duration // clock skew, which persists across restarts
+	ahead   time.Duration    // clock skew, which persists across restarts
+	backup  *crashmodel.Disk // the last copy of the node's files, or nil
 
 	disturbed bool   // the node has been killed or paused
 	written   uint64 // checksum of the node's output, excluding a current process that computes its own
@@ -29,6 +31,7 @@ type host struct {
 
 var (
 	_ nemesis.ProcessKillable = (*host)(nil)
+	_ nemesis.Restorable      = (*host)(nil)
 	_ testbench.Pausable      = (*host)(nil)
 	_ testbench.Skewable      = (*host)(nil)
 	_ testbench.DiskFaulty    = (*host)(nil)

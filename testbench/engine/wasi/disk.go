@@ -82,6 +82,16 @@ func (d *disk) reserve(f *file, size int64) {
 // Killed simulates a power cut on the disk.
 func (d *disk) Killed(rng *rand.Rand) {
 	d.Files().PowerCut(rng)
+	d.countBytes()
+}
+
+// Replace replaces all files with copies of those on another disk.
+func (d *disk) Replace(with *crashmodel.Disk) {
+	d.Files().CopyFrom(with)
+	d.countBytes()
+}
+
+func (d *disk) countBytes() {
 	d.bytes = 0
 	for _, f := range d.Files().All() {
 		d.bytes += f.Size()

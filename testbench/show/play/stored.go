@@ -109,7 +109,7 @@ func (c *recorder) addFaults(h history.History) {
 		begun, _, begins := nemesis.Begins(op.F)
 		ended, ends := nemesis.Ends(op.F)
 		switch {
-		case begins && begun == nemesis.FaultKill:
+		case begins && begun == nemesis.FaultKill, op.F == nemesis.FaultRetire:
 			c.setStates(op, cluster.NodeDown)
 		case begins && begun == nemesis.FaultPause:
 			c.setStates(op, cluster.NodePaused)

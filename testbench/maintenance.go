@@ -1,0 +1,135 @@
+package testbench
+
+import (
+	"slices"
+	"time"
+
+	"eddy/internal/setting"
+	"eddy/testbench/cluster"
+	"eddy/testbench/cluster/action"
+	"eddy/testbench/cluster/nemesis"
+	"eddy/workload"
+)
+
+// maintenance schedules the faults of [nemesis.Maintenance].
+//
+// A correct service may lose data that only one node has. The main phase is therefore suspended for a maintenance
+// window: operations stop, all other faults end, and the cluster is idle for [Options.Recovery] before each node is
+// taken down. Operations resume as soon as the node is back. Windows do not count towards the time limit.
+type maintenance struct {
+	repeated []string // the run's maintenance faults other than retire
+	retires  bool     // whether a node is still to be retired
+	hands    action.Hands
+	backedUp []string // nodes that have a backup
+
+	due     time.Duration // when the next window opens, or when the current one did
+	steps   []func()      // remaining steps of that window; empty if there are no more windows
+	waiting time.Duration // no step is taken before this time
+}
+
+// maintenanceNodesMin is the size of the smallest cluster in which a majority survives the loss of a node.
+const maintenanceNodesMin = 3
+
+// maintenanceFaults returns the maintenance faults of the run.
+func (o *Options) maintenanceFaults() []string {
+	return slices.DeleteFunc(nemesis.Maintenance(), func(f string) bool { return !o.hasFault(f) })
+}
+
+// addMaintenance prepares the run's maintenance faults. It returns an error if the engine does not support them.
+func (c *Conductor) addMaintenance() error {
+	faults := c.options.maintenanceFaults()
+	if _, supported := c.cluster.Nodes[0].Port.(nemesis.Restorable); !supported && len(faults) > 0 {
+		return setting.Errorf("{nemesis} %s: this engine does not support this fault; use the simulator", faults[0])
+	}
+	c.maintenance = maintenance{
+		repeated: without(faults, []string{nemesis.FaultRetire}), retires: c.options.hasFault(nemesis.FaultRetire),
+		hands: action.Hands{Cluster: c.cluster, Record: c.entries.recordNemesis, Cause: "maintenance"},
+	}
+	return nil
+}
+
+// planMaintenance chooses the time and the work of the next window. Even a short run has a first one.
+func (c *Conductor) planMaintenance(first bool) {
+	m, rng, now := &c.maintenance, c.random.faults, c.clock.Now()
+	// A service may need all nodes for its writes, so a node is retired only after the last operation. Without final
+	// reads, though, only further operations can show what has survived.
+	last := c.main.cutoff
+	if m.retires && c.workload.Final == nil {
+		last -= c.options.TimeLimit / 4
+	}
+	m.due = last
+	if len(m.repeated) > 0 {
+		interval := c.options.NemesisInterval
+		if first {
+			interval = min(interval, (last-now)/2)
+		}
+		m.due = min(last, now+1+workload.Stagger(rng, interval))
+	}
+	switch {
+	case m.due < last:
+		c.planWindow(m.repeated[rng.IntN(len(m.repeated))])
+	case m.retires:
+		m.retires, m.repeated = false, nil
+		c.planWindow(nemesis.FaultRetire)
+	}
+}
+
+// planWindow lists the steps of a window for the given fault.
+func (c *Conductor) planWindow(fault string) {
+	m, rng, nodes := &c.maintenance, c.random.faults, slices.Clone(c.options.Nodes())
+	rng.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
+	do := action.DoReboot
+	if fault != nemesis.FaultRoll {
+		do, nodes = fault, nodes[:1]
+	}
+	// Half of the restores reuse a backup, which may be of a disk that has been replaced or restored since.
+	if fault == nemesis.FaultRestore && (!slices.Contains(m.backedUp, nodes[0]) || rng.IntN(2) == 0) {
+		m.backedUp = append(m.backedUp, nodes[0])
+		c.clock.At(c.clock.Now()+workload.Stagger(rng, (m.due-c.clock.Now())/2), func() {
+			if err := c.cluster.ByID[nodes[0]].Port.(nemesis.Restorable).BackUp(); err != nil {
+				c.cluster.Ending.Fail(err)
+			}
+		})
+	}
+	for _, op := range c.nemesis.Final() {
+		m.steps = append(m.steps, func() { c.injectFault(op) })
+	}
+	for _, node := range nodes {
+		settle := func() { m.waiting, c.traffic.suspended = c.clock.Now()+c.options.Recovery, true }
+		m.steps = append(m.steps, settle, func() { c.perform(&m.hands, action.Action{Do: do, Nodes: []string{node}}) })
+	}
+	m.steps = append(m.steps, func() { c.closeWindow(fault) })
+	c.clock.At(m.due, c.step)
+}
+
+// stepMaintenance takes the next step of an open window if it can, and reports whether it did.
+func (c *Conductor) stepMaintenance(now time.Duration) (more bool) {
+	m := &c.maintenance
+	switch {
+	case !c.threads.allFree():
+	case now < m.waiting:
+		c.wakeAt(m.waiting)
+	case c.cluster.Any(func(n *cluster.Node) bool { return n.Text() == cluster.NodeStarting }):
+		c.wakeAt(now + requestRetry)
+	default:
+		step := m.steps[0]
+		m.steps = m.steps[1:]
+		step()
+		return true
+	}
+	return false
+}
+
+// closeWindow resumes the main phase.
+func (c *Conductor) closeWindow(fault string) {
+	took := c.clock.Now() - c.maintenance.due
+	c.main.cutoff += took
+	c.workers.cutoff += took
+	c.rate.suspended += took
+	c.nemesis.Postpone(took)
+	c.main.next, c.traffic.suspended = -1, false
+	if fault == nemesis.FaultRetire {
+		c.main.faults = c.main.cutoff // The cluster may have no redundancy left.
+	}
+	c.planMaintenance(false)
+}
