@@ -17,9 +17,10 @@ type ingress struct {
 	node          *Node
 	service       Service
 	reader        *Reader
-	initialised   bool            // init has been handled
-	preInit       preInitQueue    // messages that arrived before init
-	loggedUnknown map[string]bool // message types without a route that have been logged
+	initialised   bool                     // init has been handled
+	preInit       preInitQueue             // messages that arrived before init
+	loggedUnknown map[string]bool          // message types without a route that have been logged
+	disagreements map[string]*disagreement // by peer
 
 	fatalErr     error // non-nil if handling the most recent line terminated the node
 	endDelivered bool  // the request table has been notified that the input has ended
@@ -68,6 +69,9 @@ func (in *ingress) handleMessage(m wire.Message) error {
 func (in *ingress) dispatch(m wire.Message, arrived time.Duration) {
 	if in.node.tracer != nil {
 		in.node.tracer.recordReceive(&m, arrived)
+	}
+	if !in.admit(&m) {
+		return
 	}
 	if m.HasInReplyTo {
 		in.node.rpc.deliverReply(m.InReplyTo, &rpcReply{from: m.Src, typ: m.Type, body: m.Body}, in.node.tracer.source())

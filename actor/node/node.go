@@ -30,6 +30,8 @@ type Node struct {
 	*actor.System
 	id                 string
 	nodes              *roster // all nodes of the cluster; nil before init
+	terms              terms   // what the peers must agree on
+	lineMax            int     // see Options.LineMax
 	log                *zap.Logger
 	disk               Disk // nil if the node has no disk
 	output             output
@@ -172,7 +174,11 @@ func (n *Node) write(h wire.Header, fields any, from *actor.Source) actor.Delive
 	if err != nil {
 		panic("node: encode " + h.Type + " to " + h.Dest + ": " + err.Error())
 	}
-	if n.Output(line); n.observations != nil {
+	if _, isList := fields.(wire.Lister); !isList && list == nil { // A shared list must stay the last field.
+		line = n.addFingerprint(line, h.Dest)
+	}
+	n.Output(line)
+	if n.observations != nil {
 		n.observations.addLine(n.now(), line, list)
 	}
 	out := Line{Dest: h.Dest, Data: append(line, '\n'), List: elements}

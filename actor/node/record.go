@@ -52,6 +52,7 @@ type recordingNote struct {
 	Disk     bool     `json:"disk,omitempty"`
 	DiskName string   `json:"disk_name,omitempty"`
 	Actors   []string `json:"actors,omitempty"`
+	LineMax  int      `json:"line_max,omitempty"`
 }
 
 // start runs a node's program, and records it if recording is enabled. It returns a function that passes input to the
@@ -60,7 +61,7 @@ func (o Options) start(program actor.Program, idSet <-chan struct{}, id func() s
 	if o.Record.Dir == "" {
 		return program(actor.Live()), func() {}
 	}
-	note := recordingNote{Actors: o.Actors}
+	note := recordingNote{Actors: o.Actors, LineMax: o.LineMax}
 	if o.Disk != nil {
 		note.Disk, note.DiskName = true, o.Disk.Name()
 	}

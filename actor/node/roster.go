@@ -6,12 +6,14 @@ import (
 	"slices"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/peer/peers"
 )
 
 // roster is the list of the cluster's nodes, as given in the init message. It is immutable.
 type roster struct {
-	ids       []string
-	positions map[string]int // maps a node ID to its index in ids
+	ids         []string
+	positions   map[string]int // maps a node ID to its index in ids
+	fingerprint string         // hash of ids
 }
 
 // parseRoster decodes and validates the node_ids of an init message.
@@ -32,7 +34,7 @@ func parseRoster(text wire.Raw) (*roster, error) {
 	if _, empty := positions[""]; empty {
 		return nil, fmt.Errorf("node_ids contains an empty ID")
 	}
-	return &roster{list.IDs, positions}, nil
+	return &roster{list.IDs, positions, peers.Fingerprint(list.IDs)}, nil
 }
 
 // Reader decodes a node's input lines. The nodes of a Simulator can share one (see [Options]). They all receive the

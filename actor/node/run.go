@@ -101,6 +101,7 @@ func newLive(on actor.Executor, service Service, o Options, instruments *instrum
 	if in.node.recorded && o.Disk != nil {
 		in.node.disk = recordedDisk{sys, o.Disk.Name(), o.Disk}
 	}
+	in.node.lineMax = o.LineMax
 	in.node.readerMeter = instruments.reader
 	if !in.node.recorded { // A recording needs the hash of each whole line.
 		in.node.minSharedListBytes = minWriterListBytes

@@ -72,6 +72,7 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 	}, outputOptions()...)
 	s.in = newIngress(s.sys, log, sink, service, s.options.Reader, tracer)
 	s.in.node.disk, s.in.node.observations = s.options.Disk, newObservations()
+	s.in.node.lineMax = s.options.LineMax
 	return s
 }
 

@@ -171,7 +171,7 @@ func (s *scan) next(r *recordReader) (p piece, err error) {
 		if err != nil {
 			return p, err
 		}
-		if s.reader, err = readSegment(f, s.segment, Header{}, ""); err != nil {
+		if s.reader, err = readSegment(f, s.segment, Header{}, Options{}); err != nil {
 			return p, errors.Join(err, f.Close())
 		}
 	}

@@ -62,7 +62,8 @@ func firstLine(version int, header any) []byte {
 // listing is the manifest of a segmented journal. It is the only line of the journal's first file.
 type listing struct {
 	Header
-	Segments []uint32 `json:"segments"` // segment numbers, in ascending order
+	Segments []uint32 `json:"segments"`        // segment numbers, in ascending order
+	Nodes    []string `json:"nodes,omitempty"` // the nodes of the cluster, if the records depend on them
 }
 
 // parseListing parses the first line of a file and also returns its length. For a file that holds records, Segments is
@@ -93,21 +94,22 @@ func parseListing(file string, all []byte) (l listing, size int, err error) {
 	return l, end + 1, nil
 }
 
-// check returns an error for a file that belongs to another node, service or format.
-func (h Header) check(file string, want Header) error {
+// check returns an error for a file that belongs to another node, service or format. It accepts the formats from
+// oldest to want.Format.
+func (h Header) check(file string, want Header, oldest int) error {
 	switch {
 	case h.Node != want.Node:
 		return fmt.Errorf("%s holds the data of node %s, and this is %s: use the directory of %s", file, h.Node, want.Node, want.Node)
 	case h.Holds != want.Holds:
 		return fmt.Errorf("%s holds the data of %s, and this is %s: start that, or use another directory", file, h.Holds, want.Holds)
-	case h.Format != want.Format:
+	case h.Format < oldest || h.Format > want.Format:
 		return fmt.Errorf("%s has records of %s in format %d, but this eddy reads format %d: use the version of eddy that wrote them", file, h.Holds, h.Format, want.Format)
 	}
 	return nil
 }
 
 func damaged(file string, at int64, what string) error {
-	return fmt.Errorf("%s is damaged at byte %d: %s. Restore the file as it was when the node stopped, not an older copy. Removing it loses what only this node held, and is unsafe for lin-kv, lock and txn-list-append: the node would forget its votes", file, at, what)
+	return fmt.Errorf("%s is damaged at byte %d: %s. Restore all files of the node from a backup, or move them to another directory. Either loses what only this node held; Eddy's services copy the rest from the other nodes", file, at, what)
 }
 
 // AppendBatch appends a batch of records to dst. at is the batch's offset in the file, which its checksum covers.

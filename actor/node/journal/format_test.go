@@ -27,7 +27,7 @@ func image(sizes ...int) (all []byte, ends []int) {
 func read(all []byte) (batches []Batch, end int, err error) {
 	h, at, err := parseListing("FILE", all)
 	if err == nil {
-		err = h.check("FILE", wanted)
+		err = h.check("FILE", wanted, wanted.Format)
 	}
 	if err != nil {
 		return nil, 0, err

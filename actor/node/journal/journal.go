@@ -8,6 +8,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/disk"
+	"eddy/internal/peer/peers"
 )
 
 // Journal is the journal of an actor whose messages have type M. It belongs to that actor. A nil Journal stores
@@ -86,19 +87,32 @@ func load(n *node.Node, o Options, replay func(at Position, record []byte) error
 		table: table{limit: cmp.Or(o.SegmentBytes, SegmentBytesDefault)}, snapshotMin: cmp.Or(o.SnapshotBytes, snapshotBytesDefault),
 	}
 	number := 0
-	size, err := (&opening{scope: n, volume: d, header: j.header, options: o, real: n.Disk() == nil, replay: func(at Position, record []byte) error {
+	opening := opening{
+		scope: n, volume: d, header: j.header, options: o, real: n.Disk() == nil,
+		nodes: storedNodes(n), compatible: peers.Declared(n).Compatible,
+	}
+	opening.replay = func(at Position, record []byte) error {
 		number++
 		if err := replay(at, record); err != nil {
 			return fmt.Errorf("record %d of the journal of %s: %w", number, n.ID(), err)
 		}
 		return nil
-	}}).open(&j.table)
+	}
+	size, err := opening.open(&j.table)
 	if err != nil {
 		return nil, errors.Join(err, d.Close())
 	}
 	j.core = core{name: d.Name(), segment: j.table.active, size: size, waitingMax: waitingMax}
 	j.actors = spawnActors(n, o, d, j.header)
 	return j, nil
+}
+
+// storedNodes returns the nodes of the cluster if the service's records depend on them, and otherwise nil.
+func storedNodes(n *node.Node) []string {
+	if peers.Declared(n).Stored {
+		return n.IDs()
+	}
+	return nil
 }
 
 // volume returns the node's own disk if it has one, and otherwise opens the files in Dir.

@@ -91,7 +91,7 @@ func (k *keeper) change(c change) (size int64, err error) {
 			}
 		}
 	}
-	if err := k.volume.Replace(listing{k.header, c.list}.line()); err != nil {
+	if err := k.volume.Replace(listing{k.header, c.list, storedNodes(k.node)}.line()); err != nil {
 		return 0, err
 	}
 	for _, n := range c.drop {

@@ -37,11 +37,15 @@ type opening struct {
 	volume  volume
 	header  Header
 	options Options
-	real    bool // the files are in a real directory, which may hold earlier data
-	replay  func(at Position, record []byte) error
+	nodes   []string // the nodes to record in the listing, or nil
+	// compatible reports whether records that were written with one list of nodes are valid with another.
+	compatible func(a, b []string) bool
+	real       bool // the files are in a real directory, which may hold earlier data
+	replay     func(at Position, record []byte) error
 
-	any  bool         // at least one record has been read
-	held func() error // replays the record that the bug SkipLast is holding back
+	outdated bool         // the listing has an older format, or other nodes
+	any      bool         // at least one record has been read
+	held     func() error // replays the record that the bug SkipLast is holding back
 }
 
 // open replays all records and fills the table. It returns the length of the active segment.
@@ -79,6 +83,9 @@ func (o *opening) open(t *table) (size int64, err error) {
 			return 0, err
 		}
 	}
+	if o.outdated {
+		return end, o.volume.Replace(listing{o.header, list, o.nodes}.line())
+	}
 	return end, nil
 }
 
@@ -105,7 +112,7 @@ func (o *opening) segment(n uint32) (*reader, error) {
 		return nil, fmt.Errorf("a segment that %s lists is missing: %w. Restore all files of the node as they were when it stopped", o.volume.Name(), err)
 	}
 	defer f.Close()
-	r, err := readSegment(f, n, o.header, o.options.Bug)
+	r, err := readSegment(f, n, o.header, o.options)
 	for err == nil {
 		var at int64
 		var record []byte
@@ -133,8 +140,8 @@ func (o *opening) replayRecord(at Position, record []byte) error {
 
 // readSegment returns a reader that is positioned at the first batch of a segment. Unless want is zero, it checks the
 // segment's header against want.
-func readSegment(f *disk.File, n uint32, want Header, bug Bug) (*reader, error) {
-	r := &reader{file: f.Name(), suffix: suffixOf(n), from: f, size: f.Size(), bug: bug}
+func readSegment(f *disk.File, n uint32, want Header, o Options) (*reader, error) {
+	r := &reader{file: f.Name(), suffix: suffixOf(n), from: f, size: f.Size(), bug: o.Bug}
 	if r.size == 0 {
 		return r, nil
 	}
@@ -148,7 +155,7 @@ func readSegment(f *disk.File, n uint32, want Header, bug Bug) (*reader, error) 
 	case l.Segments != nil || l.Segment != n && (l.Segment != 0 || n != 1):
 		err = fmt.Errorf("%s is not segment %d of a journal. Restore all files of the node as they were when it stopped", r.file, n)
 	case want != Header{}:
-		err = l.check(r.file, want)
+		err = l.check(r.file, want, o.oldestFormat())
 	}
 	r.begin, r.at = int64(size), int64(size)
 	return r, err
@@ -165,13 +172,14 @@ func (o *opening) list() (list []uint32, err error) {
 		}
 		l, _, err := parseListing(o.volume.Name(), begin)
 		if err == nil {
-			err = l.check(o.volume.Name(), o.header)
+			err = o.check(l)
 		}
 		if err != nil {
 			return nil, err
 		}
-		if list = l.Segments; list != nil {
-			return list, o.removeUnlisted(list)
+		if l.Segments != nil {
+			o.outdated = l.Format != o.header.Format || !slices.Equal(l.Nodes, o.nodes)
+			return l.Segments, o.removeUnlisted(l.Segments)
 		}
 	}
 	list = []uint32{1}
@@ -184,9 +192,21 @@ func (o *opening) list() (list []uint32, err error) {
 		err = o.volume.Create(suffixOf(1), o.header.segment(1))
 	}
 	if err == nil {
-		err = o.volume.Replace(listing{o.header, list}.line())
+		err = o.volume.Replace(listing{o.header, list, o.nodes}.line())
 	}
 	return list, err
+}
+
+// check returns an error if the journal with this listing must not be opened.
+func (o *opening) check(l listing) error {
+	if err := l.check(o.volume.Name(), o.header, o.options.oldestFormat()); err != nil {
+		return err
+	}
+	if l.Nodes != nil && o.nodes != nil && !o.compatible(l.Nodes, o.nodes) {
+		return fmt.Errorf("%s was written with the node list %s, and this node has %s: keep the nodes in their order, "+
+			"and add new ones at the end", o.volume.Name(), strings.Join(l.Nodes, ","), strings.Join(o.nodes, ","))
+	}
+	return nil
 }
 
 // removeUnlisted removes the unlisted segment files that a kill has left behind. A new segment receives records only

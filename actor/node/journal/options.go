@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"cmp"
 	"time"
 
 	"eddy/internal/setting"
@@ -15,6 +16,9 @@ type Options struct {
 	// each new file, and must match the Header of an existing one.
 	Holds  string
 	Format int
+	// OldestFormat is the oldest record format that the owner can still read. If it is 0, that is Format. A journal in an
+	// older format keeps its records, and is marked with Format when it is opened, so that earlier versions reject it.
+	OldestFormat int
 	// Earlier imports the data of an earlier version if the journal has no records. It may be nil.
 	Earlier *Earlier
 	// SyncLatency is the mean duration of a sync on a simulated disk. The default is 1 ms.
@@ -27,6 +31,8 @@ type Options struct {
 	// Bug breaks the journal deliberately, to check that tests detect it.
 	Bug Bug
 }
+
+func (o Options) oldestFormat() int { return cmp.Or(o.OldestFormat, o.Format) }
 
 // Settings returns the command-line settings for a journal's directory and its simulated sync latency. The argument
 // what describes the journal's contents in the help text.

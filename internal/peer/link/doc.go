@@ -54,7 +54,8 @@
 // # Limits
 //
 //   - At most QueueMax items wait for an acknowledgement. One more clears the queue, and the link queues nothing until
-//     a message from the peer arrives. Then [Received].Lost is true, as after a restart of the peer.
+//     a message from the peer arrives. Then [Received].Lost is true, as after a restart of the peer. QueueBytes
+//     limits their size in the same way.
 //   - At most QueueMax items wait behind a gap.
 //   - The link challenges at most 4 incarnations at a time, and keeps at most 16 messages from each.
 //   - About 4 MiB of items are in flight at most.

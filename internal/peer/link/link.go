@@ -33,6 +33,7 @@ type Link struct {
 	// Sending.
 	epoch       int64         // incremented whenever the numbering of items restarts
 	queue       []item        // unacknowledged items
+	longest     int           // size of the longest item since the queue was last empty
 	discarded   []item        // the queue for the peer's previous incarnation; kept until the next frame, for Requeue
 	acked       int64         // number of the last acknowledged item
 	sent        int64         // number of the last item in flight
@@ -65,8 +66,8 @@ type item struct {
 
 func (it *item) end() int64 { return it.offset + int64(len(it.data)) }
 
-// Config holds the timing and the limits of a link. All fields except Tries, AckDelay, ProbeBytes and Bug must be
-// positive.
+// Config holds the timing and the limits of a link. All fields except Tries, AckDelay, ProbeBytes, QueueBytes and Bug
+// must be positive.
 type Config struct {
 	Retry    time.Duration // minimum time until items are retransmitted; must exceed AckDelay plus a round trip
 	RetryMax time.Duration // maximum of that time, and the retry interval for an unresponsive peer
@@ -77,12 +78,16 @@ type Config struct {
 	// is sent those items twice.
 	ProbeBytes int
 	QueueMax   int // maximum number of unacknowledged items
+	// QueueBytes is the maximum size of the unacknowledged items while the peer is unresponsive. A responsive peer may lag
+	// by four times as much. If it is 0, only QueueMax applies.
+	QueueBytes int
 	Bug        Bug // bug to inject; only for tests
 }
 
 const (
 	maxFlightBytes = 4 << 20 // the send window: no further message is sent while this much is unacknowledged
 	maxBurstBytes  = 1 << 20 // maximum size of the messages from one call of Due
+	burstFactor    = 4       // see Config.QueueBytes
 	maxReplies     = 16      // maximum number of challenges and echoes from one call of Due
 
 	// gapTimeout is how long to wait for reordered messages before reporting a gap.
@@ -101,7 +106,7 @@ func New(incarnation int64, config Config) *Link {
 // Push queues an encoded item for the peer. mark is a caller-defined progress value; [Link.Reached] returns the highest
 // mark that the peer has acknowledged.
 func (l *Link) Push(data []byte, mark int64) {
-	if !l.overflowed && len(l.queue) >= l.config.QueueMax {
+	if !l.overflowed && l.full() {
 		l.startEpoch()
 		l.overflowed = true
 		l.helloPending = true // the peer's reply will show that it is reachable again
@@ -111,10 +116,23 @@ func (l *Link) Push(data []byte, mark int64) {
 	}
 }
 
+// full reports whether the queue has reached one of its limits. The longest item does not count, so that an item of any
+// length can be delivered.
+func (l *Link) full() bool {
+	limit := l.config.QueueBytes
+	if !l.probing {
+		limit *= burstFactor
+	}
+	return len(l.queue) >= l.config.QueueMax || limit > 0 && l.QueuedBytes()-l.longest >= limit
+}
+
 func (l *Link) enqueue(it item) {
 	if len(l.queue) > 0 {
 		it.offset = l.queue[len(l.queue)-1].end()
+	} else {
+		l.longest = 0
 	}
+	l.longest = max(l.longest, len(it.data))
 	l.queue = append(l.queue, it)
 }
 
@@ -130,6 +148,14 @@ func (l *Link) Requeue() {
 
 // Queued returns the number of unacknowledged items.
 func (l *Link) Queued() int { return len(l.queue) }
+
+// QueuedBytes returns the total size of the unacknowledged items.
+func (l *Link) QueuedBytes() int {
+	if len(l.queue) == 0 {
+		return 0
+	}
+	return int(l.queue[len(l.queue)-1].end() - l.queue[0].offset)
+}
 
 // Describe returns a human-readable description of the link's state. waiting is the number of items that the caller has
 // yet to push.

@@ -1,0 +1,152 @@
+package node
+
+import (
+	"bytes"
+	"strings"
+
+	"go.uber.org/zap"
+
+	"eddy/actor/node/wire"
+	"eddy/internal/peer/peers"
+)
+
+// If a service has declared its terms (see package peers), each message to a peer has a field with a fingerprint of the
+// strategy and the list of nodes. Nodes that agree therefore need no additional messages. A node that receives another
+// fingerprint exchanges the details with the sender, and both log an error. Messages without the field come from
+// earlier versions, and are accepted.
+
+func init() {
+	peers.LineMax = func(n peers.Node) int { return n.(*Node).lineMax }
+	peers.Declare = func(n peers.Node, t peers.Terms) { n.(*Node).declare(t) }
+	peers.Declared = func(n peers.Node) peers.Terms { return n.(*Node).terms.Terms }
+}
+
+const (
+	fingerprintField = "cluster"
+	disagreementType = "cluster_mismatch"
+
+	// inquiryInterval is the number of messages with another fingerprint after which the details are exchanged again.
+	// The last exchange may have been lost, or the peer may have restarted.
+	inquiryInterval = 8
+	// maxDisagreements is the maximum number of disagreeing peers that a node remembers.
+	maxDisagreements = 1024
+)
+
+// terms holds the terms that a node's service has declared.
+type terms struct {
+	peers.Terms
+	fingerprint string // as JSON; empty if nothing was declared
+	suffix      []byte // the end of a body whose last field is the fingerprint
+}
+
+func (n *Node) declare(t peers.Terms) {
+	fingerprint := `"` + peers.Fingerprint([]string{t.Strategy, n.nodes.fingerprint}) + `"`
+	n.terms = terms{t, fingerprint, []byte(`,"` + fingerprintField + `":` + fingerprint + "}")}
+}
+
+// addFingerprint adds the fingerprint to an encoded message if its destination is a peer.
+func (n *Node) addFingerprint(line []byte, dest string) []byte {
+	if n.terms.fingerprint == "" {
+		return line
+	}
+	if _, isPeer := n.Place(dest); !isPeer {
+		return line
+	}
+	return append(append(line[:len(line)-len("}}")], n.terms.suffix...), '}')
+}
+
+// disagreement is the state of a peer whose fingerprint differs from this node's.
+type disagreement struct {
+	fingerprint string // as JSON
+	messages    int    // number of messages received with that fingerprint
+	logged      bool   // the peer's details have arrived, and were logged
+	compatible  bool   // the details show that the peer's messages are safe to handle
+}
+
+// disagreementBody holds the details behind a fingerprint.
+type disagreementBody struct {
+	Fingerprint wire.Raw `json:"fingerprint" wire:"required"`
+	Strategy    string   `json:"strategy"`
+	Nodes       []string `json:"nodes"`
+	Inquiry     bool     `json:"inquiry"` // the receiver must send its own details
+}
+
+// admit compares the fingerprint in m with this node's, and reports whether the service may handle m.
+func (in *ingress) admit(m *wire.Message) bool {
+	own := &in.node.terms
+	if own.fingerprint == "" || m.Src == "" || bytes.HasSuffix(m.Body, own.suffix) {
+		return true
+	}
+	if _, isPeer := in.node.Place(m.Src); !isPeer && wire.IsClient(m.Src) {
+		return true
+	}
+	if m.Type == disagreementType {
+		in.receiveDetails(m)
+		return false
+	}
+	fingerprint, found, _ := in.reader.decoder.Member(m.Body, fingerprintField) // Maelstrom may reorder the fields.
+	if !found || string(fingerprint) == own.fingerprint {
+		return true
+	}
+	d := in.disagreementWith(m.Src, fingerprint)
+	safe := d.compatible || own.Compatible == nil
+	if d.messages%inquiryInterval == 0 && !(safe && d.logged) {
+		in.sendDetails(m.Src, true)
+	}
+	d.messages++
+	return safe
+}
+
+// disagreementWith returns the state of a peer, and resets it if the peer's fingerprint has changed.
+func (in *ingress) disagreementWith(peer string, fingerprint wire.Raw) *disagreement {
+	d := in.disagreements[peer]
+	if d != nil && d.fingerprint == string(fingerprint) {
+		return d
+	}
+	if in.disagreements == nil || len(in.disagreements) >= maxDisagreements {
+		in.disagreements = make(map[string]*disagreement)
+	}
+	d = &disagreement{fingerprint: string(fingerprint)}
+	in.disagreements[peer] = d
+	return d
+}
+
+func (in *ingress) sendDetails(peer string, inquiry bool) {
+	n := in.node
+	body := disagreementBody{wire.Raw(n.terms.fingerprint), n.terms.Strategy, n.IDs(), inquiry}
+	n.write(wire.Header{Src: n.id, Dest: peer, Type: disagreementType}, body, n.tracer.source())
+}
+
+// receiveDetails decides whether a disagreeing peer is compatible, and logs the difference once.
+func (in *ingress) receiveDetails(m *wire.Message) {
+	var theirs disagreementBody
+	if err := wire.Unmarshal(m.Body, &theirs); err != nil {
+		in.rejectLine(*m, err)
+		return
+	}
+	n := in.node
+	if string(theirs.Fingerprint) == n.terms.fingerprint {
+		return // The message was meant for an earlier incarnation of this node.
+	}
+	if theirs.Inquiry {
+		in.sendDetails(m.Src, false)
+	}
+	d := in.disagreementWith(m.Src, theirs.Fingerprint)
+	if d.logged {
+		return
+	}
+	sameStrategy := theirs.Strategy == n.terms.Strategy
+	d.logged = true
+	d.compatible = n.terms.Compatible == nil || sameStrategy && n.terms.Compatible(n.IDs(), theirs.Nodes)
+
+	subject, here, there := "strategy", n.terms.Strategy, theirs.Strategy
+	if sameStrategy {
+		subject, here, there = "node list", strings.Join(n.IDs(), ","), strings.Join(theirs.Nodes, ",")
+	}
+	effect := "its messages are ignored"
+	if d.compatible {
+		effect = "data may not reach every node"
+	}
+	n.log.Error("a peer disagrees on the "+subject+", so "+effect+": start all nodes with the same "+subject,
+		zap.String("peer", truncate(m.Src)), zap.String("here", here), zap.String("there", there))
+}
