@@ -1,0 +1,22 @@
+// Package durability tests all services and strategies against one contract:
+//
+//   - Whatever has reached a second node survives the loss of either.
+//   - A node that returns with an empty or an older disk catches up by itself, even if no client sends a request.
+//   - Such a node reuses no identity, offset, token, timestamp or sequence number. As long as it cannot ensure that, it
+//     rejects requests and says why. It never diverges silently.
+//   - With --data, what a node has copied from its peers is as durable as its own data.
+//   - When all nodes have caught up, they stop sending, except for Raft's heartbeats.
+//
+// The contract covers every kind of state: values, sums, registers, log entries, committed offsets, locks, fencing
+// tokens and IDs. Without --data, every restart is the loss of a disk. The strategies that do not replicate (local)
+// or do not retransmit (--ack none) are exempt.
+//
+// Each row of the table in contract_test.go is tested in two ways. The scenarios in scenarios_test.go lose particular
+// disks at particular moments, and compare every node with a model of the acknowledged writes (models_test.go). The
+// seeds run the row's workload and its checker with the faults replace, restore, roll and retire, among partitions and
+// message loss.
+//
+// With EDDY_CHECK=1, each service gets 300 seeds, which its rows share. After a change to a protocol, run more:
+//
+//	go test ./internal/test/durability -runs 300 -run 'Contract/kafka'  # 300 seeds for each row
+package durability
