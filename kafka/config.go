@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"slices"
 	"time"
 
 	"eddy/actor"
@@ -8,6 +9,7 @@ import (
 	"eddy/actor/node/journal"
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/setting"
+	"eddy/kafka/internal/protocol"
 )
 
 // Strategy selects where the logs are stored and which node assigns offsets.
@@ -27,6 +29,9 @@ const (
 	Fallback Strategy = "fallback"
 	// Leaderless keeps every log on every node, and each node assigns offsets from its own disjoint set.
 	Leaderless Strategy = "leaderless"
+	// Raft keeps every log on every node, and works while a majority is connected. Package eddy/kafka/raft implements
+	// it, and [Service] rejects it.
+	Raft Strategy = "raft"
 )
 
 // Acks selects which nodes must have an entry before its send is acknowledged.
@@ -64,9 +69,9 @@ type Config struct {
 
 // Settings describes the fields of c. Each setting is listed after the settings that its default depends on.
 func (c *Config) Settings() setting.List {
-	return append(setting.List{
+	return slices.Concat(setting.List{
 		{Name: "strategy", Field: &c.Strategy, Default: Leaderless,
-			Choices: setting.Names(Leaderless, Owner, CAS, Fallback, Local)},
+			Choices: setting.Names(Leaderless, Owner, CAS, Fallback, Local, Raft)},
 		{Name: "acks", Field: &c.Acks, Default: AcksOne,
 			Choices: setting.Names(AcksOne, AcksAll),
 			Help:    "which nodes must have a message before its send is acknowledged (leaderless strategy only)"},
@@ -89,18 +94,14 @@ func (c *Config) Settings() setting.List {
 			Help: "maximum age of cached data for a poll (cas and fallback strategies only)"},
 		{Name: "chunk-bytes", Field: &c.ChunkBytes, Default: 4 << 10,
 			Help: "maximum size in bytes of a lin-kv value (cas and fallback strategies only)"},
-		{Name: "poll-count", Field: &c.PollCount, Default: 10_000, Help: "maximum number of entries in a poll reply"},
-		{Name: "poll-bytes", Field: &c.PollBytes, Default: 1 << 20, Help: "maximum number of bytes in a poll reply"},
 		{Name: "idle", Field: &c.Idle, Default: 30 * time.Second,
 			Help: "has no effect, because idle logs use memory only for their entries"},
 		{Name: "mailbox", Field: &c.Mailbox, Default: 256, Max: overrides.MailboxMax, Help: "capacity of each actor's mailbox, in messages"},
 		{Name: "overflow", Field: &c.Overflow, Default: node.Reject,
 			Choices: setting.Names(node.Reject, node.DropNewest, node.DropOldest, node.Grow),
 			Help:    "overflow policy of a full mailbox"},
-		{Name: "retention", Field: &c.Retention,
-			Default: setting.Words("all"),
-			Help:    "number of committed entries to keep per log; older ones are deleted"},
-	}, journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "entries and committed offsets")...)
+	}, protocol.Settings(&c.PollCount, &c.PollBytes, &c.Retention),
+		journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "entries and committed offsets"))
 }
 
 // mailboxOptions returns the options of the broker and of its links.
@@ -125,6 +126,8 @@ func (c *Config) checkCombination() error {
 	stored := c.Strategy == CAS || c.Strategy == Fallback
 	usesLinks := c.Strategy != Local && c.Strategy != CAS
 	switch {
+	case c.Strategy == Raft:
+		return setting.Errorf("{strategy} raft is not part of package eddy/kafka: use Service of package eddy/kafka/raft")
 	case c.Acks == AcksAll && c.Strategy != Leaderless:
 		return setting.Errorf("{acks} all cannot be used with {strategy} %s: "+
 			"only leaderless keeps every entry on every node", c.Strategy)

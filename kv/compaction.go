@@ -12,7 +12,8 @@ import (
 
 // compaction decides when to take a snapshot and discard the log before it. A snapshot is due when the entries since
 // the last snapshot take as many bytes as that snapshot. The amortised cost of a write is then independent of the size
-// of the store, and the log never takes much more space than the store.
+// of the store, and the log never takes much more space than the store. Snapshots of a [stateful.Machine] copy no
+// data, so they are taken more often.
 type compaction struct {
 	config   Config
 	at       uint64 // index of the last snapshot
@@ -20,6 +21,8 @@ type compaction struct {
 	since    int    // size of the entries applied since the last snapshot
 	due      bool   // a snapshot is needed now, because new members reject snapshots from before they joined
 	underWay bool   // the snapshotter is building a snapshot
+
+	uploading bool // a follower is downloading a snapshot, and will need the entries after it
 }
 
 const (
@@ -27,7 +30,12 @@ const (
 	entriesMin = 1000
 	// largeBytes is the combined size of store and log above which snapshots are built by the snapshotter.
 	largeBytes = 1 << 20
+	// A snapshot of a stateful.Machine is due when the new entries take 1/blocksFraction of the size of the last one.
+	blocksFraction = 8
 )
+
+// restart records a snapshot of the given size that covers all applied entries.
+func (s *compaction) restart(index uint64, bytes int) { s.at, s.bytes, s.since = index, bytes, 0 }
 
 func (s *compaction) isDue(applied uint64) bool {
 	entries := applied - s.at
@@ -36,13 +44,20 @@ func (s *compaction) isDue(applied uint64) bool {
 		return false
 	case s.due:
 		return true
+	case s.uploading && s.since < s.bytes:
+		return false
 	case s.config.SnapshotEvery > 0:
 		return entries >= uint64(s.config.SnapshotEvery)
+	case s.config.statefulMachine() != nil:
+		return (entries >= entriesMin || s.since > largeBytes) && s.since >= s.bytes/blocksFraction
 	}
 	return entries >= entriesMin && s.since >= s.bytes
 }
 
-func (s *compaction) isLarge() bool { return s.bytes+s.since > largeBytes }
+// isLarge reports whether taking a snapshot would stall the replica.
+func (s *compaction) isLarge() bool {
+	return s.bytes+s.since > largeBytes && s.config.statefulMachine() == nil
+}
 
 // compact takes a snapshot if one is due. Large stores are left to compactBeside.
 func (s *state) compact(log raftLog) {
@@ -50,6 +65,10 @@ func (s *state) compact(log raftLog) {
 		return
 	}
 	s.compaction.due = false
+	if m := s.config.statefulMachine(); m != nil {
+		s.compactBlocks(m, log)
+		return
+	}
 	data := s.store.snapshot()
 	switch s.config.Bug {
 	case SnapshotWithoutLast:
@@ -66,6 +85,11 @@ func (s *state) replaceLog(log raftLog, index uint64, conf *pb.ConfState, data [
 	must("make a snapshot", log.CreateSnapshot(index, conf, data))
 	s.compaction.at, s.compaction.bytes = index, len(data)
 	s.compaction.since -= bytes
+	s.discardLog(log, index)
+}
+
+// discardLog discards the entries up to index, except for the last Config.SnapshotBehind of them.
+func (s *state) discardLog(log raftLog, index uint64) {
 	if behind := uint64(s.config.SnapshotBehind); index > behind {
 		if err := log.Compact(index - behind); !errors.Is(err, raft.ErrCompacted) {
 			must("compact the log", err)

@@ -15,6 +15,8 @@
 //	store.go       the replicated state: keys, values, and the last requests of each client
 //	state.go       applies the log to the store and to the cluster configuration
 //	compaction.go  when to take a snapshot, and the actor that builds snapshots of a large store
+//	batches.go     entries and their deduplication for a state machine that keeps its own state, such as kafka's
+//	blocks.go      snapshots of such a machine; download.go transfers them to a follower
 //	membership.go  raft IDs, the cluster configuration, and its next change
 //	bootstrap.go   agreement on the initial members if nodes have no disk
 //	election.go    when to campaign, and when to withhold votes

@@ -16,6 +16,17 @@ const (
 	partBytes     = 8 << 20
 )
 
+// fitted returns c with its message sizes reduced, if necessary, to what fits into payloadMax bytes of a line.
+func (c Config) fitted(payloadMax int) Config {
+	const headerBytes, sizeMin = 128, 64
+	fits := max((payloadMax-headerBytes)/4*3, sizeMin)
+	if c.wholeMax == 0 && fits < wholeBytesMax {
+		c.wholeMax = fits
+	}
+	c.BatchBytes = min(c.BatchBytes, fits/4*3) // the rest is for the framing of each Raft message
+	return c
+}
+
 // part is a fragment of an encoded message, which is identified by its checksum and size. A retransmitted message is
 // split in the same way, so its parts fill the gaps left by earlier attempts.
 type part struct {

@@ -85,6 +85,10 @@ func (r *replica) step(c *actor.Context[message], m *pb.Message, in raftBody) {
 			panic(fmt.Sprintf("kv: %s has committed entries up to %d, but the leader has none after %d: most nodes have lost their data. Stop all nodes, and restore their --data directories", r.nameOf(m.GetFrom()), m.GetIndex(), last))
 		}
 	}
+	if r.needsDownload(m) {
+		r.startDownload(c, m, in)
+		return
+	}
 	if err := r.raft.Step(m); err != nil {
 		return // for example, a proposal arrived while there is no leader; its sender will retry
 	}

@@ -47,6 +47,8 @@ type replica struct {
 
 	snapshotter    actor.Ref[snapshotOrder]
 	hasSnapshotter bool
+	uploads        map[int]*upload // snapshots that followers may download, by node index
+	download       *download       // nil unless this replica is downloading a snapshot
 
 	bootstrap    *bootstrap // nil if the node has a disk
 	bootstrapped bool
@@ -130,6 +132,7 @@ func (r *replica) changeMembers(c *actor.Context[message], m node.Request[member
 func (timerTick) handle(r *replica, c *actor.Context[message]) {
 	r.ticks++
 	r.storage.retry(c)
+	r.tickTransfers()
 	switch {
 	case r.leader != nil:
 		r.tickLeader(c)
@@ -257,7 +260,7 @@ func (r *replica) finish(rd *raft.Ready) {
 	}
 	learns := slices.Contains(r.members.conf.GetLearners(), r.id)
 	if !raft.IsEmptySnap(rd.Snapshot) {
-		must("restore a snapshot", r.state.restore(rd.Snapshot))
+		must("restore a snapshot", r.state.restore(rd.Snapshot, r.storage.log.blocks().current))
 	}
 	for _, e := range rd.CommittedEntries {
 		r.apply(e)
@@ -311,6 +314,7 @@ func (r *replica) enqueue(m *pb.Message) {
 	case pb.MsgSnap:
 		if r.leader != nil {
 			r.leader.snapshotSent(m.GetTo(), r.ticks, len(m.GetSnapshot().GetData()))
+			r.offerBlocks(m)
 		}
 	case pb.MsgApp, pb.MsgHeartbeat:
 		if r.leader == nil {
@@ -403,11 +407,7 @@ func (r *replica) propose() {
 			change.Context = encode(taken[0].command)
 			err = r.raft.ProposeConfChange(change)
 		} else {
-			commands := make([]command, len(taken))
-			for i, q := range taken {
-				commands[i] = q.command
-			}
-			err = r.raft.Propose(encode(commands))
+			err = r.raft.Propose(r.requests.encode(taken, r.config.statefulMachine() != nil))
 		}
 		if err != nil {
 			r.requests.putBack(taken)

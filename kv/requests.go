@@ -17,6 +17,7 @@ type requests struct {
 	bySerial    map[uint64]*request
 	order       []*request
 	queue       []*request // requests that are waiting to be proposed
+	bytes       int        // total size of the requests in bySerial
 }
 
 // request is a client request that is waiting for its command to be applied on this node.
@@ -33,6 +34,11 @@ type request struct {
 	term       uint64
 }
 
+// size returns the approximate size of the request in a log entry.
+func (r *request) size() int {
+	return len(r.command.Key) + len(r.command.From) + len(r.command.To) + commandBytes
+}
+
 func (r *request) finish(res result) {
 	if !r.done {
 		r.done = true
@@ -43,12 +49,15 @@ func (r *request) finish(res result) {
 // requestsMax limits the number of pending requests, and separately the number of queued reads.
 const requestsMax = 10_000
 
+// requestBytesMax is the total size of the pending requests at which further ones are rejected.
+const requestBytesMax = 64 << 20
+
 func newRequests(origin, incarnation uint64, bug Bug) *requests {
 	return &requests{bug: bug, origin: origin, incarnation: incarnation, bySerial: map[uint64]*request{}}
 }
 
 func (q *requests) add(r *request) {
-	if len(q.bySerial) >= requestsMax {
+	if len(q.bySerial) >= requestsMax || q.bytes >= requestBytesMax {
 		r.finish(tooMany())
 		return
 	}
@@ -56,8 +65,18 @@ func (q *requests) add(r *request) {
 	r.command.Origin, r.command.Incarnation, r.command.Serial = q.origin, q.incarnation, q.serial
 	r.queued = true
 	q.bySerial[q.serial] = r
+	q.bytes += r.size()
 	q.order = append(q.order, r)
 	q.queue = append(q.queue, r)
+}
+
+// remove records that a request is no longer pending, and releases its values.
+func (q *requests) remove(r *request) {
+	if q.bySerial[r.command.Serial] == r {
+		delete(q.bySerial, r.command.Serial)
+		q.bytes -= r.size()
+		r.command.From, r.command.To = nil, nil
+	}
 }
 
 // applied replies to the request that a command came from, if this incarnation received that request.
@@ -66,7 +85,7 @@ func (q *requests) applied(c *command, res result) {
 		return
 	}
 	if r := q.bySerial[c.Serial]; r != nil {
-		delete(q.bySerial, c.Serial)
+		q.remove(r)
 		r.finish(res)
 	}
 }
@@ -79,13 +98,18 @@ func (q *requests) tick(now time.Duration, tick, patience int, term uint64, trou
 		r := q.order[0]
 		q.order[0] = nil
 		q.order = q.order[1:]
-		delete(q.bySerial, r.command.Serial)
+		q.remove(r)
 		if r.proposed {
 			r.finish(failed(maelstrom.Timeout, because("proposed, but not known to be committed", trouble)))
 		} else {
 			r.finish(failed(maelstrom.TemporarilyUnavailable, cmp.Or(trouble, "no leader is known")))
 		}
 	}
+	for len(q.queue) > 0 && q.queue[0].done { // without a leader, nothing else shortens the queue
+		q.queue[0] = nil
+		q.queue = q.queue[1:]
+	}
+	patience += q.bytes / snapshotBytesPerTick // a backlog takes time, and proposing it again would add to it
 	for _, r := range q.order {
 		if !r.done && r.proposed && !r.queued && (tick-r.proposedAt >= patience || r.term != term) {
 			r.queued = true
@@ -108,7 +132,7 @@ func (q *requests) take(bytesMax int) []*request {
 	bytes := 0
 	for len(q.queue) > 0 {
 		r := q.queue[0]
-		size := len(r.command.Key) + len(r.command.From) + len(r.command.To) + commandBytes
+		size := r.size()
 		if len(taken) > 0 && (bytes+size > bytesMax || r.change != nil || taken[0].change != nil) {
 			break
 		}
@@ -120,6 +144,18 @@ func (q *requests) take(bytesMax int) []*request {
 		}
 	}
 	return taken
+}
+
+// encode returns the data of the log entry for the requests that take has returned.
+func (q *requests) encode(taken []*request, asBatch bool) []byte {
+	commands := make([]command, len(taken))
+	for i, r := range taken {
+		commands[i] = r.command
+	}
+	if asBatch {
+		return batch{floor: q.order[0].command.Serial, commands: commands}.encode()
+	}
+	return encode(commands)
 }
 
 // commandBytes is the approximate size of a command without its key and values.

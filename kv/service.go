@@ -5,6 +5,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/peer/peers"
 	"eddy/internal/setting"
 )
 
@@ -36,7 +37,7 @@ func replicate(n *node.Node, config Config) (actor.Ref[message], error) {
 	if err := config.Check(); err != nil {
 		return actor.Ref[message]{}, err
 	}
-	config = config.filled()
+	config = config.filled().fitted(peers.PayloadMax(n))
 	r, err := newReplica(n, config)
 	if err != nil {
 		return actor.Ref[message]{}, err
@@ -52,6 +53,10 @@ func replicate(n *node.Node, config Config) (actor.Ref[message], error) {
 	actor.SpawnTicker[message](n, "ticker", config.Latency, timerTick{}, to)
 	node.Route[raftMessage](n, raftType, to)
 	node.Route[bootstrapRequest](n, bootstrapType, to)
+	if config.statefulMachine() != nil {
+		node.Route[chunkRequest](n, chunkRequestType, to)
+		node.Route[chunkMessage](n, chunkType, to)
+	}
 	node.Route[addMember](n, "add_member", to)
 	node.Route[removeMember](n, "remove_member", to)
 	routeDeprecated(n, to)

@@ -28,7 +28,7 @@ func (r *replica) startRaft() error {
 		return err
 	}
 	if !raft.IsEmptySnap(s) {
-		if err := r.state.restore(s); err != nil {
+		if err := r.state.restore(s, r.storage.log.blocks().current); err != nil {
 			return err
 		}
 	}
@@ -37,7 +37,8 @@ func (r *replica) startRaft() error {
 		ElectionTick: r.config.quorumCheck(), HeartbeatTick: r.config.Heartbeat,
 		PreVote: true, CheckQuorum: true, StepDownOnRemoval: true,
 		MaxSizePerMsg: uint64(r.config.BatchBytes), MaxInflightMsgs: inflightMax, MaxUncommittedEntriesSize: uncommittedBytesMax,
-		Logger: newLogger(r.node.Log()),
+		MaxInflightBytes: uint64(max(inflightBytesMax, r.config.BatchBytes)),
+		Logger:           newLogger(r.node.Log()),
 	})
 	if err != nil {
 		return fmt.Errorf("start Raft: %w", err)
@@ -48,6 +49,7 @@ func (r *replica) startRaft() error {
 
 const (
 	inflightMax         = 256
+	inflightBytesMax    = 8 << 20 // limits the unacknowledged entries that are sent to one follower
 	uncommittedBytesMax = 64 << 20
 )
 

@@ -7,6 +7,8 @@ import (
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
+
+	"eddy/internal/stateful"
 )
 
 // state is the result of applying the log so far: the store and the cluster configuration. Its inputs are committed
@@ -20,15 +22,20 @@ type state struct {
 	previous   []byte // snapshot of the store before the last entry; only for SnapshotWithoutLast
 }
 
-func (s *state) restore(snapshot *pb.Snapshot) error {
-	store, err := restoreStore(snapshot.GetData())
+func (s *state) restore(snapshot *pb.Snapshot, blocks stateful.Blocks) (err error) {
+	var store *store
+	if m := s.config.statefulMachine(); m != nil {
+		store, err = restoreBlocks(m, snapshot.GetData(), blocks)
+	} else {
+		store, err = restoreStore(snapshot.GetData())
+	}
 	if err != nil {
 		return err
 	}
 	store.stateMachine = s.config.stateMachine
 	meta := snapshot.GetMetadata()
 	s.store, s.applied = store, meta.GetIndex()
-	s.compaction.at, s.compaction.bytes, s.compaction.since = s.applied, len(snapshot.GetData()), 0
+	s.compaction.restart(s.applied, len(snapshot.GetData())+sizeOf(blocks))
 	s.members.set(meta.GetConfState())
 	return nil
 }

@@ -51,11 +51,12 @@ func (s *storage) open(n *node.Node, config Config) (found bool, err error) {
 	if err != nil {
 		return false, err
 	}
+	s.log.blocks().staged = nil // a download does not continue after a restart
 	s.journal.SnapshotBy(func() [][]byte {
 		if s.migrated {
 			return [][]byte{everything(s.log), migratedRecord}
 		}
-		return [][]byte{everything(s.log)}
+		return s.log.blocks().around([][]byte{everything(s.log)})
 	})
 	if n.Disk() == nil && !s.migrated {
 		_, err = actor.External(n, func() (struct{}, error) { return struct{}{}, checkDatabases(config.Data, n, found) })
@@ -141,6 +142,7 @@ type raftLog interface {
 	ApplySnapshot(*pb.Snapshot) error
 	CreateSnapshot(index uint64, conf *pb.ConfState, data []byte) error
 	Compact(index uint64) error
+	blocks() *snapshotBlocks
 }
 
 // memoryLog wraps the Raft library's MemoryStorage. It keeps the snapshot's data separately, because the library would
@@ -148,7 +150,10 @@ type raftLog interface {
 type memoryLog struct {
 	*raft.MemoryStorage
 	data []byte
+	held snapshotBlocks `eddy:"-"`
 }
+
+func (l *memoryLog) blocks() *snapshotBlocks { return &l.held }
 
 func newMemoryLog() *memoryLog { return &memoryLog{MemoryStorage: raft.NewMemoryStorage()} }
 
@@ -164,6 +169,7 @@ func (l *memoryLog) ApplySnapshot(s *pb.Snapshot) error {
 	err := l.MemoryStorage.ApplySnapshot(&pb.Snapshot{Metadata: s.Metadata})
 	if err == nil {
 		l.data = s.Data
+		err = l.held.install(s.Data)
 	}
 	return err
 }
@@ -225,6 +231,10 @@ func (r record) load(log raftLog) error {
 
 // load decodes a journal record and applies it to the in-memory log.
 func load(data []byte, log raftLog) error {
+	if isBlock(data) {
+		log.blocks().staged = append(log.blocks().staged, slices.Clone(data))
+		return nil
+	}
 	r, err := decodeRecord(data)
 	if err != nil {
 		return err
@@ -327,6 +337,9 @@ func decodeRecord(data []byte) (record, error) {
 
 // Describe returns a readable description of a journal record.
 func Describe(data []byte) string {
+	if isBlock(data) {
+		return "snapshot block: " + strings.ReplaceAll(string(data[1:]), "\n", " ")
+	}
 	r, err := decodeRecord(data)
 	if err != nil {
 		return err.Error()
@@ -346,7 +359,7 @@ func Describe(data []byte) string {
 	for _, e := range r.entries {
 		what := "configuration change"
 		if e.GetType() == pb.EntryNormal {
-			what = string(e.GetData())
+			what = describeEntry(e.GetData())
 		}
 		parts = append(parts, fmt.Sprintf("entry %d of term %d: %s", e.GetIndex(), e.GetTerm(), what))
 	}

@@ -19,6 +19,7 @@ import (
 type store struct {
 	values       map[string]wire.Raw // indexed by the key's canonical form
 	sessions     map[string]*session // indexed by client name
+	proposers    []*proposer         // replaces sessions for a stateful.Machine; in order of their first entries
 	stateMachine StateMachine        // executes transactions; not part of the state
 }
 
@@ -89,9 +90,14 @@ func newStore() *store {
 	return &store{values: map[string]wire.Raw{}, sessions: map[string]*session{}}
 }
 
-func (s *store) isEmpty() bool { return len(s.values)+len(s.sessions) == 0 }
+func (s *store) isEmpty() bool { return len(s.values)+len(s.sessions)+len(s.proposers) == 0 }
 
 func (s *store) applyEntry(e *pb.Entry, bug Bug) ([]command, []result) {
+	if isBatch(e.GetData()) {
+		b, err := decodeBatch(e.GetData())
+		must("apply a batch", err)
+		return b.commands, s.applyBatch(b, bug)
+	}
 	commands, err := decodeCommands(e.GetData())
 	must(fmt.Sprintf("apply entry %d", e.GetIndex()), err)
 	results := make([]result, len(commands))

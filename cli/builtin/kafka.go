@@ -1,16 +1,24 @@
 package builtin
 
 import (
-	"eddy/cli/service"
-	"eddy/kafka"
-	workload "eddy/workload/kafka"
+	"cmp"
+	"errors"
 	"slices"
+
+	"eddy/actor/node"
+	"eddy/actor/node/journal"
+	"eddy/cli/service"
+	"eddy/internal/setting"
+	"eddy/kafka"
+	"eddy/kafka/raft"
+	"eddy/kv"
+	workload "eddy/workload/kafka"
 )
 
 // Kafka returns the kafka service, a set of replicated logs.
 func Kafka() service.Service {
 	return service.Service{
-		Workload: workload.New(), Short: "Replicated logs with offsets", Long: help("kafka"), Flags: kafkaFlags,
+		Workload: workload.New(), Short: "Replicated logs with offsets", Long: help("kafka"), Flags: kafkaFlags, Record: kv.Describe,
 		Bugs: kafkaBugs, Hunt: kafkaHunt, Search: []string{"strategy=leaderless,owner,cas,fallback", "window=5ms..500ms"},
 		Best: map[string]service.Strategy{"5a": {Flags: []string{"--strategy", "local"}}},
 	}
@@ -20,4 +28,70 @@ func Kafka() service.Service {
 // compatibility and that eddy hunt does not look for.
 var acceptedKafkaBugs = append(slices.Clip(kafkaBugs), service.Bug{Name: string(kafka.MissedInTransfer)})
 
-var kafkaFlags = flagsOf(kafka.Service, acceptedKafkaBugs, func(c *kafka.Config) []*string { return []*string{(*string)(&c.Bug), (*string)(&c.Journal.Bug)} })
+var kafkaFlags = flagsOf(kafkaConfig.service, acceptedKafkaBugs, func(c *kafkaConfig) []*string {
+	return []*string{(*string)(&c.base.Bug), (*string)(&c.base.Journal.Bug)}
+})
+
+// kafkaConfig combines the configurations of the two packages that implement kafka's strategies. The flags that they
+// have in common set the fields of base.
+type kafkaConfig struct {
+	base kafka.Config
+	raft raft.Config
+}
+
+func (c *kafkaConfig) Settings() setting.List {
+	all := c.base.Settings()
+	for _, s := range without(c.raft.Settings(), all) {
+		s.Help = cmp.Or(s.Help, "how polls and lists avoid stale results") + " (raft strategy only)"
+		all = append(all, s)
+	}
+	return all
+}
+
+func (c *kafkaConfig) Check() error {
+	if c.base.Strategy != kafka.Raft {
+		if err := c.base.Check(); err != nil {
+			return err
+		}
+		return rejectSet(without(c.raft.Settings(), c.base.Settings()), "can be used only with {strategy} raft")
+	}
+	if bug := c.base.Journal.Bug; bug != "" && bug != journal.AckBeforeSync && bug != journal.SkipLast {
+		return setting.Errorf("{bug} %s cannot be used with {strategy} raft: it breaks another strategy", bug)
+	}
+	foreign := without(c.base.Settings(), append(c.raft.Settings(), setting.Setting{Name: "strategy"}))
+	return errors.Join(
+		rejectSet(foreign, "cannot be used with {strategy} raft: it applies only to other strategies, so remove it"),
+		c.raftConfig().Check())
+}
+
+func (c kafkaConfig) raftConfig() raft.Config {
+	r, disk := c.raft, c.base.Journal
+	r.PollCount, r.PollBytes, r.Retention = c.base.PollCount, c.base.PollBytes, c.base.Retention
+	r.Raft.Data, r.Raft.DiskLatency, r.Raft.Bug = disk.Dir, disk.SyncLatency, kv.Bug(disk.Bug)
+	return r
+}
+
+func (c kafkaConfig) service() node.Service {
+	if c.base.Strategy == kafka.Raft {
+		return raft.Service(c.raftConfig())
+	}
+	return kafka.Service(c.base)
+}
+
+// without removes the settings from all whose names occur in others.
+func without(all, others setting.List) setting.List {
+	return slices.DeleteFunc(all, func(s setting.Setting) bool {
+		return slices.ContainsFunc(others, func(other setting.Setting) bool { return other.Name == s.Name })
+	})
+}
+
+// rejectSet returns an error for each of the settings that has a value.
+func rejectSet(all setting.List, reason string) error {
+	var wrong []error
+	for _, s := range all {
+		if !s.IsZero() {
+			wrong = append(wrong, setting.Errorf("{"+s.Name+"} "+reason))
+		}
+	}
+	return errors.Join(wrong...)
+}

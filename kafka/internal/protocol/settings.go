@@ -1,0 +1,13 @@
+package protocol
+
+import "eddy/internal/setting"
+
+// Settings describes the settings that determine which entries a poll returns.
+func Settings(pollCount, pollBytes, retention *int) setting.List {
+	return setting.List{
+		{Name: "poll-count", Field: pollCount, Default: 10_000, Help: "maximum number of entries in a poll reply"},
+		{Name: "poll-bytes", Field: pollBytes, Default: 1 << 20, Help: "maximum number of bytes in a poll reply"},
+		{Name: "retention", Field: retention, Default: setting.Words("all"),
+			Help: "number of committed entries to keep per log; older ones are deleted"},
+	}
+}

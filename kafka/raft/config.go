@@ -1,0 +1,36 @@
+package raft
+
+import (
+	"time"
+
+	"eddy/internal/setting"
+	"eddy/kafka/internal/protocol"
+	"eddy/kv"
+)
+
+// Config configures a node. Fields with the zero value take their defaults. [Config.Settings] lists the meaning,
+// default and limits of each field.
+type Config struct {
+	// PollCount and PollBytes bound a whole poll. Each key gets an equal share, and at least one entry.
+	PollCount int
+	PollBytes int
+	Retention int       // number of committed entries to keep per log; 0 keeps all
+	Raft      kv.Config // the disk, the members and the timeouts; Owner is ignored
+}
+
+// Settings describes the fields of c. Each setting is listed after the settings that its default depends on.
+func (c *Config) Settings() setting.List {
+	replica := c.Raft.Settings().
+		WithDefault("client-timeout", 5*time.Second).
+		WithDefault("batch", 2*time.Millisecond).
+		WithDefault("snapshot-every", setting.Words("when the logs have grown by an eighth"))
+	return append(protocol.Settings(&c.PollCount, &c.PollBytes, &c.Retention), replica...)
+}
+
+// Check returns an error if c is invalid.
+func (c Config) Check() error {
+	if err := c.Settings().Check(); err != nil {
+		return err
+	}
+	return c.Raft.Check()
+}

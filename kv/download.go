@@ -1,0 +1,234 @@
+package kv
+
+import (
+	"maps"
+	"slices"
+
+	pb "go.etcd.io/raft/v3/raftpb"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/internal/stateful"
+)
+
+// A follower that receives the head of a snapshot (see blocks.go) withholds it from the Raft library until it has
+// downloaded the blocks. It requests one chunk at a time, and saves each before it requests the next. Neither node ever
+// copies more than a chunk, and nothing is queued for a follower that has stopped asking.
+
+const (
+	chunkRequestType = "raft_fetch"
+	chunkType        = "raft_chunk"
+)
+
+type (
+	chunkRequest struct {
+		node.Request[chunkPosition, node.None]
+	}
+	chunkMessage struct {
+		node.Request[chunk, node.None]
+	}
+)
+
+// chunkPosition identifies a byte in the blocks of a leader's snapshot.
+type chunkPosition struct {
+	Term  uint64 `json:"term"`  // the leader's term
+	Index uint64 `json:"index"` // the snapshot's index
+	Block int    `json:"block"`
+	Byte  int    `json:"byte"` // offset in the block
+}
+
+// chunk is a range of the concatenated blocks of a snapshot.
+type chunk struct {
+	From chunkPosition `json:"from"`
+	Data []byte        `json:"data"`
+	Ends []int         `json:"ends"` // ascending offsets in Data at which a block ends
+}
+
+const (
+	// chunkBlocksMax limits the blocks in a chunk to fewer records than a journal can queue.
+	chunkBlocksMax = 4096
+	// endBytes is the maximum encoded size of an element of chunk.Ends.
+	endBytes = 10
+	// downloadTimeouts is the number of election timeouts without progress after which a download is abandoned.
+	downloadTimeouts = 20
+)
+
+// chunkAt returns the chunk of about bytesMax bytes that starts at a position, or false if there is no such position.
+func chunkAt(blocks stateful.Blocks, from chunkPosition, bytesMax int) (chunk, bool) {
+	if from.Block < 0 || from.Block >= len(blocks) || from.Byte < 0 || from.Byte >= len(blocks[from.Block]) {
+		return chunk{}, false
+	}
+	var pieces [][]byte
+	c, skip, size := chunk{From: from}, from.Byte, 0
+	for _, block := range blocks[from.Block:min(from.Block+chunkBlocksMax, len(blocks))] {
+		rest, space := block[skip:], max(bytesMax-size-endBytes*len(c.Ends), 0)
+		if len(rest) > space {
+			pieces = append(pieces, rest[:space])
+			break
+		}
+		pieces = append(pieces, rest)
+		skip, size = 0, size+len(rest)
+		c.Ends = append(c.Ends, size)
+	}
+	c.Data = slices.Concat(pieces...)
+	return c, true
+}
+
+// upload is a snapshot that a leader keeps available for a follower, even after it has taken a newer one.
+type upload struct {
+	to          uint64
+	term, index uint64
+	blocks      stateful.Blocks `eddy:"-"`
+	activeAt    int             // tick of the offer or of the last request
+}
+
+// offerBlocks makes the blocks of the snapshot in m available to its receiver. If a newer snapshot has replaced them,
+// the receiver's requests are ignored until the leader retries with that one.
+func (r *replica) offerBlocks(m *pb.Message) {
+	index, blocks := m.GetSnapshot().GetMetadata().GetIndex(), r.storage.log.blocks().current
+	if len(blocks) == 0 || index != r.state.compaction.at {
+		return
+	}
+	if r.uploads == nil {
+		r.uploads = make(map[int]*upload)
+	}
+	r.uploads[placeOf(m.GetTo())] = &upload{m.GetTo(), m.GetTerm(), index, blocks, r.ticks}
+}
+
+func (m chunkRequest) handle(r *replica, _ *actor.Context[message]) {
+	place, known := r.node.Place(m.From)
+	u := r.uploads[place]
+	if !known || u == nil || r.leader == nil || u.term != m.Body.Term || u.index != m.Body.Index {
+		return
+	}
+	next, found := chunkAt(u.blocks, m.Body, r.outbox.bytesMax)
+	if !found {
+		return
+	}
+	u.activeAt = r.ticks
+	r.leader.snapshotSent(u.to, r.ticks+r.config.Election, len(next.Data)) // leave time for the follower to retry
+	r.node.Send(m.From, chunkType, next)
+}
+
+// download is a follower's progress in fetching the blocks of a snapshot.
+type download struct {
+	snapshot *pb.Message
+	header   raftBody // the header with which the snapshot arrived
+	blocks   int      // number of blocks in the snapshot
+	next     chunkPosition
+	partial  []byte // the received part of block next.Block
+	activeAt int    // tick of the last progress
+	saving   bool   // blocks are being written to the journal
+	complete bool   // all blocks are staged, and the Raft library has been given the snapshot
+}
+
+// add adds a chunk and returns the blocks that it completes. It returns false unless the chunk is the expected one.
+func (d *download) add(c chunk) (blocks stateful.Blocks, ok bool) {
+	if c.From != d.next || len(c.Ends) > d.blocks-d.next.Block {
+		return nil, false
+	}
+	partial, start := d.partial, 0
+	for _, end := range c.Ends {
+		if end <= start || end > len(c.Data) {
+			return nil, false
+		}
+		block := slices.Concat(partial, c.Data[start:end])
+		if !isBlock(block) {
+			return nil, false
+		}
+		blocks = append(blocks, block)
+		partial, start = nil, end
+	}
+	d.partial = append(partial, c.Data[start:]...)
+	d.next.Block += len(blocks)
+	d.next.Byte = len(d.partial)
+	return blocks, true
+}
+
+// needsDownload reports whether m is a snapshot that the Raft library might install, and whose blocks are missing.
+func (r *replica) needsDownload(m *pb.Message) bool {
+	if m.GetType() != pb.MsgSnap || r.config.statefulMachine() == nil || r.download != nil && r.download.snapshot == m {
+		return false
+	}
+	status := r.raft.BasicStatus()
+	return m.GetTerm() >= status.GetTerm() && m.GetSnapshot().GetMetadata().GetIndex() > status.GetCommit()
+}
+
+// startDownload starts to download the blocks of the snapshot in m, in place of any older download.
+func (r *replica) startDownload(c *actor.Context[message], m *pb.Message, header raftBody) {
+	from := chunkPosition{Term: m.GetTerm(), Index: m.GetSnapshot().GetMetadata().GetIndex()}
+	if d := r.download; d != nil {
+		newer := from.Term > d.next.Term || from.Term == d.next.Term && from.Index > d.next.Index
+		if d.complete || !newer {
+			return // the leader retransmits its snapshot for as long as it is needed
+		}
+	}
+	r.dropDownload()
+	blocks, _ := splitHead(m.GetSnapshot().GetData())
+	r.download = &download{snapshot: m, header: header, blocks: blocks, next: from}
+	r.advanceDownload(c)
+}
+
+// advanceDownload requests the next chunk or, after the last one, passes the snapshot to the Raft library.
+func (r *replica) advanceDownload(c *actor.Context[message]) {
+	d := r.download
+	d.activeAt, d.saving = r.ticks, false
+	switch {
+	case d.snapshot.GetTo() != r.id || len(r.storage.log.blocks().staged) != d.next.Block:
+		r.dropDownload() // the replica has started over, or the disk has rejected a block
+	case d.next.Block < d.blocks:
+		r.requestChunk()
+	default:
+		d.complete = true
+		r.step(c, d.snapshot, d.header)
+	}
+}
+
+func (r *replica) requestChunk() {
+	r.node.Send(r.nameOf(r.download.snapshot.GetFrom()), chunkRequestType, r.download.next)
+}
+
+func (r *replica) dropDownload() { r.download, r.storage.log.blocks().staged = nil, nil }
+
+func (m chunkMessage) handle(r *replica, c *actor.Context[message]) {
+	d := r.download
+	if d == nil || d.saving || d.complete || m.From != r.nameOf(d.snapshot.GetFrom()) {
+		return
+	}
+	blocks, ok := d.add(m.Body)
+	if !ok {
+		return
+	}
+	d.saving = true
+	held := r.storage.log.blocks()
+	for _, block := range blocks {
+		r.storage.journal.Append(c, block, func(err error) {
+			if err == nil && r.download == d {
+				held.staged = append(held.staged, block)
+			}
+		})
+	}
+	r.storage.journal.After(func(error) {
+		if r.download == d {
+			r.advanceDownload(c)
+		}
+	})
+}
+
+// tickTransfers retransmits the request for a chunk, and releases uploads and downloads that are over.
+func (r *replica) tickTransfers() {
+	timeout := downloadTimeouts * r.config.Election
+	maps.DeleteFunc(r.uploads, func(_ int, u *upload) bool { return r.leader == nil || r.ticks-u.activeAt > timeout })
+	r.state.compaction.uploading = len(r.uploads) > 0
+	switch d := r.download; {
+	case d == nil || d.saving:
+	case d.complete:
+		if !r.storage.isBusy() && !r.raft.HasReady() { // the library has installed or ignored the snapshot
+			r.dropDownload()
+		}
+	case r.ticks-d.activeAt > timeout:
+		r.dropDownload()
+	case (r.ticks-d.activeAt)%r.config.Election == 0:
+		r.requestChunk()
+	}
+}
