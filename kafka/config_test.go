@@ -11,7 +11,8 @@ func TestConfigErrorNamesFlags(t *testing.T) {
 		config Config
 		reason string
 	}{
-		{Config{Strategy: "raft"}, "strategy raft: unknown value; choose one of leaderless, owner, cas, fallback, local"},
+		{Config{Strategy: "paxos"}, "strategy paxos: unknown value; choose one of leaderless, owner, cas, fallback, local, raft"},
+		{Config{Strategy: "raft"}, "strategy raft is not part of package eddy/kafka: use Service of package eddy/kafka/raft"},
 		{Config{Acks: "2"}, "acks 2: unknown value"},
 		{Config{Strategy: Owner, Acks: AcksAll}, "acks all cannot be used with strategy owner"},
 		{Config{Strategy: CAS, Window: time.Second}, "window 1s cannot be used with strategy cas"},
