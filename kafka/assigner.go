@@ -8,8 +8,9 @@ type assigner interface {
 	owner(key string) int
 	// assign returns the offset for a new message.
 	assign(key string) int64
-	// assignedHere reports whether this node assigned an offset, possibly in an earlier incarnation.
-	assignedHere(key string, offset int64) bool
+	// author returns the peer that is responsible for sending an entry to all nodes, or thisNode. Unless the list of nodes
+	// has changed, that is the node that assigned its offset.
+	author(key string, offset int64) int
 	// pollBound returns the highest offset of a log that a poll may return, so that no reader skips an entry.
 	pollBound(key string, r *replication) int64
 }
@@ -18,7 +19,7 @@ type assigner interface {
 type localAssigner struct{ offsets *offsets }
 
 func (localAssigner) owner(string) int                     { return thisNode }
-func (localAssigner) assignedHere(string, int64) bool      { return true }
+func (localAssigner) author(string, int64) int             { return thisNode }
 func (localAssigner) pollBound(string, *replication) int64 { return math.MaxInt64 }
 
 func (a localAssigner) assign(key string) int64 {
@@ -49,8 +50,14 @@ func (a leaderlessAssigner) assign(string) int64 {
 	return a.offsets.clock
 }
 
-func (a leaderlessAssigner) assignedHere(_ string, offset int64) bool {
-	return offset%a.nodes == a.self
+func (a leaderlessAssigner) author(_ string, offset int64) int {
+	switch index := offset % a.nodes; {
+	case index < a.self:
+		return int(index)
+	case index > a.self:
+		return int(index - 1)
+	}
+	return thisNode
 }
 
 func (a leaderlessAssigner) pollBound(_ string, r *replication) int64 {
@@ -77,21 +84,16 @@ func (a ownerAssigner) assign(string) int64 {
 	return a.offsets.clock
 }
 
-func (a ownerAssigner) assignedHere(key string, _ int64) bool { return a.owner(key) == thisNode }
+func (a ownerAssigner) author(key string, _ int64) int { return a.owner(key) }
 
 // pollBound allows all entries, because they arrive in order. The exception is the time after a restart, while peers
 // are transferring the entries that this node had before.
 func (a ownerAssigner) pollBound(key string, r *replication) int64 {
-	if owner := a.owner(key); owner != thisNode {
-		if p := r.progress[owner]; !p.caughtUp && (p.firstClock > 0 || r.restored) {
-			return p.received
-		}
-		return math.MaxInt64
-	}
-	for _, p := range r.progress {
-		if !p.caughtUp && p.firstClock > 0 && !r.restored {
-			return 0
-		}
+	switch owner := a.owner(key); {
+	case owner != thisNode && !r.progress[owner].caughtUp:
+		return r.progress[owner].received
+	case owner == thisNode && a.offsets.recovering && !r.recovery.trusted && !r.mayAssign():
+		return a.offsets.complete
 	}
 	return math.MaxInt64
 }

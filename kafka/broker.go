@@ -42,6 +42,8 @@ type broker struct {
 	peers    *peers
 	pending  *pendingRequests
 	strategy strategy
+
+	replyToInit func() `eddy:"-"` // see restoredState
 }
 
 // strategy decides where logs are stored and which node assigns offsets.
@@ -51,12 +53,14 @@ type strategy interface {
 	commit(c *actor.Context[message], m commit)
 	list(c *actor.Context[message], m list)
 
+	// checkSize returns an error if a key and a value, which may be nil, are too long to be replicated or stored.
+	checkSize(key string, value []byte) error
 	// receive handles a frame from a peer and the new items in that frame.
 	receive(c *actor.Context[message], from int, r linkReport, items []item)
 	// handle handles one of the strategy's own messages.
 	handle(c *actor.Context[message], m message)
 	// endWindow is called when a batching window ends. It may queue items that must be the last in the batch.
-	endWindow()
+	endWindow(c *actor.Context[message])
 	// clock returns the Lamport clock that every frame to a peer carries.
 	clock() int64
 	// view describes the strategy's state for [actor.Viewer].
@@ -66,7 +70,8 @@ type strategy interface {
 func newBroker(
 	c *actor.Context[message], n *node.Node, config Config, d *disk, restored *restoredState,
 ) actor.Actor[message] {
-	b := &broker{node: n, pending: newPendingRequests(c)}
+	b := &broker{node: n, pending: newPendingRequests(c), replyToInit: restored.replyToInit}
+	c.Cleanup(b.replyToInit)
 	incarnation := 1 + c.Rand().Int64N(link.IncarnationMax)
 	b.peers = newPeers(c, n, config, incarnation, func(from int, r linkReport) { b.deliver(c, from, r) })
 	f := newForwarder(incarnationName(n.ID(), incarnation), b.pending, b.peers)
@@ -79,9 +84,17 @@ func newBroker(
 }
 
 func (b *broker) Receive(c *actor.Context[message], m message) {
+	switch m.(type) {
+	case send, poll, commit, list:
+		b.replyToInit() // A client that has not waited for this reply still gets it first.
+	}
 	switch m := m.(type) {
 	case send:
 		m.Body.Msg = wire.Compact(m.Body.Msg) // logs, journals and peers all store compact JSON
+		if err := b.strategy.checkSize(m.Body.Key, m.Body.Msg); err != nil {
+			m.Fail(err)
+			return
+		}
 		b.strategy.send(c, m)
 	case poll:
 		if err := m.Body.Check(); err != nil {
@@ -90,7 +103,7 @@ func (b *broker) Receive(c *actor.Context[message], m message) {
 		}
 		b.strategy.poll(c, m)
 	case commit:
-		if err := m.Body.Check(); err != nil {
+		if err := b.checkCommit(m); err != nil {
 			m.Fail(err)
 			return
 		}
@@ -103,7 +116,7 @@ func (b *broker) Receive(c *actor.Context[message], m message) {
 		b.peers.links.Retry()
 	case tick:
 		b.peers.flush(func() int64 {
-			b.strategy.endWindow()
+			b.strategy.endWindow(c)
 			return b.strategy.clock()
 		})
 	case timerRequest:
@@ -111,6 +124,16 @@ func (b *broker) Receive(c *actor.Context[message], m message) {
 	default:
 		b.strategy.handle(c, m)
 	}
+}
+
+// checkCommit returns an error if a commit has an invalid offset, or a key that is too long.
+func (b *broker) checkCommit(m commit) error {
+	for _, key := range slices.Sorted(maps.Keys(m.Body.Offsets)) {
+		if err := b.strategy.checkSize(key, nil); err != nil {
+			return err
+		}
+	}
+	return m.Body.Check()
 }
 
 // passToLink passes a frame to the link actor for its sender. It rejects frames from outside the cluster.

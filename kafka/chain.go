@@ -20,7 +20,7 @@ import (
 // log. That makes retries and competing writers harmless.
 //
 // A chunk that has reached its size limit gets an end line in the same compare-and-set, and never changes again. The
-// next batch starts the next chunk. So a node that has the current text of the last chunk knows the whole log.
+// next batch starts the next chunk. A node that is far behind skips to the last chunk; see seek.go.
 //
 // A chunk is stored as a string, so lin-kv preserves the original JSON text of the values.
 //
@@ -34,11 +34,15 @@ type chain struct {
 	text       string          // the cached text of that chunk
 	seen       []seenSeqs      // sequence numbers in the log, by incarnation; the most recent writer is last
 	ends       []chunkEnd      // the end of the newest droppable chunk, and of every later chunk
-	total      int             // number of entries read from lin-kv
+	gaps       []gap           // the chunks that were skipped and have not been read since, in order
 	start      startRecord     // the start record as last read or written
 	ownOffsets map[int64]int64 // offsets of local messages that the owner appended, by sequence number
 
 	committed int64 // the highest known committed offset, or -1 if there is none
+
+	// needsSeen reports whether seen must cover the chunks that this node has skipped. That is the case if another node
+	// may append its messages, or if it writes start records. Such a node stores seen in each end line.
+	needsSeen bool
 }
 
 func newChain() *chain { return &chain{ownOffsets: make(map[int64]int64), committed: -1} }
@@ -77,7 +81,6 @@ func (c *chain) markSeen(by string, from, to int64) {
 type chunkEnd struct {
 	chunk int64 // number of the next chunk
 	next  int64 // the next chunk's first offset
-	total int   // the number of entries before the next chunk
 }
 
 // startRecord records where a log starts in lin-kv. A log without this record starts at chunk 0.
@@ -109,18 +112,27 @@ func parseStart(text string) (s startRecord, err error) {
 // skipToStart discards the cached entries and moves to the first chunk that has not been dropped.
 func (c *chain) skipToStart(s startRecord) error {
 	if s.Chunk <= c.chunk {
-		return fmt.Errorf("chunk %d was dropped, but the log starts with chunk %d: another program writes to lin-kv",
-			c.chunk, s.Chunk)
+		return droppedTooEarly(c.chunk, s)
 	}
 	c.setStart(s)
 	c.chunk, c.text, c.ends = s.Chunk, "", nil
+	c.gaps = nil
 	c.log, c.next = log{start: s.Offset}, s.Offset
-	for _, seqs := range s.Seen {
+	c.markAllSeen(s.Seen)
+	return nil
+}
+
+func droppedTooEarly(chunk int64, s startRecord) error {
+	return fmt.Errorf("chunk %d was dropped, but the log starts with chunk %d: another program writes to lin-kv",
+		chunk, s.Chunk)
+}
+
+func (c *chain) markAllSeen(all []seenSeqs) {
+	for _, seqs := range all {
 		for _, at := range seqs.At {
 			c.markSeen(seqs.By, at.From, at.To)
 		}
 	}
-	return nil
 }
 
 func (c *chain) setStart(s startRecord) {
@@ -134,7 +146,7 @@ func (c *chain) setStart(s startRecord) {
 func (c *chain) trim(keep int) (s startRecord, later bool) {
 	c.log.drop(c.committed+1, keep)
 	n := len(c.ends) - 1
-	for n >= 0 && (c.ends[n].next > c.committed+1 || c.total-c.ends[n].total < keep) {
+	for n >= 0 && (c.ends[n].next > c.committed+1 || c.next-c.ends[n].next < int64(keep)) {
 		n--
 	}
 	if n < 0 {
@@ -160,9 +172,34 @@ type chunkLine struct {
 	Seq    int64      `json:"seq"` // sequence number of the first value
 	At     int64      `json:"at"`  // offset of the first value
 	Values []wire.Raw `json:"vals"`
+	Seen   wire.Raw   `json:"seen"` // in an end line, the sequence numbers in all earlier chunks; may be missing
 }
 
-const endLine = `{"end":1}` + "\n"
+// maxEndLineBytes is the space that is allowed for an end line with the sequence numbers of maxIncarnations.
+const maxEndLineBytes = 128 * maxIncarnations
+
+// appendEndLine appends the line that completes the current chunk.
+func (c *chain) appendEndLine(dst []byte) []byte {
+	dst = append(dst, `{"end":1`...)
+	if c.needsSeen && len(c.seen) > 0 {
+		seen, _ := json.Marshal(c.seen) // cannot fail with strings and numbers
+		dst = append(append(dst, `,"seen":`...), seen...)
+	}
+	return append(dst, "}\n"...)
+}
+
+// parseChunk decodes lines of the chunk with the given number.
+func parseChunk(chunk int64, text string) (lines []chunkLine, err error) {
+	for rest := []byte(text); len(rest) > 0; {
+		end := bytes.IndexByte(rest, '\n')
+		var l chunkLine
+		if err := chunkLineShape.Unmarshal(rest[:max(end, 0)], &l); err != nil {
+			return nil, fmt.Errorf("decode line of chunk %d: %w", chunk, err)
+		}
+		lines, rest = append(lines, l), rest[end+1:]
+	}
+	return lines, nil
+}
 
 var chunkLineShape = wire.MustShapeOf[chunkLine]()
 
@@ -190,7 +227,7 @@ func (c *chain) textWithWrites(writes []write, maxBytes int) (text string, n int
 		n++
 	}
 	if len(dst) >= maxBytes {
-		dst = append(dst, endLine...)
+		dst = c.appendEndLine(dst)
 	}
 	return string(dst), n
 }
@@ -202,13 +239,11 @@ func (c *chain) update(text string, found func(by string, seq, offset int64)) (e
 		return false, fmt.Errorf("chunk %d no longer begins with its earlier content: another program writes to "+
 			"lin-kv", c.chunk)
 	}
-	rest := []byte(text[len(c.text):])
-	for len(rest) > 0 {
-		end := bytes.IndexByte(rest, '\n')
-		var l chunkLine
-		if err := chunkLineShape.Unmarshal(rest[:max(end, 0)], &l); err != nil {
-			return false, fmt.Errorf("decode line of chunk %d: %w", c.chunk, err)
-		}
+	lines, err := parseChunk(c.chunk, text[len(c.text):])
+	if err != nil {
+		return false, err
+	}
+	for _, l := range lines {
 		for i, value := range l.Values {
 			c.log.put(memoryEntry(l.At+int64(i), value))
 			c.next = l.At + int64(i) + 1
@@ -217,14 +252,12 @@ func (c *chain) update(text string, found func(by string, seq, offset int64)) (e
 		if len(l.Values) > 0 {
 			c.markSeen(l.By, l.Seq, l.Seq+int64(len(l.Values)))
 		}
-		c.total += len(l.Values)
 		ended = l.End != 0
-		rest = rest[end+1:]
 	}
 	c.text = text
 	if ended {
 		c.chunk, c.text = c.chunk+1, ""
-		c.ends = append(c.ends, chunkEnd{c.chunk, c.next, c.total})
+		c.ends = append(c.ends, chunkEnd{c.chunk, c.next})
 	}
 	return ended, nil
 }

@@ -12,22 +12,21 @@ import (
 // records are items in the form that nodes send each other: the entries of all nodes, committed offsets, and promises.
 //
 // A node publishes, returns and acknowledges one of its own entries only when the record is durable. Nothing waits for
-// the records of a peer's entries, because the peer has them on its disk. A peer's promise is written after the entries
-// that it covers, so after a restart it determines the offset from which the peer must resend its entries.
+// the records of a peer's entries, because the peer has them on its disk; see [saver].
 //
 // When less than half of a segment is still needed, it is cleaned in the background: the journal appends the needed
 // records again and deletes the segment.
 type disk struct {
 	journal   *journal.Journal[message] // nil without --data
 	liveBytes map[uint32]int64          // number of bytes still needed, by segment
-	newest    map[recordID]record       // the newest record with each ID
+	newest    map[recordID]stateRecord  // the record with the highest offset for each ID
 	start     map[string]int64          // by key, the offset below which entries are not needed
 	mayClean  bool                      // there may be a segment to clean
 	logs      logs                      // the replica's logs, which hold the positions of entries
 }
 
-// recordID identifies the state that a non-entry record sets, such as the committed offset of one key. Only the newest
-// record with a given ID is needed.
+// recordID identifies the state that a non-entry record sets, such as the committed offset of one key. Of the
+// records with one ID, only the one with the highest offset is needed.
 type recordID struct {
 	typ, key, by string
 	seq          int64
@@ -38,6 +37,12 @@ type record struct {
 	at   journal.Position
 	size int
 	sum  byte
+}
+
+// stateRecord locates a record that is not an entry, and holds its offset.
+type stateRecord struct {
+	record
+	offset int64
 }
 
 // recordOf describes a record with the given position and text.
@@ -68,19 +73,21 @@ func (r record) entryOr(offset int64, value []byte) entry {
 
 // restoredState is the state that was restored from the journal when the node started.
 type restoredState struct {
-	records  int // number of records read
 	logs     logs
 	offsets  *offsets
-	promises map[string]int64 // last promise by peer ID; the key "" holds this node's reservation
-	seen     forwardedSeqs    // sequence numbers of the forwarded messages that were appended
+	promises promiseRecords
+	seen     forwardedSeqs // sequence numbers of the forwarded messages that were appended
+
+	// replyToInit sends the reply to init if it is still being held, and otherwise does nothing.
+	replyToInit func() `eddy:"-"`
 }
 
 // newDisk returns the state of a node that has stored nothing.
 func newDisk(config Config) (*disk, *restoredState) {
-	d := &disk{liveBytes: make(map[uint32]int64), newest: make(map[recordID]record), start: make(map[string]int64)}
+	d := &disk{liveBytes: make(map[uint32]int64), newest: make(map[recordID]stateRecord), start: make(map[string]int64)}
 	s := &restoredState{
 		logs: make(logs), offsets: newOffsets(config.Journal.Dir != ""),
-		promises: make(map[string]int64), seen: make(forwardedSeqs),
+		promises: make(promiseRecords), seen: make(forwardedSeqs), replyToInit: func() {},
 	}
 	d.logs = s.logs
 	return d, s
@@ -100,7 +107,6 @@ func openDisk(n *node.Node, config Config) (*disk, *restoredState, error) {
 		if err != nil {
 			return err
 		}
-		s.records++
 		r := recordOf(at, text)
 		d.track(&m, r)
 		s.apply(d, &m, r)
@@ -126,7 +132,7 @@ func (s *restoredState) apply(d *disk, m *item, r record) {
 	case itemCommit:
 		s.offsets.committed[m.Key] = max(s.offsets.committed[m.Key], m.Offset)
 	case itemPromise:
-		s.promises[m.By] = max(s.promises[m.By], m.Offset)
+		s.promises.add(m)
 		s.offsets.clock = max(s.offsets.clock, m.Offset)
 	case itemForwarded:
 		s.seen.add(m)
@@ -157,10 +163,14 @@ func (d *disk) track(m *item, r record) {
 		return
 	}
 	id := m.recordID()
-	if old := d.newest[id]; old.at != 0 {
-		d.free(old.at.Segment(), int64(old.size))
+	unneeded := r
+	if old := d.newest[id]; m.Offset >= old.offset {
+		unneeded = old.record
+		d.newest[id] = stateRecord{r, m.Offset}
 	}
-	d.newest[id] = r
+	if unneeded.at != 0 {
+		d.free(unneeded.at.Segment(), int64(unneeded.size))
+	}
 }
 
 // recordID returns the ID under which a later record supersedes m.
@@ -208,7 +218,7 @@ func (d *disk) clean(c *actor.Context[message]) {
 			if m.Type == itemEntry {
 				d.logs.getOrCreate(m.Key).relocate(r.entry(m.Offset))
 			} else if id := m.recordID(); d.newest[id].at == from {
-				d.newest[id] = r
+				d.newest[id] = stateRecord{r, m.Offset}
 			}
 		})
 		if started {

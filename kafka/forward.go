@@ -1,13 +1,18 @@
 package kafka
 
 import (
+	"errors"
 	"maps"
 	"slices"
 	"time"
 
+	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
+
 	"eddy/actor"
+	"eddy/actor/node"
 	"eddy/actor/node/wire"
 	"eddy/internal/peer/spans"
+	"eddy/internal/text/jsontext"
 )
 
 // forwarder numbers the messages from this node's clients, and forwards them to the owners of their keys. The number
@@ -52,6 +57,9 @@ func (f *forwarder) reply(to int, id, offset int64, err error) {
 	reply := item{Type: itemAppended, ID: id, Offset: offset}
 	if err != nil {
 		reply = item{Type: itemIndefinite, ID: id}
+		if coded, ok := errors.AsType[*node.Error](err); ok {
+			reply.Value = jsontext.AppendString(nil, coded.Text)
+		}
 	}
 	f.peers.push(to, reply.encode(), 0)
 }
@@ -63,6 +71,9 @@ func (f *forwarder) receiveReply(s *item) {
 	case q == nil: // the request has timed out
 	case s.Type == itemAppended:
 		q.deliver(0, []keyValue{{s.Key, encodeInt(s.Offset)}}, nil)
+	case s.Value != nil:
+		// The error stays indefinite, because an earlier incarnation of the owner may have appended the message.
+		q.deliver(0, nil, node.Errorf(maelstrom.Timeout, "the owner of the key failed to append the message: %s", s.Value))
 	default:
 		q.deliver(0, nil, actor.ErrTimeout)
 	}

@@ -52,12 +52,15 @@ type linkReport struct {
 	taken   int64 // the number of items that the link has taken from batches
 	settled int64 // the number of items that have been acknowledged or discarded
 	stalled bool  // the peer has not acknowledged a retransmission
+
+	queuedBytes int // the size of the items that have been taken and are not settled
 }
 
 const (
-	// maxQueuedItems limits the number of items queued for an unresponsive peer. A peer that misses more gets them from
-	// the logs; see transfer.go.
+	// maxQueuedItems and maxQueuedBytes limit the items queued for an unresponsive peer. A peer that misses more gets
+	// them from the logs; see transfer.go.
 	maxQueuedItems = 1 << 16
+	maxQueuedBytes = 12 << 20
 	// maxBatchBytes limits the total size of the items in one message.
 	maxBatchBytes = 64 << 10
 )
@@ -83,10 +86,11 @@ type peerLink struct {
 }
 
 func newPeerLink(
-	env link.Env[linkCommand, linkReport], incarnation int64, restarts int, window, retry time.Duration,
+	env link.Env[linkCommand, linkReport], incarnation int64, restarts, batchBytes int, window, retry time.Duration,
 ) *peerLink {
 	l := link.New(incarnation, link.Config{
-		Retry: retry, RetryMax: 2 * retry, AckDelay: 2 * window, Bytes: maxBatchBytes, QueueMax: maxQueuedItems,
+		Retry: retry, RetryMax: 2 * retry, AckDelay: 2 * window, Bytes: batchBytes,
+		QueueMax: maxQueuedItems, QueueBytes: maxQueuedBytes,
 	})
 	return &peerLink{
 		env: env, endpoint: link.NewEndpoint[linkCommand](l, env, timerRetransmit{}, window),
@@ -149,5 +153,6 @@ func (l *peerLink) report(r linkReport) {
 	l.stalled = l.endpoint.Stalled()
 	r.taken, r.settled = l.taken, l.taken-int64(l.endpoint.Queued())
 	r.reached, r.stalled = l.endpoint.Reached(), l.stalled
+	r.queuedBytes = l.endpoint.QueuedBytes()
 	l.env.Report(r)
 }

@@ -21,6 +21,10 @@ type offsets struct {
 	durable  bool    // the node has a journal
 	reserved int64   // the highest reservation in the journal
 	unsynced []int64 // offsets of entries that are being written
+
+	// After a start, the node may be missing some of its own entries; see [recovery].
+	recovering bool  // a peer may still return such entries
+	complete   int64 // none are missing at or below this offset
 }
 
 func newOffsets(durable bool) *offsets {
@@ -62,6 +66,9 @@ func (o *offsets) endWrite(offset int64) {
 // promise returns the highest offset that this node can promise: it has published its entries up to that offset, and
 // will assign no more offsets at or below it.
 func (o *offsets) promise() int64 {
+	if o.recovering {
+		return o.complete
+	}
 	upTo := o.clock
 	if len(o.unsynced) > 0 {
 		upTo = min(upTo, o.unsynced[0]-1)
@@ -69,7 +76,7 @@ func (o *offsets) promise() int64 {
 	if o.durable {
 		upTo = min(upTo, o.reserved)
 	}
-	return upTo
+	return max(upTo, o.complete)
 }
 
 // reserveAhead is the number of offsets beyond the clock that a node reserves in its journal. A restart skips at most

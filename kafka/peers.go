@@ -7,6 +7,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/peer/link"
+	cluster "eddy/internal/peer/peers"
 )
 
 // peers manages the broker's link actors, one for each other node. It collects the items of the current window, and
@@ -35,6 +36,7 @@ type peer struct {
 	// outbox holds the items that the link is not known to have taken, because its mailbox may drop a batch. Batches
 	// share a prefix of it, so its elements are never modified.
 	outbox   []markedItem
+	bytes    int        // total size of the items in outbox
 	first    int64      // number of items before the outbox
 	flushed  int        // number of items in outbox from earlier windows
 	due      bool       // the link must be sent a batch when the window ends
@@ -44,8 +46,12 @@ type peer struct {
 	// The link's status, copied from its last [linkReport].
 	reached     int64
 	settled     int64
+	queuedBytes int
 	stalled     bool
 	lastFrameAt time.Duration // when the last frame arrived
+
+	awaited      bool          // the peer has not acknowledged everything that was sent to it
+	awaitedSince time.Duration // when awaited became true, or the last frame arrived after that
 }
 
 func newPeers(
@@ -78,6 +84,7 @@ func (p *peers) ids() (ids []string) {
 func (p *peers) push(to int, data []byte, mark int64) {
 	q := p.all[to]
 	q.outbox, q.due = append(q.outbox, markedItem{data, mark}), true
+	q.bytes += len(data)
 	p.flushSoon()
 }
 
@@ -113,6 +120,9 @@ func (p *peers) flush(finish func() (clock int64)) {
 	for i, q := range p.all {
 		if q.due {
 			q.due, q.flushed = false, len(q.outbox)
+			if !q.awaited && q.flushed > 0 {
+				q.awaited, q.awaitedSince = true, p.c.Elapsed()
+			}
 			p.links.Send(i, batch{slices.Clip(q.outbox), q.first, q.gen, q.greeting, clock})
 		}
 	}
@@ -120,16 +130,19 @@ func (p *peers) flush(finish func() (clock int64)) {
 
 // trim removes the first n items from the outbox.
 func (q *peer) trim(n int) {
+	for _, it := range q.outbox[:n] {
+		q.bytes -= len(it.data)
+	}
 	q.first, q.flushed = q.first+int64(n), max(q.flushed-n, 0)
 	if q.outbox = q.outbox[n:]; len(q.outbox) == 0 {
 		q.outbox = nil
 	}
 }
 
-// backlog returns the number of items that a peer has not acknowledged.
-func (p *peers) backlog(to int) int {
+// backlog returns the number and size of the items that a peer has not acknowledged.
+func (p *peers) backlog(to int) budget {
 	q := p.all[to]
-	return int(q.first-q.settled) + len(q.outbox)
+	return budget{int(q.first-q.settled) + len(q.outbox), q.queuedBytes + q.bytes}
 }
 
 // unresponsive reports whether a peer has ignored a retransmission, and has sent nothing for longer than timeout.
@@ -139,18 +152,20 @@ func (p *peers) unresponsive(index int, timeout time.Duration) bool {
 
 func (p *peers) openLink(index int) (string, link.Constructor[linkCommand, linkReport]) {
 	first, window, retry := p.incarnation, p.config.Window, p.config.Retry
+	batchBytes := min(maxBatchBytes, cluster.PayloadMax(p.node))
 	return p.all[index].id, func(env link.Env[linkCommand, linkReport], start link.Start) link.Machine[linkCommand] {
 		incarnation := first
 		if start.Restarts > 0 {
 			incarnation = start.Incarnation()
 		}
-		return newPeerLink(env, incarnation, start.Restarts, window, retry)
+		return newPeerLink(env, incarnation, start.Restarts, batchBytes, window, retry)
 	}
 }
 
 func (p *peers) handleReport(index int, r linkReport) {
 	q := p.all[index]
 	q.reached, q.settled, q.stalled = max(q.reached, r.reached), r.settled, r.stalled
+	q.queuedBytes = r.queuedBytes
 	q.trim(int(max(r.taken-q.first, 0)))
 	if r.Lost {
 		q.trim(len(q.outbox))
@@ -158,6 +173,7 @@ func (p *peers) handleReport(index int, r linkReport) {
 	}
 	if r.Present {
 		q.lastFrameAt = p.c.Elapsed()
+		q.awaited, q.awaitedSince = q.settled < q.first+int64(q.flushed), q.lastFrameAt
 		p.onReport(index, r)
 	}
 }

@@ -43,27 +43,37 @@ func newReplica(config Config, logger *zap.Logger, d *disk, restored *restoredSt
 	}
 }
 
-// insert adds an entry to the log of key. With retention, it may also drop old committed entries.
-func (r *replica) insert(c *actor.Context[message], key string, e entry) {
+// insert adds an entry to the log of key, and reports whether it is new. With retention, it may also drop old committed
+// entries.
+func (r *replica) insert(c *actor.Context[message], key string, e entry) bool {
 	l, isNew := r.logs.getOrCreate(key), false
 	if r.disk.journal != nil && e.at == 0 {
 		isNew = l.putUnsaved(e)
 	} else {
 		isNew = l.put(e)
 	}
-	if isNew && e.offset < l.maxPolled {
+	if !isNew {
+		return false
+	}
+	if e.offset < l.maxPolled {
+		if r.skipped == nil {
+			r.logger.Error("an entry arrived after a poll had returned a later one, because only an unreachable node had it: "+
+				"readers must poll again from the beginning", zap.String("key", key), zap.Int64("offset", e.offset))
+		}
 		r.skipped = &skippedEntry{key, e.offset, l.maxPolled}
 	}
 	traceOffset(c, "+entry", key, e.offset)
 	r.offsets.extend(key, e.offset)
 	keep := r.config.Retention
 	if committed, found := r.offsets.committed[key]; keep == 0 || !found || e.offset > committed {
-		return
+		return true
 	}
-	if r.late[key]++; r.late[key] >= keep {
+	r.late[key]++
+	if r.late[key] >= keep {
 		r.late[key] = 0
 		r.drop(c, key, r.offsets.committed[key]+1, keep)
 	}
+	return true
 }
 
 // drop removes the entries of a log below an offset, except for the newest keep entries, and saves where the log now

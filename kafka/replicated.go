@@ -2,12 +2,12 @@ package kafka
 
 import (
 	"math"
-	"time"
 
 	"go.uber.org/zap"
 
 	"eddy/actor"
 	"eddy/actor/node"
+	cluster "eddy/internal/peer/peers"
 )
 
 // replicated implements the strategies in which every node keeps every log: leaderless, owner and local. It connects
@@ -22,42 +22,25 @@ type replicated struct {
 	replica     *replica
 	assigner    assigner
 	replication *replication
+	startup     *startup
+	saver       *saver
+	watchdog    *watchdog
 
-	waiting    []func()  // requests that are delayed until this node may assign offsets
-	held       heldSends // sends that wait for all peers; used with --acks all
-	reserving  bool      // an offset reservation is being written to the journal
-	saveFailed []bool    // by peer: writing one of its items failed, so its later promises are not saved
+	held        heldSends // sends that wait for all peers; used with --acks all
+	loggedReuse bool      // the node has logged that it may have reused offsets
 }
 
-// The timers of the replicated strategies.
-type (
-	// timerHandshake ends the wait for the peers' clocks.
-	timerHandshake struct{}
-	// timerGreet starts the handshake of a restarted node that has received no message.
-	timerGreet struct{}
-	// timerRetryTransfer continues the transfer to a peer after a failed read.
-	timerRetryTransfer struct{ peer int }
-)
+// timerRetryTransfer continues the transfer to a peer after a failed read.
+type timerRetryTransfer struct{ peer int }
 
-func (timerHandshake) isMessage()     {}
-func (timerGreet) isMessage()         {}
 func (timerRetryTransfer) isMessage() {}
-
-const (
-	// handshakeTimeout is how long a node waits for the clocks of all peers before it assigns offsets without them. It
-	// is shorter than a client's timeout.
-	handshakeTimeout = 2 * time.Second
-	// handshakeDelay is how long a restarted node waits for a first message before it sends one. Its peers may not be
-	// running yet.
-	handshakeDelay = 5 * time.Second
-)
 
 func newReplicated(
 	c *actor.Context[message], n *node.Node, config Config, p *peers, f *forwarder, d *disk, restored *restoredState,
 ) *replicated {
 	r := &replicated{
 		config: config, node: n, peers: p, forwarder: f, disk: d, offsets: restored.offsets,
-		replica: newReplica(config, n.Log(), d, restored), saveFailed: make([]bool, len(p.all)),
+		replica: newReplica(config, n.Log(), d, restored),
 	}
 	r.replica.declareInvariants(c)
 	switch config.Strategy {
@@ -68,32 +51,41 @@ func newReplicated(
 	default:
 		r.assigner = leaderlessAssigner{r.offsets, int64(p.self), int64(len(n.IDs())), config.Bug == ClosedTooEarly}
 	}
-	r.replication = newReplication(config, p, len(p.all), r.offsets, r.assigner)
-	if restored.records > 0 {
-		r.offsets.reserved = restored.promises[""]
-		var promises []int64
-		for _, id := range p.ids() {
-			promises = append(promises, restored.promises[id])
-		}
-		r.replication.restore(promises)
+	r.replication = newReplication(config, p, n.ID(), p.ids(), r.offsets, r.assigner)
+	r.startup = &startup{logger: n.Log(), replication: r.replication, replyToInit: restored.replyToInit}
+	r.saver = newSaver(config.Strategy, n.IDs(), d, r.replication, restored.promises)
+	r.watchdog = newWatchdog(config, n.Log(), p, r.replication)
+	if len(p.all) > 0 {
 		c.After(handshakeDelay, timerGreet{})
 	}
 	return r
 }
 
 func (r *replicated) clock() int64 { return r.offsets.clock }
-func (r *replicated) endWindow()   { r.replication.endWindow() }
 func (r *replicated) view() string { return describeKeys(r.replica.logs) }
+
+func (r *replicated) endWindow(c *actor.Context[message]) {
+	r.replication.endWindow()
+	r.watchdog.watch(c)
+}
+
+func (r *replicated) checkSize(key string, value []byte) error {
+	return cluster.CheckSize(r.node, itemSize(r.node.ID(), key, value))
+}
 
 func (r *replicated) handle(c *actor.Context[message], m message) {
 	switch m := m.(type) {
-	case timerHandshake:
-		r.replication.abandonHandshake()
-		r.runWaiting()
 	case timerGreet:
-		r.startHandshake(c)
+		r.prepare(c)
+	case timerHandshake:
+		r.startup.expire(c)
+		r.startup.resubmit()
+	case timerWatchdog:
+		r.watchdog.expire(c)
 	case timerHeldSend:
 		r.held.expire(c)
+	case timerRetrySave:
+		r.saver.retry(c)
 	case timerRetryTransfer:
 		r.transfer(c, m.peer)
 	case fetched:
@@ -101,28 +93,15 @@ func (r *replicated) handle(c *actor.Context[message], m message) {
 	}
 }
 
-// startHandshake starts the handshake if necessary, and renews the reservation. It is called for every message from a
-// client or a peer.
-func (r *replicated) startHandshake(c *actor.Context[message]) {
-	r.reserve(c)
-	if r.replication.startHandshake() && !r.replication.ready {
-		c.After(handshakeTimeout, timerHandshake{})
-	}
-}
-
-// runWaiting runs the waiting requests if offsets may be assigned.
-func (r *replicated) runWaiting() {
-	if !r.replication.ready {
-		return
-	}
-	waiting := r.waiting
-	r.waiting = nil
-	for _, run := range waiting {
-		run()
-	}
+// prepare starts the handshake if necessary, and renews the reservation. It is called for every message from a client
+// or a peer.
+func (r *replicated) prepare(c *actor.Context[message]) {
+	r.startup.begin(c)
+	r.saver.reserve(c)
 }
 
 func (r *replicated) send(c *actor.Context[message], m send) {
+	r.prepare(c)
 	key := m.Body.Key
 	if owner := r.assigner.owner(key); owner != thisNode {
 		r.forwarder.send(c, owner, key, r.forwarder.newWrite(key, m.Body.Msg), requestTimeout, m.reply)
@@ -153,9 +132,13 @@ func (r *replicated) appendForwarded(c *actor.Context[message], from int, reques
 // append assigns an offset to a message, saves the entry, adds it to the log and publishes it. Then it calls done with
 // the offset and the result of [replication.publish].
 func (r *replicated) append(c *actor.Context[message], m item, done func(offset, mark int64, err error)) {
-	r.startHandshake(c)
-	if !r.replication.ready {
-		r.waiting = append(r.waiting, func() { r.append(c, m, done) })
+	r.prepare(c)
+	if !r.replication.mayAssign() {
+		r.startup.submit(delayedRequest{
+			allowed: r.replication.mayAssign,
+			run:     func() { r.append(c, m, done) },
+			fail:    func(err error) { done(0, 0, err) },
+		})
 		return
 	}
 	key, value, offset := m.Key, m.Value, r.assigner.assign(m.Key)
@@ -178,17 +161,17 @@ func (r *replicated) append(c *actor.Context[message], m item, done func(offset,
 }
 
 func (r *replicated) poll(c *actor.Context[message], m poll) {
-	r.startHandshake(c)
+	r.prepare(c)
 	r.replica.poll(c, m, func(key string) int64 { return r.assigner.pollBound(key, r.replication) })
 }
 
 func (r *replicated) list(c *actor.Context[message], m list) {
-	r.startHandshake(c)
-	r.replica.list(m)
+	r.prepare(c)
+	r.startup.submit(delayedRequest{allowed: r.replication.mayList, run: func() { r.replica.list(m) }, fail: m.Fail})
 }
 
 func (r *replicated) commit(c *actor.Context[message], m commit) {
-	r.startHandshake(c)
+	r.prepare(c)
 	r.replica.commit(c, m.Body.Offsets, func(advanced []string, err error) {
 		for _, key := range advanced {
 			traceOffset(c, "committed", key, r.offsets.committed[key])
@@ -199,70 +182,46 @@ func (r *replicated) commit(c *actor.Context[message], m commit) {
 }
 
 func (r *replicated) receive(c *actor.Context[message], from int, report linkReport, items []item) {
-	r.startHandshake(c)
+	r.prepare(c)
 	r.replication.receiveHeader(from, report.peerClock, report.Known, report.Lost)
-	r.runWaiting()
 	r.held.release(r.peers.all)
 	for i := range items {
 		r.receiveItem(c, from, &items[i])
 	}
-	r.reserve(c)
+	r.replication.finishFrame()
+	r.saver.savePromises(c)
+	r.startup.resubmit()
 	r.transfer(c, from)
+	r.watchdog.watch(c)
+	if r.replication.recovery.reused && !r.loggedReuse {
+		r.loggedReuse = true
+		r.node.Log().Error("this node started from an older journal, and only a peer that was unreachable had newer data, "+
+			"so offsets may have been assigned twice and the logs may differ: compare the nodes' polls from this offset on",
+			zap.String("peer", r.peers.all[from].id), zap.Int64("offset", r.replication.recovery.readyAt))
+	}
 }
 
 func (r *replicated) receiveItem(c *actor.Context[message], from int, it *item) {
 	switch it.Type {
 	case itemEntry:
-		r.saveReceived(c, from, *it)
-		r.replica.insert(c, it.Key, memoryEntry(it.Offset, it.Value))
+		if !r.replica.insert(c, it.Key, memoryEntry(it.Offset, it.Value)) {
+			return
+		}
+		r.saver.save(c, *it)
 	case itemCommit:
-		if r.replica.advanceCommitted(c, it.Key, it.Offset) && r.config.Retention > 0 {
-			r.saveReceived(c, from, *it) // the committed offset determines which entries the journal may drop
+		if !r.replica.advanceCommitted(c, it.Key, it.Offset) {
+			return
 		}
+		r.saver.save(c, *it)
 	case itemStart:
-		r.saveReceived(c, from, *it)
+		r.saver.save(c, *it)
 		r.replica.drop(c, it.Key, it.Offset, 0)
-	case itemPromise:
-		if !r.saveFailed[from] {
-			r.saveReceived(c, from, item{Type: itemPromise, By: r.peers.all[from].id, Offset: it.Offset})
-		}
 	case itemAppend:
 		r.appendForwarded(c, from, *it)
 	case itemAppended, itemIndefinite:
 		r.forwarder.receiveReply(it)
 	}
 	r.replication.receive(from, it)
-}
-
-// saveReceived writes an item from a peer to the journal. It does not wait for the write, because the peer has the item
-// on its own disk.
-func (r *replicated) saveReceived(c *actor.Context[message], from int, it item) {
-	if r.disk.journal == nil {
-		return
-	}
-	r.disk.save(c, it, func(at record, err error) {
-		if err != nil {
-			r.saveFailed[from] = true
-		} else if it.Type == itemEntry && at.at != 0 {
-			r.replica.logs.getOrCreate(it.Key).relocate(at.entry(it.Offset))
-		}
-	})
-}
-
-// reserve writes a new offset reservation to the journal when the reserved offsets are running out.
-func (r *replicated) reserve(c *actor.Context[message]) {
-	upTo, due := r.offsets.reservation()
-	if !due || r.reserving {
-		return
-	}
-	r.reserving = true
-	r.disk.save(c, item{Type: itemPromise, Offset: upTo}, func(_ record, err error) {
-		r.reserving = false
-		if err == nil {
-			r.offsets.reserved = max(r.offsets.reserved, upTo)
-			r.replication.schedulePromises()
-		}
-	})
 }
 
 // transfer reads and sends parts of the logs as long as the transfer to a peer can continue.

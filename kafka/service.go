@@ -1,8 +1,11 @@
 package kafka
 
 import (
+	"slices"
+
 	"eddy/actor"
 	"eddy/actor/node"
+	cluster "eddy/internal/peer/peers"
 	"eddy/internal/setting"
 )
 
@@ -24,9 +27,15 @@ func serve(n *node.Node, config Config, build constructor) error {
 		return setting.Errorf("{strategy} local: there are %d nodes, whose logs would diverge; "+
 			"this strategy supports only one", len(n.IDs()))
 	}
+	cluster.Declare(n, config.terms())
 	d, restored, err := openDisk(n, config)
 	if err != nil {
 		return err
+	}
+	if len(n.IDs()) > 1 && len(restored.promises) == 0 && (config.Strategy == Leaderless || config.Strategy == Owner) {
+		// An empty node needs all its peers before its first send. Clients and faults start when every node has replied
+		// to init, so the handshake of a new cluster goes first.
+		restored.replyToInit = n.HoldInit()
 	}
 	to := actor.Spawn(n, "kafka", func(c *actor.Context[message]) actor.Actor[message] {
 		if c.Restarts() == 0 {
@@ -43,4 +52,15 @@ func serve(n *node.Node, config Config, build constructor) error {
 	node.Route[list](n, "list_committed_offsets", to)
 	node.Route[peerMessage](n, peerType, to)
 	return nil
+}
+
+// terms returns what the nodes of a cluster must agree on.
+func (c *Config) terms() cluster.Terms {
+	switch c.Strategy {
+	case CAS, Fallback: // These share the logs in lin-kv, to which any node may append.
+		return cluster.Terms{Strategy: "kafka --strategy cas or fallback", Compatible: func(_, _ []string) bool { return true }}
+	case Owner:
+		return cluster.Terms{Strategy: "kafka --strategy owner", Compatible: cluster.SameSet}
+	}
+	return cluster.Terms{Strategy: "kafka --strategy " + string(c.Strategy), Compatible: slices.Equal[[]string]}
 }

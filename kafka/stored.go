@@ -9,6 +9,8 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	cluster "eddy/internal/peer/peers"
+	"eddy/internal/text/jsontext"
 )
 
 // stored implements the strategies that keep the logs in lin-kv. With cas, each node appends by compare-and-set. With
@@ -44,6 +46,7 @@ func (s *stored) log(key string) *storedLog {
 		l = &storedLog{
 			config: s.config, node: s.node, incarnation: s.forwarder.incarnation, key: key, chain: newChain(),
 		}
+		l.chain.needsSeen = s.config.Strategy == Fallback || s.config.Retention > 0
 		s.logs[key] = l
 	}
 	return l
@@ -105,9 +108,20 @@ func (s *stored) list(c *actor.Context[message], m list) {
 	}
 }
 
-func (*stored) endWindow()     {}
-func (*stored) clock() int64   { return 0 }
-func (s *stored) view() string { return describeKeys(s.logs) }
+func (*stored) endWindow(*actor.Context[message]) {}
+func (*stored) clock() int64                      { return 0 }
+func (s *stored) view() string                    { return describeKeys(s.logs) }
+
+// checkSize rejects a message that would make its chunk too long to be read back from lin-kv. The chunk is a JSON
+// string, so escapes may double the size of the messages that are already in it.
+func (s *stored) checkSize(key string, value []byte) error {
+	limit := cluster.PayloadMax(s.node)
+	limit -= min(2*s.config.ChunkBytes+maxEndLineBytes, limit/2)
+	if size := itemSize(s.node.ID(), key, jsontext.AppendString(nil, string(value))); size > limit {
+		return cluster.TooLong(size, limit)
+	}
+	return nil
+}
 
 func (s *stored) handle(c *actor.Context[message], m message) {
 	switch m := m.(type) {

@@ -49,8 +49,12 @@ type storedLog struct {
 	writes      []write       // messages that are waiting to be appended
 	replies     []offsetReply // replies[i] is the callback for writes[i]
 
-	commits []pendingCommit // commits that are waiting for lin-kv
-	lists   []offsetReply   // requests that are waiting for the committed offset
+	commits  []pendingCommit // commits that are waiting for lin-kv
+	lists    []offsetReply   // requests that are waiting for the next read of the committed offset
+	justRead bool            // the last request for the committed offset was a read, so commits have the next turn
+
+	passed   int           // number of consecutive complete chunks that were read, and that no poll needed
+	gapPolls []pendingPoll // polls that are waiting for chunks that were skipped
 
 	trimDue bool // this node has completed a chunk, so older ones may be dropped
 	// committedStale reports that the cached committed offset predates the last completed chunk. It is set only if
@@ -91,6 +95,7 @@ func (l *storedLog) append(c *actor.Context[message], w write, reply offsetReply
 // fetch serves a poll from the cache if the cache is fresh enough, and otherwise after reading from lin-kv.
 func (l *storedLog) fetch(c *actor.Context[message], r pendingPoll) {
 	l.polls = append(l.polls, r)
+	l.moveGapPolls()
 	if l.loaded && l.upToDate && c.Elapsed()-l.refreshedAt < l.config.Refresh {
 		l.replyToPolls()
 	}
@@ -112,6 +117,7 @@ func (l *storedLog) list(c *actor.Context[message], reply offsetReply) {
 // advance starts the next requests to lin-kv.
 func (l *storedLog) advance(c *actor.Context[message]) {
 	l.advanceLog(c)
+	l.advanceGaps(c)
 	l.advanceCommitted(c)
 	l.advanceTrim(c)
 }
@@ -123,6 +129,7 @@ const (
 	topicChunks    topic = iota // the log's chunks
 	topicCommitted              // the committed offset
 	topicTrim                   // where the log starts, and chunks to drop
+	topicGaps                   // chunks that were skipped
 	numTopics
 )
 
@@ -238,18 +245,26 @@ func (l *storedLog) handleChunk(c *actor.Context[message], text string) {
 	l.upToDate = !ended // the next chunk has not been read yet
 	l.committedStale = l.committedStale || ended && l.config.Retention > 0
 	if l.upToDate {
+		l.passed = 0
 		l.failDropped()
 		l.loaded, l.refreshedAt = true, c.Elapsed()
 		l.replyToPolls()
 		return
 	}
+	l.passed++
 	l.polls = slices.DeleteFunc(l.polls, func(f pendingPoll) bool {
 		enough := f.from < l.chain.next // many chunks may follow, so a partial reply is better than waiting
 		if enough {
 			f.serve(l.chain)
+			if len(l.writes) == 0 {
+				l.passed = 0
+			}
 		}
 		return enough
 	})
+	if l.passed == seekAfterChunks {
+		l.seek(c, endSearch{complete: l.chain.chunk - 1, step: 1})
+	}
 }
 
 // completeWrite is called when a message appears in the log. It replies to the pending write of that message, if there
@@ -270,7 +285,7 @@ func (l *storedLog) completeWrite(by string, seq, offset int64) {
 
 // serve replies to the poll with the cached entries.
 func (p pendingPoll) serve(k *chain) {
-	p.reply(encodePage(k.log.read(p.from, math.MaxInt64, p.limit)))
+	p.reply(encodePage(k.log.read(p.from, k.cachedUpTo(p.from), p.limit)))
 }
 
 func (l *storedLog) replyToPolls() {
@@ -292,11 +307,13 @@ func (l *storedLog) advanceCommitted(c *actor.Context[message]) {
 		target = max(target, m.offset)
 		return false
 	})
+	wantsRead := len(l.lists) > 0 || l.committedStale && l.inFlight[topicChunks] == nil
 	switch {
 	case l.inFlight[topicCommitted] != nil:
-	case len(l.lists) > 0, l.committedStale && l.inFlight[topicChunks] == nil:
+	case wantsRead && (len(l.commits) == 0 || !l.justRead):
 		l.readCommitted(c)
 	case len(l.commits) > 0:
+		l.justRead = false
 		node.CompareAndSet(c, l.node.LinKV(), committedKey(l.key), l.chain.committed, target, l.chain.committed < 0,
 			storeOptions,
 			l.whenWritten(topicCommitted, func(c *actor.Context[message], m storeReply) {
@@ -310,7 +327,9 @@ func (l *storedLog) advanceCommitted(c *actor.Context[message]) {
 }
 
 func (l *storedLog) readCommitted(c *actor.Context[message]) {
-	l.inFlight[topicCommitted] = l.handleCommitted
+	lists := l.lists // Later requests must see commits that this read may miss.
+	l.lists = nil
+	l.inFlight[topicCommitted] = func(c *actor.Context[message], m storeReply) { l.handleCommitted(c, m, lists) }
 	node.Read(c, l.node.LinKV(), committedKey(l.key), storeOptions, func(a actor.Answer[int64]) message {
 		if a.Err != nil {
 			a.Value = -1
@@ -319,12 +338,12 @@ func (l *storedLog) readCommitted(c *actor.Context[message]) {
 	})
 }
 
-func (l *storedLog) handleCommitted(c *actor.Context[message], m storeReply) {
+func (l *storedLog) handleCommitted(c *actor.Context[message], m storeReply, lists []offsetReply) {
 	l.chain.committed = max(l.chain.committed, m.offset)
-	for _, reply := range l.lists {
+	for _, reply := range lists {
 		reply(l.chain.committed, m.err)
 	}
-	l.lists = nil
+	l.justRead = true
 	if m.err != nil {
 		l.pause(c, topicCommitted)
 		return

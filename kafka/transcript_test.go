@@ -22,7 +22,7 @@ func TestLinkTranscripts(t *testing.T) {
 		env.FormatReport = func(r linkReport) string {
 			return fmt.Sprintf("items %s, lost %v, settled %d, stalled %v", r.Items, r.Lost, r.settled, r.stalled)
 		}
-		l = newPeerLink(env, 1, 0, 100*ms, 600*ms)
+		l = newPeerLink(env, 1, 0, maxBatchBytes, 100*ms, 600*ms)
 		return func(in transcript.Input) {
 			switch in.Verb {
 			case "batch":
@@ -48,6 +48,7 @@ func TestLinkTranscripts(t *testing.T) {
 //	frame n1 7             a frame from n1 with its clock; "lost" as a third word if the link reports a loss
 //	item n1 {...}          an item from n1
 //	append k, commit k 3   a client appends to the key k, or commits an offset
+//	absent n2              n2 has stopped replying
 //	tick                   the window ends
 //	backlog 5000           the peers have this many unacknowledged items
 //	view                   shows whether offsets may be assigned, and how far polls may read
@@ -55,7 +56,7 @@ func TestReplicationTranscripts(t *testing.T) {
 	transcript.Check(t, "testdata/replication*.txt", func(_ *testing.T, s *transcript.Script) func(transcript.Input) {
 		links, o, all := &scriptLinks{Script: s}, newOffsets(false), make(logs)
 		a := leaderlessAssigner{offsets: o, nodes: 3}
-		r := newReplication(Config{Strategy: Leaderless}, links, 2, o, a)
+		r := newReplication(Config{Strategy: Leaderless}, links, "n0", []string{"n1", "n2"}, o, a)
 		insert := func(key string, offset int64) {
 			all.getOrCreate(key).put(memoryEntry(offset, []byte("0")))
 			o.extend(key, offset)
@@ -71,6 +72,7 @@ func TestReplicationTranscripts(t *testing.T) {
 				r.startHandshake()
 			case "frame":
 				r.receiveHeader(in.Int(0)-1, int64(in.Int(1)), true, strings.HasSuffix(in.Rest, " lost"))
+				r.finishFrame()
 				transfer(in.Int(0) - 1)
 			case "item":
 				it := transcript.Decode[item](in, in.Word(1))
@@ -78,6 +80,7 @@ func TestReplicationTranscripts(t *testing.T) {
 					insert(it.Key, it.Offset)
 				}
 				r.receive(in.Int(0)-1, &it)
+				r.finishFrame()
 				transfer(in.Int(0) - 1)
 			case "append":
 				offset := a.assign(in.Rest)
@@ -86,12 +89,14 @@ func TestReplicationTranscripts(t *testing.T) {
 			case "commit":
 				o.committed[in.Word(0)] = int64(in.Int(1))
 				r.publishCommit(in.Word(0))
+			case "absent":
+				r.markAbsent(r.progress[in.Int(0)-1])
 			case "tick":
 				r.endWindow()
 			case "backlog":
 				links.unacked = in.Int(0)
 			case "view":
-				s.Printf("ready %v, polls read up to %d", r.ready, a.pollBound("", r))
+				s.Printf("ready %v, polls read up to %d", r.mayAssign(), a.pollBound("", r))
 			default:
 				in.Unknown()
 			}
@@ -107,6 +112,6 @@ type scriptLinks struct {
 func (l *scriptLinks) push(to int, item []byte, mark int64) {
 	l.Printf("link n%d: %s, mark %d", to+1, item, mark)
 }
-func (l *scriptLinks) greet(to int)    { l.Printf("link n%d: greet", to+1) }
-func (l *scriptLinks) flushSoon()      {}
-func (l *scriptLinks) backlog(int) int { return l.unacked }
+func (l *scriptLinks) greet(to int)       { l.Printf("link n%d: greet", to+1) }
+func (l *scriptLinks) flushSoon()         {}
+func (l *scriptLinks) backlog(int) budget { return budget{count: l.unacked} }

@@ -2,31 +2,38 @@ package kafka
 
 import (
 	"maps"
+	"math"
 	"slices"
 )
 
 // transfer sends a peer the entries that it is missing, key by key, as fast as the peer acknowledges them.
 //
-// A transfer is needed when the peer has restarted, when this node has restarted and does not know what it sent before,
-// and when the queue to the peer has overflowed. First the node asks the peer which of its entries it has, and the peer
-// replies with the last promise that it received. A peer without any promise has lost its memory, and is sent every log
-// with the entries of all nodes. Any other peer is sent this node's entries above the promise. Both then get the
-// committed offsets.
+// A transfer is needed when either node has started, when the queue to the peer has overflowed, and when the peer has
+// lost contact with a third node. The peer first reports the offsets up to which it has the entries of this node, of
+// itself, and of the nodes that it cannot reach. It is sent the later entries of these nodes, then the committed offsets,
+// and then the promises that cover the entries. So its polls skip no entries.
 //
-// The peer gets no promise until the transfer is complete, so its polls skip no entries.
-//
-//	asking  -> sending   the peer has replied
+//	asking  -> sending   the peer has reported what it has
 //	sending -> reading   nextPart has returned a part
 //	reading -> sending   sendPart has pushed the part, or the read has failed
-//	sending -> done      no keys are left
+//	sending -> done      no keys and no commits are left
 type transfer struct {
-	asking  bool     // waiting for the peer's reply to itemAsk
-	reading bool     // a part is being read from the log
-	peerHas int64    // the peer has this node's entries up to this offset
+	asking  bool // waiting for the peer's itemHas
+	reading bool // a part is being read from the log
+	repeat  bool // the peer wants another transfer after this one
+
+	wanted  map[int]offsetRange // the entries to send, by the index of their author or thisNode
+	covered map[string]int64    // by the ID of another author, its last promise when the transfer started
+	peerHas int64               // no entry up to this offset is wanted
+
 	keys    []string // the logs that remain to be sent, sorted
 	from    int64    // the next offset in the first of those logs
 	missed  int64    // the lowest offset of a new entry that the read in progress may have missed; 0 for none
+	commits []string // the keys whose committed offsets remain to be sent
 }
+
+// offsetRange is the range of offsets (above, upTo].
+type offsetRange struct{ above, upTo int64 }
 
 // transferPart identifies the entries that a transfer needs next: the entries of key at or above offset from.
 type transferPart struct {
@@ -36,8 +43,11 @@ type transferPart struct {
 }
 
 const (
-	maxPartBytes       = 64 << 10 // maximum size of a part
-	maxTransferBacklog = 4096     // the transfer pauses while more items than this are unacknowledged
+	maxPartBytes = 64 << 10 // maximum size of a part
+
+	// A transfer pauses while more than this is unacknowledged.
+	maxBacklogItems = 4096
+	maxBacklogBytes = 4 << 20
 )
 
 // includes reports whether the transfer will send an entry that has just been added to the log.
@@ -66,18 +76,97 @@ func (t *transfer) advance(sent []entry) {
 	}
 }
 
-// requestTransfer starts a new transfer by asking the peer which entries it has.
+// requestTransfer starts a new transfer by asking the peer which entries it has. The peer is usually about to ask the
+// same, so this node's reply goes first.
 func (r *replication) requestTransfer(p *progress) {
 	p.promised, p.transfer = 0, &transfer{asking: true}
+	r.pushHas(p)
 	r.push(p, item{Type: itemAsk})
 }
 
-// startTransfer starts sending entries, after the peer has replied that it has this node's entries up to the given
-// offset.
-func (r *replication) startTransfer(p *progress, has int64) {
-	if p.transfer != nil && p.transfer.asking {
-		p.transfer = &transfer{peerHas: has, from: has + 1, keys: r.offsets.keysAbove(has)}
+// pushHas reports to a peer which entries this node has.
+func (r *replication) pushHas(p *progress) {
+	others := make(map[string]int64)
+	if r.offsets.recovering {
+		others[r.self] = r.offsets.complete
 	}
+	for _, other := range r.progress {
+		if other.absent && other != p {
+			others[other.id] = other.received
+		}
+	}
+	has := item{Type: itemHas, Offset: p.received, Value: encodePromises(others)}
+	if p.hasRun {
+		has.ID = 1
+	}
+	r.push(p, has)
+}
+
+func (r *replication) receiveHas(p *progress, has *item) {
+	p.replied = p.known
+	if has.ID != 0 || has.Offset > 0 {
+		r.learnOfPredecessor(has.Offset)
+	}
+	if p.transfer != nil && p.transfer.asking {
+		r.startTransfer(p, has)
+	}
+	if has.Value == nil && p.known && p.clock == 0 { // An earlier version without entries sends no transfer.
+		r.finishCatchUp(p)
+	}
+}
+
+// markAbsent asks the other peers for the entries and commits of a peer that has stopped replying. It may be lost for
+// good, and may have sent them only to some nodes.
+func (r *replication) markAbsent(absent *progress) {
+	absent.absent = true
+	for _, p := range r.progress {
+		if p != absent {
+			r.push(p, item{Type: itemWant})
+		}
+	}
+}
+
+func (r *replication) receiveWant(p *progress) {
+	if p.transfer == nil {
+		r.requestTransfer(p)
+	} else {
+		p.transfer.repeat = true
+	}
+}
+
+// receiveSent handles the end of a transfer from a peer.
+func (r *replication) receiveSent(p *progress, sent *item) {
+	r.finishCatchUp(p)
+	promises := decodePromises(sent.Value)
+	r.offsets.complete = max(r.offsets.complete, promises[r.self])
+	for _, other := range r.progress {
+		other.received = max(other.received, promises[other.id])
+	}
+}
+
+// startTransfer starts sending the entries that the peer is missing, according to its report.
+func (r *replication) startTransfer(p *progress, has *item) {
+	t := &transfer{
+		wanted: map[int]offsetRange{thisNode: {has.Offset, math.MaxInt64}}, covered: make(map[string]int64),
+		peerHas: has.Offset, commits: slices.Sorted(maps.Keys(r.offsets.committed)),
+	}
+	others := decodePromises(has.Value)
+	wantsAll := has.Value == nil && has.Offset == 0 // An earlier version that has lost its memory expects every entry.
+	for _, author := range r.progress {
+		above, wanted := others[author.id]
+		switch {
+		case wantsAll || wanted && author == p:
+			t.wanted[author.peer] = offsetRange{above, math.MaxInt64}
+		case wanted && above < author.received: // Above the promise, this node's copy may have gaps.
+			t.wanted[author.peer] = offsetRange{above, author.received}
+		default:
+			continue
+		}
+		t.covered[author.id] = author.received
+		t.peerHas = min(t.peerHas, above)
+	}
+	t.from, t.keys = t.peerHas+1, r.offsets.keysAbove(t.peerHas)
+	p.transfer = t
 }
 
 // nextPart returns the part that the caller must read and pass to sendPart, if the transfer to a peer can continue. It
@@ -85,21 +174,27 @@ func (r *replication) startTransfer(p *progress, has int64) {
 func (r *replication) nextPart(peer int) (next transferPart, ok bool) {
 	p := r.progress[peer]
 	t := p.transfer
-	switch {
-	case t == nil || t.asking || t.reading:
-		return transferPart{}, false
-	case len(t.keys) == 0:
-		p.transfer = nil
-		for _, key := range slices.Sorted(maps.Keys(r.offsets.committed)) {
-			r.push(p, item{Type: itemCommit, Key: key, Offset: r.offsets.committed[key]})
-		}
-		r.schedulePromises()
-		return transferPart{}, false
-	case r.links.backlog(peer) > maxTransferBacklog:
+	if t == nil || t.asking || t.reading {
 		return transferPart{}, false
 	}
-	t.reading = true
-	return transferPart{t, t.keys[0], t.from}, true
+	for len(t.keys) > 0 || len(t.commits) > 0 {
+		if backlog := r.links.backlog(peer); backlog.count > maxBacklogItems || backlog.bytes > maxBacklogBytes {
+			return transferPart{}, false
+		}
+		if len(t.keys) > 0 {
+			t.reading = true
+			return transferPart{t, t.keys[0], t.from}, true
+		}
+		r.push(p, item{Type: itemCommit, Key: t.commits[0], Offset: r.offsets.committed[t.commits[0]]})
+		t.commits = t.commits[1:]
+	}
+	p.transfer = nil
+	r.push(p, item{Type: itemSent, Value: encodePromises(t.covered)})
+	r.pushPromise(p)
+	if t.repeat {
+		r.requestTransfer(p)
+	}
+	return transferPart{}, false
 }
 
 // sendPart sends the entries of a part. start is the offset at which their log starts.
@@ -112,7 +207,7 @@ func (r *replication) sendPart(peer int, read transferPart, start int64, entries
 		r.push(p, item{Type: itemStart, Key: read.key, Offset: start})
 	}
 	for _, e := range entries {
-		if t.peerHas == 0 || r.assigner.assignedHere(read.key, e.offset) {
+		if wanted := t.wanted[r.assigner.author(read.key, e.offset)]; wanted.above < e.offset && e.offset <= wanted.upTo {
 			r.push(p, item{Type: itemEntry, Key: read.key, Offset: e.offset, Value: e.value})
 		}
 	}

@@ -83,7 +83,7 @@ func (l *storedLog) skipDropped(c *actor.Context[message]) {
 	})
 }
 
-// failDropped fails the writes whose chunks were dropped before this node read them, because their offsets are unknown.
+// failDropped fails the writes whose chunks were dropped or skipped, because their offsets are unknown.
 func (l *storedLog) failDropped() {
 	for i := 0; i < len(l.writes); {
 		if !l.chain.has(l.writes[i].by, l.writes[i].seq) {

@@ -1,0 +1,79 @@
+package kafka
+
+import (
+	"time"
+
+	"go.uber.org/zap"
+
+	"eddy/actor"
+)
+
+// watchdog detects the peers that are absent or hold up this node's polls, and logs each once per outage. Its timer
+// runs only while the node is waiting for a peer that it has not logged yet.
+type watchdog struct {
+	logger      *zap.Logger  `eddy:"-"`
+	peers       *peers       `eddy:"-"`
+	replication *replication `eddy:"-"`
+	timeout     time.Duration
+
+	timerSet bool
+	clock    int64  // the Lamport clock when the timer was set
+	holding  []bool // by peer: it has been logged for holding up polls
+}
+
+// timerWatchdog fires when the peers have had time to reply.
+type timerWatchdog struct{}
+
+func (timerWatchdog) isMessage() {}
+
+func newWatchdog(config Config, logger *zap.Logger, p *peers, r *replication) *watchdog {
+	return &watchdog{
+		logger: logger, peers: p, replication: r, timeout: max(2*time.Second, 3*config.Retry),
+		holding: make([]bool, len(p.all)),
+	}
+}
+
+// watch sets the timer, unless it is pending.
+func (w *watchdog) watch(c *actor.Context[message]) {
+	if !w.timerSet {
+		w.timerSet, w.clock = true, w.replication.offsets.clock
+		c.After(w.timeout, timerWatchdog{})
+	}
+}
+
+// expire handles a timerWatchdog.
+func (w *watchdog) expire(c *actor.Context[message]) {
+	r, waiting := w.replication, false
+	for i, p := range r.progress {
+		link := w.peers.all[i]
+		if !p.absent && link.awaited && c.Elapsed()-link.awaitedSince >= w.timeout {
+			r.markAbsent(p)
+			if !r.eagerPromises {
+				w.logger.Warn("a peer does not reply, so sends to its keys fail until it is back", zap.String("peer", p.id))
+			}
+		}
+		if r.eagerPromises {
+			w.checkPromise(p)
+			waiting = waiting || !w.holding[i] && p.received < r.offsets.clock
+		}
+		waiting = waiting || link.awaited && !p.absent
+	}
+	w.timerSet = false
+	if waiting {
+		w.watch(c)
+	}
+}
+
+// checkPromise logs when a peer begins or ceases to hold up polls.
+func (w *watchdog) checkPromise(p *progress) {
+	holding := p.received < w.clock
+	switch {
+	case holding && !w.holding[p.peer]:
+		w.logger.Warn("a peer holds up polls, which show nothing above its promise: restart or reconnect it, "+
+			"or use --strategy raft, which needs only a majority",
+			zap.String("peer", p.id), zap.Int64("promise", p.received))
+	case !holding && w.holding[p.peer]:
+		w.logger.Info("a peer no longer holds up polls", zap.String("peer", p.id))
+	}
+	w.holding[p.peer] = holding
+}
