@@ -7,6 +7,7 @@ import (
 
 	"eddy/actor/node/journal"
 	"eddy/actor/node/nodetest"
+	"eddy/internal/crashmodel"
 )
 
 // generated returns the IDs from a node that is repeatedly killed, and restarts with a different clock each time.
@@ -57,6 +58,32 @@ func TestSnowflakesOfAWrongJournalGoBack(t *testing.T) {
 		}
 		if !found {
 			t.Errorf("%s: not found in 300 seeds", bug)
+		}
+	}
+}
+
+// A restarted node continues from its reservation, which is in the future. It must not use that time early, because a
+// later incarnation without the reservation would use it again.
+func TestSnowflakesGrowWhenDisksAreReplacedOrRestored(t *testing.T) {
+	for seed := range uint64(20) {
+		c := nodetest.New(t, seed, Service(Config{Strategy: Snowflake, Journal: journal.Options{Dir: "simulated"}}), 1)
+		backup := crashmodel.New()
+		var ids []int64
+		for range 50 {
+			ids = append(ids, c.Must("n0", `"type":"generate"`).Int("id"))
+			c.Kill("n0")
+			switch disk := c.Disks["n0"]; c.Simulator.Rand().IntN(3) {
+			case 0:
+				backup.CopyFrom(disk.Files())
+			case 1:
+				disk.Replace(backup)
+			case 2:
+				disk.Replace(crashmodel.New())
+			}
+			c.Start("n0")
+		}
+		if !grow(ids) {
+			t.Errorf("seed %d: %v", seed, ids)
 		}
 	}
 }

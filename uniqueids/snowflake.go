@@ -42,8 +42,13 @@ func (g *snowflake) next(now int64) int64 {
 	return ((g.millis<<placeBits|g.place)<<incarnationBits|g.incarnation)<<countBits | g.count
 }
 
-// reserve is how far a reservation runs ahead of the IDs, in milliseconds. A restart skips at most this much time.
-const reserve = 2000
+const (
+	// reserve is how far a reservation runs ahead of the IDs, in milliseconds. A restarted node waits at most this long.
+	reserve = 500
+	// leadMax is the longest time that a reply waits for the clock, in milliseconds. It covers the reservations of
+	// earlier releases. If an ID is further ahead, the clock has been set back, and waiting would be an outage.
+	leadMax = 2000
+)
 
 // reservation is a journal record. No ID may carry a time at or after Until before a later record is durable.
 type reservation struct {
@@ -64,6 +69,7 @@ type generator struct {
 	until    int64 // the durable reservation; the times in issued IDs stay below it
 	reserved int64 // the last reservation, which may not be durable yet
 	waiting  []pending
+	sleeping bool // timerClock is set
 }
 
 // message is a message for the generator. Its handle method runs on the actor's goroutine.
@@ -71,7 +77,7 @@ type message interface {
 	handle(*generator, *actor.Context[message])
 }
 
-// pending is a generated ID whose reply waits until its time is reserved.
+// pending is a generated ID whose reply waits until its time has come and is reserved.
 type pending struct {
 	request
 	id, millis int64
@@ -100,8 +106,10 @@ func serveSnowflakes(n *node.Node, config Config) error {
 		return err
 	}
 	to := actor.Spawn(n, "ids", func(c *actor.Context[message]) actor.Actor[message] {
+		// The previous incarnation may have used the current millisecond.
+		first := max(until, c.Now().UnixMilli()-epoch+1)
 		g := &generator{
-			snowflake: snowflake{place: int64(place), incarnation: c.Rand().Int64N(1 << incarnationBits), millis: until},
+			snowflake: snowflake{place: int64(place), incarnation: c.Rand().Int64N(1 << incarnationBits), millis: first},
 			journal:   j, until: until, reserved: until,
 		}
 		if j == nil {
@@ -122,9 +130,30 @@ func (m request) handle(g *generator, c *actor.Context[message]) {
 	g.serve(c)
 }
 
-// serve replies with the IDs whose time is reserved, and starts the next reservation before the current one runs out.
+// timerClock fires when the time of the first waiting ID has come.
+type timerClock struct{}
+
+func (timerClock) handle(g *generator, c *actor.Context[message]) {
+	g.sleeping = false
+	g.serve(c)
+}
+
+// serve replies with the IDs whose time has come and is reserved, and starts the next reservation before the current
+// one runs out. An ID from the future could be generated again by a node that has lost its latest reservation.
 func (g *generator) serve(c *actor.Context[message]) {
-	for len(g.waiting) > 0 && g.waiting[0].millis < g.until {
+	if g.sleeping {
+		return
+	}
+	for len(g.waiting) > 0 {
+		lead := time.UnixMilli(epoch + g.waiting[0].millis).Sub(c.Now())
+		if lead > 0 && lead <= leadMax*time.Millisecond {
+			g.sleeping = true
+			c.After(lead, timerClock{})
+			return
+		}
+		if g.waiting[0].millis >= g.until {
+			break
+		}
 		g.waiting[0].Reply(reply{g.waiting[0].id})
 		g.waiting = g.waiting[1:]
 	}

@@ -12,11 +12,14 @@
 //     sequence number identify the incarnation.
 //
 // The snowflake IDs of a node increase monotonically. If the clock steps back, the generator stays at the last
-// millisecond that it used, and if that millisecond's sequence numbers run out, it advances to the next one without
-// waiting for the clock. With a journal, IDs keep increasing across kills even if the clock is wrong afterwards: the
-// journal records an upper bound for the times in IDs, and a restarted node continues from that bound. Without a
-// journal, if a node restarts with its clock set back, only 4 random bits separate the IDs of the two incarnations. If
-// that can happen often, use the counter strategy.
+// millisecond that it used, and if that millisecond's sequence numbers run out, it advances to the next one. A reply
+// waits for up to two seconds until the clock has reached the time in its ID. With a correct clock, a node therefore
+// repeats no ID even if its disk is replaced or restored from a backup.
+//
+// With a journal, IDs keep increasing across kills even if the clock is wrong afterwards: the journal records an upper
+// bound for the times in IDs, and a restarted node continues from that bound. If a node restarts with its clock set
+// back and without its latest journal, only 4 random bits separate the IDs of the two incarnations. If that can happen,
+// use the counter strategy.
 //
 // # State
 //
@@ -25,7 +28,7 @@
 //	last ID     the value from which the next ID is derived
 //	            counter, or generator for snowflakes
 //	            ids
-//	            client requests
+//	            client requests, a timer when an ID is ahead of the clock
 //
 //	journal     with --data: the upper bound for the times in snowflake IDs
 //	            package journal; generator
