@@ -3,6 +3,7 @@ package txn
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"testing"
 	"time"
 
@@ -13,7 +14,7 @@ import (
 type cluster struct {
 	*nodetest.Cluster
 	t      *testing.T
-	states int // number of items sent that hold several transactions, that is, a whole state
+	states int // number of items sent that complete a transfer of registers
 }
 
 func newCluster(t *testing.T, config Config, nodes int) *cluster {
@@ -25,7 +26,7 @@ func newCluster(t *testing.T, config Config, nodes int) *cluster {
 			t.Fatal(err)
 		}
 		for _, item := range sent.Body.Items {
-			if bytes.Count(item, []byte(`"t":`)) > 1 {
+			if bytes.Contains(item, fmt.Appendf(nil, `"kind":%d`, itemState)) {
 				c.states++
 			}
 		}

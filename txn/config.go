@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"math"
 	"time"
 
 	"eddy/actor/node"
@@ -27,7 +28,7 @@ type Config struct {
 	Interval   time.Duration
 	AckDelay   time.Duration
 	Retry      time.Duration // retransmission timeout; should exceed AckDelay plus a round trip
-	BatchBytes int           // maximum batch size; a single transaction or a full state may exceed it
+	BatchBytes int           // maximum batch size; a single transaction or a part of a catch-up may exceed it
 	QueueMax   int
 	Mailbox    int
 	Overflow   node.Overflow   // overflow policy of a full mailbox
@@ -39,7 +40,8 @@ type Config struct {
 }
 
 func (c Config) link() link.Config {
-	l := link.Config{Retry: c.Retry, RetryMax: c.Retry, AckDelay: c.AckDelay, Bytes: c.BatchBytes, QueueMax: c.QueueMax, Bug: link.Bug(c.Bug)}
+	l := link.Config{Retry: c.Retry, RetryMax: c.Retry, AckDelay: c.AckDelay, Bytes: c.BatchBytes, Bug: link.Bug(c.Bug)}
+	l.QueueMax, l.QueueBytes = min(c.QueueMax, math.MaxInt-controlItems)+controlItems, queueBytes
 	if c.Strategy == Writes {
 		l.Bytes = 1 // send each write in its own message
 	}
@@ -61,7 +63,7 @@ func (c *Config) Settings() setting.List {
 			return time.Second + c.AckDelay
 		})},
 		{Name: "batch-bytes", Field: &c.BatchBytes, Default: 64 << 10, Help: "maximum bytes of writes per message"},
-		{Name: "queue-max", Field: &c.QueueMax, Default: 1 << 16, Help: "number of transactions to queue for an unresponsive node; beyond that, the node is sent the full state instead"},
+		{Name: "queue-max", Field: &c.QueueMax, Default: 1 << 16, Help: "number of transactions to queue for an unresponsive node; beyond that or 8 MiB, it is later sent the registers that it is missing"},
 		{Name: "mailbox", Field: &c.Mailbox, Default: 256, Max: overrides.MailboxMax, Help: "capacity of each actor's mailbox, in messages"},
 		{Name: "overflow", Field: &c.Overflow, Default: node.Reject, Choices: setting.Names(node.Reject, node.DropNewest, node.DropOldest, node.Grow), Help: "overflow policy of a full mailbox"},
 	}, journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "the registers")...)

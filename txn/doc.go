@@ -19,12 +19,17 @@
 //	            txn
 //	            client transactions, writes from peers
 //
-//	links       what each peer has acknowledged (package link)
+//	versions    which transactions the registers include (versions.go), and which of them may need relaying (relay.go)
+//	            store
+//	            txn
+//	            client transactions, peer messages, a timer when a confirmation is overdue
+//
+//	links       what each peer has acknowledged (package link), and the catch-ups in progress (catchup.go)
 //	            store
 //	            txn
 //	            peer messages, a timer when a message is due
 //
-//	journal     with --data: the registers, and which transactions of each peer they include (resume.go)
+//	journal     with --data: the registers and the versions (replica.go)
 //	            package journal; the store
 //	            journal, txn
 //	            new writes, completed journal writes
@@ -35,10 +40,9 @@
 // key, the write with the latest timestamp wins, regardless of the order of arrival (registers.go). Nodes that have
 // received the same writes therefore have the same state.
 //
-// A peer that has restarted, or has missed more than Config.QueueMax items, is sent all registers in a single item.
-// With a journal, it is sent only the registers written since the last transaction that it received from this node
-// (resume.go). If a node receives a write made by its own earlier incarnation, it also sends all registers to its other
-// peers, because they may be missing that write.
+// A peer that has restarted, or has missed more than Config.QueueMax items or 8 MiB, is sent the registers that its
+// version vector does not cover (catchup.go). If a node is lost or cut off, the peers that have its transactions pass
+// them on (relay.go). legacy.go handles peers that run an earlier release.
 //
 // # Strategies
 //
@@ -55,6 +59,11 @@
 //
 // # Durability
 //
-// With a journal, acknowledged transactions survive kills. Without one, a killed node recovers the writes that its
-// peers had received. Its other writes are lost, and the nodes may not converge.
+// With a journal, acknowledged transactions survive the kill of all nodes. With or without one, a transaction that has
+// reached a second node survives the loss of either. A node that starts with an empty or older disk contacts its peers
+// by itself, and serves stale reads until it has caught up.
+//
+// Timestamps contain a random incarnation, so they are never reused. The Lamport clock starts at the wall clock, so the
+// writes of such a node win over the ones that it has lost. If its wall clock is behind the last start of any node,
+// they may lose until it has caught up, but all nodes still agree on the winner.
 package txn

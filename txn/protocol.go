@@ -15,21 +15,32 @@ const replicateType = "replicate"
 // recordBody is an item sent over a link, or a record in the journal. Its groups are applied atomically.
 type recordBody struct {
 	Groups []groupBody `json:"groups"`
+	Kind   int         `json:"kind"`
+	Have   []int64     `json:"have"`   // a version vector; see [versions.list]
+	More   int         `json:"more"`   // in an item: the number of further items of the same transaction
+	Serial int64       `json:"serial"` // in a journal: the number of a record with writes from peers; see [replica]
 
-	// These fields are used in link items.
-	Kind int   `json:"kind"`
-	Next int64 `json:"next"` // the sender's transactions before this time are in this item or in earlier ones
-
-	// These fields are used in journal records.
-	Disk     int64   `json:"disk"`     // random disk ID, chosen when the journal was created
-	Received []int64 `json:"received"` // a peer's node index, its disk ID, and the last Next received from it
+	// These fields are from earlier releases (legacy.go).
+	Next     int64   `json:"next"`     // the sender's transactions before this time are in this item or in earlier ones
+	Received []int64 `json:"received"` // in a journal: a peer's index, its disk ID, and the last Next received from it
 }
 
-// These are the kinds of items other than writes. They are used only with a journal.
+// These are the kinds of items; see catchup.go.
 const (
-	itemAsk = 1 + iota // asks which of the sender's transactions the receiver has
-	itemHas            // replies to itemAsk: all transactions before Next, or none if Next is 0
+	itemWrites = iota // a transaction of the sender, or one of its writes
+	itemOffer         // the sender has the transactions in Have
+	itemHas           // requests a transfer of the registers that Have does not cover
+	itemPart          // a part of a transfer other than the last
+	itemState         // the last part of a transfer, with the sender's vector; in a journal, a snapshot
 )
+
+// completes returns a vector of the transactions that the receiver has after this item and all earlier ones.
+func (r *recordBody) completes() []int64 {
+	if r.Kind == itemWrites && r.More == 0 && len(r.Groups) == 1 {
+		return []int64{r.Groups[0].Incarnation, r.Groups[0].Time}
+	}
+	return r.Have
+}
 
 type groupBody struct {
 	Time        int64      `json:"t"`
@@ -43,11 +54,12 @@ var shapeOfRecord = wire.MustShapeOf[recordBody]()
 
 // record is the form in which a recordBody is encoded. Zero fields are omitted.
 type record struct {
-	groups   []group
-	kind     int
-	next     int64
-	disk     int64
-	received []int64
+	groups []group
+	kind   int
+	next   int64
+	have   []int64
+	more   int
+	serial int64
 }
 
 func (r record) encode() []byte {
@@ -59,7 +71,8 @@ func (r record) encode() []byte {
 		out = r.groups[i].appendJSON(out)
 	}
 	out = append(out, ']')
-	out = jsontext.Object(out).Int("kind", int64(r.kind)).Int("next", r.next).Int("disk", r.disk).Ints("received", r.received)
+	out = jsontext.Object(out).Int("kind", int64(r.kind)).Int("next", r.next).Ints("have", r.have).
+		Int("more", int64(r.more)).Int("serial", r.serial)
 	return append(out, '}')
 }
 

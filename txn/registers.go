@@ -68,11 +68,26 @@ type group struct {
 	writes []write
 }
 
-// groups returns the registers written at time from or later, grouped and sorted by stamp.
-func (r *registers) groups(from int64) []group {
-	all := make([]*register, 0, len(r.byKey))
+// groupBytes is the maximum size of an encoded group without its writes.
+const groupBytes = 80
+
+// size returns the size of the encoded write.
+func (w write) size() int { return len(w.key) + len(w.value) + len(",,") }
+
+// size returns an upper bound for the size of the encoded group.
+func (g *group) size() int {
+	size := groupBytes
+	for _, w := range g.writes {
+		size += w.size()
+	}
+	return size
+}
+
+// groups returns the registers that except does not cover, grouped and sorted by stamp.
+func (r *registers) groups(except versions) []group {
+	var all []*register
 	for _, reg := range r.byKey {
-		if reg.stamp.time >= from {
+		if !except.covers(reg.stamp) {
 			all = append(all, reg)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
+	"eddy/internal/peer/peers"
 )
 
 // Service returns the service for Maelstrom's txn-rw-register workload.
@@ -18,28 +19,22 @@ func Service(config Config) node.Service {
 		if config.Strategy == Local && len(n.IDs()) > 1 {
 			n.Log().Warn("strategy local does not replicate writes, so the nodes will never converge", zap.Int("nodes", len(n.IDs())))
 		}
-		j, records, err := openJournal(n, config)
+		config.BatchBytes = min(config.BatchBytes, peers.PayloadMax(n))
+		config.Journal.Holds, config.Journal.Format = "txn-rw-register", 1
+		place, _ := n.Place(n.ID())
+		loaded := newReplica(place, config.Bug)
+		j, err := journal.Load[message](n, config.Journal, func(_ journal.Position, text []byte) error { return loaded.replay(text) })
 		if err != nil {
 			return err
 		}
 		to := actor.Spawn(n, "txn", func(c *actor.Context[message]) actor.Actor[message] {
-			return newStore(c, n.For(c), config, j, records)
+			if j == nil { // Only then is the store restarted after a panic, and it must start empty.
+				return newStore(c, n.For(c), config, nil, newReplica(place, config.Bug))
+			}
+			return newStore(c, n.For(c), config, j, loaded)
 		}, actor.Capacity(config.Mailbox), config.Overflow.Option(), j.Restarts())
 		node.Route[txn](n, "txn", to)
 		node.Route[replicate](n, replicateType, to)
 		return nil
 	}
-}
-
-func openJournal(n *node.Node, config Config) (*journal.Journal[message], []recordBody, error) {
-	o := config.Journal
-	o.Holds, o.Format = "txn-rw-register", 1
-	var records []recordBody
-	j, err := journal.Load[message](n, o, func(_ journal.Position, text []byte) error {
-		var r recordBody
-		err := shapeOfRecord.Unmarshal(text, &r)
-		records = append(records, r)
-		return err
-	})
-	return j, records, err
 }

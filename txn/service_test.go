@@ -188,8 +188,8 @@ func TestReorderedMessagesCostLittle(t *testing.T) {
 	}
 }
 
-// The queue for an unreachable node is bounded. If it overflows, the node is sent the whole state when it returns.
-func TestLongAbsenceIsMadeGoodByTheWholeState(t *testing.T) {
+// The queue for an unreachable node is bounded. If it overflows, the node is sent the missing registers later.
+func TestLongAbsenceIsMadeGoodByATransfer(t *testing.T) {
 	c := newCluster(t, Config{QueueMax: 10}, 2)
 	c.ask("n1", `[["w",7,7]]`)
 	c.Run(3 * time.Second)
@@ -202,7 +202,7 @@ func TestLongAbsenceIsMadeGoodByTheWholeState(t *testing.T) {
 	c.Run(4 * time.Second)
 	c.expect("n1", `[["r",1,null],["r",2,null],["r",7,null]]`, `[["r",1,1],["r",2,2],["r",7,7]]`)
 	if c.states == 0 {
-		t.Error("no whole state was sent")
+		t.Error("no registers were transferred")
 	}
 	c.Healthy()
 }

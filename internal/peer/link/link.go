@@ -179,6 +179,10 @@ func (l *Link) Reached() int64 { return l.reached }
 // Greet starts the handshake: the link announces this node's incarnation to the peer until the peer confirms it.
 func (l *Link) Greet() { l.helloPending = true }
 
+// Announce makes the link send a message within AckDelay, so that the peer receives a new [Frame.Note]. The message is
+// not retransmitted.
+func (l *Link) Announce(now time.Duration) { l.scheduleAck(now, false) }
+
 // Received is the result of handling a frame.
 type Received struct {
 	Items []wire.Raw // the new items, in order

@@ -1,0 +1,248 @@
+package txn
+
+import (
+	"fmt"
+	"slices"
+
+	"eddy/actor"
+	"eddy/actor/node/wire"
+	"eddy/internal/peer/link"
+	"eddy/internal/peer/peers"
+)
+
+// A node streams its own transactions to each peer. Everything else is sent in a catch-up, which has three steps:
+//
+//  1. The sender offers its registers (itemOffer). It does so after a start with data, after the link has lost items,
+//     and when it has writes that their origin may not have delivered (relay.go).
+//  2. The receiver replies with its version vector (itemHas), unless it already has what is offered.
+//  3. The sender transfers the registers that this vector does not cover, in parts (itemPart), and finally its own
+//     vector (itemState). The receiver applies all parts together, so that no transaction is partly visible.
+
+// peer holds the state of the replication to and from another node.
+type peer struct {
+	id     string
+	link   *link.Link
+	legacy bool // the peer runs a release without version vectors (legacy.go)
+
+	// Sending.
+	held     bool      // the stream has a gap, so the peer gets no transactions until a transfer has begun
+	transfer *transfer // nil unless a transfer has parts that are not queued yet
+
+	// Receiving.
+	incarnation int64        // the peer's incarnation; 0 before its first frame
+	epoch       int64        // the epoch of the peer's link
+	awaiting    bool         // itemHas was sent, and the transfer has not been completed
+	staged      []recordBody // the parts of that transfer, and the transactions that were streamed between them
+	offered     bool         // the peer has offered more during that transfer
+}
+
+// transfer is the remainder of a catch-up. It shares its keys and values with the registers, and is encoded only as
+// fast as the peer acknowledges it.
+type transfer struct {
+	groups []group
+	have   []int64
+}
+
+const (
+	queueBytes    = 8 << 20   // see [link.Config.QueueBytes]
+	transferBytes = 2 << 20   // a transfer fills a link's queue up to this size
+	partBytes     = 256 << 10 // size of a part, unless the line limit is lower or a single write is longer
+	controlItems  = 4         // space in a link's queue for the items that begin a catch-up
+)
+
+// handle processes a frame from a peer.
+func (r replicate) handle(s *store, c *actor.Context[message]) {
+	s.greet(c)
+	at := slices.IndexFunc(s.peers, func(p *peer) bool { return p.id == r.From })
+	if at < 0 {
+		return
+	}
+	p, frame := s.peers[at], &r.Body
+	h := p.link.ReceiveTraced(c.Elapsed(), frame, peerTracer{c, p.id})
+	if h.Present {
+		p.legacy = frame.Note >= 0
+		s.resynchronize(p, frame, h.Lost)
+	}
+	if s.config.Strategy == Writes { // Individual writes are applied as they arrive, even out of order.
+		for _, item := range s.decode(p, frame.Items) {
+			if item.Kind == itemWrites && !p.legacy {
+				s.absorb(c, item.Groups, nil)
+			}
+		}
+	}
+	for _, item := range s.decode(p, h.Items) {
+		if p.legacy {
+			s.receiveLegacy(c, p, item, frame.Note)
+		} else {
+			s.receive(c, p, item)
+		}
+	}
+	s.continueTransfer(p)
+	s.confirm(c, frame)
+	s.watchLinks(c)
+}
+
+func (s *store) decode(p *peer, items []wire.Raw) (all []recordBody) {
+	for _, item := range items {
+		var r recordBody
+		if err := shapeOfRecord.Unmarshal(item, &r); err != nil {
+			s.node.Log().Error(fmt.Sprintf("cannot read an item from %s: %v: %.200s", p.id, err, item))
+			continue
+		}
+		all = append(all, r)
+	}
+	return all
+}
+
+// resynchronize begins the catch-ups that a frame from the peer's current incarnation makes necessary. lost is set if
+// this node's link has discarded items.
+func (s *store) resynchronize(p *peer, frame *link.Frame, lost bool) {
+	if p.incarnation == 0 && s.relay.confirmed {
+		s.offer(p, s.have) // The origins may have delivered their writes only to an earlier incarnation of the peer.
+	}
+	if frame.From != p.incarnation || frame.Epoch > p.epoch { // The rest of the peer's transfer will not arrive.
+		p.incarnation, p.epoch, p.awaiting, p.staged = frame.From, frame.Epoch, false, nil
+	}
+	if lost {
+		p.held, p.transfer = true, nil
+		s.offer(p, nil)
+	}
+	if lost && p.awaiting { // The request may have been discarded.
+		s.request(p)
+	}
+	if p.held && frame.Note == legacyWithoutDisk {
+		s.beginTransfer(p, nil)
+	}
+}
+
+// list encodes as much of a vector as fits into half a message.
+func (s *store) list(v versions) []int64 { return v.list(peers.PayloadMax(s.node) / 2 / versionBytes) }
+
+// offer makes the peer request a transfer, unless it has the given transactions. If v is empty, it always requests one.
+func (s *store) offer(p *peer, v versions) {
+	if len(v) == 0 || !p.legacy {
+		p.link.Push(record{kind: itemOffer, have: s.list(v)}.encode(), 0)
+	}
+}
+
+func (s *store) request(p *peer) {
+	p.awaiting, p.offered = true, false
+	p.link.Push(record{kind: itemHas, have: s.list(s.have)}.encode(), 0)
+}
+
+// receive handles the next item from a peer.
+func (s *store) receive(c *actor.Context[message], p *peer, r recordBody) {
+	switch {
+	case r.Kind == itemOffer:
+		s.consider(p, r)
+	case r.Kind == itemHas:
+		has := versions{}
+		has.merge(r.Have...)
+		s.beginTransfer(p, has)
+	case r.Kind == itemState:
+		s.completeTransfer(c, p, append(p.staged, r))
+	case r.Kind == itemPart || p.staged != nil:
+		p.staged = append(p.staged, r)
+	default:
+		s.absorb(c, r.Groups, r.completes())
+		s.awaitConfirmation(c, r.completes())
+	}
+}
+
+// consider requests a transfer if the peer offers something new.
+func (s *store) consider(p *peer, offer recordBody) {
+	switch {
+	case len(offer.Have) > 0 && s.have.coversAll(offer.Have):
+	case p.staged != nil: // A request would restart the transfer in progress, which might then never finish.
+		p.offered = true
+	case !p.awaiting: // Otherwise the awaited transfer begins after this offer, and includes what it offers.
+		s.request(p)
+	}
+}
+
+// beginTransfer begins to send the peer all registers that has does not cover. It replaces any transfer in progress.
+func (s *store) beginTransfer(p *peer, has versions) {
+	p.held, p.transfer = false, &transfer{s.registers.groups(has), s.list(s.have)}
+	s.pushPart(p) // The first part must precede the next transaction, however full the queue is.
+}
+
+func (s *store) continueTransfer(p *peer) {
+	for p.transfer != nil && p.link.QueuedBytes() < transferBytes && p.link.Queued() <= s.config.QueueMax/2 {
+		s.pushPart(p)
+	}
+}
+
+// pushPart queues the next part of the peer's transfer.
+func (s *store) pushPart(p *peer) {
+	t, space := p.transfer, peers.PayloadMax(s.node)
+	if !p.legacy { // Such a peer applies each part on arrival, so it gets as few as possible.
+		space = min(space, partBytes)
+	}
+	r, mark := record{kind: itemPart}, int64(0)
+	r.groups, space = t.take(space)
+	if len(t.groups) == 0 && (len(r.groups) == 0 || space >= len(t.have)/2*versionBytes) {
+		r.kind, r.have, mark = itemState, t.have, s.have[s.incarnation]
+		p.transfer = nil
+	}
+	p.push(r.encode(), mark)
+}
+
+// push queues an item. mark is the time up to which the peer has this incarnation's transactions once it has the item.
+func (p *peer) push(item []byte, mark int64) {
+	if p.transfer != nil {
+		mark = 0
+	}
+	p.link.Push(item, mark)
+	if p.link.Queued() == 0 { // The queue has overflowed, so the catch-up starts again when the peer replies.
+		p.transfer = nil
+	}
+}
+
+// take removes and returns the writes that fit into the given number of bytes, but at least one, and the space left.
+func (t *transfer) take(space int) (part []group, left int) {
+	for len(t.groups) > 0 {
+		g, n := &t.groups[0], 0
+		space -= groupBytes
+		for n < len(g.writes) && (g.writes[n].size() <= space || n == 0 && len(part) == 0) {
+			space -= g.writes[n].size()
+			n++
+		}
+		if n > 0 {
+			part = append(part, group{g.stamp, g.writes[:n]})
+		}
+		g.writes = g.writes[n:]
+		if len(g.writes) > 0 {
+			break
+		}
+		t.groups = t.groups[1:]
+	}
+	return part, space
+}
+
+// completeTransfer applies the items of a transfer. The other peers may be missing the same writes.
+func (s *store) completeTransfer(c *actor.Context[message], p *peer, items []recordBody) {
+	p.awaiting, p.staged = false, nil
+	var groups []groupBody
+	var have []int64
+	for _, r := range items {
+		groups, have = append(groups, r.Groups...), append(have, r.completes()...)
+	}
+	if news := s.absorb(c, groups, have); len(news) > 0 {
+		s.awaitConfirmation(c, have)
+	}
+	if p.offered {
+		s.request(p)
+	}
+}
+
+// absorb applies and saves writes from a peer, after which the registers include the transactions of the vector have.
+// It returns the writes that changed a register.
+func (s *store) absorb(c *actor.Context[message], groups []groupBody, have []int64) (news []group) {
+	r := record{groups: s.apply(groups), have: s.have.merge(have...)}
+	if len(r.groups)+len(r.have) > 0 {
+		s.serial++
+		r.serial = s.serial
+		s.journal.AppendBy(c, r.encode, func(error) {}) // See [replica] for the effect of a failure.
+	}
+	return r.groups
+}
