@@ -6,10 +6,10 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/actor/node/journal"
 	"eddy/gossip/internal/star"
 	"eddy/gossip/set"
 	"eddy/internal/peer/link"
+	"eddy/internal/peer/peers"
 	"eddy/internal/peer/route"
 )
 
@@ -39,12 +39,12 @@ type pacedStar struct {
 	links       *link.Set[message, star.Command, star.Report] // by the index of their peer
 	ticker      *ticks
 	timers      map[star.Timer]actor.Timer
-	journal     *journal.Journal[message] // nil without --data
+	storage     *storage
 }
 
 func newPacedStar(c *actor.Context[message], n *node.Node, config Config, saved savedState) *pacedStar {
 	s := &pacedStar{
-		c: c, node: n, config: config, journal: saved.journal,
+		c: c, node: n, config: config,
 		ticker: &ticks{name: "ticker", message: tick{}},
 		timers: make(map[star.Timer]actor.Timer),
 	}
@@ -65,20 +65,27 @@ func newPacedStar(c *actor.Context[message], n *node.Node, config Config, saved 
 	for _, r := range saved.records {
 		s.coordinator.Recall(r.part())
 	}
-	s.journal.SnapshotBy(func() [][]byte { return s.records(0) })
+	s.storage = newStorage(c, saved.journal, s)
 	return s
 }
 
-func (s *pacedStar) values() *set.Set        { return s.coordinator.Values() }
-func (s *pacedStar) handshake(topology bool) { s.coordinator.Greet(topology) }
+func (s *pacedStar) values() *set.Set { return s.coordinator.Values() }
+func (s *pacedStar) logLen() int      { return s.coordinator.Len() }
+
+func (s *pacedStar) handshake(topology bool) {
+	s.coordinator.Greet(topology)
+	if topology && s.storage.journal != nil {
+		s.c.After(announceAfter, timerAnnounce{})
+	}
+}
 
 func (s *pacedStar) add(v set.Value, done func(error)) {
 	if s.values().Knows(v) {
-		done(nil)
+		s.storage.save(done) // the value may not be durable yet
 		return
 	}
 	own := s.coordinator.Own(v)
-	s.journal.AppendBy(s.c, recordOf(own).encode, func(err error) {
+	s.storage.saveFromClient(recordOf(own), func(err error) {
 		done(err)
 		if err != nil {
 			s.coordinator.Disown(own)
@@ -94,6 +101,10 @@ func (s *pacedStar) receive(m message) {
 		s.receiveFromPeer(m)
 	case timerRetryLinks:
 		s.links.Retry()
+	case timerRetrySave:
+		s.storage.retry()
+	case timerAnnounce:
+		s.coordinator.Announce()
 	case tick:
 		s.ticker.pending = false
 		s.coordinator.Expire(star.TimerWindow)
@@ -110,16 +121,10 @@ func (s *pacedStar) receiveFromPeer(m starMessage) {
 	if !listed {
 		return
 	}
-	known := s.coordinator.Len()
 	s.coordinator.Receive(from, &m.Body)
-	if s.journal != nil {
-		for _, record := range s.records(known) {
-			s.journal.Append(s.c, record, func(error) {})
-		}
-	}
+	s.storage.save(func(error) {})
 }
 
-// records returns the history starting at index first, encoded for the journal.
 func (s *pacedStar) records(first int) (records [][]byte) {
 	for _, p := range s.coordinator.History(first, snapshotBytes) {
 		records = append(records, recordOf(p).encode())
@@ -137,6 +142,7 @@ func (s *pacedStar) view() string {
 
 func (s *pacedStar) openLink(peer int) (string, link.Constructor[star.Command, star.Report]) {
 	config := s.coordinator.LinkConfig(peer)
+	config.MessageBytes = peers.PayloadMax(s.node)
 	return s.node.IDs()[peer], func(env link.Env[star.Command, star.Report], start link.Start) link.Machine[star.Command] {
 		return pacedLink{star.NewLink(env, config, start.Restarts)}
 	}

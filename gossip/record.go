@@ -7,21 +7,14 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/actor/node/wire"
-	"eddy/gossip/internal/relay"
 	"eddy/gossip/internal/star"
 	"eddy/internal/text/jsontext"
 )
 
-// record is an entry in the journal. It usually holds values that were received together.
+// record is an entry in the journal. It usually holds values that were received together. Records of earlier
+// versions have further fields, about what the peers had acknowledged, which are ignored.
 type record struct {
 	Values []wire.Raw `json:"values"`
-	// At is the position of the first value in the log, plus one, if the values came from a peer. It is 0 for values
-	// from clients, because those enter the log only when the record is durable.
-	At int `json:"at,omitempty"`
-	// DiskID identifies the disk. It is chosen at random when the journal is created.
-	DiskID int64 `json:"disk,omitempty"`
-	// Positions records how much of the log each peer has.
-	Positions map[string]relay.Position `json:"has,omitempty"`
 
 	// From and IDs are used by the paced strategy; see [star.Part].
 	From int     `json:"from,omitempty"`
@@ -44,15 +37,7 @@ func (r record) encode() []byte {
 		}
 		out = append(out, v...)
 	}
-	out = jsontext.Object(append(out, ']')).
-		Int("at", int64(r.At)).Int("disk", r.DiskID).Int("from", int64(r.From)).Ints("of", r.IDs)
-	if len(r.Positions) > 0 {
-		positions, err := json.Marshal(r.Positions)
-		if err != nil {
-			panic("gossip: " + err.Error()) // cannot happen with strings and numbers
-		}
-		out = append(out.Name("has"), positions...)
-	}
+	out = jsontext.Object(append(out, ']')).Int("from", int64(r.From)).Ints("of", r.IDs)
 	return append(out, '}')
 }
 

@@ -12,6 +12,7 @@ import (
 	"eddy/gossip/internal/relay"
 	"eddy/gossip/set"
 	"eddy/internal/peer/link"
+	"eddy/internal/peer/peers"
 )
 
 // The messages of the relay strategies.
@@ -30,15 +31,22 @@ type (
 	}
 	// hubTick ends a batch interval of the links between hubs.
 	hubTick struct{}
-	// timerSavePositions fires when it is time to persist how much of the log each neighbour has.
-	timerSavePositions struct{}
+	// queryMessage is a peer's request for a summary of the set.
+	queryMessage struct {
+		node.Request[relay.Query, node.None]
+	}
+	// summaryMessage is a peer's reply to such a request.
+	summaryMessage struct {
+		node.Request[relay.Summary, node.None]
+	}
 )
 
-func (topologyRequest) isMessage()    {}
-func (batchMessage) isMessage()       {}
-func (frameMessage) isMessage()       {}
-func (hubTick) isMessage()            {}
-func (timerSavePositions) isMessage() {}
+func (topologyRequest) isMessage() {}
+func (batchMessage) isMessage()    {}
+func (frameMessage) isMessage()    {}
+func (hubTick) isMessage()         {}
+func (queryMessage) isMessage()    {}
+func (summaryMessage) isMessage()  {}
 
 // relayer implements the strategies with a fixed topology: flood, origin, detour and batch. It offers new values to its
 // links, and each link decides when to send them.
@@ -46,17 +54,24 @@ func (timerSavePositions) isMessage() {}
 // Every command for a link carries a snapshot of the whole log, and the link remembers how much of the log it has seen.
 // Any command therefore replaces those that a full mailbox has dropped.
 type relayer struct {
-	c        *actor.Context[message]
-	node     *node.Node
-	config   Config `eddy:"-"`
-	topology topology
-	rules    relay.Rules `eddy:"-"`
-	set      set.Set
-	storage  *storage
-	started  bool // the node has handled its first message
-	greeting bool // the node may have restarted, so its links announce it
+	c           *actor.Context[message]
+	node        *node.Node
+	config      Config `eddy:"-"`
+	topology    topology
+	rules       relay.Rules `eddy:"-"`
+	set         set.Set
+	keys        relay.Keys `eddy:"-"` // computed only when sets are compared
+	restored    int        // number of values that came from the journal
+	storage     *storage
+	started     bool          // the node has handled its first message
+	greeting    bool          // the node may have restarted, so its links announce it
+	contacted   bool          // a message from a peer has arrived
+	contactedAt time.Duration // when the first one arrived
 
-	links     *link.Set[message, relay.Command, relay.Position] // by index of the peer
+	auditPending bool // timerAudit is set
+	auditUpTo    int  // the last audit covers the log before this position
+
+	links     *link.Set[message, relay.Command, relay.Report] // by index of the peer
 	peers     []*peer
 	byID      map[string]*peer `eddy:"-"`
 	interval  time.Duration    // time between ticks; 0 for none
@@ -70,6 +85,11 @@ type peer struct {
 	index        int32 // position in relayer.peers, as in [set.Origin]
 	role         relay.Role
 	pendingTicks int // number of further ticks to deliver to the link
+
+	detector  relay.RestartDetector
+	restarts  int  // number of restarts that detector has found
+	auditUpTo int  // see [relay.Resync]
+	silent    bool // the link's last report
 }
 
 func newRelayer(c *actor.Context[message], n *node.Node, config Config, saved savedState) *relayer {
@@ -82,11 +102,17 @@ func newRelayer(c *actor.Context[message], n *node.Node, config Config, saved sa
 		ticker:    &ticks{name: "ticker", message: tick{}},
 		hubTicker: &ticks{name: "ticker/hubs", message: hubTick{}},
 	}
-	r.links = link.NewSet[message](c, timerRetryLinks{}, link.Spec[relay.Command, relay.Position]{
+	r.links = link.NewSet[message](c, timerRetryLinks{}, link.Spec[relay.Command, relay.Report]{
 		Node: n, Options: config.mailboxOptions(), Open: r.openLink, Resync: r.resyncLink,
-		OnReport: func(index int, p relay.Position) { r.storage.setPosition(r.peers[index].id, p) },
+		OnReport: r.handleReport,
 	})
-	r.storage = openStorage(c, saved, &r.set)
+	for _, record := range saved.records {
+		for _, value := range record.Values {
+			v, _ := set.ValueOf(value) // cannot fail: the record is valid JSON
+			r.set.Learn(v, set.Origin{Link: set.FromClient})
+		}
+	}
+	r.restored, r.storage = r.set.Len(), newStorage(c, saved.journal, r)
 	self, _ := n.Place(n.ID())
 	var neighbours []string
 	for _, i := range t.neighbours(self, len(n.IDs())) {
@@ -97,14 +123,40 @@ func newRelayer(c *actor.Context[message], n *node.Node, config Config, saved sa
 }
 
 func (r *relayer) values() *set.Set { return &r.set }
+func (r *relayer) logLen() int      { return r.set.Len() }
+func (r *relayer) durable() bool    { return r.storage.journal != nil }
 func (r *relayer) view() string     { return r.set.String() }
+
+func (r *relayer) records(first int) (records [][]byte) {
+	for first < r.set.Len() {
+		var values []wire.Raw
+		for bytes := 0; first < r.set.Len() && bytes < snapshotBytes; first++ {
+			values = append(values, r.set.At(first))
+			bytes += len(r.set.At(first))
+		}
+		records = append(records, record{Values: values}.encode())
+	}
+	return records
+}
 
 func (r *relayer) handshake(topology bool) {
 	if r.started {
 		return
 	}
 	r.started = true
-	if topology && r.set.Len() == 0 {
+	if r.topology.kind == "given" && !topology {
+		r.connect(r.node.IDs()) // a restarted node may never get its topology, so any node may be a neighbour
+	}
+	switch {
+	case !topology || r.set.Len() > 0:
+		r.announce()
+	case r.durable():
+		r.c.After(announceAfter, timerAnnounce{})
+	}
+}
+
+func (r *relayer) announce() {
+	if r.greeting || r.contacted {
 		return
 	}
 	r.greeting = true
@@ -115,10 +167,10 @@ func (r *relayer) handshake(topology bool) {
 
 func (r *relayer) add(v set.Value, done func(error)) {
 	if r.set.Knows(v) {
-		r.storage.saveReceived(r.set.Len(), done) // the value may not be durable yet
+		r.storage.save(done) // the value may not be durable yet
 		return
 	}
-	r.storage.saveFromClient(v.Text, func(err error) {
+	r.storage.saveFromClient(record{Values: []wire.Raw{v.Text}}, func(err error) {
 		done(err)
 		if err == nil && r.set.Learn(v, set.Origin{Link: set.FromClient}) {
 			traceLearned(r.c, r.set.Last())
@@ -130,69 +182,42 @@ func (r *relayer) add(v set.Value, done func(error)) {
 func (r *relayer) receive(m message) {
 	switch m := m.(type) {
 	case frameMessage:
-		r.receiveValues(m.From, m.Body.Items, relay.Returned(&m.Body), func(saved bool) relay.Command {
-			if !saved {
-				m.Body.Items = nil
-			}
-			return relay.ReceivedFrame{Log: r.set.Log, Frame: m.Body}
-		})
+		r.receiveFrame(m.From, m.Body)
 	case batchMessage:
-		r.receiveValues(m.From, m.Body.Values, false, func(saved bool) relay.Command {
-			if !saved {
-				m.Body.ID = 0
-			}
-			return relay.ReceivedBatch{Log: r.set.Log, ID: m.Body.ID, Acked: m.Body.Acked}
-		})
+		r.receiveBatch(m.From, m.Body)
+	case queryMessage:
+		if p := r.sender(m.From); p != nil {
+			r.summarize(p, m.Body)
+		}
+	case summaryMessage:
+		if p := r.sender(m.From); p != nil {
+			r.keys = r.keys.Extend(r.set.Log)
+			r.tell(p, relay.ReceivedSummary{Log: r.set.Log, Keys: slices.Clip(r.keys), Summary: m.Body})
+		}
 	case topologyRequest:
 		r.applyTopology(m)
 	case timerRetryLinks:
 		r.links.Retry()
+	case timerAnnounce:
+		r.announce()
 	case tick:
 		r.endInterval(r.ticker)
 	case hubTick:
 		r.endInterval(r.hubTicker)
-	case timerSavePositions:
-		r.storage.savePositions()
+	case timerAudit:
+		r.startAudit(m.upTo)
+	case timerRetrySave:
+		r.storage.retry()
 	}
 }
 
-// receiveValues learns a peer's values, and then passes the message to the link, which acknowledges it. So only values
-// that are in the set and, with --data, on the disk are acknowledged. If the disk fails, the link gets the message
-// without the values, and the peer retransmits them. Clients and other nodes may see the values before they are on this
-// disk, because the node that received them from a client has them on its own.
-func (r *relayer) receiveValues(from string, values []wire.Raw, returned bool, command func(saved bool) relay.Command) {
-	r.handshake(false)
-	p := r.byID[from]
-	if p == nil {
-		if _, listed := r.node.Place(from); !listed {
-			return
-		}
-		p = r.addPeer(from)
-	}
-	origin := set.Origin{Link: p.index, Hub: p.role.BetweenHubs}
-	if returned {
-		origin = set.Origin{Link: set.FromClient} // these may be this node's own values, so send them to all nodes
-	}
-	before := r.set.Len()
-	for _, value := range values {
-		if v, err := set.ValueOf(value); err == nil && r.set.Learn(v, origin) {
-			traceLearned(r.c, r.set.Last())
-		}
-	}
-	r.storage.saveReceived(before, func(err error) { r.tell(p, command(err == nil)) })
-	if r.set.Len() > before {
-		r.offerAll(origin)
-	}
-}
-
-// offerAll offers new values with the given origin to the links that carry them. With a journal it offers them to the
-// other links too, so that those links can advance their log positions past the new values.
+// offerAll offers new values with the given origin to the links that carry them.
 func (r *relayer) offerAll(origin set.Origin) {
 	var command relay.Command = relay.Offer{Log: r.set.Log}
 	for _, p := range r.peers {
 		switch {
 		case p.index == origin.Link: // this link gets the log with the peer's message
-		case r.storage.diskID == 0 && !p.role.Carries(r.rules, origin):
+		case !p.role.Carries(r.rules, origin):
 		default:
 			r.tell(p, command)
 		}
@@ -266,7 +291,7 @@ func (r *relayer) connect(neighbours []string) {
 	}
 	for _, p := range r.peers {
 		p.role = r.role(p.id, neighbours)
-		if r.links.Has(int(p.index)) {
+		if r.greeting || r.links.Has(int(p.index)) {
 			r.resyncLink(int(p.index), 0)
 		}
 		if p.role.Interval > 0 {
@@ -295,12 +320,12 @@ func (r *relayer) addPeer(id string) *peer {
 	return p
 }
 
-func (r *relayer) openLink(index int) (string, link.Constructor[relay.Command, relay.Position]) {
-	p := r.peers[index]
+func (r *relayer) openLink(index int) (string, link.Constructor[relay.Command, relay.Report]) {
+	p, limit := r.peers[index], peers.PayloadMax(r.node)
 	config := relay.Config{
-		Rules: r.rules, Index: p.index, DiskID: r.storage.diskID, Role: p.role, Resume: r.storage.position(p.id),
+		Rules: r.rules, Index: p.index, Role: p.role, Durable: r.durable(), Restored: r.restored,
 		Ack: relay.Ack(r.config.Ack), AckDelay: r.config.AckDelay, Retry: r.config.Retry, RetryMax: r.config.RetryMax,
-		BatchBytes: r.config.BatchBytes, Bug: r.config.Bug,
+		BatchBytes: min(r.config.BatchBytes, limit), MessageBytes: limit, Bug: r.config.Bug,
 	}
 	return p.id, func(env relay.Env, start link.Start) link.Machine[relay.Command] {
 		return relayLink{relay.NewLink(env, &config, start.Incarnation(), start.Restarts > 0)}
@@ -309,5 +334,7 @@ func (r *relayer) openLink(index int) (string, link.Constructor[relay.Command, r
 
 func (r *relayer) resyncLink(index, _ int) {
 	p := r.peers[index]
-	r.tell(p, relay.Resync{Log: r.set.Log, Role: p.role, Greet: r.greeting})
+	r.tell(p, relay.Resync{
+		Log: r.set.Log, Role: p.role, Greet: r.greeting, PeerRestarts: p.restarts, AuditUpTo: p.auditUpTo,
+	})
 }

@@ -47,6 +47,7 @@ func serve(n *node.Node, config Config, service, replyField string, build constr
 		return err
 	}
 	to := actor.Spawn(n, "gossip", func(c *actor.Context[message]) actor.Actor[message] {
+		c.After(greetAfter(len(n.IDs())), timerGreet{})
 		if config.Dissemination == Paced {
 			return build(c, newPacedStar(c, n, config, saved), replyField)
 		}
@@ -64,12 +65,15 @@ func serve(n *node.Node, config Config, service, replyField string, build constr
 		node.Route[broadcastRequest](n, "broadcast", to)
 		node.Route[topologyNotice](n, "topology", to)
 	}
-	switch {
-	case config.Dissemination == Paced:
+	if config.Dissemination == Paced {
 		node.Route[starMessage](n, star.MessageType, to)
-	case config.Ack == AckCumulative:
+		return nil
+	}
+	node.Route[queryMessage](n, relay.QueryType, to)
+	node.Route[summaryMessage](n, relay.SummaryType, to)
+	if config.Ack == AckCumulative {
 		node.Route[frameMessage](n, relay.MessageType, to)
-	default:
+	} else {
 		node.Route[batchMessage](n, relay.MessageType, to)
 	}
 	return nil

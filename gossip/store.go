@@ -31,6 +31,9 @@ type (
 	}
 	// timerGreet starts the handshake if no message has arrived within greetAfter of init.
 	timerGreet struct{}
+	// timerAnnounce makes up for a skipped handshake, unless a peer has made contact. A node with an empty journal may
+	// have replaced another in an idle cluster, even if it gets a topology message.
+	timerAnnounce struct{}
 )
 
 // tick ends a batch interval or a window. All strategies handle it.
@@ -43,13 +46,19 @@ func (broadcastRequest) isMessage() {}
 func (addRequest) isMessage()       {}
 func (readRequest) isMessage()      {}
 func (topologyNotice) isMessage()   {}
+func (timerAnnounce) isMessage()    {}
 func (timerGreet) isMessage()       {}
 func (timerRetryLinks) isMessage()  {}
 func (tick) isMessage()             {}
 
-// greetAfter is how long a node that receives no message waits after init before it contacts its neighbours. In a new
-// cluster they may not be running yet.
-const greetAfter = 5 * time.Second
+// greetAfter returns how long a node that receives no message waits after init before it contacts its neighbours. In a
+// new cluster they may not be running yet, and a larger cluster takes longer to start.
+func greetAfter(nodes int) time.Duration {
+	return min(max(time.Duration(nodes)*200*time.Millisecond, time.Second), 5*time.Second)
+}
+
+// announceAfter is how long timerAnnounce waits for a message from a peer.
+const announceAfter = 3 * time.Second
 
 // store is the actor that owns a node's set. It serves the clients, and leaves everything else to its strategy.
 type store struct {
@@ -71,8 +80,7 @@ type strategy interface {
 	view() string
 }
 
-func newStore(c *actor.Context[message], s strategy, replyField string) actor.Actor[message] {
-	c.After(greetAfter, timerGreet{})
+func newStore(_ *actor.Context[message], s strategy, replyField string) actor.Actor[message] {
 	return &store{strategy: s, replyField: replyField}
 }
 

@@ -26,12 +26,14 @@ type (
 	Handshake struct {
 		Log set.Log `eddy:"-"`
 	}
-	// Resync carries everything that a link needs from the store. It is sent when the link's role has changed, and when
-	// the link has missed a command.
+	// Resync carries everything that a link needs from the store. It is sent when one of its fields has changed, and
+	// when the link has missed a command.
 	Resync struct {
-		Log   set.Log `eddy:"-"`
-		Role  Role
-		Greet bool // the command includes a handshake
+		Log          set.Log `eddy:"-"`
+		Role         Role
+		Greet        bool // the command includes a handshake
+		PeerRestarts int  // number of restarts that the store's [RestartDetector] has found
+		AuditUpTo    int  // the link must verify that the peer has the log before this position
 	}
 	// ReceivedFrame is a message from the peer with [AckCumulative], after the store has learned its values.
 	ReceivedFrame struct {
@@ -42,6 +44,14 @@ type (
 	ReceivedBatch struct {
 		Log       set.Log `eddy:"-"`
 		ID, Acked int64
+		SenderID  int64
+		Hello     bool
+	}
+	// ReceivedSummary is the peer's reply to a [Query].
+	ReceivedSummary struct {
+		Log     set.Log `eddy:"-"`
+		Keys    Keys    `eddy:"-"`
+		Summary Summary
 	}
 )
 
@@ -60,13 +70,12 @@ func (ReceivedBatch) MessageType() string   { return "gossip.receivedBatch" }
 func (timerBatch) MessageType() string      { return "gossip.timerBatch" }
 func (timerRetransmit) MessageType() string { return "gossip.timerRetransmit" }
 func (timerRetryBatch) MessageType() string { return "gossip.timerRetryBatch" }
+func (ReceivedSummary) MessageType() string { return "gossip.receivedSummary" }
+func (timerRetryQuery) MessageType() string { return "gossip.timerRetryQuery" }
+func (timerSecondPass) MessageType() string { return "gossip.timerSecondPass" }
 
-// Position records how many values of this node's log a peer has on its disk. If the node has a journal, a link reports
-// it to the store, which saves it.
-type Position struct {
-	DiskID int64 `json:"disk,omitempty"` // identifies the peer's disk; 0 if unknown
-	UpTo   int   `json:"up_to"`
-}
+// Report tells the store that the peer has stopped replying, or that it replies again.
+type Report struct{ Silent bool }
 
 // Env is the environment of a [Link].
-type Env = link.Env[Command, Position]
+type Env = link.Env[Command, Report]

@@ -9,11 +9,12 @@ import (
 
 // Config is the configuration of a [Link]. It never changes.
 type Config struct {
-	Rules  Rules
-	Index  int32    // identifies the link in [set.Origin]
-	DiskID int64    // identifies this node's disk; 0 without --data
-	Role   Role     // the initial role
-	Resume Position // how much of the log the peer has, according to the journal
+	Rules        Rules
+	Index        int32 // identifies the link in [set.Origin]
+	Role         Role  // the initial role
+	Durable      bool  // the node has a journal
+	Restored     int   // number of values in the log that came from the journal
+	MessageBytes int   // how many bytes of values or sketches fit into a line
 
 	// Package gossip documents these settings.
 	Ack                       Ack
@@ -38,6 +39,9 @@ type Rules struct {
 	Forwards   bool // values from peers go to the neighbours
 	Batches    bool // the strategy is batch
 }
+
+// Direct reports whether the origin of a value sends it to every node.
+func (r Rules) Direct() bool { return r.SendsToAll || !r.Forwards }
 
 // Role describes how the topology uses a link.
 type Role struct {

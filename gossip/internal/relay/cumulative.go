@@ -8,23 +8,24 @@ import (
 )
 
 // cumulative is the sender for --ack cumulative. It uses package link to give the values sequence numbers, and
-// retransmits them until they are acknowledged. A peer that restarts without its memory is sent everything again; one
-// that restarts with its disk intact is sent only what it had not acknowledged.
+// retransmits them until they are acknowledged.
 //
 // The store learns values as they arrive, even after a gap, because a set has no order.
 type cumulative struct {
 	env      Env
-	diskID   int64 // identifies this node's disk; 0 for none
-	endpoint *link.Endpoint[Command, Position]
-	queue    [][]byte // values waiting for the end of the interval, or for capacity in endpoint
+	endpoint *link.Endpoint[Command, Report]
+	queue    [][]byte // values waiting for the end of the interval
 
 	pushed       int64 // number of the last value pushed to endpoint, in its current epoch
-	returnedUpTo int64 // values up to this number are being resent to a peer that lost its state
-	total        int64 // number of values pushed in all epochs
-	watched      int64 // value of total when watch was last called
+	returnedUpTo int64 // values up to this number are [Returned]
 
-	contacted  bool  // a message from the peer has arrived
-	peerDiskID int64 // 0 if the peer has no disk, or it is unknown
+	// Running totals of the [cost] of values. Each value is pushed with pushedBytes as its mark.
+	queuedBytes, pushedBytes int64
+	discardedBytes           int64 // value of queuedBytes when the peer last restarted
+
+	greeting  bool  // handshake has been called
+	contacted bool  // a message from the peer has arrived
+	diskID    int64 // see [note]
 
 	rhythm  rhythm        // schedules sends to arrive just before the peer's next batch
 	arrived time.Duration // when the peer's last values arrived; 0 once their wait is reported to the peer
@@ -40,9 +41,10 @@ const (
 	tries = 3
 	// probeBytes limits the size of the values in a probe message.
 	probeBytes = 2 << 10
-	// maxUnacked is the maximum number of unacknowledged values. Further values stay in the queue, which shares their
-	// bytes with the set.
-	maxUnacked = 1 << 16
+	// maxHeldBytes is the [cost] of the queued and unacknowledged values at which the sender is full.
+	maxHeldBytes = 8 << 20
+	// maxUnacked is a number of values that maxHeldBytes does not allow, so that the endpoint never overflows.
+	maxUnacked = 1 << 17
 )
 
 func newCumulative(env Env, c *Config, incarnation int64) *cumulative {
@@ -50,37 +52,39 @@ func newCumulative(env Env, c *Config, incarnation int64) *cumulative {
 		Retry: c.Retry, RetryMax: c.RetryMax, Tries: tries, AckDelay: c.AckDelay,
 		Bytes: c.BatchBytes, ProbeBytes: probeBytes, QueueMax: maxUnacked, Bug: c.Bug,
 	})
-	return &cumulative{
-		env: env, diskID: c.DiskID, peerDiskID: c.Resume.DiskID,
-		endpoint: link.NewEndpoint[Command](l, env, timerRetransmit{}, 0),
+	s := &cumulative{env: env, endpoint: link.NewEndpoint[Command](l, env, timerRetransmit{}, 0)}
+	if c.Durable {
+		s.diskID = 1 + incarnation%maxDiskID
 	}
+	return s
 }
 
-func (s *cumulative) enqueue(values [][]byte, returned bool) {
-	if len(s.queue) == 0 {
-		s.queue = values
-	} else {
-		s.queue = append(s.queue, values...)
-	}
+func (s *cumulative) enqueue(value []byte, returned bool) {
+	s.queue = append(s.queue, value)
+	s.queuedBytes += int64(cost(value))
 	if returned {
 		s.returnedUpTo = s.pushed + int64(len(s.queue))
 	}
 }
 
+func (s *cumulative) full() bool {
+	return s.queuedBytes-max(s.endpoint.Reached(), s.discardedBytes) >= maxHeldBytes
+}
+
+// peerRestarted does nothing, because the endpoint discards its values once the new incarnation has proven itself.
+func (s *cumulative) peerRestarted() {}
+
+func (s *cumulative) awaitsReply() bool       { return s.endpoint.Queued() > 0 || s.greeting && !s.contacted }
 func (s *cumulative) pending() bool           { return len(s.queue) > 0 }
 func (s *cumulative) maxDelay() time.Duration { return s.rhythm.wait(s.env.Now()) }
 
 func (s *cumulative) flush(interval time.Duration) {
-	n := min(len(s.queue), maxUnacked-s.endpoint.Queued())
-	for _, value := range s.queue[:n] {
-		s.total++
-		s.endpoint.Push(value, s.total)
+	for _, value := range s.queue {
+		s.pushedBytes += int64(cost(value))
+		s.endpoint.Push(value, s.pushedBytes)
 	}
-	s.queue = s.queue[n:]
-	if len(s.queue) == 0 {
-		s.queue = nil // Let the garbage collector free the array.
-	}
-	s.pushed += int64(n)
+	s.pushed += int64(len(s.queue))
+	s.queue = nil
 	s.endpoint.Flush(func(o link.Outgoing) { s.send(o, interval) })
 }
 
@@ -107,20 +111,22 @@ func (s *cumulative) send(o link.Outgoing, interval time.Duration) {
 
 func (s *cumulative) handshake() {
 	if !s.contacted {
+		s.greeting = true
 		s.endpoint.Greet()
 		s.endpoint.Schedule()
 	}
 }
 
-// receive handles a frame from the peer, and reports whether the peer must be sent the whole log again.
-func (s *cumulative) receive(m *link.Frame) (lost bool) {
+// receive handles a frame from the peer. If the result is Lost, the sender has discarded all values.
+func (s *cumulative) receive(m *link.Frame) link.Received {
 	defer s.endpoint.Schedule()
 	r := s.endpoint.Receive(m)
 	if !r.Present {
-		return false
+		return r
 	}
 	if r.Lost {
 		s.pushed, s.returnedUpTo, s.rhythm = 0, 0, rhythm{}
+		s.queue, s.pushedBytes, s.discardedBytes = nil, s.queuedBytes, s.queuedBytes
 	}
 	if len(r.Items) > 0 {
 		s.arrived = s.env.Now()
@@ -128,48 +134,11 @@ func (s *cumulative) receive(m *link.Frame) (lost bool) {
 	if m.Every > 0 && r.Known {
 		s.rhythm.observeBatch(s.env.Now(), fromMicros(m.Every), fromMicros(m.Waited), m.Ack)
 	}
-	diskID := decodeNote(m.Note).diskID
-	memory := s.peerMemory(r.Lost, diskID)
-	s.contacted, s.peerDiskID = true, diskID
-	switch memory {
-	case memoryOnDisk:
-		s.endpoint.Requeue()
-		s.pushed = int64(s.endpoint.Queued())
-	case memoryLost:
-		s.queue = nil
+	s.contacted = true
+	if abilityOf(m.From) == canCompare {
+		s.diskID = 0
 	}
-	return memory == memoryLost
-}
-
-// peerMemory describes whether a peer still has the values that it acknowledged.
-type peerMemory uint8
-
-const (
-	memoryIntact peerMemory = iota // the peer has not restarted, or nothing was assumed about it
-	memoryOnDisk                   // the peer has restarted on the same disk, and has lost only unacknowledged values
-	memoryLost                     // the peer has restarted without a disk, or on a different one
-)
-
-// peerMemory returns how much state the sender of a frame has kept, given whether it has restarted and the ID of its
-// disk.
-func (s *cumulative) peerMemory(restarted bool, diskID int64) peerMemory {
-	sameDisk := diskID != 0 && diskID == s.peerDiskID
-	// Before the first contact, peerDiskID comes from this node's journal, and the link has not sent the values that
-	// the peer had already stored on that disk. If the peer's disk has been replaced, they must be sent again.
-	diskReplaced := !s.contacted && s.peerDiskID != 0 && !sameDisk
-	switch {
-	case restarted && sameDisk:
-		return memoryOnDisk
-	case restarted || diskReplaced:
-		return memoryLost
-	}
-	return memoryIntact
-}
-
-func (s *cumulative) watch() { s.watched = s.total }
-
-func (s *cumulative) watchedAcked() (diskID int64, acked bool) {
-	return s.peerDiskID, s.contacted && (s.endpoint.Reached() >= s.watched || s.endpoint.Queued() == 0)
+	return r
 }
 
 func (s *cumulative) view() string {
@@ -179,13 +148,15 @@ func (s *cumulative) view() string {
 // note is the extra data that gossip stores in [link.Frame.Note]. On the wire, bit 0 holds the returned field and the
 // higher bits hold diskID.
 type note struct {
-	diskID   int64 // identifies the sender's disk; 0 for none
-	returned bool  // the frame's values are being returned to a receiver that lost its memory
+	// diskID is only for peers that cannot compare sets. They trust a disk to keep what it has acknowledged, so a node
+	// with a journal claims to have a new disk after each start.
+	diskID   int64
+	returned bool // see [Returned]
 }
 
-// MaxDiskID is the largest disk ID. It is small enough that every JSON parser decodes a [note] without losing
+// maxDiskID is the largest disk ID. It is small enough that every JSON parser decodes a [note] without losing
 // precision.
-const MaxDiskID = link.IncarnationMax / 2
+const maxDiskID = link.IncarnationMax / 2
 
 func (n note) encode() int64 {
 	if n.returned {
@@ -194,9 +165,8 @@ func (n note) encode() int64 {
 	return n.diskID << 1
 }
 
-func decodeNote(n int64) note { return note{diskID: n >> 1, returned: n&1 != 0} }
-
-// Returned reports whether the values in a frame are being returned to a receiver that has lost its memory.
-func Returned(f *link.Frame) bool { return decodeNote(f.Note).returned }
+// Returned reports whether a frame holds values that its link does not ordinarily carry, but that the receiver was found
+// to be missing. Their origin has failed to deliver them, or was the receiver itself, so the receiver takes its role.
+func Returned(f *link.Frame) bool { return f.Note&1 != 0 }
 
 func fromMicros(us int64) time.Duration { return time.Duration(us) * time.Microsecond }

@@ -11,5 +11,7 @@
 //	link.go        selects the values for the peer, and decides when to send them
 //	each.go        acknowledges each message, or none; message.go is its wire format
 //	cumulative.go  acknowledges by sequence number, in the frames of package link
+//	restart.go     notices that the peer has restarted, and whether its version can compare sets
+//	compare.go     finds the values that the peer is missing after a restart of either node
 //	rhythm.go      times a leaf's messages to arrive just before its neighbour's batch
 package relay

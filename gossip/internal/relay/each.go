@@ -2,6 +2,8 @@ package relay
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"eddy/actor"
@@ -11,9 +13,8 @@ import (
 )
 
 // each implements [sender] for --ack each and --ack none. It retransmits every message with values until the peer
-// acknowledges that message: first after Retry, then after twice as long, up to RetryMax. This survives loss,
-// duplication, reordering and partitions, but not a peer that loses its memory. With [AckNone] it sends each value only
-// once. The first timeout is longer than Retry if the measured round trips require it.
+// acknowledges that message: first after Retry, then after twice as long, up to RetryMax. The first timeout is
+// longer than Retry if the measured round trips require it. With [AckNone] it sends each value only once.
 type each struct {
 	env        Env
 	config     *Config `eddy:"-"`
@@ -22,15 +23,18 @@ type each struct {
 	unacked    map[int64]*batch // unacknowledged messages, by ID
 	roundTrips rtt.Estimator    // measures only the messages that were not retransmitted
 
-	watchedID      int64 // value of lastID when watch was last called
-	watchedUnacked int   // number of unacknowledged messages up to watchedID
+	heldBytes int   // the [cost] of the values in queue and unacked
+	returned  bool  // the queue holds values that are [Returned]
+	helloID   int64 // ID of the message that announces this node; 0 if none has been sent
+	known     bool  // the peer has acknowledged a message, so it knows this incarnation
 }
 
 // batch is a message that has not been acknowledged.
 type batch struct {
-	values [][]byte
-	sends  int // number of times that it has been sent
-	sentAt time.Duration
+	values   [][]byte
+	returned int64 // see [Body]
+	sends    int   // number of times that it has been sent
+	sentAt   time.Duration
 }
 
 // timerRetryBatch retransmits the batch with this ID.
@@ -39,30 +43,71 @@ type timerRetryBatch struct{ id int64 }
 // retryJitter is the random jitter of the retransmission timeout, as a fraction of the timeout.
 const retryJitter = 0.1
 
+// A sender is full if it holds this many bytes or unacknowledged messages. It retransmits all of them to a silent peer.
+const (
+	maxEachBytes    = 1 << 20
+	maxEachMessages = 1024
+)
+
 // newEach returns a sender whose message IDs count up from the incarnation number, so that an acknowledgement meant for
 // an earlier incarnation matches none of its messages.
 func newEach(env Env, config *Config, incarnation int64) *each {
 	return &each{env: env, config: config, lastID: incarnation, unacked: make(map[int64]*batch)}
 }
 
-func (s *each) enqueue(values [][]byte, _ bool) { s.queue = append(s.queue, values...) }
-func (s *each) pending() bool                   { return len(s.queue) > 0 }
-func (s *each) maxDelay() time.Duration         { return 0 }
-func (s *each) handshake()                      {}
+func (s *each) enqueue(value []byte, returned bool) {
+	s.queue = append(s.queue, value)
+	s.returned = s.returned || returned
+	if s.config.Ack != AckNone {
+		s.heldBytes += cost(value)
+	}
+}
+
+func (s *each) full() bool              { return s.heldBytes >= maxEachBytes || len(s.unacked) >= maxEachMessages }
+func (s *each) awaitsReply() bool       { return len(s.unacked) > 0 }
+func (s *each) pending() bool           { return len(s.queue) > 0 }
+func (s *each) maxDelay() time.Duration { return 0 }
+
+func (s *each) handshake() {
+	if s.helloID == 0 {
+		s.sendNew(&batch{})
+		s.helloID = s.lastID
+	}
+}
+
+// peerRestarted discards all values. It repeats a hello that the peer may have missed while it was down.
+func (s *each) peerRestarted() {
+	for _, id := range slices.Sorted(maps.Keys(s.unacked)) {
+		if id == s.helloID {
+			s.send(id, s.unacked[id])
+		} else {
+			s.release(id)
+		}
+	}
+	s.queue, s.heldBytes, s.known = nil, 0, false
+}
 
 func (s *each) flush(time.Duration) {
 	for len(s.queue) > 0 {
 		n := s.batchLen()
 		b := &batch{values: s.queue[:n:n]}
 		s.queue = s.queue[n:]
+		if s.returned {
+			b.returned = 1
+		}
 		if s.config.Ack == AckNone {
-			s.env.Send(MessageType, outgoing{values: b.values})
+			s.env.Send(MessageType, outgoing{values: b.values, returned: b.returned})
 			continue
 		}
-		s.lastID++
-		s.unacked[s.lastID] = b
-		s.send(s.lastID, b)
+		s.sendNew(b)
 	}
+	s.returned = false
+}
+
+func (s *each) sendNew(b *batch) {
+	s.lastID++
+	s.unacked[s.lastID] = b
+	s.send(s.lastID, b)
 }
 
 // batchLen returns how many of the queued values fit into one message. The result is at least 1.
@@ -78,7 +123,7 @@ func (s *each) batchLen() int {
 }
 
 func (s *each) send(id int64, b *batch) {
-	s.env.Send(MessageType, outgoing{id: id, values: b.values})
+	s.env.Send(MessageType, outgoing{id: id, values: b.values, returned: b.returned})
 	if s.config.Bug == link.SkipRetries {
 		return
 	}
@@ -88,23 +133,36 @@ func (s *each) send(id int64, b *batch) {
 	b.sentAt = s.env.Now()
 }
 
-// receive acknowledges the peer's message id, and records that the peer has acknowledged this node's message acked. An
-// argument of 0 means that there is no such message.
-func (s *each) receive(id, acked int64) {
-	if id != 0 {
-		s.env.Send(MessageType, outgoing{acked: id})
-	}
-	if b := s.unacked[acked]; b != nil {
-		if b.sends == 1 {
-			now := s.env.Now()
-			s.roundTrips.Add(now, now-b.sentAt)
+// receive acknowledges the peer's message, and handles the acknowledgement in it. It reports whether that was the first
+// acknowledgement of this node's hello.
+func (s *each) receive(m ReceivedBatch) (helloAcked bool) {
+	if m.ID != 0 {
+		ack := outgoing{acked: m.ID}
+		if m.Hello || !s.known {
+			ack.lastID = s.lastID
 		}
-		s.env.StopTimer(timerRetryBatch{acked})
-		delete(s.unacked, acked)
-		if acked <= s.watchedID {
-			s.watchedUnacked--
-		}
+		s.env.Send(MessageType, ack)
 	}
+	b := s.unacked[m.Acked]
+	if b == nil {
+		return false
+	}
+	if b.sends == 1 {
+		now := s.env.Now()
+		s.roundTrips.Add(now, now-b.sentAt)
+	}
+	s.known = true
+	s.release(m.Acked)
+	return m.Acked == s.helloID
+}
+
+// release stops retransmitting a message.
+func (s *each) release(id int64) {
+	for _, value := range s.unacked[id].values {
+		s.heldBytes -= cost(value)
+	}
+	s.env.StopTimer(timerRetryBatch{id})
+	delete(s.unacked, id)
 }
 
 func (t timerRetryBatch) apply(l *Link) {
@@ -112,9 +170,6 @@ func (t timerRetryBatch) apply(l *Link) {
 	s.env.Trace(actor.RecordRetry, actor.Fact{About: actor.FactSent, Last: t.id})
 	s.send(t.id, s.unacked[t.id])
 }
-
-func (s *each) watch()                      { s.watchedID, s.watchedUnacked = s.lastID, len(s.unacked) }
-func (s *each) watchedAcked() (int64, bool) { return 0, s.watchedUnacked == 0 }
 
 func (s *each) view() string {
 	inFlight := 0

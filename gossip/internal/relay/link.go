@@ -15,23 +15,42 @@ type Link struct {
 	role   Role
 	sender sender
 
-	selected  int  // values before this position have been queued, or skipped
-	resendAll bool // the peer may have lost its memory, so even values that came from it are sent
+	// Invariant: the peer has each value before selected that the link carries, or the sender holds it, or the
+	// comparison covers it. Later values wait in the log, and cost the link no memory.
+	selected int
+	logLen   int // length of the log in the last command
+
+	comparison   comparison
+	ability      ability
+	unsure       bool // the peer may be missing any value, so a comparison of the whole log is due
+	challenging  bool // the last frame came from an incarnation that has not proven itself
+	peerRestarts int  // see [Resync]
+	auditUpTo    int  // see [Resync]
 
 	idle         bool // nothing was sent in the last interval, so the next value is sent immediately
 	batchPending bool // timerBatch is set
 
-	// With a journal, the link reports how much of the log the peer has. It watches one position at a time, and reports
-	// it when everything that was sent before has been acknowledged. Invariant: reported <= watched <= selected.
-	watched  int
-	reported int
+	waiting      bool // the link expects a reply, and no message has arrived since waitingSince
+	waitingSince time.Duration
+	silent       bool // the last report
 }
+
+// silentAfter is how long a reply must be overdue before the link reports its peer as silent.
+const silentAfter = 3 * time.Second
+
+// cost returns the bytes that a value takes of a sender's capacity, including its entries in the queues.
+func cost(value []byte) int { return len(value) + 64 }
 
 // sender sends values to a peer and tracks their acknowledgements. It is implemented by [cumulative] and [each].
 type sender interface {
-	// enqueue takes ownership of values. The returned argument is true if the values may originally have come from the
-	// peer.
-	enqueue(values [][]byte, returned bool)
+	// enqueue queues a value. For the argument returned, see [Returned].
+	enqueue(value []byte, returned bool)
+	// full reports whether further values must wait for acknowledgements.
+	full() bool
+	// awaitsReply reports whether the peer has yet to acknowledge a message.
+	awaitsReply() bool
+	// peerRestarted is called before a comparison that covers all values that have been queued.
+	peerRestarted()
 	// pending reports whether any values are queued.
 	pending() bool
 	// flush sends the queued values. interval is the length of the batch interval that has just ended, or 0.
@@ -40,24 +59,23 @@ type sender interface {
 	maxDelay() time.Duration
 	// handshake announces this node to the peer.
 	handshake()
-	// watch records which values have been sent so far, for a later call to watchedAcked.
-	watch()
-	// watchedAcked reports whether the peer has acknowledged all values sent before the last call to watch, and returns
-	// the peer's disk ID if known.
-	watchedAcked() (diskID int64, acked bool)
 	view() string
 }
 
 // NewLink returns a link. The incarnation is a random number from 1 to [link.IncarnationMax].
 func NewLink(env Env, config *Config, incarnation int64, restarted bool) *Link {
-	l := &Link{env: env, config: config, role: config.Role, selected: config.Resume.UpTo, idle: true}
+	incarnation += comparesBase
+	l := &Link{
+		env: env, config: config, role: config.Role, selected: config.Restored, idle: true, unsure: restarted,
+		comparison: comparison{env: env, config: config, lastID: incarnation},
+	}
 	if config.Ack == AckCumulative {
 		l.sender = newCumulative(env, config, incarnation)
 	} else {
 		l.sender = newEach(env, config, incarnation)
 	}
-	if restarted {
-		l.resendLog()
+	if l.role.used(config.Rules) {
+		l.comparison.start(config.Restored, false)
 	}
 	return l
 }
@@ -65,9 +83,7 @@ func NewLink(env Env, config *Config, incarnation int64, restarted bool) *Link {
 // Handle implements [link.Machine].
 func (l *Link) Handle(command Command) {
 	command.apply(l)
-	if l.config.DiskID != 0 {
-		l.reportPosition()
-	}
+	l.detectSilence()
 }
 
 // View implements [link.Machine].
@@ -104,8 +120,13 @@ func (m Handshake) apply(l *Link) {
 func (m Resync) apply(l *Link) {
 	if l.role != m.Role { // values may have been skipped under the old role
 		l.role = m.Role
-		l.resendLog()
+		l.unsure = l.unsure || l.role.used(l.config.Rules)
 	}
+	if l.peerRestarts != m.PeerRestarts {
+		l.peerRestarts, l.unsure = m.PeerRestarts, true
+		l.sender.peerRestarted()
+	}
+	l.auditUpTo = m.AuditUpTo
 	if m.Greet {
 		Handshake{m.Log}.apply(l)
 	} else {
@@ -114,16 +135,36 @@ func (m Resync) apply(l *Link) {
 }
 
 func (m ReceivedFrame) apply(l *Link) {
-	lost := l.sender.(*cumulative).receive(&m.Frame)
-	if lost {
-		l.resendLog()
+	l.heard()
+	r := l.sender.(*cumulative).receive(&m.Frame)
+	if r.Present {
+		l.ability = abilityOf(m.Frame.From)
 	}
+	l.unsure, l.challenging = l.unsure || r.Lost, !r.Present
 	Offer{m.Log}.apply(l)
 }
 
 func (m ReceivedBatch) apply(l *Link) {
-	l.sender.(*each).receive(m.ID, m.Acked)
+	l.heard()
+	helloAcked := l.sender.(*each).receive(m)
+	if m.SenderID != 0 || helloAcked {
+		l.ability = abilityOf(m.SenderID)
+	}
 	Offer{m.Log}.apply(l)
+}
+
+func (m ReceivedSummary) apply(l *Link) {
+	l.heard()
+	l.challenging = false
+	l.comparison.receive(m, l.carries)
+	Offer{m.Log}.apply(l)
+}
+
+func (timerRetryQuery) apply(l *Link) { l.comparison.sendQuery(l.logLen) }
+
+func (timerSecondPass) apply(l *Link) {
+	l.comparison.startPass(true, wholeLog)
+	l.comparison.sendQuery(l.logLen)
 }
 
 func (timerBatch) apply(l *Link) {
@@ -133,24 +174,52 @@ func (timerBatch) apply(l *Link) {
 	}
 }
 
-// resendLog makes the link send the whole log again.
-func (l *Link) resendLog() { l.selected, l.watched, l.reported, l.resendAll = 0, 0, 0, true }
+// carries reports whether the strategy sends the peer the values of an origin.
+func (l *Link) carries(from set.Origin) bool {
+	return from.Link != l.config.Index && l.role.Carries(l.config.Rules, from)
+}
 
-// selectFrom queues the values that are new to the link and that the strategy sends to its peer.
+// selectFrom queues the values that a comparison has found missing, and the new values that the link carries, as far as
+// the sender has capacity.
 func (l *Link) selectFrom(log set.Log) {
-	rules := l.config.Rules
-	var values [][]byte
-	for ; l.selected < log.Len(); l.selected++ {
-		from := log.Origin(l.selected)
-		if from.Link != l.config.Index && l.role.Carries(rules, from) || l.resendAll && l.role.used(rules) {
-			if values == nil {
-				values = make([][]byte, 0, log.Len()-l.selected)
-			}
-			values = append(values, log.At(l.selected))
+	l.logLen = log.Len()
+	l.compare()
+	c := &l.comparison
+	for ; len(c.missing) > 0 && !l.sender.full(); c.missing = c.missing[1:] {
+		i := int(c.missing[0])
+		l.sender.enqueue(log.At(i), !l.carries(log.Origin(i)))
+	}
+	if len(c.missing) == 0 {
+		c.missing = nil // Let the garbage collector free the array.
+	}
+	for ; l.selected < log.Len() && !l.sender.full(); l.selected++ {
+		if l.carries(log.Origin(l.selected)) {
+			l.sender.enqueue(log.At(l.selected), false)
 		}
 	}
-	l.sender.enqueue(values, l.resendAll)
-	l.resendAll = false
+}
+
+// compare starts a comparison if one is due, and sends its next query.
+func (l *Link) compare() {
+	c := &l.comparison
+	switch {
+	case l.unsure:
+		l.unsure, l.selected = false, l.logLen
+		c.start(l.logLen, l.peerRestarts > 0)
+	case l.auditUpTo > c.upTo && c.finished() && l.ability != cannotCompare:
+		c.audit(l.auditUpTo)
+	}
+	switch {
+	case !c.querying():
+	case l.ability == abilityUnknown:
+		l.sender.handshake()
+	case l.ability == cannotCompare:
+		c.assumeEmpty()
+	case c.sends == 0 && l.challenging:
+		c.retryLater() // the proof will start the comparison again, unless the frame was only late
+	case c.sends == 0:
+		c.sendQuery(l.logLen)
+	}
 }
 
 // flushIfDue sends the queued values, unless they should wait for the end of the interval or for timerBatch.
@@ -171,18 +240,24 @@ func (l *Link) flushIfDue() {
 	l.sender.flush(0)
 }
 
-// reportPosition reports the log position l.watched to the store once the peer has acknowledged all values before it,
-// and then starts to track a later position.
-func (l *Link) reportPosition() {
-	if l.watched == l.reported && l.selected > l.watched && !l.sender.pending() {
-		l.watched = l.selected
-		l.sender.watch()
+// heard records that a message from the peer has arrived.
+func (l *Link) heard() {
+	l.waiting = false
+	if l.silent {
+		l.silent = false
+		l.env.Report(Report{Silent: false})
 	}
-	if l.watched == l.reported {
-		return
-	}
-	if diskID, acked := l.sender.watchedAcked(); acked {
-		l.reported = l.watched
-		l.env.Report(Position{diskID, l.watched})
+}
+
+// detectSilence reports a peer that does not reply. It needs no timer, because a link that waits also retransmits.
+func (l *Link) detectSilence() {
+	switch now := l.env.Now(); {
+	case !l.sender.awaitsReply() && !l.comparison.querying():
+		l.waiting = false
+	case !l.waiting:
+		l.waiting, l.waitingSince = true, now
+	case !l.silent && now-l.waitingSince >= l.config.AckDelay+silentAfter:
+		l.silent = true
+		l.env.Report(Report{Silent: true})
 	}
 }

@@ -8,15 +8,17 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/gossip/set"
 	"eddy/internal/peer/link"
+	"eddy/internal/peer/sketch"
 	"eddy/internal/test/transcript"
 )
 
-// The test plays the store of a node whose incarnation is 1.
+// The test plays the store of a node whose incarnation is 1. The links of nodes add comparesBase to theirs.
 //
 //	start batch cumulative   the strategy and the kind of acknowledgement; "disk" as a third word adds a journal
 //	add 7                    a client has added a value
 //	tick                     the interval ends
 //	receive {...}            a message from the peer
+//	summary 3 7 9            the reply to query 3, from a peer that has the values 7 and 9
 //	view                     shows the link's view
 func TestLinkTranscripts(t *testing.T) {
 	transcript.Check(t, "testdata/link-*.txt", func(t *testing.T, s *transcript.Script) func(transcript.Input) {
@@ -33,7 +35,7 @@ func TestLinkTranscripts(t *testing.T) {
 			case "start":
 				config := &Config{
 					Ack: Ack(in.Word(1)), Retry: time.Second, RetryMax: 2 * time.Second, BatchBytes: 64 << 10,
-					Role: Role{Neighbour: true},
+					MessageBytes: 1 << 20, Role: Role{Neighbour: true},
 				}
 				if in.Word(0) == "batch" {
 					config.Rules.Batches, config.Role.Interval = true, 250*time.Millisecond
@@ -44,10 +46,10 @@ func TestLinkTranscripts(t *testing.T) {
 					config.RetryMax = config.Retry
 				}
 				if strings.HasSuffix(in.Rest, " disk") {
-					config.DiskID = 2
+					config.Durable = true
 				}
-				env := transcript.NewEnv[Command, Position](s, func(c Command) { l.Handle(c) })
-				l = NewLink(env, config, 1, false)
+				env := transcript.NewEnv[Command, Report](s, func(c Command) { l.Handle(c) })
+				l = NewLink(env, config, 1-comparesBase, false)
 			case "add":
 				learn(set.FromClient, wire.Raw(in.Rest))
 				l.Handle(Offer{values.Log})
@@ -61,8 +63,15 @@ func TestLinkTranscripts(t *testing.T) {
 				} else {
 					body := transcript.Decode[Body](in, in.Rest)
 					learn(0, body.Values...)
-					l.Handle(ReceivedBatch{values.Log, body.ID, body.Acked})
+					l.Handle(ReceivedBatch{values.Log, body.ID, body.Acked, body.SenderID(), body.IsHello()})
 				}
+			case "summary":
+				var keys Keys
+				for _, value := range strings.Fields(in.Rest)[1:] {
+					keys = append(keys, sketch.Key([]byte(value)))
+				}
+				q := Query{ID: int64(in.Int(0)), Count: values.Len(), Cells: initialCells}
+				l.Handle(ReceivedSummary{values.Log, Keys{}.Extend(values.Log), keys.Summarize(q, len(keys))})
 			case "view":
 				s.Printf("%s", l.View())
 			default:

@@ -135,9 +135,19 @@ func (c *Coordinator) Greet(topology bool) {
 		return
 	}
 	c.started, c.newCluster = true, topology && c.Len() == 0
-	if c.newCluster {
-		return
+	if !c.newCluster {
+		c.checkNeighbours()
 	}
+}
+
+// Announce starts the exchange that [Coordinator.Greet] skips in a new cluster, unless there has been any message.
+func (c *Coordinator) Announce() {
+	if c.newCluster && len(c.members) == 0 {
+		c.checkNeighbours()
+	}
+}
+
+func (c *Coordinator) checkNeighbours() {
 	for peer := range c.layout.Nodes {
 		if peer != c.self && c.adjacent(peer) {
 			c.host.Tell(peer, check{c.snapshot(peer)})
@@ -179,7 +189,8 @@ func (c *Coordinator) Receive(from int, b *Body) {
 		return
 	}
 	m := c.member(from)
-	current, restarted := m.observe(b.Incarnation, c.Len())
+	m.reconsider(c.host.Now(), b, c.incarnation)
+	current, restarted := m.observe(c.host.Now(), b.Incarnation, c.Len())
 	if !current {
 		return
 	}

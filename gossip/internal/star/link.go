@@ -1,7 +1,9 @@
 package star
 
 import (
+	"cmp"
 	"fmt"
+	"math"
 	"time"
 
 	"eddy/actor"
@@ -16,9 +18,10 @@ const MessageType = "star"
 // LinkConfig is the configuration of a [Link]; see [Coordinator.LinkConfig].
 type LinkConfig struct {
 	Config
-	self, peer  int   // node indices of this node and the peer
-	incarnation int64 // this node's incarnation
-	peerEmpty   bool  // the peer is known to have no values, so no handshake is needed
+	MessageBytes int   // how many bytes of values, IDs and versions fit into a line; 0 for no limit
+	self, peer   int   // node indices of this node and the peer
+	incarnation  int64 // this node's incarnation
+	peerEmpty    bool  // the peer is known to have no values, so no handshake is needed
 }
 
 // Link is the state machine for one peer. It tracks what the peer has, sends what it is missing, retransmits, and
@@ -77,6 +80,7 @@ const (
 // NewLink returns a link that has not exchanged any messages. restarts is the number of earlier links to the same peer
 // in this incarnation of the node.
 func NewLink(env link.Env[Command, Report], config LinkConfig, restarts int) *Link {
+	config.MessageBytes = cmp.Or(config.MessageBytes, math.MaxInt)
 	return &Link{env: env, config: config, progress: newProgress(config, restarts)}
 }
 
@@ -117,7 +121,8 @@ func (l *Link) observe(node snapshot) {
 	if !l.started {
 		l.started, before.role = true, node.role
 	}
-	if p.incarnation != 0 && p.incarnation != node.inbound.incarnation {
+	replaced := p.incarnation != node.inbound.incarnation || before.inbound.lostBefore != p.lostBefore
+	if p.incarnation != 0 && replaced {
 		l.peerRestarted()
 		before.inbound = inbound{}
 	}
@@ -289,7 +294,7 @@ func (l *Link) scheduleBatch() {
 // pong acknowledges everything.
 func (l *Link) sendPending() {
 	for more := l.pending(); more; {
-		m := l.progress.next(l.node.items, l.config.BatchBytes)
+		m := l.progress.next(l.node.items, l.config.BatchBytes, l.config.MessageBytes)
 		l.sentAt = l.env.Now()
 		if !l.silent() {
 			l.progress.flight.add(l.sentAt, &m)
@@ -313,7 +318,7 @@ func (l *Link) send(m Outgoing) {
 	m.Ping, m.Pong, m.WantsVersions = l.next.Ping, l.next.Pong, l.next.WantsVersions
 	l.next = Body{}
 	if m.WantsVersions != 0 {
-		m.Versions = l.ownVersions.list(l.node.items)
+		m.setVersions(l.ownVersions.list(l.node.items), l.config.MessageBytes)
 	}
 	l.transmit(m)
 }

@@ -3,12 +3,14 @@ package star
 import (
 	"slices"
 	"time"
+
+	"eddy/internal/peer/route"
 )
 
 // member holds what a coordinator has received from one peer.
 type member struct {
 	inbound inbound
-	retired []int64       // earlier incarnations, whose messages are ignored
+	retired []retiree     // earlier incarnations, whose messages are ignored
 	lead    time.Duration // how far ahead of a batch the peer must send (see [pacer.lead]); 0 if unknown
 }
 
@@ -26,21 +28,57 @@ type inbound struct {
 	parts   int   // number of messages with values so far
 }
 
+// retiree is an incarnation of a peer that another one seems to have replaced.
+type retiree struct {
+	inbound inbound
+	since   time.Duration
+	alive   bool // a message has shown that it is the current incarnation after all
+}
+
+const (
+	// maxRetirees is the number of earlier incarnations that a node remembers for each peer.
+	maxRetirees = 8
+	// retirement is how long the messages of a replaced incarnation are assumed to be late.
+	retirement = 5 * time.Second
+)
+
+func (m *member) findRetiree(incarnation int64) int {
+	return slices.IndexFunc(m.retired, func(r retiree) bool { return r.inbound.incarnation == incarnation })
+}
+
+// reconsider checks whether the sender of a message was retired by mistake. Incarnations have no order, so a late
+// message from one that this node has never seen retires the current one. That one then replies to a later ping, or
+// keeps sending. local is this node's incarnation.
+func (m *member) reconsider(now time.Duration, b *Body, local int64) {
+	if i := m.findRetiree(b.Incarnation); i >= 0 {
+		r := &m.retired[i]
+		r.alive = b.AckIncarnation == local && b.Pong >= route.Stamp(r.since) || now-r.since > retirement
+	}
+}
+
 // observe records which incarnation of the peer sent a message. It reports whether that is the current incarnation,
-// and whether it replaces an earlier one.
-func (m *member) observe(incarnation int64, historyLen int) (current, restarted bool) {
+// and whether it replaces another one.
+func (m *member) observe(now time.Duration, incarnation int64, historyLen int) (current, restarted bool) {
+	i := m.findRetiree(incarnation)
 	switch {
-	case incarnation == 0 || slices.Contains(m.retired, incarnation):
+	case incarnation == 0 || i >= 0 && !m.retired[i].alive:
 		return false, false
-	case incarnation == m.inbound.incarnation:
+	case incarnation == m.inbound.incarnation || m.inbound.incarnation == 0:
+		m.inbound.incarnation = incarnation
 		return true, false
 	}
-	if restarted = m.inbound.incarnation != 0; restarted {
-		m.retired, m.lead = append(m.retired, m.inbound.incarnation), 0
-		m.inbound = inbound{lostBefore: historyLen}
+	next := inbound{incarnation: incarnation}
+	if i >= 0 {
+		next = m.retired[i].inbound // the peer does not retransmit what this node has acknowledged
+		m.retired = slices.Delete(m.retired, i, i+1)
 	}
-	m.inbound.incarnation = incarnation
-	return true, restarted
+	if len(m.retired) == maxRetirees {
+		m.retired = slices.Delete(m.retired, 0, 1)
+	}
+	next.lostBefore = historyLen
+	m.retired = append(m.retired, retiree{inbound: m.inbound, since: now})
+	m.inbound, m.lead = next, 0
+	return true, true
 }
 
 // receive records the part of the peer's history that a message covers, if any.

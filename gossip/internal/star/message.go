@@ -150,6 +150,18 @@ type Outgoing struct {
 	items []item // encoded in place of IDs and Values
 }
 
+// maxIDBytes bounds the encoded size of the ID of a value, and of an entry in a version vector.
+const maxIDBytes = 36
+
+// setVersions adds as much of a version vector as fits into maxEncoded bytes, together with the values and their IDs.
+// For an entry that is left out, the receiver sends values that this node already has.
+func (m *Outgoing) setVersions(list []int64, maxEncoded int) {
+	for i := range m.items {
+		maxEncoded -= len(m.items[i].raw) + len(",") + maxIDBytes
+	}
+	m.Versions = list[:min(len(list), 3*(max(maxEncoded, 0)/maxIDBytes))]
+}
+
 // Numbers returns the positions in the sender's history that the message covers, for traces.
 func (m Outgoing) Numbers() (first, last int64) { return 0, m.To }
 

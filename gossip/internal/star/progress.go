@@ -86,9 +86,9 @@ func (p *progress) pending(items []item) bool {
 	return p.scanned < len(items)
 }
 
-// next returns a message with the next part of the history, of about maxBytes bytes. Its values are sorted by ID, so
-// that the IDs form few runs.
-func (p *progress) next(items []item, maxBytes int) Outgoing {
+// next returns a message with the next part of the history: one value, or up to maxBytes bytes of values that take up
+// to maxEncoded bytes with their IDs. The values are sorted by ID, so that the IDs form few runs.
+func (p *progress) next(items []item, maxBytes, maxEncoded int) Outgoing {
 	m := Outgoing{Body: Body{Epoch: p.epoch, First: int64(p.sent)}}
 	bytes := 0
 	for ; p.sent < len(items); p.sent++ {
@@ -96,7 +96,9 @@ func (p *progress) next(items []item, maxBytes int) Outgoing {
 		if !p.needs(p.sent, it) {
 			continue
 		}
-		if bytes += len(it.raw) + 1; bytes > maxBytes && len(m.items) > 0 {
+		bytes += len(it.raw) + 1
+		encoded := bytes + maxIDBytes*(len(m.items)+1)
+		if (bytes > maxBytes || encoded > maxEncoded) && len(m.items) > 0 {
 			break
 		}
 		m.items = append(m.items, *it)

@@ -59,7 +59,7 @@ func TestLinkTranscripts(t *testing.T) {
 				l.Handle(flush{true, node})
 			case "receive":
 				body := transcript.Decode[Body](in, in.Rest)
-				peer.observe(body.Incarnation, len(node.items))
+				peer.observe(s.Now(), body.Incarnation, len(node.items))
 				peer.inbound.receive(&body)
 				node.inbound = peer.inbound
 				l.Handle(received{body, node})

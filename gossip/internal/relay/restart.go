@@ -1,0 +1,53 @@
+package relay
+
+import "eddy/internal/peer/link"
+
+// comparesBase is added to the incarnation number of every link. Versions that cannot compare their sets have lower
+// numbers, so a peer recognizes them without a further field in each message.
+const comparesBase = link.IncarnationMax
+
+// ability describes whether a peer replies to a [Query].
+type ability uint8
+
+const (
+	abilityUnknown ability = iota // no message has shown it yet
+	canCompare
+	cannotCompare // the peer runs an earlier version
+)
+
+func abilityOf(incarnation int64) ability {
+	if incarnation > comparesBase {
+		return canCompare
+	}
+	return cannotCompare
+}
+
+// maxIDDistance is the largest difference between the IDs of two messages from one incarnation that arrive in turn.
+const maxIDDistance = 1 << 20
+
+// RestartDetector finds the messages after which a peer may be missing values that it has sent or acknowledged. Those
+// include a late message from an earlier incarnation, whose values the current one may not have. The detector belongs
+// to the store, because a link may miss a message whose values the store has learned.
+type RestartDetector struct {
+	last    int64 // the incarnation number or ID in the last message that had one
+	greeted bool  // a further hello from the same incarnation is not a restart
+}
+
+// Frame reports whether a frame shows a restart. The peer's first frame matters only if other nodes were to deliver
+// some values, because the link still holds all that it carries itself.
+func (d *RestartDetector) Frame(f *link.Frame, rules Rules) bool {
+	restarted := d.last != f.From && (d.last != 0 || f.Hello != 0 && rules.Direct())
+	d.last = f.From
+	return restarted
+}
+
+// Batch reports whether a message shows a restart.
+func (d *RestartDetector) Batch(b *Body) bool {
+	id := b.SenderID()
+	if id == 0 {
+		return false
+	}
+	restarted := d.last != 0 && max(id-d.last, d.last-id) > maxIDDistance || b.IsHello() && !d.greeted
+	d.last, d.greeted = id, d.greeted || restarted
+	return restarted
+}

@@ -1,0 +1,101 @@
+package gossip
+
+import (
+	"time"
+
+	"eddy/actor/node/wire"
+	"eddy/gossip/internal/relay"
+	"eddy/gossip/set"
+	"eddy/internal/peer/link"
+)
+
+// This file holds how a [relayer] handles the messages of its peers.
+
+// sender returns the peer that has sent a message, or nil if it is not in the cluster.
+func (r *relayer) sender(id string) *peer {
+	r.handshake(false)
+	if p := r.byID[id]; p != nil {
+		return p
+	}
+	if _, listed := r.node.Place(id); !listed {
+		return nil
+	}
+	return r.addPeer(id)
+}
+
+func (r *relayer) receiveFrame(from string, frame link.Frame) {
+	p := r.sender(from)
+	if p == nil {
+		return
+	}
+	r.receiveValues(p, frame.Items, relay.Returned(&frame), func(err error) {
+		if err != nil {
+			frame.Items = nil
+		}
+		r.tell(p, relay.ReceivedFrame{Log: r.set.Log, Frame: frame})
+		restarted := p.detector.Frame(&frame, r.rules)
+		r.noteContact(p, restarted)
+	})
+}
+
+func (r *relayer) receiveBatch(from string, b relay.Body) {
+	p := r.sender(from)
+	if p == nil {
+		return
+	}
+	r.receiveValues(p, b.Values, b.Returned != 0, func(err error) {
+		m := relay.ReceivedBatch{Log: r.set.Log, ID: b.ID, Acked: b.Acked, SenderID: b.SenderID(), Hello: b.IsHello()}
+		if err != nil && !m.Hello {
+			m.ID = 0
+		}
+		r.tell(p, m)
+		restarted := p.detector.Batch(&b)
+		r.noteContact(p, restarted)
+	})
+}
+
+// catchUpTime is how long after its first contact a node still counts as having just started.
+const catchUpTime = 3 * time.Second
+
+// summarize replies to a peer's query.
+func (r *relayer) summarize(p *peer, q relay.Query) {
+	r.keys = r.keys.Extend(r.set.Log)
+	restored := r.restored
+	if r.contacted && r.c.Elapsed()-r.contactedAt > catchUpTime {
+		restored = len(r.keys)
+	}
+	r.node.For(r.c).Send(p.id, relay.SummaryType, r.keys.Summarize(q, restored))
+}
+
+// noteContact records that a peer has sent a message. If the peer has restarted, its link compares the sets.
+func (r *relayer) noteContact(p *peer, restarted bool) {
+	if !r.contacted {
+		r.contacted, r.contactedAt = true, r.c.Elapsed()
+	}
+	if restarted {
+		p.restarts++
+		r.resyncLink(int(p.index), 0)
+	}
+}
+
+// receiveValues learns a peer's values, and then calls saved, which passes the message to the link. So only values that
+// are in the set and, with --data, on the disk are acknowledged. If the disk fails, the link gets the message without
+// the values, and the peer retransmits them. Clients and other nodes may see the values before they are on this disk,
+// because the node that received them from a client has them on its own.
+func (r *relayer) receiveValues(p *peer, values []wire.Raw, returned bool, saved func(error)) {
+	origin := set.Origin{Link: p.index, Hub: p.role.BetweenHubs && !returned}
+	if returned && r.rules.Direct() {
+		origin = set.Origin{Link: set.FromClient}
+	}
+	before := r.set.Len()
+	for _, value := range values {
+		if v, err := set.ValueOf(value); err == nil && r.set.Learn(v, origin) {
+			traceLearned(r.c, r.set.Last())
+		}
+	}
+	r.storage.save(saved)
+	if r.set.Len() > before {
+		r.offerAll(origin)
+		r.scheduleAudit()
+	}
+}
