@@ -49,7 +49,7 @@ type Config struct {
 	Patience   time.Duration // how long a read waits for other nodes (FromOwners, or the CRDT handshake)
 	Retry      time.Duration // timeout before a request is retried
 	WaitingMax int           // maximum number of requests waiting for seq-kv or other nodes
-	// Journal configures where a node keeps the adds that it has accepted. Only Dir, SyncLatency and Bug are used. It
+	// Journal configures where a node keeps its shards. Only Dir, SyncLatency and Bug are used. It
 	// cannot be combined with Through, which acknowledges an add only when the store has it.
 	Journal journal.Options
 	// Bug deliberately breaks the service, to check that tests notice.
@@ -101,11 +101,11 @@ func (c *Config) Settings() setting.List {
 			Help: "how long reads may use cached shards (seq-kv strategy only; " +
 				"default 0, or {interval} with {write} behind)"},
 		{Name: "patience", Field: &c.Patience, Default: time.Second,
-			Help: "how long a read waits for unresponsive nodes before it uses their last known shards"},
+			Help: "how long a read waits for unresponsive nodes before it uses the stored or last known shards"},
 		{Name: "retry", Field: &c.Retry, Default: 500 * time.Millisecond, Help: "timeout before a request is retried"},
 		{Name: "waiting-max", Field: &c.WaitingMax, Default: 4096,
 			Help: "maximum number of requests waiting for seq-kv or other nodes"},
-	}, journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "each node's adds")...)
+	}, journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "the shards")...)
 }
 
 // Check returns an error if c is invalid.

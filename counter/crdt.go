@@ -2,7 +2,9 @@ package counter
 
 import (
 	"fmt"
+	"maps"
 	"math/big"
+	"slices"
 	"time"
 
 	"go.uber.org/zap"
@@ -10,6 +12,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/peer/link"
+	"eddy/internal/peer/peers"
 	"eddy/internal/peer/route"
 )
 
@@ -41,6 +44,8 @@ type crdtCounter struct {
 	links   *link.Set[crdtMessage, linkCommand, peerSilent] // by index of the peer
 	timers  map[route.Timer]actor.Timer
 
+	savedUpTo int64 // the journal has the other shards up to this change, or is writing them
+
 	handshakeStarted bool   // startHandshake has been called
 	holdingReads     bool   // reads are delayed because the handshake is in progress
 	heldReads        []read // reads that are waiting for the handshake to finish
@@ -51,9 +56,11 @@ func startCRDT(n *node.Node, config Config) error {
 	if err != nil {
 		return err
 	}
-	if _, known := parseOwner(s.name, n); !known && s.name != "" {
-		return fmt.Errorf("journal of %s: invalid shard name %q: expected a node ID and an incarnation", n.ID(),
-			s.name)
+	for _, name := range slices.Sorted(maps.Keys(s.others)) {
+		if _, known := parseOwner(name, n); !known {
+			return fmt.Errorf("journal of %s: the shard %q belongs to none of the cluster's nodes: "+
+				"keep every node in the list, even one that is lost", n.ID(), name)
+		}
 	}
 	to := spawn(n, config, s, newCRDTCounter)
 	node.Route[stateMessage](n, stateType, to)
@@ -73,15 +80,10 @@ func newCRDTCounter(
 	})
 	self, _ := n.Place(n.ID())
 	own := owner{self, c.Rand().Uint64()}
-	incarnation := own.firstIncarnation()
-	if s.name != "" {
-		own, _ = parseOwner(s.name, n)
-	}
-	s.name = own.name(n.IDs())
-	r.replica = newReplica(r, n, config, own, incarnation)
-	if !s.durable.empty() {
-		r.replica.setOwn(s.durable)
-	}
+	s.own(own.name(n.IDs()))
+	r.replica = newReplica(r, n, config, own, own.firstIncarnation())
+	r.replica.restore(s.others)
+	r.savedUpTo = r.replica.lastChange
 	if len(n.IDs()) > 1 {
 		actor.SpawnTicker[crdtMessage](c, "ticker", config.Interval, tick{}, c.Self())
 	}
@@ -135,6 +137,7 @@ func (m stateMessage) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage])
 		return
 	}
 	if changed {
+		r.saveCopies()
 		r.traceSum(c)
 	}
 	if r.replica.caughtUp() {
@@ -145,6 +148,24 @@ func (m stateMessage) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage])
 func (tick) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
 	r.startHandshake(c)
 	r.replica.tick()
+	r.saveCopies() // an earlier write may have failed
+}
+
+// saveCopies writes the other shards that have changed to the journal. Acknowledgements do not wait for that, because
+// peers assume nothing about a node that has restarted.
+func (r *crdtCounter) saveCopies() {
+	since := r.savedUpTo
+	if r.saved.journal == nil || since == r.replica.lastChange {
+		return
+	}
+	r.savedUpTo = r.replica.lastChange
+	if states := r.replica.copiesSince(since); len(states) > 0 {
+		r.saved.saveCopies(r.c, states, func(err error) {
+			if err != nil {
+				r.savedUpTo = min(r.savedUpTo, since)
+			}
+		})
+	}
 }
 
 func (timerRetryLinks) applyToCRDT(r *crdtCounter, _ *actor.Context[crdtMessage]) { r.links.Retry() }
@@ -190,7 +211,10 @@ func (r *crdtCounter) setTimer(t route.Timer, after time.Duration) {
 }
 
 func (r *crdtCounter) openLink(peer int) (string, link.Constructor[linkCommand, peerSilent]) {
-	config := linkConfig{r.node.IDs(), r.replica.incarnation, r.config.Interval, r.config.Bug}
+	config := linkConfig{
+		ids: r.node.IDs(), incarnation: r.replica.incarnation, interval: r.config.Interval, bug: r.config.Bug,
+		restored: r.replica.restored, messageBytes: peers.PayloadMax(r.node),
+	}
 	return config.ids[peer], func(env link.Env[linkCommand, peerSilent], _ link.Start) link.Machine[linkCommand] {
 		return newCRDTLink(env, config)
 	}

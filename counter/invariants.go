@@ -29,7 +29,7 @@ func (r *crdtCounter) declareInvariant() {
 			if e.changed <= since || e.owner == r.replica.own {
 				continue
 			}
-			// A later incarnation has the same shard only from its disk, which may have lost a part of it.
+			// A later incarnation has only a copy of the shard.
 			other, found := actor.StateOf[*crdtCounter](r.c, ids[e.node], r.c.Path())
 			if !found || other.replica.incarnation != e.owner.firstIncarnation() {
 				continue

@@ -65,10 +65,12 @@ type peerSilent struct{}
 
 // linkConfig is the configuration of a crdtLink.
 type linkConfig struct {
-	ids         []string // IDs of all nodes
-	incarnation int64    // this node's incarnation
-	interval    time.Duration
-	bug         Bug
+	ids          []string // IDs of all nodes
+	incarnation  int64    // this node's incarnation
+	interval     time.Duration
+	bug          Bug
+	restored     int64 // see [replica]
+	messageBytes int   // how many bytes of shards fit into a line
 }
 
 // crdtLink is the state machine of a link actor. It tracks which shards one neighbour has, and sends it the others at
@@ -105,6 +107,11 @@ type crdtLink struct {
 	awaitingReply bool          // a message has requested a reply, and none has arrived
 	owesReply     bool          // the neighbour must be sent a message at the end of the interval
 	sentAt        time.Duration // when the last message was sent
+
+	// Catching up; see catchup.go.
+	informed   bool // the neighbour has shown which shards it has
+	owesSketch bool // the neighbour has requested a sketch
+	truncated  bool // the last message had no space for all missing shards
 
 	// Failure detection.
 	state      snapshot      // the snapshot of the last message, with the latest position in the tree
@@ -257,8 +264,13 @@ func (m received) apply(l *crdtLink) {
 		l.owesReply = true // the message was for an earlier incarnation, so announce the current one
 	}
 	l.owesReply = l.owesReply || h.WantsAck
-	if h.Hello {
+	l.informed = l.informed || h.Sketch != "" || h.To == l.config.incarnation && h.UpTo > 0
+	l.owesSketch = h.Hello && h.Sketch != "" && h.UpTo == 0
+	switch {
+	case h.Hello:
 		l.send(m.state, false)
+	case l.truncated && l.acked >= l.sent:
+		l.send(l.state, false)
 	}
 }
 
@@ -342,10 +354,10 @@ func (l *crdtLink) missingShards(s snapshot, since int64) (missing []entry) {
 
 // send sends the neighbour the shards that it may be missing. If hello is true, it requests an immediate reply.
 func (l *crdtLink) send(s snapshot, hello bool) {
-	h := stateHeader{Hello: hello}
-	shards := l.missingShards(s, l.acked)
+	h := stateHeader{Hello: hello, UpTo: s.lastChange}
+	shards := l.selectShards(s, &h)
 	wantsAck := h.Hello || len(shards) > 0 || !l.confirmed && !l.awaitingReply
-	h.From, h.To, h.UpTo, h.Ack = l.config.incarnation, l.peerIncarnation, s.lastChange, l.receivedUpTo
+	h.From, h.To, h.Ack = l.config.incarnation, l.peerIncarnation, l.receivedUpTo
 	h.WantsAck, h.Advert, h.Advice = wantsAck, s.advert, s.timing.Advice
 	if wantsAck && len(s.advert.Path) > 0 {
 		h.Ping = route.Stamp(l.env.Now())
@@ -356,7 +368,7 @@ func (l *crdtLink) send(s snapshot, hello bool) {
 	l.env.Send(stateType, outgoing{h, shards, l.config.ids})
 	l.state, l.advertised = s, s.advert
 	if wantsAck {
-		l.asked = s.lastChange
+		l.asked = h.UpTo
 		if !l.watching && !l.silent {
 			heldBack := l.config.interval
 			if h.Hello {
@@ -365,7 +377,7 @@ func (l *crdtLink) send(s snapshot, hello bool) {
 			l.watch(heldBack)
 		}
 	}
-	l.sent, l.sentAt, l.sentShards = s.lastChange, l.env.Now(), len(shards)
+	l.sent, l.sentAt, l.sentShards = h.UpTo, l.env.Now(), len(shards)
 	l.owesReply, l.awaitingReply = false, l.awaitingReply || wantsAck
 	if l.config.bug == HearsAll {
 		l.acknowledge(s.lastChange)

@@ -61,6 +61,8 @@ type peerShards struct {
 	awaitsWrite bool          // the round waits for the storeCounter's own write
 	outstanding int           // the number of replies that have not arrived
 	rejected    []int         // peers whose requests wait for timerRetryFetch; they count as outstanding
+	absent      []int         // with FromOwners, the peers that are skipped or have not replied
+	fallingBack bool          // the round is reading the shards of those peers from the store
 	err         error         // the error of the current round, if any
 }
 
@@ -118,8 +120,9 @@ func (p *peerShards) startRound(c *actor.Context[storeMessage]) {
 	}
 	now := c.Elapsed()
 	p.active, p.startedAt, p.err, p.outstanding = true, now, nil, len(p.peers)
+	p.absent, p.fallingBack = nil, false
 	p.round++
-	round, counter := p.round, p.counter
+	counter := p.counter
 	switch {
 	case counter.config.Read == FromOwners:
 		p.askOwners(c)
@@ -131,8 +134,13 @@ func (p *peerShards) startRound(c *actor.Context[storeMessage]) {
 	case counter.write(c):
 		p.awaitsWrite = true
 	default:
-		node.Freshen(c, counter.kv, counter.kvOptions(), func(err error) storeMessage { return freshened{round, err} })
+		p.freshen(c)
 	}
+}
+
+func (p *peerShards) freshen(c *actor.Context[storeMessage]) {
+	round := p.round
+	node.Freshen(c, p.counter.kv, p.counter.kvOptions(), func(err error) storeMessage { return freshened{round, err} })
 }
 
 // resume continues a round that has waited for the storeCounter's write.
@@ -149,6 +157,10 @@ func (m freshened) applyToStore(s *storeCounter, c *actor.Context[storeMessage])
 	case m.err != nil:
 		p.err = m.err
 		p.endRound(c)
+	case p.fallingBack:
+		for _, index := range p.absent {
+			p.fetch(c, index)
+		}
 	default:
 		p.readStore(c)
 	}
@@ -167,17 +179,28 @@ func (p *peerShards) readStore(c *actor.Context[storeMessage]) {
 	}
 }
 
-// askOwners requests the shards from the nodes themselves. If a node does not reply in time, its last known shard is
-// used and it is skipped for a while, so that a partition does not block reads.
+// askOwners requests the shards from the nodes themselves. If a node does not reply in time, its shard is read from
+// the store, and it is skipped for a while, so that neither a partition nor its loss blocks reads or hides its adds.
 func (p *peerShards) askOwners(c *actor.Context[storeMessage]) {
 	for index := range p.peers {
 		if c.Elapsed() < p.skipUntil[index] {
 			p.outstanding--
+			p.absent = append(p.absent, index)
 			continue
 		}
 		p.fetch(c, index)
 	}
-	if p.outstanding == 0 {
+	p.advance(c)
+}
+
+// advance starts the fallback or ends the round, unless replies are outstanding.
+func (p *peerShards) advance(c *actor.Context[storeMessage]) {
+	switch {
+	case p.outstanding > 0:
+	case len(p.absent) > 0 && !p.fallingBack:
+		p.fallingBack, p.outstanding = true, len(p.absent)
+		p.freshen(c)
+	default:
 		p.endRound(c)
 	}
 }
@@ -185,7 +208,7 @@ func (p *peerShards) askOwners(c *actor.Context[storeMessage]) {
 // fetch requests one peer's shard for the current round.
 func (p *peerShards) fetch(c *actor.Context[storeMessage], index int) {
 	round, config, peer := p.round, p.counter.config, p.peers[index]
-	if config.Read == FromOwners {
+	if config.Read == FromOwners && !p.fallingBack {
 		call := node.Call{Dest: peer, Type: shardType, Within: config.Patience,
 			Retry: node.Retry{First: config.Retry, Factor: 2, Jitter: 0.2}}
 		node.RPC(c, p.counter.node, call, func(a actor.Answer[shardBody]) storeMessage {
@@ -219,8 +242,7 @@ func (timerRetryFetch) applyToStore(s *storeCounter, c *actor.Context[storeMessa
 // A node that did not reply is skipped for skipFactor times [Config.Patience].
 const skipFactor = 3
 
-// recordShard stores a fetched shard. It is at least as recent as the cached one, because it was requested later. It
-// can still be smaller, if its node was killed before a write-behind flush.
+// recordShard stores a fetched shard. It replaces the cached one, because it was requested later.
 func (p *peerShards) recordShard(c *actor.Context[storeMessage], m shardFetched) {
 	switch {
 	case errors.Is(m.Err, actor.ErrFull): // the request has not left this node, so it shows nothing about the peer
@@ -230,16 +252,16 @@ func (p *peerShards) recordShard(c *actor.Context[storeMessage], m shardFetched)
 		return
 	case m.Err == nil:
 		p.shards[m.index] = m.Value
-	case p.counter.config.Read == FromOwners:
-		p.counter.node.Log().Warn("reads use the last known shard of a peer; if it is only slow, raise --patience",
+	case p.counter.config.Read == FromOwners && !p.fallingBack:
+		p.absent = append(p.absent, m.index)
+		p.counter.node.Log().Warn("reads get the shard of a peer from seq-kv; if it is only slow, raise --patience",
 			zap.String("peer", p.peers[m.index]), zap.Error(m.Err))
 		p.skipUntil[m.index] = c.Elapsed() + skipFactor*p.counter.config.Patience
 	default:
 		p.err = m.Err
 	}
-	if p.outstanding--; p.outstanding == 0 {
-		p.endRound(c)
-	}
+	p.outstanding--
+	p.advance(c)
 }
 
 // endRound replies to the reads for which the round is fresh enough, and starts another round for the rest.

@@ -21,6 +21,7 @@ type stateBody struct {
 	WantsAck bool     `json:"asks"`
 	Hello    bool     `json:"hello"`
 	State    wire.Raw `json:"state"` // an object with a shard for each owner
+	Sketch   string   `json:"sketch"`
 
 	// These fields are used only in a star; see [route.Header].
 	Parent  int     `json:"parent"`
@@ -36,22 +37,23 @@ type stateBody struct {
 
 // stateHeader is a stateBody without its shards.
 type stateHeader struct {
-	From     int64 // the sender's incarnation
-	To       int64 // the receiver's incarnation; 0 if unknown
-	UpTo     int64 // with this message, the receiver has all of the sender's changes up to this one
-	Ack      int64 // the sender has all of the receiver's changes up to this one
-	WantsAck bool  // requests a reply at the end of the receiver's interval
-	Hello    bool  // requests an immediate reply
+	From     int64  // the sender's incarnation
+	To       int64  // the receiver's incarnation; 0 if unknown
+	UpTo     int64  // with this message, the receiver has all of the sender's changes up to this one
+	Ack      int64  // the sender has all of the receiver's changes up to this one
+	WantsAck bool   // requests a reply at the end of the receiver's interval
+	Hello    bool   // requests an immediate reply
+	Sketch   string // summarizes all shards of the sender, or is empty; see catchup.go
 
 	route.Header
 	Ping int64 // with WantsAck in a star, the sender's time, which the reply returns in Pong; see [route.Echo]
-	Bare bool  // the message is only for the router, and omits the shards that the receiver is missing
+	Bare bool  // the message omits shards that the receiver may be missing, as one for the router does
 }
 
 func (b *stateBody) header() stateHeader {
 	return stateHeader{
 		From: b.From, To: b.To, UpTo: b.UpTo, Ack: b.Ack, WantsAck: b.WantsAck, Hello: b.Hello,
-		Ping: b.Ping, Bare: b.Bare,
+		Ping: b.Ping, Bare: b.Bare, Sketch: b.Sketch,
 		Header: route.Header{
 			Advert: route.Advert{Version: b.Version, Parent: b.Parent, Path: b.Path, Missing: b.Missing},
 			Probe:  b.Probe, Pong: b.Pong, Advice: time.Duration(b.Advice) * time.Millisecond,
@@ -75,7 +77,7 @@ func (o outgoing) AppendFields(dst []byte) []byte {
 	dst = jsontext.Object(dst).Int("from", o.From).Int("to", o.To).Int("upto", o.UpTo).Int("ack", o.Ack)
 	dst = jsontext.Object(dst).Int("parent", int64(o.Parent)).Int("move", o.Version).Ints("path", o.Path).
 		Ints("missing", o.Missing).Int("probe", o.Probe).Int("ping", o.Ping).Int("pong", o.Pong).
-		Int("timeout", o.Advice.Milliseconds())
+		Int("timeout", o.Advice.Milliseconds()).Text("sketch", o.Sketch)
 	if o.Bare {
 		dst = append(jsontext.Object(dst).Name("bare"), "true"...)
 	}

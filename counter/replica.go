@@ -2,6 +2,7 @@ package counter
 
 import (
 	"fmt"
+	"maps"
 	"math/big"
 	"slices"
 	"strings"
@@ -16,8 +17,8 @@ import (
 // Journal of Parallel and Distributed Computing 111, 2018). The links, not the replica, track acknowledgements.
 //
 // A shard belongs to an incarnation of a node, not to the node, and a new incarnation starts from zero. If it continued
-// its predecessor's shard, the other nodes would ignore it, because they hold a larger state of that shard. With --data
-// the shard survives kills, since a node never sends more of it than its journal has.
+// its predecessor's shard, the other nodes would ignore its adds if they hold a larger state of that shard. That is
+// possible even with a journal, which may be an older copy. An incarnation that accepts no add leaves no shard.
 type replica struct {
 	host        replicaHost
 	roster      roster
@@ -28,6 +29,7 @@ type replica struct {
 	shards     []entry       // append-only, so a shard's index never changes
 	positions  map[owner]int // index in shards, by owner
 	lastChange int64         // number of the latest change; numbers increase but may have gaps
+	restored   int64         // number of shards that came from the journal; they were the first changes
 	cachedCopy []entry       // an immutable copy of shards; nil if it is out of date
 	sum        *big.Int      // the sum of all shards; nil if it is out of date
 
@@ -82,6 +84,26 @@ func newReplica(host replicaHost, nodes roster, config Config, own owner, incarn
 	return r
 }
 
+// restore adds the shards from the journal to a new replica. Their names must be valid.
+func (r *replica) restore(shards map[string]shard) {
+	for _, name := range slices.Sorted(maps.Keys(shards)) {
+		o, _ := parseOwner(name, r.roster)
+		r.merge(o, shards[name])
+	}
+	r.restored = r.lastChange
+}
+
+// copiesSince returns the shards other than this node's own that have changed since the given change, by name.
+func (r *replica) copiesSince(change int64) map[string]shard {
+	states := make(map[string]shard)
+	for _, e := range r.shards {
+		if e.changed > change && e.owner != r.own {
+			states[e.name(r.roster.IDs())] = e.shard
+		}
+	}
+	return states
+}
+
 // setOwn records the current state of this node's shard.
 func (r *replica) setOwn(state shard) { r.merge(r.own, state) }
 
@@ -131,6 +153,7 @@ func (r *replica) receive(from string, m *stateBody) (changed bool, err error) {
 			command.covered = append(command.covered, version{i, r.shards[i].changed})
 		}
 	}
+	command.covered = append(command.covered, r.coveredBy(m.Sketch)...)
 	changed = r.lastChange > before
 	r.observe(neighbour, &command.header, changed)
 	r.lastChange++ // use a change number that no earlier message has carried; see received.state

@@ -1,6 +1,7 @@
 package counter
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 
@@ -9,48 +10,89 @@ import (
 	"eddy/actor/node/journal"
 )
 
-// saved tracks the adds that this node has accepted, and keeps them in the journal. Without --data there is no journal,
-// and an add counts as durable immediately.
+// saved keeps the adds that this node has accepted in the journal, and with CRDT its copies of the other shards.
+// Without --data there is no journal, and an add counts as durable immediately.
 //
-// A record holds the name of a shard and an amount that was added to it. Records are therefore independent: their order
-// does not matter, and a failed write does not affect later records.
+// There are two kinds of records. A failed write of either does not affect later records.
+//
+//	{"n0-00000000075bcd15":[5,0]}     an amount that was added to this node's shard
+//	[{"n1-000000003ade68b1":[70,2]}]  states of any number of shards; since format 2
 type saved[M any] struct {
 	journal  *journal.Journal[M]
-	name     string // the shard's name; empty if the journal has no records
-	durable  shard  // total of the adds that are durable
-	inFlight shard  // total of the adds that are being written to the journal
+	name     string           // name of the shard that takes this node's adds
+	durable  shard            // total of the adds that are durable
+	inFlight shard            // total of the adds that are being written to the journal
+	others   map[string]shard // the other shards in the journal, by name
 }
 
 // openSaved opens the journal of a node's service.
 func openSaved[M any](n *node.Node, config Config) (*saved[M], error) {
 	o := config.Journal
-	o.Holds, o.Format = config.journalLabel(), 1
-	s := &saved[M]{}
+	o.Holds, o.OldestFormat, o.Format = config.journalLabel(), 1, 1
+	if config.Strategy == CRDT {
+		o.Format = 2
+	}
+	s := &saved[M]{others: make(map[string]shard)}
 	var err error
-	s.journal, err = journal.Load[M](n, o, func(_ journal.Position, text []byte) error {
-		var record map[string]shard
-		if err := json.Unmarshal(text, &record); err != nil || len(record) != 1 {
-			return fmt.Errorf("invalid record %.80s: expected an object with exactly one shard", text)
-		}
-		for name, added := range record {
-			if s.name != "" && name != s.name {
-				return fmt.Errorf("record belongs to shard %q, but earlier records belong to %q", name, s.name)
-			}
-			s.name, s.durable = name, s.durable.plus(added)
-		}
-		return nil
-	})
-	s.journal.SnapshotBy(func() [][]byte { return [][]byte{s.encodeRecord(s.durable)} })
+	s.journal, err = journal.Load[M](n, o, s.replay)
+	s.journal.SnapshotBy(s.snapshot)
 	return s, err
 }
 
-// encodeRecord returns the journal record for an amount added to the shard.
-func (s *saved[M]) encodeRecord(added shard) []byte {
-	text, err := json.Marshal(map[string]shard{s.name: added})
+func (s *saved[M]) replay(_ journal.Position, text []byte) error {
+	if bytes.HasPrefix(text, []byte("[")) {
+		var record []map[string]shard
+		if err := json.Unmarshal(text, &record); err != nil || len(record) != 1 {
+			return fmt.Errorf("invalid record %.80s: expected a list with one object of shards", text)
+		}
+		s.join(record[0])
+		return nil
+	}
+	var record map[string]shard
+	if err := json.Unmarshal(text, &record); err != nil || len(record) != 1 {
+		return fmt.Errorf("invalid record %.80s: expected an object with exactly one shard", text)
+	}
+	for name, added := range record {
+		s.others[name] = s.others[name].plus(added)
+	}
+	return nil
+}
+
+func (s *saved[M]) join(states map[string]shard) {
+	for name, state := range states {
+		s.others[name] = s.others[name].join(state)
+	}
+}
+
+func (s *saved[M]) snapshot() (records [][]byte) {
+	if len(s.others) > 0 {
+		records = append(records, encodeRecord([]map[string]shard{s.others}))
+	}
+	return append(records, encodeRecord(map[string]shard{s.name: s.durable}))
+}
+
+func encodeRecord(record any) []byte {
+	text, err := json.Marshal(record)
 	if err != nil {
 		panic("counter: " + err.Error()) // cannot happen with integers
 	}
 	return text
+}
+
+// own selects the shard that takes this node's adds. It must be called once, before anything is saved.
+func (s *saved[M]) own(name string) {
+	s.name, s.durable = name, s.others[name]
+	delete(s.others, name)
+}
+
+// saveCopies saves the states of other shards. It requires a journal, and calls done like [saved.add].
+func (s *saved[M]) saveCopies(c *actor.Context[M], states map[string]shard, done func(error)) {
+	s.journal.Append(c, encodeRecord([]map[string]shard{states}), func(err error) {
+		if err == nil {
+			s.join(states)
+		}
+		done(err)
+	})
 }
 
 // add saves an amount. It calls done on the counter's goroutine, with nil once the amount is durable, or with an
@@ -62,7 +104,7 @@ func (s *saved[M]) add(c *actor.Context[M], added shard, done func(error)) {
 		return
 	}
 	s.inFlight = s.inFlight.plus(added)
-	s.journal.Append(c, s.encodeRecord(added), func(err error) {
+	s.journal.Append(c, encodeRecord(map[string]shard{s.name: added}), func(err error) {
 		s.inFlight = s.inFlight.minus(added)
 		if err == nil {
 			s.durable = s.durable.plus(added)

@@ -50,6 +50,7 @@ type storeCounter struct {
 	loaded         bool          // the shard has been read from seq-kv
 	loading        bool          // the first read of the shard is in flight
 	stored         shard         // the shard as last read or written
+	inherited      shard         // with a journal, the part of it that earlier incarnations have added
 	pending        shard         // adds that are not yet included in stored
 	target         shard         // the value being written, if writing is true
 	sent           shard         // the part of pending that is in target
@@ -77,7 +78,8 @@ func newStoreCounter(
 	c *actor.Context[storeMessage], n *node.Node, config Config, s *saved[storeMessage],
 ) actor.Actor[storeMessage] {
 	l := &storeCounter{config: config, node: n, saved: s, kv: n.SeqKV(), key: shardKey(n.ID())}
-	s.name = l.key
+	s.own(l.key)
+	l.inherited = s.durable
 	l.others = newPeerShards(l)
 	if config.Write == Behind {
 		actor.SpawnTicker[storeMessage](c, "ticker", config.Interval, tick{}, c.Self())
@@ -106,8 +108,9 @@ func (s *storeCounter) Receive(c *actor.Context[storeMessage], m storeMessage) {
 
 func (m read) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) { s.others.read(c, m) }
 
+// applyToStore replies without the adds that are not stored yet, because they may still be lost.
 func (m shardRequest) applyToStore(s *storeCounter, _ *actor.Context[storeMessage]) {
-	m.Reply(shardBody{s.own()})
+	m.Reply(shardBody{s.stored})
 }
 
 func (timerRetryWrite) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) { s.sendWrite(c) }
@@ -154,13 +157,37 @@ func (a ownLoaded) applyToStore(s *storeCounter, c *actor.Context[storeMessage])
 	case a.Value.equal(s.target) && s.config.Bug != RetryAddsAgain:
 		s.finishWrite(c)
 	default: // an earlier incarnation wrote this value; reapply the pending adds to it
-		if s.saved.journal != nil {
-			s.pending = s.saved.durable.minus(a.Value) // the journal includes that incarnation's adds
-		}
-		s.stored, s.writing = a.Value, false
-		s.waiting, s.inWrite = append(s.inWrite, s.waiting...), nil
-		s.write(c)
+		s.adopt(c, a.Value, func(err error) {
+			if err != nil {
+				c.After(s.config.Retry, timerRetryRead{})
+				return
+			}
+			s.writing = false
+			s.waiting, s.inWrite = append(s.inWrite, s.waiting...), nil
+			s.write(c)
+		})
 	}
+}
+
+// adopt makes a value from the store the base of the next write. A journal that is new or an older copy may be missing
+// some of the value's adds. They are saved first, because new adds would otherwise be mistaken for them.
+func (s *storeCounter) adopt(c *actor.Context[storeMessage], value shard, done func(error)) {
+	if s.saved.journal != nil && !s.wrote && !s.inherited.covers(value) {
+		s.saved.add(c, s.inherited.join(value).minus(s.inherited), func(err error) {
+			if err != nil {
+				done(err)
+				return
+			}
+			s.inherited = s.inherited.join(value)
+			s.adopt(c, value, done)
+		})
+		return
+	}
+	s.stored = value
+	if s.saved.journal != nil {
+		s.pending = s.saved.durable.minus(value)
+	}
+	done(nil)
 }
 
 // finishLoad handles the requests that have waited for the shard. If the load has failed, the next request retries it.
@@ -170,28 +197,16 @@ func (s *storeCounter) finishLoad(c *actor.Context[storeMessage], a ownLoaded) {
 			"cannot read this node's shard from seq-kv: %v", a.Err))
 		return
 	}
-	ready := func() {
-		s.loaded, s.stored = true, a.Value
-		if s.saved.journal != nil {
-			s.pending = s.saved.durable.minus(a.Value)
-		}
-		held := s.held
-		s.held, s.loading = nil, false
-		for _, m := range held {
-			m.applyToStore(s, c)
-		}
-	}
-	if s.saved.journal == nil || s.saved.durable.covers(a.Value) {
-		ready()
-		return
-	}
-	// The store has adds from before the journal was created.
-	s.saved.add(c, s.saved.durable.join(a.Value).minus(s.saved.durable), func(err error) {
+	s.adopt(c, a.Value, func(err error) {
 		if err != nil {
 			s.rejectHeld(err)
 			return
 		}
-		ready()
+		held := s.held
+		s.held, s.loading, s.loaded = nil, false, true
+		for _, m := range held {
+			m.applyToStore(s, c)
+		}
 	})
 }
 
@@ -233,15 +248,6 @@ func (m add) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) {
 		s.waiting = append(s.waiting, m)
 	}
 	s.write(c)
-}
-
-// own returns this node's shard as other nodes may see it. With write-through it excludes the adds that are not stored
-// yet, because they may still be lost.
-func (s *storeCounter) own() shard {
-	if s.config.Write == Behind {
-		return s.stored.plus(s.pending)
-	}
-	return s.stored
 }
 
 // total returns the sum of the other nodes' shards, this node's stored shard, and pending.

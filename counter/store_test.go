@@ -251,13 +251,13 @@ func TestFailedShardReadIsRetried(t *testing.T) {
 	l.expectReads("2")
 }
 
-// A peer that is slower than Patience cannot be told from an unreachable one, so a read does without its shard.
-func TestReadFromOwnersIsExactOnlyWithinPatience(t *testing.T) {
-	for patience, want := range map[time.Duration]string{time.Second: "0", 2 * time.Second: "5"} {
+// A peer that is slower than Patience cannot be told from a lost one, so a read gets its shard from the store.
+func TestReadFromOwnersIncludesSlowPeers(t *testing.T) {
+	for _, patience := range []time.Duration{100 * ms, 2 * time.Second} {
 		l := newLab(t, GCounter(Config{Strategy: Store, Read: FromOwners, Patience: patience}), "n0", "n1")
 		l.expectReads("0")
 		l.expect("add_ok", l.add("n1", 5))
 		l.Latency = func() time.Duration { return 600 * ms }
-		l.expect(want, l.read("n0"))
+		l.expect("5", l.read("n0"))
 	}
 }

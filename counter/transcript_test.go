@@ -91,7 +91,7 @@ func TestLinkTranscripts(t *testing.T) {
 		var l *crdtLink
 		env := transcript.NewEnv[linkCommand, peerSilent](s, func(c linkCommand) { l.Handle(c) })
 		env.FormatReport = func(peerSilent) string { return "peer is silent" }
-		l = newCRDTLink(env, linkConfig{ids: nodes, incarnation: 1, interval: time.Second})
+		l = newCRDTLink(env, linkConfig{ids: nodes, incarnation: 1, interval: time.Second, messageBytes: 1 << 20})
 		return playReplica(s, nodes, func(_ int, command linkCommand) { l.Handle(command) })
 	})
 }
