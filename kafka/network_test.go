@@ -6,6 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"go.uber.org/zap"
+	"go.uber.org/zap/zaptest/observer"
+
 	"eddy/actor/node/nodetest"
 	"eddy/actor/node/wire"
 )
@@ -25,12 +28,15 @@ type reply struct {
 // network is a cluster with lin-kv whose messages take up to 20 ms.
 type network struct {
 	*nodetest.Cluster
-	t       testing.TB
-	replies map[int64]func(reply) // reply callbacks, by request ID
+	t        testing.TB
+	replies  map[int64]func(reply) // reply callbacks, by request ID
+	warnings *observer.ObservedLogs
 }
 
 func newNetwork(t testing.TB, seed uint64, nodes int, config Config) *network {
-	n := &network{nodetest.Empty(t, seed, Service(config)), t, make(map[int64]func(reply))}
+	core, warnings := observer.New(zap.WarnLevel)
+	n := &network{nodetest.Empty(t, seed, Service(config)), t, make(map[int64]func(reply)), warnings}
+	n.Options.Log = zap.New(core)
 	n.OnReply = func(number int64, m *nodetest.Message) {
 		if then := n.replies[number]; then != nil {
 			then(n.decode(m))

@@ -11,7 +11,9 @@ import "slices"
 //
 // It assigns offsets once it knows the clocks of all peers, which are at or above every offset that they have received.
 // A node with a journal need not wait for a minority that is down: after a timeout, it relies on the journal's
-// reservation, if a majority has no evidence that the journal is out of date.
+// reservation, if a majority has no evidence that the journal is out of date. If only the minority had that evidence,
+// offsets may be assigned twice. The first transfer to each peer therefore repeats all entries that the journal does not
+// know to be complete, and the peer reports those that differ from its own (conflict.go).
 //
 // An earlier incarnation may also have acknowledged offsets that no peer received. A restarted node therefore skips
 // some offsets, and waits until its peers have seen that, so that its own successor skips further.
@@ -24,10 +26,7 @@ type recovery struct {
 	restarted bool  // the journal or a peer shows that this node has run before
 	skippedTo int64 // the clock after the skip, or 0 before it
 	ready     bool  // offsets may be assigned
-	readyAt   int64 // the clock when ready became true
-
-	regained bool // entries of earlier incarnations have arrived, which other peers may be missing
-	reused   bool // this incarnation may have assigned an offset that an earlier one had used or promised
+	regained  bool  // entries of earlier incarnations have arrived, which other peers may be missing
 }
 
 // restartSkip is the number of offsets that a restarted node skips. It is small because the memory that Maelstrom's
@@ -41,6 +40,9 @@ func (r *replication) restore(saved restoredPromises) {
 	r.recovery.restarted = saved.reserved > 0
 	for i, p := range r.progress {
 		p.received, p.hasRun = saved.peers[i], saved.reserved > 0
+		if saved.reserved > 0 {
+			p.resendAbove = saved.own
+		}
 	}
 }
 
@@ -69,7 +71,6 @@ func (r *replication) learnOfPredecessor(offset int64) {
 	s := &r.recovery
 	s.restarted = true
 	s.trusted = s.trusted && offset <= s.reserved
-	s.reused = s.reused || r.offsets.recovering && r.assigned > 0 && offset > s.readyAt
 }
 
 // regain handles an entry of an earlier incarnation that this node was missing.
@@ -108,7 +109,7 @@ func (r *replication) advanceRecovery() {
 		}
 		return
 	}
-	s.ready, s.readyAt = true, r.offsets.clock
+	s.ready = true
 }
 
 // hasQuorum reports whether all peers have replied, or a majority has confirmed the journal.

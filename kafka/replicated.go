@@ -26,8 +26,8 @@ type replicated struct {
 	saver       *saver
 	watchdog    *watchdog
 
-	held        heldSends // sends that wait for all peers; used with --acks all
-	loggedReuse bool      // the node has logged that it may have reused offsets
+	held      heldSends // sends that wait for all peers; used with --acks all
+	conflicts conflictDetector
 }
 
 // timerRetryTransfer continues the transfer to a peer after a failed read.
@@ -193,18 +193,13 @@ func (r *replicated) receive(c *actor.Context[message], from int, report linkRep
 	r.startup.resubmit()
 	r.transfer(c, from)
 	r.watchdog.watch(c)
-	if r.replication.recovery.reused && !r.loggedReuse {
-		r.loggedReuse = true
-		r.node.Log().Error("this node started from an older journal, and only a peer that was unreachable had newer data, "+
-			"so offsets may have been assigned twice and the logs may differ: compare the nodes' polls from this offset on",
-			zap.String("peer", r.peers.all[from].id), zap.Int64("offset", r.replication.recovery.readyAt))
-	}
 }
 
 func (r *replicated) receiveItem(c *actor.Context[message], from int, it *item) {
 	switch it.Type {
 	case itemEntry:
 		if !r.replica.insert(c, it.Key, memoryEntry(it.Offset, it.Value)) {
+			r.conflicts.check(c, r.replica, r.peers.all[from].id, *it)
 			return
 		}
 		r.saver.save(c, *it)

@@ -1,6 +1,9 @@
 package kafka
 
-import "slices"
+import (
+	"math"
+	"slices"
+)
 
 // replication is the state machine that decides which items go to which peer when every node keeps every log. It is
 // deterministic, and has no clock and no I/O. [replicated] connects it to the logs and the disk, and the link actors
@@ -49,8 +52,9 @@ type progress struct {
 	hasRun   bool  // the peer's current incarnation may not be its first
 	absent   bool  // the peer has stopped replying, so the other peers are asked for its entries
 
-	promised int64     // last offset promised to the peer
-	transfer *transfer // nil if the peer has every entry, or will get it from its link
+	promised    int64     // last offset promised to the peer
+	resendAbove int64     // the next transfer includes this node's entries above this offset, even if the peer has them
+	transfer    *transfer // nil if the peer has every entry, or will get it from its link
 }
 
 func newReplication(config Config, links peerLinks, self string, peers []string, o *offsets, a assigner) *replication {
@@ -61,7 +65,7 @@ func newReplication(config Config, links peerLinks, self string, peers []string,
 	r.recovery.ready = len(peers) == 0 || config.Bug == EagerStart
 	o.recovering = len(peers) > 0
 	for peer, id := range peers {
-		r.progress = append(r.progress, &progress{peer: peer, id: id})
+		r.progress = append(r.progress, &progress{peer: peer, id: id, resendAbove: math.MaxInt64})
 	}
 	return r
 }

@@ -146,9 +146,10 @@ func (r *replication) receiveSent(p *progress, sent *item) {
 
 // startTransfer starts sending the entries that the peer is missing, according to its report.
 func (r *replication) startTransfer(p *progress, has *item) {
+	own := min(has.Offset, p.resendAbove)
 	t := &transfer{
-		wanted: map[int]offsetRange{thisNode: {has.Offset, math.MaxInt64}}, covered: make(map[string]int64),
-		peerHas: has.Offset, commits: slices.Sorted(maps.Keys(r.offsets.committed)),
+		wanted: map[int]offsetRange{thisNode: {own, math.MaxInt64}}, covered: make(map[string]int64),
+		peerHas: own, commits: slices.Sorted(maps.Keys(r.offsets.committed)),
 	}
 	others := decodePromises(has.Value)
 	wantsAll := has.Value == nil && has.Offset == 0 // An earlier version that has lost its memory expects every entry.
@@ -188,7 +189,7 @@ func (r *replication) nextPart(peer int) (next transferPart, ok bool) {
 		r.push(p, item{Type: itemCommit, Key: t.commits[0], Offset: r.offsets.committed[t.commits[0]]})
 		t.commits = t.commits[1:]
 	}
-	p.transfer = nil
+	p.transfer, p.resendAbove = nil, math.MaxInt64
 	r.push(p, item{Type: itemSent, Value: encodePromises(t.covered)})
 	r.pushPromise(p)
 	if t.repeat {

@@ -38,7 +38,9 @@ type Cluster struct {
 	Simulator *actor.Simulator
 	Service   node.Service
 	IDs       []string
-	Nodes     map[string]*node.Simulated
+	// Options apply to each node that starts, except for their Disk.
+	Options node.Options
+	Nodes   map[string]*node.Simulated
 	// Disks holds a simulated disk for each node that has started. A disk survives when its node is killed.
 	Disks map[string]*disk.Simulated
 
@@ -137,7 +139,9 @@ func (c *Cluster) Start(id string) {
 	if c.Disks[id] == nil {
 		c.Disks[id] = &disk.Simulated{}
 	}
-	c.Nodes[id] = node.Simulate(c.Simulator, id, c.Service, func(l node.Line) { c.carry(l.Data) }, node.Options{Disk: c.Disks[id].Open()})
+	options := c.Options
+	options.Disk = c.Disks[id].Open()
+	c.Nodes[id] = node.Simulate(c.Simulator, id, c.Service, func(l node.Line) { c.carry(l.Data) }, options)
 	ids, _ := json.Marshal(c.IDs)
 	c.Nodes[id].Feed(fmt.Appendf(nil, `{"src":"c0","dest":%q,"body":{"type":"init","msg_id":0,"node_id":%q,"node_ids":%s}}`, id, id, ids))
 }

@@ -1,0 +1,274 @@
+package kafka
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"go.uber.org/zap"
+
+	"eddy/actor/node/journal"
+	"eddy/actor/node/nodetest"
+	"eddy/internal/crashmodel"
+	"eddy/internal/test/testscale"
+)
+
+var testKeys = strings.Fields("a b c d e f g h")
+
+func withDisk(strategy Strategy) Config {
+	return Config{Strategy: strategy, Journal: journal.Options{Dir: "simulated"}}
+}
+
+func (n *network) backUp(id string) *crashmodel.Disk {
+	backup := crashmodel.New()
+	backup.CopyFrom(n.Disks[id].Files())
+	return backup
+}
+
+func (n *network) restore(id string, backup *crashmodel.Disk) {
+	n.Kill(id)
+	n.Disks[id].Replace(backup)
+	n.Start(id)
+}
+
+// isolate cuts all links of a node.
+func (n *network) isolate(id string) {
+	n.Cut = func(src, dest string) bool { return src == id || dest == id }
+}
+
+// sendToAllKeys sends a message to each key through a node, and returns the acknowledged ones as key/offset:value.
+func (n *network) sendToAllKeys(id, value string) (acknowledged []string) {
+	for _, key := range testKeys {
+		if r := n.call(id, sendFields(key, value)); r.Type == "send_ok" {
+			acknowledged = append(acknowledged, fmt.Sprintf("%s/%d:%s", key, r.Offset, value))
+		}
+	}
+	n.Run(time.Second)
+	return acknowledged
+}
+
+// contents returns all entries that a node shows, as key/offset:value.
+func (n *network) contents(id string) (all []string) {
+	for _, key := range testKeys {
+		for _, e := range n.pollAll(id, key) {
+			all = append(all, key+"/"+e)
+		}
+	}
+	return all
+}
+
+// expectEverywhere checks that the running nodes show the same entries, which include want.
+func (n *network) expectEverywhere(want []string) {
+	n.t.Helper()
+	n.Run(15 * time.Second)
+	n.Healthy()
+	running := n.Others("")
+	first := n.contents(running[0])
+	for _, e := range want {
+		if !slices.Contains(first, e) {
+			n.t.Fatalf("%s is missing %s", running[0], e)
+		}
+	}
+	for _, id := range running[1:] {
+		if got := n.contents(id); !slices.Equal(got, first) {
+			n.t.Fatalf("%s has %v\n%s has %v", id, got, running[0], first)
+		}
+	}
+}
+
+// Disks are lost in the middle of the traffic while random links are cut, so some entries have reached only one peer.
+func TestLossOfADiskDuringPartitions(t *testing.T) {
+	for seed := range testscale.Seeds(4, 8, 60) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			random := rand.New(rand.NewPCG(seed, 1))
+			n := newNetwork(t, seed, 3+random.IntN(3), withDisk([]Strategy{Leaderless, Owner}[seed%2]))
+			assigned, sent := map[string]bool{}, 0
+			traffic := func() {
+				cut := map[string]bool{}
+				for range random.IntN(4) {
+					cut[n.IDs[random.IntN(len(n.IDs))]+n.IDs[random.IntN(len(n.IDs))]] = true
+				}
+				n.Cut = func(src, dest string) bool { return cut[src+dest] || cut[dest+src] }
+				for range 40 {
+					key, id := testKeys[random.IntN(len(testKeys))], n.IDs[random.IntN(len(n.IDs))]
+					sent++
+					n.ask(id, sendFields(key, fmt.Sprint(sent)), func(r reply) {
+						at := fmt.Sprint(key, "/", r.Offset)
+						if r.Type == "send_ok" && assigned[at] {
+							t.Errorf("%s was assigned twice", at)
+						}
+						assigned[at] = true
+					})
+					n.Ask(id, pollFields(key, 0))
+					n.Run(time.Duration(random.IntN(200)) * ms)
+				}
+			}
+			for round := range 3 {
+				victim, backup := n.IDs[random.IntN(len(n.IDs))], crashmodel.New()
+				if random.IntN(2) == 0 {
+					backup = n.backUp(victim)
+				}
+				want := n.sendToAllKeys(victim, fmt.Sprint(-1-round))
+				traffic()
+				for _, id := range n.Others(victim) {
+					want = append(want, n.contents(id)...)
+				}
+				for range 2 {
+					n.restore(victim, backup)
+					traffic()
+				}
+				n.Cut = nil
+				n.expectEverywhere(want)
+			}
+			for _, line := range n.warnings.FilterLevelExact(zap.ErrorLevel).All() {
+				t.Error(line.Message, line.ContextMap())
+			}
+		})
+	}
+}
+
+// n2 misses some entries, whose offsets and keys then belong to other nodes.
+func TestRestartWithAnotherNodeListLosesNothing(t *testing.T) {
+	for _, strategy := range []Strategy{Leaderless, Owner} {
+		for _, list := range []string{"n0 n1 n2 n3", "n2 n0 n1", "n1 n2", "n3 n2 n1"} {
+			t.Run(fmt.Sprint(strategy, " ", list), func(t *testing.T) {
+				n := newNetwork(t, 1, 3, withDisk(strategy))
+				want := n.sendToAllKeys("n2", "1")
+				n.Cut = func(src, dest string) bool { return src+dest == "n0n2" || src+dest == "n1n2" }
+				want = append(want, n.sendToAllKeys("n0", "2")...)
+				for _, id := range n.IDs {
+					n.Kill(id)
+				}
+				n.IDs, n.Cut = strings.Fields(list), nil
+				n.StartAll()
+				later := n.sendToAllKeys("n2", "3")
+				if len(later) != len(testKeys) {
+					t.Errorf("only %v were acknowledged with the new list", later)
+				}
+				n.expectEverywhere(append(want, later...))
+			})
+		}
+	}
+}
+
+func TestEntriesOfALostNodeReachAllOthers(t *testing.T) {
+	for _, strategy := range []Strategy{Leaderless, Owner} {
+		n := newNetwork(t, 1, 3, withDisk(strategy))
+		want := n.sendToAllKeys("n0", "1")
+		n.isolate("n1")
+		want = append(want, n.sendToAllKeys("n2", "2")...)
+		n.Kill("n2")
+		n.Cut = nil
+		n.restore("n1", crashmodel.New())
+		n.Run(15 * time.Second)
+		n.Restart("n1")
+		if strategy == Leaderless { // Its polls need a promise from every node.
+			n.Disks["n2"].Replace(crashmodel.New())
+			n.Start("n2")
+		}
+		n.expectEverywhere(want)
+	}
+}
+
+func TestStartNeedsAMajorityWithAJournalAndAllNodesWithout(t *testing.T) {
+	n := newNetwork(t, 1, 3, withDisk(Leaderless))
+	n.sendToAllKeys("n0", "1")
+	older := n.backUp("n0")
+	n.sendToAllKeys("n0", "2")
+	n.Kill("n2")
+	n.Restart("n0")
+	n.send("n0", "a", "3")
+
+	for _, start := range []func(){
+		func() { n.isolate("n0"); n.Restart("n0") },
+		func() { n.Cut = nil; n.restore("n0", older) },
+		func() { n.restore("n0", crashmodel.New()) },
+	} {
+		start()
+		if r := n.call("n0", sendFields("a", "4")); r.Code != 11 || !strings.Contains(r.Text, "n2") {
+			t.Errorf("got %+v, want error 11 that names n2", r)
+		}
+	}
+	n.Start("n2")
+	n.Run(5 * time.Second)
+	n.send("n0", "a", "5")
+}
+
+// Only n2 knows that the journal of n0 is out of date, and n2 is down when n0 starts.
+func TestUndetectedOlderJournalIsLoggedLater(t *testing.T) {
+	n := newNetwork(t, 1, 3, withDisk(Leaderless))
+	n.sendToAllKeys("n0", "1")
+	older := n.backUp("n0")
+	n.isolate("n1")
+	n.Restart("n0")
+	n.sendToAllKeys("n0", "2")
+	n.Kill("n2")
+	n.Cut = nil
+	n.restore("n0", older)
+	n.sendToAllKeys("n0", "3")
+	n.Restart("n0")
+	n.Start("n2")
+	n.Run(10 * time.Second)
+	if n.warnings.FilterMessageSnippet("assigned twice").Len() == 0 {
+		t.Errorf("the nodes logged %v", n.warnings.All())
+	}
+}
+
+func TestPeerThatHoldsUpPollsIsLoggedOnce(t *testing.T) {
+	n := newNetwork(t, 1, 3, Config{})
+	n.sendToAllKeys("n0", "1")
+	n.Run(time.Minute)
+	n.Kill("n2")
+	for range 10 {
+		n.sendToAllKeys("n0", "2")
+	}
+	named := n.warnings.FilterMessageSnippet("holds up polls").FilterField(zap.String("peer", "n2"))
+	if named.Len() != 2 || n.warnings.Len() != 2 {
+		t.Errorf("want one warning about n2 from each other node, got %v", n.warnings.All())
+	}
+}
+
+func TestEntriesOfPeersAreSavedWhenTheDiskHasSpaceAgain(t *testing.T) {
+	n := newNetwork(t, 1, 2, withDisk(Leaderless))
+	want := n.sendToAllKeys("n0", "1")
+	n.Disks["n1"].Faults.Full = true
+	want = append(want, n.sendToAllKeys("n0", "2")...)
+	n.Disks["n1"].Faults.Full = false
+	n.Run(3 * time.Second)
+	n.Restart("n1")
+	n.restore("n0", crashmodel.New())
+	n.expectEverywhere(want)
+}
+
+// The logs are in memory here, so the heap may grow by their size and the limit of the queue.
+func TestQueueForAnAbsentPeerIsBoundedInBytes(t *testing.T) {
+	testscale.CheckOnly(t)
+	const size, count = 1 << 20, 40
+	heap := func() int {
+		var stats runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&stats)
+		return int(stats.HeapAlloc)
+	}
+	n := newNetwork(t, 1, 2, Config{})
+	n.sendToAllKeys("n0", "1")
+	n.isolate("n1")
+	before, last := heap(), int64(0)
+	for range count {
+		last = n.send("n0", "long", `"`+strings.Repeat("x", size)+`"`)
+		n.Run(200 * ms)
+	}
+	if grown := heap() - before; grown > count*size+maxQueuedBytes+4*size {
+		t.Errorf("%d MiB of entries take %d MiB", count, grown>>20)
+	}
+	received := 0
+	n.Cut, n.OnMessage = nil, func(m *nodetest.Message) { received += len(m.Data) }
+	n.Run(20 * time.Second)
+	if received < count*size || len(n.call("n1", pollFields("long", last)).Msgs["long"]) != 1 {
+		t.Errorf("n1 has not caught up after %d bytes", received)
+	}
+}

@@ -1,0 +1,95 @@
+package kafka
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"eddy/actor/node/nodetest"
+)
+
+func TestListSeesCommitsThatPrecedeIt(t *testing.T) {
+	const list = `"type":"list_committed_offsets","keys":["a"]`
+	n := newNetwork(t, 1, 2, Config{Strategy: CAS})
+	n.call("n0", `"type":"commit_offsets","offsets":{"a":1}`)
+	n.Route = func(m *nodetest.Message) []time.Duration {
+		if m.Dest == "n1" {
+			return []time.Duration{300 * ms}
+		}
+		return nil
+	}
+	n.Ask("n1", list)
+	n.Run(30 * ms)
+	n.call("n0", `"type":"commit_offsets","offsets":{"a":5}`)
+	if got := n.call("n1", list).Offsets["a"]; got != 5 {
+		t.Errorf("committed offset = %d, want 5", got)
+	}
+}
+
+func TestRestartedNodeSearchesALongLog(t *testing.T) {
+	for _, config := range []Config{{Strategy: CAS}, {Strategy: Fallback}, {Strategy: CAS, Retention: 10}} {
+		for _, length := range []int{15, 16, 17, 18, 19, 20, 23, 600} {
+			config.ChunkBytes = 100 // two messages
+			n := newNetwork(t, 1, 1, config)
+			var want []string
+			send := func() {
+				value := fmt.Sprint(1000 + len(want))
+				want = append(want, fmt.Sprintf("%d:%s", n.send("n0", "a", value), value))
+			}
+			for range length {
+				send()
+			}
+			n.Restart("n0")
+			before := n.Sent
+			send()
+			middle := entries(n.call("n0", pollFields("a", int64(length/3))), "a")
+			if requests := (n.Sent - before) / 2; requests > 40 {
+				t.Errorf("%+v: a send and a poll needed %d requests for %d entries", config, requests, length)
+			}
+			if len(middle) == 0 || !slices.Equal(middle, want[length/3:][:len(middle)]) {
+				t.Errorf("%+v: a poll from %d returned %v", config, length/3, middle)
+			}
+			if got := n.pollAll("n0", "a"); !slices.Equal(got, want) {
+				t.Errorf("%+v: got %v, want %v", config, got, want)
+			}
+		}
+	}
+}
+
+// The owner gets forwarded messages only after their sender has appended them itself, to chunks that the owner skips.
+func TestMessageInASkippedChunkIsNotAppendedAgain(t *testing.T) {
+	n := newNetwork(t, 1, 2, Config{Strategy: Fallback, ChunkBytes: 50})
+	sender := "n0"
+	if newOwnership("n0", []string{"n1"}).owner("a") == thisNode {
+		sender = "n1"
+	}
+	n.Cut = func(src, dest string) bool { return src != "lin-kv" && dest != "lin-kv" }
+	const count = 50
+	for i := range count {
+		n.Ask(sender, sendFields("a", fmt.Sprint(i)))
+	}
+	n.Run(10 * time.Second)
+	n.Cut = nil
+	n.Run(10 * time.Second)
+	if got := n.pollAll(sender, "a"); len(got) != count {
+		t.Errorf("%d messages gave %d entries", count, len(got))
+	}
+}
+
+func TestPollOfSkippedChunksThatWereDroppedStartsAtTheFirstEntry(t *testing.T) {
+	n := newNetwork(t, 1, 2, Config{Strategy: CAS, ChunkBytes: 100, Retention: 5})
+	for range 100 {
+		n.send("n0", "a", "1")
+	}
+	n.send("n1", "a", "2")
+	n.call("n0", `"type":"commit_offsets","offsets":{"a":60}`)
+	for range 6 {
+		n.send("n0", "a", "3")
+	}
+	n.Run(5 * time.Second)
+	got := entries(n.call("n1", pollFields("a", 30)), "a")
+	if len(got) == 0 || offsetIn(got[0]) < 55 || offsetIn(got[0]) > 61 {
+		t.Errorf("poll returned %v, want the entries from about 60", got)
+	}
+}
