@@ -39,7 +39,7 @@ func (o *Options) maintenanceFaults() []string {
 func (c *Conductor) addMaintenance() error {
 	faults := c.options.maintenanceFaults()
 	if _, supported := c.cluster.Nodes[0].Port.(nemesis.Restorable); !supported && len(faults) > 0 {
-		return setting.Errorf("{nemesis} %s: this engine does not support this fault; use the simulator", faults[0])
+		return setting.Errorf("{nemesis} %s: this engine does not support this fault; use eddy sim", faults[0])
 	}
 	c.maintenance = maintenance{
 		repeated: without(faults, []string{nemesis.FaultRetire}), retires: c.options.hasFault(nemesis.FaultRetire),

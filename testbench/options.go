@@ -261,10 +261,9 @@ func (o *Options) Validate() error {
 	}
 	unknown := without(o.Nemesis, faultNames())
 	check(len(unknown) == 0, "nemesis", strings.Join(unknown, ","), "one of "+strings.Join(faultNames(), ", ")+", or '' for no faults")
-	for _, f := range without(o.maintenanceFaults(), []string{nemesis.FaultRoll}) {
-		if o.NodeCount >= 0 && o.NodeCount <= NodesMax {
-			check(len(o.Nodes()) >= maintenanceNodesMin, "node-count", len(o.Nodes()), "at least %d nodes, so that a majority survives {nemesis} "+f, maintenanceNodesMin)
-		}
+	if names := o.maintenanceFaults(); len(names) > 0 && o.NodeCount >= 0 && o.NodeCount <= NodesMax {
+		check(len(o.Nodes()) >= maintenanceNodesMin, "node-count", len(o.Nodes()),
+			"at least %d nodes, so that a majority survives {nemesis} "+names[0], maintenanceNodesMin)
 	}
 	if len(o.ConsistencyModels) > 0 {
 		models := o.Workloads.Models()

@@ -30,6 +30,6 @@
 //	sum 42                            the new value of a counter without a store
 //	+entry k1 17                      kafka's log for this key has an entry at this offset
 //	committed k1 16                   a kafka client committed this offset
-//	+txn 17                           a register transaction committed its writes at this Lamport time
+//	+txn 1767225600000017             a register transaction committed its writes at this Lamport time
 //	StateLeader in term 4, leader n2  the node's new role in Raft
 package trace

@@ -146,7 +146,7 @@ func (d *diagnosis) injected(fault string) bool {
 			return false
 		}
 		kind, _, begins := nemesis.Begins(op.F)
-		return begins && kind == fault
+		return begins && kind == fault || op.F == fault // A maintenance fault has an operation of its own name.
 	})
 }
 

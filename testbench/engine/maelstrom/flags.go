@@ -116,6 +116,9 @@ func checkFaults(program string, o testbench.Options) error {
 		return nil
 	}
 	for _, fault := range o.Nemesis {
+		if slices.Contains(nemesis.Maintenance(), fault) {
+			return setting.Errorf("the Maelstrom engine does not support {nemesis} %s: only the simulator injects this fault; use eddy sim", fault)
+		}
 		if beyond(fault) && !slices.Contains(later, fault) {
 			return setting.Errorf("the Maelstrom engine does not support {nemesis} %s: no version of Maelstrom injects this fault; use {engine} builtin or eddy sim", fault)
 		}

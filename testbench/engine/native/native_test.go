@@ -29,6 +29,7 @@ import (
 	"eddy/testbench/goroutines"
 	"eddy/workload/builtin"
 	"eddy/workload/checker"
+	"eddy/workload/history"
 )
 
 // write writes the files of a module and returns its directory.
@@ -118,6 +119,23 @@ func TestKillsSpareWhatWasSynced(t *testing.T) {
 	}
 	if lost == 0 {
 		t.Error("no kill took a value that was not synced")
+	}
+}
+
+func TestDisksAreRestoredAndReplaced(t *testing.T) {
+	o := options("broadcast")
+	o.Rate = 0
+	o.Actions, _ = action.Parse("100ms ask n0 broadcast 1; 200ms backup n0; 300ms ask n0 broadcast 2; 400ms replace n0; 500ms ask n0 read;" +
+		"600ms restore n0; 700ms ask n0 broadcast 3; 800ms reboot n0; 900ms ask n0 read; 1s restore n0")
+	out := run(o, loadText(t, keeper), "sync")
+	var reads []string
+	for _, op := range out.History {
+		if op.F == "read" && op.Type == history.OK {
+			reads = append(reads, string(op.Value))
+		}
+	}
+	if got, want := strings.Join(reads, " "), "[] [1,3] [1]"; out.Err != nil || got != want {
+		t.Errorf("the reads are %s, want %s; error: %v", got, want, out.Err)
 	}
 }
 
