@@ -45,6 +45,10 @@ type Config struct {
 	Owner       string // service that owns the records in Data, such as "lock"; default "lin-kv"
 	Data        string
 	DiskLatency time.Duration
+	// Recover lets a node that has lost its data vote without being admitted by a majority, once all members have
+	// reported to it. If a majority has lost its data, the cluster then continues with the most recent log that is left,
+	// which may be missing acknowledged writes. It also lets a new cluster start with only a majority of its members.
+	Recover bool
 
 	// Bug enables a deliberate bug, to verify that tests detect it.
 	Bug Bug
@@ -70,6 +74,7 @@ func (c *Config) Settings() setting.List {
 		{Name: "snapshot-every", Field: &c.SnapshotEvery, Default: setting.Words("when the log is as large as the last snapshot"), Help: "number of applied entries between snapshots"},
 		{Name: "snapshot-behind", Field: &c.SnapshotBehind, Default: 100, Help: "number of entries to keep from before a snapshot, for slow followers"},
 		{Name: "members", Field: &c.Members, Default: setting.Words("all"), Help: "comma-separated `nodes` that are the cluster's initial members"},
+		{Name: "recover", Field: &c.Recover, Help: "if a majority has lost its data, continue with the most recent log that is left"},
 	}, journal.Settings(&c.Data, &c.DiskLatency, "the log and snapshots")...)
 }
 

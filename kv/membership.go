@@ -1,19 +1,24 @@
 package kv
 
 import (
+	"cmp"
 	"slices"
 
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 )
 
-// A raft ID combines a node's index (its "place") with a number for its incarnation. With a disk, that number is always
-// 0. Without one, each start draws a new number, because the node has forgotten its votes and its log. From Raft's
-// point of view, the old ID has then failed permanently, and the new ID is a different replica.
+// A raft ID combines a node's index (its "place") with a number for its incarnation. A node draws a new number whenever
+// it has forgotten votes or entries: at each start if it has no disk, and otherwise if its journal turns out to be empty
+// or outdated. From Raft's point of view, the old ID has then failed permanently, and the new ID is a different replica.
+// Initial members with a disk have the number 0.
 
 const placeBits = 20 // enough for a million nodes, and leaves 44 bits for the incarnation
 
 func raftID(place int, incarnation uint64) uint64 { return incarnation<<placeBits | uint64(place+1) }
+
+// randomID returns a new raft ID for a node, given a random number.
+func randomID(place int, random uint64) uint64 { return raftID(place, max(random>>placeBits, 1)) }
 
 // placeOf returns the zero-based index of the node that a raft ID belongs to.
 func placeOf(id uint64) int { return int(id&(1<<placeBits-1)) - 1 }
@@ -29,6 +34,7 @@ type membership struct {
 	conf       *pb.ConfState
 	latest     map[int]uint64 // latest known raft ID of each node, by node index
 	joining    map[int]uint64 // raft IDs that have asked to join, by node index
+	running    map[int]uint64 // raft ID in the last message of each peer with a disk, by node index
 	proposedAt int            // tick at which the leader last proposed to admit a node
 
 	// Raft does not tell a node that it was removed; the leader just stops sending to it. Members therefore notify a
@@ -39,7 +45,7 @@ type membership struct {
 }
 
 func newMembership(nodes int) *membership {
-	return &membership{nodes: nodes, conf: &pb.ConfState{}, latest: map[int]uint64{}, joining: map[int]uint64{}, notified: map[int]int{}}
+	return &membership{nodes: nodes, conf: &pb.ConfState{}, latest: map[int]uint64{}, joining: map[int]uint64{}, running: map[int]uint64{}, notified: map[int]int{}}
 }
 
 // set records a cluster configuration that has taken effect.
@@ -61,6 +67,13 @@ func (m *membership) join(id uint64) {
 	m.joining[place] = id
 	if len(idsAt(m.conf.GetVoters(), place)) == 0 {
 		m.latest[place] = id
+	}
+}
+
+// announce records the raft ID that a peer with a disk is using.
+func (m *membership) announce(place int, id uint64) {
+	if placeOf(id) == place {
+		m.running[place] = id
 	}
 }
 
@@ -110,11 +123,7 @@ func (m *membership) mustNotify(place, tick, interval int) bool {
 func (m *membership) change(place int, add bool) *pb.ConfChangeV2 {
 	ids := idsAt(slices.Concat(m.conf.GetVoters(), m.conf.GetLearners()), place)
 	if len(ids) == 0 {
-		id, known := m.latest[place]
-		if !known {
-			id = raftID(place, 0)
-		}
-		ids = []uint64{id}
+		ids = []uint64{cmp.Or(m.running[place], m.latest[place], raftID(place, 0))}
 	}
 	if add {
 		return confChange(pb.ConfChangeAddNode, ids[0], nil)
@@ -153,6 +162,9 @@ func (m *membership) admission(caughtUp func(id uint64) bool) *pb.ConfChangeV2 {
 				earlier := slices.DeleteFunc(append(voters, learners...), func(other uint64) bool { return other == id })
 				return confChange(pb.ConfChangeAddNode, id, earlier)
 			}
+		}
+		if len(learners) > 0 && slices.Contains(voters, m.running[place]) {
+			return confChange(pb.ConfChangeRemoveNode, learners[0], nil) // the voter is back, so the learner is gone
 		}
 		id, asks := m.joining[place]
 		if asks && len(voters)+len(learners) > 0 && !slices.Contains(voters, id) && !slices.Contains(learners, id) {

@@ -26,6 +26,12 @@ type raftBody struct {
 	Migrated bool `json:"migrated,omitzero"`
 	// NotAMember tells the receiver that it is not a member; see membership.
 	NotAMember bool `json:"not_a_member,omitzero"`
+	// Query and Report are the request and the reply of a survey.
+	Query  *query  `json:"query,omitempty"`
+	Report *report `json:"report,omitempty"`
+	// TermStarts accompanies a snapshot, and Diverged tells a leader that the sender has withdrawn; see divergence.go.
+	TermStarts termStarts `json:"term_starts,omitempty"`
+	Diverged   bool       `json:"diverged,omitzero"`
 }
 
 // outbox holds messages to peers until they are due. All messages that are queued for a peer are sent together.

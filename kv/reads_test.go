@@ -3,6 +3,8 @@ package kv
 import (
 	"testing"
 	"time"
+
+	"eddy/actor/node/nodetest"
 )
 
 func TestReadsCostWhatTheirModePromises(t *testing.T) {
@@ -86,6 +88,12 @@ func TestVotesOfARestartedNodeWaitForTheLease(t *testing.T) {
 		c.Kill(follower)
 		c.Start(follower)
 		c.isolate(leader)
+		c.Route = func(m *nodetest.Message) []time.Duration {
+			if m.Body["query"] != nil || m.Body["report"] != nil {
+				return []time.Duration{0} // otherwise the follower's survey would outlast the lease
+			}
+			return c.inspect(m)
+		}
 		written := c.ask(candidate, write("1", "2"))
 		for c.replied(written).Type == "" && c.Simulator.Elapsed() < 10*time.Second {
 			c.Simulator.Run(time.Millisecond)

@@ -16,6 +16,12 @@ func (m raftMessage) handle(r *replica, c *actor.Context[message]) {
 	if !known || r.bootstrap != nil && r.bootstrap.decided == nil {
 		return
 	}
+	if r.recovery != nil {
+		proceed := r.screen(place, m)
+		if !proceed {
+			return
+		}
+	}
 	if m.Body.NotAMember {
 		r.members.excluded = true
 		return
@@ -43,7 +49,11 @@ func (m raftMessage) handle(r *replica, c *actor.Context[message]) {
 			continue
 		}
 		if message.GetTo() != r.id {
-			continue // the message is addressed to an earlier incarnation
+			r.misaddressed(place, message)
+			continue
+		}
+		if r.recovery != nil {
+			r.members.announce(place, message.GetFrom())
 		}
 		r.step(c, message, m.Body)
 		for _, forged := range r.config.Bug.forge(message, r.members.conf.GetVoters()) {
@@ -57,10 +67,14 @@ func (r *replica) step(c *actor.Context[message], m *pb.Message, in raftBody) {
 	if r.election.ignores(m) {
 		return
 	}
-	if k := m.GetType(); k == pb.MsgApp || k == pb.MsgSnap || k == pb.MsgHeartbeat {
+	if isFromLeader(m) {
 		r.checkOrigin(m, in.Migrated)
 	}
 	status := r.raft.BasicStatus()
+	valid := r.verify(m, in, status)
+	if !valid {
+		return
+	}
 	leads := status.RaftState == raft.StateLeader
 	if m.GetType() == pb.MsgReadIndex {
 		if r.leader.holdsLease(c.Elapsed()) {
@@ -80,11 +94,6 @@ func (r *replica) step(c *actor.Context[message], m *pb.Message, in raftBody) {
 	if leads && r.leader != nil && (m.GetType() == pb.MsgProp || m.GetType() == pb.MsgReadIndex) {
 		r.leader.followers[placeOf(m.GetFrom())].requested = true
 	}
-	if leads && m.GetType() == pb.MsgAppResp && !m.GetReject() && m.GetTerm() == status.GetTerm() {
-		if last, err := r.storage.log.LastIndex(); err == nil && m.GetIndex() > last {
-			panic(fmt.Sprintf("kv: %s has committed entries up to %d, but the leader has none after %d: most nodes have lost their data. Stop all nodes, and restore their --data directories", r.nameOf(m.GetFrom()), m.GetIndex(), last))
-		}
-	}
 	if r.needsDownload(m) {
 		r.startDownload(c, m, in)
 		return
@@ -103,6 +112,11 @@ func (r *replica) step(c *actor.Context[message], m *pb.Message, in raftBody) {
 			r.election.reset(in.Silence)
 		}
 	}
+}
+
+func isFromLeader(m *pb.Message) bool {
+	k := m.GetType()
+	return k == pb.MsgApp || k == pb.MsgSnap || k == pb.MsgHeartbeat
 }
 
 // checkOrigin stops this replica if its log and the leader's have different origins, one imported from a database and

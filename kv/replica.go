@@ -50,6 +50,8 @@ type replica struct {
 	uploads        map[int]*upload // snapshots that followers may download, by node index
 	download       *download       // nil unless this replica is downloading a snapshot
 
+	recovery     *recovery // nil if the node has no disk
+	termStarts   termStarts
 	bootstrap    *bootstrap // nil if the node has a disk
 	bootstrapped bool
 	replyToInit  func()      // sends the reply to init; only the first call has an effect
@@ -76,6 +78,7 @@ func (r *replica) Receive(c *actor.Context[message], m message) {
 
 // follow performs the work that results from a message or from a completed disk write.
 func (r *replica) follow(c *actor.Context[message]) {
+	r.advanceRecovery(c)
 	r.handleReady(c)
 	r.flush(c)
 }
@@ -85,12 +88,15 @@ func (timerFlush) handle(r *replica, _ *actor.Context[message]) { r.flushing = f
 // submit queues a command for execution. A read-only command goes through the log only with ReadLog.
 func (r *replica) submit(c *actor.Context[message], cmd command, answer func(result)) {
 	deadline := r.deadline(c)
+	answer = r.explain(answer)
 	reads, err := cmd.check(r.config.stateMachine)
 	switch {
 	case err != nil:
 		answer(refused(err))
 	case r.storage.refused:
 		answer(failed(maelstrom.TemporarilyUnavailable, r.storage.trouble()))
+	case r.recovery != nil && r.recovery.phase == diverged:
+		answer(failed(maelstrom.TemporarilyUnavailable, "this node has withdrawn from the cluster"))
 	case r.members.excluded:
 		answer(failed(node.NotAMember, r.node.ID()+" is not a member of the cluster: try another node"))
 	case !reads:
@@ -125,7 +131,7 @@ func (r *replica) changeMembers(c *actor.Context[message], m node.Request[member
 		m.Fail(node.Errorf(maelstrom.TemporarilyUnavailable, "this node has received no message from %s since it started", m.Body.Node))
 		return
 	}
-	r.requests.add(&request{change: &memberChange{place, add}, answer: replyTo(m, noFields), deadline: r.deadline(c)})
+	r.requests.add(&request{change: &memberChange{place, add}, answer: r.explain(replyTo(m, noFields)), deadline: r.deadline(c)})
 }
 
 // handle advances all timers by one tick. The Raft library's own clock advances only on the leader; see election.
@@ -139,13 +145,16 @@ func (timerTick) handle(r *replica, c *actor.Context[message]) {
 	case r.election.tick():
 		switch {
 		case r.members.excluded:
-		case r.members.isVoter(r.id):
+		case r.members.isVoter(r.id) && r.mayCampaign():
 			_ = r.raft.Campaign()
-		case r.bootstrap == nil && !r.members.isMember(r.id):
+		case r.recovery != nil && r.isOutside():
 			r.members.excluded = true // no member would tell this node, because it sends them no messages
 		}
 	case r.election.leaderLost():
 		_ = r.raft.ForgetLeader()
+	}
+	if r.recovery != nil {
+		r.tickRecovery(c)
 	}
 	if r.bootstrap != nil {
 		r.bootstrap.tick(r.ticks, r.config, r.members.isVoter(r.id))
@@ -261,9 +270,11 @@ func (r *replica) finish(rd *raft.Ready) {
 	learns := slices.Contains(r.members.conf.GetLearners(), r.id)
 	if !raft.IsEmptySnap(rd.Snapshot) {
 		must("restore a snapshot", r.state.restore(rd.Snapshot, r.storage.log.blocks().current))
+		r.termStarts = nil
 	}
 	for _, e := range rd.CommittedEntries {
 		r.apply(e)
+		r.termStarts.add(e)
 	}
 	if learns && r.members.isVoter(r.id) {
 		r.node.Log().Info(fmt.Sprintf("%s has caught up and is now a voter", r.node.ID()))
@@ -336,7 +347,7 @@ func (r *replica) enqueue(m *pb.Message) {
 // after an idle period, but at most once per Config.Batch.
 func (r *replica) flush(c *actor.Context[message]) {
 	r.expedite()
-	if !r.outbox.isDue(r.ticks) && (r.lead == raft.None || len(r.requests.queue)+len(r.reads.queue) == 0) {
+	if !r.outbox.isDue(r.ticks) && (!r.hasLeader() || len(r.requests.queue)+len(r.reads.queue) == 0) {
 		return
 	}
 	now := c.Elapsed()
@@ -380,6 +391,9 @@ func (r *replica) header(place int, q peerQueue) raftBody {
 	if r.leader != nil {
 		body := r.leader.send(place, r.ticks, q.replyNow)
 		body.Migrated = r.storage.migrated
+		if r.recovery != nil && slices.ContainsFunc(q.messages, func(m *pb.Message) bool { return m.GetType() == pb.MsgSnap }) {
+			body.TermStarts = slices.Clone(r.termStarts)
+		}
 		return body
 	}
 	var body raftBody
@@ -394,9 +408,12 @@ func (r *replica) header(place int, q peerQueue) raftBody {
 	return body
 }
 
+// hasLeader reports whether client requests can be passed to a leader.
+func (r *replica) hasLeader() bool { return r.lead != raft.None && r.recovery.isSettled() }
+
 // propose proposes the queued requests, batching many commands into one entry. If there is no leader, they stay queued.
 func (r *replica) propose() {
-	for r.lead != raft.None && len(r.requests.queue) > 0 {
+	for r.hasLeader() && len(r.requests.queue) > 0 {
 		taken := r.requests.take(r.config.BatchBytes)
 		if len(taken) == 0 {
 			return
@@ -419,7 +436,7 @@ func (r *replica) propose() {
 
 // readFromLeader obtains a read index for all queued reads.
 func (r *replica) readFromLeader(c *actor.Context[message]) {
-	if r.lead == raft.None || len(r.reads.queue) == 0 {
+	if !r.hasLeader() || len(r.reads.queue) == 0 {
 		return
 	}
 	b := r.reads.batch(r.ticks, r.term)

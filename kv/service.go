@@ -43,7 +43,8 @@ func replicate(n *node.Node, config Config) (actor.Ref[message], error) {
 		return actor.Ref[message]{}, err
 	}
 	n.AnswerWithin(config.ClientTimeout)
-	if config.Data == "" {
+	r.replyToInit = func() {}
+	if r.recovery == nil || r.recovery.blank && len(n.IDs()) > 1 {
 		r.replyToInit = n.HoldInit()
 	}
 	to := actor.Spawn(n, "replica", func(c *actor.Context[message]) actor.Actor[message] {
@@ -82,20 +83,17 @@ func newReplica(n *node.Node, config Config) (*replica, error) {
 		r.bootstrap = newBootstrap(initial, len(n.IDs()))
 		return r, nil
 	}
+	r.storage.savedID = r.id
 	found, err := r.storage.open(n, config)
-	r.storage.journal.OnWrite(r.follow)
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, err
-	case !found:
-		ids := make([]uint64, len(initial))
-		for i, place := range initial {
-			ids[i] = raftID(place, 0)
-		}
-		if err := r.begin(ids); err != nil {
-			return nil, err
-		}
-	case config.Read == ReadLease:
+	}
+	r.storage.journal.OnWrite(r.follow)
+	r.id, r.storage.id = r.storage.savedID, r.storage.savedID
+	r.recovery = newRecovery(place, len(n.IDs()), initial, config)
+	r.recovery.blank = !found
+	r.members.excluded = !found && !slices.Contains(initial, place)
+	if found && config.Read == ReadLease {
 		r.election.noVotes = config.Election
 	}
 	return r, r.startRaft()

@@ -7,6 +7,7 @@ import (
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
 
 	"eddy/actor"
 )
@@ -32,8 +33,24 @@ func (r *replica) startRaft() error {
 			return err
 		}
 	}
+	return r.newRawNode()
+}
+
+// appliedLog is a log whose initial configuration is the one after the last applied entry, instead of the snapshot's.
+type appliedLog struct {
+	raftLog
+	conf *pb.ConfState
+}
+
+func (l appliedLog) InitialState() (*pb.HardState, *pb.ConfState, error) {
+	hard, _, err := l.raftLog.InitialState()
+	return hard, l.conf, err
+}
+
+// newRawNode starts the Raft library after the last applied entry.
+func (r *replica) newRawNode() (err error) {
 	r.raft, err = raft.NewRawNode(&raft.Config{
-		ID: r.id, Storage: r.storage.log, Applied: r.state.applied,
+		ID: r.id, Storage: appliedLog{r.storage.log, pb.EnsureConfState(proto.CloneOf(r.members.conf))}, Applied: r.state.applied,
 		ElectionTick: r.config.quorumCheck(), HeartbeatTick: r.config.Heartbeat,
 		PreVote: true, CheckQuorum: true, StepDownOnRemoval: true,
 		MaxSizePerMsg: uint64(r.config.BatchBytes), MaxInflightMsgs: inflightMax, MaxUncommittedEntriesSize: uncommittedBytesMax,
@@ -54,16 +71,22 @@ const (
 )
 
 // start starts an incarnation. Without a disk, it gets a new raft ID, and has no log until the bootstrap has determined
-// the initial members.
+// the initial members. With an empty disk, the same holds until the survey is over.
 func (r *replica) start(c *actor.Context[message]) {
 	r.node = r.node.For(c)
 	incarnation := c.Rand().Uint64()
 	r.election.rng = c.Rand()
 	r.election.reset(0)
 	if r.bootstrap != nil {
-		r.id = raftID(placeOf(r.id), max(incarnation>>placeBits, 1))
+		r.id = randomID(placeOf(r.id), incarnation)
 		r.bootstrap.self = r.id
 		must("start Raft", r.startRaft())
+	}
+	if v := r.recovery; v != nil {
+		v.nonce = randomID(placeOf(r.id), c.Rand().Uint64())
+		if v.blank {
+			r.id = randomID(placeOf(r.id), incarnation)
+		}
 	}
 	r.requests = newRequests(r.id, incarnation, r.config.Bug)
 	r.reads = reads{incarnation: incarnation}
@@ -75,14 +98,16 @@ const initDelayMax = 3 * time.Second
 
 func (m bootstrapRequest) handle(r *replica, _ *actor.Context[message]) {
 	place, known := r.node.Place(m.From)
-	if !known || r.bootstrap == nil || placeOf(m.Body.ID) != place {
+	if !known || placeOf(m.Body.ID) != place {
 		return
 	}
 	if m.Body.Kind == bootstrapHello {
 		r.members.join(m.Body.ID)
 	}
-	r.bootstrap.step(place, m.Body)
-	r.advanceBootstrap()
+	if r.bootstrap != nil {
+		r.bootstrap.step(place, m.Body)
+		r.advanceBootstrap()
+	}
 }
 
 // advanceBootstrap sends the bootstrap's outgoing messages, and starts Raft once the initial members are known.

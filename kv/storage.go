@@ -25,6 +25,10 @@ type storage struct {
 	journal *journal.Journal[message] // nil if the node has no disk
 	first   [][]byte                  // records to save ahead of the next write, such as the initial members
 
+	id          uint64 // the replica's raft ID
+	savedID     uint64 // the raft ID according to the journal
+	savedCommit uint64 // the highest commit index that was sent to the journal
+
 	migrated bool // the log was imported from a database; see migrate.go
 
 	unsaved  *record // the record being written; nil if there is none
@@ -37,26 +41,28 @@ type storage struct {
 // the log.
 const entryBytes = 100
 
-// open loads the node's journal, and reports whether it contained any records.
+// open loads the node's journal, and reports whether it contained any Raft state.
 func (s *storage) open(n *node.Node, config Config) (found bool, err error) {
 	s.journal, err = journal.Load[message](n, journal.Options{
-		Dir: config.Data, Holds: config.Owner, Format: 1,
+		Dir: config.Data, Holds: config.Owner, Format: 2, OldestFormat: 1,
 		Earlier:     &journal.Earlier{Suffix: databaseSuffix, Read: func(path string) ([][]byte, error) { return migrate(path, config) }},
 		SyncLatency: config.DiskLatency, Bug: journal.Bug(config.Bug), SnapshotBytes: int64(cmp.Or(config.SnapshotEvery, entriesMin)) * entryBytes,
 	}, func(_ journal.Position, data []byte) error {
-		found = true
 		s.migrated = s.migrated || isMigrated(data)
+		s.savedID = cmp.Or(idOf(data), s.savedID)
 		return load(data, s.log)
 	})
 	if err != nil {
 		return false, err
 	}
+	hard, _, _ := s.log.InitialState()
+	found, s.savedCommit = hard.GetTerm() > 0, hard.GetCommit()
 	s.log.blocks().staged = nil // a download does not continue after a restart
 	s.journal.SnapshotBy(func() [][]byte {
 		if s.migrated {
-			return [][]byte{everything(s.log), migratedRecord}
+			return [][]byte{everything(s.log, s.savedID), migratedRecord}
 		}
-		return s.log.blocks().around([][]byte{everything(s.log)})
+		return s.log.blocks().around([][]byte{everything(s.log, s.savedID)})
 	})
 	if n.Disk() == nil && !s.migrated {
 		_, err = actor.External(n, func() (struct{}, error) { return struct{}{}, checkDatabases(config.Data, n, found) })
@@ -94,6 +100,16 @@ func (s *storage) retry(c *actor.Context[message]) {
 	}
 }
 
+// saveCommit saves the commit index if no record has included it yet. Raft does not need it, so nothing waits for the
+// write, but it lets the replica notice after a restart that the cluster has lost its last entries.
+func (s *storage) saveCommit(c *actor.Context[message]) {
+	hard, _, _ := s.log.InitialState()
+	if !s.isBusy() && len(s.first) == 0 && hard.GetCommit() > s.savedCommit {
+		s.savedCommit = hard.GetCommit()
+		s.journal.Append(c, record{hard: hard}.encode(), func(error) {})
+	}
+}
+
 // trouble describes the disk problem that keeps this replica from taking part in the cluster. It returns "" if there
 // is none.
 func (s *storage) trouble() string {
@@ -124,12 +140,16 @@ func (s *storage) tryToSave(c *actor.Context[message]) {
 		// commit index.
 		r.hard, _, _ = s.log.InitialState()
 	}
+	if s.id != s.savedID {
+		r.id = s.id
+	}
+	s.savedCommit = r.hard.GetCommit()
 	s.journal.Append(c, r.encode(), func(err error) {
 		if err != nil {
 			s.diskFull, s.refused = true, true
 			return
 		}
-		s.unsaved, s.refused = nil, false
+		s.unsaved, s.refused, s.savedID = nil, false, s.id
 		s.then()
 	})
 }
@@ -185,6 +205,7 @@ func (l *memoryLog) CreateSnapshot(index uint64, conf *pb.ConfState, data []byte
 // record is one journal record, which holds the changes since the previous one. Its entries replace the log from the
 // index of the first entry onwards. A snapshot replaces the whole log.
 type record struct {
+	id       uint64 // the replica's raft ID from now on; 0 if it is unchanged
 	snapshot *pb.Snapshot
 	hard     *pb.HardState
 	entries  []*pb.Entry
@@ -243,8 +264,8 @@ func load(data []byte, log raftLog) error {
 }
 
 // everything encodes the whole log as one record, which becomes the start of a compacted journal.
-func everything(log raftLog) []byte {
-	var r record
+func everything(log raftLog, id uint64) []byte {
+	r := record{id: id}
 	snapshot, err := log.Snapshot()
 	if err == nil {
 		r.hard, _, err = log.InitialState()
@@ -278,8 +299,9 @@ func entriesBetween(log raftLog, after, last uint64) []*pb.Entry {
 }
 
 // An encoded record is a sequence of parts. Each part consists of one of these type bytes, a varint length, and a
-// protocol buffer.
+// protocol buffer or, for the raft ID, 8 bytes.
 const (
+	partID       = 'i' // since format 2
 	partSnapshot = 's'
 	partHard     = 'h'
 	partEntry    = 'e'
@@ -292,6 +314,9 @@ func (r record) encode() []byte {
 		data = binary.AppendUvarint(append(data, kind), uint64(len(encoded)))
 		data = append(data, encoded...)
 	}
+	if r.id != 0 {
+		data = binary.BigEndian.AppendUint64(append(data, partID, 8), r.id)
+	}
 	if r.snapshot != nil {
 		add(partSnapshot, r.snapshot)
 	}
@@ -302,6 +327,14 @@ func (r record) encode() []byte {
 		add(partEntry, e)
 	}
 	return data
+}
+
+// idOf returns the raft ID in an encoded record, where it is the first part. It returns 0 if there is none.
+func idOf(data []byte) uint64 {
+	if len(data) < 10 || data[0] != partID {
+		return 0
+	}
+	return binary.BigEndian.Uint64(data[2:])
 }
 
 func decodeRecord(data []byte) (record, error) {
@@ -316,6 +349,12 @@ func decodeRecord(data []byte) (record, error) {
 		data = data[1+n+int(size):]
 		var m proto.Message
 		switch kind {
+		case partID:
+			if len(part) != 8 {
+				return r, fmt.Errorf("a raft ID has %d bytes: expected 8", len(part))
+			}
+			r.id = binary.BigEndian.Uint64(part)
+			continue
 		case partSnapshot:
 			r.snapshot = &pb.Snapshot{}
 			m = r.snapshot
@@ -326,7 +365,7 @@ func decodeRecord(data []byte) (record, error) {
 			e := &pb.Entry{}
 			r.entries, m = append(r.entries, e), e
 		default:
-			return r, fmt.Errorf("unknown record part kind %q: expected s, h or e", kind)
+			return r, fmt.Errorf("unknown record part kind %q: expected i, s, h or e", kind)
 		}
 		if err := proto.Unmarshal(part, m); err != nil {
 			return r, fmt.Errorf("cannot read a record part of kind %q: %w", kind, err)
@@ -345,6 +384,9 @@ func Describe(data []byte) string {
 		return err.Error()
 	}
 	var parts []string
+	if r.id != 0 {
+		parts = append(parts, fmt.Sprintf("raft ID %x", r.id))
+	}
 	if r.snapshot != nil {
 		meta := r.snapshot.GetMetadata()
 		parts = append(parts, fmt.Sprintf("snapshot of %d bytes up to entry %d of term %d", len(r.snapshot.GetData()), meta.GetIndex(), meta.GetTerm()))

@@ -1,0 +1,241 @@
+package kv
+
+import (
+	"cmp"
+	"slices"
+
+	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
+)
+
+// survey finds out whether a replica's journal still holds everything that the replica promised. It is a state machine
+// whose inputs are the peers' reports and ticks; recovery.go acts on its conclusions.
+//
+// An empty directory looks like a first start, and an older copy looks like an ordinary restart, so only the peers can
+// tell. After every start, a replica therefore asks all nodes for a report before it votes or acknowledges anything. A
+// report can protect the cluster in two ways:
+//
+//   - It proves a loss: the cluster has a history but the journal is empty, or the peer saw this replica further ahead
+//     than its journal is (see mark). The replica then gives up its raft ID.
+//   - It bounds a loss that nobody can prove, because the peer has restarted too or a message is still in flight. A
+//     forgotten vote went to a candidate whose term is at least as high as the vote's, and a forgotten entry came from
+//     a leader that still has it. So the replica casts no vote in any reported term, and none for a log that is behind a
+//     reported one.
+//
+// A majority must be able to restart without the other nodes, so the survey ends after a timeout even if reports are
+// missing, provided that the replica has a journal. It still ignores each peer until it has that peer's report.
+type survey struct {
+	self     int       // this node's index
+	timeout  int       // ticks to wait for missing reports
+	reports  []*report // the latest report of each peer, by node index; nil if there is none
+	deadline int       // tick at which to stop waiting; 0 until enough peers have reported
+
+	// These fields hold the highest values in the peers' first reports.
+	term      uint64
+	commit    position
+	last      position
+	lastUntil int // tick until which last restricts votes
+}
+
+// surveyElections is the survey's timeout, in election timeouts.
+const surveyElections = 5
+
+// query asks a peer for a report.
+type query struct {
+	Nonce uint64 `json:"nonce"` // identifies this start of the sender
+	ID    uint64 `json:"id"`    // the sender's raft ID
+}
+
+// report describes a replica's durable state to the peer that sent a query.
+type report struct {
+	Nonce   uint64   `json:"nonce"` // copied from the query
+	ID      uint64   `json:"id"`    // the sender's raft ID
+	Term    uint64   `json:"term,omitzero"`
+	Leads   bool     `json:"leads,omitzero"`
+	History bool     `json:"history,omitzero"` // this is not the first start of the cluster
+	Last    position `json:"last,omitzero"`
+	Commit  position `json:"commit,omitzero"` // the last entry applied
+	Mark    mark     `json:"mark,omitzero"`   // how far the sender saw the receiver advance
+
+	Voters   []uint64 `json:"voters,omitempty"`
+	Learners []uint64 `json:"learners,omitempty"`
+	Changing bool     `json:"changing,omitzero"` // other replicas may already use a later configuration
+
+	legacy bool // the peer runs a release without reports, and only its term is known; see legacy.go
+}
+
+func (p *report) membersAt(place int) []uint64 {
+	return idsAt(slices.Concat(p.Voters, p.Learners), place)
+}
+
+// position identifies a log entry.
+type position struct {
+	Term  uint64 `json:"term,omitzero"`
+	Index uint64 `json:"index,omitzero"`
+}
+
+// before reports whether a log that ends at p is less up to date than one that ends at o (Raft paper, section 5.4.1).
+func (p position) before(o position) bool {
+	return p.Term < o.Term || p.Term == o.Term && p.Index < o.Index
+}
+
+// positionAt returns the position of the entry with the given index. Its term is 0 if the log does not have the entry.
+func positionAt(log raftLog, index uint64) position {
+	term, _ := log.Term(index)
+	return position{term, index}
+}
+
+func lastPosition(log raftLog) position {
+	last, err := log.LastIndex()
+	must("read the in-memory log", err)
+	return positionAt(log, last)
+}
+
+func newSurvey(self, nodes int, config Config) survey {
+	return survey{self: self, timeout: surveyElections * config.Election, reports: make([]*report, nodes)}
+}
+
+func (s *survey) add(place int, p *report, tick int) {
+	first := s.reports[place] == nil
+	s.reports[place] = p
+	if !first {
+		return // a peer's first report covers everything that happened before this start
+	}
+	s.term = max(s.term, p.Term)
+	if s.commit.before(p.Commit) {
+		s.commit = p.Commit
+	}
+	if s.last.before(p.Last) {
+		s.last = p.Last
+		s.protectLast(tick)
+	}
+}
+
+// protectLast gives the peer with the most recent log time to become the leader. The restriction must expire, because
+// that peer may fail, and the end of its log may never have been committed.
+func (s *survey) protectLast(tick int) { s.lastUntil = tick + 2*s.timeout }
+
+// missing returns the indexes of the peers that have not reported.
+func (s *survey) missing() []int {
+	var places []int
+	for place, p := range s.reports {
+		if p == nil && place != s.self {
+			places = append(places, place)
+		}
+	}
+	return places
+}
+
+// present counts the replicas among ids whose node is this one or has reported.
+func (s *survey) present(ids []uint64) (n int) {
+	for _, id := range ids {
+		if place := placeOf(id); place == s.self || s.reportOf(id) != nil {
+			n++
+		}
+	}
+	return n
+}
+
+// reportOf returns the report of the node that a raft ID belongs to, or nil.
+func (s *survey) reportOf(id uint64) *report {
+	if place := placeOf(id); place >= 0 && place < len(s.reports) {
+		return s.reports[place]
+	}
+	return nil
+}
+
+// startTimeout starts the wait for the missing reports, unless it has started already.
+func (s *survey) startTimeout(tick int) { s.deadline = cmp.Or(s.deadline, tick+s.timeout) }
+
+func (s *survey) isOver(tick int) bool {
+	return len(s.missing()) == 0 || s.deadline > 0 && tick >= s.deadline
+}
+
+// newest returns the report with the most recent cluster configuration, or nil if no report has one.
+func (s *survey) newest() (newest *report) {
+	for _, p := range s.reports {
+		if p != nil && len(p.Voters) > 0 && (newest == nil || newest.Commit.before(p.Commit)) {
+			newest = p
+		}
+	}
+	return newest
+}
+
+// supports reports whether this replica may help to elect a candidate, possibly itself, whose log ends at last.
+func (s *survey) supports(last position, tick int) bool {
+	return !last.before(s.commit) && (tick >= s.lastUntil || !last.before(s.last))
+}
+
+// ignores reports whether m requests a vote that could contradict a promise from before this start.
+func (s *survey) ignores(m *pb.Message, tick int) bool {
+	k := m.GetType()
+	if k == pb.MsgVote && m.GetTerm() <= s.term {
+		return true
+	}
+	// A pre-vote for an old term goes to the library, whose rejection tells the candidate the current term.
+	return (k == pb.MsgVote || k == pb.MsgPreVote && m.GetTerm() >= s.term) && !s.supports(position{m.GetLogTerm(), m.GetIndex()}, tick)
+}
+
+// vacancy returns the raft ID of this node's voter if a replica that has lost data may continue as that voter, and
+// raft.None otherwise. It requires the reports of all voters.
+//
+// A voter of two cannot be replaced, because the change would need its own acknowledgement. It need not be either: the
+// other voter took part in every election and has every committed entry. In larger clusters, continuing is unsafe if a
+// majority has lost data, so it takes the operator's consent, which force conveys.
+func (s *survey) vacancy(force bool) uint64 {
+	p := s.newest()
+	if p == nil || s.present(p.Voters) < len(p.Voters) {
+		return raft.None
+	}
+	own := idsAt(p.Voters, s.self)
+	isPair := len(p.Voters) == 2 && slices.Contains(p.Voters, p.ID) && !p.Changing
+	if len(own) == 0 || !isPair && !force {
+		return raft.None
+	}
+	return own[0]
+}
+
+// mark is the furthest state that a replica has shown in its messages. It saved that state before it sent them, so a
+// journal that is behind the mark has lost data.
+//
+// Marks are deliberately not saved. If they were, a cluster could not be restored from backups that were taken at
+// different times, because the latest backup would disqualify the others.
+type mark struct {
+	ID    uint64   `json:"id,omitzero"`
+	Term  uint64   `json:"term,omitzero"`
+	Entry position `json:"entry,omitzero"` // an entry that the replica had in Term; the entry's own term may be unknown
+}
+
+// marks holds the mark of each raft ID from which this replica has received a message.
+type marks map[uint64]mark
+
+// observe advances the mark of a message's sender. The argument leads is true if this replica, whose log is given, is
+// the leader of the message's term.
+func (all marks) observe(m *pb.Message, log raftLog, leads bool) {
+	next := mark{ID: m.GetFrom(), Term: m.GetTerm()}
+	switch m.GetType() {
+	case pb.MsgApp, pb.MsgHeartbeat:
+		next.Entry.Index = m.GetCommit()
+	case pb.MsgAppResp:
+		if leads && !m.GetReject() {
+			next.Entry = positionAt(log, m.GetIndex())
+		}
+	case pb.MsgVote, pb.MsgVoteResp, pb.MsgHeartbeatResp:
+	default:
+		return // other messages, such as pre-votes, may carry a term that the sender has not saved
+	}
+	if old := all[next.ID]; old.Term < next.Term || old.Term == next.Term && old.Entry.Index < next.Entry.Index {
+		all[next.ID] = next
+	}
+}
+
+// isAheadOf reports whether log is missing part of the state that the mark records.
+func (k mark) isAheadOf(log raftLog) bool {
+	hard, _, err := log.InitialState()
+	must("read the in-memory log", err)
+	if k.Term != hard.GetTerm() {
+		return k.Term > hard.GetTerm() // the leader of a later term may have replaced the entry
+	}
+	own := positionAt(log, k.Entry.Index)
+	return lastPosition(log).Index < k.Entry.Index || own.Term != 0 && k.Entry.Term != 0 && own != k.Entry
+}
