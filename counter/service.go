@@ -8,6 +8,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/peer/peers"
 )
 
 // The bodies of client requests; see g-counter and pn-counter in Maelstrom's doc/workloads.md.
@@ -50,8 +51,11 @@ func service(config Config, signed bool) node.Service {
 		}
 		config.signed = signed
 		if config.Strategy == Store {
+			peers.Declare(n, peers.Terms{Strategy: "counter --strategy seq-kv"})
 			return startStore(n, config)
 		}
+		// Messages name a shard by the index of its node.
+		peers.Declare(n, peers.Terms{Strategy: "counter --strategy crdt", Compatible: peers.SamePrefix})
 		return startCRDT(n, config)
 	}
 }

@@ -53,11 +53,11 @@ func (s saboteur) Receive(c *actor.Context[message], m message) {
 // sabotaged returns a cluster of five nodes. The first store of each calls plan to schedule its sabotage.
 func sabotaged(t *testing.T, seed uint64, config Config, plan func(c *actor.Context[message], id string)) *nodetest.Cluster {
 	return nodetest.New(t, seed, func(n *node.Node) error {
-		return serve(n, config, "broadcast", "messages", func(c *actor.Context[message], s strategy, field string) actor.Actor[message] {
+		return serve(n, config, "broadcast", "messages", func(c *actor.Context[message], n *node.Node, s strategy, field string) actor.Actor[message] {
 			if c.Restarts() == 0 {
 				plan(c, n.ID())
 			}
-			return saboteur{newStore(c, s, field).(*store), len(n.IDs())}
+			return saboteur{newStore(c, n, s, field).(*store), len(n.IDs())}
 		})
 	}, 5)
 }

@@ -1,10 +1,13 @@
 package gossip
 
 import (
+	"fmt"
+
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/gossip/internal/relay"
 	"eddy/gossip/internal/star"
+	"eddy/internal/peer/peers"
 	"eddy/internal/setting"
 )
 
@@ -34,7 +37,7 @@ func CheckGSet(config Config) error {
 }
 
 // constructor is a function that creates a store.
-type constructor func(c *actor.Context[message], s strategy, replyField string) actor.Actor[message]
+type constructor func(c *actor.Context[message], n *node.Node, s strategy, replyField string) actor.Actor[message]
 
 // serve spawns the store and routes all messages to it.
 func serve(n *node.Node, config Config, service, replyField string, build constructor) error {
@@ -42,6 +45,7 @@ func serve(n *node.Node, config Config, service, replyField string, build constr
 	if err != nil {
 		return err
 	}
+	peers.Declare(n, config.terms())
 	saved, err := loadJournal(n, config, service)
 	if err != nil {
 		return err
@@ -49,9 +53,9 @@ func serve(n *node.Node, config Config, service, replyField string, build constr
 	to := actor.Spawn(n, "gossip", func(c *actor.Context[message]) actor.Actor[message] {
 		c.After(greetAfter(len(n.IDs())), timerGreet{})
 		if config.Dissemination == Paced {
-			return build(c, newPacedStar(c, n, config, saved), replyField)
+			return build(c, n, newPacedStar(c, n, config, saved), replyField)
 		}
-		return build(c, newRelayer(c, n, config, saved), replyField)
+		return build(c, n, newRelayer(c, n, config, saved), replyField)
 	}, append(config.mailboxOptions(), saved.journal.Restarts())...)
 
 	node.Route[readRequest](n, "read", to)
@@ -77,4 +81,12 @@ func serve(n *node.Node, config Config, service, replyField string, build constr
 		node.Route[batchMessage](n, relay.MessageType, to)
 	}
 	return nil
+}
+
+// terms returns what the nodes of a cluster must agree on.
+func (c *Config) terms() peers.Terms {
+	if c.Dissemination == Paced { // Its messages name nodes by their indexes.
+		return peers.Terms{Strategy: "gossip --strategy paced", Compatible: peers.SamePrefix}
+	}
+	return peers.Terms{Strategy: fmt.Sprintf("gossip --strategy %s --topology %s --ack %s", c.Dissemination, c.Topology, c.Ack)}
 }

@@ -9,6 +9,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
 	"eddy/gossip/set"
+	"eddy/internal/peer/peers"
 )
 
 // message is a message for the store.
@@ -62,6 +63,7 @@ const announceAfter = 3 * time.Second
 
 // store is the actor that owns a node's set. It serves the clients, and leaves everything else to its strategy.
 type store struct {
+	node       *node.Node `eddy:"-"`
 	strategy   strategy
 	replyField string // name of the JSON field that holds the values in a read reply
 }
@@ -80,8 +82,8 @@ type strategy interface {
 	view() string
 }
 
-func newStore(_ *actor.Context[message], s strategy, replyField string) actor.Actor[message] {
-	return &store{strategy: s, replyField: replyField}
+func newStore(_ *actor.Context[message], n *node.Node, s strategy, replyField string) actor.Actor[message] {
+	return &store{node: n, strategy: s, replyField: replyField}
 }
 
 func (s *store) Receive(_ *actor.Context[message], m message) {
@@ -111,6 +113,10 @@ type replier interface {
 
 func (s *store) add(text wire.Raw, request replier) {
 	s.strategy.handshake(false)
+	if err := peers.CheckSize(s.node, len(text)); err != nil {
+		request.Fail(err)
+		return
+	}
 	v, err := set.ValueOf(text)
 	if err != nil {
 		request.Fail(node.Errorf(maelstrom.MalformedRequest, "%v", err))

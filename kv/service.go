@@ -38,6 +38,8 @@ func replicate(n *node.Node, config Config) (actor.Ref[message], error) {
 		return actor.Ref[message]{}, err
 	}
 	config = config.filled().fitted(peers.PayloadMax(n))
+	// A Raft ID contains the index of its node.
+	peers.Declare(n, peers.Terms{Strategy: config.Owner, Compatible: peers.SameIndexes, Stored: true})
 	r, err := newReplica(n, config)
 	if err != nil {
 		return actor.Ref[message]{}, err

@@ -2,6 +2,7 @@ package node
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 
 	"go.uber.org/zap"
@@ -140,7 +141,7 @@ func (in *ingress) receiveDetails(m *wire.Message) {
 	d.compatible = n.terms.Compatible == nil || sameStrategy && n.terms.Compatible(n.IDs(), theirs.Nodes)
 
 	subject, here, there := "strategy", n.terms.Strategy, theirs.Strategy
-	if sameStrategy {
+	if !slices.Equal(n.IDs(), theirs.Nodes) { // The default strategy may depend on the list.
 		subject, here, there = "node list", strings.Join(n.IDs(), ","), strings.Join(theirs.Nodes, ",")
 	}
 	effect := "its messages are ignored"

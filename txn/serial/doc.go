@@ -39,6 +39,7 @@
 //
 // # Limits
 //
-// A malformed transaction is rejected as a whole. Requests are rejected if too many are waiting. Chunks that the tree
-// no longer uses stay in lww-kv, which has no delete operation.
+// A malformed transaction is rejected as a whole. Requests are rejected if too many are waiting, or if they would make
+// a chunk longer than the line limit. Chunks that the tree no longer uses stay in lww-kv, which has no delete
+// operation.
 package serial

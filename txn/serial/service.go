@@ -4,6 +4,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/internal/peer/peers"
 	"eddy/kv"
 )
 
@@ -22,6 +23,7 @@ func Service(config Config) node.Service {
 	}
 	return func(n *node.Node) error {
 		n.AnswerWithin(config.Raft.ClientTimeout)
+		peers.Declare(n, peers.Terms{Strategy: "txn-list-append --strategy chunks"})
 		to := actor.Spawn(n, "transactor", func(c *actor.Context[message]) actor.Actor[message] {
 			return newTransactor(c, n, config)
 		}, actor.Capacity(mailboxCapacity))

@@ -12,6 +12,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/internal/peer/peers"
 )
 
 type (
@@ -318,6 +319,16 @@ func (t *transactor) execute(c *actor.Context[message]) {
 	}
 	t.waiting, t.loaded = rest, 0
 	t.commit = t.newCommit(state, batch)
+	for limit := peers.PayloadMax(t.node); len(t.commit.text) > limit; { // No node could read this chunk back.
+		if len(batch) == 1 {
+			batch[0].client.Fail(peers.TooLong(len(t.commit.text), limit))
+			t.commit, t.step = nil, idle
+			return
+		}
+		half := len(batch) / 2
+		batch, t.waiting = batch[:half], slices.Concat(batch[half:], t.waiting)
+		t.commit = t.newCommit(t.draft(), batch)
+	}
 	t.writeChunk(c)
 }
 

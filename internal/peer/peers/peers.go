@@ -45,10 +45,20 @@ type Terms struct {
 	Stored bool
 }
 
-// SamePrefix reports whether one list begins with the other, so that the nodes in both have the same indexes.
+// SamePrefix reports whether one list begins with the other, so that an index never stands for two nodes.
 func SamePrefix(a, b []string) bool {
 	n := min(len(a), len(b))
 	return slices.Equal(a[:n], b[:n])
+}
+
+// SameIndexes reports whether the nodes that are in both lists have the same index in each.
+func SameIndexes(a, b []string) bool {
+	for i, id := range a {
+		if (i >= len(b) || b[i] != id) && slices.Contains(b, id) {
+			return false
+		}
+	}
+	return true
 }
 
 // SameSet reports whether two lists have the same nodes, in any order.
