@@ -19,12 +19,17 @@
 //	blocks.go      snapshots of such a machine; download.go transfers them to a follower
 //	membership.go  raft IDs, the cluster configuration, and its next change
 //	bootstrap.go   agreement on the initial members if nodes have no disk
+//	survey.go      whether the journal is empty or outdated, according to the peers
 //	election.go    when to campaign, and when to withhold votes
 //	leader.go      which follower needs a message now, and which can wait
 //	outbox.go      queues messages to peers until they are due
 //	parts.go       splits messages that exceed the line limit
 //	storage.go     the log in memory and on disk
 //	migrate.go     imports the first release's log, which was stored in a different file
+//
+// The replica's own code is in start.go, in receive.go for messages from peers, and in three files for nodes with a
+// disk: recovery.go acts on the survey, legacy.go surveys peers of earlier releases, and divergence.go detects a leader
+// that is missing committed entries.
 //
 // # State
 //
@@ -35,7 +40,7 @@
 //	            replica
 //	            peer messages and completed journal writes, both of which commit entries
 //
-//	log         entries, the last snapshot, the term and the vote
+//	log         entries, the last snapshot, the term, the vote and the raft ID
 //	            storage, a part of the replica
 //	            replica
 //	            client requests, peer messages
@@ -44,6 +49,11 @@
 //	            membership, a part of the replica
 //	            replica
 //	            add_member, remove_member, peer messages
+//
+//	reports     the peers' states at this node's start, and how far each peer has advanced since
+//	            recovery, a part of the replica
+//	            replica
+//	            peer messages, a tick every Config.Latency
 //
 //	waiting     client requests that have no reply yet
 //	            requests and reads, parts of the replica
@@ -67,13 +77,18 @@
 // applied at most once, however often it is proposed. After error 11, 20 or 22, the request did not take effect and
 // never will. After error 0, or if there is no reply, it may have taken effect or may still do so.
 //
-// With a disk, a killed node restarts with everything that it acknowledged. Without one, it rejoins as a learner with a
-// new Raft ID, and becomes a voter once it has caught up. If a majority loses its memory, the remaining nodes reject
-// requests permanently.
+// With a disk, a killed node restarts with everything that it acknowledged. Without one, or if its peers show that its
+// journal is empty or outdated, it rejoins as a learner with a new Raft ID, and becomes a voter once it has caught up.
+// One of two members with disks keeps its ID instead, and continues in a later term. If a majority loses its data, all
+// nodes reject requests: permanently without disks, and otherwise until [Config.Recover] is set.
 //
 // # Limits
 //
 // Requests are rejected when too many are pending. A node does not start if its journal is corrupt. After a failed
-// sync, a replica stays silent until the node restarts. Only nodes listed in init can become members. If a majority has
-// lost its disks, a leader that detects this exits and reports the reason.
+// sync, a replica stays silent until the node restarts. Only nodes listed in init can become members. A new cluster
+// needs all its members once.
+//
+// An outdated journal looks intact if every peer that has the missing entries is unreachable for five election
+// timeouts. A majority may then continue without those entries. A peer that returns and knows that they were committed
+// rejects all requests, and reports the reason. docs/lin-kv.md has the exact conditions.
 package kv

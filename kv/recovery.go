@@ -199,11 +199,19 @@ func (r *replica) receiveReport(place int, p *report) {
 		}
 	case p.Mark.ID == r.id && p.Mark.isAheadOf(r.storage.log):
 		v.lose(fmt.Sprintf("its journal is older than the messages that it sent to %s", peer))
-	case isReplaced:
-		v.lose(fmt.Sprintf("its journal is older than its current membership, according to %s", peer))
+	case isReplaced || r.mustTakeVacancy():
+		v.lose("its journal is older than its current membership")
 	case v.phase == settled:
 		r.raiseTerm(v.survey.term)
 	}
+}
+
+// mustTakeVacancy reports whether this replica's raft ID was replaced by one that it may continue as. Unlike rejoining,
+// that needs no leader.
+func (r *replica) mustTakeVacancy() bool {
+	s := &r.recovery.survey
+	p := s.newest()
+	return s.vacancy(r.config.Recover) != raft.None && p.Commit.Index > r.state.applied && !slices.Contains(p.membersAt(s.self), r.id)
 }
 
 func (r *replica) tickRecovery(c *actor.Context[message]) {

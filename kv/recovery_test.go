@@ -212,6 +212,48 @@ func TestAllNodesRestoredContinueFromTheLatestBackup(t *testing.T) {
 	}
 }
 
+func TestBackupsFromBeforeAMajorityWasReplacedNeedRecover(t *testing.T) {
+	c := newDiskCluster(t, 1, 3)
+	first, second := c.backUp("n1"), c.backUp("n2")
+	for _, id := range c.IDs[:2] {
+		c.restore(id, nil)
+		c.expectValue("1", id)
+	}
+	c.must("n3", write("1", "2"))
+	c.Run(time.Second)
+	c.Restart("n3")
+	c.restore("n1", first)
+	c.restore("n2", second)
+	c.expectRejection("--recover", c.IDs...)
+	c.setRecover(true)
+	c.Restart("n1")
+	c.Restart("n2")
+	c.expectValue("2", c.IDs...)
+}
+
+// The network strips queries and requests to join from the messages to two nodes, which is how the last release treats
+// them.
+func TestNodeRejoinsPeersThatIgnoreQueries(t *testing.T) {
+	emptyAndOlder(t, 3, func(c *cluster, backUp func(string) *crashmodel.Disk) {
+		id := c.Others(c.leads)[0]
+		backup := backUp(id)
+		c.must(id, write("1", "2"))
+		c.Run(2 * time.Second)
+		c.Route = func(m *nodetest.Message) []time.Duration {
+			if m.Src != id || m.Body["query"] == nil && m.Type() != bootstrapType {
+				return nil
+			}
+			if m.Type() == raftType {
+				line := []byte(strings.Replace(string(m.Data), `"query"`, `"unknown"`, 1))
+				c.Simulator.At(c.Simulator.Elapsed()+nodetest.HopUsual, func() { c.Nodes[m.Dest].Feed(line) })
+			}
+			return []time.Duration{}
+		}
+		c.restore(id, backup)
+		c.expectValue("2", c.IDs...)
+	})
+}
+
 func TestMajorityRestartsWithoutTheOthers(t *testing.T) {
 	c := newDiskCluster(t, 1, 3)
 	leader, follower, lagging := c.writeWithoutOne()
