@@ -25,8 +25,9 @@ type peer struct {
 	legacy bool // the peer runs a release without version vectors (legacy.go)
 
 	// Sending.
-	held     bool      // the stream has a gap, so the peer gets no transactions until a transfer has begun
-	transfer *transfer // nil unless a transfer has parts that are not queued yet
+	held      bool      // the stream has a gap, so the peer gets no transactions until a transfer has begun
+	transfer  *transfer // nil unless a transfer has parts that are not queued yet
+	confirmed int64     // the last confirmation that was sent (relay.go)
 
 	// Receiving.
 	incarnation int64        // the peer's incarnation; 0 before its first frame

@@ -11,18 +11,22 @@ import (
 // up to which all peers have acknowledged the transactions of its sender. A node that gets no confirmation for a
 // transaction offers it to the other nodes itself. While all links work, no such offers are sent.
 
-// relayAfter is the minimum time for which a node waits for a confirmation.
-const relayAfter = 2 * time.Second
+// confirmDelay is how long a confirmation waits to be piggybacked on another message.
+const confirmDelay = 1500 * time.Millisecond
 
 // relay tracks the confirmations that a store sends and awaits.
 type relay struct {
-	delivered int64    // all peers have acknowledged this incarnation's transactions up to this time
-	recent    versions // unconfirmed transactions that have arrived since the timer was set
-	overdue   versions // unconfirmed transactions that are offered when the timer fires; nil if it is not set
-	confirmed bool     // some transactions were confirmed, and therefore not offered
+	delivered  int64    // all peers have acknowledged this incarnation's transactions up to this time
+	announcing bool     // timerConfirm is set
+	recent     versions // unconfirmed transactions that have arrived since the timer was set
+	overdue    versions // unconfirmed transactions that are offered when the timer fires; nil if it is not set
+	confirmed  bool     // some transactions were confirmed, and therefore not offered
 }
 
-type timerRelay struct{}
+type (
+	timerRelay   struct{}                  // confirmations are overdue
+	timerConfirm struct{ delivered int64 } // every peer should have been sent this confirmation by now
+)
 
 // note returns the value of [link.Frame.Note]. It is negative, unlike the notes of earlier releases.
 func (r *relay) note() int64 { return -1 - r.delivered }
@@ -41,10 +45,28 @@ func (s *store) confirm(c *actor.Context[message], frame *link.Frame) {
 	}
 	if delivered > s.relay.delivered && len(s.peers) > 1 {
 		s.relay.delivered = delivered
-		for _, p := range s.peers {
+		s.announceLater(c)
+	}
+}
+
+func (s *store) announceLater(c *actor.Context[message]) {
+	if !s.relay.announcing {
+		s.relay.announcing = true
+		c.After(confirmDelay, timerConfirm{s.relay.delivered})
+	}
+}
+
+func (t timerConfirm) handle(s *store, c *actor.Context[message]) {
+	s.relay.announcing = false
+	for _, p := range s.peers {
+		if p.confirmed < t.delivered {
 			p.link.Announce(c.Elapsed())
 		}
 	}
+	if t.delivered < s.relay.delivered {
+		s.announceLater(c)
+	}
+	s.watchLinks(c)
 }
 
 // awaitConfirmation records that the transactions of a vector have arrived from a peer.
@@ -60,7 +82,7 @@ func (s *store) awaitConfirmation(c *actor.Context[message], have []int64) {
 
 func (s *store) setRelayTimer(c *actor.Context[message]) {
 	s.relay.overdue, s.relay.recent = s.relay.recent, versions{}
-	c.After(max(relayAfter, 2*s.config.Retry), timerRelay{})
+	c.After(2*confirmDelay+s.config.Retry, timerRelay{})
 }
 
 func (timerRelay) handle(s *store, c *actor.Context[message]) {

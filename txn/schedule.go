@@ -55,7 +55,7 @@ func (s *store) sendDue(c *actor.Context[message]) {
 	s.schedule.tickPending = false
 	for _, p := range s.peers {
 		p.link.FlushTraced(now, peerTracer{c, p.id}, func(o link.Outgoing) {
-			o.Note = s.relay.note()
+			o.Note, p.confirmed = s.relay.note(), s.relay.delivered
 			s.node.Send(p.id, replicateType, o)
 			s.schedule.nextWindow = now + s.config.Interval
 		})

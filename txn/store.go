@@ -33,7 +33,7 @@ type (
 )
 
 // aloneFor is how long a node waits for a first message before it contacts its peers anyway.
-const aloneFor = 5 * time.Second
+const aloneFor = 200 * time.Millisecond
 
 // store is the actor that owns a node's registers and its links to peers. It executes client transactions, sends their
 // writes to the peers, and applies the writes that peers send.
