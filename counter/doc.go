@@ -28,6 +28,7 @@
 //	crdt.go        the actor counter with CRDT; spawns the links and the ticker
 //	replica.go     its shards; tree.go chooses its neighbours
 //	link.go        the actor counter/link/n7; protocol.go is its wire format
+//	catchup.go     how it exchanges many shards after a restart
 //
 //	store.go       the actor counter with Store, which writes this node's shard; spawns the ticker
 //	peershards.go  how it reads the other nodes' shards
@@ -56,17 +57,19 @@
 //	           counter/ticker
 //	           a timer
 //
-//	journal    with --data: the adds that this node accepted
+//	journal    with --data: the adds that this node accepted and, with CRDT, its copies of all other shards
 //	           package journal; saved (saved.go)
 //	           journal; counter
-//	           adds from clients, completed journal writes
+//	           adds from clients, shards from neighbours, completed journal writes
 //
 // # Guarantees
 //
 //   - Eventually every node counts each acknowledged add exactly once, despite loss, duplication, reordering, pauses
 //     and partitions. With write-through or --data, this includes kills. Otherwise a kill loses the adds of the last
 //     interval that no other node has received.
-//   - With [FromOwners], a read misses the recent adds of a peer whose reply takes longer than [Config.Patience].
+//   - An add that has reached a second node or the store survives the loss of its node. A node that returns with an
+//     empty or an older disk catches up, and its new adds count in full.
+//   - With [FromOwners], a read gets the shard from the store if a peer's reply takes longer than [Config.Patience].
 //   - Sums are exact. An add that would overflow 64 bits, as far as its node knows, gets error 22. Concurrent adds on
 //     several nodes can still cause an overflow; reads then get error 22 until the sum is back in range.
 //   - With CRDT, adds take indirect paths while links are cut, and a panic of a link loses nothing.

@@ -24,10 +24,12 @@
 //	service.go      spawns the store, and routes messages to it
 //	store.go        the actor gossip, which leaves the exchange with peers to a strategy
 //	ticker.go       spawns the actor gossip/ticker, and requests its ticks
+//	storage.go      keeps the values in the journal; record.go is its format
 //
 //	relay.go        the strategies with a fixed topology (topology.go); spawns their links
+//	receive.go      how they handle the messages of peers
+//	audit.go        what they do about a node that is lost
 //	internal/relay  the actor gossip/link/n7 of these strategies
-//	storage.go      their journal; record.go is its format
 //
 //	paced.go        the strategy paced; spawns its links
 //	internal/star   its protocol: coordinator.go runs in the store, and link.go is the actor gossip/link/n7
@@ -59,6 +61,11 @@
 //	           gossip/link/n7
 //	           new values, ticks and the peer's messages, all from the store; timers
 //
+//	restarts   except with paced: each peer's last incarnation; which values it is missing after a restart
+//	           relay.RestartDetector in relayer; comparison in relay.Link
+//	           gossip; gossip/link/n7
+//	           the peer's messages; timers
+//
 //	timing     when the peer sends its batches, so that a leaf can send just before
 //	           rhythm in relay.Link, or the pacer in star.Link
 //	           gossip/link/n7
@@ -69,10 +76,10 @@
 //	           gossip/ticker, and gossip/ticker/hubs for the links between the hubs of clusters
 //	           the store's request for the next tick, a timer
 //
-//	journal    with --data: the values and, except with paced, how many of them each peer has
-//	           package journal; storage or pacedStar
+//	journal    with --data: the values
+//	           package journal; storage
 //	           journal; gossip
-//	           new values, positions that links report
+//	           new values, a timer after a failed write
 //
 // # Batch and paced
 //
@@ -89,8 +96,10 @@
 //   - A node acknowledges a value, to a client or to a peer, only when the value is in its set. With a journal, the
 //     value is on its disk too, except that paced acknowledges a peer's values without waiting for the disk.
 //   - With acknowledgements, every value reaches every node despite loss, duplication, reordering, pauses and
-//     partitions, and with any capacity and overflow policy of the mailboxes. With cumulative acknowledgements, a peer
-//     that has lost its memory is sent everything again.
+//     partitions, and with any capacity and overflow policy of the mailboxes.
+//   - A node that restarts with all, some or none of its values gets the missing ones, and passes on those that only it
+//     has. No acknowledgement is trusted after a restart: the nodes compare their sets or, with paced, version vectors.
+//   - A node logs a neighbour that does not reply, unless it routes around it.
 //   - With paced, values also take indirect paths while links are cut or hubs are down; see package
 //     eddy/internal/peer/route.
 //   - Without a journal, a kill or a panic of the store loses the values that no other node has. A panic of a link

@@ -44,8 +44,10 @@ func (r *relayer) receiveBatch(from string, b relay.Body) {
 		return
 	}
 	r.receiveValues(p, b.Values, b.Returned != 0, func(err error) {
-		m := relay.ReceivedBatch{Log: r.set.Log, ID: b.ID, Acked: b.Acked, SenderID: b.SenderID(), Hello: b.IsHello()}
-		if err != nil && !m.Hello {
+		m := relay.ReceivedBatch{
+			Log: r.set.Log, ID: b.ID, Acked: b.Acked, SenderID: b.SenderID(), Empty: len(b.Values) == 0,
+		}
+		if err != nil && !m.Empty {
 			m.ID = 0
 		}
 		r.tell(p, m)

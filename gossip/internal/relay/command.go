@@ -45,7 +45,7 @@ type (
 		Log       set.Log `eddy:"-"`
 		ID, Acked int64
 		SenderID  int64
-		Hello     bool
+		Empty     bool // the message had no values
 	}
 	// ReceivedSummary is the peer's reply to a [Query].
 	ReceivedSummary struct {

@@ -71,8 +71,11 @@ func (s *cumulative) full() bool {
 	return s.queuedBytes-max(s.endpoint.Reached(), s.discardedBytes) >= maxHeldBytes
 }
 
-// peerRestarted does nothing, because the endpoint discards its values once the new incarnation has proven itself.
-func (s *cumulative) peerRestarted() {}
+// peerRestarted keeps the values, because the endpoint discards them once the new incarnation has proven itself.
+func (s *cumulative) peerRestarted() {
+	s.endpoint.Greet()
+	s.endpoint.Schedule()
+}
 
 func (s *cumulative) awaitsReply() bool       { return s.endpoint.Queued() > 0 || s.greeting && !s.contacted }
 func (s *cumulative) pending() bool           { return len(s.queue) > 0 }

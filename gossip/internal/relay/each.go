@@ -25,7 +25,7 @@ type each struct {
 
 	heldBytes int   // the [cost] of the values in queue and unacked
 	returned  bool  // the queue holds values that are [Returned]
-	helloID   int64 // ID of the message that announces this node; 0 if none has been sent
+	helloID   int64 // ID of the last hello or ping; 0 if none has been sent
 	known     bool  // the peer has acknowledged a message, so it knows this incarnation
 }
 
@@ -33,6 +33,7 @@ type each struct {
 type batch struct {
 	values   [][]byte
 	returned int64 // see [Body]
+	ping     bool  // see [Body.IsHello]
 	sends    int   // number of times that it has been sent
 	sentAt   time.Duration
 }
@@ -75,16 +76,15 @@ func (s *each) handshake() {
 	}
 }
 
-// peerRestarted discards all values. It repeats a hello that the peer may have missed while it was down.
+// peerRestarted discards all values, and sends a ping, or a new hello if the last one has not been acknowledged.
 func (s *each) peerRestarted() {
+	last := s.unacked[s.helloID]
 	for _, id := range slices.Sorted(maps.Keys(s.unacked)) {
-		if id == s.helloID {
-			s.send(id, s.unacked[id])
-		} else {
-			s.release(id)
-		}
+		s.release(id)
 	}
 	s.queue, s.heldBytes, s.known = nil, 0, false
+	s.sendNew(&batch{ping: last == nil || last.ping})
+	s.helloID = s.lastID
 }
 
 func (s *each) flush(time.Duration) {
@@ -123,7 +123,11 @@ func (s *each) batchLen() int {
 }
 
 func (s *each) send(id int64, b *batch) {
-	s.env.Send(MessageType, outgoing{id: id, values: b.values, returned: b.returned})
+	o := outgoing{id: id, values: b.values, returned: b.returned}
+	if b.ping {
+		o.lastID = id
+	}
+	s.env.Send(MessageType, o)
 	if s.config.Bug == link.SkipRetries {
 		return
 	}
@@ -134,11 +138,11 @@ func (s *each) send(id int64, b *batch) {
 }
 
 // receive acknowledges the peer's message, and handles the acknowledgement in it. It reports whether that was the first
-// acknowledgement of this node's hello.
+// acknowledgement of this node's hello or ping.
 func (s *each) receive(m ReceivedBatch) (helloAcked bool) {
 	if m.ID != 0 {
 		ack := outgoing{acked: m.ID}
-		if m.Hello || !s.known {
+		if m.Empty || !s.known {
 			ack.lastID = s.lastID
 		}
 		s.env.Send(MessageType, ack)

@@ -49,7 +49,9 @@ type sender interface {
 	full() bool
 	// awaitsReply reports whether the peer has yet to acknowledge a message.
 	awaitsReply() bool
-	// peerRestarted is called before a comparison that covers all values that have been queued.
+	// peerRestarted is called before a comparison that covers all values that have been queued. It must request a
+	// message from the peer's current incarnation: the [RestartDetector] may have seen a late message, and would
+	// otherwise overlook further ones.
 	peerRestarted()
 	// pending reports whether any values are queued.
 	pending() bool

@@ -1,10 +1,12 @@
 package relay
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
 
+	"eddy/actor"
 	"eddy/actor/node/wire"
 	"eddy/gossip/set"
 	"eddy/internal/peer/link"
@@ -63,7 +65,7 @@ func TestLinkTranscripts(t *testing.T) {
 				} else {
 					body := transcript.Decode[Body](in, in.Rest)
 					learn(0, body.Values...)
-					l.Handle(ReceivedBatch{values.Log, body.ID, body.Acked, body.SenderID(), body.IsHello()})
+					l.Handle(ReceivedBatch{values.Log, body.ID, body.Acked, body.SenderID(), len(body.Values) == 0})
 				}
 			case "summary":
 				var keys Keys
@@ -79,4 +81,41 @@ func TestLinkTranscripts(t *testing.T) {
 			}
 		}
 	})
+}
+
+// quietEnv is an environment in which time stands still and messages are lost.
+type quietEnv struct{ Env }
+
+func (quietEnv) Now() time.Duration                               { return 0 }
+func (quietEnv) Send(string, wire.Appender)                       {}
+func (quietEnv) SetTimer(Command, time.Duration)                  {}
+func (quietEnv) SetJitteredTimer(Command, time.Duration, float64) {}
+func (quietEnv) StopTimer(Command)                                {}
+func (quietEnv) Trace(actor.RecordKind, actor.Fact)               {}
+
+func TestLinkHoldsBoundedBytesForAnAbsentPeer(t *testing.T) {
+	const size = 100_000
+	var values set.Set
+	for i := range 2 * maxHeldBytes / size {
+		v, _ := set.ValueOf(fmt.Appendf(nil, `"%0*d"`, size, i))
+		values.Learn(v, set.Origin{Link: set.FromClient})
+	}
+	for ack, limit := range map[Ack]int{AckEach: maxEachBytes, AckCumulative: maxHeldBytes} {
+		config := &Config{Ack: ack, Retry: time.Second, RetryMax: time.Second, BatchBytes: 1, Role: Role{Neighbour: true}}
+		l := NewLink(quietEnv{}, config, 1, false)
+		l.Handle(Offer{values.Log})
+		l.Handle(Offer{values.Log})
+		held := l.selected
+		if held != limit/size+1 {
+			t.Errorf("--ack %s: the link holds %d values of %d bytes, want about %d bytes", ack, held, size, limit)
+		}
+		if ack == AckEach {
+			l.Handle(ReceivedBatch{Log: values.Log, Acked: comparesBase + 2})
+		} else {
+			l.Handle(ReceivedFrame{values.Log, link.Frame{From: 9, Epoch: 1, To: comparesBase + 1, Of: 1, Ack: 1}})
+		}
+		if l.selected != held+1 {
+			t.Errorf("--ack %s: one acknowledgement has made space for %d values", ack, l.selected-held)
+		}
+	}
 }

@@ -20,8 +20,9 @@ type Body struct {
 // SenderID returns a recent ID of the sender, or 0 if the message has none.
 func (b *Body) SenderID() int64 { return max(b.ID, b.LastID) }
 
-// IsHello reports whether the message announces that its sender has started.
-func (b *Body) IsHello() bool { return b.ID != 0 && len(b.Values) == 0 }
+// IsHello reports whether the message announces that its sender has started. With LastID, a message without
+// values is only a ping, which asks for the receiver's LastID.
+func (b *Body) IsHello() bool { return b.ID != 0 && b.LastID == 0 && len(b.Values) == 0 }
 
 // The types of the messages between nodes.
 const (
