@@ -57,6 +57,7 @@ var table = []row{
 	{"kafka", "--strategy leaderless", both | needsAll},
 	{"kafka", "--strategy leaderless --acks all", both | needsAll},
 	{"kafka", "--strategy owner", both | needsAll},
+	{"kafka", "--strategy raft", both | heartbeats},
 	{"kafka", "--strategy cas", memory},
 	{"kafka", "--strategy fallback", memory},
 	{"txn-rw-register", "--strategy transactions", both},
