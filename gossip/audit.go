@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"slices"
 	"time"
 
 	"go.uber.org/zap"
@@ -20,6 +21,9 @@ import (
 // auditAfter is how long the origin gets to deliver a value, and the minimum time between two audits.
 const auditAfter = 3 * time.Second
 
+// auditEvery is the time between two audits while values keep arriving and all peers reply.
+const auditEvery = 30 * time.Second
+
 // timerAudit starts an audit of the log before a position.
 type timerAudit struct{ upTo int }
 
@@ -35,9 +39,14 @@ func (r *relayer) scheduleAudit() {
 }
 
 func (r *relayer) startAudit(upTo int) {
-	r.auditPending, r.auditUpTo = false, upTo
-	r.audit()
-	if r.set.Len() > upTo {
+	r.auditPending = false
+	busy := r.set.Len() > upTo
+	anySilent := slices.ContainsFunc(r.peers, func(p *peer) bool { return p.silent })
+	if !busy || anySilent || r.c.Elapsed()-r.auditedAt >= auditEvery {
+		r.auditUpTo, r.auditedAt = upTo, r.c.Elapsed()
+		r.audit()
+	}
+	if busy {
 		r.scheduleAudit()
 	}
 }
@@ -61,9 +70,12 @@ func (r *relayer) audit() {
 // handleReport handles the report of a link.
 func (r *relayer) handleReport(index int, report relay.Report) {
 	p := r.peers[index]
-	p.silent = report.Silent
+	p.silent = report == relay.PeerSilent
 	switch {
-	case !p.silent:
+	case report == relay.PeerOutdated:
+		r.node.Log().Warn("a peer runs an earlier version, which does not return values that this node may have lost; "+
+			"upgrade the peer", zap.String("peer", p.id))
+	case report == relay.PeerBack:
 		r.node.Log().Info("a peer replies again", zap.String("peer", p.id))
 	case r.rules.Direct():
 		r.node.Log().Warn("a peer does not reply, and may be missing values", zap.String("peer", p.id))

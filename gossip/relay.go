@@ -68,8 +68,9 @@ type relayer struct {
 	contacted   bool          // a message from a peer has arrived
 	contactedAt time.Duration // when the first one arrived
 
-	auditPending bool // timerAudit is set
-	auditUpTo    int  // the last audit covers the log before this position
+	auditPending bool          // timerAudit is set
+	auditedAt    time.Duration // when the last audit started
+	auditUpTo    int           // the last audit covers the log before this position
 
 	links     *link.Set[message, relay.Command, relay.Report] // by index of the peer
 	peers     []*peer

@@ -74,8 +74,15 @@ func (ReceivedSummary) MessageType() string { return "gossip.receivedSummary" }
 func (timerRetryQuery) MessageType() string { return "gossip.timerRetryQuery" }
 func (timerSecondPass) MessageType() string { return "gossip.timerSecondPass" }
 
-// Report tells the store that the peer has stopped replying, or that it replies again.
-type Report struct{ Silent bool }
+// Report is a message from a [Link] to the store.
+type Report string
+
+// The reports of a link.
+const (
+	PeerSilent   Report = "peer is silent"   // a reply is long overdue
+	PeerBack     Report = "peer is back"     // a silent peer has sent a message
+	PeerOutdated Report = "peer is outdated" // the peer's version does not notice that this node has restarted
+)
 
 // Env is the environment of a [Link].
 type Env = link.Env[Command, Report]

@@ -32,7 +32,7 @@ type Link struct {
 
 	waiting      bool // the link expects a reply, and no message has arrived since waitingSince
 	waitingSince time.Duration
-	silent       bool // the last report
+	silent       bool // the link has reported PeerSilent, but not yet PeerBack
 }
 
 // silentAfter is how long a reply must be overdue before the link reports its peer as silent.
@@ -152,6 +152,9 @@ func (m ReceivedBatch) apply(l *Link) {
 	if m.SenderID != 0 || helloAcked {
 		l.ability = abilityOf(m.SenderID)
 	}
+	if helloAcked && l.ability == cannotCompare {
+		l.env.Report(PeerOutdated)
+	}
 	Offer{m.Log}.apply(l)
 }
 
@@ -247,7 +250,7 @@ func (l *Link) heard() {
 	l.waiting = false
 	if l.silent {
 		l.silent = false
-		l.env.Report(Report{Silent: false})
+		l.env.Report(PeerBack)
 	}
 }
 
@@ -260,6 +263,6 @@ func (l *Link) detectSilence() {
 		l.waiting, l.waitingSince = true, now
 	case !l.silent && now-l.waitingSince >= l.config.AckDelay+silentAfter:
 		l.silent = true
-		l.env.Report(Report{Silent: true})
+		l.env.Report(PeerSilent)
 	}
 }

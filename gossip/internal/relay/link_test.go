@@ -18,6 +18,7 @@ import (
 //
 //	start batch cumulative   the strategy and the kind of acknowledgement; "disk" as a third word adds a journal
 //	add 7                    a client has added a value
+//	greet                    the node may have restarted
 //	tick                     the interval ends
 //	receive {...}            a message from the peer
 //	summary 3 7 9            the reply to query 3, from a peer that has the values 7 and 9
@@ -55,6 +56,8 @@ func TestLinkTranscripts(t *testing.T) {
 			case "add":
 				learn(set.FromClient, wire.Raw(in.Rest))
 				l.Handle(Offer{values.Log})
+			case "greet":
+				l.Handle(Handshake{values.Log})
 			case "tick":
 				l.Handle(BatchDue{values.Log})
 			case "receive":
