@@ -194,8 +194,7 @@ func TestStartNeedsAMajorityWithAJournalAndAllNodesWithout(t *testing.T) {
 		}
 	}
 	n.Start("n2")
-	n.Run(5 * time.Second)
-	n.send("n0", "a", "5")
+	n.send("n0", "a", "5") // It waits for the handshake, although earlier sends were rejected.
 }
 
 // Only n2 knows that the journal of n0 is out of date, and n2 is down when n0 starts.

@@ -78,8 +78,9 @@ func (r *replicated) handle(c *actor.Context[message], m message) {
 	case timerGreet:
 		r.prepare(c)
 	case timerHandshake:
-		r.startup.expire(c)
-		r.startup.resubmit()
+		r.startup.expireHandshake()
+	case timerDelayed:
+		r.startup.expireDelayed(c)
 	case timerWatchdog:
 		r.watchdog.expire(c)
 	case timerHeldSend:
@@ -134,7 +135,7 @@ func (r *replicated) appendForwarded(c *actor.Context[message], from int, reques
 func (r *replicated) append(c *actor.Context[message], m item, done func(offset, mark int64, err error)) {
 	r.prepare(c)
 	if !r.replication.mayAssign() {
-		r.startup.submit(delayedRequest{
+		r.startup.submit(c, delayedRequest{
 			allowed: r.replication.mayAssign,
 			run:     func() { r.append(c, m, done) },
 			fail:    func(err error) { done(0, 0, err) },
@@ -167,7 +168,7 @@ func (r *replicated) poll(c *actor.Context[message], m poll) {
 
 func (r *replicated) list(c *actor.Context[message], m list) {
 	r.prepare(c)
-	r.startup.submit(delayedRequest{allowed: r.replication.mayList, run: func() { r.replica.list(m) }, fail: m.Fail})
+	r.startup.submit(c, delayedRequest{allowed: r.replication.mayList, run: func() { r.replica.list(m) }, fail: m.Fail})
 }
 
 func (r *replicated) commit(c *actor.Context[message], m commit) {
@@ -190,7 +191,7 @@ func (r *replicated) receive(c *actor.Context[message], from int, report linkRep
 	}
 	r.replication.finishFrame()
 	r.saver.savePromises(c)
-	r.startup.resubmit()
+	r.startup.release()
 	r.transfer(c, from)
 	r.watchdog.watch(c)
 }

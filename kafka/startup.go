@@ -14,36 +14,42 @@ import (
 // startup connects a node's [recovery] to the clock and the clients. It delays the requests that the node cannot serve
 // yet, and rejects them if the recovery takes too long.
 type startup struct {
-	logger      *zap.Logger  `eddy:"-"`
-	replication *replication `eddy:"-"`
-	delayed     []delayedRequest
-	rejecting   bool   // requests are no longer delayed
-	replyToInit func() `eddy:"-"`
+	logger      *zap.Logger      `eddy:"-"`
+	replication *replication     `eddy:"-"`
+	delayed     []delayedRequest // ordered by deadline
+	timerSet    bool             // a timerDelayed is pending
+	warned      bool             // a rejection has been logged
+	replyToInit func()           `eddy:"-"`
 }
 
 // delayedRequest is a request that waits until allowed reports true.
 type delayedRequest struct {
-	allowed func() bool
-	run     func()
-	fail    func(error)
+	allowed  func() bool
+	run      func()
+	fail     func(error)
+	deadline time.Duration // set by submit
 }
 
 type (
 	// timerGreet starts the handshake of a node that has received no message.
 	timerGreet struct{}
-	// timerHandshake fires handshakeTimeout after the handshake has started, and once more after the same time.
+	// timerHandshake fires handshakeTimeout after the handshake has started.
 	timerHandshake struct{}
+	// timerDelayed fires at the deadline of the oldest delayed request.
+	timerDelayed struct{}
 )
 
+func (timerDelayed) isMessage()   {}
 func (timerGreet) isMessage()     {}
 func (timerHandshake) isMessage() {}
 
 const (
 	// handshakeDelay is how long a node waits for a first message before it sends one. Its peers may not be running yet.
 	handshakeDelay = 200 * time.Millisecond
-	// handshakeTimeout is how long a node waits for all its peers. Requests wait at most twice as long, which is still
-	// shorter than a client's timeout.
+	// handshakeTimeout is how long a node waits for all its peers.
 	handshakeTimeout = 2 * time.Second
+	// maxDelay is how long a request waits for the recovery. It is shorter than a client's timeout.
+	maxDelay = 3500 * time.Millisecond
 )
 
 // begin starts the handshake, unless it has started.
@@ -53,42 +59,59 @@ func (s *startup) begin(c *actor.Context[message]) {
 	}
 }
 
-// expire handles a timerHandshake.
-func (s *startup) expire(c *actor.Context[message]) {
-	r := s.replication
+// expireHandshake handles a timerHandshake.
+func (s *startup) expireHandshake() {
 	s.replyToInit()
-	if !r.recovery.overdue {
-		r.expireHandshake()
-		c.After(handshakeTimeout, timerHandshake{})
+	s.replication.expireHandshake()
+	s.release()
+}
+
+// submit runs or delays a request.
+func (s *startup) submit(c *actor.Context[message], q delayedRequest) {
+	if q.allowed() {
+		q.run()
 		return
 	}
-	s.rejecting = true
-	if !r.mayAssign() {
-		s.logger.Warn("rejecting sends: "+s.reason().Text, zap.Strings("peers", r.awaited()))
-	}
+	q.deadline = c.Elapsed() + maxDelay
+	s.delayed = append(s.delayed, q)
+	s.setTimer(c)
 }
 
-// submit runs, delays or rejects a request.
-func (s *startup) submit(q delayedRequest) {
-	switch {
-	case q.allowed():
-		q.run()
-	case s.rejecting:
-		q.fail(s.reason())
-	default:
-		s.delayed = append(s.delayed, q)
-	}
-}
-
-// resubmit must be called whenever the recovery may have advanced.
-func (s *startup) resubmit() {
+// release runs the delayed requests that are now allowed. It must be called whenever the recovery may have advanced.
+func (s *startup) release() {
 	if !s.replication.offsets.recovering && s.replication.mayAssign() {
 		s.replyToInit()
 	}
 	delayed := s.delayed
 	s.delayed = nil
 	for _, q := range delayed {
-		s.submit(q)
+		if q.allowed() {
+			q.run()
+		} else {
+			s.delayed = append(s.delayed, q)
+		}
+	}
+}
+
+// expireDelayed handles a timerDelayed.
+func (s *startup) expireDelayed(c *actor.Context[message]) {
+	for len(s.delayed) > 0 && s.delayed[0].deadline <= c.Elapsed() {
+		reason := s.reason()
+		if !s.warned {
+			s.warned = true
+			s.logger.Warn("rejecting requests: " + reason.Text)
+		}
+		s.delayed[0].fail(reason)
+		s.delayed = s.delayed[1:]
+	}
+	s.timerSet = false
+	s.setTimer(c)
+}
+
+func (s *startup) setTimer(c *actor.Context[message]) {
+	if len(s.delayed) > 0 && !s.timerSet {
+		s.timerSet = true
+		c.After(s.delayed[0].deadline-c.Elapsed(), timerDelayed{})
 	}
 }
 

@@ -226,6 +226,9 @@ func (l *Link) Receive(now time.Duration, m *Frame) (r Received) {
 	if status == senderFirst && m.Hello != 0 && m.To == 0 {
 		l.sent, l.probing, l.tries = l.acked, false, 0 // the peer has just started, so the items sent earlier are lost
 	}
+	if l.probing && m.Hello != 0 && m.To == 0 {
+		l.retryAt = now // the peer is running, but no message has reached it yet
+	}
 	if status != senderCurrent {
 		l.startPeerEpoch(0)
 	}
