@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"errors"
 	"io"
 
 	"eddy/actor"
@@ -76,12 +77,8 @@ func (k *keeper) change(c change) (size int64, err error) {
 		}
 	}
 	if c.snapshot != 0 {
-		all := k.header.segment(c.snapshot)
-		for _, records := range pieces(c.records, batchBytes) {
-			all = AppendBatch(all, int64(len(all)), records)
-		}
-		size = int64(len(all))
-		if err := k.volume.Create(suffixOf(c.snapshot), all); err != nil {
+		size, err = k.writeSnapshot(c.snapshot, c.records)
+		if err != nil {
 			return 0, err
 		}
 	} else {
@@ -96,6 +93,42 @@ func (k *keeper) change(c change) (size int64, err error) {
 	}
 	for _, n := range c.drop {
 		_ = k.volume.Remove(suffixOf(n)) // If this fails, the next start removes the file.
+	}
+	return size, nil
+}
+
+// snapshotWriteBytes is the amount of a snapshot that is encoded, written and synced at a time.
+const snapshotWriteBytes = 4 << 20
+
+// writeSnapshot creates a segment with the given records, without holding a copy of them all, and returns its length.
+func (k *keeper) writeSnapshot(segment uint32, records [][]byte) (size int64, err error) {
+	suffix, batches := suffixOf(segment), pieces(records, batchBytes)
+	fill := func(buffer []byte) []byte {
+		for ; len(batches) > 0 && len(buffer) < snapshotWriteBytes; batches = batches[1:] {
+			buffer = AppendBatch(buffer, size+int64(len(buffer)), batches[0])
+		}
+		size += int64(len(buffer))
+		return buffer
+	}
+	buffer := fill(k.header.segment(segment))
+	err = k.volume.Create(suffix, buffer)
+	if err != nil || len(batches) == 0 {
+		return size, err
+	}
+	f, err := k.volume.Beside(suffix)
+	if err != nil {
+		return 0, errors.Join(err, k.volume.Remove(suffix))
+	}
+	for err == nil && len(batches) > 0 {
+		buffer = fill(buffer[:0])
+		err = f.Append(buffer)
+		if err == nil {
+			err = f.Sync()
+		}
+	}
+	err = errors.Join(err, f.Close())
+	if err != nil {
+		return 0, errors.Join(err, k.volume.Remove(suffix))
 	}
 	return size, nil
 }
