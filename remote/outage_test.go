@@ -17,15 +17,21 @@ import (
 // cluster starts a cluster of three servers and returns their URLs.
 func cluster(t testing.TB) (servers []*server.Server, urls []string) {
 	t.Helper()
+	return clusterWith(t, server.Options{})
+}
+
+// clusterWith is like cluster, but gives each server additional options.
+func clusterWith(t testing.TB, o server.Options) (servers []*server.Server, urls []string) {
+	t.Helper()
 	var routes []*url.URL
 	for range 3 {
 		routes = append(routes, must(url.Parse("nats://"+lastingAddress()))(t))
 	}
 	for i, route := range routes {
 		port := must(strconv.Atoi(route.Port()))(t)
-		servers = append(servers, startForeign(t, server.Options{
-			ServerName: fmt.Sprint("s", i), JetStream: true, Cluster: server.ClusterOpts{Name: "three", Host: "127.0.0.1", Port: port, NoAdvertise: true}, Routes: routes,
-		}))
+		o.ServerName, o.JetStream, o.Routes = fmt.Sprint("s", i), true, routes
+		o.Cluster = server.ClusterOpts{Name: "three", Host: "127.0.0.1", Port: port, NoAdvertise: true}
+		servers = append(servers, startForeign(t, o))
 	}
 	for _, s := range servers {
 		urls = append(urls, foreignURL(t, s))
