@@ -47,6 +47,12 @@ func decodeBatch(data []byte) (batch, error) {
 	in := varintReader{rest: data[1:]}
 	origin, incarnation := in.number(), in.number()
 	b := batch{floor: in.number()}
+	count := 0
+	for ahead := in; len(ahead.rest) > 0; count++ {
+		ahead.number()
+		ahead.bytes()
+	}
+	b.commands = make([]command, 0, count)
 	for len(b.commands) == 0 || len(in.rest) > 0 {
 		c := command{Op: opTxn, Origin: origin, Incarnation: incarnation, Serial: in.number(), To: in.bytes()}
 		b.commands = append(b.commands, c)

@@ -15,6 +15,7 @@
 //	store.go       the replicated state: keys, values, and the last requests of each client
 //	state.go       applies the log to the store and to the cluster configuration
 //	compaction.go  when to take a snapshot, and the actor that builds snapshots of a large store
+//	early.go       the work that need not wait for the disk
 //	batches.go     entries and their deduplication for a state machine that keeps its own state, such as kafka's
 //	blocks.go      snapshots of such a machine; download.go transfers them to a follower
 //	membership.go  raft IDs, the cluster configuration, and its next change
@@ -22,7 +23,7 @@
 //	survey.go      whether the journal is empty or outdated, according to the peers
 //	election.go    when to campaign, and when to withhold votes
 //	leader.go      which follower needs a message now, and which can wait
-//	outbox.go      queues messages to peers until they are due
+//	outbox.go      queues messages to peers until they are due; pacer.go limits how often they are sent
 //	parts.go       splits messages that exceed the line limit
 //	storage.go     the log in memory and on disk
 //	migrate.go     imports the first release's log, which was stored in a different file

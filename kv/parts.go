@@ -18,8 +18,8 @@ const (
 
 // fitted returns c with its message sizes reduced, if necessary, to what fits into payloadMax bytes of a line.
 func (c Config) fitted(payloadMax int) Config {
-	const headerBytes, sizeMin = 128, 64
-	fits := max((payloadMax-headerBytes)/4*3, sizeMin)
+	const headerBytesMax, sizeMin = 4096, 64 // a header is longest with a snapshot; see termStarts
+	fits := max((payloadMax-min(headerBytesMax, payloadMax/2))/4*3, sizeMin)
 	if c.wholeMax == 0 && fits < wholeBytesMax {
 		c.wholeMax = fits
 	}

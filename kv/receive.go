@@ -29,7 +29,10 @@ func (m raftMessage) handle(r *replica, c *actor.Context[message]) {
 	if !r.members.excluded && r.members.isVoter(r.id) && r.members.mustNotify(place, r.ticks, r.config.Heartbeat) {
 		r.node.Send(m.From, raftType, raftBody{NotAMember: true})
 	}
-	r.replyNow = r.replyNow || m.Body.ReplyNow
+	if m.Body.ReplyNow {
+		r.replyNow = true
+		r.pacer.leaderWaits(c.Elapsed())
+	}
 	if r.leader != nil {
 		r.leader.received(place, r.ticks)
 	}

@@ -25,8 +25,8 @@ type (
 		node.Request[bootstrapBody, node.None]
 	}
 
-	timerTick  struct{} // one tick has passed; all timeouts are measured in ticks
-	timerFlush struct{} // the batching interval has passed, so messages to peers may be sent again
+	timerTick  struct{}                   // one tick has passed; all timeouts are measured in ticks
+	timerFlush struct{ at time.Duration } // the batching interval has passed; see pacer
 )
 
 // replica is the actor that owns a node's copy of the store and its Raft state. It drives the Raft library's RawNode
@@ -60,14 +60,14 @@ type replica struct {
 	leader       *leader // nil unless this replica is the leader
 	readIndex    readIndexRequests
 
-	requests *requests
-	reads    reads
+	requests  *requests
+	reads     reads
+	currentAt time.Duration // the state includes everything that any node acknowledged before this time
 
 	outbox   outbox
 	partly   map[int]*assembly // partly received messages, by the sender's node index
 	replyNow bool              // the leader is waiting for a reply
-	flushAt  time.Duration     // earliest time of the next flush
-	flushing bool              // a timerFlush is pending
+	pacer    pacer
 }
 
 // Receive handles one message, and then performs any work that results from it.
@@ -83,7 +83,7 @@ func (r *replica) follow(c *actor.Context[message]) {
 	r.flush(c)
 }
 
-func (timerFlush) handle(r *replica, _ *actor.Context[message]) { r.flushing = false }
+func (m timerFlush) handle(r *replica, _ *actor.Context[message]) { r.pacer.timerFired(m.at) }
 
 // submit queues a command for execution. A read-only command goes through the log only with ReadLog.
 func (r *replica) submit(c *actor.Context[message], cmd command, answer func(result)) {
@@ -101,7 +101,7 @@ func (r *replica) submit(c *actor.Context[message], cmd command, answer func(res
 		answer(failed(node.NotAMember, r.node.ID()+" is not a member of the cluster: try another node"))
 	case !reads:
 		r.requests.add(&request{command: cmd, answer: answer, deadline: deadline})
-	case r.config.Bug == StaleLocalRead:
+	case r.config.Bug == StaleLocalRead || r.isFreshFor(&cmd, c.Elapsed()):
 		answer(r.state.store.perform(&cmd))
 	case r.config.Read == ReadLog:
 		cmd.Client, cmd.ID = "", 0 // reads need no deduplication
@@ -139,6 +139,7 @@ func (timerTick) handle(r *replica, c *actor.Context[message]) {
 	r.ticks++
 	r.storage.retry(c)
 	r.tickTransfers()
+	r.pacer.tick()
 	switch {
 	case r.leader != nil:
 		r.tickLeader(c)
@@ -202,10 +203,14 @@ func (r *replica) tickLeader(c *actor.Context[message]) {
 // disk.
 func (r *replica) handleReady(c *actor.Context[message]) {
 	for !r.storage.isBusy() && r.raft.HasReady() {
+		if r.storage.journal != nil {
+			r.propose() // the disk may be busy again by the next flush
+		}
 		rd := r.raft.Ready()
 		r.observe(c, &rd)
 		// Skip the disk if only the commit index changed, which is not worth a sync.
 		if r.storage.journal != nil && (rd.MustSync || !raft.IsEmptySnap(rd.Snapshot)) {
+			rd = r.finishEarly(rd)
 			r.storage.save(c, recordOf(&rd), func() { r.finish(&rd) })
 			return
 		}
@@ -274,7 +279,6 @@ func (r *replica) finish(rd *raft.Ready) {
 	}
 	for _, e := range rd.CommittedEntries {
 		r.apply(e)
-		r.termStarts.add(e)
 	}
 	if learns && r.members.isVoter(r.id) {
 		r.node.Log().Info(fmt.Sprintf("%s has caught up and is now a voter", r.node.ID()))
@@ -297,6 +301,8 @@ func (r *replica) finish(rd *raft.Ready) {
 // apply applies a committed entry, and replies to those of this node's requests that it contains.
 func (r *replica) apply(e *pb.Entry) {
 	commands, results := r.state.apply(e, r.raft.ApplyConfChange)
+	r.termStarts.add(e)
+	r.pacer.commands += len(commands)
 	for i := range commands {
 		if place := placeOf(commands[i].Origin); r.leader != nil && e.GetType() == pb.EntryNormal && place >= 0 && place < len(r.outbox.peers) {
 			// Send the commit immediately, because the node that proposed the command cannot reply to its client until
@@ -343,18 +349,18 @@ func (r *replica) enqueue(m *pb.Message) {
 	r.outbox.add(m, due)
 }
 
-// flush submits queued proposals and reads to the leader, and sends the messages that are due. It acts immediately
-// after an idle period, but at most once per Config.Batch.
+// flush submits queued proposals and reads to the leader, and sends the messages that are due. It acts as soon as
+// the pacer allows.
 func (r *replica) flush(c *actor.Context[message]) {
 	r.expedite()
 	if !r.outbox.isDue(r.ticks) && (!r.hasLeader() || len(r.requests.queue)+len(r.reads.queue) == 0) {
 		return
 	}
 	now := c.Elapsed()
-	if now < r.flushAt {
-		if !r.flushing {
-			r.flushing = true
-			c.After(r.flushAt-now, message(timerFlush{}))
+	if now < r.pacer.flushAt {
+		if r.pacer.needsTimer() {
+			r.pacer.timerAt = r.pacer.flushAt
+			c.After(r.pacer.flushAt-now, message(timerFlush{r.pacer.flushAt}))
 		}
 		return
 	}
@@ -364,7 +370,7 @@ func (r *replica) flush(c *actor.Context[message]) {
 	r.expedite()
 	if r.outbox.isDue(r.ticks) {
 		r.outbox.flush(r.ticks, r.header, func(place int, body raftBody) { r.node.Send(r.node.IDs()[place], raftType, body) })
-		r.flushAt = now + r.config.Batch
+		r.pacer.flushed(now)
 	}
 }
 
@@ -411,9 +417,10 @@ func (r *replica) header(place int, q peerQueue) raftBody {
 // hasLeader reports whether client requests can be passed to a leader.
 func (r *replica) hasLeader() bool { return r.lead != raft.None && r.recovery.isSettled() }
 
-// propose proposes the queued requests, batching many commands into one entry. If there is no leader, they stay queued.
+// propose proposes the queued requests, batching many commands into one entry. They stay queued while there is no
+// leader, and while the disk is busy, when proposing them would only make the entries smaller.
 func (r *replica) propose() {
-	for r.hasLeader() && len(r.requests.queue) > 0 {
+	for r.hasLeader() && !r.storage.isBusy() && len(r.requests.queue) > 0 {
 		taken := r.requests.take(r.config.BatchBytes)
 		if len(taken) == 0 {
 			return

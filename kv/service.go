@@ -72,7 +72,7 @@ func newReplica(n *node.Node, config Config) (*replica, error) {
 	r := &replica{
 		config: config, node: n, id: raftID(place, 0), storage: storage{log: config.Bug.newLog()},
 		state: state{config: config, store: newStore(), members: members, compaction: compaction{config: config}}, members: members, election: election{timeout: config.Election}, outbox: newOutbox(len(n.IDs()), config.BatchBytes),
-		partly: make(map[int]*assembly),
+		partly: make(map[int]*assembly), pacer: pacer{config: config},
 	}
 	if config.wholeMax > 0 {
 		r.outbox.wholeMax, r.outbox.partSize = config.wholeMax, config.wholeMax/6

@@ -80,7 +80,21 @@ type execution struct {
 }
 
 func (e execution) handle(r *replica, c *actor.Context[message]) {
-	r.submit(c, command{Client: e.Client, ID: e.ID, Op: opTxn, To: e.Body}, e.answer)
+	arrived := c.Elapsed()
+	cmd := command{Client: e.Client, ID: e.ID, Op: opTxn, To: e.Body}
+	local := r.isFreshFor(&cmd, arrived)
+	r.submit(c, cmd, func(res result) {
+		if !res.err && !local {
+			r.currentAt = max(r.currentAt, arrived)
+		}
+		e.answer(res)
+	})
+}
+
+// isFreshFor reports whether a command is a read that the local state is recent enough to serve.
+func (r *replica) isFreshFor(cmd *command, now time.Duration) bool {
+	m := r.config.statefulMachine()
+	return m != nil && r.currentAt > 0 && now-r.currentAt < m.Staleness(cmd.To)
 }
 
 func (e execution) answer(r result) {

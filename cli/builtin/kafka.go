@@ -67,6 +67,7 @@ func (c *kafkaConfig) Check() error {
 func (c kafkaConfig) raftConfig() raft.Config {
 	r, disk := c.raft, c.base.Journal
 	r.PollCount, r.PollBytes, r.Retention = c.base.PollCount, c.base.PollBytes, c.base.Retention
+	r.Refresh = c.base.Refresh
 	r.Raft.Data, r.Raft.DiskLatency, r.Raft.Bug = disk.Dir, disk.SyncLatency, kv.Bug(disk.Bug)
 	return r
 }

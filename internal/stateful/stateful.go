@@ -2,6 +2,8 @@
 // to be copied or to be sent in one message.
 package stateful
 
+import "time"
+
 // Machine is implemented by a kv.StateMachine that keeps its own state instead of using the store's values. From the
 // call of kv.Replicate on, it belongs to the replica.
 //
@@ -12,6 +14,9 @@ type Machine interface {
 	Snapshot() Blocks
 	// Restore replaces the state with a snapshot, whose memory it may share. No blocks stand for the initial state.
 	Restore(Blocks) error
+	// Staleness returns the age below which the node's own state may serve a read-only transaction, without any message
+	// to a peer. It returns 0 for a transaction that writes or that must be linearizable.
+	Staleness(txn []byte) time.Duration
 	// View describes the state for people.
 	View() string
 }

@@ -1,6 +1,7 @@
 package raft
 
 import (
+	"slices"
 	"time"
 
 	"eddy/internal/setting"
@@ -14,17 +15,22 @@ type Config struct {
 	// PollCount and PollBytes bound a whole poll. Each key gets an equal share, and at least one entry.
 	PollCount int
 	PollBytes int
-	Retention int       // number of committed entries to keep per log; 0 keeps all
-	Raft      kv.Config // the disk, the members and the timeouts; Owner is ignored
+	Retention int           // number of committed entries to keep per log; 0 keeps all
+	Refresh   time.Duration // a poll may miss the sends that other nodes acknowledged this recently
+	Raft      kv.Config     // the disk, the members and the timeouts; Owner is ignored
 }
 
 // Settings describes the fields of c. Each setting is listed after the settings that its default depends on.
 func (c *Config) Settings() setting.List {
 	replica := c.Raft.Settings().
 		WithDefault("client-timeout", 5*time.Second).
-		WithDefault("batch", 2*time.Millisecond).
+		WithDefault("batch", 5*time.Millisecond).
 		WithDefault("snapshot-every", setting.Words("when the logs have grown by an eighth"))
-	return append(protocol.Settings(&c.PollCount, &c.PollBytes, &c.Retention), replica...)
+	batch := slices.IndexFunc(replica, func(s setting.Setting) bool { return s.Name == "batch" })
+	replica[batch].Help = "time between batches to a peer, which a high rate of requests shortens"
+	return slices.Concat(protocol.Settings(&c.PollCount, &c.PollBytes, &c.Retention), setting.List{
+		{Name: "refresh", Field: &c.Refresh, Default: 20 * time.Millisecond, Help: "maximum age of the data for a poll"},
+	}, replica)
 }
 
 // Check returns an error if c is invalid.

@@ -26,10 +26,13 @@
 //
 // # Guarantees
 //
-// The offsets of a key are 0, 1, 2 and so on. Sends, polls, commits and lists of commits are linearizable, whichever
-// node a client contacts. A send is acknowledged when a majority has it, on disk if there is one. It is appended only
-// once, however often its node has to propose it. As with the other strategies, a request that a client repeats is a
-// new request. After error 11, 12 or 40, a request did not take effect. After any other error, it may have.
+// The offsets of a key are 0, 1, 2 and so on. Sends, commits and lists of commits are linearizable, whichever node a
+// client contacts. A poll sees everything that its node has acknowledged or returned before, and everything that any
+// node acknowledged at least Config.Refresh earlier.
+//
+// A send is acknowledged when a majority has it, on disk if there is one. It is appended only once, however often its
+// node has to propose it. As with the other strategies, a request that a client repeats is a new request. After error
+// 11, 12 or 40, a request did not take effect. After any other error, it may have.
 //
 // # Limits
 //

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"eddy/actor/node/wire"
 	"eddy/kafka/internal/protocol"
@@ -25,6 +26,14 @@ func newMachine(config Config) *machine {
 // Check implements [kv.StateMachine]. Commands come only from the broker, which has validated the requests.
 func (*machine) Check(command wire.Raw) (reads bool, err error) {
 	return bytes.HasPrefix(command, []byte(verbPoll)) || bytes.HasPrefix(command, []byte(verbList)), nil
+}
+
+// Staleness implements [stateful.Machine].
+func (m *machine) Staleness(command []byte) time.Duration {
+	if bytes.HasPrefix(command, []byte(verbPoll)) {
+		return m.config.Refresh
+	}
+	return 0
 }
 
 // Execute implements [kv.StateMachine]. It returns the encoded fields of the reply to the client.
