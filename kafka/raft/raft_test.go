@@ -1,0 +1,209 @@
+package raft
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/actor/node/nodetest"
+	"eddy/internal/test/testscale"
+	"eddy/kafka"
+	"eddy/kafka/internal/protocol"
+	"eddy/kv"
+)
+
+func sendTo(key, msg string) string { return fmt.Sprintf(`"type":"send","key":%q,"msg":%s`, key, msg) }
+
+func pollFrom(key string, offset int) string {
+	return fmt.Sprintf(`"type":"poll","offsets":{%q:%d}`, key, offset)
+}
+
+func startCluster(t *testing.T, seed uint64, config Config) *nodetest.Cluster {
+	c := nodetest.New(t, seed, Service(config), 3)
+	c.Run(time.Second)
+	return c
+}
+
+// leaderOf returns the node that asks its peers for immediate replies during a send.
+func leaderOf(c *nodetest.Cluster) (leader string) {
+	c.OnMessage = func(m *nodetest.Message) {
+		if m.Text("reply_now") == "true" {
+			leader = m.Src
+		}
+	}
+	c.Must("n0", sendTo("probe", "0"))
+	c.OnMessage = nil
+	return leader
+}
+
+func TestRepliesEqualThoseOfTheLocalStrategy(t *testing.T) {
+	keys := []string{`"a"`, `"\u0061"`, `""`, `"é \"{\n\\"`}
+	values := []string{`1.50`, `null`, `{ "b": [1e3, "<\u00e9\n>"], "a": {} }`, `"\ud800"`, `"` + strings.Repeat("x", 90) + `"`}
+	malformed := []string{
+		`"type":"send","key":"a"`, `"type":"send","key":1,"msg":1`, `"type":"poll"`, `"type":"poll","offsets":{"a":1.5}`,
+		`"type":"commit_offsets","offsets":{}`, `"type":"list_committed_offsets","keys":[1]`,
+		`"type":"commit_offsets","offsets":{"none":9223372036854775807}`,
+	}
+	for _, retention := range []int{0, 5} {
+		local := nodetest.New(t, 1, kafka.Service(kafka.Config{Strategy: kafka.Local, PollCount: 9, PollBytes: 300, Retention: retention}), 1)
+		c := nodetest.New(t, 1, Service(Config{PollCount: 9, PollBytes: 300, Retention: retention, Raft: stressed("simulated", "")}), 1)
+		rng := rand.New(rand.NewPCG(1, 2))
+		pick := func(all ...string) string { return all[rng.IntN(len(all))] }
+		for i := range 2500 {
+			offsets := fmt.Sprintf(`"offsets":{%s:%d,%s:%d}`, pick(keys...), rng.IntN(i/20+2)-1, pick(keys...), rng.IntN(i/20+2))
+			send := fmt.Sprintf(`"type":"send","key":%s,"msg":%s`, pick(keys...), pick(values...))
+			request := pick(send, send, `"type":"poll",`+offsets, `"type":"commit_offsets",`+offsets, pick(malformed...),
+				fmt.Sprintf(`"type":"list_committed_offsets","keys":[%s,"none",%s]`, pick(keys...), pick(keys...)))
+			if i < 4*len(keys) { // keep the commits behind the ends of the logs, where both strategies trim at the same time
+				request = fmt.Sprintf(`"type":"send","key":%s,"msg":0`, keys[i%len(keys)])
+			}
+			if i%500 == 499 {
+				c.Restart("n0")
+				c.Run(time.Second)
+			}
+			got, want := c.Call("n0", request), local.Call("n0", request)
+			if string(got.Data) != string(want.Data) {
+				t.Fatalf("retention %d, request %d: %s\n got %s\nwant %s", retention, i, request, got.Data, want.Data)
+			}
+		}
+	}
+}
+
+func TestClientMayPipelineRequestsAndReuseTheirIDs(t *testing.T) {
+	c := startCluster(t, 1, Config{})
+	offsets := map[int64]bool{}
+	c.OnReply = func(_ int64, m *nodetest.Message) { offsets[m.Int("offset")] = true }
+	before := c.Sent
+	for i := range 600 {
+		c.AskAs("c1", c.IDs[i%3], int64(1000-i%100), sendTo("k", "1"))
+	}
+	c.Run(200 * time.Millisecond)
+	if len(offsets) != 600 || !offsets[599] || c.Sent-before > 60 {
+		t.Errorf("%d offsets after %d messages, want 600 after a few batches", len(offsets), c.Sent-before)
+	}
+}
+
+// The follower hears nothing from the leader, so it proposes its send repeatedly, before and after snapshots.
+func TestSendThatIsProposedAgainIsAppendedOnce(t *testing.T) {
+	for bug, once := range map[kv.Bug]bool{"": true, kv.CASTwice: false} {
+		c := startCluster(t, 1, Config{Raft: kv.Config{SnapshotEvery: 1, SnapshotBehind: 1, Bug: bug}})
+		leader := leaderOf(c)
+		follower := c.Others(leader)[0]
+		c.Cut = func(_, dest string) bool { return dest == follower }
+		asked := c.Ask(follower, sendTo("k", "7"))
+		for range 30 {
+			c.Must(leader, sendTo("other", "0"))
+		}
+		c.Cut = nil
+		reply, log := c.Await(asked), c.Must(follower, pollFrom("k", 0)).Text("msgs")
+		if (reply.Text("offset") == "0" && log == `{"k":[[0,7]]}`) != once {
+			t.Errorf("with the bug %q, the reply is %s and the log is %s", bug, reply.Data, log)
+		}
+	}
+}
+
+func TestSendsAndPollsResumeAfterTheLossOfTheLeader(t *testing.T) {
+	var longest time.Duration
+	for seed := range testscale.Seeds(4, 20, 100) {
+		c := startCluster(t, seed, Config{Raft: kv.Config{Data: "simulated"}})
+		leader := leaderOf(c)
+		c.Run(time.Duration(seed) * 37 * time.Millisecond) // an idle leader is missed later
+		c.Kill(leader)
+		killed, left := c.Simulator.Elapsed(), c.Others(leader)
+		c.Must(left[0], sendTo("k", "7"))
+		if got := c.Must(left[1], pollFrom("k", 0)).Text("msgs"); got != `{"k":[[0,7]]}` {
+			t.Fatalf("seed %d: the poll returns %s", seed, got)
+		}
+		longest = max(longest, c.Simulator.Elapsed()-killed)
+	}
+	t.Log("longest outage in simulated time:", longest)
+	if longest > 2*time.Second {
+		t.Error("the outage exceeds 2 s")
+	}
+}
+
+func TestIsolatedNodeStopsServingPolls(t *testing.T) {
+	c := startCluster(t, 1, Config{Refresh: time.Second})
+	c.Must("n0", sendTo("k", "7"))
+	c.Cut = func(src, dest string) bool { return src == "n0" || dest == "n0" }
+	for range 4 {
+		c.Must("n0", pollFrom("k", 0))
+		c.Run(250 * time.Millisecond)
+	}
+	if got := c.Call("n0", pollFrom("k", 0)); got.Int("code") != 11 {
+		t.Errorf("a poll after Refresh gets %s, want error 11", got.Data)
+	}
+}
+
+// The log is large enough for the journal to write its snapshots in several pieces.
+func TestDownloadSurvivesLossAndKillsInBoundedMessages(t *testing.T) {
+	const entries, batchBytes = 100, 256 << 10
+	value := func(i int) string { return fmt.Sprintf(`"%s%d"`, strings.Repeat("x", 100_000), i) }
+	c := startCluster(t, 1, Config{PollCount: 1, Raft: kv.Config{Data: "simulated", BatchBytes: batchBytes, SnapshotBehind: 1}})
+	leader := leaderOf(c)
+	late := c.Others(leader)[0]
+	c.Kill(late)
+	for i := range entries {
+		c.Must(leader, sendTo("k", value(i)))
+	}
+	chunks, longest := 0, 0
+	c.Route = func(m *nodetest.Message) []time.Duration {
+		longest = max(longest, len(m.Data))
+		if m.Type() != "raft_chunk" {
+			return nil
+		}
+		chunks++
+		if chunks%10 == 0 {
+			return []time.Duration{}
+		}
+		return nil
+	}
+	c.Start(late)
+	for step := 0; chunks < 8 && step < 1000; step++ {
+		c.Run(10 * time.Millisecond)
+	}
+	c.Restart(late)
+	c.Run(10 * time.Second)
+	downloaded := chunks
+	c.Restart(late)
+	for i := range entries {
+		if got := c.Must(late, pollFrom("k", i)).Text("msgs"); got != fmt.Sprintf(`{"k":[[%d,%s]]}`, i, value(i)) {
+			t.Fatalf("offset %d holds %.40s", i, got)
+		}
+	}
+	if downloaded < 30 || downloaded > 70 || chunks != downloaded || longest > batchBytes*3/2 {
+		t.Errorf("%d chunks, %d more after a restart, and a message of %d bytes", downloaded, chunks-downloaded, longest)
+	}
+}
+
+func TestSnapshotSharesTheEntriesAndStaysUnchanged(t *testing.T) {
+	config := Config{PollCount: 1000, PollBytes: 1 << 20, Retention: 10}
+	m, restored := newMachine(config), newMachine(config)
+	fill := func(m *machine, value string) {
+		for range 700 {
+			m.Execute(nil, sendCommand(protocol.Send{Key: "k", Msg: []byte(value)}))
+		}
+	}
+	poll := offsetsCommand(verbPoll, map[string]int64{"k": 0})
+	fill(m, "1")
+	snapshot, want := m.Snapshot(), m.Execute(nil, poll)
+	if &snapshot[1][0] != &m.logs[0].blocks[0].data[0] {
+		t.Error("the snapshot has a copy of the entries")
+	}
+	fill(m, "2")
+	m.Execute(nil, offsetsCommand(verbCommit, map[string]int64{"k": 1399}))
+	if got := m.View(); len(m.Snapshot()) != 2 || !strings.Contains(got, `"k": 10 entries from offset 1390, committed up to 1399`) {
+		t.Errorf("retention leaves %d blocks: %s", len(m.Snapshot()), got)
+	}
+	if err := restored.Restore(snapshot); err != nil {
+		t.Fatal(err)
+	}
+	if got := restored.Execute(nil, poll); string(got) != string(want) {
+		t.Errorf("the restored log is %s", got)
+	}
+	if err := restored.Restore(snapshot[:2]); err == nil {
+		t.Error("an incomplete snapshot is accepted")
+	}
+}
