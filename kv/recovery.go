@@ -217,6 +217,10 @@ func (r *replica) mustTakeVacancy() bool {
 func (r *replica) tickRecovery(c *actor.Context[message]) {
 	v := r.recovery
 	v.awake = v.awake || r.ticks >= r.config.Election // Maelstrom fails a node that sends to one that has not started
+	// A new cluster needs all members once, so init waits for the survey before clients and faults start, but briefly.
+	if r.ticks >= 2*r.config.Election || time.Duration(r.ticks)*r.config.Latency >= initDelayMax {
+		r.replyToInit()
+	}
 	if v.awake && v.phase == surveying {
 		r.ask(v.survey.missing()...)
 	}
@@ -245,8 +249,7 @@ func (r *replica) advanceRecovery(c *actor.Context[message]) {
 	if v.phase == surveying {
 		r.concludeSurvey(c)
 	}
-	// A new cluster needs all members once, so init waits briefly, before clients and faults start.
-	if v.phase != surveying || r.ticks >= 2*r.config.Election || time.Duration(r.ticks)*r.config.Latency >= initDelayMax {
+	if v.phase != surveying && !r.storage.isBusy() {
 		r.replyToInit()
 	}
 	if v.phase == joining {
@@ -280,6 +283,7 @@ func (r *replica) concludeSurvey(c *actor.Context[message]) {
 		must("start Raft", r.startRaft())
 		r.assume(founder)
 		r.settle(c, len(s.missing()) > 0)
+		r.storage.save(c, record{}, func() {}) // otherwise a kill before the first election would look like a lost disk
 	default:
 		v.phase = joining // it waits for add_member
 		r.assume(r.id)

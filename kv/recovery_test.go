@@ -310,6 +310,19 @@ func TestFirstStartNeedsAllMembersOrRecover(t *testing.T) {
 	c.expectValue("1", c.IDs...)
 }
 
+func TestMemberKilledBeforeTheFirstElectionStillVotes(t *testing.T) {
+	c := newCluster(t, 1, 3, onDisk)
+	c.drop = func(_ string, m *pb.Message) bool { return m.GetTerm() > 1 }
+	c.Run(time.Second)
+	c.Kill("n3")
+	c.drop = nil
+	c.Run(time.Second)
+	c.must("n1", write("1", "1"))
+	c.Kill("n1")
+	c.Start("n3")
+	c.expectValue("1", "n2", "n3")
+}
+
 func TestClusterThatGrewFromOneMemberSurvivesLostDisks(t *testing.T) {
 	for _, startsLate := range []bool{false, true} {
 		c := newCluster(t, 1, 3, Config{Data: "simulated", Members: []string{"n1"}})
