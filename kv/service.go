@@ -49,10 +49,14 @@ func replicate(n *node.Node, config Config) (actor.Ref[message], error) {
 	if r.recovery == nil || r.recovery.blank && len(n.IDs()) > 1 {
 		r.replyToInit = n.HoldInit()
 	}
+	capacity := mailboxCapacity
+	if config.statefulMachine() != nil {
+		capacity += requestsMax // requests come from an actor, which cannot wait for space as the node's reader does
+	}
 	to := actor.Spawn(n, "replica", func(c *actor.Context[message]) actor.Actor[message] {
 		r.start(c)
 		return r
-	}, actor.Capacity(mailboxCapacity), actor.Restarts(0, 0)) // a restart would lose unsaved state
+	}, actor.Capacity(capacity), actor.Restarts(0, 0)) // a restart would lose unsaved state
 	actor.SpawnTicker[message](n, "ticker", config.Latency, timerTick{}, to)
 	node.Route[raftMessage](n, raftType, to)
 	node.Route[bootstrapRequest](n, bootstrapType, to)

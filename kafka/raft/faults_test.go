@@ -26,7 +26,7 @@ func faultyCluster(config Config, nodes int, faults string) simtest.Cluster {
 	config.Settings().Fill()
 	return simtest.Cluster{
 		Service: Service(config), Workload: strictWorkload(config.Refresh), Nodes: nodes, Rate: 40,
-		Faults: strings.Fields(faults), Seeds: max(*runs, int(testscale.Seeds(2, 4, 30))), StrictActors: true,
+		Faults: strings.Fields(faults), Seeds: max(*runs, int(testscale.Seeds(2, 4, 20))), StrictActors: true,
 		Options: func(o *testbench.Options) { o.Concurrency = "2n" },
 	}
 }

@@ -1,12 +1,18 @@
 package raft
 
 import (
+	"bufio"
+	"bytes"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"strings"
 	"testing"
 	"time"
 
+	"go.uber.org/zap"
+
+	"eddy/actor/node"
 	"eddy/actor/node/nodetest"
 	"eddy/internal/test/testscale"
 	"eddy/kafka"
@@ -205,5 +211,29 @@ func TestSnapshotSharesTheEntriesAndStaysUnchanged(t *testing.T) {
 	}
 	if err := restored.Restore(snapshot[:2]); err == nil {
 		t.Error("an incomplete snapshot is accepted")
+	}
+}
+
+func TestBurstOfSendsIsNotRejected(t *testing.T) {
+	const sends = 5000
+	in := bytes.NewBufferString(`{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}` + "\n")
+	for i := range sends {
+		fmt.Fprintf(in, `{"src":"c1","dest":"n0","body":{"msg_id":%d,%s}}`+"\n", i, sendTo("k", "1"))
+	}
+	rest, input := io.Pipe()
+	replies, out := io.Pipe()
+	go func() {
+		service := Service(Config{Raft: kv.Config{ClientTimeout: time.Minute}})
+		out.CloseWithError(node.Run(service, node.Options{In: io.MultiReader(in, rest), Out: out, Log: zap.NewNop()}))
+	}()
+	lines, acknowledged := bufio.NewScanner(replies), 0
+	for count := 0; lines.Scan(); count++ {
+		acknowledged += strings.Count(lines.Text(), "send_ok")
+		if count == sends {
+			_ = input.Close()
+		}
+	}
+	if acknowledged != sends || lines.Err() != nil {
+		t.Errorf("%d of %d sends are acknowledged, and the node returns %v", acknowledged, sends, lines.Err())
 	}
 }
