@@ -149,6 +149,9 @@ func (r row) sweep(t *testing.T, w workload.Workload, built node.Service, seeds 
 				o.NodeCount = 5
 			}
 			o.Concurrency, o.Recovery, o.ConsistencyModels = "2n", r.settling(), r.consistency()
+			if r.service == "lock" { // In the final phase, every client waits for every lock.
+				o.Concurrency, o.Operations.KeyCount = "1n", 2
+			}
 		},
 	})
 }
@@ -156,7 +159,7 @@ func (r row) sweep(t *testing.T, w workload.Workload, built node.Service, seeds 
 // settling returns the time in which a healthy cluster must catch up. It covers the longest retransmission timeout.
 func (r row) settling() time.Duration {
 	if r.has(heartbeats) {
-		return 10 * time.Second
+		return 5 * time.Second
 	}
 	return 20 * time.Second
 }
