@@ -49,3 +49,13 @@ func TestMaelstromWorkloadIsValidUnderFaults(t *testing.T) {
 	c.Workload, c.TimeLimit, c.FaultInterval = kafka.New(), 15*time.Second, 4*time.Second
 	simtest.Run(t, c)
 }
+
+func TestSeedsFindDuplicatesAndStaleReads(t *testing.T) {
+	for _, bug := range []kv.Bug{kv.CASTwice, kv.StaleLocalRead} {
+		t.Run(string(bug), func(t *testing.T) {
+			c := faultyCluster(Config{Raft: kv.Config{Bug: bug}}, 3, "loss duplicate")
+			c.Seeds = 30
+			simtest.Finds(t, c, violation{}.FailureKind())
+		})
+	}
+}
