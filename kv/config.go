@@ -46,8 +46,9 @@ type Config struct {
 	Data        string
 	DiskLatency time.Duration
 	// Recover lets a node that has lost its data vote without being admitted by a majority, once all members have
-	// reported to it. If a majority has lost its data, the cluster then continues with the most recent log that is left,
-	// which may be missing acknowledged writes. It also lets a new cluster start with only a majority of its members.
+	// reported to it. If a majority has lost its data, the cluster then continues with the most recent log that is
+	// left, which may be missing acknowledged writes. It also lets a new cluster start with only a majority of its
+	// members.
 	Recover bool
 
 	// Bug enables a deliberate bug, to verify that tests detect it.

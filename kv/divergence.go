@@ -76,6 +76,7 @@ func (r *replica) verify(m *pb.Message, in raftBody, status raft.BasicStatus) bo
 	case !v.accepts(placeOf(m.GetFrom())) || v.survey.ignores(m, r.ticks):
 		return false
 	case !isFromLeader(m) || m.GetTerm() < status.GetTerm():
+	case r.config.Bug == NoTruncation: // the checks below would hide this bug from clients
 	case contradicts(m, in.TermStarts, log, r.state.applied):
 		r.withdraw(r.nameOf(m.GetFrom()))
 		return false

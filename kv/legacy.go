@@ -8,8 +8,8 @@ import (
 // During an upgrade, some peers run a release that ignores queries, and that ignores requests to join if it has a disk.
 // Plain Raft messages take their place.
 
-// legacyQuery returns the Raft message that accompanies a query. It requests a pre-vote for the first term, which has no
-// effect on the peer, and the rejection carries the peer's term. Peers that understand the query ignore it.
+// legacyQuery returns the Raft message that accompanies a query. It requests a pre-vote for the first term, which has
+// no effect on the peer, and the rejection carries the peer's term. Peers that understand the query ignore it.
 func legacyQuery(nonce uint64, place int) []byte {
 	return marshal(&pb.Message{Type: pb.MsgPreVote.Enum(), From: proto.Uint64(nonce), To: proto.Uint64(raftID(place, 0)), Term: proto.Uint64(1)})
 }

@@ -9,9 +9,9 @@ import (
 )
 
 // A raft ID combines a node's index (its "place") with a number for its incarnation. A node draws a new number whenever
-// it has forgotten votes or entries: at each start if it has no disk, and otherwise if its journal turns out to be empty
-// or outdated. From Raft's point of view, the old ID has then failed permanently, and the new ID is a different replica.
-// Initial members with a disk have the number 0.
+// it has forgotten votes or entries: at each start if it has no disk, and otherwise if its journal turns out to be
+// empty or outdated. From Raft's point of view, the old ID has then failed permanently, and the new ID is a different
+// replica. Initial members with a disk have the number 0.
 
 const placeBits = 20 // enough for a million nodes, and leaves 44 bits for the incarnation
 

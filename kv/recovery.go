@@ -89,6 +89,15 @@ func (r *replica) isOutside() bool {
 	return v.phase == settled && r.state.applied > 0 && !r.members.isMember(r.id)
 }
 
+// announcedID returns the raft ID for queries and reports. It is raft.None while the replica may still become an
+// initial member, because the peers would take its provisional ID as a sign that it has lost data.
+func (r *replica) announcedID() uint64 {
+	if v := r.recovery; v.blank && v.phase == surveying && !r.members.excluded {
+		return raft.None
+	}
+	return r.id
+}
+
 // ask sends a query to each of the given peers, unless it has sent one recently.
 func (r *replica) ask(places ...int) {
 	v := r.recovery
@@ -97,7 +106,7 @@ func (r *replica) ask(places ...int) {
 			continue
 		}
 		v.peers[place].askAt = r.ticks + r.config.Heartbeat
-		body := raftBody{Query: &query{Nonce: v.nonce, ID: r.id}, Messages: [][]byte{legacyQuery(v.nonce, place)}}
+		body := raftBody{Query: &query{Nonce: v.nonce, ID: r.announcedID()}, Messages: [][]byte{legacyQuery(v.nonce, place)}}
 		r.node.Send(r.node.IDs()[place], raftType, body)
 	}
 }
@@ -105,7 +114,7 @@ func (r *replica) ask(places ...int) {
 // reportFor returns the reply to a query from the node with the given index.
 func (r *replica) reportFor(place int, q *query) *report {
 	v, log := r.recovery, r.storage.log
-	p := &report{Nonce: q.Nonce, ID: r.id, History: true}
+	p := &report{Nonce: q.Nonce, ID: r.announcedID(), History: true}
 	if v.phase == diverged {
 		return p
 	}
@@ -426,7 +435,7 @@ func (r *replica) lostMajority() string {
 			lost = append(lost, placeOf(id))
 		}
 	}
-	if r.lead != raft.None || len(lost) == 0 || len(voters)-len(lost) > len(voters)/2 || v.loss == "" && lastPosition(r.storage.log).Index <= 1 {
+	if r.lead != raft.None || len(lost) == 0 || len(voters)-len(lost) > len(voters)/2 || r.announcedID() == raft.None {
 		return ""
 	}
 	slices.Sort(lost)

@@ -19,8 +19,8 @@ import (
 //     than its journal is (see mark). The replica then gives up its raft ID.
 //   - It bounds a loss that nobody can prove, because the peer has restarted too or a message is still in flight. A
 //     forgotten vote went to a candidate whose term is at least as high as the vote's, and a forgotten entry came from
-//     a leader that still has it. So the replica casts no vote in any reported term, and none for a log that is behind a
-//     reported one.
+//     a leader that still has it. So the replica casts no vote in any reported term, and none for a log that is behind
+//     a reported one.
 //
 // A majority must be able to restart without the other nodes, so the survey ends after a timeout even if reports are
 // missing, provided that the replica has a journal. It still ignores each peer until it has that peer's report.

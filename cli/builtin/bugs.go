@@ -117,7 +117,7 @@ var kvBugs = []service.Bug{
 	bug(kv.AnswersEarly, "a write is acknowledged when it is proposed", small),
 	bug(kv.AnswersForEarlierIncarnations, "an entry from before a restart is mistaken for a later request", small),
 	bug(journal.AckBeforeSync, "votes and entries are acknowledged before they are on disk", small+" "+slow),
-	bug(journal.SkipLast, "a restart loses the last record", small),
+	under(bug(journal.SkipLast, "a restart loses the last record", "--data d --disk-latency 2ms"), "--node-count 3 --nemesis kill --kill-targets all --nemesis-interval 1"),
 	under(bug(journal.IgnoreSyncError, "a failed sync is treated as successful", small+" "+slow), "--nemesis partition,disk,kill"),
 }
 
