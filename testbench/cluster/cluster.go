@@ -146,6 +146,7 @@ func (c *Cluster) Kill(id string) (state json.RawMessage) {
 	}
 	n.State, n.Ready, n.Paused = NodeKilled, false, false
 	n.kills++
+	c.Silence.starting(n, false)
 	n.awaited = nil
 	c.Clients.killed(id)
 	c.Changes++

@@ -165,6 +165,7 @@ func (s *setup) RestartKilled(done func(map[string]json.RawMessage)) {
 // in Maelstrom, the node is not sent the topology again. A node that does not
 // reply to init stays unreachable.
 func (s *setup) Restart(n *Node, done func(state json.RawMessage)) {
+	s.cluster.Silence.starting(n, true)
 	n.Port.(nemesis.Killable).Start(func(err error) {
 		if s.cluster.Ending.Over {
 			return
@@ -183,6 +184,7 @@ func (s *setup) Restart(n *Node, done func(state json.RawMessage)) {
 				done(stateKilled)
 				return
 			}
+			s.cluster.Silence.starting(n, false)
 			if err := s.checkSetup("init", n, r, answered, workload.InitReply, s.initTimeout.String()); err != nil {
 				n.State = NodeKilled
 				s.cluster.Changes++

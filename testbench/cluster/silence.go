@@ -26,7 +26,7 @@ type SilenceDetector struct {
 	Timeout time.Duration // client timeout
 	lossy   bool          // whether any message may be lost
 
-	active    map[string]bool // active faults
+	active    map[string]bool // active faults, and restarts in progress
 	calmSince time.Duration   // when the last fault ended
 	lastReply time.Duration   // when any node last replied to a client
 	mute      bool            // whether every node is unable to reply
@@ -45,15 +45,33 @@ type unanswered struct {
 }
 
 func (s *SilenceDetector) FaultChanged(f string, now time.Duration) {
+	if fault, _, begins := nemesis.Begins(f); begins {
+		s.begin(fault)
+	} else if fault, ends := nemesis.Ends(f); ends {
+		s.end(fault, now)
+	}
+}
+
+// starting records whether a node is between its restart and its reply to init. It receives no messages meanwhile, so
+// that time counts as a fault, even if the nemesis has already ended the kill.
+func (s *SilenceDetector) starting(n *Node, is bool) {
+	if fault := "restart of " + n.ID; is {
+		s.begin(fault)
+	} else if s.active[fault] {
+		s.end(fault, s.clock.Now())
+	}
+}
+
+func (s *SilenceDetector) begin(fault string) {
 	if s.active == nil {
 		s.active = make(map[string]bool)
 	}
-	if fault, _, begins := nemesis.Begins(f); begins {
-		s.active[fault] = true
-	} else if fault, ends := nemesis.Ends(f); ends {
-		delete(s.active, fault)
-		s.Disturbed(now)
-	}
+	s.active[fault] = true
+}
+
+func (s *SilenceDetector) end(fault string, now time.Duration) {
+	delete(s.active, fault)
+	s.Disturbed(now)
 }
 
 // Disturbed records that a fault lasts until the given time.
