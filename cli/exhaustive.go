@@ -57,11 +57,13 @@ func (c *simCommand) exhaust(s sim.Simulation) error {
 	o := s.Options
 	orders := many.Orders{Base: s, FaultsMax: c.faultsMax, RunsMax: c.seeds}
 	what, about := "messages", func(estimate float64) string { return fmt.Sprintf(" (out of about %.1g)", estimate) }
+	stops := ""
 	if orders.OfActors() {
+		stops = fmt.Sprintf(" There is no estimate of their number, and the search stops after %s (--seeds).", report.Plural(c.seeds, "run", "runs"))
 		what, about = "messages and actor steps", func(float64) string { return "" }
 	}
-	fmt.Fprintf(c.to.out(), "Running every order of %s: %s, %s after the first, %v%s.\n", what, report.Plural(len(o.Nodes()), "node", "nodes"),
-		report.Plural(o.OperationCount, "operation", "operations"), o.TimeLimit, faultsText(o.Nemesis, c.faultsMax))
+	fmt.Fprintf(c.to.out(), "Running every order of %s: %s, %s after the first, %v%s.%s\n", what, report.Plural(len(o.Nodes()), "node", "nodes"),
+		report.Plural(o.OperationCount, "operation", "operations"), o.TimeLimit, faultsText(o.Nemesis, c.faultsMax), stops)
 	shown, release := progress.Watched(c.to.quiet)
 	defer release()
 	tried := orders.Make(shown.Context, func(t *many.Tried) {

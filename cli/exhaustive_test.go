@@ -2,6 +2,7 @@ package cli
 
 import (
 	"math"
+	"strings"
 	"testing"
 	"time"
 
@@ -86,5 +87,12 @@ func TestADrawnOrderDependsOnTheSeedAlone(t *testing.T) {
 	written := s.With(sim.Ordered(o, s.Config(nil))).Run()
 	if len(a.History) != len(written.History) || a.Run.Elapsed != written.Run.Elapsed {
 		t.Errorf("the order that was written down makes another run: %d entries and %d", len(a.History), len(written.History))
+	}
+}
+
+func TestSearchWithoutAnEstimateSaysWhenItStops(t *testing.T) {
+	text := eddyOutput(t, "sim echo --search exhaustive --stalls on --seeds 3 --seed 1 --no-store --quiet")
+	if !strings.Contains(text, "no estimate of their number, and the search stops after 3 runs") {
+		t.Errorf("the output is:\n%s", text)
 	}
 }

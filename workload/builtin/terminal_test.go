@@ -163,7 +163,7 @@ func TestLastLineAndExitStatusAgree(t *testing.T) {
 		status  int
 		word    string
 	}{
-		{checker.Valid, 0, ": valid"}, {checker.Invalid, 1, ": invalid"}, {checker.Unknown, 1, ": invalid, because the verdict is unknown"}, {checker.NotJudged, 2, ": could not run"},
+		{checker.Valid, 0, ": valid"}, {checker.Invalid, 1, ": invalid"}, {checker.Unknown, 1, ": unknown, so the test has not passed"}, {checker.NotJudged, 2, ": could not run"},
 	} {
 		r := checker.Results{Valid: c.verdict}
 		lines := strings.Split(strings.TrimSpace(terminal(t, r, report.Meta{})), "\n")

@@ -404,8 +404,7 @@ func (p *Page) files(dir string) {
 	}
 }
 
-// lastLine writes the last line of the report, which repeats the verdict. It shows an unknown verdict as invalid,
-// because a run that proves nothing has not passed.
+// lastLine writes the last line of the report, which repeats the verdict.
 func (p *Page) lastLine(r checker.Results, meta Meta) {
 	p.section()
 	if meta.Interrupted {
@@ -416,7 +415,7 @@ func (p *Page) lastLine(r checker.Results, meta Meta) {
 	case checker.Valid:
 		p.Line(subject(meta) + ": " + p.good("valid") + beyond(r) + missedTargets(r, meta))
 	case checker.Unknown:
-		p.Line(subject(meta) + ": " + p.Bad("invalid") + ", because the verdict is unknown")
+		p.Line(subject(meta) + ": " + p.Bad("unknown") + ", so the test has not passed")
 	case checker.Invalid:
 		p.Line(subject(meta) + ": " + p.Bad("invalid"))
 	default:
