@@ -10,23 +10,23 @@ import (
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/network"
-	"eddy/testbench/goroutines"
 	"eddy/testbench/internal/storm"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
-// A Storm describes a simulated run that was stopped because its nodes did too much work; see [Options.MaxWork].
+// A Storm describes a simulated run that was stopped because its nodes did too much work (see [Options.MaxWork]), or
+// reached another limit of the simulator.
 type Storm struct {
 	Summary string   // what the nodes kept doing, without counts and times, so that it can be compared between runs
 	Text    string   // when the run was stopped and what was observed; empty if it was not stopped
 	Nodes   []string // the node that did the most work or that spun last, or all nodes if none stands out
 	Stack   []string // stack locations of these nodes' goroutines, if the engine reports them
 
+	warning    string // set if a node reached a limit of its engine
 	example    string // the message that was sent repeatedly, if any
 	instant    bool   // many messages like the example were sent without virtual time passing between them
-	toStore    bool   // the repeated message is a request to a store
 	tooLong    bool   // the work was spread over the operations and took a while to build up, so a shorter run may finish
 	spins      bool   // the work consisted of loops that did not wait
 	computes   bool   // the work consisted of the programs' own statements
@@ -158,6 +158,18 @@ func (c *Conductor) Computed(node, place string, statements int) {
 // Logged reports that a node has written n bytes to its log. They count towards the bound on the run's work.
 func (c *Conductor) Logged(n int) { c.work.current().Logged(n) }
 
+// Limited stops the run because a node has reached a limit of the simulator. The verdict is unknown, unless the run is
+// already invalid. limit completes the phrase "the simulator's limit of", detail is appended to that phrase, and advice
+// holds any sentences on how to get a verdict.
+func (c *Conductor) Limited(node, limit, detail, advice string) {
+	if c.reporting(node) == nil {
+		return
+	}
+	summary := node + " reached the simulator's limit of " + limit
+	c.work.stop(&storm.Storm{Node: node, Summary: summary, Text: summary + report.Printable(detail)})
+	c.work.found.warning = strings.TrimSpace("The simulator could not finish the run, which does not show that " + node + " is wrong. " + advice)
+}
+
 // stop records the storm s and ends the run. It does nothing if s is nil.
 func (b *workBound) stop(s *storm.Storm) {
 	c := b.conductor
@@ -172,7 +184,7 @@ func (b *workBound) stop(s *storm.Storm) {
 	failures := mostlyFailing(c.entries.history, c.workload.Checker.MayFail)
 	b.found = Storm{
 		Text: fmt.Sprintf("the run was stopped at %s: %s%s", when, s.Text, failures), Summary: s.Summary, Nodes: []string{s.Node},
-		example: s.Example, instant: s.Instant, toStore: s.ToStore, spins: s.Spins, computes: s.Computes,
+		example: s.Example, instant: s.Instant, spins: s.Spins, computes: s.Computes,
 		decided: s.Decided, unfinished: !c.Probing(),
 		tooLong: (s.PerOperation || s.Computes && c.phase == phaseMain) && failures == "" && !c.Probing() && c.clock.Now() >= shortRun,
 	}
@@ -216,6 +228,9 @@ func mostlyFailing(h history.History, mayFail []string) string {
 // workload found symptoms of a mistake, the warning does not suggest a shorter run.
 func (r *Run) stormWarning(o *Options, hasSymptoms bool) string {
 	s := &r.Storm
+	if s.warning != "" {
+		return s.warning
+	}
 	raised := 10 * max(1, o.MaxWork)
 	if s.decided {
 		return fmt.Sprintf("Eddy stopped the run early to save time, because no later operation could make it valid. "+
@@ -230,11 +245,8 @@ func (r *Run) stormWarning(o *Options, hasSymptoms bool) string {
 			text += " If a timer sends it, check the timer's interval."
 		}
 	}
-	if s.instant && s.toStore && slices.ContainsFunc(r.Pauses, func(p goroutines.Pause) bool { return p.At+p.For > r.Elapsed }) {
-		text += " The simulator had paused a goroutine at that moment. If the loop only waits for that goroutine, avoid the storm by adding --pauses never."
-	}
 	if s.spins {
-		text += " If a loop polls, as a select with an empty default case does, make it block or sleep."
+		text += " If a loop polls, make it block or sleep."
 	}
 	if s.computes {
 		text += " Check whether the program loops over data that keeps growing."

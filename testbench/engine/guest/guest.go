@@ -3,6 +3,7 @@ package guest
 import (
 	"bytes"
 	"encoding/binary"
+	"errors"
 	"math"
 	"slices"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/cluster/sockets"
+	"eddy/testbench/engine/internal/limit"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/goroutines"
 	"eddy/workload/report"
@@ -86,6 +88,7 @@ type Guest struct {
 	ahead   time.Duration // clock skew set by SetClock
 
 	spinning int // see Spinning
+	retries  retries
 
 	printed  [][]byte // lines printed during the current step
 	output   network.Output
@@ -196,6 +199,8 @@ func (g *Guest) Computed(place string, statements int) {
 
 // Spinning records for how many steps the program has been spinning, and returns the total of all running nodes. It
 // returns 0 if the program is not spinning.
+//
+// Deprecated: The limit on a loop does not depend on other nodes.
 func (g *Guest) Spinning(steps int) (total int) {
 	if g.spinning = steps; steps == 0 {
 		return 0
@@ -206,6 +211,14 @@ func (g *Guest) Spinning(steps int) (total int) {
 		}
 	}
 	return total
+}
+
+// MaxWork returns the factor by which the limits on a program's work are multiplied. It is at least 1.
+func (g *Guest) MaxWork() int {
+	if bench, can := g.bench.(interface{ MaxWork() int }); can {
+		return bench.MaxWork()
+	}
+	return 1
 }
 
 // WarnOnce adds a warning to the report, unless the run already has a warning about the same subject.
@@ -256,6 +269,7 @@ func (g *Guest) step() {
 		g.busy = g.Simulator.Elapsed() + service
 		g.Simulator.At(g.busy, func() { g.pass(lines) })
 	} else {
+		g.busy = g.retries.nextStep(g.Simulator.Elapsed(), lines)
 		g.pass(lines)
 	}
 	if !alive {
@@ -274,12 +288,29 @@ func (g *Guest) pass(lines [][]byte) {
 	}
 }
 
-// end reports that the program exited or crashed.
+// stopper is implemented by benches that can stop a run without blaming the node.
+type stopper interface {
+	Limited(limit, detail, advice string)
+	Lost(error)
+}
+
+// end reports why the program is no longer running.
 func (g *Guest) end() {
 	g.ended = true
 	g.Sockets.End()
-	if g.bench != nil && !g.killed {
-		g.bench.Exited(g.program.Failure().Error(), g.errors.Lines(math.MaxInt))
+	if g.bench == nil || g.killed {
+		return
+	}
+	failure := g.program.Failure()
+	bench, stops := g.bench.(stopper)
+	var reached *limit.Error
+	switch {
+	case stops && errors.As(failure, &reached):
+		bench.Limited(reached.Limit, g.Input.Handling(), reached.Advice)
+	case stops && errors.Is(failure, limit.ErrNoStart):
+		bench.Lost(failure)
+	default:
+		g.bench.Exited(failure.Error(), g.errors.Lines(math.MaxInt))
 	}
 }
 

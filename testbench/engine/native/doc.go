@@ -10,10 +10,10 @@
 // the logic; all their names begin with "host". The edits in overlay.go and overlay_net.go are small text replacements
 // that call those files:
 //
-//   - Scheduling. The program has one P and no sysmon thread, and is never preempted by the wall clock. When no
+//   - Scheduling. The program has one P and one thread, and is never preempted by the wall clock. When no
 //     goroutine can run, the scheduler waits for the simulator (runtime/host.go).
 //   - Time and randomness. The clock is the virtual one. All generators, including those behind map iteration and
-//     select, are seeded by the simulator and shared by all threads (runtime/random.go).
+//     select, are seeded by the simulator (runtime/random.go).
 //   - Pauses. Channel operations, locks and map writes may pause a goroutine, to explore other interleavings
 //     (runtime/pauses.go). points.go inserts further pause points into the program's own statements.
 //   - Files. File changes are reported and syncs are simulated (syscall/disk.go). mirror.go replays them on a disk
@@ -21,6 +21,39 @@
 //   - System calls. The runtime executes socket calls, and calls that read the clock, wait, or signal the process
 //     itself (syscall/calls.go, runtime/calls.go). TCP and UDP use the simulated network (runtime/net.go). A feature
 //     that is not simulated fails through hostUnsupported, which names it in the report.
+//
+// # What the machine can influence
+//
+// These sources of differences are removed:
+//
+//   - Clocks, timers and the time zone. The garbage collector is paced by the virtual clock too.
+//   - Random numbers, hash seeds, the heap's base address and getrandom(2).
+//   - The kernel's scheduling of threads. There is only one thread, and [runtime.LockOSThread] has no effect.
+//   - The number of CPUs, the IDs of the process, its parent and its thread, the environment and descriptor numbers.
+//   - The use of CPU time and memory: getrusage(2) and times(2) report none, and /proc/PID/stat is hidden.
+//   - The network, its interfaces, the host name, name resolution and the duration of syncs.
+//   - Other processes, kernel timers and io_uring, which fail with a warning.
+//
+// These remain, and the report warns about them (warnings.go):
+//
+//   - CPU time, if code without pause points runs for so long that a signal must preempt it.
+//   - A second thread, which the CPU profiler needs.
+//   - Files in /dev, /proc and /sys whose contents change, and writes outside the node's directory.
+//
+// These remain without a warning, because many programs see them and few depend on them. They are noticed only if a
+// stored run with the same seed has different messages:
+//
+//   - The random digits in the path of the node's directory, and the length of the machine's temporary directory.
+//   - File times, inode numbers, the order of unsorted directory listings, free disk space, and other files that are
+//     read outside the node's directory.
+//   - The addresses that mmap(2) returns, the CPU's features, the page size, the user, the kernel's version, resource
+//     limits and sysinfo(2).
+//   - Signals from other processes, and anything that assembly or C code gets from the CPU or the kernel directly.
+//
+// # Limits
+//
+// A program that does not wait is stopped at the limits in process.go. The verdict is then unknown and names the limit.
+// Only the limits on CPU time and on a blocked system call depend on the machine.
 //
 // # The protocol
 //
@@ -37,7 +70,7 @@
 //     edit whose text no longer occurs. Adapt the edit; changedLibrary has placeholders for names that differ between
 //     versions.
 //  2. Compare runtime/rand.go, proc.go, time.go, lock_spinbit.go and netpoll*.go with the previous version. Look for
-//     new per-thread random state, background threads and reads of the real clock. Compare each file that the overlay
+//     new sources of randomness, background threads and reads of the real clock. Compare each file that the overlay
 //     replaces, too: a new declaration there must be added to ours.
 //  3. Run `GOTOOLCHAIN=go1.N.0 EDDY_CHECK=1 go test ./testbench/engine/native`. It runs every test program twice for
 //     each seed and compares the messages, and it checks the behaviour of sockets.

@@ -40,7 +40,7 @@ func (h *home) begin(seed [32]byte) {
 	h.Seed(seed)
 	h.mirror.endProcess()
 	if h.failure == nil && h.mirror.err != nil {
-		h.failure = fmt.Errorf("no start: the simulator cannot update the node's files: %w", h.mirror.err)
+		h.failure = fmt.Errorf("update the node's files: %w", h.mirror.err)
 	}
 }
 

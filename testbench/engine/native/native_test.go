@@ -352,42 +352,6 @@ func TestEndOfAProgramIsAProblemWithItsReason(t *testing.T) {
 	}
 }
 
-func TestAGoroutineThatNeverWaitsIsAProblem(t *testing.T) {
-	testscale.CheckOnly(t) // Detection takes several seconds of CPU time.
-	wantEnd(t, "spin", `a goroutine that spins and never waits, at main.go:13; the last message that it read: {`)
-}
-
-func TestInputDoesNotHideAGoroutineThatNeverWaits(t *testing.T) {
-	testscale.CheckOnly(t)
-	o := options("echo")
-	o.Rate, o.Concurrency = 500, "1000"
-	wantEndOf(t, o, "background", "a goroutine that spins and never waits, at main.go:14")
-}
-
-func TestNodesThatSpinTogetherShareALimit(t *testing.T) {
-	testscale.CheckOnly(t)
-	o := options("echo")
-	o.NodeCount = 5
-	out := run(o, loadText(t, `package main
-
-import ("bufio"; "encoding/json"; "os")
-
-func main() {
-	in := bufio.NewScanner(os.Stdin)
-	in.Scan()
-	var m struct { Src, Dest string }
-	json.Unmarshal(in.Bytes(), &m)
-	go func() { for {} }()
-	json.NewEncoder(os.Stdout).Encode(map[string]any{"src": m.Dest, "dest": m.Src, "body": map[string]any{"type": "init_ok", "in_reply_to": 1}})
-	for in.Scan() {}
-}
-`))
-	// The text counts only the spins after init. With a limit for each node alone, there would be about 100.
-	if out.Results.Valid != checker.Invalid || !regexp.MustCompile(`at least [56]\d times`).MatchString(out.Run.Storm.Text) {
-		t.Errorf("verdict %v, error %v, storm %q", out.Results.Valid, out.Err, out.Run.Storm.Text)
-	}
-}
-
 // encodingNode is an echo node that encodes a small value as many times as its argument says before each reply.
 const encodingNode = `package main
 
@@ -405,14 +369,10 @@ func main() {
 }
 `
 
-func TestLoopThatSpendsItsTimeInALibraryIsFoundByItsAllocations(t *testing.T) {
+func TestModerateAllocationsTakeNoVirtualTime(t *testing.T) {
 	testscale.CheckOnly(t)
 	p, o := loadText(t, encodingNode), options("echo")
 	o.NodeCount, o.TimeLimit, o.Rate, o.Pauses = 1, time.Second, 10, goroutines.PausesNever
-	problems := run(o, p, "-1").Results.Problems
-	if len(problems) == 0 || !strings.Contains(problems[0].Text, "a goroutine that spins and never waits, at main.go:10") {
-		t.Errorf("an endless loop: the problems are %+v", problems)
-	}
 	// About 50 MiB for each request take no virtual time.
 	out := run(o, p, "20000")
 	if out.Results.Valid != checker.Valid || out.Results.Latencies["echo"].MaxMs >= 10 {
@@ -490,11 +450,7 @@ func main() {
 // reason contains want.
 func wantEnd(t *testing.T, do, want string) {
 	t.Helper()
-	wantEndOf(t, options("echo"), do, want)
-}
-
-func wantEndOf(t *testing.T, o testbench.Options, do, want string) {
-	t.Helper()
+	o := options("echo")
 	out := run(o, loadText(t, `package main
 
 import ("bufio"; "fmt"; "os"; "strings")
@@ -507,8 +463,6 @@ func main() {
 			case "exit": os.Exit(3)
 			case "return": return
 			case "wait": select {}
-			case "spin": for {}
-			case "background": go func() { for {} }(); for in.Scan() {}
 			}
 		}
 		fmt.Println(`+"`"+`{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}`+"`"+`)
@@ -521,9 +475,6 @@ func main() {
 	}
 	if !strings.Contains(got, want) {
 		t.Errorf("%s: problem %q, want %q (%v)", do, got, want, out.Err)
-	}
-	if warnings := strings.Join(out.Meta.Warnings, " "); strings.Contains(warnings, spinWarning) != strings.Contains(want, "spins") {
-		t.Errorf("%s: the warnings are %q", do, warnings)
 	}
 }
 

@@ -27,17 +27,19 @@ var edits = []edit{
 	// No thread is driven by real time, and goroutines never run in parallel.
 	{"runtime/proc.go", `const haveSysmon = GOARCH != "wasm"`, "const haveSysmon = false"},
 	{"runtime/debug.go", `if GOARCH == "wasm" && n > 1 {`, "if n > 1 {"},
+	// All goroutines run on the first thread, so locking a goroutine to its thread has no effect, as in WebAssembly.
+	// Threads would race with each other whenever one passed the P to another.
+	prefix("runtime/proc.go", "func LockOSThread() {\n", "return"),
+	{"runtime/proc.go", "\tlockOSThread()\n", "\n"},
+	{"runtime/proc.go", "\tunlockOSThread()\n" + everywhere, "\n"},
+	{"runtime/signal_unix.go", "sigprocmask(_SIG_SETMASK, &sigBlocked, nil)" + everywhere, ""},
+	{"runtime/proc.go", "\t\tnewm(fn, pp, id)\n", "\t\thostWarn(\"thread\")\n\t\tnewm(fn, pp, id)\n"},
 	// Only the simulator's signals cause preemption, and only of a goroutine that keeps a step from finishing.
 	{"runtime/signal_unix.go", "if sig == sigPreempt && debug.asyncpreemptoff == 0 && !delayedSignal {", "if sig == sigPreempt && hostPreempts(gp) && !delayedSignal {"},
 	{"runtime/proc.go", "\tif mainStarted {\n\t\twakep()\n\t}\n\n\tschedule()\n", "\thostSpun()\n\tschedule()\n"},
 	{"runtime/rand.go", "\tglobalRand.state.Init(*seed)", "\thostSeed(seed)\n\tglobalRand.state.Init(*seed)"},
-	{"runtime/rand.go", "\tmp := getg().m\n\tc := &mp.chacha8\n", "\tmp := getg().m\n\tc := &hostDrawer().chacha8\n"},
-	{"runtime/rand.go", "func cheaprand() uint32 {\n\tmp := getg().m\n", "func cheaprand() uint32 {\n\tmp := hostDrawer()\n"},
-	{"runtime/lock_spinbit.go", "cheaprandn(" + everywhere, "hostThreadDraw("},
 	// How often the runtime misses its cache of frame sizes depends on the binary's layout and on the growth of stacks.
-	{"runtime/symtab.go", "ci := cheaprandn(", "ci := hostThreadDraw("},
-	{"runtime/rand.go", "\tmp.CHEAPRAND = rand()\n", "\tmp.CHEAPRAND = rand()\n\thostBeginDraws(mp)\n"},
-	{"runtime/proc.go", "\tmp.nextp.set(pp)\n\tnotewakeup(&mp.park)\n\tstopm()\n", "\tmp.nextp.set(pp)\n\thostHandOff(mp)\n"},
+	{"runtime/symtab.go", "ci := cheaprandn(", "ci := hostUnseededDraw("},
 	{"runtime/proc.go", "\texithook.Run(code)\n", "\texithook.Run(code)\n\thostFlush()\n"},
 	{"runtime/runtime.go", "func syscall_Exit(code int) {\n", "func syscall_Exit(code int) {\n\thostFlush()\n"},
 	{"syscall/syscall_unix.go", "func Read(fd int, p []byte) (n int, err error) {\n", "func Read(fd int, p []byte) (n int, err error) {\n\tif fd == 0 {\n\t\treturn hostRead(p), nil\n\t}\n"},
@@ -50,6 +52,7 @@ var edits = []edit{
 	{"syscall/syscall_linux.go", "func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {\n", "func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {\n\tif done, r, err := hostFileCall(trap, a1, a2, a3, a4, a5, a6); done {\n\t\treturn r, 0, err\n\t}\n"},
 	// A process has the same ID in every run.
 	{"syscall/zsyscall_linux_GOARCH.go", "func Getpid() (pid int) {\n", "func Getpid() (pid int) {\n\treturn hostPid()\n}\n\nfunc kernelPid() (pid int) {\n"},
+	prefix("syscall/zsyscall_linux_GOARCH.go", "func Gettid() (tid int) {\n", "return hostPid()"),
 	{"syscall/zsyscall_linux_GOARCH.go", "func Getppid() (ppid int) {\n", "func Getppid() (ppid int) {\n\treturn hostParent\n}\n\nfunc kernelParent() (ppid int) {\n"},
 	{"syscall/syscall_linux.go", "func RawSyscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {\n", "func RawSyscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {\n\ta1 = hostKnown(trap, a1)\n"},
 	// Reading the clock advances time, and the number of CPUs is the same on every machine.
@@ -129,11 +132,7 @@ func changedLibrary(root, arch string) (library, error) {
 	if _, err := os.Stat(filepath.Join(root, "src/internal/runtime/syscall/linux")); err != nil {
 		calls = `linux "internal/runtime/syscall"` // up to Go 1.25
 	}
-	cheaprand := "cheaprand" // the last random state that a new thread initialises
-	if text, _ := os.ReadFile(filepath.Join(root, "src/runtime/rand.go")); strings.Contains(string(text), "mp.cheaprand64") {
-		cheaprand = "cheaprand64" // since Go 1.27
-	}
-	names := strings.NewReplacer("_GOARCH", "_"+arch, "SWISS", swiss, "CHEAPRAND", cheaprand, `"internal/runtime/syscall/linux"`, calls)
+	names := strings.NewReplacer("_GOARCH", "_"+arch, "SWISS", swiss, `"internal/runtime/syscall/linux"`, calls)
 	for _, e := range slices.Concat(edits, netEdits) {
 		file := names.Replace(e.file)
 		if changed[file] == "" {

@@ -128,7 +128,9 @@ func (p *points) insert(name string, text []byte) []byte {
 		case *ast.CommClause:
 			statements(n.Body)
 		case *ast.ForStmt:
-			if onlyWaits(n) { // With a higher weight, the simulator interrupts it sooner.
+			if idle := idleCase(n); idle != nil { // Polling with Gosched lets virtual time pass at little cost.
+				all = append(all, insertion{offset(idle.Colon + 1), " eddyruntime.Gosched(); "})
+			} else if onlyWaits(n) { // With a higher weight, the simulator interrupts it sooner.
 				point(n.Body.Lbrace+1, callWeight)
 			} else if len(n.Body.List) == 0 {
 				point(n.Body.Rbrace, plainWeight)
@@ -153,14 +155,30 @@ func (p *points) insert(name string, text []byte) []byte {
 }
 
 // onlyWaits reports whether a loop neither counts nor does anything in its body. It is waiting for another goroutine.
-func onlyWaits(loop *ast.ForStmt) bool {
-	if loop.Post != nil {
-		return false
+func onlyWaits(loop *ast.ForStmt) bool { return loop.Post == nil && doesNothing(loop.Body.List) }
+
+// idleCase returns the default case of a loop that only repeats a select, if that case does nothing. Otherwise it
+// returns nil.
+func idleCase(loop *ast.ForStmt) *ast.CommClause {
+	if loop.Post != nil || len(loop.Body.List) != 1 || loop.Cond != nil && weightOf(&ast.ExprStmt{X: loop.Cond}) != plainWeight {
+		return nil
 	}
-	if len(loop.Body.List) == 0 {
+	if choice, isSelect := loop.Body.List[0].(*ast.SelectStmt); isSelect {
+		for _, s := range choice.Body.List {
+			if clause := s.(*ast.CommClause); clause.Comm == nil && doesNothing(clause.Body) {
+				return clause
+			}
+		}
+	}
+	return nil
+}
+
+// doesNothing reports whether the last statements of a loop merely start its next iteration.
+func doesNothing(list []ast.Stmt) bool {
+	if len(list) == 0 {
 		return true
 	}
-	first, isBranch := loop.Body.List[0].(*ast.BranchStmt)
+	first, isBranch := list[0].(*ast.BranchStmt)
 	return isBranch && first.Tok == token.CONTINUE && first.Label == nil
 }
 

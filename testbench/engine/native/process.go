@@ -7,14 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"strconv"
-	"strings"
 	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
 
 	"eddy/testbench/engine/guest"
+	"eddy/testbench/engine/internal/limit"
 )
 
 // clockOrigin is the monotonic clock's time at the start of a run. It is not 0, because some programs use 0 for "not
@@ -52,11 +51,11 @@ type process struct {
 	begin     []byte // the seed and pause settings, which are sent with the first step
 	buffer    []byte // data from the program that has not been parsed yet
 	grant     []byte
-	spins     int           // number of consecutive steps that ended with a spinning goroutine
-	longSpins int           // number of steps with a spinning goroutine since all goroutines last blocked voluntarily
+	spins     int           // number of steps with a spinning goroutine since all goroutines last blocked voluntarily
 	spinsAt   string        // where the last spinning goroutine was, as ", at FILE:LINE"; empty if unknown
 	heldUntil time.Duration // when the last paused or spinning goroutine runs again
 	writes    int           // number of writes to standard output and standard error in the current step
+	preempted bool          // a signal has preempted a goroutine
 	failure   error
 }
 
@@ -78,6 +77,9 @@ func (h *home) Start(node *guest.Guest, seed [32]byte) guest.Program {
 	if p.failure == nil {
 		p.failure = p.spawn()
 	}
+	if p.failure != nil {
+		p.failure = fmt.Errorf("%w: %w", limit.ErrNoStart, p.failure)
+	}
 	return p
 }
 
@@ -86,7 +88,7 @@ func (p *process) spawn() error {
 	var toProgram, fromProgram, unused, stderr [2]int
 	for _, pair := range []*[2]int{&toProgram, &fromProgram, &unused, &stderr} {
 		if err := syscall.Pipe2(pair[:], syscall.O_CLOEXEC); err != nil {
-			return fmt.Errorf("no start: create pipe: %w", err)
+			return fmt.Errorf("create pipe: %w", err)
 		}
 	}
 	p.in, p.out = toProgram[1], fromProgram[0]
@@ -106,7 +108,7 @@ func (p *process) spawn() error {
 		_ = syscall.Close(fd)
 	}
 	if err != nil {
-		return fmt.Errorf("no start: %w", err)
+		return err
 	}
 	p.pid = pid
 	return nil
@@ -148,16 +150,12 @@ func (p *process) Continue() (waits guest.Wait, alive bool) {
 	}
 	for p.writes = 0; ; {
 		waits, idle := p.take()
-		if !idle && p.writes > stepWritesMax {
-			p.failure = errors.New("a loop that prints and never waits" + p.node.Input.Handling())
-			p.home.mirror.incomplete = true
-			p.Close()
+		if most := stepWritesMax * p.node.MaxWork(); p.writes > most {
+			p.stop(fmt.Sprintf("%d writes to stdout and stderr without waiting", most), limit.WorkAdvice)
 			return guest.Wait{}, false
 		}
-		if idle && p.spinsForEver() {
-			p.failure = errors.New("a goroutine that spins and never waits" + p.spinsAt + p.node.Input.Handling())
-			p.node.WarnOnce("native", "spin", spinWarning)
-			p.Close()
+		if most := spinsMax * p.node.MaxWork(); p.spins > most {
+			p.stop(fmt.Sprintf("%d time slices for a loop that does not wait%s", most, p.spinsAt), limit.WorkAdvice)
 			return guest.Wait{}, false
 		}
 		if idle {
@@ -168,6 +166,13 @@ func (p *process) Continue() (waits guest.Wait, alive bool) {
 			return guest.Wait{}, false
 		}
 	}
+}
+
+// stop terminates a program that has reached a limit of the simulator.
+func (p *process) stop(reached, advice string) {
+	p.failure = &limit.Error{Limit: reached, Advice: advice}
+	p.home.mirror.incomplete = true
+	p.Close()
 }
 
 func (p *process) resumeAt(now time.Duration) error {
@@ -201,51 +206,36 @@ func (p *process) resumeAt(now time.Duration) error {
 // A step normally takes microseconds. A long step means that the program is computing heavily, is busy-waiting for
 // another goroutine, or is in an infinite loop.
 const (
-	lookEvery    = 50 * time.Millisecond
-	preemptAfter = 100 * time.Millisecond // CPU time after which other goroutines get to run
-	signalEvery  = 40 * time.Millisecond  // CPU time between two signals, so that a busy machine causes no preemption
-	spinsMax     = 20
-	stepMax      = 10 * time.Second // CPU time after which a step is considered endless
-	blockedMax   = time.Minute      // time that a program may block in a system call without using the CPU
+	lookEvery   = 50 * time.Millisecond
+	signalEvery = 40 * time.Millisecond // CPU time between two signals, so that a busy machine causes no preemption
+	stepMax     = 10 * time.Second      // CPU time after which a step is considered endless
+	blockedMax  = time.Minute           // time that a program may block in a system call without using the CPU
+
+	// Preemption by signals makes a run depend on the machine, so it begins only after this much CPU time in one step.
+	// Once it has happened, there is no reason to wait that long again.
+	preemptAfter      = stepMax / 2
+	preemptAgainAfter = 100 * time.Millisecond
 )
 
 // A loop that never blocks may still be interrupted by pauses and by input. The loop is known to have ended only
 // after a step in which the simulator is not holding back any goroutine.
 const (
-	longSpinsMax = 50
-	spinTime     = 10 * time.Millisecond // how long the program's runtime suspends a spinning goroutine
+	spinsMax = 50
+	spinTime = 10 * time.Millisecond // how long the program's runtime suspends a spinning goroutine
 	// A goroutine may resume this much later than the simulator expects, because the program's clock runs ahead of the
 	// simulator's when it is read; see hostAheadMax in overlay/runtime/pauses.go.
 	clockAheadMax = 200 * time.Microsecond
 )
-
-// spinWarning tells the user that the end of a spinning program, and its effects, are due to the simulator.
-const spinWarning = "was stopped because the simulator cannot run a busy loop for long. As a real process, under " +
-	"`eddy test`, it would keep running, so failures after this point may not occur there. If the loop polls, as a " +
-	"select with an empty default case does, make it block or sleep"
-
-// Each spin takes up to 300 ms of CPU time, so nodes that spin at the same time share a limit. It applies only to a node
-// that has had sharedSpinsMin spins of its own.
-const (
-	sharedSpinsMax = 60
-	sharedSpinsMin = 4
-)
-
-// spinsForEver reports whether the program has been spinning for too long. It is called at the end of each step.
-func (p *process) spinsForEver() bool {
-	all := p.node.Spinning(p.longSpins)
-	return p.spins > spinsMax || p.longSpins > longSpinsMax || all > sharedSpinsMax && p.longSpins >= sharedSpinsMin
-}
 
 // countSpins is called at the end of each step. spun is true if the runtime interrupted a spinning goroutine in
 // that step.
 func (p *process) countSpins(spun bool) {
 	now := p.node.Simulator.Elapsed()
 	if spun {
-		p.spins, p.longSpins, p.heldUntil = p.spins+1, p.longSpins+1, max(p.heldUntil, now+spinTime)
+		p.spins, p.heldUntil = p.spins+1, max(p.heldUntil, now+spinTime)
 		p.node.Spun()
-	} else if p.spins = 0; now >= p.heldUntil+clockAheadMax {
-		p.longSpins = 0
+	} else if now >= p.heldUntil+clockAheadMax {
+		p.spins = 0
 	}
 }
 
@@ -263,10 +253,8 @@ func (p *process) receive() bool {
 			continue
 		}
 		if err == nil && ready == 0 {
-			if p.failure = long.look(p.pid); p.failure != nil {
-				p.failure = fmt.Errorf("%w%s", p.failure, p.node.Input.Handling())
-				p.home.mirror.incomplete = true
-				p.Close()
+			p.look(&long)
+			if p.failure != nil {
 				return false
 			}
 			continue
@@ -295,13 +283,13 @@ type longStep struct {
 	signalled time.Duration // CPU time at the last signal
 }
 
-// look checks on a long step. It preempts a goroutine that is starving the others, and returns an error if the step
-// must be aborted.
-func (l *longStep) look(pid int) error {
-	used, now := processorTime(pid), time.Now()
-	if traced, _ := tracing(pid); traced { // The process is being debugged.
+// look checks on a long step. It preempts a goroutine that is starving the others, and stops the program at the
+// limits of a step.
+func (p *process) look(l *longStep) {
+	used, now := processorTime(p.pid), time.Now()
+	if traced, _ := tracing(p.pid); traced { // The process is being debugged.
 		*l = longStep{}
-		return nil
+		return
 	}
 	if !l.began {
 		l.began, l.first, l.last, l.moved = true, used, used, now
@@ -309,16 +297,16 @@ func (l *longStep) look(pid int) error {
 	if used > l.last {
 		l.last, l.moved = used, now
 	}
-	switch {
-	case used-l.first > stepMax:
-		return errors.New("a step that does not end")
+	factor := time.Duration(p.node.MaxWork())
+	switch took := used - l.first; {
+	case took/factor > stepMax:
+		p.stop(fmt.Sprintf("%v of CPU time without waiting", factor*stepMax), limit.WorkAdvice)
 	case now.Sub(l.moved) > blockedMax:
-		return errors.New("a system call that does not end")
-	case used-l.first > preemptAfter && used-l.signalled >= signalEvery:
+		p.stop(fmt.Sprintf("%v of real time in one system call", blockedMax), "")
+	case (took/factor > preemptAfter || p.preempted && took > preemptAgainAfter) && used-l.signalled >= signalEvery:
 		l.signalled = used
-		_ = syscall.Kill(pid, syscall.SIGURG)
+		_ = syscall.Kill(p.pid, syscall.SIGURG)
 	}
-	return nil
 }
 
 // processorTime returns the CPU time that a process has used, or 0 if it has exited.
@@ -372,7 +360,7 @@ func (p *process) take() (waits guest.Wait, idle bool) {
 			p.node.Paused(p.home.program.place(place), int(visit), pause)
 			p.heldUntil = max(p.heldUntil, p.node.Simulator.Elapsed()+pause)
 		case recordSpun:
-			if p.longSpins == 0 { // Otherwise the loop is the same, even if this step interrupted a goroutine without a place.
+			if p.spins == 0 { // Otherwise the loop is the same, even if this step interrupted a goroutine without a place.
 				p.spinsAt = ""
 			}
 			if place := p.home.program.place(binary.LittleEndian.Uint32(content)); place != "" {
@@ -392,24 +380,4 @@ func (p *process) take() (waits guest.Wait, idle bool) {
 	}
 	p.buffer = p.buffer[:copy(p.buffer, b)]
 	return waits, idle
-}
-
-// warn adds a warning to the report. The record consists either of a key in refusals and a file name, or of the
-// word "unsupported", an error number and the feature that failed. Each key and each feature is reported only once.
-func (p *process) warn(record string) {
-	what, name, _ := strings.Cut(record, " ")
-	if what != "unsupported" {
-		p.node.WarnOnce("native", what, fmt.Sprintf(refusals[what], name))
-		return
-	}
-	number, feature, _ := strings.Cut(name, " ")
-	errno, _ := strconv.Atoi(number)
-	const format = "used %s, which the simulator does not support, so the call failed with %q"
-	p.node.WarnOnce("native", feature, fmt.Sprintf(format, feature, syscall.Errno(errno)))
-}
-
-// refusals holds the warning formats for things that a program must not do in the simulator. Each takes a file name.
-var refusals = map[string]string{
-	"file": "wrote to a file outside of its directory (%s), where it is visible to other nodes and later runs: use a relative path, $HOME or $TMPDIR",
-	"exec": "started another program (%s), which the simulator cannot control, so this failed with \"permission denied\"",
 }

@@ -185,7 +185,21 @@ func (n *host) Exited(status string, lastStderr []string) {
 
 func (n *host) Warn(kind, what, expected string) { n.run.conductor.Warn(n.id, kind, what, expected) }
 
-func (n *host) LineTooLong(start []byte, limit int) { n.run.conductor.LineTooLong(n.id, start, limit) }
+func (n *host) LineTooLong(start []byte, limit int) {
+	n.Limited(fmt.Sprintf("%d MiB for a line of output", limit>>20), fmt.Sprintf("; the line begins with %.100s", start),
+		"Check that each message ends with a newline.")
+}
+
+// Limited stops the run because the node has reached a limit of the simulator.
+func (n *host) Limited(limit, detail, advice string) {
+	n.run.conductor.Limited(n.id, limit, detail, advice)
+}
+
+// Lost fails the run because the engine cannot run the node.
+func (n *host) Lost(err error) { n.run.conductor.Lost(n.id, err) }
+
+// MaxWork returns the factor for the limits on the node's work.
+func (n *host) MaxWork() int { return n.run.maxWork }
 
 // Spun accounts for a loop of the node that the engine had to interrupt.
 func (n *host) Spun() { n.run.conductor.Spun(n.id) }

@@ -66,8 +66,33 @@ func (s *Session) openRequests() (first openRequest, count int) {
 }
 
 // stepAll runs the session to completion. For nodes that are built from actors, it returns an error if a handler
-// blocks.
+// blocks or calls runtime.Goexit.
 func (s *Session) stepAll() error {
+	if !s.config.Actors && !s.config.inProcess {
+		return s.stepGuarded()
+	}
+	result := make(chan func() error)
+	go func() { // Goexit must not end the caller's goroutine, because nothing would then finish the run.
+		var err error
+		returned := false
+		defer func() {
+			if value := recover(); value != nil {
+				result <- func() error { panic(value) }
+				return
+			}
+			if !returned {
+				err = fmt.Errorf("at %.3f s, a handler called runtime.Goexit, as t.Fatal does, and the simulator cannot continue "+
+					"after that. To make an actor fail, panic instead", s.Now().Seconds())
+			}
+			result <- func() error { return err }
+		}()
+		err = s.stepGuarded()
+		returned = true
+	}()
+	return (<-result)()
+}
+
+func (s *Session) stepGuarded() error {
 	steps := func() {
 		for s.Step() {
 		}
@@ -80,6 +105,7 @@ func (s *Session) stepAll() error {
 	if !errors.As(s.simulator.Guard(steps), &blocked) {
 		return nil
 	}
-	return fmt.Errorf("at %.3f s, %w.\nA handler must not block: use actor.Do for work that waits, and actor.Ask for a reply. The handler is in:\n  %s",
+	return fmt.Errorf("at %.3f s, %w.\nThe simulator's limit for a handler is 3 s of real time if it waits, and 10 s if it computes; "+
+		"EDDY_WATCHDOG=off removes it.\nA handler must not block: use actor.Do for work that waits, and actor.Ask for a reply. The handler is in:\n  %s",
 		blocked.At.Seconds(), blocked, strings.ReplaceAll(blocked.Stack, "\n", "\n  "))
 }

@@ -39,6 +39,7 @@ type Session struct {
 	unchosen    bool               // the most recent step was not a choice
 
 	steps     int
+	maxWork   int   // see [host.MaxWork]
 	attendDue bool  // enough work has been done since the last call to Attend
 	printed   int64 // total number of bytes printed by all nodes
 	invariant string
@@ -66,6 +67,7 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 		config.Choose = orderOf(&options)
 	}
 	s := &Session{config: config, simulator: actor.NewSimulator(options.Seed), seed: options.Seed, turns: make(map[string]uint64)}
+	s.maxWork = min(max(1, options.MaxWork), 1e9) // The limits that it multiplies must not overflow.
 	s.simulator.Late(options.Jitter)
 	s.simulator.Busy(options.ServiceTime)
 	if s.unchecked = options.NoActorChecks; config.Actors && !s.unchecked {

@@ -1,6 +1,7 @@
 package wasi
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -25,7 +26,6 @@ func TestCrashIsReportedWithItsText(t *testing.T) {
 	for _, c := range []struct{ do, want string }{
 		{"panic", "exit status 2 (panic: assignment to entry in nil map"},
 		{"exit", "exit status 3 (had enough) (at "},
-		{"memory", "out of memory"},
 	} {
 		t.Run(c.do, func(t *testing.T) {
 			t.Parallel()
@@ -55,18 +55,22 @@ func TestEndlessStepIsCutAndNamesItsMessage(t *testing.T) {
 			o.NodeCount, o.TimeLimit = 1, time.Second
 			limited := *program(t, "rogue")
 			limited.loopsMax, limited.callsMax = limit, 100_000
-			out := run(o, &limited, "-do", do)
-			got := problem(out)
-			if !strings.Contains(got, "a step that does not end; the last message that it read: ") || !strings.Contains(got, `"type":"echo"`) {
-				t.Errorf("problem %q (err %v)", got, out.Err)
-			}
+			wantLimit(t, run(o, &limited, "-do", do), `\d+ .* without waiting; the last message that it read: .*"type":"echo"`)
 		})
 	}
 }
 
-func TestLineThatDoesNotEndIsAProblem(t *testing.T) {
-	if got := problem(misbehave(t, "line")); !strings.Contains(got, "of more than 64 MiB") {
-		t.Errorf("problem %q", got)
+func TestExhaustedResourceGivesAnUnknownVerdict(t *testing.T) {
+	wantLimit(t, misbehave(t, "line"), "64 MiB for a line")
+	wantLimit(t, misbehave(t, "memory"), "512 MiB of memory")
+	wantLimit(t, misbehave(t, "files"), "1024 open files")
+}
+
+func wantLimit(t *testing.T, out testbench.Outcome, pattern string) {
+	t.Helper()
+	named := regexp.MustCompile("the simulator's limit of " + pattern).MatchString(out.Results.Unjudged)
+	if out.Results.Valid != checker.Unknown || !named || problem(out) != "" {
+		t.Errorf("verdict %v (%s), problem %q, error %v", out.Results.Valid, out.Results.Unjudged, problem(out), out.Err)
 	}
 }
 

@@ -39,7 +39,7 @@ func isBelow(dir, other *file) bool {
 // create creates a file or directory at the given location, which must not already exist.
 func (d *disk) create(at place, mode fs.FileMode, now time.Duration) *file {
 	if at.in.Len() >= diskNamesMax {
-		panic(errNoSpace)
+		panic(errDiskNames)
 	}
 	f := d.Files().NewFile(mode)
 	at.in.Link(at.name, f)
@@ -51,7 +51,7 @@ func (d *disk) create(at place, mode fs.FileMode, now time.Duration) *file {
 // len(data) if the disk is full.
 func (d *disk) write(f *file, at int64, data []byte, now time.Duration) int {
 	if at < 0 || at > diskBytesMax {
-		panic(errNoSpace)
+		panic(errDiskBytes)
 	}
 	if d.Full() {
 		data = data[:crashmodel.Accepted(at, len(data))]
@@ -70,11 +70,11 @@ func (d *disk) resize(f *file, size int64, now time.Duration) {
 	f.Modified = now
 }
 
-// reserve updates the disk usage for a file that is about to be resized. It panics with errNoSpace if the file will
+// reserve updates the disk usage for a file that is about to be resized. It panics with errDiskBytes if the file will
 // not fit.
 func (d *disk) reserve(f *file, size int64) {
 	if size < 0 || size > diskBytesMax || d.bytes+size-f.Size() > diskBytesMax {
-		panic(errNoSpace)
+		panic(errDiskBytes)
 	}
 	d.bytes += size - f.Size()
 }

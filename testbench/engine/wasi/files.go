@@ -151,7 +151,7 @@ func (c call) writeStandard() {
 	case stdin:
 		panic(errBadFile)
 	case stderr:
-		write = c.instance.node.Complain
+		write = c.instance.complain
 	}
 	n := 0
 	for _, b := range c.buffers() {

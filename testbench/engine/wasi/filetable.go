@@ -22,7 +22,6 @@ const (
 	errNotEmpty    errno = 55
 	errNotPermit   errno = 63
 	errSeekPipe    errno = 70
-	errTooManyOpen errno = 33
 )
 
 // These are the WASI file types.
@@ -107,7 +106,7 @@ func (t *fileTable) add(f *openFile) (fd uint32) {
 	at := slices.Index(t.open, nil)
 	if at < 0 {
 		if len(t.open) == filesOpenMax {
-			panic(errTooManyOpen)
+			panic(errOpenFiles)
 		}
 		at, t.open = len(t.open), append(t.open, nil)
 	}

@@ -3,7 +3,6 @@ package wasi
 import (
 	"context"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"math"
 	"strings"
@@ -12,6 +11,8 @@ import (
 	"github.com/tetratelabs/wazero"
 	"github.com/tetratelabs/wazero/api"
 	"github.com/tetratelabs/wazero/sys"
+
+	"eddy/testbench/engine/internal/limit"
 )
 
 // moduleName is the name under which programs import WASI's functions.
@@ -174,7 +175,11 @@ func (c call) buffers() [][]byte {
 const yieldsMax = 100_000
 
 // errSignals is the error with which a program is terminated if it waits for signals.
-var errSignals = errors.New("a wait for signals (os/signal), which keeps a Go program built for WASI from reading its input: remove --wasm, or keep signal.Notify in a file that is not built for wasip1 (//go:build !wasip1)")
+var errSignals = &limit.Error{
+	Limit: fmt.Sprintf("%d yields in a row", yieldsMax),
+	Advice: "A wait for signals (os/signal) keeps a Go program built for WASI from reading its input: remove --wasm, or keep " +
+		"signal.Notify in a file that is not built for wasip1 (//go:build !wasip1).",
+}
 
 func (c call) yield() {
 	if c.instance.yields++; c.instance.yields > yieldsMax {

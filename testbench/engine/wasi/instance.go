@@ -1,6 +1,7 @@
 package wasi
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"github.com/tetratelabs/wazero/sys"
 
 	"eddy/testbench/engine/guest"
+	"eddy/testbench/engine/internal/limit"
 )
 
 // instance is a running module. It implements [guest.Program] and runs as a coroutine of the simulator.
@@ -23,10 +25,11 @@ type instance struct {
 	files   *fileTable
 	random  *rand.ChaCha8
 
-	next    func() (guest.Wait, bool) // runs the module until it blocks again
-	stop    func()                    // unwinds the module's stack
-	yield   func(guest.Wait) bool
-	failure error // why the module exited or crashed
+	next     func() (guest.Wait, bool) // runs the module until it blocks again
+	stop     func()                    // unwinds the module's stack
+	yield    func(guest.Wait) bool
+	failure  error // why the module exited or crashed
+	noMemory bool  // the program has logged that an allocation failed
 
 	fuel   api.MutableGlobal // loop iterations left in this step; nil before the first step
 	calls  int               // number of host function calls in this step
@@ -60,7 +63,7 @@ func (h *home) Races() []byte { return nil }
 func (g *instance) Continue() (guest.Wait, bool) {
 	g.calls = 0
 	if g.fuel != nil {
-		g.fuel.Set(uint64(g.program.loopsMax))
+		g.fuel.Set(g.loopsMax())
 	}
 	return g.next()
 }
@@ -79,19 +82,24 @@ func (g *instance) run() error {
 	defer module.Close(ctx)
 	if fuel, counted := module.ExportedGlobal(fuelExport).(api.MutableGlobal); counted {
 		g.fuel = fuel
-		fuel.Set(uint64(g.program.loopsMax))
+		fuel.Set(g.loopsMax())
 	}
 	_, err = module.ExportedFunction("_start").Call(ctx)
 	var exit *sys.ExitError
+	var reached *limit.Error
 	switch {
 	case err == nil:
 		return errors.New("exit status 0")
+	case errors.As(err, &reached):
+		return reached
+	case g.noMemory, module.Memory().Size() > MemoryBytesMax-MemoryBytesMax/32:
+		return errMemory
 	case errors.As(err, &exit):
 		return fmt.Errorf("exit status %d", exit.ExitCode())
-	case errors.Is(err, errSignals):
-		return errSignals
-	case errors.Is(err, errEndless), g.fuel != nil && g.fuel.Get() == 0:
-		return fmt.Errorf("%w%s", errEndless, g.node.Input.Handling())
+	case g.fuel != nil && g.fuel.Get() == 0:
+		return stepLimit(g.loopsMax(), "loop iterations")
+	case strings.Contains(firstLine(err.Error()), "stack overflow"):
+		return errStack
 	}
 	return fmt.Errorf("a trap: %s", firstLine(strings.TrimPrefix(err.Error(), "wasm error: ")))
 }
@@ -108,8 +116,27 @@ func (g *instance) await(w guest.Wait) {
 	}
 }
 
-// errEndless is the error with which a program is terminated if a single step exceeds its limits.
-var errEndless = errors.New("a step that does not end")
+// These errors stop a program that has used up a resource.
+var (
+	errMemory    = &limit.Error{Limit: fmt.Sprintf("%d MiB of memory", MemoryBytesMax>>20)}
+	errStack     = &limit.Error{Limit: "nested calls", Advice: "Check for an endless recursion."}
+	errDiskBytes = &limit.Error{Limit: fmt.Sprintf("%d MiB of files", diskBytesMax>>20)}
+	errDiskNames = &limit.Error{Limit: fmt.Sprintf("%d files in a directory", diskNamesMax)}
+	errOpenFiles = &limit.Error{Limit: fmt.Sprintf("%d open files", filesOpenMax)}
+)
+
+// complain handles text on standard error. The host is not told when memory fails to grow, so complain looks for the
+// messages with which Go and Rust then abort.
+func (g *instance) complain(text []byte) {
+	g.noMemory = g.noMemory || bytes.HasPrefix(text, []byte("runtime: out of memory")) || bytes.HasPrefix(text, []byte("memory allocation of "))
+	g.node.Complain(text)
+}
+
+func stepLimit(most uint64, what string) error {
+	return &limit.Error{Limit: fmt.Sprintf("%d %s without waiting", most, what), Advice: limit.WorkAdvice}
+}
+
+func (g *instance) loopsMax() uint64 { return uint64(g.program.loopsMax) * uint64(g.node.MaxWork()) }
 
 // These limits on a single step are far above what handling a message requires. They count the guest's work rather
 // than time, so that they do not depend on the speed of the machine.
@@ -120,7 +147,8 @@ const (
 
 // spend counts a host function call, and terminates the guest if the step has exceeded its limit.
 func (g *instance) spend() {
-	if g.calls++; g.calls > g.program.callsMax {
-		panic(errEndless)
+	g.calls++
+	if most := g.program.callsMax * g.node.MaxWork(); g.calls > most {
+		panic(stepLimit(uint64(most), "system calls"))
 	}
 }

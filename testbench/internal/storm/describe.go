@@ -56,7 +56,7 @@ func (t *tally) repetition(noLatency bool) *Storm {
 			rejected = nil
 		}
 	}
-	s := &Storm{Text: t.describe(c), Node: c.node(), Example: c.quote(), Instant: t.isInstant(c), ToStore: c.storeKey != "",
+	s := &Storm{Text: t.describe(c), Node: c.node(), Example: c.quote(), Instant: t.isInstant(c),
 		Summary: fmt.Sprintf("%s kept sending the same %s to %s", c.src, c.name(), c.dest)}
 	switch {
 	case noLatency && !s.Instant && wire.IsNode(c.dest) && c.span.last > c.span.first:

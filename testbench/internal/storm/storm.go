@@ -48,7 +48,6 @@ const (
 	statementsPerOperation = 1e5
 
 	// spinsPerNode adds enough spins to the reserve for the engine to recognise a loop that never waits on every node.
-	// Such a run is invalid rather than unknown.
 	spinsPerNode   = 50
 	spinsPerSecond = 1
 
@@ -103,8 +102,6 @@ type Storm struct {
 	Example string // the repeated message, if there is one
 	// Instant is set if many messages like Example were sent without virtual time passing between them.
 	Instant bool
-	// ToStore is set if the repeated message is a request to a store.
-	ToStore bool
 	// PerOperation is set if no message had many more copies than there were operations, none circulated, and few were
 	// rejected.
 	PerOperation bool

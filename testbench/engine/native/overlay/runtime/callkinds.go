@@ -23,6 +23,9 @@ const (
 	hostCallSplice
 	hostCallKernelTimer
 	hostCallRing
+	hostCallRandom
+	hostCallUsage
+	hostCallTimes
 
 	// The first argument of the remaining calls is a socket.
 	hostCallBind

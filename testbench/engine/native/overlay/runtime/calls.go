@@ -132,6 +132,15 @@ func (c *hostCall) attempt() int {
 		return hostUnsupported("sendfile or splice on a socket (instead of io.Copy)", hostEINVAL)
 	case hostCallKernelTimer:
 		return hostUnsupported("a kernel timer (instead of package time)", hostENOSYS)
+	case hostCallRandom:
+		n, _ := vgetrandom(unsafe.Slice((*byte)(unsafe.Pointer(a[0])), a[1]), 0)
+		return n
+	case hostCallUsage:
+		hostNoUsage(a[1], hostRusageBytes)
+		return 0
+	case hostCallTimes:
+		hostNoUsage(a[0], hostTmsBytes)
+		return int(faketime / hostClockTick)
 	case hostCallRing:
 		return hostUnsupported("io_uring", hostENOSYS)
 	}

@@ -65,3 +65,17 @@ func (c *hostCall) sleep(clock, flags, at uintptr) int {
 	c.block()
 	return 0
 }
+
+// These are the sizes of the results of getrusage(2) and times(2), and the unit of the latter in nanoseconds.
+const (
+	hostRusageBytes = 144
+	hostTmsBytes    = 32
+	hostClockTick   = 10e6
+)
+
+// hostNoUsage reports that the program has used no resources, by clearing the result of a system call.
+func hostNoUsage(at, size uintptr) {
+	if at != 0 {
+		memclrNoHeapPointers(unsafe.Pointer(at), size)
+	}
+}

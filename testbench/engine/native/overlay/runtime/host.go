@@ -22,7 +22,7 @@ const (
 	hostRecordStdout = 1
 	hostRecordStderr = 2
 	hostRecordIdle   = 3 // the time of the next timer (eight bytes, 0 for none) and flags (one byte; see hostWaitReads)
-	hostRecordWarn   = 4 // an unsupported operation that the program attempted
+	hostRecordWarn   = 4 // something that the simulator does not support or control
 
 	hostRecordSpun     = 11 // the place of a goroutine that has been found spinning (four bytes)
 	hostRecordComputed = 12 // the place of a sampled statement, and the number of statements that it stands for (four bytes each)
@@ -109,6 +109,11 @@ func hostSend(kind byte, p unsafe.Pointer, n int32) {
 	}
 	memmove(unsafe.Pointer(&b.bytes[b.size]), p, uintptr(n))
 	b.size += int(n)
+}
+
+// hostWarn sends a key of the table of warnings in package native.
+func hostWarn(key string) {
+	hostSend(hostRecordWarn, unsafe.Pointer(unsafe.StringData(key)), int32(len(key)))
 }
 
 // hostFlush sends the buffered records to the simulator.
@@ -326,7 +331,7 @@ func hostPreempts(gp *g) bool {
 		gp.preempt = true
 		gp.stackguard0 = stackPreempt
 	}
-	return true
+	return hostSpins
 }
 
 // hostSpinTime is the virtual time, in nanoseconds, that passes before a spinning goroutine runs again.
@@ -339,6 +344,7 @@ func hostSpun() {
 		return
 	}
 	hostSpins = false
+	hostWarn("preempted")
 	pp := getg().m.p.ptr()
 	if !runqempty(pp) || sched.runq.size > 1 {
 		return

@@ -134,22 +134,18 @@ func HostPoint(place uint32, weight int64) {
 
 // A loop that spends its time in a library passes few pause points, so it would take many seconds to reach
 // hostSpinWeight. Such a loop nearly always allocates. A goroutine therefore also counts as spinning once the program
-// has allocated hostSpinBytes without waiting and without writing to its standard output. That amount is large, so
-// that a wasteful computation is left alone. To confirm the finding quickly, less suffices for a short time after it.
+// has allocated hostSpinBytes without waiting and without writing to its standard output. Allocating that much takes
+// longer than hostSpinTime, so a finite loop is never slower than in a real process.
 const (
-	hostSpinBytes      = 128 << 20
-	hostSpinAgainBytes = 16 << 20
-	hostSpinAgainTime  = 200e6
-
+	hostSpinBytes  = 128 << 20
 	hostAllocEvery = 64      // number of statements between two looks at the heap
 	hostAllocMax   = 1 << 20 // most bytes that count for one look, so that a few large buffers are not taken for a loop
 )
 
 var (
-	hostStatements     uint32 // number of statements so far; it may overflow
-	hostAllocTotal     uint64 // total bytes that the program had allocated at the last look
-	hostAllocated      uint64 // bytes that count towards hostSpinBytes
-	hostSpinAgainUntil int64  // time until which hostSpinAgainBytes applies
+	hostStatements uint32 // number of statements so far; it may overflow
+	hostAllocTotal uint64 // total bytes that the program had allocated at the last look
+	hostAllocated  uint64 // bytes that count towards hostSpinBytes
 )
 
 // hostCountAllocations makes the next pause point suspend its goroutine as spinning, if the program has allocated
@@ -158,9 +154,9 @@ func hostCountAllocations() {
 	total := gcController.totalAlloc.Load()
 	hostAllocated += min(total-hostAllocTotal, hostAllocMax)
 	hostAllocTotal = total
-	if hostAllocated >= hostSpinBytes || hostAllocated >= hostSpinAgainBytes && faketime < hostSpinAgainUntil {
-		hostAllocated = hostSpinAgainBytes - hostSpinAgainBytes/64 // Detect any other spinning goroutines sooner.
-		hostSpinAt, hostNext, hostSpinAgainUntil = hostPassed, hostPassed, faketime+hostSpinAgainTime
+	if hostAllocated >= hostSpinBytes {
+		hostAllocated = hostSpinBytes - hostSpinBytes/64 // Detect any other spinning goroutines sooner.
+		hostSpinAt, hostNext = hostPassed, hostPassed
 	}
 }
 

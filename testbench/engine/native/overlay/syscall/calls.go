@@ -18,6 +18,7 @@ const (
 	hostSysSelect       = 23 + hostAbsent
 	hostSysDup2         = 33 + hostAbsent
 	hostSysSendmmsg     = 307 - 38*hostArm
+	hostSysGetrandom    = 318 - 40*hostArm
 	hostSysIOUringSetup = 425
 )
 
@@ -55,6 +56,12 @@ func hostIntercept(trap, a1, a2, a3 uintptr) uintptr {
 		return hostCallKernelTimer
 	case hostSysIOUringSetup:
 		return hostCallRing
+	case hostSysGetrandom:
+		return hostCallRandom
+	case SYS_GETRUSAGE:
+		return hostCallUsage
+	case SYS_TIMES:
+		return hostCallTimes
 	case SYS_KILL:
 		if a1 == uintptr(hostPid()) {
 			return hostCallKill

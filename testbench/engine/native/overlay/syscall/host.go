@@ -57,12 +57,14 @@ func hostReports(what, name string) bool {
 }
 
 // hostOpens reports a warning if the program opens a file for writing outside its directory, because other nodes
-// and runs can see such a file.
+// and runs can see such a file. It also reports the files through which the kernel shows the state of the machine.
 func hostOpens(path string, mode int) {
 	home, _ := Getenv("HOME")
 	begins := func(with string) bool { return len(path) >= len(with) && path[:len(with)] == with }
 	if mode&(O_WRONLY|O_RDWR|O_CREAT) != 0 && begins("/") && !begins(home) && !begins("/dev/") {
 		hostReports("file", path)
+	} else if (begins("/dev/") || begins("/proc/") || begins("/sys/")) && !begins(home) && !hostIsUsage(path) {
+		hostReports("kernel", path)
 	}
 }
 

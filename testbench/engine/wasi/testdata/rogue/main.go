@@ -39,6 +39,11 @@ func misbehave(do string) {
 		}
 	case "memory":
 		sink = append(sink, make([]byte, 1<<30))
+	case "files":
+		for range 2000 {
+			file, _ := os.Create("file")
+			defer file.Close()
+		}
 	case "line":
 		text := strings.Repeat("x", 1<<20)
 		for range 80 {

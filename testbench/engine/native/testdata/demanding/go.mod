@@ -1,0 +1,3 @@
+module demanding
+
+go 1.25

@@ -1,0 +1,42 @@
+//go:build linux
+
+package native
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"syscall"
+
+	"eddy/internal/lazy"
+)
+
+const mayNotRepeat = ", so this run may not repeat with the same seed"
+
+// warnings describes what a program can do that the simulator does not control. FILE stands for a file name.
+var warnings = map[string]string{
+	"file":      "wrote to a file outside of its directory (FILE), where it is visible to other nodes and later runs: use a relative path, $HOME or $TMPDIR",
+	"exec":      "started another program (FILE), which the simulator cannot control, so this failed with \"permission denied\"",
+	"kernel":    "opened FILE, whose contents depend on the machine" + mayNotRepeat,
+	"thread":    "started a second thread, as the CPU profiler does" + mayNotRepeat,
+	"preempted": "was preempted after seconds of real CPU time in a library" + mayNotRepeat + "; a higher --max-work postpones the preemption",
+}
+
+// steadyFiles matches the kernel's files that are the same in every run on one machine.
+var steadyFiles = lazy.Regexp(`^/dev/(null|zero|full|std|fd)|^/proc/(self/(fd|exe|cmdline|environ|limits|cgroup|mountinfo)|sys/(net|vm)/|version)`)
+
+// warn adds a warning to the report. The record consists either of a key in warnings and any file name, or of the
+// word "unsupported", an error number and the feature that failed. Each key and each feature is reported only once.
+func (p *process) warn(record string) {
+	key, name, _ := strings.Cut(record, " ")
+	p.preempted = p.preempted || key == "preempted"
+	switch {
+	case key == "unsupported":
+		number, feature, _ := strings.Cut(name, " ")
+		errno, _ := strconv.Atoi(number)
+		const format = "used %s, which the simulator does not support, so the call failed with %q"
+		p.node.WarnOnce("native", feature, fmt.Sprintf(format, feature, syscall.Errno(errno)))
+	case key != "kernel" || !steadyFiles().MatchString(name):
+		p.node.WarnOnce("native", key, strings.Replace(warnings[key], "FILE", name, 1))
+	}
+}

@@ -1,0 +1,61 @@
+package sim
+
+import (
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/actor"
+	"eddy/testbench"
+	"eddy/workload/builtin"
+)
+
+// slowStarter is a node that reads its input only from a certain time on.
+type slowStarter struct {
+	*scripted
+	ready time.Duration
+}
+
+func (n slowStarter) Kill() { n.out = func([]byte) {} }
+
+func (n slowStarter) Feed(line []byte) {
+	n.after(max(0, n.ready-n.simulator.Elapsed()), func() { n.scripted.Feed(line) })
+}
+
+func TestRestartIsAFaultUntilTheReplyToInit(t *testing.T) {
+	o := testbench.Defaults(builtin.Workloads())
+	o.Workload, o.NodeCount, o.TimeLimit, o.Seed, o.Nemesis = "echo", 1, time.Minute, 1, []string{"kill"}
+	var s *Session
+	restarts := 0
+	s, err := Begin(o, Config{Start: func(w *actor.Simulator, id string, out func([]byte)) Process {
+		n := slowStarter{&scripted{simulator: w, id: id, out: out, handle: retrying(0)}, w.Elapsed() + 8*time.Second}
+		if w.Elapsed() > 0 {
+			n.after(7*time.Second, func() {
+				restarts++
+				if s.Conductor().Overdue(0) {
+					t.Errorf("at %v, a reply is expected although the node is starting", w.Elapsed())
+				}
+			})
+		}
+		return n
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	if err := s.stepAll(); err != nil || restarts == 0 {
+		t.Errorf("%d restarts, error %v", restarts, err)
+	}
+}
+
+func TestGoexitInAHandlerFailsTheRun(t *testing.T) {
+	o := testbench.Defaults(builtin.Workloads())
+	o.Workload = "echo"
+	out := Run(o, Config{Actors: true, Start: func(w *actor.Simulator, id string, out func([]byte)) Process {
+		return &scripted{simulator: w, id: id, out: out, handle: func(*scripted, *received) { runtime.Goexit() }}
+	}})
+	if out.Err == nil || !strings.Contains(out.Err.Error(), "runtime.Goexit") {
+		t.Errorf("error %v", out.Err)
+	}
+}
