@@ -25,6 +25,16 @@ func (v Violation) String() string { return v.Rule + ": " + v.Text }
 // [Simulator.Guard] it also notices handlers that sleep, and goroutines that send messages on a handler's behalf. The
 // checks do not change the run. Call CheckRules before any actor is spawned, and [Simulator.Violations] for the
 // results.
+//
+// It is safe to transfer ownership of memory, to share settings that nobody modifies, or to share the prefix of a slice
+// to which only its owner appends. None of these is reported. A buffer may be reused, as in append(buf[:0], …), only
+// after its message was rejected or the receiver has finished with it. Have the receiver send it back, or keep a flag
+// such as busy next to the buffer: set it when you send, and clear it when the receiver's reply arrives.
+//
+// The checks have a fixed budget per step: they hash at most 256 elements of a slice, and compare only the size of a
+// larger map. They ignore structs that contain a mutex, and cannot see variables that a closure captures, so they miss
+// some mistakes in [Func] actors and in memory that a parent passes to a child's constructor. They notice a reused
+// buffer only if the message is still queued or the receiver has kept it.
 func (s *Simulator) CheckRules() { s.inner.CheckRules() }
 
 // Violations returns what the checks of [Simulator.CheckRules] have found so far. Each mistake is listed once, however

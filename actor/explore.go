@@ -56,6 +56,26 @@ type Exploration struct {
 //
 // Unless the search is small, the orders with the fewest deviations and some random ones come early. If it is not
 // complete, Explore logs what it has not covered.
+//
+// # Limits
+//
+// Ordinary terminations add no orders unless the program can observe them, as with Watch or Idle. The exception is a
+// parent that stops or restarts while its children stop themselves, so call sim.Run before a final sys.Stop. Each timer
+// within Delay multiplies the orders, so run a ticker for only a few periods. The waits of several messages add up only
+// if a timer or an event ends each of them.
+//
+// The order of one actor's timers and timeouts depends on when it sets them, and Explore considers them in pairs. If
+// the second is due up to Delay before the first, it tries both orders. It names the pair in NotCovered in these cases:
+//
+//   - The second is up to Delay shorter, and set by the same handler without a send in between. Set the shorter one
+//     first.
+//   - The second is shorter, and due less than Delay after the first, and no run has swapped them.
+//   - They are equally long and set by two handlers at the same time, and a message might come between them.
+//
+// Otherwise, time passes only up to the next timer, and not between two readings of the clock without a send in
+// between. So to test a deadline that actors only compare with Elapsed, add an event just after it with
+// [Simulator.At]. Explore does not vary the values of Context.Rand, ignores service times, and does not look for shared
+// memory. A handler that never returns runs into the timeout of go test.
 func Explore(t Tester, bounds Bounds, test func(*Simulator) error) Exploration {
 	t.Helper()
 	return Exploration(sim.Explore(t, sim.Bounds(bounds), func(s *sim.Simulator) error { return test(wrapSimulator(s)) }))

@@ -17,6 +17,12 @@ import (
 // all interleavings instead, including those in which an actor is slow.
 //
 // A Simulator and everything in it belong to one goroutine.
+//
+// Two rules differ from [Live]. runtime.Goexit in a handler counts as a panic live, but ends the simulation's
+// goroutine, so that t.Fatal works. And a simulated sender cannot be suspended. When it waits for space, the receiver
+// takes a step immediately, without its service time. If that is impossible, the mailbox exceeds its capacity: in a
+// deadlock, on a paused host, and if a handler or an event sends to an actor that is restarting. A node's input does
+// wait for an actor with a service time, as its reader does live; the mailbox meanwhile holds one extra message.
 type Simulator struct{ inner *sim.Simulator }
 
 func (s *Simulator) executor() kernel.Executor { return s.inner }

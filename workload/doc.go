@@ -18,4 +18,8 @@
 // A [Generator] creates operations. A [Client] turns an [Invocation] into requests, one [Step] at a time, and turns the
 // replies into a [Completion]. A [Script] creates a worker's operations in the final phase. None of them performs I/O
 // or reads a clock; package [eddy/testbench] drives them.
+//
+// The generator sets each operation's Value as JSON, and the call's Argument names the request field that holds it. The
+// checker receives the history, which has an invocation and a completion for each operation. It returns the results and
+// the witnesses, which are the operations that prove a failure.
 package workload

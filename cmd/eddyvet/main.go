@@ -12,6 +12,13 @@
 //	//eddyvet:ignore RULE reason
 //
 // It is a module of its own, so that programs which import Eddy do not depend on golang.org/x/tools.
+//
+// # Limits
+//
+// Eddyvet follows calls from handlers and constructors, even into other packages, but reports nothing when it is
+// unsure. It knows only a fixed list of blocking functions in other modules, resolves interfaces only within one
+// package, does not follow a function through a mailbox, trusts a flag that guards a buffer, and skips tests. It can
+// miss memory that a parent passes to a child's constructor.
 package main
 
 import (

@@ -57,4 +57,13 @@
 // messages are lost. Package eddy/internal/test/stability tests the result.
 //
 // A Router is a deterministic state machine without a clock or I/O. The transcripts in testdata show it at work.
+//
+// # Limits
+//
+//   - Until it has measured a round trip, a node assumes a fast network. With latencies above 300 ms, it may therefore
+//     search once at the start, which costs about 30 messages per node.
+//   - The search for an idle node repeats every 6 s, and takes the missing nodes in turn. If only a few links are
+//     intact, finding them can take minutes. Busy nodes are also slow to join up in such a network: a line of 9 nodes
+//     in random order can take 14 s.
+//   - With 30 % loss, the searches raise the cost of paced gossip to about 3 messages per operation.
 package route

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Options holds the options of all faults. docs/testing.md describes what each
+// Options holds the options of all faults. "eddy help faults" describes what each
 // fault does.
 //
 // To add a fault, define an options type with a fault method, add a field here,

@@ -13,6 +13,9 @@
 // and a run whose messages or statements keep growing so fast that they would use up their reserve.
 //
 // The detector sees only part of the messages in detail, so the counts in its descriptions are lower bounds.
+//
+// Eddy samples one statement in a million, and names the busiest line. In the standard library, only slices.Contains,
+// slices.Index and slices.Sort count: one statement for eight elements searched, or for two elements sorted.
 package storm
 
 import (
@@ -34,7 +37,7 @@ const (
 
 type work [statements + 1]float64
 
-// These constants define the reserve of a phase and the allowances. They are documented in docs/sim.md.
+// These constants define the reserve of a phase and the allowances.
 const (
 	reserveMessages = 600_000
 	reserveBytes    = 256 << 20

@@ -35,4 +35,14 @@
 // A headline quotes only typical values of valid rows, and the table gives their columns priority. It calls rows equal
 // only if they are within 25 % of each other. It reports the winner's rejected messages, and its largest cost: a metric
 // without a bound in which the winner is twice as bad as another row, or significantly worse by at least 25 %.
+//
+// # Error rates
+//
+// This command measures the rule for actor settings on seeded synthetic runs of processes:
+//
+//	go test ./testbench/many/sweep -run Rule -v -trials 2000
+//
+// With 2 to 5 runs, equal settings get a winner in at most 3.3 % of the trials. A twofold difference is found in 95 %
+// of the trials with 5 runs that vary by 15 %, in 99 % with 15 runs that vary by 30 %, and in 97 % with 25 runs of
+// which a fifth are three times as high. Processes need the stricter test because their overflows come in bursts.
 package sweep
