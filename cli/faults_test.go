@@ -81,17 +81,17 @@ func TestANodeThatComesBackToSilenceIsGivenEverything(t *testing.T) {
 	}
 }
 
-// With --ack each, acknowledgements do not identify the sender's incarnation. The strategy therefore cannot cope with a
-// neighbour that forgets what it has acknowledged, and kills must reveal that.
-func TestAcknowledgingEachMessageDoesNotSurviveKills(t *testing.T) {
-	for seed := range uint64(20) {
+// Nodes compare their sets after a restart, whatever their acknowledgements.
+func TestKillsLoseNoSharedValueWithoutCumulativeAcknowledgements(t *testing.T) {
+	for seed := range 2 * faultySeeds() {
 		o := faulty("broadcast", seed, "kill")
 		o.Faults.Kill.Targets, o.KillsForget = []string{nemesis.TargetOne}, true
-		if outcome := clusterRun(t, o, "--strategy batch --ack each"); outcome.Results.Valid == checker.Invalid {
-			return
+		for _, strategy := range []string{"--strategy batch --ack each", "--strategy flood --topology line --ack none"} {
+			if valid := clusterRun(t, o, strategy).Results.Valid; valid != checker.Valid {
+				t.Errorf("%s, seed %d: %v", strategy, seed, valid)
+			}
 		}
 	}
-	t.Error("20 runs with kills found nothing")
 }
 
 func TestUniqueIDsSurviveWrongClocksAndKills(t *testing.T) {
@@ -124,13 +124,12 @@ func TestUniqueIDsSurviveWrongClocksAndKills(t *testing.T) {
 	}
 }
 
-// Every fault that loses messages must expose a strategy that has no acknowledgements.
+// Every network fault that loses messages must expose a strategy that has no acknowledgements.
 func TestFaultsFindWhatDoesNotRetransmit(t *testing.T) {
-	for _, fault := range []string{"partition", "loss", "kill"} {
+	for _, fault := range []string{"partition", "loss"} {
 		found := false
 		for seed := uint64(0); seed < 20 && !found; seed++ {
 			o := faulty("broadcast", seed, fault)
-			o.KillsForget = true
 			found = clusterRun(t, o, "--strategy flood --topology line --ack none").Results.Valid == checker.Invalid
 		}
 		if !found {

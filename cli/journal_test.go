@@ -57,7 +57,7 @@ func TestJournalsArePrintedAndVerified(t *testing.T) {
 	file := filepath.Join(dir, "n1.journal.1")
 	got, sound := printed(t, dir, false)
 	lines := strings.Split(strings.TrimSpace(got), "\n")
-	if !sound || len(lines) != 3 || lines[0] != file+": g-counter --strategy crdt, format 1, of node n1: 2 records in 2 batches, 185 bytes" ||
+	if !sound || len(lines) != 3 || lines[0] != file+": g-counter --strategy crdt, format 2, of node n1: 2 records in 2 batches, 185 bytes" ||
 		!strings.HasPrefix(lines[1], `      97  {"n1-`) || !strings.HasSuffix(lines[2], `":[4,0]}`) {
 		t.Errorf("sound %v:\n%s", sound, got)
 	}

@@ -36,7 +36,7 @@ func flooded() play.Scene {
 		Flags: map[string]string{"node-count": "5", "rate": "10", "time-limit": "10", "latency": "50"}}
 }
 
-const floodedActions = "2s cut n0 n1,n2,n3,n4; 4s heal; 5s kill n3; 5500ms restart n3; 6s pause n1; 7s resume n1; 7s skew n2 -3s"
+const floodedActions = "2s cut n0 n1,n2,n3,n4; 4s heal; 5s kill n4; 5500ms restart n4; 6s pause n1; 7s resume n1; 7s skew n2 -3s"
 
 // asking sends a request to a bench and decodes the reply. It fails the test if the request is rejected.
 func asking[A any](t *testing.T, b *play.Bench, r play.Request) (answer A) {
@@ -156,7 +156,7 @@ func TestAFilmIsTheRunOfTheCommandLine(t *testing.T) {
 	if invoked != len(film.Ops) || film.End != int64(out.Run.Elapsed) {
 		t.Errorf("%d operations up to %d, where the run has %d up to %d", len(film.Ops), film.End, invoked, out.Run.Elapsed)
 	}
-	for _, want := range []string{"[5000000000 3 down 0]", "[5500000000 3 starting 0]", "[6000000000 1 paused 0]", "[7000000000 1 running 0]", "[7000000000 2 skewed -3000000000]"} {
+	for _, want := range []string{"[5000000000 4 down 0]", "[5500000000 4 starting 0]", "[6000000000 1 paused 0]", "[7000000000 1 running 0]", "[7000000000 2 skewed -3000000000]"} {
 		if !slices.ContainsFunc(film.States, func(s []any) bool {
 			return fmt.Sprintf("[%.0f %.0f %v %.0f]", s[0], s[1], s[2], s[3]) == want
 		}) {
@@ -181,13 +181,13 @@ func TestAMomentIsTheSameHoweverOneGotThere(t *testing.T) {
 	}
 	walked := (&playCommand{program: eddy}).bench(opened{})
 	for _, ms := range []int64{100, 2001, 2000, 9000, 5100, 5600, 6500, 3, 12_000, 7001, 25_000} {
-		for _, node := range []string{"n0", "n3"} {
+		for _, node := range []string{"n0", "n4"} {
 			if got, want := ask(walked, ms, node), ask((&playCommand{program: eddy}).bench(opened{}), ms, node); got != want || !strings.Contains(got, `"state":`) {
 				t.Errorf("%s at %d ms, by steps:\n%s\nat once:\n%s", node, ms, got, want)
 			}
 		}
 	}
-	if got := ask(walked, 5100, "n3"); !strings.Contains(got, `"state":"down"`) {
+	if got := ask(walked, 5100, "n4"); !strings.Contains(got, `"state":"down"`) {
 		t.Error(got)
 	}
 	if got := ask(walked, 7001, "n2"); !strings.Contains(got, `"clockAhead":-3000000000`) || !strings.Contains(got, " values: ") {

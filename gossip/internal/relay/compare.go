@@ -17,8 +17,8 @@ import (
 // fit into a message, it compares each half of the keys separately. One query is outstanding at a time.
 //
 // Both nodes sketch only as many values as the shorter log has. Nodes learn values in a similar order, so those parts
-// differ little, however much one node has missed. The rest of the longer log counts as missing. If a restarted peer has
-// learned many values since its start, the parts are cut further, to the values that it had on its disk.
+// differ little, however much one node has missed. The rest of the longer log counts as missing. If a restarted peer
+// has learned many values since its start, the parts are cut further, to the values that it had on its disk.
 //
 // If the peer has lost much, each of its neighbours would send it the same values. So a first pass finds only the
 // values that the link carries anyway, and a second pass finds the others that are still missing after settleTime.

@@ -168,8 +168,8 @@ func (n note) encode() int64 {
 	return n.diskID << 1
 }
 
-// Returned reports whether a frame holds values that its link does not ordinarily carry, but that the receiver was found
-// to be missing. Their origin has failed to deliver them, or was the receiver itself, so the receiver takes its role.
+// Returned reports whether a frame holds values that its link does not ordinarily carry, but that the receiver is
+// missing. Their origin has failed to deliver them, or was the receiver itself, so the receiver takes its role.
 func Returned(f *link.Frame) bool { return f.Note&1 != 0 }
 
 func fromMicros(us int64) time.Duration { return time.Duration(us) * time.Microsecond }
