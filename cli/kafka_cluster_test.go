@@ -13,50 +13,10 @@ import (
 	"sync"
 	"testing"
 	"time"
-
-	"eddy/remote"
-	"eddy/remote/client"
 )
 
-// logCluster is a cluster of eddy serve processes that run kafka's strategy raft.
-type logCluster struct {
-	t             *testing.T
-	bin, dir, url string
-	ids           []string
-	client        client.Cluster
-	processes     map[string]*exec.Cmd
-}
-
-// start starts a node with limits that make it catch up from a snapshot that is much longer than a line.
-func (c *logCluster) start(id string) {
-	p := exec.Command(c.bin, "serve", "kafka", "--strategy", "raft", "--data", filepath.Join(c.dir, id),
-		"--snapshot-every", "20", "--snapshot-behind", "1", "--line-max", "4096",
-		"--cluster", "demo", "--id", id, "--nodes", strings.Join(c.ids, ","), "--nats", c.url)
-	p.Stderr = c.t.Output()
-	if err := p.Start(); err != nil {
-		c.t.Fatal(err)
-	}
-	c.processes[id] = p
-}
-
-func (c *logCluster) kill(id string) {
-	_ = c.processes[id].Process.Kill()
-	_ = c.processes[id].Wait()
-	delete(c.processes, id)
-}
-
-func (c *logCluster) call(id, request string, reply any) error {
-	ctx, cancel := context.WithTimeout(c.t.Context(), 2*time.Second)
-	defer cancel()
-	err := c.client.Call(ctx, id, json.RawMessage(request), reply)
-	if err != nil {
-		time.Sleep(20 * time.Millisecond)
-	}
-	return err
-}
-
 // leader returns the node that a majority has voted for last, according to eddy journal.
-func (c *logCluster) leader() string {
+func (c *servedCluster) leader() string {
 	vote := regexp.MustCompile(`(?s).*(term \d+, vote for node (\d))`)
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); {
 		votes := map[string]bool{}
@@ -82,7 +42,7 @@ type acknowledgedSend struct {
 }
 
 // produce sends distinct messages to a node until the context is done.
-func (c *logCluster) produce(ctx context.Context, client int, acks chan<- acknowledgedSend) {
+func (c *servedCluster) produce(ctx context.Context, client int, acks chan<- acknowledgedSend) {
 	for n := 0; ctx.Err() == nil; n++ {
 		s := acknowledgedSend{message: fmt.Sprintf(`"%d-%0100d"`, client, n)}
 		err := c.call(c.ids[client%len(c.ids)], `{"type":"send","key":"k","msg":`+s.message+`}`, &s)
@@ -96,7 +56,7 @@ func (c *logCluster) produce(ctx context.Context, client int, acks chan<- acknow
 }
 
 // verify waits until a node serves requests, and checks that it has each of the sends once.
-func (c *logCluster) verify(id string, sends []acknowledgedSend) {
+func (c *servedCluster) verify(id string, sends []acknowledgedSend) {
 	var reply struct {
 		Msgs struct{ K [][2]json.RawMessage }
 	}
@@ -120,29 +80,14 @@ func (c *logCluster) verify(id string, sends []acknowledgedSend) {
 
 func TestRaftLogSurvivesTheLossOfTheLeaderAndItsDirectory(t *testing.T) {
 	t.Parallel()
-	server, err := remote.StartServer(remote.ServerOptions{Listen: "127.0.0.1:0"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer server.Close()
-	conn, err := remote.Connect(remote.Access{URL: server.URL()})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer conn.Close()
-	c := &logCluster{t, eddyProgram(t), t.TempDir(), server.URL(), []string{"n1", "n2", "n3"}, conn.Client("demo"), map[string]*exec.Cmd{}}
+	// With these limits, a node catches up from a snapshot that is much longer than a line.
+	c := startServedCluster(t, "kafka --strategy raft --snapshot-every 20 --snapshot-behind 1 --line-max 4096")
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	var producers sync.WaitGroup
 	defer func() {
 		cancel()
 		producers.Wait()
-		for id := range c.processes {
-			c.kill(id)
-		}
 	}()
-	for _, id := range c.ids {
-		c.start(id)
-	}
 	acks := make(chan acknowledgedSend)
 	for i := range 9 {
 		producers.Go(func() { c.produce(ctx, i, acks) })

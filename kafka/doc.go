@@ -27,14 +27,17 @@
 //
 //	replicated.go   the strategies leaderless, owner and local, in which every node keeps every log
 //	replication.go  which items go to which peer; transfer.go brings a peer up to date
+//	recovery.go     when a node that has started may assign offsets; startup.go delays its requests until then
+//	watchdog.go     notices absent peers; conflict.go notices entries that differ
 //	assigner.go     how each of these strategies assigns offsets
 //	offsets.go      the clock, the end of each log, and the committed offsets
 //	replica.go      this node's copy of the logs; log.go is one log
 //	held.go         sends that are acknowledged when every node has them
-//	disk.go         the journal, and which of its records are still needed
+//	disk.go         the journal, and which of its records are still needed; saver.go writes what peers send
 //
 //	stored.go       the strategies cas and fallback, in which lin-kv keeps the logs
 //	storedlog.go    the requests for one such log; chain.go is its format, and trim.go drops its oldest chunks
+//	seek.go         finds the end of a long log, and reads the skipped chunks for polls
 //
 // # State
 //
@@ -66,12 +69,12 @@
 //	           the broker's request for a tick, a timer
 //
 //	requests   clients that wait for lin-kv or a peer
-//	           pendingRequests, heldSends
+//	           pendingRequests, heldSends, startup
 //	           kafka
 //	           replies from lin-kv, reports from links, timers
 //
 //	journal    with --data: the records on the disk, and which of them are still needed
-//	           package journal; disk
+//	           package journal; disk, saver
 //	           journal; kafka
 //	           appends and reads by the broker
 //
@@ -88,6 +91,8 @@
 //
 // # Limits
 //
-// Negative offsets and requests that are missing a field get error 12. A request that cannot be completed before its
-// client gives up gets error 0, a timeout, and may have taken effect.
+// Negative offsets, requests that are missing a field, and values that do not fit into a message to a peer get error 12.
+// A node that has started and cannot reach enough peers replies with error 11; recovery.go has the rules and their
+// limits. Any other request that cannot be completed before its client gives up gets error 0, a timeout, and may have
+// taken effect.
 package kafka
