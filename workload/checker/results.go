@@ -148,6 +148,12 @@ type Witness struct {
 	Because []string `json:"because,omitempty"`
 	Note    string   `json:"note,omitempty"` // human-readable explanation of the failure
 	Missed  []Missed `json:"-"`              // for transactions: unobserved writes that may explain the anomaly
+
+	// Keys and Elements hold the facts that Note or Because put into words, so that no program needs to parse those.
+	// Keys names the keys or locks concerned, the most significant first. Elements lists the values or messages
+	// concerned, as JSON. Like Missed, they are not stored; checking a stored history again restores them.
+	Keys     []string `json:"-"`
+	Elements []string `json:"-"`
 }
 
 // Missed describes a write that an operation did not observe, possibly because the write had not reached the

@@ -122,7 +122,8 @@ func earliest[T any](cases []T, most int, ops func(T) []int) []T {
 }
 
 func witnessOf(h history.History, kind string, c analysis.Case) checker.Witness {
-	w := checker.Witness{Kind: kind, Value: c.Value, Note: describe(kind, c)}
+	w := checker.Witness{Kind: kind, Value: c.Value, Note: describe(kind, c), Keys: []string{c.Key}}
+	w.Elements = elements(slices.Concat([]json.RawMessage{c.Value}, c.Values, c.Skipped))
 	if w.Value == nil {
 		w.Value, _ = json.Marshal(c.Values)
 	}
@@ -135,10 +136,21 @@ func witnessOf(h history.History, kind string, c analysis.Case) checker.Witness 
 func unseenWitness(h history.History, u analysis.UnseenMessages) checker.Witness {
 	w := checker.Witness{Kind: analysis.Unseen, Value: jsontext.AppendString(nil, u.Key), Note: fmt.Sprintf("key %s: %s acknowledged but never polled: %s",
 		u.Key, report.Plural(len(u.Messages), "message", "messages"), listed(u.Messages))}
+	w.Keys, w.Elements = []string{u.Key}, elements(u.Messages)
 	for _, at := range u.Ops {
 		w.Events = append(w.Events, showing(h[at], analysis.Case{Key: u.Key}))
 	}
 	return w
+}
+
+// elements returns the texts of the messages that are not nil.
+func elements(messages []json.RawMessage) (texts []string) {
+	for _, m := range messages {
+		if m != nil {
+			texts = append(texts, string(m))
+		}
+	}
+	return texts
 }
 
 // showing returns an event for op that describes the part relevant to the case.

@@ -254,7 +254,7 @@ func (c *collection) witness(kind string, of *lock, note string, ops ...*history
 		return
 	}
 	text, _ := json.Marshal(of.name)
-	w := checker.Witness{Kind: kind, Value: text, Note: note}
+	w := checker.Witness{Kind: kind, Value: text, Note: note, Keys: []string{of.name}}
 	for _, op := range ops {
 		w.Events = append(w.Events, *checker.EventOf(*op))
 	}

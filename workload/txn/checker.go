@@ -158,7 +158,7 @@ func anomalyWitnesses(found *analysis.Analysis) []checker.Witness {
 			continue
 		}
 		told[f.Kind] = true
-		w := checker.Witness{Kind: f.Kind, Because: f.Because}
+		w := checker.Witness{Kind: f.Kind, Because: f.Because, Keys: f.Keys, Elements: f.Elements}
 		for _, t := range f.Transactions {
 			w.Events = append(w.Events, checker.Event{
 				Index: t.Index, Process: t.Process, Time: t.Began, F: "txn", Did: string(t.Value), Answered: t.Ended,

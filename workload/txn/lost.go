@@ -59,6 +59,7 @@ func (t *Results) lost(h, finals history.History) (witnesses []checker.Witness) 
 			if t.LostWrites++; len(witnesses) < checker.WitnessesMax {
 				witnesses = append(witnesses, checker.Witness{
 					Kind: lostWrite, Value: key, Events: []checker.Event{*checker.EventOf(op), *checker.EventOf(read)},
+					Keys: []string{name}, Elements: []string{before, text},
 					Note: fmt.Sprintf("key %s is %s after recovery, although a transaction had overwritten that value with %s", name, before, text),
 				})
 			}

@@ -23,6 +23,9 @@ type Finding struct {
 	Because []string
 	// Missed is a write that one of the transactions should have seen, or nil if there is none.
 	Missed *Missed
+	// Keys and Elements list the keys and the values that the anomaly involves, as JSON. If Missed is set, its key
+	// comes first.
+	Keys, Elements []string
 
 	strictOnly bool    // Elle does not report this anomaly
 	ops        []int32 // indexes of the transactions
@@ -93,7 +96,55 @@ func (a *analysis) complete(f *Finding) {
 		f.Because = append(f.Because, a.because(f, i))
 	}
 	f.Missed = a.missed(f)
+	f.Keys, f.Elements = a.involved(f)
 	f.data = a.encode(f)
+}
+
+// involved returns the keys and the values of a cycle's dependencies. For another anomaly, it returns the key and the
+// values that the transactions read from it or wrote to it.
+func (a *analysis) involved(f *Finding) (keys, elements []string) {
+	var versions []int32
+	if len(f.steps) == 0 {
+		key := f.key
+		if f.mop != nil {
+			key = f.mop.key
+		}
+		keys, versions = []string{a.names.Texts[key]}, a.accessed(f.ops[:min(len(f.ops), partiesMax)], key)
+	} else if f.Missed != nil {
+		keys = []string{string(f.Missed.Key)}
+	}
+	for _, e := range f.steps {
+		if e.kind&(ww|wr|rw) == 0 {
+			continue
+		}
+		versions = append(versions, e.before, e.after)
+		if key := a.keyOf(&e); !slices.Contains(keys, key) {
+			keys = append(keys, key)
+		}
+	}
+	slices.Sort(versions)
+	for _, v := range slices.Compact(versions) {
+		if v != initial {
+			elements = append(elements, a.text(v))
+		}
+	}
+	return keys, elements
+}
+
+// accessed returns the versions of a key that the given transactions read or wrote.
+func (a *analysis) accessed(txns []int32, key int32) (versions []int32) {
+	for _, t := range txns {
+		for _, m := range a.txns[t].mops {
+			switch {
+			case m.key != key, m.read && !m.known:
+			case m.read && a.data == Lists:
+				versions = append(versions, m.list...)
+			default:
+				versions = append(versions, m.value)
+			}
+		}
+	}
+	return versions
 }
 
 // missed returns the write that an rw edge of a cycle refers to. For a lost update, it returns the write that completed
@@ -133,19 +184,37 @@ func (a *analysis) because(f *Finding, i int) string {
 	case wr:
 		reason = fmt.Sprintf("%s wrote %s to key %s, and %s read it", from, a.text(e.after), a.keyOf(e), to)
 	case ww:
-		reason = fmt.Sprintf("%s wrote %s to key %s, and %s wrote %s after it", from, a.text(e.before), a.keyOf(e), to, a.text(e.after))
+		reason = fmt.Sprintf("%s wrote %s to key %s, and %s wrote %s%s", from, a.text(e.before), a.keyOf(e), to,
+			a.text(e.after), a.orderEvidence(e))
 	case rw:
 		if e.by != 0 {
 			reason = fmt.Sprintf("%s read key %s as %s, and %s wrote %s in a write that began after the write of %s had completed", from, a.keyOf(e), a.text(e.before), to, a.text(e.after), a.text(e.before))
 			break
 		}
-		state := "unwritten"
+		state, evidence := "as unwritten", ", which that read did not see"
 		if e.before != initial {
-			state = a.text(e.before)
+			state, evidence = "as "+a.text(e.before), a.orderEvidence(e)
+			if a.data == Lists {
+				state = "up to " + a.text(e.before)
+			}
 		}
-		reason = fmt.Sprintf("%s read key %s as %s, and %s wrote %s after that", from, a.keyOf(e), state, to, a.text(e.after))
+		reason = fmt.Sprintf("%s read key %s %s, and %s wrote %s%s", from, a.keyOf(e), state, to, a.text(e.after), evidence)
 	}
 	return fmt.Sprintf("%s before %s: %s", from, to, reason)
+}
+
+// orderEvidence returns a clause that states why the version e.after is ordered after e.before. That order need not
+// be the order in time, so the clause names the observation that it rests on.
+func (a *analysis) orderEvidence(e *edge) string {
+	switch {
+	case a.data == Registers:
+		return " after it had read " + a.text(e.before)
+	case e.seen == inLongestRead:
+		return ", which follows " + a.text(e.before) + " in a read"
+	case e.seen == inOtherRead:
+		return " (this order is inferred, because the longest read does not show " + a.text(e.after) + ")"
+	}
+	return " (this order is inferred, because no read shows " + a.text(e.after) + ")"
 }
 
 func (a *analysis) keyOf(e *edge) string { return a.names.Texts[a.versions[e.after].key] }

@@ -36,8 +36,18 @@ type edge struct {
 	from, to      int32
 	before, after int32
 	kind          kind
-	by            kind // process or realtime if an rw edge was inferred from that order; otherwise 0
+	by            kind       // process or realtime if an rw edge was inferred from that order; otherwise 0
+	seen          visibility // for a ww or rw edge of lists, which reads contain the version after
 }
+
+// visibility states which reads of a list contain an element. Only the longest read determines its position.
+type visibility uint8
+
+const (
+	inNoRead visibility = iota
+	inOtherRead
+	inLongestRead
+)
 
 // graph is a directed graph on the vertices 0 to n-1. The edges out of vertex v are edges[start[v]:start[v+1]].
 type graph struct {

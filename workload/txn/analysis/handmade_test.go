@@ -159,7 +159,7 @@ func TestCircleIsToldStepByStep(t *testing.T) {
 	want := `G-single-item-realtime
 T1 = [7] [["r",3,null]]
 T2 = [5] [["r",1,5],["r",2,7],["w",3,1]]
-T1 before T2: T1 read key 3 as unwritten, and T2 wrote 1 after that
+T1 before T2: T1 read key 3 as unwritten, and T2 wrote 1, which that read did not see
 T2 before T1: T2 ended at 0.009 s, before T1 began at 0.012 s`
 	if told != want {
 		t.Errorf("reason:\n%s\nwant:\n%s", told, want)

@@ -217,12 +217,16 @@ func (a *analysis) dirtyUpdates(orders *listOrders) {
 // were.
 func (a *analysis) listEdges(orders *listOrders) {
 	readers := make([][]int32, len(a.versions)) // for each version, the transactions whose read ended with it
+	seen := make([]visibility, len(a.versions))
 	untouched := make([][]int32, len(a.names.Texts))
 	for t := range a.txns {
 		for i := range a.txns[t].mops {
 			m := &a.txns[t].mops[i]
 			if !m.read || !m.known {
 				continue
+			}
+			for _, element := range m.list {
+				seen[element] = inOtherRead
 			}
 			v := m.last(Lists)
 			if v == initial {
@@ -240,16 +244,19 @@ func (a *analysis) listEdges(orders *listOrders) {
 		if writer == none || !a.txns[writer].happened() {
 			continue
 		}
+		if seen[v] == inOtherRead && orders.place[v] != none {
+			seen[v] = inLongestRead
+		}
 		previous := orders.before(of.key, int32(v))
 		observers := untouched[of.key]
 		if previous != initial {
 			observers = readers[previous]
 			if w := a.writes.by[previous]; w != none && a.txns[w].happened() {
-				a.link(edge{from: w, to: writer, kind: ww, before: previous, after: int32(v)})
+				a.link(edge{from: w, to: writer, kind: ww, before: previous, after: int32(v), seen: seen[v]})
 			}
 		}
 		for _, observer := range observers {
-			a.link(edge{from: observer, to: writer, kind: rw, before: previous, after: int32(v)})
+			a.link(edge{from: observer, to: writer, kind: rw, before: previous, after: int32(v), seen: seen[v]})
 		}
 	}
 }
