@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"eddy/testbench"
+	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/goroutines"
 	"eddy/testbench/stored"
 	"eddy/trace"
@@ -84,10 +85,7 @@ func TestReplyWithAnIDThatIsNoIntegerIsTheCause(t *testing.T) {
 
 func TestNodeThatEndedIsTheCauseWithWhatItWrote(t *testing.T) {
 	out := outcomeOf(t, checker.Results{Problems: []checker.Problem{{Node: "n0", Kind: "exit", Text: "exited (at 1.000 s).", First: time.Second, Stderr: []string{"Traceback", "  File \"/x.py\", line 3, in f", "KeyError: 'a'"}}}}, nil)
-	Of(out.Meta.Dir, out)
-	if out.Meta.Cause != "n0 crashed at 1.000 s (KeyError: 'a', at x.py:3)." {
-		t.Error(out.Meta.Cause)
-	}
+	expectClaim(t, out, "", "n0", "1.000 s", "KeyError: 'a'", "x.py:3")
 }
 
 func TestOrdinaryLogLineIsNotTheCauseOfAnExit(t *testing.T) {
@@ -111,10 +109,7 @@ func TestAValueThatWasOnlyInTheMemoryOfADeadNodeIsLostByItsCrash(t *testing.T) {
 		`1 send 3 c2 n0 {"type":"broadcast","message":19,"msg_id":1}`, `1 recv 3 c2 n0`, `2 send 4 n0 c2 {"type":"broadcast_ok","in_reply_to":1}`,
 		`3 send 5 n0 n1 {"type":"gossip","messages":[18]}`, `4 recv 5 n0 n1`)
 	out.Meta.NodeOf = func(process int) string { return []string{"n0", "n1"}[process] }
-	Of(out.Meta.Dir, out)
-	if want := "The value 19, acknowledged by n0 at 0.002 s, never reached n1: n0 received it at 0.001 s. n0 panicked at 0.005 s (boom, at main.go:81), before it had sent it to n1."; out.Meta.Cause != want {
-		t.Errorf("%s\nwant\n%s", out.Meta.Cause, want)
-	}
+	expectClaim(t, out, claim.NodeStopped, "19", "n1", "n0", "0.001 s", "0.005 s", "main.go:81")
 }
 
 // n1 dies first, but only n0 had the value.
@@ -128,10 +123,7 @@ func TestOfSeveralCrashesTheOneThatLostTheValueIsNamed(t *testing.T) {
 	out := outcomeOf(t, r, nil, `1 send 3 c2 n0 {"type":"broadcast","message":19,"msg_id":1}`, `1 recv 3 c2 n0`, `2 send 4 n0 c2 {"type":"broadcast_ok","in_reply_to":1}`,
 		`3 send 5 n2 n1 {"type":"gossip","messages":[18]}`, `4 recv 5 n2 n1`)
 	out.Meta.NodeOf = func(process int) string { return []string{"n0", "n2"}[process] }
-	Of(out.Meta.Dir, out)
-	if want := "n1 panicked at 0.001 s (boom, at main.go:81). In addition, the value 19, acknowledged by n0 at 0.002 s, never reached n2: n0 received it at 0.001 s. n0 panicked at 0.005 s (boom, at main.go:81), before it had sent it to n2."; out.Meta.Cause != want {
-		t.Errorf("%s\nwant\n%s", out.Meta.Cause, want)
-	}
+	expectClaim(t, out, claim.NodeStopped, "n1", "0.001 s", "19", "n2", "n0", "0.005 s")
 }
 
 func TestThePollThatLeftOutAMessageIsNamed(t *testing.T) {
@@ -139,44 +131,14 @@ func TestThePollThatLeftOutAMessageIsNamed(t *testing.T) {
 		return history.Op{Index: i, Type: typ, F: "send", Value: json.RawMessage(value), Time: time.Duration(i+1) * time.Millisecond}
 	}
 	h := history.History{op(0, history.Invoke, `[["send","9",7]]`), op(1, history.OK, `[["send","9",[2,7]]]`)}
-	w := checker.Witness{Kind: "lost-write", Value: json.RawMessage(`7`), Note: "key 9: message 7 was never polled", Events: []checker.Event{*checker.EventOf(h[1])}}
+	w := checker.Witness{Kind: "lost-write", Value: json.RawMessage(`7`), Keys: []string{"9"}, Note: "key 9: message 7 was never polled", Events: []checker.Event{*checker.EventOf(h[1])}}
 	out := outcomeOf(t, checker.Results{Witnesses: []checker.Witness{w}}, h,
 		`1 send 0 c2 n0 {"type":"send","key":"9","msg":7,"msg_id":1}`, `2 send 1 n0 c2 {"type":"send_ok","offset":2,"in_reply_to":1}`,
 		`2 send 10 c4 n0 {"type":"send","key":"9","msg":5,"msg_id":1}`, `2 send 11 c5 n0 {"type":"send","key":"9","msg":8,"msg_id":1}`,
 		`2 send 12 c6 n0 {"type":"send","key":"9","msg":9,"msg_id":1}`,
 		`3 send 2 c3 n0 {"type":"poll","offsets":{"9":1},"msg_id":1}`, `4 send 3 n0 c3 {"type":"poll_ok","msgs":{"9":[[1,5]]},"in_reply_to":1}`,
 		`5 send 4 c3 n0 {"type":"poll","offsets":{"9":2},"msg_id":2}`, `6 send 5 n0 c3 {"type":"poll_ok","msgs":{"9":[[3,8],[4,9]]},"in_reply_to":2}`)
-	Of(out.Meta.Dir, out)
-	if want := "n0 was polled for key 9 from offset 2 at 0.005 s, and returned the offsets 3, 4, but not 2. n0 acknowledged message 7 of key 9 with offset 2 at 0.002 s."; out.Meta.Cause != want {
-		t.Errorf("%s\nwant\n%s", out.Meta.Cause, want)
-	}
-}
-
-func TestKafkaRepliesAreExplainedByOtherRequests(t *testing.T) {
-	for anomaly, c := range map[string]struct {
-		messages []string
-		want     string
-	}{
-		"poll-skip": {[]string{
-			`1 send 0 c2 n0 {"type":"send","key":"9","msg":7,"msg_id":1}`, `1 send 1 c3 n0 {"type":"send","key":"9","msg":8,"msg_id":1}`,
-			`2 send 2 n0 c3 {"type":"send_ok","offset":3,"in_reply_to":1}`,
-			`3 send 3 c3 n0 {"type":"poll","offsets":{"9":2},"msg_id":2}`, `4 send 4 n0 c3 {"type":"poll_ok","msgs":{"9":[[3,8]]},"in_reply_to":2}`,
-			`5 send 5 n0 c2 {"type":"send_ok","offset":2,"in_reply_to":1}`,
-			`6 send 6 c3 n0 {"type":"poll","offsets":{"9":2},"msg_id":3}`, `7 send 7 n0 c3 {"type":"poll_ok","msgs":{"9":[[2,7],[3,8]]},"in_reply_to":3}`,
-		}, "n0 did return the skipped entry at 0.007 s, so it was not lost."},
-		"inconsistent-offsets": {[]string{
-			`1 send 0 c2 n0 {"type":"send","key":"9","msg":7,"msg_id":1}`, `2 send 1 n0 c2 {"type":"send_ok","offset":3,"in_reply_to":1}`,
-			`3 send 2 c2 n0 {"type":"commit_offsets","offsets":{"9":2},"msg_id":2}`, `4 send 3 n0 c2 {"type":"commit_offsets_ok","in_reply_to":2}`,
-			`5 send 4 c2 n0 {"type":"send","key":"9","msg":8,"msg_id":3}`, `6 send 5 n0 c2 {"type":"send_ok","offset":3,"in_reply_to":3}`,
-		}, "At 0.003 s, n0 was asked to commit offset 2 of that key."},
-	} {
-		h := history.History{{Index: 0, Type: history.OK, F: "send", Value: json.RawMessage(`[["send","9",[2,7]]]`)}}
-		w := checker.Witness{Kind: anomaly, Events: []checker.Event{*checker.EventOf(h[0])}}
-		out := outcomeOf(t, checker.Results{Witnesses: []checker.Witness{w}}, h, c.messages...)
-		if Of(out.Meta.Dir, out); !strings.HasSuffix(out.Meta.Cause, c.want) {
-			t.Errorf("%s: %s", anomaly, out.Meta.Cause)
-		}
-	}
+	expectClaim(t, out, claim.WrongReply, "n0", "key 9", "0.005 s", "3, 4", "message 7", "offset 2")
 }
 
 func TestNodesThatKeepWritesInAnotherOrderAreTheCause(t *testing.T) {
@@ -188,10 +150,7 @@ func TestNodesThatKeepWritesInAnotherOrderAreTheCause(t *testing.T) {
 		`1 send 0 c2 n0 {"type":"txn","txn":[["w",9,5]],"msg_id":1}`, `1 recv 0 c2 n0`, `2 send 1 c3 n1 {"type":"txn","txn":[["w",9,6]],"msg_id":1}`, `2 recv 1 c3 n1`,
 		`3 send 2 n0 n1 {"type":"put","key":9,"value":5}`, `3 send 3 n1 n0 {"type":"put","key":9,"value":6}`, `4 recv 2 n0 n1`, `5 recv 3 n1 n0`)
 	out.Meta.NodeOf = func(process int) string { return []string{"n0", "n1"}[process] }
-	Of(out.Meta.Dir, out)
-	if want := "n0 received the write of 5 to key 9 at 0.001 s and the write of 6 at 0.005 s, and kept 6; n1 received the write of 6 to key 9 at 0.002 s and the write of 5 at 0.004 s, and kept 5. Each node kept the write that arrived last. The checker found: the final reads of key 9"; !strings.HasPrefix(out.Meta.Cause, want) {
-		t.Errorf("%s\nwant\n%s", out.Meta.Cause, want)
-	}
+	expectClaim(t, out, claim.NotKept, "n0", "0.001 s", "0.005 s", "6", "n1", "0.002 s", "0.004 s", "5")
 }
 
 func TestAReadOfAFailedWriteNamesThatWrite(t *testing.T) {
@@ -226,10 +185,7 @@ func TestAValueThatAnotherWriteRemovedFromASetIsLostByThat(t *testing.T) {
 		`2 send 2 seq-kv n0 {"type":"read_ok","value":[],"in_reply_to":1}`, `2 send 3 seq-kv n1 {"type":"read_ok","value":[],"in_reply_to":1}`, `3 recv 2 seq-kv n0`, `3 recv 3 seq-kv n1`,
 		`4 send 4 n0 seq-kv {"type":"write","key":"x","value":[4],"msg_id":2}`, `5 send 5 seq-kv n0 {"type":"write_ok","in_reply_to":2}`,
 		`6 send 6 n1 seq-kv {"type":"write","key":"x","value":[5],"msg_id":2}`, `7 send 7 seq-kv n1 {"type":"write_ok","in_reply_to":2}`)
-	Of(out.Meta.Dir, out)
-	if want := `n1 overwrote n0's [4] with [5] in key "x" of seq-kv at 0.007 s, after it had last seen []. So the value 4, acknowledged by n0 at 0.006 s, was lost.`; out.Meta.Cause != want {
-		t.Errorf("%s\nwant\n%s", out.Meta.Cause, want)
-	}
+	expectClaim(t, out, claim.LostUpdate, "n1", "n0", "[4]", "[5]", `"x"`, "0.007 s")
 }
 
 // n0 reads 26 from seq-kv while the latest value is 30. The correct sum is 15
@@ -246,7 +202,7 @@ func TestAnOldStateIsTheReasonOnlyIfTheLatestMakesTheAnswerRight(t *testing.T) {
 			`6 send 8 n0 seq-kv {"type":"read","key":"x","msg_id":2}`, `6 recv 8 n0 seq-kv`, // for another client
 			`7 send 6 seq-kv n0 {"type":"read_ok","value":26,"in_reply_to":1}`, `8 recv 6 seq-kv n0`, `8 send 9 seq-kv n0 {"type":"read_ok","value":26,"in_reply_to":2}`, `9 send 7 n0 c1 {"type":"read_ok","value":26,"in_reply_to":1}`)
 		Of(out.Meta.Dir, out)
-		if got := strings.Contains(out.Meta.Cause, `n0 read 26 from seq-kv at 0.007 s, although key "x" had held 30`); got != blamed {
+		if got := claimOf(t, out).Mechanism == claim.StaleRead; got != blamed {
 			t.Errorf("sum %d: %s", sum, out.Meta.Cause)
 		}
 	}
@@ -283,7 +239,7 @@ func TestACompareAndSetInTwoStepsIsTheCause(t *testing.T) {
 			`6 send 4 n0 lin-kv {"type":"write","key":"7","value":1,"msg_id":2}`, `7 send 5 lin-kv n0 {"type":"write_ok","in_reply_to":2}`)
 		out.Meta.NodeOf = func(process int) string { return []string{"n0", "n1"}[process] }
 		Of(out.Meta.Dir, out)
-		if blamed := strings.HasPrefix(out.Meta.Cause, `n0 overwrote n1's 3 with 1 in key "7" of lin-kv at 0.007 s`); blamed != (f == "cas") {
+		if blamed := claimOf(t, out).Mechanism == claim.LostUpdate; blamed != (f == "cas") {
 			t.Errorf("%s: %s", f, out.Meta.Cause)
 		}
 	}
@@ -294,10 +250,7 @@ func TestAKillBetweenTwoEqualIDsIsNamed(t *testing.T) {
 	h := history.History{{Index: 0, Type: history.OK, F: "generate", Time: time.Millisecond}, kill, {Index: 2, Type: history.OK, F: "generate", Time: 3 * time.Millisecond}}
 	w := checker.Witness{Kind: checker.Duplicated, Value: json.RawMessage(`1`), Events: []checker.Event{*checker.EventOf(h[0]), *checker.EventOf(h[2])}}
 	out := outcomeOf(t, checker.Results{Witnesses: []checker.Witness{w}}, h)
-	Of(out.Meta.Dir, out)
-	if want := "n0 returned id 1 at 0.001 s, and n0 returned it again at 0.003 s. In between, n0 was killed at 0.002 s."; !strings.HasPrefix(out.Meta.Cause, want) {
-		t.Error(out.Meta.Cause)
-	}
+	expectClaim(t, out, claim.Kill, "0.001 s", "0.003 s", "n0", "0.002 s")
 }
 
 func TestAnEchoOfAnotherRequestNamesThat(t *testing.T) {
@@ -307,23 +260,18 @@ func TestAnEchoOfAnotherRequestNamesThat(t *testing.T) {
 	h := history.History{op(0, history.Invoke, `"a"`), op(1, history.Invoke, `"b"`), op(2, history.OK, `"a"`), op(3, history.OK, `"b"`)}
 	w := checker.Witness{Kind: checker.WrongEcho, Value: json.RawMessage(`"a"`), Got: json.RawMessage(`{"type":"echo_ok","echo":"b"}`), Invoked: checker.EventOf(h[0])}
 	out := outcomeOf(t, checker.Results{Witnesses: []checker.Witness{w}}, h)
-	Of(out.Meta.Dir, out)
-	if !strings.Contains(out.Meta.Cause, "That is the text of another request, sent at 0.002 s.") {
-		t.Error(out.Meta.Cause)
-	}
+	expectClaim(t, out, claim.WrongReply, `"b"`, "0.002 s")
 }
 
 // Another transaction on the same node has appended 4 in the meantime.
 func TestAWriteThatDropsAnAppendedValueIsTheCause(t *testing.T) {
-	w := checker.Witness{Kind: "incompatible-order", Because: []string{"T1 read key 13 = [1,3] and T2 read it as [1,4]: neither is a prefix of the other"}}
+	w := checker.Witness{Kind: "incompatible-order", Keys: []string{"13"}, Elements: []string{"1", "3", "4"},
+		Because: []string{"T1 read key 13 = [1,3] and T2 read it as [1,4]: neither is a prefix of the other"}}
 	out := outcomeOf(t, checker.Results{Witnesses: []checker.Witness{w}}, nil,
 		`1 send 0 n0 lin-kv {"type":"write","key":"13","value":[1,4],"msg_id":1}`, `2 send 1 lin-kv n0 {"type":"write_ok","in_reply_to":1}`,
 		`3 send 2 n0 lin-kv {"type":"write","key":"13","value":[1,3],"msg_id":2}`, `4 send 3 lin-kv n0 {"type":"write_ok","in_reply_to":2}`)
 	out.Options.Workload = "txn-list-append"
-	Of(out.Meta.Dir, out)
-	if want := `n0 overwrote its own [1,4] with [1,3] in key "13" of lin-kv at 0.004 s, which dropped 4. So T1`; !strings.HasPrefix(out.Meta.Cause, want) {
-		t.Error(out.Meta.Cause)
-	}
+	expectClaim(t, out, claim.LostUpdate, "n0", "[1,4]", "[1,3]", `"13"`, "0.004 s")
 }
 
 func TestThePollNamesTheLostMessageOfItsEntry(t *testing.T) {
@@ -383,19 +331,16 @@ func TestAbortedReadNamesTheErrorThatFollowedTheWrite(t *testing.T) {
 		`1 send 1 c1 n0 {"type":"txn","txn":[["w",5,11]],"msg_id":1}`,
 		`2 send 2 n0 lin-kv {"type":"write","key":"5","value":11,"msg_id":1}`,
 		`2 send 3 lin-kv n0 {"type":"write_ok","in_reply_to":1}`,
+		`2 recv 3 lin-kv n0`,
 		`3 send 4 c2 n0 {"type":"txn","txn":[["r",5,null]],"msg_id":1}`,
 		`4 send 5 n0 lin-kv {"type":"read","key":"5","msg_id":2}`,
 		`4 send 6 lin-kv n0 {"type":"read_ok","value":11,"in_reply_to":2}`,
 		`5 send 7 n0 c2 {"type":"txn_ok","txn":[["r",5,11]],"in_reply_to":1}`,
 		`6 send 8 n0 lin-kv {"type":"cas","key":"lock","from":1,"to":0,"msg_id":3}`,
 		`6 send 9 lin-kv n0 {"type":"error","code":22,"in_reply_to":3}`,
+		`6 recv 9 lin-kv n0`,
 		`7 send 10 n0 c1 {"type":"error","code":22,"in_reply_to":1}`)
-	Of(out.Meta.Dir, out)
-	for _, want := range []string{"Despite that write, n0 answered T2 with error 22 at 0.007 s", `rejected a cas of key "lock" by n0 with the same error`} {
-		if !strings.Contains(out.Meta.Cause, want) {
-			t.Errorf("%s\nwant %s", out.Meta.Cause, want)
-		}
-	}
+	expectClaim(t, out, "", `"code":22`, "0.007 s", `"key":"5","value":11`, "write_ok", `"key":"lock"`, `"code":22`)
 }
 
 func TestLateCrashIsNotTheReasonWhyAValueWasNotSent(t *testing.T) {

@@ -42,7 +42,7 @@ func OfSimulated(open func() (*trace.Run, error), again Again, out *testbench.Ou
 	run, _ := open() // Even without the files, the results and the history are available.
 	d := diagnose(run, again, out)
 	cause := d.cause()
-	text := d.withInputs(cause, d.withUnreadWrite(cause, d.text(cause)))
+	text := d.withUnreadWrite(cause, d.text(cause))
 	text = capitalized(d.withIncidents(cause, text))
 	out.Meta.Cause = text + d.beforeExit(text) + d.loggedError() + d.faultRemark(cause, text)
 	if cause != nil && cause.Request != "" {
@@ -98,7 +98,7 @@ func (d *diagnosis) preferSilence() {
 
 // explainProblem describes a protocol violation, and what the messages show about it.
 func (d *diagnosis) explainProblem(p *checker.Problem) string {
-	return describeProblem(p) + d.lateReply(p) + d.foreignWrite(p) + d.finalError(p) + d.beforeSilence(p) + d.lastOutput(p)
+	return describeProblem(p) + d.lateReply(p) + d.lastOutput(p)
 }
 
 // describe sets the description and the details of a symptom other than a lost value.
@@ -139,30 +139,17 @@ func (d *diagnosis) lookUp(ops []int) {
 	}
 }
 
-// nameOfTxn returns the name that the description of the failure uses for an operation, such as T1, or "" if it has none.
+// nameOfTxn returns the name that the report uses for an operation, such as T1, or "" if it has none.
 func (d *diagnosis) nameOfTxn(index int) string {
 	if d.witness == nil || len(d.witness.Because) == 0 {
 		return ""
 	}
-	name := fmt.Sprint("T", 1+slices.IndexFunc(d.witness.Events, func(e checker.Event) bool { return e.Index == index }))
-	if !strings.Contains(d.failure, name) {
-		return ""
-	}
-	return name
+	return fmt.Sprint("T", 1+slices.IndexFunc(d.witness.Events, func(e checker.Event) bool { return e.Index == index }))
 }
-
-// mentioned matches the numbers in a checker's description, along with any
-// prefix that marks a number as a transaction, key or offset.
-var mentioned = lazy.Regexp(`(T|key |offset )?-?\d+`)
 
 func (d *diagnosis) describeWitness(pairs history.Pairing) {
 	w, s := d.witness, &d.Symptom
-	for _, number := range mentioned().FindAllStringSubmatch(w.Note+" "+strings.Join(w.Because,
-		" ")+" "+string(w.Value), -1) {
-		if number[1] == "" {
-			s.Elements = append(s.Elements, number[0])
-		}
-	}
+	s.Elements = w.Elements
 	for _, e := range w.Events {
 		if op, ok := operationAt(d.History, pairs, e.Index, d.NodeOf); ok && op.f != "read" && op.f != "poll" {
 			s.Writes = append(s.Writes, claim.Span{Node: op.node, From: op.began, Until: op.end})
@@ -202,48 +189,21 @@ func (d *diagnosis) warn(err error) {
 		"Could not read the files of the run to explain it: "+err.Error()+".")
 }
 
-// cause returns the first claim that passes the check, or nil. The claim's text
-// is a complete explanation.
-func (d *diagnosis) cause() *claim.Claim {
-	if c := d.flood(); c != nil {
-		return c
-	}
-	if d.witness == nil {
-		return d.First(slices.Values(append(d.passedOnError(), d.stuckCAS()...)))
-	}
-	sources := []func() []claim.Claim{d.alteredReply, d.wrongLogs, d.exitedNode, d.passedOnError, d.stuckCAS,
-		d.isolation, d.dirtyRead, d.intermediateWrite, d.keptWrites, d.missedWrites, d.lostUpdates, d.ignoredRejection, d.remarks}
-	switch {
-	case d.isLoss():
-		sources = []func() []claim.Claim{d.isolation, d.overwrittenValue, d.ignoredRejection, d.lostValue, d.otherForm}
-	case d.Symptom.Sum != nil:
-		sources = []func() []claim.Claim{d.isolation, d.staleSum, d.isolatedReader, d.wrongSteps, d.unlikelyFormula,
-			d.storedSum, d.strandedAdds, d.ignoredRejection, d.staleValues, d.miscounted, d.wrongShares, d.unheardAdds,
-			d.wrongFormula, d.mergedTotals, d.excessWrite, d.unbalanced, d.circulatingValue}
-	}
-	for _, propose := range append(sources, d.neededKill) {
-		if c := d.First(slices.Values(propose())); c != nil {
-			return c
-		}
-	}
-	return nil
-}
-
 // undetermined is appended to the facts if no claim passes the check.
 const undetermined = " Eddy could not determine the cause."
 
 func (d *diagnosis) text(cause *claim.Claim) string {
 	switch {
 	case cause != nil && cause.Mechanism == "":
-		return cause.Text + undetermined
+		return cause.Text + d.calls(cause.Open) + undetermined
 	case cause != nil && cause.Mechanism == claim.Kill && d.Rerun == nil:
 		return cause.Text + " That the kill is the cause is inferred from the order of events."
 	case cause != nil:
 		return cause.Text
 	case d.witness == nil, d.witness.Kind == checker.Unreadable && d.out.Results.Stats.Valid == checker.Invalid:
-		return d.facts("") // The failure is a request that did not succeed, not a wrong result.
+		return d.facts("") + d.lastCalls() // The failure is a request that did not succeed, not a wrong result.
 	}
-	return d.facts("") + undetermined
+	return d.facts("") + d.lastCalls() + d.totals() + d.losses() + undetermined
 }
 
 // facts describes the symptom, followed by remark and by the requests and

@@ -37,12 +37,13 @@ func kafkaRun(t *testing.T, w checker.Witness, problems ...checker.Problem) (dir
 		{Index: 1, Time: 3 * time.Millisecond, Type: history.OK, F: "poll", Value: json.RawMessage(`{"8":[[9,10],[8,9]]}`)},
 	}}
 	out.Meta.NodeOf = func(int) string { return "n0" }
+	out.Meta.Dir = dir
 	out.Results.Witnesses, out.Results.Problems = []checker.Witness{w}, problems
 	return dir, out
 }
 
 func pollWitness() checker.Witness {
-	return checker.Witness{Kind: "int-nonmonotonic-poll", Value: json.RawMessage(`[10,9]`), Note: "key 8: one poll shows 10, then 9",
+	return checker.Witness{Kind: "int-nonmonotonic-poll", Value: json.RawMessage(`[10,9]`), Keys: []string{"8"}, Note: "key 8: one poll shows 10, then 9",
 		Events: []checker.Event{{Index: 1, Time: 3 * time.Millisecond}}}
 }
 
@@ -75,30 +76,8 @@ func TestAlteredReplyIsNotSaidToLeadToAnAnomaly(t *testing.T) {
 	}
 }
 
-func TestALostValueThatAReadShowsInAnotherFormIsToldSo(t *testing.T) {
-	add := func(index int, value string) history.Op {
-		return history.Op{Index: index, Type: history.Invoke, Process: 2 + index, F: "broadcast", Value: json.RawMessage(value)}
-	}
-	w := &checker.Witness{Kind: checker.Lost, Value: json.RawMessage(`3`), Known: &checker.Event{F: "broadcast", Time: time.Second}, LastMissed: &checker.Event{Index: 2}}
-	for _, c := range []struct{ other, read, want string }{
-		{`4`, `[[4],[3]]`, "the value 3, acknowledged by n0 at 1.000 s, was returned by n0 in another form, as [3], in a read at 2.000 s."},
-		{`4`, `[4,"3"]`, `in another form, as "3"`},
-		{`4`, `[{"v":{"x":3}}]`, `in another form, as {"v":{"x":3}}`},
-		{`[3]`, `[[3]]`, ""},
-		{`4`, `[4,33]`, ""},
-		{`4`, `null`, ""},
-	} {
-		h := history.History{add(0, c.other), add(1, `3`), {Index: 2, Type: history.Invoke, Process: 1, F: "read"},
-			{Index: 3, Time: 2 * time.Second, Type: history.OK, Process: 1, F: "read", Value: json.RawMessage(c.read)}}
-		got := shownInOtherForm(w, h, func(int) string { return "n0" })
-		if c.want == "" && got != "" || !strings.Contains(got, c.want) {
-			t.Errorf("%s: %q", c.read, got)
-		}
-	}
-}
-
 func TestAKindOfOperationOfWhichNoneSucceedsComesBeforeWhatFollowedFromIt(t *testing.T) {
-	w := checker.Witness{Kind: "unseen", Note: "key 8: 1 message, acknowledged and never polled: 1", Events: []checker.Event{{Index: 1}}}
+	w := checker.Witness{Kind: "unseen", Keys: []string{"8"}, Note: "key 8: 1 message, acknowledged and never polled: 1", Events: []checker.Event{{Index: 1}}}
 	dir, out := kafkaRun(t, w)
 	out.History[1].Type, out.History[1].Error = history.Info, json.RawMessage(`"indeterminate: malformed reply {\"type\":1}"`)
 	out.Results.Stats.Valid = checker.Invalid
@@ -204,7 +183,7 @@ func isolationText(out *testbench.Outcome) string {
 }
 
 func TestCrashComesBeforeTheMessagesThatItLeftUnpolled(t *testing.T) {
-	w := checker.Witness{Kind: "unseen", Note: "key 8: 1 message acknowledged but never polled: 1", Events: []checker.Event{{Index: 1}}}
+	w := checker.Witness{Kind: "unseen", Keys: []string{"8"}, Note: "key 8: 1 message acknowledged but never polled: 1", Events: []checker.Event{{Index: 1}}}
 	exit := checker.Problem{Node: "n0", Kind: checker.Exit, First: time.Second}
 	dir, out := kafkaRun(t, w, exit)
 	Of(dir, out)
@@ -267,14 +246,12 @@ func TestExitIsNotPutBeforeASumThatNoLossExplains(t *testing.T) {
 }
 
 func TestMalformedReplyThatFailsAllAssignsComesFirst(t *testing.T) {
-	dir, out := kafkaRun(t, pollWitness())
+	_, out := kafkaRun(t, pollWitness())
 	out.History = append(out.History, history.Op{Index: 2, Process: 1, Type: history.Invoke, F: "assign"},
 		history.Op{Index: 3, Process: 1, Type: history.Info, F: "assign", Error: json.RawMessage(`"malformed reply"`)})
 	out.Results.Stats.Valid = checker.Invalid
 	out.Results.Stats.ByF = map[string]checker.Counts{"assign": {Valid: checker.Invalid}}
-	if Of(dir, out); !regexp.MustCompile(`^No assign succeeded .* malformed reply\..* In addition, key 8: one poll`).MatchString(out.Meta.Cause) {
-		t.Error(out.Meta.Cause)
-	}
+	expectClaim(t, out, "", "assign", "malformed reply", "key 8")
 }
 
 func TestASilentNodeIsExplainedByWhereItsGoroutinesWait(t *testing.T) {
@@ -340,49 +317,27 @@ func TestUnansweredFinalReadIsExplainedByWhereGoroutinesWait(t *testing.T) {
 		{Index: 3, Time: 6 * time.Second, Type: history.Info, Process: 1, F: "read", Final: true, Error: json.RawMessage(`"net-timeout"`)},
 	}, `1000 send 0 c2 n0 {"type":"read","msg_id":1}`, `1000 recv 0 c2 n0`)
 	out.Run.Hang.Stack = []string{"n1: 1 goroutine waits at main.go:9", "n0: 3 goroutines wait at main.go:31"}
-	const want = `^No final read succeeded\. The first was sent to n0 at 1\.000 s .*, and the client got no reply\. On n0 at the end of the run, 3 goroutines wait at main\.go:31\.$`
-	if Of(out.Meta.Dir, out); !regexp.MustCompile(want).MatchString(out.Meta.Cause) {
-		t.Error(out.Meta.Cause)
-	}
+	expectClaim(t, out, "", "n0", "1.000 s", "main.go:31")
 }
 
 func TestUnansweredRequestsFollowAnAnomaly(t *testing.T) {
-	dir, out := kafkaRun(t, pollWitness())
+	_, out := kafkaRun(t, pollWitness())
 	out.Run.Unanswered = "2 requests were never answered"
 	out.Run.Hang = testbench.Hang{Nodes: []string{"n1"}, Stack: []string{"n1: 2 goroutines wait at main.go:9"}}
-	const want = " In addition, 2 requests were never answered. On n1 at the end of the run, 2 goroutines wait at main.go:9."
-	if Of(dir, out); !strings.HasSuffix(out.Meta.Cause, want) {
-		t.Error(out.Meta.Cause)
-	}
+	expectClaim(t, out, "", "key 8", "2 requests", "n1", "main.go:9")
 }
 
 func TestLateReplyIsExplainedByWhatHappenedMeanwhile(t *testing.T) {
 	late := checker.Problem{Node: "n0", Kind: "unknown address", Text: "replied to client c2, which had already closed.",
 		Line: `{"src":"n0","dest":"c2","body":{"in_reply_to":1}}`, First: 6 * time.Second}
-	const rejection = ` lin-kv n0 {"type":"error","code":22,"in_reply_to":1}`
-	out := outcomeOf(t, checker.Results{Problems: []checker.Problem{late}}, nil, `1 send 0`+rejection,
-		`2 send 1 c2 n0 {"type":"add","msg_id":1}`, `3 send 2`+rejection, `4 send 3`+rejection, `7000 send 4`+rejection)
-	const want = ` That request, {"type":"add","msg_id":1}, was sent at 0.002 s. While it was open, stores rejected at least 2 requests of n0,` +
-		` at 0.003 s and 0.004 s. The last error was {"type":"error","code":22,"in_reply_to":1} from lin-kv.`
-	if Of(out.Meta.Dir, out); !strings.HasSuffix(out.Meta.Cause, want) {
-		t.Error(out.Meta.Cause)
+	rejected := func(at int, key string) []string {
+		return storeAccess(at, "n0", `"type":"cas","key":"`+key+`"`, `"type":"error","code":22`)
 	}
-}
-
-func TestLateReplyNamesTheCallThatTookAsLong(t *testing.T) {
-	late := checker.Problem{Node: "n0", Kind: "unknown address", Text: "replied to client c2, which had already closed.",
-		Line: `{"src":"n0","dest":"c2","body":{"in_reply_to":1}}`, First: 6 * time.Second}
-	for arrival, want := range map[string]string{
-		"5999": ` was sent at 0.002 s. n0 sent {"type":"copy","msg_id":2} to n2 at 0.003 s, repeated it 1 time, and received the first reply only at 5.999 s.`,
-		"3000": ` was sent at 0.002 s.`,
-	} {
-		out := outcomeOf(t, checker.Results{Problems: []checker.Problem{late}}, nil, `2 send 0 c2 n0 {"type":"add","msg_id":1}`,
-			`3 send 1 n0 n1 {"type":"copy","msg_id":1}`, `3 send 2 n0 n2 {"type":"copy","msg_id":2}`,
-			`4 send 3 n1 n0 {"type":"copy_ok","in_reply_to":1}`, `4 recv 3 n1 n0`, `2000 send 4 n0 n2 {"type":"copy","msg_id":3}`,
-			`2001 send 5 n2 n0 {"type":"copy_ok","in_reply_to":3}`, arrival+` recv 5 n2 n0`)
-		if Of(out.Meta.Dir, out); !strings.HasSuffix(out.Meta.Cause, want) {
-			t.Errorf("with a reply at %s ms: %s", arrival, out.Meta.Cause)
-		}
+	out := outcomeOf(t, checker.Results{Problems: []checker.Problem{late}}, nil, slices.Concat(rejected(1, "other"),
+		[]string{`2 send 1 c2 n0 {"type":"add","msg_id":1}`}, rejected(3, "k"), rejected(5999, "k"), rejected(7000, "other"))...)
+	expectClaim(t, out, "", `"add"`, "0.002 s", `"code":22`, "0.003 s", `"code":22`, "5.999 s")
+	if strings.Contains(out.Meta.Cause, `"other"`) {
+		t.Errorf("a call outside the request is listed: %s", out.Meta.Cause)
 	}
 }
 
@@ -391,8 +346,5 @@ func TestASecondReplyToAClosedClientIsNotBlamedOnADelay(t *testing.T) {
 		Line: `{"src":"n0","dest":"c2","body":{"in_reply_to":1}}`, First: time.Second}
 	out := outcomeOf(t, checker.Results{Problems: []checker.Problem{late}}, nil, `2 send 0 c2 n1 {"type":"add","msg_id":1}`,
 		`3 send 1 lin-kv n0 {"type":"error","code":22,"in_reply_to":1}`, `4 send 2 n1 c2 {"type":"add_ok","in_reply_to":1}`)
-	const want = ` was sent at 0.002 s. n1 had already answered it at 0.004 s, so this was a second reply.`
-	if Of(out.Meta.Dir, out); !strings.HasSuffix(out.Meta.Cause, want) {
-		t.Error(out.Meta.Cause)
-	}
+	expectClaim(t, out, "", "0.002 s", "n1", "0.004 s")
 }

@@ -75,6 +75,8 @@ const placesShown = 4
 
 // waitingPlaces returns a sentence about the source lines at which the goroutines of a node wait, or "" if the engine
 // has not reported any. Each line of stack begins with the name of a node.
+//
+// Not every such goroutine is stuck. A lock's holder is named if it took the lock at least a second before the end.
 func waitingPlaces(node string, stack []string) string {
 	var places []string
 	for _, line := range stack {
@@ -136,7 +138,7 @@ func describeFailure(out *testbench.Outcome) (text string, ops []int) {
 			return describeNotLinearizable(w, out.Meta.NodeOf), ops
 		case w.Kind == checker.Diverged:
 			return fmt.Sprintf("the final reads of key %s differ.", w.Value), ops
-		case strings.HasPrefix(w.Note, "key "), strings.HasPrefix(w.Note, "lock "): // the note contains the value
+		case w.Note != "" && len(w.Keys) > 0: // The note names the key and the value.
 			return strings.TrimSuffix(w.Note, ".") + ".", ops
 		case w.Note != "":
 			return fmt.Sprintf("%s: %s.", w.Value, strings.TrimSuffix(w.Note, ".")), ops
@@ -234,7 +236,7 @@ func describeNotLinearizable(w *checker.Witness, nodeOf func(int) string) string
 	if len(w.Events) > 1 {
 		before := w.Events[len(w.Events)-2]
 		if before.Then != "" {
-			text += fmt.Sprintf(": after \"%s\" on %s at %s, the key held %s", before.Did,
+			text += fmt.Sprintf(": the checker infers that after \"%s\" on %s at %s, the key held %s", before.Did,
 				report.Locator{NodeOf: nodeOf}.Node(&before), report.Seconds(before.Time), before.Then)
 		}
 	}

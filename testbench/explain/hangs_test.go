@@ -36,39 +36,7 @@ func TestErrorInTheLogOfASilentNodeIsQuoted(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	const want = "n0 stopped replying. The log of n0 reports an error at some point in the run: thread 'reader' panicked at src/lib.rs:87:18: bad input."
-	if Of(out.Meta.Dir, out); out.Meta.Cause != want {
-		t.Error(out.Meta.Cause)
-	}
-}
-
-func TestNewKindOfMessageBeforeASilenceIsShown(t *testing.T) {
-	gossip := []string{`1 send 1 n1 n0 {"type":"gossip"}`, `1 recv 1 n1 n0`}
-	answered := []string{`2 send 2 c1 n0 {"type":"read","msg_id":1}`, `2 recv 2 c1 n0`, `3 send 3 n0 c1 {"type":"read_ok","in_reply_to":1}`}
-	again := []string{`4 send 4 n1 n0 {"type":"gossip"}`, `4 recv 4 n1 n0`}
-	for _, c := range []struct {
-		messages []string
-		shown    bool
-	}{{gossip, true}, {append(gossip, answered...), false}, {append(append(gossip, answered...), again...), false}} {
-		out := silentRun(t, c.messages...)
-		if Of(out.Meta.Dir, out); strings.Contains(out.Meta.Cause, `n0 received {"type":"gossip"} from n1 at 0.001 s`) != c.shown ||
-			strings.Contains(out.Meta.Cause, "no such type of message") != c.shown {
-			t.Errorf("%q: %s", c.messages, out.Meta.Cause)
-		}
-	}
-}
-
-func TestFirstErrorJustBeforeASilenceIsShown(t *testing.T) {
-	const failed, served = `1 send 1 n0 c1 {"type":"error","code":20,"in_reply_to":1}`, `1 send 2 n0 c2 {"type":"read_ok","in_reply_to":1}`
-	for _, c := range []struct {
-		replies []string
-		shown   bool
-	}{{[]string{served, failed}, true}, {[]string{failed, served}, false}, {[]string{failed, failed}, false}} {
-		out := silentRun(t, c.replies...)
-		if Of(out.Meta.Dir, out); strings.Contains(out.Meta.Cause, `was the first error that it had returned: {"type":"error","code":20`) != c.shown {
-			t.Errorf("%q: %s", c.replies, out.Meta.Cause)
-		}
-	}
+	expectClaim(t, out, "", "n0", "src/lib.rs:87:18", "bad input")
 }
 
 func TestLastInputOfANodeThatPanickedIsShown(t *testing.T) {
@@ -104,11 +72,7 @@ func TestLossIsNotExplainedIfAllNodesFellSilent(t *testing.T) {
 	out.History = history.History{{Type: history.Invoke, F: "broadcast", Value: json.RawMessage("7")}}
 	out.Results.Witnesses = []checker.Witness{{Kind: checker.Lost, Value: json.RawMessage("7"),
 		Known: &checker.Event{F: "broadcast", Time: 2 * time.Millisecond}, LastMissed: &checker.Event{Time: 5 * time.Millisecond}}}
-	const want = "n0 stopped replying. No final read succeeded, so the checker went by earlier reads, and found: the value 7," +
-		" acknowledged by n0 at 0.002 s, is missing from a read of n0 at 0.005 s."
-	if Of(out.Meta.Dir, out); out.Meta.Cause != want {
-		t.Error(out.Meta.Cause)
-	}
+	expectClaim(t, out, "", "n0 stopped replying.", "7", "0.002 s", "0.005 s")
 }
 
 func TestReplyWithTwoIDsIsPointedOut(t *testing.T) {
@@ -126,11 +90,7 @@ func TestUnansweredRequestIsShownWithWhatItsNodeDidUntilItEnded(t *testing.T) {
 		`0 send 0 n1 lin-kv {"type":"write","key":"k","value":5,"msg_id":1}`, `0 send 1 lin-kv n1 {"type":"write_ok","in_reply_to":1}`,
 		`1 send 2 c2 n0 {"type":"echo","echo":"a","msg_id":1}`, `2 send 3`+cas, `3 send 4`+rejection, `4 recv 4 lin-kv n0`,
 		`20 send 5`+cas, `21 send 6`+rejection, `30 send 7`+cas, `31 send 8`+rejection) // The request has ended at 9 ms.
-	const want = `the last message that n0 sent was {"type":"cas","key":"k","from":1,"to":2,"msg_id":7}, to lin-kv at 0.002 s.` +
-		` The reply, {"type":"error","code":22,"in_reply_to":7}, was delivered at 0.004 s.`
-	if Of(out.Meta.Dir, out); !strings.HasSuffix(out.Meta.Cause, want) {
-		t.Error(out.Meta.Cause)
-	}
+	expectClaim(t, out, "", `"cas"`, "lin-kv", "0.002 s", `"code":22`, "0.004 s")
 }
 
 func TestRetriesAreFutileOnlyIfNoneSucceeds(t *testing.T) {
@@ -207,7 +167,5 @@ func TestSilentNodeThatKeepsSendingIsExplainedByItsFirstUnansweredRequest(t *tes
 		`1 send 1 c1 n0 {"type":"add","delta":1,"msg_id":1}`, `1 recv 1 c1 n0`, `2 send 2 n0 lin-kv {"type":"write","key":"first","msg_id":1}`,
 		`6000 send 3 n0 lin-kv {"type":"write","key":"later","msg_id":2}`)
 	out.Run.Hang = testbench.Hang{Nodes: []string{"n0"}, First: 5 * time.Second}
-	if Of(out.Meta.Dir, out); !strings.Contains(out.Meta.Cause, `the last message that n0 sent was {"type":"write","key":"first"`) {
-		t.Error(out.Meta.Cause)
-	}
+	expectClaim(t, out, "", `"add"`, `"key":"first"`)
 }

@@ -27,6 +27,10 @@ type update struct {
 // ignoredRejection proposes that a node acknowledged an update although a store had rejected the cas for it. It needs
 // no knowledge of how a workload's data is stored. Messages do not show which request a cas belongs to, so it considers
 // only a cas that was rejected while the node had no other open update, and no node that writes in the background.
+//
+// An update is open until its client has the reply. If a transaction that only reads was open too, the cas must add a
+// written value. No write of that key by the node may have succeeded during the request, and no write at all after the
+// rejection.
 func (d *diagnosis) ignoredRejection() (all []claim.Claim) {
 	pairs, err := d.History.Pair()
 	if d.Run == nil || d.NodeOf == nil || err != nil {

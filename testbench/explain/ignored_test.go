@@ -2,10 +2,10 @@ package explain
 
 import (
 	"encoding/json"
-	"strings"
 	"testing"
 	"time"
 
+	"eddy/testbench/explain/internal/claim"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 )
@@ -24,7 +24,5 @@ func TestRejectedCASOfATransactionThatOnlyReadsIsNotQuoted(t *testing.T) {
 		`2 send 2 lin-kv n0 {"type":"error","code":22,"in_reply_to":1}`, `2 recv 2 lin-kv n0`,
 		`3 send 3 n0 lin-kv {"type":"cas","key":"root","from":null,"to":{},"msg_id":2}`, `3 recv 3 n0 lin-kv`,
 		`3 send 4 lin-kv n0 {"type":"error","code":22,"in_reply_to":2}`, `3 recv 4 lin-kv n0`)
-	if Of(out.Meta.Dir, out); !strings.Contains(out.Meta.Cause, `to {"9":[6]}, at 0.002 s`) {
-		t.Error(out.Meta.Cause)
-	}
+	expectClaim(t, out, claim.RejectedCAS, `{"9":[6]}`, "0.002 s")
 }

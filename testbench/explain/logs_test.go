@@ -7,22 +7,30 @@ import (
 	"testing"
 	"time"
 
+	"eddy/testbench"
+	"eddy/testbench/explain/internal/claim"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/kafka/analysis"
 )
 
-// kafkaCause explains a kafka run with the given anomaly and messages.
+// kafkaOutcome returns a kafka run with the given anomaly and messages.
+func kafkaOutcome(t *testing.T, anomaly string, messages ...string) *testbench.Outcome {
+	t.Helper()
+	r := checker.Results{Witnesses: []checker.Witness{{Kind: anomaly, Keys: []string{"7"}, Note: "key 7"}}}
+	return outcomeOf(t, r, history.History{{Type: history.Invoke, F: "send"}}, messages...)
+}
+
+// kafkaCause explains such a run.
 func kafkaCause(t *testing.T, anomaly string, messages ...string) string {
 	t.Helper()
-	r := checker.Results{Witnesses: []checker.Witness{{Kind: anomaly, Note: "key 7"}}}
-	out := outcomeOf(t, r, history.History{{Type: history.Invoke, F: "send"}}, messages...)
+	out := kafkaOutcome(t, anomaly, messages...)
 	Of(out.Meta.Dir, out)
 	return out.Meta.Cause
 }
 
 func TestRequestInTheExplanationIsFollowed(t *testing.T) {
-	r := checker.Results{Witnesses: []checker.Witness{{Kind: analysis.InternalNonmonotonicPoll, Note: "key 7"}}}
+	r := checker.Results{Witnesses: []checker.Witness{{Kind: analysis.InternalNonmonotonicPoll, Keys: []string{"7"}, Note: "key 7"}}}
 	out := outcomeOf(t, r, history.History{{Type: history.Invoke, F: "send"}},
 		`1 send 1 c3 n0 {"type":"poll","offsets":{"7":0},"msg_id":4}`,
 		`2 send 2 n0 c3 {"type":"poll_ok","msgs":{"7":[[1,2],[0,1]]},"in_reply_to":4}`)
@@ -33,8 +41,8 @@ func TestRequestInTheExplanationIsFollowed(t *testing.T) {
 
 func TestSkippedEntryIsExplainedByItsOwnSend(t *testing.T) {
 	// n0 handles two sends concurrently, and a poll of n1 skips the first.
-	run := func(casReply, offset string, rest ...string) string {
-		return kafkaCause(t, analysis.PollSkip, slices.Concat([]string{
+	run := func(casReply, offset string, rest ...string) *testbench.Outcome {
+		return kafkaOutcome(t, analysis.PollSkip, slices.Concat([]string{
 			`1 send 1 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`,
 			`2 send 2 n0 lin-kv {"type":"cas","key":"next","from":11,"to":12,"msg_id":1}`,
 			`2 send 3 lin-kv n0 {` + casReply + `,"in_reply_to":1}`,
@@ -48,22 +56,15 @@ func TestSkippedEntryIsExplainedByItsOwnSend(t *testing.T) {
 		}, rest)...)
 	}
 	const accepted, rejected = `"type":"cas_ok"`, `"type":"error","code":22`
-	const own = `While that send was open, n0 set key "next" of lin-kv to 12 with a cas from 11 at 0.002 s. The poll was answered before`
-	for _, c := range []struct{ got, want string }{
-		{run(accepted, "12"), own},
-		{run(rejected, "11"), `That offset is the old value in a cas of key "next" from 11 to 12 by n0, which lin-kv had rejected at 0.002 s.`},
-		{run(accepted, "12", `9 send 11 n0 n1 {"type":"copy","key":"7","offset":12,"msg":1}`, `10 recv 11 n0 n1`),
-			"The first message with that entry reached n1 only at 0.010 s, after the poll's reply."},
-		{run(accepted, "12", `9 send 11 n0 n1 {"type":"copy","key":"7","offset":1,"msg":12}`, `10 recv 11 n0 n1`), own},
-		{run(accepted, "12", `9 send 11 n0 lin-kv {"type":"write","key":"7/12","value":1,"msg_id":3}`,
-			`9 send 12 lin-kv n0 {"type":"write_ok","in_reply_to":3}`),
-			`n0 stored it in key "7/12" of lin-kv only at 0.009 s, after the poll's reply.`},
-	} {
-		if !strings.Contains(c.got, c.want) || strings.Contains(c.got, "to 13") ||
-			strings.Contains(c.got, "old value") != strings.Contains(c.want, "old value") {
-			t.Errorf("got %s\nwant %s", c.got, c.want)
-		}
+	expectClaim(t, run(accepted, "12"), "", `"next"`, "12", "11", "0.002 s")
+	expectClaim(t, run(rejected, "11"), "", `"next"`, "11", "12", "0.002 s")
+	copied := func(fields string) *testbench.Outcome {
+		return run(accepted, "12", `9 send 11 n0 n1 {"type":"copy","key":"7",`+fields+`}`, `10 recv 11 n0 n1`)
 	}
+	expectClaim(t, copied(`"offset":12,"msg":1`), claim.Late, "n1", "0.010 s")
+	expectClaim(t, copied(`"offset":1,"msg":12`), "", `"next"`)
+	written := storeAccess(9, "n0", `"type":"write","key":"7/12","value":1`, `"type":"write_ok"`)
+	expectClaim(t, run(accepted, "12", written...), claim.Late, `"7/12"`, "0.009 s")
 }
 
 func TestRunInWhichEveryPollIsEmpty(t *testing.T) {
@@ -79,24 +80,8 @@ func TestRunInWhichEveryPollIsEmpty(t *testing.T) {
 	}
 }
 
-func TestListedOffsetThatNobodyCommitted(t *testing.T) {
-	for committedKey, want := range map[string]bool{"8": true, "7": false} {
-		got := kafkaCause(t, analysis.Unseen,
-			`1 send 1 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`,
-			`2 send 2 n0 c1 {"type":"send_ok","offset":0,"in_reply_to":1}`,
-			`3 send 3 c2 n0 {"type":"commit_offsets","offsets":{"`+committedKey+`":1},"msg_id":1}`,
-			`4 send 4 c1 n0 {"type":"list_committed_offsets","keys":["7"],"msg_id":2}`,
-			`5 send 5 n0 c1 {"type":"list_committed_offsets_ok","offsets":{"7":1},"in_reply_to":2}`,
-			`6 send 6 c1 n0 {"type":"poll","offsets":{"7":1},"msg_id":3}`,
-			`7 send 7 n0 c1 {"type":"poll_ok","msgs":{},"in_reply_to":3}`)
-		if strings.Contains(got, "with offset 1 for that key at 0.005 s, although no client had asked to commit") != want {
-			t.Errorf("commit of key %s: %s", committedKey, got)
-		}
-	}
-}
-
 func TestReadOfAConcurrentRequestIsNotListedForAPoll(t *testing.T) {
-	for otherNode, want := range map[string]bool{"n0": true, "n1": false} {
+	for _, otherNode := range []string{"n0", "n1"} {
 		got := kafkaCause(t, analysis.PollSkip,
 			`1 send 1 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`,
 			`2 send 2 n0 lin-kv {"type":"write","key":"7/0","value":1,"msg_id":1}`,
@@ -108,22 +93,20 @@ func TestReadOfAConcurrentRequestIsNotListedForAPoll(t *testing.T) {
 			`6 send 8 lin-kv n1 {"type":"read_ok","value":1,"in_reply_to":1}`,
 			`7 send 9 n1 c3 {"type":"poll_ok","msgs":{"7":[[1,2]]},"in_reply_to":1}`,
 			`8 send 10 `+otherNode+` c2 {"type":"send_ok","offset":1,"in_reply_to":1}`)
-		if !strings.Contains(got, "did not read that key") || strings.Contains(got, `key "next"`) != want {
+		if !strings.Contains(got, "did not read that key") || strings.Contains(got, `key "next"`) {
 			t.Errorf("concurrent send on %s: %s", otherNode, got)
 		}
 	}
 }
 
 func TestASendIsAcknowledgedByTheNodeThatReplied(t *testing.T) {
-	got := kafkaCause(t, analysis.InconsistentOffsets,
+	out := kafkaOutcome(t, analysis.InconsistentOffsets,
 		`1 send 1 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`,
 		`2 send 2 n0 n1 {"type":"forward","key":"7","msg":1}`,
 		`3 send 3 c2 n1 {"type":"send","key":"7","msg":2,"msg_id":1}`,
 		`4 send 4 n1 c1 {"type":"send_ok","offset":0,"in_reply_to":1}`,
 		`5 send 5 n1 c2 {"type":"send_ok","offset":0,"in_reply_to":1}`)
-	if !strings.Contains(got, "n1 acknowledged message 1 at 0.004 s, and n1 acknowledged message 2") || strings.Contains(got, "without a message") {
-		t.Errorf("got %s", got)
-	}
+	expectClaim(t, out, "", "n1", "message 1", "0.004 s", "n1", "message 2")
 }
 
 func TestSendsWithEqualTimesNeedNotOverlap(t *testing.T) {
@@ -140,7 +123,7 @@ func TestSendsWithEqualTimesNeedNotOverlap(t *testing.T) {
 
 func TestAccessesOfOtherRequestsAreNotBlamedForAnOffset(t *testing.T) {
 	// Both sends read the key of the commits. A third send reads the counter after the first has changed it.
-	got := kafkaCause(t, analysis.InconsistentOffsets,
+	out := kafkaOutcome(t, analysis.InconsistentOffsets,
 		`1 send 1 n1 lin-kv {"type":"write","key":"done-7","value":1,"msg_id":1}`,
 		`1 send 2 lin-kv n1 {"type":"write_ok","in_reply_to":1}`,
 		`2 send 3 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`,
@@ -160,9 +143,7 @@ func TestAccessesOfOtherRequestsAreNotBlamedForAnOffset(t *testing.T) {
 		`8 send 17 lin-kv n0 {"type":"error","code":22,"in_reply_to":4}`,
 		`9 send 18 n0 c2 {"type":"send_ok","offset":5,"in_reply_to":1}`,
 		`10 send 19 n0 c3 {"type":"send_ok","offset":6,"in_reply_to":1}`)
-	if !strings.Contains(got, "rejected a cas") || strings.Contains(got, "done-7") || strings.Contains(got, "read 5") {
-		t.Error(got)
-	}
+	expectClaim(t, out, claim.RejectedCAS, `"last-7"`, "0.008 s")
 }
 
 func TestSkippedEntryIsNotBlamedOnReadsThatThePollDidNotUse(t *testing.T) {
@@ -190,7 +171,7 @@ func TestSkippedEntryIsNotBlamedOnReadsThatThePollDidNotUse(t *testing.T) {
 			"but not 0", "did not read"},
 		"index of offsets": {append(stored("offsets-7", "[0,1]"), skip), "but not 0", "stored it"},
 		"late gossip": {append(stored("7/0", "1"), skip, `20 send 21 n0 n1 {"type":"known","7":[0,1]}`, `20 recv 21 n0 n1`),
-			"No message from another node reached n1 from the start of that send", "first message"},
+			"but not 0", "first message"},
 	} {
 		got := kafkaCause(t, analysis.PollSkip, append(c.messages, `21 send 22 n0 c1 {"type":"send_ok","offset":0,"in_reply_to":1}`)...)
 		if !strings.Contains(got, c.want) || strings.Contains(got, c.never) {
@@ -199,28 +180,8 @@ func TestSkippedEntryIsNotBlamedOnReadsThatThePollDidNotUse(t *testing.T) {
 	}
 }
 
-func TestListedOffsetAboveTheLastCommit(t *testing.T) {
-	got := kafkaCause(t, analysis.Unseen,
-		`1 send 1 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`,
-		`2 send 2 n0 c1 {"type":"send_ok","offset":3,"in_reply_to":1}`,
-		`3 send 3 c2 n0 {"type":"commit_offsets","offsets":{"7":2},"msg_id":1}`,
-		`4 send 4 c1 n0 {"type":"list_committed_offsets","keys":["7"],"msg_id":2}`,
-		`5 send 5 n0 c1 {"type":"list_committed_offsets_ok","offsets":{"7":4},"in_reply_to":2}`,
-		`6 send 6 c1 n0 {"type":"poll","offsets":{"7":4},"msg_id":3}`,
-		`7 send 7 n0 c1 {"type":"poll_ok","msgs":{},"in_reply_to":3}`,
-		`8 send 8 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":4}`) // the progress check
-	if !strings.Contains(got, "although no client had asked to commit more than offset 2.") {
-		t.Error(got)
-	}
-}
-
 func TestRejectedCASIsNotCalledIgnoredIfItWasRetried(t *testing.T) {
-	const ignored, moved = "although lin-kv had rejected the cas", "n1 stored message 5 at offset 2 instead"
-	for _, c := range []struct{ retry, want string }{
-		{"", ignored},
-		{`[[1,4],[2,5]]`, moved},
-		{`"a form that Eddy does not know"`, ""},
-	} {
+	for retry, want := range map[string]claim.Mechanism{"": claim.RejectedCAS, `[[1,4],[2,5]]`: "", `"another form"`: ""} {
 		messages := []string{
 			`1 send 1 c1 n0 {"type":"send","key":"7","msg":4,"msg_id":1}`,
 			`1 send 2 c2 n1 {"type":"send","key":"7","msg":5,"msg_id":1}`,
@@ -230,38 +191,30 @@ func TestRejectedCASIsNotCalledIgnoredIfItWasRetried(t *testing.T) {
 			`3 send 6 lin-kv n1 {"type":"error","code":22,"in_reply_to":1}`,
 			`4 send 7 n0 c1 {"type":"send_ok","offset":1,"in_reply_to":1}`,
 		}
-		if c.retry != "" {
-			messages = append(messages, `5 send 8 n1 lin-kv {"type":"cas","key":"7","from":[[1,4]],"to":`+c.retry+`,"msg_id":2}`,
+		if retry != "" {
+			messages = append(messages, `5 send 8 n1 lin-kv {"type":"cas","key":"7","from":[[1,4]],"to":`+retry+`,"msg_id":2}`,
 				`5 send 9 lin-kv n1 {"type":"cas_ok","in_reply_to":2}`)
 		}
-		got := kafkaCause(t, analysis.InconsistentOffsets, append(messages, `6 send 10 n1 c2 {"type":"send_ok","offset":1,"in_reply_to":1}`)...)
-		for _, sentence := range []string{ignored, moved} {
-			if strings.Contains(got, sentence) != (sentence == c.want) {
-				t.Errorf("retry %s: got %s\nwant %q", c.retry, got, c.want)
-			}
-		}
+		out := kafkaOutcome(t, analysis.InconsistentOffsets, append(messages, `6 send 10 n1 c2 {"type":"send_ok","offset":1,"in_reply_to":1}`)...)
+		expectClaim(t, out, want, "n1", "[[1,5]]", "0.003 s")
 	}
 }
 
 // Lines that a process writes together are recorded with the same time.
 func TestMessageAfterAReplyIsNotPartOfItsRequest(t *testing.T) {
-	got := kafkaCause(t, analysis.InconsistentOffsets,
+	out := kafkaOutcome(t, analysis.InconsistentOffsets,
 		`1 send 1 c1 n0 {"type":"send","key":"7","msg":4,"msg_id":1}`,
 		`1 send 2 c2 n1 {"type":"send","key":"7","msg":5,"msg_id":1}`,
 		`2 send 3 n0 c1 {"type":"send_ok","offset":1,"in_reply_to":1}`,
 		`2 send 4 n0 n1 {"type":"copy","key":"7","msg":4,"in_reply_to":null}`,
 		`3 send 5 n1 c2 {"type":"send_ok","offset":1,"in_reply_to":1}`,
 		`3 send 6 n1 n0 {"type":"copy","key":"7","msg":5,"in_reply_to":null}`)
-	for _, want := range []string{"Neither node sent a message", "n0 acknowledged message 4 before it passed it to n1"} {
-		if !strings.Contains(got, want) {
-			t.Errorf("got %s\nwant %s", got, want)
-		}
-	}
+	expectClaim(t, out, claim.Isolation, "n0", "message 4", "n1", "message 5")
 }
 
 func TestLaggingPollIsNotShownIfAnExitExplainsTheUnseenMessage(t *testing.T) {
 	r := checker.Results{
-		Witnesses: []checker.Witness{{Kind: analysis.Unseen, Note: "key 7: 1 message never polled", Events: []checker.Event{{Index: 1}}}},
+		Witnesses: []checker.Witness{{Kind: analysis.Unseen, Keys: []string{"7"}, Note: "key 7: 1 message never polled", Events: []checker.Event{{Index: 1}}}},
 		Problems:  []checker.Problem{{Node: "n0", Kind: checker.Exit, First: 9 * time.Millisecond, Stderr: []string{"panic: bad"}}},
 	}
 	out := outcomeOf(t, r, history.History{{Type: history.Invoke, F: "send"}, {Index: 1, Type: history.OK, F: "send"}},
@@ -270,9 +223,7 @@ func TestLaggingPollIsNotShownIfAnExitExplainsTheUnseenMessage(t *testing.T) {
 		`3 send 3 c2 n1 {"type":"poll","offsets":{"7":0,"8":0},"msg_id":1}`,
 		`4 send 4 n1 c2 {"type":"poll_ok","msgs":{"8":[[0,1]]},"in_reply_to":1}`,
 		`5 send 5 n0 n1 {"type":"heartbeat"}`)
-	if Of(out.Meta.Dir, out); out.Meta.Cause != "n0 panicked at 0.009 s (bad). The checker found: key 7: 1 message never polled." {
-		t.Error(out.Meta.Cause)
-	}
+	expectClaim(t, out, claim.NodeStopped, "n0", "0.009 s", "bad", "key 7")
 }
 
 func TestPollThatReturnsOnlyAFirstPageIsNotBlamed(t *testing.T) {
@@ -291,7 +242,7 @@ func TestPollThatReturnsOnlyAFirstPageIsNotBlamed(t *testing.T) {
 }
 
 func TestCounterThatIsSetBackBetweenTwoStepsIsNamed(t *testing.T) {
-	got := kafkaCause(t, analysis.InconsistentOffsets,
+	out := kafkaOutcome(t, analysis.InconsistentOffsets,
 		`1 send 1 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`,
 		`1 send 2 c2 n1 {"type":"send","key":"7","msg":2,"msg_id":1}`,
 		`2 send 3 n0 lin-kv {"type":"cas","key":"next-7","from":4,"to":5,"create_if_not_exists":true,"msg_id":1}`,
@@ -302,22 +253,18 @@ func TestCounterThatIsSetBackBetweenTwoStepsIsNamed(t *testing.T) {
 		`4 send 8 lin-kv n1 {"type":"cas_ok","in_reply_to":2}`,
 		`5 send 9 n0 c1 {"type":"send_ok","offset":5,"in_reply_to":1}`,
 		`6 send 10 n1 c2 {"type":"send_ok","offset":5,"in_reply_to":1}`)
-	if !strings.HasSuffix(got, `n1 overwrote n0's 5 with 4 in key "next-7" of lin-kv at 0.003 s.`) {
-		t.Error(got)
-	}
+	expectClaim(t, out, claim.LostUpdate, "n1", `"next-7"`, "0.003 s")
 }
 
 func TestSendThatIsForwardedInTheNameOfItsClientIsFollowed(t *testing.T) {
-	got := kafkaCause(t, analysis.InconsistentOffsets,
+	out := kafkaOutcome(t, analysis.InconsistentOffsets,
 		`1 send 1 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`,
 		`2 send 2 n0 c1 {"type":"send_ok","offset":0,"in_reply_to":1}`,
 		`3 send 3 c2 n1 {"type":"send","key":"7","msg":2,"msg_id":1}`,
 		`4 send 4 c2 n0 {"type":"send","key":"7","msg":2,"msg_id":1}`,
 		`5 send 5 n1 c2 {"type":"send_ok","offset":0,"in_reply_to":1}`,
 		`6 send 6 n0 c2 {"type":"send_ok","offset":1,"in_reply_to":1}`)
-	if !strings.HasPrefix(got, "Offset 0 of key 7 was given to two") || !strings.HasSuffix(got, "got a second reply, from n0 at 0.006 s, with offset 1.") {
-		t.Error(got)
-	}
+	expectClaim(t, out, "", "n0", "message 1", "0.002 s", "n1", "message 2", "0.005 s")
 }
 
 func TestOverwriteOfAThirdEntryDoesNotExplainADuplicateOffset(t *testing.T) {
@@ -328,7 +275,7 @@ func TestOverwriteOfAThirdEntryDoesNotExplainADuplicateOffset(t *testing.T) {
 			at + ` send ` + at + `1 lin-kv ` + node + ` {` + reply + `,"in_reply_to":` + at + `}`,
 		}
 	}
-	got := kafkaCause(t, analysis.InconsistentOffsets, slices.Concat(
+	out := kafkaOutcome(t, analysis.InconsistentOffsets, slices.Concat(
 		[]string{`1 send 1 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`, `1 send 2 c2 n1 {"type":"send","key":"7","msg":2,"msg_id":1}`},
 		access("2", "n0", `"type":"read"`, `"type":"error","code":20`),
 		access("3", "n1", `"type":"write","value":[`+other+`]`, `"type":"write_ok"`),
@@ -337,62 +284,41 @@ func TestOverwriteOfAThirdEntryDoesNotExplainADuplicateOffset(t *testing.T) {
 		access("5", "n1", `"type":"read"`, `"type":"read_ok","value":[`+one+`]`),
 		access("6", "n1", `"type":"write","value":[`+one+`,{"offset":1,"value":2}]`, `"type":"write_ok"`),
 		[]string{`6 send 4 n1 c2 {"type":"send_ok","offset":1,"in_reply_to":1}`})...)
-	if !strings.HasSuffix(got, "and kept both, but the send still got offset 1.") || strings.Contains(got, "Unlike a cas") {
-		t.Error(got)
-	}
+	expectClaim(t, out, "", "message 1", "message 2", `{"offset":1,"value":2}`, "0.006 s")
 }
 
 func TestSkippedEntryThatWasAcknowledgedBeforeTheNextSendBegan(t *testing.T) {
-	got := kafkaCause(t, analysis.InternalPollSkip, `1 send 0 c2 n0 {"type":"poll","offsets":{"7":0},"msg_id":1}`,
+	out := kafkaOutcome(t, analysis.InternalPollSkip, `1 send 0 c2 n0 {"type":"poll","offsets":{"7":0},"msg_id":1}`,
 		`2 send 1 c1 n0 {"type":"send","key":"7","msg":5,"msg_id":1}`, `3 send 2 n0 c1 {"type":"send_ok","offset":1,"in_reply_to":1}`,
 		`4 send 3 c1 n0 {"type":"send","key":"7","msg":6,"msg_id":2}`, `5 send 4 n0 c1 {"type":"send_ok","offset":2,"in_reply_to":2}`,
 		`6 send 5 n0 c2 {"type":"poll_ok","msgs":{"7":[[2,6]]},"in_reply_to":1}`,
 		`7 send 6 c3 n0 {"type":"poll","offsets":{"7":0},"msg_id":1}`, `8 send 7 n0 c3 {"type":"poll_ok","msgs":{"7":[[1,5],[2,6]]},"in_reply_to":1}`)
-	if !strings.Contains(got, "The send that got offset 2 began only after that, at 0.004 s, and the poll was answered at 0.006 s.") {
-		t.Error(got)
-	}
+	expectClaim(t, out, claim.WrongReply, "n0", "offset 2", "message 5", "offset 1", "0.003 s")
 }
 
 func TestCopyThatArrivedButBecameVisibleLate(t *testing.T) {
-	got := kafkaCause(t, analysis.InternalPollSkip,
+	out := kafkaOutcome(t, analysis.InternalPollSkip,
 		`1 send 1 c1 n0 {"type":"send","key":"7","msg":5,"msg_id":1}`,
 		`2 send 2 n0 n1 {"type":"copy","key":"7","offset":1,"msg":5}`, `2 recv 2 n0 n1`,
 		`2 send 3 n0 c1 {"type":"send_ok","offset":1,"in_reply_to":1}`,
 		`3 send 4 c1 n1 {"type":"send","key":"7","msg":6,"msg_id":2}`, `3 send 5 n1 c1 {"type":"send_ok","offset":2,"in_reply_to":2}`,
 		`4 send 6 c2 n1 {"type":"poll","offsets":{"7":0},"msg_id":1}`, `4 send 7 n1 c2 {"type":"poll_ok","msgs":{"7":[[2,6]]},"in_reply_to":1}`,
 		`5 send 8 c3 n1 {"type":"poll","offsets":{"7":0},"msg_id":1}`, `5 send 9 n1 c3 {"type":"poll_ok","msgs":{"7":[[1,5],[2,6]]},"in_reply_to":1}`)
-	const want = "A message with that entry had reached n1 from n0 at 0.002 s, before the poll. n1 did return the skipped entry at 0.005 s," +
-		" so it was not lost."
-	if !strings.HasSuffix(got, want) {
-		t.Error(got)
-	}
-}
-
-func TestEmptyPollsFromAnOffsetThatNoSendGot(t *testing.T) {
-	for offset, named := range map[string]bool{"1": true, "0": false} {
-		got := kafkaCause(t, analysis.Unseen,
-			`1 send 1 c1 n0 {"type":"send","key":"7","msg":5,"msg_id":1}`, `1 send 2 n0 c1 {"type":"send_ok","offset":`+offset+`,"in_reply_to":1}`,
-			`3 send 3 c2 n0 {"type":"poll","offsets":{"7":0},"msg_id":1}`, `3 send 4 n0 c2 {"type":"poll_ok","msgs":{},"in_reply_to":1}`)
-		if !strings.Contains(got, "Every poll_ok") || strings.Contains(got, "No send to any key got offset 0") != named {
-			t.Errorf("offset %s: %s", offset, got)
-		}
-	}
+	expectClaim(t, out, claim.WrongReply, "n1", "0.004 s", "offset 2", "n0", "message 5", "offset 1")
 }
 
 func TestOffsetsThatAreCountedFromTheRequestedOne(t *testing.T) {
-	for msgs, relative := range map[string]bool{`[[0,5],[1,6]]`: true, `[[0,5],[2,6]]`: false} {
-		got := kafkaCause(t, analysis.InconsistentOffsets,
+	for _, msgs := range []string{`[[0,5],[1,6]]`, `[[0,5],[2,6]]`} {
+		out := kafkaOutcome(t, analysis.InconsistentOffsets,
 			`1 send 1 c1 n0 {"type":"send","key":"7","msg":5,"msg_id":1}`, `1 send 2 n0 c1 {"type":"send_ok","offset":48,"in_reply_to":1}`,
 			`2 send 3 c1 n0 {"type":"send","key":"7","msg":6,"msg_id":2}`, `2 send 4 n0 c1 {"type":"send_ok","offset":49,"in_reply_to":2}`,
 			`3 send 5 c2 n0 {"type":"poll","offsets":{"7":48},"msg_id":1}`, `3 send 6 n0 c2 {"type":"poll_ok","msgs":{"7":`+msgs+`},"in_reply_to":1}`)
-		if strings.Contains(got, "the acknowledged one minus 48") != relative {
-			t.Errorf("%s: %s", msgs, got)
-		}
+		expectClaim(t, out, claim.WrongReply, "message 5", "offset 0", "offset 48")
 	}
 }
 
 func TestLostUpdateOfACounterIsFoundDespiteAThirdWrite(t *testing.T) {
-	got := kafkaCause(t, analysis.InconsistentOffsets, slices.Concat(
+	out := kafkaOutcome(t, analysis.InconsistentOffsets, slices.Concat(
 		storeAccess(1, "n1", `"type":"write","key":"next7","value":5`, `"type":"write_ok"`),
 		[]string{`2 send 1 c1 n0 {"type":"send","key":"7","msg":100,"msg_id":1}`},
 		storeAccess(3, "n0", `"type":"read","key":"next7"`, `"type":"read_ok","value":5`),
@@ -403,9 +329,7 @@ func TestLostUpdateOfACounterIsFoundDespiteAThirdWrite(t *testing.T) {
 		storeAccess(8, "n1", `"type":"write","key":"next7","value":7`, `"type":"write_ok"`),
 		storeAccess(9, "n0", `"type":"write","key":"next7","value":6`, `"type":"write_ok"`),
 		[]string{`10 send 4 n0 c1 {"type":"send_ok","offset":6,"in_reply_to":1}`})...)
-	if !strings.Contains(got, "changed between a read of n0 and its write at 0.009 s, which replaced 7 with 6") {
-		t.Error(got)
-	}
+	expectClaim(t, out, claim.LostUpdate, `"next7"`, "n0", "0.009 s", "7", "6")
 }
 
 // storeAccess returns the messages of a request to lin-kv and its reply, all at the given millisecond.

@@ -91,6 +91,10 @@ func (d *diagnosis) overwrittenValue() []claim.Claim {
 
 // lostValue proposes explanations of why the lost value did not reach the node
 // that is missing it.
+//
+// A node has a value once it has received a message with it, or has logged that it learned it. If most values travel in
+// a form that the recording does not show, such as a bitmap, the check rejects these claims. A delay is not blamed if
+// the reader stopped before its final read.
 func (d *diagnosis) lostValue() (all []claim.Claim) {
 	if d.Run == nil {
 		return nil
@@ -105,11 +109,7 @@ func (d *diagnosis) lostValue() (all []claim.Claim) {
 		node = without[0]
 	}
 	_, received := v.LearnedBy(node)
-	otherForm := len(d.otherForm()) > 0
 	for _, c := range d.claimsOf(v, d.Checker, node) {
-		if otherForm && c.Detail != string(timeline.Altered) {
-			continue
-		}
 		outcome := "never reached " + node
 		if stop := d.StopOf(node, d.Symptom.At, claim.Forever); c.Mechanism == claim.Late && stop != nil && !d.readFinally(node) {
 			// The delay shows as a loss only because the node answered no later read.
@@ -146,14 +146,6 @@ func (d *diagnosis) claimsOf(v *timeline.ValueTrace, k *claim.Checker, node stri
 		all = append(all, c)
 	}
 	return all
-}
-
-// otherForm proposes that a read returned the lost value in another form.
-func (d *diagnosis) otherForm() []claim.Claim {
-	if text := shownInOtherForm(d.witness, d.History, d.NodeOf); text != "" {
-		return []claim.Claim{{Mechanism: claim.WrongReply, Text: text}}
-	}
-	return nil
 }
 
 // listed joins names into an English list, such as "n0, n1 and n2".

@@ -4,10 +4,8 @@ import (
 	"fmt"
 	"math/big"
 	"slices"
-	"strings"
 	"time"
 
-	"eddy/actor/node/wire"
 	"eddy/testbench"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/timeline"
@@ -23,6 +21,8 @@ const miscountedMessagesMax = 30_000
 // miscounted proposes an add that a wrong sum omits or includes more than once.
 // It considers only adds that would change the sum in the direction of its
 // error. The run must be repeatable.
+//
+// The evidence is a second run with the same events, in which that add has a recognisable amount; see [marking].
 func (d *diagnosis) miscounted() (all []claim.Claim) {
 	w, sum := d.witness, d.Symptom.Sum
 	if net := d.out.Results.Net; d.again == nil || w.Known == nil || d.NodeOf == nil || net != nil &&
@@ -49,11 +49,12 @@ func (d *diagnosis) miscounted() (all []claim.Claim) {
 			acker: d.NodeOf(d.History[wrong.acked].Process), node: d.NodeOf(w.Known.Process)}
 		switch times := counts[read] / m.mark(); {
 		case times == 0 && !tooMany:
-			missing := story.missing()
+			missing := d.leadingToSymptom(story.missing())[0]
 			if missing.Mechanism == claim.Miscounted { // Lost messages that account for the whole sum say more.
-				all = slices.DeleteFunc(d.wrongShares(), func(c claim.Claim) bool { return c.Mechanism != claim.LostMessage })
+				all = slices.DeleteFunc(d.forwardedAdds(), func(c claim.Claim) bool { return c.Mechanism != claim.LostMessage })
+				missing.Text += d.lastCalls()
 			}
-			return append(all, d.leadingToSymptom(missing)...)
+			return append(all, missing)
 		case times > 1 && tooMany:
 			return d.leadingToSymptom(story.repeated(times))
 		}
@@ -70,14 +71,22 @@ type miscount struct {
 	acker, node string // the node that acknowledged the add, and the node that answered the read
 }
 
-// missing claims that the add is missing from the node's sum, and includes a
-// reason if one passes the check.
-func (c *miscount) missing() claim.Claim {
+// counted claims that the sum includes the add the given number of times. Its text only names the add.
+func (c *miscount) counted(times int64) claim.Claim {
 	acked := c.History[c.add.acked].Time
 	found := claim.Claim{Mechanism: claim.Miscounted, Events: []claim.Event{c.answered(c.acker, acked)},
-		Effect: claim.OnSum(big.NewInt(-c.add.value))}
-	found.Text = fmt.Sprintf("an add of %d, which %s acknowledged at %s, is missing from the sum of %s", c.add.value,
-		c.acker, report.Seconds(acked), c.node)
+		Effect: claim.OnSum(big.NewInt((times - 1) * c.add.value)),
+		Text:   fmt.Sprintf("an add of %d, which %s acknowledged at %s,", c.add.value, c.acker, report.Seconds(acked))}
+	if requests := c.about("", []int{c.add.invoked}).requests; len(requests) > 0 {
+		found.Request = requests[0].name
+	}
+	return found
+}
+
+// missing claims that the add is missing from the node's sum, and includes a reason if one passes the check.
+func (c *miscount) missing() claim.Claim {
+	found := c.counted(0)
+	found.Text += " is missing from the sum of " + c.node
 	if why := c.whyMissing(); why != nil {
 		found.Mechanism, found.Text = why.Mechanism, found.Text+": "+why.Text
 	}
@@ -118,75 +127,5 @@ func (c *miscount) whyMissing() *claim.Claim {
 	if c.seen.usesStore { // The add may travel through the store, where it cannot be traced.
 		return nil
 	}
-	why := k.First(slices.Values(c.claimsOf(v, k, c.node)))
-	if why != nil && why.Mechanism == claim.NotKept && why.Omission != nil && why.Omission.Peer == "" {
-		why.Text += c.between(c.node, why.Omission.From, why.Omission.Until)
-	}
-	return why
-}
-
-// repeated claims that the node counted the add several times, and names the
-// messages that delivered it.
-func (c *miscount) repeated(times int64) claim.Claim {
-	acked, often := c.History[c.add.acked].Time, "twice"
-	if times > 2 {
-		often = fmt.Sprintf("more than once (%d times)", times)
-	}
-	found := claim.Claim{Mechanism: claim.Miscounted, Events: []claim.Event{c.answered(c.acker, acked)},
-		Effect: claim.OnSum(big.NewInt((times - 1) * c.add.value))}
-	found.Text = fmt.Sprintf("%s counted an add of %d %s. %s had acknowledged it at %s", c.node, c.add.value, often,
-		c.acker, report.Seconds(acked))
-	first := slices.IndexFunc(c.seen.shown, func(s sighting) bool { return s.times > 1 })
-	if first >= 0 && c.seen.shown[first].node != c.node && !c.seen.shown[first].read {
-		wrong := c.seen.shown[first]
-		found.Text += fmt.Sprintf(". A message of %s already included it more than once at %s", wrong.node,
-			report.Seconds(wrong.at))
-		return found
-	}
-	until := c.Symptom.At
-	if own := slices.IndexFunc(c.seen.shown, func(s sighting) bool {
-		return s.times > 1 &&
-			s.node == c.node
-	}); own >= 0 {
-		until, times = c.seen.shown[own].at, c.seen.shown[own].times
-	}
-	arrivals := slices.DeleteFunc(slices.Clone(c.seen.received),
-		func(d delivery) bool { return d.dest != c.node || !d.carries || d.at > until })
-	// The deliveries explain the count only if there is one for each time. A store returns the add in every read.
-	if int64(len(arrivals)) == times && !slices.ContainsFunc(arrivals, func(d delivery) bool { return wire.IsService(d.src) }) {
-		a, b := arrivals[0], arrivals[len(arrivals)-1]
-		found.Text += fmt.Sprintf(". %s received it in %s at %s, and again in %s at %s%s",
-			c.node, words(a), report.Seconds(a.at, b.at), words(b), report.Seconds(b.at, a.at), c.lostReply(a))
-		found.Events = []claim.Event{{Kind: claim.Delivered, At: a.at, Src: a.src, Dest: a.dest},
-			{Kind: claim.Delivered, At: b.at, Src: b.src, Dest: b.dest}}
-	}
-	return found
-}
-
-// lostReply returns a clause stating that the reply to d was lost, or "" if it
-// was not.
-func (c *miscount) lostReply(d delivery) string {
-	if d.request != "" && slices.ContainsFunc(c.seen.lost, func(r delivery) bool { return r.src == d.dest && r.dest == d.src && r.answeredTo == d.request }) {
-		return "; its reply to the first message was lost"
-	}
-	return ""
-}
-
-// betweenShown is the maximum number of messages that are listed as possibly
-// having changed a sum.
-const betweenShown = 4
-
-// between returns a sentence that lists the messages that a node received
-// between two times. It returns "" if there are none or too many.
-func (c *miscount) between(node string, from, to time.Duration) string {
-	var all []string
-	for _, d := range c.seen.received {
-		if d.dest == node && d.at >= from && d.at <= to && d.typ != "read" {
-			all = append(all, fmt.Sprintf("%s at %s", words(d), report.Seconds(d.at)))
-		}
-	}
-	if len(all) == 0 || len(all) > betweenShown {
-		return ""
-	}
-	return ". In between, it received " + strings.Join(all, ", ")
+	return k.First(slices.Values(c.claimsOf(v, k, c.node)))
 }

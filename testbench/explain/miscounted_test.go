@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -125,8 +126,8 @@ func (t *tally) run(o testbench.Options, to testbench.Recorder) testbench.Outcom
 }
 
 func TestTheAddThatAWrongSumLacksOrRepeatsIsNamed(t *testing.T) {
-	claim := regexp.MustCompile(`^n\d returned .*?\. An add of (-?\d+), which (n\d) acknowledged at (\d+\.\d{3} s), is missing from the sum of (n\d)`)
-	twice := regexp.MustCompile(`^n\d returned .*?\. (n\d) counted an add of (-?\d+) (?:twice|more than once \(\d+ times\))\. (n\d) had acknowledged it at (\d+\.\d{3} s)`)
+	missing := regexp.MustCompile(`^n\d returned .*?\. An add of (-?\d+), which (n\d) acknowledged at (\d+\.\d{3} s), is missing from the sum of (n\d)`)
+	twice := regexp.MustCompile(`^(n\d) returned .*?\. An add of (-?\d+), which (n\d) acknowledged at (\d+\.\d{3} s), is in that sum`)
 	seeds := testscale.Seeds(4, 4, 20)
 	for _, wrong := range []string{"forgets", "once", "repeats", "memory"} {
 		failed := uint64(0)
@@ -147,7 +148,7 @@ func TestTheAddThatAWrongSumLacksOrRepeatsIsNamed(t *testing.T) {
 			counted, acked := tally.counted, tally.acked
 			OfSimulated(func() (*trace.Run, error) { return trace.Held(nil, nil) }, tally.run, &out)
 			cause := out.Meta.Cause
-			if lacks := claim.FindStringSubmatch(cause); lacks != nil {
+			if lacks := missing.FindStringSubmatch(cause); lacks != nil {
 				if add := acked[lacks[2]+" "+lacks[3]]; add == "" || counted[lacks[4]][add] != 0 {
 					t.Errorf("%s, seed %d: %s has add %s: %s", wrong, o.Seed, lacks[4], add, cause)
 				}
@@ -200,4 +201,16 @@ func TestLostAndRepeatedMessagesWithAddsAreNamedIfTheyMakeTheDifference(t *testi
 			t.Errorf("%s: messages are named in %d of 10 runs", wrong, named)
 		}
 	}
+}
+
+// shareText returns the first claim about the nodes' messages that passes the check.
+func shareText(run *trace.Run, out *testbench.Outcome) string {
+	d := diagnose(run, nil, out)
+	if d.Symptom.Sum == nil {
+		return ""
+	}
+	if c := d.First(slices.Values(d.forwardedAdds())); c != nil {
+		return c.Text
+	}
+	return ""
 }

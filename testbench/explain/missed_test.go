@@ -10,6 +10,7 @@ import (
 
 	"eddy/testbench"
 	"eddy/testbench/cluster/network"
+	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/stored"
 	"eddy/workload/checker"
 	"eddy/workload/history"
@@ -43,15 +44,8 @@ func twoUpdates(t *testing.T, fate string) *testbench.Outcome {
 }
 
 func TestTheWriteThatATransactionMissedIsTheCause(t *testing.T) {
-	for fate, want := range map[string]string{
-		`5 recv 2 n0 n1`:             "The write of 5 to key 9, which n0 acknowledged at 0.002 s, reached n1 at 0.005 s, too late for the transaction that n1 began at 0.004 s. The checker found: all of these transactions read key 9 = null and then wrote the key, so at most one of them saw the current value.",
-		`5 lost 2 n0 n1 "partition"`: "The write of 5 to key 9, which n0 acknowledged at 0.002 s, never reached n1: n0 sent it to n1 at 0.003 s (message n0:2), but the message was lost in a partition. n0 never retransmitted it to n1. The checker found: all of these transactions",
-	} {
-		out := twoUpdates(t, fate)
-		if Of(out.Meta.Dir, out); !strings.HasPrefix(out.Meta.Cause, want) {
-			t.Errorf("%s: %s\nwant %s", fate, out.Meta.Cause, want)
-		}
-	}
+	expectClaim(t, twoUpdates(t, `5 recv 2 n0 n1`), claim.Late, "5", "key 9", "n0", "0.002 s", "n1", "0.005 s", "0.004 s")
+	expectClaim(t, twoUpdates(t, `5 lost 2 n0 n1 "partition"`), claim.LostMessage, "5", "key 9", "n1", "0.003 s", "n0:2")
 }
 
 func TestAPanicBeforeTheFailureIsTheFirstCause(t *testing.T) {

@@ -14,71 +14,59 @@ import (
 	"eddy/workload/report"
 )
 
-// remarks proposes the causes that can be inferred directly from the witness's
-// operations.
-func (d *diagnosis) remarks() (all []claim.Claim) {
-	w := d.witness
-	remark := func(c claim.Claim) {
-		if c.Text != "" {
-			c.Text = d.facts(c.Text)
-			all = append(all, c)
-		}
+func wrongReply(text string) claim.Claim { return claim.Claim{Mechanism: claim.WrongReply, Text: text} }
+
+// otherEcho proposes that a wrong echo is the text of an earlier request.
+func (d *diagnosis) otherEcho() claim.Claim {
+	if d.witness.Kind != checker.WrongEcho || d.witness.Invoked == nil {
+		return claim.Claim{}
 	}
-	remark(claim.Claim{Mechanism: claim.WrongReply, Text: emptyReads(d.History)})
-	switch {
-	case w.Kind == checker.WrongEcho && w.Invoked != nil:
-		remark(claim.Claim{Mechanism: claim.WrongReply, Text: whoseEcho(d.out, w)})
-	case w.Kind == checker.Duplicated && len(w.Events) > 1:
-		remark(d.killedBetween(w.Events[0], w.Events[1]))
-		remark(claim.Claim{Mechanism: claim.WrongReply, Text: roundedIDs(d.History, string(w.Value), w.Events[1].Time-w.Events[0].Time)})
-		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.clockInID(w.Events[0], w.Events[1])})
-		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.constantID(w.Events[1], string(w.Value))})
-		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.sameIDs(w.Events[0], w.Events[1])})
-		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.narrowIDs(string(w.Value))})
-		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.concurrentIDs(string(w.Value))})
-	case d.onlyNode() != "":
-		remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.interleaved()})
-	case w.Kind == checker.NotLinearizable && len(w.Events) > 0:
-		source := whereFrom(d.out, w)
-		if late := d.lateWrite(); late.Text != "" {
-			late.Text = source + late.Text
-			remark(late)
-		}
-		if n := len(w.Events); n > 1 {
-			if kill := d.killedBetween(w.Events[n-2], w.Events[n-1]); kill.Text != "" {
-				kill.Text = source + kill.Text
-				remark(kill)
-			}
-		}
-		remark(d.staleReply())
-		remark(claim.Claim{Mechanism: claim.WrongReply, Text: source})
-	}
-	remark(d.staleReply())
-	remark(claim.Claim{Mechanism: claim.WrongReply, Text: d.ownWriteUnread()})
-	return all
+	return wrongReply(whoseEcho(d.out, d.witness))
 }
 
-// interleaved returns a sentence about an anomaly between two transactions that one node handled concurrently. Except
-// for an intermediate read, the node must have used nothing but its own memory. Otherwise it returns "".
-func (d *diagnosis) interleaved() string {
+// oldWrite proposes that a read of lin-kv returned a value that had been overwritten, or whose write had failed. Every
+// operation that writes this value must have failed, or have completed before the last change of the key.
+func (d *diagnosis) oldWrite() claim.Claim {
+	if d.witness.Kind != checker.NotLinearizable || len(d.witness.Events) == 0 {
+		return claim.Claim{}
+	}
+	return wrongReply(whereFrom(d.out, d.witness))
+}
+
+func (d *diagnosis) isDuplicate() bool {
+	return d.witness.Kind == checker.Duplicated && len(d.witness.Events) > 1
+}
+
+// roundedID proposes that two IDs became equal when they were converted to a float64; see [roundedIDs].
+func (d *diagnosis) roundedID() claim.Claim {
+	if !d.isDuplicate() {
+		return claim.Claim{}
+	}
 	w := d.witness
-	if len(w.Events) != 2 || len(d.requests) != 2 {
-		return ""
+	return wrongReply(roundedIDs(d.History, string(w.Value), w.Events[1].Time-w.Events[0].Time))
+}
+
+// interleaved describes an anomaly between two transactions that one node handled concurrently. Except
+// for an intermediate read, the node must have used nothing but its own memory.
+func (d *diagnosis) interleaved() claim.Claim {
+	w := d.witness
+	if d.onlyNode() == "" || len(w.Events) != 2 || len(d.requests) != 2 {
+		return claim.Claim{}
 	}
 	a, b := &d.requests[0], &d.requests[1]
 	if a.sent > b.replied || b.sent > a.replied || w.Kind != "G1b" && (!a.alone || !b.alone) {
-		return ""
+		return claim.Claim{}
 	}
-	return fmt.Sprintf(" %s handled both transactions concurrently.", a.node)
+	return wrongReply(fmt.Sprintf(" %s handled both transactions concurrently.", a.node))
 }
 
 // sameIDsMin is the number of IDs with which two nodes must begin alike.
 const sameIDsMin = 8
 
-// sameIDs returns sentences about two nodes whose first IDs are all equal. Otherwise it returns "".
-func (d *diagnosis) sameIDs(a, b checker.Event) string {
-	if d.NodeOf == nil {
-		return ""
+// sameIDs describes two nodes whose first IDs are all equal.
+func (d *diagnosis) sameIDs() claim.Claim {
+	if d.NodeOf == nil || !d.isDuplicate() {
+		return claim.Claim{}
 	}
 	firstIDs := func(node string) (ids []string) {
 		for i := 0; i < len(d.History) && len(ids) < sameIDsMin; i++ {
@@ -89,12 +77,12 @@ func (d *diagnosis) sameIDs(a, b checker.Event) string {
 		slices.Sort(ids) // Concurrent requests may complete in any order.
 		return ids
 	}
-	first, second := d.NodeOf(a.Process), d.NodeOf(b.Process)
+	first, second := d.NodeOf(d.witness.Events[0].Process), d.NodeOf(d.witness.Events[1].Process)
 	if ids := firstIDs(first); first == second || len(ids) < sameIDsMin || !slices.Equal(ids, firstIDs(second)) {
-		return ""
+		return claim.Claim{}
 	}
-	return fmt.Sprintf(" The first %d IDs of %s are the same as those of %s. Eddy infers that an ID does not depend on its node.",
-		sameIDsMin, first, second) + d.separateDisks()
+	return wrongReply(fmt.Sprintf(" The first %d IDs of %s are the same as those of %s. Eddy infers that an ID does not depend on its node.",
+		sameIDsMin, first, second) + d.separateDisks())
 }
 
 // separateDisks returns a sentence if simulated nodes have used files. Under Maelstrom, they would share a directory.
@@ -121,8 +109,15 @@ func (d *diagnosis) exitedNode() []claim.Claim {
 }
 
 // killedBetween proposes as the cause the last kill of a node between two of
-// its operations.
-func (d *diagnosis) killedBetween(before, after checker.Event) claim.Claim {
+// its operations: two that returned the same ID, or the last two of a history that is not linearizable.
+func (d *diagnosis) killedBetween() claim.Claim {
+	events := d.witness.Events
+	if d.witness.Kind == checker.NotLinearizable && len(events) > 1 {
+		events = events[len(events)-2:]
+	} else if !d.isDuplicate() {
+		return claim.Claim{}
+	}
+	before, after := events[0], events[1]
 	if d.NodeOf == nil || d.NodeOf(before.Process) != d.NodeOf(after.Process) {
 		return claim.Claim{}
 	}
@@ -134,7 +129,7 @@ func (d *diagnosis) killedBetween(before, after checker.Event) claim.Claim {
 	kill := kills[len(kills)-1]
 	return claim.Claim{
 		Mechanism: claim.Kill, Events: []claim.Event{d.answered(node, before.Time), kill}, Fault: &kills[0],
-		Text: fmt.Sprintf(" In between, %s was killed at %s.", node, report.Seconds(kill.At)),
+		Text: d.oldWrite().Text + fmt.Sprintf(" In between, %s was killed at %s.", node, report.Seconds(kill.At)),
 	}
 }
 
@@ -161,6 +156,9 @@ func (d *diagnosis) staleDuring(x *request) []*stores.Access {
 
 // missedWrites proposes that a write named by the witness reached the reader's
 // node too late or not at all.
+//
+// A message carries the write if it pairs the key with the value. A field beside a key counts only if its name suggests
+// a value.
 func (d *diagnosis) missedWrites() (all []claim.Claim) {
 	if d.Run == nil || d.NodeOf == nil {
 		return nil

@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -260,10 +261,43 @@ func decisiveEvents(w *checker.Witness) []checker.Event {
 	if len(w.Events) > 0 {
 		all = w.Events
 	}
-	if strings.HasPrefix(w.Note, "key ") { // Kafka witnesses list the wrong operation before the evidence.
+	if w.Note != "" && len(w.Keys) > 0 { // Kafka witnesses list the wrong operation before the evidence.
 		return all[:min(requestsMax, len(all))]
 	}
 	return all[max(0, len(all)-requestsMax):]
 }
 
 const requestsMax = 2
+
+// contains reports whether raw is a list or an object that contains the value
+// at any depth, or is a string whose text is the value.
+func contains(raw json.RawMessage, value string) bool {
+	raw = bytes.TrimSpace(raw)
+	if len(raw) == 0 {
+		return false
+	}
+	var inner []json.RawMessage
+	switch raw[0] {
+	case '"':
+		var text string
+		return json.Unmarshal(raw, &text) == nil && text == value
+	case '[':
+		if json.Unmarshal(raw, &inner) != nil {
+			return false
+		}
+	case '{':
+		var fields map[string]json.RawMessage
+		if json.Unmarshal(raw, &fields) != nil {
+			return false
+		}
+		for _, field := range fields {
+			inner = append(inner, field)
+		}
+	}
+	for _, each := range inner {
+		if history.Canonical(each) == value || contains(each, value) {
+			return true
+		}
+	}
+	return false
+}

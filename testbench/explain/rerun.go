@@ -10,6 +10,7 @@ import (
 	"eddy/testbench"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/workload/checker"
+	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
@@ -77,6 +78,8 @@ func (d *diagnosis) showsIn(second *testbench.Outcome) (shows, ok bool) {
 // neededKill searches for the first kill after which the failure is certain. It
 // does not rely on recorded messages, so it also works for servers that use
 // their own sockets.
+//
+// The failure must show if the faults end just after that kill, and not if they end just before it.
 func (d *diagnosis) neededKill() []claim.Claim {
 	events := decisiveEvents(d.witness)
 	if d.Rerun == nil || len(events) == 0 || d.Symptom.Sum != nil {
@@ -99,4 +102,13 @@ func (d *diagnosis) neededKill() []claim.Claim {
 		listed(nodes), report.Seconds(kill.At))
 	return []claim.Claim{{Mechanism: claim.Kill, Text: d.failure + remark, Events: []claim.Event{kill}, Fault: &kill,
 		Unproven: true}}
+}
+
+func wasAdded(h history.History, value string) bool {
+	for _, op := range h {
+		if op.Type == history.Invoke && op.F != "read" && len(op.Value) > 0 && history.Canonical(op.Value) == value {
+			return true
+		}
+	}
+	return false
 }

@@ -3,16 +3,13 @@ package explain
 import (
 	"encoding/json"
 	"fmt"
-	"math/rand/v2"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
-	"eddy/testbench"
 	"eddy/testbench/cluster"
 	"eddy/testbench/explain/internal/claim"
-	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 )
@@ -45,8 +42,8 @@ func TestValueThatNobodyHadSentGoesBeforeALoss(t *testing.T) {
 	}
 }
 
-func TestAlteredReplyIsFollowedAndItsForeignWriteNamed(t *testing.T) {
-	for written, foreign := range map[string]bool{"2": true, "3": false} {
+func TestAlteredReplyIsFollowed(t *testing.T) {
+	for _, written := range []string{"2", "3"} {
 		h := historyOf(`1 0 invoke txn [["w",13,2]]`, `2 1 invoke txn [["w",13,8]]`, `4 1 info txn [["w",13,8]]`, `5 0 ok txn [["w",13,2]]`)
 		reply := `{"type":"txn_ok","txn":[["w",13,` + written + `]],"in_reply_to":6}`
 		altered := checker.Problem{Node: "n1", Kind: cluster.KindAlteredReply, Text: "replied with another.", Line: reply, First: h[2].Time}
@@ -54,44 +51,9 @@ func TestAlteredReplyIsFollowedAndItsForeignWriteNamed(t *testing.T) {
 			Witnesses: []checker.Witness{{Kind: checker.Diverged}}}, h,
 			`2 send 1 c2 n1 {"type":"txn","txn":[["w",13,8]],"msg_id":6}`, `4 send 2 n1 c2 `+reply)
 		out.Meta.NodeOf = nodeOfProcess
-		const want = " The write of 2 to key 13 belongs to another transaction, which was sent to n0 at 0.001 s. Both were open at the same time."
-		if follow := Of(out.Meta.Dir, out); follow != "c2/6" || strings.HasSuffix(out.Meta.Cause, want) != foreign ||
-			strings.Contains(out.Meta.Cause, "belongs") != foreign {
+		expectClaim(t, out, claim.WrongReply, "n1")
+		if follow := Of(out.Meta.Dir, out); follow != "c2/6" {
 			t.Errorf("write of %s, follow %q: %s", written, follow, out.Meta.Cause)
 		}
-	}
-}
-
-func TestRandomIDsThatEachNodeKeepsApart(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 2))
-	var lines []string
-	for process := range 2 {
-		for _, id := range random.Perm(10_000)[:2000] {
-			lines = append(lines, fmt.Sprintf("1 %d ok generate %d", process, id))
-		}
-	}
-	d := &diagnosis{Checker: &claim.Checker{Recording: &claim.Recording{History: historyOf(lines...), NodeOf: nodeOfProcess}},
-		out: &testbench.Outcome{}}
-	if got := d.narrowIDs("5"); !strings.Contains(got, "if each node avoided its own earlier ones") {
-		t.Errorf("got %q", got)
-	}
-}
-
-func TestReadForAnotherNodeIsNoInputEvenIfItIsPassedOnLater(t *testing.T) {
-	out := outcomeOf(t, checker.Results{}, nil,
-		`1 send 1 c1 n0 {"type":"read","msg_id":1}`,
-		`2 send 2 n1 n0 {"type":"ask","msg_id":1}`,
-		`3 send 3 n0 seq-kv {"type":"read","key":"theirs","msg_id":1}`, `3 send 4 seq-kv n0 {"value":17,"in_reply_to":1}`, `3 recv 4 seq-kv n0`,
-		`4 send 5 n0 seq-kv {"type":"read","key":"own","msg_id":2}`, `4 send 6 seq-kv n0 {"value":5,"in_reply_to":2}`, `4 recv 6 seq-kv n0`,
-		`5 send 7 n0 c1 {"type":"read_ok","value":5,"in_reply_to":1}`,
-		`6 send 8 n0 n1 {"value":17,"in_reply_to":1}`,
-		`7 send 9 n0 seq-kv {"type":"read","key":"later","msg_id":3}`, `7 send 10 seq-kv n0 {"value":1,"in_reply_to":3}`, `7 recv 10 seq-kv n0`)
-	run, err := trace.Open(out.Meta.Dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	inputs, err := inputsOf(run, &request{name: "c1/1", node: "n0", sent: time.Millisecond, replied: 5 * time.Millisecond})
-	if err != nil || len(inputs) != 1 || inputs[0].key != `"own"` {
-		t.Errorf("inputs %v, error %v", inputs, err)
 	}
 }

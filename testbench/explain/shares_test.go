@@ -3,8 +3,8 @@ package explain
 import (
 	"encoding/json"
 	"fmt"
-	"slices"
-	"strings"
+	"regexp"
+	"strconv"
 	"testing"
 	"time"
 
@@ -16,6 +16,7 @@ import (
 	"eddy/trace"
 	"eddy/workload"
 	"eddy/workload/counter"
+	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
@@ -105,13 +106,10 @@ func (n *sharer) Pause()                 {}
 func (n *sharer) Resume()                {}
 func (n *sharer) SetClock(time.Duration) {}
 
-// The files of a run of real processes show only what the nodes sent. Either n1
-// is at fault, or the messages implicate no node.
-func TestTheNodeWhoseMessagesMiscountIsNamed(t *testing.T) {
-	seeds := testscale.Seeds(4, 4, 20)
-	for wrong, want := range map[string]string{"forgets": "n1 reported a wrong total of its own adds from ", "sums": "n1 reported in its gossip at ", "reads": "", "news": ""} {
-		named := uint64(0)
-		for seed := range seeds {
+// The messages do not show what a node's totals mean, so the files of such a run yield only facts.
+func TestGossipedTotalsAreExplainedByTheAddsOfEachNode(t *testing.T) {
+	for _, wrong := range []string{"forgets", "sums", "reads", "news"} {
+		for seed := range testscale.Seeds(1, 1, 4) {
 			o := testbench.Defaults(workload.Workloads{counter.PN()})
 			o.Recovery, o.NodeCount, o.Rate, o.TimeLimit, o.Seed = 2*time.Second, 3, 20, 5*time.Second, seed+1
 			files := make(stored.Memory)
@@ -129,24 +127,18 @@ func TestTheNodeWhoseMessagesMiscountIsNamed(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			switch said := shareText(run, &out); {
-			case said != "" && (want == "" || !strings.HasPrefix(said, want)):
-				t.Errorf("%s, seed %d: %s", wrong, o.Seed, said)
-			case said != "":
-				named++
+			OfRun(func() (*trace.Run, error) { return run, nil }, &out)
+			adds, total := 0, 0
+			for _, op := range out.History {
+				if op.F == "add" && op.Type == history.OK && out.Meta.NodeOf(op.Process) == "n1" {
+					delta, _ := strconv.Atoi(string(op.Value))
+					adds, total = adds+1, total+delta
+				}
+			}
+			fact := regexp.MustCompile(fmt.Sprintf(`n1 \D+ %d \D+ %d\b`, adds, total))
+			if diagnose(run, nil, &out).cause() != nil || !fact.MatchString(out.Meta.Cause) {
+				t.Errorf("%s, seed %d: want no cause, and %s: %s", wrong, o.Seed, fact, out.Meta.Cause)
 			}
 		}
-		if want != "" && named < seeds*3/4 {
-			t.Errorf("%s: n1 is named in %d of %d runs", wrong, named, seeds)
-		}
 	}
-}
-
-// shareText returns the first claim about the nodes' messages that passes the check.
-func shareText(run *trace.Run, out *testbench.Outcome) string {
-	d := diagnose(run, nil, out)
-	if c := d.First(slices.Values(wrongShares(run, out))); c != nil {
-		return c.Text
-	}
-	return ""
 }

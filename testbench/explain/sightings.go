@@ -1,9 +1,7 @@
 package explain
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
 	"time"
 
 	"eddy/actor/node/wire"
@@ -17,7 +15,7 @@ import (
 // follow repeats the run with one add marked, and returns where the mark
 // appeared in reads and messages up to the given read.
 func (m *marking) follow(read int, a add) (*sightings, map[int]int64, bool) {
-	s := &sightings{marking: m, files: make(stored.Memory), carriers: make(map[int64]bool)}
+	s := &sightings{marking: m, files: make(stored.Memory), sent: make(map[int64]time.Duration)}
 	recording, err := stored.NewRecordingTo(s.files.Create, 0)
 	if err != nil {
 		return nil, nil, false
@@ -27,12 +25,6 @@ func (m *marking) follow(read int, a add) (*sightings, map[int]int64, bool) {
 	if err := recording.Close(); err != nil || !same {
 		return nil, nil, false
 	}
-	for i, op := range m.out.History {
-		if count, isRead := counts[i]; isRead {
-			s.shown = append(s.shown, sighting{op.Time, m.out.Meta.NodeOf(op.Process), count / m.mark(), true})
-		}
-	}
-	slices.SortStableFunc(s.shown, func(a, b sighting) int { return cmp.Compare(a.at, b.at) })
 	return s, counts, true
 }
 
@@ -41,34 +33,24 @@ type sightings struct {
 	testbench.Recorder
 	marking   *marking
 	files     stored.Memory
-	shown     []sighting     // ordered by time
-	usesStore bool           // whether any node sent a request to a store
-	received  []delivery     // deliveries to all nodes
-	carriers  map[int64]bool // network IDs of the messages that carry the add, except those to clients
-	lost      []delivery     // replies that were lost
-}
-
-// sighting is a read or message that reveals how many times a node has counted
-// the add.
-type sighting struct {
-	at    time.Duration
-	node  string
-	times int64
-	read  bool // true for a read, false for a message
+	usesStore bool                    // whether any node sent a request to a store
+	received  []delivery              // deliveries of the add to nodes
+	sent      map[int64]time.Duration // when each message was sent, keyed by network ID
+	lost      []delivery              // replies that were lost
 }
 
 // delivery is a message that a node received, or that was lost.
 type delivery struct {
-	at                  time.Duration
+	at, sent            time.Duration
 	id                  int64
 	src, dest, typ      string
 	request, answeredTo string // msg_id and in_reply_to
-	carries             bool
+	times               int64  // how many times the message includes the add
 }
 
 func (s *sightings) delivery(at time.Duration, m *network.Message) delivery {
-	return delivery{at, m.ID, m.Src, m.Dest, workload.ParseReply(m.Body).Type,
-		string(jsontext.NonNull(m.Body, "msg_id")), string(jsontext.NonNull(m.Body, "in_reply_to")), s.carriers[m.ID]}
+	return delivery{at, s.sent[m.ID], m.ID, m.Src, m.Dest, workload.ParseReply(m.Body).Type,
+		string(jsontext.NonNull(m.Body, "msg_id")), string(jsontext.NonNull(m.Body, "in_reply_to")), s.marking.times(m.Body)}
 }
 
 // has is the value of a field that is added to each recorded message that
@@ -77,13 +59,8 @@ func (s *sightings) delivery(at time.Duration, m *network.Message) delivery {
 const has = `"the add"`
 
 func (s *sightings) Sent(at time.Duration, m *network.Message) {
-	if times := s.marking.times(m.Body); times > 0 {
-		if !wire.IsClient(m.Dest) {
-			s.carriers[m.ID] = true
-		}
-		if wire.IsNode(m.Src) {
-			s.shown = append(s.shown, sighting{at: at, node: m.Src, times: times})
-		}
+	s.sent[m.ID] = at
+	if s.marking.times(m.Body) > 0 {
 		changed := *m
 		changed.Body, changed.Reply = append([]byte(`{"has":`+has+","), m.Body[1:]...), nil
 		m = &changed
@@ -93,7 +70,7 @@ func (s *sightings) Sent(at time.Duration, m *network.Message) {
 }
 
 func (s *sightings) Received(at time.Duration, m *network.Message) {
-	if wire.IsNode(m.Dest) {
+	if wire.IsNode(m.Dest) && s.marking.times(m.Body) > 0 {
 		s.received = append(s.received, s.delivery(at, m))
 	}
 	s.Recorder.Received(at, m)

@@ -2,17 +2,13 @@ package explain
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
-	"maps"
 	"math/big"
 	"slices"
 
-	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/internal/payload"
 	"eddy/testbench/explain/stores"
-	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
@@ -71,67 +67,4 @@ func staleClaim(reads []*stores.Access, effect claim.Effect) claim.Claim {
 		c.Text += fmt.Sprintf(". %s also read %s", reads[0].Node, listed(others))
 	}
 	return c
-}
-
-// staleValues proposes a stale read of a store during the wrong read of a counter, whatever the form of the value. It
-// requires either that the latest values of one field would have given the right sum, or that another final read was
-// right, so that the store cannot have lost the adds.
-func (d *diagnosis) staleValues() (all []claim.Claim) {
-	if d.Run == nil || len(d.requests) == 0 {
-		return nil
-	}
-	sum, stale := d.Symptom.Sum, d.lastStaleReads(&d.requests[0])
-	byField := make(map[string][]staleRead)
-	for _, a := range stale {
-		read, latest := integerFields(a.Value), integerFields(a.Held.Value)
-		for field, value := range latest {
-			byField[field] = append(byField[field], staleRead{a, new(big.Int).Sub(cmp.Or(read[field], new(big.Int)), value)})
-		}
-	}
-	for _, field := range slices.Sorted(maps.Keys(byField)) {
-		all = append(all, d.accountFor(byField[field])...)
-	}
-	if len(all) == 0 && len(stale) > 0 && slices.ContainsFunc(d.History, func(op history.Op) bool {
-		value, ok := integer(op.Value)
-		return op.Final && op.Type == history.OK && ok && sum.Possible(value)
-	}) {
-		c := staleClaim(stale[:1], claim.Effect{Sign: sum.Got.Cmp(sum.Acknowledged)})
-		c.Text = "While that read was open, " + c.Text
-		all = append(all, c)
-	}
-	return d.leadingToSymptom(all...)
-}
-
-// lastStaleReads returns the stale reads of a node during a request, except those after which it accessed the key again.
-func (d *diagnosis) lastStaleReads(x *request) (stale []*stores.Access) {
-	err := stores.ReplayUntil(d.Run, x.replied, func(a *stores.Access) {
-		if a.Node != x.node || a.At < x.sent {
-			return
-		}
-		stale = slices.DeleteFunc(stale, func(b *stores.Access) bool { return b.Store == a.Store && b.Key == a.Key })
-		if a.Stale() {
-			stale = append(stale, a)
-		}
-	})
-	if err != nil {
-		d.warn(err)
-	}
-	return stale
-}
-
-// integerFields returns the fields of a stored object that are integers. The object may be encoded as a JSON string.
-func integerFields(value string) map[string]*big.Int {
-	if text, isText := jsontext.Text([]byte(value)); isText {
-		value = text
-	}
-	fields := make(map[string]*big.Int)
-	if !json.Valid([]byte(value)) {
-		return fields
-	}
-	for field := jsontext.In([]byte(value)); field.Next(); {
-		if n, ok := integer(field.Value); ok && field.Name != nil {
-			fields[string(field.Name)] = n
-		}
-	}
-	return fields
 }

@@ -6,14 +6,64 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"eddy/actor/node/wire"
 	"eddy/internal/text/jsontext"
+	"eddy/testbench"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
 	"eddy/workload/history"
 	"eddy/workload/report"
 )
+
+// forwardedAdds proposes the messages between nodes that each carried one add, and were lost or delivered twice.
+func (d *diagnosis) forwardedAdds() []claim.Claim {
+	if d.Run == nil || d.Run.Sampled > 0 || d.NodeOf == nil || d.witness.Known == nil {
+		return nil
+	}
+	s := sharing{run: d.Run, out: d.out}
+	if err := s.readAdds(); err != nil {
+		return nil
+	}
+	return d.leadingToSymptom(s.toldAdds(d.NodeOf(d.witness.Known.Process))...)
+}
+
+// sharing compares the messages of a run with the adds that its clients made.
+type sharing struct {
+	run  *trace.Run
+	out  *testbench.Outcome
+	adds []ownAdd
+}
+
+// ownAdd is an add that a client sent to a node.
+type ownAdd struct {
+	node         string
+	value        int64
+	asked, acked time.Duration // acked is negative if the outcome is unknown
+}
+
+func (s *sharing) readAdds() error {
+	pairs, err := s.out.History.Pair()
+	if err != nil {
+		return err
+	}
+	for i, op := range s.out.History {
+		if op.F != "add" || op.Type != history.Invoke {
+			continue
+		}
+		value, err := strconv.ParseInt(string(op.Value), 10, 64)
+		if err != nil {
+			return err
+		}
+		a := ownAdd{s.out.Meta.NodeOf(op.Process), value, op.Time, -1}
+		if end, ended := pairs.Of(i); ended && s.out.History[end].Type == history.OK {
+			a.acked = s.out.History[end].Time
+		}
+		s.adds = append(s.adds, a)
+	}
+	return nil
+}
 
 // told records what happened to the messages that informed one node of other
 // nodes' adds, with one add per message.
@@ -113,31 +163,7 @@ func (s *sharing) toldAdds(reader string) []claim.Claim {
 		}
 		return []claim.Claim{{Mechanism: claim.Miscounted, Text: text, Effect: claim.OnSum(big.NewInt(t.repeatedSum))}}
 	}
-	return lostTogether(s.out.Options.Nodes(), nodes, sum, s.out.History)
-}
-
-// lostTogether proposes that the adds in all lost messages are missing from every final read, as they are if the nodes
-// forward each add once to a leader. sum is the total of the acknowledged adds.
-func lostTogether(names []string, nodes map[string]*told, sum int64, h history.History) []claim.Claim {
-	var first *told
-	var count int
-	var lostSum int64
-	for _, name := range names {
-		t := nodes[name]
-		if len(t.lost) > 0 && (first == nil || t.firstLoss.At < first.firstLoss.At) {
-			first = t
-		}
-		count, lostSum = count+len(t.lost), lostSum+t.lostSum
-	}
-	if first == nil || slices.ContainsFunc(h, func(op history.Op) bool {
-		return op.Final && op.Type == history.OK && string(op.Value) != strconv.FormatInt(sum-lostSum, 10)
-	}) {
-		return nil
-	}
-	return []claim.Claim{{Mechanism: claim.LostMessage, Events: []claim.Event{first.firstLoss}, Fault: &first.firstLoss,
-		Effect: claim.OnSum(big.NewInt(-lostSum)), Text: fmt.Sprintf(
-			"the network lost %s with adds of %d in total, not counting adds of 0. The first was %s, from %s to %s",
-			report.Plural(count, "message", "messages"), lostSum, first.lost[0], first.firstLoss.Src, first.firstLoss.Dest)}}
+	return nil
 }
 
 func (s *sharing) readTellings(nodes map[string]*told) error {

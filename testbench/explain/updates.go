@@ -25,6 +25,10 @@ func storeReply(a *stores.Access) claim.Event {
 
 // storedSum proposes as causes the store accesses that changed a sum
 // incorrectly.
+//
+// An overwrite counts only if the key's final value descends from it, and the key has changed by adds of two sizes,
+// which rules out locks and version numbers. A rejected cas counts only if the node made fewer writes of that amount
+// than it acknowledged adds of it, and no message that it sent to a node during the add arrived.
 func (d *diagnosis) storedSum() []claim.Claim {
 	if d.Run == nil {
 		return nil
@@ -162,22 +166,18 @@ func (d *diagnosis) mayLoseUpdate(a *stores.Access) bool {
 	return swaps
 }
 
-// keyOf returns the key that a witness is about, or "" for workloads without
-// keys.
-func keyOf(w *checker.Witness) string {
-	if len(w.Missed) > 0 {
-		return strings.Trim(history.Canonical(w.Missed[0].Key), `"`)
-	}
-	if rest, is := strings.CutPrefix(w.Note, "key "); is {
-		key, _, _ := strings.Cut(rest, " ")
-		return strings.Trim(key, `":`)
-	}
+// keysOf returns the keys that a witness is about, the most significant first.
+func keysOf(w *checker.Witness) []string {
 	if w.Kind == checker.NotLinearizable || w.Kind == checker.Diverged {
-		return strings.Trim(history.Canonical(w.Value), `"`)
+		return []string{history.Canonical(w.Value)}
 	}
-	if len(w.Because) > 0 { // "T1 read key 13 = [1,2,3] and ...", "T1 wrote 3 to key 11, and ..."
-		_, rest, _ := strings.Cut(w.Because[0], "key ")
-		return rest[:len(rest)-len(strings.TrimLeft(rest, "0123456789"))]
+	return w.Keys
+}
+
+// keyOf returns the first key of a witness without quotes, or "" if it has none.
+func keyOf(w *checker.Witness) string {
+	if keys := keysOf(w); len(keys) > 0 {
+		return strings.Trim(keys[0], `"`)
 	}
 	return ""
 }

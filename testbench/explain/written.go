@@ -58,7 +58,7 @@ func whereFrom(out *testbench.Outcome, w *checker.Witness) string {
 // the reader's node too late.
 func (d *diagnosis) lateWrite() claim.Claim {
 	w := d.witness
-	if len(w.Events) < 2 || d.NodeOf == nil || d.Run == nil {
+	if w.Kind != checker.NotLinearizable || len(w.Events) < 2 || d.NodeOf == nil || d.Run == nil {
 		return claim.Claim{}
 	}
 	write, read := w.Events[len(w.Events)-2], w.Events[len(w.Events)-1]
@@ -78,13 +78,13 @@ func (d *diagnosis) lateWrite() claim.Claim {
 	sent := claim.Event{Kind: claim.Sent, At: t.Sent, Src: t.Src, Dest: reader}
 	switch {
 	case t.Delivered && t.Received >= read.Time:
-		text := fmt.Sprintf(" The %s reached %s only at %s.", write.Did, reader,
+		text := whereFrom(d.out, w) + fmt.Sprintf(" The %s reached %s only at %s.", write.Did, reader,
 			report.Seconds(t.Received, read.Time, read.Answered))
 		return claim.Claim{Mechanism: claim.Late, Text: text,
 			Events: []claim.Event{sent, {Kind: claim.Delivered, At: t.Received, Dest: reader}}}
 	case !t.Delivered && t.Lost != "":
 		loss := claim.Event{Kind: claim.Lost, At: t.LostAt, Src: t.Src, Dest: reader}
-		text := fmt.Sprintf(" The message with the %s to %s was %s.", write.Did, reader, trace.LossWords(t.Lost))
+		text := whereFrom(d.out, w) + fmt.Sprintf(" The message with the %s to %s was %s.", write.Did, reader, trace.LossWords(t.Lost))
 		return claim.Claim{Mechanism: claim.LostMessage, Text: text, Events: []claim.Event{sent, loss}, Fault: &loss}
 	}
 	return claim.Claim{}
@@ -105,6 +105,8 @@ func writes(op *history.Op, key, value string) bool {
 
 // keptWrites explains final reads that differ by proposing that both nodes
 // received both writes but kept different ones.
+//
+// Both writes must have arrived on both nodes before their final reads. The first arrival of each counts.
 func (d *diagnosis) keptWrites() []claim.Claim {
 	if text := keptWritesText(d.Run, d.witness, d.NodeOf); text != "" {
 		return d.leadingToSymptom(claim.Claim{Mechanism: claim.NotKept, Text: text, Holder: true})

@@ -40,7 +40,6 @@ type Access struct {
 	From   string   // the value that a cas expects
 	Failed bool     // whether the store replied with an error
 
-	requestID int64         // ID of the request in the network
 	requested time.Duration // when the node sent it
 	uncertain bool
 	repeated  bool // whether a later write of the same value may have taken effect instead
@@ -128,7 +127,7 @@ func ReplayUntil(r *trace.Run, until time.Duration, each func(a *Access)) error 
 func isStore(id string) bool { return wire.IsService(id) && strings.HasSuffix(id, "-kv") }
 
 func (p *replay) request(m *trace.Message) {
-	a := &Access{Node: m.Src, Store: m.Dest, Key: canonical(m.Body, "key"), requestID: m.ID, requested: m.At}
+	a := &Access{Node: m.Src, Store: m.Dest, Key: canonical(m.Body, "key"), requested: m.At}
 	a.Type, _ = jsontext.Text(jsontext.Field(m.Body, "type"))
 	who := knowledge{m.Src, key{a.Store, a.Key}}
 	a.Knew = p.knows[who]

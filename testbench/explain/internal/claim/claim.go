@@ -44,6 +44,7 @@ const (
 
 // Claim is a proposed explanation of a symptom.
 type Claim struct {
+	Rule      string    // name of the rule of package explain that proposed the claim
 	Mechanism Mechanism // empty if the text gives facts, but no cause
 	Text      string
 	Events    []Event // in the order in which they are claimed to have happened
@@ -76,6 +77,8 @@ type Claim struct {
 
 	// Request is the name of the client's request that Text is about, if that may differ from the checker's witness.
 	Request string
+	// Open is the time during which that request was open. It is set if the calls of its node should follow the facts.
+	Open Span
 }
 
 // Action is something that a node should have done with a value during a

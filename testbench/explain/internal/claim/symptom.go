@@ -9,7 +9,7 @@ import (
 type Symptom struct {
 	At       time.Duration // when the failure became visible
 	Sum      *WrongSum     // nil for other failures
-	Elements []string      // the values that the checker's description of the failure mentions
+	Elements []string      // the values that the checker's witness involves
 	Writes   []Span        // the operations that show the failure and may have changed state
 }
 

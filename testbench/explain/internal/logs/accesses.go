@@ -111,7 +111,7 @@ func describeAccesses(all []*stores.Access) string {
 }
 
 // overwrite proposes as the cause a write that replaced a value stored by a
-// send. If the writing node was not handling a send to that log, the claim is
+// send. If it stores an offset that the node was asked to commit, the claim is
 // that two kinds of data share the key.
 func (t *traffic) overwrite(a *stores.Access, send *request) claim.Claim {
 	whose := a.Held.Node + "'s"
@@ -123,34 +123,13 @@ func (t *traffic) overwrite(a *stores.Access, send *request) claim.Claim {
 	if a.Uncertain() {
 		c.Text = " " + describeAccesses([]*stores.Access{a})
 	}
-	if owner := t.entryOwner(a, send.key); owner != nil {
-		c.Mechanism = claim.KeyCollision
-		c.Text += ". " + owner.sameName()
-	} else if commit := t.commitOf(a, send.key); commit != nil {
+	if commit := t.commitOf(a, send.key); commit != nil {
 		c.Mechanism = claim.KeyCollision
 		c.Text += fmt.Sprintf(". That is the offset which a client had asked it to commit for key %s at %s", send.key,
 			report.Seconds(commit.sent))
-	} else if other := t.otherRequests(a, send); other != "" {
-		c.Mechanism = claim.KeyCollision
-		c.Text += fmt.Sprintf(". It was handling %s then, and no send to key %s", other, send.key)
 	}
 	c.Text += "."
 	return c
-}
-
-// entryOwner returns the send whose entry w stores under a per-entry store key,
-// provided that the send is to a log other than key. Otherwise it returns nil.
-func (t *traffic) entryOwner(w *stores.Access, key string) *request {
-	for _, r := range t.handling(w.Node, w.At) {
-		if r.typ == "send" && r.ok && r.key != key && roleOf(w.Key, r) == ofEntry && holds(w.Key, w.Value, r) {
-			return r
-		}
-	}
-	return nil
-}
-
-func (r *request) sameName() string {
-	return fmt.Sprintf("That is message %s of key %s at offset %d, whose entry has the same name in the store", r.message, r.key, r.offset)
 }
 
 // commitOf returns the commit request whose offset for key is the value that w
@@ -167,34 +146,4 @@ func (t *traffic) commitOf(w *stores.Access, key string) (last *request) {
 		}
 	}
 	return last
-}
-
-// otherRequests names the requests that a node was handling during an access.
-// It returns "" if there were none, or if any node was handling a send to the
-// given log, since a node may act on behalf of another.
-func (t *traffic) otherRequests(a *stores.Access, send *request) string {
-	if slices.ContainsFunc(t.requests, func(r *request) bool { return r.typ == "send" && r.key == send.key && r.open(a.At) }) {
-		return ""
-	}
-	var names []string
-	for _, r := range t.handling(a.Node, a.At) {
-		name := "a " + r.typ
-		if r.typ == "send" {
-			name += " to key " + r.key
-		}
-		if r.typ == "send" && r.ok {
-			name += fmt.Sprintf(" with offset %d", r.offset)
-		}
-		if !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	const namesMax = 3
-	if len(names) > namesMax {
-		return "other requests"
-	}
-	if last := len(names) - 1; last > 0 {
-		return strings.Join(names[:last], ", ") + " and " + names[last]
-	}
-	return strings.Join(names, "")
 }

@@ -133,9 +133,3 @@ func counts(storeKey, value string, send *request) bool {
 	r, value := roleOf(storeKey, send), part(storeKey, value, send)
 	return (r == ofKey || r == ofAllKeys) && (value == send.offsetText() || value == strconv.FormatInt(send.offset+1, 10))
 }
-
-// isPlainNumber reports whether a key holds a single number, and has a name that cannot include an offset.
-func isPlainNumber(storeKey, value string, logs map[string]*log) bool {
-	numbers := numbersIn(storeKey)
-	return jsontext.IsWhole([]byte(value)) && (len(numbers) == 0 || len(numbers) == 1 && logs[numbers[0]] != nil)
-}

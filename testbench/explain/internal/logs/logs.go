@@ -48,6 +48,9 @@ func Claims(r *claim.Recording, anomalies []string) ([]claim.Claim, error) {
 	}
 	for i := range all {
 		all[i].Text, all[i].Request = f.text+all[i].Text, f.reply.name
+		if !t.usesStore { // Otherwise the text lists the accesses.
+			all[i].Open = claim.Span{Node: f.reply.node, From: f.reply.sent, Until: f.reply.replied}
+		}
 		all[i].Events = append(all[i].Events, claim.Event{Kind: claim.Sent, At: f.reply.replied, Src: f.reply.node})
 	}
 	return all, t.err

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"eddy/actor/node/wire"
@@ -23,15 +22,11 @@ type storage struct {
 	stored  *stores.Access   // the first write that added the message
 	removed *stores.Access   // the write that removed it, unless a later one added it again
 	reads   []*stores.Access // the polled node's reads during the poll
-	writes  int              // number of successful writes by all nodes
 	// readsBefore is the number of reads that preceded stored. Timestamps
 	// cannot establish this, because they may be equal.
 	readsBefore int
 	// consulted is set if any node has read the key of stored since that write, or has had a cas of it rejected.
 	consulted bool
-	// otherValues is set if any successful write may have stored more than a
-	// single number per log.
-	otherValues bool
 }
 
 func (t *traffic) storageOf(send, p *request) (s storage) {
@@ -49,8 +44,6 @@ func (t *traffic) storageOf(send, p *request) (s storage) {
 		if !a.Wrote {
 			return
 		}
-		s.writes++
-		s.otherValues = s.otherValues || !isPlainNumber(a.Key, a.Value, t.logs) || roleOf(a.Key, send) == ofEntry
 		switch {
 		case s.stored == nil:
 			if holds(a.Key, a.Value, send) && (roleOf(a.Key, send) == ofEntry || !holds(a.Key, held(a), send)) {
@@ -69,39 +62,15 @@ func (t *traffic) storageOf(send, p *request) (s storage) {
 // whyMissing proposes the reasons why a poll did not return the message of a send.
 func (t *traffic) whyMissing(send *request, p *poll) []claim.Claim {
 	s := t.storageOf(send, p.request)
-	var all []claim.Claim
 	if s.stored != nil {
-		all = t.missingFromStore(&s, send, p)
-	} else {
-		all = t.notStored(&s, send, p)
+		return t.missingFromStore(&s, send, p)
 	}
-	if fact := t.offsetOfRejectedCAS(send, s.during); fact != "" {
-		all = append(all, claim.Claim{Mechanism: claim.RejectedCAS})
-		for i := range all {
-			all[i].Text = fact + all[i].Text
-		}
-	}
-	return all
-}
-
-// offsetOfRejectedCAS returns a sentence about a send whose offset is the old value of a rejected cas, provided that no
-// successful write of its node yields that offset. Otherwise it returns "".
-func (t *traffic) offsetOfRejectedCAS(send *request, during []*stores.Access) (text string) {
-	for _, a := range during {
-		switch {
-		case !a.Failed && t.fits(a, send) && counts(a.Key, a.Value, send):
-			return ""
-		case a.Failed && a.Type == "cas" && send.isOffset(a.Key, a.From, 0):
-			text = fmt.Sprintf(" That offset is the old value in a cas of key %s from %s to %s by %s, which %s had rejected at %s.",
-				clip(a.Key), clip(a.From), clip(a.Value), a.Node, a.Store, report.Seconds(a.At))
-		}
-	}
-	return text
+	return t.notStored(&s, send, p)
 }
 
 // notStored explains why a poll missed a message that no store had received by then.
 func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
-	all, remote := t.rejected(send, s.during), t.lastStay(send).node != p.node
+	all, remote := t.rejected(send, s.during), send.node != p.node
 	if remote {
 		all = append(all, t.lostOnTheWay(send, p, p.replied)...)
 	}
@@ -113,36 +82,10 @@ func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
 	if remote {
 		all = append(all, t.lostOnTheWay(send, p, max(p.replied, send.replied)+delayMax)...)
 	}
-	own, did := t.ownAccesses(s.during, send), ""
-	if len(own) > 0 {
-		did = fmt.Sprintf(" While that send was open, %s.", describeAccesses(own))
-	}
-	late := t.visibleLate(send, p)
-	if higher := t.overtaker(send, p); late != "" && higher != nil && higher.sent > send.replied {
-		// The two sends did not overlap, so the order of their store accesses is not to blame.
-		did = fmt.Sprintf(" The send that got offset %d began only after that, at %s, and the poll was answered at %s.",
-			higher.offset, report.Seconds(higher.sent, send.replied), report.Seconds(p.replied, higher.sent))
-	}
-	if late == "" && send.sent < p.replied && p.replied < send.replied {
-		did += " The poll was answered before that send was acknowledged."
-	}
-	switch late = t.outOfTouch(send, p) + late; {
-	case late != "":
-		if d := t.deliveryOf(send, p, p.sent); d.explicit && d.received.At < p.sent {
-			did = fmt.Sprintf(" A message with that entry had reached %s from %s at %s, before the poll.", p.node, d.received.Src,
-				report.Seconds(d.received.At, p.sent))
-		}
-		all = append(all, claim.Claim{Mechanism: claim.Late, Text: did + late})
-	case len(own) > 0:
-		c := claim.Claim{Text: did}
-		// Any other value may contain the message in a form that Eddy does not recognise. The entry needs no store if
-		// nodes exchange messages, or if there is only one node.
-		if !s.otherValues && !t.betweenNodes && slices.ContainsFunc(t.requests, func(r *request) bool { return r.node != p.node }) {
-			c.Mechanism, c.Text = claim.NotKept, c.Text+" From that send until the poll, the nodes wrote only single numbers, and sent each other no message."
-		}
-		all = append(all, c)
-	case t.usesStore && s.writes == 0 && !t.betweenNodes:
-		all = append(all, claim.Claim{Mechanism: claim.NotKept, Text: " No node wrote to a store between that send and the poll."})
+	switch {
+	case len(s.during) > 0:
+		shown := s.during[max(0, len(s.during)-accessesShown):]
+		all = append(all, claim.Claim{Text: " While that send was open, " + describeAccesses(shown) + "."})
 	case send.node != p.node && t.alone(send) && t.alone(p.request):
 		c := claim.Claim{Text: " Neither node sent a message to another node or to a store between its request and its reply."}
 		if len(t.contacts[send.node]) == 0 {
@@ -155,42 +98,6 @@ func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
 		all = append(all, c)
 	}
 	return all
-}
-
-// visibleLate returns sentences about a poll that skipped the entry of a send, provided that the same node returned the
-// entry in a later poll. Otherwise it returns "".
-func (t *traffic) visibleLate(send *request, p *poll) (text string) {
-	if len(p.entries) == 0 || p.entries[len(p.entries)-1].offset < send.offset {
-		return ""
-	}
-	before := " The send of the skipped entry had not been acknowledged when the poll began, and"
-	if send.stay.until < p.stay.from {
-		before = ""
-	}
-	err := t.each(func(m *trace.Message) bool {
-		r := t.polls[m.ID]
-		if r == nil || m.Kind != trace.MessageSent || r.node != p.node || r.replyID <= p.replyID {
-			return true
-		}
-		for _, later := range pollsOf(r, m.Body) {
-			if later.key == send.key && slices.Contains(later.entries, entry{send.offset, send.message}) {
-				text = fmt.Sprintf("%s %s did return the skipped entry at %s, so it was not lost.", before, p.node,
-					report.Seconds(r.replied, p.replied))
-			}
-		}
-		return text == ""
-	})
-	t.err = cmp.Or(t.err, err)
-	return text
-}
-
-// overtaker returns the send of the first entry that a poll returned after skipping the offset of another send, or nil.
-func (t *traffic) overtaker(send *request, p *poll) *request {
-	i := slices.IndexFunc(p.entries, func(e entry) bool { return e.offset > send.offset })
-	if i < 0 || t.logs[send.key] == nil {
-		return nil
-	}
-	return t.logs[send.key].byOffset[p.entries[i].offset]
 }
 
 // delayMax limits how far past the replies the search for a late write or
@@ -229,6 +136,9 @@ func readTooEarly(read, w *stores.Access, send *request) claim.Claim {
 
 // missingFromStore explains why a poll missed a message that had been written
 // to a store.
+//
+// An overwrite counts only if a node read the key, or had a cas of it rejected, before the poll's reply. The other
+// causes compare the write with the polled node's reads of that key during the poll.
 func (t *traffic) missingFromStore(s *storage, send *request, p *poll) []claim.Claim {
 	w := s.stored
 	stored := fmt.Sprintf(" %s stored it in %s at %s", w.Node, place(w), report.Seconds(w.At))
@@ -245,22 +155,13 @@ func (t *traffic) missingFromStore(s *storage, send *request, p *poll) []claim.C
 	case read != nil && holds(w.Key, read.Value, send):
 		return []claim.Claim{{Mechanism: claim.WrongReply, Events: eventOf(read), Text: fmt.Sprintf(
 			"%s, and %s read %s from there during the poll, but left the entry out of the reply.", stored, p.node, clip(read.Value))}}
-	case read != nil, t.passedOn(p):
+	case read != nil, t.betweenNodes: // Another node may have read the key for the poll.
 		return nil
 	}
 	c := claim.Claim{Mechanism: claim.WrongReply, Text: fmt.Sprintf("%s, but %s did not read that key during the poll.", stored, p.node)}
-	if w.At <= p.sent {
-		c.Text += t.outOfTouch(send, p)
-	} else {
+	if w.At > p.sent {
 		c = claim.Claim{Mechanism: claim.Late, Text: fmt.Sprintf(" %s stored it in %s only at %s, after the poll had begun.",
 			w.Node, place(w), report.Seconds(w.At, p.sent))}
-	}
-	// A read may belong to any request that the node was handling.
-	own := slices.DeleteFunc(slices.Clone(s.reads[max(0, len(s.reads)-accessesShown):]), func(a *stores.Access) bool {
-		return len(t.handling(a.Node, a.At)) > 1
-	})
-	if len(own) > 0 {
-		c.Text += " While the poll was its only open request, " + describeAccesses(own) + "."
 	}
 	return append(t.killOf(p.node, send.replied, p.sent), c)
 }
@@ -286,46 +187,29 @@ func readOfPoll(reads []*stores.Access, w *stores.Access, send *request, p *poll
 	return read
 }
 
-// passedOn reports whether the polled node may have forwarded the poll, so that another node read the store for it.
-func (t *traffic) passedOn(p *poll) (found bool) {
-	if !t.betweenNodes {
-		return false
-	}
-	err := t.each(func(m *trace.Message) bool {
-		if m.Kind == trace.MessageSent && t.position > p.stay.from && m.Src == p.node && wire.IsNode(m.Dest) {
-			typ, _ := jsontext.Text(jsontext.Field(m.Body, "type"))
-			found = strings.Contains(strings.ToLower(typ), "poll") && jsontext.NonNull(m.Body, "in_reply_to") == nil
-		}
-		return !found && t.position < p.stay.until
-	})
-	t.err = cmp.Or(t.err, err)
-	return found
-}
-
 // delivery describes the messages that carried an entry to a polled node, up to the first that arrived.
 type delivery struct {
 	first, lost, received trace.Message // the first that was sent, the last that was lost, and the one that arrived
 	sent, losses          int
-	explicit              bool // whether the one that arrived has a field "offset", so that its numbers did not match by chance
 }
 
 // deliveryOf follows the messages with the entry of a send that were sent to the polled node until the given time.
 func (t *traffic) deliveryOf(send *request, p *poll, until time.Duration) (d delivery) {
-	carriers, explicit := make(map[int64]bool), make(map[int64]bool)
+	carriers := make(map[int64]bool)
 	err := t.each(func(m *trace.Message) bool {
 		switch {
 		case m.At > until && d.losses == d.sent:
 			return false
 		case m.At < send.sent || m.Dest != p.node || !wire.IsNode(m.Src):
 		case m.Kind == trace.MessageSent && m.At <= until && carries(m.Body, send):
-			carriers[m.ID], explicit[m.ID] = true, jsontext.IsWhole(jsontext.Field(m.Body, "offset"))
+			carriers[m.ID] = true
 			if d.sent++; d.sent == 1 {
 				d.first = *m
 			}
 		case m.Kind == trace.MessageLost && carriers[m.ID]:
 			d.lost, d.losses = *m, d.losses+1
 		case m.Kind == trace.MessageReceived && carriers[m.ID]:
-			d.received, d.explicit = *m, explicit[m.ID]
+			d.received = *m
 			return false
 		}
 		return true

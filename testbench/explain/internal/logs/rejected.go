@@ -3,15 +3,14 @@ package logs
 import (
 	"fmt"
 	"slices"
-	"strconv"
 
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/stores"
 	"eddy/workload/report"
 )
 
-// rejected proposes that a send was acknowledged with an offset for which a store had rejected its entry. The node
-// either ignored the rejection, or stored the message at another offset.
+// rejected proposes that a send was acknowledged with an offset for which a store had rejected its entry. The node must
+// have made no successful write from then until its reply, because any write may store the message in another form.
 func (t *traffic) rejected(send *request, accesses []*stores.Access) []claim.Claim {
 	var last *stores.Access
 	for _, a := range accesses {
@@ -28,17 +27,9 @@ func (t *traffic) rejected(send *request, accesses []*stores.Access) []claim.Cla
 	if last == nil {
 		return nil
 	}
-	retries := t.writesAfter(last, send)
-	for _, w := range retries {
-		if offset, ok := addedAt(w, send); ok {
-			return []claim.Claim{{Mechanism: claim.WrongReply, Events: eventOf(w), Text: fmt.Sprintf(
-				" After %s had rejected the %s for offset %d, %s stored message %s at offset %d instead, in key %s at %s."+
-					" The send was still acknowledged with offset %[3]d.", last.Store, last.Type, send.offset, w.Node, send.message,
-				offset, clip(w.Key), report.Seconds(w.At, last.At))}}
-		}
-	}
-	// Another write to that key may have stored the message in a form that is not recognised.
-	if slices.ContainsFunc(retries, func(w *stores.Access) bool { return place(w) == place(last) }) {
+	retried := false
+	t.replay(last.At, send.replied, func(a *stores.Access) { retried = retried || a.Wrote && a.Node == last.Node })
+	if retried {
 		return nil
 	}
 	return []claim.Claim{{Mechanism: claim.RejectedCAS, Events: eventOf(last), Text: fmt.Sprintf(
@@ -46,27 +37,22 @@ func (t *traffic) rejected(send *request, accesses []*stores.Access) []claim.Cla
 		send.node, send.message, last.Store, last.Type, clip(last.Key), report.Seconds(last.At))}}
 }
 
-// writesAfter returns the successful writes that a node made from a rejected access until the reply to a send, except
-// those that fit only another of its requests.
-func (t *traffic) writesAfter(rejected *stores.Access, send *request) (all []*stores.Access) {
-	t.replay(rejected.At, send.replied, func(a *stores.Access) {
-		if a.Wrote && a.Node == rejected.Node {
-			all = append(all, a)
+// rejectedOffset proposes that two sends got one offset although a cas of the counter to that offset was rejected. A
+// retry must be ruled out: the counter changed only once during both sends, or the node did not change it during its own.
+func rejectedOffset(first, second *request, accesses []*stores.Access) []claim.Claim {
+	for _, a := range slices.Backward(accesses) {
+		if !a.Failed || a.Type != "cas" || first.offset != second.offset || !counts(a.Key, a.Value, second) {
+			continue
 		}
-	})
-	return t.withoutForeign(all, send)
-}
-
-// addedAt returns the offset at which a write adds the message of a send, if its key or its value names that offset.
-func addedAt(w *stores.Access, send *request) (offset int64, ok bool) {
-	const candidatesMax = 8 // A new entry is at the end of a log.
-	candidates := number().FindAllString(w.Value, -1)
-	placed := *send
-	for _, text := range append(candidates[max(0, len(candidates)-candidatesMax):], numbersIn(w.Key)...) {
-		placed.offset, _ = strconv.ParseInt(text, 10, 64)
-		if holds(w.Key, w.Value, &placed) && !holds(w.Key, held(w), &placed) && !holds(w.Key, w.Value, send) {
-			return placed.offset, true
+		writes := slices.DeleteFunc(slices.Clone(accesses), func(b *stores.Access) bool { return !b.Wrote || place(b) != place(a) })
+		ignored := func(send *request) bool {
+			return send.made(a) && (len(writes) == 1 || !slices.ContainsFunc(writes, send.made))
+		}
+		if len(writes) > 0 && (ignored(first) || ignored(second)) {
+			return []claim.Claim{{Mechanism: claim.RejectedCAS, Events: eventOf(a), Text: fmt.Sprintf(
+				" %s rejected a cas of %s to %s at %s, and both sends were still acknowledged with offset %d.",
+				a.Store, a.Node, clip(a.Value), report.Seconds(a.At), second.offset)}}
 		}
 	}
-	return 0, false
+	return nil
 }

@@ -7,10 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"eddy/actor/node/wire"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/internal/claim"
-	"eddy/testbench/explain/stores"
 	"eddy/trace"
 	"eddy/workload/history"
 	"eddy/workload/kafka/analysis"
@@ -118,7 +116,9 @@ func (t *traffic) check(p *poll) func() *finding {
 		case send != nil && send.failed && t.found(analysis.AbortedRead):
 			return func() *finding { return t.abortedEntry(p, e, send) }
 		case i > 0 && e.offset <= p.entries[i-1].offset && t.found(analysis.InternalNonmonotonicPoll, analysis.InconsistentOffsets):
-			return func() *finding { return t.unsorted(p, p.entries[i-1], e) }
+			text := fmt.Sprintf("%s, and returned offset %d after offset %d. The offsets in a reply must increase.",
+				p.asked(), e.offset, p.entries[i-1].offset)
+			return func() *finding { return &finding{text: text, reply: p.request, evident: true} }
 		case contradicts(l, p, e) && t.found(analysis.InconsistentOffsets, analysis.Duplicate, analysis.Unsent, analysis.FutureRead):
 			return func() *finding { return t.wrongEntry(p, e) }
 		case send != nil && send.polled && send.polledAt != e.offset && t.found(analysis.Duplicate):
@@ -127,9 +127,7 @@ func (t *traffic) check(p *poll) func() *finding {
 			text := fmt.Sprintf("%s, but returned the earlier offset %d.", p.asked(), e.offset)
 			return func() *finding { return &finding{text: text, reply: p.request, evident: true} }
 		case send != nil:
-			if send.polled, send.polledAt = true, e.offset; send.ok && send.offset == e.offset {
-				t.agreed++
-			}
+			send.polled, send.polledAt = true, e.offset
 			if send.polledBy == nil || p.commit.failure() == "" {
 				send.polledBy = p.request
 			}
@@ -220,7 +218,7 @@ func (t *traffic) neverPolled() *finding {
 	}
 	i := slices.IndexFunc(t.requests, func(r *request) bool { return r.missedBy != nil && !r.polled })
 	if i < 0 {
-		return t.uncommittedOffset()
+		return nil
 	}
 	send := t.requests[i]
 	p := send.missedBy
@@ -230,9 +228,6 @@ func (t *traffic) neverPolled() *finding {
 	if allEmpty {
 		text += fmt.Sprintf(" Every poll_ok of the run was empty, although %s asked for messages that had already been acknowledged.",
 			report.Plural(len(t.missed), "poll", "polls"))
-		if !slices.ContainsFunc(t.requests, func(r *request) bool { return r.typ == "send" && r.ok && r.offset <= p.from }) {
-			text += fmt.Sprintf(" No send to any key got offset %d; a poll from an offset without an entry must return the later ones.", p.from)
-		}
 	}
 	f := &finding{text: text, reply: p.request, evident: allEmpty}
 	// A poll may return only a first part of a log. It is then not to blame if no poll for the rest was answered.
@@ -254,53 +249,6 @@ func (t *traffic) abortedEntry(p *poll, e entry, send *request) *finding {
 	return &finding{text: text, reply: p.request, evident: true}
 }
 
-// constantEntriesMin is the number of polled entries that must have the same message before it is called constant.
-const constantEntriesMin = 20
-
-// constantMessage returns a sentence if every entry that any poll returned has the given message. Otherwise it returns "".
-func (t *traffic) constantMessage(message string) string {
-	if t.Run.Sampled > 0 || t.probed != claim.Forever {
-		return ""
-	}
-	entries, constant := 0, true
-	err := t.each(func(m *trace.Message) bool {
-		if r := t.polls[m.ID]; r != nil && m.Kind == trace.MessageSent {
-			for _, p := range pollsOf(r, m.Body) {
-				entries += len(p.entries)
-				constant = constant && !slices.ContainsFunc(p.entries, func(e entry) bool { return e.message != message })
-			}
-		}
-		return constant
-	})
-	if t.err = cmp.Or(t.err, err); !constant || entries < constantEntriesMin {
-		return ""
-	}
-	return fmt.Sprintf(" All %s entries that the polls of the run returned had that same message.", report.Grouped(entries))
-}
-
-// sharedOffset proposes that a send was acknowledged with the offset of a concurrent send to another key, as happens if
-// all keys share a counter that is read too late. polledAt is the offset at which a poll returned the message.
-func (t *traffic) sharedOffset(send *request, polledAt int64) []claim.Claim {
-	if send == nil || !send.ok || t.agreed == 0 || !t.alone(send) || t.Run.Sampled > 0 {
-		return nil
-	}
-	var other *request
-	for _, r := range t.requests {
-		switch {
-		case r.typ != "send" || !r.ok || r == send:
-		case r.offset == polledAt:
-			return nil
-		case other == nil && r.offset == send.offset && r.node == send.node && r.stay.overlaps(send.stay):
-			other = r
-		}
-	}
-	if other == nil {
-		return nil
-	}
-	return []claim.Claim{{Mechanism: claim.WrongReply, Text: fmt.Sprintf(" A send that was open at the same time got the same offset: %s."+
-		" No send to any key was acknowledged with offset %d.", other.acknowledged(), polledAt)}}
-}
-
 // wrongEntry describes an entry of a poll that contradicts the sends.
 func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 	l := t.log(p.key)
@@ -314,14 +262,10 @@ func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 	}
 	switch {
 	case send == nil || send.sent > p.replied:
-		f.text += ", although no client had sent that message to this key." + t.constantMessage(e.message)
+		f.text += ", although no client had sent that message to this key."
 	case send.ok:
 		f.text += fmt.Sprintf(", although %s acknowledged it with offset %d at %s.", send.node, send.offset,
 			report.Seconds(send.replied))
-		if isRelative(l, p) {
-			f.text += fmt.Sprintf(" Each offset for that key in the reply is the acknowledged one minus %d, the offset that the poll asked for.", p.from)
-			return f
-		}
 	case send.polled && send.polledAt != e.offset && slices.Contains(p.entries, entry{send.polledAt, e.message}):
 		f.text += fmt.Sprintf(", although the same reply also had it at offset %d.", send.polledAt)
 	case send.polled && send.polledAt != e.offset:
@@ -329,92 +273,12 @@ func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 	default:
 		f.text += "."
 	}
-	if t.agreed == 0 && swapped(l, p) {
-		f.text += fmt.Sprintf(" Each pair for that key in the reply matches a send if it is read as [message, offset]"+
-			" instead of [offset, message]: %s.", l.byMessage[strconv.FormatInt(e.offset, 10)].acknowledged())
-		return f
-	}
 	if holder != nil && holder.sent <= p.replied {
 		f.text += " " + holder.acknowledged() + "."
-		if send == nil && t.agreed > 0 && holder.stay.overlaps(p.stay) {
-			f.text += " That send was open at the same time as the poll."
-		}
 		// The other causes explain a missing entry, but not a wrong one.
 		f.causes = slices.DeleteFunc(t.whyMissing(holder, p), func(c claim.Claim) bool {
 			return c.Mechanism != claim.LostUpdate && c.Mechanism != claim.KeyCollision && c.Mechanism != claim.Kill
 		})
 	}
-	f.causes = slices.Concat(f.causes, t.foreignEntry(p, e), t.forwardedTwice(send, p), t.foreignMessage(p, e),
-		t.raced(holder, send, p), t.sharedOffset(send, e.offset))
 	return f
-}
-
-// isRelative reports whether the offsets of a poll are counted from the requested offset. It requires an offset above 1,
-// because a difference of 1 has other common causes.
-func isRelative(l *log, p *poll) bool {
-	return p.from > 1 && !slices.ContainsFunc(p.entries, func(e entry) bool {
-		send := l.byMessage[e.message]
-		return send == nil || !send.ok || send.offset-p.from != e.offset
-	})
-}
-
-// swapped reports whether every entry of a poll has the message of a send in the place of its offset, and vice versa.
-func swapped(l *log, p *poll) bool {
-	return !slices.ContainsFunc(p.entries, func(e entry) bool {
-		send := l.byMessage[strconv.FormatInt(e.offset, 10)]
-		return send == nil || !send.ok || send.offsetText() != e.message
-	})
-}
-
-// raced describes two sends that overlapped, after a poll returned the message of one at the offset of the other, its
-// holder. If no entry has been right so far, the mistake is more likely to be systematic, and raced returns nil.
-func (t *traffic) raced(holder, send *request, p *poll) []claim.Claim {
-	if holder == nil || send == nil || !send.ok || t.agreed == 0 || !holder.stay.overlaps(send.stay) {
-		return nil
-	}
-	text := cmp.Or(t.overlap(holder, send),
-		fmt.Sprintf(" The sends of messages %s and %s were open at the same time.", holder.message, send.message))
-	w, ofHolder := t.storageOf(send, p.request).stored, t.storageOf(holder, p.request).stored
-	switch {
-	case w == nil || roleOf(w.Key, send) == ofEntry:
-	case ofHolder == nil && holder.open(w.At):
-		text += fmt.Sprintf(" While the send of message %s was open, %s. That added message %s, and no write to that key added"+
-			" the entry of message %[1]s before the poll's reply.", holder.message, describeAccesses([]*stores.Access{w}), send.message)
-	case ofHolder != nil && place(ofHolder) == place(w) && w.At < ofHolder.At:
-		text += fmt.Sprintf(" Message %s was stored first: %s.", send.message, describeAccesses([]*stores.Access{w, ofHolder}))
-	}
-	return []claim.Claim{{Mechanism: claim.WrongReply, Text: text}}
-}
-
-// forwardedTwice proposes that a node received two copies of a send from the node of its client, before a poll returned
-// the message at a second offset.
-func (t *traffic) forwardedTwice(send *request, p *poll) (all []claim.Claim) {
-	if send == nil || !send.polled {
-		return nil
-	}
-	copies := make(map[int64]bool)
-	arrivals := make(map[string]claim.Event) // the first one at each node
-	err := t.each(func(m *trace.Message) bool {
-		switch {
-		case m.Src != send.node || !wire.IsNode(m.Dest):
-		case m.Kind == trace.MessageSent:
-			key, _ := jsontext.Text(jsontext.Field(m.Body, "key"))
-			if key == send.key && string(jsontext.Field(m.Body, "msg")) == send.message {
-				copies[m.ID] = true
-			}
-		case m.Kind == trace.MessageReceived && copies[m.ID]:
-			arrival := claim.Event{Kind: claim.Delivered, At: m.At, Src: m.Src, Dest: m.Dest}
-			first, again := arrivals[m.Dest]
-			if !again {
-				arrivals[m.Dest] = arrival
-				break
-			}
-			all = []claim.Claim{{Mechanism: claim.Miscounted, Events: []claim.Event{first, arrival}, Text: fmt.Sprintf(
-				" %s received that message from %s at %s, and again at %s.",
-				m.Dest, m.Src, report.Seconds(first.At, m.At), report.Seconds(m.At, first.At))}}
-		}
-		return all == nil && m.At <= p.replied
-	})
-	t.err = cmp.Or(t.err, err)
-	return all
 }

@@ -3,7 +3,7 @@ package logs
 import (
 	"cmp"
 	"errors"
-	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"time"
@@ -14,7 +14,6 @@ import (
 	"eddy/trace"
 	"eddy/workload"
 	"eddy/workload/history"
-	"eddy/workload/report"
 )
 
 // request is a client's request to a node.
@@ -36,9 +35,7 @@ type request struct {
 	polledBy     *request // a poll that returned it and counts, or else the first that returned it
 	missedBy     *poll    // the last poll that should have returned the message
 
-	answeredAgain string // a sentence about a second reply to a send, with another offset
-
-	offsets string   // the "offsets" field of a poll, of a commit, or of the reply to list_committed_offsets
+	offsets string   // the "offsets" field of a poll or a commit
 	commit  *request // the commit with which the client completed a poll, if any
 	fault   string   // what is wrong with the reply to a commit
 }
@@ -65,14 +62,11 @@ type traffic struct {
 	betweenNodes bool              // whether any node sent a message to a node
 	probed       time.Duration     // when the progress check first repeated a send, or [claim.Forever]
 	collision    [2]*request       // the first two sends that were acknowledged with the same offset
-	leads        []int64           // the result of counterLeads, once it is known
 	anyPolled    bool              // whether the reply to any poll had an entry
 	missed       map[*request]bool // the polls that left out a message which had been acknowledged before they began
-	agreed       int               // the number of polled entries so far that agree with their acknowledged send
 	position     int               // the index in the journal of the message that each is visiting
-	handovers    map[*request]*handover
-	recent       *window // see replay
-	err          error   // the first error from replaying the store accesses
+	recent       *window           // see replay
+	err          error             // the first error from replaying the store accesses
 }
 
 // errDone ends a pass over the messages.
@@ -97,8 +91,7 @@ func (t *traffic) each(f func(m *trace.Message) bool) error {
 
 func readTraffic(r *claim.Recording) (*traffic, error) {
 	t := &traffic{Recording: r, polls: make(map[int64]*request), logs: make(map[string]*log),
-		contacts: make(map[string][]int), missed: make(map[*request]bool), probed: claim.Forever,
-		handovers: make(map[*request]*handover)}
+		contacts: make(map[string][]int), missed: make(map[*request]bool), probed: claim.Forever}
 	known := make(map[string]*request) // keyed by client and msg_id
 	inFlight := make(map[int64]*request)
 	last := make(map[string]*request) // keyed by client
@@ -122,12 +115,9 @@ func readTraffic(r *claim.Recording) (*traffic, error) {
 			last[m.Src] = r
 			known[id], inFlight[m.ID] = r, r
 		case wire.IsClient(m.Dest):
-			switch r := known[m.Dest+"/"+string(jsontext.Field(m.Body, "in_reply_to"))]; {
-			case r == nil:
-			case r.replied == claim.Forever:
+			r := known[m.Dest+"/"+string(jsontext.Field(m.Body, "in_reply_to"))]
+			if r != nil && r.replied == claim.Forever {
 				t.addReply(r, m)
-			default:
-				r.addSecondReply(m)
 			}
 		default:
 			t.contacts[m.Src] = append(t.contacts[m.Src], t.position)
@@ -180,9 +170,6 @@ func (t *traffic) addReply(r *request, m *trace.Message) {
 	if r.typ == "commit_offsets" {
 		r.fault = commitFault(r, m.Body)
 	}
-	if r.ok && r.typ == "list_committed_offsets" {
-		r.offsets = string(jsontext.Field(m.Body, "offsets"))
-	}
 	if !r.ok || r.typ != "send" {
 		return
 	}
@@ -194,15 +181,6 @@ func (t *traffic) addReply(r *request, m *trace.Message) {
 		l.byOffset[offset], l.acked = r, append(l.acked, r)
 	case t.collision[0] == nil:
 		t.collision = [2]*request{l.byOffset[offset], r}
-	}
-}
-
-// addSecondReply notes a further reply to a send that contradicts the first.
-func (r *request) addSecondReply(m *trace.Message) {
-	offset := jsontext.Field(m.Body, "offset")
-	if r.typ == "send" && r.ok && r.answeredAgain == "" && jsontext.IsWhole(offset) && string(offset) != r.offsetText() {
-		r.answeredAgain = fmt.Sprintf(" The send of message %s got a second reply, from %s at %s, with offset %s.", r.message, m.Src,
-			report.Seconds(m.At, r.replied), offset)
 	}
 }
 
@@ -223,12 +201,13 @@ func (t *traffic) alone(r *request) bool {
 	return !r.forwarded && (i == len(positions) || positions[i] > r.stay.until)
 }
 
-// handling returns the requests that a node was handling at the given time.
-func (t *traffic) handling(node string, at time.Duration) (all []*request) {
-	for _, r := range t.requests {
-		if r.node == node && r.open(at) {
-			all = append(all, r)
-		}
-	}
-	return all
+// never is the position of an event that did not happen.
+const never = math.MaxInt
+
+// stay is the part of the journal during which a request was open on a node.
+type stay struct {
+	node        string
+	from, until int
 }
+
+func (s stay) overlaps(other stay) bool { return s.from < other.until && other.from < s.until }

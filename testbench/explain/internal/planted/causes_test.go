@@ -121,17 +121,3 @@ func TestExplanationsFollowTheMessages(t *testing.T) {
 		})
 	}
 }
-
-func TestIntermediateReadIsFollowedThroughTheStore(t *testing.T) {
-	s, found := scenario{workload: "txn-rw-register", program: eagerRegisters}, 0
-	for _, texts := range s.failures(t, 4) {
-		if strings.Contains(texts[0], "an intermediate value") {
-			if found++; !strings.Contains(texts[0], "while T2 was open") {
-				t.Error(texts[0])
-			}
-		}
-	}
-	if found == 0 {
-		t.Error("no run has an intermediate read")
-	}
-}

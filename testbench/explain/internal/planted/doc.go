@@ -3,8 +3,9 @@
 // Small in-process nodes for every workload have planted mistakes and run under injected faults, some of which are
 // harmless. The nodes write what really went wrong to a ledger. The test reads each explanation as a user would, from
 // its text alone, and compares it with the ledger. It shares no code with package claim, whose check it tests.
+// The requests, replies and totals that an explanation quotes are compared with the test's own record of the run.
 //
 // This command prints the number of true, silent and false explanations for each mistake:
 //
-//	go test -v -run TestNoExplanationIsFalse ./testbench/explain/internal/planted
+//	EDDY_CHECK=1 go test -v -run TestNoExplanationIsFalse ./testbench/explain/internal/planted
 package planted

@@ -3,7 +3,6 @@ package planted
 import (
 	"fmt"
 	"math/rand/v2"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -106,19 +105,19 @@ func TestSimpleFactsAreStated(t *testing.T) {
 		workload string
 		nodes    int
 		program  program
-		want     string
+		want     string // empty if no rule applies
 	}{
 		{"txn-list-append", 5, carelessLists, `lin-kv rejected its cas of key "root"`},
-		{"txn-list-append", 1, echoing, "reads of the successful transactions of the run were empty."},
-		{"txn-rw-register", 1, firstWriteWins, "did not read its own write"},
-		{"pn-counter", 1, counting(func(v int64) int64 { return max(v, -v) }), "exactly the sum of the absolute values of the deltas."},
-		{"g-counter", 1, counting(func(int64) int64 { return 1 }), "exactly the number of acknowledged adds."},
+		{"txn-list-append", 1, echoing, ""},
+		{"txn-rw-register", 1, firstWriteWins, ""},
+		{"pn-counter", 1, counting(func(v int64) int64 { return max(v, -v) }), ""},
+		{"g-counter", 1, counting(func(int64) int64 { return 1 }), ""},
 		{"pn-counter", 1, counting(func(v int64) int64 { return v + 100 }), "any selection of the adds sent until then has a sum from"},
-		{"unique-ids", 1, generating(func(n *node) any { return fmt.Sprint("t", 1735689600+int(n.now().Seconds())) }), "Unix time of both requests, in seconds."},
-		{"unique-ids", 1, generating(func(n *node) any { return (n.now() % time.Second).Truncate(time.Millisecond) }), "nanoseconds within the current second"},
-		{"unique-ids", 1, generating(func(n *node) any { return n.id }), "IDs of n0 are that one."},
-		{"unique-ids", 1, generating(func(n *node) any { return fmt.Sprint("x", random.IntN(1000)) }), `begin with "x" end in an integer`},
-		{"unique-ids", 1, racy, "Both requests were open on n0 at the same time"},
+		{"unique-ids", 1, generating(func(n *node) any { return fmt.Sprint("t", 1735689600+int(n.now().Seconds())) }), ""},
+		{"unique-ids", 1, generating(func(n *node) any { return (n.now() % time.Second).Truncate(time.Millisecond) }), ""},
+		{"unique-ids", 1, generating(func(n *node) any { return n.id }), ""},
+		{"unique-ids", 1, generating(func(n *node) any { return fmt.Sprint("x", random.IntN(1000)) }), ""},
+		{"unique-ids", 1, racy, ""},
 		{"broadcast", 5, downwards, "and was never sent to any other node."},
 		{"broadcast", 5, set{batch: true, garbage: 2 * time.Second}.program, "The violation was that n0 "},
 		{"echo", 1, unlinked, "has no in_reply_to, so it is not a reply."},
@@ -128,7 +127,9 @@ func TestSimpleFactsAreStated(t *testing.T) {
 		if o.Availability = "total"; c.workload == "unique-ids" {
 			o.Rate, o.Concurrency, o.LatencyMs = 100, "2n", 0
 		}
-		if texts, _, _ := s.explanations(t, o); !strings.Contains(texts[0], c.want) || !strings.Contains(texts[1], c.want) {
+		if c.want == "" {
+			s.expectFacts(t, o)
+		} else if texts, _, _ := s.explanations(t, o); !strings.Contains(texts[0], c.want) || !strings.Contains(texts[1], c.want) {
 			t.Errorf("%q is missing from:\n%s\n%s", c.want, texts[0], texts[1])
 		}
 	}
@@ -158,29 +159,6 @@ func collecting(asked []string, result func(sum int64) int64) program {
 					})
 				}
 			}
-		}
-	}
-}
-
-func TestNumbersThatAWrongReadCollectedAreListed(t *testing.T) {
-	from := func(node string) string {
-		return fmt.Sprintf(`\d+ from %s \(which had just read that from key "%[1]s" of [a-z]+-kv\)`, node)
-	}
-	for _, c := range []struct {
-		program program
-		want    string
-	}{
-		{collecting([]string{"n1", "n1"}, func(sum int64) int64 { return sum }),
-			"received " + from("n1") + " and " + from("n1") + `\. These add up to its result\.`},
-		// The sentence about an earlier read must not separate the wrong read from the numbers that it collected.
-		{collecting([]string{"n0", "n1"}, func(sum int64) int64 { return sum + 1000 }),
-			`acknowledged\. While that read was open, .* Earlier, n\d returned \d+ at`},
-		{collecting([]string{"n0", "n1"}, func(int64) int64 { return 0 }),
-			"received " + from(`n\d`) + " and " + from(`n\d`) + `\. A result of \d+ would have been right\.`},
-	} {
-		s := scenario{workload: "g-counter", program: c.program, nodes: 2}
-		if texts, _, _ := s.explanations(t, s.options(1)); !regexp.MustCompile(c.want).MatchString(texts[0]) {
-			t.Errorf("%s does not match: %s", c.want, texts[0])
 		}
 	}
 }

@@ -164,24 +164,19 @@ func piecemealRegisters(n *node) func(*message) {
 func TestMistakesInPassingUpdatesOnAreNamed(t *testing.T) {
 	for name, c := range map[string]struct {
 		scenario
-		want string
+		want string // empty if no rule applies
 	}{
 		"circulating adds": {scenario{workload: "g-counter", program: bouncingCounter, nodes: 2},
 			`kept passing that value on, in messages such as {"delta":\d,"type":"add"}`},
-		"adds lost on the way to a leader": {scenario{workload: "g-counter", program: leaderCounter, faults: "partition"},
-			`The network lost \d+ messages? with adds of \d+ in total.* to n0\. That accounts for the difference`},
+		"adds lost on the way to a leader": {scenario{workload: "g-counter", program: leaderCounter, faults: "partition"}, ""},
 		"adds discarded after a cas": {scenario{workload: "g-counter", program: forgetfulBatches, nodes: 1},
 			`The changes that n0 made to the store did not match its adds from .* That accounts for the difference`},
-		"last totals lost": {scenario{workload: "g-counter", program: totalsSentOnce, faults: "partition"},
-			`acknowledged adds of \d+ after .* the network lost \d+ messages? on that link .* That accounts for the difference`},
+		"last totals lost": {scenario{workload: "g-counter", program: totalsSentOnce, faults: "partition"}, ""},
 		"retries that give up": {scenario{workload: "g-counter", program: deltasSentTwice, faults: "partition"},
 			`The network lost every copy of \d+ messages? to n\d, .* That accounts for the difference`},
-		"larger total kept": {scenario{workload: "g-counter", program: mergingCounter(func(own, got int64) int64 { return max(own, got) })},
-			`Eddy infers that a node keeps the larger`},
-		"total replaced": {scenario{workload: "g-counter", program: mergingCounter(func(_, got int64) int64 { return got })},
-			`Eddy infers that a node replaces its own total`},
-		"intermediate write": {scenario{workload: "txn-rw-register", program: piecemealRegisters, nodes: 2},
-			`The intermediate value reached n\d from n\d at [\d.]+ s, in {"txn":\[\["w",\d+,\d+\]\],"type":"copy"}`},
+		"larger total kept":  {scenario{workload: "g-counter", program: mergingCounter(func(own, got int64) int64 { return max(own, got) })}, ""},
+		"total replaced":     {scenario{workload: "g-counter", program: mergingCounter(func(_, got int64) int64 { return got })}, ""},
+		"intermediate write": {scenario{workload: "txn-rw-register", program: piecemealRegisters, nodes: 2}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := c.options(1)
@@ -191,6 +186,10 @@ func TestMistakesInPassingUpdatesOnAreNamed(t *testing.T) {
 			}
 			if c.workload == "txn-rw-register" {
 				o.ConsistencyModels = []string{"read-committed"}
+			}
+			if c.want == "" {
+				c.expectFacts(t, o)
+				return
 			}
 			texts, _, failed := c.explanations(t, o)
 			// The second text comes from the run's files alone, as for a run with real processes.

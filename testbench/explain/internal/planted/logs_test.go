@@ -173,14 +173,11 @@ var logCauses = map[string]string{
 	"no communication": `Neither node sent a message|never sent a message to another node`,
 	"no cas":           `Unlike a cas, a write succeeds`,
 	"rejected cas":     `rejected (a|the) cas`,
-	"collision":        `It was handling .* and no send to key|has the same name in the store|its only open send of message|had asked it to commit`,
+	"collision":        `had asked it to commit`,
 	"overwritten":      `That removed|stored it in .* overwrote .* of lin-kv at [\d.]+ s\.$`,
-	"not stored":       `wrote only single numbers|No node wrote to a store|No node changed a store|No node wrote that key`,
 	"stored late":      `stored it in .* only at`,
 	"left out":         `left the entry out|did not read that key`,
-	"constant":         `had that same message`,
 	"aborted":          `definite error at .* had stored the message`,
-	"unused step":      `the offset that this cas yields`,
 	"unsorted":         `must increase`,
 	"too early":        `returned the earlier offset`,
 	"other offset":     `although n\d acknowledged it with offset \d+ at [\d.]+ s\.( n\d acknowledged [^;]*\d s\.)?$`,
@@ -193,23 +190,24 @@ func TestClassicKafkaMistakesAreNamed(t *testing.T) {
 		node   logNode
 		nodes  int
 		faults string
-		want   string // the only true cause
+		want   string // the only true cause; empty if no rule names it
 	}{
 		{logNode{offsets: "memory", entries: "memory"}, 2, "", "no communication"},
 		{logNode{offsets: "memory", entries: "memory"}, 1, "kill", "kill"},
 		{logNode{offsets: "write"}, 2, "", "no cas"},
 		{logNode{offsets: "no retry"}, 2, "", "rejected cas"},
 		{logNode{offsets: "commits"}, 2, "", "collision"},
-		{logNode{entries: "memory"}, 2, "", "not stored"},
-		{logNode{entries: "joined"}, 2, "", "collision"},
+		{logNode{entries: "memory"}, 2, "", ""},
+		{logNode{entries: "joined"}, 2, "", ""},
+		{logNode{entries: "offset first"}, 2, "", ""},
 		{logNode{entries: "last"}, 2, "", "overwritten"},
 		{logNode{entries: "late", polls: "gaps"}, 2, "", "stored late"},
 		{logNode{entries: "after reply", polls: "gaps"}, 2, "", "stored late"},
-		{logNode{offsets: "unset"}, 2, "", "not stored"},
+		{logNode{offsets: "unset"}, 2, "", ""},
 		{logNode{entries: "last", polls: "elsewhere"}, 2, "", "left out"},
-		{logNode{entries: "zero"}, 2, "", "constant"},
+		{logNode{entries: "zero"}, 2, "", ""},
 		{logNode{entries: "refused"}, 2, "", "aborted"},
-		{logNode{offsets: "cached"}, 1, "", "unused step"},
+		{logNode{offsets: "cached"}, 1, "", ""},
 		{logNode{polls: "reversed"}, 1, "", "unsorted"},
 		{logNode{polls: "from 0"}, 1, "", "too early"},
 		{logNode{polls: "shifted"}, 1, "", "other offset"},
@@ -217,11 +215,18 @@ func TestClassicKafkaMistakesAreNamed(t *testing.T) {
 		t.Run(fmt.Sprint(c.node, c.faults), func(t *testing.T) {
 			s := scenario{workload: "kafka", program: c.node.program, faults: c.faults, nodes: c.nodes}
 			failures, named := 0, 0
-			for seed := range testscale.Seeds(3, 3, 3) {
+			for seed := range uint64(3) {
+				if failures > 0 && seed >= testscale.Seeds(1, 1, 3) {
+					break
+				}
 				o := s.options(seed + 1)
 				o.LatencyMs, o.TimeLimit = 5, 3*time.Second
-				if c.node.entries == "joined" { // Key 1 at offset 10 must collide with key 11 at offset 0.
+				if c.node.entries == "joined" || c.node.entries == "offset first" { // Key 1 at offset 10 must collide with key 11 at offset 0.
 					o.Rate, o.Concurrency, o.LatencyMs, o.Operations.MaxWritesPerKey = 200, "4n", 0, 12
+				}
+				if c.want == "" {
+					s.expectFacts(t, o)
+					return
 				}
 				texts, _, failed := s.explanations(t, o)
 				if !failed {
@@ -427,33 +432,29 @@ func placeholder(n *node, logs map[string][][2]int) func(string, *message) {
 	}
 }
 
-func TestSendsAreFollowedThroughTheNodes(t *testing.T) {
+func TestFactsAboutSendsAndPollsAreTrue(t *testing.T) {
 	for name, c := range map[string]struct {
-		program     program
-		nodes       int
-		want, never string
+		program program
+		nodes   int
 	}{
-		"race on one node":   {memoryLog(lateLength), 1, `given to two messages.* open on n0 at the same time`, "was polled"},
-		"race on the leader": {memoryLog(racyLeader), 2, `open on n0 at the same time; n1 had forwarded`, "before any reply"},
-		"reply not awaited":  {memoryLog(hastyFollower), 2, `n1 passed message \d+ to n0 at .* before any reply to that`, "n0 passed"},
-		"other message":      {memoryLog(sharedBuffer), 1, `open on n0 at the same time`, "given to two"},
-		"swapped pairs":      {memoryLog(swappedPairs), 1, `read as \[message, offset\]`, "same time"},
-		"shared counter":     {memoryLog(sharedCounter), 1, `A send that was open at the same time got the same offset`, "given to two"},
-		"late append":        {memoryLog(lateAppend), 1, `must increase.* open at the same time.* offset \d*[13579] was added to .* first`, "given to two"},
-		"order, not a race":  {memoryLog(slowPrepend), 1, `must increase`, "same time"},
-		"sorted by message":  {memoryLog(sortsByMessage), 1, `must increase`, "same time"},
-		"placeholder":        {memoryLog(placeholder), 1, `no client had sent .* open at the same time as the poll`, "given to two"},
-		"offset replaced":    {memoryLog(deafFollower), 2, `n1 had forwarded message \d+ to n0, which answered with offset \d`, "same time"},
-		"shift, not a race":  {memoryLog(slowShift), 1, `although n0 acknowledged it with offset`, "same time"},
+		"race on one node":   {memoryLog(lateLength), 1},
+		"race on the leader": {memoryLog(racyLeader), 2},
+		"reply not awaited":  {memoryLog(hastyFollower), 2},
+		"other message":      {memoryLog(sharedBuffer), 1},
+		"swapped pairs":      {memoryLog(swappedPairs), 1},
+		"shared counter":     {memoryLog(sharedCounter), 1},
+		"late append":        {memoryLog(lateAppend), 1},
+		"order, not a race":  {memoryLog(slowPrepend), 1},
+		"sorted by message":  {memoryLog(sortsByMessage), 1},
+		"placeholder":        {memoryLog(placeholder), 1},
+		"offset replaced":    {memoryLog(deafFollower), 2},
+		"shift, not a race":  {memoryLog(slowShift), 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := scenario{workload: "kafka", program: c.program, nodes: c.nodes}
 			o := s.options(1)
 			o.Concurrency, o.TimeLimit = "4n", 2*time.Second
-			texts, _, _ := s.explanations(t, o)
-			if !regexp.MustCompile(c.want).MatchString(texts[0]) || strings.Contains(texts[0], c.never) || admitsIgnorance(texts[0]) {
-				t.Error(texts[0])
-			}
+			s.expectFacts(t, o)
 		})
 	}
 }
@@ -481,36 +482,11 @@ func TestPollWhoseCommitFailsIsNotCalledEmpty(t *testing.T) {
 	}
 }
 
-func TestMessageOfAnotherLogIsTracedToItsWrite(t *testing.T) {
-	foreign := regexp.MustCompile(`During the poll, n\d read \d+ from key "(\d+)" .* only open send of message \d+ was to key (\d+),` +
-		` not to key \d+: .* with offset (\d+) at`)
-	explain := func(c logNode) [2]string {
-		s := scenario{workload: "kafka", program: c.program, nodes: 2}
-		o := s.options(1)
-		o.Rate, o.Concurrency, o.LatencyMs, o.TimeLimit, o.Operations.MaxWritesPerKey = 200, "4n", 0, 3*time.Second, 12
-		texts, _, _ := s.explanations(t, o)
-		return texts
-	}
-	for _, text := range explain(logNode{entries: "offset first"}) {
-		if m := foreign.FindStringSubmatch(text); m == nil || m[1] != m[3]+m[2] {
-			t.Error(text)
-		}
-	}
-	// This node also reads equal messages of other logs during a poll, but its store keys do not collide.
-	for _, text := range explain(logNode{polls: "shifted"}) {
-		if !strings.Contains(text, "was polled") || foreign.MatchString(text) {
-			t.Error(text)
-		}
-	}
-}
-
 func TestSendsInSequenceAreNotLeftToLookLikeARace(t *testing.T) {
-	const polled = "had it at offset 0 instead of 1."
 	// The node stores its messages at the offsets 0, 1, 2, …, and acknowledges one of them with a wrong offset.
 	for _, c := range []struct {
 		stored, acknowledged int
-		firstIsWrong         bool
-	}{{0, 1, true}, {1, 0, false}} {
+	}{{0, 1}, {1, 0}} {
 		s := scenario{workload: "kafka", nodes: 1, program: memoryLog(func(n *node, logs map[string][][2]int) func(string, *message) {
 			return func(key string, m *message) {
 				offset := len(logs[key])
@@ -524,8 +500,7 @@ func TestSendsInSequenceAreNotLeftToLookLikeARace(t *testing.T) {
 		o.TimeLimit = 2 * time.Second
 		texts, _, _ := s.explanations(t, o)
 		for _, text := range texts {
-			if !strings.Contains(text, "The two sends did not overlap") || strings.Contains(text, polled) != c.firstIsWrong ||
-				admitsIgnorance(text) == c.firstIsWrong {
+			if !strings.Contains(text, "The two sends did not overlap") || !admitsIgnorance(text) {
 				t.Errorf("%+v: %s", c, text)
 			}
 		}

@@ -154,20 +154,15 @@ func TestCommonMistakesAreNamed(t *testing.T) {
 	}{
 		"IDs without the node": {scenario{workload: "unique-ids", program: countingIDs}, `does not depend on its node`},
 		"ignored cas": {scenario{workload: "g-counter", program: blindCounter},
-			`neither changed a store .* lin-kv rejected a cas .* That accounts for the difference`},
+			`lin-kv rejected its cas`},
 		"adds 1": {scenario{workload: "g-counter", program: steppedCounter(func(old, _ int64) int64 { return old + 1 })},
 			`was sent an add of \d .* it changed key "sum" of lin-kv from .* a different amount than the add requested\.$`},
 		"stores the delta": {scenario{workload: "g-counter", program: steppedCounter(func(_, delta int64) int64 { return delta })},
 			`a different amount than the add requested\.$`},
-		"reads only its own key": {scenario{workload: "g-counter", program: ownKeyCounter},
-			`No other node ever sent n\d a message, and n\d never accessed a key that held another node's value\.$`},
 		"deltas sent once, totals stored": {scenario{workload: "g-counter", program: storedOnce, faults: "partition"},
 			`never retransmitted`},
 		"sum in a string": {scenario{workload: "g-counter", program: encodedCounter},
 			`overwrote .* had read .* Unlike a cas`},
-		"constant offset":   {scenario{workload: "kafka", program: constantOffsets, nodes: 1}, `All \d+ acknowledged sends of the run got that offset\.$`},
-		"offsets in memory": {scenario{workload: "kafka", program: ownOffsets, nodes: 2}, `kept both, but the send still got offset`},
-		"forwarded twice":   {scenario{workload: "kafka", program: forwardingLog(2), nodes: 2}, `the same reply also had it .* received that message from n1 at [\d.]+ s, and again at`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, texts := range c.failures(t, 2) {
@@ -212,12 +207,12 @@ func TestProbeDoesNotHideTheSendThatItRepeats(t *testing.T) {
 	}
 }
 
-func TestUnreleasedLockIsNamed(t *testing.T) {
+func TestRejectionsOfAnUnreleasedLockAreQuoted(t *testing.T) {
 	s := scenario{workload: "txn-rw-register", program: unreleasedLock, nodes: 1}
 	o := s.options(1)
 	o.ConsistencyModels, o.Availability = []string{"read-uncommitted"}, "total"
 	texts, _, _ := s.explanations(t, o)
-	if !regexp.MustCompile(`repeatedly rejected a cas of key "lock" .* "taken" at .* no node changed it again`).MatchString(texts[0]) {
+	if !regexp.MustCompile(`"key":"lock".*"code":22`).MatchString(texts[0]) {
 		t.Error(texts[0])
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"eddy/internal/test/testscale"
 )
 
 // replicatedTotal stores the whole total under a separate key for each node,
@@ -53,9 +55,10 @@ func forgetfulLists(n *node) func(*message) {
 }
 
 // failures returns the explanations of the first count runs that fail. Each run
-// is explained twice: with its seed, and from its files alone.
+// is explained twice: with its seed, and from its files alone. Without EDDY_CHECK, it returns only the first.
 func (s scenario) failures(t *testing.T, count int) (all [][2]string) {
 	t.Helper()
+	count = int(testscale.Seeds(1, 1, uint64(count)))
 	for seed := uint64(1); len(all) < count; seed++ {
 		if seed > 40 {
 			t.Fatalf("only %d seeds fail", len(all))
@@ -69,7 +72,7 @@ func (s scenario) failures(t *testing.T, count int) (all [][2]string) {
 
 func TestWriteOfAReplicaIsNotBlamed(t *testing.T) {
 	for _, texts := range (scenario{workload: "g-counter", program: replicatedTotal, faults: "loss"}).failures(t, 3) {
-		if both := texts[0] + texts[1]; strings.Contains(both, "lin-kv") || !strings.Contains(texts[0], "counted an add") ||
+		if both := texts[0] + texts[1]; strings.Contains(both, "lin-kv") || !strings.Contains(texts[0], "is in that sum") ||
 			!strings.Contains(texts[0], "pass without --p-loss") {
 			t.Errorf("with a seed: %s\nfrom files: %s", texts[0], texts[1])
 		}

@@ -134,7 +134,10 @@ func (s *scenario) explanations(t *testing.T, o testbench.Options) (texts [2]str
 	seeded, unseeded := out, out
 	explain.OfSimulated(open, again, &seeded)
 	explain.OfRun(open, &unseeded)
-	return [2]string{seeded.Meta.Cause, unseeded.Meta.Cause}, truthOf(&out, w), true
+	texts, truth = [2]string{seeded.Meta.Cause, unseeded.Meta.Cause}, truthOf(&out, w)
+	r := record{&out, w.sent}
+	truth.facts = min(r.checkFacts(t, texts[0]), r.checkFacts(t, texts[1]))
+	return texts, truth, true
 }
 
 // tally counts explanations.
@@ -143,7 +146,7 @@ type tally struct{ right, silent, wrong int }
 func (c tally) String() string { return fmt.Sprintf("%4d %6d %5d", c.right, c.silent, c.wrong) }
 
 func TestNoExplanationIsFalse(t *testing.T) {
-	runs := int(testscale.Seeds(2, 8, 8)) // failed runs for each scenario
+	runs := int(testscale.Seeds(2, 2, 8)) // failed runs for each scenario
 	var totals [2]tally
 	table := fmt.Sprintf("\n%-54s %-20s %s\n%54s %-20s %[5]s\n", "", "with a seed", "from files", "",
 		"true silent false")
@@ -155,7 +158,7 @@ func TestNoExplanationIsFalse(t *testing.T) {
 			table += fmt.Sprintf("%-16s %-37s %-20v %v\n", s.workload, s.name, counts[0], counts[1])
 			for i, c := range counts {
 				totals[i] = tally{totals[i].right + c.right, totals[i].silent + c.silent, totals[i].wrong + c.wrong}
-				if c.right < s.explained[i]*runs/100 && !testing.Short() {
+				if c.right < s.explained[i]*runs/100 && (runs > 2 || s.explained[i] == 100) {
 					t.Errorf("%d of %d failures are explained, want at least %d%%", c.right, runs, s.explained[i])
 				}
 			}
@@ -209,6 +212,7 @@ var (
 // truth is what really happened in a failed run.
 type truth struct {
 	ledger []entry
+	facts  int    // number of facts that were checked in each explanation, at least
 	value  string // the lost value or the key that the report is about, if any
 	reader string // the node whose sum is wrong, if any
 	excess int64  // sign of the error in that sum

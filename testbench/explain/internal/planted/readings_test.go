@@ -27,6 +27,7 @@ var readings = []reading{
 	{rejected, `NODE acknowledged the add of .* rejected its cas .* itself made (no write|only .* writes?) of that amount`},
 	{stale, `NODE read .* from seq-kv at`},
 	{repeated, `NODE counted an add of`},
+	{repeated, `is in that sum (twice|\d+ times)`},
 	{uncounted, `n add of .* is missing from the sum of VICTIM`},
 	{isolated, `never sent each other a message|node ever sent n\d a message`},
 	{mixedUp, `That is the text of another request`},

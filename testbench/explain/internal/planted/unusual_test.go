@@ -140,7 +140,8 @@ func batchingCounter(n *node) func(*message) {
 }
 
 func TestHarmlessWritesAreNotBlamed(t *testing.T) {
-	blame := regexp.MustCompile(`overwrote|another amount|"side"|never accessed`)
+	// A quoted message is no blame, so only a sentence about the key counts.
+	blame := regexp.MustCompile(`overwrote|different amount|key "side"`)
 	for name, p := range map[string]program{
 		"a flag":           withSideKey(func(_ *node, old int64) any { return 1 - old }),
 		"a version number": withSideKey(func(_ *node, old int64) any { return old + 1 }),

@@ -55,6 +55,7 @@ type world struct {
 	sending  []entry           // ledger entries to add if the message being sent is lost
 	ifLost   map[int64][]entry // the same for earlier messages, by ID
 	store    store
+	sent     []sentMessage
 	atEnd    []func() // functions that complete the ledger after the run
 }
 
@@ -96,6 +97,7 @@ func (program) Identity() string { return "" }
 
 func (w *world) Sent(at time.Duration, m *network.Message) {
 	w.ifLost[m.ID], w.sending = w.sending, nil
+	w.sent = append(w.sent, sentMessage{at, m.Src, m.Dest, string(m.Body)})
 	w.store.observe(at, m)
 	w.Recorder.Sent(at, m)
 }
