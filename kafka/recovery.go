@@ -10,16 +10,16 @@ import "slices"
 // earlier incarnations that it is missing. Until all transfers are complete, its promises stay at [offsets.complete].
 //
 // It assigns offsets once it knows the clocks of all peers, which are at or above every offset that they have received.
-// A node with a journal need not wait for a minority that is down: after a timeout, it relies on the journal's
-// reservation, if a majority has no evidence that the journal is out of date. If only the minority had that evidence,
-// offsets may be assigned twice. The first transfer to each peer therefore repeats all entries that the journal does not
-// know to be complete, and the peer reports those that differ from its own (conflict.go).
+// It need not wait for a minority that is down: after a timeout, it relies on its journal's reservation, or takes this to
+// be its first start, if a majority has no evidence to the contrary. If only the minority had that evidence, offsets may
+// be assigned twice. The first transfer to each peer therefore repeats all entries that the journal does not know to be
+// complete, and the peer reports those that differ from its own (conflict.go).
 //
 // An earlier incarnation may also have acknowledged offsets that no peer received. A restarted node therefore skips
 // some offsets, and waits until its peers have seen that, so that its own successor skips further.
 type recovery struct {
 	started  bool  // startHandshake has been called
-	overdue  bool  // the handshake has timed out, so a majority suffices if the journal is trusted
+	overdue  bool  // the handshake has timed out, so a majority may suffice
 	trusted  bool  // the journal has a reservation for this list of nodes, and no peer has shown it to be out of date
 	reserved int64 // the journal's reservation at the start
 
@@ -60,7 +60,7 @@ func (r *replication) startHandshake() (first bool) {
 	return true
 }
 
-// expireHandshake ends the wait for a minority of the peers, if the journal is trusted.
+// expireHandshake ends the wait for a minority of the peers.
 func (r *replication) expireHandshake() {
 	r.recovery.overdue = true
 	r.advanceRecovery()
@@ -110,9 +110,14 @@ func (r *replication) advanceRecovery() {
 		return
 	}
 	s.ready = true
+	for _, p := range r.progress {
+		if !s.restarted && !p.replied { // This peer may know of an earlier incarnation after all.
+			p.resendAbove = 0
+		}
+	}
 }
 
-// hasQuorum reports whether all peers have replied, or a majority has confirmed the journal.
+// hasQuorum reports whether all peers have replied, or a majority has confirmed the journal or the first start.
 func (r *replication) hasQuorum() bool {
 	confirmed := 1 // this node
 	for _, p := range r.progress {
@@ -120,7 +125,8 @@ func (r *replication) hasQuorum() bool {
 			confirmed++
 		}
 	}
-	return len(r.awaited()) == 0 || r.recovery.overdue && r.recovery.trusted && 2*confirmed > len(r.progress)+1
+	s := &r.recovery
+	return len(r.awaited()) == 0 || s.overdue && (s.trusted || !s.restarted) && 2*confirmed > len(r.progress)+1
 }
 
 // hasReplied reports whether a peer has sent everything that this node needs to assign offsets. If polls do not wait

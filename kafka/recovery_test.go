@@ -174,8 +174,12 @@ func TestEntriesOfALostNodeReachAllOthers(t *testing.T) {
 	}
 }
 
-func TestStartNeedsAMajorityWithAJournalAndAllNodesWithout(t *testing.T) {
+func TestStartNeedsAMajorityOrAllNodesAfterALoss(t *testing.T) {
 	n := newNetwork(t, 1, 3, withDisk(Leaderless))
+	n.Kill("n2")
+	n.send("n0", "a", "0")
+	n.Start("n2")
+	n.Run(3 * time.Second)
 	n.sendToAllKeys("n0", "1")
 	older := n.backUp("n0")
 	n.sendToAllKeys("n0", "2")

@@ -47,8 +47,7 @@ type Config struct {
 	DiskLatency time.Duration
 	// Recover lets a node that has lost its data vote without being admitted by a majority, once all members have
 	// reported to it. If a majority has lost its data, the cluster then continues with the most recent log that is
-	// left, which may be missing acknowledged writes. It also lets a new cluster start with only a majority of its
-	// members.
+	// left, which may be missing acknowledged writes.
 	Recover bool
 
 	// Bug enables a deliberate bug, to verify that tests detect it.

@@ -86,8 +86,7 @@
 // # Limits
 //
 // Requests are rejected when too many are pending. A node does not start if its journal is corrupt. After a failed
-// sync, a replica stays silent until the node restarts. Only nodes listed in init can become members. A new cluster
-// needs all its members once.
+// sync, a replica stays silent until the node restarts. Only nodes listed in init can become members.
 //
 // An outdated journal looks intact if every peer that has the missing entries is unreachable for five election
 // timeouts. A majority may then continue without those entries. A peer that returns and knows that they were committed

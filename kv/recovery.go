@@ -226,7 +226,7 @@ func (r *replica) mustTakeVacancy() bool {
 func (r *replica) tickRecovery(c *actor.Context[message]) {
 	v := r.recovery
 	v.awake = v.awake || r.ticks >= r.config.Election // Maelstrom fails a node that sends to one that has not started
-	// A new cluster needs all members once, so init waits for the survey before clients and faults start, but briefly.
+	// A member that misses the first start must join later, so init waits briefly for the survey before faults start.
 	if r.ticks >= 2*r.config.Election || time.Duration(r.ticks)*r.config.Latency >= initDelayMax {
 		r.replyToInit()
 	}
@@ -302,13 +302,11 @@ func (r *replica) concludeSurvey(c *actor.Context[message]) {
 // hasEnoughReports reports whether the survey may end without the missing reports.
 func (r *replica) hasEnoughReports() bool {
 	v, s := r.recovery, &r.recovery.survey
-	switch {
-	case !v.blank:
+	if !v.blank {
 		return s.newest() != nil || len(r.members.peers(r.id)) == 0 || s.present(r.members.conf.GetVoters()) > 1
-	case r.config.Recover:
-		return s.present(v.initial) > len(v.initial)/2
 	}
-	return s.present(v.initial) == len(v.initial) // an absent member may be the only one that has the cluster's data
+	// A new cluster may start with a majority. If an absent member has data after all, it withdraws when it returns.
+	return s.present(v.initial) > len(v.initial)/2
 }
 
 // rejoin gives up the replica's raft ID. The replica keeps its log, so that it needs only the entries that it is
@@ -413,7 +411,7 @@ func (r *replica) recoveryStatus() string {
 		return fmt.Sprintf("%s must catch up, because %s. This needs a majority of the members, not counting %[1]s", r.node.ID(), v.loss)
 	case v.phase == surveying && v.blank:
 		return fmt.Sprintf("%s has an empty data directory, and is waiting for %s, which may have the cluster's data. "+
-			"To start a new cluster with only a majority of its members, use --recover", r.node.ID(), r.namesOf(v.survey.missing()))
+			"A new cluster needs a majority of its members", r.node.ID(), r.namesOf(v.survey.missing()))
 	case v.phase == surveying:
 		return fmt.Sprintf("%s is waiting to check its data against %s", r.node.ID(), r.namesOf(v.survey.missing()))
 	}

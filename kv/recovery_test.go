@@ -296,18 +296,28 @@ func TestNodeWhoseCommittedEntriesTheClusterLostWithdraws(t *testing.T) {
 	}
 }
 
-func TestFirstStartNeedsAllMembersOrRecover(t *testing.T) {
+func TestFirstStartNeedsAMajority(t *testing.T) {
 	c := newCluster(t, 1, 3, onDisk)
+	c.Kill("n2")
 	c.Kill("n3")
-	c.expectRejection("is waiting for n3", "n1", "n2")
-	c.setRecover(true)
-	c.Restart("n1")
-	c.Restart("n2")
+	c.expectRejection("is waiting for n2", "n1")
+	c.Start("n2")
 	c.Run(2 * time.Second)
 	c.must("n1", write("1", "1"))
-	c.setRecover(false)
 	c.Start("n3")
 	c.expectValue("1", c.IDs...)
+}
+
+// To the two empty nodes, this looks exactly like a first start.
+func TestNodeWithdrawsIfAnEmptyMajorityStartedWithoutIt(t *testing.T) {
+	c := newDiskCluster(t, 1, 3)
+	c.Kill("n3")
+	c.restore("n1", nil)
+	c.restore("n2", nil)
+	c.Run(3 * time.Second)
+	c.must("n1", write("1", "2"))
+	c.Start("n3")
+	c.expectRejection("has committed entries that the leader", "n3")
 }
 
 func TestMemberKilledBeforeTheFirstElectionStillVotes(t *testing.T) {
