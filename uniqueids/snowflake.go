@@ -43,7 +43,7 @@ func (g *snowflake) next(now int64) int64 {
 }
 
 const (
-	// reserve is how far a reservation runs ahead of the IDs, in milliseconds. A restarted node waits at most this long.
+	// reserve is how far a reservation runs ahead of the IDs, in milliseconds. A restart skips at most this much time.
 	reserve = 500
 	// leadMax is the longest time that a reply waits for the clock, in milliseconds. It covers the reservations of
 	// earlier releases. If an ID is further ahead, the clock has been set back, and waiting would be an outage.

@@ -149,9 +149,6 @@ func (r row) sweep(t *testing.T, w workload.Workload, built node.Service, seeds 
 				o.NodeCount = 5
 			}
 			o.Concurrency, o.Recovery, o.ConsistencyModels = "2n", r.settling(), r.consistency()
-			if r.service == "lock" { // In the final phase, every client waits for every lock.
-				o.Concurrency, o.Operations.KeyCount = "1n", 2
-			}
 		},
 	})
 }
