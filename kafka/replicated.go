@@ -103,6 +103,7 @@ func (r *replicated) prepare(c *actor.Context[message]) {
 
 func (r *replicated) send(c *actor.Context[message], m send) {
 	r.prepare(c)
+	r.watchdog.writes++
 	key := m.Body.Key
 	if owner := r.assigner.owner(key); owner != thisNode {
 		r.forwarder.send(c, owner, key, r.forwarder.newWrite(key, m.Body.Msg), requestTimeout, m.reply)
@@ -173,6 +174,7 @@ func (r *replicated) list(c *actor.Context[message], m list) {
 
 func (r *replicated) commit(c *actor.Context[message], m commit) {
 	r.prepare(c)
+	r.watchdog.writes++
 	r.replica.commit(c, m.Body.Offsets, func(advanced []string, err error) {
 		for _, key := range advanced {
 			traceOffset(c, "committed", key, r.offsets.committed[key])
@@ -203,6 +205,7 @@ func (r *replicated) receiveItem(c *actor.Context[message], from int, it *item) 
 			r.conflicts.check(c, r.replica, r.peers.all[from].id, *it)
 			return
 		}
+		r.watchdog.writes++
 		r.saver.save(c, *it)
 	case itemCommit:
 		if !r.replica.advanceCommitted(c, it.Key, it.Offset) {
@@ -213,6 +216,7 @@ func (r *replicated) receiveItem(c *actor.Context[message], from int, it *item) 
 		r.saver.save(c, *it)
 		r.replica.drop(c, it.Key, it.Offset, 0)
 	case itemAppend:
+		r.watchdog.writes++
 		r.appendForwarded(c, from, *it)
 	case itemAppended, itemIndefinite:
 		r.forwarder.receiveReply(it)

@@ -19,6 +19,11 @@ type watchdog struct {
 	timerSet bool
 	clock    int64  // the Lamport clock when the timer was set
 	holding  []bool // by peer: it has been logged for holding up polls
+
+	// Marking a peer as absent causes transfers, whose replies may be late too. To let a slow cluster fall silent, a peer
+	// is marked again only after a further write.
+	writes   int64   // number of writes by clients and peers, plus one for the start
+	markedAt []int64 // by peer, the value of writes when it was last marked
 }
 
 // timerWatchdog fires when the peers have had time to reply.
@@ -29,7 +34,7 @@ func (timerWatchdog) isMessage() {}
 func newWatchdog(config Config, logger *zap.Logger, p *peers, r *replication) *watchdog {
 	return &watchdog{
 		logger: logger, peers: p, replication: r, timeout: max(2*time.Second, 3*config.Retry),
-		holding: make([]bool, len(p.all)),
+		holding: make([]bool, len(p.all)), writes: 1, markedAt: make([]int64, len(p.all)),
 	}
 }
 
@@ -46,7 +51,9 @@ func (w *watchdog) expire(c *actor.Context[message]) {
 	r, waiting := w.replication, false
 	for i, p := range r.progress {
 		link := w.peers.all[i]
-		if !p.absent && link.awaited && c.Elapsed()-link.awaitedSince >= w.timeout {
+		suspect := !p.absent && link.awaited && w.markedAt[i] < w.writes
+		if suspect && c.Elapsed()-link.awaitedSince >= w.timeout {
+			w.markedAt[i] = w.writes
 			r.markAbsent(p)
 			if !r.eagerPromises {
 				w.logger.Warn("a peer does not reply, so sends to its keys fail until it is back", zap.String("peer", p.id))
@@ -56,7 +63,7 @@ func (w *watchdog) expire(c *actor.Context[message]) {
 			w.checkPromise(p)
 			waiting = waiting || !w.holding[i] && p.received < r.offsets.clock
 		}
-		waiting = waiting || link.awaited && !p.absent
+		waiting = waiting || suspect && !p.absent
 	}
 	w.timerSet = false
 	if waiting {

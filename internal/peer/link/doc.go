@@ -48,8 +48,7 @@
 // challenge.
 //
 // When the peer has a new incarnation, the link discards the items for the old one and sets [Received].Lost. The caller
-// then pushes whatever the peer needs again, or calls [Link.Requeue] if the peer still has the acknowledged items on
-// its disk.
+// then pushes whatever the peer needs again.
 //
 // # Limits
 //

@@ -34,7 +34,6 @@ type Link struct {
 	epoch       int64         // incremented whenever the numbering of items restarts
 	queue       []item        // unacknowledged items
 	longest     int           // size of the longest item since the queue was last empty
-	discarded   []item        // the queue for the peer's previous incarnation; kept until the next frame, for Requeue
 	acked       int64         // number of the last acknowledged item
 	sent        int64         // number of the last item in flight
 	highestSent int64         // highest sequence number sent in this epoch
@@ -136,16 +135,6 @@ func (l *Link) enqueue(it item) {
 	l.queue = append(l.queue, it)
 }
 
-// Requeue queues the items that the previous incarnation of the peer did not acknowledge. Call it when [Received].Lost
-// is true, but the peer still has the items that it acknowledged.
-func (l *Link) Requeue() {
-	later := l.queue
-	l.queue, l.discarded = l.discarded, nil
-	for _, it := range later {
-		l.enqueue(it)
-	}
-}
-
 // Queued returns the number of unacknowledged items.
 func (l *Link) Queued() int { return len(l.queue) }
 
@@ -198,7 +187,6 @@ type Received struct {
 
 // Receive handles a message from the peer.
 func (l *Link) Receive(now time.Duration, m *Frame) (r Received) {
-	l.discarded = nil
 	if m.From == 0 {
 		return r
 	}
@@ -218,7 +206,6 @@ func (l *Link) Receive(now time.Duration, m *Frame) (r Received) {
 		return r
 	}
 	if status == senderSuccessor {
-		l.discarded = l.queue
 		l.startEpoch()
 		l.overflowed, r.Lost = false, true
 		l.scheduleAck(now, true) // acknowledge the peer's response to the challenge

@@ -41,6 +41,9 @@ func TestDrawnRunsAreValidCheapAndFallSilent(t *testing.T) {
 // In this run, the mailbox of a link drops the command for every pong that would bring a leaf back to the hub.
 func TestLeafReturnsAlthoughAMailboxDropsItsPongs(t *testing.T) { check(t, draw(700)) }
 
+// In this run, kafka's round trips are so long that its nodes keep taking each other to be absent.
+func TestSlowPeersCauseNoEndlessTransfers(t *testing.T) { check(t, draw(30)) }
+
 // The drawn faults end before the recovery. This loss does not, so suspicions keep being false.
 func TestIdleClusterFallsSilentDespiteSteadyLoss(t *testing.T) {
 	for _, strategy := range routed {
