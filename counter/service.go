@@ -54,7 +54,7 @@ func service(config Config, signed bool) node.Service {
 			peers.Declare(n, peers.Terms{Strategy: "counter --strategy seq-kv"})
 			return startStore(n, config)
 		}
-		// Messages name a shard by the index of its node.
+		// The router's messages name nodes by their indexes.
 		peers.Declare(n, peers.Terms{Strategy: "counter --strategy crdt", Compatible: peers.SamePrefix})
 		return startCRDT(n, config)
 	}

@@ -32,8 +32,9 @@ func (d *conflictDetector) check(c *actor.Context[message], r *replica, peer str
 			return
 		}
 		d.logged = true
-		r.logger.Error("an offset was assigned twice, because a node started from an older journal while the nodes with "+
-			"newer data were unreachable: poll the messages of both nodes, and then restart one of them empty",
+		r.logger.Error("an offset was assigned twice, because a node started from an empty or older disk while "+
+			"the nodes with newer data were unreachable: "+
+			"poll the messages of both nodes, and then restart one of them empty",
 			zap.String("peer", peer), zap.String("key", theirs.Key), zap.Int64("offset", theirs.Offset))
 	})
 }

@@ -35,6 +35,8 @@ const (
 	itemWant = "want" // asks the receiver to start a transfer
 	itemSent = "sent" // ends a transfer: the receiver has the entries of the nodes in Value up to their offsets
 
+	itemDigest = "digest" // ID is the sender's [offsets.digest]
+
 	itemAppend     = "append"   // asks the receiver to append Value to the log of Key
 	itemAppended   = "appended" // reply to itemAppend: the message was appended at Offset
 	itemIndefinite = "unsure"   // reply to itemAppend: the message may or may not have been appended; Value says why

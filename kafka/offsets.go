@@ -49,6 +49,18 @@ func (o *offsets) keysAbove(offset int64) (keys []string) {
 	return keys
 }
 
+// digest returns a checksum of the ends of the logs and the committed offsets.
+func (o *offsets) digest() int64 {
+	var sum uint64
+	for key, end := range o.end {
+		sum += weight("end", key) * uint64(end)
+	}
+	for key, offset := range o.committed {
+		sum += weight("committed", key) * uint64(offset+1)
+	}
+	return int64(sum >> 12) // Every JSON parser represents 52 bits exactly.
+}
+
 // advancesCommit reports whether committing offset would advance the committed offset of key.
 func (o *offsets) advancesCommit(key string, offset int64) bool {
 	last, found := o.committed[key]

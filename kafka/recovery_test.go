@@ -174,6 +174,41 @@ func TestEntriesOfALostNodeReachAllOthers(t *testing.T) {
 	}
 }
 
+// n0 has no requests, so it has no reason of its own to contact n2.
+func TestIdleNodeGetsTheLastWritesOfALostNode(t *testing.T) {
+	for _, strategy := range []Strategy{Leaderless, Owner} {
+		for _, sends := range []bool{false, true} {
+			n := newNetwork(t, 1, 3, Config{Strategy: strategy})
+			n.sendToAllKeys("n0", "1")
+			n.Run(time.Minute)
+			n.Cut = func(src, dest string) bool { return src+dest == "n2n0" }
+			var want []string
+			if sends {
+				want = n.sendToAllKeys("n2", "2")
+			}
+			n.call("n2", `"type":"commit_offsets","offsets":{"a":7}`)
+			n.Run(300 * ms)
+			n.Kill("n2")
+			n.expectEverywhere(want)
+			if got := n.call("n0", `"type":"list_committed_offsets","keys":["a"]`).Offsets["a"]; got != 7 {
+				t.Errorf("%s: committed offset = %d, want 7", strategy, got)
+			}
+		}
+	}
+}
+
+func TestStoredEntryAboveALoweredLineLimitIsLogged(t *testing.T) {
+	n := newNetwork(t, 1, 2, withDisk(Leaderless))
+	n.sendToAllKeys("n0", `"`+strings.Repeat("x", 5000)+`"`)
+	n.Options.LineMax = 4000
+	n.Restart("n0")
+	n.restore("n1", crashmodel.New())
+	n.Run(5 * time.Second)
+	if n.warnings.FilterMessageSnippet("raise --line-max").Len() != 1 {
+		t.Errorf("the nodes logged %v", n.warnings.All())
+	}
+}
+
 func TestStartNeedsAMajorityOrAllNodesAfterALoss(t *testing.T) {
 	n := newNetwork(t, 1, 3, withDisk(Leaderless))
 	n.Kill("n2")

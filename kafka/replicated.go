@@ -26,8 +26,9 @@ type replicated struct {
 	saver       *saver
 	watchdog    *watchdog
 
-	held      heldSends // sends that wait for all peers; used with --acks all
-	conflicts conflictDetector
+	held           heldSends // sends that wait for all peers; used with --acks all
+	conflicts      conflictDetector
+	loggedOverlong bool // an entry that is too long for a message has been logged
 }
 
 // timerRetryTransfer continues the transfer to a peer after a failed read.
@@ -205,13 +206,16 @@ func (r *replicated) receiveItem(c *actor.Context[message], from int, it *item) 
 			r.conflicts.check(c, r.replica, r.peers.all[from].id, *it)
 			return
 		}
-		r.watchdog.writes++
+		r.watchdog.received()
 		r.saver.save(c, *it)
 	case itemCommit:
 		if !r.replica.advanceCommitted(c, it.Key, it.Offset) {
 			return
 		}
+		r.watchdog.received()
 		r.saver.save(c, *it)
+	case itemDigest:
+		r.watchdog.writes++ // It may reveal a write that this node has missed.
 	case itemStart:
 		r.saver.save(c, *it)
 		r.replica.drop(c, it.Key, it.Offset, 0)
@@ -239,7 +243,20 @@ func (r *replicated) transfer(c *actor.Context[message], peer int) {
 			c.After(r.config.Retry, timerRetryTransfer{peer})
 			return
 		}
+		r.reportOverlong(next.key, entries)
 		r.replication.sendPart(peer, next, l.start, entries)
 		r.transfer(c, peer)
 	})
+}
+
+// reportOverlong logs an entry that may not fit into a message. An earlier version may have accepted it, or a node with
+// a higher limit.
+func (r *replicated) reportOverlong(key string, entries []entry) {
+	for _, e := range entries {
+		if !r.loggedOverlong && len(key)+len(e.value) > cluster.PayloadMax(r.node) {
+			r.loggedOverlong = true
+			r.node.Log().Error("a stored entry may be too long for the peers, which then receive nothing more from this node: "+
+				"raise --line-max on every node", zap.Int64("offset", e.offset), zap.Int("bytes", len(key)+len(e.value)))
+		}
+	}
 }

@@ -120,6 +120,8 @@ func (r *replication) receive(from int, it *item) {
 		}
 	case itemHas:
 		r.receiveHas(p, it)
+	case itemDigest:
+		r.receiveDigest(p, it.ID)
 	case itemWant:
 		r.receiveWant(p)
 	case itemSent:

@@ -126,6 +126,30 @@ func (r *replication) markAbsent(absent *progress) {
 	}
 }
 
+// audit sends the peers a digest of this node's state.
+func (r *replication) audit() {
+	digest := r.offsets.digest()
+	for _, p := range r.progress {
+		if !p.absent {
+			r.push(p, item{Type: itemDigest, ID: digest})
+		}
+	}
+}
+
+// receiveDigest looks for absent peers if the digest differs from this node's. Those that reply send their own data.
+func (r *replication) receiveDigest(from *progress, digest int64) {
+	if digest == r.offsets.digest() {
+		return
+	}
+	for _, p := range r.progress {
+		if p.absent {
+			r.push(from, item{Type: itemWant})
+		} else if p != from {
+			r.push(p, item{Type: itemAsk})
+		}
+	}
+}
+
 func (r *replication) receiveWant(p *progress) {
 	if p.transfer == nil {
 		r.requestTransfer(p)

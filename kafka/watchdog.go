@@ -9,7 +9,10 @@ import (
 )
 
 // watchdog detects the peers that are absent or hold up this node's polls, and logs each once per outage. Its timer
-// runs only while the node is waiting for a peer that it has not logged yet.
+// runs only while the node is waiting for a peer that it has not logged yet, or an audit is due.
+//
+// A node that sends nothing would not notice that a peer was lost, and that only a third node has the peer's last
+// writes. So when the writes pause, each node that has received some starts an audit; see [replication.audit].
 type watchdog struct {
 	logger      *zap.Logger  `eddy:"-"`
 	peers       *peers       `eddy:"-"`
@@ -24,6 +27,10 @@ type watchdog struct {
 	// is marked again only after a further write.
 	writes   int64   // number of writes by clients and peers, plus one for the start
 	markedAt []int64 // by peer, the value of writes when it was last marked
+
+	writesBefore int64 // the value of writes when the timer was set
+	unaudited    bool  // a peer has sent new data since the last audit
+	busyPeriods  int   // number of times that writes have postponed the audit
 }
 
 // timerWatchdog fires when the peers have had time to reply.
@@ -42,6 +49,7 @@ func newWatchdog(config Config, logger *zap.Logger, p *peers, r *replication) *w
 func (w *watchdog) watch(c *actor.Context[message]) {
 	if !w.timerSet {
 		w.timerSet, w.clock = true, w.replication.offsets.clock
+		w.writesBefore = w.writes
 		c.After(w.timeout, timerWatchdog{})
 	}
 }
@@ -65,9 +73,30 @@ func (w *watchdog) expire(c *actor.Context[message]) {
 		}
 		waiting = waiting || suspect && !p.absent
 	}
+	w.auditIfDue()
 	w.timerSet = false
-	if waiting {
+	if waiting || w.unaudited {
 		w.watch(c)
+	}
+}
+
+// maxBusyPeriods is the number of timeouts after which an audit starts although the writes have not paused.
+const maxBusyPeriods = 15
+
+// received records that a peer has sent a new entry or committed offset.
+func (w *watchdog) received() {
+	w.writes++
+	w.unaudited = len(w.peers.all) > 1
+}
+
+func (w *watchdog) auditIfDue() {
+	switch {
+	case !w.unaudited:
+	case w.writes > w.writesBefore && w.busyPeriods < maxBusyPeriods:
+		w.busyPeriods++
+	default:
+		w.unaudited, w.busyPeriods = false, 0
+		w.replication.audit()
 	}
 }
 

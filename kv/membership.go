@@ -181,3 +181,11 @@ func confChange(kind pb.ConfChangeType, id uint64, removed []uint64) *pb.ConfCha
 	}
 	return change
 }
+
+// isJoining reports whether a replica has yet to become a voter in a completed change of the configuration.
+func (m *membership) isJoining(id uint64) bool {
+	if m.isJoint() {
+		return !slices.Contains(m.conf.GetVotersOutgoing(), id)
+	}
+	return !m.isVoter(id)
+}

@@ -57,8 +57,7 @@ func newRecovery(self, nodes int, initial []int, config Config) *recovery {
 	return v
 }
 
-// isSettled reports whether the replica may serve clients. It returns true if v is nil. A joining replica could serve
-// as a learner, but an operator would take its first reply as the signal to replace the next node.
+// isSettled reports whether the replica may serve clients. It returns true if v is nil.
 func (v *recovery) isSettled() bool { return v == nil || v.phase == settled }
 
 // accepts reports whether Raft messages from the given peer may reach the Raft library.

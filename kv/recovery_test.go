@@ -118,8 +118,11 @@ func TestNodeThatLostDataRejoinsWithANewID(t *testing.T) {
 }
 
 func TestNextNodeCanBeReplacedAsSoonAsTheLastOneServes(t *testing.T) {
-	for seed := range testscale.Seeds(2, 8, 30) {
-		c := newDiskCluster(t, seed, 3)
+	for seed := range testscale.Seeds(4, 16, 60) {
+		c := newCluster(t, seed, 3, []Config{onDisk, {}}[seed%2])
+		c.Run(time.Second)
+		c.must("n1", write("1", "1"))
+		c.Run(time.Second)
 		for _, id := range c.IDs {
 			c.restore(id, nil)
 			for tries := 0; c.do(id, read("1")).Type != "read_ok"; tries++ {

@@ -414,8 +414,11 @@ func (r *replica) header(place int, q peerQueue) raftBody {
 	return body
 }
 
-// hasLeader reports whether client requests can be passed to a leader.
-func (r *replica) hasLeader() bool { return r.lead != raft.None && r.recovery.isSettled() }
+// hasLeader reports whether client requests can be passed to a leader. A joining replica could serve as a learner, but
+// an operator would take its first reply as the signal to restart the next node.
+func (r *replica) hasLeader() bool {
+	return r.lead != raft.None && r.recovery.isSettled() && !r.members.isJoining(r.id)
+}
 
 // propose proposes the queued requests, batching many commands into one entry. They stay queued while there is no
 // leader, and while the disk is busy, when proposing them would only make the entries smaller.
