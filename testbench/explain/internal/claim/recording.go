@@ -91,7 +91,7 @@ func Stops(problems []checker.Problem) (all []Stop) {
 	return all
 }
 
-// endlessLoop matches the description of an exit that the simulator has forced.
+// endlessLoop matches the description of an exit that the simulator forced, in a run that an earlier version stored.
 var endlessLoop = lazy.Regexp(`^exited [a-z ]*with (a (?:goroutine|loop|step|system call) that [a-z ]+(?:, at \S+:\d+)?)`)
 
 // quote quotes a line of a log. It uses backquotes for a line that has double quotes, so that JSON stays readable.
