@@ -118,16 +118,22 @@ func (p *peerShards) startRound(c *actor.Context[storeMessage]) {
 	if p.active {
 		return
 	}
-	now := c.Elapsed()
-	p.active, p.startedAt, p.err, p.outstanding = true, now, nil, len(p.peers)
+	p.active, p.startedAt, p.err, p.outstanding = true, c.Elapsed(), nil, len(p.peers)
 	p.absent, p.fallingBack = nil, false
 	p.round++
+	if p.counter.config.Read == FromOwners {
+		p.askOwners(c)
+	} else {
+		p.readAfterWrite(c)
+	}
+}
+
+// readAfterWrite reads from the store once a recent write has made it serve current values.
+func (p *peerShards) readAfterWrite(c *actor.Context[storeMessage]) {
 	counter := p.counter
 	switch {
-	case counter.config.Read == FromOwners:
-		p.askOwners(c)
-	case counter.config.MaxAge > 0 && counter.wroteWithin(now, counter.config.MaxAge):
-		p.startedAt = counter.writeStartedAt
+	case counter.config.MaxAge > 0 && counter.wroteWithin(c.Elapsed(), counter.config.MaxAge):
+		p.startedAt = min(p.startedAt, counter.writeStartedAt)
 		if p.awaitsWrite = counter.writing; !p.awaitsWrite {
 			p.readStore(c)
 		}
@@ -157,10 +163,6 @@ func (m freshened) applyToStore(s *storeCounter, c *actor.Context[storeMessage])
 	case m.err != nil:
 		p.err = m.err
 		p.endRound(c)
-	case p.fallingBack:
-		for _, index := range p.absent {
-			p.fetch(c, index)
-		}
 	default:
 		p.readStore(c)
 	}
@@ -172,8 +174,14 @@ func (m shardFetched) applyToStore(s *storeCounter, c *actor.Context[storeMessag
 	}
 }
 
-// readStore requests every peer's shard from seq-kv.
+// readStore requests every peer's shard from seq-kv or, during the fallback, those of the absent peers.
 func (p *peerShards) readStore(c *actor.Context[storeMessage]) {
+	if p.fallingBack {
+		for _, index := range p.absent {
+			p.fetch(c, index)
+		}
+		return
+	}
 	for index := range p.peers {
 		p.fetch(c, index)
 	}
@@ -199,7 +207,7 @@ func (p *peerShards) advance(c *actor.Context[storeMessage]) {
 	case p.outstanding > 0:
 	case len(p.absent) > 0 && !p.fallingBack:
 		p.fallingBack, p.outstanding = true, len(p.absent)
-		p.freshen(c)
+		p.readAfterWrite(c)
 	default:
 		p.endRound(c)
 	}
