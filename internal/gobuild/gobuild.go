@@ -25,6 +25,7 @@ type Target struct {
 	Flags []string // of go build
 	Tags  []string // build tags, besides the user's
 	Paths bool     // keep the paths of the sources, for a debugger
+	Strip bool     // omit the debug information, which takes much of the time of a build
 	Cache string   // the directory of what was built
 	Hints []Hint   // for errors that only this target has
 	// Change returns flags that depend on the packages, which it gets as go list -deps -json describes them. After a
@@ -58,6 +59,9 @@ func (t Target) Build(dir string) (program string, err error) {
 	t.Flags = slices.Clone(t.Flags)
 	if !t.Paths {
 		t.Flags = append(t.Flags, "-trimpath")
+	}
+	if t.Strip {
+		t.Flags = append(t.Flags, stripFlags(users)...)
 	}
 	t.Flags = append(t.Flags, "-tags", strings.Join(append(tagsIn(users), t.Tags...), ","))
 	if dir, err = t.find(dir); err != nil {
@@ -155,6 +159,17 @@ func tagsIn(flags []string) (tags []string) {
 		}
 	}
 	return tags
+}
+
+// stripFlags returns the flags that omit debug information. It returns none if the user has set flags for the compiler
+// or the linker, because flags on the command line would replace those.
+func stripFlags(users []string) []string {
+	for _, flag := range users {
+		if name, _, _ := strings.Cut(strings.TrimLeft(flag, "-"), "="); name == "gcflags" || name == "ldflags" {
+			return nil
+		}
+	}
+	return []string{"-gcflags=all=-dwarf=false", "-ldflags=-w"}
 }
 
 // NoGo says that there is no go command to build a directory with.

@@ -76,7 +76,8 @@ func (b Build) Load(dir, cache string) (*Program, error) {
 	p := &Program{name: filepath.Base(full), race: b.Race, note: chosen.note}
 	target := gobuild.Target{
 		Name: "for the simulator", Go: filepath.Join(changed.root, "bin", "go"), Tags: []string{"faketime"}, Cache: filepath.Join(cache, "native"), Paths: b.Debug,
-		Env: []string{"CGO_ENABLED=0", "GOTOOLCHAIN=local", "GOROOT=" + changed.root, "GOOS=" + runtime.GOOS, "GOARCH=" + runtime.GOARCH},
+		Env:   []string{"CGO_ENABLED=0", "GOTOOLCHAIN=local", "GOROOT=" + changed.root, "GOOS=" + runtime.GOOS, "GOARCH=" + runtime.GOARCH},
+		Strip: !b.Debug,
 		Hints: []gobuild.Hint{
 			{Complaint: `C compiler .* not found`, Remedy: "the race detector needs a C compiler: install gcc"},
 			{Complaint: `build constraints exclude all Go files|undefined: C\.`, Remedy: "the simulator runs programs without cgo: build it with CGO_ENABLED=0, or use --race, which allows cgo"},
