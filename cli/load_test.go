@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"eddy/testbench"
+	"eddy/testbench/cluster/action"
 	"eddy/testbench/engine/realtime"
 	"eddy/workload/history"
 )
@@ -24,10 +25,14 @@ func TestOpenLoopLatencyIncludesTheWaitForAFreeClient(t *testing.T) {
 	}
 }
 
-// Kafka's first sends wait until the node has received a message from its peers.
+// The first sends wait for a node that is paused during a part of the warm-up, which begins at 300 ms.
 func TestOpenLoopLatencyLeavesOutTheWarmUp(t *testing.T) {
 	o := testbench.Defaults(eddy.Workloads)
 	o.Workload, o.NodeCount, o.Concurrency, o.Rate, o.TimeLimit, o.OpenLoop = "kafka", 3, "30", 500, time.Second, true
+	var err error
+	if o.Actions, err = action.Parse("310ms pause n0; 360ms resume n0"); err != nil {
+		t.Fatal(err)
+	}
 	out := simulated(t, o, "").Run()
 	invoked, slowest := map[int]time.Duration{}, time.Duration(0)
 	for _, op := range out.History {
