@@ -253,6 +253,10 @@ func (b *binding) atCall(a Access) Access {
 	return b.access(a)
 }
 
+// sharesMax bounds the shares that a caller takes over from a callee. A function that starts a goroutine on a large
+// graph of objects has more, and their number would multiply with each caller. Its callers ignore them.
+const sharesMax = 128
+
 // apply has the effects of the call, and returns its results as a tuple.
 func (b *binding) apply() value {
 	f := b.f
@@ -260,6 +264,9 @@ func (b *binding) apply() value {
 	b.applyAccesses()
 	b.callBack()
 	shares := func(list []Share, h *heap, add func(Share)) {
+		if len(list) > sharesMax {
+			return
+		}
 		for _, s := range list {
 			s.Access = b.access(s.Access)
 			s = f.delivered(s)

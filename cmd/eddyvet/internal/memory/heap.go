@@ -190,7 +190,11 @@ func (h *heap) reachable(v value, visit func(p Path, way string, certain bool)) 
 			seen[r.To] = true
 			way, certain := way+r.At+deref, certain && len(v.part(r.At)) == 1
 			visit(r.To, way, certain)
-			for _, cell := range cells {
+			first, _ := slices.BinarySearch(cells, r.To)
+			for _, cell := range cells[first:] {
+				if !strings.HasPrefix(string(cell), string(r.To)) {
+					break
+				}
 				if steps, ok := cell.below(r.To); ok {
 					walk(h.cells[cell], way+steps, certain)
 				}
