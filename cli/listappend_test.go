@@ -3,6 +3,7 @@ package cli
 import (
 	"bytes"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -59,6 +60,9 @@ func TestListsAreStrictlySerializableThroughEveryFault(t *testing.T) {
 			for seed := range testscale.Seeds(1, 1, 4) {
 				o := appends(seed, 3+2*int(seed%2), c.faults...)
 				o.LatencyMs = 1 + 10*int64(seed%3)
+				if strings.Contains(c.strategy, "--data") {
+					o.TimeLimit *= 2 // With kills, the faults may leave Raft without a majority for most of 15 s.
+				}
 				serializable(t, o, c.strategy)
 			}
 		})

@@ -72,7 +72,7 @@ var kafkaBugs = []service.Bug{
 	bug(kafka.ClosedTooEarly, "polls return entries above offsets that are not complete yet", "--data d"),
 	bug(kafka.EagerStart, "a restarted node assigns offsets that its earlier incarnation used", "--strategy owner"),
 	bug(kafka.AckOneForAll, "with --acks all, a send is acknowledged when one node has it", "--acks all"),
-	bug(kafka.ForwardedTwice, "a forwarded message is appended again after a restart", "--data d --strategy owner"),
+	bug(kafka.ForwardedTwice, "a forwarded message is appended again after a timeout", "--data d --strategy owner"),
 	bug(kafka.BlindAppend, "an append overwrites what others have appended", "--strategy cas"),
 	bug(kafka.PromiseInTransfer, "a node that is still catching up is told that its log is complete", ""),
 	bug(journal.AckBeforeSync, "a send is acknowledged before it is on disk", slow),
@@ -105,7 +105,7 @@ var kvHunt = strings.Fields("--node-count 5 --concurrency 4n --rate 50 --time-li
 
 var kvBugs = []service.Bug{
 	bug(kv.StaleLocalRead, "a node serves reads from its own state, which may be stale", small),
-	bug(kv.VoteTwice, "a vote counts twice", small),
+	under(bug(kv.VoteTwice, "a vote counts twice", small), "--nemesis partition --nemesis-interval 1"),
 	under(bug(kv.NoTruncation, "a follower keeps entries that conflict with the leader's", "--data d --disk-latency 2ms"), "--rate 200 --nemesis partition,kill --nemesis-interval 0.7"),
 	bug(kv.OlderTermByCounting, "a leader commits entries of older terms by counting replicas (figure 8 of the Raft paper)", small),
 	bug(kv.CASTwice, "a command that is in the log twice is applied twice", small),
