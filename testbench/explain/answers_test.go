@@ -153,6 +153,28 @@ func TestNodesThatKeepWritesInAnotherOrderAreTheCause(t *testing.T) {
 	expectClaim(t, out, claim.NotKept, "n0", "0.001 s", "0.005 s", "6", "n1", "0.002 s", "0.004 s", "5")
 }
 
+func TestFailedWriteIsNotBlamedForAValueThatAnotherWrote(t *testing.T) {
+	var h history.History
+	add := func(f, value string, end history.Type) checker.Event {
+		for _, typ := range []history.Type{history.Invoke, end} {
+			at := time.Duration(len(h)) * time.Millisecond
+			h = append(h, history.Op{Index: len(h), Type: typ, F: f, Value: json.RawMessage(value), Time: at})
+		}
+		event := checker.EventOf(h[len(h)-2])
+		event.Answered = h[len(h)-1].Time
+		return *event
+	}
+	add("cas", `[7,[1,3]]`, history.Fail)
+	add("write", `[7,3]`, history.OK)
+	events := []checker.Event{add("write", `[7,4]`, history.OK), add("read", `[7,3]`, history.OK)}
+	w := checker.Witness{Kind: checker.NotLinearizable, Value: json.RawMessage(`7`), Got: json.RawMessage(`3`), Events: events}
+	out := outcomeOf(t, checker.Results{Witnesses: []checker.Witness{w}}, h)
+	out.Options.NodeCount = 1
+	if got := whereFrom(out, &w); got != "" {
+		t.Errorf("got %q, want no claim", got)
+	}
+}
+
 func TestAReadOfAFailedWriteNamesThatWrite(t *testing.T) {
 	op := func(i int, typ history.Type, f, value, err string) history.Op {
 		return history.Op{Index: i, Type: typ, F: f, Process: i / 2, Value: json.RawMessage(value), Time: time.Duration(i) * time.Millisecond, Error: json.RawMessage(err)}

@@ -19,7 +19,7 @@ import (
 // whereFrom returns a sentence that names the write whose value a wrong lin-kv
 // read returned. That is either a write that had since been overwritten, or one
 // that was reported to its client as failed. It returns "" if neither explains
-// the value.
+// the value, or if both could on a single node.
 func whereFrom(out *testbench.Outcome, w *checker.Witness) string {
 	h, by := out.History, report.Locator{NodeOf: out.Meta.NodeOf}
 	read := w.Events[len(w.Events)-1]
@@ -46,7 +46,9 @@ func whereFrom(out *testbench.Outcome, w *checker.Witness) string {
 		}
 	}
 	switch {
-	case old != nil && (failed == nil || len(out.Options.Nodes()) > 1):
+	case old != nil && failed != nil && len(out.Options.Nodes()) == 1: // The read may have returned either.
+		return ""
+	case old != nil:
 		return fmt.Sprintf(" %s is an old value, which %s had written at %s.", w.Got, by.Node(checker.EventOf(*old)), report.Seconds(old.Time))
 	case failed != nil:
 		return fmt.Sprintf(" %s is the value of a %s that %s had answered with an error at %s, but that took effect anyway.", w.Got, failed.F, by.Node(checker.EventOf(*failed)), report.Seconds(failed.Time))

@@ -15,6 +15,7 @@ const mayNotRepeat = ", so this run may not repeat with the same seed"
 
 // warnings describes what a program can do that the simulator does not control. FILE stands for a file name.
 var warnings = map[string]string{
+	"polled":    "polls in a loop, of which the simulator runs only 256 turns per millisecond; if the loop also computes, timeouts may be the simulator's fault",
 	"file":      "wrote to a file outside of its directory (FILE), where it is visible to other nodes and later runs: use a relative path, $HOME or $TMPDIR",
 	"exec":      "started another program (FILE), which the simulator cannot control, so this failed with \"permission denied\"",
 	"kernel":    "opened FILE, whose contents depend on the machine" + mayNotRepeat,

@@ -283,11 +283,15 @@ func hostDrawPause(place uint32) int64 {
 // A goroutine that polls with [Gosched] never blocks, so virtual time could never advance. After hostYieldsMax calls in
 // one step, each caller sleeps for hostPollTime instead.
 const (
-	hostYieldsMax = 256
-	hostPollTime  = 1e6
+	hostYieldsMax  = 256
+	hostPollTime   = 1e6
+	hostPolledWarn = 1e9 // total of these sleeps from which a client may have timed out
 )
 
-var hostYields int // number of calls to Gosched in this step
+var (
+	hostYields int   // number of calls to Gosched in this step
+	hostPolled int64 // total time that callers of Gosched have slept
+)
 
 // hostPolls is called by Gosched with its return address, and reports whether it put the goroutine to sleep. Calls
 // from the runtime itself never sleep, so the write barrier restrictions of some of those callers do not apply.
@@ -296,6 +300,10 @@ var hostYields int // number of calls to Gosched in this step
 func hostPolls(caller uintptr) bool {
 	if hostYields++; hostYields <= hostYieldsMax || !hostMayWait(getg()) || funcpkgpath(findfunc(caller)) == "runtime" {
 		return false
+	}
+	hostPolled += hostPollTime
+	if hostPolled == hostPolledWarn {
+		hostWarn("polled")
 	}
 	timeSleep(hostPollTime)
 	return true
