@@ -50,6 +50,9 @@ func TestDisksStayShortOverAVirtualHour(t *testing.T) {
 				look = func() {
 					most := 0
 					for _, d := range disks {
+						if _, err := d.Read(); err != nil {
+							continue // The node is down. A kill may bring back a deleted segment until the next start.
+						}
 						most = max(most, d.(interface{ DiskBytes() int }).DiskBytes())
 					}
 					longest = append(longest, most)

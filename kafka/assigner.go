@@ -8,8 +8,8 @@ type assigner interface {
 	owner(key string) int
 	// assign returns the offset for a new message.
 	assign(key string) int64
-	// author returns the peer that is responsible for sending an entry to all nodes, or thisNode. Unless the list of nodes
-	// has changed, that is the node that assigned its offset.
+	// author returns the peer that is responsible for sending an entry to all nodes, or thisNode. Unless the list of
+	// nodes has changed, that is the node that assigned its offset.
 	author(key string, offset int64) int
 	// pollBound returns the highest offset of a log that a poll may return, so that no reader skips an entry.
 	pollBound(key string, r *replication) int64

@@ -1,5 +1,10 @@
 package kafka
 
+import (
+	"eddy/actor"
+	"eddy/actor/node/wire"
+)
+
 // Bug is a bug that can be enabled on purpose, to check that tests detect it.
 type Bug string
 
@@ -13,3 +18,17 @@ const (
 	BlindAppend       Bug = "blind-append"        // a chunk in lin-kv is written without compare-and-set
 	PromiseInTransfer Bug = "promise-in-transfer" // a peer that is still catching up is told that it is up to date
 )
+
+// forwardAgainAfterFailure returns the reply function for the bug ForwardedTwice. It repeats the message, because a
+// link hardly ever delivers one to two incarnations.
+func (r *replicated) forwardAgainAfterFailure(
+	c *actor.Context[message], owner int, m send, w write,
+) func(wire.Appender, error) {
+	return func(offset wire.Appender, err error) {
+		if err != nil {
+			r.forwarder.send(c, owner, m.Body.Key, w, requestTimeout, m.reply)
+			return
+		}
+		m.reply(offset, nil)
+	}
+}

@@ -29,8 +29,8 @@ const (
 
 	// These items control a [transfer]. Their Value maps the IDs of nodes to offsets; earlier versions omit it.
 	itemAsk = "ask" // asks which entries the receiver has
-	// itemHas reports that the sender has the receiver's entries up to Offset, and those of the nodes in Value up to their
-	// offsets. ID is 1 if the receiver may have run before.
+	// itemHas reports that the sender has the receiver's entries up to Offset, and those of the nodes in Value up to
+	// their offsets. ID is 1 if the receiver may have run before.
 	itemHas  = "has"
 	itemWant = "want" // asks the receiver to start a transfer
 	itemSent = "sent" // ends a transfer: the receiver has the entries of the nodes in Value up to their offsets

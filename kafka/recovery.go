@@ -10,10 +10,10 @@ import "slices"
 // earlier incarnations that it is missing. Until all transfers are complete, its promises stay at [offsets.complete].
 //
 // It assigns offsets once it knows the clocks of all peers, which are at or above every offset that they have received.
-// It need not wait for a minority that is down: after a timeout, it relies on its journal's reservation, or takes this to
-// be its first start, if a majority has no evidence to the contrary. If only the minority had that evidence, offsets may
-// be assigned twice. The first transfer to each peer therefore repeats all entries that the journal does not know to be
-// complete, and the peer reports those that differ from its own (conflict.go).
+// It need not wait for a minority that is down: after a timeout, it relies on its journal's reservation, or takes this
+// to be its first start, if a majority has no evidence to the contrary. If only the minority had that evidence, offsets
+// may be assigned twice. The first transfer to each peer therefore repeats all entries that the journal does not know
+// to be complete, and the peer reports those that differ from its own (conflict.go).
 //
 // An earlier incarnation may also have acknowledged offsets that no peer received. A restarted node therefore skips
 // some offsets, and waits until its peers have seen that, so that its own successor skips further.

@@ -7,7 +7,6 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/actor/node/wire"
 	cluster "eddy/internal/peer/peers"
 )
 
@@ -108,7 +107,11 @@ func (r *replicated) send(c *actor.Context[message], m send) {
 	r.watchdog.writes++
 	key := m.Body.Key
 	if owner := r.assigner.owner(key); owner != thisNode {
-		r.forward(c, owner, m)
+		w, reply := r.forwarder.newWrite(key, m.Body.Msg), m.reply
+		if r.config.Bug == ForwardedTwice {
+			reply = r.forwardAgainAfterFailure(c, owner, m, w)
+		}
+		r.forwarder.send(c, owner, key, w, requestTimeout, reply)
 		return
 	}
 	r.append(c, item{Key: key, Value: m.Body.Msg}, func(offset, mark int64, err error) {
@@ -121,23 +124,6 @@ func (r *replicated) send(c *actor.Context[message], m send) {
 			m.ReplyWith(offsetField(offset))
 		}
 	})
-}
-
-// forward passes a client's message to the owner of its key. The bug ForwardedTwice repeats that after a failure, because
-// a link hardly ever delivers a message to two incarnations.
-func (r *replicated) forward(c *actor.Context[message], owner int, m send) {
-	key := m.Body.Key
-	w, done := r.forwarder.newWrite(key, m.Body.Msg), m.reply
-	if r.config.Bug == ForwardedTwice {
-		done = func(offset wire.Appender, err error) {
-			if err != nil {
-				r.forwarder.send(c, owner, key, w, requestTimeout, m.reply)
-				return
-			}
-			m.reply(offset, nil)
-		}
-	}
-	r.forwarder.send(c, owner, key, w, requestTimeout, done)
 }
 
 // appendForwarded appends a message that a peer has forwarded. The link delivers it only once to each incarnation, but

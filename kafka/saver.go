@@ -12,9 +12,9 @@ import (
 // saver writes to the journal what no client waits for: the items from peers, their promises, and this node's
 // reservation. Without a journal, it does nothing.
 //
-// A promise of offset P in the journal follows all entries at or below P of the node that made it, and all those of this
-// node too. So however much of the journal's end is missing, its promises show which entries the peers must send again.
-// Which node an entry belongs to depends on the list of nodes, so each promise names the list.
+// A promise of offset P in the journal follows all entries at or below P of the node that made it, and all those of
+// this node too. So however much of the journal's end is missing, its promises show which entries the peers must send
+// again. Which node an entry belongs to depends on the list of nodes, so each promise names the list.
 type saver struct {
 	disk        *disk        `eddy:"-"`
 	replication *replication `eddy:"-"`
@@ -152,8 +152,9 @@ type restoredPromises struct {
 
 // restore returns the promises for the peers of r. nodes is the fingerprint of the current list.
 func (p promiseRecords) restore(strategy Strategy, nodes string, r *replication) (out restoredPromises) {
-	// Earlier versions did not record the list. Their lowest promise is valid for the entries of every node, whatever the
-	// list was. With owners, each promise stays valid unless a node was removed, whose keys have moved to the others.
+	// Earlier versions did not record the list. Their lowest promise is valid for the entries of every node, whatever
+	// the list was. With owners, each promise stays valid unless a node was removed, whose keys have moved to the
+	// others.
 	earlier, lowest, removed := p[""], p[""][""], false
 	for _, id := range slices.Sorted(maps.Keys(earlier)) {
 		lowest = min(lowest, earlier[id])

@@ -11,8 +11,9 @@ import (
 	"eddy/actor"
 )
 
-// A node that is far behind the end of a log in lin-kv, for example after a restart, finds the last complete chunk by an
-// exponential search. The chunks that it skips form a gap in its cache, and it reads them only for polls that need them.
+// A node that is far behind the end of a log in lin-kv, for example after a restart, finds the last complete chunk by
+// an exponential search. The chunks that it skips form a gap in its cache, and it reads them only for polls that need
+// them.
 
 // seekAfterChunks is the number of complete chunks that a node reads in order before it searches for the end. A write
 // whose outcome is unknown can only be in the first of them.

@@ -44,7 +44,8 @@ func (timerGreet) isMessage()     {}
 func (timerHandshake) isMessage() {}
 
 const (
-	// handshakeDelay is how long a node waits for a first message before it sends one. Its peers may not be running yet.
+	// handshakeDelay is how long a node waits for a first message before it sends one. Its peers may not be running
+	// yet.
 	handshakeDelay = 200 * time.Millisecond
 	// handshakeTimeout is how long a node waits for all its peers.
 	handshakeTimeout = 2 * time.Second

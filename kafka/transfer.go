@@ -10,8 +10,8 @@ import (
 //
 // A transfer is needed when either node has started, when the queue to the peer has overflowed, and when the peer has
 // lost contact with a third node. The peer first reports the offsets up to which it has the entries of this node, of
-// itself, and of the nodes that it cannot reach. It is sent the later entries of these nodes, then the committed offsets,
-// and then the promises that cover the entries. So its polls skip no entries.
+// itself, and of the nodes that it cannot reach. It is sent the later entries of these nodes, then the committed
+// offsets, and then the promises that cover the entries. So its polls skip no entries.
 //
 //	asking  -> sending   the peer has reported what it has
 //	sending -> reading   nextPart has returned a part

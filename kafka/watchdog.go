@@ -23,8 +23,8 @@ type watchdog struct {
 	clock    int64  // the Lamport clock when the timer was set
 	holding  []bool // by peer: it has been logged for holding up polls
 
-	// Marking a peer as absent causes transfers, whose replies may be late too. To let a slow cluster fall silent, a peer
-	// is marked again only after a further write.
+	// Marking a peer as absent causes transfers, whose replies may be late too. To let a slow cluster fall silent, a
+	// peer is marked again only after a further write.
 	writes   int64   // number of writes by clients and peers, plus one for the start
 	markedAt []int64 // by peer, the value of writes when it was last marked
 
