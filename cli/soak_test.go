@@ -18,6 +18,7 @@ import (
 	"eddy/testbench/engine/sim"
 	"eddy/uniqueids"
 	"eddy/workload/checker"
+	"eddy/workload/history"
 )
 
 // Disk usage depends on how much data the service holds, not on how long it runs. Over a virtual hour with kills of all
@@ -50,9 +51,6 @@ func TestDisksStayShortOverAVirtualHour(t *testing.T) {
 				look = func() {
 					most := 0
 					for _, d := range disks {
-						if _, err := d.Read(); err != nil {
-							continue // The node is down. A kill may bring back a deleted segment until the next start.
-						}
 						most = max(most, d.(interface{ DiskBytes() int }).DiskBytes())
 					}
 					longest = append(longest, most)
@@ -69,17 +67,30 @@ func TestDisksStayShortOverAVirtualHour(t *testing.T) {
 			t.Logf("%d operations; bytes of the longest journal by the minute: %v", out.Results.Stats.OKCount, longest)
 			first, last := 0, 0
 			for i, n := range longest {
+				if duringKill(out.History, time.Duration(i+1)*time.Minute) {
+					continue // A kill may bring back a deleted segment, until the next start deletes it again.
+				}
 				if i < len(longest)/2 {
 					first = max(first, n)
 				} else {
 					last = max(last, n)
 				}
 			}
-			if len(longest) < 50 || last > first+first/4 {
+			if len(longest) < 50 || last == 0 || last > first+first/4 {
 				t.Errorf("the longest journal had %d bytes in the first half and %d in the last", first, last)
 			}
 		})
 	}
+}
+
+// duringKill reports whether a killed node has yet to start again at the given time.
+func duringKill(h history.History, at time.Duration) (killed bool) {
+	for i := 0; i < len(h) && h[i].Time <= at; i++ {
+		if h[i].F == "kill" || h[i].F == "start" {
+			killed = h[i].F == "kill"
+		}
+	}
+	return killed
 }
 
 // Memory and disk usage depend on how much data a service holds, not on how long it runs. The test simulates an hour at
