@@ -22,8 +22,8 @@ type Frame struct {
 	// Challenge is a nonce. If To matches the receiver's incarnation, the receiver sends the nonce back in Echo.
 	Challenge int64 `json:"challenge"`
 	Echo      int64 `json:"echo"`
-	// Note is an application-defined value that is sent with every frame. Package gossip encodes a disk ID and a flag
-	// in it, and package kafka sends its Lamport clock.
+	// Note is an application-defined value that is sent with every frame. For example, package kafka sends its
+	// Lamport clock.
 	Note int64 `json:"note"`
 	// Every and Waited are set by services that send periodic batches, and are in microseconds. Every is the sender's
 	// batch interval, and is set only if an interval has just ended. Waited is the time from the arrival of the last
