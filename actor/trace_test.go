@@ -248,6 +248,9 @@ func TestTraceRecordsDropsAndPanics(t *testing.T) {
 			await(t, sys, live, 1)
 		}
 		from.Send(1)
+		if live { // await sends signals, and a mailbox may exceed its capacity while its actor is taking one.
+			<-sent
+		}
 		await(t, sys, live, 3)
 		all := end()
 		drops := of(all, actor.RecordDrop, "full")
