@@ -94,6 +94,7 @@ type Guest struct {
 	output   network.Output
 	overlong bool // the program has printed a line that is too long
 	errors   report.Tail
+	refusals []refusal
 }
 
 // Attach sets the test bench that the guest reports to.
@@ -302,6 +303,7 @@ func (g *Guest) end() {
 		return
 	}
 	failure := g.program.Failure()
+	refused, reason := g.fatalRefusal()
 	bench, stops := g.bench.(stopper)
 	var reached *limit.Error
 	switch {
@@ -309,6 +311,8 @@ func (g *Guest) end() {
 		bench.Limited(reached.Limit, g.Input.Handling(), reached.Advice)
 	case stops && errors.Is(failure, limit.ErrNoStart):
 		bench.Lost(failure)
+	case stops && refused != "":
+		bench.Limited("supported system calls", "; it needs "+refused+" ("+reason+")", "To run it as a real process, use eddy test.")
 	default:
 		g.bench.Exited(failure.Error(), g.errors.Lines(math.MaxInt))
 	}

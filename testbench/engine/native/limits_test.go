@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
@@ -47,8 +48,30 @@ func wantLimit(t *testing.T, o testbench.Options, demand, pattern string) {
 }
 
 func TestWastefulProgramsAreValid(t *testing.T) {
-	for _, demand := range []string{"select", "allocate", "allocate until", "retry"} {
+	for _, demand := range []string{"select", "yield", "take turns", "allocate", "allocate until", "retry"} {
 		wantValidDemand(t, demand, true)
+	}
+}
+
+func TestLoopThatYieldsForEverIsSlowedWithAWarning(t *testing.T) {
+	testscale.CheckOnly(t)
+	o := options("echo")
+	o.TimeLimit = 10 * time.Second
+	for demand, slowed := range map[string]bool{"count polls": true, "select": false} {
+		out := runDemand(t, o, demand)
+		warned := strings.Contains(strings.Join(out.Meta.Warnings, " "), warnings["polled"])
+		if out.Results.Valid != checker.Valid || warned != slowed {
+			t.Errorf("%s: verdict %v, warnings %q", demand, out.Results.Valid, out.Meta.Warnings)
+		}
+	}
+}
+
+func TestExitCountsUnlessTheSimulatorCausedIt(t *testing.T) {
+	wantLimit(t, options("echo"), "subprocess", "supported system calls; it needs another program .*permission denied")
+	p, _ := loadDemanding()
+	problems := run(options("echo"), p, "subprocess and bug").Results.Problems
+	if len(problems) != 1 || problems[0].Kind != checker.Exit {
+		t.Errorf("problems %+v, want an exit", problems)
 	}
 }
 

@@ -65,7 +65,7 @@ var edits = []edit{
 	// the program, but not those that the program itself issues for a time in the near future.
 	{"crypto/x509/verify.go", "if now.Before(c.NotBefore) {", "if now.Before(c.NotBefore) && c.NotBefore.Sub(now) < 24*time.Hour {"},
 	// Goroutines may pause at points where they can interact with other goroutines; see overlay/runtime/pauses.go.
-	{"runtime/runtime2.go", "\tparentGoid ", "\thostPlace  uint32\n\thostLow    bool\n\thostMutex  uintptr\n\tparentGoid "},
+	{"runtime/runtime2.go", "\tparentGoid ", "\thostPlace  uint32\n\thostBusy   uint32\n\thostLow    bool\n\thostMutex  uintptr\n\tparentGoid "},
 	{"runtime/proc.go", "\tnewg.goid = pp.goidcache\n", "\tnewg.goid = pp.goidcache\n\thostBorn(callergp, newg)\n"},
 	{"runtime/chan.go", "func chansend(c *hchan, ep unsafe.Pointer, block bool, callerpc uintptr) bool {\n", "func chansend(c *hchan, ep unsafe.Pointer, block bool, callerpc uintptr) bool {\n\tif block {\n\t\thostMeets(hostLockWeight)\n\t}\n"},
 	{"runtime/chan.go", "func chanrecv(c *hchan, ep unsafe.Pointer, block bool) (selected, received bool) {\n", "func chanrecv(c *hchan, ep unsafe.Pointer, block bool) (selected, received bool) {\n\tif block {\n\t\thostMeets(hostLockWeight)\n\t}\n"},
@@ -89,8 +89,9 @@ var edits = []edit{
 	// weighted by their cost: about eight comparisons take as long as a statement with its pause point.
 	{"slices/slices.go", "\t\tif v == s[i] {\n\t\t\treturn i\n\t\t}\n\t}\n\treturn -1\n}\n", "\t\tif v == s[i] {\n\t\t\thostComputes(i / 8)\n\t\t\treturn i\n\t\t}\n\t}\n\thostComputes(len(s) / 8)\n\treturn -1\n}\n\n//go:linkname hostComputes\nfunc hostComputes(statements int)\n"},
 	{"slices/sort.go", "\tpdqsortOrdered(x, 0, n, ", "\thostComputes(n / 2)\n\tpdqsortOrdered(x, 0, n, "},
-	// A goroutine that polls with Gosched lets time advance.
-	{"runtime/proc.go", "func Gosched() {\n", "func Gosched() {\n\tif hostPolls(sys.GetCallerPC()) {\n\t\treturn\n\t}\n"},
+	// A goroutine that polls with Gosched lets time advance; see overlay/runtime/yields.go.
+	{"runtime/proc.go", "func Gosched() {\n", "func Gosched() {\n\tif hostYielding(sys.GetCallerPC()) {\n\t\treturn\n\t}\n"},
+	prefix("runtime/proc.go", "lock unsafe.Pointer, reason waitReason, traceReason traceBlockReason, traceskip int) {\n", "hostParks(reason)"),
 	// A handler's goroutine starts with enough stack to decode and encode JSON. Growing each stack in steps would take
 	// about a sixth of a typical node's time. The GODEBUG settings in [environment] keep this size fixed.
 	{"runtime/stack.go", "var startingStackSize uint32 = fixedStack", "var startingStackSize uint32 = max(fixedStack, 8<<10)"},
@@ -108,6 +109,7 @@ var replaced = map[string]string{
 	"runtime/time_fake.go":        "overlay/runtime/host.go",
 	"runtime/vgetrandom_linux.go": "overlay/runtime/random.go",
 	"runtime/host_pauses.go":      "overlay/runtime/pauses.go",
+	"runtime/host_yields.go":      "overlay/runtime/yields.go",
 	"runtime/host_locks.go":       "overlay/runtime/locks.go",
 	"runtime/host_disk.go":        "overlay/runtime/disk.go",
 	"syscall/host_disk.go":        "overlay/syscall/disk.go",

@@ -108,9 +108,10 @@ func (p *points) insert(name string, text []byte) []byte {
 		}
 		all = append(all, insertion{offset(at), fmt.Sprintf("eddyruntime.HostPoint(%d, %d); ", numbers[line], weight)})
 	}
+	polls := make(map[ast.Stmt]bool) // statements that get no pause point, because they only poll
 	statements := func(list []ast.Stmt) {
 		for _, s := range list {
-			if _, empty := s.(*ast.EmptyStmt); !empty {
+			if _, empty := s.(*ast.EmptyStmt); !empty && !polls[s] {
 				point(s.Pos(), weightOf(s))
 			}
 		}
@@ -128,7 +129,14 @@ func (p *points) insert(name string, text []byte) []byte {
 		case *ast.CommClause:
 			statements(n.Body)
 		case *ast.ForStmt:
-			if idle := idleCase(n); idle != nil { // Polling with Gosched lets virtual time pass at little cost.
+			repeated, idle := polling(n)
+			for _, s := range repeated {
+				polls[s] = true
+			}
+			for _, clause := range emptyCases(repeated) { // A channel that is always ready makes the loop spin.
+				point(clause.Colon+1, callWeight)
+			}
+			if idle != nil { // Polling with Gosched lets virtual time pass at little cost.
 				all = append(all, insertion{offset(idle.Colon + 1), " eddyruntime.Gosched(); "})
 			} else if onlyWaits(n) { // With a higher weight, the simulator interrupts it sooner.
 				point(n.Body.Lbrace+1, callWeight)
@@ -152,34 +160,6 @@ func (p *points) insert(name string, text []byte) []byte {
 	}
 	out.Write(text[done:])
 	return out.Bytes()
-}
-
-// onlyWaits reports whether a loop neither counts nor does anything in its body. It is waiting for another goroutine.
-func onlyWaits(loop *ast.ForStmt) bool { return loop.Post == nil && doesNothing(loop.Body.List) }
-
-// idleCase returns the default case of a loop that only repeats a select, if that case does nothing. Otherwise it
-// returns nil.
-func idleCase(loop *ast.ForStmt) *ast.CommClause {
-	if loop.Post != nil || len(loop.Body.List) != 1 || loop.Cond != nil && weightOf(&ast.ExprStmt{X: loop.Cond}) != plainWeight {
-		return nil
-	}
-	if choice, isSelect := loop.Body.List[0].(*ast.SelectStmt); isSelect {
-		for _, s := range choice.Body.List {
-			if clause := s.(*ast.CommClause); clause.Comm == nil && doesNothing(clause.Body) {
-				return clause
-			}
-		}
-	}
-	return nil
-}
-
-// doesNothing reports whether the last statements of a loop merely start its next iteration.
-func doesNothing(list []ast.Stmt) bool {
-	if len(list) == 0 {
-		return true
-	}
-	first, isBranch := list[0].(*ast.BranchStmt)
-	return isBranch && first.Tok == token.CONTINUE && first.Label == nil
 }
 
 func isClause(s ast.Stmt) bool {

@@ -15,7 +15,7 @@ const mayNotRepeat = ", so this run may not repeat with the same seed"
 
 // warnings describes what a program can do that the simulator does not control. FILE stands for a file name.
 var warnings = map[string]string{
-	"polled":    "polls in a loop, of which the simulator runs only 256 turns per millisecond; if the loop also computes, timeouts may be the simulator's fault",
+	"polled":    "called runtime.Gosched for 5 s without blocking, so the simulator assumed that it polls, and slowed the loop to 256 turns per millisecond",
 	"file":      "wrote to a file outside of its directory (FILE), where it is visible to other nodes and later runs: use a relative path, $HOME or $TMPDIR",
 	"exec":      "started another program (FILE), which the simulator cannot control, so this failed with \"permission denied\"",
 	"kernel":    "opened FILE, whose contents depend on the machine" + mayNotRepeat,
@@ -31,10 +31,14 @@ var steadyFiles = lazy.Regexp(`^/dev/(null|zero|full|std|fd)|^/proc/(self/(fd|ex
 func (p *process) warn(record string) {
 	key, name, _ := strings.Cut(record, " ")
 	p.preempted = p.preempted || key == "preempted"
+	if key == "exec" {
+		p.node.Refused("another program", syscall.EACCES)
+	}
 	switch {
 	case key == "unsupported":
 		number, feature, _ := strings.Cut(name, " ")
 		errno, _ := strconv.Atoi(number)
+		p.node.Refused(feature, syscall.Errno(errno))
 		const format = "used %s, which the simulator does not support, so the call failed with %q"
 		p.node.WarnOnce("native", feature, fmt.Sprintf(format, feature, syscall.Errno(errno)))
 	case key != "kernel" || !steadyFiles().MatchString(name):

@@ -64,6 +64,8 @@ func TestExhaustedResourceGivesAnUnknownVerdict(t *testing.T) {
 	wantLimit(t, misbehave(t, "line"), "64 MiB for a line")
 	wantLimit(t, misbehave(t, "memory"), "512 MiB of memory")
 	wantLimit(t, misbehave(t, "files"), "1024 open files")
+	wantLimit(t, misbehave(t, "disk"), "256 MiB of files")
+	wantLimit(t, misbehave(t, "names"), "100000 files in a directory")
 }
 
 func wantLimit(t *testing.T, out testbench.Outcome, pattern string) {

@@ -103,7 +103,8 @@ func hostPlanPause() {
 
 // hostRested is called at the start of each step. All goroutines were blocked, so it resets the detection of spinning.
 func hostRested() {
-	hostSpinAt, hostYields, hostAllocated = hostPassed+hostSpinWeight, 0, 0
+	hostSpinAt, hostAllocated = hostPassed+hostSpinWeight, 0
+	hostPolls, hostYields = 0, 0
 	if hostStreak > 0 && faketime > hostUntil+2*hostAheadMax {
 		hostStreak = 0
 		hostPlanPause()
@@ -113,7 +114,7 @@ func hostRested() {
 
 // hostBorn initialises a new goroutine's place to where it was created, and chooses its priority.
 func hostBorn(parent, gp *g) {
-	gp.hostPlace, gp.hostLow = parent.hostPlace, false
+	gp.hostPlace, gp.hostLow, gp.hostBusy = parent.hostPlace, false, 0
 	if low := hostPauses.low; low > 0 && mainStarted && !isSystemGoroutine(gp, false) {
 		gp.hostLow = hostDraw(low) == 1
 	}
@@ -239,7 +240,7 @@ func hostConsider(gp *g) {
 		hostSpinAt = hostPassed + hostSpinWeight/64 // Detect any other spinning goroutines sooner.
 		hostNext = min(hostPlan, hostSpinAt)
 		hostLoops, hostSpinner = true, place
-		timeSleep(hostSpinTime)
+		hostHold(hostSpinTime)
 		return
 	}
 	pause := hostPause{place: place, visit: hostVisits[place%(2*hostPlaces)]}
@@ -259,7 +260,7 @@ func hostConsider(gp *g) {
 		return
 	}
 	hostSend(hostRecordPaused, unsafe.Pointer(&pause), int32(unsafe.Sizeof(pause)))
-	timeSleep(pause.time)
+	hostHold(pause.time)
 	gp.hostPlace = place
 }
 
@@ -278,35 +279,6 @@ func hostDrawPause(place uint32) int64 {
 		most *= 2
 	}
 	return hostDraw(most)
-}
-
-// A goroutine that polls with [Gosched] never blocks, so virtual time could never advance. After hostYieldsMax calls in
-// one step, each caller sleeps for hostPollTime instead.
-const (
-	hostYieldsMax  = 256
-	hostPollTime   = 1e6
-	hostPolledWarn = 1e9 // total of these sleeps from which a client may have timed out
-)
-
-var (
-	hostYields int   // number of calls to Gosched in this step
-	hostPolled int64 // total time that callers of Gosched have slept
-)
-
-// hostPolls is called by Gosched with its return address, and reports whether it put the goroutine to sleep. Calls
-// from the runtime itself never sleep, so the write barrier restrictions of some of those callers do not apply.
-//
-//go:yeswritebarrierrec
-func hostPolls(caller uintptr) bool {
-	if hostYields++; hostYields <= hostYieldsMax || !hostMayWait(getg()) || funcpkgpath(findfunc(caller)) == "runtime" {
-		return false
-	}
-	hostPolled += hostPollTime
-	if hostPolled == hostPolledWarn {
-		hostWarn("polled")
-	}
-	timeSleep(hostPollTime)
-	return true
 }
 
 // hostFind returns the duration of a listed pause, or 0 if p is not in the list.
@@ -348,7 +320,7 @@ func hostLook() {
 	}
 	faketime += took
 	if gp := getg(); faketime > hostGrant.now+hostAheadMax && hostMayWait(gp) {
-		timeSleep(1)
+		hostHold(1)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"io"
 	"os"
+	"os/exec"
 	"os/signal"
 	"runtime"
 	"runtime/pprof"
@@ -38,6 +39,36 @@ var demands = map[string]func(self string){
 				}
 			}
 		}()
+	},
+	"yield": func(string) {
+		for range 2_000_000 {
+			runtime.Gosched()
+		}
+	},
+	"take turns": func(string) {
+		var turn atomic.Int32
+		play := func(self int32) {
+			for range 1_000_000 {
+				for turn.Load() != self {
+					runtime.Gosched()
+				}
+				turn.Store(1 - self)
+			}
+		}
+		go play(1)
+		play(0)
+	},
+	"count polls": func(string) {
+		go func() {
+			for polls := 0; ; polls++ {
+				runtime.Gosched()
+			}
+		}()
+	},
+	"subprocess": func(string) { panic(exec.Command("true").Run()) },
+	"subprocess and bug": func(string) {
+		exec.Command("true").Run()
+		panic("bug")
 	},
 	"allocate": func(string) {
 		for range 150_000 {

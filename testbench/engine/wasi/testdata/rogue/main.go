@@ -44,6 +44,13 @@ func misbehave(do string) {
 			file, _ := os.Create("file")
 			defer file.Close()
 		}
+	case "disk":
+		file, _ := os.Create("file")
+		file.Truncate(1 << 30)
+	case "names":
+		for i := range 100_001 {
+			os.Mkdir(fmt.Sprint(i), 0o777)
+		}
 	case "line":
 		text := strings.Repeat("x", 1<<20)
 		for range 80 {
