@@ -141,7 +141,9 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 		for _, p := range run.Violations {
 			out.Note(p)
 		}
-		for _, warning := range []string{run.busy(out.Results, meta), near(out.Results, meta), pausesCost(&options, &run, out.Results, meta)} {
+		for _, warning := range []string{
+			run.busy(out.Results, meta), near(out.Results, meta), pausesCost(&options, &run, out.Results, meta), unluckyCas(&run, out.Results),
+		} {
 			if warning != "" {
 				out.Meta.Warnings = append(out.Meta.Warnings, warning)
 			}

@@ -84,7 +84,9 @@ func (m *rateMeter) warnings(o *Options, hung bool) []string {
 		warnings = append(warnings, fmt.Sprintf("The test bench started operations late (%v): the machine is too slow or too busy for --rate %v with this cluster, and measured latencies may be too high by the same amount.",
 			late, o.Rate))
 	}
-	if run := m.stopped - m.started; run > 0 && m.held.Figures().Sum > time.Duration(heldShareMax*float64(run)) {
+	run := m.stopped - m.started
+	fellShort := math.Round(10*m.perSecond())/10 < o.Rate // Operations are due at random, so waiting need not lower the rate.
+	if run > 0 && fellShort && m.held.Figures().Sum > time.Duration(heldShareMax*float64(run)) {
 		advice := " Increase --concurrency to sustain the rate."
 		if hung {
 			advice = ""

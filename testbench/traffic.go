@@ -115,7 +115,8 @@ func (t *traffic) finding(nodes int, started, stopped time.Duration) string {
 	if rate <= int64(nodes)*runawayPerSecond/2 {
 		return ""
 	}
-	return fmt.Sprintf("nodes never stop sending: %d messages per second, and %d per operation, mostly of type %s", rate, t.sent/operations, kind)
+	// Without a recovery the clients are never idle, so the run does not show whether the nodes would stop.
+	return fmt.Sprintf("nodes send very many messages: %d per second, and %d per operation, mostly of type %s", rate, t.sent/operations, kind)
 }
 
 // withoutEnd returns a description of the traffic if the nodes keep sending in the absence of client requests.

@@ -40,7 +40,7 @@ func TestClusterThatSendsWithoutEndIsTold(t *testing.T) {
 
 func TestNodesThatAnswerEachOtherForEverAreToldWithoutARecovery(t *testing.T) {
 	for perSecond, told := range map[int]string{
-		600: `nodes never stop sending: 600 messages per second, and 600 per operation, mostly of type "ping"`,
+		600: `nodes send very many messages: 600 per second, and 600 per operation, mostly of type "ping"`,
 		400: "", // plausible for heartbeats
 	} {
 		traffic := traffic{noRecovery: true}

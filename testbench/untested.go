@@ -78,6 +78,26 @@ func unsupported(h history.History) string {
 		strings.Join(names, " and "), strings.Join(names, ","))
 }
 
+// unluckyCas returns a warning if the run fails because each of a few cas operations expected the wrong value.
+func unluckyCas(run *Run, results checker.Results) string {
+	const few = 50 // With random values, this many all fail in only one run in 100,000.
+	cas := results.Stats.ByF["cas"]
+	if cas.OKCount > 0 || cas.Count > few || results.Workload == nil || results.Workload.Verdict() != checker.Valid {
+		return ""
+	}
+	mismatches := 0
+	for _, op := range run.History {
+		if op.F == "cas" && (strings.Contains(string(op.Error), "precondition-failed") || strings.Contains(string(op.Error), "key-does-not-exist")) {
+			mismatches++
+		}
+	}
+	if mismatches == 0 || mismatches < cas.Count {
+		return ""
+	}
+	return fmt.Sprintf("Maelstrom requires a successful cas, but the clients guess its old value, and had only %s. "+
+		"A correct node can fail such a short run: raise --time-limit or --rate.", report.Plural(cas.Count, "attempt", "attempts"))
+}
+
 // pausesCost returns a warning if a run with goroutine pauses missed a latency target, because the pauses may be
 // the cause.
 func pausesCost(o *Options, run *Run, results checker.Results, meta report.Meta) string {

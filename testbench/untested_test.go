@@ -93,3 +93,24 @@ func TestActionsAfterTheLastOperationTakeEffect(t *testing.T) {
 		t.Errorf("n0 restarted %d times; not tested: %q", run.nodes[0].restarts, out.Untested)
 	}
 }
+
+func TestLongerRunIsSuggestedOnlyIfEveryCasGuessedWrong(t *testing.T) {
+	for reply, suggested := range map[string]bool{`"type":"error","code":20`: true, unavailable: false} {
+		o := smallOptions()
+		o.Workload, o.Concurrency, o.Rate, o.TimeLimit = "lin-kv", "2n", 10, 2*time.Second
+		o.SkipOperations = []string{"read"}
+		out := simulate(t, o, func(n *fakeNode, src string, b body) bool {
+			switch b.Type {
+			case "cas":
+				n.reply(src, b, reply)
+			case "write":
+				n.reply(src, b, `"type":"write_ok"`)
+			}
+			return b.Type != "init"
+		}).judge(t, o)
+		warned := len(starting(out.Meta.Warnings, "Maelstrom requires a successful cas")) == 1
+		if out.Results.Valid != checker.Invalid || warned != suggested {
+			t.Errorf("%s: verdict %v, warnings %q", reply, out.Results.Valid, out.Meta.Warnings)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"errors"
 	"runtime"
 	"strings"
 	"testing"
@@ -57,5 +58,14 @@ func TestGoexitInAHandlerFailsTheRun(t *testing.T) {
 	}})
 	if out.Err == nil || !strings.Contains(out.Err.Error(), "runtime.Goexit") {
 		t.Errorf("error %v", out.Err)
+	}
+}
+
+func TestAbandonedHandlerIsReportedWithTheLimitThatItReached(t *testing.T) {
+	for state, limit := range map[string]string{"running": "limit of 10 s", "chan receive": "limit of 3 s"} {
+		handler := &actor.BlockedError{State: state}
+		if err := abandoned(handler); !errors.Is(err, handler) || !strings.Contains(err.Error(), limit) {
+			t.Errorf("%s: %v", state, err)
+		}
 	}
 }

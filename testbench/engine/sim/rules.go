@@ -7,6 +7,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/actorkit/goroutine"
 	"eddy/testbench"
 	"eddy/workload/checker"
 	"eddy/workload/report"
@@ -105,7 +106,17 @@ func (s *Session) stepGuarded() error {
 	if !errors.As(s.simulator.Guard(steps), &blocked) {
 		return nil
 	}
-	return fmt.Errorf("at %.3f s, %w.\nThe simulator's limit for a handler is 3 s of real time if it waits, and 10 s if it computes; "+
-		"EDDY_WATCHDOG=off removes it.\nA handler must not block: use actor.Do for work that waits, and actor.Ask for a reply. The handler is in:\n  %s",
-		blocked.At.Seconds(), blocked, strings.ReplaceAll(blocked.Stack, "\n", "\n  "))
+	return abandoned(blocked)
+}
+
+// abandoned describes a handler for which the simulator has stopped waiting. That handler may still be using the
+// session, so the run cannot be checked.
+func abandoned(handler *actor.BlockedError) error {
+	limit, advice := "3 s of real time for a handler that waits", "A handler must not block: use actor.Do for work that waits, and actor.Ask for a reply"
+	if (goroutine.Stack{State: handler.State}).Computing() {
+		limit, advice = "10 s of real time for a handler that computes", "If the work is intended, move it into actor.Do"
+	}
+	return fmt.Errorf("at %.3f s, %w.\nThe result is unknown, because the run reached the simulator's limit of %s; "+
+		"EDDY_WATCHDOG=off removes that limit.\n%s. The handler is in:\n  %s",
+		handler.At.Seconds(), handler, limit, advice, strings.ReplaceAll(handler.Stack, "\n", "\n  "))
 }
