@@ -2,10 +2,12 @@ package testbench
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"eddy/testbench/cluster"
 	"eddy/workload/builtin"
 	"eddy/workload/checker"
 )
@@ -80,6 +82,13 @@ func TestSecondReplyAndReplyInThePlaceOfAnotherAreTold(t *testing.T) {
 			t.Errorf("%q is missing in %s", want, told)
 		}
 	}
+	if !isAbout(out.Tolerated, cluster.AboutForeignReply) {
+		t.Errorf("no problem is marked as a foreign reply: %+v", out.Tolerated)
+	}
+}
+
+func isAbout(problems []checker.Problem, about string) bool {
+	return slices.ContainsFunc(problems, func(p checker.Problem) bool { return p.About == about })
 }
 
 func TestSecondReplyToInitIsCalledOne(t *testing.T) {
@@ -184,7 +193,8 @@ func TestALineThatOnlyMaelstromAcceptsIsAWarning(t *testing.T) {
 	run := twoNodes(t, &virtualClock{})
 	run.FromNode("n0", []byte(`{"src":"n0","dest":"seq-kv","body":{"type":"read","key":1,"msg_id":1}} {"src":"n0"}`))
 	warnings := strings.Join(run.cluster.Findings.Warnings(), "\n")
-	if !strings.Contains(warnings, "a second message stands on the same line and is lost") || len(run.cluster.Findings.Problems(false)) > 0 {
+	if !strings.Contains(warnings, "a second message stands on the same line and is lost") ||
+		!isAbout(run.cluster.Findings.Problems(true), cluster.AboutSharedLine) || len(run.cluster.Findings.Problems(false)) > 0 {
 		t.Errorf("warnings %q, problems %+v", warnings, run.cluster.Findings.Problems(false))
 	}
 }

@@ -27,6 +27,12 @@ const (
 // that differ from the requested ones.
 const KindAlteredReply = "altered reply"
 
+// These values of [Finding.About] identify the warnings that matter to the explanation of a failure.
+const (
+	AboutSharedLine   = "shared line"             // a second message stood on a line, and was lost
+	AboutForeignReply = "request of another node" // a node replied to a request that another node had received
+)
+
 // Finding describes a mistake that a node made. It is either a problem, which
 // makes the run invalid, or a warning, if Maelstrom tolerates the mistake.
 type Finding struct {
@@ -139,11 +145,15 @@ func (f *Finding) shownLine() string { return jsontext.Abbreviate(f.Line, findin
 func (l *findings) Problems(tolerated bool) []checker.Problem {
 	var problems []checker.Problem
 	for _, f := range l.merged() {
-		if f.Warning == tolerated {
-			problems = append(problems, checker.Problem{
-				Node: f.node, Kind: f.Kind, Line: f.shownLine(), Expected: f.Expected, Text: f.text(), Others: f.others, Stderr: f.stderr, First: f.began(), OthersFirst: f.othersFirst,
-			})
+		if f.Warning != tolerated {
+			continue
 		}
+		p := checker.Problem{Node: f.node, Kind: f.Kind, Line: f.shownLine(), Expected: f.Expected, Text: f.text(),
+			Others: f.others, Stderr: f.stderr, First: f.began(), OthersFirst: f.othersFirst}
+		if tolerated {
+			p.About = f.About
+		}
+		problems = append(problems, p)
 	}
 	return problems
 }

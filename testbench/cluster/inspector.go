@@ -60,7 +60,11 @@ func (i *inspector) line(n *Node, line []byte, borrowed bool) {
 		return
 	}
 	if parsed.Tolerated != "" {
-		i.cluster.Findings.Add(n, Finding{Kind: kindMalformedLine, About: "tolerated", Line: line, Warning: true, Expected: network.LineForm,
+		about := "tolerated"
+		if parsed.Tolerated == network.SecondMessage {
+			about = AboutSharedLine
+		}
+		i.cluster.Findings.Add(n, Finding{Kind: kindMalformedLine, About: about, Line: line, Warning: true, Expected: network.LineForm,
 			What: "printed a line that is not JSON, but that Maelstrom accepts: " + parsed.Tolerated})
 	}
 	i.checkUp(n, parsed.Dest)
@@ -330,7 +334,7 @@ func (i *inspector) reply(n *Node, cl *Client, line []byte, r *workload.Reply) {
 		f.Kind, f.About = kindStrayReply, "no such request"
 		f.What = fmt.Sprintf("replied to %s with \"in_reply_to\": %d, but %s sent no such request (its last msg_id is %d)", cl.id, r.InReplyTo, cl.id, cl.lastID) + i.meantFor(n, cl, r.InReplyTo)
 	case cl.node != n.ID:
-		f.Kind, f.About = kindStrayReply, "request of another node"
+		f.Kind, f.About = kindStrayReply, AboutForeignReply
 		f.What = fmt.Sprintf("replied to a request that %s had sent to %s", cl.id, cl.node)
 		f.Expected = "a reply from the node that received the request"
 	case !slices.Contains(cl.open, r.InReplyTo):

@@ -101,6 +101,8 @@ type Problem struct {
 	OthersFirst []time.Duration `json:"others_first_ns,omitempty"` // time of the first occurrence on each of Others
 	// AfterFirst is set if the time of the problem is unknown, and First is only the earliest that is possible.
 	AfterFirst bool `json:"after_first,omitempty"`
+	// About distinguishes tolerated problems of one kind, so that no program needs to parse Text. It is not stored.
+	About string `json:"-"`
 }
 
 // Exit is the kind of [Problem] in which a node exited on its own.
