@@ -15,8 +15,7 @@
 // facts and says that the cause is unknown. Package internal/planted tests this with nodes whose mistakes are known.
 //
 // Each sentence of an explanation either states what was observed or says that
-// it is inferred. The table in rules.go lists the rules, and the comment of each states its conditions. Rules use the
-// fields of a witness, never its sentences. observed.go has the facts that are printed if no rule applies.
+// it is inferred. Package internal/diagnosis has the rules.
 //
 // The subpackages read the records of a run, whatever its verdict, and depend on neither specific workloads nor the
 // test bench:

@@ -4,6 +4,7 @@ import (
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/explain/internal/diagnosis"
 	"eddy/testbench/stored"
 	"eddy/trace"
 )
@@ -48,9 +49,6 @@ func recorded(o testbench.Options, run Again) (out testbench.Outcome, mechanism 
 		if err != nil || held.Sampled > 0 {
 			return ""
 		}
-		if cause := diagnose(held, nil, &out).cause(); cause != nil {
-			return cause.Mechanism
-		}
-		return ""
+		return diagnosis.Mechanism(held, &out)
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"math/big"
 	"slices"
 	"sort"
-	"strings"
 	"time"
 
 	"eddy/actor/node/wire"
@@ -67,11 +66,9 @@ func (a *Access) change() (from, by *big.Int, ok bool) {
 	if !whole {
 		return nil, nil, false
 	}
-	from = new(big.Int)
+	from, _ = integer(a.Replaced())
 	if a.Type == "cas" {
 		from, _ = integer(a.From)
-	} else if a.Held != nil {
-		from, _ = integer(a.Held.Value)
 	}
 	if from == nil {
 		from = new(big.Int)
@@ -83,7 +80,13 @@ func (a *Access) change() (from, by *big.Int, ok bool) {
 // but never wrote to its store, because the store rejected its cas. It returns
 // "" if there is no such add, or if the nodes' writes do not correspond to
 // individual adds.
-func Dropped(r *trace.Run) (string, error) { return firstText(dropped(r)) }
+func Dropped(r *trace.Run) (string, error) {
+	claims, err := dropped(r)
+	if len(claims) == 0 {
+		return "", err
+	}
+	return claims[0].Text, err
+}
 
 func dropped(r *trace.Run) ([]claim.Claim, error) {
 	adds, err := addsOf(r, false)
@@ -149,7 +152,7 @@ func dropped(r *trace.Run) ([]claim.Claim, error) {
 		}
 		c := claim.Claim{
 			Mechanism: claim.RejectedCAS, Effect: claim.OnSum(new(big.Int).Neg(a.delta)),
-			Events: []claim.Event{{Kind: claim.Sent, At: a.at, Dest: a.node}, cas.event()},
+			Events: []claim.Event{{Kind: claim.Sent, At: a.at, Dest: a.node}, cas.Event()},
 			Text:   a.describeRejection(cas, acknowledged[amount], written[amount]),
 		}
 		if len(during) > 0 {
@@ -217,9 +220,4 @@ func (all peerMessages) anyArrived() bool {
 	return slices.ContainsFunc(all, func(m *peerMessage) bool { return m.arrived })
 }
 
-func integer(text string) (*big.Int, bool) {
-	if text == "" || strings.Trim(text, "-0123456789") != "" {
-		return nil, false
-	}
-	return new(big.Int).SetString(text, 10)
-}
+func integer(text string) (*big.Int, bool) { return new(big.Int).SetString(text, 10) }

@@ -8,8 +8,8 @@ import (
 	"eddy/testbench/explain/internal/payload"
 )
 
-// replaced returns the value that the key had before the access, or "" if it had none.
-func (a *Access) replaced() string {
+// Replaced returns the value that the key had before the access, or "" if it had none.
+func (a *Access) Replaced() string {
 	if a.Held == nil {
 		return ""
 	}

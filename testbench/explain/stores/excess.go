@@ -66,10 +66,10 @@ func ExcessWrite(r *trace.Run, reader string, sum *big.Int, at time.Duration) ([
 			claims = append(claims, e.lowering(total))
 		}
 		if w := e.raised; w != nil && !w.uncertain {
-			return append(claims, claim.Claim{Mechanism: claim.Miscounted, Events: []claim.Event{w.event()}, Effect: claim.Effect{Sign: 1},
+			return append(claims, claim.Claim{Mechanism: claim.Miscounted, Events: []claim.Event{w.Event()}, Effect: claim.Effect{Sign: 1},
 				Text: fmt.Sprintf("the first write that raised key %s of %s above the total of all adds sent until then was at %s:"+
 					" %s changed it from %s to %s, when clients had sent adds of %s in total", clip(w.Key), w.Store,
-					report.Seconds(w.At), w.Node, clip(w.replaced()), clip(w.Value), e.total)}), nil
+					report.Seconds(w.At), w.Node, clip(w.Replaced()), clip(w.Value), e.total)}), nil
 		}
 	}
 	return claims, nil
@@ -78,7 +78,7 @@ func ExcessWrite(r *trace.Run, reader string, sum *big.Int, at time.Duration) ([
 // lowering describes the writes that lowered the key. total is the sum of all adds.
 func (e *course) lowering(total *big.Int) claim.Claim {
 	w := e.lowered[0]
-	return claim.Claim{Mechanism: claim.LostUpdate, Events: []claim.Event{w.event()}, Effect: claim.Effect{Sign: -1},
+	return claim.Claim{Mechanism: claim.LostUpdate, Events: []claim.Event{w.Event()}, Effect: claim.Effect{Sign: -1},
 		Text: fmt.Sprintf("%s. Unlike a cas, a write succeeds even if the key has changed. No add was negative, but at least %s"+
 			" the key in this way, and it ended at %s after adds of %s in total", w.LostText(),
 			report.Plural(len(e.lowered), "write lowered", "writes lowered"), e.last, total)}

@@ -23,10 +23,10 @@ type doubt struct {
 // write records a successful write or cas. versions holds the earlier values of the key.
 func (p *pastStates) write(a *Access, versions []*Version) {
 	at := key{a.Store, a.Key}
-	if a.Type == "cas" && a.From == a.replaced() { // A cas that changes a value is compared with the latest state.
+	if a.Type == "cas" && a.From == a.Replaced() { // A cas that changes a value is compared with the latest state.
 		p.confirm(a)
 	}
-	if a.Type == "write" && a.Value == a.replaced() {
+	if a.Type == "write" && a.Value == a.Replaced() {
 		if d := p.doubts[at]; d != nil && d.write != nil {
 			d.write.repeated = true
 		}
@@ -47,7 +47,7 @@ func (p *pastStates) write(a *Access, versions []*Version) {
 
 // read records a read. It confirms the last write if it returns that value to a node that cannot see its earlier copy.
 func (p *pastStates) read(a *Access) {
-	if d := p.doubts[key{a.Store, a.Key}]; d != nil && a.Value == a.replaced() && p.current[a.Node] >= d.since {
+	if d := p.doubts[key{a.Store, a.Key}]; d != nil && a.Value == a.Replaced() && p.current[a.Node] >= d.since {
 		p.confirm(a)
 	}
 }

@@ -6,7 +6,6 @@
 package stores
 
 import (
-	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -81,9 +80,6 @@ func Replay(r *trace.Run, each func(a *Access)) error {
 	return ReplayUntil(r, claim.Forever, each)
 }
 
-// errUntil ends a replay at its time limit.
-var errUntil = errors.New("the replay has reached its time")
-
 // ReplayUntil is like [Replay], but includes only the replies up to and
 // including the given time.
 func ReplayUntil(r *trace.Run, until time.Duration, each func(a *Access)) error {
@@ -92,11 +88,9 @@ func ReplayUntil(r *trace.Run, until time.Duration, each func(a *Access)) error 
 		sent: make(map[int64]request), reads: make(map[int64]*knowledge), saw: make(map[int64]*Version),
 		past: pastStates{doubts: make(map[key]*doubt), current: make(map[string]time.Duration)},
 	}
-	err := r.EachMessage(func(m *trace.Message) error {
+	journal := claim.Recording{Run: r}
+	for m := range journal.Messages(0, until) {
 		switch {
-		case m.At > until:
-			return errUntil
-		case r.Sampled > 0 && m.At >= r.Sampled:
 		case m.Kind != trace.MessageSent && isStore(m.Dest):
 			// Requests may share a msg_id or have none. A store replies to each before it receives the next.
 			if q, known := p.sent[m.ID]; known && m.Kind == trace.MessageReceived {
@@ -116,12 +110,8 @@ func ReplayUntil(r *trace.Run, until time.Duration, each func(a *Access)) error 
 				each(a)
 			}
 		}
-		return nil
-	})
-	if errors.Is(err, errUntil) {
-		return nil
 	}
-	return err
+	return journal.Err
 }
 
 func isStore(id string) bool { return wire.IsService(id) && strings.HasSuffix(id, "-kv") }

@@ -72,7 +72,7 @@ type steps struct {
 }
 
 func (s *steps) add(a *Access, value *big.Int, node *nodeHistory) {
-	before, isAmount := payload.Amount(a.replaced())
+	before, isAmount := payload.Amount(a.Replaced())
 	if !isAmount || value.Cmp(before) == 0 {
 		return
 	}
@@ -96,9 +96,9 @@ func (s *steps) add(a *Access, value *big.Int, node *nodeHistory) {
 		return // A write that follows an outdated read would be a confusing example.
 	}
 	s.examples = append(s.examples, claim.Claim{
-		Mechanism: claim.Miscounted, Events: []claim.Event{a.event()}, Effect: claim.Effect{Sign: sign},
+		Mechanism: claim.Miscounted, Events: []claim.Event{a.Event()}, Effect: claim.Effect{Sign: sign},
 		Text: fmt.Sprintf("%s was sent an add of %s at %s. While that was its only open add, it changed key %s of %s from %s to %s, at %s",
-			a.Node, open[0].delta, report.Seconds(open[0].at, a.At), clip(a.Key), a.Store, clip(a.replaced()), clip(a.Value),
+			a.Node, open[0].delta, report.Seconds(open[0].at, a.At), clip(a.Key), a.Store, clip(a.Replaced()), clip(a.Value),
 			report.Seconds(a.At, open[0].at)),
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/stores"
 	"eddy/trace"
 	"eddy/trace/tracetest"
@@ -177,7 +178,7 @@ func TestReadAfterAWriteToAPastStateIsNotCalledStale(t *testing.T) {
 func TestTheLargerOfTwoCausesComesFirst(t *testing.T) {
 	claims, err := stores.SumClaims(asked(t, "n1 read error", "n0 add=2", "n0 cas=0>2 cas_ok", "n0 added",
 		"n0 add=1", "n0 cas=2>3 cas_ok", "n0 added", "n1 write=0 write_ok", "n0 add=9", "n0 cas=3>12 error", "n0 added"))
-	if err != nil || len(claims) != 2 || !strings.Contains(claims[0].Text, "rejected its cas") {
+	if err != nil || len(claims) != 2 || claims[0].Mechanism != claim.RejectedCAS {
 		t.Errorf("%v, %v", claims, err)
 	}
 }

@@ -36,23 +36,15 @@ func totalOf(claims []claim.Claim) *big.Int {
 	return total
 }
 
-func firstText(claims []claim.Claim, err error) (string, error) {
-	if len(claims) == 0 {
-		return "", err
-	}
-	return claims[0].Text, err
-}
-
-// event returns the store's reply as an event.
-func (a *Access) event() claim.Event {
-	return claim.Event{Kind: claim.Sent, At: a.At, Src: a.Store, Dest: a.Node}
+// Event returns the store's reply as an event. It is intended for package explain.
+func (a *Access) Event() claim.Event {
+	return claim.Event{Kind: claim.Sent, At: a.At, Src: a.Store, Dest: a.Node, Name: a.Reply, Key: a.Key, Value: a.Value}
 }
 
 // withTotal adds the number and the combined effect of all outdated writes to the claim about each of them.
 func withTotal(claims []claim.Claim) []claim.Claim {
-	total := new(big.Int)
+	total := totalOf(claims)
 	for i := range claims {
-		total.Add(total, claims[i].Effect.Change)
 		claims[i].Effect.Total = total
 		if len(claims) > 1 {
 			claims[i].Text += ". Eddy infers that at least " + report.Plural(len(claims)-1, "other write was", "other writes were") +
@@ -120,7 +112,7 @@ func lostAdds(r *trace.Run) ([]claim.Claim, error) {
 		}
 		for w := l.writes[len(l.writes)-1]; w != nil && w.explained; w = w.base {
 			if change := new(big.Int).Sub(w.base.amount(), w.replaced); change.Sign() != 0 && w.evidence != "" && !w.doubtful() {
-				c := claim.Claim{Mechanism: claim.LostUpdate, Events: []claim.Event{w.event()},
+				c := claim.Claim{Mechanism: claim.LostUpdate, Events: []claim.Event{w.Event()},
 					Effect: claim.OnSum(change), Text: w.over() + ". " + w.evidence}
 				if w.Value == w.Held.Value {
 					equal = append(equal, c)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/internal/payload"
 	"eddy/testbench/explain/stores"
@@ -37,7 +38,7 @@ type Step struct {
 	Fate   string        `json:"fate,omitempty"`      // why the message did not arrive, if it did not
 	Clock  uint64        `json:"clock"`
 	Text   string        `json:"text,omitempty"`
-	Body   string        `json:"body,omitempty"` // fields of a message between actors, as JSON
+	Body   string        `json:"body,omitempty"` // fields of the message, as JSON
 }
 
 func stepOf(e *trace.Record) Step {
@@ -74,6 +75,7 @@ type Timeline struct {
 	Held     []Hold  `json:"held,omitempty"`    // the nodes that held it longest before forwarding it
 
 	inferred bool // the nodes did not trace their output, so its causes come from the times of messages
+	unlinked bool // some steps are included only because they happened while the request was open
 }
 
 // stepsMax is the maximum number of steps in a timeline.
@@ -332,9 +334,33 @@ func followMessage(r *trace.Run, id string) (*Timeline, error) {
 	if err != nil {
 		return nil, err
 	}
-	err = s.addLogged(r, func(cause string) bool { return family.has([]byte(cause)) })
+	err = errors.Join(s.addOpen(r, family), s.addLogged(r, func(cause string) bool { return family.has([]byte(cause)) }))
 	s.order()
 	return s, errors.Join(err, s.addLosses(r), s.addStale(r))
+}
+
+// addOpen completes the timeline of a client's request to a node that did not trace its output. It adds the bodies of
+// the request and its reply, and the node's other messages to and from services in between, because any delay in the
+// node breaks the chain of inferred causes.
+func (s *Timeline) addOpen(r *trace.Run, family *family) error {
+	last := slices.IndexFunc(s.Steps, func(step Step) bool { return step.Cause == s.Of && wire.IsClient(step.Peer) })
+	if !r.Inferred() || last < 0 || s.Steps[0].ID != s.Of {
+		return nil
+	}
+	request, reply := s.Steps[0], s.Steps[last]
+	return r.Merged(func(e *trace.Record) error {
+		switch {
+		case e.Node != request.Node || !e.Crossing() || e.Clock < request.Clock || e.Clock > reply.Clock:
+		case string(e.ID) == request.ID:
+			s.Steps[0].Body = jsontext.Abbreviate(e.BodyText(), loggedBytesMax)
+		case string(e.ID) == reply.ID:
+			s.Steps[last].Body = jsontext.Abbreviate(e.BodyText(), loggedBytesMax)
+		case !family.includes(e) && (wire.IsService(e.Src) || wire.IsService(e.Dest)):
+			s.add(stepOf(e))
+			s.unlinked = true
+		}
+		return nil
+	})
 }
 
 // family is the set that consists of a message, its causes and its effects.

@@ -152,7 +152,7 @@ func (l *link) claims() []claim.Claim {
 		if len(l.failures) > 0 && (c.Mechanism == claim.NotSent || c.Mechanism == claim.NotKept) {
 			c.Text += " (" + l.describeFailures() + ")"
 		}
-		if l.dest != l.node && strings.Contains(c.Text, " "+l.dest) {
+		if l.dest != l.node && c.Detail != string(NotKept) {
 			either := "it did not reach %s either. %s"
 			if l.mentionReached(l.dest) {
 				either = "it did not reach %s in the usual field. %s"
@@ -289,7 +289,7 @@ func (t *Transfer) label() string {
 func (l *link) lost() []claim.Claim {
 	first, last := l.transfers[0], l.transfers[len(l.transfers)-1]
 	loss := claim.Event{Kind: claim.Lost, At: last.LostAt, Src: l.src, Dest: l.dest}
-	sent := claim.Event{Kind: claim.Sent, At: first.Sent, Src: l.src, Dest: l.dest}
+	sent := claim.Event{Kind: claim.Sent, At: first.Sent, Src: l.src, Dest: l.dest, Name: first.Name}
 	text := fmt.Sprintf("%s sent it to %s at %s%s, but the message was %s", l.src, l.dest, report.Seconds(first.Sent),
 		first.label(), trace.LossWords(first.Lost))
 	switch retries := len(l.transfers) - 1; {
@@ -365,17 +365,8 @@ func (l *link) describeMentions(later []Transfer) string {
 			arrived++
 		}
 	}
-	fate := report.Grouped(arrived) + " of them arrived"
-	switch {
-	case len(later) == 1 && arrived == 1:
-		fate = "it arrived"
-	case len(later) == 1:
-		fate = "it did not arrive either"
-	case arrived == 0:
-		fate = "none of them arrived either"
-	}
-	return fmt.Sprintf("An equal value was in another field of %s to %s, and %s",
-		report.Plural(len(later), "later message", "later messages"), l.dest, fate)
+	return fmt.Sprintf("An equal value was in another field of %s to %s, of which %s arrived",
+		report.Plural(len(later), "later message", "later messages"), l.dest, report.Grouped(arrived))
 }
 
 // lastRetryBefore returns the link's last retransmission if it preceded the

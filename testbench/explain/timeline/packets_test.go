@@ -57,7 +57,7 @@ var request = []string{`0 send 0 n1 n0 {"type":"hello"}`, `0 send 1 n0 n1 {"type
 	`1 send 2 c1 n0 {"type":"broadcast","message":77,"msg_id":1}`, `1 recv 2 c1 n0`}
 
 func TestNoNodeIsBlamedIfNodesUseTheirOwnSockets(t *testing.T) {
-	if cause := explainValue(t, tracetest.Untraced(t, request...), "n1"); !strings.Contains(cause.Text, "never sent it") {
+	if cause := explainValue(t, tracetest.Untraced(t, request...), "n1"); cause.Src != "n0" || cause.Dest != "n1" {
 		t.Errorf("without sockets: %+v", cause)
 	}
 	r := tracetest.Untraced(t, append(slices.Clone(request), `2 send 3 n0 n1 {"type":"tcp 8000","bytes":5}`)...)

@@ -19,7 +19,7 @@ const holdersNamed = 6
 // value may have spread further in a form that was not recognised.
 func (m *absence) reach() []claim.Claim {
 	k := m.checker
-	if m.key != "" || k.Run == nil || len(m.links) == 0 || len(k.Kills("", 0, claim.Forever)) > 0 {
+	if m.key != "" || len(m.links) == 0 || len(k.Kills("", 0, claim.Forever)) > 0 {
 		return nil
 	}
 	var holders []string

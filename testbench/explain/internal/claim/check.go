@@ -44,7 +44,7 @@ func (k *Checker) Check(c *Claim) error {
 			return err
 		}
 	}
-	return nil
+	return k.Err
 }
 
 func (k *Checker) checkOrder(c *Claim) error {
@@ -144,7 +144,7 @@ func (k *Checker) checkPrevented(c *Claim, usual *traffic) error {
 
 func (k *Checker) checkOmission(a *Action, usual *traffic) error {
 	until := min(a.Until, k.Symptom.At)
-	if k.Run != nil && k.Run.Sampled > 0 && k.Run.Sampled < until {
+	if !k.Covers(until) {
 		return errors.New("only a sample of the messages was recorded")
 	}
 	if a.Node != "" && a.Peer != "" {
@@ -176,17 +176,16 @@ func (k *Checker) checkEvents(c *Claim) error {
 		}
 	}
 	// Without a journal, message events come from the nodes' logs.
-	if len(messages) == 0 || k.Run == nil || k.Run.Messages == "" {
+	if len(messages) == 0 || k.Run.Messages == "" {
 		return nil
 	}
 	kinds := [...]trace.MessageKind{Sent: trace.MessageSent, Delivered: trace.MessageReceived, Lost: trace.MessageLost}
-	foundAll := errors.New("found all events")
 	err := k.Run.EachMessage(func(m *trace.Message) error {
 		messages = slices.DeleteFunc(messages, func(e Event) bool {
 			return e.At == m.At && kinds[e.Kind] == m.Kind && matches(e.Src, m.Src) && matches(e.Dest, m.Dest)
 		})
 		if len(messages) == 0 {
-			return foundAll
+			return errEnough
 		}
 		return nil
 	})

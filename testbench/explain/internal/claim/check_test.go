@@ -84,19 +84,10 @@ func TestBlamedFaultMustBeTheOneThatTheSymptomNeeds(t *testing.T) {
 	}
 }
 
-func TestNodeThatTheSimulatorStoppedIsNotSaidToExit(t *testing.T) {
+func TestForcedExitInARunOfAnEarlierReleaseIsAStop(t *testing.T) {
 	stops := Stops([]checker.Problem{{Node: "n0", Kind: checker.Exit, First: ms, Stderr: []string{"started"},
 		Text: "exited during the run with a goroutine that spins and never waits, at node/loop.go:71; the last message that it read: {}"}})
-	if want := "n0 was stopped by the simulator at 0.001 s, because it had a goroutine that spins and never waits, at node/loop.go:71"; stops[0].Text != want {
-		t.Error(stops[0].Text)
-	}
-}
-
-func TestLoggedMessageWithoutATypeIsPointedOut(t *testing.T) {
-	for body, want := range map[string]bool{`{"msg_id":1}`: true, `{"body":{"type":"poll"}}`: true, `{"type":"poll"}`: false, `{"in_reply_to":1}`: false} {
-		text := Stops([]checker.Problem{{Node: "n0", Kind: checker.Exit, Stderr: []string{`No handler for {"src":"n1","body":` + body + "}"}}})[0].Text
-		if strings.HasSuffix(text, `; the body of that message has no "type")`) != want {
-			t.Error(text)
-		}
+	if len(stops) != 1 || !stops[0].Exited || stops[0].Event() != (Event{Kind: Stopped, At: ms, Src: "n0"}) {
+		t.Errorf("got %+v", stops)
 	}
 }

@@ -44,7 +44,7 @@ const (
 
 // Claim is a proposed explanation of a symptom.
 type Claim struct {
-	Rule      string    // name of the rule of package explain that proposed the claim
+	Rule      string    // name of the rule of package diagnosis that proposed the claim
 	Mechanism Mechanism // empty if the text gives facts, but no cause
 	Text      string
 	Events    []Event // in the order in which they are claimed to have happened
@@ -68,9 +68,12 @@ type Claim struct {
 	// kill is in Fault.
 	Forgot string
 
-	// Detail is package timeline's classification of why a value was lost. Src
-	// and Dest identify the link that failed.
+	// Detail classifies the claims of a rule that has several. For a lost value, it is a kind of package timeline, and
+	// Src and Dest identify the link that failed.
 	Detail, Src, Dest string
+
+	// Reason says why an add is missing from a sum, if that is known. Its events belong to the run with marked adds.
+	Reason *Claim
 
 	// MayHaveArrived is set if the node that misses a value received an equal one in a collection of unknown meaning.
 	MayHaveArrived bool
@@ -110,6 +113,9 @@ type Event struct {
 	Kind      EventKind
 	At        time.Duration
 	Src, Dest string
+
+	Name       string // the name of the message, if a user should follow it
+	Key, Value string // for the reply of a store, what was read or written, as JSON
 }
 
 // Effect describes how a cause produces the symptom. It is zero for a claim that was derived from the symptom's own

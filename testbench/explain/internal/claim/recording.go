@@ -3,13 +3,14 @@ package claim
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"iter"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
-	"eddy/internal/lazy"
 	"eddy/internal/text/crash"
 	"eddy/internal/text/textfile"
 	"eddy/testbench/cluster"
@@ -22,10 +23,11 @@ import (
 
 // Recording is everything that is known about a run without repeating it.
 type Recording struct {
-	Run     *trace.Run // nil if the run has no files
+	Run     *trace.Run
 	History history.History
 	NodeOf  func(process int) string // nil if it is unknown
 	Stops   []Stop
+	Err     error // the first error from reading the journal; no claim passes the check after it
 
 	traffic *traffic // computed on first use
 }
@@ -60,6 +62,30 @@ func readJSON(run *trace.Run, name string, into any) bool {
 	return err == nil && json.Unmarshal(text, into) == nil
 }
 
+// errEnough ends a pass over the messages.
+var errEnough = errors.New("enough messages have been read")
+
+// Messages returns the journal's events between from and until, inclusive. It stops at the point from which only a
+// sample was recorded, and at an error, which it stores in r.Err. Each message is valid only until the next one.
+func (r *Recording) Messages(from, until time.Duration) iter.Seq[*trace.Message] {
+	return func(yield func(*trace.Message) bool) {
+		err := r.Run.EachMessage(func(m *trace.Message) error {
+			if m.At > until || !r.Covers(m.At) || max(m.At, 0) >= from && !yield(m) {
+				return errEnough
+			}
+			return nil
+		})
+		if !errors.Is(err, errEnough) {
+			r.Err = cmp.Or(r.Err, err)
+		}
+	}
+}
+
+// Covers reports whether the journal has every message up to a time. It must have been read that far.
+func (r *Recording) Covers(until time.Duration) bool {
+	return r.Run.Sampled == 0 || until < r.Run.Sampled
+}
+
 // Stop marks the moment from which a node's output is missing from the
 // recording, either because the node exited or because the test bench ignores
 // its output after a protocol violation. It lasts until the node restarts.
@@ -68,6 +94,7 @@ type Stop struct {
 	At     time.Duration
 	Exited bool
 	Vague  bool   // At is only the earliest possible time
+	Logged string // the line of the node's own log that gives the reason for an exit, or else its last line
 	Text   string // a description, as a sentence without the final full stop
 }
 
@@ -91,9 +118,6 @@ func Stops(problems []checker.Problem) (all []Stop) {
 	return all
 }
 
-// endlessLoop matches the description of an exit that the simulator forced, in a run that an earlier version stored.
-var endlessLoop = lazy.Regexp(`^exited [a-z ]*with (a (?:goroutine|loop|step|system call) that [a-z ]+(?:, at \S+:\d+)?)`)
-
 // quote quotes a line of a log. It uses backquotes for a line that has double quotes, so that JSON stays readable.
 func quote(line string) string {
 	if strings.Contains(line, `"`) {
@@ -102,39 +126,25 @@ func quote(line string) string {
 	return fmt.Sprintf("%q", line)
 }
 
-// missingType returns a clause if a line of a log ends with a message that is no reply and has no type. Libraries
-// report such a message as one without a handler, which sends the user looking in the wrong place.
-func missingType(line string) string {
-	var m struct{ Body map[string]json.RawMessage }
-	i := strings.IndexByte(line, '{')
-	if i < 0 || json.Unmarshal([]byte(line[i:]), &m) != nil || m.Body == nil || m.Body["type"] != nil || m.Body["in_reply_to"] != nil {
-		return ""
-	}
-	return `; the body of that message has no "type"`
-}
-
 func stopOf(p *checker.Problem, node string, at time.Duration) Stop {
 	s, when := Stop{Node: node, At: at, Exited: p.Kind == checker.Exit, Vague: p.AfterFirst}, "at "+report.Seconds(at)
 	if p.AfterFirst {
 		when = "some time after " + report.Seconds(at)
 	}
+	s.Logged = crash.Reason(p.Stderr)
 	reason := crash.Report(p.Stderr)
 	switch text, panicked := strings.CutPrefix(reason, "panic: "); {
 	case !s.Exited:
 		s.Text = fmt.Sprintf("%s violated the protocol %s (%s), and its output was ignored from then on",
 			node, when, p.Kind)
-	case endlessLoop().MatchString(p.Text):
-		s.Text = fmt.Sprintf("%s was stopped by the simulator %s, because it had %s", node, when,
-			endlessLoop().FindStringSubmatch(p.Text)[1])
 	case panicked:
 		s.Text = fmt.Sprintf("%s panicked %s (%s)", node, when, text)
 	case reason != "":
 		s.Text = fmt.Sprintf("%s crashed %s (%s)", node, when, strings.TrimSuffix(reason, "."))
-	case crash.Error(p.Stderr) != "" && crash.Error(p.Stderr) != strings.TrimSpace(p.Stderr[len(p.Stderr)-1]):
-		s.Text = fmt.Sprintf("%s exited %s (the second to last line of its log was %s)", node, when, quote(crash.Error(p.Stderr)))
+	case len(p.Stderr) > 0 && s.Logged != strings.TrimSpace(p.Stderr[len(p.Stderr)-1]):
+		s.Text = fmt.Sprintf("%s exited %s (the second to last line of its log was %s)", node, when, quote(s.Logged))
 	case len(p.Stderr) > 0: // The line may have nothing to do with the exit.
-		line := strings.TrimSpace(p.Stderr[len(p.Stderr)-1])
-		s.Text = fmt.Sprintf("%s exited %s (the last line of its log was %s%s)", node, when, quote(line), missingType(line))
+		s.Text = fmt.Sprintf("%s exited %s (the last line of its log was %s)", node, when, quote(s.Logged))
 	default:
 		s.Text = fmt.Sprintf("%s exited %s", node, when)
 	}
@@ -181,6 +191,17 @@ func (r *Recording) Kills(node string, from, until time.Duration) (all []Event) 
 		}
 	}
 	return all
+}
+
+// KillBetween proposes as the cause the last kill of a node between two events. Its text follows their description.
+func (r *Recording) KillBetween(node string, from, until time.Duration) []Claim {
+	kills := r.Kills(node, from, until)
+	if len(kills) == 0 {
+		return nil
+	}
+	kill := kills[len(kills)-1]
+	return []Claim{{Mechanism: Kill, Fault: &kills[0], Events: []Event{kill},
+		Text: fmt.Sprintf(" In between, %s was killed at %s.", node, report.Seconds(kill.At))}}
 }
 
 func matches(pattern, name string) bool { return pattern == "" || pattern == name }

@@ -43,10 +43,8 @@ func (r *Recording) usualTraffic() (*traffic, error) {
 		return r.traffic, nil
 	}
 	t := &traffic{values: make(map[string]*control)}
-	if r.Run != nil {
-		if err := r.Run.EachMessage(func(m *trace.Message) error { t.add(m, r.Run.Values); return nil }); err != nil {
-			return nil, err
-		}
+	if err := r.Run.EachMessage(func(m *trace.Message) error { t.add(m, r.Run.Values); return nil }); err != nil {
+		return nil, err
 	}
 	r.traffic = t
 	return t, nil

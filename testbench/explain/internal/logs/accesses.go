@@ -1,6 +1,7 @@
 package logs
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,14 +12,6 @@ import (
 	"eddy/testbench/explain/stores"
 	"eddy/workload/report"
 )
-
-// held returns the value that a key had before an access, or "" if it had none.
-func held(a *stores.Access) string {
-	if a.Held == nil {
-		return ""
-	}
-	return a.Held.Value
-}
 
 // window holds the store accesses of a period.
 type window struct {
@@ -55,13 +48,7 @@ func (t *traffic) replay(from, until time.Duration, each func(a *stores.Access))
 	if err == nil && len(kept.accesses) <= windowMax {
 		t.recent = kept
 	}
-	if t.err == nil {
-		t.err = err
-	}
-}
-
-func eventOf(a *stores.Access) []claim.Event {
-	return []claim.Event{{Kind: claim.Sent, At: a.At, Src: a.Store, Dest: a.Node}}
+	t.Err = cmp.Or(t.Err, err)
 }
 
 // clip shortens a value. It keeps the end, where two versions of a log differ.
@@ -118,7 +105,7 @@ func (t *traffic) overwrite(a *stores.Access, send *request) claim.Claim {
 	if a.Held.Node == a.Node {
 		whose = "its own"
 	}
-	c := claim.Claim{Mechanism: claim.LostUpdate, Events: eventOf(a), Text: fmt.Sprintf(" %s overwrote %s %s with %s in %s at %s",
+	c := claim.Claim{Mechanism: claim.LostUpdate, Detail: "overwrite", Events: []claim.Event{a.Event()}, Text: fmt.Sprintf(" %s overwrote %s %s with %s in %s at %s",
 		a.Node, whose, clip(a.Held.Value), clip(a.Value), place(a), report.Seconds(a.At))}
 	if a.Uncertain() {
 		c.Text = " " + describeAccesses([]*stores.Access{a})

@@ -12,6 +12,9 @@ import (
 
 // This file explains messages that the checker misses because of the handling of committed offsets.
 
+// FailedCommit is the detail of the claim that a poll does not count because of its commit.
+const FailedCommit = "failed commit"
+
 // commitFault returns a clause about a reply to commit_offsets that the client does not accept, or "" if it does.
 func commitFault(r *request, reply []byte) string {
 	valid := r.ok
@@ -32,7 +35,7 @@ func (t *traffic) uncountedPoll() *finding {
 	}
 	send := t.requests[i]
 	p := send.polledBy
-	return &finding{reply: p, evident: true, text: fmt.Sprintf(
+	return &finding{kind: FailedCommit, reply: p, evident: true, text: fmt.Sprintf(
 		"%s, and %s returned it in a poll at %s. But the commit_offsets that the client then sent %s. A poll counts only if"+
 			" its commit succeeds, and none of those with that message did, so the checker treats it as never polled.",
 		send.acknowledged(), p.node, report.Seconds(p.replied), p.commit.failure())}

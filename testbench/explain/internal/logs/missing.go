@@ -1,7 +1,6 @@
 package logs
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -46,7 +45,7 @@ func (t *traffic) storageOf(send, p *request) (s storage) {
 		}
 		switch {
 		case s.stored == nil:
-			if holds(a.Key, a.Value, send) && (roleOf(a.Key, send) == ofEntry || !holds(a.Key, held(a), send)) {
+			if holds(a.Key, a.Value, send) && (roleOf(a.Key, send) == ofEntry || !holds(a.Key, a.Replaced(), send)) {
 				s.stored, s.readsBefore = a, len(s.reads)
 			}
 		case place(a) != place(s.stored) || a.At > p.replied:
@@ -74,9 +73,9 @@ func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
 	if remote {
 		all = append(all, t.lostOnTheWay(send, p, p.replied)...)
 	}
-	all = append(all, t.killOf(send.node, send.replied, p.sent)...)
+	all = append(all, t.KillBetween(send.node, send.replied, p.sent)...)
 	if send.node != p.node {
-		all = append(all, t.killOf(p.node, send.replied, p.sent)...)
+		all = append(all, t.KillBetween(p.node, send.replied, p.sent)...)
 	}
 	all = append(all, t.storedAfterPoll(s, send, p)...)
 	if remote {
@@ -89,11 +88,8 @@ func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
 	case send.node != p.node && t.alone(send) && t.alone(p.request):
 		c := claim.Claim{Text: " Neither node sent a message to another node or to a store between its request and its reply."}
 		if len(t.contacts[send.node]) == 0 {
-			text := " %s never sent a message to another node or to a store."
-			if t.Run.Sampled > 0 || t.probed != claim.Forever { // The rest of the run has not been examined.
-				text = " Until the poll's reply, %s had sent no message to another node or to a store."
-			}
-			c = claim.Claim{Mechanism: claim.Isolation, Text: fmt.Sprintf(text, send.node)}
+			c = claim.Claim{Mechanism: claim.Isolation,
+				Text: fmt.Sprintf(" Until the poll's reply, %s had sent no message to another node or to a store.", send.node)}
 		}
 		all = append(all, c)
 	}
@@ -108,11 +104,11 @@ const delayMax = 2 * time.Second
 // only after the poll's reply.
 func (t *traffic) storedAfterPoll(s *storage, send *request, p *poll) (all []claim.Claim) {
 	t.replay(p.replied, max(p.replied, send.replied)+delayMax, func(w *stores.Access) {
-		if all != nil || !w.Wrote || !holds(w.Key, w.Value, send) || holds(w.Key, held(w), send) {
+		if all != nil || !w.Wrote || !holds(w.Key, w.Value, send) || holds(w.Key, w.Replaced(), send) {
 			return
 		}
 		if len(s.reads) == 0 {
-			all = []claim.Claim{{Mechanism: claim.Late, Text: fmt.Sprintf(" %s stored it in %s only at %s, after the poll's reply.",
+			all = []claim.Claim{{Mechanism: claim.Late, Detail: "stored late", Text: fmt.Sprintf(" %s stored it in %s only at %s, after the poll's reply.",
 				w.Node, place(w), report.Seconds(w.At, p.replied))}}
 		}
 		for _, read := range s.reads {
@@ -131,7 +127,7 @@ func readTooEarly(read, w *stores.Access, send *request) claim.Claim {
 	if send.replied < w.At && send.replied <= read.At { // Otherwise the poll was free to miss the message.
 		text += " The send was acknowledged before that write."
 	}
-	return claim.Claim{Mechanism: claim.Late, Events: eventOf(read), Text: text}
+	return claim.Claim{Mechanism: claim.Late, Detail: "stored late", Events: []claim.Event{read.Event()}, Text: text}
 }
 
 // missingFromStore explains why a poll missed a message that had been written
@@ -148,22 +144,23 @@ func (t *traffic) missingFromStore(s *storage, send *request, p *poll) []claim.C
 		c := t.overwrite(s.removed, send)
 		c.Text = stored + "." + c.Text
 		return []claim.Claim{c}
-	case read != nil && read.Stale() && !holds(w.Key, read.Value, send) && holds(w.Key, held(read), send):
-		return []claim.Claim{{Mechanism: claim.StaleRead, Events: eventOf(read), Text: stored + ". " + read.StaleText() + "."}}
+	case read != nil && read.Stale() && !holds(w.Key, read.Value, send) && holds(w.Key, read.Replaced(), send):
+		return []claim.Claim{{Mechanism: claim.StaleRead, Events: []claim.Event{read.Event()}, Text: stored + ". " + read.StaleText() + "."}}
 	case read != nil && slices.Contains(s.reads[:s.readsBefore], read):
 		return []claim.Claim{readTooEarly(read, w, send)}
 	case read != nil && holds(w.Key, read.Value, send):
-		return []claim.Claim{{Mechanism: claim.WrongReply, Events: eventOf(read), Text: fmt.Sprintf(
+		return []claim.Claim{{Mechanism: claim.WrongReply, Detail: "left out", Events: []claim.Event{read.Event()}, Text: fmt.Sprintf(
 			"%s, and %s read %s from there during the poll, but left the entry out of the reply.", stored, p.node, clip(read.Value))}}
 	case read != nil, t.betweenNodes: // Another node may have read the key for the poll.
 		return nil
 	}
-	c := claim.Claim{Mechanism: claim.WrongReply, Text: fmt.Sprintf("%s, but %s did not read that key during the poll.", stored, p.node)}
+	c := claim.Claim{Mechanism: claim.WrongReply, Detail: "not read",
+		Text: fmt.Sprintf("%s, but %s did not read that key during the poll.", stored, p.node)}
 	if w.At > p.sent {
-		c = claim.Claim{Mechanism: claim.Late, Text: fmt.Sprintf(" %s stored it in %s only at %s, after the poll had begun.",
+		c = claim.Claim{Mechanism: claim.Late, Detail: "stored late", Text: fmt.Sprintf(" %s stored it in %s only at %s, after the poll had begun.",
 			w.Node, place(w), report.Seconds(w.At, p.sent))}
 	}
-	return append(t.killOf(p.node, send.replied, p.sent), c)
+	return append(t.KillBetween(p.node, send.replied, p.sent), c)
 }
 
 // readOfPoll returns the read of a send's key that a poll most likely used, or nil. Some of the reads may belong to
@@ -196,11 +193,11 @@ type delivery struct {
 // deliveryOf follows the messages with the entry of a send that were sent to the polled node until the given time.
 func (t *traffic) deliveryOf(send *request, p *poll, until time.Duration) (d delivery) {
 	carriers := make(map[int64]bool)
-	err := t.each(func(m *trace.Message) bool {
+	for m := range t.Messages(send.sent, t.probed) {
 		switch {
 		case m.At > until && d.losses == d.sent:
-			return false
-		case m.At < send.sent || m.Dest != p.node || !wire.IsNode(m.Src):
+			return d
+		case m.Dest != p.node || !wire.IsNode(m.Src):
 		case m.Kind == trace.MessageSent && m.At <= until && carries(m.Body, send):
 			carriers[m.ID] = true
 			if d.sent++; d.sent == 1 {
@@ -210,11 +207,9 @@ func (t *traffic) deliveryOf(send *request, p *poll, until time.Duration) (d del
 			d.lost, d.losses = *m, d.losses+1
 		case m.Kind == trace.MessageReceived && carriers[m.ID]:
 			d.received = *m
-			return false
+			return d
 		}
-		return true
-	})
-	t.err = cmp.Or(t.err, err)
+	}
 	return d
 }
 
@@ -228,14 +223,9 @@ func (t *traffic) lostOnTheWay(send *request, p *poll, until time.Duration) []cl
 	}
 	first, lost, received, losses := &d.first, &d.lost, &d.received, d.losses
 	if received.At > p.sent {
-		text := fmt.Sprintf(" The first message with that entry reached %s only at %s", p.node,
-			report.Seconds(received.At, p.sent, p.replied))
-		if received.At > p.replied {
-			text += ", after the poll's reply"
-		} else {
-			text += ", after the poll had begun"
-		}
-		return []claim.Claim{{Mechanism: claim.Late, Text: text + "."}}
+		return []claim.Claim{{Mechanism: claim.Late, Text: fmt.Sprintf(
+			" The first message with that entry reached %s only at %s, after the poll had begun.", p.node,
+			report.Seconds(received.At, p.sent, p.replied))}}
 	}
 	if losses < d.sent || lost.At > p.replied {
 		return nil

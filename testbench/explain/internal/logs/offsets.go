@@ -16,7 +16,7 @@ const accessesShown = 4
 // wrongOffset describes a send whose offset is not higher than an earlier
 // send's.
 func (t *traffic) wrongOffset(first, second *request) *finding {
-	f := &finding{reply: second, text: fmt.Sprintf(
+	f := &finding{kind: "wrong offset", reply: second, text: fmt.Sprintf(
 		"offset %d of key %s was given to two messages: %s acknowledged message %s at %s, and %s acknowledged message %s at %s.",
 		first.offset, first.key, first.node, first.message, report.Seconds(first.replied, second.replied),
 		second.node, second.message, report.Seconds(second.replied, first.replied))}
@@ -25,7 +25,7 @@ func (t *traffic) wrongOffset(first, second *request) *finding {
 			second.node, second.message, second.offset, report.Seconds(second.replied))
 	}
 	if first.node == second.node {
-		f.causes = t.killOf(first.node, first.replied, second.sent)
+		f.causes = t.KillBetween(first.node, first.replied, second.sent)
 	}
 	if t.alone(first) && t.alone(second) {
 		f.causes = append(f.causes, chosenAlone(first, second))
@@ -44,7 +44,7 @@ func (t *traffic) wrongOffset(first, second *request) *finding {
 
 // lowers reports whether an access replaced a number with a smaller one.
 func lowers(a *stores.Access) bool {
-	before, err1 := strconv.Atoi(held(a))
+	before, err1 := strconv.Atoi(a.Replaced())
 	after, err2 := strconv.Atoi(a.Value)
 	return err1 == nil && err2 == nil && after < before
 }
@@ -56,11 +56,11 @@ func chosenAlone(first, second *request) claim.Claim {
 		return claim.Claim{Mechanism: claim.Isolation,
 			Text: " Neither node sent a message to another node or to a store between its request and its reply."}
 	}
-	text := " The two sends did not overlap on " + first.node
+	detail, text := "sends in sequence", " The two sends did not overlap on "+first.node
 	if first.stay.overlaps(second.stay) {
-		text = " Both sends were open on " + first.node + " at the same time"
+		detail, text = "concurrent sends", " Both sends were open on "+first.node+" at the same time"
 	}
-	return claim.Claim{Text: text + ", and it sent no message to another node or to a store during either."}
+	return claim.Claim{Detail: detail, Text: text + ", and it sent no message to another node or to a store during either."}
 }
 
 // changedBetween proposes the last write between two sends to a key that the first wrote and the second used, if it
@@ -115,7 +115,7 @@ func (r *request) made(a *stores.Access) bool { return a.Node == r.node && r.ope
 // leaves out the accesses that came after the append.
 func lastOfEach(all []*stores.Access, first, second *request) []*stores.Access {
 	adds := func(a *stores.Access, send *request) bool {
-		return a.Type != "read" && roleOf(a.Key, send) != ofEntry && holds(a.Key, a.Value, send) && !holds(a.Key, held(a), send)
+		return a.Type != "read" && roleOf(a.Key, send) != ofEntry && holds(a.Key, a.Value, send) && !holds(a.Key, a.Replaced(), send)
 	}
 	if slices.ContainsFunc(all, func(a *stores.Access) bool { return adds(a, first) }) {
 		all = slices.DeleteFunc(slices.Clone(all), func(a *stores.Access) bool {
@@ -150,7 +150,7 @@ func staleRead(send *request, accesses []*stores.Access, used keySet) []claim.Cl
 			continue
 		}
 		if checked[place(a)] = true; a.Stale() && roleOf(a.Key, send) >= ofKey && used.mayHave(a) {
-			return []claim.Claim{{Mechanism: claim.StaleRead, Events: eventOf(a), Text: " " + a.StaleText() + "."}}
+			return []claim.Claim{{Mechanism: claim.StaleRead, Events: []claim.Event{a.Event()}, Text: " " + a.StaleText() + "."}}
 		}
 	}
 	return nil
@@ -175,10 +175,10 @@ func unconditionalWrite(first, second *request, accesses []*stores.Access) []cla
 					overwrote = overwrote || r.Wrote && other.made(r) && reflects(r.Key, r.Value, other)
 					continue
 				}
-				if !overwrote || held(r) == w.Held.Value {
+				if !overwrote || r.Replaced() == w.Held.Value {
 					break
 				}
-				return []claim.Claim{{Mechanism: claim.LostUpdate, Events: eventOf(w), Text: fmt.Sprintf(
+				return []claim.Claim{{Mechanism: claim.LostUpdate, Detail: "no cas", Events: []claim.Event{w.Event()}, Text: fmt.Sprintf(
 					" Key %s changed between a read of %s and its write at %s, which replaced %s with %s. Unlike a cas, a write succeeds even then.",
 					clip(w.Key), w.Node, report.Seconds(w.At), clip(w.Held.Value), clip(w.Value))}}
 			}

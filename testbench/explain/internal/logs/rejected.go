@@ -32,7 +32,7 @@ func (t *traffic) rejected(send *request, accesses []*stores.Access) []claim.Cla
 	if retried {
 		return nil
 	}
-	return []claim.Claim{{Mechanism: claim.RejectedCAS, Events: eventOf(last), Text: fmt.Sprintf(
+	return []claim.Claim{{Mechanism: claim.RejectedCAS, Events: []claim.Event{last.Event()}, Text: fmt.Sprintf(
 		" %s acknowledged message %s although %s had rejected the %s that would have stored it in key %s, at %s.",
 		send.node, send.message, last.Store, last.Type, clip(last.Key), report.Seconds(last.At))}}
 }
@@ -49,7 +49,7 @@ func rejectedOffset(first, second *request, accesses []*stores.Access) []claim.C
 			return send.made(a) && (len(writes) == 1 || !slices.ContainsFunc(writes, send.made))
 		}
 		if len(writes) > 0 && (ignored(first) || ignored(second)) {
-			return []claim.Claim{{Mechanism: claim.RejectedCAS, Events: eventOf(a), Text: fmt.Sprintf(
+			return []claim.Claim{{Mechanism: claim.RejectedCAS, Events: []claim.Event{a.Event()}, Text: fmt.Sprintf(
 				" %s rejected a cas of %s to %s at %s, and both sends were still acknowledged with offset %d.",
 				a.Store, a.Node, clip(a.Value), report.Seconds(a.At), second.offset)}}
 		}

@@ -31,36 +31,27 @@ type entry struct {
 // firstWrongReply returns the earliest wrong reply, or nil. A message that no
 // poll returns becomes evident only at the end of the run, so that case is
 // considered last.
-func (t *traffic) firstWrongReply() (*finding, error) {
+func (t *traffic) firstWrongReply() *finding {
 	first, second := t.collision[0], t.collision[1]
 	if second == nil || !t.found(analysis.InconsistentOffsets) {
 		first, second = t.firstDecrease()
 	}
-	var describe func() *finding // called after this pass, because it may read the messages again
-	err := t.each(func(m *trace.Message) bool {
+	for m := range t.Messages(0, t.probed) {
 		if second != nil && m.ID == second.replyID {
-			return false
+			return t.wrongOffset(first, second)
 		}
 		if r := t.polls[m.ID]; r != nil && m.Kind == trace.MessageSent {
 			for _, p := range pollsOf(r, m.Body) {
-				if describe = t.check(p); describe != nil {
-					return false
+				if f := t.check(p); f != nil {
+					return f
 				}
 			}
 		}
-		return true
-	})
-	switch {
-	case err != nil:
-		return nil, err
-	case describe != nil:
-		return describe(), nil
-	case second != nil:
-		return t.wrongOffset(first, second), nil
-	case t.found(analysis.Unseen, analysis.LostWrite) && t.Run.Sampled == 0:
-		return t.neverPolled(), nil
 	}
-	return nil, nil
+	if t.found(analysis.Unseen, analysis.LostWrite) && t.Covers(claim.Forever) {
+		return t.neverPolled()
+	}
+	return nil
 }
 
 // firstDecrease returns the first pair of sends in which the later send got a
@@ -106,26 +97,25 @@ func pollsOf(r *request, reply []byte) (all []*poll) {
 	return all
 }
 
-// check returns a function that describes what is wrong with a poll, or nil if
-// the poll is correct.
-func (t *traffic) check(p *poll) func() *finding {
+// check describes what is wrong with a poll. It returns nil if the poll is correct.
+func (t *traffic) check(p *poll) *finding {
 	l := t.log(p.key)
 	for i, e := range p.entries {
 		send := l.byMessage[e.message]
 		switch {
 		case send != nil && send.failed && t.found(analysis.AbortedRead):
-			return func() *finding { return t.abortedEntry(p, e, send) }
+			return t.abortedEntry(p, e, send)
 		case i > 0 && e.offset <= p.entries[i-1].offset && t.found(analysis.InternalNonmonotonicPoll, analysis.InconsistentOffsets):
 			text := fmt.Sprintf("%s, and returned offset %d after offset %d. The offsets in a reply must increase.",
 				p.asked(), e.offset, p.entries[i-1].offset)
-			return func() *finding { return &finding{text: text, reply: p.request, evident: true} }
+			return &finding{kind: "unsorted", text: text, reply: p.request, evident: true}
 		case contradicts(l, p, e) && t.found(analysis.InconsistentOffsets, analysis.Duplicate, analysis.Unsent, analysis.FutureRead):
-			return func() *finding { return t.wrongEntry(p, e) }
+			return t.wrongEntry(p, e)
 		case send != nil && send.polled && send.polledAt != e.offset && t.found(analysis.Duplicate):
-			return func() *finding { return t.wrongEntry(p, e) }
+			return t.wrongEntry(p, e)
 		case e.offset < p.from && t.found(analysis.NonmonotonicPoll):
 			text := fmt.Sprintf("%s, but returned the earlier offset %d.", p.asked(), e.offset)
-			return func() *finding { return &finding{text: text, reply: p.request, evident: true} }
+			return &finding{kind: "too early", text: text, reply: p.request, evident: true}
 		case send != nil:
 			send.polled, send.polledAt = true, e.offset
 			if send.polledBy == nil || p.commit.failure() == "" {
@@ -144,7 +134,7 @@ func (t *traffic) check(p *poll) func() *finding {
 			continue
 		}
 		if len(rest) > 0 && sorted && t.found(analysis.PollSkip, analysis.InternalPollSkip, analysis.LostWrite) {
-			return func() *finding { return t.skipped(p, send) }
+			return t.skipped(p, send)
 		}
 		if send.replied < p.sent {
 			send.missedBy, t.missed[p.request] = p, true
@@ -207,7 +197,7 @@ func (r *request) acknowledged() string {
 func (t *traffic) skipped(p *poll, send *request) *finding {
 	text := fmt.Sprintf("%s, and returned %s, but not %d. %s.", p.asked(), p.returned(send.offset), send.offset,
 		send.acknowledged())
-	return &finding{text: text, reply: p.request, causes: t.whyMissing(send, p), evident: true}
+	return &finding{kind: "skipped", text: text, reply: p.request, causes: t.whyMissing(send, p), evident: true}
 }
 
 // neverPolled describes the first acknowledged message that no poll returned,
@@ -224,12 +214,12 @@ func (t *traffic) neverPolled() *finding {
 	p := send.missedBy
 	text := fmt.Sprintf("%s, but no poll returned it. %s, and returned %s.", send.acknowledged(), p.asked(),
 		p.returned(send.offset))
-	allEmpty := !t.anyPolled && t.probed == claim.Forever
-	if allEmpty {
-		text += fmt.Sprintf(" Every poll_ok of the run was empty, although %s asked for messages that had already been acknowledged.",
+	f := &finding{kind: "never polled", text: text, reply: p.request}
+	if !t.anyPolled && t.probed == claim.Forever {
+		f.kind, f.evident = "all polls empty", true
+		f.text += fmt.Sprintf(" Every poll_ok of the run was empty, although %s asked for messages that had already been acknowledged.",
 			report.Plural(len(t.missed), "poll", "polls"))
 	}
-	f := &finding{text: text, reply: p.request, evident: allEmpty}
 	// A poll may return only a first part of a log. It is then not to blame if no poll for the rest was answered.
 	if len(p.entries) == 0 || p.entries[len(p.entries)-1].offset > send.offset {
 		f.causes = t.whyMissing(send, p)
@@ -246,13 +236,13 @@ func (t *traffic) abortedEntry(p *poll, e entry, send *request) *finding {
 	if w := t.storageOf(&placed, p.request).stored; w != nil && send.open(w.At) {
 		text += fmt.Sprintf(" While that send was open, %s had stored the message in %s at %s.", w.Node, place(w), report.Seconds(w.At))
 	}
-	return &finding{text: text, reply: p.request, evident: true}
+	return &finding{kind: "aborted", text: text, reply: p.request, evident: true}
 }
 
 // wrongEntry describes an entry of a poll that contradicts the sends.
 func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 	l := t.log(p.key)
-	f := &finding{reply: p.request, evident: true,
+	f := &finding{kind: "wrong entry", reply: p.request, evident: true,
 		text: fmt.Sprintf("%s, and returned message %s at offset %d", p.asked(), report.Clip(e.message), e.offset)}
 	send, holder := l.byMessage[e.message], l.byOffset[e.offset]
 	// Two acknowledgements with one offset are simpler to check, even if the second came after the poll.

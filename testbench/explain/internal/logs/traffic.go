@@ -2,7 +2,6 @@ package logs
 
 import (
 	"cmp"
-	"errors"
 	"math"
 	"slices"
 	"strconv"
@@ -64,38 +63,23 @@ type traffic struct {
 	collision    [2]*request       // the first two sends that were acknowledged with the same offset
 	anyPolled    bool              // whether the reply to any poll had an entry
 	missed       map[*request]bool // the polls that left out a message which had been acknowledged before they began
-	position     int               // the index in the journal of the message that each is visiting
+	position     int               // the index in the journal of the message that readTraffic is visiting
 	recent       *window           // see replay
-	err          error             // the first error from replaying the store accesses
 }
 
-// errDone ends a pass over the messages.
-var errDone = errors.New("done")
-
-// each calls f for each message until f returns false. It stops at the point from which only a sample was recorded. It
-// also stops where the progress check repeats a send, because the checker does not see that send or its effects.
-func (t *traffic) each(f func(m *trace.Message) bool) error {
-	t.position = 0
-	err := t.Run.EachMessage(func(m *trace.Message) error {
-		t.position++
-		if t.Run.Sampled > 0 && m.At >= t.Run.Sampled || m.At > t.probed || !f(m) {
-			return errDone
-		}
-		return nil
-	})
-	if errors.Is(err, errDone) {
-		return nil
-	}
-	return err
-}
-
-func readTraffic(r *claim.Recording) (*traffic, error) {
+// readTraffic collects the requests of a run. It stops where the progress check repeats a send, because the checker
+// does not see that send or its effects.
+func readTraffic(r *claim.Recording) *traffic {
 	t := &traffic{Recording: r, polls: make(map[int64]*request), logs: make(map[string]*log),
 		contacts: make(map[string][]int), missed: make(map[*request]bool), probed: claim.Forever}
 	known := make(map[string]*request) // keyed by client and msg_id
 	inFlight := make(map[int64]*request)
 	last := make(map[string]*request) // keyed by client
-	err := t.each(func(m *trace.Message) bool {
+	for m := range t.Messages(0, claim.Forever) {
+		if m.At > t.probed {
+			break
+		}
+		t.position++
 		switch {
 		case m.Kind != trace.MessageSent:
 			if r := inFlight[m.ID]; r != nil {
@@ -124,12 +108,11 @@ func readTraffic(r *claim.Recording) (*traffic, error) {
 			t.usesStore = t.usesStore || wire.IsService(m.Dest)
 			t.betweenNodes = t.betweenNodes || wire.IsNode(m.Src) && wire.IsNode(m.Dest)
 		}
-		return true
-	})
+	}
 	for _, l := range t.logs {
 		slices.SortFunc(l.acked, func(a, b *request) int { return cmp.Compare(a.offset, b.offset) })
 	}
-	return t, err
+	return t
 }
 
 func (t *traffic) log(key string) *log {

@@ -61,6 +61,17 @@ func Lists(list, value []byte) bool {
 	return false
 }
 
+// Contains reports whether a JSON value has the given one at any depth, either as it is or as the text of a string.
+func Contains(outer []byte, value string) bool {
+	for part := jsontext.In(outer); part.Next(); {
+		if string(part.Value) == value || Contains(part.Value, value) {
+			return true
+		}
+	}
+	text, isText := jsontext.Text(outer)
+	return isText && text == value
+}
+
 // Amount returns what a stored value would contribute to a sum: 0 for a missing key, an integer itself, or the total of
 // the integers in a list or an object. The value may also be encoded as a JSON string. Amount does not know whether the
 // key is part of a sum, so callers must check that.

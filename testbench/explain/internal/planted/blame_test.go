@@ -7,6 +7,9 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/explain/timeline"
 )
 
 // doubling returns a node in which the first positive add on the culprit is applied a second time.
@@ -33,13 +36,58 @@ func TestAddThatCountsTwiceIsNotBlamedOnTheReader(t *testing.T) {
 	} {
 		for _, culprit := range []string{"n1", "n2"} { // At least one of them is not the reader.
 			s := scenario{workload: "g-counter", program: doubling(culprit, p)}
-			texts, _, _ := s.explanations(t, s.options(1))
-			_, cause, _ := strings.Cut(texts[0], ". ")
+			both, _, _ := s.explanations(t, s.options(1))
+			both[0].expect(t, want{rule: "miscounted add", mechanism: claim.Miscounted, detail: "repeated"})
+			both[0].expectSecondCopyShown(t, culprit, name != "totals in messages")
+			_, cause, _ := strings.Cut(both[0].Text, ". ")
 			named := node.FindAllString(cause, -1)
 			if len(named) < 2 || slices.ContainsFunc(named, func(id string) bool { return id != culprit }) {
-				t.Errorf("%s: want only %s in the cause: %s", name, culprit, texts[0])
+				t.Errorf("%s: want only %s in the cause: %s", name, culprit, both[0])
 			}
 		}
+	}
+}
+
+// expectSecondCopyShown checks that the suggested command shows the message in which the culprit counted an add again.
+// If the claim has no such message, there must be no command.
+func (e explanation) expectSecondCopyShown(t *testing.T, culprit string, stored bool) {
+	t.Helper()
+	var second claim.Event
+	for _, event := range e.Cause.Events {
+		if event.Name != "" {
+			second = event
+		}
+	}
+	steps := e.followed(t)
+	shown := slices.ContainsFunc(steps, func(s timeline.Step) bool { return s.ID == second.Name && s.Node == culprit })
+	if !shown && (stored || second.Name != "" || steps != nil) {
+		t.Errorf("--follow %q does not show %+v for: %s", e.Follow(), second, e)
+	}
+}
+
+func TestFollowedAddShowsBothWritesOfANodeThatPauses(t *testing.T) {
+	s := scenario{workload: "g-counter", nodes: 1, program: func(n *node) func(*message) {
+		var sum int64
+		store := func(delta int64, done func()) {
+			sum += delta
+			n.after(20*time.Millisecond, func() { n.write("sum", sum, nil, done) })
+		}
+		return func(m *message) {
+			done := func() { n.reply(m, object{}) }
+			switch {
+			case m.Type == "read":
+				n.read("sum", func(r *message) { n.reply(m, object{"value": decode[int64](r.Value)}) })
+			case sum == 0:
+				store(m.Delta, func() { store(m.Delta, done) })
+			default:
+				store(m.Delta, done)
+			}
+		}
+	}}
+	e := s.failures(t, 1)[0][0]
+	writes := slices.DeleteFunc(e.followed(t), func(s timeline.Step) bool { return s.Type != "write" })
+	if e.Follow() != e.Cause.Request || len(writes) != 2 {
+		t.Errorf("--follow %q shows the writes %+v for: %s", e.Follow(), writes, e)
 	}
 }
 
@@ -62,12 +110,18 @@ func TestOrderOfALostAppendIsCalledInferred(t *testing.T) {
 				n.reply(m, object{"txn": m.Txn})
 			}
 		}}
-		texts, _, failed := s.explanations(t, s.options(1))
-		if failed && !regexp.MustCompile(fmt.Sprintf(`^\D+ %v \D+ %v,`, value, key)).MatchString(texts[0]) {
-			t.Errorf("the append of %v to key %v does not come first in: %s", value, key, texts[0])
+		both, _, failed := s.explanations(t, s.options(1))
+		if !failed {
+			continue
+		}
+		if steps := both[0].followed(t); len(steps) == 0 || !strings.Contains(steps[0].Body, fmt.Sprintf(`["append",%v,%v]`, key, value)) {
+			t.Errorf("the append of %v to key %v is not followed: %+v", value, key, steps)
+		}
+		if !regexp.MustCompile(fmt.Sprintf(`^\D+ %v \D+ %v,`, value, key)).MatchString(both[0].Text) {
+			t.Errorf("the append of %v to key %v does not come first in: %s", value, key, both[0])
 		}
 		edge := regexp.MustCompile(fmt.Sprintf(`T\d+ wrote \d+ to key %v, and T\d+ wrote %v\b[^;.]*`, key, value))
-		for _, text := range edge.FindAllString(texts[0], -1) {
+		for _, text := range edge.FindAllString(both[0].Text, -1) {
 			inferred++
 			if !strings.Contains(text, "inferred") {
 				t.Errorf("an order is stated as observed: %s", text)

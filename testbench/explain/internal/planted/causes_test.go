@@ -2,11 +2,12 @@ package planted
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
-	"strings"
 	"testing"
 	"time"
+
+	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/explain/timeline"
 )
 
 // floatIDs counts upwards from a large number, and sends each ID as a float64.
@@ -105,18 +106,20 @@ func TestExplanationsFollowTheMessages(t *testing.T) {
 	alone := twiceTold(func(v int) any { return v })
 	for name, c := range map[string]struct {
 		scenario
-		want, never string
+		want want
 	}{
-		"rounded IDs":            {scenario{workload: "unique-ids", program: floatIDs, nodes: 1}, `16 apart .* were rounded`, "could not"},
-		"read before each write": {scenario{workload: "kafka", program: forgetfulLog, nodes: 1}, `given to two messages`, "changed between"},
-		"value in another list":  {scenario{workload: "broadcast", program: inList, faults: "partition"}, `retransmission at .* was lost too`, "never retransmitted"},
-		"value in another field": {scenario{workload: "broadcast", program: alone, faults: "partition"}, `again in the same field\. An equal value was in another field of 1 later message to n\d, and it did not arrive`, "never retransmitted"},
+		"rounded IDs": {scenario{workload: "unique-ids", program: floatIDs, nodes: 1},
+			want{rule: "rounded IDs", mechanism: claim.WrongReply, facts: `\b16\b`}},
+		"read before each write": {scenario{workload: "kafka", program: forgetfulLog, nodes: 1},
+			want{rule: "wrong log", detail: "wrong offset"}},
+		"value in another list": {scenario{workload: "broadcast", program: inList, faults: "partition"},
+			want{rule: "lost value", mechanism: claim.LostMessage, detail: string(timeline.GaveUp)}},
+		"value in another field": {scenario{workload: "broadcast", program: alone, faults: "partition"},
+			want{rule: "lost value", mechanism: claim.LostMessage, detail: string(timeline.NotRepeated), facts: ` 1 \D+ n\d\D+ 0 `}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			for _, texts := range c.failures(t, 2) {
-				if !regexp.MustCompile(c.want).MatchString(texts[0]) || strings.Contains(texts[0], c.never) {
-					t.Error(texts[0])
-				}
+			for _, both := range c.failures(t, 2) {
+				both[0].expect(t, c.want)
 			}
 		})
 	}

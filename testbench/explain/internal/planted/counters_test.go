@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/testbench/explain/internal/claim"
 	"eddy/workload/report"
 )
 
@@ -258,9 +259,9 @@ func TestStaleValueOfAnyFormIsQuoted(t *testing.T) {
 				return sum, version
 			}),
 	} {
-		for _, texts := range (scenario{workload: "g-counter", program: p}).failures(t, 2) {
-			if !regexp.MustCompile(want).MatchString(texts[1]) {
-				t.Error(texts[1])
+		for _, both := range (scenario{workload: "g-counter", program: p}).failures(t, 2) {
+			if !regexp.MustCompile(want).MatchString(both[1].Text) {
+				t.Error(both[1])
 			}
 		}
 	}
@@ -332,15 +333,12 @@ func resharingCounter(scale int64) program {
 }
 
 func TestFirstWriteAboveAllAddsIsNamed(t *testing.T) {
-	excess := regexp.MustCompile(`first write that raised key "sum" of lin-kv .* from \d+ to \d+, when clients had sent adds of \d+`)
 	for _, scale := range []int64{1, 1000} {
 		s := scenario{workload: "g-counter", program: resharingCounter(scale)}
 		o := s.options(1)
 		o.LatencyMs = 1 // Each add is complete before the next one begins.
-		texts, _, _ := s.explanations(t, o)
+		both, _, _ := s.explanations(t, o)
 		// With a seed, further runs find the add that was counted again, so only the text from the files has the write.
-		if text := texts[1]; !excess.MatchString(text) || admitsIgnorance(text) {
-			t.Errorf("scale %d: %s", scale, text)
-		}
+		both[1].expect(t, want{rule: "excess write", mechanism: claim.Miscounted, key: `"sum"`, facts: `lin-kv .* n\d \D+ \d+ \D+ \d+\D+ \d+`})
 	}
 }

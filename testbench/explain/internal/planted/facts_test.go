@@ -4,9 +4,10 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 	"time"
+
+	"eddy/testbench/explain/internal/claim"
 )
 
 // carelessLists keeps all lists in one key, and acknowledges a transaction whatever the result of its cas.
@@ -105,33 +106,36 @@ func TestSimpleFactsAreStated(t *testing.T) {
 		workload string
 		nodes    int
 		program  program
-		want     string // empty if no rule applies
+		want     want // zero if the facts only need to be true
 	}{
-		{"txn-list-append", 5, carelessLists, `lin-kv rejected its cas of key "root"`},
-		{"txn-list-append", 1, echoing, ""},
-		{"txn-rw-register", 1, firstWriteWins, ""},
-		{"pn-counter", 1, counting(func(v int64) int64 { return max(v, -v) }), ""},
-		{"g-counter", 1, counting(func(int64) int64 { return 1 }), ""},
-		{"pn-counter", 1, counting(func(v int64) int64 { return v + 100 }), "any selection of the adds sent until then has a sum from"},
-		{"unique-ids", 1, generating(func(n *node) any { return fmt.Sprint("t", 1735689600+int(n.now().Seconds())) }), ""},
-		{"unique-ids", 1, generating(func(n *node) any { return (n.now() % time.Second).Truncate(time.Millisecond) }), ""},
-		{"unique-ids", 1, generating(func(n *node) any { return n.id }), ""},
-		{"unique-ids", 1, generating(func(n *node) any { return fmt.Sprint("x", random.IntN(1000)) }), ""},
-		{"unique-ids", 1, racy, ""},
-		{"broadcast", 5, downwards, "and was never sent to any other node."},
-		{"broadcast", 5, set{batch: true, garbage: 2 * time.Second}.program, "The violation was that n0 "},
-		{"echo", 1, unlinked, "has no in_reply_to, so it is not a reply."},
+		{"txn-list-append", 5, carelessLists, want{rule: "ignored rejection", mechanism: claim.RejectedCAS, key: `"root"`}},
+		{"txn-list-append", 1, echoing, want{}},
+		{"txn-rw-register", 1, firstWriteWins, want{}},
+		{"pn-counter", 1, counting(func(v int64) int64 { return max(v, -v) }), want{}},
+		{"g-counter", 1, counting(func(int64) int64 { return 1 }), want{}},
+		{"pn-counter", 1, counting(func(v int64) int64 { return v + 100 }), want{facts: ` -?\d+ to \d+\.`}},
+		{"unique-ids", 1, generating(func(n *node) any { return fmt.Sprint("t", 1735689600+int(n.now().Seconds())) }), want{}},
+		{"unique-ids", 1, generating(func(n *node) any { return (n.now() % time.Second).Truncate(time.Millisecond) }), want{}},
+		{"unique-ids", 1, generating(func(n *node) any { return n.id }), want{}},
+		{"unique-ids", 1, generating(func(n *node) any { return fmt.Sprint("x", random.IntN(1000)) }), want{}},
+		{"unique-ids", 1, racy, want{}},
+		{"broadcast", 5, downwards, want{rule: "lost value", mechanism: claim.NotSent, facts: `: \D+ n\d(, n\d)*( and n\d)?\D+$`}},
+		{"broadcast", 5, set{batch: true, garbage: 2 * time.Second}.program,
+			want{rule: "lost value", mechanism: claim.NodeStopped, facts: `n0 .*debug: got a value`}},
+		{"echo", 1, unlinked, want{facts: `"echo_ok"}.* in_reply_to`}},
 	} {
 		s := scenario{workload: c.workload, program: c.program, nodes: c.nodes}
 		o := s.options(1)
 		if o.Availability = "total"; c.workload == "unique-ids" {
 			o.Rate, o.Concurrency, o.LatencyMs = 100, "2n", 0
 		}
-		if c.want == "" {
+		if c.want == (want{}) {
 			s.expectFacts(t, o)
-		} else if texts, _, _ := s.explanations(t, o); !strings.Contains(texts[0], c.want) || !strings.Contains(texts[1], c.want) {
-			t.Errorf("%q is missing from:\n%s\n%s", c.want, texts[0], texts[1])
+			continue
 		}
+		both, _, _ := s.explanations(t, o)
+		both[0].expect(t, c.want)
+		both[1].expect(t, c.want)
 	}
 }
 

@@ -7,6 +7,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/explain/timeline"
 )
 
 // sentOnce returns a broadcast node whose only mistake is that it sends each value to its peers once. fields returns
@@ -37,7 +40,6 @@ func sentOnce(fields func(value, sent int) object) program {
 }
 
 func TestCounterInAMessageIsNotTakenForTheLostValue(t *testing.T) {
-	want := regexp.MustCompile(`never reached n\d: n\d sent it to n\d at \S+ s \(message \S+\), but the message was lost in a partition\. n\d (never|did not)`)
 	for name, fields := range map[string]func(value, sent int) object{
 		"sequence number":         func(v, sent int) object { return object{"payload": v, "seq": sent} },
 		"number of hops":          func(v, _ int) object { return object{"payload": v, "hops": 1, "round": 0} },
@@ -48,9 +50,12 @@ func TestCounterInAMessageIsNotTakenForTheLostValue(t *testing.T) {
 		"keys in the usual field": func(v, sent int) object { return object{"messages": object{fmt.Sprint(v): true}} },
 	} {
 		t.Run(name, func(t *testing.T) {
-			for _, texts := range (scenario{workload: "broadcast", program: sentOnce(fields), faults: "partition"}).failures(t, 3) {
-				if !want.MatchString(texts[0]) || !want.MatchString(texts[1]) {
-					t.Errorf("with a seed: %s\nfrom files: %s", texts[0], texts[1])
+			for _, both := range (scenario{workload: "broadcast", program: sentOnce(fields), faults: "partition"}).failures(t, 3) {
+				for _, e := range both {
+					e.expect(t, want{rule: "lost value", mechanism: claim.LostMessage, detail: string(timeline.NotRepeated), facts: `n\d:\d+.*partition`})
+					if c := e.Cause; c.MayHaveArrived || !regexp.MustCompile(`^[^:]* `+c.Dest+": "+c.Src).MatchString(e.Text) {
+						t.Errorf("want a single loss on the link to the reader: %s", e)
+					}
 				}
 			}
 		})
@@ -65,10 +70,10 @@ func TestValueThatMayHaveArrivedInACollectionIsOnlyCalledMissing(t *testing.T) {
 		}
 		return object{"message": v, "earlier": earlier}
 	}
-	want := regexp.MustCompile(`is missing on n\d: .* An equal value was in another field of .* arrived`)
-	for _, texts := range (scenario{workload: "broadcast", program: sentOnce(fields), faults: "partition"}).failures(t, 2) {
-		if !want.MatchString(texts[0]) {
-			t.Error(texts[0])
+	for _, both := range (scenario{workload: "broadcast", program: sentOnce(fields), faults: "partition"}).failures(t, 2) {
+		both[0].expect(t, want{rule: "lost value", mechanism: claim.LostMessage, facts: ` \d+ \D+ n\d\D+ [1-9]\d* \D+$`})
+		if !both[0].Cause.MayHaveArrived {
+			t.Error(both[0])
 		}
 	}
 }

@@ -1,11 +1,12 @@
 package planted
 
 import (
-	"regexp"
+	"fmt"
 	"strconv"
-	"strings"
 	"testing"
 	"time"
+
+	"eddy/testbench/explain/internal/claim"
 )
 
 // bouncingCounter forwards every add, also one that it got from another node.
@@ -164,19 +165,19 @@ func piecemealRegisters(n *node) func(*message) {
 func TestMistakesInPassingUpdatesOnAreNamed(t *testing.T) {
 	for name, c := range map[string]struct {
 		scenario
-		want string // empty if no rule applies
+		want want // zero if no rule applies
 	}{
 		"circulating adds": {scenario{workload: "g-counter", program: bouncingCounter, nodes: 2},
-			`kept passing that value on, in messages such as {"delta":\d,"type":"add"}`},
-		"adds lost on the way to a leader": {scenario{workload: "g-counter", program: leaderCounter, faults: "partition"}, ""},
+			want{rule: "circulating value", mechanism: claim.Miscounted, facts: `{"delta":\d,"type":"add"}`}},
+		"adds lost on the way to a leader": {scenario{workload: "g-counter", program: leaderCounter, faults: "partition"}, want{}},
 		"adds discarded after a cas": {scenario{workload: "g-counter", program: forgetfulBatches, nodes: 1},
-			`The changes that n0 made to the store did not match its adds from .* That accounts for the difference`},
-		"last totals lost": {scenario{workload: "g-counter", program: totalsSentOnce, faults: "partition"}, ""},
+			want{rule: "unbalanced store", mechanism: claim.Miscounted, facts: `\. \D+ n0 `}},
+		"last totals lost": {scenario{workload: "g-counter", program: totalsSentOnce, faults: "partition"}, want{}},
 		"retries that give up": {scenario{workload: "g-counter", program: deltasSentTwice, faults: "partition"},
-			`The network lost every copy of \d+ messages? to n\d, .* That accounts for the difference`},
-		"larger total kept":  {scenario{workload: "g-counter", program: mergingCounter(func(own, got int64) int64 { return max(own, got) })}, ""},
-		"total replaced":     {scenario{workload: "g-counter", program: mergingCounter(func(_, got int64) int64 { return got })}, ""},
-		"intermediate write": {scenario{workload: "txn-rw-register", program: piecemealRegisters, nodes: 2}, ""},
+			want{rule: "forwarded adds", mechanism: claim.LostMessage, detail: "all copies lost"}},
+		"larger total kept":  {scenario{workload: "g-counter", program: mergingCounter(func(own, got int64) int64 { return max(own, got) })}, want{}},
+		"total replaced":     {scenario{workload: "g-counter", program: mergingCounter(func(_, got int64) int64 { return got })}, want{}},
+		"intermediate write": {scenario{workload: "txn-rw-register", program: piecemealRegisters, nodes: 2}, want{}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := c.options(1)
@@ -187,14 +188,17 @@ func TestMistakesInPassingUpdatesOnAreNamed(t *testing.T) {
 			if c.workload == "txn-rw-register" {
 				o.ConsistencyModels = []string{"read-committed"}
 			}
-			if c.want == "" {
+			if c.want == (want{}) {
 				c.expectFacts(t, o)
 				return
 			}
-			texts, _, failed := c.explanations(t, o)
-			// The second text comes from the run's files alone, as for a run with real processes.
-			if !failed || !regexp.MustCompile(c.want).MatchString(texts[1]) || strings.Contains(texts[0], "could not determine") {
-				t.Errorf("failed: %v\n%s", failed, strings.Join(texts[:], "\n"))
+			both, truth, _ := c.explanations(t, o)
+			both[1].expect(t, c.want) // It comes from the run's files alone, as for a run with real processes.
+			if change := both[1].Cause.Effect.Change; c.want.rule != "circulating value" && (change == nil || change.Int64() != truth.excess) {
+				t.Errorf("the claim accounts for %v of %d: %s", change, truth.excess, both[1])
+			}
+			if both[0].Cause.Mechanism == "" {
+				t.Errorf("no cause is found with a seed: %s", both[0])
 			}
 		})
 	}
@@ -221,23 +225,24 @@ func shardedCounter(n *node) func(*message) {
 }
 
 func TestStaleReadsThatAreSaidToAccountForASumDo(t *testing.T) {
-	difference := regexp.MustCompile(`(\d+) less than`)
-	reads := regexp.MustCompile(`read (\w+) from seq-kv at [\d.]+ s, although key "n\d" had held (\d+)|(\w+) instead of (\d+) from key`)
 	several := 0
 	for seed := range uint64(20) {
 		s := scenario{workload: "g-counter", program: shardedCounter, nodes: 3}
-		texts, _, failed := s.explanations(t, s.options(seed+1))
-		if !failed || !strings.Contains(texts[0], "That accounts for the difference") {
+		both, truth, failed := s.explanations(t, s.options(seed+1))
+		if !failed || both[0].Cause.Rule != "stale sum" {
 			continue
 		}
-		named, total := reads.FindAllStringSubmatch(texts[0], -1), 0
-		for _, m := range named {
-			read, _ := strconv.Atoi(m[1] + m[3]) // A missing key counts as 0.
-			latest, _ := strconv.Atoi(m[2] + m[4])
-			total += latest - read
+		named, total := both[0].Cause.Events, int64(0)
+		for _, read := range named {
+			var latest int64
+			for _, op := range truth.record.completed(decode[string]([]byte(read.Key)), "add") {
+				latest += decode[int64](op.Value)
+			}
+			total += decode[int64]([]byte(read.Value)) - latest
+			both[0].expect(t, want{rule: "stale sum", mechanism: claim.StaleRead, key: read.Key, facts: fmt.Sprint(read.Value, " .* ", latest, " ")})
 		}
-		if m := difference.FindStringSubmatch(texts[0]); m == nil || m[1] != strconv.Itoa(total) {
-			t.Errorf("seed %d: the reads account for %d in: %s", seed+1, total, texts[0])
+		if total != truth.excess {
+			t.Errorf("seed %d: the reads account for %d in: %s", seed+1, total, both[0])
 		}
 		if len(named) > 1 {
 			several++

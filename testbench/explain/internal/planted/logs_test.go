@@ -4,13 +4,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"eddy/internal/test/testscale"
+	"eddy/testbench/explain/internal/claim"
 )
 
 // logNode is a kafka node with configurable ways to choose offsets, store
@@ -168,21 +167,20 @@ func (c logNode) program(n *node) func(*message) {
 	}
 }
 
-// logCauses has a pattern for each cause that an explanation of a kafka run can name.
-var logCauses = map[string]string{
-	"no communication": `Neither node sent a message|never sent a message to another node`,
-	"no cas":           `Unlike a cas, a write succeeds`,
-	"rejected cas":     `rejected (a|the) cas`,
-	"collision":        `had asked it to commit`,
-	"overwritten":      `That removed|stored it in .* overwrote .* of lin-kv at [\d.]+ s\.$`,
-	"stored late":      `stored it in .* only at`,
-	"left out":         `left the entry out|did not read that key`,
-	"aborted":          `definite error at .* had stored the message`,
-	"unsorted":         `must increase`,
-	"too early":        `returned the earlier offset`,
-	"other offset":     `although n\d acknowledged it with offset \d+ at [\d.]+ s\.( n\d acknowledged [^;]*\d s\.)?$`,
-	"kill":             `In between, n\d was killed`,
-	"stale":            `may return stale values`,
+// logCauses has the claim for each cause that an explanation of a kafka run can name.
+var logCauses = map[string]want{
+	"no communication": {rule: "wrong log", mechanism: claim.Isolation},
+	"no cas":           {rule: "wrong log", mechanism: claim.LostUpdate, detail: "no cas", facts: `"next/`},
+	"rejected cas":     {rule: "wrong log", mechanism: claim.RejectedCAS, facts: `"next/`},
+	"collision":        {rule: "wrong log", mechanism: claim.KeyCollision, facts: `"next/`},
+	"overwritten":      {rule: "wrong log", mechanism: claim.LostUpdate, detail: "overwrite", facts: `"log/`},
+	"stored late":      {rule: "wrong log", mechanism: claim.Late, detail: "stored late", facts: `"entry/`},
+	"left out":         {rule: "wrong log", mechanism: claim.WrongReply, detail: "not read", facts: `"log/`},
+	"aborted":          {rule: "wrong log", mechanism: claim.WrongReply, detail: "aborted", facts: `"entry/`},
+	"unsorted":         {rule: "wrong log", mechanism: claim.WrongReply, detail: "unsorted"},
+	"too early":        {rule: "wrong log", mechanism: claim.WrongReply, detail: "too early"},
+	"other offset":     {rule: "wrong log", mechanism: claim.WrongReply, detail: "wrong entry", facts: `offset \d+\D+ n\d \D+ offset \d+`},
+	"kill":             {rule: "wrong log", mechanism: claim.Kill},
 }
 
 func TestClassicKafkaMistakesAreNamed(t *testing.T) {
@@ -228,22 +226,20 @@ func TestClassicKafkaMistakesAreNamed(t *testing.T) {
 					s.expectFacts(t, o)
 					return
 				}
-				texts, _, failed := s.explanations(t, o)
+				both, _, failed := s.explanations(t, o)
 				if !failed {
 					continue
 				}
-				for _, text := range texts {
+				for _, e := range both {
 					failures++
-					for cause, pattern := range logCauses {
-						if found := regexp.MustCompile(pattern).MatchString(text); found && cause == c.want {
-							named++
-						} else if found {
-							t.Errorf("seed %d: the cause %q is false in\n%s", o.Seed, cause, text)
-						}
+					if e.is(logCauses[c.want]) {
+						named++
+					} else if e.Cause.Mechanism != "" && e.Cause.Detail != "skipped" { // A skipped entry is only the symptom.
+						t.Errorf("seed %d: the cause %q (%s) is false in\n%s", o.Seed, e.Cause.Mechanism, e.Cause.Detail, e)
 					}
 				}
 				if *show {
-					t.Logf("seed %d: %s", o.Seed, strings.Join(slices.Compact(texts[:]), "\n"))
+					t.Logf("seed %d: %s", o.Seed, both)
 				}
 			}
 			if failures == 0 || 3*named < 2*failures {
@@ -460,9 +456,9 @@ func TestFactsAboutSendsAndPollsAreTrue(t *testing.T) {
 }
 
 func TestPollWhoseCommitFailsIsNotCalledEmpty(t *testing.T) {
-	for want, commit := range map[string]func(*node, *message){
-		`got no reply`:                    func(*node, *message) {},
-		`was answered with {"code":13,`:   func(n *node, m *message) { n.fail(m, 13) },
+	for reply, commit := range map[string]func(*node, *message){
+		`^[^{]*$`:                         func(*node, *message) {},
+		`{"code":13,`:                     func(n *node, m *message) { n.fail(m, 13) },
 		`"offsets":{},"type":"commit_off`: func(n *node, m *message) { n.reply(m, object{"offsets": object{}}) },
 	} {
 		s := scenario{workload: "kafka", nodes: 1, program: func(n *node) func(*message) {
@@ -475,10 +471,8 @@ func TestPollWhoseCommitFailsIsNotCalledEmpty(t *testing.T) {
 				}
 			}
 		}}
-		texts, _, _ := s.explanations(t, s.options(1))
-		if !strings.Contains(texts[0], "returned it in a poll at") || !strings.Contains(texts[0], want) {
-			t.Errorf("%q is missing from: %s", want, texts[0])
-		}
+		both, _, _ := s.explanations(t, s.options(1))
+		both[0].expect(t, want{rule: "wrong log", mechanism: claim.WrongReply, detail: "failed commit", facts: reply})
 	}
 }
 
@@ -498,11 +492,9 @@ func TestSendsInSequenceAreNotLeftToLookLikeARace(t *testing.T) {
 		})}
 		o := s.options(1)
 		o.TimeLimit = 2 * time.Second
-		texts, _, _ := s.explanations(t, o)
-		for _, text := range texts {
-			if !strings.Contains(text, "The two sends did not overlap") || !admitsIgnorance(text) {
-				t.Errorf("%+v: %s", c, text)
-			}
+		both, _, _ := s.explanations(t, o)
+		for _, e := range both {
+			e.expect(t, want{rule: "wrong log", detail: "sends in sequence"})
 		}
 	}
 }

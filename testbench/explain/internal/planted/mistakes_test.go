@@ -1,10 +1,10 @@
 package planted
 
 import (
-	"regexp"
-	"strings"
 	"testing"
 	"time"
+
+	"eddy/testbench/explain/internal/claim"
 )
 
 // countingIDs counts from 1 on every node.
@@ -150,25 +150,23 @@ func constantOffsets(n *node) func(*message) {
 func TestCommonMistakesAreNamed(t *testing.T) {
 	for name, c := range map[string]struct {
 		scenario
-		want string
+		want want
 	}{
-		"IDs without the node": {scenario{workload: "unique-ids", program: countingIDs}, `does not depend on its node`},
+		"IDs without the node": {scenario{workload: "unique-ids", program: countingIDs}, want{rule: "same IDs", mechanism: claim.WrongReply}},
 		"ignored cas": {scenario{workload: "g-counter", program: blindCounter},
-			`lin-kv rejected its cas`},
+			want{rule: "ignored rejection", mechanism: claim.RejectedCAS, key: `"sum"`}},
 		"adds 1": {scenario{workload: "g-counter", program: steppedCounter(func(old, _ int64) int64 { return old + 1 })},
-			`was sent an add of \d .* it changed key "sum" of lin-kv from .* a different amount than the add requested\.$`},
+			want{rule: "wrong steps", mechanism: claim.Miscounted, key: `"sum"`}},
 		"stores the delta": {scenario{workload: "g-counter", program: steppedCounter(func(_, delta int64) int64 { return delta })},
-			`a different amount than the add requested\.$`},
+			want{rule: "wrong steps", mechanism: claim.Miscounted, key: `"sum"`}},
 		"deltas sent once, totals stored": {scenario{workload: "g-counter", program: storedOnce, faults: "partition"},
-			`never retransmitted`},
+			want{rule: "miscounted add", mechanism: claim.LostMessage, facts: `n\d:\d+`}},
 		"sum in a string": {scenario{workload: "g-counter", program: encodedCounter},
-			`overwrote .* had read .* Unlike a cas`},
+			want{rule: "stored sum", mechanism: claim.LostUpdate, key: `"sum"`}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			for _, texts := range c.failures(t, 2) {
-				if !regexp.MustCompile(c.want).MatchString(texts[0]) {
-					t.Error(texts[0])
-				}
+			for _, both := range c.failures(t, 2) {
+				both[0].expect(t, c.want)
 			}
 		})
 	}
@@ -178,10 +176,8 @@ func TestAnomalyOnOneNodeIsNotBlamedOnMissingMessages(t *testing.T) {
 	s := scenario{workload: "txn-rw-register", program: slowRegisters, nodes: 2}
 	o := s.options(1)
 	o.Concurrency, o.Rate, o.ConsistencyModels = "4n", 100, []string{"read-committed"}
-	texts, _, _ := s.explanations(t, o)
-	if !strings.Contains(texts[0], "handled both transactions concurrently") || strings.Contains(texts[0], "never sent") {
-		t.Error(texts[0])
-	}
+	both, _, _ := s.explanations(t, o)
+	both[0].expect(t, want{rule: "interleaving", mechanism: claim.WrongReply})
 }
 
 func TestProbeDoesNotHideTheSendThatItRepeats(t *testing.T) {
@@ -202,17 +198,14 @@ func TestProbeDoesNotHideTheSendThatItRepeats(t *testing.T) {
 	}}
 	o := s.options(1)
 	o.ClientTimeout = 100 * time.Millisecond
-	if texts, _, _ := s.explanations(t, o); !strings.Contains(texts[0], "although n0 acknowledged it with offset") {
-		t.Error(texts[0])
-	}
+	both, _, _ := s.explanations(t, o)
+	both[0].expect(t, logCauses["other offset"])
 }
 
 func TestRejectionsOfAnUnreleasedLockAreQuoted(t *testing.T) {
 	s := scenario{workload: "txn-rw-register", program: unreleasedLock, nodes: 1}
 	o := s.options(1)
 	o.ConsistencyModels, o.Availability = []string{"read-uncommitted"}, "total"
-	texts, _, _ := s.explanations(t, o)
-	if !regexp.MustCompile(`"key":"lock".*"code":22`).MatchString(texts[0]) {
-		t.Error(texts[0])
-	}
+	both, _, _ := s.explanations(t, o)
+	both[0].expect(t, want{facts: `"key":"lock".*"code":22`})
 }

@@ -2,11 +2,14 @@ package planted
 
 import (
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"eddy/internal/test/testscale"
+	"eddy/testbench/explain/internal/claim"
 )
 
 // replicatedTotal stores the whole total under a separate key for each node,
@@ -56,61 +59,63 @@ func forgetfulLists(n *node) func(*message) {
 
 // failures returns the explanations of the first count runs that fail. Each run
 // is explained twice: with its seed, and from its files alone. Without EDDY_CHECK, it returns only the first.
-func (s scenario) failures(t *testing.T, count int) (all [][2]string) {
+func (s scenario) failures(t *testing.T, count int) (all [][2]explanation) {
 	t.Helper()
 	count = int(testscale.Seeds(1, 1, uint64(count)))
 	for seed := uint64(1); len(all) < count; seed++ {
 		if seed > 40 {
 			t.Fatalf("only %d seeds fail", len(all))
 		}
-		if texts, _, failed := s.explanations(t, s.options(seed)); failed {
-			all = append(all, texts)
+		if both, _, failed := s.explanations(t, s.options(seed)); failed {
+			all = append(all, both)
 		}
 	}
 	return all
 }
 
 func TestWriteOfAReplicaIsNotBlamed(t *testing.T) {
-	for _, texts := range (scenario{workload: "g-counter", program: replicatedTotal, faults: "loss"}).failures(t, 3) {
-		if both := texts[0] + texts[1]; strings.Contains(both, "lin-kv") || !strings.Contains(texts[0], "is in that sum") ||
-			!strings.Contains(texts[0], "pass without --p-loss") {
-			t.Errorf("with a seed: %s\nfrom files: %s", texts[0], texts[1])
+	for _, both := range (scenario{workload: "g-counter", program: replicatedTotal, faults: "loss"}).failures(t, 3) {
+		both[0].expect(t, want{rule: "miscounted add", mechanism: claim.Miscounted, detail: "repeated", facts: `--p-loss`})
+		if strings.Contains(both[0].Text+both[1].Text, "lin-kv") || !slices.Equal(both[0].Needs, []string{"--p-loss"}) {
+			t.Errorf("with a seed: %s\nfrom files: %s", both[0], both[1])
 		}
 	}
 }
 
 func TestNecessaryKillIsNamed(t *testing.T) {
-	for _, texts := range (scenario{workload: "lock", program: localLocks, faults: "kill", nodes: 1}).failures(t, 3) {
-		if !strings.Contains(texts[0], "pass without --nemesis kill; the last kill") && !strings.Contains(texts[0], "The kill of n0") {
-			t.Errorf("with a seed: %s", texts[0])
+	for _, both := range (scenario{workload: "lock", program: localLocks, faults: "kill", nodes: 1}).failures(t, 3) {
+		if !slices.Contains(both[0].Needs, "--nemesis kill") {
+			both[0].expect(t, want{rule: "needed kill", mechanism: claim.Kill, facts: "n0"})
 		}
-		if !strings.Contains(texts[1], "hit n0 at") || !strings.Contains(texts[1], "did not test") {
-			t.Errorf("from files: %s", texts[1])
-		}
+		both[1].expect(t, want{facts: `Faults: \D+ n0 \D+ [\d.]+ s; .*not test`})
 	}
 }
 
 func TestHarmlessKillIsNotNamed(t *testing.T) {
-	for _, texts := range (scenario{workload: "unique-ids", program: collidingIDs, faults: "kill"}).failures(t, 3) {
-		if strings.Contains(texts[0], "kill") {
-			t.Error(texts[0])
+	for _, both := range (scenario{workload: "unique-ids", program: collidingIDs, faults: "kill"}).failures(t, 3) {
+		if both[0].Cause.Rule != "" || both[0].Needs != nil || strings.Contains(both[0].Text, "kill") {
+			t.Error(both[0])
 		}
 	}
 }
 
 func TestUntestedKillIsMarkedAsInferred(t *testing.T) {
-	for _, texts := range (scenario{workload: "unique-ids", program: volatileIDs, faults: "kill"}).failures(t, 2) {
-		if strings.Contains(texts[0], "inferred") || !strings.Contains(texts[1], "inferred from the order of events") {
-			t.Errorf("with a seed: %s\nfrom files: %s", texts[0], texts[1])
+	for _, both := range (scenario{workload: "unique-ids", program: volatileIDs, faults: "kill"}).failures(t, 2) {
+		for i, e := range both {
+			e.expect(t, want{rule: "kill in between", mechanism: claim.Kill})
+			if strings.Contains(e.Text, "inferred") != (i == 1) {
+				t.Errorf("%s: %s", modes[i], e)
+			}
 		}
 	}
 }
 
 func TestAnomalyStartsWithTheAppendThatNoReadShows(t *testing.T) {
-	for _, texts := range (scenario{workload: "txn-list-append", program: forgetfulLists, nodes: 1}).failures(t, 3) {
-		first, _, _ := strings.Cut(texts[0], ". ")
-		if !strings.HasPrefix(first, "The append of ") || !strings.Contains(first, "is in no later read of that key") {
-			t.Error(texts[0])
+	for _, both := range (scenario{workload: "txn-list-append", program: forgetfulLists, nodes: 1}).failures(t, 3) {
+		first := regexp.MustCompile(`^\D+ (\d+) \D+ (\d+),`).FindStringSubmatch(both[0].Text) // a value and a key
+		steps := both[0].followed(t)
+		if first == nil || steps == nil || !strings.Contains(steps[0].Body, `["append",`+first[2]+","+first[1]+"]") {
+			t.Errorf("%+v is shown for: %s", steps, both[0])
 		}
 	}
 }

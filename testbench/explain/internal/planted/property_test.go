@@ -3,7 +3,6 @@ package planted
 import (
 	"flag"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,11 +11,12 @@ import (
 
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
-	"eddy/testbench/explain"
+	"eddy/testbench/explain/internal/diagnosis"
 	"eddy/testbench/stored"
 	"eddy/trace"
 	"eddy/workload/builtin"
 	"eddy/workload/checker"
+	"eddy/workload/history"
 )
 
 // scenario is a node with a mistake, and the faults under which it runs.
@@ -108,7 +108,7 @@ func (s *scenario) options(seed uint64) testbench.Options {
 // explanations performs a run and returns two explanations: one that uses the
 // seed, and one from the files alone. failed is false if the workload's checker
 // found nothing, unless the run requires availability and is invalid.
-func (s *scenario) explanations(t *testing.T, o testbench.Options) (texts [2]string, truth truth, failed bool) {
+func (s *scenario) explanations(t *testing.T, o testbench.Options) (both [2]explanation, truth truth, failed bool) {
 	t.Helper()
 	files := make(stored.Memory)
 	recording, err := stored.NewRecordingTo(files.Create, 0)
@@ -120,24 +120,25 @@ func (s *scenario) explanations(t *testing.T, o testbench.Options) (texts [2]str
 		t.Fatal(err, out.Err)
 	}
 	if out.Results.Workload.Verdict() != checker.Invalid && (o.Availability == "" || out.Results.Valid != checker.Invalid) {
-		return texts, truth, false
+		return both, truth, false
 	}
 	workload, err := o.Workloads.Named(o.Workload)
 	if err != nil {
 		t.Fatal(err)
 	}
-	open := func() (*trace.Run, error) { return trace.Held(files.Texts(), workload.Values) }
+	run, err := trace.Held(files.Texts(), workload.Values)
+	if err != nil {
+		t.Fatal(err)
+	}
 	again := func(o testbench.Options, to testbench.Recorder) testbench.Outcome {
 		out, _ := s.program.run(o, to)
 		return out
 	}
-	seeded, unseeded := out, out
-	explain.OfSimulated(open, again, &seeded)
-	explain.OfRun(open, &unseeded)
-	texts, truth = [2]string{seeded.Meta.Cause, unseeded.Meta.Cause}, truthOf(&out, w)
-	r := record{&out, w.sent}
-	truth.facts = min(r.checkFacts(t, texts[0]), r.checkFacts(t, texts[1]))
-	return texts, truth, true
+	both = [2]explanation{{diagnosis.Explain(run, again, &out), run}, {diagnosis.Explain(run, nil, &out), run}}
+	truth = truthOf(&out, w)
+	r := truth.record
+	truth.facts = min(r.checkFacts(t, both[0].Text), r.checkFacts(t, both[1].Text))
+	return both, truth, true
 }
 
 // tally counts explanations.
@@ -178,26 +179,26 @@ func (s *scenario) count(t *testing.T, runs int) (counts [2]tally) {
 		if seed > uint64(20*runs) {
 			t.Fatalf("only %d of %d seeds fail", found, seed)
 		}
-		texts, truth, failed := s.explanations(t, s.options(seed))
+		both, truth, failed := s.explanations(t, s.options(seed))
 		if !failed {
 			continue
 		}
 		found++
-		for i, text := range texts {
-			statements := read(text)
+		for i, e := range both {
+			statements := e.statements(t, truth.missing)
 			switch wrong := slices.IndexFunc(statements, func(st statement) bool { return !truth.confirms(st) }); {
 			case wrong >= 0:
 				counts[i].wrong++
-				t.Errorf("seed %d, %s: %+v is false in\n%s", seed, modes[i], statements[wrong], text)
+				t.Errorf("seed %d, %s: %+v is false in\n%s", seed, modes[i], statements[wrong], e)
 			case len(statements) > 0:
 				counts[i].right++
-			case admitsIgnorance(text):
+			case e.Cause.Mechanism == "":
 				counts[i].silent++
 			default:
-				t.Errorf("seed %d, %s: the test cannot read\n%s", seed, modes[i], text)
+				t.Errorf("seed %d, %s: the test does not know the claim of\n%s", seed, modes[i], e)
 			}
 			if *show {
-				t.Logf("seed %d, %s, %d statements: %s", seed, modes[i], len(statements), text)
+				t.Logf("seed %d, %s, %d statements: %s", seed, modes[i], len(statements), e)
 			}
 		}
 	}
@@ -211,39 +212,42 @@ var (
 
 // truth is what really happened in a failed run.
 type truth struct {
-	ledger []entry
-	facts  int    // number of facts that were checked in each explanation, at least
-	value  string // the lost value or the key that the report is about, if any
-	reader string // the node whose sum is wrong, if any
-	excess int64  // sign of the error in that sum
+	record  record
+	ledger  []entry
+	facts   int    // number of facts that were checked in each explanation, at least
+	value   string // the lost value or the key that the report is about, if any
+	missing string // the node that is missing that value, if any
+	reader  string // the node whose sum is wrong, if any
+	excess  int64  // the error in that sum
 }
 
-var keyPattern = regexp.MustCompile(`key (?P<key>\d+)`)
-
 func truthOf(out *testbench.Outcome, w *world) truth {
-	t := truth{ledger: w.ledger}
+	t := truth{record: record{out, w.sent}, ledger: w.ledger}
 	if lost := out.Results.FirstLost(); lost != nil {
 		t.value = string(lost.Value)
+		t.missing = out.Meta.NodeOf(lost.LastMissed.Process)
 	} else if len(out.Results.Witnesses) == 0 {
 		return t
 	} else if first := out.Results.Witnesses[0]; first.Kind == checker.WrongSum {
-		t.reader, t.excess = out.Meta.NodeOf(first.Known.Process), -1
-		if strings.Contains(first.Note, " more than ") {
-			t.excess = 1
+		t.reader, t.excess = out.Meta.NodeOf(first.Known.Process), decode[int64](first.Value)
+		for _, op := range out.History {
+			if op.F == "add" && op.Type == history.OK {
+				t.excess -= decode[int64](op.Value)
+			}
 		}
 	} else if first.Kind == checker.NotLinearizable {
 		t.value = string(first.Value)
-	} else {
-		t.value = group(keyPattern, first.Note+strings.Join(first.Because, " "), "key")
+	} else if len(first.Keys) > 0 {
+		t.value = first.Keys[0]
 	}
 	return t
 }
 
-// statement is a cause that an explanation names. Fields that the text does not give are empty.
+// statement is a cause that an explanation names. Fields that the claim does not give are empty.
 type statement struct {
 	cause                 cause
 	node, victim, subject string
-	at                    string // in seconds
+	at                    time.Duration
 }
 
 // confirms reports whether the ledger has the cause, and whether the cause changes a sum in the right direction.
@@ -253,7 +257,7 @@ func (t *truth) confirms(s statement) bool {
 		e.subject, _, _ = strings.Cut(e.subject, "#")
 		return e.cause == s.cause && agree(e.node, s.node) && agree(e.victim, s.victim) &&
 			agree(e.subject, s.subject) && agree(e.subject, t.value) && agree(e.victim, t.reader) &&
-			e.change*t.excess >= 0 && (s.at == "" || (seconds(s.at)-e.at).Abs() <= time.Millisecond/2)
+			e.change*t.excess >= 0 && (s.at == 0 || s.at == e.at)
 	})
 }
 
@@ -263,47 +267,4 @@ func seconds(text string) time.Duration {
 		panic(err)
 	}
 	return time.Duration(s * float64(time.Second))
-}
-
-// reading recognises one kind of statement. The groups of its pattern are named after the fields of a statement.
-type reading struct {
-	cause   cause
-	pattern string
-}
-
-// read returns the statements of an explanation.
-func read(text string) (all []statement) {
-	for i, r := range readings {
-		match := patterns[i].FindStringSubmatch(text)
-		if match == nil {
-			continue
-		}
-		s := statement{cause: r.cause, victim: group(victimPattern, text, "victim")}
-		s.node, s.at = group(patterns[i], text, "node"), group(patterns[i], text, "at")
-		if victim := group(patterns[i], text, "victim"); victim != "" {
-			s.victim = victim
-		}
-		if acker := group(addPattern, text, "acker"); acker != "" {
-			s.subject = acker + " " + group(addPattern, text, "acked")
-		}
-		all = append(all, s)
-	}
-	return all
-}
-
-var patterns = func() (all []*regexp.Regexp) {
-	short := strings.NewReplacer("NODE", `(?P<node>n\d)`, "VICTIM", `(?P<victim>n\d)`, "AT", `(?P<at>\d+\.\d+) s`,
-		"TIME", `\d+\.\d+ s`)
-	for _, r := range readings {
-		all = append(all, regexp.MustCompile(short.Replace(r.pattern)))
-	}
-	return all
-}()
-
-func group(pattern *regexp.Regexp, text, name string) string {
-	match, i := pattern.FindStringSubmatch(text), pattern.SubexpIndex(name)
-	if match == nil || i < 0 {
-		return ""
-	}
-	return match[i]
 }

@@ -4,7 +4,6 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 	"testing"
 	"time"
 
@@ -124,15 +123,15 @@ func (r record) polled(node, key, at, pattern string) bool {
 func (s scenario) expectFacts(t *testing.T, o testbench.Options) {
 	t.Helper()
 	for ; o.Seed <= 10; o.Seed++ {
-		texts, truth, failed := s.explanations(t, o)
+		both, truth, failed := s.explanations(t, o)
 		if !failed {
 			continue
 		}
 		if truth.facts == 0 {
-			t.Errorf("no fact could be checked in\n%s\n%s", texts[0], texts[1])
+			t.Errorf("no fact could be checked in\n%s\n%s", both[0], both[1])
 		}
 		if *show {
-			t.Log(strings.Join(slices.Compact(texts[:]), "\n"))
+			t.Log(both)
 		}
 		return
 	}

@@ -10,6 +10,7 @@ import (
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain/again"
+	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/many"
 )
 
@@ -21,12 +22,12 @@ func TestShrinkingKeepsALostUpdateApartFromAStaleRead(t *testing.T) {
 	s, shrunk := scenario{workload: "g-counter", program: racyCounter}, 0
 	for seed := range uint64(4) {
 		o := s.options(seed + 1)
-		if texts, _, failed := s.explanations(t, o); !failed || !strings.Contains(texts[1], "overwrote") {
+		if both, _, failed := s.explanations(t, o); !failed || both[1].Cause.Mechanism != claim.LostUpdate {
 			continue
 		}
 		smallest, _ := many.Shrink(t.Context(), s.simulation(o), "wrong sums", func(int, *testbench.Options) {})
-		if texts, _, _ := s.explanations(t, smallest.Options); !strings.Contains(texts[1], "overwrote") {
-			t.Errorf("seed %d: the shrunk run has another cause: %s", o.Seed, texts[1])
+		if both, _, _ := s.explanations(t, smallest.Options); both[1].Cause.Mechanism != claim.LostUpdate {
+			t.Errorf("seed %d: the shrunk run has another cause: %s", o.Seed, both[1])
 		}
 		if smallest.Options.TimeLimit < o.TimeLimit {
 			shrunk++
@@ -64,11 +65,9 @@ func TestShrunkRunNamesOnlyTheFaultsThatItNeeds(t *testing.T) {
 	if text := again.Decisions(s.simulation(o)); !strings.Contains(text, "n0") || strings.Contains(text, "n1") {
 		t.Errorf("want only the kill of n0, got %q", text)
 	}
-	texts, _, _ := s.explanations(t, o)
-	if !strings.Contains(texts[0], "The kill of n0 at 1.000 s causes this") ||
-		strings.Contains(texts[1], "n1 received") {
-		t.Errorf("with a seed: %s\nfrom files: %s", texts[0], texts[1])
-	}
+	both, _, _ := s.explanations(t, o)
+	both[0].expect(t, want{rule: "needed kill", mechanism: claim.Kill, facts: `n0 \D+ 1\.000 s`})
+	both[1].expect(t, want{})
 }
 
 func TestFaultThatOnlyChangesTheAnomaliesIsNoCause(t *testing.T) {
@@ -84,7 +83,7 @@ func TestFaultThatOnlyChangesTheAnomaliesIsNoCause(t *testing.T) {
 	if first, second := sim.Failure(&a), sim.Failure(&b); first == second || second == "" {
 		t.Fatalf("the runs must fail in different ways, not as %q and %q", first, second)
 	}
-	if text := again.Decisions(s.simulation(with)); strings.Contains(text, "Cause") {
+	if text := again.Decisions(s.simulation(with)); strings.Contains(text, "n0") {
 		t.Error(text)
 	}
 }

@@ -2,9 +2,11 @@ package planted
 
 import (
 	"fmt"
-	"regexp"
+	"strings"
 	"testing"
 	"time"
+
+	"eddy/testbench/explain/internal/claim"
 )
 
 // This file has counters that use a store in unusual ways, in which a correct write can look like a mistake.
@@ -140,8 +142,10 @@ func batchingCounter(n *node) func(*message) {
 }
 
 func TestHarmlessWritesAreNotBlamed(t *testing.T) {
-	// A quoted message is no blame, so only a sentence about the key counts.
-	blame := regexp.MustCompile(`overwrote|different amount|key "side"`)
+	blames := func(e explanation) bool {
+		// A quoted message is no blame, so only a sentence about the key counts.
+		return e.Cause.Mechanism == claim.LostUpdate || e.Cause.Rule == "wrong steps" || strings.Contains(e.Text, ` "side"`)
+	}
 	for name, p := range map[string]program{
 		"a flag":           withSideKey(func(_ *node, old int64) any { return 1 - old }),
 		"a version number": withSideKey(func(_ *node, old int64) any { return old + 1 }),
@@ -149,9 +153,9 @@ func TestHarmlessWritesAreNotBlamed(t *testing.T) {
 		"batches":          batchingCounter,
 	} {
 		t.Run(name, func(t *testing.T) {
-			for _, texts := range (scenario{workload: "g-counter", program: p}).failures(t, 3) {
-				if blame.MatchString(texts[0] + texts[1]) {
-					t.Errorf("with a seed: %s\nfrom files: %s", texts[0], texts[1])
+			for _, both := range (scenario{workload: "g-counter", program: p}).failures(t, 3) {
+				if blames(both[0]) || blames(both[1]) {
+					t.Errorf("with a seed: %s\nfrom files: %s", both[0], both[1])
 				}
 			}
 		})

@@ -1,0 +1,33 @@
+package explain
+
+import (
+	"eddy/testbench"
+	"eddy/testbench/explain/internal/diagnosis"
+	"eddy/trace"
+)
+
+// Of explains a failed run whose files are in dir, and stores the text in
+// out.Meta.Cause. It returns a suitable argument for `eddy trace --follow`: a
+// value, the name of a message, or "".
+func Of(dir string, out *testbench.Outcome) (follow string) {
+	return OfRun(func() (*trace.Run, error) { return trace.Open(dir) }, out)
+}
+
+// OfRun is like [Of], but calls open to obtain the run.
+func OfRun(open func() (*trace.Run, error), out *testbench.Outcome) (follow string) {
+	return OfSimulated(open, nil, out)
+}
+
+// Again repeats a run with the given options and records it. It is
+// deterministic: the same options give the same run.
+type Again func(o testbench.Options, to testbench.Recorder) testbench.Outcome
+
+// OfSimulated is like [OfRun] for a run that can be repeated. It uses
+// additional runs to test whether a fault is to blame, and to find the adds
+// that make a sum wrong.
+func OfSimulated(open func() (*trace.Run, error), again Again, out *testbench.Outcome) (follow string) {
+	run, _ := open() // Even without the files, the results and the history are available.
+	e := diagnosis.Explain(run, again, out)
+	out.Meta.Cause = e.Text
+	return e.Follow()
+}

@@ -1,0 +1,56 @@
+package diagnosis
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/testbench/explain/internal/claim"
+	"eddy/trace"
+	"eddy/workload/report"
+)
+
+// inputDelayMax is how long before an exit a message may have arrived that is shown as the node's last input.
+const inputDelayMax = 100 * time.Millisecond
+
+// Messages that arrive within togetherMax of each other may be handled in any order, so they are listed together. If
+// there are more than inputsShown of them, the list is omitted.
+const (
+	togetherMax = time.Millisecond
+	inputsShown = 3
+)
+
+// beforeExit returns a sentence about the last messages that reached a node before it exited, or "" if there are none.
+// It describes the first exit of the run. Only a simulator knows the time of an exit exactly enough.
+func (d *diagnosis) beforeExit() string {
+	i := slices.IndexFunc(d.Stops, func(s claim.Stop) bool { return s.Exited })
+	if i < 0 || d.again == nil || d.usesSockets() {
+		return ""
+	}
+	exit := &d.Stops[i]
+	// The log may already quote the message, and a data race is not due to a single one.
+	if strings.Contains(exit.Logged, `"body":`) || strings.Contains(exit.Logged, "concurrent map") {
+		return ""
+	}
+	inFlight := make(map[int64]string)
+	var last []string // the last message, and those that arrived together with it
+	var lastAt time.Duration
+	for m := range d.Messages(0, exit.At) {
+		body := inFlight[m.ID]
+		delete(inFlight, m.ID)
+		switch {
+		case m.Kind == trace.MessageSent && m.Dest == exit.Node:
+			inFlight[m.ID] = quoted(m.Body)
+		case m.Kind == trace.MessageReceived && body != "" && m.At >= exit.At-inputDelayMax:
+			if m.At > lastAt+togetherMax {
+				last = nil
+			}
+			last, lastAt = append(last, fmt.Sprintf("%s, from %s at %s", body, m.Src, report.Seconds(m.At))), m.At
+		}
+	}
+	if !d.Covers(exit.At) || len(last) == 0 || len(last) > inputsShown {
+		return ""
+	}
+	return fmt.Sprintf(" The last input delivered to %s by %s was %s.", exit.Node, report.Seconds(exit.At), strings.Join(last, "; "))
+}

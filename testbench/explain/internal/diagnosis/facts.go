@@ -1,0 +1,255 @@
+package diagnosis
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/internal/text/jsontext"
+	"eddy/testbench/cluster"
+	"eddy/testbench/explain/internal/claim"
+	"eddy/workload/checker"
+	"eddy/workload/history"
+	"eddy/workload/report"
+)
+
+func firstWitness(r checker.Results) *checker.Witness {
+	if w := r.FirstLost(); w != nil {
+		return w
+	}
+	if len(r.Witnesses) > 0 {
+		return &r.Witnesses[0]
+	}
+	return nil
+}
+
+// shownAt returns the time at which a failure became visible: the time of the
+// last operation that proves it, or the end of the run.
+func shownAt(w *checker.Witness) time.Duration {
+	if w == nil {
+		return claim.Forever
+	}
+	events := decisiveEvents(w)
+	if w.LastMissed != nil {
+		events = []checker.Event{*w.LastMissed}
+	}
+	if len(events) == 0 {
+		return claim.Forever
+	}
+	shown := time.Duration(0)
+	for _, e := range events {
+		shown = max(shown, e.Time, e.Answered)
+	}
+	return shown
+}
+
+// describeProblem returns a sentence about a protocol violation.
+func describeProblem(p *checker.Problem) string {
+	if p.Kind == checker.Exit {
+		return claim.Stops([]checker.Problem{{Node: p.Node, Kind: p.Kind, First: p.First, AfterFirst: p.AfterFirst,
+			Text: p.Text, Stderr: p.Stderr}})[0].Text + "."
+	}
+	text := strings.TrimSpace(p.Node + " " + p.Text)
+	switch {
+	case p.Kind == cluster.KindSilence:
+		text += waitingPlaces(p.Node, p.Stack)
+	case p.Node == "" && len(p.Stack) > 0: // The problem names no node, so use the first one in the stack.
+		node, _, _ := strings.Cut(p.Stack[0], ": ")
+		text += waitingPlaces(node, p.Stack)
+	case claim.Mutes(*p) && p.Line != "":
+		text += " The line was `" + jsontext.Abbreviate([]byte(p.Line), bodyBytesMax) + "`."
+	}
+	return text
+}
+
+// placesShown is the number of places at which goroutines wait that an explanation lists.
+const placesShown = 4
+
+// waitingPlaces returns a sentence about the source lines at which the goroutines of a node wait, or "" if the engine
+// has not reported any. Each line of stack begins with the name of a node.
+//
+// Not every such goroutine is stuck. A lock's holder is named if it took the lock at least a second before the end.
+func waitingPlaces(node string, stack []string) string {
+	var places []string
+	for _, line := range stack {
+		if place, own := strings.CutPrefix(line, node+": "); own && len(places) < placesShown {
+			places = append(places, place)
+		}
+	}
+	if places == nil {
+		return ""
+	}
+	return fmt.Sprintf(" On %s at the end of the run, %s.", node, strings.Join(places, "; "))
+}
+
+// knownValue returns the start of a sentence about a lost value. It names the
+// acknowledgement or read that proves that the cluster once had the value.
+func (d *diagnosis) knownValue() string {
+	w, done := d.witness, "acknowledged"
+	if w.Known.F == "read" {
+		done = "read"
+	}
+	return fmt.Sprintf("the value %s, %s by %s at %s", w.Value, done, d.NodeOf(w.Known.Process), report.Seconds(w.Known.Time))
+}
+
+// describeFailure returns a sentence about a failure other than a lost value, and the indices in the history of the
+// operations that show it.
+func (d *diagnosis) describeFailure() (text string, ops []int) {
+	r, w := &d.out.Results, d.witness
+	if w != nil && w.Kind == checker.Unreadable {
+		if r.Stats.Valid == checker.Invalid {
+			return d.firstUnsuccessful() // Every operation of this kind failed, not only the final reads.
+		}
+		text := report.Plural(w.Count, "read", "reads") + " after recovery failed."
+		if w.Known == nil {
+			return text, nil
+		}
+		if earlier, first := d.outage(w.Known.Process); earlier != "" {
+			return text + earlier, []int{first}
+		}
+		return text, []int{w.Known.Index}
+	}
+	if w != nil {
+		for _, e := range decisiveEvents(w) {
+			ops = append(ops, e.Index)
+		}
+		switch {
+		case w.Kind == checker.WrongEcho && w.Note != "":
+			return fmt.Sprintf("%s was not echoed: %s.", w.Value, strings.TrimSuffix(w.Note, ".")), ops[:1]
+		case w.Kind == checker.WrongEcho && w.Invoked != nil:
+			return fmt.Sprintf("%s, sent at %.3f s, was answered with %s.", w.Value, w.Invoked.Time.Seconds(),
+				w.Got), ops[:1]
+		case w.Kind == checker.WrongSum && w.Known != nil:
+			return fmt.Sprintf("%s returned %s at %s, %s.", report.Locator{NodeOf: d.out.Meta.NodeOf}.Node(w.Known),
+				w.Value, report.Seconds(w.Known.Time), w.Note), ops
+		case w.Kind == checker.NotLinearizable && len(w.Events) > 0:
+			return describeNotLinearizable(w, d.out.Meta.NodeOf), ops
+		case w.Kind == checker.Diverged:
+			return fmt.Sprintf("the final reads of key %s differ.", w.Value), ops
+		case w.Note != "" && len(w.Keys) > 0: // The note names the key and the value.
+			return strings.TrimSuffix(w.Note, ".") + ".", ops
+		case w.Note != "":
+			return fmt.Sprintf("%s: %s.", w.Value, strings.TrimSuffix(w.Note, ".")), ops
+		case w.Kind == checker.Duplicated && len(w.Events) > 1:
+			first, second, by := &w.Events[0], &w.Events[1], report.Locator{NodeOf: d.out.Meta.NodeOf}
+			return fmt.Sprintf("%s returned id %s at %s, and %s returned it again at %s.", by.Node(first), w.Value,
+					report.Seconds(first.Time, second.Time), by.Node(second), report.Seconds(second.Time, first.Time)),
+				[]int{first.Index, second.Index}
+		case len(w.Because) > 0:
+			return strings.Join(w.Because, "; ") + ".", ops
+		}
+		return strings.TrimSpace(fmt.Sprintf("%s %s", w.Kind, w.Value)) + ".", ops
+	}
+	if len(r.Problems) > 0 {
+		return d.explainProblem(&r.Problems[0]), nil
+	}
+	if r.Valid == checker.Valid && d.out.Run.Unanswered != "" {
+		return d.out.Run.Unanswered + ".", d.firstUnanswered()
+	}
+	return d.firstUnsuccessful()
+}
+
+// outage returns sentences if the operations on the node of a process had stopped succeeding before the final reads, in
+// a run without faults, and the index of the first that failed. Otherwise text is empty.
+func (d *diagnosis) outage(process int) (text string, first int) {
+	node, success := d.NodeOf(process), -1
+	first = -1
+	for i, op := range d.History {
+		switch {
+		case op.Process == history.Nemesis:
+			return "", 0
+		case op.Type == history.Invoke || d.NodeOf(op.Process) != node:
+		case op.Type == history.OK:
+			success, first = i, -1
+		case first < 0:
+			first = i
+		}
+	}
+	if success < 0 || first < 0 || d.History[first].Final {
+		return "", 0
+	}
+	return fmt.Sprintf(" No operation on %s had succeeded since %s, and the following was the first to fail after that.", node,
+		report.Seconds(d.History[success].Time)), first
+}
+
+// firstUnanswered returns the index of the operation with the first request that was never answered although no fault
+// was active. The result is empty if the history has no such operation.
+func (d *diagnosis) firstUnanswered() (ops []int) {
+	hang := &d.out.Run.Hang
+	if len(hang.Nodes) == 0 {
+		return nil
+	}
+	for i, op := range d.History {
+		// Earlier operations may have timed out during a fault.
+		if op.Time >= hang.First && op.Process != history.Nemesis && op.Type != history.Invoke && op.Type != history.OK &&
+			d.NodeOf(op.Process) == hang.Nodes[0] {
+			return []int{i}
+		}
+	}
+	return nil
+}
+
+// describeNotLinearizable names the operation that cannot be linearized, and
+// the value that the key held before it.
+func describeNotLinearizable(w *checker.Witness, nodeOf func(int) string) string {
+	culprit := w.Events[len(w.Events)-1]
+	by := report.Locator{NodeOf: nodeOf}.Node(&culprit)
+	text := fmt.Sprintf("the operation \"%s\" on key %s, which %s answered at %s, is not linearizable", culprit.Did,
+		w.Value, by, report.Seconds(culprit.Answered))
+	if len(w.Events) > 1 {
+		before := w.Events[len(w.Events)-2]
+		if before.Then != "" {
+			text += fmt.Sprintf(": the checker infers that after \"%s\" on %s at %s, the key held %s", before.Did,
+				report.Locator{NodeOf: nodeOf}.Node(&before), report.Seconds(before.Time), before.Then)
+		}
+	}
+	return text + "."
+}
+
+// firstUnsuccessful describes the node, time and outcome of the first operation
+// that did not succeed. If some kind of operation never succeeded, it describes
+// the first operation of that kind. Failing that, it describes a final operation
+// if none of those succeeded, although most others did.
+func (d *diagnosis) firstUnsuccessful() (text string, ops []int) {
+	stuck := func(f string) bool {
+		return d.out.Results.Stats.ByF[f].Valid == checker.Invalid && !slices.Contains(d.out.Results.MayFail, f)
+	}
+	anyStuck := d.out.Results.Stats.Valid == checker.Invalid
+	finalsFail := !anyStuck && d.out.Results.Stats.OKCount >= d.out.Results.Stats.FailCount+d.out.Results.Stats.InfoCount &&
+		slices.ContainsFunc(d.History, func(op history.Op) bool { return op.Final }) &&
+		!slices.ContainsFunc(d.History, func(op history.Op) bool { return op.Final && op.Type == history.OK })
+	for _, op := range d.ops {
+		if op.outcome == history.OK || anyStuck && !stuck(op.f) || finalsFail && !d.History[op.first].Final {
+			continue
+		}
+		format := "the first %s that did not succeed was sent to %s at %s"
+		switch {
+		case anyStuck:
+			format = "no %s succeeded in the whole run. The first was sent to %s at %s"
+		case finalsFail:
+			format = "no final %s succeeded. The first was sent to %s at %s"
+		}
+		text, ops = fmt.Sprintf(format, op.f, op.node, report.Seconds(op.began, op.end)), []int{op.first}
+		outcome := "with an error"
+		switch op.outcome {
+		case history.Invoke:
+			return text + " and had no reply before the end of the run.", ops
+		case history.Info:
+			outcome = "with an unknown outcome"
+		}
+		why := strings.TrimSuffix(strings.TrimPrefix(errorText(d.History[op.last].Error), "indeterminate: "), ".")
+		return fmt.Sprintf("%s and ended at %s %s: %s.", text, report.Seconds(op.end, op.began), outcome, why), ops
+	}
+	return "", nil
+}
+
+// errorText returns the error of an operation, without quotes if it is a string.
+func errorText(raw json.RawMessage) string {
+	var text string
+	if json.Unmarshal(raw, &text) == nil {
+		return text
+	}
+	return history.Canonical(raw)
+}

@@ -1,0 +1,280 @@
+package diagnosis
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/testbench/cluster"
+	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/explain/internal/logs"
+	"eddy/trace"
+	"eddy/workload/checker"
+	"eddy/workload/report"
+)
+
+// Incident is something that went wrong in a run, whether or not it caused the failure that is being explained.
+type Incident struct {
+	Kind   string // the kind of a problem, or a similar name
+	Node   string // empty unless it concerns one node
+	At     time.Duration
+	Before bool // whether its text goes before the explanation
+
+	text string // one or more sentences
+	// core is the part of text that an explanation quotes if it has already reported the incident.
+	core string
+	// brief is the phrase by which a cause refers to a protocol error, without saying what the node wrote.
+	brief string
+	// stop names the incident if it ended a node's output, for example "the exit of n1".
+	stop string
+	// always is set if the incident is worth mentioning even if it came after the failure.
+	always bool
+}
+
+// addIncidents adds the incidents that an explanation does not already mention. They go before the explanation if they
+// happened before its cause or, if it has none, before the failure became visible. Each sentence gives its own times, so
+// the text claims no order and no connection between an incident and the failure.
+func (e *Explanation) addIncidents() {
+	d, text, began := e.d, e.Text, e.d.began(&e.Cause)
+	var before, after []string
+	switch fact, at := d.impossibleRead(); {
+	case fact != "" && d.isLoss():
+		before, e.Incidents = []string{fact}, []Incident{{Kind: "impossible read", At: at, Before: true}}
+	case fact != "" && e.Cause.Rule == "":
+		// A sum that no loss can explain precedes the incidents, so that none of them is taken for its cause. It follows
+		// the other facts, because they refer to the read in the failure as "that read".
+		if at < d.Symptom.At {
+			fact = "Earlier, " + fact
+		}
+		text, began, e.Incidents = text+" "+fact, -1, []Incident{{Kind: "impossible read", At: at}}
+	}
+	for _, i := range slices.SortedStableFunc(slices.Values(e.incidents()), func(a, b Incident) int { return cmp.Compare(a.At, b.At) }) {
+		switch {
+		case strings.Contains(text, i.core):
+			continue
+		case i.brief != "" && strings.Contains(text, i.brief):
+			text += " The violation was that " + i.text
+		case i.At > d.Symptom.At && !i.always:
+			continue
+		case i.At > began, i.At == claim.Forever:
+			after = append(after, i.text)
+		default:
+			before, i.Before = append(before, i.text), true
+		}
+		e.Incidents = append(e.Incidents, i)
+	}
+	switch {
+	case !d.isUndetermined(&e.Cause):
+	case e.suspect() != "":
+		text += " Eddy could not confirm that " + e.suspect() + " caused this."
+	default:
+		text += " Eddy could not determine the cause."
+	}
+	if text != "" {
+		before = append(before, text)
+	}
+	all := strings.Join(append(before, after...), " In addition, ")
+	for _, node := range d.out.Run.Hang.Nodes { // Both a silence and an unanswered request may list these places.
+		if places := waitingPlaces(node, d.out.Run.Hang.Stack); places != "" && strings.Count(all, places) > 1 {
+			head, tail, _ := strings.Cut(all, places)
+			all = head + places + strings.ReplaceAll(tail, places, "")
+		}
+	}
+	if text != "" && slices.ContainsFunc(d.out.Run.Tolerated, isForeignReply) {
+		all += " In this run, some requests were answered by another node than the one that received them, so an" +
+			" operation may be listed under either node."
+	}
+	e.Text = all
+}
+
+// suspect names the first incident that stopped a node before the failure, or returns "".
+func (e *Explanation) suspect() string {
+	if i := slices.IndexFunc(e.Incidents, func(i Incident) bool { return i.Before && i.stop != "" }); i >= 0 {
+		return e.Incidents[i].stop
+	}
+	return ""
+}
+
+// began returns the time up to which incidents go before the explanation.
+func (d *diagnosis) began(cause *claim.Claim) time.Duration {
+	switch problems := d.out.Results.Problems; {
+	case cause.Mechanism != "" && len(cause.Events) > 0:
+		return cause.Began()
+	case cause.Mechanism == claim.Miscounted && d.Symptom.Sum != nil:
+		return -1 // The cause accounts for the sum without any incident.
+	case d.witness == nil && len(d.requests) > 0 && d.requests[0].reply != "":
+		return d.requests[0].replied
+	case d.witness == nil && len(d.requests) == 0 && len(problems) > 0:
+		return problems[0].First - 1 // The order of two problems with the same time is not known.
+	}
+	return d.Symptom.At
+}
+
+// isForeignReply reports whether a finding is about a node's reply to a request that another node had received.
+func isForeignReply(p checker.Problem) bool { return p.About == cluster.AboutForeignReply }
+
+// incidents returns the first incident of each kind.
+func (e *Explanation) incidents() (all []Incident) {
+	d, explanation := e.d, e.Text
+	addFirst := func(problems []checker.Problem, is func(checker.Problem) bool) {
+		i := slices.IndexFunc(problems, is)
+		if i < 0 {
+			return
+		}
+		p := &problems[i]
+		found := Incident{Kind: p.Kind, Node: p.Node, At: p.First, text: d.explainProblem(p), core: p.Text}
+		for _, stop := range claim.Stops(problems[i : i+1]) {
+			found.brief, found.stop = stop.Text, "the protocol error of "+p.Node
+		}
+		if others := d.stoppedBesides(&claim.Stop{Node: p.Node}, explanation); found.stop != "" && len(others) > 0 {
+			found.text, found.stop = found.text+" The output of "+listed(others)+" was also ignored after such an error.", "the protocol errors"
+		}
+		all = append(all, found)
+	}
+	addFirst(d.out.Results.Problems, claim.Mutes)
+	addFirst(d.out.Results.Problems, isAlteredReply)
+	addFirst(d.out.Results.Problems, func(p checker.Problem) bool { return p.Kind == cluster.KindSilence })
+	addFirst(d.out.Run.Tolerated, func(p checker.Problem) bool { return p.About == cluster.AboutSharedLine })
+	if i := slices.IndexFunc(d.Stops, func(s claim.Stop) bool { return s.Exited }); i >= 0 {
+		s := &d.Stops[i]
+		text := s.Text + "."
+		if others := d.stoppedBesides(s, explanation); len(others) > 0 {
+			text += " " + listed(others) + " exited too."
+		}
+		all = append(all, Incident{Kind: checker.Exit, Node: s.Node, At: s.At, text: text, core: s.Text, stop: "the exit of " + s.Node, always: true})
+	}
+	if c := d.circulation; c != nil {
+		all = append(all, Incident{Kind: "circulation", At: c.at, text: c.text, core: c.text, stop: "the copies of that value"})
+	} else if text := d.out.Run.Runaway; text != "" {
+		all = append(all, Incident{Kind: "runaway", At: claim.Forever, always: true, text: d.runaway(), core: text})
+	}
+	if at, text := d.repeats().Futile(); text != "" {
+		all = append(all, Incident{Kind: "futile retries", At: at, text: text, core: text})
+	}
+	// Requests that fail after one of the incidents above may fail because of it.
+	precedes := func(at time.Duration) bool {
+		return slices.ContainsFunc(all, func(i Incident) bool { return i.At <= at })
+	}
+	if failed, found := d.failedRequests(); found && !precedes(failed.At) {
+		all = append(all, failed)
+	}
+	if run := &d.out.Run; run.Unanswered != "" && len(run.Hang.Nodes) > 0 && !d.isHang(&e.Cause) && !precedes(run.Hang.First) {
+		own := d.about(run.Unanswered+".", d.firstUnanswered())
+		text := own.facts("")
+		if len(own.requests) == 0 { // The description of a request includes these places.
+			text += waitingPlaces(run.Hang.Nodes[0], run.Hang.Stack)
+		}
+		all = append(all, Incident{Kind: "unanswered", At: claim.Forever, always: true, text: text, core: run.Unanswered})
+	}
+	return append(all, d.panics(&e.Cause)...)
+}
+
+// isHang reports whether the explanation already shows an unanswered request, or where goroutines wait.
+func (d *diagnosis) isHang(cause *claim.Claim) bool {
+	problems := d.out.Results.Problems
+	return cause.Rule == "" && slices.ContainsFunc(d.requests, request.hangs) || cause.Detail == logs.FailedCommit ||
+		d.witness == nil && len(problems) > 0 && len(problems[0].Stack) > 0
+}
+
+// panickingNodesMax is the number of nodes whose panics an explanation describes.
+const panickingNodesMax = 2
+
+// panics returns the first panic of each node that the failure or its cause involves, with the restarts on that node.
+// If none of these nodes had a panic, it returns the first panic of the run.
+func (d *diagnosis) panics(cause *claim.Claim) (all []Incident) {
+	panics, err := d.Run.Panics()
+	if err != nil || len(panics) == 0 {
+		return nil
+	}
+	var nodes []string
+	if d.isLoss() {
+		nodes = append(nodes, d.NodeOf(d.witness.Known.Process), d.reader())
+	}
+	for _, x := range d.requests {
+		nodes = append(nodes, x.node)
+	}
+	for _, e := range cause.Events {
+		nodes = append(nodes, e.Src, e.Dest)
+	}
+	var chosen []trace.Failure
+	for _, node := range nodes {
+		onNode := func(f trace.Failure) bool { return f.Node == node }
+		if i := slices.IndexFunc(panics, onNode); i >= 0 && panics[i].At <= d.Symptom.At && !slices.ContainsFunc(chosen, onNode) {
+			chosen = append(chosen, panics[i])
+		}
+	}
+	if chosen == nil {
+		chosen = panics[:1]
+	}
+	for _, f := range chosen[:min(len(chosen), panickingNodesMax)] {
+		text := strings.TrimSuffix(f.String(), ".")
+		all = append(all, Incident{Kind: "panic", Node: f.Node, At: f.At, text: text + "." + d.restarts(f.Node), core: text})
+	}
+	return all
+}
+
+// restartsShown is the number of restarted actors that an explanation names for one node.
+const restartsShown = 3
+
+// restarts returns a sentence about the actors of a node that restarted before the failure became visible, or "" if the
+// trace has no such records. Supervisors come first, because their restarts discard the most state.
+func (d *diagnosis) restarts(node string) string {
+	var paths []string
+	times := make(map[string][]time.Duration)
+	_, err := d.Run.Records(func(e *trace.Record) error {
+		if e.Kind == trace.Restart && e.Node == node && e.At <= d.Symptom.At {
+			if times[e.Actor] == nil {
+				paths = append(paths, e.Actor)
+			}
+			times[e.Actor] = append(times[e.Actor], e.At)
+		}
+		return nil
+	})
+	if err != nil || paths == nil {
+		return ""
+	}
+	slices.SortStableFunc(paths, func(a, b string) int { return cmp.Compare(strings.Count(a, "/"), strings.Count(b, "/")) })
+	var parts []string
+	for _, path := range paths[:min(len(paths), restartsShown)] {
+		part := fmt.Sprintf("%s at %s", path, report.Seconds(times[path][0]))
+		if n := len(times[path]); n > 1 {
+			part += fmt.Sprintf(" (%d times)", n)
+		}
+		parts = append(parts, part)
+	}
+	return fmt.Sprintf(" Restarts on %s discarded the state of %s.", node, listed(parts))
+}
+
+// stoppedBesides returns the other nodes that stopped in the same way before the failure became visible, except
+// those whose stop an explanation already describes.
+func (d *diagnosis) stoppedBesides(first *claim.Stop, explanation string) (others []string) {
+	for _, s := range d.Stops {
+		if s.Exited == first.Exited && s.Node != first.Node && s.At <= d.Symptom.At && !slices.Contains(others, s.Node) &&
+			!strings.Contains(explanation, s.Text) {
+			others = append(others, s.Node)
+		}
+	}
+	return others
+}
+
+// failedRequests explains the first operation of a kind that never succeeded, if there is such a kind.
+func (d *diagnosis) failedRequests() (i Incident, found bool) {
+	if d.out.Results.Stats.Valid != checker.Invalid {
+		return Incident{}, false
+	}
+	failure, ops := d.firstUnsuccessful()
+	if len(ops) == 0 {
+		return Incident{}, false
+	}
+	own := d.about(failure, ops)
+	return Incident{Kind: "failed requests", At: own.Symptom.At, text: own.text(new(own.cause())), core: failure}, true
+}
+
+// about returns the diagnosis of another failure in the same run. ops are the indices of the operations that show it.
+func (d *diagnosis) about(failure string, ops []int) *diagnosis {
+	own := &diagnosis{Checker: &claim.Checker{Recording: d.Recording}, out: d.out, ops: d.ops, failure: failure}
+	own.lookUp(ops)
+	return own
+}

@@ -1,0 +1,274 @@
+package diagnosis
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/actor/node/wire"
+	"eddy/internal/text/jsontext"
+	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/explain/internal/payload"
+	"eddy/trace"
+	"eddy/workload"
+	"eddy/workload/checker"
+	"eddy/workload/history"
+	"eddy/workload/report"
+)
+
+// request is a client's request and the node's reply.
+type request struct {
+	name    string // name of the request message
+	node    string
+	body    string
+	sent    time.Duration
+	reply   string // empty if there was none
+	id      string // the msg_id, if the reply's in_reply_to gives it as a string or a float
+	replied time.Duration
+	ended   time.Duration // when its operation ended
+	txn     string        // the name of its transaction in the checker's description, if any
+	lost    string        // why the request was lost; empty if it arrived
+	alone   bool          // whether the node replied without contacting another node or service
+
+	errorCode  string // empty unless the reply is an error
+	answeredBy string // the node that replied, if it is not the one that received the request
+	unlinked   string // the next message to the client, if it has no in_reply_to
+}
+
+// hangs reports whether the request reached its node, which then sent the client nothing for it.
+func (x request) hangs() bool { return x.reply == "" && x.lost == "" && x.unlinked == "" }
+
+// bodyBytesMax is the length to which quoted message bodies are truncated.
+const bodyBytesMax = 160
+
+// quoted returns a message body as an explanation quotes it.
+func quoted(body []byte) string { return jsontext.Abbreviate(trace.WithoutMark(body), bodyBytesMax) }
+
+func (x request) String() string {
+	text := fmt.Sprintf("%s was sent %s at %s", x.node, x.body, report.Seconds(x.sent, x.replied))
+	if x.txn != "" {
+		text = "For " + x.txn + ", " + text
+	}
+	if x.lost != "" {
+		return text + ", but the request was " + trace.LossWords(x.lost) + "."
+	}
+	if x.reply == "" && x.unlinked != "" {
+		return fmt.Sprintf("%s. The next message to that client, %s, has no in_reply_to, so it is not a reply.", text, x.unlinked)
+	}
+	if x.reply == "" {
+		return text + ", and the client got no reply." // The node may have written one after its output was ignored.
+	}
+	who := " and"
+	if x.answeredBy != "" {
+		who = ", and " + x.answeredBy
+	}
+	text += fmt.Sprintf("%s replied %s at %s", who, x.reply, report.Seconds(x.replied, x.sent))
+	if x.alone && x.answeredBy == "" {
+		text += ", without contacting another node"
+	}
+	if x.id != "" {
+		return text + fmt.Sprintf(". The client ignored that reply, because in_reply_to is not the integer %s.", x.id)
+	}
+	return text + "."
+}
+
+// operation is a client's operation in the history.
+type operation struct {
+	node, f       string
+	value, result json.RawMessage // the values of its invocation and its completion
+	outcome       history.Type    // [history.Invoke] if it never completed
+	first, last   int             // the indices of its invocation and its completion; equal if it never completed
+	began, end    time.Duration
+	txn           string // see [request]
+}
+
+// operationsOf returns the operations of a run in the order in which they began. A malformed history has none.
+func operationsOf(r *claim.Recording) (all []*operation) {
+	h := r.History
+	pairs, err := h.Pair()
+	for i, op := range h {
+		if err != nil || op.Type != history.Invoke || op.Process == history.Nemesis {
+			continue
+		}
+		w := &operation{node: r.NodeOf(op.Process), f: op.F, value: op.Value, outcome: history.Invoke, first: i, last: i,
+			began: op.Time, end: h[len(h)-1].Time}
+		if last, ended := pairs.Of(i); ended {
+			w.result, w.outcome, w.last, w.end = h[last].Value, h[last].Type, last, h[last].Time
+		}
+		all = append(all, w)
+	}
+	return all
+}
+
+// requestSlack is the maximum delay between the start of an operation and the
+// record of its request.
+const requestSlack = 2 * time.Millisecond
+
+// candidate is a request that may belong to an operation.
+type candidate struct {
+	request
+	client, msgID string
+	number        int64 // ID of the message in the network
+	addressed     bool  // whether any node has sent the client a message since the request
+	fits          int   // how well it matches the operation; higher is better
+}
+
+const candidatesMax = 1000
+
+// requestsOf finds the requests for the given operations, in the same order. It
+// finds none if the run has no message journal.
+//
+// Such a request is one that a client sent to the node when the operation began. If there are several, it is the one
+// that has the operation's type and values and whose reply completed the operation.
+func (d *diagnosis) requestsOf(all ...operation) (found []request) {
+	if len(all) == 0 {
+		return nil
+	}
+	candidates := make([][]candidate, len(all))
+	err := d.Run.EachMessage(func(m *trace.Message) error {
+		if m.Kind == trace.MessageLost && wire.IsClient(m.Src) {
+			for i := range candidates {
+				for j := range candidates[i] {
+					if c := &candidates[i][j]; c.number == m.ID {
+						c.lost = m.Why
+					}
+				}
+			}
+		}
+		if m.Kind != trace.MessageSent {
+			return nil
+		}
+		for i, w := range all {
+			switch {
+			case m.Dest == w.node && wire.IsClient(m.Src) && m.At >= w.began && m.At <= w.began+requestSlack && workload.ParseReply(m.Body).Type != "init" && len(candidates[i]) < candidatesMax:
+				candidates[i] = append(candidates[i], candidate{
+					request: request{name: m.Name(), node: w.node, body: jsontext.Abbreviate(m.Body, bodyBytesMax), sent: m.At, ended: w.end, txn: w.txn, alone: true},
+					client:  m.Src, msgID: string(jsontext.NonNull(m.Body, "msg_id")), number: m.ID, fits: w.fits(m.Body),
+				})
+			case m.Src == w.node && !wire.IsClient(m.Dest):
+				for j := range candidates[i] {
+					candidates[i][j].alone = candidates[i][j].alone && candidates[i][j].reply != ""
+				}
+			case wire.IsClient(m.Dest):
+				for j := range candidates[i] {
+					candidates[i][j].answer(m)
+				}
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		d.Err = err
+		return nil
+	}
+	for i, w := range all {
+		if best := w.best(candidates[i]); best != nil {
+			found = append(found, best.request)
+		}
+	}
+	return found
+}
+
+// answer records m as the reply to the request, if it is one.
+func (c *candidate) answer(m *trace.Message) {
+	if c.reply != "" || m.Dest != c.client {
+		return
+	}
+	if !c.addressed && jsontext.NonNull(m.Body, "in_reply_to") == nil {
+		c.unlinked = quoted(m.Body)
+		if m.Src != c.node {
+			c.unlinked += " from " + m.Src
+		}
+	}
+	if c.addressed = true; !answers(m.Body, c.msgID) {
+		return
+	}
+	if string(jsontext.NonNull(m.Body, "in_reply_to")) != c.msgID {
+		c.id = c.msgID
+	}
+	if m.Src != c.node {
+		c.answeredBy = m.Src
+	}
+	c.errorCode = errorCode(m.Body)
+	c.reply, c.replied = quoted(m.Body), m.At
+}
+
+// fits returns a score for how well a request body matches the operation.
+func (w *operation) fits(body []byte) int {
+	fits, values := 0, payload.Scalars(w.value)
+	if workload.ParseReply(body).Type == w.f {
+		fits += 1 + len(values)
+	}
+	for _, value := range values {
+		if payload.Contains(body, value) {
+			fits++
+		}
+	}
+	return fits
+}
+
+// best returns the candidate that matches best. It breaks ties in favour of the
+// candidate whose reply is closest to the end of the operation.
+func (w *operation) best(candidates []candidate) *candidate {
+	var best *candidate
+	for i := range candidates {
+		c := &candidates[i]
+		if best == nil || c.fits > best.fits || c.fits == best.fits && w.untilEnd(c) < w.untilEnd(best) {
+			best = c
+		}
+	}
+	return best
+}
+
+func (w *operation) untilEnd(c *candidate) time.Duration {
+	if c.reply == "" {
+		return w.end - w.began // The operation may have ended without a reply.
+	}
+	return (w.end - c.replied).Abs()
+}
+
+// answers reports whether body is a reply to the request with the given msg_id,
+// even if its in_reply_to is a string or a float.
+func answers(body []byte, id string) bool {
+	to := strings.Trim(string(jsontext.NonNull(body, "in_reply_to")), `"`)
+	whole, _, _ := strings.Cut(to, ".")
+	return whole == id
+}
+
+// operationAt returns the operation that was invoked or completed at an index of the history, or nil.
+func (d *diagnosis) operationAt(index int) *operation {
+	if i := slices.IndexFunc(d.ops, func(op *operation) bool { return op.first == index || op.last == index }); i >= 0 {
+		return d.ops[i]
+	}
+	return nil
+}
+
+// requestName returns the name of the request for an operation, or "" if the journal does not have it.
+func (d *diagnosis) requestName(op *operation) string {
+	if requests := d.requestsOf(*op); len(requests) > 0 {
+		return requests[0].name
+	}
+	return ""
+}
+
+// decisiveEvents returns up to requestsMax events that prove a witness. The
+// most significant event usually comes last.
+func decisiveEvents(w *checker.Witness) []checker.Event {
+	var all []checker.Event
+	for _, e := range []*checker.Event{w.Invoked, w.Known} {
+		if e != nil {
+			all = append(all, *e)
+		}
+	}
+	if len(w.Events) > 0 {
+		all = w.Events
+	}
+	if w.Note != "" && len(w.Keys) > 0 { // Kafka witnesses list the wrong operation before the evidence.
+		return all[:min(requestsMax, len(all))]
+	}
+	return all[max(0, len(all)-requestsMax):]
+}
+
+const requestsMax = 2

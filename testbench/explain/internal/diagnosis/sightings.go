@@ -1,0 +1,94 @@
+package diagnosis
+
+import (
+	"fmt"
+	"time"
+
+	"eddy/actor/node/wire"
+	"eddy/internal/text/jsontext"
+	"eddy/testbench"
+	"eddy/testbench/cluster/network"
+	"eddy/testbench/stored"
+	"eddy/trace"
+	"eddy/workload"
+)
+
+// follow repeats the run with one add marked, and returns where the mark
+// appeared in reads and messages up to the given read.
+func (m *marking) follow(read int, a add) (*sightings, map[int]int64, bool) {
+	files := make(stored.Memory)
+	recording, err := stored.NewRecordingTo(files.Create, 0)
+	if err != nil {
+		return nil, nil, false
+	}
+	s := &sightings{Recorder: recording, marking: m, sent: make(map[int64]time.Duration)}
+	counts, same := m.run(read, map[int]int64{a.nth: m.mark()}, s)
+	if err := recording.Close(); err != nil || !same {
+		return nil, nil, false
+	}
+	s.run, err = trace.Held(files.Texts(), nil)
+	return s, counts, err == nil
+}
+
+// sightings records where a marked add appears during a run.
+type sightings struct {
+	testbench.Recorder
+	marking   *marking
+	run       *trace.Run
+	usesStore bool                    // whether any node sent a request to a store
+	received  []delivery              // deliveries of the add to nodes
+	sent      map[int64]time.Duration // when each message was sent, keyed by network ID
+	lost      []delivery              // replies that were lost
+}
+
+// delivery is a message that a node received, or that was lost.
+type delivery struct {
+	at, sent            time.Duration
+	id                  int64
+	src, dest, typ      string
+	request, answeredTo string // msg_id and in_reply_to
+	times               int64  // how many times the message includes the add
+}
+
+func (s *sightings) delivery(at time.Duration, m *network.Message) delivery {
+	return delivery{at, s.sent[m.ID], m.ID, m.Src, m.Dest, workload.ParseReply(m.Body).Type,
+		string(jsontext.NonNull(m.Body, "msg_id")), string(jsontext.NonNull(m.Body, "in_reply_to")), s.marking.times(m.Body)}
+}
+
+// has is the value of a field that is added to each recorded message that
+// carries the marked add, so that package timeline can trace the add like any
+// other value.
+const has = `"the add"`
+
+func (s *sightings) Sent(at time.Duration, m *network.Message) {
+	s.sent[m.ID] = at
+	if s.marking.times(m.Body) > 0 {
+		changed := *m
+		changed.Body, changed.Reply = append([]byte(`{"has":`+has+","), m.Body[1:]...), nil
+		m = &changed
+	}
+	s.usesStore = s.usesStore || wire.IsService(m.Dest)
+	s.Recorder.Sent(at, m)
+}
+
+func (s *sightings) Received(at time.Duration, m *network.Message) {
+	if wire.IsNode(m.Dest) && s.marking.times(m.Body) > 0 {
+		s.received = append(s.received, s.delivery(at, m))
+	}
+	s.Recorder.Received(at, m)
+}
+
+func (s *sightings) Lost(at time.Duration, m *network.Message, why string) {
+	if d := s.delivery(at, m); d.answeredTo != "" {
+		s.lost = append(s.lost, d)
+	}
+	s.Recorder.Lost(at, m, why)
+}
+
+// words describes a message, as in "gossip from n1 (message n1:17)".
+func words(d delivery) string {
+	if wire.IsNode(d.src) {
+		return fmt.Sprintf("%s from %s (message %s:%d)", d.typ, d.src, d.src, d.id)
+	}
+	return d.typ + " from " + d.src
+}

@@ -1,0 +1,190 @@
+package diagnosis
+
+import (
+	"fmt"
+	"math/big"
+	"slices"
+	"strconv"
+	"strings"
+
+	"eddy/actor/node/wire"
+	"eddy/internal/text/jsontext"
+	"eddy/testbench/explain/internal/claim"
+	"eddy/trace"
+	"eddy/workload/history"
+	"eddy/workload/report"
+)
+
+// told records what happened to the messages that informed one node of other
+// nodes' adds, with one add per message.
+type told struct {
+	count       int
+	lost        []string // descriptions of the lost messages
+	firstLoss   claim.Event
+	lostSum     int64
+	repeated    []string // descriptions of the messages that were retransmitted after their reply was lost
+	repeatedSum int64
+	// undelivered maps each different message to its add, or to 0 once a copy of it has arrived.
+	undelivered map[string]int64
+	adds        int64 // number of adds made on other nodes
+}
+
+// neverArrived returns the number of messages of which no copy arrived, and the total of their adds.
+func (t *told) neverArrived() (count int, sum int64) {
+	for _, value := range t.undelivered {
+		if value != 0 {
+			count, sum = count+1, sum+value
+		}
+	}
+	return count, sum
+}
+
+// telling is a message that informs another node of one add.
+type telling struct {
+	name, content string // content is the message without its msg_id
+	whole         string // the sender and the whole message
+	value         int64
+}
+
+// forwardedAdds explains a wrong sum by messages that informed nodes of other nodes'
+// adds and were either lost or delivered twice. It returns nil unless those
+// messages exactly account for the errors in the final reads of all nodes.
+func (d *diagnosis) forwardedAdds() []claim.Claim {
+	reader, sum := d.NodeOf(d.witness.Known.Process), d.Symptom.Sum.Acknowledged.Int64()
+	nodes := d.readTellings()
+	if nodes[reader] == nil || !d.Covers(claim.Forever) {
+		return nil
+	}
+	lost, undelivered, repeated := true, true, true // whether each kind of event explains all final reads
+	for _, op := range d.out.History {
+		if value, err := strconv.ParseInt(string(op.Value), 10, 64); op.Final && op.Type == history.OK && err == nil {
+			t := nodes[d.NodeOf(op.Process)]
+			if t == nil {
+				return nil // The run's options do not list this node.
+			}
+			lost = lost && sum-value == t.lostSum && int64(t.count) == t.adds // No message was retransmitted.
+			_, missing := t.neverArrived()
+			undelivered = undelivered && sum-value == missing
+			repeated = repeated && value-sum == t.repeatedSum
+		}
+	}
+	switch t := nodes[reader]; {
+	case (lost || undelivered) && len(t.lost) > 0:
+		text := fmt.Sprintf("a message to %s was lost and never retransmitted: %s", reader, t.lost[0])
+		if len(t.lost) > 1 {
+			text = fmt.Sprintf("%d messages to %s were lost and never retransmitted, not counting adds of 0. The first was %s", len(t.lost),
+				reader, t.lost[0])
+		}
+		count, missing := t.neverArrived()
+		detail := ""
+		if lost {
+			missing = t.lostSum
+		} else {
+			detail, text = "all copies lost", fmt.Sprintf("the network lost every copy of %s to %s, with adds of %d in total",
+				report.Plural(count, "message", "messages"), reader, missing)
+		}
+		// A run without the fault passes only if the messages to the other nodes arrive too.
+		fault := t.firstLoss
+		for _, node := range d.out.Options.Nodes() {
+			if other := nodes[node]; len(other.lost) > 0 && other.firstLoss.At < fault.At {
+				fault = other.firstLoss
+			}
+		}
+		return d.leadingToSymptom(claim.Claim{
+			Mechanism: claim.LostMessage, Detail: detail, Text: text, Events: []claim.Event{t.firstLoss}, Fault: &fault,
+			Effect: claim.OnSum(big.NewInt(-missing)),
+		})
+	case repeated && len(t.repeated) > 0:
+		text := fmt.Sprintf("judging by its final sum, %s counted %s", reader, t.repeated[0])
+		if len(t.repeated) > 1 {
+			text += fmt.Sprintf(". In total, %s received %d retransmissions of adds after its reply had been lost", reader,
+				len(t.repeated))
+		}
+		return d.leadingToSymptom(claim.Claim{Mechanism: claim.Miscounted, Text: text, Effect: claim.OnSum(big.NewInt(t.repeatedSum))})
+	}
+	return nil
+}
+
+// readTellings returns what each node was told.
+func (d *diagnosis) readTellings() map[string]*told {
+	nodes := make(map[string]*told)
+	for _, node := range d.out.Options.Nodes() {
+		nodes[node] = &told{undelivered: make(map[string]int64)}
+	}
+	tellings := make(map[int64]telling)   // keyed by network ID
+	replies := make(map[int64]string)     // the request that each reply answers, keyed by network ID
+	arrived := make(map[string]telling)   // keyed by request
+	unanswered := make(map[string]string) // messages whose reply was lost, keyed by receiver and content
+	asked := make(map[string]*operation)  // the first add of each value, keyed by node and value
+	for _, op := range slices.Backward(d.ops) {
+		if op.f != "add" {
+			continue
+		}
+		asked[op.node+" "+string(op.value)] = op
+		for node, t := range nodes {
+			if node != op.node && string(op.value) != "0" {
+				t.adds++
+			}
+		}
+	}
+	for m := range d.Messages(0, claim.Forever) {
+		t, of := tellings[m.ID], nodes[m.Dest]
+		switch {
+		case !wire.IsNode(m.Src) || of == nil || m.Src == m.Dest:
+		case m.Kind == trace.MessageSent && len(jsontext.NonNull(m.Body, "in_reply_to")) > 0:
+			replies[m.ID] = m.Dest + " " + m.Src + string(jsontext.NonNull(m.Body, "in_reply_to"))
+		case m.Kind == trace.MessageSent:
+			if t = tellingOf(m, asked); t.value != 0 {
+				if _, known := of.undelivered[t.whole]; !known {
+					of.undelivered[t.whole] = t.value
+				}
+				of.count++
+				tellings[m.ID] = t
+				arrived[m.Src+" "+m.Dest+string(jsontext.NonNull(m.Body, "msg_id"))] = t
+			}
+		case m.Kind == trace.MessageLost && t.value != 0:
+			if len(of.lost) == 0 {
+				of.firstLoss = claim.Event{Kind: claim.Lost, At: m.At, Src: m.Src, Dest: m.Dest, Name: t.name}
+			}
+			of.lostSum += t.value
+			of.lost = append(of.lost, fmt.Sprintf("%s, with an add of %d, at %s", t.name, t.value, report.Seconds(m.At)))
+		case m.Kind == trace.MessageLost:
+			if request := arrived[replies[m.ID]]; request.value != 0 {
+				unanswered[m.Src+request.content] = request.name
+			}
+		case t.value != 0:
+			of.undelivered[t.whole] = 0
+			if first := unanswered[m.Dest+t.content]; first != "" {
+				of.repeatedSum += t.value
+				of.repeated = append(of.repeated,
+					fmt.Sprintf("an add of %d twice: its reply to %s was lost, and it was retransmitted in %s", t.value,
+						first, t.name))
+				delete(unanswered, m.Dest+t.content)
+			}
+		}
+	}
+	return nodes
+}
+
+// tellingOf returns the telling for a node's message. Its value is 0 if the
+// message does not mention an add.
+func tellingOf(m *trace.Message, asked map[string]*operation) telling {
+	t := telling{name: m.Name(), content: m.Src + withoutID(m.Body), whole: m.Src + " " + string(m.Body)}
+	for part := jsontext.In(m.Body); part.Next(); {
+		if a, is := asked[m.Src+" "+string(part.Value)]; is && a.began <= m.At && !trace.IsProtocolField(part.Name) {
+			t.value, _ = strconv.ParseInt(string(a.value), 10, 64)
+		}
+	}
+	return t
+}
+
+// withoutID returns the fields of a message other than msg_id, in a form that can be compared.
+func withoutID(body []byte) string {
+	var text strings.Builder
+	for field := jsontext.In(trace.WithoutMark(body)); field.Next(); {
+		if string(field.Name) != "msg_id" {
+			fmt.Fprintf(&text, " %s:%s", field.Name, field.Value)
+		}
+	}
+	return text.String()
+}
