@@ -36,6 +36,8 @@ type membership struct {
 	joining    map[int]uint64 // raft IDs that have asked to join, by node index
 	running    map[int]uint64 // raft ID in the last message of each peer with a disk, by node index
 	proposedAt int            // tick at which the leader last proposed to admit a node
+	changedAt  map[int]uint64 // index of the last applied change that names each node, by node index
+	restoredAt uint64         // index of the last snapshot that was restored, which may include any change
 
 	// Raft does not tell a node that it was removed; the leader just stops sending to it. Members therefore notify a
 	// removed node when it sends them a message. It then rejects client requests and does not campaign until a leader
@@ -45,7 +47,10 @@ type membership struct {
 }
 
 func newMembership(nodes int) *membership {
-	return &membership{nodes: nodes, conf: &pb.ConfState{}, latest: map[int]uint64{}, joining: map[int]uint64{}, running: map[int]uint64{}, notified: map[int]int{}}
+	return &membership{
+		nodes: nodes, conf: &pb.ConfState{}, latest: map[int]uint64{}, joining: map[int]uint64{},
+		running: map[int]uint64{}, changedAt: map[int]uint64{}, notified: map[int]int{},
+	}
 }
 
 // set records a cluster configuration that has taken effect.
@@ -129,6 +134,26 @@ func (m *membership) change(place int, add bool) *pb.ConfChangeV2 {
 		return confChange(pb.ConfChangeAddNode, ids[0], nil)
 	}
 	return confChange(pb.ConfChangeRemoveNode, ids[0], ids[1:])
+}
+
+func proposesChange(m *pb.Message) bool {
+	return m.GetType() == pb.MsgProp && len(m.GetEntries()) == 1 && m.GetEntries()[0].GetType() == pb.EntryConfChangeV2
+}
+
+// isOutdated reports whether a message proposes to change a node whose previous change the sender had not applied. The
+// store does not deduplicate changes, so a delayed copy of a proposal could otherwise undo a later change. If the
+// request is still pending, the sender proposes it again.
+//
+// The proposal's Index is the sender's last applied entry. Earlier releases neither set nor read it.
+func (m *membership) isOutdated(proposal *pb.Message) bool {
+	if !proposesChange(proposal) || proposal.GetIndex() == 0 {
+		return false
+	}
+	change := &pb.ConfChangeV2{}
+	err := proto.Unmarshal(proposal.GetEntries()[0].GetData(), change)
+	return err != nil || slices.ContainsFunc(change.GetChanges(), func(c *pb.ConfChangeSingle) bool {
+		return proposal.GetIndex() < max(m.restoredAt, m.changedAt[placeOf(c.GetNodeId())])
+	})
 }
 
 // allows reports whether at least one voter remains after a change. Every replica evaluates this when it applies the

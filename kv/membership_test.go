@@ -6,6 +6,8 @@ import (
 	"time"
 
 	pb "go.etcd.io/raft/v3/raftpb"
+
+	"eddy/actor/node/nodetest"
 )
 
 func TestRestartedNodeIsALearnerBeforeItReplacesTheKilledVoter(t *testing.T) {
@@ -115,6 +117,64 @@ func TestARemovedNodeThatRestartsRefusesAsNoMember(t *testing.T) {
 	}
 	c.must("n2", `"type":"add_member","node":"n5"`)
 	c.must("n5", write("1", "3"))
+}
+
+func TestDelayedDuplicateOfARemovalDoesNotUndoALaterAddition(t *testing.T) {
+	c := newDiskCluster(t, 1, 3)
+	proposer, removed := c.Others(c.leads)[0], c.Others(c.leads)[1]
+	c.Route = func(m *nodetest.Message) []time.Duration {
+		if m.Src == proposer {
+			return []time.Duration{nodetest.HopUsual, time.Second}
+		}
+		return nil
+	}
+	c.must(proposer, fmt.Sprintf(`"type":"remove_member","node":%q`, removed))
+	c.Route = c.inspect
+	c.must(c.leads, fmt.Sprintf(`"type":"add_member","node":%q`, removed))
+	c.expectValue("1", c.IDs...)
+}
+
+func TestLaggingMemberDoesNotExcludeANodeThatWasAddedAgain(t *testing.T) {
+	for _, meetsAs := range []string{"leader", "candidate"} {
+		t.Run(meetsAs, func(t *testing.T) {
+			c := newDiskCluster(t, 1, 5)
+			first, added, lagging := c.leads, c.Others(c.leads)[0], c.Others(c.leads)[1]
+			c.must(lagging, fmt.Sprintf(`"type":"remove_member","node":%q`, added))
+			c.isolate(lagging)
+			c.must(first, fmt.Sprintf(`"type":"add_member","node":%q`, added))
+			c.expectValue("1", added)
+			c.Kill(first)
+			c.drop = func(from string, m *pb.Message) bool { return m.GetType() == pb.MsgPreVote && from != added }
+			if meetsAs == "candidate" {
+				c.heal()
+				c.isolate(added)
+				c.cut[added+" "+lagging], c.cut[lagging+" "+added] = false, false
+			}
+			c.Run(2 * time.Second)
+			c.heal()
+			c.expectValue("1", c.Others(first)...)
+		})
+	}
+}
+
+func TestLastMemberTakesOverIfItMissedTheCommitOfTheLeadersRemoval(t *testing.T) {
+	c := newDiskCluster(t, 1, 2)
+	leader, last := c.leads, c.Others(c.leads)[0]
+	c.drop = func(_ string, m *pb.Message) bool {
+		if len(m.GetEntries()) > 0 {
+			c.drop = func(from string, _ *pb.Message) bool { return from == leader }
+		}
+		return false
+	}
+	c.Latency = func() time.Duration { return 50 * time.Millisecond }
+	removal := c.ask(leader, fmt.Sprintf(`"type":"remove_member","node":%q`, leader))
+	c.Run(30 * time.Millisecond)
+	c.do(leader, write("2", "2")) // this makes the leader's log the longer one
+	if got := c.replied(removal); got.Type != "remove_member_ok" {
+		t.Fatalf("the removal failed: %+v", got)
+	}
+	c.drop = nil
+	c.expectValue("1", last)
 }
 
 func TestTheLastMemberCannotBeRemoved(t *testing.T) {

@@ -24,8 +24,10 @@ type raftBody struct {
 	Term uint64 `json:"term,omitzero"`
 	// Migrated is set if the leader's log was imported from a database; see migrate.go.
 	Migrated bool `json:"migrated,omitzero"`
-	// NotAMember tells the receiver that it is not a member; see membership.
-	NotAMember bool `json:"not_a_member,omitzero"`
+	// NotAMember tells the receiver that it is not a member as of the entry Applied, which earlier releases omit; see
+	// membership.
+	NotAMember bool     `json:"not_a_member,omitzero"`
+	Applied    position `json:"applied,omitzero"`
 	// Query and Report are the request and the reply of a survey.
 	Query  *query  `json:"query,omitempty"`
 	Report *report `json:"report,omitempty"`

@@ -2,6 +2,7 @@ package kv
 
 import (
 	"fmt"
+	"slices"
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
@@ -23,11 +24,11 @@ func (m raftMessage) handle(r *replica, c *actor.Context[message]) {
 		}
 	}
 	if m.Body.NotAMember {
-		r.members.excluded = true
+		r.exclude(m.Body.Applied)
 		return
 	}
 	if !r.members.excluded && r.members.isVoter(r.id) && r.members.mustNotify(place, r.ticks, r.config.Heartbeat) {
-		r.node.Send(m.From, raftType, raftBody{NotAMember: true})
+		r.node.Send(m.From, raftType, raftBody{NotAMember: true, Applied: positionAt(r.storage.log, r.state.applied)})
 	}
 	if m.Body.ReplyNow {
 		r.replyNow = true
@@ -65,10 +66,39 @@ func (m raftMessage) handle(r *replica, c *actor.Context[message]) {
 	}
 }
 
+// exclude handles a peer's notice that this node is not a member as of the given entry. A voter with a more recent log
+// ignores it, because the peer may have missed its addition, and the cluster may need it to campaign.
+func (r *replica) exclude(asOf position) {
+	outdated := asOf != position{} && r.members.isVoter(r.id) && asOf.before(lastPosition(r.storage.log))
+	if r.leader == nil && !outdated {
+		r.members.excluded = true
+	}
+}
+
+// announceRemoval tells the only remaining member, which requests a pre-vote in m, that this replica's removal is
+// committed. Until it learns that, it needs this replica's vote, which it cannot get if its log is shorter. An append
+// without entries is safe from any replica, because it commits only a matching entry.
+func (r *replica) announceRemoval(m *pb.Message) {
+	isLast := !r.members.isMember(r.id) && slices.Equal(r.members.conf.GetVoters(), []uint64{m.GetFrom()})
+	isBehind := position{m.GetLogTerm(), m.GetIndex()}.before(lastPosition(r.storage.log))
+	if !isLast || !isBehind || r.storage.isBusy() { // while the disk is busy, the term may be unsaved
+		return
+	}
+	applied := positionAt(r.storage.log, r.state.applied)
+	commit := marshal(&pb.Message{
+		Type: pb.MsgApp.Enum(), From: proto.Uint64(r.id), To: m.From, Term: proto.Uint64(r.term),
+		LogTerm: &applied.Term, Index: &applied.Index, Commit: &applied.Index,
+	})
+	r.node.Send(r.nameOf(m.GetFrom()), raftType, raftBody{Messages: [][]byte{commit}, Migrated: r.storage.migrated})
+}
+
 // step passes one message to the Raft library, unless the replica ignores the message or replies to it directly.
 func (r *replica) step(c *actor.Context[message], m *pb.Message, in raftBody) {
-	if r.election.ignores(m) {
+	if r.election.ignores(m) || r.members.isOutdated(m) {
 		return
+	}
+	if m.GetType() == pb.MsgPreVote {
+		r.announceRemoval(m)
 	}
 	if isFromLeader(m) {
 		r.checkOrigin(m, in.Migrated)

@@ -9,6 +9,7 @@ import (
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
+	"google.golang.org/protobuf/proto"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 
@@ -245,6 +246,7 @@ func (r *replica) observe(c *actor.Context[message], rd *raft.Ready) {
 		r.leader, r.replyNow = nil, false
 		if leads {
 			r.leader = newLeader(r.config, len(r.node.IDs()), r.ticks)
+			r.members.excluded = false
 		}
 		r.election.reset(0)
 	}
@@ -325,6 +327,10 @@ func (r *replica) enqueue(m *pb.Message) {
 		// Two concurrent candidates would split the vote, so the one with the higher node index yields.
 		if !m.GetReject() && r.role == raft.StatePreCandidate && placeOf(m.GetTo()) < placeOf(r.id) {
 			r.election.yields = true
+		}
+	case pb.MsgProp:
+		if proposesChange(m) {
+			m.Index = proto.Uint64(r.state.applied) // see membership.isOutdated
 		}
 	case pb.MsgReadIndexResp:
 		r.readIndex.done(contextOf(m))

@@ -37,6 +37,7 @@ func (s *state) restore(snapshot *pb.Snapshot, blocks stateful.Blocks) (err erro
 	s.store, s.applied = store, meta.GetIndex()
 	s.compaction.restart(s.applied, len(snapshot.GetData())+sizeOf(blocks))
 	s.members.set(meta.GetConfState())
+	s.members.restoredAt = s.applied
 	return nil
 }
 
@@ -60,6 +61,9 @@ func (s *state) apply(e *pb.Entry, reconfigure func(pb.ConfChangeI) *pb.ConfStat
 func (s *state) applyConfChange(e *pb.Entry, reconfigure func(pb.ConfChangeI) *pb.ConfState) ([]command, []result) {
 	change := &pb.ConfChangeV2{}
 	must(fmt.Sprintf("apply the configuration change in entry %d", e.GetIndex()), proto.Unmarshal(e.GetData(), change))
+	for _, c := range change.GetChanges() {
+		s.members.changedAt[placeOf(c.GetNodeId())] = e.GetIndex()
+	}
 	var res result
 	if s.members.allows(change) {
 		s.members.set(reconfigure(change))
