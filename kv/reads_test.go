@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	pb "go.etcd.io/raft/v3/raftpb"
+
 	"eddy/actor/node/nodetest"
 )
 
@@ -109,5 +111,37 @@ func TestVotesOfARestartedNodeWaitForTheLease(t *testing.T) {
 	}
 	if elected < 10 {
 		t.Errorf("the others elected a leader with %d of 20 seeds", elected)
+	}
+}
+
+func TestVotesAfterALateReportWaitForTheLease(t *testing.T) {
+	c := newCluster(t, 1, 3, Config{Read: ReadLease, Data: "simulated"})
+	c.Run(time.Second)
+	c.must("n1", write("1", "1"))
+	c.Run(time.Second)
+	leader, follower, candidate := c.leads, c.Others(c.leads)[0], c.Others(c.leads)[1]
+	c.cut[follower+" "+candidate], c.cut[candidate+" "+follower] = true, true
+	c.Restart(follower) // its survey ends without the candidate's report
+	c.Run(2 * time.Second)
+	c.Restart(candidate)
+	c.Run(300 * time.Millisecond)
+	c.isolate(candidate) // its survey ends without a leader, so it skips terms
+	c.Run(2 * time.Second)
+	campaigns := false
+	c.drop = func(from string, m *pb.Message) bool {
+		if from == candidate && m.GetType() == pb.MsgPreVote {
+			campaigns = true
+			c.heal()
+			c.isolate(leader)
+		}
+		return false
+	}
+	for !campaigns && c.Simulator.Elapsed() < 10*time.Second {
+		c.Run(time.Millisecond)
+	}
+	c.Latency = func() time.Duration { return time.Millisecond }
+	c.must(candidate, write("1", "2"))
+	if got := c.do(leader, read("1")); got.Code != 11 {
+		t.Errorf("the deposed leader replies %+v, want error 11", got)
 	}
 }

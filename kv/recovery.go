@@ -371,9 +371,14 @@ func (r *replica) settle(c *actor.Context[message], skipTerms bool) {
 // raiseTerm makes the replica a follower in the given term, unless it has reached that term. The library does that for
 // any message from a later term, and this message has no other effect.
 func (r *replica) raiseTerm(term uint64) {
-	if term > r.raft.BasicStatus().GetTerm() {
-		_ = r.raft.Step(&pb.Message{Type: pb.MsgForgetLeader.Enum(), Term: proto.Uint64(term)})
+	status := r.raft.BasicStatus()
+	if term <= status.GetTerm() {
+		return
 	}
+	if r.config.Read == ReadLease && status.Lead != raft.None {
+		r.election.noVotes = r.config.Election // the library forgets the leader, which may still hold a lease
+	}
+	_ = r.raft.Step(&pb.Message{Type: pb.MsgForgetLeader.Enum(), Term: proto.Uint64(term)})
 }
 
 // assume restarts the Raft library with the given raft ID, and announces the ID to the peers. The ID is saved with the
