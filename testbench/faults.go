@@ -108,6 +108,14 @@ func (t faultTarget) RepairDisks(done func(map[string]json.RawMessage)) {
 	})
 }
 
+func (t faultTarget) AfterClientTimeout(done func()) {
+	t.run.clock.At(t.run.clock.Now()+t.run.cluster.Silence.Timeout, func() {
+		if t.run.phase != phaseOver {
+			done()
+		}
+	})
+}
+
 // membershipTimeout is how long the nemesis waits for the reply to a membership change.
 const membershipTimeout = time.Second
 

@@ -10,6 +10,7 @@ import (
 	"eddy/kv"
 	"eddy/simtest"
 	"eddy/testbench"
+	"eddy/testbench/cluster/network"
 	"eddy/workload/kafka"
 )
 
@@ -43,11 +44,22 @@ func TestLogIsLinearizableAndDenseUnderFaults(t *testing.T) {
 	}
 }
 
+// A run is vacuous unless an operation of each kind succeeds, so it should outlast several rounds of faults. In
+// seed 104, all nodes are paused for 9 s, and then a round trip takes as long as the election timeout until after 15 s.
 func TestMaelstromWorkloadIsValidUnderFaults(t *testing.T) {
 	config := Config{Raft: stressed("simulated", kv.ReadIndex)}
 	c := faultyCluster(config, 3, networkFaults+" kill disk membership")
-	c.Workload, c.TimeLimit, c.FaultInterval = kafka.New(), 15*time.Second, 4*time.Second
+	c.Workload, c.TimeLimit, c.FaultInterval = kafka.New(), 30*time.Second, 4*time.Second
 	simtest.Run(t, c)
+}
+
+// In this seed, the nemesis stops waiting for a removal, which takes effect after the node has been added back.
+func TestAllNodesServeAfterALateRemoval(t *testing.T) {
+	simtest.Run(t, simtest.Cluster{
+		Service: Service(Config{Raft: kv.Config{Data: "simulated"}}), Workload: kafka.New(), Seeds: 1,
+		Faults: []string{"membership", "kill", "partition"}, TimeLimit: 15 * time.Second,
+		Options: func(o *testbench.Options) { o.Seed, o.Concurrency, o.LatencyDist = 14, "2n", network.Constant },
+	})
 }
 
 func TestSeedsFindDuplicatesAndStaleReads(t *testing.T) {

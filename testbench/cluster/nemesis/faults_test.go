@@ -242,6 +242,41 @@ func TestMembershipAsksMembersAndRemembersWhoIsOut(t *testing.T) {
 	}
 }
 
+// waiting is a cluster that calls expire when the injector waits for the clients' timeout.
+type waiting struct {
+	asked
+	expire func()
+}
+
+func (w waiting) AfterClientTimeout(done func()) {
+	w.expire()
+	done()
+}
+
+func TestMembershipFinallyUndoesARemovalThatTookEffectLate(t *testing.T) {
+	pending, out := "", map[string]bool{}
+	c := waiting{asked: asked{nodes: cluster(3), rng: rand.New(rand.NewPCG(1, 1))}}
+	c.expire = func() { out[pending], pending = true, "" }
+	c.answers = func(_, request, about string) string {
+		if request == removeMember {
+			pending = about
+			return NoReply
+		}
+		delete(out, about)
+		return request + "_ok"
+	}
+	p, err := membershipFault(&NodeOptions{Targets: []string{TargetOne}}).New(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	done(t, p, p.Next())
+	done(t, p, p.Next())
+	done(t, p, p.Final()[0])
+	if pending != "" || len(out) > 0 {
+		t.Errorf("the removal of %q is pending, and %v are not members", pending, out)
+	}
+}
+
 func TestMembershipGivesUpOnAServiceThatKnowsNoSuchRequest(t *testing.T) {
 	times := 0
 	c := asked{nodes: cluster(3), rng: rand.New(rand.NewPCG(1, 1)), answers: func(string, string, string) string { times++; return NotSupported }}

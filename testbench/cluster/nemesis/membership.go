@@ -53,6 +53,15 @@ type membership struct {
 	nodes   []string
 	targets []string
 	removed []string // nodes that may have been removed
+	// unsettled lists the nodes with a removal whose outcome is unknown. Such a removal may take effect even after the
+	// node has been added back.
+	unsettled []string
+}
+
+// waiter is implemented by a [Cluster] that has a clock.
+type waiter interface {
+	// AfterClientTimeout calls done when the timeout of the workload's clients has passed.
+	AfterClientTimeout(done func())
 }
 
 // These constants limit the attempts at a change, during the run and at its
@@ -73,7 +82,8 @@ func (m *membership) Next() Op {
 }
 
 // Final returns an operation that adds all removed nodes back, with a higher
-// limit on attempts.
+// limit on attempts. If the outcome of a removal is unknown, the operation
+// first waits for that request to expire, and then adds its node too.
 func (m *membership) Final() []Op { return []Op{{F: "add-members", Value: quote(TargetAll)}} }
 
 // Apply changes the membership node by node. The history shows the result for each node.
@@ -88,8 +98,14 @@ func (m *membership) Apply(op Op, done func(json.RawMessage)) bool {
 		return false
 	}
 	attempts := attemptsMax
-	if op.F == "add-members" && op.Value != nil {
+	final := op.F == "add-members" && op.Value != nil
+	if final {
 		attempts = attemptsFinalMax
+		for _, node := range m.unsettled {
+			if !slices.Contains(nodes, node) {
+				nodes = append(nodes, node)
+			}
+		}
 	}
 	states := make(map[string]json.RawMessage)
 	var next func()
@@ -105,7 +121,11 @@ func (m *membership) Apply(op Op, done func(json.RawMessage)) bool {
 			next()
 		})
 	}
-	next()
+	if w, ok := m.cluster.(waiter); ok && final && len(m.unsettled) > 0 {
+		w.AfterClientTimeout(next)
+	} else {
+		next()
+	}
 	return true
 }
 
@@ -145,6 +165,10 @@ func (m *membership) change(request, node string, attempts int, done func(result
 // stops if a node does not reply, because that request may still take effect.
 func (m *membership) ask(nodes []string, request, about string, done func(reply string)) {
 	m.cluster.Request(nodes[0], request, about, func(reply string) {
+		unknown := reply == NoReply || reply == "timeout" || reply == "crash"
+		if request == removeMember && unknown && !slices.Contains(m.unsettled, about) {
+			m.unsettled = append(m.unsettled, about)
+		}
 		if len(nodes) == 1 || reply == request+"_ok" || reply == NotSupported || reply == NoReply {
 			done(reply)
 			return
