@@ -1,5 +1,7 @@
 package workload
 
+import "slices"
+
 // Client performs the operations of one client process, one at a time. It returns the requests to send and interprets
 // the replies; an operation may need any number of requests, including none. A Client holds the state of its process
 // and is discarded when the process terminates.
@@ -21,7 +23,11 @@ type Step struct {
 // Ask returns a step that sends a request. The msg_id is appended later, so body must be a JSON object without that
 // field and without its closing brace, as in {"type":"read".
 func Ask(body []byte) Step {
-	return Step{Request: func(msgID int64) []byte { return finishRequest(body, msgID) }}
+	return Step{Request: func(msgID int64) []byte {
+		request := finishRequest(body, msgID)
+		body = slices.Clip(body) // A later call must not overwrite this request, which may still be in flight.
+		return request
+	}}
 }
 
 // Client creates the client of a new process.
