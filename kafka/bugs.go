@@ -1,9 +1,6 @@
 package kafka
 
-import (
-	"eddy/actor"
-	"eddy/actor/node/wire"
-)
+import "eddy/kafka/internal/replicated"
 
 // Bug is a bug that can be enabled on purpose, to check that tests detect it.
 type Bug string
@@ -19,16 +16,10 @@ const (
 	PromiseInTransfer Bug = "promise-in-transfer" // a peer that is still catching up is told that it is up to date
 )
 
-// forwardAgainAfterFailure returns the reply function for the bug ForwardedTwice. It repeats the message, because a
-// link hardly ever delivers one to two incarnations.
-func (r *replicated) forwardAgainAfterFailure(
-	c *actor.Context[message], owner int, m send, w write,
-) func(wire.Appender, error) {
-	return func(offset wire.Appender, err error) {
-		if err != nil {
-			r.forwarder.send(c, owner, m.Body.Key, w, requestTimeout, m.reply)
-			return
-		}
-		m.reply(offset, nil)
+func (b Bug) replicated() replicated.Bugs {
+	return replicated.Bugs{
+		CommitGoesBack: b == CommitGoesBack, ClosedTooEarly: b == ClosedTooEarly, EagerStart: b == EagerStart,
+		AckOneForAll: b == AckOneForAll, ForwardedTwice: b == ForwardedTwice, PromiseInTransfer: b == PromiseInTransfer,
+		MissedInTransfer: b == MissedInTransfer,
 	}
 }

@@ -9,7 +9,11 @@ import (
 	"eddy/actor/node/journal"
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/setting"
+	"eddy/kafka/internal/exchange"
+	"eddy/kafka/internal/msglog"
 	"eddy/kafka/internal/protocol"
+	"eddy/kafka/internal/replicated"
+	"eddy/kafka/internal/stored"
 )
 
 // Strategy selects where the logs are stored and which node assigns offsets.
@@ -110,6 +114,31 @@ func (c *Config) mailboxOptions() []actor.Option {
 	return []actor.Option{actor.Capacity(c.Mailbox), c.Overflow.Option()}
 }
 
+// usesLinKV reports whether the strategy belongs to package stored. The others belong to package replicated.
+func (c *Config) usesLinKV() bool { return c.Strategy == CAS || c.Strategy == Fallback }
+
+func (c *Config) exchange() exchange.Config {
+	return exchange.Config{Window: c.Window, Retry: c.Retry, Mailbox: c.mailboxOptions()}
+}
+
+func (c *Config) replicated() replicated.Config {
+	return replicated.Config{
+		Strategy: replicated.Kind(c.Strategy), AcksAll: c.Acks == AcksAll, Retry: c.Retry, Poll: c.pollBudget(),
+		Retention: c.Retention, Journal: c.Journal, Bugs: c.Bug.replicated(),
+	}
+}
+
+func (c *Config) stored() stored.Config {
+	return stored.Config{
+		Fallback: c.Strategy == Fallback, Patience: c.Patience, Refresh: c.Refresh, ChunkBytes: c.ChunkBytes,
+		Poll: c.pollBudget(), Retention: c.Retention, BlindAppend: c.Bug == BlindAppend,
+	}
+}
+
+func (c *Config) pollBudget() msglog.Budget {
+	return msglog.Budget{Count: c.PollCount, Bytes: c.PollBytes}
+}
+
 // withDefaults returns c with its defaults filled in, or an error if c is invalid.
 func (c Config) withDefaults() (Config, error) {
 	err := c.Settings().Complete(c.checkCombination)
@@ -124,7 +153,6 @@ func (c Config) Check() error {
 
 // checkCombination rejects combinations of fields that are each valid on their own.
 func (c *Config) checkCombination() error {
-	stored := c.Strategy == CAS || c.Strategy == Fallback
 	usesLinks := c.Strategy != Local && c.Strategy != CAS
 	switch {
 	case c.Strategy == Raft:
@@ -132,7 +160,7 @@ func (c *Config) checkCombination() error {
 	case c.Acks == AcksAll && c.Strategy != Leaderless:
 		return setting.Errorf("{acks} all cannot be used with {strategy} %s: "+
 			"only leaderless keeps every entry on every node", c.Strategy)
-	case c.Journal.Dir != "" && stored:
+	case c.Journal.Dir != "" && c.usesLinKV():
 		return setting.Errorf("{data} %s cannot be used with {strategy} %s: "+
 			"its logs are in lin-kv, so a node has nothing to persist", c.Journal.Dir, c.Strategy)
 	case c.Window != 0 && !usesLinks:
@@ -144,10 +172,10 @@ func (c *Config) checkCombination() error {
 	case c.Patience != 0 && c.Strategy != Fallback:
 		return setting.Errorf("{patience} %v cannot be used with {strategy} %s: only fallback bypasses the owner",
 			c.Patience, c.Strategy)
-	case c.Refresh != 0 && !stored:
+	case c.Refresh != 0 && !c.usesLinKV():
 		return setting.Errorf("{refresh} %v cannot be used with {strategy} %s: only cas and fallback read from lin-kv",
 			c.Refresh, c.Strategy)
-	case c.ChunkBytes != 0 && !stored:
+	case c.ChunkBytes != 0 && !c.usesLinKV():
 		return setting.Errorf("{chunk-bytes} %d cannot be used with {strategy} %s: "+
 			"only cas and fallback write to lin-kv", c.ChunkBytes, c.Strategy)
 	}

@@ -65,7 +65,7 @@ func TestRestartedNodesSendOnlyRecentData(t *testing.T) {
 				c.Run(10 * time.Second)
 			}
 			entries := 0 // number of entries that the nodes send each other
-			c.OnMessage = func(m *nodetest.Message) { entries += strings.Count(string(m.Data), `{"t":"`+itemEntry+`"`) }
+			c.OnMessage = func(m *nodetest.Message) { entries += strings.Count(string(m.Data), `{"t":"e"`) }
 			for _, id := range killed {
 				c.Start(id)
 			}

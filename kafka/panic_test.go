@@ -9,6 +9,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/nodetest"
 	"eddy/internal/test/testscale"
+	"eddy/kafka/internal/mailbox"
 	"eddy/simtest"
 	"eddy/testbench"
 	workload "eddy/workload/kafka"
@@ -17,12 +18,15 @@ import (
 // sabotage is a timer message that makes the broker panic, or a link about every second for 10 s.
 type sabotage struct{ broker bool }
 
-func (sabotage) isMessage() {}
+func (sabotage) MessageType() string { return "sabotage" }
 
 // saboteur is a broker that handles sabotage.
-type saboteur struct{ *broker }
+type saboteur struct {
+	*broker
+	linkRestarted bool
+}
 
-func (s saboteur) Receive(c *actor.Context[message], m message) {
+func (s *saboteur) Receive(c *mailbox.Context, m mailbox.Message) {
 	act, isSabotage := m.(sabotage)
 	switch {
 	case !isSabotage:
@@ -33,17 +37,19 @@ func (s saboteur) Receive(c *actor.Context[message], m message) {
 	case c.Elapsed() < 10*time.Second:
 		c.After(time.Duration(c.Rand().Int64N(int64(2*time.Second))), act)
 	}
-	s.peers.links.Send(c.Rand().IntN(len(s.peers.all)), nil) // a link panics when it gets a nil command
+	if s.peers.CrashLink(c.Rand().IntN(len(s.peers.IDs()))) > 0 {
+		s.linkRestarted = true
+	}
 }
 
 // sabotaged returns the service, with a sabotage of the first broker after the given time.
 func sabotaged(config Config, after time.Duration, act sabotage) node.Service {
 	return func(n *node.Node) error {
-		return serve(n, config, func(c *actor.Context[message], n *node.Node, config Config, d *disk, r *restoredState) actor.Actor[message] {
+		return serve(n, config, func(c *mailbox.Context, n *node.Node, config Config, start startState) actor.Actor[mailbox.Message] {
 			if c.Restarts() == 0 {
 				c.After(after, act)
 			}
-			return saboteur{newBroker(c, n, config, d, r).(*broker)}
+			return &saboteur{broker: newBroker(c, n, config, start).(*broker)}
 		})
 	}
 }
@@ -55,8 +61,8 @@ func TestPanicsOfLinksLoseNoEntries(t *testing.T) {
 			simtest.Run(t, simtest.Cluster{
 				Start: func(k *simtest.Checks) node.Service {
 					k.Sometimes("a link has restarted", func() bool {
-						s, found := simtest.StateOf[saboteur](k, "n1", "kafka")
-						return found && s.peers.all[0].gen.restarts > 0
+						s, found := simtest.StateOf[*saboteur](k, "n1", "kafka")
+						return found && s.linkRestarted
 					})
 					return sabotaged(configs()[name], time.Second, sabotage{})
 				},

@@ -285,7 +285,7 @@ func TestEntriesOfPeersAreSavedWhenTheDiskHasSpaceAgain(t *testing.T) {
 // The logs are in memory here, so the heap may grow by their size and the limit of the queue.
 func TestQueueForAnAbsentPeerIsBoundedInBytes(t *testing.T) {
 	testscale.CheckOnly(t)
-	const size, count = 1 << 20, 40
+	const size, count, maxQueuedBytes = 1 << 20, 40, 12 << 20
 	heap := func() int {
 		var stats runtime.MemStats
 		runtime.GC()

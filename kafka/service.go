@@ -7,6 +7,9 @@ import (
 	"eddy/actor/node"
 	cluster "eddy/internal/peer/peers"
 	"eddy/internal/setting"
+	"eddy/kafka/internal/exchange"
+	"eddy/kafka/internal/mailbox"
+	"eddy/kafka/internal/replicated"
 )
 
 // Service returns a service that implements Maelstrom's kafka workload.
@@ -15,7 +18,7 @@ func Service(config Config) node.Service {
 }
 
 // constructor is a function that creates a broker.
-type constructor func(*actor.Context[message], *node.Node, Config, *disk, *restoredState) actor.Actor[message]
+type constructor func(*mailbox.Context, *node.Node, Config, startState) actor.Actor[mailbox.Message]
 
 // serve spawns the broker and routes all messages to it.
 func serve(n *node.Node, config Config, build constructor) error {
@@ -28,29 +31,29 @@ func serve(n *node.Node, config Config, build constructor) error {
 			"this strategy supports only one", len(n.IDs()))
 	}
 	cluster.Declare(n, config.terms())
-	d, restored, err := openDisk(n, config)
+	storage, err := replicated.Open(n, config.replicated())
 	if err != nil {
 		return err
 	}
-	if len(n.IDs()) > 1 && len(restored.promises) == 0 && (config.Strategy == Leaderless || config.Strategy == Owner) {
+	replyToInit := func() {}
+	if len(n.IDs()) > 1 && storage.Empty() && !config.usesLinKV() {
 		// An empty node needs all its peers before its first send. Clients and faults start when every node has replied
 		// to init, so the handshake of a new cluster goes first.
-		restored.replyToInit = n.HoldInit()
+		replyToInit = n.HoldInit()
 	}
-	to := actor.Spawn(n, "kafka", func(c *actor.Context[message]) actor.Actor[message] {
+	to := actor.Spawn(n, "kafka", func(c *mailbox.Context) actor.Actor[mailbox.Message] {
 		if c.Restarts() == 0 {
-			return build(c, n.For(c), config, d, restored)
+			return build(c, n.For(c), config, startState{storage, replyToInit})
 		}
 		// Only a broker without a journal is restarted. It starts empty, because the panic may have left its
 		// predecessor's state half updated.
-		d, restored := newDisk(config)
-		return build(c, n.For(c), config, d, restored)
-	}, append(config.mailboxOptions(), d.journal.Restarts())...)
-	node.Route[send](n, "send", to)
-	node.Route[poll](n, "poll", to)
-	node.Route[commit](n, "commit_offsets", to)
-	node.Route[list](n, "list_committed_offsets", to)
-	node.Route[peerMessage](n, peerType, to)
+		return build(c, n.For(c), config, startState{replicated.NewStorage(config.replicated()), func() {}})
+	}, append(config.mailboxOptions(), storage.Restarts())...)
+	node.Route[mailbox.Send](n, "send", to)
+	node.Route[mailbox.Poll](n, "poll", to)
+	node.Route[mailbox.Commit](n, "commit_offsets", to)
+	node.Route[mailbox.List](n, "list_committed_offsets", to)
+	node.Route[exchange.Frame](n, exchange.FrameType, to)
 	return nil
 }
 

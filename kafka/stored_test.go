@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"eddy/actor/node/nodetest"
+	"eddy/kafka/internal/exchange"
 )
 
 func TestListSeesCommitsThatPrecedeIt(t *testing.T) {
@@ -61,7 +62,7 @@ func TestRestartedNodeSearchesALongLog(t *testing.T) {
 func TestMessageInASkippedChunkIsNotAppendedAgain(t *testing.T) {
 	n := newNetwork(t, 1, 2, Config{Strategy: Fallback, ChunkBytes: 50})
 	sender := "n0"
-	if newOwnership("n0", []string{"n1"}).owner("a") == thisNode {
+	if exchange.NewOwnership("n0", []string{"n1"}).Owner("a") == exchange.ThisNode {
 		sender = "n1"
 	}
 	n.Cut = func(src, dest string) bool { return src != "lin-kv" && dest != "lin-kv" }

@@ -1,0 +1,96 @@
+package exchange
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/actor/node/wire"
+	"eddy/internal/text/jsontext"
+	"eddy/kafka/internal/mailbox"
+	"eddy/kafka/internal/pending"
+)
+
+// The types of the items that forward a message.
+const (
+	// ItemAppend asks the receiver to append Value to the log of Key, and to call [Forwarder.Reply].
+	ItemAppend     = "append"
+	itemAppended   = "appended" // the message was appended at Offset
+	itemIndefinite = "unsure"   // the message may or may not have been appended; Value says why
+)
+
+// Forwarder numbers the messages from this node's clients, and forwards them to the owners of their keys. The number
+// ensures that a message is appended only once, even if it is sent or attempted several times.
+type Forwarder struct {
+	incarnation string           // name of this node's incarnation
+	lastSeq     map[string]int64 // the last sequence number, by key
+	pending     *pending.Table
+	peers       *Peers
+}
+
+// NewForwarder returns a Forwarder whose messages wait for their replies in requests.
+func NewForwarder(p *Peers, requests *pending.Table) *Forwarder {
+	name := fmt.Sprintf("%s-%x", p.node.ID(), p.incarnation)
+	return &Forwarder{incarnation: name, lastSeq: make(map[string]int64), pending: requests, peers: p}
+}
+
+// Incarnation returns the name of this node's incarnation in logs and journals.
+func (f *Forwarder) Incarnation() string { return f.incarnation }
+
+// Write is a client's message that is to be appended to a log.
+type Write struct {
+	By    string // the incarnation of the node that received it from a client
+	Seq   int64  // sequence number, counted per incarnation and key
+	Value []byte
+}
+
+// NewWrite assigns a client's message the next sequence number of its key.
+func (f *Forwarder) NewWrite(key string, value []byte) Write {
+	f.lastSeq[key]++
+	return Write{f.incarnation, f.lastSeq[key], value}
+}
+
+// Send forwards a message. It calls done with the "offset" field of the reply, or with an error. After an error, the
+// message may or may not have been appended.
+func (f *Forwarder) Send(
+	c *mailbox.Context, to int, key string, w Write, timeout time.Duration,
+	done func(offset wire.Appender, err error),
+) {
+	q := f.pending.AwaitOffset(c, timeout, done)
+	f.peers.Push(to, Item{Type: ItemAppend, ID: q.ID(), Key: key, Value: w.Value, By: w.By, Seq: w.Seq}.Encode(), 0)
+}
+
+// Reply sends a peer the result of a message that it forwarded. After an error, the message may or may not have been
+// appended.
+func (f *Forwarder) Reply(to int, id, offset int64, err error) {
+	reply := Item{Type: itemAppended, ID: id, Offset: offset}
+	if err != nil {
+		reply = Item{Type: itemIndefinite, ID: id}
+		if coded, ok := errors.AsType[*node.Error](err); ok {
+			reply.Value = jsontext.AppendString(nil, coded.Text)
+		}
+	}
+	f.peers.Push(to, reply.Encode(), 0)
+}
+
+// ReceiveReply handles the owner's reply to a forwarded message. It ignores all other items.
+func (f *Forwarder) ReceiveReply(s *Item) {
+	if s.Type != itemAppended && s.Type != itemIndefinite {
+		return
+	}
+	q := f.pending.Find(s.ID)
+	switch {
+	case q == nil: // the request has timed out
+	case s.Type == itemAppended:
+		q.Deliver(0, []mailbox.KeyValue{mailbox.KeyOffset(s.Key, s.Offset)}, nil)
+	case s.Value != nil:
+		// The error stays indefinite, because an earlier incarnation of the owner may have appended the message.
+		q.Deliver(0, nil, node.Errorf(maelstrom.Timeout, "the owner of the key failed to append the message: %s", s.Value))
+	default:
+		q.Deliver(0, nil, actor.ErrTimeout)
+	}
+}

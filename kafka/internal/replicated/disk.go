@@ -1,0 +1,171 @@
+package replicated
+
+import (
+	"math"
+
+	"eddy/actor/node/journal"
+	"eddy/kafka/internal/mailbox"
+	"eddy/kafka/internal/msglog"
+)
+
+// disk owns the node's journal, which exists only with --data, and tracks which of its records are still needed. The
+// records are items in the form that nodes send each other: the entries of all nodes, committed offsets, and promises.
+//
+// A node publishes, returns and acknowledges one of its own entries only when the record is durable. Nothing waits for
+// the records of a peer's entries, because the peer has them on its disk; see [saver].
+//
+// When less than half of a segment is still needed, it is cleaned in the background: the journal appends the needed
+// records again and deletes the segment.
+type disk struct {
+	journal   *journal.Journal[mailbox.Message] // nil without --data
+	liveBytes map[uint32]int64                  // number of bytes still needed, by segment
+	newest    map[recordID]stateRecord          // the record with the highest offset for each ID
+	start     map[string]int64                  // by key, the offset below which entries are not needed
+	mayClean  bool                              // there may be a segment to clean
+	logs      logs                              // the replica's logs, which hold the positions of entries
+}
+
+// recordID identifies the state that a non-entry record sets, such as the committed offset of one key. Of the
+// records with one ID, only the one with the highest offset is needed.
+type recordID struct {
+	typ, key, by string
+	seq          int64
+}
+
+// record locates a record in the journal.
+type record struct {
+	at   journal.Position
+	size int
+	sum  byte
+}
+
+// stateRecord locates a record that is not an entry, and holds its offset.
+type stateRecord struct {
+	record
+	offset int64
+}
+
+// recordOf describes a record with the given position and text.
+//
+// The journal's own checksums cover whole batches, which are verified at a start and during cleaning. A poll reads
+// single records, so each is verified against a checksum that is kept in memory. It is the sum of the
+// bytes, which changes whenever a single byte does, and misses one in 256 larger faults.
+func recordOf(at journal.Position, text []byte) record {
+	r := record{at: at, size: len(text)}
+	for _, b := range text {
+		r.sum += b
+	}
+	return r
+}
+
+// entry returns an entry that refers to the record.
+func (r record) entry(offset int64) msglog.Entry {
+	return msglog.Entry{Offset: offset, At: r.at, Size: r.size, Sum: r.sum}
+}
+
+// entryOr is like entry, but returns an entry that holds the value itself if there is no journal.
+func (r record) entryOr(offset int64, value []byte) msglog.Entry {
+	if r.at == 0 {
+		return msglog.MemoryEntry(offset, value)
+	}
+	return r.entry(offset)
+}
+
+// save appends m to the journal and calls done when the write completes. Without a journal, it calls done immediately.
+func (d *disk) save(c *mailbox.Context, m item, done func(r record, err error)) {
+	if d.journal == nil {
+		done(record{}, nil)
+		return
+	}
+	text := m.Encode()
+	m.Value = nil
+	d.journal.AppendAt(c, text, func(at journal.Position, err error) {
+		r := recordOf(at, text)
+		if err == nil {
+			d.track(&m, r)
+		}
+		done(r, err)
+	})
+}
+
+// track records the position of a record, which may supersede an older one.
+func (d *disk) track(m *item, r record) {
+	d.liveBytes[r.at.Segment()] += int64(r.size)
+	if m.Type == itemEntry {
+		return
+	}
+	id := recordIDOf(m)
+	unneeded := r
+	if old := d.newest[id]; m.Offset >= old.offset {
+		unneeded = old.record
+		d.newest[id] = stateRecord{r, m.Offset}
+	}
+	if unneeded.at != 0 {
+		d.free(unneeded.at.Segment(), int64(unneeded.size))
+	}
+}
+
+// recordIDOf returns the ID under which a later record supersedes m.
+func recordIDOf(m *item) recordID {
+	id := recordID{typ: m.Type, key: m.Key, by: m.By}
+	if m.Type == itemForwarded {
+		id.seq = m.Seq
+	}
+	return id
+}
+
+// drop records that the journal no longer needs the entries that were dropped from the log of key.
+func (d *disk) drop(key string, gone msglog.Dropped) {
+	d.start[key] = gone.Start
+	for segment, size := range gone.Freed {
+		d.free(segment, size)
+	}
+}
+
+// free records that some bytes of a segment are no longer needed.
+func (d *disk) free(segment uint32, size int64) {
+	d.liveBytes[segment] -= size
+	d.mayClean = true
+}
+
+// clean starts cleaning the first sealed segment of which at most half is still needed.
+func (d *disk) clean(c *mailbox.Context) {
+	if !d.mayClean {
+		return
+	}
+	for _, s := range d.journal.Sealed() {
+		if 2*d.liveBytes[s.Segment] > s.Bytes {
+			continue
+		}
+		started := d.journal.Clean(c, s.Segment, func(at journal.Position, text []byte) bool {
+			m := mustDecodeHeader(text)
+			if m.Type == itemEntry {
+				return m.Offset >= d.start[m.Key]
+			}
+			return d.newest[recordIDOf(&m)].at == at
+		}, func(from, to journal.Position, text []byte) {
+			m, r := mustDecodeHeader(text), recordOf(to, text)
+			d.liveBytes[from.Segment()] -= int64(r.size)
+			d.liveBytes[to.Segment()] += int64(r.size)
+			if m.Type == itemEntry {
+				d.logs.getOrCreate(m.Key).Relocate(r.entry(m.Offset))
+			} else if id := recordIDOf(&m); d.newest[id].at == from {
+				d.newest[id] = stateRecord{r, m.Offset}
+			}
+		})
+		if started {
+			d.liveBytes[s.Segment] = math.MaxInt64 / 4 // do not retry before a restart, even if the disk is full
+		}
+		return
+	}
+	d.mayClean = false
+}
+
+// mustDecodeHeader decodes a record that has been read or written successfully before.
+func mustDecodeHeader(text []byte) item {
+	m, err := decodeItemHeader(text)
+	if err != nil {
+		panic("kafka: " + err.Error())
+	}
+	return m
+}

@@ -1,0 +1,38 @@
+// Package replicated implements the kafka strategies in which every node keeps every log: leaderless, owner and local.
+// It owns this node's copy of the logs, the protocol that replicates them, and the journal. A service calls [Open] for
+// the [Storage], and the broker passes that to [New]. The replication protocol is a deterministic state machine, and
+// the transcripts in testdata show example exchanges.
+//
+// # Reading order
+//
+//	replicated.go   handles the broker's requests, and the items from peers; item.go lists their types
+//	assigner.go     how each strategy assigns offsets; forwarded.go recognizes a message that is forwarded twice
+//	offsets.go      the clock, the end of each log, and the committed offsets
+//	replica.go      this node's copy of the logs; invariants.go checks it in simulations
+//	replication.go  which items go to which peer; transfer.go brings a peer up to date
+//	recovery.go     when a node that has started may assign offsets; startup.go delays its requests until then
+//	watchdog.go     notices absent peers; conflict.go notices entries that differ
+//	held.go         sends that are acknowledged when every node has them
+//	disk.go         the journal, and which of its records are still needed; storage.go restores the state from it
+//	saver.go        writes what peers send
+//
+// # State
+//
+// The broker owns all state. Each entry names a piece of it, the types that hold it, and what wakes the broker for it.
+//
+//	logs       the entries of each key, the clock and the committed offsets
+//	           replica, offsets
+//	           client requests, reports from links, completed journal reads and writes
+//
+//	promises   what each peer has promised and been promised, and the transfer to it
+//	           replication
+//	           reports from links, ticks
+//
+//	requests   clients that wait for peers
+//	           heldSends, startup
+//	           reports from links, timers
+//
+//	records    with --data: which records are still needed; the actor journal owns the files
+//	           disk, saver
+//	           completed journal writes, a timer
+package replicated

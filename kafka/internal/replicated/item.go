@@ -1,0 +1,59 @@
+package replicated
+
+import (
+	"bytes"
+	"encoding/json"
+
+	"eddy/actor/node/wire"
+	"eddy/kafka/internal/exchange"
+)
+
+// item is a message to a peer, or a record in the journal.
+type item = exchange.Item
+
+// The types of the items of the replication protocol.
+const (
+	itemEntry   = "e" // the log of Key has Value at Offset
+	itemCommit  = "c" // the log of Key is committed up to Offset
+	itemStart   = "s" // the log of Key starts at Offset; earlier entries were committed and dropped
+	itemPromise = "p" // the sender has already sent all its entries at or below Offset
+
+	// These items control a [transfer]. Their Value maps the IDs of nodes to offsets; earlier versions omit it.
+	itemAsk = "ask" // asks which entries the receiver has
+	// itemHas reports that the sender has the receiver's entries up to Offset, and those of the nodes in Value up to
+	// their offsets. ID is 1 if the receiver may have run before.
+	itemHas  = "has"
+	itemWant = "want" // asks the receiver to start a transfer
+	itemSent = "sent" // ends a transfer: the receiver has the entries of the nodes in Value up to their offsets
+
+	itemDigest = "digest" // ID is the sender's [offsets.digest]
+
+	// itemForwarded occurs only in journals. It records that the messages from By with sequence numbers
+	// in [Seq, Offset) were appended, so that they are still recognized after their entries are dropped.
+	// In a journal, the By field of an itemPromise names the node that made the promise, and Key identifies the
+	// list of nodes.
+	itemForwarded = "f"
+)
+
+// decodeItemHeader decodes an item except for its value. In the output of Encode, ,"v": occurs only before the value,
+// because quotes inside strings are escaped.
+func decodeItemHeader(text []byte) (item, error) {
+	if i := bytes.Index(text, []byte(`,"v":`)); i >= 0 {
+		text = append(text[:i:i], '}')
+	}
+	return exchange.DecodeItem(text)
+}
+
+// encodePromises encodes the Value of an item that controls a transfer.
+func encodePromises(promises map[string]int64) wire.Raw {
+	text, _ := json.Marshal(promises) // cannot fail with strings and numbers
+	return text
+}
+
+// decodePromises is the inverse of encodePromises. A missing or invalid value promises nothing.
+func decodePromises(text wire.Raw) (promises map[string]int64) {
+	if json.Unmarshal(text, &promises) != nil {
+		return nil
+	}
+	return promises
+}

@@ -1,0 +1,293 @@
+package replicated
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"go.uber.org/zap"
+
+	"eddy/actor"
+	"eddy/actor/node/journal"
+	"eddy/kafka/internal/exchange"
+	"eddy/kafka/internal/mailbox"
+	"eddy/kafka/internal/msglog"
+)
+
+// replica is this node's copy of every log and every committed offset. It serves polls and lists.
+type replica struct {
+	config    Config      `eddy:"-"`
+	logger    *zap.Logger `eddy:"-"`
+	logs      logs
+	offsets   *offsets
+	disk      *disk
+	forwarded forwardedSeqs  // sequence numbers of forwarded messages; kept after their entries are dropped
+	late      map[string]int // by key, entries received at or below the committed offset since the last drop
+
+	// These fields serve the invariants.
+	commits int           `eddy:"-"` // number of changes of committed offsets
+	skipped *skippedEntry `eddy:"-"` // the latest entry that came too late for a poll, or nil
+
+	lastReadID int64                 // ID of the most recent journal read
+	reads      map[int64]pendingRead // journal reads in flight, by ID
+
+	// Each poll reuses the memory of these slices.
+	polled []polledLog    `eddy:"-"`
+	page   []msglog.Entry `eddy:"-"`
+}
+
+// log is this node's copy of one log.
+type log struct {
+	msglog.Log
+	maxPolled int64 // the highest offset that a poll has returned; later polls may always read this far
+}
+
+// logs holds the logs of a node, by key.
+type logs map[string]*log
+
+// getOrCreate returns the log of a key, and creates it if necessary.
+func (l logs) getOrCreate(key string) *log {
+	found := l[key]
+	if found == nil {
+		found = new(log)
+		l[key] = found
+	}
+	return found
+}
+
+func newReplica(config Config, logger *zap.Logger, d *disk, restored *restoredState) *replica {
+	return &replica{
+		config: config, logger: logger, logs: restored.logs, offsets: restored.offsets, disk: d, forwarded: restored.seen,
+		late: make(map[string]int), reads: make(map[int64]pendingRead),
+	}
+}
+
+// insert adds an entry to the log of key, and reports whether it is new. With retention, it may also drop old committed
+// entries.
+func (r *replica) insert(c *mailbox.Context, key string, e msglog.Entry) bool {
+	l, isNew := r.logs.getOrCreate(key), false
+	if r.disk.journal != nil && e.At == 0 {
+		isNew = l.PutUnsaved(e)
+	} else {
+		isNew = l.Put(e)
+	}
+	if !isNew {
+		return false
+	}
+	if e.Offset < l.maxPolled {
+		if r.skipped == nil {
+			r.logger.Error("an entry arrived after a poll had returned a later one, because only an unreachable node had it: "+
+				"readers must poll again from the beginning", zap.String("key", key), zap.Int64("offset", e.Offset))
+		}
+		r.skipped = &skippedEntry{key, e.Offset, l.maxPolled}
+	}
+	traceOffset(c, "+entry", key, e.Offset)
+	r.offsets.extend(key, e.Offset)
+	keep := r.config.Retention
+	if committed, found := r.offsets.committed[key]; keep == 0 || !found || e.Offset > committed {
+		return true
+	}
+	r.late[key]++
+	if r.late[key] >= keep {
+		r.late[key] = 0
+		r.drop(c, key, r.offsets.committed[key]+1, keep)
+	}
+	return true
+}
+
+// drop removes the entries of a log below an offset, except for the newest keep entries, and saves where the log now
+// starts.
+func (r *replica) drop(c *mailbox.Context, key string, below int64, keep int) {
+	gone := r.logs.getOrCreate(key).Drop(below, keep)
+	if gone.Start <= r.disk.start[key] {
+		return
+	}
+	r.disk.drop(key, gone)
+	for _, m := range append([]item{{Type: itemStart, Key: key, Offset: gone.Start}}, r.forwarded.records(key)...) {
+		r.disk.save(c, m, func(record, error) {})
+	}
+}
+
+// poll replies to a poll. bound returns the highest offset of a log that it may include. A log that cannot be read is
+// omitted, which to the client means only that it has no new entries.
+func (r *replica) poll(c *mailbox.Context, m mailbox.Poll, bound func(key string) int64) {
+	polled := r.polled[:0]
+	for key, from := range m.Body.Offsets {
+		if l := r.logs[key]; l != nil && l.Reaches(from) { // Most logs have nothing new.
+			polled = append(polled, polledLog{key, l, from})
+		}
+	}
+	if r.polled = polled; len(polled) == 0 {
+		m.Finish(nil, nil)
+		return
+	}
+	slices.SortFunc(polled, func(a, b polledLog) int { return strings.Compare(a.key, b.key) })
+	p := &pollReply{request: m, logger: r.logger, pages: make([]mailbox.KeyValue, len(polled)), left: len(polled)}
+	limit := r.config.Poll.Share(len(m.Body.Offsets))
+	for i, each := range polled {
+		p.pages[i].Key = each.key
+		l, upTo := each.log, max(bound(each.key), each.log.maxPolled)
+		if r.page = l.ReadInto(r.page[:0], each.from, upTo, limit); !slices.ContainsFunc(r.page, msglog.Entry.InJournal) {
+			p.add(i, l, r.page, nil)
+			continue
+		}
+		r.fetch(c, pendingRead{l, each.from, upTo, limit, slices.Clone(r.page), func(entries []msglog.Entry, err error) {
+			p.add(i, l, entries, err)
+		}})
+	}
+}
+
+// polledLog is a log that may have entries for a poll.
+type polledLog struct {
+	key  string
+	log  *log
+	from int64
+}
+
+// pollReply collects the pages of a poll, and replies when it has them all.
+type pollReply struct {
+	request mailbox.Poll
+	logger  *zap.Logger        `eddy:"-"`
+	pages   []mailbox.KeyValue // ordered by key
+	left    int                // the number of pages that have not been read yet
+}
+
+// add sets page i to the entries that were read from l.
+func (p *pollReply) add(i int, l *log, entries []msglog.Entry, err error) {
+	if err != nil {
+		p.logger.Warn("cannot read entries for a poll", zap.String("key", p.pages[i].Key), zap.Error(err))
+	} else if len(entries) > 0 {
+		l.maxPolled = max(l.maxPolled, entries[len(entries)-1].Offset)
+		p.pages[i].Value = msglog.EncodePage(entries)
+	}
+	if p.left--; p.left == 0 {
+		p.request.Finish(slices.DeleteFunc(p.pages, func(page mailbox.KeyValue) bool { return page.Value == nil }), nil)
+	}
+}
+
+// read calls done with the entries of l that have offsets in [from, bound], either immediately or when the journal has
+// read their values. The values alias the log.
+func (r *replica) read(
+	c *mailbox.Context, l *log, from, bound int64, limit msglog.Budget, done func([]msglog.Entry, error),
+) {
+	entries := l.Read(from, bound, limit)
+	if slices.ContainsFunc(entries, msglog.Entry.InJournal) {
+		r.fetch(c, pendingRead{l, from, bound, limit, entries, done})
+	} else {
+		done(entries, nil)
+	}
+}
+
+// fetch asks the journal for the values that the entries of q lack.
+func (r *replica) fetch(c *mailbox.Context, q pendingRead) {
+	var at []journal.Position
+	for _, e := range q.entries {
+		if e.InJournal() {
+			at = append(at, e.At)
+		}
+	}
+	r.lastReadID++
+	id := r.lastReadID
+	r.reads[id] = q
+	journal.Fetch(c, r.disk.journal.Records(), at, func(records [][]byte, err error) mailbox.Message {
+		return fetched{id, records, err}
+	})
+}
+
+// pendingRead is a read that waits for values from the journal.
+type pendingRead struct {
+	log         *log
+	from, bound int64
+	limit       msglog.Budget
+	entries     []msglog.Entry
+	done        func([]msglog.Entry, error)
+}
+
+// fetched delivers the journal records for a pendingRead.
+type fetched struct {
+	id      int64
+	records [][]byte
+	err     error
+}
+
+func (fetched) MessageType() string { return "kafka.fetched" }
+
+// finishRead completes a pendingRead with the records that the journal returned.
+func (r *replica) finishRead(c *mailbox.Context, m fetched) {
+	q := r.reads[m.id]
+	delete(r.reads, m.id)
+	if errors.Is(m.err, journal.ErrGone) { // journal compaction moved an entry during the read
+		r.read(c, q.log, q.from, q.bound, q.limit, q.done)
+		return
+	}
+	q.done(q.entries, fillValues(q.entries, m.records, m.err))
+}
+
+// fillValues decodes records into the values of the entries that are stored in the journal. If err is not nil, it
+// returns err. It also fails if a record is damaged.
+func fillValues(entries []msglog.Entry, records [][]byte, err error) error {
+	for i := range entries {
+		if err != nil || entries[i].At == 0 {
+			continue
+		}
+		if e := entries[i]; recordOf(e.At, records[0]).sum != e.Sum {
+			return fmt.Errorf("the record of offset %d in segment %d of the journal is damaged: its checksum has changed "+
+				"since it was written", e.Offset, e.At.Segment())
+		}
+		var s item
+		s, err = exchange.DecodeItem(records[0])
+		entries[i].Value, records = s.Value, records[1:]
+	}
+	return err
+}
+
+// commit commits the offsets that are higher than the current ones. When they are durable, it calls done with their
+// sorted keys.
+func (r *replica) commit(c *mailbox.Context, offsets map[string]int64, done func(advanced []string, err error)) {
+	keys := slices.Sorted(maps.Keys(offsets))
+	for _, key := range keys {
+		if r.offsets.advancesCommit(key, offsets[key]) {
+			r.disk.save(c, item{Type: itemCommit, Key: key, Offset: offsets[key]}, func(record, error) {})
+		}
+	}
+	r.disk.journal.After(func(err error) {
+		if err != nil {
+			done(nil, err)
+			return
+		}
+		done(slices.DeleteFunc(keys, func(key string) bool { return !r.advanceCommitted(c, key, offsets[key]) }), nil)
+	})
+}
+
+// advanceCommitted commits an offset and reports whether it is higher than the previous one.
+func (r *replica) advanceCommitted(c *mailbox.Context, key string, offset int64) bool {
+	last, found := r.offsets.committed[key]
+	if found && (last == offset || last > offset && !r.config.Bugs.CommitGoesBack) {
+		return false
+	}
+	r.offsets.committed[key], r.commits = offset, r.commits+1
+	if r.config.Retention > 0 && r.logs[key] != nil {
+		r.drop(c, key, offset+1, r.config.Retention)
+	}
+	return true
+}
+
+func (r *replica) list(m mailbox.List) {
+	var pairs []mailbox.KeyValue
+	for _, key := range slices.Compact(slices.Sorted(slices.Values(m.Body.Keys))) {
+		if offset, found := r.offsets.committed[key]; found {
+			pairs = append(pairs, mailbox.KeyOffset(key, offset))
+		}
+	}
+	m.Finish(pairs, nil)
+}
+
+// traceOffset records in the trace that a key has a new entry or a new committed offset.
+func traceOffset(c *mailbox.Context, about, key string, offset int64) {
+	if c.Traced() {
+		c.Trace(actor.RecordState, actor.Fact{About: about, Value: key + " " + strconv.FormatInt(offset, 10)})
+	}
+}

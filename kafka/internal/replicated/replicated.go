@@ -1,0 +1,276 @@
+package replicated
+
+import (
+	"maps"
+	"math"
+	"slices"
+
+	"go.uber.org/zap"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	cluster "eddy/internal/peer/peers"
+	"eddy/kafka/internal/exchange"
+	"eddy/kafka/internal/mailbox"
+	"eddy/kafka/internal/msglog"
+	"eddy/kafka/internal/protocol"
+)
+
+// Strategy implements the broker's interface strategy for leaderless, owner and local. It connects the [replication]
+// state machine to the clients, the logs and the disk.
+type Strategy struct {
+	config      Config `eddy:"-"`
+	node        *node.Node
+	peers       *exchange.Peers
+	forwarder   *exchange.Forwarder
+	disk        *disk
+	offsets     *offsets
+	replica     *replica
+	assigner    assigner
+	replication *replication
+	startup     *startup
+	saver       *saver
+	watchdog    *watchdog
+
+	held           heldSends // sends that wait for all peers; used with --acks all
+	conflicts      conflictDetector
+	loggedOverlong bool // an entry that is too long for a message has been logged
+}
+
+// timerRetryTransfer continues the transfer to a peer after a failed read.
+type timerRetryTransfer struct{ peer int }
+
+func (timerRetryTransfer) MessageType() string { return "kafka.timerRetryTransfer" }
+
+// New returns a strategy that takes over the state in s. It calls started, possibly more than once, when the handshake
+// with the peers has finished or timed out.
+func New(
+	c *mailbox.Context, n *node.Node, s *Storage, p *exchange.Peers, f *exchange.Forwarder, started func(),
+) *Strategy {
+	config, d, restored := s.config, s.disk, s.restored
+	r := &Strategy{
+		config: config, node: n, peers: p, forwarder: f, disk: d, offsets: restored.offsets,
+		replica: newReplica(config, n.Log(), d, restored),
+	}
+	r.replica.declareInvariants(c)
+	switch config.Strategy {
+	case Local:
+		r.assigner = localAssigner{r.offsets}
+	case Owner:
+		r.assigner = ownerAssigner{exchange.NewOwnership(n.ID(), p.IDs()), r.offsets}
+	default:
+		self, _ := n.Place(n.ID())
+		r.assigner = leaderlessAssigner{r.offsets, int64(self), int64(len(n.IDs())), config.Bugs.ClosedTooEarly}
+	}
+	r.replication = newReplication(config, p, n.ID(), p.IDs(), r.offsets, r.assigner)
+	r.startup = &startup{logger: n.Log(), replication: r.replication, started: started}
+	r.saver = newSaver(config.Strategy, n.IDs(), d, r.replication, restored.promises)
+	r.watchdog = newWatchdog(config, n.Log(), p, r.replication)
+	if len(n.IDs()) > 1 {
+		c.After(handshakeDelay, timerGreet{})
+	}
+	return r
+}
+
+func (r *Strategy) Clock() int64   { return r.offsets.clock }
+func (r *Strategy) Keys() []string { return slices.Sorted(maps.Keys(r.replica.logs)) }
+
+func (r *Strategy) EndWindow(c *mailbox.Context) {
+	r.replication.endWindow()
+	r.watchdog.watch(c)
+}
+
+func (r *Strategy) CheckSize(key string, value []byte) error {
+	return cluster.CheckSize(r.node, exchange.ItemSize(r.node.ID(), key, value))
+}
+
+func (r *Strategy) Handle(c *mailbox.Context, m mailbox.Message) {
+	switch m := m.(type) {
+	case timerGreet:
+		r.prepare(c)
+	case timerHandshake:
+		r.startup.expireHandshake()
+	case timerDelayed:
+		r.startup.expireDelayed(c)
+	case timerWatchdog:
+		r.watchdog.expire(c)
+	case timerHeldSend:
+		r.held.expire(c)
+	case timerRetrySave:
+		r.saver.retry(c)
+	case timerRetryTransfer:
+		r.transfer(c, m.peer)
+	case fetched:
+		r.replica.finishRead(c, m)
+	}
+}
+
+// prepare starts the handshake if necessary, and renews the reservation. It is called for every message from a client
+// or a peer.
+func (r *Strategy) prepare(c *mailbox.Context) {
+	r.startup.begin(c)
+	r.saver.reserve(c)
+}
+
+func (r *Strategy) Send(c *mailbox.Context, m mailbox.Send) {
+	r.prepare(c)
+	r.watchdog.writes++
+	key := m.Body.Key
+	if owner := r.assigner.owner(key); owner != exchange.ThisNode {
+		w, reply := r.forwarder.NewWrite(key, m.Body.Msg), m.Finish
+		if r.config.Bugs.ForwardedTwice {
+			reply = r.forwardAgainAfterFailure(c, owner, m, w)
+		}
+		r.forwarder.Send(c, owner, key, w, mailbox.RequestTimeout, reply)
+		return
+	}
+	r.append(c, item{Key: key, Value: m.Body.Msg}, func(offset, mark int64, err error) {
+		switch {
+		case err != nil:
+			m.Fail(err)
+		case r.config.AcksAll && len(r.replication.progress) > 0 && !r.config.Bugs.AckOneForAll:
+			r.held.add(c, m, offset, mark)
+		default:
+			m.ReplyWith(protocol.Offset(offset))
+		}
+	})
+}
+
+// appendForwarded appends a message that a peer has forwarded. The link delivers it only once to each incarnation, but
+// the journal outlives the incarnation, so it stores the message's number with the entry.
+func (r *Strategy) appendForwarded(c *mailbox.Context, from int, request item) {
+	if !r.replica.forwarded.add(&request) && !r.config.Bugs.ForwardedTwice {
+		r.forwarder.Reply(from, request.ID, 0, actor.ErrTimeout) // an earlier incarnation appended the message
+		return
+	}
+	r.append(c, request, func(offset, _ int64, err error) { r.forwarder.Reply(from, request.ID, offset, err) })
+}
+
+// append assigns an offset to a message, saves the entry, adds it to the log and publishes it. Then it calls done with
+// the offset and the result of [replication.publish].
+func (r *Strategy) append(c *mailbox.Context, m item, done func(offset, mark int64, err error)) {
+	r.prepare(c)
+	if !r.replication.mayAssign() {
+		r.startup.submit(c, delayedRequest{
+			allowed: r.replication.mayAssign,
+			run:     func() { r.append(c, m, done) },
+			fail:    func(err error) { done(0, 0, err) },
+		})
+		return
+	}
+	key, value, offset := m.Key, m.Value, r.assigner.assign(m.Key)
+	r.offsets.beginWrite(offset)
+	saved := item{Type: itemEntry, Key: key, Offset: offset, Value: value, By: m.By, Seq: m.Seq}
+	r.disk.save(c, saved, func(at record, err error) {
+		// After a failed sync the entry may still be on the disk and reappear after a restart, so the node must never
+		// tell peers that it has sent all entries up to this offset.
+		if err == nil || r.disk.journal.Failed() == nil {
+			r.offsets.endWrite(offset)
+		}
+		var mark int64
+		if err == nil {
+			r.replica.insert(c, key, at.entryOr(offset, value))
+			mark = r.replication.publish(key, offset, value)
+		}
+		done(offset, mark, err)
+		r.replication.schedulePromises()
+	})
+}
+
+func (r *Strategy) Poll(c *mailbox.Context, m mailbox.Poll) {
+	r.prepare(c)
+	r.replica.poll(c, m, func(key string) int64 { return r.assigner.pollBound(key, r.replication) })
+}
+
+func (r *Strategy) List(c *mailbox.Context, m mailbox.List) {
+	r.prepare(c)
+	r.startup.submit(c, delayedRequest{allowed: r.replication.mayList, run: func() { r.replica.list(m) }, fail: m.Fail})
+}
+
+func (r *Strategy) Commit(c *mailbox.Context, m mailbox.Commit) {
+	r.prepare(c)
+	r.watchdog.writes++
+	r.replica.commit(c, m.Body.Offsets, func(advanced []string, err error) {
+		for _, key := range advanced {
+			traceOffset(c, "committed", key, r.offsets.committed[key])
+			r.replication.publishCommit(key)
+		}
+		m.Finish(err)
+	})
+}
+
+func (r *Strategy) Receive(c *mailbox.Context, d exchange.Delivery) {
+	r.prepare(c)
+	r.replication.receiveHeader(d.From, d.Clock, d.Known, d.Lost)
+	r.held.release(r.peers.Reached())
+	for i := range d.Items {
+		r.receiveItem(c, d.From, &d.Items[i])
+	}
+	r.replication.finishFrame()
+	r.saver.savePromises(c)
+	r.startup.release()
+	r.transfer(c, d.From)
+	r.watchdog.watch(c)
+}
+
+func (r *Strategy) receiveItem(c *mailbox.Context, from int, it *item) {
+	switch it.Type {
+	case itemEntry:
+		if !r.replica.insert(c, it.Key, msglog.MemoryEntry(it.Offset, it.Value)) {
+			r.conflicts.check(c, r.replica, r.replication.progress[from].id, *it)
+			return
+		}
+		r.watchdog.received()
+		r.saver.save(c, *it)
+	case itemCommit:
+		if !r.replica.advanceCommitted(c, it.Key, it.Offset) {
+			return
+		}
+		r.watchdog.received()
+		r.saver.save(c, *it)
+	case itemDigest:
+		r.watchdog.writes++ // It may reveal a write that this node has missed.
+	case itemStart:
+		r.saver.save(c, *it)
+		r.replica.drop(c, it.Key, it.Offset, 0)
+	case exchange.ItemAppend:
+		r.watchdog.writes++
+		r.appendForwarded(c, from, *it)
+	default:
+		r.forwarder.ReceiveReply(it)
+	}
+	r.replication.receive(from, it)
+}
+
+// transfer reads and sends parts of the logs as long as the transfer to a peer can continue.
+func (r *Strategy) transfer(c *mailbox.Context, peer int) {
+	next, ok := r.replication.nextPart(peer)
+	if !ok {
+		return
+	}
+	l := r.replica.logs.getOrCreate(next.key)
+	limit := msglog.Budget{Count: math.MaxInt, Bytes: maxPartBytes}
+	r.replica.read(c, l, next.from, math.MaxInt64, limit, func(entries []msglog.Entry, err error) {
+		if err != nil {
+			r.node.Log().Warn("cannot read entries for a peer; retrying", zap.String("key", next.key), zap.Error(err))
+			next.abandon()
+			c.After(r.config.Retry, timerRetryTransfer{peer})
+			return
+		}
+		r.reportOverlong(next.key, entries)
+		r.replication.sendPart(peer, next, l.Start(), entries)
+		r.transfer(c, peer)
+	})
+}
+
+// reportOverlong logs an entry that may not fit into a message. An earlier version may have accepted it, or a node with
+// a higher limit.
+func (r *Strategy) reportOverlong(key string, entries []msglog.Entry) {
+	for _, e := range entries {
+		if !r.loggedOverlong && len(key)+len(e.Value) > cluster.PayloadMax(r.node) {
+			r.loggedOverlong = true
+			r.node.Log().Error("a stored entry may be too long for the peers, which then receive nothing more from this node: "+
+				"raise --line-max on every node", zap.Int64("offset", e.Offset), zap.Int("bytes", len(key)+len(e.Value)))
+		}
+	}
+}

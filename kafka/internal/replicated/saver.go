@@ -1,0 +1,181 @@
+package replicated
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	cluster "eddy/internal/peer/peers"
+	"eddy/kafka/internal/mailbox"
+)
+
+// saver writes to the journal what no client waits for: the items from peers, their promises, and this node's
+// reservation. Without a journal, it does nothing.
+//
+// A promise of offset P in the journal follows all entries at or below P of the node that made it, and all those of
+// this node too. So however much of the journal's end is missing, its promises show which entries the peers must send
+// again. Which node an entry belongs to depends on the list of nodes, so each promise names the list.
+type saver struct {
+	disk        *disk        `eddy:"-"`
+	replication *replication `eddy:"-"`
+	nodes       string       // fingerprint of the list of nodes
+
+	promises  []int64 // by peer, the last promise that was appended
+	highest   int64   // the highest promise that was appended
+	reserving bool    // a reservation is being written
+	failed    []item  // items to write again; until then, no promise is written
+}
+
+// timerRetrySave fires when the items whose writes failed are to be written again.
+type timerRetrySave struct{}
+
+func (timerRetrySave) MessageType() string { return "kafka.timerRetrySave" }
+
+const (
+	// saveRetryDelay is the time after which failed writes are retried.
+	saveRetryDelay = time.Second
+	// maxUnsavedPromise is how far this node's own promise may be ahead of all promises in its journal. It limits how
+	// many of its own entries the node is sent needlessly after a restart.
+	maxUnsavedPromise = 256
+)
+
+// newSaver returns a saver, and restores the promises of r from those in the journal.
+func newSaver(strategy Kind, nodes []string, d *disk, r *replication, journal promiseRecords) *saver {
+	if strategy == Owner {
+		nodes = slices.Sorted(slices.Values(nodes)) // The owner of a key does not depend on the order.
+	}
+	s := &saver{disk: d, replication: r, nodes: cluster.Fingerprint(nodes)}
+	restored := journal.restore(strategy, s.nodes, r)
+	r.restore(restored)
+	s.promises, s.highest = restored.peers, restored.own
+	return s
+}
+
+// save writes an item from a peer. If the disk is full or too many records are waiting, it tries again later.
+func (s *saver) save(c *mailbox.Context, it item) {
+	if s.disk.journal == nil {
+		return
+	}
+	s.disk.save(c, it, func(at record, err error) {
+		switch {
+		case err == nil && it.Type == itemEntry:
+			s.disk.logs.getOrCreate(it.Key).Relocate(at.entry(it.Offset))
+		case err != nil && s.disk.journal.Failed() == nil:
+			if len(s.failed) == 0 {
+				c.After(saveRetryDelay, timerRetrySave{})
+			}
+			s.failed = append(s.failed, it)
+		}
+	})
+}
+
+// retry handles a timerRetrySave. It keeps the order of the items, because a promise must follow its entries.
+func (s *saver) retry(c *mailbox.Context) {
+	items := s.failed
+	s.failed = nil
+	for i, it := range items {
+		if len(s.failed) > 0 { // The journal accepts no more records for now.
+			s.failed = append(s.failed, items[i:]...)
+			return
+		}
+		s.save(c, it)
+	}
+	s.savePromises(c)
+}
+
+// savePromises writes the promises that have grown, and renews the reservation if it is running out.
+func (s *saver) savePromises(c *mailbox.Context) {
+	if s.disk.journal == nil {
+		return
+	}
+	r := s.replication
+	s.reserve(c)
+	if len(s.failed) > 0 || len(r.progress) == 0 {
+		return
+	}
+	for i, p := range r.progress {
+		promise := p.received
+		if r.offsets.recovering {
+			promise = min(promise, r.offsets.complete)
+		}
+		if promise > s.promises[i] {
+			s.promises[i] = promise
+			s.savePromise(c, p.id, promise)
+		}
+	}
+	if own := r.offsets.promise(); own > s.highest+maxUnsavedPromise {
+		s.savePromise(c, r.self, own)
+	}
+}
+
+func (s *saver) savePromise(c *mailbox.Context, by string, offset int64) {
+	s.highest = max(s.highest, offset)
+	s.save(c, item{Type: itemPromise, Key: s.nodes, By: by, Offset: offset})
+}
+
+// reserve renews the reservation. After a restart the reservation must be above every offset used before, so only a
+// node that may assign offsets writes one.
+func (s *saver) reserve(c *mailbox.Context) {
+	r := s.replication
+	upTo, due := r.offsets.reservation()
+	if !due || s.reserving || !r.mayAssign() {
+		return
+	}
+	s.reserving = true
+	s.disk.save(c, item{Type: itemPromise, Key: s.nodes, Offset: upTo}, func(_ record, err error) {
+		s.reserving = false
+		if err == nil {
+			r.offsets.reserved = max(r.offsets.reserved, upTo)
+			r.schedulePromises()
+		}
+	})
+}
+
+// promiseRecords holds the highest promises in a journal, by the fingerprint of the list of nodes and then by node ID.
+// The ID "" stands for this node's reservation. The fingerprint is "" in the records of earlier versions.
+type promiseRecords map[string]map[string]int64
+
+func (p promiseRecords) add(it *item) {
+	if p[it.Key] == nil {
+		p[it.Key] = make(map[string]int64)
+	}
+	p[it.Key][it.By] = max(p[it.Key][it.By], it.Offset)
+}
+
+// restoredPromises holds the promises of a journal that are valid for the current list of nodes.
+type restoredPromises struct {
+	peers     []int64 // by peer, the offset up to which the journal has its entries
+	own       int64   // the same for this node
+	reserved  int64   // the last reservation
+	sameNodes bool    // the last reservation was made for the current list of nodes
+}
+
+// restore returns the promises for the peers of r. nodes is the fingerprint of the current list.
+func (p promiseRecords) restore(strategy Kind, nodes string, r *replication) (out restoredPromises) {
+	// Earlier versions did not record the list. Their lowest promise is valid for the entries of every node, whatever
+	// the list was. With owners, each promise stays valid unless a node was removed, whose keys have moved to the
+	// others.
+	earlier, lowest, removed := p[""], p[""][""], false
+	for _, id := range slices.Sorted(maps.Keys(earlier)) {
+		lowest = min(lowest, earlier[id])
+		removed = removed || id != "" && r.progressOf(id) == nil
+	}
+	for _, peer := range r.progress {
+		lowest = min(lowest, earlier[peer.id])
+	}
+
+	out.own = p[nodes][r.self]
+	for _, peer := range r.progress {
+		promise := max(p[nodes][peer.id], lowest)
+		if strategy == Owner && !removed {
+			promise = max(promise, earlier[peer.id])
+		}
+		out.peers = append(out.peers, promise)
+		out.own = max(out.own, promise)
+	}
+	for _, promises := range p {
+		out.reserved = max(out.reserved, promises[""])
+	}
+	out.sameNodes = out.reserved > 0 && (p[nodes][""] == out.reserved || earlier[""] == out.reserved && !removed)
+	return out
+}

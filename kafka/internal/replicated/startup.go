@@ -1,0 +1,129 @@
+package replicated
+
+import (
+	"strings"
+	"time"
+
+	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
+	"go.uber.org/zap"
+
+	"eddy/actor/node"
+	"eddy/kafka/internal/mailbox"
+)
+
+// startup connects a node's [recovery] to the clock and the clients. It delays the requests that the node cannot serve
+// yet, and rejects them if the recovery takes too long.
+type startup struct {
+	logger      *zap.Logger      `eddy:"-"`
+	replication *replication     `eddy:"-"`
+	delayed     []delayedRequest // ordered by deadline
+	timerSet    bool             // a timerDelayed is pending
+	warned      bool             // a rejection has been logged
+	started     func()           `eddy:"-"` // see [New]
+}
+
+// delayedRequest is a request that waits until allowed reports true.
+type delayedRequest struct {
+	allowed  func() bool
+	run      func()
+	fail     func(error)
+	deadline time.Duration // set by submit
+}
+
+type (
+	// timerGreet starts the handshake of a node that has received no message.
+	timerGreet struct{}
+	// timerHandshake fires handshakeTimeout after the handshake has started.
+	timerHandshake struct{}
+	// timerDelayed fires at the deadline of the oldest delayed request.
+	timerDelayed struct{}
+)
+
+func (timerDelayed) MessageType() string   { return "kafka.timerDelayed" }
+func (timerGreet) MessageType() string     { return "kafka.timerGreet" }
+func (timerHandshake) MessageType() string { return "kafka.timerHandshake" }
+
+const (
+	// handshakeDelay is how long a node waits for a first message before it sends one. Its peers may not be running
+	// yet.
+	handshakeDelay = 200 * time.Millisecond
+	// handshakeTimeout is how long a node waits for all its peers.
+	handshakeTimeout = 2 * time.Second
+	// maxDelay is how long a request waits for the recovery. It is shorter than a client's timeout.
+	maxDelay = 3500 * time.Millisecond
+)
+
+// begin starts the handshake, unless it has started.
+func (s *startup) begin(c *mailbox.Context) {
+	if s.replication.startHandshake() && len(s.replication.progress) > 0 {
+		c.After(handshakeTimeout, timerHandshake{})
+	}
+}
+
+// expireHandshake handles a timerHandshake.
+func (s *startup) expireHandshake() {
+	s.started()
+	s.replication.expireHandshake()
+	s.release()
+}
+
+// submit runs or delays a request.
+func (s *startup) submit(c *mailbox.Context, q delayedRequest) {
+	if q.allowed() {
+		q.run()
+		return
+	}
+	q.deadline = c.Elapsed() + maxDelay
+	s.delayed = append(s.delayed, q)
+	s.setTimer(c)
+}
+
+// release runs the delayed requests that are now allowed. It must be called whenever the recovery may have advanced.
+func (s *startup) release() {
+	if !s.replication.offsets.recovering && s.replication.mayAssign() {
+		s.started()
+	}
+	delayed := s.delayed
+	s.delayed = nil
+	for _, q := range delayed {
+		if q.allowed() {
+			q.run()
+		} else {
+			s.delayed = append(s.delayed, q)
+		}
+	}
+}
+
+// expireDelayed handles a timerDelayed.
+func (s *startup) expireDelayed(c *mailbox.Context) {
+	for len(s.delayed) > 0 && s.delayed[0].deadline <= c.Elapsed() {
+		reason := s.reason()
+		if !s.warned {
+			s.warned = true
+			s.logger.Warn("rejecting requests: " + reason.Text)
+		}
+		s.delayed[0].fail(reason)
+		s.delayed = s.delayed[1:]
+	}
+	s.timerSet = false
+	s.setTimer(c)
+}
+
+func (s *startup) setTimer(c *mailbox.Context) {
+	if len(s.delayed) > 0 && !s.timerSet {
+		s.timerSet = true
+		c.After(s.delayed[0].deadline-c.Elapsed(), timerDelayed{})
+	}
+}
+
+// reason returns the error for a rejected request.
+func (s *startup) reason() *node.Error {
+	r := s.replication
+	awaited := r.awaited()
+	if len(awaited) == 0 {
+		return node.Errorf(maelstrom.TemporarilyUnavailable, "%s is still copying the logs from its peers: try again", r.self)
+	}
+	return node.Errorf(maelstrom.TemporarilyUnavailable, "%s has not caught up with %s since it started, so it cannot "+
+		"tell which offsets it has used before. Start or reconnect every node, with the same node list and strategy; "+
+		"a node whose disk is lost may start empty", r.self, strings.Join(awaited, ", "))
+}

@@ -1,0 +1,89 @@
+package replicated
+
+import (
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/actor/node/journal"
+	"eddy/kafka/internal/mailbox"
+)
+
+// Storage is a node's journal, if it has one, and the state that was restored from it. A service opens it before it
+// spawns the broker, so that an unusable journal fails init.
+type Storage struct {
+	config   Config
+	disk     *disk
+	restored *restoredState
+}
+
+// restoredState is the state that was restored from the journal when the node started.
+type restoredState struct {
+	logs     logs
+	offsets  *offsets
+	promises promiseRecords
+	seen     forwardedSeqs // sequence numbers of the forwarded messages that were appended
+}
+
+// NewStorage returns the storage of a node that has stored nothing.
+func NewStorage(config Config) *Storage {
+	s := &restoredState{
+		logs: make(logs), offsets: newOffsets(config.Journal.Dir != ""),
+		promises: make(promiseRecords), seen: make(forwardedSeqs),
+	}
+	d := &disk{
+		liveBytes: make(map[uint32]int64), newest: make(map[recordID]stateRecord),
+		start: make(map[string]int64), logs: s.logs,
+	}
+	return &Storage{config, d, s}
+}
+
+// Open opens the journal of a node and reads it, if the configuration names a directory.
+func Open(n *node.Node, config Config) (*Storage, error) {
+	storage := NewStorage(config)
+	if config.Journal.Dir == "" {
+		return storage, nil
+	}
+	d, o := storage.disk, config.Journal
+	o.Holds, o.Format = "kafka --strategy "+string(config.Strategy), 1
+	var err error
+	d.journal, err = journal.Load[mailbox.Message](n, o, func(at journal.Position, text []byte) error {
+		m, err := decodeItemHeader(text)
+		if err != nil {
+			return err
+		}
+		r := recordOf(at, text)
+		d.track(&m, r)
+		storage.restored.apply(d, &m, r)
+		return nil
+	})
+	d.journal.OnWrite(d.clean)
+	return storage, err
+}
+
+// Empty reports whether the storage holds no promise, and so no evidence that the node has run before.
+func (s *Storage) Empty() bool { return len(s.restored.promises) == 0 }
+
+// Restarts returns the restart option with which to spawn the broker. It allows restarts only without a journal.
+func (s *Storage) Restarts() actor.Option { return s.disk.journal.Restarts() }
+
+// apply applies one journal record to the restored state.
+func (s *restoredState) apply(d *disk, m *item, r record) {
+	switch m.Type {
+	case itemEntry:
+		if old := s.logs.getOrCreate(m.Key).Relocate(r.entry(m.Offset)); old.InJournal() {
+			d.free(old.At.Segment(), int64(old.Size))
+		}
+		s.offsets.clock = max(s.offsets.clock, m.Offset)
+		s.offsets.extend(m.Key, m.Offset)
+		s.seen.add(m)
+	case itemStart:
+		d.drop(m.Key, s.logs.getOrCreate(m.Key).Drop(m.Offset, 0))
+		s.offsets.extend(m.Key, m.Offset-1)
+	case itemCommit:
+		s.offsets.committed[m.Key] = max(s.offsets.committed[m.Key], m.Offset)
+	case itemPromise:
+		s.promises.add(m)
+		s.offsets.clock = max(s.offsets.clock, m.Offset)
+	case itemForwarded:
+		s.seen.add(m)
+	}
+}

@@ -1,0 +1,250 @@
+package replicated
+
+import (
+	"maps"
+	"math"
+	"slices"
+
+	"eddy/kafka/internal/exchange"
+	"eddy/kafka/internal/msglog"
+)
+
+// transfer sends a peer the entries that it is missing, key by key, as fast as the peer acknowledges them.
+//
+// A transfer is needed when either node has started, when the queue to the peer has overflowed, and when the peer has
+// lost contact with a third node. The peer first reports the offsets up to which it has the entries of this node, of
+// itself, and of the nodes that it cannot reach. It is sent the later entries of these nodes, then the committed
+// offsets, and then the promises that cover the entries. So its polls skip no entries.
+//
+//	asking  -> sending   the peer has reported what it has
+//	sending -> reading   nextPart has returned a part
+//	reading -> sending   sendPart has pushed the part, or the read has failed
+//	sending -> done      no keys and no commits are left
+type transfer struct {
+	asking  bool // waiting for the peer's itemHas
+	reading bool // a part is being read from the log
+	repeat  bool // the peer wants another transfer after this one
+
+	wanted  map[int]offsetRange // the entries to send, by the index of their author or exchange.ThisNode
+	covered map[string]int64    // by the ID of another author, its last promise when the transfer started
+	peerHas int64               // no entry up to this offset is wanted
+
+	keys    []string // the logs that remain to be sent, sorted
+	from    int64    // the next offset in the first of those logs
+	missed  int64    // the lowest offset of a new entry that the read in progress may have missed; 0 for none
+	commits []string // the keys whose committed offsets remain to be sent
+}
+
+// offsetRange is the range of offsets (above, upTo].
+type offsetRange struct{ above, upTo int64 }
+
+// transferPart identifies the entries that a transfer needs next: the entries of key at or above offset from.
+type transferPart struct {
+	transfer *transfer
+	key      string
+	from     int64
+}
+
+const (
+	maxPartBytes = 64 << 10 // maximum size of a part
+
+	// A transfer pauses while more than this is unacknowledged.
+	maxBacklogItems = 4096
+	maxBacklogBytes = 4 << 20
+)
+
+// includes reports whether the transfer will send an entry that has just been added to the log.
+func (t *transfer) includes(key string, offset int64) bool {
+	if t.asking {
+		return true
+	}
+	i, found := slices.BinarySearch(t.keys, key)
+	if found && i == 0 && (t.missed == 0 || offset < t.missed) {
+		t.missed = offset
+	}
+	return found
+}
+
+// advance moves past a part that has been sent: to the following entries, back to an entry that the part missed, or to
+// the next log.
+func (t *transfer) advance(sent []msglog.Entry) {
+	if len(sent) > 0 {
+		t.from = sent[len(sent)-1].Offset + 1
+	}
+	switch {
+	case t.missed > 0:
+		t.from, t.missed = min(t.from, t.missed), 0
+	case len(sent) == 0:
+		t.keys, t.from = t.keys[1:], t.peerHas+1
+	}
+}
+
+// requestTransfer starts a new transfer by asking the peer which entries it has. The peer is usually about to ask the
+// same, so this node's reply goes first.
+func (r *replication) requestTransfer(p *progress) {
+	p.promised, p.transfer = 0, &transfer{asking: true}
+	r.pushHas(p)
+	r.push(p, item{Type: itemAsk})
+}
+
+// pushHas reports to a peer which entries this node has.
+func (r *replication) pushHas(p *progress) {
+	others := make(map[string]int64)
+	if r.offsets.recovering {
+		others[r.self] = r.offsets.complete
+	}
+	for _, other := range r.progress {
+		if other.absent && other != p {
+			others[other.id] = other.received
+		}
+	}
+	has := item{Type: itemHas, Offset: p.received, Value: encodePromises(others)}
+	if p.hasRun {
+		has.ID = 1
+	}
+	r.push(p, has)
+}
+
+func (r *replication) receiveHas(p *progress, has *item) {
+	p.replied = p.known
+	if has.ID != 0 || has.Offset > 0 {
+		r.learnOfPredecessor(has.Offset)
+	}
+	if p.transfer != nil && p.transfer.asking {
+		r.startTransfer(p, has)
+	}
+	if has.Value == nil && p.known && p.clock == 0 { // An earlier version without entries sends no transfer.
+		r.finishCatchUp(p)
+	}
+}
+
+// markAbsent asks the other peers for the entries and commits of a peer that has stopped replying. It may be lost for
+// good, and may have sent them only to some nodes.
+func (r *replication) markAbsent(absent *progress) {
+	absent.absent = true
+	for _, p := range r.progress {
+		if p != absent {
+			r.push(p, item{Type: itemWant})
+		}
+	}
+}
+
+// audit sends the peers a digest of this node's state.
+func (r *replication) audit() {
+	digest := r.offsets.digest()
+	for _, p := range r.progress {
+		if !p.absent {
+			r.push(p, item{Type: itemDigest, ID: digest})
+		}
+	}
+}
+
+// receiveDigest looks for absent peers if the digest differs from this node's. Those that reply send their own data.
+func (r *replication) receiveDigest(from *progress, digest int64) {
+	if digest == r.offsets.digest() {
+		return
+	}
+	for _, p := range r.progress {
+		if p.absent {
+			r.push(from, item{Type: itemWant})
+		} else if p != from {
+			r.push(p, item{Type: itemAsk})
+		}
+	}
+}
+
+func (r *replication) receiveWant(p *progress) {
+	if p.transfer == nil {
+		r.requestTransfer(p)
+	} else {
+		p.transfer.repeat = true
+	}
+}
+
+// receiveSent handles the end of a transfer from a peer.
+func (r *replication) receiveSent(p *progress, sent *item) {
+	r.finishCatchUp(p)
+	promises := decodePromises(sent.Value)
+	r.offsets.complete = max(r.offsets.complete, promises[r.self])
+	for _, other := range r.progress {
+		other.received = max(other.received, promises[other.id])
+	}
+}
+
+// startTransfer starts sending the entries that the peer is missing, according to its report.
+func (r *replication) startTransfer(p *progress, has *item) {
+	own := min(has.Offset, p.resendAbove)
+	t := &transfer{
+		wanted: map[int]offsetRange{exchange.ThisNode: {own, math.MaxInt64}}, covered: make(map[string]int64),
+		peerHas: own, commits: slices.Sorted(maps.Keys(r.offsets.committed)),
+	}
+	others := decodePromises(has.Value)
+	wantsAll := has.Value == nil && has.Offset == 0 // An earlier version that has lost its memory expects every entry.
+	for _, author := range r.progress {
+		above, wanted := others[author.id]
+		switch {
+		case wantsAll || wanted && author == p:
+			t.wanted[author.peer] = offsetRange{above, math.MaxInt64}
+		case wanted && above < author.received: // Above the promise, this node's copy may have gaps.
+			t.wanted[author.peer] = offsetRange{above, author.received}
+		default:
+			continue
+		}
+		t.covered[author.id] = author.received
+		t.peerHas = min(t.peerHas, above)
+	}
+	t.from, t.keys = t.peerHas+1, r.offsets.keysAbove(t.peerHas)
+	p.transfer = t
+}
+
+// nextPart returns the part that the caller must read and pass to sendPart, if the transfer to a peer can continue. It
+// must be called after every frame from the peer and after every sendPart.
+func (r *replication) nextPart(peer int) (next transferPart, ok bool) {
+	p := r.progress[peer]
+	t := p.transfer
+	if t == nil || t.asking || t.reading {
+		return transferPart{}, false
+	}
+	for len(t.keys) > 0 || len(t.commits) > 0 {
+		if items, bytes := r.links.Backlog(peer); items > maxBacklogItems || bytes > maxBacklogBytes {
+			return transferPart{}, false
+		}
+		if len(t.keys) > 0 {
+			t.reading = true
+			return transferPart{t, t.keys[0], t.from}, true
+		}
+		r.push(p, item{Type: itemCommit, Key: t.commits[0], Offset: r.offsets.committed[t.commits[0]]})
+		t.commits = t.commits[1:]
+	}
+	p.transfer, p.resendAbove = nil, math.MaxInt64
+	r.push(p, item{Type: itemSent, Value: encodePromises(t.covered)})
+	r.pushPromise(p)
+	if t.repeat {
+		r.requestTransfer(p)
+	}
+	return transferPart{}, false
+}
+
+// sendPart sends the entries of a part. start is the offset at which their log starts.
+func (r *replication) sendPart(peer int, read transferPart, start int64, entries []msglog.Entry) {
+	p, t := r.progress[peer], read.transfer
+	if p.transfer != t {
+		return // a new transfer has replaced this one
+	}
+	if t.from == t.peerHas+1 && start > t.from {
+		r.push(p, item{Type: itemStart, Key: read.key, Offset: start})
+	}
+	for _, e := range entries {
+		if wanted := t.wanted[r.assigner.author(read.key, e.Offset)]; wanted.above < e.Offset && e.Offset <= wanted.upTo {
+			r.push(p, item{Type: itemEntry, Key: read.key, Offset: e.Offset, Value: e.Value})
+		}
+	}
+	t.reading = false
+	if r.bugs.MissedInTransfer {
+		t.missed = 0
+	}
+	t.advance(entries)
+}
+
+// abandon cancels a part that could not be read. nextPart will return it again.
+func (p transferPart) abandon() { p.transfer.reading = false }

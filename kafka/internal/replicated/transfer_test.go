@@ -1,0 +1,26 @@
+package replicated
+
+import (
+	"testing"
+
+	"eddy/kafka/internal/msglog"
+)
+
+// Another node may assign a lower offset than one that was sent already.
+func TestTransferRewindsToMissedEntry(t *testing.T) {
+	s := &transfer{keys: []string{"a", "b"}, from: 1}
+	if !s.includes("a", 5) || !s.includes("a", 4) || !s.includes("b", 2) || s.includes("c", 1) {
+		t.Error("includes must be true only for the logs that remain to be sent")
+	}
+	s.advance([]msglog.Entry{msglog.MemoryEntry(3, nil), msglog.MemoryEntry(6, nil)})
+	if s.from != 4 || len(s.keys) != 2 {
+		t.Errorf("after offset 6: from = %d, keys = %q, want from = 4, the missed entry", s.from, s.keys)
+	}
+	s.advance([]msglog.Entry{msglog.MemoryEntry(4, nil), msglog.MemoryEntry(5, nil), msglog.MemoryEntry(6, nil)})
+	if s.from != 7 {
+		t.Errorf("from = %d, want 7", s.from)
+	}
+	if s.advance(nil); s.from != 1 || len(s.keys) != 1 || s.keys[0] != "b" {
+		t.Errorf("after the end of a log: from = %d, keys = %q", s.from, s.keys)
+	}
+}

@@ -1,0 +1,116 @@
+package replicated
+
+import (
+	"time"
+
+	"go.uber.org/zap"
+
+	"eddy/kafka/internal/exchange"
+	"eddy/kafka/internal/mailbox"
+)
+
+// watchdog detects the peers that are absent or hold up this node's polls, and logs each once per outage. Its timer
+// runs only while the node is waiting for a peer that it has not logged yet, or an audit is due.
+//
+// A node that sends nothing would not notice that a peer was lost, and that only a third node has the peer's last
+// writes. So when the writes pause, each node that has received some starts an audit; see [replication.audit].
+type watchdog struct {
+	logger      *zap.Logger     `eddy:"-"`
+	peers       *exchange.Peers `eddy:"-"`
+	replication *replication    `eddy:"-"`
+	timeout     time.Duration
+
+	timerSet bool
+	clock    int64  // the Lamport clock when the timer was set
+	holding  []bool // by peer: it has been logged for holding up polls
+
+	// Marking a peer as absent causes transfers, whose replies may be late too. To let a slow cluster fall silent, a
+	// peer is marked again only after a further write.
+	writes   int64   // number of writes by clients and peers, plus one for the start
+	markedAt []int64 // by peer, the value of writes when it was last marked
+
+	writesBefore int64 // the value of writes when the timer was set
+	unaudited    bool  // a peer has sent new data since the last audit
+	busyPeriods  int   // number of times that writes have postponed the audit
+}
+
+// timerWatchdog fires when the peers have had time to reply.
+type timerWatchdog struct{}
+
+func (timerWatchdog) MessageType() string { return "kafka.timerWatchdog" }
+
+func newWatchdog(config Config, logger *zap.Logger, p *exchange.Peers, r *replication) *watchdog {
+	return &watchdog{
+		logger: logger, peers: p, replication: r, timeout: max(2*time.Second, 3*config.Retry),
+		holding: make([]bool, len(r.progress)), writes: 1, markedAt: make([]int64, len(r.progress)),
+	}
+}
+
+// watch sets the timer, unless it is pending.
+func (w *watchdog) watch(c *mailbox.Context) {
+	if !w.timerSet {
+		w.timerSet, w.clock = true, w.replication.offsets.clock
+		w.writesBefore = w.writes
+		c.After(w.timeout, timerWatchdog{})
+	}
+}
+
+// expire handles a timerWatchdog.
+func (w *watchdog) expire(c *mailbox.Context) {
+	r, waiting := w.replication, false
+	for i, p := range r.progress {
+		since, awaited := w.peers.Awaited(i)
+		suspect := !p.absent && awaited && w.markedAt[i] < w.writes
+		if suspect && c.Elapsed()-since >= w.timeout {
+			w.markedAt[i] = w.writes
+			r.markAbsent(p)
+			if !r.eagerPromises {
+				w.logger.Warn("a peer does not reply, so sends to its keys fail until it is back", zap.String("peer", p.id))
+			}
+		}
+		if r.eagerPromises {
+			w.checkPromise(p)
+			waiting = waiting || !w.holding[i] && p.received < r.offsets.clock
+		}
+		waiting = waiting || suspect && !p.absent
+	}
+	w.auditIfDue()
+	w.timerSet = false
+	if waiting || w.unaudited {
+		w.watch(c)
+	}
+}
+
+// maxBusyPeriods is the number of timeouts after which an audit starts although the writes have not paused.
+const maxBusyPeriods = 15
+
+// received records that a peer has sent a new entry or committed offset.
+func (w *watchdog) received() {
+	w.writes++
+	w.unaudited = len(w.replication.progress) > 1
+}
+
+func (w *watchdog) auditIfDue() {
+	switch {
+	case !w.unaudited:
+	case w.writes > w.writesBefore && w.busyPeriods < maxBusyPeriods:
+		w.busyPeriods++
+	default:
+		w.unaudited, w.busyPeriods = false, 0
+		w.replication.audit()
+	}
+}
+
+// checkPromise logs when a peer begins or ceases to hold up polls.
+func (w *watchdog) checkPromise(p *progress) {
+	holding := p.received < w.clock
+	switch {
+	case holding && !w.holding[p.peer]:
+		w.logger.Warn("a peer holds up polls, which show nothing above its promise: restart or reconnect it, "+
+			"or use --strategy raft, which needs only a majority",
+			zap.String("peer", p.id), zap.Int64("promise", p.received))
+	case !holding && w.holding[p.peer]:
+		w.logger.Info("a peer no longer holds up polls", zap.String("peer", p.id))
+	}
+	w.holding[p.peer] = holding
+}
