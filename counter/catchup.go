@@ -58,25 +58,28 @@ func (r *replica) coveredBy(text string) (covered []version) {
 
 // selectShards returns the shards for the next message. If it leaves out any that the neighbour may be missing, it
 // makes the header claim less, and request an immediate reply.
-func (l *crdtLink) selectShards(s snapshot, h *stateHeader) []entry {
+func (l *crdtLink) selectShards(s snapshot, h *stateHeader, withSketch bool) []entry {
 	shards, cells := l.missingShards(s, l.acked), l.config.sketchCells()
-	withholds := !l.informed && l.config.restored > int64(cells)
-	if withholds || l.owesSketch {
+	withholds := l.transfer == transferWithheld
+	if withholds || withSketch {
 		table := sketch.New(cells)
 		toggleShards(table, s.shards, l.config.ids)
-		h.Sketch, l.owesSketch = table.String(), false
+		h.Sketch = table.String()
 	}
 	if withholds {
 		shards = slices.DeleteFunc(shards, func(e entry) bool { return e.changed <= l.config.restored })
 		h.UpTo, h.Hello, h.Bare = 0, true, true
 	}
 	space := l.config.messageBytes - len(h.Sketch)
-	l.truncated = false
+	next := transferWhole
 	if l.fitting(shards, space) < len(shards) {
 		slices.SortFunc(shards, func(a, b entry) int { return cmp.Compare(a.changed, b.changed) })
 		shards = shards[:l.fitting(shards, space)]
 		h.UpTo, h.Hello, h.Bare = min(h.UpTo, shards[len(shards)-1].changed), true, true
-		l.truncated = !withholds
+		next = transferPartial
+	}
+	if !withholds {
+		l.transfer = next
 	}
 	return shards
 }

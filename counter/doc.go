@@ -27,7 +27,7 @@
 //
 //	crdt.go        the actor counter with CRDT; spawns the links and the ticker
 //	replica.go     its shards; tree.go chooses its neighbours
-//	link.go        the actor counter/link/n7; protocol.go is its wire format
+//	link.go        the actor counter/link/n7; linkstate.go names its states, and protocol.go is its wire format
 //	catchup.go     how it exchanges many shards after a restart
 //
 //	store.go       the actor counter with Store, which writes this node's shard; spawns the ticker

@@ -77,63 +77,77 @@ type linkConfig struct {
 // the end of each interval. It does not use the frames of package link, because it delivers only the latest state of a
 // shard, not every change.
 //
-// The neighbour has a shard if the shard's last change is at most acked, or if the neighbour sent that state itself.
+// Its state has three parts, which change separately: a [contactState], a [transferState] and a [detectorState]. These
+// invariants hold between commands:
 //
-// A neighbour that is killed comes back as a different incarnation, and may have lost shards. Incarnations are random
-// numbers, so a message from an unknown one may also be a late message from an earlier one. The link treats the sender
-// of the last message as the current incarnation, and assumes that it has nothing. If that sender replaces another
-// incarnation, it is confirmed only when it acknowledges a change that is newer than its first message, which an
-// earlier incarnation cannot do. Until then the link keeps sending hellos.
-//
-// In a star, the link also detects failures for the router. If an acknowledgement is overdue, it pings the neighbour
-// with a hello. If that gets no reply either, the neighbour is silent until it sends a pong. A silent neighbour is
-// pinged in every second interval. The pings carry the shards, in case messages pass in one direction. Every
-// acknowledgement measures a round trip, from which the router derives the timeout.
+//   - The neighbour has a shard if the shard's last change is at most acked, or if covered holds that change. A
+//     simulation checks the first case (invariants.go).
+//   - acked, sent, covered and receivedUpTo describe the incarnation peerIncarnation, and are cleared when it changes.
+//     Until then, acked and receivedUpTo never decrease.
+//   - In contactConfirmed, peerIncarnation is not 0, and acked is at least confirmAt.
+//   - timerOverdue is set only in detectorWatching, which a link in a mesh never enters.
+//   - Every hello has had its reply. Other requests for a reply set owesReply until the next call of send.
 type crdtLink struct {
 	env    link.Env[linkCommand, peerSilent]
 	config linkConfig `eddy:"-"`
 
+	contact         contactState
 	peerIncarnation int64 // the neighbour's incarnation; 0 before its first message
-	confirmed       bool  // peerIncarnation is known to be current and has seen this node's incarnation
 	confirmAt       int64 // the change that the neighbour must acknowledge to be confirmed
 
 	// Delivery of this node's changes, which are identified by their numbers.
+	transfer   transferState
 	acked      int64         // the neighbour has all changes up to this one
 	sent       int64         // the last message included all changes up to this one
 	covered    map[int]int64 // by shard, the latest change after acked that the neighbour is known to have
 	sentShards int           // number of shards in the last message
+	sentAt     time.Duration // when the last message was sent
 
-	receivedUpTo  int64         // all changes of the neighbour up to this one have arrived
-	awaitingReply bool          // a message has requested a reply, and none has arrived
-	owesReply     bool          // the neighbour must be sent a message at the end of the interval
-	sentAt        time.Duration // when the last message was sent
-
-	// Catching up; see catchup.go.
-	informed   bool // the neighbour has shown which shards it has
-	owesSketch bool // the neighbour has requested a sketch
-	truncated  bool // the last message had no space for all missing shards
+	receivedUpTo int64 // all changes of the neighbour up to this one have arrived
+	owesReply    bool  // the neighbour must be sent a message at the end of the interval
 
 	// Failure detection.
+	detector   detectorState
+	expected   expectation   // zero unless detector is detectorWatching
 	state      snapshot      // the snapshot of the last message, with the latest position in the tree
 	signalled  route.Signals // the router's probe and pong that were sent last
 	advertised route.Advert  // the advert in the last message
 	asked      int64         // the last change for which a message has requested an acknowledgement
-	watched    int64         // the change that must be acknowledged before timerOverdue fires
-	watching   bool          // timerOverdue is set
-	pings      int           // number of pings since the link began to watch
-	silent     bool          // the link has reported peerSilent, and no pong has arrived since
 	pingedAt   time.Duration // when the last ping was sent
-	replyAt    time.Duration // when the neighbour would reply if messages took no time
-	heard      bool          // a message has arrived since the link began to watch
 	peerPing   int64         // the neighbour's last ping, if it has not had its pong
 	peerPingAt time.Duration // when that ping arrived
 }
 
-// maxPings is the number of pings that a neighbour may miss if its other messages arrive. Otherwise it may miss one.
-const maxPings = 2
+// expectation describes the acknowledgement that a link is watching for.
+type expectation struct {
+	change   int64         // the change that must be acknowledged before timerOverdue fires
+	replyAt  time.Duration // when the neighbour would reply if messages took no time
+	pings    int           // number of pings so far
+	maxPings int           // number of pings that the neighbour may miss, apart from the router's retries
+}
+
+// maxPingsIfHeard is the number of pings that a neighbour may miss if its other messages arrive. Otherwise it may miss
+// one.
+const maxPingsIfHeard = 2
+
+// messageKind selects what [crdtLink.send] sends together with the shards.
+type messageKind uint8
+
+const (
+	plainMessage  messageKind = iota
+	helloMessage              // requests an immediate reply
+	sketchMessage             // has the sketch that the neighbour has requested
+)
 
 func newCRDTLink(env link.Env[linkCommand, peerSilent], config linkConfig) *crdtLink {
-	return &crdtLink{env: env, config: config, covered: make(map[int]int64)}
+	l := &crdtLink{
+		env: env, config: config, covered: make(map[int]int64),
+		contact: contactNeeded, transfer: transferWhole, detector: detectorIdle,
+	}
+	if config.restored > int64(config.sketchCells()) {
+		l.transfer = transferWithheld
+	}
+	return l
 }
 
 // Handle implements [link.Machine].
@@ -146,8 +160,8 @@ func (l *crdtLink) View() string {
 }
 
 func (m handshake) apply(l *crdtLink) {
-	if !l.confirmed && !l.awaitingReply {
-		l.send(m.state, true)
+	if l.contact == contactNeeded {
+		l.send(m.state, helloMessage)
 	}
 }
 
@@ -157,8 +171,8 @@ func (m check) apply(l *crdtLink) {
 	}
 	l.move(m.state)
 	switch {
-	case !m.state.neighbour || l.pings > 0:
-	case l.silent:
+	case !m.state.neighbour || l.expected.pings > 0:
+	case l.detector == detectorSilent:
 		l.env.Report(peerSilent{}) // batchDue keeps pinging
 	default:
 		l.ping(m.state)
@@ -167,19 +181,19 @@ func (m check) apply(l *crdtLink) {
 
 func (m flush) apply(l *crdtLink) {
 	l.move(m.state)
-	if !m.state.neighbour || l.silent {
+	if !m.state.neighbour || l.detector == detectorSilent {
 		return
 	}
 	relays := slices.ContainsFunc(l.missingShards(m.state, l.sent), func(e entry) bool { return e.owner != m.own })
 	if relays || m.advert && m.state.advert.Differs(l.advertised) {
-		l.send(m.state, false)
+		l.send(m.state, plainMessage)
 	}
 }
 
 func (m routing) apply(l *crdtLink) {
 	l.move(m.state)
 	s := l.signalled.Advance(m.state.signals)
-	if l.silent && s.Probe != 0 && s.Pong == 0 {
+	if l.detector == detectorSilent && s.Probe != 0 && s.Pong == 0 {
 		// The router also takes the reply to a ping as an offer, so one message serves both.
 		if l.env.Now()-l.pingedAt >= min(l.config.interval, m.state.timing.Timeout) {
 			l.ping(m.state)
@@ -193,16 +207,11 @@ func (m routing) apply(l *crdtLink) {
 }
 
 func (timerOverdue) apply(l *crdtLink) {
-	allowed := 1
-	if l.heard {
-		allowed = maxPings
-	}
-	if l.pings == 0 || l.pings < allowed+l.state.timing.Retries && !l.silent {
+	if e := l.expected; e.pings == 0 || e.pings < e.maxPings+l.state.timing.Retries {
 		l.ping(l.state)
 		return
 	}
-	l.stopWatching()
-	l.silent = true
+	l.stopWatching(detectorSilent)
 	l.env.Report(peerSilent{})
 }
 
@@ -216,15 +225,15 @@ func (m batchDue) apply(l *crdtLink) {
 		since = l.acked
 	}
 	switch {
-	case l.silent:
+	case l.detector == detectorSilent:
 		if l.owesReply || l.isOverdue(l.pingedAt) {
 			l.ping(m.state)
 		}
-	case overdue && !l.confirmed:
-		l.send(m.state, true)
+	case overdue && l.contact != contactConfirmed:
+		l.send(m.state, helloMessage)
 	case !m.state.neighbour:
 	case l.owesReply || m.state.advert.Differs(l.advertised) || len(l.missingShards(m.state, since)) > 0:
-		l.send(m.state, false)
+		l.send(m.state, plainMessage)
 	}
 }
 
@@ -235,13 +244,15 @@ func (l *crdtLink) isOverdue(sentAt time.Duration) bool {
 
 func (m received) apply(l *crdtLink) {
 	h := m.header
-	l.heard = l.watching
+	if l.detector == detectorWatching {
+		l.expected.maxPings = maxPingsIfHeard
+	}
 	l.move(m.state)
 	if h.From != l.peerIncarnation {
 		if l.peerIncarnation != 0 {
-			l.confirmAt, l.awaitingReply = m.state.lastChange, false
+			l.confirmAt, l.contact = m.state.lastChange, contactNeeded
 		}
-		l.peerIncarnation, l.confirmed = h.From, false
+		l.peerIncarnation = h.From
 		l.acked, l.sent, l.receivedUpTo = 0, 0, 0
 		l.peerPing = 0
 		clear(l.covered)
@@ -253,8 +264,11 @@ func (m received) apply(l *crdtLink) {
 		l.covered[v.position] = v.change
 	}
 	if h.To == l.config.incarnation && h.Ack < m.state.lastChange {
-		l.awaitingReply = false
-		l.confirmed = l.confirmed || h.Ack >= l.confirmAt
+		if h.Ack >= l.confirmAt {
+			l.contact = contactConfirmed
+		} else if l.contact == contactRequested {
+			l.contact = contactNeeded
+		}
 		l.acknowledge(h.Ack)
 		l.receiveReply(h)
 	}
@@ -264,13 +278,16 @@ func (m received) apply(l *crdtLink) {
 		l.owesReply = true // the message was for an earlier incarnation, so announce the current one
 	}
 	l.owesReply = l.owesReply || h.WantsAck
-	l.informed = l.informed || h.Sketch != "" || h.To == l.config.incarnation && h.UpTo > 0
-	l.owesSketch = h.Hello && h.Sketch != "" && h.UpTo == 0
+	if l.transfer == transferWithheld && (h.Sketch != "" || h.To == l.config.incarnation && h.UpTo > 0) {
+		l.transfer = transferWhole
+	}
 	switch {
+	case h.Hello && h.Sketch != "" && h.UpTo == 0:
+		l.send(m.state, sketchMessage)
 	case h.Hello:
-		l.send(m.state, false)
-	case l.truncated && l.acked >= l.sent:
-		l.send(l.state, false)
+		l.send(m.state, plainMessage)
+	case l.transfer == transferPartial && l.acked >= l.sent:
+		l.send(l.state, plainMessage)
 	}
 }
 
@@ -278,22 +295,21 @@ func (m received) apply(l *crdtLink) {
 func (l *crdtLink) move(s snapshot) {
 	retimed := s.timing.Timeout != l.state.timing.Timeout
 	l.state.neighbour, l.state.advert, l.state.timing = s.neighbour, s.advert, s.timing
-	if retimed && l.watching {
+	if retimed && l.detector == detectorWatching {
 		l.setTimer()
 	}
 	if !s.neighbour {
-		l.silent = false
-		l.stopWatching()
+		l.stopWatching(detectorIdle)
 	}
 }
 
 // receiveReply handles a message that may show that the neighbour hears this node.
 func (l *crdtLink) receiveReply(h stateHeader) {
-	if h.Pong != 0 {
-		l.silent = false
+	if h.Pong != 0 && l.detector == detectorSilent {
+		l.detector = detectorIdle
 	}
-	if l.watching && h.Ack >= l.watched {
-		l.stopWatching()
+	if l.detector == detectorWatching && h.Ack >= l.expected.change {
+		l.stopWatching(detectorIdle)
 		if l.acked < l.asked {
 			l.watch(l.config.interval)
 		}
@@ -305,33 +321,34 @@ func (l *crdtLink) receiveReply(h stateHeader) {
 func (l *crdtLink) watch(heldBack time.Duration) {
 	inStar := len(l.state.advert.Path) > 0
 	if inStar && l.state.neighbour && l.config.bug != TellsOnce && l.config.bug != HearsAll {
-		if !l.watching {
-			l.watching, l.watched = true, l.asked
+		if l.detector == detectorIdle {
+			l.detector, l.expected = detectorWatching, expectation{change: l.asked, maxPings: 1}
 		}
-		l.replyAt = l.env.Now() + heldBack
+		l.expected.replyAt = l.env.Now() + heldBack
 		l.setTimer()
 	}
 }
 
 // setTimer sets timerOverdue. The timeout doubles with each further ping, apart from the router's retries.
 func (l *crdtLink) setTimer() {
-	timeout := l.state.timing.Timeout << max(l.pings-1-l.state.timing.Retries, 0)
-	l.env.SetTimer(timerOverdue{}, max(l.replyAt+timeout-l.env.Now(), 0))
+	timeout := l.state.timing.Timeout << max(l.expected.pings-1-l.state.timing.Retries, 0)
+	l.env.SetTimer(timerOverdue{}, max(l.expected.replyAt+timeout-l.env.Now(), 0))
 }
 
-func (l *crdtLink) stopWatching() {
-	if l.watching {
-		l.watching, l.pings, l.heard = false, 0, false
+// stopWatching discards the expectation, if there is one, and enters the state next.
+func (l *crdtLink) stopWatching(next detectorState) {
+	if l.detector == detectorWatching {
 		l.env.StopTimer(timerOverdue{})
 	}
+	l.detector, l.expected = next, expectation{}
 }
 
 // ping sends a hello that must be replied to within a round trip.
 func (l *crdtLink) ping(s snapshot) {
 	l.pingedAt = l.env.Now()
-	l.send(s, true)
-	if l.watching {
-		l.pings++
+	l.send(s, helloMessage)
+	if l.detector == detectorWatching {
+		l.expected.pings++
 		l.watch(0)
 	}
 }
@@ -352,11 +369,11 @@ func (l *crdtLink) missingShards(s snapshot, since int64) (missing []entry) {
 	return missing
 }
 
-// send sends the neighbour the shards that it may be missing. If hello is true, it requests an immediate reply.
-func (l *crdtLink) send(s snapshot, hello bool) {
-	h := stateHeader{Hello: hello, UpTo: s.lastChange}
-	shards := l.selectShards(s, &h)
-	wantsAck := h.Hello || len(shards) > 0 || !l.confirmed && !l.awaitingReply
+// send sends the neighbour the shards that it may be missing.
+func (l *crdtLink) send(s snapshot, kind messageKind) {
+	h := stateHeader{Hello: kind == helloMessage, UpTo: s.lastChange}
+	shards := l.selectShards(s, &h, kind == sketchMessage)
+	wantsAck := h.Hello || len(shards) > 0 || l.contact == contactNeeded
 	h.From, h.To, h.Ack = l.config.incarnation, l.peerIncarnation, l.receivedUpTo
 	h.WantsAck, h.Advert, h.Advice = wantsAck, s.advert, s.timing.Advice
 	if wantsAck && len(s.advert.Path) > 0 {
@@ -369,7 +386,7 @@ func (l *crdtLink) send(s snapshot, hello bool) {
 	l.state, l.advertised = s, s.advert
 	if wantsAck {
 		l.asked = h.UpTo
-		if !l.watching && !l.silent {
+		if l.detector == detectorIdle {
 			heldBack := l.config.interval
 			if h.Hello {
 				heldBack = 0
@@ -378,7 +395,10 @@ func (l *crdtLink) send(s snapshot, hello bool) {
 		}
 	}
 	l.sent, l.sentAt, l.sentShards = h.UpTo, l.env.Now(), len(shards)
-	l.owesReply, l.awaitingReply = false, l.awaitingReply || wantsAck
+	l.owesReply = false
+	if l.contact == contactNeeded {
+		l.contact = contactRequested
+	}
 	if l.config.bug == HearsAll {
 		l.acknowledge(s.lastChange)
 	}
