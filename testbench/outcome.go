@@ -203,7 +203,7 @@ func partitionsOf(h history.History) int {
 	return n
 }
 
-// silentFinally returns a warning if some, but not all, of the final reads received a reply.
+// silentFinally returns a warning if some, but not all, of the final reads succeeded.
 func silentFinally(h history.History, nodeOf func(process int) string) string {
 	type reads struct{ asked, answered int }
 	all, of := reads{}, map[string]*reads{}
@@ -236,7 +236,7 @@ func silentFinally(h history.History, nodeOf func(process int) string) string {
 			part = append(part, fmt.Sprintf("%d of %d by %s", r.answered, r.asked, node))
 		}
 	}
-	text := fmt.Sprintf("%d of %d final reads got a reply", all.answered, all.asked)
+	text := fmt.Sprintf("%d of %d final reads succeeded", all.answered, all.asked)
 	if len(none) > 0 {
 		text += ", none by " + firstFew(none)
 	}

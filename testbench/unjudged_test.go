@@ -66,7 +66,7 @@ func TestNodesThatAnsweredOnlySomeFinalReadsAreNamed(t *testing.T) {
 	}
 	op(3, history.Invoke, "poll")
 	op(3, history.Info, "poll")
-	if told, want := silentFinally(h, node), "4 of 5 final reads got a reply, 2 of 3 by n1. The verdict does not cover the missing reads."; told != want {
+	if told, want := silentFinally(h, node), "4 of 5 final reads succeeded, 2 of 3 by n1. The verdict does not cover the missing reads."; told != want {
 		t.Errorf("%s, want %s", told, want)
 	}
 }

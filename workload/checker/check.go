@@ -132,9 +132,10 @@ type symptomReporter interface {
 	Symptoms(h history.History) []string
 }
 
-// figures computes the metrics that all workloads share: statistics, availability, latencies and message counts.
+// figures computes the metrics that all workloads share: statistics, availability, latencies, rejections and message
+// counts.
 func (c *Checker) figures(h history.History, pairs history.Pairing, options Options) Results {
-	r := Results{Latencies: latenciesOf(h, pairs), Problems: options.Problems, MayFail: c.MayFail}
+	r := Results{Latencies: latenciesOf(h, pairs), Problems: options.Problems, Overloads: overloadsOf(h, options.NodeOf), MayFail: c.MayFail}
 	if c.OwnFinals {
 		h, _ = SplitFinals(h)
 	}

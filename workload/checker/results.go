@@ -9,7 +9,7 @@ import (
 )
 
 // Results holds the verdict and the metrics of a run. Its JSON encoding has the keys of Maelstrom's results, except the
-// keys for plots. Eddy's own keys are omitted if empty: latencies, problems, witnesses, unjudged,
+// keys for plots. Eddy's own keys are omitted if empty: latencies, problems, witnesses, overloads, unjudged,
 // stricter-than-maelstrom and cause.
 type Results struct {
 	Valid        Verdict         `json:"valid?"`
@@ -20,6 +20,9 @@ type Results struct {
 	Workload     WorkloadResults `json:"workload"`
 	Problems     []Problem       `json:"problems,omitempty"`
 	Witnesses    []Witness       `json:"witnesses,omitempty"`
+
+	// Overloads counts the operations that overloaded nodes rejected. Checkers treat them like any other error 11.
+	Overloads []Overload `json:"overloads,omitempty"`
 
 	// Unjudged is the reason why the run is inconclusive, if it is; see [Results.MarkVacuous].
 	Unjudged string `json:"unjudged,omitempty"`

@@ -13,14 +13,16 @@ import (
 	"github.com/mattn/go-isatty"
 
 	"eddy/internal/lazy"
+	"eddy/internal/text/overload"
 	"eddy/workload/checker"
 )
 
-// Terminal writes the report of a run: the verdict, the mishaps of actors, a table of metrics, warnings, the evidence
-// for any failure, the run's directory, and the verdict again as the last line. It returns an error only if writing to w
-// fails.
+// Terminal writes the report of a run: any overload, the verdict, the mishaps of actors, a table of metrics, warnings,
+// the evidence for any failure, the run's directory, and the verdict again as the last line. It returns an error only if
+// writing to w fails.
 func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 	p := newPage(w)
+	p.overload(r.Overloads, meta.Actors)
 	p.headline(r, meta)
 	p.actors(meta.Actors)
 	invariants, rules, failures, protocol := splitProblems(r.Problems)
@@ -78,6 +80,7 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 // CouldNotRun writes the report of a run that produced no results, and gives the reason.
 func CouldNotRun(w io.Writer, reason error, meta Meta) error {
 	p := newPage(w)
+	p.overload(nil, meta.Actors)
 	for i, line := range strings.Split(reason.Error(), "\n") {
 		if i == 0 {
 			line = p.Bad("COULD NOT RUN") + ": " + line
@@ -204,7 +207,7 @@ func (p *Page) verdict(v checker.Verdict, text string) string {
 }
 
 func (p *Page) actors(sentences []string) {
-	if len(sentences) == 0 {
+	if sentences = slices.DeleteFunc(slices.Clone(sentences), overload.IsWait); len(sentences) == 0 {
 		return
 	}
 	p.section()

@@ -61,6 +61,7 @@ func readFinished(out *testbench.Outcome, imported bool) error {
 	case theirs.Valid > ours.Valid || imported && checked && theirs.Valid != ours.Valid:
 		warn("The verdict is Maelstrom's. That of Eddy's checker is %v; docs/verdicts.md lists the differences.", ours.Valid)
 		theirs.Latencies, theirs.Problems, theirs.StrictFindings = ours.Latencies, ours.Problems, ours.StrictFindings
+		theirs.Overloads = ours.Overloads
 		out.Results = theirs
 	case checked && theirs.Valid != ours.Valid:
 		warn("Maelstrom's own verdict is %v. Eddy's checks are stricter; docs/verdicts.md lists the differences.", theirs.Valid)

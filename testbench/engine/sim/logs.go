@@ -12,6 +12,8 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/internal/text/loggap"
+	"eddy/internal/text/overload"
+	"eddy/testbench/internal/mishap"
 	"eddy/workload/report"
 )
 
@@ -25,6 +27,7 @@ type Logs struct {
 	to     func(id string, lines []byte) // if not nil, receives the lines instead of files
 	byID   map[string]*nodeLog
 	all    []*nodeLog // in the order in which the nodes started
+	waits  mishap.Waits
 }
 
 // LogsIn returns Logs that record entries at or above the given level. They are written to files in the existing
@@ -56,14 +59,15 @@ func (l *Logs) of(id string) *nodeLog {
 // Records returns a function that appends complete lines to a node's log.
 func (l *Logs) Records(id string) func(lines []byte) { return l.of(id).records }
 
-// logger returns a logger that writes to a node's log, or nil if logging is disabled.
+// logger returns a logger that writes to a node's log.
 func (l *Logs) logger(id string) *zap.Logger {
+	level := l.level
 	if l.dir == "" && !l.stderr && l.to == nil {
-		return nil
+		level = max(level, zapcore.WarnLevel) // Only the report reads these lines.
 	}
 	config := zap.NewProductionEncoderConfig()
 	config.TimeKey, config.EncodeTime, config.MessageKey = "time", zapcore.EpochNanosTimeEncoder, "event"
-	return zap.New(zapcore.NewCore(zapcore.NewJSONEncoder(config), l.of(id), l.level))
+	return zap.New(zapcore.NewCore(zapcore.NewJSONEncoder(config), l.of(id), level))
 }
 
 // Close flushes any buffered lines.
@@ -131,6 +135,9 @@ func (l *nodeLog) show(line string) {
 
 // Write appends a line from the zap logger, and flushes it immediately.
 func (l *nodeLog) Write(line []byte) (int, error) {
+	if bytes.Contains(line, []byte(overload.Event)) {
+		l.logs.waits.Add(l.id, line)
+	}
 	l.records(line)
 	return len(line), l.flush()
 }

@@ -110,6 +110,7 @@ func (s Simulation) Record(store string, attend func(*testbench.Conductor)) (out
 	defer func() {
 		logs.Close()
 		out.Meta.Warnings = append(out.Meta.Warnings, logs.warnings()...)
+		out.Meta.Actors = append(logs.waits.Lines(), out.Meta.Actors...)
 	}()
 	if s.Programs == nil || s.Programs.Identity() == "" {
 		return Record(dir, s.Options, c, s.netLog)
@@ -130,7 +131,9 @@ func (s Simulation) Show(attend func(*testbench.Conductor)) testbench.Outcome {
 	c, logs := s.Watched(attend, "")
 	defer logs.Close()
 	c.Recorder = s.netLog(testbench.Discard{})
-	return Run(s.Options, c)
+	out := Run(s.Options, c)
+	out.Meta.Actors = append(logs.waits.Lines(), out.Meta.Actors...)
+	return out
 }
 
 // Watched returns the configuration for a run that calls attend periodically, and the run's logs. The caller must

@@ -1,5 +1,6 @@
 // Package mishap collects what the runtime knows for certain about the actors of a run: their panics, their restarts,
-// and the messages that their full mailboxes rejected. A report states these facts before anything that it infers.
+// the messages that their full mailboxes rejected, and input that waited for them. A report states these facts before
+// anything that it infers.
 //
 // The simulator passes the events to a [Log] as they happen. For real processes, [InRun] reads them from the nodes'
 // logs. The package may import package trace and its dependencies.
@@ -15,6 +16,7 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/actorkit/panicsite"
+	"eddy/internal/text/overload"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -117,14 +119,19 @@ func (l *Log) addTotal(k key, total int64) {
 	}
 }
 
-// InRun returns the [Log.Lines] of the stored run in dir. A log that cannot be read contributes nothing.
+// InRun returns the [Waits.Lines] and the [Log.Lines] of the stored run in dir. A log that cannot be read contributes
+// nothing.
 func InRun(dir string) []string {
 	run, err := trace.Open(dir)
 	if err != nil {
 		return nil
 	}
 	var l Log
+	var waits Waits
 	_ = run.EachLogLine(func(e *trace.Record) error {
+		if e.Kind == overload.Event {
+			waits.Add(e.Node, e.Raw)
+		}
 		r := actor.Record{Kind: actor.RecordKind(e.Kind), Path: e.Actor, Count: e.Count}
 		if r.Kind == actor.RecordPanic {
 			// A service may log a line with the same text, but not with the runtime's error.
@@ -142,7 +149,7 @@ func InRun(dir string) []string {
 		l.addTotal(key{kind: actor.RecordRejected, node: m.Node, path: m.Path}, m.Rejected)
 		l.addTotal(key{kind: actor.RecordRestart, node: m.Node, path: m.Path}, m.Restarts)
 	}
-	return l.Lines()
+	return append(waits.Lines(), l.Lines()...)
 }
 
 // Lines returns a sentence for each place at which actors panicked, one for the restarts, and one for the rejected

@@ -25,7 +25,7 @@ const (
 
 // lastCalls describes the calls during the last request that shows the symptom, if it got a reply.
 func (d *diagnosis) lastCalls() string {
-	if len(d.requests) == 0 || d.requests[len(d.requests)-1].reply == "" {
+	if len(d.requests) == 0 || d.requests[len(d.requests)-1].reply == "" || d.requests[len(d.requests)-1].overloaded {
 		return ""
 	}
 	x := &d.requests[len(d.requests)-1]

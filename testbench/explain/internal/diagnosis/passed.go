@@ -15,7 +15,7 @@ import (
 //
 // The error must have been sent while the request was open, and have the code of the reply to the client.
 func (d *diagnosis) passedOnError() []claim.Claim {
-	if len(d.requests) == 0 || d.requests[0].errorCode == "" || d.witness != nil && d.witness.Kind != checker.Unreadable {
+	if len(d.requests) == 0 || d.requests[0].errorCode == "" || d.requests[0].overloaded || d.witness != nil && d.witness.Kind != checker.Unreadable {
 		return nil
 	}
 	x := &d.requests[0]

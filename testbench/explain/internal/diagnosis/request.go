@@ -9,6 +9,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/text/jsontext"
+	"eddy/internal/text/overload"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/internal/payload"
 	"eddy/trace"
@@ -33,6 +34,7 @@ type request struct {
 	alone   bool          // whether the node replied without contacting another node or service
 
 	errorCode  string // empty unless the reply is an error
+	overloaded bool   // the reply rejects the request because the node is overloaded, so no actor has seen it
 	answeredBy string // the node that replied, if it is not the one that received the request
 	unlinked   string // the next message to the client, if it has no in_reply_to
 }
@@ -192,6 +194,7 @@ func (c *candidate) answer(m *trace.Message) {
 		c.answeredBy = m.Src
 	}
 	c.errorCode = errorCode(m.Body)
+	_, c.overloaded = overload.FindRejection(m.Body)
 	c.reply, c.replied = quoted(m.Body), m.At
 }
 

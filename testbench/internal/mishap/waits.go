@@ -1,0 +1,62 @@
+package mishap
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/internal/text/overload"
+	"eddy/trace"
+	"eddy/workload/report"
+)
+
+// Waits collects the warnings of nodes whose input waited for long. Its zero value is empty.
+type Waits struct {
+	nodes map[string]bool
+	// These describe the warning with the longest wait.
+	longest time.Duration
+	node    string
+	cause   overload.Cause
+}
+
+// Add adds a line of a node's log. It ignores lines other than the warning about overload.
+func (w *Waits) Add(node string, line []byte) {
+	var warning struct {
+		Event, Reason string
+		Waited        time.Duration `json:"waited_ns"`
+	}
+	if json.Unmarshal(line, &warning) != nil || warning.Event != overload.Event {
+		return
+	}
+	cause, ok := overload.ParseCause(warning.Reason)
+	if !ok || warning.Waited <= 0 {
+		return
+	}
+	if w.nodes == nil {
+		w.nodes = make(map[string]bool)
+	}
+	// Ties do not depend on the order of the lines, so that a stored run has the same report as its simulation.
+	if w.nodes[node] = true; cmp.Or(cmp.Compare(warning.Waited, w.longest), trace.CompareNames(w.node, node)) > 0 {
+		w.longest, w.node, w.cause = warning.Waited, node, cause
+	}
+}
+
+// Lines returns a summary of the warnings, or nil if there were none.
+func (w *Waits) Lines() []string {
+	if len(w.nodes) == 0 {
+		return nil
+	}
+	text := fmt.Sprintf("%sfor %v on %s: %s.", overload.WaitPrefix, report.Brief(w.longest), w.node, report.ClipRunes(w.cause.String(), textRunesMax))
+	others := slices.DeleteFunc(slices.SortedFunc(maps.Keys(w.nodes), trace.CompareNames), func(node string) bool { return node == w.node })
+	if len(others) > actorsShown {
+		others = []string{report.Plural(len(others), "other node", "other nodes")}
+	}
+	if len(others) > 0 {
+		text += " It also waited on " + strings.Join(others, ", ") + "."
+	}
+	return []string{report.OneLine(text + " Remedy: " + w.cause.Remedy() + ".")}
+}
