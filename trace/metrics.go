@@ -22,6 +22,17 @@ type MetricsLine struct {
 	ReaderBusy time.Duration `json:"reader_busy_ns,omitempty"`
 	// Overrides are the values of --actor that the node applies to these actors.
 	Overrides []string `json:"overrides,omitempty"`
+	// Input is zero if no message had to wait for admission.
+	Input InputMetrics `json:"input,omitzero"`
+}
+
+// InputMetrics describes the queue in which a node's input waits for admission while the node is busy.
+type InputMetrics struct {
+	Waiting      int           `json:"waiting,omitempty"` // messages in the queue at the end of the interval
+	WaitingBytes int           `json:"waiting_bytes,omitempty"`
+	Rejected     int64         `json:"rejected,omitempty"`    // clients' requests that got error 11 in the interval
+	WaitMax      time.Duration `json:"wait_max_ns,omitempty"` // the longest wait in the interval
+	Reason       string        `json:"reason,omitempty"`      // what limits the node, such as "its actor gossip is busy"
 }
 
 // metricsKey occurs in every metrics line. Searching for it is much faster than parsing the other lines.

@@ -45,6 +45,7 @@ func (all *events) explain(r *Request) {
 		}
 		w.take(Unexplained, w.floor, "")
 		w.floor = r.delivered
+		w.admitted(read[0])
 		w.take(Pipe, w.floor, r.Node+" stdin")
 	}
 	w.take(Unexplained, w.floor, "")
@@ -74,11 +75,19 @@ func (w *walk) follow(e *event) {
 			w.take(Mailbox, e.at-e.waited, e.node+" stdout")
 			e = w.sender(e)
 		case trace.Stdin:
+			w.admitted(e)
 			e = w.arrived(e)
 		default:
 			w.handled(e)
 			e = w.before(e)
 		}
+	}
+}
+
+// admitted takes the time in which a message waited at the edge of a node, given its record of stdin.
+func (w *walk) admitted(e *event) {
+	if e.waited > 0 {
+		w.take(Admission, e.at-e.waited, e.node+" stdin")
 	}
 }
 

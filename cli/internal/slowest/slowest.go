@@ -17,6 +17,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/headofline"
 	"eddy/internal/text/jsontext"
+	"eddy/internal/text/overload"
 	"eddy/trace"
 )
 
@@ -28,6 +29,7 @@ const (
 	Network     Part = "network"      // in flight between clients, nodes and services
 	HeadOfLine  Part = "head-of-line" // see package headofline
 	Pipe        Part = "pipe"         // between the network and a node's process, in either direction
+	Admission   Part = "admission"    // queued at the edge of a busy node, until it was admitted or rejected
 	Mailbox     Part = "mailbox"      // queued for an actor
 	Handler     Part = "handler"
 	Timer       Part = "timer" // waiting for a timer or a timeout
@@ -35,7 +37,7 @@ const (
 	Unexplained Part = "unexplained"
 )
 
-var parts = []Part{Network, HeadOfLine, Pipe, Mailbox, Handler, Timer, Disk, Unexplained}
+var parts = []Part{Network, HeadOfLine, Pipe, Admission, Mailbox, Handler, Timer, Disk, Unexplained}
 
 // Report lists the slowest requests of a run.
 type Report struct {
@@ -47,13 +49,14 @@ type Report struct {
 
 // Request is a client request with the parts of its latency.
 type Request struct {
-	ID      string                 `json:"id"` // for eddy trace --follow
-	Type    string                 `json:"type"`
-	Node    string                 `json:"node"`
-	At      time.Duration          `json:"at_ns"`
-	Latency time.Duration          `json:"latency_ns"`
-	Parts   map[Part]time.Duration `json:"parts_ns"`
-	Path    []Segment              `json:"path"` // in the order of time
+	ID       string                 `json:"id"` // for eddy trace --follow
+	Type     string                 `json:"type"`
+	Node     string                 `json:"node"`
+	At       time.Duration          `json:"at_ns"`
+	Latency  time.Duration          `json:"latency_ns"`
+	Parts    map[Part]time.Duration `json:"parts_ns"`
+	Path     []Segment              `json:"path"`               // in the order of time
+	Rejected bool                   `json:"rejected,omitempty"` // the node was overloaded, and replied with error 11
 
 	reply     string // the reply's name in the network's journal
 	wait      headofline.Wait
@@ -132,6 +135,9 @@ func findRequests(r *trace.Run, n int, f trace.Filter) (*Report, error) {
 			if request = open[m.Dest+"/"+string(jsontext.Field(m.Body, "in_reply_to"))]; request != nil &&
 				request.reply == "" {
 				request.reply, request.replied, inFlight[m.ID] = m.Name(), m.At, request
+				if string(jsontext.Field(m.Body, "type")) == `"error"` {
+					_, request.Rejected = overload.FindRejection(m.Body)
+				}
 			}
 		case request == nil:
 		case m.Kind == trace.MessageReceived && wire.IsClient(m.Dest):

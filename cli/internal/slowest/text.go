@@ -47,14 +47,21 @@ func (r *Report) WriteText(w io.Writer) error {
 }
 
 func (r *Report) rows() [][]string {
+	shown := parts
+	if !slices.ContainsFunc(r.Requests, func(request *Request) bool { return request.Parts[Admission] > 0 }) {
+		shown = slices.DeleteFunc(slices.Clone(parts), func(part Part) bool { return part == Admission })
+	}
 	rows := [][]string{{"request", "at", "latency"}}
-	for _, part := range parts {
+	for _, part := range shown {
 		rows[0] = append(rows[0], string(part))
 	}
 	for _, request := range r.Requests {
 		name := request.ID + " " + report.ClipRunes(request.Type, 30) + " " + request.Node
+		if request.Rejected {
+			name += " (rejected)"
+		}
 		row := []string{name, report.Seconds(request.At), timeline.Short(request.Latency)}
-		for _, part := range parts {
+		for _, part := range shown {
 			cell := "-"
 			if took := request.Parts[part]; took > 0 {
 				cell = timeline.Short(took)

@@ -5,6 +5,7 @@
 package top
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -27,18 +28,21 @@ type History struct {
 const linesMax = 3600
 
 type nodeHistory struct {
-	lines  []*trace.MetricsLine // in the order of time
-	totals map[string]*trace.ActorMetrics
-	logged bool                         // the lines come from the log, not from records
-	open   map[int]map[string]*counting // without logged lines: the seconds that may still get records
-	next   int                          // the first second that has no line yet
+	lines   []*trace.MetricsLine // in the order of time
+	totals  map[string]*trace.ActorMetrics
+	logged  bool                         // the lines come from the log, not from records
+	open    map[int]map[string]*counting // without logged lines: the seconds that may still get records
+	next    int                          // the first second that has no line yet
+	waiting map[int]int                  // without logged lines: the input that waited at each full second
+	reason  string                       // the latest reason for which input waited or was rejected
 }
 
 // counting collects the records of one actor in one second.
 type counting struct {
 	actor.Metrics
-	waits histogram.Histogram
-	types map[string]actor.TypeMetrics
+	waits  histogram.Histogram
+	types  map[string]actor.TypeMetrics
+	reason string // for stdin, the reason for the latest rejection
 }
 
 // Open starts to read the directory of a run, or log files.
@@ -91,7 +95,7 @@ func (h *History) Update() error {
 func (h *History) node(name string) *nodeHistory {
 	n := h.nodes[name]
 	if n == nil {
-		n = &nodeHistory{totals: make(map[string]*trace.ActorMetrics), open: make(map[int]map[string]*counting)}
+		n = &nodeHistory{totals: make(map[string]*trace.ActorMetrics), open: make(map[int]map[string]*counting), waiting: make(map[int]int)}
 		h.nodes[name] = n
 	}
 	return n
@@ -102,7 +106,7 @@ func (h *History) addLine(line *trace.MetricsLine) {
 	if !n.logged {
 		*n = nodeHistory{logged: true, totals: make(map[string]*trace.ActorMetrics)}
 	}
-	h.keep(n, line)
+	h.keep(n, withInput(line))
 }
 
 func (h *History) keep(n *nodeHistory, line *trace.MetricsLine) {
@@ -117,11 +121,12 @@ func (h *History) keep(n *nodeHistory, line *trace.MetricsLine) {
 		}
 		total.Add(&m, line.Interval)
 	}
+	n.reason = cmp.Or(line.Input.Reason, n.reason)
 	h.end = max(h.end, line.At)
 }
 
 func (h *History) addRecord(e *trace.Record) {
-	if e.Level != "" || e.Actor == trace.Stdin {
+	if e.Level != "" || e.Actor == trace.Stdin && e.Waited == 0 {
 		return
 	}
 	n := h.node(e.Node)
@@ -130,6 +135,11 @@ func (h *History) addRecord(e *trace.Record) {
 	}
 	second := max(int(e.At/time.Second), n.next)
 	h.closeSeconds(e.Node, n, second-1) // the records of different actors are slightly out of order
+	if e.Actor == trace.Stdin {
+		n.addInput(e, second)
+		return
+	}
+	n.addRejection(e, second)
 	c := n.counting(second, e.Actor)
 	switch {
 	case e.Handled() || e.Kind == trace.Send:
@@ -186,6 +196,7 @@ func (h *History) closeSeconds(name string, n *nodeHistory, until int) {
 				})
 				c.Types = &types
 			}
+			line.Input.Reason = cmp.Or(c.reason, line.Input.Reason)
 			line.Actors = append(line.Actors, c.Metrics)
 		}
 		h.keep(n, line)
@@ -196,8 +207,10 @@ func (h *History) closeSeconds(name string, n *nodeHistory, until int) {
 const lateMax = 2500 * time.Millisecond
 
 // at returns the metrics of the interval that includes the given time, or of the whole run if that is [WholeRun].
-// silent lists the nodes that logged nothing then, because they were killed or paused.
-func (h *History) at(when time.Duration) (actors []trace.ActorMetrics, silent []string) {
+// reasons holds what limited the input of each node. silent lists the nodes that logged nothing then, because they were
+// killed or paused.
+func (h *History) at(when time.Duration) (actors []trace.ActorMetrics, reasons map[string]string, silent []string) {
+	reasons = make(map[string]string)
 	for _, name := range slices.SortedFunc(maps.Keys(h.nodes), trace.CompareNames) {
 		n := h.nodes[name]
 		if when == WholeRun {
@@ -208,7 +221,9 @@ func (h *History) at(when time.Duration) (actors []trace.ActorMetrics, silent []
 			for _, total := range n.totals {
 				actors = append(actors, *total)
 				actors[len(actors)-1].Span = span
+				n.fillDepth(&actors[len(actors)-1], WholeRun)
 			}
+			reasons[name] = n.reason
 			continue
 		}
 		i, _ := slices.BinarySearchFunc(n.lines, when, func(l *trace.MetricsLine, t time.Duration) int {
@@ -222,8 +237,10 @@ func (h *History) at(when time.Duration) (actors []trace.ActorMetrics, silent []
 		for _, m := range n.lines[i].Actors {
 			one := trace.ActorMetrics{Node: name, Metrics: actor.Metrics{Path: m.Path}}
 			one.Add(&m, n.lines[i].Interval)
+			n.fillDepth(&one, n.lines[i].At)
 			actors = append(actors, one)
 		}
+		reasons[name] = n.lines[i].Input.Reason
 	}
-	return actors, silent
+	return actors, reasons, silent
 }

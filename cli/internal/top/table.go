@@ -54,6 +54,7 @@ type Row struct {
 	Rejected  int64         `json:"rejected"`
 	Restarts  int64         `json:"restarts"`
 	Stuck     time.Duration `json:"stuck_ns"`
+	Reason    string        `json:"reason,omitempty"` // for stdin, what limits the node
 
 	Types []actor.TypeMetrics `json:"types,omitempty"` // handler time by type of message, the largest first
 	total trace.ActorMetrics  // the sum of the row's actors
@@ -70,14 +71,14 @@ type Table struct {
 	Rows     []Row         `json:"actors"`
 }
 
-// Table returns the table for a view. Stuck actors come first.
+// Table returns the table for a view. Stuck actors come first, and then the input of nodes that reject requests.
 func (h *History) Table(v View) *Table {
 	t := &Table{Run: h.watcher.Dir(), Running: h.Running(), At: min(v.At, h.end), Nodes: len(h.nodes), Rows: []Row{}}
 	when := t.At
 	if t.WholeRun = v.At == WholeRun || v.At == Now && !t.Running; t.WholeRun {
 		when, t.At = WholeRun, h.end
 	}
-	actors, silent := h.at(when)
+	actors, reasons, silent := h.at(when)
 	t.Silent = silent
 	index := make(map[[2]string]int)
 	for i := range actors {
@@ -95,14 +96,26 @@ func (h *History) Table(v View) *Table {
 		if _, known := index[key]; !known {
 			index[key], t.Rows = len(t.Rows), append(t.Rows, Row{Node: key[0], Actor: key[1]})
 		}
-		t.Rows[index[key]].add(a)
+		row := &t.Rows[index[key]]
+		if row.add(a); a.Path == trace.Stdin {
+			row.Reason = cmp.Or(row.Reason, reasons[a.Node])
+		}
 	}
 	slices.SortFunc(t.Rows, func(a, b Row) int {
-		return cmp.Or(cmp.Compare(b.Stuck, a.Stuck), cmp.Compare(b.key(v.Sort), a.key(v.Sort)),
+		return cmp.Or(cmp.Compare(b.Stuck, a.Stuck), cmp.Compare(b.rejectedInput(), a.rejectedInput()),
+			cmp.Compare(b.key(v.Sort), a.key(v.Sort)),
 			tieBreak(v.Sort, &a, &b),
 			trace.CompareNames(a.Node, b.Node), strings.Compare(a.Actor, b.Actor))
 	})
 	return t
+}
+
+// rejectedInput returns 1 if the row is the input of a node that has rejected requests, and otherwise 0.
+func (r *Row) rejectedInput() int64 {
+	if r.Actor != trace.Stdin {
+		return 0
+	}
+	return min(r.Rejected, 1)
 }
 
 // tieBreak puts the more active row first, unless the table is sorted by name.
@@ -148,8 +161,12 @@ func (r *Row) add(a *trace.ActorMetrics) {
 	}
 }
 
-// mainType returns the type of message that took most of the row's handler time, with its share of that time.
+// mainType returns the type of message that took most of the row's handler time, with its share of that time. For
+// stdin, it returns what the input waits for.
 func (r *Row) mainType() string {
+	if r.Reason != "" {
+		return "(" + report.ClipRunes(r.Reason, 80) + ")"
+	}
 	if r.Actor == actorpath.Handlers && len(r.Types) > 0 {
 		return r.requestTypes()
 	}
@@ -245,7 +262,9 @@ func (t *Table) lines() []string {
 		if r.Stuck > 0 {
 			stuck = fmt.Sprintf("%.0f s", r.Stuck.Seconds())
 		}
-		if r.PerSecond >= 1000 {
+		if r.Actor == trace.Stdin { // Its messages are not counted.
+			rate = "-"
+		} else if r.PerSecond >= 1000 {
 			rate = report.Grouped(int(r.PerSecond))
 		}
 		cells = append(cells, []string{

@@ -131,3 +131,26 @@ func TestALogFileIsRunningOnlyIfItGrows(t *testing.T) {
 		}
 	}
 }
+
+func TestTheInputOfARejectingNodeIsTheFirstRow(t *testing.T) {
+	dir, log := runningCluster(t)
+	const actors = `{"actor":"gossip","handled":100,"busy_ns":990000000}`
+	for second, input := range []string{`"waiting":70,"rejected":5`, `"waiting":30,"rejected":7`} {
+		log("n0", strings.Replace(metricsLine("n0", second+1, actors), `"actors"`,
+			`"input":{`+input+`,"wait_max_ns":1250000000,"reason":"its actor gossip is busy"},"actors"`, 1))
+	}
+	log("n1", metricsLine("n1", 2, actors))
+	h, err := Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for at, want := range map[time.Duration]string{
+		time.Second: "n0 stdin 1 - 0.0% 70 70 1.250 s 5 - - (its actor gossip is busy)",
+		WholeRun:    "n0 stdin 1 - 0.0% 30 70 1.250 s 12 - - (its actor gossip is busy)",
+	} {
+		lines := h.Table(View{At: at, Sort: "busy", Fold: "links"}).lines()
+		if got := strings.Join(strings.Fields(lines[1]), " "); got != want || len(lines) != 4 {
+			t.Errorf("want %s:\n%s", want, strings.Join(lines, "\n"))
+		}
+	}
+}

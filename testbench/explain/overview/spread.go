@@ -17,6 +17,7 @@ type spreads struct {
 	values   []string
 	value    map[string]int32 // maps a value's text to its index in values
 	arrivals [][]spreadArrival
+	causes   []string            // for each value, the message with which it first arrived
 	kept     int                 // number of arrivals stored, across all values
 	omitted  map[string]struct{} // values that were not stored because arrivalsMax was reached
 }
@@ -58,6 +59,7 @@ func (s *spreads) add(value string, e *trace.Record) {
 		i = int32(len(s.values))
 		s.value[value] = i
 		s.values, s.arrivals = append(s.values, value), append(s.arrivals, nil)
+		s.causes = append(s.causes, string(e.Cause))
 	}
 	from := int32(-1)
 	if node := senderOf(e.Cause); node != "" && node != e.Node && !wire.IsClient(node) {
@@ -78,8 +80,9 @@ func senderOf(id []byte) string {
 }
 
 // conclude adds to the summary the values that spread most slowly and the
-// values that some node never learned.
-func (s *spreads) conclude(to *Summary) {
+// values that some node never learned. It leaves out the values of rejected
+// requests, which a node only seems to learn if that is inferred from messages.
+func (s *spreads) conclude(to *Summary, rejected map[string]bool) {
 	to.Values, to.Unseen = len(s.values), len(s.omitted)
 	type span struct {
 		value       int
@@ -88,6 +91,10 @@ func (s *spreads) conclude(to *Summary) {
 	var spans, missing []span
 	last := make([]int, len(s.nodes)) // for each node, 1 + the index of the last value seen on it
 	for i, all := range s.arrivals {
+		if len(all) == 1 && rejected[s.causes[i]] {
+			to.Values--
+			continue
+		}
 		from, until, nodes := all[0].at, all[0].at, 0
 		for _, a := range all {
 			from, until = min(from, a.at), max(until, a.at)

@@ -12,6 +12,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/actorpath"
 	"eddy/internal/actorkit/histogram"
+	"eddy/internal/text/overload"
 	"eddy/testbench/cluster/sockets"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
@@ -57,6 +58,8 @@ type Summary struct {
 	// most time.
 	Handlers    []HandlerSummary `json:"handlers,omitempty"`
 	BusiestType *HandlerSummary  `json:"busiest_type,omitempty"`
+
+	overloadCause overload.Cause // the most frequent reason for rejecting a request
 }
 
 // NodeSummary holds the metrics of one node.
@@ -70,6 +73,9 @@ type NodeSummary struct {
 	Retries      int64  `json:"retries"`
 	Deaths       int64  `json:"deaths"`
 	Incarnations int    `json:"incarnations"`
+
+	Rejected     int64         `json:"rejected,omitempty"`          // clients' requests that the node rejected because it was overloaded
+	InputWaitMax time.Duration `json:"input_wait_max_ns,omitempty"` // longest time that a message waited for admission
 }
 
 // ActorSummary holds the metrics of one actor, or of a group of actors with the
@@ -144,17 +150,18 @@ type linkKey struct{ src, dest string }
 
 // counting accumulates the data for a summary.
 type counting struct {
-	from, to  time.Duration
-	nodes     map[string]*NodeSummary
-	actors    map[actorKey]*actorCount
-	last      actorKey
-	lastCount *actorCount
-	types     map[string]int64
-	links     map[linkKey]*Traffic
-	clientOps int64 // client requests that appear in the records
-	requests  int64 // client requests that the network delivered
-	values    *spreads
-	outgoing  *requestCounter
+	from, to   time.Duration
+	nodes      map[string]*NodeSummary
+	actors     map[actorKey]*actorCount
+	last       actorKey
+	lastCount  *actorCount
+	types      map[string]int64
+	links      map[linkKey]*Traffic
+	clientOps  int64 // client requests that appear in the records
+	requests   int64 // client requests that the network delivered
+	values     *spreads
+	outgoing   *requestCounter
+	rejections rejections
 }
 
 // Summarise reads a run's logs, its network's journal and its history.
@@ -308,6 +315,7 @@ func (c *counting) add(e *trace.Record) {
 
 func (c *counting) addReceived(e *trace.Record, n *NodeSummary) {
 	n.In++
+	n.InputWaitMax = max(n.InputWaitMax, e.Waited)
 	switch {
 	case e.Type == "init":
 		n.Incarnations++
@@ -321,6 +329,9 @@ func (c *counting) addReceived(e *trace.Record, n *NodeSummary) {
 
 func (c *counting) addSent(e *trace.Record, n *NodeSummary, a *actorCount) {
 	n.Out++
+	if e.Type == "error" {
+		c.addReply(e.Node, e.Dest, e.BodyText())
+	}
 	a.handled++
 	a.waited.Add(e.Waited)
 	a.took.Add(e.Took)
@@ -343,7 +354,7 @@ func (c *counting) hasGaps(r *trace.Run) (bool, error) {
 }
 
 // readJournal counts the messages that the network lost, the client requests
-// that it delivered, and the requests of the nodes.
+// that it delivered, the rejections, and the requests of the nodes.
 func (c *counting) readJournal(r *trace.Run, s *Summary) error {
 	return r.EachMessage(func(m *trace.Message) error {
 		if r.Sampled == 0 || m.At < r.Sampled {
@@ -351,6 +362,9 @@ func (c *counting) readJournal(r *trace.Run, s *Summary) error {
 		}
 		if m.Kind == trace.MessageReceived && wire.IsClient(m.Src) {
 			c.requests++
+		}
+		if m.Kind == trace.MessageSent && wire.IsNode(m.Src) {
+			c.addReply(m.Src, m.Dest, m.Body)
 		}
 		if m.Kind == trace.MessageLost {
 			s.Lost[m.Why]++
@@ -395,7 +409,8 @@ func (c *counting) conclude(s *Summary) {
 	s.Retriers = s.Retriers[:min(len(s.Retriers), standOut)]
 	s.Requests = c.outgoing.summary()
 	c.summariseActors(s)
-	c.values.conclude(s)
+	s.overloadCause = c.rejections.cause
+	c.values.conclude(s, c.rejections.requests)
 }
 
 // summariseActors combines the actors with the same path across all nodes, and

@@ -32,6 +32,7 @@ func (s *Summary) WriteText(w io.Writer) error {
 	if s.Untraced {
 		p.Line("The nodes recorded nothing, so this summary is based on the network's messages.")
 	}
+	s.overloadLine(p)
 	s.actorTable(p)
 	// A program that does not run as a node has no network traffic.
 	if slices.ContainsFunc(s.Nodes, func(n NodeSummary) bool { return n.In+n.Out > 0 }) {
@@ -165,6 +166,9 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 	}
 	for _, l := range s.Retriers {
 		p.Line("  link %s -> %s retransmitted %s", l.Src, l.Dest, times(l.Retries))
+	}
+	if text := s.longestInputWait(); text != "" {
+		p.Line("  %s", text)
 	}
 	for _, a := range s.Behind {
 		if a.WaitMax > 0 && actorpath.IsWorker(a.Path) {

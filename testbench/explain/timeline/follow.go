@@ -326,7 +326,7 @@ func followMessage(r *trace.Run, id string) (*Timeline, error) {
 			sent[step.ID] = e.At
 		}
 		if at, known := sent[step.ID]; known && e.Actor == trace.Stdin {
-			step.Flight = e.At - at
+			step.Flight = e.At - e.Waited - at
 		}
 		s.add(step)
 		return nil

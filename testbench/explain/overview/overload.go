@@ -1,0 +1,70 @@
+package overview
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"eddy/actor/node/wire"
+	"eddy/internal/text/jsontext"
+	"eddy/internal/text/overload"
+	"eddy/testbench/explain/timeline"
+	"eddy/workload/report"
+)
+
+// rejections holds the requests of clients that overloaded nodes rejected.
+type rejections struct {
+	requests map[string]bool // keyed by the request's name
+	byCause  map[overload.Cause]int
+	cause    overload.Cause // the most frequent one
+}
+
+// addReply adds a message that a node has sent, if it is a rejection. The trace and the network's journal may both have
+// it, and either may be sampled.
+func (c *counting) addReply(node, dest string, body []byte) {
+	if !wire.IsClient(dest) || typeOf(body) != "error" {
+		return
+	}
+	r, request := &c.rejections, dest+"/"+string(jsontext.Field(body, "in_reply_to"))
+	cause, rejected := overload.FindRejection(body)
+	if !rejected || r.requests[request] {
+		return
+	}
+	if r.requests == nil {
+		r.requests, r.byCause = make(map[string]bool), make(map[overload.Cause]int)
+	}
+	r.requests[request] = true
+	c.node(node).Rejected++
+	if r.byCause[cause]++; r.byCause[cause] > r.byCause[r.cause] {
+		r.cause = cause
+	}
+}
+
+// overloadLine writes a line about the rejections, if there are any. The tables that follow cannot show them, because
+// rejected requests reach no actor.
+func (s *Summary) overloadLine(p *timeline.Printer) {
+	var total int64
+	for _, n := range s.Nodes {
+		total += n.Rejected
+	}
+	if total == 0 {
+		return
+	}
+	most := slices.MaxFunc(s.Nodes, func(a, b NodeSummary) int { return cmp.Compare(a.Rejected, b.Rejected) })
+	p.Line("")
+	p.Line("Overloaded nodes rejected %s before any actor received them; %s rejected %s.",
+		report.Plural(int(total), "request", "requests"), most.Node, grouped(most.Rejected))
+	if s.overloadCause != (overload.Cause{}) {
+		p.Line("The most frequent reason: %s.", report.ClipRunes(s.overloadCause.String(), 160))
+	}
+}
+
+// longestInputWait returns a clause about the node whose input waited longest, or "" if none waited. Mailboxes stay
+// short while input waits, so their waits do not show this time.
+func (s *Summary) longestInputWait() string {
+	n := slices.MaxFunc(s.Nodes, func(a, b NodeSummary) int { return cmp.Compare(a.InputWaitMax, b.InputWaitMax) })
+	if n.InputWaitMax == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%s stdin: messages waited up to %s for admission", n.Node, timeline.Short(n.InputWaitMax))
+}
