@@ -45,6 +45,18 @@ func tellRuns(to io.Writer, kind string, runs []many.Verdict) {
 	}
 }
 
+// tellOverloaded prints the number of runs in which overloaded nodes rejected requests, and the worst of them.
+func tellOverloaded(to io.Writer, r *many.Result) {
+	rejected := func(v many.Verdict) int { return int(v.Extra["overload rejections"]) }
+	runs := slices.DeleteFunc(slices.Clone(r.All), func(v many.Verdict) bool { return rejected(v) == 0 })
+	if len(runs) == 0 {
+		return
+	}
+	worst := slices.MaxFunc(runs, func(a, b many.Verdict) int { return cmp.Compare(rejected(a), rejected(b)) })
+	fmt.Fprintf(to, "  %-15s in %d of %d seeds; with seed %d, the nodes rejected %s\n", "overloaded", len(runs), len(r.All), worst.Seed,
+		report.Plural(rejected(worst), "request", "requests"))
+}
+
 // tellActors prints the number of runs in which actors panicked, restarted or rejected messages. It describes the first
 // of the runs with the most kinds of such events.
 func tellActors(to io.Writer, r *many.Result) {
@@ -210,6 +222,7 @@ func (c *simCommand) report(b many.Sweep, r *many.Result) (why map[uint64]string
 	why = map[uint64]string{}
 	failures := r.Failures
 	if len(failures) == 0 {
+		tellOverloaded(c.to.out(), r)
 		tellActors(c.to.out(), r)
 		tellRanges(c.to.out(), r)
 		tellVacuous(c.to.out(), b, r, c.search)

@@ -60,8 +60,9 @@ func (m *loadMeter) ended(worker int, done workload.Completion, now, timeout tim
 	}
 	due := m.due[worker]
 	m.due[worker] = -1
+	failedWith := func(name string) bool { return done.Type == history.Fail && bytes.Contains(done.Error, []byte(name)) }
 	switch { // An unknown outcome without an error means that the client crashed on purpose, as kafka clients do.
-	case done.Type == history.Info && done.Error != nil || done.Type == history.Fail && bytes.Contains(done.Error, []byte("temporarily-unavailable")):
+	case done.Type == history.Info && done.Error != nil || failedWith("temporarily-unavailable") || failedWith("net-timeout"):
 		m.unserved++
 		m.latencies.Add(max(now-due, timeout))
 	case due < m.warm:

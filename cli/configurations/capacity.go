@@ -92,11 +92,13 @@ type capacitySearch struct {
 
 	curve     []sweep.LoadPoint // the rates and latencies that the latest search has measured
 	limit     string
-	generator bool // the bottleneck is the load generator or the machine, not the nodes
+	generator bool    // the bottleneck is the load generator or the machine, not the nodes
+	goodput   goodput // measured after the latest search
 }
 
 // find raises the rate until a bound is exceeded, and then bisects. It returns the run with the highest rate that
-// stayed within the bounds, or the first invalid run.
+// stayed within the bounds, or the first invalid run. After a successful search, it measures the goodput at twice that
+// rate.
 func (s *capacitySearch) find(seed uint64, interrupts <-chan os.Signal) testbench.Outcome {
 	rate, step := float64(rateFirst), float64(stepFirst)
 	if s.previous > 0 {
@@ -106,6 +108,7 @@ func (s *capacitySearch) find(seed uint64, interrupts <-chan os.Signal) testbenc
 	// configurations could differ by exactly one step every time.
 	rate *= math.Pow(resolution, rand.Float64()-0.5)
 	var kept, broken testbench.Outcome
+	s.goodput = goodput{}
 	low, high := 0.0, math.Inf(1)
 	for s.curve = nil; high/low > resolution && low < rateMax && high > rateMin; {
 		rate = math.Round(min(max(rate, rateMin), rateMax))
@@ -133,11 +136,22 @@ func (s *capacitySearch) find(seed uint64, interrupts <-chan os.Signal) testbenc
 		}
 		step = min(step*step, stepFirst)
 	}
+	rejected := 0
+	for _, o := range broken.Results.Overloads {
+		rejected += o.Rejected
+	}
+	if rejected > broken.Run.Actors.Refused { // Full mailboxes are not why the requests failed.
+		broken.Run.Actors.Refused = 0
+	}
 	if s.limit, s.generator = limitOf(&broken.Run, s.goal.tightest()); low == 0 {
 		broken.Err = fmt.Errorf("the bound is exceeded even at %d operations per second: %s", rateMin, s.limit)
 		return broken
 	}
 	s.previous = low
+	var overloaded testbench.Outcome
+	if s.goodput, overloaded = s.measureGoodput(seed, low, interrupts); overloaded.Interrupted {
+		return overloaded
+	}
 	return kept
 }
 
@@ -148,9 +162,15 @@ func isInvalid(out *testbench.Outcome) bool {
 	return r.Workload != nil && r.Workload.Verdict() == checker.Invalid || len(r.Problems) > 0
 }
 
-func (s *capacitySearch) probe(seed uint64, rate float64, interrupts <-chan os.Signal) testbench.Outcome {
+// loadOptions returns the options of an open-loop run at the given rate.
+func (s *capacitySearch) loadOptions(seed uint64, rate float64) testbench.Options {
 	o := s.options
 	o.Seed, o.Rate, o.OpenLoop, o.ShareLists = seed, rate, true, sharedListBytes
+	return o
+}
+
+func (s *capacitySearch) probe(seed uint64, rate float64, interrupts <-chan os.Signal) testbench.Outcome {
+	o := s.loadOptions(seed, rate)
 	for s.recovery = max(s.recovery, recoveryFirst); ; s.recovery *= 4 {
 		o.Recovery = min(s.recovery, s.goal.RecoveryMax)
 		out := s.run(o, interrupts)

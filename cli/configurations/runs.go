@@ -12,6 +12,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
+	"eddy/internal/text/overload"
 	"eddy/internal/text/redact"
 	"eddy/testbench/many"
 	"eddy/testbench/many/sweep"
@@ -112,7 +113,7 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 
 // warnOfFailures prints the panics and restarts of the first run that has any. The table shows only rejected messages.
 func (r *Runs) warnOfFailures(row int, v *many.Verdict) {
-	lines := slices.DeleteFunc(slices.Clone(v.Actors), func(line string) bool { return strings.HasPrefix(line, "Full mailboxes") })
+	lines := slices.DeleteFunc(slices.Clone(v.Actors), func(line string) bool { return strings.HasPrefix(line, "Full mailboxes") || overload.IsWait(line) })
 	if r.failures || len(lines) == 0 {
 		return
 	}
@@ -174,6 +175,9 @@ func (r *Runs) take(row int, v many.Verdict, search *capacitySearch) {
 	run.Extra, run.Hottest, run.BusyShare = v.Extra, v.Hottest, v.BusyShare
 	run.Rejecting, run.DeepestWatched = v.Rejecting, new(v.DeepestWatched)
 	run.Curve, run.Limit, run.GeneratorLimit = search.curve, search.limit, search.generator
+	if run.GoodputNote = search.goodput.note; search.goodput.measured {
+		run.Extra[goodputMetric] = search.goodput.perSecond
+	}
 	// This error would recur in every further run.
 	if strings.HasPrefix(v.Trouble, "--actor") {
 		r.Err = cmp.Or(r.Err, errors.New(v.Trouble))

@@ -128,7 +128,7 @@ type exercise struct {
 	pattern   string          // selects the actors whose mailboxes differ
 	smallest  int             // the smallest of the mailbox sizes, or 0 if no row sets one
 	deepest   int             // the greatest depth that any of those mailboxes reached, or -1 if unknown
-	rejected  bool            // some mailbox rejected or dropped a message
+	rejected  bool            // some mailbox or overloaded node rejected or dropped a message
 	processes bool
 }
 
@@ -178,12 +178,24 @@ func (e exercise) effective() bool {
 // throughput metric.
 func (s Sweep) onProcesses() bool { return s.has(PerSecond) }
 
-// rejects reports whether a mailbox rejected or dropped a message in any valid run.
+// rejects reports whether a mailbox or an overloaded node rejected or dropped a message in any valid run.
 func (r *Row) rejects() bool { return r.Figures[RefusedMessages].Mean > 0 }
 
-// overflowVerb says what the full mailboxes of a row do with messages. Actors count rejected and dropped messages
-// together, so it follows from the policy that the row selects, or else the command.
+// overflowVerb says what has happened to the messages that a row has lost.
 func (s Sweep) overflowVerb(r *Row) string {
+	verb := s.policyVerb(r)
+	switch {
+	case !r.overloaded():
+		return verb
+	case r.overflows() && verb != "rejected":
+		return "rejected or dropped"
+	}
+	return "rejected"
+}
+
+// policyVerb says what the full mailboxes of a row do with messages. Actors count rejected and dropped messages
+// together, so it follows from the policy that the row selects, or else the command.
+func (s Sweep) policyVerb(r *Row) string {
 	var policies []string
 	settings, _ := s.split(r)
 	for _, x := range settings {

@@ -86,7 +86,7 @@ func (w *writer) recommend(p *preference) string {
 	} else {
 		w.quoted = append(w.quoted, RefusedMessages)
 		sentences = append(sentences, "Every valid setting rejected or dropped messages.")
-		if p.varied[keyMailbox] && cost == "" && best == slices.MaxFunc(p.order, w.simpler) {
+		if p.varied[keyMailbox] && cost == "" && w.Rows[best].overflows() && best == slices.MaxFunc(p.order, w.simpler) {
 			sentences = append(sentences, "Try larger mailboxes.")
 		}
 	}

@@ -19,6 +19,7 @@ var benchUnits = [figures]struct {
 	CPUPerThousand: {"cpu-sec/op", 1e-3}, PeakMiB: {"peak-B", 1 << 20}, ExcessP95Ms: {"excess-p95-sec", 1e-3},
 	ExcessMedianMs: {"excess-median-sec", 1e-3}, ExcessMaxMs: {"excess-max-sec", 1e-3}, DeepestMailbox: {"deepest-mailbox", 1},
 	RefusedMessages: {"rejected-msgs", 1}, HandlerUs: {"cpu-sec/msg", 1e-6}, bytesPerOp: {"net-B/op", 1},
+	failedRequests: {"failed-%", 1}, overloadRejections: {"overload-rejections", 1}, goodput: {"goodput-ops/s", 1},
 }
 
 // WriteBenchstat writes each valid run as a line in Go's benchmark format, which benchstat reads. Each benchmark name
@@ -27,6 +28,9 @@ var benchUnits = [figures]struct {
 func (s Sweep) WriteBenchstat(w io.Writer, workload string) error {
 	var text bytes.Buffer
 	fmt.Fprintln(&text, "Unit ops/s better=higher")
+	if s.has(goodput) {
+		fmt.Fprintln(&text, "Unit goodput-ops/s better=higher")
+	}
 	for _, i := range s.made() {
 		name := "Benchmark_" + benchName(workload)
 		for a, axis := range s.Axes {

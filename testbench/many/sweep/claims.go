@@ -43,19 +43,27 @@ func (w *writer) fact(c comparison) string {
 	switch verb := w.overflowVerb(other); {
 	case !other.rejects():
 		return w.rejections(c.row)
+	case other.overloaded() != w.Rows[c.row].overloaded() || other.overflows() != w.Rows[c.row].overflows():
+		return fmt.Sprintf("%s (with the best setting, %s)", w.rejections(c.row), w.rejections(c.other))
 	case verb != w.overflowVerb(&w.Rows[c.row]):
 		return fmt.Sprintf("%s (with the best setting, they %s %s)", w.rejections(c.row), verb, w.quote(c.other, c.figure))
 	}
 	return w.rejections(c.row) + " instead of " + w.quote(c.other, c.figure)
 }
 
-// rejections describes how many messages the mailboxes of a row rejected or dropped.
+// rejections describes how many messages the mailboxes or the overloaded nodes of a row rejected or dropped.
 func (w *writer) rejections(row int) string {
 	count, noun := w.quote(row, RefusedMessages), "messages"
 	if count == "1" || count == "<1" {
 		noun = "message"
 	}
-	return fmt.Sprintf("full mailboxes %s %s %s per run", w.overflowVerb(&w.Rows[row]), count, noun)
+	who := "full mailboxes"
+	if r := &w.Rows[row]; r.overloaded() && r.overflows() {
+		who += " and overloaded nodes"
+	} else if r.overloaded() {
+		who, noun = "overloaded nodes", strings.Replace(noun, "message", "request", 1)
+	}
+	return fmt.Sprintf("%s %s %s %s per run", who, w.overflowVerb(&w.Rows[row]), count, noun)
 }
 
 // cost returns a sentence about the largest disadvantages that the winner has against one of its rivals, or "" if it
@@ -95,7 +103,7 @@ func (s Sweep) comparable() []Figure {
 	return all
 }
 
-// rejecting returns a sentence if the mailboxes of the winner rejected or dropped messages, and otherwise "".
+// rejecting returns a sentence if the winner rejected or dropped messages, and otherwise "".
 func (w *writer) rejecting(winner int, name string) string {
 	if !w.Rows[winner].rejects() {
 		return ""

@@ -207,4 +207,6 @@ func (r *Row) typical(f Figure) float64 {
 
 // bursty reports whether the metric counts losses, of which most runs may have none and a few very many. A geometric
 // mean would hide those few runs.
-func (f Figure) bursty() bool { return f == RefusedMessages || f == failedRequests }
+func (f Figure) bursty() bool {
+	return f == RefusedMessages || f == failedRequests || f == overloadRejections
+}

@@ -12,6 +12,7 @@
 // # Ranks
 //
 // Correctness comes first: a row with invalid runs ranks last, and a row with a finding ranks below every row without.
+// A row whose overloaded nodes rejected requests comes next, unless the objective is throughput or a count of failures.
 // Other ranks come from paired t tests on the logarithms of a metric, with Holm's correction, so at most one table in
 // twenty contains a wrong rank. If the seeds vary by 3 %, five seeds detect a difference of 10 % in nine cases out of
 // ten. Rows that are within 1 % of each other, or equal for every seed, share a rank. After a single seed, only rows
@@ -21,8 +22,8 @@
 //
 // Rows that differ only in the size or overflow policy of mailboxes, or in on-demand goroutines, send about the same
 // messages. Unless the user has chosen a goal, they are ranked by these criteria, in this order: correctness, the bounds
-// of a challenge, rejected or dropped messages, request latency, CPU time, memory, and then stable latency, throughput,
-// messages per operation and failed requests.
+// of a challenge, messages that mailboxes or overloaded nodes rejected or dropped, request latency, CPU time, memory,
+// and then stable latency, throughput, messages per operation and failed requests.
 //
 // A metric is decisive if the rows differ by at least 5 %, and a paired t test on its logarithms is significant. All
 // metrics and all pairs of rows share one significance level of 5 %. For real processes, the level is 2.5 %, it also

@@ -43,7 +43,7 @@ func TestGoalsBoundAndRankTheBytes(t *testing.T) {
 func TestExtraFiguresFollowTheReleasedColumnsAndAreReadAgain(t *testing.T) {
 	s := withBytes()
 	var seeds bytes.Buffer
-	if err := s.WriteSeeds(&seeds); err != nil || !strings.Contains(seeds.String(), ",handler_us,invalid,bytes_per_op,failed_percent\n") {
+	if err := s.WriteSeeds(&seeds); err != nil || !strings.Contains(seeds.String(), ",handler_us,invalid,bytes_per_op,failed_percent,") {
 		t.Fatalf("%v\n%s", err, &seeds)
 	}
 	again, err := Read(strings.NewReader(fileOf(t, s)))

@@ -137,6 +137,7 @@ type Run struct {
 	Curve          []LoadPoint
 	Limit          string // the bottleneck that prevented a higher rate
 	GeneratorLimit bool   // the bottleneck was the load generator rather than the nodes
+	GoodputNote    string // why there is no goodput at twice the capacity, or what went wrong at that load
 }
 
 // value returns any metric of the run, or NaN if the run did not measure it.
@@ -260,11 +261,13 @@ func (s Sweep) made() (rows []int) {
 
 // onFrontier reports for each row whether it is on the Pareto frontier, that is, whether no other row dominates it in
 // messages per op and latency. Rows with an invalid run are never on the frontier, and neither are rows with findings
-// if another row has none.
+// or overloaded nodes if another row has none.
 func onFrontier(rows []Row, latency Figure) []bool {
 	on := make([]bool, len(rows))
 	flawless := slices.ContainsFunc(rows, func(r Row) bool { return r.Measured() && r.flaws() == 0 })
-	eligible := func(r Row) bool { return r.Measured() && r.Failed == 0 && (!flawless || r.flaws() == 0) }
+	valid := func(r Row) bool { return r.Measured() && r.Failed == 0 && (!flawless || r.flaws() == 0) }
+	served := slices.ContainsFunc(rows, func(r Row) bool { return valid(r) && !r.overloaded() })
+	eligible := func(r Row) bool { return valid(r) && (!served || !r.overloaded()) }
 	for i, r := range rows {
 		on[i] = eligible(r)
 		for _, other := range rows {

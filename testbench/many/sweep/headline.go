@@ -40,14 +40,15 @@ func (w *writer) byGoal() string {
 		return allInvalid
 	}
 	name := func(row int) string { return cmp.Or(names.keyed(row), w.label(&w.Rows[row])) }
-	best, invalid := valid[0], w.flawed(order, name)
+	valid, overloaded := w.withoutOverloaded(valid, name)
+	best, invalid := valid[0], paragraph(overloaded, w.flawed(order, name))
 	if !w.Goal.Chosen && len(names.differ) > 0 && !slices.ContainsFunc(names.differ, func(a int) bool { return !w.Axes[a].ofServiceTime() }) {
 		return paragraph("There is no setting to recommend: service-time only sets how slow the simulated actors are.",
 			fmt.Sprintf("To find a mailbox size for each time, add --vary '%s:mailbox=1,256'.", cmp.Or(names.pattern, "**")), invalid)
 	}
 	var text string
 	switch meets := w.Goal.beyond(&w.Rows[best]) == 0; {
-	case meets && len(valid) == 1 && slices.ContainsFunc(order, func(i int) bool { return w.Rows[i].flaws() == 1 }):
+	case meets && len(valid) == 1 && (overloaded != "" || slices.ContainsFunc(order, func(i int) bool { return w.Rows[i].flaws() == 1 })):
 		return paragraph(fmt.Sprintf("Use %s.", w.label(&w.Rows[best])), invalid, w.rejecting(best, name(best)))
 	case meets && len(valid) == 1:
 		return paragraph(fmt.Sprintf("Use %s, the only configuration without invalid runs.", w.label(&w.Rows[best])), w.rejecting(best, name(best)))
@@ -65,6 +66,9 @@ func (w *writer) byGoal() string {
 }
 
 func (s Sweep) competitors(valid []int) string {
+	if len(valid) < len(s.valid(s.made())) {
+		return "the valid configurations without overload"
+	}
 	if slices.ContainsFunc(s.made(), func(i int) bool { return s.Rows[i].flaws() == 1 && !slices.Contains(valid, i) }) {
 		return "the configurations without findings"
 	}
@@ -193,7 +197,7 @@ func superlative(f Figure) string {
 	if about[f].rises {
 		return "Most " + f.label()
 	}
-	if f == MessagesPerOp || f == bytesPerOp || f == RefusedMessages || f == failedRequests {
+	if f == MessagesPerOp || f == bytesPerOp || f.bursty() {
 		return "Fewest " + f.label()
 	}
 	if f == CPUPerThousand {

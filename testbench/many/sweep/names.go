@@ -117,6 +117,7 @@ var wording = [figures]struct{ noun, heading string }{
 	HandlerUs:       {"CPU time per message", "CPU µs\nper msg"},
 	bytesPerOp:      {"bytes per op", "bytes/op"},
 	failedRequests:  {"failed requests", "failed\nrequests %"},
+	goodput:         {"goodput at twice the capacity", "ops/s at\n2× load"},
 }
 
 func (f Figure) noun() string {
@@ -138,7 +139,9 @@ func (f Figure) subject() string {
 }
 
 // counts reports whether the metric is a number of messages.
-func (f Figure) counts() bool { return f == DeepestMailbox || f == RefusedMessages }
+func (f Figure) counts() bool {
+	return f == DeepestMailbox || f == RefusedMessages || f == overloadRejections
+}
 
 func (f Figure) heading() string {
 	if wording[f].heading == "" {
@@ -163,7 +166,7 @@ func (f Figure) amount(x float64) string {
 	switch f {
 	case CPUPerThousand:
 		return f.format(x) + " ms per op"
-	case PerSecond:
+	case PerSecond, goodput:
 		return f.format(x) + " ops/s"
 	}
 	return f.format(x) + f.unit()

@@ -39,7 +39,12 @@ func (r *Row) mistakes() (notes []note) {
 func (s Sweep) notesOn(r *Row) []note {
 	notes := r.mistakes()
 	if run := r.limiting(); run != nil {
-		return append(notes, note{text: "limited by " + run.Limit})
+		notes = append(notes, note{text: "limited by " + run.Limit})
+		noted := slices.DeleteFunc(slices.Clone(r.Seeds), func(run Run) bool { return run.GoodputNote == "" })
+		if len(noted) > 0 {
+			notes = append(notes, note{text: fmt.Sprintf("in %d of %s, %s", len(noted), report.Plural(r.Runs, "search", "searches"), noted[0].GoodputNote), whole: true})
+		}
+		return notes
 	}
 	counts := r.measured(RefusedMessages)
 	if bursts := slices.DeleteFunc(slices.Clone(counts), func(n float64) bool { return n == 0 }); len(bursts) > 0 && len(bursts) < len(counts) {
@@ -47,7 +52,7 @@ func (s Sweep) notesOn(r *Row) []note {
 		notes = append(notes, note{text: fmt.Sprintf("%s %s, in %d of %d runs", report.Plural(total, "message", "messages"), s.overflowVerb(r), len(bursts), len(counts))})
 	}
 	run := r.refusing()
-	if run == nil {
+	if run == nil || r.overloaded() { // The actor's count cannot be compared with the rejections at the edge.
 		return notes
 	}
 	// The table already shows the actor if the row's pattern names it.

@@ -131,9 +131,9 @@ func (s Sweep) ranked() (order []int) {
 	return order
 }
 
-// Compare orders two rows by the goal. It prefers, in this order, a smaller share of invalid runs, no findings,
-// typical values that meet the bounds or come closest to them, a better objective, fewer rejected messages, and fewer
-// messages per operation.
+// Compare orders two rows by the goal. It prefers, in this order, a smaller share of invalid runs, no findings, no
+// overload, typical values that meet the bounds or come closest to them, a better objective, fewer rejected messages,
+// and fewer messages per operation.
 func (g Goal) Compare(a, b *Row) int {
 	value := func(r *Row) float64 {
 		x := r.typical(g.Objective)
@@ -145,18 +145,19 @@ func (g Goal) Compare(a, b *Row) int {
 		}
 		return x
 	}
-	return cmp.Or(cmp.Compare(a.flaws(), b.flaws()), cmp.Compare(g.beyond(a), g.beyond(b)), cmp.Compare(value(a), value(b)),
+	return cmp.Or(cmp.Compare(a.flaws(), b.flaws()), cmp.Compare(g.handicap(a), g.handicap(b)),
+		cmp.Compare(g.beyond(a), g.beyond(b)), cmp.Compare(value(a), value(b)),
 		cmp.Compare(a.typical(RefusedMessages), b.typical(RefusedMessages)), cmp.Compare(a.typical(MessagesPerOp), b.typical(MessagesPerOp)))
 }
 
 // evidence returns the contrast that determines how certain it is that worse ranks below better, where [Goal.Compare]
-// has put better first. Invalid runs and findings are sufficient evidence. A better objective is not sufficient if the
-// better row may miss a bound.
+// has put better first. Invalid runs, findings and overload are sufficient evidence. A better objective is not sufficient
+// if the better row may miss a bound.
 func (g Goal) evidence(better, worse *Row) contrast {
 	switch {
 	case better.Failed > 0:
 		return contrast{n: 1} // Both rows have invalid runs, so neither is usable.
-	case worse.flaws() > better.flaws():
+	case worse.flaws() > better.flaws(), g.handicap(worse) > g.handicap(better):
 		return contrast{n: 2, mean: 1}
 	}
 	weakest := compared(better, worse, g.Objective)

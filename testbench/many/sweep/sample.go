@@ -28,11 +28,13 @@ const (
 	ExcessMedianMs                // median of that excess latency
 	ExcessMaxMs                   // maximum of that excess latency
 	DeepestMailbox                // greatest depth that any actor's mailbox reached
-	RefusedMessages               // messages that full mailboxes rejected or dropped
+	RefusedMessages               // messages that full mailboxes rejected or dropped, or that overloaded nodes rejected
 	HandlerUs                     // CPU time of the nodes per message that their actors handle
 
-	bytesPerOp     // bytes in the bodies of messages between nodes, per client operation
-	failedRequests // percentage of the requests that did not succeed
+	bytesPerOp         // bytes in the bodies of messages between nodes, per client operation
+	failedRequests     // percentage of the requests that did not succeed
+	overloadRejections // the part of RefusedMessages that overloaded nodes rejected
+	goodput            // operations served per second at twice the capacity; set by the capacity search
 	figures
 )
 
@@ -49,22 +51,24 @@ var about = [figures]struct {
 	step    float64 // smallest difference that matters, or the rounding step
 	rises   bool    // whether higher values are better
 }{
-	MessagesPerOp:   {name: "messages per op", short: "messages-per-op", heading: "msgs/op", column: "messages_per_op", step: 1e-4},
-	MedianMs:        {name: "median latency", short: "median", heading: "median", column: "median_ms", step: 1, unit: "ms"},
-	MaxMs:           {name: "max latency", short: "max", heading: "max", column: "max_ms", step: 1, unit: "ms"},
-	RequestMedianMs: {name: "median request", short: "request-median", heading: "req median", column: "request_median_ms", step: 0.01, unit: "ms"},
-	RequestP99Ms:    {name: "p99 request", short: "request-p99", heading: "req p99", column: "request_p99_ms", step: 0.01, unit: "ms"},
-	PerSecond:       {name: "ops a second", short: "ops-per-second", heading: "ops/s", column: "ops_per_second", step: 0.01, rises: true},
-	CPUPerThousand:  {name: "CPU s / 1000 ops", short: "cpu", heading: "CPU s/1000", column: "cpu_s_per_1000_ops", step: 1e-4},
-	PeakMiB:         {name: "peak memory", short: "peak-memory", heading: "peak", column: "peak_mib", step: 0.01, unit: "MiB"},
-	ExcessP95Ms:     {name: "p95 excess", short: "excess-p95", heading: "excess p95", column: "excess_p95_ms", step: 1, unit: "ms"},
-	ExcessMedianMs:  {name: "median excess", short: "excess-median", heading: "excess median", column: "excess_median_ms", step: 1, unit: "ms"},
-	ExcessMaxMs:     {name: "max excess", short: "excess-max", heading: "excess max", column: "excess_max_ms", step: 1, unit: "ms"},
-	DeepestMailbox:  {name: "deepest mailbox", short: "deepest-mailbox", heading: "mailbox", column: "deepest_mailbox", step: 1},
-	RefusedMessages: {name: "refused messages", short: "refused", heading: "rejected", column: "refused_messages", step: 1},
-	HandlerUs:       {name: "handler time", short: "handler-time", heading: "handler", column: "handler_us", step: 0.01, unit: "µs"},
-	bytesPerOp:      {name: "bytes per op", short: "bytes-per-op", heading: "bytes/op", column: "bytes_per_op", step: 0.01},
-	failedRequests:  {name: "failed requests", short: "failed-requests", heading: "failed requests", column: "failed_percent", step: 1, unit: "%"},
+	MessagesPerOp:      {name: "messages per op", short: "messages-per-op", heading: "msgs/op", column: "messages_per_op", step: 1e-4},
+	MedianMs:           {name: "median latency", short: "median", heading: "median", column: "median_ms", step: 1, unit: "ms"},
+	MaxMs:              {name: "max latency", short: "max", heading: "max", column: "max_ms", step: 1, unit: "ms"},
+	RequestMedianMs:    {name: "median request", short: "request-median", heading: "req median", column: "request_median_ms", step: 0.01, unit: "ms"},
+	RequestP99Ms:       {name: "p99 request", short: "request-p99", heading: "req p99", column: "request_p99_ms", step: 0.01, unit: "ms"},
+	PerSecond:          {name: "ops a second", short: "ops-per-second", heading: "ops/s", column: "ops_per_second", step: 0.01, rises: true},
+	CPUPerThousand:     {name: "CPU s / 1000 ops", short: "cpu", heading: "CPU s/1000", column: "cpu_s_per_1000_ops", step: 1e-4},
+	PeakMiB:            {name: "peak memory", short: "peak-memory", heading: "peak", column: "peak_mib", step: 0.01, unit: "MiB"},
+	ExcessP95Ms:        {name: "p95 excess", short: "excess-p95", heading: "excess p95", column: "excess_p95_ms", step: 1, unit: "ms"},
+	ExcessMedianMs:     {name: "median excess", short: "excess-median", heading: "excess median", column: "excess_median_ms", step: 1, unit: "ms"},
+	ExcessMaxMs:        {name: "max excess", short: "excess-max", heading: "excess max", column: "excess_max_ms", step: 1, unit: "ms"},
+	DeepestMailbox:     {name: "deepest mailbox", short: "deepest-mailbox", heading: "mailbox", column: "deepest_mailbox", step: 1},
+	RefusedMessages:    {name: "refused messages", short: "refused", heading: "rejected", column: "refused_messages", step: 1},
+	HandlerUs:          {name: "handler time", short: "handler-time", heading: "handler", column: "handler_us", step: 0.01, unit: "µs"},
+	bytesPerOp:         {name: "bytes per op", short: "bytes-per-op", heading: "bytes/op", column: "bytes_per_op", step: 0.01},
+	failedRequests:     {name: "failed requests", short: "failed-requests", heading: "failed requests", column: "failed_percent", step: 1, unit: "%"},
+	overloadRejections: {name: "overload rejections", short: "overload-rejections", heading: "overload", column: "overload_rejections", step: 1},
+	goodput:            {name: "goodput at twice the capacity", short: "goodput", heading: "goodput", column: "goodput_at_2x", step: 1, rises: true},
 }
 
 // Figures returns the metrics of a [Sample]. Goals, tables and files also have those of [Extra].
@@ -112,6 +116,7 @@ func MeasureExtra(o *testbench.Outcome) Extra {
 	}
 	if stats := o.Results.Stats; stats.Count > 0 {
 		e[failedRequests.String()] = 100 * float64(stats.Count-stats.OKCount) / float64(stats.Count)
+		e[overloadRejections.String()] = overloadRejectionsOf(o)
 	}
 	return e
 }
@@ -143,6 +148,9 @@ func Measure(o *testbench.Outcome) Sample {
 		if metered {
 			s[HandlerUs] = float64(o.Run.Usage.CPU.Microseconds()) / float64(a.Handled)
 		}
+	}
+	if n := overloadRejectionsOf(o); n > 0 { // The history has these even if the nodes log no metrics.
+		s[RefusedMessages] = float64(o.Run.Actors.Refused) + n
 	}
 	requests, any := o.Results.Latencies.Combined()
 	if any {

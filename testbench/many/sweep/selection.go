@@ -18,6 +18,9 @@ func (s Sweep) shown(quoted []Figure, all bool) (shown, clear []Figure) {
 	preferences := s.preferences()
 	median, most := s.latencies()
 	always, usual := s.Goal.figures(), []Figure{median, most}
+	if s.has(goodput) {
+		always = append(always, goodput)
+	}
 	if s.onProcesses() {
 		usual = []Figure{RequestP99Ms, CPUPerThousand, PeakMiB}
 	}
@@ -80,7 +83,10 @@ func (s Sweep) differingAmong(rows []int) []Figure {
 		}
 	}
 	limit, _ := holm(chances, s.level())
-	return slices.DeleteFunc(distinct(slices.Concat(tradeOffs, allFigures())), func(f Figure) bool { return !s.has(f) || lowest[f] > limit })
+	return slices.DeleteFunc(distinct(slices.Concat(tradeOffs, allFigures())), func(f Figure) bool {
+		p, tested := lowest[f]
+		return !s.has(f) || !tested || p > limit
+	})
 }
 
 // important returns all measured metrics, most important first. The goal's metrics come first, followed by the
@@ -89,7 +95,7 @@ func (s Sweep) important() []Figure {
 	median, most := s.latencies()
 	first := s.Goal.figures()
 	if s.onProcesses() { // Real processes have more metrics than fit, so list the differing ones first.
-		first = slices.Concat(first, s.differing(), []Figure{RequestP99Ms, CPUPerThousand})
+		first = slices.Concat(first, []Figure{goodput}, s.differing(), []Figure{RequestP99Ms, CPUPerThousand})
 	}
 	rest := []Figure{median, most}
 	others := slices.DeleteFunc(s.measured(), func(f Figure) bool { return !s.onProcesses() && (f == RequestMedianMs || f == RequestP99Ms) })
@@ -111,9 +117,9 @@ func distinct(all []Figure) (once []Figure) {
 	return once
 }
 
-// measured returns the metrics that at least one row has measured. It always includes messages per op.
+// measured returns the metrics for tables that at least one row has measured. It always includes messages per op.
 func (s Sweep) measured() []Figure {
-	return slices.DeleteFunc(allFigures(), func(f Figure) bool { return f != MessagesPerOp && !s.has(f) })
+	return slices.DeleteFunc(allFigures(), func(f Figure) bool { return f != MessagesPerOp && !s.has(f) || f == overloadRejections })
 }
 
 func (s Sweep) has(f Figure) bool {

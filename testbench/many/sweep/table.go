@@ -64,8 +64,8 @@ const (
 )
 
 // table returns a table with the ranks, the flags, and as many metrics as fit in width, most important first. Metrics
-// with bounds always appear, and those that the headline quotes are the last to be left out. If all is set, the table
-// also has the less important metrics that differ only by noise.
+// with bounds and the goodput always appear, and those that the headline quotes are the last to be left out. If all is
+// set, the table also has the less important metrics that differ only by noise.
 func (s Sweep) table(width int, all bool) table {
 	standings, _ := s.Standings()
 	t := table{order: s.ranked()}
@@ -103,7 +103,7 @@ func (s Sweep) table(width int, all bool) table {
 		}
 		metrics[f] = part.columns
 	}
-	required := slices.Concat(shown[:min(1, len(shown))], s.Goal.figures()[1:])
+	required := slices.Concat(shown[:min(1, len(shown))], s.Goal.figures()[1:], []Figure{goodput})
 	fitting := slices.Clone(t.columns)
 	for _, f := range distinct(slices.Concat(required, quoted, shown)) {
 		if wider := slices.Concat(fitting, metrics[f]); slices.Contains(required, f) || least(wider) <= width {
@@ -215,6 +215,7 @@ func (t *table) explain(ranked, grouped bool, ratio string, noisy, omitted []str
 		{strings.Contains(figures, markRange), "in brackets: the lowest and the highest result of a run"},
 		{strings.Contains(headings, "excess"), "excess: stable latency beyond the delay that partitions made unavoidable"},
 		{strings.Contains(headings, "failed"), "failed: timed out or got any error; request latencies leave these out"},
+		{strings.Contains(headings, goodput.heading()), "2× load: requests served in time while twice the capacity was offered"},
 		{strings.Contains(figures, markMissed), "no: the row misses the bound in the heading"},
 		{strings.Contains(figures, markUnsure), "maybe: more seeds are needed to tell whether the row meets the bound"},
 		{len(noisy) > 0, "The differences in " + listed(noisy, "and") + " may be noise."},

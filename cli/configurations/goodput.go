@@ -1,0 +1,104 @@
+package configurations
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"math"
+	"os"
+	"time"
+
+	"eddy/testbench"
+	"eddy/testbench/engine/sim"
+	"eddy/workload/history"
+	"eddy/workload/report"
+)
+
+// These are the parameters of the run at twice the capacity.
+//
+// A queue that grows without bound harms nobody until its wait exceeds the clients' timeout. At twice the capacity, the
+// nodes reach the first such request after two timeouts. The run therefore lasts for four, and only its second half is
+// measured. The usual timeout of 5 s would take 20 s and up to millions of clients, so it is shortened.
+const (
+	overloadFactor     = 2
+	overloadTimeouts   = 4
+	overloadTimeoutMin = 500 * time.Millisecond
+	timeoutPerBound    = 10 // the timeout is at least this multiple of the goal's bounds
+	overloadClientsMax = 250_000
+	offeredShareMin    = 0.95 // the share of the requests that must start for the load to count as offered
+)
+
+// goodputMetric is the name of the goodput in a [sweep.Extra].
+const goodputMetric = "goodput at twice the capacity"
+
+// goodput is the result of a run at twice the capacity.
+type goodput struct {
+	measured  bool
+	perSecond float64 // operations that were served before their timeout
+	note      string  // why nothing was measured, or what went wrong in the run
+}
+
+// overloadOptions returns the options of a run that offers twice the given capacity.
+func (s *capacitySearch) overloadOptions(seed uint64, capacity float64) (o testbench.Options, clients float64) {
+	o = s.loadOptions(seed, overloadFactor*capacity)
+	if usual := testbench.Defaults().ClientTimeout; o.ClientTimeout == usual {
+		o.ClientTimeout = min(usual, max(overloadTimeoutMin, timeoutPerBound*max(s.goal.Median, s.goal.P99, s.goal.Max)))
+	}
+	o.TimeLimit = max(o.TimeLimit, overloadTimeouts*o.ClientTimeout)
+	o.Recovery = min(max(s.recovery, 2*o.ClientTimeout), s.goal.RecoveryMax)
+	// Each client has one request in flight, and every request may take the whole timeout. Some workloads need an even
+	// number of clients per node.
+	nodes := float64(len(o.Nodes()))
+	perNode := 2 * math.Ceil((1.1*o.Rate*o.ClientTimeout.Seconds()/nodes+16)/2)
+	o.Concurrency = fmt.Sprintf("%.0fn", perNode)
+	return o, perNode * nodes
+}
+
+// measureGoodput offers twice the given capacity. It also returns the outcome of that run, which is zero if there was
+// none. An invalid run does not disqualify the configuration, whose capacity was found with valid runs.
+func (s *capacitySearch) measureGoodput(seed uint64, capacity float64, interrupts <-chan os.Signal) (g goodput, out testbench.Outcome) {
+	o, clients := s.overloadOptions(seed, capacity)
+	if clients > overloadClientsMax {
+		g.note = fmt.Sprintf("no goodput: twice the capacity needs %s clients, but the limit is %s; try a shorter --client-timeout",
+			report.Grouped(int(clients)), report.Grouped(overloadClientsMax))
+		return g, out
+	}
+	out = s.run(o, interrupts)
+	if out.Err == nil && !out.Interrupted && isInvalid(&out) && len(out.Results.Problems) == 0 && o.Recovery < s.goal.RecoveryMax && hasFinals(out.History) {
+		o.Recovery = s.goal.RecoveryMax // The nodes may need longer to work off their backlogs.
+		out = s.run(o, interrupts)
+	}
+	l, due := out.Run.Load, o.Rate*o.TimeLimit.Seconds()
+	switch {
+	case out.Err != nil || l == nil:
+		g.note = fmt.Sprintf("no goodput: the run at twice the capacity failed: %v", cmp.Or[any](out.Err, "it ended early"))
+	case float64(l.NotStarted) > (1-offeredShareMin)*due:
+		g.note = fmt.Sprintf("no goodput: this machine could offer only %s of %s ops/s, which is twice the capacity",
+			report.Grouped(int((due-float64(l.NotStarted))/o.TimeLimit.Seconds())), report.Grouped(int(o.Rate)))
+	default:
+		g.measured, g.perSecond = true, servedPerSecond(out.History, o.TimeLimit/2, o.TimeLimit)
+		if isInvalid(&out) {
+			g.note = "a run at twice the capacity was invalid: " + sim.Failure(&out)
+		}
+	}
+	return g, out
+}
+
+func hasFinals(h history.History) bool { return len(h) > 0 && h[len(h)-1].Final }
+
+// servedPerSecond returns the rate of the operations that were served in a period, which is relative to the first
+// operation. As in [testbench.Load], an operation is served unless it times out, is rejected as temporarily unavailable,
+// or gets an error that leaves its outcome unknown.
+func servedPerSecond(h history.History, from, to time.Duration) float64 {
+	served := 0
+	for i := range h {
+		op := &h[i]
+		if at := op.Time - h[0].Time; op.Type == history.Invoke || op.Process == history.Nemesis || op.Final || at < from || at >= to {
+			continue
+		}
+		if op.Error == nil || op.Type == history.Fail && !bytes.Contains(op.Error, []byte("temporarily-unavailable")) && !bytes.Contains(op.Error, []byte("net-timeout")) {
+			served++
+		}
+	}
+	return float64(served) / (to - from).Seconds()
+}
