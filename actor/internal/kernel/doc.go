@@ -1,12 +1,18 @@
 // Package kernel is the core of the actor runtime. It owns mailboxes, the life cycle and supervision, timers, requests,
 // and the live executor. Package actor is its public face, and documents the behaviour.
 //
-// The kernel knows no optional feature. Features attach through three interfaces, and it imports none of them:
+// The kernel imports no optional feature, but it is their shared implementation, and its boundary is wide: packages
+// actor, sim, replay, monitor, node and task use its types and fields directly. It calls them mainly through these
+// interfaces:
 //
-//   - An [Executor] decides who runs next and what time it is, and gives each actor its [Queue]. Packages sim and replay
-//     implement it.
+//   - An [Executor] decides who runs next and what time it is, and gives each actor its [Queue]. Packages sim and
+//     replay implement it.
 //   - A [Hook] observes the steps of one actor. Package monitor, recordings and traces implement it.
 //   - An [Action] is a signal that runs in its receiver's goroutine, such as the result of actor.Do.
+//
+// Other interfaces serve single features. For example, an [Auditor] lets the simulator check the rules for actors, and
+// a [Tracer] sees the contents of messages. Two files exist only for a feature: notice.go for actor.Explore, and
+// coroutines.go for package task.
 //
 // Read the files in this order:
 //
