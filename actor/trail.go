@@ -120,6 +120,9 @@ func (tr *trail) entering(from interface{ origin() *Source }) *kernel.Signal {
 		return nil
 	}
 	source, _ := from.(*Source)
+	if from, isAdmitted := from.(kernel.Admitted); isAdmitted {
+		source = from.Admitted().(*Source)
+	}
 	if from, isValue := from.(Source); isValue {
 		source = from.origin()
 	}

@@ -17,13 +17,13 @@ type workerPool struct {
 	owner     *kernel.Actor
 	ctx       context.Context
 	cancel    context.CancelFunc
-	idle      []worker        // workers without a job
-	workers   []*kernel.Actor // all workers
-	discarded int             // number of results that arrived after the end of the incarnation
-	failed    int             // how many of those were errors other than the cancellation
-	skipped   bool            // a job that was queued has returned the cancellation
-	lap       *kernel.WorkLap // nil unless the input has to wait for the queue
-	queue     []job           // jobs that are waiting for a worker
+	idle      []worker         // workers without a job
+	workers   []*kernel.Actor  // all workers
+	discarded int              // number of results that arrived after the end of the incarnation
+	failed    int              // how many of those were errors other than the cancellation
+	skipped   bool             // a job that was queued has returned the cancellation
+	gauge     *kernel.JobQueue // nil until the queue has exceeded the owner's capacity
+	queue     []job            // jobs that are waiting for a worker
 }
 
 func newWorkerPool(owner *kernel.Actor) kernel.Work {
@@ -50,9 +50,9 @@ func (w *workerPool) add(j job) {
 func (w *workerPool) End(deadline time.Duration) {
 	sim.CancellingWork(w.owner)
 	w.cancel()
-	w.advanceLap(len(w.queue))
 	queue := w.queue
 	w.queue = nil
+	w.updateGauge()
 	if len(w.idle) == len(w.workers) {
 		return
 	}
@@ -73,16 +73,13 @@ func (w *workerPool) End(deadline time.Duration) {
 	}
 }
 
-// startLap applies back-pressure to a node's input if the queue is long.
-func (w *workerPool) startLap() {
-	if w.lap == nil && w.owner.Overflow() == kernel.Grow && len(w.queue) > w.owner.Capacity() {
-		w.lap = w.owner.System().StartWorkLap(len(w.queue))
+// updateGauge lets the edge of a node see a long queue.
+func (w *workerPool) updateGauge() {
+	if w.gauge == nil && w.owner.Overflow() == kernel.Grow && len(w.queue) > w.owner.Capacity() {
+		w.gauge = kernel.NewJobQueue(w.owner)
 	}
-}
-
-func (w *workerPool) advanceLap(jobs int) {
-	if w.lap != nil && w.lap.Advance(jobs) {
-		w.lap = nil
+	if w.gauge != nil {
+		w.gauge.SetLength(len(w.queue))
 	}
 }
 
@@ -140,7 +137,7 @@ func (w *workerPool) spawnWorker(sys *System) worker {
 
 // dispatch hands queued jobs to workers, as far as the option [Workers] allows.
 func (w *workerPool) dispatch() {
-	defer w.startLap()
+	defer w.updateGauge()
 	s := w.owner.Context().(Scope)
 	for len(w.queue) > 0 {
 		if len(w.idle) == 0 {
@@ -155,7 +152,6 @@ func (w *workerPool) dispatch() {
 		worker.SendBy(s, w.queue[0])
 		w.queue[0] = job{}
 		w.queue = w.queue[1:]
-		w.advanceLap(1)
 	}
 }
 

@@ -2,17 +2,17 @@ package testbench
 
 import (
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"eddy/actor/node"
 	"eddy/internal/actorkit/overrides"
+	"eddy/internal/text/overload"
 	"eddy/testbench/stored"
 )
 
 // NodeEnv returns the extra environment variables for the nodes of a run that is stored in dir.
 func (o *Options) NodeEnv(dir string) []string {
-	env := slices.Clone(o.Env)
+	env := append([]string{overload.Variable(o.RequestTimeout())}, o.Env...)
 	if len(o.Overrides) > 0 {
 		env = append(env, node.ActorsVariable+"="+strings.Join(o.Overrides, overrides.Separator))
 	}

@@ -223,6 +223,16 @@ func (ws *workers) answered(w *worker, r workload.Reply) workload.Step {
 	return step
 }
 
+// RequestTimeout returns how long the clients of the run's workload wait for a reply. Nodes are told this time, so that
+// they can reject the requests that they cannot serve in it.
+func (o *Options) RequestTimeout() time.Duration {
+	w, err := o.Workloads.Named(o.Workload)
+	if err != nil {
+		return o.ClientTimeout
+	}
+	return o.clientTimeout(w)
+}
+
 // clientTimeout returns how long clients wait for a reply. A timeout set in the options overrides the workload's.
 func (o *Options) clientTimeout(w *workload.Workload) time.Duration {
 	if w.Timeout == nil || o.ClientTimeout != clientTimeoutDefault {

@@ -72,8 +72,8 @@ type disagreementBody struct {
 	Inquiry     bool     `json:"inquiry"` // the receiver must send its own details
 }
 
-// admit compares the fingerprint in m with this node's, and reports whether the service may handle m.
-func (in *ingress) admit(m *wire.Message) bool {
+// agrees compares the fingerprint in m with this node's, and reports whether the service may handle m.
+func (in *ingress) agrees(m *wire.Message) bool {
 	own := &in.node.terms
 	if own.fingerprint == "" || m.Src == "" || bytes.HasSuffix(m.Body, own.suffix) {
 		return true

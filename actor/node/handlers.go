@@ -8,6 +8,6 @@ import (
 
 func init() {
 	handlers.Slot = func(n any) *any { return n.(*Node).handlers }
-	handlers.ReplyTimeout = func(n any) time.Duration { return n.(*Node).replyTimeout }
+	handlers.TimeLeft = func(n any) time.Duration { return n.(*Node).replyTimeout - n.(*Node).edge.in.aged }
 	handlers.Store = func(kv any) string { return kv.(KV).service }
 }

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"fmt"
 	"runtime/debug"
 	"time"
 
@@ -9,28 +10,34 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node/wire"
+	"eddy/internal/text/jsontext"
 )
 
-// ingress decodes lines of input and routes messages to actors. It belongs to the goroutine that reads standard input,
-// or to a Simulator. It may block while a mailbox is full.
+// ingress routes the messages that have left the edge to actors. It belongs to the goroutine that reads standard input,
+// or to a Simulator.
 type ingress struct {
 	node          *Node
 	service       Service
 	reader        *Reader
 	initialised   bool                     // init has been handled
-	preInit       preInitQueue             // messages that arrived before init
 	loggedUnknown map[string]bool          // message types without a route that have been logged
 	disagreements map[string]*disagreement // by peer
 
-	fatalErr     error // non-nil if handling the most recent line terminated the node
-	endDelivered bool  // the request table has been notified that the input has ended
+	rejections      output         // writes the edge's rejections
+	rejectionBodies map[string]any // their fields by text, encoded once because a rejection must be cheap
+
+	decoded      *delivery     // the decoded form of the input that is being recorded; nil in a replay
+	aged         time.Duration // see delivery; for the message that is being routed
+	fatalErr     error         // non-nil if handling the most recent line terminated the node
+	endDelivered bool          // the request table has been notified that the input has ended
 }
 
 // maxLoggedUnknownTypes is the maximum number of unknown message types that are logged.
 const maxLoggedUnknownTypes = 64
 
 func newIngress(sys *actor.System, log *zap.Logger, output output, service Service, reader *Reader, tracer *tracer) *ingress {
-	return &ingress{
+	in := &ingress{
+		rejections:    output,
 		service:       service,
 		reader:        reader,
 		loggedUnknown: make(map[string]bool),
@@ -39,38 +46,29 @@ func newIngress(sys *actor.System, log *zap.Logger, output output, service Servi
 			now: sys.Elapsed, replyTimeout: clientTimeout - replyMargin, handlers: new(any),
 		},
 	}
+	in.node.edge = newEdge(in)
+	return in
 }
 
-// feed handles one line, which the caller must not modify afterwards. A malformed line has no effect on other lines. An
-// error means that the node must exit.
-func (in *ingress) feed(line []byte) error {
-	m, err := in.reader.decoder.Decode(line)
-	if err != nil {
-		in.rejectLine(m, err)
-		return nil
-	}
-	return in.handleMessage(m)
-}
-
-// handleMessage handles a decoded message. An error means that the node must exit.
-func (in *ingress) handleMessage(m wire.Message) error {
+// deliver handles a message that has left the edge. If the node must exit, it sets fatalErr.
+func (in *ingress) deliver(d *delivery) {
 	switch {
-	case m.Type == "init" && !m.HasInReplyTo:
-		return in.initialise(m)
-	case in.initialised:
-		in.dispatch(m, in.node.now())
+	case d.rejection != "":
+		in.rejectOverload(d)
+	case d.Type == "init" && !d.HasInReplyTo:
+		in.fatalErr = in.initialise(d.Message)
 	default:
-		in.queueUntilInit(m)
+		in.dispatch(d)
 	}
-	return nil
 }
 
 // dispatch passes a reply to the request table, and any other message to its route.
-func (in *ingress) dispatch(m wire.Message, arrived time.Duration) {
+func (in *ingress) dispatch(d *delivery) {
+	m := &d.Message
 	if in.node.tracer != nil {
-		in.node.tracer.recordReceive(&m, arrived)
+		in.node.tracer.recordReceive(m, d.at, d.waited)
 	}
-	if !in.admit(&m) {
+	if !in.agrees(m) {
 		return
 	}
 	if m.HasInReplyTo {
@@ -79,25 +77,50 @@ func (in *ingress) dispatch(m wire.Message, arrived time.Duration) {
 	}
 	to, known := in.node.routes[m.Type]
 	if !known {
-		in.reject(m, Errorf(maelstrom.NotSupported, "this node does not support messages of type %q", truncate(m.Type)))
-		in.logUnknownType(m)
+		in.reject(*m, Errorf(maelstrom.NotSupported, "this node does not support messages of type %q", truncate(m.Type)))
+		in.logUnknownType(*m)
 		return
 	}
-	if err := callRoute(to, m, arrived); err != nil {
+	in.aged = d.aged
+	if err := callRoute(to, d); err != nil {
 		in.node.log.Warn("refused a request", zap.String("src", truncate(m.Src)), zap.String("type", m.Type), errorField(err), stackField(err))
-		in.reject(m, toProtocolError(err))
+		in.node.reportReply(d.ticket, d.at, true)
+		in.reject(*m, toProtocolError(err))
 	}
 }
 
 // callRoute passes a message to its route. It returns a panic in the route as an error, so that the panic affects only
 // this message.
-func callRoute(to route, m wire.Message, arrived time.Duration) (err error) {
+func callRoute(to route, d *delivery) (err error) {
 	defer func() {
 		if value := recover(); value != nil {
-			err = &actor.PanicError{Path: "route " + m.Type, Value: value, Stack: debug.Stack()}
+			err = &actor.PanicError{Path: "route " + d.Type, Value: value, Stack: debug.Stack()}
 		}
 	}()
-	return to(m, arrived)
+	return to.send(d)
+}
+
+// rejectOverload replies with error 11 to a message that the edge has rejected.
+func (in *ingress) rejectOverload(d *delivery) {
+	n := in.node
+	if !in.initialised {
+		in.reject(d.Message, Errorf(maelstrom.TemporarilyUnavailable, "%s", d.rejection))
+		return
+	}
+	if n.tracer != nil {
+		n.tracer.recordReceive(&d.Message, d.at, d.waited)
+	}
+	body := in.rejectionBodies[d.rejection]
+	if body == nil {
+		if in.rejectionBodies == nil || len(in.rejectionBodies) >= maxRejectionTexts {
+			in.rejectionBodies = make(map[string]any)
+		}
+		text := jsontext.AppendString(nil, truncate(d.rejection))
+		body = wire.Encoded(fmt.Sprintf(`"code":%d,"text":%s`, maelstrom.TemporarilyUnavailable, text))
+		in.rejectionBodies[d.rejection] = body
+	}
+	o := origin{node: n, from: d.Src, id: d.MsgID, arrived: d.at - d.aged, source: n.tracer.source()}
+	o.send(in.rejections, "error", body, d.at)
 }
 
 // logUnknownType logs a warning the first time that a message type without a route is received.

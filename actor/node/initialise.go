@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"runtime/debug"
 	"slices"
-	"time"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 	"go.uber.org/zap"
 
 	"eddy/actor"
+	"eddy/actor/node/internal/admission"
 	"eddy/actor/node/internal/handlers"
 	"eddy/actor/node/wire"
 )
@@ -38,8 +38,8 @@ func (in *ingress) parseInit(m wire.Message) (id string, nodes *roster, err erro
 	return body.NodeID, nodes, nil
 }
 
-// initialise handles an init message. The first one starts the service and then dispatches the queued messages. The
-// node acknowledges an identical second init, and rejects a different one.
+// initialise handles an init message. The first one starts the service. The node acknowledges an identical second init,
+// and rejects a different one.
 func (in *ingress) initialise(m wire.Message) error {
 	id, nodes, err := in.parseInit(m)
 	switch {
@@ -67,9 +67,10 @@ func (in *ingress) startService(m wire.Message, id string, nodes *roster) error 
 	in.node.id, in.node.nodes, in.node.log = id, nodes, in.node.log.With(zap.String("node", id))
 	if in.node.tracer != nil {
 		in.node.tracer.setNode(in.node)
-		in.node.tracer.recordReceive(&m, in.node.now())
+		in.node.tracer.recordReceive(&m, in.node.now(), 0)
 	}
-	in.node.rpc = rpcTableRef{spawnRPC(in.node)}
+	table := spawnRPC(in.node)
+	in.node.rpc, in.node.edge.replies = rpcTableRef{table}, in.node.edge.addRoute("", table)
 	in.node.initReply = in.initOrigin(m)
 	if err := callRecovering("service", func() error { return in.service(in.node) }); err != nil {
 		err = fmt.Errorf("node %s cannot start its service: %w", id, err)
@@ -81,10 +82,6 @@ func (in *ingress) startService(m wire.Message, id string, nodes *roster) error 
 	if !in.node.initHeld {
 		in.acknowledgeInit(m)
 	}
-	for _, w := range in.preInit.messages {
-		in.dispatch(w.message, w.arrived)
-	}
-	in.preInit = preInitQueue{}
 	return nil
 }
 
@@ -111,17 +108,10 @@ func (in *ingress) initOrigin(m wire.Message) *origin {
 
 // preInitQueue holds the messages that arrived before init, in order.
 type preInitQueue struct {
-	messages []queuedMessage
+	messages []admission.Message
 	bytes    int // total size of the messages' bodies
 	// overflowLogged is set once an overflow of the queue has been logged.
 	overflowLogged bool
-}
-
-// queuedMessage is a message in a preInitQueue, with the time at which it was read. The client's timeout is measured
-// from that time.
-type queuedMessage struct {
-	message wire.Message
-	arrived time.Duration
 }
 
 // Limits on the size of a preInitQueue.
@@ -130,17 +120,21 @@ const (
 	maxPreInitBytes    = LineMaxDefault // maximum total size of the message bodies
 )
 
-// queueUntilInit queues a message until init, or rejects it if the queue is full.
-func (in *ingress) queueUntilInit(m wire.Message) {
-	q := &in.preInit
+// add queues a message, and reports whether there was space for it.
+func (q *preInitQueue) add(m admission.Message, log *zap.Logger) bool {
 	if len(q.messages) < maxPreInitMessages && (q.bytes == 0 || q.bytes+len(m.Body) <= maxPreInitBytes) {
-		q.messages = append(q.messages, queuedMessage{m, in.node.now()})
+		q.messages = append(q.messages, m)
 		q.bytes += len(m.Body)
-		return
+		return true
 	}
 	if !q.overflowLogged {
 		q.overflowLogged = true
-		in.node.log.Warn("refused messages: too many wait for init", zap.Int("waiting", len(q.messages)), zap.Int("bytes", q.bytes))
+		log.Warn("refused messages: too many wait for init", zap.Int("waiting", len(q.messages)), zap.Int("bytes", q.bytes))
 	}
-	in.reject(m, Errorf(maelstrom.TemporarilyUnavailable, "the node has not received init yet, and %d messages are already waiting for it", len(q.messages)))
+	return false
+}
+
+// rejection returns the text of the error for a message that the queue has no space for.
+func (q *preInitQueue) rejection() string {
+	return fmt.Sprintf("the node has not received init yet, and %d messages are already waiting for it", len(q.messages))
 }

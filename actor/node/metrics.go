@@ -23,6 +23,7 @@ type instruments struct {
 	idSet    chan struct{}   // closed when init has arrived
 	metering *actor.Metering // nil if metrics are disabled
 	reader   *readerMeter    // nil if metrics are disabled
+	input    inputMeter      // nil if metrics are disabled
 	profiler *profiler       // nil before init, or if profiling is disabled
 	log      *zap.Logger
 }
@@ -46,11 +47,16 @@ func newInstruments(o Options) *instruments {
 	if len(o.Actors) > 0 {
 		applied = zap.Strings("overrides", o.Actors)
 	}
-	inst.reader = newReaderMeter(interval)
+	inst.reader, inst.input = newReaderMeter(interval), make(inputMeter, 1)
+	var input inputMetrics
 	inst.metering = actor.MeterTo(interval, func(interval time.Duration, actors []actor.Metrics) {
 		if id := inst.nodeID(); id != "" {
+			edge := zap.Skip()
+			if input = inst.input.next(input); input != (inputMetrics{}) {
+				edge = zap.Reflect("input", input)
+			}
 			log.Info("metrics", zap.String("node", id), zap.Int64("interval_ns", int64(interval)),
-				zap.Int64("reader_busy_ns", int64(inst.reader.take())), zap.Reflect("actors", actors), applied)
+				zap.Int64("reader_busy_ns", int64(inst.reader.take())), edge, zap.Reflect("actors", actors), applied)
 		}
 	})
 	return inst

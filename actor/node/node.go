@@ -16,8 +16,12 @@ type Line struct {
 	Data []byte
 	List []byte // elements omitted from the list at the end of Data; see [Simulated.ShareLists]
 
-	departure *departure // nil if the node is not traced
+	departure *departure    // nil if the node is not traced
+	expires   time.Duration // the time from which a reply to a client must not be written; 0 for other lines
 }
+
+// isLate reports whether the line is a reply to a client that has left.
+func (l *Line) isLate(now time.Duration) bool { return l.expires > 0 && now > l.expires }
 
 // Service spawns the actors of a node and declares its routes. It runs when init arrives, before any other message is
 // handled. If it returns an error, the node sends that as its reply to init and exits.
@@ -39,7 +43,7 @@ type Node struct {
 	routes             map[string]route // keyed by message type
 	handlers           *any             // holds the Ref of the actor that runs the handlers of package task
 	tracer             *tracer          // nil if the node is not traced
-	readerMeter        *readerMeter     // nil unless the node is live and logs metrics
+	edge               *edge            // belongs to the goroutine that reads the input
 	minSharedListBytes int              // size from which a list is passed in Line.List; 0 means never
 	owner              actorContext     // the actor that uses this copy of the Node; set by For
 
@@ -98,8 +102,9 @@ func (n *Node) Log() *zap.Logger { return n.log }
 // drops later replies, because Maelstrom stops reading from a node that writes to a closed client. Only a [Service] may
 // call it.
 //
-// The timeout is counted from when the node reads the request. The node cannot measure how long the request spent in
-// the pipe before that, for example while the process was paused.
+// The timeout is counted from when the node reads the request; without [Node.RejectOverload], from when the requests
+// before it have reached the actors. The node cannot measure how long the request spent in the pipe, for example while
+// the process was paused.
 func (n *Node) AnswerWithin(client time.Duration) { n.replyTimeout = client - replyMargin }
 
 const (
@@ -157,6 +162,11 @@ type actorContext interface{ Source() actor.Source }
 // write encodes a message and sends it to the output. If from is not nil, the trace records it as the cause of the
 // message.
 func (n *Node) write(h wire.Header, fields any, from *actor.Source) actor.Delivery {
+	return n.output.Send(n.encode(h, fields, from))
+}
+
+// encode returns a message as a line of output.
+func (n *Node) encode(h wire.Header, fields any, from *actor.Source) Line {
 	if h.Dest == "" {
 		panic("node: message of type " + h.Type + " has no destination") // Maelstrom would stop reading from this node.
 	}
@@ -185,7 +195,7 @@ func (n *Node) write(h wire.Header, fields any, from *actor.Source) actor.Delive
 	if n.tracer != nil {
 		out.departure = n.tracer.newDeparture(h.Type, fields, from, n.now())
 	}
-	return n.output.Send(out)
+	return out
 }
 
 // initialLineCapacity is the initial capacity, in bytes, of the buffer into which an output line is encoded.

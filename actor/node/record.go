@@ -1,6 +1,7 @@
 package node
 
 import (
+	"bytes"
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
@@ -112,12 +113,44 @@ func (f *recordingFile) Write(p []byte) (n int, err error) {
 	return f.file.Write(p)
 }
 
-// Besides input lines, a recording contains these two events. They begin with a line feed, so they cannot be confused
-// with a line.
+// Besides input lines, a recording contains these events. They begin with a line feed, so they cannot be confused with
+// a line.
 const (
 	inputEnded   = "\ne"
 	inputTooLong = "\nl" // followed by the line's length (8 bytes), the limit (8 bytes) and a prefix of the line
+	// inputWaited is a line that has waited at the edge. It is followed by the fields waited and aged of its delivery and
+	// the length of the rejection, as varints, and then by the rejection and the line.
+	inputWaited = "\nw"
 )
+
+// encode encodes d as an input for a recording.
+func (d *delivery) encode() []byte {
+	if d.waited == 0 && d.rejection == "" {
+		return d.line
+	}
+	data := append(make([]byte, 0, len(inputWaited)+3*binary.MaxVarintLen64+len(d.rejection)+len(d.line)), inputWaited...)
+	for _, n := range []int64{int64(d.waited), int64(d.aged), int64(len(d.rejection))} {
+		data = binary.AppendVarint(data, n)
+	}
+	return append(append(data, d.rejection...), d.line...)
+}
+
+// decodeWaited decodes an inputWaited event, except for the message in its line.
+func decodeWaited(data []byte) (d delivery, ok bool) {
+	var fields [3]int64
+	data = data[len(inputWaited):]
+	for i := range fields {
+		var size int
+		if fields[i], size = binary.Varint(data); size <= 0 {
+			return d, false
+		}
+		data = data[size:]
+	}
+	if fields[2] < 0 || fields[2] > int64(len(data)) {
+		return d, false
+	}
+	return delivery{waited: time.Duration(fields[0]), aged: time.Duration(fields[1]), rejection: string(data[:fields[2]]), line: data[fields[2]:]}, true
+}
 
 // encode encodes e as an inputTooLong event for a recording.
 func (e *lineTooLongError) encode() []byte {
@@ -129,8 +162,14 @@ func (e *lineTooLongError) encode() []byte {
 func (in *ingress) handleInput(data []byte) {
 	const header = len(inputTooLong) + 16
 	switch {
+	case in.decoded != nil:
+		in.deliver(in.decoded)
 	case len(data) == 0 || data[0] != '\n':
-		in.fatalErr = in.feed(data)
+		in.handleLine(delivery{line: data})
+	case bytes.HasPrefix(data, []byte(inputWaited)):
+		if d, ok := decodeWaited(data); ok {
+			in.handleLine(d)
+		}
 	case string(data) == inputEnded:
 		in.endDelivered = in.node.rpc.endInput()
 	case len(data) >= header:
@@ -138,6 +177,17 @@ func (in *ingress) handleInput(data []byte) {
 			length: int(binary.LittleEndian.Uint64(data[header-16:])), limit: int(binary.LittleEndian.Uint64(data[header-8:])), prefix: data[header:],
 		})
 	}
+}
+
+// handleLine decodes the line of d, and delivers or rejects it.
+func (in *ingress) handleLine(d delivery) {
+	var err error
+	if d.Message, err = in.reader.decoder.Decode(d.line); err != nil {
+		in.rejectLine(d.Message, err)
+		return
+	}
+	d.at = in.node.now()
+	in.deliver(&d)
 }
 
 // recordedDisk wraps a node's [Disk]. It runs each operation through [actor.External], so that the result is recorded

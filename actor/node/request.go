@@ -10,6 +10,8 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor"
+	"eddy/actor/internal/kernel"
+	"eddy/actor/node/internal/admission"
 	"eddy/actor/node/wire"
 )
 
@@ -24,12 +26,13 @@ type Request[Q, R any] struct {
 // origin holds the parts of a request that are needed to reply to it.
 type origin struct {
 	node       *Node
-	from       string        // the sender of the request
-	typ        string        // message type of the reply
-	id         int64         // msg_id of the request
-	wantsReply bool          // the sender waits for a reply
-	arrived    time.Duration // when the node read the request
-	source     *actor.Source // cause of the reply, for the trace; nil if the node is not traced
+	from       string           // the sender of the request
+	typ        string           // message type of the reply
+	id         int64            // msg_id of the request
+	wantsReply bool             // the sender waits for a reply
+	arrived    time.Duration    // the time from which the sender's timeout is counted
+	ticket     admission.Ticket // zero unless the edge counts the request
+	source     *actor.Source    // cause of the reply, for the trace; nil if the node is not traced
 }
 
 // WantsReply reports whether the sender waits for a reply. If it does not, Reply and Fail do nothing.
@@ -52,24 +55,56 @@ func (r Request[Q, R]) MessageType() string { return strings.TrimSuffix(r.typ, "
 // has already replied, Refuse sends a second reply, which clients and nodes drop.
 func (r Request[Q, R]) Refuse(cause error) { r.Fail(cause) }
 
-func (o *origin) fail(err *Error) { o.reply("error", errorBody(err)) }
+func (o *origin) fail(err *Error) {
+	isSymptom := err.Code == maelstrom.Timeout || err.Code == maelstrom.TemporarilyUnavailable || err.Code == maelstrom.Crash
+	o.finish("error", errorBody(err), isSymptom)
+}
 
-// reply sends a reply, unless the sender expects none or is a client that has timed out.
-func (o *origin) reply(typ string, fields any) {
+func (o *origin) reply(typ string, fields any) { o.finish(typ, fields, false) }
+
+// finish sends a reply, unless the sender expects none. failed says whether it is an error that overload can cause.
+func (o *origin) finish(typ string, fields any, failed bool) {
 	if !o.wantsReply {
 		return
 	}
-	o.node.observations.removeRequest(o.from, o.id)
-	header := wire.Header{Src: o.node.id, Dest: o.from, Type: typ, InReplyTo: o.id, HasInReplyTo: true}
-	if wire.IsClient(o.from) && o.node.now()-o.arrived > o.node.replyTimeout {
-		o.node.log.Warn("reply dropped: the client has stopped waiting", zap.String("dest", truncate(o.from)), zap.Int64("in_reply_to", o.id))
-		if o.node.recorded { // Record the dropped reply too, because a replay compares all replies.
-			line, _ := wire.AppendMessage(nil, header, fields)
-			o.node.Output(line)
-		}
-		return
+	n, now := o.node, time.Duration(0)
+	n.observations.removeRequest(o.from, o.id)
+	if wire.IsClient(o.from) {
+		now = n.now()
 	}
-	o.node.write(header, fields, o.source)
+	wasLate := o.send(n.output, typ, fields, now)
+	n.reportReply(o.ticket, now, failed || wasLate)
+}
+
+// send sends a reply, unless the sender is a client that has timed out. It needs the time only for a client.
+func (o *origin) send(to output, typ string, fields any, now time.Duration) (wasLate bool) {
+	n, isClient := o.node, wire.IsClient(o.from)
+	header := wire.Header{Src: n.id, Dest: o.from, Type: typ, InReplyTo: o.id, HasInReplyTo: true}
+	if isClient && now-o.arrived > n.replyTimeout {
+		n.logLateReply(o.from, zap.Int64("in_reply_to", o.id))
+		if n.recorded { // Record the dropped reply too, because a replay compares all replies.
+			line, _ := wire.AppendMessage(nil, header, fields)
+			n.Output(line)
+		}
+		return true
+	}
+	line := n.encode(header, fields, o.source)
+	if isClient && typ != "init_ok" {
+		line.expires = kernel.Later(kernel.Later(o.arrived, n.replyTimeout), replyMargin/2)
+	}
+	to.Send(line)
+	return false
+}
+
+func (n *Node) logLateReply(client string, request zap.Field) {
+	n.log.Warn("reply dropped: the client has stopped waiting", zap.String("dest", truncate(client)), request)
+}
+
+// reportReply tells the edge that a request is no longer in progress.
+func (n *Node) reportReply(t admission.Ticket, at time.Duration, failed bool) {
+	if t != (admission.Ticket{}) {
+		n.edge.replied(admission.Reply{Ticket: t, At: at, Failed: failed})
+	}
 }
 
 // wantsReply reports whether the sender of m expects a reply, which is the case if m has a msg_id and a source.
@@ -78,8 +113,11 @@ func wantsReply(m wire.Message) bool { return m.HasMsgID && m.Src != "" }
 // None is an empty message body, such as the body of broadcast_ok.
 type None struct{}
 
-// route decodes a message and sends it to an actor. arrived is the time at which the message was read.
-type route func(m wire.Message, arrived time.Duration) error
+// route leads the messages of one type to an actor.
+type route struct {
+	edge *admission.Route
+	send func(*delivery) error // decodes a message and sends it
+}
 
 // Handle routes messages of type typ to an actor. It decodes their fields into a Q, and wrap turns the request into a
 // message for the actor. Requests whose fields cannot be decoded get error 12 and never reach the actor. Messages from
@@ -97,13 +135,14 @@ func Handle[Q, R, M any](n *Node, typ string, to actor.Ref[M], wrap func(Request
 	_, isNone := any(*new(Q)).(None) // None has no fields to decode
 	// Only the first request is checked against these names.
 	untagged := untaggedFields(reflect.TypeFor[Q]())
-	n.routes[typ] = func(m wire.Message, arrived time.Duration) error {
+	send := func(d *delivery) error {
+		m, arrived := &d.Message, d.at-d.aged
 		if untagged != nil {
 			n.warnOfSpelling(typ, untagged, m.Body)
 			untagged = nil
 		}
 		r := Request[Q, R]{From: m.Src, origin: origin{
-			node: n, from: m.Src, typ: replyType, id: m.MsgID, wantsReply: wantsReply(m), arrived: arrived,
+			node: n, from: m.Src, typ: replyType, id: m.MsgID, wantsReply: wantsReply(*m), arrived: arrived, ticket: d.ticket,
 		}}
 		if !isNone {
 			if err := shape.Unmarshal(m.Body, &r.Body); err != nil {
@@ -111,13 +150,11 @@ func Handle[Q, R, M any](n *Node, typ string, to actor.Ref[M], wrap func(Request
 			}
 		}
 		r.source = n.tracer.source()
-		n.observations.addRequest(&m, to.Path(), arrived)
-		wrapped := wrap(r)
-		n.readerMeter.pause()
-		to.SendFrom(wrapped, r.source) // If the actor has terminated, this rejects the request.
-		n.readerMeter.resume()
+		n.observations.addRequest(m, to.Path(), arrived)
+		to.SendFrom(wrap(r), admitted{r.source}) // If the actor has terminated, this rejects the request.
 		return nil
 	}
+	n.routes[typ] = route{n.edge.addRoute(typ, to), send}
 }
 
 // checkRoute panics if messages of type typ cannot be routed to an actor with the given message type. shapeErr is the

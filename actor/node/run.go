@@ -3,7 +3,6 @@ package node
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"slices"
@@ -16,6 +15,7 @@ import (
 	"eddy/actor/internal/kernel"
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/actorkit/replay"
+	"eddy/internal/text/overload"
 )
 
 // Options configure a node. The zero value is valid.
@@ -30,6 +30,11 @@ type Options struct {
 	Record   RecordOptions // where to record the node for a replay; the zero value uses [RecordVariable]
 	Disk     Disk          // for services that store data; may be nil
 	Reader   *Reader       // input decoder, which simulated nodes may share; if nil, a new one is used
+
+	// ClientTimeout is how long the node's clients wait for a reply. If it is positive, the node rejects the requests that
+	// it cannot serve in that time; see [Node.RejectOverload]. If it is zero, a live node uses the environment variable
+	// EDDY_CLIENT_TIMEOUT, which `eddy test` sets.
+	ClientTimeout time.Duration
 
 	// Actors override the options of the actors whose paths match a pattern. Each has the form of the flag --actor,
 	// such as "gossip/link/*:mailbox=16,overflow=drop-oldest"; see docs/benchmarks.md and [actor.WithOverride].
@@ -53,6 +58,12 @@ func Run(service Service, o Options) error {
 	}
 	o, closeLog := o.withDefaults()
 	defer closeLog()
+	if text := os.Getenv(overload.TimeoutVariable); o.ClientTimeout == 0 && text != "" {
+		var err error
+		if o.ClientTimeout, err = time.ParseDuration(text); err != nil {
+			o.Log.Warn(overload.TimeoutVariable+" is ignored: expected a duration, such as 5s", zap.String("value", truncate(text)))
+		}
+	}
 	o.Actors = slices.Concat(o.Actors, actorsFromEnv())
 	if err := overrides.CheckLive(o.Actors); err != nil {
 		o.Log.Error("the node failed", errorField(err))
@@ -70,10 +81,8 @@ func Run(service Service, o Options) error {
 	sys := in.node.System
 	read, stop := make(chan error, 1), make(chan struct{})
 	defer close(stop)
-	go func() {
-		lines := newLineReader(in.node.tracer.wrapInput(instruments.reader.wrap(o.In)), o.LineMax)
-		read <- callRecovering("stdin", func() error { return in.readAll(lines, input, stop) })
-	}()
+	live := newLiveInput(in, o, input, instruments, stop)
+	go func() { read <- callRecovering("stdin", func() error { return live.readAll(o.LineMax) }) }()
 	var err error
 	select {
 	case err = <-read:
@@ -92,17 +101,18 @@ func Run(service Service, o Options) error {
 // services can still reply while they stop. That system is not recorded for replay.
 func newLive(on actor.Executor, service Service, o Options, instruments *instruments) (in *ingress, output *actor.System) {
 	observer, tracer := actor.WithObserver(logObserver{o.Log, instruments.nodeID}), newTracer(o.Trace)
-	sys := actor.NewSystem("node", on, observer, overridesOption(o.Actors, false), tracer.systemOption(), instruments.systemOption(), actor.WithWatchdog(watchdogTimeout))
+	sys := actor.NewSystem("node", on, observer, withEdge, overridesOption(o.Actors, false), tracer.systemOption(), instruments.systemOption(), actor.WithWatchdog(watchdogTimeout))
 	output = actor.NewSystem("output", actor.Live(), observer, overridesOption(o.Actors, true), instruments.systemOption())
 	began := sys.Began()
 	now := func() time.Duration { return time.Since(began) }
-	in = newIngress(sys, o.Log, spawnWriter(output, instruments.wrapOutput(o.Out), tracer, now), instruments.wrapService(service), o.Reader, tracer)
+	stdout := spawnWriter(output, instruments.wrapOutput(o.Out), tracer, now, func(client string) { in.node.logLateReply(client, zap.Skip()) })
+	in = newIngress(sys, o.Log, stdout, instruments.wrapService(service), o.Reader, tracer)
+	in.node.edge.connect(stdout, o.ClientTimeout)
 	in.node.now, in.node.recorded, in.node.disk = now, o.Record.Dir != "", o.Disk
 	if in.node.recorded && o.Disk != nil {
 		in.node.disk = recordedDisk{sys, o.Disk.Name(), o.Disk}
 	}
 	in.node.lineMax = o.LineMax
-	in.node.readerMeter = instruments.reader
 	if !in.node.recorded { // A recording needs the hash of each whole line.
 		in.node.minSharedListBytes = minWriterListBytes
 	}
@@ -152,35 +162,6 @@ func (o Options) withDefaults() (Options, func()) {
 		o.Out = os.Stdout
 	}
 	return o, closeLog
-}
-
-// readAll feeds lines to the node until the input ends or the node exits.
-func (in *ingress) readAll(r *lineReader, input func([]byte), stop <-chan struct{}) error {
-	for {
-		line, err := r.next()
-		select {
-		case <-stop:
-			return nil
-		default:
-		}
-		switch {
-		case err == nil:
-			if input(line); in.fatalErr != nil {
-				return in.fatalErr
-			}
-		case errors.Is(err, io.EOF):
-			if queued := len(in.preInit.messages); queued > 0 {
-				in.node.log.Warn("the input ended before init: the first message must be init", zap.Int("unanswered", queued))
-			}
-			return nil
-		default:
-			tooLong := new(lineTooLongError)
-			if !errors.As(err, &tooLong) {
-				return fmt.Errorf("node: read standard input: %w", err)
-			}
-			input(tooLong.encode())
-		}
-	}
 }
 
 // rejectLongLine rejects a line that exceeds the limit. If the beginning of the line names its sender, the sender gets

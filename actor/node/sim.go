@@ -29,6 +29,8 @@ type Simulated struct {
 	exitErr     error     // the error with which the node has exited, if known
 	killed      bool
 
+	input simInput
+
 	observe func(*actor.Record) // see [simObserver]; may be nil
 }
 
@@ -36,8 +38,9 @@ type Simulated struct {
 // system, which appears in traces and seeds the actors' random number generators; it is usually the ID that init will
 // assign.
 //
-// The node passes each line of output to out, with its line feed, one at a time and in order. out is called inside a
-// step of the simulator. It may call [actor.Simulator.At] and Feed, and may keep the line, but it must not run the
+// The node passes each line of output to out, with its line feed, one at a time and in order, except that a rejection
+// for overload takes no service time and may overtake other lines. out is called inside a step of the simulator.
+// It may call [actor.Simulator.At] and Feed, and may keep the line, but it must not run the
 // simulator.
 //
 // Options.In and Options.Out are ignored. If Options.Log is nil, nothing is logged; otherwise the log uses virtual
@@ -60,20 +63,35 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 	if tracer != nil {
 		tracer.serviceTime = w.ServiceTime()
 	}
-	s.sys = actor.NewSystem(name, s.host, observer, tracer.systemOption(), overridesOption(o.Actors, false))
+	s.sys = actor.NewSystem(name, s.host, observer, withEdge, tracer.systemOption(), overridesOption(o.Actors, false))
 	s.output = actor.NewSystem(name+"/output", s.host, observer, overridesOption(o.Actors, true))
+	sends := tracer.newSendTracer()
+	write := func(l Line) {
+		if l.isLate(w.Elapsed()) {
+			s.in.node.logLateReply(l.Dest, zap.Skip())
+			return
+		}
+		sends.recordSend(&l, w.Elapsed)
+		sends.flush()
+		s.write(l)
+	}
 	sink := actor.Spawn(s.output, "stdout", func(*actor.Context[Line]) actor.Actor[Line] {
-		sends := tracer.newSendTracer()
-		return actor.Func[Line](func(c *actor.Context[Line], l Line) {
-			sends.recordSend(&l, c.Elapsed)
-			sends.flush()
-			s.write(l)
-		})
+		return actor.Func[Line](func(_ *actor.Context[Line], l Line) { write(l) })
 	}, outputOptions()...)
 	s.in = newIngress(s.sys, log, sink, service, s.options.Reader, tracer)
+	s.in.rejections = immediateOutput(write)
+	s.connectEdge(sink)
 	s.in.node.disk, s.in.node.observations = s.options.Disk, newObservations()
 	s.in.node.lineMax = s.options.LineMax
 	return s
+}
+
+// immediateOutput writes lines without the stdout actor, so that they take no service time.
+type immediateOutput func(Line)
+
+func (write immediateOutput) Send(l Line) actor.Delivery {
+	write(l)
+	return actor.Accepted
 }
 
 // nodeID returns the ID of the node, or "" before init.
@@ -126,7 +144,11 @@ func (s *Simulated) read(line []byte) {
 	case len(line) > s.options.LineMax:
 		s.in.rejectLongLine(&lineTooLongError{prefix: line, length: len(line), limit: s.options.LineMax})
 	default:
-		s.exitOnError(s.in.feed(line))
+		if m, err := s.in.reader.decoder.Decode(line); err != nil {
+			s.in.rejectLine(m, err)
+		} else {
+			s.receive(m)
+		}
 	}
 }
 
@@ -147,7 +169,7 @@ func (s *Simulated) readParsed(p Parsed) {
 		s.read(p.Line()) // Errors must quote the whole line.
 		return
 	}
-	s.exitOnError(s.in.handleMessage(m))
+	s.receive(m)
 }
 
 func (s *Simulated) exited() bool { return s.killed || s.Err() != nil }

@@ -56,7 +56,7 @@ func (r rpcTableRef) call(call *pendingCall, by actor.Asker[wire.Raw]) {
 }
 
 func (r rpcTableRef) deliverReply(msgID int64, reply *rpcReply, source *actor.Source) {
-	r.to.SendFrom(rpcMessage{kind: rpcAnswer, number: msgID, answer: reply}, source)
+	r.to.SendFrom(rpcMessage{kind: rpcAnswer, number: msgID, answer: reply}, admitted{source})
 }
 
 func (r rpcTableRef) endInput() (delivered bool) {
@@ -73,7 +73,10 @@ type requestTable struct {
 	nextLateLog int                    // the value of lateCount at which to log next
 }
 
-// rpcCapacity is the number of queued calls and replies above which the request table delays the node's input.
+// rpcPath is the path of the request table.
+const rpcPath = "rpc"
+
+// rpcCapacity is the number of queued calls and replies above which further replies wait at the edge of the node.
 const rpcCapacity = 1024
 
 // spawnRPC spawns the request table. A late reply must never match a request of a later incarnation. Therefore msg_ids
@@ -81,8 +84,7 @@ const rpcCapacity = 1024
 // the msg_ids used before the node was killed. The clock may be skewed, even to a time before msgIDEpoch.
 func spawnRPC(n *Node) actor.Ref[rpcMessage] {
 	var last int64
-	kernel.SystemOf(n.System).ExemptFromThrottle("rpc") // A reply that waited for a backlog could miss its deadline.
-	return actor.Spawn(n, "rpc", func(c *actor.Context[rpcMessage]) actor.Actor[rpcMessage] {
+	return actor.Spawn(n, rpcPath, func(c *actor.Context[rpcMessage]) actor.Actor[rpcMessage] {
 		if c.Restarts() == 0 {
 			last = c.Now().Sub(msgIDEpoch).Abs().Microseconds()
 		}

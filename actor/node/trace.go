@@ -3,7 +3,6 @@ package node
 import (
 	"bytes"
 	"fmt"
-	"io"
 	"os"
 	"strconv"
 	"strings"
@@ -174,8 +173,8 @@ func (t *tracer) setName(id string, sys *actor.System) {
 // that count tenths of a second, so tags repeat after two days.
 const incarnationTags = 36 * 36 * 36 * 36
 
-// recordReceive records a message from the input, and sets its origin for the receiving actor.
-func (t *tracer) recordReceive(m *wire.Message, at time.Duration) {
+// recordReceive records a message that leaves the edge, and sets its origin for the receiving actor.
+func (t *tracer) recordReceive(m *wire.Message, at, waited time.Duration) {
 	mark, marked := findMark(m)
 	_, peer := t.peers[m.Src]
 	switch {
@@ -197,7 +196,7 @@ func (t *tracer) recordReceive(m *wire.Message, at time.Duration) {
 	t.arriving.Clock = t.clock
 	s := t.stdin
 	o := s.begin(at, actor.RecordReceive).text(`,"type":`, m.Type).id(`,"id":"`, t.arriving.ID).text(`,"src":`, m.Src).
-		int(`,"clock":`, int64(t.clock))
+		int(`,"waited_ns":`, int64(waited)).int(`,"clock":`, int64(t.clock))
 	s.end(s.withBody(o, m.Body))
 	if t.sinceRead++; !t.batching || t.sinceRead <= unbatchedLines {
 		s.Flush()
@@ -209,25 +208,18 @@ func (t *tracer) recordReceive(m *wire.Message, at time.Duration) {
 // remaining records are batched to save time.
 const unbatchedLines = 8
 
-// wrapInput returns a reader that flushes the buffered trace records before it waits for more input.
-func (t *tracer) wrapInput(from io.Reader) io.Reader {
-	if t == nil {
-		return from
+// flushInput flushes the records of received messages. It must be called before the input's goroutine blocks.
+func (t *tracer) flushInput() {
+	if t != nil {
+		t.stdin.Flush()
 	}
-	return tracedInput{from, t}
 }
 
-// tracedInput flushes the records of received messages before each read.
-type tracedInput struct {
-	src    io.Reader
-	tracer *tracer
-}
-
-func (in tracedInput) Read(p []byte) (int, error) {
-	in.tracer.stdin.Flush()
-	n, err := in.src.Read(p)
-	in.tracer.sinceRead, in.tracer.batching = 0, err == nil
-	return n, err
+// didRead is called after each read of the input, with its error.
+func (t *tracer) didRead(err error) {
+	if t != nil {
+		t.sinceRead, t.batching = 0, err == nil
+	}
 }
 
 // externalID derives an ID for a message from a client or a service from the message's own fields.

@@ -10,10 +10,12 @@ import (
 // writer is the actor that writes lines to standard output. It combines all queued lines into one write, and never
 // writes part of a line. It sends no messages, so its senders can safely block on it.
 type writer struct {
-	w      io.Writer
-	buffer []byte               // complete lines that have not been written
-	sends  *sendTracer          // nil if tracing is disabled
-	now    func() time.Duration // the node's clock, for the trace
+	w         io.Writer
+	buffer    []byte               // complete lines that have not been written
+	sends     *sendTracer          // nil if tracing is disabled
+	now       func() time.Duration // the node's clock
+	dropped   func(client string)  // logs a reply that has expired in the mailbox
+	flushedAt time.Duration        // when the last write ended; only a write can delay the writer for long
 }
 
 const (
@@ -25,13 +27,17 @@ const (
 )
 
 // spawnWriter spawns the stdout actor, which writes lines to the given writer.
-func spawnWriter(s actor.Scope, to io.Writer, tracer *tracer, now func() time.Duration) actor.Ref[Line] {
+func spawnWriter(s actor.Scope, to io.Writer, tracer *tracer, now func() time.Duration, dropped func(client string)) actor.Ref[Line] {
 	return actor.Spawn(s, "stdout", func(*actor.Context[Line]) actor.Actor[Line] {
-		return &writer{w: to, sends: tracer.newSendTracer(), now: now}
+		return &writer{w: to, sends: tracer.newSendTracer(), now: now, dropped: dropped}
 	}, outputOptions()...)
 }
 
 func (w *writer) Receive(_ *actor.Context[Line], line Line) {
+	if line.isLate(w.flushedAt) {
+		w.dropped(line.Dest)
+		return
+	}
 	if line.departure != nil {
 		w.sends.recordSend(&line, w.now)
 	}
@@ -62,6 +68,7 @@ func (w *writer) flush() {
 		w.buffer = nil
 		panic(&writeError{err})
 	}
+	w.flushedAt = w.now()
 	if cap(w.buffer) > 4*flushThresholdBytes {
 		w.buffer = nil // do not retain a buffer that has grown large
 	} else {

@@ -57,7 +57,10 @@ func (c *Cluster) Serve(ctx context.Context, flags *pflag.FlagSet, s service.Ser
 		Cluster: c.name, Service: s.Workload.Name, ID: c.id, Nodes: c.nodes, Log: func(text string) { fmt.Fprintln(os.Stderr, text) },
 		Run: func(in io.Reader, out io.Writer) error {
 			options.In, options.Out = in, out
-			return node.Run(built, options)
+			return node.Run(func(n *node.Node) error {
+				n.RejectOverload() // The clients of a cluster have timeouts.
+				return built(n)
+			}, options)
 		},
 	}
 	if err := n.Validate(); err != nil {

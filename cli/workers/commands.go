@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"eddy/cli/program"
+	"eddy/internal/text/overload"
 )
 
 // Commands decides which nodes a worker is willing to run for remote tests. It never accepts commands, paths or
@@ -29,8 +30,8 @@ func (n *Commands) Command(work json.RawMessage, dir string) (*exec.Cmd, error) 
 		return nil, fmt.Errorf("its node description is not valid JSON: %w", err)
 	}
 	for _, variable := range node.Env {
-		if !strings.HasPrefix(variable, "EDDY_TRACE=") {
-			return nil, fmt.Errorf("it sets %.40q in the environment; only EDDY_TRACE is allowed", variable)
+		if name, _, _ := strings.Cut(variable, "="); name != "EDDY_TRACE" && name != overload.TimeoutVariable {
+			return nil, fmt.Errorf("it sets %.40q in the environment; only EDDY_TRACE is allowed, apart from %s", variable, overload.TimeoutVariable)
 		}
 	}
 	switch {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"eddy/internal/text/overload"
 	"eddy/internal/text/textfile"
 	"eddy/remote"
 	"eddy/testbench"
@@ -69,19 +70,20 @@ func (r *Nodes) Check(flags *pflag.FlagSet, engine string) error {
 // Settle determines what the workers run. bin and args are the values that the user gave, and o holds the command that
 // would start a node on this machine.
 func (r *Nodes) Settle(bin string, args []string, o *testbench.Options) error {
+	timeout := []string{overload.Variable(o.RequestTimeout())}
 	switch {
 	case r.on == Embedded:
 		path, err := realtime.FindProgram(o.Bin)
-		r.node = nodeWork{Bin: path, Args: o.Args, Env: o.Env}
+		r.node = nodeWork{Bin: path, Args: o.Args, Env: append(timeout, o.Env...)}
 		return err
 	case bin == "":
-		r.node = nodeWork{Workload: o.Workload, Args: args}
+		r.node = nodeWork{Workload: o.Workload, Args: args, Env: timeout}
 	case programs.IsWASM(bin):
 		r.node, r.program = nodeWork{Bin: filepath.Base(bin), Args: args}, bin
 	case bin != filepath.Base(bin):
 		return fmt.Errorf("--bin %s: workers run programs from their own --allow-bin directory: specify the file name in that directory, such as --bin %s", bin, filepath.Base(bin))
 	default:
-		r.node = nodeWork{Bin: bin, Args: args, Env: o.Env}
+		r.node = nodeWork{Bin: bin, Args: args, Env: append(timeout, o.Env...)}
 	}
 	return nil
 }

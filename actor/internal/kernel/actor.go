@@ -30,7 +30,6 @@ func (a *Actor) init(c typed, sys *System, path string, o Options) {
 	a.id, a.inbox, a.limits = identity{sys: sys, path: path}, a, o.Limits.shared()
 	a.typed, a.isWorker = c, o.Worker
 	a.box.init(o)
-	a.box.unthrottled = path == sys.unthrottled
 	a.addHooks()
 	a.box.queue = sys.exec.Prepare(a, o)
 	if a.box.done == nil {
@@ -119,11 +118,4 @@ func (actor *Actor) Rand() *rand.Rand {
 		actor.random = rand.New(rand.NewPCG(a, b))
 	}
 	return actor.random
-}
-
-// NoteDepth updates the high-water mark of the mailbox.
-func (a *Actor) NoteDepth(depth int) {
-	if int32(depth) > a.maxDepth {
-		a.maxDepth = int32(depth)
-	}
 }

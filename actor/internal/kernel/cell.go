@@ -86,24 +86,25 @@ func (c *Cell[M, C]) Send(m M, sig *Signal, from *Actor, call *Caller) Delivery 
 	return a.id.sys.exec.Send(a, Parcel{m, sig}, Sender{Caller: call})
 }
 
-// SendWait is Send for a sender that waits for space. It may use the channel's reserved slots.
-func (c *Cell[M, C]) SendWait(m M, sig *Signal) Delivery {
+// SendWait is Send for a sender that waits for space, or has already done so (see [Admitted]). It may use the channel's
+// reserved slots.
+func (c *Cell[M, C]) SendWait(m M, sig *Signal, admitted bool) Delivery {
 	a := &c.actor
 	if a.hooks != nil {
 		sig = a.hooks.sending(sig, nil)
 	}
-	if len(a.box.held) == 0 && len(a.id.sys.congested) == 0 {
+	if len(a.box.held) == 0 && (admitted || len(a.id.sys.congested) == 0) {
 		select { // A blocking select takes three times as long.
 		case c.channel <- envelope[M]{m, sig}:
 			a.afterSend()
 			return Accepted
 		default:
 		}
-		if cap(c.channel) >= int(a.box.capacity) && put(c, envelope[M]{m, sig}, nil) {
+		if !admitted && cap(c.channel) >= int(a.box.capacity) && put(c, envelope[M]{m, sig}, nil) {
 			return Accepted
 		}
 	}
-	return a.id.sys.exec.Send(a, Parcel{m, sig}, Sender{Blocks: true})
+	return a.id.sys.exec.Send(a, Parcel{m, sig}, Sender{Blocks: true, Admitted: admitted})
 }
 
 // pump is the typed form of repeated calls of [Actor.handle], for the messages in the channel of a running actor. It
@@ -120,6 +121,7 @@ func (c *Cell[M, C]) pump() (Parcel, source) {
 	for q := (liveQueue{a}); ; env = (envelope[M]{}) { // An idle actor must not retain its last message.
 		if a.spills {
 			if p, found := a.box.annex.spillway.next(); found {
+				q.took()
 				return p, fromSpillway
 			}
 		}
@@ -136,6 +138,9 @@ func (c *Cell[M, C]) pump() (Parcel, source) {
 		env = <-c.channel
 		// Messages are handled in bursts, because reading the channel's length for each would slow the senders down.
 		for burst := q.burst(len(c.channel)); ; env, burst = <-c.channel, burst-1 {
+			if a.box.hasAnnex() {
+				q.took()
+			}
 			if !env.sig.IsMessage() || a.phase != Running {
 				return pack(&env), fromChannel
 			}

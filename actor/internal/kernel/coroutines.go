@@ -2,8 +2,8 @@ package kernel
 
 // This file supports actors that run parts of their steps in coroutines, as package task does.
 
-// ActorOf returns the actor of an *actor.Context. Package actor sets it.
-var ActorOf func(context any) *Actor
+// ActorOf returns the actor of an *actor.Context or an actor.Ref. Package actor sets it.
+var ActorOf func(public any) *Actor
 
 // Joiner is implemented by the hooks and queues that recognise their actor by its goroutine.
 type Joiner interface{ Join() (leave func()) }

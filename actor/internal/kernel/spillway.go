@@ -28,8 +28,12 @@ type spillway struct {
 	awaitsOthers flag // the actor's restart is waiting for other actors
 	backsOff     flag // the actor's restart is waiting for its backoff
 
-	listed flag     // the spillway is in System.congested
-	lap    chan lap // holds the most recent lap
+	listed   flag     // the spillway is in System.congested
+	lap      chan lap // holds the most recent lap
+	relieved flag     // wakes one sender that waits for the end of a congestion
+
+	watcher chan func() // see [Gauge.Watch]
+	taken   counter     // number of calls of a watcher
 
 	// These fields belong to the actor. With [DropOldest], senders evict from front, so it is used only by whoever has
 	// taken the batches.
@@ -51,6 +55,7 @@ func newSpillway(q liveQueue) *spillway {
 	s := &spillway{
 		queue: q, intake: make(chan Parcel, batchSize), store: make(chan *batches, 1), lap: make(chan lap, 1),
 		marked: newFlag(), progress: newFlag(), awaitsOthers: newFlag(), backsOff: newFlag(), listed: newFlag(),
+		relieved: newFlag(), watcher: make(chan func(), 1), taken: newCounter(),
 	}
 	s.store <- &batches{}
 	return s

@@ -23,6 +23,8 @@ type queue struct {
 	holder         *ownership.Actor // the actor's entry in the shared-memory checker; created on first use
 	outbox         outbox
 	blocked        []blockedInput // the hosts whose input waits for this actor
+	watcher        func()         // see [kernel.Gauge]; may be nil
+	watchedTakes   int            // number of calls of a watcher
 	ordered        *orderedActor  // nil unless the simulator has an ordering
 	invariants     []*invariant   // those that the actor has declared
 	watched        *watchedActor  // nil unless an invariant reads the actor's state
@@ -115,6 +117,7 @@ func (q *queue) removed(p kernel.Parcel) {
 		q.taken++
 		q.releaseInput()
 	}
+	q.wakeWatcher()
 	if q.holder != nil {
 		q.holder.Took()
 	}
@@ -132,6 +135,7 @@ func (q *queue) Close() {
 	rest := q.Backlog
 	q.Backlog, q.queued = kernel.Backlog{}, 0
 	q.releaseInput()
+	q.wakeWatcher()
 	q.actor.DiscardAll(rest.Kept.All())
 	q.actor.DiscardAll(rest.Entries.All())
 }

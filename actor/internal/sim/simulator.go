@@ -229,6 +229,7 @@ func (sim *Simulator) Send(to *kernel.Actor, p kernel.Parcel, s kernel.Sender) k
 		panic("it has sent a message, but may only read")
 	}
 	sim.ordering.operate()
+	s.Admitted = s.Admitted && sim.ordering == nil // In a search, an edge sees no backlog; see queue.Length.
 	if q := queueOf(to); p.Signal.IsMessage() && (sim.ordering != nil || sim.stallFor != nil) {
 		q.admitting(p.Signal.IsTick())
 		sim.sender().makeExact(q)

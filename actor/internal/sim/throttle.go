@@ -33,18 +33,15 @@ func (q *queue) startLap(receiver *queue) (isOver func() bool) {
 // Throttle runs the simulation for a sender that drives it. The input of a host passes this message, and waits before
 // its next one. Other events and steps cannot wait.
 func (q *queue) Throttle(caller *kernel.Caller) (expired bool) {
-	sim, root := q.simulator, rootOf(q.actor.System())
+	sim := q.simulator
 	sim.ordering.readCongestion()
-	root.congested = slices.DeleteFunc(root.congested, func(other *queue) bool {
-		other.listed = other.isCongested()
-		return !other.listed
-	})
-	if len(root.congested) == 0 || sim.running != nil || q.pausedHost() != nil || q.actor.HasEnded() {
+	congested := q.congestedQueues()
+	if len(congested) == 0 || sim.running != nil || q.pausedHost() != nil || q.actor.HasEnded() {
 		return false
 	}
 	sim.ordering.touchAll()
 	var laps []func() bool
-	for _, other := range root.congested {
+	for _, other := range congested {
 		other.throttling()
 		switch isOver := other.startLap(q); {
 		case isOver():
@@ -63,28 +60,46 @@ func (q *queue) Throttle(caller *kernel.Caller) (expired bool) {
 	return len(laps) > 0 && checkExpiry(caller)
 }
 
-// AwaitWork defers the next input of the host until the lap ends or makes no progress.
-func (h *Host) AwaitWork(lap *kernel.WorkLap) {
-	sim := h.simulator
-	if sim.entering != h || sim.ordering != nil {
-		return
+func (q *queue) Owner() *kernel.Actor { return q.actor }
+
+// Length hides the backlog if a search chooses the steps, because the search does not follow what an edge reads.
+func (q *queue) Length() int {
+	if q.ordered != nil {
+		return 0
 	}
-	h.blockedOn++
-	patience := &cancelToken{}
-	lap.OnDone = func() {
-		lap.OnDone = nil
-		sim.events.cancel(patience)
-		h.unblock()
+	return q.Len()
+}
+
+func (q *queue) Watch(wake func()) { q.watcher = wake }
+func (q *queue) Taken() int        { return q.watchedTakes }
+
+// wakeWatcher is called when the queue has become shorter.
+func (q *queue) wakeWatcher() {
+	if wake := q.watcher; wake != nil {
+		q.watcher = nil
+		q.watchedTakes++
+		wake()
 	}
-	var wait func()
-	wait = func() {
-		sim.cancellableAt(kernel.Later(sim.time, kernel.WorkPatience), patience, func() {
-			if lap.HasAdvanced() {
-				wait()
-			} else {
-				lap.OnDone()
-			}
-		})
+}
+
+func (q *queue) Congested(to []kernel.Gauge) []kernel.Gauge {
+	if q.ordered != nil {
+		return to
 	}
-	wait()
+	for _, other := range q.congestedQueues() {
+		if other.actor.Phase() != kernel.Restarting {
+			to = append(to, other)
+		}
+	}
+	return to
+}
+
+// congestedQueues returns the congested mailboxes of the actor's system, and removes the others from the list.
+func (q *queue) congestedQueues() []*queue {
+	root := rootOf(q.actor.System())
+	root.congested = slices.DeleteFunc(root.congested, func(other *queue) bool {
+		other.listed = other.isCongested()
+		return !other.listed
+	})
+	return root.congested
 }

@@ -15,9 +15,8 @@ import (
 )
 
 const (
-	// maxWaiting limits the waiting handlers of each request type. Blocking the input instead would also block the
-	// replies that they wait for. Each type has its own limit, so that waiting requests cannot keep out the requests
-	// that would release them.
+	// maxWaiting limits the waiting handlers of each request type. Each type has its own limit, so that waiting requests
+	// cannot keep out the requests that would release them.
 	maxWaiting = 10_000
 	// mailboxCapacity is the capacity of the actor that runs the handlers.
 	mailboxCapacity = 256
@@ -30,7 +29,7 @@ const (
 // request or a reply without fields.
 //
 // Handlers of all types start in the order in which their messages were read, and each runs without interruption until
-// it waits. The sender gets an error reply in these cases:
+// it waits. If the node is overloaded, that order holds for each sender. The sender gets an error reply in these cases:
 //
 //   - The handler returns a [*node.Error], which keeps its code. Most codes promise that the request had no effect (see
 //     [node.Definite]), so a handler that has already changed something must not pass such an error on.
@@ -67,10 +66,10 @@ func handlersOf(n *node.Node) actor.Ref[message] {
 	return (*slot).(actor.Ref[message])
 }
 
-// deadlineOf returns the deadline of a request that the node has just read.
+// deadlineOf returns the deadline of a request that the node is routing.
 func deadlineOf(n *node.Node) time.Duration {
 	now := n.Elapsed()
-	return now + min(handlers.ReplyTimeout(n), never-now) - deadlineMargin
+	return now + min(handlers.TimeLeft(n), never-now) - deadlineMargin
 }
 
 // request is the message that starts a handler, and the job of its task.

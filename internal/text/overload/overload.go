@@ -2,7 +2,10 @@
 // bench reads them.
 package overload
 
-import "strings"
+import (
+	"strings"
+	"time"
+)
 
 // Event is the event of the warning that an overloaded node logs.
 const Event = "overloaded"
@@ -10,6 +13,9 @@ const Event = "overloaded"
 // TimeoutVariable is the name of the environment variable that tells a node how long its clients wait, such as 5s. Such
 // a node rejects the requests that it cannot serve in time.
 const TimeoutVariable = "EDDY_CLIENT_TIMEOUT"
+
+// Variable returns the entry of the environment that sets [TimeoutVariable].
+func Variable(timeout time.Duration) string { return TimeoutVariable + "=" + timeout.String() }
 
 // Cause is what limits a node. One of its fields is set.
 type Cause struct {

@@ -21,9 +21,10 @@ import (
 
 // Config holds the settings that all nodes of a run share.
 type Config struct {
-	Args        []string      // passed to every program
-	ServiceTime time.Duration // virtual time that a step takes
-	Pauses      string        // see testbench.Options.Pauses
+	Args          []string      // passed to every program
+	ServiceTime   time.Duration // virtual time that a step takes
+	Pauses        string        // see testbench.Options.Pauses
+	ClientTimeout time.Duration // see testbench.Options.RequestTimeout; native programs find it in their environment
 	// Hold suspends the run at a given time, so that a debugger can attach to one node's program; see [Holds].
 	Hold Hold
 	// Log receives what a node writes to its standard error. It may be nil.
@@ -167,6 +168,9 @@ func (g *Guest) SetClock(ahead time.Duration) { g.ahead = ahead }
 
 // Now returns the program's wall-clock time.
 func (g *Guest) Now() time.Time { return g.Simulator.Now().Add(g.ahead + g.offset) }
+
+// ClientTimeout returns [Config.ClientTimeout].
+func (g *Guest) ClientTimeout() time.Duration { return g.cluster.config.ClientTimeout }
 
 // Pauses returns the value of testbench.Options.Pauses, which determines when the program's goroutines pause, and
 // the pauses that the value lists explicitly for this incarnation.

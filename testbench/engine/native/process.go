@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"eddy/internal/text/overload"
 	"eddy/testbench/engine/guest"
 	"eddy/testbench/engine/internal/limit"
 )
@@ -92,7 +93,7 @@ func (p *process) spawn() error {
 		}
 	}
 	p.in, p.out = toProgram[1], fromProgram[0]
-	env := environment(p.home.dir)
+	env := append(environment(p.home.dir), overload.Variable(p.node.ClientTimeout()))
 	if p.home.program.race {
 		env = append(env, "GORACE=exitcode=0 log_path="+p.home.dir+racesSuffix)
 	}

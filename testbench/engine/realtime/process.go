@@ -50,9 +50,7 @@ type process struct {
 func (e *engine) startLocal(bin string) (Process, error) {
 	// The program runs in the current directory, so that relative paths in its arguments work.
 	command := exec.Command(bin, e.options.Args...)
-	if env := e.options.NodeEnv(e.dir); len(env) > 0 {
-		command.Env = append(os.Environ(), env...)
-	}
+	command.Env = append(os.Environ(), e.options.NodeEnv(e.dir)...)
 	p, err := e.starter.StartPiped(command)
 	if err != nil {
 		return nil, startError(bin, err)

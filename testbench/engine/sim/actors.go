@@ -3,6 +3,7 @@ package sim
 import (
 	"bytes"
 	"math/rand/v2"
+	"time"
 
 	"go.uber.org/zap/zapcore"
 
@@ -27,12 +28,12 @@ type Actors struct {
 // Config returns the configuration for one run. Each run needs its own.
 func (a Actors) Config(meta report.Meta) Config {
 	reader := &node.Reader{}
-	disks := make(map[string]*actorDisk)
+	disks, clientTimeout := make(map[string]*actorDisk), new(time.Duration)
 	start := func(w *actor.Simulator, id string, out func([]byte)) Process {
 		if disks[id] == nil {
 			disks[id] = &actorDisk{files: disk.Simulated{Node: id}, rng: w.Rand()}
 		}
-		options := node.Options{Disk: disks[id].files.Open(), LineMax: a.LineMax, Reader: reader, Actors: a.Overrides}
+		options := node.Options{Disk: disks[id].files.Open(), LineMax: a.LineMax, Reader: reader, Actors: a.Overrides, ClientTimeout: *clientTimeout}
 		if a.Logs != nil {
 			options.Log, options.Trace = a.Logs.logger(id), a.Trace
 			options.Trace.To = a.Logs.Records(id)
@@ -45,7 +46,7 @@ func (a Actors) Config(meta report.Meta) Config {
 		}
 		return disks[id]
 	}
-	return Config{Meta: meta, Actors: true, inProcess: true, overrides: a.Overrides, Start: start, Disk: diskOf}
+	return Config{Meta: meta, Actors: true, inProcess: true, overrides: a.Overrides, clientTimeout: clientTimeout, Start: start, Disk: diskOf}
 }
 
 type actorDisk struct {

@@ -66,6 +66,9 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 	if options.Ordered() && config.Choose == nil {
 		config.Choose = orderOf(&options)
 	}
+	if config.clientTimeout != nil {
+		*config.clientTimeout = options.RequestTimeout()
+	}
 	s := &Session{config: config, simulator: actor.NewSimulator(options.Seed), seed: options.Seed, turns: make(map[string]uint64)}
 	s.maxWork = min(max(1, options.MaxWork), 1e9) // The limits that it multiplies must not overflow.
 	s.simulator.Late(options.Jitter)

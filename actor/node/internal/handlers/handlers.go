@@ -19,8 +19,8 @@ type Closed struct{}
 var (
 	// Slot returns the variable in which a *node.Node keeps the Ref of the actor that runs its handlers.
 	Slot func(node any) *any
-	// ReplyTimeout returns the age of a client's request from which a *node.Node drops the reply.
-	ReplyTimeout func(node any) time.Duration
+	// TimeLeft returns the time until a *node.Node would drop the reply to the request that it is routing.
+	TimeLeft func(node any) time.Duration
 	// Store returns the name of the service that a node.KV calls.
 	Store func(kv any) string
 )

@@ -1,0 +1,190 @@
+package node
+
+import (
+	"time"
+
+	"eddy/actor"
+	"eddy/actor/internal/kernel"
+	"eddy/actor/node/internal/admission"
+	"eddy/actor/node/wire"
+)
+
+// edge connects the rules of package admission to a node. It belongs to the goroutine that reads the input, or to a
+// Simulator; input.go and siminput.go drive it. A recording begins behind the edge, so a replay does not use it.
+type edge struct {
+	*admission.Edge
+	in      *ingress
+	sys     *kernel.System
+	stdout  kernel.Gauge
+	replies *admission.Route // leads to the request table
+	preInit preInitQueue
+
+	rejects       bool          // the node knows that its clients have timeouts
+	clientTimeout time.Duration // see Options.ClientTimeout
+	timeout       time.Duration // how long the node has for a request; set by start
+
+	// The driver sets these functions. Any goroutine may call wake and replied.
+	pass    func(*delivery)       // passes a message to the ingress
+	wake    func()                // makes the driver call serve soon
+	replied func(admission.Reply) // makes the driver call Replied
+
+	current  admission.Message // the message that is leaving the edge; a field, so that it needs no allocation
+	delivery delivery
+	gauges   []kernel.Gauge
+	backlogs []admission.Backlog
+
+	report overloadReport
+}
+
+// delivery is a message that has left the edge.
+type delivery struct {
+	wire.Message
+	line      []byte        // nil in a simulation
+	at        time.Duration // when it left
+	waited    time.Duration // how long it was at the edge
+	aged      time.Duration // how much of that counts towards its sender's timeout
+	ticket    admission.Ticket
+	rejection string // the text of the error if the edge has rejected the message
+}
+
+// admitted is the origin of a message that the edge has admitted; see [kernel.Admitted].
+type admitted struct{ *actor.Source }
+
+func (a admitted) Admitted() any { return a.Source }
+
+// RejectOverload declares that the node's clients have timeouts. The node then replies with error 11 to a client's
+// request that it cannot serve in time, before the request has any effect, so that it goes on serving as many as it can.
+// Without this call, or [Options.ClientTimeout], an overloaded node slows down its input instead, which suits a file.
+// Only a [Service] may call it.
+func (n *Node) RejectOverload() { n.edge.rejects = true }
+
+// withEdge is the option for the system of a node that receives input.
+func withEdge(s *actor.System) { kernel.SystemOf(s).ListLongMailboxes() }
+
+func newEdge(in *ingress) *edge {
+	e := &edge{in: in, sys: kernel.SystemOf(in.node.System)}
+	e.Edge, e.pass = admission.New(e), in.deliver
+	return e
+}
+
+// connect prepares the edge of a node that receives input. stdout is the Ref of the actor that writes the output.
+func (e *edge) connect(stdout output, clientTimeout time.Duration) {
+	e.stdout, e.clientTimeout = kernel.ActorOf(stdout).Queue(), clientTimeout
+}
+
+// addRoute returns the route of the messages that go to an actor, which is given as an actor.Ref.
+func (e *edge) addRoute(typ string, to any) *admission.Route {
+	return e.AddRoute(typ, kernel.ActorOf(to))
+}
+
+// receive takes a message from the input. The caller must then call serve.
+func (e *edge) receive(m *wire.Message, line []byte) {
+	now := e.in.node.now()
+	switch wasInitialised := e.in.initialised; {
+	case m.Type == "init" && !m.HasInReplyTo:
+		e.pass(&delivery{Message: *m, line: line, at: now})
+		if e.in.initialised && !wasInitialised {
+			e.start()
+		}
+	case wasInitialised:
+		e.current = admission.Message{Message: *m, Line: line, Read: now}
+		e.offer(now)
+	case !e.preInit.add(admission.Message{Message: *m, Line: line, Read: now}, e.in.node.log):
+		e.pass(&delivery{Message: *m, line: line, at: now, rejection: e.preInit.rejection()})
+	}
+}
+
+// start is called when the service has declared its routes. It offers the messages that arrived before init.
+func (e *edge) start() {
+	e.timeout = e.in.node.replyTimeout
+	if e.clientTimeout > 0 {
+		e.timeout, e.rejects = min(e.timeout, max(e.clientTimeout-replyMargin, e.clientTimeout/2)), true
+	}
+	e.Start(e.timeout, e.rejects)
+	for _, m := range e.preInit.messages {
+		e.current = m
+		e.offer(e.in.node.now())
+		e.serve()
+	}
+	e.preInit = preInitQueue{}
+}
+
+// offer passes the current message to the rules.
+func (e *edge) offer(now time.Duration) {
+	m := &e.current
+	if m.Route = e.replies; !m.HasInReplyTo {
+		m.Route = e.in.node.routes[m.Type].edge
+	}
+	if e.Offer(m, now) {
+		e.release(now, "")
+	}
+}
+
+// maxServed is the number of messages after which serve reads the clock again.
+const maxServed = 16
+
+// serve admits and rejects waiting messages for as long as it can. It returns when to call it again at the latest.
+func (e *edge) serve() (retry time.Duration) {
+	for served, now := 0, time.Duration(0); e.Len() > 0; served++ {
+		if served%maxServed == 0 {
+			now = e.in.node.now()
+		}
+		switch decision, cause := e.Next(&e.current, now); decision {
+		case admission.Admit:
+			e.release(now, "")
+		case admission.Reject:
+			e.release(now, e.noteRejection(cause, now))
+		default:
+			return min(e.Retry(), e.noteWait(now))
+		}
+	}
+	return admission.Never
+}
+
+// release passes the current message on.
+func (e *edge) release(now time.Duration, rejection string) {
+	m := &e.current
+	e.delivery = delivery{m.Message, m.Line, now, now - m.Read, now - m.Since, m.Ticket, rejection}
+	e.report.WaitMax = max(e.report.WaitMax, e.delivery.waited)
+	e.pass(&e.delivery)
+	e.current, e.delivery = admission.Message{}, delivery{} // An idle node must not retain its last message.
+}
+
+// Mailbox implements [admission.Node].
+func (e *edge) Mailbox(queue any) admission.Backlog {
+	a := queue.(*kernel.Actor)
+	b := admission.Backlog{Queue: queue, Actor: a.Path(), Length: a.Queue().Length(), Capacity: a.Capacity()}
+	if b.Length >= min(admission.MinRoom, b.Capacity) {
+		e.watch(a.Queue(), &b)
+	}
+	if b.Length > b.Capacity && (a.Overflow() != kernel.Grow || b.Actor == rpcPath) {
+		b.Full = a.Queue().Messages() > b.Capacity
+	}
+	return b
+}
+
+// Shared implements [admission.Node].
+func (e *edge) Shared() []admission.Backlog {
+	e.gauges, e.backlogs = e.sys.Congested(e.gauges[:0]), e.backlogs[:0]
+	if e.rejects && e.stdout.Length() >= admission.MinRoom {
+		e.gauges = append(e.gauges, e.stdout)
+	}
+	for _, g := range e.gauges {
+		_, isWork := g.(*kernel.JobQueue)
+		b := admission.Backlog{Queue: g, Actor: g.Owner().Path(), Capacity: g.Owner().Capacity() + 1, IsOutput: g == e.stdout, IsWork: isWork}
+		if b.IsOutput {
+			b.Capacity = max(g.Owner().Capacity()/2, admission.MinRoom)
+		}
+		e.watch(g, &b)
+		e.backlogs = append(e.backlogs, b)
+	}
+	return e.backlogs
+}
+
+// watch completes the reading of a long queue. If messages are waiting, the edge is woken when the queue gets shorter.
+func (e *edge) watch(g kernel.Gauge, b *admission.Backlog) {
+	if e.Len() > 0 {
+		g.Watch(e.wake)
+	}
+	b.Length, b.Taken = g.Length(), g.Taken()
+}

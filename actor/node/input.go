@@ -1,0 +1,188 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"go.uber.org/zap"
+
+	"eddy/actor/node/internal/admission"
+)
+
+// liveInput is the goroutine that reads the input of a live node and drives its edge.
+type liveInput struct {
+	edge   *edge
+	src    io.Reader
+	record func([]byte) // passes an input to the ingress, and records it if the node is recorded
+	stop   <-chan struct{}
+	busy   *readerMeter // may be nil
+	meter  inputMeter   // may be nil
+
+	woken       chan struct{}
+	replies     chan admission.Reply
+	lostReplies chan struct{} // holds a token if replies was full
+	reads       chan readResult
+	timer       *time.Timer
+}
+
+type readResult struct {
+	n   int
+	err error
+}
+
+const (
+	// replyCapacity is the number of replies that may be reported while the input's goroutine does not run.
+	replyCapacity = 4096
+	// maxPause is the longest pause while messages are waiting. An actor that terminates does not wake the edge.
+	maxPause = 100 * time.Millisecond
+)
+
+func newLiveInput(in *ingress, o Options, record func([]byte), instruments *instruments, stop <-chan struct{}) *liveInput {
+	e := in.node.edge
+	l := &liveInput{
+		edge: e, src: o.In, record: record, stop: stop, busy: instruments.reader, meter: instruments.input,
+		woken: make(chan struct{}, 1), replies: make(chan admission.Reply, replyCapacity), lostReplies: make(chan struct{}, 1),
+		reads: make(chan readResult, 1), timer: time.NewTimer(admission.Never),
+	}
+	e.wake = func() { raise(l.woken) }
+	e.replied = func(r admission.Reply) {
+		select {
+		case l.replies <- r:
+		default:
+			raise(l.lostReplies)
+		}
+	}
+	if in.node.recorded {
+		e.pass = func(d *delivery) {
+			in.decoded = d
+			record(d.encode())
+			in.decoded = nil
+		}
+	}
+	return l
+}
+
+// raise puts a token into a channel with one slot, unless it holds one.
+func raise(signal chan<- struct{}) {
+	select {
+	case signal <- struct{}{}:
+	default:
+	}
+}
+
+// readAll passes lines to the node until the input ends or the node exits.
+func (l *liveInput) readAll(lineMax int) error {
+	defer l.timer.Stop()
+	in, lines := l.edge.in, newLineReader(l, lineMax)
+	for {
+		line, err := lines.next()
+		if l.isStopped() {
+			return nil
+		}
+		switch {
+		case err == nil:
+			if l.receive(line); in.fatalErr != nil {
+				return in.fatalErr
+			}
+		case errors.Is(err, io.EOF):
+			if queued := len(l.edge.preInit.messages); queued > 0 {
+				in.node.log.Warn("the input ended before init: the first message must be init", zap.Int("unanswered", queued))
+			}
+			l.serveWhile(func() bool { return l.edge.Len() > 0 })
+			l.pause()
+			return nil
+		default:
+			tooLong := new(lineTooLongError)
+			if !errors.As(err, &tooLong) {
+				return fmt.Errorf("node: read standard input: %w", err)
+			}
+			l.record(tooLong.encode())
+		}
+	}
+}
+
+func (l *liveInput) isStopped() bool {
+	select {
+	case <-l.stop:
+		return true
+	default:
+		return false
+	}
+}
+
+// receive passes a line to the edge, and waits while that is full.
+func (l *liveInput) receive(line []byte) {
+	m, err := l.edge.in.reader.decoder.Decode(line)
+	if err != nil {
+		l.record(line) // The ingress rejects it.
+		return
+	}
+	l.countReplies()
+	if l.edge.receive(&m, line); l.edge.Len() > 0 {
+		l.serveWhile(l.edge.IsFull)
+	}
+}
+
+// countReplies tells the edge about the replies that the actors have sent.
+func (l *liveInput) countReplies() {
+	for range len(l.replies) {
+		l.edge.Replied(<-l.replies)
+	}
+	if len(l.lostReplies) > 0 {
+		<-l.lostReplies
+		l.edge.ForgetRequests()
+	}
+}
+
+// Read reads the input. While messages are waiting, another goroutine does that, so that this one can serve them.
+func (l *liveInput) Read(p []byte) (n int, err error) {
+	defer func() { l.edge.in.node.tracer.didRead(err) }()
+	if l.edge.Len() == 0 {
+		l.pause()
+		defer l.busy.resume()
+		return l.src.Read(p)
+	}
+	go func() {
+		var r readResult
+		if panicked := callRecovering("stdin", func() error { r.n, r.err = l.src.Read(p); return nil }); panicked != nil {
+			r.err = panicked
+		}
+		l.reads <- r
+		raise(l.woken)
+	}()
+	l.serveWhile(func() bool { return len(l.reads) == 0 && l.edge.Len() > 0 })
+	l.pause()
+	defer l.busy.resume()
+	select {
+	case r := <-l.reads:
+		return r.n, r.err
+	case <-l.stop:
+		return 0, io.EOF
+	}
+}
+
+// serveWhile serves the waiting messages once, and then for as long as the condition holds and the node runs.
+func (l *liveInput) serveWhile(condition func() bool) {
+	for retry := l.edge.serve(); condition() && !l.isStopped(); retry = l.edge.serve() {
+		l.pause()
+		l.timer.Reset(min(retry-l.edge.in.node.now(), maxPause))
+		select {
+		case <-l.woken:
+		case r := <-l.replies:
+			l.edge.Replied(r)
+		case <-l.timer.C:
+		case <-l.stop:
+		}
+		l.busy.resume()
+		l.countReplies()
+	}
+}
+
+// pause must be called before the goroutine blocks.
+func (l *liveInput) pause() {
+	l.edge.in.node.tracer.flushInput()
+	l.meter.publish(l.edge)
+	l.busy.pause()
+}

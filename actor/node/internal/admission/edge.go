@@ -1,0 +1,370 @@
+package admission
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"eddy/actor/node/wire"
+)
+
+// Node gives an [Edge] readings of the queues inside a node.
+type Node interface {
+	// Mailbox returns a reading of the queue that was passed to [Edge.AddRoute].
+	Mailbox(queue any) Backlog
+	// Shared returns the long queues to which any message may lead. The edge does not keep the slice.
+	Shared() []Backlog
+}
+
+// Cause is what holds up a message: the backlog of an actor, or the window of a type of request.
+type Cause struct {
+	Actor string
+	Type  string
+	Open  int // the number of requests of that type that are in progress
+}
+
+// Decision is what happens to a message.
+type Decision uint8
+
+// The decisions about a message.
+const (
+	Wait Decision = iota
+	Admit
+	Reject
+)
+
+// Never is the result of [Edge.Retry] if only a change in the node's queues can admit a message.
+const Never = time.Duration(math.MaxInt64)
+
+const (
+	// MaxBytes limits the memory of the waiting messages, separately for clients and for all other senders. A single
+	// message may be larger.
+	MaxBytes = 32 << 20
+	// maxSlowedBytes replaces MaxBytes at an edge that does not reject. It reads ahead only to find replies and peers'
+	// messages.
+	maxSlowedBytes = 1 << 20
+	// deadlineMargin is how long before the timeout a request should be finished.
+	deadlineMargin = 100 * time.Millisecond
+)
+
+// Edge holds the messages that a node has read, until its actors have room for them.
+type Edge struct {
+	node    Node
+	timeout time.Duration // how long the node has for a client's request
+	rejects bool
+
+	routes    []*Route
+	mailboxes map[any]*mailbox
+	shared    sharedQueues
+
+	replies, peers lane
+	clients        []*lane // one for each route if the edge rejects, and one for all other messages
+	senders        map[string]sender
+	length         int // number of waiting messages
+	clientBytes    int
+	serial         uint64
+	admitted       [2]int64 // number of admitted messages from clients and from peers
+	retry          time.Duration
+}
+
+// The indexes of Edge.admitted.
+const fromClient, fromPeer = 0, 1
+
+// sender describes the waiting messages of one client or peer. They are all in one lane, so that they keep their order.
+type sender struct {
+	lane    *lane
+	waiting int
+}
+
+// Route is a type of message that leads to one mailbox.
+type Route struct {
+	typ     string
+	index   int
+	mailbox *mailbox
+	window  window
+	lane    *lane // for requests from clients
+}
+
+// mailbox is a queue to which routes lead.
+type mailbox struct {
+	queue    any
+	gate     gate // for clients
+	admitted int64
+}
+
+// New returns an edge without routes.
+func New(node Node) *Edge {
+	return &Edge{
+		node: node, clients: []*lane{{}}, retry: Never,
+		mailboxes: make(map[any]*mailbox), senders: make(map[string]sender),
+	}
+}
+
+// AddRoute returns a new route to a queue.
+func (e *Edge) AddRoute(typ string, queue any) *Route {
+	if e.mailboxes[queue] == nil {
+		e.mailboxes[queue] = &mailbox{queue: queue, gate: gate{direct: true}}
+	}
+	r := &Route{typ: typ, index: len(e.routes), mailbox: e.mailboxes[queue], lane: e.clients[0]}
+	e.routes = append(e.routes, r)
+	return r
+}
+
+// Start must be called once, after the last call of AddRoute and before the first message. timeout is how long the node
+// has for a client's request, and rejects says whether it knows that its clients have such a timeout.
+func (e *Edge) Start(timeout time.Duration, rejects bool) {
+	const longest = 24 * time.Hour // keeps the arithmetic on times from overflowing
+	e.timeout, e.rejects = min(max(timeout, time.Millisecond), longest), rejects
+	for _, r := range e.routes {
+		if rejects {
+			r.lane = &lane{}
+			e.clients = append(e.clients, r.lane)
+		}
+	}
+}
+
+// Len returns the number of waiting messages, and Bytes their size.
+func (e *Edge) Len() int   { return e.length }
+func (e *Edge) Bytes() int { return e.clientBytes + e.replies.bytes + e.peers.bytes }
+
+// IsFull reports whether the node must stop reading. It is valid after Next has returned Wait.
+func (e *Edge) IsFull() bool {
+	return max(e.clientBytes, e.replies.bytes+e.peers.bytes) > e.maxBytes()
+}
+
+func (e *Edge) maxBytes() int {
+	if e.rejects {
+		return MaxBytes
+	}
+	return maxSlowedBytes
+}
+
+// Retry returns when to call Next at the latest, after it has returned Wait. It must also be called when an entry leaves
+// a long queue, and after a reply.
+func (e *Edge) Retry() time.Duration { return e.retry }
+
+// Oldest returns when the node read the message that has waited longest, and what holds it up. There must be one.
+func (e *Edge) Oldest() (read time.Duration, cause Cause) {
+	read = Never
+	consider := func(l *lane) {
+		if !l.isEmpty() && l.first().Read < read {
+			read, cause = l.first().Read, l.cause
+		}
+	}
+	consider(&e.replies)
+	consider(&e.peers)
+	for _, l := range e.clients {
+		consider(l)
+	}
+	return read, cause
+}
+
+// Offer passes a message to the edge, and reports whether it is admitted immediately. Otherwise the edge keeps a copy,
+// and the caller must call Next.
+func (e *Edge) Offer(m *Message, now time.Duration) (admitted bool) {
+	l := e.laneOf(m)
+	m.Since = m.Read
+	if isFirst := e.length == 0 || l.isEmpty() && !e.isForClients(l); isFirst && m.Read == now && e.passes(l, m, now) {
+		e.admit(l, m, now)
+		return true
+	}
+	if e.serial++; l.cause == (Cause{}) && m.Route != nil {
+		l.cause.Actor = e.node.Mailbox(m.Route.mailbox.queue).Actor
+	}
+	m.serial = e.serial
+	l.waiting.push(m)
+	e.count(l, m, 1)
+	return false
+}
+
+// laneOf returns the lane for a new message.
+func (e *Edge) laneOf(m *Message) *lane {
+	if len(e.senders) > 0 {
+		if s, isWaiting := e.senders[m.Src]; isWaiting && (s.lane == &e.peers || !m.HasInReplyTo) {
+			return s.lane
+		}
+	}
+	switch {
+	case m.HasInReplyTo:
+		return &e.replies
+	case !wire.IsClient(m.Src):
+		return &e.peers
+	case m.Route == nil:
+		return e.clients[0]
+	}
+	return m.Route.lane
+}
+
+func (e *Edge) isForClients(l *lane) bool { return l != &e.replies && l != &e.peers }
+
+// count counts a message that enters a lane (1) or leaves it (-1).
+func (e *Edge) count(l *lane, m *Message, change int) {
+	e.length += change
+	l.bytes += change * m.size()
+	if e.isForClients(l) {
+		e.clientBytes += change * m.size()
+	}
+	if l == &e.peers || e.rejects && l != &e.replies {
+		if waiting := e.senders[m.Src].waiting + change; waiting > 0 {
+			e.senders[m.Src] = sender{l, waiting}
+		} else {
+			delete(e.senders, m.Src)
+		}
+	}
+	l.standing = l.standing && !l.isEmpty()
+}
+
+// Next moves a waiting message to m if it is admitted or rejected now. For a rejection, it also returns the cause.
+func (e *Edge) Next(m *Message, now time.Duration) (Decision, Cause) {
+	e.retry = Never
+	if e.length == 0 {
+		return Wait, Cause{}
+	}
+	if e.takeFrom(&e.replies, m, now) || e.takeFrom(&e.peers, m, now) {
+		return Admit, Cause{}
+	}
+	if l := e.expired(now); l != nil {
+		l.standing = true
+		l.waiting.pop(m)
+		e.count(l, m, -1)
+		return Reject, l.cause
+	}
+	for after := uint64(0); ; { // Try the lanes in the order of their first messages.
+		var next *lane
+		for _, l := range e.clients {
+			if !l.isEmpty() && l.first().serial > after && (next == nil || l.first().serial < next.first().serial) {
+				next = l
+			}
+		}
+		if next == nil {
+			return Wait, Cause{}
+		}
+		if after = next.first().serial; e.takeFrom(next, m, now) {
+			return Admit, Cause{}
+		}
+	}
+}
+
+// takeFrom moves the first message of a lane to m if it can be admitted.
+func (e *Edge) takeFrom(l *lane, m *Message, now time.Duration) bool {
+	if l.isEmpty() || !e.passes(l, l.first(), now) {
+		return false
+	}
+	l.front().pop(m)
+	e.count(l, m, -1)
+	e.admit(l, m, now)
+	if !e.isForClients(l) || !m.HasMsgID {
+		m.Since = now // No client is waiting for it.
+	}
+	if !e.rejects && !l.isEmpty() {
+		l.first().Since = now // A request must not time out only because the node has read ahead.
+	}
+	return true
+}
+
+// expired returns a lane whose first waiting message must be rejected, or nil.
+func (e *Edge) expired(now time.Duration) *lane {
+	if !e.rejects {
+		return nil
+	}
+	var largest *lane
+	if e.clientBytes > MaxBytes {
+		largest = slices.MaxFunc(e.clients, func(a, b *lane) int { return a.bytes - b.bytes })
+	}
+	for _, l := range e.clients {
+		for l.waiting.length > 0 {
+			m := l.waiting.first()
+			if expiry := m.Read + e.maxWait(l, m); now <= expiry && (l != largest || l.waiting.length+l.overdue.length == 1) {
+				e.retry = min(e.retry, expiry+1)
+				break
+			}
+			if m.HasMsgID && m.Route != nil {
+				return l
+			}
+			var kept Message
+			l.waiting.pop(&kept)
+			l.overdue.push(&kept)
+		}
+	}
+	return nil
+}
+
+// maxWait returns how long a client's request may wait. A burst may use the whole timeout, but a standing queue only adds
+// latency.
+func (e *Edge) maxWait(l *lane, m *Message) time.Duration {
+	wait := e.timeout - deadlineMargin
+	if m.Route != nil {
+		w := &m.Route.window
+		wait -= max(w.latency, w.current.slowest) * 5 / 4
+	}
+	if l.standing {
+		wait = min(wait, e.timeout/4)
+	}
+	return max(wait, e.timeout/16)
+}
+
+// passes reports whether the first message of a lane may enter. If not, it notes the cause and the time of the retry.
+func (e *Edge) passes(l *lane, m *Message, now time.Duration) bool {
+	r := m.Route
+	if r == nil {
+		return true
+	}
+	hold := func(cause Cause, retry time.Duration) bool {
+		l.cause, e.retry = cause, min(e.retry, retry)
+		return false
+	}
+	b := e.node.Mailbox(r.mailbox.queue)
+	switch {
+	case b.Full:
+		return hold(Cause{Actor: b.Actor}, Never)
+	case m.HasInReplyTo:
+		return true
+	case l == &e.peers:
+		if q, retry := e.closedQueue(fromPeer, now); q != nil {
+			return hold(Cause{Actor: q.Actor}, retry)
+		}
+		return true
+	}
+	c, limit := clock{now, e.timeout, r.mailbox.admitted}, b.Capacity
+	if e.rejects {
+		limit = r.mailbox.gate.shortLimit(&b, c)
+	}
+	if ok, retry := r.mailbox.gate.passes(&b, limit, c); !ok {
+		return hold(Cause{Actor: b.Actor}, retry)
+	}
+	if q, retry := e.closedQueue(fromClient, now); q != nil {
+		return hold(Cause{Actor: q.Actor}, retry)
+	}
+	if e.rejects && m.HasMsgID {
+		if ok, retry := r.window.passes(c); !ok {
+			return hold(Cause{Type: r.typ, Open: r.window.open}, retry)
+		}
+	}
+	return true
+}
+
+// admit counts a message that passes has just allowed.
+func (e *Edge) admit(l *lane, m *Message, now time.Duration) {
+	switch r := m.Route; {
+	case r == nil || m.HasInReplyTo:
+	case l == &e.peers:
+		e.admitted[fromPeer]++
+	default:
+		e.admitted[fromClient]++
+		if r.mailbox.admitted++; e.rejects && m.HasMsgID {
+			m.Ticket = r.window.admit(r.index, now)
+		}
+	}
+}
+
+// Replied tells the edge about the reply to a request with a ticket.
+func (e *Edge) Replied(r Reply) {
+	e.routes[r.Ticket.route-1].window.replied(r, clock{now: r.At, timeout: e.timeout})
+}
+
+// ForgetRequests must be called if some replies could not be passed to Replied.
+func (e *Edge) ForgetRequests() {
+	for _, r := range e.routes {
+		r.window.open, r.window.cohorts = 0, [epochs]int{}
+	}
+}

@@ -1,0 +1,185 @@
+package admission
+
+import "time"
+
+// Backlog is a reading of a queue inside the node.
+type Backlog struct {
+	Queue    any    // identifies the queue; must be comparable
+	Actor    string // the path of the actor that owns the queue
+	Length   int
+	Capacity int  // the length at which the queue holds up the input
+	Taken    int  // increases as entries leave a long queue
+	Full     bool // the queue must not get another message, whatever has filled it
+	IsOutput bool // the queue holds the node's output
+	IsWork   bool // the queue holds blocking work, which may be waiting for further input
+}
+
+const (
+	// MinRoom is the length up to which no queue holds up the input, unless its capacity is smaller. With shorter
+	// queues, services that handle their messages in batches would lose throughput.
+	MinRoom = 32
+	// roomPeriod is how much work a queue may hold if that is more than MinRoom messages.
+	roomPeriod = 10 * time.Millisecond
+	// peerRoom is how much longer a queue may be for a peer's message than for a client's.
+	peerRoom = 32
+
+	initialPatience = 100 * time.Millisecond
+	// workPatience is how long queued work must make no progress before it is taken to be waiting for input.
+	workPatience = time.Second
+	// trialTolerance is how much a backlog may fluctuate during a trial.
+	trialTolerance = 2
+	// minPacePeriod is the shortest period of a pace, and the shortest time over which its rate is measured.
+	minPacePeriod = 50 * time.Millisecond
+)
+
+// gate holds up messages while one queue is long.
+//
+// The queue may be long because of background work, which holding up the input does not reduce. So a gate that has been
+// closed for its patience opens on trial, and stays open for as long as the backlog does not grow. Each trial doubles
+// the patience, so a backlog that the input does cause soon gets the time to drain.
+type gate struct {
+	direct bool // admitted messages enter the queue immediately, so the gate needs no pace
+
+	closed    bool
+	closedAt  time.Duration // when the current wait began
+	peak      int           // the largest length during that wait
+	midway    Backlog       // a reading from the middle of that wait, if hasMidway is set
+	hasMidway bool
+	patience  time.Duration // zero means initialPatience
+
+	trial trial
+	pace  pace
+	cycle tally // begins when the gate reopens
+	room  int   // the number of messages that the queue takes in a roomPeriod
+	rate  tally // begins when room is computed
+}
+
+// trial is the state of a gate that tolerates a backlog. The zero value means that there is no trial.
+type trial struct {
+	began   int // the length at the beginning
+	ceiling int // the length at which the gate closes; it follows the backlog down
+	slack   int // the distance between the ceiling and the backlog's lowest point
+	// persistent is set if the queue was being refilled while the input waited. Reaching the ceiling does not end such a
+	// trial, because the backlog would never drain.
+	persistent bool
+}
+
+// tally is the beginning of a span of time in which admitted messages are counted.
+type tally struct {
+	began    time.Duration
+	admitted int64
+	valid    bool
+}
+
+// per returns the number of messages that were admitted in a period, on average.
+func (t tally) per(period time.Duration, c clock) int64 {
+	return (c.admitted - t.admitted) * int64(period) / int64(max(c.now-t.began, 1))
+}
+
+// clock holds the time, and the number of messages that have passed a gate.
+type clock struct {
+	now      time.Duration
+	timeout  time.Duration // how long the node has for a request
+	admitted int64
+}
+
+func (c clock) tally() tally { return tally{c.now, c.admitted, true} }
+
+// shortLimit returns a limit for the queue that keeps its delay short.
+func (g *gate) shortLimit(b *Backlog, c clock) int {
+	if c.now-g.rate.began >= roomPeriod {
+		g.room, g.rate = int(g.rate.per(roomPeriod, c)), c.tally()
+	}
+	return min(max(g.room, MinRoom), b.Capacity)
+}
+
+// passes reports whether a message may enter, given the length at which the gate normally closes. If not, it returns
+// when to ask again even if the queue has not changed.
+func (g *gate) passes(b *Backlog, limit int, c clock) (ok bool, retry time.Duration) {
+	g.followTrial(b.Length, limit)
+	if b.Length < max(limit, g.trial.ceiling) {
+		if g.closed {
+			g.reopen(limit, c)
+		}
+		return g.pace.allows(c.now, c.admitted)
+	}
+	if !g.closed {
+		g.closed, g.peak = true, 0
+		g.restartWait(c.now)
+		if g.trial.persistent {
+			g.trial.ceiling-- // If the backlog was temporary, admitted messages would otherwise keep it up for ever.
+		}
+	}
+	g.peak = max(g.peak, b.Length)
+	if t := &g.trial; t.persistent && b.Length <= t.began+trialTolerance { // The trial has already accepted this much.
+		if end := g.closedAt + initialPatience; c.now < end {
+			return false, end
+		}
+		g.closed, t.ceiling = false, b.Length+t.slack
+		return true, 0
+	}
+	patience := max(g.patience, initialPatience)
+	if !g.hasMidway {
+		if middle := g.closedAt + patience/2; c.now < middle {
+			return false, middle
+		}
+		g.midway, g.hasMidway = *b, true
+	}
+	if end := g.closedAt + patience; c.now < end {
+		return false, end
+	}
+	g.beginTrial(b, patience, c)
+	return true, 0
+}
+
+func (g *gate) restartWait(now time.Duration) { g.closedAt, g.hasMidway = now, false }
+
+// beginTrial opens a gate whose patience has run out.
+func (g *gate) beginTrial(b *Backlog, patience time.Duration, c clock) {
+	// What arrives in the first half of the wait may still be the effect of earlier input.
+	refilled := b.Taken - g.midway.Taken + b.Length - g.midway.Length
+	if b.IsWork && b.Taken == g.midway.Taken && patience >= workPatience {
+		refilled = b.Length
+	}
+	slack := 1 + max(min(refilled, b.Length/2), trialTolerance)
+	g.closed, g.trial = false, trial{began: b.Length, ceiling: b.Length + slack, slack: slack, persistent: refilled > 0}
+	g.patience = 2 * patience
+	if g.trial.persistent { // A backlog that keeps growing by itself must not make requests miss their timeouts.
+		g.patience = min(g.patience, max(c.timeout/2, workPatience))
+	}
+	if !g.direct {
+		g.pace = pace{began: c.now, period: patience / 4, quota: 1, admitted: c.admitted}
+	}
+}
+
+// followTrial ends a trial if the backlog is gone, or has turned out to grow with the input.
+func (g *gate) followTrial(length, limit int) {
+	t := &g.trial
+	switch {
+	case t.ceiling == 0:
+	case length >= t.ceiling && !t.persistent:
+		g.trial, g.pace = trial{}, pace{}
+	default:
+		t.ceiling = min(t.ceiling, length+t.slack)
+		if length <= t.began/2 { // The backlog has shrunk although the input was flowing.
+			g.patience = 0
+		}
+		if length < limit {
+			g.trial = trial{}
+		}
+	}
+}
+
+// reopen opens a gate whose queue has become short. If the queue had kept growing after the gate closed, the input
+// resumes at the rate that the queue has served since the gate last reopened.
+func (g *gate) reopen(limit int, c clock) {
+	g.closed = false
+	if g.direct || g.cycle.valid && c.now-g.cycle.began < minPacePeriod {
+		return
+	}
+	if overshot := g.peak > max(limit, g.trial.ceiling)+2*MinRoom; g.cycle.valid && (overshot || g.pace.isActive(c.now)) {
+		period := max(min(c.now-g.closedAt, c.timeout/4), minPacePeriod)
+		g.pace = pace{began: c.now, period: period, quota: g.cycle.per(period, c)*9/8 + 1, admitted: c.admitted}
+	}
+	g.cycle = c.tally()
+}

@@ -1,0 +1,77 @@
+package admission
+
+import (
+	"slices"
+	"time"
+
+	"eddy/actor/node/wire"
+)
+
+// Message is a message at the edge.
+type Message struct {
+	wire.Message
+	Line  []byte        // the line that contains the message; may be nil
+	Route *Route        // nil if the node has no route for it
+	Read  time.Duration // when the node read it
+
+	// The edge sets these fields.
+	Since  time.Duration // the time from which its sender's timeout is counted
+	Ticket Ticket        // must be passed to [Edge.Replied] unless it is zero
+	serial uint64        // the position of the message in the input
+}
+
+// messageOverhead is the approximate memory that a waiting message takes apart from its text.
+const messageOverhead = 176
+
+func (m *Message) size() int { return max(len(m.Line), len(m.Body)) + messageOverhead }
+
+// fifo is a queue of messages in a ring buffer whose size is a power of two.
+type fifo struct {
+	ring         []Message
+	head, length int
+}
+
+// The ring of an empty fifo is released if it is larger than maxIdleRing.
+const minRing, maxIdleRing = 8, 1024
+
+func (q *fifo) first() *Message { return &q.ring[q.head] }
+
+func (q *fifo) push(m *Message) {
+	if q.length == len(q.ring) {
+		q.ring, q.head = slices.Concat(q.ring[q.head:], q.ring[:q.head], make([]Message, max(q.length, minRing))), 0
+		q.ring = q.ring[:max(2*q.length, minRing)]
+	}
+	q.ring[(q.head+q.length)&(len(q.ring)-1)] = *m
+	q.length++
+}
+
+// pop moves the first message to m.
+func (q *fifo) pop(m *Message) {
+	*m, q.ring[q.head] = q.ring[q.head], Message{}
+	q.head, q.length = (q.head+1)&(len(q.ring)-1), q.length-1
+	if q.length == 0 && len(q.ring) > maxIdleRing {
+		*q = fifo{}
+	}
+}
+
+// lane is a queue whose messages are admitted in order.
+type lane struct {
+	overdue fifo // messages that have waited too long but cannot be rejected; they precede the others
+	waiting fifo
+	bytes   int
+
+	cause    Cause // what has most recently held up the first message
+	standing bool  // a request has been rejected since the lane was last empty
+}
+
+func (l *lane) isEmpty() bool { return l.overdue.length+l.waiting.length == 0 }
+
+// front returns the part of a lane that holds its first message.
+func (l *lane) front() *fifo {
+	if l.overdue.length > 0 {
+		return &l.overdue
+	}
+	return &l.waiting
+}
+
+func (l *lane) first() *Message { return l.front().first() }

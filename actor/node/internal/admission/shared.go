@@ -1,0 +1,88 @@
+package admission
+
+import (
+	"slices"
+	"time"
+)
+
+// sharedQueues holds the gates of the queues of [Node.Shared] that are long, or have been so lately.
+type sharedQueues struct {
+	all     []*sharedQueue
+	byQueue map[any]*sharedQueue
+}
+
+// sharedQueue is a queue to which any message may lead.
+type sharedQueue struct {
+	Backlog
+	longAt      time.Duration // when the queue was last long
+	heldPeersAt time.Duration // when it last held up a peer's message
+	gates       [2]gate       // for clients and for peers
+}
+
+// update stores a reading of the long queues. All others count as empty, and are forgotten after a while.
+func (s *sharedQueues) update(long []Backlog, now, memory time.Duration) {
+	for _, q := range s.all {
+		q.Length = 0
+	}
+	for _, b := range long {
+		q := s.byQueue[b.Queue]
+		if q == nil {
+			if s.byQueue == nil {
+				s.byQueue = make(map[any]*sharedQueue)
+			}
+			q = &sharedQueue{}
+			s.all, s.byQueue[b.Queue] = append(s.all, q), q
+		}
+		q.Backlog, q.longAt = b, now
+	}
+	s.all = slices.DeleteFunc(s.all, func(q *sharedQueue) bool {
+		isOld := now-q.longAt > memory
+		if isOld {
+			delete(s.byQueue, q.Queue)
+		}
+		return isOld
+	})
+}
+
+// closedQueue returns the longest shared queue that holds up messages from clients or from peers, or nil. It asks all
+// gates, so that their waits run concurrently.
+func (e *Edge) closedQueue(from int, now time.Duration) (closed *sharedQueue, retry time.Duration) {
+	long := e.node.Shared()
+	if len(long) == 0 && len(e.shared.all) == 0 {
+		return nil, 0
+	}
+	e.shared.update(long, now, 2*e.timeout)
+	c := clock{now, e.timeout, e.admitted[from]}
+	retry = Never
+	for _, q := range e.shared.all {
+		if q.IsOutput && (from == fromPeer || !e.rejects) {
+			continue
+		}
+		if ok, at := q.passes(from, c); !ok {
+			if retry = min(retry, at); closed == nil || q.Length > closed.Length {
+				closed = q
+			}
+		}
+	}
+	return closed, retry
+}
+
+func (q *sharedQueue) passes(from int, c clock) (ok bool, retry time.Duration) {
+	clients := &q.gates[fromClient]
+	if from == fromPeer {
+		peers := &q.gates[fromPeer]
+		ok, retry = peers.passes(&q.Backlog, max(q.Capacity, clients.trial.ceiling)+peerRoom, c)
+		if peers.closed {
+			q.heldPeersAt = c.now
+		}
+		return ok, retry
+	}
+	if clients.closed && q.heldPeersAt > clients.closedAt { // What peers add is not background work.
+		clients.restartWait(q.heldPeersAt)
+	}
+	limit := q.Capacity
+	if q.IsOutput {
+		limit = clients.shortLimit(&q.Backlog, c)
+	}
+	return clients.passes(&q.Backlog, limit, c)
+}

@@ -1,0 +1,134 @@
+package node
+
+import (
+	"cmp"
+	"time"
+
+	"go.uber.org/zap"
+
+	"eddy/actor/internal/kernel"
+	"eddy/actor/node/internal/admission"
+	"eddy/internal/text/overload"
+)
+
+// This file tells users why the input of a node waits: in a warning, in the metrics, and in each rejection.
+
+// inputMetrics is the part of a line of metrics that describes the edge. docs/log-formats.md lists the fields.
+type inputMetrics struct {
+	Waiting      int           `json:"waiting,omitempty"`
+	WaitingBytes int           `json:"waiting_bytes,omitempty"`
+	Rejected     int           `json:"rejected,omitempty"`
+	WaitMax      time.Duration `json:"wait_max_ns,omitempty"`
+	Reason       string        `json:"reason,omitempty"`
+	cause        overload.Cause
+}
+
+// inputMeter passes the metrics of the edge to the goroutine that logs them. The channel holds the values that have not
+// been logged.
+type inputMeter chan inputMetrics
+
+// publish adds what has happened at the edge since the previous call. It does nothing on a nil meter.
+func (m inputMeter) publish(e *edge) {
+	latest := &e.report.inputMetrics
+	if m == nil || *latest == (inputMetrics{}) && e.Len() == 0 {
+		return
+	}
+	sum := inputMetrics{}
+	select {
+	case sum = <-m:
+	default:
+	}
+	sum.Waiting, sum.WaitingBytes, sum.cause = e.Len(), e.Bytes(), cmp.Or(latest.cause, sum.cause)
+	sum.Rejected, sum.WaitMax = sum.Rejected+latest.Rejected, max(sum.WaitMax, latest.WaitMax)
+	m <- sum
+	*latest = inputMetrics{Waiting: sum.Waiting}
+}
+
+// next returns the metrics of the interval that follows the given one.
+func (m inputMeter) next(previous inputMetrics) (sum inputMetrics) {
+	select {
+	case sum = <-m:
+	default:
+		if previous.Waiting > 0 {
+			sum = inputMetrics{Waiting: previous.Waiting, WaitingBytes: previous.WaitingBytes, cause: previous.cause}
+		}
+	}
+	if sum.cause != (overload.Cause{}) {
+		sum.Reason = sum.cause.String()
+	}
+	return sum
+}
+
+// overloadReport holds what the edge tells users.
+type overloadReport struct {
+	inputMetrics                           // since they were last published
+	rejected     int                       // since the node started
+	warnsFrom    time.Duration             // no warning is logged before this time
+	texts        map[overload.Cause]string // the texts of rejections
+
+	longest   kernel.Gauge  // the longest mailbox that was found recently; may be nil
+	looksFrom time.Duration // when to look for it again
+}
+
+const (
+	// warningInterval is the shortest time between two warnings of overload.
+	warningInterval = 5 * time.Second
+	// lookInterval is how often an edge with waiting messages looks for the longest mailbox.
+	lookInterval = 50 * time.Millisecond
+	// maxRejectionTexts is the number of texts that are cached.
+	maxRejectionTexts = 256
+)
+
+// explain returns the cause that users are told. If the requests of a type are slow, and most of them may be in one
+// mailbox, that actor is the cause.
+func (e *edge) explain(cause admission.Cause, now time.Duration) overload.Cause {
+	r := &e.report
+	if cause.Type == "" {
+		return overload.Cause{Actor: cause.Actor}
+	}
+	if now >= r.looksFrom {
+		if g := e.sys.Longest(); g != nil && (r.longest == nil || g.Length() >= r.longest.Length()) {
+			r.longest = g
+		}
+		r.looksFrom = now + lookInterval
+	}
+	if r.longest != nil && 2*r.longest.Length() >= cause.Open {
+		return overload.Cause{Actor: r.longest.Owner().Path()}
+	}
+	return overload.Cause{Type: cause.Type}
+}
+
+// noteRejection counts the rejection of the current message, and returns the text of its error.
+func (e *edge) noteRejection(reason admission.Cause, now time.Duration) string {
+	r, cause := &e.report, e.explain(reason, now)
+	r.rejected++
+	r.Rejected++
+	r.cause = cause
+	e.warn(cause, now-e.current.Read, now)
+	if r.texts[cause] == "" {
+		if r.texts == nil || len(r.texts) >= maxRejectionTexts {
+			r.texts = make(map[overload.Cause]string)
+		}
+		r.texts[cause] = cause.Rejection()
+	}
+	return r.texts[cause]
+}
+
+// noteWait warns if a message has been waiting for long. Otherwise it returns the time at which that will be so.
+func (e *edge) noteWait(now time.Duration) (retry time.Duration) {
+	read, reason := e.Oldest()
+	e.report.cause = e.explain(reason, now)
+	if long := kernel.Later(read, e.timeout/4); now < long {
+		return long
+	}
+	e.warn(e.report.cause, now-read, now)
+	return admission.Never
+}
+
+func (e *edge) warn(cause overload.Cause, waited, now time.Duration) {
+	if r := &e.report; now >= r.warnsFrom {
+		r.warnsFrom = now + warningInterval
+		e.in.node.log.Warn(overload.Event, zap.Stringer("reason", cause), zap.String("remedy", cause.Remedy()),
+			zap.Int("waiting", e.Len()), zap.Int64("waited_ns", int64(waited)), zap.Int("rejected", r.rejected))
+	}
+}
