@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 )
@@ -63,5 +64,14 @@ func TestBorrowedLinesMayBeOverwritten(t *testing.T) {
 	}
 	if got, want := run(true), run(false); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestAReadThatTimesOutIsNotServed(t *testing.T) {
+	var m loadMeter
+	m.begun(0, time.Second, time.Minute)
+	m.ended(0, workload.Completion{Type: history.Fail, Error: []byte(`"net-timeout"`)}, 6*time.Second, 5*time.Second)
+	if m.unserved != 1 {
+		t.Errorf("%d operations are unserved, want 1", m.unserved)
 	}
 }

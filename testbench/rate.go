@@ -76,8 +76,8 @@ func (m *rateMeter) perSecond() float64 {
 // issued.
 const heldShareMax = 0.05
 
-// warnings returns warnings about delays that affect the run's metrics. hung is set if requests were never answered, in
-// which case more clients would not help.
+// warnings returns warnings about delays that affect the run's metrics. hung is set if requests were never answered or
+// the nodes were overloaded, in which case more clients would not help.
 func (m *rateMeter) warnings(o *Options, hung bool) []string {
 	var warnings []string
 	if late := m.late.Figures(); late.Excessive() {

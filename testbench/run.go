@@ -10,6 +10,7 @@ import (
 	"eddy/actor"
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/actorkit/stalls"
+	"eddy/internal/text/overload"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/delays"
@@ -258,7 +259,9 @@ func (c *Conductor) Run() Run {
 	}
 	run.Warnings = append(run.Warnings, run.Ineffective...)
 	if !c.silent && !storm.unfinished {
-		run.Warnings = append(run.Warnings, c.rate.warnings(&c.options, len(silent)+len(run.Hang.Nodes) > 0)...)
+		rejected := func(op history.Op) bool { _, found := overload.FindRejection(op.Error); return found }
+		hung := len(silent)+len(run.Hang.Nodes) > 0 || slices.ContainsFunc(run.History, rejected)
+		run.Warnings = append(run.Warnings, c.rate.warnings(&c.options, hung)...)
 	}
 	if workers := c.threads.workers; workers < len(c.cluster.Nodes) {
 		run.Warnings = append(run.Warnings, fmt.Sprintf("%d clients for %d nodes: %s and later nodes have no client. Use --concurrency 1n for one client per node.",

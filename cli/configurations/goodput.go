@@ -41,9 +41,7 @@ type goodput struct {
 // overloadOptions returns the options of a run that offers twice the given capacity.
 func (s *capacitySearch) overloadOptions(seed uint64, capacity float64) (o testbench.Options, clients float64) {
 	o = s.loadOptions(seed, overloadFactor*capacity)
-	if usual := testbench.Defaults().ClientTimeout; o.ClientTimeout == usual {
-		o.ClientTimeout = min(usual, max(overloadTimeoutMin, timeoutPerBound*max(s.goal.Median, s.goal.P99, s.goal.Max)))
-	}
+	o.ClientTimeout = min(o.ClientTimeout, max(overloadTimeoutMin, timeoutPerBound*max(s.goal.Median, s.goal.P99, s.goal.Max)))
 	o.TimeLimit = max(o.TimeLimit, overloadTimeouts*o.ClientTimeout)
 	o.Recovery = min(max(s.recovery, 2*o.ClientTimeout), s.goal.RecoveryMax)
 	// Each client has one request in flight, and every request may take the whole timeout. Some workloads need an even
@@ -59,7 +57,7 @@ func (s *capacitySearch) overloadOptions(seed uint64, capacity float64) (o testb
 func (s *capacitySearch) measureGoodput(seed uint64, capacity float64, interrupts <-chan os.Signal) (g goodput, out testbench.Outcome) {
 	o, clients := s.overloadOptions(seed, capacity)
 	if clients > overloadClientsMax {
-		g.note = fmt.Sprintf("no goodput: twice the capacity needs %s clients, but the limit is %s; try a shorter --client-timeout",
+		g.note = fmt.Sprintf("no goodput: twice the capacity needs %s clients, but the limit is %s",
 			report.Grouped(int(clients)), report.Grouped(overloadClientsMax))
 		return g, out
 	}

@@ -37,7 +37,7 @@ func (p *Page) overload(all []checker.Overload, actors []string) {
 	p.section()
 }
 
-// describeOverloads returns a summary, followed by a paragraph for each of the most frequent reasons and the remedies.
+// describeOverloads returns a summary, followed by a paragraph for each of the most frequent reasons.
 func describeOverloads(all []checker.Overload) []string {
 	total := sumOverloads(all)
 	summary := fmt.Sprintf("%s rejected with error 11 %s.", Plural(total.Rejected, "request was", "requests were"), overloadPeriod(total))
@@ -51,13 +51,14 @@ func describeOverloads(all []checker.Overload) []string {
 	var remedies []string
 	outage := false
 	for _, same := range reasons[:min(len(reasons), overloadReasonsShown)] {
-		paragraphs = append(paragraphs, fmt.Sprintf("%s: %s.", rejectionsByNode(same), ClipRunes(same[0].Reason, reasonRunesMax)))
+		text := fmt.Sprintf("%s: %s.", rejectionsByNode(same), ClipRunes(same[0].Reason, reasonRunesMax))
 		if cause, ok := overload.ParseCause(same[0].Reason); ok {
 			outage = outage || cause.Type != "" && sumOverloads(same).AfterFault
-			if remedy := "Remedy: " + cause.Remedy() + "."; !slices.Contains(remedies, remedy) {
-				remedies = append(remedies, remedy)
+			if remedy := cause.Remedy(); !slices.Contains(remedies, remedy) {
+				text, remedies = text+" Remedy: "+remedy+".", append(remedies, remedy)
 			}
 		}
+		paragraphs = append(paragraphs, text)
 	}
 	if len(reasons) > overloadReasonsShown {
 		rest := reasons[overloadReasonsShown:]
@@ -66,7 +67,7 @@ func describeOverloads(all []checker.Overload) []string {
 	if outage {
 		paragraphs = append(paragraphs, "Faults had been injected by then. Requests also take too long during and after an outage, whatever the load.")
 	}
-	return append(paragraphs, remedies...)
+	return paragraphs
 }
 
 // sumOverloads combines the counts and the periods of at least one overload.

@@ -54,10 +54,10 @@ func TestAReportBeginsWithTheOverload(t *testing.T) {
 				"Remedy: " + busy.Remedy() + ". INVALID"},
 		{rejectedRun(t, counter.G(), "add", fault, report.Meta{}, slow),
 			"OVERLOADED: 1 request was rejected with error 11 at 1.000 s. A rejected request has no effect, but this workload counts its " +
-				"outcome as unknown. 1 by n0: its requests of type add are taking too long. Faults had been injected by then."},
+				"outcome as unknown. 1 by n0: its requests of type add are taking too long. Remedy: " + slow.Remedy() + ". Faults had been injected by then."},
 		{rejectedRun(t, broadcast.New(), "broadcast", nil, report.Meta{}, slow, busy, busy),
 			"OVERLOADED: 3 requests were rejected with error 11 between 1.000 s and 3.000 s. 1 by n1, 1 by n0: its actor gossip is busy. " +
-				"1 by n0: its requests of type add are taking too long. Remedy:"},
+				"Remedy: " + busy.Remedy() + ". 1 by n0: its requests of type add are taking too long. Remedy:"},
 		{rejectedRun(t, broadcast.New(), "broadcast", nil, waited), "OVERLOADED: input waited for 2s on n1. UNKNOWN"},
 		{rejectedRun(t, broadcast.New(), "broadcast", nil, report.Meta{}), "UNKNOWN"},
 	} {

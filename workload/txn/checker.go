@@ -61,6 +61,7 @@ func Check(h history.History, data analysis.Data, options checker.Options) (*Res
 		return nil, nil, err
 	}
 	h, finals := checker.SplitFinals(h)
+	finals = withoutRedundantRejections(finals, options.NodeOf)
 	if options.Unfinished { // The final reads can be checked only if all of them were performed.
 		finals = nil
 	}

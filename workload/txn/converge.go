@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"eddy/internal/text/jsontext"
+	"eddy/internal/text/overload"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 )
@@ -19,6 +20,30 @@ type Divergence struct {
 
 // divergedMax limits the number of diverged keys that are listed.
 const divergedMax = checker.WitnessesMax
+
+// withoutRedundantRejections removes the final reads that an overloaded node rejected although it served other final
+// reads of the same keys. All clients read at the same moment, which can overload a healthy node. nodeOf may be nil.
+func withoutRedundantRejections(finals history.History, nodeOf func(process int) string) history.History {
+	rejected := func(op history.Op) bool { _, found := overload.FindRejection(op.Error); return found }
+	if nodeOf == nil || !slices.ContainsFunc(finals, rejected) {
+		return finals
+	}
+	served := make(map[[2]string]bool) // keyed by node and key
+	for _, op := range finals {
+		if op.Type == history.OK {
+			eachMop(op.Value, func(_, key, _ json.RawMessage) { served[[2]string{nodeOf(op.Process), history.Canonical(key)}] = true })
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(finals), func(op history.Op) bool {
+		redundant := rejected(op)
+		if redundant {
+			eachMop(op.Value, func(_, key, _ json.RawMessage) {
+				redundant = redundant && served[[2]string{nodeOf(op.Process), history.Canonical(key)}]
+			})
+		}
+		return redundant
+	})
+}
 
 // converge compares the final reads of every key. A failed read does not count as convergence.
 func (t *Results) converge(finals history.History) []checker.Witness {

@@ -9,6 +9,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/headofline"
 	"eddy/internal/text/jepsenlog"
+	"eddy/internal/text/overload"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/delays"
@@ -100,7 +101,11 @@ const (
 // rateWarning returns a warning if a finished run has far fewer operations than the options ask for.
 func rateWarning(h history.History, o *testbench.Options) []string {
 	started, expected := 0, o.Rate*o.TimeLimit.Seconds()
+	reason := "Either the machine is too slow or too busy, or every client was waiting for a reply; in that case, increase --concurrency."
 	for _, op := range h {
+		if _, rejected := overload.FindRejection(op.Error); rejected {
+			reason = "The nodes were overloaded, so more clients would not help."
+		}
 		if op.Type == history.Invoke && op.Process != history.Nemesis && !op.Final {
 			started++
 		}
@@ -108,9 +113,8 @@ func rateWarning(h history.History, o *testbench.Options) []string {
 	if expected < expectedOpsMin || float64(started) >= startedShareMin*expected {
 		return nil
 	}
-	return []string{fmt.Sprintf("Maelstrom started only %s of the %s operations that --rate asks for, so messages per operation may be too high. "+
-		"Either the machine is too slow or too busy, or every client was waiting for a reply; in that case, increase --concurrency.",
-		report.Grouped(started), report.Figure(math.Round(expected)))}
+	return []string{fmt.Sprintf("Maelstrom started only %s of the %s operations that --rate asks for, so messages per operation may be too high. %s",
+		report.Grouped(started), report.Figure(math.Round(expected)), reason)}
 }
 
 // lateDeliveries measures by how much the messages of a run exceeded their configured latency. Client messages have

@@ -50,7 +50,7 @@ func (w *Waits) Lines() []string {
 	if len(w.nodes) == 0 {
 		return nil
 	}
-	text := fmt.Sprintf("%sfor %v on %s: %s.", overload.WaitPrefix, report.Brief(w.longest), w.node, report.ClipRunes(w.cause.String(), textRunesMax))
+	text := fmt.Sprintf("%sfor at least %v on %s: %s.", overload.WaitPrefix, report.Brief(w.longest), w.node, report.ClipRunes(w.cause.String(), textRunesMax))
 	others := slices.DeleteFunc(slices.SortedFunc(maps.Keys(w.nodes), trace.CompareNames), func(node string) bool { return node == w.node })
 	if len(others) > actorsShown {
 		others = []string{report.Plural(len(others), "other node", "other nodes")}

@@ -12,7 +12,8 @@
 // # Ranks
 //
 // Correctness comes first: a row with invalid runs ranks last, and a row with a finding ranks below every row without.
-// A row whose overloaded nodes rejected requests comes next, unless the objective is throughput or a count of failures.
+// Next, a row whose overloaded nodes rejected requests ranks below the others, unless the objective is throughput or a
+// count of failures.
 // Other ranks come from paired t tests on the logarithms of a metric, with Holm's correction, so at most one table in
 // twenty contains a wrong rank. If the seeds vary by 3 %, five seeds detect a difference of 10 % in nine cases out of
 // ten. Rows that are within 1 % of each other, or equal for every seed, share a rank. After a single seed, only rows

@@ -158,9 +158,10 @@ func (d *diagnosis) warn(err error) {
 }
 
 // isUndetermined reports whether the failure is a wrong result for which no cause was found. A request that did not
-// succeed needs none.
+// succeed needs none, and a rejection states its own.
 func (d *diagnosis) isUndetermined(cause *claim.Claim) bool {
-	return cause.Mechanism == "" && d.witness != nil &&
+	rejected := len(d.requests) == 1 && d.requests[0].overloaded
+	return cause.Mechanism == "" && d.witness != nil && !rejected &&
 		(d.witness.Kind != checker.Unreadable || d.out.Results.Stats.Valid != checker.Invalid)
 }
 
