@@ -268,3 +268,54 @@ func TestCallContextReturnsOnCancel(t *testing.T) {
 		}
 	})
 }
+
+// backlogged spawns an actor that calls start, and then has a backlog of one second. It returns what else it handles.
+func backlogged(sys *actor.System, start func(*actor.Context[string])) (self actor.Ref[string], handled *[]string) {
+	handled = new([]string)
+	return actor.Spawn(sys, "busy", func(c *actor.Context[string]) actor.Actor[string] {
+		start(c)
+		for range 50 {
+			c.Self().Send("job")
+		}
+		return actor.Func[string](func(_ *actor.Context[string], m string) {
+			if m != "job" {
+				*handled = append(*handled, m)
+			}
+		})
+	}, actor.ServiceTime(20*time.Millisecond)), handled
+}
+
+func TestTimelyReplyIsDeliveredDespiteAnEarlierTimer(t *testing.T) {
+	for _, cancelled := range []bool{false, true} { // The wake-up of a cancelled timer still arrives.
+		w := actor.NewSimulator(1)
+		sys := actor.NewSystem("n1", w)
+		target := actor.Spawn(sys, "sphinx", func(*actor.Context[ask]) actor.Actor[ask] { return &lateReplier{} })
+		_, handled := backlogged(sys, func(c *actor.Context[string]) {
+			actor.Ask(c, target, 800*time.Millisecond, func(r actor.Reply[string]) ask { return ask{"question", r} },
+				func(a actor.Answer[string]) string { return fmt.Sprint(a.Value, a.Err) })
+			if timer := c.After(30*time.Millisecond, "job"); cancelled {
+				timer.Cancel()
+			}
+		})
+		w.At(200*time.Millisecond, func() { target.Send(ask{what: "answer"}) })
+		w.Run(time.Minute)
+		if got := strings.Join(*handled, "; "); got != "at last<nil>" {
+			t.Errorf("cancelled %v: the actor has handled %q", cancelled, got)
+		}
+	}
+}
+
+func TestTimersWaitBehindEarlierMessagesAndThenFireTogether(t *testing.T) {
+	w := actor.NewSimulator(1)
+	self, handled := backlogged(actor.NewSystem("n1", w), func(c *actor.Context[string]) {
+		for _, ms := range []time.Duration{30, 700, 800, 900} {
+			c.After(ms*time.Millisecond, (ms * time.Millisecond).String())
+		}
+	})
+	w.At(200*time.Millisecond, func() { self.Send("early") })
+	w.At(1055*time.Millisecond, func() { self.Send("late") })
+	w.Run(time.Minute)
+	if got, want := strings.Join(*handled, " "), "30ms early 700ms 800ms 900ms late"; got != want {
+		t.Errorf("the order is %q, want %q", got, want)
+	}
+}

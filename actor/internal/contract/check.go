@@ -297,6 +297,7 @@ func (x *index) checkRequest(f *fate) {
 		}
 		if f.kind == ask {
 			x.checkPunctual(f, at)
+			x.checkNoTimelyReply(f, at)
 		}
 	case f.kind == call && e.err == actor.ErrStopped && x.systemStops < at:
 	case keeperEnded:
@@ -404,6 +405,14 @@ func (x *index) checkPunctual(f *fate, at int) {
 	previous := l.steps[slices.Index(l.steps, at)-1]
 	if x.punctual && l.serviceTime == 0 && x.time(at) > max(x.time(f.first(invoked))+max(f.delay, 0), x.time(previous)) {
 		x.report(progress, "a deadline expires late", f.first(invoked), at)
+	}
+}
+
+// checkNoTimelyReply checks that a request which has timed out had no reply queued before its deadline. A simulated
+// reply is queued only when the step that sends it has taken its service time.
+func (x *index) checkNoTimelyReply(f *fate, at int) {
+	if i := f.first(replied); i < at && x.lives[f.to].serviceTime == 0 && x.time(i)-x.time(f.first(invoked)) < f.delay {
+		x.report(requestsEnd, "a request times out although its reply was queued in time", i, at)
 	}
 }
 
