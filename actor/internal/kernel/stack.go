@@ -28,8 +28,13 @@ func CallsHandlers(f goroutine.Frame) bool {
 	return isHandle || f.Function == functionName((*Actor).protect)
 }
 
-// RemedyForCall is the advice for a handler that makes a blocking request.
-const RemedyForCall = "Use actor.Ask, whose reply arrives as a message"
+// RemedyForCall returns the advice for a handler with the given frames that makes a blocking request.
+func RemedyForCall(frames []goroutine.Frame) string {
+	if goroutine.InTask(frames) {
+		return "Use task.Call, which lets other tasks run while it waits"
+	}
+	return "Use actor.Ask, whose reply arrives as a message"
+}
 
 // Blocked describes a handler that has not returned. It has the fields of actor.BlockedError.
 type Blocked struct {

@@ -131,8 +131,8 @@ func (s actorStacks) isInCycle(address string) bool {
 // live actor.
 func checkCall(a *kernel.Actor) {
 	frames := goroutine.Here().Frames()
-	if slices.ContainsFunc(frames, kernel.CallsHandlers) {
-		err := fmt.Errorf("a handler calls actor.Call%s, and handles no messages while it waits. %s", goroutine.At(goroutine.Origin(frames)), kernel.RemedyForCall)
+	if slices.ContainsFunc(frames, kernel.CallsHandlers) || goroutine.InTask(frames) {
+		err := fmt.Errorf("a handler calls actor.Call%s, and handles no messages while it waits. %s", goroutine.At(goroutine.Origin(frames)), kernel.RemedyForCall(frames))
 		a.System().Report(&kernel.Event{Kind: kernel.EventBlockingCall, Path: a.Path(), Err: err})
 	}
 }

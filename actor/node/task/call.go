@@ -3,7 +3,6 @@ package task
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"time"
 
 	"eddy/actor"
@@ -17,6 +16,9 @@ import (
 // unless [Task.SetTimeout] has set one.
 func Call[M, A any](t *Task, to actor.Ref[M], build func(actor.Reply[A]) M) (A, error) {
 	s := t.running()
+	if s.series.compares() {
+		build = comparing(s, build)
+	}
 	result := s.expect()
 	actor.Ask(t.host.context, to, s.limit(s.timeout, never), build, withAnswer[A](result))
 	s.await(result, func() string { return "a reply from the actor " + to.Path() })
@@ -36,22 +38,27 @@ func (s *strand) limit(timeout, fallback time.Duration) time.Duration {
 	return timeout
 }
 
-// maxFutileCalls is the number of calls in a row that may fail for a permanent reason. Such calls take no time, so a
-// loop that retries them would flood the output, and would never reach its deadline in a simulation.
+// maxFutileCalls is the number of calls in a row that may fail for a permanent reason. Such calls fail immediately, so a
+// loop that retries them would flood the output.
 const maxFutileCalls = 1000
 
 // await waits for the result of a call. It terminates the task if its calls cannot succeed any more.
 func (s *strand) await(result *resumption, describe func() string) {
-	s.wait(describe)
+	if !s.wait(describe) {
+		result.Err = errOverdue
+		return
+	}
 	if !errors.Is(result.Err, actor.ErrStopped) && !errors.Is(result.Err, handlers.ErrInputEnded) {
 		s.futileCalls = 0
+		s.pace(result, describe)
 		return
 	}
 	s.futileCalls++
 	if s.futileCalls == maxFutileCalls {
-		s.task.cause = fmt.Errorf("%d calls in a row have failed for a permanent reason: %v", maxFutileCalls, result.Err)
-		s.task.host.logTermination(s, describe)
-		s.beginUnwinding()
+		s.task.escalate(&futileError{result.Err})
+		if s.suspend(describe); s.stage == overdue {
+			s.unwind(describe)
+		}
 	}
 }
 
@@ -60,6 +67,9 @@ func (s *strand) await(result *resumption, describe func() string) {
 func RPC[A any](t *Task, call node.Call) (A, error) {
 	s := t.running()
 	call.Within = s.limit(call.Within, cmp.Or(s.timeout, node.WithinDefault))
+	if s.series.compares() {
+		s.series.request = digest(call.Fields)
+	}
 	result := s.expect()
 	node.RPC(t.host.context, t.host.node, call, withAnswer[wire.Raw](result))
 	s.await(result, func() string { return "a reply to " + call.Type + " from " + call.Dest })

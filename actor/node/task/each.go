@@ -2,6 +2,7 @@ package task
 
 import (
 	"cmp"
+	"errors"
 	"strconv"
 )
 
@@ -19,24 +20,34 @@ const maxSteps = 20_000
 // starts further steps whenever one of its own returns.
 func Each[I, R any](t *Task, items []I, step func(item I) (R, error)) ([]R, error) {
 	results, errs := make([]R, len(items)), make([]error, len(items))
-	t.running().each(len(items), func(i int) { results[i], errs[i] = step(items[i]) })
+	t.running().each(len(items), func(i int) {
+		errs[i] = errStepAborted
+		results[i], errs[i] = step(items[i])
+	})
 	return results, cmp.Or(errs...)
 }
 
+// errStepAborted is the result of a step that has not returned. Only a deferred function of a panic can see it.
+var errStepAborted = errors.New("task: the step was terminated")
+
 // each calls step for the indexes up to count. A new strand is needed only when all earlier ones are waiting.
 func (s *strand) each(count int, step func(i int)) {
-	t, h, next := s.task, s.task.host, 0
-	remains := func() bool { return next < count && t.cause == nil }
+	t, h, next, returned := s.task, s.task.host, 0, 0
+	remains := func() bool { return next < count && s.stage == t.stage && !s.interrupted }
+	before := s.series
 	work := func() {
-		for remains() {
-			h.running.timeout, h.running.futileCalls = s.timeout, 0
+		for child := h.running; remains(); {
+			child.timeout, child.futileCalls, child.series = s.timeout, 0, before
 			next++
 			step(next - 1)
+			returned++
+			s.series.join(&child.series)
 			if s.throttled && h.steps < maxSteps {
 				return // The caller can now start more steps than this strand could.
 			}
 		}
 	}
+	describe := func() string { return "its steps, " + strconv.Itoa(count) + " in all" }
 	s.calls++
 	s.steps = make(map[uint64]*strand)
 	for {
@@ -48,10 +59,18 @@ func (s *strand) each(count int, step func(i int)) {
 			h.steps++
 			child.resume()
 		}
-		if len(s.steps) == 0 && t.cause == nil {
-			return
+		if len(s.steps) == 0 && s.stage == t.stage {
+			break
 		}
 		s.throttled = remains()
-		s.wait(func() string { return "its steps, " + strconv.Itoa(count) + " in all" })
+		s.suspend(describe)
+	}
+	interrupted := s.interrupted
+	s.steps, s.interrupted = nil, false
+	if interrupted {
+		s.beginUnwinding()
+	}
+	if returned < count {
+		s.unwind(describe)
 	}
 }

@@ -1,8 +1,6 @@
 package task
 
 import (
-	"errors"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -35,18 +33,13 @@ type (
 	}
 )
 
-// The reasons, apart from a panic, for which a task is terminated.
-var (
-	errDeadline = fmt.Errorf("the handler was still waiting at its client's timeout: %w", actor.ErrTimeout)
-	errStopped  = errors.New("the node stopped while the handler was waiting")
-)
-
 // kind holds what the tasks for one type of request have in common. Its counters belong to the host.
 type kind struct {
 	name, resumed string // the message types of a request and of its resumptions
 	waiting       int
 	rejected      uint
 	terminated    uint // at their deadline, or after futile calls
+	cutShort      uint // tasks with a deferred function whose call could not wait
 }
 
 func newKind(name string) *kind { return &kind{name: name, resumed: name + actorpath.Resumed} }
@@ -57,6 +50,8 @@ type host struct {
 	node    *node.Node
 	log     *zap.Logger
 	actor   *kernel.Actor
+
+	simulated bool `eddy:"-"` // false in a live node, and in its replay
 
 	tasks    map[uint64]*Task `eddy:"-"` // the tasks that have waited and not finished, by the ID of their main strand
 	running  *strand          `eddy:"-"` // nil while the actor itself runs
@@ -77,7 +72,11 @@ func newHost(c *actor.Context[message], n *node.Node) *host {
 	}
 	c.Cleanup(h.release)
 	if simulated, ok := h.actor.Queue().(kernel.Closable); ok {
-		cancel := simulated.OnClose(h.release)
+		h.simulated = true
+		cancel := simulated.OnClose(func() {
+			h.log = zap.NewNop() // The node has not stopped; only its simulation is over.
+			h.release()
+		})
 		c.Cleanup(cancel)
 	}
 	return h
@@ -99,7 +98,11 @@ func (m *resumption) handle(h *host) {
 }
 
 func (m expiry) MessageType() string { return m.task.kind.name + actorpath.Expired }
-func (m expiry) handle(h *host)      { h.terminate(m.task, errDeadline) }
+
+func (m expiry) handle(h *host) {
+	m.task.escalate(errDeadline)
+	h.settle(m.task)
+}
 
 // start runs a new task until it first waits. A task that never waits needs no timer and no entry in the table.
 func (h *host) start(t *Task) {
@@ -111,7 +114,7 @@ func (h *host) start(t *Task) {
 	}
 	h.tasks[t.main.id] = t
 	t.kind.waiting++
-	if t.deadline != never {
+	if t.stage == working && t.deadline != never {
 		t.timer = h.context.After(t.deadline-t.Elapsed(), expiry{t})
 	}
 }
@@ -120,36 +123,39 @@ func (h *host) start(t *Task) {
 func (h *host) advance(s *strand) {
 	t := s.task
 	s.resume()
-	for t.cause == nil && s.finished && s.parent != nil && (len(s.parent.steps) == 0 || s.parent.throttled) {
+	for t.main.stage == t.stage && s.finished && s.parent != nil && (len(s.parent.steps) == 0 || s.parent.throttled) {
 		s = s.parent
 		s.resume()
 	}
-	if t.cause != nil || t.main.finished {
-		h.finish(t)
+	h.settle(t)
+}
+
+// settle is called when no strand of a task is running. It takes the strands into the task's stage, and removes the task
+// from the table if it has finished.
+func (h *host) settle(t *Task) {
+	if !t.main.finished && t.main.stage != t.stage {
+		h.announceStage(t)
 	}
-}
-
-// terminate ends a task that is waiting.
-func (h *host) terminate(t *Task, cause error) {
-	t.cause = cause
-	h.finish(t)
-}
-
-// finish unwinds the remaining strands of a task, and removes it from the table.
-func (h *host) finish(t *Task) {
-	t.main.unwind()
-	if h.tasks[t.main.id] != nil {
-		delete(h.tasks, t.main.id)
-		t.kind.waiting--
+	if t.main.finished {
 		t.timer.Cancel()
+		if h.tasks[t.main.id] != nil {
+			delete(h.tasks, t.main.id)
+			t.kind.waiting--
+		}
 	}
-	t.job.ended(h, t.cause)
+	isRequest := t.from != "" // Its sender need not wait for the deferred functions.
+	if !t.reported && (t.main.finished || t.cause != nil && isRequest) {
+		t.reported = true
+		t.job.ended(h, t.cause)
+	}
 }
 
 // release terminates all tasks, the oldest first, and makes all coroutines exit.
 func (h *host) release() {
 	for _, id := range slices.Sorted(maps.Keys(h.tasks)) {
-		h.terminate(h.tasks[id], errStopped)
+		t := h.tasks[id]
+		t.cause, t.stage = errStopped, overdue
+		h.settle(t)
 	}
 	for _, w := range h.idle {
 		w.exit()

@@ -31,18 +31,26 @@ func (s *strand) status(waitsFor string) *status {
 	return &status{handles: handles, request: t.job.body(), at: t.host.positions.of(goroutine.Here()), waitsFor: waitsFor}
 }
 
-// logTermination logs where the calling strand was waiting when its task was terminated. To limit the log volume, it
-// logs only when the count for the type of request is a power of two.
-func (h *host) logTermination(s *strand, describe func() string) {
+// logStage logs where the calling strand was waiting when its task was terminated at its deadline or after futile calls,
+// or when the time for its deferred functions ran out. To limit the log volume, it logs only one strand of a task, and
+// only when the count for the type of request is a power of two.
+func (s *strand) logStage(describe func() string) {
 	t := s.task
-	if t.counted {
+	_, futile := t.cause.(*futileError)
+	text, count := "terminated a task", &t.kind.terminated
+	switch {
+	case t.logged == s.stage:
+		return
+	case s.stage == overdue:
+		text, count = "cut a deferred function short", &t.kind.cutShort
+	case t.cause != errDeadline && !futile:
 		return
 	}
-	t.counted = true
-	t.kind.terminated++
-	if bits.OnesCount(t.kind.terminated) == 1 {
-		t.Log().Warn("terminated a task", zap.Error(t.cause), zap.String("at", position(goroutine.Here())),
-			zap.String("waits_for", describe()), zap.Uint("count", t.kind.terminated))
+	t.logged = s.stage
+	*count++
+	if bits.OnesCount(*count) == 1 {
+		t.Log().Warn(text, zap.Error(t.cause), zap.String("at", position(goroutine.Here())),
+			zap.String("waits_for", describe()), zap.Uint("count", *count))
 	}
 }
 

@@ -1,12 +1,6 @@
 package task
 
-import (
-	"errors"
-	"maps"
-	"runtime"
-	"slices"
-	"time"
-)
+import "time"
 
 // strand is a sequential part of a task: its own function, or steps of [Each]. The strands of a task form a tree. A
 // strand that has steps waits for them, and any other waits for one resumption.
@@ -16,22 +10,25 @@ type strand struct {
 	worker *worker
 	parent *strand            // the caller of Each; nil for the main strand
 	work   func()             // runs steps of the parent; nil for the main strand
-	steps  map[uint64]*strand // the unfinished strands of this strand's call of Each, by ID
+	steps  map[uint64]*strand // the unfinished strands of this strand's call of Each, by ID; nil outside Each
 
 	timeout     time.Duration // see [Task.SetTimeout]
 	futileCalls int           // the number of calls in a row that have failed for a permanent reason
 	throttled   bool          // the strand's call of Each has steps that wait for [maxSteps]
 	calls       int           // the number of waits so far; a resumption for an earlier one is ignored
-	unwinding   bool          // the strand has noticed that its task is terminated
+	series      series        // its latest calls; used only in a simulation
 	finished    bool
-}
 
-// errUnwind is the value of the panic that unwinds a strand.
-var errUnwind = errors.New("task: the task has been terminated")
+	stage       stage // the latest stage of its task that the strand has entered
+	spared      bool  // the strand runs a deferred function of a panic, which the termination does not interrupt
+	interrupted bool  // its call of Each starts no further steps, and will not return
+	unwinding   bool  // its deferred functions have been started by [strand.unwind]
+	skipped     int   // the number of waits that have returned early so that a panic can continue
+}
 
 func (s *strand) init(t *Task) {
 	t.host.lastID++
-	s.task, s.id, s.worker = t, t.host.lastID, t.host.takeWorker()
+	s.task, s.id, s.worker, s.stage = t, t.host.lastID, t.host.takeWorker(), t.stage
 	s.worker.strand = s
 }
 
@@ -53,14 +50,6 @@ func (s *strand) run() {
 		s.task.job.run(s.task)
 	}
 	returned = true
-}
-
-// panicked records the panic that is being recovered, and marks the task for termination.
-func (t *Task) panicked(value any) {
-	err := t.host.actor.ReportPanic(t.kind.name, value)
-	if t.cause == nil {
-		t.cause = err
-	}
 }
 
 // resume runs the strand until it waits or finishes. The caller is the host or the strand's parent.
@@ -88,39 +77,34 @@ func (s *strand) expect() *resumption {
 	return &resumption{strand: s, serial: s.calls}
 }
 
-// wait suspends the strand, which must be the caller. It does not return if the task is terminated. describe returns
-// what the strand waits for.
-func (s *strand) wait(describe func() string) {
-	if s.unwinding {
-		runtime.Goexit() // The strand may have recovered from errUnwind in a loop, but it cannot recover from this.
+// wait suspends the strand, which must be the caller, until its resumption arrives. describe returns what the strand
+// waits for. If the task is terminated, wait does not return, except as [strand.unwind] does; it then reports false.
+func (s *strand) wait(describe func() string) (resumed bool) {
+	for s.stage != overdue {
+		if s.suspend(describe) {
+			return true
+		}
 	}
+	s.unwind(describe)
+	return false
+}
+
+// suspend yields once. It reports false if the strand is resumed because its task has entered another stage.
+func (s *strand) suspend(describe func() string) (resumed bool) {
+	s.yield(describe)
+	if s.stage == s.task.stage {
+		return true
+	}
+	s.enterStage(describe)
+	return false
+}
+
+// yield returns control to the host or to the strand's parent.
+func (s *strand) yield(describe func() string) {
 	h := s.task.host
 	if h.waiting != nil {
 		h.waiting[s.id] = s.status(describe())
 	}
 	s.worker.coroutine.Yield()
 	delete(h.waiting, s.id)
-	if s.task.cause == errDeadline {
-		h.logTermination(s, describe)
-	}
-	if s.task.cause != nil {
-		s.beginUnwinding()
-	}
-}
-
-// beginUnwinding runs the deferred functions of the calling strand, whose task is terminated. It does not return.
-func (s *strand) beginUnwinding() {
-	s.unwinding = true
-	panic(errUnwind)
-}
-
-// unwind runs the deferred functions of a strand whose task is terminated, after those of its steps.
-func (s *strand) unwind() {
-	if s.finished {
-		return
-	}
-	for _, id := range slices.Sorted(maps.Keys(s.steps)) {
-		s.steps[id].unwind()
-	}
-	s.resume()
 }

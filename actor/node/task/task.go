@@ -18,11 +18,13 @@ type Task struct {
 	job      job
 	kind     *kind
 	from     string
-	deadline time.Duration // relative to the start of the executor; never for a background task
-	timer    actor.Timer   // fires at the deadline; set when the task first waits
+	deadline time.Duration // when its stage ends, relative to the start of the executor; never for a background task
+	timer    actor.Timer   // fires at the deadline; set when the task first waits in a stage
 	main     strand        // runs the task's function
-	cause    error         // why the task is being terminated, or nil
-	counted  bool          // its termination has been counted in kind.terminated
+	stage    stage
+	cause    error // why the task is being terminated; nil in the stage working
+	logged   stage // the latest stage whose beginning needs no further line in the log
+	reported bool  // job.ended has been called
 }
 
 // never is the deadline of a task that has none.
@@ -34,7 +36,8 @@ type job interface {
 	run(*Task)
 	// body returns the fields of the request, or nil.
 	body() any
-	// ended is called by the host when the task has finished. cause is nil unless the task was terminated.
+	// ended is called once by the host, when the task has finished. cause is nil unless the task was terminated. If a
+	// request is terminated, ended does not wait for its deferred functions.
 	ended(h *host, cause error)
 }
 
@@ -63,17 +66,26 @@ func (t *Task) Log() *zap.Logger {
 
 // Sleep suspends the task for d. Other tasks run in the meantime.
 func (t *Task) Sleep(d time.Duration) {
-	s, h := t.running(), t.host
+	s := t.running()
+	describe := func() string { return "the end of a sleep of " + d.String() }
 	if d > 0 {
 		s.futileCalls = 0
 	}
+	if s.sleep(d, describe) && d <= 0 {
+		s.pace(&resumption{}, describe)
+	}
+}
+
+// sleep suspends the calling strand for d. It has the result of [strand.wait].
+func (s *strand) sleep(d time.Duration, describe func() string) (resumed bool) {
+	h := s.task.host
 	timer := h.context.After(d, s.expect())
 	defer timer.Cancel()
-	if t.deadline != never {
+	if s.task.deadline != never {
 		h.sleeping++
 		defer func() { h.sleeping-- }()
 	}
-	s.wait(func() string { return "the end of a sleep of " + d.String() })
+	return s.wait(describe)
 }
 
 // SetTimeout sets how long each later call of the task waits for its reply, before it returns [actor.ErrTimeout]. By

@@ -333,4 +333,24 @@ func TestSimulatorNamesTheLineAtWhichAHandlerBlocks(t *testing.T) {
 	}, node.Options{}, line("work", 1, 0))
 	err := sim.Guard(func() { sim.Run(time.Second) })
 	wantMatches(t, fmt.Sprint(err), `has not returned from work .*chan receive at .*tools_test.go:\d+`)
+	wantMatches(t, err.(*actor.BlockedError).Stack, `\n.*/actor/node/task\.`) // The test bench chooses its advice by this.
+}
+
+func TestBlockingCallInAHandlerIsReportedWithAdviceForTasks(t *testing.T) {
+	checkLeaks(t)
+	blocking := func(_ *task.Task, sum actor.Ref[add], _ int) (int, error) {
+		for range 300 { // A live node checks only some of the calls.
+			_, _ = actor.Call(sum, time.Minute, func(r actor.Reply[int]) add { return add{1, r} })
+		}
+		return 0, nil
+	}
+	sim := actor.NewSimulator(1)
+	defer schedule.Of(sim).Close()
+	sim.CheckRules()
+	simulate(sim, blocking, node.Options{}, line("work", 1, 0))
+	sim.Run(time.Second)
+	_, log := runLogged(t, serving(blocking), line("work", 1, 0))
+	for _, report := range []string{fmt.Sprint(sim.Violations()), log} {
+		wantMatches(t, report, `calls actor.Call at .*tools_test.go:\d+.*Use task.Call`)
+	}
 }

@@ -131,6 +131,11 @@ func Origin(frames []Frame) string {
 	return ""
 }
 
+// InTask reports whether the frames are those of a function that package task runs.
+func InTask(frames []Frame) bool {
+	return slices.ContainsFunc(frames, func(f Frame) bool { return modpath.PackageOf(f.Function) == modpath.Task })
+}
+
 // At returns " at " followed by a position, or "" if the position is unknown.
 func At(position string) string {
 	if position == "" {

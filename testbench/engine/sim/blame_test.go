@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/actorkit/modpath"
 	"eddy/testbench"
 	"eddy/workload/builtin"
 )
@@ -65,6 +66,15 @@ func TestAbandonedHandlerIsReportedWithTheLimitThatItReached(t *testing.T) {
 	for state, limit := range map[string]string{"running": "limit of 10 s", "chan receive": "limit of 3 s"} {
 		handler := &actor.BlockedError{State: state}
 		if err := abandoned(handler); !errors.Is(err, handler) || !strings.Contains(err.Error(), limit) {
+			t.Errorf("%s: %v", state, err)
+		}
+	}
+}
+
+func TestAdviceForABlockedTaskFitsATask(t *testing.T) {
+	for _, state := range []string{"running", "sync.Mutex.Lock"} {
+		err := abandoned(&actor.BlockedError{State: state, Stack: "main.read main.go:7\n" + modpath.Task + ".(*strand).run strand.go:9"})
+		if !strings.Contains(err.Error(), "task.Call") || strings.Contains(err.Error(), "actor.Ask") {
 			t.Errorf("%s: %v", state, err)
 		}
 	}

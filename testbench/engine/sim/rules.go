@@ -8,6 +8,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/actorkit/goroutine"
+	"eddy/internal/actorkit/modpath"
 	"eddy/testbench"
 	"eddy/workload/checker"
 	"eddy/workload/report"
@@ -113,8 +114,16 @@ func (s *Session) stepGuarded() error {
 // session, so the run cannot be checked.
 func abandoned(handler *actor.BlockedError) error {
 	limit, advice := "3 s of real time for a handler that waits", "A handler must not block: use actor.Do for work that waits, and actor.Ask for a reply"
-	if (goroutine.Stack{State: handler.State}).Computing() {
+	computing := goroutine.Stack{State: handler.State}.Computing()
+	if computing {
 		limit, advice = "10 s of real time for a handler that computes", "If the work is intended, move it into actor.Do"
+	}
+	if strings.Contains(handler.Stack, "\n"+modpath.Task+".") {
+		advice = "A task waits only in package task, as in Task.Sleep and task.Call. A lock, a sync.Once, a channel or I/O " +
+			"stops all tasks, so leave shared state and I/O to an actor"
+		if computing {
+			advice = "A loop in a task must wait, as in Task.Sleep. If the work is intended, use task.Call to pass it to an actor that calls actor.Do"
+		}
 	}
 	return fmt.Errorf("at %.3f s, %w.\nThe result is unknown, because the run reached the simulator's limit of %s; "+
 		"EDDY_WATCHDOG=off removes that limit.\n%s. The handler is in:\n  %s",
