@@ -149,6 +149,9 @@ func (b *workBound) checkRecovery(n int) {
 // done too much work.
 func (c *Conductor) Spun(node string) { c.work.stop(c.work.current().Spun(c.clock.Now(), node)) }
 
+// TimedOut reports whether a request to a node has timed out since the node last sent anything to a client.
+func (c *Conductor) TimedOut(node string) bool { return c.cluster.ByID[node].TimedOut() }
+
 // Computed reports that a node has executed some statements, one of them at the given place. It ends the run if the
 // nodes have done too much work.
 func (c *Conductor) Computed(node, place string, statements int) {

@@ -117,6 +117,9 @@ func (s *SilenceDetector) TimedOut(n *Node) (all bool) {
 	return s.Calm(now-patience) && now-s.lastReply >= patience
 }
 
+// TimedOut reports whether a request to a node has timed out since the node last sent anything to a client.
+func (n *Node) TimedOut() bool { return n.unanswered.requests > 0 }
+
 // Mute reports whether a node can never reply again: it has exited, or its output is ignored.
 func (n *Node) Mute() bool { return n.exited || n.output.ignoring }
 

@@ -119,6 +119,7 @@ func (g *Guest) Feed(line []byte) {
 	if g.killed || g.ended {
 		return
 	}
+	g.retries.received(line)
 	g.Input.add(line)
 	if g.began && g.waiting.Input {
 		g.arm()
@@ -274,7 +275,7 @@ func (g *Guest) step() {
 		g.busy = g.Simulator.Elapsed() + service
 		g.Simulator.At(g.busy, func() { g.pass(lines) })
 	} else {
-		g.busy = g.retries.nextStep(g.Simulator.Elapsed(), lines)
+		g.busy = g.retries.nextStep(g.Simulator.Elapsed(), lines, g.timedOut)
 		g.pass(lines)
 	}
 	if !alive {
@@ -282,6 +283,12 @@ func (g *Guest) step() {
 		return
 	}
 	g.arm()
+}
+
+// timedOut reports whether a client's request has timed out since the node last replied to one.
+func (g *Guest) timedOut() bool {
+	bench, can := g.bench.(interface{ TimedOut() bool })
+	return can && bench.TimedOut()
 }
 
 func (g *Guest) pass(lines [][]byte) {

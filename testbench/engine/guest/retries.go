@@ -3,49 +3,108 @@ package guest
 import (
 	"bytes"
 	"hash/fnv"
+	"slices"
 	"time"
+
+	"eddy/internal/text/jsontext"
 )
 
 const (
 	// freeSteps is the number of steps at one instant after which a program's messages are compared.
 	freeSteps = 64
+	// extraLines is the number of messages that take no time in a series that has been delayed, after a wait or a reply to
+	// a client. They let a burst of requests that contend for one key finish.
+	extraLines = 16
+	// distinctStepsMax is the number of steps without a repeated message after which any message counts as a retry. A
+	// loop may number its requests.
+	distinctStepsMax = 10_000
+	// rememberedMax limits the hashes of a series, which may last for the whole run.
+	rememberedMax = 1 << 16
+	// rejectedSteps is the number of steps after an error reply for which a loop counts as rejected.
+	rejectedSteps = 4
+
 	// retryTime is the time that a retry takes. It is of the order of a round trip between real processes.
 	retryTime = 500 * time.Microsecond
-	// retryingMax is longer than any pause of a goroutine. A loop that lasts longer takes no more time, so that the bound
-	// on the run's work stops it and describes it.
-	retryingMax = 250 * time.Millisecond
+	// longSeries is longer than any pause of a goroutine. In a series that lasts longer, a retry takes a quarter of the time
+	// since the node's last reply to a client, up to retryTimeMax. That keeps loops which poll in the background within the
+	// bound on the run's work.
+	longSeries   = 250 * time.Millisecond
+	retryTimeMax = 8 * time.Millisecond
 )
 
-// retries lets virtual time pass while a program retries a request without sleeping. At latency 0, a round trip takes
-// no time, so the loop would otherwise wait forever for a goroutine that is paused or asleep, such as a lock's holder.
+// retries lets virtual time pass while a program polls or retries without sleeping. At latency 0, a round trip takes no
+// time, so the loop would otherwise wait forever for a goroutine that is paused or asleep, such as a lock's holder.
 type retries struct {
-	since time.Duration   // when the current series of steps began
-	next  time.Duration   // when the next step of that series is due
-	steps int             // number of steps in the series
-	sent  map[uint64]bool // hashes of its messages after the first freeSteps steps
+	since    time.Duration   // when the current series of steps began
+	next     time.Duration   // when the next step of that series is due
+	survives time.Duration   // until then, the series continues after a wait, because it has been delayed recently
+	replied  time.Duration   // when the node last replied to a client in a long series
+	steps    int             // number of steps in the series
+	extra    int             // what remains of extraLines
+	rejected int             // the loop counts as rejected until steps has this value
+	distinct int             // number of compared steps in a row that had no retry
+	sent     map[uint64]bool // hashes of the messages of the compared steps
+}
+
+// received notes a line of the program's input.
+func (r *retries) received(line []byte) {
+	if r.steps > freeSteps && string(jsontext.Field(jsontext.Field(line, "body"), "type")) == `"error"` {
+		r.rejected = r.steps + rejectedSteps
+	}
 }
 
 // nextStep returns the earliest time for the step that follows one in which the program printed the given lines.
-func (r *retries) nextStep(now time.Duration, lines [][]byte) time.Duration {
-	if now > r.next {
+//
+// timedOut reports whether a client has waited for the node in vain. A loop whose requests are rejected is then probably
+// the cause. It takes no more time, so that the bound on the run's work stops it and describes it.
+func (r *retries) nextStep(now time.Duration, lines [][]byte, timedOut func() bool) time.Duration {
+	if now > r.next && now < r.survives {
+		r.next, r.extra = now, extraLines
+	} else if now > r.next {
 		*r = retries{since: now, next: now}
 	}
-	r.steps++
-	if r.steps <= freeSteps || now-r.since >= retryingMax {
+	if r.steps++; r.steps <= freeSteps {
 		return now
 	}
-	if r.sent == nil {
+	long := now-r.since >= longSeries
+	if long && slices.ContainsFunc(lines, isToClient) {
+		r.replied, r.extra = now, extraLines
+	}
+	if r.extra > 0 {
+		r.extra -= len(lines)
+		return now
+	}
+	if !r.isRetry(lines) || long && r.steps <= r.rejected && timedOut() {
+		return now
+	}
+	delay := retryTime
+	if long {
+		delay = min(max(delay, (now-r.replied)/4), retryTimeMax)
+	}
+	r.next, r.survives = now+delay, now+longSeries
+	return r.next
+}
+
+// isRetry notes the lines of a step, and reports whether they show that the program is in a loop.
+func (r *retries) isRetry(lines [][]byte) (repeated bool) {
+	if len(lines) == 0 || r.distinct == distinctStepsMax {
+		return len(lines) > 0
+	}
+	if r.sent == nil || len(r.sent) >= rememberedMax {
 		r.sent = make(map[uint64]bool)
 	}
 	for _, line := range lines {
 		hash := hashWithoutID(line)
-		if r.sent[hash] {
-			r.next = now + retryTime
-		}
+		repeated = repeated || r.sent[hash]
 		r.sent[hash] = true
 	}
-	return r.next
+	if r.distinct++; repeated {
+		r.distinct = 0
+	}
+	return repeated
 }
+
+func isToClient(line []byte) bool { return bytes.HasPrefix(jsontext.Field(line, "dest"), []byte(`"c`)) }
 
 // hashWithoutID returns a hash of a message that ignores its msg_id.
 func hashWithoutID(line []byte) uint64 {

@@ -201,6 +201,9 @@ func (n *host) Lost(err error) { n.run.conductor.Lost(n.id, err) }
 // MaxWork returns the factor for the limits on the node's work.
 func (n *host) MaxWork() int { return n.run.maxWork }
 
+// TimedOut reports whether a client's request has timed out since the node last replied to one.
+func (n *host) TimedOut() bool { return n.run.conductor.TimedOut(n.id) }
+
 // Spun accounts for a loop of the node that the engine had to interrupt.
 func (n *host) Spun() { n.run.conductor.Spun(n.id) }
 
