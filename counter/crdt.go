@@ -44,7 +44,8 @@ type crdtCounter struct {
 	links   *link.Set[crdtMessage, linkCommand, peerSilent] // by index of the peer
 	timers  map[route.Timer]actor.Timer
 
-	savedUpTo int64 // the journal has the other shards up to this change, or is writing them
+	savedUpTo    int64 // the journal has the other shards up to this change, or is writing them
+	savingCopies bool  // such a write is in progress
 
 	handshakeStarted bool   // startHandshake has been called
 	holdingReads     bool   // reads are delayed because the handshake is in progress
@@ -148,22 +149,21 @@ func (m stateMessage) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage])
 func (tick) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
 	r.startHandshake(c)
 	r.replica.tick()
-	r.saveCopies() // an earlier write may have failed
 }
 
 // saveCopies writes the other shards that have changed to the journal. Acknowledgements do not wait for that, because
-// peers assume nothing about a node that has restarted.
+// peers assume nothing about a node that has restarted. Changes during a write are merged into the next one.
 func (r *crdtCounter) saveCopies() {
 	since := r.savedUpTo
-	if r.saved.journal == nil || since == r.replica.lastChange {
+	if r.saved.journal == nil || r.savingCopies || since == r.replica.lastChange {
 		return
 	}
 	r.savedUpTo = r.replica.lastChange
 	if states := r.replica.copiesSince(since); len(states) > 0 {
-		r.saved.saveCopies(r.c, states, func(err error) {
-			if err != nil {
-				r.savedUpTo = min(r.savedUpTo, since)
-			}
+		r.savingCopies = true
+		r.saved.saveCopies(r.c, states, func() {
+			r.savingCopies = false
+			r.saveCopies()
 		})
 	}
 }

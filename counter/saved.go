@@ -8,6 +8,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
+	"eddy/internal/durable"
 )
 
 // saved keeps the adds that this node has accepted in the journal, and with CRDT its copies of the other shards.
@@ -19,10 +20,18 @@ import (
 //	[{"n1-000000003ade68b1":[70,2]}]  states of any number of shards; since format 2
 type saved[M any] struct {
 	journal  *journal.Journal[M]
+	writer   *durable.Writer[M]
 	name     string           // name of the shard that takes this node's adds
 	durable  shard            // total of the adds that are durable
 	inFlight shard            // total of the adds that are being written to the journal
 	others   map[string]shard // the other shards in the journal, by name
+}
+
+// timerRetrySave fires when failed writes are to be retried.
+type timerRetrySave struct{}
+
+func (timerRetrySave) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
+	r.saved.writer.Retry(c)
 }
 
 // openSaved opens the journal of a node's service.
@@ -35,6 +44,8 @@ func openSaved[M any](n *node.Node, config Config) (*saved[M], error) {
 	s := &saved[M]{others: make(map[string]shard)}
 	var err error
 	s.journal, err = journal.Load[M](n, o, s.replay)
+	retry, _ := any(timerRetrySave{}).(M) // Only CRDT writes in the background.
+	s.writer = durable.NewWriter(s.journal, retry)
 	s.journal.SnapshotBy(s.snapshot)
 	return s, err
 }
@@ -85,13 +96,14 @@ func (s *saved[M]) own(name string) {
 	delete(s.others, name)
 }
 
-// saveCopies saves the states of other shards. It requires a journal, and calls done like [saved.add].
-func (s *saved[M]) saveCopies(c *actor.Context[M], states map[string]shard, done func(error)) {
-	s.journal.Append(c, encodeRecord([]map[string]shard{states}), func(err error) {
+// saveCopies saves the states of other shards in the background. It requires a journal, and calls done once they are
+// durable.
+func (s *saved[M]) saveCopies(c *actor.Context[M], states map[string]shard, done func()) {
+	s.writer.Background(c, encodeRecord([]map[string]shard{states}), func(_ journal.Position, err error) {
 		if err == nil {
 			s.join(states)
+			done()
 		}
-		done(err)
 	})
 }
 
@@ -104,7 +116,7 @@ func (s *saved[M]) add(c *actor.Context[M], added shard, done func(error)) {
 		return
 	}
 	s.inFlight = s.inFlight.plus(added)
-	s.journal.Append(c, encodeRecord(map[string]shard{s.name: added}), func(err error) {
+	s.writer.Append(c, encodeRecord(map[string]shard{s.name: added}), func(_ journal.Position, err error) {
 		s.inFlight = s.inFlight.minus(added)
 		if err == nil {
 			s.durable = s.durable.plus(added)

@@ -8,6 +8,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/actor/node/journal"
 	"eddy/internal/stateful"
 )
 
@@ -45,7 +46,7 @@ type chunk struct {
 }
 
 const (
-	// chunkBlocksMax limits the blocks in a chunk to fewer records than a journal can queue.
+	// chunkBlocksMax limits the number of blocks in a chunk.
 	chunkBlocksMax = 4096
 	// endBytes is the maximum encoded size of an element of chunk.Ends.
 	endBytes = 10
@@ -175,7 +176,7 @@ func (r *replica) advanceDownload(c *actor.Context[message]) {
 	d.activeAt, d.saving = r.ticks, false
 	switch {
 	case d.snapshot.GetTo() != r.id || len(r.storage.log.blocks().staged) != d.next.Block:
-		r.dropDownload() // the replica has started over, or the disk has rejected a block
+		r.dropDownload() // the replica has started over
 	case d.next.Block < d.blocks:
 		r.requestChunk()
 	default:
@@ -195,24 +196,28 @@ func (m chunkMessage) handle(r *replica, c *actor.Context[message]) {
 	if d == nil || d.saving || d.complete || m.From != r.nameOf(d.snapshot.GetFrom()) {
 		return
 	}
+	if r.storage.writer.Err() != nil {
+		return // the blocks would pile up in memory
+	}
 	blocks, ok := d.add(m.Body)
 	if !ok {
 		return
 	}
 	d.saving = true
 	held := r.storage.log.blocks()
-	for _, block := range blocks {
-		r.storage.journal.Append(c, block, func(err error) {
-			if err == nil && r.download == d {
-				held.staged = append(held.staged, block)
+	for i, block := range blocks {
+		r.storage.writer.Background(c, block, func(_ journal.Position, err error) {
+			if err != nil || r.download != d {
+				return
+			}
+			if held.staged = append(held.staged, block); i == len(blocks)-1 {
+				r.advanceDownload(c)
 			}
 		})
 	}
-	r.storage.journal.After(func(error) {
-		if r.download == d {
-			r.advanceDownload(c)
-		}
-	})
+	if len(blocks) == 0 {
+		r.advanceDownload(c)
+	}
 }
 
 // tickTransfers retransmits the request for a chunk, and releases uploads and downloads that are over.

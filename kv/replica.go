@@ -94,7 +94,7 @@ func (r *replica) submit(c *actor.Context[message], cmd command, answer func(res
 	switch {
 	case err != nil:
 		answer(refused(err))
-	case r.storage.refused:
+	case r.storage.isRefused():
 		answer(failed(maelstrom.TemporarilyUnavailable, r.storage.trouble()))
 	case r.recovery != nil && r.recovery.phase == diverged:
 		answer(failed(maelstrom.TemporarilyUnavailable, "this node has withdrawn from the cluster"))
@@ -138,7 +138,6 @@ func (r *replica) changeMembers(c *actor.Context[message], m node.Request[member
 // handle advances all timers by one tick. The Raft library's own clock advances only on the leader; see election.
 func (timerTick) handle(r *replica, c *actor.Context[message]) {
 	r.ticks++
-	r.storage.retry(c)
 	r.tickTransfers()
 	r.pacer.tick()
 	switch {

@@ -5,6 +5,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/durable"
 	"eddy/internal/peer/peers"
 	"eddy/internal/setting"
 )
@@ -74,8 +75,9 @@ func newReplica(n *node.Node, config Config) (*replica, error) {
 	place, _ := n.Place(n.ID())
 	members := newMembership(len(n.IDs()))
 	r := &replica{
-		config: config, node: n, id: raftID(place, 0), storage: storage{log: config.Bug.newLog()},
-		state: state{config: config, store: newStore(), members: members, compaction: compaction{config: config}}, members: members, election: election{timeout: config.Election}, outbox: newOutbox(len(n.IDs()), config.BatchBytes),
+		config: config, node: n, id: raftID(place, 0),
+		storage: storage{log: config.Bug.newLog(), writer: durable.NewWriter[message](nil, nil)},
+		state:   state{config: config, store: newStore(), members: members, compaction: compaction{config: config}}, members: members, election: election{timeout: config.Election}, outbox: newOutbox(len(n.IDs()), config.BatchBytes),
 		partly: make(map[int]*assembly), pacer: pacer{config: config},
 	}
 	if config.wholeMax > 0 {

@@ -16,6 +16,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
+	"eddy/internal/durable"
 )
 
 // storage holds the state that Raft needs after a restart: the log, the last snapshot, the term and the vote. The
@@ -23,7 +24,8 @@ import (
 type storage struct {
 	log     raftLog
 	journal *journal.Journal[message] // nil if the node has no disk
-	first   [][]byte                  // records to save ahead of the next write, such as the initial members
+	writer  *durable.Writer[message]
+	first   [][]byte // records to save ahead of the next write, such as the initial members
 
 	id          uint64 // the replica's raft ID
 	savedID     uint64 // the raft ID according to the journal
@@ -31,10 +33,7 @@ type storage struct {
 
 	migrated bool // the log was imported from a database; see migrate.go
 
-	unsaved  *record // the record being written; nil if there is none
-	then     func()
-	diskFull bool // the write of unsaved must be retried
-	refused  bool // the disk rejected the most recent write
+	saving bool // a record that Raft waits for is being written
 }
 
 // entryBytes is the approximate size of an entry in the journal. It is used to compact the journal about as often as
@@ -55,6 +54,7 @@ func (s *storage) open(n *node.Node, config Config) (found bool, err error) {
 	if err != nil {
 		return false, err
 	}
+	s.writer = durable.NewWriter[message](s.journal, timerRetrySave{})
 	hard, _, _ := s.log.InitialState()
 	found, s.savedCommit = hard.GetTerm() > 0, hard.GetCommit()
 	s.log.blocks().staged = nil // a download does not continue after a restart
@@ -82,23 +82,17 @@ func (s *storage) found(conf *pb.ConfState) error {
 }
 
 // isBusy reports whether a record is being written, in which case Raft must wait.
-func (s *storage) isBusy() bool { return s.unsaved != nil }
+func (s *storage) isBusy() bool { return s.saving }
 
-// save appends a record to the journal and calls then when it is durable.
-//
-// If the disk is full, the write is retried at every tick. If the disk has failed, the replica stays silent until the
-// node is restarted, because it must not make promises that it cannot persist.
-func (s *storage) save(c *actor.Context[message], r record, then func()) {
-	s.unsaved, s.then = &r, then
-	s.tryToSave(c)
+// isRefused reports whether Raft is waiting for a disk that is full or has failed.
+func (s *storage) isRefused() bool {
+	return s.saving && (s.writer.DiskFull() || s.journal.Failed() != nil)
 }
 
-// retry retries a write that failed because the disk was full.
-func (s *storage) retry(c *actor.Context[message]) {
-	if s.diskFull && s.journal.Failed() == nil {
-		s.tryToSave(c)
-	}
-}
+// timerRetrySave fires when failed writes are to be retried.
+type timerRetrySave struct{}
+
+func (timerRetrySave) handle(r *replica, c *actor.Context[message]) { r.storage.writer.Retry(c) }
 
 // saveCommit saves the commit index if no record has included it yet. Raft does not need it, so nothing waits for the
 // write, but it lets the replica notice after a restart that the cluster has lost its last entries.
@@ -106,7 +100,7 @@ func (s *storage) saveCommit(c *actor.Context[message]) {
 	hard, _, _ := s.log.InitialState()
 	if !s.isBusy() && len(s.first) == 0 && hard.GetCommit() > s.savedCommit {
 		s.savedCommit = hard.GetCommit()
-		s.journal.Append(c, record{hard: hard}.encode(), func(error) {})
+		s.writer.Background(c, record{hard: hard}.encode(), nil)
 	}
 }
 
@@ -114,7 +108,7 @@ func (s *storage) saveCommit(c *actor.Context[message]) {
 // is none.
 func (s *storage) trouble() string {
 	switch {
-	case !s.refused:
+	case !s.isRefused():
 		return ""
 	case s.journal.Failed() != nil:
 		return "this node's disk failed: restart the node"
@@ -122,16 +116,16 @@ func (s *storage) trouble() string {
 	return "this node's disk is full: free some space"
 }
 
-func (s *storage) tryToSave(c *actor.Context[message]) {
-	s.diskFull = false
+// save appends a record to the journal and calls then when it is durable.
+//
+// If the disk is full, the write is retried. If the disk has failed, the replica stays silent until the node is
+// restarted, because it must not make promises that it cannot persist.
+func (s *storage) save(c *actor.Context[message], r record, then func()) {
+	s.saving = true
 	for _, first := range s.first {
-		s.journal.Append(c, first, func(err error) {
-			if err == nil {
-				s.first = s.first[1:]
-			}
-		})
+		s.writer.Background(c, first, nil)
 	}
-	r := *s.unsaved
+	s.first = nil
 	if r.hard == nil {
 		// The Raft paper does not require the commit index to be saved, but the library makes a configuration change
 		// take effect when it is applied, not when it is appended. Suppose that a replica restarts with a change in its
@@ -144,13 +138,11 @@ func (s *storage) tryToSave(c *actor.Context[message]) {
 		r.id = s.id
 	}
 	s.savedCommit = r.hard.GetCommit()
-	s.journal.Append(c, r.encode(), func(err error) {
-		if err != nil {
-			s.diskFull, s.refused = true, true
-			return
+	s.writer.Background(c, r.encode(), func(_ journal.Position, err error) {
+		if err == nil {
+			s.saving, s.savedID = false, cmp.Or(r.id, s.savedID)
+			then()
 		}
-		s.unsaved, s.refused, s.savedID = nil, false, s.id
-		s.then()
 	})
 }
 

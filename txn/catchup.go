@@ -239,11 +239,8 @@ func (s *store) completeTransfer(c *actor.Context[message], p *peer, items []rec
 // absorb applies and saves writes from a peer, after which the registers include the transactions of the vector have.
 // It returns the writes that changed a register.
 func (s *store) absorb(c *actor.Context[message], groups []groupBody, have []int64) (news []group) {
+	s.saver.noteBacklog(s.have)
 	r := record{groups: s.apply(groups), have: s.have.merge(have...)}
-	if len(r.groups)+len(r.have) > 0 {
-		s.serial++
-		r.serial = s.serial
-		s.journal.AppendBy(c, r.encode, func(error) {}) // See [replica] for the effect of a failure.
-	}
+	s.saveCopies(c, r)
 	return r.groups
 }

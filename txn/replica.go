@@ -9,8 +9,8 @@ import (
 // replica is the state that a node replicates, and that its journal holds.
 //
 // A client's transaction is applied once its record is durable. Writes from peers are applied immediately and saved in
-// the background, so one such record may fail on a full disk while a later one succeeds. These records are therefore
-// numbered, and the versions in those that follow a gap are ignored. The node then fetches the missing writes again.
+// the background; see [saver]. These records are numbered, because earlier releases did not retry one that had failed.
+// The versions in those that follow a gap are ignored, and the node then fetches the missing writes again.
 type replica struct {
 	place     int   // index of this node
 	clock     int64 // Lamport clock; at least the time of every stamp seen

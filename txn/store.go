@@ -10,6 +10,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
+	"eddy/internal/durable"
 	"eddy/internal/peer/link"
 	"eddy/internal/peer/peers"
 )
@@ -43,6 +44,7 @@ type store struct {
 	node        *node.Node
 	incarnation int64
 	journal     *journal.Journal[message] // nil if the state is kept only in memory
+	saver       saver
 
 	peers    []*peer
 	schedule schedule
@@ -52,6 +54,7 @@ type store struct {
 
 func newStore(c *actor.Context[message], n *node.Node, config Config, j *journal.Journal[message], r *replica) actor.Actor[message] {
 	s := &store{replica: *r, config: config, node: n, incarnation: 1 + c.Rand().Int64N(link.IncarnationMax), journal: j}
+	s.saver.writer = durable.NewWriter[message](j, timerRetrySave{})
 	s.relay.recent = versions{}
 	// The node may have lost writes that its peers still have, and cannot wait for them. Its new writes must win over
 	// those. A Lamport clock advances less than once per microsecond, so the wall clock is ahead of all earlier stamps.
@@ -113,7 +116,7 @@ func (r txn) handle(s *store, c *actor.Context[message]) {
 			return
 		}
 	}
-	s.journal.AppendBy(c, record{groups: groups}.encode, func(err error) {
+	s.saveOwn(c, groups, func(err error) {
 		if err != nil {
 			r.Fail(err)
 			return

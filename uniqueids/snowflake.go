@@ -10,6 +10,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
+	"eddy/internal/durable"
 	"eddy/internal/setting"
 )
 
@@ -66,6 +67,7 @@ func (r reservation) record() []byte {
 type generator struct {
 	snowflake
 	journal  *journal.Journal[message]
+	writer   *durable.Writer[message]
 	until    int64 // the durable reservation; the times in issued IDs stay below it
 	reserved int64 // the last reservation, which may not be durable yet
 	waiting  []pending
@@ -110,7 +112,7 @@ func serveSnowflakes(n *node.Node, config Config) error {
 		first := max(until, c.Now().UnixMilli()-epoch+1)
 		g := &generator{
 			snowflake: snowflake{place: int64(place), incarnation: c.Rand().Int64N(1 << incarnationBits), millis: first},
-			journal:   j, until: until, reserved: until,
+			journal:   j, writer: durable.NewWriter(j, nil), until: until, reserved: until,
 		}
 		if j == nil {
 			g.until = math.MaxInt64
@@ -161,7 +163,7 @@ func (g *generator) serve(c *actor.Context[message]) {
 		return
 	}
 	g.reserved = g.millis + reserve
-	g.journal.Append(c, reservation{g.reserved}.record(), func(err error) {
+	g.writer.Append(c, reservation{g.reserved}.record(), func(_ journal.Position, err error) {
 		if err == nil {
 			g.until = g.reserved
 			g.serve(c)

@@ -5,6 +5,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/limits"
 )
 
 // actors is the interface to the journal's own actors, which block on the disk so that the owner does not have to. It
@@ -34,7 +35,7 @@ func spawnActors(n *node.Node, o Options, d volume, h Header) refs {
 		}, actor.Restarts(0, 0)),
 		reader: actor.Spawn(n, "journal-records", func(*actor.Context[reading]) actor.Actor[reading] {
 			return &recordReader{volume: d, users: users}
-		}, actor.Restarts(0, 0), actor.Capacity(readsMax)),
+		}, actor.Restarts(0, 0), actor.Capacity(limits.JournalReads.Get())),
 	}
 }
 

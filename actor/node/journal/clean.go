@@ -22,8 +22,8 @@ func (j *Journal[M]) Sealed() []Sealed {
 // records, such as a summary. The function moved is called with the new position once the copy is durable. The record
 // is valid only during these calls.
 //
-// Clean returns false if the segment is not sealed, or another segment is being cleaned. If the disk is full, cleaning
-// stops and the segment is kept.
+// Clean returns false if the segment is not sealed, or another segment is being cleaned. If the disk is full, or a record
+// that alive appends is rejected, cleaning stops and the segment is kept.
 func (j *Journal[M]) Clean(c *actor.Context[M], segment uint32, alive func(at Position, record []byte) bool, moved func(from, to Position, record []byte)) bool {
 	return j.untyped().clean(c, segment, alive, moved)
 }
@@ -41,21 +41,21 @@ func (j *journal) clean(owner actor.Scope, segment uint32, alive func(at Positio
 func (j *journal) cleanBy(owner actor.Scope, segment uint32, read func(func(piece, error)), alive func(Position, []byte) bool, moved func(from, to Position, record []byte)) {
 	read(func(next piece, failed error) {
 		j.handle(owner, func() {
+			before := j.core.rejected
 			for _, r := range next.records {
 				if !alive(r.at, r.record) {
 					continue
 				}
 				j.core.again(r.record, func(to Position, err error) {
-					if err != nil {
-						failed = err
-						return
+					if err == nil {
+						moved(r.at, to, r.record)
 					}
-					moved(r.at, to, r.record)
 				})
 			}
-			j.core.after(func(err error) {
+			rejected := j.core.rejected > before // The function alive has appended a record to a full queue.
+			j.core.drained(func(err error) {
 				switch {
-				case cmp.Or(failed, err) != nil:
+				case rejected || cmp.Or(failed, err) != nil:
 					j.cleaning = false
 				case next.last:
 					j.cleaning = false

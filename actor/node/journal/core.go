@@ -1,11 +1,13 @@
 package journal
 
 import (
+	"cmp"
 	"errors"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 
 	"eddy/actor/node"
+	"eddy/internal/limits"
 )
 
 // core decides which records are written, and when. It is a state machine whose inputs are records and the results of
@@ -21,12 +23,17 @@ type core struct {
 	busy    bool    // a write is in progress
 	end     int64   // length of the segment after the write in progress
 	failed  error   // the permanent error of a failed write or sync
+
+	added    int   // number of calls of add
+	lastErr  error // the error of the record that was added last, once it has been rejected or its write has failed
+	rejected int   // number of records that add has rejected
 }
 
 // entry is a record together with its completion callback.
 type entry struct {
 	record []byte
 	then   then
+	number int      // the value of core.added after the record was added; 0 for a copy
 	at     Position // set when the record's write begins
 }
 
@@ -40,13 +47,19 @@ type write struct {
 }
 
 func (s *core) add(record []byte, then then) {
+	s.added++
+	var err error
 	switch {
 	case s.failed != nil:
-		then(0, node.Errorf(maelstrom.TemporarilyUnavailable, "%s failed (%v): writes are rejected until the node restarts", s.name, s.failed))
+		err = node.Errorf(maelstrom.TemporarilyUnavailable, "%s failed (%v): writes are rejected until the node restarts", s.name, s.failed)
 	case len(s.waiting) >= s.waitingMax:
-		then(0, node.Errorf(maelstrom.TemporarilyUnavailable, "%d records are already waiting to be written", len(s.waiting)))
+		err = node.Errorf(maelstrom.TemporarilyUnavailable, "%d records are already waiting to be written", len(s.waiting))
 	default:
-		s.waiting = append(s.waiting, entry{record: record, then: then})
+		s.waiting = append(s.waiting, entry{record: record, then: then, number: s.added})
+	}
+	if s.lastErr = err; err != nil {
+		s.rejected++
+		then(0, err)
 	}
 }
 
@@ -55,24 +68,47 @@ func (s *core) again(record []byte, then then) {
 	s.waiting = append(s.waiting, entry{record: record, then: then})
 }
 
-// after calls then once all records added so far are durable, or with the error of the last one.
+// after calls then once no record that was added so far is pending, with the error of the last one.
 func (s *core) after(then func(error)) {
-	last := s.waiting
-	if len(last) == 0 {
-		last = s.writing
+	e := s.lastPending(func(e *entry) bool { return e.number != 0 })
+	switch known := s.lastErr; {
+	case e == nil:
+		then(cmp.Or(s.failed, known))
+	case e.number == s.added:
+		e.chain(then)
+	default: // The last record was rejected.
+		e.chain(func(error) { then(known) })
 	}
-	switch {
-	case len(last) > 0:
-		e := &last[len(last)-1]
-		first := e.then
-		e.then = func(at Position, err error) {
-			first(at, err)
-			then(err)
-		}
-	case s.failed != nil:
+}
+
+// drained calls then once all pending records and copies have been written. It receives an error if any of them has
+// failed, because a failed write fails all later ones in the queue.
+func (s *core) drained(then func(error)) {
+	if e := s.lastPending(func(*entry) bool { return true }); e != nil {
+		e.chain(then)
+	} else {
 		then(s.failed)
-	default:
-		then(nil)
+	}
+}
+
+// lastPending returns the last matching entry whose callback has not been called, or nil.
+func (s *core) lastPending(matches func(*entry) bool) *entry {
+	for _, entries := range [][]entry{s.waiting, s.writing} {
+		for i := len(entries) - 1; i >= 0; i-- {
+			if matches(&entries[i]) {
+				return &entries[i]
+			}
+		}
+	}
+	return nil
+}
+
+// chain adds a callback that runs after the entry's own.
+func (e *entry) chain(then func(error)) {
+	first := e.then
+	e.then = func(at Position, err error) {
+		first(at, err)
+		then(err)
 	}
 }
 
@@ -99,7 +135,7 @@ func (s *core) next() (write, bool) {
 func (s *core) batch() (next, rest []entry) {
 	bytes := 0
 	for i, e := range s.waiting {
-		if bytes += len(e.record); bytes > batchBytes && i > 0 {
+		if bytes += len(e.record); bytes > limits.JournalBatchBytes.Get() && i > 0 {
 			return s.waiting[:i:i], s.waiting[i:]
 		}
 	}
@@ -107,28 +143,35 @@ func (s *core) batch() (next, rest []entry) {
 }
 
 // done handles the result of the write in progress, and calls the callbacks of its records.
+//
+// The core stays busy until all of them have run. A callback may append a record, and a snapshot that was taken at that
+// moment would be missing the records whose callbacks come later.
 func (s *core) done(err error) {
-	writing := s.writing
-	s.busy, s.writing = false, nil
+	written := len(s.writing)
+	var writtenErr, queuedErr error
 	switch {
 	case err == nil:
 		s.size = s.end
-		finish(writing, nil)
 	case errors.Is(err, node.ErrDiskFull):
-		// Queued records may depend on the ones that were not written, so they fail too.
-		waiting := s.waiting
-		s.waiting = nil
-		finish(append(writing, waiting...), node.Errorf(maelstrom.TemporarilyUnavailable, "%v: nothing was written. Free some disk space", err))
+		writtenErr = node.Errorf(maelstrom.TemporarilyUnavailable, "%v: nothing was written. Free some disk space", err)
+		queuedErr = writtenErr
 	default:
-		waiting := s.waiting
-		s.failed, s.waiting = err, nil
-		finish(writing, node.Errorf(maelstrom.Crash, "%v: the pending write may or may not survive a restart", err))
-		finish(waiting, node.Errorf(maelstrom.TemporarilyUnavailable, "%v: nothing was written", err))
+		s.failed = err
+		writtenErr = node.Errorf(maelstrom.Crash, "%v: the pending write may or may not survive a restart", err)
+		queuedErr = node.Errorf(maelstrom.TemporarilyUnavailable, "%v: nothing was written", err)
 	}
-}
-
-func finish(entries []entry, err error) {
-	for _, e := range entries {
-		e.then(e.at, err)
+	if err != nil { // Queued records may depend on the ones that were not written, so they fail too.
+		s.writing, s.waiting = append(s.writing, s.waiting...), nil
 	}
+	for i := 0; len(s.writing) > 0; i++ {
+		e, result := s.writing[0], writtenErr
+		if s.writing = s.writing[1:]; i >= written {
+			result = queuedErr
+		}
+		if e.number != 0 && e.number == s.added {
+			s.lastErr = result
+		}
+		e.then(e.at, result)
+	}
+	s.busy, s.writing = false, nil
 }

@@ -133,3 +133,47 @@ func TestRecordsBeyondQueueLimitAreRejected(t *testing.T) {
 	s.append("b", "c", "d", "e")
 	s.expect(t, "append a", "e refused with 11")
 }
+
+func (s *script) afterAll() {
+	s.after(func(err error) { s.say(fmt.Sprint("after: ", err == nil)) })
+}
+
+func TestAfterReportsRejectedRecord(t *testing.T) {
+	s := newScript()
+	s.append("a", "b", "c", "d")
+	s.afterAll()
+	s.write()
+	s.expect(t, "d refused with 11", "append a b c")
+	s.did(nil)
+	s.afterAll()
+	s.expect(t, "a durable", "b durable", "c durable", "after: false", "after: false")
+	s.append("e")
+	s.afterAll()
+	s.write()
+	s.did(nil)
+	s.afterAll()
+	s.expect(t, "append e", "e durable", "after: true", "after: true")
+}
+
+func TestAfterReportsRecordThatFailedEarlier(t *testing.T) {
+	s := newScript()
+	s.add([]byte("a"), func(Position, error) { s.afterAll() })
+	s.append("b")
+	s.write()
+	s.did(node.ErrDiskFull)
+	s.afterAll()
+	s.expect(t, "append a b", "b refused with 11", "after: false", "after: false")
+}
+
+func TestAfterIgnoresCopies(t *testing.T) {
+	s := newScript()
+	s.append("a")
+	s.write()
+	s.again([]byte("copy"), func(Position, error) {})
+	s.afterAll()
+	s.did(nil)
+	s.write()
+	s.did(node.ErrDiskFull)
+	s.afterAll()
+	s.expect(t, "append a", "a durable", "after: true", "append copy", "after: true")
+}

@@ -21,10 +21,10 @@
 // written together, with one sync (group commit). After each write, the journal calls the callbacks of its records, in
 // order, in the owner's goroutine.
 //
-// If the disk is full, records fail with error 11, and the journal tries again with the next record. A failed sync is
-// permanent, even if its cause was lack of space, because afterwards the contents of the disk are unknown, and a later
-// successful sync does not change that. The records of that write fail with error 13, and the journal rejects all
-// others until the node restarts.
+// If the disk is full or 16,384 records are waiting, a record fails with error 11, and the journal tries again with the
+// next record. A failed sync is permanent, even if its cause was lack of space, because afterwards the contents of the
+// disk are unknown, and a later successful sync does not change that. The records of that write fail with error 13, and
+// the journal rejects all others until the node restarts.
 //
 // At the next start, [Load] passes the records to the owner. If a kill left an incomplete batch at the end, Load
 // truncates it. Corruption anywhere else is an error that names the file and the offset. Data that belongs to another

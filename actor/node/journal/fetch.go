@@ -9,6 +9,7 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/disk"
+	"eddy/internal/limits"
 )
 
 // Records is a handle through which [Fetch] reads the durable records of a [Journal].
@@ -63,16 +64,13 @@ type recordReader struct {
 	open   map[uint32]*disk.File
 }
 
-// openMax is the maximum number of files that a recordReader keeps open.
-const openMax = 64
-
 func (r *recordReader) Receive(_ *actor.Context[reading], m reading) { m.read(r) }
 
 func (r *recordReader) file(segment uint32) (*disk.File, error) {
 	if f := r.open[segment]; f != nil {
 		return f, nil
 	}
-	if len(r.open) >= openMax || r.open == nil {
+	if len(r.open) >= limits.JournalOpenFiles.Get() || r.open == nil {
 		r.close()
 	}
 	f, err := r.volume.Beside(suffixOf(segment))
@@ -152,9 +150,6 @@ type placedRecord struct {
 	record []byte
 }
 
-// pieceBytes limits the size of a piece, except that a piece always holds at least one whole record.
-const pieceBytes = 256 << 10
-
 func (s scanning) read(r *recordReader) {
 	p, err := s.from.next(r)
 	if err != nil {
@@ -175,7 +170,7 @@ func (s *scan) next(r *recordReader) (p piece, err error) {
 			return p, errors.Join(err, f.Close())
 		}
 	}
-	for bytes := 0; bytes < pieceBytes; {
+	for bytes := 0; bytes < limits.JournalPieceBytes.Get(); {
 		at, record, err := s.reader.read()
 		if err != nil {
 			p.last = errors.Is(err, io.EOF)

@@ -8,6 +8,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/disk"
+	"eddy/internal/limits"
 	"eddy/internal/peer/peers"
 )
 
@@ -84,7 +85,8 @@ func load(n *node.Node, o Options, replay func(at Position, record []byte) error
 	}
 	j := &journal{
 		volume: d, header: Header{Node: n.ID(), Holds: o.Holds, Format: o.Format},
-		table: table{limit: cmp.Or(o.SegmentBytes, SegmentBytesDefault)}, snapshotMin: cmp.Or(o.SnapshotBytes, snapshotBytesDefault),
+		table:       table{limit: cmp.Or(o.SegmentBytes, int64(limits.SegmentBytes.Get()))},
+		snapshotMin: cmp.Or(o.SnapshotBytes, int64(limits.SnapshotBytes.Get())),
 	}
 	number := 0
 	opening := opening{
@@ -102,7 +104,7 @@ func load(n *node.Node, o Options, replay func(at Position, record []byte) error
 	if err != nil {
 		return nil, errors.Join(err, d.Close())
 	}
-	j.core = core{name: d.Name(), segment: j.table.active, size: size, waitingMax: waitingMax}
+	j.core = core{name: d.Name(), segment: j.table.active, size: size, waitingMax: limits.JournalQueue.Get()}
 	j.actors = spawnActors(n, o, d, j.header)
 	return j, nil
 }
@@ -167,7 +169,10 @@ func (j *journal) append(owner actor.Scope, record []byte, then func(at Position
 }
 
 // After registers a callback that runs once all records appended so far have been written. The callback receives the
-// error of the last record, or nil if that record is durable. If no record is pending, it runs immediately.
+// error of the last record, even if that was rejected or has failed earlier, or nil if that record is durable. If no
+// record is pending, it runs immediately.
+//
+// An earlier record may have failed although the last one is durable. Only its own callback reports that.
 func (j *Journal[M]) After(then func(error)) {
 	if j == nil {
 		then(nil)

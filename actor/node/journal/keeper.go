@@ -7,6 +7,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/disk"
+	"eddy/internal/limits"
 )
 
 // volume is a disk that can hold further files next to its first one.
@@ -97,14 +98,11 @@ func (k *keeper) change(c change) (size int64, err error) {
 	return size, nil
 }
 
-// snapshotWriteBytes is the amount of a snapshot that is encoded, written and synced at a time.
-const snapshotWriteBytes = 4 << 20
-
 // writeSnapshot creates a segment with the given records, without holding a copy of them all, and returns its length.
 func (k *keeper) writeSnapshot(segment uint32, records [][]byte) (size int64, err error) {
-	suffix, batches := suffixOf(segment), pieces(records, batchBytes)
+	suffix, batches := suffixOf(segment), pieces(records, limits.JournalBatchBytes.Get())
 	fill := func(buffer []byte) []byte {
-		for ; len(batches) > 0 && len(buffer) < snapshotWriteBytes; batches = batches[1:] {
+		for ; len(batches) > 0 && len(buffer) < limits.SnapshotWriteBytes.Get(); batches = batches[1:] {
 			buffer = AppendBatch(buffer, size+int64(len(buffer)), batches[0])
 		}
 		size += int64(len(buffer))

@@ -62,15 +62,7 @@ const (
 const SegmentBytesDefault = 64 << 20
 
 const (
-	snapshotBytesDefault = 1 << 20
-	syncLatencyDefault   = time.Millisecond
-	// batchBytes limits the size of one write, because the next append has to wait for it.
-	batchBytes = 1 << 20
-	// readsMax is the maximum number of queued reads.
-	readsMax = 1024
-	// waitingMax is the maximum number of records that are queued for the disk. Further ones are rejected with error
-	// 11.
-	waitingMax = 16384
+	syncLatencyDefault = time.Millisecond
 	// diskTimeout is the timeout of a disk operation. It is long because a process may be paused while it writes.
 	diskTimeout = time.Hour
 )

@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"eddy/actor/node/journal"
+	"eddy/internal/durable"
 	"eddy/kafka/internal/mailbox"
 	"eddy/kafka/internal/msglog"
 )
@@ -18,11 +19,12 @@ import (
 // records again and deletes the segment.
 type disk struct {
 	journal   *journal.Journal[mailbox.Message] // nil without --data
-	liveBytes map[uint32]int64                  // number of bytes still needed, by segment
-	newest    map[recordID]stateRecord          // the record with the highest offset for each ID
-	start     map[string]int64                  // by key, the offset below which entries are not needed
-	mayClean  bool                              // there may be a segment to clean
-	logs      logs                              // the replica's logs, which hold the positions of entries
+	writer    *durable.Writer[mailbox.Message]
+	liveBytes map[uint32]int64         // number of bytes still needed, by segment
+	newest    map[recordID]stateRecord // the record with the highest offset for each ID
+	start     map[string]int64         // by key, the offset below which entries have been dropped
+	mayClean  bool                     // there may be a segment to clean
+	logs      logs                     // the replica's logs, which hold the positions of entries
 }
 
 // recordID identifies the state that a non-entry record sets, such as the committed offset of one key. Of the
@@ -79,12 +81,47 @@ func (d *disk) save(c *mailbox.Context, m item, done func(r record, err error)) 
 	}
 	text := m.Encode()
 	m.Value = nil
-	d.journal.AppendAt(c, text, func(at journal.Position, err error) {
+	d.writer.Append(c, text, func(at journal.Position, err error) {
 		r := recordOf(at, text)
 		if err == nil {
 			d.track(&m, r)
 		}
 		done(r, err)
+	})
+}
+
+// saveAll is like save for several items, and has one result for all; see [durable.Writer.AppendAll].
+func (d *disk) saveAll(c *mailbox.Context, items []item, done func(error)) {
+	if d.journal == nil {
+		done(nil)
+		return
+	}
+	texts := make([][]byte, len(items))
+	for i := range items {
+		texts[i] = items[i].Encode()
+	}
+	d.writer.AppendAll(c, texts, func(i int, at journal.Position) { d.track(&items[i], recordOf(at, texts[i])) }, done)
+}
+
+// saveLater writes an item that no client waits for, after all earlier such items. Failed writes are retried. The
+// function stored, which may be nil, is called once the item is durable. Without a journal, saveLater does nothing.
+func (d *disk) saveLater(c *mailbox.Context, m item, stored func()) {
+	if d.journal == nil {
+		return
+	}
+	text := m.Encode()
+	m.Value = nil
+	d.writer.Background(c, text, func(at journal.Position, err error) {
+		if err != nil {
+			return
+		}
+		r := recordOf(at, text)
+		if d.track(&m, r); m.Type == itemEntry {
+			d.logs.getOrCreate(m.Key).Relocate(r.entry(m.Offset))
+		}
+		if stored != nil {
+			stored()
+		}
 	})
 }
 
@@ -130,7 +167,7 @@ func (d *disk) free(segment uint32, size int64) {
 
 // clean starts cleaning the first sealed segment of which at most half is still needed.
 func (d *disk) clean(c *mailbox.Context) {
-	if !d.mayClean {
+	if !d.mayClean || d.writer.Err() != nil {
 		return
 	}
 	for _, s := range d.journal.Sealed() {
@@ -140,7 +177,8 @@ func (d *disk) clean(c *mailbox.Context) {
 		started := d.journal.Clean(c, s.Segment, func(at journal.Position, text []byte) bool {
 			m := mustDecodeHeader(text)
 			if m.Type == itemEntry {
-				return m.Offset >= d.start[m.Key]
+				// After a restart, the log would have a gap if its start were not durable.
+				return m.Offset >= d.newest[recordID{typ: itemStart, key: m.Key}].offset
 			}
 			return d.newest[recordIDOf(&m)].at == at
 		}, func(from, to journal.Position, text []byte) {

@@ -2,17 +2,17 @@ package replicated
 
 import (
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
+	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 	"go.uber.org/zap"
 
 	"eddy/actor"
-	"eddy/actor/node/journal"
-	"eddy/kafka/internal/exchange"
+	"eddy/actor/node"
+	"eddy/internal/limits"
 	"eddy/kafka/internal/mailbox"
 	"eddy/kafka/internal/msglog"
 )
@@ -31,8 +31,9 @@ type replica struct {
 	commits int           `eddy:"-"` // number of changes of committed offsets
 	skipped *skippedEntry `eddy:"-"` // the latest entry that came too late for a poll, or nil
 
-	lastReadID int64                 // ID of the most recent journal read
-	reads      map[int64]pendingRead // journal reads in flight, by ID
+	lastReadID  int64                 // ID of the most recent journal read
+	reads       map[int64]pendingRead // journal reads in flight, by ID
+	queuedReads []pendingRead         // reads that wait for capacity, oldest first
 
 	// Each poll reuses the memory of these slices.
 	polled []polledLog    `eddy:"-"`
@@ -106,14 +107,20 @@ func (r *replica) drop(c *mailbox.Context, key string, below int64, keep int) {
 		return
 	}
 	r.disk.drop(key, gone)
-	for _, m := range append([]item{{Type: itemStart, Key: key, Offset: gone.Start}}, r.forwarded.records(key)...) {
-		r.disk.save(c, m, func(record, error) {})
+	// Once the start is durable, cleaning discards the entries, and with them their sequence numbers.
+	for _, m := range r.forwarded.records(key) {
+		r.disk.saveLater(c, m, nil)
 	}
+	r.disk.saveLater(c, item{Type: itemStart, Key: key, Offset: gone.Start}, nil)
 }
 
-// poll replies to a poll. bound returns the highest offset of a log that it may include. A log that cannot be read is
-// omitted, which to the client means only that it has no new entries.
+// poll replies to a poll. bound returns the highest offset of a log that it may include. A log whose records are
+// damaged is omitted, so that the others stay readable. If a read is rejected, the whole poll fails.
 func (r *replica) poll(c *mailbox.Context, m mailbox.Poll, bound func(key string) int64) {
+	if len(r.queuedReads) >= limits.JournalReads.Get() {
+		m.Fail(errReadsQueued)
+		return
+	}
 	polled := r.polled[:0]
 	for key, from := range m.Body.Offsets {
 		if l := r.logs[key]; l != nil && l.Reaches(from) { // Most logs have nothing new.
@@ -140,6 +147,8 @@ func (r *replica) poll(c *mailbox.Context, m mailbox.Poll, bound func(key string
 	}
 }
 
+var errReadsQueued = node.Errorf(maelstrom.TemporarilyUnavailable, "too many polls are waiting for the disk")
+
 // polledLog is a log that may have entries for a poll.
 type polledLog struct {
 	key  string
@@ -149,111 +158,43 @@ type polledLog struct {
 
 // pollReply collects the pages of a poll, and replies when it has them all.
 type pollReply struct {
-	request mailbox.Poll
-	logger  *zap.Logger        `eddy:"-"`
-	pages   []mailbox.KeyValue // ordered by key
-	left    int                // the number of pages that have not been read yet
+	request  mailbox.Poll
+	logger   *zap.Logger        `eddy:"-"`
+	pages    []mailbox.KeyValue // ordered by key
+	left     int                // the number of pages that have not been read yet
+	rejected bool               // the mailbox of the journal's reader has rejected or dropped a read
 }
 
 // add sets page i to the entries that were read from l.
 func (p *pollReply) add(i int, l *log, entries []msglog.Entry, err error) {
-	if err != nil {
+	if errors.Is(err, actor.ErrFull) {
+		p.rejected = true
+	} else if err != nil {
 		p.logger.Warn("cannot read entries for a poll", zap.String("key", p.pages[i].Key), zap.Error(err))
 	} else if len(entries) > 0 {
 		l.maxPolled = max(l.maxPolled, entries[len(entries)-1].Offset)
 		p.pages[i].Value = msglog.EncodePage(entries)
 	}
-	if p.left--; p.left == 0 {
+	switch p.left--; {
+	case p.left > 0:
+	case p.rejected:
+		p.request.Fail(errReadsQueued)
+	default:
 		p.request.Finish(slices.DeleteFunc(p.pages, func(page mailbox.KeyValue) bool { return page.Value == nil }), nil)
 	}
-}
-
-// read calls done with the entries of l that have offsets in [from, bound], either immediately or when the journal has
-// read their values. The values alias the log.
-func (r *replica) read(
-	c *mailbox.Context, l *log, from, bound int64, limit msglog.Budget, done func([]msglog.Entry, error),
-) {
-	entries := l.Read(from, bound, limit)
-	if slices.ContainsFunc(entries, msglog.Entry.InJournal) {
-		r.fetch(c, pendingRead{l, from, bound, limit, entries, done})
-	} else {
-		done(entries, nil)
-	}
-}
-
-// fetch asks the journal for the values that the entries of q lack.
-func (r *replica) fetch(c *mailbox.Context, q pendingRead) {
-	var at []journal.Position
-	for _, e := range q.entries {
-		if e.InJournal() {
-			at = append(at, e.At)
-		}
-	}
-	r.lastReadID++
-	id := r.lastReadID
-	r.reads[id] = q
-	journal.Fetch(c, r.disk.journal.Records(), at, func(records [][]byte, err error) mailbox.Message {
-		return fetched{id, records, err}
-	})
-}
-
-// pendingRead is a read that waits for values from the journal.
-type pendingRead struct {
-	log         *log
-	from, bound int64
-	limit       msglog.Budget
-	entries     []msglog.Entry
-	done        func([]msglog.Entry, error)
-}
-
-// fetched delivers the journal records for a pendingRead.
-type fetched struct {
-	id      int64
-	records [][]byte
-	err     error
-}
-
-func (fetched) MessageType() string { return "kafka.fetched" }
-
-// finishRead completes a pendingRead with the records that the journal returned.
-func (r *replica) finishRead(c *mailbox.Context, m fetched) {
-	q := r.reads[m.id]
-	delete(r.reads, m.id)
-	if errors.Is(m.err, journal.ErrGone) { // journal compaction moved an entry during the read
-		r.read(c, q.log, q.from, q.bound, q.limit, q.done)
-		return
-	}
-	q.done(q.entries, fillValues(q.entries, m.records, m.err))
-}
-
-// fillValues decodes records into the values of the entries that are stored in the journal. If err is not nil, it
-// returns err. It also fails if a record is damaged.
-func fillValues(entries []msglog.Entry, records [][]byte, err error) error {
-	for i := range entries {
-		if err != nil || entries[i].At == 0 {
-			continue
-		}
-		if e := entries[i]; recordOf(e.At, records[0]).sum != e.Sum {
-			return fmt.Errorf("the record of offset %d in segment %d of the journal is damaged: its checksum has changed "+
-				"since it was written", e.Offset, e.At.Segment())
-		}
-		var s item
-		s, err = exchange.DecodeItem(records[0])
-		entries[i].Value, records = s.Value, records[1:]
-	}
-	return err
 }
 
 // commit commits the offsets that are higher than the current ones. When they are durable, it calls done with their
 // sorted keys.
 func (r *replica) commit(c *mailbox.Context, offsets map[string]int64, done func(advanced []string, err error)) {
 	keys := slices.Sorted(maps.Keys(offsets))
+	var items []item
 	for _, key := range keys {
-		if r.offsets.advancesCommit(key, offsets[key]) {
-			r.disk.save(c, item{Type: itemCommit, Key: key, Offset: offsets[key]}, func(record, error) {})
+		if r.disk.journal != nil && r.offsets.advancesCommit(key, offsets[key]) {
+			items = append(items, item{Type: itemCommit, Key: key, Offset: offsets[key]})
 		}
 	}
-	r.disk.journal.After(func(err error) {
+	r.disk.saveAll(c, items, func(err error) {
 		if err != nil {
 			done(nil, err)
 			return

@@ -97,7 +97,7 @@ func (r *Strategy) Handle(c *mailbox.Context, m mailbox.Message) {
 	case timerHeldSend:
 		r.held.expire(c)
 	case timerRetrySave:
-		r.saver.retry(c)
+		r.disk.writer.Retry(c)
 	case timerRetryTransfer:
 		r.transfer(c, m.peer)
 	case fetched:
@@ -221,18 +221,18 @@ func (r *Strategy) receiveItem(c *mailbox.Context, from int, it *item) {
 			return
 		}
 		r.watchdog.received()
-		r.saver.save(c, *it)
+		r.disk.saveLater(c, *it, nil)
 	case itemCommit:
 		if !r.replica.advanceCommitted(c, it.Key, it.Offset) {
 			return
 		}
 		r.watchdog.received()
-		r.saver.save(c, *it)
+		r.disk.saveLater(c, *it, nil)
 	case itemDigest:
 		r.watchdog.writes++ // It may reveal a write that this node has missed.
 	case itemStart:
-		r.saver.save(c, *it)
 		r.replica.drop(c, it.Key, it.Offset, 0)
+		r.disk.saveLater(c, *it, nil)
 	case exchange.ItemAppend:
 		r.watchdog.writes++
 		r.appendForwarded(c, from, *it)

@@ -3,14 +3,12 @@ package replicated
 import (
 	"maps"
 	"slices"
-	"time"
 
 	cluster "eddy/internal/peer/peers"
 	"eddy/kafka/internal/mailbox"
 )
 
-// saver writes to the journal what no client waits for: the items from peers, their promises, and this node's
-// reservation. Without a journal, it does nothing.
+// saver writes the promises of the nodes and this node's reservation to the journal. Without a journal, it does nothing.
 //
 // A promise of offset P in the journal follows all entries at or below P of the node that made it, and all those of
 // this node too. So however much of the journal's end is missing, its promises show which entries the peers must send
@@ -23,21 +21,16 @@ type saver struct {
 	promises  []int64 // by peer, the last promise that was appended
 	highest   int64   // the highest promise that was appended
 	reserving bool    // a reservation is being written
-	failed    []item  // items to write again; until then, no promise is written
 }
 
-// timerRetrySave fires when the items whose writes failed are to be written again.
+// timerRetrySave fires when failed writes are to be retried.
 type timerRetrySave struct{}
 
 func (timerRetrySave) MessageType() string { return "kafka.timerRetrySave" }
 
-const (
-	// saveRetryDelay is the time after which failed writes are retried.
-	saveRetryDelay = time.Second
-	// maxUnsavedPromise is how far this node's own promise may be ahead of all promises in its journal. It limits how
-	// many of its own entries the node is sent needlessly after a restart.
-	maxUnsavedPromise = 256
-)
+// maxUnsavedPromise is how far this node's own promise may be ahead of all promises in its journal. It limits how many
+// of its own entries the node is sent needlessly after a restart.
+const maxUnsavedPromise = 256
 
 // newSaver returns a saver, and restores the promises of r from those in the journal.
 func newSaver(strategy Kind, nodes []string, d *disk, r *replication, journal promiseRecords) *saver {
@@ -51,38 +44,6 @@ func newSaver(strategy Kind, nodes []string, d *disk, r *replication, journal pr
 	return s
 }
 
-// save writes an item from a peer. If the disk is full or too many records are waiting, it tries again later.
-func (s *saver) save(c *mailbox.Context, it item) {
-	if s.disk.journal == nil {
-		return
-	}
-	s.disk.save(c, it, func(at record, err error) {
-		switch {
-		case err == nil && it.Type == itemEntry:
-			s.disk.logs.getOrCreate(it.Key).Relocate(at.entry(it.Offset))
-		case err != nil && s.disk.journal.Failed() == nil:
-			if len(s.failed) == 0 {
-				c.After(saveRetryDelay, timerRetrySave{})
-			}
-			s.failed = append(s.failed, it)
-		}
-	})
-}
-
-// retry handles a timerRetrySave. It keeps the order of the items, because a promise must follow its entries.
-func (s *saver) retry(c *mailbox.Context) {
-	items := s.failed
-	s.failed = nil
-	for i, it := range items {
-		if len(s.failed) > 0 { // The journal accepts no more records for now.
-			s.failed = append(s.failed, items[i:]...)
-			return
-		}
-		s.save(c, it)
-	}
-	s.savePromises(c)
-}
-
 // savePromises writes the promises that have grown, and renews the reservation if it is running out.
 func (s *saver) savePromises(c *mailbox.Context) {
 	if s.disk.journal == nil {
@@ -90,7 +51,7 @@ func (s *saver) savePromises(c *mailbox.Context) {
 	}
 	r := s.replication
 	s.reserve(c)
-	if len(s.failed) > 0 || len(r.progress) == 0 {
+	if len(r.progress) == 0 {
 		return
 	}
 	for i, p := range r.progress {
@@ -110,7 +71,7 @@ func (s *saver) savePromises(c *mailbox.Context) {
 
 func (s *saver) savePromise(c *mailbox.Context, by string, offset int64) {
 	s.highest = max(s.highest, offset)
-	s.save(c, item{Type: itemPromise, Key: s.nodes, By: by, Offset: offset})
+	s.disk.saveLater(c, item{Type: itemPromise, Key: s.nodes, By: by, Offset: offset}, nil)
 }
 
 // reserve renews the reservation. After a restart the reservation must be above every offset used before, so only a
@@ -122,12 +83,10 @@ func (s *saver) reserve(c *mailbox.Context) {
 		return
 	}
 	s.reserving = true
-	s.disk.save(c, item{Type: itemPromise, Key: s.nodes, Offset: upTo}, func(_ record, err error) {
+	s.disk.saveLater(c, item{Type: itemPromise, Key: s.nodes, Offset: upTo}, func() {
 		s.reserving = false
-		if err == nil {
-			r.offsets.reserved = max(r.offsets.reserved, upTo)
-			r.schedulePromises()
-		}
+		r.offsets.reserved = max(r.offsets.reserved, upTo)
+		r.schedulePromises()
 	})
 }
 

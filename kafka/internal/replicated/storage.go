@@ -4,6 +4,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
+	"eddy/internal/durable"
 	"eddy/kafka/internal/mailbox"
 )
 
@@ -31,7 +32,7 @@ func NewStorage(config Config) *Storage {
 	}
 	d := &disk{
 		liveBytes: make(map[uint32]int64), newest: make(map[recordID]stateRecord),
-		start: make(map[string]int64), logs: s.logs,
+		start: make(map[string]int64), logs: s.logs, writer: durable.NewWriter[mailbox.Message](nil, nil),
 	}
 	return &Storage{config, d, s}
 }
@@ -55,6 +56,7 @@ func Open(n *node.Node, config Config) (*Storage, error) {
 		storage.restored.apply(d, &m, r)
 		return nil
 	})
+	d.writer = durable.NewWriter[mailbox.Message](d.journal, timerRetrySave{})
 	d.journal.OnWrite(d.clean)
 	return storage, err
 }
