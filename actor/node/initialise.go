@@ -2,8 +2,8 @@ package node
 
 import (
 	"fmt"
+	"maps"
 	"runtime/debug"
-	"slices"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 	"go.uber.org/zap"
@@ -47,7 +47,7 @@ func (in *ingress) initialise(m wire.Message) error {
 		in.rejectInit(m, err)
 	case !in.initialised:
 		return in.startService(m, id, nodes)
-	case id == in.node.id && slices.Equal(nodes.ids, in.node.nodes.ids):
+	case id == in.node.id && maps.Equal(nodes.positions, in.node.nodes.positions):
 		in.node.log.Warn("received the same init again")
 		in.acknowledgeInit(m)
 	default:
@@ -64,13 +64,14 @@ func (in *ingress) rejectInit(m wire.Message, err error) {
 
 // startService handles the first init. If the service fails to start, the sender gets the error and the node exits.
 func (in *ingress) startService(m wire.Message, id string, nodes *roster) error {
-	in.node.id, in.node.nodes, in.node.log = id, nodes, in.node.log.With(zap.String("node", id))
+	in.node.id, in.node.nodes, in.node.log = id, nodes.forNode(), in.node.log.With(zap.String("node", id))
 	if in.node.tracer != nil {
 		in.node.tracer.setNode(in.node)
 		in.node.tracer.recordReceive(&m, in.node.now(), 0)
 	}
 	table := spawnRPC(in.node)
 	in.node.rpc, in.node.edge.replies = rpcTableRef{table}, in.node.edge.addRoute("", table)
+	in.node.anyWarning = newAnyWarning()
 	in.node.initReply = in.initOrigin(m)
 	if err := callRecovering("service", func() error { return in.service(in.node) }); err != nil {
 		err = fmt.Errorf("node %s cannot start its service: %w", id, err)

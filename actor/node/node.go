@@ -53,6 +53,9 @@ type Node struct {
 	recorded     bool          // the node is being recorded or replayed
 	observations *observations // nil unless the node is simulated
 
+	anyForm    wire.AnyForm    // see DecodeAny
+	anyWarning <-chan struct{} // see newAnyWarning; nil once the service has called DecodeAny
+
 	replyTimeout time.Duration // replies to client requests older than this are dropped
 	initReply    *origin       // the sender of init, for HoldInit; used only while the service starts
 	initHeld     bool          // the service has called HoldInit
@@ -66,7 +69,7 @@ type output interface{ Send(Line) actor.Delivery }
 func (n *Node) ID() string { return n.id }
 
 // IDs returns the IDs of all nodes, including this one, in the same order on each node. Callers must not modify the
-// slice.
+// slice; use slices.Clone. Each node has its own, except in a simulation of more than 2,000 nodes.
 func (n *Node) IDs() []string { return n.nodes.ids }
 
 // Place returns the index of id in [Node.IDs], and reports whether id is a node of the cluster.
@@ -115,7 +118,8 @@ const (
 )
 
 // Send sends a message to another node. It expects no reply and does not retry. See [wire.AppendMessage] for fields.
-// Send panics if dest is empty or the fields cannot be encoded.
+// They may also be a whole body that has been received, whose type, msg_id and in_reply_to are then left out. Send panics
+// if dest is empty or the fields cannot be encoded.
 func (n *Node) Send(dest, typ string, fields any) actor.Delivery {
 	var from *actor.Source
 	if n.tracer != nil {
@@ -180,7 +184,7 @@ func (n *Node) encode(h wire.Header, fields any, from *actor.Source) Line {
 			}
 		}
 	}
-	line, err := wire.AppendMessage(make([]byte, 0, initialLineCapacity), h, fields)
+	line, err := appendMessage(make([]byte, 0, initialLineCapacity), &h, fields)
 	if err != nil {
 		panic("node: encode " + h.Type + " to " + h.Dest + ": " + err.Error())
 	}

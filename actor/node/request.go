@@ -39,6 +39,9 @@ type origin struct {
 func (r Request[Q, R]) WantsReply() bool { return r.wantsReply }
 
 // Reply sends a reply with the fields of body. The reply's type is the request's type followed by _ok.
+//
+// The body may be one that has been received, as a map or a wire.Raw. Its own type, msg_id and in_reply_to are left out,
+// except that a body of type error is sent as an error.
 func (r Request[Q, R]) Reply(body R) { r.reply(r.typ, body) }
 
 // ReplyWith sends a reply whose fields are already encoded.
@@ -83,7 +86,7 @@ func (o *origin) send(to output, typ string, fields any, now time.Duration) (was
 	if isClient && now-o.arrived > n.replyTimeout {
 		n.logLateReply(o.from, zap.Int64("in_reply_to", o.id))
 		if n.recorded { // Record the dropped reply too, because a replay compares all replies.
-			line, _ := wire.AppendMessage(nil, header, fields)
+			line, _ := appendMessage(nil, &header, fields)
 			n.Output(line)
 		}
 		return true
@@ -133,13 +136,13 @@ func Handle[Q, R, M any](n *Node, typ string, to actor.Ref[M], wrap func(Request
 	n.checkRoute(typ, err, to.IsZero(), reflect.TypeFor[M]())
 	replyType := typ + "_ok"
 	_, isNone := any(*new(Q)).(None) // None has no fields to decode
-	// Only the first request is checked against these names.
-	untagged := untaggedFields(reflect.TypeFor[Q]())
+	first := true
 	send := func(d *delivery) error {
 		m, arrived := &d.Message, d.at-d.aged
-		if untagged != nil {
-			n.warnOfSpelling(typ, untagged, m.Body)
-			untagged = nil
+		if first { // The service has made its choices by now.
+			first, shape = false, shape.With(n.anyForm)
+			n.warnOfRawAny(reflect.TypeFor[Q]())
+			n.warnOfSpelling(typ, untaggedFields(reflect.TypeFor[Q]()), m.Body)
 		}
 		r := Request[Q, R]{From: m.Src, origin: origin{
 			node: n, from: m.Src, typ: replyType, id: m.MsgID, wantsReply: wantsReply(*m), arrived: arrived, ticket: d.ticket,

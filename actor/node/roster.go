@@ -16,6 +16,19 @@ type roster struct {
 	fingerprint string         // hash of ids
 }
 
+// maxCopiedIDs is the size of a cluster up to which each node has its own list of IDs. The copies of a simulation then
+// take 64 MB, which grows with the square of the size.
+const maxCopiedIDs = 2000
+
+// forNode returns the roster for one node. [Node.IDs] hands out its list, and a service that modifies the list by mistake
+// must not affect the other nodes of a simulation, as it would not affect other processes.
+func (r *roster) forNode() *roster {
+	if len(r.ids) > maxCopiedIDs {
+		return r
+	}
+	return &roster{slices.Clip(slices.Clone(r.ids)), r.positions, r.fingerprint}
+}
+
 // parseRoster decodes and validates the node_ids of an init message.
 func parseRoster(text wire.Raw) (*roster, error) {
 	var list struct {
@@ -38,7 +51,7 @@ func parseRoster(text wire.Raw) (*roster, error) {
 }
 
 // Reader decodes a node's input lines. The nodes of a Simulator can share one (see [Options]). They all receive the
-// same list of nodes and the same topology, and the Reader keeps only one copy, because ten thousand copies of ten
+// same list of nodes and the same topology, and the Reader decodes only one copy, because ten thousand copies of ten
 // thousand IDs would exhaust memory. A Reader belongs to one goroutine. The zero value is ready to use.
 type Reader struct {
 	decoder    wire.Decoder

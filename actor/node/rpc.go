@@ -12,7 +12,7 @@ import (
 type Call struct {
 	Dest   string
 	Type   string
-	Fields any           // the request's body, such as a struct with JSON tags; see [wire.AppendMessage]
+	Fields any           // the request's body, such as a struct with JSON tags; see [Node.Send]
 	Within time.Duration // timeout of the call; if zero, WithinDefault is used
 	Retry  Retry
 }
@@ -52,7 +52,7 @@ func sendRequest[M, A any](c *actor.Context[M], n *Node, call *pendingCall, wrap
 	n.rpc.call(call, actor.ToMessage(c, func(raw actor.Answer[wire.Raw]) M {
 		answer := actor.Answer[A]{Err: raw.Err}
 		if answer.Err == nil {
-			answer.Err = wire.Unmarshal(raw.Value, &answer.Value)
+			answer.Err = n.Unmarshal(raw.Value, &answer.Value)
 		}
 		return wrap(answer)
 	}))
@@ -99,7 +99,7 @@ func newPendingCall(call Call, steps ...step) *pendingCall {
 
 // newStep encodes one message of a call. It panics if the fields cannot be encoded.
 func newStep(typ string, fields any) step {
-	encoded, err := wire.Encode(fields)
+	encoded, err := encodeFields(fields)
 	if err != nil {
 		panic("node: encode call of type " + typ + ": " + err.Error())
 	}

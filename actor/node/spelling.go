@@ -28,7 +28,7 @@ func untaggedFields(t reflect.Type) (names []string) {
 // were written for encoding/json often have no tags, because that package ignores case.
 func (n *Node) warnOfSpelling(typ string, untagged []string, body []byte) {
 	var fields map[string]wire.Raw
-	if wire.Unmarshal(body, &fields) != nil {
+	if len(untagged) == 0 || wire.Unmarshal(body, &fields) != nil {
 		return
 	}
 	keys := slices.Sorted(maps.Keys(fields))

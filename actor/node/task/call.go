@@ -73,7 +73,7 @@ func RPC[A any](t *Task, call node.Call) (A, error) {
 	result := s.expect()
 	node.RPC(t.host.context, t.host.node, call, withAnswer[wire.Raw](result))
 	s.await(result, func() string { return "a reply to " + call.Type + " from " + call.Dest })
-	return decode[A](result)
+	return decode[A](t, result)
 }
 
 // withAnswer returns a function that completes m with the outcome of a request.
@@ -91,10 +91,10 @@ func (m *resumption) withError(err error) message {
 }
 
 // decode decodes the JSON in m. It runs in the task, so that a panic in a type's own decoder fails only that task.
-func decode[A any](m *resumption) (value A, err error) {
+func decode[A any](t *Task, m *resumption) (value A, err error) {
 	if m.Err != nil {
 		return value, m.Err
 	}
-	err = wire.Unmarshal(m.Value.(wire.Raw), &value)
+	err = t.Node().Unmarshal(m.Value.(wire.Raw), &value)
 	return value, err
 }

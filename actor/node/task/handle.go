@@ -26,7 +26,7 @@ const (
 
 // Handle calls handler in a new [Task] for each message of type typ, and replies with its result. The fields of the
 // message are decoded into a Q, as by [node.Handle]. R is a struct, a map or a wire.Appender. Use [node.None] for a
-// request or a reply without fields.
+// request or a reply without fields. A handler may return a map that it has received; see [node.Request.Reply].
 //
 // Handlers of all types start in the order in which their messages were read, and each runs without interruption until
 // it waits. If the node is overloaded, that order holds for each sender. The sender gets an error reply in these cases:
@@ -121,7 +121,7 @@ func (r *request[Q, R]) fail(h *host, err error) {
 func replyError(err error) error {
 	switch {
 	case errors.Is(err, actor.ErrFull):
-		return node.Errorf(maelstrom.Crash, "%v; a service whose actors should absorb bursts calls DefaultOverflow(actor.Grow)", err)
+		return node.Errorf(maelstrom.Crash, "%v; a service whose actors should absorb bursts calls UseRecommended or DefaultOverflow(actor.Grow)", err)
 	case errors.Is(err, actor.ErrStopped):
 		return node.Errorf(maelstrom.Crash, "%v", err)
 	}

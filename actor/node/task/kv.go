@@ -11,7 +11,7 @@ import (
 
 // Read returns the value of a key, or error 20 if the key does not exist. A value from seq-kv may be stale; see
 // [Freshen]. All functions for stores can also return the errors of [RPC].
-func Read[V any](t *Task, kv node.KV, key any) (V, error) { return decode[V](read(t, kv, key)) }
+func Read[V any](t *Task, kv node.KV, key any) (V, error) { return decode[V](t, read(t, kv, key)) }
 
 // ReadOr is like [Read], but returns fallback if the key does not exist.
 func ReadOr[V any](t *Task, kv node.KV, key any, fallback V) (V, error) {
@@ -59,7 +59,7 @@ func Update[V any](t *Task, kv node.KV, key any, change func(old V) (V, error)) 
 	var zero V
 	for {
 		stored := read(t, kv, key)
-		old, err := decode[V](stored)
+		old, err := decode[V](t, stored)
 		if err != nil && !node.HasCode(err, maelstrom.KeyDoesNotExist) {
 			return zero, err
 		}

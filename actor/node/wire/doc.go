@@ -6,7 +6,7 @@
 //
 //   - [Decoder.Decode] splits a line into the fields needed for routing and the raw body.
 //   - [Shape.Unmarshal] decodes the fields of a body into a struct. [Unmarshal] does the same for types that are rarely
-//     used.
+//     used. [AnyForm] selects what a field of type any holds.
 //   - [AppendMessage] encodes a message. Its fields come from a struct, a map, raw JSON, or an [Appender]. [Encode]
 //     encodes fields once so that they can be sent many times.
 //   - [Canonical] returns the canonical form of a value, by which values are compared. [AppendCompact] removes white

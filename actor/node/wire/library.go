@@ -17,26 +17,95 @@ import (
 
 var numberType = reflect.TypeFor[stdjson.Number]()
 
-// unmarshalOptions make the last value of a duplicate key win, decode a field of type any as a Raw, and decode a
-// json.Number as a number. (Before Go 1.27, the library treats json.Number as a string.)
-var unmarshalOptions = json.JoinOptions(
-	jsontext.AllowDuplicateNames(true),
-	json.WithUnmarshalers(json.JoinUnmarshalers(
-		json.UnmarshalFromFunc(func(d *jsontext.Decoder, v *any) error {
-			value, err := d.ReadValue()
-			*v = Raw(value.Clone())
+// unmarshalOptions make the last value of a duplicate key win, decode a json.Number as a number, and decode a value of
+// type any in the form that is their index. (Before Go 1.27, the library treats json.Number as a string.)
+var unmarshalOptions = [...]json.Options{
+	AnyRaw:      newUnmarshalOptions(json.UnmarshalFromFunc(readRaw)),
+	AnyStandard: newUnmarshalOptions(json.UnmarshalFromFunc(readInterface)),
+}
+
+func newUnmarshalOptions(ofAny *json.Unmarshalers) json.Options {
+	return json.JoinOptions(
+		jsontext.AllowDuplicateNames(true),
+		json.WithUnmarshalers(json.JoinUnmarshalers(json.UnmarshalFromFunc(readNumber), ofAny)),
+	)
+}
+
+func readNumber(d *jsontext.Decoder, n *stdjson.Number) error {
+	if kind := d.PeekKind(); kind != '0' {
+		return &json.SemanticError{JSONKind: kind, GoType: numberType}
+	}
+	value, err := d.ReadValue()
+	*n = stdjson.Number(value)
+	return err
+}
+
+func readRaw(d *jsontext.Decoder, v *any) error {
+	value, err := d.ReadValue()
+	*v = Raw(value.Clone())
+	return err
+}
+
+// readInterface decodes into an empty interface in the form [AnyStandard]. The library passes it a pointer to every
+// value, because it would round the integers in a named interface type.
+func readInterface(d *jsontext.Decoder, pointer any) error {
+	into := reflect.ValueOf(pointer).Elem()
+	if into.Kind() != reflect.Interface || into.NumMethod() > 0 {
+		return errors.ErrUnsupported // The library decodes it.
+	}
+	value, err := readStandard(d)
+	into.Set(reflect.ValueOf(&value).Elem())
+	return err
+}
+
+// readStandard returns the next value in the form [AnyStandard].
+func readStandard(d *jsontext.Decoder) (any, error) {
+	if d.PeekKind() == '0' {
+		text, err := d.ReadValue()
+		return standardNumber(text), err
+	}
+	token, err := d.ReadToken()
+	if err != nil {
+		return nil, err
+	}
+	switch token.Kind() {
+	case '"':
+		return token.String(), nil
+	case 't', 'f':
+		return token.Bool(), nil
+	case '[':
+		list := []any{}
+		err := readParts(d, ']', func() error {
+			element, err := readStandard(d)
+			list = append(list, element)
 			return err
-		}),
-		json.UnmarshalFromFunc(func(d *jsontext.Decoder, n *stdjson.Number) error {
-			if kind := d.PeekKind(); kind != '0' {
-				return &json.SemanticError{JSONKind: kind, GoType: numberType}
+		})
+		return list, err
+	case '{':
+		object := map[string]any{}
+		err := readParts(d, '}', func() error {
+			token, err := d.ReadToken()
+			if err == nil {
+				name := token.String() // The next read invalidates the token.
+				object[name], err = readStandard(d)
 			}
-			value, err := d.ReadValue()
-			*n = stdjson.Number(value)
 			return err
-		}),
-	)),
-)
+		})
+		return object, err
+	}
+	return nil, nil
+}
+
+// readParts calls read for each element of an array or member of an object, and then reads the closing token.
+func readParts(d *jsontext.Decoder, end jsontext.Kind, read func() error) error {
+	for d.PeekKind() != end {
+		if err := read(); err != nil {
+			return err
+		}
+	}
+	_, err := d.ReadToken()
+	return err
+}
 
 // marshalOptions encode maps deterministically, keep the spelling of raw JSON except for white space, and replace
 // invalid UTF-8 in Go strings with U+FFFD.
@@ -50,8 +119,8 @@ var marshalOptions = json.JoinOptions(
 )
 
 // unmarshalWithLibrary decodes a value that has already been validated into v. name is the field's name, for errors.
-func unmarshalWithLibrary(name string, value []byte, v reflect.Value) error {
-	err := json.Unmarshal(value, v.Addr().Interface(), unmarshalOptions)
+func unmarshalWithLibrary(name string, value []byte, v reflect.Value, form AnyForm) error {
+	err := json.Unmarshal(value, v.Addr().Interface(), unmarshalOptions[form])
 	if err == nil {
 		return nil
 	}

@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"eddy/actor/node/internal/anyfield"
 )
 
 // Shape is a precomputed plan for decoding the fields of a body into a T. Create it once, where a route is declared,
@@ -17,8 +19,8 @@ import (
 //   - A field with the tag `wire:"required"` must be present. Without the tag, a field that is absent or null gets the
 //     zero value.
 //   - A required field may be null only if its type can represent null as a value, that is, if it is a Raw or an any.
-//   - Integers are decoded exactly or rejected, never rounded. To guarantee that for values of any kind, a field of
-//     type any receives a Raw.
+//   - Integers are decoded exactly or rejected, never rounded. A field of type any receives a Raw, unless
+//     [Shape.With] selects another [AnyForm].
 //
 // Unknown fields are ignored. If a field is duplicated, the last value wins, but all its values must be valid.
 type Shape[T any] struct {
@@ -30,6 +32,7 @@ type Shape[T any] struct {
 type shape struct {
 	fields []field
 	plain  bool
+	form   AnyForm
 }
 
 type field struct {
@@ -69,6 +72,20 @@ func MustShapeOf[T any]() Shape[T] {
 	return shape
 }
 
+// With returns a Shape that decodes values of type any in the given form.
+func (s Shape[T]) With(form AnyForm) Shape[T] {
+	s.shape.setForm(form, reflect.TypeFor[T]())
+	return s
+}
+
+// setForm selects the form for decoding into a type. The standard one makes the library slower for all values, so it is
+// used only where it matters.
+func (s *shape) setForm(form AnyForm, t reflect.Type) {
+	if s.form = AnyRaw; form == AnyStandard && anyfield.In(t) {
+		s.form = form
+	}
+}
+
 // Unmarshal decodes a body, or any JSON value, into *into, which it first resets to the zero value.
 //
 // The error is a *SyntaxError, or a *FieldError that names the field, what was found and what was expected. After an
@@ -79,7 +96,10 @@ func (s Shape[T]) Unmarshal(body []byte, into *T) error {
 
 // Unmarshal is like [Shape.Unmarshal], but computes the shape on each call, so it suits types that are rarely decoded.
 // into must be a non-nil pointer.
-func Unmarshal(body []byte, into any) error {
+func Unmarshal(body []byte, into any) error { return AnyRaw.Unmarshal(body, into) }
+
+// Unmarshal is like the function [Unmarshal], but decodes values of type any in the form f.
+func (f AnyForm) Unmarshal(body []byte, into any) error {
 	v := reflect.ValueOf(into)
 	switch {
 	case v.Kind() != reflect.Pointer:
@@ -91,6 +111,7 @@ func Unmarshal(body []byte, into any) error {
 	if err != nil {
 		return err
 	}
+	s.setForm(f, v.Type().Elem())
 	return s.unmarshal(body, v.Elem())
 }
 

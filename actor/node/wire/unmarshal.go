@@ -21,7 +21,7 @@ func (s *shape) unmarshal(body []byte, v reflect.Value) error {
 	i, f := eachMember(body, i, func(key []byte, start int) (int, fault) {
 		end, f := skipValue(body, start, 1)
 		if n := s.find(key); f == noFault && n >= 0 {
-			if err := s.fields[n].place(body[start:end], v); err != nil && fieldErr == nil {
+			if err := s.fields[n].place(body[start:end], v, s.form); err != nil && fieldErr == nil {
 				fieldErr = err
 			}
 			seen |= 1 << n
@@ -46,7 +46,7 @@ func (s *shape) unmarshalWhole(body []byte, v reflect.Value) error {
 	if s.plain {
 		return fieldError("", value, "an object")
 	}
-	return unmarshalWithLibrary("", value, v)
+	return unmarshalWithLibrary("", value, v, s.form)
 }
 
 // find returns the index of the field with the given key, or -1.
@@ -73,7 +73,7 @@ func (s *shape) missing(seen uint64) error {
 }
 
 // place decodes a value that has already been validated into its field of the struct.
-func (f *field) place(value []byte, into reflect.Value) error {
+func (f *field) place(value []byte, into reflect.Value, form AnyForm) error {
 	v := into.Field(f.index)
 	if string(value) == "null" && f.as != asRaw && v.Kind() != reflect.Interface {
 		v.SetZero()
@@ -113,7 +113,7 @@ func (f *field) place(value []byte, into reflect.Value) error {
 		fallthrough // The library handles nulls, and describes errors.
 	default:
 		v.SetZero()
-		return unmarshalWithLibrary(f.name, value, v)
+		return unmarshalWithLibrary(f.name, value, v, form)
 	}
 	return fieldError(f.name, value, f.expected)
 }

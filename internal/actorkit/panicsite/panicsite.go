@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"eddy/internal/actorkit/modpath"
 	"eddy/internal/text/jsontext"
 )
 
@@ -72,10 +73,20 @@ func find(stack []frame) string {
 	return ""
 }
 
-// Short removes the directory from a FILE:LINE, so that a report does not depend on where the program was built.
+// Short removes the directory from a FILE:LINE, so that a report does not depend on where the program was built. A file
+// of Eddy's runtime keeps its directory within the module, because a user's project may have a file of the same name.
 func Short(place string) string {
 	_, file := path.Split(place)
+	if within, ok := strings.CutPrefix(place, moduleDir()+"/"); ok && strings.HasPrefix(within, "actor/") && !strings.Contains(file, "_test.go:") {
+		return path.Join(modpath.Module, within)
+	}
 	return file
+}
+
+// moduleDir returns the directory of Eddy's source, as it appears in the stack traces of this program.
+func moduleDir() string {
+	_, file, _, _ := runtime.Caller(0)
+	return strings.TrimSuffix(path.Dir(file), "/internal/actorkit/panicsite")
 }
 
 // Insert adds a FILE:LINE to the text of an actor.PanicError, unless the text has one already.

@@ -2,9 +2,12 @@ package panicsite
 
 import (
 	"encoding/json"
+	"path/filepath"
 	"runtime/debug"
 	"strings"
 	"testing"
+
+	"eddy/internal/actorkit/modpath"
 )
 
 func TestAPanicIsFoundWhereItBegan(t *testing.T) {
@@ -30,5 +33,21 @@ func TestAPanicIsFoundWhereItBegan(t *testing.T) {
 	}
 	if site := Here(); site != "" {
 		t.Errorf("without a panic: %q", site)
+	}
+}
+
+func TestOnlyAPlaceInTheRuntimeKeepsItsDirectory(t *testing.T) {
+	dir, err := filepath.Abs("../../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for place, want := range map[string]string{
+		"/home/me/actor/node/node.go:7":                      "node.go:7",
+		filepath.ToSlash(dir) + "/actor/node/node.go:7":      modpath.Module + "/actor/node/node.go:7",
+		filepath.ToSlash(dir) + "/actor/node/node_test.go:7": "node_test.go:7",
+	} {
+		if got := Short(place); got != want {
+			t.Errorf("%s: got %s, want %s", place, got, want)
+		}
 	}
 }

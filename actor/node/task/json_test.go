@@ -1,0 +1,142 @@
+package task_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/actor/node/task"
+	"eddy/actor/node/wire"
+)
+
+type object = map[string]any
+
+func TestAnyHasTheChosenFormWhereverTheNodeDecodes(t *testing.T) {
+	const raw, standard = "json.RawMessage", "float64"
+	for name, c := range map[string]struct {
+		choose   func(*node.Node)
+		want     string
+		warnings int
+	}{
+		"neither":     {func(*node.Node) {}, raw, 1},
+		"raw":         {func(n *node.Node) { n.DecodeAny(wire.AnyRaw) }, raw, 0},
+		"recommended": {(*node.Node).UseRecommended, standard, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var got []any
+			cluster, log := startLogged(t, func(n *node.Node) error {
+				c.choose(n)
+				reader := actor.Spawn(n, "reader", func(*actor.Context[any]) actor.Actor[any] {
+					return actor.Func[any](func(c *actor.Context[any], m any) {
+						if answer, ok := m.(actor.Answer[any]); ok {
+							got = append(got, answer.Value)
+						} else {
+							node.Read(c, n.LinKV(), "k", node.KVOptions{}, func(a actor.Answer[any]) any { return a })
+						}
+					})
+				})
+				task.Handle(n, "work", func(t *task.Task, q struct {
+					Txn [][]any `json:"txn"`
+				}) (node.None, error) {
+					_ = task.Write(t, n.LinKV(), "k", q.Txn[0][0])
+					read, _ := task.Read[any](t, n.LinKV(), "k")
+					updated, _ := task.Update(t, n.LinKV(), "k", func(old any) (any, error) { return old, nil })
+					reply, _ := task.RPC[object](t, node.Call{Dest: "lin-kv", Type: "read", Fields: object{"key": "k"}})
+					got = append(got, q.Txn[0][0], read, updated, reply["value"])
+					reader.Send(nil)
+					return node.None{}, nil
+				})
+				return nil
+			})
+			cluster.Must("n0", `"type":"work","txn":[[6]]`)
+			cluster.Run(time.Second)
+			for i, value := range got {
+				if _, isRaw := value.(wire.Raw); isRaw != (c.want == raw) || !isRaw && value != 6.0 {
+					t.Errorf("value %d is %#v, want a %s", i, value, c.want)
+				}
+			}
+			if len(got) != 5 || strings.Count(log.String(), "hold raw JSON") != c.warnings {
+				t.Errorf("%d values, and the log:\n%s", len(got), log)
+			}
+		})
+	}
+}
+
+// selfDecoding has a field of type any that the node does not decode.
+type selfDecoding struct{ Value any }
+
+func (*selfDecoding) UnmarshalJSON([]byte) error { return nil }
+
+type withoutDecodedAny struct {
+	Skipped any                 `json:"-"`
+	Own     selfDecoding        `json:"own"`
+	Raw     wire.Raw            `json:"raw"`
+	More    []withoutDecodedAny `json:"more"`
+}
+
+func TestWarningOfRawJSONNeedsADecodedAny(t *testing.T) {
+	c, log := startLogged(t, func(n *node.Node) error {
+		task.Handle(n, "plain", func(*task.Task, withoutDecodedAny) (node.None, error) { return node.None{}, nil })
+		task.Handle(n, "read", func(t *task.Task, _ node.None) (object, error) { return task.ReadOr(t, n.LinKV(), "k", object{}) })
+		return nil
+	})
+	c.Stores["lin-kv"]["k"] = `{"a":1}`
+	if c.Must("n0", `"type":"plain"`); log.Len() > 0 {
+		t.Errorf("the log has %s", log)
+	}
+	c.Must("n0", `"type":"read"`)
+	wantMatches(t, log.String(), `hold raw JSON.*UseRecommended.*map\[string\]interface`)
+}
+
+// forwarding returns a service that passes the type work on to n1, which returns its request. B is the type of both.
+func forwarding[B any](form wire.AnyForm) node.Service {
+	return func(n *node.Node) error {
+		n.DecodeAny(form)
+		task.Handle(n, "echo", func(_ *task.Task, body B) (B, error) { return body, nil })
+		task.Handle(n, "work", func(t *task.Task, body B) (B, error) {
+			n.Send("n1", "echo", body)
+			return task.RPC[B](t, node.Call{Dest: "n1", Type: "echo", Fields: body})
+		})
+		return nil
+	}
+}
+
+func TestReceivedBodyCanBeForwardedAndReturned(t *testing.T) {
+	type withHeader struct {
+		Type  string `json:"type"`
+		MsgID int    `json:"msg_id"`
+		V     any    `json:"v"`
+	}
+	for name, service := range map[string]node.Service{
+		"raw map": forwarding[object](wire.AnyRaw), "standard map": forwarding[object](wire.AnyStandard),
+		"Raw": forwarding[wire.Raw](wire.AnyRaw), "struct": forwarding[withHeader](wire.AnyStandard),
+	} {
+		t.Run(name, func(t *testing.T) {
+			const value = `"v":[{"type":"x"},9007199254740993]`
+			wantReply(t, start(t, service).Call("n0", `"type":"work",`+value), `"body":{"type":"work_ok","in_reply_to":1,`+value+`}}`)
+		})
+	}
+}
+
+func TestHandlerMayEditTheHeaderOfItsMap(t *testing.T) {
+	for want, edit := range map[string]func(object){
+		`{"type":"work_ok","in_reply_to":1,"id":"work 1"}`: func(b object) { b["id"], b["type"] = fmt.Sprint(b["type"], " ", b["msg_id"]), "work_ok" },
+		`{"type":"work_ok","in_reply_to":1}`:               func(b object) { delete(b, "type") },
+		`{"type":"error","in_reply_to":1,"code":20}`:       func(b object) { b["type"], b["code"] = "error", 20 },
+	} {
+		c := start(t, func(n *node.Node) error {
+			n.UseRecommended()
+			task.Handle(n, "work", func(_ *task.Task, body object) (object, error) { edit(body); return body, nil })
+			return nil
+		})
+		wantReply(t, c.Call("n0", `"type":"work"`), want)
+	}
+}
+
+func TestMsgIDWithoutATypeIsStillReserved(t *testing.T) {
+	c := start(t, doing(func(t *task.Task) { t.Node().Send("n1", "add", object{"msg_id": 1}) }))
+	wantReply(t, c.Call("n0", `"type":"work"`), "reserved for the header")
+}
