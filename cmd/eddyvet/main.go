@@ -1,9 +1,11 @@
 // Command eddyvet reports code that breaks the rules of actors: a handler never blocks, it sees time and randomness
 // only through its Context, and every piece of state has one owner. It also checks the sequential handlers of package
-// task, which own only their local variables.
+// task, which own only their local variables, and the uses of decoded values of type any.
 //
 //	go build -C cmd/eddyvet -o "$PWD/eddyvet" .
 //	go vet -vettool="$PWD/eddyvet" ./...
+//
+// A project that gets Eddy from a repository builds it as "eddy new --help" shows.
 //
 // "eddyvet help" lists the rules, and "eddyvet help RULE" explains one. "eddyvet -clock -fix ./..." replaces uses of
 // time.Now and math/rand. The comment below suppresses a report on its own line, on the next line, or in the function
@@ -29,6 +31,7 @@ import (
 	"eddy/cmd/eddyvet/internal/blocking"
 	"eddy/cmd/eddyvet/internal/capture"
 	"eddy/cmd/eddyvet/internal/clock"
+	"eddy/cmd/eddyvet/internal/decoded"
 	"eddy/cmd/eddyvet/internal/globals"
 	"eddy/cmd/eddyvet/internal/ignore"
 	"eddy/cmd/eddyvet/internal/locals"
@@ -36,8 +39,8 @@ import (
 )
 
 var rules = []*analysis.Analyzer{
-	alias.Analyzer, blocking.Analyzer, capture.Analyzer, clock.Analyzer, globals.Analyzer, locals.Analyzer,
-	maporder.Analyzer,
+	alias.Analyzer, blocking.Analyzer, capture.Analyzer, clock.Analyzer, decoded.Analyzer, globals.Analyzer,
+	locals.Analyzer, maporder.Analyzer,
 }
 
 func main() { multichecker.Main(append(rules, ignore.Analyzer)...) }

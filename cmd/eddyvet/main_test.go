@@ -23,7 +23,7 @@ func testdata(t *testing.T) string {
 func TestRulesReportMistakesAndNothingElse(t *testing.T) {
 	for _, rule := range rules {
 		t.Run(rule.Name, func(t *testing.T) {
-			analysistest.RunWithSuggestedFixes(t, testdata(t), rule, "./"+rule.Name)
+			analysistest.RunWithSuggestedFixes(t, testdata(t), rule, "./"+rule.Name+"/...")
 		})
 	}
 }

@@ -21,7 +21,9 @@ reference to it, to share a slice that is only appended to, and to share memory
 that nobody modifies. Messages to other nodes are encoded immediately.
 
 A buffer may be reused if its message was rejected, if the receiver has sent it
-back, or while a field next to it, which the send sets, is false or zero.`,
+back, or while a field next to it, which the send sets, is false or zero.
+
+The rule also reports code that modifies the result of Node.IDs.`,
 	Requires: memory.Requires,
 	Run:      memory.Report,
 }

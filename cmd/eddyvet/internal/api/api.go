@@ -177,6 +177,12 @@ var encodes = []string{
 	Task + ".Freshen",
 }
 
+// Waits reports whether a function that is not analyzed may suspend the calling task. It assumes so of any
+// function that takes a Task.
+func Waits(f *types.Func) bool {
+	return Name(f) == Task+".Task.Sleep" || TakesTask(f.Signature())
+}
+
 // Emits reports whether the function produces a message of any kind, so that the order of its calls is observable.
 func Emits(name string) bool {
 	_, sends := Sends[name]
@@ -197,5 +203,5 @@ func CallsBack(f *types.Func, i int) bool {
 	if work, starts := Starts[name]; starts && work == i || slices.Contains(elsewhere, name) {
 		return false
 	}
-	return InRuntime(f.Pkg()) || slices.Contains([]string{"slices", "maps", "sort", "strings", "bytes"}, f.Pkg().Path())
+	return InRuntime(f.Pkg()) || slices.Contains([]string{"slices", "maps", "sort", "strings", "bytes", "math/rand", "math/rand/v2"}, f.Pkg().Path())
 }

@@ -23,6 +23,7 @@ var Analyzer = &analysis.Analyzer{
 While a handler blocks, its actor handles no other message, and a simulation
 cannot advance. The rule reports sleeps, channel operations outside a select with
 a default case, locks, actor.Call, Ref.SendWait, and file and network I/O.
+It also reports a sync.Once around a call in which a task waits.
 Use Context.After, actor.Ask or actor.Do, whose results arrive as messages.
 Stopped and the functions for Context.Cleanup may block, to release resources.`,
 	Requires:  reach.Requires,
@@ -96,7 +97,7 @@ func call(f *types.Func, call *ssa.CallCommon) *reach.Operation {
 	if slices.Contains(streams, name) && slices.ContainsFunc(call.Args, isStream) {
 		return operation(api.Short(name)+" on a file or connection", useDo)
 	}
-	return nil
+	return once(name, call)
 }
 
 func operation(what, remedy string) *reach.Operation {

@@ -18,8 +18,9 @@ Context, modifies the actor's state, or reads state that a handler modifies.
 The function may get there through parameters, variables and fields.
 
 The rule also reports a Context in a message, and the parent's Context in the
-constructor of a child. Any goroutine may call Context.Self, Path and System,
-and a child may also call its parent's Now and Elapsed.`,
+constructor of a child or in the function for task.Spawn, which must use its own
+Task. Any goroutine may call Context.Self, Path and System, and a child may
+also call its parent's Now and Elapsed.`,
 	Requires: memory.Requires,
 	Run:      memory.Report,
 }

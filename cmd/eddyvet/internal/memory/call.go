@@ -36,6 +36,7 @@ func (f *function) call(site ssa.CallInstruction) value {
 	} else {
 		name := api.Name(program.Callee(call))
 		f.callAny(callee, methodName(call), args)
+		f.invokeInTask(site, callee, args)
 		f.passContexts(name, call.Args)
 		v = f.library(name, call.Args, results)
 	}
@@ -74,6 +75,8 @@ func (f *function) runtime(site ssa.CallInstruction) {
 			f.start(Callback{Access: f.here(), By: "the function passed to " + api.Short(name)}, f.eval(arg))
 		case is(api.Builds):
 			f.build(name, arg)
+		case name == api.Task+".Spawn" && isFunction(arg):
+			f.checkSpawned(f.eval(arg))
 		case isFunction(arg):
 			b := f.bind(f.eval(arg), nil)
 			if b != nil && slices.Contains(f.program.Calls(f.fn), program.Call{Site: site, Callee: b.callee}) {

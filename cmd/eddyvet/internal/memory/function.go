@@ -380,7 +380,7 @@ func (f *function) here() Access {
 func (f *function) write(cells value, at Access) {
 	// A target that is a clone on some ways through the function indicates copy-on-write.
 	copyOnWrite := len(cells) > 1 && slices.ContainsFunc(cells, func(r ref) bool { return r.To[0] == clone })
-	if !f.final || len(cells) == 0 || copyOnWrite {
+	if cells = f.checkIDs(cells, at); !f.final || len(cells) == 0 || copyOnWrite {
 		return
 	}
 	var conflicts []Share

@@ -131,6 +131,8 @@ func (f *function) library(name string, args []ssa.Value, results types.Type) va
 		return first
 	case name == api.Task+".Call":
 		return f.reply(results.(*types.Tuple).At(0).Type()).as(index(0))
+	case name == api.Node+".Node.IDs":
+		return pointerTo(nodeIDs + deref)
 	case name == "slices.Clip":
 		return first.change(func(r ref) ref { r.Truncated = false; return r })
 	case name == "maps.Copy":

@@ -1,6 +1,7 @@
 package memory
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -36,6 +37,43 @@ func isSpawned(made *ssa.MakeClosure) bool {
 		call, ok := use.(*ssa.Call)
 		return ok && api.Name(program.Callee(&call.Call)) == api.Task+".Spawn"
 	})
+}
+
+// invokeInTask has the accesses of the methods in this package that a task may call through an interface.
+func (f *function) invokeInTask(site ssa.CallInstruction, box value, args []value) {
+	if !site.Common().IsInvoke() || !f.inTask[f.fn] || !f.final {
+		return
+	}
+	for _, call := range f.program.Calls(f.fn) {
+		method := call.Callee
+		if call.Site != site || method.Signature.Recv() == nil || method.Name() != site.Common().Method.Name() {
+			continue
+		}
+		receiver := box
+		if t := method.Signature.Recv().Type(); !isReference(t) {
+			receiver = f.load(box, t)
+		}
+		if b := f.bind(f.eval(method), append([]value{receiver}, args...)); b != nil {
+			b.applyAccesses()
+		}
+	}
+}
+
+// checkSpawned reports a function for task.Spawn that uses a Task or a Context other than its own parameter.
+func (f *function) checkSpawned(run value) {
+	for _, r := range run {
+		b := f.bind(value{r}, nil)
+		if b == nil || !f.final {
+			continue
+		}
+		for _, u := range b.Contexts {
+			if u.Certain && u.Path[0] == captured {
+				u.pos = cmp.Or(u.pos, f.at.Pos())
+				f.report("capture", u.Access, "the function for task.Spawn runs in an actor of its own, but uses the Task or Context of another function",
+					"use the Task that is its parameter")
+			}
+		}
+	}
 }
 
 // checkCaptures reports the writes of a task to captured memory, and records its reads for [pkg.checkTaskReads]. callee

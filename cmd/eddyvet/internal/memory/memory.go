@@ -7,8 +7,8 @@
 // any handler writes. Memory that the sender keeps, or sends twice, must not be written by the receiver either.
 // A call of a function value that comes from outside is left to the caller that knows the value (see [Callback]).
 //
-// The analysis is not sound. It assumes that unknown functions, which include the methods of interfaces, modify
-// nothing and return new memory, and that two parameters never refer to the same memory.
+// The analysis is not sound. It assumes that unknown functions, which outside tasks include the methods of interfaces,
+// modify nothing and return new memory, and that two parameters never refer to the same memory.
 package memory
 
 import (

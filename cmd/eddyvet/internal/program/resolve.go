@@ -67,7 +67,7 @@ func (r *resolver) index(instruction ssa.Instruction) {
 }
 
 func (r *resolver) store(holder any, v ssa.Value) {
-	if isFunc(v) {
+	if isFunc(v) || types.IsInterface(v.Type()) {
 		r.stored[holder] = append(r.stored[holder], v)
 	}
 }
@@ -171,7 +171,11 @@ func (r *resolver) invoke(f *ssa.Function, site ssa.CallInstruction) {
 	if pkg == nil || pkg != r.pass.Pkg && !r.inModule(pkg) || api.InRuntime(pkg) {
 		return
 	}
-	for _, box := range r.boxed {
+	boxes := r.boxed
+	if assigned := r.assignedBoxes(call.Value); assigned != nil {
+		boxes = assigned
+	}
+	for _, box := range boxes {
 		if types.Identical(box.Type(), call.Value.Type()) {
 			member, _, _ := types.LookupFieldOrMethod(box.X.Type(), true, pkg, call.Method.Name())
 			if method, ok := member.(*types.Func); ok {
@@ -179,6 +183,27 @@ func (r *resolver) invoke(f *ssa.Function, site ssa.CallInstruction) {
 			}
 		}
 	}
+}
+
+// assignedBoxes returns the conversions that an interface value may be the result of, if it is one, or is loaded from a
+// variable or an unexported field to which only conversions are assigned. Otherwise it returns nil.
+func (r *resolver) assignedBoxes(v ssa.Value) (boxes []*ssa.MakeInterface) {
+	sources := []ssa.Value{v}
+	if load, ok := v.(*ssa.UnOp); ok && load.Op == token.MUL {
+		holder := r.holder(load.X)
+		field, isField := holder.(*types.Var)
+		if _, isVariable := holder.(*ssa.Alloc); isVariable || isField && !field.Exported() {
+			sources = r.stored[holder]
+		}
+	}
+	for _, source := range sources {
+		box, ok := source.(*ssa.MakeInterface)
+		if !ok {
+			return nil
+		}
+		boxes = append(boxes, box)
+	}
+	return boxes
 }
 
 func (r *resolver) inModule(pkg *types.Package) bool {
