@@ -64,7 +64,7 @@ func (c *newCommand) cobra() *cobra.Command {
 	})
 	cmd.Flags().StringVar(&c.lang, "lang", "go", "language: "+strings.Join(scaffold.Languages(), ", "))
 	cmd.Flags().StringVarP(&c.workload, "workload", "w", "broadcast", "workload: "+strings.Join(scaffold.Workloads(), ", "))
-	cmd.Flags().StringVar(&c.checkout, "eddy", "", "with --lang go: Eddy's source `directory` (default: the one that this program was built from)")
+	cmd.Flags().StringVar(&c.checkout, "eddy", "", "with --lang go: Eddy's `source`, a directory or a repository's address (default: the directory that this program was built from)")
 	cmd.Flags().BoolVar(&c.server, "server", false, "generate a lin-kv server in Go that uses its own sockets (docs/server.md)")
 	for name, known := range map[string][]string{"lang": scaffold.Languages(), "workload": scaffold.Workloads()} {
 		_ = cmd.RegisterFlagCompletionFunc(name, func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
@@ -93,9 +93,6 @@ func newProject(dir, lang, workload, checkout string) (scaffold.Project, error) 
 	source, err := scaffold.FindSource(checkout)
 	if err != nil {
 		return scaffold.Project{}, err
-	}
-	if lang == "go" && source.Version == "" && source.Checkout == "" {
-		return scaffold.Project{}, errors.New("cannot find Eddy's source: specify it with --eddy DIR, or keep the archive's source directory next to this program. Other templates, such as --lang go-library, do not need it")
 	}
 	return scaffold.Project{Dir: dir, Lang: lang, Workload: workload, Eddy: source}, nil
 }

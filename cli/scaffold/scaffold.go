@@ -42,7 +42,7 @@ type Project struct {
 	Dir      string // created if it does not exist; otherwise it must be empty
 	Lang     string // one of Languages, or Server
 	Workload string // one of Workloads
-	Eddy     Source // a Go node needs either a release or a checkout
+	Eddy     Source // a Go node needs a release, a checkout or a repository
 }
 
 // Source describes where a project finds Eddy.
@@ -52,6 +52,8 @@ type Source struct {
 	Checkout string // the module's directory if there is no release; empty if it is unknown
 	Command  string // the shell command that runs eddy
 	Setup    string // a shell command that must run before Command works; may be empty
+
+	repository *repository // set by FindSource if it is given an address; a Go node then uses nothing else
 }
 
 // Languages returns the languages of the templates.
@@ -116,9 +118,10 @@ type Writing struct {
 	Next  []string // commands that build, run and test the project from its directory
 }
 
-// Write creates the project's directory and files.
+// Write creates the project's directory and files. For a Go node that gets Eddy from a repository, it runs the go
+// command, which fetches the modules and writes go.sum.
 func Write(p Project) (Writing, error) {
-	if err := makeEmpty(p.Dir); err != nil {
+	if err := checkEmpty(p.Dir); err != nil {
 		return Writing{}, err
 	}
 	page, err := newPage(p)
@@ -144,18 +147,24 @@ func Write(p Project) (Writing, error) {
 		}
 		done.Files = append(done.Files, f.To)
 	}
+	if page.Repository != "" {
+		if _, err := p.Eddy.repository.runGo(p.Dir, "mod", "tidy"); err != nil {
+			return Writing{}, fmt.Errorf("%w\nThe project has been written, except for go.sum: fix this, and run go mod tidy in %s", err, p.Dir)
+		}
+		done.Files = append(done.Files, "go.sum")
+	}
 	return done, nil
 }
 
-// makeEmpty creates a directory. An existing directory is accepted only if it is empty or contains nothing but .git.
-func makeEmpty(dir string) error {
+// checkEmpty returns an error unless a directory does not exist, is empty or contains nothing but .git.
+func checkEmpty(dir string) error {
 	if dir == "" {
 		return errors.New("the directory name is empty")
 	}
 	entries, err := os.ReadDir(dir)
 	switch info, statErr := os.Stat(dir); {
 	case errors.Is(err, fs.ErrNotExist):
-		return os.MkdirAll(dir, 0o755)
+		return nil
 	case statErr == nil && !info.IsDir():
 		return fmt.Errorf("%s is a file: specify a directory that does not exist yet", dir)
 	case err != nil:
@@ -182,6 +191,7 @@ type page struct {
 	Messages              []json.RawMessage // example messages to send by hand
 	GoVersion             string
 	BuildVet              string // the command that builds ./eddyvet
+	Repository, Commit    string // the module path and the commit that replace Eddy's module; may be empty
 }
 
 // File is one file of a project.
@@ -241,13 +251,25 @@ func newPage(p Project) (*page, error) {
 const goOfReleases = "1.26.0"
 
 // requireEddy sets up the node's dependency on Eddy. With a checkout, the node builds in a workspace and so uses the
-// checkout's requirements and checksums. With a release, go mod tidy adds them.
+// checkout's requirements and checksums. With a release or a repository, go mod tidy adds them.
 func (s *page) requireEddy() error {
+	if s.repository != nil || s.Version != "" {
+		s.Files = slices.DeleteFunc(s.Files, func(f File) bool { return f.To == "go.work" })
+	}
+	if r := s.repository; r != nil {
+		mod, commit, err := r.fetch(s.Source.Module)
+		s.Repository, s.Commit, s.GoVersion = r.Path, commit, cmp.Or(directive(mod, "go"), goOfReleases)
+		s.BuildVet = "go build -o eddyvet " + s.Source.Module + "/cmd/eddyvet"
+		return err
+	}
 	if s.Version != "" {
 		s.GoVersion = goOfReleases
 		s.BuildVet = `GOBIN="$PWD" go install ` + s.Source.Module + "/cmd/eddyvet@" + s.Version
-		s.Files = slices.DeleteFunc(s.Files, func(f File) bool { return f.To == "go.work" })
 		return nil
+	}
+	if s.Checkout == "" {
+		return errors.New("cannot find Eddy's source: specify its directory or its repository with --eddy, or keep the archive's " +
+			"source directory next to this program. Other templates, such as --lang go-library, do not need it")
 	}
 	mod, err := os.ReadFile(filepath.Join(s.Checkout, "go.mod"))
 	if err != nil {

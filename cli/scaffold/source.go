@@ -13,23 +13,22 @@ import (
 	"eddy/cli/cmdline"
 )
 
-// FindSource determines where a new node finds Eddy. In order of preference, it uses the given checkout, the release
-// that this program was built from, the checkout that it was built from, or the source in the release archive.
-func FindSource(given string) (Source, error) {
-	s := Source{Module: strings.TrimSuffix(reflect.TypeFor[Source]().PkgPath(), "/cli/scaffold")}
-	switch _, file, _, ok := runtime.Caller(0); {
-	case given != "":
-		dir, err := filepath.Abs(given)
-		if err != nil {
+// FindSource determines where a new node finds Eddy. In order of preference, it uses the given checkout or address of a
+// repository, the release that this program was built from, the checkout that it was built from, or the source in the
+// release archive. An address may end with @REVISION.
+func FindSource(given string) (s Source, err error) {
+	s.Module = strings.TrimSuffix(reflect.TypeFor[Source]().PkgPath(), "/cli/scaffold")
+	if _, err := os.Stat(given); err != nil {
+		if s.repository, err = parseRepository(given); err != nil {
 			return s, err
 		}
-		if _, err := os.Stat(dir); err != nil {
-			return s, fmt.Errorf("--eddy: %w", err)
+	}
+	switch _, file, _, ok := runtime.Caller(0); {
+	case s.repository != nil:
+	case given != "":
+		if s.Checkout, err = checkout(given, s.Module); err != nil {
+			return s, err
 		}
-		if !holdsModule(dir, s.Module) {
-			return s, fmt.Errorf("--eddy %s: its go.mod does not declare the module %s", given, s.Module)
-		}
-		s.Checkout = dir
 	case released(s.Module) != "":
 		s.Version = released(s.Module)
 	case ok:
@@ -41,6 +40,24 @@ func FindSource(given string) (Source, error) {
 	}
 	s.Command, s.Setup = callsEddy(s)
 	return s, nil
+}
+
+// checkout returns the absolute path of a directory, which must hold the module.
+func checkout(given, module string) (string, error) {
+	dir, err := filepath.Abs(given)
+	if err != nil {
+		return "", err
+	}
+	if _, err := os.Stat(dir); err != nil {
+		return "", fmt.Errorf("--eddy: %w", err)
+	}
+	if holdsModule(dir, module) {
+		return dir, nil
+	}
+	if _, err := os.Stat(filepath.Join(dir, "objects")); err == nil {
+		return "", fmt.Errorf("--eddy %s is a bare repository: %s", given, remedyOfAddress)
+	}
+	return "", fmt.Errorf("--eddy %s: its go.mod does not declare the module %s", given, module)
 }
 
 // archived returns the directory in which a release archive keeps Eddy's source, next to the executable.

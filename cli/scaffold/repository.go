@@ -1,0 +1,95 @@
+package scaffold
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
+	"strings"
+)
+
+// repository is a Git repository from which the go command fetches Eddy's module.
+type repository struct {
+	Path     string // the module path under which the go command finds it, such as example.org/team/eddy.git
+	Revision string // a commit, a tag or a branch
+}
+
+// repositoryAddress matches the addresses that Git accepts, and module paths. The groups are the scheme, the host, the
+// port or colon, the path and the revision. A user name is left out.
+var repositoryAddress = regexp.MustCompile(`^((?:https?|ssh|git|git\+ssh)://)?(?:[^/@]+@)?([\w-]+(?:\.[\w-]+)*)(:\d*/|[:/])([\w~.+-][\w~.+/-]*)(?:@(\w[\w.+-]*))?$`)
+
+// remedyOfAddress is the advice for a repository whose address cannot be written in go.mod.
+const remedyOfAddress = "go.mod names a repository by a host with a dot and without a port, so give an address such as " +
+	"example.org/eddy.git, and map it to the real one with git config --global url.REAL.insteadOf https://example.org/eddy"
+
+// parseRepository converts the address of a repository, which may end with @REVISION. It returns nil and no error if
+// the text is not an address. Its errors do not quote the address, which may contain a password.
+func parseRepository(address string) (*repository, error) {
+	m := repositoryAddress.FindStringSubmatch(address)
+	if m == nil && strings.Contains(address, "://") {
+		return nil, errors.New("--eddy: the address cannot be used: " + remedyOfAddress)
+	}
+	if m == nil {
+		return nil, nil
+	}
+	scheme, host, separator, path := m[1], strings.ToLower(m[2]), m[3], strings.TrimRight(m[4], "/")
+	switch {
+	case !strings.Contains(host, ".") && scheme == "" && (separator == "/" || len(host) == 1): // a directory, or a drive
+		return nil, nil
+	case !strings.Contains(host, "."), separator != "/" && (scheme != "" || separator != ":"):
+		return nil, fmt.Errorf("--eddy: the address of %s cannot be used: %s", host, remedyOfAddress)
+	}
+	// The suffix tells the go command to use Git. It knows that of these hosts, and rejects the suffix there.
+	if path = strings.TrimSuffix(path, ".git"); host != "github.com" && host != "bitbucket.org" {
+		path += ".git"
+	}
+	return &repository{Path: host + "/" + path, Revision: cmp.Or(m[5], "HEAD")}, nil
+}
+
+// fetch downloads the module, checks that it has the given path, and returns its go.mod file and the commit.
+func (r *repository) fetch(module string) (mod []byte, commit string, err error) {
+	out, err := r.runGo(os.TempDir(), "mod", "download", "-json", r.Path+"@"+r.Revision)
+	var download struct {
+		Error, GoMod string
+		Origin       struct{ Hash string }
+	}
+	if json.Unmarshal(out, &download); download.Error != "" {
+		err = errors.New(download.Error)
+	}
+	if err != nil {
+		return nil, "", fmt.Errorf("--eddy: cannot fetch the repository: %w\nCheck the address and the revision. If Git reaches it only by SSH, "+
+			"run git config --global url.git@HOST:.insteadOf https://HOST/", err)
+	}
+	if mod, err = os.ReadFile(download.GoMod); err == nil && directive(mod, "module") != module {
+		err = fmt.Errorf("--eddy %s: its go.mod does not declare the module %s", r.Path, module)
+	}
+	return mod, cmp.Or(download.Origin.Hash, r.Revision), err
+}
+
+// runGo runs the go command in a directory, and returns its output. The repository may be private, so the command
+// fetches it directly, and does not reveal its name to a proxy or a checksum database.
+func (r *repository) runGo(dir string, args ...string) ([]byte, error) {
+	settings, err := exec.Command("go", "env", "-json", "GONOPROXY", "GONOSUMDB").Output()
+	var private map[string]string
+	if err == nil {
+		err = json.Unmarshal(settings, &private)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("go env: %w", err)
+	}
+	var stderr bytes.Buffer
+	c := exec.Command("go", args...)
+	c.Dir, c.Stderr, c.Env = dir, &stderr, append(os.Environ(), "GOWORK=off")
+	for name, patterns := range private {
+		c.Env = append(c.Env, name+"="+strings.TrimPrefix(patterns+","+r.Path, ","))
+	}
+	out, err := c.Output()
+	if err != nil {
+		err = fmt.Errorf("go %s: %w\n%s", strings.Join(args, " "), err, bytes.TrimSpace(stderr.Bytes()))
+	}
+	return out, err
+}
