@@ -36,8 +36,8 @@ func encodeFields(fields any) (wire.Encoded, error) {
 // withoutHeader encodes the fields of a body except type, msg_id and in_reply_to, and returns the type as JSON, or "".
 // ok is false if the body cannot be encoded as an object.
 //
-// Only a reply or a body with a type has its header replaced. In other fields, a msg_id is a mistake: the sender expects
-// a reply that the node would not deliver.
+// Only a reply or a body with a type has its header replaced. In other fields, a msg_id is a mistake: the sender
+// expects a reply that the node would not deliver.
 func withoutHeader(body any) (payload wire.Encoded, typ string, ok bool) {
 	nested, err := wire.Encode(struct{ B any }{body})
 	if err != nil {

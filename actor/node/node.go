@@ -118,8 +118,8 @@ const (
 )
 
 // Send sends a message to another node. It expects no reply and does not retry. See [wire.AppendMessage] for fields.
-// They may also be a whole body that has been received, whose type, msg_id and in_reply_to are then left out. Send panics
-// if dest is empty or the fields cannot be encoded.
+// They may also be a whole body that has been received, whose type, msg_id and in_reply_to are then left out. Send
+// panics if dest is empty or the fields cannot be encoded.
 func (n *Node) Send(dest, typ string, fields any) actor.Delivery {
 	var from *actor.Source
 	if n.tracer != nil {

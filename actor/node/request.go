@@ -40,8 +40,8 @@ func (r Request[Q, R]) WantsReply() bool { return r.wantsReply }
 
 // Reply sends a reply with the fields of body. The reply's type is the request's type followed by _ok.
 //
-// The body may be one that has been received, as a map or a wire.Raw. Its own type, msg_id and in_reply_to are left out,
-// except that a body of type error is sent as an error.
+// The body may be one that has been received, as a map or a wire.Raw. Its own type, msg_id and in_reply_to are left
+// out, except that a body of type error is sent as an error.
 func (r Request[Q, R]) Reply(body R) { r.reply(r.typ, body) }
 
 // ReplyWith sends a reply whose fields are already encoded.

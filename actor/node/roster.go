@@ -20,8 +20,8 @@ type roster struct {
 // take 64 MB, which grows with the square of the size.
 const maxCopiedIDs = 2000
 
-// forNode returns the roster for one node. [Node.IDs] hands out its list, and a service that modifies the list by mistake
-// must not affect the other nodes of a simulation, as it would not affect other processes.
+// forNode returns the roster for one node. [Node.IDs] hands out its list, and a service that modifies the list by
+// mistake must not affect the other nodes of a simulation, as it would not affect other processes.
 func (r *roster) forNode() *roster {
 	if len(r.ids) > maxCopiedIDs {
 		return r

@@ -23,8 +23,8 @@ func (n *Node) UseRecommended() {
 }
 
 // DecodeAny selects what a value of type any holds in the requests, replies and stored values that the node decodes.
-// Without this call the form is [wire.AnyRaw], and the node warns once if it decodes into a type with such a value. Only
-// a [Service] may call it, before it spawns any actor.
+// Without this call the form is [wire.AnyRaw], and the node warns once if it decodes into a type with such a value.
+// Only a [Service] may call it, before it spawns any actor.
 func (n *Node) DecodeAny(form wire.AnyForm) { n.anyForm, n.anyWarning = form, nil }
 
 // Unmarshal decodes JSON as the node decodes requests and replies. It is [wire.Unmarshal] with the form of

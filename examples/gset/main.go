@@ -62,7 +62,7 @@ func (tick) handle(s *set) {
 
 // serve spawns the actor and a ticker, and declares the handlers.
 func serve(n *node.Node) error {
-	n.DefaultOverflow(actor.Grow)
+	n.UseRecommended()
 	owner := actor.Spawn(n, "set", func(*actor.Context[message]) actor.Actor[message] {
 		return &set{node: n, seen: map[int64]bool{}}
 	})

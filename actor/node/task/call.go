@@ -38,8 +38,8 @@ func (s *strand) limit(timeout, fallback time.Duration) time.Duration {
 	return timeout
 }
 
-// maxFutileCalls is the number of calls in a row that may fail for a permanent reason. Such calls fail immediately, so a
-// loop that retries them would flood the output.
+// maxFutileCalls is the number of calls in a row that may fail for a permanent reason. Such calls fail immediately, so
+// a loop that retries them would flood the output.
 const maxFutileCalls = 1000
 
 // await waits for the result of a call. It terminates the task if its calls cannot succeed any more.

@@ -23,21 +23,23 @@
 // A task must not wait while it holds a lock, is inside [sync.Once.Do], or has called [runtime.LockOSThread]. The first
 // two block all handlers as soon as another one gets there, and the last is a fatal error of Go's runtime.
 //
-// A task may poll. In a simulation, where calls take no time, those that only repeat earlier ones then take 0.5 to 5 ms.
+// A task may poll. In a simulation, where calls take no time, those that only repeat earlier ones then take 0.5 to 5
+// ms.
 //
 // # Termination
 //
-// A task is terminated if it is waiting when its deadline passes, or when one of its steps panics. It is also terminated
-// after 1,000 calls in a row that failed because their actor had stopped or the node's input had ended, unless it sleeps
-// between them. The node logs the line at which the task was waiting, and the sender gets its error immediately.
+// A task is terminated if it is waiting when its deadline passes, or when one of its steps panics. It is also
+// terminated after 1,000 calls in a row that failed because their actor had stopped or the node's input had ended,
+// unless it sleeps between them. The node logs the line at which the task was waiting, and the sender gets its error
+// immediately.
 //
 // The function in which the task waits does not return, so a loop that retries needs no limit of its own. Its deferred
-// functions run, as in a panic, and have 5 s in all in which their calls work as usual. So they can release locks. After
-// that time, or once the node stops, a call sends its request but does not return, and the node warns that it has cut
-// a deferred function short.
+// functions run, as in a panic, and have 5 s in all in which their calls work as usual. So they can release locks.
+// After that time, or once the node stops, a call sends its request but does not return, and the node warns that it has
+// cut a deferred function short.
 //
-// A deferred function that was called by an ordinary return, and is waiting at the deadline, is terminated like any other
-// code. To release several things in that case too, defer each release separately:
+// A deferred function that was called by an ordinary return, and is waiting at the deadline, is terminated like any
+// other code. To release several things in that case too, defer each release separately:
 //
 //	for _, key := range keys {
 //		if err := lock(t, key); err != nil {
@@ -47,7 +49,8 @@
 //	}
 //
 // A termination does not replace a panic. While deferred functions run for a panic, their calls return errors instead
-// when the time is up, so that the panic continues and is logged. If they still wait 100 times, only its stack is logged.
+// when the time is up, so that the panic continues and is logged. If they still wait 100 times, only its stack is
+// logged.
 //
 // A waiting task occupies a goroutine. The test bench, simtest and [actor.Explore] release these when a run ends. A test
 // that steps an [actor.Simulator] itself releases them by killing its nodes and running the simulator.

@@ -130,8 +130,8 @@ func (h *host) advance(s *strand) {
 	h.settle(t)
 }
 
-// settle is called when no strand of a task is running. It takes the strands into the task's stage, and removes the task
-// from the table if it has finished.
+// settle is called when no strand of a task is running. It takes the strands into the task's stage, and removes the
+// task from the table if it has finished.
 func (h *host) settle(t *Task) {
 	if !t.main.finished && t.main.stage != t.stage {
 		h.announceStage(t)

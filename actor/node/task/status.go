@@ -31,9 +31,9 @@ func (s *strand) status(waitsFor string) *status {
 	return &status{handles: handles, request: t.job.body(), at: t.host.positions.of(goroutine.Here()), waitsFor: waitsFor}
 }
 
-// logStage logs where the calling strand was waiting when its task was terminated at its deadline or after futile calls,
-// or when the time for its deferred functions ran out. To limit the log volume, it logs only one strand of a task, and
-// only when the count for the type of request is a power of two.
+// logStage logs where the calling strand was waiting when its task was terminated at its deadline or after futile
+// calls, or when the time for its deferred functions ran out. To limit the log volume, it logs only one strand of a
+// task, and only when the count for the type of request is a power of two.
 func (s *strand) logStage(describe func() string) {
 	t := s.task
 	_, futile := t.cause.(*futileError)

@@ -15,7 +15,8 @@ import (
 )
 
 // stage says how far the termination of a task has got. The task enters a stage first. The host then resumes the main
-// strand, which enters the stage and resumes its steps, so that they do too. Until then, strands start no further steps.
+// strand, which enters the stage and resumes its steps, so that they do too. Until then, strands start no further
+// steps.
 type stage uint8
 
 const (

@@ -17,8 +17,8 @@ import (
 	"eddy/actor/node/task"
 )
 
-// startLogged starts one node and lin-kv, and returns the node's warnings and errors too. After the test, it checks that
-// no coroutine is left, although the node has not been killed.
+// startLogged starts one node and lin-kv, and returns the node's warnings and errors too. After the test, it checks
+// that no coroutine is left, although the node has not been killed.
 func startLogged(t *testing.T, service node.Service) (*nodetest.Cluster, *bytes.Buffer) {
 	checkLeaks(t)
 	var log bytes.Buffer

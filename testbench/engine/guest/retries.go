@@ -12,8 +12,8 @@ import (
 const (
 	// freeSteps is the number of steps at one instant after which a program's messages are compared.
 	freeSteps = 64
-	// extraLines is the number of messages that take no time in a series that has been delayed, after a wait or a reply to
-	// a client. They let a burst of requests that contend for one key finish.
+	// extraLines is the number of messages that take no time in a series that has been delayed, after a wait or a reply
+	// to a client. They let a burst of requests that contend for one key finish.
 	extraLines = 16
 	// distinctStepsMax is the number of steps without a repeated message after which any message counts as a retry. A
 	// loop may number its requests.
@@ -25,9 +25,9 @@ const (
 
 	// retryTime is the time that a retry takes. It is of the order of a round trip between real processes.
 	retryTime = 500 * time.Microsecond
-	// longSeries is longer than any pause of a goroutine. In a series that lasts longer, a retry takes a quarter of the time
-	// since the node's last reply to a client, up to retryTimeMax. That keeps loops which poll in the background within the
-	// bound on the run's work.
+	// longSeries is longer than any pause of a goroutine. In a series that lasts longer, a retry takes a quarter of the
+	// time since the node's last reply to a client, up to retryTimeMax. That keeps loops which poll in the background
+	// within the bound on the run's work.
 	longSeries   = 250 * time.Millisecond
 	retryTimeMax = 8 * time.Millisecond
 )
@@ -55,8 +55,8 @@ func (r *retries) received(line []byte) {
 
 // nextStep returns the earliest time for the step that follows one in which the program printed the given lines.
 //
-// timedOut reports whether a client has waited for the node in vain. A loop whose requests are rejected is then probably
-// the cause. It takes no more time, so that the bound on the run's work stops it and describes it.
+// timedOut reports whether a client has waited for the node in vain. A loop whose requests are rejected is then
+// probably the cause. It takes no more time, so that the bound on the run's work stops it and describes it.
 func (r *retries) nextStep(now time.Duration, lines [][]byte, timedOut func() bool) time.Duration {
 	if now > r.next && now < r.survives {
 		r.next, r.extra = now, extraLines
