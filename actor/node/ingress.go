@@ -84,7 +84,7 @@ func (in *ingress) dispatch(d *delivery) {
 	in.aged = d.aged
 	if err := callRoute(to, d); err != nil {
 		in.node.log.Warn("refused a request", zap.String("src", truncate(m.Src)), zap.String("type", m.Type), errorField(err), stackField(err))
-		in.node.reportReply(d.ticket, d.at, true)
+		in.node.reportReply(d.ticket, true)
 		in.reject(*m, toProtocolError(err))
 	}
 }
@@ -120,7 +120,7 @@ func (in *ingress) rejectOverload(d *delivery) {
 		in.rejectionBodies[d.rejection] = body
 	}
 	o := origin{node: n, from: d.Src, id: d.MsgID, arrived: d.at - d.aged, source: n.tracer.source()}
-	o.send(in.rejections, "error", body, d.at)
+	o.send(in.rejections, "error", body, true, d.at)
 }
 
 // logUnknownType logs a warning the first time that a message type without a route is received.

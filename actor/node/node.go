@@ -16,12 +16,9 @@ type Line struct {
 	Data []byte
 	List []byte // elements omitted from the list at the end of Data; see [Simulated.ShareLists]
 
-	departure *departure    // nil if the node is not traced
-	expires   time.Duration // the time from which a reply to a client must not be written; 0 for other lines
+	departure *departure  // nil if the node is not traced
+	reply     clientReply // zero unless the line is a reply to a client
 }
-
-// isLate reports whether the line is a reply to a client that has left.
-func (l *Line) isLate(now time.Duration) bool { return l.expires > 0 && now > l.expires }
 
 // Service spawns the actors of a node and declares its routes. It runs when init arrives, before any other message is
 // handled. If it returns an error, the node sends that as its reply to init and exits.

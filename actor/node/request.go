@@ -75,38 +75,56 @@ func (o *origin) finish(typ string, fields any, failed bool) {
 	if wire.IsClient(o.from) {
 		now = n.now()
 	}
-	wasLate := o.send(n.output, typ, fields, now)
-	n.reportReply(o.ticket, now, failed || wasLate)
+	o.send(n.output, typ, fields, failed, now)
 }
 
 // send sends a reply, unless the sender is a client that has timed out. It needs the time only for a client.
-func (o *origin) send(to output, typ string, fields any, now time.Duration) (wasLate bool) {
-	n, isClient := o.node, wire.IsClient(o.from)
+func (o *origin) send(to output, typ string, fields any, failed bool, now time.Duration) {
+	n, reply := o.node, clientReply{ticket: o.ticket, failed: failed}
 	header := wire.Header{Src: n.id, Dest: o.from, Type: typ, InReplyTo: o.id, HasInReplyTo: true}
-	if isClient && now-o.arrived > n.replyTimeout {
-		n.logLateReply(o.from, zap.Int64("in_reply_to", o.id))
+	if wire.IsClient(o.from) && now-o.arrived > n.replyTimeout {
+		n.dropReply(o.from, reply, zap.Int64("in_reply_to", o.id))
 		if n.recorded { // Record the dropped reply too, because a replay compares all replies.
 			line, _ := appendMessage(nil, &header, fields)
 			n.Output(line)
 		}
-		return true
+		return
+	}
+	if wire.IsClient(o.from) && typ != "init_ok" {
+		reply.expires = kernel.Later(kernel.Later(o.arrived, n.replyTimeout), replyMargin/2)
 	}
 	line := n.encode(header, fields, o.source)
-	if isClient && typ != "init_ok" {
-		line.expires = kernel.Later(kernel.Later(o.arrived, n.replyTimeout), replyMargin/2)
-	}
+	line.reply = reply
 	to.Send(line)
-	return false
 }
 
-func (n *Node) logLateReply(client string, request zap.Field) {
+// clientReply is what the stdout actor needs to know about a reply to a client, which may wait in its mailbox.
+type clientReply struct {
+	expires time.Duration // the time after which it must not be written
+	ticket  admission.Ticket
+	failed  bool // see origin.finish
+}
+
+// mayWrite is called by the stdout actor for each line, and reports whether its destination is still waiting. now need
+// only reflect that actor's own delays.
+func (n *Node) mayWrite(dest string, reply clientReply, now time.Duration) bool {
+	if reply.expires > 0 && now > reply.expires {
+		n.dropReply(dest, reply, zap.Skip())
+		return false
+	}
+	n.reportReply(reply.ticket, reply.failed)
+	return true
+}
+
+func (n *Node) dropReply(client string, reply clientReply, request zap.Field) {
 	n.log.Warn("reply dropped: the client has stopped waiting", zap.String("dest", truncate(client)), request)
+	n.reportReply(reply.ticket, true)
 }
 
 // reportReply tells the edge that a request is no longer in progress.
-func (n *Node) reportReply(t admission.Ticket, at time.Duration, failed bool) {
+func (n *Node) reportReply(t admission.Ticket, failed bool) {
 	if t != (admission.Ticket{}) {
-		n.edge.replied(admission.Reply{Ticket: t, At: at, Failed: failed})
+		n.edge.replied(admission.Reply{Ticket: t, At: n.now(), Failed: failed})
 	}
 }
 

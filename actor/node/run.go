@@ -105,7 +105,9 @@ func newLive(on actor.Executor, service Service, o Options, instruments *instrum
 	output = actor.NewSystem("output", actor.Live(), observer, overridesOption(o.Actors, true), instruments.systemOption())
 	began := sys.Began()
 	now := func() time.Duration { return time.Since(began) }
-	stdout := spawnWriter(output, instruments.wrapOutput(o.Out), tracer, now, func(client string) { in.node.logLateReply(client, zap.Skip()) })
+	stdout := spawnWriter(output, instruments.wrapOutput(o.Out), tracer, now, func(dest string, reply clientReply, now time.Duration) bool {
+		return in.node.mayWrite(dest, reply, now)
+	})
 	in = newIngress(sys, o.Log, stdout, instruments.wrapService(service), o.Reader, tracer)
 	in.node.edge.connect(stdout, o.ClientTimeout)
 	in.node.now, in.node.recorded, in.node.disk = now, o.Record.Dir != "", o.Disk

@@ -67,8 +67,7 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 	s.output = actor.NewSystem(name+"/output", s.host, observer, overridesOption(o.Actors, true))
 	sends := tracer.newSendTracer()
 	write := func(l Line) {
-		if l.isLate(w.Elapsed()) {
-			s.in.node.logLateReply(l.Dest, zap.Skip())
+		if !s.in.node.mayWrite(l.Dest, l.reply, w.Elapsed()) {
 			return
 		}
 		sends.recordSend(&l, w.Elapsed)

@@ -11,11 +11,11 @@ import (
 // writes part of a line. It sends no messages, so its senders can safely block on it.
 type writer struct {
 	w         io.Writer
-	buffer    []byte               // complete lines that have not been written
-	sends     *sendTracer          // nil if tracing is disabled
-	now       func() time.Duration // the node's clock
-	dropped   func(client string)  // logs a reply that has expired in the mailbox
-	flushedAt time.Duration        // when the last write ended; only a write can delay the writer for long
+	buffer    []byte                                        // complete lines that have not been written
+	sends     *sendTracer                                   // nil if tracing is disabled
+	now       func() time.Duration                          // the node's clock
+	mayWrite  func(string, clientReply, time.Duration) bool // see Node.mayWrite
+	flushedAt time.Duration                                 // when the last write ended; only a write can delay the writer for long
 }
 
 const (
@@ -27,15 +27,14 @@ const (
 )
 
 // spawnWriter spawns the stdout actor, which writes lines to the given writer.
-func spawnWriter(s actor.Scope, to io.Writer, tracer *tracer, now func() time.Duration, dropped func(client string)) actor.Ref[Line] {
+func spawnWriter(s actor.Scope, to io.Writer, tracer *tracer, now func() time.Duration, mayWrite func(string, clientReply, time.Duration) bool) actor.Ref[Line] {
 	return actor.Spawn(s, "stdout", func(*actor.Context[Line]) actor.Actor[Line] {
-		return &writer{w: to, sends: tracer.newSendTracer(), now: now, dropped: dropped}
+		return &writer{w: to, sends: tracer.newSendTracer(), now: now, mayWrite: mayWrite}
 	}, outputOptions()...)
 }
 
 func (w *writer) Receive(_ *actor.Context[Line], line Line) {
-	if line.isLate(w.flushedAt) {
-		w.dropped(line.Dest)
+	if !w.mayWrite(line.Dest, line.reply, w.flushedAt) {
 		return
 	}
 	if line.departure != nil {

@@ -62,6 +62,7 @@ type Edge struct {
 	senders        map[string]sender
 	length         int // number of waiting messages
 	clientBytes    int
+	standing       bool // a request has been rejected since no client was last waiting
 	serial         uint64
 	admitted       [2]int64 // number of admitted messages from clients and from peers
 	retry          time.Duration
@@ -88,8 +89,8 @@ type Route struct {
 // mailbox is a queue to which routes lead.
 type mailbox struct {
 	queue    any
-	gate     gate // for clients
-	admitted int64
+	gates    gates
+	admitted [2]int64 // see Edge.admitted
 }
 
 // New returns an edge without routes.
@@ -103,7 +104,7 @@ func New(node Node) *Edge {
 // AddRoute returns a new route to a queue.
 func (e *Edge) AddRoute(typ string, queue any) *Route {
 	if e.mailboxes[queue] == nil {
-		e.mailboxes[queue] = &mailbox{queue: queue, gate: gate{direct: true}}
+		e.mailboxes[queue] = &mailbox{queue: queue, gates: gates{clients: gate{direct: true}, peers: gate{direct: true}}}
 	}
 	r := &Route{typ: typ, index: len(e.routes), mailbox: e.mailboxes[queue], lane: e.clients[0]}
 	e.routes = append(e.routes, r)
@@ -211,7 +212,7 @@ func (e *Edge) count(l *lane, m *Message, change int) {
 			delete(e.senders, m.Src)
 		}
 	}
-	l.standing = l.standing && !l.isEmpty()
+	l.rejecting, e.standing = l.rejecting && !l.isEmpty(), e.standing && e.clientBytes > 0
 }
 
 // Next moves a waiting message to m if it is admitted or rejected now. For a rejection, it also returns the cause.
@@ -224,7 +225,7 @@ func (e *Edge) Next(m *Message, now time.Duration) (Decision, Cause) {
 		return Admit, Cause{}
 	}
 	if l := e.expired(now); l != nil {
-		l.standing = true
+		l.rejecting, e.standing = true, true
 		l.waiting.pop(m)
 		e.count(l, m, -1)
 		return Reject, l.cause
@@ -274,7 +275,7 @@ func (e *Edge) expired(now time.Duration) *lane {
 	for _, l := range e.clients {
 		for l.waiting.length > 0 {
 			m := l.waiting.first()
-			if expiry := m.Read + e.maxWait(l, m); now <= expiry && (l != largest || l.waiting.length+l.overdue.length == 1) {
+			if expiry := m.Read + e.maxWait(m); now <= expiry && (l != largest || l.waiting.length+l.overdue.length == 1) {
 				e.retry = min(e.retry, expiry+1)
 				break
 			}
@@ -291,13 +292,13 @@ func (e *Edge) expired(now time.Duration) *lane {
 
 // maxWait returns how long a client's request may wait. A burst may use the whole timeout, but a standing queue only adds
 // latency.
-func (e *Edge) maxWait(l *lane, m *Message) time.Duration {
+func (e *Edge) maxWait(m *Message) time.Duration {
 	wait := e.timeout - deadlineMargin
 	if m.Route != nil {
 		w := &m.Route.window
 		wait -= max(w.latency, w.current.slowest) * 5 / 4
 	}
-	if l.standing {
+	if e.standing {
 		wait = min(wait, e.timeout/4)
 	}
 	return max(wait, e.timeout/16)
@@ -314,44 +315,58 @@ func (e *Edge) passes(l *lane, m *Message, now time.Duration) bool {
 		return false
 	}
 	b := e.node.Mailbox(r.mailbox.queue)
-	switch {
-	case b.Full:
+	if b.Full {
 		return hold(Cause{Actor: b.Actor}, Never)
-	case m.HasInReplyTo:
-		return true
-	case l == &e.peers:
-		if q, retry := e.closedQueue(fromPeer, now); q != nil {
-			return hold(Cause{Actor: q.Actor}, retry)
-		}
+	}
+	if m.HasInReplyTo {
 		return true
 	}
-	c, limit := clock{now, e.timeout, r.mailbox.admitted}, b.Capacity
-	if e.rejects {
-		limit = r.mailbox.gate.shortLimit(&b, c)
-	}
-	if ok, retry := r.mailbox.gate.passes(&b, limit, c); !ok {
+	from := e.classOf(l)
+	c := clock{now, e.timeout, r.mailbox.admitted[from]}
+	if ok, retry := r.mailbox.gates.passes(from, &b, e.limitOf(r.mailbox, &b, from, c), c); !ok {
 		return hold(Cause{Actor: b.Actor}, retry)
 	}
-	if q, retry := e.closedQueue(fromClient, now); q != nil {
+	if q, retry := e.closedQueue(from, now); q != nil {
 		return hold(Cause{Actor: q.Actor}, retry)
 	}
-	if e.rejects && m.HasMsgID {
-		if ok, retry := r.window.passes(c); !ok {
+	if e.hasTicket(from, m) {
+		if ok, retry := r.window.passes(c, l.rejecting); !ok {
 			return hold(Cause{Type: r.typ, Open: r.window.open}, retry)
 		}
 	}
 	return true
 }
 
+func (e *Edge) classOf(l *lane) int {
+	if l == &e.peers {
+		return fromPeer
+	}
+	return fromClient
+}
+
+func (e *Edge) hasTicket(from int, m *Message) bool {
+	return e.rejects && from == fromClient && m.HasMsgID
+}
+
+// limitOf returns the length at which the mailbox of a route holds up a message.
+func (e *Edge) limitOf(box *mailbox, b *Backlog, from int, c clock) int {
+	switch {
+	case from == fromPeer && e.rejects: // Half of a large mailbox remains for the messages of other actors.
+		return max(b.Capacity/2, box.gates.clients.room+peerRoom, MinRoom+peerRoom)
+	case from == fromPeer:
+		return b.Capacity + peerRoom
+	case e.rejects:
+		return box.gates.clients.shortLimit(b, c)
+	}
+	return b.Capacity
+}
+
 // admit counts a message that passes has just allowed.
 func (e *Edge) admit(l *lane, m *Message, now time.Duration) {
-	switch r := m.Route; {
-	case r == nil || m.HasInReplyTo:
-	case l == &e.peers:
-		e.admitted[fromPeer]++
-	default:
-		e.admitted[fromClient]++
-		if r.mailbox.admitted++; e.rejects && m.HasMsgID {
+	if r, from := m.Route, e.classOf(l); r != nil && !m.HasInReplyTo {
+		e.admitted[from]++
+		r.mailbox.admitted[from]++
+		if e.hasTicket(from, m) {
 			m.Ticket = r.window.admit(r.index, now)
 		}
 	}

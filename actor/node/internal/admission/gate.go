@@ -32,6 +32,26 @@ const (
 	minPacePeriod = 50 * time.Millisecond
 )
 
+// gates holds the two gates of a queue.
+type gates struct {
+	clients, peers gate
+	heldPeersAt    time.Duration // when the queue last held up a peer's message
+}
+
+// passes is [gate.passes] for a message from a client or from a peer.
+func (g *gates) passes(from int, b *Backlog, limit int, c clock) (ok bool, retry time.Duration) {
+	if from == fromClient {
+		if g.clients.closed && g.heldPeersAt > g.clients.closedAt { // What peers add is not background work.
+			g.clients.restartWait(g.heldPeersAt)
+		}
+		return g.clients.passes(b, limit, c)
+	}
+	if ok, retry = g.peers.passes(b, max(limit, g.clients.trial.ceiling+peerRoom), c); g.peers.closed {
+		g.heldPeersAt = c.now
+	}
+	return ok, retry
+}
+
 // gate holds up messages while one queue is long.
 //
 // The queue may be long because of background work, which holding up the input does not reduce. So a gate that has been

@@ -60,8 +60,8 @@ type lane struct {
 	waiting fifo
 	bytes   int
 
-	cause    Cause // what has most recently held up the first message
-	standing bool  // a request has been rejected since the lane was last empty
+	cause     Cause // what has most recently held up the first message
+	rejecting bool  // a request has been rejected since the lane was last empty
 }
 
 func (l *lane) isEmpty() bool { return l.overdue.length+l.waiting.length == 0 }

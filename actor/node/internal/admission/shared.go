@@ -14,9 +14,8 @@ type sharedQueues struct {
 // sharedQueue is a queue to which any message may lead.
 type sharedQueue struct {
 	Backlog
-	longAt      time.Duration // when the queue was last long
-	heldPeersAt time.Duration // when it last held up a peer's message
-	gates       [2]gate       // for clients and for peers
+	longAt time.Duration // when the queue was last long
+	gates  gates
 }
 
 // update stores a reading of the long queues. All others count as empty, and are forgotten after a while.
@@ -58,31 +57,18 @@ func (e *Edge) closedQueue(from int, now time.Duration) (closed *sharedQueue, re
 		if q.IsOutput && (from == fromPeer || !e.rejects) {
 			continue
 		}
-		if ok, at := q.passes(from, c); !ok {
+		limit := q.Capacity
+		if q.IsOutput {
+			limit = q.gates.clients.shortLimit(&q.Backlog, c)
+		}
+		if from == fromPeer {
+			limit += peerRoom
+		}
+		if ok, at := q.gates.passes(from, &q.Backlog, limit, c); !ok {
 			if retry = min(retry, at); closed == nil || q.Length > closed.Length {
 				closed = q
 			}
 		}
 	}
 	return closed, retry
-}
-
-func (q *sharedQueue) passes(from int, c clock) (ok bool, retry time.Duration) {
-	clients := &q.gates[fromClient]
-	if from == fromPeer {
-		peers := &q.gates[fromPeer]
-		ok, retry = peers.passes(&q.Backlog, max(q.Capacity, clients.trial.ceiling)+peerRoom, c)
-		if peers.closed {
-			q.heldPeersAt = c.now
-		}
-		return ok, retry
-	}
-	if clients.closed && q.heldPeersAt > clients.closedAt { // What peers add is not background work.
-		clients.restartWait(q.heldPeersAt)
-	}
-	limit := q.Capacity
-	if q.IsOutput {
-		limit = clients.shortLimit(&q.Backlog, c)
-	}
-	return clients.passes(&q.Backlog, limit, c)
 }

@@ -33,8 +33,8 @@ const (
 // window limits the number of requests of one type that are in progress.
 //
 // A long latency alone does not show a queue, because a request may wait on purpose or for a distant store. So there is
-// no limit until the latency climbs with the number of requests in progress, while they finish in order. The limit then
-// follows from Little's law: it is the number at which a request takes a little longer than it does without load.
+// no limit until the latency climbs with the number of requests in progress while they finish in order, or until slow
+// replies coincide with timeouts or rejections. The limit then follows from Little's law: it is the number at which a request takes a little longer than it does without load.
 type window struct {
 	open    int         // number of requests in progress
 	cohorts [epochs]int // the same by the epoch of their admission, modulo epochs
@@ -54,6 +54,7 @@ type window struct {
 type epochResult struct {
 	successes, misses int
 	slowest           time.Duration
+	isOverloaded      bool // see window.passes
 	// sample is the fastest success that took at least half an epoch. Faster ones have not passed through a long queue,
 	// but may belong to requests that need none.
 	sample sample
@@ -81,8 +82,10 @@ type limit struct {
 }
 
 // passes reports whether another request may start. If not, it returns when to ask again even if no reply has come.
-func (w *window) passes(c clock) (ok bool, retry time.Duration) {
+// isOverloaded says whether the edge is rejecting such requests.
+func (w *window) passes(c clock, isOverloaded bool) (ok bool, retry time.Duration) {
 	w.advance(c)
+	w.current.isOverloaded = w.current.isOverloaded || isOverloaded
 	if w.limit.size == 0 || w.open < w.limit.size {
 		return true, 0
 	}
@@ -146,10 +149,12 @@ func (w *window) endEpoch(end time.Duration, c clock) {
 			w.base, w.hasBase = e.sample.latency, true
 		}
 	}
+	epoch := epochLength(c)
+	budget := min(w.base+targetEpochs*epoch, max(c.timeout*3/4, w.base+epoch))
 	if w.limit.size == 0 {
 		w.limit = limit{reachedAt: end, healthyAt: end}
 		switch {
-		case e.successes > 0 && w.climbs(e.sample, end, c):
+		case e.successes > 0 && w.climbs(e.sample, end, c), e.sample.latency > budget && (e.isOverloaded || e.misses > 0):
 			w.limit.size = maxLimit
 		case w.misses >= collapseMisses:
 			w.limit.size, w.limit.largest = minLimit, collapseMisses
@@ -158,7 +163,7 @@ func (w *window) endEpoch(end time.Duration, c clock) {
 		}
 		w.climb, w.misses = climb{}, 0
 	}
-	w.limit.adjust(e, min(w.base+targetEpochs*epochLength(c), c.timeout*3/4), end, c.timeout)
+	w.limit.adjust(e, budget, end, c.timeout)
 	switch {
 	case end-w.limit.reachedAt > c.timeout:
 		w.limit = limit{}
