@@ -30,6 +30,7 @@ type edge struct {
 
 	current  admission.Message // the message that is leaving the edge; a field, so that it needs no allocation
 	delivery delivery
+	mailbox  admission.Backlog
 	gauges   []kernel.Gauge
 	backlogs []admission.Backlog
 
@@ -38,7 +39,7 @@ type edge struct {
 
 // delivery is a message that has left the edge.
 type delivery struct {
-	wire.Message
+	*wire.Message
 	line      []byte        // nil in a simulation
 	at        time.Duration // when it left
 	waited    time.Duration // how long it was at the edge
@@ -77,21 +78,22 @@ func (e *edge) addRoute(typ string, to any) *admission.Route {
 	return e.AddRoute(typ, kernel.ActorOf(to))
 }
 
-// receive takes a message from the input. The caller must then call serve.
-func (e *edge) receive(m *wire.Message, line []byte) {
+// receive takes a message from the input, and reports whether the caller must call serve.
+func (e *edge) receive(m *wire.Message, line []byte) (mustServe bool) {
 	now := e.in.node.now()
 	switch wasInitialised := e.in.initialised; {
 	case m.Type == "init" && !m.HasInReplyTo:
-		e.pass(&delivery{Message: *m, line: line, at: now})
+		e.pass(&delivery{Message: new(*m), line: line, at: now})
 		if e.in.initialised && !wasInitialised {
 			e.start()
 		}
 	case wasInitialised:
 		e.current = admission.Message{Message: *m, Line: line, Read: now}
-		e.offer(now)
+		return e.offer(now) == admission.Wait
 	case !e.preInit.add(admission.Message{Message: *m, Line: line, Read: now}, e.in.node.log):
-		e.pass(&delivery{Message: *m, line: line, at: now, rejection: e.preInit.rejection()})
+		e.pass(&delivery{Message: new(*m), line: line, at: now, rejection: e.preInit.rejection()})
 	}
+	return e.Len() > 0
 }
 
 // start is called when the service has declared its routes. It offers the messages that arrived before init.
@@ -110,14 +112,16 @@ func (e *edge) start() {
 }
 
 // offer passes the current message to the rules.
-func (e *edge) offer(now time.Duration) {
+func (e *edge) offer(now time.Duration) admission.Decision {
 	m := &e.current
 	if m.Route = e.replies; !m.HasInReplyTo {
 		m.Route = e.in.node.routes[m.Type].edge
 	}
-	if e.Offer(m, now) {
+	decision := e.Offer(m, now)
+	if decision == admission.Admit {
 		e.release(now, "")
 	}
+	return decision
 }
 
 // maxServed is the number of messages after which serve reads the clock again.
@@ -143,24 +147,31 @@ func (e *edge) serve() (retry time.Duration) {
 
 // release passes the current message on.
 func (e *edge) release(now time.Duration, rejection string) {
-	m := &e.current
-	e.delivery = delivery{m.Message, m.Line, now, now - m.Read, now - m.Since, m.Ticket, rejection}
-	e.report.WaitMax = max(e.report.WaitMax, e.delivery.waited)
-	e.pass(&e.delivery)
-	e.current, e.delivery = admission.Message{}, delivery{} // An idle node must not retain its last message.
+	m, d := &e.current, &e.delivery
+	d.Message, d.line, d.ticket, d.rejection = &m.Message, m.Line, m.Ticket, rejection
+	d.at, d.waited, d.aged = now, now-m.Read, now-m.Since
+	e.report.WaitMax = max(e.report.WaitMax, d.waited)
+	e.pass(d)
+	m.Body, m.Line, d.line = nil, nil, nil // An idle node must not retain its last message.
 }
 
 // Mailbox implements [admission.Node].
-func (e *edge) Mailbox(queue any) admission.Backlog {
-	a := queue.(*kernel.Actor)
-	b := admission.Backlog{Queue: queue, Actor: a.Path(), Length: a.Queue().Length(), Capacity: a.Capacity()}
-	if b.Length >= min(admission.MinRoom, b.Capacity) {
-		e.watch(a.Queue(), &b)
+func (e *edge) Mailbox(queue any) *admission.Backlog {
+	a, b := queue.(*kernel.Actor), &e.mailbox
+	if b.Queue != queue {
+		b.Queue, b.Actor, b.Capacity = queue, a.Path(), a.Capacity()
 	}
-	if b.Length > b.Capacity && (a.Overflow() != kernel.Grow || b.Actor == rpcPath) {
-		b.Full = a.Queue().Messages() > b.Capacity
-	}
+	b.Length = a.Queue().Length()
+	// Replies are not subject to gates, so the capacity of the request table is a limit despite its policy.
+	b.Full = b.Length > b.Capacity && (a.Overflow() != kernel.Grow || b.Actor == rpcPath) && a.Queue().Messages() > b.Capacity
 	return b
+}
+
+// Watch implements [admission.Node]. It reads the queue again, because an entry may have left before the watch began.
+func (e *edge) Watch(b *admission.Backlog) {
+	q := b.Queue.(*kernel.Actor).Queue()
+	q.Watch(e.wake)
+	e.Mailbox(b.Queue).Taken = q.Taken()
 }
 
 // Shared implements [admission.Node].
@@ -175,16 +186,9 @@ func (e *edge) Shared() []admission.Backlog {
 		if b.IsOutput {
 			b.Capacity = max(g.Owner().Capacity()/2, admission.MinRoom)
 		}
-		e.watch(g, &b)
+		g.Watch(e.wake)
+		b.Length, b.Taken = g.Length(), g.Taken()
 		e.backlogs = append(e.backlogs, b)
 	}
 	return e.backlogs
-}
-
-// watch completes the reading of a long queue. If messages are waiting, the edge is woken when the queue gets shorter.
-func (e *edge) watch(g kernel.Gauge, b *admission.Backlog) {
-	if e.Len() > 0 {
-		g.Watch(e.wake)
-	}
-	b.Length, b.Taken = g.Length(), g.Taken()
 }

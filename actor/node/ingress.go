@@ -56,7 +56,7 @@ func (in *ingress) deliver(d *delivery) {
 	case d.rejection != "":
 		in.rejectOverload(d)
 	case d.Type == "init" && !d.HasInReplyTo:
-		in.fatalErr = in.initialise(d.Message)
+		in.fatalErr = in.initialise(*d.Message)
 	default:
 		in.dispatch(d)
 	}
@@ -64,7 +64,7 @@ func (in *ingress) deliver(d *delivery) {
 
 // dispatch passes a reply to the request table, and any other message to its route.
 func (in *ingress) dispatch(d *delivery) {
-	m := &d.Message
+	m := d.Message
 	if in.node.tracer != nil {
 		in.node.tracer.recordReceive(m, d.at, d.waited)
 	}
@@ -104,11 +104,11 @@ func callRoute(to route, d *delivery) (err error) {
 func (in *ingress) rejectOverload(d *delivery) {
 	n := in.node
 	if !in.initialised {
-		in.reject(d.Message, Errorf(maelstrom.TemporarilyUnavailable, "%s", d.rejection))
+		in.reject(*d.Message, Errorf(maelstrom.TemporarilyUnavailable, "%s", d.rejection))
 		return
 	}
 	if n.tracer != nil {
-		n.tracer.recordReceive(&d.Message, d.at, d.waited)
+		n.tracer.recordReceive(d.Message, d.at, d.waited)
 	}
 	body := in.rejectionBodies[d.rejection]
 	if body == nil {

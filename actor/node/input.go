@@ -119,8 +119,13 @@ func (l *liveInput) receive(line []byte) {
 		l.record(line) // The ingress rejects it.
 		return
 	}
+	hasChanged := len(l.replies) > 0
 	l.countReplies()
-	if l.edge.receive(&m, line); l.edge.Len() > 0 {
+	if len(l.woken) > 0 {
+		<-l.woken
+		hasChanged = true
+	}
+	if l.edge.receive(&m, line) || hasChanged && l.edge.Len() > 0 {
 		l.serveWhile(l.edge.IsFull)
 	}
 }

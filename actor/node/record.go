@@ -181,12 +181,12 @@ func (in *ingress) handleInput(data []byte) {
 
 // handleLine decodes the line of d, and delivers or rejects it.
 func (in *ingress) handleLine(d delivery) {
-	var err error
-	if d.Message, err = in.reader.decoder.Decode(d.line); err != nil {
-		in.rejectLine(d.Message, err)
+	m, err := in.reader.decoder.Decode(d.line)
+	if err != nil {
+		in.rejectLine(m, err)
 		return
 	}
-	d.at = in.node.now()
+	d.Message, d.at = &m, in.node.now()
 	in.deliver(&d)
 }
 

@@ -156,7 +156,7 @@ func Handle[Q, R, M any](n *Node, typ string, to actor.Ref[M], wrap func(Request
 	_, isNone := any(*new(Q)).(None) // None has no fields to decode
 	first := true
 	send := func(d *delivery) error {
-		m, arrived := &d.Message, d.at-d.aged
+		m, arrived := d.Message, d.at-d.aged
 		if first { // The service has made its choices by now.
 			first, shape = false, shape.With(n.anyForm)
 			n.warnOfRawAny(reflect.TypeFor[Q]())

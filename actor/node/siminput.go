@@ -43,13 +43,15 @@ func (s *Simulated) serveAt(at time.Duration, begin func()) {
 
 // receive passes a message to the edge, or leaves it in the pipe.
 func (s *Simulated) receive(m wire.Message) {
-	if e := s.in.node.edge; len(s.input.pipe) > 0 || e.IsFull() {
+	e := s.in.node.edge
+	if len(s.input.pipe) > 0 || e.IsFull() {
 		s.input.pipe = append(s.input.pipe, m)
-	} else if e.receive(&m, nil); s.in.fatalErr != nil {
-		s.exitOnError(s.in.fatalErr)
-	} else {
+		return
+	}
+	if e.receive(&m, nil) {
 		s.serve()
 	}
+	s.exitOnError(s.in.fatalErr)
 }
 
 // serve serves the edge, and refills it from the pipe.

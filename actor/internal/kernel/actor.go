@@ -22,6 +22,7 @@ type Actor struct {
 	isWorker      bool // see [Options]
 	isIdler       bool // the incarnation is an Idler
 	mayOvertake   bool // the current entry has come from the channel while others are in the spillway
+	knowsAnnex    bool // the actor has called mailbox.ensureAnnex, so that it may read the field
 	spills        bool // the next entry may be in the [spillway]
 }
 

@@ -147,7 +147,11 @@ func (q liveQueue) Congested(to []Gauge) []Gauge {
 // took is called by a live actor with an annex after it has taken an entry. It wakes those who wait for the mailbox to
 // become shorter.
 func (q liveQueue) took() {
-	s := q.spillway()
+	if !q.knowsAnnex {
+		q.box.ensureAnnex()
+		q.knowsAnnex = true
+	}
+	s := q.box.annex.spillway
 	if len(s.watcher) > 0 {
 		s.taken.increment()
 		(<-s.watcher)()

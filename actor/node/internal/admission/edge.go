@@ -10,8 +10,11 @@ import (
 
 // Node gives an [Edge] readings of the queues inside a node.
 type Node interface {
-	// Mailbox returns a reading of the queue that was passed to [Edge.AddRoute].
-	Mailbox(queue any) Backlog
+	// Mailbox returns a reading of a queue that was passed to [Edge.AddRoute], except for the field Taken. The edge does
+	// not keep the result.
+	Mailbox(queue any) *Backlog
+	// Watch completes that reading if the queue may hold up a message.
+	Watch(*Backlog)
 	// Shared returns the long queues to which any message may lead. The edge does not keep the slice.
 	Shared() []Backlog
 }
@@ -31,6 +34,7 @@ const (
 	Wait Decision = iota
 	Admit
 	Reject
+	Behind // like Wait, but the message follows another one, so that the edge has nothing new to decide
 )
 
 // Never is the result of [Edge.Retry] if only a change in the node's queues can admit a message.
@@ -141,7 +145,7 @@ func (e *Edge) maxBytes() int {
 }
 
 // Retry returns when to call Next at the latest, after it has returned Wait. It must also be called when an entry leaves
-// a long queue, and after a reply.
+// a watched or shared queue, after a reply, and after Offer has returned [Wait].
 func (e *Edge) Retry() time.Duration { return e.retry }
 
 // Oldest returns when the node read the message that has waited longest, and what holds it up. There must be one.
@@ -160,22 +164,26 @@ func (e *Edge) Oldest() (read time.Duration, cause Cause) {
 	return read, cause
 }
 
-// Offer passes a message to the edge, and reports whether it is admitted immediately. Otherwise the edge keeps a copy,
-// and the caller must call Next.
-func (e *Edge) Offer(m *Message, now time.Duration) (admitted bool) {
+// Offer passes a message to the edge, and returns [Admit], [Wait] or [Behind]. Unless the message is admitted, the edge
+// keeps a copy.
+func (e *Edge) Offer(m *Message, now time.Duration) Decision {
 	l := e.laneOf(m)
 	m.Since = m.Read
 	if isFirst := e.length == 0 || l.isEmpty() && !e.isForClients(l); isFirst && m.Read == now && e.passes(l, m, now) {
 		e.admit(l, m, now)
-		return true
+		return Admit
 	}
+	isBehind := !l.isEmpty()
 	if e.serial++; l.cause == (Cause{}) && m.Route != nil {
 		l.cause.Actor = e.node.Mailbox(m.Route.mailbox.queue).Actor
 	}
 	m.serial = e.serial
 	l.waiting.push(m)
 	e.count(l, m, 1)
-	return false
+	if isBehind && now < e.retry && !e.IsFull() {
+		return Behind
+	}
+	return Wait
 }
 
 // laneOf returns the lane for a new message.
@@ -314,16 +322,19 @@ func (e *Edge) passes(l *lane, m *Message, now time.Duration) bool {
 		l.cause, e.retry = cause, min(e.retry, retry)
 		return false
 	}
-	b := e.node.Mailbox(r.mailbox.queue)
+	b, from := e.node.Mailbox(r.mailbox.queue), e.classOf(l)
+	c := clock{now, e.timeout, r.mailbox.admitted[from]}
+	limit := e.limitOf(r.mailbox, b, from, c)
+	if b.Full || b.Length >= limit {
+		e.node.Watch(b)
+	}
 	if b.Full {
 		return hold(Cause{Actor: b.Actor}, Never)
 	}
 	if m.HasInReplyTo {
 		return true
 	}
-	from := e.classOf(l)
-	c := clock{now, e.timeout, r.mailbox.admitted[from]}
-	if ok, retry := r.mailbox.gates.passes(from, &b, e.limitOf(r.mailbox, &b, from, c), c); !ok {
+	if ok, retry := r.mailbox.gates.passes(from, b, limit, c); !ok {
 		return hold(Cause{Actor: b.Actor}, retry)
 	}
 	if q, retry := e.closedQueue(from, now); q != nil {
@@ -338,7 +349,7 @@ func (e *Edge) passes(l *lane, m *Message, now time.Duration) bool {
 }
 
 func (e *Edge) classOf(l *lane) int {
-	if l == &e.peers {
+	if !e.isForClients(l) {
 		return fromPeer
 	}
 	return fromClient

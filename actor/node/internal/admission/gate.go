@@ -1,6 +1,9 @@
 package admission
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // Backlog is a reading of a queue inside the node.
 type Backlog struct {
@@ -26,9 +29,11 @@ const (
 	initialPatience = 100 * time.Millisecond
 	// workPatience is how long queued work must make no progress before it is taken to be waiting for input.
 	workPatience = time.Second
+	// growthPatience is how long a backlog must grow without input before further growth is expected.
+	growthPatience = 1500 * time.Millisecond
 	// trialTolerance is how much a backlog may fluctuate during a trial.
 	trialTolerance = 2
-	// minPacePeriod is the shortest period of a pace, and the shortest time over which its rate is measured.
+	// minPacePeriod is the shortest period of a pace.
 	minPacePeriod = 50 * time.Millisecond
 )
 
@@ -60,6 +65,7 @@ func (g *gates) passes(from int, b *Backlog, limit int, c clock) (ok bool, retry
 type gate struct {
 	direct bool // admitted messages enter the queue immediately, so the gate needs no pace
 
+	heldAt    time.Duration // when the gate or its pace last held up a message
 	closed    bool
 	closedAt  time.Duration // when the current wait began
 	peak      int           // the largest length during that wait
@@ -67,11 +73,13 @@ type gate struct {
 	hasMidway bool
 	patience  time.Duration // zero means initialPatience
 
-	trial trial
-	pace  pace
-	cycle tally // begins when the gate reopens
-	room  int   // the number of messages that the queue takes in a roomPeriod
-	rate  tally // begins when room is computed
+	trial        trial
+	pace         pace
+	lag          time.Duration // an estimate of how long admitted messages take to reach the queue
+	older, newer tally         // begin when the gate reopens; the older one gives the rate of the next pace
+
+	room int   // the number of messages that the queue takes in a roomPeriod
+	rate tally // begins when room is computed
 }
 
 // trial is the state of a gate that tolerates a backlog. The zero value means that there is no trial.
@@ -116,7 +124,20 @@ func (g *gate) shortLimit(b *Backlog, c clock) int {
 // passes reports whether a message may enter, given the length at which the gate normally closes. If not, it returns
 // when to ask again even if the queue has not changed.
 func (g *gate) passes(b *Backlog, limit int, c clock) (ok bool, retry time.Duration) {
+	if b.Length < limit && !g.closed && g.trial.ceiling == 0 && g.pace.quota == 0 && g.patience == 0 {
+		return true, 0
+	}
+	if c.now-g.heldAt > c.timeout/2 && !g.closed && b.Length <= max(limit, g.trial.began/2) {
+		g.patience = 0 // The input has flowed freely for long, so it is not what has filled the queue.
+	}
 	g.followTrial(b.Length, limit)
+	if ok, retry = g.decide(b, limit, c); !ok {
+		g.heldAt = c.now
+	}
+	return ok, retry
+}
+
+func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Duration) {
 	if b.Length < max(limit, g.trial.ceiling) {
 		if g.closed {
 			g.reopen(limit, c)
@@ -162,13 +183,16 @@ func (g *gate) beginTrial(b *Backlog, patience time.Duration, c clock) {
 		refilled = b.Length
 	}
 	slack := 1 + max(min(refilled, b.Length/2), trialTolerance)
+	if patience >= growthPatience { // The backlog may be growing by itself. Check that again after several such waits.
+		slack = max(slack, 16*(b.Length-g.midway.Length))
+	}
 	g.closed, g.trial = false, trial{began: b.Length, ceiling: b.Length + slack, slack: slack, persistent: refilled > 0}
 	g.patience = 2 * patience
 	if g.trial.persistent { // A backlog that keeps growing by itself must not make requests miss their timeouts.
-		g.patience = min(g.patience, max(c.timeout/2, workPatience))
+		g.patience = min(g.patience, max(c.timeout/2, growthPatience))
 	}
 	if !g.direct {
-		g.pace = pace{began: c.now, period: patience / 4, quota: 1, admitted: c.admitted}
+		g.pace = pace{began: c.now, period: patience / 4, quota: int64(slack / 2), admitted: c.admitted}
 	}
 }
 
@@ -181,9 +205,6 @@ func (g *gate) followTrial(length, limit int) {
 		g.trial, g.pace = trial{}, pace{}
 	default:
 		t.ceiling = min(t.ceiling, length+t.slack)
-		if length <= t.began/2 { // The backlog has shrunk although the input was flowing.
-			g.patience = 0
-		}
 		if length < limit {
 			g.trial = trial{}
 		}
@@ -191,15 +212,18 @@ func (g *gate) followTrial(length, limit int) {
 }
 
 // reopen opens a gate whose queue has become short. If the queue had kept growing after the gate closed, the input
-// resumes at the rate that the queue has served since the gate last reopened.
+// resumes at the rate that the queue has recently served.
 func (g *gate) reopen(limit int, c clock) {
 	g.closed = false
-	if g.direct || g.cycle.valid && c.now-g.cycle.began < minPacePeriod {
+	if g.direct {
 		return
 	}
-	if overshot := g.peak > max(limit, g.trial.ceiling)+2*MinRoom; g.cycle.valid && (overshot || g.pace.isActive(c.now)) {
-		period := max(min(c.now-g.closedAt, c.timeout/4), minPacePeriod)
-		g.pace = pace{began: c.now, period: period, quota: g.cycle.per(period, c)*9/8 + 1, admitted: c.admitted}
+	// A wait lasts at least as long as messages take to reach the queue.
+	g.lag = max(g.lag, min(c.now-g.closedAt, c.timeout/4), minPacePeriod)
+	if overshot := g.peak > max(limit, g.trial.ceiling)+2*MinRoom; g.older.valid && (overshot || g.pace.isActive(c.now)) {
+		g.pace = pace{began: c.now, period: g.lag, quota: g.older.per(g.lag, c)*9/8 + 1, admitted: c.admitted}
 	}
-	g.cycle = c.tally()
+	if !g.newer.valid || c.now-g.newer.began >= 2*g.lag {
+		g.older, g.newer, g.lag = cmp.Or(g.newer, c.tally()), c.tally(), g.lag*3/4
+	}
 }

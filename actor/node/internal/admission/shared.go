@@ -35,7 +35,7 @@ func (s *sharedQueues) update(long []Backlog, now, memory time.Duration) {
 		q.Backlog, q.longAt = b, now
 	}
 	s.all = slices.DeleteFunc(s.all, func(q *sharedQueue) bool {
-		isOld := now-q.longAt > memory
+		isOld := now-max(q.longAt, q.gates.clients.heldAt, q.gates.peers.heldAt) > memory
 		if isOld {
 			delete(s.byQueue, q.Queue)
 		}

@@ -1,0 +1,256 @@
+package node_test
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"go.uber.org/zap"
+	"go.uber.org/zap/zaptest/observer"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/actor/node/task"
+)
+
+// rig drives one node in virtual time: a simulated one, or a live one under package synctest.
+type rig struct {
+	t    *testing.T
+	logs *observer.ObservedLogs
+
+	isLive bool
+	now    func() time.Duration
+	run    func(time.Duration)
+	feed   func(line string)
+	after  func(time.Duration, func())
+
+	storeDelay time.Duration // how long lin-kv takes to reply
+
+	mu        sync.Mutex
+	exchanges []*exchange // by msg_id
+}
+
+// exchange is a request with its reply.
+type exchange struct {
+	typ           string
+	sent, replied time.Duration
+	replyType     string // empty without a reply
+	code          int
+	text          string
+}
+
+func (x *exchange) isServed() bool {
+	return x.replyType == x.typ+"_ok" && x.replied-x.sent <= 5*time.Second
+}
+
+// onBothNodes runs a test with a simulated and a live node. The test must call start.
+func onBothNodes(t *testing.T, test func(r *rig)) {
+	t.Run("simulated", func(t *testing.T) { test(&rig{t: t}) })
+	t.Run("live", func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) { test(&rig{t: t, isLive: true}) })
+	})
+}
+
+func (r *rig) start(o node.Options, service func(n *node.Node)) {
+	core, logs := observer.New(zap.WarnLevel)
+	r.logs, o.Log = logs, zap.New(core)
+	serve := func(n *node.Node) error {
+		n.DefaultOverflow(actor.Grow)
+		service(n)
+		return nil
+	}
+	if r.isLive {
+		r.startLive(serve, o)
+	} else {
+		w := actor.NewSimulator(1)
+		n := node.Simulate(w, "n0", serve, func(l node.Line) { r.receive(l.Data) }, o)
+		r.now, r.run, r.feed = w.Elapsed, w.Run, func(line string) { n.Feed([]byte(line)) }
+		r.after = func(d time.Duration, f func()) { w.At(w.Elapsed()+d, f) }
+		r.t.Cleanup(func() {
+			n.Kill()
+			w.Run(time.Minute)
+		})
+	}
+	r.feed(`{"src":"c0","dest":"n0","body":{"type":"init","msg_id":-1,"node_id":"n0","node_ids":["n0","n1"]}}`)
+	r.run(time.Second)
+}
+
+func (r *rig) startLive(service node.Service, o node.Options) {
+	began, lines, done := time.Now(), make(chan string, 1<<18), make(chan struct{})
+	r.now = func() time.Duration { return time.Since(began) }
+	r.run = func(d time.Duration) {
+		time.Sleep(d)
+		synctest.Wait()
+	}
+	r.feed = func(line string) { lines <- line }
+	r.after = func(d time.Duration, f func()) { time.AfterFunc(d, f) }
+	in, toNode := io.Pipe()
+	fromNode, out := io.Pipe()
+	o.In, o.Out = in, out
+	go func() {
+		for {
+			select {
+			case line := <-lines:
+				_, _ = io.WriteString(toNode, line+"\n")
+			case <-done:
+				return
+			}
+		}
+	}()
+	go func() {
+		for scanner := bufio.NewScanner(fromNode); scanner.Scan(); {
+			r.receive(scanner.Bytes())
+		}
+	}()
+	go func() {
+		_ = node.Run(service, o) // Some tests leave actors that do not stop in time.
+		_ = out.Close()
+		close(done)
+	}()
+	r.t.Cleanup(func() {
+		_ = toNode.Close()
+		<-done
+		time.Sleep(24 * time.Hour)
+	})
+}
+
+// receive handles a line from the node.
+func (r *rig) receive(line []byte) {
+	var m struct {
+		Dest string
+		Body struct {
+			Type, Text string
+			Code       int
+			ID         int `json:"msg_id"`
+			InReplyTo  int `json:"in_reply_to"`
+		}
+	}
+	if err := json.Unmarshal(line, &m); err != nil {
+		r.t.Errorf("%v: %s", err, line)
+	}
+	if m.Dest == "lin-kv" {
+		reply := fmt.Sprintf(`{"src":"lin-kv","dest":"n0","body":{"type":"write_ok","in_reply_to":%d}}`, m.Body.ID)
+		r.after(r.storeDelay, func() { r.feed(reply) })
+	} else if m.Body.InReplyTo >= 0 {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		x := r.exchanges[m.Body.InReplyTo]
+		x.replied, x.replyType, x.code, x.text = r.now(), m.Body.Type, m.Body.Code, m.Body.Text
+	}
+}
+
+// request sends a request with the field n, which is also its msg_id. An empty src stands for a new client.
+func (r *rig) request(src, typ string) {
+	r.mu.Lock()
+	id := len(r.exchanges)
+	r.exchanges = append(r.exchanges, &exchange{typ: typ, sent: r.now()})
+	r.mu.Unlock()
+	if src == "" {
+		src = fmt.Sprint("c", id+1)
+	}
+	r.feed(fmt.Sprintf(`{"src":%q,"dest":"n0","body":{"type":%q,"msg_id":%d,"n":%d}}`, src, typ, id, id))
+}
+
+// load sends requests of one type from new clients, at a steady rate.
+func (r *rig) load(typ string, perSecond int, length time.Duration) {
+	r.every(time.Second/time.Duration(perSecond), length, func() { r.request("", typ) })
+}
+
+func (r *rig) every(interval, length time.Duration, f func()) {
+	for end := r.now() + length; r.now() < end; r.run(interval) {
+		f()
+	}
+}
+
+// where returns copies of the exchanges of one type that satisfy a condition.
+func (r *rig) where(typ string, condition func(*exchange) bool) (found []exchange) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, x := range r.exchanges {
+		if x.typ == typ && condition(x) {
+			found = append(found, *x)
+		}
+	}
+	return found
+}
+
+// expectAllServed lets the node finish, and checks that it has served each request of a type within a time.
+func (r *rig) expectAllServed(typ string, within time.Duration) {
+	r.t.Helper()
+	r.run(6 * time.Second)
+	all := r.where(typ, func(*exchange) bool { return true })
+	bad := r.where(typ, func(x *exchange) bool { return !x.isServed() || x.replied-x.sent > within })
+	if len(all) == 0 || len(bad) > 0 {
+		r.t.Errorf("%d of %d requests of type %s were not served within %v, first %+v", len(bad), len(all), typ, within, bad[:min(len(bad), 1)])
+	}
+}
+
+// expectGoodput checks how many requests of a type were served per second during the last five seconds.
+func (r *rig) expectGoodput(typ string, least float64) {
+	r.t.Helper()
+	from := r.now() - 5*time.Second
+	if got := float64(len(r.where(typ, func(x *exchange) bool { return x.isServed() && x.replied >= from }))) / 5; got < least {
+		r.t.Errorf("%.1f requests of type %s are served per second, want %v", got, typ, least)
+	}
+}
+
+// causes returns the distinct texts of the errors 11.
+func (r *rig) causes(typ string) (texts []string) {
+	for _, x := range r.where(typ, func(x *exchange) bool { return x.code == 11 }) {
+		texts = append(texts, strings.TrimSuffix(strings.TrimPrefix(x.text, "the node is overloaded: "), "; retry later"))
+	}
+	slices.Sort(texts)
+	return slices.Compact(texts)
+}
+
+// serialBody is the body of the requests of a rig.
+type serialBody struct {
+	N int `json:"n"`
+}
+
+// slow spawns an actor that takes a time for each of its messages, which are functions.
+func (r *rig) slow(n *node.Node, name string, takes time.Duration, options ...actor.Option) actor.Ref[func()] {
+	return actor.Spawn(n, name, func(*actor.Context[func()]) actor.Actor[func()] {
+		return actor.Func[func()](func(_ *actor.Context[func()], f func()) {
+			if r.isLive {
+				time.Sleep(takes)
+			}
+			f()
+		})
+	}, append(options, actor.ServiceTime(takes))...)
+}
+
+// visit waits until an actor of rig.slow has handled a message.
+func visit(t *task.Task, to actor.Ref[func()]) error {
+	_, err := task.Call(t, to, func(reply actor.Reply[bool]) func() { return func() { reply.Send(true) } })
+	return err
+}
+
+// handle declares a handler whose reply has no fields.
+func handle(n *node.Node, typ string, f func(t *task.Task, n int) error) {
+	task.Handle(n, typ, func(t *task.Task, body serialBody) (node.None, error) { return node.None{}, f(t, body.N) })
+}
+
+// routeToSlowActor routes a type to an actor that takes a time for each request, and passes its number to f.
+func (r *rig) routeToSlowActor(n *node.Node, name string, takes time.Duration, f func(n int), types ...string) {
+	type request = node.Request[serialBody, node.None]
+	to := actor.Spawn(n, name, func(*actor.Context[request]) actor.Actor[request] {
+		return actor.Func[request](func(_ *actor.Context[request], q request) {
+			if r.isLive {
+				time.Sleep(takes)
+			}
+			f(q.Body.N)
+			q.Reply(node.None{})
+		})
+	}, actor.ServiceTime(takes), actor.Capacity(1024))
+	for _, typ := range types {
+		node.Handle(n, typ, to, func(q request) request { return q })
+	}
+}

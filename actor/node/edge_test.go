@@ -1,0 +1,385 @@
+package node_test
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/actor/node/task"
+	"eddy/internal/test/testscale"
+)
+
+// impatient holds the options of a node whose clients have timeouts.
+var impatient = node.Options{ClientTimeout: 5 * time.Second}
+
+// inBothModes runs a test with nodes that reject requests, and with nodes that slow down their input.
+func inBothModes(t *testing.T, test func(r *rig, o node.Options)) {
+	t.Run("rejecting", func(t *testing.T) { onBothNodes(t, func(r *rig) { test(r, impatient) }) })
+	t.Run("slowing", func(t *testing.T) { onBothNodes(t, func(r *rig) { test(r, node.Options{}) }) })
+}
+
+func TestOverloadedNodeServesAtItsCapacityAndRejectsTheRestInTime(t *testing.T) {
+	for _, c := range []struct {
+		takes time.Duration
+		rate  int
+	}{{10 * ms, 200}, {10 * ms, 1000}, {100 * ms, 30}, {500 * ms, 4}} {
+		t.Run(fmt.Sprint(c.takes, c.rate), func(t *testing.T) {
+			onBothNodes(t, func(r *rig) {
+				r.storeDelay = 5 * ms
+				var started atomic.Int64
+				r.start(node.Options{}, func(n *node.Node) {
+					n.RejectOverload()
+					worker := r.slow(n, "worker", c.takes)
+					handle(n, "put", func(t *task.Task, _ int) error {
+						started.Add(1)
+						if err := visit(t, worker); err != nil {
+							return err
+						}
+						return task.Write(t, n.LinKV(), "key", 1)
+					})
+				})
+				r.load("put", c.rate, 20*time.Second)
+				r.expectGoodput("put", 0.9/c.takes.Seconds())
+				r.run(6 * time.Second)
+
+				rejected := r.where("put", func(x *exchange) bool { return x.code == 11 && x.replied-x.sent < 4900*ms })
+				if all := len(r.exchanges); int(started.Load()) != all-len(rejected) {
+					r.t.Errorf("of %d requests, %d were started and %d were rejected in time", all, started.Load(), len(rejected))
+				}
+				if causes := r.causes("put"); c.takes < 500*ms && !slices.Equal(causes, []string{"its actor worker is busy"}) {
+					r.t.Errorf("the rejections name these causes: %q", causes)
+				}
+				warnings := r.logs.FilterMessage("overloaded").All()
+				if len(warnings) < 3 || len(warnings) > 5 || warnings[0].ContextMap()["remedy"] == "" {
+					r.t.Errorf("the warnings in 26 s are %v", warnings)
+				}
+			})
+		})
+	}
+}
+
+func TestNodeWhoseClientsHaveNoTimeoutsRejectsNothing(t *testing.T) {
+	onBothNodes(t, func(r *rig) {
+		var order []int
+		r.start(node.Options{}, func(n *node.Node) {
+			r.routeToSlowActor(n, "a", ms, func(n int) { order = append(order, n) }, "even", "odd")
+		})
+		const requests = 20_000 // more than the edge reads ahead
+		for i := range requests {
+			r.request("", []string{"even", "odd"}[i%2])
+		}
+		r.run(time.Minute)
+		replied := r.where("odd", func(x *exchange) bool { return x.replyType == "odd_ok" })
+		if len(replied) != requests/2 || !slices.IsSorted(order) {
+			r.t.Errorf("%d of %d requests have succeeded; in order: %v", len(replied), requests/2, slices.IsSorted(order))
+		}
+		if r.logs.FilterMessage("overloaded").Len() == 0 {
+			r.t.Error("there is no warning that the input has waited")
+		}
+	})
+}
+
+func TestPeersAndOtherActorsDoNotWaitBehindClients(t *testing.T) {
+	onBothNodes(t, func(r *rig) {
+		r.start(impatient, func(n *node.Node) {
+			r.routeToSlowActor(n, "a", 10*ms, func(int) {}, "work", "heartbeat")
+			handle(n, "ping", func(*task.Task, int) error { return nil })
+		})
+		r.every(100*ms, 10*time.Second, func() {
+			for range 50 {
+				r.request("", "work")
+			}
+			r.request("n1", "heartbeat")
+			r.request("", "ping")
+		})
+		r.expectAllServed("heartbeat", 400*ms)
+		r.expectAllServed("ping", 10*ms)
+	})
+}
+
+func TestEachSenderKeepsItsOrderAndNoMessageWithoutAnIDIsLost(t *testing.T) {
+	onBothNodes(t, func(r *rig) {
+		const senders, rounds = 3, 1000
+		var seen []int
+		r.start(impatient, func(n *node.Node) {
+			r.routeToSlowActor(n, "a", 10*ms, func(n int) { seen = append(seen, n) }, "x", "y", "note")
+		})
+		const firstNote = 1 << 20
+		var sent [senders][]int
+		for i := range senders * rounds {
+			src, number := fmt.Sprint("c", 1+i%senders), len(r.exchanges)
+			if i%5 == 0 {
+				number = firstNote + i
+				r.feed(fmt.Sprintf(`{"src":%q,"dest":"n0","body":{"type":"note","n":%d}}`, src, number))
+			} else {
+				r.request(src, []string{"x", "y"}[i%2])
+			}
+			sent[i%senders] = append(sent[i%senders], number)
+			r.run(2 * ms)
+		}
+		r.run(time.Minute)
+		for _, numbers := range sent {
+			want := slices.DeleteFunc(slices.Clone(numbers), func(n int) bool { return n < firstNote && r.exchanges[n].code == 11 })
+			got := slices.DeleteFunc(slices.Clone(seen), func(n int) bool { return !slices.Contains(numbers, n) })
+			if !slices.Equal(got, want) || len(want) == len(numbers) {
+				r.t.Errorf("of %d messages, %d were not rejected, and the actor has seen %d, or in another order", len(numbers), len(want), len(got))
+			}
+		}
+	})
+}
+
+func TestWhatIsServedInTimeIsNotRejected(t *testing.T) {
+	for name, c := range map[string]struct {
+		handler func(t *task.Task, n int, worker actor.Ref[func()]) error
+		offer   func(r *rig)
+	}{
+		"a burst that takes 4.5 s": {
+			func(t *task.Task, _ int, worker actor.Ref[func()]) error { return visit(t, worker) },
+			func(r *rig) {
+				for range 3 {
+					for range 450 {
+						r.request("", "put")
+					}
+					r.run(6 * time.Second)
+				}
+			},
+		},
+		"twice the capacity for 4 s": {
+			func(t *task.Task, _ int, worker actor.Ref[func()]) error { return visit(t, worker) },
+			func(r *rig) { r.load("put", 200, 3900*ms) },
+		},
+		"a handler that waits for 4.5 s": {
+			func(t *task.Task, _ int, _ actor.Ref[func()]) error { t.Sleep(4500 * ms); return nil },
+			func(r *rig) { r.load("put", 200, 20*time.Second) },
+		},
+		"handlers that wait for up to 4.5 s": {
+			func(t *task.Task, n int, _ actor.Ref[func()]) error {
+				t.Sleep(time.Duration(n*n*7919%4500) * ms)
+				return nil
+			},
+			func(r *rig) {
+				for _, rate := range []int{5, 20, 200} {
+					r.load("put", rate, 15*time.Second)
+				}
+			},
+		},
+		"handlers that begin to wait for 4.5 s": {
+			func(t *task.Task, n int, _ actor.Ref[func()]) error {
+				t.Sleep(time.Duration(min(n/200, 1)) * 4500 * ms)
+				return nil
+			},
+			func(r *rig) { r.load("put", 100, 20*time.Second) },
+		},
+		"a store that is 200 ms away": {
+			func(t *task.Task, _ int, _ actor.Ref[func()]) error { return task.Write(t, t.Node().LinKV(), "key", 1) },
+			func(r *rig) { r.load("put", 1000, 6*time.Second) },
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			onBothNodes(t, func(r *rig) {
+				r.storeDelay = 400 * ms
+				r.start(impatient, func(n *node.Node) {
+					worker := r.slow(n, "worker", 10*ms)
+					handle(n, "put", func(t *task.Task, n int) error { return c.handler(t, n, worker) })
+				})
+				c.offer(r)
+				r.expectAllServed("put", 5*time.Second)
+			})
+		})
+	}
+}
+
+func TestRequestsThatTimeOutDoNotShutOutOthersOfTheirType(t *testing.T) {
+	onBothNodes(t, func(r *rig) {
+		r.start(impatient, func(n *node.Node) {
+			handle(n, "put", func(t *task.Task, n int) error {
+				if n%3 == 0 { // These need a peer that is unreachable.
+					t.Sleep(time.Minute)
+				}
+				return nil
+			})
+		})
+		r.load("put", 150, 20*time.Second)
+		r.expectGoodput("put", 99)
+	})
+}
+
+func TestRequestsThatQueueElsewhereAreLimited(t *testing.T) {
+	onBothNodes(t, func(r *rig) {
+		r.start(impatient, func(n *node.Node) {
+			var free time.Duration // when a server that the node cannot see will have handled its queue
+			handle(n, "put", func(t *task.Task, _ int) error {
+				free = max(free, t.Elapsed()) + 10*ms
+				t.Sleep(free - t.Elapsed())
+				return nil
+			})
+		})
+		r.load("put", 300, 15*time.Second)
+		r.expectGoodput("put", 95)
+		if causes := r.causes("put"); !slices.Equal(causes, []string{"its requests of type put are taking too long"}) {
+			r.t.Errorf("the rejections name these causes: %q", causes)
+		}
+		r.load("put", 50, 5*time.Second)
+		calm := r.now()
+		r.load("put", 90, 10*time.Second)
+		r.run(time.Second)
+		if slow := r.where("put", func(x *exchange) bool { return x.sent >= calm && (!x.isServed() || x.replied-x.sent > 20*ms) }); len(slow) > 0 {
+			r.t.Errorf("%d requests are slow after the overload, first %+v", len(slow), slow[0])
+		}
+	})
+}
+
+func TestTimeAtTheEdgeCountsTowardsTheDeadline(t *testing.T) {
+	onBothNodes(t, func(r *rig) {
+		r.start(impatient, func(n *node.Node) {
+			worker := r.slow(n, "worker", 10*ms, actor.Capacity(1))
+			handle(n, "put", func(t *task.Task, _ int) error { return visit(t, worker) })
+			handle(n, "hang", func(t *task.Task, _ int) error { t.Sleep(time.Hour); return nil })
+		})
+		r.every(ms, 300*ms, func() { r.request("c1", "put") })
+		r.request("c1", "hang")
+		r.run(time.Minute)
+		if x := r.where("hang", func(*exchange) bool { return true })[0]; x.replyType != "error" || x.code != 0 || x.replied-x.sent != 4800*ms {
+			r.t.Errorf("got %+v, want a timeout after 4.8 s", x)
+		}
+	})
+}
+
+func TestBacklogThatTheInputDoesNotCauseDoesNotLimitIt(t *testing.T) {
+	// produce sends a number of messages at an interval.
+	produce := func(n *node.Node, to actor.Ref[func()], count int, interval time.Duration) {
+		task.Spawn(n, "producer", func(t *task.Task) {
+			for ; t.Elapsed() < 22*time.Second; t.Sleep(interval) {
+				for range count {
+					to.Send(func() {})
+				}
+			}
+		})
+	}
+	for name, background := range map[string]func(r *rig, n *node.Node){
+		"calls in flight": func(r *rig, n *node.Node) {
+			index := r.slow(n, "index", 5*ms)
+			task.Spawn(n, "scan", func(t *task.Task) {
+				_, _ = task.Each(t, make([]int, 200), func(int) (int, error) {
+					for t.Elapsed() < 22*time.Second && visit(t, index) == nil {
+					}
+					return 0, nil
+				})
+			})
+		},
+		"queued work": func(r *rig, n *node.Node) {
+			actor.Spawn(n, "uploader", func(c *actor.Context[int]) actor.Actor[int] {
+				for range 400 {
+					actor.Do(c, func(context.Context) (int, error) {
+						if r.isLive {
+							time.Sleep(500 * ms)
+						}
+						return 0, nil
+					}, func(actor.Answer[int]) int { return 0 }, actor.Takes(500*ms))
+				}
+				return actor.Func[int](func(*actor.Context[int], int) {})
+			})
+		},
+		"a backlog that grows": func(r *rig, n *node.Node) { produce(n, r.slow(n, "a", 10*ms), 20, 100*ms) },
+		"batches":              func(r *rig, n *node.Node) { produce(n, r.slow(n, "a", 5*ms), 500, 3*time.Second) },
+		"an actor that hangs":  func(r *rig, n *node.Node) { produce(n, r.slow(n, "a", time.Minute), 100, time.Hour) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			inBothModes(t, func(r *rig, o node.Options) {
+				r.start(o, func(n *node.Node) {
+					background(r, n)
+					handle(n, "ping", func(*task.Task, int) error { return nil })
+				})
+				r.load("ping", 100, 20*time.Second)
+				r.expectAllServed("ping", 3*time.Second)
+				if slow := r.where("ping", func(x *exchange) bool { return x.replied-x.sent > 500*ms }); len(slow) > 600 {
+					r.t.Errorf("%d of 2000 pings were delayed", len(slow))
+				}
+			})
+		})
+	}
+}
+
+func TestHandlersThatPollGetTheRequestThatReleasesThem(t *testing.T) {
+	inBothModes(t, func(r *rig, o node.Options) {
+		r.start(o, func(n *node.Node) {
+			flag, isSet := r.slow(n, "flag", ms), false
+			handle(n, "wait", func(t *task.Task, _ int) error {
+				for !isSet && visit(t, flag) == nil {
+				}
+				return nil
+			})
+			handle(n, "set", func(*task.Task, int) error { isSet = true; return nil })
+		})
+		r.load("wait", 1000, 200*ms)
+		r.request("", "set")
+		r.expectAllServed("wait", 5*time.Second)
+	})
+}
+
+func TestBacklogBehindAWaitStaysFlat(t *testing.T) {
+	for _, c := range testscale.Cases([]struct {
+		wait   time.Duration
+		fanOut int
+		src    string
+	}{{20 * ms, 1, ""}, {20 * ms, 1, "n1"}, {500 * ms, 1, ""}, {0, 100, ""}}, int(testscale.Seeds(1, 2, 4))) {
+		t.Run(fmt.Sprint(c), func(t *testing.T) {
+			inBothModes(t, func(r *rig, o node.Options) {
+				var queued, most, handled atomic.Int64
+				r.start(o, func(n *node.Node) {
+					slow := r.slow(n, "slow", 5*ms)
+					handle(n, "put", func(t *task.Task, _ int) error {
+						t.Sleep(c.wait)
+						for range c.fanOut {
+							most.Store(max(most.Load(), queued.Add(1)))
+							slow.Send(func() { queued.Add(-1); handled.Add(1) })
+						}
+						return nil
+					})
+				})
+				offer := func() {
+					r.every(2500*time.Microsecond*time.Duration(c.fanOut), 30*time.Second, func() { r.request(c.src, "put") })
+				}
+				offer()
+				early := most.Swap(0)
+				before := handled.Load()
+				offer()
+				if late, rate := most.Load(), (handled.Load()-before)/30; late > 500 || early > 2000 || rate < 150 {
+					r.t.Errorf("the backlog reached %d and later %d, and the actor handles %d of 200 messages per second", early, late, rate)
+				}
+			})
+		})
+	}
+}
+
+func TestSlowOutputCausesNoLateReply(t *testing.T) {
+	r := &rig{t: t}
+	o := impatient
+	o.Actors = []string{"stdout:service-time=10ms"}
+	r.start(o, func(n *node.Node) {
+		handle(n, "ping", func(*task.Task, int) error { return nil })
+		handle(n, "flood", func(*task.Task, int) error {
+			for range 600 {
+				n.Send("lin-kv", "write", nil)
+			}
+			return nil
+		})
+	})
+	r.load("ping", 1000, 10*time.Second)
+	r.expectGoodput("ping", 95)
+	r.run(10 * time.Second)
+	if lost := r.where("ping", func(x *exchange) bool { return !x.isServed() && !strings.Contains(x.text, "stdout is busy") }); len(lost) > 0 {
+		t.Errorf("%d requests were neither served nor rejected because of stdout, first %+v", len(lost), lost[0])
+	}
+	r.request("", "flood")
+	r.run(time.Minute)
+	if replies := r.where("flood", func(x *exchange) bool { return x.replyType != "" }); len(replies) > 0 {
+		t.Errorf("a reply has come after the timeout: %+v", replies)
+	}
+}

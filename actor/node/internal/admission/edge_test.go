@@ -1,0 +1,129 @@
+package admission
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"eddy/actor/node/wire"
+)
+
+// fakeNode has mailboxes, identified by name, whose state the test sets.
+type fakeNode map[string]*Backlog
+
+func (n fakeNode) Mailbox(queue any) *Backlog { return n[queue.(string)] }
+func (fakeNode) Watch(*Backlog)               {}
+func (fakeNode) Shared() []Backlog            { return nil }
+
+// fixture is an edge with a route to a full mailbox, and one for replies.
+type fixture struct {
+	*Edge
+	box           *Backlog
+	work, replies *Route
+}
+
+func newFixture(rejects bool) *fixture {
+	node := fakeNode{"a": {Actor: "a", Length: 2, Capacity: 1, Full: true}, "rpc": {Actor: "rpc", Capacity: 1}}
+	f := &fixture{Edge: New(node), box: node["a"]}
+	f.work, f.replies = f.AddRoute("work", "a"), f.AddRoute("", "rpc")
+	f.Start(5*time.Second, rejects)
+	return f
+}
+
+// offer offers a message, and returns the decisions that follow.
+func (f *fixture) offer(m wire.Message) []string {
+	message := Message{Message: m, Route: f.work}
+	if m.HasInReplyTo {
+		message.Route = f.replies
+	}
+	if f.Offer(&message, 0) == Admit {
+		return []string{"admit " + m.Type}
+	}
+	return f.serve(0)
+}
+
+func (f *fixture) serve(now time.Duration) (decisions []string) {
+	for {
+		var m Message
+		decision, _ := f.Next(&m, now)
+		if decision == Wait {
+			return decisions
+		}
+		decisions = append(decisions, map[Decision]string{Admit: "admit ", Reject: "reject "}[decision]+m.Type)
+	}
+}
+
+func TestQueuesAreBoundedInBytes(t *testing.T) {
+	body := make([]byte, 256<<10)
+	for _, c := range []struct {
+		src            string
+		rejects, hasID bool
+	}{{"c1", true, true}, {"c1", true, false}, {"n1", true, true}, {"c1", false, true}} {
+		f, rejected, offered := newFixture(c.rejects), 0, 0
+		for ; offered < 1000 && !f.IsFull(); offered++ {
+			rejected += len(f.offer(wire.Message{Src: c.src, HasMsgID: c.hasID, Body: body}))
+		}
+		mayReject := c.src == "c1" && c.rejects && c.hasID
+		if f.Bytes() > MaxBytes+2*len(body) || f.IsFull() == mayReject || (rejected > 0) != mayReject || f.Len()+rejected != offered {
+			t.Errorf("%+v: of %d messages, %d were rejected, and %d wait with %d bytes", c, offered, rejected, f.Len(), f.Bytes())
+		}
+	}
+}
+
+func TestMessageLargerThanTheQueueWaitsAlone(t *testing.T) {
+	f := newFixture(true)
+	if got := f.offer(wire.Message{Src: "c1", Type: "large", HasMsgID: true, Body: make([]byte, MaxBytes+1)}); got != nil || !f.IsFull() {
+		t.Fatalf("got %v, and the edge is full: %v", got, f.IsFull())
+	}
+	*f.box = Backlog{Capacity: 1}
+	if got := f.serve(0); !slices.Equal(got, []string{"admit large"}) {
+		t.Errorf("got %v", got)
+	}
+}
+
+func TestRepliesGoFirstUnlessTheirSenderHasWaitingMessages(t *testing.T) {
+	f := newFixture(true)
+	var got []string
+	for _, m := range []wire.Message{
+		{Src: "c1", Type: "request", HasMsgID: true},
+		{Src: "n1", Type: "gossip"},
+		{Src: "n1", Type: "second", HasInReplyTo: true},
+		{Src: "n2", Type: "first", HasInReplyTo: true},
+	} {
+		got = append(got, f.offer(m)...)
+	}
+	*f.box = Backlog{Capacity: 1}
+	got = append(got, f.serve(time.Second)...)
+	if want := []string{"admit first", "admit gossip", "admit second", "admit request"}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestRequestIsRejectedAtTheTimeOfTheRetry(t *testing.T) {
+	f := newFixture(true)
+	f.offer(wire.Message{Src: "c1", Type: "request", HasMsgID: true})
+	f.offer(wire.Message{Src: "c1", Type: "note"})
+	at := f.Retry()
+	if got := fmt.Sprint(f.serve(at-1), f.serve(at), f.Len(), f.Retry() == Never); at > 5*time.Second || got != "[] [reject request] 1 true" {
+		t.Errorf("the retry is at %v, and the results are %s", at, got)
+	}
+}
+
+func TestPaceDoublesInEachPeriod(t *testing.T) {
+	p, admitted := pace{period: 160 * time.Millisecond, quota: 5}, int64(0)
+	var got []int64
+	for now := time.Duration(0); len(got) < 4; {
+		ok, retry := p.allows(now, admitted)
+		if ok {
+			admitted++
+			continue
+		}
+		if now = retry; now%p.period == 0 {
+			got = append(got, admitted)
+		}
+	}
+	if want := []int64{5, 15, 35, 75}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

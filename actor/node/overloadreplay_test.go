@@ -1,0 +1,102 @@
+package node
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"go.uber.org/zap"
+
+	"eddy/actor"
+	"eddy/internal/actorkit/replay"
+	"eddy/internal/text/overload"
+)
+
+func TestOverloadedNodeReportsItsQueueAndReplays(t *testing.T) {
+	const requests = 200
+	serving := func(release <-chan struct{}) Service {
+		return func(n *Node) error {
+			n.AnswerWithin(time.Hour) // No reply is late, however slow the machine is.
+			type request = Request[None, None]
+			Handle(n, "work", actor.Spawn(n, "a", func(*actor.Context[request]) actor.Actor[request] {
+				return actor.Func[request](func(_ *actor.Context[request], r request) {
+					<-release
+					r.Reply(None{})
+				})
+			}, actor.Capacity(8)), func(r request) request { return r })
+			return nil
+		}
+	}
+	input := `{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}` + "\n"
+	for i := range requests {
+		input += fmt.Sprintf(`{"src":"c%d","dest":"n0","body":{"type":"work","msg_id":1}}`+"\n", i+1)
+	}
+	// These cannot be rejected. The actor is released when only they are waiting.
+	input += strings.Repeat(`{"src":"c0","dest":"n0","body":{"type":"work"}}`+"\n", 5)
+	fewAreWaiting := regexp.MustCompile(`"input":{"waiting":[1-5],`)
+
+	var mu sync.Mutex
+	var metrics bytes.Buffer
+	release, dir := make(chan struct{}), t.TempDir()
+	releaseOnce := sync.OnceFunc(func() { close(release) })
+	collect := func(line []byte) {
+		mu.Lock()
+		defer mu.Unlock()
+		if metrics.Write(line); fewAreWaiting.Match(line) {
+			releaseOnce()
+		}
+	}
+	var output bytes.Buffer
+	t.Setenv(overload.TimeoutVariable, "300ms")
+	err := Run(serving(release), Options{
+		In: strings.NewReader(input), Out: &output, Log: zap.NewNop(), DrainFor: time.Minute,
+		Record: RecordOptions{Dir: dir}, Metrics: 10 * time.Millisecond, Trace: TraceOptions{To: collect},
+	})
+	rejected, served := strings.Count(output.String(), "its actor a is busy"), strings.Count(output.String(), "work_ok")
+	if err != nil || served == 0 || rejected == 0 || served+rejected != requests {
+		t.Fatalf("%d requests were served and %d rejected; the error is %v", served, rejected, err)
+	}
+	counted := 0
+	for line := range strings.Lines(metrics.String()) {
+		_, fields, _ := strings.Cut(line, `"input":`)
+		fields, _, _ = strings.Cut(fields, "}")
+		if _, count, found := strings.Cut(fields, `"rejected":`); found {
+			var n int
+			_, _ = fmt.Sscanf(count, "%d", &n)
+			counted += n
+		}
+	}
+	if counted != rejected || !strings.Contains(metrics.String(), `"reason":"its actor a is busy"`) {
+		t.Errorf("the metrics count %d of %d rejections:\n%.2000s", counted, rejected, &metrics)
+	}
+
+	files, _ := filepath.Glob(filepath.Join(dir, "*"))
+	trace := filepath.Join(t.TempDir(), "trace")
+	result, err := runReplay(replay.Request{File: files[0], Trace: trace}, serving(release))
+	if err != nil || !result.Finished || result.Difference != "" || result.Outputs != 1+requests {
+		t.Fatalf("the replay has the result %+v, and the error %v", result, err)
+	}
+	if waited := countLines(t, trace, `"actor":"stdin"`, `"waited_ns"`); waited <= rejected {
+		t.Errorf("the replayed trace has %d messages that have waited, but %d were rejected", waited, rejected)
+	}
+}
+
+// countLines returns the number of lines in a file that contain both texts.
+func countLines(t *testing.T, path, one, other string) (count int) {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(string(text)) {
+		if strings.Contains(line, one) && strings.Contains(line, other) {
+			count++
+		}
+	}
+	return count
+}
