@@ -38,3 +38,20 @@ func TestRestartNeedsOneExchange(t *testing.T) {
 		}
 	}
 }
+
+func TestCopiesAreWrittenOnceTheDiskHasSpace(t *testing.T) {
+	c := nodetest.New(t, 1, GCounter(Config{Journal: journal.Options{Dir: "simulated"}}), 2)
+	c.Run(time.Second)
+	c.Disks["n1"].Faults.Full = true
+	for range 3 {
+		c.Must("n0", `"type":"add","delta":1`)
+		c.Run(2 * time.Second)
+	}
+	c.Disks["n1"].Faults.Full = false
+	c.Run(2 * time.Second)
+	c.Kill("n0")
+	c.Restart("n1")
+	if sum := c.Must("n1", `"type":"read"`).Int("value"); sum != 3 {
+		t.Errorf("n1 has stored the sum %d, want 3", sum)
+	}
+}

@@ -8,6 +8,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/limits"
 	"eddy/internal/peer/peers"
 )
 
@@ -70,14 +71,11 @@ func spawn[M any](n *node.Node, config Config, s *saved[M], strategy constructor
 			s = &saved[M]{} // a restarted actor starts from zero
 		}
 		return strategy(c, n.For(c), config, s)
-	}, actor.Capacity(mailboxCapacity), actor.WhenFull(actor.Reject), s.journal.Restarts())
+	}, actor.Capacity(limits.CounterMailbox.Get()), actor.WhenFull(actor.Reject), s.journal.Restarts())
 	node.Route[read](n, "read", to)
 	node.Route[add](n, "add", to)
 	return to
 }
-
-// mailboxCapacity is the capacity of the counter's mailbox, in messages.
-const mailboxCapacity = 256
 
 // admit reports whether a delta may be added to a sum. If not, it fails the request.
 func admit(c Config, r add, sum *big.Int) bool {

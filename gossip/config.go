@@ -149,7 +149,7 @@ func (c *Config) Settings() setting.List {
 					return c.AckDelay + retryAfterAck
 				})},
 		{Name: "retry-max", Field: &c.RetryMax,
-			Help: "upper limit for the exponential backoff of {retry}",
+			Help: "upper limit for the exponential backoff of {retry}, unless round trips are longer",
 			Default: setting.Rule("{retry} for cumulative, otherwise twice that", func() time.Duration {
 				if c.Ack == AckCumulative {
 					return c.Retry // no backoff: Retry includes AckDelay, and a retry to a silent peer is one message

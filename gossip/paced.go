@@ -8,6 +8,7 @@ import (
 	"eddy/actor/node"
 	"eddy/gossip/internal/star"
 	"eddy/gossip/set"
+	"eddy/internal/limits"
 	"eddy/internal/peer/link"
 	"eddy/internal/peer/peers"
 	"eddy/internal/peer/route"
@@ -126,7 +127,7 @@ func (s *pacedStar) receiveFromPeer(m starMessage) {
 }
 
 func (s *pacedStar) records(first int) (records [][]byte) {
-	for _, p := range s.coordinator.History(first, snapshotBytes) {
+	for _, p := range s.coordinator.History(first, limits.GossipRecordBytes.Get()) {
 		records = append(records, recordOf(p).encode())
 	}
 	return records

@@ -21,9 +21,6 @@ type record struct {
 	IDs  []int64 `json:"of,omitempty"`
 }
 
-// snapshotBytes bounds the size of the values in one record of a snapshot.
-const snapshotBytes = 1 << 20
-
 func recordOf(p star.Part) record { return record{From: p.From, IDs: p.IDs, Values: p.Values} }
 
 func (r record) part() star.Part { return star.Part{From: r.From, IDs: r.IDs, Values: r.Values} }

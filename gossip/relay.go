@@ -11,6 +11,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/gossip/internal/relay"
 	"eddy/gossip/set"
+	"eddy/internal/limits"
 	"eddy/internal/peer/link"
 	"eddy/internal/peer/peers"
 )
@@ -131,7 +132,7 @@ func (r *relayer) view() string     { return r.set.String() }
 func (r *relayer) records(first int) (records [][]byte) {
 	for first < r.set.Len() {
 		var values []wire.Raw
-		for bytes := 0; first < r.set.Len() && bytes < snapshotBytes; first++ {
+		for bytes := 0; first < r.set.Len() && bytes < limits.GossipRecordBytes.Get(); first++ {
 			values = append(values, r.set.At(first))
 			bytes += len(r.set.At(first))
 		}

@@ -8,6 +8,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"eddy/actor"
+	"eddy/internal/limits"
 )
 
 // compaction decides when to take a snapshot and discard the log before it. A snapshot is due when the entries since
@@ -26,10 +27,6 @@ type compaction struct {
 }
 
 const (
-	// entriesMin is the minimum number of entries between two snapshots, unless Config.SnapshotEvery is set.
-	entriesMin = 1000
-	// largeBytes is the combined size of store and log above which snapshots are built by the snapshotter.
-	largeBytes = 1 << 20
 	// A snapshot of a stateful.Machine is due when the new entries take 1/blocksFraction of the size of the last one.
 	blocksFraction = 8
 )
@@ -49,14 +46,14 @@ func (s *compaction) isDue(applied uint64) bool {
 	case s.config.SnapshotEvery > 0:
 		return entries >= uint64(s.config.SnapshotEvery)
 	case s.config.statefulMachine() != nil:
-		return (entries >= entriesMin || s.since > largeBytes) && s.since >= s.bytes/blocksFraction
+		return (entries >= uint64(limits.RaftSnapshotEntries.Get()) || s.since > limits.RaftLargeBytes.Get()) && s.since >= s.bytes/blocksFraction
 	}
-	return entries >= entriesMin && s.since >= s.bytes
+	return entries >= uint64(limits.RaftSnapshotEntries.Get()) && s.since >= s.bytes
 }
 
 // isLarge reports whether taking a snapshot would stall the replica.
 func (s *compaction) isLarge() bool {
-	return s.bytes+s.since > largeBytes && s.config.statefulMachine() == nil
+	return s.bytes+s.since > limits.RaftLargeBytes.Get() && s.config.statefulMachine() == nil
 }
 
 // compact takes a snapshot if one is due. Large stores are left to compactBeside.

@@ -8,6 +8,8 @@ import (
 
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
+
+	"eddy/internal/limits"
 )
 
 func entryOf(index uint64, commands ...command) *pb.Entry {
@@ -28,8 +30,8 @@ func TestNextSnapshotIsDueWhenTheLogIsAsLongAsTheLast(t *testing.T) {
 			at = append(at, s.applied)
 		}
 	}
-	if len(at) < 6 || len(at) > 30 || at[0] != entriesMin {
-		t.Fatalf("%d snapshots after 40,000 writes, the first after %v: expected one after %d, and fewer and fewer from then on", len(at), at[:1], entriesMin)
+	if len(at) < 6 || len(at) > 30 || at[0] != uint64(limits.RaftSnapshotEntries.Get()) {
+		t.Fatalf("%d snapshots after 40,000 writes, the first after %v: expected one after %d, and fewer and fewer from then on", len(at), at[:1], limits.RaftSnapshotEntries.Get())
 	}
 	last := len(at) - 1
 	if first, gap := at[1]-at[0], at[last]-at[last-1]; gap < 4*first {

@@ -109,6 +109,8 @@ const (
 	answerMargin = 150 * time.Millisecond
 )
 
+func (c Config) electionTimeout() time.Duration { return time.Duration(c.Election) * c.Latency }
+
 // quorumCheck returns the number of ticks between the Raft library's checks that the leader is in contact with a
 // majority. The interval is longer than the leader's longest idle period plus the wait for the next reply.
 func (c Config) quorumCheck() int { return c.Election + 3*c.Silence }

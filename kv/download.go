@@ -3,18 +3,25 @@ package kv
 import (
 	"maps"
 	"slices"
+	"time"
 
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
+	"eddy/internal/limits"
+	"eddy/internal/peer/rtt"
 	"eddy/internal/stateful"
 )
 
 // A follower that receives the head of a snapshot (see blocks.go) withholds it from the Raft library until it has
 // downloaded the blocks. It requests one chunk at a time, and saves each before it requests the next. Neither node ever
 // copies more than a chunk, and nothing is queued for a follower that has stopped asking.
+//
+// The follower selects the size of the chunks, so that each takes a fraction of an election timeout on the link. The
+// heartbeats between them then keep the leader in office. A request is retransmitted only if other messages from the
+// leader keep arriving without the chunk, because on a slow link they would be waiting behind it.
 
 const (
 	chunkRequestType = "raft_fetch"
@@ -23,7 +30,7 @@ const (
 
 type (
 	chunkRequest struct {
-		node.Request[chunkPosition, node.None]
+		node.Request[chunkRange, node.None]
 	}
 	chunkMessage struct {
 		node.Request[chunk, node.None]
@@ -38,6 +45,12 @@ type chunkPosition struct {
 	Byte  int    `json:"byte"` // offset in the block
 }
 
+// chunkRange is the body of a request for a chunk.
+type chunkRange struct {
+	chunkPosition
+	Bytes int `json:"bytes,omitzero"` // maximum size of the chunk; earlier releases omit and ignore it
+}
+
 // chunk is a range of the concatenated blocks of a snapshot.
 type chunk struct {
 	From chunkPosition `json:"from"`
@@ -46,12 +59,12 @@ type chunk struct {
 }
 
 const (
-	// chunkBlocksMax limits the number of blocks in a chunk.
-	chunkBlocksMax = 4096
 	// endBytes is the maximum encoded size of an element of chunk.Ends.
 	endBytes = 10
 	// downloadTimeouts is the number of election timeouts without progress after which a download is abandoned.
-	downloadTimeouts = 20
+	downloadTimeouts = 300
+	// maxRequestBackoff is the number of election timeouts up to which the timeout of a request doubles.
+	maxRequestBackoff = 4
 )
 
 // chunkAt returns the chunk of about bytesMax bytes that starts at a position, or false if there is no such position.
@@ -61,7 +74,7 @@ func chunkAt(blocks stateful.Blocks, from chunkPosition, bytesMax int) (chunk, b
 	}
 	var pieces [][]byte
 	c, skip, size := chunk{From: from}, from.Byte, 0
-	for _, block := range blocks[from.Block:min(from.Block+chunkBlocksMax, len(blocks))] {
+	for _, block := range blocks[from.Block:min(from.Block+limits.RaftChunkBlocks.Get(), len(blocks))] {
 		rest, space := block[skip:], max(bytesMax-size-endBytes*len(c.Ends), 0)
 		if len(rest) > space {
 			pieces = append(pieces, rest[:space])
@@ -102,11 +115,16 @@ func (m chunkRequest) handle(r *replica, _ *actor.Context[message]) {
 	if !known || u == nil || r.leader == nil || u.term != m.Body.Term || u.index != m.Body.Index {
 		return
 	}
-	next, found := chunkAt(u.blocks, m.Body, r.outbox.bytesMax)
+	bytes := r.outbox.bytesMax
+	if m.Body.Bytes > 0 {
+		bytes = min(bytes, m.Body.Bytes)
+	}
+	next, found := chunkAt(u.blocks, m.Body.chunkPosition, bytes)
 	if !found {
 		return
 	}
 	u.activeAt = r.ticks
+	r.leader.received(place, r.ticks)
 	r.leader.snapshotSent(u.to, r.ticks+r.config.Election, len(next.Data)) // leave time for the follower to retry
 	r.node.Send(m.From, chunkType, next)
 }
@@ -121,6 +139,39 @@ type download struct {
 	activeAt int    // tick of the last progress
 	saving   bool   // blocks are being written to the journal
 	complete bool   // all blocks are staged, and the Raft library has been given the snapshot
+	pace     chunkPace
+}
+
+// chunkPace decides how large the chunks of a download are, and when a request has been lost.
+type chunkPace struct {
+	bytes       int           // size of the next chunk
+	sends       int           // number of times that it has been requested
+	requestedAt time.Duration // time of the last request
+	fastest     time.Duration // the shortest round trip, which is mostly latency
+	roundTrips  rtt.Estimator
+}
+
+// arrived adapts the size to the time that a chunk has taken. election is the election timeout.
+func (p *chunkPace) arrived(now, election time.Duration, bytesMax int) {
+	took, measured := now-p.requestedAt, p.sends == 1
+	if p.sends = 0; !measured {
+		return
+	}
+	if p.roundTrips.Samples() == 0 || took < p.fastest {
+		p.fastest = took
+	}
+	p.roundTrips.Add(now, took)
+	switch {
+	case took <= p.fastest+election/4:
+		p.bytes = min(2*p.bytes, bytesMax)
+	case took > p.fastest+election/2:
+		p.bytes = max(p.bytes/2, limits.RaftChunkBytes.Get())
+	}
+}
+
+// overdue reports whether the chunk should have arrived before a message from the leader that arrives now.
+func (p *chunkPace) overdue(now, election time.Duration) bool {
+	return p.sends > 0 && now-p.requestedAt >= p.roundTrips.Retry(election, maxRequestBackoff*election, 0, p.sends-1)
 }
 
 // add adds a chunk and returns the blocks that it completes. It returns false unless the chunk is the expected one.
@@ -163,10 +214,18 @@ func (r *replica) startDownload(c *actor.Context[message], m *pb.Message, header
 		if d.complete || !newer {
 			return // the leader retransmits its snapshot for as long as it is needed
 		}
+		// A leader that needs this follower for a majority may lose its office and regain it. Its blocks stay the same.
+		if header.Source != 0 && header.Source == d.header.Source && from.Index == d.next.Index && m.GetTo() == d.snapshot.GetTo() {
+			d.snapshot, d.header, d.next.Term, d.pace.sends = m, header, from.Term, 0
+			if !d.saving {
+				r.advanceDownload(c)
+			}
+			return
+		}
 	}
 	r.dropDownload()
 	blocks, _ := splitHead(m.GetSnapshot().GetData())
-	r.download = &download{snapshot: m, header: header, blocks: blocks, next: from}
+	r.download = &download{snapshot: m, header: header, blocks: blocks, next: from, pace: chunkPace{bytes: limits.RaftChunkBytes.Get()}}
 	r.advanceDownload(c)
 }
 
@@ -178,15 +237,24 @@ func (r *replica) advanceDownload(c *actor.Context[message]) {
 	case d.snapshot.GetTo() != r.id || len(r.storage.log.blocks().staged) != d.next.Block:
 		r.dropDownload() // the replica has started over
 	case d.next.Block < d.blocks:
-		r.requestChunk()
+		r.requestChunk(c)
 	default:
 		d.complete = true
 		r.step(c, d.snapshot, d.header)
 	}
 }
 
-func (r *replica) requestChunk() {
-	r.node.Send(r.nameOf(r.download.snapshot.GetFrom()), chunkRequestType, r.download.next)
+func (r *replica) requestChunk(c *actor.Context[message]) {
+	d := r.download
+	d.pace.sends, d.pace.requestedAt = d.pace.sends+1, c.Elapsed()
+	r.node.Send(r.nameOf(d.snapshot.GetFrom()), chunkRequestType, chunkRange{d.next, d.pace.bytes})
+}
+
+// retryDownload retransmits the request for a chunk if m has overtaken the chunk.
+func (r *replica) retryDownload(c *actor.Context[message], m *pb.Message) {
+	if d := r.download; d != nil && m.GetFrom() == d.snapshot.GetFrom() && d.pace.overdue(c.Elapsed(), r.config.electionTimeout()) {
+		r.requestChunk(c)
+	}
 }
 
 func (r *replica) dropDownload() { r.download, r.storage.log.blocks().staged = nil, nil }
@@ -204,6 +272,7 @@ func (m chunkMessage) handle(r *replica, c *actor.Context[message]) {
 		return
 	}
 	d.saving = true
+	d.pace.arrived(c.Elapsed(), r.config.electionTimeout(), r.outbox.bytesMax)
 	held := r.storage.log.blocks()
 	for i, block := range blocks {
 		r.storage.writer.Background(c, block, func(_ journal.Position, err error) {
@@ -220,10 +289,12 @@ func (m chunkMessage) handle(r *replica, c *actor.Context[message]) {
 	}
 }
 
-// tickTransfers retransmits the request for a chunk, and releases uploads and downloads that are over.
+// tickTransfers releases uploads and downloads that are over.
 func (r *replica) tickTransfers() {
 	timeout := downloadTimeouts * r.config.Election
-	maps.DeleteFunc(r.uploads, func(_ int, u *upload) bool { return r.leader == nil || r.ticks-u.activeAt > timeout })
+	maps.DeleteFunc(r.uploads, func(_ int, u *upload) bool {
+		return r.leader == nil || r.ticks-u.activeAt > timeout || r.progressOf(u.to).Match >= u.index
+	})
 	r.state.compaction.uploading = len(r.uploads) > 0
 	switch d := r.download; {
 	case d == nil || d.saving:
@@ -231,9 +302,7 @@ func (r *replica) tickTransfers() {
 		if !r.storage.isBusy() && !r.raft.HasReady() { // the library has installed or ignored the snapshot
 			r.dropDownload()
 		}
-	case r.ticks-d.activeAt > timeout:
+	case r.ticks-d.activeAt > timeout || d.snapshot.GetTo() != r.id || r.state.applied >= d.next.Index:
 		r.dropDownload()
-	case (r.ticks-d.activeAt)%r.config.Election == 0:
-		r.requestChunk()
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	pb "go.etcd.io/raft/v3/raftpb"
+
+	"eddy/internal/limits"
 )
 
 // leader holds a leader's state about its followers. It decides when their queued messages are sent, so that an idle
@@ -21,15 +23,19 @@ type leader struct {
 
 // follower holds a leader's state about one other node.
 type follower struct {
-	silence   silence
-	heardAt   int  // tick at which the follower's last message arrived
-	owesReply bool // the follower has yet to reply to a message that required a reply
-	requested bool // it just sent a proposal or a read index request, so it will get a message soon
+	silence       silence
+	heardAt       int  // tick at which the follower's last message arrived
+	owesReply     bool // the follower has yet to reply to a message that required a reply
+	requested     bool // it just sent a proposal or a read index request, so it will get a message soon
+	snapshotsLost int  // number of large snapshots that it has missed since its last acknowledgement
 }
 
 type sentSnapshot struct {
 	to     uint64
 	lostAt int // tick at which the snapshot is considered lost
+	// queued is set while a large snapshot may still be waiting on a slow link. The heartbeats wait behind it, so it is
+	// not considered lost before the follower replies to one.
+	queued bool
 }
 
 // round tracks one wait for replies from a majority.
@@ -126,17 +132,38 @@ func (l *leader) lostQuorum(tick int, peers []int, quorum int) bool {
 
 func (l *leader) snapshotSent(to uint64, tick, bytes int) {
 	l.snapshots = slices.DeleteFunc(l.snapshots, func(s sentSnapshot) bool { return s.to == to })
-	l.snapshots = append(l.snapshots, sentSnapshot{to, tick + l.config.Election + bytes/snapshotBytesPerTick})
+	l.snapshots = append(l.snapshots, sentSnapshot{
+		to: to, lostAt: tick + l.config.Election + bytes/snapshotBytesPerTick, queued: bytes > limits.BlindBytes.Get(),
+	})
 }
 
-// snapshotBytesPerTick is the minimum rate at which a follower is assumed to receive and restore a snapshot.
+// maxSnapshotDoublings limits the backoff between the retransmissions of a large snapshot.
+const maxSnapshotDoublings = 3
+
+// noteReply starts the timeout of a large snapshot when a message shows that it has left the link.
+func (l *leader) noteReply(m *pb.Message, tick int) {
+	f := &l.followers[placeOf(m.GetFrom())]
+	switch {
+	case m.GetType() == pb.MsgAppResp && !m.GetReject():
+		f.snapshotsLost = 0
+	case m.GetType() == pb.MsgHeartbeatResp:
+		for i := range l.snapshots {
+			if s := &l.snapshots[i]; s.to == m.GetFrom() && s.queued && tick >= s.lostAt {
+				s.queued, s.lostAt = false, tick+l.config.Election<<min(f.snapshotsLost, maxSnapshotDoublings)
+				f.snapshotsLost++
+			}
+		}
+	}
+}
+
+// snapshotBytesPerTick is the rate at which a follower is expected to receive and restore a snapshot.
 const snapshotBytesPerTick = 64 << 10
 
 // lostSnapshots returns the replicas that should have acknowledged their snapshot by now. The library sends them
 // nothing else until it is told that the snapshot failed.
 func (l *leader) lostSnapshots(tick int) (lost []uint64) {
 	l.snapshots = slices.DeleteFunc(l.snapshots, func(s sentSnapshot) bool {
-		late := tick >= s.lostAt
+		late := tick >= s.lostAt && !s.queued
 		if late {
 			lost = append(lost, s.to)
 		}

@@ -31,6 +31,8 @@ type raftBody struct {
 	// Query and Report are the request and the reply of a survey.
 	Query  *query  `json:"query,omitempty"`
 	Report *report `json:"report,omitempty"`
+	// Source accompanies a snapshot, and identifies the sender's incarnation; see download.go. Earlier releases omit it.
+	Source uint64 `json:"source,omitzero"`
 	// TermStarts accompanies a snapshot, and Diverged tells a leader that the sender has withdrawn; see divergence.go.
 	TermStarts termStarts `json:"term_starts,omitempty"`
 	Diverged   bool       `json:"diverged,omitzero"`

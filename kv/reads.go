@@ -5,6 +5,8 @@ import (
 	"time"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
+
+	"eddy/internal/limits"
 )
 
 // reads holds this node's read-only client requests that bypass the log. Each waits for a read index, which is the
@@ -41,7 +43,7 @@ func (q *reads) nextContext() string {
 }
 
 func (q *reads) add(r pendingRead) {
-	if len(q.queue) >= requestsMax {
+	if len(q.queue) >= limits.RaftRequests.Get() {
 		r.answer(tooMany())
 		return
 	}

@@ -127,6 +127,10 @@ func (r *replica) step(c *actor.Context[message], m *pb.Message, in raftBody) {
 	if leads && r.leader != nil && (m.GetType() == pb.MsgProp || m.GetType() == pb.MsgReadIndex) {
 		r.leader.followers[placeOf(m.GetFrom())].requested = true
 	}
+	if r.leader != nil {
+		r.leader.noteReply(m, r.ticks)
+	}
+	r.retryDownload(c, m)
 	if r.needsDownload(m) {
 		r.startDownload(c, m, in)
 		return

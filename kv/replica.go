@@ -15,6 +15,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/limits"
 )
 
 // These are the messages that the replica receives from peers and timers. Client requests are in protocol.go.
@@ -161,7 +162,7 @@ func (timerTick) handle(r *replica, c *actor.Context[message]) {
 		r.bootstrap.tick(r.ticks, r.config, r.members.isVoter(r.id))
 		r.advanceBootstrap()
 	}
-	r.requests.tick(c.Elapsed(), r.ticks, r.config.Election, r.term, r.storage.trouble())
+	r.requests.tick(c.Elapsed(), r.config.electionTimeout(), r.config.Latency, r.term, r.storage.trouble())
 	r.reads.tick(c.Elapsed(), r.ticks, r.config.Election, r.term)
 }
 
@@ -342,7 +343,7 @@ func (r *replica) enqueue(m *pb.Message) {
 		if r.leader == nil {
 			return // this replica is no longer the leader
 		}
-		m = r.hold(m)
+		m = r.hold(r.lighten(m))
 		if place := placeOf(m.GetTo()); place < len(r.leader.followers) {
 			due = r.leader.followers[place].silence.due()
 		}
@@ -352,6 +353,19 @@ func (r *replica) enqueue(m *pb.Message) {
 		}
 	}
 	r.outbox.add(m, due)
+}
+
+// lighten removes large entries from a message that probes where a follower's log ends. The library repeats a probe after
+// every reply to a heartbeat, and sends the entries again once the follower has accepted one.
+func (r *replica) lighten(m *pb.Message) *pb.Message {
+	bytes := 0
+	for _, e := range m.GetEntries() {
+		bytes += len(e.GetData())
+	}
+	if bytes <= limits.BlindBytes.Get() || r.progressOf(m.GetTo()).State != tracker.StateProbe {
+		return m
+	}
+	return &pb.Message{Type: m.Type, From: m.From, To: m.To, Term: m.Term, LogTerm: m.LogTerm, Index: m.Index, Commit: m.Commit}
 }
 
 // flush submits queued proposals and reads to the leader, and sends the messages that are due. It acts as soon as
@@ -402,8 +416,11 @@ func (r *replica) header(place int, q peerQueue) raftBody {
 	if r.leader != nil {
 		body := r.leader.send(place, r.ticks, q.replyNow)
 		body.Migrated = r.storage.migrated
-		if r.recovery != nil && slices.ContainsFunc(q.messages, func(m *pb.Message) bool { return m.GetType() == pb.MsgSnap }) {
-			body.TermStarts = slices.Clone(r.termStarts)
+		if slices.ContainsFunc(q.messages, func(m *pb.Message) bool { return m.GetType() == pb.MsgSnap }) {
+			body.Source = r.requests.incarnation >> 12 // Every JSON parser represents 52 bits exactly.
+			if r.recovery != nil {
+				body.TermStarts = slices.Clone(r.termStarts)
+			}
 		}
 		return body
 	}
@@ -445,7 +462,7 @@ func (r *replica) propose() {
 			r.requests.putBack(taken)
 			return
 		}
-		r.requests.proposed(taken, r.ticks, r.term)
+		r.requests.proposed(taken, r.term)
 	}
 }
 
@@ -471,13 +488,19 @@ func (r *replica) requestReadIndex(context string) {
 }
 
 // caughtUp reports whether a learner has the whole log, apart from entries in flight. It is called only on the leader.
-func (r *replica) caughtUp(id uint64) (caughtUp bool) {
+func (r *replica) caughtUp(id uint64) bool {
+	p := r.progressOf(id)
+	return p.State == tracker.StateReplicate && p.RecentActive && p.Match > 0
+}
+
+// progressOf returns the leader's state about a member, or the zero value if it is not one.
+func (r *replica) progressOf(id uint64) (progress tracker.Progress) {
 	r.raft.WithProgress(func(of uint64, _ raft.ProgressType, p tracker.Progress) {
 		if of == id {
-			caughtUp = p.State == tracker.StateReplicate && p.RecentActive && p.Match > 0
+			progress = p
 		}
 	})
-	return caughtUp
+	return progress
 }
 
 // nameOf returns the name of the node with the given raft ID, for display.

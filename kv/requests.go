@@ -5,6 +5,9 @@ import (
 	"time"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
+
+	"eddy/internal/limits"
+	"eddy/internal/peer/rtt"
 )
 
 // requests holds this node's client requests that go through the log, in order of arrival. A request that the leader
@@ -18,6 +21,9 @@ type requests struct {
 	order       []*request
 	queue       []*request // requests that are waiting to be proposed
 	bytes       int        // total size of the requests in bySerial
+
+	now        time.Duration // time of the last tick
+	roundTrips rtt.Estimator // from the proposal of a request until it is applied
 }
 
 // request is a client request that is waiting for its command to be applied on this node.
@@ -29,8 +35,9 @@ type request struct {
 	done     bool
 
 	queued     bool
-	proposed   bool // proposed at least once, so it may be in the log
-	proposedAt int  // tick of the last proposal
+	proposed   bool          // proposed at least once, so it may be in the log
+	proposals  int           // number of proposals in the term
+	proposedAt time.Duration // time of the last proposal
 	term       uint64
 }
 
@@ -46,9 +53,6 @@ func (r *request) finish(res result) {
 	}
 }
 
-// requestsMax limits the number of pending requests, and separately the number of queued reads.
-const requestsMax = 10_000
-
 // requestBytesMax is the total size of the pending requests at which further ones are rejected.
 const requestBytesMax = 64 << 20
 
@@ -57,7 +61,7 @@ func newRequests(origin, incarnation uint64, bug Bug) *requests {
 }
 
 func (q *requests) add(r *request) {
-	if len(q.bySerial) >= requestsMax || q.bytes >= requestBytesMax {
+	if len(q.bySerial) >= limits.RaftRequests.Get() || q.bytes >= requestBytesMax {
 		r.finish(tooMany())
 		return
 	}
@@ -85,15 +89,19 @@ func (q *requests) applied(c *command, res result) {
 		return
 	}
 	if r := q.bySerial[c.Serial]; r != nil {
+		if r.proposals == 1 {
+			q.roundTrips.Add(q.now, q.now-r.proposedAt)
+		}
 		q.remove(r)
 		r.finish(res)
 	}
 }
 
 // tick fails the requests whose deadline has passed. If trouble is not empty, it is given as the reason. It also
-// requeues each request that was proposed in another term, or that has waited for the number of ticks given by
-// patience.
-func (q *requests) tick(now time.Duration, tick, patience int, term uint64, trouble string) {
+// requeues each request that was proposed in another term, or whose proposal has timed out. That timeout is at least the
+// given one, follows the measured round trips, and doubles with each proposal.
+func (q *requests) tick(now, timeout, tickLength time.Duration, term uint64, trouble string) {
+	q.now = now
 	for len(q.order) > 0 && (q.order[0].done || q.order[0].deadline <= now) {
 		r := q.order[0]
 		q.order[0] = nil
@@ -109,9 +117,12 @@ func (q *requests) tick(now time.Duration, tick, patience int, term uint64, trou
 		q.queue[0] = nil
 		q.queue = q.queue[1:]
 	}
-	patience += q.bytes / snapshotBytesPerTick // a backlog takes time, and proposing it again would add to it
+	timeout += time.Duration(q.bytes/snapshotBytesPerTick) * tickLength // a backlog takes time, and proposing it again would add to it
 	for _, r := range q.order {
-		if !r.done && r.proposed && !r.queued && (tick-r.proposedAt >= patience || r.term != term) {
+		if r.done || !r.proposed || r.queued {
+			continue
+		}
+		if r.term != term || now-r.proposedAt >= q.roundTrips.Retry(timeout, maxRequestBackoff*timeout, 0, r.proposals-1) {
 			r.queued = true
 			q.queue = append(q.queue, r)
 		}
@@ -162,9 +173,12 @@ func (q *requests) encode(taken []*request, asBatch bool) []byte {
 const commandBytes = 100
 
 // proposed records that the requests were handed to a leader.
-func (q *requests) proposed(taken []*request, tick int, term uint64) {
+func (q *requests) proposed(taken []*request, term uint64) {
 	for _, r := range taken {
-		r.proposed, r.proposedAt, r.term = true, tick, term
+		if r.term != term {
+			r.proposals = 0
+		}
+		r.proposed, r.proposals, r.proposedAt, r.term = true, r.proposals+1, q.now, term
 		if q.bug == AnswersEarly && r.command.Op == opWrite {
 			r.finish(result{})
 		}

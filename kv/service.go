@@ -6,6 +6,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/durable"
+	"eddy/internal/limits"
 	"eddy/internal/peer/peers"
 	"eddy/internal/setting"
 )
@@ -52,7 +53,7 @@ func replicate(n *node.Node, config Config) (actor.Ref[message], error) {
 	}
 	capacity := mailboxCapacity
 	if config.statefulMachine() != nil {
-		capacity += requestsMax // requests come from an actor, which cannot wait for space as the node's reader does
+		capacity += limits.RaftRequests.Get() // requests come from an actor, which cannot wait for space as the node's reader does
 	}
 	to := actor.Spawn(n, "replica", func(c *actor.Context[message]) actor.Actor[message] {
 		r.start(c)

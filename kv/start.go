@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"eddy/actor"
+	"eddy/internal/limits"
 )
 
 // begin initialises the log from the raft IDs of the initial members. A replica that is not among them has no log until
@@ -53,7 +54,7 @@ func (r *replica) newRawNode() (err error) {
 		ID: r.id, Storage: appliedLog{r.storage.log, pb.EnsureConfState(proto.CloneOf(r.members.conf))}, Applied: r.state.applied,
 		ElectionTick: r.config.quorumCheck(), HeartbeatTick: r.config.Heartbeat,
 		PreVote: true, CheckQuorum: true, StepDownOnRemoval: true,
-		MaxSizePerMsg: uint64(r.config.BatchBytes), MaxInflightMsgs: inflightMax, MaxUncommittedEntriesSize: uncommittedBytesMax,
+		MaxSizePerMsg: uint64(r.config.BatchBytes), MaxInflightMsgs: limits.RaftInflightMessages.Get(), MaxUncommittedEntriesSize: uncommittedBytesMax,
 		MaxInflightBytes: uint64(max(inflightBytesMax, r.config.BatchBytes)),
 		Logger:           newLogger(r.node.Log()),
 	})
@@ -65,7 +66,6 @@ func (r *replica) newRawNode() (err error) {
 }
 
 const (
-	inflightMax         = 256
 	inflightBytesMax    = 8 << 20 // limits the unacknowledged entries that are sent to one follower
 	uncommittedBytesMax = 64 << 20
 )

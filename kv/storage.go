@@ -17,6 +17,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/internal/durable"
+	"eddy/internal/limits"
 )
 
 // storage holds the state that Raft needs after a restart: the log, the last snapshot, the term and the vote. The
@@ -45,7 +46,7 @@ func (s *storage) open(n *node.Node, config Config) (found bool, err error) {
 	s.journal, err = journal.Load[message](n, journal.Options{
 		Dir: config.Data, Holds: config.Owner, Format: 2, OldestFormat: 1,
 		Earlier:     &journal.Earlier{Suffix: databaseSuffix, Read: func(path string) ([][]byte, error) { return migrate(path, config) }},
-		SyncLatency: config.DiskLatency, Bug: journal.Bug(config.Bug), SnapshotBytes: int64(cmp.Or(config.SnapshotEvery, entriesMin)) * entryBytes,
+		SyncLatency: config.DiskLatency, Bug: journal.Bug(config.Bug), SnapshotBytes: int64(cmp.Or(config.SnapshotEvery, limits.RaftSnapshotEntries.Get())) * entryBytes,
 	}, func(_ journal.Position, data []byte) error {
 		s.migrated = s.migrated || isMigrated(data)
 		s.savedID = cmp.Or(idOf(data), s.savedID)

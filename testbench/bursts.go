@@ -20,7 +20,7 @@ import (
 // and "on" otherwise.
 func (o *Options) DefaultStalls() string {
 	d := Defaults(o.Workloads)
-	timed := o.Availability != "" || o.Jitter > 0 || o.ServiceTime > 0 || o.ClientTimeout != d.ClientTimeout || o.Recovery < d.Recovery ||
+	timed := o.Availability != "" || o.Jitter > 0 || o.Bandwidth > 0 || o.ServiceTime > 0 || o.ClientTimeout != d.ClientTimeout || o.Recovery < d.Recovery ||
 		o.OpenLoop || o.SameWorld || slices.ContainsFunc(o.Overrides, func(text string) bool { return strings.Contains(text, "service-time=") })
 	if timed || len(o.Actions) > 0 || o.Ordered() || o.Bin != "" {
 		return stalls.Off

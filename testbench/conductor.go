@@ -127,6 +127,7 @@ func New(options Options, env Environment) (*Conductor, error) {
 	c.network = network.New(network.Config{
 		Latency:       network.Latency{MeanMs: options.LatencyMs, Distribution: options.LatencyDist, Jitter: options.Jitter},
 		Loss:          options.Loss,
+		Bandwidth:     options.Bandwidth,
 		IdealDelivery: options.IdealDelivery,
 		Preemptions:   options.preemptions(),
 		Spared:        options.Spared,

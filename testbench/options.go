@@ -56,6 +56,7 @@ type Options struct {
 	// Jitter is the median delay that a real process adds to the latency of a message. The simulator delays its actors
 	// by the same amount.
 	Jitter        time.Duration
+	Bandwidth     int64         // bytes per second in each direction of a link between nodes; 0 for no limit
 	ClientTimeout time.Duration // timeout for a request; the default lets the workload choose
 	// StoreBytesMax is the approximate limit on the size of the recorded files. Beyond it, messages.jsonl holds
 	// only a sample of the messages. Zero means no limit.
@@ -167,6 +168,7 @@ func (o *Options) Settings() setting.List {
 		{Name: "recovery", Field: &o.Recovery, Default: 10 * time.Second, Min: 0, Help: "time between the last fault and the final reads", Refusal: "expected a non-negative duration, such as 10s"},
 		{Name: "ideal-delivery", Field: &o.IdealDelivery, Help: "deliver each message when it is due, even if an earlier message to the same node is still in flight"},
 		{Name: "jitter", Field: &o.Jitter, Max: jitterMax, Help: "median `time` that processes add to the latency of a message between nodes, such as 800us (docs/sim.md)", Refusal: fmt.Sprintf("expected a duration from 0 to %v, such as 1ms", jitterMax)},
+		{Name: "bandwidth", Field: &o.Bandwidth, Help: "bytes per second of the messages on each link between nodes, such as 500kB or 4MB (default: unlimited)", Refusal: "expected a non-negative number of bytes per second; 0 means no limit"},
 		{Name: "p-loss", Field: &o.Loss, Max: 1, Help: "`probability` that a message between nodes is lost; applies to the whole run", Refusal: "expected a probability from 0 to 1"},
 		{Name: "strict", Field: &o.Strict, Help: "also fail a run for violations that Maelstrom's checkers ignore (docs/verdicts.md); enabled by challenges"},
 		{Name: "actor", Field: &o.Overrides, Help: "override the options of actors whose paths match a pattern, such as 'gossip/link/*:mailbox=16'; the keys are mailbox, overflow, on-demand and service-time; repeatable (docs/benchmarks.md)"},

@@ -6,6 +6,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node/wire"
+	"eddy/internal/limits"
 	"eddy/internal/peer/link"
 	"eddy/internal/peer/peers"
 )
@@ -45,10 +46,7 @@ type transfer struct {
 }
 
 const (
-	queueBytes    = 8 << 20   // see [link.Config.QueueBytes]
-	transferBytes = 2 << 20   // a transfer fills a link's queue up to this size
-	partBytes     = 256 << 10 // size of a part, unless the line limit is lower or a single write is longer
-	controlItems  = 4         // space in a link's queue for the items that begin a catch-up
+	controlItems = 4 // space in a link's queue for the items that begin a catch-up
 )
 
 // handle processes a frame from a peer.
@@ -168,7 +166,7 @@ func (s *store) beginTransfer(p *peer, has versions) {
 }
 
 func (s *store) continueTransfer(p *peer) {
-	for p.transfer != nil && p.link.QueuedBytes() < transferBytes && p.link.Queued() <= s.config.QueueMax/2 {
+	for p.transfer != nil && p.link.QueuedBytes() < limits.TxnTransferBytes.Get() && p.link.Queued() <= s.config.QueueMax/2 {
 		s.pushPart(p)
 	}
 }
@@ -177,7 +175,7 @@ func (s *store) continueTransfer(p *peer) {
 func (s *store) pushPart(p *peer) {
 	t, space := p.transfer, peers.PayloadMax(s.node)
 	if !p.legacy { // Such a peer applies each part on arrival, so it gets as few as possible.
-		space = min(space, partBytes)
+		space = min(space, limits.TxnPartBytes.Get())
 	}
 	r, mark := record{kind: itemPart}, int64(0)
 	r.groups, space = t.take(space)

@@ -11,6 +11,7 @@ import (
 	"eddy/actor/node/journal"
 	"eddy/actor/node/nodetest"
 	"eddy/internal/crashmodel"
+	"eddy/internal/limits"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
@@ -51,7 +52,7 @@ func TestQueueForAnAbsentPeerIsBoundedInBytes(t *testing.T) {
 		c.Must("n0", fmt.Sprintf(`"type":"txn","txn":[["w",%d,%q],["w","last",%d]]`, i%30, value, i))
 		c.Run(50 * time.Millisecond)
 		s, _ := actor.StateOf[*store](anyNode, "n0", "txn")
-		if queued := s.peers[0].link.QueuedBytes(); queued > queueBytes+3*len(value) {
+		if queued := s.peers[0].link.QueuedBytes(); queued > limits.TxnQueueBytes.Get()+3*len(value) {
 			t.Fatalf("%d bytes are queued after %d transactions", queued, i+1)
 		}
 	}
@@ -93,7 +94,7 @@ func TestNodesAgreeAfterADiskIsReplacedAndTheClockSetBack(t *testing.T) {
 // n2 cannot reach n1, so n0 keeps offering n2's writes to n1 while it is still transferring its registers.
 func TestOffersDoNotRestartALongTransfer(t *testing.T) {
 	c := nodetest.New(t, 1, Service(Config{QueueMax: 2}), 3)
-	value := strings.Repeat("x", partBytes/2)
+	value := strings.Repeat("x", limits.TxnPartBytes.Get()/2)
 	for key := range 16 {
 		c.Must("n0", fmt.Sprintf(`"type":"txn","txn":[["w",%d,%q],["w","last",%[1]d]]`, key, value))
 		c.Run(time.Second)

@@ -7,6 +7,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/internal/actorkit/overrides"
+	"eddy/internal/limits"
 	"eddy/internal/peer/link"
 	"eddy/internal/setting"
 )
@@ -41,7 +42,7 @@ type Config struct {
 
 func (c Config) link() link.Config {
 	l := link.Config{Retry: c.Retry, RetryMax: c.Retry, AckDelay: c.AckDelay, Bytes: c.BatchBytes, Bug: link.Bug(c.Bug)}
-	l.QueueMax, l.QueueBytes = min(c.QueueMax, math.MaxInt-controlItems)+controlItems, queueBytes
+	l.QueueMax, l.QueueBytes = min(c.QueueMax, math.MaxInt-controlItems)+controlItems, limits.TxnQueueBytes.Get()
 	if c.Strategy == Writes {
 		l.Bytes = 1 // send each write in its own message
 	}

@@ -22,7 +22,7 @@ func Declare(flags *pflag.FlagSet, o *testbench.Options) {
 	o.ShareLists = history.ListBytesMin
 	own := map[string]pflag.Value{ // flags that have a custom syntax
 		"time-limit": Seconds(&o.TimeLimit), "nemesis-interval": Seconds(&o.NemesisInterval), "latency": Milliseconds(&o.LatencyMs),
-		"latency-dist": distribution(&o.LatencyDist), "store-max": mebibytes(&o.StoreBytesMax),
+		"latency-dist": distribution(&o.LatencyDist), "store-max": mebibytes(&o.StoreBytesMax), "bandwidth": bandwidth(&o.Bandwidth),
 		"actor": actorOverrides(&o.Overrides), "actions": actions(&o.Actions), "branch": branches(&o.Branches), "order": order(&o.Order),
 	}
 	for _, s := range o.Settings() {

@@ -82,6 +82,37 @@ func mebibytes(to *int64) pflag.Value {
 	}, func(bytes int64) string { return strconv.FormatInt(bytes>>20, 10) }}
 }
 
+// byteUnits lists the units of a bandwidth. Each precedes those that are a suffix of it.
+var byteUnits = []struct {
+	name  string
+	bytes int64
+}{{"GB", 1e9}, {"MB", 1e6}, {"kB", 1e3}, {"KB", 1e3}, {"GiB", 1 << 30}, {"MiB", 1 << 20}, {"KiB", 1 << 10}, {"B", 1}}
+
+// bandwidth returns the flag value for a number of bytes per second, such as 4MB, 4MB/s or 4000000.
+func bandwidth(to *int64) pflag.Value {
+	return value[int64]{to, "bytes", func(text string) (int64, error) {
+		number, scale := strings.TrimSuffix(text, "/s"), int64(1)
+		for _, unit := range byteUnits {
+			if rest, found := strings.CutSuffix(number, unit.name); found {
+				number, scale = rest, unit.bytes
+				break
+			}
+		}
+		n, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
+		if n *= float64(scale); err != nil || !(n == 0 || 1 <= n && n <= 1e15) {
+			return 0, fmt.Errorf("%q is not a valid bandwidth: expected bytes per second, such as 500kB or 4MB, or 0 for no limit", text)
+		}
+		return int64(math.Round(n)), nil
+	}, func(bytes int64) string {
+		for _, unit := range byteUnits {
+			if bytes != 0 && bytes%unit.bytes == 0 {
+				return strconv.FormatInt(bytes/unit.bytes, 10) + unit.name
+			}
+		}
+		return "0"
+	}}
+}
+
 func distribution(to *network.Distribution) pflag.Value {
 	parse := func(text string) (network.Distribution, error) { return network.Distribution(text), nil }
 	return value[network.Distribution]{to, "shape", parse, func(d network.Distribution) string { return string(d) }}

@@ -6,6 +6,7 @@ import (
 	"sort"
 	"strconv"
 
+	"eddy/internal/limits"
 	"eddy/internal/stateful"
 	"eddy/kafka/internal/protocol"
 )
@@ -31,9 +32,7 @@ type block struct {
 const (
 	separator = "\n" // does not occur in compact JSON
 
-	// These limits bound the scan for an offset. A longer value gets a block of its own.
-	blockEntriesMax = 256
-	blockBytesMax   = 64 << 10
+	blockBytesMax = 64 << 10
 )
 
 // append adds a copy of a value, which is compact JSON, and returns its offset.
@@ -54,7 +53,7 @@ func (l *log) fits(value []byte) bool {
 		return false
 	}
 	last := l.blocks[len(l.blocks)-1]
-	return l.end-last.first < blockEntriesMax && len(last.data)+len(value) < blockBytesMax
+	return l.end-last.first < int64(limits.KafkaBlockEntries.Get()) && len(last.data)+len(value) < blockBytesMax
 }
 
 func (l *log) startBlock() {

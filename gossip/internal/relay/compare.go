@@ -25,6 +25,7 @@ import (
 type comparison struct {
 	env    Env
 	config *Config `eddy:"-"`
+	sender sender  `eddy:"-"` // measures the round trips
 
 	upTo    int     // the comparison covers the log before this position
 	queries []Query // the remaining queries of this pass; the last one is current
@@ -32,6 +33,7 @@ type comparison struct {
 	sends   int     // number of times that the current query has been sent
 
 	peerRestarted bool // the comparison was caused by a restart of the peer
+	auditing      bool // it was started by audit
 	postponed     bool // the first pass has left values for a second one
 	secondPass    bool
 
@@ -46,6 +48,8 @@ const (
 	growth = 4
 	// queryRetry is the first timeout of a query. It doubles with every second attempt, up to RetryMax.
 	queryRetry = 400 * time.Millisecond
+	// slowBytesPerSecond is the bandwidth down to which a reply arrives before its query times out.
+	slowBytesPerSecond = 16 << 10
 	// settleTime is the pause between the two passes.
 	settleTime = 750 * time.Millisecond
 	// postponeBytes is the size of values above which a second pass is cheaper than sending them.
@@ -63,14 +67,14 @@ func (c *comparison) start(upTo int, peerRestarted bool) {
 	if upTo == 0 {
 		return
 	}
-	c.upTo, c.peerRestarted, c.missing = upTo, peerRestarted, nil
+	c.upTo, c.peerRestarted, c.auditing, c.missing = upTo, peerRestarted, false, nil
 	c.env.StopTimer(timerSecondPass{})
 	c.startPass(false, upTo)
 }
 
 // audit is like start, for a peer that is probably missing nothing. Whole logs then differ less than their beginnings.
 func (c *comparison) audit(upTo int) {
-	c.upTo, c.peerRestarted = upTo, false
+	c.upTo, c.peerRestarted, c.auditing = upTo, false, true
 	c.startPass(false, wholeLog)
 }
 
@@ -100,7 +104,9 @@ func (c *comparison) sendQuery(logLen int) {
 }
 
 func (c *comparison) retryLater() {
-	c.env.SetTimer(timerRetryQuery{}, rtt.Backoff(queryRetry, c.sends/2, c.config.RetryMax))
+	// The peer replies to every copy of a query, so a large sketch gets time to cross a slow link.
+	transmission := time.Duration(c.queries[len(c.queries)-1].Cells*sketch.CellBytes/slowBytesPerSecond) * time.Second
+	c.env.SetTimer(timerRetryQuery{}, max(rtt.Backoff(queryRetry, c.sends/2, c.config.RetryMax), c.sender.roundTrip())+transmission)
 	c.sends++
 }
 
@@ -178,6 +184,7 @@ func (c *comparison) collect(log set.Log, missing []int32, carries func(set.Orig
 		case !carries(log.Origin(int(i))):
 			others = append(others, i)
 			otherBytes += len(log.At(int(i))) + len(",")
+		case c.auditing && c.sender.awaitsReply(): // The sender still holds the value; see [Link].
 		case !c.secondPass:
 			c.missing = append(c.missing, i)
 		}

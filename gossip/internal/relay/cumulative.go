@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"eddy/gossip/internal/preview"
+	"eddy/internal/limits"
 	"eddy/internal/peer/link"
 )
 
@@ -41,9 +42,7 @@ const (
 	tries = 3
 	// probeBytes limits the size of the values in a probe message.
 	probeBytes = 2 << 10
-	// maxHeldBytes is the [cost] of the queued and unacknowledged values at which the sender is full.
-	maxHeldBytes = 8 << 20
-	// maxUnacked is a number of values that maxHeldBytes does not allow, so that the endpoint never overflows.
+	// maxUnacked is a number of values that limits.CumulativeBytes does not allow, so that the endpoint never overflows.
 	maxUnacked = 1 << 17
 )
 
@@ -68,7 +67,7 @@ func (s *cumulative) enqueue(value []byte, returned bool) {
 }
 
 func (s *cumulative) full() bool {
-	return s.queuedBytes-max(s.endpoint.Reached(), s.discardedBytes) >= maxHeldBytes
+	return s.queuedBytes-max(s.endpoint.Reached(), s.discardedBytes) >= int64(limits.CumulativeBytes.Get())
 }
 
 // peerRestarted keeps the values, because the endpoint discards them once the new incarnation has proven itself.
@@ -77,9 +76,10 @@ func (s *cumulative) peerRestarted() {
 	s.endpoint.Schedule()
 }
 
-func (s *cumulative) awaitsReply() bool       { return s.endpoint.Queued() > 0 || s.greeting && !s.contacted }
-func (s *cumulative) pending() bool           { return len(s.queue) > 0 }
-func (s *cumulative) maxDelay() time.Duration { return s.rhythm.wait(s.env.Now()) }
+func (s *cumulative) awaitsReply() bool        { return s.endpoint.Queued() > 0 || s.greeting && !s.contacted }
+func (s *cumulative) pending() bool            { return len(s.queue) > 0 }
+func (s *cumulative) roundTrip() time.Duration { return s.endpoint.RoundTrip() }
+func (s *cumulative) maxDelay() time.Duration  { return s.rhythm.wait(s.env.Now()) }
 
 func (s *cumulative) flush(interval time.Duration) {
 	for _, value := range s.queue {

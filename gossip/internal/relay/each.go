@@ -8,20 +8,29 @@ import (
 
 	"eddy/actor"
 	"eddy/gossip/internal/preview"
+	"eddy/internal/limits"
 	"eddy/internal/peer/link"
 	"eddy/internal/peer/rtt"
 )
 
 // each implements [sender] for --ack each and --ack none. It retransmits every message with values until the peer
-// acknowledges that message: first after Retry, then after twice as long, up to RetryMax. The first timeout is
-// longer than Retry if the measured round trips require it. With [AckNone] it sends each value only once.
+// acknowledges that message: first after Retry, then after twice as long, up to RetryMax. The timeouts are longer
+// if the measured round trips require it. With [AckNone] it sends each value only once.
+//
+// If many values are in flight, they may be waiting on a slow link. A message is then retransmitted only after a later
+// one has been acknowledged, and a ping ensures that there is a later one.
 type each struct {
 	env        Env
 	config     *Config `eddy:"-"`
 	queue      [][]byte
 	lastID     int64            // ID of the last message sent
 	unacked    map[int64]*batch // unacknowledged messages, by ID
-	roundTrips rtt.Estimator    // measures only the messages that were not retransmitted
+	roundTrips rtt.Estimator
+	copies     copies
+
+	sends     int   // number of transmissions, which gives them an order
+	delivered int   // the latest transmission that is known to have arrived
+	probeID   int64 // ID of the last ping that was sent in place of a retransmission
 
 	heldBytes int   // the [cost] of the values in queue and unacked
 	returned  bool  // the queue holds values that are [Returned]
@@ -31,11 +40,20 @@ type each struct {
 
 // batch is a message that has not been acknowledged.
 type batch struct {
-	values   [][]byte
-	returned int64 // see [Body]
-	ping     bool  // see [Body.IsHello]
-	sends    int   // number of times that it has been sent
-	sentAt   time.Duration
+	values          [][]byte
+	returned        int64         // see [Body]
+	ping            bool          // see [Body.IsHello]
+	sends           int           // number of times that it has been sent
+	first, last     int           // numbers of its first and last transmission; see each.sends
+	firstAt, sentAt time.Duration // times of those transmissions
+}
+
+// copies tracks the further acknowledgements of a retransmitted message. The first one may belong to any copy, so it
+// gives no round trip (Karn's rule). But if every copy is acknowledged, the last acknowledgement belongs to the last one.
+type copies struct {
+	id            int64
+	left          int           // number of acknowledgements that have not arrived
+	sentAt, until time.Duration // when the last copy was sent, and when to give up waiting
 }
 
 // timerRetryBatch retransmits the batch with this ID.
@@ -45,10 +63,6 @@ type timerRetryBatch struct{ id int64 }
 const retryJitter = 0.1
 
 // A sender is full if it holds this many bytes or unacknowledged messages. It retransmits all of them to a silent peer.
-const (
-	maxEachBytes    = 1 << 20
-	maxEachMessages = 1024
-)
 
 // newEach returns a sender whose message IDs count up from the incarnation number, so that an acknowledgement meant for
 // an earlier incarnation matches none of its messages.
@@ -64,10 +78,13 @@ func (s *each) enqueue(value []byte, returned bool) {
 	}
 }
 
-func (s *each) full() bool              { return s.heldBytes >= maxEachBytes || len(s.unacked) >= maxEachMessages }
-func (s *each) awaitsReply() bool       { return len(s.unacked) > 0 }
-func (s *each) pending() bool           { return len(s.queue) > 0 }
-func (s *each) maxDelay() time.Duration { return 0 }
+func (s *each) full() bool {
+	return s.heldBytes >= limits.EachBytes.Get() || len(s.unacked) >= limits.EachMessages.Get()
+}
+func (s *each) awaitsReply() bool        { return len(s.unacked) > 0 }
+func (s *each) pending() bool            { return len(s.queue) > 0 }
+func (s *each) roundTrip() time.Duration { return s.roundTrips.Floor() }
+func (s *each) maxDelay() time.Duration  { return 0 }
 
 func (s *each) handshake() {
 	if s.helloID == 0 {
@@ -131,10 +148,33 @@ func (s *each) send(id int64, b *batch) {
 	if s.config.Bug == link.SkipRetries {
 		return
 	}
-	timeout := max(s.config.Retry, s.roundTrips.Timeout())
-	s.env.SetJitteredTimer(timerRetryBatch{id}, rtt.Backoff(timeout, b.sends, s.config.RetryMax), retryJitter)
-	b.sends++
-	b.sentAt = s.env.Now()
+	s.await(id, b)
+	s.sends++
+	b.last, b.sentAt = s.sends, s.env.Now()
+	if b.sends++; b.sends == 1 {
+		b.first, b.firstAt = b.last, b.sentAt
+	}
+}
+
+// await sets the retransmission timer of a message.
+func (s *each) await(id int64, b *batch) {
+	s.env.SetJitteredTimer(timerRetryBatch{id}, s.roundTrips.Retry(s.config.Retry, s.config.RetryMax, 0, b.sends), retryJitter)
+}
+
+// measure takes a round trip from an acknowledgement if it can. b is nil if the message has been acknowledged before.
+func (s *each) measure(id int64, b *batch) {
+	switch now, c := s.env.Now(), &s.copies; {
+	case b == nil:
+		if id == c.id && c.left > 0 {
+			if c.left--; c.left == 0 {
+				s.roundTrips.Add(now, now-c.sentAt)
+			}
+		}
+	case b.sends == 1:
+		s.roundTrips.Add(now, now-b.sentAt)
+	case b.sends > 1 && (c.left == 0 || now > c.until):
+		*c = copies{id: id, left: b.sends - 1, sentAt: b.sentAt, until: now + 2*(now-b.firstAt)}
+	}
 }
 
 // receive acknowledges the peer's message, and handles the acknowledgement in it. It reports whether that was the first
@@ -148,14 +188,11 @@ func (s *each) receive(m ReceivedBatch) (helloAcked bool) {
 		s.env.Send(MessageType, ack)
 	}
 	b := s.unacked[m.Acked]
+	s.measure(m.Acked, b)
 	if b == nil {
 		return false
 	}
-	if b.sends == 1 {
-		now := s.env.Now()
-		s.roundTrips.Add(now, now-b.sentAt)
-	}
-	s.known = true
+	s.known, s.delivered = true, max(s.delivered, b.first)
 	s.release(m.Acked)
 	return m.Acked == s.helloID
 }
@@ -171,8 +208,17 @@ func (s *each) release(id int64) {
 
 func (t timerRetryBatch) apply(l *Link) {
 	s := l.sender.(*each)
+	b := s.unacked[t.id]
+	if len(b.values) > 0 && b.last > s.delivered && s.heldBytes > limits.BlindBytes.Get() {
+		s.await(t.id, b)
+		if s.unacked[s.probeID] == nil {
+			s.sendNew(&batch{ping: true})
+			s.probeID = s.lastID
+		}
+		return
+	}
 	s.env.Trace(actor.RecordRetry, actor.Fact{About: actor.FactSent, Last: t.id})
-	s.send(t.id, s.unacked[t.id])
+	s.send(t.id, b)
 }
 
 func (s *each) view() string {

@@ -59,6 +59,8 @@ type sender interface {
 	flush(interval time.Duration)
 	// maxDelay returns how long queued values can be held back without delaying their arrival at other nodes.
 	maxDelay() time.Duration
+	// roundTrip returns how long a reply usually takes at most, or 0 if that is not known.
+	roundTrip() time.Duration
 	// handshake announces this node to the peer.
 	handshake()
 	view() string
@@ -76,6 +78,7 @@ func NewLink(env Env, config *Config, incarnation int64, restarted bool) *Link {
 	} else {
 		l.sender = newEach(env, config, incarnation)
 	}
+	l.comparison.sender = l.sender
 	if l.role.used(config.Rules) {
 		l.comparison.start(config.Restored, false)
 	}

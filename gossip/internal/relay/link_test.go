@@ -9,6 +9,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node/wire"
 	"eddy/gossip/set"
+	"eddy/internal/limits"
 	"eddy/internal/peer/link"
 	"eddy/internal/peer/sketch"
 	"eddy/internal/test/transcript"
@@ -99,11 +100,11 @@ func (quietEnv) Trace(actor.RecordKind, actor.Fact)               {}
 func TestLinkHoldsBoundedBytesForAnAbsentPeer(t *testing.T) {
 	const size = 100_000
 	var values set.Set
-	for i := range 2 * maxHeldBytes / size {
+	for i := range 2 * limits.CumulativeBytes.Get() / size {
 		v, _ := set.ValueOf(fmt.Appendf(nil, `"%0*d"`, size, i))
 		values.Learn(v, set.Origin{Link: set.FromClient})
 	}
-	for ack, limit := range map[Ack]int{AckEach: maxEachBytes, AckCumulative: maxHeldBytes} {
+	for ack, limit := range map[Ack]int{AckEach: limits.EachBytes.Get(), AckCumulative: limits.CumulativeBytes.Get()} {
 		config := &Config{Ack: ack, Retry: time.Second, RetryMax: time.Second, BatchBytes: 1, Role: Role{Neighbour: true}}
 		l := NewLink(quietEnv{}, config, 1, false)
 		l.Handle(Offer{values.Log})

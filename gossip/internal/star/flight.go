@@ -1,6 +1,10 @@
 package star
 
-import "time"
+import (
+	"time"
+
+	"eddy/internal/limits"
+)
 
 // flight is the send window of a link. It limits the bytes that are unacknowledged, so that a backlog does not pile up
 // in front of a slow peer, where it would delay the pongs and be mistaken for lost.
@@ -22,17 +26,13 @@ type sentPart struct {
 }
 
 const (
-	minFlightBytes = 128 << 10
-	maxDoublings   = 7 // to 16 MiB
+	maxDoublings = 7 // to 16 MiB
 	// maxQueueing is the additional delay that a larger window may cause even if the latency is 0.
 	maxQueueing = 50 * time.Millisecond
-	// maxBlindBytes is the most that a link retransmits after a timeout. If more is in flight, the link only pings, and
-	// the pong shows whether the values are lost.
-	maxBlindBytes = 16 << 10
 )
 
 // full reports whether the link must wait for an acknowledgement. The last message may exceed the limit.
-func (f *flight) full() bool { return f.bytes >= minFlightBytes<<f.doublings }
+func (f *flight) full() bool { return f.bytes >= limits.StarFlightBytes.Get()<<f.doublings }
 
 func (f *flight) add(now time.Duration, m *Outgoing) {
 	part := sentPart{to: int(m.To), at: now}
@@ -66,3 +66,9 @@ func (f *flight) resize(took time.Duration) {
 
 // sentBefore reports whether an unacknowledged message was sent before the given time.
 func (f *flight) sentBefore(t time.Duration) bool { return len(f.parts) > 0 && f.parts[0].at < t }
+
+// mayBeQueued reports whether many bytes are in flight, and may still be waiting on a slow link although a ping that was
+// sent at the given time has arrived.
+func (f *flight) mayBeQueued(pingedAt time.Duration) bool {
+	return f.bytes > limits.BlindBytes.Get() && f.parts[len(f.parts)-1].at >= pingedAt
+}

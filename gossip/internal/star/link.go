@@ -186,7 +186,11 @@ func (r received) apply(l *Link) {
 		}
 	case b.WantsVersions != 0 && !p.synced:
 		p.synced, p.known = true, true
-		l.catchUp()
+		if p.flight.mayBeQueued(fromMicros(b.Pong)) {
+			l.ping() // the pong will show whether the values are lost
+		} else {
+			l.catchUp()
+		}
 	case l.node.role == roleLeaf && l.pending():
 		l.env.Report(leafBehind)
 	}

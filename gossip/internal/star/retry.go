@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/limits"
 	"eddy/internal/peer/route"
 	"eddy/internal/peer/rtt"
 )
@@ -94,6 +95,10 @@ func (l *Link) receiveAck(b *Body) {
 		(route.Stamp(l.sentAt) < b.Pong || p.flight.sentBefore(fromMicros(b.Pong)-l.retryTimeout()))
 	switch {
 	case !p.synced || l.node.role == roleNone:
+	case !overtaken && b.Gap != 0 && p.flight.mayBeQueued(0): // The gap's values may be on their way.
+		if l.pingedAt == 0 {
+			l.ping()
+		}
 	case (overtaken || p.reportsGap(b)) && !l.config.SkipRetries:
 		l.retransmit()
 	case wasFull:
@@ -148,7 +153,7 @@ func (timerRetry) apply(l *Link) {
 		}
 		l.progress.synced = false // the peer may now get values from other nodes
 	}
-	if l.progress.synced && l.progress.unacked() && l.progress.flight.bytes <= maxBlindBytes {
+	if l.progress.synced && l.progress.unacked() && l.progress.flight.bytes <= limits.BlindBytes.Get() {
 		l.retransmit()
 	}
 	if !l.awaiting {

@@ -35,8 +35,11 @@
 // those items, once. If an item is not acknowledged within Retry, the sender retransmits all items from that one on
 // (go-back-N). After Tries attempts it sends a single message, and the rest only when that is acknowledged, so a silent
 // peer costs one message per RetryMax. If the first message from the peer shows that it has just started, the link
-// immediately retransmits what it sent before. An idle link sends nothing. If round trips are long or vary, the
-// timeout grows from Retry up to RetryMax; see package rtt.
+// immediately retransmits what it sent before. An idle link sends nothing.
+//
+// The timeout doubles from Retry up to RetryMax, and exceeds both if round trips are steadily longer; see package rtt.
+// More than 16 KiB are retransmitted only after a ping has shown that they are lost, and not just waiting on a slow
+// link; see ping.go.
 //
 // # Incarnations
 //

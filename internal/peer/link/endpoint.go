@@ -69,7 +69,7 @@ func (l *Link) FlushTraced(now time.Duration, t Tracer, send func(Outgoing)) boo
 		}
 		send(o)
 	}
-	if l.tries > tries && !retransmitted { // an injected Bug suppressed the retransmission
+	if l.tries > tries && !retransmitted && l.config.Bug != "" { // an injected Bug suppressed the retransmission
 		last := l.acked + int64(len(l.queue))
 		t.Trace(actor.RecordRetry, actor.Fact{About: actor.FactSent, First: l.sent + 1, Last: last})
 	}

@@ -1,10 +1,13 @@
 package link
 
-import "slices"
+import (
+	"slices"
+
+	"eddy/internal/limits"
+)
 
 const (
-	maxChallenged     = 4  // maximum number of peer incarnations with an outstanding challenge
-	maxBufferedFrames = 16 // maximum number of frames buffered per challenged incarnation
+	maxChallenged = 4 // maximum number of peer incarnations with an outstanding challenge
 )
 
 // candidate is an unverified incarnation of the peer. It has been sent a challenge (a nonce), and has not echoed it
@@ -66,7 +69,7 @@ func (i *incarnations) challenge(m *Frame) int64 {
 		i.candidates = append(i.candidates, candidate{incarnation: m.From, challenge: i.lastChallenge})
 		index = len(i.candidates) - 1
 	}
-	if c := &i.candidates[index]; len(c.buffered) < maxBufferedFrames && len(m.Items) > 0 {
+	if c := &i.candidates[index]; len(c.buffered) < limits.BufferedFrames.Get() && len(m.Items) > 0 {
 		c.buffered = append(c.buffered, *m)
 	}
 	return i.candidates[index].challenge

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/limits"
 	"eddy/internal/peer/rtt"
 )
 
@@ -49,6 +50,7 @@ type Link struct {
 	roundTrips rtt.Estimator // without AckDelay
 	timed      int64         // number of that item; 0 for none
 	timedAt    time.Duration // when it was sent
+	pings      pings
 
 	// Handshake.
 	helloPending bool          // the peer has not confirmed this incarnation yet
@@ -68,8 +70,8 @@ func (it *item) end() int64 { return it.offset + int64(len(it.data)) }
 // Config holds the timing and the limits of a link. All fields except Tries, AckDelay, ProbeBytes, QueueBytes and Bug
 // must be positive.
 type Config struct {
-	Retry    time.Duration // minimum time until items are retransmitted; must exceed AckDelay plus a round trip
-	RetryMax time.Duration // maximum of that time, and the retry interval for an unresponsive peer
+	Retry    time.Duration // minimum time until items are retransmitted; should exceed AckDelay plus a round trip
+	RetryMax time.Duration // limit of its backoff, and the retry interval for an unresponsive peer
 	Tries    int           // number of retransmissions before the peer is considered unresponsive
 	AckDelay time.Duration // how long an acknowledgement waits to be piggybacked on another message
 	Bytes    int           // maximum size of the items in a message; a longer item is sent alone
@@ -84,10 +86,8 @@ type Config struct {
 }
 
 const (
-	maxFlightBytes = 4 << 20 // the send window: no further message is sent while this much is unacknowledged
-	maxBurstBytes  = 1 << 20 // maximum size of the messages from one call of Due
-	burstFactor    = 4       // see Config.QueueBytes
-	maxReplies     = 16      // maximum number of challenges and echoes from one call of Due
+	burstFactor = 4  // see Config.QueueBytes
+	maxReplies  = 16 // maximum number of challenges and echoes from one call of Due
 
 	// gapTimeout is how long to wait for reordered messages before reporting a gap.
 	gapTimeout = 100 * time.Millisecond
@@ -244,14 +244,18 @@ func (l *Link) receive(now time.Duration, m *Frame, r *Received) {
 	case m.Epoch > l.peerEpoch:
 		l.startPeerEpoch(m.Epoch)
 	}
+	if m.To == l.peer.local && m.Echo < 0 {
+		l.receiveEcho(now, m.Echo)
+	}
 	if m.To == l.peer.local && l.overflowed {
 		l.overflowed, r.Lost = false, true
 	}
 	if m.To == l.peer.local && m.Of == l.epoch {
 		l.handleAck(now, m.Ack)
-		if m.Ack == l.acked && m.Gap > l.acked+1 && m.Gap <= l.sent && l.lastGapAck != l.acked && !l.probing &&
-			l.mayRetransmit() {
+		if m.Ack == l.acked && m.Gap > l.acked+1 && m.Gap <= l.sent && l.lastGapAck != l.acked &&
+			(!l.probing || l.acked < l.pings.upTo) && l.mayRetransmit() && !l.gapMayBeQueued() {
 			l.gapEnd = m.Gap - 1
+			l.pings.upTo, l.pings.lostUpTo = 0, 0 // Earlier pings do not follow this retransmission.
 			l.tries++
 		}
 	}
@@ -274,7 +278,7 @@ func (l *Link) startPeerEpoch(epoch int64) {
 // startEpoch starts a new epoch with an empty queue.
 func (l *Link) startEpoch() {
 	l.epoch++
-	l.timed = 0
+	l.timed, l.pings = 0, pings{}
 	l.queue, l.acked, l.sent, l.highestSent, l.probing, l.tries, l.gapEnd, l.lastGapAck = nil, 0, 0, 0, false, 0, 0, -1
 }
 
@@ -327,10 +331,7 @@ func (l *Link) handleAck(now time.Duration, upTo int64) {
 	for _, i := range l.queue[:n] {
 		l.reached = max(l.reached, i.mark)
 	}
-	if l.timed != 0 && l.timed <= upTo {
-		l.roundTrips.Add(now, now-l.timedAt-l.config.AckDelay)
-		l.timed = 0
-	}
+	l.measure(now, upTo)
 	l.queue = l.queue[n:]
 	if len(l.queue) == 0 {
 		l.queue = nil
@@ -343,11 +344,11 @@ func (l *Link) handleAck(now time.Duration, upTo int64) {
 // Due returns the messages to send now.
 func (l *Link) Due(now time.Duration) []Outgoing {
 	if l.sent > l.acked && now >= l.retryAt && l.mayRetransmit() {
-		l.retransmit(now)
+		l.expire(now)
 	}
 	var out []Outgoing
 	bytes := 0
-	for from := l.acked; from < l.gapEnd && bytes < maxBurstBytes; l.lastGapAck = l.acked {
+	for from := l.acked; from < l.gapEnd && bytes < limits.BurstBytes.Get(); l.lastGapAck = l.acked {
 		o := l.newOutgoing(from, l.gapEnd)
 		out = append(out, o)
 		from += int64(len(o.items))
@@ -355,7 +356,7 @@ func (l *Link) Due(now time.Duration) []Outgoing {
 		l.retryAt = now + l.retryDelay()
 	}
 	l.gapEnd = 0
-	for l.canSend() && bytes < maxBurstBytes {
+	for l.canSend() && bytes < limits.BurstBytes.Get() {
 		if l.sent == l.acked {
 			l.retryAt = now + l.retryDelay()
 		}
@@ -364,7 +365,7 @@ func (l *Link) Due(now time.Duration) []Outgoing {
 		if l.timed == 0 && !o.retransmission {
 			l.timed, l.timedAt = l.sent, now
 		}
-		if l.flightBytes() >= maxFlightBytes/2 {
+		if l.flightBytes() >= int64(limits.FlightBytes.Get())/2 {
 			o.hello = 1 // a delayed acknowledgement would let the window fill
 		}
 		out = append(out, o)
@@ -379,7 +380,7 @@ func (l *Link) Due(now time.Duration) []Outgoing {
 	}
 	if len(out) > 0 {
 		l.ackPending = false
-		l.helloAt = now + l.config.Retry
+		l.helloAt = now + max(l.config.Retry, l.RoundTrip())
 	}
 	if gap {
 		l.gapPending, out[0].gap = false, l.outOfOrder[0].First
@@ -391,11 +392,15 @@ func (l *Link) Due(now time.Duration) []Outgoing {
 
 // retryDelay returns the time until unacknowledged items are retransmitted.
 func (l *Link) retryDelay() time.Duration {
+	least := l.config.Retry
 	if l.probing {
-		return l.config.RetryMax
+		least = l.config.RetryMax
 	}
-	return max(l.config.Retry, min(l.config.AckDelay+l.roundTrips.Timeout(), l.config.RetryMax))
+	return l.roundTrips.Retry(least, l.config.RetryMax, l.config.AckDelay, l.tries)
 }
+
+// RoundTrip returns how long a reply that is sent immediately usually takes at most, or 0 if that is not known.
+func (l *Link) RoundTrip() time.Duration { return l.roundTrips.Floor() }
 
 // flightBytes returns the size of the items in flight.
 func (l *Link) flightBytes() int64 {
@@ -407,7 +412,7 @@ func (l *Link) flightBytes() int64 {
 
 // canSend reports whether there are items to send. While probing, only one message is in flight.
 func (l *Link) canSend() bool {
-	return l.sent-l.acked < int64(len(l.queue)) && !(l.probing && l.sent > l.acked) && l.flightBytes() < maxFlightBytes
+	return l.sent-l.acked < int64(len(l.queue)) && !(l.probing && l.sent > l.acked) && l.flightBytes() < int64(limits.FlightBytes.Get())
 }
 
 // newOutgoing returns a message with the items whose sequence numbers are in the range (from, to], or as many of them
@@ -435,7 +440,7 @@ func (l *Link) newOutgoing(from, to int64) Outgoing {
 	_, last := o.Numbers()
 	o.retransmission, l.highestSent = o.first <= l.highestSent, max(l.highestSent, last)
 	if o.retransmission {
-		l.timed = 0
+		l.timed, l.pings.resentUpTo = 0, last
 	}
 	return o
 }

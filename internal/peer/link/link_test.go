@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/limits"
 	"eddy/internal/test/testscale"
 )
 
@@ -217,8 +218,8 @@ func TestSilentPeerCostsOneMessagePerRetry(t *testing.T) {
 	for range 1000 {
 		l.Push(bytes.Repeat([]byte(`0`), long), 0)
 	}
-	if messages := len(l.Due(0)); messages != maxBurstBytes/long+1 {
-		t.Errorf("%d messages at first, expected a burst of %d", messages, maxBurstBytes/long+1)
+	if messages := len(l.Due(0)); messages != limits.BurstBytes.Get()/long+1 {
+		t.Errorf("%d messages at first, expected a burst of %d", messages, limits.BurstBytes.Get()/long+1)
 	}
 	messages := 0
 	for now := 20 * ms; now < 100*time.Second; now += 20 * ms {
@@ -371,7 +372,7 @@ func TestStateForUnprovenIncarnationsIsBounded(t *testing.T) {
 		t.Errorf("%d incarnations are challenged, in %d messages", len(a.peer.candidates), len(a.replies))
 	}
 	for _, c := range a.peer.candidates {
-		if len(c.buffered) > maxBufferedFrames {
+		if len(c.buffered) > limits.BufferedFrames.Get() {
 			t.Errorf("%d messages are kept", len(c.buffered))
 		}
 	}

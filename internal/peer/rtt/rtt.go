@@ -98,6 +98,13 @@ func (e *Estimator) Timeout() time.Duration { return e.timeout() }
 // Limit returns the longest round trip that counts in full: twice the timeout, but at least a second.
 func (e *Estimator) Limit() time.Duration { return e.limit() }
 
+// Retry returns the retransmission timeout after a number of failed attempts. It begins at least, or at
+// [Estimator.Timeout] plus the time for which the peer may delay its reply, and doubles up to most. That maximum does not
+// apply if round trips are steadily longer, because every message would then be sent twice.
+func (e *Estimator) Retry(least, most, replyDelay time.Duration, failures int) time.Duration {
+	return Backoff(max(least, replyDelay+e.Timeout()), failures, max(least, most, replyDelay+e.Floor()))
+}
+
 // Backoff returns timeout, doubled for each failed attempt, but at most limit.
 func Backoff(timeout time.Duration, failures int, limit time.Duration) time.Duration {
 	for ; failures > 0 && timeout < limit; failures-- {

@@ -73,12 +73,20 @@ func (r row) has(t trait) bool { return r.traits&t != 0 }
 // rowsOf returns the rows of a service, each either with or without --data.
 func rowsOf(name string) (rows []row) {
 	for _, r := range table {
-		if r.service == name && r.has(memory) {
-			rows = append(rows, row{name, r.flags, r.traits &^ disk})
+		if r.service == name {
+			rows = append(rows, r.variants()...)
 		}
-		if r.service == name && r.has(disk) {
-			rows = append(rows, row{name, r.flags + " --data simulated", r.traits &^ memory})
-		}
+	}
+	return rows
+}
+
+// variants returns a line of the table without --data and with it, as far as its traits include them.
+func (r row) variants() (rows []row) {
+	if r.has(memory) {
+		rows = append(rows, row{r.service, r.flags, r.traits &^ disk})
+	}
+	if r.has(disk) {
+		rows = append(rows, row{r.service, r.flags + " --data simulated", r.traits &^ memory})
 	}
 	return rows
 }

@@ -16,7 +16,12 @@
 // seeds run the row's workload and its checker with the faults replace, restore, roll and retire, among partitions and
 // message loss.
 //
+// Each row also runs at its limits: with small internal limits and faulty disks (limits_test.go), and over slow links
+// (links_test.go). Continuous integration runs a sample of their seeds.
+//
 // With EDDY_CHECK=1, each service gets 300 seeds, which its rows share. After a change to a protocol, run more:
 //
 //	go test ./internal/test/durability -runs 300 -run 'Contract/kafka'  # 300 seeds for each row
+//	go test ./internal/test/durability -runs 300 -run SmallLimits
+//	go test ./internal/test/durability -runs 100 -run SlowLinks
 package durability

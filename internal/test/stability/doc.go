@@ -5,6 +5,8 @@
 //   - After the last fault and request, every node returns to its usual parent, and the cluster falls silent.
 //   - In no second do the nodes send more messages than a bound that is linear in the size of the cluster.
 //
+// Further seeds draw small internal limits, slow links and faulty disks, also for Raft; see limits_test.go.
+//
 // Continuous integration runs a sample. After a change to a protocol, run more:
 //
 //	go test ./internal/test/stability -runs 1000

@@ -159,6 +159,6 @@ func (s strategy) start(r *rand.Rand, durable bool) (node.Service, workload.Work
 
 func (s scenario) String() string {
 	o := &s.options
-	return fmt.Sprintf("%s (%s), %d nodes, rate %v for %v, latency %d ms %s, faults %v, stalls %s, actors %v",
-		o.Workload, s.name, o.NodeCount, o.Rate, o.TimeLimit, o.LatencyMs, o.LatencyDist, o.Nemesis, o.Stalls, o.Overrides)
+	return fmt.Sprintf("%s (%s), %d nodes, rate %v for %v, latency %d ms %s, faults %v, stalls %s, actors %v, bandwidth %d",
+		o.Workload, s.name, o.NodeCount, o.Rate, o.TimeLimit, o.LatencyMs, o.LatencyDist, o.Nemesis, o.Stalls, o.Overrides, o.Bandwidth)
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/limits"
 	"eddy/internal/peer/link"
 )
 
@@ -64,15 +65,6 @@ type linkReport struct {
 	queuedBytes int // the size of the items that have been taken and are not settled
 }
 
-const (
-	// maxQueuedItems and maxQueuedBytes limit the items queued for an unresponsive peer. A peer that misses more gets
-	// them from the strategy, which is told of the loss.
-	maxQueuedItems = 1 << 16
-	maxQueuedBytes = 12 << 20
-	// maxBatchBytes limits the total size of the items in one message.
-	maxBatchBytes = 64 << 10
-)
-
 // peerLink is the state machine of a link actor. It delivers items to one peer exactly once and in order, and owns the
 // acknowledgements and retransmissions.
 //
@@ -98,7 +90,7 @@ func newPeerLink(
 ) *peerLink {
 	l := link.New(incarnation, link.Config{
 		Retry: retry, RetryMax: 2 * retry, AckDelay: 2 * window, Bytes: batchBytes,
-		QueueMax: maxQueuedItems, QueueBytes: maxQueuedBytes,
+		QueueMax: limits.KafkaQueueItems.Get(), QueueBytes: limits.KafkaQueueBytes.Get(),
 	})
 	return &peerLink{
 		env: env, endpoint: link.NewEndpoint[linkCommand](l, env, timerRetransmit{}, window),

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/limits"
 	"eddy/internal/peer/link"
 	"eddy/internal/test/transcript"
 )
@@ -22,7 +23,7 @@ func TestLinkTranscripts(t *testing.T) {
 		env.FormatReport = func(r linkReport) string {
 			return fmt.Sprintf("items %s, lost %v, settled %d, stalled %v", r.Items, r.Lost, r.settled, r.stalled)
 		}
-		l = newPeerLink(env, 1, 0, maxBatchBytes, 100*time.Millisecond, 600*time.Millisecond)
+		l = newPeerLink(env, 1, 0, limits.KafkaBatchBytes.Get(), 100*time.Millisecond, 600*time.Millisecond)
 		return func(in transcript.Input) {
 			switch in.Verb {
 			case "batch":

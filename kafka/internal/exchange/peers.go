@@ -11,6 +11,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/limits"
 	"eddy/internal/peer/link"
 	cluster "eddy/internal/peer/peers"
 	"eddy/internal/text/jsontext"
@@ -164,7 +165,7 @@ func (p *Peers) FlushSoon() {
 // Flush ends the window. It first calls finish, which may push further items and returns the clock.
 func (p *Peers) Flush(finish func() (clock int64)) {
 	for i, q := range p.all {
-		if q.flushed > maxQueuedItems { // the link actor is stuck
+		if q.flushed > limits.KafkaQueueItems.Get() { // the link actor is stuck
 			p.lose(i)
 		}
 	}
@@ -229,7 +230,7 @@ func (p *Peers) View() (view string) {
 
 func (p *Peers) openLink(index int) (string, link.Constructor[linkCommand, linkReport]) {
 	first, window, retry := p.incarnation, p.config.Window, p.config.Retry
-	batchBytes := min(maxBatchBytes, cluster.PayloadMax(p.node))
+	batchBytes := min(limits.KafkaBatchBytes.Get(), cluster.PayloadMax(p.node))
 	return p.all[index].id, func(env link.Env[linkCommand, linkReport], start link.Start) link.Machine[linkCommand] {
 		incarnation := first
 		if start.Restarts > 0 {

@@ -86,6 +86,7 @@ func (r *replication) finishCatchUp(from *progress) {
 	if r.recovery.regained {
 		r.recovery.regained = false
 		for _, p := range r.progress {
+			clear(p.queued)
 			r.requestTransfer(p)
 		}
 	}

@@ -43,6 +43,10 @@ type peerLinks interface {
 
 // progress tracks which of this node's entries a peer has, and which of the peer's entries this node has.
 type progress struct {
+	// queued holds, by author, the offset up to which the peer has the entries or the link will deliver them. On a slow
+	// link, that is more than the peer reports.
+	queued map[string]int64
+
 	peer int // index of the peer
 	id   string
 
@@ -67,7 +71,7 @@ func newReplication(config Config, links peerLinks, self string, peers []string,
 	r.recovery.ready = len(peers) == 0 || config.Bugs.EagerStart
 	o.recovering = len(peers) > 0
 	for peer, id := range peers {
-		r.progress = append(r.progress, &progress{peer: peer, id: id, resendAbove: math.MaxInt64})
+		r.progress = append(r.progress, &progress{peer: peer, id: id, resendAbove: math.MaxInt64, queued: make(map[string]int64)})
 	}
 	return r
 }
@@ -91,6 +95,7 @@ func (r *replication) receiveHeader(from int, clock int64, known, lost bool) {
 	}
 	if lost {
 		p.hasRun = true
+		clear(p.queued)
 		r.requestTransfer(p)
 	}
 }
@@ -192,6 +197,9 @@ func (r *replication) endWindow() {
 
 func (r *replication) pushPromise(p *progress) {
 	p.promised = r.offsets.promise()
+	if p.transfer == nil {
+		p.queued[r.self] = p.promised
+	}
 	r.links.Push(p.peer, item{Type: itemPromise, Offset: p.promised}.Encode(), r.assigned)
 }
 
@@ -203,9 +211,10 @@ func (r *replication) schedulePromises() {
 	}
 }
 
-// owesPromise reports whether a new promise must be sent to the peer at the end of the window.
+// owesPromise reports whether a new promise must be sent to the peer at the end of the window. A window may end
+// before the handshake has started, and a promise must not precede the first transfer.
 func (r *replication) owesPromise(p *progress) bool {
-	return r.offsets.promise() > p.promised && (p.transfer == nil || r.bugs.PromiseInTransfer) &&
+	return r.recovery.started && r.offsets.promise() > p.promised && (p.transfer == nil || r.bugs.PromiseInTransfer) &&
 		(r.eagerPromises || p.promised < r.lastOffset)
 }
 

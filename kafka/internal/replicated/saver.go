@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"eddy/internal/limits"
 	cluster "eddy/internal/peer/peers"
 	"eddy/kafka/internal/mailbox"
 )
@@ -27,10 +28,6 @@ type saver struct {
 type timerRetrySave struct{}
 
 func (timerRetrySave) MessageType() string { return "kafka.timerRetrySave" }
-
-// maxUnsavedPromise is how far this node's own promise may be ahead of all promises in its journal. It limits how many
-// of its own entries the node is sent needlessly after a restart.
-const maxUnsavedPromise = 256
 
 // newSaver returns a saver, and restores the promises of r from those in the journal.
 func newSaver(strategy Kind, nodes []string, d *disk, r *replication, journal promiseRecords) *saver {
@@ -64,7 +61,7 @@ func (s *saver) savePromises(c *mailbox.Context) {
 			s.savePromise(c, p.id, promise)
 		}
 	}
-	if own := r.offsets.promise(); own > s.highest+maxUnsavedPromise {
+	if own := r.offsets.promise(); own > s.highest+int64(limits.KafkaUnsavedPromise.Get()) {
 		s.savePromise(c, r.self, own)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/limits"
 	"eddy/internal/test/transcript"
 	"eddy/kafka/internal/msglog"
 )
@@ -30,7 +31,7 @@ func TestReplicationTranscripts(t *testing.T) {
 		}
 		transfer := func(peer int) {
 			for next, ok := r.nextPart(peer); ok; next, ok = r.nextPart(peer) {
-				r.sendPart(peer, next, 0, all.getOrCreate(next.key).Read(next.from, math.MaxInt64, msglog.Budget{Count: 2, Bytes: maxPartBytes}))
+				r.sendPart(peer, next, 0, all.getOrCreate(next.key).Read(next.from, math.MaxInt64, msglog.Budget{Count: 2, Bytes: limits.KafkaPartBytes.Get()}))
 			}
 		}
 		return func(in transcript.Input) {

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"eddy/internal/limits"
 	"eddy/kafka/internal/exchange"
 	"eddy/kafka/internal/msglog"
 )
@@ -44,14 +45,6 @@ type transferPart struct {
 	key      string
 	from     int64
 }
-
-const (
-	maxPartBytes = 64 << 10 // maximum size of a part
-
-	// A transfer pauses while more than this is unacknowledged.
-	maxBacklogItems = 4096
-	maxBacklogBytes = 4 << 20
-)
 
 // includes reports whether the transfer will send an entry that has just been added to the log.
 func (t *transfer) includes(key string, offset int64) bool {
@@ -173,7 +166,7 @@ func (r *replication) receiveSent(p *progress, sent *item) {
 
 // startTransfer starts sending the entries that the peer is missing, according to its report.
 func (r *replication) startTransfer(p *progress, has *item) {
-	own := min(has.Offset, p.resendAbove)
+	own := min(max(has.Offset, p.queued[r.self]), p.resendAbove)
 	t := &transfer{
 		wanted: map[int]offsetRange{exchange.ThisNode: {own, math.MaxInt64}}, covered: make(map[string]int64),
 		peerHas: own, commits: slices.Sorted(maps.Keys(r.offsets.committed)),
@@ -182,6 +175,7 @@ func (r *replication) startTransfer(p *progress, has *item) {
 	wantsAll := has.Value == nil && has.Offset == 0 // An earlier version that has lost its memory expects every entry.
 	for _, author := range r.progress {
 		above, wanted := others[author.id]
+		above = max(above, p.queued[author.id])
 		switch {
 		case wantsAll || wanted && author == p:
 			t.wanted[author.peer] = offsetRange{above, math.MaxInt64}
@@ -206,7 +200,7 @@ func (r *replication) nextPart(peer int) (next transferPart, ok bool) {
 		return transferPart{}, false
 	}
 	for len(t.keys) > 0 || len(t.commits) > 0 {
-		if items, bytes := r.links.Backlog(peer); items > maxBacklogItems || bytes > maxBacklogBytes {
+		if items, bytes := r.links.Backlog(peer); items > limits.KafkaBacklogItems.Get() || bytes > limits.KafkaBacklogBytes.Get() {
 			return transferPart{}, false
 		}
 		if len(t.keys) > 0 {
@@ -217,6 +211,7 @@ func (r *replication) nextPart(peer int) (next transferPart, ok bool) {
 		t.commits = t.commits[1:]
 	}
 	p.transfer, p.resendAbove = nil, math.MaxInt64
+	maps.Copy(p.queued, t.covered)
 	r.push(p, item{Type: itemSent, Value: encodePromises(t.covered)})
 	r.pushPromise(p)
 	if t.repeat {

@@ -24,3 +24,14 @@ func TestTransferRewindsToMissedEntry(t *testing.T) {
 		t.Errorf("after the end of a log: from = %d, keys = %q", s.from, s.keys)
 	}
 }
+
+// A link whose mailbox overflows ends a window, even before the handshake. The peer would save such a promise, and never
+// get the entries below it if it restarted before the transfer.
+func TestNoPromisePrecedesTheHandshake(t *testing.T) {
+	o := newOffsets(true)
+	r := newReplication(Config{Strategy: Leaderless}, nil, "n0", []string{"n1"}, o, leaderlessAssigner{offsets: o, nodes: 2})
+	r.restore(restoredPromises{peers: []int64{100}, own: 100, reserved: 200})
+	if r.owesPromise(r.progress[0]) {
+		t.Error("a restarted node owes a promise before its first transfer")
+	}
+}

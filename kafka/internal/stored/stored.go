@@ -37,6 +37,7 @@ type Strategy struct {
 	pending   *pending.Table
 	forwarder *exchange.Forwarder
 	logs      map[string]*storedLog
+	timing    timing
 }
 
 // New returns a strategy with an empty cache.
@@ -53,6 +54,7 @@ func (s *Strategy) log(key string) *storedLog {
 	if l == nil {
 		l = &storedLog{
 			config: s.config, node: s.node, incarnation: s.forwarder.Incarnation(), key: key, chain: newChain(),
+			timing: &s.timing,
 		}
 		l.chain.needsSeen = s.config.Fallback || s.config.Retention > 0
 		s.logs[key] = l
@@ -134,7 +136,9 @@ func (s *Strategy) CheckSize(key string, value []byte) error {
 func (s *Strategy) Handle(c *mailbox.Context, m mailbox.Message) {
 	switch m := m.(type) {
 	case storeReply:
-		s.log(m.key).handleReply(c, m)
+		l := s.log(m.key)
+		s.timing.end(c.Elapsed(), l.attempts[m.topic], m.err)
+		l.handleReply(c, m)
 	case timerStoreRetry:
 		s.log(m.key).handleReply(c, storeReply{topic: m.topic})
 	}

@@ -1,6 +1,7 @@
 package stored
 
 import (
+	"errors"
 	"math"
 	"slices"
 	"time"
@@ -10,6 +11,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/limits"
 	"eddy/kafka/internal/exchange"
 	"eddy/kafka/internal/mailbox"
 	"eddy/kafka/internal/msglog"
@@ -44,6 +46,8 @@ type storedLog struct {
 	key         string
 	chain       *chain
 	inFlight    [numTopics]replyHandler // by topic, the handler of the request in flight, or nil
+	attempts    [numTopics]attempt      // by topic, the timing of that request
+	timing      *timing                 `eddy:"-"`
 
 	upToDate    bool             // the cached chunk matched lin-kv at the last request
 	loaded      bool             // lin-kv has been read at least once
@@ -65,18 +69,8 @@ type storedLog struct {
 	committedStale bool
 }
 
-// storeOptions apply to every request to lin-kv. A retry resends the same compare-and-set, so it can fail because an
-// earlier attempt succeeded.
-var storeOptions = node.KVOptions{Within: 1500 * time.Millisecond, Retry: node.Retry{First: 500 * time.Millisecond}}
-
-const (
-	// maxPendingWrites is the number of messages that may wait for lin-kv. Further messages are rejected.
-	maxPendingWrites = 10_000
-	// pauseAfterFailure is the delay before a failed request is retried, so that retries do not flood lin-kv.
-	pauseAfterFailure = 100 * time.Millisecond
-	// maxOwnOffsets limits the size of [chain.ownOffsets].
-	maxOwnOffsets = 4096
-)
+// maxOwnOffsets limits the size of [chain.ownOffsets].
+const maxOwnOffsets = 4096
 
 // append appends a message, unless the log already has it.
 func (l *storedLog) append(c *mailbox.Context, w exchange.Write, reply offsetReply) {
@@ -86,7 +80,7 @@ func (l *storedLog) append(c *mailbox.Context, w exchange.Write, reply offsetRep
 		reply(offset, nil)
 	case l.chain.has(w.By, w.Seq):
 		reply(0, actor.ErrTimeout) // the message was appended, but its offset is no longer known
-	case len(l.writes) >= maxPendingWrites:
+	case len(l.writes) >= limits.KafkaPendingWrites.Get():
 		reply(0, node.Errorf(maelstrom.TemporarilyUnavailable,
 			"key %q: %d messages are already waiting for lin-kv", l.key, len(l.writes)))
 	default:
@@ -162,10 +156,16 @@ func (l *storedLog) handleReply(c *mailbox.Context, m storeReply) {
 	l.advance(c)
 }
 
+// options returns the options for a request that is about to be sent.
+func (l *storedLog) options(c *mailbox.Context, t topic) node.KVOptions {
+	l.attempts[t] = l.timing.begin(c.Elapsed())
+	return l.attempts[t].options()
+}
+
 // readText reads a string from lin-kv and passes it to fn. The string is empty if the key does not exist.
 func (l *storedLog) readText(c *mailbox.Context, t topic, key string, fn replyHandler) {
 	l.inFlight[t] = fn
-	node.Read(c, l.node.LinKV(), key, storeOptions, func(a actor.Answer[string]) mailbox.Message {
+	node.Read(c, l.node.LinKV(), key, l.options(c, t), func(a actor.Answer[string]) mailbox.Message {
 		return storeReply{key: l.key, topic: t, text: a.Value, err: ignoreNotFound(a.Err)}
 	})
 }
@@ -188,7 +188,7 @@ func (l *storedLog) whenWritten(t topic, fn replyHandler) func(error) mailbox.Me
 // pause delays the next request after a failure.
 func (l *storedLog) pause(c *mailbox.Context, t topic) {
 	l.inFlight[t] = func(*mailbox.Context, storeReply) {}
-	c.After(pauseAfterFailure, timerStoreRetry{l.key, t})
+	c.After(l.timing.pause(), timerStoreRetry{l.key, t})
 }
 
 // advanceLog starts the next request for the chunks, if one is needed.
@@ -198,11 +198,14 @@ func (l *storedLog) advanceLog(c *mailbox.Context) {
 	case l.inFlight[topicChunks] != nil:
 	case len(l.polls) > 0, len(l.writes) > 0 && !l.upToDate:
 		l.readText(c, topicChunks, key, func(c *mailbox.Context, m storeReply) {
-			if m.err != nil {
+			switch {
+			case errors.Is(m.err, actor.ErrFull): // lin-kv has not been asked, so the polls keep waiting.
+				l.pause(c, topicChunks)
+			case m.err != nil:
 				l.retry(c)
-				return
+			default:
+				l.handleChunk(c, m.text)
 			}
-			l.handleChunk(c, m.text)
 		})
 	case len(l.writes) > 0:
 		text, _ := l.chain.textWithWrites(l.writes, l.config.ChunkBytes)
@@ -214,10 +217,10 @@ func (l *storedLog) advanceLog(c *mailbox.Context) {
 			}
 		})
 		if l.config.BlindAppend {
-			node.Write(c, l.node.LinKV(), key, text, storeOptions, done)
+			node.Write(c, l.node.LinKV(), key, text, l.options(c, topicChunks), done)
 			return
 		}
-		node.CompareAndSet(c, l.node.LinKV(), key, l.chain.text, text, l.chain.text == "", storeOptions, done)
+		node.CompareAndSet(c, l.node.LinKV(), key, l.chain.text, text, l.chain.text == "", l.options(c, topicChunks), done)
 	}
 }
 
@@ -318,7 +321,7 @@ func (l *storedLog) advanceCommitted(c *mailbox.Context) {
 	case len(l.commits) > 0:
 		l.justRead = false
 		node.CompareAndSet(c, l.node.LinKV(), committedKey(l.key), l.chain.committed, target, l.chain.committed < 0,
-			storeOptions,
+			l.options(c, topicCommitted),
 			l.whenWritten(topicCommitted, func(c *mailbox.Context, m storeReply) {
 				if m.err != nil {
 					l.readCommitted(c)
@@ -333,7 +336,7 @@ func (l *storedLog) readCommitted(c *mailbox.Context) {
 	lists := l.lists // Later requests must see commits that this read may miss.
 	l.lists = nil
 	l.inFlight[topicCommitted] = func(c *mailbox.Context, m storeReply) { l.handleCommitted(c, m, lists) }
-	node.Read(c, l.node.LinKV(), committedKey(l.key), storeOptions, func(a actor.Answer[int64]) mailbox.Message {
+	node.Read(c, l.node.LinKV(), committedKey(l.key), l.options(c, topicCommitted), func(a actor.Answer[int64]) mailbox.Message {
 		if a.Err != nil {
 			a.Value = -1
 		}

@@ -19,7 +19,7 @@ func (l *storedLog) advanceTrim(c *mailbox.Context) {
 	case l.inFlight[topicTrim] != nil:
 	case l.chain.start.Cleared < l.chain.start.Chunk && l.chain.start.writtenHere:
 		chunk := l.chain.start.Cleared
-		node.Write(c, l.node.LinKV(), chunkKey(l.key, chunk), tombstone, storeOptions,
+		node.Write(c, l.node.LinKV(), chunkKey(l.key, chunk), tombstone, l.options(c, topicTrim),
 			l.whenWritten(topicTrim, func(c *mailbox.Context, m storeReply) {
 				if m.err != nil {
 					l.pause(c, topicTrim)
@@ -34,7 +34,7 @@ func (l *storedLog) advanceTrim(c *mailbox.Context) {
 			return
 		}
 		node.CompareAndSet(c, l.node.LinKV(), startKey(l.key), l.chain.start.text, next.text,
-			l.chain.start.text == "", storeOptions,
+			l.chain.start.text == "", l.options(c, topicTrim),
 			l.whenWritten(topicTrim, func(c *mailbox.Context, m storeReply) {
 				if m.err != nil {
 					l.readStart(c) // another node may have written the start record, or the reply was lost

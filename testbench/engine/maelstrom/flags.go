@@ -71,6 +71,7 @@ func CheckOptions(o testbench.Options) error {
 	check(len(o.SkipOperations) == 0, "{skip-operations} %s: Maelstrom cannot skip operations", strings.Join(o.SkipOperations, ","))
 	check(!o.IdealDelivery, "{ideal-delivery} true: Maelstrom delivers each node's messages one at a time")
 	check(o.Jitter == 0, "{jitter} %v: Maelstrom runs processes, which have their own jitter", o.Jitter)
+	check(o.Bandwidth == 0, "{bandwidth} %d: Maelstrom's links have no limit", o.Bandwidth)
 	check(o.Loss == 0, "{p-loss} %v: Maelstrom loses messages only in partitions", o.Loss)
 	check(len(o.Faults.Kill.Targets)+len(o.Faults.Pause.Targets) == 0, "{kill-targets} and {pause-targets} %v: Maelstrom chooses its own targets", slices.Concat(o.Faults.Kill.Targets, o.Faults.Pause.Targets))
 	check(o.Faults.Kill.Duration+o.Faults.Pause.Duration == 0, "{kill-duration} and {pause-duration} %v: {nemesis-interval} sets how long Maelstrom's faults last", max(o.Faults.Kill.Duration, o.Faults.Pause.Duration))

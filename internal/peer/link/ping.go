@@ -1,0 +1,82 @@
+package link
+
+import (
+	"time"
+
+	"eddy/internal/limits"
+)
+
+// pings is the part of a [Link] that tells a slow link from a lossy one.
+//
+// A ping is a challenge to the peer's current incarnation, which every release echoes immediately. Its number is the
+// negated time of sending, so it differs from all other challenges, and its echo gives a round trip that a
+// retransmission cannot make ambiguous. A ping also waits behind the items that were sent before it, so those that are
+// unacknowledged when its echo arrives are lost.
+type pings struct {
+	at         time.Duration // when the first ping followed the items up to upTo
+	upTo       int64
+	lostUpTo   int64 // an echo has shown that the unacknowledged items up to this number are lost
+	resentUpTo int64 // the last item of the latest retransmission
+	unmeasured int   // consecutive acknowledgements that gave no round trip because of retransmissions
+}
+
+// maxUnmeasured is the number of consecutive retransmissions, each acknowledged, that suggest too short a timeout.
+const maxUnmeasured = 2
+
+// ping queues a ping. If wantsAck is set, the peer sends its acknowledgement before the echo.
+func (l *Link) ping(now time.Duration, wantsAck bool) {
+	o := Outgoing{from: l.peer.local, epoch: l.epoch, to: l.peer.current, challenge: -1 - now.Microseconds()}
+	if wantsAck {
+		o.hello = 1
+	}
+	l.replies = append(l.replies, o)
+}
+
+// expire handles a retransmission timeout. It retransmits if that is cheap, or if the items are known to be lost.
+func (l *Link) expire(now time.Duration) {
+	p := &l.pings
+	if l.flightBytes() <= int64(limits.BlindBytes.Get()) || l.acked < p.lostUpTo || l.peer.current == 0 {
+		p.upTo, p.lostUpTo = 0, 0
+		l.retransmit(now)
+		return
+	}
+	if l.acked >= p.upTo {
+		p.at, p.upTo = now.Truncate(time.Microsecond), l.sent
+	}
+	l.ping(now, true)
+	l.tries++
+	l.probing = l.tries > l.config.Tries
+	l.retryAt = now + l.retryDelay()
+}
+
+// gapMayBeQueued reports whether a gap that the peer reports is being filled by a large retransmission.
+func (l *Link) gapMayBeQueued() bool {
+	return l.acked < l.pings.resentUpTo && l.flightBytes() > int64(limits.BlindBytes.Get())
+}
+
+// receiveEcho handles the echo of a ping.
+func (l *Link) receiveEcho(now time.Duration, echo int64) {
+	micros := -1 - echo
+	if micros > now.Microseconds() {
+		return
+	}
+	p, sentAt := &l.pings, time.Duration(micros)*time.Microsecond
+	l.roundTrips.Add(now, now-sentAt)
+	if sentAt >= p.at && l.acked < p.upTo && p.lostUpTo != p.upTo {
+		p.lostUpTo, l.retryAt = p.upTo, now+gapTimeout // The echo may have overtaken the acknowledgement.
+	}
+}
+
+// measure takes a round trip from an acknowledgement of new items, or sends a ping if there has been none for too long.
+func (l *Link) measure(now time.Duration, upTo int64) {
+	switch {
+	case l.timed != 0 && l.timed <= upTo:
+		l.roundTrips.Add(now, now-l.timedAt-l.config.AckDelay)
+		l.timed, l.pings.unmeasured = 0, 0
+	case l.tries > 0:
+		if l.pings.unmeasured++; l.pings.unmeasured == maxUnmeasured {
+			l.pings.unmeasured = 0
+			l.ping(now, false)
+		}
+	}
+}

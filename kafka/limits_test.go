@@ -1,0 +1,101 @@
+package kafka
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/actor/node/nodetest"
+	"eddy/internal/limits"
+)
+
+// eachKey joins count items, which are formatted with their numbers.
+func eachKey(count int, format string) string {
+	items := make([]string, count)
+	for i := range items {
+		items[i] = fmt.Sprintf(format, i)
+	}
+	return strings.Join(items, ",")
+}
+
+func TestCommitOfMoreKeysThanTheJournalQueuesIsDurable(t *testing.T) {
+	limits.JournalQueue.Set(t, 8)
+	n := newNetwork(t, 1, 1, withDisk(Leaderless))
+	n.Must("n0", `"type":"commit_offsets","offsets":{`+eachKey(100, `"%d":7`)+`}`)
+	n.Restart("n0")
+	if r := n.call("n0", `"type":"list_committed_offsets","keys":[`+eachKey(100, `"%d"`)+`]`); len(r.Offsets) != 100 {
+		t.Errorf("%d of 100 acknowledged offsets have survived a restart", len(r.Offsets))
+	}
+}
+
+func TestPollOfMoreKeysThanTheJournalReadsIsComplete(t *testing.T) {
+	limits.JournalReads.Set(t, 2)
+	n := newNetwork(t, 1, 1, withDisk(Leaderless))
+	for i := range 20 {
+		n.Must("n0", sendFields(fmt.Sprint(i), "1"))
+	}
+	n.Restart("n0")
+	poll := `"type":"poll","offsets":{` + eachKey(20, `"%d":0`) + `}`
+	first, second := n.Ask("n0", poll), n.Ask("n0", poll)
+	if r := n.decode(n.Await(first)); len(r.Msgs) != 20 {
+		t.Errorf("the poll returned %d of 20 logs: %+v", len(r.Msgs), r)
+	}
+	if r := n.decode(n.Await(second)); r.Code != 11 && len(r.Msgs) != 20 {
+		t.Errorf("a poll behind it was neither rejected nor complete: %+v", r)
+	}
+}
+
+// If a promise overtook the entries that a full disk has rejected, the peer would not send them again after a restart.
+func TestPromiseIsNotSavedBeforeFailedEntries(t *testing.T) {
+	for delay := range 20 {
+		n := newNetwork(t, uint64(delay), 2, withDisk(Leaderless))
+		n.sendToAllKeys("n0", "1")
+		n.Disks["n1"].Faults.Full = true
+		n.Must("n0", sendFields("a", "2"))
+		n.Run(time.Second + time.Duration(delay)*20*ms)
+		n.Disks["n1"].Faults.Full = false
+		n.Must("n0", sendFields("a", "3"))
+		n.Run(50 * ms)
+		n.Restart("n1")
+		n.Run(5 * time.Second)
+		if got := n.pollAll("n1", "a"); len(got) != 3 {
+			t.Fatalf("delay %d: n1 has the entries %v, want three", delay, got)
+		}
+	}
+}
+
+// Both halves of a cluster could otherwise take their start to be the first.
+func TestHalfOfTheNodesAssignNoOffsets(t *testing.T) {
+	n := newNetwork(t, 1, 4, withDisk(Leaderless))
+	n.Kill("n2")
+	n.Kill("n3")
+	n.Run(10 * time.Second)
+	if r := n.call("n0", sendFields("a", "1")); r.Code != 11 {
+		t.Errorf("with two of four nodes, a send got %+v, want error 11", r)
+	}
+	n.Start("n2")
+	n.Run(10 * time.Second)
+	n.Must("n0", sendFields("a", "1"))
+}
+
+func TestRequestsToASlowStoreSucceedAndAreSentOnce(t *testing.T) {
+	n := newNetwork(t, 1, 1, Config{Strategy: CAS})
+	n.Latency = func() time.Duration { return time.Second }
+	n.Ask("n0", sendFields("a", "0"))
+	for i := range 5 {
+		n.Run(20 * time.Second)
+		n.Ask("n0", sendFields("a", fmt.Sprint(i+1)))
+	}
+	n.Run(20 * time.Second)
+	var requests []string
+	n.OnMessage = func(m *nodetest.Message) {
+		if m.Dest == "lin-kv" {
+			requests = append(requests, m.Type())
+		}
+	}
+	n.Must("n0", sendFields("a", "6"))
+	if n.Run(20 * time.Second); len(requests) != 1 {
+		t.Errorf("a send caused the requests %v, want one", requests)
+	}
+}

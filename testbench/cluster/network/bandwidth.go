@@ -1,0 +1,27 @@
+package network
+
+import (
+	"time"
+
+	"eddy/trace"
+)
+
+// transmit queues a message between servers on its link, and dispatches it when its last byte has left. The message is not
+// in the receiver's queue before then, where it would block the messages from other links.
+func (n *Network) transmit(m *Message, to *endpoint, fate Fate) {
+	if to.busyUntil == nil {
+		to.busyUntil = make(map[string]time.Duration)
+	}
+	now, falls := n.clock.Now(), to.falls
+	takes := time.Duration(float64(len(m.Body)) / float64(n.config.Bandwidth) * float64(time.Second))
+	end := max(now, to.busyUntil[m.Src]) + takes
+	to.busyUntil[m.Src] = end
+	m.Due += end - now
+	n.clock.At(end, func() {
+		if to.falls != falls {
+			n.lose(m, trace.LostWithNode)
+			return
+		}
+		n.dispatch(m, to, fate, end)
+	})
+}
