@@ -1,0 +1,16 @@
+// Package overload tests that nodes keep serving when they get more requests than they can handle. Each seed draws a
+// service or a starter of eddy new, its strategy, a cluster, a latency, the slowest actor, a load from 0.5 to 10 times
+// the capacity, and sometimes faults. The run must have these properties:
+//
+//   - The workload's checker finds it valid.
+//   - No mailbox gets long.
+//   - No reply comes after its client's timeout.
+//   - When the load has returned to half of the capacity, the nodes serve nearly all requests again.
+//
+// The test also reports the goodput: the requests that are served in time, as a share of the capacity. Continuous
+// integration runs a sample. After a change to the edge of a node or to a service, run more:
+//
+//	go test -tags check ./internal/test/overload -v -runs 500
+//	go test -tags check ./internal/test/overload -v -seed 17
+//	go test -tags check ./internal/test/overload -v -run Table  # the table in docs/performance.md
+package overload
