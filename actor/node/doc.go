@@ -20,12 +20,32 @@
 //
 // # The path of a message
 //
-//	stdin -> reader (may wait) -> the actor of its route -> stdout (a sink)
-//	                           -> rpc, the request table, if it is a reply
+//	stdin -> edge (may wait) -> the actor of its route -> stdout (a sink)
+//	                         -> rpc, the request table, if it is a reply
 //
-// The reader blocks while the receiving actor's mailbox is full, or any mailbox with the policy [actor.Grow] has a
-// backlog. That passes back-pressure on to the pipe. Messages from one sender reach an actor in the order in which they
-// were read. Messages that arrive before init are queued until it has been handled.
+// Messages from one sender reach an actor in the order in which they were read. Messages that arrive before init are
+// queued until it has been handled.
+//
+// # Overload
+//
+// A message waits at the edge while its actor's mailbox is long, or while a mailbox with the policy [actor.Grow], or the
+// calls of [actor.Do] that its actor has queued, exceed their capacity. The node goes on reading, and serves replies
+// first, then messages from peers, and then those from clients. If a backlog turns out not to grow with the input, the
+// edge ignores it. It first waits for 100 ms, or for up to half of the timeout if the backlog keeps growing by itself.
+//
+// A node that knows that its clients have timeouts ([Node.RejectOverload]) also limits the requests of one type that
+// are in progress, once they take longer because there are more of them. It replies with error 11 to a client's request
+// that can no longer be served in time. A burst may use nearly the whole timeout. After the first rejection, requests
+// wait for at most a quarter of it, until none is waiting. These limits apply:
+//
+//   - The edge holds 32 MiB for clients, or about 100,000 small requests. Beyond that, it rejects the oldest.
+//   - Messages from peers, and messages without a msg_id, are never rejected. If they fill the edge, the node stops
+//     reading. A node does not slow down its peers, so a strategy that sends them more than they can handle must do that.
+//   - A rejection costs about half as much as an echo. A node that cannot even reject its input falls behind, and cannot
+//     tell how long a request has been in the pipe.
+//   - If requests wait for more than a second before they add to a backlog, it may be taken for background work.
+//
+// Any other node rejects nothing. It reads 1 MiB ahead, and then stops reading until there is space.
 //
 // # Guarantees
 //
