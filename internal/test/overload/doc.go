@@ -5,7 +5,7 @@
 //   - The workload's checker finds it valid.
 //   - No mailbox gets long.
 //   - No reply comes after its client's timeout.
-//   - When the load has returned to half of the capacity, the nodes serve nearly all requests again.
+//   - Two timeouts after the overload, the nodes serve nearly all requests again.
 //
 // The test also reports the goodput: the requests that are served in time, as a share of the capacity. Continuous
 // integration runs a sample. After a change to the edge of a node or to a service, run more:

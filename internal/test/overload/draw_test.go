@@ -55,7 +55,7 @@ var subjects = []subject{
 	{"txn-list-append", "--strategy raft", "replica", raft},
 	{"txn-list-append", "--strategy chunks", "transactor rpc", ""},
 	{"unique-ids", starter, "handlers ids", ""},
-	{"broadcast", starter, "handlers set link/*", ""},
+	{"broadcast", starter, "handlers set set/link/*", ""},
 	{"g-set", starter, "handlers set", ""},
 	{"g-counter", starter, "handlers counter", ""},
 	{"kafka", starter, "handlers broker rpc", ""},
@@ -139,6 +139,9 @@ func draw(seed uint64) scenario {
 func (s scenario) build(t *testing.T) (node.Service, testbench.Options) {
 	all := builtin.Services()
 	service := all[slices.IndexFunc(all, func(each service.Service) bool { return each.Workload.Name == s.workload })]
+	if s.workload == "kafka" {
+		service.Workload.FinalLimit = 5 * time.Minute // Slow actors need long for the final polls of all keys.
+	}
 	o := testbench.Defaults(workload.Workloads{service.Workload})
 	o.Seed, o.NodeCount, o.LatencyMs, o.LatencyDist = s.seed, s.nodes, s.latencyMs, s.distribution
 	o.ServiceTime, o.Overrides, o.NoActorChecks, o.MaxWork = s.serviceTime, s.overrides, true, 1000

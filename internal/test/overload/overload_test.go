@@ -58,6 +58,12 @@ func TestDrawnRunsKeepServing(t *testing.T) {
 		faultless, halfOfCapacity, recovered)
 }
 
+// In this run, kafka's final polls name more keys than a node can read from lin-kv before a poll times out.
+func TestPollOfManyKeysReturnsThemAll(t *testing.T) {
+	s := draw(5)
+	s.check(t, s.calibrate(t))
+}
+
 // table lists fixed clusters of three nodes, whose actors are equally slow.
 var table = []struct {
 	subject
@@ -134,7 +140,7 @@ type result struct {
 	soonAfter float64 // the share of the requests that were served one timeout after the load
 }
 
-// check runs a scenario: half of the capacity, then the load for three timeouts, and then half of the capacity again.
+// check runs a scenario: half of the capacity, then the load for three timeouts, and then less than the capacity.
 func (s scenario) check(t *testing.T, c capacity) result {
 	service, o := s.build(t)
 	seen := newRequests(&o)
@@ -144,7 +150,9 @@ func (s scenario) check(t *testing.T, c capacity) result {
 	if s.workload == "lin-kv" && s.flags == starter { // While most of its clients are idle, this workload uses only the first node.
 		calmRate /= float64(s.nodes)
 	}
-	script := fmt.Sprintf("%v rate %.1f; %v rate %.1f; %v end", warmUp, s.load*c.operations, calm, calmRate, calm+3*timeout)
+	// A service that works in batches may still be busy at half of its capacity, so the recovery is checked at a quarter.
+	script := fmt.Sprintf("%v rate %.1f; %v rate %.1f; %v rate %.1f; %v end",
+		warmUp, s.load*c.operations, calm, calmRate, calm+timeout*8/5, calmRate/2, calm+3*timeout)
 	if s.fault != "" {
 		script += fmt.Sprintf("; %v %s; %v %s", warmUp+timeout/2, s.fault, warmUp+timeout*3/2, s.repair)
 	}

@@ -169,6 +169,10 @@ func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 	if end := g.closedAt + patience; c.now < end {
 		return false, end
 	}
+	if taken := b.Taken - g.midway.Taken; b.IsOutput && time.Duration(b.Length)*patience/2 > time.Duration(taken)*c.timeout/8 {
+		g.restartWait(c.now) // Whatever has filled the queue, replies would take too long to pass through it.
+		return false, c.now + patience/2
+	}
 	g.beginTrial(b, patience, c)
 	return true, 0
 }
