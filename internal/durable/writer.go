@@ -28,8 +28,8 @@ const (
 	maxRetryDelay = 250 * time.Millisecond
 )
 
-// Writer appends to the journal of an actor whose messages have type M. If the journal is nil, every write succeeds
-// immediately, at position 0.
+// Writer appends to the journal of an actor whose messages have type M. If the journal is nil, [Writer.Background]
+// and [Writer.Sync] succeed immediately, and the other writes must not be called.
 type Writer[M any] struct {
 	journal *journal.Journal[M]
 	retry   M
@@ -61,10 +61,6 @@ func NewWriter[M any](j *journal.Journal[M], retry M) *Writer[M] {
 // Append is like [journal.Journal.AppendAt]. Background records that wait for capacity go first, so that clients cannot
 // starve them.
 func (w *Writer[M]) Append(c *actor.Context[M], data []byte, done func(journal.Position, error)) {
-	if w.journal == nil {
-		done(0, nil)
-		return
-	}
 	w.submit(c)
 	if err := w.enqueue(c, data, done); err != nil {
 		done(0, err)
@@ -79,10 +75,7 @@ func (w *Writer[M]) Append(c *actor.Context[M], data []byte, done func(journal.P
 func (w *Writer[M]) AppendAll(
 	c *actor.Context[M], records [][]byte, stored func(i int, at journal.Position), done func(error),
 ) {
-	if w.journal == nil || len(records) == 0 {
-		for i := range records {
-			stored(i, 0)
-		}
+	if len(records) == 0 {
 		done(nil)
 		return
 	}

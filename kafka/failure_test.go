@@ -1,0 +1,173 @@
+package kafka
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/actor/node/nodetest"
+	"eddy/internal/crashmodel"
+	"eddy/internal/limits"
+)
+
+func commitFields(key string, offset int64) string {
+	return fmt.Sprintf(`"type":"commit_offsets","offsets":{%q:%d}`, key, offset)
+}
+
+// Cleaning discards dropped entries. Whatever fails meanwhile, each node must be left with a suffix of the log.
+func TestRetentionLeavesNoGapsOnFaultyDisks(t *testing.T) {
+	for seed := range uint64(6) {
+		limits.Shrink(t, seed)
+		config := withDisk([]Strategy{Leaderless, Owner}[seed%2])
+		config.Retention, config.Journal.SegmentBytes = 3, 400
+		n, r := newNetwork(t, seed, 3, config), rand.New(rand.NewPCG(seed, 0))
+		var sent []string
+		for i := range 60 {
+			id := n.IDs[r.IntN(3)]
+			s := n.Call(id, sendFields("a", fmt.Sprint(i)))
+			if s == nil || s.Type() == "error" {
+				continue
+			}
+			sent = append(sent, fmt.Sprintf("%d:%d", s.Int("offset"), i))
+			n.Run(300 * ms)
+			victim := n.IDs[r.IntN(3)]
+			n.Disks[victim].Faults.Full = r.IntN(3) == 0
+			n.Ask(victim, pollFields("a", 0))
+			n.Call(id, commitFields("a", s.Int("offset")))
+			n.Run(200 * ms)
+			n.Disks[victim].Faults.Full = false
+			if i%20 == 9 {
+				n.restore(victim, crashmodel.New())
+			} else if i%5 == 4 {
+				n.Restart(victim)
+			}
+			n.Run(time.Second)
+		}
+		n.Run(10 * time.Second)
+		for _, id := range n.IDs {
+			if left := n.pollAll(id, "a"); len(left) < 3 || len(left) > 20 || !slices.Equal(left, sent[len(sent)-len(left):]) {
+				t.Errorf("seed %d: %s has %v, want the end of %v", seed, id, left, sent)
+			}
+		}
+		n.Healthy()
+	}
+}
+
+// A peer retransmits a forwarded message to the owner's next incarnation, which has it in its journal.
+func TestForwardedMessageIsAppendedOnceAcrossARestart(t *testing.T) {
+	n := newNetwork(t, 1, 2, withDisk(Owner))
+	n.sendToAllKeys("n0", "1")
+	n.Cut = func(src, _ string) bool { return src == "n1" }
+	var frames [][]byte
+	n.OnMessage = func(m *nodetest.Message) {
+		if m.Dest == "n1" {
+			frames = append(frames, m.Data)
+		}
+	}
+	for _, key := range testKeys {
+		n.Ask("n0", sendFields(key, "2"))
+	}
+	n.Run(300 * ms)
+	n.Restart("n1")
+	n.Cut, n.OnMessage = nil, nil
+	for _, frame := range frames {
+		n.Nodes["n1"].Feed(frame)
+	}
+	n.Run(10 * time.Second)
+	if got := n.contents("n1"); len(got) != 2*len(testKeys) {
+		t.Errorf("n1 has %v, want two entries for each key", got)
+	}
+}
+
+// useStore sends to a key with short chunks and retention, commits, and polls from nodes that have just started.
+func (n *network) useStore(rounds int) (last int64) {
+	for i := range rounds {
+		if s := n.Call("n0", sendFields("a", fmt.Sprintf(`"%0100d"`, i))); s != nil && s.Type() == "send_ok" {
+			last = s.Int("offset")
+		}
+		if i%10 == 9 {
+			n.Call("n0", commitFields("a", last/2))
+			n.Restart("n1")
+			n.Call("n1", pollFields("a", last))
+			n.Call("n1", pollFields("a", last*2/3))
+			n.Call("n1", pollFields("a", 0))
+		}
+	}
+	return last
+}
+
+func TestRequestsToTheStoreMayFailAtAnyStep(t *testing.T) {
+	for seed := range uint64(4) {
+		n := newNetwork(t, seed, 2, Config{Strategy: CAS, ChunkBytes: 300, Retention: 5})
+		n.Route = func(m *nodetest.Message) []time.Duration {
+			if m.Dest != "lin-kv" || n.Simulator.Rand().IntN(4) > 0 {
+				return nil
+			}
+			n.Nodes[m.Src].Feed(fmt.Appendf(nil, `{"src":"lin-kv","dest":%q,"body":{"type":"error","code":11,"text":"busy","in_reply_to":%d}}`,
+				m.Src, m.Int("msg_id")))
+			return []time.Duration{}
+		}
+		last := n.useStore(120)
+		n.Route = nil
+		n.Run(5 * time.Second)
+		for _, id := range n.IDs {
+			left := n.pollAll(id, "a")
+			if len(left) < 60 || offsetIn(left[len(left)-1]) < int(last) || offsetIn(left[len(left)-1])-offsetIn(left[0]) != len(left)-1 {
+				t.Errorf("seed %d: %s has %d entries, which are not the end of the log", seed, id, len(left))
+			}
+		}
+		n.Healthy()
+	}
+}
+
+func TestInvalidDataInTheStoreIsLoggedAndNotServed(t *testing.T) {
+	source := newNetwork(t, 1, 2, Config{Strategy: CAS, ChunkBytes: 300, Retention: 5})
+	last, logged := source.useStore(80), 0
+	want := source.pollAll("n0", "a")
+	for _, key := range slices.Sorted(maps.Keys(source.Stores["lin-kv"])) {
+		if strings.Contains(key, "committed") {
+			continue
+		}
+		n := newNetwork(t, 1, 2, Config{Strategy: CAS, ChunkBytes: 300, Retention: 5})
+		n.Stores["lin-kv"] = maps.Clone(source.Stores["lin-kv"])
+		n.Stores["lin-kv"][key] = `"nonsense\n"`
+		for _, from := range []int64{last, last * 2 / 3, 0} {
+			for _, e := range entries(n.call("n0", pollFields("a", from)), "a") {
+				if offsetIn(e) >= offsetIn(want[0]) && !slices.Contains(want, e) {
+					t.Errorf("with invalid data at %s, a poll returned %s", key, e)
+				}
+			}
+		}
+		logged += min(n.warnings.FilterMessageSnippet("invalid log data").Len(), 1)
+		n.Healthy()
+	}
+	if logged < 3 {
+		t.Errorf("invalid data was logged for only %d keys", logged)
+	}
+}
+
+func TestFullRequestTableOmitsNoLog(t *testing.T) {
+	n := newNetwork(t, 1, 1, Config{Strategy: CAS})
+	for i := range 4 {
+		n.send("n0", fmt.Sprint(i), "1")
+	}
+	n.Options.Actors = []string{"rpc:mailbox=1,overflow=reject"}
+	n.Restart("n0")
+	if r := n.call("n0", `"type":"poll","offsets":{`+eachKey(4, `"%d":0`)+`}`); len(r.Msgs) != 4 {
+		t.Errorf("the poll returned %d of 4 logs", len(r.Msgs))
+	}
+}
+
+func TestSendsBeyondThePendingLimitAreRejected(t *testing.T) {
+	limits.KafkaPendingWrites.Set(t, 1)
+	n := newNetwork(t, 1, 1, Config{Strategy: CAS})
+	n.Ask("n0", sendFields("a", "1"))
+	r := n.call("n0", sendFields("a", "2"))
+	if n.Run(time.Second); r.Code != 11 || len(n.pollAll("n0", "a")) != 1 {
+		t.Errorf("the second send got %+v, and the log has %v", r, n.pollAll("n0", "a"))
+	}
+}

@@ -1,0 +1,84 @@
+package kv
+
+import (
+	"testing"
+	"time"
+
+	"eddy/internal/limits"
+	"eddy/internal/stateful"
+)
+
+func TestInvalidChunksAreRejected(t *testing.T) {
+	block := []byte{stateful.Mark, 'a'}
+	for _, from := range []chunkPosition{{Block: -1}, {Block: 1}, {Byte: -1}, {Byte: 2}} {
+		if _, found := chunkAt(stateful.Blocks{block}, from, 100); found {
+			t.Errorf("there is a chunk at %+v", from)
+		}
+	}
+	for name, c := range map[string]chunk{
+		"other position":  {From: chunkPosition{Byte: 1}, Data: block, Ends: []int{2}},
+		"too many blocks": {Data: []byte{stateful.Mark, stateful.Mark}, Ends: []int{1, 2}},
+		"empty block":     {Data: block, Ends: []int{0}},
+		"end beyond data": {Data: block, Ends: []int{3}},
+		"no mark":         {Data: []byte("ab"), Ends: []int{2}},
+	} {
+		d := download{blocks: 1}
+		if _, ok := d.add(c); ok || d.next != (chunkPosition{}) {
+			t.Errorf("%s: the chunk was accepted", name)
+		}
+	}
+}
+
+func TestChunksFollowTheSpeedOfTheLink(t *testing.T) {
+	const election, latency = 200 * time.Millisecond, 20 * time.Millisecond
+	p, now := chunkPace{bytes: limits.RaftChunkBytes.Get()}, time.Duration(0)
+	for _, bytesPerMs := range []int{4000, 100, 1000} {
+		var took time.Duration
+		for range 20 {
+			p.sends, p.requestedAt = 1, now
+			took = latency + time.Duration(p.bytes/bytesPerMs)*time.Millisecond
+			now += took
+			p.arrived(now, election, 1<<20)
+		}
+		if took < election/4 || took > election*2/3 {
+			t.Errorf("at %d bytes per ms, a chunk of %d bytes takes %v", bytesPerMs, p.bytes, took)
+		}
+	}
+	p.sends, p.requestedAt = 2, now
+	if p.overdue(now+election*3/2, election) || !p.overdue(now+maxRequestBackoff*election, election) {
+		t.Error("the timeout of the second request has not doubled")
+	}
+}
+
+func TestDamagedPartsAreDiscarded(t *testing.T) {
+	parts := split([]byte("a message in two parts"), 12)
+	var a assembly
+	if a.add(&part{Size: 1, Data: []byte("ab")}) != nil || a.add(&part{Size: 1}) != nil || a.add(&parts[0]) != nil {
+		t.Fatal("a message is complete without its parts")
+	}
+	parts[1].Data[0]++
+	if got := a.add(&parts[1]); got != nil {
+		t.Errorf("got the damaged message %q", got)
+	}
+}
+
+func TestInvalidSnapshotsAndEntriesAreErrors(t *testing.T) {
+	for _, data := range []string{"{", "\x00"} {
+		if _, err := restoreStore([]byte(data)); err == nil {
+			t.Errorf("the snapshot %q was restored", data)
+		}
+	}
+	if _, err := decodeCommands([]byte("[{")); err == nil {
+		t.Error("a truncated entry was decoded")
+	}
+	whole := batch{floor: 1, commands: []command{{Op: opTxn, To: []byte(`"a command"`), Serial: 1}}}.encode()
+	if _, err := decodeBatch(whole[:len(whole)-1]); err == nil {
+		t.Error("a truncated batch was decoded")
+	}
+	if _, err := restoreBlocks(nil, []byte{stateful.Mark, 0, 0x80}, nil); err == nil {
+		t.Error("a truncated head was restored")
+	}
+	if err := new(snapshotBlocks).install([]byte{stateful.Mark, 1}); err == nil {
+		t.Error("a snapshot was installed without its blocks")
+	}
+}
