@@ -171,3 +171,13 @@ func TestSendsBeyondThePendingLimitAreRejected(t *testing.T) {
 		t.Errorf("the second send got %+v, and the log has %v", r, n.pollAll("n0", "a"))
 	}
 }
+
+func TestOnlyFallbackForwardsToOwners(t *testing.T) {
+	for strategy, want := range map[Strategy]bool{CAS: false, Fallback: true} {
+		n, forwarded := newNetwork(t, 1, 2, Config{Strategy: strategy}), false
+		n.OnMessage = func(m *nodetest.Message) { forwarded = forwarded || m.Src == "n0" && m.Dest == "n1" }
+		if n.sendToAllKeys("n0", "1"); forwarded != want {
+			t.Errorf("%s: forwarded is %v, want %v", strategy, forwarded, want)
+		}
+	}
+}

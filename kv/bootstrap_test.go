@@ -174,3 +174,19 @@ func TestClusterThatLostItsMajorityRefusesForGood(t *testing.T) {
 		}
 	}
 }
+
+func TestAcceptanceOfAnotherBallotDoesNotCount(t *testing.T) {
+	b := newBootstraps(3)
+	for b.at[0].proposed == nil {
+		b.deliver(0, false)
+	}
+	proposer := b.at[0]
+	other := proposer.ballot
+	other.Round++
+	for place := 1; place < 3; place++ {
+		proposer.step(place, bootstrapBody{Kind: bootstrapAccepted, Ballot: other, ID: b.at[place].self})
+		if proposer.acceptors[place] {
+			t.Errorf("node %d counts as an acceptor", place)
+		}
+	}
+}

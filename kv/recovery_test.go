@@ -416,3 +416,12 @@ func TestAcknowledgedWritesSurviveDiskLossUnderLoad(t *testing.T) {
 		})
 	}
 }
+
+func TestRecoveryExplainsOnlyError11(t *testing.T) {
+	r, want := &replica{recovery: &recovery{phase: diverged}}, failed(22, "another value")
+	var got result
+	r.explain(func(res result) { got = res })(want)
+	if got.Text != want.Text {
+		t.Errorf("the text of error 22 has become %q", got.Text)
+	}
+}

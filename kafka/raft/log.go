@@ -32,6 +32,7 @@ type block struct {
 const (
 	separator = "\n" // does not occur in compact JSON
 
+	// This and [limits.KafkaBlockEntries] bound the scan for an offset. A longer value gets a block of its own.
 	blockBytesMax = 64 << 10
 )
 

@@ -282,18 +282,14 @@ func writeLogs(n int) string {
 }
 
 func readLogs(b *burst, id string) (found []int) {
-	// A poll of all keys may be rejected, but must not omit a key that has entries.
-	all := b.Call(id, `"type":"poll","offsets":{`+list(manyKeys, formatted(`"%d":0`))+`}`)
-	if all == nil || all.Type() == "error" && (all.Int("code") != 11 || len(b.Options.Actors) == 0) {
-		b.t.Fatalf("%s does not serve a poll of all keys: %v", id, all)
-	}
+	all := b.Must(id, `"type":"poll","offsets":{`+list(manyKeys, formatted(`"%d":0`))+`}`)
 	for key := range manyKeys {
 		for _, e := range poll(b.cluster, id, fmt.Sprint(key)) {
 			n := int(e[1])
 			if slices.Contains(found, n) || b.acknowledged(n) && b.Reply(b.requests[n]).Int("offset") != e[0] {
 				b.t.Fatalf("on %s, message %d is a duplicate or has the wrong offset %d", id, n, e[0])
 			}
-			if all.Type() != "error" && !strings.Contains(all.Text("msgs"), fmt.Sprintf(`"%d":[[`, key)) {
+			if !strings.Contains(all.Text("msgs"), fmt.Sprintf(`"%d":[[`, key)) {
 				b.t.Fatalf("on %s, a poll omits key %d: %s", id, key, all.Data)
 			}
 			found = append(found, n)

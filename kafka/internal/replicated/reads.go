@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"eddy/actor"
 	"eddy/actor/node/journal"
 	"eddy/internal/limits"
 	"eddy/kafka/internal/exchange"
@@ -21,7 +22,7 @@ func (r *replica) read(
 ) {
 	entries := l.Read(from, bound, limit)
 	if slices.ContainsFunc(entries, msglog.Entry.InJournal) {
-		r.fetch(c, pendingRead{l, from, bound, limit, entries, done})
+		r.fetch(c, pendingRead{log: l, from: from, bound: bound, limit: limit, entries: entries, done: done})
 	} else {
 		done(entries, nil)
 	}
@@ -40,6 +41,7 @@ func (r *replica) fetch(c *mailbox.Context, q pendingRead) {
 			at = append(at, e.At)
 		}
 	}
+	q.alone = len(r.reads) == 0
 	r.lastReadID++
 	id := r.lastReadID
 	r.reads[id] = q
@@ -55,6 +57,7 @@ type pendingRead struct {
 	limit       msglog.Budget
 	entries     []msglog.Entry
 	done        func([]msglog.Entry, error)
+	alone       bool // no other read was in flight when it was sent
 }
 
 // fetched delivers the journal records for a pendingRead.
@@ -70,6 +73,16 @@ func (fetched) MessageType() string { return "kafka.fetched" }
 func (r *replica) finishRead(c *mailbox.Context, m fetched) {
 	q := r.reads[m.id]
 	delete(r.reads, m.id)
+	if errors.Is(m.err, actor.ErrFull) { // --actor may have made the reader's mailbox smaller.
+		switch {
+		case len(r.reads) > 0:
+			r.queuedReads = append(r.queuedReads, q)
+			return
+		case !q.alone:
+			r.fetch(c, q)
+			return
+		}
+	}
 	if len(r.queuedReads) > 0 {
 		next := r.queuedReads[0]
 		r.queuedReads[0], r.queuedReads = pendingRead{}, r.queuedReads[1:]

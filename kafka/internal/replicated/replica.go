@@ -141,9 +141,10 @@ func (r *replica) poll(c *mailbox.Context, m mailbox.Poll, bound func(key string
 			p.add(i, l, r.page, nil)
 			continue
 		}
-		r.fetch(c, pendingRead{l, each.from, upTo, limit, slices.Clone(r.page), func(entries []msglog.Entry, err error) {
-			p.add(i, l, entries, err)
-		}})
+		r.fetch(c, pendingRead{
+			log: l, from: each.from, bound: upTo, limit: limit, entries: slices.Clone(r.page),
+			done: func(entries []msglog.Entry, err error) { p.add(i, l, entries, err) },
+		})
 	}
 }
 

@@ -111,3 +111,13 @@ func TestChainRejectsInvalidChunk(t *testing.T) {
 		}
 	}
 }
+
+func TestChainRemembersOnlyTheLatestIncarnations(t *testing.T) {
+	c := newChain()
+	for i := range maxIncarnations + 1 {
+		c.markSeen(fmt.Sprint(i), 1, 2)
+	}
+	if c.has("0", 1) || !c.has("1", 1) {
+		t.Errorf("the chain remembers %d incarnations, want the last %d", len(c.seen), maxIncarnations)
+	}
+}
