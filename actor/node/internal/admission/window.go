@@ -24,17 +24,21 @@ const (
 	// targetEpochs is how long the limit lets a request wait in that queue.
 	targetEpochs = 4
 	// collapseMisses is the number of requests that must miss their timeout, with no success between them, to start a
-	// limit without a climb. A few clients that wait for the end of an outage do not reach it.
+	// limit without a climb.
 	collapseMisses = 64
 
 	minLimit, maxLimit = 2, 1 << 24
+	// outageLimit replaces minLimit if the only sign of a queue is that requests time out. A partition has the same
+	// effect, and a few clients that wait for its end must not hold up each other.
+	outageLimit = 32
 )
 
 // window limits the number of requests of one type that are in progress.
 //
 // A long latency alone does not show a queue, because a request may wait on purpose or for a distant store. So there is
 // no limit until the latency climbs with the number of requests in progress while they finish in order, or until slow
-// replies coincide with timeouts or rejections. The limit then follows from Little's law: it is the number at which a request takes a little longer than it does without load.
+// replies coincide with timeouts or rejections. The limit then follows from Little's law: it is the number at which a
+// request takes a little longer than it does without load.
 type window struct {
 	open    int         // number of requests in progress
 	cohorts [epochs]int // the same by the epoch of their admission, modulo epochs
@@ -75,6 +79,7 @@ type climb struct {
 // limit is the state of a window that limits its requests. The zero value means that it does not.
 type limit struct {
 	size      int
+	least     int           // the smallest size
 	largest   int           // the largest size that a sample has supported
 	reachedAt time.Duration // when the limit last held up a request
 	healthyAt time.Duration // when size was last at least half of largest, or no request succeeded for long
@@ -152,13 +157,15 @@ func (w *window) endEpoch(end time.Duration, c clock) {
 	epoch := epochLength(c)
 	budget := min(w.base+targetEpochs*epoch, max(c.timeout*3/4, w.base+epoch))
 	if w.limit.size == 0 {
-		w.limit = limit{reachedAt: end, healthyAt: end}
-		switch {
-		case e.successes > 0 && w.climbs(e.sample, end, c), e.sample.latency > budget && (e.isOverloaded || e.misses > 0):
-			w.limit.size = maxLimit
+		w.limit = limit{size: maxLimit, least: minLimit, reachedAt: end, healthyAt: end}
+		switch isSlow := e.sample.latency > budget; {
+		case e.successes > 0 && w.climbs(e.sample, end, c), isSlow && e.isOverloaded:
+		case isSlow && e.misses > 0 && w.open > outageLimit && w.isInOrder(e.sample, end, epoch):
+			w.limit.least = outageLimit
 		case w.misses >= collapseMisses:
-			w.limit.size, w.limit.largest = minLimit, collapseMisses
+			w.limit.size, w.limit.least, w.limit.largest = outageLimit, outageLimit, 4*outageLimit
 		default:
+			w.limit = limit{}
 			return
 		}
 		w.climb, w.misses = climb{}, 0
@@ -179,7 +186,7 @@ func (w *window) climbs(s sample, end time.Duration, c clock) bool {
 	case s.latency < last.latency-step || !w.isInOrder(s, end, epochLength(c)):
 		w.climb = climb{last: s}
 	case s.latency < last.latency+step:
-	case s.open > last.open || s.latency > c.timeout/2:
+	case s.open > last.open || s.latency > c.timeout/2 && s.open > outageLimit:
 		w.climb = climb{s, w.climb.steps + 1}
 	default: // The latency has risen for another reason.
 		w.climb = climb{last: s}
@@ -209,7 +216,7 @@ func (l *limit) adjust(e *epochResult, budget, now, timeout time.Duration) {
 	case e.successes > 0:
 		l.size *= 2
 	}
-	l.size = min(max(l.size, minLimit), maxLimit)
+	l.size = min(max(l.size, l.least), maxLimit)
 	if e.successes > 0 {
 		l.succeeded = now
 	}
