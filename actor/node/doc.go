@@ -34,15 +34,19 @@
 // edge ignores it. It first waits for 100 ms, or for up to half of the timeout if the backlog keeps growing by itself.
 //
 // A node that knows that its clients have timeouts ([Node.RejectOverload]) also limits the requests of one type that
-// are in progress, once they take longer because there are more of them. It replies with error 11 to a client's request
-// that can no longer be served in time. A burst may use nearly the whole timeout. After the first rejection, requests
-// wait for at most a quarter of it, until none is waiting. These limits apply:
+// are in progress, if their latency keeps rising. It replies with error 11 to a client's request that can no longer be
+// served in time. A burst may use nearly the whole timeout. After the first rejection, requests wait for at most a
+// quarter of it, and their types take turns, until none is waiting. These limits apply:
 //
-//   - The edge holds 32 MiB for clients, or about 100,000 small requests. Beyond that, it rejects the oldest.
+//   - The edge holds 32 MiB for clients, or about 100,000 small requests. Beyond that, it rejects the oldest, unless the
+//     node has no peer or store to listen to, and the rest of a burst can wait in the pipe.
 //   - Messages from peers, and messages without a msg_id, are never rejected. If they fill the edge, the node stops
 //     reading. A node does not slow down its peers, so a strategy that sends them more than they can handle must do that.
-//   - A rejection costs about half as much as an echo. A node that cannot even reject its input falls behind, and cannot
-//     tell how long a request has been in the pipe.
+//   - The edge learns how long requests take from their replies. When an overload begins suddenly, those that it admits
+//     in the meantime may time out. Give an actor that takes more than 50 ms per message or call of Do a Capacity that it
+//     can work off within the timeout.
+//   - A node that cannot even reject its input as fast as it comes falls behind, and cannot tell how long a request has
+//     been in the pipe.
 //   - If requests wait for more than a second before they add to a backlog, it may be taken for background work.
 //
 // Any other node rejects nothing. It reads 1 MiB ahead, and then stops reading until there is space.

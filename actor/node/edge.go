@@ -1,6 +1,7 @@
 package node
 
 import (
+	"slices"
 	"time"
 
 	"eddy/actor"
@@ -34,6 +35,9 @@ type edge struct {
 	gauges   []kernel.Gauge
 	backlogs []admission.Backlog
 
+	suspect   kernel.Gauge  // see findSuspect
+	looksFrom time.Duration // when to look for it again
+
 	report overloadReport
 }
 
@@ -56,7 +60,7 @@ func (a admitted) Admitted() any { return a.Source }
 // RejectOverload declares that the node's clients have timeouts. The node then replies with error 11 to a client's
 // request that it cannot serve in time, before the request has any effect, so that it goes on serving as many as it can.
 // Without this call, or [Options.ClientTimeout], an overloaded node slows down its input instead, which suits a file.
-// Only a [Service] may call it.
+// To pipe a long file into a node that makes this call, set EDDY_CLIENT_TIMEOUT=none. Only a [Service] may call it.
 func (n *Node) RejectOverload() { n.edge.rejects = true }
 
 // withEdge is the option for the system of a node that receives input.
@@ -102,6 +106,7 @@ func (e *edge) start() {
 	if e.clientTimeout > 0 {
 		e.timeout, e.rejects = min(e.timeout, max(e.clientTimeout-replyMargin, e.clientTimeout/2)), true
 	}
+	e.rejects = e.rejects && e.clientTimeout >= 0
 	e.Start(e.timeout, e.rejects)
 	for _, m := range e.preInit.messages {
 		e.current = m
@@ -174,16 +179,38 @@ func (e *edge) Watch(b *admission.Backlog) {
 	e.Mailbox(b.Queue).Taken = q.Taken()
 }
 
+// lookInterval is how often an edge with slow requests looks for their mailbox.
+const lookInterval = 50 * time.Millisecond
+
+// findSuspect returns the mailbox in which slow requests seem to be waiting, or nil. That is one whose length is about
+// the number of requests in progress. It remains the suspect for as long as requests are slow.
+func (e *edge) findSuspect(now time.Duration) kernel.Gauge {
+	if !e.IsSlow(now) {
+		e.suspect = nil
+	} else if now >= e.looksFrom {
+		e.looksFrom = now + lookInterval
+		g, open := e.sys.Longest(), e.Open()
+		if g != nil && open <= 2*g.Length() && g.Length() <= 2*open && !e.IsRoute(g.Owner()) && (e.suspect == nil || g.Length() > e.suspect.Length()) {
+			e.suspect = g
+		}
+	}
+	return e.suspect
+}
+
 // Shared implements [admission.Node].
-func (e *edge) Shared() []admission.Backlog {
+func (e *edge) Shared(now time.Duration) []admission.Backlog {
 	e.gauges, e.backlogs = e.sys.Congested(e.gauges[:0]), e.backlogs[:0]
 	if e.rejects && e.stdout.Length() >= admission.MinRoom {
 		e.gauges = append(e.gauges, e.stdout)
 	}
+	suspect := e.findSuspect(now)
+	if suspect != nil && !slices.Contains(e.gauges, suspect) {
+		e.gauges = append(e.gauges, suspect)
+	}
 	for _, g := range e.gauges {
 		_, isWork := g.(*kernel.JobQueue)
 		b := admission.Backlog{Queue: g, Actor: g.Owner().Path(), Capacity: g.Owner().Capacity() + 1, IsOutput: g == e.stdout, IsWork: isWork}
-		if b.IsOutput {
+		if b.IsSuspect = g == suspect && g.Length() <= g.Owner().Capacity(); b.IsOutput {
 			b.Capacity = max(g.Owner().Capacity()/2, admission.MinRoom)
 		}
 		g.Watch(e.wake)

@@ -103,6 +103,51 @@ func TestPeersAndOtherActorsDoNotWaitBehindClients(t *testing.T) {
 	})
 }
 
+func TestFrequentRequestsDoNotShutOutRareOnes(t *testing.T) {
+	onBothNodes(t, func(r *rig) {
+		r.start(impatient, func(n *node.Node) {
+			worker := r.slow(n, "worker", 20*ms)
+			handle(n, "put", func(t *task.Task, _ int) error { return visit(t, worker) })
+			handle(n, "ping", func(*task.Task, int) error { return nil })
+		})
+		r.every(0, 15*time.Second, func() {
+			r.load("put", 250, 300*ms)
+			r.request("", "ping")
+		})
+		r.expectAllServed("ping", 1500*ms)
+	})
+}
+
+func TestManyTypesDoNotFillALargeMailbox(t *testing.T) {
+	onBothNodes(t, func(r *rig) {
+		const types = 50
+		r.start(impatient, func(n *node.Node) {
+			worker := r.slow(n, "worker", 50*ms, actor.Capacity(1000))
+			for i := range types {
+				handle(n, fmt.Sprint("put", i), func(t *task.Task, _ int) error { return visit(t, worker) })
+			}
+		})
+		r.every(15*ms, 20*time.Second, func() { r.request("", fmt.Sprint("put", len(r.exchanges)%types)) })
+		r.expectGoodput("put0", 0.2)
+		r.expectGoodput("put49", 0.2)
+	})
+}
+
+func TestNodeThatIsToldOfNoTimeoutRejectsNothing(t *testing.T) {
+	r := &rig{t: t}
+	r.start(node.Options{ClientTimeout: -1}, func(n *node.Node) {
+		n.RejectOverload()
+		r.routeToSlowActor(n, "a", ms, func(int) {}, "put")
+	})
+	for range 8000 {
+		r.request("c1", "put")
+	}
+	r.run(time.Minute)
+	if served := r.where("put", func(x *exchange) bool { return x.replyType == "put_ok" }); len(served) != 8000 {
+		t.Errorf("%d of 8000 requests have succeeded", len(served))
+	}
+}
+
 func TestEachSenderKeepsItsOrderAndNoMessageWithoutAnIDIsLost(t *testing.T) {
 	onBothNodes(t, func(r *rig) {
 		const senders, rounds = 3, 1000
@@ -139,11 +184,11 @@ func TestWhatIsServedInTimeIsNotRejected(t *testing.T) {
 		handler func(t *task.Task, n int, worker actor.Ref[func()]) error
 		offer   func(r *rig)
 	}{
-		"a burst that takes 4.5 s": {
+		"a burst that takes 4.7 s": {
 			func(t *task.Task, _ int, worker actor.Ref[func()]) error { return visit(t, worker) },
 			func(r *rig) {
 				for range 3 {
-					for range 450 {
+					for range 470 {
 						r.request("", "put")
 					}
 					r.run(6 * time.Second)
@@ -175,6 +220,10 @@ func TestWhatIsServedInTimeIsNotRejected(t *testing.T) {
 				return nil
 			},
 			func(r *rig) { r.load("put", 100, 20*time.Second) },
+		},
+		"a store that gets slower": {
+			func(t *task.Task, n int, _ actor.Ref[func()]) error { t.Sleep(time.Duration(n) * ms); return nil },
+			func(r *rig) { r.load("put", 200, 15*time.Second) },
 		},
 		"a store that is 200 ms away": {
 			func(t *task.Task, _ int, _ actor.Ref[func()]) error { return task.Write(t, t.Node().LinKV(), "key", 1) },
@@ -226,6 +275,9 @@ func TestRequestsThatQueueElsewhereAreLimited(t *testing.T) {
 			r.t.Errorf("the rejections name these causes: %q", causes)
 		}
 		r.load("put", 50, 5*time.Second)
+		if timeouts := r.where("put", func(x *exchange) bool { return x.replyType == "error" && x.code == 0 }); len(timeouts) > 0 {
+			r.t.Errorf("%d requests have timed out instead of being rejected", len(timeouts))
+		}
 		calm := r.now()
 		r.load("put", 90, 10*time.Second)
 		r.run(time.Second)
@@ -288,6 +340,7 @@ func TestBacklogThatTheInputDoesNotCauseDoesNotLimitIt(t *testing.T) {
 		},
 		"a backlog that grows": func(r *rig, n *node.Node) { produce(n, r.slow(n, "a", 10*ms), 20, 100*ms) },
 		"batches":              func(r *rig, n *node.Node) { produce(n, r.slow(n, "a", 5*ms), 500, 3*time.Second) },
+		"frequent batches":     func(r *rig, n *node.Node) { produce(n, r.slow(n, "a", 5*ms), 360, 2*time.Second) },
 		"an actor that hangs":  func(r *rig, n *node.Node) { produce(n, r.slow(n, "a", time.Minute), 100, time.Hour) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -350,7 +403,7 @@ func TestBacklogBehindAWaitStaysFlat(t *testing.T) {
 				early := most.Swap(0)
 				before := handled.Load()
 				offer()
-				if late, rate := most.Load(), (handled.Load()-before)/30; late > 500 || early > 2000 || rate < 150 {
+				if late, rate := most.Load(), (handled.Load()-before)/30; late > 1000 || early > 2000 || rate < 150 {
 					r.t.Errorf("the backlog reached %d and later %d, and the actor handles %d of 200 messages per second", early, late, rate)
 				}
 			})

@@ -65,42 +65,31 @@ type overloadReport struct {
 	rejected     int                       // since the node started
 	warnsFrom    time.Duration             // no warning is logged before this time
 	texts        map[overload.Cause]string // the texts of rejections
-
-	longest   kernel.Gauge  // the longest mailbox that was found recently; may be nil
-	looksFrom time.Duration // when to look for it again
 }
 
 const (
 	// warningInterval is the shortest time between two warnings of overload.
 	warningInterval = 5 * time.Second
-	// lookInterval is how often an edge with waiting messages looks for the longest mailbox.
-	lookInterval = 50 * time.Millisecond
 	// maxRejectionTexts is the number of texts that are cached.
 	maxRejectionTexts = 256
 )
 
-// explain returns the cause that users are told. If the requests of a type are slow, and most of them may be in one
-// mailbox, that actor is the cause.
-func (e *edge) explain(cause admission.Cause, now time.Duration) overload.Cause {
-	r := &e.report
-	if cause.Type == "" {
+// explain returns the cause that users are told.
+func (e *edge) explain(cause admission.Cause) overload.Cause {
+	switch {
+	case !e.rejects && e.stdout.Length() >= e.stdout.Owner().Capacity(): // The other actors are blocked.
+		return overload.Cause{Actor: e.stdout.Owner().Path()}
+	case cause.Type == "":
 		return overload.Cause{Actor: cause.Actor}
-	}
-	if now >= r.looksFrom {
-		if g := e.sys.Longest(); g != nil && (r.longest == nil || g.Length() >= r.longest.Length()) {
-			r.longest = g
-		}
-		r.looksFrom = now + lookInterval
-	}
-	if r.longest != nil && 2*r.longest.Length() >= cause.Open {
-		return overload.Cause{Actor: r.longest.Owner().Path()}
+	case e.suspect != nil && 2*e.suspect.Length() >= cause.Open:
+		return overload.Cause{Actor: e.suspect.Owner().Path()}
 	}
 	return overload.Cause{Type: cause.Type}
 }
 
 // noteRejection counts the rejection of the current message, and returns the text of its error.
 func (e *edge) noteRejection(reason admission.Cause, now time.Duration) string {
-	r, cause := &e.report, e.explain(reason, now)
+	r, cause := &e.report, e.explain(reason)
 	r.rejected++
 	r.Rejected++
 	r.cause = cause
@@ -117,7 +106,7 @@ func (e *edge) noteRejection(reason admission.Cause, now time.Duration) string {
 // noteWait warns if a message has been waiting for long. Otherwise it returns the time at which that will be so.
 func (e *edge) noteWait(now time.Duration) (retry time.Duration) {
 	read, reason := e.Oldest()
-	e.report.cause = e.explain(reason, now)
+	e.report.cause = e.explain(reason)
 	if long := kernel.Later(read, e.timeout/4); now < long {
 		return long
 	}

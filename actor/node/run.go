@@ -32,8 +32,9 @@ type Options struct {
 	Reader   *Reader       // input decoder, which simulated nodes may share; if nil, a new one is used
 
 	// ClientTimeout is how long the node's clients wait for a reply. If it is positive, the node rejects the requests that
-	// it cannot serve in that time; see [Node.RejectOverload]. If it is zero, a live node uses the environment variable
-	// EDDY_CLIENT_TIMEOUT, which `eddy test` sets.
+	// it cannot serve in that time, or in that of [Node.AnswerWithin] if it is shorter. If it is negative, the node rejects
+	// none, even after [Node.RejectOverload]. If it is zero, a live node uses the environment variable
+	// EDDY_CLIENT_TIMEOUT, which holds a duration or the word none; `eddy test` sets it.
 	ClientTimeout time.Duration
 
 	// Actors override the options of the actors whose paths match a pattern. Each has the form of the flag --actor,
@@ -58,11 +59,8 @@ func Run(service Service, o Options) error {
 	}
 	o, closeLog := o.withDefaults()
 	defer closeLog()
-	if text := os.Getenv(overload.TimeoutVariable); o.ClientTimeout == 0 && text != "" {
-		var err error
-		if o.ClientTimeout, err = time.ParseDuration(text); err != nil {
-			o.Log.Warn(overload.TimeoutVariable+" is ignored: expected a duration, such as 5s", zap.String("value", truncate(text)))
-		}
+	if o.ClientTimeout == 0 {
+		o.ClientTimeout = clientTimeoutFromEnv(o.Log)
 	}
 	o.Actors = slices.Concat(o.Actors, actorsFromEnv())
 	if err := overrides.CheckLive(o.Actors); err != nil {
@@ -95,6 +93,21 @@ func Run(service Service, o Options) error {
 		o.Log.Error("the node failed", errorField(err), stackField(err))
 	}
 	return err
+}
+
+// clientTimeoutFromEnv returns the value that the environment gives [Options.ClientTimeout].
+func clientTimeoutFromEnv(log *zap.Logger) time.Duration {
+	text := os.Getenv(overload.TimeoutVariable)
+	switch timeout, err := time.ParseDuration(text); {
+	case text == "":
+	case text == "none":
+		return -1
+	case err == nil && timeout > 0:
+		return timeout
+	default:
+		log.Warn(overload.TimeoutVariable+" is ignored: expected a positive duration, such as 5s, or none", zap.String("value", truncate(text)))
+	}
+	return 0
 }
 
 // newLive creates the actor systems of a live node. The stdout actor runs in a separate system that stops last, so that

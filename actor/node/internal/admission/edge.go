@@ -1,6 +1,7 @@
 package admission
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -16,7 +17,7 @@ type Node interface {
 	// Watch completes that reading if the queue may hold up a message.
 	Watch(*Backlog)
 	// Shared returns the long queues to which any message may lead. The edge does not keep the slice.
-	Shared() []Backlog
+	Shared(now time.Duration) []Backlog
 }
 
 // Cause is what holds up a message: the backlog of an actor, or the window of a type of request.
@@ -63,8 +64,13 @@ type Edge struct {
 
 	replies, peers lane
 	clients        []*lane // one for each route if the edge rejects, and one for all other messages
+	turns          []*lane // the result of clientsInTurn
 	senders        map[string]sender
-	length         int // number of waiting messages
+	length         int           // number of waiting messages
+	slowAt         time.Duration // when a reply last came late in its request's time, or 0
+	sharedHeldAt   time.Duration // when a shared queue last held up a message, or 0
+	heardAt        time.Duration // when a reply or a peer's message was last read, or 0
+	stalledAt      time.Duration // since when the node has not been reading its clients' requests as they come, or 0
 	clientBytes    int
 	standing       bool // a request has been rejected since no client was last waiting
 	serial         uint64
@@ -113,6 +119,11 @@ func (e *Edge) AddRoute(typ string, queue any) *Route {
 	r := &Route{typ: typ, index: len(e.routes), mailbox: e.mailboxes[queue], lane: e.clients[0]}
 	e.routes = append(e.routes, r)
 	return r
+}
+
+// IsRoute reports whether clients' messages have been admitted to a queue.
+func (e *Edge) IsRoute(queue any) bool {
+	return e.mailboxes[queue] != nil && e.mailboxes[queue].admitted[fromClient] > 0
 }
 
 // Start must be called once, after the last call of AddRoute and before the first message. timeout is how long the node
@@ -168,6 +179,11 @@ func (e *Edge) Oldest() (read time.Duration, cause Cause) {
 // keeps a copy.
 func (e *Edge) Offer(m *Message, now time.Duration) Decision {
 	l := e.laneOf(m)
+	if !e.isForClients(l) {
+		e.heardAt = now
+	} else if e.stalledAt > 0 {
+		m.Read = e.stalledAt // It may have been in the pipe since then.
+	}
 	m.Since = m.Read
 	if isFirst := e.length == 0 || l.isEmpty() && !e.isForClients(l); isFirst && m.Read == now && e.passes(l, m, now) {
 		e.admit(l, m, now)
@@ -220,6 +236,9 @@ func (e *Edge) count(l *lane, m *Message, change int) {
 			delete(e.senders, m.Src)
 		}
 	}
+	if e.clientBytes < MaxBytes/2 {
+		e.stalledAt = 0
+	}
 	l.rejecting, e.standing = l.rejecting && !l.isEmpty(), e.standing && e.clientBytes > 0
 }
 
@@ -238,20 +257,31 @@ func (e *Edge) Next(m *Message, now time.Duration) (Decision, Cause) {
 		e.count(l, m, -1)
 		return Reject, l.cause
 	}
-	for after := uint64(0); ; { // Try the lanes in the order of their first messages.
-		var next *lane
-		for _, l := range e.clients {
-			if !l.isEmpty() && l.first().serial > after && (next == nil || l.first().serial < next.first().serial) {
-				next = l
-			}
-		}
-		if next == nil {
-			return Wait, Cause{}
-		}
-		if after = next.first().serial; e.takeFrom(next, m, now) {
+	for _, l := range e.clientsInTurn(now) {
+		if e.takeFrom(l, m, now) {
+			e.serial++
+			l.servedAt = e.serial
 			return Admit, Cause{}
 		}
 	}
+	return Wait, Cause{}
+}
+
+// clientsInTurn returns the clients' lanes that have messages, in the order of those. Under overload the lanes take turns
+// instead, so that a frequent type of request does not shut out a rare one.
+func (e *Edge) clientsInTurn(now time.Duration) []*lane {
+	lanes, takeTurns := e.turns[:0], e.standing
+	for _, l := range e.clients {
+		if !l.isEmpty() {
+			lanes, takeTurns = append(lanes, l), takeTurns || now-l.first().Read > e.timeout/4
+		}
+	}
+	if e.turns = lanes; takeTurns {
+		slices.SortStableFunc(lanes, func(a, b *lane) int { return cmp.Compare(a.servedAt, b.servedAt) })
+	} else if len(lanes) > 1 {
+		slices.SortFunc(lanes, func(a, b *lane) int { return cmp.Compare(a.first().serial, b.first().serial) })
+	}
+	return lanes
 }
 
 // takeFrom moves the first message of a lane to m if it can be admitted.
@@ -277,8 +307,12 @@ func (e *Edge) expired(now time.Duration) *lane {
 		return nil
 	}
 	var largest *lane
-	if e.clientBytes > MaxBytes {
+	switch {
+	case e.clientBytes <= MaxBytes:
+	case e.standing || e.heardAt > 0 && now-e.heardAt < e.timeout:
 		largest = slices.MaxFunc(e.clients, func(a, b *lane) int { return a.bytes - b.bytes })
+	case e.stalledAt == 0: // Nothing has to overtake the rest of a large burst, so it can wait in the pipe.
+		e.stalledAt = max(now, 1)
 	}
 	for _, l := range e.clients {
 		for l.waiting.length > 0 {
@@ -303,8 +337,7 @@ func (e *Edge) expired(now time.Duration) *lane {
 func (e *Edge) maxWait(m *Message) time.Duration {
 	wait := e.timeout - deadlineMargin
 	if m.Route != nil {
-		w := &m.Route.window
-		wait -= max(w.latency, w.current.slowest) * 5 / 4
+		wait -= m.Route.window.expectedLatency() * 17 / 16
 	}
 	if e.standing {
 		wait = min(wait, e.timeout/4)
@@ -338,6 +371,7 @@ func (e *Edge) passes(l *lane, m *Message, now time.Duration) bool {
 		return hold(Cause{Actor: b.Actor}, retry)
 	}
 	if q, retry := e.closedQueue(from, now); q != nil {
+		e.sharedHeldAt = now
 		return hold(Cause{Actor: q.Actor}, retry)
 	}
 	if e.hasTicket(from, m) {
@@ -367,7 +401,11 @@ func (e *Edge) limitOf(box *mailbox, b *Backlog, from int, c clock) int {
 	case from == fromPeer:
 		return b.Capacity + peerRoom
 	case e.rejects:
-		return box.gates.clients.shortLimit(b, c)
+		limit := box.gates.clients.shortLimit(b, c)
+		if e.sharedHeldAt > 0 && c.now-e.sharedHeldAt < initialPatience { // What waits here will add to that backlog.
+			limit = min(limit, max(box.gates.clients.room, 2*minSlowRoom))
+		}
+		return limit
 	}
 	return b.Capacity
 }
@@ -385,7 +423,23 @@ func (e *Edge) admit(l *lane, m *Message, now time.Duration) {
 
 // Replied tells the edge about the reply to a request with a ticket.
 func (e *Edge) Replied(r Reply) {
+	if r.At-r.Ticket.admitted > e.timeout/4 {
+		e.slowAt = r.At
+	}
 	e.routes[r.Ticket.route-1].window.replied(r, clock{now: r.At, timeout: e.timeout})
+}
+
+// IsSlow reports whether requests have recently been slow or rejected.
+func (e *Edge) IsSlow(now time.Duration) bool {
+	return e.standing || e.slowAt > 0 && now-e.slowAt < e.timeout
+}
+
+// Open returns the number of requests with a ticket that are in progress.
+func (e *Edge) Open() (open int) {
+	for _, r := range e.routes {
+		open += r.window.open
+	}
+	return open
 }
 
 // ForgetRequests must be called if some replies could not be passed to Replied.

@@ -12,9 +12,9 @@ import (
 // fakeNode has mailboxes, identified by name, whose state the test sets.
 type fakeNode map[string]*Backlog
 
-func (n fakeNode) Mailbox(queue any) *Backlog { return n[queue.(string)] }
-func (fakeNode) Watch(*Backlog)               {}
-func (fakeNode) Shared() []Backlog            { return nil }
+func (n fakeNode) Mailbox(queue any) *Backlog   { return n[queue.(string)] }
+func (fakeNode) Watch(*Backlog)                 {}
+func (fakeNode) Shared(time.Duration) []Backlog { return nil }
 
 // fixture is an edge with a route to a full mailbox, and one for replies.
 type fixture struct {
@@ -61,6 +61,7 @@ func TestQueuesAreBoundedInBytes(t *testing.T) {
 		rejects, hasID bool
 	}{{"c1", true, true}, {"c1", true, false}, {"n1", true, true}, {"c1", false, true}} {
 		f, rejected, offered := newFixture(c.rejects), 0, 0
+		f.Offer(&Message{Message: wire.Message{Src: "n2", HasInReplyTo: true}, Read: 1}, 1) // The node must keep reading.
 		for ; offered < 1000 && !f.IsFull(); offered++ {
 			rejected += len(f.offer(wire.Message{Src: c.src, HasMsgID: c.hasID, Body: body}))
 		}
@@ -68,6 +69,22 @@ func TestQueuesAreBoundedInBytes(t *testing.T) {
 		if f.Bytes() > MaxBytes+2*len(body) || f.IsFull() == mayReject || (rejected > 0) != mayReject || f.Len()+rejected != offered {
 			t.Errorf("%+v: of %d messages, %d were rejected, and %d wait with %d bytes", c, offered, rejected, f.Len(), f.Bytes())
 		}
+	}
+}
+
+func TestLargeBurstWaitsInThePipeUntilItsTimeout(t *testing.T) {
+	f, body := newFixture(true), make([]byte, 1<<20)
+	offer := func(now time.Duration) {
+		f.Offer(&Message{Message: wire.Message{Src: "c1", HasMsgID: true, Body: body}, Route: f.work, Read: now}, now)
+	}
+	for !f.IsFull() {
+		if offer(time.Second); f.serve(time.Second) != nil {
+			t.Fatal("a request of the burst is rejected immediately")
+		}
+	}
+	offer(4 * time.Second) // This one has been in the pipe.
+	if waiting, rejected := f.Len(), len(f.serve(6*time.Second)); rejected != waiting {
+		t.Errorf("%d of %d requests are rejected at the timeout", rejected, waiting)
 	}
 }
 

@@ -7,20 +7,23 @@ import (
 
 // Backlog is a reading of a queue inside the node.
 type Backlog struct {
-	Queue    any    // identifies the queue; must be comparable
-	Actor    string // the path of the actor that owns the queue
-	Length   int
-	Capacity int  // the length at which the queue holds up the input
-	Taken    int  // increases as entries leave a long queue
-	Full     bool // the queue must not get another message, whatever has filled it
-	IsOutput bool // the queue holds the node's output
-	IsWork   bool // the queue holds blocking work, which may be waiting for further input
+	Queue     any    // identifies the queue; must be comparable
+	Actor     string // the path of the actor that owns the queue
+	Length    int
+	Capacity  int  // the length at which the queue holds up the input
+	Taken     int  // increases as entries leave a long queue
+	Full      bool // the queue must not get another message, whatever has filled it
+	IsOutput  bool // the queue holds the node's output
+	IsSuspect bool // the queue is within its capacity, but slow requests seem to be waiting in it
+	IsWork    bool // the queue holds blocking work, which may be waiting for further input
 }
 
 const (
-	// MinRoom is the length up to which no queue holds up the input, unless its capacity is smaller. With shorter
-	// queues, services that handle their messages in batches would lose throughput.
+	// MinRoom is the length that a queue may have unless its actor is very slow. With shorter queues, services that
+	// handle their messages in batches would lose throughput.
 	MinRoom = 32
+	// minSlowRoom is the length that any queue may have.
+	minSlowRoom = 2
 	// roomPeriod is how much work a queue may hold if that is more than MinRoom messages.
 	roomPeriod = 10 * time.Millisecond
 	// peerRoom is how much longer a queue may be for a peer's message than for a client's.
@@ -75,11 +78,19 @@ type gate struct {
 
 	trial        trial
 	pace         pace
+	isPaced      bool          // the gate reopens with a pace
 	lag          time.Duration // an estimate of how long admitted messages take to reach the queue
 	older, newer tally         // begin when the gate reopens; the older one gives the rate of the next pace
 
-	room int   // the number of messages that the queue takes in a roomPeriod
-	rate tally // begins when room is computed
+	overshoot int // the peak of the last wait in which the queue kept growing
+	repeats   int // how often in a row that peak has not risen
+	tolerated int // replaces the limit while the peaks seem to come from background work
+	doubts    int // how many repeats that takes; it rises whenever the queue exceeds such a limit
+
+	room         int      // the number of messages that the queue takes in a roomPeriod
+	rate         tally    // begins when room is computed
+	recent       [2]tally // begin an eighth of the timeout apart, the older one first
+	recentLength [2]int   // the length of the queue at those times
 }
 
 // trial is the state of a gate that tolerates a backlog. The zero value means that there is no trial.
@@ -113,12 +124,21 @@ type clock struct {
 
 func (c clock) tally() tally { return tally{c.now, c.admitted, true} }
 
-// shortLimit returns a limit for the queue that keeps its delay short.
+// shortLimit returns a limit for the queue that keeps its delay short. It is below MinRoom until the queue has shown
+// that it takes that many messages in a quarter of the timeout.
 func (g *gate) shortLimit(b *Backlog, c clock) int {
 	if c.now-g.rate.began >= roomPeriod {
 		g.room, g.rate = int(g.rate.per(roomPeriod, c)), c.tally()
 	}
-	return min(max(g.room, MinRoom), b.Capacity)
+	if span := c.timeout / 8; c.now-g.recent[1].began >= 2*span {
+		g.recent = [2]tally{c.tally(), c.tally()}
+		g.recentLength = [2]int{b.Length, b.Length}
+	} else if c.now-g.recent[1].began >= span {
+		g.recent = [2]tally{g.recent[1], c.tally()}
+		g.recentLength = [2]int{g.recentLength[1], b.Length}
+	}
+	taken := int(min(c.admitted-g.recent[0].admitted, 1<<30)) + g.recentLength[0] - b.Length
+	return min(max(g.room, min(taken+minSlowRoom, MinRoom)), b.Capacity)
 }
 
 // passes reports whether a message may enter, given the length at which the gate normally closes. If not, it returns
@@ -130,6 +150,10 @@ func (g *gate) passes(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 	if c.now-g.heldAt > c.timeout/2 && !g.closed && b.Length <= max(limit, g.trial.began/2) {
 		g.patience = 0 // The input has flowed freely for long, so it is not what has filled the queue.
 	}
+	if g.tolerated > 0 && b.Length >= g.tolerated {
+		g.tolerated, g.repeats, g.doubts = 0, 0, 2*g.doubts+1
+	}
+	limit = max(limit, g.tolerated)
 	g.followTrial(b.Length, limit)
 	if ok, retry = g.decide(b, limit, c); !ok {
 		g.heldAt = c.now
@@ -169,23 +193,29 @@ func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 	if end := g.closedAt + patience; c.now < end {
 		return false, end
 	}
-	if taken := b.Taken - g.midway.Taken; b.IsOutput && time.Duration(b.Length)*patience/2 > time.Duration(taken)*c.timeout/8 {
-		g.restartWait(c.now) // Whatever has filled the queue, replies would take too long to pass through it.
+	// What arrives in the first half of the wait may still be the effect of earlier input.
+	taken := b.Taken - g.midway.Taken
+	refilled := taken + b.Length - g.midway.Length
+	isTooSlow := time.Duration(b.Length)*patience/2 > time.Duration(taken)*c.timeout/8
+	if b.IsOutput && isTooSlow || g.direct && refilled <= 0 { // A message would only wait in this queue instead.
+		g.restartWait(c.now)
+		if taken == 0 {
+			return false, Never // The next entry that leaves the queue continues the wait.
+		}
 		return false, c.now + patience/2
 	}
-	g.beginTrial(b, patience, c)
+	if b.IsWork && taken == 0 && patience >= workPatience {
+		refilled = b.Length
+	}
+	g.noteOvershoot(limit)
+	g.beginTrial(b, refilled, patience, c)
 	return true, 0
 }
 
 func (g *gate) restartWait(now time.Duration) { g.closedAt, g.hasMidway = now, false }
 
-// beginTrial opens a gate whose patience has run out.
-func (g *gate) beginTrial(b *Backlog, patience time.Duration, c clock) {
-	// What arrives in the first half of the wait may still be the effect of earlier input.
-	refilled := b.Taken - g.midway.Taken + b.Length - g.midway.Length
-	if b.IsWork && b.Taken == g.midway.Taken && patience >= workPatience {
-		refilled = b.Length
-	}
+// beginTrial opens a gate whose patience has run out. refilled is the number of entries that have arrived by themselves.
+func (g *gate) beginTrial(b *Backlog, refilled int, patience time.Duration, c clock) {
 	slack := 1 + max(min(refilled, b.Length/2), trialTolerance)
 	if patience >= growthPatience { // The backlog may be growing by itself. Check that again after several such waits.
 		slack = max(slack, 16*(b.Length-g.midway.Length))
@@ -215,8 +245,22 @@ func (g *gate) followTrial(length, limit int) {
 	}
 }
 
-// reopen opens a gate whose queue has become short. If the queue had kept growing after the gate closed, the input
-// resumes at the rate that the queue has recently served.
+// noteOvershoot is called at the end of a wait. A queue that has grown far beyond its limit either gets the effects of
+// the input late, or has periodic background work. In the second case, the peak does not rise.
+func (g *gate) noteOvershoot(limit int) {
+	if g.direct || g.peak <= max(limit, g.trial.ceiling)+2*MinRoom {
+		return
+	}
+	if g.repeats++; g.peak > g.overshoot*5/4 {
+		g.repeats, g.isPaced = 0, g.isPaced || g.overshoot > 0
+	} else if g.repeats > g.doubts && g.peak > g.overshoot*3/4 {
+		g.tolerated = max(g.peak, g.overshoot) * 5 / 4
+	}
+	g.overshoot = g.peak
+}
+
+// reopen opens a gate whose queue has become short. If the queue overshoots more and more after the gate has
+// closed, the input resumes at the rate that the queue has recently served.
 func (g *gate) reopen(limit int, c clock) {
 	g.closed = false
 	if g.direct {
@@ -224,8 +268,10 @@ func (g *gate) reopen(limit int, c clock) {
 	}
 	// A wait lasts at least as long as messages take to reach the queue.
 	g.lag = max(g.lag, min(c.now-g.closedAt, c.timeout/4), minPacePeriod)
-	if overshot := g.peak > max(limit, g.trial.ceiling)+2*MinRoom; g.older.valid && (overshot || g.pace.isActive(c.now)) {
-		g.pace = pace{began: c.now, period: g.lag, quota: g.older.per(g.lag, c)*9/8 + 1, admitted: c.admitted}
+	g.noteOvershoot(limit)
+	if g.isPaced && g.older.valid {
+		quota := g.older.per(g.lag, c)*9/8 + 1
+		g.pace = pace{began: c.now, period: g.lag, quota: quota, admitted: c.admitted}
 	}
 	if !g.newer.valid || c.now-g.newer.began >= 2*g.lag {
 		g.older, g.newer, g.lag = cmp.Or(g.newer, c.tally()), c.tally(), g.lag*3/4

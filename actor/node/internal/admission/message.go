@@ -60,8 +60,9 @@ type lane struct {
 	waiting fifo
 	bytes   int
 
-	cause     Cause // what has most recently held up the first message
-	rejecting bool  // a request has been rejected since the lane was last empty
+	servedAt  uint64 // the value of Edge.serial when a waiting message was last admitted
+	cause     Cause  // what has most recently held up the first message
+	rejecting bool   // a request has been rejected since the lane was last empty
 }
 
 func (l *lane) isEmpty() bool { return l.overdue.length+l.waiting.length == 0 }

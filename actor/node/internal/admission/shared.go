@@ -46,7 +46,7 @@ func (s *sharedQueues) update(long []Backlog, now, memory time.Duration) {
 // closedQueue returns the longest shared queue that holds up messages from clients or from peers, or nil. It asks all
 // gates, so that their waits run concurrently.
 func (e *Edge) closedQueue(from int, now time.Duration) (closed *sharedQueue, retry time.Duration) {
-	long := e.node.Shared()
+	long := e.node.Shared(now)
 	if len(long) == 0 && len(e.shared.all) == 0 {
 		return nil, 0
 	}
@@ -54,11 +54,13 @@ func (e *Edge) closedQueue(from int, now time.Duration) (closed *sharedQueue, re
 	c := clock{now, e.timeout, e.admitted[from]}
 	retry = Never
 	for _, q := range e.shared.all {
-		if q.IsOutput && (from == fromPeer || !e.rejects) {
+		if (q.IsOutput || q.IsSuspect) && from == fromPeer {
 			continue
 		}
 		limit := q.Capacity
 		if q.IsOutput {
+			limit = max(q.gates.clients.shortLimit(&q.Backlog, c), MinRoom)
+		} else if q.IsSuspect {
 			limit = q.gates.clients.shortLimit(&q.Backlog, c)
 		}
 		if from == fromPeer {

@@ -38,7 +38,7 @@ const (
 // A long latency alone does not show a queue, because a request may wait on purpose or for a distant store. So there is
 // no limit until the latency climbs with the number of requests in progress while they finish in order, or until slow
 // replies coincide with timeouts or rejections. The limit then follows from Little's law: it is the number at which a
-// request takes a little longer than it does without load.
+// request takes nearly its whole timeout or, once requests fail, a little longer than it does without load.
 type window struct {
 	open    int         // number of requests in progress
 	cohorts [epochs]int // the same by the epoch of their admission, modulo epochs
@@ -78,12 +78,15 @@ type climb struct {
 
 // limit is the state of a window that limits its requests. The zero value means that it does not.
 type limit struct {
-	size      int
-	least     int           // the smallest size
-	largest   int           // the largest size that a sample has supported
-	reachedAt time.Duration // when the limit last held up a request
-	healthyAt time.Duration // when size was last at least half of largest, or no request succeeded for long
-	succeeded time.Duration // the end of the last epoch with a success
+	size       int
+	isStrict   bool          // requests have been rejected or have timed out
+	least      int           // the smallest size
+	perRequest time.Duration // what each request in progress adds to the latency
+	reachedAt  time.Duration // when the limit last held up a request
+
+	// These show whether the limit has any effect.
+	worst       sample        // the highest latency, and the most requests in progress, of any sample
+	futileSince time.Duration // since when requests have been nearly that slow with half as many in progress, or 0
 }
 
 // passes reports whether another request may start. If not, it returns when to ask again even if no reply has come.
@@ -96,6 +99,11 @@ func (w *window) passes(c clock, isOverloaded bool) (ok bool, retry time.Duratio
 	}
 	w.limit.reachedAt = c.now
 	return false, time.Duration(w.epoch+1) * epochLength(c)
+}
+
+// expectedLatency returns how long the next request may take once it is admitted.
+func (w *window) expectedLatency() time.Duration {
+	return max(w.latency, w.current.slowest, time.Duration(min(w.open+1, w.limit.size))*w.limit.perRequest)
 }
 
 func epochLength(c clock) time.Duration { return max(c.timeout/epochs, 1) }
@@ -157,24 +165,28 @@ func (w *window) endEpoch(end time.Duration, c clock) {
 	epoch := epochLength(c)
 	budget := min(w.base+targetEpochs*epoch, max(c.timeout*3/4, w.base+epoch))
 	if w.limit.size == 0 {
-		w.limit = limit{size: maxLimit, least: minLimit, reachedAt: end, healthyAt: end}
+		w.limit = limit{size: maxLimit, least: minLimit, reachedAt: end}
 		switch isSlow := e.sample.latency > budget; {
 		case e.successes > 0 && w.climbs(e.sample, end, c), isSlow && e.isOverloaded:
 		case isSlow && e.misses > 0 && w.open > outageLimit && w.isInOrder(e.sample, end, epoch):
 			w.limit.least = outageLimit
 		case w.misses >= collapseMisses:
-			w.limit.size, w.limit.least, w.limit.largest = outageLimit, outageLimit, 4*outageLimit
+			w.limit.size, w.limit.least = outageLimit, outageLimit
 		default:
 			w.limit = limit{}
 			return
 		}
 		w.climb, w.misses = climb{}, 0
 	}
-	w.limit.adjust(e, budget, end, c.timeout)
+	// A climb may also come from a store that gets slower, so the limit at first holds up only what would be too late.
+	if w.limit.isStrict = w.limit.isStrict || e.isOverloaded || 4*e.misses > e.successes; !w.limit.isStrict {
+		budget = max(budget, c.timeout*7/8-deadlineMargin)
+	}
+	w.limit.adjust(e, budget, end)
 	switch {
 	case end-w.limit.reachedAt > c.timeout:
 		w.limit = limit{}
-	case end-w.limit.healthyAt > c.timeout: // Requests stay slow although far fewer are in progress.
+	case e.successes > 0 && w.limit.futileSince > 0 && end-w.limit.futileSince > c.timeout:
 		w.limit, w.hasBase = limit{}, false
 	}
 }
@@ -204,23 +216,25 @@ func (w *window) isInOrder(s sample, end, epoch time.Duration) bool {
 }
 
 // adjust sets the size of a limit after an epoch. budget is how long a request should take.
-func (l *limit) adjust(e *epochResult, budget, now, timeout time.Duration) {
+func (l *limit) adjust(e *epochResult, budget, now time.Duration) {
 	switch {
 	case e.sample != sample{}:
 		// The additional request keeps a node from being starved by others that use the same queue.
 		fitting := int64(e.sample.open)*int64(budget)/int64(e.sample.latency) + 1
-		l.size = int(min(fitting, 2*int64(l.size)))
-		l.largest = max(l.largest, min(l.size, e.sample.open))
+		l.size, l.perRequest = int(min(fitting, 2*int64(l.size))), e.sample.latency/time.Duration(e.sample.open)
 	case e.misses > 0:
 		l.size /= 2
 	case e.successes > 0:
-		l.size *= 2
+		l.size, l.perRequest = 2*l.size, 0
 	}
 	l.size = min(max(l.size, l.least), maxLimit)
-	if e.successes > 0 {
-		l.succeeded = now
+	if e.successes == 0 {
+		return
 	}
-	if 2*l.size >= l.largest || now-l.succeeded > timeout {
-		l.healthyAt = now
+	l.worst = sample{max(l.worst.latency, e.sample.latency), max(l.worst.open, e.sample.open)}
+	if e.sample.latency <= max(budget, l.worst.latency*3/4) || 2*e.sample.open > l.worst.open && l.size > l.least {
+		l.futileSince = 0
+	} else if l.futileSince == 0 {
+		l.futileSince = now
 	}
 }
