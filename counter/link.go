@@ -86,7 +86,7 @@ type linkConfig struct {
 //     Until then, acked and receivedUpTo never decrease.
 //   - In contactConfirmed, peerIncarnation is not 0, and acked is at least confirmAt.
 //   - timerOverdue is set only in detectorWatching, which a link in a mesh never enters.
-//   - Every hello has had its reply. Other requests for a reply set owesReply until the next call of send.
+//   - The link replies to a hello immediately. Any other request for a reply sets owesReply until the next call of send.
 type crdtLink struct {
 	env    link.Env[linkCommand, peerSilent]
 	config linkConfig `eddy:"-"`

@@ -1,6 +1,7 @@
 package counter
 
-// This file names the states of a [crdtLink]. They are strings, so that the debugger shows their names.
+// This file names the states of a [crdtLink], whose comment in link.go lists the invariants between them. They are
+// strings, so that the debugger shows their names.
 
 // contactState records whether a link knows its neighbour's current incarnation.
 //
@@ -8,7 +9,7 @@ package counter
 // numbers, so a message from an unknown one may also be a late message from an earlier one. The link treats the sender
 // of the last message as the current incarnation, and assumes that it has nothing. If that sender replaces another
 // incarnation, it is confirmed only when it acknowledges a change that is newer than its first message, which an
-// earlier incarnation cannot do. Until then the link keeps sending hellos.
+// earlier incarnation cannot do. The link stores the number of that change in confirmAt, and keeps sending hellos.
 //
 //	needed             -> requested   the link has sent a message
 //	requested          -> needed      the neighbour has acknowledged a change before confirmAt

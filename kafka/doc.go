@@ -16,15 +16,15 @@
 //
 // Start with broker.go, which holds the actor kafka and the interface of a strategy; service.go spawns that actor. Then
 // read either internal/stored, which is the shorter, or internal/replicated. Neither imports the other. Each of these
-// packages imports only later ones, and describes its own files:
+// packages imports only later ones:
 //
-//	raft                  the strategy raft, a service of its own that shares only the last package
+//	raft                  the strategy raft, a service of its own that shares only internal/protocol
 //	internal/replicated   the strategies leaderless, owner and local, in which every node keeps every log
 //	internal/stored       the strategies cas and fallback, in which lin-kv keeps the logs
 //	internal/exchange     the links and the ticker; delivers items to peers, and forwards messages to a key's owner
 //	internal/pending      requests whose replies wait for lin-kv or another node
 //	internal/msglog       the entries of one key, as a data structure
-//	internal/mailbox      the broker's message type, and the clients' requests
+//	internal/mailbox      the broker's message type, and the clients' requests; mailbox/kafka names that type in traces
 //	internal/protocol     the wire format of these requests
 //
 // # State

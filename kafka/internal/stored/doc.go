@@ -11,6 +11,7 @@
 //	stored.go      divides the broker's requests among the logs
 //	chain.go       the format of one log, and its cached copy
 //	storedlog.go   the requests to lin-kv for one log; trim.go drops its oldest chunks
+//	timing.go      the timeouts of those requests
 //	seek.go        finds the end of a long log, and reads the skipped chunks for polls
 //
 // # State
