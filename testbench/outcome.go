@@ -104,6 +104,7 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 		Strict:            options.Strict,
 		Latency:           time.Duration(options.LatencyMs) * time.Millisecond,
 		Interrupted:       run.Interrupted,
+		MayOverload:       options.OpenLoop,
 	}
 	checks.Stopped, checks.Unfinished = run.stopped()
 	if options.Strict {

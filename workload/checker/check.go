@@ -48,6 +48,9 @@ type Options struct {
 	// lost if every node that acknowledged or returned it was killed afterwards. Like NodeOf, the function returns the
 	// node of a client process. Only broadcast and g-set use it.
 	KillsForget func(process int) string
+	// MayOverload is set for a run that measures capacity. A request that an overloaded node rejects is then never an
+	// error, not even in echo.
+	MayOverload bool
 }
 
 // Checker checks the histories of a workload.

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"eddy/internal/text/jsontext"
+	"eddy/internal/text/overload"
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/history"
@@ -65,7 +66,7 @@ func (e *Results) Verdict() checker.Verdict { return e.Valid }
 
 // check compares requests and replies. As in Maelstrom, a failed operation counts as a wrong reply, and one with an
 // unknown outcome is ignored.
-func check(h history.History, pairs history.Pairing, _ checker.Options) (checker.WorkloadResults, []checker.Witness, error) {
+func check(h history.History, pairs history.Pairing, o checker.Options) (checker.WorkloadResults, []checker.Witness, error) {
 	result := &Results{Errors: []Error{}}
 	var witnesses []checker.Witness
 	for i, op := range h {
@@ -74,6 +75,9 @@ func check(h history.History, pairs history.Pairing, _ checker.Options) (checker
 			continue
 		}
 		reply := h[completion]
+		if _, rejected := overload.FindRejection(reply.Error); rejected && o.MayOverload {
+			continue
+		}
 		if echo := echoOf(reply.Value); bytes.Equal(op.Value, echo) || history.Canonical(op.Value) == history.Canonical(echo) {
 			continue
 		}

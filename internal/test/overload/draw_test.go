@@ -36,7 +36,6 @@ const (
 	raft    = "--batch"
 )
 
-// subjects omits echo, whose checker accepts no error, not even a rejection.
 var subjects = []subject{
 	{"unique-ids", "", "ids", ""},
 	{"broadcast", "--strategy paced", "gossip gossip/link/*", "--interval"},
@@ -61,6 +60,8 @@ var subjects = []subject{
 	{"kafka", starter, "handlers broker rpc", ""},
 	{"lin-kv", starter, "handlers rpc", ""},
 	{"txn-rw-register", starter, "handlers store", ""},
+	{"echo", "", "echo", ""},
+	{"echo", starter, "handlers", ""},
 }
 
 // scenario is one run.
@@ -146,7 +147,7 @@ func (s scenario) build(t *testing.T) (node.Service, testbench.Options) {
 	o.Seed, o.NodeCount, o.LatencyMs, o.LatencyDist = s.seed, s.nodes, s.latencyMs, s.distribution
 	o.ServiceTime, o.Overrides, o.NoActorChecks, o.MaxWork = s.serviceTime, s.overrides, true, 1000
 	o.Topology = "total" // A node rejects only its own clients, so it cannot spare a neighbour that has more links.
-	o.OpenLoop = true // Otherwise thousands of clients would make final reads.
+	o.OpenLoop = true    // Otherwise thousands of clients would make final reads.
 	if s.workload == "txn-rw-register" {
 		o.ConsistencyModels = []string{"read-uncommitted"}
 	}

@@ -60,7 +60,10 @@ func TestDrawnRunsKeepServing(t *testing.T) {
 
 // In this run, kafka's final polls name more keys than a node can read from lin-kv before a poll times out.
 func TestPollOfManyKeysReturnsThemAll(t *testing.T) {
-	s := draw(5)
+	s := scenario{
+		subject: subject{workload: "kafka", flags: "--strategy cas"}, seed: 5, nodes: 5, latencyMs: 10, distribution: network.Exponential,
+		serviceTime: 6900 * time.Microsecond, overrides: []string{"stdout:service-time=13.8ms"}, load: 4.5,
+	}
 	s.check(t, s.calibrate(t))
 }
 
