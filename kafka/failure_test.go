@@ -181,3 +181,26 @@ func TestOnlyFallbackForwardsToOwners(t *testing.T) {
 		}
 	}
 }
+
+func TestFallbackNeverRejectsWhatTheOwnerHasAppended(t *testing.T) {
+	limits.KafkaPendingWrites.Set(t, 1)
+	n := newNetwork(t, 1, 2, Config{Strategy: Fallback})
+	n.sendToAllKeys("n0", "0")
+	n.Cut = func(_, dest string) bool { return dest == "n0" }
+	rejected := map[string]bool{}
+	for i := range 3 {
+		for _, key := range testKeys {
+			value := fmt.Sprintf(`"%s%d"`, key, i)
+			n.ask("n0", sendFields(key, value), func(r reply) { rejected[value] = r.Code == 11 })
+		}
+		n.Run(200 * ms)
+	}
+	n.Run(5 * time.Second)
+	n.Cut = nil
+	n.Run(10 * time.Second)
+	for _, entry := range n.contents("n1") {
+		if _, value, _ := strings.Cut(entry, ":"); rejected[value] {
+			t.Errorf("%s got error 11, and is in the log", entry)
+		}
+	}
+}

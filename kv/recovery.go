@@ -3,6 +3,7 @@ package kv
 import (
 	"cmp"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"time"
@@ -362,10 +363,15 @@ func (r *replica) settle(c *actor.Context[message], skipTerms bool) {
 		r.node.Log().Info(fmt.Sprintf("%s continues without having checked its data against %s", r.node.ID(), r.namesOf(missing)))
 	}
 	if skipTerms {
-		v.survey.term = max(v.survey.term, r.term) + termsSkipped/2 + c.Rand().Uint64N(termsSkipped/2)
+		v.survey.term = skippedTerm(v.survey.term, r.term, c.Rand())
 	}
 	v.survey.protectLast(r.ticks)
 	r.raiseTerm(v.survey.term)
+}
+
+// skippedTerm returns a random term that is far beyond the peers' and this replica's own.
+func skippedTerm(peers, own uint64, random *rand.Rand) uint64 {
+	return max(peers, own) + termsSkipped/2 + random.Uint64N(termsSkipped/2)
 }
 
 // raiseTerm makes the replica a follower in the given term, unless it has reached that term. The library does that for

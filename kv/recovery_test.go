@@ -2,6 +2,7 @@ package kv
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -424,4 +425,31 @@ func TestRecoveryExplainsOnlyError11(t *testing.T) {
 	if got.Text != want.Text {
 		t.Errorf("the text of error 22 has become %q", got.Text)
 	}
+}
+
+func TestSkippedTermIsBeyondAllKnownTerms(t *testing.T) {
+	const high = 10 * termsSkipped
+	random := rand.New(rand.NewPCG(1, 1))
+	if term := min(skippedTerm(1, high, random), skippedTerm(high, 1, random)); term < high+termsSkipped/2 {
+		t.Errorf("got term %d after term %d", term, high)
+	}
+}
+
+// A replica that has a leader knows that the cluster has its ID, so a delayed message must not start a survey.
+func TestDelayedMessageForAnotherIDIsIgnored(t *testing.T) {
+	c := newCluster(t, 1, 3, Config{Data: "simulated"})
+	c.must("n1", write(`"k"`, "1"))
+	c.Run(5 * time.Second)
+	c.OnMessage = func(m *nodetest.Message) {
+		if m.Body["query"] != nil {
+			t.Errorf("a survey has started: %s", m.Data)
+		}
+	}
+	from, to := raftID(0, 0), raftID(1, 7)
+	body, err := json.Marshal([][]byte{marshal(&pb.Message{Type: pb.MsgHeartbeat.Enum(), From: &from, To: &to})})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.Nodes["n2"].Feed(fmt.Appendf(nil, `{"src":"n1","dest":"n2","body":{"type":"raft","m":%s}}`, body))
+	c.Run(time.Second)
 }

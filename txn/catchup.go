@@ -166,7 +166,8 @@ func (s *store) beginTransfer(p *peer, has versions) {
 }
 
 func (s *store) continueTransfer(p *peer) {
-	for p.transfer != nil && p.link.QueuedBytes() < limits.TxnTransferBytes.Get() && p.link.Queued() <= s.config.QueueMax/2 {
+	window := limits.TxnQueueBytes.Get() / 4 // A transfer that overflowed the queue would start again for ever.
+	for p.transfer != nil && p.link.QueuedBytes() < window && p.link.Queued() <= s.config.QueueMax/2 {
 		s.pushPart(p)
 	}
 }

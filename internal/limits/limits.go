@@ -101,10 +101,8 @@ var (
 
 // The limits of package txn.
 var (
-	// TxnQueueBytes limits the items that are queued for an unresponsive peer.
+	// TxnQueueBytes limits the items that are queued for an unresponsive peer. A transfer fills a quarter of it.
 	TxnQueueBytes = define("TxnQueueBytes", 8<<20, 2048, 8192)
-	// TxnTransferBytes is the size up to which a transfer fills a link's queue.
-	TxnTransferBytes = define("TxnTransferBytes", 2<<20, 128, 1024)
 	// TxnPartBytes is the size of a part of a transfer, unless the line limit is lower or a single write is longer.
 	TxnPartBytes = define("TxnPartBytes", 256<<10, 128, 512)
 )

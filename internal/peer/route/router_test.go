@@ -131,3 +131,14 @@ func TestFewChildrenLookForOneThatHasJustFallenSilent(t *testing.T) {
 		r.Expire(timerRound)
 	}
 }
+
+func TestSuccessfulRoundTripsLowerTheRetries(t *testing.T) {
+	r := New(&scriptHost{Script: new(transcript.Script)}, Config{Layout: Layout{3, 0}, Self: 1, Window: 400 * time.Millisecond})
+	r.losses.retries = 1
+	for range successesPerRetry {
+		r.measure(r.peer(0), time.Millisecond)
+	}
+	if got := r.Timing(0).Retries; got != 0 {
+		t.Errorf("%d retries after %d round trips without a loss, want 0", got, successesPerRetry)
+	}
+}

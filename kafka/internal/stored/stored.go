@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
 	cluster "eddy/internal/peer/peers"
@@ -73,7 +74,12 @@ func (s *Strategy) Send(c *mailbox.Context, m mailbox.Send) {
 	}
 	s.forwarder.Send(c, to, key, w, s.config.Patience, func(offset wire.Appender, err error) {
 		if err != nil {
-			s.append(c, key, w, mailbox.RequestTimeout-s.config.Patience, m.Finish)
+			s.append(c, key, w, mailbox.RequestTimeout-s.config.Patience, func(offset wire.Appender, err error) {
+				if err != nil { // Even if this node rejects the message, the owner may have appended it.
+					err = actor.ErrTimeout
+				}
+				m.Finish(offset, err)
+			})
 			return
 		}
 		m.Finish(offset, nil)
