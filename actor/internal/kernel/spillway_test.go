@@ -1,0 +1,44 @@
+package kernel
+
+import (
+	"slices"
+	"testing"
+)
+
+// messageChannel is the part of a typed channel that a spillway uses.
+type messageChannel struct {
+	typed
+	entries chan Parcel
+}
+
+func (c messageChannel) len() int { return len(c.entries) }
+
+func (c messageChannel) offer(p Parcel) bool {
+	c.entries <- p
+	return true
+}
+
+// A sender has seen an unused spillway, and puts its message into the channel only after the marker. Its next message
+// goes to the spillway, and must not overtake the first.
+func TestSpillwayDoesNotOvertakeOneMessageBehindTheMarker(t *testing.T) {
+	channel := messageChannel{entries: make(chan Parcel, 8)}
+	a := &Actor{typed: channel}
+	a.id.sys = &System{}
+	a.box.held = newCounter()
+	q := liveQueue{a}
+	s := newSpillway(q)
+	s.intake <- Parcel{Message: "second"}
+	a.box.held.increment()
+	s.atMarker = true
+	channel.offer(Parcel{Message: "first"})
+
+	b := <-s.store
+	s.takeBatch(b)
+	var order []any
+	for p, found := s.front.Pop(false); found; p, found = s.front.Pop(false) {
+		order = append(order, p.Message)
+	}
+	if order = append(order, (<-channel.entries).Message); !slices.Equal(order, []any{"first"}) || (<-channel.entries).Signal != markerSignal {
+		t.Errorf("the actor gets %v, want the first message and then another marker", order)
+	}
+}
