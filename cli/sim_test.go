@@ -123,6 +123,24 @@ func TestSameSeedLeavesTheSameFiles(t *testing.T) {
 	}
 }
 
+// A failure is explained from a second run with a full trace, which makes the messages between nodes longer.
+func TestTracingDoesNotChangeARunWithSlowLinks(t *testing.T) {
+	for _, workload := range []string{"broadcast", "kafka", "lin-kv"} {
+		o := testbench.Defaults(eddy.Workloads)
+		o.Workload, o.Seed, o.NodeCount, o.Concurrency, o.Rate, o.TimeLimit = workload, 1, 3, "2n", 20, time.Second
+		o.Bandwidth = 50_000
+		s := simulated(t, o, "")
+		plain := s.Run()
+		s.Actors.Trace.Mode = node.TraceFull
+		c, written := s.Watched(nil, t.TempDir())
+		traced := sim.Run(s.Options, c)
+		written.Close()
+		if plain.Run.Digest == 0 || traced.Run.Digest != plain.Run.Digest {
+			t.Errorf("%s: the digest is %d without a trace, and %d with one", workload, plain.Run.Digest, traced.Run.Digest)
+		}
+	}
+}
+
 func TestAnotherSeedIsAnotherRun(t *testing.T) {
 	o, _ := challengeOptions(t, "3c", 1)
 	s := simulated(t, o, "")

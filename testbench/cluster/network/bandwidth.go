@@ -13,7 +13,8 @@ func (n *Network) transmit(m *Message, to *endpoint, fate Fate) {
 		to.busyUntil = make(map[string]time.Duration)
 	}
 	now, falls := n.clock.Now(), to.falls
-	takes := time.Duration(float64(len(m.Body)) / float64(n.config.Bandwidth) * float64(time.Second))
+	size := len(trace.WithoutMark(m.Body)) // Tracing must not change a run.
+	takes := time.Duration(float64(size) / float64(n.config.Bandwidth) * float64(time.Second))
 	end := max(now, to.busyUntil[m.Src]) + takes
 	to.busyUntil[m.Src] = end
 	m.Due += end - now

@@ -24,7 +24,8 @@
 //     sent. A duplicated message counts as one message with one send and two receives, because
 //     Maelstrom counts message ids.
 //   - With [Config.Bandwidth], each link between servers transmits the bodies of its messages one after another, from
-//     a queue without a limit. A message's latency begins when it has been transmitted. Packets are not limited.
+//     a queue without a limit. A message's latency begins when it has been transmitted. Packets are not limited,
+//     and the field that tracing adds to a body takes no time.
 //   - Messages in flight to a node that goes down ([Network.Down]) are lost, and so are those that
 //     arrive before it is up again, including the requests of clients.
 //
