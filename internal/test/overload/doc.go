@@ -10,7 +10,7 @@
 // The test also reports the goodput: the requests that are served in time, as a share of the capacity. Continuous
 // integration runs a sample. After a change to the edge of a node or to a service, run more:
 //
-//	go test -tags check ./internal/test/overload -v -runs 500
-//	go test -tags check ./internal/test/overload -v -seed 17
-//	go test -tags check ./internal/test/overload -v -run Table  # the table in docs/performance.md
+//	go test -tags check ./internal/test/overload -v -timeout 0 -run Drawn -runs 500
+//	go test -tags check ./internal/test/overload -v -run Drawn -seed 17
+//	EDDY_CHECK=1 go test -tags check ./internal/test/overload -v -run Table  # for docs/performance.md
 package overload

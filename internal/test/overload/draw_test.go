@@ -40,7 +40,7 @@ var subjects = []subject{
 	{"unique-ids", "", "ids", ""},
 	{"broadcast", "--strategy paced", "gossip gossip/link/*", "--interval"},
 	{"broadcast", "--strategy batch", "gossip gossip/link/*", "--interval --leaf-interval"},
-	{"broadcast", "--strategy flood", "gossip gossip/link/*", ""},
+	{"broadcast", "--strategy flood", "gossip", ""}, // Slow links would only defer work, which hides the capacity.
 	{"g-set", "", "gossip gossip/link/*", "--interval --leaf-interval"},
 	{"g-counter", "--strategy crdt", "counter", ""},
 	{"pn-counter", "--strategy seq-kv", "counter rpc", ""},
@@ -93,13 +93,15 @@ func logUniform(r *rand.Rand, low, high float64) float64 {
 func draw(seed uint64) scenario {
 	r := rand.New(rand.NewPCG(seed, 0))
 	s := scenario{subject: pick(r, subjects...), seed: seed, nodes: 1 + r.IntN(9), load: logUniform(r, 0.5, 10)}
+	s.latencyMs, s.distribution = pick[int64](r, 0, 2, 10, 30), pick(r, network.Distributions()...)
 	switch s.flags {
 	case "--strategy flood": // It sends a message for each value and pair of nodes.
 		s.nodes = min(s.nodes, 4)
-	case "--strategy chunks": // With more nodes, some lose the race for the root until they time out, at any load.
-		s.nodes = min(s.nodes, 2)
+	case "--strategy cas": // Each node reads what all others wrote. In a larger cluster, that outlasts the overload.
+		s.nodes = min(s.nodes, 5)
+	case "--strategy chunks": // Otherwise some nodes lose the race for the root until they time out, at any load.
+		s.nodes, s.latencyMs = min(s.nodes, 2), min(s.latencyMs, 2)
 	}
-	s.latencyMs, s.distribution = pick[int64](r, 0, 2, 10, 30), pick(r, network.Distributions()...)
 	if s.latencyMs == 0 {
 		s.distribution = network.Constant
 	}
@@ -109,7 +111,7 @@ func draw(seed uint64) scenario {
 	case s.workload == "lin-kv": // Its clients wait for only a second.
 		millis = 1
 	case s.interval == raft: // The leader limits the cluster.
-		millis = 3
+		millis = 3 - s.nodes/6
 	}
 	slowest := time.Duration(logUniform(r, 1, 2) * float64(millis) * float64(time.Millisecond)).Round(100 * time.Microsecond)
 	switch interval := (4 * time.Duration(s.nodes) * slowest).Round(time.Millisecond); s.interval {

@@ -150,7 +150,7 @@ func (s scenario) check(t *testing.T, c capacity) result {
 	timeout := seen.timeout
 	calm := warmUp + 3*timeout
 	calmRate := c.operations / 2
-	if s.workload == "lin-kv" && s.flags == starter { // While most of its clients are idle, this workload uses only the first node.
+	if s.workload == "lin-kv" { // While most of its clients are idle, this workload uses only the first node.
 		calmRate /= float64(s.nodes)
 	}
 	// A service that works in batches may still be busy at half of its capacity, so the recovery is checked at a quarter.

@@ -15,10 +15,11 @@ import (
 // requests is a recorder that follows the clients' requests.
 type requests struct {
 	testbench.Discard
-	timeout time.Duration
-	all     []request
-	open    map[requestID]int // indexes into all
-	late    int               // number of replies that came after the timeout
+	timeout  time.Duration
+	all      []request
+	open     map[requestID]int // indexes into all
+	inFlight map[int64]int     // the same by the ID of the message, until the node has received it
+	late     int               // number of replies that came after the timeout
 }
 
 type requestID struct {
@@ -27,8 +28,8 @@ type requestID struct {
 }
 
 type request struct {
-	sent, replied time.Duration
-	outcome       outcome
+	sent, received, replied time.Duration
+	outcome                 outcome
 }
 
 type outcome uint8
@@ -47,7 +48,7 @@ func (r *requests) Sent(at time.Duration, m *network.Message) {
 	body, _ := decoder.DecodeBody(m.Src, m.Dest, m.Body)
 	if wire.IsClient(m.Src) {
 		if body.Type != "init" {
-			r.open[requestID{m.Src, body.MsgID}] = len(r.all)
+			r.open[requestID{m.Src, body.MsgID}], r.inFlight[m.ID] = len(r.all), len(r.all)
 			r.all = append(r.all, request{sent: at})
 		}
 		return
@@ -63,11 +64,24 @@ func (r *requests) Sent(at time.Duration, m *network.Message) {
 	code, _ := strconv.Atoi(string(text))
 	switch q.replied = at; {
 	case at-q.sent > r.timeout:
-		r.late++
+		if q.received-q.sent <= maxHiddenDelay {
+			r.late++
+		}
 	case body.Type != "error" || code >= 20:
 		q.outcome = served
 	case code == 11:
 		q.outcome = rejected
+	}
+}
+
+// maxHiddenDelay is how long a request may take to reach its node. It can wait behind a peer's message that is in flight,
+// which the node cannot see.
+const maxHiddenDelay = 50 * time.Millisecond
+
+func (r *requests) Received(at time.Duration, m *network.Message) {
+	if i, found := r.inFlight[m.ID]; found {
+		r.all[i].received = at
+		delete(r.inFlight, m.ID)
 	}
 }
 
@@ -97,7 +111,7 @@ func (r *requests) offered(from, to time.Duration) (rate, shareServed float64) {
 }
 
 func newRequests(o *testbench.Options) *requests {
-	r := &requests{timeout: o.ClientTimeout, open: make(map[requestID]int)}
+	r := &requests{timeout: o.ClientTimeout, open: make(map[requestID]int), inFlight: make(map[int64]int)}
 	if timeout := o.Workloads[0].Timeout; timeout != nil {
 		r.timeout = timeout(o.LatencyMs)
 	}

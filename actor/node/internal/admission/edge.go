@@ -133,7 +133,7 @@ func (e *Edge) Start(timeout time.Duration, rejects bool) {
 	e.timeout, e.rejects = min(max(timeout, time.Millisecond), longest), rejects
 	for _, r := range e.routes {
 		if rejects {
-			r.lane = &lane{}
+			r.lane, r.mailbox.gates.clients.hasDeadline = &lane{}, true
 			e.clients = append(e.clients, r.lane)
 		}
 	}

@@ -66,7 +66,8 @@ func (g *gates) passes(from int, b *Backlog, limit int, c clock) (ok bool, retry
 // closed for its patience opens on trial, and stays open for as long as the backlog does not grow. Each trial doubles
 // the patience, so a backlog that the input does cause soon gets the time to drain.
 type gate struct {
-	direct bool // admitted messages enter the queue immediately, so the gate needs no pace
+	direct      bool // admitted messages enter the queue immediately, so the gate needs no pace
+	hasDeadline bool // they must also get through it well within their timeout
 
 	heldAt    time.Duration // when the gate or its pace last held up a message
 	closed    bool
@@ -197,7 +198,7 @@ func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 	taken := b.Taken - g.midway.Taken
 	refilled := taken + b.Length - g.midway.Length
 	isTooSlow := time.Duration(b.Length)*patience/2 > time.Duration(taken)*c.timeout/8
-	if b.IsOutput && isTooSlow || g.direct && refilled <= 0 { // A message would only wait in this queue instead.
+	if (b.IsOutput || g.hasDeadline) && isTooSlow || g.direct && refilled <= 0 { // A message would only wait in this queue instead.
 		g.restartWait(c.now)
 		if taken == 0 {
 			return false, Never // The next entry that leaves the queue continues the wait.
