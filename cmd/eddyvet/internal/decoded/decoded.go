@@ -3,6 +3,7 @@ package decoded
 
 import (
 	"fmt"
+	"go/ast"
 	"go/token"
 	"go/types"
 	"slices"
@@ -173,9 +174,10 @@ func (t test) acceptsStandard() bool {
 }
 
 // testsOf returns the tests in a package. The checked assertions of one value, as in a type switch, are one test.
+// Outside a type switch, so are those of one expression. The test includes the types of later unchecked assertions.
 func testsOf(p *program.Program) (tests []test) {
-	checked := map[ssa.Value]int{} // indexes in tests
 	for _, f := range p.Funcs {
+		checked := map[any]int{} // indexes in tests, by value and by expression
 		add := func(v ssa.Value, wanted types.Type, pos token.Pos, problem string) {
 			if isAny(v.Type()) && pos.IsValid() {
 				tests = append(tests, test{v, []types.Type{wanted}, problem, pos, f})
@@ -198,19 +200,60 @@ func testsOf(p *program.Program) (tests []test) {
 			case *ssa.Lookup:
 				add(i.Index, nil, i.Pos(), "the use as a map key panics")
 			case *ssa.TypeAssert:
-				if n, found := checked[i.X]; found && i.CommaOk {
-					tests[n].types = append(tests[n].types, i.AssertedType)
-					continue
+				expression := expressionOf(i.X)
+				if _, found := checked[i.X]; found || isCaseClause(f, i.Pos()) {
+					expression = i.X
+				}
+				if n, found := checked[expression]; found {
+					if tests[n].types = append(tests[n].types, i.AssertedType); i.CommaOk {
+						continue
+					}
 				}
 				n := len(tests)
 				add(i.X, i.AssertedType, i.Pos(), "the assertion to "+nameOf(i.AssertedType)+" fails")
 				if i.CommaOk && len(tests) > n {
-					checked[i.X] = n
+					checked[i.X], checked[expression] = n, n
 				}
 			}
 		}
 	}
 	return tests
+}
+
+// isCaseClause reports whether a clause of a switch in f begins at pos.
+func isCaseClause(f *ssa.Function, pos token.Pos) bool {
+	if f.Syntax() == nil {
+		return false
+	}
+	for n := range ast.Preorder(f.Syntax()) {
+		if clause, ok := n.(*ast.CaseClause); ok && clause.Case == pos {
+			return true
+		}
+	}
+	return false
+}
+
+// expressionOf returns a key that is equal for repeated evaluations of a variable, a field or an element.
+func expressionOf(v ssa.Value) any {
+	switch v := v.(type) {
+	case *ssa.Const:
+		return v.String()
+	case *ssa.UnOp:
+		return [2]any{expressionOf(v.X), v.Op}
+	case *ssa.Field:
+		return [2]any{expressionOf(v.X), v.Field}
+	case *ssa.FieldAddr:
+		return [2]any{expressionOf(v.X), v.Field}
+	case *ssa.Index:
+		return [2]any{expressionOf(v.X), expressionOf(v.Index)}
+	case *ssa.IndexAddr:
+		return [2]any{expressionOf(v.X), expressionOf(v.Index)}
+	case *ssa.Lookup:
+		return [2]any{expressionOf(v.X), expressionOf(v.Index)}
+	case *ssa.TypeAssert:
+		return [2]any{expressionOf(v.X), nameOf(v.AssertedType)}
+	}
+	return v
 }
 
 func describe(v ssa.Value) string {

@@ -23,6 +23,15 @@ func Serve(n *node.Node) error {
 		switch body["n"].(type) {
 		case int, float64:
 		}
+		if _, ok := body["w"].(int); ok {
+		} else if _, ok := body["w"].(float64); ok {
+		}
+		if _, ok := body["list"].([]any)[0].(int); !ok {
+			_ = body["list"].([]any)[0].(float64)
+		}
+		if _, ok := body["other"].(int); ok { // want `the assertion to int fails`
+		} else if _, ok := body["other"].(int64); ok {
+		}
 		var byWire, byNode []any
 		_, _ = wire.Unmarshal(nil, &byWire), n.Unmarshal(nil, &byNode)
 		_ = byWire[0] == "r" // want `holds raw JSON.*use Node.Unmarshal`
