@@ -6,9 +6,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -19,17 +21,28 @@ type repository struct {
 }
 
 // repositoryAddress matches the addresses that Git accepts, and module paths. The groups are the scheme, the host, the
-// port or colon, the path and the revision. A user name is left out.
-var repositoryAddress = regexp.MustCompile(`^((?:https?|ssh|git|git\+ssh)://)?(?:[^/@]+@)?([\w-]+(?:\.[\w-]+)*)(:\d*/|[:/])([\w~.+-][\w~.+/-]*)(?:@(\w[\w.+-]*))?$`)
+// port or colon, the path and the revision with its @. A user name is left out.
+var repositoryAddress = regexp.MustCompile(`^((?:https?|ssh|git|git\+ssh)://)?(?:[^/@]+@)?([\w-]+(?:\.[\w-]+)*)(:\d*/|[:/])([\w~.+-][\w~.+/-]*)(@[^ %:]*)?$`)
 
-// remedyOfAddress is the advice for a repository whose address cannot be written in go.mod.
-const remedyOfAddress = "go.mod names a repository by a host with a dot and without a port, so give an address such as " +
-	"example.org/eddy.git, and map it to the real one with git config --global url.REAL.insteadOf https://example.org/eddy"
+// usableRevision matches the revisions that the go command accepts, with their @.
+var usableRevision = regexp.MustCompile(`^@\w[\w.+-]*$`)
+
+// These are the advice for a repository whose address cannot be written in go.mod.
+const (
+	remedyOfAlias = "give an address such as example.org/eddy.git, and map it to the real one with " +
+		"git config --global url.REAL.insteadOf https://example.org/eddy"
+	remedyOfAddress = "go.mod names a repository by a host with a dot and without a port, so " + remedyOfAlias
+)
 
 // parseRepository converts the address of a repository, which may end with @REVISION. It returns nil and no error if
 // the text is not an address. Its errors do not quote the address, which may contain a password.
 func parseRepository(address string) (*repository, error) {
 	m := repositoryAddress.FindStringSubmatch(address)
+	if plain := strings.NewReplacer(" ", "-", "%20", "-").Replace(address); m == nil && plain != address {
+		if r, _ := parseRepository(plain); r != nil {
+			return nil, errors.New("--eddy: the address cannot be used, because go.mod allows no space in it: " + remedyOfAlias)
+		}
+	}
 	if m == nil && strings.Contains(address, "://") {
 		return nil, errors.New("--eddy: the address cannot be used: " + remedyOfAddress)
 	}
@@ -42,20 +55,26 @@ func parseRepository(address string) (*repository, error) {
 		return nil, nil
 	case !strings.Contains(host, "."), separator != "/" && (scheme != "" || separator != ":"):
 		return nil, fmt.Errorf("--eddy: the address of %s cannot be used: %s", host, remedyOfAddress)
+	case m[5] == "@":
+		return nil, errors.New("--eddy: the revision after @ is missing: give a commit, or remove the @ to use HEAD")
+	case m[5] != "" && !usableRevision.MatchString(m[5]):
+		return nil, errors.New("--eddy: the go command accepts no revision with a slash or another special character: " +
+			"give its commit, which git rev-parse prints")
 	}
 	// The suffix tells the go command to use Git. It knows that of these hosts, and rejects the suffix there.
 	if path = strings.TrimSuffix(path, ".git"); host != "github.com" && host != "bitbucket.org" {
 		path += ".git"
 	}
-	return &repository{Path: host + "/" + path, Revision: cmp.Or(m[5], "HEAD")}, nil
+	return &repository{Path: host + "/" + path, Revision: cmp.Or(strings.TrimPrefix(m[5], "@"), "HEAD")}, nil
 }
 
-// fetch downloads the module, checks that it has the given path, and returns its go.mod file and the commit.
+// fetch downloads the module, checks that it has the given path and suits the starters, and returns its go.mod file and
+// the commit.
 func (r *repository) fetch(module string) (mod []byte, commit string, err error) {
 	out, err := r.runGo(os.TempDir(), "mod", "download", "-json", r.Path+"@"+r.Revision)
 	var download struct {
-		Error, GoMod string
-		Origin       struct{ Hash string }
+		Error, GoMod, Dir string
+		Origin            struct{ Hash string }
 	}
 	if json.Unmarshal(out, &download); download.Error != "" {
 		err = errors.New(download.Error)
@@ -67,7 +86,21 @@ func (r *repository) fetch(module string) (mod []byte, commit string, err error)
 	if mod, err = os.ReadFile(download.GoMod); err == nil && directive(mod, "module") != module {
 		err = fmt.Errorf("--eddy %s: its go.mod does not declare the module %s", r.Path, module)
 	}
+	if err == nil && !suitsStarters(os.DirFS(download.Dir)) {
+		err = fmt.Errorf("--eddy %s@%s is too old for this starter, which calls Node.UseRecommended: give a later commit, "+
+			"such as the one that this program was built from", r.Path, r.Revision)
+	}
 	return mod, cmp.Or(download.Origin.Hash, r.Revision), err
+}
+
+// suitsStarters reports whether Eddy's source declares Node.UseRecommended, which is the latest addition that the
+// starters need. Compiling the project would be a complete check, but takes minutes.
+func suitsStarters(source fs.FS) bool {
+	names, _ := fs.Glob(source, "actor/node/*.go")
+	return slices.ContainsFunc(names, func(name string) bool {
+		text, _ := fs.ReadFile(source, name)
+		return bytes.Contains(text, []byte("*Node) UseRecommended("))
+	})
 }
 
 // runGo runs the go command in a directory, and returns its output. The repository may be private, so the command

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"eddy/internal/test/testscale"
 )
@@ -23,7 +24,12 @@ func TestAddressesBecomeModulePaths(t *testing.T) {
 		"https://me:secret@example.org:8443/eddy":    "without a port",
 		"git@server:eddy.git":                        "a host with a dot",
 		"file:///srv/eddy.git":                       "insteadOf",
-		"https://me:secret@example.org/a b":          "cannot be used",
+		"https://me:secret@example.org/a b":          "no space",
+		"example.org/my%20team/eddy.git":             "no space",
+		"example.org/eddy.git@feature/x":             "give its commit",
+		"git@example.org:team/eddy.git@HEAD~1":       "give its commit",
+		"https://example.org/eddy.git@":              "after @ is missing",
+		"missing/my eddy":                            "--eddy: stat",
 		"../missing/eddy":                            "--eddy: stat",
 		"missing/eddy":                               "--eddy: stat",
 	} {
@@ -35,6 +41,23 @@ func TestAddressesBecomeModulePaths(t *testing.T) {
 		if !strings.Contains(got, want) || err == nil && got != want || strings.Contains(got, "secret") {
 			t.Errorf("%s: got %s, want %s", address, got, want)
 		}
+	}
+}
+
+func TestOnlyAProjectThatNeedsEddyTakesARepository(t *testing.T) {
+	source, err := FindSource(testRepository)
+	if err == nil {
+		_, err = Write(Project{Dir: t.TempDir(), Lang: "python", Workload: "echo", Eddy: source})
+	}
+	if !strings.Contains(fmt.Sprint(err), "remove --eddy") {
+		t.Errorf("the error is %v", err)
+	}
+}
+
+func TestCommitMustHaveWhatTheStartersCall(t *testing.T) {
+	old := fstest.MapFS{"actor/node/node.go": {Data: []byte("package node\n\nfunc (n *Node) ID() string { return n.id }\n")}}
+	if isOld, isCurrent := suitsStarters(old), suitsStarters(os.DirFS("../..")); isOld || !isCurrent {
+		t.Errorf("an old commit suits the starters: %v; this one does: %v", isOld, isCurrent)
 	}
 }
 

@@ -230,6 +230,9 @@ func newPage(p Project) (*page, error) {
 			s.Files = append(s.Files, f)
 		}
 	}
+	if s.repository != nil && !s.NeedsEddy {
+		return nil, fmt.Errorf("--eddy: a project in %s does not depend on Eddy's repository: remove --eddy, or use --lang go", p.Lang)
+	}
 	if s.NeedsEddy {
 		s.Setup, s.Eddy = "", "./node"
 		if err := s.requireEddy(); err != nil {
