@@ -23,8 +23,9 @@
 // A task must not wait while it holds a lock, is inside [sync.Once.Do], or has called [runtime.LockOSThread]. The first
 // two block all handlers as soon as another one gets there, and the last is a fatal error of Go's runtime.
 //
-// A task may poll. In a simulation, where calls take no time, those that only repeat earlier ones then take 0.5 to 5
-// ms.
+// A task may poll. In a simulation, where calls take no time, those that only repeat earlier ones then take 5 µs
+// for each task that polls, and more as the loop goes on, up to 5 ms. On its own, a loop of 5,000 identical calls takes
+// about 40 ms, and one of 15,000 reaches a deadline of 5 s.
 //
 // # Termination
 //
@@ -38,19 +39,24 @@
 // After that time, or once the node stops, a call sends its request but does not return, and the node warns that it has
 // cut a deferred function short.
 //
-// A deferred function that was called by an ordinary return, and is waiting at the deadline, is terminated like any
-// other code. To release several things in that case too, defer each release separately:
+// Go does not show whether a function was called by an ordinary return. So a deferred function that is already waiting
+// at the deadline is abandoned like any other code, and the node logs only the termination. To finish a release in that
+// case too, make it safe to repeat, and defer it twice:
 //
-//	for _, key := range keys {
-//		if err := lock(t, key); err != nil {
-//			return reply{}, err
+//	released := false
+//	release := func() {
+//		if !released {
+//			unlock(t, key) // It changes the lock only if this task still holds it.
+//			released = true
 //		}
-//		defer unlock(t, key)
 //	}
+//	defer release() // This call has 5 s if the deadline interrupts the other.
+//	defer release()
 //
 // A termination does not replace a panic. While deferred functions run for a panic, their calls return errors instead
 // when the time is up, so that the panic continues and is logged. If they still wait 100 times, only its stack is
-// logged.
+// logged. If a deferred function panics during a panic, Go discards the earlier value. The log then has the later value,
+// and a stack that shows where each of the panics began.
 //
 // A waiting task occupies a goroutine. The test bench, simtest and [actor.Explore] release these when a run ends. A test
 // that steps an [actor.Simulator] itself releases them by killing its nodes and running the simulator.

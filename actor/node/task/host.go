@@ -58,6 +58,7 @@ type host struct {
 	lastID   uint64           `eddy:"-"` // the ID of the latest strand
 	steps    int              `eddy:"-"` // the number of strands that run steps of Each
 	sleeping kernel.Sleeps    `eddy:"-"` // the number of strands of handlers that are in Sleep
+	polling  int              `eddy:"-"` // the number of strands that [strand.pace] is delaying
 	idle     []*worker        `eddy:"-"`
 
 	// These fields are nil in a live node, whose state cannot be inspected.

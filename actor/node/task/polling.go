@@ -21,10 +21,11 @@ const (
 	// maxDistinctCalls is the number of different calls after which all take time. A loop may count its attempts.
 	maxDistinctCalls = 50_000
 
-	// A delayed call takes a fraction of the time that its loop has taken so far, within these bounds. That keeps the
-	// simulation of a long wait cheap.
-	minPollDelay, maxPollDelay = 500 * time.Microsecond, 5 * time.Millisecond
-	pollDelayDivisor           = 64
+	// A delayed call first takes about as long as a live one, so that a finite loop ends in time. That is minPollDelay for
+	// each strand that polls, because they share one actor. Later it takes a fraction of the time that its loop has taken
+	// so far, up to maxPollDelay. That keeps the simulation of a long wait cheap.
+	minPollDelay, maxPollDelay = 5 * time.Microsecond, 5 * time.Millisecond
+	pollDelayDivisor           = 2048
 )
 
 // series describes the consecutive calls of a strand between which no time has passed, apart from their own delays.
@@ -37,8 +38,8 @@ type series struct {
 	request uint64          // the digest of the current call's request, unless that goes to a store
 }
 
-// add adds a call that has ended now, and returns its delay.
-func (p *series) add(now time.Duration, call func() uint64) (delay time.Duration) {
+// add adds a call that has ended now, and returns its delay. others is the number of strands that are being delayed.
+func (p *series) add(now time.Duration, others int, call func() uint64) (delay time.Duration) {
 	if now != p.next {
 		*p = series{next: now}
 	}
@@ -48,7 +49,7 @@ func (p *series) add(now time.Duration, call func() uint64) (delay time.Duration
 	if len(p.seen) < maxDistinctCalls && !p.isRepetition(call()) {
 		return 0
 	}
-	delay = min(max(p.delayed/pollDelayDivisor, minPollDelay), maxPollDelay)
+	delay = min(max(p.delayed/pollDelayDivisor, time.Duration(others+1)*minPollDelay), maxPollDelay)
 	p.next += delay
 	p.delayed += delay
 	return delay
@@ -91,9 +92,11 @@ func (s *strand) pace(result *resumption, describe func() string) {
 		}
 		return digest([]any{describe(), s.series.request, reply, result.Err != nil})
 	}
-	delay := s.series.add(h.actor.System().Executor().Elapsed(), call)
+	delay := s.series.add(h.actor.System().Executor().Elapsed(), h.polling, call)
 	s.series.request = 0
 	if delay > 0 {
+		h.polling++
+		defer func() { h.polling-- }()
 		s.sleep(delay, describe)
 	}
 }

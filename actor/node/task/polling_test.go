@@ -24,9 +24,9 @@ func TestPollingLetsVirtualTimePass(t *testing.T) {
 		"steps": func(t *task.Task, sum actor.Ref[add], _ int) { inSteps(t, 3, func(int) { _, _ = callAdd(t, sum, 0) }) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			maxAttempts := 500
+			maxAttempts := 10_000
 			if name == "counted" {
-				maxAttempts = 51_000
+				maxAttempts = 60_000
 			}
 			c := start(t, serving(func(t *task.Task, sum actor.Ref[add], _ int) (int, error) {
 				for attempt := range maxAttempts {
@@ -47,7 +47,7 @@ func TestPollingLetsVirtualTimePass(t *testing.T) {
 
 func TestEndlessPollingEndsAtTheDeadline(t *testing.T) {
 	c, log := startLogged(t, serving(func(t *task.Task, sum actor.Ref[add], _ int) (int, error) {
-		for range 2000 {
+		for range 16_000 {
 			_, _ = callAdd(t, sum, 0)
 		}
 		return 0, nil
@@ -79,5 +79,33 @@ func TestCallsThatMakeProgressTakeNoTime(t *testing.T) {
 	wantReply(t, c.Call("n0", `"type":"work"`), "work_ok")
 	if at := c.Simulator.Elapsed(); at != 0 {
 		t.Errorf("the calls took %v", at)
+	}
+}
+
+func TestFiniteLoopOfIdenticalCallsEndsInTime(t *testing.T) {
+	c := start(t, serving(func(t *task.Task, sum actor.Ref[add], _ int) (int, error) {
+		for range 5000 {
+			_, _ = callAdd(t, sum, 0)
+		}
+		return 0, nil
+	}))
+	wantReply(t, c.Call("n0", `"type":"work"`), "work_ok")
+	if at := c.Simulator.Elapsed(); at > 50*time.Millisecond {
+		t.Errorf("the calls took %v", at)
+	}
+}
+
+func TestStrandsThatPollShareTheirCalls(t *testing.T) {
+	calls := 0
+	c := start(t, serving(func(t *task.Task, sum actor.Ref[add], _ int) (int, error) {
+		inSteps(t, 50, func(int) {
+			for ; t.Elapsed() < 50*time.Millisecond; calls++ {
+				_, _ = callAdd(t, sum, 0)
+			}
+		})
+		return 0, nil
+	}))
+	if wantReply(t, c.Call("n0", `"type":"work"`), "work_ok"); calls > 20_000 {
+		t.Errorf("the steps made %d calls", calls)
 	}
 }

@@ -227,3 +227,46 @@ func TestBackgroundTaskRestartsAfterItsDeferredFunctions(t *testing.T) {
 		t.Errorf("the task started at %s", got)
 	}
 }
+
+func TestPanicOfADeferredFunctionKeepsThePositionOfAnEarlierOne(t *testing.T) {
+	for _, handler := range []func(*task.Task){
+		func(*task.Task) { defer func() { panic("later") }(); panicHere() },
+		func(t *task.Task) { defer func() { t.Sleep(time.Hour); panic("later") }(); panicHere() },
+		func(t *task.Task) {
+			defer t.Sleep(time.Hour)
+			defer func() { panic("later") }()
+			defer panicHere()
+			t.Sleep(time.Hour)
+		},
+	} {
+		c, log := startLogged(t, doing(handler))
+		wantReply(t, c.Call("n0", `"type":"work"`), `"type":"error"`)
+		c.Run(time.Minute)
+		wantMatches(t, log.String(), `panicked: later.*panicHere\(.{0,8}\\n\\t[^\\]*termination_test.go:\d+`)
+	}
+}
+
+// This is the remedy in the package's documentation.
+func TestReleaseThatIsDeferredTwiceOutlastsTheDeadline(t *testing.T) {
+	for work, wantAttempts := range map[time.Duration]int{time.Second: 1, 4750 * time.Millisecond: 2, time.Hour: 1} {
+		attempts, released := 0, false
+		c, _ := startLogged(t, doing(func(t *task.Task) {
+			release := func() {
+				if !released {
+					attempts++
+					t.Sleep(100 * time.Millisecond)
+					free(t, 0)
+					released = true
+				}
+			}
+			defer release()
+			defer release()
+			t.Sleep(work)
+		}))
+		c.Call("n0", `"type":"work"`)
+		c.Run(time.Minute)
+		if got := fmt.Sprint(c.Stores["lin-kv"]); got != `map[0:"free"]` || attempts != wantAttempts {
+			t.Errorf("after %v of work and %d attempts, the store has %s", work, attempts, got)
+		}
+	}
+}
