@@ -1,13 +1,19 @@
 package node
 
 import (
+	"fmt"
+
 	"eddy/actor/node/wire"
 	"eddy/internal/text/jsontext"
 )
 
-// appendMessage is [wire.AppendMessage], but fields may also be a whole body, such as a map that a request or a reply
-// was decoded into; see [withoutHeader]. The type of h changes if such a body is an error reply.
-func appendMessage(dst []byte, h *wire.Header, fields any) ([]byte, error) {
+// appendMessage is [wire.AppendMessage] in the node's form, but fields may also be a whole body, such as a map that a
+// request or a reply was decoded into; see [withoutHeader]. The type of h changes if such a body is an error reply.
+func (n *Node) appendMessage(dst []byte, h *wire.Header, fields any) ([]byte, error) {
+	fields, err := n.inChosenForm(fields)
+	if err != nil {
+		return dst, fmt.Errorf("message of type %q cannot be encoded: %w", h.Type, err)
+	}
 	line, err := wire.AppendMessage(dst, *h, fields)
 	if err == nil {
 		return line, nil
@@ -22,39 +28,56 @@ func appendMessage(dst []byte, h *wire.Header, fields any) ([]byte, error) {
 	return wire.AppendMessage(dst, *h, payload)
 }
 
-// encodeFields is [wire.Encode] for the fields of a request, which may also be a whole body.
-func encodeFields(fields any) (wire.Encoded, error) {
+// encodeFields is [wire.Encode] in the node's form for the fields of a request, which may also be a whole body.
+func (n *Node) encodeFields(fields any) (wire.Encoded, error) {
+	fields, err := n.inChosenForm(fields)
+	if err != nil {
+		return nil, fmt.Errorf("fields cannot be encoded: %w", err)
+	}
 	encoded, err := wire.Encode(fields)
 	if err != nil {
 		if payload, typ, _ := withoutHeader(fields); typ != "" {
-			return payload, nil
+			return wire.Encode(payload)
 		}
 	}
 	return encoded, err
 }
 
-// withoutHeader encodes the fields of a body except type, msg_id and in_reply_to, and returns the type as JSON, or "".
-// ok is false if the body cannot be encoded as an object.
+// inChosenForm encodes a struct or a map if the node has chosen [wire.AnyStandard]. It returns other fields unchanged.
+func (n *Node) inChosenForm(fields any) (any, error) {
+	switch fields.(type) {
+	case nil, wire.Appender, wire.Raw:
+		return fields, nil
+	}
+	if n.anyForm != wire.AnyStandard {
+		return fields, nil
+	}
+	return n.anyForm.Marshal(fields)
+}
+
+// withoutHeader encodes a body without its type, msg_id and in_reply_to, and returns the type as JSON, or "". ok is
+// false if the body cannot be encoded as an object.
 //
 // Only a reply or a body with a type has its header replaced. In other fields, a msg_id is a mistake: the sender
 // expects a reply that the node would not deliver.
-func withoutHeader(body any) (payload wire.Encoded, typ string, ok bool) {
-	nested, err := wire.Encode(struct{ B any }{body})
+func withoutHeader(body any) (payload wire.Raw, typ string, ok bool) {
+	object, err := wire.AnyRaw.Marshal(body)
 	if err != nil {
 		return nil, "", false
 	}
-	ok = jsontext.Fields(nested[len(`"B":`):], func(name, value []byte) bool {
+	payload = wire.Raw("{")
+	ok = jsontext.Fields(object, func(name, value []byte) bool {
 		switch jsontext.Unquote(name) {
 		case "type":
 			typ = string(value)
 		case "msg_id", "in_reply_to":
 		default:
-			if len(payload) > 0 {
+			if len(payload) > 1 {
 				payload = append(payload, ',')
 			}
 			payload = append(append(append(payload, name...), ':'), value...)
 		}
 		return true
 	})
-	return payload, typ, ok
+	return append(payload, '}'), typ, ok
 }

@@ -61,7 +61,7 @@ type readReply[V any] struct {
 
 // Read reads the value of a key.
 func Read[M, V any](c *actor.Context[M], kv KV, key any, o KVOptions, wrap func(actor.Answer[V]) M) {
-	sendRequest(c, kv.node, kv.newCall(o, newStep("read", readFields{key})), wrapValue(wrap))
+	sendRequest(c, kv.node, kv.newCall(o, kv.node.newStep("read", readFields{key})), wrapValue(wrap))
 }
 
 // wrapValue returns a function that extracts the value from the reply to a read and passes it to wrap.
@@ -73,7 +73,7 @@ func wrapValue[M, V any](wrap func(actor.Answer[V]) M) func(actor.Answer[readRep
 // writes a unique value to a key that belongs to this node, which makes seq-kv reply from its latest state (see
 // Maelstrom's doc/services.md and src/maelstrom/service.clj). KVOptions.Within is the timeout for both steps together.
 func ReadFresh[M, V any](c *actor.Context[M], kv KV, key any, o KVOptions, wrap func(actor.Answer[V]) M) {
-	sendRequest(c, kv.node, kv.newCall(o, freshWrite(c, kv), newStep("read", readFields{key})), wrapValue(wrap))
+	sendRequest(c, kv.node, kv.newCall(o, freshWrite(c, kv), kv.node.newStep("read", readFields{key})), wrapValue(wrap))
 }
 
 // Freshen is a read barrier for seq-kv: later calls to [Read] see a state that is at least as recent as the barrier. It
@@ -85,12 +85,12 @@ func Freshen[M any](c *actor.Context[M], kv KV, o KVOptions, wrap func(error) M)
 // freshWrite returns a write of a unique value to this node's own key; see [ReadFresh].
 func freshWrite[M any](c *actor.Context[M], kv KV) step {
 	unique := fmt.Sprintf("%d-%016x", c.Now().UnixNano(), c.Rand().Uint64())
-	return newStep("write", writeFields{Key: "eddy-fresh-" + kv.node.id, Value: unique})
+	return kv.node.newStep("write", writeFields{Key: "eddy-fresh-" + kv.node.id, Value: unique})
 }
 
 // Write sets the value of a key.
 func Write[M any](c *actor.Context[M], kv KV, key, value any, o KVOptions, wrap func(error) M) {
-	sendRequest(c, kv.node, kv.newCall(o, newStep("write", writeFields{key, value})), wrapError(wrap))
+	sendRequest(c, kv.node, kv.newCall(o, kv.node.newStep("write", writeFields{key, value})), wrapError(wrap))
 }
 
 // CompareAndSet changes the value of a key from one value to another. If create is true and the key does not exist, the
@@ -101,7 +101,7 @@ func CompareAndSet[M any](c *actor.Context[M], kv KV, key, from, to any, create 
 		c.After(0, wrap(Errorf(maelstrom.NotSupported, "lww-kv ignores create_if_not_exists")))
 		return
 	}
-	sendRequest(c, kv.node, kv.newCall(o, newStep("cas", casFields{key, from, to, create})), wrapError(wrap))
+	sendRequest(c, kv.node, kv.newCall(o, kv.node.newStep("cas", casFields{key, from, to, create})), wrapError(wrap))
 }
 
 // wrapError returns a function that passes only the error of an empty reply to wrap.
@@ -115,7 +115,7 @@ func Timestamp[M any](c *actor.Context[M], n *Node, o KVOptions, wrap func(actor
 		TS int64 `json:"ts" wire:"required"`
 	}
 	tso := KV{n, timestampService}
-	sendRequest(c, n, tso.newCall(o, newStep("ts", nil)), func(a actor.Answer[ts]) M {
+	sendRequest(c, n, tso.newCall(o, n.newStep("ts", nil)), func(a actor.Answer[ts]) M {
 		return wrap(actor.Answer[int64]{Value: a.Value.TS, Err: a.Err})
 	})
 }

@@ -181,7 +181,7 @@ func (n *Node) encode(h wire.Header, fields any, from *actor.Source) Line {
 			}
 		}
 	}
-	line, err := appendMessage(make([]byte, 0, initialLineCapacity), &h, fields)
+	line, err := n.appendMessage(make([]byte, 0, initialLineCapacity), &h, fields)
 	if err != nil {
 		panic("node: encode " + h.Type + " to " + h.Dest + ": " + err.Error())
 	}

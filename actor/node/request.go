@@ -85,7 +85,7 @@ func (o *origin) send(to output, typ string, fields any, failed bool, now time.D
 	if wire.IsClient(o.from) && now-o.arrived > n.replyTimeout {
 		n.dropReply(o.from, reply, zap.Int64("in_reply_to", o.id))
 		if n.recorded { // Record the dropped reply too, because a replay compares all replies.
-			line, _ := appendMessage(nil, &header, fields)
+			line, _ := n.appendMessage(nil, &header, fields)
 			n.Output(line)
 		}
 		return

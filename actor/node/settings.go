@@ -24,6 +24,7 @@ func (n *Node) UseRecommended() {
 
 // DecodeAny selects what a value of type any holds in the requests, replies and stored values that the node decodes.
 // Without this call the form is [wire.AnyRaw], and the node warns once if it decodes into a type with such a value.
+// With [wire.AnyStandard], the tag option omitempty also works as in encoding/json in what the node sends and stores.
 // Only a [Service] may call it, before it spawns any actor.
 func (n *Node) DecodeAny(form wire.AnyForm) { n.anyForm, n.anyWarning = form, nil }
 

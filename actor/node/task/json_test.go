@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
+
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/task"
@@ -139,4 +141,43 @@ func TestHandlerMayEditTheHeaderOfItsMap(t *testing.T) {
 func TestMsgIDWithoutATypeIsStillReserved(t *testing.T) {
 	c := start(t, doing(func(t *task.Task) { t.Node().Send("n1", "add", object{"msg_id": 1}) }))
 	wantReply(t, c.Call("n0", `"type":"work"`), "reserved for the header")
+}
+
+func TestReplyMayEmbedTheBodyOfMaelstromsLibrary(t *testing.T) {
+	type echo struct {
+		maelstrom.MessageBody
+		Echo any `json:"echo"`
+	}
+	c := start(t, forwarding[echo](wire.AnyStandard))
+	wantReply(t, c.Call("n0", `"type":"work","echo":0`), `"body":{"type":"work_ok","in_reply_to":1,"echo":0}}`)
+}
+
+func TestOmitemptyFollowsTheChosenForm(t *testing.T) {
+	type optional struct {
+		N int     `json:"n,omitempty"`
+		B bool    `json:"b,omitempty"`
+		P *string `json:"p,omitempty"`
+	}
+	for form, want := range map[wire.AnyForm]string{wire.AnyRaw: `"n":0,"b":false`, wire.AnyStandard: `"p":""`} {
+		c, _ := startLogged(t, func(n *node.Node) error {
+			n.DecodeAny(form)
+			task.Handle(n, "work", func(t *task.Task, _ node.None) (optional, error) {
+				value := optional{P: new(string)}
+				return value, task.Write(t, n.LinKV(), "k", value)
+			})
+			return nil
+		})
+		wantReply(t, c.Call("n0", `"type":"work"`), `"in_reply_to":1,`+want+`}}`)
+		if got := fmt.Sprint(c.Stores["lin-kv"]); !strings.Contains(got, "{"+want+"}") {
+			t.Errorf("the store has %s, want %s", got, want)
+		}
+	}
+}
+
+func TestDeepestBodyCanBeForwardedAndReturned(t *testing.T) {
+	const depth = wire.MaxDepth - 2 // The message and its body are two levels.
+	value := `"v":` + strings.Repeat("[", depth) + strings.Repeat("]", depth)
+	for _, form := range []wire.AnyForm{wire.AnyRaw, wire.AnyStandard} {
+		wantReply(t, start(t, forwarding[object](form)).Call("n0", `"type":"work",`+value), value)
+	}
 }

@@ -37,7 +37,7 @@ type Lister interface {
 // A nil slice is encoded as [], a nil map as {}, and a nil Raw inside a struct as null. Objects are validated and their
 // white space is removed; all other bytes are preserved. The fields must not include type, msg_id or in_reply_to, which
 // the header provides. As in encoding/json/v2, the tag option omitempty omits values that are empty in JSON (null, "",
-// [] and {}); use omitzero to omit 0 and false.
+// [] and {}); use omitzero to omit 0 and false, or see [AnyForm.Marshal].
 //
 // On error, AppendMessage returns dst unchanged.
 func AppendMessage(dst []byte, h Header, fields any) ([]byte, error) {
@@ -81,7 +81,7 @@ func appendFields(dst []byte, fields any) ([]byte, error) {
 		}
 		return appendObject(dst, f)
 	default:
-		encoded, err := marshalFields(fields)
+		encoded, err := AnyRaw.Marshal(fields)
 		if err != nil {
 			return dst, err
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
+	jsonv1 "github.com/go-json-experiment/json/v1"
 )
 
 // This file contains all uses of the JSON library. It is encoding/json/v2 under its import path from before Go 1.27; on
@@ -118,6 +119,9 @@ var marshalOptions = json.JoinOptions(
 	})),
 )
 
+// standardMarshalOptions are those of the form [AnyStandard].
+var standardMarshalOptions = json.JoinOptions(marshalOptions, jsonv1.OmitEmptyWithLegacySemantics(true))
+
 // unmarshalWithLibrary decodes a value that has already been validated into v. name is the field's name, for errors.
 func unmarshalWithLibrary(name string, value []byte, v reflect.Value, form AnyForm) error {
 	err := json.Unmarshal(value, v.Addr().Interface(), unmarshalOptions[form])
@@ -206,9 +210,14 @@ func decodesItself(t reflect.Type) bool {
 		p.Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
 }
 
-// marshalFields encodes a struct or a map as compact JSON.
-func marshalFields(fields any) ([]byte, error) {
-	encoded, err := json.Marshal(fields, marshalOptions)
+// Marshal encodes a struct or a map as compact JSON, by the rules of [AppendMessage], but accepts reserved fields. In the
+// form [AnyStandard], the tag option omitempty omits what it does in encoding/json, which includes 0 and false.
+func (form AnyForm) Marshal(fields any) (Raw, error) {
+	options := marshalOptions
+	if form == AnyStandard {
+		options = standardMarshalOptions
+	}
+	encoded, err := json.Marshal(fields, options)
 	if err != nil {
 		return nil, fmt.Errorf("fields of type %T: %w", fields, err)
 	}
