@@ -99,3 +99,27 @@ func TestRequestsToASlowStoreSucceedAndAreSentOnce(t *testing.T) {
 		t.Errorf("a send caused the requests %v, want one", requests)
 	}
 }
+
+func TestEmptyNodeThatStartsCutOffIsSentEachEntryAboutOnce(t *testing.T) {
+	n := newNetwork(t, 1, 7, Config{Strategy: Leaderless})
+	const count = 70
+	for i := range count {
+		n.Must(fmt.Sprint("n", i%7), sendFields("a", `"entry"`))
+	}
+	n.Run(time.Second)
+	n.Kill("n2")
+	n.Cut = func(from, to string) bool { return from == "n2" && to[0] == 'n' || to == "n2" && from[0] == 'n' }
+	n.Start("n2")
+	n.Run(5 * time.Second)
+	sent := 0
+	n.OnMessage = func(m *nodetest.Message) {
+		if m.Dest == "n2" {
+			sent += strings.Count(string(m.Data), `"entry"`)
+		}
+	}
+	n.Cut = nil
+	n.Run(20 * time.Second)
+	if sent < count || sent > 2*count {
+		t.Errorf("n2 was missing %d entries and was sent %d", count, sent)
+	}
+}

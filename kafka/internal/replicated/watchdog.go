@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"slices"
 	"time"
 
 	"go.uber.org/zap"
@@ -58,10 +59,13 @@ func (w *watchdog) watch(c *mailbox.Context) {
 // expire handles a timerWatchdog.
 func (w *watchdog) expire(c *mailbox.Context) {
 	r, waiting := w.replication, false
+	// A node that has heard from no peer yet is probably cut off itself. If it marked them all, each would later send
+	// it the entries of all the others.
+	cutOff := len(r.progress) > 1 && !slices.ContainsFunc(r.progress, func(p *progress) bool { return p.known })
 	for i, p := range r.progress {
 		since, awaited := w.peers.Awaited(i)
 		suspect := !p.absent && awaited && w.markedAt[i] < w.writes
-		if suspect && c.Elapsed()-since >= w.timeout {
+		if suspect && !cutOff && c.Elapsed()-since >= w.timeout {
 			w.markedAt[i] = w.writes
 			r.markAbsent(p)
 			if !r.eagerPromises {
