@@ -3,6 +3,7 @@ package kafka
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -25,6 +26,33 @@ func TestListSeesCommitsThatPrecedeIt(t *testing.T) {
 	n.call("n0", `"type":"commit_offsets","offsets":{"a":5}`)
 	if got := n.call("n1", list).Offsets["a"]; got != 5 {
 		t.Errorf("committed offset = %d, want 5", got)
+	}
+}
+
+func TestPollsOfManyKeysReadSomeAtATimeAndReachThemAll(t *testing.T) {
+	const keys = 200
+	n := newNetwork(t, 1, 2, Config{Strategy: CAS})
+	var offsets []string
+	for i := range keys {
+		n.send("n0", fmt.Sprint("k", i), "1")
+		offsets = append(offsets, fmt.Sprintf(`"k%d":0`, i))
+	}
+	poll := `"type":"poll","offsets":{` + strings.Join(offsets, ",") + "}"
+	var reads int
+	n.Route = func(m *nodetest.Message) []time.Duration {
+		if m.Dest != "lin-kv" {
+			return nil
+		}
+		reads++
+		return []time.Duration{400 * ms}
+	}
+	n.Ask("n1", poll)
+	if n.Run(300 * ms); reads == 0 || reads > keys/4 {
+		t.Errorf("%d reads were sent before the first reply", reads)
+	}
+	n.Run(2 * time.Second)
+	if got := len(n.call("n1", poll).Msgs); got != keys {
+		t.Errorf("the second poll returned %d of %d keys", got, keys)
 	}
 }
 

@@ -36,7 +36,7 @@
 // A node that knows that its clients have timeouts ([Node.RejectOverload]) also limits the requests of one type that
 // are in progress, if their latency keeps rising. It replies with error 11 to a client's request that can no longer be
 // served in time. A burst may use nearly the whole timeout. After the first rejection, requests wait for at most a
-// quarter of it, and their types take turns, until none is waiting. These limits apply:
+// quarter of it, until none is waiting, and each type that finishes quickly gets its own turn. These limits apply:
 //
 //   - The edge holds 32 MiB for clients, or about 100,000 small requests. Beyond that, it rejects the oldest, unless the
 //     node has no peer or store to listen to, and the rest of a burst can wait in the pipe.
@@ -47,6 +47,7 @@
 //     can work off within the timeout.
 //   - A node that cannot even reject its input as fast as it comes falls behind, and cannot tell how long a request has
 //     been in the pipe.
+//   - Slow types of request do not get equal shares. One that fills a queue by itself may leave little for the others.
 //   - If requests wait for more than a second before they add to a backlog, it may be taken for background work.
 //
 // Any other node rejects nothing. It reads 1 MiB ahead, and then stops reading until there is space.

@@ -350,7 +350,8 @@ func TestBacklogThatTheInputDoesNotCauseDoesNotLimitIt(t *testing.T) {
 					handle(n, "ping", func(*task.Task, int) error { return nil })
 				})
 				r.load("ping", 100, 20*time.Second)
-				r.expectAllServed("ping", 3*time.Second)
+				// A gate may wait for half of the timeout, and then lets the input resume gradually.
+				r.expectAllServed("ping", 4*time.Second)
 				if slow := r.where("ping", func(x *exchange) bool { return x.replied-x.sent > 500*ms }); len(slow) > 600 {
 					r.t.Errorf("%d of 2000 pings were delayed", len(slow))
 				}

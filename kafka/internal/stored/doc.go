@@ -9,6 +9,7 @@
 // # Reading order
 //
 //	stored.go      divides the broker's requests among the logs
+//	poll.go        fetches the pages of a poll
 //	chain.go       the format of one log, and its cached copy
 //	storedlog.go   the requests to lin-kv for one log; trim.go drops its oldest chunks
 //	timing.go      the timeouts of those requests

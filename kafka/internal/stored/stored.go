@@ -26,10 +26,6 @@ type Config struct {
 	BlindAppend       bool // enables the deliberate bug of that name
 }
 
-// pollTimeout is the time after which a poll takes its missing pages from the cache. If it omitted them, a poll of more
-// keys than the node can read in this time would never return the last ones.
-const pollTimeout = time.Second
-
 // Strategy implements the broker's interface strategy for cas and fallback.
 type Strategy struct {
 	config    Config `eddy:"-"`
@@ -93,32 +89,6 @@ func (s *Strategy) append(
 ) {
 	q := s.pending.AwaitOffset(c, timeout, done)
 	s.log(key).append(c, w, q.Part(0, key))
-}
-
-func (s *Strategy) Poll(c *mailbox.Context, m mailbox.Poll) {
-	keys := slices.Sorted(maps.Keys(m.Body.Offsets))
-	limit, hasArrived := s.config.Poll.Share(len(keys)), make([]bool, len(keys))
-	q := s.pending.Gather(c, len(keys), pollTimeout, func(pages []mailbox.KeyValue, err error) {
-		for i, key := range keys {
-			if !hasArrived[i] {
-				pendingPoll{m.Body.Offsets[key], limit, func(page []byte) {
-					if page != nil {
-						pages = append(pages, mailbox.KeyValue{Key: key, Value: page})
-					}
-				}}.serve(s.log(key).chain)
-			}
-		}
-		m.Finish(pages, err)
-	})
-	for i, key := range keys {
-		s.log(key).fetch(c, pendingPoll{m.Body.Offsets[key], limit, func(page []byte) {
-			if hasArrived[i] = true; page == nil {
-				q.Deliver(i, nil, nil)
-				return
-			}
-			q.Deliver(i, []mailbox.KeyValue{{Key: key, Value: page}}, nil)
-		}})
-	}
 }
 
 func (s *Strategy) Commit(c *mailbox.Context, m mailbox.Commit) {

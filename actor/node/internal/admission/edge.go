@@ -74,6 +74,7 @@ type Edge struct {
 	clientBytes    int
 	standing       bool // a request has been rejected since no client was last waiting
 	serial         uint64
+	slowServedAt   uint64   // like lane.servedAt, for all slow types of request
 	admitted       [2]int64 // number of admitted messages from clients and from peers
 	retry          time.Duration
 }
@@ -258,17 +259,18 @@ func (e *Edge) Next(m *Message, now time.Duration) (Decision, Cause) {
 		return Reject, l.cause
 	}
 	for _, l := range e.clientsInTurn(now) {
-		if e.takeFrom(l, m, now) {
+		if turn := e.lastTurn(l); e.takeFrom(l, m, now) {
 			e.serial++
-			l.servedAt = e.serial
+			*turn = e.serial
 			return Admit, Cause{}
 		}
 	}
 	return Wait, Cause{}
 }
 
-// clientsInTurn returns the clients' lanes that have messages, in the order of those. Under overload the lanes take turns
-// instead, so that a frequent type of request does not shut out a rare one.
+// clientsInTurn returns the clients' lanes that have messages, in the order of those. Under overload, each type of
+// request that finishes quickly gets its own turn instead, so that a frequent type does not shut it out. The slow types
+// share one turn, in the order of their expiry, because a rare one could otherwise take all of the node's time.
 func (e *Edge) clientsInTurn(now time.Duration) []*lane {
 	lanes, takeTurns := e.turns[:0], e.standing
 	for _, l := range e.clients {
@@ -276,12 +278,24 @@ func (e *Edge) clientsInTurn(now time.Duration) []*lane {
 			lanes, takeTurns = append(lanes, l), takeTurns || now-l.first().Read > e.timeout/4
 		}
 	}
-	if e.turns = lanes; takeTurns {
-		slices.SortStableFunc(lanes, func(a, b *lane) int { return cmp.Compare(a.servedAt, b.servedAt) })
-	} else if len(lanes) > 1 {
-		slices.SortFunc(lanes, func(a, b *lane) int { return cmp.Compare(a.first().serial, b.first().serial) })
-	}
+	e.turns = lanes
+	slices.SortFunc(lanes, func(a, b *lane) int {
+		x, y := a.first(), b.first()
+		byArrival := cmp.Compare(x.serial, y.serial)
+		if !takeTurns {
+			return byArrival
+		}
+		return cmp.Or(cmp.Compare(*e.lastTurn(a), *e.lastTurn(b)), cmp.Compare(e.expiry(x), e.expiry(y)), byArrival)
+	})
 	return lanes
+}
+
+// lastTurn returns the variable that says when a lane that has messages last had its turn.
+func (e *Edge) lastTurn(l *lane) *uint64 {
+	if r := l.first().Route; r != nil && r.window.expectedLatency() > e.timeout/64 {
+		return &e.slowServedAt
+	}
+	return &l.servedAt
 }
 
 // takeFrom moves the first message of a lane to m if it can be admitted.
@@ -317,7 +331,7 @@ func (e *Edge) expired(now time.Duration) *lane {
 	for _, l := range e.clients {
 		for l.waiting.length > 0 {
 			m := l.waiting.first()
-			if expiry := m.Read + e.maxWait(m); now <= expiry && (l != largest || l.waiting.length+l.overdue.length == 1) {
+			if expiry := e.expiry(m); now <= expiry && (l != largest || l.waiting.length+l.overdue.length == 1) {
 				e.retry = min(e.retry, expiry+1)
 				break
 			}
@@ -332,9 +346,9 @@ func (e *Edge) expired(now time.Duration) *lane {
 	return nil
 }
 
-// maxWait returns how long a client's request may wait. A burst may use the whole timeout, but a standing queue only adds
+// expiry returns until when a client's request may wait. A burst may use the whole timeout, but a standing queue only adds
 // latency.
-func (e *Edge) maxWait(m *Message) time.Duration {
+func (e *Edge) expiry(m *Message) time.Duration {
 	wait := e.timeout - deadlineMargin
 	if m.Route != nil {
 		wait -= m.Route.window.expectedLatency() * 17 / 16
@@ -342,7 +356,7 @@ func (e *Edge) maxWait(m *Message) time.Duration {
 	if e.standing {
 		wait = min(wait, e.timeout/4)
 	}
-	return max(wait, e.timeout/16)
+	return m.Read + max(wait, e.timeout/16)
 }
 
 // passes reports whether the first message of a lane may enter. If not, it notes the cause and the time of the retry.

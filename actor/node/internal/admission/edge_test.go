@@ -144,3 +144,29 @@ func TestPaceDoublesInEachPeriod(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
+
+func TestOnlyQuickTypesOfRequestGetTheirOwnTurn(t *testing.T) {
+	for latency, want := range map[time.Duration]int{time.Millisecond: 1, time.Second: 5} {
+		box := &Backlog{Actor: "a", Capacity: 100}
+		f := &fixture{Edge: New(fakeNode{"a": box}), box: box}
+		frequent, rare := f.AddRoute("frequent", "a"), f.AddRoute("rare", "a")
+		f.Start(5*time.Second, true)
+		offer := func(r *Route, now time.Duration) *Message {
+			client := fmt.Sprint("c", f.Len())
+			m := &Message{Message: wire.Message{Src: client, Type: r.typ, HasMsgID: true}, Route: r, Read: now}
+			f.Offer(m, now)
+			return m
+		}
+		for _, m := range []*Message{offer(frequent, 0), offer(rare, 0)} {
+			f.Replied(Reply{Ticket: m.Ticket, At: latency})
+		}
+		box.Full = true
+		for _, r := range []*Route{frequent, frequent, frequent, frequent, frequent, rare} {
+			offer(r, time.Second)
+		}
+		box.Full = false
+		if got := f.serve(3 * time.Second); slices.Index(got, "admit rare") != want {
+			t.Errorf("with a latency of %v, the decisions are %q; want the rare request at index %d", latency, got, want)
+		}
+	}
+}
