@@ -7,6 +7,7 @@ import (
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 
 	"eddy/internal/limits"
+	"eddy/internal/peer/rtt"
 )
 
 // reads holds this node's read-only client requests that bypass the log. Each waits for a read index, which is the
@@ -17,12 +18,15 @@ type reads struct {
 	number      uint64        // sequence number of the last read index request
 	queue       []pendingRead // reads for which no read index has been requested yet
 	batches     []*readBatch
+	tickLength  time.Duration
+	roundTrips  rtt.Estimator // from a read index request until its reply
 }
 
 type pendingRead struct {
 	command  command
 	answer   func(result)
 	deadline time.Duration // time since the node's start at which the read fails
+	failures int           // number of its read index requests that have timed out in this term
 }
 
 // readBatch is a group of reads that wait for the same read index.
@@ -30,6 +34,7 @@ type readBatch struct {
 	context     string
 	reads       []pendingRead
 	requestedAt int // tick of the read index request
+	failures    int // the highest count among its reads
 	term        uint64
 	confirmed   bool
 	index       uint64 // the read index; valid once confirmed
@@ -53,19 +58,26 @@ func (q *reads) add(r pendingRead) {
 // batch moves all queued reads into a batch for the next read index request.
 func (q *reads) batch(tick int, term uint64) *readBatch {
 	b := &readBatch{context: q.nextContext(), reads: q.queue, requestedAt: tick, term: term}
+	for _, r := range b.reads {
+		b.failures = max(b.failures, r.failures)
+	}
 	q.queue = nil
 	q.batches = append(q.batches, b)
 	return b
 }
 
-// confirm records the reply to a read index request.
-func (q *reads) confirm(context string, index uint64) {
+// confirm records the reply to a read index request. Every request has its own context, so the round trip of a
+// repeated one is a valid sample too.
+func (q *reads) confirm(context string, index uint64, tick int) {
 	for _, b := range q.batches {
 		if b.context == context && !b.confirmed {
 			b.confirmed, b.index = true, index
+			q.roundTrips.Add(q.duration(tick), q.duration(tick-b.requestedAt))
 		}
 	}
 }
+
+func (q *reads) duration(ticks int) time.Duration { return time.Duration(ticks) * q.tickLength }
 
 // serve replies to the reads whose read index has been applied.
 func (q *reads) serve(applied uint64, s *store) {
@@ -83,16 +95,23 @@ func (q *reads) serve(applied uint64, s *store) {
 }
 
 // tick fails the reads whose deadline has passed. It also requeues each unconfirmed batch that was requested in
-// another term, or that has waited for the number of ticks given by patience.
-func (q *reads) tick(now time.Duration, tick, patience int, term uint64) {
+// another term, or whose request has timed out. That timeout is at least the given one, follows the measured round
+// trips, and doubles with each request.
+func (q *reads) tick(now, timeout time.Duration, tick int, term uint64) {
 	var left []*readBatch
 	var again []pendingRead
 	for _, b := range q.batches {
-		if b.confirmed || tick-b.requestedAt < patience && b.term == term {
+		patience := q.roundTrips.Retry(timeout, maxRequestBackoff*timeout, 0, b.failures)
+		if b.confirmed || q.duration(tick-b.requestedAt) < patience && b.term == term {
 			b.reads = inTime(b.reads, now)
 			left = append(left, b)
-		} else {
-			again = append(again, b.reads...)
+			continue
+		}
+		for _, r := range b.reads {
+			if r.failures++; b.term != term {
+				r.failures = 0
+			}
+			again = append(again, r)
 		}
 	}
 	q.batches = left

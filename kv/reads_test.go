@@ -1,6 +1,7 @@
 package kv
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -143,5 +144,55 @@ func TestVotesAfterALateReportWaitForTheLease(t *testing.T) {
 	c.must(candidate, write("1", "2"))
 	if got := c.do(leader, read("1")); got.Code != 11 {
 		t.Errorf("the deposed leader replies %+v, want error 11", got)
+	}
+}
+
+// readOnce runs one read against a leader that replies after roundTrip ticks, and returns the ticks at which the read
+// index was requested. The timeout is 20 ticks, and the read fails after 300.
+func readOnce(q *reads, start, roundTrip int) (requested []int, answer result) {
+	done, replies := false, map[int]string{}
+	q.add(pendingRead{
+		command: command{Op: opRead, Key: "1"}, deadline: q.duration(start + 300),
+		answer: func(r result) { done, answer = true, r },
+	})
+	s := newStore()
+	s.values["1"] = []byte("2")
+	for tick := start; !done; tick++ {
+		q.confirm(replies[tick], 0, tick)
+		q.serve(0, s)
+		if q.tick(q.duration(tick), q.duration(20), tick, 1); len(q.queue) > 0 {
+			replies[tick+roundTrip] = q.batch(tick, 1).context
+			requested = append(requested, tick-start)
+		}
+	}
+	return requested, answer
+}
+
+func TestReadIndexRequestsBackOffAndFollowRoundTrips(t *testing.T) {
+	q := &reads{tickLength: 10 * time.Millisecond}
+	for i, c := range []struct {
+		name      string
+		roundTrip int
+		want      []int
+		value     string
+	}{
+		{"a silent leader", 1000, []int{0, 20, 60, 140, 220}, ""},
+		{"a slow leader", 50, []int{0, 20, 60}, "2"},
+		{"a leader that is known to be slow", 50, []int{0}, "2"},
+	} {
+		requested, answer := readOnce(q, i*1000, c.roundTrip)
+		if !slices.Equal(requested, c.want) || string(answer.Value) != c.value {
+			t.Errorf("%s: requests at %v and the result %+v, want %v and the value %q", c.name, requested, answer, c.want, c.value)
+		}
+	}
+}
+
+func TestReadIndexRequestOfAnotherTermIsRepeatedWithoutBackoff(t *testing.T) {
+	q := &reads{tickLength: time.Millisecond}
+	q.add(pendingRead{deadline: time.Hour, failures: 2})
+	q.batch(0, 1)
+	q.tick(0, time.Second, 1, 2)
+	if b := q.batch(1, 2); len(b.reads) != 1 || b.failures != 0 {
+		t.Errorf("the next batch has %d reads and %d failures, want 1 and 0", len(b.reads), b.failures)
 	}
 }

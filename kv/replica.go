@@ -109,7 +109,7 @@ func (r *replica) submit(c *actor.Context[message], cmd command, answer func(res
 		cmd.Client, cmd.ID = "", 0 // reads need no deduplication
 		r.requests.add(&request{command: cmd, answer: answer, deadline: deadline})
 	default:
-		r.reads.add(pendingRead{cmd, answer, deadline})
+		r.reads.add(pendingRead{command: cmd, answer: answer, deadline: deadline})
 	}
 }
 
@@ -163,7 +163,7 @@ func (timerTick) handle(r *replica, c *actor.Context[message]) {
 		r.advanceBootstrap()
 	}
 	r.requests.tick(c.Elapsed(), r.config.electionTimeout(), r.config.Latency, r.term, r.storage.trouble())
-	r.reads.tick(c.Elapsed(), r.ticks, r.config.Election, r.term)
+	r.reads.tick(c.Elapsed(), r.config.electionTimeout(), r.ticks, r.term)
 }
 
 func (r *replica) tickLeader(c *actor.Context[message]) {
@@ -288,7 +288,7 @@ func (r *replica) finish(rd *raft.Ready) {
 	for _, s := range rd.ReadStates {
 		context := string(s.RequestCtx)
 		r.readIndex.done(context)
-		r.reads.confirm(context, s.Index)
+		r.reads.confirm(context, s.Index, r.ticks)
 		if r.leader != nil {
 			r.leader.lease.confirm(context)
 		}

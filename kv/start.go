@@ -89,7 +89,7 @@ func (r *replica) start(c *actor.Context[message]) {
 		}
 	}
 	r.requests = newRequests(r.id, incarnation, r.config.Bug)
-	r.reads = reads{incarnation: incarnation}
+	r.reads = reads{incarnation: incarnation, tickLength: r.config.Latency}
 }
 
 // initDelayMax limits how long the reply to init waits for the bootstrap. Clients and faults start only when every node
