@@ -112,6 +112,9 @@ func (s snapshotter) Receive(_ *actor.Context[snapshotOrder], o snapshotOrder) {
 }
 
 func (s snapshotter) snapshot(last []byte, entries []*pb.Entry) []byte {
+	if s.config.stateMachine == nil {
+		return mergeSnapshot(last, commandsOf(entries), s.config.Bug)
+	}
 	store, err := restoreStore(last)
 	must("restore the last snapshot", err)
 	store.stateMachine = s.config.stateMachine
@@ -121,6 +124,18 @@ func (s snapshotter) snapshot(last []byte, entries []*pb.Entry) []byte {
 		}
 	}
 	return store.snapshot()
+}
+
+// commandsOf returns the commands in entries that have been applied.
+func commandsOf(entries []*pb.Entry) (all []command) {
+	for _, e := range entries {
+		if e.GetType() == pb.EntryNormal {
+			commands, err := decodeCommands(e.GetData())
+			must("decode an applied entry", err)
+			all = append(all, commands...)
+		}
+	}
+	return all
 }
 
 // snapshotPatience is the timeout for building a snapshot. It is long because the process may be paused in the

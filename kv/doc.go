@@ -11,6 +11,7 @@
 // that order. The replica's parts are state machines of the same kind, and each owns its state:
 //
 //	requests.go    requests that go through the log: proposed until applied, and replied to once
+//	merge.go       builds a snapshot from the previous one and the commands since then
 //	reads.go       reads that bypass the log: they wait for a read index, or use a lease
 //	store.go       the replicated state: keys, values, and the last requests of each client
 //	state.go       applies the log to the store and to the cluster configuration

@@ -181,15 +181,32 @@ type imageCompleted struct {
 	Failed bool `json:"failed,omitempty"`
 }
 
+const snapshotStart = `{"values":`
+
 func (s *store) snapshot() []byte {
-	data := []byte(`{"values":`)
-	between := byte('[')
+	data := []byte(snapshotStart)
 	for _, key := range slices.Sorted(maps.Keys(s.values)) {
-		data = append(append(append(data, between), `{"key":`...), key...)
-		data = append(append(append(data, `,"value":`...), s.values[key]...), '}')
-		between = ','
+		data = s.appendPair(data, key)
 	}
-	if len(s.values) == 0 {
+	return s.finishSnapshot(data)
+}
+
+// appendSeparator appends what precedes the next pair of a snapshot.
+func appendSeparator(data []byte) []byte {
+	if len(data) == len(snapshotStart) {
+		return append(data, '[')
+	}
+	return append(data, ',')
+}
+
+func (s *store) appendPair(data []byte, key string) []byte {
+	data = append(append(appendSeparator(data), `{"key":`...), key...)
+	return append(append(append(data, `,"value":`...), s.values[key]...), '}')
+}
+
+// finishSnapshot appends what follows the last pair of a snapshot.
+func (s *store) finishSnapshot(data []byte) []byte {
+	if len(data) == len(snapshotStart) {
 		data = append(data, "null"...)
 	} else {
 		data = append(data, ']')
@@ -223,12 +240,8 @@ func restoreStore(data []byte) (*store, error) {
 				s.restorePair(pair.Value)
 			}
 		case "sessions":
-			var sessions []imageSession
-			if err := json.Unmarshal(part.Value, &sessions); err != nil {
+			if err := s.restoreSessions(part.Value); err != nil {
 				return nil, fmt.Errorf("cannot decode the sessions in a snapshot of %d bytes: %w", len(data), err)
-			}
-			for _, kept := range sessions {
-				s.restoreSession(kept)
 			}
 		}
 	}
@@ -246,6 +259,17 @@ func (s *store) restorePair(pair []byte) {
 		}
 	}
 	s.values[string(key)] = value
+}
+
+func (s *store) restoreSessions(list []byte) error {
+	var sessions []imageSession
+	if err := json.Unmarshal(list, &sessions); err != nil {
+		return err
+	}
+	for _, kept := range sessions {
+		s.restoreSession(kept)
+	}
+	return nil
 }
 
 func (s *store) restoreSession(kept imageSession) {
