@@ -29,3 +29,10 @@ func TestSpansKnowExactlyWhatWasAdded(t *testing.T) {
 		}
 	}
 }
+
+func TestInvalidSpanIsRejected(t *testing.T) {
+	s := Span{1, 2}
+	if err := s.UnmarshalJSON([]byte(`[3,"4"]`)); err == nil || s != (Span{1, 2}) {
+		t.Errorf("got %v and the error %v, want an unchanged span and an error", s, err)
+	}
+}
