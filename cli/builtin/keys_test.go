@@ -22,13 +22,13 @@ type served struct {
 	nextID int
 }
 
-func serve(b *testing.B, service string) *served {
+func serve(b *testing.B, args ...string) *served {
 	b.Helper()
 	eddy := filepath.Join(b.TempDir(), "eddy")
 	if out, err := exec.Command("go", "build", "-o", eddy, "eddy/cmd/eddy").CombinedOutput(); err != nil {
 		b.Fatalf("%v\n%s", err, out)
 	}
-	s := &served{b: b, cmd: exec.Command(eddy, "serve", service)}
+	s := &served{b: b, cmd: exec.Command(eddy, append([]string{"serve"}, args...)...)}
 	s.in, _ = s.cmd.StdinPipe()
 	out, _ := s.cmd.StdoutPipe()
 	s.out = bufio.NewReaderSize(out, 1<<20)
@@ -63,6 +63,28 @@ func (s *served) processor() time.Duration {
 	user, _ := strconv.Atoi(fields[11])
 	system, _ := strconv.Atoi(fields[12])
 	return time.Duration(user+system) * 10 * time.Millisecond
+}
+
+// BenchmarkStoredKeys reports the CPU time of a write to a new key of lin-kv with a journal, with 64 writes at a time. It
+// is averaged over the second half of the first 100,000 keys and over the second half of 1,000,000 keys.
+func BenchmarkStoredKeys(b *testing.B) {
+	const atOnce = 64
+	s := serve(b, "lin-kv", "--data", b.TempDir(), "--client-timeout", "1m") // A node drops replies that are too late.
+	keys := 0
+	writeUpTo := func(end int) (microseconds float64) {
+		first, before := keys, s.processor()
+		for ; keys < end; keys += atOnce {
+			s.request(atOnce, func(i int) string { return fmt.Sprintf(`"type":"write","key":%d,"value":1`, keys+i) })
+		}
+		return float64((s.processor() - before).Microseconds()) / float64(keys-first)
+	}
+	for _, all := range []int{100_000, 1_000_000} {
+		writeUpTo(all / 2)
+		b.ReportMetric(writeUpTo(all), fmt.Sprintf("µs-at-%d", all))
+	}
+	b.ReportMetric(0, "ns/op")
+	_ = s.in.Close()
+	_ = s.cmd.Wait()
 }
 
 // BenchmarkNewKeys reports the CPU time of a write to a new key, averaged over the second half of the first 50,000 keys
