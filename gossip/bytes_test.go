@@ -2,6 +2,7 @@ package gossip
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -92,5 +93,33 @@ func TestBacklogCrossesASlowLinkAboutOnce(t *testing.T) {
 		if ratio > 2 || len(delivered) != values {
 			t.Errorf("%d values were sent, want %d in at most twice their bytes", len(delivered), values)
 		}
+	}
+}
+
+// The load exceeds the bandwidth for a while, so that round trips become much longer than the longest timeout.
+func TestSmallMessagesDoNotKeepASlowLinkFull(t *testing.T) {
+	const values = 200
+	sent := func(bytesPerSecond time.Duration) (bytes int) {
+		c := nodetest.New(t, 1, Broadcast(Config{Dissemination: Detour}), 2)
+		busyUntil := make(map[string]time.Duration)
+		c.Route = func(m *nodetest.Message) []time.Duration {
+			if !slices.Contains(c.IDs, m.Src) || !slices.Contains(c.IDs, m.Dest) {
+				return nil
+			}
+			bytes += len(m.Data)
+			now := c.Simulator.Elapsed()
+			busyUntil[m.Src] = max(busyUntil[m.Src], now) + time.Duration(len(m.Data))*time.Second/bytesPerSecond
+			return []time.Duration{busyUntil[m.Src] - now}
+		}
+		for i := range values {
+			c.Ask("n0", fmt.Sprintf(`"type":"broadcast","message":%d`, i))
+			c.Run(50 * time.Millisecond)
+		}
+		c.Run(5 * time.Minute)
+		expectValues(t, c, values)
+		return bytes
+	}
+	if slow, fast := sent(500), sent(1e6); slow > 3*fast {
+		t.Errorf("%d bytes cross a slow link, and %d a fast one", slow, fast)
 	}
 }

@@ -17,8 +17,9 @@ import (
 // acknowledges that message: first after Retry, then after twice as long, up to RetryMax. The timeouts are longer
 // if the measured round trips require it. With [AckNone] it sends each value only once.
 //
-// If many values are in flight, they may be waiting on a slow link. A message is then retransmitted only after a later
-// one has been acknowledged, and a ping ensures that there is a later one.
+// If many values are in flight, or the peer has received copies that were not needed, messages may be waiting on a slow
+// link. A message is then retransmitted only after a later one has been acknowledged, and a ping ensures that there is a
+// later one.
 type each struct {
 	env        Env
 	config     *Config `eddy:"-"`
@@ -31,6 +32,7 @@ type each struct {
 	sends     int   // number of transmissions, which gives them an order
 	delivered int   // the latest transmission that is known to have arrived
 	probeID   int64 // ID of the last ping that was sent in place of a retransmission
+	needless  int   // number of repeated acknowledgements since a message that was sent once got a timely one
 
 	heldBytes int   // the [cost] of the values in queue and unacked
 	returned  bool  // the queue holds values that are [Returned]
@@ -62,7 +64,8 @@ type timerRetryBatch struct{ id int64 }
 // retryJitter is the random jitter of the retransmission timeout, as a fraction of the timeout.
 const retryJitter = 0.1
 
-// A sender is full if it holds this many bytes or unacknowledged messages. It retransmits all of them to a silent peer.
+// fewMessages is the number of unacknowledged messages whose copies cannot keep a link full.
+const fewMessages = 8
 
 // newEach returns a sender whose message IDs count up from the incarnation number, so that an acknowledgement meant for
 // an earlier incarnation matches none of its messages.
@@ -165,12 +168,18 @@ func (s *each) await(id int64, b *batch) {
 func (s *each) measure(id int64, b *batch) {
 	switch now, c := s.env.Now(), &s.copies; {
 	case b == nil:
+		if id != 0 {
+			s.needless++
+		}
 		if id == c.id && c.left > 0 {
 			if c.left--; c.left == 0 {
 				s.roundTrips.Add(now, now-c.sentAt)
 			}
 		}
 	case b.sends == 1:
+		if now-b.sentAt < s.config.RetryMax {
+			s.needless = 0
+		}
 		s.roundTrips.Add(now, now-b.sentAt)
 	case b.sends > 1 && (c.left == 0 || now > c.until):
 		*c = copies{id: id, left: b.sends - 1, sentAt: b.sentAt, until: now + 2*(now-b.firstAt)}
@@ -209,7 +218,8 @@ func (s *each) release(id int64) {
 func (t timerRetryBatch) apply(l *Link) {
 	s := l.sender.(*each)
 	b := s.unacked[t.id]
-	if len(b.values) > 0 && b.last > s.delivered && s.heldBytes > limits.BlindBytes.Get() {
+	mayBeQueued := s.heldBytes > limits.BlindBytes.Get() || min(s.needless, len(s.unacked)) > fewMessages
+	if len(b.values) > 0 && b.last > s.delivered && mayBeQueued {
 		s.await(t.id, b)
 		if s.unacked[s.probeID] == nil {
 			s.sendNew(&batch{ping: true})
