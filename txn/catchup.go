@@ -15,7 +15,8 @@ import (
 //
 //  1. The sender offers its registers (itemOffer). It does so after a start with data, after the link has lost items,
 //     and when it has writes that their origin may not have delivered (relay.go).
-//  2. The receiver replies with its version vector (itemHas), unless it already has what is offered.
+//  2. The receiver replies with its version vector (itemHas), unless it already has what is offered. It may first
+//     wait for another peer's transfer (turns.go).
 //  3. The sender transfers the registers that this vector does not cover, in parts (itemPart), and finally its own
 //     vector (itemState). The receiver applies all parts together, so that no transaction is partly visible.
 
@@ -133,7 +134,7 @@ func (s *store) request(p *peer) {
 func (s *store) receive(c *actor.Context[message], p *peer, r recordBody) {
 	switch {
 	case r.Kind == itemOffer:
-		s.consider(p, r)
+		s.consider(c, p, r)
 	case r.Kind == itemHas:
 		has := versions{}
 		has.merge(r.Have...)
@@ -142,6 +143,7 @@ func (s *store) receive(c *actor.Context[message], p *peer, r recordBody) {
 		s.completeTransfer(c, p, append(p.staged, r))
 	case r.Kind == itemPart || p.staged != nil:
 		p.staged = append(p.staged, r)
+		s.turns.progressed = s.turns.progressed || r.Kind == itemPart
 	default:
 		s.absorb(c, r.Groups, r.completes())
 		s.awaitConfirmation(c, r.completes())
@@ -149,13 +151,13 @@ func (s *store) receive(c *actor.Context[message], p *peer, r recordBody) {
 }
 
 // consider requests a transfer if the peer offers something new.
-func (s *store) consider(p *peer, offer recordBody) {
+func (s *store) consider(c *actor.Context[message], p *peer, offer recordBody) {
 	switch {
 	case len(offer.Have) > 0 && s.have.coversAll(offer.Have):
 	case p.staged != nil: // A request would restart the transfer in progress, which might then never finish.
 		p.offered = true
 	case !p.awaiting: // Otherwise the awaited transfer begins after this offer, and includes what it offers.
-		s.request(p)
+		s.requestInTurn(c, p)
 	}
 }
 
@@ -233,6 +235,7 @@ func (s *store) completeTransfer(c *actor.Context[message], p *peer, items []rec
 	if p.offered {
 		s.request(p)
 	}
+	s.requestWaiting()
 }
 
 // absorb applies and saves writes from a peer, after which the registers include the transactions of the vector have.

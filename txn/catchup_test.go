@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"testing"
@@ -109,5 +110,33 @@ func TestOffersDoNotRestartALongTransfer(t *testing.T) {
 	got := c.Must("n1", `"type":"txn","txn":[["r","last",null],["r","other",null]]`).Text("txn")
 	if got != `[["r","last",15],["r","other",1]]` {
 		t.Errorf("n1 reads %s", got)
+	}
+}
+
+func TestEmptyNodeGetsTheRegistersFromOnePeer(t *testing.T) {
+	const keys, size = 20, 10_000
+	for _, losesSource := range []bool{false, true} {
+		c := nodetest.New(t, 1, Service(Config{}), 9)
+		for key := range keys {
+			c.Must("n0", fmt.Sprintf(`"type":"txn","txn":[["w",%d,%q],["w","last",%[1]d]]`, key, strings.Repeat("x", size)))
+		}
+		c.Run(10 * time.Second)
+		received, source := 0, ""
+		c.Route = func(m *nodetest.Message) []time.Duration {
+			if m.Dest != "n1" || len(m.Data) < size {
+				return nil
+			}
+			if source = cmp.Or(source, m.Src); losesSource && m.Src == source {
+				return []time.Duration{time.Hour}
+			}
+			received += len(m.Data)
+			return nil
+		}
+		c.Restart("n1")
+		c.Run(6 * time.Second)
+		got := c.Must("n1", `"type":"txn","txn":[["r","last",null]]`).Text("txn")
+		if got != fmt.Sprintf(`[["r","last",%d]]`, keys-1) || received > 2*keys*size {
+			t.Errorf("source lost: %v: n1 reads %s after it has received %d bytes", losesSource, got, received)
+		}
 	}
 }

@@ -49,6 +49,7 @@ type store struct {
 	peers    []*peer
 	schedule schedule
 	relay    relay
+	turns    turns
 	greeted  bool
 }
 

@@ -1,0 +1,65 @@
+package txn
+
+import (
+	"slices"
+	"time"
+
+	"eddy/actor"
+)
+
+// A node that has missed many writes gets offers from all its peers, and each would transfer the same registers. So it
+// requests one transfer first, and the others when that has ended. Those contain only what the first peer did not have.
+
+// sourcePatience is how long the first transfer may make no progress before the next peer is asked as well. So
+// several peers are asked if a link needs longer than this for one part.
+const sourcePatience = 3 * time.Second
+
+// turns holds the order in which a store requests transfers.
+type turns struct {
+	source     *peer   // the peer that was asked last; nil once a transfer has ended
+	waiting    []*peer // the peers whose offers wait for that transfer
+	progressed bool    // a part of it has arrived since the timer was set
+	timer      actor.Timer
+}
+
+// timerSource checks the progress of the transfer for which offers wait.
+type timerSource struct{}
+
+// requestInTurn requests a transfer from p, now or after the one in progress.
+func (s *store) requestInTurn(c *actor.Context[message], p *peer) {
+	switch t := &s.turns; {
+	case slices.Contains(t.waiting, p):
+	case t.source == nil || !t.source.awaiting:
+		t.source = p
+		s.request(p)
+	default:
+		if t.waiting = append(t.waiting, p); len(t.waiting) == 1 {
+			s.watchSource(c)
+		}
+	}
+}
+
+func (s *store) watchSource(c *actor.Context[message]) {
+	s.turns.progressed, s.turns.timer = false, c.After(sourcePatience, timerSource{})
+}
+
+func (timerSource) handle(s *store, c *actor.Context[message]) {
+	t := &s.turns
+	if len(t.waiting) > 0 && !t.progressed {
+		t.source, t.waiting = t.waiting[0], t.waiting[1:]
+		s.request(t.source)
+		s.flushSoon(c)
+	}
+	if len(t.waiting) > 0 {
+		s.watchSource(c)
+	}
+}
+
+// requestWaiting requests the transfers that have waited for the one that has ended.
+func (s *store) requestWaiting() {
+	for _, p := range s.turns.waiting {
+		s.request(p)
+	}
+	s.turns.timer.Cancel()
+	s.turns = turns{}
+}
