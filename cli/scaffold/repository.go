@@ -61,7 +61,7 @@ func parseRepository(address string) (*repository, error) {
 		return nil, errors.New("--eddy: the go command accepts no revision with a slash or another special character: " +
 			"give its commit, which git rev-parse prints")
 	}
-	// The suffix tells the go command to use Git. It knows that of these hosts, and rejects the suffix there.
+	// The suffix tells the go command to use Git. It already knows these hosts, and rejects the suffix there.
 	if path = strings.TrimSuffix(path, ".git"); host != "github.com" && host != "bitbucket.org" {
 		path += ".git"
 	}

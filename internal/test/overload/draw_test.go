@@ -71,7 +71,7 @@ type scenario struct {
 	nodes        int
 	latencyMs    int64
 	distribution network.Distribution
-	serviceTime  time.Duration // of every actor, unless an override changes it
+	serviceTime  time.Duration // applies to every actor, unless an override changes it
 	overrides    []string
 	load         float64 // as a multiple of the capacity
 	fault        string  // an action that lasts for one timeout of the overload; may be empty

@@ -14,7 +14,7 @@ import (
 const (
 	// pollTimeout is the time after which a poll takes its missing pages from the cache.
 	pollTimeout = time.Second
-	// firstFetches is the number of keys that a poll fetches at once. Each page that arrives allows two more, so a poll of
+	// firstFetches is the number of keys that a poll fetches first. Each page that arrives allows two more, so a poll of
 	// many keys adds little to a long queue for lin-kv.
 	firstFetches = 32
 )
@@ -23,7 +23,7 @@ const (
 type poll struct {
 	strategy *Strategy
 	request  mailbox.Poll
-	limit    msglog.Budget // of each page
+	limit    msglog.Budget // the limits of each page
 	keys     []string      // in the order in which they are fetched
 	waiting  *pending.Request
 

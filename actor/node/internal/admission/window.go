@@ -44,7 +44,7 @@ type window struct {
 	cohorts [epochs]int // the same by the epoch of their admission, modulo epochs
 	epoch   int64       // number of the current epoch
 	current epochResult
-	latency time.Duration // of the slowest success in the last epoch that had one
+	latency time.Duration // the latency of the slowest success in the last epoch that had one
 	misses  int           // number of requests that have missed their timeout since the last success
 
 	base    time.Duration // the lowest latency of an epoch's sample; valid if hasBase is set
