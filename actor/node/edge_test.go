@@ -128,8 +128,14 @@ func TestManyTypesDoNotFillALargeMailbox(t *testing.T) {
 			}
 		})
 		r.every(15*ms, 20*time.Second, func() { r.request("", fmt.Sprint("put", len(r.exchanges)%types)) })
-		r.expectGoodput("put0", 0.2)
-		r.expectGoodput("put49", 0.2)
+		served, servedTypes, from := 0, 0, r.now()-5*time.Second
+		for i := range types {
+			recent := r.where(fmt.Sprint("put", i), func(x *exchange) bool { return x.isServed() && x.replied >= from })
+			served, servedTypes = served+len(recent), servedTypes+min(len(recent), 1)
+		}
+		if served < 90 || servedTypes < types/2 { // The worker has time for 100, whose types are a matter of chance.
+			r.t.Errorf("in the last 5 s, %d requests of %d types were served", served, servedTypes)
+		}
 	})
 }
 
