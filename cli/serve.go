@@ -1,10 +1,13 @@
 package cli
 
 import (
+	"context"
 	"fmt"
 	"os"
+	"os/signal"
 	"runtime"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/mattn/go-isatty"
@@ -91,12 +94,29 @@ func serveOne(s Service) *cobra.Command {
 		if isatty.IsTerminal(os.Stdin.Fd()) {
 			fmt.Fprintf(os.Stderr, "This node reads messages from stdin, one JSON object per line, starting with init. To run a cluster, use %s test %s.\n", program.Name(), s.Workload.Name)
 		}
+		terminated, release := onTerminate()
+		defer release()
+		options.Stop = terminated
 		if err := node.Run(made.Service, options); err != nil {
 			return exitStatus(1) // The node has already logged the error.
 		}
 		return nil
 	}
 	return cmd
+}
+
+// repeatedSignal is the time in which a second SIGTERM is a duplicate of the first. timeout(1) sends its signal first to
+// its command and then to the whole process group.
+const repeatedSignal = 100 * time.Millisecond
+
+// onTerminate returns a channel that SIGTERM closes. A second SIGTERM has its default effect, which ends the process.
+func onTerminate() (terminated <-chan struct{}, release func()) {
+	if runtime.GOARCH == "wasm" { // WebAssembly has no signals.
+		return nil, func() {}
+	}
+	ctx, release := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	context.AfterFunc(ctx, func() { time.AfterFunc(repeatedSignal, release) })
+	return ctx.Done(), release
 }
 
 // ballastBytes is the garbage that a node may accumulate in addition to what Go allows. Go collects whenever the heap has

@@ -15,6 +15,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/peer/handover"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/cluster/service"
@@ -39,18 +40,18 @@ func (c *Conn) RunNode(ctx context.Context, n Node) (NodeStats, error) {
 	}
 	incarnation := rand.Text()[:8]
 	b := &bridge{conn: c, Node: n, received: make(chan *nats.Msg, receivedMax), input: make(chan []byte, inputMax), printed: make(chan [][]byte),
-		requests: make(chan wire.Message, requestsMax), stop: make(chan struct{}), ended: make(chan error, 1), inputDone: make(chan struct{}),
+		requests: make(chan wire.Message, requestsMax), ended: make(chan error, 1), inputDone: make(chan struct{}),
 		logged: map[string]bool{}, partial: map[string]*partial{}, clients: clients{incarnation: incarnation}, started: fmt.Sprintf("%016x%s", time.Now().UnixNano(), incarnation)}
+	var subscriptions []*nats.Subscription
+	defer func() { b.leave(subscriptions) }()
 	for _, subject := range []string{nodeSubject(n.Cluster, n.ID), nodeSubject(n.Cluster, n.ID) + ".*"} {
 		subscription, err := c.nc.ChanSubscribe(subject, b.received)
 		if err != nil {
 			return NodeStats{}, c.explain(err)
 		}
-		defer func() { _ = subscription.Unsubscribe() }()
+		subscriptions = append(subscriptions, subscription)
 	}
 	_ = c.nc.FlushTimeout(requestTimeout) // clients may call as soon as the node is ready; fails if the server is gone
-	ctx, cancel := c.whileOpen(ctx)
-	defer cancel()
 	err := b.run(ctx)
 	return b.stats, errors.Join(c.lost(), err)
 }
@@ -65,26 +66,30 @@ type bridge struct {
 	input     chan []byte // lines for the node's input, including replies from the key-value services
 	printed   chan [][]byte
 	requests  chan wire.Message
-	stop      chan struct{} // closed to shut down the node's input
-	inputDone chan struct{} // closed once the input has been shut down
-	ended     chan error    // receives the result of Node.Run
+	stop      <-chan struct{} // closed to shut down the node's input
+	inputDone chan struct{}   // closed once the input has been shut down
+	ended     chan error      // receives the result of Node.Run
 
-	decoder wire.Decoder
-	clients clients
-	partial map[string]*partial // partly received messages, by sender
-	number  int                 // sequence number of the last message sent to a node
-	setup   int                 // number of setup requests that have been replied to
-	started string              // see hello.Started
-	err     error               // why the node must stop
-	logged  map[string]bool
-	stats   NodeStats
+	decoder  wire.Decoder
+	clients  clients
+	partial  map[string]*partial // partly received messages, by sender
+	number   int                 // sequence number of the last message sent to a node
+	setup    int                 // number of setup requests that have been replied to
+	started  string              // see hello.Started
+	stopping bool                // the requests of clients are rejected
+	err      error               // why the node must stop
+	logged   map[string]bool
+	stats    NodeStats
 }
 
 func (b *bridge) run(ctx context.Context) error {
 	nodeInput, in := io.Pipe()
 	go func() { b.ended <- b.Run(nodeInput, lineWriter{b}); _ = nodeInput.Close() }()
+	open, closeInput := b.conn.whileOpen(context.WithoutCancel(ctx))
+	defer closeInput()
+	b.stop = open.Done()
 	go b.feed(in)
-	go b.serveStore(ctx)
+	go b.serveStore(open)
 	b.claimID()
 	if len(b.Setup) > 0 {
 		b.deliver(b.clients.setup(), b.Setup[0])
@@ -97,7 +102,7 @@ func (b *bridge) run(ctx context.Context) error {
 		if len(b.waiting) > 0 {
 			received, input, next = nil, b.input, b.waiting[0]
 		}
-		if done == nil {
+		if open.Err() != nil {
 			received, input = nil, nil
 		}
 		select {
@@ -115,20 +120,41 @@ func (b *bridge) run(ctx context.Context) error {
 			b.clients.expire(now)
 			b.claimID() // repeated, because a claim is lost if the NATS cluster does not know the other node yet
 		case <-done:
-			done = nil
-			close(b.stop)
+			done, b.stopping = nil, true
+			if b.StopsItself {
+				b.Log(fmt.Sprintf("Node %s is stopping. Until it has stopped, acknowledged data may be only on this node.", b.ID))
+			}
 		case err := <-b.ended:
-			if done != nil {
-				close(b.stop)
+			if ctx.Err() == nil && open.Err() == nil {
 				err = errors.Join(err, fmt.Errorf("node %s has exited", b.ID))
 			}
+			closeInput()
 			<-b.inputDone
 			return errors.Join(b.err, err)
 		}
-		if b.err != nil && done != nil {
-			done = nil
-			close(b.stop)
+		if b.err != nil || b.stopping && !b.StopsItself {
+			closeInput()
 		}
+	}
+}
+
+// leave ends the subscriptions after the node has exited, and replies to every request that has reached this process, so
+// that no client has to wait for its timeout.
+func (b *bridge) leave(subscriptions []*nats.Subscription) {
+	for _, s := range subscriptions {
+		_ = s.Drain() // Unlike Unsubscribe, this delivers the messages that are in flight. It fails if the server is gone.
+	}
+	if b.conn.nc.IsConnected() {
+		_ = b.conn.nc.FlushTimeout(time.Second)
+	}
+	b.stopping = true
+	for range len(b.received) {
+		if m := <-b.received; m.Subject == nodeSubject(b.Cluster, b.ID) {
+			b.receive(m)
+		}
+	}
+	for _, c := range b.clients.all {
+		b.replyError(c.inbox, c.theirMsgID, maelstrom.Crash, "the node exited before it replied: the request may have taken effect")
 	}
 }
 
@@ -218,6 +244,10 @@ func (b *bridge) receivePart(m *nats.Msg, sender string) {
 func (b *bridge) receiveRequest(m *nats.Msg, body []byte, header bodyHeader) {
 	if !isInbox(m.Reply) {
 		b.refuse(&nats.Msg{Subject: m.Subject}, 0, fmt.Sprintf("its reply subject is %q: expected a subject below %s or _INBOX", m.Reply, inboxPrefix))
+		return
+	}
+	if b.stopping {
+		b.replyError(m.Reply, header.MsgID, maelstrom.TemporarilyUnavailable, handover.Rejection)
 		return
 	}
 	c := b.clients.open(m.Reply, header.MsgID)

@@ -28,6 +28,9 @@ type Node struct {
 	Setup [][]byte
 	// Run runs the node, and returns when its input is closed.
 	Run func(in io.Reader, out io.Writer) error
+	// StopsItself says that Run also returns by itself, in a bounded time after the context of [Conn.RunNode] is done.
+	// The node's input then stays open for its peers and the key-value services, so that it can hand over its data.
+	StopsItself bool
 	// Log receives messages for the user. It is called on the goroutine of [Conn.RunNode].
 	Log func(string)
 }

@@ -8,6 +8,7 @@ import (
 	"eddy/actor/internal/kernel"
 	"eddy/actor/node/internal/admission"
 	"eddy/actor/node/wire"
+	"eddy/internal/peer/handover"
 )
 
 // edge connects the rules of package admission to a node. It belongs to the goroutine that reads the input, or to a
@@ -123,8 +124,11 @@ func (e *edge) offer(now time.Duration) admission.Decision {
 		m.Route = e.in.node.routes[m.Type].edge
 	}
 	decision := e.Offer(m, now)
-	if decision == admission.Admit {
+	switch decision {
+	case admission.Admit:
 		e.release(now, "")
+	case admission.Closed:
+		e.release(now, handover.Rejection)
 	}
 	return decision
 }
@@ -143,6 +147,8 @@ func (e *edge) serve() (retry time.Duration) {
 			e.release(now, "")
 		case admission.Reject:
 			e.release(now, e.noteRejection(cause, now))
+		case admission.Closed:
+			e.release(now, handover.Rejection)
 		default:
 			return min(e.Retry(), e.noteWait(now))
 		}

@@ -30,6 +30,8 @@ type rig struct {
 	run    func(time.Duration)
 	feed   func(line string)
 	after  func(time.Duration, func())
+	stop   func() // begins an orderly stop
+	exited chan struct{}
 
 	storeDelay time.Duration // how long lin-kv takes to reply
 
@@ -73,6 +75,8 @@ func (r *rig) start(o node.Options, service func(n *node.Node)) {
 		n := node.Simulate(w, "n0", serve, func(l node.Line) { r.receive(l.Data) }, o)
 		r.now, r.run, r.feed = w.Elapsed, w.Run, func(line string) { n.Feed([]byte(line)) }
 		r.after = func(d time.Duration, f func()) { w.At(w.Elapsed()+d, f) }
+		r.exited = make(chan struct{})
+		r.stop = func() { n.Stop(func() { close(r.exited) }) }
 		r.t.Cleanup(func() {
 			n.Kill()
 			w.Run(time.Minute)
@@ -93,7 +97,9 @@ func (r *rig) startLive(service node.Service, o node.Options) {
 	r.after = func(d time.Duration, f func()) { time.AfterFunc(d, f) }
 	in, toNode := io.Pipe()
 	fromNode, out := io.Pipe()
-	o.In, o.Out = in, out
+	stop := make(chan struct{})
+	o.In, o.Out, o.Stop = in, out, stop
+	r.stop, r.exited = func() { close(stop) }, done
 	go func() {
 		for {
 			select {

@@ -10,6 +10,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node/wire"
+	"eddy/internal/peer/handover"
 	"eddy/internal/text/jsontext"
 )
 
@@ -19,6 +20,7 @@ type ingress struct {
 	node          *Node
 	service       Service
 	reader        *Reader
+	handOver      route                    // leads the polls of an orderly stop to the service; zero if it has no such route
 	initialised   bool                     // init has been handled
 	loggedUnknown map[string]bool          // message types without a route that have been logged
 	disagreements map[string]*disagreement // by peer
@@ -43,7 +45,7 @@ func newIngress(sys *actor.System, log *zap.Logger, output output, service Servi
 		loggedUnknown: make(map[string]bool),
 		node: &Node{
 			System: sys, log: log, output: output, rpc: rpcTableRef{}, routes: make(map[string]route), tracer: tracer,
-			now: sys.Elapsed, replyTimeout: clientTimeout - replyMargin, handlers: new(any),
+			now: sys.Elapsed, replyTimeout: clientTimeout - replyMargin, handlers: new(any), statuses: make(chan *handover.Status, 1),
 		},
 	}
 	in.node.edge = newEdge(in)
@@ -54,7 +56,7 @@ func newIngress(sys *actor.System, log *zap.Logger, output output, service Servi
 func (in *ingress) deliver(d *delivery) {
 	switch {
 	case d.rejection != "":
-		in.rejectOverload(d)
+		in.rejectAtEdge(d)
 	case d.Type == "init" && !d.HasInReplyTo:
 		in.fatalErr = in.initialise(*d.Message)
 	default:
@@ -100,8 +102,8 @@ func callRoute(to route, d *delivery) (err error) {
 	return to.send(d)
 }
 
-// rejectOverload replies with error 11 to a message that the edge has rejected.
-func (in *ingress) rejectOverload(d *delivery) {
+// rejectAtEdge replies with error 11 to a message that the edge has rejected.
+func (in *ingress) rejectAtEdge(d *delivery) {
 	n := in.node
 	if !in.initialised {
 		in.reject(*d.Message, Errorf(maelstrom.TemporarilyUnavailable, "%s", d.rejection))

@@ -12,6 +12,7 @@ import (
 	"eddy/actor/node/internal/admission"
 	"eddy/actor/node/internal/handlers"
 	"eddy/actor/node/wire"
+	"eddy/internal/peer/handover"
 )
 
 // initBody holds the fields of an init message.
@@ -78,7 +79,8 @@ func (in *ingress) startService(m wire.Message, id string, nodes *roster) error 
 		in.reject(m, toProtocolError(err))
 		return err
 	}
-	in.initialised = true
+	in.initialised, in.handOver = true, in.node.routes[handover.Type]
+	delete(in.node.routes, handover.Type) // No input may reach it.
 	*in.node.handlers = handlers.Closed{}
 	if !in.node.initHeld {
 		in.acknowledgeInit(m)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"runtime"
 	"time"
 
 	"go.uber.org/zap"
@@ -20,6 +21,7 @@ type liveInput struct {
 	busy   *readerMeter // may be nil
 	meter  inputMeter   // may be nil
 
+	idle        chan struct{} // holds a token while an orderly stop may borrow the edge; nil without Options.Stop
 	woken       chan struct{}
 	replies     chan admission.Reply
 	lostReplies chan struct{} // holds a token if replies was full
@@ -45,6 +47,9 @@ func newLiveInput(in *ingress, o Options, record func([]byte), instruments *inst
 		edge: e, src: o.In, record: record, stop: stop, busy: instruments.reader, meter: instruments.input,
 		woken: make(chan struct{}, 1), replies: make(chan admission.Reply, replyCapacity), lostReplies: make(chan struct{}, 1),
 		reads: make(chan readResult, 1), timer: time.NewTimer(admission.Never),
+	}
+	if o.Stop != nil {
+		l.idle = make(chan struct{}, 1)
 	}
 	e.wake = func() { raise(l.woken) }
 	e.replied = func(r admission.Reply) {
@@ -78,7 +83,7 @@ func (l *liveInput) readAll(lineMax int) error {
 	in, lines := l.edge.in, newLineReader(l, lineMax)
 	for {
 		line, err := lines.next()
-		if l.isStopped() {
+		if isClosed(l.stop) {
 			return nil
 		}
 		switch {
@@ -103,9 +108,9 @@ func (l *liveInput) readAll(lineMax int) error {
 	}
 }
 
-func (l *liveInput) isStopped() bool {
+func isClosed(c <-chan struct{}) bool {
 	select {
-	case <-l.stop:
+	case <-c:
 		return true
 	default:
 		return false
@@ -141,12 +146,18 @@ func (l *liveInput) countReplies() {
 	}
 }
 
-// Read reads the input. While messages are waiting, another goroutine does that, so that this one can serve them.
+// Read implements [io.Reader].
 func (l *liveInput) Read(p []byte) (n int, err error) {
-	defer func() { l.edge.in.node.tracer.didRead(err) }()
+	n, err = l.read(p)
+	l.edge.in.node.tracer.didRead(err)
+	return n, err
+}
+
+// read reads the input. While messages are waiting, another goroutine does that, so that this one can serve them.
+func (l *liveInput) read(p []byte) (n int, err error) {
 	if l.edge.Len() == 0 {
 		l.pause()
-		defer l.busy.resume()
+		defer l.resume()
 		return l.src.Read(p)
 	}
 	go func() {
@@ -159,7 +170,7 @@ func (l *liveInput) Read(p []byte) (n int, err error) {
 	}()
 	l.serveWhile(func() bool { return len(l.reads) == 0 && l.edge.Len() > 0 })
 	l.pause()
-	defer l.busy.resume()
+	defer l.resume()
 	select {
 	case r := <-l.reads:
 		return r.n, r.err
@@ -170,24 +181,46 @@ func (l *liveInput) Read(p []byte) (n int, err error) {
 
 // serveWhile serves the waiting messages once, and then for as long as the condition holds and the node runs.
 func (l *liveInput) serveWhile(condition func() bool) {
-	for retry := l.edge.serve(); condition() && !l.isStopped(); retry = l.edge.serve() {
+	for retry := l.edge.serve(); condition() && !isClosed(l.stop); retry = l.edge.serve() {
 		l.pause()
 		l.timer.Reset(min(retry-l.edge.in.node.now(), maxPause))
+		var reply admission.Reply
 		select {
 		case <-l.woken:
-		case r := <-l.replies:
-			l.edge.Replied(r)
+		case reply = <-l.replies:
 		case <-l.timer.C:
 		case <-l.stop:
 		}
-		l.busy.resume()
+		l.resume()
+		if reply != (admission.Reply{}) {
+			l.edge.Replied(reply)
+		}
 		l.countReplies()
 	}
 }
 
-// pause must be called before the goroutine blocks.
+// pause must be called before the goroutine blocks. It must not use the edge again until it has called resume.
 func (l *liveInput) pause() {
 	l.edge.in.node.tracer.flushInput()
 	l.meter.publish(l.edge)
 	l.busy.pause()
+	raise(l.idle)
+}
+
+// resume takes the edge back. If an orderly stop has kept it, the goroutine exits together with the node.
+func (l *liveInput) resume() {
+	if l.idle != nil && !l.takeEdge() {
+		runtime.Goexit()
+	}
+	l.busy.resume()
+}
+
+// takeEdge waits until no other goroutine uses the edge. It returns false if the node exits first.
+func (l *liveInput) takeEdge() bool {
+	select {
+	case <-l.idle:
+		return !isClosed(l.stop)
+	case <-l.stop:
+		return false
+	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node/wire"
+	"eddy/internal/peer/handover"
 )
 
 // Line is a line of output: its destination, and its bytes including the line feed.
@@ -52,6 +53,8 @@ type Node struct {
 
 	anyForm    wire.AnyForm    // see DecodeAny
 	anyWarning <-chan struct{} // see newAnyWarning; nil once the service has called DecodeAny
+
+	statuses chan *handover.Status // carries the service's replies to an orderly stop
 
 	replyTimeout time.Duration // replies to client requests older than this are dropped
 	initReply    *origin       // the sender of init, for HoldInit; used only while the service starts

@@ -117,6 +117,7 @@ func (f *recordingFile) Write(p []byte) (n int, err error) {
 // a line.
 const (
 	inputEnded   = "\ne"
+	inputPoll    = "\np" // an orderly stop polls the service
 	inputTooLong = "\nl" // followed by the line's length (8 bytes), the limit (8 bytes) and a prefix of the line
 	// inputWaited is a line that has waited at the edge. It is followed by the fields waited and aged of its delivery and
 	// the length of the rejection, as varints, and then by the rejection and the line.
@@ -172,6 +173,8 @@ func (in *ingress) handleInput(data []byte) {
 		}
 	case string(data) == inputEnded:
 		in.endDelivered = in.node.rpc.endInput()
+	case string(data) == inputPoll:
+		in.poll()
 	case len(data) >= header:
 		in.rejectLongLine(&lineTooLongError{
 			length: int(binary.LittleEndian.Uint64(data[header-16:])), limit: int(binary.LittleEndian.Uint64(data[header-8:])), prefix: data[header:],

@@ -13,6 +13,7 @@ import (
 	"eddy/actor/internal/kernel"
 	"eddy/actor/node/internal/admission"
 	"eddy/actor/node/wire"
+	"eddy/internal/peer/handover"
 )
 
 // Request is a message from a client or another node. Its fields are decoded into a Q, and its reply is an R. Each
@@ -71,6 +72,10 @@ func (o *origin) finish(typ string, fields any, failed bool) {
 		return
 	}
 	n, now := o.node, time.Duration(0)
+	if o.typ == handover.Type+"_ok" {
+		n.reportStatus(fields)
+		return
+	}
 	n.observations.removeRequest(o.from, o.id)
 	if wire.IsClient(o.from) {
 		now = n.now()

@@ -12,7 +12,6 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
-	"eddy/actor/internal/kernel"
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/actorkit/replay"
 	"eddy/internal/text/overload"
@@ -21,7 +20,7 @@ import (
 // Options configure a node. The zero value is valid.
 type Options struct {
 	LineMax  int           // maximum length of an input line, in bytes; default LineMaxDefault
-	DrainFor time.Duration // timeout for each phase of the shutdown (drain, stop, flush); default 5 s
+	DrainFor time.Duration // timeout for each phase of the shutdown (hand-over, drain, stop, flush); default 5 s
 	In       io.Reader     // if nil, os.Stdin is used
 	Out      io.Writer     // if nil, os.Stdout is used
 	Log      *zap.Logger   // default: warnings and errors to standard error
@@ -41,15 +40,24 @@ type Options struct {
 	// such as "gossip/link/*:mailbox=16,overflow=drop-oldest"; see docs/benchmarks.md and [actor.WithOverride].
 	Actors []string
 
+	// Stop begins an orderly stop of a live node when it is closed, for example on SIGTERM. The node then rejects its
+	// clients' new requests with error 11, but goes on reading for up to DrainFor, so that Eddy's services can hand the
+	// data that they have acknowledged to their peers. A node with a ClientTimeout also waits for the replies to the
+	// requests that it has admitted. It then exits as it does at the end of its input.
+	Stop <-chan struct{}
+	// Stopped is called at the end of an orderly stop, with a text that says whether any data remains only on this node.
+	// If it is nil, the node logs that text as its last line, whatever the level of the log.
+	Stopped func(text string)
+
 	// Deprecated: Use Reader.
 	Roster *Roster
 }
 
-// Run runs a node until the end of its input, and returns when it has handled all messages. It returns an error if the
-// service fails to start, an actor exhausts its restart budget, an actor hangs during the shutdown, or the output is
-// closed.
+// Run runs a node until the end of its input or [Options.Stop], and returns when it has handled all messages. It returns
+// an error if the service fails to start, an actor exhausts its restart budget, an actor hangs during the shutdown, or
+// the output is closed.
 //
-// After an error, a read of the input may still be pending. Its result is dropped.
+// After an error or a stop, a read of the input may still be pending. Its result is dropped.
 func Run(service Service, o Options) error {
 	if request := os.Getenv(replay.Variable); request != "" {
 		return serveReplay(request, service)
@@ -67,6 +75,12 @@ func Run(service Service, o Options) error {
 		o.Log.Error("the node failed", errorField(err))
 		return err
 	}
+	var stopped stopResult
+	defer func() { // This follows the last line of the metrics.
+		if stopped.text != "" {
+			stopped.report(o.Stopped, time.Now())
+		}
+	}()
 	instruments := newInstruments(o)
 	defer instruments.close()
 	var in *ingress
@@ -85,6 +99,8 @@ func Run(service Service, o Options) error {
 	select {
 	case err = <-read:
 		in.drain(o.DrainFor, input)
+	case <-o.Stop:
+		stopped, err = live.stopInOrder(o, read, output.Done())
 	case <-sys.Done():
 	case <-output.Done():
 	}
@@ -185,31 +201,3 @@ func (in *ingress) rejectLongLine(tooLong *lineTooLongError) {
 	m, _ := in.reader.decoder.Decode(tooLong.prefix)
 	in.rejectLine(m, tooLong)
 }
-
-// drain runs before any actor stops. It waits until the actors have handled the remaining input and all messages that
-// result from it. It polls the counters of all actors until all respond, the counters no longer change, no mailbox
-// holds a message, and no request with a deadline is outstanding. Replies from other nodes can no longer arrive at this
-// point.
-func (in *ingress) drain(timeout time.Duration, input func([]byte)) {
-	n, interval, handled := in.node, 10*time.Microsecond, uint64(0)
-	for deadline := kernel.Later(n.now(), timeout); n.now() < deadline; {
-		if !in.endDelivered {
-			input([]byte(inputEnded))
-		}
-		stats, busy := kernel.SystemOf(n.System).Stats()
-		before, outstanding := handled, len(busy)
-		handled = 0
-		for _, s := range stats {
-			handled += s.Received
-			outstanding += s.Waiting + s.Asking
-		}
-		if in.endDelivered && outstanding == 0 && handled == before {
-			return
-		}
-		time.Sleep(interval)
-		interval = min(2*interval, maxDrainPollInterval)
-	}
-}
-
-// maxDrainPollInterval is the longest interval between two polls of drain.
-const maxDrainPollInterval = 10 * time.Millisecond

@@ -29,7 +29,9 @@ type Simulated struct {
 	exitErr     error     // the error with which the node has exited, if known
 	killed      bool
 
-	input simInput
+	input       simInput
+	inputClosed bool     // an orderly stop no longer reads the input
+	onExit      []func() // the arguments of the calls of Stop that are in progress
 
 	observe func(*actor.Record) // see [simObserver]; may be nil
 }
@@ -171,7 +173,7 @@ func (s *Simulated) readParsed(p Parsed) {
 	s.receive(m)
 }
 
-func (s *Simulated) exited() bool { return s.killed || s.Err() != nil }
+func (s *Simulated) exited() bool { return s.killed || s.inputClosed || s.Err() != nil }
 
 // exitOnError logs err and stops the node, unless err is nil.
 func (s *Simulated) exitOnError(err error) {

@@ -45,7 +45,7 @@ func (c *Cluster) Given(flags *pflag.FlagSet) bool {
 	return slices.ContainsFunc(c.names, flags.Changed)
 }
 
-// Serve runs a node of the cluster until ctx is done.
+// Serve runs a node of the cluster until ctx is done, and then stops it in an orderly way.
 func (c *Cluster) Serve(ctx context.Context, flags *pflag.FlagSet, s service.Service, built node.Service, options node.Options) error {
 	if c.name == "" {
 		return errors.New("--cluster is required to run a node over NATS, as in --cluster demo --id n1 --nodes n1,n2,n3")
@@ -53,8 +53,11 @@ func (c *Cluster) Serve(ctx context.Context, flags *pflag.FlagSet, s service.Ser
 	if len(c.nodes) == 0 {
 		return errors.New("--nodes is missing: list all nodes of the cluster, in the same order on every node, as in --nodes n1,n2,n3")
 	}
+	var remains string
+	options.Stop, options.Stopped = ctx.Done(), func(text string) { remains = " " + text }
 	n := remote.Node{
 		Cluster: c.name, Service: s.Workload.Name, ID: c.id, Nodes: c.nodes, Log: func(text string) { fmt.Fprintln(os.Stderr, text) },
+		StopsItself: true,
 		Run: func(in io.Reader, out io.Writer) error {
 			options.In, options.Out = in, out
 			return node.Run(func(n *node.Node) error {
@@ -76,11 +79,16 @@ func (c *Cluster) Serve(ctx context.Context, flags *pflag.FlagSet, s service.Ser
 	}
 	defer end()
 	stats, err := conn.RunNode(ctx, n)
-	if err != nil {
+	if err != nil && remains != "" {
+		return fmt.Errorf("%w\nNode %s stopped.%s", err, c.id, remains)
+	} else if err != nil {
 		return err
 	}
-	fmt.Fprintf(os.Stderr, "Node %s stopped: %s received, %d sent, %d rejected, %d lost, %s to services.\n", c.id,
-		report.Plural(stats.Received, "message", "messages"), stats.Sent, stats.Refused, stats.Lost, report.Plural(stats.Requests, "request", "requests"))
+	if options.Log != nil {
+		_ = options.Log.Sync() // The summary must be the last line.
+	}
+	fmt.Fprintf(os.Stderr, "Node %s stopped: %s received, %d sent, %d rejected, %d lost, %s to services.%s\n", c.id,
+		report.Plural(stats.Received, "message", "messages"), stats.Sent, stats.Refused, stats.Lost, report.Plural(stats.Requests, "request", "requests"), remains)
 	return nil
 }
 

@@ -32,3 +32,6 @@ type Status struct {
 
 // Done reports whether the node has no reason to wait any longer.
 func (s Status) Done() bool { return !s.Busy && (s.Remains == "" || s.Futile) }
+
+// Rejection is the text of the error 11 with which a stopping node rejects a request.
+const Rejection = "this node is stopping: send the request to another node"

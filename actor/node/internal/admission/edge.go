@@ -36,6 +36,7 @@ const (
 	Admit
 	Reject
 	Behind // like Wait, but the message follows another one, so that the edge has nothing new to decide
+	Closed // like Reject, but because of [Edge.Close]
 )
 
 // Never is the result of [Edge.Retry] if only a change in the node's queues can admit a message.
@@ -57,6 +58,7 @@ type Edge struct {
 	node    Node
 	timeout time.Duration // how long the node has for a client's request
 	rejects bool
+	closed  bool
 
 	routes    []*Route
 	mailboxes map[any]*mailbox
@@ -140,6 +142,9 @@ func (e *Edge) Start(timeout time.Duration, rejects bool) {
 	}
 }
 
+// Close makes the edge reject all requests of clients, including those that are waiting.
+func (e *Edge) Close() { e.closed = true }
+
 // Len returns the number of waiting messages, and Bytes their size.
 func (e *Edge) Len() int   { return e.length }
 func (e *Edge) Bytes() int { return e.clientBytes + e.replies.bytes + e.peers.bytes }
@@ -176,12 +181,14 @@ func (e *Edge) Oldest() (read time.Duration, cause Cause) {
 	return read, cause
 }
 
-// Offer passes a message to the edge, and returns [Admit], [Wait] or [Behind]. Unless the message is admitted, the edge
-// keeps a copy.
+// Offer passes a message to the edge, and returns [Admit], [Closed], [Wait] or [Behind]. If the message has to wait,
+// the edge keeps a copy.
 func (e *Edge) Offer(m *Message, now time.Duration) Decision {
 	l := e.laneOf(m)
 	if !e.isForClients(l) {
 		e.heardAt = now
+	} else if e.closed && m.HasMsgID {
+		return Closed
 	} else if e.stalledAt > 0 {
 		m.Read = e.stalledAt // It may have been in the pipe since then.
 	}
@@ -256,6 +263,9 @@ func (e *Edge) Next(m *Message, now time.Duration) (Decision, Cause) {
 		l.rejecting, e.standing = true, true
 		l.waiting.pop(m)
 		e.count(l, m, -1)
+		if e.closed {
+			return Closed, Cause{}
+		}
 		return Reject, l.cause
 	}
 	for _, l := range e.clientsInTurn(now) {
@@ -317,7 +327,7 @@ func (e *Edge) takeFrom(l *lane, m *Message, now time.Duration) bool {
 
 // expired returns a lane whose first waiting message must be rejected, or nil.
 func (e *Edge) expired(now time.Duration) *lane {
-	if !e.rejects {
+	if !e.rejects && !e.closed {
 		return nil
 	}
 	var largest *lane
@@ -331,7 +341,7 @@ func (e *Edge) expired(now time.Duration) *lane {
 	for _, l := range e.clients {
 		for l.waiting.length > 0 {
 			m := l.waiting.first()
-			if expiry := e.expiry(m); now <= expiry && (l != largest || l.waiting.length+l.overdue.length == 1) {
+			if expiry := e.expiry(m); !e.closed && now <= expiry && (l != largest || l.waiting.length+l.overdue.length == 1) {
 				e.retry = min(e.retry, expiry+1)
 				break
 			}

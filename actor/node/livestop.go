@@ -1,0 +1,66 @@
+package node
+
+import (
+	"time"
+
+	"go.uber.org/zap/zapcore"
+
+	"eddy/actor/internal/kernel"
+)
+
+// stuckMargin is how long after its deadlines an orderly stop is abandoned, because it is blocked by the output.
+const stuckMargin = time.Second
+
+// stopInOrder hands over the node's data and drains its actors. read receives the result of [liveInput.readAll].
+func (l *liveInput) stopInOrder(o Options, read <-chan error, outputDone <-chan struct{}) (stopResult, error) {
+	result := stopResult{o.Log, zapcore.WarnLevel, unconfirmedText}
+	results, inputEnded := make(chan stopResult, 1), make(chan struct{})
+	go func() {
+		defer close(results)
+		if r, ok := l.handOver(o.DrainFor, inputEnded); ok {
+			results <- r
+			l.edge.in.drain(o.DrainFor, l.record)
+		}
+	}()
+	stuck := time.NewTimer(kernel.Later(o.DrainFor, stuckMargin))
+	defer stuck.Stop()
+	for {
+		select {
+		case r, more := <-results:
+			if !more {
+				return result, nil
+			}
+			result = r
+			stuck.Reset(kernel.Later(o.DrainFor, stuckMargin))
+		case err := <-read:
+			if err != nil {
+				return result, err
+			}
+			close(inputEnded)
+		case <-stuck.C:
+			return result, nil
+		case <-l.edge.in.node.Done():
+			return result, nil
+		case <-outputDone:
+			return result, nil
+		}
+	}
+}
+
+// handOver takes the steps of an orderly stop. A read of the input cannot be interrupted, so it borrows the edge for each
+// step while the input's goroutine is blocked, and keeps it after the last one. ok is false if the node has exited.
+func (l *liveInput) handOver(timeout time.Duration, inputEnded <-chan struct{}) (r stopResult, ok bool) {
+	stop := newOrderlyStop(l.edge.in, l.record, timeout)
+	for l.takeEdge() {
+		l.countReplies()
+		done := stop.step()
+		l.edge.in.node.tracer.flushInput()
+		if done || isClosed(inputEnded) && stop.status != nil { // Without input, no peer can confirm anything.
+			l.edge.serve()
+			return stop.result(), true
+		}
+		raise(l.idle)
+		time.Sleep(stopInterval)
+	}
+	return r, false
+}

@@ -1,0 +1,121 @@
+package node
+
+import (
+	"time"
+
+	"go.uber.org/zap"
+	"go.uber.org/zap/zapcore"
+
+	"eddy/actor/internal/kernel"
+	"eddy/actor/node/wire"
+	"eddy/internal/peer/handover"
+)
+
+// orderlyStop is the first phase of an orderly stop, in which the node rejects new requests, finishes the admitted ones,
+// and polls its service; see package handover. Whoever owns the edge calls step; livestop.go and simstop.go do that.
+type orderlyStop struct {
+	in       *ingress
+	input    func([]byte) // passes an input to the ingress, and records it if the node is recorded
+	deadline time.Duration
+
+	isPolling bool             // the service has yet to reply to a poll
+	wasBusy   bool             // requests were in progress when that poll was sent
+	status    *handover.Status // the latest reply; nil if there was none
+}
+
+// stopInterval is the time between two steps of an orderly stop.
+const stopInterval = 2 * time.Millisecond
+
+func newOrderlyStop(in *ingress, input func([]byte), timeout time.Duration) *orderlyStop {
+	return &orderlyStop{in: in, input: input, deadline: kernel.Later(in.node.now(), timeout)}
+}
+
+// step advances the stop, and reports whether the node can stop reading its input.
+func (s *orderlyStop) step() (done bool) {
+	n := s.in.node
+	n.edge.Close()
+	n.edge.wake()
+	isBusy, isLate := n.edge.Open() > 0, n.now() >= s.deadline
+	if s.in.handOver.send == nil {
+		return !isBusy || isLate
+	}
+	select {
+	case status := <-n.statuses:
+		s.isPolling = false
+		if status != nil {
+			status.Busy = status.Busy || s.wasBusy // Those requests may have been acknowledged after the poll.
+			s.status = status
+		}
+	default:
+	}
+	if isLate || s.status != nil && s.status.Done() {
+		return true
+	}
+	if !s.isPolling {
+		s.isPolling, s.wasBusy = true, isBusy
+		s.input([]byte(inputPoll))
+	}
+	return false
+}
+
+// poll asks the service what it has yet to hand over.
+func (in *ingress) poll() {
+	n := in.node
+	m := &wire.Message{Src: n.id, Dest: n.id, Type: handover.Type, HasMsgID: true, Body: wire.Raw("{}")}
+	d := &delivery{Message: m, at: n.now()}
+	if n.tracer != nil {
+		n.tracer.recordReceive(m, d.at, 0)
+	}
+	if err := callRoute(in.handOver, d); err != nil {
+		n.reportStatus(err)
+	}
+}
+
+// reportStatus passes the service's reply to a poll to the orderly stop. Anything but a status means that the poll has
+// failed.
+func (n *Node) reportStatus(reply any) {
+	var status *handover.Status
+	if s, ok := reply.(handover.Status); ok {
+		status = &s
+	}
+	select {
+	case n.statuses <- status:
+	default: // This is a second reply, or the node is being replayed.
+	}
+}
+
+// stopResult is what a node knows about its data after an orderly stop.
+type stopResult struct {
+	log   *zap.Logger
+	level zapcore.Level
+	text  string // a complete sentence
+}
+
+// unconfirmedText is the result of a stop whose time was up before the service could tell what remains.
+const unconfirmedText = "It could not finish its work in time, so acknowledged data may remain only on this node: keep its disk."
+
+func (s *orderlyStop) result() stopResult {
+	log := s.in.node.log
+	switch {
+	case !s.in.initialised:
+		return stopResult{log, zapcore.InfoLevel, "Its service had not started."}
+	case s.in.handOver.send == nil:
+		return stopResult{log, zapcore.InfoLevel, "Its service does not report whether data remains only on this node."}
+	case s.status != nil && s.status.Remains != "":
+		return stopResult{log, zapcore.WarnLevel, "Acknowledged data may remain only on this node, because no peer has confirmed " +
+			s.status.Remains + ". Keep its disk, if it has one, and start it again while a peer is reachable."}
+	case s.status == nil || s.status.Busy:
+		return stopResult{log, zapcore.WarnLevel, unconfirmedText}
+	}
+	return stopResult{log, zapcore.InfoLevel, "Nothing remains only on this node."}
+}
+
+// report passes the result to [Options.Stopped], or else logs it, whatever the level of the log.
+func (r stopResult) report(stopped func(string), now time.Time) {
+	if stopped != nil {
+		stopped(r.text)
+		return
+	}
+	entry := zapcore.Entry{Level: r.level, Time: now, Message: "the node stopped"}
+	_ = r.log.Core().Write(entry, []zap.Field{zap.String("text", r.text)}) // The node works without a log.
+}

@@ -1,0 +1,149 @@
+package node_test
+
+import (
+	"io"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"go.uber.org/zap"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/actor/node/task"
+	"eddy/internal/peer/handover"
+)
+
+// reportStatus routes the polls of an orderly stop to a function.
+func reportStatus(n *node.Node, status func() handover.Status) {
+	type poll = node.Request[node.None, handover.Status]
+	to := actor.Spawn(n, "status", func(*actor.Context[poll]) actor.Actor[poll] {
+		return actor.Func[poll](func(_ *actor.Context[poll], p poll) { p.Reply(status()) })
+	})
+	node.Handle(n, handover.Type, to, func(p poll) poll { return p })
+}
+
+// expectExit checks that the node exits between two times from now, and that its last line contains a text.
+func (r *rig) expectExit(earliest, latest time.Duration, text string) {
+	r.t.Helper()
+	hasExited := func() bool {
+		select {
+		case <-r.exited:
+			return true
+		default:
+			return false
+		}
+	}
+	if r.run(earliest); earliest > 0 && hasExited() {
+		r.t.Fatalf("the node exited within %v", earliest)
+	}
+	if r.run(latest - earliest); !hasExited() {
+		r.t.Fatalf("the node did not exit within %v", latest)
+	}
+	last := r.logs.All()[r.logs.Len()-1]
+	if got, _ := last.ContextMap()["text"].(string); last.Message != "the node stopped" || !strings.Contains(got, text) {
+		r.t.Errorf("the last line is %q with %v, want %q", last.Message, last.ContextMap(), text)
+	}
+}
+
+func TestStoppingNodeRejectsClientsAndServesPeers(t *testing.T) {
+	onBothNodes(t, func(r *rig) {
+		confirmed := make(chan struct{}, 2)
+		r.start(node.Options{}, func(n *node.Node) {
+			r.routeToSlowActor(n, "a", 0, func(int) { confirmed <- struct{}{} }, "confirm")
+			reportStatus(n, func() handover.Status {
+				if len(confirmed) == 0 {
+					return handover.Status{Remains: "1 value"}
+				}
+				return handover.Status{}
+			})
+		})
+		r.stop()
+		r.run(time.Millisecond)
+		r.request("", "confirm")
+		r.after(time.Second, func() { r.request("n1", "confirm") })
+		r.expectExit(990*time.Millisecond, 1100*time.Millisecond, "Nothing remains")
+		if causes := r.causes("confirm"); len(causes) != 1 || causes[0] != handover.Rejection {
+			r.t.Errorf("the client got the errors %q", causes)
+		}
+	})
+}
+
+func TestLastLineSaysWhatRemains(t *testing.T) {
+	for name, c := range map[string]struct {
+		status handover.Status
+		takes  time.Duration
+		text   string
+	}{
+		"nothing":     {handover.Status{}, 0, "Nothing remains"},
+		"unconfirmed": {handover.Status{Remains: "2 values"}, 4990 * time.Millisecond, "no peer has confirmed 2 values"},
+		"no peers":    {handover.Status{Remains: "2 values", Futile: true}, 0, "no peer has confirmed 2 values"},
+		"busy":        {handover.Status{Busy: true}, 4990 * time.Millisecond, "could not finish"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			onBothNodes(t, func(r *rig) {
+				r.start(node.Options{}, func(n *node.Node) { reportStatus(n, func() handover.Status { return c.status }) })
+				r.stop()
+				r.expectExit(c.takes, c.takes+100*time.Millisecond, c.text)
+			})
+		})
+	}
+}
+
+func TestStopFinishesRequestsThatWaitForAStore(t *testing.T) {
+	onBothNodes(t, func(r *rig) {
+		r.storeDelay = 500 * time.Millisecond
+		r.start(node.Options{ClientTimeout: 5 * time.Second}, func(n *node.Node) {
+			handle(n, "write", func(t *task.Task, value int) error { return task.Write(t, n.LinKV(), "k", value) })
+		})
+		r.request("", "write")
+		r.run(time.Millisecond)
+		r.stop()
+		r.expectExit(400*time.Millisecond, time.Second, "does not report")
+		r.expectAllServed("write", time.Second)
+	})
+}
+
+func TestStopOfAnOverloadedNodeRepliesToEveryRequest(t *testing.T) {
+	for _, timeout := range []time.Duration{5 * time.Second, -1} {
+		onBothNodes(t, func(r *rig) {
+			r.start(node.Options{ClientTimeout: timeout}, func(n *node.Node) {
+				r.routeToSlowActor(n, "a", time.Millisecond, func(int) {}, "work")
+			})
+			r.load("work", 4000, time.Second)
+			r.stop()
+			r.expectExit(0, 2*time.Second, "does not report")
+			rejected := r.where("work", func(x *exchange) bool { return x.text == handover.Rejection })
+			if open := r.where("work", func(x *exchange) bool { return x.replyType == "" }); len(open) > 0 || len(rejected) < 1000 {
+				r.t.Errorf("%d requests have no reply, and %d were rejected", len(open), len(rejected))
+			}
+		})
+	}
+}
+
+func TestNoInputCanBeginAHandOver(t *testing.T) {
+	got := run(t, func(n *node.Node) error {
+		reportStatus(n, func() handover.Status { return handover.Status{} })
+		return nil
+	}, node.Options{}, initLine+"\n"+request(2, handover.Type, "")+"\n")
+	wantError(t, got.out, "c1", 2, 10)
+}
+
+func TestStopIsBoundedIfNobodyReadsTheOutput(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		unread, out := io.Pipe()
+		stop, text := make(chan struct{}), ""
+		time.AfterFunc(time.Second, func() { close(stop) })
+		began := time.Now()
+		err := node.Run(echoService, node.Options{
+			In: strings.NewReader(initLine + "\n" + strings.Repeat(echo(2, "1")+"\n", 20000)), Out: out, Log: zap.NewNop(),
+			Stop: stop, Stopped: func(s string) { text = s },
+		})
+		if took := time.Since(began); err == nil || took > 25*time.Second || text == "" {
+			t.Errorf("Run returned %v after %v, and reported %q", err, took, text)
+		}
+		_ = unread.Close()
+		time.Sleep(time.Hour)
+	})
+}
