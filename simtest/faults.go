@@ -21,8 +21,8 @@ const (
 // has been idle and free of other faults for the recovery time.
 const (
 	FaultReplace = nemesis.FaultReplace // restarts a node with an empty disk
-	FaultRestore = nemesis.FaultRestore // restarts a node with an older copy of its disk
-	FaultRoll    = nemesis.FaultRoll    // restarts all nodes, one at a time
+	FaultRestore = nemesis.FaultRestore // restarts a node with any of its backups
+	FaultRoll    = nemesis.FaultRoll    // stops and restarts all nodes, one at a time
 	FaultRetire  = nemesis.FaultRetire  // kills a node for the rest of the run
 )
 

@@ -20,7 +20,7 @@ type maintenance struct {
 	repeated []string // the run's maintenance faults other than retire
 	retires  bool     // whether a node is still to be retired
 	hands    action.Hands
-	backedUp []string // nodes that have a backup
+	backups  map[string]int // number of backups that each node has
 
 	due     time.Duration // when the next window opens, or when the current one did
 	steps   []func()      // remaining steps of that window; empty if there are no more windows
@@ -43,7 +43,8 @@ func (c *Conductor) addMaintenance() error {
 	}
 	c.maintenance = maintenance{
 		repeated: without(faults, []string{nemesis.FaultRetire}), retires: c.options.hasFault(nemesis.FaultRetire),
-		hands: action.Hands{Cluster: c.cluster, Record: c.entries.recordNemesis, Cause: "maintenance"},
+		hands:   action.Hands{Cluster: c.cluster, Record: c.entries.recordNemesis, Cause: "maintenance"},
+		backups: map[string]int{},
 	}
 	return nil
 }
@@ -78,28 +79,49 @@ func (c *Conductor) planMaintenance(first bool) {
 func (c *Conductor) planWindow(fault string) {
 	m, rng, nodes := &c.maintenance, c.random.faults, slices.Clone(c.options.Nodes())
 	rng.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
-	do := action.DoReboot
-	if fault != nemesis.FaultRoll {
-		do, nodes = fault, nodes[:1]
+	work := []action.Action{{Do: fault}}
+	switch fault {
+	case nemesis.FaultRoll:
+		work = []action.Action{{Do: action.DoStop}, {Do: action.DoRestart}}
+	case nemesis.FaultRestore:
+		work[0].Number = float64(c.planBackup(nodes[0]))
 	}
-	// Half of the restores reuse a backup, which may be of a disk that has been replaced or restored since.
-	if fault == nemesis.FaultRestore && (!slices.Contains(m.backedUp, nodes[0]) || rng.IntN(2) == 0) {
-		m.backedUp = append(m.backedUp, nodes[0])
-		c.clock.At(c.clock.Now()+workload.Stagger(rng, (m.due-c.clock.Now())/2), func() {
-			if err := c.cluster.ByID[nodes[0]].Port.(nemesis.Restorable).BackUp(); err != nil {
-				c.cluster.Ending.Fail(err)
-			}
-		})
+	if fault != nemesis.FaultRoll {
+		nodes = nodes[:1]
+	}
+	if (fault == nemesis.FaultReplace || fault == nemesis.FaultRestore) && rng.IntN(2) == 0 { // The machine has failed.
+		work = []action.Action{{Do: action.DoKill}, work[0], {Do: action.DoRestart}}
 	}
 	for _, op := range c.nemesis.Final() {
 		m.steps = append(m.steps, func() { c.injectFault(op) })
 	}
 	for _, node := range nodes {
 		settle := func() { m.waiting, c.traffic.suspended = c.clock.Now()+c.options.Recovery, true }
-		m.steps = append(m.steps, settle, func() { c.perform(&m.hands, action.Action{Do: do, Nodes: []string{node}}) })
+		m.steps = append(m.steps, settle, func() {
+			for _, a := range work {
+				a.Nodes = []string{node}
+				c.perform(&m.hands, a)
+			}
+		})
 	}
 	m.steps = append(m.steps, func() { c.closeWindow(fault) })
 	c.clock.At(m.due, c.step)
+}
+
+// planBackup draws the backup from which a node is restored in the next window, where 1 is the last. In half of the
+// cases it schedules a new one. Any other may be of a disk that has been replaced or restored since.
+func (c *Conductor) planBackup(node string) (which int) {
+	m, rng := &c.maintenance, c.random.faults
+	if m.backups[node] > 0 && rng.IntN(2) == 0 {
+		return 1 + rng.IntN(m.backups[node])
+	}
+	m.backups[node] = min(m.backups[node]+1, nemesis.BackupsMax)
+	c.clock.At(c.clock.Now()+workload.Stagger(rng, (m.due-c.clock.Now())/2), func() {
+		if err := c.cluster.ByID[node].Port.(nemesis.Restorable).BackUp(); err != nil {
+			c.cluster.Ending.Fail(err)
+		}
+	})
+	return 1
 }
 
 // stepMaintenance takes the next step of an open window if it can, and reports whether it did.
@@ -109,7 +131,7 @@ func (c *Conductor) stepMaintenance(now time.Duration) (more bool) {
 	case !c.threads.allFree():
 	case now < m.waiting:
 		c.wakeAt(m.waiting)
-	case c.cluster.Any(func(n *cluster.Node) bool { return n.Text() == cluster.NodeStarting }):
+	case c.cluster.Stopping(), c.cluster.Any(func(n *cluster.Node) bool { return n.Text() == cluster.NodeStarting }):
 		c.wakeAt(now + requestRetry)
 	default:
 		step := m.steps[0]

@@ -239,6 +239,10 @@ func (c *Conductor) leaveMain(now time.Duration) (more bool) {
 	if !c.threads.allFree() || len(c.maintenance.steps) > 0 {
 		return false
 	}
+	if c.cluster.Stopping() {
+		c.wakeAt(now + requestRetry)
+		return false
+	}
 	c.stopMeters(now)
 	if c.workload.Final == nil {
 		c.traffic.noRecovery = true

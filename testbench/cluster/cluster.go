@@ -32,6 +32,7 @@ type Cluster struct {
 	Changes int // number of times that a node has changed state
 
 	killProcess bool
+	deferred    []deferred // at most one call for each action; see [Cluster.AfterStops]
 
 	Clients    clients
 	Setup      setup
@@ -81,7 +82,9 @@ type Node struct {
 	Ahead  time.Duration // how far the node's clock is ahead of the true time
 	Harmed bool          // whether the node's disk has an active fault
 
-	Retired bool // whether the node is down for the rest of the run
+	Retired    bool // whether the node is down for the rest of the run
+	Maintained bool // whether an operator has taken the node down or changed its disk since its last start
+	stopping   bool // whether the node is in an orderly stop
 
 	asksTopology               bool          // whether the topology request is still pending
 	initClient, topologyClient string        // IDs of the clients that send init and topology
@@ -144,14 +147,22 @@ func (c *Cluster) Kill(id string) (state json.RawMessage) {
 	if n.State == NodeKilled || c.Network.Spares() {
 		return nil
 	}
+	return c.terminate(n, c.killProcess)
+}
+
+// terminate takes a node down. Unless onlyProcess is set, a simulated node also loses its power.
+func (c *Cluster) terminate(n *Node, onlyProcess bool) (state json.RawMessage) {
+	if n.stopping {
+		c.clock.At(c.clock.Now(), func() { c.finishStop(n) }) // The caller first records the exit.
+	}
 	n.State, n.Ready, n.Paused = NodeKilled, false, false
 	n.kills++
 	c.Silence.starting(n, false)
 	n.awaited = nil
-	c.Clients.killed(id)
+	c.Clients.killed(n.ID)
 	c.Changes++
-	c.Network.Down(id)
-	if process, simulated := n.Port.(nemesis.ProcessKillable); simulated && c.killProcess {
+	c.Network.Down(n.ID)
+	if process, simulated := n.Port.(nemesis.ProcessKillable); simulated && onlyProcess {
 		process.KillProcess()
 	} else {
 		n.Port.(nemesis.Killable).Kill()
@@ -192,7 +203,7 @@ func (c *Cluster) joined(n *Node) {
 
 func (c *Cluster) Pause(id string) (state json.RawMessage) {
 	n := c.ByID[id]
-	if n.State != NodeUp || n.Paused || n.exited {
+	if n.State != NodeUp || n.Paused || n.exited || n.stopping {
 		return nil
 	}
 	n.Paused = true

@@ -10,7 +10,7 @@ import (
 	"eddy/workload"
 )
 
-// setup sends init and topology to all nodes when the run starts, and init to nodes that restart after a kill.
+// setup sends init and topology to all nodes when the run starts, and sets up the nodes that restart.
 type setup struct {
 	cluster     *Cluster
 	names       []string // node names
@@ -18,6 +18,8 @@ type setup struct {
 	timeout     time.Duration // timeout for setup requests other than init
 	initTimeout time.Duration
 	unready     int // number of nodes that have not replied to the current request
+
+	topologyBody func(msgID int64) []byte // returns the topology request; nil if the workload has none
 }
 
 // setupBatch is the number of setup requests that are sent before the nodes get
@@ -90,7 +92,7 @@ func (s *setup) SendTopology(wanted bool, next func()) {
 		return
 	}
 	var request []byte // shared by all nodes, because every client uses the same first msg_id
-	body := func(msgID int64) []byte {
+	s.topologyBody = func(msgID int64) []byte {
 		if request == nil {
 			request = workload.TopologyRequest(topology, msgID)
 		}
@@ -99,7 +101,7 @@ func (s *setup) SendTopology(wanted bool, next func()) {
 	s.requestAll(func(i int) {
 		n, cl := s.cluster.Nodes[i], clients[i]
 		n.topologyClient, n.asksTopology = cl.id, true
-		cl.Request(n.ID, body, s.timeout, func(r workload.Reply, answered bool) {
+		cl.Request(n.ID, s.topologyBody, s.timeout, func(r workload.Reply, answered bool) {
 			cl.Close()
 			n.asksTopology = false
 			if err := s.checkSetup("topology", n, r, answered, workload.TopologyReply, s.timeout.String()); err != nil {
@@ -161,9 +163,9 @@ func (s *setup) RestartKilled(done func(map[string]json.RawMessage)) {
 	finish()
 }
 
-// Restart restarts a killed node and sends it init before any other message. As
-// in Maelstrom, the node is not sent the topology again. A node that does not
-// reply to init stays unreachable.
+// Restart restarts a killed node and sends it init before any other message. After a kill, the node is not sent the
+// topology again, as in Maelstrom. After maintenance it is, as at every start of eddy serve --cluster. A node that does
+// not reply to init stays unreachable.
 func (s *setup) Restart(n *Node, done func(state json.RawMessage)) {
 	s.cluster.Silence.starting(n, true)
 	n.Port.(nemesis.Killable).Start(func(err error) {
@@ -194,7 +196,24 @@ func (s *setup) Restart(n *Node, done func(state json.RawMessage)) {
 				return
 			}
 			s.cluster.joined(n)
+			if n.Maintained && s.topologyBody != nil {
+				s.resendTopology(n)
+			}
+			n.Maintained = false
 			done(stateStarted)
 		})
+	})
+}
+
+// resendTopology sends the topology to a restarted node. As in a real cluster, other messages may arrive before it.
+func (s *setup) resendTopology(n *Node) {
+	cl, changes := s.cluster.Clients.Add(), s.cluster.Changes
+	cl.Request(n.ID, s.topologyBody, s.timeout, func(r workload.Reply, answered bool) {
+		cl.Close()
+		disturbed := n.stopping || !answered && (s.cluster.Changes > changes || s.cluster.Silence.lossy)
+		if err := s.checkSetup("topology", n, r, answered, workload.TopologyReply, s.timeout.String()); err != nil && !disturbed {
+			s.cluster.Findings.Add(n, Finding{Kind: kindNoInit, Expected: "a reply to topology after maintenance",
+				What: fmt.Sprintf("was restarted and %v", err)})
+		}
 	})
 }

@@ -52,8 +52,8 @@ func (s *SilenceDetector) FaultChanged(f string, now time.Duration) {
 	}
 }
 
-// starting records whether a node is between its restart and its reply to init. It receives no messages meanwhile, so
-// that time counts as a fault, even if the nemesis has already ended the kill.
+// starting records whether a node is stopping, or is between its restart and its reply to init. It serves no requests
+// meanwhile, so that time counts as a fault, even if the nemesis has already ended the kill.
 func (s *SilenceDetector) starting(n *Node, is bool) {
 	if fault := "restart of " + n.ID; is {
 		s.begin(fault)

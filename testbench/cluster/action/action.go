@@ -39,7 +39,7 @@ type Action struct {
 	Harm    string        // for disk: one of [nemesis.DiskHarms]
 	F       string        // for ask: the name of the operation, whose argument is in Value
 	Value   json.RawMessage
-	Number  float64 // argument of rate and latency, or the slowdown for disk
+	Number  float64 // argument of rate and latency, the slowdown for disk, or the backup for restore (1 is the last)
 }
 
 // These are the values of Action.Do.
@@ -64,6 +64,7 @@ const (
 	DoLatency = "latency"
 	DoEnd     = "end"
 	DoIdle    = "idle"
+	DoStop    = "stop"
 	DoReboot  = "reboot"
 	DoRoll    = "roll"
 	DoBackup  = "backup"

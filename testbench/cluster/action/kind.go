@@ -65,9 +65,9 @@ var actionKinds = lazy.Of(func() []actionKind {
 	ends := func(do string, inject func(m *Hands, a Action) string, args ...argument) actionKind {
 		return actionKind{do: do, args: args, weight: WeighsNothing, inject: inject}
 	}
-	maintains := func(do, done string, inject func(m *Hands, a Action) string) actionKind {
+	maintains := func(do, done string, inject func(m *Hands, a Action) string, more ...argument) actionKind {
 		words := func(a Action, began, _ string) string { return a.nodes() + " " + done + " at " + began }
-		return actionKind{do: do, args: []argument{nodesArg}, inject: inject, words: words}
+		return actionKind{do: do, args: append([]argument{nodesArg}, more...), inject: inject, words: words}
 	}
 	return []actionKind{
 		{
@@ -88,7 +88,7 @@ var actionKinds = lazy.Of(func() []actionKind {
 			do: DoKill, args: []argument{nodesArg}, endedBy: DoRestart, together: true,
 			inject: func(m *Hands, a Action) string { return m.change("kill", a.Nodes, noneRunning, m.Cluster.Kill) },
 			words:  func(a Action, began, _ string) string { return a.nodes() + " killed at " + began },
-		}, ends(DoRestart, func(m *Hands, a Action) string { return m.restart(a.Nodes) }, nodesArg), {
+		}, ends(DoRestart, afterStops(func(m *Hands, a Action) string { return m.restart(a.Nodes) }), nodesArg), {
 			do: DoPause, args: []argument{nodesArg}, endedBy: DoResume, delaysReplies: true, together: true,
 			inject: func(m *Hands, a Action) string {
 				return m.change("pause", a.Nodes, noneRunning, m.Cluster.Pause)
@@ -159,10 +159,11 @@ var actionKinds = lazy.Of(func() []actionKind {
 		{do: DoEnd, weight: WeighsLittle},
 		{do: DoIdle, args: []argument{idleArg}, weight: WeighsLittle},
 		{do: DoRoll, args: []argument{nodesArg, idleArg}}, // see [Expand]
-		{do: DoBackup, args: []argument{nodesArg}, weight: WeighsLittle, inject: (*Hands).backUp},
+		{do: DoBackup, args: []argument{nodesArg}, weight: WeighsLittle, inject: afterStops((*Hands).backUp)},
+		maintains(DoStop, "stopped", (*Hands).stop),
 		maintains(DoReboot, "rebooted", (*Hands).reboot),
-		maintains(DoRestore, "restored from a backup", (*Hands).reboot),
-		maintains(DoReplace, "given an empty disk", (*Hands).reboot),
+		maintains(DoRestore, "restored from a backup", afterStops((*Hands).replace), backupArg),
+		maintains(DoReplace, "given an empty disk", afterStops((*Hands).replace)),
 		maintains(DoRetire, "lost for good", func(m *Hands, a Action) string {
 			return m.change(DoRetire, a.Nodes, "its nodes were already retired", m.Cluster.Retire)
 		}),
@@ -360,6 +361,16 @@ var (
 		parse: func(a *Action, word string) (err error) {
 			if a.Number, err = strconv.ParseFloat(word, 64); err != nil || !(a.Number >= 1 && a.Number <= 1e6) {
 				return fmt.Errorf("invalid slowdown %q: expected a factor from 1 to 1000000", word)
+			}
+			return nil
+		},
+	}
+	backupArg = argument{
+		name: "WHICH", optional: true, text: slowdownArg.text,
+		parse: func(a *Action, word string) error {
+			which, err := strconv.Atoi(word)
+			if a.Number = float64(which); err != nil || which < 1 || which > nemesis.BackupsMax {
+				return fmt.Errorf("invalid backup %q: use 1 for the last, 2 for the one before it, and so on up to %d", word, nemesis.BackupsMax)
 			}
 			return nil
 		},

@@ -11,7 +11,7 @@ import (
 )
 
 // Expand replaces each roll with the actions that it consists of. The cluster is idle for the roll's duration before
-// each restart and after the last one.
+// each stop and after the last one.
 func Expand(actions []Action) (all []Action) {
 	for _, a := range actions {
 		if a.Do != DoRoll {
@@ -20,19 +20,25 @@ func Expand(actions []Action) (all []Action) {
 		}
 		all = append(all, Action{At: a.At, Do: DoIdle, For: time.Duration(len(a.Nodes)+1) * a.For})
 		for i, node := range a.Nodes {
-			all = append(all, Action{At: a.At + time.Duration(i+1)*a.For, Do: DoReboot, Nodes: []string{node}})
+			at, nodes := a.At+time.Duration(i+1)*a.For, []string{node}
+			all = append(all, Action{At: at, Do: DoStop, Nodes: nodes}, Action{At: at, Do: DoRestart, Nodes: nodes})
 		}
 	}
 	return all
 }
 
-// checkBackups returns an error if an action restores a node that has no backup by then.
+// checkBackups returns an error if an action restores a node from a backup that it does not have by then.
 func checkBackups(all []Action) error {
 	for _, a := range all {
+		if a.Do != DoRestore {
+			continue
+		}
 		for _, node := range a.Nodes {
-			backsUp := func(b Action) bool { return b.Do == DoBackup && b.At < a.At && slices.Contains(b.Nodes, node) }
-			if a.Do == DoRestore && !slices.ContainsFunc(all, backsUp) {
-				return fmt.Errorf("action %q: %s has no backup; add an earlier action, such as \"%v backup %[2]s\"", a, node, a.At/2)
+			backups := slices.DeleteFunc(slices.Clone(all), func(b Action) bool {
+				return b.Do != DoBackup || b.At >= a.At || !slices.Contains(b.Nodes, node)
+			})
+			if len(backups) < max(1, int(a.Number)) {
+				return fmt.Errorf("action %q: %s has no backup to restore; add an earlier action, such as \"%v backup %[2]s\"", a, node, a.At/2)
 			}
 		}
 	}
@@ -61,14 +67,62 @@ func (m *Hands) backUp(a Action) (reason string) {
 	return m.changeDisks(a, "copied", nemesis.Restorable.BackUp)
 }
 
-// reboot kills and restarts those of the action's nodes that are running. For replace and restore, it changes the disks
-// in between, including those of nodes that were already down and stay down.
-func (m *Hands) reboot(a Action) (reason string) {
-	running := slices.DeleteFunc(slices.Clone(a.Nodes), func(id string) bool { return m.Cluster.ByID[id].State == cluster.NodeKilled })
-	reason = m.change("kill", running, noneRunning, m.Cluster.Kill)
-	if a.Do != DoReboot && !m.Cluster.Network.Spares() { // A node that is spared the kill still uses its disk.
-		reason = m.changeDisks(a, a.Do+"d", func(p nemesis.Restorable) error { return p.ReplaceDisk(a.Do == DoRestore) })
+// afterStops makes an action wait until none of its nodes is stopping, as an operator would.
+func afterStops(inject func(*Hands, Action) string) func(*Hands, Action) string {
+	return func(m *Hands, a Action) string {
+		m.Cluster.AfterStops(a.Nodes, func() {
+			if reason := inject(m, a); reason != "" {
+				m.Refuse(a, reason)
+			}
+		})
+		return ""
 	}
-	m.restart(running)
+}
+
+// stop begins the orderly stop of the action's nodes. The history shows each exit as a kill.
+func (m *Hands) stop(a Action) (reason string) {
+	reason = noneRunning
+	for _, id := range a.Nodes {
+		if m.Cluster.Stop(id, func(state json.RawMessage) { m.record("kill", map[string]json.RawMessage{id: state}) }) {
+			reason = ""
+		}
+	}
 	return reason
+}
+
+// maintain marks nodes as maintained, and returns those that are running.
+func (m *Hands) maintain(nodes []string) (running []string) {
+	for _, id := range nodes {
+		m.Cluster.ByID[id].Maintained = true
+	}
+	return slices.DeleteFunc(slices.Clone(nodes), func(id string) bool { return m.Cluster.ByID[id].State == cluster.NodeKilled })
+}
+
+// reboot kills and restarts those of the action's nodes that are running.
+func (m *Hands) reboot(a Action) (reason string) {
+	running := m.maintain(a.Nodes)
+	reason = m.change("kill", running, noneRunning, m.Cluster.Kill)
+	m.Cluster.AfterStops(running, func() { m.restart(running) })
+	return reason
+}
+
+// replace stops the action's nodes. When all have exited, it replaces or restores their disks, and restarts those that
+// were running.
+func (m *Hands) replace(a Action) (reason string) {
+	if m.Cluster.Network.Spares() { // A node that is spared the stop still uses its disk.
+		return noneRunning
+	}
+	running := m.maintain(a.Nodes)
+	m.stop(a)
+	return afterStops(func(m *Hands, a Action) string {
+		// Another action or the nemesis may have restarted a node while the others were stopping.
+		m.change("kill", m.maintain(a.Nodes), "", m.Cluster.Kill)
+		defer m.restart(running)
+		return m.changeDisks(a, a.Do+"d", func(p nemesis.Restorable) error {
+			if archive, keeps := p.(interface{ Restore(which int) error }); keeps && a.Number > 1 {
+				return archive.Restore(int(a.Number))
+			}
+			return p.ReplaceDisk(a.Do == DoRestore)
+		})
+	})(m, a)
 }

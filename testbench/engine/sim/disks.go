@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"eddy/internal/crashmodel"
 	"eddy/testbench"
+	"eddy/testbench/cluster/nemesis"
 )
 
 // modelled is a [Disk] that is backed by a crash model, as all of Eddy's own disks are.
@@ -58,22 +60,26 @@ type replaceable interface {
 
 var errForeignDisk = errors.New("the simulator cannot copy or replace a custom Disk")
 
-// BackUp implements [eddy/testbench/cluster/nemesis.Restorable].
+// BackUp implements [nemesis.Restorable].
 func (n *host) BackUp() error {
-	n.backup = crashmodel.New()
-	return n.withDisk(func(d replaceable) { n.backup.CopyFrom(d.Files()) })
+	n.backups = slices.Insert(n.backups[:min(len(n.backups), nemesis.BackupsMax-1)], 0, crashmodel.New())
+	return n.withDisk(func(d replaceable) { n.backups[0].CopyFrom(d.Files()) })
 }
 
-// ReplaceDisk implements [eddy/testbench/cluster/nemesis.Restorable].
+// ReplaceDisk implements [nemesis.Restorable].
 func (n *host) ReplaceDisk(restore bool) error {
-	with := crashmodel.New()
 	if restore {
-		with = n.backup
+		return n.Restore(1)
 	}
-	if with == nil {
-		return errors.New("the node has no backup")
+	return n.withDisk(func(d replaceable) { d.Replace(crashmodel.New()) })
+}
+
+// Restore replaces the files of a node that is down with one of its backups, where 1 is the last.
+func (n *host) Restore(which int) error {
+	if which > len(n.backups) {
+		return errors.New("the node has no backup to restore")
 	}
-	return n.withDisk(func(d replaceable) { d.Replace(with) })
+	return n.withDisk(func(d replaceable) { d.Replace(n.backups[which-1]) })
 }
 
 // withDisk calls do with the node's disk, if it has one.

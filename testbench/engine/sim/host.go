@@ -22,8 +22,8 @@ type host struct {
 	id      string
 	process Process
 	ended   bool
-	ahead   time.Duration    // clock skew, which persists across restarts
-	backup  *crashmodel.Disk // the last copy of the node's files, or nil
+	ahead   time.Duration      // clock skew, which persists across restarts
+	backups []*crashmodel.Disk // copies of the node's files, latest first
 
 	disturbed bool   // the node has been killed or paused
 	written   uint64 // checksum of the node's output, excluding a current process that computes its own
@@ -140,6 +140,16 @@ func (n *host) KillProcess() {
 		process.KillProcess()
 	} else {
 		n.process.Kill()
+	}
+}
+
+// Stop begins an orderly stop. A process that has none exits immediately, like a program without a signal handler.
+func (n *host) Stop(exited func()) {
+	n.disturbed = true
+	if process, orderly := n.process.(interface{ Stop(exited func()) }); orderly {
+		process.Stop(func() { n.run.simulator.At(n.run.simulator.Elapsed(), exited) })
+	} else {
+		exited()
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/actor"
 	"eddy/actor/node/journal"
 	"eddy/gossip"
 	"eddy/testbench"
@@ -17,7 +18,7 @@ import (
 )
 
 // maintained runs broadcast nodes with disks.
-func maintained(t *testing.T, actions string, adjust func(*testbench.Options)) testbench.Outcome {
+func maintained(t *testing.T, actions string, adjust func(*testbench.Options), wrap ...func(*actor.Simulator, Process) Process) testbench.Outcome {
 	o := testbench.Defaults(builtin.Workloads())
 	o.Workload, o.NodeCount, o.Rate, o.TimeLimit, o.Seed, o.Strict = "broadcast", 3, 20, 6*time.Second, 1, true
 	var err error
@@ -26,7 +27,75 @@ func maintained(t *testing.T, actions string, adjust func(*testbench.Options)) t
 	}
 	adjust(&o)
 	service := gossip.Broadcast(gossip.Config{Dissemination: gossip.Paced, Journal: journal.Options{Dir: "simulated"}})
-	return Run(o, Actors{Service: service}.Config(report.Meta{}))
+	config := Actors{Service: service}.Config(report.Meta{})
+	for _, wrap := range wrap {
+		start := config.Start
+		config.Start = func(w *actor.Simulator, id string, out func([]byte)) Process { return wrap(w, start(w, id, out)) }
+	}
+	return Run(o, config)
+}
+
+// slowToStop is a process that takes a second to stop. It records its setup requests, its stop and its exit.
+type slowToStop struct {
+	Process
+	simulator *actor.Simulator
+	events    *[]string
+}
+
+func (p slowToStop) Feed(line []byte) {
+	for _, request := range []string{"init", "topology"} {
+		if strings.Contains(string(line), `"type":"`+request+`"`) {
+			*p.events = append(*p.events, request)
+		}
+	}
+	p.Process.Feed(line)
+}
+
+func (p slowToStop) Stop(exited func()) {
+	*p.events = append(*p.events, "stop")
+	p.simulator.At(p.simulator.Elapsed()+time.Second, exited)
+}
+
+func (p slowToStop) Kill() {
+	*p.events = append(*p.events, "kill")
+	p.Process.Kill()
+}
+
+func (p slowToStop) KillProcess() {
+	*p.events = append(*p.events, "exit")
+	p.Process.Kill()
+}
+
+func TestMaintenanceStopsAndStartsNodesAsAnOperatorDoes(t *testing.T) {
+	for actions, want := range map[string]string{
+		"1s kill n0; 2s restart n0":                "kill init",
+		"1s reboot n0":                             "kill init topology",
+		"1s roll n0 1s; 4s kill n0":                "stop exit init topology kill init",
+		"5.9s stop n0":                             "stop exit init topology",
+		"1s pause n0; 2s replace n0":               "stop exit init topology",
+		"1s replace n0; 1.5s kill n0":              "stop kill init topology",
+		"1s replace n0; 1.5s retire n0":            "stop kill",
+		"1s kill n0; 1s replace n0; 1s restart n0": "kill init topology",
+		"1s backup n0,n1; 2s restore n0,n1":        "stop stop exit exit init init topology topology",
+	} {
+		var events []string
+		out := maintained(t, actions, func(*testbench.Options) {}, func(w *actor.Simulator, p Process) Process {
+			return slowToStop{p, w, &events}
+		})
+		if got := strings.Join(events[6:], " "); got != want || out.Err != nil || len(out.Run.Problems) > 0 {
+			t.Errorf("%s: the events are %q, want %q; error %v, problems %v", actions, got, want, out.Err, out.Run.Problems)
+		}
+	}
+}
+
+func TestAClusterIsRolledBackToAnyBackup(t *testing.T) {
+	for which, want := range map[string]string{"1": "[1,2]", "2": "[1]"} {
+		out := maintained(t, "1s ask n0 broadcast 1; 2s backup n0,n1,n2; 3s ask n0 broadcast 2; 4s backup n0,n1,n2;"+
+			"4.5s ask n0 broadcast 3; 5s restore n0,n1,n2 "+which, func(o *testbench.Options) { o.Rate = 0 })
+		if got := string(out.History[len(out.History)-1].Whole()); got != want {
+			t.Errorf("backup %s: the last read is %s, want %s; error: %v", which, got, want, out.Err)
+		}
+	}
 }
 
 func TestActionsRestoreAndReplaceADisk(t *testing.T) {
@@ -104,6 +173,7 @@ func TestMaintenanceWaitsForAnIdleAndHealthyCluster(t *testing.T) {
 func TestImpossibleMaintenanceIsRejected(t *testing.T) {
 	for want, out := range map[string]testbench.Outcome{
 		"n0 has no backup": maintained(t, "1s backup n1; 2s restore n0", func(*testbench.Options) {}),
+		"n1 has no backup": maintained(t, "1s backup n1; 2s restore n1 2", func(*testbench.Options) {}),
 		"at least 3 nodes": maintained(t, "", func(o *testbench.Options) { o.NodeCount, o.Nemesis = 2, []string{"replace"} }),
 	} {
 		if out.Err == nil || !strings.Contains(out.Err.Error(), want) {
