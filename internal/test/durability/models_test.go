@@ -7,16 +7,29 @@ import (
 	"strconv"
 	"strings"
 
+	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
+
 	"eddy/actor/node/nodetest"
 )
 
-// model records the writes that a service has acknowledged. Any other write may or may not have taken effect.
+// model records the writes that a service has acknowledged. Any other write may or may not have taken effect,
+// and so may a write that a rollback has abandoned.
 type model interface {
 	// write performs write number n on a node, and reports whether all its requests succeeded.
 	write(c *cluster, id string, n int) bool
 	// read returns a node's state in a form that is comparable between nodes, or an error if a write is missing.
 	read(c *cluster, id string) (state string, err error)
 }
+
+// writeSet is a set of write numbers, with one bit for each. Later writes have lower bits.
+type writeSet int64
+
+// writesMax is the highest number in a writeSet. Every set is exact as a JSON number.
+const writesMax = 52
+
+func only(n int) writeSet         { return 1 << (writesMax - n) }
+func upTo(n int) writeSet         { return only(0) - only(n) }
+func (s writeSet) has(n int) bool { return n <= writesMax && s&only(n) != 0 }
 
 func newModel(service string) model {
 	return map[string]model{
@@ -28,7 +41,12 @@ func newModel(service string) model {
 		"kafka":           &logs{entries: map[string][][2]int64{}, committed: map[string]int64{}},
 		"txn-rw-register": &registers{set: `"type":"txn","txn":[["w",%q,%d]]`, get: readInTxn},
 		"lin-kv": &registers{set: `"type":"write","key":%q,"value":%d`, get: func(c *cluster, id, key string) string {
-			return c.Must(id, fmt.Sprintf(`"type":"read","key":%q`, key)).Text("value")
+			fields := fmt.Sprintf(`"type":"read","key":%q`, key)
+			if m := c.Call(id, fields); m != nil && (m.Type() == "read_ok" || m.Int("code") == maelstrom.KeyDoesNotExist) {
+				return m.Text("value")
+			}
+			c.t.Fatalf("%s does not serve %s", id, fields)
+			return ""
 		}},
 		"txn-list-append": &collection{add: `"type":"txn","txn":[["append","list",%d]]`, list: func(c *cluster, id string) []int {
 			return decode[[]int](c, readInTxn(c, id, "list"))
@@ -90,9 +108,10 @@ func (s *collection) write(c *cluster, id string, n int) bool {
 
 func (s *collection) read(c *cluster, id string) (string, error) {
 	all := s.list(c, id)
-	acknowledged := slices.DeleteFunc(slices.Clone(all), func(n int) bool { return !slices.Contains(s.added, n) })
-	if !slices.Equal(acknowledged, s.added) {
-		return "", fmt.Errorf("the elements are %v, but %v were acknowledged", all, s.added)
+	added := slices.DeleteFunc(slices.Clone(s.added), c.abandoned.has)
+	acknowledged := slices.DeleteFunc(slices.Clone(all), func(n int) bool { return !slices.Contains(added, n) })
+	if !slices.Equal(acknowledged, added) {
+		return "", fmt.Errorf("the elements are %v, but %v were acknowledged", all, added)
 	}
 	return fmt.Sprint(all), nil
 }
@@ -101,7 +120,7 @@ func (s *collection) read(c *cluster, id string) (string, error) {
 type sum struct{ sign, added, unknown int64 }
 
 func (s *sum) write(c *cluster, id string, n int) bool {
-	bit := int64(1) << (24 - n)
+	bit := int64(only(n))
 	if c.request(id, `"type":"add","delta":%d`, s.sign*bit) == nil {
 		s.unknown |= bit
 		return false
@@ -112,8 +131,9 @@ func (s *sum) write(c *cluster, id string, n int) bool {
 
 func (s *sum) read(c *cluster, id string) (string, error) {
 	value := s.sign * c.Must(id, `"type":"read"`).Int("value")
-	if value&^s.unknown != s.added {
-		return "", fmt.Errorf("the sum is %b, but %b was acknowledged", value, s.added)
+	abandoned := int64(c.abandoned)
+	if added := s.added &^ abandoned; value&^(s.unknown|s.added&abandoned) != added {
+		return "", fmt.Errorf("the sum is %b, but %b was acknowledged", value, added)
 	}
 	return fmt.Sprint(value), nil
 }
@@ -121,23 +141,28 @@ func (s *sum) read(c *cluster, id string) (string, error) {
 // registers models a key-value store. Each write overwrites its node's key, which shows a reused timestamp, and
 // creates a key of its own.
 type registers struct {
-	set     string // format of the request that writes a key
-	get     func(c *cluster, id, key string) string
-	keys    []string
-	allowed map[string][]string // for each key, the last acknowledged value and those with an unknown outcome
+	set    string // format of the request that writes a key
+	get    func(c *cluster, id, key string) string
+	keys   []string
+	writes map[string][]attempt
+}
+
+// attempt is a write of its number to a register.
+type attempt struct {
+	n            int
+	acknowledged bool
 }
 
 func (r *registers) write(c *cluster, id string, n int) bool {
-	if r.allowed == nil {
-		r.allowed = map[string][]string{}
+	if r.writes == nil {
+		r.writes = map[string][]attempt{}
 	}
-	value := strconv.Itoa(n)
-	for _, key := range []string{id, value} {
-		if c.request(id, r.set, key, n) == nil {
-			r.allowed[key] = append(r.allowed[key], value)
+	for _, key := range []string{id, strconv.Itoa(n)} {
+		acknowledged := c.request(id, r.set, key, n) != nil
+		r.writes[key] = append(r.writes[key], attempt{n, acknowledged})
+		if !acknowledged {
 			return false
 		}
-		r.allowed[key] = []string{value}
 		if !slices.Contains(r.keys, key) {
 			r.keys = append(r.keys, key)
 		}
@@ -148,9 +173,16 @@ func (r *registers) write(c *cluster, id string, n int) bool {
 func (r *registers) read(c *cluster, id string) (string, error) {
 	var values []string
 	for _, key := range r.keys {
+		allowed := []string{"", "null"} // the last value that must have taken effect, and all later ones
+		for _, w := range r.writes[key] {
+			if w.acknowledged && !c.abandoned.has(w.n) {
+				allowed = nil
+			}
+			allowed = append(allowed, strconv.Itoa(w.n))
+		}
 		value := r.get(c, id, key)
-		if !slices.Contains(r.allowed[key], value) {
-			return "", fmt.Errorf("key %s is %s, expected one of %v", key, value, r.allowed[key])
+		if !slices.Contains(allowed, value) {
+			return "", fmt.Errorf("key %s is %s, expected one of %v", key, value, allowed)
 		}
 		values = append(values, value)
 	}
@@ -208,13 +240,13 @@ func (l *logs) read(c *cluster, id string) (state string, err error) {
 	for _, key := range l.keys {
 		polled := poll(c, id, key)
 		for _, e := range l.entries[key] {
-			if !slices.Contains(polled, e) {
+			if !slices.Contains(polled, e) && !c.abandoned.has(int(e[1])) {
 				return "", fmt.Errorf("key %s has the entries %v, but %v was acknowledged", key, polled, e)
 			}
 		}
 		listed := c.Must(id, fmt.Sprintf(`"type":"list_committed_offsets","keys":[%q]`, key)).Text("offsets")
 		want, committed := l.committed[key]
-		if committed && listed != fmt.Sprintf(`{%q:%d}`, key, want) {
+		if committed && !c.abandoned.has(decode[int](c, key)) && listed != fmt.Sprintf(`{%q:%d}`, key, want) {
 			return "", fmt.Errorf("the committed offsets are %s, but offset %d of key %s was acknowledged", listed, want, key)
 		}
 		state += fmt.Sprint(polled, listed)
@@ -225,8 +257,13 @@ func (l *logs) read(c *cluster, id string) (state string, err error) {
 // locks models the lock service. Each write briefly acquires a shared lock, whose tokens must increase, and keeps a
 // lock of its own.
 type locks struct {
-	token int64    // the last token of the shared lock
-	held  []string // the name and token of each lock that is kept, as fields of a request
+	shared, held []grant
+}
+
+// grant is the token that write number n has obtained.
+type grant struct {
+	n     int
+	token int64
 }
 
 func (l *locks) write(c *cluster, id string, n int) bool {
@@ -234,25 +271,30 @@ func (l *locks) write(c *cluster, id string, n int) bool {
 	if m == nil {
 		return false
 	}
-	if m.Int("token") <= l.token {
-		c.t.Errorf("%s granted token %d after token %d", id, m.Int("token"), l.token)
+	token := m.Int("token")
+	for _, g := range l.shared {
+		if token <= g.token && !c.abandoned.has(g.n) {
+			c.t.Errorf("%s granted token %d after token %d", id, token, g.token)
+		}
 	}
-	l.token = m.Int("token")
-	if c.request(id, `"type":"release","lock":"shared","token":%d`, l.token) == nil {
+	l.shared = append(l.shared, grant{n, token})
+	if c.request(id, `"type":"release","lock":"shared","token":%d`, token) == nil {
 		return false
 	}
 	m = c.request(id, `"type":"acquire","lock":"%d","ttl_ms":600000`, n)
 	if m != nil {
-		l.held = append(l.held, fmt.Sprintf(`"lock":"%d","token":%d`, n, m.Int("token")))
+		l.held = append(l.held, grant{n, m.Int("token")})
 	}
 	return m != nil
 }
 
-func (l *locks) read(c *cluster, id string) (string, error) {
-	for _, lock := range l.held {
-		if c.request(id, `"type":"renew",%s`, lock) == nil {
+func (l *locks) read(c *cluster, id string) (state string, err error) {
+	for _, g := range l.held {
+		if c.request(id, `"type":"renew","lock":"%d","token":%d`, g.n, g.token) != nil {
+			state += fmt.Sprint(g)
+		} else if !c.abandoned.has(g.n) {
 			return "", fmt.Errorf("a lock is no longer held: %s", c.failure)
 		}
 	}
-	return "", nil
+	return state, nil
 }

@@ -122,21 +122,38 @@ type cluster struct {
 	model   model
 	writes  int
 	failure string // describes the last request that did not succeed
+
+	abandoned writeSet // the writes that are not part of the current history
 }
 
 func newCluster(t *testing.T, seed uint64, r row, built node.Service) *cluster {
 	c := &cluster{Cluster: nodetest.New(t, seed, built, 3), t: t, row: r, model: newModel(r.service)}
+	c.emptyStores()
+	c.Run(time.Millisecond)
+	if r.service == "broadcast" {
+		for _, id := range c.IDs {
+			c.Must(id, starTopology)
+		}
+	}
+	return c
+}
+
+const starTopology = `"type":"topology","topology":{"n0":["n1","n2"],"n1":["n0"],"n2":["n0"]}`
+
+// emptyStores gives the cluster new key-value services.
+func (c *cluster) emptyStores() {
 	c.Services = map[string]service.Service{}
 	for _, name := range service.Names() {
 		c.Services[name] = service.New(name)
 	}
-	c.Run(time.Millisecond)
-	if r.service == "broadcast" {
-		for _, id := range c.IDs {
-			c.Must(id, `"type":"topology","topology":{"n0":["n1","n2"],"n1":["n0"],"n2":["n0"]}`)
-		}
+}
+
+// start starts a node as eddy serve --cluster does, which sends the topology at every start.
+func (c *cluster) start(id string) {
+	c.Start(id)
+	if c.row.service == "broadcast" {
+		c.Ask(id, starTopology)
 	}
-	return c
 }
 
 func (c *cluster) running() []string { return c.Others("") }
@@ -151,7 +168,7 @@ func (c *cluster) backUp(id string) *crashmodel.Disk {
 func (c *cluster) restore(id string, backup *crashmodel.Disk) {
 	c.Kill(id)
 	c.Disks[id].Replace(backup)
-	c.Start(id)
+	c.start(id)
 }
 
 func (c *cluster) replace(id string) { c.restore(id, crashmodel.New()) }
@@ -221,10 +238,12 @@ func (c *cluster) writeToPair(id, peer string) {
 }
 
 // verify checks that every running node has all acknowledged writes, and that the nodes agree on the other writes.
-func (c *cluster) verify(when string) {
+func (c *cluster) verify(when string) { c.verifyNodes(when, c.running()) }
+
+func (c *cluster) verifyNodes(when string, ids []string) {
 	c.Healthy()
 	var first string
-	for i, id := range c.running() {
+	for i, id := range ids {
 		state, err := c.model.read(c, id)
 		if err != nil {
 			c.t.Fatalf("%s, on %s: %v", when, id, err)
@@ -233,7 +252,7 @@ func (c *cluster) verify(when string) {
 			first = state
 		}
 		if state != first {
-			c.t.Fatalf("%s, %s has %s, but %s has %s", when, id, state, c.running()[0], first)
+			c.t.Fatalf("%s, %s has %s, but %s has %s", when, id, state, ids[0], first)
 		}
 	}
 }
