@@ -25,6 +25,7 @@
 //	store.go        the actor gossip, which leaves the exchange with peers to a strategy
 //	ticker.go       spawns the actor gossip/ticker, and requests its ticks
 //	storage.go      keeps the values in the journal; record.go is its format
+//	handover.go     hands the set to other nodes during an orderly stop
 //
 //	relay.go        the strategies with a fixed topology (topology.go); spawns their links
 //	receive.go      how they handle the messages of peers
@@ -76,6 +77,11 @@
 //	           gossip/ticker, and gossip/ticker/hubs for the links between the hubs of clusters
 //	           the store's request for the next tick, a timer
 //
+//	hand-over  during an orderly stop: which peers have confirmed the set; what each of them is missing
+//	           handOver; relay.HandOver
+//	           gossip; gossip/handover/n7
+//	           the node's polls, the peers' replies, timers
+//
 //	journal    with --data: the values
 //	           package journal; storage
 //	           journal; gossip
@@ -99,6 +105,8 @@
 //     partitions, and with any capacity and overflow policy of the mailboxes.
 //   - A node that restarts with all, some or none of its values gets the missing ones, and passes on those that only it
 //     has. No acknowledgement is trusted after a restart: the nodes compare their sets or, with paced, version vectors.
+//   - A node that stops in an orderly way compares its set with those of two reachable peers, whatever the topology,
+//     and sends them what is missing. The first comparison hashes each value once, on both nodes.
 //   - A node logs a neighbour that does not reply, unless it routes around it.
 //   - With paced, values also take indirect paths while links are cut or hubs are down; see package
 //     eddy/internal/peer/route.

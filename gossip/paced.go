@@ -2,10 +2,12 @@ package gossip
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/gossip/internal/relay"
 	"eddy/gossip/internal/star"
 	"eddy/gossip/set"
 	"eddy/internal/limits"
@@ -41,6 +43,7 @@ type pacedStar struct {
 	ticker      *ticks
 	timers      map[star.Timer]actor.Timer
 	storage     *storage
+	keys        relay.Keys `eddy:"-"` // computed only for a hand-over
 }
 
 func newPacedStar(c *actor.Context[message], n *node.Node, config Config, saved savedState) *pacedStar {
@@ -75,7 +78,7 @@ func (s *pacedStar) logLen() int      { return s.coordinator.Len() }
 
 func (s *pacedStar) handshake(topology bool) {
 	s.coordinator.Greet(topology)
-	if topology && s.storage.journal != nil {
+	if topology {
 		s.c.After(announceAfter, timerAnnounce{})
 	}
 }
@@ -94,6 +97,16 @@ func (s *pacedStar) add(v set.Value, done func(error)) {
 		}
 		s.coordinator.Add(own)
 	})
+}
+
+func (s *pacedStar) adopt(values []set.Value, done func(error)) {
+	s.coordinator.Adopt(values)
+	s.storage.save(done)
+}
+
+func (s *pacedStar) sketchKeys() relay.Keys {
+	s.keys = s.keys.Extend(s.values().Log)
+	return slices.Clip(s.keys)
 }
 
 func (s *pacedStar) receive(m message) {

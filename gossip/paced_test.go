@@ -304,8 +304,9 @@ func TestHealedPartitionSendsOnlyMissingValues(t *testing.T) {
 func TestIdlePacedStarSendsNothing(t *testing.T) {
 	k := newStarCluster(t, 1, 7)
 	k.simulator.Run(30 * time.Second)
-	if n := len(k.sent); n > 0 {
-		t.Errorf("%d messages before there is any value", n)
+	// The empty nodes cannot know that the cluster is new, so each link has one ping and one pong in either direction.
+	if all, late := len(k.sent), k.sentSince(announceAfter+time.Second); all != 6*4 || late > 0 {
+		t.Errorf("%d messages before there is any value, and %d of them after the handshake", all, late)
 	}
 	k.give(30*time.Second, 40*time.Second, 100*time.Millisecond, 0, 1, 2, 3, 4, 5, 6)
 	k.simulator.Run(20 * time.Second)

@@ -61,12 +61,11 @@ const catchUpTime = 3 * time.Second
 
 // summarize replies to a peer's query.
 func (r *relayer) summarize(p *peer, q relay.Query) {
-	r.keys = r.keys.Extend(r.set.Log)
-	restored := r.restored
+	keys, restored := r.sketchKeys(), r.restored
 	if r.contacted && r.c.Elapsed()-r.contactedAt > catchUpTime {
-		restored = len(r.keys)
+		restored = len(keys)
 	}
-	r.node.For(r.c).Send(p.id, relay.SummaryType, r.keys.Summarize(q, restored))
+	r.node.For(r.c).Send(p.id, relay.SummaryType, keys.Summarize(q, restored))
 }
 
 // noteContact records that a peer has sent a message. If the peer has restarted, its link compares the sets.

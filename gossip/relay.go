@@ -149,16 +149,15 @@ func (r *relayer) handshake(topology bool) {
 	if r.topology.kind == "given" && !topology {
 		r.connect(r.node.IDs()) // a restarted node may never get its topology, so any node may be a neighbour
 	}
-	switch {
-	case !topology || r.set.Len() > 0:
-		r.announce()
-	case r.durable():
+	if topology && r.set.Len() == 0 {
 		r.c.After(announceAfter, timerAnnounce{})
+		return
 	}
+	r.announce()
 }
 
 func (r *relayer) announce() {
-	if r.greeting || r.contacted {
+	if r.greeting || r.contacted && r.set.Len() > 0 {
 		return
 	}
 	r.greeting = true
@@ -181,6 +180,24 @@ func (r *relayer) add(v set.Value, done func(error)) {
 	})
 }
 
+func (r *relayer) adopt(values []set.Value, done func(error)) {
+	before, origin := r.set.Len(), set.Origin{Link: set.FromClient}
+	for _, v := range values {
+		if r.set.Learn(v, origin) {
+			traceLearned(r.c, r.set.Last())
+		}
+	}
+	r.storage.save(done)
+	if r.set.Len() > before {
+		r.offerAll(origin)
+	}
+}
+
+func (r *relayer) sketchKeys() relay.Keys {
+	r.keys = r.keys.Extend(r.set.Log)
+	return slices.Clip(r.keys)
+}
+
 func (r *relayer) receive(m message) {
 	switch m := m.(type) {
 	case frameMessage:
@@ -193,8 +210,7 @@ func (r *relayer) receive(m message) {
 		}
 	case summaryMessage:
 		if p := r.sender(m.From); p != nil {
-			r.keys = r.keys.Extend(r.set.Log)
-			r.tell(p, relay.ReceivedSummary{Log: r.set.Log, Keys: slices.Clip(r.keys), Summary: m.Body})
+			r.tell(p, relay.ReceivedSummary{Log: r.set.Log, Keys: r.sketchKeys(), Summary: m.Body})
 		}
 	case topologyRequest:
 		r.applyTopology(m)

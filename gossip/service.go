@@ -58,6 +58,7 @@ func serve(n *node.Node, config Config, service, replyField string, build constr
 		return build(c, n, newRelayer(c, n, config, saved), replyField)
 	}, append(config.mailboxOptions(), saved.journal.Restarts())...)
 
+	routeHandOver(n, to)
 	node.Route[readRequest](n, "read", to)
 	switch {
 	case service == "g-set":

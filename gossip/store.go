@@ -8,6 +8,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/gossip/internal/relay"
 	"eddy/gossip/set"
 	"eddy/internal/peer/peers"
 )
@@ -32,8 +33,8 @@ type (
 	}
 	// timerGreet starts the handshake if no message has arrived within greetAfter of init.
 	timerGreet struct{}
-	// timerAnnounce makes up for a skipped handshake, unless a peer has made contact. A node with an empty journal may
-	// have replaced another in an idle cluster, even if it gets a topology message.
+	// timerAnnounce makes up for a skipped handshake, unless the node has exchanged values by then. With --cluster,
+	// every start has a topology message, so an empty node that gets one may have replaced another in an idle cluster.
 	timerAnnounce struct{}
 )
 
@@ -65,7 +66,9 @@ const announceAfter = 3 * time.Second
 type store struct {
 	node       *node.Node `eddy:"-"`
 	strategy   strategy
-	replyField string // name of the JSON field that holds the values in a read reply
+	handOver   handOver `eddy:"-"`
+	writing    int      `eddy:"-"` // number of client requests that wait for the journal
+	replyField string   // name of the JSON field that holds the values in a read reply
 }
 
 // strategy is the part of the store that exchanges values with other nodes, through the link actors that it spawns.
@@ -73,17 +76,22 @@ type strategy interface {
 	values() *set.Set
 	// handshake announces this node to its neighbours, because it may have restarted without its memory. Only the first
 	// call has an effect. topology reports whether the caller is handling a topology message. Maelstrom sends one to
-	// all nodes when the cluster starts, but none to a node that it restarts, so an empty node that gets one is new.
+	// all nodes when the cluster starts, but none to a node that it restarts, so an empty node that gets one is
+	// probably new, and leaves the handshake to timerAnnounce.
 	handshake(topology bool)
 	// add adds a client's value, and calls done when the value may be acknowledged: with --data, once it is durable.
 	add(v set.Value, done func(error))
+	// adopt adds the values of a stopping peer as if they came from clients, and calls done when the whole set is durable.
+	adopt(values []set.Value, done func(error))
+	// sketchKeys returns the keys with which the set is compared with a peer's set.
+	sketchKeys() relay.Keys
 	// receive handles a message that is not a client request.
 	receive(m message)
 	view() string
 }
 
-func newStore(_ *actor.Context[message], n *node.Node, s strategy, replyField string) actor.Actor[message] {
-	return &store{node: n, strategy: s, replyField: replyField}
+func newStore(c *actor.Context[message], n *node.Node, s strategy, replyField string) actor.Actor[message] {
+	return &store{node: n, strategy: s, replyField: replyField, handOver: handOver{c: c, node: n, strategy: s}}
 }
 
 func (s *store) Receive(_ *actor.Context[message], m message) {
@@ -100,8 +108,14 @@ func (s *store) Receive(_ *actor.Context[message], m message) {
 		m.Reply(node.None{})
 	case timerGreet:
 		s.strategy.handshake(false)
+	case handOverPoll:
+		status := s.handOver.poll()
+		status.Busy = status.Busy || s.writing > 0
+		m.Reply(status)
 	default:
-		s.strategy.receive(m)
+		if !s.handOver.receive(m) {
+			s.strategy.receive(m)
+		}
 	}
 }
 
@@ -122,7 +136,10 @@ func (s *store) add(text wire.Raw, request replier) {
 		request.Fail(node.Errorf(maelstrom.MalformedRequest, "%v", err))
 		return
 	}
+	s.writing++
 	s.strategy.add(v, func(err error) {
+		s.writing--
+		s.handOver.outdated = true
 		if err != nil {
 			request.Fail(err)
 			return

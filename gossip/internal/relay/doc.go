@@ -13,5 +13,6 @@
 //	cumulative.go  acknowledges by sequence number, in the frames of package link
 //	restart.go     notices that the peer has restarted, and whether its version can compare sets
 //	compare.go     finds the values that the peer is missing after a restart of either node
+//	handover.go    uses a further link to hand the whole set to a peer during an orderly stop, with any strategy
 //	rhythm.go      times a leaf's messages to arrive just before its neighbour's batch
 package relay

@@ -53,6 +53,7 @@ type Coordinator struct {
 	self        int
 	incarnation int64
 	lastSeq     int64 // sequence number of the last value added by a client in this incarnation
+	lastAdopted int64 // the same for [Coordinator.Adopt]
 	history     history
 	recalled    int             // number of items that were restored from the journal
 	members     map[int]*member // peers by index; absent until a peer has sent or been sent a message
@@ -140,9 +141,9 @@ func (c *Coordinator) Greet(topology bool) {
 	}
 }
 
-// Announce starts the exchange that [Coordinator.Greet] skips in a new cluster, unless there has been any message.
+// Announce starts the exchange that [Coordinator.Greet] skips in a new cluster, unless it has exchanged values.
 func (c *Coordinator) Announce() {
-	if c.newCluster && len(c.members) == 0 {
+	if c.newCluster && (len(c.members) == 0 || c.Len() == 0) {
 		c.checkNeighbours()
 	}
 }
@@ -171,6 +172,22 @@ func (c *Coordinator) Add(p Part) {
 	c.learn(p)
 	c.wakeWindows()
 	c.offerToHub()
+}
+
+// Adopt adds values that have arrived without their IDs, and gives the unknown ones new IDs. These have their own
+// incarnation number, so that [Coordinator.Disown] never releases them.
+func (c *Coordinator) Adopt(values []set.Value) {
+	p := Part{From: c.self}
+	for _, v := range values {
+		if !c.Values().Knows(v) {
+			p.Values = append(p.Values, v.Text)
+		}
+	}
+	if count := int64(len(p.Values)); count > 0 {
+		p.IDs = []int64{int64(c.self), c.incarnation%IncarnationMax + 1, c.lastAdopted + 1, count}
+		c.lastAdopted += count
+		c.Add(p)
+	}
 }
 
 // learn adds values to the history and reports whether it has grown.

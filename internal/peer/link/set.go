@@ -1,6 +1,7 @@
 package link
 
 import (
+	"cmp"
 	"errors"
 	"math"
 	"slices"
@@ -13,6 +14,7 @@ import (
 // Spec describes the link actors of one owner. The owner identifies each link by a key of its own choice.
 type Spec[C, R any] struct {
 	Node    *node.Node
+	Name    string         // precedes the peer's ID in the name of a link actor; the default is "link"
 	Options []actor.Option // the mailbox settings of the link actors
 	// Open is called before the first command for a key. It returns the ID of the link's peer, and the constructor of
 	// its machine.
@@ -73,7 +75,7 @@ func NewSet[M, C, R any](c *actor.Context[M], retry M, spec Spec[C, R]) *Set[M, 
 func (s *Set[M, C, R]) Has(key int) bool { return s.links[key] != nil }
 
 // Send sends a command to a link. Neither side may modify memory that the command refers to. The first command spawns
-// the link as a child of the owner, named "link/" followed by the peer's ID.
+// the link as a child of the owner, with a name such as "link/n7".
 func (s *Set[M, C, R]) Send(key int, command C) {
 	h := s.links[key]
 	if h == nil {
@@ -93,7 +95,7 @@ func (s *Set[M, C, R]) Send(key int, command C) {
 func (s *Set[M, C, R]) spawn(key int) *handle[C, R] {
 	peer, newMachine := s.spec.Open(key)
 	n, restarts := s.spec.Node, s.c.Restarts()
-	ref := actor.Spawn(s.c, "link/"+peer, func(c *actor.Context[envelope[C, R]]) actor.Actor[envelope[C, R]] {
+	ref := actor.Spawn(s.c, cmp.Or(s.spec.Name, "link")+"/"+peer, func(c *actor.Context[envelope[C, R]]) actor.Actor[envelope[C, R]] {
 		return newLinkActor(c, n, peer, newMachine, restarts)
 	}, slices.Concat(supervision, s.spec.Options)...)
 	s.links[key] = &handle[C, R]{key: key, ref: ref}

@@ -1,0 +1,191 @@
+package gossip
+
+import (
+	"fmt"
+	"time"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/gossip/internal/relay"
+	"eddy/gossip/set"
+	"eddy/internal/peer/handover"
+	"eddy/internal/peer/link"
+	"eddy/internal/peer/peers"
+)
+
+// The messages of a hand-over. The stopping node receives all but the last two.
+type (
+	handOverPoll struct {
+		node.Request[node.None, handover.Status]
+	}
+	handOverSummary struct {
+		node.Request[relay.Summary, node.None]
+	}
+	handOverAck struct {
+		node.Request[relay.Body, node.None]
+	}
+	// timerRetryHandOver is like timerRetryLinks.
+	timerRetryHandOver struct{}
+
+	handOverQuery struct {
+		node.Request[relay.Query, node.None]
+	}
+	handOverValues struct {
+		node.Request[relay.Body, node.None]
+	}
+)
+
+func (handOverPoll) isMessage()       {}
+func (handOverSummary) isMessage()    {}
+func (handOverAck) isMessage()        {}
+func (timerRetryHandOver) isMessage() {}
+func (handOverQuery) isMessage()      {}
+func (handOverValues) isMessage()     {}
+
+func routeHandOver(n *node.Node, to actor.Ref[message]) {
+	node.Route[handOverPoll](n, handover.Type, to)
+	node.Route[handOverSummary](n, relay.HandOverSummaryType, to)
+	node.Route[handOverAck](n, relay.HandOverAckType, to)
+	node.Route[handOverQuery](n, relay.HandOverQueryType, to)
+	node.Route[handOverValues](n, relay.HandOverValuesType, to)
+}
+
+const (
+	// initialRecipients is the number of peers that a stopping node contacts first. It doubles after each widenAfter
+	// until one of them has confirmed the set, but not beyond maxSlowRecipients if one has replied.
+	initialRecipients = 2
+	maxSlowRecipients = 8
+	widenAfter        = 400 * time.Millisecond
+	// secondCopyTimeout is how long the node waits for a second confirmation, from a peer that may be down.
+	secondCopyTimeout = 250 * time.Millisecond
+)
+
+// handOver is the part of the store that hands the set to other nodes during an orderly stop, and accepts their sets. It
+// is the same for all strategies. It ignores the topology, because a node's only neighbour may be down, and contacts
+// the next nodes in the node list. They spread the values that they were missing as if clients had added them.
+type handOver struct {
+	c        *actor.Context[message]
+	node     *node.Node `eddy:"-"`
+	strategy strategy   `eddy:"-"`
+
+	// links is nil until the stop begins. Key 0 stands for the next node in the list, and so on.
+	links     *link.Set[message, relay.Command, int]
+	log       set.Log `eddy:"-"` // the values to hand over; those that peers gossip during the stop are left out
+	outdated  bool    // the node has acknowledged values that are not in log
+	confirmed []int   // for each link, how much of log its peer has confirmed
+	hasReply  bool    // a recipient has replied
+
+	widenedAt   time.Duration // when the last recipients were added
+	remainingAt time.Duration // the last poll at which no peer had confirmed log
+}
+
+// receive handles m if it belongs to a hand-over, and reports whether it does.
+func (h *handOver) receive(m message) bool {
+	switch m := m.(type) {
+	case handOverSummary:
+		if key, ok := h.keyOf(m.From); ok {
+			h.hasReply = true
+			h.links.Send(key, relay.ReceivedSummary{Log: h.log, Keys: h.strategy.sketchKeys()[:h.log.Len()], Summary: m.Body})
+		}
+	case handOverAck:
+		if key, ok := h.keyOf(m.From); ok {
+			h.links.Send(key, relay.ReceivedBatch{Log: h.log, Acked: m.Body.Acked})
+		}
+	case timerRetryHandOver:
+		h.links.Retry()
+	case handOverQuery:
+		keys := h.strategy.sketchKeys()
+		h.accept(m.From, nil, relay.HandOverSummaryType, keys.Summarize(m.Body, len(keys)))
+	case handOverValues:
+		var values []set.Value
+		for _, text := range m.Body.Values {
+			if v, err := set.ValueOf(text); err == nil {
+				values = append(values, v)
+			}
+		}
+		h.accept(m.From, values, relay.HandOverAckType, relay.Acknowledgement(m.Body.ID))
+	default:
+		return false
+	}
+	return true
+}
+
+// accept adds a stopping peer's values, and sends a reply once the whole set is durable. After a failed write, the peer
+// retransmits its message or turns to another node.
+func (h *handOver) accept(peer string, values []set.Value, replyType string, reply any) {
+	if _, listed := h.node.Place(peer); !listed {
+		return
+	}
+	h.outdated = true // If this node is stopping too, it must pass on what the peer relies on it for.
+	h.strategy.handshake(false)
+	h.strategy.adopt(values, func(err error) {
+		if err == nil {
+			h.node.Send(peer, replyType, reply)
+		}
+	})
+}
+
+// keyOf returns the key of the link to a peer, and reports whether there is one.
+func (h *handOver) keyOf(peer string) (key int, ok bool) {
+	self, _ := h.node.Place(h.node.ID())
+	index, listed := h.node.Place(peer)
+	key = (index - self - 1 + len(h.node.IDs())) % len(h.node.IDs())
+	return key, listed && key < len(h.confirmed)
+}
+
+// poll advances this node's hand-over, and returns its state.
+func (h *handOver) poll() handover.Status {
+	if h.links == nil {
+		h.outdated = true
+		h.links = link.NewSet[message](h.c, timerRetryHandOver{}, link.Spec[relay.Command, int]{
+			Node: h.node, Name: "handover", Open: h.openLink,
+			OnReport: func(key, length int) { h.confirmed[key] = length },
+			Resync:   func(key, _ int) { h.links.Send(key, relay.Offer{Log: h.log}) },
+		})
+	}
+	// A peer's gossip does not extend the log, or the hand-over would never end under load.
+	if h.outdated {
+		h.outdated, h.log = false, h.strategy.values().Log
+		for key := range h.confirmed {
+			h.links.Send(key, relay.Offer{Log: h.log})
+		}
+	}
+	copies, others, now := 0, len(h.node.IDs())-1, h.c.Elapsed()
+	for _, length := range h.confirmed {
+		if length == h.log.Len() {
+			copies++
+		}
+	}
+	switch {
+	case h.log.Len() == 0:
+		return handover.Status{}
+	case copies > 0:
+		return handover.Status{Busy: copies < min(initialRecipients, others) && now-h.remainingAt < secondCopyTimeout}
+	}
+	h.remainingAt = now
+	h.widen(others)
+	return handover.Status{Remains: fmt.Sprintf("the whole set (size %d)", h.log.Len()), Futile: others == 0}
+}
+
+// widen adds recipients if that is due, up to a limit.
+func (h *handOver) widen(limit int) {
+	if len(h.confirmed) > 0 && h.c.Elapsed()-h.widenedAt < widenAfter {
+		return
+	}
+	if h.hasReply {
+		limit = min(limit, maxSlowRecipients)
+	}
+	h.widenedAt = h.c.Elapsed()
+	for wanted := min(max(2*len(h.confirmed), initialRecipients), limit); len(h.confirmed) < wanted; {
+		h.confirmed = append(h.confirmed, 0)
+		h.links.Send(len(h.confirmed)-1, relay.Offer{Log: h.log})
+	}
+}
+
+func (h *handOver) openLink(key int) (string, link.Constructor[relay.Command, int]) {
+	self, _ := h.node.Place(h.node.ID())
+	ids, logLen, limit := h.node.IDs(), h.log.Len(), peers.PayloadMax(h.node)
+	return ids[(self+1+key)%len(ids)], func(env link.Env[relay.Command, int], start link.Start) link.Machine[relay.Command] {
+		return relay.NewHandOver(env, logLen, limit, start.Incarnation())
+	}
+}

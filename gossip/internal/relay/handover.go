@@ -1,0 +1,64 @@
+package relay
+
+import (
+	"time"
+
+	"eddy/actor/node/wire"
+	"eddy/internal/peer/link"
+)
+
+// The types of the messages of a [HandOver]. They are independent of the nodes' ordinary links.
+const (
+	handOverSuffix = "_handover"
+
+	HandOverValuesType  = MessageType + handOverSuffix  // a [Body] with an ID
+	HandOverAckType     = "gossip_ack" + handOverSuffix // a [Body] that acknowledges that ID
+	HandOverQueryType   = QueryType + handOverSuffix
+	HandOverSummaryType = SummaryType + handOverSuffix
+)
+
+const (
+	handOverRetry      = 250 * time.Millisecond
+	handOverRetryMax   = time.Second
+	handOverBatchBytes = 64 << 10
+	noOrigin           = -2 // a [Config.Index] from which no value comes
+)
+
+// HandOver is the state machine with which a stopping node makes sure that one peer has its whole log. It is a [Link]
+// that compares the sets and sends the difference, so it trusts no earlier acknowledgement. The peer only replies, and
+// keeps no state. A HandOver reports the length of the log whenever the peer has confirmed all of it.
+type HandOver struct {
+	*Link
+	owner     link.Env[Command, int]
+	confirmed int
+}
+
+// NewHandOver returns the machine for a log of the given length. Its commands may carry a longer one.
+func NewHandOver(env link.Env[Command, int], logLen, messageBytes int, incarnation int64) *HandOver {
+	l := NewLink(handOverEnv{env}, &Config{
+		Rules: Rules{Forwards: true}, Index: noOrigin, Role: Role{Neighbour: true}, Restored: logLen,
+		MessageBytes: messageBytes, BatchBytes: min(handOverBatchBytes, messageBytes),
+		Ack: AckEach, Retry: handOverRetry, RetryMax: handOverRetryMax,
+	}, incarnation, false)
+	l.ability = canCompare
+	return &HandOver{Link: l, owner: env}
+}
+
+// Handle implements [link.Machine].
+func (h *HandOver) Handle(command Command) {
+	h.Link.Handle(command)
+	isIdle := h.comparison.finished() && !h.sender.pending() && !h.sender.awaitsReply()
+	if isIdle && h.selected > h.confirmed {
+		h.confirmed = h.selected
+		h.owner.Report(h.confirmed)
+	}
+}
+
+// handOverEnv is the environment of the link in a HandOver.
+type handOverEnv struct{ link.Env[Command, int] }
+
+func (e handOverEnv) Send(typ string, body wire.Appender) { e.Env.Send(typ+handOverSuffix, body) }
+func (handOverEnv) Report(Report)                         {}
+
+// Acknowledgement returns the body that acknowledges the message with the given ID.
+func Acknowledgement(id int64) wire.Appender { return outgoing{acked: id} }
