@@ -6,6 +6,8 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
+	"time"
 )
 
 // Suffix follows the node's ID in the name of the node's first file.
@@ -26,11 +28,29 @@ func Open(dir, id string) (*File, error) {
 
 var errLocked = errors.New("another process has it open: stop that process first")
 
+// busyTimeout is how long to wait for another process to release a file. For example, a process that was just killed
+// may still hold the lock.
+const busyTimeout = time.Second
+
+// retryWhileBusy retries an operation that fails because another process uses a file, for up to busyTimeout.
+func retryWhileBusy(operation func() error) error {
+	for deadline := time.Now().Add(busyTimeout); ; time.Sleep(10 * time.Millisecond) {
+		err := operation()
+		if busy := errors.Is(err, errLocked) || inUse(err); !busy || time.Now().After(deadline) {
+			return err
+		}
+	}
+}
+
 func open(dir, id string) (*File, error) {
 	if err := makeDirectory(dir, syncDir); err != nil {
 		return nil, err
 	}
-	lock, err := lockFile(filepath.Join(dir, id+".lock"))
+	var lock *os.File
+	err := retryWhileBusy(func() (err error) {
+		lock, err = lockFile(filepath.Join(dir, id+".lock"))
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -62,7 +82,8 @@ func makeDirectory(dir string, sync func(dir string) error) error {
 		return err
 	}
 	var parents []string // the parent of each directory that does not exist yet
-	for d := dir; ; d = filepath.Dir(d) {
+	// On Windows, even the root may not exist.
+	for d := dir; d != filepath.Dir(d); d = filepath.Dir(d) {
 		if _, err := os.Stat(d); !errors.Is(err, os.ErrNotExist) {
 			break
 		}
@@ -87,9 +108,12 @@ func (d realDirectory) open(name string) (file, error) { return d.openAs(name, 0
 func (d realDirectory) create(name string) (file, error) {
 	return d.openAs(name, os.O_CREATE|os.O_TRUNC)
 }
-func (d realDirectory) rename(from, to string) error { return os.Rename(d.path(from), d.path(to)) }
-func (d realDirectory) remove(name string) error     { return os.Remove(d.path(name)) }
-func (d realDirectory) sync() error                  { return syncDir(string(d)) }
+func (d realDirectory) remove(name string) error { return os.Remove(d.path(name)) }
+func (d realDirectory) sync() error              { return syncDir(string(d)) }
+
+func (d realDirectory) rename(from, to string) error {
+	return retryWhileBusy(func() error { return os.Rename(d.path(from), d.path(to)) })
+}
 
 func (d realDirectory) openAs(name string, flag int) (file, error) {
 	f, err := os.OpenFile(d.path(name), os.O_RDWR|flag, 0o600)
@@ -106,10 +130,11 @@ func (d realDirectory) link(from, to string) error {
 	if err := os.Remove(d.path(to)); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	if os.Link(d.path(from), d.path(to)) == nil {
+	// Windows may reject the removal of a hard link while the file is open under its other name.
+	if runtime.GOOS != "windows" && os.Link(d.path(from), d.path(to)) == nil {
 		return nil
 	}
-	source, err := os.Open(d.path(from)) // The file system has no hard links, so copy the file.
+	source, err := os.Open(d.path(from)) // Without a hard link, copy the file.
 	if err != nil {
 		return err
 	}

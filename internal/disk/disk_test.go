@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"syscall"
@@ -31,8 +32,13 @@ func content(t *testing.T, d node.Disk) string {
 
 // kinds returns, for a real, a simulated and a bundled disk, a function that opens or reopens it.
 func kinds(t *testing.T) map[string]func() node.Disk {
-	dir, s, own := t.TempDir(), &Simulated{}, &ownDisk{}
+	dir, s, own := t.TempDir(), &Simulated{LikeWindows: true}, &ownDisk{}
 	var f *File
+	t.Cleanup(func() {
+		if f != nil {
+			must(t, f.Close())
+		}
+	})
 	return map[string]func() node.Disk{
 		"file": func() node.Disk {
 			if f != nil {
@@ -81,6 +87,30 @@ func TestAppendTruncateAndReplacePersist(t *testing.T) {
 				t.Errorf("after a replacement %q", got)
 			}
 		})
+	}
+}
+
+// On Windows, this test also compares the simulated disk with the real one.
+func TestOpenFileCanBeTruncatedButNotRenamedOrRemovedOnWindows(t *testing.T) {
+	dirs := map[string]directory{"simulated": (&Simulated{LikeWindows: true}).Open().dir}
+	if runtime.GOOS == "windows" {
+		dirs["real"] = realDirectory(t.TempDir())
+	}
+	for name, d := range dirs {
+		f := &File{dir: d}
+		must(t, f.Create("open", []byte("old")))
+		must(t, f.Create("closed", nil))
+		first, err := d.open("open")
+		must(t, err)
+		second, err := d.open("open")
+		must(t, err)
+		must(t, second.Truncate(0))
+		must(t, second.Close())
+		if errs := []error{d.rename("closed", "open"), d.rename("open", "new"), d.remove("open")}; slices.Contains(errs, nil) {
+			t.Errorf("%s: replacing, renaming and removing an open file returned %v", name, errs)
+		}
+		must(t, first.Close())
+		must(t, d.remove("open"))
 	}
 }
 
@@ -164,7 +194,7 @@ func TestMakeDirectorySyncsParentsOfNewDirectories(t *testing.T) {
 func TestOpenReportsPathThatIsNotADirectory(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "data")
 	must(t, os.WriteFile(file, nil, 0o644))
-	want := "the data directory " + file + " cannot be used: mkdir " + file + ": not a directory. Use a writable directory"
+	want := "the data directory " + file + " cannot be used: mkdir " + file + ": " + syscall.ENOTDIR.Error() + ". Use a writable directory"
 	if _, err := Open(file, "n1"); err == nil || err.Error() != want {
 		t.Errorf("%v, want %s", err, want)
 	}
@@ -328,6 +358,9 @@ func TestReplaceIsAtomicUnderFailureAtAnyStep(t *testing.T) {
 }
 
 func TestOnlyTheOwnerReadsTheFiles(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("files inherit the permissions of their directory")
+	}
 	dir := filepath.Join(t.TempDir(), "a", "b")
 	must(t, os.MkdirAll(dir, 0o755))
 	must(t, os.WriteFile(filepath.Join(dir, "n1.journal"), []byte("of an earlier version"), 0o644))

@@ -119,46 +119,54 @@ const temporary = ".new"
 
 // Replace replaces the contents atomically: it writes a temporary file, syncs it and renames it.
 func (f *File) Replace(p []byte) error {
-	next, err := f.write(f.name+temporary, p)
-	if err == nil {
-		err = f.dir.rename(f.name+temporary, f.name)
+	next := f.name + temporary
+	if err := f.write(next, p); err != nil {
+		return f.discard(next, err)
 	}
+	// Windows cannot replace an open file, so the file is closed for the rename.
+	renameErr := f.file.Close()
+	if renameErr == nil {
+		renameErr = f.dir.rename(next, f.name)
+	}
+	reopened, err := f.dir.open(f.name)
 	if err != nil {
-		if next != nil {
-			err = errors.Join(err, next.Close())
-		}
-		return f.unwritten(errors.Join(err, f.dir.remove(f.name+temporary)))
+		return errors.Join(renameErr, err)
 	}
-	old := f.file
-	f.file, f.size = next, int64(len(p))
-	return errors.Join(f.dir.sync(), old.Close())
+	f.file = reopened
+	if renameErr != nil {
+		return f.discard(next, renameErr)
+	}
+	f.size = int64(len(p))
+	return f.dir.sync()
+}
+
+// discard removes a new file after an error, and returns that error.
+func (f *File) discard(name string, err error) error {
+	return f.unwritten(errors.Join(err, f.dir.remove(name)))
 }
 
 // syncBytes is the number of bytes of a new file that are written between two syncs. It keeps the syncs of other files
 // from being delayed for long.
 const syncBytes = 4 << 20
 
-func (f *File) write(name string, p []byte) (file, error) {
+// write creates a file with the given contents, syncs it and closes it.
+func (f *File) write(name string, p []byte) error {
 	next, err := f.dir.create(name)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	for at := 0; err == nil && (at < len(p) || at == 0); at += syncBytes {
 		if _, err = next.WriteAt(p[at:min(len(p), at+syncBytes)], int64(at)); err == nil {
 			err = next.Sync()
 		}
 	}
-	return next, err
+	return errors.Join(err, next.Close())
 }
 
 // Create durably creates or replaces another file of the disk. The file's name is f's name followed by suffix.
 func (f *File) Create(suffix string, p []byte) error {
-	next, err := f.write(f.name+suffix, p)
-	if next != nil {
-		err = errors.Join(err, next.Close())
-	}
-	if err != nil {
-		return f.unwritten(errors.Join(err, f.dir.remove(f.name+suffix)))
+	if err := f.write(f.name+suffix, p); err != nil {
+		return f.discard(f.name+suffix, err)
 	}
 	return f.dir.sync()
 }
@@ -174,7 +182,8 @@ func (f *File) Link(suffix string) error {
 // Beside opens a file that was created by Create or Link.
 func (f *File) Beside(suffix string) (*File, error) { return openFile(f.dir, f.name+suffix) }
 
-// Remove removes the file with the given suffix. The file may reappear after a power failure.
+// Remove removes the file with the given suffix. The file may reappear after a power failure. On Windows, Remove fails
+// while the file is open.
 func (f *File) Remove(suffix string) error { return f.dir.remove(f.name + suffix) }
 
 // Suffixes returns the suffixes of the disk's other files, sorted.

@@ -1,4 +1,4 @@
-//go:build !unix
+//go:build !unix && !windows
 
 package disk
 
@@ -14,3 +14,5 @@ func lockFile(path string) (*os.File, error) { return os.OpenFile(path, os.O_RDW
 func syncDir(string) error { return nil }
 
 func full(err error) bool { return errors.Is(err, syscall.ENOSPC) }
+
+func inUse(error) bool { return false }

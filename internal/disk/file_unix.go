@@ -7,27 +7,21 @@ import (
 	"fmt"
 	"os"
 	"syscall"
-	"time"
 )
 
-// lockTimeout is how long to wait for the lock, which a process that was just killed may still hold.
-const lockTimeout = time.Second
-
+// lockFile opens and locks a file. It returns errLocked if the file is already locked.
 func lockFile(path string) (*os.File, error) {
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return nil, err
 	}
-	for until := time.Now().Add(lockTimeout); ; time.Sleep(10 * time.Millisecond) {
-		err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
-		switch {
-		case err == nil:
-			return f, nil
-		case err != syscall.EWOULDBLOCK:
-			return nil, errors.Join(fmt.Errorf("lock %s: %w", path, err), f.Close())
-		case time.Now().After(until):
-			return nil, errors.Join(errLocked, f.Close())
-		}
+	switch err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err {
+	case nil:
+		return f, nil
+	case syscall.EWOULDBLOCK:
+		return nil, errors.Join(errLocked, f.Close())
+	default:
+		return nil, errors.Join(fmt.Errorf("lock %s: %w", path, err), f.Close())
 	}
 }
 
@@ -43,3 +37,6 @@ func syncDir(dir string) error {
 func full(err error) bool {
 	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
 }
+
+// inUse returns false, because an open file never prevents a rename on this system.
+func inUse(error) bool { return false }

@@ -19,6 +19,8 @@ import (
 type Simulated struct {
 	Faults Faults
 	Node   string // the ID of the node, with which the names of the files begin
+	// LikeWindows makes the disk reject the renaming, replacement and removal of a file that is open.
+	LikeWindows bool
 
 	files       *crashmodel.Disk
 	incarnation int
@@ -50,10 +52,10 @@ type Opened struct {
 func (s *Simulated) Open() *Opened {
 	s.incarnation++
 	s.Faults.SyncFails, s.Faults.Late, s.failed = false, false, false
-	dir := simulatedDirectory{s, s.incarnation}
+	dir := simulatedDirectory{s, s.incarnation, map[string]int{}}
 	dir.root().Sync() // as the function Open does
 	first := dir.lookup("")
-	return &Opened{&File{dir: dir, file: simulatedFile{dir, "", first}, size: first.Size()}, s}
+	return &Opened{&File{dir: dir, file: dir.newHandle("", first), size: first.Size()}, s}
 }
 
 // Files returns the files of the disk. A new disk has an empty first file.
@@ -165,6 +167,7 @@ func (s *Simulated) step() error {
 type simulatedDirectory struct {
 	disk        *Simulated
 	incarnation int
+	handles     map[string]int // number of open handles of this incarnation, by file name
 }
 
 func (d simulatedDirectory) ended() bool { return d.incarnation != d.disk.incarnation }
@@ -182,8 +185,20 @@ func (d simulatedDirectory) open(name string) (file, error) {
 	if f == nil {
 		return nil, d.fault("open", name, fs.ErrNotExist)
 	}
-	return simulatedFile{d, name, f}, nil
+	return d.newHandle(name, f), nil
 }
+
+func (d simulatedDirectory) newHandle(name string, inode *crashmodel.File) file {
+	d.handles[name]++
+	return &simulatedFile{simulatedDirectory: d, name: name, inode: inode}
+}
+
+// isPinned reports whether an open handle prevents changes to a file's name.
+func (d simulatedDirectory) isPinned(name string) bool {
+	return d.disk.LikeWindows && d.handles[name] > 0
+}
+
+var errPinned = errors.New("sharing violation: the file is open")
 
 // change applies a change to the directory entries.
 func (d simulatedDirectory) change(what, name string, do func()) error {
@@ -202,10 +217,16 @@ func (d simulatedDirectory) link(from, to string) error {
 }
 
 func (d simulatedDirectory) rename(from, to string) error {
+	if d.isPinned(from) || d.isPinned(to) {
+		return d.fault("rename", from, errPinned)
+	}
 	return d.change("rename", from, func() { d.root().Rename(d.disk.fileName(from), d.root(), d.disk.fileName(to)) })
 }
 
 func (d simulatedDirectory) remove(name string) error {
+	if d.isPinned(name) {
+		return d.fault("remove", name, errPinned)
+	}
 	return d.change("remove", name, func() { d.root().Remove(d.disk.fileName(name)) })
 }
 
@@ -214,7 +235,7 @@ func (d simulatedDirectory) create(name string) (file, error) {
 	if !d.ended() {
 		d.root().Link(d.disk.fileName(name), f)
 	}
-	return simulatedFile{d, name, f}, nil
+	return d.newHandle(name, f), nil
 }
 
 func (d simulatedDirectory) names() ([]string, error) {
@@ -243,19 +264,20 @@ func (d simulatedDirectory) fault(what, name string, err error) error {
 
 type simulatedFile struct {
 	simulatedDirectory
-	name  string
-	inode *crashmodel.File
+	name   string
+	inode  *crashmodel.File
+	closed bool
 }
 
-func (f simulatedFile) Size() (int64, error) { return f.inode.Size(), nil }
+func (f *simulatedFile) Size() (int64, error) { return f.inode.Size(), nil }
 
-func (f simulatedFile) ReadAt(p []byte, at int64) (int, error) {
+func (f *simulatedFile) ReadAt(p []byte, at int64) (int, error) {
 	f.disk.opened = true
 	return f.inode.ReadAt(p, at)
 }
 
 // WriteAt implements [io.WriterAt]. A write that fails, for example by growing a file on a full disk, writes half of p.
-func (f simulatedFile) WriteAt(p []byte, at int64) (int, error) {
+func (f *simulatedFile) WriteAt(p []byte, at int64) (int, error) {
 	if f.ended() {
 		return len(p), nil
 	}
@@ -274,7 +296,7 @@ func (f simulatedFile) WriteAt(p []byte, at int64) (int, error) {
 }
 
 // Sync makes all bytes durable. If it fails, a later Sync does not write those bytes either, as on Linux.
-func (f simulatedFile) Sync() error {
+func (f *simulatedFile) Sync() error {
 	if f.ended() {
 		return nil
 	}
@@ -298,7 +320,7 @@ func (f simulatedFile) Sync() error {
 // errIO has the text of Linux's EIO.
 var errIO = errors.New("input/output error")
 
-func (f simulatedFile) Truncate(size int64) error {
+func (f *simulatedFile) Truncate(size int64) error {
 	c := f.inode
 	if f.ended() {
 		return nil
@@ -314,4 +336,13 @@ func (f simulatedFile) Truncate(size int64) error {
 	return nil
 }
 
-func (f simulatedFile) Close() error { return nil }
+func (f *simulatedFile) Close() error {
+	if f.closed {
+		return nil
+	}
+	f.closed = true
+	if f.handles[f.name]--; f.handles[f.name] == 0 {
+		delete(f.handles, f.name)
+	}
+	return nil
+}

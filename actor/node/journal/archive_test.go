@@ -17,6 +17,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/actor/node/nodetest"
+	"eddy/internal/disk"
 	"eddy/internal/test/testscale"
 )
 
@@ -194,6 +195,7 @@ func archives(o journal.Options, snaps bool) node.Service {
 func newArchive(t *testing.T, seed uint64, o journal.Options, snaps bool) *lab {
 	l := &lab{Cluster: nodetest.Empty(t, seed, archives(o, snaps)), sent: map[int64]int{}}
 	l.IDs = []string{"n1"}
+	l.Disks["n1"] = &disk.Simulated{LikeWindows: true}
 	l.StartAll()
 	return l
 }

@@ -46,13 +46,10 @@ func newOwner(t *testing.T, dir string) *owner {
 		return err
 	})
 	o.IDs, o.Options.Log = []string{"n0"}, zap.NewNop()
+	o.Disks["n0"] = &disk.Simulated{LikeWindows: true}
 	o.StartAll()
 	o.Run(time.Millisecond)
-	for range 40 {
-		o.do(func(c *actor.Context[task]) {
-			o.journal.AppendAt(c, []byte(ownerRecord), func(at journal.Position, _ error) { o.at = append(o.at, at) })
-		})
-	}
+	o.appendRecords(40)
 	return o
 }
 

@@ -160,21 +160,23 @@ func (s scanning) read(r *recordReader) {
 }
 
 func (s *scan) next(r *recordReader) (p piece, err error) {
+	// The file is opened for each piece, because the owner may abandon the scan after any of them.
+	f, err := r.volume.Beside(suffixOf(s.segment))
+	if err != nil {
+		return p, err
+	}
+	defer f.Close()
 	if s.reader == nil {
-		// The scan opens its own handle, which stays open from one piece to the next.
-		f, err := r.volume.Beside(suffixOf(s.segment))
-		if err != nil {
+		if s.reader, err = readSegment(f, s.segment, Header{}, Options{}); err != nil {
 			return p, err
 		}
-		if s.reader, err = readSegment(f, s.segment, Header{}, Options{}); err != nil {
-			return p, errors.Join(err, f.Close())
-		}
 	}
+	s.reader.from = f
 	for bytes := 0; bytes < limits.JournalPieceBytes.Get(); {
 		at, record, err := s.reader.read()
 		if err != nil {
 			p.last = errors.Is(err, io.EOF)
-			return p, errors.Join(ignoreEOF(err), s.reader.from.(io.Closer).Close())
+			return p, ignoreEOF(err)
 		}
 		p.records = append(p.records, placedRecord{positionOf(s.segment, at), append([]byte(nil), record...)})
 		bytes += len(record) + 1

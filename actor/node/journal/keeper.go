@@ -3,6 +3,7 @@ package journal
 import (
 	"errors"
 	"io"
+	"slices"
 
 	"eddy/actor"
 	"eddy/actor/node"
@@ -92,10 +93,36 @@ func (k *keeper) change(c change) (size int64, err error) {
 	if err := k.volume.Replace(listing{k.header, c.list, storedNodes(k.node)}.line()); err != nil {
 		return 0, err
 	}
-	for _, n := range c.drop {
-		_ = k.volume.Remove(suffixOf(n)) // If this fails, the next start removes the file.
-	}
+	k.removeUnlisted(c.list)
 	return size, nil
+}
+
+// removeUnlisted removes the segments that are not in the durable list. Windows cannot remove a segment that the writer,
+// the reader or another program still has open. Such a segment is truncated instead, which frees its space. Errors are
+// ignored, because the next change or the next start tries again.
+func (k *keeper) removeUnlisted(list []uint32) {
+	suffixes, _ := k.volume.Suffixes()
+	for _, suffix := range suffixes {
+		n := segmentOf(suffix)
+		if n == 0 || slices.Contains(list, n) {
+			continue
+		}
+		if err := k.volume.Remove(suffix); err != nil {
+			k.freeSpace(suffix)
+		}
+	}
+}
+
+// freeSpace tries to truncate an unlisted segment, unless it is already empty.
+func (k *keeper) freeSpace(suffix string) {
+	f, err := k.volume.Beside(suffix)
+	if err != nil {
+		return
+	}
+	defer f.Close()
+	if f.Size() > 0 {
+		_ = f.Truncate(0)
+	}
 }
 
 // writeSnapshot creates a segment with the given records, without holding a copy of them all, and returns its length.
@@ -137,10 +164,7 @@ func empty(d volume, segment uint32) error {
 	if err != nil {
 		return err
 	}
-	if err := f.Truncate(0); err != nil {
-		return err
-	}
-	return f.Close()
+	return errors.Join(f.Truncate(0), f.Close())
 }
 
 // pieces splits records into groups of about the given size in bytes.

@@ -85,6 +85,7 @@ type lab struct {
 func newLab(t *testing.T, seed uint64, o journal.Options) *lab {
 	l := &lab{Cluster: nodetest.Empty(t, seed, list(o)), sent: map[int64]int{}}
 	l.IDs = []string{"n1"}
+	l.Disks["n1"] = &disk.Simulated{LikeWindows: true}
 	l.StartAll()
 	return l
 }
