@@ -56,23 +56,30 @@ const (
 	reconnectFirst  = 100 * time.Millisecond
 	reconnectMax    = 5 * time.Second
 	reconnectSpread = 4 // a delay is randomly lengthened by up to a quarter
+	pingsMax        = 4 // pings without a reply after which a server is presumed dead
 )
 
 // inboxPrefix puts reply subjects under Eddy's prefix.
 const inboxPrefix = "eddy.inbox"
 
 // Connect connects to a NATS server. Its errors suggest a remedy.
-func Connect(a Access) (*Conn, error) {
+func Connect(a Access) (*Conn, error) { return connectWith(a, defaultWaits) }
+
+func connectWith(a Access, w waits) (*Conn, error) {
 	if a.URL == "" {
 		return nil, errors.New("the URL of the NATS server is missing: use one such as nats://127.0.0.1:4222")
 	}
 	if err := checkURL(a.URL); err != nil {
 		return nil, err
 	}
-	c := &Conn{url: WithoutSecrets(a.URL), events: make(chan string, 16), closed: make(chan struct{}), waits: defaultWaits}
+	c := &Conn{url: WithoutSecrets(a.URL), events: make(chan string, 16), closed: make(chan struct{}), waits: w}
 	options := []nats.Option{
 		nats.Name(a.Name), nats.Timeout(connectTimeout), nats.CustomInboxPrefix(inboxPrefix), nats.MaxReconnects(-1),
 		nats.CustomReconnectDelay(reconnectDelay), nats.IgnoreAuthErrorAbort(),
+		// A lost machine does not close its connections, and by default the client needs minutes to notice that. Writes
+		// need their own timeout, because a blocked write also blocks the pings.
+		nats.PingInterval(w.silence / (pingsMax + 1)), nats.MaxPingsOutstanding(pingsMax),
+		nats.FlusherTimeout(w.silence), nats.ReconnectOnFlusherError(),
 		nats.DisconnectErrHandler(func(_ *nats.Conn, err error) {
 			if err != nil { // nil if Close was called
 				c.report(fmt.Sprintf("Lost the connection to %s (%v); reconnecting.", c.url, err))
@@ -216,7 +223,8 @@ func (c *Conn) explain(err error) error {
 		return setting.Errorf("%s does not support TLS: remove {nats-ca}, {nats-cert} and tls://, or give the server a certificate", c.url)
 	case errors.Is(err, nats.ErrAuthorization), errors.Is(err, nats.ErrAuthExpired), strings.Contains(strings.ToLower(text), "authorization violation"):
 		return setting.Errorf("%s rejects these credentials: check the password, token or file ({nats-user} and {nats-password}, {nats-token}, {nats-creds}, or EDDY_NATS_PASSWORD and EDDY_NATS_TOKEN)", c.url)
-	case errors.Is(err, nats.ErrNoServers), errors.Is(err, nats.ErrTimeout), strings.Contains(text, "connection refused"), strings.Contains(text, "no such host"):
+	case errors.Is(err, nats.ErrNoServers), errors.Is(err, nats.ErrTimeout), os.IsTimeout(err),
+		strings.Contains(text, "connection refused"), strings.Contains(text, "no such host"):
 		return fmt.Errorf("cannot reach a NATS server at %s (%w): start one with nats-server -js or eddy worker", c.url, err)
 	case errors.Is(err, jetstream.ErrJetStreamNotEnabled), errors.Is(err, jetstream.ErrJetStreamNotEnabledForAccount), errors.Is(err, nats.ErrNoResponders):
 		return fmt.Errorf("the NATS server at %s has JetStream disabled: start it with nats-server -js, or enable JetStream for this account", c.url)
