@@ -47,7 +47,8 @@ type Config struct {
 	DiskLatency time.Duration
 	// Recover lets a node that has lost its data vote without being admitted by a majority, once all members have
 	// reported to it. If a majority has lost its data, the cluster then continues with the most recent log that is
-	// left, which may be missing acknowledged writes.
+	// left, which may be missing acknowledged writes. The node waits for all members however long they take, so the
+	// nodes of a cluster that is restored from backups may start in any order.
 	Recover bool
 
 	// Bug enables a deliberate bug, to verify that tests detect it.
@@ -74,7 +75,7 @@ func (c *Config) Settings() setting.List {
 		{Name: "snapshot-every", Field: &c.SnapshotEvery, Default: setting.Words("when the log is as large as the last snapshot"), Help: "number of applied entries between snapshots"},
 		{Name: "snapshot-behind", Field: &c.SnapshotBehind, Default: 100, Help: "number of entries to keep from before a snapshot, for slow followers"},
 		{Name: "members", Field: &c.Members, Default: setting.Words("all"), Help: "comma-separated `nodes` that are the cluster's initial members"},
-		{Name: "recover", Field: &c.Recover, Help: "if a majority has lost its data, continue with the most recent log that is left"},
+		{Name: "recover", Field: &c.Recover, Help: "wait for all members, then continue with the most recent log, even if a majority has lost data"},
 	}, journal.Settings(&c.Data, &c.DiskLatency, "the log and snapshots")...)
 }
 

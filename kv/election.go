@@ -20,6 +20,9 @@ type election struct {
 	attempts   int  // campaigns since the last reset
 	noVotes    int  // ticks left during which this replica grants no votes; see lease
 	yields     bool // another candidate has priority, so pre-votes for this replica are ignored
+
+	invited   bool   // the leader has requested the current campaign; see departure
+	drawnTerm uint64 // the term of the last campaign; see drawTerm
 }
 
 // reset restarts the election timeout. It is called when the leader sends a message, when this replica grants a vote,
@@ -54,7 +57,7 @@ func (e *election) tick() (campaign bool) {
 	if e.attempts = attempts; attempts > 2 {
 		e.campaignAt *= 2
 	}
-	e.yields = false
+	e.yields, e.invited = false, false
 	return true
 }
 

@@ -124,14 +124,18 @@ func (m *membership) mustNotify(place, tick, interval int) bool {
 	return true
 }
 
-// change returns the configuration change that adds or removes the node with the given index.
+// change returns the configuration change that adds or removes the node with the given index. A new member is a
+// learner, which does not count towards the majority, until admission promotes it.
 func (m *membership) change(place int, add bool) *pb.ConfChangeV2 {
 	ids := idsAt(slices.Concat(m.conf.GetVoters(), m.conf.GetLearners()), place)
 	if len(ids) == 0 {
 		ids = []uint64{cmp.Or(m.running[place], m.latest[place], raftID(place, 0))}
 	}
-	if add {
-		return confChange(pb.ConfChangeAddNode, ids[0], nil)
+	switch {
+	case add && m.isVoter(ids[0]):
+		return confChange(pb.ConfChangeAddNode, ids[0], nil) // this changes nothing
+	case add:
+		return confChange(pb.ConfChangeAddLearnerNode, ids[0], nil)
 	}
 	return confChange(pb.ConfChangeRemoveNode, ids[0], ids[1:])
 }
@@ -152,9 +156,12 @@ func (m *membership) isOutdated(proposal *pb.Message) bool {
 	change := &pb.ConfChangeV2{}
 	err := proto.Unmarshal(proposal.GetEntries()[0].GetData(), change)
 	return err != nil || slices.ContainsFunc(change.GetChanges(), func(c *pb.ConfChangeSingle) bool {
-		return proposal.GetIndex() < max(m.restoredAt, m.changedAt[placeOf(c.GetNodeId())])
+		return proposal.GetIndex() < m.lastChange(c.GetNodeId())
 	})
 }
+
+// lastChange returns a log index that is not before the last applied change to the node of the given raft ID.
+func (m *membership) lastChange(id uint64) uint64 { return max(m.restoredAt, m.changedAt[placeOf(id)]) }
 
 // allows reports whether at least one voter remains after a change. Every replica evaluates this when it applies the
 // change, so all reach the same result. The proposer cannot decide it, because it may not know the latest

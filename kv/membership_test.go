@@ -188,3 +188,39 @@ func TestTheLastMemberCannotBeRemoved(t *testing.T) {
 		t.Errorf("the last member reads %s, want 1", got.Value)
 	}
 }
+
+func TestMemberAddedBeforeItsStartDoesNotCostTheMajority(t *testing.T) {
+	for _, initial := range [][]string{{"n1"}, {"n1", "n2"}, {"n1", "n2", "n3"}} {
+		c := newCluster(t, 1, 4, Config{Data: "simulated", Members: initial})
+		added := c.IDs[len(initial):]
+		for _, id := range added {
+			c.Kill(id)
+		}
+		c.Run(3 * time.Second)
+		if len(initial) == 3 {
+			c.Kill("n3")
+			c.Run(time.Second)
+		}
+		for _, id := range added {
+			c.must("n1", fmt.Sprintf(`"type":"add_member","node":%q`, id))
+			c.must("n1", write("1", "1"))
+		}
+		for _, id := range added {
+			c.Start(id)
+		}
+		c.expectValue("1", c.Others("")...)
+		c.must("n4", `"type":"remove_member","node":"n3"`)
+		c.Run(time.Second)
+		c.Kill("n1")
+		c.expectValue("1", "n2", "n4")
+	}
+}
+
+func TestRunningNodeIsAVoterWhenItsAdditionIsAcknowledged(t *testing.T) {
+	c := newCluster(t, 1, 2, Config{Data: "simulated", Members: []string{"n1"}})
+	c.Run(time.Second)
+	c.must("n1", write("1", "1"))
+	c.must("n1", `"type":"add_member","node":"n2"`)
+	c.must("n1", `"type":"remove_member","node":"n1"`)
+	c.expectValue("1", "n2")
+}

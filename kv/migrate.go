@@ -27,13 +27,13 @@ func migrate(path string, config Config) ([][]byte, error) {
 	if len(records) == 0 || err != nil {
 		return nil, err
 	}
-	log := newMemoryLog()
+	imported := storage{log: newMemoryLog()}
 	for i, data := range records {
-		if err := load(data, log); err != nil {
+		if err := imported.load(data); err != nil {
 			return nil, fmt.Errorf("record %d: %w", i+1, err)
 		}
 	}
-	isOfTransactions, known := kindOf(log)
+	isOfTransactions, known := kindOf(imported.log)
 	switch {
 	case config.Owner != ownerDefault && config.Owner != ownerOfTransactions:
 		err = fmt.Errorf("it contains the data of %s or %s, but this is %s: use another directory", ownerDefault, ownerOfTransactions, config.Owner)

@@ -176,8 +176,8 @@ func TestNodeWithoutADatabaseGetsTheDataFromTheOthers(t *testing.T) {
 }
 
 // The node n0 gets the database of a different cluster. No order of the entries preserves everything that both
-// clusters have acknowledged, so a node must exit and report the reason.
-func TestNodesWhoseDataContradictsEndWithTheReason(t *testing.T) {
+// clusters have acknowledged, so n0 must reject requests and report the reason.
+func TestNodeWithTheDatabaseOfAnotherClusterRejectsRequests(t *testing.T) {
 	c := newSavingCluster(t, Config{})
 	c.expect("n1", write(`"new"`, "1"), "write_ok")
 	for _, n := range c.nodes {
@@ -188,8 +188,10 @@ func TestNodesWhoseDataContradictsEndWithTheReason(t *testing.T) {
 	put(t, c.config.Data, "n0.db", database(t, "lin-kv-n0"))
 	c.start()
 	c.simulator.Run(5 * time.Second)
-	if ended := fmt.Sprint(c.nodes["n0"].Err(), c.nodes["n1"].Err(), c.nodes["n2"].Err()); !strings.Contains(ended, "are not from the same cluster") {
-		t.Errorf("the nodes ended with %s", ended)
+	c.expect("n0", read(`"k30"`), "error 11")
+	c.expect("n1", read(`"new"`), "1")
+	if got := fmt.Sprint(c.logged.All()); !strings.Contains(got, "n0 has another history than n1") {
+		t.Errorf("the nodes logged %s", got)
 	}
 }
 

@@ -33,9 +33,12 @@ type raftBody struct {
 	Report *report `json:"report,omitempty"`
 	// Source accompanies a snapshot, and identifies the sender's incarnation; see download.go. Earlier releases omit it.
 	Source uint64 `json:"source,omitzero"`
-	// TermStarts accompanies a snapshot, and Diverged tells a leader that the sender has withdrawn; see divergence.go.
-	TermStarts termStarts `json:"term_starts,omitempty"`
-	Diverged   bool       `json:"diverged,omitzero"`
+	// Outline accompanies a request for a vote, and describes the candidate's whole log. Earlier releases omit it.
+	Outline history `json:"outline,omitempty"`
+	// Diverged tells a leader that the sender has withdrawn; see divergence.go.
+	Diverged bool `json:"diverged,omitzero"`
+	// Stopping tells a leader that the sender cannot be its successor; see departure.
+	Stopping bool `json:"stopping,omitzero"`
 }
 
 // outbox holds messages to peers until they are due. All messages that are queued for a peer are sent together.

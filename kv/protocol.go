@@ -32,7 +32,8 @@ type (
 	}
 
 	// addMember adds a node to the members, and removeMember removes one. The reply is sent when the change has taken
-	// effect. Adding an existing member, or removing a node that is not one, succeeds and changes nothing.
+	// effect; see additions. Adding an existing member, or removing a node that is not one, succeeds and changes
+	// nothing.
 	addMember struct {
 		node.Request[memberBody, node.None]
 	}

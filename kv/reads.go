@@ -2,6 +2,7 @@ package kv
 
 import (
 	"encoding/binary"
+	"slices"
 	"time"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
@@ -78,6 +79,11 @@ func (q *reads) confirm(context string, index uint64, tick int) {
 }
 
 func (q *reads) duration(ticks int) time.Duration { return time.Duration(ticks) * q.tickLength }
+
+// isWaiting reports whether any read has no reply yet.
+func (q *reads) isWaiting() bool {
+	return len(q.queue) > 0 || slices.ContainsFunc(q.batches, func(b *readBatch) bool { return len(b.reads) > 0 })
+}
 
 // serve replies to the reads whose read index has been applied.
 func (q *reads) serve(applied uint64, s *store) {
@@ -160,6 +166,9 @@ func newLease(c Config) lease {
 
 // renew records a read index request whose heartbeats are being sent now.
 func (l *lease) renew(context string, now time.Duration) { l.context, l.asked = context, now }
+
+// resign gives up the lease for the rest of the term: later renewals have no length.
+func (l *lease) resign() { *l = lease{} }
 
 // confirm extends the lease when a majority has replied to the heartbeats of the renewing request.
 func (l *lease) confirm(context string) {

@@ -104,7 +104,7 @@ func (r *replica) step(c *actor.Context[message], m *pb.Message, in raftBody) {
 		r.checkOrigin(m, in.Migrated)
 	}
 	status := r.raft.BasicStatus()
-	valid := r.verify(m, in, status)
+	valid := r.verify(m, in, status) && r.screenTransfer(m, status.GetTerm())
 	if !valid {
 		return
 	}
@@ -129,6 +129,7 @@ func (r *replica) step(c *actor.Context[message], m *pb.Message, in raftBody) {
 	}
 	if r.leader != nil {
 		r.leader.noteReply(m, r.ticks)
+		r.departure.noteReply(m, in)
 	}
 	r.retryDownload(c, m)
 	if r.needsDownload(m) {

@@ -63,7 +63,7 @@ func (v *recovery) isSettled() bool { return v == nil || v.phase == settled }
 
 // accepts reports whether Raft messages from the given peer may reach the Raft library.
 func (v *recovery) accepts(place int) bool {
-	return v.phase == joining || v.phase == settled && v.survey.reports[place] != nil
+	return (v.phase == joining || v.phase == settled) && v.survey.reports[place] != nil
 }
 
 // lose records evidence that the replica has lost data, and withdraws its raft ID from the cluster.
@@ -74,10 +74,15 @@ func (v *recovery) lose(evidence string) {
 	}
 }
 
-// mayCampaign reports whether an election could not contradict a promise that this replica has forgotten.
+// mayCampaign reports whether this replica keeps running, and an election could not contradict a promise that it has
+// forgotten.
 func (r *replica) mayCampaign() bool {
+	if r.departure != nil {
+		return false
+	}
 	v := r.recovery
-	return v == nil || v.phase == joining || v.phase == settled && v.survey.supports(lastPosition(r.storage.log), r.ticks)
+	return v == nil || v.phase == joining ||
+		v.phase == settled && v.survey.supports(v.survey.self, lastPosition(r.storage.log), r.storage.history, r.ticks)
 }
 
 // isOutside reports whether this node is not a member, according to the most recent configuration that it has seen.
@@ -102,11 +107,13 @@ func (r *replica) announcedID() uint64 {
 func (r *replica) ask(places ...int) {
 	v := r.recovery
 	for _, place := range places {
-		if place == v.survey.self || r.ticks < v.peers[place].askAt {
+		if place == v.survey.self || v.phase == diverged || r.ticks < v.peers[place].askAt {
 			continue
 		}
 		v.peers[place].askAt = r.ticks + r.config.Heartbeat
-		body := raftBody{Query: &query{Nonce: v.nonce, ID: r.announcedID()}, Messages: [][]byte{legacyQuery(v.nonce, place)}}
+		q := &query{Nonce: v.nonce, ID: r.announcedID()}
+		q.Outline, q.Sample = r.storage.history.outline(nil), sampleOf(r.storage.log, r.storage.history.last().Index)
+		body := raftBody{Query: q, Messages: [][]byte{legacyQuery(v.nonce, place)}}
 		r.node.Send(r.node.IDs()[place], raftType, body)
 	}
 }
@@ -120,6 +127,8 @@ func (r *replica) reportFor(place int, q *query) *report {
 	}
 	p.Term, p.Leads, p.Mark = r.term, r.leader != nil, v.marks[q.ID]
 	p.Last, p.Commit = lastPosition(log), positionAt(log, r.state.applied)
+	p.Outline = r.storage.history.outline(q.Outline)
+	p.Sample = sampleOf(log, min(q.Outline.last().Index, p.Outline.last().Index))
 	p.Voters, p.Learners = r.members.conf.GetVoters(), r.members.conf.GetLearners()
 	p.Changing = r.members.isJoint() || slices.ContainsFunc(entriesBetween(log, r.state.applied, p.Last.Index), func(e *pb.Entry) bool {
 		return e.GetType() != pb.EntryNormal
@@ -137,7 +146,7 @@ func (r *replica) screen(place int, m raftMessage) bool {
 	switch {
 	case m.Body.Query != nil:
 		r.members.announce(place, m.Body.Query.ID)
-		if v.survey.reports[place] == nil {
+		if v.survey.reports[place] == nil || r.isForeign(m.Body.Query.Outline, m.Body.Query.Sample) {
 			r.ask(place) // ask first, so that the peer has reported by the time that it replies to init
 		}
 		r.node.Send(m.From, raftType, raftBody{Report: r.reportFor(place, m.Body.Query)})
@@ -145,12 +154,12 @@ func (r *replica) screen(place int, m raftMessage) bool {
 		r.receiveReport(place, m.Body.Report)
 	case m.Body.Diverged:
 		r.node.Log().Error(fmt.Sprintf("%s has committed entries that this cluster has lost: see its log", m.From))
-	case m.Body.NotAMember || v.accepts(place):
+	case m.Body.NotAMember && v.survey.foreign[place] == nil || v.accepts(place):
 		return true
 	default:
 		r.postpone(place, m)
 	}
-	if v.survey.reports[place] == nil {
+	if v.survey.reports[place] == nil && (m.Body.Report == nil || v.survey.foreign[place] == nil) {
 		r.ask(place)
 	}
 	return false
@@ -191,6 +200,11 @@ func (r *replica) misaddressed(place int, m *pb.Message) {
 func (r *replica) receiveReport(place int, p *report) {
 	v, peer := r.recovery, r.node.IDs()[place]
 	if p.Nonce != v.nonce || v.phase == diverged {
+		return
+	}
+	p.Outline.add(p.Commit) // earlier releases report only this position
+	if r.isForeign(p.Outline, p.Sample) {
+		r.markForeign(place, p)
 		return
 	}
 	r.members.announce(place, p.ID)
@@ -235,12 +249,18 @@ func (r *replica) tickRecovery(c *actor.Context[message]) {
 	}
 	if r.ticks%r.config.Election == 0 {
 		r.storage.saveCommit(c)
+		r.reviewReports()
+		if v.phase == surveying && r.isDisputed() {
+			for place := range v.peers {
+				r.ask(place)
+			}
+		}
 	}
 	if r.ticks%v.survey.timeout != 0 {
 		return
 	}
 	trouble := r.lostMajority()
-	if v.phase == surveying && v.blank && v.survey.deadline == 0 {
+	if v.phase == surveying && (v.blank || r.config.Recover) && v.survey.deadline == 0 {
 		trouble = r.recoveryStatus()
 	}
 	if trouble != "" && !v.warned {
@@ -275,6 +295,9 @@ func (r *replica) advanceRecovery(c *actor.Context[message]) {
 func (r *replica) concludeSurvey(c *actor.Context[message]) {
 	v, s := r.recovery, &r.recovery.survey
 	founder := raftID(s.self, 0)
+	if r.isDisputed() {
+		return
+	}
 	if v.loss != "" {
 		r.rejoin(c)
 		return
@@ -302,11 +325,31 @@ func (r *replica) concludeSurvey(c *actor.Context[message]) {
 // hasEnoughReports reports whether the survey may end without the missing reports.
 func (r *replica) hasEnoughReports() bool {
 	v, s := r.recovery, &r.recovery.survey
+	if r.config.Recover && len(r.missingVoters()) > 0 {
+		return false
+	}
 	if !v.blank {
 		return s.newest() != nil || len(r.members.peers(r.id)) == 0 || s.present(r.members.conf.GetVoters()) > 1
 	}
 	// A new cluster may start with a majority. If an absent member has data after all, it withdraws when it returns.
 	return s.present(v.initial) > len(v.initial)/2
+}
+
+// latestVoters returns the voters of the most recent configuration that this replica has seen, if any.
+func (r *replica) latestVoters() []uint64 {
+	if p := r.recovery.survey.newest(); p != nil && p.Commit.Index > r.state.applied {
+		return p.Voters
+	}
+	return r.members.conf.GetVoters()
+}
+
+// missingVoters returns the node indexes of the voters that have not reported.
+func (r *replica) missingVoters() []int {
+	voters := r.latestVoters()
+	if len(voters) == 0 {
+		voters = r.recovery.initial
+	}
+	return slices.DeleteFunc(r.recovery.survey.missing(), func(place int) bool { return len(idsAt(voters, place)) == 0 })
 }
 
 // rejoin gives up the replica's raft ID. The replica keeps its log, so that it needs only the entries that it is
@@ -354,8 +397,7 @@ const termsSkipped = 1 << 16
 // settle lets the replica take part in Raft under its current ID.
 //
 // If skipTerms is true, the replica may have taken part in terms that it does not know of, or a leader may count on
-// entries that it has lost. It then moves to a much later term, which deposes any leader. The term is random, so that
-// entries of two histories never look alike; see divergence.go.
+// entries that it has lost. It then moves to a much later term, which deposes any leader.
 func (r *replica) settle(c *actor.Context[message], skipTerms bool) {
 	v := r.recovery
 	v.phase, v.loss, v.blank = settled, "", false
@@ -407,7 +449,7 @@ func (r *replica) explain(answer func(result)) func(result) {
 	}
 	return func(res result) {
 		if res.err && res.Code == maelstrom.TemporarilyUnavailable {
-			res.Text = because(res.Text, cmp.Or(r.lostMajority(), r.recoveryStatus()))
+			res.Text = because(res.Text, r.recoveryStatus())
 		}
 		answer(res)
 	}
@@ -417,6 +459,13 @@ func (r *replica) recoveryStatus() string {
 	switch v := r.recovery; {
 	case v.phase == diverged:
 		return v.loss
+	case r.dispute() != "":
+		return r.dispute()
+	case r.config.Recover && v.phase != settled && len(r.missingVoters()) > 0:
+		return fmt.Sprintf("%s was started with --recover, and is waiting for %s, which may have a more recent log. "+
+			"Start all members, with an empty data directory if their files are lost", r.node.ID(), r.namesOf(r.missingVoters()))
+	case r.lostMajority() != "":
+		return r.lostMajority()
 	case v.loss != "":
 		return fmt.Sprintf("%s must catch up, because %s. This needs a majority of the members, not counting %[1]s", r.node.ID(), v.loss)
 	case v.phase == surveying && v.blank:
@@ -431,11 +480,7 @@ func (r *replica) recoveryStatus() string {
 // lostMajority returns the cause and the remedy if too many voters have lost their data for the others to elect a
 // leader. Otherwise it returns "".
 func (r *replica) lostMajority() string {
-	v := r.recovery
-	voters := r.members.conf.GetVoters()
-	if p := v.survey.newest(); p != nil && p.Commit.Index > r.state.applied {
-		voters = p.Voters
-	}
+	v, voters := r.recovery, r.latestVoters()
 	var lost []int
 	for _, id := range voters {
 		running, known := r.members.running[placeOf(id)]

@@ -52,8 +52,7 @@ type replica struct {
 	uploads        map[int]*upload // snapshots that followers may download, by node index
 	download       *download       // nil unless this replica is downloading a snapshot
 
-	recovery     *recovery // nil if the node has no disk
-	termStarts   termStarts
+	recovery     *recovery  // nil if the node has no disk
 	bootstrap    *bootstrap // nil if the node has a disk
 	bootstrapped bool
 	replyToInit  func()      // sends the reply to init; only the first call has an effect
@@ -61,9 +60,11 @@ type replica struct {
 	election     election
 	leader       *leader // nil unless this replica is the leader
 	readIndex    readIndexRequests
+	departure    *departure // nil unless the node is stopping
 
 	requests  *requests
 	reads     reads
+	additions additions
 	currentAt time.Duration // the state includes everything that any node acknowledged before this time
 
 	outbox   outbox
@@ -81,6 +82,7 @@ func (r *replica) Receive(c *actor.Context[message], m message) {
 // follow performs the work that results from a message or from a completed disk write.
 func (r *replica) follow(c *actor.Context[message]) {
 	r.advanceRecovery(c)
+	r.passOnLeadership()
 	r.handleReady(c)
 	r.flush(c)
 }
@@ -133,7 +135,12 @@ func (r *replica) changeMembers(c *actor.Context[message], m node.Request[member
 		m.Fail(node.Errorf(maelstrom.TemporarilyUnavailable, "this node has received no message from %s since it started", m.Body.Node))
 		return
 	}
-	r.requests.add(&request{change: &memberChange{place, add}, answer: r.explain(replyTo(m, noFields)), deadline: r.deadline(c)})
+	answer := r.explain(replyTo(m, noFields))
+	if add {
+		a := addition{place, answer, min(r.deadline(c), c.Elapsed()+promotionElections*r.config.electionTimeout())}
+		answer = func(res result) { r.additions.applied(a, res) }
+	}
+	r.requests.add(&request{change: &memberChange{place, add}, answer: answer, deadline: r.deadline(c)})
 }
 
 // handle advances all timers by one tick. The Raft library's own clock advances only on the leader; see election.
@@ -163,6 +170,7 @@ func (timerTick) handle(r *replica, c *actor.Context[message]) {
 		r.advanceBootstrap()
 	}
 	r.requests.tick(c.Elapsed(), r.config.electionTimeout(), r.config.Latency, r.term, r.storage.trouble())
+	r.additions.tick(c.Elapsed(), r.members)
 	r.reads.tick(c.Elapsed(), r.config.electionTimeout(), r.ticks, r.term)
 }
 
@@ -207,6 +215,7 @@ func (r *replica) handleReady(c *actor.Context[message]) {
 		if r.storage.journal != nil {
 			r.propose() // the disk may be busy again by the next flush
 		}
+		r.drawTerm(c.Rand())
 		rd := r.raft.Ready()
 		r.observe(c, &rd)
 		// Skip the disk if only the commit index changed, which is not worth a sync.
@@ -217,6 +226,7 @@ func (r *replica) handleReady(c *actor.Context[message]) {
 		}
 		r.finish(&rd)
 	}
+	r.storage.saveNewTerm(c)
 	r.compactBeside(c)
 	r.commitByCounting()
 	applied := r.state.applied
@@ -277,7 +287,6 @@ func (r *replica) finish(rd *raft.Ready) {
 	learns := slices.Contains(r.members.conf.GetLearners(), r.id)
 	if !raft.IsEmptySnap(rd.Snapshot) {
 		must("restore a snapshot", r.state.restore(rd.Snapshot, r.storage.log.blocks().current))
-		r.termStarts = nil
 	}
 	for _, e := range rd.CommittedEntries {
 		r.apply(e)
@@ -303,7 +312,7 @@ func (r *replica) finish(rd *raft.Ready) {
 // apply applies a committed entry, and replies to those of this node's requests that it contains.
 func (r *replica) apply(e *pb.Entry) {
 	commands, results := r.state.apply(e, r.raft.ApplyConfChange)
-	r.termStarts.add(e)
+	r.storage.history.add(positionOf(e))
 	r.pacer.commands += len(commands)
 	for i := range commands {
 		if place := placeOf(commands[i].Origin); r.leader != nil && e.GetType() == pb.EntryNormal && place >= 0 && place < len(r.outbox.peers) {
@@ -319,6 +328,13 @@ func (r *replica) apply(e *pb.Entry) {
 func (r *replica) enqueue(m *pb.Message) {
 	due := r.ticks
 	switch m.GetType() {
+	case pb.MsgVote:
+		if m.GetTerm() < r.term {
+			return // drawTerm has replaced this campaign
+		}
+		if !r.election.invited {
+			m.Context = nil // drawTerm makes every campaign look like a transfer, which would override a lease
+		}
 	case pb.MsgVoteResp:
 		if !m.GetReject() {
 			r.election.reset(0)
@@ -338,6 +354,9 @@ func (r *replica) enqueue(m *pb.Message) {
 		if r.leader != nil {
 			r.leader.snapshotSent(m.GetTo(), r.ticks, len(m.GetSnapshot().GetData()))
 			r.offerBlocks(m)
+		}
+		if r.recovery != nil {
+			m.Context = r.storage.history.upTo(endOf(m.GetSnapshot())).encode() // the library does not use this field
 		}
 	case pb.MsgApp, pb.MsgHeartbeat:
 		if r.leader == nil {
@@ -376,7 +395,7 @@ func (r *replica) flush(c *actor.Context[message]) {
 		return
 	}
 	now := c.Elapsed()
-	if now < r.pacer.flushAt {
+	if now < r.pacer.flushAt && r.departure == nil {
 		if r.pacer.needsTimer() {
 			r.pacer.timerAt = r.pacer.flushAt
 			c.After(r.pacer.flushAt-now, message(timerFlush{r.pacer.flushAt}))
@@ -388,13 +407,28 @@ func (r *replica) flush(c *actor.Context[message]) {
 	r.handleReady(c)
 	r.expedite()
 	if r.outbox.isDue(r.ticks) {
-		r.outbox.flush(r.ticks, r.header, func(place int, body raftBody) { r.node.Send(r.node.IDs()[place], raftType, body) })
+		r.outbox.flush(r.ticks, r.header, r.send)
 		r.pacer.flushed(now)
 	}
 }
 
-// expedite marks the leader's queued messages that must be sent immediately. It does nothing on other replicas.
+// send sends Raft messages to the node with the given index. If that node may have another history, it gets a query
+// instead.
+func (r *replica) send(place int, body raftBody) {
+	if r.recovery != nil && r.recovery.survey.reports[place] == nil {
+		r.ask(place)
+		return
+	}
+	r.node.Send(r.node.IDs()[place], raftType, body)
+}
+
+// expedite marks the queued messages that a leader or a stopping replica must send immediately.
 func (r *replica) expedite() {
+	if r.departure != nil {
+		for place := range r.outbox.peers {
+			r.outbox.expedite(place, true)
+		}
+	}
 	if r.leader == nil {
 		return
 	}
@@ -418,15 +452,16 @@ func (r *replica) header(place int, q peerQueue) raftBody {
 		body.Migrated = r.storage.migrated
 		if slices.ContainsFunc(q.messages, func(m *pb.Message) bool { return m.GetType() == pb.MsgSnap }) {
 			body.Source = r.requests.incarnation >> 12 // Every JSON parser represents 52 bits exactly.
-			if r.recovery != nil {
-				body.TermStarts = slices.Clone(r.termStarts)
-			}
 		}
 		return body
 	}
-	var body raftBody
+	body := raftBody{Stopping: r.departure != nil}
 	for _, m := range q.messages {
 		switch m.GetType() {
+		case pb.MsgPreVote, pb.MsgVote:
+			if r.recovery != nil {
+				body.Outline = r.storage.outline()
+			}
 		case pb.MsgReadIndex:
 			body.Term = r.raft.BasicStatus().GetTerm()
 		case pb.MsgAppResp, pb.MsgHeartbeatResp:
@@ -487,10 +522,11 @@ func (r *replica) requestReadIndex(context string) {
 	r.raft.ReadIndex([]byte(context))
 }
 
-// caughtUp reports whether a learner has the whole log, apart from entries in flight. It is called only on the leader.
+// caughtUp reports whether a learner has the log up to its own addition, and is receiving the rest. It is called only
+// on the leader.
 func (r *replica) caughtUp(id uint64) bool {
 	p := r.progressOf(id)
-	return p.State == tracker.StateReplicate && p.RecentActive && p.Match > 0
+	return p.State == tracker.StateReplicate && p.RecentActive && p.Match >= r.members.lastChange(id)
 }
 
 // progressOf returns the leader's state about a member, or the zero value if it is not one.

@@ -2,6 +2,7 @@ package kv
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
@@ -118,15 +119,17 @@ func (q *requests) tick(now, timeout, tickLength time.Duration, term uint64, tro
 		q.queue = q.queue[1:]
 	}
 	timeout += time.Duration(q.bytes/snapshotBytesPerTick) * tickLength // a backlog takes time, and proposing it again would add to it
+	var again []*request
 	for _, r := range q.order {
 		if r.done || !r.proposed || r.queued {
 			continue
 		}
 		if r.term != term || now-r.proposedAt >= q.roundTrips.Retry(timeout, maxRequestBackoff*timeout, 0, r.proposals-1) {
 			r.queued = true
-			q.queue = append(q.queue, r)
+			again = append(again, r)
 		}
 	}
+	q.queue = slices.Insert(q.queue, 0, again...) // the store rejects a request that many of its client's have overtaken
 }
 
 func because(what, trouble string) string {

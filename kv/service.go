@@ -7,6 +7,7 @@ import (
 	"eddy/actor/node"
 	"eddy/internal/durable"
 	"eddy/internal/limits"
+	"eddy/internal/peer/handover"
 	"eddy/internal/peer/peers"
 	"eddy/internal/setting"
 )
@@ -68,6 +69,7 @@ func replicate(n *node.Node, config Config) (actor.Ref[message], error) {
 	}
 	node.Route[addMember](n, "add_member", to)
 	node.Route[removeMember](n, "remove_member", to)
+	node.Route[handOver](n, handover.Type, to)
 	routeDeprecated(n, to)
 	return to, nil
 }

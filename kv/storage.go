@@ -28,6 +28,9 @@ type storage struct {
 	writer  *durable.Writer[message]
 	first   [][]byte // records to save ahead of the next write, such as the initial members
 
+	history history // identifies the committed part of the log
+	offered history // the history of the most recent snapshot that a leader has sent
+
 	id          uint64 // the replica's raft ID
 	savedID     uint64 // the raft ID according to the journal
 	savedCommit uint64 // the highest commit index that was sent to the journal
@@ -44,13 +47,12 @@ const entryBytes = 100
 // open loads the node's journal, and reports whether it contained any Raft state.
 func (s *storage) open(n *node.Node, config Config) (found bool, err error) {
 	s.journal, err = journal.Load[message](n, journal.Options{
-		Dir: config.Data, Holds: config.Owner, Format: 2, OldestFormat: 1,
+		Dir: config.Data, Holds: config.Owner, Format: 3, OldestFormat: 1,
 		Earlier:     &journal.Earlier{Suffix: databaseSuffix, Read: func(path string) ([][]byte, error) { return migrate(path, config) }},
 		SyncLatency: config.DiskLatency, Bug: journal.Bug(config.Bug), SnapshotBytes: int64(cmp.Or(config.SnapshotEvery, limits.RaftSnapshotEntries.Get())) * entryBytes,
 	}, func(_ journal.Position, data []byte) error {
 		s.migrated = s.migrated || isMigrated(data)
-		s.savedID = cmp.Or(idOf(data), s.savedID)
-		return load(data, s.log)
+		return s.load(data)
 	})
 	if err != nil {
 		return false, err
@@ -58,12 +60,13 @@ func (s *storage) open(n *node.Node, config Config) (found bool, err error) {
 	s.writer = durable.NewWriter[message](s.journal, timerRetrySave{})
 	hard, _, _ := s.log.InitialState()
 	found, s.savedCommit = hard.GetTerm() > 0, hard.GetCommit()
+	s.history.addLog(s.log, min(hard.GetCommit(), lastPosition(s.log).Index))
 	s.log.blocks().staged = nil // a download does not continue after a restart
 	s.journal.SnapshotBy(func() [][]byte {
 		if s.migrated {
-			return [][]byte{everything(s.log, s.savedID), migratedRecord}
+			return [][]byte{s.everything(), migratedRecord}
 		}
-		return s.log.blocks().around([][]byte{everything(s.log, s.savedID)})
+		return s.log.blocks().around([][]byte{s.everything()})
 	})
 	if n.Disk() == nil && !s.migrated {
 		_, err = actor.External(n, func() (struct{}, error) { return struct{}{}, checkDatabases(config.Data, n, found) })
@@ -105,6 +108,20 @@ func (s *storage) saveCommit(c *actor.Context[message]) {
 	}
 }
 
+// saveNewTerm saves the commit index as soon as it reaches a new term, because that is where two histories part.
+func (s *storage) saveNewTerm(c *actor.Context[message]) {
+	if s.journal != nil && positionAt(s.log, s.savedCommit).Term < s.history.last().Term {
+		s.saveCommit(c)
+	}
+}
+
+// outline returns an outline of the whole log, including the entries that are not committed.
+func (s *storage) outline() history {
+	whole := slices.Clone(s.history)
+	whole.addLog(s.log, lastPosition(s.log).Index)
+	return whole.outline(nil)
+}
+
 // trouble describes the disk problem that keeps this replica from taking part in the cluster. It returns "" if there
 // is none.
 func (s *storage) trouble() string {
@@ -138,10 +155,14 @@ func (s *storage) save(c *actor.Context[message], r record, then func()) {
 	if s.id != s.savedID {
 		r.id = s.id
 	}
+	if r.snapshot != nil {
+		r.history = s.offered.upTo(endOf(r.snapshot))
+	}
 	s.savedCommit = r.hard.GetCommit()
 	s.writer.Background(c, r.encode(), func(_ journal.Position, err error) {
 		if err == nil {
 			s.saving, s.savedID = false, cmp.Or(r.id, s.savedID)
+			s.history.add(r.history...)
 			then()
 		}
 	})
@@ -200,6 +221,7 @@ func (l *memoryLog) CreateSnapshot(index uint64, conf *pb.ConfState, data []byte
 type record struct {
 	id       uint64 // the replica's raft ID from now on; 0 if it is unchanged
 	snapshot *pb.Snapshot
+	history  history // identifies the entries that the snapshot replaces
 	hard     *pb.HardState
 	entries  []*pb.Entry
 }
@@ -243,29 +265,31 @@ func (r record) load(log raftLog) error {
 	return nil
 }
 
-// load decodes a journal record and applies it to the in-memory log.
-func load(data []byte, log raftLog) error {
+// load decodes a journal record and applies it to the state in memory.
+func (s *storage) load(data []byte) error {
 	if isBlock(data) {
-		log.blocks().staged = append(log.blocks().staged, slices.Clone(data))
+		s.log.blocks().staged = append(s.log.blocks().staged, slices.Clone(data))
 		return nil
 	}
 	r, err := decodeRecord(data)
 	if err != nil {
 		return err
 	}
-	return r.load(log)
+	s.savedID = cmp.Or(r.id, s.savedID)
+	s.history.add(r.history...)
+	return r.load(s.log)
 }
 
 // everything encodes the whole log as one record, which becomes the start of a compacted journal.
-func everything(log raftLog, id uint64) []byte {
-	r := record{id: id}
+func (s *storage) everything() []byte {
+	r, log := record{id: s.savedID}, s.log
 	snapshot, err := log.Snapshot()
 	if err == nil {
 		r.hard, _, err = log.InitialState()
 	}
 	must("read the in-memory log", err)
 	if !raft.IsEmptySnap(snapshot) {
-		r.snapshot = snapshot
+		r.snapshot, r.history = snapshot, s.history.upTo(endOf(snapshot))
 	}
 	last, err := log.LastIndex()
 	must("read the in-memory log", err)
@@ -292,9 +316,10 @@ func entriesBetween(log raftLog, after, last uint64) []*pb.Entry {
 }
 
 // An encoded record is a sequence of parts. Each part consists of one of these type bytes, a varint length, and a
-// protocol buffer or, for the raft ID, 8 bytes.
+// protocol buffer, an encoded history or, for the raft ID, 8 bytes.
 const (
 	partID       = 'i' // since format 2
+	partHistory  = 't' // since format 3
 	partSnapshot = 's'
 	partHard     = 'h'
 	partEntry    = 'e'
@@ -310,6 +335,9 @@ func (r record) encode() []byte {
 	if r.id != 0 {
 		data = binary.BigEndian.AppendUint64(append(data, partID, 8), r.id)
 	}
+	if encoded := r.history.encode(); len(encoded) > 0 {
+		data = append(binary.AppendUvarint(append(data, partHistory), uint64(len(encoded))), encoded...)
+	}
 	if r.snapshot != nil {
 		add(partSnapshot, r.snapshot)
 	}
@@ -320,14 +348,6 @@ func (r record) encode() []byte {
 		add(partEntry, e)
 	}
 	return data
-}
-
-// idOf returns the raft ID in an encoded record, where it is the first part. It returns 0 if there is none.
-func idOf(data []byte) uint64 {
-	if len(data) < 10 || data[0] != partID {
-		return 0
-	}
-	return binary.BigEndian.Uint64(data[2:])
 }
 
 func decodeRecord(data []byte) (record, error) {
@@ -348,6 +368,12 @@ func decodeRecord(data []byte) (record, error) {
 			}
 			r.id = binary.BigEndian.Uint64(part)
 			continue
+		case partHistory:
+			var err error
+			if r.history, err = decodeHistory(part); err != nil {
+				return r, fmt.Errorf("cannot read the history of a snapshot: %w", err)
+			}
+			continue
 		case partSnapshot:
 			r.snapshot = &pb.Snapshot{}
 			m = r.snapshot
@@ -358,7 +384,7 @@ func decodeRecord(data []byte) (record, error) {
 			e := &pb.Entry{}
 			r.entries, m = append(r.entries, e), e
 		default:
-			return r, fmt.Errorf("unknown record part kind %q: expected i, s, h or e", kind)
+			return r, fmt.Errorf("unknown record part kind %q: expected i, t, s, h or e", kind)
 		}
 		if err := proto.Unmarshal(part, m); err != nil {
 			return r, fmt.Errorf("cannot read a record part of kind %q: %w", kind, err)
@@ -383,6 +409,9 @@ func Describe(data []byte) string {
 	if r.snapshot != nil {
 		meta := r.snapshot.GetMetadata()
 		parts = append(parts, fmt.Sprintf("snapshot of %d bytes up to entry %d of term %d", len(r.snapshot.GetData()), meta.GetIndex(), meta.GetTerm()))
+	}
+	if len(r.history) > 0 {
+		parts = append(parts, fmt.Sprintf("history since entry %d of term %d", r.history[0].Index, r.history[0].Term))
 	}
 	if r.hard != nil {
 		vote := "no vote"

@@ -23,18 +23,22 @@ import (
 //     a reported one.
 //
 // A majority must be able to restart without the other nodes, so the survey ends after a timeout even if reports are
-// missing, provided that the replica has a journal. It still ignores each peer until it has that peer's report.
+// missing, provided that the replica has a journal. It still ignores each peer until it has that peer's report. With
+// [Config.Recover], the timeout starts only when all voters have reported.
 type survey struct {
 	self     int       // this node's index
 	timeout  int       // ticks to wait for missing reports
 	reports  []*report // the latest report of each peer, by node index; nil if there is none
 	deadline int       // tick at which to stop waiting; 0 until enough peers have reported
 
-	// These fields hold the highest values in the peers' first reports.
-	term      uint64
-	commit    position
-	last      position
-	lastUntil int // tick until which last restricts votes
+	// foreign holds the latest report of each peer that has another history, in which case reports has none; see
+	// divergence.go.
+	foreign []*report
+
+	first     []*report // each peer's first report, which covers everything that happened before this start
+	term      uint64    // the highest term in the first reports
+	last      position  // the end of the most recent log in the first reports
+	lastUntil int       // tick until which the ends of the reported logs restrict votes
 }
 
 // surveyElections is the survey's timeout, in election timeouts.
@@ -44,6 +48,10 @@ const surveyElections = 5
 type query struct {
 	Nonce uint64 `json:"nonce"` // identifies this start of the sender
 	ID    uint64 `json:"id"`    // the sender's raft ID
+
+	// These fields describe the sender's committed entries. Earlier releases omit them.
+	Outline history `json:"outline,omitempty"`
+	Sample  sample  `json:"sample,omitzero"`
 }
 
 // report describes a replica's durable state to the peer that sent a query.
@@ -56,6 +64,10 @@ type report struct {
 	Last    position `json:"last,omitzero"`
 	Commit  position `json:"commit,omitzero"` // the last entry applied
 	Mark    mark     `json:"mark,omitzero"`   // how far the sender saw the receiver advance
+
+	// These fields describe the sender's committed entries, for comparison with the query's. Earlier releases omit them.
+	Outline history `json:"outline,omitempty"`
+	Sample  sample  `json:"sample,omitzero"`
 
 	Voters   []uint64 `json:"voters,omitempty"`
 	Learners []uint64 `json:"learners,omitempty"`
@@ -92,19 +104,18 @@ func lastPosition(log raftLog) position {
 }
 
 func newSurvey(self, nodes int, config Config) survey {
-	return survey{self: self, timeout: surveyElections * config.Election, reports: make([]*report, nodes)}
+	return survey{
+		self: self, timeout: surveyElections * config.Election,
+		reports: make([]*report, nodes), foreign: make([]*report, nodes), first: make([]*report, nodes),
+	}
 }
 
 func (s *survey) add(place int, p *report, tick int) {
-	first := s.reports[place] == nil
-	s.reports[place] = p
-	if !first {
-		return // a peer's first report covers everything that happened before this start
+	s.reports[place], s.foreign[place] = p, nil
+	if s.first[place] != nil {
+		return
 	}
-	s.term = max(s.term, p.Term)
-	if s.commit.before(p.Commit) {
-		s.commit = p.Commit
-	}
+	s.first[place], s.term = p, max(s.term, p.Term)
 	if s.last.before(p.Last) {
 		s.last = p.Last
 		s.protectLast(tick)
@@ -119,7 +130,18 @@ func (s *survey) protectLast(tick int) { s.lastUntil = tick + 2*s.timeout }
 func (s *survey) missing() []int {
 	var places []int
 	for place, p := range s.reports {
-		if p == nil && place != s.self {
+		if p == nil && s.foreign[place] == nil && place != s.self {
+			places = append(places, place)
+		}
+	}
+	return places
+}
+
+// foreigners returns the indexes of the peers that have another history.
+func (s *survey) foreigners() []int {
+	var places []int
+	for place, p := range s.foreign {
+		if p != nil {
 			places = append(places, place)
 		}
 	}
@@ -161,19 +183,28 @@ func (s *survey) newest() (newest *report) {
 	return newest
 }
 
-// supports reports whether this replica may help to elect a candidate, possibly itself, whose log ends at last.
-func (s *survey) supports(last position, tick int) bool {
-	return !last.before(s.commit) && (tick >= s.lastUntil || !last.before(s.last))
+// supports reports whether this replica, whose history is own, may help to elect the node with the given index, whose
+// log ends at last. Reports of another history than the replica's or the candidate's restrict nothing.
+func (s *survey) supports(candidate int, last position, own history, tick int) bool {
+	for _, p := range s.first {
+		switch of := s.reports[candidate]; {
+		case p == nil || own.excludes(p.Outline...) || of != nil && of.Outline.excludes(p.Outline...):
+		case last.before(p.Commit), tick < s.lastUntil && last.before(p.Last) && !own.excludes(p.Last):
+			return false
+		}
+	}
+	return true
 }
 
 // ignores reports whether m requests a vote that could contradict a promise from before this start.
-func (s *survey) ignores(m *pb.Message, tick int) bool {
+func (s *survey) ignores(m *pb.Message, own history, tick int) bool {
 	k := m.GetType()
 	if k == pb.MsgVote && m.GetTerm() <= s.term {
 		return true
 	}
 	// A pre-vote for an old term goes to the library, whose rejection tells the candidate the current term.
-	return (k == pb.MsgVote || k == pb.MsgPreVote && m.GetTerm() >= s.term) && !s.supports(position{m.GetLogTerm(), m.GetIndex()}, tick)
+	return (k == pb.MsgVote || k == pb.MsgPreVote && m.GetTerm() >= s.term) &&
+		!s.supports(placeOf(m.GetFrom()), position{m.GetLogTerm(), m.GetIndex()}, own, tick)
 }
 
 // vacancy returns the raft ID of this node's voter if a replica that has lost data may continue as that voter, and

@@ -95,6 +95,8 @@ var (
 	RaftChunkBlocks = define("RaftChunkBlocks", 4096, 1, 4)
 	// RaftChunkBytes is the size of the first chunk of a download, and the minimum of the later ones.
 	RaftChunkBytes = define("RaftChunkBytes", 1<<10, 16, 256)
+	// RaftHistoryPositions limits the positions that identify a replica's log. Each term takes two.
+	RaftHistoryPositions = define("RaftHistoryPositions", 2048, 4, 16)
 	// RaftRequests limits the number of pending requests, and separately the number of queued reads.
 	RaftRequests = define("RaftRequests", 10_000, 2, 16)
 )

@@ -1,0 +1,249 @@
+package kv
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	pb "go.etcd.io/raft/v3/raftpb"
+	"go.uber.org/zap"
+	"go.uber.org/zap/zaptest/observer"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/internal/crashmodel"
+	"eddy/internal/limits"
+	"eddy/internal/test/testscale"
+)
+
+// backUpAll kills all nodes, and returns a copy of each disk.
+func (c *cluster) backUpAll() map[string]*crashmodel.Disk {
+	backups := map[string]*crashmodel.Disk{}
+	for _, id := range c.Others("") {
+		c.Kill(id)
+	}
+	for _, id := range c.IDs {
+		backups[id] = c.backUp(id)
+	}
+	return backups
+}
+
+// startFrom starts nodes that are not running from their backups.
+func (c *cluster) startFrom(backups map[string]*crashmodel.Disk, ids ...string) {
+	for _, id := range ids {
+		c.Disks[id].Replace(backups[id])
+		c.Start(id)
+	}
+}
+
+// advance sets key 1 to a value, after a random number of elections and of writes, which may cause snapshots.
+func (c *cluster) advance(rng *rand.Rand, value string) {
+	c.t.Helper()
+	for range rng.IntN(3) * 2 {
+		c.Run(time.Second)
+		for _, id := range c.Others("") {
+			c.Restart(id)
+		}
+	}
+	c.Run(3 * time.Second)
+	for range []int{1, 4, 30}[rng.IntN(3)] {
+		c.must("n1", write("1", value))
+	}
+	c.Run(time.Second)
+}
+
+func TestNodeWithAnotherHistoryRejectsRequestsAndHarmsNobody(t *testing.T) {
+	for seed := range testscale.Seeds(6, 12, 36) {
+		origin, startsFirst := []string{"rollback", "other cluster", "cluster of one"}[seed%3], seed%2 == 0
+		t.Run(fmt.Sprint(origin, "/", seed), func(t *testing.T) {
+			rng := rand.New(rand.NewPCG(seed, 0))
+			c := newDiskCluster(t, seed, 3)
+			common := c.backUpAll()
+			other := c
+			switch origin {
+			case "rollback":
+				c.StartAll()
+			case "other cluster":
+				other = newCluster(t, ^seed, 3, onDisk)
+			default:
+				other = newCluster(t, ^seed, 3, Config{Data: "simulated", Members: []string{"n1"}})
+			}
+			other.advance(rng, "2")
+			foreign := other.backUpAll()
+			c.startFrom(common, c.IDs...)
+			c.advance(rng, "3")
+
+			core, logged := observer.New(zap.ErrorLevel)
+			c.Options.Log = zap.New(core)
+			if startsFirst {
+				current := c.backUpAll()
+				c.startFrom(foreign, "n1")
+				for _, id := range c.IDs[1:] {
+					c.Run(2 * time.Second)
+					c.startFrom(current, id)
+				}
+			} else {
+				c.Kill("n1")
+				c.expectValue("3", "n2")
+				c.drop = func(from string, m *pb.Message) bool {
+					if m.GetType() == pb.MsgVote {
+						t.Errorf("%s campaigns, although the majority had a leader", from)
+					}
+					return false
+				}
+				c.startFrom(foreign, "n1")
+			}
+			c.expectRejection("another history", "n1")
+			c.expectValue("3", "n2", "n3")
+			if logged.FilterMessageSnippet("n1 has another history").Len() == 0 {
+				t.Error("n1 has logged no error")
+			}
+
+			c.drop, foreign["n1"] = nil, c.backUp("n1")
+			c.restore("n1", nil)
+			c.expectValue("3", c.IDs...)
+
+			// The files that n1 has kept still hold its own history.
+			c.backUpAll()
+			foreign["n2"], foreign["n3"] = crashmodel.New(), crashmodel.New()
+			c.setRecover(true)
+			c.startFrom(foreign, c.IDs...)
+			c.expectValue("2", "n1")
+		})
+	}
+}
+
+// The log of n3 ends before the rollback, so it would vote for either history.
+func TestNodeWithAnotherHistoryIsNotElectedByALaggingPeer(t *testing.T) {
+	for seed := range testscale.Seeds(2, 6, 20) {
+		rng := rand.New(rand.NewPCG(seed, 0))
+		c := newDiskCluster(t, seed, 3)
+		common := c.backUpAll()
+		c.StartAll()
+		c.advance(rng, "2")
+		foreign := c.backUpAll()
+		c.startFrom(common, "n1", "n2")
+		c.advance(rng, "3")
+		c.restore("n2", foreign["n2"])
+		c.startFrom(common, "n3")
+		c.expectValue("3", "n1", "n3")
+		c.expectRejection("another history", "n2")
+	}
+}
+
+// forge returns a disk for a node of three, whose journal has the given records after the initial one.
+func forge(t *testing.T, id string, records ...record) *crashmodel.Disk {
+	c := newCluster(t, 1, 3, onDisk)
+	c.backUpAll()
+	c.Service = func(n *node.Node) error {
+		r, err := newReplica(n, onDisk.filled())
+		if err != nil {
+			return err
+		}
+		must("initialize the log", r.begin(r.recovery.initial))
+		r.storage.journal.OnWrite(func(*actor.Context[message]) {})
+		actor.Spawn(n, "replica", func(c *actor.Context[message]) actor.Actor[message] {
+			for _, record := range records {
+				r.storage.save(c, record, func() {})
+			}
+			return r
+		})
+		return nil
+	}
+	c.Start(id)
+	c.Run(time.Second)
+	return c.backUp(id)
+}
+
+// written returns a record whose entry sets key 1 to a value.
+func written(at position, value string, commit uint64) record {
+	data := encode([]command{{Op: opWrite, Key: "1", To: []byte(value)}})
+	return record{
+		hard:    &pb.HardState{Term: &at.Term, Commit: &commit},
+		entries: []*pb.Entry{{Term: &at.Term, Index: &at.Index, Data: data}},
+	}
+}
+
+// Earlier releases have written such logs.
+func TestHistoriesWithEqualTermsAreToldApart(t *testing.T) {
+	c := newCluster(t, 1, 3, onDisk)
+	for i, value := range []string{"1", "1", "2"} {
+		c.restore(c.IDs[i], forge(t, c.IDs[i], written(position{2, 2}, value, 2)))
+	}
+	c.expectRejection("another history", "n3")
+	c.expectValue("1", "n1", "n2")
+}
+
+func TestUncommittedEntryOfAnotherHistoryWinsNoElection(t *testing.T) {
+	for seed := range testscale.Seeds(2, 4, 12) {
+		c := newDiskCluster(t, seed, 3)
+		backups := c.backUpAll()
+		backups["n3"] = forge(t, "n3", written(position{100 * termsDrawn, 2}, "2", 1))
+		c.startFrom(backups, c.IDs...)
+		c.expectValue("1", c.IDs...)
+	}
+}
+
+// The leader has no entry left from before its current term, and has itself caught up from a snapshot.
+func TestHistorySurvivesSnapshotsAndRestarts(t *testing.T) {
+	foreign := forge(t, "n3", written(position{2, 2}, "2", 2))
+	c := newDiskCluster(t, 1, 3)
+	for _, id := range c.IDs[:2] {
+		for range 30 {
+			c.must("n3", write("1", "1"))
+		}
+		c.restore(id, nil)
+		c.expectValue("1", id)
+	}
+	backups := c.backUpAll()
+	backups["n3"] = foreign
+	c.startFrom(backups, c.IDs...)
+	c.expectRejection("another history", "n3")
+}
+
+func TestLongHistoryKeepsItsOriginAndItsRecentTerms(t *testing.T) {
+	var h history
+	end := uint64(5 * limits.RaftHistoryPositions.Get())
+	at := func(index uint64) position { return position{index/3*10 + 5, index} }
+	for index := range end {
+		h.add(at(index))
+	}
+	if decoded, err := decodeHistory(h.encode()); err != nil || !slices.Equal(decoded, h) || len(h) != limits.RaftHistoryPositions.Get() {
+		t.Fatalf("%d positions decode to %d: %v", len(h), len(decoded), err)
+	}
+	for index := range end {
+		if h.excludes(at(index)) {
+			t.Fatalf("the history excludes its own entry %d", index)
+		}
+	}
+	for _, index := range []uint64{2, end - 100, end - 1} {
+		for _, other := range []position{{at(index).Term - 1, index}, {at(index).Term + 1, index}} {
+			if !h.outline(history{other}).excludes(other) {
+				t.Errorf("the outline allows %v in place of %v", other, at(index))
+			}
+		}
+	}
+}
+
+func TestRecoverWaitsForTheLatestBackup(t *testing.T) {
+	for seed := range testscale.Seeds(2, 4, 12) {
+		c := newDiskCluster(t, seed, 3)
+		backups := map[string]*crashmodel.Disk{}
+		for i, id := range c.IDs {
+			if backups[id] = c.backUp(id); seed%2 == 1 { // the later backups have other raft IDs
+				c.restore(id, nil)
+				c.Run(2 * time.Second)
+			}
+			c.must(id, write("1", fmt.Sprint(i+2)))
+			c.Run(time.Second)
+		}
+		c.backUpAll()
+		c.setRecover(true)
+		c.startFrom(backups, "n1", "n2")
+		c.expectRejection("is waiting for n3", "n1", "n2")
+		c.startFrom(backups, "n3")
+		c.expectValue("3", c.IDs...)
+	}
+}
