@@ -20,8 +20,10 @@
 //	batches.go     entries and their deduplication for a state machine that keeps its own state, such as kafka's
 //	blocks.go      snapshots of such a machine; download.go transfers them to a follower
 //	membership.go  raft IDs, the cluster configuration, and its next change
+//	additions.go   add_member requests that wait for their learner to become a voter
 //	bootstrap.go   agreement on the initial members if nodes have no disk
 //	survey.go      whether the journal is empty or outdated, according to the peers
+//	history.go     the random terms that identify a log; sample.go compares the logs of earlier releases
 //	election.go    when to campaign, and when to withhold votes
 //	leader.go      which follower needs a message now, and which can wait
 //	outbox.go      queues messages to peers until they are due; pacer.go limits how often they are sent
@@ -29,9 +31,9 @@
 //	storage.go     the log in memory and on disk
 //	migrate.go     imports the first release's log, which was stored in a different file
 //
-// The replica's own code is in start.go, in receive.go for messages from peers, and in three files for nodes with a
-// disk: recovery.go acts on the survey, legacy.go surveys peers of earlier releases, and divergence.go detects a leader
-// that is missing committed entries.
+// The replica's own code is in start.go, in receive.go for messages from peers, in handover.go for an orderly stop, and
+// in three files for nodes with a disk: recovery.go acts on the survey, legacy.go surveys peers of earlier releases, and
+// divergence.go keeps replicas with different histories apart.
 //
 // # State
 //
@@ -42,7 +44,7 @@
 //	            replica
 //	            peer messages and completed journal writes, both of which commit entries
 //
-//	log         entries, the last snapshot, the term, the vote and the raft ID
+//	log         entries, the last snapshot, the history, the term, the vote and the raft ID
 //	            storage, a part of the replica
 //	            replica
 //	            client requests, peer messages
@@ -84,6 +86,10 @@
 // One of two members with disks keeps its ID instead, and continues in a later term. If a majority loses its data, all
 // nodes reject requests: permanently without disks, and otherwise until [Config.Recover] is set.
 //
+// A node whose journal has committed entries of another history, such as a backup from before a rollback, keeps them
+// and rejects requests, while the majority continues. A new member counts towards the majority only once it has caught
+// up. In an orderly stop, a node replies to its admitted requests, and a leader passes on its leadership.
+//
 // # Limits
 //
 // Requests are rejected when too many are pending. A node does not start if its journal is corrupt. After a failed
@@ -92,4 +98,7 @@
 // An outdated journal looks intact if every peer that has the missing entries is unreachable for five election
 // timeouts. A majority may then continue without those entries. A peer that returns and knows that they were committed
 // rejects all requests, and reports the reason. docs/lin-kv.md has the exact conditions.
+//
+// Leaders of earlier releases do not draw their terms. Two histories that both come from such leaders may therefore be
+// distinguishable only while both nodes have the last command of the shorter one in their logs.
 package kv
