@@ -112,7 +112,7 @@ func TestJournalOfRaftIsPrintedInWords(t *testing.T) {
 	dir := t.TempDir()
 	serveLines(t, kv.Service(kv.Config{Data: dir}))
 	got, sound := printed(t, dir, false)
-	if !sound || !strings.Contains(got, "lin-kv, format 2, of node n1: ") {
+	if !sound || !strings.Contains(got, "lin-kv, format 3, of node n1: ") {
 		t.Errorf("sound %v:\n%s", sound, got)
 	}
 }
