@@ -50,6 +50,8 @@ type crdtCounter struct {
 	handshakeStarted bool   // startHandshake has been called
 	holdingReads     bool   // reads are delayed because the handshake is in progress
 	heldReads        []read // reads that are waiting for the handshake to finish
+
+	departure departure
 }
 
 func startCRDT(n *node.Node, config Config) error {

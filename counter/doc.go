@@ -32,6 +32,9 @@
 //
 //	store.go       the actor counter with Store, which writes this node's shard; spawns the ticker
 //	peershards.go  how it reads the other nodes' shards
+//	history.go     how it recognises a journal from another history
+//
+//	handover.go    the orderly stop, for both strategies
 //
 // # State
 //
@@ -69,6 +72,9 @@
 //     interval that no other node has received.
 //   - An add that has reached a second node or the store survives the loss of its node. A node that returns with an
 //     empty or an older disk catches up, and its new adds count in full.
+//   - An orderly stop loses nothing if the node can reach any peer or, with Store, seq-kv.
+//   - With CRDT, a journal from another history is merged, so the adds of both histories count. With Store, such a
+//     journal changes no shard that the current history has marked; if it is larger, the node rejects requests.
 //   - With [FromOwners], a read gets the shard from the store if a peer's reply takes longer than [Config.Patience].
 //   - Sums are exact. An add that would overflow 64 bits, as far as its node knows, gets error 22. Concurrent adds on
 //     several nodes can still cause an overflow; reads then get error 22 until the sum is back in range.

@@ -14,7 +14,7 @@ import (
 
 // replica is the state machine that owns a node's shards with the CRDT strategy. It merges the shards that neighbours
 // send, and gives the links snapshots to send from (Almeida, Shoker, Baquero: Delta state replicated data types,
-// Journal of Parallel and Distributed Computing 111, 2018). The links, not the replica, track acknowledgements.
+// Journal of Parallel and Distributed Computing 111, 2018). The links decide what must be retransmitted.
 //
 // A shard belongs to an incarnation of a node, not to the node, and a new incarnation starts from zero. If it continued
 // its predecessor's shard, the other nodes would ignore its adds if they hold a larger state of that shard. That is
@@ -35,6 +35,7 @@ type replica struct {
 
 	usualNeighbours []int        // node indices of the neighbours when there are no faults, in ascending order
 	awaited         map[int]bool // peers that have not sent this incarnation their state yet
+	copies          copies       // what an orderly stop can rely on
 
 	router       *route.Router // chooses the neighbours in a star; nil in a mesh
 	incarnations map[int]int64 // by peer, the incarnation that sent the last message
@@ -68,6 +69,7 @@ func newReplica(host replicaHost, nodes roster, config Config, own owner, incarn
 	r := &replica{
 		host: host, roster: nodes, incarnation: incarnation, own: own, joinAdds: config.Bug == JoinAdds,
 		positions: make(map[owner]int), awaited: make(map[int]bool), incarnations: make(map[int]int64),
+		copies: copies{acked: make(map[int]receipt), sources: make(map[int]receipt)},
 	}
 	if config.Topology != Mesh {
 		r.router = route.New(routerHost{r}, route.Config{
@@ -163,6 +165,7 @@ func (r *replica) receive(from string, m *stateBody) (changed bool, err error) {
 	if command.header.addressedTo(r.incarnation) && !m.Bare {
 		delete(r.awaited, neighbour)
 	}
+	r.copies.record(neighbour, &command, r.incarnation)
 	r.host.sendToLink(neighbour, command)
 	return changed, nil
 }

@@ -14,10 +14,11 @@ import (
 // saved keeps the adds that this node has accepted in the journal, and with CRDT its copies of the other shards.
 // Without --data there is no journal, and an add counts as durable immediately.
 //
-// There are two kinds of records. A failed write of either does not affect later records.
+// There are three kinds of records. A failed write of any does not affect later records.
 //
 //	{"n0-00000000075bcd15":[5,0]}     an amount that was added to this node's shard
 //	[{"n1-000000003ade68b1":[70,2]}]  states of any number of shards; since format 2
+//	["3w5e11264sgsf"]                 with Store, the marks of the history (history.go); since format 2
 type saved[M any] struct {
 	journal  *journal.Journal[M]
 	writer   *durable.Writer[M]
@@ -25,6 +26,7 @@ type saved[M any] struct {
 	durable  shard            // total of the adds that are durable
 	inFlight shard            // total of the adds that are being written to the journal
 	others   map[string]shard // the other shards in the journal, by name
+	marks    []string         // the last record of marks
 }
 
 // timerRetrySave fires when failed writes are to be retried.
@@ -37,10 +39,7 @@ func (timerRetrySave) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage])
 // openSaved opens the journal of a node's service.
 func openSaved[M any](n *node.Node, config Config) (*saved[M], error) {
 	o := config.Journal
-	o.Holds, o.OldestFormat, o.Format = config.journalLabel(), 1, 1
-	if config.Strategy == CRDT {
-		o.Format = 2
-	}
+	o.Holds, o.OldestFormat, o.Format = config.journalLabel(), 1, 2
 	s := &saved[M]{others: make(map[string]shard)}
 	var err error
 	s.journal, err = journal.Load[M](n, o, s.replay)
@@ -51,6 +50,12 @@ func openSaved[M any](n *node.Node, config Config) (*saved[M], error) {
 }
 
 func (s *saved[M]) replay(_ journal.Position, text []byte) error {
+	if bytes.HasPrefix(text, []byte(`["`)) {
+		if err := json.Unmarshal(text, &s.marks); err != nil {
+			return fmt.Errorf("invalid record %.80s: expected a list of strings", text)
+		}
+		return nil
+	}
 	if bytes.HasPrefix(text, []byte("[")) {
 		var record []map[string]shard
 		if err := json.Unmarshal(text, &record); err != nil || len(record) != 1 {
@@ -76,6 +81,9 @@ func (s *saved[M]) join(states map[string]shard) {
 }
 
 func (s *saved[M]) snapshot() (records [][]byte) {
+	if len(s.marks) > 0 {
+		records = append(records, encodeRecord(s.marks))
+	}
 	if len(s.others) > 0 {
 		records = append(records, encodeRecord([]map[string]shard{s.others}))
 	}
@@ -85,7 +93,7 @@ func (s *saved[M]) snapshot() (records [][]byte) {
 func encodeRecord(record any) []byte {
 	text, err := json.Marshal(record)
 	if err != nil {
-		panic("counter: " + err.Error()) // cannot happen with integers
+		panic("counter: " + err.Error()) // cannot happen with integers and strings
 	}
 	return text
 }

@@ -9,6 +9,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/limits"
+	"eddy/internal/peer/handover"
 	"eddy/internal/peer/peers"
 )
 
@@ -74,6 +75,7 @@ func spawn[M any](n *node.Node, config Config, s *saved[M], strategy constructor
 	}, actor.Capacity(limits.CounterMailbox.Get()), actor.WhenFull(actor.Reject), s.journal.Restarts())
 	node.Route[read](n, "read", to)
 	node.Route[add](n, "add", to)
+	node.Route[handOver](n, handover.Type, to)
 	return to
 }
 

@@ -62,6 +62,10 @@ type storeCounter struct {
 	waiting []add          // with Through, adds for the next write
 	held    []storeRequest // requests that arrived before the shard was loaded
 	others  *peerShards    // cache of the other nodes' shards
+
+	history  history
+	foreign  bool // the journal is from another history, so the shard is never loaded
+	stopping bool // an orderly stop has begun
 }
 
 func startStore(n *node.Node, config Config) error {
@@ -99,7 +103,8 @@ func (s *storeCounter) kvOptions() node.KVOptions {
 }
 
 func (s *storeCounter) Receive(c *actor.Context[storeMessage], m storeMessage) {
-	if request, ok := m.(storeRequest); ok && !s.loaded {
+	_, isPoll := m.(handOver)
+	if request, ok := m.(storeRequest); ok && !isPoll && !s.loaded {
 		s.hold(c, request)
 		return
 	}
@@ -118,9 +123,8 @@ func (timerRetryWrite) applyToStore(s *storeCounter, c *actor.Context[storeMessa
 func (timerRetryRead) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) { s.readOwn(c) }
 
 func (tick) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) {
-	if !s.loaded && !s.loading && !s.saved.durable.empty() {
-		s.loading = true
-		s.readOwn(c) // an earlier incarnation may have left adds to write
+	if !s.loaded && !s.saved.durable.empty() {
+		s.load(c) // an earlier incarnation may have left adds to write
 	}
 	s.write(c)
 }
@@ -133,10 +137,7 @@ func (s *storeCounter) hold(c *actor.Context[storeMessage], m storeRequest) {
 		return
 	}
 	s.held = append(s.held, m)
-	if !s.loading {
-		s.loading = true
-		s.readOwn(c)
-	}
+	s.load(c)
 }
 
 // readOwn requests this node's shard from seq-kv.
@@ -197,6 +198,9 @@ func (s *storeCounter) finishLoad(c *actor.Context[storeMessage], a ownLoaded) {
 			"cannot read this node's shard from seq-kv: %v", a.Err))
 		return
 	}
+	if !s.checkHistory(a.Value) {
+		return
+	}
 	s.adopt(c, a.Value, func(err error) {
 		if err != nil {
 			s.rejectHeld(err)
@@ -228,6 +232,10 @@ func (m add) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) {
 		m.Reply(node.None{})
 		return
 	case s.config.Write == Behind:
+		if err := s.saveMarks(c); err != nil {
+			m.Fail(err)
+			return
+		}
 		s.saved.add(c, shard{}.withDelta(m.Body.Delta), func(err error) {
 			if err != nil {
 				m.Fail(err)
@@ -275,8 +283,11 @@ func (s *storeCounter) write(c *actor.Context[storeMessage]) bool {
 	return true
 }
 
-// sendWrite sends the compare-and-set of the current write.
+// sendWrite sends the compare-and-set of the current write, once seq-kv has the mark of its adds.
 func (s *storeCounter) sendWrite(c *actor.Context[storeMessage]) {
+	if s.writeMark(c) {
+		return
+	}
 	node.CompareAndSet(c, s.kv, s.key, s.stored, s.target, true, s.kvOptions(),
 		func(err error) storeMessage { return written{err} })
 }

@@ -2,6 +2,7 @@ package txn
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"eddy/actor"
@@ -30,6 +31,7 @@ type peer struct {
 	held      bool      // the stream has a gap, so the peer gets no transactions until a transfer has begun
 	transfer  *transfer // nil unless a transfer has parts that are not queued yet
 	confirmed int64     // the last confirmation that was sent (relay.go)
+	holdings  holdings
 
 	// Receiving.
 	incarnation int64        // the peer's incarnation; 0 before its first frame
@@ -77,8 +79,18 @@ func (r replicate) handle(s *store, c *actor.Context[message]) {
 			s.receive(c, p, item)
 		}
 	}
+	stopping := frame.Every == stoppingEvery
+	if stopping {
+		s.requestOutOfTurn(p)
+	}
 	s.continueTransfer(p)
 	s.confirm(c, frame)
+	if h.Known && frame.Epoch == p.epoch {
+		s.noteAcknowledged(p)
+	}
+	if stopping {
+		s.flush(c, p, c.Elapsed())
+	}
 	s.watchLinks(c)
 }
 
@@ -99,6 +111,9 @@ func (s *store) decode(p *peer, items []wire.Raw) (all []recordBody) {
 func (s *store) resynchronize(p *peer, frame *link.Frame, lost bool) {
 	if p.incarnation == 0 && s.relay.confirmed {
 		s.offer(p, s.have) // The origins may have delivered their writes only to an earlier incarnation of the peer.
+	}
+	if frame.From != p.incarnation {
+		p.holdings = holdings{has: versions{}}
 	}
 	if frame.From != p.incarnation || frame.Epoch > p.epoch { // The rest of the peer's transfer will not arrive.
 		p.incarnation, p.epoch, p.awaiting, p.staged = frame.From, frame.Epoch, false, nil
@@ -132,6 +147,7 @@ func (s *store) request(p *peer) {
 
 // receive handles the next item from a peer.
 func (s *store) receive(c *actor.Context[message], p *peer, r recordBody) {
+	p.holdings.has.merge(r.completes()...)
 	switch {
 	case r.Kind == itemOffer:
 		s.consider(c, p, r)
@@ -164,6 +180,7 @@ func (s *store) consider(c *actor.Context[message], p *peer, offer recordBody) {
 // beginTransfer begins to send the peer all registers that has does not cover. It replaces any transfer in progress.
 func (s *store) beginTransfer(p *peer, has versions) {
 	p.held, p.transfer = false, &transfer{s.registers.groups(has), s.list(s.have)}
+	p.holdings.inTransfer = maps.Clone(s.have)
 	s.pushPart(p) // The first part must precede the next transaction, however full the queue is.
 }
 

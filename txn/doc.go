@@ -61,7 +61,8 @@
 //
 // With a journal, acknowledged transactions survive the kill of all nodes. With or without one, a transaction that has
 // reached a second node survives the loss of either. A node that starts with an empty or older disk contacts its peers
-// by itself, and serves stale reads until it has caught up.
+// by itself, and serves stale reads until it has caught up. An orderly stop loses nothing if the node can reach a peer
+// (handover.go). A journal from another history is merged: for each key, the later write wins on all nodes.
 //
 // Timestamps contain a random incarnation, so they are never reused. The Lamport clock starts at the wall clock, so the
 // writes of such a node win over the ones that it has lost. If its wall clock is behind the last start of any node,

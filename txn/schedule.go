@@ -51,16 +51,30 @@ func (timerLinks) handle(s *store, c *actor.Context[message]) { s.flushSoon(c) }
 
 // sendDue ends a window by sending the messages that are due.
 func (s *store) sendDue(c *actor.Context[message]) {
-	now := c.Elapsed()
 	s.schedule.tickPending = false
+	now := c.Elapsed()
 	for _, p := range s.peers {
-		p.link.FlushTraced(now, peerTracer{c, p.id}, func(o link.Outgoing) {
-			o.Note, p.confirmed = s.relay.note(), s.relay.delivered
-			s.node.Send(p.id, replicateType, o)
+		if s.flush(c, p, now) {
 			s.schedule.nextWindow = now + s.config.Interval
-		})
+		}
 	}
 	s.watchLinks(c)
+}
+
+// flush sends the messages that are due for a peer, and reports whether there were any.
+func (s *store) flush(c *actor.Context[message], p *peer, now time.Duration) (sent bool) {
+	if s.departure.begun && p.link.Queued() > 0 {
+		p.link.Greet() // The peer acknowledges a hello immediately.
+	}
+	p.link.FlushTraced(now, peerTracer{c, p.id}, func(o link.Outgoing) {
+		o.Note, p.confirmed = s.relay.note(), s.relay.delivered
+		if s.departure.begun {
+			o.Every = stoppingEvery
+		}
+		s.node.Send(p.id, replicateType, o)
+		sent = true
+	})
+	return sent
 }
 
 // peerTracer is the [link.Tracer] of the link to one peer.

@@ -6,6 +6,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
+	"eddy/internal/peer/handover"
 	"eddy/internal/peer/peers"
 )
 
@@ -36,6 +37,7 @@ func Service(config Config) node.Service {
 		}, actor.Capacity(config.Mailbox), config.Overflow.Option(), j.Restarts())
 		node.Route[txn](n, "txn", to)
 		node.Route[replicate](n, replicateType, to)
+		node.Route[handOver](n, handover.Type, to)
 		return nil
 	}
 }

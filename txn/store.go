@@ -51,6 +51,8 @@ type store struct {
 	relay    relay
 	turns    turns
 	greeted  bool
+
+	departure departure
 }
 
 func newStore(c *actor.Context[message], n *node.Node, config Config, j *journal.Journal[message], r *replica) actor.Actor[message] {
@@ -65,6 +67,7 @@ func newStore(c *actor.Context[message], n *node.Node, config Config, j *journal
 			continue
 		}
 		p := &peer{id: id, link: link.New(s.incarnation, config.link()), held: len(s.registers.byKey) > 0}
+		p.holdings.has = versions{}
 		if p.held {
 			s.offer(p, nil)
 		}

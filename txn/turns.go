@@ -39,6 +39,17 @@ func (s *store) requestInTurn(c *actor.Context[message], p *peer) {
 	}
 }
 
+// requestOutOfTurn requests a transfer from p now, if its offer is waiting.
+func (s *store) requestOutOfTurn(p *peer) {
+	t := &s.turns
+	if i := slices.Index(t.waiting, p); i >= 0 {
+		if t.waiting = slices.Delete(t.waiting, i, i+1); len(t.waiting) == 0 {
+			t.timer.Cancel()
+		}
+		s.request(p)
+	}
+}
+
 func (s *store) watchSource(c *actor.Context[message]) {
 	s.turns.progressed, s.turns.timer = false, c.After(sourcePatience, timerSource{})
 }

@@ -11,6 +11,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/internal/durable"
+	"eddy/internal/peer/handover"
 	"eddy/internal/setting"
 )
 
@@ -121,6 +122,7 @@ func serveSnowflakes(n *node.Node, config Config) error {
 		return g
 	}, actor.Capacity(mailbox), j.Restarts())
 	node.Route[request](n, "generate", to)
+	node.Route[handOver](n, handover.Type, to)
 	return nil
 }
 

@@ -43,6 +43,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
+	"eddy/internal/peer/handover"
 	"eddy/internal/setting"
 )
 
@@ -60,6 +61,13 @@ type reply struct {
 }
 
 type request struct{ node.Request[node.None, reply] }
+
+// handOver polls the service during an orderly stop. Neither strategy has data that another node could use.
+type handOver struct {
+	node.Request[node.None, handover.Status]
+}
+
+func (m handOver) handle(*generator, *actor.Context[message]) { m.Reply(handover.Status{}) }
 
 // Config configures the service.
 type Config struct {
@@ -105,7 +113,7 @@ func (c Config) serve(n *node.Node) error {
 	if c.Strategy == Snowflake {
 		return serveSnowflakes(n, c)
 	}
-	to := actor.Spawn(n, "ids", func(ctx *actor.Context[request]) actor.Actor[request] {
+	to := actor.Spawn(n, "ids", func(ctx *actor.Context[counterMessage]) actor.Actor[counterMessage] {
 		start := ctx.Rand().Uint64()
 		if c.Bug == ForgetsStarts {
 			start = 0
@@ -113,6 +121,7 @@ func (c Config) serve(n *node.Node) error {
 		return &counter{prefix: fmt.Sprintf("%s-%016x-", n.ID(), start)}
 	}, actor.Capacity(mailbox))
 	node.Route[request](n, "generate", to)
+	node.Route[handOver](n, handover.Type, to)
 	return nil
 }
 
@@ -124,7 +133,14 @@ type counter struct {
 	count  int64
 }
 
-func (g *counter) Receive(_ *actor.Context[request], r request) {
+// counterMessage is a message for the counter.
+type counterMessage interface{ applyToCounter(*counter) }
+
+func (g *counter) Receive(_ *actor.Context[counterMessage], m counterMessage) { m.applyToCounter(g) }
+
+func (m handOver) applyToCounter(*counter) { m.Reply(handover.Status{}) }
+
+func (r request) applyToCounter(g *counter) {
 	g.count++
 	r.Reply(reply{g.prefix + strconv.FormatInt(g.count, 10)})
 }

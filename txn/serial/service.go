@@ -4,6 +4,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/internal/peer/handover"
 	"eddy/internal/peer/peers"
 	"eddy/kv"
 )
@@ -28,9 +29,17 @@ func Service(config Config) node.Service {
 			return newTransactor(c, n, config)
 		}, actor.Capacity(mailboxCapacity))
 		node.Route[txnRequest](n, "txn", to)
+		node.Route[handOver](n, handover.Type, to)
 		return nil
 	}
 }
+
+// handOver polls the service during an orderly stop. The stores have every acknowledged transaction.
+type handOver struct {
+	node.Request[node.None, handover.Status]
+}
+
+func (m handOver) handle(*transactor, *actor.Context[message]) { m.Reply(handover.Status{}) }
 
 // mailboxCapacity is large enough for a burst of requests from every client.
 const mailboxCapacity = 1024

@@ -15,6 +15,7 @@ import (
 
 	"eddy/actor/node"
 	"eddy/internal/crashmodel"
+	"eddy/testbench/cluster/service"
 )
 
 const (
@@ -41,6 +42,8 @@ type backup struct {
 	writes writeSet  // the writes that are in every copy, as far as they were acknowledged
 	uneven bool      // whether some copies may have further writes
 	past   []*backup // the backups that its history continues, and the backup itself
+
+	stores map[string]service.Service // the key-value services of its cluster, which are never rolled back
 }
 
 // operate runs a random sequence of steps for each seed.
@@ -189,7 +192,7 @@ func (o *operator) stopAndReplace() {
 // newBackup returns a backup of the current history, which has no copies yet. The cluster must have settled.
 func (o *operator) newBackup() *backup {
 	b := &backup{number: len(o.backups) + 1, disks: map[string]*crashmodel.Disk{}, writes: upTo(o.writes) &^ o.abandoned}
-	b.past = append(slices.Clone(o.past), b)
+	b.past, b.stores = append(slices.Clone(o.past), b), o.Services
 	o.backups, o.past = append(o.backups, b), b.past
 	return b
 }
@@ -231,6 +234,7 @@ func (o *operator) rollBack() {
 	latest, mixed, pause := draw(o, o.backups...), draw(o, false, false, true), draw(o, 0, 0, 300*time.Millisecond, 8*time.Second)
 	o.copyDisks(o.newBackup(), o.IDs...)
 	o.stop(o.IDs...)
+	o.Services = latest.stores
 	from, oldest := map[string]*backup{}, latest
 	for _, id := range o.IDs {
 		if from[id] = latest; mixed {
@@ -304,14 +308,14 @@ func (o *operator) useOtherCluster() {
 		o.Run(time.Second) // No message passes from one cluster to the other.
 		return b
 	}
-	own, stores := shutDown(), o.Services
+	own := shutDown()
 	o.emptyStores()
 	o.abandoned, o.past = upTo(o.writes), nil
 	switchTo(nil)
 	o.writeSome()
 	o.settle()
 	other := shutDown()
-	o.abandoned, o.past, o.Services = upTo(o.writes)&^own.writes, own.past, stores
+	o.abandoned, o.past, o.Services = upTo(o.writes)&^own.writes, own.past, own.stores
 	switchTo(own)
 	o.restoreFrom(other)
 }
