@@ -30,6 +30,9 @@ const (
 	maxHandOverRetry = time.Second
 )
 
+// drainTimeout is how long a stopping node waits for seq-kv on behalf of requests that it has not acknowledged.
+const drainTimeout = 1500 * time.Millisecond
+
 // departure is the state of a crdtCounter's orderly stop.
 type departure struct {
 	change    int64 // the change that the peers must acknowledge; 0 before the stop
@@ -99,10 +102,8 @@ func (m handOver) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
 		d.change, d.own, d.graceEnds = r.replica.lastChange, r.saved.durable, c.Elapsed()+handover.Grace
 		timerHandOver{}.applyToCRDT(r, c)
 	}
-	status := handover.Status{
-		Busy:   c.Elapsed() < d.graceEnds && (r.savingCopies || len(r.replica.peersBehind(d.change)) > 0),
-		Futile: len(r.node.IDs()) == 1,
-	}
+	lingers := c.Elapsed() < d.graceEnds && (r.savingCopies || len(r.replica.peersBehind(d.change)) > 0)
+	status := handover.Status{Busy: lingers || !r.saved.inFlight.empty(), Futile: len(r.node.IDs()) == 1}
 	if unconfirmed > 0 {
 		status.Remains = fmt.Sprintf("the latest adds in %d of the counter's shards", unconfirmed)
 	}
@@ -124,12 +125,13 @@ func (m deliver) apply(l *crdtLink) {
 }
 
 func (m handOver) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) {
-	if !s.stopping {
-		s.stopping = true
+	if s.drainEnds == 0 {
+		s.drainEnds = c.Elapsed() + drainTimeout
 		tick{}.applyToStore(s, c)
 	}
 	s.write(c)
-	status := handover.Status{Futile: s.foreign}
+	drains := c.Elapsed() < s.drainEnds && len(s.waiting)+len(s.inWrite)+len(s.others.pendingReads) > 0
+	status := handover.Status{Busy: drains || len(s.held) > 0 || !s.saved.inFlight.empty(), Futile: s.foreign}
 	if s.config.Write == Behind && (!s.pending.empty() || !s.loaded && !s.saved.durable.empty()) {
 		status.Remains = "that its latest adds are in seq-kv"
 	}

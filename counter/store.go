@@ -63,9 +63,9 @@ type storeCounter struct {
 	held    []storeRequest // requests that arrived before the shard was loaded
 	others  *peerShards    // cache of the other nodes' shards
 
-	history  history
-	foreign  bool // the journal is from another history, so the shard is never loaded
-	stopping bool // an orderly stop has begun
+	history   history
+	foreign   bool          // the journal is from another history, so the shard is never loaded
+	drainEnds time.Duration // when an orderly stop gives up the requests that wait for seq-kv; 0 before the stop
 }
 
 func startStore(n *node.Node, config Config) error {

@@ -59,7 +59,7 @@ func (s *store) hasUnconfirmed() bool {
 
 func (m handOver) handle(s *store, c *actor.Context[message]) {
 	if len(s.registers.byKey) == 0 {
-		m.Reply(handover.Status{})
+		m.Reply(handover.Status{Busy: s.saver.open > 0})
 		return
 	}
 	if !s.departure.begun {
@@ -74,7 +74,8 @@ func (m handOver) handle(s *store, c *actor.Context[message]) {
 		s.flush(c, p, c.Elapsed())
 		behind = behind || !p.holdings.caughtUp || p.link.Queued() > 0
 	}
-	status := handover.Status{Busy: behind && c.Elapsed() < s.departure.graceEnds, Futile: len(s.peers) == 0}
+	lingers := behind && c.Elapsed() < s.departure.graceEnds
+	status := handover.Status{Busy: lingers || s.saver.open > 0, Futile: len(s.peers) == 0}
 	if s.hasUnconfirmed() {
 		status.Remains = "some of its transactions"
 	}

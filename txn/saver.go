@@ -17,6 +17,7 @@ type saver struct {
 	// queued holds the transactions that had been passed to writer when it fell behind. It is nil while no write is
 	// left out.
 	queued versions
+	open   int // number of client transactions that are being written
 }
 
 // timerRetrySave fires when failed writes are to be retried.
@@ -37,7 +38,11 @@ func (s *store) saveOwn(c *actor.Context[message], groups []group, done func(err
 		done(nil)
 		return
 	}
-	s.saver.writer.Append(c, record{groups: groups}.encode(), func(_ journal.Position, err error) { done(err) })
+	s.saver.open++
+	s.saver.writer.Append(c, record{groups: groups}.encode(), func(_ journal.Position, err error) {
+		s.saver.open--
+		done(err)
+	})
 }
 
 // saveCopies saves writes from peers, which have been applied.

@@ -67,7 +67,9 @@ type handOver struct {
 	node.Request[node.None, handover.Status]
 }
 
-func (m handOver) handle(*generator, *actor.Context[message]) { m.Reply(handover.Status{}) }
+func (m handOver) handle(g *generator, _ *actor.Context[message]) {
+	m.Reply(handover.Status{Busy: len(g.waiting) > 0})
+}
 
 // Config configures the service.
 type Config struct {

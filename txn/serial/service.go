@@ -34,13 +34,6 @@ func Service(config Config) node.Service {
 	}
 }
 
-// handOver polls the service during an orderly stop. The stores have every acknowledged transaction.
-type handOver struct {
-	node.Request[node.None, handover.Status]
-}
-
-func (m handOver) handle(*transactor, *actor.Context[message]) { m.Reply(handover.Status{}) }
-
 // mailboxCapacity is large enough for a burst of requests from every client.
 const mailboxCapacity = 1024
 

@@ -254,3 +254,19 @@ func TestSettingsOfTheOtherStrategyAreAcceptedAndNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestOrderlyStopFinishesAdmittedTransactions(t *testing.T) {
+	for lost, want := range map[string]string{"": "txn_ok", "read": "error", "write": "error", "cas": "error"} {
+		c := newCluster(t, Config{Strategy: Chunks}, 1)
+		c.Options.DrainFor = time.Second
+		c.Restart("n0")
+		c.lose(func(typ string) bool { return typ == lost })
+		request, exited := c.send("n0", `[["append",1,1]]`), false
+		c.Run(time.Millisecond)
+		c.Nodes["n0"].Stop(func() { exited = true })
+		c.Simulator.RunWhile(func() bool { return !exited && c.Sent < 100 })
+		if m := c.Reply(request); !exited || m == nil || m.Type() != want {
+			t.Errorf("with %q lost, the node sent %d messages and replied with %v, want %s", lost, c.Sent, m, want)
+		}
+	}
+}

@@ -150,7 +150,10 @@ func (t *transactor) begin(c *actor.Context[message]) {
 		for _, r := range t.waiting {
 			r.fresh = true
 		}
-		node.Read(c, t.node.LinKV(), rootKey, t.retries(), func(a actor.Answer[string]) message { return rootRead{a.Value, a.Err} })
+		now := c.Elapsed()
+		node.Read(c, t.node.LinKV(), rootKey, t.retries(), func(a actor.Answer[string]) message {
+			return resultOf(rootRead{a.Value, a.Err}, a.Err, now)
+		})
 	case !t.backoffTimer:
 		t.backoffTimer = true
 		c.After(backoff, timerBackoff{})
@@ -255,7 +258,10 @@ func (t *transactor) tree() ref {
 
 func (t *transactor) readChunk(c *actor.Context[message], id string) {
 	t.reads++
-	node.Read(c, t.node.LWWKV(), id, t.retries(), func(a actor.Answer[wire.Raw]) message { return chunkRead{id, a.Value, a.Err} })
+	now := c.Elapsed()
+	node.Read(c, t.node.LWWKV(), id, t.retries(), func(a actor.Answer[wire.Raw]) message {
+		return resultOf(chunkRead{id, a.Value, a.Err}, a.Err, now)
+	})
 }
 
 // handle caches a chunk, or retries the read. Every chunk of the tree was written before the root moved, so lww-kv has
@@ -351,7 +357,10 @@ func (t *transactor) newCommit(state overlay, batch requests) *commit {
 
 func (t *transactor) writeChunk(c *actor.Context[message]) {
 	t.step = writingChunk
-	node.Write(c, t.node.LWWKV(), t.commit.id, t.commit.text, t.retries(), func(err error) message { return chunkWritten{err} })
+	now := c.Elapsed()
+	node.Write(c, t.node.LWWKV(), t.commit.id, t.commit.text, t.retries(), func(err error) message {
+		return resultOf(chunkWritten{err}, err, now)
+	})
 }
 
 func (m chunkWritten) handle(t *transactor, c *actor.Context[message]) {
@@ -369,7 +378,8 @@ func (m chunkWritten) handle(t *transactor, c *actor.Context[message]) {
 func (t *transactor) moveRoot(c *actor.Context[message]) {
 	to := t.commit
 	t.step = movingRoot
-	moved := func(err error) message { return rootMoved{err} }
+	now := c.Elapsed()
+	moved := func(err error) message { return resultOf(rootMoved{err}, err, now) }
 	switch {
 	case t.config.Bug == BlindRoot:
 		node.Write(c, t.node.LinKV(), rootKey, to.id, t.retries(), moved)

@@ -24,6 +24,11 @@ func cutAll(_, _ string) bool { return true }
 
 var stopCases = []stopCase{
 	{"after a write", 0, false, func(c *cluster) { c.write("n1") }},
+	{"during a slow sync", memory, false, func(c *cluster) {
+		c.Disks["n1"].Faults.Slow = 500
+		c.Simulator.At(c.Simulator.Elapsed()+time.Millisecond, func() { c.Nodes["n1"].Stop(func() {}) })
+		c.write("n1")
+	}},
 	{"hub unreachable", 0, false, func(c *cluster) {
 		c.isolate("n0")
 		c.write("n1")
