@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 	"time"
 
 	"eddy/internal/setting"
@@ -38,7 +39,8 @@ func NewRunDir(store, workload string, start time.Time) (string, error) {
 	}
 }
 
-// PointLatest atomically points the symbolic link store/latest at the directory of a run.
+// PointLatest atomically points the symbolic link store/latest at the directory of a run. On Windows, the update is not
+// atomic, and the store has no link if the user may not create one.
 func PointLatest(store, dir string) error {
 	target, err := filepath.Rel(store, dir)
 	if err != nil {
@@ -47,6 +49,13 @@ func PointLatest(store, dir string) error {
 	link := filepath.Join(store, "latest")
 	if info, err := os.Lstat(link); err == nil && info.Mode()&fs.ModeSymlink == 0 {
 		return setting.Errorf("%s should be a link to the latest run, but is a file or directory, perhaps because the store was copied: rename it, or choose another {store}", link)
+	}
+	if runtime.GOOS == "windows" { // A rename cannot replace a link to a directory there.
+		if err := os.Remove(link); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("update the link store/latest: %w", err)
+		}
+		_ = os.Symlink(target, link) // This requires developer mode.
+		return nil
 	}
 	fresh := fmt.Sprintf("%s.%d", link, os.Getpid())
 	if err := os.Remove(fresh); err != nil && !errors.Is(err, fs.ErrNotExist) {

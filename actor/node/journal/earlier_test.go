@@ -75,7 +75,7 @@ func TestUnreadableEarlierDataPreventsStart(t *testing.T) {
 		}
 		for range 2 { // A failed start must leave nothing behind that affects the next.
 			_, err := inDirectory(t, journal.Options{Dir: dir, Earlier: c.earlier})
-			if c.want == "" && err != nil || c.want != "" && (err == nil || !strings.Contains(err.Error(), strings.Replace(c.want, "DIR", dir, 1))) {
+			if c.want == "" && err != nil || c.want != "" && (err == nil || !strings.Contains(err.Error(), strings.Replace(c.want, "DIR/", dir+string(filepath.Separator), 1))) {
 				t.Errorf("beside %s: %v, want %s", c.name, err, c.want)
 			}
 		}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 
 	"eddy/internal/text/jsontext"
@@ -34,7 +35,11 @@ func link(target, path string) error {
 			return err
 		}
 	}
-	return os.Symlink(target, path)
+	err := os.Symlink(target, path)
+	if runtime.GOOS == "windows" {
+		return nil // Links require developer mode there, and a run is complete without them.
+	}
+	return err
 }
 
 // Save writes Jepsen's files into the directory of a run that has been checked.
