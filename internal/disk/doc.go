@@ -5,7 +5,7 @@
 // A kill is a power cut for a [Simulated] disk, and package crashmodel decides what survives it. The disk can also be
 // full or slow, fail a sync, or flip a bit.
 //
-// Windows cannot rename, replace or remove a file that is open, but it can truncate one. [Simulated.LikeWindows] applies
-// these rules on any system. On Windows, files inherit the permissions of their directory; elsewhere, only their owner
-// may read them.
+// Windows cannot rename, replace or remove a file that is open, but it can truncate one. [Simulated.LikeWindows]
+// applies these rules on any system. On Windows, files inherit the permissions of their directory; elsewhere, only their
+// owner may read them.
 package disk

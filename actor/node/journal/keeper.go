@@ -97,9 +97,9 @@ func (k *keeper) change(c change) (size int64, err error) {
 	return size, nil
 }
 
-// removeUnlisted removes the segments that are not in the durable list. Windows cannot remove a segment that the writer,
-// the reader or another program still has open. Such a segment is truncated instead, which frees its space. Errors are
-// ignored, because the next change or the next start tries again.
+// removeUnlisted removes the segments that are not in the durable list. Windows cannot remove a segment that the
+// writer, the reader or another program still has open. Such a segment is truncated instead, which frees its space.
+// Errors are ignored, because the next change or the next start tries again.
 func (k *keeper) removeUnlisted(list []uint32) {
 	suffixes, _ := k.volume.Suffixes()
 	for _, suffix := range suffixes {
