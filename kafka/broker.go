@@ -9,6 +9,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/internal/peer/handover"
 	"eddy/kafka/internal/exchange"
 	"eddy/kafka/internal/mailbox"
 	"eddy/kafka/internal/pending"
@@ -22,6 +23,7 @@ type broker struct {
 	peers    *exchange.Peers
 	pending  *pending.Table
 	strategy strategy
+	quiet    bool // the node is stopping, and had no work in progress when it was last polled
 
 	replyToInit func() `eddy:"-"` // sends the reply to init if it is still being held
 }
@@ -41,6 +43,8 @@ type strategy interface {
 	Handle(c *mailbox.Context, m mailbox.Message)
 	// EndWindow is called when a batching window ends. It may queue items that must be the last in the batch.
 	EndWindow(c *mailbox.Context)
+	// HandOver returns the state of an orderly stop, apart from the pending requests and the items in flight.
+	HandOver(c *mailbox.Context) handover.Status
 	// Clock returns the Lamport clock that every frame to a peer carries.
 	Clock() int64
 	// Keys returns the sorted keys of the logs that this node knows.
@@ -93,6 +97,8 @@ func (b *broker) Receive(c *mailbox.Context, m mailbox.Message) {
 		b.strategy.Commit(c, m)
 	case mailbox.List:
 		b.strategy.List(c, m)
+	case mailbox.HandOver:
+		m.Reply(b.handOver(c))
 	case exchange.Frame:
 		b.peers.Receive(m, b.strategy.Clock())
 	case exchange.RetryLinks:
@@ -107,6 +113,21 @@ func (b *broker) Receive(c *mailbox.Context, m mailbox.Message) {
 	default:
 		b.strategy.Handle(c, m)
 	}
+}
+
+// handOver begins or continues an orderly stop. The node waits for the items that its remaining work produces, but not
+// for later ones, because peers that are under load cause new items all the time.
+func (b *broker) handOver(c *mailbox.Context) handover.Status {
+	if !b.peers.Stopping() {
+		b.peers.BeginStop()
+	}
+	status := b.strategy.HandOver(c)
+	if !b.quiet {
+		b.peers.Drain()
+	}
+	b.quiet = !status.Busy && b.pending.Len() == 0
+	status.Busy = !b.quiet || b.peers.Draining()
+	return status
 }
 
 // checkCommit returns an error if a commit has an invalid offset, or a key that is too long.

@@ -5,6 +5,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/peer/handover"
 	cluster "eddy/internal/peer/peers"
 	"eddy/internal/setting"
 	"eddy/kafka/internal/exchange"
@@ -53,6 +54,7 @@ func serve(n *node.Node, config Config, build constructor) error {
 	node.Route[mailbox.Poll](n, "poll", to)
 	node.Route[mailbox.Commit](n, "commit_offsets", to)
 	node.Route[mailbox.List](n, "list_committed_offsets", to)
+	node.Route[mailbox.HandOver](n, handover.Type, to)
 	node.Route[exchange.Frame](n, exchange.FrameType, to)
 	return nil
 }

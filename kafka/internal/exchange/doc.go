@@ -13,6 +13,7 @@
 //	peers.go      spawns the links and the ticker, and collects the items of a window
 //	link.go       the actor kafka/link/n7
 //	forward.go    messages that are forwarded to the owner of their key; ownership.go chooses the owner
+//	stop.go       delivers the last items of a node that is stopping
 //
 // # State
 //

@@ -23,6 +23,12 @@ const (
 	itemIndefinite = "unsure"   // the message may or may not have been appended; Value says why
 )
 
+// ownerStopping is the Offset of an itemIndefinite whose sender has rejected the message because it is stopping.
+const ownerStopping = 1
+
+var errOwnerStopping = node.Errorf(maelstrom.TemporarilyUnavailable,
+	"the owner of the key is stopping: try again when it is back")
+
 // Forwarder numbers the messages from this node's clients, and forwards them to the owners of their keys. The number
 // ensures that a message is appended only once, even if it is sent or attempted several times.
 type Forwarder struct {
@@ -54,13 +60,19 @@ func (f *Forwarder) NewWrite(key string, value []byte) Write {
 	return Write{f.incarnation, f.lastSeq[key], value}
 }
 
-// Send forwards a message. It calls done with the "offset" field of the reply, or with an error. After an error, the
-// message may or may not have been appended.
+// Send forwards a message. It calls done with the "offset" field of the reply, or with an error. After an error other
+// than 11, the message may or may not have been appended.
 func (f *Forwarder) Send(
 	c *mailbox.Context, to int, key string, w Write, timeout time.Duration,
 	done func(offset wire.Appender, err error),
 ) {
-	q := f.pending.AwaitOffset(c, timeout, done)
+	addressed := f.peers.all[to].incarnation != 0 // Otherwise several incarnations of the owner may receive the message.
+	q := f.pending.AwaitOffset(c, timeout, func(offset wire.Appender, err error) {
+		if err == errOwnerStopping && !addressed {
+			err = node.Errorf(maelstrom.Timeout, "%s", errOwnerStopping.Text)
+		}
+		done(offset, err)
+	})
 	f.peers.Push(to, Item{Type: ItemAppend, ID: q.ID(), Key: key, Value: w.Value, By: w.By, Seq: w.Seq}.Encode(), 0)
 }
 
@@ -77,6 +89,11 @@ func (f *Forwarder) Reply(to int, id, offset int64, err error) {
 	f.peers.Push(to, reply.Encode(), 0)
 }
 
+// Reject replies to a forwarded message that this node does not append because it is stopping.
+func (f *Forwarder) Reject(to int, id int64) {
+	f.peers.Push(to, Item{Type: itemIndefinite, ID: id, Offset: ownerStopping, Value: wire.Raw(`"it is stopping"`)}.Encode(), 0)
+}
+
 // ReceiveReply handles the owner's reply to a forwarded message. It ignores all other items.
 func (f *Forwarder) ReceiveReply(s *Item) {
 	if s.Type != itemAppended && s.Type != itemIndefinite {
@@ -87,6 +104,8 @@ func (f *Forwarder) ReceiveReply(s *Item) {
 	case q == nil: // the request has timed out
 	case s.Type == itemAppended:
 		q.Deliver(0, []mailbox.KeyValue{mailbox.KeyOffset(s.Key, s.Offset)}, nil)
+	case s.Offset == ownerStopping:
+		q.Deliver(0, nil, errOwnerStopping)
 	case s.Value != nil:
 		// The error stays indefinite, because an earlier incarnation of the owner may have appended the message.
 		q.Deliver(0, nil, node.Errorf(maelstrom.Timeout, "the owner of the key failed to append the message: %s", s.Value))

@@ -16,6 +16,8 @@ type Item struct {
 	Value  wire.Raw `json:"v"`
 	By     string   `json:"by"`  // the incarnation of the node that received the message from a client
 	Seq    int64    `json:"seq"` // the message's sequence number for By and Key
+	// Writer is the incarnation that has made the write with the number ID; see package history.
+	Writer int64 `json:"w"`
 }
 
 var itemShape = wire.MustShapeOf[Item]()
@@ -31,6 +33,7 @@ func (s Item) Encode() []byte {
 	dst := make([]byte, 0, 48+len(s.Key)+len(s.Value))
 	dst = append(append(append(dst, `{"t":"`...), s.Type...), '"')
 	dst = jsontext.Object(dst).Int("id", s.ID).Int("o", s.Offset).Int("seq", s.Seq).Text("k", s.Key).Text("by", s.By)
+	dst = jsontext.Object(dst).Int("w", s.Writer)
 	if s.Value != nil {
 		dst = append(append(dst, `,"v":`...), s.Value...)
 	}

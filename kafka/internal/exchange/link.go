@@ -23,6 +23,7 @@ type (
 		gen   generation // the link's generation, as known to the broker when it produced the items
 		greet bool       // announce this incarnation, and request the peer's clock
 		clock int64      // this node's Lamport clock
+		hurry bool       // this node is stopping
 	}
 	// receivedFrame is a message from the peer.
 	receivedFrame struct {
@@ -55,7 +56,8 @@ type linkReport struct {
 	// Received is the result of handling a frame from the peer's current incarnation. Without such a frame, Present is
 	// false.
 	link.Received
-	peerClock int64 // the Lamport clock in the peer's frame
+	peerClock       int64 // the Lamport clock in the peer's frame
+	peerIncarnation int64 // the sender of that frame
 
 	reached int64 // highest watermark (see markedItem) that the peer has acknowledged
 	taken   int64 // the number of items that the link has taken from batches
@@ -83,7 +85,12 @@ type peerLink struct {
 	taken    int64 // the number of items taken from batches so far
 	known    bool  // the peer has acknowledged this node's incarnation
 	stalled  bool  // the value of linkReport.stalled in the last report
+	hurry    bool  // this node is stopping
 }
+
+// hurriedInterval is the [link.Frame.Every] of a stopping node, which has no windows. Other nodes omit that field. The
+// receiver does not wait for its own window before it acknowledges such a frame.
+const hurriedInterval = 1
 
 func newPeerLink(
 	env link.Env[linkCommand, linkReport], incarnation int64, restarts, batchBytes int, window, retry time.Duration,
@@ -113,7 +120,8 @@ func (b batch) apply(l *peerLink) {
 			l.endpoint.Push(it.data, it.mark)
 		}
 	}
-	if b.greet && !l.known {
+	l.hurry = b.hurry
+	if b.greet && !l.known || b.hurry && l.endpoint.Queued() > 0 {
 		l.endpoint.Greet()
 	}
 	l.endpoint.Flush(l.send)
@@ -133,7 +141,10 @@ func (m receivedFrame) apply(l *peerLink) {
 	if r.Lost {
 		l.gen.losses++
 	}
-	l.report(linkReport{Received: r, peerClock: m.frame.Note})
+	l.report(linkReport{Received: r, peerClock: m.frame.Note, peerIncarnation: m.frame.From})
+	if m.frame.Every == hurriedInterval {
+		l.endpoint.Flush(l.send)
+	}
 }
 
 func (timerRetransmit) apply(l *peerLink) {
@@ -145,6 +156,9 @@ func (timerRetransmit) apply(l *peerLink) {
 
 func (l *peerLink) send(o link.Outgoing) {
 	o.Note = l.clock
+	if l.hurry {
+		o.Every = hurriedInterval
+	}
 	l.env.Send(FrameType, o)
 }
 

@@ -49,6 +49,9 @@ type Delivery struct {
 	Clock int64  // the Lamport clock in the frame
 	Known bool   // the frame was addressed to this incarnation, so it was sent after this node started
 	Lost  bool   // items for the peer were discarded, because it or the link has restarted, or the queue has overflowed
+
+	// Incarnation identifies the peer's link that sent the frame. It is 0 for a loss without a frame.
+	Incarnation int64
 }
 
 // Peers manages the broker's link actors, one for each other node. It collects the items of the current window, and
@@ -64,6 +67,9 @@ type Peers struct {
 	ticker      actor.Ref[actor.Pace] // zero until the first tick is requested
 	tickPending bool                  // a tick has been requested or is being handled, so new items need no further one
 	nextWindow  time.Duration         // the earliest time for the next tick
+
+	stopping      bool // see [Peers.BeginStop]
+	stoppingSince time.Duration
 
 	all   []*peer        // the other nodes, in the cluster's order
 	index map[string]int // index in all, by node ID
@@ -89,6 +95,10 @@ type peer struct {
 	queuedBytes int
 	stalled     bool
 	lastFrameAt time.Duration // when the last frame arrived
+
+	incarnation  int64 // the sender of the last frame, or 0 if the link has received none
+	acknowledged int64 // see [Peers.Acknowledged]
+	drainTo      int64 // the number of items that a stopping node waits for
 
 	awaited      bool          // the peer has not acknowledged everything that was sent to it
 	awaitedSince time.Duration // when awaited became true, or the last frame arrived after that
@@ -158,6 +168,9 @@ func (p *Peers) FlushSoon() {
 	}
 	now := p.c.Elapsed()
 	due := max(now, p.nextWindow)
+	if p.stopping {
+		due = now
+	}
 	p.tickPending, p.nextWindow = true, due+p.config.Window
 	p.ticker.Send(actor.Pace{Every: due - now, Once: true})
 }
@@ -177,7 +190,7 @@ func (p *Peers) Flush(finish func() (clock int64)) {
 			if !q.awaited && q.flushed > 0 {
 				q.awaited, q.awaitedSince = true, p.c.Elapsed()
 			}
-			p.links.Send(i, batch{slices.Clip(q.outbox), q.first, q.gen, q.greeting, clock})
+			p.links.Send(i, batch{slices.Clip(q.outbox), q.first, q.gen, q.greeting, clock, p.stopping})
 		}
 	}
 }
@@ -197,6 +210,15 @@ func (q *peer) trim(n int) {
 func (p *Peers) Backlog(to int) (items, bytes int) {
 	q := p.all[to]
 	return int(q.first-q.settled) + len(q.outbox), q.queuedBytes + q.bytes
+}
+
+// Pushed returns the number of items that have been pushed for a peer.
+func (p *Peers) Pushed(to int) int64 { return p.all[to].first + int64(len(p.all[to].outbox)) }
+
+// Acknowledged returns the number of items that a peer has acknowledged or whose loss has been delivered, and the highest
+// mark that the peer has reached.
+func (p *Peers) Acknowledged(to int) (items, mark int64) {
+	return p.all[to].acknowledged, p.all[to].reached
 }
 
 // Reached returns the highest mark that every peer has reached. A peer reaches a mark by acknowledging an item with it.
@@ -249,10 +271,16 @@ func (p *Peers) handleReport(index int, r linkReport) {
 		q.trim(len(q.outbox))
 		q.gen.losses++
 	}
+	if r.Known { // Other reports count the items of an overflow as settled before the loss is delivered.
+		q.acknowledged = r.settled
+	}
 	if r.Present {
-		q.lastFrameAt = p.c.Elapsed()
+		q.lastFrameAt, q.incarnation = p.c.Elapsed(), r.peerIncarnation
 		q.awaited, q.awaitedSince = q.settled < q.first+int64(q.flushed), q.lastFrameAt
-		p.deliver(Delivery{From: index, Items: p.decodeItems(q, r), Clock: r.peerClock, Known: r.Known, Lost: r.Lost})
+		p.deliver(Delivery{
+			From: index, Items: p.decodeItems(q, r), Clock: r.peerClock, Known: r.Known, Lost: r.Lost,
+			Incarnation: r.peerIncarnation,
+		})
 	}
 }
 
@@ -276,6 +304,7 @@ func (p *Peers) resyncLink(index, restarts int) {
 	q := p.all[index]
 	if restarts != q.gen.restarts {
 		q.gen, q.greeting = generation{restarts: restarts}, true
+		q.incarnation = 0
 		p.lose(index)
 	}
 	q.due = true

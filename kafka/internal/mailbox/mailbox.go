@@ -9,6 +9,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/internal/peer/handover"
 	"eddy/kafka/internal/mailbox/kafka"
 	"eddy/kafka/internal/protocol"
 )
@@ -38,6 +39,11 @@ type (
 		node.Request[protocol.Keys, node.None]
 	}
 )
+
+// HandOver is the request with which a stopping node polls the broker.
+type HandOver struct {
+	node.Request[node.None, handover.Status]
+}
 
 // Finish replies with the "offset" field, or with an error.
 func (m Send) Finish(offset wire.Appender, err error) {

@@ -46,6 +46,9 @@ func (p *Table) Expire(m Timeout) {
 	}
 }
 
+// Len returns the number of waiting requests.
+func (p *Table) Len() int { return len(p.byID) }
+
 // Find returns the waiting request with an ID, or nil.
 func (p *Table) Find(id int64) *Request { return p.byID[id] }
 

@@ -5,6 +5,7 @@ import (
 
 	"eddy/actor/node/journal"
 	"eddy/internal/durable"
+	"eddy/kafka/internal/history"
 	"eddy/kafka/internal/mailbox"
 	"eddy/kafka/internal/msglog"
 )
@@ -25,6 +26,13 @@ type disk struct {
 	start     map[string]int64         // by key, the offset below which entries have been dropped
 	mayClean  bool                     // there may be a segment to clean
 	logs      logs                     // the replica's logs, which hold the positions of entries
+
+	// The history is restored from its last record and the stamps of entries and commits. Cleaning discards stamps, so
+	// the history is written first.
+	history        history.History // nil without a journal, and with the strategy local
+	historyVersion int64           // the Offset of the last itemHistory
+	historyCovers  uint32          // the journal's history includes the stamps of the segments below this one
+	cleaningWaits  bool            // the history is being written for that purpose
 }
 
 // recordID identifies the state that a non-entry record sets, such as the committed offset of one key. Of the
@@ -125,6 +133,12 @@ func (d *disk) saveLater(c *mailbox.Context, m item, stored func()) {
 	})
 }
 
+// saveHistory is like saveLater for the current history.
+func (d *disk) saveHistory(c *mailbox.Context, stored func()) {
+	d.historyVersion++
+	d.saveLater(c, item{Type: itemHistory, Offset: d.historyVersion, Value: d.history.Encode()}, stored)
+}
+
 // track records the position of a record, which may supersede an older one.
 func (d *disk) track(m *item, r record) {
 	d.liveBytes[r.at.Segment()] += int64(r.size)
@@ -167,12 +181,19 @@ func (d *disk) free(segment uint32, size int64) {
 
 // clean starts cleaning the first sealed segment of which at most half is still needed.
 func (d *disk) clean(c *mailbox.Context) {
-	if !d.mayClean || d.writer.Err() != nil {
+	if !d.mayClean || d.cleaningWaits || d.writer.Err() != nil {
 		return
 	}
-	for _, s := range d.journal.Sealed() {
+	sealed := d.journal.Sealed()
+	for _, s := range sealed {
 		if 2*d.liveBytes[s.Segment] > s.Bytes {
 			continue
+		}
+		if d.history != nil && s.Segment >= d.historyCovers {
+			covers := sealed[len(sealed)-1].Segment + 1
+			d.cleaningWaits = true
+			d.saveHistory(c, func() { d.historyCovers, d.cleaningWaits = covers, false })
+			return
 		}
 		started := d.journal.Clean(c, s.Segment, func(at journal.Position, text []byte) bool {
 			m := mustDecodeHeader(text)

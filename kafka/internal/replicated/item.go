@@ -6,6 +6,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/kafka/internal/exchange"
+	"eddy/kafka/internal/history"
 )
 
 // item is a message to a peer, or a record in the journal.
@@ -27,6 +28,15 @@ const (
 	itemSent = "sent" // ends a transfer: the receiver has the entries of the nodes in Value up to their offsets
 
 	itemDigest = "digest" // ID is the sender's [offsets.digest]
+	itemProbe  = "probe"  // has no effect, but its acknowledgement shows that the receiver has not restarted
+
+	// These items serve the [admission]. Earlier versions ignore them, and the stamps of entries and commits too.
+	//
+	// itemHistory has the part of the sender's history with the index Offset in its Value. In a journal, Value is the
+	// whole history, and Offset increases with each such record.
+	itemHistory  = "history"
+	itemStanding = "standing" // ends a history: Offset is the sender's [standing], and ID is 1 if it ignores the receiver
+	itemStamp    = "stamp"    // a transfer has included the writes of the node Key up to this item's stamp
 
 	// itemForwarded occurs only in journals. It records that the messages from By with sequence numbers
 	// in [Seq, Offset) were appended, so that they are still recognized after their entries are dropped.
@@ -34,6 +44,15 @@ const (
 	// list of nodes.
 	itemForwarded = "f"
 )
+
+// stamped returns it with the stamp of a write.
+func stamped(it item, s history.Stamp) item {
+	it.Writer, it.ID = s.Incarnation, s.Writes
+	return it
+}
+
+// stampOf returns the stamp of an item whose Writer is set.
+func stampOf(it *item) history.Stamp { return history.Stamp{Incarnation: it.Writer, Writes: it.ID} }
 
 // decodeItemHeader decodes an item except for its value. In the output of Encode, ,"v": occurs only before the value,
 // because quotes inside strings are escaped.

@@ -51,6 +51,17 @@ func (o *offsets) keysAbove(offset int64) (keys []string) {
 	return keys
 }
 
+// keyCount returns the number of keys that have a log or a committed offset.
+func (o *offsets) keyCount() int {
+	count := len(o.end)
+	for key := range o.committed {
+		if _, found := o.end[key]; !found {
+			count++
+		}
+	}
+	return count
+}
+
 // digest returns a checksum of the ends of the logs and the committed offsets.
 func (o *offsets) digest() int64 {
 	var sum uint64

@@ -13,6 +13,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/limits"
+	"eddy/kafka/internal/history"
 	"eddy/kafka/internal/mailbox"
 	"eddy/kafka/internal/msglog"
 )
@@ -186,21 +187,25 @@ func (p *pollReply) add(i int, l *log, entries []msglog.Entry, err error) {
 }
 
 // commit commits the offsets that are higher than the current ones. When they are durable, it calls done with their
-// sorted keys.
-func (r *replica) commit(c *mailbox.Context, offsets map[string]int64, done func(advanced []string, err error)) {
+// sorted keys, and with whether it has written a record. A peer may have sent higher offsets during the write.
+func (r *replica) commit(
+	c *mailbox.Context, offsets map[string]int64, stamp history.Stamp,
+	done func(advanced []string, written bool, err error),
+) {
 	keys := slices.Sorted(maps.Keys(offsets))
 	var items []item
 	for _, key := range keys {
 		if r.disk.journal != nil && r.offsets.advancesCommit(key, offsets[key]) {
-			items = append(items, item{Type: itemCommit, Key: key, Offset: offsets[key]})
+			items = append(items, stamped(item{Type: itemCommit, Key: key, Offset: offsets[key]}, stamp))
 		}
 	}
 	r.disk.saveAll(c, items, func(err error) {
 		if err != nil {
-			done(nil, err)
+			done(nil, false, err)
 			return
 		}
-		done(slices.DeleteFunc(keys, func(key string) bool { return !r.advanceCommitted(c, key, offsets[key]) }), nil)
+		advanced := slices.DeleteFunc(keys, func(key string) bool { return !r.advanceCommitted(c, key, offsets[key]) })
+		done(advanced, len(items) > 0, nil)
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 	"go.uber.org/zap"
 
 	"eddy/actor"
@@ -12,6 +13,7 @@ import (
 	"eddy/internal/limits"
 	cluster "eddy/internal/peer/peers"
 	"eddy/kafka/internal/exchange"
+	"eddy/kafka/internal/history"
 	"eddy/kafka/internal/mailbox"
 	"eddy/kafka/internal/msglog"
 	"eddy/kafka/internal/protocol"
@@ -29,6 +31,7 @@ type Strategy struct {
 	replica     *replica
 	assigner    assigner
 	replication *replication
+	admission   *admission
 	startup     *startup
 	saver       *saver
 	watchdog    *watchdog
@@ -36,6 +39,11 @@ type Strategy struct {
 	held           heldSends // sends that wait for all peers; used with --acks all
 	conflicts      conflictDetector
 	loggedOverlong bool // an entry that is too long for a message has been logged
+	writing        int  // number of sends and commits that wait for the journal
+	stop           stopState
+
+	foreignError    *node.Error // the reply to all requests once the node's standing is foreign
+	loggedRejection string      // the text of the last historyError that was logged
 }
 
 // timerRetryTransfer continues the transfer to a peer after a failed read.
@@ -64,6 +72,12 @@ func New(
 		r.assigner = leaderlessAssigner{r.offsets, int64(self), int64(len(n.IDs())), config.Bugs.ClosedTooEarly}
 	}
 	r.replication = newReplication(config, p, n.ID(), p.IDs(), r.offsets, r.assigner)
+	r.replication.history = d.history
+	var incarnation int64
+	if d.history != nil {
+		incarnation = 1 + c.Rand().Int64N(history.MaxID)
+	}
+	r.admission = newAdmission(p, n.ID(), len(p.IDs()), d.history, incarnation)
 	r.startup = &startup{logger: n.Log(), replication: r.replication, started: started}
 	r.saver = newSaver(config.Strategy, n.IDs(), d, r.replication, restored.promises)
 	r.watchdog = newWatchdog(config, n.Log(), p, r.replication)
@@ -90,6 +104,10 @@ func (r *Strategy) Handle(c *mailbox.Context, m mailbox.Message) {
 	case timerGreet:
 		r.prepare(c)
 	case timerHandshake:
+		if r.admission.history != nil {
+			r.admission.overdue = true
+			r.admit(c)
+		}
 		r.startup.expireHandshake()
 	case timerDelayed:
 		r.startup.expireDelayed(c)
@@ -109,15 +127,28 @@ func (r *Strategy) Handle(c *mailbox.Context, m mailbox.Message) {
 // prepare starts the handshake if necessary, and renews the reservation. It is called for every message from a client
 // or a peer.
 func (r *Strategy) prepare(c *mailbox.Context) {
+	if !r.replication.recovery.started {
+		r.admission.announceToAll()
+		r.saveHistory(c)
+	}
 	r.startup.begin(c)
 	r.saver.reserve(c)
 }
 
 func (r *Strategy) Send(c *mailbox.Context, m mailbox.Send) {
 	r.prepare(c)
+	if !r.admission.mayServe() {
+		r.delay(c, func() { r.Send(c, m) }, m.Fail)
+		return
+	}
 	r.watchdog.writes++
 	key := m.Body.Key
 	if owner := r.assigner.owner(key); owner != exchange.ThisNode {
+		if r.admission.ignores(owner) {
+			m.Fail(node.Errorf(maelstrom.TemporarilyUnavailable, "the key belongs to %s, which has the wrong data directory: "+
+				"restart that node empty", r.replication.progress[owner].id))
+			return
+		}
 		w, reply := r.forwarder.NewWrite(key, m.Body.Msg), m.Finish
 		if r.config.Bugs.ForwardedTwice {
 			reply = r.forwardAgainAfterFailure(c, owner, m, w)
@@ -144,6 +175,10 @@ func (r *Strategy) appendForwarded(c *mailbox.Context, from int, request item) {
 		r.forwarder.Reply(from, request.ID, 0, actor.ErrTimeout) // an earlier incarnation appended the message
 		return
 	}
+	if r.peers.Stopping() {
+		r.forwarder.Reject(from, request.ID)
+		return
+	}
 	r.append(c, request, func(offset, _ int64, err error) { r.forwarder.Reply(from, request.ID, offset, err) })
 }
 
@@ -162,7 +197,10 @@ func (r *Strategy) append(c *mailbox.Context, m item, done func(offset, mark int
 	key, value, offset := m.Key, m.Value, r.assigner.assign(m.Key)
 	r.offsets.beginWrite(offset)
 	saved := item{Type: itemEntry, Key: key, Offset: offset, Value: value, By: m.By, Seq: m.Seq}
-	r.disk.save(c, saved, func(at record, err error) {
+	stamp := r.admission.nextStamp()
+	r.writing++
+	r.disk.save(c, stamped(saved, stamp), func(at record, err error) {
+		r.writing--
 		// After a failed sync the entry may still be on the disk and reappear after a restart, so the node must never
 		// tell peers that it has sent all entries up to this offset.
 		if err == nil || r.disk.journal.Failed() == nil {
@@ -171,6 +209,7 @@ func (r *Strategy) append(c *mailbox.Context, m item, done func(offset, mark int
 		var mark int64
 		if err == nil {
 			r.replica.insert(c, key, at.entryOr(offset, value))
+			r.replication.recordWrite(stamp)
 			mark = r.replication.publish(key, offset, value)
 		}
 		done(offset, mark, err)
@@ -180,18 +219,39 @@ func (r *Strategy) append(c *mailbox.Context, m item, done func(offset, mark int
 
 func (r *Strategy) Poll(c *mailbox.Context, m mailbox.Poll) {
 	r.prepare(c)
+	if !r.admission.mayServe() {
+		r.delay(c, func() { r.Poll(c, m) }, m.Fail)
+		return
+	}
 	r.replica.poll(c, m, func(key string) int64 { return r.assigner.pollBound(key, r.replication) })
 }
 
 func (r *Strategy) List(c *mailbox.Context, m mailbox.List) {
 	r.prepare(c)
+	if !r.admission.mayServe() {
+		r.delay(c, func() { r.List(c, m) }, m.Fail)
+		return
+	}
 	r.startup.submit(c, delayedRequest{allowed: r.replication.mayList, run: func() { r.replica.list(m) }, fail: m.Fail})
 }
 
 func (r *Strategy) Commit(c *mailbox.Context, m mailbox.Commit) {
 	r.prepare(c)
+	if !r.admission.mayServe() {
+		r.delay(c, func() { r.Commit(c, m) }, m.Fail)
+		return
+	}
 	r.watchdog.writes++
-	r.replica.commit(c, m.Body.Offsets, func(advanced []string, err error) {
+	stamp := r.admission.nextStamp()
+	r.writing++
+	r.replica.commit(c, m.Body.Offsets, stamp, func(advanced []string, written bool, err error) {
+		r.writing--
+		if written {
+			r.replication.recordWrite(stamp)
+		}
+		if written && len(advanced) == 0 { // The peers need the stamp nevertheless, to recognize a backup that has it.
+			r.replication.publishCommit(slices.Min(slices.Collect(maps.Keys(m.Body.Offsets))))
+		}
 		for _, key := range advanced {
 			traceOffset(c, "committed", key, r.offsets.committed[key])
 			r.replication.publishCommit(key)
@@ -202,12 +262,27 @@ func (r *Strategy) Commit(c *mailbox.Context, m mailbox.Commit) {
 
 func (r *Strategy) Receive(c *mailbox.Context, d exchange.Delivery) {
 	r.prepare(c)
+	if r.admission.history == nil {
+		r.apply(c, d)
+		return
+	}
+	if err := r.admission.receive(d); err != nil {
+		r.node.Log().Error("ignoring an invalid item from a peer", zap.String("src", r.replication.progress[d.From].id),
+			zap.Error(err))
+	}
+	r.replication.receiveHeader(d.From, 0, false, d.Lost) // A loss concerns this node's items, so it cannot wait.
+	r.admit(c)
+}
+
+// apply handles a delivery from a peer that shares this node's history.
+func (r *Strategy) apply(c *mailbox.Context, d exchange.Delivery) {
 	r.replication.receiveHeader(d.From, d.Clock, d.Known, d.Lost)
 	r.held.release(r.peers.Reached())
 	for i := range d.Items {
 		r.receiveItem(c, d.From, &d.Items[i])
 	}
 	r.replication.finishFrame()
+	r.saveHistory(c)
 	r.saver.savePromises(c)
 	r.startup.release()
 	r.transfer(c, d.From)
@@ -215,17 +290,29 @@ func (r *Strategy) Receive(c *mailbox.Context, d exchange.Delivery) {
 }
 
 func (r *Strategy) receiveItem(c *mailbox.Context, from int, it *item) {
+	author := r.replication.progress[from].id
+	if it.Type == itemStamp {
+		author = it.Key
+	}
+	newStamp := it.Writer != 0 && r.admission.history.Observe(author, stampOf(it))
+	if isNew := r.applyItem(c, from, it); newStamp && (!isNew || it.Type == itemStamp) { // No other record has the stamp.
+		r.disk.saveLater(c, stamped(item{Type: itemStamp}, stampOf(it)), nil)
+	}
+}
+
+// applyItem handles an item from a peer. It returns false for an entry or a commit that the node already has.
+func (r *Strategy) applyItem(c *mailbox.Context, from int, it *item) (isNew bool) {
 	switch it.Type {
 	case itemEntry:
 		if !r.replica.insert(c, it.Key, msglog.MemoryEntry(it.Offset, it.Value)) {
 			r.conflicts.check(c, r.replica, r.replication.progress[from].id, *it)
-			return
+			return false
 		}
 		r.watchdog.received()
 		r.disk.saveLater(c, *it, nil)
 	case itemCommit:
 		if !r.replica.advanceCommitted(c, it.Key, it.Offset) {
-			return
+			return false
 		}
 		r.watchdog.received()
 		r.disk.saveLater(c, *it, nil)
@@ -241,6 +328,7 @@ func (r *Strategy) receiveItem(c *mailbox.Context, from int, it *item) {
 		r.forwarder.ReceiveReply(it)
 	}
 	r.replication.receive(from, it)
+	return true
 }
 
 // transfer reads and sends parts of the logs as long as the transfer to a peer can continue.

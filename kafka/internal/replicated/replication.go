@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"eddy/kafka/internal/exchange"
+	"eddy/kafka/internal/history"
 )
 
 // replication is the state machine that decides which items go to which peer when every node keeps every log. It is
@@ -27,7 +28,10 @@ type replication struct {
 	progress      []*progress // by peer
 	recovery      recovery
 
-	assigned   int64           // number of entries that this incarnation has published; used as the mark of items
+	history history.History `eddy:"-"` // the history of the [admission], or nil
+	stamp   history.Stamp   // the last durable write of this incarnation
+
+	published  int64           // number of entries and commits that this incarnation has published; the mark of items
 	lastOffset int64           // no entry that this node has published is above this offset
 	dirty      []string        // keys whose committed offset has grown in this window
 	isDirty    map[string]bool // the keys in dirty, as a set
@@ -36,6 +40,7 @@ type replication struct {
 // peerLinks is the interface through which a replication sends items. [exchange.Peers] implements it.
 type peerLinks interface {
 	Push(to int, item []byte, mark int64)
+	Pushed(to int) int64
 	Greet(to int)
 	FlushSoon()
 	Backlog(to int) (items, bytes int)
@@ -61,6 +66,7 @@ type progress struct {
 	promised    int64     // last offset promised to the peer
 	resendAbove int64     // the next transfer includes this node's entries above this offset, even if the peer has them
 	transfer    *transfer // nil if the peer has every entry, or will get it from its link
+	transferEnd int64     // the number of items that had been pushed when the last transfer ended
 }
 
 func newReplication(config Config, links peerLinks, self string, peers []string, o *offsets, a assigner) *replication {
@@ -142,31 +148,38 @@ func (r *replication) finishFrame() {
 	r.schedulePromises()
 }
 
+// recordWrite records that the write with a stamp, which may be zero, is durable.
+func (r *replication) recordWrite(s history.Stamp) {
+	if r.history.Observe(r.self, s) {
+		r.stamp = s
+	}
+}
+
 // publish sends a new entry of this node to all peers. It returns the watermark that each link reports once its peer
 // has acknowledged the entry.
 func (r *replication) publish(key string, offset int64, value []byte) (mark int64) {
-	r.assigned++
+	r.published++
 	if len(r.progress) == 0 {
-		return r.assigned
+		return r.published
 	}
-	data := item{Type: itemEntry, Key: key, Offset: offset, Value: value}.Encode()
-	for _, p := range r.progress {
-		if p.transfer == nil || !p.transfer.includes(key, offset) {
-			r.links.Push(p.peer, data, r.mark(p))
-		}
-	}
+	r.pushWrite(item{Type: itemEntry, Key: key, Offset: offset, Value: value})
 	r.lastOffset = max(r.lastOffset, offset)
 	r.links.FlushSoon()
-	return r.assigned
+	return r.published
 }
 
-// mark returns how many entries of this node a peer has once it acknowledges an item that is pushed now. During a
-// transfer that is 0, because older entries may follow the item.
-func (r *replication) mark(p *progress) int64 {
-	if p.transfer != nil {
-		return 0
+// pushWrite queues an entry or a commit for all peers. Its mark and its stamp stand for all earlier writes too, so they
+// are omitted during a transfer, in which older entries may follow it.
+func (r *replication) pushWrite(it item) {
+	data := stamped(it, r.stamp).Encode()
+	for _, p := range r.progress {
+		switch {
+		case p.transfer == nil:
+			r.links.Push(p.peer, data, r.published)
+		case it.Type == itemCommit || !p.transfer.includes(it.Key, it.Offset):
+			r.push(p, it)
+		}
 	}
-	return r.assigned
 }
 
 // publishCommit schedules the committed offset of key to be sent to the peers at the end of the window.
@@ -181,10 +194,8 @@ func (r *replication) publishCommit(key string) {
 // endWindow queues the changed committed offsets and any due promises, after the entries of the current window.
 func (r *replication) endWindow() {
 	for _, key := range r.dirty {
-		data := item{Type: itemCommit, Key: key, Offset: r.offsets.committed[key]}.Encode()
-		for _, p := range r.progress {
-			r.links.Push(p.peer, data, r.mark(p))
-		}
+		r.published++
+		r.pushWrite(item{Type: itemCommit, Key: key, Offset: r.offsets.committed[key]})
 		delete(r.isDirty, key)
 	}
 	r.dirty = r.dirty[:0]
@@ -200,7 +211,7 @@ func (r *replication) pushPromise(p *progress) {
 	if p.transfer == nil {
 		p.queued[r.self] = p.promised
 	}
-	r.links.Push(p.peer, item{Type: itemPromise, Offset: p.promised}.Encode(), r.assigned)
+	r.links.Push(p.peer, item{Type: itemPromise, Offset: p.promised}.Encode(), r.published)
 }
 
 // schedulePromises schedules the end of the window if a promise is due. It must be called whenever

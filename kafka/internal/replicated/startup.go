@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -20,6 +21,10 @@ type startup struct {
 	timerSet    bool             // a timerDelayed is pending
 	warned      bool             // a rejection has been logged
 	started     func()           `eddy:"-"` // see [New]
+
+	// resumedDeadline is the deadline of the request that release is running, or 0. It still applies if that request is
+	// delayed again.
+	resumedDeadline time.Duration
 }
 
 // delayedRequest is a request that waits until allowed reports true.
@@ -73,7 +78,7 @@ func (s *startup) submit(c *mailbox.Context, q delayedRequest) {
 		q.run()
 		return
 	}
-	q.deadline = c.Elapsed() + maxDelay
+	q.deadline = cmp.Or(s.resumedDeadline, c.Elapsed()+maxDelay)
 	s.delayed = append(s.delayed, q)
 	s.setTimer(c)
 }
@@ -87,11 +92,21 @@ func (s *startup) release() {
 	s.delayed = nil
 	for _, q := range delayed {
 		if q.allowed() {
+			s.resumedDeadline = q.deadline
 			q.run()
+			s.resumedDeadline = 0
 		} else {
 			s.delayed = append(s.delayed, q)
 		}
 	}
+}
+
+// rejectAll fails the delayed requests.
+func (s *startup) rejectAll(err error) {
+	for _, q := range s.delayed {
+		q.fail(err)
+	}
+	s.delayed = nil
 }
 
 // expireDelayed handles a timerDelayed.

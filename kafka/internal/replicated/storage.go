@@ -5,7 +5,16 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/internal/durable"
+	"eddy/kafka/internal/exchange"
+	"eddy/kafka/internal/history"
 	"eddy/kafka/internal/mailbox"
+)
+
+// The formats of the journal's records. Format 2 adds the history and the stamps. A journal in format 1 opens with an
+// empty history, which conflicts with no other.
+const (
+	oldestFormat  = 1
+	currentFormat = 2
 )
 
 // Storage is a node's journal, if it has one, and the state that was restored from it. A service opens it before it
@@ -44,7 +53,12 @@ func Open(n *node.Node, config Config) (*Storage, error) {
 		return storage, nil
 	}
 	d, o := storage.disk, config.Journal
-	o.Holds, o.Format = "kafka --strategy "+string(config.Strategy), 1
+	o.Holds = "kafka --strategy " + string(config.Strategy)
+	o.Format, o.OldestFormat = currentFormat, oldestFormat
+	if config.Strategy != Local {
+		d.history = make(history.History)
+	}
+	writes := make(map[int64]int64) // the highest stamp, by incarnation
 	var err error
 	d.journal, err = journal.Load[mailbox.Message](n, o, func(at journal.Position, text []byte) error {
 		m, err := decodeItemHeader(text)
@@ -54,11 +68,32 @@ func Open(n *node.Node, config Config) (*Storage, error) {
 		r := recordOf(at, text)
 		d.track(&m, r)
 		storage.restored.apply(d, &m, r)
+		if m.Writer != 0 {
+			writes[m.Writer] = max(writes[m.Writer], m.ID)
+		}
+		if m.Type == itemHistory && m.Offset > d.historyVersion {
+			return d.restoreHistory(text)
+		}
 		return nil
 	})
+	for id := range d.history {
+		for _, s := range d.history.Open(id) {
+			d.history.Observe(id, history.Stamp{Incarnation: s.Incarnation, Writes: writes[s.Incarnation]})
+		}
+	}
 	d.writer = durable.NewWriter[mailbox.Message](d.journal, timerRetrySave{})
 	d.journal.OnWrite(d.clean)
 	return storage, err
+}
+
+// restoreHistory replaces the history by the one in a record.
+func (d *disk) restoreHistory(text []byte) error {
+	m, err := exchange.DecodeItem(text)
+	if err != nil {
+		return err
+	}
+	d.history, d.historyVersion = make(history.History), m.Offset
+	return d.history.Decode(m.Value)
 }
 
 // Empty reports whether the storage holds no promise, and so no evidence that the node has run before.

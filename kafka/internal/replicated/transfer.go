@@ -29,6 +29,7 @@ type transfer struct {
 	wanted  map[int]offsetRange // the entries to send, by the index of their author or exchange.ThisNode
 	covered map[string]int64    // by the ID of another author, its last promise when the transfer started
 	peerHas int64               // no entry up to this offset is wanted
+	stamps  []item              // the last writes of the other authors when the transfer started
 
 	keys    []string // the logs that remain to be sent, sorted
 	from    int64    // the next offset in the first of those logs
@@ -122,6 +123,22 @@ func (r *replication) markAbsent(absent *progress) {
 	}
 }
 
+// exclude treats a peer whose items are ignored as absent. Its new transfer never starts, so it is sent no entries.
+func (r *replication) exclude(p *progress) {
+	p.transfer = &transfer{asking: true}
+	r.markAbsent(p)
+}
+
+// stampsOf returns the items that report which writes of a node this node has.
+func (r *replication) stampsOf(id string) (items []item) {
+	for _, s := range r.history.Open(id) {
+		if s.Writes > 0 {
+			items = append(items, stamped(item{Type: itemStamp, Key: id}, s))
+		}
+	}
+	return items
+}
+
 // audit sends the peers a digest of this node's state.
 func (r *replication) audit() {
 	digest := r.offsets.digest()
@@ -185,6 +202,7 @@ func (r *replication) startTransfer(p *progress, has *item) {
 			continue
 		}
 		t.covered[author.id] = author.received
+		t.stamps = append(t.stamps, r.stampsOf(author.id)...)
 		t.peerHas = min(t.peerHas, above)
 	}
 	t.from, t.keys = t.peerHas+1, r.offsets.keysAbove(t.peerHas)
@@ -212,8 +230,12 @@ func (r *replication) nextPart(peer int) (next transferPart, ok bool) {
 	}
 	p.transfer, p.resendAbove = nil, math.MaxInt64
 	maps.Copy(p.queued, t.covered)
+	for _, it := range append(t.stamps, r.stampsOf(r.self)...) {
+		r.push(p, it)
+	}
 	r.push(p, item{Type: itemSent, Value: encodePromises(t.covered)})
 	r.pushPromise(p)
+	p.transferEnd = r.links.Pushed(peer)
 	if t.repeat {
 		r.requestTransfer(p)
 	}

@@ -8,6 +8,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/internal/peer/handover"
 	cluster "eddy/internal/peer/peers"
 	"eddy/internal/text/jsontext"
 	"eddy/kafka/internal/exchange"
@@ -36,6 +37,7 @@ type Strategy struct {
 	forwarder *exchange.Forwarder
 	logs      map[string]*storedLog
 	timing    timing
+	forwarded int // number of messages from peers that are being appended
 }
 
 // New returns a strategy with an empty cache.
@@ -139,8 +141,19 @@ func (s *Strategy) Receive(c *mailbox.Context, d exchange.Delivery) {
 			s.forwarder.ReceiveReply(&it)
 			continue
 		}
+		if s.peers.Stopping() { // The peer then writes to lin-kv itself.
+			s.forwarder.Reject(d.From, it.ID)
+			continue
+		}
+		s.forwarded++
 		s.log(it.Key).append(c, exchange.Write{By: it.By, Seq: it.Seq, Value: it.Value}, func(offset int64, err error) {
+			s.forwarded--
 			s.forwarder.Reply(d.From, it.ID, offset, err)
 		})
 	}
+}
+
+// HandOver returns the state of an orderly stop. Nothing remains, because lin-kv has all that was acknowledged.
+func (s *Strategy) HandOver(*mailbox.Context) handover.Status {
+	return handover.Status{Busy: s.forwarded > 0}
 }

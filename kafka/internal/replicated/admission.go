@@ -1,0 +1,281 @@
+package replicated
+
+import (
+	"slices"
+
+	"eddy/kafka/internal/exchange"
+	"eddy/kafka/internal/history"
+)
+
+// admission is the state machine that keeps nodes of different histories apart. It has no clock and no I/O.
+//
+// A node with a journal sends its history before any other item, and again when its own incarnations or its standing
+// change. The receiver holds the other items until it has accepted that history. Two nodes whose histories conflict
+// ignore each other until one of them restarts, and their standings decide which of them continues to serve: a running
+// cluster prevails over a node that starts, and otherwise the larger group does.
+//
+// A node without a journal, or of an earlier version, sends no history and is always accepted.
+type admission struct {
+	links       peerLinks
+	self        string
+	history     history.History // nil if this node keeps none
+	incarnation int64           // this incarnation's ID in the history
+	lastWrite   int64           // the number of the last write that has been started
+	standing    standing
+	overdue     bool // the handshake has timed out
+	disputed    bool // some of the histories conflict, and none prevails yet
+	sealed      bool // this incarnation has sealed its predecessors
+	unsaved     bool // the history has changes that no record in the journal implies
+	peers       []*applicant
+}
+
+// standing is what a node has concluded about its own history. It only increases. The values are sent to peers.
+type standing int64
+
+const (
+	undecided   standing = iota // the node waits for its peers' histories, and serves no requests
+	unconfirmed                 // no conflict is known, but only a minority has been reached
+	confirmed                   // a majority has shared the history
+	foreign                     // the cluster has another history, so the node rejects all requests
+)
+
+// verdict is what a node does with the items of a peer.
+type verdict uint8
+
+const (
+	held verdict = iota
+	accepted
+	ignored
+)
+
+// applicant is the state of one incarnation of a peer.
+type applicant struct {
+	incarnation int64 // as in [exchange.Delivery]
+	known       bool  // it has sent a frame to this incarnation, so it is not a predecessor whose frames were delayed
+	verdict     verdict
+	waiting     exchange.Delivery // the sum of the deliveries that have not been released
+
+	partial   history.History // the parts of a history that is arriving
+	history   history.History // its last complete history, or nil
+	unchecked bool            // history has not been compared with this node's yet
+	standing  standing
+	opposes   bool // it ignores this node
+}
+
+func newAdmission(links peerLinks, self string, peers int, h history.History, incarnation int64) *admission {
+	a := &admission{links: links, self: self, history: h, incarnation: incarnation}
+	for range peers {
+		a.peers = append(a.peers, new(applicant))
+	}
+	if h == nil || peers == 0 {
+		a.standing = confirmed
+	}
+	if h != nil {
+		h.Add(self, incarnation)
+	}
+	return a
+}
+
+// announce sends the history to a peer. It must be called before any other item is pushed, also after a loss.
+func (a *admission) announce(peer int) {
+	if a.history == nil {
+		return
+	}
+	for i, part := range a.history.EncodeParts() {
+		a.links.Push(peer, item{Type: itemHistory, Offset: int64(i), Value: part}.Encode(), 0)
+	}
+	end := item{Type: itemStanding, Offset: int64(a.standing)}
+	if a.peers[peer].verdict == ignored {
+		end.ID = 1
+	}
+	a.links.Push(peer, end.Encode(), 0)
+}
+
+func (a *admission) announceToAll() {
+	for peer := range a.peers {
+		a.announce(peer)
+	}
+}
+
+// receive takes a delivery from a peer, which release returns if the peer is accepted. The caller must then call decide.
+func (a *admission) receive(d exchange.Delivery) (err error) {
+	p := a.peers[d.From]
+	if d.Incarnation != 0 && d.Incarnation != p.incarnation {
+		*p = applicant{incarnation: d.Incarnation}
+	}
+	if d.Lost {
+		a.announce(d.From)
+	}
+	p.known = p.known || d.Known
+	for i := range d.Items {
+		switch it := &d.Items[i]; {
+		case it.Type == itemHistory:
+			if it.Offset == 0 || p.partial == nil {
+				p.partial = make(history.History)
+			}
+			if invalid := p.partial.Decode(it.Value); invalid != nil {
+				err = invalid
+			}
+		case it.Type == itemStanding && p.partial != nil:
+			p.history, p.partial, p.unchecked = p.partial, nil, true
+			p.standing, p.opposes = standing(it.Offset), it.ID != 0
+		case p.history == nil && p.verdict == held:
+			p.verdict = accepted
+		}
+	}
+	if !a.ignores(d.From) {
+		if len(p.waiting.Items) > 0 {
+			d.Items = append(p.waiting.Items, d.Items...)
+		}
+		p.waiting = exchange.Delivery{
+			From: d.From, Incarnation: p.incarnation, Items: d.Items,
+			Clock: max(p.waiting.Clock, d.Clock), Known: p.waiting.Known || d.Known,
+		}
+	}
+	return err
+}
+
+// release returns what a peer has delivered since the last release, if the peer is accepted.
+func (a *admission) release(peer int) (d exchange.Delivery, ok bool) {
+	p := a.peers[peer]
+	if p.verdict == held {
+		return d, false
+	}
+	d, p.waiting = p.waiting, exchange.Delivery{}
+	return d, d.Incarnation != 0 && !a.ignores(peer)
+}
+
+// decide updates the verdicts and this node's standing. It returns the peers that are ignored from now on.
+func (a *admission) decide() (rejected []int) {
+	if a.standing == foreign {
+		return nil
+	}
+	before, changed := a.standing, false
+	// Confirmed peers go first, so that a node whose history fits both sides of a conflict joins the cluster's side.
+	for _, onlyConfirmed := range []bool{true, false} {
+		for i, p := range a.peers {
+			if !p.unchecked || !p.known || p.verdict == ignored {
+				continue
+			}
+			if p.standing != confirmed && (onlyConfirmed || a.standing == undecided || a.disputed) {
+				continue
+			}
+			p.unchecked = false
+			if a.conflictsWith(p) {
+				p.verdict, rejected = ignored, append(rejected, i)
+				continue
+			}
+			merged := a.history.Merge(p.history)
+			p.verdict, a.unsaved = accepted, a.unsaved || len(merged) > 0
+			changed = changed || slices.Contains(merged, a.self)
+		}
+		if a.updateStanding(); a.standing == foreign {
+			break
+		}
+	}
+	for peer := range a.peers {
+		if changed || a.standing != before || slices.Contains(rejected, peer) {
+			a.announce(peer)
+		}
+	}
+	return rejected
+}
+
+// conflictsWith reports whether a peer's data must not be mixed with the data that this node has or is receiving.
+func (a *admission) conflictsWith(p *applicant) bool {
+	return p.verdict == ignored || p.opposes || p.standing == foreign || a.history.Conflicts(p.history) ||
+		p.verdict == held && slices.ContainsFunc(a.peers, func(other *applicant) bool {
+			return other.verdict == accepted && other.history.Conflicts(p.history)
+		})
+}
+
+func (a *admission) isMajority(nodes int) bool { return 2*nodes > len(a.peers)+1 }
+
+func (a *admission) updateStanding() {
+	against := 0
+	for _, p := range a.peers {
+		if p.verdict == ignored && p.standing == confirmed {
+			against++
+		}
+	}
+	switch {
+	case a.isMajority(against) || against > 0 && a.standing != confirmed:
+		a.standing = foreign
+	case a.standing != confirmed:
+		a.seekConfirmation()
+	}
+}
+
+// seekConfirmation raises the standing as far as the histories of the peers allow.
+func (a *admission) seekConfirmation() {
+	var compatible, opponents []*applicant
+	joined, complete := false, true
+	for _, p := range a.peers {
+		switch {
+		case p.verdict == held && (p.history == nil || !p.known):
+			complete = false
+		case p.standing == foreign:
+		case a.conflictsWith(p):
+			opponents = append(opponents, p)
+		default:
+			compatible = append(compatible, p)
+			joined = joined || p.standing == confirmed
+		}
+	}
+	// A history from before the fork, such as an empty one, is compatible with both sides and supports neither.
+	supporters, split := 1, false
+	for _, p := range compatible {
+		conflicts := func(other *applicant) bool { return p.history.Conflicts(other.history) }
+		if slices.ContainsFunc(opponents, conflicts) {
+			supporters++
+		}
+		split = split || slices.ContainsFunc(compatible, conflicts)
+	}
+	majority := a.isMajority(1 + len(compatible))
+	a.disputed = !joined && (split || len(opponents) > 0 && (!majority || supporters <= len(opponents)))
+	switch {
+	case a.disputed || !joined && !complete && !a.overdue:
+	case majority:
+		a.standing = confirmed
+	default:
+		a.standing = unconfirmed
+	}
+}
+
+// seal seals the predecessors of this incarnation, unless it has done so. All peers must have completed a transfer. A
+// peer without a history returns writes without their stamps, and so prevents a seal.
+func (a *admission) seal() {
+	if a.history == nil || a.sealed || a.standing != confirmed ||
+		slices.ContainsFunc(a.peers, func(p *applicant) bool { return p.verdict != accepted || p.history == nil }) {
+		return
+	}
+	a.history.Seal(a.self, a.incarnation)
+	a.sealed, a.unsaved = true, true
+	a.announceToAll()
+}
+
+// nextStamp returns the stamp for a new write. Without a majority, this node may not have learned of its last sealer,
+// and a stamp would look like a conflict. The result is then zero.
+func (a *admission) nextStamp() history.Stamp {
+	if a.history == nil || a.standing != confirmed {
+		return history.Stamp{}
+	}
+	a.lastWrite++
+	return history.Stamp{Incarnation: a.incarnation, Writes: a.lastWrite}
+}
+
+// mayServe reports whether the node may serve clients.
+func (a *admission) mayServe() bool {
+	return a.standing == confirmed || a.standing == unconfirmed && !a.disputed
+}
+
+// ignores reports whether this node exchanges no data with a peer.
+func (a *admission) ignores(peer int) bool {
+	return a.standing == foreign || a.peers[peer].verdict == ignored
+}
+
+// acceptedBy reports whether a peer applies the items that its link acknowledges.
+func (a *admission) acceptedBy(peer int) bool {
+	p := a.peers[peer]
+	return a.history == nil || p.verdict == accepted && (p.history == nil || p.standing != undecided)
+}
