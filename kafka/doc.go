@@ -12,6 +12,11 @@
 //	          |- kafka/link/n7     tracks n7's acknowledgements; sends and retransmits -> stdout
 //	          `- kafka/ticker      when a window ends
 //
+// A link's full mailbox loses a peer's message, which the peer retransmits, or delays a batch by a window. After a panic
+// in a link, the two nodes send each other what they are missing, as after a restart, and sends that were being
+// forwarded over that link may time out. After a panic in the broker, it restarts empty or, with a journal, the node
+// exits.
+//
 // # Reading order
 //
 // Start with broker.go, which holds the actor kafka and the interface of a strategy; service.go spawns that actor. Then
@@ -24,6 +29,7 @@
 //	internal/exchange     the links and the ticker; delivers items to peers, and forwards messages to a key's owner
 //	internal/pending      requests whose replies wait for lin-kv or another node
 //	internal/msglog       the entries of one key, as a data structure
+//	internal/history      the history to which a journal belongs, as a data structure
 //	internal/mailbox      the broker's message type, and the clients' requests; mailbox/kafka names that type in traces
 //	internal/protocol     the wire format of these requests
 //
@@ -47,6 +53,6 @@
 //
 // Negative offsets, requests that are missing a field, and values that do not fit into a message to a peer get error
 // 12. A node that has started and cannot reach enough peers replies with error 11; internal/replicated/recovery.go has
-// the rules and their limits. Any other request that cannot be completed before its client gives up gets error 0, a
-// timeout, and may have taken effect.
+// the rules and their limits. So does a node whose journal is from another history; see admission.go there. Any other
+// request that cannot be completed before its client gives up gets error 0, a timeout, and may have taken effect.
 package kafka

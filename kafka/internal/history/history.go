@@ -101,8 +101,18 @@ func (h History) Seal(node string, sealer int64) {
 
 // Conflicts reports whether one of two histories has writes that the other excludes.
 func (h History) Conflicts(other History) bool {
+	return h.excludes(other, false) || other.excludes(h, false)
+}
+
+// MayJoin reports whether a node that starts with h may join a running cluster. That is the case without a conflict, but
+// also if the cluster has started from older backups, and only incarnations without writes exclude its new writes.
+func (h History) MayJoin(cluster History) bool {
+	return !h.excludes(cluster, true) && !cluster.excludes(h, false)
+}
+
+func (h History) excludes(other History, joining bool) bool {
 	for node, ours := range h {
-		if theirs := other[node]; theirs != nil && (ours.excludes(theirs) || theirs.excludes(ours)) {
+		if theirs := other[node]; theirs != nil && ours.excludes(theirs, joining) {
 			return true
 		}
 	}
@@ -110,16 +120,25 @@ func (h History) Conflicts(other History) bool {
 }
 
 // excludes reports whether other has writes that are neither covered by the seal of l nor later than it.
-func (l *lineage) excludes(other *lineage) bool {
+func (l *lineage) excludes(other *lineage, joining bool) bool {
 	// Every node learns of an incarnation before that seals, and a successor learns of it before its own first write.
 	missedSealer := l.sealer != 0 && !other.has(l.sealer)
 	return slices.ContainsFunc(other.open, func(s Stamp) bool {
-		if final := find(l.sealed, s.Incarnation); final != nil {
+		switch final := find(l.sealed, s.Incarnation); {
+		case final != nil:
 			return s.Writes > final.Writes
+		case !missedSealer || l.has(s.Incarnation):
+			return false
+		case s.Incarnation == other.sealer: // It counts even without writes, because it has made promises.
+			return true
 		}
-		// A sealer counts even without writes, because it has made promises.
-		return missedSealer && !l.has(s.Incarnation) && (s.Writes > 0 || s.Incarnation == other.sealer)
+		return s.Writes > 0 && (!joining || l.hasWriterUnknownTo(other))
 	})
+}
+
+func (l *lineage) hasWriterUnknownTo(other *lineage) bool {
+	unknown := func(s Stamp) bool { return s.Writes > 0 && !other.has(s.Incarnation) }
+	return slices.ContainsFunc(l.open, unknown) || slices.ContainsFunc(l.sealed, unknown)
 }
 
 // Merge adds the incarnations and seals of a history that does not conflict, and returns the nodes for which it has

@@ -9,10 +9,11 @@ import (
 
 // admission is the state machine that keeps nodes of different histories apart. It has no clock and no I/O.
 //
-// A node with a journal sends its history before any other item, and again when its own incarnations or its standing
-// change. The receiver holds the other items until it has accepted that history. Two nodes whose histories conflict
-// ignore each other until one of them restarts, and their standings decide which of them continues to serve: a running
-// cluster prevails over a node that starts, and otherwise the larger group does.
+// A node with a journal sends its standing before any other item. It sends its history when it first receives a frame
+// from a peer's incarnation, and again when its own incarnations or its standing change. The receiver holds the other
+// items until it has accepted that history. Two nodes whose histories conflict ignore each other until one of them
+// restarts, and their standings decide which of them continues to serve: a running cluster prevails over a node that
+// starts, and otherwise the larger group does.
 //
 // A node without a journal, or of an earlier version, sends no history and is always accepted.
 type admission struct {
@@ -55,11 +56,23 @@ type applicant struct {
 	verdict     verdict
 	waiting     exchange.Delivery // the sum of the deliveries that have not been released
 
-	partial   history.History // the parts of a history that is arriving
-	history   history.History // its last complete history, or nil
-	unchecked bool            // history has not been compared with this node's yet
-	standing  standing
-	opposes   bool // it ignores this node
+	keepsHistory bool            // it has begun with its standing or its history
+	partial      history.History // the parts of a history that is arriving
+	history      history.History // its last complete history, or nil
+	unchecked    bool            // history has not been compared with this node's yet
+	standing     standing
+	opposes      bool // it ignores this node
+}
+
+// conflicts reports whether the peer's history conflicts with that of a node with the given standing.
+func (p *applicant) conflicts(h history.History, s standing) bool {
+	switch {
+	case s == confirmed && p.standing < confirmed:
+		return !p.history.MayJoin(h)
+	case s < confirmed && p.standing == confirmed:
+		return !h.MayJoin(p.history)
+	}
+	return h.Conflicts(p.history)
 }
 
 func newAdmission(links peerLinks, self string, peers int, h history.History, incarnation int64) *admission {
@@ -81,8 +94,10 @@ func (a *admission) announce(peer int) {
 	if a.history == nil {
 		return
 	}
-	for i, part := range a.history.EncodeParts() {
-		a.links.Push(peer, item{Type: itemHistory, Offset: int64(i), Value: part}.Encode(), 0)
+	if a.peers[peer].incarnation != 0 { // Otherwise the history could be out of date when it arrives.
+		for i, part := range a.history.EncodeParts() {
+			a.links.Push(peer, item{Type: itemHistory, Offset: int64(i), Value: part}.Encode(), 0)
+		}
 	}
 	end := item{Type: itemStanding, Offset: int64(a.standing)}
 	if a.peers[peer].verdict == ignored {
@@ -100,15 +115,18 @@ func (a *admission) announceToAll() {
 // receive takes a delivery from a peer, which release returns if the peer is accepted. The caller must then call decide.
 func (a *admission) receive(d exchange.Delivery) (err error) {
 	p := a.peers[d.From]
-	if d.Incarnation != 0 && d.Incarnation != p.incarnation {
+	isNew := d.Incarnation != 0 && d.Incarnation != p.incarnation
+	if isNew {
 		*p = applicant{incarnation: d.Incarnation}
 	}
-	if d.Lost {
+	if isNew || d.Lost {
 		a.announce(d.From)
 	}
 	p.known = p.known || d.Known
 	for i := range d.Items {
-		switch it := &d.Items[i]; {
+		it := &d.Items[i]
+		p.keepsHistory = p.keepsHistory || it.Type == itemHistory || it.Type == itemStanding
+		switch {
 		case it.Type == itemHistory:
 			if it.Offset == 0 || p.partial == nil {
 				p.partial = make(history.History)
@@ -119,7 +137,7 @@ func (a *admission) receive(d exchange.Delivery) (err error) {
 		case it.Type == itemStanding && p.partial != nil:
 			p.history, p.partial, p.unchecked = p.partial, nil, true
 			p.standing, p.opposes = standing(it.Offset), it.ID != 0
-		case p.history == nil && p.verdict == held:
+		case !p.keepsHistory:
 			p.verdict = accepted
 		}
 	}
@@ -162,12 +180,13 @@ func (a *admission) decide() (rejected []int) {
 			}
 			p.unchecked = false
 			if a.conflictsWith(p) {
+				if p.verdict == accepted && p.opposes && p.standing == confirmed {
+					a.standing = foreign // The conflicting write was made during the handshake, so only the peer has found it.
+				}
 				p.verdict, rejected = ignored, append(rejected, i)
 				continue
 			}
-			merged := a.history.Merge(p.history)
-			p.verdict, a.unsaved = accepted, a.unsaved || len(merged) > 0
-			changed = changed || slices.Contains(merged, a.self)
+			changed = a.accept(p) || changed
 		}
 		if a.updateStanding(); a.standing == foreign {
 			break
@@ -181,11 +200,28 @@ func (a *admission) decide() (rejected []int) {
 	return rejected
 }
 
+// accept adopts the history of a peer, and reports whether that has changed this node's own incarnations.
+func (a *admission) accept(p *applicant) bool {
+	p.verdict = accepted
+	changed := a.history.Merge(p.history)
+	if len(changed) == 0 {
+		return false
+	}
+	a.unsaved = true
+	// A peer does not announce the restarts of other nodes, so the copy of its history would become too old to compare.
+	for _, other := range a.peers {
+		if other.verdict == accepted && other.history != nil && !other.unchecked {
+			other.history.Merge(a.history)
+		}
+	}
+	return slices.Contains(changed, a.self)
+}
+
 // conflictsWith reports whether a peer's data must not be mixed with the data that this node has or is receiving.
 func (a *admission) conflictsWith(p *applicant) bool {
-	return p.verdict == ignored || p.opposes || p.standing == foreign || a.history.Conflicts(p.history) ||
+	return p.verdict == ignored || p.opposes || p.standing == foreign || p.conflicts(a.history, a.standing) ||
 		p.verdict == held && slices.ContainsFunc(a.peers, func(other *applicant) bool {
-			return other.verdict == accepted && other.history.Conflicts(p.history)
+			return other.verdict == accepted && p.conflicts(other.history, max(other.standing, a.standing))
 		})
 }
 
@@ -199,7 +235,7 @@ func (a *admission) updateStanding() {
 		}
 	}
 	switch {
-	case a.isMajority(against) || against > 0 && a.standing != confirmed:
+	case a.standing == foreign || a.isMajority(against) || against > 0 && a.standing != confirmed:
 		a.standing = foreign
 	case a.standing != confirmed:
 		a.seekConfirmation()
@@ -225,7 +261,7 @@ func (a *admission) seekConfirmation() {
 	// A history from before the fork, such as an empty one, is compatible with both sides and supports neither.
 	supporters, split := 1, false
 	for _, p := range compatible {
-		conflicts := func(other *applicant) bool { return p.history.Conflicts(other.history) }
+		conflicts := func(other *applicant) bool { return p.conflicts(other.history, other.standing) }
 		if slices.ContainsFunc(opponents, conflicts) {
 			supporters++
 		}

@@ -11,6 +11,8 @@
 //	replica.go      this node's copy of the logs; invariants.go checks it in simulations
 //	replication.go  which items go to which peer; transfer.go brings a peer up to date
 //	recovery.go     when a node that has started may assign offsets; startup.go delays its requests until then
+//	admission.go    keeps nodes of different histories apart; foreign.go rejects the requests of such a node
+//	handover.go     what a stopping node waits for, and what remains only on it
 //	watchdog.go     notices absent peers; conflict.go notices entries that differ
 //	held.go         sends that are acknowledged when every node has them
 //	disk.go         the journal, and which of its records are still needed; storage.go restores the state from it
@@ -27,6 +29,10 @@
 //	promises   what each peer has promised and been promised, and the transfer to it
 //	           replication
 //	           reports from links, ticks
+//
+//	history    with --data: the incarnations of all nodes, and which peers share them
+//	           admission
+//	           reports from links, completed journal writes, a timer
 //
 //	requests   clients that wait for peers
 //	           heldSends, startup
