@@ -24,6 +24,7 @@ func (c *cluster) backUpAll() map[string]*crashmodel.Disk {
 	for _, id := range c.Others("") {
 		c.Kill(id)
 	}
+	c.Run(time.Second) // no message stays in flight
 	for _, id := range c.IDs {
 		backups[id] = c.backUp(id)
 	}
@@ -245,5 +246,32 @@ func TestRecoverWaitsForTheLatestBackup(t *testing.T) {
 		c.expectRejection("is waiting for n3", "n1", "n2")
 		c.startFrom(backups, "n3")
 		c.expectValue("3", c.IDs...)
+	}
+}
+
+func TestBackupsOfStoppedNodesWaitForTheLatestWithoutRecover(t *testing.T) {
+	for seed := range testscale.Seeds(2, 2, 8) {
+		c := newDiskCluster(t, seed, 3+2*int(seed%2))
+		backups := map[string]*crashmodel.Disk{}
+		for i, id := range c.IDs {
+			c.must(id, write("1", fmt.Sprint(i+1)))
+			c.stop(id)
+			backups[id] = c.backUp(id)
+			c.Start(id)
+			c.must(id, read("1"))
+		}
+		c.backUpAll()
+		for _, id := range c.IDs {
+			if id != "n1" {
+				c.expectRejection(id, "n1")
+			}
+			c.startFrom(backups, id)
+		}
+		c.expectValue(fmt.Sprint(len(c.IDs)), c.IDs...)
+
+		// The next restart is an ordinary one.
+		majority := c.IDs[:len(c.IDs)/2+1]
+		c.startFrom(c.backUpAll(), majority...)
+		c.expectValue(fmt.Sprint(len(c.IDs)), majority...)
 	}
 }

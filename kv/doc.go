@@ -23,6 +23,7 @@
 //	additions.go   add_member requests that wait for their learner to become a voter
 //	bootstrap.go   agreement on the initial members if nodes have no disk
 //	survey.go      whether the journal is empty or outdated, according to the peers
+//	backups.go     whether the journal is a backup, so that a peer may have a later one
 //	history.go     the random terms that identify a log; sample.go compares the logs of earlier releases
 //	election.go    when to campaign, and when to withhold votes
 //	leader.go      which follower needs a message now, and which can wait

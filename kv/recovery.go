@@ -111,7 +111,7 @@ func (r *replica) ask(places ...int) {
 			continue
 		}
 		v.peers[place].askAt = r.ticks + r.config.Heartbeat
-		q := &query{Nonce: v.nonce, ID: r.announcedID()}
+		q := &query{Nonce: v.nonce, ID: r.announcedID(), Starts: r.storage.starts.counts[v.survey.self]}
 		q.Outline, q.Sample = r.storage.history.outline(nil), sampleOf(r.storage.log, r.storage.history.last().Index)
 		body := raftBody{Query: q, Messages: [][]byte{legacyQuery(v.nonce, place)}}
 		r.node.Send(r.node.IDs()[place], raftType, body)
@@ -129,6 +129,7 @@ func (r *replica) reportFor(place int, q *query) *report {
 	p.Last, p.Commit = lastPosition(log), positionAt(log, r.state.applied)
 	p.Outline = r.storage.history.outline(q.Outline)
 	p.Sample = sampleOf(log, min(q.Outline.last().Index, p.Outline.last().Index))
+	p.Starts, p.SeenStarts = r.storage.starts.counts[v.survey.self], r.storage.starts.counts[place]
 	p.Voters, p.Learners = r.members.conf.GetVoters(), r.members.conf.GetLearners()
 	p.Changing = r.members.isJoint() || slices.ContainsFunc(entriesBetween(log, r.state.applied, p.Last.Index), func(e *pb.Entry) bool {
 		return e.GetType() != pb.EntryNormal
@@ -146,7 +147,11 @@ func (r *replica) screen(place int, m raftMessage) bool {
 	switch {
 	case m.Body.Query != nil:
 		r.members.announce(place, m.Body.Query.ID)
-		if v.survey.reports[place] == nil || r.isForeign(m.Body.Query.Outline, m.Body.Query.Sample) {
+		foreign := r.isForeign(m.Body.Query.Outline, m.Body.Query.Sample)
+		if !foreign {
+			r.storage.starts.note(place, m.Body.Query.Starts)
+		}
+		if v.survey.reports[place] == nil || foreign {
 			r.ask(place) // ask first, so that the peer has reported by the time that it replies to init
 		}
 		r.node.Send(m.From, raftType, raftBody{Report: r.reportFor(place, m.Body.Query)})
@@ -208,6 +213,8 @@ func (r *replica) receiveReport(place int, p *report) {
 		return
 	}
 	r.members.announce(place, p.ID)
+	r.storage.starts.note(place, p.Starts)
+	r.storage.starts.seen = max(r.storage.starts.seen, p.SeenStarts)
 	v.survey.add(place, p, r.ticks)
 	own := p.membersAt(v.survey.self)
 	isReplaced := p.Leads && p.Commit.Index >= r.state.applied && len(own) > 0 && !slices.Contains(own, r.id)
@@ -247,20 +254,19 @@ func (r *replica) tickRecovery(c *actor.Context[message]) {
 	if v.awake && v.phase == surveying {
 		r.ask(v.survey.missing()...)
 	}
+	r.saveStarts(c)
 	if r.ticks%r.config.Election == 0 {
 		r.storage.saveCommit(c)
 		r.reviewReports()
-		if v.phase == surveying && r.isDisputed() {
-			for place := range v.peers {
-				r.ask(place)
-			}
+		if v.phase == surveying && (r.isDisputed() || r.needsRestored()) {
+			r.askAll()
 		}
 	}
 	if r.ticks%v.survey.timeout != 0 {
 		return
 	}
 	trouble := r.lostMajority()
-	if v.phase == surveying && (v.blank || r.config.Recover) && v.survey.deadline == 0 {
+	if v.phase == surveying && (v.blank && v.survey.deadline == 0 || r.awaitsVoters()) {
 		trouble = r.recoveryStatus()
 	}
 	if trouble != "" && !v.warned {
@@ -306,7 +312,7 @@ func (r *replica) concludeSurvey(c *actor.Context[message]) {
 		s.startTimeout(r.ticks)
 	}
 	switch {
-	case !s.isOver(r.ticks):
+	case !s.isOver(r.ticks) || r.awaitsVoters():
 	case !v.blank:
 		r.settle(c, len(s.missing()) > 0 && r.ticks >= v.ledUntil)
 	case slices.Contains(v.initial, founder):
@@ -325,9 +331,6 @@ func (r *replica) concludeSurvey(c *actor.Context[message]) {
 // hasEnoughReports reports whether the survey may end without the missing reports.
 func (r *replica) hasEnoughReports() bool {
 	v, s := r.recovery, &r.recovery.survey
-	if r.config.Recover && len(r.missingVoters()) > 0 {
-		return false
-	}
 	if !v.blank {
 		return s.newest() != nil || len(r.members.peers(r.id)) == 0 || s.present(r.members.conf.GetVoters()) > 1
 	}
@@ -350,6 +353,13 @@ func (r *replica) missingVoters() []int {
 		voters = r.recovery.initial
 	}
 	return slices.DeleteFunc(r.recovery.survey.missing(), func(place int) bool { return len(idsAt(voters, place)) == 0 })
+}
+
+// awaitsVoters reports whether a missing voter may have a later backup, with which the cluster should continue. That is
+// no longer possible once the cluster has a leader.
+func (r *replica) awaitsVoters() bool {
+	v := r.recovery
+	return (r.config.Recover || v.phase == surveying && r.needsRestored()) && r.ticks >= v.ledUntil && len(r.missingVoters()) > 0
 }
 
 // rejoin gives up the replica's raft ID. The replica keeps its log, so that it needs only the entries that it is
@@ -436,6 +446,11 @@ func (r *replica) assume(id uint64) {
 	r.role, r.lead, r.leader = raft.StateFollower, raft.None, nil
 	r.outbox.clear()
 	must("restart Raft", r.newRawNode())
+	r.askAll()
+}
+
+// askAll sends a query to every peer.
+func (r *replica) askAll() {
 	for place := range r.recovery.peers {
 		r.recovery.peers[place].askAt = 0
 		r.ask(place)
@@ -461,9 +476,9 @@ func (r *replica) recoveryStatus() string {
 		return v.loss
 	case r.dispute() != "":
 		return r.dispute()
-	case r.config.Recover && v.phase != settled && len(r.missingVoters()) > 0:
-		return fmt.Sprintf("%s was started with --recover, and is waiting for %s, which may have a more recent log. "+
-			"Start all members, with an empty data directory if their files are lost", r.node.ID(), r.namesOf(r.missingVoters()))
+	case v.phase != settled && r.awaitsVoters():
+		return fmt.Sprintf("%s is waiting for %s, which may have a more recent log, because a member was restored or --recover is set. "+
+			"Start all members; if the files of one are lost, start it empty and with --recover", r.node.ID(), r.namesOf(r.missingVoters()))
 	case r.lostMajority() != "":
 		return r.lostMajority()
 	case v.loss != "":

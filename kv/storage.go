@@ -30,6 +30,7 @@ type storage struct {
 
 	history history // identifies the committed part of the log
 	offered history // the history of the most recent snapshot that a leader has sent
+	starts  startCounts
 
 	id          uint64 // the replica's raft ID
 	savedID     uint64 // the raft ID according to the journal
@@ -46,6 +47,7 @@ const entryBytes = 100
 
 // open loads the node's journal, and reports whether it contained any Raft state.
 func (s *storage) open(n *node.Node, config Config) (found bool, err error) {
+	s.starts.counts = make([]uint64, len(n.IDs()))
 	s.journal, err = journal.Load[message](n, journal.Options{
 		Dir: config.Data, Holds: config.Owner, Format: 3, OldestFormat: 1,
 		Earlier:     &journal.Earlier{Suffix: databaseSuffix, Read: func(path string) ([][]byte, error) { return migrate(path, config) }},
@@ -224,6 +226,7 @@ type record struct {
 	history  history // identifies the entries that the snapshot replaces
 	hard     *pb.HardState
 	entries  []*pb.Entry
+	starts   []uint64 // see startCounts; nil if they are unchanged
 }
 
 func recordOf(rd *raft.Ready) record {
@@ -277,12 +280,13 @@ func (s *storage) load(data []byte) error {
 	}
 	s.savedID = cmp.Or(r.id, s.savedID)
 	s.history.add(r.history...)
+	copy(s.starts.counts, r.starts)
 	return r.load(s.log)
 }
 
 // everything encodes the whole log as one record, which becomes the start of a compacted journal.
 func (s *storage) everything() []byte {
-	r, log := record{id: s.savedID}, s.log
+	r, log := record{id: s.savedID, starts: s.starts.counts}, s.log
 	snapshot, err := log.Snapshot()
 	if err == nil {
 		r.hard, _, err = log.InitialState()
@@ -316,10 +320,11 @@ func entriesBetween(log raftLog, after, last uint64) []*pb.Entry {
 }
 
 // An encoded record is a sequence of parts. Each part consists of one of these type bytes, a varint length, and a
-// protocol buffer, an encoded history or, for the raft ID, 8 bytes.
+// protocol buffer, varints for the history and the start counts, or 8 bytes for the raft ID.
 const (
 	partID       = 'i' // since format 2
 	partHistory  = 't' // since format 3
+	partStarts   = 'c' // since format 3
 	partSnapshot = 's'
 	partHard     = 'h'
 	partEntry    = 'e'
@@ -327,25 +332,27 @@ const (
 
 func (r record) encode() []byte {
 	var data []byte
-	add := func(kind byte, m proto.Message) {
-		encoded := marshal(m)
+	add := func(kind byte, encoded []byte) {
 		data = binary.AppendUvarint(append(data, kind), uint64(len(encoded)))
 		data = append(data, encoded...)
 	}
 	if r.id != 0 {
 		data = binary.BigEndian.AppendUint64(append(data, partID, 8), r.id)
 	}
-	if encoded := r.history.encode(); len(encoded) > 0 {
-		data = append(binary.AppendUvarint(append(data, partHistory), uint64(len(encoded))), encoded...)
+	if len(r.history) > 0 {
+		add(partHistory, r.history.encode())
+	}
+	if len(r.starts) > 0 {
+		add(partStarts, appendVarints(nil, r.starts...))
 	}
 	if r.snapshot != nil {
-		add(partSnapshot, r.snapshot)
+		add(partSnapshot, marshal(r.snapshot))
 	}
 	if r.hard != nil {
-		add(partHard, r.hard)
+		add(partHard, marshal(r.hard))
 	}
 	for _, e := range r.entries {
-		add(partEntry, e)
+		add(partEntry, marshal(e))
 	}
 	return data
 }
@@ -374,6 +381,15 @@ func decodeRecord(data []byte) (record, error) {
 				return r, fmt.Errorf("cannot read the history of a snapshot: %w", err)
 			}
 			continue
+		case partStarts:
+			in := varintReader{rest: part}
+			for len(in.rest) > 0 {
+				r.starts = append(r.starts, in.number())
+			}
+			if in.err != nil {
+				return r, fmt.Errorf("cannot read the start counts: %w", in.err)
+			}
+			continue
 		case partSnapshot:
 			r.snapshot = &pb.Snapshot{}
 			m = r.snapshot
@@ -384,7 +400,7 @@ func decodeRecord(data []byte) (record, error) {
 			e := &pb.Entry{}
 			r.entries, m = append(r.entries, e), e
 		default:
-			return r, fmt.Errorf("unknown record part kind %q: expected i, t, s, h or e", kind)
+			return r, fmt.Errorf("unknown record part kind %q: expected i, t, c, s, h or e", kind)
 		}
 		if err := proto.Unmarshal(part, m); err != nil {
 			return r, fmt.Errorf("cannot read a record part of kind %q: %w", kind, err)
@@ -412,6 +428,9 @@ func Describe(data []byte) string {
 	}
 	if len(r.history) > 0 {
 		parts = append(parts, fmt.Sprintf("history since entry %d of term %d", r.history[0].Index, r.history[0].Term))
+	}
+	if len(r.starts) > 0 {
+		parts = append(parts, fmt.Sprintf("starts of each node: %v", r.starts))
 	}
 	if r.hard != nil {
 		vote := "no vote"

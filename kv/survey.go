@@ -24,7 +24,7 @@ import (
 //
 // A majority must be able to restart without the other nodes, so the survey ends after a timeout even if reports are
 // missing, provided that the replica has a journal. It still ignores each peer until it has that peer's report. With
-// [Config.Recover], the timeout starts only when all voters have reported.
+// [Config.Recover], or if the journal is known to be a backup (see startCounts), it waits for all voters.
 type survey struct {
 	self     int       // this node's index
 	timeout  int       // ticks to wait for missing reports
@@ -52,6 +52,8 @@ type query struct {
 	// These fields describe the sender's committed entries. Earlier releases omit them.
 	Outline history `json:"outline,omitempty"`
 	Sample  sample  `json:"sample,omitzero"`
+
+	Starts uint64 `json:"starts,omitzero"` // the sender's count; see startCounts
 }
 
 // report describes a replica's durable state to the peer that sent a query.
@@ -68,6 +70,9 @@ type report struct {
 	// These fields describe the sender's committed entries, for comparison with the query's. Earlier releases omit them.
 	Outline history `json:"outline,omitempty"`
 	Sample  sample  `json:"sample,omitzero"`
+
+	Starts     uint64 `json:"starts,omitzero"`      // the sender's count; see startCounts
+	SeenStarts uint64 `json:"seen_starts,omitzero"` // the count that the sender has recorded for the receiver
 
 	Voters   []uint64 `json:"voters,omitempty"`
 	Learners []uint64 `json:"learners,omitempty"`

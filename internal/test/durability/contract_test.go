@@ -34,6 +34,7 @@ const (
 	heartbeats                   // an idle cluster keeps sending
 	needsAll                     // requests may wait for any node, so a lost node has to be replaced
 	needsHub                     // the topology is fixed, so the loss of its hub disconnects the other nodes
+	raft                         // a whole cluster is restored with --recover
 
 	both = memory | disk
 )
@@ -57,15 +58,15 @@ var table = []row{
 	{"kafka", "--strategy leaderless", both | needsAll},
 	{"kafka", "--strategy leaderless --acks all", both | needsAll},
 	{"kafka", "--strategy owner", both | needsAll},
-	{"kafka", "--strategy raft", both | heartbeats},
+	{"kafka", "--strategy raft", both | heartbeats | raft},
 	{"kafka", "--strategy cas", memory},
 	{"kafka", "--strategy fallback", memory},
 	{"txn-rw-register", "--strategy transactions", both},
 	{"txn-rw-register", "--strategy writes", both},
-	{"txn-list-append", "--strategy raft", both | heartbeats},
+	{"txn-list-append", "--strategy raft", both | heartbeats | raft},
 	{"txn-list-append", "--strategy chunks", memory},
-	{"lin-kv", "", both | heartbeats},
-	{"lock", "", both | heartbeats},
+	{"lin-kv", "", both | heartbeats | raft},
+	{"lock", "", both | heartbeats | raft},
 }
 
 func (r row) has(t trait) bool { return r.traits&t != 0 }
@@ -132,7 +133,7 @@ func TestContract(t *testing.T) {
 					}
 				}
 				t.Run("seeds", func(t *testing.T) { r.sweep(t, s.Workload, built, seeds) })
-				t.Run("operations", func(t *testing.T) { r.operate(t, built, seeds) })
+				t.Run("operations", func(t *testing.T) { r.operate(t, s, seeds) })
 			})
 		}
 	}

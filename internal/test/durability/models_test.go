@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 
@@ -258,6 +259,7 @@ func (l *logs) read(c *cluster, id string) (state string, err error) {
 // lock of its own.
 type locks struct {
 	shared, held []grant
+	interrupted  int // the last write that could not release the shared lock; a rollback can undo a release too
 }
 
 // grant is the token that write number n has obtained.
@@ -267,7 +269,12 @@ type grant struct {
 }
 
 func (l *locks) write(c *cluster, id string, n int) bool {
-	m := c.request(id, `"type":"acquire","lock":"shared","ttl_ms":1000`)
+	const acquire = `"type":"acquire","lock":"shared","ttl_ms":1000`
+	m := c.request(id, acquire)
+	if m == nil && slices.ContainsFunc(l.shared, func(g grant) bool { return g.n == l.interrupted || c.abandoned.has(g.n) }) {
+		c.Run(2 * time.Second) // A node measures a lease from the first request that it has blocked.
+		m = c.request(id, acquire)
+	}
 	if m == nil {
 		return false
 	}
@@ -279,6 +286,7 @@ func (l *locks) write(c *cluster, id string, n int) bool {
 	}
 	l.shared = append(l.shared, grant{n, token})
 	if c.request(id, `"type":"release","lock":"shared","token":%d`, token) == nil {
+		l.interrupted = n
 		return false
 	}
 	m = c.request(id, `"type":"acquire","lock":"%d","ttl_ms":600000`, n)

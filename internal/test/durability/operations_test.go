@@ -14,6 +14,7 @@ import (
 	"go.uber.org/zap/zaptest/observer"
 
 	"eddy/actor/node"
+	cliservice "eddy/cli/service"
 	"eddy/internal/crashmodel"
 	"eddy/testbench/cluster/service"
 )
@@ -33,6 +34,8 @@ type operator struct {
 	errors  map[string]*observer.ObservedLogs // the errors that each node has logged since its start
 	exited  map[string]bool                   // the nodes that have completed an orderly stop
 	steps   []string                          // describes what has happened, for the report of a failure
+
+	withRecover node.Service // the service with --recover, if it uses Raft
 }
 
 // backup holds a copy of each node's disk.
@@ -47,12 +50,16 @@ type backup struct {
 }
 
 // operate runs a random sequence of steps for each seed.
-func (r row) operate(t *testing.T, built node.Service, seeds int) {
+func (r row) operate(t *testing.T, s cliservice.Service, seeds int) {
+	built, withRecover := r.build(t, s), node.Service(nil)
+	if r.has(raft) {
+		withRecover = row{r.service, r.flags + " --recover", r.traits}.build(t, s)
+	}
 	for seed := uint64(1); seed <= uint64(seeds); seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			o := &operator{
 				cluster: newCluster(t, seed, r, built), rng: rand.New(rand.NewPCG(seed, uint64(len(r.service+r.flags)))),
-				errors: map[string]*observer.ObservedLogs{}, exited: map[string]bool{},
+				errors: map[string]*observer.ObservedLogs{}, exited: map[string]bool{}, withRecover: withRecover,
 			}
 			defer func() {
 				if t.Failed() {
@@ -248,13 +255,19 @@ func (o *operator) rollBack() {
 	if oldest.uneven {
 		o.past = o.past[:len(o.past)-1]
 	}
+	usual := o.Service
+	if o.row.has(raft) && (mixed || latest.uneven) {
+		o.note("set --recover") // The backups may show neither their age nor the same members.
+		o.Service = o.withRecover
+	}
 	for _, i := range o.rng.Perm(len(o.IDs)) {
 		o.startFrom(o.IDs[i], from[o.IDs[i]])
 		if o.Run(pause); pause > 0 && o.coin() {
 			o.tryWrite(o.IDs[i])
 		}
 	}
-	if !mixed && !latest.uneven {
+	o.Service = usual
+	if !mixed && !latest.uneven || o.row.has(raft) {
 		from = nil // No node has a write that the others could have abandoned.
 	}
 	o.check("after a rollback", from)

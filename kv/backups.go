@@ -1,0 +1,70 @@
+package kv
+
+import (
+	"slices"
+
+	"eddy/actor"
+	"eddy/actor/node/journal"
+)
+
+// startCounts holds how often each node is known to have started and settled. It lets a cluster that is restored from
+// backups of different ages wait for the latest one, although a majority may restart without the others.
+//
+// A node is started again after its backup, and the later backups of its peers record that. A replica whose journal has
+// a lower count than a peer has recorded therefore waits for the reports of all voters. Unlike a mark, the count does
+// not disqualify it from voting.
+type startCounts struct {
+	counts  []uint64 // by node index; this node's own count rises only after it is durable
+	seen    uint64   // the highest count that a peer has recorded for this node
+	counted bool     // this start has been counted
+	unsaved bool     // the count of a peer has risen since the last write
+	saving  bool
+}
+
+// note records the count that a peer has announced.
+func (s *startCounts) note(place int, count uint64) {
+	if count > s.counts[place] {
+		s.counts[place], s.unsaved = count, true
+	}
+}
+
+// isRestored reports whether a peer knows of a start that this replica's journal is missing.
+func (r *replica) isRestored() bool {
+	s := &r.storage.starts
+	return s.seen > s.counts[r.recovery.survey.self]
+}
+
+// needsRestored reports whether this replica is restored, or whether peers are and the other voters that have reported
+// are no majority. In the second case, the next peer to start may show that this replica is restored too.
+func (r *replica) needsRestored() bool {
+	s, voters := &r.recovery.survey, r.latestVoters()
+	restored := 0
+	for _, id := range voters {
+		if p := s.reportOf(id); p != nil && p.Starts < r.storage.starts.counts[placeOf(id)] {
+			restored++
+		}
+	}
+	return r.isRestored() || restored > 0 && s.present(voters)-restored <= len(voters)/2
+}
+
+// saveStarts counts the start of a settled replica, saves the counts if they have changed, and announces its own.
+func (r *replica) saveStarts(c *actor.Context[message]) {
+	s, self := &r.storage.starts, r.recovery.survey.self
+	rises := !s.counted || r.isRestored()
+	if r.recovery.phase != settled || s.saving || !rises && !s.unsaved {
+		return
+	}
+	counts := slices.Clone(s.counts)
+	if rises {
+		counts[self] = max(counts[self], s.seen) + 1
+	}
+	s.counted, s.unsaved, s.saving = true, false, true
+	r.storage.writer.Background(c, record{starts: counts}.encode(), func(_ journal.Position, err error) {
+		if err != nil {
+			return
+		}
+		if s.counts[self], s.saving = counts[self], false; rises {
+			r.askAll()
+		}
+	})
+}
