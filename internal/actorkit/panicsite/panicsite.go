@@ -44,7 +44,7 @@ func InLogLine(line []byte) string {
 	lines := strings.Split(text, "\n")
 	for i := 1; i < len(lines); i++ { // Each frame has a line for its function, and an indented one for its position.
 		if place, indented := strings.CutPrefix(lines[i], "\t"); indented {
-			function, _, _ := strings.Cut(lines[i-1], "(")
+			function := lines[i-1][:max(0, strings.LastIndexByte(lines[i-1], '('))]
 			place, _, _ = strings.Cut(place, " +0x")
 			stack = append(stack, frame{function, place})
 		}
@@ -55,8 +55,9 @@ func InLogLine(line []byte) string {
 // frame is a call on a stack.
 type frame struct{ function, place string }
 
-// find returns the position of the innermost call that led to a panic and is outside the standard library. In a program
-// that was built with -trimpath, it recognises only package runtime as part of that library.
+// find returns the position of the innermost call that led to a panic and is outside Eddy and the standard library. If
+// there is none, it prefers Eddy's services to its runtime. It ignores the callers of the function that recovers, such
+// as the main function of a program that runs a simulation.
 func find(stack []frame) string {
 	start := slices.IndexFunc(stack, func(f frame) bool {
 		return f.function == "panic" || f.function == "runtime.gopanic" || f.function == "runtime.Goexit"
@@ -64,20 +65,26 @@ func find(stack []frame) string {
 	if start < 0 {
 		return ""
 	}
-	library := path.Dir(path.Dir(stack[start].place)) + "/" // That call is in GOROOT/src/runtime.
+	dirs, place, highest := sourcesOf(stack, start), "", library
 	for _, f := range stack[start+1:] {
-		if !strings.HasPrefix(f.function, "runtime.") && !strings.HasPrefix(f.place, library) {
-			return f.place
+		if o := dirs.owner(f); o > highest {
+			place, highest = f.place, o
+		}
+		if start > 0 && strings.HasPrefix(stack[start-1].function, f.function+".") { // f has deferred that closure.
+			break
 		}
 	}
-	return ""
+	if highest == eddyRuntime || highest == eddyOther { // [Short] must recognise it, wherever the node was built.
+		return moduleDir() + "/" + strings.TrimPrefix(place, dirs.eddy)
+	}
+	return place
 }
 
 // Short removes the directory from a FILE:LINE, so that a report does not depend on where the program was built. A file
-// of Eddy's runtime keeps its directory within the module, because a user's project may have a file of the same name.
+// of Eddy keeps its directory within the module, because a user's project may have a file of the same name.
 func Short(place string) string {
 	_, file := path.Split(place)
-	if within, ok := strings.CutPrefix(place, moduleDir()+"/"); ok && strings.HasPrefix(within, "actor/") && !strings.Contains(file, "_test.go:") {
+	if within, ok := strings.CutPrefix(place, moduleDir()+"/"); ok && ownerInModule(within) != program {
 		return path.Join(modpath.Module, within)
 	}
 	return file
