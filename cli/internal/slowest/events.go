@@ -22,6 +22,9 @@ type event struct {
 
 func (e *event) end() time.Duration { return e.at + e.took }
 
+// sent returns the time at which the message began to wait.
+func (e *event) sent() time.Duration { return e.at - e.waited }
+
 // place identifies something within one node: an actor or a message.
 type place struct{ node, name string }
 
@@ -34,6 +37,7 @@ type events struct {
 	byID     map[place]*event   // handlers, by the ID of the message
 	read     map[place][]*event // records of stdin, by ID; a duplicated message has several
 	written  map[string]*event  // records of stdout, by the name in the network's journal
+	effects  map[place][]*event // handlers and records of stdout, by the ID of their cause
 	flights  map[string][]flight
 	// asked maps the ID of a service's reply to the record of the request.
 	asked map[string]*event
@@ -43,6 +47,7 @@ func readEvents(r *trace.Run, requests []*Request) (*events, error) {
 	all := &events{
 		handlers: make(map[place][]*event), byID: make(map[place]*event), read: make(map[place][]*event),
 		written: make(map[string]*event), flights: make(map[string][]flight), asked: make(map[string]*event),
+		effects: make(map[place][]*event),
 	}
 	if r.Untraced() {
 		return all, nil
@@ -87,6 +92,9 @@ func (all *events) add(r *trace.Record) {
 		at: r.At, waited: r.Waited, took: r.Took, clock: r.Clock, kind: r.Kind, typ: r.Type, node: r.Node,
 		actor: r.Actor,
 		id:    string(r.ID), cause: string(r.Cause), from: r.From, peer: cmp.Or(r.Src, r.Dest),
+	}
+	if cause := (place{e.node, e.cause}); e.cause != "" && e.actor != trace.Stdin {
+		all.effects[cause] = append(all.effects[cause], e)
 	}
 	switch id := (place{e.node, e.id}); {
 	case e.actor == trace.Stdin:

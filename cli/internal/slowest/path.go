@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/actorkit/actorpath"
 	"eddy/trace"
 )
 
@@ -149,6 +150,9 @@ func onDisk(e *event, part Part) Part {
 func (w *walk) before(e *event) *event {
 	if e.kind != trace.Receive { // a timer or a timeout, which the cause has set
 		setter, set := w.byID[place{e.node, e.cause}], w.floor
+		if setter != nil && isTaskStep(e, actorpath.Expired) {
+			return w.interrupted(setter, e)
+		}
 		if setter != nil && w.fromOtherClient(setter) {
 			// Another request has started the timer of a batch that this one was already waiting for.
 			setter = w.lastArrivalBefore(setter)
@@ -196,7 +200,7 @@ func (w *walk) lastArrivalBefore(e *event) *event {
 // sender returns the handler that was running when a message was sent. That is usually its cause. But a reply has its
 // request as the cause even if a later handler, possibly of another actor, sends it.
 func (w *walk) sender(e *event) *event {
-	sent := e.at - e.waited
+	sent := e.sent()
 	cause := w.byID[place{e.node, e.cause}]
 	if cause != nil && cause.at <= sent && sent <= cause.end() {
 		return cause
