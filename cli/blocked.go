@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"eddy/actor"
+	"eddy/internal/text/logline"
 	"eddy/testbench"
 	"eddy/testbench/stored"
 	"eddy/workload/checker"
@@ -88,7 +89,8 @@ func readWatchdog(path string) (stuck, recovered []watchdogLine) {
 	for lines := bufio.NewReaderSize(file, 1<<16); err == nil || err == bufio.ErrBufferFull; {
 		var text []byte
 		var line watchdogLine
-		if text, err = lines.ReadSlice('\n'); !bytes.HasPrefix(text, []byte(`{"level"`)) || !bytes.Contains(text, []byte("block")) || json.Unmarshal(text, &line) != nil {
+		if text, err = lines.ReadSlice('\n'); !bytes.HasPrefix(text, []byte(`{"level"`)) || !bytes.Contains(text, []byte("block")) ||
+			!logline.FromRuntime(text) || json.Unmarshal(text, &line) != nil {
 			continue
 		}
 		switch before, was := open[line.Actor]; {

@@ -120,12 +120,16 @@ func (l commandLine) unknownFlag(cmd *cobra.Command, err error) error {
 		return cmdline.ExplainUnknown(err, cmd.Flags())
 	}
 	name := missing.GetSpecifiedName()
+	nodeFlags, workload := cmdline.NewFlagSet("nodes"), "..."
 	if s, err := l.program.Services.Named(cmd.Flags().Arg(0)); err == nil {
-		flags := cmdline.NewFlagSet(s.Workload.Name)
-		s.Flags(flags)
-		if flags.Lookup(name) != nil {
-			return fmt.Errorf("--%s is a flag of the nodes, not of %s: put it after --, as in %s %s -- --%s", name, cmd.Name(), cmd.CommandPath(), s.Workload.Name, name)
-		}
+		s.Flags(nodeFlags)
+		workload = s.Workload.Name
+	}
+	if slices.Contains([]string{"sim", "test", "bench"}, cmd.Name()) {
+		cmdline.DeclareNode(nodeFlags)
+	}
+	if nodeFlags.Lookup(name) != nil {
+		return fmt.Errorf("--%s is a flag of the nodes, not of %s: put it after --, as in %s %s -- --%[1]s", name, cmd.Name(), cmd.CommandPath(), workload)
 	}
 	for _, other := range l.subcommands() {
 		if cmd.Name() == "test" && other.name == "sim" && other.cobra().Flags().Lookup(name) != nil {

@@ -23,7 +23,9 @@ import (
 	"eddy/cli/program"
 	"eddy/internal/actorkit/replay"
 	"eddy/internal/pool"
+	"eddy/internal/text/jsontext"
 	"eddy/internal/text/loggap"
+	"eddy/internal/text/logline"
 	"eddy/testbench"
 	"eddy/testbench/stored"
 	"eddy/trace"
@@ -282,12 +284,12 @@ func storeTrace(log string, parts []string, limit *loggap.Limit) error {
 	out, hadRecords := bufio.NewWriter(file), false
 	for i, path := range append([]string{log}, parts...) {
 		err = errors.Join(err, eachLineOf(path, func(line []byte) {
-			var fields struct{ Event, Level string }
-			if i == 0 && json.Unmarshal(line, &fields) == nil && fields.Level == "" && slices.Contains(trace.Kinds(), fields.Event) {
+			var fields struct{ Event string }
+			if i == 0 && json.Unmarshal(line, &fields) == nil && jsontext.Field(line, "level") == nil && slices.Contains(trace.Kinds(), fields.Event) {
 				hadRecords = true
 				return
 			}
-			if fields.Event == loggap.Event { // It describes the records that are being replaced.
+			if fields.Event == loggap.Event && logline.FromRuntime(line) { // It describes the records that are being replaced.
 				return
 			}
 			n, _ := out.Write(limit.Filter(append(bytes.TrimSuffix(line, []byte("\n")), '\n')))

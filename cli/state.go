@@ -96,8 +96,9 @@ func (c *traceCommand) runState(to io.Writer, dir string) error {
 func receiverOf(dir, sender, id string) (receiver string) {
 	receiver = sender
 	_ = eachLineOf(filepath.Join(dir, stored.LogDir, filepath.Base(sender)+".log"), func(line []byte) {
-		var record struct{ Event, ID, Dest string }
-		if bytes.Contains(line, []byte(id)) && json.Unmarshal(line, &record) == nil && record.ID == id && record.Event == string(actor.RecordSend) {
+		var record struct{ Level, Event, ID, Dest string }
+		if bytes.Contains(line, []byte(id)) && json.Unmarshal(line, &record) == nil && record.ID == id &&
+			record.Level == "" && record.Event == string(actor.RecordSend) {
 			receiver = record.Dest
 		}
 	})

@@ -27,6 +27,7 @@ import (
 	"eddy/testbench/show/drawing"
 	"eddy/testbench/stored"
 	"eddy/trace"
+	"eddy/workload/report"
 )
 
 type traceCommand struct {
@@ -110,7 +111,7 @@ func checkTraceModes(flags *pflag.FlagSet) error {
 func (c *traceCommand) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.filter.Actor, "actor", "", "show only actors whose path matches this pattern, such as gossip/link/*")
 	flags.StringVar(&c.filter.Node, "node", "", "show only these nodes, such as n1,n2")
-	flags.StringVar(&c.filter.Event, "event", "", "show only these events, such as retry,drop")
+	flags.StringVar(&c.filter.Event, "event", "", "show only these events or log messages, such as retry,drop")
 	flags.StringVar(&c.filter.Type, "type", "", "show only messages of these types, such as gossip,read")
 	flags.StringVar(&c.between, "between", "", "show only this part of the run, such as 3.2s..4s")
 	flags.StringVar(&c.follow, "follow", "", "follow a value, a message ID or a key through the run")
@@ -138,9 +139,6 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 	if err := c.parseBetween(); err != nil {
 		return err
 	}
-	if err := c.checkEvents(); err != nil {
-		return err
-	}
 	shown := progress.New(false)
 	defer shown.Clear()
 	to = shown.Above(to)
@@ -164,6 +162,9 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 		return err
 	}
 	defer release()
+	if err := c.checkEvents(run); err != nil {
+		return err
+	}
 	if warnings := missingFromTrace(run); len(warnings) > 0 {
 		shown.Clear()
 		warn(warnings)
@@ -204,18 +205,36 @@ func (c *traceCommand) print(to io.Writer, result interface{ WriteText(io.Writer
 	return result.WriteText(to)
 }
 
-// checkEvents rejects values of --event that no node ever records.
-func (c *traceCommand) checkEvents() error {
-	if c.filter.Event == "" {
+// checkEvents rejects values of --event that are neither a kind of record nor the message of a log line in the run.
+func (c *traceCommand) checkEvents(run *trace.Run) error {
+	known := trace.Kinds()
+	unknown := slices.DeleteFunc(strings.Split(c.filter.Event, ","), func(name string) bool { return slices.Contains(known, name) })
+	if c.filter.Event == "" || len(unknown) == 0 {
 		return nil
 	}
-	for kind := range strings.SplitSeq(c.filter.Event, ",") {
-		if !slices.Contains(trace.Kinds(), kind) {
-			return fmt.Errorf("--event %s: unknown event%s", kind, suggest.Among(kind, trace.Kinds()))
+	filter := trace.Filter{Event: c.filter.Event}
+	err := run.EachLogLine(func(e *trace.Record) error {
+		if filter.Lets(e) { // The message may itself contain commas.
+			parts := strings.Split(e.Kind+","+jsontext.Unescape([]byte(e.Kind)), ",")
+			unknown = slices.DeleteFunc(unknown, func(name string) bool { return slices.Contains(parts, name) })
 		}
+		if len(known) < eventsSuggested && len(e.Kind) <= suggestionBytesMax && !slices.Contains(known, report.OneLine(e.Kind)) {
+			known = append(known, report.OneLine(e.Kind))
+		}
+		return nil
+	})
+	if err != nil || len(unknown) == 0 {
+		return err
 	}
-	return nil
+	return fmt.Errorf("--event %s: unknown event, and no log line of the run has this message (levels below warn need -- --log-level)%s",
+		unknown[0], suggest.Among(unknown[0], known))
 }
+
+// These constants limit the names that the error for an unknown event offers.
+const (
+	eventsSuggested    = 40
+	suggestionBytesMax = 60
+)
 
 // parseBetween parses the value of --between, which has the form FROM..TO. Either end may be omitted.
 func (c *traceCommand) parseBetween() error {
@@ -274,6 +293,11 @@ func (c *traceCommand) runTail(to io.Writer, paths []string) error {
 	switch {
 	case err != nil || !logs.Finished():
 	case lines == 0:
+		if run, err := trace.Open(paths...); err == nil { // Only now are all its log messages known.
+			if err := c.checkEvents(run); err != nil {
+				return err
+			}
+		}
 		fmt.Fprintln(os.Stderr, "The run has finished, and no line matches. Nodes record their actors with --trace full.")
 	default:
 		fmt.Fprintln(os.Stderr, "The run has finished.")

@@ -33,6 +33,8 @@ func TestNamesThatAreNearlyRightAreCorrected(t *testing.T) {
 		{"sim broadcast --search exhaustive --json x", "--search exhaustive cannot be used with --json or --html: "},
 		{"trace --list -1", "--list -1: expected 0 or more"},
 		{"test broadcast --engine builtin --store /dev/null/x", "--store /dev/null/x: "},
+		{"sim echo --log-level info", "--log-level is a flag of the nodes, not of sim: put it after --, as in eddy sim echo -- --log-level"},
+		{"sim --log-level info", "--log-level is a flag of the nodes, not of sim: put it after --, as in eddy sim ... -- --log-level"},
 		{"test broadcast --strategy flood", "--strategy is a flag of the nodes, not of test: put it after --, as in eddy test broadcast -- --strategy"},
 		{"sim broadcast -- --stratgy flood", "strategy flags of broadcast: unknown flag: --stratgy; did you mean --strategy?"},
 		{"sim broadcast --search foo", "--search foo: expected one of mixed, random, swarm, priorities, coverage, exhaustive"},

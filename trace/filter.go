@@ -12,13 +12,13 @@ import (
 type Filter struct {
 	Actor    string // pattern for the actor's path, in which * matches any part, such as gossip/link/*
 	Node     string // comma-separated node names
-	Event    string // comma-separated event names
+	Event    string // comma-separated event names, or messages of log lines
 	Type     string // comma-separated message types or parts of them: "tcp 2380" and MsgVote match "tcp 2380 MsgVote"
 	From, To time.Duration
 	Between  bool // whether to filter by From and To
 }
 
-// Kinds lists the valid values of [Record.Kind].
+// Kinds lists the values of [Record.Kind] in trace records.
 func Kinds() []string {
 	var kinds []string
 	for _, kind := range actor.RecordKinds {
@@ -34,7 +34,7 @@ func (f *Filter) Lets(e *Record) bool {
 		return false
 	case f.Node != "" && !oneOf(f.Node, e.Node):
 		return false
-	case f.Event != "" && !oneOf(f.Event, e.Kind):
+	case f.Event != "" && !oneOf(f.Event, e.Kind) && (e.Level == "" || !hasMessage(f.Event, e.Kind)):
 		return false
 	case f.Type != "" && !hasWords(f.Type, e.Type):
 		return false
@@ -64,6 +64,11 @@ func oneOf(list, name string) bool {
 		}
 	}
 	return false
+}
+
+// hasMessage is like oneOf for the message of a log line, which may contain commas and JSON escapes.
+func hasMessage(list, message string) bool {
+	return strings.Contains(","+list+",", ","+unescaped([]byte(message))+",")
 }
 
 // hasWords reports whether a message type has the words of one in a list. Packets with several messages have a + between

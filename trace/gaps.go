@@ -7,6 +7,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/text/loggap"
+	"eddy/internal/text/logline"
 )
 
 // Incomplete returns the paths of the logs from which records are missing. Either the log says that lines were dropped,
@@ -18,8 +19,12 @@ func (r *Run) Incomplete() (logs []string, err error) {
 		numbers := make(numbering)
 		err := r.eachLine(path, func(line []byte, _ bool) error {
 			// The marker is near the start of its line. Later text may be the body of a message.
-			if line = unwrap(line); bytes.Contains(line[:min(len(line), 96)], marker) ||
-				numbers.skips(line) && p.parse(line) == lineRecord {
+			line = unwrap(line)
+			if bytes.Contains(line[:min(len(line), 112)], marker) && logline.FromRuntime(line) {
+				return errStop
+			}
+			isLogLine := mayHaveLevel(line) && p.parse(line) == lineLog // Its field id is the program's.
+			if !isLogLine && numbers.skips(line) && p.parse(line) == lineRecord {
 				return errStop
 			}
 			return nil

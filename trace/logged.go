@@ -1,15 +1,20 @@
 package trace
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
+	"iter"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
+	"eddy/actor"
+	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/panicsite"
 	"eddy/internal/text/jsontext"
+	"eddy/internal/text/logline"
 	"eddy/workload/report"
 )
 
@@ -18,13 +23,12 @@ import (
 func (r *Run) EachLogLine(each func(e *Record) error) error {
 	p := newParser()
 	for _, path := range r.Logs {
-		node := strings.TrimSuffix(filepath.Base(path), ".log")
 		err := r.eachLine(path, func(line []byte, _ bool) error {
 			if p.parse(line) != lineLog {
 				return nil
 			}
 			p.record.At = time.Duration(p.record.Time - r.began)
-			p.record.Node = cmp.Or(p.record.Node, node)
+			p.record.setLogNode(path)
 			return each(&p.record)
 		})
 		if err != nil {
@@ -32,6 +36,80 @@ func (r *Run) EachLogLine(each func(e *Record) error) error {
 		}
 	}
 	return nil
+}
+
+// setLogNode sets the node of a log line from the path of its file, if the line names none. In the directory of a run
+// the path always decides, because a program with its own logger may use the key node for a peer.
+func (e *Record) setLogNode(path string) {
+	name := strings.TrimSuffix(strings.TrimSuffix(filepath.Base(path), ".gz"), ".log")
+	if e.Node == "" || e.Node != name && filepath.Base(filepath.Dir(path)) == LogDir && wire.IsNode(name) && !logline.FromRuntime(e.Raw) {
+		e.Node = name
+	}
+}
+
+// MergedWithLogLines is like [Run.Merged], but also passes the log lines, as [Run.EachLogLine] does. It omits those in
+// which the runtime reports an event that the trace also records, such as a panic.
+func (r *Run) MergedWithLogLines(each func(e *Record) error) error {
+	// Records are written in batches and log lines immediately, so their order within a file means nothing.
+	var failed error
+	next, stop := iter.Pull(func(yield func(*Record) bool) {
+		failed = r.mergeUnrecorded(func(e *Record) error {
+			if !yield(e) {
+				return errStop
+			}
+			return nil
+		})
+	})
+	defer stop()
+	line, more := next()
+	passLines := func(while func() bool) error {
+		for ; more && while(); line, more = next() {
+			if err := each(line); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	err := r.Merged(func(e *Record) error {
+		if err := passLines(func() bool { return line.At < e.At }); err != nil {
+			return err
+		}
+		if err := each(e); err != nil {
+			return err
+		}
+		// In virtual time, many records have the time of a line. It follows the record of its handler.
+		return passLines(func() bool {
+			return line.At == e.At && line.Node == e.Node && line.Actor == e.Actor && bytes.Equal(line.Cause, e.ID)
+		})
+	})
+	if err == nil {
+		err = passLines(func() bool { return true })
+	}
+	return cmp.Or(err, failed)
+}
+
+// mergeUnrecorded calls each for the log lines that do not repeat records, merged by time.
+func (r *Run) mergeUnrecorded(each func(e *Record) error) error {
+	type event struct{ node, actor, kind string }
+	var recorded map[event]bool // Most runs have no line for which it must be read.
+	return r.mergeLogs(lineLog, func(line *Record) error {
+		if !slices.Contains(actor.RecordKinds, actor.RecordKind(line.Kind)) || !logline.FromRuntime(line.Raw) {
+			return each(line)
+		}
+		if recorded == nil {
+			recorded = make(map[event]bool)
+			if _, err := r.Records(func(e *Record) error {
+				recorded[event{e.Node, e.Actor, e.Kind}] = true
+				return nil
+			}); err != nil {
+				return err
+			}
+		}
+		if recorded[event{line.Node, line.Actor, line.Kind}] {
+			return nil
+		}
+		return each(line)
+	})
 }
 
 // Failure describes an actor's panic, as recorded in its node's log.
@@ -80,7 +158,7 @@ func (r *Run) RecordedPanics() ([]Failure, error) { return r.failures(r.Merged) 
 func (r *Run) failures(read func(each func(e *Record) error) error) ([]Failure, error) {
 	var all []Failure
 	err := read(func(e *Record) error {
-		if e.Kind != Panic {
+		if e.Kind != Panic || e.Level != "" && !logline.FromRuntime(e.Raw) {
 			return nil
 		}
 		f := Failure{At: e.At, Node: e.Node, Actor: e.Actor, Type: e.Type, Count: 1}
@@ -102,9 +180,13 @@ func (r *Run) failures(read func(each func(e *Record) error) error) ([]Failure, 
 // service added.
 func (e *Record) LogText() string {
 	text := e.Level + ": " + e.Kind
+	var head logHead
 	for field := jsontext.In(e.Raw); field.Next(); {
-		switch string(field.Name) {
-		case "level", "time", "event", "ts", "msg", "L", "T", "M", "node", "actor", "cause", "stack":
+		_, first := head.add(field.Name)
+		switch name, value := string(field.Name), string(field.Value); {
+		case first && (name != "node" || value == `"`+e.Node+`"`):
+		case name == logline.Key && (value == "true" || value == "false"):
+		case name == "stack" && logline.FromRuntime(e.Raw):
 		default:
 			text += fmt.Sprintf(" %s=%s", field.Name, field.Value)
 		}

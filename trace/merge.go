@@ -1,6 +1,7 @@
 package trace
 
 import (
+	"bytes"
 	"cmp"
 	"container/heap"
 	"errors"
@@ -19,11 +20,11 @@ func (r *Run) Merged(each func(e *Record) error) error {
 	if r.Inferred() {
 		return r.Together(func(*Message) error { return nil }, each)
 	}
-	return r.mergeLogs(each)
+	return r.mergeLogs(lineRecord, each)
 }
 
-// mergeLogs is like Merged, but makes no records from the network's journal.
-func (r *Run) mergeLogs(each func(e *Record) error) error {
+// mergeLogs is like Merged, but reads lines of the given kind, and makes no records from the network's journal.
+func (r *Run) mergeLogs(kind lineKind, each func(e *Record) error) error {
 	var open []*cursor
 	defer func() {
 		for _, c := range open {
@@ -39,7 +40,7 @@ func (r *Run) mergeLogs(each func(e *Record) error) error {
 			return err
 		}
 		open = append(open, c)
-		c.parser.names, c.log = names, i
+		c.parser.names, c.log, c.kind = names, i, kind
 		more, err := c.advance()
 		if err != nil {
 			return err
@@ -79,7 +80,7 @@ func (r *Run) Together(message func(m *Message) error, record func(e *Record) er
 	}
 	var failed error
 	next, stop := iter.Pull(func(yield func(*Record) bool) {
-		failed = r.mergeLogs(func(e *Record) error {
+		failed = r.mergeLogs(lineRecord, func(e *Record) error {
 			if !yield(e) {
 				return errStop
 			}
@@ -131,6 +132,8 @@ type cursor struct {
 	parser *parser
 	log    int // its index among the logs
 	began  int64
+	path   string
+	kind   lineKind // the kind of line at which it stops
 }
 
 func (r *Run) openCursor(path string, buffer int) (*cursor, error) {
@@ -138,7 +141,7 @@ func (r *Run) openCursor(path string, buffer int) (*cursor, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read a trace: %w", err)
 	}
-	return &cursor{file: file, lines: newLines(file, buffer), parser: newParser(), began: r.began}, nil
+	return &cursor{file: file, lines: newLines(file, buffer), parser: newParser(), began: r.began, path: path, kind: lineRecord}, nil
 }
 
 // advance moves to the next record.
@@ -151,11 +154,22 @@ func (c *cursor) advance() (more bool, err error) {
 		case err != nil:
 			return false, err
 		}
-		if c.parser.parse(line) == lineRecord {
+		if c.kind == lineLog && !mayHaveLevel(line) {
+			continue
+		}
+		if c.parser.parse(line) == c.kind {
+			if c.kind == lineLog {
+				c.parser.record.setLogNode(c.path)
+			}
 			c.parser.record.At = time.Duration(c.parser.record.Time - c.began)
 			return true, nil
 		}
 	}
+}
+
+// mayHaveLevel returns false for most lines that are not log lines, and is much faster than parsing them.
+func mayHaveLevel(line []byte) bool {
+	return bytes.Contains(line, []byte("level")) || bytes.IndexByte(line, 'L') >= 0
 }
 
 // cursors is a heap of logs by their next record.

@@ -3,11 +3,13 @@ package trace
 import (
 	"bytes"
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
 	"eddy/actor"
 	"eddy/internal/text/jsontext"
+	"eddy/internal/text/logline"
 )
 
 // parser turns lines into records. It keeps one string for each name, so that repeated names cost no memory.
@@ -15,9 +17,11 @@ type parser struct {
 	names  map[string]string
 	record Record
 
-	interval time.Duration // the interval that the current line covers, if it has metrics
-	depth    int           // number of namespaces around the current field
-	marked   bool          // the current line is a record although it has a level; see package zaplog
+	interval  time.Duration // the interval that the current line covers, if it has metrics
+	depth     int           // number of namespaces around the current field
+	marked    bool          // the current line is a record although it has a level; see package zaplog
+	hasActors bool          // the current line has the list of a metrics line
+	disowned  bool          // the current line is marked as a program's; see package logline
 }
 
 // namesMax bounds the names that are kept.
@@ -39,7 +43,7 @@ const (
 func (p *parser) parse(line []byte) lineKind {
 	line = unwrap(line)
 	e := &p.record
-	*e, p.interval, p.marked = Record{Raw: line}, 0, false
+	*e, p.interval, p.marked, p.hasActors, p.disowned = Record{Raw: line}, 0, false, false, false
 	i := jsontext.SkipSpace(line, 0)
 	end := len(bytes.TrimRight(line, " \t\r"))
 	if i >= len(line) || line[i] != '{' || line[end-1] != '}' {
@@ -67,13 +71,13 @@ func (p *parser) parse(line []byte) lineKind {
 		}
 	}
 	switch {
-	case i >= len(line) || line[i] != '}' || e.Time == 0 || e.Kind == "":
+	case i >= len(line) || line[i] != '}':
 		return lineForeign
-	case e.Kind == "metrics" && p.interval > 0:
+	case e.Kind == "metrics" && e.Time != 0 && p.interval > 0 && p.hasActors && !p.disowned:
 		return lineMetrics
-	case e.Level != "" && !p.marked:
-		return lineLog
-	case e.Node == "" || e.Actor == "":
+	case e.Level != "" && !(p.marked && e.Node != "" && e.Actor != ""):
+		return p.parseLogLine(line)
+	case e.Time == 0 || e.Kind == "" || e.Node == "" || e.Actor == "":
 		return lineForeign
 	}
 	e.Level = ""
@@ -82,6 +86,42 @@ func (p *parser) parse(line []byte) lineKind {
 	}
 	return lineRecord
 }
+
+// parseLogLine reads a line again that has turned out to be a log line. A key may occur twice in it, if it comes from an
+// earlier release or from a program's own logger. The logger's fields precede the program's, so the first one counts.
+func (p *parser) parseLogLine(line []byte) lineKind {
+	e := &p.record
+	*e = Record{Raw: line}
+	var head logHead
+	for field := jsontext.In(line); field.Next(); {
+		if inHead, first := head.add(field.Name); (first || !inHead) && !isNamespace(field.Value) {
+			p.take(field.Name, field.Value)
+		}
+	}
+	e.Clock, p.interval = 0, 0 // Fields with these names must not move the line.
+	if e.Time == 0 || !head.has("event") {
+		return lineForeign
+	}
+	return lineLog
+}
+
+// logHeadKeys are the keys that describe a log line itself.
+var logHeadKeys = [...]string{"level", "time", "event", "node", "actor", "cause"}
+
+// logHead records which of [logHeadKeys] have occurred in a line.
+type logHead [len(logHeadKeys)]bool
+
+// add takes the next key of the line. It reports whether that is one of [logHeadKeys], and its first occurrence.
+func (h *logHead) add(key []byte) (inHead, first bool) {
+	i := slices.Index(logHeadKeys[:], logline.Canonical(string(key)))
+	if i < 0 {
+		return false, false
+	}
+	first, h[i] = !h[i], true
+	return true, first
+}
+
+func (h *logHead) has(key string) bool { return h[slices.Index(logHeadKeys[:], key)] }
 
 // takeWords reads a record of the first release, which has its fact in words: "+value 7", "sent n2 1..3",
 // "acked n2 up to 3", "has n2 up to 3", "forgot n2".
@@ -127,6 +167,10 @@ func (p *parser) take(key, value []byte) {
 		}
 	case "record":
 		p.marked = string(value) == "true"
+	case logline.Key:
+		p.disowned = string(value) == "false"
+	case "actors":
+		p.hasActors = true
 	case "interval_ns":
 		p.interval = time.Duration(integer(value))
 	case "node":
@@ -174,7 +218,9 @@ func (p *parser) take(key, value []byte) {
 			e.Text = inside(value)
 		}
 	case "level", "L":
-		e.Level = p.name(value)
+		if e.Level == "" {
+			e.Level = p.name(value)
+		}
 	default:
 		if p.depth < namespacesMax && isNamespace(value) {
 			p.depth++

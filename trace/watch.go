@@ -127,6 +127,9 @@ func (w *Watcher) Poll(record func(e *Record), metrics func(m *MetricsLine)) err
 			if kind == lineForeign {
 				return
 			}
+			if kind == lineLog {
+				e.setLogNode(path)
+			}
 			if w.began == 0 {
 				w.began = e.Time - int64(w.parser.interval)
 			}

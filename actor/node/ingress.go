@@ -44,10 +44,11 @@ func newIngress(sys *actor.System, log *zap.Logger, output output, service Servi
 		reader:        reader,
 		loggedUnknown: make(map[string]bool),
 		node: &Node{
-			System: sys, log: log, output: output, rpc: rpcTableRef{}, routes: make(map[string]route), tracer: tracer,
+			System: sys, output: output, rpc: rpcTableRef{}, routes: make(map[string]route), tracer: tracer,
 			now: sys.Elapsed, replyTimeout: clientTimeout - replyMargin, handlers: new(any), statuses: make(chan *handover.Status, 1),
 		},
 	}
+	in.node.setLog(log)
 	in.node.edge = newEdge(in)
 	return in
 }

@@ -65,7 +65,8 @@ func (in *ingress) rejectInit(m wire.Message, err error) {
 
 // startService handles the first init. If the service fails to start, the sender gets the error and the node exits.
 func (in *ingress) startService(m wire.Message, id string, nodes *roster) error {
-	in.node.id, in.node.nodes, in.node.log = id, nodes.forNode(), in.node.log.With(zap.String("node", id))
+	in.node.id, in.node.nodes = id, nodes.forNode()
+	in.node.setLog(in.node.log.With(zap.String("node", id)))
 	if in.node.tracer != nil {
 		in.node.tracer.setNode(in.node)
 		in.node.tracer.recordReceive(&m, in.node.now(), 0)

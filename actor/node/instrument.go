@@ -8,6 +8,7 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
+	"eddy/actor/internal/logcore"
 	"eddy/internal/actorkit/overrides"
 )
 
@@ -53,7 +54,7 @@ func Instrument() actor.SystemOption {
 // instrumentOptions returns the options that the environment sets for [Instrument]. A system option cannot fail, so
 // mistakes are logged.
 func instrumentOptions(name string, stderr *os.File) Options {
-	o := Options{Log: newJSONLog(stderr, zapcore.WarnLevel), Trace: traceOptionsFromEnv(), Actors: actorsFromEnv()}
+	o := Options{Log: logcore.Runtime(newJSONLog(stderr, zapcore.WarnLevel)), Trace: traceOptionsFromEnv(), Actors: actorsFromEnv()}
 	o.Trace.To = func(lines []byte) { _, _ = stderr.Write(lines) } // The node works without a log.
 	err := overrides.CheckLive(o.Actors)
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
+	"eddy/actor/internal/logcore"
 	"eddy/internal/actorkit/lifecycle"
 	"eddy/internal/text/loggap"
 )
@@ -108,7 +109,8 @@ func (w logWriter) Sync() error {
 const syncTimeout = time.Second
 
 // NewLog returns a logger that writes JSON lines to w, and a function that flushes and closes it. Call that function
-// after the last use of the logger. If lines were dropped, the last line reports how many.
+// after the last use of the logger. If lines were dropped, the last line reports how many. It renames fields as
+// [Node.Log] does, except that its user may set node, actor and cause.
 func NewLog(w io.Writer, level zapcore.Level) (*zap.Logger, func()) {
 	log, _, end := NewTracedLog(w, level)
 	return log, end
@@ -131,7 +133,7 @@ func NewTracedLog(w io.Writer, level zapcore.Level) (log *zap.Logger, records fu
 				case <-dropped: // The last line takes the place of the mark.
 				default:
 				}
-				log.Warn(loggap.Event, zap.Int("count", s.Rejected))
+				log.Warn(loggap.Event, zap.Int("count", s.Rejected), logcore.Mark())
 			}
 		}
 		_ = sys.Stop(time.Second)
@@ -143,44 +145,29 @@ func newJSONLog(to zapcore.WriteSyncer, level zapcore.Level) *zap.Logger {
 	config := zap.NewProductionEncoderConfig()
 	config.TimeKey, config.EncodeTime = "time", zapcore.EpochNanosTimeEncoder
 	config.MessageKey = "event"
-	return zap.New(zapcore.NewCore(zapcore.NewJSONEncoder(config), to, level))
+	return zap.New(logcore.Shared(zapcore.NewCore(zapcore.NewJSONEncoder(config), to, level)))
 }
 
-// actorCore is a zapcore.Core that adds fields to each log line to identify the actor and the message being handled.
-type actorCore struct {
-	zapcore.Core
-	node *Node
+// setLog derives the loggers of the runtime and of the service from log.
+func (n *Node) setLog(log *zap.Logger) {
+	n.log, n.serviceLog = logcore.Runtime(log), logcore.Program(log)
 }
 
-func (c actorCore) With(fields []zapcore.Field) zapcore.Core {
-	return actorCore{c.Core.With(fields), c.node}
-}
+// nameActorInLog makes the node's log lines name the actor that [Node.actor] returns.
+func (n *Node) nameActorInLog() { n.setLog(logcore.WithOrigin(n.log, n.actorFields)) }
 
-// Check lets the wrapped core select the destinations, because its hooks, levels and sampling all act in that method.
-func (c actorCore) Check(e zapcore.Entry, to *zapcore.CheckedEntry) *zapcore.CheckedEntry {
-	if to = c.Core.Check(e, to); to == nil {
-		return nil
-	}
-	return to.Before(e, c.addActor)
-}
-
-// Write is called only by a core that wraps this one and does not call its Check.
-func (c actorCore) Write(e zapcore.Entry, fields []zapcore.Field) error {
-	return c.Core.Write(c.addActor(e, fields))
-}
-
-func (c actorCore) addActor(e zapcore.Entry, fields []zapcore.Field) (zapcore.Entry, []zapcore.Field) {
-	var prefix []zapcore.Field
-	if ctx, ok := c.node.actor().(interface {
+// actorFields returns the log fields that identify the running actor and the message that it is handling.
+func (n *Node) actorFields() (fields []zap.Field) {
+	if ctx, ok := n.actor().(interface {
 		Path() string
 		Message() actor.MessageID
 	}); ok {
-		prefix = append(prefix, zap.String("actor", ctx.Path()))
+		fields = append(fields, zap.String("actor", ctx.Path()))
 		if id := ctx.Message(); id.Of != "" {
-			prefix = append(prefix, zap.Stringer("cause", id))
+			fields = append(fields, zap.Stringer("cause", id))
 		}
 	}
-	return e, append(prefix, fields...)
+	return fields
 }
 
 // defaultLog returns the logger that is used if [Options.Log] is nil, and a function that closes it.

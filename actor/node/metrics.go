@@ -11,6 +11,7 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
+	"eddy/actor/internal/logcore"
 )
 
 // MetricsVariable is the name of the environment variable that sets the metrics interval, such as 1s, if
@@ -42,7 +43,7 @@ func newInstruments(o Options) *instruments {
 	if o.Trace.To != nil {
 		to = linesWriter(o.Trace.To)
 	}
-	log := newJSONLog(zapcore.AddSync(to), zapcore.InfoLevel)
+	log := logcore.Runtime(newJSONLog(zapcore.AddSync(to), zapcore.InfoLevel))
 	applied := zap.Skip()
 	if len(o.Actors) > 0 {
 		applied = zap.Strings("overrides", o.Actors)

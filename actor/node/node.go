@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"go.uber.org/zap"
-	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
 	"eddy/actor/node/wire"
@@ -31,11 +30,12 @@ type Service func(n *Node) error
 type Node struct {
 	*actor.System
 	id                 string
-	nodes              *roster // all nodes of the cluster; nil before init
-	terms              terms   // what the peers must agree on
-	lineMax            int     // see Options.LineMax
-	log                *zap.Logger
-	disk               Disk // nil if the node has no disk
+	nodes              *roster     // all nodes of the cluster; nil before init
+	terms              terms       // what the peers must agree on
+	lineMax            int         // see Options.LineMax
+	log                *zap.Logger // for the runtime's own lines
+	serviceLog         *zap.Logger // see Log
+	disk               Disk        // nil if the node has no disk
 	output             output
 	rpc                rpcTable         // tracks outstanding RPCs
 	routes             map[string]route // keyed by message type
@@ -99,7 +99,10 @@ func (n *Node) HoldInit() (reply func()) {
 // Log returns the node's logger. Each line names the node. In a full trace it also names the actor and the message that
 // the actor is handling, so that eddy trace can show the line next to that message. Without a full trace, a line names
 // the actor only if the node comes from [Node.For].
-func (n *Node) Log() *zap.Logger { return n.log }
+//
+// Any message and any key may be used. A field named level, time, event, node, actor, cause, record or runtime is
+// written with the prefix field_, because those keys describe the line itself.
+func (n *Node) Log() *zap.Logger { return n.serviceLog }
 
 // AnswerWithin sets the reply timeout, which should be how long clients wait for a reply. The default is 5 s. The node
 // drops later replies, because Maelstrom stops reading from a node that writes to a closed client. Only a [Service] may
@@ -138,16 +141,6 @@ func (n *Node) For(c interface{ Source() actor.Source }) *Node {
 	clone.owner = c
 	clone.nameActorInLog()
 	return &clone
-}
-
-// nameActorInLog makes the node's log lines name the actor that [Node.actor] returns.
-func (n *Node) nameActorInLog() {
-	n.log = n.log.WithOptions(zap.WrapCore(func(core zapcore.Core) zapcore.Core {
-		if wrapped, ok := core.(actorCore); ok {
-			core = wrapped.Core // Unwrap the logger of the node that this one was copied from.
-		}
-		return actorCore{core, n}
-	}))
 }
 
 // actor returns the actor that is using the node, or nil if that is unknown.

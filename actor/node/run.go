@@ -12,6 +12,7 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
+	"eddy/actor/internal/logcore"
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/actorkit/replay"
 	"eddy/internal/text/overload"
@@ -67,6 +68,7 @@ func Run(service Service, o Options) error {
 	}
 	o, closeLog := o.withDefaults()
 	defer closeLog()
+	o.Log = logcore.Runtime(o.Log)
 	if o.ClientTimeout == 0 {
 		o.ClientTimeout = clientTimeoutFromEnv(o.Log)
 	}

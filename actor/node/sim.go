@@ -8,6 +8,7 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
+	"eddy/actor/internal/logcore"
 	"eddy/internal/actorkit/overrides"
 )
 
@@ -54,7 +55,7 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 	}
 	s.options, _ = o.withDefaults()
 	log := o.Log.WithOptions(zap.WithClock(virtualClock{w}), zap.WrapCore(func(c zapcore.Core) zapcore.Core { return aliveCore{c, s} }))
-	events := simObserver{logObserver{log, s.nodeID}, s}
+	events := simObserver{logObserver{logcore.Runtime(log), s.nodeID}, s}
 	observer := actor.WithObserver(events)
 	if len(o.Actors) > 0 {
 		s.spawns = &spawnLog{Observer: events, paths: make(map[string]bool)}

@@ -25,6 +25,7 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
+	"eddy/actor/internal/logcore"
 	"eddy/internal/actorkit/inspect"
 )
 
@@ -71,6 +72,7 @@ func Metrics(log *zap.Logger) actor.SystemOption {
 // write logs a line at level info, even if a sampler would drop it. It calls Check, because only that method selects the
 // destinations and the hooks of a line.
 func write(core zapcore.Core, at time.Time, message string, fields []zap.Field) {
+	fields = append(fields, logcore.Mark())
 	unsampled(core).Check(zapcore.Entry{Level: zapcore.InfoLevel, Time: at, Message: message}, nil).Write(fields...)
 }
 

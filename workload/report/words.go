@@ -14,6 +14,7 @@ import (
 	"unicode/utf8"
 
 	"eddy/internal/lazy"
+	"eddy/internal/text/logline"
 	"eddy/workload/checker"
 )
 
@@ -243,7 +244,7 @@ func (t *Tail) Lines(most int) []string { return LastLines(t.text, most) }
 func LastLines(text []byte, most int) []string {
 	lines := strings.Split(colour().ReplaceAllString(strings.ToValidUTF8(string(text), "\uFFFD"), ""), "\n")
 	lines = slices.DeleteFunc(lines, func(l string) bool {
-		return strings.TrimSpace(l) == "" || strings.Contains(l, `,"event":"metrics","node":`)
+		return strings.TrimSpace(l) == "" || strings.Contains(l, `,"event":"metrics","node":`) && logline.FromRuntime([]byte(l))
 	})
 	return lines[max(0, len(lines)-most):]
 }

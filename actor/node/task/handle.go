@@ -9,6 +9,7 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor"
+	"eddy/actor/internal/logcore"
 	"eddy/actor/node"
 	"eddy/actor/node/internal/handlers"
 	"eddy/internal/actorkit/actorpath"
@@ -110,7 +111,7 @@ func (r *request[Q, R]) ended(h *host, cause error) {
 
 func (r *request[Q, R]) fail(h *host, err error) {
 	if !r.WantsReply() {
-		h.log.Warn("a handler failed, and its sender expects no reply",
+		logcore.Runtime(h.log).Warn("a handler failed, and its sender expects no reply",
 			zap.String("type", r.kind.name), zap.String("src", r.From), zap.Error(err))
 	}
 	r.Fail(replyError(err))
@@ -133,7 +134,7 @@ func replyError(err error) error {
 func (h *host) reject(k *kind) error {
 	k.rejected++
 	if bits.OnesCount(k.rejected) == 1 {
-		h.log.Warn("rejected a request: too many handlers are waiting",
+		logcore.Runtime(h.log).Warn("rejected a request: too many handlers are waiting",
 			zap.String("type", k.name), zap.Int("waiting", k.waiting), zap.Uint("count", k.rejected))
 	}
 	return node.Errorf(maelstrom.TemporarilyUnavailable, "%d handlers of %s are already waiting; retry later", k.waiting, k.name)

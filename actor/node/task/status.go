@@ -7,6 +7,7 @@ import (
 
 	"go.uber.org/zap"
 
+	"eddy/actor/internal/logcore"
 	"eddy/internal/actorkit/goroutine"
 )
 
@@ -49,7 +50,7 @@ func (s *strand) logStage(describe func() string) {
 	t.logged = s.stage
 	*count++
 	if bits.OnesCount(*count) == 1 {
-		t.Log().Warn(text, zap.Error(t.cause), zap.String("at", position(goroutine.Here())),
+		t.withRequest(logcore.Runtime(t.host.log)).Warn(text, zap.Error(t.cause), zap.String("at", position(goroutine.Here())),
 			zap.String("waits_for", describe()), zap.Uint("count", *count))
 	}
 }

@@ -57,11 +57,13 @@ func (t *Task) Elapsed() time.Duration { return t.host.context.Elapsed() }
 func (t *Task) Rand() *rand.Rand { return t.host.context.Rand() }
 
 // Log returns the node's logger, with fields for the type and the sender of the request.
-func (t *Task) Log() *zap.Logger {
+func (t *Task) Log() *zap.Logger { return t.withRequest(t.host.log) }
+
+func (t *Task) withRequest(log *zap.Logger) *zap.Logger {
 	if t.from == "" {
-		return t.host.log
+		return log
 	}
-	return t.host.log.WithLazy(zap.String("type", t.kind.name), zap.String("src", t.from))
+	return log.WithLazy(zap.String("type", t.kind.name), zap.String("src", t.from))
 }
 
 // Sleep suspends the task for d. Other tasks run in the meantime.

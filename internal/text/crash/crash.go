@@ -90,8 +90,8 @@ func Excerpt(stderr []string, most int) []string {
 }
 
 // routine matches the metrics of a node that is built on Eddy, and the trace records that it writes when all is well.
-var routine = lazy.Regexp(`^\{("time":\d+,"event":"(receive|send|tick|state|retry|timeout|spawn|stop)"|` +
-	`"level":"info","time":\d+,"event":"metrics"),"node":`)
+var routine = lazy.Regexp(`^\{("time":\d+,"event":"(receive|send|tick|state|retry|timeout|spawn|stop)","node":|` +
+	`"level":"info","time":\d+,"event":"metrics","node":"[^"]*","interval_ns":)`)
 
 // WithoutTrace returns stderr without routine trace records and metrics. They would hide the program's own lines, and a
 // message's body could be mistaken for an error.

@@ -11,14 +11,14 @@ import (
 	"eddy/workload/report"
 )
 
-// List writes the records that match a filter, in chronological order. It
+// List writes the records and log lines that match a filter, ordered by time. It
 // writes at most limit records, or all of them if limit is 0. If raw is true,
 // it writes them as they appear in the logs; otherwise it writes one
 // human-readable line for each.
 func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error {
 	p := NewPrinter(w)
 	shown, more := 0, 0
-	err := r.Merged(func(e *trace.Record) error {
+	err := r.MergedWithLogLines(func(e *trace.Record) error {
 		if !f.Lets(e) {
 			return nil
 		}

@@ -16,6 +16,7 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/actorkit/panicsite"
+	"eddy/internal/text/logline"
 	"eddy/internal/text/overload"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -133,13 +134,10 @@ func InRun(dir string) []string {
 			waits.Add(e.Node, e.Raw)
 		}
 		r := actor.Record{Kind: actor.RecordKind(e.Kind), Path: e.Actor, Count: e.Count}
-		if r.Kind == actor.RecordPanic {
-			// A service may log a line with the same text, but not with the runtime's error.
-			if value, ok := strings.CutPrefix(e.Words(), "actor "+e.Actor+" panicked: "); ok {
-				r.Err = &actor.PanicError{Value: value, Place: panicsite.InLogLine(e.Raw)}
-			}
+		if value, ok := strings.CutPrefix(e.Words(), "actor "+e.Actor+" panicked: "); ok {
+			r.Err = &actor.PanicError{Value: value, Place: panicsite.InLogLine(e.Raw)}
 		}
-		if e.Actor != "" && (r.Err != nil || r.Count > 0) {
+		if logline.FromRuntime(e.Raw) {
 			l.Add(e.Node, e.At, &r)
 		}
 		return nil

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/text/logline"
 	"eddy/internal/text/overload"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -29,7 +30,7 @@ func (w *Waits) Add(node string, line []byte) {
 		Event, Reason string
 		Waited        time.Duration `json:"waited_ns"`
 	}
-	if json.Unmarshal(line, &warning) != nil || warning.Event != overload.Event {
+	if json.Unmarshal(line, &warning) != nil || warning.Event != overload.Event || !logline.FromRuntime(line) {
 		return
 	}
 	cause, ok := overload.ParseCause(warning.Reason)

@@ -10,6 +10,7 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor/node"
+	"eddy/internal/text/logline"
 	"eddy/internal/text/suggest"
 	"eddy/testbench/engine/sim"
 )
@@ -102,7 +103,7 @@ func logText(fields map[string]any) string {
 	text := event
 	for _, name := range sortedKeys(fields) {
 		switch name {
-		case "event", "level", "time", "node":
+		case "event", "level", "time", "node", logline.Key:
 		default:
 			text += fmt.Sprintf("  %s %v", name, fields[name])
 		}

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"time"
 
+	"eddy/internal/text/logline"
 	"eddy/internal/text/suggest"
 	"eddy/testbench"
 	"eddy/testbench/cluster"
@@ -232,7 +233,7 @@ func (s *Stored) logLine(text []byte) (line LogLine, isLog bool) {
 		return LogLine{At: -1, Text: string(text)}, true
 	}
 	level, _ := fields["level"].(string)
-	if level == "" || fields["event"] == "metrics" {
+	if level == "" || fields["event"] == "metrics" && logline.FromRuntime(text) {
 		return line, false
 	}
 	line = LogLine{At: -1, Level: level, Text: logText(fields)}

@@ -1,0 +1,189 @@
+package cli
+
+import (
+	"bytes"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"go.uber.org/zap"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	tasks "eddy/actor/node/task"
+	"eddy/cli/internal/slowest"
+	"eddy/internal/text/loggap"
+	"eddy/testbench/stored"
+	"eddy/trace"
+)
+
+// runOfHandler simulates a node that calls handle for each echo request, and returns the directory of the run.
+func runOfHandler(t *testing.T, mode node.TraceMode, handle func(*tasks.Task)) string {
+	t.Helper()
+	type body struct {
+		Echo string `json:"echo"`
+	}
+	o := shortOptions("echo", 1)
+	o.Rate, o.LatencyMs = 2, 70
+	s := simulated(t, o, "")
+	s.Actors.Trace = node.TraceOptions{Mode: mode, BodyMax: 256}
+	s.Actors.Service = func(n *node.Node) error {
+		tasks.Handle(n, "echo", func(t *tasks.Task, b body) (body, error) {
+			handle(t)
+			return b, nil
+		})
+		return nil
+	}
+	return s.Record(t.TempDir(), nil).Meta.Dir
+}
+
+func TestOwnLogLinesAreListedAndNeverTakenForEvents(t *testing.T) {
+	messages := append(trace.Kinds(), "metrics", "overloaded", loggap.Event, "elected", "late, again")
+	for _, mode := range []node.TraceMode{node.TraceOff, node.TraceFull} {
+		dir := runOfHandler(t, mode, func(t *tasks.Task) {
+			for _, message := range messages {
+				t.Log().Sugar().With("node", "n9", "time", 2).Warnw(message, "event", "e", "record", true, "runtime", true,
+					"count", 1, "error", "actor handlers panicked: no", "state", "select", "reason", "its actor a is busy",
+					"waited_ns", 5, "interval_ns", 5, "actors", []actor.Metrics{{Path: "a", Rejected: 1}})
+			}
+		})
+		run, err := trace.Open(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		panics, _ := run.Panics()
+		gaps, _ := run.Incomplete()
+		stuck, recovered := readWatchdog(run.Logs[0])
+		if mishaps := stored.Mishaps(dir); len(mishaps)+len(panics)+len(gaps)+len(stuck)+len(recovered) > 0 {
+			t.Errorf("%s: the run has the events %v", mode, []any{mishaps, panics, gaps, stuck, recovered})
+		}
+		for _, message := range messages {
+			expectMatches(t, eddyOutput(t, "trace --node n0 --between 0s..3s --event", message, dir), "warn: "+message+` .*field_node="n9"`)
+		}
+		if mode == node.TraceFull {
+			expectMatches(t, eddyOutput(t, "trace --actor handlers --event receive,elected", dir), `^\S+ s n0 handlers c\S+ echo .* warn: elected`)
+		}
+		misspelled := traceCommand{filter: trace.Filter{Event: "tick,electet"}}
+		if err := misspelled.checkEvents(run); err == nil || !strings.Contains(err.Error(), "did you mean elected") {
+			t.Errorf("%s: a misspelled event gives %v", mode, err)
+		}
+	}
+}
+
+func TestWrongCallIsReportedOnceAtItsCaller(t *testing.T) {
+	dir := runOfHandler(t, node.TraceFull, func(t *tasks.Task) { t.Node().Send("", "nowhere", nil) })
+	expectMatches(t, strings.Join(stored.Mishaps(dir), " "), `panics? at tracelog_test.go:`)
+	if text := eddyOutput(t, "trace --event panic", dir); !strings.Contains(text, "tracelog_test.go:") || strings.Contains(text, "error: panic") {
+		t.Errorf("want the records without the log lines, got\n%s", text)
+	}
+}
+
+func TestSlowestShowsWhatAHandlerDidUntilItsDeadline(t *testing.T) {
+	for _, sleep := range []time.Duration{0, time.Second, time.Hour} {
+		run, err := trace.Open(runOfHandler(t, node.TraceFull, func(t *tasks.Task) {
+			for t.Sleep(sleep); ; {
+				_, _ = tasks.ReadOr(t, t.Node().LinKV(), "key", 0)
+			}
+		}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		found, err := slowest.Find(run, 1, trace.Filter{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		r := found.Requests[0]
+		if slept := min(sleep, r.Latency); r.Parts[slowest.Timer] != slept || r.Parts[slowest.Network] != r.Latency-slept {
+			t.Errorf("with a sleep of %v, the parts of %v are %v", sleep, r.Latency, r.Parts)
+		}
+	}
+}
+
+// liveLog returns the log of a live node. It has records, metrics, a warning of the runtime and a line of the service.
+func liveLog(t *testing.T) []byte {
+	type read = node.Request[node.None, node.None]
+	service := func(n *node.Node) error {
+		to := actor.Spawn(n, "gossip", func(*actor.Context[read]) actor.Actor[read] {
+			return actor.Func[read](func(_ *actor.Context[read], r read) {
+				n.Log().Warn("metrics", zap.String("node", "n9"), zap.String("event", "e"))
+				r.Reply(node.None{})
+			})
+		})
+		node.Handle(n, "read", to, func(r read) read { return r })
+		return nil
+	}
+	var text bytes.Buffer
+	synctest.Test(t, func(t *testing.T) {
+		in, feed := io.Pipe()
+		go func() {
+			defer feed.Close()
+			for _, body := range []string{`"init","msg_id":1,"node_id":"n0","node_ids":["n0"]`, `"read","msg_id":2`, `"unknown"`} {
+				_, _ = io.WriteString(feed, `{"src":"c1","dest":"n0","body":{"type":`+body+"}}\n")
+				time.Sleep(time.Second)
+			}
+		}()
+		log, records, closeLog := node.NewTracedLog(&text, zap.WarnLevel)
+		defer closeLog()
+		o := node.Options{In: in, Out: io.Discard, Log: log, Metrics: time.Second, Trace: node.TraceOptions{Mode: node.TraceFull, To: records}}
+		if err := node.Run(service, o); err != nil {
+			t.Error(err)
+		}
+	})
+	return text.Bytes()
+}
+
+func TestEveryJqCommandOfTheManualWorks(t *testing.T) {
+	if _, err := exec.LookPath("jq"); err != nil && os.Getenv("EDDY_CHECK") == "" {
+		t.Skip("jq is not installed")
+	}
+	dir := t.TempDir()
+	logs := filepath.Join(dir, "store", "latest", stored.LogDir)
+	if err := os.MkdirAll(logs, 0o755); err != nil {
+		t.Fatal(err)
+	}
+	// A program may also print plain text, and a node may be killed within a line.
+	if err := os.WriteFile(filepath.Join(logs, "n0.log"), append(liveLog(t), "plain text\n{\"time\":"...), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	outputs := map[string]string{ // by a part of the command
+		"uniq -c":   `^\d+ gossip( \d+ \w+)+$`,
+		".actors[]": `^(\{"actor":"gossip"\S* ?)+$`,
+		".cause":    `^n0 gossip c1/2: metrics$`,
+	}
+	var manual []byte
+	for _, pattern := range []string{"../README.md", "../docs/*.md", "../docs/*/*.md", "../docs/*/*/*.md", "../examples/*.md", "help/*.txt"} {
+		pages, _ := filepath.Glob(pattern)
+		for _, page := range pages {
+			text, err := os.ReadFile(page)
+			if err != nil {
+				t.Fatal(err)
+			}
+			manual = append(manual, text...)
+		}
+	}
+	used := make(map[string]bool)
+	for _, command := range regexp.MustCompile("\\bjq [-'\".][^`\n]*").FindAllString(string(manual), -1) {
+		shell := exec.Command("sh", "-c", command)
+		shell.Dir = dir
+		output, err := shell.CombinedOutput()
+		checked := false
+		for part, want := range outputs {
+			if strings.Contains(command, part) {
+				expectMatches(t, string(output), want)
+				checked, used[part] = true, true
+			}
+		}
+		if err != nil || !checked {
+			t.Errorf("%s has failed, or this test does not list its output: %v\n%s", command, err, output)
+		}
+	}
+	if len(used) != len(outputs) {
+		t.Errorf("the manual has only the commands with %v", used)
+	}
+}
