@@ -105,3 +105,16 @@ func TestStopReportsWhatRemains(t *testing.T) {
 	n.send("n0", "a", "1")
 	n.stop("n0", "confirmed the data of 1 key", 100*ms)
 }
+
+func TestStopEndsWhileTheStoreIsUnreachable(t *testing.T) {
+	for _, strategy := range []Strategy{CAS, Fallback} {
+		n := newNetwork(t, 1, 3, Config{Strategy: strategy})
+		n.sendToAllKeys("n2", "1")
+		n.isolate("lin-kv")
+		for _, fields := range []string{sendFields("a", "2"), pollFields("b", 0), commitFields("c", 1), listFields} {
+			n.Ask("n2", fields)
+		}
+		n.Run(ms)
+		n.stop("n2", "Nothing remains", 5*time.Second)
+	}
+}

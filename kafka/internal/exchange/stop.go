@@ -1,15 +1,11 @@
 package exchange
 
 import (
-	"time"
-
 	"eddy/actor"
+	"eddy/internal/peer/handover"
 )
 
 // This file holds what [Peers] does during an orderly stop of the node.
-
-// silenceTimeout is how long a stopping node waits for a silent peer, if it can stop without that peer.
-const silenceTimeout = 500 * time.Millisecond
 
 // BeginStop ends the current window and all later ones immediately, and asks the peers not to delay their
 // acknowledgements.
@@ -26,7 +22,7 @@ func (p *Peers) Stopping() bool { return p.stopping }
 // Responsive reports whether a stopping node can expect an acknowledgement from a peer.
 func (p *Peers) Responsive(index int) bool {
 	q := p.all[index]
-	return !q.stalled && p.c.Elapsed()-max(q.lastFrameAt, p.stoppingSince) < silenceTimeout
+	return !q.stalled && p.c.Elapsed()-max(q.lastFrameAt, p.stoppingSince) < handover.Grace
 }
 
 // Drain selects the items that have been pushed so far as those that [Peers.Draining] waits for.
