@@ -224,6 +224,8 @@ func TestManyRestartsOfOneNodeCauseNoConflict(t *testing.T) {
 	config := withDisk(Owner)
 	config.Journal.SegmentBytes = 20_000
 	n := newNetwork(t, 1, 3, config)
+	n.sendToAllKeys("n2", "0")
+	n.Restart("n1") // The history that n1 then announces includes a seal of n2.
 	for range history.MaxSealed + 10 {
 		n.Run(time.Second)
 		n.Restart("n2")
