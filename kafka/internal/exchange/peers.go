@@ -215,8 +215,8 @@ func (p *Peers) Backlog(to int) (items, bytes int) {
 // Pushed returns the number of items that have been pushed for a peer.
 func (p *Peers) Pushed(to int) int64 { return p.all[to].first + int64(len(p.all[to].outbox)) }
 
-// Acknowledged returns the number of items that a peer has acknowledged or whose loss has been delivered, and the highest
-// mark that the peer has reached.
+// Acknowledged returns the number of items that a peer has acknowledged or whose loss has been delivered, and the
+// highest mark that the peer has reached.
 func (p *Peers) Acknowledged(to int) (items, mark int64) {
 	return p.all[to].acknowledged, p.all[to].reached
 }

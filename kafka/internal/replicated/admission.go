@@ -181,7 +181,7 @@ func (a *admission) decide() (rejected []int) {
 			p.unchecked = false
 			if a.conflictsWith(p) {
 				if p.verdict == accepted && p.opposes && p.standing == confirmed {
-					a.standing = foreign // The conflicting write was made during the handshake, so only the peer has found it.
+					a.standing = foreign // Only the peer has found the conflict, which arose during the handshake.
 				}
 				p.verdict, rejected = ignored, append(rejected, i)
 				continue
