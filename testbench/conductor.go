@@ -223,11 +223,19 @@ func (c *Conductor) end() {
 }
 
 // The engine calls the methods below to report what the nodes do. A report is ignored if the nemesis has killed the
-// node or the run has ended.
+// node or the run has ended. Only exits and stray output still count between the end and the call of [Conductor.Run].
 
 // reporting returns the node with the given ID, or nil if reports about that node must be ignored.
 func (c *Conductor) reporting(id string) *cluster.Node {
 	if n := c.cluster.ByID[id]; n != nil && n.State != cluster.NodeKilled && !c.cluster.Ending.Over {
+		return n
+	}
+	return nil
+}
+
+// lingering returns the node with the given ID if the run has been completed and the node was running then, or nil.
+func (c *Conductor) lingering(id string) *cluster.Node {
+	if n := c.cluster.ByID[id]; n != nil && n.Ready && c.cluster.Ending.Over && !c.interrupted && c.cluster.Ending.Err() == nil {
 		return n
 	}
 	return nil
@@ -247,6 +255,8 @@ func (c *Conductor) FromNodeBorrowed(id string, line []byte) {
 	if n := c.reporting(id); n != nil {
 		c.cluster.Inspector.BorrowedLine(n, line)
 		c.endIfMute(n)
+	} else if n := c.lingering(id); n != nil {
+		c.cluster.Inspector.LineAfterEnd(n, line)
 	}
 }
 
@@ -293,7 +303,7 @@ func (c *Conductor) ClosedOutput(id string) {
 // Exited records that a node's process exited without being killed. status is a text such as "exit status 1", and
 // lastStderr holds the last lines that the process wrote to stderr.
 func (c *Conductor) Exited(id, status string, lastStderr []string) {
-	if n := c.reporting(id); n != nil {
+	if n := cmp.Or(c.reporting(id), c.lingering(id)); n != nil {
 		c.cluster.Inspector.Exited(n, status, lastStderr)
 		c.endIfMute(n)
 	}

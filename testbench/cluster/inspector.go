@@ -55,8 +55,7 @@ func (i *inspector) line(n *Node, line []byte, borrowed bool) {
 	}
 	parsed, lacks, err := i.parse(n, line, borrowed)
 	if err != nil {
-		i.ignoreOutput(n, Finding{Kind: kindMalformedLine, Line: line, Expected: network.LineForm,
-			What: "printed a line to stdout that is not a message: " + err.Error()})
+		i.ignoreOutput(n, malformedLine(line, err.Error()))
 		return
 	}
 	if parsed.Tolerated != "" {
@@ -85,6 +84,18 @@ func (i *inspector) line(n *Node, line []byte, borrowed bool) {
 		}
 		i.ignoreOutput(n, i.unknownAddress(n, line, unknown))
 	}
+}
+
+// LineAfterEnd checks only that a line is a message, because the run is over and nothing is delivered.
+func (i *inspector) LineAfterEnd(n *Node, line []byte) {
+	if _, err := network.ParseLine(line); err != nil && !n.output.ignoring {
+		i.ignoreOutput(n, malformedLine(line, err.Error()))
+	}
+}
+
+func malformedLine(line []byte, reason string) Finding {
+	return Finding{Kind: kindMalformedLine, Line: line, Expected: network.LineForm,
+		What: "printed a line to stdout that is not a message: " + reason}
 }
 
 // AllowLateReplies stops treating a reply after a client's timeout as a protocol violation.
@@ -173,13 +184,15 @@ func (i *inspector) pass(n *Node, m network.Parsed, lacks history.Shortened, lin
 // soon as it is running.
 const startSpread = 100 * time.Millisecond
 
+const expectedAfterStart = "messages to other nodes only after the first client request, or retries some time after init"
+
 // checkUp warns if n sends a message to a node that Maelstrom might not have
 // started yet.
 func (i *inspector) checkUp(n *Node, dest string) {
 	if peer := i.cluster.ByID[dest]; peer != nil && peer != n && peer.State == NodeUp && !peer.Ready && i.cluster.clock.Now()-n.initAt < startSpread {
 		i.cluster.Findings.Add(n, Finding{Kind: kindEarly, About: "early", Warning: true,
 			What:     fmt.Sprintf("sent a message to %s before %s had replied to init; if Maelstrom has not started %s by then, it ignores all further output of %s", dest, dest, dest, n.ID),
-			Expected: "messages to other nodes only after the first client request, or retries some time after init"})
+			Expected: expectedAfterStart})
 	}
 }
 

@@ -149,7 +149,7 @@ func (e *engine) run(bin string) (testbench.Run, error) {
 	e.repeat(time.Second, e.recording.Flush)
 	e.loop.run()
 	e.monitorLoad(false) // if the run was stopped before its first operation
-	measured := e.conductor.Run()
+	measured := e.linger()
 	measured.Started = e.loop.start
 	for _, p := range e.processes {
 		measured.Usage.PeakBytes = max(measured.Usage.PeakBytes, p.peakBytes())
@@ -166,6 +166,26 @@ func (e *engine) run(bin string) (testbench.Run, error) {
 	}
 	measured.Races = goroutines.RacesIn(e.dir)
 	return measured, nil
+}
+
+// lingerTime is how long the nodes keep running after the end. Otherwise an exit or a stray line directly after the
+// last reply would be missed, although Maelstrom and the simulator notice it.
+const lingerTime = 50 * time.Millisecond
+
+// linger handles the nodes' events for [lingerTime], and returns the run as measured at its end.
+func (e *engine) linger() (measured testbench.Run) {
+	if e.options.OpenLoop { // The nodes' backlog would be added to their CPU time.
+		return e.conductor.Run()
+	}
+	for end, deadline := e.loop.Now(), time.After(lingerTime); ; {
+		select {
+		case event := <-e.loop.events:
+			e.loop.call(event, end)
+		case <-deadline:
+			e.loop.call(func() { measured = e.conductor.Run() }, end)
+			return measured
+		}
+	}
 }
 
 // prepare starts the nodes.
