@@ -1,7 +1,6 @@
 package testbench
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -217,19 +216,11 @@ func (c *Conductor) measure() Run {
 // Run returns the result of a run that has ended.
 func (c *Conductor) Run() Run {
 	silent, storm := make(map[*cluster.Node]bool), c.work.found
-	silences := make(map[*cluster.Node]cluster.Finding)
 	for _, n := range c.cluster.Nodes {
 		c.cluster.Inspector.Unfinished(n)
-		if f, found := c.cluster.Silence.Finding(n, c.silent); found && !storm.unfinished {
-			silent[n], silences[n] = true, f
-		}
 	}
-	// The report describes only the first silent node in detail.
-	earlier := func(a, b *cluster.Node) int { return cmp.Compare(silences[a].Since, silences[b].Since) }
-	for _, n := range slices.SortedStableFunc(slices.Values(c.cluster.Nodes), earlier) {
-		if silent[n] {
-			c.cluster.Findings.Add(n, silences[n])
-		}
+	if !storm.unfinished {
+		silent = c.cluster.AddSilences(c.silent)
 	}
 	run := c.measure()
 	run.History, run.Interrupted, run.Elapsed, run.Err = c.entries.history, c.interrupted, c.clock.Now(), c.cluster.Ending.Err()

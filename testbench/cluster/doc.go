@@ -11,6 +11,8 @@
 //   - Unanswered: individual requests that got no reply
 //   - Ending: whether the run is over, and the reason if it could not be completed
 //
+// A [Review] applies the same checks to a finished run of the real Maelstrom.
+//
 // The network, Maelstrom's services and the faults are in subpackages that do not depend on this package. This package
 // imports packages workload and report, and no other layer of the test bench.
 package cluster

@@ -49,6 +49,7 @@ type Finding struct {
 	others   []string // nodes with the same finding
 
 	first       time.Duration
+	afterFirst  bool // whether first is only the earliest possible time
 	othersFirst []time.Duration
 	count       int
 }
@@ -120,7 +121,7 @@ func (f *Finding) text() string {
 	switch {
 	case f.count > 1:
 		text = fmt.Sprintf("%s (%d times, first at %.3f s)", f.What, f.count, f.first.Seconds())
-	case f.Kind == KindSilence: // It is recorded at the end of the run, and its text says when it began.
+	case f.afterFirst || f.Kind == KindSilence: // A silence is recorded at the end, and its text says when it began.
 		text = f.What
 	}
 	if len(f.others) > 0 {
@@ -149,7 +150,7 @@ func (l *findings) Problems(tolerated bool) []checker.Problem {
 			continue
 		}
 		p := checker.Problem{Node: f.node, Kind: f.Kind, Line: f.shownLine(), Expected: f.Expected, Text: f.text(),
-			Others: f.others, Stderr: f.stderr, First: f.began(), OthersFirst: f.othersFirst}
+			Others: f.others, Stderr: f.stderr, First: f.began(), OthersFirst: f.othersFirst, AfterFirst: f.afterFirst}
 		if tolerated {
 			p.About = f.About
 		}

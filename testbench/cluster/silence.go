@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -151,6 +152,24 @@ func (s *SilenceDetector) Finding(n *Node, allSilent bool) (f Finding, found boo
 	}
 	return Finding{Kind: KindSilence, About: "silent", What: what, Since: since,
 		Expected: "a reply to each request, even if it is an error, while the node is running"}, true
+}
+
+// AddSilences adds the [SilenceDetector.Finding] of each node that has one, and returns those nodes.
+func (c *Cluster) AddSilences(allSilent bool) map[*Node]bool {
+	silent, silences := make(map[*Node]bool), make(map[*Node]Finding)
+	for _, n := range c.Nodes {
+		if f, found := c.Silence.Finding(n, allSilent); found {
+			silent[n], silences[n] = true, f
+		}
+	}
+	// The report describes only the first silent node in detail.
+	earlier := func(a, b *Node) int { return cmp.Compare(silences[a].Since, silences[b].Since) }
+	for _, n := range slices.SortedStableFunc(slices.Values(c.Nodes), earlier) {
+		if silent[n] {
+			c.Findings.Add(n, silences[n])
+		}
+	}
+	return silent
 }
 
 func (s *SilenceDetector) Warning(limit time.Duration) string {

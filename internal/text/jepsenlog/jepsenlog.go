@@ -1,4 +1,5 @@
-// Package jepsenlog reads the times of a run from jepsen.log, which Maelstrom writes while the run is in progress.
+// Package jepsenlog reads jepsen.log, which Maelstrom writes while a run is in progress: the times of the run, its
+// operations, and the output of nodes that Maelstrom has rejected.
 package jepsenlog
 
 import (
@@ -52,7 +53,7 @@ func Operations(dir string) (entries []byte, first time.Time, err error) {
 		if first.IsZero() && bytes.Contains(line, []byte("jepsen.util: ")) && bytes.Contains(line, []byte("\t:")) {
 			first = at
 		}
-		if bytes.Contains(line, []byte("[Jepsen shutdown hook]")) {
+		if bytes.Contains(line, []byte(shutdownThread)) {
 			return false
 		}
 		if !first.IsZero() {
@@ -63,10 +64,18 @@ func Operations(dir string) (entries []byte, first time.Time, err error) {
 	return entries, first, err
 }
 
-const stampLayout = "2006-01-02 15:04:05,000"
+const (
+	stampLayout    = "2006-01-02 15:04:05,000"
+	shutdownThread = "[Jepsen shutdown hook]"
+)
 
 // eachLine calls each for every complete line that begins with a timestamp, until each returns false.
 func eachLine(dir string, each func(line []byte, at time.Time) bool) error {
+	return scan(dir, func(line []byte, at time.Time) bool { return at.IsZero() || each(line, at) })
+}
+
+// scan is like eachLine, but also passes the lines that continue an entry, with the zero time.
+func scan(dir string, each func(line []byte, at time.Time) bool) error {
 	file, err := textfile.OpenBinary(filepath.Join(dir, File))
 	if err != nil {
 		return err
@@ -80,8 +89,8 @@ func eachLine(dir string, each func(line []byte, at time.Time) bool) error {
 		} else if err != nil {
 			return err
 		}
-		at, err := time.ParseInLocation(stampLayout, string(line[:min(len(line), len(stampLayout))]), zone)
-		if err == nil && !each(line, at) {
+		at, _ := time.ParseInLocation(stampLayout, string(line[:min(len(line), len(stampLayout))]), zone)
+		if !each(line, at) {
 			return nil
 		}
 	}

@@ -8,4 +8,7 @@
 // The history is checked by [testbench.Judge], as on every engine, and the worse of that verdict and Maelstrom's
 // applies. An interrupted run has no verdict, and its metrics come from the operations in Maelstrom's log. Run returns
 // an error if an option asks for something that Maelstrom cannot do.
+//
+// Maelstrom's verdict leaves out most mistakes of nodes. A [cluster.Review] finds them afterwards: exits and rejected
+// lines in Maelstrom's log, and requests without a reply in its journal.
 package maelstrom

@@ -1,6 +1,7 @@
 package maelstrom
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"path/filepath"
@@ -10,7 +11,6 @@ import (
 
 	"eddy/internal/lazy"
 	"eddy/internal/setting"
-	"eddy/internal/text/crash"
 	"eddy/internal/text/jepsenlog"
 	"eddy/internal/text/textfile"
 	"eddy/testbench"
@@ -18,24 +18,28 @@ import (
 	"eddy/testbench/stored"
 	"eddy/workload/checker"
 	"eddy/workload/history"
-	"eddy/workload/report"
 )
 
 // nodeCrash matches the exception that Maelstrom throws when it aborts a test because a node has exited. Its groups
-// capture the node, the exit status, the last lines of the node's stderr, and the path of the node's log.
+// capture the node, the exit status, and the last lines of the node's stderr.
 var nodeCrash = lazy.Regexp(`(?s)Node (\S+) crashed with exit status (-?\d+)\. .*?\nAnd to STDERR:\n(.*?)` +
-	`\nFull STDERR logs are available in ([^\n]+)`)
+	`\nFull STDERR logs are available in `)
 
 // noResults returns the error for a run in which Maelstrom stored no results. Maelstrom's output ends with a long
 // stack trace, so the error includes the last lines of output only if the cause cannot be found.
-func noResults(dir string, e ending) error {
+func noResults(o *testbench.Options, dir string, e ending) error {
 	path := filepath.Join(dir, OutputFile)
 	log, _ := textfile.ReadFile(path, textfile.ReportBytesMax) // If the log is unreadable, the last lines are used.
 	_, exception, _ := strings.Cut(string(log), "Jepsen broke. Here's why:\n")
-	if found := nodeCrash().FindStringSubmatch(exception); found != nil {
-		exit := exitProblem(found, found[4])
-		lines := slices.Concat([]string{exit.Node + " " + exit.Text + " Its stderr is in " + found[4]}, exit.Stderr)
-		return fmt.Errorf("maelstrom exited with %s and left no results (its log is %s):\n%s", e.status, path, strings.Join(lines, "\n    "))
+	r, _ := replay(o, currentDir(dir), nil, exitIn(exception, currentDir(dir))) // The journal may be incomplete.
+	if strings.Contains(exception, "Client read timeout") || strings.Contains(exception, "node did not respond") {
+		r.SetupTimedOut()
+	}
+	if err := r.Cluster.Ending.Err(); err != nil {
+		return err
+	}
+	if problems := r.Cluster.Findings.Problems(false); problems != nil {
+		exception = problems[0].Node + " " + problems[0].Text + "\n" + exception
 	}
 	message, _, _ := strings.Cut(exception, "\n\tat ")
 	lines := strings.Split(strings.TrimSpace(message), "\n")
@@ -49,50 +53,57 @@ func failure(summary, output string) error {
 		summary, cmp.Or(output, "It printed nothing."), strings.TrimLeft(prerequisites.Remedy(output)+" ", " "))
 }
 
-// exitProblem describes a match of nodeCrash. log is the path of the node's stderr.
-func exitProblem(found []string, log string) checker.Problem {
+// nodeExit describes a node that has exited on its own.
+type nodeExit struct {
+	node, status string
+	stderr       []string // the last lines that are not blank
+}
+
+// loggedExit returns the exit that has aborted a test in Maelstrom's store, or nil.
+func loggedExit(store string) *nodeExit {
+	log, _ := textfile.ReadFile(filepath.Join(store, jepsenlog.File), textfile.ReportBytesMax) // A missing log names no crash.
+	_, exception, _ := bytes.Cut(log, []byte("Test crashed!\n"))
+	return exitIn(string(exception), store)
+}
+
+// exitIn returns the exit that an exception reports, or nil.
+func exitIn(exception, store string) *nodeExit {
+	found := nodeCrash().FindStringSubmatch(exception)
+	if found == nil {
+		return nil
+	}
 	// Maelstrom quotes only the last 32 lines, but the cause may precede a stack trace that is longer than that.
-	stderr := found[3]
+	stderr, log := found[3], filepath.Join(store, stored.LogDir, filepath.Base(found[1])+".log")
 	if whole, err := textfile.ReadFile(log, textfile.ReportBytesMax); err == nil {
 		if stderr = string(whole); len(stderr) > stderrBytesMax {
 			_, stderr, _ = strings.Cut(stderr[len(stderr)-stderrBytesMax:], "\n")
 		}
 	}
-	lines := crash.WithoutTrace(slices.DeleteFunc(strings.Split(stderr, "\n"), func(line string) bool { return strings.TrimSpace(line) == "" }))
-	text := "exited during the run with exit status " + found[2]
-	if reason := crash.Error(lines); reason != "" {
-		text += " (" + report.OneLine(reason) + ")"
-	}
-	return checker.Problem{Node: found[1], Kind: checker.Exit, Text: text + ".", Stderr: crash.Excerpt(lines, stderrLines)}
+	lines := slices.DeleteFunc(strings.Split(stderr, "\n"), func(line string) bool { return strings.TrimSpace(line) == "" })
+	return &nodeExit{node: found[1], status: "exit status " + found[2], stderr: lines}
 }
 
-const (
-	stderrBytesMax = 256 << 10 // bytes at the end of a node's log that are searched for the cause of its exit
-	stderrLines    = 10        // number of lines of a node's log that a report shows
-)
+// stderrBytesMax is the number of bytes at the end of a node's log that are searched for the cause of its exit.
+const stderrBytesMax = 256 << 10
 
 // readCrashed reads a test that Maelstrom has run to its end, but has not checked because a node had exited. Eddy's
 // checker takes its place, and the exit makes the run invalid, as on the other engines. isCrash is false for any other
 // test.
 func readCrashed(out *testbench.Outcome) (isCrash bool, err error) {
-	store := currentDir(out.Meta.Dir)
-	log, _ := textfile.ReadFile(filepath.Join(store, jepsenlog.File), textfile.ReportBytesMax) // A missing log names no crash.
-	_, exception, _ := strings.Cut(string(log), "Test crashed!\n")
-	found := nodeCrash().FindStringSubmatch(exception)
-	if found == nil {
+	store, isExit := currentDir(out.Meta.Dir), func(p checker.Problem) bool { return p.Kind == checker.Exit }
+	if loggedExit(store) == nil && !slices.ContainsFunc(innerProblems(store), isExit) {
 		return false, nil
 	}
 	h, err := history.ReadFile(filepath.Join(store, "history.edn"))
 	if err != nil { // The node exited during the setup, so the test could not run.
 		return false, nil
 	}
-	exit := exitProblem(found, filepath.Join(store, stored.LogDir, filepath.Base(found[1])+".log"))
-	exit.First, exit.AfterFirst = lastServed(h, exit.Node, out.Options.NodeOf()), true
-	judge(out, testbench.Run{
-		History: h, Problems: []checker.Problem{exit},
+	judge(out, store, testbench.Run{
+		History:  h,
 		Warnings: []string{"Maelstrom checks nothing after a node has exited, so these results are from Eddy's checker."},
 	})
 	if out.Err != nil {
+		exit := out.Run.Problems[slices.IndexFunc(out.Run.Problems, isExit)]
 		return true, fmt.Errorf("%s %s Also, %w", exit.Node, exit.Text, out.Err)
 	}
 	keep(out, "current", true)

@@ -14,7 +14,10 @@ import (
 
 func TestRunWithoutResultsNamesItsCause(t *testing.T) {
 	dir := t.TempDir()
-	stderr := filepath.Join(dir, "n1.log")
+	o, stderr := options("echo"), filepath.Join(currentDir(dir), "node-logs", "n1.log")
+	if err := os.MkdirAll(filepath.Dir(stderr), 0o755); err != nil {
+		t.Fatal(err)
+	}
 	if err := os.WriteFile(stderr, []byte("panic: full\n\ngoroutine 1 [running]:\nmain.add()\n\t/src/store.go:44 +0x2\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
@@ -22,17 +25,18 @@ func TestRunWithoutResultsNamesItsCause(t *testing.T) {
 	stack := strings.Repeat("\n\tat jepsen.core.invoke(core.clj:1)", 50)
 	crashed := broke + "clojure.lang.ExceptionInfo: Node n1 crashed with exit status 2. Before crashing, it wrote to STDOUT:\n\n" +
 		"{}\n\nAnd to STDERR:\n\nValueError: quoted\n\nFull STDERR logs are available in "
+	withoutLog := strings.Replace(crashed, "n1", "n2", 1)
 	for log, want := range map[string]string{
-		crashed + stderr + stack:              "n1 exited during the run with exit status 2 (panic: full, at store.go:44)",
-		crashed + stderr + ".missing" + stack: "exit status 2 (ValueError: quoted)",
-		strings.Replace(crashed, "ValueError: quoted", "python3: can't open file 'node.py'", 1) + ".missing": "can't open file 'node.py'",
-		broke + "java.io.IOException: no such file" + stack:                                                  "\njava.io.IOException: no such file",
+		crashed + stderr + stack: "n1 exited with exit status 2 before replying to init; last lines on stderr:\n  panic: full",
+		withoutLog + stack:       "stderr:\n  ValueError: quoted",
+		strings.Replace(withoutLog, "ValueError: quoted", "python3: can't open file 'node.py'", 1): "can't open file 'node.py'",
+		broke + "java.io.IOException: no such file" + stack:                                        "\njava.io.IOException: no such file",
 		"Killed": "the last lines",
 	} {
 		if err := os.WriteFile(filepath.Join(dir, OutputFile), []byte(log), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		got := noResults(dir, ending{status: "exit status 255", lastLines: "the last lines"}).Error()
+		got := noResults(&o, dir, ending{status: "exit status 255", lastLines: "the last lines"}).Error()
 		if !strings.Contains(got, want) || strings.Contains(got, "core.clj") {
 			t.Errorf("got %q, want %q without the stack", got, want)
 		}

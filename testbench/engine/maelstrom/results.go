@@ -21,8 +21,9 @@ import (
 	"eddy/workload/report"
 )
 
-// judge checks a run in the same way as the other engines do, and replaces out with the outcome.
-func judge(out *testbench.Outcome, run testbench.Run) {
+// judge checks a run in Maelstrom's store as the other engines do, and replaces out with the outcome.
+func judge(out *testbench.Outcome, store string, run testbench.Run) {
+	addMistakes(&run, &out.Options, store)
 	run.Races = goroutines.RacesIn(out.Meta.Dir)
 	*out = testbench.Judge(out.Options, run, out.Meta)
 	out.Results.Net = nil // Only Maelstrom's results have the message counts.
@@ -43,7 +44,7 @@ func readFinished(out *testbench.Outcome, imported bool) error {
 	if !imported {
 		warnings = append(warnings, rateWarning(h, &out.Options)...)
 	}
-	judge(out, testbench.Run{History: h, Warnings: warnings})
+	judge(out, store, testbench.Run{History: h, Warnings: warnings})
 	warn := func(format string, args ...any) {
 		out.Meta.Warnings = append(out.Meta.Warnings, fmt.Sprintf(format, args...))
 	}
@@ -172,7 +173,7 @@ func readUnfinished(out *testbench.Outcome) (err error) {
 		run.Warnings = []string{"Maelstrom did not finish, so the operations are from its log, with times " +
 			"in whole milliseconds, and the messages are missing. Some operations were still pending, so values may appear to be lost."}
 	}
-	if judge(out, run); out.Err == nil {
+	if judge(out, store, run); out.Err == nil {
 		keep(out, "current", hasJournal)
 	}
 	return out.Err

@@ -95,7 +95,7 @@ func run(out *testbench.Outcome, config Config) error {
 	if isCrash, err := readCrashed(out); isCrash {
 		return err
 	}
-	return noResults(out.Meta.Dir, ended)
+	return noResults(&out.Options, out.Meta.Dir, ended)
 }
 
 // launcherFile is the name of the script in the run's directory with which Maelstrom starts a node.
@@ -225,7 +225,7 @@ func writeFiles(out *testbench.Outcome, test string, hasJournal bool) error {
 	store := filepath.Join(out.Meta.Dir, "store", test)
 	var journal []string
 	if hasJournal {
-		if journal, err = filepath.Glob(filepath.Join(store, "net-journal", "*.fressian")); err != nil {
+		if journal, err = journalFiles(store); err != nil {
 			return errors.Join(err, recording.Close())
 		}
 	}

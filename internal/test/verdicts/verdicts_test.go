@@ -1,0 +1,90 @@
+//go:build unix
+
+package main
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/testbench"
+	"eddy/testbench/engine/sim"
+	"eddy/workload/builtin"
+)
+
+// A moment is the point of a run at which the node makes its mistake.
+type moment struct {
+	name      string
+	request   string
+	timeLimit time.Duration
+}
+
+var (
+	beforeInit = moment{"init", "0", time.Second}
+	middle     = moment{"middle", "2", 13 * time.Second}
+	last       = moment{"last", "2", 4 * time.Second} // The node's only client waits beyond the time limit.
+	afterLast  = moment{"after", "1", time.Second}    // The node has just replied to the only operation.
+)
+
+func TestMistakeHasTheSameVerdictOnEveryEngine(t *testing.T) {
+	const (
+		exited   = "a node exited"
+		protocol = "a node broke the protocol: "
+		printed  = "printed a line to stdout that is not a message: the line is not JSON"
+		noReply  = "1 request was never answered although no fault was active; the first was echo c"
+	)
+	rows := []struct {
+		mistake string
+		moment  moment
+		status  int
+		failure string
+		begins  string // the beginning of the error, or of the first problem
+		quotes  string // a later part of it
+	}{
+		{"exit", beforeInit, 2, sim.CouldNotRun, "node n1 exited with exit status 3 before replying to init", "giving up"},
+		{"exit", middle, 1, exited, "n1 exited during the run with exit status 3", "(giving up)"},
+		{"exit", last, 1, exited, "n1 exited during the run with exit status 3", "(giving up)"},
+		{"exit", afterLast, 1, exited, "n1 exited during the run with exit status 3", "(giving up)"},
+		{"panic", beforeInit, 2, sim.CouldNotRun, "node n1 exited with exit status 2 before replying to init", "panic: out of order"},
+		{"panic", middle, 1, exited, "n1 exited during the run with exit status 2", "(panic: out of order"},
+		{"panic", last, 1, exited, "n1 exited during the run with exit status 2", "(panic: out of order"},
+		{"print", beforeInit, 2, sim.CouldNotRun, "node n1 sent no valid reply to init: it " + printed, "debug: got it"},
+		{"print", middle, 1, protocol + "malformed line", "n1 " + printed, "debug: got it"},
+		{"print", last, 1, protocol + "malformed line", "n1 " + printed, "debug: got it"},
+		{"print", afterLast, 1, protocol + "malformed line", "n1 " + printed, "debug: got it"},
+		{"late", beforeInit, 2, sim.CouldNotRun, "node n1 did not reply to init within", "flush stdout"},
+		{"late", middle, 1, protocol + "unknown address", "n1 replied to client c", `"in_reply_to":2`},
+		{"late", last, 1, protocol + "no reply", noReply, "/2 to n1"},
+		{"silence", beforeInit, 2, sim.CouldNotRun, "node n1 did not reply to init within", "flush stdout"},
+		{"silence", middle, 1, protocol + "silence", "n1 stopped replying to clients at", "of type echo, got no reply within 5s"},
+		{"silence", last, 1, protocol + "no reply", noReply, "/2 to n1"},
+	}
+	for name, prepare := range engines {
+		t.Run(name, func(t *testing.T) {
+			run := prepare(t)
+			for _, row := range rows {
+				t.Run(row.mistake+"-"+row.moment.name, func(t *testing.T) {
+					t.Parallel()
+					o := testbench.Defaults(builtin.Workloads())
+					o.Workload, o.NodeCount, o.Rate, o.TimeLimit = "echo", 2, 5, row.moment.timeLimit
+					o.Seed, o.Strict, o.Args = 1, true, []string{row.mistake, row.moment.request}
+					if row.moment == afterLast {
+						o.NodeCount, o.NodeNames, o.Rate, o.Args = 0, []string{"n1"}, 0.001, append(o.Args, "after")
+					}
+					out := run(t, o)
+					text := fmt.Sprint(out.Err)
+					if problems := out.Results.Problems; len(problems) > 0 {
+						text = strings.TrimSpace(problems[0].Node + " " + problems[0].Text + " " + problems[0].Line)
+					}
+					if status, failure := out.ExitStatus(), sim.Failure(&out); status != row.status || failure != row.failure {
+						t.Errorf("got status %d (%s), want %d (%s)", status, failure, row.status, row.failure)
+					}
+					if !strings.HasPrefix(text, row.begins) || !strings.Contains(text, row.quotes) {
+						t.Errorf("got %q, want %q and later %q", text, row.begins, row.quotes)
+					}
+				})
+			}
+		})
+	}
+}

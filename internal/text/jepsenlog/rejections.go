@@ -1,0 +1,87 @@
+package jepsenlog
+
+import (
+	"bytes"
+	"strings"
+	"time"
+
+	"eddy/internal/lazy"
+)
+
+// A Rejection is an exception that Maelstrom has logged for a line of a node's output. Maelstrom ignores all further
+// output of that process.
+type Rejection struct {
+	Node   string
+	At     time.Time
+	Reason string // a clause that says why the line was rejected
+	Line   string // the line, if it was not JSON
+
+	// These fields are set if the line was a message with an unknown address.
+	Field   string // "src" or "dest"
+	Address string // the value of that field
+	Message string // the message as an EDN map, if the log has it
+
+	AfterInvocations bool // whether no operation was invoked afterwards
+}
+
+// exceptionBytesMax limits the text that is kept of an exception, which may quote a whole message.
+const exceptionBytesMax = 64 << 10
+
+var (
+	outputError    = lazy.Regexp(`^\S+ \S+\tWARN\t\[(\S+) stdout\] maelstrom\.process: `)
+	notJSON        = lazy.Regexp(`^.* which was not well-formed JSON:\r?\n([^\r\n]*)`)
+	malformed      = lazy.Regexp(`(?s)^[^\n]* via STDOUT:(.*?)(?:\nThis is malformed because|$)`)
+	invalidAddress = lazy.Regexp(`^[^{\n]*Invalid (source|dest) for message [^{]*\{(?::id \d+, )?(:src "(.*?)", :dest "(.*?)".*)`)
+	// The destination may also disappear between Maelstrom's check and the delivery.
+	removedAddress = lazy.Regexp(`^[^{\n]*No such node in network: "(.*?)"`)
+)
+
+// Rejections returns the rejections of the run in dir, in order. It stops where Maelstrom begins to kill the nodes,
+// which cuts their lines short and removes their addresses.
+func Rejections(dir string) (all []Rejection) {
+	var exceptions [][]byte
+	inException, beforeInvocation := false, 0
+	_ = scan(dir, func(line []byte, at time.Time) bool { // A log that cannot be read has no entries.
+		// A quoted line of a node may begin with a timestamp too.
+		if at.IsZero() || inException && !bytes.HasPrefix(line[len(stampLayout):], []byte("{GMT}\t")) {
+			if inException = inException && !bytes.HasPrefix(line, []byte("\tat ")); inException {
+				text := &exceptions[len(all)-1]
+				*text = append(*text, line[:min(len(line), exceptionBytesMax-len(*text))]...)
+			}
+			return true
+		}
+		found := outputError().FindSubmatch(line)
+		if inException = found != nil; inException {
+			all, exceptions = append(all, Rejection{Node: string(found[1]), At: at}), append(exceptions, nil)
+		} else if bytes.Contains(line, []byte("\t:invoke\t")) {
+			beforeInvocation = len(all)
+		}
+		return !bytes.Contains(line, []byte("] maelstrom.db: Tearing down ")) && !bytes.Contains(line, []byte(shutdownThread))
+	})
+	for i := range all {
+		all[i].AfterInvocations = i >= beforeInvocation
+		all[i].parse(string(exceptions[i]))
+	}
+	return all
+}
+
+// parse sets the fields that come from the text of the exception.
+func (r *Rejection) parse(exception string) {
+	first, _, _ := strings.Cut(exception, "\n")
+	r.Reason = "Maelstrom reports " + strings.TrimSpace(first)
+	if found := notJSON().FindStringSubmatch(exception); found != nil {
+		r.Line = found[1]
+	} else if found := malformed().FindStringSubmatch(exception); found != nil {
+		r.Reason = "Maelstrom read it as " + strings.Join(strings.Fields(found[1]), " ")
+		if strings.TrimSpace(found[1]) == "{:body {}}" { // Maelstrom adds a body that is missing.
+			r.Reason = "the line is empty, or has no fields"
+		}
+	} else if found := invalidAddress().FindStringSubmatch(exception); found != nil {
+		r.Field, r.Address, r.Message = "dest", found[4], "{"+found[2]
+		if found[1] == "source" {
+			r.Field, r.Address = "src", found[3]
+		}
+	} else if found := removedAddress().FindStringSubmatch(exception); found != nil {
+		r.Field, r.Address = "dest", found[1]
+	}
+}

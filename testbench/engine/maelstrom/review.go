@@ -1,0 +1,134 @@
+package maelstrom
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/internal/text/jepsenlog"
+	"eddy/internal/text/textfile"
+	"eddy/testbench"
+	"eddy/testbench/cluster"
+	"eddy/testbench/cluster/nemesis"
+	"eddy/testbench/stored"
+	"eddy/workload/checker"
+	"eddy/workload/history"
+)
+
+const (
+	initTimeout = 10 * time.Second // how long Maelstrom waits for a reply to init
+	logSkewMax  = time.Second      // how far a time in the log of a busy JVM may differ from the history's
+)
+
+// addMistakes adds the nodes' mistakes to a run, from the files of a test in Maelstrom's store.
+func addMistakes(run *testbench.Run, o *testbench.Options, store string) {
+	if run.Problems = innerProblems(store); run.Problems != nil {
+		return
+	}
+	exit := loggedExit(store)
+	r, err := replay(o, store, run.History, exit)
+	c := r.Cluster
+	switch {
+	case run.Interrupted || exit != nil: // Maelstrom names only one node that has exited, so others would seem silent.
+	case err != nil:
+		run.Warnings = append(run.Warnings, "Requests without a reply could not be checked: "+err.Error()+".")
+	default:
+		run.Unanswered = c.Unanswered.Finding(c.AddSilences(false))
+		run.Hang.Nodes, run.Hang.First = c.Unanswered.Nodes(), c.Unanswered.FirstTimeout()
+	}
+	run.Problems, run.Warnings = c.Findings.Problems(false), append(run.Warnings, c.Findings.Warnings()...)
+}
+
+// innerProblems returns the problems that the program has stored itself, if it is `eddy maelstrom`.
+func innerProblems(store string) []checker.Problem {
+	var results struct{ Problems []checker.Problem }
+	text, _ := textfile.ReadFile(filepath.Join(store, stored.ResultsFile), textfile.ReportBytesMax)
+	_ = json.Unmarshal(text, &results) // The real Maelstrom writes no such file.
+	return results.Problems
+}
+
+// replay passes the events of a test to a review: the faults in its history, the lines that Maelstrom rejected, the
+// clients' messages, and an exit, which may be nil. After an error, only messages are missing from the review.
+func replay(o *testbench.Options, store string, h history.History, exit *nodeExit) (r *cluster.Review, err error) {
+	type event struct {
+		at    time.Duration
+		apply func()
+	}
+	var events []event
+	var end time.Duration
+	processes, hasTimeouts := make(map[int]bool), false
+	for _, op := range h {
+		if end = op.Time; op.Process == history.Nemesis {
+			events = append(events, event{op.Time, func() { r.Cluster.Silence.FaultChanged(op.F, op.Time) }})
+		} else {
+			processes[op.Process], hasTimeouts = true, hasTimeouts || bytes.Contains(op.Error, []byte("timeout"))
+		}
+	}
+	rejections, start := jepsenlog.Rejections(store), jepsenlog.Start(store)
+	if start.IsZero() {
+		start, _ = jepsenlog.Span(store)
+	}
+	for _, e := range rejections {
+		if line, err := history.ReadResults(strings.NewReader(e.Message), jepsenlog.File); err == nil {
+			e.Line = string(line)
+		}
+		at := e.At.Sub(start)
+		over := len(h) > 0 && e.AfterInvocations && at > end-logSkewMax
+		if over {
+			at = end + logSkewMax // All requests have timed out by then.
+		}
+		events = append(events, event{at, func() { r.Advance(e.At.Sub(start)); r.Rejected(e, over) }})
+	}
+	slices.SortStableFunc(events, func(a, b event) int { return cmp.Compare(a.at, b.at) })
+	advance := func(to time.Duration) {
+		for ; len(events) > 0 && events[0].at <= to; events = events[1:] {
+			r.Advance(events[0].at)
+			events[0].apply()
+		}
+		r.Advance(to)
+	}
+	config := cluster.Config{Names: o.Nodes(), Timeout: o.RequestTimeout(), SetupTimeout: o.ClientTimeout, InitTimeout: initTimeout,
+		LateReplies: slices.Contains(o.Nemesis, nemesis.FaultPause)}
+	if exit != nil && !slices.Contains(config.Names, exit.node) { // The options of an imported run may be unknown.
+		config.Names = append(config.Names, exit.node)
+	}
+	r = cluster.NewReview(config, len(processes))
+	if hasTimeouts || len(rejections) > 0 || len(h) == 0 { // Otherwise every request got a reply.
+		err = eachClientMessage(store, h, func(e *journalEvent) {
+			if len(h) > 0 { // Without a history, the journal's times cannot be related to those of the log.
+				advance(e.at)
+			}
+			r.Sent(&e.message)
+		})
+	}
+	advance(1<<63 - 1)
+	if exit != nil {
+		r.Advance(lastServed(h, exit.node, o.NodeOf()))
+		r.Exited(exit.node, exit.status, exit.stderr)
+	}
+	return r, err
+}
+
+// eachClientMessage calls each for every message that was sent from or to a client, with its time in the history.
+func eachClientMessage(store string, h history.History, each func(*journalEvent)) error {
+	paths, err := journalFiles(store)
+	var j journal
+	if err = cmp.Or(err, eachEvent(paths, j.survey)); err != nil {
+		return err
+	}
+	start := originOf(announcedStart(store), j.latestStart(h), jvmOrigin())
+	return eachEvent(paths, func(e *journalEvent) error {
+		if e.at -= start.journal; !e.received && e.message.InvolvesClient() {
+			each(e)
+		}
+		return nil
+	})
+}
+
+func journalFiles(store string) ([]string, error) {
+	return filepath.Glob(filepath.Join(store, "net-journal", "*.fressian"))
+}
