@@ -61,6 +61,7 @@
 //     Maelstrom would ignore this node.
 //   - It encodes each line once, keeps integers exact, and never writes partial lines.
 //   - When the input ends, it handles and replies to everything that it has read before it exits.
+//   - After [Options.Stop], it rejects new requests, lets its service hand over its data, and exits in a bounded time.
 //
 // A node runs either live, on standard input and output ([Run]), or simulated, together with other nodes in one process
 // and in virtual time ([Simulate]). Its actors are the same in both cases.
