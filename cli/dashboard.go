@@ -94,7 +94,7 @@ func (c *runsServer) imported(run stored.Entry) (dir string) {
 
 // serveRuns implements `maelstrom serve`.
 func serveRuns(p *program.Program, args []string) error {
-	c := runsServer{program: p, first: program.Name() + " test -w echo --bin NODE"}
+	c := runsServer{program: p, first: program.Command(nil) + " test -w echo --bin NODE"}
 	flags := cmdline.NewFlagSet("serve")
 	c.declare(flags)
 	flags.StringVar(&c.store, "store", stored.DefaultStore, "`directory` in which runs are stored")

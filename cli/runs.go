@@ -45,7 +45,7 @@ func (c *runsCommand) cobra() *cobra.Command {
 				return errors.New("--port and --host require --web")
 			}
 			if c.web {
-				c.server.program, c.server.store, c.server.first = c.program, c.store, program.Name()+" test "+c.program.Workloads.Names()[0]
+				c.server.program, c.server.store, c.server.first = c.program, c.store, program.Command(nil)+" test "+c.program.Workloads.Names()[0]
 				return c.server.run()
 			}
 			all, err := c.stored()

@@ -92,7 +92,7 @@ func serveOne(s Service) *cobra.Command {
 			return cluster.Serve(ctx, cmd.Flags(), s, made.Service, options)
 		}
 		if isatty.IsTerminal(os.Stdin.Fd()) {
-			fmt.Fprintf(os.Stderr, "This node reads messages from stdin, one JSON object per line, starting with init. To run a cluster, use %s test %s.\n", program.Name(), s.Workload.Name)
+			fmt.Fprintf(os.Stderr, "This node reads messages from stdin, one JSON object per line, starting with init. To run a cluster, use %s test %s.\n", program.Command(nil), s.Workload.Name)
 		}
 		terminated, release := onTerminate()
 		defer release()

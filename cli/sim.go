@@ -193,7 +193,7 @@ func (c *simCommand) unused(flags *pflag.FlagSet) []string {
 	if o := c.options; o.Race && o.Bin == "" {
 		all = append(all, fmt.Sprintf("--race has no effect without --bin, because the simulator runs this program's actors in one goroutine. "+
 			"To use the race detector, run in the directory of the program's source: %s sim %s --race --bin . -- serve %[2]s, "+
-			"followed by the flags of the service.", program.Name(), o.Workload))
+			"followed by the flags of the service.", program.Command(nil), o.Workload))
 	}
 	for _, flag := range c.trace.Arguments(flags) {
 		switch {

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -64,14 +63,3 @@ func (p *Program) CompleteWorkload(_ *cobra.Command, args []string, _ string) ([
 	}
 	return nil, cobra.ShellCompDirectiveDefault
 }
-
-// Name returns the name by which the user invoked this program.
-func Name() string {
-	if strings.HasSuffix(filepath.Base(os.Args[0]), ".test") { // running under go test
-		return "eddy"
-	}
-	return os.Args[0]
-}
-
-// Command returns a shell command line that runs this program with the given arguments.
-func Command(args []string) string { return cmdline.Shell(append([]string{Name()}, args...)) }
