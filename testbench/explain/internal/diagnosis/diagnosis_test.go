@@ -182,6 +182,22 @@ func TestPartitionIsNamedOnlyIfAMessageWasLost(t *testing.T) {
 	}
 }
 
+func TestFaultsNamesOnlyWhatRerunsHaveShown(t *testing.T) {
+	h, messages := echoed(`{"type":"echo_ok","echo":"b","in_reply_to":1}`)
+	faults := []string{"loss", "pause", "reorder", "duplicate"}
+	for _, f := range faults {
+		h = append(h, history.Op{Index: len(h), Process: history.Nemesis, Type: history.Info, F: f})
+	}
+	failsRarely := func(o testbench.Options, _ testbench.Recorder) testbench.Outcome {
+		return testbench.Outcome{Results: checker.Results{Valid: checker.VerdictOf(!slices.Equal(o.Nemesis, faults[3:]))}}
+	}
+	out := outcomeOf(t, checker.Results{Net: &checker.Net{}}, h, messages...)
+	out.Options.Nemesis = faults
+	explainedWith(t, out, failsRarely).states("same way with --nemesis duplicate alone", "pass without --nemesis duplicate").omits("and also").omits("pause")
+	out.Results.Net.All.MsgCount = faultRunsMessagesMax / (2 * seedsWithoutFault)
+	explainedWith(t, out, failsRarely).states("without --nemesis pause", "by chance", "could not test --nemesis reorder and --nemesis duplicate")
+}
+
 func TestErrorOfAStoreIsNamedIfTheReplyHasItsCode(t *testing.T) {
 	for code, named := range map[string]bool{"20": true, "13": false} {
 		h, messages := echoed(`{"type":"error","code":` + code + `,"in_reply_to":1}`)

@@ -23,7 +23,7 @@ import (
 // seedsWithoutFault.
 const (
 	seedsWithoutFault    = 3
-	faultRunsMax         = 8
+	faultRunsMax         = 40
 	faultRunsMessagesMax = 200_000
 )
 
@@ -37,41 +37,49 @@ func (e *Explanation) addFaults() {
 	if net := d.out.Results.Net; net != nil && d.again != nil && !o.Ordered() && !d.out.Results.Stopped {
 		budget = min(faultRunsMax, faultRunsMessagesMax/max(1, net.All.MsgCount+net.Packets))
 	}
-	kills, killTested := d.Kills("", 0, d.shownBy()), false
-	for _, fault := range killFirst(o.Nemesis) {
-		if blames(cause, fault) || !d.injected(fault) || budget < seedsWithoutFault ||
-			fault == nemesis.FaultPartition && !d.mayHaveLostMessage() {
-			continue
+	kills := d.Kills("", 0, d.shownBy())
+	var unnecessary, undecided, remarks []string
+	for _, flag := range d.suspectedFaults(cause) {
+		switch d.rerun(keepFaults(o, func(f string) bool { return f != flag }), seedsWithoutFault, &budget) {
+		case checker.Valid:
+			e.Needs = append(e.Needs, flag)
+		case checker.Unknown:
+			undecided = append(undecided, flag)
+		case checker.Invalid:
+			unnecessary = append(unnecessary, flag)
 		}
-		without := o
-		without.Nemesis = slices.DeleteFunc(slices.Clone(o.Nemesis), func(f string) bool { return f == fault })
-		if d.passes(without, &budget) {
-			e.Needs = append(e.Needs, "--nemesis "+fault)
-		} else if fault == nemesis.FaultKill {
-			kills = nil
-		}
-		killTested = killTested || fault == nemesis.FaultKill
 	}
-	if without := o; o.Loss > 0 && !blames(cause, nemesis.FaultLoss) && budget >= seedsWithoutFault &&
-		d.mayHaveLostMessage() {
-		if without.Loss = 0; d.passes(without, &budget) {
-			e.Needs = append(e.Needs, "--p-loss")
-		}
+	if slices.Contains(unnecessary, killFlag) {
+		kills = nil
+	}
+	killTested := slices.Contains(e.Needs, killFlag)
+	// If a run fails with one fault alone, the runs without the others have passed by chance.
+	if flag := d.sufficientFault(slices.Concat(e.Needs, undecided), &budget); flag != "" {
+		e.Needs, undecided = slices.DeleteFunc(e.Needs, func(f string) bool { return f != flag }), nil
+		remarks = append(remarks, "a run fails in the same way with "+flag+" alone")
 	}
 	var needed, paused []string
 	for _, flag := range e.Needs {
 		needed = append(needed, "without "+flag)
 	}
 	if without := o; d.isUndetermined(cause) && e.suspect() == "" && len(d.out.Run.Pauses) > 0 &&
-		budget >= seedsWithoutFault && len(d.out.Results.Witnesses) >= recurrencesMin {
-		if without.Pauses = goroutines.PausesNever; d.passes(without, &budget) {
+		len(d.out.Results.Witnesses) >= recurrencesMin {
+		if without.Pauses = goroutines.PausesNever; d.rerun(without, seedsWithoutFault, &budget) == checker.Valid {
 			needed = append(needed, "with --pauses never, which hides most races between goroutines")
 			e.Needs, paused = append(e.Needs, "--pauses"), d.pausesDuringRequests()
 		}
 	}
-	var remarks []string
 	if len(needed) > 0 {
 		remarks = append(remarks, "this seed and the next two pass "+strings.Join(needed, ", and also "))
+	}
+	if len(needed) > 1 {
+		remarks = append(remarks, "a rare failure can also vanish by chance")
+	}
+	if len(needed) > 0 && len(undecided) > 0 {
+		remarks = append(remarks, "Eddy could not test "+listed(undecided))
+	}
+	if len(needed) > 0 && len(unnecessary) > 0 {
+		remarks = append(remarks, "the failure recurs without "+strings.Join(unnecessary, ", and also without "))
 	}
 	if len(paused) > 0 {
 		remarks = append(remarks, "around those requests, the simulator paused "+listed(paused))
@@ -86,6 +94,38 @@ func (e *Explanation) addFaults() {
 	if len(remarks) > 0 {
 		e.Text += " Faults: " + strings.Join(remarks, "; ") + "."
 	}
+}
+
+// A kind of fault is identified by its flag.
+const (
+	nemesisFlag = "--nemesis "
+	killFlag    = nemesisFlag + nemesis.FaultKill
+	lossFlag    = "--p-loss"
+)
+
+// suspectedFaults returns the kinds of fault that may have contributed to the failure, and that its cause does not name.
+func (d *diagnosis) suspectedFaults(cause *claim.Claim) (flags []string) {
+	for _, fault := range killFirst(d.out.Options.Nemesis) {
+		if !blames(cause, fault) && d.injected(fault) && (fault != nemesis.FaultPartition || d.mayHaveLostMessage()) {
+			flags = append(flags, nemesisFlag+fault)
+		}
+	}
+	if d.out.Options.Loss > 0 && !blames(cause, nemesis.FaultLoss) && d.mayHaveLostMessage() {
+		flags = append(flags, lossFlag)
+	}
+	if r := &d.out.Results; len(flags) > 1 && r.Stats.Valid == checker.Invalid && failedCheck(r) == statistics {
+		return nil // Any outage can leave a kind of operation without a success, so reruns would only show chance.
+	}
+	return flags
+}
+
+// keepFaults returns options with only some of their kinds of fault.
+func keepFaults(o testbench.Options, keep func(flag string) bool) testbench.Options {
+	o.Nemesis = slices.DeleteFunc(slices.Clone(o.Nemesis), func(f string) bool { return !keep(nemesisFlag + f) })
+	if !keep(lossFlag) {
+		o.Loss = 0
+	}
+	return o
 }
 
 // recurrencesMin is how often a failure must show in a run before pauses are tested. A rarer one is too likely to vanish
@@ -161,15 +201,51 @@ func (d *diagnosis) mayHaveLostMessage() bool {
 	return d.Run.Messages == "" || d.usesSockets() || !d.Covers(until) || d.Err != nil
 }
 
-// passes reports whether the runs with o's seed and the next few seeds are all
-// valid. It deducts each run from budget.
-func (d *diagnosis) passes(o testbench.Options, budget *int) bool {
-	for range seedsWithoutFault {
+// sufficientFault returns one of several kinds of fault with which alone the failure recurs, or "". It tries one seed
+// after the other for as long as the budget lasts.
+func (d *diagnosis) sufficientFault(flags []string, budget *int) string {
+	for o := d.out.Options; len(flags) > 1 && *budget > seedsWithoutFault; o.Seed++ {
+		for _, flag := range flags {
+			if d.rerun(keepFaults(o, func(f string) bool { return f == flag }), 1, budget) == checker.Invalid {
+				return flag
+			}
+		}
+	}
+	return ""
+}
+
+// rerun runs a number of seeds from o's on, and deducts each run from budget. It
+// returns Valid if all are valid, and Invalid if one fails the same checks as the
+// original run. Otherwise, or if the budget is too small, it returns Unknown.
+func (d *diagnosis) rerun(o testbench.Options, seeds int, budget *int) checker.Verdict {
+	if *budget < seeds {
+		return checker.Unknown
+	}
+	verdict := checker.Valid
+	for range seeds {
 		*budget--
-		if out := d.again(o, testbench.Discard{}); out.Err != nil || out.Results.Valid != checker.Valid {
-			return false
+		switch out := d.again(o, testbench.Discard{}); {
+		case out.Err == nil && out.Results.Valid == checker.Valid:
+		case out.Err == nil && failedCheck(&out.Results) == failedCheck(&d.out.Results):
+			return checker.Invalid
+		default:
+			verdict = checker.Unknown
 		}
 		o.Seed++
 	}
-	return true
+	return verdict
+}
+
+// statistics is the check that enough operations succeed.
+const statistics = "statistics"
+
+// failedCheck names the most serious check that a run has failed.
+func failedCheck(r *checker.Results) string {
+	switch {
+	case r.Workload != nil && r.Workload.Verdict() == checker.Invalid:
+		return "workload"
+	case len(r.Problems) > 0:
+		return r.Problems[0].Kind
+	}
+	return statistics
 }
