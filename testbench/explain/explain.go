@@ -1,9 +1,11 @@
 package explain
 
 import (
+	"eddy/internal/text/elide"
 	"eddy/testbench"
 	"eddy/testbench/explain/internal/diagnosis"
 	"eddy/trace"
+	"eddy/workload/report"
 )
 
 // Of explains a failed run whose files are in dir, and stores the text in
@@ -28,6 +30,6 @@ type Again func(o testbench.Options, to testbench.Recorder) testbench.Outcome
 func OfSimulated(open func() (*trace.Run, error), again Again, out *testbench.Outcome) (follow string) {
 	run, _ := open() // Even without the files, the results and the history are available.
 	e := diagnosis.Explain(run, again, out)
-	out.Meta.Cause = e.Text
+	out.Meta.Cause = elide.Paragraph(report.Printable(e.Text))
 	return e.Follow()
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/mattn/go-isatty"
 
 	"eddy/internal/lazy"
+	"eddy/internal/text/elide"
 	"eddy/internal/text/overload"
 	"eddy/workload/checker"
 )
@@ -456,11 +457,11 @@ func Missed(r checker.Results, meta Meta) (missed []string) {
 const pageWidth = 96
 
 // Paragraph writes a title followed by text, indented and wrapped at 96 columns. The argument bare is the title without
-// colour codes, and is used to measure its width.
+// colour codes, and is used to measure its width. A text of more than 3,000 bytes is shortened.
 func (p *Page) Paragraph(title, bare, text, indent string) {
 	line, width := indent+title, len(indent)+utf8.RuneCountInString(bare)
 	fresh := true
-	for word := range strings.FieldsSeq(text) {
+	for word := range strings.FieldsSeq(elide.Paragraph(text)) {
 		size := utf8.RuneCountInString(word)
 		if !fresh && width+1+size > pageWidth {
 			p.Line(line)

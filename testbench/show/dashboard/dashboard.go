@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/text/elide"
 	"eddy/testbench/stored"
 	"eddy/workload/report"
 )
@@ -59,11 +60,7 @@ func New(o Options) Player {
 	d.store <- o.Store
 	d.plays <- nil
 	d.imported <- make(map[string]string)
-	d.pages = template.Must(template.New("").Funcs(template.FuncMap{
-		"quote": func(arg string) string { return o.Quote([]string{arg}) }, "path": escaped, "size": size, "when": when, "kind": kind,
-		"figure":  figure,
-		"seconds": func(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) },
-	}).ParseFS(pageFiles, "pages.html"))
+	d.pages = parsePages(o.Quote)
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /{$}", d.list)
 	mux.HandleFunc("GET /compare", d.compare)
@@ -185,13 +182,28 @@ func (d *dashboard) withFiles(run stored.Entry) stored.Entry {
 // restricts a page to its own origin and forbids embedding it in a frame.
 const pagePolicy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
 
+// lineRunes is the length of an explanation in the list of runs.
+const lineRunes = 105
+
+func parsePages(quote func([]string) string) *template.Template {
+	return template.Must(template.New("").Funcs(template.FuncMap{
+		"quote": func(arg string) string { return quote([]string{arg}) }, "path": escaped, "size": size, "when": when, "kind": kind,
+		"line":    func(text string) string { return report.ClipRunes(text, lineRunes) },
+		"elide":   elide.Paragraph,
+		"figure":  figure,
+		"seconds": func(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) },
+	}).ParseFS(pageFiles, "pages.html"))
+}
+
 // show renders a page. It ignores write errors, which only mean that the
 // browser has disconnected.
 func (d *dashboard) show(w http.ResponseWriter, status int, page string, data any) {
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.Header().Set("Content-Security-Policy", pagePolicy)
 	w.WriteHeader(status)
-	_ = d.pages.ExecuteTemplate(w, page, data)
+	var html strings.Builder
+	_ = d.pages.ExecuteTemplate(&html, page, data)
+	_, _ = io.WriteString(w, report.Printable(html.String())) // HTML escaping leaves the characters that reverse text.
 }
 
 func (d *dashboard) fail(w http.ResponseWriter, status int, err error) {

@@ -1,0 +1,40 @@
+// Package elide bounds the length of a paragraph that quotes what a node has sent or printed.
+package elide
+
+import (
+	"fmt"
+	"strings"
+)
+
+// These lengths are in bytes.
+const (
+	// ParagraphMax is the length up to which a paragraph is left unchanged. Eddy's own sentences stay below it.
+	ParagraphMax = 3000
+
+	stringMax  = 800 // the longest text between two quotation marks in a paragraph that is too long
+	stringKept = 300 // how much of a longer one is kept
+)
+
+// Paragraph shortens a text that is too long. It first omits the middle of each long string, so that the sentences
+// around it remain, and then the middle of the whole text if that is necessary.
+func Paragraph(text string) string {
+	if len(text) <= ParagraphMax {
+		return text
+	}
+	parts := strings.Split(text, `"`)
+	for i, part := range parts {
+		if len(part) > stringMax {
+			parts[i] = middle(part, stringKept)
+		}
+	}
+	if text = strings.Join(parts, `"`); len(text) > ParagraphMax {
+		return middle(text, ParagraphMax/2)
+	}
+	return text
+}
+
+// middle keeps about the given number of bytes from the two ends of a text.
+func middle(text string, kept int) string {
+	head, tail := strings.ToValidUTF8(text[:kept/2], ""), strings.ToValidUTF8(text[len(text)-kept/2:], "")
+	return fmt.Sprintf("%s [%d bytes omitted] %s", head, len(text)-len(head)-len(tail), tail)
+}
