@@ -1,6 +1,7 @@
 package actor
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 
@@ -67,17 +68,23 @@ func (s *System) applyOverrides(actor string, o options) options {
 		for _, option := range override.options {
 			o = option(o)
 		}
-		if original.fixed == nil {
-			continue
-		}
+		fixed := cmp.Or(original.fixed, &fixedOptions{})
 		reject := func(setting, reason string) {
 			if !all {
 				s.inner.Report(&kernel.Event{Kind: kernel.EventOverrideRejected, Path: actor, Err: fmt.Errorf("the %s of %s is fixed: %s", setting, actor, reason)})
 			}
 		}
-		restoreFixed(&o.Capacity, original.Capacity, "mailbox", original.fixed.capacity, reject)
-		restoreFixed(&o.Overflow, original.Overflow, "overflow policy", original.fixed.overflow, reject)
-		restoreFixed(&o.OnDemand, original.OnDemand, "on-demand option", original.fixed.onDemand, reject)
+		restoreFixed(&o.Capacity, original.Capacity, "mailbox", fixed.capacity, reject)
+		restoreFixed(&o.Overflow, original.Overflow, "overflow policy", fixed.overflow, reject)
+		restoreFixed(&o.OnDemand, original.OnDemand, "on-demand option", fixed.onDemand, reject)
+		note := func(key string, changed bool) {
+			if changed && s.inner.OverrideChanged != nil {
+				s.inner.OverrideChanged(override.pattern, key)
+			}
+		}
+		note("mailbox", o.Capacity != original.Capacity)
+		note("overflow", o.Overflow != original.Overflow)
+		note("on-demand", o.OnDemand != original.OnDemand)
 	}
 	return o
 }

@@ -146,6 +146,8 @@ type Actors struct {
 	// DeepestWatched is like Deepest, but covers only the actors selected by [Actors.Watch]. If no actors are
 	// selected, it covers all of them.
 	DeepestWatched int
+	// Defaults lists the settings of --actor that equal the program's own, such as "a:mailbox=256;b:overflow=reject".
+	Defaults string
 
 	rejected int    // number of messages rejected by the actor named in Rejecting
 	watched  string // patterns, joined by [overrides.Separator]; a slice would make Actors incomparable

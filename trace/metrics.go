@@ -22,6 +22,8 @@ type MetricsLine struct {
 	ReaderBusy time.Duration `json:"reader_busy_ns,omitempty"`
 	// Overrides are the values of --actor that the node applies to these actors.
 	Overrides []string `json:"overrides,omitempty"`
+	// Defaults are those of their settings that have changed no actor, such as "gossip:mailbox=256".
+	Defaults []string `json:"defaults,omitempty"`
 	// Input is zero if no message had to wait for admission.
 	Input InputMetrics `json:"input,omitzero"`
 }

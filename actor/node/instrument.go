@@ -45,7 +45,7 @@ func Instrument() actor.SystemOption {
 			tracer.setName(s.Name(), s)
 			tracer.systemOption()(s)
 		}
-		overridesOption(o.Actors, false)(s)
+		overridesOption(o.Actors, instruments.effects, false)(s)
 		actor.WithObserver(logObserver{o.Log, s.Name})(s)
 		actor.WithWatchdog(watchdogTimeout)(s)
 	}

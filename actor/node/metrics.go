@@ -12,6 +12,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/internal/logcore"
+	"eddy/internal/actorkit/overrides"
 )
 
 // MetricsVariable is the name of the environment variable that sets the metrics interval, such as 1s, if
@@ -26,11 +27,12 @@ type instruments struct {
 	reader   *readerMeter    // nil if metrics are disabled
 	input    inputMeter      // nil if metrics are disabled
 	profiler *profiler       // nil before init, or if profiling is disabled
+	effects  overrides.Effects
 	log      *zap.Logger
 }
 
 func newInstruments(o Options) *instruments {
-	inst := &instruments{idSet: make(chan struct{}), log: o.Log}
+	inst := &instruments{idSet: make(chan struct{}), effects: overrides.NewEffects(o.Actors), log: o.Log}
 	interval := o.Metrics
 	if interval == 0 {
 		interval, _ = time.ParseDuration(os.Getenv(MetricsVariable)) // ignore a malformed value
@@ -52,12 +54,15 @@ func newInstruments(o Options) *instruments {
 	var input inputMetrics
 	inst.metering = actor.MeterTo(interval, func(interval time.Duration, actors []actor.Metrics) {
 		if id := inst.nodeID(); id != "" {
-			edge := zap.Skip()
+			edge, defaults := zap.Skip(), zap.Skip()
+			if settings := inst.effects.Defaults(); settings != nil {
+				defaults = zap.Strings("defaults", settings)
+			}
 			if input = inst.input.next(input); input != (inputMetrics{}) {
 				edge = zap.Reflect("input", input)
 			}
 			log.Info("metrics", zap.String("node", id), zap.Int64("interval_ns", int64(interval)),
-				zap.Int64("reader_busy_ns", int64(inst.reader.take())), edge, zap.Reflect("actors", actors), applied)
+				zap.Int64("reader_busy_ns", int64(inst.reader.take())), edge, zap.Reflect("actors", actors), applied, defaults)
 		}
 	})
 	return inst

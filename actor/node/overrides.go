@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"eddy/actor"
+	"eddy/actor/internal/kernel"
 	"eddy/internal/actorkit/overrides"
 )
 
@@ -22,9 +23,10 @@ func actorsFromEnv() []string {
 // overridesOption returns a system option that applies specs, the already validated [Options.Actors]. If forOutput is
 // true, the option is for the stdout actor's system, and skips the pattern **, which applies only to the service's
 // actors.
-func overridesOption(specs []string, forOutput bool) actor.SystemOption {
+func overridesOption(specs []string, effects overrides.Effects, forOutput bool) actor.SystemOption {
 	all, _ := overrides.ParseAll(specs)
 	return func(s *actor.System) {
+		kernel.SystemOf(s).OverrideChanged = effects.Changed
 		for _, o := range all {
 			if !forOutput || o.Pattern != overrides.Everything {
 				actor.WithOverride(o.Pattern, o.Options...)(s)
@@ -67,3 +69,7 @@ func (s *Simulated) Overridden() (paths, rejected []string) {
 	slices.Sort(paths)
 	return paths, s.spawns.rejected
 }
+
+// Defaults returns the settings in [Options.Actors] that have changed no actor so far, because they repeat the program's
+// own choice. Each has the form "gossip:mailbox=16".
+func (s *Simulated) Defaults() []string { return s.effects.Defaults() }

@@ -129,7 +129,7 @@ func newReplayedNode(request replay.Request, service Service, trace TraceOptions
 		}
 		var note recordingNote
 		_ = json.Unmarshal(r.replay.Note(), &note) // Without a note, all options have their defaults.
-		r.sys = actor.NewSystem("node", on, actor.WithObserver(nil), overridesOption(note.Actors, false), tracer.systemOption())
+		r.sys = actor.NewSystem("node", on, actor.WithObserver(nil), overridesOption(note.Actors, nil, false), tracer.systemOption())
 		in := newIngress(r.sys, zap.NewNop(), replayedOutput{tracer.newSendTracer(), r.replay.Elapsed}, service, &Reader{}, tracer)
 		in.node.lineMax = note.LineMax
 		in.node.now, in.node.recorded = r.replay.Elapsed, true

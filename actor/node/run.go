@@ -132,8 +132,8 @@ func clientTimeoutFromEnv(log *zap.Logger) time.Duration {
 // services can still reply while they stop. That system is not recorded for replay.
 func newLive(on actor.Executor, service Service, o Options, instruments *instruments) (in *ingress, output *actor.System) {
 	observer, tracer := actor.WithObserver(logObserver{o.Log, instruments.nodeID}), newTracer(o.Trace)
-	sys := actor.NewSystem("node", on, observer, withEdge, overridesOption(o.Actors, false), tracer.systemOption(), instruments.systemOption(), actor.WithWatchdog(watchdogTimeout))
-	output = actor.NewSystem("output", actor.Live(), observer, overridesOption(o.Actors, true), instruments.systemOption())
+	sys := actor.NewSystem("node", on, observer, withEdge, overridesOption(o.Actors, instruments.effects, false), tracer.systemOption(), instruments.systemOption(), actor.WithWatchdog(watchdogTimeout))
+	output = actor.NewSystem("output", actor.Live(), observer, overridesOption(o.Actors, instruments.effects, true), instruments.systemOption())
 	began := sys.Began()
 	now := func() time.Duration { return time.Since(began) }
 	stdout := spawnWriter(output, instruments.wrapOutput(o.Out), tracer, now, func(dest string, reply clientReply, now time.Duration) bool {

@@ -26,8 +26,9 @@ type Simulated struct {
 	out         func(Line) // receives each line of output
 	listOut     func(Line) // replaces out for lines with a shared list; see ShareLists
 	options     Options
-	spawns      *spawnLog // nil without Options.Actors
-	exitErr     error     // the error with which the node has exited, if known
+	spawns      *spawnLog         // nil without Options.Actors
+	effects     overrides.Effects // nil without Options.Actors
+	exitErr     error             // the error with which the node has exited, if known
 	killed      bool
 
 	input       simInput
@@ -59,6 +60,7 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 	observer := actor.WithObserver(events)
 	if len(o.Actors) > 0 {
 		s.spawns = &spawnLog{Observer: events, paths: make(map[string]bool)}
+		s.effects = overrides.NewEffects(o.Actors)
 		observer = actor.WithObserver(s.spawns)
 		_, s.exitErr = overrides.ParseAll(o.Actors)
 	}
@@ -66,8 +68,8 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 	if tracer != nil {
 		tracer.serviceTime = w.ServiceTime()
 	}
-	s.sys = actor.NewSystem(name, s.host, observer, withEdge, tracer.systemOption(), overridesOption(o.Actors, false))
-	s.output = actor.NewSystem(name+"/output", s.host, observer, overridesOption(o.Actors, true))
+	s.sys = actor.NewSystem(name, s.host, observer, withEdge, tracer.systemOption(), overridesOption(o.Actors, s.effects, false))
+	s.output = actor.NewSystem(name+"/output", s.host, observer, overridesOption(o.Actors, s.effects, true))
 	sends := tracer.newSendTracer()
 	write := func(l Line) {
 		if !s.in.node.mayWrite(l.Dest, l.reply, w.Elapsed()) {

@@ -20,6 +20,7 @@ import (
 	"eddy/cli/internal/runsize"
 	"eddy/cli/internal/scratch"
 	"eddy/cli/program"
+	"eddy/internal/actorkit/overrides"
 	"eddy/internal/setting"
 	"eddy/testbench"
 	"eddy/testbench/engine"
@@ -73,6 +74,24 @@ func (s *Set) At(values []string) Configuration {
 	}
 	s.known[key] = c
 	return c
+}
+
+// flagDefaults returns the defaults of the service's own flags --mailbox and --overflow, if the sweep varies them. Each
+// has the form of an actor setting, and follows a separator.
+func (s *Set) flagDefaults() (settings string) {
+	for _, a := range s.Axes {
+		if a.Flag != "mailbox" && a.Flag != "overflow" || s.Options.Bin != "" {
+			continue
+		}
+		flags := cmdline.NewFlagSet("service")
+		if of, err := s.Program.Services.Named(s.Options.Workload); err == nil && of.Flags != nil {
+			of.Flags(flags)
+		}
+		if f := flags.Lookup(a.Flag); f != nil {
+			settings += overrides.Separator + overrides.Everything + ":" + f.Name + "=" + f.DefValue
+		}
+	}
+	return settings
 }
 
 func (s *Set) settled(values []string) (c Configuration, err error) {

@@ -12,6 +12,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
+	"eddy/internal/actorkit/overrides"
 	"eddy/internal/text/overload"
 	"eddy/internal/text/redact"
 	"eddy/testbench/many"
@@ -174,6 +175,7 @@ func (r *Runs) take(row int, v many.Verdict, search *capacitySearch) {
 	run := sweep.Run{Seed: v.Seed, Figures: v.Figures, Failure: cmp.Or(v.Trouble, v.Failure), Finding: v.Finding, Busiest: v.Busiest, Types: v.Types}
 	run.Extra, run.Hottest, run.BusyShare = v.Extra, v.Hottest, v.BusyShare
 	run.Rejecting, run.DeepestWatched = v.Rejecting, new(v.DeepestWatched)
+	run.Defaults = strings.Trim(v.Defaults+r.Of.flagDefaults(), overrides.Separator)
 	run.Curve, run.Limit, run.GeneratorLimit = search.curve, search.limit, search.generator
 	if run.GoodputNote = search.goodput.note; search.goodput.measured {
 		run.Extra[goodputMetric] = search.goodput.perSecond

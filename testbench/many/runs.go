@@ -44,6 +44,7 @@ type Verdict struct {
 
 	Rejecting      string `json:"rejecting,omitempty"` // see [testbench.Actors]
 	DeepestWatched int    `json:"deepest_watched,omitempty"`
+	Defaults       string `json:"defaults,omitempty"`
 
 	// Unmatched is set if the run failed only because patterns of --actor matched no actor. See [Patterns].
 	Unmatched *Unmatched `json:"unmatched,omitempty"`
@@ -76,7 +77,7 @@ func Judge(seed uint64, out *testbench.Outcome) Verdict {
 		v.Error = out.Run.CommonError
 	}
 	v.Hottest, v.BusyShare = out.Run.Actors.Hottest, out.Run.Actors.BusyShare
-	v.Rejecting, v.DeepestWatched = out.Run.Actors.Rejecting, out.Run.Actors.DeepestWatched
+	v.Rejecting, v.DeepestWatched, v.Defaults = out.Run.Actors.Rejecting, out.Run.Actors.DeepestWatched, out.Run.Actors.Defaults
 	if out.Run.Actors.Refused > 0 {
 		v.Busiest = out.Run.Actors.Busiest
 	}

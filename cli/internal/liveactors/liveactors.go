@@ -46,7 +46,8 @@ func Read(out *testbench.Outcome, actorFlags []string) {
 			out.Run.Actors.Hottest, out.Run.Actors.BusyShare = most.Path, most.BusyShare()
 		}
 		if len(actorFlags) > 0 {
-			seen.Paths = configurable(run)
+			seen = configurable(run)
+			out.Run.Actors.Defaults = seen.Defaults()
 			for _, log := range run.Logs {
 				seen.Rejected = append(seen.Rejected, rejections(log)...)
 			}
@@ -55,23 +56,25 @@ func Read(out *testbench.Outcome, actorFlags []string) {
 	out.NoteOverrides(seen.Check(actorFlags))
 }
 
-// configurable returns the paths of the actors whose nodes apply --actor. Other programs may log metrics too, with
+// configurable describes the actors whose nodes apply --actor. Other programs may log metrics too, with
 // package zaplog. Nodes that were built with release 97b6acb6 or earlier do not list their overrides, and are recognised
 // by the actor that writes their output.
-func configurable(run *trace.Run) []string {
+func configurable(run *trace.Run) (seen overrides.Seen) {
 	paths, hasWriter := map[string]bool{}, map[string]bool{}
 	_ = run.EachMetricsLine(func(line *trace.MetricsLine) error { // A log that cannot be read has no metrics.
 		if slices.ContainsFunc(line.Actors, func(m actor.Metrics) bool { return m.Path == trace.Stdout }) {
 			hasWriter[line.Node] = true
 		}
 		if len(line.Overrides) > 0 || hasWriter[line.Node] {
+			seen.AddDefaults(line.Defaults)
 			for _, m := range line.Actors {
 				paths[m.Path] = true
 			}
 		}
 		return nil
 	})
-	return slices.Sorted(maps.Keys(paths))
+	seen.Paths = slices.Sorted(maps.Keys(paths))
+	return seen
 }
 
 // readerBusy returns the utilisation of the busiest stdin reader, in the intervals that end in the range (from, to].

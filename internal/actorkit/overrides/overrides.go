@@ -135,6 +135,9 @@ func CheckLive(texts []string) error {
 type Seen struct {
 	Paths    []string // the paths of all actors that were spawned, with duplicates
 	Rejected []string // the reasons why overrides were rejected
+
+	defaults    []string
+	hasDefaults bool // AddDefaults has been called
 }
 
 // ErrNotApplied reports that no node of a run had actors that overrides can reach.

@@ -302,7 +302,7 @@ func (s *Session) result() testbench.Run {
 		for _, n := range s.nodes {
 			n.noteActors()
 		}
-		run.Err = s.seen.Check(s.config.overrides)
+		run.Err, run.Actors.Defaults = s.seen.Check(s.config.overrides), s.seen.Defaults()
 	}
 	run.Violations = s.violations(&run)
 	if !run.Interrupted {

@@ -103,7 +103,18 @@ func (s Sweep) actorGroups() (groups [][]int) {
 	return groups
 }
 
-// simpler orders rows that perform equally: the row that changes the fewest settings comes first, then the smaller
+// departures returns the number of a row's actor settings that are not known to be the program's defaults.
+func (s Sweep) departures(row int) int {
+	r := &s.Rows[row]
+	settings, _ := s.split(r)
+	return len(slices.DeleteFunc(settings, func(x actorSetting) bool {
+		return len(r.Seeds) > 0 && !slices.ContainsFunc(r.Seeds, func(run Run) bool {
+			return !slices.Contains(strings.Split(run.Defaults, overrides.Separator), x.pattern+":"+x.key+"="+x.value)
+		})
+	}))
+}
+
+// simpler orders rows by their settings: the row that has the fewest settings comes first, then the smaller
 // mailbox, and then the policy reject and a goroutine for each actor, which are the defaults of package actor.
 func (s Sweep) simpler(i, j int) int {
 	a, _ := s.split(&s.Rows[i])

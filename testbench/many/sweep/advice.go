@@ -55,7 +55,7 @@ func (w *writer) recommend(p *preference) string {
 	}
 	tied := slices.DeleteFunc(slices.Clone(valid), func(i int) bool { return p.rank[i] > 1 })
 	var sentences []string
-	var cost string
+	var cost, caveat string
 	flawed := w.flawed(p.order, names.short)
 	switch {
 	case len(tied) == len(p.order) && !p.effective():
@@ -69,11 +69,14 @@ func (w *writer) recommend(p *preference) string {
 		if p.effective() {
 			cost = w.cost(best, valid[1:], nil, names.short)
 		}
-		sentences = append(sentences, "Use "+names.full(best)+".", flawed)
+		sentences = append(sentences, "Use "+w.choice(best, names)+".", flawed)
 		if len(rest) > 0 {
 			sentences = append(sentences, fmt.Sprintf("With %s, %s.", names.short(rest[0]), w.drawbacks(p, rest[0], cost == "")))
 		}
 		sentences = append(sentences, cost, w.equals(p, valid, tied, names))
+		if !slices.ContainsFunc(p.order, func(i int) bool { return w.departures(i) == 0 }) {
+			caveat = "The program's default may be as good: no row is known to have it."
+		}
 		if p.varied[keyOverflow] && p.varied[keyMailbox] && !w.Rows[best].rejects() {
 			sentences = append(sentences, "The overflow policy has no effect while no mailbox overflows.")
 		}
@@ -90,10 +93,19 @@ func (w *writer) recommend(p *preference) string {
 			sentences = append(sentences, "Try larger mailboxes.")
 		}
 	}
+	sentences = append(sentences, caveat)
 	if w.Goal.beyond(&w.Rows[best]) > 0 {
 		sentences = append(sentences, fmt.Sprintf("With %s, the cluster %s.", names.short(best), w.misses(best)))
 	}
 	return paragraph(sentences...)
+}
+
+// choice names a row that is recommended.
+func (w *writer) choice(row int, names rowNames) string {
+	if settings, _ := w.split(&w.Rows[row]); len(settings) > 0 && w.departures(row) == 0 {
+		return names.full(row) + ", which is the default"
+	}
+	return names.full(row)
 }
 
 // equals returns a sentence about a valid row that may overflow less than the first one, or else about the rows that
@@ -161,7 +173,7 @@ func (w *writer) noDifference(p *preference, names rowNames) string {
 			measured = append(measured, f.noun())
 		}
 	}
-	runs, simplest := report.Plural(w.Rows[p.order[0]].Runs, "run", "runs"), names.full(p.order[0])+"."
+	runs, simplest := report.Plural(w.Rows[p.order[0]].Runs, "run", "runs"), w.choice(p.order[0], names)+"."
 	filled := ""
 	if p.varied[keyMailbox] && p.smallest > 0 && p.deepest > p.smallest {
 		filled = fmt.Sprintf(", although up to %d messages were queued", p.deepest)

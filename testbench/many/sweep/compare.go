@@ -1,10 +1,13 @@
 package sweep
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
 	"strings"
+
+	"eddy/workload/report"
 )
 
 // change compares one metric of two rows, such as the same row in an earlier and a later sweep. If the runs of both
@@ -36,34 +39,114 @@ func change(before, now *Row, f Figure) contrast {
 	return c
 }
 
-// Against returns a table that compares each row with the same row of an earlier sweep. Each line shows the metrics
-// before and after, and whether the difference is significant. The probability that any of the reported differences is
-// spurious is at most 5%.
+// Against compares each row with the same row of an earlier sweep. The text begins with what got worse, and its tables
+// show every metric that has changed. The probability that any of the significant differences is spurious is at most 5%.
 func (s Sweep) Against(earlier Sweep) string {
+	both, added := s.matching(earlier)
+	_, removed := earlier.matching(s)
+	metrics := s.revisions(both)
+	var nouns [trends][]string
+	var notes string
+	for _, rows := range both {
+		before, now := rows[0], rows[1]
+		for _, n := range validity(before, now) {
+			notes += wrapped(n.line(s.label(now), tableWidth), "  ")
+		}
+		if now.flaws() > before.flaws() {
+			nouns[worse] = []string{"correctness"}
+		}
+	}
+	for _, m := range metrics {
+		nouns[m.trend] = append(nouns[m.trend], m.figure.noun())
+	}
+	list := func(title string, items []string) string {
+		if len(items) == 0 {
+			return ""
+		}
+		return wrapped(report.OneLine(title+": "+listed(items, "and")+"."), "  ")
+	}
+	text, tables := "Nothing was compared, because no configuration is in both benchmarks.\n", ""
+	if len(both) > 0 {
+		text = cmp.Or(list("Got worse", nouns[worse]), "Nothing got significantly worse.\n") +
+			list("Looks worse, but more --seeds are needed to tell", nouns[doubtful]) + list("Got better", nouns[better])
+		var omitted []string
+		tables, omitted = s.revisionTables(both, metrics)
+		notes += list("Not shown, and without a significant change", omitted)
+	}
+	const warning = "Warning: the flags differ, and only the %s benchmark had"
+	return text + list(fmt.Sprintf(warning, "earlier"), earlier.flagsBeyond(s)) + list(fmt.Sprintf(warning, "later"), s.flagsBeyond(earlier)) +
+		tables + notes + list("Only in the earlier benchmark", removed) + list("Only in the later benchmark", added)
+}
+
+// unmatchedMax is the number of configurations that a comparison names if only one of the sweeps has them.
+const unmatchedMax = 20
+
+// matching pairs each row of another sweep with the same row of s, and names the rows that only s has.
+func (s Sweep) matching(other Sweep) (both [][2]*Row, unmatched []string) {
 	points := make(map[string]*Row)
-	for _, i := range earlier.made() {
-		points[earlier.key(earlier.Rows[i])] = &earlier.Rows[i]
+	for _, i := range other.made() {
+		points[other.key(other.Rows[i])] = &other.Rows[i]
 	}
-	var both [][2]*Row
-	notes, alone := "", 0
 	for _, i := range s.made() {
-		if before := points[s.key(s.Rows[i])]; before != nil {
-			both = append(both, [2]*Row{before, &s.Rows[i]})
-			for _, n := range validity(before, &s.Rows[i]) {
-				notes += wrapped(n.line(s.label(&s.Rows[i]), tableWidth), "  ")
-			}
+		if r := points[s.key(s.Rows[i])]; r != nil {
+			both = append(both, [2]*Row{r, &s.Rows[i]})
 		} else {
-			alone++
+			unmatched = append(unmatched, cmp.Or(s.label(&s.Rows[i]), "the default flags"))
 		}
 	}
-	var columns []column
-	for a, axis := range s.Axes {
-		c := column{heading: axis.Flag, left: true, wraps: true}
-		for _, rows := range both {
-			c.cells = append(c.cells, rows[1].Values[a])
-		}
-		columns = append(columns, c)
+	if more := len(unmatched) - unmatchedMax; more > 0 {
+		unmatched = append(unmatched[:unmatchedMax], fmt.Sprint(more, " more"))
 	}
+	return both, unmatched
+}
+
+// flagsBeyond returns the arguments that only s has, except for those that select its rows.
+func (s Sweep) flagsBeyond(other Sweep) []string {
+	theirs := other.flags()
+	return slices.DeleteFunc(s.flags(), func(flag string) bool {
+		name, _, _ := strings.Cut(flag, "=")
+		return theirs == nil || slices.Contains(theirs, flag) || slices.Contains([]string{"--vary", "--vary-test", "--config"}, name)
+	})
+}
+
+// flags returns the arguments of the command, with each value attached to its flag, and "-- " before those of the nodes.
+func (s Sweep) flags() (all []string) {
+	prefix, previous := "", ""
+	for _, arg := range s.Command {
+		switch {
+		case arg == "--":
+			prefix, arg = "-- ", ""
+		case previous == "--config" || strings.HasPrefix(previous, "-") && !strings.Contains(previous, "=") && !strings.HasPrefix(arg, "-"):
+			all[len(all)-1] += "=" + arg
+			arg = ""
+		default:
+			all = append(all, prefix+arg)
+		}
+		previous = arg
+	}
+	return all
+}
+
+// trend classifies the change in a metric. The more important ones come first.
+type trend int
+
+const (
+	worse    trend = iota
+	doubtful       // much worse, but not significantly
+	better
+	flat
+	trends
+)
+
+// revision is the change in one metric, with the most important trend of any row.
+type revision struct {
+	figure Figure
+	trend  trend
+	column
+}
+
+// revisions compares pairs of rows in every metric, and returns the metrics in the order of their trends.
+func (s Sweep) revisions(both [][2]*Row) (all []revision) {
 	figures, changes := s.important(), make(map[Figure][]contrast)
 	var chances []float64
 	for _, f := range figures {
@@ -75,42 +158,65 @@ func (s Sweep) Against(earlier Sweep) string {
 		}
 	}
 	limit, _ := holm(chances, chance)
-	for n, f := range figures {
-		c := column{heading: f.heading(), left: true}
+	for _, f := range figures {
+		r := revision{f, flat, column{heading: f.heading(), left: true}}
 		for i, rows := range both {
-			c.cells = append(c.cells, changed(f, rows[0].typical(f), rows[1].typical(f), changes[f][i], limit))
+			cell, t := changed(f, rows[0].typical(f), rows[1].typical(f), changes[f][i], limit)
+			r.cells, r.trend = append(r.cells, cell), min(r.trend, t)
 		}
-		if n > 0 && least(append(columns, c)) > tableWidth {
-			break
+		all = append(all, r)
+	}
+	slices.SortStableFunc(all, func(a, b revision) int { return cmp.Compare(a.trend, b.trend) })
+	return all
+}
+
+// revisionTables returns as many tables as the metrics that have changed need. The other metrics fill the last one, and
+// omitted names those that do not fit.
+func (s Sweep) revisionTables(both [][2]*Row, metrics []revision) (text string, omitted []string) {
+	var columns []column
+	for a, axis := range s.Axes {
+		c := column{heading: axis.Flag, left: true, wraps: true}
+		for _, rows := range both {
+			c.cells = append(c.cells, rows[1].Values[a])
 		}
 		columns = append(columns, c)
 	}
-	text := notes
-	if len(both) > 0 {
-		text = aligned(columns) + notes
+	for n, m := range metrics {
+		switch fits := n == 0 || least(append(columns, m.column)) <= tableWidth; {
+		case fits && omitted == nil:
+			columns = append(columns, m.column)
+		case m.trend == flat:
+			omitted = append(omitted, m.figure.noun())
+		default:
+			text += "\n" + aligned(columns)
+			columns = append(columns[:len(s.Axes)], m.column)
+		}
 	}
-	if alone > 0 {
-		text += fmt.Sprintf("  configurations missing from the earlier sweep: %d\n", alone)
-	}
-	return text
+	return text + "\n" + aligned(columns), omitted
 }
 
 // changed describes a change in a metric. The change is significant if its p-value is at most limit.
-func changed(f Figure, before, now float64, c contrast, limit float64) string {
+func changed(f Figure, before, now float64, c contrast, limit float64) (string, trend) {
 	switch {
 	case c.n == 0 || math.IsNaN(before) || math.IsNaN(now):
-		return "-"
+		return "-", flat
 	case c.same():
-		return number(now) + " same"
+		return number(now) + " same", flat
 	}
 	text := fmt.Sprintf("%s → %s ", number(before), number(now))
-	switch {
-	case c.chance() > limit:
-		return text + "unsure"
-	case c.mean > 0 == about[f].rises:
-		return text + "better"
+	worseBy := (now + about[f].step) / (before + about[f].step)
+	if about[f].rises {
+		worseBy = 1 / worseBy
 	}
-	return text + "worse"
+	switch {
+	case c.chance() > limit && (worseBy >= large || f.bursty() && before == 0):
+		return text + "unsure", doubtful
+	case c.chance() > limit:
+		return text + "unsure", flat
+	case c.mean > 0 == about[f].rises:
+		return text + "better", better
+	}
+	return text + "worse", worse
 }
 
 func validity(before, now *Row) []note {

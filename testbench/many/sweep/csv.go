@@ -138,10 +138,10 @@ func SeedsFile(path string) string {
 }
 
 // These are the columns of the seeds file that are neither flags nor metrics.
-const seedColumn, invalidColumn, findingColumn = "seed", "invalid", "finding"
+const seedColumn, invalidColumn, findingColumn, defaultsColumn = "seed", "invalid", "finding", "defaults"
 
 // WriteSeeds writes a CSV file with a row for each run. The row holds the flags, the seed, the metrics and, for an
-// invalid run, the reason. If any run has a finding, the last column holds the findings.
+// invalid run, the reason. Columns for findings and for [Run.Defaults] follow if any run needs them.
 func (s Sweep) WriteSeeds(w io.Writer) error {
 	out := csv.NewWriter(w)
 	header := append(s.header()[:len(s.Axes)], seedColumn)
@@ -151,6 +151,10 @@ func (s Sweep) WriteSeeds(w io.Writer) error {
 	findings := slices.ContainsFunc(s.Rows, func(r Row) bool { return len(r.Found) > 0 })
 	if findings {
 		header = append(header, findingColumn)
+	}
+	defaults := slices.ContainsFunc(s.Rows, func(r Row) bool { return len(r.Seeds) > 0 && r.Seeds[0].Defaults != "" })
+	if defaults {
+		header = append(header, defaultsColumn)
 	}
 	invalidAt := len(s.Axes) + 1 + int(indexed)                    // Released columns keep their positions.
 	_ = out.Write(slices.Insert(header, invalidAt, invalidColumn)) // out.Error reports any error below.
@@ -162,6 +166,9 @@ func (s Sweep) WriteSeeds(w io.Writer) error {
 			}
 			if findings {
 				record = append(record, run.Finding)
+			}
+			if defaults {
+				record = append(record, run.Defaults)
 			}
 			_ = out.Write(asText(slices.Insert(record, invalidAt, run.Failure)))
 		}
@@ -190,7 +197,7 @@ func (s *Sweep) addSeeds(r io.Reader) error {
 		if run.Seed, err = strconv.ParseUint(cells[seedColumn], 10, 64); err != nil {
 			return fmt.Errorf("%s is %q: expected an integer", seedColumn, cells[seedColumn])
 		}
-		run.Failure, run.Finding = cells[invalidColumn], cells[findingColumn]
+		run.Failure, run.Finding, run.Defaults = cells[invalidColumn], cells[findingColumn], cells[defaultsColumn]
 		for f, a := range about {
 			x := math.NaN()
 			if text := cells[a.column]; text != "" {

@@ -131,6 +131,7 @@ type Run struct {
 	// DeepestWatched is the greatest depth reached by a mailbox whose settings the configuration changes. It is nil if
 	// that is unknown.
 	DeepestWatched *int
+	Defaults       string // the actor settings that equal the program's own; see [testbench.Actors]
 
 	// These fields are set only by a capacity search. In that case Figures comes from the run with the highest rate
 	// that stayed within the bounds.

@@ -71,7 +71,8 @@ func (s Sweep) prefer(rows []int, allowed float64) preference {
 			scores[f][i] = s.score(i, f)
 		}
 	}
-	for left := slices.SortedStableFunc(slices.Values(rows), s.simpler); len(left) > 0; {
+	defaultFirst := func(i, j int) int { return cmp.Or(cmp.Compare(s.departures(i), s.departures(j)), s.simpler(i, j)) }
+	for left := slices.SortedStableFunc(slices.Values(rows), defaultFirst); len(left) > 0; {
 		best, removedBy := slices.Clone(left), make(map[int]Figure)
 		for _, f := range criteria {
 			score, cut := scores[f], math.Inf(1)

@@ -176,7 +176,7 @@ func TestOnlyChangesBeyondNoiseCount(t *testing.T) {
 	} {
 		before, now := Row{}, Row{}
 		before.Figures[MessagesPerOp], now.Figures[MessagesPerOp] = c.before, c.now
-		if got := changed(MessagesPerOp, c.before.Mean, c.now.Mean, change(&before, &now, MessagesPerOp), chance); got != c.want {
+		if got, _ := changed(MessagesPerOp, c.before.Mean, c.now.Mean, change(&before, &now, MessagesPerOp), chance); got != c.want {
 			t.Errorf("%v, then %v: %s, want %s", c.before, c.now, got, c.want)
 		}
 	}
@@ -203,7 +203,7 @@ func TestComparisonFindsPointsByTheirFlags(t *testing.T) {
 	now.Rows[0] = sampled([]string{"100ms"}, figured(1, 150, 300), figured(1.1, 151, 310), figured(1.2, 155, 290))
 	now.Rows = append(now.Rows, sampled([]string{"9s"}, figured(1, 1, 1)))
 	text := now.Against(earlier)
-	for _, want := range []string{"2.10 → 1.10 better", "same", "1 of 2 invalid: values lost (seed 2)", "configurations missing from the earlier sweep: 1"} {
+	for _, want := range []string{"2.10 → 1.10 better", "same", "1 of 2 invalid: values lost (seed 2)", "Only in the later benchmark: interval=9s.", "Only in the earlier benchmark: interval=50ms."} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %q in\n%s", want, text)
 		}

@@ -1,0 +1,60 @@
+package overrides
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// Effects tracks which settings of a node's overrides have changed an actor. The others only repeat what the program
+// chooses by itself. Any goroutine may use it.
+type Effects map[[2]string]effect // by pattern and key
+
+type effect struct {
+	setting string        // such as "gossip:mailbox=16"
+	changed chan struct{} // holds a token once the setting has changed an actor
+}
+
+// NewEffects returns the tracker for a list of valid overrides.
+func NewEffects(texts []string) Effects {
+	effects := make(Effects)
+	all, _ := ParseAll(texts)
+	for _, o := range all {
+		for setting := range strings.SplitSeq(o.Text[strings.LastIndexByte(o.Text, ':')+1:], ",") {
+			if key, value, _ := strings.Cut(strings.TrimSpace(setting), "="); key != "service-time" {
+				effects[[2]string{o.Pattern, key}] = effect{o.Pattern + ":" + key + "=" + cmp.Or(value, "true"), make(chan struct{}, 1)}
+			}
+		}
+	}
+	return effects
+}
+
+// Changed records that a setting has changed an actor.
+func (e Effects) Changed(pattern, key string) {
+	select {
+	case e[[2]string{pattern, key}].changed <- struct{}{}:
+	default:
+	}
+}
+
+// Defaults returns the settings that have changed no actor so far, sorted.
+func (e Effects) Defaults() (settings []string) {
+	for _, key := range slices.SortedFunc(maps.Keys(e), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) }) {
+		if len(e[key].changed) == 0 {
+			settings = append(settings, e[key].setting)
+		}
+	}
+	return settings
+}
+
+// AddDefaults adds a node's result of [Effects.Defaults].
+func (s *Seen) AddDefaults(settings []string) {
+	if !s.hasDefaults {
+		s.hasDefaults, s.defaults = true, slices.Clone(settings)
+	}
+	s.defaults = slices.DeleteFunc(s.defaults, func(x string) bool { return !slices.Contains(settings, x) })
+}
+
+// Defaults returns the settings that have changed no actor of any node, joined by [Separator].
+func (s *Seen) Defaults() string { return strings.Join(s.defaults, Separator) }

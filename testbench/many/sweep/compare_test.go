@@ -1,0 +1,72 @@
+package sweep
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+)
+
+func TestComparisonBeginsWithWhatGotWorseAndShowsEveryChange(t *testing.T) {
+	values := []string{"128", "256"}
+	before := onProcesses(random(), 0.01, linkMailbox, values)
+	after := onProcesses(random(), 0.01, linkMailbox, values,
+		metrics{RefusedMessages: 504, MessagesPerOp: 1, RequestP99Ms: 2}, metrics{PeakMiB: 86, PerSecond: 500, DeepestMailbox: 77})
+	text := strings.Join(strings.Fields(after.Against(before)), " ")
+	first, _, _ := strings.Cut(text, ".")
+	for _, want := range []string{"Got worse", "rejected", "memory", "throughput", "deepest mailbox"} {
+		if !strings.Contains(first, want) {
+			t.Errorf("%q is missing in %q", want, first)
+		}
+	}
+	if strings.Count(text, " worse ") != 4 || strings.Count(text, " better ") != 2 || !strings.Contains(text, "0 → 504 worse") ||
+		!strings.Contains(text, "Not shown") {
+		t.Error(after.Against(before))
+	}
+	if text := before.Against(before); !strings.HasPrefix(text, "Nothing got significantly worse.\n\n") {
+		t.Error(text)
+	}
+}
+
+func TestComparisonNamesABurstAndANewFailure(t *testing.T) {
+	before, after := onProcesses(random(), 0.01, "mailbox", []string{"1"}), onProcesses(random(), 0.01, "mailbox", []string{"1"})
+	runs := after.Rows[0].Seeds
+	runs[0].Figures[RefusedMessages], runs[1].Failure = 40, "values lost"
+	after.Rows[0] = Collect(after.Rows[0].Values, runs)
+	if text := after.Against(before); !strings.HasPrefix(text, "Got worse: correctness.\nLooks worse") || !strings.Contains(text, "0 → 10 unsure") {
+		t.Error(text)
+	}
+}
+
+func TestComparisonWarnsOfDifferentFlags(t *testing.T) {
+	before, after := example(), example()
+	before.Command = []string{"broadcast", "--rate=5", "--vary", "a=1,2", "--config", "--ack none", "--", "--strategy", "flood"}
+	after.Command = []string{"broadcast", "--vary", "a=1", "--rate=5", "--", "--strategy=flood"}
+	if text := after.Against(before); strings.Contains(text, "Warning") {
+		t.Error(text)
+	}
+	after.Command = []string{"broadcast", "--rate=6", "--", "--strategy", "batch"}
+	if text := strings.Join(strings.Fields(after.Against(before)), " "); !strings.Contains(text, "earlier benchmark had: --rate=5 and -- --strategy=flood.") ||
+		!strings.Contains(text, "later benchmark had: --rate=6 and -- --strategy=batch.") {
+		t.Error(text)
+	}
+}
+
+func TestTheDefaultWinsAmongEqualsAlsoInAStoredSweep(t *testing.T) {
+	build := func() Sweep {
+		return onProcesses(random(), 0.002, linkMailbox, []string{"1", "64", "256"}, metrics{RefusedMessages: 369})
+	}
+	s, stored := build(), build()
+	if text := s.Headline(); !strings.HasSuffix(text, "The program's default may be as good: no row is known to have it.") {
+		t.Error(text)
+	}
+	for i := range s.Rows[2].Seeds {
+		s.Rows[2].Seeds[i].Defaults = linkMailbox + "=256"
+	}
+	var seeds bytes.Buffer
+	if err := s.WriteSeeds(&seeds); err != nil || stored.addSeeds(&seeds) != nil {
+		t.Fatal("cannot store the runs", err)
+	}
+	if text := stored.Headline(); !strings.HasPrefix(text, "Use mailbox=256 for gossip/link/*, which is the default.") || !strings.HasSuffix(text, "64 is no better.") {
+		t.Error(text)
+	}
+}
