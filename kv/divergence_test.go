@@ -275,3 +275,16 @@ func TestBackupsOfStoppedNodesWaitForTheLatestWithoutRecover(t *testing.T) {
 		c.expectValue(fmt.Sprint(len(c.IDs)), majority...)
 	}
 }
+
+// Both clusters have had one election, and the longer log has none of the entries of the shorter one left.
+func TestCompactedLogOfAnotherClusterIsNotTakenForALaterOne(t *testing.T) {
+	c, other := newDiskCluster(t, 1, 3), newDiskCluster(t, 2, 3)
+	for range 30 {
+		other.must("n1", write("1", "2"))
+	}
+	backups := c.backUpAll()
+	backups["n1"] = other.backUp("n1")
+	c.startFrom(backups, c.IDs...)
+	c.expectValue("1", "n2", "n3")
+	c.expectRejection("another history", "n1")
+}
