@@ -105,7 +105,8 @@ var kvHunt = strings.Fields("--node-count 5 --concurrency 4n --rate 50 --time-li
 
 var kvBugs = []service.Bug{
 	bug(kv.StaleLocalRead, "a node serves reads from its own state, which may be stale", small),
-	under(bug(kv.VoteTwice, "a vote counts twice", small), "--nemesis partition --nemesis-interval 1"),
+	// With a disk, terms are random, so two leaders would not share one.
+	under(bug(kv.VoteTwice, "a vote counts twice", "--snapshot-every 5 --snapshot-behind 1"), "--nemesis partition --nemesis-interval 1"),
 	under(bug(kv.NoTruncation, "a follower keeps entries that conflict with the leader's", "--data d --disk-latency 2ms"), "--rate 200 --nemesis partition,kill --nemesis-interval 0.7"),
 	bug(kv.OlderTermByCounting, "a leader commits entries of older terms by counting replicas (figure 8 of the Raft paper)", small),
 	bug(kv.CASTwice, "a command that is in the log twice is applied twice", small),
