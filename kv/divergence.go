@@ -9,8 +9,9 @@ import (
 )
 
 // Two replicas have different histories if one log cannot contain the committed entries of both. That happens if a
-// journal comes from another cluster or from before a rollback, or if a survey ended without the only peer that had some
-// committed entries. Raft assumes that it cannot happen: the library would panic, or would keep two different stores.
+// journal comes from another cluster or from before a rollback, or if a survey ended without the only peer that had
+// some committed entries. Raft assumes that it cannot happen: the library would panic, or would keep two different
+// stores.
 //
 // Replicas with a disk therefore compare their histories in the survey, before they exchange any Raft message. A peer
 // with another history is foreign, and only gets queries, so neither its term nor its log has any effect. A starting

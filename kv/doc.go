@@ -33,8 +33,8 @@
 //	migrate.go     imports the first release's log, which was stored in a different file
 //
 // The replica's own code is in start.go, in receive.go for messages from peers, in handover.go for an orderly stop, and
-// in three files for nodes with a disk: recovery.go acts on the survey, legacy.go surveys peers of earlier releases, and
-// divergence.go keeps replicas with different histories apart.
+// in three files for nodes with a disk: recovery.go acts on the survey, legacy.go surveys peers of earlier releases,
+// and divergence.go keeps replicas with different histories apart.
 //
 // # State
 //

@@ -16,8 +16,8 @@ import (
 // the entries, it survives compaction.
 //
 // Raft assumes that two entries with the same position are equal. If terms were consecutive, that would be false for
-// two clusters, and for the logs from before and after a rollback. A replica with a disk therefore campaigns in a random
-// term; see drawTerm.
+// two clusters, and for the logs from before and after a rollback. A replica with a disk therefore campaigns in a
+// random term; see drawTerm.
 //
 // Any position may be missing. That can hide a conflict between two histories, but never causes one.
 type history []position

@@ -2,8 +2,8 @@ package kv
 
 import "hash/crc32"
 
-// sample is the checksum of a committed entry. Leaders of earlier releases count their terms, so two logs that they have
-// written may have the same history. Their entries still differ, because each command names a random incarnation.
+// sample is the checksum of a committed entry. Leaders of earlier releases count their terms, so two logs that they
+// have written may have the same history. Their entries still differ, because each command names a random incarnation.
 type sample struct {
 	Index uint64 `json:"index"` // 0 if there is no sample
 	Sum   uint32 `json:"sum"`

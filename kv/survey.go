@@ -67,7 +67,8 @@ type report struct {
 	Commit  position `json:"commit,omitzero"` // the last entry applied
 	Mark    mark     `json:"mark,omitzero"`   // how far the sender saw the receiver advance
 
-	// These fields describe the sender's committed entries, for comparison with the query's. Earlier releases omit them.
+	// These fields describe the sender's committed entries, for comparison with the query's. Earlier releases omit
+	// them.
 	Outline history `json:"outline,omitempty"`
 	Sample  sample  `json:"sample,omitzero"`
 
