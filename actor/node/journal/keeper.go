@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"eddy/actor"
+	"eddy/actor/internal/logcore"
 	"eddy/actor/node"
 	"eddy/internal/disk"
 	"eddy/internal/limits"
@@ -65,7 +66,7 @@ type keeper struct {
 func (k *keeper) Receive(_ *actor.Context[changeRequest], j changeRequest) {
 	size, err := k.change(j.change)
 	if err != nil {
-		k.node.Log().Error("the segments of the journal cannot be changed: " + err.Error())
+		logcore.Runtime(k.node.Log()).Error("the segments of the journal cannot be changed: " + err.Error())
 		j.done.Fail(err)
 		return
 	}
@@ -182,6 +183,6 @@ func pieces(records [][]byte, bytes int) (groups [][][]byte) {
 // Stopped releases the disk.
 func (k *keeper) Stopped() {
 	if err := k.users.leave(); err != nil {
-		k.node.Log().Error("the journal cannot be closed: " + err.Error())
+		logcore.Runtime(k.node.Log()).Error("the journal cannot be closed: " + err.Error())
 	}
 }

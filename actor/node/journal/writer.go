@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/actor/internal/logcore"
 	"eddy/actor/node"
 	"eddy/internal/disk"
 )
@@ -94,11 +95,11 @@ func (w *writer) Stopped() {
 		_ = w.file.Close() // Every acknowledged record has been synced.
 	}
 	if err := w.users.leave(); err != nil {
-		w.node.Log().Error("the journal cannot be closed: " + err.Error())
+		logcore.Runtime(w.node.Log()).Error("the journal cannot be closed: " + err.Error())
 	}
 }
 
 func (w *writer) fail(j job, err error) {
-	w.node.Log().Error("the journal cannot be written: " + err.Error())
+	logcore.Runtime(w.node.Log()).Error("the journal cannot be written: " + err.Error())
 	j.done.Fail(err)
 }
