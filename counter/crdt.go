@@ -11,6 +11,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/peer/handover"
 	"eddy/internal/peer/link"
 	"eddy/internal/peer/peers"
 	"eddy/internal/peer/route"
@@ -44,8 +45,8 @@ type crdtCounter struct {
 	links   *link.Set[crdtMessage, linkCommand, peerSilent] // by index of the peer
 	timers  map[route.Timer]actor.Timer
 
-	savedUpTo    int64 // the journal has the other shards up to this change, or is writing them
-	savingCopies bool  // such a write is in progress
+	savedUpTo  int64 // the journal has the other shards up to this change, or is writing them
+	copyWrites int   // number of such writes in progress
 
 	handshakeStarted bool   // startHandshake has been called
 	holdingReads     bool   // reads are delayed because the handshake is in progress
@@ -67,6 +68,7 @@ func startCRDT(n *node.Node, config Config) error {
 	}
 	to := spawn(n, config, s, newCRDTCounter)
 	node.Route[stateMessage](n, stateType, to)
+	node.Route[savedMessage](n, savedType, to)
 	return nil
 }
 
@@ -75,6 +77,7 @@ func newCRDTCounter(
 ) actor.Actor[crdtMessage] {
 	r := &crdtCounter{
 		c: c, config: config, node: n, saved: s, timers: make(map[route.Timer]actor.Timer),
+		departure: departure{ledger: handover.NewLedger(n.ID(), n.IDs())},
 	}
 	r.links = link.NewSet[crdtMessage](c, timerRetryLinks{}, link.Spec[linkCommand, peerSilent]{
 		Node: n, Options: []actor.Option{actor.WhenFull(actor.Reject)}, Open: r.openLink,
@@ -143,6 +146,7 @@ func (m stateMessage) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage])
 		r.saveCopies()
 		r.traceSum(c)
 	}
+	r.confirmHandOver(m.From, m.Body.header())
 	if r.replica.caughtUp() {
 		r.releaseReads()
 	}
@@ -156,15 +160,22 @@ func (tick) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
 // saveCopies writes the other shards that have changed to the journal. Acknowledgements do not wait for that, because
 // peers assume nothing about a node that has restarted. Changes during a write are merged into the next one.
 func (r *crdtCounter) saveCopies() {
+	if r.copyWrites == 0 {
+		r.writeCopies()
+	}
+}
+
+// writeCopies is like saveCopies, but does not wait for a write in progress.
+func (r *crdtCounter) writeCopies() {
 	since := r.savedUpTo
-	if r.saved.journal == nil || r.savingCopies || since == r.replica.lastChange {
+	if r.saved.journal == nil || since == r.replica.lastChange {
 		return
 	}
 	r.savedUpTo = r.replica.lastChange
 	if states := r.replica.copiesSince(since); len(states) > 0 {
-		r.savingCopies = true
+		r.copyWrites++
 		r.saved.saveCopies(r.c, states, func() {
-			r.savingCopies = false
+			r.copyWrites--
 			r.saveCopies()
 		})
 	}

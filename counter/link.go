@@ -47,6 +47,7 @@ type timerOverdue struct{}
 type snapshot struct {
 	shards     []entry `eddy:"-"`
 	lastChange int64
+	stopChange int64         // see [replica]
 	neighbour  bool          // the link's peer is a neighbour at present
 	advert     route.Advert  // empty in a mesh
 	timing     route.Timing  // empty in a mesh
@@ -371,7 +372,7 @@ func (l *crdtLink) missingShards(s snapshot, since int64) (missing []entry) {
 
 // send sends the neighbour the shards that it may be missing.
 func (l *crdtLink) send(s snapshot, kind messageKind) {
-	h := stateHeader{Hello: kind == helloMessage, UpTo: s.lastChange}
+	h := stateHeader{Hello: kind == helloMessage, UpTo: s.lastChange, Stop: s.stopChange}
 	shards := l.selectShards(s, &h, kind == sketchMessage)
 	wantsAck := h.Hello || len(shards) > 0 || l.contact == contactNeeded
 	h.From, h.To, h.Ack = l.config.incarnation, l.peerIncarnation, l.receivedUpTo

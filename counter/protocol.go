@@ -22,6 +22,7 @@ type stateBody struct {
 	Hello    bool     `json:"hello"`
 	State    wire.Raw `json:"state"` // an object with a shard for each owner
 	Sketch   string   `json:"sketch"`
+	Stop     int64    `json:"stop"`
 
 	// These fields are used only in a star; see [route.Header].
 	Parent  int     `json:"parent"`
@@ -44,6 +45,7 @@ type stateHeader struct {
 	WantsAck bool   // requests a reply at the end of the receiver's interval
 	Hello    bool   // requests an immediate reply
 	Sketch   string // summarizes all shards of the sender, or is empty; see catchup.go
+	Stop     int64  // the sender is stopping, and requests a counter_saved for this change; earlier releases ignore it
 
 	route.Header
 	Ping int64 // with WantsAck in a star, the sender's time, which the reply returns in Pong; see [route.Echo]
@@ -53,7 +55,7 @@ type stateHeader struct {
 func (b *stateBody) header() stateHeader {
 	return stateHeader{
 		From: b.From, To: b.To, UpTo: b.UpTo, Ack: b.Ack, WantsAck: b.WantsAck, Hello: b.Hello,
-		Ping: b.Ping, Bare: b.Bare, Sketch: b.Sketch,
+		Ping: b.Ping, Bare: b.Bare, Sketch: b.Sketch, Stop: b.Stop,
 		Header: route.Header{
 			Advert: route.Advert{Version: b.Version, Parent: b.Parent, Path: b.Path, Missing: b.Missing},
 			Probe:  b.Probe, Pong: b.Pong, Advice: time.Duration(b.Advice) * time.Millisecond,
@@ -64,6 +66,17 @@ func (b *stateBody) header() stateHeader {
 // addressedTo reports whether the message holds everything that this incarnation of the receiver is missing. A message
 // for an earlier incarnation omits the shards that the earlier incarnation had.
 func (h stateHeader) addressedTo(incarnation int64) bool { return h.To == incarnation || h.To == 0 }
+
+// savedType is the type of the reply to [stateHeader.Stop].
+const savedType = "counter_saved"
+
+// savedBody confirms that the receiver's changes up to UpTo are durable on the sender. From and To are incarnations.
+type savedBody struct {
+	From      int64 `json:"from" wire:"required"`
+	To        int64 `json:"to"`
+	UpTo      int64 `json:"upto"`
+	Transient bool  `json:"transient"` // the sender is stopping too, and has no disk
+}
 
 // outgoing is a counter_state message that is ready to be encoded.
 type outgoing struct {
@@ -77,7 +90,7 @@ func (o outgoing) AppendFields(dst []byte) []byte {
 	dst = jsontext.Object(dst).Int("from", o.From).Int("to", o.To).Int("upto", o.UpTo).Int("ack", o.Ack)
 	dst = jsontext.Object(dst).Int("parent", int64(o.Parent)).Int("move", o.Version).Ints("path", o.Path).
 		Ints("missing", o.Missing).Int("probe", o.Probe).Int("ping", o.Ping).Int("pong", o.Pong).
-		Int("timeout", o.Advice.Milliseconds()).Text("sketch", o.Sketch)
+		Int("timeout", o.Advice.Milliseconds()).Text("sketch", o.Sketch).Int("stop", o.Stop)
 	if o.Bare {
 		dst = append(jsontext.Object(dst).Name("bare"), "true"...)
 	}

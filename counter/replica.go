@@ -35,7 +35,7 @@ type replica struct {
 
 	usualNeighbours []int        // node indices of the neighbours when there are no faults, in ascending order
 	awaited         map[int]bool // peers that have not sent this incarnation their state yet
-	copies          copies       // what an orderly stop can rely on
+	stopChange      int64        // the change that a peer must confirm before this node exits; 0 before the stop
 
 	router       *route.Router // chooses the neighbours in a star; nil in a mesh
 	incarnations map[int]int64 // by peer, the incarnation that sent the last message
@@ -69,7 +69,6 @@ func newReplica(host replicaHost, nodes roster, config Config, own owner, incarn
 	r := &replica{
 		host: host, roster: nodes, incarnation: incarnation, own: own, joinAdds: config.Bug == JoinAdds,
 		positions: make(map[owner]int), awaited: make(map[int]bool), incarnations: make(map[int]int64),
-		copies: copies{acked: make(map[int]receipt), sources: make(map[int]receipt)},
 	}
 	if config.Topology != Mesh {
 		r.router = route.New(routerHost{r}, route.Config{
@@ -165,7 +164,6 @@ func (r *replica) receive(from string, m *stateBody) (changed bool, err error) {
 	if command.header.addressedTo(r.incarnation) && !m.Bare {
 		delete(r.awaited, neighbour)
 	}
-	r.copies.record(neighbour, &command, r.incarnation)
 	r.host.sendToLink(neighbour, command)
 	return changed, nil
 }
@@ -195,7 +193,7 @@ func (r *replica) merge(o owner, state shard) (position int, covers bool) {
 
 // position returns a snapshot for the link to a peer, without the shards.
 func (r *replica) position(peer int) snapshot {
-	s := snapshot{lastChange: r.lastChange, neighbour: r.isNeighbour(peer)}
+	s := snapshot{lastChange: r.lastChange, stopChange: r.stopChange, neighbour: r.isNeighbour(peer)}
 	if r.router != nil {
 		s.advert, s.timing = r.router.AdvertFor(peer), r.router.Timing(peer)
 		s.signals, s.to = r.router.Signals(peer), r.incarnations[peer]

@@ -69,7 +69,7 @@ type constructor[M any] func(*actor.Context[M], *node.Node, Config, *saved[M]) a
 func spawn[M any](n *node.Node, config Config, s *saved[M], strategy constructor[M]) actor.Ref[M] {
 	to := actor.Spawn(n, "counter", func(c *actor.Context[M]) actor.Actor[M] {
 		if s.journal == nil {
-			s = &saved[M]{} // a restarted actor starts from zero
+			s = &saved[M]{writer: s.writer} // a restarted actor starts from zero
 		}
 		return strategy(c, n.For(c), config, s)
 	}, actor.Capacity(limits.CounterMailbox.Get()), actor.WhenFull(actor.Reject), s.journal.Restarts())

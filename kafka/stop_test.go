@@ -87,7 +87,7 @@ func TestStopReportsWhatRemains(t *testing.T) {
 	n.isolate("n2")
 	n.send("n2", "a", "2")
 	n.call("n2", commitFields("a", 7))
-	n.stop("n2", "confirmed 2 messages or committed offsets", time.Minute)
+	n.stop("n2", "confirmed the data of 8 keys", time.Minute)
 	n.Start("n2")
 	n.Run(ms)
 	n.stop("n2", "confirmed the data of 8 keys", time.Minute)

@@ -2,7 +2,6 @@ package txn
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 
 	"eddy/actor"
@@ -28,10 +27,10 @@ type peer struct {
 	legacy bool // the peer runs a release without version vectors (legacy.go)
 
 	// Sending.
-	held      bool      // the stream has a gap, so the peer gets no transactions until a transfer has begun
-	transfer  *transfer // nil unless a transfer has parts that are not queued yet
-	confirmed int64     // the last confirmation that was sent (relay.go)
-	holdings  holdings
+	held       bool      // the stream has a gap, so the peer gets no transactions until a transfer has begun
+	transfer   *transfer // nil unless a transfer has parts that are not queued yet
+	confirmed  int64     // the last confirmation that was sent (relay.go)
+	handedOver bool      // the last transfer began during this node's stop
 
 	// Receiving.
 	incarnation int64        // the peer's incarnation; 0 before its first frame
@@ -85,9 +84,6 @@ func (r replicate) handle(s *store, c *actor.Context[message]) {
 	}
 	s.continueTransfer(p)
 	s.confirm(c, frame)
-	if h.Known && frame.Epoch == p.epoch {
-		s.noteAcknowledged(p)
-	}
 	if stopping {
 		s.flush(c, p, c.Elapsed())
 	}
@@ -112,8 +108,9 @@ func (s *store) resynchronize(p *peer, frame *link.Frame, lost bool) {
 	if p.incarnation == 0 && s.relay.confirmed {
 		s.offer(p, s.have) // The origins may have delivered their writes only to an earlier incarnation of the peer.
 	}
-	if frame.From != p.incarnation {
-		p.holdings = holdings{has: versions{}}
+	s.departure.ledger.Observe(p.id, frame.From)
+	if frame.Every == stoppingEvery {
+		s.departure.ledger.MarkStopping(p.id)
 	}
 	if frame.From != p.incarnation || frame.Epoch > p.epoch { // The rest of the peer's transfer will not arrive.
 		p.incarnation, p.epoch, p.awaiting, p.staged = frame.From, frame.Epoch, false, nil
@@ -147,8 +144,11 @@ func (s *store) request(p *peer) {
 
 // receive handles the next item from a peer.
 func (s *store) receive(c *actor.Context[message], p *peer, r recordBody) {
-	p.holdings.has.merge(r.completes()...)
 	switch {
+	case r.Kind == itemSync:
+		s.confirmHandOver(c, p, r.Serial)
+	case r.Kind == itemSaved || r.Kind == itemTransient:
+		s.departure.ledger.Confirm(p.id, r.Serial, r.Kind == itemTransient)
 	case r.Kind == itemOffer:
 		s.consider(c, p, r)
 	case r.Kind == itemHas:
@@ -180,7 +180,7 @@ func (s *store) consider(c *actor.Context[message], p *peer, offer recordBody) {
 // beginTransfer begins to send the peer all registers that has does not cover. It replaces any transfer in progress.
 func (s *store) beginTransfer(p *peer, has versions) {
 	p.held, p.transfer = false, &transfer{s.registers.groups(has), s.list(s.have)}
-	p.holdings.inTransfer = maps.Clone(s.have)
+	p.handedOver = s.departure.ledger.Begun()
 	s.pushPart(p) // The first part must precede the next transaction, however full the queue is.
 }
 

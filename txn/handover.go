@@ -1,16 +1,14 @@
 package txn
 
 import (
-	"slices"
-	"time"
-
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/peer/handover"
 )
 
 // A node that stops begins a catch-up with every peer (catchup.go), which also passes on the writes of lost nodes. From
-// then on, neither side waits for the end of a window.
+// then on, neither side waits for the end of a window. After the transfer, the node requests a confirmation
+// (itemSync, itemSaved); see [handover.Ledger].
 
 // stoppingEvery is the interval that a stopping node announces in the field Every of its frames, which is otherwise 0.
 // Earlier releases ignore it.
@@ -21,63 +19,51 @@ type handOver struct {
 	node.Request[node.None, handover.Status]
 }
 
-// departure is the state of a store's orderly stop.
+// departure is the state of the orderly stops of a store and its peers.
 type departure struct {
-	begun     bool
-	graceEnds time.Duration
-}
-
-// holdings records which transactions the current incarnation of a peer is known to have.
-type holdings struct {
-	has        versions
-	inTransfer versions // the transactions of the last transfer, until the peer has acknowledged it
-	caughtUp   bool     // the peer has acknowledged a transfer since this node began to stop
-}
-
-// noteAcknowledged updates a peer's holdings after a frame that has shown its link to be intact.
-func (s *store) noteAcknowledged(p *peer) {
-	if p.held || p.transfer != nil || p.link.Queued() > 0 {
-		return
-	}
-	h := &p.holdings
-	h.has.merge(s.incarnation, s.have[s.incarnation])
-	if h.inTransfer != nil {
-		h.has.merge(h.inTransfer.list(len(h.inTransfer))...)
-		h.inTransfer, h.caughtUp = nil, s.departure.begun
-	}
-}
-
-// hasUnconfirmed reports whether the registers include a transaction that no peer is known to have.
-func (s *store) hasUnconfirmed() bool {
-	for incarnation, at := range s.have {
-		if !slices.ContainsFunc(s.peers, func(p *peer) bool { return p.holdings.has[incarnation] >= at }) {
-			return true
-		}
-	}
-	return len(s.peers) == 0
+	ledger *handover.Ledger `eddy:"-"`
+	polled bool             // this node is stopping; the ledger begins only if it has data
 }
 
 func (m handOver) handle(s *store, c *actor.Context[message]) {
+	s.departure.polled = true
+	writing := s.saver.open > 0
 	if len(s.registers.byKey) == 0 {
-		m.Reply(handover.Status{Busy: s.saver.open > 0})
+		m.Reply(handover.Status{Busy: writing})
 		return
 	}
-	if !s.departure.begun {
-		s.departure = departure{begun: true, graceEnds: c.Elapsed() + handover.Grace}
+	ledger, now, version := s.departure.ledger, c.Elapsed(), 1+s.have[s.incarnation]
+	if !ledger.Begun() {
 		s.greet(c)
 		for _, p := range s.peers {
 			s.offer(p, nil)
 		}
 	}
-	behind := false
+	ledger.Require(version, now)
 	for _, p := range s.peers {
-		s.flush(c, p, c.Elapsed())
-		behind = behind || !p.holdings.caughtUp || p.link.Queued() > 0
+		queuedAll := p.handedOver && !p.held && p.transfer == nil && !writing
+		if queuedAll && !p.legacy && p.link.Queued() <= s.config.QueueMax/2 && ledger.Request(p.id, now) {
+			p.push(record{kind: itemSync, serial: version}.encode(), 0)
+		}
+		s.flush(c, p, now)
 	}
-	lingers := behind && c.Elapsed() < s.departure.graceEnds
-	status := handover.Status{Busy: lingers || s.saver.open > 0, Futile: len(s.peers) == 0}
-	if s.hasUnconfirmed() {
-		status.Remains = "some of its transactions"
-	}
+	status := ledger.Status("its registers", now)
+	status.Busy = status.Busy || writing
 	m.Reply(status)
+}
+
+// confirmHandOver replies to an itemSync once the writes that preceded it are durable.
+func (s *store) confirmHandOver(c *actor.Context[message], p *peer, version int64) {
+	if s.saver.queued != nil { // Some writes have not been passed to the journal.
+		return
+	}
+	reply := record{kind: itemSaved, serial: version}
+	if s.journal == nil && s.departure.polled {
+		reply.kind = itemTransient
+	}
+	s.saver.writer.Sync(s.departure.ledger.Serve(p.id, func() {
+		p.push(reply.encode(), 0)
+		s.flush(c, p, c.Elapsed())
+		s.watchLinks(c)
+	}))
 }

@@ -26,7 +26,6 @@ func (s *store) receiveLegacy(c *actor.Context[message], p *peer, r recordBody, 
 			s.beginTransfer(p, nil)
 		}
 	default:
-		p.holdings.has.merge(diskID, r.Next)
 		news := s.absorb(c, r.Groups, []int64{diskID, r.Next})
 		// An earlier incarnation of this node may have been killed before it sent its writes to all peers.
 		regained := slices.ContainsFunc(news, func(g group) bool { return g.stamp.node == s.place })

@@ -32,6 +32,11 @@ const (
 	itemHas           // requests a transfer of the registers that Have does not cover
 	itemPart          // a part of a transfer other than the last
 	itemState         // the last part of a transfer, with the sender's vector; in a journal, a snapshot
+
+	// These items end an orderly stop (handover.go). Their Serial is the version of the stopping node.
+	itemSync      // requests a confirmation of all earlier items; earlier releases treat it as an empty transaction
+	itemSaved     // those items are durable on the sender
+	itemTransient // the sender has those items, but it is stopping too and has no disk
 )
 
 // completes returns a vector of the transactions that the receiver has after this item and all earlier ones.

@@ -63,12 +63,12 @@ func (s *store) sendDue(c *actor.Context[message]) {
 
 // flush sends the messages that are due for a peer, and reports whether there were any.
 func (s *store) flush(c *actor.Context[message], p *peer, now time.Duration) (sent bool) {
-	if s.departure.begun && p.link.Queued() > 0 {
+	if s.departure.ledger.Begun() && p.link.Queued() > 0 {
 		p.link.Greet() // The peer acknowledges a hello immediately.
 	}
 	p.link.FlushTraced(now, peerTracer{c, p.id}, func(o link.Outgoing) {
 		o.Note, p.confirmed = s.relay.note(), s.relay.delivered
-		if s.departure.begun {
+		if s.departure.ledger.Begun() {
 			o.Every = stoppingEvery
 		}
 		s.node.Send(p.id, replicateType, o)

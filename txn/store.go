@@ -11,6 +11,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/internal/durable"
+	"eddy/internal/peer/handover"
 	"eddy/internal/peer/link"
 	"eddy/internal/peer/peers"
 )
@@ -62,17 +63,18 @@ func newStore(c *actor.Context[message], n *node.Node, config Config, j *journal
 	// The node may have lost writes that its peers still have, and cannot wait for them. Its new writes must win over
 	// those. A Lamport clock advances less than once per microsecond, so the wall clock is ahead of all earlier stamps.
 	s.clock = max(s.clock, c.Now().UnixMicro())
+	var ids []string
 	for _, id := range n.IDs() {
 		if id == n.ID() || config.Strategy == Local {
 			continue
 		}
 		p := &peer{id: id, link: link.New(s.incarnation, config.link()), held: len(s.registers.byKey) > 0}
-		p.holdings.has = versions{}
 		if p.held {
 			s.offer(p, nil)
 		}
-		s.peers = append(s.peers, p)
+		s.peers, ids = append(s.peers, p), append(ids, id)
 	}
+	s.departure.ledger = handover.NewLedger(n.ID(), ids)
 	if len(s.peers) > 0 {
 		c.After(aloneFor, timerAlone{})
 	}

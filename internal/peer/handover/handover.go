@@ -21,12 +21,13 @@ const Type = "eddy/hand_over"
 // Status is a service's reply to a request of the type [Type].
 type Status struct {
 	// Remains describes the acknowledged data that no other node or store is known to have, such as "3 messages". It is
-	// empty if there is none. Data from the journal counts too, until a peer has confirmed it.
+	// empty if there is none. Data from the journal and copies from other nodes count too, until a peer has confirmed
+	// during this stop that they are durable there; see [Ledger].
 	Remains string
 	// Busy reports that the node has another reason to wait: an admitted request has no reply yet, or a role such as
 	// the leadership is being passed on.
 	Busy bool
-	// Futile reports that waiting cannot reduce Remains, because the node has no peers or does not replicate.
+	// Futile reports that waiting cannot reduce Remains, because the node has no running peers or does not replicate.
 	Futile bool
 }
 

@@ -18,7 +18,10 @@ type stopCase struct {
 	prepare func(c *cluster)
 }
 
-const firstLost = "first messages lost"
+const (
+	firstLost      = "first messages lost"
+	cutAfterSpread = "all unreachable after the writes have spread"
+)
 
 func cutAll(_, _ string) bool { return true }
 
@@ -33,7 +36,7 @@ var stopCases = []stopCase{
 		c.isolate("n0")
 		c.write("n1")
 	}},
-	{"all unreachable after the writes have spread", 0, false, func(c *cluster) { c.Cut = cutAll }},
+	{cutAfterSpread, 0, false, func(c *cluster) { c.Cut = cutAll }},
 	{"all unreachable", 0, true, func(c *cluster) {
 		c.Cut = cutAll
 		c.write("n1")
@@ -101,9 +104,9 @@ func (s stopCase) run(t *testing.T, r row, built node.Service, keeps bool) {
 	c.Nodes["n1"].Stop(func() { exited = true })
 	c.Simulator.RunWhile(func() bool { return !exited })
 	took := c.Simulator.Elapsed() - began
-	if s.remains && keeps {
+	if s.remains && keeps || s.name == cutAfterSpread && r.needsConfirmation() {
 		if !strings.Contains(line, "no peer has confirmed") {
-			t.Errorf("the node has the only copy of a write, but reports %q", line)
+			t.Errorf("the node may have the only copy of a write, but reports %q", line)
 		}
 		return
 	}

@@ -11,7 +11,13 @@ import (
 // acknowledgements.
 func (p *Peers) BeginStop() {
 	p.stopping, p.stoppingSince = true, p.c.Elapsed()
+	p.Hurry()
+}
+
+// Hurry ends the current window immediately, if any items are waiting for that.
+func (p *Peers) Hurry() {
 	if p.tickPending {
+		p.nextWindow = p.c.Elapsed() + p.config.Window
 		p.ticker.Send(actor.Pace{Once: true})
 	}
 }

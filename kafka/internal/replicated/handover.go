@@ -7,59 +7,107 @@ import (
 	"eddy/kafka/internal/mailbox"
 )
 
-// stopState is the progress of an orderly stop.
+// A stopping node hands everything that it holds to each peer, including the entries of third nodes, which may have
+// been replaced since they sent them:
+//
+//  1. It sends itemStop, and the peer reports in itemHolds how far it has the entries of every node.
+//  2. It sends the later entries and all committed offsets in a [transfer].
+//  3. It sends itemSync, and the peer replies with itemSaved once its journal has them; see [handover.Ledger].
+
+// stopState is the progress of the orderly stops of this node and its peers.
 type stopState struct {
-	begun   bool
-	syncing bool // copies that peers sent before the stop are still being written
+	ledger  *handover.Ledger `eddy:"-"`
+	syncing bool             // copies that peers sent before the stop are still being written
+}
+
+// handOverProgress is the progress of this node's hand-over to one peer. It starts again if the link loses items.
+type handOverProgress struct {
+	holds       *item // the peer's itemHolds, or nil before it has arrived
+	transferred bool  // the transfer for that report has been queued completely
 }
 
 // HandOver returns the state of an orderly stop. The data is safe when one peer has it, because the others can fetch it
 // from there. That takes seconds, so the node also waits for every peer that is responsive.
 func (r *Strategy) HandOver(c *mailbox.Context) handover.Status {
 	r.prepare(c)
-	if !r.stop.begun {
-		r.stop = stopState{begun: true, syncing: true}
+	ledger, now, version := r.stop.ledger, c.Elapsed(), 1+r.replication.published
+	if !ledger.Begun() {
+		r.stop.syncing = true
 		r.disk.writer.Sync(func(error) { r.stop.syncing = false })
-		for _, p := range r.replication.progress {
-			r.replication.push(p, item{Type: itemProbe})
-		}
 	}
-	status := handover.Status{
-		Busy: r.stop.syncing || r.writing > 0 || len(r.replica.reads) > 0 || len(r.startup.delayed) > 0 ||
-			len(r.held.sends) > 0 || len(r.replication.dirty) > 0,
-		Futile: true,
-	}
-	fewest := int64(-1) // the fewest writes that a peer is missing, among the peers that have completed a transfer
+	ledger.Require(version, now)
+	writing := r.writing > 0 || len(r.replication.dirty) > 0
+	status, alone := ledger.Status(describeKeys(r.offsets.keyCount()), now), true
 	for _, p := range r.replication.progress {
 		if r.admission.ignores(p.peer) {
 			continue
 		}
-		status.Futile = false
-		missing, known := r.missingAt(p)
-		if known && (fewest < 0 || missing < fewest) {
-			fewest = missing
+		alone = false
+		switch {
+		case p.handOver.holds == nil && ledger.Request(p.id, now):
+			r.replication.push(p, item{Type: itemStop})
+		case p.handOver.transferred && p.transfer == nil && !writing && ledger.Request(p.id, now):
+			r.replication.push(p, item{Type: itemSync, Offset: version})
 		}
-		if (!known || missing > 0) && r.peers.Responsive(p.peer) {
-			status.Busy = true
-		}
+		status.Busy = status.Busy || r.isBehind(p) && r.peers.Responsive(p.peer)
 	}
-	switch keys := r.offsets.keyCount(); {
-	case fewest == 1:
-		status.Remains = "1 message or committed offset"
-	case fewest > 1:
-		status.Remains = fmt.Sprintf("%d messages or committed offsets", fewest)
-	case fewest < 0 && keys == 1:
-		status.Remains = "the data of 1 key"
-	case fewest < 0 && keys > 1:
-		status.Remains = fmt.Sprintf("the data of %d keys", keys)
-	}
+	status.Futile = status.Futile || alone
+	status.Busy = status.Busy || writing || r.stop.syncing || len(r.replica.reads) > 0 || len(r.startup.delayed) > 0 ||
+		len(r.held.sends) > 0
 	return status
 }
 
-// missingAt returns the number of this node's entries and committed offsets that a peer has not acknowledged. The
-// number is known only if the peer has acknowledged the end of its last transfer.
-func (r *Strategy) missingAt(p *progress) (missing int64, known bool) {
+// describeKeys returns the [handover.Status.Remains] for a number of keys.
+func describeKeys(count int) string {
+	switch count {
+	case 0:
+		return ""
+	case 1:
+		return "the data of 1 key"
+	}
+	return fmt.Sprintf("the data of %d keys", count)
+}
+
+// isBehind reports whether a peer has yet to acknowledge a transfer, or one of this node's writes.
+func (r *Strategy) isBehind(p *progress) bool {
 	items, mark := r.peers.Acknowledged(p.peer)
-	known = p.transfer == nil && items >= p.transferEnd && r.admission.acceptedBy(p.peer)
-	return r.replication.published - mark + int64(len(r.replication.dirty)), known
+	return p.transfer != nil || items < p.transferEnd || mark < r.replication.published || !r.admission.acceptedBy(p.peer)
+}
+
+// receiveHandOver handles an item that serves the stop of this node or of the peer p.
+func (r *Strategy) receiveHandOver(p *progress, it item) {
+	ledger := r.stop.ledger
+	switch it.Type {
+	case itemStop:
+		ledger.MarkStopping(p.id)
+		r.replication.push(p, r.replication.report(p, itemHolds))
+	case itemHolds:
+		if ledger.Begun() && p.handOver.holds == nil {
+			p.handOver.holds = &it
+			ledger.Expedite(p.id)
+		}
+	case itemSync:
+		r.replication.returnRelayed()
+		reply := item{Type: itemSaved, Offset: it.Offset}
+		if r.disk.journal == nil && ledger.Begun() {
+			reply.ID = 1
+		}
+		r.disk.writer.Sync(ledger.Serve(p.id, func() {
+			r.replication.push(p, reply)
+			r.peers.Hurry()
+		}))
+	case itemSaved:
+		ledger.Confirm(p.id, it.Offset, it.ID != 0)
+	}
+}
+
+// returnRelayed starts a transfer to each peer whose entries have come from a third node. Such a peer may have lost
+// them, and have had its transfer from this node before they arrived.
+func (r *replication) returnRelayed() {
+	for _, p := range r.progress {
+		if p.relayed {
+			p.relayed = false
+			r.receiveWant(p)
+		}
+	}
 }

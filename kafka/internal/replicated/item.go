@@ -28,7 +28,12 @@ const (
 	itemSent = "sent" // ends a transfer: the receiver has the entries of the nodes in Value up to their offsets
 
 	itemDigest = "digest" // ID is the sender's [offsets.digest]
-	itemProbe  = "probe"  // has no effect, but its acknowledgement shows that the receiver has not restarted
+
+	// These items serve an orderly stop (handover.go). Earlier versions ignore them.
+	itemStop  = "stop"  // the sender is stopping, and requests an itemHolds
+	itemHolds = "holds" // like itemHas, but Value includes all third nodes
+	itemSync  = "sync"  // requests an itemSaved with the same Offset, which is the sender's version
+	itemSaved = "saved" // all items before the itemSync are durable; ID is 1 if the sender is stopping and has no disk
 
 	// These items serve the [admission]. Earlier versions ignore them, and the stamps of entries and commits too.
 	//

@@ -41,6 +41,14 @@ func (o *offsets) extend(key string, offset int64) {
 	o.end[key] = max(o.end[key], offset+1)
 }
 
+// highest returns the highest offset in any log, or 0.
+func (o *offsets) highest() (offset int64) {
+	for _, end := range o.end {
+		offset = max(offset, end-1)
+	}
+	return offset
+}
+
 // keysAbove returns the sorted keys whose logs have entries above an offset.
 func (o *offsets) keysAbove(offset int64) (keys []string) {
 	for _, key := range slices.Sorted(maps.Keys(o.end)) {

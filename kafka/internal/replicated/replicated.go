@@ -11,6 +11,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/limits"
+	"eddy/internal/peer/handover"
 	cluster "eddy/internal/peer/peers"
 	"eddy/kafka/internal/exchange"
 	"eddy/kafka/internal/history"
@@ -59,7 +60,7 @@ func New(
 	config, d, restored := s.config, s.disk, s.restored
 	r := &Strategy{
 		config: config, node: n, peers: p, forwarder: f, disk: d, offsets: restored.offsets,
-		replica: newReplica(config, n.Log(), d, restored),
+		replica: newReplica(config, n.Log(), d, restored), stop: stopState{ledger: handover.NewLedger(n.ID(), n.IDs())},
 	}
 	r.replica.declareInvariants(c)
 	switch config.Strategy {
@@ -262,6 +263,9 @@ func (r *Strategy) Commit(c *mailbox.Context, m mailbox.Commit) {
 
 func (r *Strategy) Receive(c *mailbox.Context, d exchange.Delivery) {
 	r.prepare(c)
+	if d.Incarnation != 0 {
+		r.stop.ledger.Observe(r.replication.progress[d.From].id, d.Incarnation)
+	}
 	if r.admission.history == nil {
 		r.apply(c, d)
 		return
@@ -286,6 +290,9 @@ func (r *Strategy) apply(c *mailbox.Context, d exchange.Delivery) {
 	r.saver.savePromises(c)
 	r.startup.release()
 	r.transfer(c, d.From)
+	if len(d.Items) > 0 && r.stop.ledger.Stopping(r.replication.progress[d.From].id) {
+		r.peers.Hurry()
+	}
 	r.watchdog.watch(c)
 }
 
@@ -321,6 +328,8 @@ func (r *Strategy) applyItem(c *mailbox.Context, from int, it *item) (isNew bool
 	case itemStart:
 		r.replica.drop(c, it.Key, it.Offset, 0)
 		r.disk.saveLater(c, *it, nil)
+	case itemStop, itemHolds, itemSync, itemSaved:
+		r.receiveHandOver(r.replication.progress[from], *it)
 	case exchange.ItemAppend:
 		r.watchdog.writes++
 		r.appendForwarded(c, from, *it)

@@ -62,11 +62,14 @@ type progress struct {
 	received int64 // the peer's last promise: all its entries at or below this offset have arrived
 	hasRun   bool  // the peer's current incarnation may not be its first
 	absent   bool  // the peer has stopped replying, so the other peers are asked for its entries
+	highest  int64 // this node has no entry of the peer above this offset
+	relayed  bool  // a third node has sent new entries of the peer; see [replication.returnRelayed]
 
 	promised    int64     // last offset promised to the peer
 	resendAbove int64     // the next transfer includes this node's entries above this offset, even if the peer has them
 	transfer    *transfer // nil if the peer has every entry, or will get it from its link
 	transferEnd int64     // the number of items that had been pushed when the last transfer ended
+	handOver    handOverProgress
 }
 
 func newReplication(config Config, links peerLinks, self string, peers []string, o *offsets, a assigner) *replication {
@@ -76,8 +79,11 @@ func newReplication(config Config, links peerLinks, self string, peers []string,
 	}
 	r.recovery.ready = len(peers) == 0 || config.Bugs.EagerStart
 	o.recovering = len(peers) > 0
+	highest := o.highest()
 	for peer, id := range peers {
-		r.progress = append(r.progress, &progress{peer: peer, id: id, resendAbove: math.MaxInt64, queued: make(map[string]int64)})
+		r.progress = append(r.progress, &progress{
+			peer: peer, id: id, highest: highest, resendAbove: math.MaxInt64, queued: make(map[string]int64),
+		})
 	}
 	return r
 }
@@ -100,7 +106,7 @@ func (r *replication) receiveHeader(from int, clock int64, known, lost bool) {
 		p.clock = max(p.clock, clock)
 	}
 	if lost {
-		p.hasRun = true
+		p.hasRun, p.handOver = true, handOverProgress{}
 		clear(p.queued)
 		r.requestTransfer(p)
 	}
@@ -113,8 +119,11 @@ func (r *replication) receive(from int, it *item) {
 	switch it.Type {
 	case itemEntry:
 		r.offsets.observe(it.Offset)
-		if r.assigner.author(it.Key, it.Offset) == exchange.ThisNode {
+		if index := r.assigner.author(it.Key, it.Offset); index == exchange.ThisNode {
 			r.regain(it.Offset)
+		} else if it.Offset >= 0 {
+			author := r.progress[index]
+			author.highest, author.relayed = max(author.highest, it.Offset), author.relayed || author != p
 		}
 	case itemCommit:
 		if !p.caughtUp { // An earlier incarnation may have sent it only to this peer.

@@ -22,9 +22,10 @@ import (
 //	reading -> sending   sendPart has pushed the part, or the read has failed
 //	sending -> done      no keys and no commits are left
 type transfer struct {
-	asking  bool // waiting for the peer's itemHas
-	reading bool // a part is being read from the log
-	repeat  bool // the peer wants another transfer after this one
+	asking   bool // waiting for the peer's itemHas
+	reading  bool // a part is being read from the log
+	repeat   bool // the peer wants another transfer after this one
+	handOver bool // this node is stopping, so it includes all entries of third nodes (handover.go)
 
 	wanted  map[int]offsetRange // the entries to send, by the index of their author or exchange.ThisNode
 	covered map[string]int64    // by the ID of another author, its last promise when the transfer started
@@ -82,21 +83,24 @@ func (r *replication) requestTransfer(p *progress) {
 }
 
 // pushHas reports to a peer which entries this node has.
-func (r *replication) pushHas(p *progress) {
+func (r *replication) pushHas(p *progress) { r.push(p, r.report(p, itemHas)) }
+
+// report returns an itemHas or an itemHolds for a peer.
+func (r *replication) report(p *progress, itemType string) item {
 	others := make(map[string]int64)
 	if r.offsets.recovering {
 		others[r.self] = r.offsets.complete
 	}
 	for _, other := range r.progress {
-		if other.absent && other != p {
+		if (other.absent || itemType == itemHolds) && other != p {
 			others[other.id] = other.received
 		}
 	}
-	has := item{Type: itemHas, Offset: p.received, Value: encodePromises(others)}
+	has := item{Type: itemType, Offset: p.received, Value: encodePromises(others)}
 	if p.hasRun {
 		has.ID = 1
 	}
-	r.push(p, has)
+	return has
 }
 
 func (r *replication) receiveHas(p *progress, has *item) {
@@ -186,7 +190,11 @@ func (r *replication) startTransfer(p *progress, has *item) {
 	own := min(max(has.Offset, p.queued[r.self]), p.resendAbove)
 	t := &transfer{
 		wanted: map[int]offsetRange{exchange.ThisNode: {own, math.MaxInt64}}, covered: make(map[string]int64),
-		peerHas: own, commits: slices.Sorted(maps.Keys(r.offsets.committed)),
+		peerHas: own, commits: slices.Sorted(maps.Keys(r.offsets.committed)), handOver: has.Type == itemHolds,
+	}
+	// A stop has little time, so an idle author's old promise must not make it read the logs from there.
+	if t.handOver && !r.offsets.recovering && len(r.offsets.unsynced) == 0 && r.lastOffset <= own {
+		t.peerHas = r.offsets.clock
 	}
 	others := decodePromises(has.Value)
 	wantsAll := has.Value == nil && has.Offset == 0 // An earlier version that has lost its memory expects every entry.
@@ -196,6 +204,8 @@ func (r *replication) startTransfer(p *progress, has *item) {
 		switch {
 		case wantsAll || wanted && author == p:
 			t.wanted[author.peer] = offsetRange{above, math.MaxInt64}
+		case wanted && t.handOver:
+			t.wanted[author.peer] = offsetRange{above, author.highest}
 		case wanted && above < author.received: // Above the promise, this node's copy may have gaps.
 			t.wanted[author.peer] = offsetRange{above, author.received}
 		default:
@@ -203,7 +213,9 @@ func (r *replication) startTransfer(p *progress, has *item) {
 		}
 		t.covered[author.id] = author.received
 		t.stamps = append(t.stamps, r.stampsOf(author.id)...)
-		t.peerHas = min(t.peerHas, above)
+		if !t.handOver || above < author.highest {
+			t.peerHas = min(t.peerHas, above)
+		}
 	}
 	t.from, t.keys = t.peerHas+1, r.offsets.keysAbove(t.peerHas)
 	p.transfer = t
@@ -213,6 +225,9 @@ func (r *replication) startTransfer(p *progress, has *item) {
 // must be called after every frame from the peer and after every sendPart.
 func (r *replication) nextPart(peer int) (next transferPart, ok bool) {
 	p := r.progress[peer]
+	if p.transfer == nil && p.handOver.holds != nil && !p.handOver.transferred {
+		r.startTransfer(p, p.handOver.holds)
+	}
 	t := p.transfer
 	if t == nil || t.asking || t.reading {
 		return transferPart{}, false
@@ -236,10 +251,11 @@ func (r *replication) nextPart(peer int) (next transferPart, ok bool) {
 	r.push(p, item{Type: itemSent, Value: encodePromises(t.covered)})
 	r.pushPromise(p)
 	p.transferEnd = r.links.Pushed(peer)
+	p.handOver.transferred = p.handOver.transferred || t.handOver
 	if t.repeat {
 		r.requestTransfer(p)
 	}
-	return transferPart{}, false
+	return r.nextPart(peer) // A hand-over may have waited for this transfer.
 }
 
 // sendPart sends the entries of a part. start is the offset at which their log starts.
