@@ -72,7 +72,7 @@
 //     interval that no other node has received.
 //   - An add that has reached a second node or the store survives the loss of its node. A node that returns with an
 //     empty or an older disk catches up, and its new adds count in full.
-//   - An orderly stop loses nothing if the node can reach any peer or, with Store, seq-kv.
+//   - An orderly stop loses nothing if the node can reach a peer whose disk works or, with Store, seq-kv.
 //   - With CRDT, a journal from another history is merged, so the adds of both histories count. With Store, such a
 //     journal changes no shard that the current history has marked; if it is larger, the node rejects requests.
 //   - With [FromOwners], a read gets the shard from the store if a peer's reply takes longer than [Config.Patience].

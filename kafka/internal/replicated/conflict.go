@@ -21,14 +21,15 @@ type conflictDetector struct {
 // maxComparisons limits the reads for comparisons, so that they leave the journal's capacity to polls.
 const maxComparisons = 256
 
+var oneEntry = msglog.Budget{Count: 1, Bytes: math.MaxInt}
+
 // check compares an entry from a peer with the entry that the replica has at its offset.
 func (d *conflictDetector) check(c *mailbox.Context, r *replica, peer string, theirs item) {
 	if d.logged || d.reading >= maxComparisons {
 		return
 	}
 	d.reading++
-	one := msglog.Budget{Count: 1, Bytes: math.MaxInt}
-	r.read(c, r.logs[theirs.Key], theirs.Offset, theirs.Offset, one, func(ours []msglog.Entry, err error) {
+	r.read(c, r.logs[theirs.Key], theirs.Offset, theirs.Offset, oneEntry, func(ours []msglog.Entry, err error) {
 		d.reading--
 		if d.logged || err != nil || len(ours) == 0 || sameValue(ours[0].Value, theirs.Value) {
 			return

@@ -13,7 +13,7 @@
 //	recovery.go     when a node that has started may assign offsets; startup.go delays its requests until then
 //	admission.go    keeps nodes of different histories apart; foreign.go rejects the requests of such a node
 //	handover.go     what a stopping node waits for, and what remains only on it
-//	watchdog.go     notices absent peers; conflict.go notices entries that differ
+//	watchdog.go     notices absent peers; conflict.go and sample.go notice entries that differ
 //	held.go         sends that are acknowledged when every node has them
 //	disk.go         the journal, and which of its records are still needed; storage.go restores the state from it
 //	saver.go        writes what peers send

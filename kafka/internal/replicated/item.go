@@ -29,6 +29,10 @@ const (
 
 	itemDigest = "digest" // ID is the sender's [offsets.digest]
 
+	// These items check a journal without a history (sample.go). Earlier versions ignore them.
+	itemSample  = "sample"  // the sender's log of Key has a value with the checksum ID at Offset
+	itemDiffers = "differs" // the sender's log of Key contradicts the sample at Offset
+
 	// These items serve an orderly stop (handover.go). Earlier versions ignore them.
 	itemStop  = "stop"  // the sender is stopping, and requests an itemHolds
 	itemHolds = "holds" // like itemHas, but Value includes all third nodes

@@ -39,6 +39,7 @@ type Strategy struct {
 
 	held           heldSends // sends that wait for all peers; used with --acks all
 	conflicts      conflictDetector
+	sampler        sampler
 	loggedOverlong bool // an entry that is too long for a message has been logged
 	writing        int  // number of sends and commits that wait for the journal
 	stop           stopState
@@ -61,6 +62,7 @@ func New(
 	r := &Strategy{
 		config: config, node: n, peers: p, forwarder: f, disk: d, offsets: restored.offsets,
 		replica: newReplica(config, n.Log(), d, restored), stop: stopState{ledger: handover.NewLedger(n.ID(), n.IDs())},
+		sampler: newSampler(d, restored.offsets),
 	}
 	r.replica.declareInvariants(c)
 	switch config.Strategy {
@@ -290,6 +292,7 @@ func (r *Strategy) apply(c *mailbox.Context, d exchange.Delivery) {
 	r.saver.savePromises(c)
 	r.startup.release()
 	r.transfer(c, d.From)
+	r.sendSamples(c, r.replication.progress[d.From])
 	if len(d.Items) > 0 && r.stop.ledger.Stopping(r.replication.progress[d.From].id) {
 		r.peers.Hurry()
 	}
@@ -328,6 +331,10 @@ func (r *Strategy) applyItem(c *mailbox.Context, from int, it *item) (isNew bool
 	case itemStart:
 		r.replica.drop(c, it.Key, it.Offset, 0)
 		r.disk.saveLater(c, *it, nil)
+	case itemSample:
+		r.checkSample(c, r.replication.progress[from], *it)
+	case itemDiffers:
+		r.logDifference(r.replication.progress[from], r.node.ID(), *it)
 	case itemStop, itemHolds, itemSync, itemSaved:
 		r.receiveHandOver(r.replication.progress[from], *it)
 	case exchange.ItemAppend:

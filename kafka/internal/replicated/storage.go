@@ -11,7 +11,7 @@ import (
 )
 
 // The formats of the journal's records. Format 2 adds the history and the stamps. A journal in format 1 opens with an
-// empty history, which conflicts with no other.
+// empty history, which conflicts with no other; see sample.go.
 const (
 	oldestFormat  = 1
 	currentFormat = 2
