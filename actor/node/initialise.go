@@ -1,9 +1,11 @@
 package node
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"runtime/debug"
+	"strings"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 	"go.uber.org/zap"
@@ -12,6 +14,7 @@ import (
 	"eddy/actor/node/internal/admission"
 	"eddy/actor/node/internal/handlers"
 	"eddy/actor/node/wire"
+	"eddy/internal/actorkit/panicsite"
 	"eddy/internal/peer/handover"
 )
 
@@ -76,7 +79,11 @@ func (in *ingress) startService(m wire.Message, id string, nodes *roster) error 
 	in.node.anyWarning = newAnyWarning()
 	in.node.initReply = in.initOrigin(m)
 	if err := callRecovering("service", func() error { return in.service(in.node) }); err != nil {
-		err = fmt.Errorf("node %s cannot start its service: %w", id, err)
+		where := ""
+		if panicked, ok := errors.AsType[*actor.PanicError](err); ok && panicked.Place != "" {
+			where = " at " + panicsite.Short(panicked.Place)
+		}
+		err = fmt.Errorf("node %s cannot start its service%s: %w", id, where, err)
 		in.reject(m, toProtocolError(err))
 		return err
 	}
@@ -94,7 +101,7 @@ func (in *ingress) startService(m wire.Message, id string, nodes *roster) error 
 func callRecovering(path string, f func() error) (err error) {
 	defer func() {
 		if value := recover(); value != nil {
-			err = &actor.PanicError{Path: path, Value: value, Stack: debug.Stack()}
+			err = &actor.PanicError{Path: path, Value: value, Stack: debug.Stack(), Place: strings.TrimPrefix(panicsite.Here(), " at ")}
 		}
 	}()
 	return f()

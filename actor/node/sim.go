@@ -36,6 +36,7 @@ type Simulated struct {
 	onExit      []func() // the arguments of the calls of Stop that are in progress
 
 	observe func(*actor.Record) // see [simObserver]; may be nil
+	onFatal func(line string)   // see [fatalHook]; may be nil
 }
 
 // Simulate starts a node in the simulator w. The node then waits for an init message. name is the name of its actor
@@ -48,14 +49,15 @@ type Simulated struct {
 // simulator.
 //
 // Options.In and Options.Out are ignored. If Options.Log is nil, nothing is logged; otherwise the log uses virtual
-// time.
+// time. The logger's Fatal method terminates only the node; see [Simulated.Err].
 func Simulate(w *actor.Simulator, name string, service Service, out func(Line), o Options) *Simulated {
 	s := &Simulated{simulator: w, host: w.NewHost(), out: out}
 	if o.Log == nil {
 		o.Log = zap.NewNop()
 	}
 	s.options, _ = o.withDefaults()
-	log := o.Log.WithOptions(zap.WithClock(virtualClock{w}), zap.WrapCore(func(c zapcore.Core) zapcore.Core { return aliveCore{c, s} }))
+	log := o.Log.WithOptions(zap.WithClock(virtualClock{w}), zap.WithFatalHook(fatalHook{s}),
+		zap.WrapCore(func(c zapcore.Core) zapcore.Core { return aliveCore{c, s} }))
 	events := simObserver{logObserver{logcore.Runtime(log), s.nodeID}, s}
 	observer := actor.WithObserver(events)
 	if len(o.Actors) > 0 {
@@ -178,9 +180,9 @@ func (s *Simulated) readParsed(p Parsed) {
 
 func (s *Simulated) exited() bool { return s.killed || s.inputClosed || s.Err() != nil }
 
-// exitOnError logs err and stops the node, unless err is nil.
+// exitOnError logs err and stops the node, unless err is nil or the node has been killed.
 func (s *Simulated) exitOnError(err error) {
-	if err != nil {
+	if err != nil && !s.killed {
 		s.in.node.log.Error("the node failed", errorField(err), stackField(err))
 		s.exitErr = err
 		s.sys.BeginStop(s.options.DrainFor)
@@ -230,8 +232,8 @@ func (s *Simulated) Resume() { s.host.Resume() }
 func (s *Simulated) SetClock(ahead time.Duration) { s.host.SetClock(ahead) }
 
 // Err returns the error with which the node exited, as [Run] would have returned it: its service failed to start, or an
-// actor exhausted its restart budget. It returns nil while the node is running. Killing the node does not change the
-// result.
+// actor exhausted its restart budget. A log entry at the fatal level also becomes such an error. Err returns nil while
+// the node is running. Killing the node does not change the result.
 func (s *Simulated) Err() error {
 	if s.exitErr != nil || s.killed {
 		return s.exitErr

@@ -126,6 +126,8 @@ func (s *setup) checkSetup(request string, n *Node, r workload.Reply, answered b
 		return fmt.Errorf("did not reply to %s within %s and printed nothing to stdout: %s; a program that buffers its output must flush stdout after each message", request, limit, expected)
 	case !answered:
 		return fmt.Errorf("did not reply to %s within %s: %s, with the request's msg_id as in_reply_to and its src as dest", request, limit, expected)
+	case r.Type == "error" && workload.ParseError(r).Name() == "crash": // The form of the reply is not the problem.
+		return fmt.Errorf("replied to %s with %w", request, workload.ParseError(r))
 	case r.Type == "error":
 		return fmt.Errorf("replied to %s with %w: %s", request, workload.ParseError(r), expected)
 	case request == "init" && r.Type != want.Type:

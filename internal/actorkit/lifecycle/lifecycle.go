@@ -7,3 +7,7 @@ import "eddy/actor"
 // Observe makes a *node.Simulated call each for the panics, restarts, rejections and other life cycle events of its
 // actors, until it is killed. Package node sets it.
 var Observe func(simulated any, each func(*actor.Record))
+
+// OnFatal makes a *node.Simulated call exited with the log line if its logger's Fatal method terminates it. Package node
+// sets it.
+var OnFatal func(simulated any, exited func(line string))

@@ -55,6 +55,7 @@ func (n *host) begin() {
 	}
 	if p, ok := n.process.(*node.Simulated); ok {
 		lifecycle.Observe(p, func(r *actor.Record) { n.run.mishaps.Add(n.id, n.run.simulator.Elapsed(), r) })
+		lifecycle.OnFatal(p, func(line string) { n.Exited("exit status 1", []string{line}) })
 	}
 	if attached, ok := n.process.(Attached); ok {
 		attached.Attach(n)

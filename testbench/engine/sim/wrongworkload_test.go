@@ -73,8 +73,8 @@ func TestARouteThatIsThereTwiceIsNamed(t *testing.T) {
 	o := testbench.Defaults(workload.Workloads{ticket()})
 	o.Workload, o.NodeCount, o.TimeLimit = "ticket", 2, time.Second
 	out := sim.Run(o, sim.Actors{Service: twice}.Config(report.Meta{}))
-	want := `"node n0 cannot start its service: actor service panicked: node: route take: this type already has a route"`
-	if out.Err == nil || !strings.Contains(out.Err.Error(), want) || !strings.Contains(out.Err.Error(), "n1 did the same") {
+	want := `"node n0 cannot start its service at wrongworkload_test.go:69: actor service panicked: node: route take: this type already has a route"`
+	if out.Err == nil || !strings.Contains(out.Err.Error(), want) || !strings.Contains(out.Err.Error(), "n1 did the same") || strings.Contains(out.Err.Error(), "init_ok") {
 		t.Errorf("%v; want %s, and that n1 did the same", out.Err, want)
 	}
 }
