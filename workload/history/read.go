@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 
+	"eddy/internal/lazy"
 	"eddy/internal/text/textfile"
 )
 
@@ -195,9 +196,16 @@ func readEDN(src io.Reader, name string, share bool) (h History, assumed []strin
 	}
 }
 
+// exceptionData matches the data of an exception, and the key that follows it. Maelstrom stores a malformed reply there,
+// and prints its field names as keywords even if they contain spaces or brackets. The exception's message repeats it.
+var exceptionData = lazy.Regexp(`, :data \{:type :malformed-rpc-response, .*?\}(, :at \[|\}, :error ")`)
+
 // ednLine converts a line that holds one complete EDN map to JSON.
 func ednLine(line []byte) (json.RawMessage, error) {
 	form, _, err := ednToJSON(line)
+	if err != nil {
+		form, _, err = ednToJSON(exceptionData().ReplaceAll(line, []byte("$1")))
+	}
 	if err == nil && form[0] != '{' {
 		err = errors.New("expected a map")
 	}

@@ -31,6 +31,8 @@ var (
 	outputError    = lazy.Regexp(`^\S+ \S+\tWARN\t\[(\S+) stdout\] maelstrom\.process: `)
 	notJSON        = lazy.Regexp(`^.* which was not well-formed JSON:\r?\n([^\r\n]*)`)
 	malformed      = lazy.Regexp(`(?s)^[^\n]* via STDOUT:(.*?)(?:\nThis is malformed because|$)`)
+	missingField   = lazy.Regexp(`(?s)\nThis is malformed because:.*?:(src|dest) missing-required-key`)
+	notObject      = lazy.Regexp(`^[\w.]+: (Don't know how to create ISeq from|nth not supported on this type): `)
 	invalidAddress = lazy.Regexp(`^[^{\n]*Invalid (source|dest) for message [^{]*\{(?::id \d+, )?(:src "(.*?)", :dest "(.*?)".*)`)
 	// The destination may also disappear between Maelstrom's check and the delivery.
 	removedAddress = lazy.Regexp(`^[^{\n]*No such node in network: "(.*?)"`)
@@ -75,7 +77,11 @@ func (r *Rejection) parse(exception string) {
 		r.Reason = "Maelstrom read it as " + strings.Join(strings.Fields(found[1]), " ")
 		if strings.TrimSpace(found[1]) == "{:body {}}" { // Maelstrom adds a body that is missing.
 			r.Reason = "the line is empty, or has no fields"
+		} else if found := missingField().FindStringSubmatch(exception); found != nil {
+			r.Reason = `"` + found[1] + `" is missing; ` + r.Reason
 		}
+	} else if notObject().MatchString(first) { // Maelstrom fails in the same way for both, and logs neither.
+		r.Reason = "the line or its body is JSON, but not an object"
 	} else if found := invalidAddress().FindStringSubmatch(exception); found != nil {
 		r.Field, r.Address, r.Message = "dest", found[4], "{"+found[2]
 		if found[1] == "source" {

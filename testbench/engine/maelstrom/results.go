@@ -75,15 +75,15 @@ func readFinished(out *testbench.Outcome, imported bool) error {
 // readResults reads results.edn, which has the result of each of Maelstrom's checkers. Jepsen turns an exception in any
 // of them, even in one that only draws plots, into an unknown verdict for the whole run. readResults leaves such
 // checkers out of the results and the verdict, and returns a warning for each. If the workload's checker is among them,
-// the field Workload is nil.
+// or if the file cannot be read, the field Workload is nil.
 func readResults(path string, o *testbench.Options) (r checker.Results, warnings []string, err error) {
 	w, err := o.Workloads.Named(o.Workload)
 	if err != nil {
 		return r, nil, err
 	}
 	text, err := history.ReadResultsFile(path)
-	if err != nil {
-		return r, nil, err
+	if err != nil { // Maelstrom prints the field names of a reply as keywords, even if that is not valid EDN.
+		return checker.Results{Valid: checker.Valid}, []string{fmt.Sprintf("The verdict is only Eddy's, because Maelstrom's cannot be read: %v.", err)}, nil
 	}
 	var parts map[string]json.RawMessage
 	if err := json.Unmarshal(text, &parts); err != nil {

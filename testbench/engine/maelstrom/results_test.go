@@ -203,3 +203,13 @@ func TestUnpackedReleaseIsNamedWithTheSettingThatSelectsIt(t *testing.T) {
 		}
 	}
 }
+
+func TestFieldNameThatIsNotEDNLeavesEddysVerdict(t *testing.T) {
+	const data = `:data {:type :malformed-rpc-response, :body {:type "read_ok", :a [1st 1}}`
+	out := finished(t, shortBroadcast(), broadcastHistory("[]", "[]")+`{:type :invoke, :f :read, :time 7000000, :process 0, :index 6}
+{:type :info, :f :read, :time 8000000, :process 0, :index 7, :exception {:via [{:message "m", `+data+`, :at [f]}], `+data+`}, :error "m"}
+`, "{"+data+"}")
+	if out.Err != nil || out.ExitStatus() != 1 || len(out.History) != 8 || !warns(out, "only Eddy's") {
+		t.Errorf("exit status %d, %v, warnings %q", out.ExitStatus(), out.Err, out.Meta.Warnings)
+	}
+}

@@ -37,6 +37,8 @@ func TestRejectedLineIsAProblemUnlessTheTestIsOver(t *testing.T) {
 		{rejected("01,000", malformed+"{:body {}}\n\nThis is malformed because:"), "the line is empty"},
 		{rejected("01,000", malformed+"{:level 1,\n :body {}}\n\nThis is malformed because:"), "read it as {:level 1, :body {}};"},
 		{rejected("01,000", "java.lang.IllegalArgumentException: a number"), "a number"},
+		{rejected("01,000", "java.lang.IllegalArgumentException: Don't know how to create ISeq from: java.lang.Integer"), "JSON, but not an object"},
+		{rejected("01,000", malformed+"{:src \"n1\"}\n\nThis is malformed because:\n\n{:dest missing-required-key}"), `"dest" is missing`},
 		{rejected("00,000", invalid("dest", "n1", "n0")), "to n0 before Maelstrom had started it"},
 		{rejected("01,000", invalid("dest", "n1", "n7")), `to "n7", which does not exist`},
 		{rejected("01,000", invalid("source", "", "c4")), `from "", which is not a node`},
