@@ -39,6 +39,7 @@ func (to *outputs) declare(flags *pflag.FlagSet) {
 
 // finish reports an outcome and returns its exit status as an error.
 func (to outputs) finish(outcome *testbench.Outcome) error {
+	storeError(outcome)
 	if outcome.Err != nil {
 		if err := report.CouldNotRun(to.out(), setting.Flags(outcome.Err), outcome.Meta); err != nil {
 			return err

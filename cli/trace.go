@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -163,6 +164,8 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 	}
 	defer release()
 	if err := c.checkEvents(run); err != nil {
+		shown.Clear()
+		warn(unlistedLines(run, c.filter))
 		return err
 	}
 	if warnings := missingFromTrace(run); len(warnings) > 0 {
@@ -189,7 +192,10 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 	case c.follow != "":
 		return c.runFollow(to, run)
 	case !c.filter.Any():
-		return c.runFilter(to, run)
+		err := c.runFilter(to, run)
+		shown.Clear()
+		warn(unlistedLines(run, c.filter))
+		return err
 	}
 	s, err := overview.Summarise(run)
 	if err != nil {
@@ -282,27 +288,23 @@ func (c *traceCommand) runFilter(to io.Writer, run *trace.Run) error {
 	return timeline.List(to, run, c.filter, limit, c.json)
 }
 
-func (c *traceCommand) runTail(to io.Writer, paths []string) error {
-	logs, err := trace.Watch(paths...)
-	if err != nil {
-		return err
-	}
-	ctx, release := progress.UntilInterrupt()
-	defer release()
-	lines, err := timeline.Tail(ctx, to, logs, c.filter, c.json)
-	switch {
-	case err != nil || !logs.Finished():
-	case lines == 0:
-		if run, err := trace.Open(paths...); err == nil { // Only now are all its log messages known.
-			if err := c.checkEvents(run); err != nil {
-				return err
-			}
+// unlistedLines returns a warning if the logs of the filter's nodes have lines that no filter can show.
+func unlistedLines(run *trace.Run, f trace.Filter) []string {
+	count, first := 0, ""
+	for _, path := range run.Logs {
+		node := strings.TrimSuffix(strings.TrimSuffix(filepath.Base(path), ".gz"), ".log")
+		if run.Dir != "" && f.Node != "" && !slices.Contains(strings.Split(f.Node, ","), node) {
+			continue
 		}
-		fmt.Fprintln(os.Stderr, "The run has finished, and no line matches. Nodes record their actors with --trace full.")
-	default:
-		fmt.Fprintln(os.Stderr, "The run has finished.")
+		if tally, _ := run.LogTally(path); tally.Foreign > 0 { // The listing reports a log that cannot be read.
+			count, first = count+int(tally.Foreign), cmp.Or(first, filepath.Base(path))
+		}
 	}
-	return err
+	if count == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("Skipped %s of stderr, because only JSON with a level, a time and a message can be listed. "+
+		"Read the nodes' logs, starting with %s.", report.Plural(count, "line", "lines"), report.Clip(first))}
 }
 
 func (c *traceCommand) runFollow(to io.Writer, run *trace.Run) error {

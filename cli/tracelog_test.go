@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -186,4 +187,72 @@ func TestEveryJqCommandOfTheManualWorks(t *testing.T) {
 	if len(used) != len(outputs) {
 		t.Errorf("the manual has only the commands with %v", used)
 	}
+}
+
+func TestFatalLogLineTerminatesOnlyTheSimulatedNode(t *testing.T) {
+	dir := runOfHandler(t, node.TraceOff, func(task *tasks.Task) {
+		task.Log().Fatal("disk is gone", zap.Int("disk", 3))
+		t.Error("Fatal returned")
+	})
+	results, _ := os.ReadFile(filepath.Join(dir, stored.ResultsFile))
+	expectMatches(t, string(results), `exited during the run with exit status 1 .*disk is gone.*disk\\":3`)
+	if mishaps := stored.Mishaps(dir); len(mishaps) > 0 {
+		t.Errorf("the run has the events %q", mishaps)
+	}
+	s := simulated(t, shortOptions("echo", 1), "")
+	s.Actors.Service = func(n *node.Node) error { n.Log().Fatal("no disk"); return nil }
+	expectMatches(t, fmt.Sprint(s.Run().Err), `n0 exited with exit status 1 before replying to init`, "no disk")
+}
+
+func TestLongNamesAreShortened(t *testing.T) {
+	long := strings.Repeat("x", 900)
+	s := simulated(t, shortOptions("echo", 1), "")
+	s.Actors.Trace = node.TraceOptions{Mode: node.TraceFull, BodyMax: 256}
+	s.Actors.Service = func(n *node.Node) error {
+		failing := actor.Spawn(n, long, func(*actor.Context[int]) actor.Actor[int] {
+			return actor.Func[int](func(*actor.Context[int], int) { panic("no") })
+		})
+		tasks.Handle(n, "echo", func(_ *tasks.Task, b node.None) (node.None, error) {
+			failing.Send(1)
+			n.Send("n0", long, nil)
+			n.Send(long, "a", nil)
+			return b, nil
+		})
+		return nil
+	}
+	dir := s.Record(t.TempDir(), nil).Meta.Dir
+	texts := stored.Mishaps(dir)
+	for _, command := range []string{"trace", "trace --node n0", "trace --type none", "trace --tail"} {
+		texts = append(texts, eddyOutput(t, command, dir))
+	}
+	for _, text := range texts {
+		if strings.Contains(text, long) || !strings.Contains(text, "bytes omitted") {
+			t.Error(strings.ReplaceAll(text, long, "LONG"))
+		}
+	}
+}
+
+func TestLinesThatCannotBeListedAreCounted(t *testing.T) {
+	dir := runOfHandler(t, node.TraceOff, func(*tasks.Task) {})
+	if err := os.WriteFile(filepath.Join(dir, stored.LogDir, "n0.log"), []byte("plain\n"+`{"level":"warn","event":"rejected"}`+"\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	for flag, want := range map[string]bool{"--event=rejected": true, "--tail": true, "--node=n1": false} {
+		if text := captured(t, &os.Stderr, "trace", flag, dir); strings.Contains(text, "Skipped 2 lines") != want {
+			t.Errorf("%s prints %q", flag, text)
+		}
+	}
+}
+
+func TestTailNoticesARunWithoutResults(t *testing.T) {
+	s := simulated(t, shortOptions("echo", 1), "")
+	s.Actors.Service = func(*node.Node) error { panic("no") }
+	out := s.Record(t.TempDir(), nil)
+	now := time.Now()
+	synctest.Test(t, func(t *testing.T) {
+		time.Sleep(time.Until(now))
+		expectMatches(t, awaitFailure(t.Context(), out.Meta.Dir).Error(), "seems to have stopped")
+	})
+	_ = outputs{reports: io.Discard}.finish(&out)
+	expectMatches(t, captured(t, &os.Stderr, "trace", "--tail", out.Meta.Dir), "it could not run")
 }

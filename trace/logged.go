@@ -13,6 +13,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/panicsite"
+	"eddy/internal/text/elide"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/logline"
 	"eddy/workload/report"
@@ -36,6 +37,12 @@ func (r *Run) EachLogLine(each func(e *Record) error) error {
 		}
 	}
 	return nil
+}
+
+// LogTally counts the lines of the log at path.
+func (r *Run) LogTally(path string) (t Tally, err error) {
+	err = r.readLog(path, newParser(), &t, func(*Record) error { return nil })
+	return t, err
 }
 
 // setLogNode sets the node of a log line from the path of its file, if the line names none. In the directory of a run
@@ -132,7 +139,7 @@ func (f *Failure) String() string {
 	}
 	text := fmt.Sprintf("%s %s %s: %s", f.Node, when, report.Seconds(f.At), jsontext.Abbreviate([]byte(f.Text), loggedBytesMax))
 	if f.Type != "" {
-		text += ", while handling " + f.Type
+		text += ", while handling " + elide.Name(f.Type)
 	}
 	if f.Count > 1 {
 		text += fmt.Sprintf(" (%d times)", f.Count)

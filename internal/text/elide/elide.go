@@ -1,4 +1,4 @@
-// Package elide bounds the length of a paragraph that quotes what a node has sent or printed.
+// Package elide bounds the length of text that quotes what a node has sent or printed.
 package elide
 
 import (
@@ -13,7 +13,18 @@ const (
 
 	stringMax  = 800 // the longest text between two quotation marks in a paragraph that is too long
 	stringKept = 300 // how much of a longer one is kept
+
+	nameMax  = 120 // the longest name that is left unchanged
+	nameKept = 40  // how much of a longer one is kept
 )
+
+// Name shortens a name that a program has chosen, such as a message type, an address or the path of an actor.
+func Name(name string) string {
+	if len(name) <= nameMax {
+		return name
+	}
+	return middle(name, nameKept)
+}
 
 // Paragraph shortens a text that is too long. It first omits the middle of each long string, so that the sentences
 // around it remain, and then the middle of the whole text if that is necessary.

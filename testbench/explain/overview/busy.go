@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"eddy/internal/actorkit/histogram"
+	"eddy/internal/text/elide"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 )
@@ -82,12 +83,12 @@ func (s *Summary) bottleneck() string {
 	}
 	busy := fmt.Sprintf("busy for %s of the run and %s of its busiest second", percent(a.Busy), percent(a.BusyPeak))
 	if !isBottleneck(a) {
-		return fmt.Sprintf("No actor is a bottleneck: the busiest, %s %s, was %s.", a.Node, a.Path, busy)
+		return fmt.Sprintf("No actor is a bottleneck: the busiest, %s %s, was %s.", a.Node, elide.Name(a.Path), busy)
 	}
-	text := fmt.Sprintf("The bottleneck is %s %s: it was %s, and its messages waited %s at p99.", a.Node, a.Path, busy,
+	text := fmt.Sprintf("The bottleneck is %s %s: it was %s, and its messages waited %s at p99.", a.Node, elide.Name(a.Path), busy,
 		timeline.Short(a.WaitP99))
 	if t := s.BusiestType; t != nil && t.Share < 1 {
-		text += fmt.Sprintf(" Messages of type %s took %s of its handler time.", t.Type, percent(t.Share))
+		text += fmt.Sprintf(" Messages of type %s took %s of its handler time.", elide.Name(t.Type), percent(t.Share))
 	}
 	return text
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"eddy/internal/actorkit/actorpath"
+	"eddy/internal/text/elide"
 	"eddy/testbench/explain/timeline"
 	"eddy/workload/report"
 )
@@ -140,10 +141,10 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 	}
 	for _, a := range s.Actors {
 		if a.Drops > 0 {
-			p.Line("  %s dropped %s", a.Path, report.Plural(int(a.Drops), "message", "messages"))
+			p.Line("  %s dropped %s", elide.Name(a.Path), report.Plural(int(a.Drops), "message", "messages"))
 		}
 		if a.Restarts > 0 {
-			p.Line("  %s restarted %s", a.Path, times(a.Restarts))
+			p.Line("  %s restarted %s", elide.Name(a.Path), times(a.Restarts))
 		}
 	}
 	s.unansweredLine(p)
@@ -165,20 +166,20 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 		}
 	}
 	for _, l := range s.Retriers {
-		p.Line("  link %s -> %s retransmitted %s", l.Src, l.Dest, times(l.Retries))
+		p.Line("  link %s -> %s retransmitted %s", l.Src, elide.Name(l.Dest), times(l.Retries))
 	}
 	if text := s.longestInputWait(); text != "" {
 		p.Line("  %s", text)
 	}
 	for _, a := range s.Behind {
 		if a.WaitMax > 0 && actorpath.IsWorker(a.Path) {
-			p.Line("  %s %s: jobs waited up to %s for this worker", a.Node, a.Path, timeline.Short(a.WaitMax))
+			p.Line("  %s %s: jobs waited up to %s for this worker", a.Node, elide.Name(a.Path), timeline.Short(a.WaitMax))
 		} else if a.WaitMax > 0 {
 			depth := ""
 			if a.Deepest > 0 {
 				depth = fmt.Sprintf(", %d deep", a.Deepest)
 			}
-			p.Line("  %s %s: messages waited up to %s%s", a.Node, a.Path, timeline.Short(a.WaitMax), depth)
+			p.Line("  %s %s: messages waited up to %s%s", a.Node, elide.Name(a.Path), timeline.Short(a.WaitMax), depth)
 		}
 	}
 	if s.Unseen > 0 {

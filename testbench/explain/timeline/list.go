@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"eddy/internal/text/elide"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -103,5 +104,9 @@ func missing(what, list string, known map[string]bool) string {
 	if len(names) == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" The run has no %s %s; it has %s.", what, strings.Join(names, ", "), strings.Join(slices.SortedFunc(maps.Keys(known), trace.CompareNames), ", "))
+	has := slices.SortedFunc(maps.Keys(known), trace.CompareNames)
+	for i, name := range has {
+		has[i] = elide.Name(name)
+	}
+	return fmt.Sprintf(" The run has no %s %s; it has %s.", what, strings.Join(names, ", "), strings.Join(has, ", "))
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/text/elide"
 	"eddy/workload/report"
 )
 
@@ -40,14 +41,14 @@ func (p *Printer) Table(rows [][]string) {
 			if i == len(widths) {
 				widths = append(widths, 0)
 			}
-			widths[i] = max(widths[i], len(cell))
+			widths[i] = max(widths[i], len(elide.Name(cell)))
 		}
 	}
 	for _, row := range rows {
 		var b strings.Builder
-		fmt.Fprintf(&b, "  %-*s", widths[0], row[0])
+		fmt.Fprintf(&b, "  %-*s", widths[0], elide.Name(row[0]))
 		for i, cell := range row[1:] {
-			fmt.Fprintf(&b, "  %*s", widths[i+1], cell)
+			fmt.Fprintf(&b, "  %*s", widths[i+1], elide.Name(cell))
 		}
 		p.Line("%s", strings.TrimRight(b.String(), " "))
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"eddy/internal/text/elide"
 	"eddy/internal/text/jsontext"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -67,20 +68,20 @@ const loggedBytesMax = 300
 // String formats the step as one line.
 func (s *Step) String() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%12s  %-4s %-18s ", report.Seconds(s.At), s.Node, s.Actor)
+	fmt.Fprintf(&b, "%12s  %-4s %-18s ", report.Seconds(s.At), elide.Name(s.Node), elide.Name(s.Actor))
 	switch {
 	case s.Event == trace.State:
 		fmt.Fprintf(&b, "%s", s.Text)
 	case s.Event == Logged:
 		fmt.Fprintf(&b, "%s", jsontext.Abbreviate([]byte(s.Text), loggedBytesMax))
 	case s.Actor == trace.Stdin:
-		fmt.Fprintf(&b, "%s from %s", strings.TrimSpace(s.ID+" "+s.Type), s.Peer)
+		fmt.Fprintf(&b, "%s from %s", strings.TrimSpace(s.ID+" "+elide.Name(s.Type)), elide.Name(s.Peer))
 	case s.Actor == trace.Stdout:
-		fmt.Fprintf(&b, "%s to %s", strings.TrimSpace(s.ID+" "+s.Type), s.Peer)
+		fmt.Fprintf(&b, "%s to %s", strings.TrimSpace(s.ID+" "+elide.Name(s.Type)), elide.Name(s.Peer))
 	case s.Event == trace.Receive:
-		fmt.Fprintf(&b, "%s %s", s.ID, s.Type)
+		fmt.Fprintf(&b, "%s %s", s.ID, elide.Name(s.Type))
 	default:
-		fmt.Fprintf(&b, "%s", strings.TrimSpace(s.Event+" "+strings.TrimSpace(s.ID+" "+s.Type)))
+		fmt.Fprintf(&b, "%s", strings.TrimSpace(s.Event+" "+strings.TrimSpace(s.ID+" "+elide.Name(s.Type))))
 	}
 	if s.Event != trace.State && s.Event != Logged && s.Text != "" {
 		fmt.Fprintf(&b, " %s", report.Clip(s.Text))

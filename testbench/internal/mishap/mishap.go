@@ -16,6 +16,7 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/actorkit/panicsite"
+	"eddy/internal/text/elide"
 	"eddy/internal/text/logline"
 	"eddy/internal/text/overload"
 	"eddy/trace"
@@ -211,7 +212,7 @@ func byActor(all []*tally) string {
 	}
 	var parts []string
 	for _, t := range slices.Concat(firsts, others)[:min(len(all), actorsShown)] {
-		part := fmt.Sprintf("%s in %s on %s", report.Grouped(t.count), t.path, t.node)
+		part := fmt.Sprintf("%s in %s on %s", report.Grouped(t.count), elide.Name(t.path), t.node)
 		switch {
 		case t.timed && t.count == 1 && !t.inexact:
 			part += " at " + report.Seconds(t.first)
