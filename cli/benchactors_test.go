@@ -27,9 +27,9 @@ func TestBenchFindsOutWhichSettingIsTheDefault(t *testing.T) {
 	for _, flags := range []string{"--vary gossip/link/*:mailbox=64,256", "--vary mailbox=64,256", "--engine builtin --vary gossip/link/*:mailbox=64,256"} {
 		t.Run(flags, func(t *testing.T) {
 			t.Parallel()
-			text, _ := inShell(t)("set -f; 'my tools/eddy' bench broadcast --node-count 2 --time-limit 1 --recovery 2s --seeds 1 --quiet " +
+			text, _ := inShell(t)("set -f; 'my tools/eddy' bench broadcast --node-count 2 --time-limit 1 --recovery 1s --seeds 1 --quiet " +
 				"--vary rate=10,20 --csv b.csv " + flags + " && cat b-seeds.csv")
-			if !regexp.MustCompile(`(?m)^256,.*:mailbox=256$`).MatchString(text) || regexp.MustCompile(`(?m)^64,.*:mailbox=64`).MatchString(text) {
+			if !regexp.MustCompile(`(?m)^10,256,.*:mailbox=256$`).MatchString(text) || regexp.MustCompile(`(?m)^10,64,.*:mailbox=64`).MatchString(text) {
 				t.Error(text)
 			}
 		})

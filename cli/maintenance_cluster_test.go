@@ -21,6 +21,7 @@ import (
 
 	"eddy/cli/builtin"
 	"eddy/internal/test/testscale"
+	"eddy/remote"
 	"eddy/remote/client"
 )
 
@@ -187,6 +188,39 @@ func TestRollingRestartOfProcessesWithoutDisks(t *testing.T) {
 			o.maintain(id, "true")
 		}
 	})
+}
+
+func TestLastLineCountsTheEmbeddedServerAsPartOfTheNode(t *testing.T) {
+	t.Parallel()
+	node := exec.Command(eddyProgram(t), strings.Fields("serve g-counter --strategy seq-kv --cluster demo --id n1 --nodes n1 --listen 127.0.0.1:0")...)
+	var log strings.Builder
+	node.Stderr = &log
+	out, _ := node.StdoutPipe()
+	if err := node.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = node.Process.Kill() })
+	first, _ := bufio.NewReader(out).ReadString('\n')
+	conn, err := remote.Connect(remote.Access{URL: regexp.MustCompile(`nats://[\d.]+:\d+`).FindString(first)})
+	if err != nil {
+		t.Fatal(first, err)
+	}
+	defer conn.Close()
+	c := &servedCluster{t: t, client: conn.Client("demo"), processes: map[string]*exec.Cmd{"n1": node}}
+	c.await("n1", `{"type":"add","delta":1}`, "add_ok")
+	c.stop("n1")
+	if expectLastLine(t, log.String(), "--nats-data"); strings.Contains(log.String(), "Nothing remains") {
+		t.Error(log.String())
+	}
+}
+
+func TestLossWithAReplacedSenderIsNotBlamedOnTheReceiver(t *testing.T) {
+	t.Parallel()
+	text, status := inShell(t)("'my tools/eddy' sim g-set --node-count 3 --seed 1 --rate 20 --time-limit 12 " +
+		"--actions '1s cut n0 n1,n2; 2s replace n0; 9s heal' -- --data d")
+	if text = strings.Join(strings.Fields(text), " "); status != 1 || !strings.Contains(text, "never reached") || strings.Contains(text, "without having received") {
+		t.Errorf("exit status %d: %s", status, text)
+	}
 }
 
 // A node whose peer never replies waits for it after the first signal.

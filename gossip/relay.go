@@ -149,11 +149,12 @@ func (r *relayer) handshake(topology bool) {
 	if r.topology.kind == "given" && !topology {
 		r.connect(r.node.IDs()) // a restarted node may never get its topology, so any node may be a neighbour
 	}
-	if topology && r.set.Len() == 0 {
+	switch {
+	case !topology || r.set.Len() > 0:
+		r.announce()
+	case r.config.Ack != AckNone: // A late handshake would repair the losses that this setting exists to show.
 		r.c.After(announceAfter, timerAnnounce{})
-		return
 	}
-	r.announce()
 }
 
 func (r *relayer) announce() {

@@ -103,7 +103,7 @@ func (s *orderlyStop) result() stopResult {
 		return stopResult{log, zapcore.InfoLevel, "Its service does not report whether data remains only on this node."}
 	case s.status != nil && s.status.Remains != "":
 		return stopResult{log, zapcore.WarnLevel, "Acknowledged data may remain only on this node, because no peer has confirmed " +
-			s.status.Remains + ". Keep its disk, if it has one, and start it again while a peer is reachable."}
+			s.status.Remains + ". Do not discard its disk if you need that data."}
 	case s.status == nil || s.status.Busy:
 		return stopResult{log, zapcore.WarnLevel, unconfirmedText}
 	}

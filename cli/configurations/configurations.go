@@ -88,7 +88,11 @@ func (s *Set) flagDefaults() (settings string) {
 			of.Flags(flags)
 		}
 		if f := flags.Lookup(a.Flag); f != nil {
-			settings += overrides.Separator + overrides.Everything + ":" + f.Name + "=" + f.DefValue
+			value := f.DefValue
+			if _, stated, found := strings.Cut(f.Usage, "(default "); found { // The service replaces the zero value.
+				value = strings.Trim(stated, `")`)
+			}
+			settings += overrides.Separator + overrides.Everything + ":" + f.Name + "=" + value
 		}
 	}
 	return settings

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/spf13/pflag"
 
@@ -79,6 +80,10 @@ func (c *Cluster) Serve(ctx context.Context, flags *pflag.FlagSet, s service.Ser
 	}
 	defer end()
 	stats, err := conn.RunNode(ctx, n)
+	if c.nats.url == "" && stats.Requests > 0 { // The service takes a store for a second copy of its data.
+		remains = strings.TrimSuffix(remains, " Nothing remains only on this node.") +
+			" The data in the key-value services is only in this node's embedded NATS server, which keeps it only with --nats-data."
+	}
 	if err != nil && remains != "" {
 		return fmt.Errorf("%w\nNode %s stopped.%s", err, c.id, remains)
 	} else if err != nil {

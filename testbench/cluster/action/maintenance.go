@@ -37,7 +37,10 @@ func checkBackups(all []Action) error {
 			backups := slices.DeleteFunc(slices.Clone(all), func(b Action) bool {
 				return b.Do != DoBackup || b.At >= a.At || !slices.Contains(b.Nodes, node)
 			})
-			if len(backups) < max(1, int(a.Number)) {
+			switch {
+			case len(backups) > 0 && len(backups) < int(a.Number):
+				return fmt.Errorf("action %q: %s has no backup with that number; expected at most %d", a, node, len(backups))
+			case len(backups) == 0:
 				return fmt.Errorf("action %q: %s has no backup to restore; add an earlier action, such as \"%v backup %[2]s\"", a, node, a.At/2)
 			}
 		}

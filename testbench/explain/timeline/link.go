@@ -324,8 +324,11 @@ func (l *link) lost() []claim.Claim {
 // retransmitted. It uses the sequence numbers that the two nodes recorded, if
 // there are any.
 func (l *link) whyNotRetransmitted(first, last Transfer) (Kind, string) {
-	covers := func(n numbers) bool { return first.Number != 0 && n.last >= first.Number && n.at >= first.Sent }
-	skips := func(n numbers) bool { return first.Number != 0 && n.at > first.Sent && n.first > first.Number }
+	// The sender's next incarnation uses the same numbers for other values.
+	kills := l.checker.Kills(l.src, first.Sent, claim.Forever)
+	applies := func(n numbers) bool { return first.Number != 0 && (len(kills) == 0 || n.at <= kills[0].At) }
+	covers := func(n numbers) bool { return applies(n) && n.last >= first.Number && n.at >= first.Sent }
+	skips := func(n numbers) bool { return applies(n) && n.at > first.Sent && n.first > first.Number }
 	number := fmt.Sprintf("Its sequence number was %d, and", first.Number)
 	// Check the receiver first, because the sender relies on its
 	// acknowledgements.

@@ -114,6 +114,12 @@ func (s Sweep) departures(row int) int {
 	}))
 }
 
+// changes is like departures, but adds one if the row has any other flag.
+func (s Sweep) changes(row int) int {
+	_, others := s.split(&s.Rows[row])
+	return s.departures(row) + min(len(others), 1)
+}
+
 // simpler orders rows by their settings: the row that has the fewest settings comes first, then the smaller
 // mailbox, and then the policy reject and a goroutine for each actor, which are the defaults of package actor.
 func (s Sweep) simpler(i, j int) int {

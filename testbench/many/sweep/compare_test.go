@@ -70,3 +70,22 @@ func TestTheDefaultWinsAmongEqualsAlsoInAStoredSweep(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+func TestSeedsOfAnotherSweepDoNotReplaceTheMeans(t *testing.T) {
+	before := onProcesses(random(), 0.01, "mailbox", []string{"1"})
+	after := onProcesses(random(), 0.01, "mailbox", []string{"1"}, metrics{RefusedMessages: 504})
+	var seeds bytes.Buffer
+	if err := before.WriteSeeds(&seeds); err != nil || after.addSeeds(&seeds) != nil {
+		t.Fatal("cannot store the runs", err)
+	}
+	if text := after.Against(before); !strings.Contains(text, "0 → 504 worse") {
+		t.Error(text)
+	}
+}
+
+func TestAGoalKeepsTheDefaultAmongEquals(t *testing.T) {
+	s := onProcesses(random(), 0, Configurations, []string{"--strategy flood", "--mailbox 4", "(default)"})
+	if s.Goal, _ = ParseGoal("median"); s.ranked()[0] != 2 {
+		t.Error(s.Table())
+	}
+}

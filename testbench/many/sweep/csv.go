@@ -177,8 +177,8 @@ func (s Sweep) WriteSeeds(w io.Writer) error {
 	return out.Error()
 }
 
-// addSeeds reads the output of WriteSeeds and attaches the runs to the rows. A row is left unchanged if the file has a
-// different number of runs for it.
+// addSeeds reads the output of WriteSeeds and attaches the runs to the rows. A row is left unchanged if the runs in the
+// file cannot be its own, for example because only the sweep's file has been replaced.
 func (s *Sweep) addSeeds(r io.Reader) error {
 	text, err := io.ReadAll(r)
 	if err != nil {
@@ -211,11 +211,24 @@ func (s *Sweep) addSeeds(r io.Reader) error {
 		runs[key] = append(runs[key], run)
 	}
 	for i, r := range s.Rows {
-		if of := runs[strings.Join(r.Values, "\x00")]; len(of) == r.Runs && r.Runs > 0 {
+		if of := runs[strings.Join(r.Values, "\x00")]; r.summarises(of) {
 			s.Rows[i] = Collect(r.Values, of)
 		}
 	}
 	return nil
+}
+
+// summarises reports whether a row that was read from a file can be the summary of the runs. Releases have stored
+// different kinds of mean, and a spreadsheet may have rounded them, so each only has to be near the runs' range.
+func (r *Row) summarises(runs []Run) bool {
+	for f := range figures {
+		values, mean := (&Row{Seeds: runs}).measured(f), r.estimate(f).Mean
+		margin := mean/100 + max(about[f].step, 0.01)
+		if len(values) > 0 && r.estimate(f).N > 0 && (mean < slices.Min(values)-margin || mean > slices.Max(values)+margin) {
+			return false
+		}
+	}
+	return len(runs) == r.Runs && r.Runs > 0
 }
 
 // asText escapes the cells that a spreadsheet would evaluate as formulas, such as a note that begins with "=1+1"

@@ -127,7 +127,12 @@ func (s Sweep) ranked() (order []int) {
 		return order
 	}
 	order = s.made()
-	slices.SortStableFunc(order, func(i, j int) int { return s.Goal.Compare(&s.Rows[i], &s.Rows[j]) })
+	slices.SortStableFunc(order, func(i, j int) int {
+		if c := s.Goal.Compare(&s.Rows[i], &s.Rows[j]); c != 0 {
+			return c
+		}
+		return cmp.Compare(s.changes(i), s.changes(j))
+	})
 	return order
 }
 

@@ -39,7 +39,8 @@ func (e *Explanation) addFaults() {
 	}
 	kills := d.Kills("", 0, d.shownBy())
 	var unnecessary, undecided, remarks []string
-	for _, flag := range d.suspectedFaults(cause) {
+	blamed, suspected := d.relevantFaults(cause)
+	for _, flag := range suspected {
 		switch d.rerun(keepFaults(o, func(f string) bool { return f != flag }), seedsWithoutFault, &budget) {
 		case checker.Valid:
 			e.Needs = append(e.Needs, flag)
@@ -54,7 +55,10 @@ func (e *Explanation) addFaults() {
 	}
 	killTested := slices.Contains(e.Needs, killFlag)
 	// If a run fails with one fault alone, the runs without the others have passed by chance.
-	if flag := d.sufficientFault(slices.Concat(e.Needs, undecided), &budget); flag != "" {
+	if len(e.Needs) == 0 {
+		blamed = nil
+	}
+	if flag := d.sufficientFault(slices.Concat(blamed, e.Needs, undecided), &budget); flag != "" {
 		e.Needs, undecided = slices.DeleteFunc(e.Needs, func(f string) bool { return f != flag }), nil
 		remarks = append(remarks, "a run fails in the same way with "+flag+" alone")
 	}
@@ -103,20 +107,28 @@ const (
 	lossFlag    = "--p-loss"
 )
 
-// suspectedFaults returns the kinds of fault that may have contributed to the failure, and that its cause does not name.
-func (d *diagnosis) suspectedFaults(cause *claim.Claim) (flags []string) {
-	for _, fault := range killFirst(d.out.Options.Nemesis) {
-		if !blames(cause, fault) && d.injected(fault) && (fault != nemesis.FaultPartition || d.mayHaveLostMessage()) {
-			flags = append(flags, nemesisFlag+fault)
+// relevantFaults returns the kinds of fault that may have contributed to the failure: those that its cause names, and
+// the others.
+func (d *diagnosis) relevantFaults(cause *claim.Claim) (blamed, suspected []string) {
+	add := func(fault, flag string) {
+		if blames(cause, fault) {
+			blamed = append(blamed, flag)
+		} else {
+			suspected = append(suspected, flag)
 		}
 	}
-	if d.out.Options.Loss > 0 && !blames(cause, nemesis.FaultLoss) && d.mayHaveLostMessage() {
-		flags = append(flags, lossFlag)
+	for _, fault := range killFirst(d.out.Options.Nemesis) {
+		if d.injected(fault) && (fault != nemesis.FaultPartition || d.mayHaveLostMessage()) {
+			add(fault, nemesisFlag+fault)
+		}
 	}
-	if r := &d.out.Results; len(flags) > 1 && r.Stats.Valid == checker.Invalid && failedCheck(r) == statistics {
-		return nil // Any outage can leave a kind of operation without a success, so reruns would only show chance.
+	if d.out.Options.Loss > 0 && d.mayHaveLostMessage() {
+		add(nemesis.FaultLoss, lossFlag)
 	}
-	return flags
+	if r := &d.out.Results; len(suspected) > 1 && r.Stats.Valid == checker.Invalid && failedCheck(r) == statistics {
+		return nil, nil // Any outage can leave a kind of operation without a success, so reruns would only show chance.
+	}
+	return blamed, suspected
 }
 
 // keepFaults returns options with only some of their kinds of fault.
