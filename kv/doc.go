@@ -34,7 +34,8 @@
 //
 // The replica's own code is in start.go, in receive.go for messages from peers, in handover.go for an orderly stop, and
 // in three files for nodes with a disk: recovery.go acts on the survey, legacy.go surveys peers of earlier releases,
-// and divergence.go keeps replicas with different histories apart.
+// and divergence.go keeps replicas with different histories apart. A roll call (rollcall.go) finds the running peers:
+// copies.go uses it to confirm a stopping node's log, and removals.go to check that a removal leaves a majority.
 //
 // # State
 //
@@ -89,7 +90,10 @@
 //
 // A node whose journal has committed entries of another history, such as a backup from before a rollback, keeps them
 // and rejects requests, while the majority continues. A new member counts towards the majority only once it has caught
-// up. In an orderly stop, a node replies to its admitted requests, and a leader passes on its leadership.
+// up, and a removal is proposed only if a majority of the remaining voters replies to the node that received it.
+//
+// In an orderly stop, a node replies to its admitted requests, and a leader passes on its leadership. The node reports
+// that nothing remains only if another member confirms its log during the stop. That member may be stopping too.
 //
 // # Limits
 //

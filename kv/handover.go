@@ -29,11 +29,13 @@ type departure struct {
 	successor uint64          // raft.None until the attempt has chosen one
 	failed    uint64          // the successor of the previous attempt, which yields to other followers
 	hopeless  bool            // an attempt has expired without a reply from a possible successor
+	copies    copies
 }
 
 func (m handOver) handle(r *replica, c *actor.Context[message]) {
 	if r.departure == nil {
 		r.departure = &departure{since: r.ticks, willing: map[uint64]bool{}}
+		r.departure.copies = copies{call: r.newRollCall(c.Rand()), last: lastPosition(r.storage.log).Index, shown: map[uint64]uint64{}}
 	}
 	status := handover.Status{
 		Busy: len(r.requests.bySerial)+len(r.additions) > 0 || r.reads.isWaiting() || r.lingers() || r.isPassingOn(),
@@ -41,12 +43,15 @@ func (m handOver) handle(r *replica, c *actor.Context[message]) {
 	if r.recovery != nil {
 		r.storage.saveCommit(c)
 	}
-	// A majority has every acknowledged entry, so waiting never adds a second copy.
+	r.callRoll(r.departure.copies.call)
 	switch v := r.recovery; {
 	case v != nil && (v.phase == diverged || v.phase == surveying && r.isDisputed()):
 		status.Remains, status.Futile = "the log entries of another history", true
-	case r.members.isVoter(r.id) && len(r.members.peers(r.id)) == 0 && !r.state.store.isEmpty():
+	case r.state.store.isEmpty() && !hasCommands(r.storage.log):
+	case r.members.isVoter(r.id) && len(r.members.peers(r.id)) == 0:
 		status.Remains, status.Futile = "the whole store", true
+	case !r.isCopied():
+		status.Remains, status.Futile = "the latest log entries", !r.expectsCopy()
 	}
 	m.Reply(status)
 }
@@ -54,9 +59,10 @@ func (m handOver) handle(r *replica, c *actor.Context[message]) {
 // lingerHeartbeats is the number of heartbeat intervals for which a stopping member keeps taking part in the cluster.
 const lingerHeartbeats = 2
 
-// lingers reports whether peers that stop at the same time may still need this replica for their last requests.
+// lingers reports whether peers that stop at the same time may still need this replica for their last requests, or to
+// confirm their logs.
 func (r *replica) lingers() bool {
-	return r.hasLeader() && len(r.members.peers(r.id)) > 0 && r.ticks < r.departure.since+lingerHeartbeats*r.config.Heartbeat
+	return len(r.members.peers(r.id)) > 0 && r.ticks < r.departure.since+lingerHeartbeats*r.config.Heartbeat
 }
 
 // isPassingOn reports whether the cluster still needs this stopping replica as its leader, or to install the next one.

@@ -30,7 +30,7 @@ func TestRollingRestartBarelyPausesAcknowledgements(t *testing.T) {
 	for seed := range testscale.Seeds(3, 6, 18) {
 		config := []Config{onDisk, {Data: "simulated", Read: ReadLease}, {}}[seed%3]
 		c := newCluster(t, seed, 3, config)
-		c.Run(time.Second)
+		line := c.recordLastLine()
 		c.must("n1", write("1", "1"))
 		acknowledgedAt, longest, down, loaded := c.Simulator.Elapsed(), time.Duration(0), "", true
 		var admitted []int64
@@ -51,7 +51,9 @@ func TestRollingRestartBarelyPausesAcknowledgements(t *testing.T) {
 		load()
 		for _, down = range c.IDs {
 			c.Run(time.Millisecond)
-			c.stop(down)
+			if took := c.stop(down); took > 200*time.Millisecond || !strings.Contains(*line, "Nothing remains") {
+				t.Errorf("seed %d: %s stops after %v with %q", seed, down, took, *line)
+			}
 			c.Run(time.Duration(seed%2) * 300 * time.Millisecond)
 			c.Start(down)
 			c.must(down, read("1"))
@@ -128,7 +130,7 @@ func TestStoppingNodeDoesNotCampaign(t *testing.T) {
 	c.ask(id, write("1", "2")) // this delays the exit beyond the election timeout
 	c.Run(time.Millisecond)
 	c.drop = func(from string, m *pb.Message) bool {
-		if from == id && m.GetType() == pb.MsgPreVote {
+		if from == id && m.GetType() == pb.MsgPreVote && m.GetTerm() > 1 { // term 1 is a legacyQuery
 			t.Errorf("%s campaigns", id)
 		}
 		return false
@@ -162,5 +164,56 @@ func TestTransferEndsTheLease(t *testing.T) {
 	c.must(successor, write("1", "2"))
 	if got := c.do(follower, read("1")); got.Code != 11 {
 		t.Errorf("a follower of the old leader replies %+v, want error 11", got)
+	}
+}
+
+// recordLastLine restarts all nodes, and returns a variable that receives the result of each orderly stop.
+func (c *cluster) recordLastLine() *string {
+	line := new(string)
+	c.Options.Stopped = func(text string) { *line = text }
+	for _, id := range c.IDs {
+		c.Kill(id)
+	}
+	c.StartAll()
+	c.Run(time.Second)
+	return line
+}
+
+func TestStopWarnsUnlessAPeerConfirmsTheLog(t *testing.T) {
+	// The nodes last and holder have acknowledged a write while the node behind was down.
+	for name, prepare := range map[string]func(c *cluster, last, holder, behind string){
+		"down": func(c *cluster, _, holder, _ string) { c.Kill(holder) },
+		"empty": func(c *cluster, _, holder, _ string) {
+			c.restore(holder, nil)
+			c.Run(3 * time.Second)
+		},
+		"foreign": func(c *cluster, _, holder, _ string) {
+			other := newDiskCluster(c.t, 2, 3)
+			for range 5 {
+				other.must(holder, write("1", "3"))
+			}
+			c.restore(holder, other.backUp(holder))
+		},
+		"behind, and the commit index is lost": func(c *cluster, last, holder, behind string) {
+			c.Kill(holder)
+			c.Restart(last)
+			c.Start(behind)
+			c.Run(100 * time.Millisecond)
+		},
+	} {
+		for role := range 2 {
+			c := newCluster(t, 1, 3, onDisk)
+			line := c.recordLastLine()
+			c.must("n1", write("1", "1"))
+			c.Run(time.Second)
+			behind := c.Others(c.leads)[0]
+			last, holder := c.Others(behind)[role], c.Others(behind)[1-role]
+			c.Kill(behind)
+			c.must(last, write("1", "2"))
+			prepare(c, last, holder, behind)
+			if took := c.stop(last); !strings.Contains(*line, "no peer has confirmed") || took > time.Second {
+				t.Errorf("the peer is %s: %s stops after %v with %q", name, last, took, *line)
+			}
+		}
 	}
 }

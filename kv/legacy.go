@@ -10,8 +10,8 @@ import (
 
 // legacyQuery returns the Raft message that accompanies a query. It requests a pre-vote for the first term, which has
 // no effect on the peer, and the rejection carries the peer's term. Peers that understand the query ignore it.
-func legacyQuery(nonce uint64, place int) []byte {
-	return marshal(&pb.Message{Type: pb.MsgPreVote.Enum(), From: proto.Uint64(nonce), To: proto.Uint64(raftID(place, 0)), Term: proto.Uint64(1)})
+func legacyQuery(nonce, to uint64) []byte {
+	return marshal(&pb.Message{Type: pb.MsgPreVote.Enum(), From: proto.Uint64(nonce), To: proto.Uint64(to), Term: proto.Uint64(1)})
 }
 
 // legacyReport converts the reply to a legacyQuery. The peer's configuration is unknown, so the initial one stands in.

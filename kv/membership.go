@@ -146,7 +146,8 @@ func proposesChange(m *pb.Message) bool {
 
 // isOutdated reports whether a message proposes to change a node whose previous change the sender had not applied. The
 // store does not deduplicate changes, so a delayed copy of a proposal could otherwise undo a later change. If the
-// request is still pending, the sender proposes it again.
+// request is still pending, the sender proposes it again. A removal is outdated after a change to any node, because the
+// sender has checked it against other voters; see removal.
 //
 // The proposal's Index is the sender's last applied entry. Earlier releases neither set nor read it.
 func (m *membership) isOutdated(proposal *pb.Message) bool {
@@ -156,6 +157,11 @@ func (m *membership) isOutdated(proposal *pb.Message) bool {
 	change := &pb.ConfChangeV2{}
 	err := proto.Unmarshal(proposal.GetEntries()[0].GetData(), change)
 	return err != nil || slices.ContainsFunc(change.GetChanges(), func(c *pb.ConfChangeSingle) bool {
+		for _, index := range m.changedAt {
+			if c.GetType() == pb.ConfChangeRemoveNode && proposal.GetIndex() < index {
+				return true
+			}
+		}
 		return proposal.GetIndex() < m.lastChange(c.GetNodeId())
 	})
 }

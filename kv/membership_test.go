@@ -2,6 +2,7 @@ package kv
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -168,7 +169,7 @@ func TestLastMemberTakesOverIfItMissedTheCommitOfTheLeadersRemoval(t *testing.T)
 	}
 	c.Latency = func() time.Duration { return 50 * time.Millisecond }
 	removal := c.ask(leader, fmt.Sprintf(`"type":"remove_member","node":%q`, leader))
-	c.Run(30 * time.Millisecond)
+	c.Run(130 * time.Millisecond) // the roll call takes 100 ms
 	c.do(leader, write("2", "2")) // this makes the leader's log the longer one
 	if got := c.replied(removal); got.Type != "remove_member_ok" {
 		t.Fatalf("the removal failed: %+v", got)
@@ -223,4 +224,64 @@ func TestRunningNodeIsAVoterWhenItsAdditionIsAcknowledged(t *testing.T) {
 	c.must("n1", `"type":"add_member","node":"n2"`)
 	c.must("n1", `"type":"remove_member","node":"n1"`)
 	c.expectValue("1", "n2")
+}
+
+func remove(id string) string { return fmt.Sprintf(`"type":"remove_member","node":%q`, id) }
+
+func TestRemovalThatLeavesNoReachableMajorityIsRejected(t *testing.T) {
+	for _, config := range []Config{onDisk, {}} {
+		c := newCluster(t, 1, 3, config)
+		c.Run(time.Second)
+		c.must("n1", write("1", "1"))
+		down := c.Others(c.leads)[0]
+		live := c.Others(down)
+		c.Kill(down)
+		for _, asked := range live {
+			for _, removed := range live {
+				if got := c.do(asked, remove(removed)); got.Code != 11 || !strings.Contains(got.Text, "unavailable ("+down+")") {
+					t.Fatalf("%s replies %+v to the removal of %s, want error 11 that names %s", asked, got, removed, down)
+				}
+			}
+		}
+		c.expectValue("1", live...)
+		c.must(live[0], remove(down))
+		c.must(live[0], remove(live[1]))
+		c.expectValue("1", live[0])
+	}
+}
+
+// Each removal is safe by itself. The second one is delayed until the first has taken effect.
+func TestConcurrentRemovalsKeepAReachableMajority(t *testing.T) {
+	c := newDiskCluster(t, 1, 4)
+	leader, others := c.leads, c.Others(c.leads)
+	c.Kill(others[0])
+	c.drop = func(_ string, m *pb.Message) bool { return proposesChange(m) }
+	c.Route = func(m *nodetest.Message) []time.Duration {
+		if c.inspect(m) != nil {
+			return []time.Duration{150 * time.Millisecond}
+		}
+		return nil
+	}
+	c.ask(others[1], remove(others[1]))
+	c.must(leader, remove(others[2]))
+	c.expectValue("1", leader, others[1])
+}
+
+func TestRollCallFindsPeersThatIgnoreQueries(t *testing.T) {
+	c := newCluster(t, 1, 3, Config{})
+	line := c.recordLastLine()
+	c.must("n1", write("1", "1"))
+	c.Route = func(m *nodetest.Message) []time.Duration {
+		if i := strings.Index(string(m.Data), `"query"`); i >= 0 {
+			copy(m.Data[i:], `"other"`)
+		}
+		if strings.Contains(string(m.Data), `"report"`) {
+			t.Errorf("%s has seen a query", m.Src)
+		}
+		return nil
+	}
+	c.must("n1", remove("n3"))
+	if c.stop("n1"); !strings.Contains(*line, "Nothing remains") {
+		t.Errorf("the last line is %q", *line)
+	}
 }

@@ -28,7 +28,7 @@ type raftBody struct {
 	// membership.
 	NotAMember bool     `json:"not_a_member,omitzero"`
 	Applied    position `json:"applied,omitzero"`
-	// Query and Report are the request and the reply of a survey.
+	// Query and Report are the request and the reply of a survey or a rollCall.
 	Query  *query  `json:"query,omitempty"`
 	Report *report `json:"report,omitempty"`
 	// Source accompanies a snapshot, and identifies the sender's incarnation; see download.go. Earlier releases omit it.

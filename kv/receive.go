@@ -17,6 +17,13 @@ func (m raftMessage) handle(r *replica, c *actor.Context[message]) {
 	if !known || r.bootstrap != nil && r.bootstrap.decided == nil {
 		return
 	}
+	if p := m.Body.Report; p != nil && r.notePresence(place, p) {
+		return
+	}
+	if q := m.Body.Query; q != nil && r.recovery == nil {
+		r.node.Send(m.From, raftType, raftBody{Report: r.reportFor(place, q)})
+		return
+	}
 	if r.recovery != nil {
 		proceed := r.screen(place, m)
 		if !proceed {
@@ -139,6 +146,7 @@ func (r *replica) step(c *actor.Context[message], m *pb.Message, in raftBody) {
 	if err := r.raft.Step(m); err != nil {
 		return // for example, a proposal arrived while there is no leader; its sender will retry
 	}
+	r.noteCopy(m)
 	switch m.GetType() {
 	case pb.MsgApp, pb.MsgHeartbeat, pb.MsgSnap:
 		if r.raft.BasicStatus().GetTerm() == m.GetTerm() {

@@ -97,7 +97,7 @@ func (r *replica) isOutside() bool {
 // announcedID returns the raft ID for queries and reports. It is raft.None while the replica may still become an
 // initial member, because the peers would take its provisional ID as a sign that it has lost data.
 func (r *replica) announcedID() uint64 {
-	if v := r.recovery; v.blank && v.phase == surveying && !r.members.excluded {
+	if v := r.recovery; v != nil && v.blank && v.phase == surveying && !r.members.excluded {
 		return raft.None
 	}
 	return r.id
@@ -111,29 +111,36 @@ func (r *replica) ask(places ...int) {
 			continue
 		}
 		v.peers[place].askAt = r.ticks + r.config.Heartbeat
-		q := &query{Nonce: v.nonce, ID: r.announcedID(), Starts: r.storage.starts.counts[v.survey.self]}
-		q.Outline, q.Sample = r.storage.history.outline(nil), sampleOf(r.storage.log, r.storage.history.last().Index)
-		body := raftBody{Query: q, Messages: [][]byte{legacyQuery(v.nonce, place)}}
-		r.node.Send(r.node.IDs()[place], raftType, body)
+		r.sendQuery(&query{Nonce: v.nonce, ID: r.announcedID(), Starts: r.storage.starts.counts[v.survey.self]}, raftID(place, 0))
 	}
+}
+
+// sendQuery sends a query to the node of the given raft ID. Only a peer that needs the legacyQuery must have that ID.
+func (r *replica) sendQuery(q *query, to uint64) {
+	q.Outline, q.Sample = r.storage.history.outline(nil), sampleOf(r.storage.log, r.storage.history.last().Index)
+	r.node.Send(r.nameOf(to), raftType, raftBody{Query: q, Messages: [][]byte{legacyQuery(q.Nonce, to)}})
 }
 
 // reportFor returns the reply to a query from the node with the given index.
 func (r *replica) reportFor(place int, q *query) *report {
 	v, log := r.recovery, r.storage.log
 	p := &report{Nonce: q.Nonce, ID: r.announcedID(), History: true}
-	if v.phase == diverged {
+	if v != nil && v.phase == diverged {
 		return p
 	}
-	p.Term, p.Leads, p.Mark = r.term, r.leader != nil, v.marks[q.ID]
+	p.Term, p.Leads, p.Unavailable = r.term, r.leader != nil, r.isUnavailable()
 	p.Last, p.Commit = lastPosition(log), positionAt(log, r.state.applied)
 	p.Outline = r.storage.history.outline(q.Outline)
 	p.Sample = sampleOf(log, min(q.Outline.last().Index, p.Outline.last().Index))
-	p.Starts, p.SeenStarts = r.storage.starts.counts[v.survey.self], r.storage.starts.counts[place]
 	p.Voters, p.Learners = r.members.conf.GetVoters(), r.members.conf.GetLearners()
 	p.Changing = r.members.isJoint() || slices.ContainsFunc(entriesBetween(log, r.state.applied, p.Last.Index), func(e *pb.Entry) bool {
 		return e.GetType() != pb.EntryNormal
 	})
+	if v == nil {
+		return p
+	}
+	p.Mark = v.marks[q.ID]
+	p.Starts, p.SeenStarts = r.storage.starts.counts[v.survey.self], r.storage.starts.counts[place]
 	// The log of a new cluster ends at index 1. A replica without a log gets a term above 1 only from such a cluster.
 	_, seen := v.marks[raftID(place, 0)]
 	p.History = seen || v.loss != "" || p.Last.Index > 1 || p.Last.Index == 0 && p.Term > 1
@@ -193,6 +200,8 @@ func (r *replica) postpone(place int, m raftMessage) {
 func (r *replica) misaddressed(place int, m *pb.Message) {
 	v := r.recovery
 	switch {
+	case r.rollCallOf(m.GetTo()) != nil:
+		r.notePresence(place, &report{Nonce: m.GetTo(), ID: m.GetFrom(), Term: m.GetTerm(), legacy: true})
 	case v == nil:
 	case m.GetTo() == v.nonce:
 		r.receiveReport(place, v.legacyReport(m))
@@ -514,7 +523,7 @@ func (r *replica) lostMajority() string {
 func (r *replica) namesOf(places []int) string {
 	names := make([]string, len(places))
 	for i, place := range places {
-		names[i] = r.node.IDs()[place]
+		names[i] = r.nameOf(raftID(place, 0))
 	}
 	return strings.Join(names, ", ")
 }

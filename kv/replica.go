@@ -65,6 +65,7 @@ type replica struct {
 	requests  *requests
 	reads     reads
 	additions additions
+	removals  []removal
 	currentAt time.Duration // the state includes everything that any node acknowledged before this time
 
 	outbox   outbox
@@ -83,6 +84,7 @@ func (r *replica) Receive(c *actor.Context[message], m message) {
 func (r *replica) follow(c *actor.Context[message]) {
 	r.advanceRecovery(c)
 	r.passOnLeadership()
+	r.advanceRemovals(c.Elapsed())
 	r.handleReady(c)
 	r.flush(c)
 }
@@ -123,6 +125,7 @@ func (r *replica) deadline(c *actor.Context[message]) time.Duration {
 type memberChange struct {
 	place int
 	add   bool
+	call  *rollCall // nil for an addition; see removal
 }
 
 func (r *replica) changeMembers(c *actor.Context[message], m node.Request[memberBody, node.None], add bool) {
@@ -136,11 +139,14 @@ func (r *replica) changeMembers(c *actor.Context[message], m node.Request[member
 		return
 	}
 	answer := r.explain(replyTo(m, noFields))
+	change := &memberChange{place: place, add: add}
 	if add {
 		a := addition{place, answer, min(r.deadline(c), c.Elapsed()+promotionElections*r.config.electionTimeout())}
 		answer = func(res result) { r.additions.applied(a, res) }
+	} else {
+		change.call = r.newRollCall(c.Rand())
 	}
-	r.requests.add(&request{change: &memberChange{place, add}, answer: answer, deadline: r.deadline(c)})
+	r.requests.add(&request{change: change, answer: answer, deadline: r.deadline(c)})
 }
 
 // handle advances all timers by one tick. The Raft library's own clock advances only on the leader; see election.
@@ -169,6 +175,7 @@ func (timerTick) handle(r *replica, c *actor.Context[message]) {
 		r.bootstrap.tick(r.ticks, r.config, r.members.isVoter(r.id))
 		r.advanceBootstrap()
 	}
+	r.advanceRemovals(c.Elapsed()) // before a deadline fails them for a less precise reason
 	r.requests.tick(c.Elapsed(), r.config.electionTimeout(), r.config.Latency, r.term, r.storage.trouble())
 	r.additions.tick(c.Elapsed(), r.members)
 	r.reads.tick(c.Elapsed(), r.config.electionTimeout(), r.ticks, r.term)
@@ -487,6 +494,10 @@ func (r *replica) propose() {
 		}
 		var err error
 		if m := taken[0].change; m != nil {
+			if len(r.absentees(m)) > 0 {
+				r.postponeRemoval(taken[0])
+				continue
+			}
 			change := r.members.change(m.place, m.add)
 			change.Context = encode(taken[0].command)
 			err = r.raft.ProposeConfChange(change)

@@ -46,7 +46,7 @@ const surveyElections = 5
 
 // query asks a peer for a report.
 type query struct {
-	Nonce uint64 `json:"nonce"` // identifies this start of the sender
+	Nonce uint64 `json:"nonce"` // identifies this start of the sender, or a rollCall
 	ID    uint64 `json:"id"`    // the sender's raft ID
 
 	// These fields describe the sender's committed entries. Earlier releases omit them.
@@ -78,6 +78,8 @@ type report struct {
 	Voters   []uint64 `json:"voters,omitempty"`
 	Learners []uint64 `json:"learners,omitempty"`
 	Changing bool     `json:"changing,omitzero"` // other replicas may already use a later configuration
+
+	Unavailable bool `json:"unavailable,omitzero"` // the sender is stopping, or its disk rejects writes
 
 	legacy bool // the peer runs a release without reports, and only its term is known; see legacy.go
 }

@@ -1,0 +1,74 @@
+package kv
+
+import (
+	"cmp"
+	"math/rand/v2"
+)
+
+// rollCall finds out which peers are running now, and what their logs contain. Earlier messages cannot show that,
+// because their sender may have stopped or lost its disk since. A roll call uses the survey's queries and reports, with
+// a nonce of its own, and also works without a disk.
+type rollCall struct {
+	nonce   uint64    // has the form of a raft ID, for legacy.go
+	askAt   int       // earliest tick of the next queries
+	heardAt int       // tick of the last report
+	reports []*report // the latest report of each peer, by node index; nil if there is none, or if it has another history
+}
+
+func (r *replica) newRollCall(random *rand.Rand) *rollCall {
+	return &rollCall{nonce: randomID(placeOf(r.id), random.Uint64()), reports: make([]*report, len(r.node.IDs()))}
+}
+
+// callRoll sends a query to every peer, at most once per heartbeat interval. The query announces no raft ID and no
+// start count, because it may arrive after this node has been restored from a backup.
+func (r *replica) callRoll(call *rollCall) {
+	if r.ticks < call.askAt {
+		return
+	}
+	call.askAt = r.ticks + r.config.Heartbeat
+	for place := range call.reports {
+		if place != placeOf(r.id) {
+			r.sendQuery(&query{Nonce: call.nonce}, cmp.Or(r.members.latest[place], raftID(place, 0)))
+		}
+	}
+}
+
+// rollCallOf returns the roll call in progress that has the given nonce, or nil.
+func (r *replica) rollCallOf(nonce uint64) *rollCall {
+	if d := r.departure; d != nil && d.copies.call.nonce == nonce {
+		return d.copies.call
+	}
+	for _, m := range r.removals {
+		if call := m.request.change.call; call.nonce == nonce {
+			return call
+		}
+	}
+	return nil
+}
+
+// notePresence records a peer's report if it replies to a roll call, and reports whether it does.
+func (r *replica) notePresence(place int, p *report) bool {
+	call := r.rollCallOf(p.Nonce)
+	if call == nil {
+		return false
+	}
+	p.Outline.add(p.Commit) // earlier releases report only this position
+	call.reports[place] = nil
+	if p.Term > 0 && !r.isForeign(p.Outline, p.Sample) { // a replica that has withdrawn reports no term
+		call.reports[place], call.heardAt = p, r.ticks
+	}
+	return true
+}
+
+// isAvailable reports whether the replica with the given raft ID has replied, and can acknowledge further entries.
+func (call *rollCall) isAvailable(id uint64) bool {
+	for _, p := range call.reports {
+		if p != nil && p.ID == id {
+			return !p.Unavailable
+		}
+	}
+	return false
+}
+
+// isUnavailable reports whether the cluster cannot rely on this replica to acknowledge further entries.
+func (r *replica) isUnavailable() bool { return r.departure != nil || r.storage.isRefused() }
