@@ -217,3 +217,25 @@ func TestStopWarnsUnlessAPeerConfirmsTheLog(t *testing.T) {
 		}
 	}
 }
+
+func TestRestoredNodeDiscardsAMessageFromBeforeTheRollback(t *testing.T) {
+	c := newDiskCluster(t, 1, 3)
+	backups := c.backUpAll()
+	c.startFrom(backups, c.IDs...)
+	c.Run(2 * time.Second)
+	c.must("n1", write("1", "2"))
+	c.Run(time.Second)
+	first := c.Others(c.leads)[0]
+	rest := c.Others(first)
+	c.Latency = func() time.Duration { return 80 * time.Millisecond }
+	c.ask(c.leads, read("1")) // its heartbeats are in flight during the rollback
+	c.Run(70 * time.Millisecond)
+	for _, id := range c.IDs {
+		c.Kill(id)
+	}
+	c.Latency = nil
+	c.startFrom(backups, first)
+	c.Run(time.Second)
+	c.startFrom(backups, rest...)
+	c.expectValue("1", c.IDs...)
+}

@@ -195,6 +195,17 @@ func (r *replica) postpone(place int, m raftMessage) {
 	}
 }
 
+// disowns reports whether the sender of p could not send the given Raft message in its reported state. A postponed
+// message may be from before the whole cluster was restored, and would then look like proof that both its sender and
+// its receiver have lost data.
+func (p *report) disowns(encoded []byte) bool {
+	m := &pb.Message{}
+	if p.legacy || proto.Unmarshal(encoded, m) != nil {
+		return false
+	}
+	return isFromLeader(m) && !p.Leads || m.GetType() != pb.MsgPreVote && m.GetTerm() > p.Term
+}
+
 // misaddressed handles a Raft message for another raft ID of this node. Unless the message was delayed, the cluster
 // does not know this replica's ID, and the sender's report will show that.
 func (r *replica) misaddressed(place int, m *pb.Message) {
@@ -225,6 +236,9 @@ func (r *replica) receiveReport(place int, p *report) {
 	r.storage.starts.note(place, p.Starts)
 	r.storage.starts.seen = max(r.storage.starts.seen, p.SeenStarts)
 	v.survey.add(place, p, r.ticks)
+	if m := v.peers[place].held; m != nil && slices.ContainsFunc(m.Body.Messages, p.disowns) {
+		v.peers[place].held = nil
+	}
 	own := p.membersAt(v.survey.self)
 	isReplaced := p.Leads && p.Commit.Index >= r.state.applied && len(own) > 0 && !slices.Contains(own, r.id)
 	switch {
