@@ -35,7 +35,7 @@ func withoutHistory(n *network, config Config) *crashmodel.Disk {
 				for _, text := range records {
 					j.Append(c, text, func(error) {})
 				}
-				return idleActor{}
+				return actor.Func[any](func(*actor.Context[any], any) {})
 			}, j.Restarts())
 		}
 		return err
@@ -52,10 +52,6 @@ func withoutHistory(n *network, config Config) *crashmodel.Disk {
 	converted.CopyFrom(c.Disks["n2"].Files())
 	return converted
 }
-
-type idleActor struct{}
-
-func (idleActor) Receive(*actor.Context[any], any) {}
 
 func TestJournalWithoutHistoryIsComparedWithThePeers(t *testing.T) {
 	for _, strategy := range []Strategy{Leaderless, Owner} {
@@ -85,6 +81,9 @@ func TestJournalWithoutHistoryIsComparedWithThePeers(t *testing.T) {
 				n.Run(5 * time.Second)
 				if got := n.warnings.FilterMessageSnippet("directory of n2 was written by an earlier").Len(); got != want {
 					t.Errorf("got %d errors about the directory, want %d: %v", got, want, n.warnings.All())
+				}
+				if want > 0 {
+					n.stop("n2", "no peer has confirmed", time.Minute)
 				}
 			})
 		}

@@ -97,7 +97,9 @@ func (r *Strategy) receiveHandOver(p *progress, it item) {
 			r.peers.Hurry()
 		}))
 	case itemSaved:
-		ledger.Confirm(p.id, it.Offset, it.ID != 0)
+		if !r.sampler.logged[p.peer] { // Otherwise the peer's promises stand for other entries than this node's.
+			ledger.Confirm(p.id, it.Offset, it.ID != 0)
+		}
 	}
 }
 
