@@ -47,9 +47,7 @@ func (s *Simulated) drainPhase() func() (done bool) {
 	return func() bool {
 		if d == nil {
 			s.in.node.edge.serve()
-			// Calls time out instead of failing immediately. A service that retries a failed call without a pause keeps a
-			// live node busy until the deadline, but here it would stop virtual time.
-			s.inputClosed, s.in.endDelivered = true, true
+			s.inputClosed = true
 			d = &drainer{in: s.in, input: s.in.handleInput, deadline: kernel.Later(s.in.node.now(), s.options.DrainFor)}
 		}
 		return d.step()

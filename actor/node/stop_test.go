@@ -123,19 +123,20 @@ func TestStopOfAnOverloadedNodeRepliesToEveryRequest(t *testing.T) {
 }
 
 func TestRetriesDuringAStopDoNotHaltVirtualTime(t *testing.T) {
+	const callsMax = 10_000
 	r, calls := &rig{t: t, storeDelay: time.Hour}, 0
 	r.start(node.Options{}, func(n *node.Node) {
 		actor.Spawn(n, "a", func(*actor.Context[error]) actor.Actor[error] {
 			return actor.Func[error](func(c *actor.Context[error], _ error) {
-				if calls++; calls < 1000 {
+				if calls++; calls < callsMax {
 					node.Write(c, n.LinKV(), "k", 1, node.KVOptions{}, func(err error) error { return err })
 				}
 			})
 		}).Send(actor.ErrTimeout)
 	})
 	r.stop()
-	if r.expectExit(0, 6*time.Second, "does not report"); calls > 10 {
-		t.Errorf("the actor made %d calls", calls)
+	if r.expectExit(0, 6*time.Second, "does not report"); calls == callsMax {
+		t.Errorf("the actor made %d calls without a pause", calls)
 	}
 }
 

@@ -121,7 +121,10 @@ func (t *requestTable) Receive(c *actor.Context[rpcMessage], m rpcMessage) {
 func (t *requestTable) startCall(c *actor.Context[rpcMessage], call *pendingCall) {
 	call.failsAt = kernel.Later(c.Elapsed(), call.within)
 	msgID := t.add(c, call)
-	if t.inputEnded {
+	switch isSimulated := t.node.observations != nil; {
+	case t.inputEnded && isSimulated: // A service that retries without a pause would otherwise stop virtual time.
+		c.After(stopInterval, rpcMessage{kind: rpcInputEnd})
+	case t.inputEnded:
 		t.remove(msgID).answer.Fail(handlers.ErrInputEnded)
 	}
 }
