@@ -56,8 +56,6 @@ const (
 	initialRecipients = 2
 	maxSlowRecipients = 8
 	widenAfter        = 400 * time.Millisecond
-	// secondCopyTimeout is how long the node waits for a second confirmation, from a peer that may be down.
-	secondCopyTimeout = 250 * time.Millisecond
 )
 
 // handOver is the part of the store that hands the set to other nodes during an orderly stop, and accepts their sets. It
@@ -160,7 +158,7 @@ func (h *handOver) poll() handover.Status {
 	case h.log.Len() == 0:
 		return handover.Status{}
 	case copies > 0:
-		return handover.Status{Busy: copies < min(initialRecipients, others) && now-h.remainingAt < secondCopyTimeout}
+		return handover.Status{Busy: copies < min(initialRecipients, others) && now-h.remainingAt < handover.Grace}
 	}
 	h.remainingAt = now
 	h.widen(others)

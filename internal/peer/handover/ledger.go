@@ -16,6 +16,8 @@ const (
 // it stays silent, and the request is repeated. A link's acknowledgements cannot replace this exchange: they precede
 // the write to the disk, and the peer may have been replaced since it sent them.
 type Ledger struct {
+	self    string
+	ids     []string
 	peers   map[string]*account
 	version int64         // the version that must be confirmed; 0 before the stop
 	since   time.Duration // when that version was set
@@ -34,18 +36,20 @@ type account struct {
 
 // NewLedger returns the ledger of the node self. ids lists the nodes that can take its data, and may include self.
 func NewLedger(self string, ids []string) *Ledger {
-	l := &Ledger{peers: make(map[string]*account)}
-	for _, id := range ids {
-		if id != self {
-			l.peers[id] = new(account)
-		}
+	return &Ledger{self: self, ids: ids, peers: make(map[string]*account)}
+}
+
+// account returns a peer's account. It is created on first use, because most nodes of a large cluster never meet.
+func (l *Ledger) account(peer string) *account {
+	if l.peers[peer] == nil {
+		l.peers[peer] = new(account)
 	}
-	return l
+	return l.peers[peer]
 }
 
 // Observe records the incarnation that has sent a message. The confirmation of another incarnation no longer counts.
 func (l *Ledger) Observe(peer string, incarnation int64) {
-	if a := l.peers[peer]; a.incarnation != incarnation {
+	if a := l.account(peer); a.incarnation != incarnation {
 		*a = account{incarnation: incarnation}
 	}
 }
@@ -56,8 +60,10 @@ func (l *Ledger) Require(version int64, now time.Duration) {
 		return
 	}
 	l.version, l.since = version, now
-	for _, a := range l.peers {
-		a.nextRequest = 0
+	for _, id := range l.ids {
+		if id != l.self {
+			l.account(id).nextRequest = 0
+		}
 	}
 }
 
@@ -66,7 +72,7 @@ func (l *Ledger) Begun() bool { return l.version != 0 }
 
 // Request reports whether a request to a peer is due. If so, the caller must send it.
 func (l *Ledger) Request(peer string, now time.Duration) bool {
-	a := l.peers[peer]
+	a := l.account(peer)
 	if a.confirmed >= l.version || now < a.nextRequest {
 		return false
 	}
@@ -75,25 +81,25 @@ func (l *Ledger) Request(peer string, now time.Duration) bool {
 }
 
 // Expedite makes the next request to a peer due immediately.
-func (l *Ledger) Expedite(peer string) { l.peers[peer].nextRequest = 0 }
+func (l *Ledger) Expedite(peer string) { l.account(peer).nextRequest = 0 }
 
 // Confirm records a peer's confirmation. It is transient if the peer is stopping too and has no disk. The node then
 // stops waiting for that peer, but does not count its copy.
 func (l *Ledger) Confirm(peer string, version int64, transient bool) {
-	a := l.peers[peer]
+	a := l.account(peer)
 	a.confirmed, a.transient = max(a.confirmed, version), a.transient || transient
 }
 
 // MarkStopping records that a peer has begun its own stop.
-func (l *Ledger) MarkStopping(peer string) { l.peers[peer].stopping = true }
+func (l *Ledger) MarkStopping(peer string) { l.account(peer).stopping = true }
 
 // Stopping reports whether a peer has begun its own stop.
-func (l *Ledger) Stopping(peer string) bool { return l.peers[peer].stopping }
+func (l *Ledger) Stopping(peer string) bool { return l.account(peer).stopping }
 
 // Serve handles a peer's request. It returns the callback for a sync of the journal, which calls confirm unless the
 // sync has failed or the peer has restarted in the meantime.
 func (l *Ledger) Serve(peer string, confirm func()) func(error) {
-	a := l.peers[peer]
+	a := l.account(peer)
 	a.stopping, a.served = true, false
 	incarnation := a.incarnation
 	return func(err error) {
@@ -104,7 +110,8 @@ func (l *Ledger) Serve(peer string, confirm func()) func(error) {
 	}
 }
 
-// Status returns the state of this node's stop. data describes all that the node holds, as in [Status.Remains].
+// Status returns the state of this node's stop. data describes all that the node holds, as in [Status.Remains]. The stop
+// must have begun.
 func (l *Ledger) Status(data string, now time.Duration) Status {
 	status, waited := Status{Remains: data, Futile: true}, now-l.since
 	for _, a := range l.peers {
