@@ -229,6 +229,7 @@ func (f *function) checkFieldWrite(s Share) {
 // noteStoredFunctions records what the function values use that are in an actor's state when the function returns.
 // Another handler may start them; see [pkg.storedTask].
 func (f *function) noteStoredFunctions(exit *heap) {
+	tasks := map[Path]task{} // Many cells may lead to the same function value.
 	for _, cell := range slices.Sorted(maps.Keys(exit.cells)) {
 		holder := f.actorState(cell)
 		if holder == "" {
@@ -238,24 +239,36 @@ func (f *function) noteStoredFunctions(exit *heap) {
 			if p.functionName() == "" {
 				return
 			}
-			var t task
-			f.heap = newHeap()
-			f.heap.cells = exit.cells
-			t.add(f, Callback{}, pointerTo(p), 0)
-			for _, s := range t.shares {
-				f.heap.give(s)
+			t, known := tasks[p]
+			if !known {
+				t = f.stateUsedBy(p, exit)
+				tasks[p] = t
 			}
 			stored := f.stored[holder+Path(way)]
-			for _, kept := range slices.Sorted(maps.Keys(f.heap.kept)) {
-				s := f.heap.kept[kept]
-				if s.Path = f.actorState(kept); s.Path != "" {
-					stored.shares = append(stored.shares, s)
-				}
-			}
+			stored.shares = append(stored.shares, t.shares...)
 			stored.contexts = append(stored.contexts, t.contexts...)
 			f.stored[holder+Path(way)] = stored
 		})
 	}
+}
+
+// stateUsedBy returns the parts of the actor's state and the Contexts that the function value at p uses.
+func (f *function) stateUsedBy(p Path, exit *heap) task {
+	var t task
+	f.heap = newHeap()
+	f.heap.cells = exit.cells
+	t.add(f, Callback{}, pointerTo(p), 0)
+	for _, s := range t.shares {
+		f.heap.give(s)
+	}
+	used := task{contexts: t.contexts}
+	for _, kept := range slices.Sorted(maps.Keys(f.heap.kept)) {
+		s := f.heap.kept[kept]
+		if s.Path = f.actorState(kept); s.Path != "" {
+			used.shares = append(used.shares, s)
+		}
+	}
+	return used
 }
 
 // actorState is like [stateName], but f need not be a handler. It also names the variables of f that a handler

@@ -237,12 +237,16 @@ func (h *heap) replaced(p Path) bool {
 	return h.replacedFrom(root, p)
 }
 
-// replacedFrom is like replaced, for the references on the way from start to p.
+// replacedFrom is like replaced, for the references on the way to p from start, which is a prefix of p.
 func (h *heap) replacedFrom(start, p Path) bool {
-	for cell, v := range h.cells {
-		_, onTheWay := cell.below(start)
+	for end := len(start); end < len(p); end++ {
+		if p[end] != '/' {
+			continue
+		}
+		cell := p[:end]
+		v, stored := h.cells[cell]
 		original := func(r ref) bool { _, ok := r.reaches(p); return ok && r.To == cell+deref }
-		if onTheWay && cell.leadsTo(p) && !slices.ContainsFunc(v, original) {
+		if stored && cell.leadsTo(p) && !slices.ContainsFunc(v, original) {
 			return true
 		}
 	}
