@@ -218,7 +218,7 @@ func TestLossWithAReplacedSenderIsNotBlamedOnTheReceiver(t *testing.T) {
 	t.Parallel()
 	text, status := inShell(t)("'my tools/eddy' sim g-set --node-count 3 --seed 1 --rate 20 --time-limit 12 " +
 		"--actions '1s cut n0 n1,n2; 2s replace n0; 9s heal' -- --data d")
-	if text = strings.Join(strings.Fields(text), " "); status != 1 || !strings.Contains(text, "never reached") || strings.Contains(text, "without having received") {
+	if text = strings.Join(strings.Fields(text), " "); status != 1 || !strings.Contains(text, "is missing on n0") || strings.Contains(text, "without having received") {
 		t.Errorf("exit status %d: %s", status, text)
 	}
 }
