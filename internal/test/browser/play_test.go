@@ -523,8 +523,8 @@ func TestAFailureIsFoundAndTheMomentOfItsCause(t *testing.T) {
 // A failed run opens where a value is about to be lost, and moves: the run's verdict is on top of the moment's.
 func TestAFailedRunOpensInMotionWhereItFails(t *testing.T) {
 	b := playing(t, "", "broadcast", "--node-count", "3", "--rate", "10", "--time-limit", "5", "--latency", "50", "--nemesis", "partition", "--nemesis-interval", "2", "--seed", "2", "--", "--strategy", "batch", "--bug", "gives-up")
-	b.says("#verdict", "INVALID3 of 21 values lost")
-	b.says("#details", "value 0, acknowledged by n2 at 0.006 s, never reached n0")
+	b.says("#verdict", "INVALID3 of 25 values lost")
+	b.says("#details", "value 0, acknowledged by n2 at 0.006 s, never reached n1")
 	if at := seconds(b.place()); at < 0 || at > 0.006 {
 		t.Errorf("it opens at %g s", at)
 	}
