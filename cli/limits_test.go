@@ -72,7 +72,7 @@ func TestTraceUnderMaelstromEndsAtTheStoreLimit(t *testing.T) {
 	t.Parallel()
 	run, store := inShell(t), t.TempDir()
 	out, _ := run(`ln -s "my tools/eddy" maelstrom && MAELSTROM=$PWD/maelstrom 'my tools/eddy' test echo --node-count 1 ` +
-		"--concurrency 10 --rate 3000 --time-limit 3 --trace full --store-max 1 --store " + store)
+		"--concurrency 10 --rate 900 --time-limit 10 --trace full --store-max 1 --store " + store)
 	checkTraceEnded(t, filepath.Join(store, "latest"), out)
 }
 
