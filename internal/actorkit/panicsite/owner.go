@@ -24,7 +24,7 @@ type sources struct {
 	eddy     string // "" if it is unknown
 }
 
-// sourcesOf derives the directories from a stack, which may be that of another program. start is the index of the call
+// sourcesOf derives the directories from a stack, which may come from another program. start is the index of the call
 // that began the panic.
 func sourcesOf(stack []frame, start int) sources {
 	s := sources{standard: path.Dir(path.Dir(stack[start].place)) + "/"} // That call is in GOROOT/src/runtime.

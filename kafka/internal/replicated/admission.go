@@ -64,7 +64,7 @@ type applicant struct {
 	opposes      bool // it ignores this node
 }
 
-// conflicts reports whether the peer's history conflicts with that of a node with the given standing.
+// conflicts reports whether the peer's history conflicts with a node that has the given standing.
 func (p *applicant) conflicts(h history.History, s standing) bool {
 	switch {
 	case s == confirmed && p.standing < confirmed:
