@@ -106,7 +106,9 @@ func TestPeersAndOtherActorsDoNotWaitBehindClients(t *testing.T) {
 func TestFrequentRequestsDoNotShutOutRareOnes(t *testing.T) {
 	onBothNodes(t, func(r *rig) {
 		r.start(impatient, func(n *node.Node) {
-			worker := r.slow(n, "worker", 20*ms)
+			// The worker must not finish at the instant of an arrival, because Go's scheduler would then choose the order
+			// of the two events. In rare orders, one ping at the onset of the overload takes 1.6 s.
+			worker := r.slow(n, "worker", 20*ms-time.Microsecond)
 			handle(n, "put", func(t *task.Task, _ int) error { return visit(t, worker) })
 			handle(n, "ping", func(*task.Task, int) error { return nil })
 		})
