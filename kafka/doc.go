@@ -53,6 +53,6 @@
 //
 // Negative offsets, requests that are missing a field, and values that do not fit into a message to a peer get error
 // 12. A node that has started and cannot reach enough peers replies with error 11; internal/replicated/recovery.go has
-// the rules and their limits. So does a node whose journal is from another history; see admission.go there. Any other
+// the rules and their limits. So does a node whose journal is from another history; see arbiter.go there. Any other
 // request that cannot be completed before its client gives up gets error 0, a timeout, and may have taken effect.
 package kafka

@@ -3,11 +3,14 @@ package exchange
 import (
 	"eddy/actor/node/wire"
 	"eddy/internal/text/jsontext"
+	"eddy/kafka/internal/history"
 )
 
 // Item is a unit of data that a link delivers to a peer, such as a forwarded message or a log entry. Its Type
-// determines the meaning of the other fields; a strategy defines the types of its own protocol. A request and its reply
-// have the same ID.
+// determines the meaning of the other fields; a strategy defines the types of its own protocol.
+//
+// A request and its reply have the same ID. Other items store a flag, a checksum or part of a stamp in that field, and
+// access it only through the methods of those names.
 type Item struct {
 	Type   string   `json:"t" wire:"required"`
 	ID     int64    `json:"id"`
@@ -18,6 +21,36 @@ type Item struct {
 	Seq    int64    `json:"seq"` // the message's sequence number for By and Key
 	// Writer is the incarnation that has made the write with the number ID; see package history.
 	Writer int64 `json:"w"`
+}
+
+// Flag returns the item's boolean, whose meaning depends on its type.
+func (s Item) Flag() bool { return s.ID != 0 }
+
+// WithFlag returns the item with the given flag.
+func (s Item) WithFlag(set bool) Item {
+	s.ID = 0
+	if set {
+		s.ID = 1
+	}
+	return s
+}
+
+// Checksum returns the checksum of the data that the item describes.
+func (s Item) Checksum() int64 { return s.ID }
+
+// WithChecksum returns the item with the given checksum.
+func (s Item) WithChecksum(sum int64) Item {
+	s.ID = sum
+	return s
+}
+
+// Stamp returns the stamp of an item whose Writer is set.
+func (s Item) Stamp() history.Stamp { return history.Stamp{Incarnation: s.Writer, Writes: s.ID} }
+
+// WithStamp returns the item with the stamp of a write.
+func (s Item) WithStamp(stamp history.Stamp) Item {
+	s.Writer, s.ID = stamp.Incarnation, stamp.Writes
+	return s
 }
 
 var itemShape = wire.MustShapeOf[Item]()

@@ -11,7 +11,7 @@
 //	replica.go      this node's copy of the logs; invariants.go checks it in simulations
 //	replication.go  which items go to which peer; transfer.go brings a peer up to date
 //	recovery.go     when a node that has started may assign offsets; startup.go delays its requests until then
-//	admission.go    keeps nodes of different histories apart; foreign.go rejects the requests of such a node
+//	arbiter.go      keeps nodes of different histories apart; foreign.go rejects the requests of such a node
 //	handover.go     what a stopping node waits for, and what remains only on it
 //	watchdog.go     notices absent peers; conflict.go and sample.go notice entries that differ
 //	held.go         sends that are acknowledged when every node has them
@@ -31,7 +31,7 @@
 //	           reports from links, ticks
 //
 //	history    with --data: the incarnations of all nodes, and which peers share them
-//	           admission
+//	           arbiter
 //	           reports from links, completed journal writes, a timer
 //
 //	requests   clients that wait for peers

@@ -11,11 +11,11 @@ import (
 	"eddy/kafka/internal/mailbox"
 )
 
-// This file connects a node's [admission] to the replication, the journal, the clients and the log.
+// This file connects a node's [arbiter] to the replication, the journal, the clients and the log.
 
-// admit acts on the decisions of the admission, and applies the items of the peers that it has accepted.
-func (r *Strategy) admit(c *mailbox.Context) {
-	a := r.admission
+// arbitrate acts on the decisions of the arbiter, and applies the items of the peers that it has accepted.
+func (r *Strategy) arbitrate(c *mailbox.Context) {
+	a := r.arbiter
 	for _, peer := range a.decide() {
 		if p := r.replication.progress[peer]; a.standing != foreign {
 			r.node.Log().Error("ignoring a peer whose data directory is from another history, as if it were down: "+
@@ -41,7 +41,7 @@ func (r *Strategy) admit(c *mailbox.Context) {
 
 // saveHistory seals this node's predecessors if it has all their writes, and writes the history if it has changed.
 func (r *Strategy) saveHistory(c *mailbox.Context) {
-	a := r.admission
+	a := r.arbiter
 	if !r.offsets.recovering {
 		a.seal()
 	}
@@ -57,12 +57,12 @@ func (r *Strategy) delay(c *mailbox.Context, run func(), fail func(error)) {
 		fail(err)
 		return
 	}
-	r.startup.submit(c, delayedRequest{allowed: r.admission.mayServe, run: run, fail: fail})
+	r.startup.submit(c, delayedRequest{allowed: r.arbiter.mayServe, run: run, fail: fail})
 }
 
 // historyError returns the error for all requests if a conflict of histories keeps the node from serving, or nil.
 func (r *Strategy) historyError() *node.Error {
-	a := r.admission
+	a := r.arbiter
 	if r.foreignError != nil || a.standing != foreign && !(a.disputed && a.overdue) {
 		return r.foreignError
 	}

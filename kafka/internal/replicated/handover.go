@@ -39,7 +39,7 @@ func (r *Strategy) HandOver(c *mailbox.Context) handover.Status {
 	writing := r.writing > 0 || len(r.replication.dirty) > 0
 	status, alone := ledger.Status(describeKeys(r.offsets.keyCount()), now), true
 	for _, p := range r.replication.progress {
-		if r.admission.ignores(p.peer) {
+		if r.arbiter.ignores(p.peer) {
 			continue
 		}
 		alone = false
@@ -71,7 +71,7 @@ func describeKeys(count int) string {
 // isBehind reports whether a peer has yet to acknowledge a transfer, or one of this node's writes.
 func (r *Strategy) isBehind(p *progress) bool {
 	items, mark := r.peers.Acknowledged(p.peer)
-	return p.transfer != nil || items < p.transferEnd || mark < r.replication.published || !r.admission.acceptedBy(p.peer)
+	return p.transfer != nil || items < p.transferEnd || mark < r.replication.published || !r.arbiter.acceptedBy(p.peer)
 }
 
 // receiveHandOver handles an item that serves the stop of this node or of the peer p.
@@ -88,17 +88,14 @@ func (r *Strategy) receiveHandOver(p *progress, it item) {
 		}
 	case itemSync:
 		r.replication.returnRelayed()
-		reply := item{Type: itemSaved, Offset: it.Offset}
-		if r.disk.journal == nil && ledger.Begun() {
-			reply.ID = 1
-		}
+		reply := item{Type: itemSaved, Offset: it.Offset}.WithFlag(r.disk.journal == nil && ledger.Begun())
 		r.disk.writer.Sync(ledger.Serve(p.id, func() {
 			r.replication.push(p, reply)
 			r.peers.Hurry()
 		}))
 	case itemSaved:
 		if !r.sampler.logged[p.peer] { // Otherwise the peer's promises stand for other entries than this node's.
-			ledger.Confirm(p.id, it.Offset, it.ID != 0)
+			ledger.Confirm(p.id, it.Offset, it.Flag())
 		}
 	}
 }

@@ -6,7 +6,6 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/kafka/internal/exchange"
-	"eddy/kafka/internal/history"
 )
 
 // item is a message to a peer, or a record in the journal.
@@ -22,29 +21,29 @@ const (
 	// These items control a [transfer]. Their Value maps the IDs of nodes to offsets; earlier versions omit it.
 	itemAsk = "ask" // asks which entries the receiver has
 	// itemHas reports that the sender has the receiver's entries up to Offset, and those of the nodes in Value up to
-	// their offsets. ID is 1 if the receiver may have run before.
+	// their offsets. The flag is set if the receiver may have run before.
 	itemHas  = "has"
 	itemWant = "want" // asks the receiver to start a transfer
 	itemSent = "sent" // ends a transfer: the receiver has the entries of the nodes in Value up to their offsets
 
-	itemDigest = "digest" // ID is the sender's [offsets.digest]
+	itemDigest = "digest" // the checksum is the sender's [offsets.digest]
 
 	// These items check a journal without a history (sample.go). Earlier versions ignore them.
-	itemSample  = "sample"  // the sender's log of Key has a value with the checksum ID at Offset
+	itemSample  = "sample"  // the sender's log of Key has a value with the item's checksum at Offset
 	itemDiffers = "differs" // the sender's log of Key contradicts the sample at Offset
 
 	// These items serve an orderly stop (handover.go). Earlier versions ignore them.
 	itemStop  = "stop"  // the sender is stopping, and requests an itemHolds
 	itemHolds = "holds" // like itemHas, but Value includes all third nodes
 	itemSync  = "sync"  // requests an itemSaved with the same Offset, which is the sender's version
-	itemSaved = "saved" // all items before the itemSync are durable; ID is 1 if the sender is stopping and has no disk
+	itemSaved = "saved" // all items before the itemSync are durable; flagged if the sender is stopping and has no disk
 
-	// These items serve the [admission]. Earlier versions ignore them, and the stamps of entries and commits too.
+	// These items serve the [arbiter]. Earlier versions ignore them, and the stamps of entries and commits too.
 	//
 	// itemHistory has the part of the sender's history with the index Offset in its Value. In a journal, Value is the
 	// whole history, and Offset increases with each such record.
 	itemHistory  = "history"
-	itemStanding = "standing" // ends a history: Offset is the sender's [standing], and ID is 1 if it ignores the receiver
+	itemStanding = "standing" // ends a history: Offset is the sender's [standing]; flagged if it ignores the receiver
 	itemStamp    = "stamp"    // a transfer has included the writes of the node Key up to this item's stamp
 
 	// itemForwarded occurs only in journals. It records that the messages from By with sequence numbers
@@ -53,15 +52,6 @@ const (
 	// list of nodes.
 	itemForwarded = "f"
 )
-
-// stamped returns it with the stamp of a write.
-func stamped(it item, s history.Stamp) item {
-	it.Writer, it.ID = s.Incarnation, s.Writes
-	return it
-}
-
-// stampOf returns the stamp of an item whose Writer is set.
-func stampOf(it *item) history.Stamp { return history.Stamp{Incarnation: it.Writer, Writes: it.ID} }
 
 // decodeItemHeader decodes an item except for its value. In the output of Encode, ,"v": occurs only before the value,
 // because quotes inside strings are escaped.

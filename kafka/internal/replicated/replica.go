@@ -196,7 +196,7 @@ func (r *replica) commit(
 	var items []item
 	for _, key := range keys {
 		if r.disk.journal != nil && r.offsets.advancesCommit(key, offsets[key]) {
-			items = append(items, stamped(item{Type: itemCommit, Key: key, Offset: offsets[key]}, stamp))
+			items = append(items, item{Type: itemCommit, Key: key, Offset: offsets[key]}.WithStamp(stamp))
 		}
 	}
 	r.disk.saveAll(c, items, func(err error) {

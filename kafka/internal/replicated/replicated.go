@@ -32,7 +32,7 @@ type Strategy struct {
 	replica     *replica
 	assigner    assigner
 	replication *replication
-	admission   *admission
+	arbiter     *arbiter
 	startup     *startup
 	saver       *saver
 	watchdog    *watchdog
@@ -80,7 +80,7 @@ func New(
 	if d.history != nil {
 		incarnation = 1 + c.Rand().Int64N(history.MaxID)
 	}
-	r.admission = newAdmission(p, n.ID(), len(p.IDs()), d.history, incarnation)
+	r.arbiter = newArbiter(p, n.ID(), len(p.IDs()), d.history, incarnation)
 	r.startup = &startup{logger: n.Log(), replication: r.replication, started: started}
 	r.saver = newSaver(config.Strategy, n.IDs(), d, r.replication, restored.promises)
 	r.watchdog = newWatchdog(config, n.Log(), p, r.replication)
@@ -107,9 +107,9 @@ func (r *Strategy) Handle(c *mailbox.Context, m mailbox.Message) {
 	case timerGreet:
 		r.prepare(c)
 	case timerHandshake:
-		if r.admission.history != nil {
-			r.admission.overdue = true
-			r.admit(c)
+		if r.arbiter.history != nil {
+			r.arbiter.overdue = true
+			r.arbitrate(c)
 		}
 		r.startup.expireHandshake()
 	case timerDelayed:
@@ -131,7 +131,7 @@ func (r *Strategy) Handle(c *mailbox.Context, m mailbox.Message) {
 // or a peer.
 func (r *Strategy) prepare(c *mailbox.Context) {
 	if !r.replication.recovery.started {
-		r.admission.announceToAll()
+		r.arbiter.announceToAll()
 		r.saveHistory(c)
 	}
 	r.startup.begin(c)
@@ -140,14 +140,14 @@ func (r *Strategy) prepare(c *mailbox.Context) {
 
 func (r *Strategy) Send(c *mailbox.Context, m mailbox.Send) {
 	r.prepare(c)
-	if !r.admission.mayServe() {
+	if !r.arbiter.mayServe() {
 		r.delay(c, func() { r.Send(c, m) }, m.Fail)
 		return
 	}
 	r.watchdog.writes++
 	key := m.Body.Key
 	if owner := r.assigner.owner(key); owner != exchange.ThisNode {
-		if r.admission.ignores(owner) {
+		if r.arbiter.ignores(owner) {
 			m.Fail(node.Errorf(maelstrom.TemporarilyUnavailable, "the key belongs to %s, which has the wrong data directory: "+
 				"restart that node empty", r.replication.progress[owner].id))
 			return
@@ -200,9 +200,9 @@ func (r *Strategy) append(c *mailbox.Context, m item, done func(offset, mark int
 	key, value, offset := m.Key, m.Value, r.assigner.assign(m.Key)
 	r.offsets.beginWrite(offset)
 	saved := item{Type: itemEntry, Key: key, Offset: offset, Value: value, By: m.By, Seq: m.Seq}
-	stamp := r.admission.nextStamp()
+	stamp := r.arbiter.nextStamp()
 	r.writing++
-	r.disk.save(c, stamped(saved, stamp), func(at record, err error) {
+	r.disk.save(c, saved.WithStamp(stamp), func(at record, err error) {
 		r.writing--
 		// After a failed sync the entry may still be on the disk and reappear after a restart, so the node must never
 		// tell peers that it has sent all entries up to this offset.
@@ -222,7 +222,7 @@ func (r *Strategy) append(c *mailbox.Context, m item, done func(offset, mark int
 
 func (r *Strategy) Poll(c *mailbox.Context, m mailbox.Poll) {
 	r.prepare(c)
-	if !r.admission.mayServe() {
+	if !r.arbiter.mayServe() {
 		r.delay(c, func() { r.Poll(c, m) }, m.Fail)
 		return
 	}
@@ -231,7 +231,7 @@ func (r *Strategy) Poll(c *mailbox.Context, m mailbox.Poll) {
 
 func (r *Strategy) List(c *mailbox.Context, m mailbox.List) {
 	r.prepare(c)
-	if !r.admission.mayServe() {
+	if !r.arbiter.mayServe() {
 		r.delay(c, func() { r.List(c, m) }, m.Fail)
 		return
 	}
@@ -240,12 +240,12 @@ func (r *Strategy) List(c *mailbox.Context, m mailbox.List) {
 
 func (r *Strategy) Commit(c *mailbox.Context, m mailbox.Commit) {
 	r.prepare(c)
-	if !r.admission.mayServe() {
+	if !r.arbiter.mayServe() {
 		r.delay(c, func() { r.Commit(c, m) }, m.Fail)
 		return
 	}
 	r.watchdog.writes++
-	stamp := r.admission.nextStamp()
+	stamp := r.arbiter.nextStamp()
 	r.writing++
 	r.replica.commit(c, m.Body.Offsets, stamp, func(advanced []string, written bool, err error) {
 		r.writing--
@@ -268,16 +268,16 @@ func (r *Strategy) Receive(c *mailbox.Context, d exchange.Delivery) {
 	if d.Incarnation != 0 {
 		r.stop.ledger.Observe(r.replication.progress[d.From].id, d.Incarnation)
 	}
-	if r.admission.history == nil {
+	if r.arbiter.history == nil {
 		r.apply(c, d)
 		return
 	}
-	if err := r.admission.receive(d); err != nil {
+	if err := r.arbiter.receive(d); err != nil {
 		r.node.Log().Error("ignoring an invalid item from a peer", zap.String("src", r.replication.progress[d.From].id),
 			zap.Error(err))
 	}
 	r.replication.receiveHeader(d.From, 0, false, d.Lost) // A loss concerns this node's items, so it cannot wait.
-	r.admit(c)
+	r.arbitrate(c)
 }
 
 // apply handles a delivery from a peer that shares this node's history.
@@ -304,9 +304,9 @@ func (r *Strategy) receiveItem(c *mailbox.Context, from int, it *item) {
 	if it.Type == itemStamp {
 		author = it.Key
 	}
-	newStamp := it.Writer != 0 && r.admission.history.Observe(author, stampOf(it))
+	newStamp := it.Writer != 0 && r.arbiter.history.Observe(author, it.Stamp())
 	if isNew := r.applyItem(c, from, it); newStamp && (!isNew || it.Type == itemStamp) { // No other record has the stamp.
-		r.disk.saveLater(c, stamped(item{Type: itemStamp}, stampOf(it)), nil)
+		r.disk.saveLater(c, item{Type: itemStamp}.WithStamp(it.Stamp()), nil)
 	}
 }
 

@@ -28,7 +28,7 @@ type replication struct {
 	progress      []*progress // by peer
 	recovery      recovery
 
-	history history.History `eddy:"-"` // the history of the [admission], or nil
+	history history.History `eddy:"-"` // the history of the [arbiter], or nil
 	stamp   history.Stamp   // the last durable write of this incarnation
 
 	published  int64           // number of entries and commits that this incarnation has published; the mark of items
@@ -143,7 +143,7 @@ func (r *replication) receive(from int, it *item) {
 	case itemHas:
 		r.receiveHas(p, it)
 	case itemDigest:
-		r.receiveDigest(p, it.ID)
+		r.receiveDigest(p, it.Checksum())
 	case itemWant:
 		r.receiveWant(p)
 	case itemSent:
@@ -180,7 +180,7 @@ func (r *replication) publish(key string, offset int64, value []byte) (mark int6
 // pushWrite queues an entry or a commit for all peers. Its mark and its stamp stand for all earlier writes too, so they
 // are omitted during a transfer, in which older entries may follow it.
 func (r *replication) pushWrite(it item) {
-	data := stamped(it, r.stamp).Encode()
+	data := it.WithStamp(r.stamp).Encode()
 	for _, p := range r.progress {
 		switch {
 		case p.transfer == nil:

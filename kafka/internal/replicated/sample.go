@@ -14,7 +14,7 @@ import (
 	"eddy/kafka/internal/msglog"
 )
 
-// A journal in format 1 has no history, so the [admission] accepts it wherever it comes from. The node that opens one
+// A journal in format 1 has no history, so the [arbiter] accepts it wherever it comes from. The node that opens one
 // sends each peer the checksums of a few entries instead, and both log an error if the peer's logs contradict them.
 // They continue to serve, because the nodes of an earlier version may have diverged by themselves, and an upgrade must
 // not stop such a cluster.
@@ -68,7 +68,7 @@ func (r *Strategy) sendSamples(c *mailbox.Context, p *progress) {
 	for _, s := range r.sampler.samples {
 		r.replica.read(c, r.replica.logs[s.key], s.offset, s.offset, oneEntry, func(found []msglog.Entry, err error) {
 			if err == nil && len(found) > 0 {
-				r.replication.push(p, item{Type: itemSample, Key: s.key, Offset: s.offset, ID: checksum(found[0].Value)})
+				r.replication.push(p, item{Type: itemSample, Key: s.key, Offset: s.offset}.WithChecksum(checksum(found[0].Value)))
 			}
 		})
 	}
@@ -78,7 +78,7 @@ func (r *Strategy) sendSamples(c *mailbox.Context, p *progress) {
 func (r *Strategy) checkSample(c *mailbox.Context, p *progress, s item) {
 	l := cmp.Or(r.replica.logs[s.Key], new(log))
 	r.replica.read(c, l, s.Offset, s.Offset, oneEntry, func(found []msglog.Entry, err error) {
-		differs := len(found) > 0 && err == nil && checksum(found[0].Value) != s.ID
+		differs := len(found) > 0 && err == nil && checksum(found[0].Value) != s.Checksum()
 		if differs || len(found) == 0 && r.wouldHave(l, s.Key, s.Offset) {
 			r.logDifference(p, p.id, s)
 			r.replication.push(p, item{Type: itemDiffers, Key: s.Key, Offset: s.Offset})

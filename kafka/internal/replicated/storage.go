@@ -69,7 +69,7 @@ func Open(n *node.Node, config Config) (*Storage, error) {
 		d.track(&m, r)
 		storage.restored.apply(d, &m, r)
 		if m.Writer != 0 {
-			writes[m.Writer] = max(writes[m.Writer], m.ID)
+			writes[m.Writer] = max(writes[m.Writer], m.Stamp().Writes)
 		}
 		if m.Type == itemHistory && m.Offset > d.historyVersion {
 			return d.restoreHistory(text)

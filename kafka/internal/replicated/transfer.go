@@ -96,16 +96,12 @@ func (r *replication) report(p *progress, itemType string) item {
 			others[other.id] = other.received
 		}
 	}
-	has := item{Type: itemType, Offset: p.received, Value: encodePromises(others)}
-	if p.hasRun {
-		has.ID = 1
-	}
-	return has
+	return item{Type: itemType, Offset: p.received, Value: encodePromises(others)}.WithFlag(p.hasRun)
 }
 
 func (r *replication) receiveHas(p *progress, has *item) {
 	p.replied = p.known
-	if has.ID != 0 || has.Offset > 0 {
+	if has.Flag() || has.Offset > 0 {
 		r.learnOfPredecessor(has.Offset)
 	}
 	if p.transfer != nil && p.transfer.asking {
@@ -137,7 +133,7 @@ func (r *replication) exclude(p *progress) {
 func (r *replication) stampsOf(id string) (items []item) {
 	for _, s := range r.history.Open(id) {
 		if s.Writes > 0 {
-			items = append(items, stamped(item{Type: itemStamp, Key: id}, s))
+			items = append(items, item{Type: itemStamp, Key: id}.WithStamp(s))
 		}
 	}
 	return items
@@ -148,7 +144,7 @@ func (r *replication) audit() {
 	digest := r.offsets.digest()
 	for _, p := range r.progress {
 		if !p.absent {
-			r.push(p, item{Type: itemDigest, ID: digest})
+			r.push(p, item{Type: itemDigest}.WithChecksum(digest))
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"eddy/kafka/internal/history"
 )
 
-// admission is the state machine that keeps nodes of different histories apart. It has no clock and no I/O.
+// arbiter is the state machine that keeps nodes of different histories apart. It has no clock and no I/O.
 //
 // A node with a journal sends its standing before any other item. It sends its history when it first receives a frame
 // from a peer's incarnation, and again when its own incarnations or its standing change. The receiver holds the other
@@ -16,7 +16,7 @@ import (
 // starts, and otherwise the larger group does.
 //
 // A node without a journal, or of an earlier version, sends no history and is always accepted.
-type admission struct {
+type arbiter struct {
 	links       peerLinks
 	self        string
 	history     history.History // nil if this node keeps none
@@ -75,8 +75,8 @@ func (p *applicant) conflicts(h history.History, s standing) bool {
 	return h.Conflicts(p.history)
 }
 
-func newAdmission(links peerLinks, self string, peers int, h history.History, incarnation int64) *admission {
-	a := &admission{links: links, self: self, history: h, incarnation: incarnation}
+func newArbiter(links peerLinks, self string, peers int, h history.History, incarnation int64) *arbiter {
+	a := &arbiter{links: links, self: self, history: h, incarnation: incarnation}
 	for range peers {
 		a.peers = append(a.peers, new(applicant))
 	}
@@ -90,7 +90,7 @@ func newAdmission(links peerLinks, self string, peers int, h history.History, in
 }
 
 // announce sends the history to a peer. It must be called before any other item is pushed, also after a loss.
-func (a *admission) announce(peer int) {
+func (a *arbiter) announce(peer int) {
 	if a.history == nil {
 		return
 	}
@@ -99,21 +99,18 @@ func (a *admission) announce(peer int) {
 			a.links.Push(peer, item{Type: itemHistory, Offset: int64(i), Value: part}.Encode(), 0)
 		}
 	}
-	end := item{Type: itemStanding, Offset: int64(a.standing)}
-	if a.peers[peer].verdict == ignored {
-		end.ID = 1
-	}
+	end := item{Type: itemStanding, Offset: int64(a.standing)}.WithFlag(a.peers[peer].verdict == ignored)
 	a.links.Push(peer, end.Encode(), 0)
 }
 
-func (a *admission) announceToAll() {
+func (a *arbiter) announceToAll() {
 	for peer := range a.peers {
 		a.announce(peer)
 	}
 }
 
 // receive takes a delivery from a peer, which release returns if the peer is accepted. The caller must then call decide.
-func (a *admission) receive(d exchange.Delivery) (err error) {
+func (a *arbiter) receive(d exchange.Delivery) (err error) {
 	p := a.peers[d.From]
 	isNew := d.Incarnation != 0 && d.Incarnation != p.incarnation
 	if isNew {
@@ -136,7 +133,7 @@ func (a *admission) receive(d exchange.Delivery) (err error) {
 			}
 		case it.Type == itemStanding && p.partial != nil:
 			p.history, p.partial, p.unchecked = p.partial, nil, true
-			p.standing, p.opposes = standing(it.Offset), it.ID != 0
+			p.standing, p.opposes = standing(it.Offset), it.Flag()
 		case !p.keepsHistory:
 			p.verdict = accepted
 		}
@@ -154,7 +151,7 @@ func (a *admission) receive(d exchange.Delivery) (err error) {
 }
 
 // release returns what a peer has delivered since the last release, if the peer is accepted.
-func (a *admission) release(peer int) (d exchange.Delivery, ok bool) {
+func (a *arbiter) release(peer int) (d exchange.Delivery, ok bool) {
 	p := a.peers[peer]
 	if p.verdict == held {
 		return d, false
@@ -164,7 +161,7 @@ func (a *admission) release(peer int) (d exchange.Delivery, ok bool) {
 }
 
 // decide updates the verdicts and this node's standing. It returns the peers that are ignored from now on.
-func (a *admission) decide() (rejected []int) {
+func (a *arbiter) decide() (rejected []int) {
 	if a.standing == foreign {
 		return nil
 	}
@@ -201,7 +198,7 @@ func (a *admission) decide() (rejected []int) {
 }
 
 // accept adopts the history of a peer, and reports whether that has changed this node's own incarnations.
-func (a *admission) accept(p *applicant) bool {
+func (a *arbiter) accept(p *applicant) bool {
 	p.verdict = accepted
 	changed := a.history.Merge(p.history)
 	if len(changed) == 0 {
@@ -218,16 +215,16 @@ func (a *admission) accept(p *applicant) bool {
 }
 
 // conflictsWith reports whether a peer's data must not be mixed with the data that this node has or is receiving.
-func (a *admission) conflictsWith(p *applicant) bool {
+func (a *arbiter) conflictsWith(p *applicant) bool {
 	return p.verdict == ignored || p.opposes || p.standing == foreign || p.conflicts(a.history, a.standing) ||
 		p.verdict == held && slices.ContainsFunc(a.peers, func(other *applicant) bool {
 			return other.verdict == accepted && p.conflicts(other.history, max(other.standing, a.standing))
 		})
 }
 
-func (a *admission) isMajority(nodes int) bool { return 2*nodes > len(a.peers)+1 }
+func (a *arbiter) isMajority(nodes int) bool { return 2*nodes > len(a.peers)+1 }
 
-func (a *admission) updateStanding() {
+func (a *arbiter) updateStanding() {
 	against := 0
 	for _, p := range a.peers {
 		if p.verdict == ignored && p.standing == confirmed {
@@ -243,7 +240,7 @@ func (a *admission) updateStanding() {
 }
 
 // seekConfirmation raises the standing as far as the histories of the peers allow.
-func (a *admission) seekConfirmation() {
+func (a *arbiter) seekConfirmation() {
 	var compatible, opponents []*applicant
 	joined, complete := false, true
 	for _, p := range a.peers {
@@ -280,7 +277,7 @@ func (a *admission) seekConfirmation() {
 
 // seal seals the predecessors of this incarnation, unless it has done so. All peers must have completed a transfer. A
 // peer without a history returns writes without their stamps, and so prevents a seal.
-func (a *admission) seal() {
+func (a *arbiter) seal() {
 	if a.history == nil || a.sealed || a.standing != confirmed ||
 		slices.ContainsFunc(a.peers, func(p *applicant) bool { return p.verdict != accepted || p.history == nil }) {
 		return
@@ -292,7 +289,7 @@ func (a *admission) seal() {
 
 // nextStamp returns the stamp for a new write. Without a majority, this node may not have learned of its last sealer,
 // and a stamp would look like a conflict. The result is then zero.
-func (a *admission) nextStamp() history.Stamp {
+func (a *arbiter) nextStamp() history.Stamp {
 	if a.history == nil || a.standing != confirmed {
 		return history.Stamp{}
 	}
@@ -301,17 +298,17 @@ func (a *admission) nextStamp() history.Stamp {
 }
 
 // mayServe reports whether the node may serve clients.
-func (a *admission) mayServe() bool {
+func (a *arbiter) mayServe() bool {
 	return a.standing == confirmed || a.standing == unconfirmed && !a.disputed
 }
 
 // ignores reports whether this node exchanges no data with a peer.
-func (a *admission) ignores(peer int) bool {
+func (a *arbiter) ignores(peer int) bool {
 	return a.standing == foreign || a.peers[peer].verdict == ignored
 }
 
 // acceptedBy reports whether a peer applies the items that its link acknowledges.
-func (a *admission) acceptedBy(peer int) bool {
+func (a *arbiter) acceptedBy(peer int) bool {
 	p := a.peers[peer]
 	return a.history == nil || p.verdict == accepted && (p.history == nil || p.standing != undecided)
 }
