@@ -97,6 +97,8 @@ type Cluster struct {
 	FaultInterval time.Duration
 	// Seeds is the number of runs, starting with seed 1; the default is 100. With go test -short, it is divided by ten.
 	Seeds int
+	// SeedOffset is the number of seeds that [Run] and [Finds] skip, so that a repeated search can try new ones.
+	SeedOffset uint64
 	// Options, if not nil, adjusts the other options of a run, such as the number of clients. By default, runs are
 	// checked as with --strict; see docs/verdicts.md.
 	Options func(*testbench.Options)
@@ -390,7 +392,8 @@ func Finds(t testing.TB, c Cluster, failure string) {
 		failure = "a node exited"
 	}
 	others := map[string]int{}
-	for seed := uint64(firstSeed); seed < firstSeed+uint64(cmp.Or(c.Seeds, defaultSeeds)); seed++ {
+	for i := range uint64(cmp.Or(c.Seeds, defaultSeeds)) {
+		seed := firstSeed + c.SeedOffset + i
 		switch failed := c.failureLike(failure, c.options(seed)); failed {
 		case failure:
 			t.Logf("seed %d: %s", seed, failed)
@@ -441,7 +444,7 @@ func (c *Cluster) seeds() int {
 func (c *Cluster) sweep(seeds int) []result {
 	var all []result
 	work := func(i int) result {
-		out, k := c.run(c.options(firstSeed+uint64(i)), "")
+		out, k := c.run(c.options(firstSeed+c.SeedOffset+uint64(i)), "")
 		r := result{out.Options.Seed, c.outcome(&out), sim.Vacuous(&out), k, out.Run.Digest, out.Results.StrictFindings, nil, out.Run.CommonError, out.Run.Actors.Waited}
 		if r.failure != "" && !r.vacuous {
 			r.outcome = &out
