@@ -7,6 +7,8 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
 	"google.golang.org/protobuf/proto"
+
+	"eddy/kv/internal/raftlog"
 )
 
 // Bug names a deliberate bug, which tests are expected to detect.
@@ -55,15 +57,15 @@ func (b Bug) forge(m *pb.Message, voters []uint64) []*pb.Message {
 	return []*pb.Message{forged}
 }
 
-func (b Bug) newLog() raftLog {
+func (b Bug) newLog() raftlog.Log {
 	if b == NoTruncation {
-		return untruncated{newMemoryLog()}
+		return untruncated{raftlog.New()}
 	}
-	return newMemoryLog()
+	return raftlog.New()
 }
 
 // untruncated is a log that never discards conflicting entries.
-type untruncated struct{ *memoryLog }
+type untruncated struct{ raftlog.Log }
 
 func (u untruncated) Append(entries []*pb.Entry) error {
 	last, err := u.LastIndex()
@@ -73,7 +75,7 @@ func (u untruncated) Append(entries []*pb.Entry) error {
 	if err != nil {
 		return err
 	}
-	return u.memoryLog.Append(entries)
+	return u.Log.Append(entries)
 }
 
 // hold supports the bug OlderTermByCounting. It delays the entries of a new leader's own term, as a network might, to
@@ -99,11 +101,11 @@ func (r *replica) commitByCounting() {
 	r.raft.WithProgress(func(_ uint64, _ raft.ProgressType, p tracker.Progress) { matches = append(matches, p.Match) })
 	slices.Sort(matches)
 	held := matches[(len(matches)-1)/2]
-	last, err := r.storage.log.LastIndex()
+	last, err := r.storage.Log.LastIndex()
 	if err != nil || min(held, last) <= r.state.applied {
 		return
 	}
-	entries, err := r.storage.log.Entries(r.state.applied+1, min(held, last)+1, ^uint64(0))
+	entries, err := r.storage.Log.Entries(r.state.applied+1, min(held, last)+1, ^uint64(0))
 	for i := 0; err == nil && i < len(entries) && entries[i].GetTerm() < r.term; i++ {
 		r.apply(entries[i])
 	}

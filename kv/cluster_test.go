@@ -13,6 +13,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"eddy/actor/node/nodetest"
+	"eddy/kv/internal/exchange"
+	"eddy/kv/internal/kvstore"
+	"eddy/kv/internal/raftid"
 )
 
 // cluster runs the replicas n1, n2 and so on with simulated disks, and tracks the leader.
@@ -57,7 +60,7 @@ func newCluster(t *testing.T, seed uint64, size int, config Config) *cluster {
 
 // inspect records the current leader, and drops the messages that c.drop selects.
 func (c *cluster) inspect(line *nodetest.Message) []time.Duration {
-	var body raftBody
+	var body exchange.Body
 	if line.Decode(&body) != nil {
 		return nil
 	}
@@ -183,7 +186,7 @@ func TestLostForwardIsRepeatedAndAppliedOnce(t *testing.T) {
 	drops, until := 0, c.Simulator.Elapsed()+400*time.Millisecond
 	// The leader accepts the proposal, but the follower does not learn that until it has proposed it again.
 	c.drop = func(from string, m *pb.Message) bool {
-		drop := from == c.leads && c.Simulator.Elapsed() < until && placeOf(m.GetTo()) == slices.Index(c.IDs, follower)
+		drop := from == c.leads && c.Simulator.Elapsed() < until && raftid.Place(m.GetTo()) == slices.Index(c.IDs, follower)
 		if drop {
 			drops++
 		}
@@ -232,29 +235,29 @@ func TestMessagesBetweenReplicasAreBoundedInBytes(t *testing.T) {
 }
 
 func TestOldRequestIsNotAppliedAfterItWasForgotten(t *testing.T) {
-	s := newStore()
-	for id := range int64(sessionMax + 5) {
-		s.apply(&command{Client: "c1", ID: id, Op: opWrite, Key: "1", To: json.RawMessage("1")}, "")
+	s := kvstore.New()
+	for id := range int64(kvstore.SessionMax + 5) {
+		s.Apply(&kvstore.Command{Client: "c1", ID: id, Op: kvstore.OpWrite, Key: "1", To: json.RawMessage("1")}, "")
 	}
-	if r := s.apply(&command{Client: "c1", ID: 2, Op: opWrite, Key: "1", To: json.RawMessage("7")}, ""); !r.err || r.Code != 13 || string(s.values["1"]) != "1" {
-		t.Errorf("a request that was forgotten came to %+v, and the key holds %s", r, s.values["1"])
+	if r := s.Apply(&kvstore.Command{Client: "c1", ID: 2, Op: kvstore.OpWrite, Key: "1", To: json.RawMessage("7")}, ""); !r.Failed || r.Code != 13 || string(s.Values["1"]) != "1" {
+		t.Errorf("a request that was forgotten came to %+v, and the key holds %s", r, s.Values["1"])
 	}
 }
 
 func TestSnapshotsDependOnNothingButTheStore(t *testing.T) {
-	one, other := newStore(), newStore()
+	one, other := kvstore.New(), kvstore.New()
 	for i := range int64(200) {
-		a := command{Client: fmt.Sprint("c", i%7), ID: i, Op: opWrite, Key: fmt.Sprint(i % 50), To: json.RawMessage(fmt.Sprint(i))}
-		one.apply(&a, "")
-		other.apply(&a, "")
+		a := kvstore.Command{Client: fmt.Sprint("c", i%7), ID: i, Op: kvstore.OpWrite, Key: fmt.Sprint(i % 50), To: json.RawMessage(fmt.Sprint(i))}
+		one.Apply(&a, "")
+		other.Apply(&a, "")
 		if i == 90 {
 			var err error
-			if other, err = restoreStore(other.snapshot()); err != nil {
+			if other, err = kvstore.Restore(other.Snapshot()); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
-	if !bytes.Equal(one.snapshot(), other.snapshot()) {
-		t.Errorf("two snapshots of one store differ:\n%.300s\n%.300s", one.snapshot(), other.snapshot())
+	if !bytes.Equal(one.Snapshot(), other.Snapshot()) {
+		t.Errorf("two snapshots of one store differ:\n%.300s\n%.300s", one.Snapshot(), other.Snapshot())
 	}
 }

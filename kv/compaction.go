@@ -9,6 +9,10 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/limits"
+	"eddy/internal/stateful"
+	"eddy/kv/internal/kvstore"
+	"eddy/kv/internal/raftlog"
+	"eddy/kv/internal/varint"
 )
 
 // compaction decides when to take a snapshot and discard the log before it. A snapshot is due when the entries since
@@ -57,7 +61,7 @@ func (s *compaction) isLarge() bool {
 }
 
 // compact takes a snapshot if one is due. Large stores are left to compactBeside.
-func (s *state) compact(log raftLog) {
+func (s *state) compact(log raftlog.Log) {
 	if !s.compaction.isDue(s.applied) || s.compaction.isLarge() {
 		return
 	}
@@ -66,19 +70,19 @@ func (s *state) compact(log raftLog) {
 		s.compactBlocks(m, log)
 		return
 	}
-	data := s.store.snapshot()
+	data := s.store.Snapshot()
 	switch s.config.Bug {
 	case SnapshotWithoutLast:
 		data = s.previous
 	case SnapshotWithoutSessions:
-		data = (&store{values: s.store.values}).snapshot()
+		data = (&kvstore.Store{Values: s.store.Values}).Snapshot()
 	}
-	s.replaceLog(log, s.applied, s.members.conf, data, s.compaction.since)
+	s.replaceLog(log, s.applied, s.members.Conf, data, s.compaction.since)
 }
 
 // replaceLog installs a snapshot that covers the log up to index, and discards the log before it. The argument bytes is
 // the size of the entries that this snapshot covers and the previous one did not.
-func (s *state) replaceLog(log raftLog, index uint64, conf *pb.ConfState, data []byte, bytes int) {
+func (s *state) replaceLog(log raftlog.Log, index uint64, conf *pb.ConfState, data []byte, bytes int) {
 	must("make a snapshot", log.CreateSnapshot(index, conf, data))
 	s.compaction.at, s.compaction.bytes = index, len(data)
 	s.compaction.since -= bytes
@@ -86,7 +90,7 @@ func (s *state) replaceLog(log raftLog, index uint64, conf *pb.ConfState, data [
 }
 
 // discardLog discards the entries up to index, except for the last Config.SnapshotBehind of them.
-func (s *state) discardLog(log raftLog, index uint64) {
+func (s *state) discardLog(log raftlog.Log, index uint64) {
 	if behind := uint64(s.config.SnapshotBehind); index > behind {
 		if err := log.Compact(index - behind); !errors.Is(err, raft.ErrCompacted) {
 			must("compact the log", err)
@@ -113,29 +117,17 @@ func (s snapshotter) Receive(_ *actor.Context[snapshotOrder], o snapshotOrder) {
 
 func (s snapshotter) snapshot(last []byte, entries []*pb.Entry) []byte {
 	if s.config.stateMachine == nil {
-		return mergeSnapshot(last, commandsOf(entries), s.config.Bug)
+		return kvstore.MergeSnapshot(last, kvstore.CommandsOf(entries), kvstore.Bug(s.config.Bug))
 	}
-	store, err := restoreStore(last)
+	store, err := kvstore.Restore(last)
 	must("restore the last snapshot", err)
-	store.stateMachine = s.config.stateMachine
+	store.StateMachine = s.config.stateMachine
 	for _, e := range entries {
 		if e.GetType() == pb.EntryNormal {
-			store.applyEntry(e, s.config.Bug)
+			store.ApplyEntry(e, kvstore.Bug(s.config.Bug))
 		}
 	}
-	return store.snapshot()
-}
-
-// commandsOf returns the commands in entries that have been applied.
-func commandsOf(entries []*pb.Entry) (all []command) {
-	for _, e := range entries {
-		if e.GetType() == pb.EntryNormal {
-			commands, err := decodeCommands(e.GetData())
-			must("decode an applied entry", err)
-			all = append(all, commands...)
-		}
-	}
-	return all
+	return store.Snapshot()
 }
 
 // snapshotPatience is the timeout for building a snapshot. It is long because the process may be paused in the
@@ -162,10 +154,10 @@ func (r *replica) compactBeside(c *actor.Context[message]) {
 		}, actor.Restarts(0, 0))
 	}
 	s.compaction.due, s.compaction.underWay = false, true
-	last, err := r.storage.log.Snapshot()
+	last, err := r.storage.Log.Snapshot()
 	must("read the in-memory log", err)
-	entries := entriesBetween(r.storage.log, s.compaction.at, s.applied)
-	made := snapshotMade{index: s.applied, conf: s.members.conf, bytes: s.compaction.since}
+	entries := raftlog.EntriesBetween(r.storage.Log, s.compaction.at, s.applied)
+	made := snapshotMade{index: s.applied, conf: s.members.Conf, bytes: s.compaction.since}
 	actor.Ask(c, r.snapshotter, snapshotPatience, func(done actor.Reply[[]byte]) snapshotOrder {
 		return snapshotOrder{last.GetData(), entries, done}
 	}, func(a actor.Answer[[]byte]) message {
@@ -179,6 +171,17 @@ func (m snapshotMade) handle(r *replica, _ *actor.Context[message]) {
 	must("make a snapshot", m.Err)
 	s.compaction.underWay = false
 	if m.index > s.compaction.at { // otherwise a newer snapshot has arrived from the leader in the meantime
-		s.replaceLog(r.storage.log, m.index, m.conf, m.Value, m.bytes)
+		s.replaceLog(r.storage.Log, m.index, m.conf, m.Value, m.bytes)
 	}
+}
+
+// compactBlocks takes a snapshot of m. The entries since the previous snapshot stay in the log, so that a follower has
+// to download the whole state only if it has missed a fixed fraction of it.
+func (s *state) compactBlocks(m stateful.Machine, log raftlog.Log) {
+	blocks, previous := m.Snapshot(), s.compaction.at
+	head := s.store.AppendProposers(varint.Append([]byte{stateful.Mark}, uint64(len(blocks))))
+	must("make a snapshot", log.CreateSnapshot(s.applied, s.members.Conf, head))
+	log.Blocks().Current = blocks
+	s.compaction.restart(s.applied, len(head)+sizeOf(blocks))
+	s.discardLog(log, previous)
 }

@@ -10,18 +10,21 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"eddy/internal/limits"
+	"eddy/kv/internal/kvstore"
+	"eddy/kv/internal/membership"
+	"eddy/kv/internal/raftlog"
 )
 
-func entryOf(index uint64, commands ...command) *pb.Entry {
-	return &pb.Entry{Index: proto.Uint64(index), Term: proto.Uint64(1), Data: encode(commands)}
+func entryOf(index uint64, commands ...kvstore.Command) *pb.Entry {
+	return &pb.Entry{Index: proto.Uint64(index), Term: proto.Uint64(1), Data: kvstore.Encode(commands)}
 }
 
 func TestNextSnapshotIsDueWhenTheLogIsAsLongAsTheLast(t *testing.T) {
-	log := newMemoryLog()
-	s := state{store: newStore(), members: newMembership(1)}
+	log := raftlog.New()
+	s := state{store: kvstore.New(), members: membership.New(1)}
 	var at []uint64
 	for i := range uint64(40_000) {
-		e := entryOf(i+1, command{Op: opWrite, Key: fmt.Sprint(i), To: []byte("1234567890")})
+		e := entryOf(i+1, kvstore.Command{Op: kvstore.OpWrite, Key: fmt.Sprint(i), To: []byte("1234567890")})
 		if err := log.Append([]*pb.Entry{e}); err != nil {
 			t.Fatal(err)
 		}
@@ -42,19 +45,19 @@ func TestNextSnapshotIsDueWhenTheLogIsAsLongAsTheLast(t *testing.T) {
 func TestSnapshotBesideTheWorkIsThatOfTheStore(t *testing.T) {
 	var data []byte
 	var since []*pb.Entry
-	s := newStore()
+	s := kvstore.New()
 	for i := range uint64(300) {
-		e := entryOf(i+1, command{Client: fmt.Sprint("c", i%3), ID: int64(i), Op: opWrite, Key: fmt.Sprint(i % 70), To: encode(i)},
-			command{Client: "c9", ID: int64(i / 2), Op: opCAS, Key: "1", From: encode(i / 2), To: []byte(`{"a":[1,"]}"]}`), Create: true})
-		s.applyEntry(e, "")
+		e := entryOf(i+1, kvstore.Command{Client: fmt.Sprint("c", i%3), ID: int64(i), Op: kvstore.OpWrite, Key: fmt.Sprint(i % 70), To: kvstore.Encode(i)},
+			kvstore.Command{Client: "c9", ID: int64(i / 2), Op: kvstore.OpCAS, Key: "1", From: kvstore.Encode(i / 2), To: []byte(`{"a":[1,"]}"]}`), Create: true})
+		s.ApplyEntry(e, "")
 		if i == 150 {
-			data, since = s.snapshot(), nil
+			data, since = s.Snapshot(), nil
 			continue
 		}
 		since = append(since, e)
 	}
 	made := snapshotter{}.snapshot(data, since)
-	if want := s.snapshot(); string(made) != string(want) {
+	if want := s.Snapshot(); string(made) != string(want) {
 		t.Errorf("%.300s\nwant %.300s", made, want)
 	}
 }

@@ -6,6 +6,8 @@ import (
 
 	"eddy/actor/node/journal"
 	"eddy/internal/setting"
+	"eddy/internal/stateful"
+	"eddy/kv/internal/exchange"
 )
 
 // Reads selects how a node ensures that a read is not stale.
@@ -115,3 +117,20 @@ func (c Config) electionTimeout() time.Duration { return time.Duration(c.Electio
 // quorumCheck returns the number of ticks between the Raft library's checks that the leader is in contact with a
 // majority. The interval is longer than the leader's longest idle period plus the wait for the next reply.
 func (c Config) quorumCheck() int { return c.Election + 3*c.Silence }
+
+// statefulMachine returns the state machine if it keeps its own state, and nil otherwise.
+func (c *Config) statefulMachine() stateful.Machine {
+	m, _ := c.stateMachine.(stateful.Machine)
+	return m
+}
+
+// fitted returns c with its message sizes reduced, if necessary, to what fits into payloadMax bytes of a line.
+func (c Config) fitted(payloadMax int) Config {
+	const headerBytesMax, sizeMin = 4096, 64 // a header is longest with a snapshot; see termStarts
+	fits := max((payloadMax-min(headerBytesMax, payloadMax/2))/4*3, sizeMin)
+	if c.wholeMax == 0 && fits < exchange.WholeBytesMax {
+		c.wholeMax = fits
+	}
+	c.BatchBytes = min(c.BatchBytes, fits/4*3) // the rest is for the framing of each Raft message
+	return c
+}

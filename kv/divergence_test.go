@@ -3,7 +3,6 @@ package kv
 import (
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"testing"
 	"time"
 
@@ -14,8 +13,10 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/crashmodel"
-	"eddy/internal/limits"
 	"eddy/internal/test/testscale"
+	"eddy/kv/internal/kvstore"
+	"eddy/kv/internal/raftid"
+	"eddy/kv/internal/raftlog"
 )
 
 // backUpAll kills all nodes, and returns a copy of each disk.
@@ -135,7 +136,7 @@ func TestNodeWithAnotherHistoryIsNotElectedByALaggingPeer(t *testing.T) {
 }
 
 // forge returns a disk for a node of three, whose journal has the given records after the initial one.
-func forge(t *testing.T, id string, records ...record) *crashmodel.Disk {
+func forge(t *testing.T, id string, records ...raftlog.Record) *crashmodel.Disk {
 	c := newCluster(t, 1, 3, onDisk)
 	c.backUpAll()
 	c.Service = func(n *node.Node) error {
@@ -143,11 +144,11 @@ func forge(t *testing.T, id string, records ...record) *crashmodel.Disk {
 		if err != nil {
 			return err
 		}
-		must("initialize the log", r.begin(r.recovery.initial))
-		r.storage.journal.OnWrite(func(*actor.Context[message]) {})
+		must("initialize the log", r.begin([]uint64{raftid.New(0, 0), raftid.New(1, 0), raftid.New(2, 0)}))
+		r.storage.Journal.OnWrite(func(*actor.Context[message]) {})
 		actor.Spawn(n, "replica", func(c *actor.Context[message]) actor.Actor[message] {
 			for _, record := range records {
-				r.storage.save(c, record, func() {})
+				r.storage.Save(c, record, func() {})
 			}
 			return r
 		})
@@ -159,11 +160,11 @@ func forge(t *testing.T, id string, records ...record) *crashmodel.Disk {
 }
 
 // written returns a record whose entry sets key 1 to a value.
-func written(at position, value string, commit uint64) record {
-	data := encode([]command{{Op: opWrite, Key: "1", To: []byte(value)}})
-	return record{
-		hard:    &pb.HardState{Term: &at.Term, Commit: &commit},
-		entries: []*pb.Entry{{Term: &at.Term, Index: &at.Index, Data: data}},
+func written(at raftlog.Position, value string, commit uint64) raftlog.Record {
+	data := kvstore.Encode([]kvstore.Command{{Op: kvstore.OpWrite, Key: "1", To: []byte(value)}})
+	return raftlog.Record{
+		Hard:    &pb.HardState{Term: &at.Term, Commit: &commit},
+		Entries: []*pb.Entry{{Term: &at.Term, Index: &at.Index, Data: data}},
 	}
 }
 
@@ -171,7 +172,7 @@ func written(at position, value string, commit uint64) record {
 func TestHistoriesWithEqualTermsAreToldApart(t *testing.T) {
 	c := newCluster(t, 1, 3, onDisk)
 	for i, value := range []string{"1", "1", "2"} {
-		c.restore(c.IDs[i], forge(t, c.IDs[i], written(position{2, 2}, value, 2)))
+		c.restore(c.IDs[i], forge(t, c.IDs[i], written(raftlog.Position{Term: 2, Index: 2}, value, 2)))
 	}
 	c.expectRejection("another history", "n3")
 	c.expectValue("1", "n1", "n2")
@@ -181,7 +182,7 @@ func TestUncommittedEntryOfAnotherHistoryWinsNoElection(t *testing.T) {
 	for seed := range testscale.Seeds(2, 4, 12) {
 		c := newDiskCluster(t, seed, 3)
 		backups := c.backUpAll()
-		backups["n3"] = forge(t, "n3", written(position{100 * termsDrawn, 2}, "2", 1))
+		backups["n3"] = forge(t, "n3", written(raftlog.Position{Term: 100 * termsDrawn, Index: 2}, "2", 1))
 		c.startFrom(backups, c.IDs...)
 		c.expectValue("1", c.IDs...)
 	}
@@ -189,7 +190,7 @@ func TestUncommittedEntryOfAnotherHistoryWinsNoElection(t *testing.T) {
 
 // The leader has no entry left from before its current term, and has itself caught up from a snapshot.
 func TestHistorySurvivesSnapshotsAndRestarts(t *testing.T) {
-	foreign := forge(t, "n3", written(position{2, 2}, "2", 2))
+	foreign := forge(t, "n3", written(raftlog.Position{Term: 2, Index: 2}, "2", 2))
 	c := newDiskCluster(t, 1, 3)
 	for _, id := range c.IDs[:2] {
 		for range 30 {
@@ -202,30 +203,6 @@ func TestHistorySurvivesSnapshotsAndRestarts(t *testing.T) {
 	backups["n3"] = foreign
 	c.startFrom(backups, c.IDs...)
 	c.expectRejection("another history", "n3")
-}
-
-func TestLongHistoryKeepsItsOriginAndItsRecentTerms(t *testing.T) {
-	var h history
-	end := uint64(5 * limits.RaftHistoryPositions.Get())
-	at := func(index uint64) position { return position{index/3*10 + 5, index} }
-	for index := range end {
-		h.add(at(index))
-	}
-	if decoded, err := decodeHistory(h.encode()); err != nil || !slices.Equal(decoded, h) || len(h) != limits.RaftHistoryPositions.Get() {
-		t.Fatalf("%d positions decode to %d: %v", len(h), len(decoded), err)
-	}
-	for index := range end {
-		if h.excludes(at(index)) {
-			t.Fatalf("the history excludes its own entry %d", index)
-		}
-	}
-	for _, index := range []uint64{2, end - 100, end - 1} {
-		for _, other := range []position{{at(index).Term - 1, index}, {at(index).Term + 1, index}} {
-			if !h.outline(history{other}).excludes(other) {
-				t.Errorf("the outline allows %v in place of %v", other, at(index))
-			}
-		}
-	}
 }
 
 func TestRecoverWaitsForTheLatestBackup(t *testing.T) {

@@ -11,31 +11,28 @@
 // that order. The replica's parts are state machines of the same kind, and each owns its state:
 //
 //	requests.go    requests that go through the log: proposed until applied, and replied to once
-//	merge.go       builds a snapshot from the previous one and the commands since then
 //	reads.go       reads that bypass the log: they wait for a read index, or use a lease
-//	store.go       the replicated state: keys, values, and the last requests of each client
+//	members.go     add_member and remove_member requests that wait for other nodes
 //	state.go       applies the log to the store and to the cluster configuration
 //	compaction.go  when to take a snapshot, and the actor that builds snapshots of a large store
-//	early.go       the work that need not wait for the disk
-//	batches.go     entries and their deduplication for a state machine that keeps its own state, such as kafka's
-//	blocks.go      snapshots of such a machine; download.go transfers them to a follower
-//	membership.go  raft IDs, the cluster configuration, and its next change
-//	additions.go   add_member requests that wait for their learner to become a voter
-//	bootstrap.go   agreement on the initial members if nodes have no disk
-//	survey.go      whether the journal is empty or outdated, according to the peers
-//	backups.go     whether the journal is a backup, so that a peer may have a later one
-//	history.go     the random terms that identify a log; sample.go compares the logs of earlier releases
+//	download.go    transfers the snapshot of a state machine that keeps its own state, such as kafka's
 //	election.go    when to campaign, and when to withhold votes
 //	leader.go      which follower needs a message now, and which can wait
 //	outbox.go      queues messages to peers until they are due; pacer.go limits how often they are sent
-//	parts.go       splits messages that exceed the line limit
-//	storage.go     the log in memory and on disk
-//	migrate.go     imports the first release's log, which was stored in a different file
 //
-// The replica's own code is in start.go, in receive.go for messages from peers, in handover.go for an orderly stop, and
-// in three files for nodes with a disk: recovery.go acts on the survey, legacy.go surveys peers of earlier releases,
-// and divergence.go keeps replicas with different histories apart. A roll call (rollcall.go) finds the running peers:
-// copies.go uses it to confirm a stopping node's log, and removals.go to check that a removal leaves a majority.
+// Other parts are packages in the directory internal, which never import this one:
+//
+//	kvstore     the replicated state: keys, values, and the last requests of each client
+//	raftlog     the log in memory and on disk
+//	membership  the cluster configuration and its next change; raftid defines the IDs in it
+//	exchange    the messages between replicas
+//	bootstrap   agreement on the initial members if nodes have no disk
+//	recovery    whether a journal is empty, outdated or from another history, and how its node returns
+//
+// The replica's own code is in start.go, in receive.go for messages from peers, in ready.go for the library's output,
+// and in handover.go for an orderly stop. It reaches the bootstrap or the recovery through one interface, in join.go. A
+// roll call (rollcall.go) finds the running peers, to confirm a stopping node's log and to check that a removal leaves
+// a majority.
 //
 // # State
 //

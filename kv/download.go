@@ -13,9 +13,12 @@ import (
 	"eddy/internal/limits"
 	"eddy/internal/peer/rtt"
 	"eddy/internal/stateful"
+	"eddy/kv/internal/exchange"
+	"eddy/kv/internal/raftid"
+	"eddy/kv/internal/raftlog"
 )
 
-// A follower that receives the head of a snapshot (see blocks.go) withholds it from the Raft library until it has
+// A follower that receives the head of a snapshot (see package raftlog) withholds it from the Raft library until it has
 // downloaded the blocks. It requests one chunk at a time, and saves each before it requests the next. Neither node ever
 // copies more than a chunk, and nothing is queued for a follower that has stopped asking.
 //
@@ -99,14 +102,14 @@ type upload struct {
 // offerBlocks makes the blocks of the snapshot in m available to its receiver. If a newer snapshot has replaced them,
 // the receiver's requests are ignored until the leader retries with that one.
 func (r *replica) offerBlocks(m *pb.Message) {
-	index, blocks := m.GetSnapshot().GetMetadata().GetIndex(), r.storage.log.blocks().current
+	index, blocks := m.GetSnapshot().GetMetadata().GetIndex(), r.storage.Log.Blocks().Current
 	if len(blocks) == 0 || index != r.state.compaction.at {
 		return
 	}
 	if r.uploads == nil {
 		r.uploads = make(map[int]*upload)
 	}
-	r.uploads[placeOf(m.GetTo())] = &upload{m.GetTo(), m.GetTerm(), index, blocks, r.ticks}
+	r.uploads[raftid.Place(m.GetTo())] = &upload{m.GetTo(), m.GetTerm(), index, blocks, r.ticks}
 }
 
 func (m chunkRequest) handle(r *replica, _ *actor.Context[message]) {
@@ -132,8 +135,8 @@ func (m chunkRequest) handle(r *replica, _ *actor.Context[message]) {
 // download is a follower's progress in fetching the blocks of a snapshot.
 type download struct {
 	snapshot *pb.Message
-	header   raftBody // the header with which the snapshot arrived
-	blocks   int      // number of blocks in the snapshot
+	header   exchange.Body // the header with which the snapshot arrived
+	blocks   int           // number of blocks in the snapshot
 	next     chunkPosition
 	partial  []byte // the received part of block next.Block
 	activeAt int    // tick of the last progress
@@ -185,7 +188,7 @@ func (d *download) add(c chunk) (blocks stateful.Blocks, ok bool) {
 			return nil, false
 		}
 		block := slices.Concat(partial, c.Data[start:end])
-		if !isBlock(block) {
+		if !raftlog.IsBlock(block) {
 			return nil, false
 		}
 		blocks = append(blocks, block)
@@ -207,7 +210,7 @@ func (r *replica) needsDownload(m *pb.Message) bool {
 }
 
 // startDownload starts to download the blocks of the snapshot in m, in place of any older download.
-func (r *replica) startDownload(c *actor.Context[message], m *pb.Message, header raftBody) {
+func (r *replica) startDownload(c *actor.Context[message], m *pb.Message, header exchange.Body) {
 	from := chunkPosition{Term: m.GetTerm(), Index: m.GetSnapshot().GetMetadata().GetIndex()}
 	if d := r.download; d != nil {
 		newer := from.Term > d.next.Term || from.Term == d.next.Term && from.Index > d.next.Index
@@ -224,7 +227,7 @@ func (r *replica) startDownload(c *actor.Context[message], m *pb.Message, header
 		}
 	}
 	r.dropDownload()
-	blocks, _ := splitHead(m.GetSnapshot().GetData())
+	blocks, _ := raftlog.SplitHead(m.GetSnapshot().GetData())
 	r.download = &download{snapshot: m, header: header, blocks: blocks, next: from, pace: chunkPace{bytes: limits.RaftChunkBytes.Get()}}
 	r.advanceDownload(c)
 }
@@ -234,7 +237,7 @@ func (r *replica) advanceDownload(c *actor.Context[message]) {
 	d := r.download
 	d.activeAt, d.saving = r.ticks, false
 	switch {
-	case d.snapshot.GetTo() != r.id || len(r.storage.log.blocks().staged) != d.next.Block:
+	case d.snapshot.GetTo() != r.id || len(r.storage.Log.Blocks().Staged) != d.next.Block:
 		r.dropDownload() // the replica has started over
 	case d.next.Block < d.blocks:
 		r.requestChunk(c)
@@ -257,14 +260,14 @@ func (r *replica) retryDownload(c *actor.Context[message], m *pb.Message) {
 	}
 }
 
-func (r *replica) dropDownload() { r.download, r.storage.log.blocks().staged = nil, nil }
+func (r *replica) dropDownload() { r.download, r.storage.Log.Blocks().Staged = nil, nil }
 
 func (m chunkMessage) handle(r *replica, c *actor.Context[message]) {
 	d := r.download
 	if d == nil || d.saving || d.complete || m.From != r.nameOf(d.snapshot.GetFrom()) {
 		return
 	}
-	if r.storage.writer.Err() != nil {
+	if r.storage.Writer.Err() != nil {
 		return // the blocks would pile up in memory
 	}
 	blocks, ok := d.add(m.Body)
@@ -273,13 +276,13 @@ func (m chunkMessage) handle(r *replica, c *actor.Context[message]) {
 	}
 	d.saving = true
 	d.pace.arrived(c.Elapsed(), r.config.electionTimeout(), r.outbox.bytesMax)
-	held := r.storage.log.blocks()
+	held := r.storage.Log.Blocks()
 	for i, block := range blocks {
-		r.storage.writer.Background(c, block, func(_ journal.Position, err error) {
+		r.storage.Writer.Background(c, block, func(_ journal.Position, err error) {
 			if err != nil || r.download != d {
 				return
 			}
-			if held.staged = append(held.staged, block); i == len(blocks)-1 {
+			if held.Staged = append(held.Staged, block); i == len(blocks)-1 {
 				r.advanceDownload(c)
 			}
 		})
@@ -299,7 +302,7 @@ func (r *replica) tickTransfers() {
 	switch d := r.download; {
 	case d == nil || d.saving:
 	case d.complete:
-		if !r.storage.isBusy() && !r.raft.HasReady() { // the library has installed or ignored the snapshot
+		if !r.storage.IsBusy() && !r.raft.HasReady() { // the library has installed or ignored the snapshot
 			r.dropDownload()
 		}
 	case r.ticks-d.activeAt > timeout || d.snapshot.GetTo() != r.id || r.state.applied >= d.next.Index:

@@ -6,6 +6,7 @@ import (
 
 	"eddy/internal/limits"
 	"eddy/internal/stateful"
+	"eddy/kv/internal/kvstore"
 )
 
 func TestInvalidChunksAreRejected(t *testing.T) {
@@ -50,35 +51,16 @@ func TestChunksFollowTheSpeedOfTheLink(t *testing.T) {
 	}
 }
 
-func TestDamagedPartsAreDiscarded(t *testing.T) {
-	parts := split([]byte("a message in two parts"), 12)
-	var a assembly
-	if a.add(&part{Size: 1, Data: []byte("ab")}) != nil || a.add(&part{Size: 1}) != nil || a.add(&parts[0]) != nil {
-		t.Fatal("a message is complete without its parts")
-	}
-	parts[1].Data[0]++
-	if got := a.add(&parts[1]); got != nil {
-		t.Errorf("got the damaged message %q", got)
-	}
-}
-
 func TestInvalidSnapshotsAndEntriesAreErrors(t *testing.T) {
 	for _, data := range []string{"{", "\x00"} {
-		if _, err := restoreStore([]byte(data)); err == nil {
+		if _, err := kvstore.Restore([]byte(data)); err == nil {
 			t.Errorf("the snapshot %q was restored", data)
 		}
 	}
-	if _, err := decodeCommands([]byte("[{")); err == nil {
+	if _, err := kvstore.DecodeCommands([]byte("[{")); err == nil {
 		t.Error("a truncated entry was decoded")
-	}
-	whole := batch{floor: 1, commands: []command{{Op: opTxn, To: []byte(`"a command"`), Serial: 1}}}.encode()
-	if _, err := decodeBatch(whole[:len(whole)-1]); err == nil {
-		t.Error("a truncated batch was decoded")
 	}
 	if _, err := restoreBlocks(nil, []byte{stateful.Mark, 0, 0x80}, nil); err == nil {
 		t.Error("a truncated head was restored")
-	}
-	if err := new(snapshotBlocks).install([]byte{stateful.Mark, 1}); err == nil {
-		t.Error("a snapshot was installed without its blocks")
 	}
 }

@@ -3,7 +3,9 @@ package kv
 import (
 	"math/rand/v2"
 
+	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
 )
 
 // election decides when this replica campaigns, and when it withholds its vote.
@@ -63,3 +65,35 @@ func (e *election) tick() (campaign bool) {
 
 // leaderLost reports whether the leader has just become overdue. From then on, this replica may vote for other nodes.
 func (e *election) leaderLost() bool { return e.elapsed == e.silence+e.timeout }
+
+// termsDrawn is the number of terms among which a candidate chooses. After a billion elections, a term still fits
+// into the 53 bits that every JSON parser represents exactly.
+const termsDrawn = 1 << 24
+
+// drawTerm moves a campaign that the Raft library has just begun to a random later term. To Raft, this looks like a
+// series of campaigns whose messages were lost.
+func (r *replica) drawTerm(random *rand.Rand) {
+	if !r.storage.HasDisk() {
+		return
+	}
+	status := r.raft.BasicStatus()
+	if status.RaftState != raft.StateCandidate || status.GetTerm() == r.election.drawnTerm {
+		return
+	}
+	r.election.drawnTerm = status.GetTerm() + 2 + random.Uint64N(termsDrawn)
+	r.raiseTerm(r.election.drawnTerm - 1)
+	_ = r.raft.Step(&pb.Message{Type: pb.MsgTimeoutNow.Enum()}) // campaigns in the next term, without another pre-vote
+}
+
+// raiseTerm makes the replica a follower in the given term, unless it has reached that term. The library does that for
+// any message from a later term, and this message has no other effect.
+func (r *replica) raiseTerm(term uint64) {
+	status := r.raft.BasicStatus()
+	if term <= status.GetTerm() {
+		return
+	}
+	if r.config.Read == ReadLease && status.Lead != raft.None {
+		r.election.noVotes = r.config.Election // the library forgets the leader, which may still hold a lease
+	}
+	_ = r.raft.Step(&pb.Message{Type: pb.MsgForgetLeader.Enum(), Term: proto.Uint64(term)})
+}

@@ -1,6 +1,8 @@
 package kv
 
 import (
+	"slices"
+
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
@@ -8,6 +10,9 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/peer/handover"
+	"eddy/kv/internal/exchange"
+	"eddy/kv/internal/raftid"
+	"eddy/kv/internal/raftlog"
 )
 
 // handOver is the request with which a stopping node polls its replica.
@@ -35,23 +40,23 @@ type departure struct {
 func (m handOver) handle(r *replica, c *actor.Context[message]) {
 	if r.departure == nil {
 		r.departure = &departure{since: r.ticks, willing: map[uint64]bool{}}
-		r.departure.copies = copies{call: r.newRollCall(c.Rand()), last: lastPosition(r.storage.log).Index, shown: map[uint64]uint64{}}
+		r.departure.copies = copies{call: r.newRollCall(c.Rand()), last: raftlog.LastPosition(r.storage.Log).Index, shown: map[uint64]uint64{}}
 	}
 	status := handover.Status{
 		Busy: len(r.requests.bySerial)+len(r.additions) > 0 || r.reads.isWaiting() || r.lingers() || r.isPassingOn(),
 	}
-	if r.recovery != nil {
-		r.storage.saveCommit(c)
+	if r.storage.HasDisk() {
+		r.storage.SaveCommit(c)
 	}
 	r.callRoll(r.departure.copies.call)
-	switch v := r.recovery; {
-	case v != nil && (v.phase == diverged || v.phase == surveying && r.isDisputed()):
+	switch {
+	case r.joiner.hasOtherHistory(r):
 		status.Remains, status.Futile = "the log entries of another history", true
-	case r.state.store.isEmpty() && !hasCommands(r.storage.log):
-	case r.members.isVoter(r.id) && len(r.members.peers(r.id)) == 0:
+	case r.state.store.IsEmpty() && !raftlog.HasCommands(r.storage.Log):
+	case r.members.IsVoter(r.id) && len(r.members.Peers(r.id)) == 0:
 		status.Remains, status.Futile = "the whole store", true
-	case !r.isCopied():
-		status.Remains, status.Futile = "the latest log entries", !r.expectsCopy()
+	case !r.departure.copies.isCopied(r.storage.Log, r.raft.BasicStatus().GetCommit()):
+		status.Remains, status.Futile = "the latest log entries", !r.departure.expectsCopy(r.ticks, r.config.Election, r.lead != raft.None)
 	}
 	m.Reply(status)
 }
@@ -62,29 +67,29 @@ const lingerHeartbeats = 2
 // lingers reports whether peers that stop at the same time may still need this replica for their last requests, or to
 // confirm their logs.
 func (r *replica) lingers() bool {
-	return len(r.members.peers(r.id)) > 0 && r.ticks < r.departure.since+lingerHeartbeats*r.config.Heartbeat
+	return len(r.members.Peers(r.id)) > 0 && r.ticks < r.departure.since+lingerHeartbeats*r.config.Heartbeat
 }
 
 // isPassingOn reports whether the cluster still needs this stopping replica as its leader, or to install the next one.
 func (r *replica) isPassingOn() bool {
 	d := r.departure
 	if r.leader == nil {
-		return r.ticks < d.until && positionAt(r.storage.log, r.state.applied).Term != r.term
+		return r.ticks < d.until && raftlog.PositionAt(r.storage.Log, r.state.applied).Term != r.term
 	}
 	if d.hopeless {
 		return false
 	}
-	for _, id := range r.members.conf.GetVoters() {
+	for _, id := range r.members.Conf.GetVoters() {
 		if willing, replied := d.willing[id]; id != r.id && (willing || !replied) {
 			return true
 		}
 	}
 	// All members are stopping, but their last requests still need a leader.
-	return r.storage.isBusy() || r.state.applied < lastPosition(r.storage.log).Index || r.readIndex.waits(r.term)
+	return r.storage.IsBusy() || r.state.applied < raftlog.LastPosition(r.storage.Log).Index || r.readIndex.waits(r.term)
 }
 
 // noteReply records a follower's reply. It does nothing if d is nil.
-func (d *departure) noteReply(m *pb.Message, in raftBody) {
+func (d *departure) noteReply(m *pb.Message, in exchange.Body) {
 	if d != nil && (m.GetType() == pb.MsgHeartbeatResp || m.GetType() == pb.MsgAppResp) {
 		d.willing[m.GetFrom()] = !in.Stopping
 	}
@@ -102,7 +107,7 @@ func (r *replica) passOnLeadership() {
 	if d.successor != raft.None {
 		return
 	}
-	for _, id := range r.members.conf.GetVoters() {
+	for _, id := range r.members.Conf.GetVoters() {
 		p := r.progressOf(id)
 		yields := id == d.failed && r.ticks < d.until-r.config.Election/2
 		if d.willing[id] && !yields && p.State == tracker.StateReplicate && p.Match >= d.commit {
@@ -118,7 +123,7 @@ func (r *replica) passOnLeadership() {
 func (r *replica) startAttempt() {
 	d := r.departure
 	d.hopeless = d.until > 0 && d.successor == raft.None
-	for _, id := range r.members.conf.GetVoters() {
+	for _, id := range r.members.Conf.GetVoters() {
 		d.hopeless = d.hopeless && !d.willing[id]
 	}
 	d.until, d.commit = r.ticks+r.config.Election, r.raft.BasicStatus().GetCommit()
@@ -132,7 +137,7 @@ func (r *replica) startAttempt() {
 func (r *replica) screenTransfer(m *pb.Message, term uint64) bool {
 	switch m.GetType() {
 	case pb.MsgTimeoutNow:
-		if m.GetTerm() != term || !r.mayCampaign() {
+		if m.GetTerm() != term || r.departure != nil || !r.joiner.mayCampaign(r) {
 			return false
 		}
 		r.election.invited = true
@@ -143,4 +148,54 @@ func (r *replica) screenTransfer(m *pb.Message, term uint64) bool {
 		}
 	}
 	return true
+}
+
+// copies holds a stopping replica's evidence that a peer has its log. A majority once had every committed entry, but
+// those peers may have lost their data since, so only a peer that replies during the stop counts. A replica with a disk
+// reports, acknowledges and sends only entries that it has synced.
+type copies struct {
+	call *rollCall
+	// last is the end of the log when the stop began. Entries up to it may have been acknowledged although this replica
+	// has not learned of their commit, or has lost the commit index in a restart.
+	last uint64
+	// shown is the highest index that each replica's Raft messages have shown it to have. Under load, a report alone
+	// would always be outdated.
+	shown map[uint64]uint64
+}
+
+// copyElections is how long a stopping replica waits for a peer to confirm its log, in election timeouts.
+const copyElections = 2
+
+// note records the evidence in a message that the Raft library has just processed.
+func (k *copies) note(m *pb.Message, status raft.BasicStatus) {
+	switch from := m.GetFrom(); {
+	case m.GetTerm() != status.GetTerm():
+	case exchange.IsFromLeader(m):
+		k.shown[from] = max(k.shown[from], status.GetCommit())
+	case m.GetType() == pb.MsgAppResp && !m.GetReject() && status.RaftState == raft.StateLeader:
+		k.shown[from] = max(k.shown[from], m.GetIndex())
+	}
+}
+
+// isCopied reports whether another member has every entry of this stopping replica that may have been acknowledged.
+func (k *copies) isCopied(log raftlog.Log, commit uint64) bool {
+	last := raftlog.LastPosition(log).Index
+	needed := max(commit, min(k.last, last))
+	return slices.ContainsFunc(k.call.reports, func(p *exchange.Report) bool {
+		if p == nil || !p.Legacy && len(p.MembersAt(raftid.Place(p.ID))) == 0 {
+			return false
+		}
+		// Two logs that have entries of the same term are equal up to the earlier of those entries.
+		shared := raftlog.PositionAt(log, min(p.Last.Index, last))
+		return max(p.Commit.Index, k.shown[p.ID]) >= needed || shared.Term == p.Last.Term && shared.Index >= needed
+	})
+}
+
+// expectsCopy reports whether a peer may still confirm the log. Peers catch up only while there is a leader.
+func (d *departure) expectsCopy(tick, election int, hasLeader bool) bool {
+	since := d.since
+	if hasLeader {
+		since = max(since, d.copies.call.heardAt)
+	}
+	return tick < since+copyElections*election
 }

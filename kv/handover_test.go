@@ -9,6 +9,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"eddy/internal/test/testscale"
+	"eddy/kv/internal/raftid"
 )
 
 // stop stops nodes at the same time and in an orderly way, and returns how long that has taken.
@@ -146,7 +147,7 @@ func TestTransferEndsTheLease(t *testing.T) {
 	leader, successor := c.leads, ""
 	c.drop = func(_ string, m *pb.Message) bool {
 		if m.GetType() == pb.MsgTimeoutNow {
-			successor = c.IDs[placeOf(m.GetTo())]
+			successor = c.IDs[raftid.Place(m.GetTo())]
 		}
 		return false
 	}

@@ -7,6 +7,8 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"eddy/internal/limits"
+	"eddy/kv/internal/exchange"
+	"eddy/kv/internal/raftid"
 )
 
 // leader holds a leader's state about its followers. It decides when their queued messages are sent, so that an idle
@@ -66,10 +68,10 @@ func (l *leader) received(place, tick int) {
 }
 
 // send records that a message is sent to a follower, and returns the message's header.
-func (l *leader) send(place, tick int, wantsReply bool) raftBody {
+func (l *leader) send(place, tick int, wantsReply bool) exchange.Body {
 	f := &l.followers[place]
 	f.requested, f.owesReply = false, f.owesReply || wantsReply
-	return raftBody{Silence: f.silence.send(tick) - l.config.Heartbeat, ReplyNow: f.owesReply}
+	return exchange.Body{Silence: f.silence.send(tick) - l.config.Heartbeat, ReplyNow: f.owesReply}
 }
 
 // expedite marks the messages that need replies from a majority, so that they are sent immediately. The argument waits
@@ -142,7 +144,7 @@ const maxSnapshotDoublings = 3
 
 // noteReply starts the timeout of a large snapshot when a message shows that it has left the link.
 func (l *leader) noteReply(m *pb.Message, tick int) {
-	f := &l.followers[placeOf(m.GetFrom())]
+	f := &l.followers[raftid.Place(m.GetFrom())]
 	switch {
 	case m.GetType() == pb.MsgAppResp && !m.GetReject():
 		f.snapshotsLost = 0

@@ -6,6 +6,9 @@ import (
 
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
+
+	"eddy/kv/internal/exchange"
+	"eddy/kv/internal/raftid"
 )
 
 func TestAnnouncedSilenceFollowsTheGapBetweenMessages(t *testing.T) {
@@ -74,14 +77,14 @@ func TestIdleLeaderAsksAMajorityFirstAndTheOthersWhenItDoesNotReply(t *testing.T
 	entry := func() {
 		for _, place := range peers {
 			out.add(&pb.Message{
-				Type: pb.MsgApp.Enum(), To: proto.Uint64(raftID(place, 0)), Entries: []*pb.Entry{{}},
+				Type: pb.MsgApp.Enum(), To: proto.Uint64(raftid.New(place, 0)), Entries: []*pb.Entry{{}},
 			}, l.followers[place].silence.due())
 		}
 	}
 	var story []string
 	tick := func(now int) {
 		l.expedite(now, true, peers, 2, &out)
-		out.flush(now, func(int, peerQueue) raftBody { return raftBody{} }, func(place int, _ raftBody) {
+		out.flush(now, func(int, peerQueue) exchange.Body { return exchange.Body{} }, func(place int, _ exchange.Body) {
 			story = append(story, fmt.Sprintf("%d:n%d", now, place+1))
 		})
 	}

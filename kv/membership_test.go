@@ -9,10 +9,12 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"eddy/actor/node/nodetest"
+	"eddy/kv/internal/membership"
+	"eddy/kv/internal/raftid"
 )
 
 func TestRestartedNodeIsALearnerBeforeItReplacesTheKilledVoter(t *testing.T) {
-	killed, other, next := raftID(0, 5), raftID(1, 6), raftID(0, 7)
+	killed, other, next := raftid.New(0, 5), raftid.New(1, 6), raftid.New(0, 7)
 	never := func(uint64) bool { return false }
 	caughtUp := func(id uint64) bool { return id == next }
 	both := []uint64{killed, other}
@@ -29,11 +31,11 @@ func TestRestartedNodeIsALearnerBeforeItReplacesTheKilledVoter(t *testing.T) {
 		{"a change is under way", &pb.ConfState{Voters: both, Learners: []uint64{next}, VotersOutgoing: []uint64{killed}}, caughtUp, ""},
 		{"its node was removed", &pb.ConfState{Voters: []uint64{other}}, never, ""}, // needs add_member
 	} {
-		m := newMembership(2)
-		m.set(c.conf)
-		m.join(next)
+		m := membership.New(2)
+		m.Set(c.conf)
+		m.Join(next)
 		got := ""
-		for _, change := range m.admission(c.caughtUp).GetChanges() {
+		for _, change := range m.Admission(c.caughtUp).GetChanges() {
 			got += fmt.Sprint(change.GetType(), " ", change.GetNodeId(), ";")
 		}
 		if got != c.want {
@@ -255,7 +257,7 @@ func TestConcurrentRemovalsKeepAReachableMajority(t *testing.T) {
 	c := newDiskCluster(t, 1, 4)
 	leader, others := c.leads, c.Others(c.leads)
 	c.Kill(others[0])
-	c.drop = func(_ string, m *pb.Message) bool { return proposesChange(m) }
+	c.drop = func(_ string, m *pb.Message) bool { return membership.ProposesChange(m) }
 	c.Route = func(m *nodetest.Message) []time.Duration {
 		if c.inspect(m) != nil {
 			return []time.Duration{150 * time.Millisecond}

@@ -19,6 +19,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/test/testscale"
+	"eddy/kv/internal/raftlog"
 )
 
 // database returns the contents of a database file that was written by a node of release c4817e2.
@@ -253,14 +254,14 @@ func TestJournalThatBeganBesideADatabaseIsKeptWithAWarning(t *testing.T) {
 
 func TestDamagedDatabaseIsRefusedOrReadAsItWas(t *testing.T) {
 	whole := database(t, "lin-kv-n0")
-	want, err := readDatabase(put(t, t.TempDir(), "n0.db", whole))
+	want, err := raftlog.ReadDatabase(put(t, t.TempDir(), "n0.db", whole))
 	if err != nil || len(want) == 0 {
 		t.Fatalf("%d records: %v", len(want), err)
 	}
 	dir := t.TempDir()
 	refused := 0
 	check := func(what string, damaged []byte) {
-		got, err := readDatabase(put(t, dir, "n0.db", damaged))
+		got, err := raftlog.ReadDatabase(put(t, dir, "n0.db", damaged))
 		switch {
 		case err != nil:
 			refused++

@@ -4,42 +4,11 @@ import (
 	"slices"
 
 	pb "go.etcd.io/raft/v3/raftpb"
-	"google.golang.org/protobuf/proto"
+
+	"eddy/kv/internal/exchange"
+	"eddy/kv/internal/raftid"
+	"eddy/kv/internal/raftlog"
 )
-
-// raftType is the type of the messages between replicas.
-const raftType = "raft"
-
-// raftBody is the body of a message between replicas. It carries the Raft library's messages for one peer, in order.
-type raftBody struct {
-	Messages [][]byte `json:"m,omitempty"`
-	// Part is a fragment of a Raft message that is too long to be sent as one line.
-	Part *part `json:"part,omitempty"`
-	// Silence is how long the leader may stay idle after this message, in ticks beyond one heartbeat interval.
-	Silence int `json:"silence,omitzero"`
-	// ReplyNow is set if the leader is waiting for the reply. Otherwise the reply may be piggybacked on the next
-	// message.
-	ReplyNow bool `json:"reply_now,omitzero"`
-	// Term is the sender's term. It is set only in messages that carry read index requests.
-	Term uint64 `json:"term,omitzero"`
-	// Migrated is set if the leader's log was imported from a database; see migrate.go.
-	Migrated bool `json:"migrated,omitzero"`
-	// NotAMember tells the receiver that it is not a member as of the entry Applied, which earlier releases omit; see
-	// membership.
-	NotAMember bool     `json:"not_a_member,omitzero"`
-	Applied    position `json:"applied,omitzero"`
-	// Query and Report are the request and the reply of a survey or a rollCall.
-	Query  *query  `json:"query,omitempty"`
-	Report *report `json:"report,omitempty"`
-	// Source accompanies a snapshot, and identifies the sender's incarnation; see download.go. Earlier releases omit it.
-	Source uint64 `json:"source,omitzero"`
-	// Outline accompanies a request for a vote, and describes the candidate's whole log. Earlier releases omit it.
-	Outline history `json:"outline,omitempty"`
-	// Diverged tells a leader that the sender has withdrawn; see divergence.go.
-	Diverged bool `json:"diverged,omitzero"`
-	// Stopping tells a leader that the sender cannot be its successor; see departure.
-	Stopping bool `json:"stopping,omitzero"`
-}
 
 // outbox holds messages to peers until they are due. All messages that are queued for a peer are sent together.
 type outbox struct {
@@ -58,13 +27,13 @@ type peerQueue struct {
 }
 
 func newOutbox(peers, bytesMax int) outbox {
-	return outbox{bytesMax: bytesMax, wholeMax: wholeBytesMax, partSize: partBytes, peers: make([]peerQueue, peers)}
+	return outbox{bytesMax: bytesMax, wholeMax: exchange.WholeBytesMax, partSize: exchange.PartBytes, peers: make([]peerQueue, peers)}
 }
 
 // add queues a message that must be sent by the given tick. A heartbeat or heartbeat reply replaces any queued message
 // of the same type.
 func (o *outbox) add(m *pb.Message, due int) {
-	place := placeOf(m.GetTo())
+	place := raftid.Place(m.GetTo())
 	if place < 0 || place >= len(o.peers) {
 		return // the receiver belonged to an earlier cluster that had more nodes
 	}
@@ -111,7 +80,7 @@ func (q *peerQueue) appends() bool {
 
 // flush sends everything that is due, in as few messages as bytesMax allows. It calls header to create the header for
 // each peer.
-func (o *outbox) flush(tick int, header func(place int, q peerQueue) raftBody, send func(place int, body raftBody)) {
+func (o *outbox) flush(tick int, header func(place int, q peerQueue) exchange.Body, send func(place int, body exchange.Body)) {
 	for place, q := range o.peers {
 		if !q.isDue(tick) {
 			continue
@@ -119,14 +88,14 @@ func (o *outbox) flush(tick int, header func(place int, q peerQueue) raftBody, s
 		o.peers[place] = peerQueue{}
 		body, bytes := header(place, q), 0
 		for _, m := range q.messages {
-			encoded := marshal(m)
+			encoded := raftlog.Marshal(m)
 			long := len(encoded) > o.wholeMax
 			if bytes > 0 && (long || bytes+len(encoded) > o.bytesMax) {
 				send(place, body)
 				body.Messages, bytes = nil, 0
 			}
 			if long {
-				for _, p := range split(encoded, o.partSize) {
+				for _, p := range exchange.Split(encoded, o.partSize) {
 					body.Part = &p
 					send(place, body)
 				}
@@ -139,10 +108,4 @@ func (o *outbox) flush(tick int, header func(place int, q peerQueue) raftBody, s
 			send(place, body)
 		}
 	}
-}
-
-func marshal(m proto.Message) []byte {
-	encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(m)
-	must("encode a Raft message", err)
-	return encoded
 }

@@ -10,31 +10,18 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"eddy/internal/test/testscale"
+	"eddy/kv/internal/exchange"
+	"eddy/kv/internal/raftid"
 )
-
-func TestPartsInAnyOrderMakeTheMessage(t *testing.T) {
-	message := []byte("a snapshot of a large store")
-	parts := split(message, 10)
-	var a assembly
-	a.add(&split([]byte("another message, of which the rest was lost"), 10)[0])
-	for _, i := range []int{2, 0, 2, 0} {
-		if got := a.add(&parts[i]); got != nil {
-			t.Fatalf("%q without a part", got)
-		}
-	}
-	if got := a.add(&parts[1]); !bytes.Equal(got, message) {
-		t.Errorf("%q, want %q", got, message)
-	}
-}
 
 func TestOnlyLongMessagesTravelInParts(t *testing.T) {
 	o := newOutbox(2, 1<<20)
 	o.wholeMax, o.partSize = 500, 200
 	for _, size := range []int{100, 1000, 10} {
-		o.add(&pb.Message{Type: pb.MsgSnap.Enum(), To: proto.Uint64(raftID(1, 0)), Context: make([]byte, size)}, 0)
+		o.add(&pb.Message{Type: pb.MsgSnap.Enum(), To: proto.Uint64(raftid.New(1, 0)), Context: make([]byte, size)}, 0)
 	}
 	var whole, parts int
-	o.flush(0, func(int, peerQueue) raftBody { return raftBody{} }, func(_ int, body raftBody) {
+	o.flush(0, func(int, peerQueue) exchange.Body { return exchange.Body{} }, func(_ int, body exchange.Body) {
 		whole += len(body.Messages)
 		if body.Part != nil {
 			parts++
@@ -47,7 +34,7 @@ func TestOnlyLongMessagesTravelInParts(t *testing.T) {
 
 // The store is too large for its snapshot to fit in one message between nodes, so the snapshot must be split.
 func TestFollowerGetsASnapshotThatIsLongerThanALine(t *testing.T) {
-	config, size := Config{SnapshotEvery: 5, SnapshotBehind: 1, wholeMax: wholeBytesMax / 100}, 6<<20/100
+	config, size := Config{SnapshotEvery: 5, SnapshotBehind: 1, wholeMax: exchange.WholeBytesMax / 100}, 6<<20/100
 	if testscale.Seeds(0, 0, 1) == 1 { // at the largest test scale, use the real size limit
 		config.wholeMax, size = 0, 6<<20
 	}

@@ -1,13 +1,10 @@
 package kv
 
 import (
-	"errors"
-
-	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
-
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/kv/internal/kvstore"
 )
 
 // message is a message for the replica. Its handle method runs on the replica's goroutine.
@@ -43,20 +40,20 @@ type (
 )
 
 func (m readRequest) handle(r *replica, c *actor.Context[message]) {
-	r.submit(c, command{Op: opRead, Key: string(m.Body.Key)}, replyTo(m.Request, func(value wire.Raw) valueBody { return valueBody{value} }))
+	r.submit(c, kvstore.Command{Op: kvstore.OpRead, Key: string(m.Body.Key)}, replyTo(m.Request, func(value wire.Raw) valueBody { return valueBody{value} }))
 }
 
 func (m writeRequest) handle(r *replica, c *actor.Context[message]) {
-	r.submit(c, from(m.Request, m.Body.ID, command{Op: opWrite, Key: string(m.Body.Key), To: m.Body.Value}), replyTo(m.Request, noFields))
+	r.submit(c, from(m.Request, m.Body.ID, kvstore.Command{Op: kvstore.OpWrite, Key: string(m.Body.Key), To: m.Body.Value}), replyTo(m.Request, noFields))
 }
 
 func (m casRequest) handle(r *replica, c *actor.Context[message]) {
 	b := m.Body
-	r.submit(c, from(m.Request, b.ID, command{Op: opCAS, Key: string(b.Key), From: b.From, To: b.To, Create: b.Create}), replyTo(m.Request, noFields))
+	r.submit(c, from(m.Request, b.ID, kvstore.Command{Op: kvstore.OpCAS, Key: string(b.Key), From: b.From, To: b.To, Create: b.Create}), replyTo(m.Request, noFields))
 }
 
 func (m txnRequest) handle(r *replica, c *actor.Context[message]) {
-	r.submit(c, from(m.Request, m.Body.ID, command{Op: opTxn, To: m.Body.Txn}), replyTo(m.Request, func(txn wire.Raw) txnReply { return txnReply{txn} }))
+	r.submit(c, from(m.Request, m.Body.ID, kvstore.Command{Op: kvstore.OpTxn, To: m.Body.Txn}), replyTo(m.Request, func(txn wire.Raw) txnReply { return txnReply{txn} }))
 }
 
 func (m addMember) handle(r *replica, c *actor.Context[message]) { r.changeMembers(c, m.Request, true) }
@@ -100,7 +97,7 @@ type memberBody struct {
 }
 
 // from tags a command with the identity of the client's request, if the client expects a reply.
-func from[Q, A any](m node.Request[Q, A], id int64, cmd command) command {
+func from[Q, A any](m node.Request[Q, A], id int64, cmd kvstore.Command) kvstore.Command {
 	if m.WantsReply() {
 		cmd.Client, cmd.ID = m.From, id
 	}
@@ -108,10 +105,10 @@ func from[Q, A any](m node.Request[Q, A], id int64, cmd command) command {
 }
 
 // replyTo returns a function that replies to m with a result. It calls body to build a successful reply.
-func replyTo[Q, A any](m node.Request[Q, A], body func(value wire.Raw) A) func(result) {
-	return func(r result) {
-		if r.err {
-			m.Fail(r.error())
+func replyTo[Q, A any](m node.Request[Q, A], body func(value wire.Raw) A) func(kvstore.Result) {
+	return func(r kvstore.Result) {
+		if r.Failed {
+			m.Fail(r.Err())
 			return
 		}
 		m.Reply(body(r.Value))
@@ -119,14 +116,3 @@ func replyTo[Q, A any](m node.Request[Q, A], body func(value wire.Raw) A) func(r
 }
 
 func noFields(wire.Raw) node.None { return node.None{} }
-
-func (r result) error() error { return node.Errorf(r.Code, "%s", r.Text) }
-
-// refused returns the result for a request that is rejected because of err.
-func refused(err error) result {
-	var e *node.Error
-	if errors.As(err, &e) {
-		return failed(e.Code, e.Text)
-	}
-	return failed(maelstrom.MalformedRequest, err.Error())
-}

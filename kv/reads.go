@@ -9,6 +9,7 @@ import (
 
 	"eddy/internal/limits"
 	"eddy/internal/peer/rtt"
+	"eddy/kv/internal/kvstore"
 )
 
 // reads holds this node's read-only client requests that bypass the log. Each waits for a read index, which is the
@@ -24,8 +25,8 @@ type reads struct {
 }
 
 type pendingRead struct {
-	command  command
-	answer   func(result)
+	command  kvstore.Command
+	answer   func(kvstore.Result)
 	deadline time.Duration // time since the node's start at which the read fails
 	failures int           // number of its read index requests that have timed out in this term
 }
@@ -86,7 +87,7 @@ func (q *reads) isWaiting() bool {
 }
 
 // serve replies to the reads whose read index has been applied.
-func (q *reads) serve(applied uint64, s *store) {
+func (q *reads) serve(applied uint64, s *kvstore.Store) {
 	var left []*readBatch
 	for _, b := range q.batches {
 		if !b.confirmed || b.index > applied {
@@ -94,7 +95,7 @@ func (q *reads) serve(applied uint64, s *store) {
 			continue
 		}
 		for _, r := range b.reads {
-			r.answer(s.perform(&r.command))
+			r.answer(s.Perform(&r.command))
 		}
 	}
 	q.batches = left
@@ -132,7 +133,7 @@ func inTime(all []pendingRead, now time.Duration) []pendingRead {
 		if r.deadline > now {
 			kept = append(kept, r)
 		} else {
-			r.answer(failed(maelstrom.TemporarilyUnavailable, "no leader has replied"))
+			r.answer(kvstore.Failure(maelstrom.TemporarilyUnavailable, "no leader has replied"))
 		}
 	}
 	clear(all[len(kept):])

@@ -8,6 +8,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"eddy/actor/node/nodetest"
+	"eddy/kv/internal/kvstore"
 )
 
 func TestReadsCostWhatTheirModePromises(t *testing.T) {
@@ -149,14 +150,14 @@ func TestVotesAfterALateReportWaitForTheLease(t *testing.T) {
 
 // readOnce runs one read against a leader that replies after roundTrip ticks, and returns the ticks at which the read
 // index was requested. The timeout is 20 ticks, and the read fails after 300.
-func readOnce(q *reads, start, roundTrip int) (requested []int, answer result) {
+func readOnce(q *reads, start, roundTrip int) (requested []int, answer kvstore.Result) {
 	done, replies := false, map[int]string{}
 	q.add(pendingRead{
-		command: command{Op: opRead, Key: "1"}, deadline: q.duration(start + 300),
-		answer: func(r result) { done, answer = true, r },
+		command: kvstore.Command{Op: kvstore.OpRead, Key: "1"}, deadline: q.duration(start + 300),
+		answer: func(r kvstore.Result) { done, answer = true, r },
 	})
-	s := newStore()
-	s.values["1"] = []byte("2")
+	s := kvstore.New()
+	s.Values["1"] = []byte("2")
 	for tick := start; !done; tick++ {
 		q.confirm(replies[tick], 0, tick)
 		q.serve(0, s)

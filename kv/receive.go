@@ -9,76 +9,76 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"eddy/actor"
+	"eddy/kv/internal/exchange"
+	"eddy/kv/internal/raftid"
+	"eddy/kv/internal/raftlog"
+	"eddy/kv/internal/recovery"
 )
 
-// handle decodes the Raft messages from a peer and passes them to the Raft library.
 func (m raftMessage) handle(r *replica, c *actor.Context[message]) {
-	place, known := r.node.Place(m.From)
-	if !known || r.bootstrap != nil && r.bootstrap.decided == nil {
+	if place, known := r.node.Place(m.From); known {
+		r.receive(c, place, m.Body)
+	}
+}
+
+// receive decodes the Raft messages from the node with the given index, and passes them to the Raft library.
+func (r *replica) receive(c *actor.Context[message], place int, in exchange.Body) {
+	if !r.joiner.screen(r, c, place, in) {
 		return
 	}
-	if p := m.Body.Report; p != nil && r.notePresence(place, p) {
+	peer := r.node.IDs()[place]
+	if in.NotAMember {
+		r.exclude(in.Applied)
 		return
 	}
-	if q := m.Body.Query; q != nil && r.recovery == nil {
-		r.node.Send(m.From, raftType, raftBody{Report: r.reportFor(place, q)})
-		return
+	if !r.members.Excluded && r.members.IsVoter(r.id) && r.members.MustNotify(place, r.ticks, r.config.Heartbeat) {
+		r.node.Send(peer, exchange.Type, exchange.Body{NotAMember: true, Applied: raftlog.PositionAt(r.storage.Log, r.state.applied)})
 	}
-	if r.recovery != nil {
-		proceed := r.screen(place, m)
-		if !proceed {
-			return
-		}
-	}
-	if m.Body.NotAMember {
-		r.exclude(m.Body.Applied)
-		return
-	}
-	if !r.members.excluded && r.members.isVoter(r.id) && r.members.mustNotify(place, r.ticks, r.config.Heartbeat) {
-		r.node.Send(m.From, raftType, raftBody{NotAMember: true, Applied: positionAt(r.storage.log, r.state.applied)})
-	}
-	if m.Body.ReplyNow {
+	if in.ReplyNow {
 		r.replyNow = true
 		r.pacer.leaderWaits(c.Elapsed())
 	}
 	if r.leader != nil {
 		r.leader.received(place, r.ticks)
 	}
-	messages := m.Body.Messages
-	if p := m.Body.Part; p != nil {
+	messages := in.Messages
+	if p := in.Part; p != nil {
 		if r.partly[place] == nil {
-			r.partly[place] = new(assembly)
+			r.partly[place] = new(exchange.Assembly)
 		}
-		if whole := r.partly[place].add(p); whole != nil {
+		if whole := r.partly[place].Add(p); whole != nil {
 			messages = append(messages, whole)
 		}
 	}
 	for _, encoded := range messages {
 		message := &pb.Message{}
-		if err := proto.Unmarshal(encoded, message); err != nil || placeOf(message.GetFrom()) != place || placeOf(message.GetTo()) != placeOf(r.id) {
-			r.node.Log().Warn(fmt.Sprintf("dropped a Raft message from %s that has the wrong sender or receiver ID", m.From))
+		if err := proto.Unmarshal(encoded, message); err != nil || raftid.Place(message.GetFrom()) != place || raftid.Place(message.GetTo()) != raftid.Place(r.id) {
+			r.node.Log().Warn(fmt.Sprintf("dropped a Raft message from %s that has the wrong sender or receiver ID", peer))
 			continue
 		}
 		if message.GetTo() != r.id {
-			r.misaddressed(place, message)
+			// A peer of an earlier release replies to a query with a Raft message for the query's nonce.
+			if !r.notePresence(place, &exchange.Report{Nonce: message.GetTo(), ID: message.GetFrom(), Term: message.GetTerm(), Legacy: true}) {
+				r.joiner.misaddressed(r, c, place, message)
+			}
 			continue
 		}
-		if r.recovery != nil {
-			r.members.announce(place, message.GetFrom())
+		if r.storage.HasDisk() {
+			r.members.Announce(place, message.GetFrom())
 		}
-		r.step(c, message, m.Body)
-		for _, forged := range r.config.Bug.forge(message, r.members.conf.GetVoters()) {
-			r.step(c, forged, raftBody{})
+		r.step(c, message, in)
+		for _, forged := range r.config.Bug.forge(message, r.members.Conf.GetVoters()) {
+			r.step(c, forged, exchange.Body{})
 		}
 	}
 }
 
 // exclude handles a peer's notice that this node is not a member as of the given entry. A voter with a more recent log
 // ignores it, because the peer may have missed its addition, and the cluster may need it to campaign.
-func (r *replica) exclude(asOf position) {
-	outdated := asOf != position{} && r.members.isVoter(r.id) && asOf.before(lastPosition(r.storage.log))
+func (r *replica) exclude(asOf raftlog.Position) {
+	outdated := asOf != raftlog.Position{} && r.members.IsVoter(r.id) && asOf.Before(raftlog.LastPosition(r.storage.Log))
 	if r.leader == nil && !outdated {
-		r.members.excluded = true
+		r.members.Excluded = true
 	}
 }
 
@@ -86,36 +86,42 @@ func (r *replica) exclude(asOf position) {
 // committed. Until it learns that, it needs this replica's vote, which it cannot get if its log is shorter. An append
 // without entries is safe from any replica, because it commits only a matching entry.
 func (r *replica) announceRemoval(m *pb.Message) {
-	isLast := !r.members.isMember(r.id) && slices.Equal(r.members.conf.GetVoters(), []uint64{m.GetFrom()})
-	isBehind := position{m.GetLogTerm(), m.GetIndex()}.before(lastPosition(r.storage.log))
-	if !isLast || !isBehind || r.storage.isBusy() { // while the disk is busy, the term may be unsaved
+	isLast := !r.members.IsMember(r.id) && slices.Equal(r.members.Conf.GetVoters(), []uint64{m.GetFrom()})
+	isBehind := raftlog.Position{Term: m.GetLogTerm(), Index: m.GetIndex()}.Before(raftlog.LastPosition(r.storage.Log))
+	if !isLast || !isBehind || r.storage.IsBusy() { // while the disk is busy, the term may be unsaved
 		return
 	}
-	applied := positionAt(r.storage.log, r.state.applied)
-	commit := marshal(&pb.Message{
+	applied := raftlog.PositionAt(r.storage.Log, r.state.applied)
+	commit := raftlog.Marshal(&pb.Message{
 		Type: pb.MsgApp.Enum(), From: proto.Uint64(r.id), To: m.From, Term: proto.Uint64(r.term),
 		LogTerm: &applied.Term, Index: &applied.Index, Commit: &applied.Index,
 	})
-	r.node.Send(r.nameOf(m.GetFrom()), raftType, raftBody{Messages: [][]byte{commit}, Migrated: r.storage.migrated})
+	r.node.Send(r.nameOf(m.GetFrom()), exchange.Type, exchange.Body{Messages: [][]byte{commit}, Migrated: r.storage.Migrated})
 }
 
 // step passes one message to the Raft library, unless the replica ignores the message or replies to it directly.
-func (r *replica) step(c *actor.Context[message], m *pb.Message, in raftBody) {
-	if r.election.ignores(m) || r.members.isOutdated(m) {
+func (r *replica) step(c *actor.Context[message], m *pb.Message, in exchange.Body) {
+	if r.election.ignores(m) || r.members.IsOutdated(m) {
 		return
 	}
 	if m.GetType() == pb.MsgPreVote {
 		r.announceRemoval(m)
 	}
-	if isFromLeader(m) {
+	if exchange.IsFromLeader(m) {
 		r.checkOrigin(m, in.Migrated)
 	}
 	status := r.raft.BasicStatus()
-	valid := r.verify(m, in, status) && r.screenTransfer(m, status.GetTerm())
+	leads := status.RaftState == raft.StateLeader
+	acknowledges := leads && m.GetType() == pb.MsgAppResp && m.GetTerm() == status.GetTerm() && !m.GetReject()
+	if acknowledges && m.GetIndex() > raftlog.LastPosition(r.storage.Log).Index {
+		peer := r.nameOf(m.GetFrom())
+		r.node.Log().Error(fmt.Sprintf("%s has committed entries that this cluster has lost. %s", peer, recovery.DivergenceRemedy(peer)))
+		return
+	}
+	valid := r.joiner.verify(r, c, m, in, status) && r.screenTransfer(m, status.GetTerm())
 	if !valid {
 		return
 	}
-	leads := status.RaftState == raft.StateLeader
 	if m.GetType() == pb.MsgReadIndex {
 		if r.leader.holdsLease(c.Elapsed()) {
 			r.outbox.add(&pb.Message{
@@ -132,7 +138,7 @@ func (r *replica) step(c *actor.Context[message], m *pb.Message, in raftBody) {
 		}
 	}
 	if leads && r.leader != nil && (m.GetType() == pb.MsgProp || m.GetType() == pb.MsgReadIndex) {
-		r.leader.followers[placeOf(m.GetFrom())].requested = true
+		r.leader.followers[raftid.Place(m.GetFrom())].requested = true
 	}
 	if r.leader != nil {
 		r.leader.noteReply(m, r.ticks)
@@ -146,12 +152,14 @@ func (r *replica) step(c *actor.Context[message], m *pb.Message, in raftBody) {
 	if err := r.raft.Step(m); err != nil {
 		return // for example, a proposal arrived while there is no leader; its sender will retry
 	}
-	r.noteCopy(m)
+	if r.departure != nil {
+		r.departure.copies.note(m, r.raft.BasicStatus())
+	}
 	switch m.GetType() {
 	case pb.MsgApp, pb.MsgHeartbeat, pb.MsgSnap:
 		if r.raft.BasicStatus().GetTerm() == m.GetTerm() {
 			r.election.reset(in.Silence)
-			r.members.excluded = false
+			r.members.Excluded = false
 		}
 	case pb.MsgReadIndexResp:
 		if m.GetFrom() == r.lead && m.GetTerm() == r.term {
@@ -160,19 +168,14 @@ func (r *replica) step(c *actor.Context[message], m *pb.Message, in raftBody) {
 	}
 }
 
-func isFromLeader(m *pb.Message) bool {
-	k := m.GetType()
-	return k == pb.MsgApp || k == pb.MsgSnap || k == pb.MsgHeartbeat
-}
-
 // checkOrigin stops this replica if its log and the leader's have different origins, one imported from a database and
 // the other not. Raft would otherwise overwrite one with the other.
 func (r *replica) checkOrigin(m *pb.Message, migrated bool) {
 	switch {
-	case r.storage.migrated == migrated || r.storage.journal == nil || m.GetTerm() < r.term:
-	case migrated && r.state.store.isEmpty() && !hasCommands(r.storage.log):
-		r.storage.migrated, r.storage.first = true, append(r.storage.first, migratedRecord)
+	case r.storage.Migrated == migrated || !r.storage.HasDisk() || m.GetTerm() < r.term:
+	case migrated && r.state.store.IsEmpty() && !raftlog.HasCommands(r.storage.Log):
+		r.storage.MarkMigrated()
 	default:
-		panic(fmt.Sprintf("kv: the data of %s and of %s are not from the same cluster: one node imported a legacy %s database, and the other did not; stop all nodes and move the data of one of these two to another directory", r.nameOf(m.GetFrom()), r.node.ID(), databaseSuffix))
+		panic(fmt.Sprintf("kv: the data of %s and of %s are not from the same cluster: one node imported a legacy %s database, and the other did not; stop all nodes and move the data of one of these two to another directory", r.nameOf(m.GetFrom()), r.node.ID(), raftlog.DatabaseSuffix))
 	}
 }

@@ -15,6 +15,11 @@ import (
 	"eddy/actor/node/nodetest"
 	"eddy/internal/crashmodel"
 	"eddy/internal/test/testscale"
+	"eddy/kv/internal/bootstrap"
+	"eddy/kv/internal/exchange"
+	"eddy/kv/internal/kvstore"
+	"eddy/kv/internal/raftid"
+	"eddy/kv/internal/raftlog"
 )
 
 var onDisk = Config{Data: "simulated", SnapshotEvery: 10, SnapshotBehind: 2}
@@ -95,7 +100,7 @@ func TestNodeThatLostDataRejoinsWithANewID(t *testing.T) {
 				id = c.Others(id)[0]
 			}
 			backup := backUp(id)
-			used := map[uint64]int{raftID(slices.Index(c.IDs, id), 0): 1}
+			used := map[uint64]int{raftid.New(slices.Index(c.IDs, id), 0): 1}
 			for round := 2; round <= 3; round++ { // the second time, the backup also has an outdated raft ID
 				c.must(id, write("1", fmt.Sprint(round)))
 				c.Run(time.Second)
@@ -244,10 +249,10 @@ func TestNodeRejoinsPeersThatIgnoreQueries(t *testing.T) {
 		c.must(id, write("1", "2"))
 		c.Run(2 * time.Second)
 		c.Route = func(m *nodetest.Message) []time.Duration {
-			if m.Src != id || m.Body["query"] == nil && m.Type() != bootstrapType {
+			if m.Src != id || m.Body["query"] == nil && m.Type() != bootstrap.Type {
 				return nil
 			}
-			if m.Type() == raftType {
+			if m.Type() == exchange.Type {
 				line := []byte(strings.Replace(string(m.Data), `"query"`, `"unknown"`, 1))
 				c.Simulator.At(c.Simulator.Elapsed()+nodetest.HopUsual, func() { c.Nodes[m.Dest].Feed(line) })
 			}
@@ -418,20 +423,16 @@ func TestAcknowledgedWritesSurviveDiskLossUnderLoad(t *testing.T) {
 	}
 }
 
+type troubledJoiner struct{ joiner }
+
+func (troubledJoiner) status(*replica) string { return "it is recovering" }
+
 func TestRecoveryExplainsOnlyError11(t *testing.T) {
-	r, want := &replica{recovery: &recovery{phase: diverged}}, failed(22, "another value")
-	var got result
-	r.explain(func(res result) { got = res })(want)
+	r, want := &replica{joiner: troubledJoiner{}}, kvstore.Failure(22, "another value")
+	var got kvstore.Result
+	r.explain(func(res kvstore.Result) { got = res })(want)
 	if got.Text != want.Text {
 		t.Errorf("the text of error 22 has become %q", got.Text)
-	}
-}
-
-func TestSkippedTermIsBeyondAllKnownTerms(t *testing.T) {
-	const high = 10 * termsSkipped
-	random := rand.New(rand.NewPCG(1, 1))
-	if term := min(skippedTerm(1, high, random), skippedTerm(high, 1, random)); term < high+termsSkipped/2 {
-		t.Errorf("got term %d after term %d", term, high)
 	}
 }
 
@@ -445,8 +446,8 @@ func TestDelayedMessageForAnotherIDIsIgnored(t *testing.T) {
 			t.Errorf("a survey has started: %s", m.Data)
 		}
 	}
-	from, to := raftID(0, 0), raftID(1, 7)
-	body, err := json.Marshal([][]byte{marshal(&pb.Message{Type: pb.MsgHeartbeat.Enum(), From: &from, To: &to})})
+	from, to := raftid.New(0, 0), raftid.New(1, 7)
+	body, err := json.Marshal([][]byte{raftlog.Marshal(&pb.Message{Type: pb.MsgHeartbeat.Enum(), From: &from, To: &to})})
 	if err != nil {
 		t.Fatal(err)
 	}

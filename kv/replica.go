@@ -1,30 +1,33 @@
 package kv
 
 import (
-	"fmt"
-	"math"
 	"slices"
 	"time"
 
+	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
 	"google.golang.org/protobuf/proto"
 
-	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
-
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/limits"
+	"eddy/kv/internal/bootstrap"
+	"eddy/kv/internal/exchange"
+	"eddy/kv/internal/kvstore"
+	"eddy/kv/internal/membership"
+	"eddy/kv/internal/raftid"
+	"eddy/kv/internal/raftlog"
 )
 
 // These are the messages that the replica receives from peers and timers. Client requests are in protocol.go.
 type (
 	raftMessage struct {
-		node.Request[raftBody, node.None]
+		node.Request[exchange.Body, node.None]
 	}
 	bootstrapRequest struct {
-		node.Request[bootstrapBody, node.None]
+		node.Request[bootstrap.Body, node.None]
 	}
 
 	timerTick  struct{}                   // one tick has passed; all timeouts are measured in ticks
@@ -44,7 +47,7 @@ type replica struct {
 	role    raft.StateType // role, lead and term are copied from the last raft.Ready
 	lead    uint64
 	term    uint64
-	storage storage
+	storage raftlog.Storage[message]
 	state   state
 
 	snapshotter    actor.Ref[snapshotOrder]
@@ -52,15 +55,13 @@ type replica struct {
 	uploads        map[int]*upload // snapshots that followers may download, by node index
 	download       *download       // nil unless this replica is downloading a snapshot
 
-	recovery     *recovery  // nil if the node has no disk
-	bootstrap    *bootstrap // nil if the node has a disk
-	bootstrapped bool
-	replyToInit  func()      // sends the reply to init; only the first call has an effect
-	members      *membership // the same value as state.members
-	election     election
-	leader       *leader // nil unless this replica is the leader
-	readIndex    readIndexRequests
-	departure    *departure // nil unless the node is stopping
+	joiner      joiner
+	replyToInit func()            // sends the reply to init; only the first call has an effect
+	members     *membership.State // the same value as state.members
+	election    election
+	leader      *leader // nil unless this replica is the leader
+	readIndex   readIndexRequests
+	departure   *departure // nil unless the node is stopping
 
 	requests  *requests
 	reads     reads
@@ -69,8 +70,8 @@ type replica struct {
 	currentAt time.Duration // the state includes everything that any node acknowledged before this time
 
 	outbox   outbox
-	partly   map[int]*assembly // partly received messages, by the sender's node index
-	replyNow bool              // the leader is waiting for a reply
+	partly   map[int]*exchange.Assembly // partly received messages, by the sender's node index
+	replyNow bool                       // the leader is waiting for a reply
 	pacer    pacer
 }
 
@@ -82,7 +83,7 @@ func (r *replica) Receive(c *actor.Context[message], m message) {
 
 // follow performs the work that results from a message or from a completed disk write.
 func (r *replica) follow(c *actor.Context[message]) {
-	r.advanceRecovery(c)
+	r.joiner.advance(r, c)
 	r.passOnLeadership()
 	r.advanceRemovals(c.Elapsed())
 	r.handleReady(c)
@@ -91,24 +92,29 @@ func (r *replica) follow(c *actor.Context[message]) {
 
 func (m timerFlush) handle(r *replica, _ *actor.Context[message]) { r.pacer.timerFired(m.at) }
 
+// timerRetrySave fires when failed writes are to be retried.
+type timerRetrySave struct{}
+
+func (timerRetrySave) handle(r *replica, c *actor.Context[message]) { r.storage.Writer.Retry(c) }
+
 // submit queues a command for execution. A read-only command goes through the log only with ReadLog.
-func (r *replica) submit(c *actor.Context[message], cmd command, answer func(result)) {
+func (r *replica) submit(c *actor.Context[message], cmd kvstore.Command, answer func(kvstore.Result)) {
 	deadline := r.deadline(c)
 	answer = r.explain(answer)
-	reads, err := cmd.check(r.config.stateMachine)
+	reads, err := cmd.Check(r.config.stateMachine)
 	switch {
 	case err != nil:
-		answer(refused(err))
-	case r.storage.isRefused():
-		answer(failed(maelstrom.TemporarilyUnavailable, r.storage.trouble()))
-	case r.recovery != nil && r.recovery.phase == diverged:
-		answer(failed(maelstrom.TemporarilyUnavailable, "this node has withdrawn from the cluster"))
-	case r.members.excluded:
-		answer(failed(node.NotAMember, r.node.ID()+" is not a member of the cluster: try another node"))
+		answer(kvstore.Refused(err))
+	case r.storage.IsRefused():
+		answer(kvstore.Failure(maelstrom.TemporarilyUnavailable, r.storage.Trouble()))
+	case r.joiner.hasWithdrawn():
+		answer(kvstore.Failure(maelstrom.TemporarilyUnavailable, "this node has withdrawn from the cluster"))
+	case r.members.Excluded:
+		answer(kvstore.Failure(node.NotAMember, r.node.ID()+" is not a member of the cluster: try another node"))
 	case !reads:
 		r.requests.add(&request{command: cmd, answer: answer, deadline: deadline})
 	case r.config.Bug == StaleLocalRead || r.isFreshFor(&cmd, c.Elapsed()):
-		answer(r.state.store.perform(&cmd))
+		answer(r.state.store.Perform(&cmd))
 	case r.config.Read == ReadLog:
 		cmd.Client, cmd.ID = "", 0 // reads need no deduplication
 		r.requests.add(&request{command: cmd, answer: answer, deadline: deadline})
@@ -121,34 +127,6 @@ func (r *replica) deadline(c *actor.Context[message]) time.Duration {
 	return c.Elapsed() + r.config.ClientTimeout - answerMargin
 }
 
-// memberChange is a configuration change that a client requested.
-type memberChange struct {
-	place int
-	add   bool
-	call  *rollCall // nil for an addition; see removal
-}
-
-func (r *replica) changeMembers(c *actor.Context[message], m node.Request[memberBody, node.None], add bool) {
-	place, known := r.node.Place(m.Body.Node)
-	if !known {
-		m.Fail(node.Errorf(maelstrom.MalformedRequest, "node %q is unknown: expected one of the %d nodes listed in init", m.Body.Node, len(r.node.IDs())))
-		return
-	}
-	if _, heard := r.members.latest[place]; add && r.bootstrap != nil && !heard {
-		m.Fail(node.Errorf(maelstrom.TemporarilyUnavailable, "this node has received no message from %s since it started", m.Body.Node))
-		return
-	}
-	answer := r.explain(replyTo(m, noFields))
-	change := &memberChange{place: place, add: add}
-	if add {
-		a := addition{place, answer, min(r.deadline(c), c.Elapsed()+promotionElections*r.config.electionTimeout())}
-		answer = func(res result) { r.additions.applied(a, res) }
-	} else {
-		change.call = r.newRollCall(c.Rand())
-	}
-	r.requests.add(&request{change: change, answer: answer, deadline: r.deadline(c)})
-}
-
 // handle advances all timers by one tick. The Raft library's own clock advances only on the leader; see election.
 func (timerTick) handle(r *replica, c *actor.Context[message]) {
 	r.ticks++
@@ -159,24 +137,18 @@ func (timerTick) handle(r *replica, c *actor.Context[message]) {
 		r.tickLeader(c)
 	case r.election.tick():
 		switch {
-		case r.members.excluded:
-		case r.members.isVoter(r.id) && r.mayCampaign():
+		case r.members.Excluded:
+		case r.members.IsVoter(r.id) && r.departure == nil && r.joiner.mayCampaign(r):
 			_ = r.raft.Campaign()
-		case r.recovery != nil && r.isOutside():
-			r.members.excluded = true // no member would tell this node, because it sends them no messages
+		case r.joiner.isOutside(r):
+			r.members.Excluded = true // no member would tell this node, because it sends them no messages
 		}
 	case r.election.leaderLost():
 		_ = r.raft.ForgetLeader()
 	}
-	if r.recovery != nil {
-		r.tickRecovery(c)
-	}
-	if r.bootstrap != nil {
-		r.bootstrap.tick(r.ticks, r.config, r.members.isVoter(r.id))
-		r.advanceBootstrap()
-	}
+	r.joiner.tick(r, c)
 	r.advanceRemovals(c.Elapsed()) // before a deadline fails them for a less precise reason
-	r.requests.tick(c.Elapsed(), r.config.electionTimeout(), r.config.Latency, r.term, r.storage.trouble())
+	r.requests.tick(c.Elapsed(), r.config.electionTimeout(), r.config.Latency, r.term, r.storage.Trouble())
 	r.additions.tick(c.Elapsed(), r.members)
 	r.reads.tick(c.Elapsed(), r.config.electionTimeout(), r.ticks, r.term)
 }
@@ -190,8 +162,8 @@ func (r *replica) tickLeader(c *actor.Context[message]) {
 			r.leader.lease.renew(context, c.Elapsed())
 			r.requestReadIndex(context)
 		}
-		peers := r.members.peers(r.id)
-		if !r.members.isJoint() && r.leader.lostQuorum(r.ticks, peers, r.members.quorum(peers)) {
+		peers := r.members.Peers(r.id)
+		if !r.members.IsJoint() && r.leader.lostQuorum(r.ticks, peers, r.members.Quorum(peers)) {
 			// Tick through two quorum checks to make the Raft library step down. The first check still counts replies
 			// that arrived earlier.
 			for range 2 * r.config.quorumCheck() {
@@ -204,130 +176,14 @@ func (r *replica) tickLeader(c *actor.Context[message]) {
 	for _, to := range r.leader.lostSnapshots(r.ticks) {
 		r.raft.ReportSnapshot(to, raft.SnapshotFailure)
 	}
-	if r.ticks-r.members.proposedAt < r.config.Heartbeat {
+	if r.ticks-r.members.ProposedAt < r.config.Heartbeat {
 		return
 	}
-	if change := r.members.admission(r.caughtUp); change != nil {
-		r.members.proposedAt = r.ticks
+	if change := r.members.Admission(r.caughtUp); change != nil {
+		r.members.ProposedAt = r.ticks
 		if r.raft.ProposeConfChange(change) == nil {
-			clear(r.members.joining) // nodes that still want to join will ask again
+			clear(r.members.Joining) // nodes that still want to join will ask again
 		}
-	}
-}
-
-// handleReady processes the Raft library's Ready values until there are none left or the replica must wait for the
-// disk.
-func (r *replica) handleReady(c *actor.Context[message]) {
-	for !r.storage.isBusy() && r.raft.HasReady() {
-		if r.storage.journal != nil {
-			r.propose() // the disk may be busy again by the next flush
-		}
-		r.drawTerm(c.Rand())
-		rd := r.raft.Ready()
-		r.observe(c, &rd)
-		// Skip the disk if only the commit index changed, which is not worth a sync.
-		if r.storage.journal != nil && (rd.MustSync || !raft.IsEmptySnap(rd.Snapshot)) {
-			rd = r.finishEarly(rd)
-			r.storage.save(c, recordOf(&rd), func() { r.finish(&rd) })
-			return
-		}
-		r.finish(&rd)
-	}
-	r.storage.saveNewTerm(c)
-	r.compactBeside(c)
-	r.commitByCounting()
-	applied := r.state.applied
-	if r.config.Bug == ReadsBeforeApplied {
-		applied = math.MaxUint64
-	}
-	r.reads.serve(applied, r.state.store)
-}
-
-// observe tracks changes of the term, the role and the leader.
-func (r *replica) observe(c *actor.Context[message], rd *raft.Ready) {
-	term, lead, led := r.term, r.lead, r.leader != nil
-	if rd.SoftState != nil {
-		r.role, r.lead = rd.RaftState, rd.Lead
-	}
-	if !raft.IsEmptyHardState(rd.HardState) {
-		r.term = rd.GetTerm()
-	}
-	leads := r.role == raft.StateLeader
-	if r.term != term || led != leads {
-		if r.term != term {
-			r.outbox.clear()
-		}
-		for place := range r.outbox.peers {
-			r.outbox.expedite(place, false) // queued messages may include the commit of its own removal
-		}
-		r.leader, r.replyNow = nil, false
-		if leads {
-			r.leader = newLeader(r.config, len(r.node.IDs()), r.ticks)
-			r.members.excluded = false
-		}
-		r.election.reset(0)
-	}
-	if r.term != term || r.lead != lead {
-		if r.lead != raft.None {
-			r.election.reset(r.election.silence)
-		}
-		if c.Traced() {
-			c.Trace(actor.RecordState, actor.Fact{About: r.role.String(), Value: fmt.Sprintf("in term %d, leader %s", r.term, r.nameOf(r.lead))})
-		}
-	}
-}
-
-// finish performs the steps that are allowed once a Ready is durable: it sends messages, applies entries and confirms
-// reads.
-func (r *replica) finish(rd *raft.Ready) {
-	if err := recordOf(rd).load(r.storage.log); err != nil {
-		panic("kv: " + err.Error())
-	}
-	var implicit []*pb.Message
-	for _, m := range rd.Messages {
-		if reply := r.readIndex.implicitReply(m); reply != nil {
-			implicit = append(implicit, reply)
-			continue
-		}
-		r.enqueue(m)
-	}
-	learns := slices.Contains(r.members.conf.GetLearners(), r.id)
-	if !raft.IsEmptySnap(rd.Snapshot) {
-		must("restore a snapshot", r.state.restore(rd.Snapshot, r.storage.log.blocks().current))
-	}
-	for _, e := range rd.CommittedEntries {
-		r.apply(e)
-	}
-	if learns && r.members.isVoter(r.id) {
-		r.node.Log().Info(fmt.Sprintf("%s has caught up and is now a voter", r.node.ID()))
-	}
-	for _, s := range rd.ReadStates {
-		context := string(s.RequestCtx)
-		r.readIndex.done(context)
-		r.reads.confirm(context, s.Index, r.ticks)
-		if r.leader != nil {
-			r.leader.lease.confirm(context)
-		}
-	}
-	r.raft.Advance(*rd)
-	for _, m := range implicit {
-		_ = r.raft.Step(m)
-	}
-	r.state.compact(r.storage.log)
-}
-
-// apply applies a committed entry, and replies to those of this node's requests that it contains.
-func (r *replica) apply(e *pb.Entry) {
-	commands, results := r.state.apply(e, r.raft.ApplyConfChange)
-	r.storage.history.add(positionOf(e))
-	r.pacer.commands += len(commands)
-	for i := range commands {
-		if place := placeOf(commands[i].Origin); r.leader != nil && e.GetType() == pb.EntryNormal && place >= 0 && place < len(r.outbox.peers) {
-			// Send the commit immediately, because the node that proposed the command cannot reply to its client until
-			// it has applied the entry too.
-			r.outbox.expedite(place, false)
-		}
-		r.requests.applied(&commands[i], results[i])
 	}
 }
 
@@ -348,11 +204,11 @@ func (r *replica) enqueue(m *pb.Message) {
 		}
 	case pb.MsgPreVoteResp:
 		// Two concurrent candidates would split the vote, so the one with the higher node index yields.
-		if !m.GetReject() && r.role == raft.StatePreCandidate && placeOf(m.GetTo()) < placeOf(r.id) {
+		if !m.GetReject() && r.role == raft.StatePreCandidate && raftid.Place(m.GetTo()) < raftid.Place(r.id) {
 			r.election.yields = true
 		}
 	case pb.MsgProp:
-		if proposesChange(m) {
+		if membership.ProposesChange(m) {
 			m.Index = proto.Uint64(r.state.applied) // see membership.isOutdated
 		}
 	case pb.MsgReadIndexResp:
@@ -362,15 +218,15 @@ func (r *replica) enqueue(m *pb.Message) {
 			r.leader.snapshotSent(m.GetTo(), r.ticks, len(m.GetSnapshot().GetData()))
 			r.offerBlocks(m)
 		}
-		if r.recovery != nil {
-			m.Context = r.storage.history.upTo(endOf(m.GetSnapshot())).encode() // the library does not use this field
+		if r.storage.HasDisk() {
+			m.Context = r.storage.History.UpTo(raftlog.EndOf(m.GetSnapshot())).Encode() // the library does not use this field
 		}
 	case pb.MsgApp, pb.MsgHeartbeat:
 		if r.leader == nil {
 			return // this replica is no longer the leader
 		}
 		m = r.hold(r.lighten(m))
-		if place := placeOf(m.GetTo()); place < len(r.leader.followers) {
+		if place := raftid.Place(m.GetTo()); place < len(r.leader.followers) {
 			due = r.leader.followers[place].silence.due()
 		}
 	case pb.MsgAppResp, pb.MsgHeartbeatResp:
@@ -414,19 +270,13 @@ func (r *replica) flush(c *actor.Context[message]) {
 	r.handleReady(c)
 	r.expedite()
 	if r.outbox.isDue(r.ticks) {
-		r.outbox.flush(r.ticks, r.header, r.send)
+		r.outbox.flush(r.ticks, r.header, func(place int, body exchange.Body) {
+			if r.joiner.maySend(r, c, place) {
+				r.node.Send(r.node.IDs()[place], exchange.Type, body)
+			}
+		})
 		r.pacer.flushed(now)
 	}
-}
-
-// send sends Raft messages to the node with the given index. If that node may have another history, it gets a query
-// instead.
-func (r *replica) send(place int, body raftBody) {
-	if r.recovery != nil && r.recovery.survey.reports[place] == nil {
-		r.ask(place)
-		return
-	}
-	r.node.Send(r.node.IDs()[place], raftType, body)
 }
 
 // expedite marks the queued messages that a leader or a stopping replica must send immediately.
@@ -440,39 +290,39 @@ func (r *replica) expedite() {
 		return
 	}
 	r.raft.WithProgress(func(id uint64, kind raft.ProgressType, p tracker.Progress) {
-		place := placeOf(id)
+		place := raftid.Place(id)
 		catchesUp := kind == raft.ProgressTypeLearner || p.State != tracker.StateReplicate
 		if place < len(r.outbox.peers) && catchesUp && r.outbox.peers[place].appends() {
 			r.outbox.expedite(place, true)
 		}
 	})
-	last, err := r.storage.log.LastIndex()
+	last, err := r.storage.Log.LastIndex()
 	waits := err == nil && last > r.raft.BasicStatus().GetCommit() || r.readIndex.waits(r.term)
-	peers := r.members.peers(r.id)
-	r.leader.expedite(r.ticks, waits, peers, r.members.quorum(peers), &r.outbox)
+	peers := r.members.Peers(r.id)
+	r.leader.expedite(r.ticks, waits, peers, r.members.Quorum(peers), &r.outbox)
 }
 
 // header returns the header for a message to the node with the given index.
-func (r *replica) header(place int, q peerQueue) raftBody {
+func (r *replica) header(place int, q peerQueue) exchange.Body {
 	if r.leader != nil {
 		body := r.leader.send(place, r.ticks, q.replyNow)
-		body.Migrated = r.storage.migrated
+		body.Migrated = r.storage.Migrated
 		if slices.ContainsFunc(q.messages, func(m *pb.Message) bool { return m.GetType() == pb.MsgSnap }) {
 			body.Source = r.requests.incarnation >> 12 // Every JSON parser represents 52 bits exactly.
 		}
 		return body
 	}
-	body := raftBody{Stopping: r.departure != nil}
+	body := exchange.Body{Stopping: r.departure != nil}
 	for _, m := range q.messages {
 		switch m.GetType() {
 		case pb.MsgPreVote, pb.MsgVote:
-			if r.recovery != nil {
-				body.Outline = r.storage.outline()
+			if r.storage.HasDisk() {
+				body.Outline = r.storage.Outline()
 			}
 		case pb.MsgReadIndex:
 			body.Term = r.raft.BasicStatus().GetTerm()
 		case pb.MsgAppResp, pb.MsgHeartbeatResp:
-			r.replyNow = r.replyNow && (r.storage.isBusy() || r.raft.HasReady())
+			r.replyNow = r.replyNow && (r.storage.IsBusy() || r.raft.HasReady())
 		}
 	}
 	return body
@@ -481,13 +331,13 @@ func (r *replica) header(place int, q peerQueue) raftBody {
 // hasLeader reports whether client requests can be passed to a leader. A joining replica could serve as a learner, but
 // an operator would take its first reply as the signal to restart the next node.
 func (r *replica) hasLeader() bool {
-	return r.lead != raft.None && r.recovery.isSettled() && !r.members.isJoining(r.id)
+	return r.lead != raft.None && r.joiner.isSettled() && !r.members.IsJoining(r.id)
 }
 
 // propose proposes the queued requests, batching many commands into one entry. They stay queued while there is no
 // leader, and while the disk is busy, when proposing them would only make the entries smaller.
 func (r *replica) propose() {
-	for r.hasLeader() && !r.storage.isBusy() && len(r.requests.queue) > 0 {
+	for r.hasLeader() && !r.storage.IsBusy() && len(r.requests.queue) > 0 {
 		taken := r.requests.take(r.config.BatchBytes)
 		if len(taken) == 0 {
 			return
@@ -498,8 +348,8 @@ func (r *replica) propose() {
 				r.postponeRemoval(taken[0])
 				continue
 			}
-			change := r.members.change(m.place, m.add)
-			change.Context = encode(taken[0].command)
+			change := r.members.Change(m.place, m.add)
+			change.Context = kvstore.Encode(taken[0].command)
 			err = r.raft.ProposeConfChange(change)
 		} else {
 			err = r.raft.Propose(r.requests.encode(taken, r.config.statefulMachine() != nil))
@@ -537,7 +387,7 @@ func (r *replica) requestReadIndex(context string) {
 // on the leader.
 func (r *replica) caughtUp(id uint64) bool {
 	p := r.progressOf(id)
-	return p.State == tracker.StateReplicate && p.RecentActive && p.Match >= r.members.lastChange(id)
+	return p.State == tracker.StateReplicate && p.RecentActive && p.Match >= r.members.LastChange(id)
 }
 
 // progressOf returns the leader's state about a member, or the zero value if it is not one.
@@ -551,9 +401,4 @@ func (r *replica) progressOf(id uint64) (progress tracker.Progress) {
 }
 
 // nameOf returns the name of the node with the given raft ID, for display.
-func (r *replica) nameOf(id uint64) string {
-	if place := placeOf(id); place >= 0 && place < len(r.node.IDs()) {
-		return r.node.IDs()[place]
-	}
-	return "none"
-}
+func (r *replica) nameOf(id uint64) string { return raftid.Names(r.node.IDs(), raftid.Place(id)) }

@@ -9,6 +9,7 @@ import (
 
 	"eddy/internal/limits"
 	"eddy/internal/peer/rtt"
+	"eddy/kv/internal/kvstore"
 )
 
 // requests holds this node's client requests that go through the log, in order of arrival. A request that the leader
@@ -29,9 +30,9 @@ type requests struct {
 
 // request is a client request that is waiting for its command to be applied on this node.
 type request struct {
-	command  command
+	command  kvstore.Command
 	change   *memberChange // if not nil, proposed instead of the command
-	answer   func(result)
+	answer   func(kvstore.Result)
 	deadline time.Duration // time since the node's start at which the request fails
 	done     bool
 
@@ -47,7 +48,7 @@ func (r *request) size() int {
 	return len(r.command.Key) + len(r.command.From) + len(r.command.To) + commandBytes
 }
 
-func (r *request) finish(res result) {
+func (r *request) finish(res kvstore.Result) {
 	if !r.done {
 		r.done = true
 		r.answer(res)
@@ -85,7 +86,7 @@ func (q *requests) remove(r *request) {
 }
 
 // applied replies to the request that a command came from, if this incarnation received that request.
-func (q *requests) applied(c *command, res result) {
+func (q *requests) applied(c *kvstore.Command, res kvstore.Result) {
 	if c.Origin != q.origin || c.Incarnation != q.incarnation && q.bug != AnswersForEarlierIncarnations {
 		return
 	}
@@ -109,9 +110,9 @@ func (q *requests) tick(now, timeout, tickLength time.Duration, term uint64, tro
 		q.order = q.order[1:]
 		q.remove(r)
 		if r.proposed {
-			r.finish(failed(maelstrom.Timeout, because("proposed, but not known to be committed", trouble)))
+			r.finish(kvstore.Failure(maelstrom.Timeout, because("proposed, but not known to be committed", trouble)))
 		} else {
-			r.finish(failed(maelstrom.TemporarilyUnavailable, cmp.Or(trouble, "no leader is known")))
+			r.finish(kvstore.Failure(maelstrom.TemporarilyUnavailable, cmp.Or(trouble, "no leader is known")))
 		}
 	}
 	for len(q.queue) > 0 && q.queue[0].done { // without a leader, nothing else shortens the queue
@@ -162,14 +163,14 @@ func (q *requests) take(bytesMax int) []*request {
 
 // encode returns the data of the log entry for the requests that take has returned.
 func (q *requests) encode(taken []*request, asBatch bool) []byte {
-	commands := make([]command, len(taken))
+	commands := make([]kvstore.Command, len(taken))
 	for i, r := range taken {
 		commands[i] = r.command
 	}
 	if asBatch {
-		return batch{floor: q.order[0].command.Serial, commands: commands}.encode()
+		return kvstore.Batch{Floor: q.order[0].command.Serial, Commands: commands}.Encode()
 	}
-	return encode(commands)
+	return kvstore.Encode(commands)
 }
 
 // commandBytes is the approximate size of a command without its key and values.
@@ -182,8 +183,8 @@ func (q *requests) proposed(taken []*request, term uint64) {
 			r.proposals = 0
 		}
 		r.proposed, r.proposals, r.proposedAt, r.term = true, r.proposals+1, q.now, term
-		if q.bug == AnswersEarly && r.command.Op == opWrite {
-			r.finish(result{})
+		if q.bug == AnswersEarly && r.command.Op == kvstore.OpWrite {
+			r.finish(kvstore.Result{})
 		}
 	}
 }
@@ -196,6 +197,6 @@ func (q *requests) putBack(taken []*request) {
 	q.queue = append(taken, q.queue...)
 }
 
-func tooMany() result {
-	return failed(maelstrom.TemporarilyUnavailable, "too many requests are waiting")
+func tooMany() kvstore.Result {
+	return kvstore.Failure(maelstrom.TemporarilyUnavailable, "too many requests are waiting")
 }

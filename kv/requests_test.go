@@ -3,12 +3,14 @@ package kv
 import (
 	"testing"
 	"time"
+
+	"eddy/kv/internal/kvstore"
 )
 
 func TestPendingRequestsAreBoundedInBytesAndReleased(t *testing.T) {
 	q, value, rejected := newRequests(1, 1, ""), make([]byte, 1<<20), 0
 	for range 100 {
-		q.add(&request{command: command{To: value}, deadline: time.Second, answer: func(result) { rejected++ }})
+		q.add(&request{command: kvstore.Command{To: value}, deadline: time.Second, answer: func(kvstore.Result) { rejected++ }})
 	}
 	if want := 100 - requestBytesMax/len(value); rejected != want {
 		t.Errorf("%d requests are rejected, want %d", rejected, want)

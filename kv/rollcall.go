@@ -3,20 +3,23 @@ package kv
 import (
 	"cmp"
 	"math/rand/v2"
+
+	"eddy/kv/internal/exchange"
+	"eddy/kv/internal/raftid"
 )
 
 // rollCall finds out which peers are running now, and what their logs contain. Earlier messages cannot show that,
 // because their sender may have stopped or lost its disk since. A roll call uses the survey's queries and reports, with
 // a nonce of its own, and also works without a disk.
 type rollCall struct {
-	nonce   uint64    // has the form of a raft ID, for legacy.go
-	askAt   int       // earliest tick of the next queries
-	heardAt int       // tick of the last report
-	reports []*report // the latest report of each peer, by node index; nil if there is none, or if it has another history
+	nonce   uint64             // has the form of a raft ID, for peers of earlier releases
+	askAt   int                // earliest tick of the next queries
+	heardAt int                // tick of the last report
+	reports []*exchange.Report // the latest report of each peer, by node index; nil if there is none, or if it has another history
 }
 
 func (r *replica) newRollCall(random *rand.Rand) *rollCall {
-	return &rollCall{nonce: randomID(placeOf(r.id), random.Uint64()), reports: make([]*report, len(r.node.IDs()))}
+	return &rollCall{nonce: raftid.Random(raftid.Place(r.id), random.Uint64()), reports: make([]*exchange.Report, len(r.node.IDs()))}
 }
 
 // callRoll sends a query to every peer, at most once per heartbeat interval. The query announces no raft ID and no
@@ -27,8 +30,9 @@ func (r *replica) callRoll(call *rollCall) {
 	}
 	call.askAt = r.ticks + r.config.Heartbeat
 	for place := range call.reports {
-		if place != placeOf(r.id) {
-			r.sendQuery(&query{Nonce: call.nonce}, cmp.Or(r.members.latest[place], raftID(place, 0)))
+		if place != raftid.Place(r.id) {
+			to := cmp.Or(r.members.Latest[place], raftid.New(place, 0))
+			r.node.Send(r.nameOf(to), exchange.Type, r.facts().Query(exchange.Query{Nonce: call.nonce}, to))
 		}
 	}
 }
@@ -47,14 +51,14 @@ func (r *replica) rollCallOf(nonce uint64) *rollCall {
 }
 
 // notePresence records a peer's report if it replies to a roll call, and reports whether it does.
-func (r *replica) notePresence(place int, p *report) bool {
+func (r *replica) notePresence(place int, p *exchange.Report) bool {
 	call := r.rollCallOf(p.Nonce)
 	if call == nil {
 		return false
 	}
-	p.Outline.add(p.Commit) // earlier releases report only this position
+	p.Outline.Add(p.Commit) // earlier releases report only this position
 	call.reports[place] = nil
-	if p.Term > 0 && !r.isForeign(p.Outline, p.Sample) { // a replica that has withdrawn reports no term
+	if p.Term > 0 && !r.facts().IsForeign(p.Outline, p.Sample) { // a replica that has withdrawn reports no term
 		call.reports[place], call.heardAt = p, r.ticks
 	}
 	return true
@@ -69,6 +73,3 @@ func (call *rollCall) isAvailable(id uint64) bool {
 	}
 	return false
 }
-
-// isUnavailable reports whether the cluster cannot rely on this replica to acknowledge further entries.
-func (r *replica) isUnavailable() bool { return r.departure != nil || r.storage.isRefused() }

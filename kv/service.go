@@ -1,15 +1,23 @@
 package kv
 
 import (
+	"cmp"
 	"slices"
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/internal/durable"
+	"eddy/actor/node/journal"
 	"eddy/internal/limits"
 	"eddy/internal/peer/handover"
 	"eddy/internal/peer/peers"
 	"eddy/internal/setting"
+	"eddy/kv/internal/bootstrap"
+	"eddy/kv/internal/exchange"
+	"eddy/kv/internal/kvstore"
+	"eddy/kv/internal/membership"
+	"eddy/kv/internal/raftid"
+	"eddy/kv/internal/raftlog"
+	"eddy/kv/internal/recovery"
 )
 
 // Service returns the service for Maelstrom's lin-kv workload.
@@ -49,7 +57,7 @@ func replicate(n *node.Node, config Config) (actor.Ref[message], error) {
 	}
 	n.AnswerWithin(config.ClientTimeout)
 	r.replyToInit = func() {}
-	if r.recovery == nil || r.recovery.blank && len(n.IDs()) > 1 {
+	if !r.storage.HasDisk() || raftlog.SavedTerm(r.storage.Log) == 0 && len(n.IDs()) > 1 {
 		r.replyToInit = n.HoldInit()
 	}
 	capacity := mailboxCapacity
@@ -61,8 +69,8 @@ func replicate(n *node.Node, config Config) (actor.Ref[message], error) {
 		return r
 	}, actor.Capacity(capacity), actor.Restarts(0, 0)) // a restart would lose unsaved state
 	actor.SpawnTicker[message](n, "ticker", config.Latency, timerTick{}, to)
-	node.Route[raftMessage](n, raftType, to)
-	node.Route[bootstrapRequest](n, bootstrapType, to)
+	node.Route[raftMessage](n, exchange.Type, to)
+	node.Route[bootstrapRequest](n, bootstrap.Type, to)
 	if config.statefulMachine() != nil {
 		node.Route[chunkRequest](n, chunkRequestType, to)
 		node.Route[chunkMessage](n, chunkType, to)
@@ -74,14 +82,19 @@ func replicate(n *node.Node, config Config) (actor.Ref[message], error) {
 	return to, nil
 }
 
+// entryBytes is the approximate size of an entry in the journal. It is used to compact the journal about as often as
+// the log.
+const entryBytes = 100
+
 func newReplica(n *node.Node, config Config) (*replica, error) {
 	place, _ := n.Place(n.ID())
-	members := newMembership(len(n.IDs()))
+	members := membership.New(len(n.IDs()))
 	r := &replica{
-		config: config, node: n, id: raftID(place, 0),
-		storage: storage{log: config.Bug.newLog(), writer: durable.NewWriter[message](nil, nil)},
-		state:   state{config: config, store: newStore(), members: members, compaction: compaction{config: config}}, members: members, election: election{timeout: config.Election}, outbox: newOutbox(len(n.IDs()), config.BatchBytes),
-		partly: make(map[int]*assembly), pacer: pacer{config: config},
+		config: config, node: n, id: raftid.New(place, 0),
+		storage: raftlog.NewStorage[message](config.Bug.newLog(), raftid.New(place, 0)),
+		state:   state{config: config, store: kvstore.New(), members: members, compaction: compaction{config: config}},
+		members: members, election: election{timeout: config.Election}, outbox: newOutbox(len(n.IDs()), config.BatchBytes),
+		partly: make(map[int]*exchange.Assembly), pacer: pacer{config: config},
 	}
 	if config.wholeMax > 0 {
 		r.outbox.wholeMax, r.outbox.partSize = config.wholeMax, config.wholeMax/6
@@ -91,19 +104,23 @@ func newReplica(n *node.Node, config Config) (*replica, error) {
 		return nil, err
 	}
 	if config.Data == "" {
-		r.bootstrap = newBootstrap(initial, len(n.IDs()))
+		r.joiner = &memoryJoiner{machine: bootstrap.New(initial, len(n.IDs()))}
 		return r, nil
 	}
-	r.storage.savedID = r.id
-	found, err := r.storage.open(n, config)
+	found, err := r.storage.Open(n, journal.Options{
+		Dir: config.Data, Holds: config.Owner, SyncLatency: config.DiskLatency, Bug: journal.Bug(config.Bug),
+		SnapshotBytes: int64(cmp.Or(config.SnapshotEvery, limits.RaftSnapshotEntries.Get())) * entryBytes,
+	}, config.stateMachine != nil, timerRetrySave{})
 	if err != nil {
 		return nil, err
 	}
-	r.storage.journal.OnWrite(r.follow)
-	r.id, r.storage.id = r.storage.savedID, r.storage.savedID
-	r.recovery = newRecovery(place, len(n.IDs()), initial, config)
-	r.recovery.blank = !found
-	r.members.excluded = !found && !slices.Contains(initial, place)
+	r.storage.Journal.OnWrite(r.follow)
+	r.id = r.storage.ID
+	r.joiner = &diskJoiner{config: recovery.Config{
+		Nodes: n.IDs(), Self: place, Initial: initial, Blank: !found,
+		Heartbeat: config.Heartbeat, Election: config.Election, Recover: config.Recover,
+	}}
+	r.members.Excluded = !found && !slices.Contains(initial, place)
 	if found && config.Read == ReadLease {
 		r.election.noVotes = config.Election
 	}
@@ -127,3 +144,6 @@ func initialMembers(n *node.Node, config Config) ([]int, error) {
 	slices.Sort(places)
 	return slices.Compact(places), nil
 }
+
+// Describe returns a readable description of a journal record.
+func Describe(data []byte) string { return raftlog.Describe(data) }

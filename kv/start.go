@@ -3,34 +3,36 @@ package kv
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
+	"go.uber.org/zap"
 	"google.golang.org/protobuf/proto"
 
 	"eddy/actor"
 	"eddy/internal/limits"
+	"eddy/kv/internal/raftid"
+	"eddy/kv/internal/raftlog"
 )
 
 // begin initialises the log from the raft IDs of the initial members. A replica that is not among them has no log until
 // a leader sends it one.
 func (r *replica) begin(members []uint64) error {
-	r.members.know(members)
+	r.members.Know(members)
 	if !slices.Contains(members, r.id) {
-		r.members.excluded = len(idsAt(members, placeOf(r.id))) == 0
+		r.members.Excluded = len(raftid.At(members, raftid.Place(r.id))) == 0
 		return nil
 	}
-	return r.storage.found(&pb.ConfState{Voters: slices.Sorted(slices.Values(members))})
+	return r.storage.Found(&pb.ConfState{Voters: slices.Sorted(slices.Values(members))})
 }
 
 func (r *replica) startRaft() error {
-	s, err := r.storage.log.Snapshot()
+	s, err := r.storage.Log.Snapshot()
 	if err != nil {
 		return err
 	}
 	if !raft.IsEmptySnap(s) {
-		if err := r.state.restore(s, r.storage.log.blocks().current); err != nil {
+		if err := r.state.restore(s, r.storage.Log.Blocks().Current); err != nil {
 			return err
 		}
 	}
@@ -39,19 +41,19 @@ func (r *replica) startRaft() error {
 
 // appliedLog is a log whose initial configuration is the one after the last applied entry, instead of the snapshot's.
 type appliedLog struct {
-	raftLog
+	raftlog.Log
 	conf *pb.ConfState
 }
 
 func (l appliedLog) InitialState() (*pb.HardState, *pb.ConfState, error) {
-	hard, _, err := l.raftLog.InitialState()
+	hard, _, err := l.Log.InitialState()
 	return hard, l.conf, err
 }
 
 // newRawNode starts the Raft library after the last applied entry.
 func (r *replica) newRawNode() (err error) {
 	r.raft, err = raft.NewRawNode(&raft.Config{
-		ID: r.id, Storage: appliedLog{r.storage.log, pb.EnsureConfState(proto.CloneOf(r.members.conf))}, Applied: r.state.applied,
+		ID: r.id, Storage: appliedLog{r.storage.Log, pb.EnsureConfState(proto.CloneOf(r.members.Conf))}, Applied: r.state.applied,
 		ElectionTick: r.config.quorumCheck(), HeartbeatTick: r.config.Heartbeat,
 		PreVote: true, CheckQuorum: true, StepDownOnRemoval: true,
 		MaxSizePerMsg: uint64(r.config.BatchBytes), MaxInflightMsgs: limits.RaftInflightMessages.Get(), MaxUncommittedEntriesSize: uncommittedBytesMax,
@@ -70,65 +72,26 @@ const (
 	uncommittedBytesMax = 64 << 20
 )
 
-// start starts an incarnation. Without a disk, it gets a new raft ID, and has no log until the bootstrap has determined
-// the initial members. With an empty disk, the same holds until the survey is over.
+// start starts an incarnation.
 func (r *replica) start(c *actor.Context[message]) {
 	r.node = r.node.For(c)
 	incarnation := c.Rand().Uint64()
 	r.election.rng = c.Rand()
 	r.election.reset(0)
-	if r.bootstrap != nil {
-		r.id = randomID(placeOf(r.id), incarnation)
-		r.bootstrap.self = r.id
-		must("start Raft", r.startRaft())
-	}
-	if v := r.recovery; v != nil {
-		v.nonce = randomID(placeOf(r.id), c.Rand().Uint64())
-		if v.blank {
-			r.id = randomID(placeOf(r.id), incarnation)
-		}
-	}
+	r.joiner.start(r, c, incarnation)
 	r.requests = newRequests(r.id, incarnation, r.config.Bug)
 	r.reads = reads{incarnation: incarnation, tickLength: r.config.Latency}
 }
 
-// initDelayMax limits how long the reply to init waits for the bootstrap. Clients and faults start only when every node
-// has replied to init, for which a node has 10 s.
-const initDelayMax = 3 * time.Second
+// logger forwards the Raft library's log output to the node's log. Info messages are demoted to debug level, because
+// they are useful only for debugging elections. A fatal error in the library stops the actor, and with it the node.
+type logger struct{ *zap.SugaredLogger }
 
-func (m bootstrapRequest) handle(r *replica, _ *actor.Context[message]) {
-	place, known := r.node.Place(m.From)
-	if !known || placeOf(m.Body.ID) != place {
-		return
-	}
-	if m.Body.Kind == bootstrapHello {
-		r.members.join(m.Body.ID)
-	}
-	if r.bootstrap != nil {
-		r.bootstrap.step(place, m.Body)
-		r.advanceBootstrap()
-	}
-}
+func newLogger(log *zap.Logger) logger { return logger{log.Named("raft").Sugar()} }
 
-// advanceBootstrap sends the bootstrap's outgoing messages, and starts Raft once the initial members are known.
-func (r *replica) advanceBootstrap() {
-	for _, m := range r.bootstrap.out {
-		r.node.Send(r.node.IDs()[m.to], bootstrapType, m.body)
-	}
-	r.bootstrap.out = nil
-	members := r.bootstrap.decided
-	if members == nil || r.bootstrapped {
-		if time.Duration(r.ticks)*r.config.Latency >= initDelayMax {
-			r.replyToInit()
-		}
-		return
-	}
-	r.bootstrapped = true
-	if !slices.Contains(members, r.id) && len(idsAt(members, placeOf(r.id))) > 0 {
-		r.node.Log().Warn(fmt.Sprintf("%s was killed and has no disk, so its votes, its log and its store are gone. It will rejoin the cluster as a learner and become a voter once it has caught up", r.node.ID()))
-	}
-	r.replyToInit()
-	must("initialize the log", r.begin(members))
-	must("start Raft", r.startRaft())
-	r.election.reset(0)
-}
+func (l logger) Info(v ...any)                    { l.Debug(v...) }
+func (l logger) Infof(format string, v ...any)    { l.Debugf(format, v...) }
+func (l logger) Warning(v ...any)                 { l.Warn(v...) }
+func (l logger) Warningf(format string, v ...any) { l.Warnf(format, v...) }
+func (l logger) Fatal(v ...any)                   { panic("raft: " + fmt.Sprint(v...)) }
+func (l logger) Fatalf(format string, v ...any)   { panic("raft: " + fmt.Sprintf(format, v...)) }

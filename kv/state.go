@@ -9,77 +9,98 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"eddy/internal/stateful"
+	"eddy/kv/internal/kvstore"
+	"eddy/kv/internal/membership"
+	"eddy/kv/internal/raftid"
+	"eddy/kv/internal/raftlog"
 )
 
 // state is the result of applying the log so far: the store and the cluster configuration. Its inputs are committed
 // entries and snapshots. Its outputs are the results of commands, and new snapshots that replace the log.
 type state struct {
 	config     Config
-	store      *store
-	members    *membership
+	store      *kvstore.Store
+	members    *membership.State
 	applied    uint64 // index of the last entry applied
 	compaction compaction
 	previous   []byte // snapshot of the store before the last entry; only for SnapshotWithoutLast
 }
 
 func (s *state) restore(snapshot *pb.Snapshot, blocks stateful.Blocks) (err error) {
-	var store *store
+	var store *kvstore.Store
 	if m := s.config.statefulMachine(); m != nil {
 		store, err = restoreBlocks(m, snapshot.GetData(), blocks)
 	} else {
-		store, err = restoreStore(snapshot.GetData())
+		store, err = kvstore.Restore(snapshot.GetData())
 	}
 	if err != nil {
 		return err
 	}
-	store.stateMachine = s.config.stateMachine
+	store.StateMachine = s.config.stateMachine
 	meta := snapshot.GetMetadata()
 	s.store, s.applied = store, meta.GetIndex()
 	s.compaction.restart(s.applied, len(snapshot.GetData())+sizeOf(blocks))
-	s.members.set(meta.GetConfState())
-	s.members.restoredAt = s.applied
+	s.members.Set(meta.GetConfState())
+	s.members.RestoredAt = s.applied
 	return nil
 }
 
 // apply applies a committed entry and returns its commands and their results. It calls reconfigure to make a
 // configuration change take effect.
-func (s *state) apply(e *pb.Entry, reconfigure func(pb.ConfChangeI) *pb.ConfState) ([]command, []result) {
+func (s *state) apply(e *pb.Entry, reconfigure func(pb.ConfChangeI) *pb.ConfState) ([]kvstore.Command, []kvstore.Result) {
 	if e.GetIndex() <= s.applied {
 		return nil, nil
 	}
 	if s.config.Bug == SnapshotWithoutLast {
-		s.previous = s.store.snapshot()
+		s.previous = s.store.Snapshot()
 	}
 	s.applied = e.GetIndex()
 	s.compaction.since += len(e.GetData())
 	if e.GetType() != pb.EntryNormal {
 		return s.applyConfChange(e, reconfigure)
 	}
-	return s.store.applyEntry(e, s.config.Bug)
+	return s.store.ApplyEntry(e, kvstore.Bug(s.config.Bug))
 }
 
-func (s *state) applyConfChange(e *pb.Entry, reconfigure func(pb.ConfChangeI) *pb.ConfState) ([]command, []result) {
+func (s *state) applyConfChange(e *pb.Entry, reconfigure func(pb.ConfChangeI) *pb.ConfState) ([]kvstore.Command, []kvstore.Result) {
 	change := &pb.ConfChangeV2{}
 	must(fmt.Sprintf("apply the configuration change in entry %d", e.GetIndex()), proto.Unmarshal(e.GetData(), change))
 	for _, c := range change.GetChanges() {
-		s.members.changedAt[placeOf(c.GetNodeId())] = e.GetIndex()
+		s.members.ChangedAt[raftid.Place(c.GetNodeId())] = e.GetIndex()
 	}
-	var res result
-	if s.members.allows(change) {
-		s.members.set(reconfigure(change))
+	var res kvstore.Result
+	if s.members.Allows(change) {
+		s.members.Set(reconfigure(change))
 		s.compaction.due = true
 	} else {
-		res = failed(maelstrom.PreconditionFailed, "the last member cannot be removed")
+		res = kvstore.Failure(maelstrom.PreconditionFailed, "the last member cannot be removed")
 	}
-	var cmd command
+	var cmd kvstore.Command
 	if json.Unmarshal(change.GetContext(), &cmd) != nil {
 		return nil, nil // the change did not come from a client
 	}
-	return []command{cmd}, []result{res}
+	return []kvstore.Command{cmd}, []kvstore.Result{res}
 }
 
 func must(do string, err error) {
 	if err != nil {
 		panic(fmt.Sprintf("kv: %s: %v", do, err))
 	}
+}
+
+// restoreBlocks restores m from a snapshot, and returns the store that goes with it.
+func restoreBlocks(m stateful.Machine, head []byte, blocks stateful.Blocks) (*kvstore.Store, error) {
+	_, encoded := raftlog.SplitHead(head)
+	s, err := kvstore.RestoreProposers(encoded)
+	if err != nil {
+		return nil, fmt.Errorf("cannot decode the head of a snapshot: %w", err)
+	}
+	return s, m.Restore(blocks)
+}
+
+func sizeOf(blocks stateful.Blocks) (bytes int) {
+	for _, block := range blocks {
+		bytes += len(block)
+	}
+	return bytes
 }

@@ -7,30 +7,35 @@ import (
 
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
+
+	"eddy/kv/internal/kvstore"
+	"eddy/kv/internal/membership"
+	"eddy/kv/internal/raftid"
+	"eddy/kv/internal/raftlog"
 )
 
 func TestSnapshotFollowsSomeEntriesOrAChangeOfTheMembers(t *testing.T) {
-	config, members := Config{SnapshotEvery: 3, SnapshotBehind: 1}, newMembership(2)
-	members.set(&pb.ConfState{Voters: []uint64{raftID(0, 0), raftID(1, 0)}})
-	s, log := state{config: config, store: newStore(), members: members, compaction: compaction{config: config}}, Bug("").newLog()
-	write := command{Op: opWrite, Key: "1", To: []byte("1")}
+	config, members := Config{SnapshotEvery: 3, SnapshotBehind: 1}, membership.New(2)
+	members.Set(&pb.ConfState{Voters: []uint64{raftid.New(0, 0), raftid.New(1, 0)}})
+	s, log := state{config: config, store: kvstore.New(), members: members, compaction: compaction{config: config}}, Bug("").newLog()
+	write := kvstore.Command{Op: kvstore.OpWrite, Key: "1", To: []byte("1")}
 	remove := func(place int) *pb.ConfChangeV2 {
-		change := members.change(place, false)
-		change.Context = encode(command{})
+		change := members.Change(place, false)
+		change.Context = kvstore.Encode(kvstore.Command{})
 		return change
 	}
 	var story strings.Builder
 	for i, what := range []any{write, write, write, write, remove(1), write, remove(0), write} {
 		e := &pb.Entry{Index: proto.Uint64(uint64(i + 1)), Term: proto.Uint64(1)}
 		if change, ok := what.(*pb.ConfChangeV2); ok {
-			e.Type, e.Data = pb.EntryConfChangeV2.Enum(), marshal(change)
+			e.Type, e.Data = pb.EntryConfChangeV2.Enum(), raftlog.Marshal(change)
 		} else {
-			e.Data = encode([]any{what})
+			e.Data = kvstore.Encode([]any{what})
 		}
 		if err := log.Append([]*pb.Entry{e}); err != nil {
 			t.Fatal(err)
 		}
-		_, results := s.apply(e, func(pb.ConfChangeI) *pb.ConfState { return &pb.ConfState{Voters: []uint64{raftID(0, 0)}} })
+		_, results := s.apply(e, func(pb.ConfChangeI) *pb.ConfState { return &pb.ConfState{Voters: []uint64{raftid.New(0, 0)}} })
 		s.compact(log)
 		snapshot, _ := log.Snapshot()
 		first, _ := log.FirstIndex()

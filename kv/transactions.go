@@ -6,6 +6,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/kv/internal/kvstore"
 )
 
 // StateMachine executes transactions on the replicated store. Every replica executes the same transactions, so a
@@ -81,10 +82,10 @@ type execution struct {
 
 func (e execution) handle(r *replica, c *actor.Context[message]) {
 	arrived := c.Elapsed()
-	cmd := command{Client: e.Client, ID: e.ID, Op: opTxn, To: e.Body}
+	cmd := kvstore.Command{Client: e.Client, ID: e.ID, Op: kvstore.OpTxn, To: e.Body}
 	local := r.isFreshFor(&cmd, arrived)
-	r.submit(c, cmd, func(res result) {
-		if !res.err && !local {
+	r.submit(c, cmd, func(res kvstore.Result) {
+		if !res.Failed && !local {
 			r.currentAt = max(r.currentAt, arrived)
 		}
 		e.answer(res)
@@ -92,14 +93,14 @@ func (e execution) handle(r *replica, c *actor.Context[message]) {
 }
 
 // isFreshFor reports whether a command is a read that the local state is recent enough to serve.
-func (r *replica) isFreshFor(cmd *command, now time.Duration) bool {
+func (r *replica) isFreshFor(cmd *kvstore.Command, now time.Duration) bool {
 	m := r.config.statefulMachine()
 	return m != nil && r.currentAt > 0 && now-r.currentAt < m.Staleness(cmd.To)
 }
 
-func (e execution) answer(r result) {
-	if r.err {
-		e.reply.Fail(r.error())
+func (e execution) answer(r kvstore.Result) {
+	if r.Failed {
+		e.reply.Fail(r.Err())
 		return
 	}
 	e.reply.Send(r.Value)

@@ -15,11 +15,11 @@ func (r *replica) View() string {
 	if m := r.config.statefulMachine(); m != nil {
 		lines = append(lines, m.View())
 	}
-	for _, key := range slices.Sorted(maps.Keys(r.state.store.values)) {
+	for _, key := range slices.Sorted(maps.Keys(r.state.store.Values)) {
 		if len(lines) > shownValues {
 			return strings.Join(append(lines, "…"), "\n")
 		}
-		lines = append(lines, fmt.Sprintf("%s = %s", key, r.state.store.values[key]))
+		lines = append(lines, fmt.Sprintf("%s = %s", key, r.state.store.Values[key]))
 	}
 	return strings.Join(lines, "\n")
 }

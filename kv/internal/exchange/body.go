@@ -1,0 +1,48 @@
+// Package exchange defines the messages between replicas. Nodes of different releases share a cluster during an
+// upgrade, so a field must keep its JSON name and its meaning, and a new field must be optional.
+package exchange
+
+import (
+	pb "go.etcd.io/raft/v3/raftpb"
+
+	"eddy/kv/internal/raftlog"
+)
+
+// Type is the type of the messages between replicas.
+const Type = "raft"
+
+// Body is the body of a message between replicas. It carries the Raft library's messages for one peer, in order.
+type Body struct {
+	Messages [][]byte `json:"m,omitempty"`
+	// Part is a fragment of a Raft message that is too long to be sent as one line.
+	Part *Part `json:"part,omitempty"`
+	// Silence is how long the leader may stay idle after this message, in ticks beyond one heartbeat interval.
+	Silence int `json:"silence,omitzero"`
+	// ReplyNow is set if the leader is waiting for the reply. Otherwise the reply may be piggybacked on the next
+	// message.
+	ReplyNow bool `json:"reply_now,omitzero"`
+	// Term is the sender's term. It is set only in messages that carry read index requests.
+	Term uint64 `json:"term,omitzero"`
+	// Migrated is set if the leader's log was imported from a database.
+	Migrated bool `json:"migrated,omitzero"`
+	// NotAMember tells the receiver that it is not a member as of the entry Applied, which earlier releases omit.
+	NotAMember bool             `json:"not_a_member,omitzero"`
+	Applied    raftlog.Position `json:"applied,omitzero"`
+	// Query and Report are the request and the reply of a survey or a roll call.
+	Query  *Query  `json:"query,omitempty"`
+	Report *Report `json:"report,omitempty"`
+	// Source accompanies a snapshot, and identifies the sender's incarnation. Earlier releases omit it.
+	Source uint64 `json:"source,omitzero"`
+	// Outline accompanies a request for a vote, and describes the candidate's whole log. Earlier releases omit it.
+	Outline raftlog.History `json:"outline,omitempty"`
+	// Diverged tells a leader that the sender has withdrawn, because it has another history.
+	Diverged bool `json:"diverged,omitzero"`
+	// Stopping tells a leader that the sender cannot be its successor.
+	Stopping bool `json:"stopping,omitzero"`
+}
+
+// IsFromLeader reports whether m is an append, a snapshot or a heartbeat.
+func IsFromLeader(m *pb.Message) bool {
+	k := m.GetType()
+	return k == pb.MsgApp || k == pb.MsgSnap || k == pb.MsgHeartbeat
+}

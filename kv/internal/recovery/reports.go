@@ -1,0 +1,194 @@
+package recovery
+
+import (
+	"fmt"
+	"slices"
+
+	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
+	"go.uber.org/zap"
+	"google.golang.org/protobuf/proto"
+
+	"eddy/kv/internal/exchange"
+	"eddy/kv/internal/raftid"
+)
+
+// announcedID returns the raft ID for queries and reports. It is raft.None while the replica may still become an
+// initial member, because the peers would take its provisional ID as a sign that it has lost data.
+func (v *Machine) announcedID() uint64 {
+	if v.blank && v.phase == surveying && !v.replica.Members.Excluded {
+		return raft.None
+	}
+	return v.replica.ID
+}
+
+// ask sends a query to each of the given peers, unless it has sent one recently.
+func (v *Machine) ask(places ...int) {
+	for _, place := range places {
+		if place == v.survey.self || v.phase == diverged || v.replica.Ticks < v.peers[place].askAt {
+			continue
+		}
+		v.peers[place].askAt = v.replica.Ticks + v.config.Heartbeat
+		q := exchange.Query{Nonce: v.nonce, ID: v.announcedID(), Starts: v.starts.counts[v.survey.self]}
+		v.do(Send{place, v.replica.Query(q, raftid.New(place, 0))})
+	}
+}
+
+// askAll sends a query to every peer.
+func (v *Machine) askAll() {
+	for place := range v.peers {
+		v.peers[place].askAt = 0
+		v.ask(place)
+	}
+}
+
+// MaySend reports whether Raft messages may be sent to a peer. A peer that may have another history gets a query
+// instead.
+func (v *Machine) MaySend(f Facts, place int) (bool, []Action) {
+	if v.survey.reports[place] != nil {
+		return true, nil
+	}
+	v.replica = f
+	v.ask(place)
+	return false, v.take()
+}
+
+// reportFor returns the reply to a query from the node with the given index.
+func (v *Machine) reportFor(place int, q *exchange.Query) *exchange.Report {
+	if v.phase == diverged {
+		return &exchange.Report{Nonce: q.Nonce, ID: v.announcedID(), History: true}
+	}
+	p := v.replica.Report(q)
+	p.ID = v.announcedID()
+	p.Mark = v.marks[q.ID]
+	p.Starts, p.SeenStarts = v.starts.counts[v.survey.self], v.starts.counts[place]
+	// The log of a new cluster ends at index 1. A replica without a log gets a term above 1 only from such a cluster.
+	_, seen := v.marks[raftid.New(place, 0)]
+	p.History = seen || v.loss != "" || p.Last.Index > 1 || p.Last.Index == 0 && p.Term > 1
+	return p
+}
+
+// Screen handles the parts of a peer's message that concern recovery, and reports whether to process the rest.
+func (v *Machine) Screen(f Facts, place int, m exchange.Body) (bool, []Action) {
+	v.replica = f
+	v.awake = true
+	switch {
+	case m.Query != nil:
+		v.do(Announce{place, m.Query.ID})
+		foreign := v.replica.IsForeign(m.Query.Outline, m.Query.Sample)
+		if !foreign {
+			v.starts.note(place, m.Query.Starts)
+		}
+		if v.survey.reports[place] == nil || foreign {
+			v.ask(place) // ask first, so that the peer has reported by the time that it replies to init
+		}
+		v.do(Send{place, exchange.Body{Report: v.reportFor(place, m.Query)}})
+	case m.Report != nil:
+		v.receiveReport(place, m.Report)
+	case m.Diverged:
+		v.logf(zap.ErrorLevel, "%s has committed entries that this cluster has lost: see its log", v.config.Nodes[place])
+	case m.NotAMember && v.survey.foreign[place] == nil || v.accepts(place):
+		return true, nil
+	default:
+		v.postpone(place, m)
+	}
+	if v.survey.reports[place] == nil && (m.Report == nil || v.survey.foreign[place] == nil) {
+		v.ask(place)
+	}
+	return false, v.take()
+}
+
+// postpone keeps a message that the replica cannot accept yet, so that it need not wait for a retransmission.
+func (v *Machine) postpone(place int, m exchange.Body) {
+	for _, encoded := range m.Messages {
+		message := &pb.Message{}
+		switch {
+		case proto.Unmarshal(encoded, message) != nil:
+		case message.GetTo() == v.nonce:
+			v.receiveReport(place, v.legacyReport(message))
+		default:
+			v.peers[place].held = &m
+			if exchange.IsFromLeader(message) {
+				v.ledUntil = v.replica.Ticks + v.config.Election + m.Silence
+			}
+		}
+	}
+}
+
+// Release returns a peer's postponed message once the replica can accept it, and otherwise nil.
+func (v *Machine) Release(place int) (m *exchange.Body) {
+	if v.accepts(place) {
+		m, v.peers[place].held = v.peers[place].held, nil
+	}
+	return m
+}
+
+// Misaddressed handles a Raft message for another raft ID of this node. Unless the message was delayed, the cluster
+// does not know this replica's ID, and the sender's report will show that.
+func (v *Machine) Misaddressed(f Facts, place int, m *pb.Message) []Action {
+	v.replica = f
+	switch {
+	case m.GetTo() == v.nonce:
+		v.receiveReport(place, v.legacyReport(m))
+	case f.Lead == raft.None && f.Ticks >= v.peers[place].askAt:
+		v.joinLegacy(place, m)
+		v.ask(append(v.survey.missing(), place)...)
+	}
+	return v.take()
+}
+
+// disowns reports whether the sender of p could not send the given Raft message in its reported state. A postponed
+// message may be from before the whole cluster was restored, and would then look like proof that both its sender and
+// its receiver have lost data.
+func disowns(p *exchange.Report, encoded []byte) bool {
+	m := &pb.Message{}
+	if p.Legacy || proto.Unmarshal(encoded, m) != nil {
+		return false
+	}
+	return exchange.IsFromLeader(m) && !p.Leads || m.GetType() != pb.MsgPreVote && m.GetTerm() > p.Term
+}
+
+func (v *Machine) receiveReport(place int, p *exchange.Report) {
+	peer := v.config.Nodes[place]
+	if p.Nonce != v.nonce || v.phase == diverged {
+		return
+	}
+	p.Outline.Add(p.Commit) // earlier releases report only this position
+	if v.replica.IsForeign(p.Outline, p.Sample) {
+		v.markForeign(place, p)
+		return
+	}
+	v.do(Announce{place, p.ID})
+	v.starts.note(place, p.Starts)
+	v.starts.seen = max(v.starts.seen, p.SeenStarts)
+	v.survey.add(place, p, v.replica.Ticks)
+	if m := v.peers[place].held; m != nil && slices.ContainsFunc(m.Messages, func(encoded []byte) bool { return disowns(p, encoded) }) {
+		v.peers[place].held = nil
+	}
+	own := p.MembersAt(v.survey.self)
+	isReplaced := p.Leads && p.Commit.Index >= v.replica.Applied && len(own) > 0 && !slices.Contains(own, v.replica.ID)
+	switch {
+	case v.phase == joining:
+		if isReplaced && v.survey.vacancy(v.config.Recover) == raft.None {
+			v.do(RequestJoin{place})
+		}
+	case v.blank:
+		if p.History {
+			v.lose(fmt.Sprintf("its data directory is empty, but %s is in a cluster that has already started", peer))
+		}
+	case p.Mark.ID == v.replica.ID && p.Mark.IsAheadOf(v.replica.Log):
+		v.lose(fmt.Sprintf("its journal is older than the messages that it sent to %s", peer))
+	case isReplaced || v.mustTakeVacancy():
+		v.lose("its journal is older than its current membership")
+	case v.phase == settled:
+		v.do(RaiseTerm{v.survey.term})
+	}
+}
+
+// mustTakeVacancy reports whether this replica's raft ID was replaced by one that it may continue as. Unlike rejoining,
+// that needs no leader.
+func (v *Machine) mustTakeVacancy() bool {
+	s := &v.survey
+	p := s.newest()
+	return s.vacancy(v.config.Recover) != raft.None && p.Commit.Index > v.replica.Applied && !slices.Contains(p.MembersAt(s.self), v.replica.ID)
+}
