@@ -1,5 +1,22 @@
 // Package released tests compatibility with earlier releases: programs still compile, clusters that mix both versions
-// work, and stored data can still be opened. It contains only tests.
+// work, stored data can still be opened, and no service has got worse. It contains only tests.
 //
 // commits.txt lists the released commits. After a release, add its commit there.
+//
+// # Comparing two programs
+//
+// TestNothingIsWorseThanInTheLastRelease draws settings for every service and strategy (settings_test.go): 1 to 25
+// nodes, 1 to 300 clients per node, latencies and faults. It simulates each with both programs in the same world, and
+// compares the verdict, the successes, the unanswered requests, the latencies and the messages per operation
+// (metrics_test.go has the thresholds). A failure prints the command line of the setting.
+//
+//	go test -tags check ./internal/test/released -run Worse -runs 10     # 10 settings for each strategy
+//	go test -tags check ./internal/test/released -run Worse/kafka,raft -runs 50 -v
+//	go test -tags check ./internal/test/released -run Worse -old HEAD~3 -new /tmp/eddy  # commits or programs
+//
+// The settings are numbered from EDDY_SEED_OFFSET on. Add one that has found a regression to knownSettings. List a
+// difference that is intended in accepted_test.go, with its reason.
+//
+// A difference counts only if it shows with the first seed and with six of eight seeds, so a rare failure goes
+// unnoticed. Handlers take no time in these simulations; package overload tests the services past their capacity.
 package released
