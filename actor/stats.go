@@ -24,6 +24,9 @@ type Stats struct {
 
 // Viewer is implemented by actors that can describe their state in a few human-readable lines. A [Simulator] calls View
 // between steps. View must not modify the state.
+//
+// A message, or the body of a node's request, may implement Viewer too. A trace then calls View before the handler, and
+// records the result as the message's text, which eddy trace prints instead of the fields.
 type Viewer interface{ View() string }
 
 // Stats returns the counters of all actors, sorted by path. It omits actors that do not respond within a second. It

@@ -10,6 +10,7 @@ import (
 	"eddy/actor/internal/fact"
 	"eddy/actor/internal/kernel"
 	"eddy/actor/internal/sim"
+	"eddy/internal/actorkit/describe"
 	"eddy/internal/actorkit/panicsite"
 )
 
@@ -184,6 +185,20 @@ func (tr *trail) Receive(message any) {
 	}
 }
 
+// answered is called with the outcome of [AskFor], which does not become a message. The value is recorded only if it
+// describes itself, because there is no field on which a tag could hide shared memory.
+func (tr *trail) answered(value any, err error) {
+	switch {
+	case tr.tag == nil || tr.bodies == nil:
+	case err != nil:
+		tr.record.Text = fmt.Sprint("failed with ", err)
+	case describe.Supports(value):
+		tr.bodies.Body(value)
+	default:
+		tr.record.Text = "reply from " + tr.record.From
+	}
+}
+
 // open begins the record of a message, which is the cause of everything the actor does until end is called. sentAt is
 // never for a message that was not in the mailbox.
 func (tr *trail) open(t *tag, kind RecordKind, typ string, sentAt time.Duration) {
@@ -276,9 +291,13 @@ func (tr *trail) BeginDue(cause any, isRequest bool) {
 
 // add records something other than a message, such as a restart or a [Fact].
 func (tr *trail) add(r Record) {
-	if !tr.enabled() {
-		return
+	if tr.enabled() {
+		tr.write(r)
 	}
+}
+
+// write is like add, but ignores sampling.
+func (tr *trail) write(r Record) {
 	r.At, r.Path, r.Type, r.Clock = tr.now(), tr.actor.Path(), kernel.CutTypeArguments(r.Type), tr.clock
 	r.Cause = tr.current().ID
 	if r.Err != nil {
@@ -292,6 +311,11 @@ func (tr *trail) add(r Record) {
 
 // trace implements [Context.Trace].
 func (tr *trail) trace(kind RecordKind, what any) {
+	if d, ok := what.(describe.Decision); ok && tr != nil {
+		change := Fact{About: d.About, Peer: d.Peer, Value: d.Old + describe.Arrow + d.New}
+		tr.write(Record{Kind: kind, Type: describe.DecisionType, Fact: change})
+		return
+	}
 	if !tr.enabled() {
 		return
 	}

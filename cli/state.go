@@ -50,6 +50,8 @@ type nodeStates struct {
 	Note    string        `json:"note,omitempty"`
 	Before  []actor.State `json:"before,omitempty"` // the states before the message, if the query names one
 	Actors  []actor.State `json:"actors"`
+
+	allFields bool // the text includes the fields of actors that have a view
 }
 
 // runState implements eddy trace --state.
@@ -88,6 +90,7 @@ func (c *traceCommand) runState(to io.Writer, dir string) error {
 	if err := states.keep(c.filter.Actor); err != nil {
 		return err
 	}
+	states.allFields = c.filter.Actor != ""
 	return c.print(to, &states)
 }
 
@@ -248,8 +251,8 @@ func (s *nodeStates) keep(pattern string) error {
 	return nil
 }
 
-// WriteText prints each actor with its view and its fields. If the query names a message, it prints only the fields
-// that the message changed.
+// WriteText prints each actor with its view or its fields, or with both after --actor. If the query names a message,
+// it prints only the fields that the message changed.
 func (s *nodeStates) WriteText(to io.Writer) error {
 	var text strings.Builder
 	line := func(format string, args ...any) {
@@ -266,7 +269,22 @@ func (s *nodeStates) WriteText(to io.Writer) error {
 	if len(s.Actors) == 0 {
 		line("It has no actors at that moment.")
 	}
+	var others []actor.State
 	for _, a := range s.Actors {
+		if a.View == "" || s.allFields || s.Message != "" {
+			others = append(others, a)
+			continue
+		}
+		path := a.Path
+		for text := range strings.SplitSeq(strings.TrimSpace(a.View), "\n") {
+			line("%-18s %s", path, text)
+			path = ""
+		}
+	}
+	if len(others) < len(s.Actors) {
+		line("These are the actors' views. --actor PATTERN adds their fields.")
+	}
+	for _, a := range others {
 		line("")
 		line("%s", a.Path)
 		after := stateRows(a)

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -62,7 +63,7 @@ func (t *task) settle(flags *pflag.FlagSet, args, nodeArgs []string, o *testbenc
 			if nodeArgs, err = t.combine(c, nodeArgs); err != nil {
 				return nil, err
 			}
-			meta.Strategy = nodeArgs
+			meta.Strategy = t.withStrategyName(nodeArgs)
 		}
 		if meta.ChangedFlags, err = c.ApplyTo(flags, p.Workloads); err != nil {
 			return nil, err
@@ -94,6 +95,21 @@ func (t *task) settle(flags *pflag.FlagSet, args, nodeArgs []string, o *testbenc
 	}
 	meta.Warnings = append(meta.Warnings, cmdline.Growing(o)...)
 	return nodeArgs, cmdline.CheckValues(flags, o)
+}
+
+// withStrategyName adds the default --strategy to node flags that have none, so that a report names what ran.
+func (t *task) withStrategyName(nodeArgs []string) []string {
+	strategy, err := t.program.Services.Strategy(t.workload)
+	if err != nil || len(nodeArgs) == 0 || strategy.Set.Parse(nodeArgs) != nil {
+		return nodeArgs
+	}
+	if f := strategy.Set.Lookup("strategy"); f != nil && !f.Changed {
+		_, described, _ := strings.Cut(f.Usage, "(default ") // A setting's default is not the value of its flag.
+		if name := cmp.Or(f.DefValue, strings.TrimSuffix(described, ")")); name != "" {
+			return append([]string{"--strategy", name}, nodeArgs...)
+		}
+	}
+	return nodeArgs
 }
 
 // ignoresTopology reports whether the nodes choose their own topology and ignore the one that the test sends.

@@ -113,7 +113,7 @@ func (c *traceCommand) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.filter.Actor, "actor", "", "show only actors whose path matches this pattern, such as gossip/link/*")
 	flags.StringVar(&c.filter.Node, "node", "", "show only these nodes, such as n1,n2")
 	flags.StringVar(&c.filter.Event, "event", "", "show only these events or log messages, such as retry,drop")
-	flags.StringVar(&c.filter.Type, "type", "", "show only messages of these types, such as gossip,read")
+	flags.StringVar(&c.filter.Type, "type", "", "show only these types of message or state change, such as gossip,read or decision")
 	flags.StringVar(&c.between, "between", "", "show only this part of the run, such as 3.2s..4s")
 	flags.StringVar(&c.follow, "follow", "", "follow a value, a message ID or a key through the run")
 	flags.IntVar(&c.slowest, "slowest", 0, "break down the latency of the `n` slowest client requests")
@@ -128,7 +128,7 @@ func (c *traceCommand) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.otlp, "otlp", "", "write OpenTelemetry spans to this file, or send them to a collector: http://localhost:4318")
 	flags.StringVar(&c.html, "html", "", "write a space-time diagram to this HTML file; --between limits it to part of the run")
 	flags.StringVar(&c.store, "store", stored.DefaultStore, "directory in which runs are stored")
-	flags.IntVar(&c.list, "list", linesShown, "with a filter: the maximum number of records to show; 0 means no limit")
+	flags.IntVar(&c.list, "list", linesShown, "with a filter: the maximum number of lines to show; 0 means no limit")
 }
 
 const linesShown = 200

@@ -11,6 +11,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/actorkit/describe"
 	"eddy/internal/peer/handover"
 	"eddy/internal/peer/link"
 	"eddy/internal/peer/peers"
@@ -88,6 +89,9 @@ func newCRDTCounter(
 	own := owner{self, c.Rand().Uint64()}
 	s.own(own.name(n.IDs()))
 	r.replica = newReplica(r, n, config, own, own.firstIncarnation())
+	if r.replica.router != nil {
+		r.replica.router.LogTo(describe.DecisionsOf(n))
+	}
 	r.replica.restore(s.others)
 	r.savedUpTo = r.replica.lastChange
 	if len(n.IDs()) > 1 {
@@ -100,7 +104,12 @@ func newCRDTCounter(
 func (r *crdtCounter) Receive(c *actor.Context[crdtMessage], m crdtMessage) { m.applyToCRDT(r, c) }
 
 // View implements [actor.Viewer].
-func (r *crdtCounter) View() string { return r.replica.view() }
+func (r *crdtCounter) View() string {
+	if router := r.replica.router; router != nil {
+		return r.replica.view() + "\nhub: " + r.node.IDs()[router.Hub()]
+	}
+	return r.replica.view()
+}
 
 func (m add) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
 	r.startHandshake(c)

@@ -10,6 +10,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/actorkit/describe"
 )
 
 // shardBody is the reply to a shardRequest.
@@ -33,6 +34,7 @@ type (
 	// shardFetched holds another node's shard, from the store or from the node itself.
 	shardFetched struct {
 		round, index int // number of the round, and index of the peer
+		peer         string
 		actor.Answer[shard]
 	}
 	// timerRetryFetch retries the requests that the mailbox of the node's request table has rejected.
@@ -64,6 +66,8 @@ type peerShards struct {
 	absent      []int         // with FromOwners, the peers that are skipped or have not replied
 	fallingBack bool          // the round is reading the shards of those peers from the store
 	err         error         // the error of the current round, if any
+
+	decisions *describe.Decisions `eddy:"-"`
 }
 
 // pendingRead is a client read that is waiting for a round.
@@ -73,7 +77,7 @@ type pendingRead struct {
 }
 
 func newPeerShards(counter *storeCounter) *peerShards {
-	p := &peerShards{counter: counter}
+	p := &peerShards{counter: counter, decisions: describe.DecisionsOf(counter.node)}
 	for _, id := range counter.node.IDs() {
 		if id != counter.node.ID() {
 			p.peers = append(p.peers, id)
@@ -220,7 +224,7 @@ func (p *peerShards) fetch(c *actor.Context[storeMessage], index int) {
 		call := node.Call{Dest: peer, Type: shardType, Within: config.Patience,
 			Retry: node.Retry{First: config.Retry, Factor: 2, Jitter: 0.2}}
 		node.RPC(c, p.counter.node, call, func(a actor.Answer[shardBody]) storeMessage {
-			return shardFetched{round, index, actor.Answer[shard]{Value: a.Value.Shard, Err: a.Err}}
+			return shardFetched{round, index, peer, actor.Answer[shard]{Value: a.Value.Shard, Err: a.Err}}
 		})
 		return
 	}
@@ -228,7 +232,7 @@ func (p *peerShards) fetch(c *actor.Context[storeMessage], index int) {
 		if node.HasCode(a.Err, maelstrom.KeyDoesNotExist) {
 			a = actor.Answer[shard]{} // the peer has not stored any adds yet
 		}
-		return shardFetched{round, index, a}
+		return shardFetched{round, index, peer, a}
 	})
 }
 
@@ -260,8 +264,12 @@ func (p *peerShards) recordShard(c *actor.Context[storeMessage], m shardFetched)
 		return
 	case m.Err == nil:
 		p.shards[m.index] = m.Value
+		if !p.fallingBack {
+			p.decisions.Bypass(m.peer, false)
+		}
 	case p.counter.config.Read == FromOwners && !p.fallingBack:
 		p.absent = append(p.absent, m.index)
+		p.decisions.Bypass(m.peer, true)
 		p.counter.node.Log().Warn("reads get the shard of a peer from seq-kv; if it is only slow, raise --patience",
 			zap.String("peer", p.peers[m.index]), zap.Error(m.Err))
 		p.skipUntil[m.index] = c.Elapsed() + skipFactor*p.counter.config.Patience

@@ -325,5 +325,8 @@ func (s *storeCounter) View() string {
 	if s.writing {
 		text += ", being written"
 	}
+	for i, peer := range s.others.peers {
+		text += fmt.Sprintf("\nshard of %s, as last read: %v", peer, s.others.shards[i])
+	}
 	return text
 }

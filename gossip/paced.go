@@ -10,6 +10,7 @@ import (
 	"eddy/gossip/internal/relay"
 	"eddy/gossip/internal/star"
 	"eddy/gossip/set"
+	"eddy/internal/actorkit/describe"
 	"eddy/internal/limits"
 	"eddy/internal/peer/link"
 	"eddy/internal/peer/peers"
@@ -66,6 +67,7 @@ func newPacedStar(c *actor.Context[message], n *node.Node, config Config, saved 
 		Window: config.Interval, LatencyTarget: config.LatencyTarget, AckDelay: config.AckDelay, Retry: config.Retry,
 		BatchBytes: config.BatchBytes, SkipRetries: config.Bug == SkipRetries,
 	}, route.Layout{Nodes: len(n.IDs()), Width: t.width}, self, 1+c.Rand().Int64N(star.IncarnationMax))
+	s.coordinator.LogTo(describe.DecisionsOf(n))
 	for _, r := range saved.records {
 		s.coordinator.Recall(r.part())
 	}
@@ -147,7 +149,7 @@ func (s *pacedStar) records(first int) (records [][]byte) {
 }
 
 func (s *pacedStar) view() string {
-	view := fmt.Sprintf("%v\nhub: %s", s.values(), s.node.IDs()[s.coordinator.Hub()])
+	view := fmt.Sprintf("%v\nhub: %s", viewOf(s.values()), s.node.IDs()[s.coordinator.Hub()])
 	if waiting := s.coordinator.Waiting(); waiting > 0 {
 		view += fmt.Sprintf("\nwaiting for the window to close: %d", waiting)
 	}

@@ -127,7 +127,7 @@ func newRelayer(c *actor.Context[message], n *node.Node, config Config, saved sa
 func (r *relayer) values() *set.Set { return &r.set }
 func (r *relayer) logLen() int      { return r.set.Len() }
 func (r *relayer) durable() bool    { return r.storage.journal != nil }
-func (r *relayer) view() string     { return r.set.String() }
+func (r *relayer) view() string     { return viewOf(r.values()) }
 
 func (r *relayer) records(first int) (records [][]byte) {
 	for first < r.set.Len() {

@@ -9,6 +9,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/internal/actorkit/describe"
 	"eddy/internal/peer/handover"
 	"eddy/kafka/internal/exchange"
 	"eddy/kafka/internal/mailbox"
@@ -26,6 +27,8 @@ type broker struct {
 	quiet    bool // the node is stopping, and had no work in progress when it was last polled
 
 	replyToInit func() `eddy:"-"` // sends the reply to init if it is still being held
+
+	decisions *describe.Decisions `eddy:"-"`
 }
 
 // strategy decides where logs are stored and which node assigns offsets. Packages replicated and stored implement it.
@@ -49,6 +52,10 @@ type strategy interface {
 	Clock() int64
 	// Keys returns the sorted keys of the logs that this node knows.
 	Keys() []string
+	// Offsets returns the offset after the last entry of one of those logs, and its committed offset or -1.
+	Offsets(key string) (end, committed int64)
+	// LogDecisions logs what has changed since the last call.
+	LogDecisions(d *describe.Decisions)
 }
 
 // startState is the state that a service prepares for a new broker.
@@ -58,9 +65,12 @@ type startState struct {
 }
 
 func newBroker(c *mailbox.Context, n *node.Node, config Config, start startState) actor.Actor[mailbox.Message] {
-	b := &broker{pending: pending.NewTable(c), replyToInit: start.replyToInit}
+	b := &broker{pending: pending.NewTable(c), replyToInit: start.replyToInit, decisions: describe.DecisionsOf(n)}
 	c.Cleanup(b.replyToInit)
-	b.peers = exchange.NewPeers(c, n, config.exchange(), func(d exchange.Delivery) { b.strategy.Receive(c, d) })
+	b.peers = exchange.NewPeers(c, n, config.exchange(), func(d exchange.Delivery) {
+		b.strategy.Receive(c, d)
+		b.logDecisions()
+	})
 	forwarder := exchange.NewForwarder(b.peers, b.pending)
 	if config.usesLinKV() {
 		b.strategy = stored.New(n, config.stored(), b.peers, forwarder, b.pending)
@@ -113,6 +123,13 @@ func (b *broker) Receive(c *mailbox.Context, m mailbox.Message) {
 	default:
 		b.strategy.Handle(c, m)
 	}
+	b.logDecisions()
+}
+
+func (b *broker) logDecisions() {
+	if b.decisions != nil {
+		b.strategy.LogDecisions(b.decisions)
+	}
 }
 
 // handOver begins or continues an orderly stop. The node waits for the items that its remaining work produces, but not
@@ -140,8 +157,27 @@ func (b *broker) checkCommit(m mailbox.Commit) error {
 	return m.Body.Check()
 }
 
-// View implements [actor.Viewer].
+// shownLogs is the number of logs in a view.
+const shownLogs = 40
+
+// View implements [actor.Viewer]. It shows the last keys in numerical order, which in a test are the newest.
 func (b *broker) View() string {
 	keys := b.strategy.Keys()
-	return fmt.Sprintf("%d keys: %s%s", len(keys), strings.Join(keys, " "), b.peers.View())
+	slices.SortStableFunc(keys, func(a, b string) int { return len(a) - len(b) })
+	lines := []string{fmt.Sprintf("%d keys", len(keys))}
+	if len(keys) > shownLogs {
+		lines, keys = append(lines, "…"), keys[len(keys)-shownLogs:]
+	}
+	for _, key := range keys {
+		end, committed := b.strategy.Offsets(key)
+		line := fmt.Sprintf("%q: ends at offset %d", key, end-1)
+		if end == 0 {
+			line = fmt.Sprintf("%q: no entries", key)
+		}
+		if committed >= 0 {
+			line += fmt.Sprintf(", committed up to %d", committed)
+		}
+		lines = append(lines, line)
+	}
+	return strings.Join(lines, "\n") + b.peers.View()
 }

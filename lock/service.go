@@ -9,6 +9,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/internal/actorkit/describe"
 	"eddy/internal/setting"
 	"eddy/kv"
 )
@@ -100,6 +101,12 @@ type (
 		node.Request[tokenBody, node.None]
 	}
 )
+
+// Describe implements [describe.Message].
+func (m done) Describe(d *describe.Description) {
+	d.AddIf(m.err == nil, "result for lock {lock}: {result}", m.lock, m.text)
+	d.AddIf(m.err != nil, "the command for lock {lock} failed with {error}", m.lock, m.err)
+}
 
 // Service returns the lock service.
 func Service(config Config) node.Service {

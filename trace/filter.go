@@ -8,7 +8,7 @@ import (
 	"eddy/actor"
 )
 
-// Filter selects records. All fields that are set must match.
+// Filter selects records. All fields that are set must match. Type also matches [Record.About].
 type Filter struct {
 	Actor    string // pattern for the actor's path, in which * matches any part, such as gossip/link/*
 	Node     string // comma-separated node names
@@ -36,7 +36,7 @@ func (f *Filter) Lets(e *Record) bool {
 		return false
 	case f.Event != "" && !oneOf(f.Event, e.Kind) && (e.Level == "" || !hasMessage(f.Event, e.Kind)):
 		return false
-	case f.Type != "" && !hasWords(f.Type, e.Type):
+	case f.Type != "" && !hasWords(f.Type, e.Type) && (e.About == "" || !oneOf(f.Type, e.About)):
 		return false
 	case f.Actor != "" && !matches(f.Actor, e.Actor):
 		return false

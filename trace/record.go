@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/actorkit/describe"
 )
 
 // Record is a parsed line of a node's log. Its byte slices are valid only until the callback that received the record
@@ -26,8 +27,8 @@ type Record struct {
 
 	ID    []byte
 	Cause []byte
-	Body  []byte // raw JSON: an object, or a string that holds the start of a truncated one
-	Text  []byte // the reason for the event; a JSON-escaped string without the surrounding quotes
+	Body  []byte // raw JSON: an object; in older logs also a string that holds the start of a truncated one
+	Text  []byte // a message's description, or the reason for the event; JSON-escaped, without the quotes
 
 	About string // the kind of state change; see [actor.Fact]
 	Peer  string
@@ -68,7 +69,7 @@ const (
 	Stdout = "stdout"
 )
 
-// BodyText returns the body as JSON, or only its beginning if it was too long to record.
+// BodyText returns the body as JSON. In older logs, it is only the beginning of a body that was too long to record.
 func (e *Record) BodyText() []byte {
 	if len(e.Body) == 0 || e.Body[0] != '"' {
 		return e.Body
@@ -101,6 +102,9 @@ func (e *Record) Words() string {
 	}
 	if e.Last != 0 {
 		words += strconv.FormatInt(e.Last, 10)
+	}
+	if e.Type == describe.DecisionType {
+		words += ":"
 	}
 	if len(e.Value) > 0 {
 		words += " " + unescaped(e.Value)

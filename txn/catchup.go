@@ -58,7 +58,7 @@ func (r replicate) handle(s *store, c *actor.Context[message]) {
 	if at < 0 {
 		return
 	}
-	p, frame := s.peers[at], &r.Body
+	p, frame := s.peers[at], (*link.Frame)(&r.Body)
 	h := p.link.ReceiveTraced(c.Elapsed(), frame, peerTracer{c, p.id})
 	if h.Present {
 		p.legacy = frame.Note >= 0

@@ -10,6 +10,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
+	"eddy/internal/actorkit/describe"
 	"eddy/internal/durable"
 	"eddy/internal/peer/handover"
 	"eddy/internal/peer/link"
@@ -27,7 +28,7 @@ type (
 		node.Request[txnBody, node.None]
 	}
 	replicate struct {
-		node.Request[link.Frame, node.None]
+		node.Request[frameBody, node.None]
 	}
 	timerWindow struct{} // the tick that ends a window
 	timerLinks  struct{} // a retransmission or an acknowledgement may be due
@@ -54,11 +55,13 @@ type store struct {
 	greeted  bool
 
 	departure departure
+	decisions *describe.Decisions `eddy:"-"`
 }
 
 func newStore(c *actor.Context[message], n *node.Node, config Config, j *journal.Journal[message], r *replica) actor.Actor[message] {
 	s := &store{replica: *r, config: config, node: n, incarnation: 1 + c.Rand().Int64N(link.IncarnationMax), journal: j}
 	s.saver.writer = durable.NewWriter[message](j, timerRetrySave{})
+	s.decisions = describe.DecisionsOf(n)
 	s.relay.recent = versions{}
 	// The node may have lost writes that its peers still have, and cannot wait for them. Its new writes must win over
 	// those. A Lamport clock advances less than once per microsecond, so the wall clock is ahead of all earlier stamps.
@@ -83,7 +86,12 @@ func newStore(c *actor.Context[message], n *node.Node, config Config, j *journal
 }
 
 // Receive implements [actor.Actor].
-func (s *store) Receive(c *actor.Context[message], m message) { m.handle(s, c) }
+func (s *store) Receive(c *actor.Context[message], m message) {
+	m.handle(s, c)
+	if s.decisions != nil {
+		s.logDecisions()
+	}
+}
 
 func (timerAlone) handle(s *store, c *actor.Context[message])  { s.greet(c) }
 func (timerWindow) handle(s *store, c *actor.Context[message]) { s.sendDue(c) }
@@ -185,8 +193,11 @@ const shownRegisters = 20
 // View implements [actor.Viewer].
 func (s *store) View() string {
 	lines := []string{fmt.Sprintf("clock %d, %d registers", s.clock, len(s.registers.byKey))}
-	for _, name := range slices.Sorted(maps.Keys(s.registers.byKey)) {
-		if len(lines) > shownRegisters {
+	for _, p := range s.peers {
+		lines = append(lines, p.id+" "+p.link.Describe(0))
+	}
+	for i, name := range slices.Sorted(maps.Keys(s.registers.byKey)) {
+		if i == shownRegisters {
 			return strings.Join(append(lines, "…"), "\n")
 		}
 		r := s.registers.byKey[name]

@@ -137,6 +137,8 @@ func (m request) handle(g *generator, c *actor.Context[message]) {
 // timerClock fires when the time of the first waiting ID has come.
 type timerClock struct{}
 
+func (timerClock) View() string { return "the time of the first waiting ID has come" }
+
 func (timerClock) handle(g *generator, c *actor.Context[message]) {
 	g.sleeping = false
 	g.serve(c)

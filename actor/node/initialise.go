@@ -87,6 +87,7 @@ func (in *ingress) startService(m wire.Message, id string, nodes *roster) error 
 		in.reject(m, toProtocolError(err))
 		return err
 	}
+	in.node.tracer.endRoutes(in.node)
 	in.initialised, in.handOver = true, in.node.routes[handover.Type]
 	delete(in.node.routes, handover.Type) // No input may reach it.
 	*in.node.handlers = handlers.Closed{}

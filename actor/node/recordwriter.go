@@ -2,9 +2,11 @@ package node
 
 import (
 	"strconv"
+	"strings"
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/actorkit/describe"
 	"eddy/internal/actorkit/inspect"
 	"eddy/internal/text/jsontext"
 )
@@ -17,6 +19,9 @@ type recordWriter struct {
 	buffer    []byte         // encoded records that have not been flushed
 	bodies    inspect.Bodies // renders messages as JSON
 	body      []byte         // the message that is being handled, rendered as JSON
+	text      string         // its description
+
+	description describe.Description
 
 	// Consecutive records mostly begin alike, except for the last six digits of the time.
 	head       []byte           // the fields of the previous record up to the actor
@@ -34,6 +39,12 @@ func (t *tracer) recordWriter(path string) *recordWriter {
 
 // Body implements [actor.BodyTrail].
 func (w *recordWriter) Body(message any) {
+	subject := subjectOf(message)
+	w.text = w.describe(subject)
+	if _, hasFacts := subject.(describe.Message); hasFacts {
+		w.body = w.description.AppendFacts(w.body[:0])
+		return
+	}
 	w.body = w.bodies.Append(w.body[:0], message, w.tracer.BodyMax)
 }
 
@@ -46,8 +57,18 @@ func (w *recordWriter) Record(r *actor.Record) {
 		o = o.int(`,"count":`, int64(r.Count)).text(`,"text":`, truncate(r.Text)).text(`,"about":`, r.About).
 			text(`,"peer":`, r.Peer).int(`,"first":`, r.First).int(`,"last":`, r.Last).text(`,"value":`, truncate(r.Value))
 	}
-	if len(w.body) > 0 && (r.ID.Of != "" || r.Kind == actor.RecordDrop) {
-		o, w.body = append(append(o, `,"body":`...), w.body...), w.body[:0]
+	if r.Kind == actor.RecordState && r.Type == describe.DecisionType {
+		before, after, _ := strings.Cut(r.Value, describe.Arrow)
+		o = o.text(`,"old":`, truncate(before)).text(`,"new":`, truncate(after))
+	}
+	if r.ID.Of != "" || r.Kind == actor.RecordDrop {
+		if r.Text == "" {
+			o = o.text(`,"text":`, w.text)
+		}
+		if len(w.body) > 0 {
+			o = append(append(o, `,"body":`...), w.body...)
+		}
+		w.text, w.body = "", w.body[:0]
 	}
 	w.end(o)
 }
@@ -120,12 +141,4 @@ func (o openRecord) id(prefix string, id actor.MessageID) openRecord {
 		return o
 	}
 	return append(id.AppendText(append(o, prefix...)), '"')
-}
-
-// withBody adds a message body to a record. A long body is truncated and written as a string.
-func (w *recordWriter) withBody(o openRecord, body []byte) openRecord {
-	if len(body) <= w.tracer.BodyMax {
-		return append(append(o, `,"body":`...), body...)
-	}
-	return o.text(`,"body":`, string(body[:w.tracer.BodyMax]))
 }

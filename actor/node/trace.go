@@ -3,7 +3,9 @@ package node
 import (
 	"bytes"
 	"fmt"
+	"math"
 	"os"
+	"reflect"
 	"strconv"
 	"strings"
 	"time"
@@ -104,6 +106,12 @@ type tracer struct {
 	serviceTime time.Duration  // the virtual time that the stdout actor spends on each line
 	nodeID      string         // the node's ID
 	derived     *derivedIDs    // nil except in a replay
+	nodeIDs     []string       // the IDs of all nodes
+
+	// The service's routes set these fields while its actors are already running. They may be read once routed is closed.
+	routed    chan struct{}
+	bodyTypes map[string]reflect.Type // by message type; only those that describe themselves
+	unmarshal func(body []byte, into any) error
 
 	// The following fields belong to the goroutine that reads the input.
 	stdin      *recordWriter     // writes the records of received messages
@@ -123,7 +131,9 @@ func newTracer(o TraceOptions) *tracer {
 	if o.BodyMax == 0 {
 		o.BodyMax = TraceBodyMaxDefault
 	}
+	o.BodyMax = min(o.BodyMax, math.MaxInt/4) // Other limits are multiples of it.
 	t := &tracer{TraceOptions: o, idPrefixes: make(map[string]string)}
+	t.routed, t.bodyTypes = make(chan struct{}), make(map[string]reflect.Type)
 	t.stdin = t.recordWriter("stdin")
 	if o.Mode == TraceFull {
 		t.active = active.New()
@@ -146,7 +156,7 @@ func (t *tracer) systemOption() actor.SystemOption {
 // setNode sets the node's ID and its peers when init arrives.
 func (t *tracer) setNode(n *Node) {
 	t.setName(n.id, n.System)
-	t.peers = n.nodes.positions
+	t.peers, t.nodeIDs = n.nodes.positions, n.nodes.ids
 	if t.tracing != nil {
 		n.nameActorInLog()
 	}
@@ -197,7 +207,7 @@ func (t *tracer) recordReceive(m *wire.Message, at, waited time.Duration) {
 	s := t.stdin
 	o := s.begin(at, actor.RecordReceive).text(`,"type":`, m.Type).id(`,"id":"`, t.arriving.ID).text(`,"src":`, m.Src).
 		int(`,"waited_ns":`, int64(waited)).int(`,"clock":`, int64(t.clock))
-	s.end(s.withBody(o, m.Body))
+	s.end(s.withBody(o, m.Src, m.Type, m.Body))
 	if t.sinceRead++; !t.batching || t.sinceRead <= unbatchedLines {
 		s.Flush()
 	}
@@ -343,7 +353,7 @@ func (st *sendTracer) recordSend(l *Line, elapsed func() time.Duration) {
 		text(`,"from":`, d.cause.From).text(`,"dest":`, l.Dest).int(`,"first":`, d.first).int(`,"last":`, d.last).
 		int(`,"waited_ns":`, int64(now-d.at)).int(`,"took_ns":`, int64(min(t.serviceTime, now-d.at))).
 		int(`,"clock":`, int64(st.clock))
-	s.end(s.withBody(r, bodyOf(l.Data)))
+	s.end(s.withBody(r, l.Dest, d.typ, bodyOf(l.Data)))
 	if peer {
 		l.Data = appendMark(l.Data, id, st.clock)
 	}

@@ -17,6 +17,7 @@
 package zaplog
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"time"
@@ -26,6 +27,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/internal/logcore"
+	"eddy/internal/actorkit/describe"
 	"eddy/internal/actorkit/inspect"
 )
 
@@ -89,15 +91,24 @@ type trail struct {
 	tracer
 	bodies inspect.Bodies
 	body   []byte // the encoded fields of the message that is being handled
+	text   string // its description
 }
 
 func (t *trail) Flush() {}
 
 // Body implements [actor.BodyTrail].
-func (t *trail) Body(message any) { t.body = t.bodies.Append(nil, message, bodyMax) }
+func (t *trail) Body(message any) {
+	d := describe.Description{Limit: bodyMax}
+	d.Set(message)
+	t.text, t.body = d.Text(), t.bodies.Append(nil, message, bodyMax)
+}
 
 func (t *trail) Record(r *actor.Record) {
-	at := t.began.Add(r.At)
+	at, text := t.began.Add(r.At), r.Text
+	ofMessage := r.ID.Of != "" || r.Kind == actor.RecordDrop
+	if ofMessage {
+		text, t.text = cmp.Or(text, t.text), ""
+	}
 	// "record" distinguishes these lines from ordinary ones, which also have a level.
 	f := fields{
 		zap.Int64("time", at.UnixNano()), zap.String("event", string(r.Kind)), zap.Bool("record", true),
@@ -105,10 +116,10 @@ func (t *trail) Record(r *actor.Record) {
 	}
 	f = f.text("type", r.Type).text("id", r.ID.String()).text("cause", r.Cause.String()).text("from", r.From).
 		number("depth", int64(r.Depth)).number("waited_ns", int64(r.Waited)).number("took_ns", int64(r.Took)).
-		number("clock", int64(r.Clock)).number("count", int64(r.Count)).text("text", r.Text).
+		number("clock", int64(r.Clock)).number("count", int64(r.Count)).text("text", text).
 		text("about", r.About).text("peer", r.Peer).number("first", r.First).number("last", r.Last).
 		text("value", r.Value)
-	if len(t.body) > 0 && (r.ID.Of != "" || r.Kind == actor.RecordDrop) {
+	if len(t.body) > 0 && ofMessage {
 		f, t.body = append(f, zap.Reflect("body", json.RawMessage(t.body))), nil
 	}
 	if panicked, ok := errors.AsType[*actor.PanicError](r.Err); ok && r.Kind == actor.RecordPanic {

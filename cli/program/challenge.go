@@ -27,7 +27,7 @@ type Challenge struct {
 // they replace the challenge's flags entirely.
 func (c Challenge) StrategyOn(processes bool, given ...string) []string {
 	isStrategy := func(arg string) bool { return arg == "--strategy" || strings.HasPrefix(arg, "--strategy=") }
-	if slices.ContainsFunc(given, isStrategy) || c.Best.Default && len(given) > 0 {
+	if slices.ContainsFunc(given, isStrategy) || c.Best.Default && changesProtocol(given) {
 		return given
 	}
 	best := c.Best.Flags
@@ -35,6 +35,13 @@ func (c Challenge) StrategyOn(processes bool, given ...string) []string {
 		best = c.Best.Processes
 	}
 	return slices.Concat(best, given)
+}
+
+// changesProtocol reports whether there are node flags other than those for logs, traces and actors.
+func changesProtocol(args []string) bool {
+	flags := cmdline.NewFlagSet("node")
+	cmdline.DeclareStrategy(flags, service.Service{Flags: service.Fixed(nil)})
+	return flags.Parse(args) != nil
 }
 
 // Challenge returns the challenge with the given number.

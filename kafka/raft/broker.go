@@ -6,6 +6,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/internal/actorkit/describe"
 	"eddy/kafka/internal/protocol"
 	"eddy/kv"
 )
@@ -40,6 +41,12 @@ func (poll) isMessage()     {}
 func (commit) isMessage()   {}
 func (list) isMessage()     {}
 func (executed) isMessage() {}
+
+// Describe implements [describe.Message].
+func (m executed) Describe(d *describe.Description) {
+	d.Outcome(m.err, "command")
+	d.AddIf(len(m.fields) > 0, "result {result}", wire.Raw("{"+string(m.fields)+"}"))
+}
 
 // request is a client request of any type.
 type request interface {

@@ -40,8 +40,8 @@ func spawnActors(n *node.Node, o Options, d volume, h Header) refs {
 }
 
 func (r refs) write(owner actor.Scope, w write, then func(error)) {
-	actor.AskFor(owner, r.writer, diskTimeout, func(done actor.Reply[struct{}]) job { return job{write: w, done: done} },
-		func(a actor.Answer[struct{}]) { then(a.Err) })
+	actor.AskFor(owner, r.writer, diskTimeout, func(done actor.Reply[written]) job { return job{write: w, done: done} },
+		func(a actor.Answer[written]) { then(a.Err) })
 }
 
 func (r refs) change(owner actor.Scope, c change, then func(int64, error)) {

@@ -14,9 +14,12 @@ import (
 
 type job struct {
 	write
-	done   actor.Reply[struct{}]
+	done   actor.Reply[written]
 	synced bool // set by the writer when the virtual time of the sync has passed
 }
+
+// written is the reply to a job.
+type written struct{}
 
 // writer is the actor that writes and syncs records. It receives one write at a time.
 type writer struct {
@@ -41,8 +44,8 @@ func (w *writer) Receive(c *actor.Context[job], j job) {
 			return
 		}
 		if w.bug == AckBeforeSync {
-			j.done.Send(struct{}{})
-			j.done = actor.Reply[struct{}]{}
+			j.done.Send(written{})
+			j.done = actor.Reply[written]{}
 		}
 		if d, simulated := w.volume.(timed); simulated {
 			j.synced = true
@@ -54,7 +57,7 @@ func (w *writer) Receive(c *actor.Context[job], j job) {
 		w.fail(j, err)
 		return
 	}
-	j.done.Send(struct{}{})
+	j.done.Send(written{})
 }
 
 func (w *writer) append(j job) error {

@@ -44,8 +44,7 @@ type snapshot struct {
 
 func (s snapshot) state() snapshot { return s }
 
-// The commands that the coordinator sends to a link. The snapshot is the last field, so that a truncated trace record
-// still shows the others.
+// The commands that the coordinator sends to a link.
 type (
 	// received is a message from the peer, after the coordinator has learned its values.
 	received struct {

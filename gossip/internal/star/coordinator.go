@@ -106,12 +106,7 @@ func (c *Coordinator) Len() int { return len(c.history.items) }
 func (c *Coordinator) History(first, maxBytes int) []Part { return c.history.parts(first, maxBytes) }
 
 // Hub returns the index of this node's hub, which is the node itself if it is the root of its tree.
-func (c *Coordinator) Hub() int {
-	if c.router.IsRoot() {
-		return c.self
-	}
-	return c.router.Parent()
-}
+func (c *Coordinator) Hub() int { return c.router.Hub() }
 
 // Waiting returns the number of values that wait for the current window to close.
 func (c *Coordinator) Waiting() int {

@@ -61,6 +61,8 @@ type Link struct {
 	pacer        pacer   // times the batches if the peer is the hub
 	batchPending bool    // timerBatch is set
 	arrival      arrival // the last message from the peer, if it is a leaf
+
+	catchUpTo int `eddy:"-"` // only for [Link.LogDecisions]
 }
 
 // arrival records when a leaf's last message arrived, so that the leaf can learn how long its messages take.

@@ -1,29 +1,35 @@
 package inspect
 
-import "eddy/internal/text/jsontext"
+import (
+	"math"
+	"reflect"
+
+	"eddy/internal/text/jsontext"
+)
 
 // Bodies renders the messages of one actor for a trace. It belongs to one goroutine. The zero value is ready for use.
-type Bodies struct{ shapes shapes }
+type Bodies struct {
+	shapes shapes
+	draft  []byte // the last message, before it was shortened
+}
 
-// Append appends the body of a message, using at most limit bytes of its rendering. It appends nothing if
-// the message has no visible fields. Long lists and strings are shortened. If the rendering is still too long, its
-// beginning is appended as a string, as for the bodies of network messages.
+// draftFactor is how many times longer than its limit a body may be before it is shortened.
+const draftFactor = 32
+
+// Append appends the body of a message, shortened to limit bytes by [jsontext.AppendShortened]. It appends nothing if
+// the message has no visible fields.
 func (b *Bodies) Append(dst []byte, message any, limit int) []byte {
 	if b.shapes == nil {
 		b.shapes = shapes{}
 	}
-	start, limits := len(dst), Limits{Depth: 8, Elements: limit, Bytes: limit}
-	dst = b.shapes.append(dst, message, limits)
-	// The marks of omitted parts and the closing brackets come on top of Limits.Bytes, so leave space for them.
-	for retries := 2; retries > 0 && len(dst)-start > limit && limits.Bytes > limit/2; retries-- {
-		limits.Bytes = max(limits.Bytes-2*(len(dst)-start-limit)-16, limit/2)
-		dst = b.shapes.append(dst[:start], message, limits)
+	limit = min(limit, math.MaxInt/(2*draftFactor))
+	r := renderer{
+		out: b.draft[:0], limits: Limits{Depth: 8, Elements: limit, Bytes: limit}, shapes: b.shapes,
+		end: limit, bodyEnd: draftFactor * limit,
 	}
-	switch body := dst[start:]; {
-	case string(body) == "{}" || string(body) == "null":
-		return dst[:start]
-	case len(body) > limit:
-		return jsontext.AppendString(dst[:start], string(body[:limit]))
+	r.value(reflect.ValueOf(message), 0)
+	if b.draft = r.out; string(b.draft) == "{}" || string(b.draft) == "null" {
+		return dst
 	}
-	return dst
+	return jsontext.AppendShortened(dst, b.draft, limit)
 }

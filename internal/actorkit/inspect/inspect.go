@@ -9,6 +9,7 @@
 package inspect
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"math"
@@ -38,11 +39,7 @@ type Limits struct {
 
 // Append appends the JSON rendering of value to dst. The result is always valid JSON.
 func Append(dst []byte, value any, limits Limits) []byte {
-	return shapes{}.append(dst, value, limits)
-}
-
-func (s shapes) append(dst []byte, value any, limits Limits) []byte {
-	r := renderer{out: dst, limits: limits, end: len(dst) + limits.Bytes, shapes: s}
+	r := renderer{out: dst, limits: limits, end: len(dst) + limits.Bytes, shapes: shapes{}}
 	r.value(reflect.ValueOf(value), 0)
 	return r.out
 }
@@ -55,6 +52,9 @@ type renderer struct {
 	path   []address        // the pointers that lead to the current value, to detect cycles
 	seen   map[address]bool // with Limits.Once: the structs that have been rendered
 	locked []mutex          // with Limits.Once: the mutexes of the structs around the current value
+
+	// In a body, each field of a struct gets Limits.Bytes of its own, until out has this length. Otherwise it is 0.
+	bodyEnd int
 }
 
 type address struct {
@@ -199,8 +199,8 @@ func (r *renderer) pointer(v reflect.Value, depth int) {
 // binary data, which is rendered as a list of numbers.
 func (r *renderer) bytes(b []byte) bool {
 	space := max(r.end-len(r.out), 16)
-	if len(b) <= space && isOneLineOfJSON(b) {
-		r.out = append(r.out, b...)
+	if (len(b) <= space || r.bodyEnd > 0) && jsontext.IsOneLine(b) {
+		r.out = jsontext.AppendShortened(r.out, bytes.TrimSpace(b), space)
 		return true
 	}
 	head := b[:min(len(b), space+utf8.UTFMax)]
@@ -211,16 +211,6 @@ func (r *renderer) bytes(b []byte) bool {
 	}
 	r.text(string(head))
 	return true
-}
-
-// isOneLineOfJSON reports whether b is valid JSON without a line break. It recognises plain strings and integers by
-// itself, because json.Valid would take a third of the time of a typical message.
-func isOneLineOfJSON(b []byte) bool {
-	needsCare := func(c byte) bool { return c < ' ' || c >= utf8.RuneSelf || c == '"' || c == '\\' }
-	if last := len(b) - 1; last > 0 && b[0] == '"' && b[last] == '"' && !slices.ContainsFunc(b[1:last], needsCare) {
-		return true
-	}
-	return jsontext.IsPlainInteger(b) || json.Valid(b) && utf8.Valid(b) && !slices.Contains(b, '\n') && !slices.Contains(b, '\r')
 }
 
 // special renders the structs whose fields would mean nothing to a reader, and reports whether v is one of them.
@@ -282,12 +272,17 @@ func (r *renderer) fields(v reflect.Value, s *shape, depth int) {
 			continue
 		}
 		r.separate()
+		end := r.end
+		if r.bodyEnd > 0 {
+			r.end = min(len(r.out)+r.limits.Bytes, r.bodyEnd)
+		}
 		if r.full() {
 			r.out = append(r.out, `"…":"…"`...)
 			return
 		}
 		r.out = append(r.out, field.key...)
 		r.shaped(value, shape, depth+1)
+		r.end = end
 	}
 }
 
@@ -297,15 +292,13 @@ func (r *renderer) list(v reflect.Value, depth int) {
 	for i := range v.Len() {
 		r.separate()
 		if i >= r.limits.Elements || r.full() {
-			r.out = jsontext.AppendString(r.out, more(v.Len()-i))
+			r.out = append(r.out, jsontext.More(v.Len()-i)...)
 			break
 		}
 		r.shaped(v.Index(i), elements, depth+1)
 	}
 	r.out = append(r.out, ']')
 }
-
-func more(n int) string { return "… " + strconv.Itoa(n) + " more" }
 
 // entry is an entry of a map with its rendered key.
 type entry struct {
@@ -332,7 +325,7 @@ func (r *renderer) entries(v reflect.Value, depth int) {
 	for i, e := range all {
 		r.separate()
 		if i >= r.limits.Elements || r.full() {
-			r.out = jsontext.AppendString(append(r.out, `"…":`...), more(len(all)-i))
+			r.out = append(r.out, `"…":`+jsontext.More(len(all)-i)...)
 			break
 		}
 		r.text(e.name)

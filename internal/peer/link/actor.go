@@ -7,6 +7,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/internal/actorkit/describe"
 )
 
 // envelope is the message type of a link actor.
@@ -39,6 +40,7 @@ func (e envelope[C, R]) MessageType() string {
 
 // status is a link actor's reply to its owner.
 type status[R any] struct {
+	peer     string
 	reports  []R
 	missed   bool // the machine has not seen all commands: the mailbox has dropped one, or the actor has restarted
 	restarts int  // see [Start]
@@ -57,6 +59,8 @@ type linkActor[C, R any] struct {
 	next     status[R]              // the next reply to the owner
 	watcher  actor.Reply[status[R]] // the owner's open request; valid if watched is true
 	watched  bool
+
+	decisions *describe.Decisions `eddy:"-"` // nil unless the machine is a Decider
 }
 
 // Start holds the arguments of a [Machine]'s constructor that change when the link actor restarts.
@@ -75,6 +79,9 @@ func newLinkActor[C, R any](
 	// The link of a restarted owner has the path of its predecessor, and therefore the same random numbers.
 	incarnation := func() int64 { return 1 + (c.Rand().Int64N(IncarnationMax)+int64(ownerRestarts)<<32)%IncarnationMax }
 	a.machine = newMachine(a, Start{Incarnation: incarnation, Restarts: c.Restarts()})
+	if _, decides := a.machine.(Decider); decides {
+		a.decisions = describe.DecisionsOf(n)
+	}
 	a.declareInvariant()
 	return a
 }
@@ -95,8 +102,11 @@ func (a *linkActor[C, R]) Receive(c *actor.Context[envelope[C, R]], e envelope[C
 		a.watcher, a.watched = e.reply, true
 		a.watcher.Keep(c)
 	}
+	if a.decisions != nil {
+		a.machine.(Decider).LogDecisions(a.decisions, a.peer)
+	}
 	if a.watched && (a.next.missed || len(a.next.reports) > 0) {
-		a.next.restarts = c.Restarts()
+		a.next.peer, a.next.restarts = a.peer, c.Restarts()
 		a.watcher.Send(a.next)
 		a.next, a.watcher, a.watched = status[R]{}, actor.Reply[status[R]]{}, false
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"eddy/internal/actorkit/describe"
 	"eddy/internal/peer/rtt"
 )
 
@@ -45,6 +46,8 @@ type Router struct {
 	thrifty bool
 	advert  Advert
 	peers   map[int]*peer
+
+	decisions *describe.Decisions `eddy:"-"`
 
 	initialTimeout time.Duration
 	roundTrips     rtt.Estimator // round trips to all peers
@@ -172,6 +175,7 @@ func (r *Router) Receive(from int, h Header) {
 	replied := h.Pong != 0
 	if replied || h.Confirms {
 		p.confirmedAt = now
+		r.logSilence(from, false)
 	}
 	if replied && p == r.suspect && p.path.admits(r.self) {
 		r.suspect = nil
@@ -210,6 +214,7 @@ func (r *Router) receiveProbe(p *peer, probe int64) {
 
 // Silent handles a link's report that its peer does not reply.
 func (r *Router) Silent(node int) {
+	r.logSilence(node, true)
 	p := r.peer(node)
 	switch {
 	case node == r.advert.Parent && !r.IsRoot():
@@ -319,6 +324,7 @@ func (r *Router) publish(parent int, path Path) {
 		r.longMissing, r.helpers = long, nil
 		r.advert = Advert{old.Version + 1, parent, path, missing}
 		r.childrenKnown = r.childrenKnown && parent == old.Parent
+		r.logMove(old.Path, path)
 		r.host.Changed(old.Parent)
 	}
 	if !r.roundPending && r.needsRounds() {

@@ -2,7 +2,10 @@ package jsontext
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
+	"slices"
+	"unicode/utf8"
 )
 
 // Field returns the JSON of a field of an object, nil if there is none. It works on the beginning of an object, too.
@@ -78,4 +81,14 @@ func IsWhole(value []byte) bool {
 		}
 	}
 	return len(digits) > 0
+}
+
+// IsOneLine reports whether b is valid JSON without a line break. It recognises plain strings and integers by
+// itself, because json.Valid would take a third of the time of a typical message.
+func IsOneLine(b []byte) bool {
+	needsCare := func(c byte) bool { return c < ' ' || c >= utf8.RuneSelf || c == '"' || c == '\\' }
+	if last := len(b) - 1; last > 0 && b[0] == '"' && b[last] == '"' && !slices.ContainsFunc(b[1:last], needsCare) {
+		return true
+	}
+	return IsPlainInteger(b) || json.Valid(b) && utf8.Valid(b) && !slices.Contains(b, '\n') && !slices.Contains(b, '\r')
 }

@@ -31,7 +31,7 @@ const FrameType = "kafka"
 type (
 	// Frame is a message from another node; see [Peers.Receive].
 	Frame struct {
-		node.Request[link.Frame, node.None]
+		node.Request[frameBody, node.None]
 	}
 	// Tick ends the current window; see [Peers.Flush].
 	Tick struct{}
@@ -138,7 +138,7 @@ func (p *Peers) Receive(m Frame, clock int64) {
 			"%s messages are accepted only from peers: %s is not a peer of this node", FrameType, m.From))
 		return
 	}
-	p.links.Send(from, receivedFrame{m.Body, clock})
+	p.links.Send(from, receivedFrame{link.Frame(m.Body), clock})
 }
 
 // Retry handles a RetryLinks.

@@ -34,6 +34,9 @@ type Timeout struct{ id int64 }
 // MessageType implements [actor.MessageTyper].
 func (Timeout) MessageType() string { return "kafka.timerRequest" }
 
+// View describes the message in traces.
+func (Timeout) View() string { return "a waiting request has timed out" }
+
 // NewTable returns an empty table.
 func NewTable(c *mailbox.Context) *Table {
 	return &Table{lastID: 1 + c.Rand().Int64N(link.IncarnationMax), byID: make(map[int64]*Request)}

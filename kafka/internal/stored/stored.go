@@ -8,6 +8,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/internal/actorkit/describe"
 	"eddy/internal/peer/handover"
 	cluster "eddy/internal/peer/peers"
 	"eddy/internal/text/jsontext"
@@ -38,13 +39,15 @@ type Strategy struct {
 	logs      map[string]*storedLog
 	timing    timing
 	forwarded int // number of messages from peers that are being appended
+
+	decisions *describe.Decisions `eddy:"-"`
 }
 
 // New returns a strategy with an empty cache.
 func New(n *node.Node, config Config, p *exchange.Peers, f *exchange.Forwarder, q *pending.Table) *Strategy {
 	return &Strategy{
 		config: config, node: n, peers: p, owners: exchange.NewOwnership(n.ID(), p.IDs()), pending: q, forwarder: f,
-		logs: make(map[string]*storedLog),
+		logs: make(map[string]*storedLog), decisions: describe.DecisionsOf(n),
 	}
 }
 
@@ -67,10 +70,12 @@ func (s *Strategy) Send(c *mailbox.Context, m mailbox.Send) {
 	w := s.forwarder.NewWrite(key, m.Body.Msg)
 	to := s.owners.Owner(key)
 	if to == exchange.ThisNode || !s.config.Fallback || s.peers.Unresponsive(to, s.config.Patience) {
+		s.logBypass(to, true)
 		s.append(c, key, w, mailbox.RequestTimeout, m.Finish)
 		return
 	}
 	s.forwarder.Send(c, to, key, w, s.config.Patience, func(offset wire.Appender, err error) {
+		s.logBypass(to, err != nil)
 		if err != nil {
 			s.append(c, key, w, mailbox.RequestTimeout-s.config.Patience, func(offset wire.Appender, err error) {
 				if err != nil { // Even if this node rejects the message, the owner may have appended it.

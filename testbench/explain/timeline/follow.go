@@ -292,7 +292,7 @@ func (s *Timeline) add(step Step) {
 
 // order sorts the steps by time, breaking ties by Lamport clock.
 func (s *Timeline) order() {
-	slices.SortStableFunc(s.Steps, func(a, b Step) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Clock, b.Clock)) })
+	slices.SortStableFunc(s.Steps, func(a, b Step) int { return compareSteps(&a, &b) })
 }
 
 // followWord collects the records that mention a word, such as a key.

@@ -13,27 +13,35 @@ import (
 )
 
 // List writes the records and log lines that match a filter, ordered by time. It
-// writes at most limit records, or all of them if limit is 0. If raw is true,
-// it writes them as they appear in the logs; otherwise it writes one
-// human-readable line for each.
+// writes at most limit lines, or all of them if limit is 0. If raw is true, it
+// writes the records as they appear in the logs. Otherwise it puts a message
+// before its effects, and folds a run of similar records into one line.
 func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error {
 	p := NewPrinter(w)
 	shown, more := 0, 0
-	err := r.MergedWithLogLines(func(e *trace.Record) error {
-		if !f.Lets(e) {
-			return nil
-		}
+	fits := func() bool {
 		if shown++; limit > 0 && shown > limit {
 			more++
-			return nil
 		}
-		if raw {
+		return more == 0
+	}
+	lines := folder{emit: func(line *entry) {
+		if fits() {
+			p.Line("%s", line)
+		}
+	}}
+	err := r.MergedWithLogLines(func(e *trace.Record) error {
+		switch {
+		case !f.Lets(e):
+		case !raw:
+			lines.add(e)
+		case fits():
 			_, err := fmt.Fprintf(w, "%s\n", e.Line())
 			return err
 		}
-		p.Line("%s", listed(e))
 		return p.Err()
 	})
+	lines.flush(len(lines.pending))
 	if err == nil && !raw {
 		switch {
 		case shown == 0:
@@ -52,8 +60,8 @@ func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error 
 	return err
 }
 
-// listed formats a record with its body, or an ordinary log entry, as one line.
-func listed(e *trace.Record) string {
+// listed returns the step for a record with its body, or for an ordinary log entry.
+func listed(e *trace.Record) Step {
 	step := stepOf(e)
 	step.Body = string(trace.WithoutMark(e.BodyText()))
 	if e.Level != "" {
@@ -62,7 +70,7 @@ func listed(e *trace.Record) string {
 	if e.Raw == nil { // The record comes from the network's journal, which has untruncated bodies.
 		step.Body = report.ClipRunes(step.Body, loggedBytesMax)
 	}
-	return step.String()
+	return step
 }
 
 // unknown reports the nodes, message types and actors that the filter names but
@@ -72,6 +80,7 @@ func unknown(f trace.Filter, r *trace.Run) string {
 	nodes, actors, types := make(map[string]bool), make(map[string]bool), make(map[string]bool)
 	if _, err := r.Records(func(e *trace.Record) error {
 		nodes[e.Node], actors[e.Actor], types[e.Type] = true, true, true
+		types[e.About] = true
 		return nil
 	}); err != nil {
 		return ""

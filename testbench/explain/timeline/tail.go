@@ -1,7 +1,6 @@
 package timeline
 
 import (
-	"cmp"
 	"context"
 	"io"
 	"slices"
@@ -22,14 +21,13 @@ const (
 // is cancelled, and reports the number of lines written.
 func Tail(ctx context.Context, w io.Writer, logs *trace.Watcher, f trace.Filter, raw bool) (lines int, err error) {
 	type line struct {
-		at    time.Duration
-		clock uint64
-		text  string
+		step Step
+		text string
 	}
 	var batch []line
 	order := func() {
 		slices.SortStableFunc(batch, func(a, b line) int {
-			return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.clock, b.clock))
+			return compareSteps(&a.step, &b.step)
 		})
 	}
 	p, backlog := NewPrinter(w), true
@@ -38,14 +36,14 @@ func Tail(ctx context.Context, w io.Writer, logs *trace.Watcher, f trace.Filter,
 		batch = slices.Delete(batch, 0, max(len(batch)-tailBacklog, 0))
 	}
 	add := func(e *trace.Record) {
-		if !f.Lets(e) || backlog && len(batch) >= tailBacklog && e.At < batch[0].at {
+		if !f.Lets(e) || backlog && len(batch) >= tailBacklog && e.At < batch[0].step.At {
 			return
 		}
-		text := string(e.Raw)
+		step, text := listed(e), string(e.Raw)
 		if !raw {
-			text = listed(e)
+			text = step.String()
 		}
-		if batch = append(batch, line{e.At, e.Clock, text}); backlog && len(batch) >= tailBacklog {
+		if batch = append(batch, line{step, text}); backlog && len(batch) >= tailBacklog {
 			keepLatest()
 		}
 	}

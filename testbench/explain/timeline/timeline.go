@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"eddy/actor/node/wire"
 	"eddy/internal/text/elide"
 	"eddy/internal/text/jsontext"
 	"eddy/trace"
@@ -83,7 +84,9 @@ func (s *Step) String() string {
 	default:
 		fmt.Fprintf(&b, "%s", strings.TrimSpace(s.Event+" "+strings.TrimSpace(s.ID+" "+elide.Name(s.Type))))
 	}
-	if s.Event != trace.State && s.Event != Logged && s.Text != "" {
+	if s.described() {
+		fmt.Fprintf(&b, ": %s", s.Text)
+	} else if s.Event != trace.State && s.Event != Logged && s.Text != "" {
 		fmt.Fprintf(&b, " %s", report.Clip(s.Text))
 	}
 	if s.Cause != "" {
@@ -104,10 +107,15 @@ func (s *Step) String() string {
 	if s.Fate != "" {
 		fmt.Fprintf(&b, "  %s", strings.ToUpper(s.Fate))
 	}
-	if s.Body != "" {
+	if s.Body != "" && !s.described() {
 		fmt.Fprintf(&b, "  %s", s.Body)
 	}
 	return b.String()
+}
+
+// described reports whether the step's text is a message's own description, which replaces its body.
+func (s *Step) described() bool {
+	return s.ID != "" && s.Text != "" && s.Text != trace.Panic && s.Event != trace.Drop && !wire.IsService(s.Peer)
 }
 
 // Logged is the event of a [Step] that represents a line in a service's log.

@@ -1,0 +1,53 @@
+package gossip
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+
+	"eddy/gossip/set"
+	"eddy/internal/actorkit/describe"
+)
+
+// This file describes the messages and the set for traces; see package describe.
+
+func (tick) View() string               { return "the batch interval has ended" }
+func (timerGreet) View() string         { return "start the handshake, unless it has begun" }
+func (timerAnnounce) View() string      { return "announce this node, if it is idle" }
+func (timerRetryLinks) View() string    { return "retry the links whose mailboxes were full" }
+func (timerRetryHandOver) View() string { return "retry the links whose mailboxes were full" }
+func (timerRetrySave) View() string     { return "retry the failed journal writes" }
+
+func (t timerAudit) Describe(d *describe.Description) {
+	d.Add("an audit of the first {count} values may be due", t.upTo)
+}
+
+// shownRanges is the number of ranges in a view.
+const shownRanges = 30
+
+// viewOf describes a set by its latest values. If all are integers, it adds them as ranges, which shows the gaps.
+func viewOf(s *set.Set) string {
+	numbers := make([]int64, s.Len())
+	for i := range numbers {
+		var err error
+		if numbers[i], err = strconv.ParseInt(string(s.At(i)), 10, 64); err != nil {
+			return s.String()
+		}
+	}
+	slices.Sort(numbers)
+	view, separator := s.String(), "\nsorted: "
+	for ranges := 0; len(numbers) > 0; ranges++ {
+		if ranges == shownRanges {
+			return view + fmt.Sprintf(", and %d more", len(numbers))
+		}
+		n := 1
+		for n < len(numbers) && numbers[n] == numbers[n-1]+1 {
+			n++
+		}
+		if view += fmt.Sprint(separator, numbers[0]); n > 1 {
+			view += fmt.Sprint("..", numbers[n-1])
+		}
+		numbers, separator = numbers[n:], ", "
+	}
+	return view
+}

@@ -1,0 +1,128 @@
+package timeline
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/actor/node/wire"
+	"eddy/internal/actorkit/describe"
+	"eddy/internal/text/jsontext"
+	"eddy/trace"
+	"eddy/workload/report"
+)
+
+// compareSteps orders steps by time, and causes before their effects. A log has the record of a message after those of
+// its effects, because that record includes the handler's duration.
+func compareSteps(a, b *Step) int {
+	isEffect := func(s *Step) int {
+		if s.ID == "" {
+			return 1
+		}
+		return 0
+	}
+	return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Clock, b.Clock), isEffect(a)-isEffect(b))
+}
+
+// entry is a line of a listing, which stands for one record or a run of similar ones.
+type entry struct {
+	Step
+	about   string        // the kind of state change
+	value   string        // its value
+	repeats int           // number of further records that the text does not show
+	until   time.Duration // the time of the last one
+}
+
+const (
+	// foldWindow is the number of records within which a listing reorders and folds. It bounds the memory.
+	foldWindow = 1 << 15
+	// foldedBytesMax is the length from which a line only counts further values.
+	foldedBytesMax = 160
+)
+
+// folder turns records into the lines of a listing.
+type folder struct {
+	emit    func(*entry)
+	pending []*entry
+
+	// The previous record, which may be the cause of a log line.
+	lastID    []byte
+	lastClock uint64
+
+	maxClock uint64 // the highest clock of all records so far
+}
+
+func (f *folder) add(e *trace.Record) {
+	next := &entry{Step: listed(e)}
+	switch {
+	case e.Level == "":
+		f.lastID, f.lastClock = append(f.lastID[:0], e.ID...), e.Clock
+		if f.maxClock = max(f.maxClock, e.Clock); wire.IsClient(e.Dest) {
+			next.Clock = f.maxClock + 1 // The clock of a reply follows only its request, and not the work that it has awaited.
+		}
+		if e.Kind == trace.State && e.Type != describe.DecisionType && e.Peer == "" && e.Last == 0 && len(e.Value) > 0 {
+			next.about, next.value = e.About, jsontext.Unescape(e.Value)
+		}
+	case next.Cause != "" && next.Cause == string(f.lastID):
+		next.Clock = f.lastClock
+	default:
+		next.Clock = math.MaxUint64
+	}
+	if f.pending = append(f.pending, next); len(f.pending) == 2*foldWindow {
+		f.flush(foldWindow)
+	}
+}
+
+// flush emits the lines for the n earliest records.
+func (f *folder) flush(n int) {
+	slices.SortStableFunc(f.pending, func(a, b *entry) int { return compareSteps(&a.Step, &b.Step) })
+	var lines []*entry
+	recent := make(map[string][2]*entry) // by node, its last line and the one before
+	for _, e := range f.pending[:n] {
+		last, before := recent[e.Node][0], recent[e.Node][1]
+		// The records of a ticker alternate with those of its receiver.
+		if last != nil && last.absorb(e) || before != nil && before.Event == trace.Tick && last.From == before.Actor && before.absorb(e) {
+			continue
+		}
+		lines, recent[e.Node] = append(lines, e), [2]*entry{e, last}
+	}
+	for _, line := range lines {
+		f.emit(line)
+	}
+	f.pending = slices.Delete(f.pending, 0, n)
+}
+
+// absorb adds a record to the line if it is another value from the same handler, or an equal message within the node.
+func (l *entry) absorb(e *entry) bool {
+	switch {
+	case l.Actor != e.Actor || l.Event != e.Event || l.Type != e.Type || l.about != e.about:
+		return false
+	case l.about != "" && l.Cause == e.Cause && (l.Cause != "" || l.At == e.At):
+		if len(l.Text) < foldedBytesMax {
+			l.Text += ", " + e.value
+			return true
+		}
+	case !strings.Contains(l.ID, ":") || !strings.Contains(e.ID, ":") || l.Peer != "":
+		return false
+	case l.From != e.From || l.Text != e.Text || l.Body != e.Body:
+		return false
+	}
+	l.repeats, l.until = l.repeats+1, e.At
+	l.Waited, l.Took, l.Depth = max(l.Waited, e.Waited), max(l.Took, e.Took), max(l.Depth, e.Depth)
+	return true
+}
+
+func (l *entry) String() string {
+	step := l.Step
+	switch {
+	case l.repeats == 0:
+		return step.String()
+	case l.about != "":
+		step.Text += fmt.Sprintf(", and %s more", report.Grouped(l.repeats))
+		return step.String()
+	}
+	return fmt.Sprintf("%s  (%s times until %s)", step.String(), report.Grouped(l.repeats+1), report.Seconds(l.until))
+}
