@@ -28,6 +28,7 @@ type follower struct {
 	silence       silence
 	heardAt       int  // tick at which the follower's last message arrived
 	owesReply     bool // the follower has yet to reply to a message that required a reply
+	owedSince     int  // tick at which owesReply was set
 	requested     bool // it just sent a proposal or a read index request, so it will get a message soon
 	snapshotsLost int  // number of large snapshots that it has missed since its last acknowledgement
 }
@@ -70,6 +71,9 @@ func (l *leader) received(place, tick int) {
 // send records that a message is sent to a follower, and returns the message's header.
 func (l *leader) send(place, tick int, wantsReply bool) exchange.Body {
 	f := &l.followers[place]
+	if !f.owesReply {
+		f.owedSince = tick
+	}
 	f.requested, f.owesReply = false, f.owesReply || wantsReply
 	return exchange.Body{Silence: f.silence.send(tick) - l.config.Heartbeat, ReplyNow: f.owesReply}
 }

@@ -70,6 +70,7 @@ func (r *replica) observe(c *actor.Context[message], rd *raft.Ready) {
 		if r.lead != raft.None {
 			r.election.reset(r.election.silence)
 		}
+		r.logElection(term, lead)
 		if c.Traced() {
 			c.Trace(actor.RecordState, actor.Fact{About: r.role.String(), Value: fmt.Sprintf("in term %d, leader %s", r.term, r.nameOf(r.lead))})
 		}

@@ -34,6 +34,7 @@ func (r *replica) receive(c *actor.Context[message], place int, in exchange.Body
 	if !r.members.Excluded && r.members.IsVoter(r.id) && r.members.MustNotify(place, r.ticks, r.config.Heartbeat) {
 		r.node.Send(peer, exchange.Type, exchange.Body{NotAMember: true, Applied: raftlog.PositionAt(r.storage.Log, r.state.applied)})
 	}
+	r.decisions.Suspect(peer, false)
 	if in.ReplyNow {
 		r.replyNow = true
 		r.pacer.leaderWaits(c.Elapsed())

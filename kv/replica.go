@@ -12,6 +12,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/actorkit/describe"
 	"eddy/internal/limits"
 	"eddy/kv/internal/bootstrap"
 	"eddy/kv/internal/exchange"
@@ -73,6 +74,8 @@ type replica struct {
 	partly   map[int]*exchange.Assembly // partly received messages, by the sender's node index
 	replyNow bool                       // the leader is waiting for a reply
 	pacer    pacer
+
+	decisions *describe.Decisions `eddy:"-"`
 }
 
 // Receive handles one message, and then performs any work that results from it.
@@ -88,6 +91,9 @@ func (r *replica) follow(c *actor.Context[message]) {
 	r.advanceRemovals(c.Elapsed())
 	r.handleReady(c)
 	r.flush(c)
+	if r.decisions != nil {
+		r.logDecisions()
+	}
 }
 
 func (m timerFlush) handle(r *replica, _ *actor.Context[message]) { r.pacer.timerFired(m.at) }

@@ -32,4 +32,5 @@
 //	committed k1 16                   a kafka client committed this offset
 //	+txn 1767225600000017             a register transaction committed its writes at this Lamport time
 //	StateLeader in term 4, leader n2  the node's new role in Raft
+//	hub: n0 -> n1                     a record of the type decision; docs/traces.md lists their topics
 package trace

@@ -246,7 +246,7 @@ func TestKillStopsTraceAndRestartUsesNewIDs(t *testing.T) {
 	}
 }
 
-func TestTracedBodiesAreTruncatedToBodyMax(t *testing.T) {
+func TestTracedBodiesAreShortenedToBodyMax(t *testing.T) {
 	log := make(gathered, 1000)
 	o := log.options(node.TraceMessages, 1)
 	o.BodyMax = 60
@@ -259,9 +259,8 @@ func TestTracedBodiesAreTruncatedToBodyMax(t *testing.T) {
 		if r.Type != "echo" && r.Type != "echo_ok" {
 			continue
 		}
-		var text string
-		switch cut := json.Unmarshal(r.Body, &text) == nil; {
-		case strings.HasSuffix(r.ID, "/2") && r.Type == "echo" && (!cut || len(text) > 63 || !strings.HasPrefix(text, `{"type":"echo"`)):
+		switch text, cut := string(r.Body), strings.Contains(string(r.Body), "…"); {
+		case strings.HasSuffix(r.ID, "/2") && r.Type == "echo" && (!cut || len(text) > 60 || !strings.HasPrefix(text, `{"type":"echo"`)):
 			t.Errorf("a long body is %s", r.Body)
 		case strings.HasSuffix(r.ID, "/3") && r.Type == "echo" && cut:
 			t.Errorf("a short body is %s", r.Body)

@@ -24,7 +24,7 @@ func TestBodiesAreValidJSONWithinTheLimit(t *testing.T) {
 	long := batch{Items: make([]item, 1000)}
 	for limit := 1; limit < 400; limit++ {
 		got := bodies.Append(nil, long, limit)
-		if !json.Valid(got) || got[0] == '{' && len(got) > limit {
+		if !json.Valid(got) || got[0] != '{' || len(got) > max(limit, len(`{"…":"… 1 more"}`)) {
 			t.Fatalf("limit %d: %s", limit, got)
 		}
 		if limit >= 128 && (got[0] != '{' || !strings.Contains(string(got), " more")) {

@@ -1,0 +1,169 @@
+package cli
+
+import (
+	"cmp"
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"go.uber.org/zap/zapcore"
+
+	"eddy/actor/node"
+	"eddy/actor/node/wire"
+	"eddy/testbench/stored"
+	"eddy/trace"
+)
+
+// storyFaults are the faults of the runs in docs/traces.md.
+const storyFaults = "3s kill n0; 9s restart n0"
+
+// storyRun simulates three nodes with faults, and returns the directory of the run.
+func storyRun(t *testing.T, workload, flags, actions string, o node.TraceOptions, level zapcore.Level) string {
+	t.Helper()
+	options := byHand(t, workload, flags, actions).Options
+	options.NodeCount, options.Rate, options.LatencyMs = 3, 10, 20
+	s := simulated(t, options, flags)
+	s.Actors.Trace, s.Actors.LogLevel = o, level
+	return s.Record(t.TempDir(), nil).Meta.Dir
+}
+
+// strategyFlags returns the flags of each strategy that a service's help lists.
+func strategyFlags(t *testing.T, workload string) (all []string) {
+	s, err := eddy.Services.Strategy(workload)
+	if err != nil {
+		t.Fatal(err)
+	}
+	f := s.Set.Lookup("strategy")
+	if f == nil {
+		return []string{""}
+	}
+	choices := regexp.MustCompile(`([\w-]+, )*[\w-]+ or [\w-]+`).FindString(f.Usage)
+	for _, name := range regexp.MustCompile(", | or ").Split(choices, -1) {
+		all = append(all, "--strategy "+name)
+	}
+	return all
+}
+
+func TestEveryRecordOfEveryStrategyIsReadable(t *testing.T) {
+	unreadable := regexp.MustCompile(`"command":|[A-Za-z0-9+/]{40}|"m":\["|"[Dd]ata":|View panicked|unknown item|invalid`)
+	for _, workload := range eddy.Services.Names() {
+		for _, flags := range strategyFlags(t, workload) {
+			if _, err := eddy.Services.Parse(workload, strings.Fields(flags+" --data simulated")); err == nil && workload != "lock" {
+				flags += " --data simulated" // Without it, lock covers Raft's bootstrap.
+			}
+			t.Run(workload+" "+flags, func(t *testing.T) {
+				const faults = "1s kill n0; 4s restart n0; 5s cut n1 n0,n2; 7s heal; 8s stop n2; 9.5s restart n2"
+				run, err := trace.Open(storyRun(t, workload, flags, faults, node.TraceOptions{Mode: node.TraceFull}, zapcore.WarnLevel))
+				if err != nil {
+					t.Fatal(err)
+				}
+				reported, count := make(map[string]bool), 0
+				tally, err := run.Records(func(e *trace.Record) error {
+					count++
+					// The bodies of clients, services and their replies are in the terms of the workload already.
+					party := cmp.Or(e.Src, e.Dest, string(e.ID))
+					needsText := len(e.ID) > 0 && !wire.IsClient(party) && !wire.IsService(party) && !strings.HasPrefix(e.Type, "counter_shard") && e.Type != "error"
+					if !json.Valid(e.Raw) || len(e.Body) > 0 && e.Body[0] != '{' || len(e.Body) > node.TraceBodyMaxDefault ||
+						needsText && (len(e.Text) == 0 || unreadable.Match(slices.Concat(e.Text, e.Body))) {
+						if !reported[e.Type] {
+							t.Errorf("%s", e.Raw)
+						}
+						reported[e.Type] = true
+					}
+					return nil
+				})
+				if err != nil || count == 0 || tally.Foreign > 0 {
+					t.Errorf("%d records and %d other lines: %v", count, tally.Foreign, err)
+				}
+			})
+		}
+	}
+}
+
+func TestDecisionsAreTheSameAtEveryLevelOfTracing(t *testing.T) {
+	for _, c := range []struct{ workload, flags, want string }{
+		{"broadcast", "--strategy paced", "suspected n0 replying silent.*hub n0 n1.*back n0 silent replying.*hub n1 n0"},
+		{"broadcast", "--strategy batch", `suspected n0.*catch-up n0 idle \w+.*catch-up n0 \w+ idle`},
+		{"kafka", "--strategy fallback", "owner n0 used bypassed"},
+		{"txn-rw-register", "", `suspected n0.*back n0.*catch-up n0 \w+ idle`},
+		{"lin-kv", "", `leader n0 \w+.*term \d+ \d+`},
+	} {
+		var first string
+		for i, o := range []node.TraceOptions{{}, {Mode: node.TraceMessages}, {Mode: node.TraceFull, Sample: 50}} {
+			level := zapcore.WarnLevel
+			if !o.On() {
+				level = zapcore.InfoLevel
+			}
+			dir := storyRun(t, c.workload, c.flags, storyFaults, o, level)
+			log, err := os.ReadFile(filepath.Join(dir, stored.LogDir, "n1.log"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			var all []string
+			for line := range strings.Lines(string(log)) {
+				if strings.Contains(line, `"type":"decision"`) {
+					d := decoded[struct{ About, Peer, Old, New string }](t, line)
+					all = append(all, strings.Join([]string{d.About, d.Peer, d.Old, d.New}, " "))
+				}
+			}
+			expectMatches(t, strings.Join(all, "\n"), c.want)
+			if slices.Sort(all); i == 0 {
+				first = strings.Join(all, "\n")
+			} else if got := strings.Join(all, "\n"); got != first {
+				t.Errorf("%s with --trace %s decides\n%s\nbut without a trace\n%s", c.workload, o.Mode, got, first)
+			}
+			if listed := eddyOutput(t, "trace --node n1 --type decision", dir); strings.Count(listed, "\n") != len(all) {
+				t.Errorf("%s with --trace %s has %d decisions, but lists\n%s", c.workload, o.Mode, len(all), listed)
+			}
+		}
+	}
+}
+
+func TestTheManualsQuestionsHaveTheirAnswers(t *testing.T) {
+	page, err := os.ReadFile("../docs/traces.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	rows := regexp.MustCompile("(?m)^\\| ([\\w-]+): .*\\? \\| `(.*)` \\| `(.*)` \\|$").FindAllStringSubmatch(string(page), -1)
+	if len(rows) < 12 {
+		t.Fatalf("found only %d questions", len(rows))
+	}
+	stores := make(map[string]string)
+	for _, row := range rows {
+		workload, command, answer := row[1], row[2], row[3]
+		if stores[workload] == "" {
+			stores[workload] = t.TempDir()
+			args := []string{"--actions", storyFaults, "--store", stores[workload], "--", "--data", "simulated"}
+			if workload == "broadcast" {
+				args = append(args, "--strategy", "paced")
+			}
+			eddyOutput(t, "sim --node-count 3 --concurrency 6 --rate 10 --time-limit 14 --latency 20 --seed 1 --trace full "+workload, args...)
+		}
+		got := eddyOutput(t, "trace "+command, "--store", stores[workload])
+		expectMatches(t, got, regexp.MustCompile(`\d+`).ReplaceAllLiteralString(regexp.QuoteMeta(answer), `\d+`))
+		if lines := strings.Count(got, "\n"); lines > 50 {
+			t.Errorf("%s: eddy trace %s prints %d lines", workload, command, lines)
+		}
+	}
+}
+
+func TestListingPutsCausesFirstAndFoldsRuns(t *testing.T) {
+	dir := tracedRun(t, "broadcast", "--strategy paced")
+	m := regexp.MustCompile(`(n0/\d+) star: values (\d+, [\d, ]+) \(.*\n.* \+value (.*)  because of (\S+)`).
+		FindStringSubmatch(eddyOutput(t, "trace --node n1 --actor gossip", dir))
+	if m == nil || m[1] != m[4] || m[2] != m[3] {
+		t.Errorf("a batch is not followed by one line with its values: %q", m)
+	}
+	expectMatches(t, eddyOutput(t, "trace --node n1 --list 0", tracedRun(t, "lin-kv --concurrency 2n", "")),
+		`a tick is due because of \S+ \(\d+ times until \S+ s\) \S+ s n1 replica \S+ kv.timerTick: [^(]*\(\d+ times`)
+}
+
+func TestFlagsForLogsKeepTheStrategyOfAChallenge(t *testing.T) {
+	for _, c := range [][2]string{{"--log-level info", "paced"}, {"--mailbox=256 --trace full", "paced"}, {"--topology line", "batch"}} {
+		expectMatches(t, eddyOutput(t, "sim --challenge 3c --time-limit 1 --seed 1 --no-store -- "+c[0]), "strategy --strategy "+c[1]+" "+c[0])
+	}
+}
