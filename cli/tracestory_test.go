@@ -56,7 +56,7 @@ func TestEveryRecordOfEveryStrategyIsReadable(t *testing.T) {
 				flags += " --data simulated" // Without it, lock covers Raft's bootstrap.
 			}
 			t.Run(workload+" "+flags, func(t *testing.T) {
-				const faults = "1s kill n0; 4s restart n0; 5s cut n1 n0,n2; 7s heal; 8s stop n2; 9.5s restart n2"
+				const faults = "1s kill n0; 3s restart n0; 4s cut n1 n0,n2; 6s heal; 6.5s stop n2; 8s restart n2; 8.5s end"
 				run, err := trace.Open(storyRun(t, workload, flags, faults, node.TraceOptions{Mode: node.TraceFull}, zapcore.WarnLevel))
 				if err != nil {
 					t.Fatal(err)
@@ -90,7 +90,7 @@ func TestDecisionsAreTheSameAtEveryLevelOfTracing(t *testing.T) {
 		{"broadcast", "--strategy batch", `suspected n0.*catch-up n0 idle \w+.*catch-up n0 \w+ idle`},
 		{"kafka", "--strategy fallback", "owner n0 used bypassed"},
 		{"txn-rw-register", "", `suspected n0.*back n0.*catch-up n0 \w+ idle`},
-		{"lin-kv", "", `leader n0 \w+.*term \d+ \d+`},
+		{"lin-kv", "", `term 1 2.*leader none n\d`},
 	} {
 		var first string
 		for i, o := range []node.TraceOptions{{}, {Mode: node.TraceMessages}, {Mode: node.TraceFull, Sample: 50}} {

@@ -1,10 +1,12 @@
 package kv
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 
 	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
 
 	"eddy/internal/actorkit/describe"
@@ -41,6 +43,16 @@ func (r *replica) logElection(term, lead uint64) {
 		r.decisions.Change("term", "", strconv.FormatUint(term, 10), strconv.FormatUint(r.term, 10))
 		r.decisions.Change("leader", "", r.nameOf(lead), r.nameOf(r.lead))
 	}
+}
+
+// logVote logs a new vote. It must be called before the state is saved.
+func (r *replica) logVote(state *pb.HardState) {
+	if r.decisions == nil || state.GetVote() == raft.None {
+		return
+	}
+	text := func(s *pb.HardState) string { return fmt.Sprintf("%s in term %d", r.nameOf(s.GetVote()), s.GetTerm()) }
+	saved, _, _ := r.storage.Log.InitialState()
+	r.decisions.Track("vote", "", text(saved), text(state))
 }
 
 // logDecisions logs the changes of the voters, of this replica's catch-up, and of a leader's followers.

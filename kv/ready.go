@@ -50,6 +50,7 @@ func (r *replica) observe(c *actor.Context[message], rd *raft.Ready) {
 	}
 	if !raft.IsEmptyHardState(rd.HardState) {
 		r.term = rd.GetTerm()
+		r.logVote(rd.HardState)
 	}
 	leads := r.role == raft.StateLeader
 	if r.term != term || led != leads {

@@ -57,12 +57,19 @@ func countOf(value []byte) int {
 	return 1
 }
 
-func shortenList(dst, list []byte, limit, depth int) []byte {
-	left := 0
-	for p := In(list); p.Next(); {
-		left += countOf(p.Value)
+// countElements returns the length of a list that is not empty. A list of numbers, such as a whole set, needs no scan.
+func countElements(list []byte) (n int) {
+	if rest := list[1:]; bytes.IndexByte(rest, '"') < 0 && bytes.IndexByte(rest, '[') < 0 {
+		return bytes.Count(rest, []byte{','}) + 1
 	}
-	start := len(dst)
+	for p := In(list); p.Next(); {
+		n += countOf(p.Value)
+	}
+	return n
+}
+
+func shortenList(dst, list []byte, limit, depth int) []byte {
+	start, left := len(dst), countElements(list)
 	dst = append(dst, '[')
 	for p, markBytes := In(list), len(More(left))+len(","); p.Next(); left -= countOf(p.Value) {
 		space := limit - (len(dst) - start) - len("]")
