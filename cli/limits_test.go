@@ -54,7 +54,7 @@ func TestTraceEndsAtTheStoreLimitAndSaysSo(t *testing.T) {
 }
 
 func TestStateShowsAFileOfTheSimulatedDiskAsItsNameAndSize(t *testing.T) {
-	out := eddyOutput(t, "trace --state n0 --at 2s", tracedRun(t, "broadcast", "--data simulated"))
+	out := eddyOutput(t, "trace --state n0 --at 2s --actor journal*", tracedRun(t, "broadcast", "--data simulated"))
 	if strings.Contains(out, "inode") || strings.Contains(out, "Faults") || !strings.Contains(out, " bytes\"") {
 		t.Errorf("the state is:\n%s", out)
 	}

@@ -148,14 +148,20 @@ func TestEveryJqCommandOfTheManualWorks(t *testing.T) {
 	if err := os.MkdirAll(logs, 0o755); err != nil {
 		t.Fatal(err)
 	}
+	log := liveLog(t)
+	for _, workload := range []string{"broadcast", "lin-kv --concurrency 2n"} {
+		log = append(log, eddyOutput(t, "trace --json --event send", tracedRun(t, workload, ""))...)
+	}
 	// A program may also print plain text, and a node may be killed within a line.
-	if err := os.WriteFile(filepath.Join(logs, "n0.log"), append(liveLog(t), "plain text\n{\"time\":"...), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(logs, "n0.log"), append(log, "plain text\n{\"time\":"...), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	outputs := map[string]string{ // by a part of the command
 		"uniq -c":   `^\d+ gossip( \d+ \w+)+$`,
 		".actors[]": `^(\{"actor":"gossip"\S* ?)+$`,
 		".cause":    `^n0 gossip c1/2: metrics$`,
+		".values[]": `^\["n\d","values [^"]*\b7\b`,
+		`"vote"`:    `^\{"node":"n\d","type":"vote","candidate":"n\d","term":\d+\}`,
 	}
 	var manual []byte
 	for _, pattern := range []string{"../README.md", "../docs/*.md", "../docs/*/*.md", "../docs/*/*/*.md", "../examples/*.md", "help/*.txt"} {

@@ -80,7 +80,9 @@ func unknown(f trace.Filter, r *trace.Run) string {
 	nodes, actors, types := make(map[string]bool), make(map[string]bool), make(map[string]bool)
 	if _, err := r.Records(func(e *trace.Record) error {
 		nodes[e.Node], actors[e.Actor], types[e.Type] = true, true, true
-		types[e.About] = true
+		if !r.Inferred() {
+			types[e.About] = true
+		}
 		return nil
 	}); err != nil {
 		return ""
