@@ -3,7 +3,6 @@ package node
 import (
 	"fmt"
 	"maps"
-	"reflect"
 	"slices"
 
 	"go.uber.org/zap"
@@ -45,17 +44,36 @@ func subjectOf(message any) (subject any) {
 	return message
 }
 
-// addRoute records the type into which the bodies of a message type are decoded, if it can describe them.
-func (t *tracer) addRoute(typ string, body reflect.Type) {
-	if t != nil && describe.Supports(reflect.New(body).Interface()) {
-		t.bodyTypes[typ] = body
+// bodyDecoder decodes the bodies of a route for the trace. Once its form is set, any goroutine may use it.
+type bodyDecoder interface {
+	setForm(wire.AnyForm)
+	decode(body []byte) any // returns nil for an invalid body
+}
+
+type decoderOf[Q any] struct{ shape wire.Shape[Q] }
+
+func (d *decoderOf[Q]) setForm(form wire.AnyForm) { d.shape = d.shape.With(form) }
+
+func (d *decoderOf[Q]) decode(body []byte) any {
+	if decoded := new(Q); d.shape.Unmarshal(body, decoded) == nil {
+		return decoded
+	}
+	return nil
+}
+
+// traceRoute lets the trace decode the messages of a type, if their bodies can describe themselves.
+func traceRoute[Q any](t *tracer, typ string, shape wire.Shape[Q]) {
+	if t != nil && describe.Supports((*Q)(nil)) {
+		t.decoders[typ] = &decoderOf[Q]{shape}
 	}
 }
 
 // endRoutes is called when the service has declared all its routes.
 func (t *tracer) endRoutes(n *Node) {
 	if t != nil {
-		t.unmarshal = n.anyForm.Unmarshal
+		for _, d := range t.decoders {
+			d.setForm(n.anyForm)
+		}
 		close(t.routed)
 	}
 }
@@ -68,11 +86,9 @@ func (t *tracer) decode(typ string, body []byte) any {
 	default:
 		return nil
 	}
-	if of := t.bodyTypes[typ]; of != nil {
+	if d := t.decoders[typ]; d != nil {
 		defer func() { _ = recover() }() // The route reports a decoder that panics.
-		if decoded := reflect.New(of).Interface(); t.unmarshal(body, decoded) == nil {
-			return decoded
-		}
+		return d.decode(body)
 	}
 	return nil
 }

@@ -157,7 +157,7 @@ type route struct {
 func Handle[Q, R, M any](n *Node, typ string, to actor.Ref[M], wrap func(Request[Q, R]) M) {
 	shape, err := wire.ShapeOf[Q]()
 	n.checkRoute(typ, err, to.IsZero(), reflect.TypeFor[M]())
-	n.tracer.addRoute(typ, reflect.TypeFor[Q]())
+	traceRoute(n.tracer, typ, shape)
 	replyType := typ + "_ok"
 	_, isNone := any(*new(Q)).(None) // None has no fields to decode
 	first := true

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"os"
-	"reflect"
 	"strconv"
 	"strings"
 	"time"
@@ -108,10 +107,9 @@ type tracer struct {
 	derived     *derivedIDs    // nil except in a replay
 	nodeIDs     []string       // the IDs of all nodes
 
-	// The service's routes set these fields while its actors are already running. They may be read once routed is closed.
-	routed    chan struct{}
-	bodyTypes map[string]reflect.Type // by message type; only those that describe themselves
-	unmarshal func(body []byte, into any) error
+	// The service's routes add decoders while its actors are already running. They may be read once routed is closed.
+	routed   chan struct{}
+	decoders map[string]bodyDecoder // by message type
 
 	// The following fields belong to the goroutine that reads the input.
 	stdin      *recordWriter     // writes the records of received messages
@@ -133,7 +131,7 @@ func newTracer(o TraceOptions) *tracer {
 	}
 	o.BodyMax = min(o.BodyMax, math.MaxInt/4) // Other limits are multiples of it.
 	t := &tracer{TraceOptions: o, idPrefixes: make(map[string]string)}
-	t.routed, t.bodyTypes = make(chan struct{}), make(map[string]reflect.Type)
+	t.routed, t.decoders = make(chan struct{}), make(map[string]bodyDecoder)
 	t.stdin = t.recordWriter("stdin")
 	if o.Mode == TraceFull {
 		t.active = active.New()
