@@ -19,6 +19,8 @@ func (timerRetrySave) View() string { return "retry the failed journal writes" }
 // frameBody is a frame whose items are of type recordBody.
 type frameBody link.Frame
 
+var _ describe.Message = (*frameBody)(nil)
+
 func (f *frameBody) Describe(d *describe.Description) {
 	(*link.Frame)(f).DescribeItems(d, describeItem)
 }

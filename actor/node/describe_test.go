@@ -13,6 +13,8 @@ type viewedEcho struct {
 	Echo    string `json:"echo"`
 }
 
+var _ actor.Viewer = (*viewedEcho)(nil)
+
 func (e *viewedEcho) View() string { return "initial " + e.Echo[:1] }
 
 func TestRequestsDescribeThemselvesAndKeepTheirFields(t *testing.T) {

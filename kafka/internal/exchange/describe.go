@@ -15,6 +15,8 @@ func (timerRetransmit) View() string { return "a retransmission or an acknowledg
 // frameBody is a frame whose items are of type Item.
 type frameBody link.Frame
 
+var _ describe.Message = (*frameBody)(nil)
+
 func (f *frameBody) Describe(d *describe.Description) {
 	(*link.Frame)(f).DescribeItems(d, describeItem)
 }
