@@ -60,7 +60,7 @@ type Config struct {
 	Refresh    time.Duration // maximum age of the cached lin-kv data that serves a poll
 	ChunkBytes int           // size limit of a chunk in lin-kv; a longer message gets its own chunk
 
-	// PollCount and PollBytes bound a whole poll. Each key gets an equal share, and at least one entry.
+	// PollCount and PollBytes bound a whole poll. Each key gets an equal share, and at least one entry if that fits.
 	PollCount int
 	PollBytes int
 	Idle      time.Duration   // ignored; kept for compatibility

@@ -12,7 +12,7 @@ import (
 // Config configures a node. Fields with the zero value take their defaults. [Config.Settings] lists the meaning,
 // default and limits of each field.
 type Config struct {
-	// PollCount and PollBytes bound a whole poll. Each key gets an equal share, and at least one entry.
+	// PollCount and PollBytes bound a whole poll. Each key gets an equal share, and at least one entry if that fits.
 	PollCount int
 	PollBytes int
 	Retention int           // number of committed entries to keep per log; 0 keeps all

@@ -86,11 +86,15 @@ func (m *machine) commit(offsets []keyOffset) {
 func (m *machine) poll(offsets []keyOffset) []byte {
 	countMax := protocol.Share(m.config.PollCount, len(offsets))
 	bytesMax := protocol.Share(m.config.PollBytes, len(offsets))
-	reply := []byte(`"msgs":{`)
+	var pages []protocol.KeyValue
 	for _, o := range offsets {
 		if l := m.byKey[o.key]; l != nil && o.offset < l.end {
-			reply = l.appendPage(protocol.AppendKey(reply, o.key), o.offset, countMax, bytesMax)
+			pages = append(pages, protocol.KeyValue{Key: o.key, Value: l.appendPage(nil, o.offset, countMax, bytesMax)})
 		}
+	}
+	reply := []byte(`"msgs":{`)
+	for _, p := range protocol.Fit(pages, m.config.PollBytes) {
+		reply = append(protocol.AppendKey(reply, p.Key), p.Value...)
 	}
 	return append(reply, '}')
 }

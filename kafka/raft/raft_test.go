@@ -237,3 +237,23 @@ func TestBurstOfSendsIsNotRejected(t *testing.T) {
 		t.Errorf("%d of %d sends are acknowledged, and the node returns %v", acknowledged, sends, lines.Err())
 	}
 }
+
+func TestPollOfManyKeysFitsItsLimit(t *testing.T) {
+	const limit, keys = 1000, 8
+	for name, service := range map[string]node.Service{
+		"raft":       Service(Config{PollBytes: limit}),
+		"leaderless": kafka.Service(kafka.Config{PollBytes: limit}),
+	} {
+		c := nodetest.New(t, 1, service, 1)
+		c.Run(time.Second)
+		var offsets []string
+		for key := range keys {
+			c.Must("n0", sendTo(fmt.Sprint(key), `"`+strings.Repeat("x", limit/4)+`"`))
+			offsets = append(offsets, fmt.Sprintf(`"%d":0`, key))
+		}
+		reply := c.Call("n0", `"type":"poll","offsets":{`+strings.Join(offsets, ",")+"}")
+		if size := len(reply.Data); size > limit || size < limit*3/4 {
+			t.Errorf("%s: the reply has %d bytes, want nearly %d", name, size, limit)
+		}
+	}
+}

@@ -54,8 +54,10 @@ func (m Send) Finish(offset wire.Appender, err error) {
 	m.ReplyWith(offset)
 }
 
-// Finish replies with the pages that have arrived. Missing pages are not an error.
-func (m Poll) Finish(pairs []KeyValue, _ error) { m.ReplyWith(objectField{"msgs", pairs}) }
+// Finish replies with the pages that have arrived, in at most bytesMax bytes. Missing pages are not an error.
+func (m Poll) Finish(pairs []KeyValue, bytesMax int) {
+	m.ReplyWith(objectField{"msgs", protocol.Fit(pairs, bytesMax)})
+}
 
 // Finish replies with the result of the commit.
 func (m Commit) Finish(err error) {
@@ -76,14 +78,11 @@ func (m List) Finish(pairs []KeyValue, err error) {
 }
 
 // KeyValue is a key and its value in the reply to a poll or a list.
-type KeyValue struct {
-	Key   string
-	Value []byte // as JSON
-}
+type KeyValue = protocol.KeyValue
 
 // KeyOffset returns a KeyValue whose value is an offset.
 func KeyOffset(key string, offset int64) KeyValue {
-	return KeyValue{key, strconv.AppendInt(nil, offset, 10)}
+	return KeyValue{Key: key, Value: strconv.AppendInt(nil, offset, 10)}
 }
 
 // objectField is a field of a reply that holds an object with a member for each key.

@@ -129,11 +129,11 @@ func (r *replica) poll(c *mailbox.Context, m mailbox.Poll, bound func(key string
 		}
 	}
 	if r.polled = polled; len(polled) == 0 {
-		m.Finish(nil, nil)
+		m.Finish(nil, r.config.Poll.Bytes)
 		return
 	}
 	slices.SortFunc(polled, func(a, b polledLog) int { return strings.Compare(a.key, b.key) })
-	p := &pollReply{request: m, logger: r.logger, pages: make([]mailbox.KeyValue, len(polled)), left: len(polled)}
+	p := &pollReply{request: m, bytesMax: r.config.Poll.Bytes, logger: r.logger, pages: make([]mailbox.KeyValue, len(polled)), left: len(polled)}
 	limit := r.config.Poll.Share(len(m.Body.Offsets))
 	for i, each := range polled {
 		p.pages[i].Key = each.key
@@ -161,6 +161,7 @@ type polledLog struct {
 // pollReply collects the pages of a poll, and replies when it has them all.
 type pollReply struct {
 	request  mailbox.Poll
+	bytesMax int
 	logger   *zap.Logger        `eddy:"-"`
 	pages    []mailbox.KeyValue // ordered by key
 	left     int                // the number of pages that have not been read yet
@@ -182,7 +183,7 @@ func (p *pollReply) add(i int, l *log, entries []msglog.Entry, err error) {
 	case p.rejected:
 		p.request.Fail(errReadsQueued)
 	default:
-		p.request.Finish(slices.DeleteFunc(p.pages, func(page mailbox.KeyValue) bool { return page.Value == nil }), nil)
+		p.request.Finish(slices.DeleteFunc(p.pages, func(page mailbox.KeyValue) bool { return page.Value == nil }), p.bytesMax)
 	}
 }
 

@@ -78,12 +78,12 @@ func (p *poll) part(i int, done func([]mailbox.KeyValue)) pendingPoll {
 }
 
 // finish replies with the pages that have arrived, and takes the others from the cache.
-func (p *poll) finish(pages []mailbox.KeyValue, err error) {
+func (p *poll) finish(pages []mailbox.KeyValue, _ error) {
 	p.fetched = len(p.keys)
 	for i, key := range p.keys {
 		if !p.hasArrived[i] {
 			p.part(i, func(cached []mailbox.KeyValue) { pages = append(pages, cached...) }).serve(p.strategy.log(key).chain)
 		}
 	}
-	p.request.Finish(pages, err)
+	p.request.Finish(pages, p.strategy.config.Poll.Bytes)
 }

@@ -1,0 +1,63 @@
+package protocol
+
+import (
+	"slices"
+
+	"eddy/internal/text/jsontext"
+)
+
+// KeyValue is a key and its value in the reply to a poll or a list.
+type KeyValue struct {
+	Key   string
+	Value []byte // as JSON
+}
+
+// envelopeBytes is reserved in the reply to a poll for everything but its keys and pages. It allows for the IDs of NATS
+// clients, which may be strings.
+const envelopeBytes = 128
+
+// Fit shortens or omits pages so that the reply to a poll has at most bytesMax bytes. The first entry of each page takes
+// precedence over all further ones. The first entry of the reply is kept even if it is too long. Fit modifies the list,
+// but not the bytes of its pages.
+func Fit(pages []KeyValue, bytesMax int) []KeyValue {
+	space, needed := bytesMax-envelopeBytes, 0
+	for _, p := range pages {
+		needed += keyBytes(p.Key) + len(p.Value)
+	}
+	if needed <= space {
+		return pages
+	}
+	kept := pages[:0]
+	for _, p := range pages {
+		if least := keyBytes(p.Key) + pageBytes(p.Value, 0); least <= space || len(kept) == 0 {
+			kept, space = append(kept, p), space-least
+		}
+	}
+	for i, p := range kept {
+		space += pageBytes(p.Value, 0)
+		if len(p.Value) > space {
+			kept[i].Value = slices.Concat(p.Value[:pageBytes(p.Value, space)-1], []byte("]"))
+		}
+		space -= len(kept[i].Value)
+	}
+	return kept
+}
+
+// keyBytes returns the size of a key in a reply, with its separators.
+func keyBytes(key string) int {
+	var buffer [64]byte
+	return len(jsontext.AppendString(buffer[:0], key)) + len(":,")
+}
+
+// pageBytes returns the size of a page that is cut to as many entries as fit into limit bytes, but at least one.
+func pageBytes(page []byte, limit int) int {
+	size := len("[")
+	for entry := jsontext.In(page); entry.Next(); {
+		next := size + len(entry.Value) + len(",")
+		if size > len("[") && next > limit {
+			break
+		}
+		size = next
+	}
+	return size
+}

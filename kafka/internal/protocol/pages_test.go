@@ -1,0 +1,40 @@
+package protocol
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+)
+
+func TestFittedPagesArePrefixesWithinTheLimit(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	for range 2000 {
+		var pages []KeyValue
+		whole, limit := map[string]string{}, random.IntN(1200)
+		for k := range 1 + random.IntN(6) {
+			key, page := strings.Repeat("\"", 3*k), []byte(nil)
+			for i := range 1 + random.IntN(5) {
+				page = AppendEntry(page, i, int64(i), fmt.Appendf(nil, `[ "%s"]`, strings.Repeat("],", random.IntN(40))))
+			}
+			pages, whole[key] = append(pages, KeyValue{key, append(page, ']')}), string(page)+","
+		}
+		reply, entries := []byte("{"), 0
+		for _, p := range Fit(pages, limit) {
+			if !json.Valid(p.Value) || !strings.HasPrefix(whole[p.Key], string(p.Value[:len(p.Value)-1])+",") {
+				t.Fatalf("%s is not the start of %s", p.Value, whole[p.Key])
+			}
+			reply, entries = append(AppendKey(reply, p.Key), p.Value...), entries+bytes.Count(p.Value, []byte("[ "))
+			if len(p.Value) == len(whole[p.Key]) {
+				delete(whole, p.Key)
+			}
+		}
+		const entryMax = 130 // with its key
+		space := limit - envelopeBytes - len(reply)
+		if entries == 0 || entries > 1 && space < 0 || len(whole) > 0 && space > entryMax {
+			t.Fatalf("with a limit of %d, %d bytes are left after %s", limit, space, reply)
+		}
+	}
+}
