@@ -19,10 +19,10 @@ type (
 		node.Request[node.None, handover.Status]
 	}
 	handOverSummary struct {
-		node.Request[relay.Summary, node.None]
+		node.Request[handOverSummaryBody, node.None]
 	}
 	handOverAck struct {
-		node.Request[relay.Body, node.None]
+		node.Request[handOverAckBody, node.None]
 	}
 	// timerRetryHandOver is like timerRetryLinks.
 	timerRetryHandOver struct{}
@@ -32,6 +32,19 @@ type (
 	}
 	handOverValues struct {
 		node.Request[relay.Body, node.None]
+	}
+)
+
+// These are the replies to a stopping node. Transient is set if their sender is stopping too and has no disk, so that its
+// copy does not count. Earlier releases omit it.
+type (
+	handOverSummaryBody struct {
+		relay.Summary
+		Transient bool `json:"transient,omitzero"`
+	}
+	handOverAckBody struct {
+		Acked     int64 `json:"acked"`
+		Transient bool  `json:"transient,omitzero"`
 	}
 )
 
@@ -67,33 +80,47 @@ type handOver struct {
 	strategy strategy   `eddy:"-"`
 
 	// links is nil until the stop begins. Key 0 stands for the next node in the list, and so on.
-	links     *link.Set[message, relay.Command, int]
-	log       set.Log `eddy:"-"` // the values to hand over; those that peers gossip during the stop are left out
-	outdated  bool    // the node has acknowledged values that are not in log
-	confirmed []int   // for each link, how much of log its peer has confirmed
-	hasReply  bool    // a recipient has replied
+	links      *link.Set[message, relay.Command, int]
+	log        set.Log     `eddy:"-"` // the values to hand over; those that peers gossip during the stop are left out
+	outdated   bool        // the node has acknowledged values that are not in log
+	recipients []recipient // by the key of their link
 
 	widenedAt   time.Duration // when the last recipients were added
 	remainingAt time.Duration // the last poll at which no peer had confirmed log
 }
+
+// recipient is the state of a peer to which the set is being handed.
+type recipient struct {
+	confirmed int // how much of the log it has confirmed
+	replied   bool
+	transient bool // its copy does not count
+}
+
+func (r *recipient) noteReply(transient bool) {
+	r.replied, r.transient = true, r.transient || transient
+}
+
+// isReceiving reports whether the peer can be expected to confirm the set.
+func (r *recipient) isReceiving() bool { return r.replied && !r.transient }
 
 // receive handles m if it belongs to a hand-over, and reports whether it does.
 func (h *handOver) receive(m message) bool {
 	switch m := m.(type) {
 	case handOverSummary:
 		if key, ok := h.keyOf(m.From); ok {
-			h.hasReply = true
-			h.links.Send(key, relay.ReceivedSummary{Log: h.log, Keys: h.strategy.sketchKeys()[:h.log.Len()], Summary: m.Body})
+			h.recipients[key].noteReply(m.Body.Transient)
+			h.links.Send(key, relay.ReceivedSummary{Log: h.log, Keys: h.strategy.sketchKeys()[:h.log.Len()], Summary: m.Body.Summary})
 		}
 	case handOverAck:
 		if key, ok := h.keyOf(m.From); ok {
+			h.recipients[key].noteReply(m.Body.Transient)
 			h.links.Send(key, relay.ReceivedBatch{Log: h.log, Acked: m.Body.Acked})
 		}
 	case timerRetryHandOver:
 		h.links.Retry()
 	case handOverQuery:
 		keys := h.strategy.sketchKeys()
-		h.accept(m.From, nil, relay.HandOverSummaryType, keys.Summarize(m.Body, len(keys)))
+		h.accept(m.From, nil, relay.HandOverSummaryType, handOverSummaryBody{keys.Summarize(m.Body, len(keys)), h.isTransient()})
 	case handOverValues:
 		var values []set.Value
 		for _, text := range m.Body.Values {
@@ -101,12 +128,14 @@ func (h *handOver) receive(m message) bool {
 				values = append(values, v)
 			}
 		}
-		h.accept(m.From, values, relay.HandOverAckType, relay.Acknowledgement(m.Body.ID))
+		h.accept(m.From, values, relay.HandOverAckType, handOverAckBody{m.Body.ID, h.isTransient()})
 	default:
 		return false
 	}
 	return true
 }
+
+func (h *handOver) isTransient() bool { return h.links != nil && !h.strategy.hasJournal() }
 
 // accept adds a stopping peer's values, and sends a reply once the whole set is durable. After a failed write, the peer
 // retransmits its message or turns to another node.
@@ -128,7 +157,7 @@ func (h *handOver) keyOf(peer string) (key int, ok bool) {
 	self, _ := h.node.Place(h.node.ID())
 	index, listed := h.node.Place(peer)
 	key = (index - self - 1 + len(h.node.IDs())) % len(h.node.IDs())
-	return key, listed && key < len(h.confirmed)
+	return key, listed && key < len(h.recipients)
 }
 
 // poll advances this node's hand-over, and returns its state.
@@ -137,46 +166,53 @@ func (h *handOver) poll() handover.Status {
 		h.outdated = true
 		h.links = link.NewSet[message](h.c, timerRetryHandOver{}, link.Spec[relay.Command, int]{
 			Node: h.node, Name: "handover", Open: h.openLink,
-			OnReport: func(key, length int) { h.confirmed[key] = length },
+			OnReport: func(key, length int) { h.recipients[key].confirmed = length },
 			Resync:   func(key, _ int) { h.links.Send(key, relay.Offer{Log: h.log}) },
 		})
 	}
 	// A peer's gossip does not extend the log, or the hand-over would never end under load.
 	if h.outdated {
 		h.outdated, h.log = false, h.strategy.values().Log
-		for key := range h.confirmed {
+		for key := range h.recipients {
 			h.links.Send(key, relay.Offer{Log: h.log})
 		}
 	}
-	copies, others, now := 0, len(h.node.IDs())-1, h.c.Elapsed()
-	for _, length := range h.confirmed {
-		if length == h.log.Len() {
+	others, now := len(h.node.IDs())-1, h.c.Elapsed()
+	copies, transient, receiving := 0, 0, false
+	for _, r := range h.recipients {
+		switch {
+		case r.transient:
+			transient++
+		case r.confirmed == h.log.Len():
 			copies++
 		}
+		receiving = receiving || r.isReceiving()
 	}
 	switch {
 	case h.log.Len() == 0:
 		return handover.Status{}
 	case copies > 0:
-		return handover.Status{Busy: copies < min(initialRecipients, others) && now-h.remainingAt < handover.Grace}
+		return handover.Status{Busy: copies < min(initialRecipients, len(h.recipients)-transient) && now-h.remainingAt < handover.Grace}
 	}
 	h.remainingAt = now
-	h.widen(others)
-	return handover.Status{Remains: fmt.Sprintf("the whole set (size %d)", h.log.Len()), Futile: others == 0}
-}
-
-// widen adds recipients if that is due, up to a limit.
-func (h *handOver) widen(limit int) {
-	if len(h.confirmed) > 0 && h.c.Elapsed()-h.widenedAt < widenAfter {
-		return
-	}
-	if h.hasReply {
+	limit := others
+	if receiving {
 		limit = min(limit, maxSlowRecipients)
 	}
-	h.widenedAt = h.c.Elapsed()
-	for wanted := min(max(2*len(h.confirmed), initialRecipients), limit); len(h.confirmed) < wanted; {
-		h.confirmed = append(h.confirmed, 0)
-		h.links.Send(len(h.confirmed)-1, relay.Offer{Log: h.log})
+	if transient == len(h.recipients) || now-h.widenedAt >= widenAfter {
+		h.widen(limit)
+	}
+	// If other nodes are stopping, those that stay silent have probably exited.
+	futile := transient == others || transient > 0 && !receiving && now-h.widenedAt >= handover.JointStopTimeout
+	return handover.Status{Remains: fmt.Sprintf("the whole set (size %d)", h.log.Len()), Futile: futile}
+}
+
+// widen doubles the number of recipients, up to a limit.
+func (h *handOver) widen(limit int) {
+	for wanted := min(max(2*len(h.recipients), initialRecipients), limit); len(h.recipients) < wanted; {
+		h.widenedAt = h.c.Elapsed()
+		h.recipients = append(h.recipients, recipient{})
+		h.links.Send(len(h.recipients)-1, relay.Offer{Log: h.log})
 	}
 }
 

@@ -15,13 +15,14 @@ type stoppable struct {
 	*nodetest.Cluster
 	t         *testing.T
 	lastLines []string
+	hasDisks  bool
 }
 
 // forEachStoppable runs a test with each reliable configuration, with and without a journal.
 func forEachStoppable(t *testing.T, test func(c *stoppable)) {
 	forEachReliable(t, func(t *testing.T, config Config) {
 		for _, config.Journal.Dir = range []string{"simulated", ""} {
-			c := &stoppable{Cluster: nodetest.Empty(t, 1, Broadcast(config)), t: t}
+			c := &stoppable{Cluster: nodetest.Empty(t, 1, Broadcast(config)), t: t, hasDisks: config.Journal.Dir != ""}
 			c.IDs = []string{"n0", "n1", "n2", "n3", "n4"}
 			c.Options.Stopped = func(text string) { c.lastLines = append(c.lastLines, text) }
 			c.startEmpty(c.IDs...)
@@ -114,7 +115,11 @@ func TestNodesThatStopTogetherPassOnEachOthersValues(t *testing.T) {
 		c.stop(time.Second, "Nothing remains", c.IDs[:3]...)
 		c.startEmpty(c.IDs[:3]...)
 		c.expectEverywhere(60)
-		c.stop(time.Second, "Nothing remains", c.IDs...)
+		want := "no peer has confirmed"
+		if c.hasDisks {
+			want = "Nothing remains"
+		}
+		c.stop(time.Second, want, c.IDs...)
 	})
 }
 

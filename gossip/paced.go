@@ -106,6 +106,8 @@ func (s *pacedStar) adopt(values []set.Value, done func(error)) {
 	s.storage.save(done)
 }
 
+func (s *pacedStar) hasJournal() bool { return s.storage.journal != nil }
+
 func (s *pacedStar) sketchKeys() relay.Keys {
 	s.keys = s.keys.Extend(s.values().Log)
 	return slices.Clip(s.keys)

@@ -194,6 +194,8 @@ func (r *relayer) adopt(values []set.Value, done func(error)) {
 	}
 }
 
+func (r *relayer) hasJournal() bool { return r.storage.journal != nil }
+
 func (r *relayer) sketchKeys() relay.Keys {
 	r.keys = r.keys.Extend(r.set.Log)
 	return slices.Clip(r.keys)

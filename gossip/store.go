@@ -83,6 +83,8 @@ type strategy interface {
 	add(v set.Value, done func(error))
 	// adopt adds the values of a stopping peer as if they came from clients, and calls done when the whole set is durable.
 	adopt(values []set.Value, done func(error))
+	// hasJournal reports whether the set survives a restart.
+	hasJournal() bool
 	// sketchKeys returns the keys with which the set is compared with a peer's set.
 	sketchKeys() relay.Keys
 	// receive handles a message that is not a client request.

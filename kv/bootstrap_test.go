@@ -44,3 +44,16 @@ func TestClusterThatLostItsMajorityRefusesForGood(t *testing.T) {
 		}
 	}
 }
+
+func TestNodeWithoutADiskSaysThatItsPeersHaveOne(t *testing.T) {
+	c := newDiskCluster(t, 1, 3)
+	c.Kill("n2")
+	c.Service = Service(Config{})
+	c.Start("n2")
+	c.Run(5 * time.Second)
+	c.expectRejection("restart n2 with --data", "n2")
+	c.Kill("n2")
+	c.Service = Service(onDisk)
+	c.Start("n2")
+	c.expectValue("1", c.IDs...)
+}

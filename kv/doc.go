@@ -90,7 +90,8 @@
 // up, and a removal is proposed only if a majority of the remaining voters replies to the node that received it.
 //
 // In an orderly stop, a node replies to its admitted requests, and a leader passes on its leadership. The node reports
-// that nothing remains only if another member confirms its log during the stop. That member may be stopping too.
+// that nothing remains only if another member confirms its log during the stop. That member may be stopping too, but
+// only if it has a disk.
 //
 // # Limits
 //

@@ -152,7 +152,7 @@ func (r *replica) screenTransfer(m *pb.Message, term uint64) bool {
 
 // copies holds a stopping replica's evidence that a peer has its log. A majority once had every committed entry, but
 // those peers may have lost their data since, so only a peer that replies during the stop counts. A replica with a disk
-// reports, acknowledges and sends only entries that it has synced.
+// reports, acknowledges and sends only entries that it has synced. One without a disk does not count if it is stopping.
 type copies struct {
 	call *rollCall
 	// last is the end of the log when the stop began. Entries up to it may have been acknowledged although this replica
@@ -182,7 +182,7 @@ func (k *copies) isCopied(log raftlog.Log, commit uint64) bool {
 	last := raftlog.LastPosition(log).Index
 	needed := max(commit, min(k.last, last))
 	return slices.ContainsFunc(k.call.reports, func(p *exchange.Report) bool {
-		if p == nil || !p.Legacy && len(p.MembersAt(raftid.Place(p.ID))) == 0 {
+		if p == nil || p.Transient || !p.Legacy && len(p.MembersAt(raftid.Place(p.ID))) == 0 {
 			return false
 		}
 		// Two logs that have entries of the same term are equal up to the earlier of those entries.
@@ -193,6 +193,15 @@ func (k *copies) isCopied(log raftlog.Log, commit uint64) bool {
 
 // expectsCopy reports whether a peer may still confirm the log. Peers catch up only while there is a leader.
 func (d *departure) expectsCopy(tick, election int, hasLeader bool) bool {
+	transient := 0
+	for _, p := range d.copies.call.reports {
+		if p != nil && p.Transient {
+			transient++
+		}
+	}
+	if transient == len(d.copies.call.reports)-1 {
+		return false
+	}
 	since := d.since
 	if hasLeader {
 		since = max(since, d.copies.call.heardAt)

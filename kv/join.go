@@ -90,8 +90,13 @@ func (r *replica) explain(answer func(kvstore.Result)) func(kvstore.Result) {
 // bootstrap has determined the initial members, and needs no further checks from then on.
 type memoryJoiner struct {
 	machine *bootstrap.Machine
-	begun   bool // the replica has been given the initial members
+	begun   bool   // the replica has been given the initial members
+	trouble string // why the bootstrap cannot finish; "" if no reason is known
 }
+
+// bootstrapElections is the number of election timeouts after which a replica looks for peers that have a disk, and
+// therefore ignore its bootstrap.
+const bootstrapElections = 10
 
 func (j *memoryJoiner) start(r *replica, _ *actor.Context[message], incarnation uint64) {
 	r.id = raftid.Random(raftid.Place(r.id), incarnation)
@@ -102,6 +107,14 @@ func (j *memoryJoiner) start(r *replica, _ *actor.Context[message], incarnation 
 func (j *memoryJoiner) tick(r *replica, _ *actor.Context[message]) {
 	j.machine.Tick(r.ticks, r.config.Election, r.config.Heartbeat, r.members.IsVoter(r.id))
 	j.flush(r)
+	if j.begun || j.trouble != "" || r.ticks%(bootstrapElections*r.config.Election) != 0 {
+		return
+	}
+	for _, peer := range r.node.IDs() {
+		if peer != r.node.ID() {
+			r.node.Send(peer, exchange.Type, exchange.Body{Query: &exchange.Query{Nonce: r.id}})
+		}
+	}
 }
 
 func (j *memoryJoiner) stepBootstrap(r *replica, place int, m bootstrap.Body) {
@@ -122,7 +135,7 @@ func (j *memoryJoiner) flush(r *replica) {
 		}
 		return
 	}
-	j.begun = true
+	j.begun, j.trouble = true, ""
 	if !slices.Contains(members, r.id) && len(raftid.At(members, raftid.Place(r.id))) > 0 {
 		r.node.Log().Warn(fmt.Sprintf("%s was killed and has no disk, so its votes, its log and its store are gone. It will rejoin the cluster as a learner and become a voter once it has caught up", r.node.ID()))
 	}
@@ -133,11 +146,17 @@ func (j *memoryJoiner) flush(r *replica) {
 }
 
 func (j *memoryJoiner) screen(r *replica, _ *actor.Context[message], place int, m exchange.Body) bool {
+	if !j.begun && j.trouble == "" && m.Report != nil && m.Report.Starts > 0 { // only a journal counts starts
+		j.trouble = fmt.Sprintf("%s runs without --data, so it cannot join through %s, which has a journal: restart %[1]s with --data", r.node.ID(), r.node.IDs()[place])
+		r.node.Log().Error(j.trouble)
+	}
 	if !j.begun || m.Report != nil && r.notePresence(place, m.Report) {
 		return false
 	}
 	if m.Query != nil {
-		r.node.Send(r.node.IDs()[place], exchange.Type, exchange.Body{Report: r.facts().Report(m.Query)})
+		p := r.facts().Report(m.Query)
+		p.Transient = r.departure != nil
+		r.node.Send(r.node.IDs()[place], exchange.Type, exchange.Body{Report: p})
 	}
 	return m.Query == nil
 }
@@ -155,7 +174,7 @@ func (*memoryJoiner) isOutside(*replica) bool       { return false }
 func (*memoryJoiner) isSettled() bool               { return true }
 func (*memoryJoiner) hasWithdrawn() bool            { return false }
 func (*memoryJoiner) hasOtherHistory(*replica) bool { return false }
-func (*memoryJoiner) status(*replica) string        { return "" }
+func (j *memoryJoiner) status(*replica) string      { return j.trouble }
 
 // diskJoiner passes facts to the recovery, and carries out its actions. If the journal is empty, the replica has a
 // provisional raft ID and no log until the survey is over.

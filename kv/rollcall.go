@@ -14,7 +14,7 @@ import (
 type rollCall struct {
 	nonce   uint64             // has the form of a raft ID, for peers of earlier releases
 	askAt   int                // earliest tick of the next queries
-	heardAt int                // tick of the last report
+	heardAt int                // tick of the last report that was not transient
 	reports []*exchange.Report // the latest report of each peer, by node index; nil if there is none, or if it has another history
 }
 
@@ -59,7 +59,10 @@ func (r *replica) notePresence(place int, p *exchange.Report) bool {
 	p.Outline.Add(p.Commit) // earlier releases report only this position
 	call.reports[place] = nil
 	if p.Term > 0 && !r.facts().IsForeign(p.Outline, p.Sample) { // a replica that has withdrawn reports no term
-		call.reports[place], call.heardAt = p, r.ticks
+		call.reports[place] = p
+		if !p.Transient {
+			call.heardAt = r.ticks
+		}
 	}
 	return true
 }

@@ -12,7 +12,7 @@ const (
 	handOverSuffix = "_handover"
 
 	HandOverValuesType  = MessageType + handOverSuffix  // a [Body] with an ID
-	HandOverAckType     = "gossip_ack" + handOverSuffix // a [Body] that acknowledges that ID
+	HandOverAckType     = "gossip_ack" + handOverSuffix // acknowledges that ID
 	HandOverQueryType   = QueryType + handOverSuffix
 	HandOverSummaryType = SummaryType + handOverSuffix
 )
@@ -59,6 +59,3 @@ type handOverEnv struct{ link.Env[Command, int] }
 
 func (e handOverEnv) Send(typ string, body wire.Appender) { e.Env.Send(typ+handOverSuffix, body) }
 func (handOverEnv) Report(Report)                         {}
-
-// Acknowledgement returns the body that acknowledges the message with the given ID.
-func Acknowledgement(id int64) wire.Appender { return outgoing{acked: id} }

@@ -5,8 +5,8 @@ import "time"
 const (
 	// requestInterval is the time after which a request for a confirmation is repeated.
 	requestInterval = 200 * time.Millisecond
-	// jointStopTimeout is how long nodes that stop together wait for each other's confirmations.
-	jointStopTimeout = time.Second
+	// JointStopTimeout is how long nodes that stop together wait for each other's confirmations.
+	JointStopTimeout = time.Second
 )
 
 // Ledger records the confirmations that a node receives during its own stop, and those that it owes to stopping peers.
@@ -119,10 +119,10 @@ func (l *Ledger) Status(data string, now time.Duration) Status {
 		if confirmed && !a.transient {
 			status.Remains = ""
 		}
-		if !confirmed && waited < Grace || a.stopping && !a.served && waited < jointStopTimeout {
+		if !confirmed && waited < Grace || a.stopping && !a.served && waited < JointStopTimeout {
 			status.Busy = true
 		}
-		if !confirmed && (!a.stopping || waited < jointStopTimeout) {
+		if !confirmed && (!a.stopping || waited < JointStopTimeout) {
 			status.Futile = false
 		}
 	}

@@ -23,9 +23,13 @@ type stoppable struct {
 
 // forConfirmingRows runs a test on a cluster of each such row, after a write on every node.
 func forConfirmingRows(t *testing.T, except trait, test func(c *stoppable)) {
+	forStoppableRows(t, func(r row) bool { return r.needsConfirmation() && !r.has(except) }, test)
+}
+
+func forStoppableRows(t *testing.T, selects func(row) bool, test func(c *stoppable)) {
 	for _, s := range builtin.Services() {
 		for _, r := range rowsOf(s.Workload.Name) {
-			if !r.needsConfirmation() || r.has(except) {
+			if !selects(r) {
 				continue
 			}
 			t.Run(r.service+"/"+r.name(), func(t *testing.T) {
@@ -141,7 +145,10 @@ func TestPeersConfirmOnlyAfterTheirSync(t *testing.T) {
 }
 
 func TestStopOfAllNodesIsQuick(t *testing.T) {
-	forConfirmingRows(t, 0, func(c *stoppable) {
+	replicates := func(r row) bool {
+		return r.needsConfirmation() || r.has(raft) || r.service == "broadcast" || r.service == "g-set"
+	}
+	forStoppableRows(t, replicates, func(c *stoppable) {
 		for _, id := range c.IDs {
 			c.write(id)
 		}

@@ -43,6 +43,7 @@ type Report struct {
 	Changing bool     `json:"changing,omitzero"` // other replicas may already use a later configuration
 
 	Unavailable bool `json:"unavailable,omitzero"` // the sender is stopping, or its disk rejects writes
+	Transient   bool `json:"transient,omitzero"`   // the sender is stopping and has no disk; earlier releases omit it
 
 	Legacy bool `json:"-"` // the peer runs a release without reports, and only its term is known
 }
