@@ -23,35 +23,55 @@ type manualMachines struct {
 	path string // the value of PATH, on which eddy and nats-server are found
 	// These are the page's commands for the first machine.
 	export, server, node, write, read string
+	config, health                    string // its nats.conf, and the URL of the health check
 
 	subnet, port string // replace "10.0.0." and "4222"
-	dirs         map[int]string
+	ids, dirs    map[int]string
 	processes    map[int][]*exec.Cmd
 }
 
-func newManualMachines(t *testing.T) *manualMachines {
+// installPrograms returns a directory with eddy and nats-server.
+func installPrograms(t *testing.T) string {
 	bin := filepath.Dir(eddyProgram(t))
 	build := exec.Command("go", "build", "-ldflags=-s -w", "-o", bin, "github.com/nats-io/nats-server/v2")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build nats-server: %v\n%s", err, out)
 	}
+	return bin
+}
+
+func newManualMachines(t *testing.T, bin string) *manualMachines {
 	m := &manualMachines{
 		t: t, path: bin + ":" + os.Getenv("PATH"), subnet: fmt.Sprintf("127.%d.%d.", 1+rand.IntN(250), rand.IntN(250)),
-		dirs: map[int]string{}, processes: map[int][]*exec.Cmd{},
+		ids: map[int]string{}, dirs: map[int]string{}, processes: map[int][]*exec.Cmd{},
 	}
-	config := m.readPage()
+	m.config = m.readPage()
 	for number := 1; number <= 3; number++ {
-		m.dirs[number] = t.TempDir()
-		if err := os.WriteFile(filepath.Join(m.dirs[number], "nats.conf"), []byte(config), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		m.ids[number], m.dirs[number] = fmt.Sprint("n", number), t.TempDir()
 	}
+	m.configure(1, 2, 3)
 	t.Cleanup(func() {
-		for number := range m.processes {
-			m.kill(number)
+		for number := 1; number <= len(m.dirs); number++ {
+			if m.kill(number); t.Failed() {
+				t.Logf("machine %d:\n%s", number, m.log(number))
+			}
 		}
 	})
 	return m
+}
+
+func (m *manualMachines) configure(numbers ...int) {
+	for _, number := range numbers {
+		if err := os.WriteFile(filepath.Join(m.dirs[number], "nats.conf"), []byte(m.config), 0o600); err != nil {
+			m.t.Fatal(err)
+		}
+	}
+}
+
+// log returns what a machine's processes have logged.
+func (m *manualMachines) log(number int) string {
+	text, _ := os.ReadFile(filepath.Join(m.dirs[number], "log"))
+	return string(text)
 }
 
 // readPage stores the page's commands and returns its nats.conf, both with loopback addresses and free ports.
@@ -60,7 +80,7 @@ func (m *manualMachines) readPage() (config string) {
 	if err != nil {
 		m.t.Fatal(err)
 	}
-	var ports [2]string
+	var ports [3]string
 	for i := range ports {
 		listener, err := net.Listen("tcp", m.subnet+"1:0")
 		if err != nil {
@@ -71,7 +91,7 @@ func (m *manualMachines) readPage() (config string) {
 	}
 	m.port = ports[0]
 	_, section, _ := strings.Cut(string(page), "\n## Clusters\n")
-	section = strings.NewReplacer("10.0.0.", m.subnet, "4222", ports[0], "6222", ports[1]).Replace(section)
+	section = strings.NewReplacer("10.0.0.", m.subnet, "4222", ports[0], "6222", ports[1], "8222", ports[2]).Replace(section)
 	find := func(pattern string) string {
 		match := regexp.MustCompile("(?m)^" + pattern).FindStringSubmatch(section)
 		if match == nil {
@@ -81,6 +101,7 @@ func (m *manualMachines) readPage() (config string) {
 	}
 	m.export, m.server, m.node = find(`(export .*)`), find(`(nats-server .*) &`), find(`(eddy serve .*)`)
 	m.write, m.read = find(`(eddy call .*"write".*)`), find(`(eddy call .*"read".*)`)
+	m.health = find(`curl .*(http://\S*)`)
 	return find("```text\n([^`]*)```")
 }
 
@@ -90,7 +111,7 @@ func (m *manualMachines) address(number int) string {
 
 // command returns a command that runs a line of the page on a machine.
 func (m *manualMachines) command(number int, line string) *exec.Cmd {
-	export := strings.NewReplacer("n1", fmt.Sprint("n", number), m.subnet+"1", fmt.Sprint(m.subnet, number)).Replace(m.export)
+	export := strings.NewReplacer("n1", m.ids[number], m.subnet+"1", fmt.Sprint(m.subnet, number)).Replace(m.export)
 	command := exec.Command("sh", "-c", export+"\nexec "+line)
 	command.Dir = m.dirs[number]
 	// By default, the race detector delays each exit by a second.
@@ -99,8 +120,7 @@ func (m *manualMachines) command(number int, line string) *exec.Cmd {
 }
 
 func (m *manualMachines) spawn(number int, line string) {
-	command := m.command(number, line)
-	command.Stderr = m.t.Output()
+	command := m.command(number, line+" 2>>log")
 	if err := command.Start(); err != nil {
 		m.t.Fatal(err)
 	}
@@ -139,7 +159,7 @@ func (m *manualMachines) kill(number int) {
 
 func (m *manualMachines) retry(attempt func() error) {
 	m.t.Helper()
-	deadline := time.Now().Add(time.Minute)
+	deadline := time.Now().Add(2 * time.Minute)
 	for err := attempt(); err != nil; err = attempt() {
 		if time.Now().After(deadline) {
 			m.t.Fatal(err)
@@ -168,7 +188,7 @@ func (m *manualMachines) call(number int, line string, key int) {
 func TestManualsClusterSurvivesTheLossOfEachMachine(t *testing.T) {
 	testscale.CheckOnly(t)
 	t.Parallel()
-	m := newManualMachines(t)
+	m := newManualMachines(t, installPrograms(t))
 	for number := 1; number <= 3; number++ {
 		m.start(number)
 	}

@@ -27,41 +27,51 @@ const (
 	inputBatch     = 64 << 10
 	requestsMax    = 1024 // requests queued for the key-value services
 	requestsAtOnce = 64
+
+	// Once outgoingBytesMax bytes are queued for NATS, the node's output waits. If the queue has not moved for
+	// stallTimeout, further messages are dropped instead.
+	outgoingBytesMax = 8 << 20
+	stallTimeout     = time.Second
 )
 
 // RunNode connects a node to its cluster and runs until the context is done, the node exits or the server closes the
 // connection. The node finishes its pending requests before RunNode returns.
+//
+// If another process has taken the ID while this one was unreachable, RunNode closes the node's input, discards its
+// output, and returns an error.
 func (c *Conn) RunNode(ctx context.Context, n Node) (NodeStats, error) {
 	if err := n.Validate(); err != nil {
 		return NodeStats{}, err
 	}
-	if err := c.checkPeers(ctx, &n); err != nil || ctx.Err() != nil {
+	running, err := c.checkPeers(ctx, &n)
+	if err != nil || ctx.Err() != nil {
 		return NodeStats{}, err
 	}
-	incarnation := rand.Text()[:8]
-	b := &bridge{conn: c, Node: n, received: make(chan *nats.Msg, receivedMax), input: make(chan []byte, inputMax), printed: make(chan [][]byte),
-		requests: make(chan wire.Message, requestsMax), ended: make(chan error, 1), inputDone: make(chan struct{}),
-		logged: map[string]bool{}, partial: map[string]*partial{}, clients: clients{incarnation: incarnation}, started: fmt.Sprintf("%016x%s", time.Now().UnixNano(), incarnation)}
-	var subscriptions []*nats.Subscription
-	defer func() { b.leave(subscriptions) }()
-	for _, subject := range []string{nodeSubject(n.Cluster, n.ID), nodeSubject(n.Cluster, n.ID) + ".*"} {
-		subscription, err := c.nc.ChanSubscribe(subject, b.received)
-		if err != nil {
-			return NodeStats{}, c.explain(err)
-		}
-		subscriptions = append(subscriptions, subscription)
+	incarnation := rand.Text()[:incarnationLength]
+	g := newGate(c.nc, n, incarnation, running)
+	if err := g.subscribe(); err != nil {
+		return NodeStats{}, c.explain(err)
 	}
-	_ = c.nc.FlushTimeout(requestTimeout) // clients may call as soon as the node is ready; fails if the server is gone
-	err := b.run(ctx)
-	return b.stats, errors.Join(c.lost(), err)
+	b := &bridge{conn: c, Node: n, gate: g, payloadMax: int(c.nc.MaxPayload()), input: make(chan []byte, inputMax), printed: make(chan [][]byte),
+		requests: make(chan wire.Message, requestsMax), ended: make(chan error, 1), inputDone: make(chan struct{}),
+		logged: map[string]bool{}, partial: map[string]*partial{}, clients: clients{incarnation: incarnation}}
+	exited := make(chan struct{})
+	go g.run(exited)
+	err = b.run(ctx)
+	close(exited)
+	b.leave()
+	if isClosed(c.closed) {
+		err = errors.Join(c.lost(), err)
+	}
+	return b.stats, err
 }
 
-// bridge relays messages between a node's standard streams and NATS. It is owned by the goroutine that calls run. It
-// never blocks waiting for the node to read, so the node can always write.
+// bridge relays messages between a node's standard streams and its gate. It is owned by the goroutine that calls run.
+// It never waits for the node to read, and only briefly for NATS, so the node can always write.
 type bridge struct {
 	conn *Conn
 	Node
-	received  chan *nats.Msg
+	gate      *gate
 	waiting   [][]byte    // lines for the node; nothing more is received until they are delivered
 	input     chan []byte // lines for the node's input, including replies from the key-value services
 	printed   chan [][]byte
@@ -70,12 +80,16 @@ type bridge struct {
 	inputDone chan struct{}   // closed once the input has been shut down
 	ended     chan error      // receives the result of Node.Run
 
+	outgoing      []*nats.Msg // messages for the gate
+	outgoingBytes int
+	movedAt       time.Time // when outgoing was last empty, or the gate last took messages from it
+	payloadMax    int       // the server's max_payload
+
 	decoder  wire.Decoder
 	clients  clients
 	partial  map[string]*partial // partly received messages, by sender
 	number   int                 // sequence number of the last message sent to a node
 	setup    int                 // number of setup requests that have been replied to
-	started  string              // see hello.Started
 	stopping bool                // the requests of clients are rejected
 	err      error               // why the node must stop
 	logged   map[string]bool
@@ -90,27 +104,40 @@ func (b *bridge) run(ctx context.Context) error {
 	b.stop = open.Done()
 	go b.feed(in)
 	go b.serveStore(open)
-	b.claimID()
 	if len(b.Setup) > 0 {
 		b.deliver(b.clients.setup(), b.Setup[0])
 	}
 	second := time.NewTicker(time.Second)
 	defer second.Stop()
-	done := ctx.Done()
+	done, replaced := ctx.Done(), b.gate.replaced
 	for {
-		received, input, next := b.received, chan<- []byte(nil), []byte(nil)
+		received, input, next := b.gate.in, chan<- []byte(nil), []byte(nil)
 		if len(b.waiting) > 0 {
 			received, input, next = nil, b.input, b.waiting[0]
 		}
 		if open.Err() != nil {
 			received, input = nil, nil
 		}
+		printed, out, batch := b.printed, b.gate.out, b.outgoing[:min(len(b.outgoing), gateBatch)]
+		if len(batch) == 0 {
+			out = nil
+		}
+		if b.outgoingBytes >= outgoingBytesMax && !b.isStalled() {
+			printed = nil
+		}
 		select {
-		case m := <-received:
-			b.receive(m)
+		case messages := <-received:
+			for _, m := range messages {
+				b.receive(m)
+			}
+		case out <- batch:
+			b.dequeue(len(batch))
+		case b.payloadMax = <-b.gate.payloads:
+		case err := <-b.gate.failures:
+			b.lose("publish", fmt.Sprintf("A message could not be sent to %s: %v.", b.conn.url, err))
 		case input <- next:
 			b.waiting = b.waiting[1:]
-		case lines := <-b.printed:
+		case lines := <-printed:
 			for _, line := range lines {
 				b.send(line)
 			}
@@ -118,7 +145,9 @@ func (b *bridge) run(ctx context.Context) error {
 			b.Log(text)
 		case now := <-second.C:
 			b.clients.expire(now)
-			b.claimID() // repeated, because a claim is lost if the NATS cluster does not know the other node yet
+		case <-replaced:
+			replaced, b.err = nil, fmt.Errorf("another node %s of the cluster %s started at the same time, or has replaced this one while it was unreachable. "+
+				"Acknowledged data may remain only on this node: keep its disk if you need that data, but do not start it under this ID again", b.ID, b.Cluster)
 		case <-done:
 			done, b.stopping = nil, true
 			if b.StopsItself {
@@ -138,23 +167,29 @@ func (b *bridge) run(ctx context.Context) error {
 	}
 }
 
-// leave ends the subscriptions after the node has exited, and replies to every request that has reached this process, so
-// that no client has to wait for its timeout.
-func (b *bridge) leave(subscriptions []*nats.Subscription) {
-	for _, s := range subscriptions {
-		_ = s.Drain() // Unlike Unsubscribe, this delivers the messages that are in flight. It fails if the server is gone.
-	}
-	if b.conn.nc.IsConnected() {
-		_ = b.conn.nc.FlushTimeout(time.Second)
+// leave sends the last messages after the node has exited. It replies to every request that has reached this process,
+// so that no client has to wait for its timeout.
+func (b *bridge) leave() {
+	g := b.gate
+	if !finishes(func() { <-g.done }) {
+		b.stats.Lost += len(b.outgoing)
+		return
 	}
 	b.stopping = true
-	for range len(b.received) {
-		if m := <-b.received; m.Subject == nodeSubject(b.Cluster, b.ID) {
+	for range len(g.received) {
+		g.inbound = append(g.inbound, <-g.received)
+	}
+	for _, m := range g.inbound {
+		if m.Subject == nodeSubject(b.Cluster, b.ID) {
 			b.receive(m)
 		}
 	}
 	for _, c := range b.clients.all {
 		b.replyError(c.inbox, c.theirMsgID, maelstrom.Crash, "the node exited before it replied: the request may have taken effect")
+	}
+	g.outbound = slices.Concat(g.outbound, b.outgoing)
+	if unsent := len(g.outbound); !finishes(func() { g.flush() }) || len(g.outbound) > 0 {
+		b.stats.Lost += unsent
 	}
 }
 
@@ -203,7 +238,7 @@ func (b *bridge) deliver(src string, body []byte) {
 func (b *bridge) receive(m *nats.Msg) {
 	sender, fromNode := strings.CutPrefix(m.Subject, nodeSubject(b.Cluster, b.ID)+".")
 	if fromNode && sender == helloSender {
-		b.handleHello(m)
+		b.checkHello(m)
 		return
 	}
 	if fromNode && m.Header.Get(partHeader) != "" && slices.Contains(b.Nodes, sender) {
@@ -307,20 +342,39 @@ func (b *bridge) sendToNode(m wire.Message) {
 	}
 	b.stats.Sent++
 	b.number++
-	for _, part := range split(nodeSubject(b.Cluster, m.Dest)+"."+b.ID, m.Body, int(b.conn.nc.MaxPayload()), b.number) {
-		b.publishMsg(part)
-	}
+	b.enqueue(split(nodeSubject(b.Cluster, m.Dest)+"."+b.ID, m.Body, b.payloadMax, b.number)...)
 }
 
 func (b *bridge) publish(subject string, body []byte) {
-	b.publishMsg(&nats.Msg{Subject: subject, Data: body})
+	b.enqueue(&nats.Msg{Subject: subject, Data: body})
 }
 
-func (b *bridge) publishMsg(m *nats.Msg) {
-	if err := b.conn.nc.PublishMsg(m); err != nil { // the reconnect buffer is full
-		b.lose("away", fmt.Sprintf("Messages are dropped while %s is unreachable: %v.", b.conn.url, err))
+// enqueue queues the parts of one message for the gate.
+func (b *bridge) enqueue(parts ...*nats.Msg) {
+	if len(b.outgoing) == 0 {
+		b.movedAt = time.Now()
+	}
+	if b.outgoingBytes >= outgoingBytesMax && b.isStalled() {
+		b.lose("away", fmt.Sprintf("Messages are dropped while %s is unreachable or too slow.", b.conn.url))
+		return
+	}
+	for _, m := range parts {
+		b.outgoingBytes += len(m.Subject) + len(m.Data)
+	}
+	b.outgoing = append(b.outgoing, parts...)
+}
+
+// dequeue removes the messages that the gate has taken.
+func (b *bridge) dequeue(count int) {
+	for _, m := range b.outgoing[:count] {
+		b.outgoingBytes -= len(m.Subject) + len(m.Data)
+	}
+	if b.outgoing, b.movedAt = b.outgoing[count:], time.Now(); len(b.outgoing) == 0 {
+		b.outgoing = nil // release their memory
 	}
 }
+
+func (b *bridge) isStalled() bool { return time.Since(b.movedAt) >= stallTimeout }
 
 // lose counts a message that cannot be sent.
 func (b *bridge) lose(key, why string) {
@@ -361,10 +415,16 @@ func (b *bridge) sendReply(m wire.Message) {
 	}
 	defer func() { c.inbox = "" }()
 	body := withField(m.Body, "in_reply_to", c.theirMsgID)
-	if len(body) > int(b.conn.nc.MaxPayload()) {
-		text := fmt.Sprintf("the reply has %d bytes, but the NATS server accepts %d (its max_payload)", len(body), b.conn.nc.MaxPayload())
+	if len(body) > b.payloadMax {
+		text := fmt.Sprintf("the reply has %d bytes, but the NATS server accepts %d (its max_payload): raise that limit", len(body), b.payloadMax)
 		b.lose("reply", "Sent an error to a client: "+text+".")
-		b.replyError(c.inbox, c.theirMsgID, maelstrom.Crash, text)
+		failure := struct {
+			Code int `json:"code"`
+		}{maelstrom.Crash}
+		if m.Type == "error" { // It keeps its code, which tells the client whether the request took effect.
+			_ = wire.Unmarshal(m.Body, &failure)
+		}
+		b.replyError(c.inbox, c.theirMsgID, failure.Code, text)
 		return
 	}
 	b.stats.Sent++

@@ -94,58 +94,60 @@ func (n *Node) Validate() error {
 }
 
 // hello introduces a node to its cluster. If it has a reply subject, it asks the receiver to introduce itself too.
-// Otherwise it claims the node's ID: if two nodes with the same ID start concurrently, the one that started first keeps
-// it.
+// If it has a rank, it is a claim to the ID.
 type hello struct {
 	ID      string   `json:"id"`
 	Service string   `json:"service"`
 	Nodes   []string `json:"nodes"`
-	Started string   `json:"started,omitempty"` // unique, and smaller for a node that started earlier
+	Rank    string   `json:"started,omitempty"`
+
+	// Earlier releases omit and ignore the remaining fields.
+	Beats     string `json:"beats,omitempty"`     // the rank to which the claim objects
+	Relayed   bool   `json:"relayed,omitempty"`   // the claim comes through a witness
+	Starting  bool   `json:"starting,omitempty"`  // the sender asks whether its ID is free
+	Contested bool   `json:"contested,omitempty"` // in a reply: another process has the requester's ID, or had it recently
 }
 
-func (n *Node) hello(started string) []byte {
-	text, _ := json.Marshal(hello{n.ID, n.Service, n.Nodes, started}) // cannot fail
+func (n *Node) helloSubject(id string) string { return nodeSubject(n.Cluster, id) + "." + helloSender }
+
+// hello adds the node's description to h, and encodes it.
+func (n *Node) hello(h hello) []byte {
+	h.ID, h.Service, h.Nodes = n.ID, n.Service, n.Nodes
+	return h.encode()
+}
+
+func (h hello) encode() []byte {
+	text, _ := json.Marshal(h) // cannot fail
 	return text
 }
 
-// checkPeers checks that this node is compatible with the cluster's running nodes.
-func (c *Conn) checkPeers(ctx context.Context, n *Node) error {
+// checkPeers checks that this node is compatible with the cluster's running nodes, and returns their number.
+func (c *Conn) checkPeers(ctx context.Context, n *Node) (running int, err error) {
 	for _, id := range n.Nodes {
 		attempt, cancel := context.WithTimeout(ctx, c.waits.hello)
-		m, err := c.nc.RequestWithContext(attempt, nodeSubject(n.Cluster, id)+"."+helloSender, n.hello(""))
+		m, err := c.nc.RequestWithContext(attempt, n.helloSubject(id), n.hello(hello{Starting: true}))
 		cancel()
 		var peer hello
 		switch {
 		case err != nil || json.Unmarshal(m.Data, &peer) != nil: // it is not running
-		case id == n.ID:
-			return fmt.Errorf("node %s of the cluster %s is already running: choose another ID, or stop that node", id, n.Cluster)
+		case id == n.ID || peer.Contested:
+			return 0, fmt.Errorf("node %s of the cluster %s is already running: choose another ID, or stop that node", n.ID, n.Cluster)
 		case peer.Service != n.Service:
-			return setting.Errorf("node %s of the cluster %s serves %s, but this node serves %s: choose another {cluster}", id, n.Cluster, peer.Service, n.Service)
+			return 0, setting.Errorf("node %s of the cluster %s serves %s, but this node serves %s: choose another {cluster}", id, n.Cluster, peer.Service, n.Service)
 		case !slices.Equal(peer.Nodes, n.Nodes):
-			return setting.Errorf("node %s of the cluster %s lists the nodes %s, but this node lists %s: use the same {nodes} on every node",
+			return 0, setting.Errorf("node %s of the cluster %s lists the nodes %s, but this node lists %s: use the same {nodes} on every node",
 				id, n.Cluster, strings.Join(peer.Nodes, ","), strings.Join(n.Nodes, ","))
+		default:
+			running++
 		}
 	}
-	return nil
+	return running, nil
 }
 
-// handleHello replies to a peer's hello, or resolves a competing claim to this node's ID.
-func (b *bridge) handleHello(m *nats.Msg) {
+// checkHello counts a hello from a node that does not fit the cluster. The gate has already handled it.
+func (b *bridge) checkHello(m *nats.Msg) {
 	var peer hello
 	if json.Unmarshal(m.Data, &peer) != nil || peer.Service != b.Service || !slices.Equal(peer.Nodes, b.Nodes) {
 		b.refuse(&nats.Msg{Subject: m.Subject}, 0, "its sender runs a different service or lists different nodes")
 	}
-	switch {
-	case m.Reply != "":
-		b.publish(m.Reply, b.hello(""))
-	case peer.ID != b.ID || peer.Started == b.started || peer.Started == "":
-	case peer.Started < b.started:
-		b.err = fmt.Errorf("another node %s of the cluster %s started at the same time: choose another ID, or stop that node", b.ID, b.Cluster)
-	default:
-		b.claimID()
-	}
-}
-
-func (b *bridge) claimID() {
-	b.publish(nodeSubject(b.Cluster, b.ID)+"."+helloSender, b.hello(b.started))
 }

@@ -340,7 +340,11 @@ func TestHostileMessagesToANodeAreRefusedAndCounted(t *testing.T) {
 		t.Errorf("%d of %d hostile messages are refused: %v", stats.Refused, hostile, err)
 	}
 	must(0, attacker.nc.Flush())(t)
-	if got, err := victim.NextMsg(100 * time.Millisecond); err == nil && !strings.Contains(string(got.Data), `"ok"`) || err == nil && got.Subject != "eddy.demo.n2.n1" {
+	got, err := victim.NextMsg(100 * time.Millisecond)
+	for err == nil && got.Subject == "eddy.demo.n2.?" { // n1's claims to its ID
+		got, err = victim.NextMsg(100 * time.Millisecond)
+	}
+	if err == nil && !strings.Contains(string(got.Data), `"ok"`) || err == nil && got.Subject != "eddy.demo.n2.n1" {
 		t.Errorf("n1 was made to write %s to %s", got.Data, got.Subject)
 	}
 }
@@ -383,7 +387,8 @@ func TestANodeThatDoesNotFitItsClusterIsRefused(t *testing.T) {
 	run := scripted(func(string, func(string)) {})
 	there := join(t, connect(t, s), Node{Cluster: "demo", Service: "broadcast", ID: "n1", Nodes: []string{"n1", "n2"}, Run: run, Setup: nil})
 	eventually(t, "n1 is there", func() bool {
-		return c.checkPeers(t.Context(), &Node{Cluster: "demo", ID: "n1", Nodes: []string{"n1"}}) != nil
+		_, err := c.checkPeers(t.Context(), &Node{Cluster: "demo", ID: "n1", Nodes: []string{"n1"}})
+		return err != nil
 	})
 	for want, n := range map[string]Node{
 		"n1 of the cluster demo is already running":                           {Cluster: "demo", ID: "n1", Nodes: []string{"n1", "n2"}},

@@ -48,7 +48,7 @@ type waits struct {
 	hello        time.Duration // how long to wait for a running node's hello
 }
 
-var defaultWaits = waits{firstWorker: 3 * time.Second, otherWorkers: 500 * time.Millisecond, silence: 10 * time.Second, hello: time.Second}
+var defaultWaits = waits{firstWorker: 3 * time.Second, otherWorkers: 500 * time.Millisecond, silence: 10 * time.Second, hello: claimTimeout}
 
 const (
 	connectTimeout  = 5 * time.Second
@@ -121,12 +121,30 @@ func checkURL(urls string) error {
 	return nil
 }
 
-// Close flushes and closes the connection.
+// Close flushes and closes the connection. If the server is silent, it may return before that is complete.
 func (c *Conn) Close() {
-	if c.nc.IsConnected() {
-		_ = c.nc.FlushTimeout(time.Second) // fails if the server is gone
+	finishes(func() {
+		if c.nc.IsConnected() {
+			_ = c.nc.FlushTimeout(time.Second) // fails if the server is gone
+		}
+		c.nc.Close()
+	})
+}
+
+// closeTimeout limits each step of leaving a server.
+const closeTimeout = 1500 * time.Millisecond
+
+// finishes runs f concurrently, and reports whether it returns within closeTimeout. The library holds the connection's
+// mutex while it dials, so any of its methods can take connectTimeout for each silent server.
+func finishes(f func()) bool {
+	done := make(chan struct{})
+	go func() { f(); close(done) }()
+	select {
+	case <-done:
+		return true
+	case <-time.After(closeTimeout):
+		return false
 	}
-	c.nc.Close()
 }
 
 // whileOpen returns a context that is also cancelled when the connection is closed.
@@ -158,12 +176,7 @@ func (c *Conn) Client(cluster string) client.Cluster { return client.New(c.nc, c
 func (c *Conn) URL() string { return c.url }
 
 // report queues a status message for the user, or drops it if the queue is full.
-func (c *Conn) report(text string) {
-	select {
-	case c.events <- text:
-	default:
-	}
-}
+func (c *Conn) report(text string) { offer(c.events, text) }
 
 // reconnectDelay implements exponential backoff, with jitter so that clients do not all reconnect simultaneously.
 func reconnectDelay(attempts int) time.Duration {

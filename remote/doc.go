@@ -32,6 +32,7 @@
 //
 //	eddy.CLUSTER.NODE            client requests to a node
 //	eddy.CLUSTER.NODE.SENDER     messages between nodes
+//	eddy.CLUSTER.NODE.?          checks that only one process has each ID
 //	eddy.inbox.>                 replies
 //	eddy.bench.>, eddy.notice.*  tests and sweeps
 //

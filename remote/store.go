@@ -6,6 +6,8 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"slices"
+	"time"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 	"github.com/nats-io/nats.go"
@@ -60,19 +62,23 @@ func (b *bridge) serveStore(ctx context.Context) {
 		case <-b.stop:
 			return
 		}
-		if !b.conn.nc.IsConnected() {
-			b.reply(errorLine(m, maelstrom.TemporarilyUnavailable, b.conn.url+" is unreachable"))
-			continue
-		}
-		if opened == nil {
+		if opened == nil && b.gate.admits() {
 			var err error
 			if opened, err = b.conn.openStore(ctx, b.Cluster); err != nil {
 				b.conn.report(err.Error())
 				b.reply(errorLine(m, maelstrom.TemporarilyUnavailable, err.Error()))
 				continue
 			}
+			if !opened.awaitReplica(ctx) && ctx.Err() == nil {
+				b.conn.report("The NATS server of this node has no current copy of the key-value services: do not stop another server until it has.")
+			}
 		}
 		slots <- struct{}{}
+		if opened == nil || !b.gate.admits() {
+			<-slots
+			b.reply(errorLine(m, maelstrom.TemporarilyUnavailable, b.conn.url+" is unreachable"))
+			continue
+		}
 		go func() {
 			defer func() { <-slots }()
 			attempt, cancel := context.WithTimeout(context.WithoutCancel(ctx), requestTimeout)
@@ -113,6 +119,48 @@ func (c *Conn) openStore(ctx context.Context, cluster string) (*store, error) {
 	return &store{stream: stream, js: c.js, cluster: cluster, replicas: stream.CachedInfo().Config.Replicas}, nil
 }
 
+const (
+	replicaTimeout  = 15 * time.Second
+	replicaInterval = 20 * time.Millisecond
+)
+
+// awaitReplica waits until the server of this connection has caught up with the bucket, and reports whether it has
+// within replicaTimeout. A node could read through the other servers earlier, but an operator would take that as the
+// signal to replace the next machine, and two empty servers can outvote the last copy.
+func (k *store) awaitReplica(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, replicaTimeout)
+	defer cancel()
+	for written := false; k.replicas > 1; time.Sleep(replicaInterval) {
+		if ctx.Err() != nil {
+			return false
+		}
+		attempt, cancel := context.WithTimeout(ctx, time.Second) // a request is lost if the leader changes
+		if !written {                                            // Until the next write, the leader reports the progress of the server's predecessor.
+			_, err := k.timestamp(attempt)
+			written = err == nil
+		}
+		current := written && k.hasReplica(attempt)
+		if cancel(); current {
+			break
+		}
+	}
+	return true
+}
+
+// hasReplica reports whether the server of this connection is up to date, or is not meant to have a copy.
+func (k *store) hasReplica(ctx context.Context) bool {
+	info, err := k.stream.Info(ctx)
+	if err != nil || info.Cluster == nil || info.Cluster.Leader == "" {
+		return false
+	}
+	name := k.js.Conn().ConnectedServerName()
+	return !slices.ContainsFunc(info.Cluster.Replicas, func(p *jetstream.PeerInfo) bool { return p.Name == name && !p.Current })
+}
+
+func (k *store) timestamp(ctx context.Context) (uint64, error) {
+	return k.put(ctx, storeKey{subject: k.subject("lin-tso", timestampKey)}, []byte("null"), nil)
+}
+
 // stream opens or creates a stream. It rejects a stream that belongs to another version of Eddy.
 func (c *Conn) stream(ctx context.Context, config jetstream.StreamConfig) (jetstream.Stream, error) {
 	s, err := c.js.Stream(ctx, config.Name)
@@ -141,7 +189,7 @@ func (k *store) serve(ctx context.Context, m wire.Message) []byte {
 	var reply []byte
 	if r.Kind == "ts" {
 		var number uint64
-		number, err = k.put(ctx, storeKey{subject: k.subject(m.Dest, timestampKey)}, []byte("null"), nil)
+		number, err = k.timestamp(ctx)
 		reply = r.Reply("ts_ok", fmt.Sprintf(`,"ts":%d`, number))
 	} else {
 		reply, err = k.perform(ctx, k.key(m.Dest, r.Key), &r, m.Dest != "lww-kv")

@@ -16,9 +16,9 @@ type KeyValue struct {
 // clients, which may be strings.
 const envelopeBytes = 128
 
-// Fit shortens or omits pages so that the reply to a poll has at most bytesMax bytes. The first entry of each page takes
-// precedence over all further ones. The first entry of the reply is kept even if it is too long. Fit modifies the list,
-// but not the bytes of its pages.
+// Fit shortens or omits pages so that the reply to a poll has at most bytesMax bytes. The first entry of each page
+// takes precedence over all further ones. The first entry of the reply is kept even if it is too long. Fit modifies the
+// list, but not the bytes of its pages.
 func Fit(pages []KeyValue, bytesMax int) []KeyValue {
 	space, needed := bytesMax-envelopeBytes, 0
 	for _, p := range pages {

@@ -1,0 +1,198 @@
+package remote
+
+import (
+	"time"
+
+	"github.com/nats-io/nats.go"
+)
+
+const (
+	gateBatch = 256 // messages that pass the gate together
+	hellosMax = 4096
+)
+
+// gate passes messages between a bridge and NATS for as long as this process has the node's ID; see claim. It has its
+// own goroutine, because every method of the connection blocks while the library dials a silent server.
+//
+// A process can be replaced only while it is disconnected, silent or cut off from its peers. When it returns, the gate
+// stays closed until a replacement has had the chance to object.
+//
+// A process that has been replaced sends nothing more, not even errors, because its replacement receives the same
+// requests and may execute them.
+type gate struct {
+	nc   *nats.Conn
+	node Node
+
+	received chan *nats.Msg // from NATS
+	hellos   chan *nats.Msg // replies to claims, and copies of the hellos in received, which must not wait
+
+	in, out  chan []*nats.Msg // to and from the bridge
+	queries  chan chan bool   // requests for the result of isOpen
+	payloads chan int         // the server's current max_payload
+	failures chan error       // errors from publishing
+	replaced chan struct{}    // closed when another process has won the ID
+	done     chan struct{}    // closed when run has returned; the bridge may then use the remaining fields
+
+	subscriptions     []*nats.Subscription
+	inbound, outbound []*nats.Msg // messages that have been taken from their channel, but not passed on
+
+	reconnects uint64    // the connection's count at the last check
+	heardAt    time.Time // when the last round trip to the server was completed
+	opensAt    time.Time // until when a replacement may still object
+
+	claim     claim
+	witnesses witnesses
+	sightings map[string]sighting // the claims that this process has witnessed, by node ID
+}
+
+// newGate returns the gate of a process that has just started, and has found the given number of running peers.
+func newGate(nc *nats.Conn, n Node, incarnation string, running int) *gate {
+	now, alone := time.Now(), running == 0 && len(n.Nodes) > 1
+	w := witnesses{ids: witnessesOf(&n), inbox: nc.NewInbox(), cutOff: alone}
+	if !alone {
+		w.repliedAt = now
+	}
+	return &gate{
+		nc: nc, node: n, reconnects: nc.Stats().Reconnects, heardAt: now,
+		claim: claim{incarnation: incarnation, started: now, established: !alone}, witnesses: w, sightings: map[string]sighting{},
+		received: make(chan *nats.Msg, receivedMax), hellos: make(chan *nats.Msg, hellosMax),
+		in: make(chan []*nats.Msg), out: make(chan []*nats.Msg), queries: make(chan chan bool),
+		payloads: make(chan int, 1), failures: make(chan error, gateBatch),
+		replaced: make(chan struct{}), done: make(chan struct{}),
+	}
+}
+
+func (g *gate) subscribe() error {
+	own := nodeSubject(g.node.Cluster, g.node.ID)
+	for _, each := range []struct {
+		subject string
+		to      chan *nats.Msg
+	}{{g.node.helloSubject(g.node.ID), g.hellos}, {g.witnesses.inbox, g.hellos}, {own, g.received}, {own + ".*", g.received}} {
+		subscription, err := g.nc.ChanSubscribe(each.subject, each.to)
+		if err != nil {
+			g.unsubscribe()
+			return err
+		}
+		g.subscriptions = append(g.subscriptions, subscription)
+	}
+	g.publishClaim("")
+	_ = g.nc.FlushTimeout(requestTimeout) // clients may call as soon as the node is ready; fails if the server is gone
+	return nil
+}
+
+func (g *gate) unsubscribe() {
+	for _, s := range g.subscriptions {
+		_ = s.Drain() // Unlike Unsubscribe, this delivers the messages that are in flight. It fails if the server is gone.
+	}
+	if g.nc.IsConnected() {
+		_ = g.nc.FlushTimeout(time.Second)
+	}
+}
+
+// run passes messages until stop is closed or the process is replaced, and then ends the subscriptions.
+func (g *gate) run(stop <-chan struct{}) {
+	defer close(g.done)
+	defer g.unsubscribe()
+	ticker := time.NewTicker(claimInterval)
+	defer ticker.Stop()
+	for {
+		open := len(g.inbound)+len(g.outbound) == 0 || g.flush()
+		received, in, out := g.received, g.in, g.out
+		if len(g.inbound) > 0 {
+			received = nil
+		} else {
+			in = nil
+		}
+		if !open {
+			in, out = nil, nil
+		}
+		select {
+		case m := <-received:
+			g.inbound = []*nats.Msg{m}
+			for range min(len(g.received), gateBatch-1) {
+				g.inbound = append(g.inbound, <-g.received)
+			}
+		case in <- g.inbound:
+			g.inbound = nil
+		case g.outbound = <-out:
+		case reply := <-g.queries:
+			reply <- g.isOpen()
+		case m := <-g.hellos:
+			g.handleHello(m)
+		case <-ticker.C:
+			g.tick()
+		case <-g.replaced:
+			return
+		case <-stop:
+			return
+		}
+	}
+}
+
+// flush publishes the outbound messages if the gate is open, and reports whether it is.
+func (g *gate) flush() bool {
+	if !g.isOpen() {
+		return false
+	}
+	for _, m := range g.outbound {
+		if err := g.nc.PublishMsg(m); err != nil {
+			offer(g.failures, err)
+		}
+	}
+	g.outbound = nil
+	return true
+}
+
+// isOpen reports whether the messages that have arrived so far may pass. It may wait for a round trip.
+func (g *gate) isOpen() bool {
+	if isClosed(g.replaced) || !g.nc.IsConnected() {
+		return false
+	}
+	if time.Since(g.heardAt) >= claimTimeout {
+		if g.nc.FlushTimeout(requestTimeout) != nil {
+			return false
+		}
+		g.heardAt = time.Now()
+		g.awaitObjection()
+	}
+	if count := g.nc.Stats().Reconnects; count != g.reconnects {
+		g.reconnects = count
+		g.awaitObjection()
+	}
+	now := time.Now()
+	for range len(g.hellos) {
+		g.handleHello(<-g.hellos)
+	}
+	if g.witnesses.cutOff {
+		g.seekWitness()
+	}
+	return !now.Before(g.opensAt) && !isClosed(g.replaced)
+}
+
+// admits is isOpen for other goroutines.
+func (g *gate) admits() bool {
+	reply := make(chan bool, 1)
+	select {
+	case g.queries <- reply:
+		return <-reply
+	case <-g.done:
+		return false
+	}
+}
+
+// offer sends a value unless the channel is full.
+func offer[T any](to chan<- T, value T) {
+	select {
+	case to <- value:
+	default:
+	}
+}
+
+func isClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}

@@ -1,0 +1,187 @@
+package remote
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/nats-io/nats-server/v2/server"
+
+	"eddy/actor/node/wire"
+	"eddy/remote/client"
+)
+
+// cable relays connections to a server. While it is paused, it accepts connections and passes nothing on.
+type cable struct {
+	url    string
+	paused atomic.Bool
+}
+
+func newCable(t *testing.T, address string) *cable {
+	listener := must(net.Listen("tcp", "127.0.0.1:0"))(t)
+	c := &cable{url: "nats://" + listener.Addr().String()}
+	t.Cleanup(func() { c.paused.Store(false); _ = listener.Close() })
+	relay := func(from, to net.Conn) {
+		defer to.Close()
+		for buffer := make([]byte, 64<<10); ; {
+			n, err := from.Read(buffer)
+			for err == nil && c.paused.Load() {
+				time.Sleep(5 * time.Millisecond)
+			}
+			if _, failed := to.Write(buffer[:n]); err != nil || failed != nil {
+				return
+			}
+		}
+	}
+	go func() {
+		for near, err := listener.Accept(); err == nil; near, err = listener.Accept() {
+			if far, err := net.Dial("tcp", address); err == nil {
+				go relay(near, far)
+				go relay(far, near)
+			}
+		}
+	}()
+	return c
+}
+
+// joinAs runs the first of the given nodes, which replies to each request with the given fields. It returns once the
+// node is ready, with the number of requests since then.
+func joinAs(t *testing.T, url, fields string, nodes ...string) (*Conn, *member, *atomic.Int32) {
+	c, requests := must(Connect(Access{URL: url}))(t), new(atomic.Int32)
+	t.Cleanup(c.Close)
+	m := join(t, c, Node{Cluster: "demo", ID: nodes[0], Nodes: slices.Sorted(slices.Values(nodes)), Setup: [][]byte{[]byte(`{"type":"init"}`)},
+		Run: scripted(func(line string, say func(string)) {
+			in, _ := new(wire.Decoder).Decode([]byte(line))
+			reply := `"type":"init_ok"`
+			if in.Type != "init" {
+				reply = fields
+				requests.Add(1)
+			}
+			say(fmt.Sprintf(`{"src":%q,"dest":%q,"body":{%s,"in_reply_to":%d}}`, in.Dest, in.Src, reply, in.MsgID))
+		})})
+	m.hears(t, "is ready")
+	return c, m, requests
+}
+
+func TestReplacedProcessYieldsBeforeItServes(t *testing.T) {
+	t.Parallel()
+	for name, reconnects := range map[string]bool{"same connection": false, "new connection": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := serve(t)
+			link, demo := newCable(t, s.address), connect(t, s).Client("demo")
+			conn, old, served := joinAs(t, link.url, `"type":"old"`, "n1")
+			if link.paused.Store(true); reconnects {
+				must(0, conn.nc.ForceReconnect())(t)
+			}
+			_, replacement, _ := joinAs(t, s.URL(), `"type":"new"`, "n1")
+			expectYield(t, demo, link, old, replacement, served)
+		})
+	}
+}
+
+// expectYield resumes the cable under a stream of requests, which only the replacement may receive.
+func expectYield(t *testing.T, demo client.Cluster, link *cable, old, replacement *member, served *atomic.Int32) {
+	eventually(t, "the old process exits", func() bool {
+		var reply struct{ Type string }
+		ctx, cancel := context.WithTimeout(t.Context(), patience)
+		defer cancel()
+		if err := demo.Call(ctx, "n1", map[string]string{"type": "read"}, &reply); err != nil || reply.Type != "new" {
+			t.Fatalf("got %q and %v, want a reply from the replacement", reply.Type, err)
+		}
+		link.paused.Store(false)
+		return len(old.ended) > 0
+	})
+	if _, err := old.end(); err == nil || !strings.Contains(err.Error(), "may remain only on this node") || served.Load() > 0 {
+		t.Errorf("the old process exits after %d requests with %v", served.Load(), err)
+	}
+	if _, err := replacement.end(); err != nil {
+		t.Error(err)
+	}
+}
+
+// The old machine has rebooted behind a partition. Its server has the name of the replacement's, so they never connect.
+func TestProcessYieldsThroughAWitnessWhenItsRoutesReturn(t *testing.T) {
+	t.Parallel()
+	start := func(name, route string) *server.Server {
+		o := server.Options{ServerName: name, Cluster: server.ClusterOpts{Name: "demo", Host: "127.0.0.1", Port: -1, PoolSize: -1}}
+		if route != "" {
+			o.Routes = server.RoutesFromStr(route)
+		}
+		return startForeign(t, o)
+	}
+	hub := start("n2", "")
+	peer, _, _ := joinAs(t, foreignURL(t, hub), `"type":"peer"`, "n2", "n1")
+	url := foreignURL(t, start("n1", "nats://"+hub.ClusterAddr().String()))
+	direct := must(Connect(Access{URL: url}))(t)
+	t.Cleanup(direct.Close)
+	reaches := func(from *Conn, id string) {
+		eventually(t, id+" is reachable", func() bool {
+			return from.Client("demo").Call(t.Context(), id, map[string]string{"type": "read"}, nil) == nil
+		})
+	}
+	reaches(direct, "n2")
+	_, replacement, _ := joinAs(t, url, `"type":"new"`, "n1", "n2")
+	reaches(peer, "n1")
+	link := newCable(t, hub.ClusterAddr().String())
+	link.paused.Store(true)
+	_, old, served := joinAs(t, foreignURL(t, start("n1", link.url)), `"type":"old"`, "n1", "n2")
+	expectYield(t, peer.Client("demo"), link, old, replacement, served)
+}
+
+func TestEstablishedReplacementOutranksAllOtherProcesses(t *testing.T) {
+	at := func(second int64, established bool) string {
+		return claim{started: time.Unix(1e9+second, 0), established: established}.rank()
+	}
+	replacement, replaced, ofEarlierRelease, rebooted := at(2, true), at(1, true), at(1, false), at(3, false)
+	if ranks := []string{replacement, replaced, ofEarlierRelease, rebooted}; !slices.IsSorted(ranks) {
+		t.Errorf("the ranks %q are not in ascending order", ranks)
+	}
+}
+
+func TestNodeWritesAndExitsWhileTheLibraryDials(t *testing.T) {
+	t.Parallel()
+	c := connect(t, serve(t))
+	dialer := blockedDialer{make(chan struct{}, 1), t.Context()}
+	c.nc.Opts.CustomDialer = dialer
+	m := join(t, c, Node{Cluster: "demo", ID: "n1", Nodes: []string{"n1", "n2"}, Run: func(_ io.Reader, out io.Writer) error {
+		_ = c.nc.ForceReconnect()
+		<-dialer.entered
+		for range 10 {
+			fmt.Fprintf(out, `{"src":"n1","dest":"n2","body":{"type":"%s"}}`+"\n", strings.Repeat("x", outgoingBytesMax/6))
+		}
+		return nil
+	}})
+	if m.ended <- receive(t, m.ended); m.stats.Lost == 0 {
+		t.Error("no message is counted as lost")
+	}
+}
+
+// blockedDialer keeps the library dialling until the test is over.
+type blockedDialer struct {
+	entered chan struct{}
+	test    context.Context
+}
+
+func (d blockedDialer) Dial(string, string) (net.Conn, error) {
+	offer(d.entered, struct{}{})
+	<-d.test.Done()
+	return nil, d.test.Err()
+}
+
+func TestErrorOverMaxPayloadKeepsItsCode(t *testing.T) {
+	t.Parallel()
+	url := foreign(t, server.Options{MaxPayload: 1000})
+	c, _, _ := joinAs(t, url, `"type":"error","code":22,"text":"`+strings.Repeat("x", 1000)+`"`, "n1")
+	err := c.Client("demo").Call(t.Context(), "n1", map[string]string{"type": "cas"}, nil)
+	if coded, _ := errors.AsType[*client.Error](err); coded == nil || coded.Code != 22 {
+		t.Errorf("got %v, want error 22", err)
+	}
+}
