@@ -14,8 +14,9 @@ import (
 
 const script = "../../../.ci/run"
 
-// fakeTool replaces go and gofmt. It fails if its arguments contain $FAIL.
+// fakeTool replaces go and gofmt. It prints the level and the offset of tests, and fails if its arguments contain $FAIL.
 const fakeTool = `#!/bin/sh
+[ "$1" != test ] || echo "level=$EDDY_CHECK offset=$EDDY_SEED_OFFSET"
 case "$*" in *"$FAIL"*) exit 3 ;; esac
 `
 
@@ -54,16 +55,20 @@ func listed(t *testing.T, args ...string) []string {
 	return matches(`^(\S+)`, out)
 }
 
-func TestFullRunHasEveryStepExceptShort(t *testing.T) {
+func TestFullRunHasEveryStepExceptShortAndDeep(t *testing.T) {
 	text, err := os.ReadFile(script)
 	if err != nil {
 		t.Fatal(err)
 	}
-	every, defined := listed(t), matches(`^step_(\w+)\(\)`, string(text))
+	every, defined := listed(t), matches(`^step_(\S+)\(\)`, string(text))
 	if !slices.Equal(slices.Sorted(slices.Values(every)), slices.Sorted(slices.Values(defined))) {
 		t.Errorf("the table lists %q, but the script defines %q", every, defined)
 	}
-	want := slices.DeleteFunc(every, func(step string) bool { return step == "short" })
+	isDeep := func(step string) bool { return strings.HasPrefix(step, "deep-") }
+	if got, want := listed(t, "deep"), every[slices.IndexFunc(every, isDeep):]; !slices.Equal(got, want) {
+		t.Errorf("the set deep is %q, expected %q", got, want)
+	}
+	want := slices.DeleteFunc(every, func(step string) bool { return step == "short" || isDeep(step) })
 	if got := listed(t, "--from", want[0]); !slices.Equal(got, want) {
 		t.Errorf("the default selection is %q, expected %q", got, want)
 	}
@@ -71,7 +76,7 @@ func TestFullRunHasEveryStepExceptShort(t *testing.T) {
 
 func TestFailurePrintsCommandThatResumes(t *testing.T) {
 	// The failing command is neither the first nor the last one of the step "tools".
-	out, status := run(t, "bench/codec", "staticcheck", "tools", "gofmt", "vet", "gofmt")
+	out, status := run(t, "bench/codec", "otlp", "tools", "gofmt", "vet", "gofmt")
 	if started := matches(`^== (\w+)`, out); status != 1 || !slices.Equal(started, []string{"gofmt", "vet", "tools"}) {
 		t.Fatalf("status %d:\n%s", status, out)
 	}
@@ -80,8 +85,17 @@ func TestFailurePrintsCommandThatResumes(t *testing.T) {
 		t.Fatalf("expected one command that resumes:\n%s", out)
 	}
 	out, status = run(t, "never", strings.Fields(resume[0])...)
-	if passed := matches(`^-- (\w+)`, out); status != 0 || !slices.Equal(passed, []string{"tools", "staticcheck"}) {
+	if passed := matches(`^-- (\w+)`, out); status != 0 || !slices.Equal(passed, []string{"tools", "otlp"}) {
 		t.Errorf("%s: status %d:\n%s", resume[0], status, out)
+	}
+}
+
+func TestOffsetReachesOnlyTheDeepStepsAndIsResumed(t *testing.T) {
+	t.Setenv("EDDY_SEED_OFFSET", "5")
+	out, _ := run(t, "overload", "otlp", "deep-overload", "--offset=700")
+	if got := matches(`^(level=.*)`, out); !slices.Equal(got, []string{"level= offset=", "level=deep offset=700"}) ||
+		!strings.Contains(out, "--from deep-overload otlp deep-overload --offset 700\n") {
+		t.Errorf("unexpected output:\n%s", out)
 	}
 }
 
@@ -92,6 +106,8 @@ func TestInvalidArgumentsRunNothing(t *testing.T) {
 		`unknown step or set "*"`:             {"*"},
 		`unknown flag "--form"`:               {"--form", "vet"},
 		`--from needs the name of a step`:     {"--from"},
+		`--offset needs a number`:             {"deep", "--offset", "-1"},
+		`applies only to the deep steps`:      {"--offset", "1"},
 		`unknown step "quick"`:                {"--from=quick"},
 		`"race" is not part of the selection`: {"--from", "race", "quick"},
 	} {

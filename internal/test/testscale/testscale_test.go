@@ -3,6 +3,7 @@ package testscale_test
 import (
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -25,6 +26,19 @@ func TestSeedsRejectsSizesThatDecrease(t *testing.T) {
 	}
 }
 
+func TestSweepFollowsTheLevelAndTheOffset(t *testing.T) {
+	t.Setenv("EDDY_SEED_OFFSET", "10")
+	for level, want := range map[string][]uint64{"": {10, 11}, "1": {10, 11, 12}, "deep": {10, 11, 12, 13}} {
+		t.Setenv("EDDY_CHECK", level)
+		if testing.Short() {
+			want = want[:1]
+		}
+		if got := slices.Collect(testscale.Sweep(1, 2, 3, 4)); !slices.Equal(got, want) {
+			t.Errorf("EDDY_CHECK=%s: the seeds are %d, want %d", level, got, want)
+		}
+	}
+}
+
 // A flag that selects tests by name or overrides their seeds would silently shorten a test that is renamed or added.
 func TestCIRunsEveryTestInFull(t *testing.T) {
 	script, err := os.ReadFile("../../../.ci/run")
@@ -35,6 +49,7 @@ func TestCIRunsEveryTestInFull(t *testing.T) {
 	for _, want := range []string{
 		`packages=\$\(go list -tags check \./\.\.\. \| grep -vxF "\$\(go list "\$\{race_only\[@\]\}"\)"\)`,
 		`EDDY_CHECK=1 go test -tags check .* \$packages`,
+		`EDDY_CHECK=deep EDDY_SEED_OFFSET=\$offset go test -tags check .* "\$@"`,
 		`race_only=\(\./actor "\$\{with_processes\[@\]\}"\)`,
 		`EDDY_CHECK=1 go test -race -tags check .* "\$\{with_processes\[@\]\}"`,
 		`EDDY_CHECK=1 go test -race -tags check .* \./actor`,
