@@ -35,6 +35,27 @@ func TestJournalFromBeforeARollbackDoesNotChangeTheStoredShard(t *testing.T) {
 	}
 }
 
+// If the mark were given up, seq-kv would keep that of the abandoned history, whose journal would then be accepted.
+func TestMarkIsSavedAgainAfterAFailedWrite(t *testing.T) {
+	l := newStoreLab(t, Config{Write: Behind, Journal: onDisk})
+	l.expect("add_ok", l.add("n0", 1))
+	backup, store := l.backUp("n0"), maps.Clone(l.store())
+	l.expect("add_ok", l.add("n0", 100))
+	abandoned := l.backUp("n0")
+	l.Stores["seq-kv"] = store
+	l.replace("n0", backup)
+	l.expect("1", l.read("n0"))
+
+	l.Disks["n0"].Faults.Full = true
+	l.expect("error 11", l.add("n0", 10))
+	l.Disks["n0"].Faults.Full = false
+	l.expect("add_ok", l.add("n0", 10))
+
+	l.replace("n0", abandoned)
+	l.expect("error 11", l.read("n0"))
+	l.expect("11", l.read("n1"))
+}
+
 func TestUnstoredAddsSurviveMoreKillsThanAJournalHasMarks(t *testing.T) {
 	l := newStoreLab(t, Config{Write: Behind, Journal: journal.Options{Dir: "simulated", SnapshotBytes: 100}})
 	l.expect("add_ok", l.add("n0", 100-2*marksMax))

@@ -122,6 +122,32 @@ func TestStopOfAnOverloadedNodeRepliesToEveryRequest(t *testing.T) {
 	}
 }
 
+// A status from before a request was acknowledged does not include that request's data.
+func TestStopPollsAgainAfterTheLastRequest(t *testing.T) {
+	onBothNodes(t, func(r *rig) {
+		r.storeDelay = 500500 * time.Microsecond // The request finishes between two steps of the stop.
+		written := make(chan struct{}, 1)
+		r.start(node.Options{ClientTimeout: 5 * time.Second}, func(n *node.Node) {
+			handle(n, "write", func(t *task.Task, value int) error {
+				err := task.Write(t, n.LinKV(), "k", value)
+				written <- struct{}{}
+				return err
+			})
+			reportStatus(n, func() handover.Status {
+				if len(written) == 0 {
+					return handover.Status{}
+				}
+				return handover.Status{Remains: "1 value", Futile: true}
+			})
+		})
+		r.request("", "write")
+		r.run(time.Millisecond)
+		r.stop()
+		r.expectExit(400*time.Millisecond, time.Second, "no peer has confirmed 1 value")
+		r.expectAllServed("write", time.Second)
+	})
+}
+
 func TestRetriesDuringAStopDoNotHaltVirtualTime(t *testing.T) {
 	const callsMax = 10_000
 	r, calls := &rig{t: t, storeDelay: time.Hour}, 0

@@ -159,6 +159,22 @@ func TestClientsDoNotStarveBackgroundRecords(t *testing.T) {
 	}
 }
 
+// Callers merge their records while Err is set. If the first success cleared it, the backlog could grow without bound.
+func TestErrorLastsUntilTheJournalHasAcceptedTheBacklog(t *testing.T) {
+	limits.JournalQueue.Set(t, 1)
+	const count = 10
+	o := newOwner(t, 1)
+	var errs []error // the result of Err when each record became durable
+	o.do(func(c *actor.Context[step]) {
+		for range count {
+			o.writer.Background(c, []byte("copy"), func(journal.Position, error) { errs = append(errs, o.writer.Err()) })
+		}
+	}, time.Second)
+	if len(errs) != count || slices.Contains(errs[:count/2], nil) || errs[count-1] != nil {
+		t.Errorf("the errors after each record are %v, want one while records wait, and none at the end", errs)
+	}
+}
+
 // A callback that appends must not cause a snapshot before the later callbacks of its write have run.
 func TestSnapshotIncludesWholeWrite(t *testing.T) {
 	limits.SnapshotBytes.Set(t, 256)
