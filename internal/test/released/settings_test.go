@@ -78,6 +78,9 @@ var knownSettings = []setting{
 func oneOf[T any](r *rand.Rand, choices ...T) T { return choices[r.IntN(len(choices))] }
 
 // draw returns the variant's setting with the given number. It does not depend on which other variants exist.
+//
+// Requests pile up in a node only if many busy clients meet a long outage of the network. Independent choices rarely
+// produce that, so the odd numbers are reserved for it.
 func (v variant) draw(number uint64) setting {
 	r := rand.New(rand.NewPCG(number, uint64(crc32.ChecksumIEEE([]byte(v.String())))))
 	s := setting{
@@ -87,6 +90,10 @@ func (v variant) draw(number uint64) setting {
 		rate:           oneOf(r, 10, 30, 100, 200, 200),
 		latencyMs:      oneOf(r, 0, 5, 5, 20, 100),
 		distribution:   oneOf(r, "constant", "uniform", "exponential"),
+	}
+	isCrowded := number%2 == 1
+	if isCrowded {
+		s.nodes, s.clientsPerNode, s.rate = oneOf(r, 2, 3, 3, 3, 5), oneOf(r, 100, 200, 300), oneOf(r, 100, 200, 200)
 	}
 	// The cost of an operation grows with the cluster, and so does that of each client's final read.
 	s.rate, s.clientsPerNode = min(s.rate, 1000/s.nodes), min(s.clientsPerNode, 1500/s.nodes)
@@ -100,32 +107,41 @@ func (v variant) draw(number uint64) setting {
 	case v.strategy == "leaderless": // Each send causes messages between all pairs of nodes.
 		s.rate = min(s.rate, 5000/(s.nodes*s.nodes))
 	}
-	s.drawFaults(r)
+	s.drawFaults(r, isCrowded)
 	return s
 }
 
-// drawFaults chooses no fault, one long fault, or many short ones.
-func (s *setting) drawFaults(r *rand.Rand) {
+// drawFaults chooses no fault, one long fault, or many short ones. A crowded cluster gets a long fault of the network.
+func (s *setting) drawFaults(r *rand.Rand, isCrowded bool) {
 	var ids []string
 	for _, i := range r.Perm(s.nodes) {
 		ids = append(ids, fmt.Sprint("n", i))
 	}
-	end := oneOf(r, 6, 12, 18)
-	during := func(start, stop string) string { return fmt.Sprintf("2s %s; %ds %s", start, end, stop) }
-	actions := []string{"", during("pause "+ids[0], "resume "+ids[0]), during("kill "+ids[0], "restart "+ids[0])}
-	nemeses := []string{"pause,kill"}
-	if s.nodes > 1 {
-		split := func(at int) string { return strings.Join(ids[:at], ",") + " " + strings.Join(ids[at:], ",") }
-		actions = append(actions,
-			during("cut "+split(1), "heal"), during("cut "+split(s.nodes/2), "heal"), during("deafen "+split(1), "heal"),
-			during("cut "+ids[0]+" "+ids[1], "heal"), during("stop "+ids[0], "restart "+ids[0]),
-			during("latency 300", fmt.Sprint("latency ", s.latencyMs)))
-		nemeses = append(nemeses, "partition", "loss,duplicate,reorder", "partition,loss,pause")
+	end := oneOf(r, 6, 12, 20)
+	if isCrowded {
+		end = 20
 	}
-	if r.IntN(4) == 0 {
-		s.nemesis = oneOf(r, nemeses...)
-	} else {
-		s.actions = oneOf(r, actions...)
+	during := func(start, stop string) string { return fmt.Sprintf("2s %s; %ds %s", start, end, stop) }
+	ofNodes := []string{
+		"", during("pause "+ids[0], "resume "+ids[0]), during("kill "+ids[0], "restart "+ids[0]),
+		during("stop "+ids[0], "restart "+ids[0]),
+	}
+	if s.nodes == 1 {
+		s.actions = oneOf(r, ofNodes...)
+		return
+	}
+	split := func(at int) string { return strings.Join(ids[:at], ",") + " " + strings.Join(ids[at:], ",") }
+	ofNetwork := []string{
+		during("cut "+split(1), "heal"), during("cut "+split(s.nodes/2), "heal"), during("deafen "+split(1), "heal"),
+		during("cut "+ids[0]+" "+ids[1], "heal"), during("latency 300", fmt.Sprint("latency ", s.latencyMs)),
+	}
+	switch kind := r.IntN(4); {
+	case isCrowded || kind == 0:
+		s.actions = oneOf(r, ofNetwork...)
+	case kind == 1:
+		s.nemesis = oneOf(r, "partition", "loss,duplicate,reorder", "pause,kill", "partition,loss,pause")
+	default:
+		s.actions = oneOf(r, ofNodes...)
 	}
 }
 

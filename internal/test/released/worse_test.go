@@ -119,7 +119,7 @@ func TestNothingIsWorseThanInTheLastRelease(t *testing.T) {
 			t.Logf("%v is new, so it is not compared", v)
 			continue
 		}
-		for i := range cmp.Or(*runs, testscale.Size(1, 1, 1, 40)) {
+		for i := range cmp.Or(*runs, testscale.Size(1, 1, 2, 40)) {
 			number := testscale.Offset() + i
 			compare(fmt.Sprintf("%v/%d", v, number), v.draw(number))
 		}
