@@ -269,7 +269,7 @@ func finalStates(t *testing.T, bounds actor.Bounds, run func(*actor.Simulator) s
 
 func TestTheReducedSearchReachesTheSameFinalStates(t *testing.T) {
 	programs, compared, varied, saved := 0, 0, 0, 0
-	for seed := range uint64(cmp.Or(*drawnPrograms, int(testscale.Seeds(40, 150, 150)))) {
+	for seed := range uint64(cmp.Or(*drawnPrograms, int(testscale.Size(40, 40, 40, 150)))) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			programs++
 			run := func(sim *actor.Simulator) string { return runDrawn(sim, seed, false) }
@@ -308,7 +308,7 @@ func TestTheReducedSearchReachesTheFinalStatesOfSamples(t *testing.T) {
 		"family": runDrawnFamily,
 	} {
 		programs, varied := 0, 0
-		for seed := range uint64(cmp.Or(*drawnPrograms/2, int(testscale.Seeds(20, 30, 30)))) {
+		for seed := range uint64(cmp.Or(*drawnPrograms/2, int(testscale.Size(20, 20, 20, 30)))) {
 			t.Run(fmt.Sprint(name, seed), func(t *testing.T) {
 				programs++
 				run := func(sim *actor.Simulator) string { return program(sim, seed) }

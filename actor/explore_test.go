@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/test/testscale"
 )
 
 // tester collects what Explore reports.
@@ -278,7 +279,7 @@ func TestExploreReportsAProgramThatIsNotDeterministic(t *testing.T) {
 	}
 }
 
-func TestExploreReportsPanicsAndEndlessRuns(t *testing.T) {
+func TestExploreReportsPanics(t *testing.T) {
 	panicking := func(opts ...actor.SystemOption) func(*actor.Simulator) error {
 		return func(sim *actor.Simulator) error {
 			spawnHandler(actor.NewSystem("s", sim, opts...), "a", func(*actor.Context[int], int) { panic("broken") }).Send(1)
@@ -289,9 +290,10 @@ func TestExploreReportsPanicsAndEndlessRuns(t *testing.T) {
 	mustContain(t, failure(t, actor.Bounds{}, panicking()), "actor a panicked at", "broken", "the default order")
 	actor.Explore(t, actor.Bounds{}, panicking(actor.WithObserver(nil)))
 	mustContain(t, failure(t, actor.Bounds{}, func(*actor.Simulator) error { panic("in the test") }), "the test panicked: in the test", "explore_test.go")
-	if testing.Short() {
-		return
-	}
+}
+
+func TestExploreReportsEndlessRuns(t *testing.T) {
+	testscale.CheckOnly(t) // Reaching the limit takes seconds of CPU time.
 	mustContain(t, failure(t, actor.Bounds{}, func(sim *actor.Simulator) error {
 		spawnHandler(actor.NewSystem("s", sim), "a", func(c *actor.Context[int], n int) { c.Self().Send(n) }).Send(1)
 		sim.Run(time.Second)

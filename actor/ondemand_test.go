@@ -43,7 +43,7 @@ func TestIdleOnDemandActorHasNoGoroutine(t *testing.T) {
 func TestOnDemandNeverLosesAWakeUp(t *testing.T) {
 	sys := actor.NewSystem("n1", actor.Live())
 	defer sys.Stop(testTimeout)
-	rounds := int(testscale.Seeds(5_000, 50_000, 500_000))
+	rounds := int(testscale.Size(5_000, 50_000, 100_000, 500_000))
 	var senders sync.WaitGroup
 	for i := range 4 {
 		handled := make(chan int, 1)

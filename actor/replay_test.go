@@ -158,7 +158,7 @@ func replayAll(file []byte, program actor.Program) (*actor.Replay, error) {
 }
 
 func TestRandomLiveRunsReplayIdentically(t *testing.T) {
-	for seed := range testscale.Seeds(10, 30, 300) {
+	for seed := range testscale.Sweep(10, 30, 50, 300) {
 		recorded, again := &mesh{seed: seed}, &mesh{seed: seed}
 		replay, err := replayAll(recordMesh(t, recorded), again.program)
 		if err != nil {
@@ -202,7 +202,7 @@ func TestReplayAcceptsTruncationAndRejectsCorruption(t *testing.T) {
 // Closing a recording while the actors are busy cuts steps off in the middle, as a kill does.
 func TestRecordingClosedMidStepReplays(t *testing.T) {
 	outputs := 0
-	for seed := range testscale.Seeds(5, 20, 100) {
+	for seed := range testscale.Sweep(5, 20, 30, 100) {
 		var file bytes.Buffer
 		m := &mesh{seed: seed}
 		recording := actor.StartRecording(&file, m.program, actor.RecordingOptions{})

@@ -99,7 +99,7 @@ func runTraced(seed uint64) []byte {
 
 func TestSimulationIsDeterministic(t *testing.T) {
 	seen := map[string]uint64{}
-	for seed := range testscale.Seeds(10, 10, 100) {
+	for seed := range testscale.Sweep(10, 10, 10, 100) {
 		first, second := runTraced(seed), runTraced(seed)
 		if !bytes.Equal(first, second) {
 			t.Fatalf("seed %d: two runs differ: %s", seed, firstDifference(first, second))

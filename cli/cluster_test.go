@@ -48,7 +48,7 @@ func challengeOptions(t *testing.T, number string, seed uint64) (testbench.Optio
 func TestEveryChallengeIsMetInVirtualTime(t *testing.T) {
 	t.Parallel()
 	long(t)
-	seeds := testscale.Seeds(0, 1, 3)
+	seeds := testscale.Size(0, 1, 2, 3)
 	for _, number := range eddy.ChallengeNumbers() {
 		for seed := range seeds {
 			o, c := challengeOptions(t, number, seed)

@@ -53,7 +53,7 @@ func TestARunWithChanceApartIsTheSameRunWithItsFaultsAsActions(t *testing.T) {
 	for _, c := range []struct{ workload, strategy string }{
 		{"broadcast", ""}, {"lin-kv", "--data d --disk-latency 20ms"}, {"kafka", "--strategy cas"}, {"g-counter", "--strategy seq-kv"},
 	} {
-		for seed := range testscale.Seeds(1, 1, 5) {
+		for seed := range testscale.Sweep(1, 1, 2, 5) {
 			o := soaked()
 			o.Workload, o.Seed, o.IndependentStreams, o.Concurrency, o.LatencyDist = c.workload, seed, true, "2n", "exponential"
 			o.Nemesis = append(o.Nemesis, nemesis.FaultKill, nemesis.FaultSkew)

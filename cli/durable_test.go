@@ -63,7 +63,7 @@ func TestKillOfAllNodesLosesNothingThatIsOnADisk(t *testing.T) {
 	for _, s := range testscale.Cases(durable, 6) {
 		t.Run(s.workload+" "+s.strategy, func(t *testing.T) {
 			valid, lost := 0, int64(0)
-			few := testscale.Seeds(1, 1, 16)
+			few := testscale.Size(1, 1, 3, 16)
 			// For some services most runs are vacuous, so try more seeds if necessary.
 			for seed := uint64(0); seed < few || (valid == 0 || lost == 0) && seed < 40; seed++ {
 				out := simulated(t, killed(s.workload, seed), s.strategy+" --data simulated").Run()
@@ -227,7 +227,7 @@ var breakable = []struct {
 func TestJournalsAreReplacedWithoutLoss(t *testing.T) {
 	t.Parallel()
 	for _, s := range breakable {
-		for seed := range testscale.Seeds(1, 2, 6) {
+		for seed := range testscale.Sweep(1, 1, 2, 6) {
 			run := simulated(t, killed(s.workload, seed), "--data simulated")
 			run.Actors.Service = s.service(journal.Options{Dir: "simulated", SyncLatency: 5 * time.Millisecond, SnapshotBytes: 200})
 			if out := run.Run(); len(out.Results.Witnesses) > 0 || len(out.Results.Problems) > 0 {
@@ -243,7 +243,7 @@ func TestFlippedBitsOnDisksEndNodesAndChangeNoValue(t *testing.T) {
 	t.Parallel()
 	refused := 0
 	for _, s := range testscale.Cases(durable, 6) {
-		for seed := range testscale.Seeds(1, 1, 16) {
+		for seed := range testscale.Sweep(1, 1, 3, 16) {
 			o := faulty(s.workload, seed, "kill", "disk")
 			o.Faults.Disk.Harms, o.Faults.Kill.Targets = []string{"flip"}, []string{"one", "minority"}
 			out := simulated(t, asPromised(o), s.strategy+" --data simulated").Run()

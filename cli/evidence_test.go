@@ -118,7 +118,7 @@ func checkEvidence(t *testing.T, values int, simulate func(flags string) (dir st
 
 func TestMoreEvidenceNeverGivesAPoorerAnswer(t *testing.T) {
 	var lost, held int
-	for seed := range testscale.Seeds(1, 1, 3) {
+	for seed := range testscale.Size(1, 1, 1, 3) {
 		for _, strategy := range []string{"", "--strategy batch --bug gives-up", "--strategy batch --bug trusts-the-network"} {
 			answers := checkEvidence(t, 8, func(flags string) string {
 				return tracedRun(t, fmt.Sprintf("broadcast --rate 8 --recovery 3s --nemesis partition --nemesis-interval 1.5 --no-actor-checks --seed %d %s",

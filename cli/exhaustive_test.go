@@ -19,10 +19,10 @@ func scope(workload string, faults ...string) testbench.Options {
 	return o
 }
 
-// firstFailure performs an exhaustive search until a run fails. It stops after 200 runs, except under `task check`.
+// firstFailure performs an exhaustive search until a run fails. Below the level deep, it limits the number of runs.
 func firstFailure(s sim.Simulation, faults int) (failure string, e *search.Exhaustive, runs int) {
 	e = search.NewExhaustive(faults)
-	most := int(testscale.Seeds(200, 200, math.MaxInt64))
+	most := int(testscale.Size(200, 200, 1000, math.MaxInt64))
 	for more := true; more && runs < most; more = e.Next() {
 		runs++
 		if failure = failureOf(s, e); failure != "" {

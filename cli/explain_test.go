@@ -44,7 +44,7 @@ func faultyOptions(seed uint64) testbench.Options {
 func TestEveryKindOfLostValueIsNamedRightly(t *testing.T) {
 	t.Parallel()
 	long(t)
-	seeds := testscale.Seeds(0, 1, 6)
+	seeds := testscale.Size(0, 1, 2, 6)
 	for _, way := range brokenWays {
 		for _, topology := range testscale.Cases([]string{"star", "line"}, 1) {
 			t.Run(way.name+", "+topology, func(t *testing.T) {

@@ -32,7 +32,7 @@ func long(t *testing.T) {
 	}
 }
 
-func faultySeeds() uint64 { return testscale.Seeds(1, 1, 4) }
+func faultySeeds() uint64 { return testscale.Size(1, 1, 2, 4) }
 
 // This is the purpose of --ack cumulative: a node that restarts with no state is sent everything again, so the only
 // values that are lost are those that no other node had.

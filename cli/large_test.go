@@ -27,7 +27,7 @@ func large(seed uint64) testbench.Options {
 // hops add more messages. The 300 final reads also count as operations.
 func TestAClusterOfHundredsTakesFewMessagesByDefault(t *testing.T) {
 	long(t)
-	for seed := range testscale.Seeds(1, 1, 2) {
+	for seed := range testscale.Size(1, 1, 1, 2) {
 		outcome := clusterRun(t, large(seed), "")
 		set := outcome.Results.Workload.(*set.Results)
 		if outcome.Results.Valid != checker.Valid || set.StableCount != set.AttemptCount || set.AttemptCount < 200 {

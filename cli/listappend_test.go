@@ -57,7 +57,7 @@ func TestListsAreStrictlySerializableThroughEveryFault(t *testing.T) {
 		{"--strategy chunks --chunk-bytes 100 --cache-chunks 16 --pause 5ms --retry 30ms", all},
 	} {
 		t.Run(c.strategy, func(t *testing.T) {
-			for seed := range testscale.Seeds(1, 1, 4) {
+			for seed := range testscale.Sweep(1, 1, 2, 4) {
 				o := appends(seed, 3+2*int(seed%2), c.faults...)
 				o.LatencyMs = 1 + 10*int64(seed%3)
 				if strings.Contains(c.strategy, "--data") {

@@ -58,7 +58,7 @@ func TestNoMailboxSettingMakesAServiceWrong(t *testing.T) {
 				o.ConsistencyModels = []string{"read-committed"}
 			}
 			paths := actorPaths(t, o, c.strategy)
-			for seed := range testscale.Seeds(1, 1, 8) {
+			for seed := range testscale.Sweep(1, 1, 3, 8) {
 				o.Seed, o.Overrides = seed, drawOverrides(rand.New(rand.NewPCG(seed, 0)), paths)
 				out := simulated(t, o, c.strategy).Run()
 				if stats := out.Results.Stats; out.Err != nil || out.Results.Valid != checker.Valid || stats.OKCount < stats.Count/8 {

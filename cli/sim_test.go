@@ -100,7 +100,7 @@ var seedCases = []struct{ workload, strategy string }{
 }
 
 func TestSameSeedLeavesTheSameFiles(t *testing.T) {
-	seeds := testscale.Seeds(1, 1, 16)
+	seeds := testscale.Sweep(1, 1, 2, 16)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	for _, c := range testscale.Cases(seedCases, 10) {
 		t.Run(c.workload+" "+c.strategy, func(t *testing.T) {

@@ -21,9 +21,9 @@ import (
 	"eddy/workload/history"
 )
 
-// Disk usage depends on how much data the service holds, not on how long it runs. Over a virtual hour with kills of all
+// Disk usage depends on how much data the service holds, not on how long it runs. In a long run with kills of all
 // nodes, the longest journal in the second half is about as long as the longest in the first half.
-func TestDisksStayShortOverAVirtualHour(t *testing.T) {
+func TestDisksStayShortInALongRun(t *testing.T) {
 	t.Parallel()
 	testscale.CheckOnly(t)
 	small := journal.Options{Dir: "simulated", SnapshotBytes: 20_000, SegmentBytes: 20_000}
@@ -36,7 +36,9 @@ func TestDisksStayShortOverAVirtualHour(t *testing.T) {
 		t.Run(workload, func(t *testing.T) {
 			t.Parallel()
 			o := registers(1, 3, 50, "kill")
-			o.Workload, o.TimeLimit, o.NemesisInterval, o.Faults.Kill.Duration = workload, time.Hour, time.Minute, 2*time.Second
+			length := time.Duration(testscale.Size(12, 12, 12, 60)) * time.Minute
+			interval := length / 60 // between two measurements
+			o.Workload, o.TimeLimit, o.NemesisInterval, o.Faults.Kill.Duration = workload, length, time.Minute, 2*time.Second
 			o.Operations.KeyCount, o.Operations.MaxWritesPerKey = 4, 1_000_000
 			s := simulated(t, o, "")
 			disks := make(map[string]node.Disk)
@@ -54,20 +56,20 @@ func TestDisksStayShortOverAVirtualHour(t *testing.T) {
 						most = max(most, d.(interface{ DiskBytes() int }).DiskBytes())
 					}
 					longest = append(longest, most)
-					if w.Elapsed() < time.Hour {
-						w.At(w.Elapsed()+time.Minute, look)
+					if w.Elapsed() < length {
+						w.At(w.Elapsed()+interval, look)
 					}
 				}
-				w.At(time.Minute, look)
+				w.At(interval, look)
 			}
 			out := sim.Run(o, c)
-			if out.Results.Valid == checker.Invalid || out.Results.Stats.OKCount < 100_000 {
+			if out.Results.Valid == checker.Invalid || out.Results.Stats.OKCount < int(100_000*length.Hours()) {
 				t.Errorf("%v, %d operations succeeded", out.Results.Valid, out.Results.Stats.OKCount)
 			}
-			t.Logf("%d operations; bytes of the longest journal by the minute: %v", out.Results.Stats.OKCount, longest)
+			t.Logf("%d operations; bytes of the longest journal over time: %v", out.Results.Stats.OKCount, longest)
 			first, last := 0, 0
 			for i, n := range longest {
-				if duringKill(out.History, time.Duration(i+1)*time.Minute) {
+				if duringKill(out.History, time.Duration(i+1)*interval) {
 					continue // A kill may bring back a deleted segment, until the next start deletes it again.
 				}
 				if i < len(longest)/2 {
@@ -93,12 +95,12 @@ func duringKill(h history.History, at time.Duration) (killed bool) {
 	return killed
 }
 
-// Memory and disk usage depend on how much data a service holds, not on how long it runs. The test simulates an hour at
-// 25 operations per second, and kills all nodes every minute. The clients record nothing, so the heap belongs to the
-// nodes. The test must not run in parallel with others, which would add to the heap.
-func TestMemoryStaysFlatOverAVirtualHour(t *testing.T) {
+// Memory and disk usage depend on how much data a service holds, not on how long it runs. The test simulates up to an
+// hour at 25 operations per second, and kills all nodes every minute. The clients record nothing, so the heap belongs to
+// the nodes. The test must not run in parallel with others, which would add to the heap.
+func TestMemoryStaysFlatInALongRun(t *testing.T) {
 	testscale.CheckOnly(t)
-	const minutes = 60
+	minutes := int(testscale.Size(12, 12, 12, 60))
 	small := journal.Options{Dir: "simulated", SnapshotBytes: 20_000, SegmentBytes: 20_000}
 	for _, s := range []struct {
 		workload string

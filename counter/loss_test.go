@@ -62,7 +62,7 @@ func TestManyShardsSurviveLossesInShortLines(t *testing.T) {
 	usual := peers.LineMax
 	peers.LineMax = func(peers.Node) int { return lineMax }
 	defer func() { peers.LineMax = usual }()
-	for seed := range testscale.Seeds(2, 4, 20) {
+	for seed := range testscale.Sweep(2, 4, 10, 20) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			config := Config{Journal: onDisk, Topology: []string{Star, Mesh}[seed%2]}
 			l := &lab{nodetest.New(t, seed, GCounter(config), 4), t}

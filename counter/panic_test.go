@@ -68,7 +68,7 @@ func (l *lab) restarts() (counters, links int) {
 
 func TestPanicsOfLinksLoseNoAdds(t *testing.T) {
 	for _, topology := range []string{Star, Mesh} {
-		for seed := range testscale.Seeds(1, 3, 20) {
+		for seed := range testscale.Sweep(1, 3, 10, 20) {
 			t.Run(fmt.Sprint(topology, ", seed ", seed), func(t *testing.T) {
 				l := sabotaged(t, seed, Config{Topology: topology}, func(c *actor.Context[crdtMessage], _ string) {
 					c.After(0, sabotage{})

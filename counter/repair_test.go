@@ -74,7 +74,7 @@ func TestAddsSpreadInARingOfMajorities(t *testing.T) {
 			t.Run(fmt.Sprint(nodes, " nodes, ", adds, " adds"), func(t *testing.T) {
 				t.Parallel()
 				var worst time.Duration
-				for seed := range testscale.Seeds(1, 3, 20) {
+				for seed := range testscale.Size(1, 2, 5, 20) {
 					worst = max(worst, slowestAdd(t, seed, nodes, adds))
 				}
 				if t.Logf("the slowest add took %v", worst); worst > limit {

@@ -39,7 +39,7 @@ func TestNetworkFaultsAndPausesLoseNoAdds(t *testing.T) {
 				simtest.Run(t, simtest.Cluster{
 					StrictActors: true,
 					Service:      service, Workload: judged, Faults: nonCrashFaults, Options: testruns.Vary,
-					Seeds: int(testscale.Seeds(1, 4, 100)), Also: checkEnoughAdds,
+					Seeds: int(testscale.Size(1, 2, 15, 100)), SeedOffset: testscale.Offset(), Also: checkEnoughAdds,
 				})
 			}
 		})
@@ -65,7 +65,7 @@ func TestKillsLoseNoAddsWithWriteThrough(t *testing.T) {
 				StrictActors: true,
 				Service:      counter.PNCounter(counter.Config{Strategy: counter.Store, Read: read}),
 				Workload:     workload.PN(), Faults: append([]string{"kill"}, nonCrashFaults...), Options: testruns.Vary,
-				Seeds: int(testscale.Seeds(1, 8, 100)),
+				Seeds: int(testscale.Size(1, 8, 25, 100)), SeedOffset: testscale.Offset(),
 				Also: func(out *testbench.Outcome) error {
 					lost.Add(out.Run.Net.Harm.LostWithNode)
 					return nil

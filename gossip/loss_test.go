@@ -57,7 +57,7 @@ func TestNodesConvergeAfterAnySequenceOfLosses(t *testing.T) {
 	peers.LineMax = func(peers.Node) int { return lineMax }
 	defer func() { peers.LineMax = usual }()
 	forEachReliable(t, func(t *testing.T, config Config) {
-		for i := range testscale.Seeds(1, 2, 12) {
+		for i := range testscale.Size(1, 1, 3, 12) {
 			seed := 7 + 8*i // With --ack each, seeds 7 and 15 deliver two late messages from one incarnation.
 			c := startLine(t, seed, config)
 			rng := c.Simulator.Rand()
@@ -166,6 +166,7 @@ func TestRestartedNodeCatchesUpWithoutAcknowledgements(t *testing.T) {
 
 // The test counts the messages between all nodes, which must not resend what they have had for long.
 func TestRestoreCostsLessThanTheSet(t *testing.T) {
+	testscale.CheckOnly(t)
 	const old, missed, size = 500, 20, 1000
 	forEachReliable(t, func(t *testing.T, config Config) {
 		c := startLine(t, 1, config)

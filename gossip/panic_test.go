@@ -100,7 +100,7 @@ func TestPanicsOfLinksLoseNoValues(t *testing.T) {
 		"batch": {}, "flood": {Dissemination: Flood}, "paced": {Dissemination: Paced},
 		"paced, clusters": {Dissemination: Paced, Topology: "clusters:2", Mailbox: 1},
 	} {
-		for seed := range testscale.Seeds(1, 3, 20) {
+		for seed := range testscale.Sweep(1, 2, 5, 20) {
 			t.Run(fmt.Sprint(name, ", seed ", seed), func(t *testing.T) {
 				c := sabotaged(t, seed, config, func(c *actor.Context[message], _ string) { c.After(0, sabotage{}) })
 				c.Cut = func(_, _ string) bool { return c.Simulator.Rand().IntN(10) == 0 }

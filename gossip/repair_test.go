@@ -13,12 +13,12 @@ import (
 
 var full = flag.Bool("full", false, "run the tests of repairs at the sizes that docs/broadcast.md reports")
 
-// scale returns a size for go test -short, for other runs, or for -full.
-func scale(short, usual, large uint64) uint64 {
+// scale returns a size for go test, for continuous integration, or for -full.
+func scale(usual, check, large uint64) uint64 {
 	if *full {
 		return large
 	}
-	return testscale.Seeds(short, usual, usual)
+	return testscale.Seeds(usual, usual, check)
 }
 
 // giveRandomly adds values at the given mean rate per second, each through a random one of the nodes.

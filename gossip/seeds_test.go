@@ -44,7 +44,7 @@ func TestNetworkFaultsAndPausesLoseNoValues(t *testing.T) {
 				StrictActors: true,
 				Service:      gossip.Broadcast(c), Workload: broadcast.New(), Options: testruns.Vary, Also: everywhere,
 				Faults: []string{"partition", "loss", "duplicate", "reorder", "latency", "pause"},
-				Seeds:  int(testscale.Seeds(1, 2, 100)),
+				Seeds:  int(testscale.Size(1, 2, 10, 100)), SeedOffset: testscale.Offset(),
 			}
 			simtest.Run(t, cluster)
 			if c.Topology != "given" { // Maelstrom sends a g-set no topology
@@ -76,7 +76,7 @@ func TestOverflowingMailboxesLoseNoValues(t *testing.T) {
 				simtest.Run(t, simtest.Cluster{
 					StrictActors: true,
 					Service:      gossip.Broadcast(c), Workload: broadcast.New(), Faults: []string{"partition", "loss", "duplicate"},
-					Seeds: int(testscale.Seeds(1, 1, 15)),
+					Seeds: int(testscale.Size(1, 1, 5, 15)), SeedOffset: testscale.Offset(),
 					Options: func(o *testbench.Options) {
 						testruns.Vary(o)
 						o.ServiceTime = 2 * time.Millisecond

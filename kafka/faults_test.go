@@ -23,7 +23,7 @@ func TestFaultsPreserveMessages(t *testing.T) {
 			simtest.Run(t, simtest.Cluster{
 				StrictActors: true,
 				Service:      Service(config), Workload: workload.New(), Nodes: 3, Rate: 100, Faults: []string{"partition", "loss", "duplicate", "reorder"},
-				Seeds:   int(testscale.Seeds(1, 2, 100)),
+				Seeds: int(testscale.Size(1, 1, 8, 100)), SeedOffset: testscale.Offset(),
 				Options: func(o *testbench.Options) { o.Concurrency, o.Operations.KeyCount = "2n", 4 },
 				Also: func(out *testbench.Outcome) error {
 					if sends := out.Results.Stats.ByF["send"]; !waits && (sends.FailCount > 0 || sends.OKCount < 20) {
@@ -47,7 +47,8 @@ func TestOverflowingMailboxesLoseNoEntries(t *testing.T) {
 				simtest.Run(t, simtest.Cluster{
 					StrictActors: true,
 					Service:      Service(config), Workload: workload.New(), Nodes: 3, Rate: 100,
-					Faults: []string{"partition", "loss", "kill"}, Seeds: int(testscale.Seeds(1, 1, 15)),
+					Faults: []string{"partition", "loss", "kill"},
+					Seeds:  int(testscale.Size(1, 1, 4, 15)), SeedOffset: testscale.Offset(),
 					Options: func(o *testbench.Options) {
 						o.Concurrency, o.Operations.KeyCount, o.ServiceTime = "2n", 4, time.Millisecond
 						o.SameWorld = true // a change to the service must not turn a seed into one whose nodes are always down

@@ -67,7 +67,8 @@ func TestPanicsOfLinksLoseNoEntries(t *testing.T) {
 					return sabotaged(configs()[name], time.Second, sabotage{})
 				},
 				Workload: workload.New(), Nodes: 3, Rate: 100,
-				Faults: []string{"loss", "duplicate", "reorder"}, Seeds: int(testscale.Seeds(1, 2, 15)),
+				Faults: []string{"loss", "duplicate", "reorder"},
+				Seeds:  int(testscale.Size(1, 2, 5, 15)), SeedOffset: testscale.Offset(),
 				Options: func(o *testbench.Options) { o.Concurrency, o.Operations.KeyCount = "2n", 4 },
 			})
 		})

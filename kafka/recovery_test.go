@@ -82,7 +82,7 @@ func (n *network) expectEverywhere(want []string) {
 
 // Disks are lost in the middle of the traffic while random links are cut, so some entries have reached only one peer.
 func TestLossOfADiskDuringPartitions(t *testing.T) {
-	for seed := range testscale.Seeds(4, 8, 60) {
+	for seed := range testscale.Sweep(4, 4, 20, 60) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 1))
 			n := newNetwork(t, seed, 3+random.IntN(3), withDisk([]Strategy{Leaderless, Owner}[seed%2]))

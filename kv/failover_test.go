@@ -66,7 +66,7 @@ func untilNextLeader(t *testing.T, seed uint64, size int) time.Duration {
 }
 
 func TestIdleClusterHasAnotherLeaderWithinASecondOfLosingOne(t *testing.T) {
-	seeds := testscale.Seeds(10, 20, 1000)
+	seeds := testscale.Size(10, 20, 200, 1000)
 	for _, size := range []int{3, 5} {
 		var times []time.Duration
 		for seed := range seeds {

@@ -270,7 +270,7 @@ func TestDamagedDatabaseIsRefusedOrReadAsItWas(t *testing.T) {
 		}
 	}
 	rng := rand.New(rand.NewPCG(1, 1))
-	for range testscale.Seeds(300, 300, 10_000) {
+	for range testscale.Size(300, 300, 2000, 10_000) {
 		damaged := bytes.Clone(whole)
 		damaged[rng.IntN(len(damaged))] ^= 1 << rng.IntN(8)
 		check("a flipped bit", damaged)

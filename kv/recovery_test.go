@@ -375,7 +375,7 @@ func TestClusterThatGrewFromOneMemberSurvivesLostDisks(t *testing.T) {
 
 // One node loses data again and again under load, while others restart, and messages are lost, delayed and duplicated.
 func TestAcknowledgedWritesSurviveDiskLossUnderLoad(t *testing.T) {
-	for seed := range testscale.Seeds(2, 12, 100) {
+	for seed := range testscale.Sweep(2, 4, 24, 100) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			rng := rand.New(rand.NewPCG(seed, 0))
 			c := newDiskCluster(t, seed, 2+int(seed%4))

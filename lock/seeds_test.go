@@ -22,6 +22,6 @@ func TestLocksHaveOneHolderThroughEveryFault(t *testing.T) {
 		StrictActors: true,
 		Service:      lock.Service(lock.Config{Raft: kv.Config{Data: "simulated"}}), Workload: workload.New(), Options: contended(5),
 		Faults: []string{"partition", "loss", "duplicate", "reorder", "pause", "kill"},
-		Seeds:  int(testscale.Seeds(1, 6, 1000)),
+		Seeds:  int(testscale.Size(1, 3, 30, 1000)), SeedOffset: testscale.Offset(),
 	})
 }

@@ -18,7 +18,7 @@ import (
 // never got the entry: https://github.com/etcd-io/etcd/blob/main/Documentation/postmortems/v3.5-data-inconsistency.md. Here
 // n1 pauses in between, saves meanwhile, and is killed.
 func TestOldEtcdLacksAnEntryAfterAKill(t *testing.T) {
-	testscale.CheckOnly(t)
+	testscale.DeepOnly(t) // etcd takes long to build.
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS("testdata/etcd352")); err != nil {
 		t.Fatal(err)

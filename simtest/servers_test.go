@@ -29,6 +29,9 @@ func TestRealServersStayLinearizable(t *testing.T) {
 	for _, server := range []string{"etcd", "hashicorp-raft"} {
 		for _, fault := range []string{"partition", "kill", "process", "pause", "loss", "disk"} {
 			t.Run(server+"/"+fault, func(t *testing.T) {
+				if server == "etcd" {
+					testscale.DeepOnly(t) // It takes long to build.
+				}
 				var first sync.Map // the outcome of each seed
 				c := simtest.Cluster{
 					Program: "../examples/" + server, Workload: linkv.New(), Nodes: 3, LatencyMs: 5,
@@ -58,7 +61,7 @@ func TestRealServersStayLinearizable(t *testing.T) {
 
 // When all servers of NATS lose power, acknowledged messages are lost, unless each is synced before.
 func TestRealServersOfNATSLoseWhatIsNotSynced(t *testing.T) {
-	testscale.CheckOnly(t)
+	testscale.DeepOnly(t)
 	c := simtest.Cluster{
 		Program: "../examples/nats", Workload: gset.New(), Nodes: 3, LatencyMs: 5, TimeLimit: 30 * time.Second,
 		Faults: []string{"kill"}, FaultInterval: 10 * time.Second, Seeds: 20,

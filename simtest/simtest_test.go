@@ -60,6 +60,18 @@ func TestAServiceThatLosesNothingPasses(t *testing.T) {
 	}
 }
 
+func TestSeedOffsetSkipsSeeds(t *testing.T) {
+	c := flooding(gossip.AckNone)
+	c.SeedOffset = 7000
+	for _, r := range []*recorder{
+		record(t, func(tb testing.TB) { Run(tb, c) }), record(t, func(tb testing.TB) { Finds(tb, c, "values lost") }),
+	} {
+		if !strings.Contains(r.told.String(), "seed 70") {
+			t.Errorf("expected a failure of a seed above 7000:\n%s", &r.told)
+		}
+	}
+}
+
 func TestAFailureIsShrunkReportedAndCanBeReplayed(t *testing.T) {
 	c := flooding(gossip.AckNone)
 	r := record(t, func(tb testing.TB) { Run(tb, c) })

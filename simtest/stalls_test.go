@@ -12,6 +12,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/actorkit/stalls"
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/many/search"
@@ -192,7 +193,7 @@ func TestAnExhaustiveSearchVariesTheActorsOnRequest(t *testing.T) {
 
 func TestTheSearchAmongActorsReachesEveryOutcomeOfRandomOrders(t *testing.T) {
 	c := twoBroadcasts(true)
-	for seed := range uint64(6) {
+	for seed := range testscale.Seeds(1, 1, 6) {
 		o := c.options(seed)
 		o.Seed, o.OperationCount, o.Stalls, o.TimeLimit = seed, 3, stalls.ForEveryOrder(StallsOn), 100*time.Millisecond
 		outcome := func(e *search.Exhaustive) string {

@@ -25,7 +25,7 @@ var onDisk = journal.Options{Dir: "simulated"}
 
 // With lines this short, every catch-up has several parts. Small queues also overflow in the middle of a transfer.
 func TestCatchUpsLongerThanALineAreAtomic(t *testing.T) {
-	for seed := range testscale.Seeds(3, 6, 30) {
+	for seed := range testscale.Sweep(3, 6, 12, 30) {
 		o := testbench.Defaults(workload.Workloads{rwregister.New()})
 		o.Seed, o.NodeCount, o.Concurrency, o.Rate, o.TimeLimit = seed, 3+int(seed%2), "4n", 100, 6*time.Second
 		o.LatencyMs, o.LatencyDist, o.Recovery = 20, "exponential", 30*time.Second

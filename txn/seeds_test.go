@@ -21,7 +21,7 @@ func TestReplicatedTransactionsAreReadAtomicAndConverge(t *testing.T) {
 		StrictActors: true,
 		Service:      txn.Service(txn.Config{Strategy: txn.Transactions}), Workload: rwregister.New(),
 		Faults: []string{"partition", "loss", "duplicate", "reorder", "pause"},
-		Seeds:  int(testscale.Seeds(1, 8, 100)),
+		Seeds:  int(testscale.Size(1, 4, 25, 100)), SeedOffset: testscale.Offset(),
 		Options: func(o *testbench.Options) {
 			testruns.Vary(o)
 			o.ConsistencyModels, o.Rate = []string{"read-committed", "read-atomic"}, 60

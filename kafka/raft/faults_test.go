@@ -27,7 +27,8 @@ func faultyCluster(config Config, nodes int, faults string) simtest.Cluster {
 	config.Settings().Fill()
 	return simtest.Cluster{
 		Service: Service(config), Workload: strictWorkload(config.Refresh), Nodes: nodes, Rate: 40,
-		Faults: strings.Fields(faults), Seeds: max(*runs, int(testscale.Seeds(2, 4, 20))), StrictActors: true,
+		Faults: strings.Fields(faults), StrictActors: true,
+		Seeds: max(*runs, int(testscale.Size(2, 2, 8, 20))), SeedOffset: testscale.Offset(),
 		Options: func(o *testbench.Options) { o.Concurrency = "2n" },
 	}
 }
@@ -66,7 +67,7 @@ func TestSeedsFindDuplicatesAndStaleReads(t *testing.T) {
 	for _, bug := range []kv.Bug{kv.CASTwice, kv.StaleLocalRead} {
 		t.Run(string(bug), func(t *testing.T) {
 			c := faultyCluster(Config{Raft: kv.Config{Bug: bug}}, 3, "loss duplicate")
-			c.Seeds = 30
+			c.Seeds, c.SeedOffset = 30, 0
 			simtest.Finds(t, c, violation{}.FailureKind())
 		})
 	}

@@ -22,14 +22,15 @@ var (
 	patience = flag.Duration("patience", 20*time.Second, "how long to wait for something that must happen")
 )
 
-func TestSimulated(t *testing.T) { check(t, contract.Simulated, testscale.Seeds(100, 500, 3000)) }
-func TestLive(t *testing.T)      { check(t, contract.Live, testscale.Seeds(30, 150, 500)) }
-func TestObserved(t *testing.T)  { check(t, contract.Observed, testscale.Seeds(10, 50, 200)) }
-func TestRecorded(t *testing.T)  { check(t, contract.Recorded, testscale.Seeds(10, 50, 200)) }
+// The sample of the gate must include seed 559, in which an abandoned actor has a backlog.
+func TestSimulated(t *testing.T) { check(t, contract.Simulated, testscale.Size(100, 150, 1000, 3000)) }
+func TestLive(t *testing.T)      { check(t, contract.Live, testscale.Size(30, 100, 500, 2000)) }
+func TestObserved(t *testing.T)  { check(t, contract.Observed, testscale.Size(10, 30, 200, 500)) }
+func TestRecorded(t *testing.T)  { check(t, contract.Recorded, testscale.Size(10, 30, 200, 500)) }
 
 // check runs n programs, and checks their histories.
 func check(t *testing.T, mode contract.Mode, n uint64) {
-	first, goroutines := uint64(1), runtime.NumGoroutine()
+	first, goroutines := 1+testscale.Offset(), runtime.NumGoroutine()
 	if *programs > 0 {
 		n = *programs
 	}

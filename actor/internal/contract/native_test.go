@@ -16,6 +16,6 @@ import (
 func TestLiveInSimulator(t *testing.T) {
 	simtest.Run(t, simtest.Cluster{
 		Program: "testdata/node", Workload: echo.New(), Nodes: 1, Rate: 2, TimeLimit: 2 * time.Second,
-		Seeds: int(testscale.Seeds(20, 20, 100)),
+		Seeds: int(testscale.Size(20, 20, 30, 100)), SeedOffset: testscale.Offset(),
 	})
 }

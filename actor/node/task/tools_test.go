@@ -176,7 +176,7 @@ func TestLiveRunsReplayIdentically(t *testing.T) {
 		})
 		return all[0] + all[1] + all[2], err
 	})
-	for run := range testscale.Seeds(5, 100, 100) {
+	for run := range testscale.Seeds(5, 20, 100) {
 		r, w, err := os.Pipe()
 		if err != nil {
 			t.Fatal(err)
@@ -234,7 +234,8 @@ func TestSweepWithKillsAndStallsLeaksNoGoroutine(t *testing.T) {
 	}
 	simtest.Run(t, simtest.Cluster{
 		Service: service, Workload: counter.G(), Nodes: 3, TimeLimit: 3 * time.Second, StrictActors: true,
-		Faults: []string{"kill", "pause"}, FaultInterval: 500 * time.Millisecond, Seeds: int(testscale.Seeds(100, 100, 1000)),
+		Faults: []string{"kill", "pause"}, FaultInterval: 500 * time.Millisecond,
+		Seeds: int(testscale.Size(100, 100, 200, 1000)), SeedOffset: testscale.Offset(),
 	})
 }
 

@@ -120,15 +120,16 @@ func TestContract(t *testing.T) {
 		if len(rows) == 0 && s.Flags != nil && s.Workload.Name != "echo" {
 			t.Errorf("the table has no row for %s", s.Workload.Name)
 		}
-		for _, r := range rows {
-			seeds := (int(testscale.Seeds(20, 20, 300)) + len(rows) - 1) / len(rows)
+		for i, r := range rows {
+			seeds := (int(testscale.Size(2, 2, 60, 300)) + len(rows) - 1) / len(rows)
 			if *runs > 0 {
 				seeds = *runs
 			}
 			t.Run(r.service+"/"+r.name(), func(t *testing.T) {
 				built := r.build(t, s)
-				for _, each := range scenarios {
-					if !r.has(each.except) {
+				// By default, the rows of a service take turns at the scenarios. The gate runs all pairs.
+				for j, each := range scenarios {
+					if !r.has(each.except) && (i+j)%2 < int(testscale.Seeds(1, 1, 2)) {
 						t.Run(each.name, func(t *testing.T) { each.run(t, r, built) })
 					}
 				}
@@ -149,7 +150,7 @@ func (r row) sweep(t *testing.T, w workload.Workload, built node.Service, seeds 
 	}
 	simtest.Run(t, simtest.Cluster{
 		Service: built, Workload: w, Seeds: seeds, Nodes: 3, TimeLimit: 3 * time.Second, FaultInterval: time.Second,
-		Stalls: simtest.StallsOff,
+		Stalls: simtest.StallsOff, SeedOffset: testscale.Offset(),
 		Options: func(o *testbench.Options) {
 			o.Nemesis = slices.Concat(faults, others[o.Seed%uint64(len(others))])
 			if o.Seed%2 == 0 && !r.has(needsAll) {

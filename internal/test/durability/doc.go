@@ -22,7 +22,7 @@
 // Each row also runs at its limits: with small internal limits and faulty disks (limits_test.go), and over slow links
 // (links_test.go). Continuous integration runs a sample of their seeds.
 //
-// With EDDY_CHECK=1, each service gets 300 seeds, which its rows share. After a change to a protocol, run more:
+// The rows of a service share 60 seeds in the gate, and 300 in .ci/run deep-services. These commands run more:
 //
 //	go test ./internal/test/durability -runs 300 -run 'Contract/kafka'  # 300 seeds for each row
 //	go test ./internal/test/durability -runs 300 -run 'Contract/kafka/owner,disk/operations/^17$'  # one sequence

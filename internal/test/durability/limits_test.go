@@ -29,7 +29,7 @@ func eachSeed(t *testing.T, sample uint64, test func(t *testing.T, r row, built 
 			}
 			variants := line.variants()
 			t.Run(line.service+"/"+row{flags: line.flags}.name(), func(t *testing.T) {
-				for seed := uint64(1); seed <= sample && !t.Failed(); seed++ {
+				for seed := testscale.Offset() + 1; seed <= testscale.Offset()+sample && !t.Failed(); seed++ {
 					r := variants[len(variants)-1]
 					if seed%4 == 0 {
 						r = variants[0]
@@ -44,7 +44,7 @@ func eachSeed(t *testing.T, sample uint64, test func(t *testing.T, r row, built 
 // TestSmallLimits sends bursts of requests to nodes with small limits, uneven latencies, and disks that are slow,
 // stalled, full or failing. Afterwards every acknowledged write must exist, and no write that got a definite error.
 func TestSmallLimits(t *testing.T) {
-	eachSeed(t, testscale.Seeds(2, 4, 12), func(t *testing.T, r row, built node.Service, seed uint64) {
+	eachSeed(t, testscale.Size(1, 1, 4, 12), func(t *testing.T, r row, built node.Service, seed uint64) {
 		t.Log(limits.Shrink(t, seed))
 		random := rand.New(rand.NewPCG(seed, 2))
 		c := newCluster(t, seed, r, built)

@@ -40,7 +40,7 @@ func seconds(s float64) time.Duration { return time.Duration(s * float64(time.Se
 // TestSlowLinks lets a node miss writes, and catch up over a link that needs 1 to 30 s for them. It must be sent at most
 // about twice what it is missing. The services that store no long values only get the slow links.
 func TestSlowLinks(t *testing.T) {
-	eachSeed(t, testscale.Seeds(1, 3, 6), func(t *testing.T, r row, built node.Service, seed uint64) {
+	eachSeed(t, testscale.Size(1, 1, 3, 6), func(t *testing.T, r row, built node.Service, seed uint64) {
 		random := rand.New(rand.NewPCG(seed, 3))
 		if seed%3 != 0 { // The follower needs a snapshot. Otherwise it gets entries.
 			limits.RaftSnapshotEntries.Set(t, 8)

@@ -16,6 +16,7 @@ import (
 	"eddy/actor/node"
 	cliservice "eddy/cli/service"
 	"eddy/internal/crashmodel"
+	"eddy/internal/test/testscale"
 	"eddy/testbench/cluster/service"
 )
 
@@ -55,7 +56,8 @@ func (r row) operate(t *testing.T, s cliservice.Service, seeds int) {
 	if r.has(raft) {
 		withRecover = row{r.service, r.flags + " --recover", r.traits}.build(t, s)
 	}
-	for seed := uint64(1); seed <= uint64(seeds); seed++ {
+	for i := range uint64(seeds) {
+		seed := testscale.Offset() + 1 + i
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			o := &operator{
 				cluster: newCluster(t, seed, r, built), rng: rand.New(rand.NewPCG(seed, uint64(len(r.service+r.flags)))),

@@ -44,12 +44,13 @@ func atLimitsRuns() uint64 {
 	if *runs > 0 {
 		return *runs
 	}
-	return testscale.Seeds(20, 40, 100)
+	return testscale.Size(20, 20, 48, 300)
 }
 
 func TestRunsAtTheLimitsAreValidAndFallSilent(t *testing.T) {
 	strategies := slices.Concat(routed, fixed)
-	for seed := uint64(1); seed <= atLimitsRuns(); seed++ {
+	for i := range atLimitsRuns() {
+		seed := testscale.Offset() + 1 + i
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Log(limits.Shrink(t, seed))
 			r := rand.New(rand.NewPCG(seed, 0))
@@ -67,7 +68,8 @@ func TestRunsAtTheLimitsAreValidAndFallSilent(t *testing.T) {
 
 // Raft never falls silent, so its runs only have to be valid.
 func TestRaftAtTheLimitsIsValid(t *testing.T) {
-	for seed := uint64(1); seed <= atLimitsRuns()/4; seed++ {
+	for i := range atLimitsRuns() / 4 {
+		seed := testscale.Offset() + 1 + i
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Log(limits.Shrink(t, seed))
 			r := rand.New(rand.NewPCG(seed, 0))

@@ -31,9 +31,10 @@ const (
 func TestDrawnRunsAreValidCheapAndFallSilent(t *testing.T) {
 	count := *runs
 	if count == 0 {
-		count = testscale.Seeds(10, 20, 50)
+		count = testscale.Size(10, 10, 25, 1000)
 	}
-	for seed := uint64(1); seed <= count; seed++ {
+	for i := range count {
+		seed := testscale.Offset() + 1 + i
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { check(t, draw(seed)) })
 	}
 }
@@ -47,7 +48,7 @@ func TestSlowPeersCauseNoEndlessTransfers(t *testing.T) { check(t, draw(30)) }
 // The drawn faults end before the recovery. This loss does not, so suspicions keep being false.
 func TestIdleClusterFallsSilentDespiteSteadyLoss(t *testing.T) {
 	for _, strategy := range routed {
-		for seed := range testscale.Seeds(1, 1, 3) {
+		for seed := range testscale.Size(1, 1, 1, 3) {
 			s := scenario{strategy: strategy}
 			service, load := s.start(rand.New(rand.NewPCG(seed, 0)), false)
 			o := testbench.Defaults(workload.Workloads{load})

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/engine/guest"
 	"eddy/testbench/engine/sim"
@@ -144,6 +145,7 @@ func TestWaitingGoroutines(t *testing.T) {
 }
 
 func TestPauseModulesAddsPausesToADependency(t *testing.T) {
+	testscale.CheckOnly(t)
 	const dependency = "github.com/mattn/go-isatty"
 	files := map[string]string{"main.go": strings.NewReplacer(`"time")`, `"`+dependency+`")`, "time.Now()", "isatty.IsCygwinTerminal(0)").Replace(waiter)}
 	for _, name := range []string{"go.mod", "go.sum"} { // Eddy's own dependencies are already downloaded.

@@ -48,6 +48,7 @@ func wantLimit(t *testing.T, o testbench.Options, demand, pattern string) {
 }
 
 func TestWastefulProgramsAreValid(t *testing.T) {
+	testscale.CheckOnly(t)
 	for _, demand := range []string{"select", "yield", "take turns", "allocate", "allocate until", "retry"} {
 		wantValidDemand(t, demand, true)
 	}

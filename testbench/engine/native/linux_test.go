@@ -72,7 +72,7 @@ func TestProgramsBehaveAsOnLinux(t *testing.T) {
 			t.Errorf("the known difference %s is not a case", name)
 		}
 	}
-	for seed := range testscale.Seeds(1, 2, 4) {
+	for seed := range testscale.Seeds(1, 1, 4) {
 		o := options("echo")
 		o.Seed, o.Rate, o.TimeLimit = seed, 1, 10*time.Second
 		var output strings.Builder

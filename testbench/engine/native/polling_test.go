@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/test/testscale"
 	"eddy/workload/checker"
 )
 
@@ -49,6 +50,7 @@ func main() {
 `
 
 func TestLoopThatPollsGetsAVerdictUnlessItIsStuck(t *testing.T) {
+	testscale.CheckOnly(t)
 	p, o := loadText(t, poller), options("echo")
 	o.TimeLimit = 3 * time.Second
 	for mode, messagesMax := range map[string]int{"one": 10_000, "missing key": 10_000, "paused": 15_000, "many": 40_000, "numbered": 30_000} {

@@ -81,7 +81,7 @@ func TestSameSeedGivesTheSameMessages(t *testing.T) {
 			t.Parallel()
 			o := o
 			var before []byte
-			for seed := range testscale.Seeds(1, 1, 8) {
+			for seed := range testscale.Sweep(1, 1, 2, 8) {
 				o.Seed = seed
 				first := record(t, o, p, name)
 				if second := record(t, o, p, name); !bytes.Equal(first, second) {

@@ -6,10 +6,12 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/test/testscale"
 	"eddy/testbench/engine/native"
 )
 
 func TestOnlyProgramsWithoutSocketsFallBackToWebAssembly(t *testing.T) {
+	testscale.CheckOnly(t) // It compiles three programs to WebAssembly, without a cache.
 	for statement, accepted := range map[string]bool{
 		`println(net.ParseIP("::1") == nil)`: true,
 		`net.Listen("tcp", ":80")`:           false,

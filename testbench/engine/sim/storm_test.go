@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/workload/builtin"
 	"eddy/workload/checker"
@@ -138,6 +139,7 @@ func chatter(fields func(*received) string) func(*scripted, *received) {
 }
 
 func TestStoppedRunIsInvalidOnlyIfItsHistoryAlreadyIs(t *testing.T) {
+	testscale.CheckOnly(t)
 	for _, c := range []struct {
 		workload string
 		replies  map[string]string
@@ -157,6 +159,7 @@ func TestStoppedRunIsInvalidOnlyIfItsHistoryAlreadyIs(t *testing.T) {
 }
 
 func TestRunThatIsStoppedWithinItsBoundIsNotBlamedForItsWork(t *testing.T) {
+	testscale.CheckOnly(t)
 	replies := map[string]string{"send": `,"offset":0`, "poll": `,"msgs":{}`, "list_committed_offsets": `,"offsets":{}`}
 	out := runScripted("kafka", func(o *testbench.Options) { o.Rate = 500 }, func(n *scripted, m *received) {
 		if m.Body.Type == "note" {

@@ -147,7 +147,7 @@ type tally struct{ right, silent, wrong int }
 func (c tally) String() string { return fmt.Sprintf("%4d %6d %5d", c.right, c.silent, c.wrong) }
 
 func TestNoExplanationIsFalse(t *testing.T) {
-	runs := int(testscale.Seeds(2, 2, 8)) // failed runs for each scenario
+	runs := int(testscale.Size(2, 2, 4, 8)) // failed runs for each scenario
 	var totals [2]tally
 	table := fmt.Sprintf("\n%-54s %-20s %s\n%54s %-20s %[5]s\n", "", "with a seed", "from files", "",
 		"true silent false")
