@@ -34,8 +34,10 @@
 // edge ignores it. It first waits for 100 ms, or for up to half of the timeout if the backlog keeps growing by itself.
 //
 // A node that knows that its clients have timeouts ([Node.RejectOverload]) also limits the requests of one type that
-// are in progress, if their latency keeps rising. It replies with error 11 to a client's request that can no longer be
-// served in time. A burst may use nearly the whole timeout. After the first rejection, requests wait for at most a
+// are in progress, if they seem to wait in a queue; see [Node.MayWait]. It replies with error 11 to a client's request
+// that can no longer be served by its [Request.Deadline].
+//
+// A burst may use nearly the whole timeout. After the first rejection, requests wait for at most a
 // quarter of it, until none is waiting, and each type that finishes quickly gets its own turn. These limits apply:
 //
 //   - The edge holds 32 MiB for clients, or about 100,000 small requests. Beyond that, it rejects the oldest, unless the

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -21,9 +22,14 @@ type edge struct {
 	replies *admission.Route // leads to the request table
 	preInit preInitQueue
 
-	rejects       bool          // the node knows that its clients have timeouts
-	clientTimeout time.Duration // see Options.ClientTimeout
-	timeout       time.Duration // how long the node has for a request; set by start
+	rejects       bool                                      // the node knows that its clients have timeouts
+	clientTimeout time.Duration                             // see Options.ClientTimeout
+	waiting       []string                                  // the arguments of MayWait
+	margin        func(timeout time.Duration) time.Duration // replaces deadlineMargin unless it is nil
+
+	// setTimeouts sets these fields.
+	timeout                  time.Duration // how long the node has for a client's request
+	clientBudget, peerBudget time.Duration // the time from the reading of a message to its deadline
 
 	// The driver sets these functions. Any goroutine may call wake and replied.
 	pass    func(*delivery)       // passes a message to the ingress
@@ -64,12 +70,33 @@ func (a admitted) Admitted() any { return a.Source }
 // To pipe a long file into a node that makes this call, set EDDY_CLIENT_TIMEOUT=none. Only a [Service] may call it.
 func (n *Node) RejectOverload() { n.edge.rejects = true }
 
+// MayWait declares that requests of the given types wait on purpose, like a long poll, a barrier or the acquisition of a
+// lock. The node then never takes their latency or their timeouts for overload, and does not limit how many are in
+// progress. They still wait at the edge, and may be rejected, while the node's own actors have a backlog.
+//
+// Only a [Service] may call it, before or after it declares the routes. The service fails if a type gets no route.
+func (n *Node) MayWait(types ...string) { n.edge.waiting = append(n.edge.waiting, types...) }
+
+// configure applies the choices of a service that has returned.
+func (e *edge) configure() error {
+	e.setTimeouts()
+	for _, typ := range e.waiting {
+		r, found := e.in.node.routes[typ]
+		if !found {
+			return fmt.Errorf("MayWait names the type %q, which has no route: correct the name, or add a handler for it", typ)
+		}
+		r.edge.Exempt()
+	}
+	return nil
+}
+
 // withEdge is the option for the system of a node that receives input.
 func withEdge(s *actor.System) { kernel.SystemOf(s).ListLongMailboxes() }
 
 func newEdge(in *ingress) *edge {
 	e := &edge{in: in, sys: kernel.SystemOf(in.node.System)}
 	e.Edge, e.pass = admission.New(e), in.deliver
+	e.replied = func(admission.Reply) {} // A replay has no driver.
 	return e
 }
 
@@ -103,12 +130,8 @@ func (e *edge) receive(m *wire.Message, line []byte) (mustServe bool) {
 
 // start is called when the service has declared its routes. It offers the messages that arrived before init.
 func (e *edge) start() {
-	e.timeout = e.in.node.replyTimeout
-	if e.clientTimeout > 0 {
-		e.timeout, e.rejects = min(e.timeout, max(e.clientTimeout-replyMargin, e.clientTimeout/2)), true
-	}
-	e.rejects = e.rejects && e.clientTimeout >= 0
-	e.Start(e.timeout, e.rejects)
+	e.rejects = e.clientTimeout > 0 || e.rejects && e.clientTimeout == 0
+	e.Start(e.timeout, e.clientBudget, e.rejects)
 	for _, m := range e.preInit.messages {
 		e.current = m
 		e.offer(e.in.node.now())
@@ -195,7 +218,8 @@ func (e *edge) findSuspect(now time.Duration) kernel.Gauge {
 		e.suspect = nil
 	} else if now >= e.looksFrom {
 		e.looksFrom = now + lookInterval
-		g, open := e.sys.Longest(), e.Open()
+		g := e.sys.Longest()
+		_, open := e.Open(now)
 		if g != nil && open <= 2*g.Length() && g.Length() <= 2*open && !e.IsRoute(g.Owner()) && (e.suspect == nil || g.Length() > e.suspect.Length()) {
 			e.suspect = g
 		}

@@ -445,3 +445,36 @@ func TestSlowOutputCausesNoLateReply(t *testing.T) {
 		t.Errorf("a reply has come after the timeout: %+v", replies)
 	}
 }
+
+func TestMailboxWithinItsCapacityDelaysOnlyItsUsers(t *testing.T) {
+	r := &rig{t: t}
+	r.start(impatient, func(n *node.Node) {
+		worker := r.slow(n, "worker", 200*ms)
+		handle(n, "report", func(t *task.Task, _ int) error { return visit(t, worker) })
+		handle(n, "ping", func(*task.Task, int) error { return nil })
+	})
+	r.every(0, 30*time.Second, func() {
+		r.request("", "report")
+		r.load("ping", 50, 100*ms)
+	})
+	r.expectGoodput("report", 4.5)
+	r.expectAllServed("ping", ms)
+}
+
+func TestLongWaitsDoNotShortenTheTimeOfABurst(t *testing.T) {
+	r, o := &rig{t: t}, impatient
+	o.Actors = []string{"handlers:service-time=1ms"}
+	r.start(o, func(n *node.Node) {
+		handle(n, "get", func(t *task.Task, i int) error {
+			if i < 120 {
+				t.Sleep(4500 * ms)
+			}
+			return nil
+		})
+	})
+	r.load("get", 20, 6*time.Second)
+	for range 2000 {
+		r.request("", "get")
+	}
+	r.expectAllServed("get", 5*time.Second)
+}

@@ -3,7 +3,6 @@ package node
 import (
 	"fmt"
 	"runtime/debug"
-	"time"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 	"go.uber.org/zap"
@@ -28,10 +27,9 @@ type ingress struct {
 	rejections      output         // writes the edge's rejections
 	rejectionBodies map[string]any // their fields by text, encoded once because a rejection must be cheap
 
-	decoded      *delivery     // the decoded form of the input that is being recorded; nil in a replay
-	aged         time.Duration // see delivery; for the message that is being routed
-	fatalErr     error         // non-nil if handling the most recent line terminated the node
-	endDelivered bool          // the request table has been notified that the input has ended
+	decoded      *delivery // the decoded form of the input that is being recorded; nil in a replay
+	fatalErr     error     // non-nil if handling the most recent line terminated the node
+	endDelivered bool      // the request table has been notified that the input has ended
 }
 
 // maxLoggedUnknownTypes is the maximum number of unknown message types that are logged.
@@ -84,7 +82,6 @@ func (in *ingress) dispatch(d *delivery) {
 		in.logUnknownType(*m)
 		return
 	}
-	in.aged = d.aged
 	if err := callRoute(to, d); err != nil {
 		in.node.log.Warn("refused a request", zap.String("src", truncate(m.Src)), zap.String("type", m.Type), errorField(err), stackField(err))
 		in.node.reportReply(d.ticket, true)

@@ -78,7 +78,11 @@ func (in *ingress) startService(m wire.Message, id string, nodes *roster) error 
 	in.node.rpc, in.node.edge.replies = rpcTableRef{table}, in.node.edge.addRoute("", table)
 	in.node.anyWarning = newAnyWarning()
 	in.node.initReply = in.initOrigin(m)
-	if err := callRecovering("service", func() error { return in.service(in.node) }); err != nil {
+	err := callRecovering("service", func() error { return in.service(in.node) })
+	if err == nil {
+		err = in.node.edge.configure()
+	}
+	if err != nil {
 		where := ""
 		if panicked, ok := errors.AsType[*actor.PanicError](err); ok && panicked.Place != "" {
 			where = " at " + panicsite.Short(panicked.Place)

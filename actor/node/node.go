@@ -104,22 +104,6 @@ func (n *Node) HoldInit() (reply func()) {
 // written with the prefix field_, because those keys describe the line itself.
 func (n *Node) Log() *zap.Logger { return n.serviceLog }
 
-// AnswerWithin sets the reply timeout, which should be how long clients wait for a reply. The default is 5 s. The node
-// drops later replies, because Maelstrom stops reading from a node that writes to a closed client. Only a [Service] may
-// call it.
-//
-// The timeout is counted from when the node reads the request; without [Node.RejectOverload], from when the requests
-// before it have reached the actors. The node cannot measure how long the request spent in the pipe, for example while
-// the process was paused.
-func (n *Node) AnswerWithin(client time.Duration) { n.replyTimeout = client - replyMargin }
-
-const (
-	// clientTimeout is the timeout of Maelstrom's clients in all workloads except lin-kv.
-	clientTimeout = 5 * time.Second
-	// replyMargin is the time allowed for a reply to reach its client.
-	replyMargin = 100 * time.Millisecond
-)
-
 // Send sends a message to another node. It expects no reply and does not retry. See [wire.AppendMessage] for fields.
 // They may also be a whole body that has been received, whose type, msg_id and in_reply_to are then left out. Send
 // panics if dest is empty or the fields cannot be encoded.

@@ -100,3 +100,27 @@ func countLines(t *testing.T, path, one, other string) (count int) {
 	}
 	return count
 }
+
+func TestReplayGetsTheSameDeadlines(t *testing.T) {
+	type reply struct {
+		Deadline int64 `json:"deadline"`
+	}
+	service := func(n *Node) error {
+		type request = Request[None, reply]
+		Handle(n, "work", actor.Spawn(n, "a", func(*actor.Context[request]) actor.Actor[request] {
+			return actor.Func[request](func(_ *actor.Context[request], r request) { r.Reply(reply{int64(r.Deadline())}) })
+		}), func(r request) request { return r })
+		return nil
+	}
+	input := `{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}` + "\n" +
+		strings.Repeat(`{"src":"c1","dest":"n0","body":{"type":"work","msg_id":1}}`+"\n", 20)
+	o := Options{In: strings.NewReader(input), Out: new(bytes.Buffer), Log: zap.NewNop(), DrainFor: time.Minute}
+	o.ClientTimeout, o.Record.Dir = 4*time.Second, t.TempDir()
+	if err := Run(service, o); err != nil {
+		t.Fatal(err)
+	}
+	files, _ := filepath.Glob(filepath.Join(o.Record.Dir, "*"))
+	if result, err := runReplay(replay.Request{File: files[0]}, service); err != nil || result.Difference != "" || result.Outputs != 21 {
+		t.Errorf("the replay has the result %+v, and the error %v", result, err)
+	}
+}

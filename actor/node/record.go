@@ -54,6 +54,8 @@ type recordingNote struct {
 	DiskName string   `json:"disk_name,omitempty"`
 	Actors   []string `json:"actors,omitempty"`
 	LineMax  int      `json:"line_max,omitempty"`
+
+	ClientTimeout time.Duration `json:"client_timeout_ns,omitempty"`
 }
 
 // start runs a node's program, and records it if recording is enabled. It returns a function that passes input to the
@@ -62,7 +64,7 @@ func (o Options) start(program actor.Program, idSet <-chan struct{}, id func() s
 	if o.Record.Dir == "" {
 		return program(actor.Live()), func() {}
 	}
-	note := recordingNote{Actors: o.Actors, LineMax: o.LineMax}
+	note := recordingNote{Actors: o.Actors, LineMax: o.LineMax, ClientTimeout: o.ClientTimeout}
 	if o.Disk != nil {
 		note.Disk, note.DiskName = true, o.Disk.Name()
 	}

@@ -131,7 +131,7 @@ func newReplayedNode(request replay.Request, service Service, trace TraceOptions
 		_ = json.Unmarshal(r.replay.Note(), &note) // Without a note, all options have their defaults.
 		r.sys = actor.NewSystem("node", on, actor.WithObserver(nil), overridesOption(note.Actors, nil, false), tracer.systemOption())
 		in := newIngress(r.sys, zap.NewNop(), replayedOutput{tracer.newSendTracer(), r.replay.Elapsed}, service, &Reader{}, tracer)
-		in.node.lineMax = note.LineMax
+		in.node.lineMax, in.node.edge.clientTimeout = note.LineMax, note.ClientTimeout
 		in.node.now, in.node.recorded = r.replay.Elapsed, true
 		if note.Disk {
 			in.node.disk = recordedDisk{scope: r.sys, name: note.DiskName}

@@ -32,6 +32,7 @@ type origin struct {
 	id         int64            // msg_id of the request
 	wantsReply bool             // the sender waits for a reply
 	arrived    time.Duration    // the time from which the sender's timeout is counted
+	deadline   time.Duration    // see Request.Deadline
 	ticket     admission.Ticket // zero unless the edge counts the request
 	source     *actor.Source    // cause of the reply, for the trace; nil if the node is not traced
 }
@@ -169,7 +170,8 @@ func Handle[Q, R, M any](n *Node, typ string, to actor.Ref[M], wrap func(Request
 			n.warnOfSpelling(typ, untaggedFields(reflect.TypeFor[Q]()), m.Body)
 		}
 		r := Request[Q, R]{From: m.Src, origin: origin{
-			node: n, from: m.Src, typ: replyType, id: m.MsgID, wantsReply: wantsReply(*m), arrived: arrived, ticket: d.ticket,
+			node: n, from: m.Src, typ: replyType, id: m.MsgID, wantsReply: wantsReply(*m),
+			arrived: arrived, deadline: n.deadlineOf(d), ticket: d.ticket,
 		}}
 		if !isNone {
 			if err := shape.Unmarshal(m.Body, &r.Body); err != nil {

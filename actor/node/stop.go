@@ -35,7 +35,8 @@ func (s *orderlyStop) step() (done bool) {
 	n := s.in.node
 	n.edge.Close()
 	n.edge.wake()
-	isBusy, isLate := n.edge.Open() > 0, n.now() >= s.deadline
+	open, _ := n.edge.Open(n.now())
+	isBusy, isLate := open > 0, n.now() >= s.deadline
 	if s.in.handOver.send == nil {
 		return !isBusy || isLate
 	}

@@ -10,6 +10,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/internal/kernel"
+	"eddy/actor/node/internal/admission"
 	"eddy/actor/node/internal/handlers"
 	"eddy/actor/node/wire"
 )
@@ -162,6 +163,7 @@ func (t *requestTable) handleReply(c *actor.Context[rpcMessage], msgID int64, r 
 	call := t.outstanding[msgID]
 	if call == nil || call.dest != r.from {
 		t.countLate(msgID, r)
+		t.node.edge.replied(admission.Reply{At: t.node.now()})
 		return
 	}
 	t.remove(msgID)

@@ -26,6 +26,9 @@ func Call[M, A any](t *Task, to actor.Ref[M], build func(actor.Reply[A]) M) (A, 
 	return value, result.Err
 }
 
+// callGrace is how long after the deadline of a task its calls expire, so that the task is terminated first.
+const callGrace = 100 * time.Millisecond
+
 // limit returns the timeout of a request, which is fallback unless timeout is positive. In any case the request expires
 // soon after its task, so that it is neither kept nor retransmitted for longer.
 func (s *strand) limit(timeout, fallback time.Duration) time.Duration {
@@ -33,7 +36,7 @@ func (s *strand) limit(timeout, fallback time.Duration) time.Duration {
 		timeout = fallback
 	}
 	if t := s.task; t.deadline != never {
-		return min(timeout, max(t.deadline-t.Elapsed(), 0)+deadlineMargin)
+		return min(timeout, max(t.deadline-t.Elapsed(), 0)+callGrace)
 	}
 	return timeout
 }

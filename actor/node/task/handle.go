@@ -3,7 +3,6 @@ package task
 import (
 	"errors"
 	"math/bits"
-	"time"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 	"go.uber.org/zap"
@@ -21,8 +20,6 @@ const (
 	maxWaiting = 10_000
 	// mailboxCapacity is the capacity of the actor that runs the handlers.
 	mailboxCapacity = 256
-	// deadlineMargin is how long before the node would drop a reply the handler is terminated.
-	deadlineMargin = 100 * time.Millisecond
 )
 
 // Handle calls handler in a new [Task] for each message of type typ, and replies with its result. The fields of the
@@ -35,7 +32,7 @@ const (
 //   - The handler returns a [*node.Error], which keeps its code. Most codes promise that the request had no effect (see
 //     [node.Definite]), so a handler that has already changed something must not pass such an error on.
 //   - The handler returns [actor.ErrTimeout], or is still waiting at its deadline: code 0. The deadline is 200 ms before
-//     a client's timeout (see [node.Node.AnswerWithin]), also for messages from other nodes.
+//     a client's timeout (see [node.Request.Deadline]), also for messages from other nodes.
 //   - The handler returns any other error, panics, or is waiting when the node stops: code 13. A panic is logged, and
 //     does not affect other requests.
 //   - 10,000 handlers of this type are already waiting: code 11. The handler is not called.
@@ -49,7 +46,7 @@ func Handle[Q, R any](n *node.Node, typ string, handler func(t *Task, request Q)
 	}
 	k := newKind(typ)
 	node.Handle(n, typ, handlersOf(n), func(r node.Request[Q, R]) message {
-		return &request[Q, R]{Request: r, handler: handler, kind: k, deadline: deadlineOf(n)}
+		return &request[Q, R]{Request: r, handler: handler, kind: k}
 	})
 }
 
@@ -67,18 +64,11 @@ func handlersOf(n *node.Node) actor.Ref[message] {
 	return (*slot).(actor.Ref[message])
 }
 
-// deadlineOf returns the deadline of a request that the node is routing.
-func deadlineOf(n *node.Node) time.Duration {
-	now := n.Elapsed()
-	return now + min(handlers.TimeLeft(n), never-now) - deadlineMargin
-}
-
 // request is the message that starts a handler, and the job of its task.
 type request[Q, R any] struct {
 	node.Request[Q, R]
-	handler  func(*Task, Q) (R, error)
-	kind     *kind         `eddy:"-"`
-	deadline time.Duration `eddy:"-"`
+	handler func(*Task, Q) (R, error)
+	kind    *kind `eddy:"-"`
 }
 
 func (r *request[Q, R]) handle(h *host) {
@@ -86,7 +76,7 @@ func (r *request[Q, R]) handle(h *host) {
 		r.Fail(h.reject(r.kind))
 		return
 	}
-	h.start(&Task{job: r, kind: r.kind, from: r.From, deadline: r.deadline})
+	h.start(&Task{job: r, kind: r.kind, from: r.From, deadline: r.Deadline()})
 }
 
 func (r *request[Q, R]) body() any { return &r.Body }

@@ -3,6 +3,7 @@
 package overload
 
 import (
+	"strconv"
 	"strings"
 	"time"
 )
@@ -41,7 +42,8 @@ func (c Cause) String() string {
 func (c Cause) Remedy() string {
 	switch {
 	case c.Type != "":
-		return "lower the load, or speed up the peer, store or actor that these requests wait for; eddy trace --slowest shows which"
+		return "lower the load, or speed up the peer, store or actor that these requests wait for; eddy trace --slowest shows which. " +
+			"If they wait on purpose, declare that with n.MayWait(" + strconv.Quote(c.Type) + ")"
 	case c.Actor == "stdout":
 		return "lower the load, send fewer or smaller messages, or read the node's output faster"
 	}

@@ -49,14 +49,13 @@ const (
 	// maxSlowedBytes replaces MaxBytes at an edge that does not reject. It reads ahead only to find replies and peers'
 	// messages.
 	maxSlowedBytes = 1 << 20
-	// deadlineMargin is how long before the timeout a request should be finished.
-	deadlineMargin = 100 * time.Millisecond
 )
 
 // Edge holds the messages that a node has read, until its actors have room for them.
 type Edge struct {
 	node    Node
 	timeout time.Duration // how long the node has for a client's request
+	budget  time.Duration // see clock
 	rejects bool
 	closed  bool
 
@@ -69,12 +68,12 @@ type Edge struct {
 	turns          []*lane // the result of clientsInTurn
 	senders        map[string]sender
 	length         int           // number of waiting messages
-	slowAt         time.Duration // when a reply last came late in its request's time, or 0
+	slowAt         time.Duration // when requests last were limited, rejected or about to time out, or 0
 	sharedHeldAt   time.Duration // when a shared queue last held up a message, or 0
 	heardAt        time.Duration // when a reply or a peer's message was last read, or 0
 	stalledAt      time.Duration // since when the node has not been reading its clients' requests as they come, or 0
 	clientBytes    int
-	standing       bool // a request has been rejected since no client was last waiting
+	standing       bool // a gate has caused a rejection since no client was last waiting
 	serial         uint64
 	slowServedAt   uint64   // like lane.servedAt, for all slow types of request
 	admitted       [2]int64 // number of admitted messages from clients and from peers
@@ -92,10 +91,10 @@ type sender struct {
 
 // Route is a type of message that leads to one mailbox.
 type Route struct {
+	progress
 	typ     string
 	index   int
 	mailbox *mailbox
-	window  window
 	lane    *lane // for requests from clients
 }
 
@@ -124,22 +123,40 @@ func (e *Edge) AddRoute(typ string, queue any) *Route {
 	return r
 }
 
+// Exempt removes the window of a route.
+func (r *Route) Exempt() { r.window.state = exempt }
+
 // IsRoute reports whether clients' messages have been admitted to a queue.
 func (e *Edge) IsRoute(queue any) bool {
 	return e.mailboxes[queue] != nil && e.mailboxes[queue].admitted[fromClient] > 0
 }
 
 // Start must be called once, after the last call of AddRoute and before the first message. timeout is how long the node
-// has for a client's request, and rejects says whether it knows that its clients have such a timeout.
-func (e *Edge) Start(timeout time.Duration, rejects bool) {
+// has for a client's request, and budget is the part of it before the request's deadline. rejects says whether the node
+// knows that its clients have such a timeout.
+func (e *Edge) Start(timeout, budget time.Duration, rejects bool) {
 	const longest = 24 * time.Hour // keeps the arithmetic on times from overflowing
 	e.timeout, e.rejects = min(max(timeout, time.Millisecond), longest), rejects
+	e.budget = min(budget, e.timeout)
 	for _, r := range e.routes {
 		if rejects {
 			r.lane, r.mailbox.gates.clients.hasDeadline = &lane{}, true
 			e.clients = append(e.clients, r.lane)
 		}
 	}
+}
+
+// clock holds what gates and windows need to know about the edge at one moment.
+type clock struct {
+	now      time.Duration
+	timeout  time.Duration // how long the node has for a request
+	admitted int64         // the number of messages that have passed the gate
+	budget   time.Duration // the time from the reading of a request to its deadline
+	isAlone  bool          // no peer or store has sent a message within the timeout
+}
+
+func (e *Edge) clock(now time.Duration, admitted int64) clock {
+	return clock{now, e.timeout, admitted, e.budget, e.heardAt == 0 || now-e.heardAt >= e.timeout}
 }
 
 // Close makes the edge reject all requests of clients, including those that are waiting.
@@ -260,7 +277,7 @@ func (e *Edge) Next(m *Message, now time.Duration) (Decision, Cause) {
 		return Admit, Cause{}
 	}
 	if l := e.expired(now); l != nil {
-		l.rejecting, e.standing = true, true
+		l.rejecting, e.standing, e.slowAt = true, e.standing || l.cause.Type == "", now
 		l.waiting.pop(m)
 		e.count(l, m, -1)
 		if e.closed {
@@ -295,14 +312,14 @@ func (e *Edge) clientsInTurn(now time.Duration) []*lane {
 		if !takeTurns {
 			return byArrival
 		}
-		return cmp.Or(cmp.Compare(*e.lastTurn(a), *e.lastTurn(b)), cmp.Compare(e.expiry(x), e.expiry(y)), byArrival)
+		return cmp.Or(cmp.Compare(*e.lastTurn(a), *e.lastTurn(b)), cmp.Compare(e.expiry(a, x), e.expiry(b, y)), byArrival)
 	})
 	return lanes
 }
 
 // lastTurn returns the variable that says when a lane that has messages last had its turn.
 func (e *Edge) lastTurn(l *lane) *uint64 {
-	if r := l.first().Route; r != nil && r.window.expectedLatency() > e.timeout/64 {
+	if r := l.first().Route; r != nil && r.expectedLatency(e.timeout) > e.timeout/64 {
 		return &e.slowServedAt
 	}
 	return &l.servedAt
@@ -333,7 +350,7 @@ func (e *Edge) expired(now time.Duration) *lane {
 	var largest *lane
 	switch {
 	case e.clientBytes <= MaxBytes:
-	case e.standing || e.heardAt > 0 && now-e.heardAt < e.timeout:
+	case e.standing || !e.clock(now, 0).isAlone:
 		largest = slices.MaxFunc(e.clients, func(a, b *lane) int { return a.bytes - b.bytes })
 	case e.stalledAt == 0: // Nothing has to overtake the rest of a large burst, so it can wait in the pipe.
 		e.stalledAt = max(now, 1)
@@ -341,7 +358,7 @@ func (e *Edge) expired(now time.Duration) *lane {
 	for _, l := range e.clients {
 		for l.waiting.length > 0 {
 			m := l.waiting.first()
-			if expiry := e.expiry(m); !e.closed && now <= expiry && (l != largest || l.waiting.length+l.overdue.length == 1) {
+			if expiry := e.expiry(l, m); !e.closed && now <= expiry && (l != largest || l.waiting.length+l.overdue.length == 1) {
 				e.retry = min(e.retry, expiry+1)
 				break
 			}
@@ -358,12 +375,12 @@ func (e *Edge) expired(now time.Duration) *lane {
 
 // expiry returns until when a client's request may wait. A burst may use the whole timeout, but a standing queue only adds
 // latency.
-func (e *Edge) expiry(m *Message) time.Duration {
-	wait := e.timeout - deadlineMargin
+func (e *Edge) expiry(l *lane, m *Message) time.Duration {
+	wait := e.budget
 	if m.Route != nil {
-		wait -= m.Route.window.expectedLatency() * 17 / 16
+		wait -= m.Route.expectedLatency(e.timeout) * 17 / 16
 	}
-	if e.standing {
+	if e.standing || l.rejecting {
 		wait = min(wait, e.timeout/4)
 	}
 	return m.Read + max(wait, e.timeout/16)
@@ -380,7 +397,7 @@ func (e *Edge) passes(l *lane, m *Message, now time.Duration) bool {
 		return false
 	}
 	b, from := e.node.Mailbox(r.mailbox.queue), e.classOf(l)
-	c := clock{now, e.timeout, r.mailbox.admitted[from]}
+	c := e.clock(now, r.mailbox.admitted[from])
 	limit := e.limitOf(r.mailbox, b, from, c)
 	if b.Full || b.Length >= limit {
 		e.node.Watch(b)
@@ -394,13 +411,14 @@ func (e *Edge) passes(l *lane, m *Message, now time.Duration) bool {
 	if ok, retry := r.mailbox.gates.passes(from, b, limit, c); !ok {
 		return hold(Cause{Actor: b.Actor}, retry)
 	}
-	if q, retry := e.closedQueue(from, now); q != nil {
+	if q, retry := e.closedQueue(from, r, now); q != nil {
 		e.sharedHeldAt = now
 		return hold(Cause{Actor: q.Actor}, retry)
 	}
 	if e.hasTicket(from, m) {
-		if ok, retry := r.window.passes(c, l.rejecting); !ok {
-			return hold(Cause{Type: r.typ, Open: r.window.open}, retry)
+		if ok, retry := r.passes(c, l.rejecting, e.standing); !ok {
+			e.slowAt = now
+			return hold(Cause{Type: r.typ, Open: r.open}, retry)
 		}
 	}
 	return true
@@ -421,13 +439,13 @@ func (e *Edge) hasTicket(from int, m *Message) bool {
 func (e *Edge) limitOf(box *mailbox, b *Backlog, from int, c clock) int {
 	switch {
 	case from == fromPeer && e.rejects: // Half of a large mailbox remains for the messages of other actors.
-		return max(b.Capacity/2, box.gates.clients.room+peerRoom, MinRoom+peerRoom)
+		return max(b.Capacity/2, box.gates.meter.room+peerRoom, MinRoom+peerRoom)
 	case from == fromPeer:
 		return b.Capacity + peerRoom
 	case e.rejects:
-		limit := box.gates.clients.shortLimit(b, c)
+		limit := box.gates.meter.shortLimit(b, c)
 		if e.sharedHeldAt > 0 && c.now-e.sharedHeldAt < initialPatience { // What waits here will add to that backlog.
-			limit = min(limit, max(box.gates.clients.room, 2*minSlowRoom))
+			limit = min(limit, max(box.gates.meter.room, 2*minSlowRoom))
 		}
 		return limit
 	}
@@ -440,35 +458,50 @@ func (e *Edge) admit(l *lane, m *Message, now time.Duration) {
 		e.admitted[from]++
 		r.mailbox.admitted[from]++
 		if e.hasTicket(from, m) {
-			m.Ticket = r.window.admit(r.index, now)
+			m.Ticket = r.admit(r.index, m.Since, e.clock(now, 0))
 		}
 	}
 }
 
-// Replied tells the edge about the reply to a request with a ticket.
-func (e *Edge) Replied(r Reply) {
-	if r.At-r.Ticket.admitted > e.timeout/4 {
-		e.slowAt = r.At
+// Replied tells the edge about a reply.
+func (e *Edge) Replied(reply Reply) {
+	c, t := e.clock(reply.At, 0), reply.Ticket
+	if t == (Ticket{}) {
+		for _, r := range e.routes {
+			r.advance(c)
+			r.current.late++
+		}
+		return
 	}
-	e.routes[r.Ticket.route-1].window.replied(r, clock{now: r.At, timeout: e.timeout})
+	r, latency := e.routes[t.route-1], reply.At-t.admitted
+	// If the request has waited in a queue, the next one will take longer in proportion to those in progress.
+	next := latency / time.Duration(t.open) * time.Duration(r.open)
+	if r.window.state != exempt && latency > e.timeout/4 && (max(latency, next) >= e.budget || e.IsSlow(reply.At)) {
+		e.slowAt = reply.At
+	}
+	r.replied(reply, c)
 }
 
-// IsSlow reports whether requests have recently been slow or rejected.
-func (e *Edge) IsSlow(now time.Duration) bool {
-	return e.standing || e.slowAt > 0 && now-e.slowAt < e.timeout
-}
+// IsSlow reports whether requests have recently been limited, rejected or about to time out.
+func (e *Edge) IsSlow(now time.Duration) bool { return e.slowAt > 0 && now-e.slowAt < e.timeout }
 
-// Open returns the number of requests with a ticket that are in progress.
-func (e *Edge) Open() (open int) {
+// Open returns the number of clients' requests that are in progress and have not timed out, and how many of those do not
+// wait on purpose.
+func (e *Edge) Open(now time.Duration) (all, working int) {
 	for _, r := range e.routes {
-		open += r.window.open
+		if r.advance(e.clock(now, 0)); now > r.expires {
+			continue
+		}
+		if all += r.open; r.window.state != exempt {
+			working += r.open
+		}
 	}
-	return open
+	return all, working
 }
 
 // ForgetRequests must be called if some replies could not be passed to Replied.
 func (e *Edge) ForgetRequests() {
 	for _, r := range e.routes {
-		r.window.open, r.window.cohorts = 0, [epochs]int{}
+		r.open, r.cohorts = 0, [epochs]int{}
 	}
 }

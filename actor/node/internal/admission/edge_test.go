@@ -27,7 +27,7 @@ func newFixture(rejects bool) *fixture {
 	node := fakeNode{"a": {Actor: "a", Length: 2, Capacity: 1, Full: true}, "rpc": {Actor: "rpc", Capacity: 1}}
 	f := &fixture{Edge: New(node), box: node["a"]}
 	f.work, f.replies = f.AddRoute("work", "a"), f.AddRoute("", "rpc")
-	f.Start(5*time.Second, rejects)
+	f.Start(5*time.Second, 4900*time.Millisecond, rejects)
 	return f
 }
 
@@ -150,7 +150,7 @@ func TestOnlyQuickTypesOfRequestGetTheirOwnTurn(t *testing.T) {
 		box := &Backlog{Actor: "a", Capacity: 100}
 		f := &fixture{Edge: New(fakeNode{"a": box}), box: box}
 		frequent, rare := f.AddRoute("frequent", "a"), f.AddRoute("rare", "a")
-		f.Start(5*time.Second, true)
+		f.Start(5*time.Second, 4900*time.Millisecond, true)
 		offer := func(r *Route, now time.Duration) *Message {
 			client := fmt.Sprint("c", f.Len())
 			m := &Message{Message: wire.Message{Src: client, Type: r.typ, HasMsgID: true}, Route: r, Read: now}

@@ -19,13 +19,6 @@ type Backlog struct {
 }
 
 const (
-	// MinRoom is the length that a queue may have unless its actor is very slow. With shorter queues, services that
-	// handle their messages in batches would lose throughput.
-	MinRoom = 32
-	// minSlowRoom is the length that any queue may have.
-	minSlowRoom = 2
-	// roomPeriod is how much work a queue may hold if that is more than MinRoom messages.
-	roomPeriod = 10 * time.Millisecond
 	// peerRoom is how much longer a queue may be for a peer's message than for a client's.
 	peerRoom = 32
 
@@ -43,18 +36,19 @@ const (
 // gates holds the two gates of a queue.
 type gates struct {
 	clients, peers gate
+	meter          meter         // for the messages of clients
 	heldPeersAt    time.Duration // when the queue last held up a peer's message
 }
 
 // passes is [gate.passes] for a message from a client or from a peer.
 func (g *gates) passes(from int, b *Backlog, limit int, c clock) (ok bool, retry time.Duration) {
 	if from == fromClient {
-		if g.clients.closed && g.heldPeersAt > g.clients.closedAt { // What peers add is not background work.
+		if g.clients.isClosed() && g.heldPeersAt > g.clients.closedAt { // What peers add is not background work.
 			g.clients.restartWait(g.heldPeersAt)
 		}
 		return g.clients.passes(b, limit, c)
 	}
-	if ok, retry = g.peers.passes(b, max(limit, g.clients.trial.ceiling+peerRoom), c); g.peers.closed {
+	if ok, retry = g.peers.passes(b, max(limit, g.clients.trial.ceiling+peerRoom), c); g.peers.isClosed() {
 		g.heldPeersAt = c.now
 	}
 	return ok, retry
@@ -69,30 +63,30 @@ type gate struct {
 	direct      bool // admitted messages enter the queue immediately, so the gate needs no pace
 	hasDeadline bool // they must also get through it well within their timeout
 
-	heldAt    time.Duration // when the gate or its pace last held up a message
-	closed    bool
-	closedAt  time.Duration // when the current wait began
-	peak      int           // the largest length during that wait
-	midway    Backlog       // a reading from the middle of that wait, if hasMidway is set
-	hasMidway bool
-	patience  time.Duration // zero means initialPatience
+	state    gateState
+	heldAt   time.Duration // when the gate or its pace last held up a message
+	closedAt time.Duration // when the current wait began
+	peak     int           // the largest length during that wait
+	midway   Backlog       // the reading with which the state measuring began
+	patience time.Duration // zero means initialPatience
 
 	trial        trial
+	overshoot    overshoot
 	pace         pace
-	isPaced      bool          // the gate reopens with a pace
 	lag          time.Duration // an estimate of how long admitted messages take to reach the queue
 	older, newer tally         // begin when the gate reopens; the older one gives the rate of the next pace
-
-	overshoot int // the peak of the last wait in which the queue kept growing
-	repeats   int // how often in a row that peak has not risen
-	tolerated int // replaces the limit while the peaks seem to come from background work
-	doubts    int // how many repeats that takes; it rises whenever the queue exceeds such a limit
-
-	room         int      // the number of messages that the queue takes in a roomPeriod
-	rate         tally    // begins when room is computed
-	recent       [2]tally // begin an eighth of the timeout apart, the older one first
-	recentLength [2]int   // the length of the queue at those times
 }
+
+// gateState is the state of a gate. docs/decisions/admission.md has the transitions and their reasons.
+type gateState uint8
+
+const (
+	flowing   gateState = iota // the queue is short, or a trial tolerates it
+	settling                   // in the first half of a wait, earlier input may still be reaching the queue
+	measuring                  // in the second half, whatever reaches the queue is background work
+)
+
+func (g *gate) isClosed() bool { return g.state != flowing }
 
 // trial is the state of a gate that tolerates a backlog. The zero value means that there is no trial.
 type trial struct {
@@ -104,57 +98,29 @@ type trial struct {
 	persistent bool
 }
 
-// tally is the beginning of a span of time in which admitted messages are counted.
-type tally struct {
-	began    time.Duration
-	admitted int64
-	valid    bool
-}
-
-// per returns the number of messages that were admitted in a period, on average.
-func (t tally) per(period time.Duration, c clock) int64 {
-	return (c.admitted - t.admitted) * int64(period) / int64(max(c.now-t.began, 1))
-}
-
-// clock holds the time, and the number of messages that have passed a gate.
-type clock struct {
-	now      time.Duration
-	timeout  time.Duration // how long the node has for a request
-	admitted int64
-}
-
-func (c clock) tally() tally { return tally{c.now, c.admitted, true} }
-
-// shortLimit returns a limit for the queue that keeps its delay short. It is below MinRoom until the queue has shown
-// that it takes that many messages in a quarter of the timeout.
-func (g *gate) shortLimit(b *Backlog, c clock) int {
-	if c.now-g.rate.began >= roomPeriod {
-		g.room, g.rate = int(g.rate.per(roomPeriod, c)), c.tally()
-	}
-	if span := c.timeout / 8; c.now-g.recent[1].began >= 2*span {
-		g.recent = [2]tally{c.tally(), c.tally()}
-		g.recentLength = [2]int{b.Length, b.Length}
-	} else if c.now-g.recent[1].began >= span {
-		g.recent = [2]tally{g.recent[1], c.tally()}
-		g.recentLength = [2]int{g.recentLength[1], b.Length}
-	}
-	taken := int(min(c.admitted-g.recent[0].admitted, 1<<30)) + g.recentLength[0] - b.Length
-	return min(max(g.room, min(taken+minSlowRoom, MinRoom)), b.Capacity)
+// overshoot describes the waits in which a queue has grown far beyond its limit. Such a queue either gets the effects of
+// the input late, or has periodic background work. In the second case, its peak does not rise.
+type overshoot struct {
+	peak      int  // the largest length in the last such wait
+	isRising  bool // a peak has exceeded the previous one, so the gate reopens with a pace
+	repeats   int  // how often in a row the peak has not risen
+	tolerated int  // replaces the limit while the peaks seem to come from background work
+	doubts    int  // how many repeats that takes; it rises whenever the queue exceeds such a limit
 }
 
 // passes reports whether a message may enter, given the length at which the gate normally closes. If not, it returns
 // when to ask again even if the queue has not changed.
 func (g *gate) passes(b *Backlog, limit int, c clock) (ok bool, retry time.Duration) {
-	if b.Length < limit && !g.closed && g.trial.ceiling == 0 && g.pace.quota == 0 && g.patience == 0 {
+	if b.Length < limit && !g.isClosed() && g.trial.ceiling == 0 && g.pace.quota == 0 && g.patience == 0 {
 		return true, 0
 	}
-	if c.now-g.heldAt > c.timeout/2 && !g.closed && b.Length <= max(limit, g.trial.began/2) {
+	if c.now-g.heldAt > c.timeout/2 && !g.isClosed() && b.Length <= max(limit, g.trial.began/2) {
 		g.patience = 0 // The input has flowed freely for long, so it is not what has filled the queue.
 	}
-	if g.tolerated > 0 && b.Length >= g.tolerated {
-		g.tolerated, g.repeats, g.doubts = 0, 0, 2*g.doubts+1
+	if o := &g.overshoot; o.tolerated > 0 && b.Length >= o.tolerated {
+		o.tolerated, o.repeats, o.doubts = 0, 0, 2*o.doubts+1
 	}
-	limit = max(limit, g.tolerated)
+	limit = max(limit, g.overshoot.tolerated)
 	g.followTrial(b.Length, limit)
 	if ok, retry = g.decide(b, limit, c); !ok {
 		g.heldAt = c.now
@@ -164,13 +130,13 @@ func (g *gate) passes(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 
 func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Duration) {
 	if b.Length < max(limit, g.trial.ceiling) {
-		if g.closed {
+		if g.isClosed() {
 			g.reopen(limit, c)
 		}
 		return g.pace.allows(c.now, c.admitted)
 	}
-	if !g.closed {
-		g.closed, g.peak = true, 0
+	if !g.isClosed() {
+		g.peak = 0
 		g.restartWait(c.now)
 		if g.trial.persistent {
 			g.trial.ceiling-- // If the backlog was temporary, admitted messages would otherwise keep it up for ever.
@@ -181,20 +147,19 @@ func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 		if end := g.closedAt + initialPatience; c.now < end {
 			return false, end
 		}
-		g.closed, t.ceiling = false, b.Length+t.slack
+		g.state, t.ceiling = flowing, b.Length+t.slack
 		return true, 0
 	}
 	patience := max(g.patience, initialPatience)
-	if !g.hasMidway {
+	if g.state == settling {
 		if middle := g.closedAt + patience/2; c.now < middle {
 			return false, middle
 		}
-		g.midway, g.hasMidway = *b, true
+		g.midway, g.state = *b, measuring
 	}
 	if end := g.closedAt + patience; c.now < end {
 		return false, end
 	}
-	// What arrives in the first half of the wait may still be the effect of earlier input.
 	taken := b.Taken - g.midway.Taken
 	refilled := taken + b.Length - g.midway.Length
 	isTooSlow := time.Duration(b.Length)*patience/2 > time.Duration(taken)*c.timeout/8
@@ -213,7 +178,7 @@ func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 	return true, 0
 }
 
-func (g *gate) restartWait(now time.Duration) { g.closedAt, g.hasMidway = now, false }
+func (g *gate) restartWait(now time.Duration) { g.closedAt, g.state = now, settling }
 
 // beginTrial opens a gate whose patience has run out. refilled is the number of entries that have arrived by themselves.
 func (g *gate) beginTrial(b *Backlog, refilled int, patience time.Duration, c clock) {
@@ -221,7 +186,7 @@ func (g *gate) beginTrial(b *Backlog, refilled int, patience time.Duration, c cl
 	if patience >= growthPatience { // The backlog may be growing by itself. Check that again after several such waits.
 		slack = max(slack, 16*(b.Length-g.midway.Length))
 	}
-	g.closed, g.trial = false, trial{began: b.Length, ceiling: b.Length + slack, slack: slack, persistent: refilled > 0}
+	g.state, g.trial = flowing, trial{began: b.Length, ceiling: b.Length + slack, slack: slack, persistent: refilled > 0}
 	g.patience = 2 * patience
 	if g.trial.persistent { // A backlog that keeps growing by itself must not make requests miss their timeouts.
 		g.patience = min(g.patience, max(c.timeout/2, growthPatience))
@@ -246,31 +211,31 @@ func (g *gate) followTrial(length, limit int) {
 	}
 }
 
-// noteOvershoot is called at the end of a wait. A queue that has grown far beyond its limit either gets the effects of
-// the input late, or has periodic background work. In the second case, the peak does not rise.
+// noteOvershoot is called at the end of a wait.
 func (g *gate) noteOvershoot(limit int) {
 	if g.direct || g.peak <= max(limit, g.trial.ceiling)+2*MinRoom {
 		return
 	}
-	if g.repeats++; g.peak > g.overshoot*5/4 {
-		g.repeats, g.isPaced = 0, g.isPaced || g.overshoot > 0
-	} else if g.repeats > g.doubts && g.peak > g.overshoot*3/4 {
-		g.tolerated = max(g.peak, g.overshoot) * 5 / 4
+	o := &g.overshoot
+	if o.repeats++; g.peak > o.peak*5/4 {
+		o.repeats, o.isRising = 0, o.isRising || o.peak > 0
+	} else if o.repeats > o.doubts && g.peak > o.peak*3/4 {
+		o.tolerated = max(g.peak, o.peak) * 5 / 4
 	}
-	g.overshoot = g.peak
+	o.peak = g.peak
 }
 
 // reopen opens a gate whose queue has become short. If the queue overshoots more and more after the gate has
 // closed, the input resumes at the rate that the queue has recently served.
 func (g *gate) reopen(limit int, c clock) {
-	g.closed = false
+	g.state = flowing
 	if g.direct {
 		return
 	}
 	// A wait lasts at least as long as messages take to reach the queue.
 	g.lag = max(g.lag, min(c.now-g.closedAt, c.timeout/4), minPacePeriod)
 	g.noteOvershoot(limit)
-	if g.isPaced && g.older.valid {
+	if g.overshoot.isRising && g.older.valid {
 		quota := g.older.per(g.lag, c)*9/8 + 1
 		g.pace = pace{began: c.now, period: g.lag, quota: quota, admitted: c.admitted}
 	}

@@ -45,23 +45,23 @@ func (s *sharedQueues) update(long []Backlog, now, memory time.Duration) {
 
 // closedQueue returns the longest shared queue that holds up messages from clients or from peers, or nil. It asks all
 // gates, so that their waits run concurrently.
-func (e *Edge) closedQueue(from int, now time.Duration) (closed *sharedQueue, retry time.Duration) {
+func (e *Edge) closedQueue(from int, r *Route, now time.Duration) (closed *sharedQueue, retry time.Duration) {
 	long := e.node.Shared(now)
 	if len(long) == 0 && len(e.shared.all) == 0 {
 		return nil, 0
 	}
 	e.shared.update(long, now, 2*e.timeout)
-	c := clock{now, e.timeout, e.admitted[from]}
+	c := e.clock(now, e.admitted[from])
 	retry = Never
 	for _, q := range e.shared.all {
-		if (q.IsOutput || q.IsSuspect) && from == fromPeer {
+		if (q.IsOutput || q.IsSuspect) && from == fromPeer || q.IsSuspect && (r.window.state == exempt || r.isQuick(c)) {
 			continue
 		}
 		limit := q.Capacity
 		if q.IsOutput {
-			limit = max(q.gates.clients.shortLimit(&q.Backlog, c), MinRoom)
+			limit = max(q.gates.meter.shortLimit(&q.Backlog, c), MinRoom)
 		} else if q.IsSuspect {
-			limit = q.gates.clients.shortLimit(&q.Backlog, c)
+			limit = q.gates.meter.shortLimit(&q.Backlog, c)
 		}
 		if from == fromPeer {
 			limit += peerRoom

@@ -4,7 +4,6 @@ package handlers
 
 import (
 	"fmt"
-	"time"
 
 	"eddy/actor"
 )
@@ -19,8 +18,6 @@ type Closed struct{}
 var (
 	// Slot returns the variable in which a *node.Node keeps the Ref of the actor that runs its handlers.
 	Slot func(node any) *any
-	// TimeLeft returns the time until a *node.Node would drop the reply to the request that it is routing.
-	TimeLeft func(node any) time.Duration
 	// Store returns the name of the service that a node.KV calls.
 	Store func(kv any) string
 )

@@ -1,0 +1,73 @@
+package node
+
+import (
+	"time"
+
+	"eddy/actor/internal/kernel"
+	"eddy/actor/node/wire"
+	"eddy/internal/deadline"
+)
+
+const (
+	// clientTimeout is the timeout of Maelstrom's clients in all workloads except lin-kv.
+	clientTimeout = 5 * time.Second
+	// replyMargin is the time allowed for a reply to reach its client.
+	replyMargin = 100 * time.Millisecond
+	// deadlineMargin is how long before the sender's timeout a request has its deadline, unless the service is one of
+	// Eddy's; see [deadline.Margin].
+	deadlineMargin = 200 * time.Millisecond
+)
+
+func init() {
+	deadline.AllowFor = func(n any, latency time.Duration) {
+		n.(*Node).edge.margin = func(timeout time.Duration) time.Duration { return deadline.Margin(timeout, latency) }
+	}
+}
+
+// AnswerWithin sets the reply timeout, which should be how long clients wait for a reply. The default is 5 s. The node
+// drops later replies, because Maelstrom stops reading from a node that writes to a closed client. Only a [Service] may
+// call it.
+//
+// The timeout is counted from when the node reads the request; without [Node.RejectOverload], from when the requests
+// before it have reached the actors. The node cannot measure how long the request spent in the pipe, for example while
+// the process was paused, or behind a peer's message that was still in flight. If that can take more than 200 ms,
+// subtract it from the timeout.
+func (n *Node) AnswerWithin(client time.Duration) { n.replyTimeout = client - replyMargin }
+
+// Deadline returns the time by which an actor should reply to the request or fail it, on the clock of
+// [actor.Context.Elapsed]. The node sets it when it reads the request, so the waits at the edge and in mailboxes count.
+//
+// The deadline is 200 ms before the timeout of [Node.AnswerWithin]. For a client's request, it is 200 ms before
+// [Options.ClientTimeout] if that is shorter. An actor that keeps a request can set a timer:
+//
+//	c.After(r.Deadline()-c.Elapsed(), expired{id})
+func (r Request[Q, R]) Deadline() time.Duration { return r.deadline }
+
+// setTimeouts is called when the service has returned, in a replay too.
+func (e *edge) setTimeouts() {
+	budget := func(timeout time.Duration) time.Duration {
+		if e.margin != nil {
+			return max(timeout-e.margin(timeout), timeout/2)
+		}
+		return max(timeout-deadlineMargin, timeout/2)
+	}
+	e.timeout = e.in.node.replyTimeout
+	e.peerBudget = budget(kernel.Later(e.timeout, replyMargin))
+	e.clientBudget = e.peerBudget
+	if e.clientTimeout > 0 {
+		e.timeout = min(e.timeout, max(e.clientTimeout-replyMargin, e.clientTimeout/2))
+		e.clientBudget = min(e.clientBudget, budget(e.clientTimeout))
+	}
+}
+
+// deadlineOf returns the deadline of a message that has left the edge.
+func (n *Node) deadlineOf(d *delivery) time.Duration {
+	now, budget := d.at, n.edge.peerBudget
+	if n.recorded { // A replay must get the same deadline.
+		now = n.Elapsed()
+	}
+	if wire.IsClient(d.Src) {
+		budget = n.edge.clientBudget
+	}
+	return kernel.Later(now-d.aged, budget)
+}

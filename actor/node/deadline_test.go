@@ -1,0 +1,93 @@
+package node_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/actor/node/task"
+)
+
+// keep routes the type wait to an actor that passes each request to f.
+func keep(n *node.Node, f func(node.Request[node.None, node.None])) {
+	type request = node.Request[node.None, node.None]
+	node.Handle(n, "wait", actor.Spawn(n, "keeper", func(*actor.Context[request]) actor.Actor[request] {
+		return actor.Func[request](func(_ *actor.Context[request], q request) { f(q) })
+	}), func(q request) request { return q })
+}
+
+func TestDeadlineCountsFromTheReadingOfTheRequest(t *testing.T) {
+	for _, c := range []struct {
+		src                   string
+		timeout, within, want time.Duration
+	}{
+		{"c1", 5 * time.Second, 5 * time.Second, 4800 * ms},
+		{"c1", 5 * time.Second, 2 * time.Second, 1800 * ms},
+		{"c1", 2 * time.Second, 5 * time.Second, 1800 * ms},
+		{"n1", 2 * time.Second, 5 * time.Second, 4800 * ms},
+	} {
+		onBothNodes(t, func(r *rig) {
+			deadlines := make(chan time.Duration, 1)
+			r.start(node.Options{ClientTimeout: c.timeout}, func(n *node.Node) {
+				n.AnswerWithin(c.within)
+				r.routeToSlowActor(n, "a", 10*ms, func(int) {}, "work")
+				keep(n, func(q node.Request[node.None, node.None]) { deadlines <- q.Deadline() })
+			})
+			sent := r.now()
+			for range 80 { // A client's next request waits behind these at the edge.
+				r.request(c.src, "work")
+			}
+			r.request(c.src, "wait")
+			if r.run(2 * time.Second); len(deadlines) == 0 {
+				r.t.Fatalf("%+v: the request has not arrived", c)
+			}
+			if got := <-deadlines - sent; got != c.want {
+				r.t.Errorf("%+v: the deadline is after %v", c, got)
+			}
+		})
+	}
+}
+
+func TestStopWaitsForARequestOnlyUntilItsTimeout(t *testing.T) {
+	for age, wait := range map[time.Duration]time.Duration{3 * time.Second: 1800 * ms, time.Minute: 0} {
+		onBothNodes(t, func(r *rig) {
+			r.start(impatient, func(n *node.Node) {
+				n.MayWait("wait")
+				keep(n, func(node.Request[node.None, node.None]) {})
+			})
+			r.request("", "wait")
+			r.run(age)
+			r.stop()
+			r.expectExit(wait, wait+200*ms, "does not report")
+		})
+	}
+}
+
+func TestWarningAboutAWindowNamesMayWaitWhichRemovesIt(t *testing.T) {
+	for _, declared := range [][]string{nil, {"put"}} {
+		r := &rig{t: t}
+		r.start(impatient, func(n *node.Node) {
+			n.MayWait(declared...)
+			handle(n, "put", func(t *task.Task, i int) error { t.Sleep(time.Duration(i) * 20 * ms); return nil })
+		})
+		r.load("put", 100, 8*time.Second)
+		warnings := r.logs.FilterMessage("overloaded").All()
+		if declared != nil && len(warnings)+len(r.causes("put")) > 0 {
+			t.Errorf("a declared type has the warnings %v and the rejections %q", warnings, r.causes("put"))
+		}
+		if declared == nil && (len(warnings) == 0 || !strings.Contains(warnings[0].ContextMap()["remedy"].(string), `n.MayWait("put")`)) {
+			t.Errorf("the warnings are %v", warnings)
+		}
+	}
+}
+
+func TestMayWaitRejectsATypeWithoutARoute(t *testing.T) {
+	w := actor.NewSimulator(1)
+	n := node.Simulate(w, "n0", func(n *node.Node) error { n.MayWait("pol"); return nil }, func(node.Line) {}, impatient)
+	n.Feed([]byte(`{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}`))
+	if w.Run(time.Second); n.Err() == nil || !strings.Contains(n.Err().Error(), `"pol", which has no route`) {
+		t.Errorf("the error is %v", n.Err())
+	}
+}
