@@ -12,6 +12,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/actorkit/describe"
+	"eddy/internal/deadline"
 	"eddy/internal/peer/handover"
 	"eddy/internal/peer/link"
 	"eddy/internal/peer/peers"
@@ -49,9 +50,10 @@ type crdtCounter struct {
 	savedUpTo  int64 // the journal has the other shards up to this change, or is writing them
 	copyWrites int   // number of such writes in progress
 
-	handshakeStarted bool   // startHandshake has been called
-	holdingReads     bool   // reads are delayed because the handshake is in progress
-	heldReads        []read // reads that are waiting for the handshake to finish
+	handshakeStarted bool           // startHandshake has been called
+	holdingReads     bool           // reads are delayed because the handshake is in progress
+	heldReads        []read         // reads that are waiting for the handshake to finish
+	alarm            deadline.Alarm `eddy:"-"`
 
 	departure departure
 }
@@ -140,6 +142,7 @@ func (m read) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
 		replySum(m, r.replica.total())
 	case len(r.heldReads) < r.config.WaitingMax:
 		r.heldReads = append(r.heldReads, m)
+		deadline.Set[crdtMessage](c, &r.alarm, m.Deadline(), timerDeadline{})
 	default:
 		m.Fail(actor.ErrFull)
 	}
@@ -220,6 +223,7 @@ func (r *crdtCounter) releaseReads() {
 		replySum(m, r.replica.total())
 	}
 	r.holdingReads, r.heldReads = false, nil
+	r.alarm.Stop()
 }
 
 // The following methods implement replicaHost.

@@ -11,6 +11,7 @@ import (
 
 func (tick) View() string            { return "the interval has ended" }
 func (timerHandshake) View() string  { return "reads no longer wait for the handshake" }
+func (timerDeadline) View() string   { return "the deadline of a request may have passed" }
 func (timerOverdue) View() string    { return "an acknowledgement is overdue" }
 func (timerRetryLinks) View() string { return "retry the links whose mailboxes were full" }
 func (timerRetrySave) View() string  { return "retry the failed journal writes" }

@@ -105,6 +105,7 @@ func (p *peerShards) read(c *actor.Context[storeMessage], m read) {
 		m.Fail(actor.ErrFull)
 	default:
 		p.pendingReads = append(p.pendingReads, pendingRead{m, now})
+		p.counter.expireAt(c, m.Deadline())
 		p.startRound(c)
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/deadline"
 	"eddy/internal/limits"
 	"eddy/internal/peer/handover"
 	"eddy/internal/peer/peers"
@@ -52,6 +53,7 @@ func service(config Config, signed bool) node.Service {
 			return err
 		}
 		config.signed = signed
+		deadline.AllowFor(n, 0)
 		if config.Strategy == Store {
 			peers.Declare(n, peers.Terms{Strategy: "counter --strategy seq-kv"})
 			return startStore(n, config)

@@ -9,6 +9,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/deadline"
 )
 
 type (
@@ -20,6 +21,7 @@ type (
 	storeRequest interface {
 		storeMessage
 		actor.Refusable
+		deadline.Request
 	}
 	// ownLoaded is the store's reply to a read of this node's shard.
 	ownLoaded actor.Answer[shard]
@@ -62,6 +64,7 @@ type storeCounter struct {
 	waiting []add          // with Through, adds for the next write
 	held    []storeRequest // requests that arrived before the shard was loaded
 	others  *peerShards    // cache of the other nodes' shards
+	alarm   deadline.Alarm `eddy:"-"`
 
 	history   history
 	foreign   bool          // the journal is from another history, so the shard is never loaded
@@ -94,7 +97,7 @@ func newStoreCounter(
 // shardKey returns the seq-kv key of a node's shard.
 func shardKey(node string) string { return "eddy-counter-" + node }
 
-// storeTimeout bounds a request to the store, including its retries. It is shorter than a client's timeout.
+// storeTimeout bounds a request to the store, including its retries.
 const storeTimeout = 4 * time.Second
 
 func (s *storeCounter) kvOptions() node.KVOptions {
@@ -109,6 +112,11 @@ func (s *storeCounter) Receive(c *actor.Context[storeMessage], m storeMessage) {
 		return
 	}
 	m.applyToStore(s, c)
+	if len(s.held)+len(s.waiting)+len(s.inWrite)+len(s.others.pendingReads) == 0 {
+		s.alarm.Stop()
+	} else if deadline.IsDue(c, &s.alarm) {
+		timerDeadline{}.applyToStore(s, c)
+	}
 }
 
 func (m read) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) { s.others.read(c, m) }
@@ -137,6 +145,7 @@ func (s *storeCounter) hold(c *actor.Context[storeMessage], m storeRequest) {
 		return
 	}
 	s.held = append(s.held, m)
+	s.expireAt(c, m.Deadline())
 	s.load(c)
 }
 
@@ -254,6 +263,7 @@ func (m add) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) {
 		m.Reply(node.None{})
 	} else {
 		s.waiting = append(s.waiting, m)
+		s.expireAt(c, m.Deadline())
 	}
 	s.write(c)
 }

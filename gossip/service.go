@@ -7,6 +7,7 @@ import (
 	"eddy/actor/node"
 	"eddy/gossip/internal/relay"
 	"eddy/gossip/internal/star"
+	"eddy/internal/deadline"
 	"eddy/internal/peer/peers"
 	"eddy/internal/setting"
 )
@@ -45,6 +46,7 @@ func serve(n *node.Node, config Config, service, replyField string, build constr
 	if err != nil {
 		return err
 	}
+	deadline.AllowFor(n, 0)
 	peers.Declare(n, config.terms())
 	saved, err := loadJournal(n, config, service)
 	if err != nil {

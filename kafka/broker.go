@@ -118,11 +118,11 @@ func (b *broker) Receive(c *mailbox.Context, m mailbox.Message) {
 			b.strategy.EndWindow(c)
 			return b.strategy.Clock()
 		})
-	case pending.Timeout:
-		b.pending.Expire(m)
+	case pending.Timeout: // It only wakes the broker.
 	default:
 		b.strategy.Handle(c, m)
 	}
+	b.pending.Expire(c)
 	b.logDecisions()
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/deadline"
 	"eddy/internal/peer/handover"
 	cluster "eddy/internal/peer/peers"
 	"eddy/internal/setting"
@@ -31,6 +32,7 @@ func serve(n *node.Node, config Config, build constructor) error {
 		return setting.Errorf("{strategy} local: there are %d nodes, whose logs would diverge; "+
 			"this strategy supports only one", len(n.IDs()))
 	}
+	deadline.AllowFor(n, 0)
 	cluster.Declare(n, config.terms())
 	storage, err := replicated.Open(n, config.replicated())
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"eddy/actor/node/journal"
+	"eddy/internal/deadline"
 	"eddy/internal/setting"
 	"eddy/internal/stateful"
 	"eddy/kv/internal/exchange"
@@ -73,7 +74,7 @@ func (c *Config) Settings() setting.List {
 		})},
 		{Name: "batch", Field: &c.Batch, Default: 10 * time.Millisecond, Help: "minimum time between messages to the same node"},
 		{Name: "batch-bytes", Field: &c.BatchBytes, Default: 1 << 20, Help: "maximum size of a message between nodes"},
-		{Name: "client-timeout", Field: &c.ClientTimeout, Default: time.Second, Min: answerMargin + time.Millisecond, Help: "how long clients wait for a reply"},
+		{Name: "client-timeout", Field: &c.ClientTimeout, Default: time.Second, Min: deadline.MinMargin + time.Millisecond, Help: "how long clients wait for a reply"},
 		{Name: "snapshot-every", Field: &c.SnapshotEvery, Default: setting.Words("when the log is as large as the last snapshot"), Help: "number of applied entries between snapshots"},
 		{Name: "snapshot-behind", Field: &c.SnapshotBehind, Default: 100, Help: "number of entries to keep from before a snapshot, for slow followers"},
 		{Name: "members", Field: &c.Members, Default: setting.Words("all"), Help: "comma-separated `nodes` that are the cluster's initial members"},
@@ -108,8 +109,6 @@ func (c Config) Check() error {
 const (
 	// electionMax limits Election and Silence, to catch typos that would leave a cluster without a leader for hours.
 	electionMax = 100_000
-	// answerMargin is the part of a client's timeout that is reserved for delivering the reply.
-	answerMargin = 150 * time.Millisecond
 )
 
 func (c Config) electionTimeout() time.Duration { return time.Duration(c.Election) * c.Latency }

@@ -16,6 +16,8 @@ import (
 // This file describes the messages and the decisions for traces; see package describe.
 
 func (timerTick) View() string      { return "advance the timeouts" }
+func (timerDeadline) View() string  { return "the deadline of a request may have passed" }
+func (timerInit) View() string      { return "the reply to init no longer waits for the peers" }
 func (timerFlush) View() string     { return "the batch is due" }
 func (timerRetrySave) View() string { return "retry the failed journal writes" }
 

@@ -35,3 +35,18 @@ func TestNodeWithoutADiskIsQuietFirstAndRepliesToInitInTime(t *testing.T) {
 	}
 	t.Error("it did not reply to init")
 }
+
+func TestReplyToInitDoesNotDependOnTicks(t *testing.T) {
+	w, repliedAt := actor.NewSimulator(1), time.Hour
+	n := node.Simulate(w, "n0", Service(Config{}), func(l node.Line) {
+		if strings.Contains(string(l.Data), "init_ok") {
+			repliedAt = w.Elapsed()
+		}
+	}, node.Options{})
+	n.Feed([]byte(`{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0","n1","n2"]}}`))
+	w.At(100*time.Millisecond, n.Pause)
+	w.At(2900*time.Millisecond, n.Resume)
+	if w.Run(9 * time.Second); repliedAt != initDelayMax {
+		t.Errorf("it replied to init at %v, want %v", repliedAt, initDelayMax)
+	}
+}

@@ -3,7 +3,6 @@ package kv
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 	"go.etcd.io/raft/v3"
@@ -48,10 +47,6 @@ type joiner interface {
 	hasOtherHistory(r *replica) bool
 	status(r *replica) string
 }
-
-// initDelayMax limits how long the reply to init waits for the bootstrap. Clients and faults start only when every node
-// has replied to init, for which a node has 10 s.
-const initDelayMax = 3 * time.Second
 
 func (m bootstrapRequest) handle(r *replica, _ *actor.Context[message]) {
 	place, known := r.node.Place(m.From)
@@ -130,9 +125,6 @@ func (j *memoryJoiner) flush(r *replica) {
 	j.machine.Out = nil
 	members := j.machine.Decided
 	if members == nil || j.begun {
-		if time.Duration(r.ticks)*r.config.Latency >= initDelayMax {
-			r.replyToInit()
-		}
 		return
 	}
 	j.begun, j.trouble = true, ""
@@ -192,7 +184,7 @@ func (j *diskJoiner) start(r *replica, c *actor.Context[message], incarnation ui
 
 func (j *diskJoiner) tick(r *replica, c *actor.Context[message]) {
 	// A member that misses the first start must join later, so init waits briefly for the survey before faults start.
-	if r.ticks >= 2*r.config.Election || time.Duration(r.ticks)*r.config.Latency >= initDelayMax {
+	if r.ticks >= 2*r.config.Election {
 		r.replyToInit()
 	}
 	j.perform(r, c, j.machine.Tick(r.facts()))

@@ -9,6 +9,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/deadline"
 	"eddy/internal/limits"
 	"eddy/kv/internal/kvstore"
 	"eddy/kv/internal/membership"
@@ -35,12 +36,13 @@ func (r *replica) changeMembers(c *actor.Context[message], m node.Request[member
 	answer := r.explain(replyTo(m, noFields))
 	change := &memberChange{place: place, add: add}
 	if add {
-		a := addition{place, answer, min(r.deadline(c), c.Elapsed()+promotionElections*r.config.electionTimeout())}
+		a := addition{place, answer, min(m.Deadline(), c.Elapsed()+promotionElections*r.config.electionTimeout())}
 		answer = func(res kvstore.Result) { r.additions.applied(a, res) }
 	} else {
 		change.call = r.newRollCall(c.Rand())
 	}
-	r.requests.add(&request{change: change, answer: answer, deadline: r.deadline(c)})
+	r.expireAt(c, m.Deadline())
+	r.requests.add(&request{change: change, answer: answer, deadline: m.Deadline()})
 }
 
 // additions holds the add_member requests whose node has become a learner. A reply waits briefly for the node to become
@@ -64,6 +66,13 @@ func (all *additions) applied(a addition, res kvstore.Result) {
 		return
 	}
 	*all = append(*all, a)
+}
+
+func (a addition) Deadline() time.Duration { return a.deadline }
+
+// expire replies to the requests that are due, and returns the next deadline.
+func (all *additions) expire(due time.Duration) time.Duration {
+	return deadline.Expire((*[]addition)(all), due, func(a addition) { a.answer(kvstore.Result{}) })
 }
 
 // tick replies to the requests that need not wait any longer.

@@ -40,20 +40,24 @@ type (
 )
 
 func (m readRequest) handle(r *replica, c *actor.Context[message]) {
-	r.submit(c, kvstore.Command{Op: kvstore.OpRead, Key: string(m.Body.Key)}, replyTo(m.Request, func(value wire.Raw) valueBody { return valueBody{value} }))
+	r.submit(c, kvstore.Command{Op: kvstore.OpRead, Key: string(m.Body.Key)}, m.Deadline(),
+		replyTo(m.Request, func(value wire.Raw) valueBody { return valueBody{value} }))
 }
 
 func (m writeRequest) handle(r *replica, c *actor.Context[message]) {
-	r.submit(c, from(m.Request, m.Body.ID, kvstore.Command{Op: kvstore.OpWrite, Key: string(m.Body.Key), To: m.Body.Value}), replyTo(m.Request, noFields))
+	r.submit(c, from(m.Request, m.Body.ID, kvstore.Command{Op: kvstore.OpWrite, Key: string(m.Body.Key), To: m.Body.Value}), m.Deadline(),
+		replyTo(m.Request, noFields))
 }
 
 func (m casRequest) handle(r *replica, c *actor.Context[message]) {
 	b := m.Body
-	r.submit(c, from(m.Request, b.ID, kvstore.Command{Op: kvstore.OpCAS, Key: string(b.Key), From: b.From, To: b.To, Create: b.Create}), replyTo(m.Request, noFields))
+	r.submit(c, from(m.Request, b.ID, kvstore.Command{Op: kvstore.OpCAS, Key: string(b.Key), From: b.From, To: b.To, Create: b.Create}), m.Deadline(),
+		replyTo(m.Request, noFields))
 }
 
 func (m txnRequest) handle(r *replica, c *actor.Context[message]) {
-	r.submit(c, from(m.Request, m.Body.ID, kvstore.Command{Op: kvstore.OpTxn, To: m.Body.Txn}), replyTo(m.Request, func(txn wire.Raw) txnReply { return txnReply{txn} }))
+	r.submit(c, from(m.Request, m.Body.ID, kvstore.Command{Op: kvstore.OpTxn, To: m.Body.Txn}), m.Deadline(),
+		replyTo(m.Request, func(txn wire.Raw) txnReply { return txnReply{txn} }))
 }
 
 func (m addMember) handle(r *replica, c *actor.Context[message]) { r.changeMembers(c, m.Request, true) }

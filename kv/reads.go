@@ -7,6 +7,7 @@ import (
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 
+	"eddy/internal/deadline"
 	"eddy/internal/limits"
 	"eddy/internal/peer/rtt"
 	"eddy/kv/internal/kvstore"
@@ -101,16 +102,14 @@ func (q *reads) serve(applied uint64, s *kvstore.Store) {
 	q.batches = left
 }
 
-// tick fails the reads whose deadline has passed. It also requeues each unconfirmed batch that was requested in
-// another term, or whose request has timed out. That timeout is at least the given one, follows the measured round
-// trips, and doubles with each request.
-func (q *reads) tick(now, timeout time.Duration, tick int, term uint64) {
+// tick requeues each unconfirmed batch that was requested in another term, or whose request has timed out. That timeout
+// is at least the given one, follows the measured round trips, and doubles with each request.
+func (q *reads) tick(timeout time.Duration, tick int, term uint64) {
 	var left []*readBatch
 	var again []pendingRead
 	for _, b := range q.batches {
 		patience := q.roundTrips.Retry(timeout, maxRequestBackoff*timeout, 0, b.failures)
 		if b.confirmed || q.duration(tick-b.requestedAt) < patience && b.term == term {
-			b.reads = inTime(b.reads, now)
 			left = append(left, b)
 			continue
 		}
@@ -122,22 +121,22 @@ func (q *reads) tick(now, timeout time.Duration, tick int, term uint64) {
 		}
 	}
 	q.batches = left
-	q.queue = inTime(append(again, q.queue...), now)
+	q.queue = append(again, q.queue...)
 }
 
-// inTime fails the reads whose deadline has passed, and returns the others. The failure is definite, because a read
-// changes nothing.
-func inTime(all []pendingRead, now time.Duration) []pendingRead {
-	kept := all[:0]
-	for _, r := range all {
-		if r.deadline > now {
-			kept = append(kept, r)
-		} else {
-			r.answer(kvstore.Failure(maelstrom.TemporarilyUnavailable, "no leader has replied"))
-		}
+func (r pendingRead) Deadline() time.Duration { return r.deadline }
+
+// expire fails the reads that are due, and returns the next deadline. The failure is definite, because a read changes
+// nothing.
+func (q *reads) expire(due time.Duration) time.Duration {
+	fail := func(r pendingRead) {
+		r.answer(kvstore.Failure(maelstrom.TemporarilyUnavailable, "no leader has replied"))
 	}
-	clear(all[len(kept):])
-	return kept
+	next := deadline.Never
+	for _, b := range q.batches {
+		next = min(next, deadline.Expire(&b.reads, due, fail))
+	}
+	return min(next, deadline.Expire(&q.queue, due, fail))
 }
 
 // lease is a period during which a leader knows, without contacting other nodes, that there is no other leader.

@@ -161,7 +161,8 @@ func readOnce(q *reads, start, roundTrip int) (requested []int, answer kvstore.R
 	for tick := start; !done; tick++ {
 		q.confirm(replies[tick], 0, tick)
 		q.serve(0, s)
-		if q.tick(q.duration(tick), q.duration(20), tick, 1); len(q.queue) > 0 {
+		q.expire(q.duration(tick))
+		if q.tick(q.duration(20), tick, 1); len(q.queue) > 0 {
 			replies[tick+roundTrip] = q.batch(tick, 1).context
 			requested = append(requested, tick-start)
 		}
@@ -192,7 +193,7 @@ func TestReadIndexRequestOfAnotherTermIsRepeatedWithoutBackoff(t *testing.T) {
 	q := &reads{tickLength: time.Millisecond}
 	q.add(pendingRead{deadline: time.Hour, failures: 2})
 	q.batch(0, 1)
-	q.tick(0, time.Second, 1, 2)
+	q.tick(time.Second, 1, 2)
 	if b := q.batch(1, 2); len(b.reads) != 1 || b.failures != 0 {
 		t.Errorf("the next batch has %d reads and %d failures, want 1 and 0", len(b.reads), b.failures)
 	}

@@ -13,6 +13,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/actorkit/describe"
+	"eddy/internal/deadline"
 	"eddy/internal/limits"
 	"eddy/kv/internal/bootstrap"
 	"eddy/kv/internal/exchange"
@@ -31,7 +32,7 @@ type (
 		node.Request[bootstrap.Body, node.None]
 	}
 
-	timerTick  struct{}                   // one tick has passed; all timeouts are measured in ticks
+	timerTick  struct{}                   // one tick has passed; Raft's timeouts are measured in ticks
 	timerFlush struct{ at time.Duration } // the batching interval has passed; see pacer
 )
 
@@ -67,6 +68,7 @@ type replica struct {
 	requests  *requests
 	reads     reads
 	additions additions
+	alarm     deadline.Alarm `eddy:"-"`
 	removals  []removal
 	currentAt time.Duration // the state includes everything that any node acknowledged before this time
 
@@ -81,6 +83,9 @@ type replica struct {
 // Receive handles one message, and then performs any work that results from it.
 func (r *replica) Receive(c *actor.Context[message], m message) {
 	m.handle(r, c)
+	if deadline.IsDue(c, &r.alarm) {
+		timerDeadline{}.handle(r, c)
+	}
 	r.follow(c)
 }
 
@@ -104,8 +109,8 @@ type timerRetrySave struct{}
 func (timerRetrySave) handle(r *replica, c *actor.Context[message]) { r.storage.Writer.Retry(c) }
 
 // submit queues a command for execution. A read-only command goes through the log only with ReadLog.
-func (r *replica) submit(c *actor.Context[message], cmd kvstore.Command, answer func(kvstore.Result)) {
-	deadline := r.deadline(c)
+func (r *replica) submit(c *actor.Context[message], cmd kvstore.Command, deadline time.Duration, answer func(kvstore.Result)) {
+	r.expireAt(c, deadline)
 	answer = r.explain(answer)
 	reads, err := cmd.Check(r.config.stateMachine)
 	switch {
@@ -129,10 +134,6 @@ func (r *replica) submit(c *actor.Context[message], cmd kvstore.Command, answer 
 	}
 }
 
-func (r *replica) deadline(c *actor.Context[message]) time.Duration {
-	return c.Elapsed() + r.config.ClientTimeout - answerMargin
-}
-
 // handle advances all timers by one tick. The Raft library's own clock advances only on the leader; see election.
 func (timerTick) handle(r *replica, c *actor.Context[message]) {
 	r.ticks++
@@ -153,10 +154,9 @@ func (timerTick) handle(r *replica, c *actor.Context[message]) {
 		_ = r.raft.ForgetLeader()
 	}
 	r.joiner.tick(r, c)
-	r.advanceRemovals(c.Elapsed()) // before a deadline fails them for a less precise reason
-	r.requests.tick(c.Elapsed(), r.config.electionTimeout(), r.config.Latency, r.term, r.storage.Trouble())
+	r.requests.tick(c.Elapsed(), r.config.electionTimeout(), r.config.Latency, r.term)
 	r.additions.tick(c.Elapsed(), r.members)
-	r.reads.tick(c.Elapsed(), r.config.electionTimeout(), r.ticks, r.term)
+	r.reads.tick(r.config.electionTimeout(), r.ticks, r.term)
 }
 
 func (r *replica) tickLeader(c *actor.Context[message]) {

@@ -7,6 +7,7 @@ import (
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 
+	"eddy/internal/deadline"
 	"eddy/internal/limits"
 	"eddy/internal/peer/rtt"
 	"eddy/kv/internal/kvstore"
@@ -99,21 +100,29 @@ func (q *requests) applied(c *kvstore.Command, res kvstore.Result) {
 	}
 }
 
-// tick fails the requests whose deadline has passed. If trouble is not empty, it is given as the reason. It also
-// requeues each request that was proposed in another term, or whose proposal has timed out. That timeout is at least the
-// given one, follows the measured round trips, and doubles with each proposal.
-func (q *requests) tick(now, timeout, tickLength time.Duration, term uint64, trouble string) {
-	q.now = now
-	for len(q.order) > 0 && (q.order[0].done || q.order[0].deadline <= now) {
-		r := q.order[0]
-		q.order[0] = nil
-		q.order = q.order[1:]
+func (r *request) Deadline() time.Duration { return r.deadline }
+
+// expire fails the requests that are due, and returns the next deadline. If trouble is not empty, it is given as the
+// reason.
+func (q *requests) expire(due time.Duration, trouble string) time.Duration {
+	return deadline.Expire(&q.order, due, func(r *request) {
 		q.remove(r)
 		if r.proposed {
 			r.finish(kvstore.Failure(maelstrom.Timeout, because("proposed, but not known to be committed", trouble)))
 		} else {
 			r.finish(kvstore.Failure(maelstrom.TemporarilyUnavailable, cmp.Or(trouble, "no leader is known")))
 		}
+	})
+}
+
+// tick requeues each request that was proposed in another term, or whose proposal has timed out. That timeout is at least
+// the given one, follows the measured round trips, and doubles with each proposal.
+func (q *requests) tick(now, timeout, tickLength time.Duration, term uint64) {
+	q.now = now
+	for len(q.order) > 0 && q.order[0].done {
+		q.remove(q.order[0])
+		q.order[0] = nil
+		q.order = q.order[1:]
 	}
 	for len(q.queue) > 0 && q.queue[0].done { // without a leader, nothing else shortens the queue
 		q.queue[0] = nil

@@ -15,7 +15,8 @@ func TestPendingRequestsAreBoundedInBytesAndReleased(t *testing.T) {
 	if want := 100 - requestBytesMax/len(value); rejected != want {
 		t.Errorf("%d requests are rejected, want %d", rejected, want)
 	}
-	q.tick(time.Second, 1, 1, 1, "")
+	q.expire(time.Second, "")
+	q.tick(time.Second, 1, 1, 1)
 	if q.bytes != 0 || len(q.queue) != 0 {
 		t.Errorf("%d bytes and %d queued requests remain after their deadline", q.bytes, len(q.queue))
 	}

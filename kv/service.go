@@ -8,6 +8,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/internal/actorkit/describe"
+	"eddy/internal/deadline"
 	"eddy/internal/limits"
 	"eddy/internal/peer/handover"
 	"eddy/internal/peer/peers"
@@ -57,6 +58,7 @@ func replicate(n *node.Node, config Config) (actor.Ref[message], error) {
 		return actor.Ref[message]{}, err
 	}
 	n.AnswerWithin(config.ClientTimeout)
+	deadline.AllowFor(n, config.Latency)
 	r.replyToInit = func() {}
 	if !r.storage.HasDisk() || raftlog.SavedTerm(r.storage.Log) == 0 && len(n.IDs()) > 1 {
 		r.replyToInit = n.HoldInit()

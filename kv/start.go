@@ -78,6 +78,7 @@ func (r *replica) start(c *actor.Context[message]) {
 	incarnation := c.Rand().Uint64()
 	r.election.rng = c.Rand()
 	r.election.reset(0)
+	r.limitInitDelay(c)
 	r.joiner.start(r, c, incarnation)
 	r.requests = newRequests(r.id, incarnation, r.config.Bug)
 	r.reads = reads{incarnation: incarnation, tickLength: r.config.Latency}

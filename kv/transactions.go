@@ -6,6 +6,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/internal/deadline"
 	"eddy/kv/internal/kvstore"
 )
 
@@ -34,18 +35,26 @@ const txnTimeout = 5 * time.Second
 
 // Log is a handle through which a node's other actors use its replica; see [Execute]. It is for services that are more
 // than a store. If clients send transactions directly, use [Transactions] instead.
-type Log struct{ replica executor }
+type Log struct {
+	replica  executor
+	deadline time.Duration // 0 unless it was set by Until
+}
+
+// Until returns a copy of the handle whose transactions fail at a deadline, which is usually [node.Request.Deadline].
+// The error is definite if the transaction has not been proposed. Without a deadline, a transaction has nearly all of
+// Config.ClientTimeout from when the replica receives it, however long its client has already waited.
+func (l Log) Until(deadline time.Duration) Log { return Log{l.replica, deadline} }
 
 // executor wraps the replica's Ref. It is an interface so that packages that use a Log do not compile the generic
 // methods of Ref again.
 type executor interface {
-	execute(t Transaction, within time.Duration, by actor.Asker[wire.Raw])
+	execute(t Transaction, deadline, within time.Duration, by actor.Asker[wire.Raw])
 }
 
 type replicaRef struct{ to actor.Ref[message] }
 
-func (r replicaRef) execute(t Transaction, within time.Duration, by actor.Asker[wire.Raw]) {
-	actor.AskBy(by, r.to, within, func(reply actor.Reply[wire.Raw]) message { return execution{t, reply} })
+func (r replicaRef) execute(t Transaction, deadline, within time.Duration, by actor.Asker[wire.Raw]) {
+	actor.AskBy(by, r.to, within, func(reply actor.Reply[wire.Raw]) message { return execution{t, deadline, reply} })
 }
 
 // Replicate starts the node's replica, with m as the state machine that executes transactions. A service calls it once.
@@ -53,7 +62,7 @@ func (r replicaRef) execute(t Transaction, within time.Duration, by actor.Asker[
 func Replicate(n *node.Node, config Config, m StateMachine) (Log, error) {
 	config.stateMachine = m
 	to, err := replicate(n, config)
-	return Log{replicaRef{to}}, err
+	return Log{replica: replicaRef{to}}, err
 }
 
 // Transaction is a transaction to execute. Client and ID identify a client's request, which is executed at most once.
@@ -71,20 +80,24 @@ type Transaction struct {
 // error, the transaction was not executed and never will be. After any other error, including [actor.ErrTimeout], it
 // may have been executed.
 func Execute[M any](c *actor.Context[M], l Log, t Transaction, within time.Duration, then func(wire.Raw, error) M) {
-	l.replica.execute(t, within, actor.ToMessage(c, func(a actor.Answer[wire.Raw]) M { return then(a.Value, a.Err) }))
+	l.replica.execute(t, l.deadline, within, actor.ToMessage(c, func(a actor.Answer[wire.Raw]) M { return then(a.Value, a.Err) }))
 }
 
 // execution is a transaction submitted by another actor on this node.
 type execution struct {
 	Transaction
-	reply actor.Reply[wire.Raw]
+	deadline time.Duration `eddy:"-"` // see Log
+	reply    actor.Reply[wire.Raw]
 }
 
 func (e execution) handle(r *replica, c *actor.Context[message]) {
 	arrived := c.Elapsed()
 	cmd := kvstore.Command{Client: e.Client, ID: e.ID, Op: kvstore.OpTxn, To: e.Body}
 	local := r.isFreshFor(&cmd, arrived)
-	r.submit(c, cmd, func(res kvstore.Result) {
+	if timeout := r.config.ClientTimeout; e.deadline == 0 {
+		e.deadline = arrived + timeout - deadline.Margin(timeout, r.config.Latency)
+	}
+	r.submit(c, cmd, e.deadline, func(res kvstore.Result) {
 		if !res.Failed && !local {
 			r.currentAt = max(r.currentAt, arrived)
 		}

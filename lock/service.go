@@ -95,6 +95,7 @@ type (
 	request interface {
 		answer(outcome) error
 		Fail(error)
+		Deadline() time.Duration
 	}
 	// tokenRequest is a renewRequest or a releaseRequest.
 	tokenRequest struct {
@@ -189,7 +190,9 @@ func transactionOf[Q, A any](r node.Request[Q, A], id int64) (t kv.Transaction) 
 // execute submits the command for a request to the log.
 func (l *locks) execute(c *actor.Context[message], r request, t kv.Transaction, cmd command) {
 	t.Body = encode(cmd)
-	kv.Execute(c, l.log, t, l.config.Raft.ClientTimeout, func(text wire.Raw, err error) message { return done{r, cmd.Lock, text, err} })
+	kv.Execute(c, l.log.Until(r.Deadline()), t, l.config.Raft.ClientTimeout, func(text wire.Raw, err error) message {
+		return done{r, cmd.Lock, text, err}
+	})
 }
 
 func (m done) handle(l *locks, c *actor.Context[message]) {

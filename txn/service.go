@@ -6,6 +6,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
+	"eddy/internal/deadline"
 	"eddy/internal/peer/handover"
 	"eddy/internal/peer/peers"
 )
@@ -20,6 +21,7 @@ func Service(config Config) node.Service {
 		if config.Strategy == Local && len(n.IDs()) > 1 {
 			n.Log().Warn("strategy local does not replicate writes, so the nodes will never converge", zap.Int("nodes", len(n.IDs())))
 		}
+		deadline.AllowFor(n, 0)
 		peers.Declare(n, peers.Terms{Strategy: "txn-rw-register --strategy " + string(config.Strategy)})
 		config.BatchBytes = min(config.BatchBytes, peers.PayloadMax(n))
 		config.Journal.Holds, config.Journal.Format = "txn-rw-register", 1

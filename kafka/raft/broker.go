@@ -52,6 +52,7 @@ func (m executed) Describe(d *describe.Description) {
 type request interface {
 	ReplyWith(wire.Appender)
 	Fail(error)
+	Deadline() time.Duration
 }
 
 // broker is the actor that validates client requests, submits them to the replica as commands, and sends the replies.
@@ -90,7 +91,7 @@ func (b *broker) submitOffsets(c *actor.Context[message], verb string, m node.Re
 }
 
 func (b *broker) submit(c *actor.Context[message], r request, command []byte) {
-	kv.Execute(c, b.replica, kv.Transaction{Body: command}, b.timeout, func(fields wire.Raw, err error) message {
+	kv.Execute(c, b.replica.Until(r.Deadline()), kv.Transaction{Body: command}, b.timeout, func(fields wire.Raw, err error) message {
 		return executed{r, wire.Encoded(fields), err}
 	})
 }

@@ -93,8 +93,6 @@ const (
 	// commitLatencies is the duration of a commit in units of latency, from reading the root to the reply to its
 	// compare-and-set.
 	commitLatencies = 12
-	// answerMargin is the part of a client's timeout that is reserved for delivering the reply.
-	answerMargin = 150 * time.Millisecond
 	// patience is how long a request to a store is retried before the round starts over.
 	patience = time.Second
 	// waitingMax limits the number of waiting requests, and batchMax the number of requests in one commit.

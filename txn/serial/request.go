@@ -1,8 +1,6 @@
 package serial
 
 import (
-	"time"
-
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 
 	"eddy/actor/node"
@@ -26,7 +24,6 @@ type (
 type request struct {
 	transaction
 	client     txnRequest
-	deadline   time.Duration // relative to the node's start
 	done       bool
 	fresh      bool // the current root was read after the request arrived, so it is not stale for the request
 	conflicted bool // a commit that included it failed because another node committed first

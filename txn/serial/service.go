@@ -4,6 +4,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/internal/deadline"
 	"eddy/internal/peer/handover"
 	"eddy/internal/peer/peers"
 	"eddy/kv"
@@ -24,6 +25,7 @@ func Service(config Config) node.Service {
 	}
 	return func(n *node.Node) error {
 		n.AnswerWithin(config.Raft.ClientTimeout)
+		deadline.AllowFor(n, config.Raft.Latency)
 		peers.Declare(n, peers.Terms{Strategy: "txn-list-append --strategy chunks"})
 		to := actor.Spawn(n, "transactor", func(c *actor.Context[message]) actor.Actor[message] {
 			return newTransactor(c, n, config)

@@ -154,6 +154,7 @@ func TestErrorSaysWhetherTheTransactionHappened(t *testing.T) {
 		if got := c.call("n0", `[["append",1,2]]`); !strings.Contains(got, step.code) {
 			t.Errorf("without %s: %s", step.lost, got)
 		}
+		c.Run(time.Second) // After an indefinite error, the last attempt may still be retransmitted.
 		c.loseNothing()
 		c.Run(5 * time.Second)
 		if got := c.call("n0", `[["r",1,null]]`); strings.Contains(got, "[1,2]") != (step.lost == "cas_ok") {

@@ -12,6 +12,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/internal/deadline"
 	"eddy/internal/peer/peers"
 )
 
@@ -74,9 +75,9 @@ type transactor struct {
 	incarnation string // included in the IDs of this incarnation's chunks
 	chunks      uint64 // number of chunks created by this incarnation
 
-	deadlineTimer bool          // a timerDeadline is pending
-	backoffUntil  time.Duration // earliest start of the next commit
-	backoffTimer  bool          // a timerBackoff is pending
+	alarm        deadline.Alarm `eddy:"-"`
+	backoffUntil time.Duration  // earliest start of the next commit
+	backoffTimer bool           // a timerBackoff is pending
 
 	// latest and previous are chunk.commits as of this node's last commit, and as of the commit before that.
 	latest, previous map[string]string
@@ -108,17 +109,18 @@ const rootKey = "root"
 // Receive handles one message, then begins a round if there is work.
 func (t *transactor) Receive(c *actor.Context[message], m message) {
 	m.handle(t, c)
+	if deadline.IsDue(c, &t.alarm) {
+		timerDeadline{}.handle(t, c)
+	}
 	if t.step == idle {
 		t.begin(c)
 	}
-	t.armDeadline(c)
 }
 
 func (timerBackoff) handle(t *transactor, _ *actor.Context[message]) { t.backoffTimer = false }
 
 func (timerDeadline) handle(t *transactor, c *actor.Context[message]) {
-	t.deadlineTimer = false
-	t.expire(c.Elapsed())
+	deadline.Set[message](c, &t.alarm, t.expire(t.alarm.Rang(c.Elapsed())), timerDeadline{})
 }
 
 func (m txnRequest) handle(t *transactor, c *actor.Context[message]) {
@@ -131,12 +133,13 @@ func (m txnRequest) handle(t *transactor, c *actor.Context[message]) {
 		m.Fail(actor.ErrFull)
 		return
 	}
-	r := &request{transaction: parsed, client: m, deadline: c.Elapsed() + t.config.Raft.ClientTimeout - answerMargin}
+	r := &request{transaction: parsed, client: m}
 	if t.config.Bug == StaleRead && parsed.reads() && t.root != "" && t.isCached(r) {
 		r.answer(parsed.execute(t.draft()))
 		return
 	}
 	t.waiting = append(t.waiting, r)
+	deadline.Set[message](c, &t.alarm, m.Deadline(), timerDeadline{})
 }
 
 // begin starts a round if there is work to do. During a backoff, only reads or an unresolved commit start one.
@@ -160,12 +163,15 @@ func (t *transactor) begin(c *actor.Context[message]) {
 	}
 }
 
-// expire fails the requests whose deadline has passed.
-func (t *transactor) expire(now time.Duration) {
+// expire fails the requests whose deadline has passed, and returns the earliest deadline of the others.
+func (t *transactor) expire(now time.Duration) (next time.Duration) {
+	next = deadline.Never
 	expire := func(of requests, committing bool) {
 		for _, r := range of {
-			if r.deadline <= now {
+			if r.client.Deadline() <= now {
 				r.expire(committing)
+			} else if !r.done {
+				next = min(next, r.client.Deadline())
 			}
 		}
 	}
@@ -179,22 +185,7 @@ func (t *transactor) expire(now time.Duration) {
 	if t.commit != nil {
 		expire(t.commit.requests, true)
 	}
-}
-
-// armDeadline sets a timer for the earliest deadline.
-func (t *transactor) armDeadline(c *actor.Context[message]) {
-	if t.deadlineTimer {
-		return
-	}
-	all := t.waiting
-	if t.commit != nil {
-		all = slices.Concat(all, t.commit.requests)
-	}
-	if all = all.open(); len(all) > 0 {
-		first := slices.MinFunc(all, func(a, b *request) int { return int(a.deadline - b.deadline) })
-		t.deadlineTimer = true
-		c.After(max(first.deadline-c.Elapsed(), 0), timerDeadline{})
-	}
+	return next
 }
 
 // retries returns the retry policy for requests to the stores. Retries are safe because writing a chunk and moving the
@@ -444,7 +435,7 @@ func (t *transactor) conflict(c *actor.Context[message]) {
 	again := lost.requests.open()
 	for _, r := range again {
 		r.fresh, r.conflicted = true, true // they arrived before the root was read
-		if r.deadline-c.Elapsed() < commitLatencies*t.config.Raft.Latency {
+		if r.client.Deadline()-c.Elapsed() < commitLatencies*t.config.Raft.Latency {
 			r.expire(false)
 		}
 	}

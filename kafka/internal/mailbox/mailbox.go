@@ -9,6 +9,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/internal/deadline"
 	"eddy/internal/peer/handover"
 	"eddy/kafka/internal/mailbox/kafka"
 	"eddy/kafka/internal/protocol"
@@ -20,9 +21,8 @@ type Message = kafka.Message
 // Context is the context of the broker.
 type Context = actor.Context[Message]
 
-// RequestTimeout limits how long a client's request may wait. A client gives up after 5 s, and a later reply would
-// break the protocol.
-const RequestTimeout = 4500 * time.Millisecond
+// TimeLeft returns how long a client's request may still wait.
+func TimeLeft(c *Context, r deadline.Request) time.Duration { return r.Deadline() - c.Elapsed() }
 
 // The client requests; see kafka in Maelstrom's doc/workloads.md.
 type (

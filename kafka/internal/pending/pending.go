@@ -3,10 +3,13 @@
 package pending
 
 import (
+	"maps"
+	"slices"
 	"time"
 
 	"eddy/actor"
 	"eddy/actor/node/wire"
+	"eddy/internal/deadline"
 	"eddy/internal/peer/link"
 	"eddy/kafka/internal/mailbox"
 )
@@ -15,6 +18,7 @@ import (
 type Table struct {
 	lastID int64 // starts at a random value, so that no reply to an earlier incarnation matches
 	byID   map[int64]*Request
+	alarm  deadline.Alarm `eddy:"-"`
 }
 
 // Request is a request that waits for the parts of its reply.
@@ -24,28 +28,39 @@ type Request struct {
 	missing int                  // the number of parts that have not arrived
 	pairs   [][]mailbox.KeyValue // the parts that have arrived, by index
 	err     error                // the error of the first part that failed
-	timer   actor.Timer
+	expires time.Duration
 	done    func(pairs []mailbox.KeyValue, err error) // nil once it has been called
 }
 
-// Timeout is a timer message. It signals that the pending request with this ID has timed out.
-type Timeout struct{ id int64 }
+// Timeout is a timer message. It signals that the earliest timeout of a request has passed. One message serves all
+// requests that are due, so that a slow broker fails them in time.
+type Timeout struct{}
 
 // MessageType implements [actor.MessageTyper].
 func (Timeout) MessageType() string { return "kafka.timerRequest" }
 
 // View describes the message in traces.
-func (Timeout) View() string { return "a waiting request has timed out" }
+func (Timeout) View() string { return "a waiting request may have timed out" }
 
 // NewTable returns an empty table.
 func NewTable(c *mailbox.Context) *Table {
 	return &Table{lastID: 1 + c.Rand().Int64N(link.IncarnationMax), byID: make(map[int64]*Request)}
 }
 
-// Expire handles a Timeout.
-func (p *Table) Expire(m Timeout) {
-	if q := p.byID[m.id]; q != nil {
-		q.finish(actor.ErrTimeout)
+// Expire finishes the requests that have timed out. The broker calls it for each message.
+func (p *Table) Expire(c *mailbox.Context) {
+	if !deadline.IsDue(c, &p.alarm) {
+		return
+	}
+	due := p.alarm.Rang(c.Elapsed())
+	for _, id := range slices.Sorted(maps.Keys(p.byID)) {
+		switch q := p.byID[id]; {
+		case q == nil: // The end of an earlier request has finished it.
+		case q.expires <= due:
+			q.finish(actor.ErrTimeout)
+		default:
+			deadline.Set[mailbox.Message](c, &p.alarm, q.expires, Timeout{})
+		}
 	}
 }
 
@@ -67,7 +82,8 @@ func (p *Table) Gather(
 		return q
 	}
 	p.byID[q.id] = q
-	q.timer = c.After(timeout, Timeout{q.id})
+	q.expires = c.Elapsed() + timeout
+	deadline.Set[mailbox.Message](c, &p.alarm, q.expires, Timeout{})
 	return q
 }
 
@@ -117,7 +133,9 @@ func (q *Request) Part(index int, key string) func(offset int64, err error) {
 // finish removes the request from its table and calls q.done with the parts that have arrived.
 func (q *Request) finish(err error) {
 	delete(q.table.byID, q.id)
-	q.timer.Cancel()
+	if q.table.Len() == 0 {
+		q.table.alarm.Stop()
+	}
 	var all []mailbox.KeyValue
 	for _, pairs := range q.pairs {
 		all = append(all, pairs...)

@@ -2,6 +2,7 @@ package replicated
 
 import (
 	"strings"
+	"time"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 	"go.uber.org/zap"
@@ -52,12 +53,12 @@ func (r *Strategy) saveHistory(c *mailbox.Context) {
 }
 
 // delay holds a client's request until the node may serve it, or rejects it if the node's history is in conflict.
-func (r *Strategy) delay(c *mailbox.Context, run func(), fail func(error)) {
+func (r *Strategy) delay(c *mailbox.Context, deadline time.Duration, run func(), fail func(error)) {
 	if err := r.historyError(); err != nil {
 		fail(err)
 		return
 	}
-	r.startup.submit(c, delayedRequest{allowed: r.arbiter.mayServe, run: run, fail: fail})
+	r.startup.submit(c, delayedRequest{allowed: r.arbiter.mayServe, run: run, fail: fail, deadline: deadline})
 }
 
 // historyError returns the error for all requests if a conflict of histories keeps the node from serving, or nil.

@@ -4,32 +4,34 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/deadline"
 	"eddy/kafka/internal/mailbox"
 	"eddy/kafka/internal/protocol"
 )
 
 // heldSends holds the replies to sends with --acks all until every node has the entry.
 type heldSends struct {
-	sends    []heldSend // ordered by mark and by deadline
-	timerSet bool       // a timerHeldSend is pending
+	sends []heldSend     // ordered by mark
+	alarm deadline.Alarm `eddy:"-"`
 }
 
 // heldSend is a send whose reply is delayed until every peer has acknowledged its entry.
 type heldSend struct {
-	request  mailbox.Send
-	offset   int64
-	mark     int64 // a peer has the entry once its link reports this watermark
-	deadline time.Duration
+	request mailbox.Send
+	offset  int64
+	mark    int64 // a peer has the entry once its link reports this watermark
 }
 
-// timerHeldSend fires when the client of the oldest held send is about to time out.
+func (s heldSend) Deadline() time.Duration { return s.request.Deadline() }
+
+// timerHeldSend fires at the earliest deadline of a held send.
 type timerHeldSend struct{}
 
 func (timerHeldSend) MessageType() string { return "kafka.timerHeldSend" }
 
 func (h *heldSends) add(c *mailbox.Context, m mailbox.Send, offset, mark int64) {
-	h.sends = append(h.sends, heldSend{m, offset, mark, c.Elapsed() + mailbox.RequestTimeout})
-	h.setTimer(c)
+	h.sends = append(h.sends, heldSend{m, offset, mark})
+	deadline.Set[mailbox.Message](c, &h.alarm, m.Deadline(), timerHeldSend{})
 }
 
 // release replies to the sends whose marks every peer has reached.
@@ -42,17 +44,6 @@ func (h *heldSends) release(reached int64) {
 
 // expire fails the sends whose deadline has passed. Their entries have offsets, but some node may not have them.
 func (h *heldSends) expire(c *mailbox.Context) {
-	for len(h.sends) > 0 && h.sends[0].deadline <= c.Elapsed() {
-		h.sends[0].request.Fail(actor.ErrTimeout)
-		h.sends = h.sends[1:]
-	}
-	h.timerSet = false
-	h.setTimer(c)
-}
-
-func (h *heldSends) setTimer(c *mailbox.Context) {
-	if len(h.sends) > 0 && !h.timerSet {
-		h.timerSet = true
-		c.After(h.sends[0].deadline-c.Elapsed(), timerHeldSend{})
-	}
+	next := deadline.Expire(&h.sends, h.alarm.Rang(c.Elapsed()), func(s heldSend) { s.request.Fail(actor.ErrTimeout) })
+	deadline.Set[mailbox.Message](c, &h.alarm, next, timerHeldSend{})
 }

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"time"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 	"go.uber.org/zap"
@@ -141,7 +142,7 @@ func (r *Strategy) prepare(c *mailbox.Context) {
 func (r *Strategy) Send(c *mailbox.Context, m mailbox.Send) {
 	r.prepare(c)
 	if !r.arbiter.mayServe() {
-		r.delay(c, func() { r.Send(c, m) }, m.Fail)
+		r.delay(c, m.Deadline(), func() { r.Send(c, m) }, m.Fail)
 		return
 	}
 	r.watchdog.writes++
@@ -156,10 +157,10 @@ func (r *Strategy) Send(c *mailbox.Context, m mailbox.Send) {
 		if r.config.Bugs.ForwardedTwice {
 			reply = r.forwardAgainAfterFailure(c, owner, m, w)
 		}
-		r.forwarder.Send(c, owner, key, w, mailbox.RequestTimeout, reply)
+		r.forwarder.Send(c, owner, key, w, mailbox.TimeLeft(c, m), reply)
 		return
 	}
-	r.append(c, item{Key: key, Value: m.Body.Msg}, func(offset, mark int64, err error) {
+	r.append(c, item{Key: key, Value: m.Body.Msg}, m.Deadline(), func(offset, mark int64, err error) {
 		switch {
 		case err != nil:
 			m.Fail(err)
@@ -182,18 +183,21 @@ func (r *Strategy) appendForwarded(c *mailbox.Context, from int, request item) {
 		r.forwarder.Reject(from, request.ID)
 		return
 	}
-	r.append(c, request, func(offset, _ int64, err error) { r.forwarder.Reply(from, request.ID, offset, err) })
+	r.append(c, request, c.Elapsed()+forwardedDelay, func(offset, _ int64, err error) {
+		r.forwarder.Reply(from, request.ID, offset, err)
+	})
 }
 
 // append assigns an offset to a message, saves the entry, adds it to the log and publishes it. Then it calls done with
 // the offset and the result of [replication.publish].
-func (r *Strategy) append(c *mailbox.Context, m item, done func(offset, mark int64, err error)) {
+func (r *Strategy) append(c *mailbox.Context, m item, deadline time.Duration, done func(offset, mark int64, err error)) {
 	r.prepare(c)
 	if !r.replication.mayAssign() {
 		r.startup.submit(c, delayedRequest{
-			allowed: r.replication.mayAssign,
-			run:     func() { r.append(c, m, done) },
-			fail:    func(err error) { done(0, 0, err) },
+			allowed:  r.replication.mayAssign,
+			run:      func() { r.append(c, m, deadline, done) },
+			deadline: deadline,
+			fail:     func(err error) { done(0, 0, err) },
 		})
 		return
 	}
@@ -223,7 +227,7 @@ func (r *Strategy) append(c *mailbox.Context, m item, done func(offset, mark int
 func (r *Strategy) Poll(c *mailbox.Context, m mailbox.Poll) {
 	r.prepare(c)
 	if !r.arbiter.mayServe() {
-		r.delay(c, func() { r.Poll(c, m) }, m.Fail)
+		r.delay(c, m.Deadline(), func() { r.Poll(c, m) }, m.Fail)
 		return
 	}
 	r.replica.poll(c, m, func(key string) int64 { return r.assigner.pollBound(key, r.replication) })
@@ -232,16 +236,18 @@ func (r *Strategy) Poll(c *mailbox.Context, m mailbox.Poll) {
 func (r *Strategy) List(c *mailbox.Context, m mailbox.List) {
 	r.prepare(c)
 	if !r.arbiter.mayServe() {
-		r.delay(c, func() { r.List(c, m) }, m.Fail)
+		r.delay(c, m.Deadline(), func() { r.List(c, m) }, m.Fail)
 		return
 	}
-	r.startup.submit(c, delayedRequest{allowed: r.replication.mayList, run: func() { r.replica.list(m) }, fail: m.Fail})
+	r.startup.submit(c, delayedRequest{
+		allowed: r.replication.mayList, run: func() { r.replica.list(m) }, fail: m.Fail, deadline: m.Deadline(),
+	})
 }
 
 func (r *Strategy) Commit(c *mailbox.Context, m mailbox.Commit) {
 	r.prepare(c)
 	if !r.arbiter.mayServe() {
-		r.delay(c, func() { r.Commit(c, m) }, m.Fail)
+		r.delay(c, m.Deadline(), func() { r.Commit(c, m) }, m.Fail)
 		return
 	}
 	r.watchdog.writes++

@@ -1,7 +1,6 @@
 package replicated
 
 import (
-	"cmp"
 	"strings"
 	"time"
 
@@ -9,22 +8,19 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor/node"
+	"eddy/internal/deadline"
 	"eddy/kafka/internal/mailbox"
 )
 
 // startup connects a node's [recovery] to the clock and the clients. It delays the requests that the node cannot serve
 // yet, and rejects them if the recovery takes too long.
 type startup struct {
-	logger      *zap.Logger      `eddy:"-"`
-	replication *replication     `eddy:"-"`
-	delayed     []delayedRequest // ordered by deadline
-	timerSet    bool             // a timerDelayed is pending
-	warned      bool             // a rejection has been logged
-	started     func()           `eddy:"-"` // see [New]
-
-	// resumedDeadline is the deadline of the request that release is running, or 0. It still applies if that request is
-	// delayed again.
-	resumedDeadline time.Duration
+	logger      *zap.Logger  `eddy:"-"`
+	replication *replication `eddy:"-"`
+	delayed     []delayedRequest
+	alarm       deadline.Alarm `eddy:"-"`
+	warned      bool           // a rejection has been logged
+	started     func()         `eddy:"-"` // see [New]
 }
 
 // delayedRequest is a request that waits until allowed reports true.
@@ -32,15 +28,17 @@ type delayedRequest struct {
 	allowed  func() bool
 	run      func()
 	fail     func(error)
-	deadline time.Duration // set by submit
+	deadline time.Duration
 }
+
+func (q delayedRequest) Deadline() time.Duration { return q.deadline }
 
 type (
 	// timerGreet starts the handshake of a node that has received no message.
 	timerGreet struct{}
 	// timerHandshake fires handshakeTimeout after the handshake has started.
 	timerHandshake struct{}
-	// timerDelayed fires at the deadline of the oldest delayed request.
+	// timerDelayed fires at the earliest deadline of a delayed request.
 	timerDelayed struct{}
 )
 
@@ -54,8 +52,8 @@ const (
 	handshakeDelay = 200 * time.Millisecond
 	// handshakeTimeout is how long a node waits for all its peers.
 	handshakeTimeout = 2 * time.Second
-	// maxDelay is how long a request waits for the recovery. It is shorter than a client's timeout.
-	maxDelay = 3500 * time.Millisecond
+	// forwardedDelay is how long a forwarded send waits for the recovery. Only the peer knows its deadline.
+	forwardedDelay = 3500 * time.Millisecond
 )
 
 // begin starts the handshake, unless it has started.
@@ -78,9 +76,8 @@ func (s *startup) submit(c *mailbox.Context, q delayedRequest) {
 		q.run()
 		return
 	}
-	q.deadline = cmp.Or(s.resumedDeadline, c.Elapsed()+maxDelay)
 	s.delayed = append(s.delayed, q)
-	s.setTimer(c)
+	deadline.Set[mailbox.Message](c, &s.alarm, q.deadline, timerDelayed{})
 }
 
 // release runs the delayed requests that are now allowed. It must be called whenever the recovery may have advanced.
@@ -92,9 +89,7 @@ func (s *startup) release() {
 	s.delayed = nil
 	for _, q := range delayed {
 		if q.allowed() {
-			s.resumedDeadline = q.deadline
 			q.run()
-			s.resumedDeadline = 0
 		} else {
 			s.delayed = append(s.delayed, q)
 		}
@@ -111,24 +106,15 @@ func (s *startup) rejectAll(err error) {
 
 // expireDelayed handles a timerDelayed.
 func (s *startup) expireDelayed(c *mailbox.Context) {
-	for len(s.delayed) > 0 && s.delayed[0].deadline <= c.Elapsed() {
+	next := deadline.Expire(&s.delayed, s.alarm.Rang(c.Elapsed()), func(q delayedRequest) {
 		reason := s.reason()
 		if !s.warned {
 			s.warned = true
 			s.logger.Warn("rejecting requests: " + reason.Text)
 		}
-		s.delayed[0].fail(reason)
-		s.delayed = s.delayed[1:]
-	}
-	s.timerSet = false
-	s.setTimer(c)
-}
-
-func (s *startup) setTimer(c *mailbox.Context) {
-	if len(s.delayed) > 0 && !s.timerSet {
-		s.timerSet = true
-		c.After(s.delayed[0].deadline-c.Elapsed(), timerDelayed{})
-	}
+		q.fail(reason)
+	})
+	deadline.Set[mailbox.Message](c, &s.alarm, next, timerDelayed{})
 }
 
 // reason returns the error for a rejected request.

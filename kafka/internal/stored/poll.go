@@ -44,7 +44,7 @@ func (s *Strategy) Poll(c *mailbox.Context, m mailbox.Poll) {
 		strategy: s, request: m, limit: s.config.Poll.Share(len(keys)), keys: keys,
 		hasArrived: make([]bool, len(keys)), allowed: firstFetches,
 	}
-	p.waiting = s.pending.Gather(c, len(keys), pollTimeout, p.finish)
+	p.waiting = s.pending.Gather(c, len(keys), min(pollTimeout, mailbox.TimeLeft(c, m)), p.finish)
 	p.fetchMore(c)
 }
 

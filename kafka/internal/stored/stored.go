@@ -71,13 +71,13 @@ func (s *Strategy) Send(c *mailbox.Context, m mailbox.Send) {
 	to := s.owners.Owner(key)
 	if to == exchange.ThisNode || !s.config.Fallback || s.peers.Unresponsive(to, s.config.Patience) {
 		s.logBypass(to, true)
-		s.append(c, key, w, mailbox.RequestTimeout, m.Finish)
+		s.append(c, key, w, mailbox.TimeLeft(c, m), m.Finish)
 		return
 	}
-	s.forwarder.Send(c, to, key, w, s.config.Patience, func(offset wire.Appender, err error) {
+	s.forwarder.Send(c, to, key, w, min(s.config.Patience, mailbox.TimeLeft(c, m)), func(offset wire.Appender, err error) {
 		s.logBypass(to, err != nil)
 		if err != nil {
-			s.append(c, key, w, mailbox.RequestTimeout-s.config.Patience, func(offset wire.Appender, err error) {
+			s.append(c, key, w, mailbox.TimeLeft(c, m), func(offset wire.Appender, err error) {
 				if err != nil { // Even if this node rejects the message, the owner may have appended it.
 					err = actor.ErrTimeout
 				}
@@ -100,7 +100,7 @@ func (s *Strategy) append(
 
 func (s *Strategy) Commit(c *mailbox.Context, m mailbox.Commit) {
 	keys := slices.Sorted(maps.Keys(m.Body.Offsets))
-	q := s.pending.Gather(c, len(keys), mailbox.RequestTimeout, func(_ []mailbox.KeyValue, err error) { m.Finish(err) })
+	q := s.pending.Gather(c, len(keys), mailbox.TimeLeft(c, m), func(_ []mailbox.KeyValue, err error) { m.Finish(err) })
 	for i, key := range keys {
 		s.log(key).commit(c, m.Body.Offsets[key], q.Part(i, key))
 	}
@@ -108,7 +108,7 @@ func (s *Strategy) Commit(c *mailbox.Context, m mailbox.Commit) {
 
 func (s *Strategy) List(c *mailbox.Context, m mailbox.List) {
 	keys := slices.Compact(slices.Sorted(slices.Values(m.Body.Keys)))
-	q := s.pending.Gather(c, len(keys), mailbox.RequestTimeout, m.Finish)
+	q := s.pending.Gather(c, len(keys), mailbox.TimeLeft(c, m), m.Finish)
 	for i, key := range keys {
 		s.log(key).list(c, q.Part(i, key))
 	}

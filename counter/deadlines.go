@@ -1,0 +1,39 @@
+package counter
+
+import (
+	"time"
+
+	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/internal/deadline"
+)
+
+// timerDeadline fires at the earliest deadline of the requests that are waiting.
+type timerDeadline struct{}
+
+// expireAt must be called for each request that begins to wait.
+func (s *storeCounter) expireAt(c *actor.Context[storeMessage], at time.Duration) {
+	deadline.Set[storeMessage](c, &s.alarm, at, timerDeadline{})
+}
+
+// applyToStore fails the requests for which seq-kv has been too slow. An add that is pending will still be written.
+func (timerDeadline) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) {
+	due := s.alarm.Rang(c.Elapsed())
+	failAdd := func(m add) { m.Fail(actor.ErrTimeout) }
+	s.expireAt(c, min(
+		deadline.Expire(&s.inWrite, due, failAdd),
+		deadline.Expire(&s.waiting, due, failAdd),
+		deadline.Expire(&s.others.pendingReads, due, func(m pendingRead) { m.Fail(actor.ErrTimeout) }),
+		deadline.Expire(&s.held, due, func(m storeRequest) {
+			m.Refuse(node.Errorf(maelstrom.TemporarilyUnavailable, "cannot read this node's shard from seq-kv: %v", actor.ErrTimeout))
+		}),
+	))
+}
+
+// applyToCRDT replies to the reads that cannot wait for the handshake any longer.
+func (timerDeadline) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
+	next := deadline.Expire(&r.heldReads, r.alarm.Rang(c.Elapsed()), func(m read) { replySum(m, r.replica.total()) })
+	deadline.Set[crdtMessage](c, &r.alarm, next, timerDeadline{})
+}
