@@ -4,7 +4,7 @@
 //
 //   - The workload's checker finds it valid.
 //   - No mailbox gets long.
-//   - No reply comes after its client's timeout.
+//   - No reply comes after its client's timeout, and Eddy's services reply to every request.
 //   - Two timeouts after the overload, the nodes serve nearly all requests again.
 //
 // The test also reports the goodput: the requests that are served in time, as a share of the capacity. Continuous
@@ -13,4 +13,9 @@
 //	go test -tags check ./internal/test/overload -v -timeout 0 -run Drawn -runs 500
 //	go test -tags check ./internal/test/overload -v -run Drawn -seed 17
 //	EDDY_CHECK=1 go test -tags check ./internal/test/overload -v -run Table  # for docs/performance.md
+//
+// Another test checks the opposite. It draws programs and services whose actors are idle, with many clients, bursts and
+// faults, and runs each with and without rejections. Admission must not make a run worse for more than 30 s:
+//
+//	go test -tags check ./internal/test/overload -v -timeout 0 -run Idle -runs 500
 package overload

@@ -3,11 +3,15 @@
 package overload
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"strconv"
 	"testing"
 	"time"
+
+	"go.uber.org/zap"
+	"go.uber.org/zap/zaptest/observer"
 
 	"eddy/actor"
 	"eddy/actor/node"
@@ -33,13 +37,20 @@ const (
 	minRecovered = 0.9
 )
 
-func TestDrawnRunsKeepServing(t *testing.T) {
-	first, last := uint64(1), max(*runs, testscale.Seeds(5, 10, 20))
+// seeds returns the seeds that the flags select, or else a sample with the sizes of [testscale.Sweep].
+func seeds(short, usual, gate, deep uint64) (all []uint64) {
 	if *onlySeed > 0 {
-		first, last = *onlySeed, *onlySeed
+		return []uint64{*onlySeed}
 	}
+	for i := range cmp.Or(*runs, testscale.Size(short, usual, gate, deep)) {
+		all = append(all, testscale.Offset()+i+1)
+	}
+	return all
+}
+
+func TestDrawnRunsKeepServing(t *testing.T) {
 	var faultless, halfOfCapacity, recovered int
-	for seed := first; seed <= last; seed++ {
+	for _, seed := range seeds(3, 5, 10, 60) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			s := draw(seed)
 			r := s.check(t, s.calibrate(t))
@@ -86,7 +97,7 @@ var table = []struct {
 }
 
 // CI runs each row at twice its capacity. With -v, the test also runs ten times the capacity.
-func TestTableKeepsHalfOfItsCapacity(t *testing.T) {
+func TestTableKeepsMostOfItsCapacity(t *testing.T) {
 	loads := []float64{2}
 	if testing.Verbose() {
 		loads = append(loads, 10)
@@ -97,7 +108,7 @@ func TestTableKeepsHalfOfItsCapacity(t *testing.T) {
 			s.overrides = []string{"stdout:service-time=0s"}
 			c := s.calibrate(t)
 			for _, s.load = range loads {
-				if r := s.check(t, c); r.goodput < 0.5 {
+				if r := s.check(t, c); r.goodput < 0.7 {
 					t.Errorf("at %v times the capacity, the goodput is %.0f %% of it", s.load, 100*r.goodput)
 				}
 			}
@@ -119,6 +130,18 @@ func (s scenario) calibrate(t *testing.T) capacity {
 	seen := newRequests(&o)
 	operations := &operationCounter{requests: seen, from: warmUp, to: end}
 	config := sim.Simulation{Options: o, Actors: sim.Actors{Service: service}}.Config(nil)
+	s.runUntil(t, o, config, operations)
+	offered, _ := seen.offered(warmUp, end)
+	c := capacity{requests: seen.goodput(warmUp, end)}
+	if c.requests == 0 {
+		t.Fatalf("%v: the cluster serves nothing", s)
+	}
+	c.operations = c.requests * float64(operations.count) / (end - warmUp).Seconds() / offered
+	return c
+}
+
+// runUntil runs a simulation until the end of the span in which operations are counted.
+func (s scenario) runUntil(t *testing.T, o testbench.Options, config sim.Config, operations *operationCounter) {
 	config.Recorder = operations
 	config.Attend = func(c *testbench.Conductor) {
 		if operations.isOver {
@@ -128,13 +151,6 @@ func (s scenario) calibrate(t *testing.T) capacity {
 	if out := sim.Run(o, config); out.Err != nil {
 		t.Fatalf("%v: %v", s, out.Err)
 	}
-	offered, _ := seen.offered(warmUp, end)
-	c := capacity{requests: seen.goodput(warmUp, end)}
-	if c.requests == 0 {
-		t.Fatalf("%v: the cluster serves nothing", s)
-	}
-	c.operations = c.requests * float64(operations.count) / (end - warmUp).Seconds() / offered
-	return c
 }
 
 // result holds the metrics of a run.
@@ -166,7 +182,8 @@ func (s scenario) check(t *testing.T, c capacity) result {
 
 	var nodes []*node.Simulated
 	config := sim.Simulation{Options: o, Actors: sim.Actors{Service: service}}.Config(nil)
-	start := config.Start
+	core, warnings := observer.New(zap.WarnLevel)
+	start := startWith(service, node.Options{ClientTimeout: timeout, Actors: s.overrides, Log: zap.New(core)})
 	config.Recorder, config.Start = seen, func(w *actor.Simulator, id string, out func([]byte)) sim.Process {
 		p := start(w, id, out)
 		nodes = append(nodes, p.(*node.Simulated))
@@ -202,10 +219,33 @@ func (s scenario) check(t *testing.T, c capacity) result {
 	if seen.late > 0 {
 		t.Errorf("%d replies came after their client's timeout", seen.late)
 	}
+	if s.flags != starter {
+		excused := droppedByOutput(warnings)
+		seen.expectReplies(t, func(q request) bool { return q.hasReply || !excused[q.client] })
+	}
 	if _, share := seen.offered(calm+2*timeout, calm+3*timeout); share < minRecovered {
 		t.Errorf("two timeouts after the load, only %.0f %% of the requests are served", 100*share)
 	}
 	return r
+}
+
+// droppedByOutput returns the clients to which the service replied in time, but whose reply the slow output could not
+// write in time. That is a limit of docs/node.md. The warning about a reply that was late itself names its request.
+func droppedByOutput(warnings *observer.ObservedLogs) map[string]bool {
+	clients := make(map[string]bool)
+	for _, w := range warnings.FilterMessageSnippet("reply dropped").All() {
+		if fields := w.ContextMap(); fields["in_reply_to"] == nil {
+			clients[fmt.Sprint(fields["dest"])] = true
+		}
+	}
+	return clients
+}
+
+// startWith returns a function that starts simulated nodes with the given options.
+func startWith(service node.Service, o node.Options) func(*actor.Simulator, string, func([]byte)) sim.Process {
+	return func(w *actor.Simulator, id string, out func([]byte)) sim.Process {
+		return node.Simulate(w, id, service, func(l node.Line) { out(l.Data[:len(l.Data)-1]) }, o)
+	}
 }
 
 func parse(t *testing.T, script string) []action.Action {

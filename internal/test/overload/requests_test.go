@@ -3,10 +3,15 @@
 package overload
 
 import (
+	"fmt"
+	"slices"
 	"strconv"
+	"strings"
+	"testing"
 	"time"
 
 	"eddy/actor/node/wire"
+	texts "eddy/internal/text/overload"
 	"eddy/testbench"
 	"eddy/testbench/cluster/network"
 	"eddy/workload/history"
@@ -20,6 +25,7 @@ type requests struct {
 	open     map[requestID]int // indexes into all
 	inFlight map[int64]int     // the same by the ID of the message, until the node has received it
 	late     int               // number of replies that came after the timeout
+	limited  int               // number of requests that a window has rejected
 }
 
 type requestID struct {
@@ -28,7 +34,9 @@ type requestID struct {
 }
 
 type request struct {
+	client, node, typ       string
 	sent, received, replied time.Duration
+	hasReply                bool
 	outcome                 outcome
 }
 
@@ -49,7 +57,7 @@ func (r *requests) Sent(at time.Duration, m *network.Message) {
 	if wire.IsClient(m.Src) {
 		if body.Type != "init" {
 			r.open[requestID{m.Src, body.MsgID}], r.inFlight[m.ID] = len(r.all), len(r.all)
-			r.all = append(r.all, request{sent: at})
+			r.all = append(r.all, request{client: m.Src, node: m.Dest, typ: body.Type, sent: at})
 		}
 		return
 	}
@@ -62,7 +70,7 @@ func (r *requests) Sent(at time.Duration, m *network.Message) {
 	q := &r.all[i]
 	text, _, _ := wire.Member(m.Body, "code")
 	code, _ := strconv.Atoi(string(text))
-	switch q.replied = at; {
+	switch q.replied, q.hasReply = at, true; {
 	case at-q.sent > r.timeout:
 		if q.received-q.sent <= maxHiddenDelay {
 			r.late++
@@ -71,6 +79,10 @@ func (r *requests) Sent(at time.Duration, m *network.Message) {
 		q.outcome = served
 	case code == 11:
 		q.outcome = rejected
+		text, _, _ = wire.Member(m.Body, "text")
+		if cause, _ := texts.ParseRejection(strings.Trim(string(text), `"`)); cause.Type != "" {
+			r.limited++
+		}
 	}
 }
 
@@ -110,12 +122,54 @@ func (r *requests) offered(from, to time.Duration) (rate, shareServed float64) {
 	return float64(count) / (to - from).Seconds(), float64(good) / float64(max(count, 1))
 }
 
-func newRequests(o *testbench.Options) *requests {
-	r := &requests{timeout: o.ClientTimeout, open: make(map[requestID]int), inFlight: make(map[int64]int)}
-	if timeout := o.Workloads[0].Timeout; timeout != nil {
-		r.timeout = timeout(o.LatencyMs)
+// summary describes the requests that were served.
+type summary struct {
+	served int
+	median time.Duration
+}
+
+func (s summary) String() string {
+	return fmt.Sprintf("%d served in %v", s.served, s.median.Round(time.Millisecond))
+}
+
+// summary describes the requests that were sent in a span of time.
+func (r *requests) summary(from, to time.Duration) summary {
+	var latencies []time.Duration
+	for _, q := range r.all {
+		if q.outcome == served && from <= q.sent && q.sent < to {
+			latencies = append(latencies, q.replied-q.sent)
+		}
 	}
-	return r
+	if slices.Sort(latencies); len(latencies) == 0 {
+		return summary{}
+	}
+	return summary{len(latencies), latencies[len(latencies)/2]}
+}
+
+// expectReplies checks that the selected requests have a reply, which came in time unless the network had delayed them.
+func (r *requests) expectReplies(t *testing.T, selects func(request) bool) {
+	t.Helper()
+	var missed []request
+	for _, q := range r.all {
+		if selects(q) && (!q.hasReply || q.replied > max(q.sent, q.received-maxHiddenDelay)+r.timeout) {
+			missed = append(missed, q)
+		}
+	}
+	if len(missed) > 0 {
+		q := missed[0]
+		t.Errorf("%d requests have no reply in time, first a %s to %s at %v (reply at %v)", len(missed), q.typ, q.node, q.sent, q.replied)
+	}
+}
+
+func requestsWithin(timeout time.Duration) *requests {
+	return &requests{timeout: timeout, open: make(map[requestID]int), inFlight: make(map[int64]int)}
+}
+
+func newRequests(o *testbench.Options) *requests {
+	if timeout := o.Workloads[0].Timeout; timeout != nil {
+		return requestsWithin(timeout(o.LatencyMs))
+	}
+	return requestsWithin(o.ClientTimeout)
 }
 
 // operationCounter is a recorder that also counts the operations that begin in a span of time.
