@@ -12,7 +12,7 @@ import (
 )
 
 func TestServicesReplyToEveryRequestInTimeDuringAFault(t *testing.T) {
-	const cut, slowStore = "0s cut n0 n1,n2", "2s latency 1500"
+	const cut, loss = "0s cut n0 n1,n2", "" // Only lost messages keep a store from replying.
 	for _, c := range []struct {
 		workload, flags, fault string
 		timeout                time.Duration
@@ -21,19 +21,24 @@ func TestServicesReplyToEveryRequestInTimeDuringAFault(t *testing.T) {
 		{"lin-kv", "--latency 700ms", cut, 0},
 		{"lock", "", cut, 2 * time.Second},
 		{"txn-list-append", "--strategy raft", cut, 0},
-		{"txn-list-append", "--strategy chunks", slowStore, 2 * time.Second},
+		{"txn-list-append", "--strategy chunks", loss, 2 * time.Second},
 		{"kafka", "--strategy raft --latency 700ms", cut, 0},
 		{"kafka", "--strategy owner", cut, 2 * time.Second},
 		{"kafka", "--acks all", cut, 2 * time.Second},
 		{"kafka", "--strategy fallback --patience 10s", cut, 0},
-		{"kafka", "--strategy cas", slowStore, 2 * time.Second},
-		{"g-counter", "--strategy seq-kv", slowStore, 0},
+		{"kafka", "--strategy cas", loss, 2 * time.Second},
+		{"g-counter", "--strategy seq-kv", loss, 0},
 		{"g-counter", "--strategy crdt --patience 10s", cut, 0},
 	} {
 		t.Run(c.workload+" "+c.flags, func(t *testing.T) {
 			s := scenario{subject: subject{workload: c.workload, flags: c.flags}, seed: 1, nodes: 3, latencyMs: 5, distribution: network.Constant}
 			service, o := s.build(t)
-			o.OpenLoop, o.Concurrency, o.Rate, o.TimeLimit, o.Actions = false, "100n", 200, time.Minute, parse(t, c.fault)
+			o.OpenLoop, o.Concurrency, o.Rate, o.TimeLimit = false, "100n", 200, time.Minute
+			if c.fault == loss {
+				o.Loss = 0.8
+			} else {
+				o.Actions = parse(t, c.fault)
+			}
 			o.ClientTimeout = cmp.Or(c.timeout, o.ClientTimeout)
 			seen := newRequests(&o)
 			config := sim.Simulation{Options: o, Actors: sim.Actors{Service: service}}.Config(nil)
