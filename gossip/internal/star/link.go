@@ -112,7 +112,7 @@ func (l *Link) Acknowledged() (position int, heardFrom bool) {
 func (l *Link) View() string {
 	p := &l.progress
 	inFlight, queued := p.missing(l.node.items, p.acked, p.sent), p.missing(l.node.items, p.sent, len(l.node.items))
-	return fmt.Sprintf("acknowledged up to %d, %d sent, %d queued; received up to %d%s",
+	return fmt.Sprintf("acknowledged up to %d, %d in flight, %d queued; received up to %d%s",
 		p.acked, len(inFlight), len(queued), l.node.inbound.upTo, preview.Queued(queued))
 }
 

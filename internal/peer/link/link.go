@@ -150,7 +150,7 @@ func (l *Link) QueuedBytes() int {
 // yet to push.
 func (l *Link) Describe(waiting int) string {
 	inFlight := int(l.sent - l.acked)
-	return fmt.Sprintf("acknowledged up to %d, %d sent, %d queued; received up to %d",
+	return fmt.Sprintf("acknowledged up to %d, %d in flight, %d queued; received up to %d",
 		l.acked, inFlight, len(l.queue)-inFlight+waiting, l.receivedUpTo)
 }
 
