@@ -167,3 +167,19 @@ func TestFlagsForLogsKeepTheStrategyOfAChallenge(t *testing.T) {
 		expectMatches(t, eddyOutput(t, "sim --challenge 3c --time-limit 1 --seed 1 --no-store -- "+c[0]), "strategy --strategy "+c[1]+" "+c[0])
 	}
 }
+
+func TestFollowFindsAValueThatWasRestoredFromAJournal(t *testing.T) {
+	store := t.TempDir()
+	eddyOutput(t, "sim broadcast --node-count 3 --rate 10 --time-limit 5 --seed 2 --trace full",
+		"--store", store, "--actions", "3s kill n1; 4s restart n1", "--", "--strategy", "paced", "--data", "simulated")
+	expectMatches(t, eddyOutput(t, "trace --follow 2", "--store", store), "value 2 is on 3 of 3 nodes")
+}
+
+func TestFollowOmitsUnrelatedRecordsIfAValueCameFromAStore(t *testing.T) {
+	store := t.TempDir()
+	eddyOutput(t, "sim kafka --node-count 3 --rate 10 --time-limit 10 --latency 20 --seed 2 --trace full",
+		"--store", store, "--actions", "3s kill n0; 7s restart n0", "--", "--strategy", "fallback")
+	if got := eddyOutput(t, "trace --follow 3", "--store", store); strings.Contains(got, "spawn") || !strings.Contains(got, "from lin-kv") {
+		t.Errorf("expected replies of lin-kv and no spawns:\n%s", got)
+	}
+}

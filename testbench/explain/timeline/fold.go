@@ -109,6 +109,8 @@ func (l *entry) absorb(e *entry) bool {
 		return false
 	case l.From != e.From || l.Text != e.Text || l.Body != e.Body:
 		return false
+	case strings.Contains(l.Body, "…"): // The omitted parts may differ.
+		return false
 	}
 	l.repeats, l.until = l.repeats+1, e.At
 	l.Waited, l.Took, l.Depth = max(l.Waited, e.Waited), max(l.Took, e.Took), max(l.Depth, e.Depth)

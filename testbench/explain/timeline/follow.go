@@ -143,6 +143,7 @@ func (d *ValueTrace) timeline(r *trace.Run) (*Timeline, error) {
 		}
 		shown[l.Node] = true
 	}
+	delete(ids, "") // An untraced message has no ID, and neither have unrelated records such as spawns.
 	inFamily := func(*trace.Record) bool { return false }
 	if d.unlearned { // What the node did instead of learning the value is the best clue.
 		family, err := familyOf(r, d.Learned[0].Cause)
@@ -413,33 +414,37 @@ func relatives(all []trace.Relation, of uint64) map[uint64]bool {
 
 // addLosses annotates the steps whose messages were lost with the reason.
 func (s *Timeline) addLosses(r *trace.Run) error {
-	open := make(map[string]*Step)
+	lost, err := readLosses(r)
 	for i := range s.Steps {
-		if step := &s.Steps[i]; step.Actor == trace.Stdout && !wire.IsClient(step.Peer) {
-			open[step.ID] = step
-		}
+		lost.mark(&s.Steps[i])
 	}
-	for _, step := range s.Steps {
-		if step.Actor == trace.Stdin {
-			delete(open, step.ID)
-		}
-	}
-	under := make(map[int64]*Step)
-	return r.EachMessage(func(m *trace.Message) error {
-		switch m.Kind {
-		case trace.MessageSent:
-			if len(open) > 0 && !wire.IsClient(m.Src) && !wire.IsClient(m.Dest) {
-				if step := open[m.Name()]; step != nil {
-					under[m.ID] = step
-				}
-			}
-		case trace.MessageLost:
-			if step := under[m.ID]; step != nil {
-				step.Fate = trace.LossWords(m.Why)
-			}
+	return err
+}
+
+// losses holds the reasons why the network lost messages, by message ID.
+type losses map[string]string
+
+// readLosses finds the lost messages between nodes. A duplicated message is lost only if no copy arrived.
+func readLosses(r *trace.Run) (losses, error) {
+	lost, undelivered := make(losses), make(map[int64]string)
+	return lost, r.EachMessage(func(m *trace.Message) error {
+		switch name := undelivered[m.ID]; {
+		case m.Kind == trace.MessageSent && !wire.IsClient(m.Src) && !wire.IsClient(m.Dest):
+			undelivered[m.ID] = m.Name()
+		case m.Kind == trace.MessageLost && name != "":
+			lost[name] = trace.LossWords(m.Why)
+		case m.Kind == trace.MessageReceived:
+			delete(lost, name)
+			delete(undelivered, m.ID)
 		}
 		return nil
 	})
+}
+
+func (l losses) mark(s *Step) {
+	if s.Actor == trace.Stdout {
+		s.Fate = l[s.ID]
+	}
 }
 
 // addStale annotates the steps in which a store replied from an old state.

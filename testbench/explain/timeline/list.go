@@ -15,7 +15,8 @@ import (
 // List writes the records and log lines that match a filter, ordered by time. It
 // writes at most limit lines, or all of them if limit is 0. If raw is true, it
 // writes the records as they appear in the logs. Otherwise it puts a message
-// before its effects, and folds a run of similar records into one line.
+// before its effects, folds a run of similar records into one line, and marks
+// lost messages.
 func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error {
 	p := NewPrinter(w)
 	shown, more := 0, 0
@@ -25,10 +26,16 @@ func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error 
 		}
 		return more == 0
 	}
+	var lost losses
 	lines := folder{emit: func(line *entry) {
-		if fits() {
-			p.Line("%s", line)
+		if !fits() {
+			return
 		}
+		if lost == nil && line.Actor == trace.Stdout {
+			lost, _ = readLosses(r) // A damaged journal must not hide the nodes' records.
+		}
+		lost.mark(&line.Step)
+		p.Line("%s", line)
 	}}
 	err := r.MergedWithLogLines(func(e *trace.Record) error {
 		switch {

@@ -259,3 +259,11 @@ func TestAValueThatDiedWithItsNodeNamesTheCrash(t *testing.T) {
 		t.Errorf("%v: %s", err, text.String())
 	}
 }
+
+func TestAnErrorCodeIsNotAValue(t *testing.T) {
+	run := tracetest.Untraced(t, `1 send 1 c1 n0 {"type":"broadcast","message":11,"msg_id":1}`, `1 recv 1 c1 n0`,
+		`2 send 2 n0 c1 {"type":"broadcast_ok","in_reply_to":1}`, `3 send 3 n1 c2 {"type":"error","code":11,"in_reply_to":1}`)
+	if s, err := timeline.Follow(run, "11"); err != nil || s.Has != 1 || s.Nodes != 2 {
+		t.Errorf("%+v, %v", s, err)
+	}
+}

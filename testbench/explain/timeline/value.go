@@ -262,7 +262,7 @@ func (v *ValueTrace) addReply(m *trace.Message) {
 	if found && v.key != "" {
 		_, found = v.find(m.Body)
 	}
-	if found {
+	if found && string(jsontext.Field(m.Body, "type")) != `"error"` { // An error's code may equal the value.
 		v.replies = append(v.replies, Arrival{Node: m.Src, At: m.At, Cause: m.Name()})
 	}
 }
@@ -514,13 +514,15 @@ func (v *ValueTrace) neverShown(node string) bool {
 }
 
 // has reports whether a node has the value at the end, that is, whether it
-// learned the value in its last incarnation.
+// learned the value or returned it to a client in its last incarnation. A node
+// does not record the values that it restores from its disk.
 func (v *ValueTrace) has(node string) bool {
 	start := time.Duration(math.MinInt64)
 	if all := v.starts[node]; len(all) > 0 {
 		start = all[len(all)-1]
 	}
-	return !v.unlearned && slices.ContainsFunc(v.Learned, func(a Arrival) bool { return a.Node == node && a.At >= start })
+	current := func(a Arrival) bool { return a.Node == node && a.At >= start }
+	return !v.unlearned && (slices.ContainsFunc(v.Learned, current) || slices.ContainsFunc(v.replies, current))
 }
 
 // isEmpty reports whether the run's files contain no trace of the value.
