@@ -38,7 +38,8 @@ func (n *Node) AnswerWithin(client time.Duration) { n.replyTimeout = client - re
 // [actor.Context.Elapsed]. The node sets it when it reads the request, so the waits at the edge and in mailboxes count.
 //
 // The deadline is 200 ms before the timeout of [Node.AnswerWithin]. For a client's request, it is 200 ms before
-// [Options.ClientTimeout] if that is shorter. An actor that keeps a request can set a timer:
+// [Options.ClientTimeout] if that is shorter. A request gets at least half of that timeout. An actor that keeps a
+// request can set a timer:
 //
 //	c.After(r.Deadline()-c.Elapsed(), expired{id})
 func (r Request[Q, R]) Deadline() time.Duration { return r.deadline }

@@ -34,7 +34,13 @@ type pair struct {
 
 func TestAdmissionDoesNoLastingHarmToIdleNodes(t *testing.T) {
 	pairs, alike, longest := 0, 0, time.Duration(0)
-	for _, seed := range seeds(10, 16, 36, 500) {
+	all := seeds(10, 16, 36, 500)
+	for _, seed := range []uint64{67, 248} { // These have found limits that lasted: on several locks, and on a slow store.
+		if *onlySeed == 0 && !slices.Contains(all, seed) {
+			all = append(all, seed)
+		}
+	}
+	for _, seed := range all {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 2))
 			var p pair

@@ -11,6 +11,7 @@ const (
 	cautious                     // the limit holds up only the requests that would miss their deadline
 	strict                       // the limit keeps the queue short
 	probing                      // the limit rises for as long as the latency does not follow it
+	draining                     // all replies are late, so the limit is minimal until a request succeeds
 )
 
 const (
@@ -21,8 +22,8 @@ const (
 	collapseMisses, collapseEpochs = 32, 4
 	// lateMisses replaces those two once there is a limit.
 	lateMisses = 6
-	// targetEpochs is how long a strict limit lets a request wait in the queue. It is halved after a late reply, because
-	// calls are then timing out or being retried.
+	// targetEpochs is how long a strict limit lets a request wait in the queue. It is halved once calls time out or
+	// are retried.
 	targetEpochs = 4
 	// A limit ends after maxDoubts rounds in a row in which it has not helped. If nothing succeeds, it has no success to
 	// prevent, and lasts for maxSilence rounds, or for maxStall if it has helped before.
@@ -47,8 +48,9 @@ type window struct {
 	hasBase bool
 	misses  int // the number of misses since the last slow success
 
-	climb    climb
-	collapse collapse
+	climb        climb
+	collapse     collapse
+	relapseUntil time.Duration // another backlog before this time shows a real queue
 }
 
 // limit is the state of one experiment.
@@ -57,7 +59,7 @@ type limit struct {
 	size       int
 	perRequest time.Duration // what each request in progress adds to the latency
 	probeFrom  time.Duration // the mean latency before the probe
-	wasLate    bool          // there has been a late reply
+	wasLate    bool          // calls have had late replies, or have all timed out
 
 	round           counts
 	roundEnds       time.Duration
@@ -102,17 +104,24 @@ func (w *window) endEpoch(e *epochResult, c clock) {
 		w.misses = 0
 	}
 	isBacklog, hasClimbed := w.collapse.showsBacklog(e), w.climb.showsQueue(e, c)
+	isFailing := w.collapse.misses >= lateMisses && !c.isAlone
 	switch w.round.add(e.counts); {
-	case w.state == unlimited && isBacklog:
+	case w.state == unlimited && isBacklog && c.now < w.relapseUntil:
 		w.enter(strict, c)
+	case w.state == unlimited && isBacklog:
+		w.enter(draining, c)
+	case w.state == draining && e.quick+e.slow > 0: // The callee may only have been slow for a while.
+		w.state, w.relapseUntil = unlimited, c.now+2*c.timeout
+		return
+	case w.state == draining:
 	case w.state == unlimited && (hasClimbed || e.isRejecting && e.sample.latency > w.budget(c)):
 		w.enter(cautious, c)
 	case w.state == unlimited:
 		return
-	case w.state != strict && w.isTooLate(e), w.state == cautious && e.isRejecting:
+	case w.state != strict && (w.isTooLate(e) || isFailing), w.state == cautious && e.isRejecting:
 		w.enter(strict, c)
 	}
-	w.wasLate = w.wasLate || e.late > 0
+	w.wasLate = w.wasLate || e.late > 0 || isFailing
 	w.resize(e, c)
 	if c.now >= w.roundEnds {
 		w.review(c)
@@ -145,7 +154,7 @@ func (w *window) budget(c clock) time.Duration {
 	return min(w.base+targetEpochs*c.epoch(), longest)
 }
 
-// resize sets the size of the limit after an epoch. Timeouts alone do not lower it.
+// resize sets the size of the limit after an epoch.
 func (w *window) resize(e *epochResult, c clock) {
 	switch {
 	case e.slow > 0:
@@ -172,7 +181,8 @@ func (w *window) review(c clock) {
 	case !w.isReached || r.needsNoQueue(c):
 		next = unlimited
 	case r.slow == 0 && r.late > 4*r.misses: // A backlog is being worked off.
-	case r.slow+r.quick == 0:
+		next = strict
+	case r.slow+r.quick == 0 && (r.late == 0 || r.late > r.misses+minLimit): // Otherwise the callee is merely slow.
 		w.silence++
 	case w.state == cautious, r.slow <= r.misses, latency > 3*w.budget(c), w.state == probing && latency < w.probeFrom*9/8:
 		w.doubts++

@@ -162,3 +162,32 @@ func TestExemptWindowNeverHasALimit(t *testing.T) {
 		t.Errorf("%d requests are rejected, and the states are %v", w.rejected, w.states)
 	}
 }
+
+func TestLimitEndsWithASpellOfSlowness(t *testing.T) {
+	w := newWindowRig(second)
+	w.run(10*second, delay(600*ms))
+	w.run(8*second, delay(1500*ms))
+	w.run(2*second, delay(600*ms))
+	if w.run(10*second, delay(600*ms)); w.rejected > 0 {
+		t.Errorf("%d requests are rejected, and the states are %v", w.rejected, w.states)
+	}
+}
+
+func TestWindowFindsQueuesWithoutLateRepliesOrWithoutAClimb(t *testing.T) {
+	silent := queue(10 * ms)
+	for callTimeout, s := range map[time.Duration]server{
+		320 * ms: queue(10 * ms), // Calls time out before their latency has risen four times.
+		second: func(now time.Duration) time.Duration {
+			if at := silent(now); at-now <= second {
+				return at
+			}
+			return Never
+		},
+	} {
+		w := newWindowRig(callTimeout)
+		w.run(20*second, s)
+		if w.run(time.Minute, s); w.served < 3000 {
+			t.Errorf("calls of %v: %d of 6000 are served, and the states are %v", callTimeout, w.served, w.states)
+		}
+	}
+}
