@@ -1,6 +1,8 @@
 package protocol
 
 import (
+	"bytes"
+	"math/rand/v2"
 	"slices"
 
 	"eddy/internal/text/jsontext"
@@ -17,22 +19,26 @@ type KeyValue struct {
 const envelopeBytes = 128
 
 // Fit shortens or omits pages so that the reply to a poll has at most bytesMax bytes. The first entry of each page
-// takes precedence over all further ones. The first entry of the reply is kept even if it is too long. Fit modifies the
-// list, but not the bytes of its pages.
+// takes precedence over all further ones. One page keeps its first entry even if that is too long; see favoured. Fit
+// modifies the list, but not the bytes of its pages.
 func Fit(pages []KeyValue, bytesMax int) []KeyValue {
 	space, needed := bytesMax-envelopeBytes, 0
 	for _, p := range pages {
 		needed += keyBytes(p.Key) + len(p.Value)
 	}
-	if needed <= space {
+	if needed <= space || len(pages) == 0 {
 		return pages
 	}
-	kept := pages[:0]
-	for _, p := range pages {
-		if least := keyBytes(p.Key) + pageBytes(p.Value, 0); least <= space || len(kept) == 0 {
-			kept, space = append(kept, p), space-least
+	first := favoured(pages)
+	for i := range pages {
+		p := &pages[(first+i)%len(pages)]
+		if least := keyBytes(p.Key) + pageBytes(p.Value, 0); least <= space || i == 0 {
+			space -= least
+		} else {
+			p.Value = nil
 		}
 	}
+	kept := slices.DeleteFunc(pages, func(p KeyValue) bool { return p.Value == nil })
 	for i, p := range kept {
 		space += pageBytes(p.Value, 0)
 		if len(p.Value) > space {
@@ -41,6 +47,19 @@ func Fit(pages []KeyValue, bytesMax int) []KeyValue {
 		space -= len(kept[i].Value)
 	}
 	return kept
+}
+
+// favoured returns the index of the page that gets space first. It is drawn from the pages' first offsets, so it varies
+// as a consumer advances, and a busy key cannot keep another one out of every reply.
+func favoured(pages []KeyValue) int {
+	var seed uint64
+	for _, p := range pages {
+		offset, _, _ := bytes.Cut(p.Value, []byte(","))
+		for _, c := range offset {
+			seed = seed*31 + uint64(c)
+		}
+	}
+	return int(rand.NewPCG(seed, 0).Uint64() % uint64(len(pages)))
 }
 
 // keyBytes returns the size of a key in a reply, with its separators.

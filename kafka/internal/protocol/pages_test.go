@@ -38,3 +38,24 @@ func TestFittedPagesArePrefixesWithinTheLimit(t *testing.T) {
 		}
 	}
 }
+
+func TestBusyKeysDoNotStarveOthers(t *testing.T) {
+	const limit, polls = 1000, 400
+	keys, sizes := []string{"a", "b", "c", "d"}, []int{1, limit / 2, limit / 2, 2 * limit}
+	offsets := map[string]int64{}
+	for range polls {
+		var pages []KeyValue
+		for i, key := range keys {
+			page := AppendEntry(nil, 0, offsets[key], bytes.Repeat([]byte("1"), sizes[i]))
+			pages = append(pages, KeyValue{key, append(page, ']')})
+		}
+		for _, p := range Fit(pages, limit) {
+			offsets[p.Key]++
+		}
+	}
+	for _, key := range keys {
+		if offsets[key] < int64(polls/len(keys)/2) {
+			t.Errorf("key %s is in %d of %d replies", key, offsets[key], polls)
+		}
+	}
+}
