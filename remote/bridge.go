@@ -55,11 +55,11 @@ func (c *Conn) RunNode(ctx context.Context, n Node) (NodeStats, error) {
 	b := &bridge{conn: c, Node: n, gate: g, payloadMax: int(c.nc.MaxPayload()), input: make(chan []byte, inputMax), printed: make(chan [][]byte),
 		requests: make(chan wire.Message, requestsMax), ended: make(chan error, 1), inputDone: make(chan struct{}),
 		logged: map[string]bool{}, partial: map[string]*partial{}, clients: clients{incarnation: incarnation}}
-	exited := make(chan struct{})
-	go g.run(exited)
+	passing, stopGate := context.WithCancel(context.Background())
+	defer stopGate()
+	go g.run(passing.Done())
 	err = b.run(ctx)
-	close(exited)
-	b.leave()
+	b.leave(stopGate)
 	if isClosed(c.closed) {
 		err = errors.Join(c.lost(), err)
 	}
@@ -169,9 +169,14 @@ func (b *bridge) run(ctx context.Context) error {
 
 // leave sends the last messages after the node has exited. It replies to every request that has reached this process,
 // so that no client has to wait for its timeout.
-func (b *bridge) leave() {
+func (b *bridge) leave(stopGate func()) {
 	g := b.gate
-	if !finishes(func() { <-g.done }) {
+	stopped := finishes(func() {
+		g.admits() // After an outage, the last replies must wait until the gate opens.
+		stopGate()
+		<-g.done
+	})
+	if !stopped {
 		b.stats.Lost += len(b.outgoing)
 		return
 	}

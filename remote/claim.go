@@ -79,8 +79,12 @@ func (g *gate) tick() {
 	if isClosed(g.replaced) || !g.nc.IsConnected() {
 		return
 	}
-	if time.Since(g.heardAt) >= claimTimeout*2/5 && g.nc.FlushTimeout(claimTimeout) == nil {
-		g.noteRoundTrip() // The last claim has not come back, for example because the server forbids its subject.
+	if time.Since(g.heardAt) >= claimTimeout*2/5 { // The last claim has not come back. The server may forbid its subject.
+		go func() { // Waiting here would make a distant server look silent.
+			if g.nc.FlushTimeout(claimTimeout) == nil {
+				offer(g.pongs, struct{}{})
+			}
+		}()
 	}
 	offer(g.payloads, int(g.nc.MaxPayload()))
 	if w := &g.witnesses; open && !w.reachedAt.IsZero() && w.repliedAt.Sub(w.reachedAt) >= claimTimeout {
@@ -120,10 +124,13 @@ func (g *gate) seekWitness() {
 	for _, id := range g.witnesses.ids {
 		m, err := g.nc.Request(g.node.helloSubject(id), g.node.hello(hello{Rank: g.claim.rank()}), claimTimeout)
 		if errors.Is(err, nats.ErrNoResponders) {
+			g.noteRoundTrip()
 			continue
 		}
 		if err == nil {
 			g.handleWitness(m)
+		} else {
+			g.awaitObjection() // A slow witness may know of a rival.
 		}
 		g.witnesses.cutOff = false
 		return

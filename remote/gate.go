@@ -25,6 +25,7 @@ type gate struct {
 
 	received chan *nats.Msg // from NATS
 	hellos   chan *nats.Msg // replies to claims, and copies of the hellos in received, which must not wait
+	pongs    chan struct{}  // the server's replies to pings
 
 	in, out  chan []*nats.Msg // to and from the bridge
 	queries  chan chan bool   // requests for the result of isOpen
@@ -55,7 +56,7 @@ func newGate(nc *nats.Conn, n Node, incarnation string, running int) *gate {
 	return &gate{
 		nc: nc, node: n, reconnects: nc.Stats().Reconnects, heardAt: now,
 		claim: claim{incarnation: incarnation, started: now, established: !alone}, witnesses: w, sightings: map[string]sighting{},
-		received: make(chan *nats.Msg, receivedMax), hellos: make(chan *nats.Msg, hellosMax),
+		received: make(chan *nats.Msg, receivedMax), hellos: make(chan *nats.Msg, hellosMax), pongs: make(chan struct{}, 1),
 		in: make(chan []*nats.Msg), out: make(chan []*nats.Msg), queries: make(chan chan bool),
 		payloads: make(chan int, 1), failures: make(chan error, gateBatch),
 		replaced: make(chan struct{}), done: make(chan struct{}),
@@ -119,6 +120,8 @@ func (g *gate) run(stop <-chan struct{}) {
 			reply <- g.isOpen()
 		case m := <-g.hellos:
 			g.handleHello(m)
+		case <-g.pongs:
+			g.noteRoundTrip()
 		case <-ticker.C:
 			g.tick()
 		case <-g.replaced:
@@ -163,21 +166,26 @@ func (g *gate) isOpen() bool {
 	for range len(g.hellos) {
 		g.handleHello(<-g.hellos)
 	}
-	if g.witnesses.cutOff {
+	if g.witnesses.cutOff && g.nc.ConnectedClusterName() != "" { // A single server has no routes.
 		g.seekWitness()
 	}
 	return !now.Before(g.opensAt) && !isClosed(g.replaced)
 }
 
-// admits is isOpen for other goroutines.
+// admits is isOpen for other goroutines. While the server is connected, it waits up to requestTimeout for the gate to open.
 func (g *gate) admits() bool {
 	reply := make(chan bool, 1)
-	select {
-	case g.queries <- reply:
-		return <-reply
-	case <-g.done:
-		return false
+	for start := time.Now(); g.nc.IsConnected() && time.Since(start) < requestTimeout; time.Sleep(claimInterval / 10) {
+		select {
+		case g.queries <- reply:
+			if <-reply {
+				return true
+			}
+		case <-g.done:
+			return false
+		}
 	}
+	return false
 }
 
 // offer sends a value unless the channel is full.

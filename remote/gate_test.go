@@ -1,6 +1,7 @@
 package remote
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go"
 
 	"eddy/actor/node/wire"
 	"eddy/remote/client"
@@ -124,7 +126,9 @@ func TestProcessYieldsThroughAWitnessWhenItsRoutesReturn(t *testing.T) {
 	t.Cleanup(direct.Close)
 	reaches := func(from *Conn, id string) {
 		eventually(t, id+" is reachable", func() bool {
-			return from.Client("demo").Call(t.Context(), id, map[string]string{"type": "read"}, nil) == nil
+			ctx, cancel := context.WithTimeout(t.Context(), requestTimeout) // A new route may lose the reply.
+			defer cancel()
+			return from.Client("demo").Call(ctx, id, map[string]string{"type": "read"}, nil) == nil
 		})
 	}
 	reaches(direct, "n2")
@@ -134,6 +138,63 @@ func TestProcessYieldsThroughAWitnessWhenItsRoutesReturn(t *testing.T) {
 	link.paused.Store(true)
 	_, old, served := joinAs(t, foreignURL(t, start("n1", link.url)), `"type":"old"`, "n1", "n2")
 	expectYield(t, peer.Client("demo"), link, old, replacement, served)
+}
+
+func TestServiceRequestWaitsUntilTheGateOpens(t *testing.T) {
+	t.Parallel()
+	start := time.Now()
+	g, _ := returningGate(t, 0, "n1")
+	if admitted, waited := g.admits(), time.Since(start); waited < claimTimeout || !admitted && waited < requestTimeout {
+		t.Errorf("admits returns %t after %v", admitted, waited)
+	}
+}
+
+func TestLastRepliesWaitUntilTheGateOpens(t *testing.T) {
+	t.Parallel()
+	eventually(t, "the reply is sent", func() bool { // A slow machine may exceed closeTimeout.
+		g, stop := returningGate(t, 0, "n1")
+		b := &bridge{gate: g}
+		b.publish("eddy.inbox.client", []byte("{}"))
+		b.leave(stop)
+		return b.stats.Lost == 0
+	})
+}
+
+func TestGateOpensWithADistantServer(t *testing.T) {
+	t.Parallel()
+	g, _ := returningGate(t, 600*time.Millisecond, "n1", "n2", "n3")
+	eventually(t, "the gate opens", g.admits)
+}
+
+// returningGate runs the gate of the first node after a silence. Its peers are not running.
+func returningGate(t *testing.T, roundTrip time.Duration, nodes ...string) (g *gate, stop func()) {
+	nc := must(nats.Connect("127.0.0.1", nats.InProcessServer(distantServer(roundTrip)), nats.Timeout(patience)))(t)
+	g = newGate(nc, Node{Cluster: "demo", ID: nodes[0], Nodes: nodes}, "12345678", 0)
+	must(0, g.subscribe())(t)
+	g.heardAt = time.Time{}
+	ctx, stop := context.WithCancel(t.Context())
+	go g.run(ctx.Done())
+	t.Cleanup(func() { nc.Close(); <-g.done })
+	return g, stop
+}
+
+// distantServer is a NATS server with a delay. It replies to pings, and returns n1's claims to the first subscription.
+type distantServer time.Duration
+
+func (s distantServer) InProcessConn() (net.Conn, error) {
+	near, far := net.Pipe()
+	send := func(text string) { time.AfterFunc(time.Duration(s), func() { fmt.Fprint(far, text, "\r\n") }) }
+	send(`INFO {"max_payload":1000}`)
+	go func() {
+		for lines := bufio.NewScanner(far); lines.Scan(); {
+			if lines.Text() == "PING" {
+				send("PONG")
+			} else if size, isClaim := strings.CutPrefix(lines.Text(), "PUB eddy.demo.n1.? "); isClaim && lines.Scan() {
+				send("MSG eddy.demo.n1.? 1 " + size + "\r\n" + lines.Text())
+			}
+		}
+	}()
+	return near, nil
 }
 
 func TestEstablishedReplacementOutranksAllOtherProcesses(t *testing.T) {
