@@ -239,7 +239,7 @@ func TestBurstOfSendsIsNotRejected(t *testing.T) {
 }
 
 func TestPollOfManyKeysFitsItsLimit(t *testing.T) {
-	const limit, keys = 1000, 8
+	const limit, keys = 1 << 20, 8
 	for name, service := range map[string]node.Service{
 		"raft":       Service(Config{PollBytes: limit}),
 		"leaderless": kafka.Service(kafka.Config{PollBytes: limit}),

@@ -18,10 +18,18 @@ type KeyValue struct {
 // clients, which may be strings.
 const envelopeBytes = 128
 
-// Fit shortens or omits pages so that the reply to a poll has at most bytesMax bytes. The first entry of each page
-// takes precedence over all further ones. One page keeps its first entry even if that is too long; see favoured. Fit
-// modifies the list, but not the bytes of its pages.
+// defaultPollBytes equals the default max_payload of a NATS server.
+const defaultPollBytes = 1 << 20
+
+// Fit shortens pages so that the reply to a poll has at most bytesMax bytes, but leaves each its first entry. Consumers
+// may take a missing key for the end of its log, so Fit omits pages only if the reply would also exceed
+// defaultPollBytes, and never the favoured one. It modifies the list, but not the bytes of its pages.
 func Fit(pages []KeyValue, bytesMax int) []KeyValue {
+	return fit(pages, bytesMax, max(defaultPollBytes-bytesMax, 0))
+}
+
+// fit is Fit for first entries that may exceed bytesMax by excess bytes in total.
+func fit(pages []KeyValue, bytesMax, excess int) []KeyValue {
 	space, needed := bytesMax-envelopeBytes, 0
 	for _, p := range pages {
 		needed += keyBytes(p.Key) + len(p.Value)
@@ -32,7 +40,7 @@ func Fit(pages []KeyValue, bytesMax int) []KeyValue {
 	first := favoured(pages)
 	for i := range pages {
 		p := &pages[(first+i)%len(pages)]
-		if least := keyBytes(p.Key) + pageBytes(p.Value, 0); least <= space || i == 0 {
+		if least := keyBytes(p.Key) + pageBytes(p.Value, 0); least <= space+excess || i == 0 {
 			space -= least
 		} else {
 			p.Value = nil

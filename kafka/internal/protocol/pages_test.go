@@ -22,7 +22,7 @@ func TestFittedPagesArePrefixesWithinTheLimit(t *testing.T) {
 			pages, whole[key] = append(pages, KeyValue{key, append(page, ']')}), string(page)+","
 		}
 		reply, entries := []byte("{"), 0
-		for _, p := range Fit(pages, limit) {
+		for _, p := range fit(pages, limit, 0) {
 			if !json.Valid(p.Value) || !strings.HasPrefix(whole[p.Key], string(p.Value[:len(p.Value)-1])+",") {
 				t.Fatalf("%s is not the start of %s", p.Value, whole[p.Key])
 			}
@@ -49,7 +49,7 @@ func TestBusyKeysDoNotStarveOthers(t *testing.T) {
 			page := AppendEntry(nil, 0, offsets[key], bytes.Repeat([]byte("1"), sizes[i]))
 			pages = append(pages, KeyValue{key, append(page, ']')})
 		}
-		for _, p := range Fit(pages, limit) {
+		for _, p := range fit(pages, limit, 0) {
 			offsets[p.Key]++
 		}
 	}
@@ -57,5 +57,12 @@ func TestBusyKeysDoNotStarveOthers(t *testing.T) {
 		if offsets[key] < int64(polls/len(keys)/2) {
 			t.Errorf("key %s is in %d of %d replies", key, offsets[key], polls)
 		}
+	}
+}
+
+func TestSmallLimitLeavesEachKeyOneEntry(t *testing.T) {
+	pages := Fit([]KeyValue{{"a", []byte("[[0,1],[1,2]]")}, {"b", []byte("[[5,3],[6,4]]")}}, 1)
+	if got, want := fmt.Sprintf("%s", pages), "[{a [[0,1]]} {b [[5,3]]}]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }

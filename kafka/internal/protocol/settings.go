@@ -6,7 +6,7 @@ import "eddy/internal/setting"
 func Settings(pollCount, pollBytes, retention *int) setting.List {
 	return setting.List{
 		{Name: "poll-count", Field: pollCount, Default: 10_000, Help: "maximum number of entries in a poll reply"},
-		{Name: "poll-bytes", Field: pollBytes, Default: 1 << 20, Help: "maximum number of bytes in a poll reply"},
+		{Name: "poll-bytes", Field: pollBytes, Default: defaultPollBytes, Help: "maximum number of bytes in a poll reply"},
 		{Name: "retention", Field: retention, Default: setting.Words("all"),
 			Help: "number of committed entries to keep per log; older ones are deleted"},
 	}
