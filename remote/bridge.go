@@ -48,7 +48,7 @@ func (c *Conn) RunNode(ctx context.Context, n Node) (NodeStats, error) {
 		return NodeStats{}, err
 	}
 	incarnation := rand.Text()[:incarnationLength]
-	g := newGate(c.nc, n, incarnation, running)
+	g := newGate(c, n, incarnation, running)
 	if err := g.subscribe(); err != nil {
 		return NodeStats{}, c.explain(err)
 	}

@@ -115,7 +115,7 @@ func (g *gate) publishClaim(beats string) {
 // awaitObjection closes the gate for as long as a rival may take to reply to a new claim.
 func (g *gate) awaitObjection() {
 	g.publishClaim("")
-	g.opensAt = time.Now().Add(claimTimeout)
+	g.opensAt = time.Now().Add(g.hold)
 }
 
 // seekWitness checks whether the routes to other servers are back, which a client is not told. While they are not, its
@@ -170,7 +170,7 @@ func (g *gate) handleHello(m *nats.Msg) {
 	case !peer.Relayed || g.claim.owns(peer.Beats):
 		close(g.replaced)
 	default: // A slow witness may relay the claim of a process that has exited since.
-		g.opensAt = time.Now().Add(claimTimeout)
+		g.opensAt = time.Now().Add(g.hold)
 	}
 }
 

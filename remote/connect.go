@@ -46,9 +46,13 @@ type waits struct {
 	otherWorkers time.Duration // how long to wait for each further worker
 	silence      time.Duration // how long the other side may be silent before it is presumed dead
 	hello        time.Duration // how long to wait for a running node's hello
+	objection    time.Duration // how long a returning node waits for a rival to object
 }
 
-var defaultWaits = waits{firstWorker: 3 * time.Second, otherWorkers: 500 * time.Millisecond, silence: 10 * time.Second, hello: claimTimeout}
+var defaultWaits = waits{
+	firstWorker: 3 * time.Second, otherWorkers: 500 * time.Millisecond, silence: 10 * time.Second,
+	hello: claimTimeout, objection: claimTimeout,
+}
 
 const (
 	connectTimeout  = 5 * time.Second

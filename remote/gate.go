@@ -22,6 +22,7 @@ const (
 type gate struct {
 	nc   *nats.Conn
 	node Node
+	hold time.Duration // see waits.objection
 
 	received chan *nats.Msg // from NATS
 	hellos   chan *nats.Msg // replies to claims, and copies of the hellos in received, which must not wait
@@ -47,14 +48,14 @@ type gate struct {
 }
 
 // newGate returns the gate of a process that has just started, and has found the given number of running peers.
-func newGate(nc *nats.Conn, n Node, incarnation string, running int) *gate {
-	now, alone := time.Now(), running == 0 && len(n.Nodes) > 1
+func newGate(c *Conn, n Node, incarnation string, running int) *gate {
+	nc, now, alone := c.nc, time.Now(), running == 0 && len(n.Nodes) > 1
 	w := witnesses{ids: witnessesOf(&n), inbox: nc.NewInbox(), cutOff: alone}
 	if !alone {
 		w.repliedAt = now
 	}
 	return &gate{
-		nc: nc, node: n, reconnects: nc.Stats().Reconnects, heardAt: now,
+		nc: nc, node: n, hold: c.waits.objection, reconnects: nc.Stats().Reconnects, heardAt: now,
 		claim: claim{incarnation: incarnation, started: now, established: !alone}, witnesses: w, sightings: map[string]sighting{},
 		received: make(chan *nats.Msg, receivedMax), hellos: make(chan *nats.Msg, hellosMax), pongs: make(chan struct{}, 1),
 		in: make(chan []*nats.Msg), out: make(chan []*nats.Msg), queries: make(chan chan bool),

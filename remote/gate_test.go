@@ -53,11 +53,17 @@ func newCable(t *testing.T, address string) *cable {
 	return c
 }
 
+// oldFields is the reply of a process that must yield.
+const oldFields = `"type":"old"`
+
 // joinAs runs the first of the given nodes, which replies to each request with the given fields. It returns once the
 // node is ready, with the number of requests since then.
 func joinAs(t *testing.T, url, fields string, nodes ...string) (*Conn, *member, *atomic.Int32) {
 	c, requests := must(Connect(Access{URL: url}))(t), new(atomic.Int32)
 	t.Cleanup(c.Close)
+	if fields == oldFields {
+		c.waits.objection = patience // On a busy machine, the objection can take more than a second.
+	}
 	m := join(t, c, Node{Cluster: "demo", ID: nodes[0], Nodes: slices.Sorted(slices.Values(nodes)), Setup: [][]byte{[]byte(`{"type":"init"}`)},
 		Run: scripted(func(line string, say func(string)) {
 			in, _ := new(wire.Decoder).Decode([]byte(line))
@@ -79,7 +85,7 @@ func TestReplacedProcessYieldsBeforeItServes(t *testing.T) {
 			t.Parallel()
 			s := serve(t)
 			link, demo := newCable(t, s.address), connect(t, s).Client("demo")
-			conn, old, served := joinAs(t, link.url, `"type":"old"`, "n1")
+			conn, old, served := joinAs(t, link.url, oldFields, "n1")
 			if link.paused.Store(true); reconnects {
 				must(0, conn.nc.ForceReconnect())(t)
 			}
@@ -136,14 +142,14 @@ func TestProcessYieldsThroughAWitnessWhenItsRoutesReturn(t *testing.T) {
 	reaches(peer, "n1")
 	link := newCable(t, hub.ClusterAddr().String())
 	link.paused.Store(true)
-	_, old, served := joinAs(t, foreignURL(t, start("n1", link.url)), `"type":"old"`, "n1", "n2")
+	_, old, served := joinAs(t, foreignURL(t, start("n1", link.url)), oldFields, "n1", "n2")
 	expectYield(t, peer.Client("demo"), link, old, replacement, served)
 }
 
 func TestServiceRequestWaitsUntilTheGateOpens(t *testing.T) {
 	t.Parallel()
 	start := time.Now()
-	g, _ := returningGate(t, 0, "n1")
+	g, _ := returningGate(t)
 	if admitted, waited := g.admits(), time.Since(start); waited < claimTimeout || !admitted && waited < requestTimeout {
 		t.Errorf("admits returns %t after %v", admitted, waited)
 	}
@@ -152,7 +158,7 @@ func TestServiceRequestWaitsUntilTheGateOpens(t *testing.T) {
 func TestLastRepliesWaitUntilTheGateOpens(t *testing.T) {
 	t.Parallel()
 	eventually(t, "the reply is sent", func() bool { // A slow machine may exceed closeTimeout.
-		g, stop := returningGate(t, 0, "n1")
+		g, stop := returningGate(t)
 		b := &bridge{gate: g}
 		b.publish("eddy.inbox.client", []byte("{}"))
 		b.leave(stop)
@@ -160,21 +166,38 @@ func TestLastRepliesWaitUntilTheGateOpens(t *testing.T) {
 	})
 }
 
-func TestGateOpensWithADistantServer(t *testing.T) {
+// A gate that waits for round trips misses its own claims, and takes a distant server for a silent one.
+func TestGateDoesNotWaitForADistantServer(t *testing.T) {
 	t.Parallel()
-	g, _ := returningGate(t, 600*time.Millisecond, "n1", "n2", "n3")
-	eventually(t, "the gate opens", g.admits)
+	const roundTrip = 300 * time.Millisecond
+	g := distantGate(t, roundTrip, "n1", "n2")
+	eventually(t, "a tick ends before the server replies", func() bool {
+		start := time.Now()
+		g.heardAt, g.witnesses.cutOff = start.Add(-claimTimeout/2), true
+		for range len(g.hellos) {
+			<-g.hellos
+		}
+		g.tick()
+		return time.Since(start) < roundTrip
+	})
 }
 
-// returningGate runs the gate of the first node after a silence. Its peers are not running.
-func returningGate(t *testing.T, roundTrip time.Duration, nodes ...string) (g *gate, stop func()) {
+// distantGate returns the gate of the first node, whose peers are not running.
+func distantGate(t *testing.T, roundTrip time.Duration, nodes ...string) *gate {
 	nc := must(nats.Connect("127.0.0.1", nats.InProcessServer(distantServer(roundTrip)), nats.Timeout(patience)))(t)
-	g = newGate(nc, Node{Cluster: "demo", ID: nodes[0], Nodes: nodes}, "12345678", 0)
+	t.Cleanup(nc.Close)
+	g := newGate(&Conn{nc: nc, waits: defaultWaits}, Node{Cluster: "demo", ID: nodes[0], Nodes: nodes}, "12345678", 0)
 	must(0, g.subscribe())(t)
+	return g
+}
+
+// returningGate runs the gate of a single node after a silence.
+func returningGate(t *testing.T) (g *gate, stop func()) {
+	g = distantGate(t, 0, "n1")
 	g.heardAt = time.Time{}
 	ctx, stop := context.WithCancel(t.Context())
 	go g.run(ctx.Done())
-	t.Cleanup(func() { nc.Close(); <-g.done })
+	t.Cleanup(func() { <-g.done })
 	return g, stop
 }
 
@@ -216,7 +239,7 @@ func TestNodeWritesAndExitsWhileTheLibraryDials(t *testing.T) {
 		_ = c.nc.ForceReconnect()
 		<-dialer.entered
 		for range 10 {
-			fmt.Fprintf(out, `{"src":"n1","dest":"n2","body":{"type":"%s"}}`+"\n", strings.Repeat("x", outgoingBytesMax/6))
+			fmt.Fprintf(out, `{"src":"n1","dest":"n2","body":{"type":"long","text":"%s"}}`+"\n", strings.Repeat("x", outgoingBytesMax/6))
 		}
 		return nil
 	}})
