@@ -214,14 +214,14 @@ func (e *Edge) Offer(m *Message, now time.Duration) Decision {
 		e.admit(l, m, now)
 		return Admit
 	}
-	isBehind := !l.isEmpty()
+	isBehind, hadGuests := !l.isEmpty(), l.guests > 0
 	if e.serial++; l.cause == (Cause{}) && m.Route != nil {
 		l.cause.Actor = e.node.Mailbox(m.Route.mailbox.queue).Actor
 	}
 	m.serial = e.serial
 	l.waiting.push(m)
 	e.count(l, m, 1)
-	if isBehind && now < e.retry && !e.IsFull() {
+	if isBehind && now < e.retry && !e.IsFull() && hadGuests == (l.guests > 0) {
 		return Behind
 	}
 	return Wait
@@ -253,6 +253,9 @@ func (e *Edge) count(l *lane, m *Message, change int) {
 	l.bytes += change * m.size()
 	if e.isForClients(l) {
 		e.clientBytes += change * m.size()
+		if m.Route != nil && m.Route.lane != l {
+			l.guests += change
+		}
 	}
 	if l == &e.peers || e.rejects && l != &e.replies {
 		if waiting := e.senders[m.Src].waiting + change; waiting > 0 {
@@ -415,7 +418,8 @@ func (e *Edge) passes(l *lane, m *Message, now time.Duration) bool {
 		e.sharedHeldAt = now
 		return hold(Cause{Actor: q.Actor}, retry)
 	}
-	if e.hasTicket(from, m) {
+	// If the requests in progress wait for no peer or store, they may wait for a guest, such as the release of a lock.
+	if e.hasTicket(from, m) && (l.guests == 0 || !c.isAlone) {
 		if ok, retry := r.passes(c, l.rejecting, e.standing); !ok {
 			e.slowAt = now
 			return hold(Cause{Type: r.typ, Open: r.open}, retry)

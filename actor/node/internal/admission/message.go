@@ -59,6 +59,7 @@ type lane struct {
 	overdue fifo // messages that have waited too long but cannot be rejected; they precede the others
 	waiting fifo
 	bytes   int
+	guests  int // the number of messages of other types, which follow earlier ones from their senders
 
 	servedAt  uint64 // the value of Edge.serial when a waiting message was last admitted
 	cause     Cause  // what has most recently held up the first message
