@@ -35,7 +35,7 @@ type pair struct {
 func TestAdmissionDoesNoLastingHarmToIdleNodes(t *testing.T) {
 	pairs, alike, longest := 0, 0, time.Duration(0)
 	all := seeds(10, 16, 36, 500)
-	for _, seed := range []uint64{67, 248, 433} { // These have found limits that lasted: on locks, and on a slow store.
+	for _, seed := range []uint64{20, 67, 248, 433} { // These have found limits that lasted: on locks, and on a slow store.
 		if *onlySeed == 0 && !slices.Contains(all, seed) {
 			all = append(all, seed)
 		}

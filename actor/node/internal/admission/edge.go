@@ -383,7 +383,8 @@ func (e *Edge) expiry(l *lane, m *Message) time.Duration {
 	if m.Route != nil {
 		wait -= m.Route.expectedLatency(e.timeout) * 17 / 16
 	}
-	if e.standing || l.rejecting {
+	// Behind a tight limit, requests could otherwise be admitted just before their deadlines, and all fail, for ever.
+	if e.standing || l.rejecting || m.Route != nil && m.Route.window.state > cautious {
 		wait = min(wait, e.timeout/4)
 	}
 	return m.Read + max(wait, e.timeout/16)

@@ -71,7 +71,7 @@ type progress struct {
 func (p *progress) passes(c clock, isRejecting, byGate bool) (ok bool, retry time.Duration) {
 	p.advance(c)
 	if isRejecting && (byGate || p.window.hasLimit()) { // The rejections of a past limit must not start the next one.
-		p.current.isRejecting = true
+		p.current.isRejecting, p.window.isMeasured = true, p.window.isMeasured || byGate
 	}
 	return p.window.allows(p.open), time.Duration(p.epoch+1) * c.epoch()
 }

@@ -63,6 +63,7 @@ type limit struct {
 
 	round           counts
 	roundEnds       time.Duration
+	isMeasured      bool // a gate has caused rejections in this round, so there is a queue inside the node
 	isReached       bool // the limit has held up a request in this round
 	proofs          int  // the number of rounds in which it has helped
 	doubts, silence int  // the number of rounds since the last of those, with and without a success
@@ -137,6 +138,7 @@ func (w *window) enter(state windowState, c clock) {
 		w.limit = limit{size: maxLimit}
 	}
 	w.state, w.round, w.roundEnds, w.isReached = state, counts{}, c.now+c.timeout, false
+	w.isMeasured = false
 }
 
 // budget returns how long a request should take.
@@ -178,6 +180,8 @@ func (w *window) review(c clock) {
 	r, next := w.round, w.state
 	latency := r.slowTime / time.Duration(max(r.slow, 1))
 	switch {
+	case w.isMeasured && r.misses > 0: // Requests time out in a real queue, so the limit needs no proof.
+		next = strict
 	case !w.isReached || r.needsNoQueue(c):
 		next = unlimited
 	case r.slow == 0 && r.late > 4*r.misses: // A backlog is being worked off.
