@@ -2,6 +2,8 @@
 
 package released
 
+import "strings"
+
 // difference is a metric that may be worse than in a release.
 type difference struct {
 	release string // the entry has no effect once a later release exists, and should then be deleted
@@ -12,7 +14,15 @@ type difference struct {
 
 // accepted lists the differences that are the price of a deliberate change. Restrict each to the settings that its
 // reason explains.
-var accepted = []difference{}
+var accepted = []difference{{
+	release: "ea880980", metric: "p99 latency in ms",
+	applies: func(s setting) bool {
+		usesRaft := s.service == "lin-kv" || s.service == "lock" || s.strategy == "raft"
+		return usesRaft && s.clientsPerNode > 32 && strings.Contains(s.actions, "cut")
+	},
+	reason: "the slowest successes are the requests that wait at a Raft node when its cut heals. They can be older now, " +
+		"because no window rejects them early, and because the earlier deadline shifts the waves in which clients retry",
+}}
 
 // acceptance returns the reason for which a metric may be worse than in the release, or an empty string.
 func acceptance(list []difference, release, metric string, s setting) string {
