@@ -47,6 +47,22 @@ func TestOpenLoopLatencyLeavesOutTheWarmUp(t *testing.T) {
 	}
 }
 
+func TestLoadTestLeavesOutTheFirstElection(t *testing.T) {
+	for workload, strategy := range map[string]string{"lin-kv": "", "txn-list-append": "", "kafka": "--strategy raft"} {
+		for _, nodes := range []int{1, 3} {
+			for _, waits := range []bool{false, true} {
+				o := testbench.Defaults(eddy.Workloads)
+				o.Workload, o.NodeCount, o.Concurrency, o.Rate, o.TimeLimit = workload, nodes, "20n", 200, time.Second
+				o.Seed, o.OpenLoop, o.LoadTest = 1, true, waits
+				out := simulated(t, o, strategy+" --latency 50ms").Run()
+				if l := out.Run.Load; (out.ExitStatus() == 0 && l.Max < 100*time.Millisecond) != waits {
+					t.Errorf("%s on %d nodes, LoadTest %v: exit status %d, %+v", workload, nodes, waits, out.ExitStatus(), l)
+				}
+			}
+		}
+	}
+}
+
 // BenchmarkLoadGenerator reports how many requests per second the test bench can drive through one echo node.
 func BenchmarkLoadGenerator(b *testing.B) {
 	o := testbench.Defaults(eddy.Workloads)

@@ -64,7 +64,7 @@ type Environment struct {
 	// Steps, if not nil, is notified of the state that a step of an ordered run touches, in cases where this is
 	// known only after the step has been taken.
 	Steps *orders.Search
-	// OnLoad, if not nil, is called before the first operation of a run with [Options.OpenLoop], and again when its main
+	// OnLoad, if not nil, is called before the load of a run with [Options.OpenLoop], and again when its main
 	// phase is over.
 	OnLoad func(begins bool)
 }
@@ -74,7 +74,8 @@ const initTimeout = 10 * time.Second
 
 // Conductor runs one test. All methods must be called on the goroutine that runs the callbacks of its clock.
 type Conductor struct {
-	loadMeter loadMeter // used only with Options.OpenLoop
+	startup   startupPhase // used only with Options.LoadTest
+	loadMeter loadMeter    // used only with Options.OpenLoop
 	clock     Clock
 	options   Options
 	workload  *workload.Workload

@@ -28,6 +28,8 @@ type Load struct {
 	// These fields are the fractions of the machine's CPU time used by the test bench, the nodes and other
 	// processes. They are measured only on Linux.
 	GeneratorCPU, NodesCPU, OtherCPU float64
+	// Start is the time in the history at which the load began.
+	Start time.Duration
 }
 
 // loadMeter measures a [Load].
@@ -60,9 +62,8 @@ func (m *loadMeter) ended(worker int, done workload.Completion, now, timeout tim
 	}
 	due := m.due[worker]
 	m.due[worker] = -1
-	failedWith := func(name string) bool { return done.Type == history.Fail && bytes.Contains(done.Error, []byte(name)) }
-	switch { // An unknown outcome without an error means that the client crashed on purpose, as kafka clients do.
-	case done.Type == history.Info && done.Error != nil || failedWith("temporarily-unavailable") || failedWith("net-timeout"):
+	switch {
+	case !isServed(done):
 		m.unserved++
 		m.latencies.Add(max(now-due, timeout))
 	case due < m.warm:
@@ -70,6 +71,17 @@ func (m *loadMeter) ended(worker int, done workload.Completion, now, timeout tim
 	default:
 		m.latencies.Add(now - due)
 	}
+}
+
+// isServed reports whether an operation got a definite reply other than a rejection as temporarily unavailable.
+func isServed(done workload.Completion) bool {
+	switch done.Type {
+	case history.Info: // Without an error, the client crashed on purpose, as kafka clients do.
+		return done.Error == nil
+	case history.Fail:
+		return !bytes.Contains(done.Error, []byte("temporarily-unavailable")) && !bytes.Contains(done.Error, []byte("net-timeout"))
+	}
+	return true
 }
 
 // reservedOpsMax limits the number of history entries that an open-loop run preallocates.
@@ -122,6 +134,6 @@ func (c *Conductor) load() *Load {
 	}
 	return &Load{
 		PerSecond: float64(served) / (c.rate.stopped - c.rate.started).Seconds(), Unserved: m.unserved, NotStarted: m.unserved - failed,
-		Median: m.latencies.Quantile(0.5), P99: m.latencies.Quantile(0.99), Max: m.latencies.Max,
+		Median: m.latencies.Quantile(0.5), P99: m.latencies.Quantile(0.99), Max: m.latencies.Max, Start: c.rate.started,
 	}
 }

@@ -75,3 +75,20 @@ func TestAReadThatTimesOutIsNotServed(t *testing.T) {
 		t.Errorf("%d operations are unserved, want 1", m.unserved)
 	}
 }
+
+func TestLoadTestWaitsForALimitedTimeWhileOneKindOfRequestIsRejected(t *testing.T) {
+	o := floodOptions()
+	o.NodeCount, o.TimeLimit, o.OpenLoop, o.LoadTest = 1, time.Second, true, true
+	for _, serves := range []time.Duration{0, 3 * time.Second, time.Hour} {
+		l := simulate(t, o, func(n *fakeNode, src string, b body) bool {
+			rejects := b.Type == "broadcast" && n.run.clock.Now() < serves
+			if rejects {
+				n.reply(src, b, `"type":"error","code":11`)
+			}
+			return rejects
+		}).Load
+		if want := min(serves, startupMax); l.Start < want || l.Start > want+time.Second || (l.Unserved > 0) != (serves > startupMax) {
+			t.Errorf("the node serves after %v, and the load is %+v", serves, l)
+		}
+	}
+}

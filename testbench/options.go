@@ -126,6 +126,9 @@ type Options struct {
 	// that is due while all clients are busy starts as soon as one is free. The run measures [Run.Load], and stores
 	// neither history nor messages. Only two clients per node make final reads.
 	OpenLoop bool
+	// LoadTest marks an open-loop run that measures capacity. Its load and its time limit begin once the cluster has
+	// served several operations in a row. Those operations are in the history, but not in [Load].
+	LoadTest bool
 }
 
 // Defaults returns the options of a run for which no flags are given. It selects the first of the workloads.

@@ -15,6 +15,7 @@ const (
 	phaseIdle phase = iota
 	phaseInit
 	phaseTopology
+	phaseStartup
 	phaseMain
 	phaseHeal
 	phaseRecovery
@@ -25,8 +26,8 @@ const (
 
 // String returns the name of the phase as shown in the status line.
 func (p phase) String() string {
-	return [...]string{"starting", "starting nodes", "sending the topology", "running", "ending faults",
-		"waiting for recovery", "final reads", "checking progress", "finished"}[p]
+	return [...]string{"starting", "starting nodes", "sending the topology", "waiting for the cluster", "running",
+		"ending faults", "waiting for recovery", "final reads", "checking progress", "finished"}[p]
 }
 
 // mainPhase holds the state of the main phase, in which the workload's operations run and faults are injected.
@@ -45,12 +46,27 @@ type finalPhase struct {
 	cutoff  time.Duration // no operation starts at or after this time; 0 means no limit
 }
 
-// startMain starts the main phase. The first operation and the first fault are due immediately.
+// startMain starts the main phase. The first operation and the first fault are due immediately, except that a load test
+// first waits until the cluster serves.
 func (c *Conductor) startMain() {
-	if !c.options.OpenLoop {
-		c.startOperations()
+	if c.phase == phaseOver {
 		return
 	}
+	switch err := c.workers.begin(); {
+	case err != nil:
+		c.cluster.Ending.Fail(err)
+	case !c.options.OpenLoop:
+		c.startOperations()
+	case c.options.LoadTest:
+		c.phase, c.startup.deadline = phaseStartup, c.clock.Now()+startupMax
+		c.stepStartup()
+	default:
+		c.startLoad()
+	}
+}
+
+// startLoad starts the main phase of an open-loop run.
+func (c *Conductor) startLoad() {
 	c.prepareLoad()
 	c.clock.At(c.clock.Now(), c.startOperations) // A real clock may stand still during a callback.
 }
@@ -62,10 +78,6 @@ func (c *Conductor) startOperations() {
 	}
 	c.phase = phaseMain
 	now := c.clock.Now()
-	if err := c.workers.begin(); err != nil {
-		c.cluster.Ending.Fail(err)
-		return
-	}
 	c.main = mainPhase{next: -1, cutoff: now + c.options.TimeLimit, wake: -1}
 	c.workers.cutoff = c.main.cutoff
 	if c.options.Independent() {
@@ -188,7 +200,10 @@ func (c *Conductor) operationEnded(w *worker, done workload.Completion) {
 	if o, observes := source.(workload.Observer); observes {
 		o.Ended(w.invocation, done)
 	}
-	if c.phase == phaseFinal {
+	switch c.phase {
+	case phaseStartup:
+		c.continueStartup(done)
+	case phaseFinal:
 		c.nextFinal(w.thread)
 	}
 	c.step()

@@ -41,7 +41,7 @@ type workers struct {
 	threads   *threads
 	entries   *entries
 	progress  *progress
-	generator workload.Generator // nil before the main phase
+	generator workload.Generator // nil until the nodes are set up
 	random    *rand.Rand         // source of randomness for the generator
 	all       []worker
 	ended     func(w *worker, done workload.Completion) // called after an operation, once its worker is free
@@ -62,7 +62,10 @@ func (ws *workers) Process(worker int) int                   { return ws.all[wor
 // begin creates the workload's generator. It must be called before the first operation.
 func (ws *workers) begin() (err error) {
 	defer ws.recoverGenerator(&err)
-	setting := workload.Setting{Options: ws.options.Operations, Workers: ws.threads.workers, Nodes: len(ws.cluster.Nodes), Now: ws.clock.Now}
+	setting := workload.Setting{
+		Options: ws.options.Operations, Workers: ws.threads.workers, Nodes: len(ws.cluster.Nodes), Now: ws.clock.Now,
+		LoadTest: ws.options.LoadTest,
+	}
 	if ws.generator = ws.workload.NewGenerator(setting, ws.random); ws.generator == nil {
 		return fmt.Errorf("NewGenerator of workload %s returned nil", ws.workload.Name)
 	}

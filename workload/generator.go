@@ -29,6 +29,9 @@ type Setting struct {
 	Workers int
 	Nodes   int
 	Now     func() time.Duration // returns the time since the start of the run
+	// LoadTest is set if the run measures capacity. It may then have so many workers that a generator should not visit
+	// all of them for each operation.
+	LoadTest bool
 }
 
 // Generator produces an endless sequence of operations for the main phase of a run.

@@ -165,7 +165,8 @@ func isInvalid(out *testbench.Outcome) bool {
 // loadOptions returns the options of an open-loop run at the given rate.
 func (s *capacitySearch) loadOptions(seed uint64, rate float64) testbench.Options {
 	o := s.options
-	o.Seed, o.Rate, o.OpenLoop, o.ShareLists = seed, rate, true, sharedListBytes
+	o.Seed, o.Rate, o.ShareLists = seed, rate, sharedListBytes
+	o.OpenLoop, o.LoadTest = true, true
 	return o
 }
 

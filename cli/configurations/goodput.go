@@ -74,7 +74,7 @@ func (s *capacitySearch) measureGoodput(seed uint64, capacity float64, interrupt
 		g.note = fmt.Sprintf("no goodput: this machine could offer only %s of %s ops/s, which is twice the capacity",
 			report.Grouped(int((due-float64(l.NotStarted))/o.TimeLimit.Seconds())), report.Grouped(int(o.Rate)))
 	default:
-		g.measured, g.perSecond = true, servedPerSecond(out.History, o.TimeLimit/2, o.TimeLimit)
+		g.measured, g.perSecond = true, servedPerSecond(out.History, l.Start+o.TimeLimit/2, l.Start+o.TimeLimit)
 		if isInvalid(&out) {
 			g.note = "a run at twice the capacity was invalid: " + sim.Failure(&out)
 		}
@@ -84,14 +84,14 @@ func (s *capacitySearch) measureGoodput(seed uint64, capacity float64, interrupt
 
 func hasFinals(h history.History) bool { return len(h) > 0 && h[len(h)-1].Final }
 
-// servedPerSecond returns the rate of the operations that were served in a period, which is relative to the first
-// operation. As in [testbench.Load], an operation is served unless it times out, is rejected as temporarily unavailable,
-// or gets an error that leaves its outcome unknown.
+// servedPerSecond returns the rate of the operations that were served in a period of the history. As in
+// [testbench.Load], an operation is served unless it times out, is rejected as temporarily unavailable, or
+// gets an error that leaves its outcome unknown.
 func servedPerSecond(h history.History, from, to time.Duration) float64 {
 	served := 0
 	for i := range h {
 		op := &h[i]
-		if at := op.Time - h[0].Time; op.Type == history.Invoke || op.Process == history.Nemesis || op.Final || at < from || at >= to {
+		if op.Type == history.Invoke || op.Process == history.Nemesis || op.Final || op.Time < from || op.Time >= to {
 			continue
 		}
 		if op.Error == nil || op.Type == history.Fail && !bytes.Contains(op.Error, []byte("temporarily-unavailable")) && !bytes.Contains(op.Error, []byte("net-timeout")) {

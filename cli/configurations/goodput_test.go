@@ -18,12 +18,16 @@ func overloadedSearch(servesUntil time.Duration, failure string, adjust func(*te
 	const capacity = 1000
 	s := searchOf(capacity, func(out *testbench.Outcome) {
 		o, served := &out.Options, 0
+		if o.LoadTest {
+			out.Run.Load.Start = 3 * time.Second
+		}
 		for i := range int(o.Rate * o.TimeLimit.Seconds()) {
 			op := history.Op{Type: history.Fail, Time: time.Duration(float64(i) / o.Rate * 1e9), Error: []byte(failure)}
 			if op.Time < servesUntil && float64(served) < capacity*op.Time.Seconds() {
 				op.Type, op.Error = history.OK, nil
 				served++
 			}
+			op.Time += 3 * time.Second // The nodes take this long to start.
 			out.History = append(out.History, op)
 		}
 		if o.TimeLimit > time.Second {

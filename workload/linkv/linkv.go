@@ -56,10 +56,11 @@ const (
 
 // registers generates the workload's operations.
 type registers struct {
-	size    int // workers per group
-	most    int // maximum number of processes per key
-	groups  []registerGroup
-	nextKey int
+	size     int // workers per group
+	most     int // maximum number of processes per key
+	groups   []registerGroup
+	nextKey  int
+	loadTest bool
 }
 
 // registerGroup is a group of workers that work on one key.
@@ -71,7 +72,7 @@ type registerGroup struct {
 var _ workload.Assigner = (*registers)(nil)
 
 func newRegisters(s workload.Setting) *registers {
-	r := &registers{size: 2 * s.Nodes}
+	r := &registers{size: 2 * s.Nodes, loadTest: s.LoadTest}
 	r.most = max(processesMax, r.size) // with a lower limit, no key would ever fit a group
 	for range s.Workers / r.size {
 		r.groups = append(r.groups, r.newGroup())
@@ -92,13 +93,7 @@ func (r *registers) Next(*rand.Rand) workload.Invocation {
 
 // Assign chooses a random group with a free worker, and a random free reader or writer in it.
 func (r *registers) Assign(pool workload.Pool, rng *rand.Rand) (worker int, inv workload.Invocation) {
-	var free []int
-	for g := range r.groups {
-		if _, any := pool.Free(g*r.size, (g+1)*r.size); any {
-			free = append(free, g)
-		}
-	}
-	g := free[rng.IntN(len(free))]
+	g := r.freeGroup(pool, rng)
 	group := r.update(g, pool)
 	first, half := g*r.size, g*r.size+r.size/2
 	reader, reads := pool.Free(first, half)
@@ -110,6 +105,26 @@ func (r *registers) Assign(pool workload.Pool, rng *rand.Rand) (worker int, inv 
 		return writer, workload.Invocation{F: "write", Value: keyAnd(group.key, strconv.Itoa(rng.IntN(registerValues)))}
 	}
 	return writer, workload.Invocation{F: "cas", Value: keyAnd(group.key, fmt.Sprintf("[%d,%d]", rng.IntN(registerValues), rng.IntN(registerValues)))}
+}
+
+// freeGroup returns a random group that has a free worker. A load test has too many groups to list the free ones, so it
+// draws from all groups, and falls back to the next free worker's.
+func (r *registers) freeGroup(pool workload.Pool, rng *rand.Rand) int {
+	if r.loadTest {
+		g := rng.IntN(len(r.groups))
+		worker, any := pool.Free(g*r.size, (g+1)*r.size)
+		if !any {
+			worker, _ = pool.Free(0, len(r.groups)*r.size)
+		}
+		return worker / r.size
+	}
+	var free []int
+	for g := range r.groups {
+		if _, any := pool.Free(g*r.size, (g+1)*r.size); any {
+			free = append(free, g)
+		}
+	}
+	return free[rng.IntN(len(free))]
 }
 
 // update records the current processes of a group, and moves the group to a new key if too many have used the current

@@ -151,3 +151,28 @@ func TestLinKVClientsWaitTenLatenciesOrASecond(t *testing.T) {
 		}
 	}
 }
+
+// countingPool counts the calls of Free.
+type countingPool struct {
+	everybody
+	calls int
+}
+
+func (p *countingPool) Free(from, to int) (int, bool) {
+	p.calls++
+	return p.everybody.Free(from, to)
+}
+
+func TestLoadTestFindsEveryFreeWorkerWithoutVisitingAllGroups(t *testing.T) {
+	const workers = 1000
+	rng := rand.New(rand.NewPCG(1, 1))
+	g := newRegisters(workload.Setting{Workers: workers, Nodes: 1, LoadTest: true})
+	pool := &countingPool{everybody: everybody{workers: workers, busy: map[int]bool{}}}
+	for range workers {
+		worker, _ := g.Assign(pool, rng)
+		pool.busy[worker] = true
+	}
+	if len(pool.busy) != workers || pool.calls > 4*workers {
+		t.Errorf("%d operations went to %d workers, with %d calls of Free", workers, len(pool.busy), pool.calls)
+	}
+}
