@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -69,6 +70,20 @@ func TestRunsAreListedComparedAndPruned(t *testing.T) {
 	}
 	if _, err := os.Stat(filepath.Join(store, "notes", "mine")); err != nil {
 		t.Errorf("what is no run: %v", err)
+	}
+}
+
+func TestStoredRunsAreComparedInStaleness(t *testing.T) {
+	c := runsCommand{program: eddy, store: storeOf(t, "g-counter", "pn-counter")}
+	all, err := c.stored()
+	if err != nil {
+		t.Fatal(err)
+	}
+	changes := stored.Compare(&all[0], &all[1])
+	if !slices.ContainsFunc(changes, func(c stored.Change) bool {
+		return c.Name == stored.StalenessMaxMs && c.Before != "-" && c.After != "-"
+	}) {
+		t.Errorf("the changes are %v", changes)
 	}
 }
 

@@ -19,10 +19,16 @@ const (
 	RequestMedianMs = "median request latency, ms"
 	RequestP99Ms    = "p99 request latency, ms"
 	PerSecond       = "succeeded a second"
+
+	StalenessMedianMs = "median staleness, ms"
+	StalenessMaxMs    = "max staleness, ms"
 )
 
 // figureNames lists the metrics in the order in which a comparison shows them.
-var figureNames = []string{Operations, OKFraction, MessagesPerOp, StableMedianMs, StableMaxMs, RequestMedianMs, RequestP99Ms, PerSecond}
+var figureNames = []string{
+	Operations, OKFraction, MessagesPerOp, StableMedianMs, StableMaxMs, StalenessMedianMs, StalenessMaxMs,
+	RequestMedianMs, RequestP99Ms, PerSecond,
+}
 
 func figuresOf(r checker.Results) map[string]float64 {
 	values := map[string]float64{
@@ -33,6 +39,9 @@ func figuresOf(r checker.Results) map[string]float64 {
 		if value, known := t.Measure(r); known {
 			values[name] = value
 		}
+	}
+	if q := r.Staleness(); q != nil {
+		values[StalenessMedianMs], values[StalenessMaxMs] = float64(q.MedianMs), float64(q.MaxMs)
 	}
 	if all, known := r.Latencies.Combined(); known {
 		values[RequestMedianMs], values[RequestP99Ms] = all.MedianMs, all.P99Ms

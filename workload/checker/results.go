@@ -44,6 +44,15 @@ type Results struct {
 	MayFail []string `json:"-"` // operations that need not succeed; see [Checker]
 }
 
+// Staleness returns how far the reads of a run were behind its acknowledged writes, or nil if that was not measured. A
+// workload measures it by giving its [WorkloadResults] a method with the same name and signature.
+func (r Results) Staleness() *Quantiles {
+	if w, ok := r.Workload.(interface{ Staleness() *Quantiles }); ok {
+		return w.Staleness()
+	}
+	return nil
+}
+
 // WorkloadResults is the result of a workload's own checker. It may also implement optional interfaces such as
 // [StrictReporter] and [StableLatencies], and the interfaces of package [eddy/workload/report].
 type WorkloadResults interface {

@@ -19,6 +19,9 @@ type Results struct {
 	FinalReads []json.RawMessage `json:"final-reads"` // values of the final reads
 	Acceptable sumSet            `json:"acceptable"`  // possible sums, as ranges [lowest, highest]
 
+	// ReadStaleness stores the result of [Results.Staleness]. Maelstrom's results do not have it.
+	ReadStaleness *checker.Quantiles `json:"staleness,omitempty"`
+
 	// Error holds the error from Maelstrom's checker, if that checker failed.
 	Error json.RawMessage `json:"error,omitempty"`
 
@@ -97,6 +100,7 @@ func check(h history.History, pairs history.Pairing, _ checker.Options) (checker
 			c.Errors = append(c.Errors, op)
 		}
 	}
+	c.ReadStaleness = stalenessOf(h, pairs)
 	c.Valid = checker.VerdictOf(len(c.Errors) == 0)
 	if len(c.FinalReads) == 0 {
 		c.Valid = checker.Unknown

@@ -7,6 +7,9 @@ import (
 	"eddy/workload/report"
 )
 
+// WriteFigures writes the staleness of the reads.
+func (c *Results) WriteFigures(p *report.Page) { p.Quantiles("staleness", c.ReadStaleness) }
+
 // Summary reports the number of final reads and the expected sums.
 func (c *Results) Summary() string {
 	return fmt.Sprintf("%s correct, expected %s", report.Plural(len(c.FinalReads), "final read", "final reads"), c.Expected())

@@ -44,6 +44,9 @@ func (k *Results) Verdict() checker.Verdict { return k.Valid }
 // StrictFindings reports a committed offset that moved backwards, if there is one.
 func (k *Results) StrictFindings() []string { return k.strictFindings }
 
+// Staleness returns the quantiles of the realtime lag of the polls, except the final ones; see [analysis.Lag].
+func (k *Results) Staleness() *checker.Quantiles { return k.RealtimeLags }
+
 // Lag describes the poll with the largest lag; see [analysis.Lag]. Process and Key are omitted if no key was polled.
 type Lag struct {
 	TimeS   float64         `json:"time"` // when the poll began

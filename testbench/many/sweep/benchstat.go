@@ -20,6 +20,7 @@ var benchUnits = [figures]struct {
 	ExcessMedianMs: {"excess-median-sec", 1e-3}, ExcessMaxMs: {"excess-max-sec", 1e-3}, DeepestMailbox: {"deepest-mailbox", 1},
 	RefusedMessages: {"rejected-msgs", 1}, HandlerUs: {"cpu-sec/msg", 1e-6}, bytesPerOp: {"net-B/op", 1},
 	failedRequests: {"failed-%", 1}, overloadRejections: {"overload-rejections", 1}, goodput: {"goodput-ops/s", 1},
+	stalenessMedianMs: {"staleness-median-sec", 1e-3}, stalenessMaxMs: {"staleness-max-sec", 1e-3},
 }
 
 // WriteBenchstat writes each valid run as a line in Go's benchmark format, which benchstat reads. Each benchmark name

@@ -44,7 +44,15 @@ func change(before, now *Row, f Figure) contrast {
 func (s Sweep) Against(earlier Sweep) string {
 	both, added := s.matching(earlier)
 	_, removed := earlier.matching(s)
-	metrics := s.revisions(both)
+	var metrics []revision
+	var unmeasured []string
+	for _, m := range s.revisions(both) {
+		if m.figure != s.Goal.Objective && !earlier.has(m.figure) { // The table needs at least one metric.
+			unmeasured = append(unmeasured, m.figure.noun())
+		} else {
+			metrics = append(metrics, m)
+		}
+	}
 	var nouns [trends][]string
 	var notes string
 	for _, rows := range both {
@@ -71,7 +79,7 @@ func (s Sweep) Against(earlier Sweep) string {
 			list("Looks worse, but more --seeds are needed to tell", nouns[doubtful]) + list("Got better", nouns[better])
 		var omitted []string
 		tables, omitted = s.revisionTables(both, metrics)
-		notes += list("Not shown, and without a significant change", omitted)
+		notes += list("Not shown, and without a significant change", omitted) + list("Not measured in the earlier benchmark", unmeasured)
 	}
 	const warning = "Warning: the flags differ, and only the %s benchmark had"
 	return text + list(fmt.Sprintf(warning, "earlier"), earlier.flagsBeyond(s)) + list(fmt.Sprintf(warning, "later"), s.flagsBeyond(earlier)) +

@@ -24,7 +24,7 @@
 // Rows that differ only in the size or overflow policy of mailboxes, or in on-demand goroutines, send about the same
 // messages. Unless the user has chosen a goal, they are ranked by these criteria, in this order: correctness, the bounds
 // of a challenge, messages that mailboxes or overloaded nodes rejected or dropped, request latency, CPU time, memory,
-// and then stable latency, throughput, messages per operation and failed requests.
+// and then stable latency or staleness, throughput, messages per operation and failed requests.
 //
 // A metric is decisive if the rows differ by at least 5 %, and a paired t test on its logarithms is significant. All
 // metrics and all pairs of rows share one significance level of 5 %. For real processes, the level is 2.5 %, it also

@@ -146,6 +146,9 @@ func (f Figure) parseValue(text string) (float64, error) {
 
 func figureNamed(text string) (Figure, error) {
 	name := strings.ToLower(strings.NewReplacer(" ", "-", "_", "-").Replace(text))
+	if name == "staleness" { // A bound on staleness usually applies to every read.
+		return stalenessMaxMs, nil
+	}
 	for f, a := range about {
 		for _, known := range []string{a.short, a.name, Figure(f).label(), a.column, a.heading} {
 			if name == strings.ToLower(strings.NewReplacer(" ", "-", "_", "-").Replace(known)) {

@@ -261,9 +261,9 @@ func (s Sweep) made() (rows []int) {
 }
 
 // onFrontier reports for each row whether it is on the Pareto frontier, that is, whether no other row dominates it in
-// messages per op and latency. Rows with an invalid run are never on the frontier, and neither are rows with findings
-// or overloaded nodes if another row has none.
-func onFrontier(rows []Row, latency Figure) []bool {
+// messages per op and the delays. Rows with an invalid run are never on the frontier, and neither are rows with
+// findings or overloaded nodes if another row has none.
+func onFrontier(rows []Row, delays ...Figure) []bool {
 	on := make([]bool, len(rows))
 	flawless := slices.ContainsFunc(rows, func(r Row) bool { return r.Measured() && r.flaws() == 0 })
 	valid := func(r Row) bool { return r.Measured() && r.Failed == 0 && (!flawless || r.flaws() == 0) }
@@ -272,7 +272,7 @@ func onFrontier(rows []Row, latency Figure) []bool {
 	for i, r := range rows {
 		on[i] = eligible(r)
 		for _, other := range rows {
-			if on[i] && eligible(other) && dominates(other, r, latency) {
+			if on[i] && eligible(other) && dominates(other, r, delays) {
 				on[i] = false
 			}
 		}
@@ -280,9 +280,15 @@ func onFrontier(rows []Row, latency Figure) []bool {
 	return on
 }
 
-// dominates reports whether a is better than b in either messages per op or latency, and no worse in the other.
-func dominates(a, b Row, latency Figure) bool {
-	x, y := a.typical(MessagesPerOp), b.typical(MessagesPerOp)
-	s, t := a.typical(latency), b.typical(latency)
-	return x <= y && s <= t && (x < y || s < t)
+// dominates reports whether a is better than b in messages per op or in one of the delays, and no worse in the others.
+func dominates(a, b Row, delays []Figure) bool {
+	better := false
+	for _, f := range append([]Figure{MessagesPerOp}, delays...) {
+		x, y := a.typical(f), b.typical(f)
+		if x > y || math.IsNaN(x) || math.IsNaN(y) {
+			return false
+		}
+		better = better || x < y
+	}
+	return better
 }

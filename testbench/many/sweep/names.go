@@ -118,6 +118,9 @@ var wording = [figures]struct{ noun, heading string }{
 	bytesPerOp:      {"bytes per op", "bytes/op"},
 	failedRequests:  {"failed requests", "failed\nrequests %"},
 	goodput:         {"goodput at twice the capacity", "ops/s at\n2× load"},
+
+	stalenessMedianMs: {"median staleness", "median\nstale ms"},
+	stalenessMaxMs:    {"maximum staleness", "max\nstale ms"},
 }
 
 func (f Figure) noun() string {

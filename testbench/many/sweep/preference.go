@@ -15,8 +15,8 @@ const (
 
 // costs lists the metrics that rank actor settings, most important first.
 var costs = []Figure{
-	RefusedMessages, RequestP99Ms, RequestMedianMs, CPUPerThousand, PeakMiB, MaxMs, MedianMs, PerSecond, MessagesPerOp,
-	failedRequests,
+	RefusedMessages, RequestP99Ms, RequestMedianMs, CPUPerThousand, PeakMiB, MaxMs, MedianMs, stalenessMaxMs,
+	stalenessMedianMs, PerSecond, MessagesPerOp, failedRequests,
 }
 
 // These are the criteria that precede the [costs]. They are not metrics.

@@ -11,7 +11,7 @@ type Standing struct {
 	// First and Last are the best and the worst rank that are consistent with the measurements. They are equal once
 	// there are enough seeds. Configurations that are shown to be equivalent share a rank.
 	First, Last int
-	// Star marks a configuration that no other beats in both messages per operation and latency.
+	// Star marks a configuration that no other beats in all of messages per operation, latency and staleness.
 	Star bool
 	// Against holds the ratio of each of the [Figures] to its value in the baseline row.
 	Against [indexed]contrast
@@ -38,7 +38,7 @@ func (s Sweep) Standings() (all []Standing, seeds int) {
 		seeds = max(seeds, p.seeds)
 	}
 	median, _ := s.latencies()
-	stars := onFrontier(s.Rows, median)
+	stars := onFrontier(s.Rows, append(s.staleness(), median)...)
 	for _, i := range s.made() {
 		all[i].Star = stars[i]
 		for _, f := range Figures() {

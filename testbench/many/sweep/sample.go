@@ -35,6 +35,8 @@ const (
 	failedRequests     // percentage of the requests that did not succeed
 	overloadRejections // the part of RefusedMessages that overloaded nodes rejected
 	goodput            // operations served per second at twice the capacity; set by the capacity search
+	stalenessMedianMs  // median staleness of reads or polls; see [checker.Results.Staleness]
+	stalenessMaxMs     // maximum of that staleness
 	figures
 )
 
@@ -69,6 +71,8 @@ var about = [figures]struct {
 	failedRequests:     {name: "failed requests", short: "failed-requests", heading: "failed requests", column: "failed_percent", step: 1, unit: "%"},
 	overloadRejections: {name: "overload rejections", short: "overload-rejections", heading: "overload", column: "overload_rejections", step: 1},
 	goodput:            {name: "goodput at twice the capacity", short: "goodput", heading: "goodput", column: "goodput_at_2x", step: 1, rises: true},
+	stalenessMedianMs:  {name: "median staleness", short: "staleness-median", heading: "median stale", column: "staleness_median_ms", step: 1, unit: "ms"},
+	stalenessMaxMs:     {name: "max staleness", short: "staleness-max", heading: "max stale", column: "staleness_max_ms", step: 1, unit: "ms"},
 }
 
 // Figures returns the metrics of a [Sample]. Goals, tables and files also have those of [Extra].
@@ -117,6 +121,9 @@ func MeasureExtra(o *testbench.Outcome) Extra {
 	if stats := o.Results.Stats; stats.Count > 0 {
 		e[failedRequests.String()] = 100 * float64(stats.Count-stats.OKCount) / float64(stats.Count)
 		e[overloadRejections.String()] = overloadRejectionsOf(o)
+	}
+	if q := o.Results.Staleness(); q != nil {
+		e[stalenessMedianMs.String()], e[stalenessMaxMs.String()] = float64(q.MedianMs), float64(q.MaxMs)
 	}
 	return e
 }

@@ -17,7 +17,7 @@ func (s Sweep) shown(quoted []Figure, all bool) (shown, clear []Figure) {
 	}
 	preferences := s.preferences()
 	median, most := s.latencies()
-	always, usual := s.Goal.figures(), []Figure{median, most}
+	always, usual := s.Goal.figures(), append(s.staleness(), median, most)
 	if s.has(goodput) {
 		always = append(always, goodput)
 	}
@@ -42,7 +42,10 @@ func (s Sweep) shown(quoted []Figure, all bool) (shown, clear []Figure) {
 			shown = slices.Insert(shown, 0, MessagesPerOp)
 		}
 	} else if s.onProcesses() {
-		shown = slices.Concat(always, clear, usual, []Figure{bytesPerOp})
+		if s.Goal.Objective == MessagesPerOp { // Staleness is the usual price of saving messages.
+			shown = s.staleness()
+		}
+		shown = slices.Concat(always, shown, clear, usual, []Figure{bytesPerOp})
 	} else {
 		shown = slices.Concat(always, usual, []Figure{bytesPerOp}, clear)
 	}
@@ -97,7 +100,7 @@ func (s Sweep) important() []Figure {
 	if s.onProcesses() { // Real processes have more metrics than fit, so list the differing ones first.
 		first = slices.Concat(first, []Figure{goodput}, s.differing(), []Figure{RequestP99Ms, CPUPerThousand})
 	}
-	rest := []Figure{median, most}
+	rest := append(s.staleness(), median, most)
 	others := slices.DeleteFunc(s.measured(), func(f Figure) bool { return !s.onProcesses() && (f == RequestMedianMs || f == RequestP99Ms) })
 	if slices.ContainsFunc(s.Rows, func(r Row) bool { return r.rejects() }) {
 		rest = append(rest, RefusedMessages)
@@ -124,6 +127,14 @@ func (s Sweep) measured() []Figure {
 
 func (s Sweep) has(f Figure) bool {
 	return slices.ContainsFunc(s.Rows, func(r Row) bool { return r.estimate(f).N > 0 })
+}
+
+// staleness returns the metrics of staleness, or nil if no row has measured them.
+func (s Sweep) staleness() []Figure {
+	if !s.has(stalenessMedianMs) {
+		return nil
+	}
+	return []Figure{stalenessMedianMs, stalenessMaxMs}
 }
 
 // latencies returns the latency metrics by which rows are compared. These are the stable latencies, minus any delay

@@ -125,7 +125,11 @@ func (s Sweep) table(width int, all bool) table {
 	if busiest.cells != nil {
 		t.columns = append(t.columns, busiest)
 	}
-	t.explain(ranked, len(groups) > 1, ratio, noisy, omitted)
+	traded := "messages and median latency"
+	if s.staleness() != nil {
+		traded = "messages, median latency and staleness"
+	}
+	t.explain(ranked, len(groups) > 1, traded, ratio, noisy, omitted)
 	if metrics[DeepestMailbox] != nil && slices.ContainsFunc(t.order, s.queuesBeyondMailbox) {
 		t.legend = append(t.legend, s.queueLegend(t.order))
 	}
@@ -189,9 +193,9 @@ func (s Sweep) busiest(order []int, always bool) column {
 	return c
 }
 
-// explain sets the legend. ratio names the metric of the column "ratio", if there is one. noisy names the columns in
-// which no two rows clearly differ.
-func (t *table) explain(ranked, grouped bool, ratio string, noisy, omitted []string) {
+// explain sets the legend. traded names the metrics that decide the stars. ratio names the metric of the column
+// "ratio", if there is one. noisy names the columns in which no two rows clearly differ.
+func (t *table) explain(ranked, grouped bool, traded, ratio string, noisy, omitted []string) {
 	var ranks, figures, headings string
 	for n, c := range t.columns {
 		if n == 0 && ranked {
@@ -210,10 +214,11 @@ func (t *table) explain(ranked, grouped bool, ratio string, noisy, omitted []str
 	}{
 		{ranked && grouped, "rank: among the rows that differ only in actor settings"},
 		{strings.Contains(ranks, markRange), "a range of ranks: more seeds are needed to order these rows"},
-		{strings.Contains(ranks, markStar), markStar + ": one of the best trade-offs between messages and median latency"},
+		{strings.Contains(ranks, markStar), markStar + ": one of the best trade-offs between " + traded},
 		{hasRatio, ratio},
 		{strings.Contains(figures, markRange), "in brackets: the lowest and the highest result of a run"},
 		{strings.Contains(headings, "excess"), "excess: stable latency beyond the delay that partitions made unavoidable"},
+		{strings.Contains(headings, "stale"), "stale: the age of the oldest write that a read or poll is known to have missed"},
 		{strings.Contains(headings, "failed"), "failed: timed out or got any error; request latencies leave these out"},
 		{strings.Contains(headings, goodput.heading()), "2× load: requests served in time while twice the capacity was offered"},
 		{strings.Contains(figures, markMissed), "no: the row misses the bound in the heading"},

@@ -35,6 +35,8 @@ var columns = []column{
 	{stored.MessagesPerOp, "messages per op", "messages per op", ""},
 	{stored.StableMedianMs, "median ms", "stable, median", "ms"},
 	{stored.StableMaxMs, "max ms", "stable, max", "ms"},
+	{stored.StalenessMedianMs, "median ms", "staleness, median", "ms"},
+	{stored.StalenessMaxMs, "max ms", "staleness, max", "ms"},
 	{stored.RequestMedianMs, "median ms", "request, median", "ms"},
 	{stored.RequestP99Ms, "p99 ms", "request, p99", "ms"},
 }

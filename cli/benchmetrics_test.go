@@ -1,0 +1,114 @@
+package cli
+
+import (
+	"maps"
+	"math"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"eddy/testbench/many/sweep"
+)
+
+// reportedMetrics parses the report of a run, and returns its metrics by their names in bench.
+func reportedMetrics(t *testing.T, report string) map[string]float64 {
+	t.Helper()
+	// The report omits these metrics if they are 0, as the rejections are under a light load.
+	metrics := map[string]float64{"bytes per op": 0, "refused messages": 0, "overload rejections": 0}
+	for name, pattern := range map[string]string{
+		"messages per op":  `messages per op +# between`,
+		"bytes per op":     `bytes per op +# between`,
+		"median latency":   `stable latency +median #`,
+		"max latency":      `stable latency .* max #`,
+		"median excess":    `excess latency +median #`,
+		"p95 excess":       `excess latency .* p95 #`,
+		"max excess":       `excess latency .* max #`,
+		"median staleness": `(?:staleness|realtime lag) +median #`,
+		"max staleness":    `(?:staleness|realtime lag) .* max #`,
+		"median request":   `\S+ latency +median #`,
+		"p99 request":      `\S+ latency .* p99 #`,
+		"failed requests":  `ok fraction +# %`,
+	} {
+		row := regexp.MustCompile(`(?m)^  ` + strings.Replace(pattern, "#", `([\d,.]+)`, 1))
+		for _, match := range row.FindAllStringSubmatch(report, -1) {
+			if label := strings.Fields(match[0])[0]; strings.HasSuffix(name, " request") && (label == "stable" || label == "excess") {
+				continue
+			}
+			value, err := strconv.ParseFloat(strings.ReplaceAll(match[1], ",", ""), 64)
+			if err != nil {
+				t.Fatal(err)
+			}
+			metrics[name] = max(metrics[name], value) // Bench shows the slowest kind of request.
+		}
+	}
+	metrics["failed requests"] = 100 - metrics["failed requests"]
+	return metrics
+}
+
+func TestBenchAgreesWithTheReportOfTheSameRun(t *testing.T) {
+	shell := inShell(t)
+	for _, workload := range eddy.Workloads.Names() {
+		for _, faults := range []string{"", "--nemesis partition --nemesis-interval 2"} {
+			flags := workload + " --seed 1 --node-count 3 --concurrency 2n --rate 50 --time-limit 8 --latency 10 " + faults
+			if workload == "txn-rw-register" {
+				flags += " --consistency-models read-committed"
+			}
+			s, _ := swept(t, strings.Fields(flags+" --seeds 1 --config=")...)
+			run := s.Rows[0].Seeds[0]
+			got := maps.Clone(run.Extra)
+			for _, f := range sweep.Figures() {
+				if !math.IsNaN(run.Figures[f]) {
+					got[f.String()] = run.Figures[f]
+				}
+			}
+			report, _ := shell("'my tools/eddy' sim --same-world " + flags)
+			for name, want := range reportedMetrics(t, report) {
+				// The report rounds to two decimals or three digits.
+				if value, measured := got[name]; !measured || math.Abs(value-want) > max(0.01, want/200) {
+					t.Errorf("%s: bench has %v for %s (measured: %v), but the report has %v:\n%s", flags, value, name, measured, want, report)
+				}
+				delete(got, name)
+			}
+			delete(got, sweep.DeepestMailbox.String()) // The report does not have it.
+			if len(got) > 0 {
+				t.Errorf("%s: only bench has %v:\n%s", flags, got, report)
+			}
+		}
+	}
+}
+
+func TestBenchShowsAndBoundsStaleness(t *testing.T) {
+	for workload, flag := range map[string]string{"kafka": "window", "g-counter": "interval", "pn-counter": "interval"} {
+		s, _ := swept(t, workload, "--node-count=2", "--rate=100", "--time-limit=5", "--seeds=3", "--vary", flag+"=50ms,1s")
+		var chart strings.Builder
+		if err := s.SVG(&chart, "", sweep.Targets{}); err != nil || !strings.Contains(chart.String(), "max stale ms") {
+			t.Errorf("%s has no chart of staleness: %v", workload, err)
+		}
+		if table := s.Table(); !strings.Contains(table, "stale ms") || !strings.Contains(table, "2*    50ms") || !strings.Contains(s.Headline(), "staleness was") {
+			t.Errorf("%s: the longer %s appears to be free:\n%s", workload, flag, table)
+		}
+		var err error
+		if s.Goal, err = sweep.ParseGoal("messages-per-op, staleness < 300ms"); err != nil || !strings.Contains(s.Headline(), "300ms: "+flag+"=50ms") {
+			t.Errorf("%s: %v: %s", workload, err, s.Headline())
+		}
+		slower := s
+		slower.Rows = []sweep.Row{sweep.Collect(s.Rows[0].Values, s.Rows[1].Seeds)}
+		if text := slower.Against(s); !regexp.MustCompile(`^Got worse: .*staleness`).MatchString(text) {
+			t.Errorf("%s: the comparison is\n%s", workload, text)
+		}
+	}
+}
+
+func TestReleasedFileWithoutStalenessIsCompared(t *testing.T) {
+	const path = "testdata/kafka-ea880980.csv"
+	earlier, err := sweep.ReadFile(path)
+	if err != nil || len(earlier.Rows[0].Seeds) != 2 {
+		t.Fatalf("%v: %+v", err, earlier)
+	}
+	later, _ := swept(t, "--replay", path)
+	text := later.Against(earlier)
+	if !regexp.MustCompile(`\n100ms +\d`).MatchString(text) || !strings.Contains(text, "Not measured in the earlier benchmark: median staleness") {
+		t.Errorf("the comparison is\n%s", text)
+	}
+}
