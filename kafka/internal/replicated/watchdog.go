@@ -6,6 +6,7 @@ import (
 
 	"go.uber.org/zap"
 
+	"eddy/internal/peer/rtt"
 	"eddy/kafka/internal/exchange"
 	"eddy/kafka/internal/mailbox"
 )
@@ -26,9 +27,10 @@ type watchdog struct {
 	holding  []bool // by peer: it has been logged for holding up polls
 
 	// Marking a peer as absent causes transfers, whose replies may be late too. To let a slow cluster fall silent, a
-	// peer is marked again only after a further write.
+	// peer is marked again only after a further write, and the timeout backs off while marks follow one another.
 	writes   int64   // number of writes by clients and peers, plus one for the start
 	markedAt []int64 // by peer, the value of writes when it was last marked
+	rounds   int     // number of timeouts since the last write at which a peer was marked
 
 	writesBefore int64 // the value of writes when the timer was set
 	unaudited    bool  // a peer has sent new data since the last audit
@@ -62,11 +64,16 @@ func (w *watchdog) expire(c *mailbox.Context) {
 	// A node that has heard from no peer yet is probably cut off itself. If it marked them all, each would later send
 	// it the entries of all the others.
 	cutOff := len(r.progress) > 1 && !slices.ContainsFunc(r.progress, func(p *progress) bool { return p.known })
+	if !slices.Contains(w.markedAt, w.writes) {
+		w.rounds = 0
+	}
+	rounds := w.rounds
+	timeout := rtt.Backoff(w.timeout, max(rounds-1, 0), 8*w.timeout)
 	for i, p := range r.progress {
 		since, awaited := w.peers.Awaited(i)
 		suspect := !p.absent && awaited && w.markedAt[i] < w.writes
-		if suspect && !cutOff && c.Elapsed()-since >= w.timeout {
-			w.markedAt[i] = w.writes
+		if suspect && !cutOff && c.Elapsed()-since >= timeout {
+			w.markedAt[i], w.rounds = w.writes, rounds+1
 			r.markAbsent(p)
 			if !r.eagerPromises {
 				w.logger.Warn("a peer does not reply, so sends to its keys fail until it is back", zap.String("peer", p.id))
