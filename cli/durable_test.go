@@ -11,6 +11,8 @@ import (
 	"eddy/actor/node/nodetest"
 	"eddy/counter"
 	"eddy/gossip"
+	"eddy/internal/setting"
+	"eddy/internal/test/strategies"
 	"eddy/internal/test/testscale"
 	"eddy/kafka"
 	"eddy/testbench"
@@ -20,26 +22,20 @@ import (
 )
 
 // durable lists the services and strategies that keep acknowledged data on disk.
-var durable = []struct{ workload, strategy string }{
-	{"g-counter", ""},
+var durable = withStrategies(func(r strategies.Row) bool { return r.Durable && r.Claims(setting.NetworkFaults) }, []strategyCase{
 	{"pn-counter", "--topology mesh"},
 	{"pn-counter", "--strategy seq-kv --write behind"},
 	{"g-counter", "--strategy seq-kv --write behind --read owners"},
 	{"unique-ids", "--strategy snowflake"},
-	{"broadcast", ""},
-	{"broadcast", "--strategy flood"},
-	{"broadcast", "--strategy detour"},
 	{"g-set", "--strategy origin --ack cumulative"},
 	{"g-set", "--strategy batch --topology clusters:3"},
 	{"g-set", "--strategy paced"},
-	{"kafka", ""},
 	{"kafka", "--acks all"},
-	{"kafka", "--strategy owner"},
 	{"txn-rw-register", ""},
 	{"lin-kv", ""},
 	{"txn-list-append", "--strategy raft"},
 	{"lock", ""},
-}
+})
 
 // killed returns the options of a run in which all nodes, or a majority, are repeatedly killed at the same time. Its
 // other faults include full, slow and failing disks.

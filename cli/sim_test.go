@@ -18,6 +18,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/progress"
 	"eddy/gossip"
+	"eddy/internal/test/strategies"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
@@ -74,30 +75,38 @@ func files(t *testing.T, s sim.Simulation) map[string][]byte {
 	return found
 }
 
+type strategyCase = struct{ workload, strategy string }
+
+// withStrategies appends the selected rows of the strategy tables to a list of cases.
+func withStrategies(selected func(strategies.Row) bool, cases []strategyCase) []strategyCase {
+	for _, r := range strategies.All() {
+		if selected(r) {
+			cases = append(cases, strategyCase{r.Workload, r.Flag()})
+		}
+	}
+	return cases
+}
+
 // seedCases covers every workload and every kind of strategy.
-var seedCases = []struct{ workload, strategy string }{
+var seedCases = withStrategies(func(r strategies.Row) bool { return r.Nodes(5) == 5 }, []strategyCase{
 	{"echo", ""},
 	{"unique-ids", ""},
 	{"unique-ids", "--strategy snowflake"},
-	{"broadcast", ""},
-	{"broadcast", "--strategy flood"},
 	{"broadcast", "--strategy flood --ack none"},
 	{"broadcast", "--strategy origin --ack cumulative"},
 	{"broadcast", "--strategy detour --topology grid"},
 	{"broadcast", "--strategy batch --topology clusters:3 --leaf-interval 50ms"},
-	{"broadcast", "--strategy paced"},
 	{"g-set", ""},
 	{"g-set", "--strategy batch --topology mesh --mailbox 1"},
 	{"pn-counter", ""},
 	{"pn-counter", "--topology mesh --interval 500ms"},
 	{"pn-counter", "--strategy seq-kv --read owners"},
 	{"pn-counter", "--strategy seq-kv --write behind"},
-	{"kafka", ""},
 	{"txn-rw-register", ""},
 	{"lin-kv", "--data simulated --disk-latency 2ms --snapshot-every 20 --snapshot-behind 5"},
 	{"txn-list-append", "--strategy raft"},
 	{"txn-list-append", "--strategy chunks --chunk-bytes 100"},
-}
+})
 
 func TestSameSeedLeavesTheSameFiles(t *testing.T) {
 	seeds := testscale.Sweep(1, 1, 2, 16)

@@ -67,7 +67,7 @@ func (c Config) journalLabel() string {
 	if c.Strategy == Store {
 		return name + " --strategy seq-kv --write behind"
 	}
-	return name + " --strategy crdt"
+	return name + " --strategy " + string(c.Strategy)
 }
 
 // These are the topologies of the CRDT strategy.
@@ -81,25 +81,20 @@ const hub = 0 // index of the hub of a star
 // Settings describes the fields of c. Each setting is listed after the settings that its default depends on.
 func (c *Config) Settings() setting.List {
 	return append(setting.List{
-		{Name: "strategy", Field: &c.Strategy, Default: CRDT, Choices: setting.Names(CRDT, Store)},
+		strategyTable.Setting(&c.Strategy, CRDT),
 		{Name: "topology", Field: &c.Topology, Default: Star, Choices: []string{Star, Mesh},
-			Help: "which nodes gossip with each other (crdt strategy only)"},
+			Help: "which nodes gossip with each other"},
 		{Name: "write", Field: &c.Write, Default: Through, Choices: setting.Names(Through, Behind),
-			Help: "when adds are written to the store (seq-kv strategy only)"},
+			Help: "when adds are written to the store"},
 		{Name: "read", Field: &c.Read, Default: FromStore,
 			Choices: setting.Names(FromStore, FromOwners),
-			Help:    "where reads get the other nodes' shards (seq-kv strategy only)"},
+			Help:    "where reads get the other nodes' shards"},
 		{Name: "interval", Field: &c.Interval,
 			Help: "interval between messages to a neighbour, or between writes with {write} behind",
-			Default: setting.Rule("1.5s for crdt, 1s for seq-kv", func() time.Duration {
-				if c.Strategy == Store {
-					return time.Second
-				}
-				return 1500 * time.Millisecond
-			})},
+			Default: setting.Rule(strategyTable.Describe(func(r row) any { return r.interval }),
+				func() time.Duration { return c.row().interval })},
 		{Name: "max-age", Field: &c.MaxAge,
-			Help: "how long reads may use cached shards (seq-kv strategy only; " +
-				"default 0, or {interval} with {write} behind)"},
+			Help: "how long reads may use cached shards; by default 0, or {interval} with {write} behind"},
 		{Name: "patience", Field: &c.Patience, Default: time.Second,
 			Help: "how long a read waits for unresponsive nodes before it uses the stored or last known shards"},
 		{Name: "retry", Field: &c.Retry, Default: 500 * time.Millisecond, Help: "timeout before a request is retried"},
@@ -126,19 +121,12 @@ func (c Config) withDefaults() (Config, error) {
 // checkCombination rejects combinations of fields that are each valid on their own.
 func (c *Config) checkCombination() error {
 	switch {
-	case c.Strategy == CRDT && c.Write != "":
-		return setting.Errorf("{write} %s cannot be used with {strategy} crdt, which does not use a store", c.Write)
-	case c.Strategy == CRDT && c.Read != "":
-		return setting.Errorf("{read} %s cannot be used with {strategy} crdt: every node has all shards", c.Read)
-	case c.Strategy == CRDT && (c.MaxAge != 0 || c.AgeGiven):
-		return setting.Errorf("{max-age} %v cannot be used with {strategy} crdt: staleness is set by {interval}",
-			c.MaxAge)
+	case c.AgeGiven && !c.row().Accepts("max-age"):
+		return setting.Errorf("{max-age} %v cannot be used with {strategy} %s: staleness is set by {interval}",
+			c.MaxAge, c.Strategy)
 	case c.Strategy == Store && c.Write != Behind && c.Journal.Dir != "":
 		return setting.Errorf("{data} %s cannot be used with {write} through: "+
 			"an add is stored in seq-kv before it is acknowledged, so the node has nothing to persist", c.Journal.Dir)
-	case c.Strategy == Store && c.Topology != "":
-		return setting.Errorf("{topology} %s cannot be used with {strategy} seq-kv: only crdt has a topology",
-			c.Topology)
 	case c.Strategy == Store && c.Write != Behind && c.Interval != 0:
 		return setting.Errorf("{interval} %v cannot be used with {write} through: "+
 			"every add is written before it is acknowledged", c.Interval)

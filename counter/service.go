@@ -54,13 +54,9 @@ func service(config Config, signed bool) node.Service {
 		}
 		config.signed = signed
 		deadline.AllowFor(n, 0)
-		if config.Strategy == Store {
-			peers.Declare(n, peers.Terms{Strategy: "counter --strategy seq-kv"})
-			return startStore(n, config)
-		}
-		// The router's messages name nodes by their indexes.
-		peers.Declare(n, peers.Terms{Strategy: "counter --strategy crdt", Compatible: peers.SamePrefix})
-		return startCRDT(n, config)
+		r := config.row()
+		peers.Declare(n, peers.Terms{Strategy: "counter --strategy " + r.Name, Compatible: r.compatible})
+		return r.start(n, config)
 	}
 }
 

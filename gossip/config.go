@@ -31,6 +31,8 @@ const (
 	Paced Dissemination = "paced"
 	// Batch periodically sends each neighbour the values that it is missing.
 	Batch Dissemination = "batch"
+	// PushPull periodically exchanges values with random neighbours.
+	PushPull Dissemination = "push-pull"
 )
 
 // Ack selects how a node learns what a neighbour has received.
@@ -82,54 +84,44 @@ const (
 	maxDefaultAckDelay = 2 * time.Second        // bounds the default AckDelay of Paced
 )
 
-var defaultTopology = map[Dissemination]string{
-	Flood: "grid", Origin: "mesh", Detour: "line", Batch: "star", Paced: "star",
-}
+// row returns the description of the selected strategy.
+func (c *Config) row() row { return strategyTable.Row(string(c.Dissemination)) }
 
 // Settings describes the fields of c. Each setting is listed after the settings that its default depends on.
 func (c *Config) Settings() setting.List {
 	isPaced := func() bool { return c.Dissemination == Paced }
-	batches := func() bool { return c.Dissemination == Batch || isPaced() }
-	topologyRule := fmt.Sprintf("star for batch and paced, but with %d or more nodes clusters:k, "+
-		"where k is the square root of the node count; grid for flood, mesh for origin, line for detour", maxStarNodes+1)
-	intervalRule := fmt.Sprintf("%v for batch, or %v with %d or more nodes; %v for paced",
-		defaultInterval, largeInterval, maxStarNodes+1, defaultWindow)
+	ackRule := strategyTable.Describe(func(r row) any { return r.defaults.Ack })
+	topologyRule := strategyTable.Describe(func(r row) any { return r.defaults.Topology }) + fmt.Sprintf(
+		"; above %d nodes, batch and paced use clusters:k, where k is the square root of the node count", maxStarNodes)
+	intervalRule := strategyTable.Describe(func(r row) any { return r.defaults.Interval }) + fmt.Sprintf(
+		"; above %d nodes, %v for batch", maxStarNodes, largeInterval)
 	return append(setting.List{
-		{Name: "strategy", Field: &c.Dissemination, Default: Batch,
-			Choices: setting.Names(Flood, Origin, Detour, Batch, Paced)},
+		strategyTable.Setting(&c.Dissemination, Batch),
 		{Name: "ack", Field: &c.Ack,
+			Help:    "how values are acknowledged",
 			Choices: setting.Names(AckNone, AckEach, AckCumulative),
-			Default: setting.Rule("cumulative for batch and paced, otherwise each", func() Ack {
-				if batches() {
-					return AckCumulative
-				}
-				return AckEach
-			})},
+			Default: setting.Rule(ackRule, func() Ack { return c.row().defaults.Ack })},
 		{Name: "topology", Field: &c.Topology,
-			Help:    "one of " + topologyNames,
-			Default: setting.Rule(topologyRule, func() string { return defaultTopology[c.Dissemination] })},
+			Help:    "one of " + strings.Join(topologyNames(), ", "),
+			Default: setting.Rule(topologyRule, func() string { return cmp.Or(c.row().defaults.Topology, "mesh") })},
 		{Name: "latency-target", Field: &c.LatencyTarget,
 			Default: setting.Words("none"),
-			Help:    "paced: target for the maximum stable latency; the hub then chooses its interval, up to {interval}"},
+			Help:    "target for the maximum stable latency; the hub then chooses its interval, up to {interval}"},
 		{Name: "interval", Field: &c.Interval,
-			Help: "interval between batches to a neighbour",
+			Help: "time between rounds of gossip",
 			Default: setting.Rule(intervalRule, func() time.Duration {
-				switch {
-				case isPaced():
-					return cmp.Or(star.WindowMax(c.LatencyTarget), defaultWindow)
-				case batches():
-					return defaultInterval
-				}
-				return 0
+				return cmp.Or(star.WindowMax(c.LatencyTarget), c.row().defaults.Interval)
 			})},
 		{Name: "leaf-interval", Field: &c.LeafInterval,
-			Help: "batch: {interval} for a node with only one neighbour; 0 sends immediately"},
+			Help: "{interval} for a node with only one neighbour; with 0, it sends immediately or just in time for " +
+				"that neighbour's next batch"},
 		{Name: "hub-interval", Field: &c.HubInterval,
-			Help:    "batch: interval between batches from one hub to another, with clusters:k",
+			Help:    "interval between batches from one hub to another, with clusters:k",
 			Default: setting.Words(fmt.Sprintf("{interval}; %v where clusters are the default", hubInterval))},
 		{Name: "ack-delay", Field: &c.AckDelay,
-			Help: "cumulative: how long an acknowledgement waits to be piggybacked on another message",
-			Default: setting.Rule("3 intervals; for paced 4, at most 2s or a window and a quarter",
+			Help: "how long a cumulative acknowledgement waits to be piggybacked on another message",
+			Default: setting.Rule("3 intervals, but at least 250ms; for paced 4 intervals, but at most 2s or 1.25 intervals, "+
+				"whichever is longer",
 				func() time.Duration {
 					switch {
 					case isPaced():
@@ -170,7 +162,7 @@ func (c *Config) mailboxOptions() []actor.Option {
 	return []actor.Option{actor.Capacity(c.Mailbox), c.Overflow.Option()}
 }
 
-// rules returns how a strategy other than Paced spreads values.
+// rules returns how a [relayer] spreads values.
 func (c *Config) rules() relay.Rules {
 	direct := c.Dissemination == Origin || c.Dissemination == Batch && c.Topology == "mesh"
 	return relay.Rules{
@@ -191,62 +183,4 @@ func (c Config) withDefaults() (Config, error) {
 func (c Config) Check() error {
 	_, err := c.withDefaults()
 	return err
-}
-
-// checkCombination rejects combinations of fields that are each valid on their own.
-func (c *Config) checkCombination() error {
-	if c.Topology != "" {
-		if _, err := parseTopology(c.Topology); err != nil {
-			return err
-		}
-	}
-	switch {
-	case c.RetryMax != 0 && c.Retry > c.RetryMax:
-		return setting.Errorf("{retry} %v is longer than {retry-max} %v", c.Retry, c.RetryMax)
-	case c.Dissemination == Origin && c.Topology != "" && c.Topology != "mesh":
-		return setting.Errorf("{strategy} origin cannot be used with {topology} %s: the origin sends directly to every node, so it "+
-			"needs mesh",
-			c.Topology)
-	case c.Dissemination == Paced && c.Topology != "" && c.Topology != "star" && !strings.HasPrefix(c.Topology, "clusters:"):
-		return setting.Errorf("{strategy} paced cannot be used with {topology} %s: pacing needs a star or clusters",
-			c.Topology)
-	case c.Dissemination == Paced && c.Ack != "" && c.Ack != AckCumulative:
-		return setting.Errorf("{strategy} paced cannot be used with {ack} %s: it piggybacks acknowledgements on batches, so it "+
-			"needs cumulative",
-			c.Ack)
-	case c.Dissemination == Paced && c.LeafInterval != 0:
-		return setting.Errorf("{leaf-interval} %v cannot be used with {strategy} paced: a leaf's batches follow the hub's {interval}",
-			c.LeafInterval)
-	case c.Dissemination == Detour && c.Topology == "mesh":
-		return setting.Errorf(
-			"{strategy} detour cannot be used with {topology} mesh: every node would send every value to every other; choose a " +
-				"sparser topology")
-	case c.Ack == AckNone && c.Journal.Dir != "":
-		return setting.Errorf("{data} %s cannot be used with {ack} none: the network could still lose values; choose {ack} each "+
-			"or cumulative",
-			c.Journal.Dir)
-	case c.Dissemination == Batch && c.Ack == AckNone:
-		return setting.Errorf(
-			"{strategy} batch cannot be used with {ack} none: batches retransmit unacknowledged values; choose {ack} each or " +
-				"cumulative")
-	case c.Dissemination != Batch && c.Dissemination != Paced && c.Interval != 0:
-		return setting.Errorf("{interval} %v cannot be used with {strategy} %s: only batch and paced have an interval",
-			c.Interval, c.Dissemination)
-	case c.Dissemination != Paced && c.LatencyTarget != 0:
-		return setting.Errorf("{latency-target} %v cannot be used with {strategy} %s: only paced chooses its interval",
-			c.LatencyTarget, c.Dissemination)
-	case c.Dissemination != Batch && c.LeafInterval != 0:
-		return setting.Errorf("{leaf-interval} %v cannot be used with {strategy} %s: only batch has an interval",
-			c.LeafInterval, c.Dissemination)
-	case c.HubInterval != 0 && (c.Dissemination != Batch || !strings.HasPrefix(c.Topology, "clusters:")):
-		return setting.Errorf("{hub-interval} %v cannot be used with {strategy} %s: only batch with {topology} clusters:k has "+
-			"batches from hub to hub",
-			c.HubInterval, c.Dissemination)
-	case c.Ack == AckNone && (c.Retry != 0 || c.RetryMax != 0):
-		return setting.Errorf("{retry} cannot be used with {ack} none: without acknowledgements, nothing is retransmitted")
-	case c.AckDelay != 0 && (c.Ack == AckNone || c.Ack == AckEach || c.Ack == "" && c.Dissemination != Batch &&
-		c.Dissemination != Paced):
-		return setting.Errorf("{ack-delay} %v: only {ack} cumulative delays its acknowledgements", c.AckDelay)
-	}
-	return nil
 }

@@ -1,10 +1,23 @@
 package gossip
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 	"time"
+
+	"eddy/internal/setting"
 )
+
+// WithStrategies adds the strategies that claim to survive the given faults to a map of configurations.
+func WithStrategies(faults setting.Faults, configs map[string]Config) map[string]Config {
+	for _, r := range strategyTable {
+		if r.Claims(faults) {
+			configs[r.Name] = Config{Dissemination: Dissemination(r.Name)}
+		}
+	}
+	return configs
+}
 
 func TestInvalidConfigErrorNamesTheFlags(t *testing.T) {
 	for _, c := range []struct {
@@ -13,7 +26,7 @@ func TestInvalidConfigErrorNamesTheFlags(t *testing.T) {
 	}{
 		{Config{Dissemination: "gossipy"}, []string{"strategy", "gossipy", "flood", "origin", "detour", "batch"}},
 		{Config{Ack: "maybe"}, []string{"ack", "maybe", "cumulative"}},
-		{Config{Topology: "ring"}, []string{"topology", "ring", "clusters:k"}},
+		{Config{Topology: "torrid"}, []string{"topology", "torrid", "clusters:k"}},
 		{Config{Topology: "tree"}, []string{"topology", "tree:k"}},
 		{Config{Topology: "tree:0"}, []string{"tree:0", "at least 1"}},
 		{Config{Topology: "clusters:x"}, []string{"clusters:k"}},
@@ -34,6 +47,8 @@ func TestInvalidConfigErrorNamesTheFlags(t *testing.T) {
 		{Config{Interval: -time.Second}, []string{"interval", "above 0"}},
 		{Config{Retry: 2 * time.Second, RetryMax: time.Second}, []string{"retry 2s", "retry-max 1s"}},
 		{Config{LatencyTarget: time.Second}, []string{"latency-target 1s", "batch", "paced"}},
+		{Config{Dissemination: PushPull, Ack: AckEach}, []string{"ack each", "push-pull", "flood"}},
+		{Config{Dissemination: PushPull, Topology: "given"}, []string{"given", "push-pull"}},
 		{Config{BatchBytes: -1}, []string{"batch-bytes"}},
 		{Config{Mailbox: -1}, []string{"mailbox"}},
 	} {
@@ -51,9 +66,14 @@ func TestInvalidConfigErrorNamesTheFlags(t *testing.T) {
 }
 
 func TestEveryStrategyHasValidDefaults(t *testing.T) {
-	for _, dissemination := range []Dissemination{"", Flood, Origin, Detour, Batch, Paced} {
+	for _, config := range WithStrategies(0, map[string]Config{"default": {}}) {
+		dissemination := config.Dissemination
+		r := strategyTable.Row(string(cmp.Or(dissemination, Batch)))
+		if r.Accepts("interval") && r.defaults.Interval <= 0 {
+			t.Errorf("%q accepts an interval, but has no default for it", dissemination)
+		}
 		for _, ack := range []Ack{"", AckNone, AckEach, AckCumulative} {
-			if ack == AckNone && (dissemination == Batch || dissemination == "") || dissemination == Paced && ack != "" {
+			if ack == AckNone && (dissemination == Batch || dissemination == "") || (dissemination == Paced || !r.Accepts("ack")) && ack != "" {
 				continue
 			}
 			c, err := Config{Dissemination: dissemination, Ack: ack}.withDefaults()

@@ -7,7 +7,7 @@
 // # Actors
 //
 // With every strategy, a node has a store, a link for each peer that it exchanges messages with, and a ticker if it
-// sends batches. Links and tickers are spawned when they are first needed, so a leaf of a star has one link.
+// sends batches. Links are spawned when they are first needed, so a leaf of a star has one link.
 //
 //	stdin -> gossip                  the set; serves clients
 //	          |- gossip/link/n7      what n7 has acknowledged; sends and retransmits -> stdout
@@ -19,33 +19,43 @@
 //
 // # Reading order
 //
-// Begin with examples/gset, which shows a set and a ticker in one file. Then read:
+// Begin with pushpull.go, which is a whole strategy. docs/experiments.md shows how to add your own.
 //
-//	service.go      spawns the store, and routes messages to it
-//	store.go        the actor gossip, which leaves the exchange with peers to a strategy
-//	ticker.go       spawns the actor gossip/ticker, and requests its ticks
-//	storage.go      keeps the values in the journal; record.go is its format
-//	handover.go     hands the set to other nodes during an orderly stop
+//	pushpull.go      the strategy push-pull: its messages, its ticker and its links
+//	strategies.go    what a strategy implements, and the table of all strategies
+//	topology.go      the table of topologies
 //
-//	relay.go        the strategies with a fixed topology (topology.go); spawns their links
-//	receive.go      how they handle the messages of peers
-//	audit.go        what they do about a node that is lost
-//	internal/relay  the actor gossip/link/n7 of these strategies
+//	service.go       spawns the store, and routes messages to it
+//	store.go         the actor gossip, which leaves the exchange with peers to a strategy
+//	replica.go       the set that the store provides
+//	storage.go       keeps the values in the journal; record.go is its format
+//	handover.go      hands the set to other nodes during an orderly stop
 //
-//	paced.go        the strategy paced; spawns its links
-//	internal/star   its protocol: coordinator.go runs in the store, and link.go is the actor gossip/link/n7
+//	relay.go         flood, origin, detour and batch: when they offer values to their links; ticker.go times the batches
+//	relaypeers.go    which links they have
+//	relayreceive.go  how they handle the messages of peers
+//	relayaudit.go    what they do about a node that is lost
+//	internal/relay   the actor gossip/link/n7 of these strategies
 //
-// The links are deterministic state machines, and the transcripts in their testdata show them at work. Package
-// eddy/internal/peer/link runs them as actors.
+//	paced.go         the strategy paced; spawns its links
+//	internal/star    its protocol: coordinator.go runs in the store, and link.go is the actor gossip/link/n7
+//
+// The links in these two packages are deterministic state machines, and the transcripts in their testdata show them at
+// work. Package eddy/internal/peer/link runs them as actors.
 //
 // # State
 //
 // Each entry names a piece of state, the type that holds it, the actor that owns it, and what wakes that actor.
 //
 //	set        the values, in the order in which the node learned them
-//	           relayer, or star.Coordinator
+//	           journaledSet, or star.Coordinator
 //	           gossip
 //	           client requests, messages from peers, ticks, completed journal writes
+//
+//	due        with push-pull: which peers may be missing values
+//	           pushPull
+//	           gossip
+//	           new values, ticks, replies from links
 //
 //	route      with paced: which node is the hub, which peers are leaves, and which nodes are missing
 //	           route.Router in star.Coordinator
@@ -58,12 +68,12 @@
 //	           messages from peers, reports from links, ticks
 //
 //	acks       what a peer has acknowledged, and what must be retransmitted
-//	           relay.Link with cumulative or each, or star.Link
+//	           pushPullLink, relay.Link with cumulative or each, or star.Link
 //	           gossip/link/n7
 //	           new values, ticks and the peer's messages, all from the store; timers
 //
 //	restarts   except with paced: each peer's last incarnation; which values it is missing after a restart
-//	           relay.RestartDetector in relayer; comparison in relay.Link
+//	           relay.RestartDetector in relayer; comparison in relay.Link; or pushPullLink
 //	           gossip; gossip/link/n7
 //	           the peer's messages; timers
 //
@@ -105,16 +115,17 @@
 //     partitions, and with any capacity and overflow policy of the mailboxes.
 //   - A node that restarts with all, some or none of its values gets the missing ones, and passes on those that only it
 //     has. No acknowledgement is trusted after a restart: the nodes compare their sets or, with paced, version vectors.
+//     With push-pull, they exchange all values again.
 //   - A node that stops in an orderly way compares its set with those of two reachable peers, whatever the topology,
 //     and sends them what is missing. The first comparison hashes each value once, on both nodes.
-//   - A node logs a neighbour that does not reply, unless it routes around it.
+//   - Except with paced and push-pull, a node logs a neighbour that does not reply.
 //   - With paced, values also take indirect paths while links are cut or hubs are down; see package
 //     eddy/internal/peer/route.
 //   - Without a journal, a kill or a panic of the store loses the values that no other node has. A panic of a link
 //     loses nothing.
 //
-// A simulation checks after every step that whatever a link counts as acknowledged, its peer has or had
-// (invariants.go).
+// With cumulative acknowledgements, a simulation checks after every step that whatever a link counts as acknowledged,
+// its peer has or had (invariants.go).
 //
 // Values are any JSON, compared by canonical form. A read copies the encoded set. The cost of adding a value does not
 // depend on the size of the set.

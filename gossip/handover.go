@@ -6,6 +6,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/actor/node/wire"
 	"eddy/gossip/internal/relay"
 	"eddy/gossip/set"
 	"eddy/internal/peer/handover"
@@ -75,9 +76,9 @@ const (
 // is the same for all strategies. It ignores the topology, because a node's only neighbour may be down, and contacts
 // the next nodes in the node list. They spread the values that they were missing as if clients had added them.
 type handOver struct {
-	c        *actor.Context[message]
-	node     *node.Node `eddy:"-"`
-	strategy strategy   `eddy:"-"`
+	c     *actor.Context[message]
+	node  *node.Node `eddy:"-"`
+	store *store     `eddy:"-"`
 
 	// links is nil until the stop begins. Key 0 stands for the next node in the list, and so on.
 	links      *link.Set[message, relay.Command, int]
@@ -109,7 +110,7 @@ func (h *handOver) receive(m message) bool {
 	case handOverSummary:
 		if key, ok := h.keyOf(m.From); ok {
 			h.recipients[key].noteReply(m.Body.Transient)
-			h.links.Send(key, relay.ReceivedSummary{Log: h.log, Keys: h.strategy.sketchKeys()[:h.log.Len()], Summary: m.Body.Summary})
+			h.links.Send(key, relay.ReceivedSummary{Log: h.log, Keys: h.store.sketchKeys()[:h.log.Len()], Summary: m.Body.Summary})
 		}
 	case handOverAck:
 		if key, ok := h.keyOf(m.From); ok {
@@ -119,33 +120,27 @@ func (h *handOver) receive(m message) bool {
 	case timerRetryHandOver:
 		h.links.Retry()
 	case handOverQuery:
-		keys := h.strategy.sketchKeys()
+		keys := h.store.sketchKeys()
 		h.accept(m.From, nil, relay.HandOverSummaryType, handOverSummaryBody{keys.Summarize(m.Body, len(keys)), h.isTransient()})
 	case handOverValues:
-		var values []set.Value
-		for _, text := range m.Body.Values {
-			if v, err := set.ValueOf(text); err == nil {
-				values = append(values, v)
-			}
-		}
-		h.accept(m.From, values, relay.HandOverAckType, handOverAckBody{m.Body.ID, h.isTransient()})
+		h.accept(m.From, m.Body.Values, relay.HandOverAckType, handOverAckBody{m.Body.ID, h.isTransient()})
 	default:
 		return false
 	}
 	return true
 }
 
-func (h *handOver) isTransient() bool { return h.links != nil && !h.strategy.hasJournal() }
+func (h *handOver) isTransient() bool { return h.links != nil && !h.store.storage.hasJournal() }
 
 // accept adds a stopping peer's values, and sends a reply once the whole set is durable. After a failed write, the peer
 // retransmits its message or turns to another node.
-func (h *handOver) accept(peer string, values []set.Value, replyType string, reply any) {
+func (h *handOver) accept(peer string, values []wire.Raw, replyType string, reply any) {
 	if _, listed := h.node.Place(peer); !listed {
 		return
 	}
 	h.outdated = true // If this node is stopping too, it must pass on what the peer relies on it for.
-	h.strategy.handshake(false)
-	h.strategy.adopt(values, func(err error) {
+	h.store.handshake(false)
+	h.store.replica.adopt(values, func(err error) {
 		if err == nil {
 			h.node.Send(peer, replyType, reply)
 		}
@@ -172,7 +167,7 @@ func (h *handOver) poll() handover.Status {
 	}
 	// A peer's gossip does not extend the log, or the hand-over would never end under load.
 	if h.outdated {
-		h.outdated, h.log = false, h.strategy.values().Log
+		h.outdated, h.log = false, h.store.replica.values().Log
 		for key := range h.recipients {
 			h.links.Send(key, relay.Offer{Log: h.log})
 		}

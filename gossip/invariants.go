@@ -26,7 +26,7 @@ func (l relayLink) Invariant(peer link.Peer) func() error {
 		return nil
 	}, func(value []byte) error {
 		if other, ok := peer.Owner().(*store); ok {
-			return checkHas(other.strategy.values(), peer.ID, value)
+			return checkHas(other.replica.values(), peer.ID, value)
 		}
 		return nil
 	})

@@ -16,7 +16,7 @@ func TestThePacedLinkNoticesAValueThatItsPeerLacks(t *testing.T) {
 	simtest.Finds(t, simtest.Cluster{Workload: broadcast.New(), Nodes: 3, Seeds: 1, Service: func(n *node.Node) error {
 		actor.Invariant(n, "the set of n1 is emptied", func() error {
 			if s, found := actor.StateOf[*store](n, "n1", "gossip"); found {
-				*s.strategy.values() = set.Set{}
+				*s.replica.values() = set.Set{}
 			}
 			return nil
 		})

@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -17,21 +18,25 @@ import (
 	"eddy/actor/node/nodetest"
 	"eddy/internal/crashmodel"
 	"eddy/internal/peer/peers"
+	"eddy/internal/setting"
 	"eddy/internal/test/testscale"
 )
 
 // reliable holds a configuration for each way in which values spread and are acknowledged.
-var reliable = map[string]Config{
-	"batch": {}, "batch, each": {Ack: AckEach}, "batch, mesh": {Topology: "mesh"},
+var reliable = WithStrategies(setting.NetworkFaults|setting.DiskLoss, map[string]Config{
+	"batch, each": {Ack: AckEach}, "batch, mesh": {Topology: "mesh"},
 	"batch, clusters": {Topology: "clusters:2", Mailbox: 2}, "batch, given": {Topology: "given"},
-	"flood": {Dissemination: Flood}, "origin": {Dissemination: Origin},
 	"detour, cumulative": {Dissemination: Detour, Ack: AckCumulative},
-	"paced":              {Dissemination: Paced}, "paced, clusters": {Dissemination: Paced, Topology: "clusters:2"},
-}
+	"paced, clusters":    {Dissemination: Paced, Topology: "clusters:2"},
+})
 
 // forEachReliable runs a test with each of these configurations and a journal.
 func forEachReliable(t *testing.T, test func(t *testing.T, config Config)) {
 	for name, config := range reliable {
+		config.Dissemination = cmp.Or(config.Dissemination, Batch)
+		if !config.row().Accepts("data") {
+			continue
+		}
 		config.Journal.Dir = "simulated"
 		t.Run(name, func(t *testing.T) { test(t, config) })
 	}
@@ -169,6 +174,9 @@ func TestRestoreCostsLessThanTheSet(t *testing.T) {
 	testscale.CheckOnly(t)
 	const old, missed, size = 500, 20, 1000
 	forEachReliable(t, func(t *testing.T, config Config) {
+		if !slices.Contains([]Dissemination{Flood, Origin, Detour, Batch, Paced}, config.Dissemination) {
+			t.Skip("the strategy does not compare sets, so it may send all values again")
+		}
 		c := startLine(t, 1, config)
 		add := func(first, count int, to []string) {
 			for i := first; i < first+count; i++ {

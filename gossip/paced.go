@@ -2,12 +2,11 @@ package gossip
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/gossip/internal/relay"
+	"eddy/actor/node/wire"
 	"eddy/gossip/internal/star"
 	"eddy/gossip/set"
 	"eddy/internal/actorkit/describe"
@@ -34,22 +33,25 @@ func (starTimer) isMessage()   {}
 func (t starTimer) MessageType() string { return "star.timer" + string(t.Timer) }
 
 // pacedStar implements the paced strategy. It connects a [star.Coordinator], which makes all decisions, to the link
-// actors, the ticker and the journal.
+// actors, the ticker and the journal. It is its own [replica], because it stores a version with every value.
 type pacedStar struct {
 	c           *actor.Context[message]
 	node        *node.Node
-	config      Config `eddy:"-"`
 	coordinator *star.Coordinator
 	links       *link.Set[message, star.Command, star.Report] // by the index of their peer
 	ticker      *ticks
 	timers      map[star.Timer]actor.Timer
-	storage     *storage
-	keys        relay.Keys `eddy:"-"` // computed only for a hand-over
+	store       *store `eddy:"-"`
 }
 
-func newPacedStar(c *actor.Context[message], n *node.Node, config Config, saved savedState) *pacedStar {
+func routePaced(n *node.Node, _ Config, to actor.Ref[message]) {
+	node.Route[starMessage](n, star.MessageType, to)
+}
+
+func newPacedStar(owner *store) strategy {
+	c, n, config := owner.c, owner.node, owner.config
 	s := &pacedStar{
-		c: c, node: n, config: config,
+		c: c, node: n, store: owner,
 		ticker: &ticks{name: "ticker", message: tick{}},
 		timers: make(map[star.Timer]actor.Timer),
 	}
@@ -58,24 +60,17 @@ func newPacedStar(c *actor.Context[message], n *node.Node, config Config, saved 
 		OnReport: func(peer int, r star.Report) { s.coordinator.Report(peer, r) },
 		Resync:   func(peer, _ int) { s.coordinator.Resync(peer) },
 	})
-	t, err := parseTopology(config.Topology)
-	if err != nil {
-		panic(err) // Config.Check rejects such a topology
-	}
 	self, _ := n.Place(n.ID())
 	s.coordinator = star.NewCoordinator(s, star.Config{
 		Window: config.Interval, LatencyTarget: config.LatencyTarget, AckDelay: config.AckDelay, Retry: config.Retry,
 		BatchBytes: config.BatchBytes, SkipRetries: config.Bug == SkipRetries,
-	}, route.Layout{Nodes: len(n.IDs()), Width: t.width}, self, 1+c.Rand().Int64N(star.IncarnationMax))
+	}, route.Layout{Nodes: len(n.IDs()), Width: owner.topology.width}, self, 1+c.Rand().Int64N(star.IncarnationMax))
 	s.coordinator.LogTo(describe.DecisionsOf(n))
-	for _, r := range saved.records {
-		s.coordinator.Recall(r.part())
-	}
-	s.storage = newStorage(c, saved.journal, s)
 	return s
 }
 
 func (s *pacedStar) values() *set.Set { return s.coordinator.Values() }
+func (s *pacedStar) recall(r record)  { s.coordinator.Recall(r.part()) }
 func (s *pacedStar) logLen() int      { return s.coordinator.Len() }
 
 func (s *pacedStar) handshake(topology bool) {
@@ -86,12 +81,8 @@ func (s *pacedStar) handshake(topology bool) {
 }
 
 func (s *pacedStar) add(v set.Value, done func(error)) {
-	if s.values().Knows(v) {
-		s.storage.save(done) // the value may not be durable yet
-		return
-	}
 	own := s.coordinator.Own(v)
-	s.storage.saveFromClient(recordOf(own), func(err error) {
+	s.store.storage.saveFromClient(recordOf(own), func(err error) {
 		done(err)
 		if err != nil {
 			s.coordinator.Disown(own)
@@ -101,17 +92,19 @@ func (s *pacedStar) add(v set.Value, done func(error)) {
 	})
 }
 
-func (s *pacedStar) adopt(values []set.Value, done func(error)) {
+func (s *pacedStar) adopt(texts []wire.Raw, done func(error)) {
+	var values []set.Value
+	for _, text := range texts {
+		if v, err := set.ValueOf(text); err == nil {
+			values = append(values, v)
+		}
+	}
 	s.coordinator.Adopt(values)
-	s.storage.save(done)
+	s.store.storage.save(done)
 }
 
-func (s *pacedStar) hasJournal() bool { return s.storage.journal != nil }
-
-func (s *pacedStar) sketchKeys() relay.Keys {
-	s.keys = s.keys.Extend(s.values().Log)
-	return slices.Clip(s.keys)
-}
+// spread has nothing to do, because the coordinator sends the values that add and adopt pass to it.
+func (s *pacedStar) spread() {}
 
 func (s *pacedStar) receive(m message) {
 	switch m := m.(type) {
@@ -119,8 +112,6 @@ func (s *pacedStar) receive(m message) {
 		s.receiveFromPeer(m)
 	case timerRetryLinks:
 		s.links.Retry()
-	case timerRetrySave:
-		s.storage.retry()
 	case timerAnnounce:
 		s.coordinator.Announce()
 	case tick:
@@ -140,7 +131,7 @@ func (s *pacedStar) receiveFromPeer(m starMessage) {
 		return
 	}
 	s.coordinator.Receive(from, &m.Body)
-	s.storage.save(func(error) {})
+	s.store.storage.save(func(error) {})
 }
 
 func (s *pacedStar) records(first int) (records [][]byte) {

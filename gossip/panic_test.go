@@ -9,6 +9,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/nodetest"
+	"eddy/internal/setting"
 	"eddy/internal/test/testscale"
 )
 
@@ -53,11 +54,11 @@ func (s saboteur) Receive(c *actor.Context[message], m message) {
 // sabotaged returns a cluster of five nodes. The first store of each calls plan to schedule its sabotage.
 func sabotaged(t *testing.T, seed uint64, config Config, plan func(c *actor.Context[message], id string)) *nodetest.Cluster {
 	return nodetest.New(t, seed, func(n *node.Node) error {
-		return serve(n, config, "broadcast", "messages", func(c *actor.Context[message], n *node.Node, s strategy, field string) actor.Actor[message] {
+		return serve(n, config, "broadcast", "messages", func(c *actor.Context[message], n *node.Node, config Config, saved savedState, field string) actor.Actor[message] {
 			if c.Restarts() == 0 {
 				plan(c, n.ID())
 			}
-			return saboteur{newStore(c, n, s, field).(*store), len(n.IDs())}
+			return saboteur{newStore(c, n, config, saved, field).(*store), len(n.IDs())}
 		})
 	}, 5)
 }
@@ -116,7 +117,7 @@ func TestPanicsOfLinksLoseNoValues(t *testing.T) {
 }
 
 func TestStoreGetsItsValuesBackAfterAPanic(t *testing.T) {
-	for _, config := range []Config{{}, {Dissemination: Paced}} {
+	for _, config := range WithStrategies(setting.DiskLoss, map[string]Config{}) {
 		for _, victim := range []string{"n0", "n3"} {
 			t.Logf("strategy %q, %s panics", config.Dissemination, victim)
 			c := sabotaged(t, 1, config, func(c *actor.Context[message], id string) {

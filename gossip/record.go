@@ -47,8 +47,8 @@ type savedState struct {
 func loadJournal(n *node.Node, config Config, service string) (s savedState, err error) {
 	o := config.Journal
 	o.Holds, o.Format = service, 1
-	if config.Dissemination == Paced {
-		o.Holds += " --strategy paced"
+	if r := config.row(); r.ownsSet {
+		o.Holds += " --strategy " + r.Name
 	}
 	s.journal, err = journal.Load[message](n, o, func(_ journal.Position, text []byte) error {
 		var r record

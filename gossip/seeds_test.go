@@ -7,6 +7,7 @@ import (
 
 	"eddy/actor/node"
 	"eddy/gossip"
+	"eddy/internal/setting"
 	"eddy/internal/test/testruns"
 	"eddy/internal/test/testscale"
 	"eddy/simtest"
@@ -17,23 +18,20 @@ import (
 )
 
 // acknowledged lists strategies that lose nothing to faults that preserve memory.
-var acknowledged = map[string]gossip.Config{
-	"flood":                      {Dissemination: gossip.Flood},
+var acknowledged = gossip.WithStrategies(setting.NetworkFaults, map[string]gossip.Config{
 	"flood, tree, cumulative":    {Dissemination: gossip.Flood, Topology: "tree:3", Ack: gossip.AckCumulative},
 	"flood, given":               {Dissemination: gossip.Flood, Topology: "given"},
-	"origin":                     {Dissemination: gossip.Origin},
 	"origin, cumulative":         {Dissemination: gossip.Origin, Ack: gossip.AckCumulative},
 	"detour, grid":               {Dissemination: gossip.Detour, Topology: "grid"},
 	"detour, cumulative":         {Dissemination: gossip.Detour, Ack: gossip.AckCumulative},
-	"batch":                      {Dissemination: gossip.Batch},
 	"batch, each":                {Dissemination: gossip.Batch, Ack: gossip.AckEach},
 	"batch, line":                {Dissemination: gossip.Batch, Topology: "line", Interval: 100 * time.Millisecond},
 	"batch, clusters, small":     {Dissemination: gossip.Batch, Topology: "clusters:3", BatchBytes: 8},
 	"batch, mesh, mailbox of 1":  {Dissemination: gossip.Batch, Topology: "mesh", Mailbox: 1},
 	"batch, given, leaves apart": {Dissemination: gossip.Batch, Topology: "given", LeafInterval: 50 * time.Millisecond},
-	"paced":                      {Dissemination: gossip.Paced},
 	"paced, short, small":        {Dissemination: gossip.Paced, Interval: 100 * time.Millisecond, BatchBytes: 8},
-}
+	"push-pull, grid, small":     {Dissemination: gossip.PushPull, Topology: "grid", BatchBytes: 64},
+})
 
 func TestNetworkFaultsAndPausesLoseNoValues(t *testing.T) {
 	t.Parallel()
@@ -67,11 +65,13 @@ func everywhere(out *testbench.Outcome) error {
 // Handlers take time here, so that mailboxes of one message overflow all the time.
 func TestOverflowingMailboxesLoseNoValues(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"batch", "batch, each", "flood", "detour, cumulative", "paced"} {
+	for name, config := range gossip.WithStrategies(setting.NetworkFaults, map[string]gossip.Config{
+		"batch, each": acknowledged["batch, each"], "detour, cumulative": acknowledged["detour, cumulative"],
+	}) {
 		for _, overflow := range []node.Overflow{node.Reject, node.DropNewest, node.DropOldest} {
 			t.Run(name+", "+string(overflow), func(t *testing.T) {
 				t.Parallel()
-				c := acknowledged[name]
+				c := config
 				c.Mailbox, c.Overflow = 1, overflow
 				simtest.Run(t, simtest.Cluster{
 					StrictActors: true,

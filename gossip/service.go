@@ -2,11 +2,10 @@ package gossip
 
 import (
 	"fmt"
+	"strings"
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/gossip/internal/relay"
-	"eddy/gossip/internal/star"
 	"eddy/internal/deadline"
 	"eddy/internal/peer/peers"
 	"eddy/internal/setting"
@@ -32,13 +31,13 @@ func GSet(config Config) node.Service {
 func CheckGSet(config Config) error {
 	if config.Topology == "given" {
 		return setting.Errorf("{topology} given: Maelstrom sends no topology to a g-set; choose another one from %s",
-			topologyNames)
+			strings.Join(topologyNames(), ", "))
 	}
 	return config.Check()
 }
 
 // constructor is a function that creates a store.
-type constructor func(c *actor.Context[message], n *node.Node, s strategy, replyField string) actor.Actor[message]
+type constructor func(c *actor.Context[message], n *node.Node, config Config, saved savedState, replyField string) actor.Actor[message]
 
 // serve spawns the store and routes all messages to it.
 func serve(n *node.Node, config Config, service, replyField string, build constructor) error {
@@ -54,10 +53,7 @@ func serve(n *node.Node, config Config, service, replyField string, build constr
 	}
 	to := actor.Spawn(n, "gossip", func(c *actor.Context[message]) actor.Actor[message] {
 		c.After(greetAfter(len(n.IDs())), timerGreet{})
-		if config.Dissemination == Paced {
-			return build(c, n, newPacedStar(c, n, config, saved), replyField)
-		}
-		return build(c, n, newRelayer(c, n, config, saved), replyField)
+		return build(c, n, config, saved, replyField)
 	}, append(config.mailboxOptions(), saved.journal.Restarts())...)
 
 	routeHandOver(n, to)
@@ -72,17 +68,7 @@ func serve(n *node.Node, config Config, service, replyField string, build constr
 		node.Route[broadcastRequest](n, "broadcast", to)
 		node.Route[topologyNotice](n, "topology", to)
 	}
-	if config.Dissemination == Paced {
-		node.Route[starMessage](n, star.MessageType, to)
-		return nil
-	}
-	node.Route[queryMessage](n, relay.QueryType, to)
-	node.Route[summaryMessage](n, relay.SummaryType, to)
-	if config.Ack == AckCumulative {
-		node.Route[frameMessage](n, relay.MessageType, to)
-	} else {
-		node.Route[batchMessage](n, relay.MessageType, to)
-	}
+	config.row().routes(n, config, to)
 	return nil
 }
 
@@ -91,5 +77,9 @@ func (c *Config) terms() peers.Terms {
 	if c.Dissemination == Paced { // Its messages name nodes by their indexes.
 		return peers.Terms{Strategy: "gossip --strategy paced", Compatible: peers.SamePrefix}
 	}
-	return peers.Terms{Strategy: fmt.Sprintf("gossip --strategy %s --topology %s --ack %s", c.Dissemination, c.Topology, c.Ack)}
+	flags := fmt.Sprintf("gossip --strategy %s --topology %s", c.Dissemination, c.Topology)
+	if c.Ack != "" {
+		flags += " --ack " + string(c.Ack)
+	}
+	return peers.Terms{Strategy: flags}
 }

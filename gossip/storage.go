@@ -6,7 +6,7 @@ import (
 	"eddy/internal/durable"
 )
 
-// storage keeps a strategy's log in the journal. Without --data it stores nothing, and calls all callbacks immediately.
+// storage keeps a replica's log in the journal. Without --data it stores nothing, and calls all callbacks immediately.
 //
 // A client's value is written before it enters the log, so that a failed write has no effect. A peer's values are
 // written afterwards, and a failed write is retried.
@@ -62,5 +62,8 @@ func (s *storage) save(done func(error)) {
 	}
 	s.writer.Sync(done)
 }
+
+// hasJournal reports whether the log survives a restart.
+func (s *storage) hasJournal() bool { return s.journal != nil }
 
 func (s *storage) retry() { s.writer.Retry(s.c) }

@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"slices"
 	"time"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
@@ -62,38 +63,78 @@ func greetAfter(nodes int) time.Duration {
 // announceAfter is how long timerAnnounce waits for a message from a peer.
 const announceAfter = 3 * time.Second
 
-// store is the actor that owns a node's set. It serves the clients, and leaves everything else to its strategy.
+// store is the actor that owns a node's set. It serves the clients, keeps the journal, and hands the set over when the
+// node stops. Its strategy exchanges the values with other nodes.
 type store struct {
-	node       *node.Node `eddy:"-"`
+	// A strategy may use these fields.
+	c        *actor.Context[message]
+	node     *node.Node `eddy:"-"`
+	config   Config     `eddy:"-"`
+	topology topology
+	set      *journaledSet // nil if the strategy has its own
+
 	strategy   strategy
-	handOver   handOver `eddy:"-"`
-	writing    int      `eddy:"-"` // number of client requests that wait for the journal
-	replyField string   // name of the JSON field that holds the values in a read reply
+	replica    replica `eddy:"-"` // set, or else strategy
+	storage    *storage
+	keys       relay.Keys `eddy:"-"` // computed only when sets are compared
+	handOver   handOver   `eddy:"-"`
+	started    bool       // the strategy's handshake has been called
+	writing    int        `eddy:"-"` // number of client requests that wait for the journal
+	replyField string     // name of the JSON field that holds the values in a read reply
 }
 
-// strategy is the part of the store that exchanges values with other nodes, through the link actors that it spawns.
-type strategy interface {
-	values() *set.Set
-	// handshake announces this node to its neighbours, because it may have restarted without its memory. Only the first
-	// call has an effect. topology reports whether the caller is handling a topology message. Maelstrom sends one to
-	// all nodes when the cluster starts, but none to a node that it restarts, so an empty node that gets one is
-	// probably new, and leaves the handshake to timerAnnounce.
-	handshake(topology bool)
-	// add adds a client's value, and calls done when the value may be acknowledged: with --data, once it is durable.
-	add(v set.Value, done func(error))
-	// adopt adds the values of a stopping peer as if they came from clients, and calls done when the whole set is durable.
-	adopt(values []set.Value, done func(error))
-	// hasJournal reports whether the set survives a restart.
-	hasJournal() bool
-	// sketchKeys returns the keys with which the set is compared with a peer's set.
-	sketchKeys() relay.Keys
-	// receive handles a message that is not a client request.
-	receive(m message)
-	view() string
+func newStore(c *actor.Context[message], n *node.Node, config Config, saved savedState, replyField string) actor.Actor[message] {
+	t, err := parseTopology(config.Topology)
+	if err != nil {
+		panic(err) // Config.Check rejects such a topology
+	}
+	s := &store{c: c, node: n, config: config, topology: t, replyField: replyField}
+	s.handOver = handOver{c: c, node: n, store: s}
+	if r := config.row(); r.ownsSet {
+		s.strategy = r.create(s)
+		s.restore(s.strategy.(replica), saved)
+	} else {
+		s.set = &journaledSet{store: s}
+		s.restore(s.set, saved)
+		s.strategy = r.create(s)
+	}
+	return s
 }
 
-func newStore(c *actor.Context[message], n *node.Node, s strategy, replyField string) actor.Actor[message] {
-	return &store{node: n, strategy: s, replyField: replyField, handOver: handOver{c: c, node: n, strategy: s}}
+// restore fills a replica from the journal, and makes it the store's replica.
+func (s *store) restore(r replica, saved savedState) {
+	for _, each := range saved.records {
+		r.recall(each)
+	}
+	s.replica, s.storage = r, newStorage(s.c, saved.journal, r)
+}
+
+// neighbours returns the IDs of this node's neighbours in the topology.
+func (s *store) neighbours() (ids []string) {
+	self, _ := s.node.Place(s.node.ID())
+	for _, i := range s.topology.neighbours(self, len(s.node.IDs())) {
+		ids = append(ids, s.node.IDs()[i])
+	}
+	return ids
+}
+
+// batchBytes returns how many bytes of values a message may carry.
+func (s *store) batchBytes() int { return min(s.config.BatchBytes, peers.PayloadMax(s.node)) }
+
+// sketchKeys returns the keys with which the set is compared with a peer's set.
+func (s *store) sketchKeys() relay.Keys {
+	s.keys = s.keys.Extend(s.replica.values().Log)
+	return slices.Clip(s.keys)
+}
+
+// handshake lets the strategy contact its peers. topology reports whether the store is handling a topology message.
+// Maelstrom sends one to all nodes when the cluster starts, but none to a node that it restarts, so an empty node that
+// gets one is probably new. Its strategy may then save messages, and leave the handshake to timerAnnounce.
+func (s *store) handshake(topology bool) {
+	if topology || !s.started {
+		s.started = true
+		s.strategy.handshake(topology)
+	}
 }
 
 func (s *store) Receive(_ *actor.Context[message], m message) {
@@ -103,13 +144,15 @@ func (s *store) Receive(_ *actor.Context[message], m message) {
 	case addRequest:
 		s.add(m.Body.Element, m)
 	case readRequest:
-		s.strategy.handshake(false)
-		m.ReplyWith(s.strategy.values().Reply(s.replyField))
+		s.handshake(false)
+		m.ReplyWith(s.replica.values().Reply(s.replyField))
 	case topologyNotice:
-		s.strategy.handshake(true)
+		s.handshake(true)
 		m.Reply(node.None{})
 	case timerGreet:
-		s.strategy.handshake(false)
+		s.handshake(false)
+	case timerRetrySave:
+		s.storage.retry()
 	case handOverPoll:
 		status := s.handOver.poll()
 		status.Busy = status.Busy || s.writing > 0
@@ -128,7 +171,7 @@ type replier interface {
 }
 
 func (s *store) add(text wire.Raw, request replier) {
-	s.strategy.handshake(false)
+	s.handshake(false)
 	if err := peers.CheckSize(s.node, len(text)); err != nil {
 		request.Fail(err)
 		return
@@ -139,7 +182,7 @@ func (s *store) add(text wire.Raw, request replier) {
 		return
 	}
 	s.writing++
-	s.strategy.add(v, func(err error) {
+	done := func(err error) {
 		s.writing--
 		s.handOver.outdated = true
 		if err != nil {
@@ -147,11 +190,16 @@ func (s *store) add(text wire.Raw, request replier) {
 			return
 		}
 		request.Reply(node.None{})
-	})
+	}
+	if s.replica.values().Knows(v) {
+		s.storage.save(done) // The value may not be durable yet.
+		return
+	}
+	s.replica.add(v, done)
 }
 
 // View implements [actor.Viewer].
-func (s *store) View() string { return s.strategy.view() }
+func (s *store) View() string { return s.replica.view() }
 
 func traceLearned(c *actor.Context[message], value []byte) {
 	if c.Traced() {

@@ -18,99 +18,92 @@ type topology struct {
 	width int // children per node for tree:k, or nodes per group for clusters:k
 }
 
-const topologyNames = "given, line, grid, tree:k, star, clusters:k, mesh"
+// topologyRow describes a kind of topology. The help, the validation and the tests all read [topologyTable].
+type topologyRow struct {
+	name string // ends in ":k" if the topology takes a width
+	// links returns the neighbours of node i among n nodes, in any order. Duplicates, i itself and indexes outside the
+	// cluster are ignored. Links must be mutual, and must connect all nodes.
+	links func(i, n, width int) []int
+}
 
-func parseTopology(spec string) (topology, error) {
-	kind, width, wide := strings.Cut(spec, ":")
-	t := topology{kind: kind}
-	switch kind {
-	case "given", "line", "grid", "star", "mesh":
-		if wide {
-			return t, setting.Errorf("{topology} %s: %s does not take a number", spec, kind)
+var topologyTable = []topologyRow{
+	{"given", func(_, _, _ int) []int { return nil }},
+	{"line", func(i, _, _ int) []int { return []int{i - 1, i + 1} }},
+	{"grid", gridLinks},
+	{"tree:k", treeLinks},
+	{"star", func(i, n, _ int) []int { return clusterLinks(i, n, n) }},
+	{"clusters:k", clusterLinks},
+	{"mesh", func(_, n, _ int) []int { return indexes(0, n, 1) }},
+}
+
+func topologyNames() (names []string) {
+	for _, r := range topologyTable {
+		names = append(names, r.name)
+	}
+	return names
+}
+
+// row returns the description of the topology, or the zero value if its kind is unknown.
+func (t topology) row() topologyRow {
+	for _, r := range topologyTable {
+		if strings.TrimSuffix(r.name, ":k") == t.kind {
+			return r
 		}
-	case "tree", "clusters":
-		n, err := strconv.Atoi(width)
-		if err != nil || n < 1 {
-			return t, setting.Errorf("{topology} %s: write %s:k with a whole number k of at least 1", spec, kind)
+	}
+	return topologyRow{}
+}
+
+func parseTopology(spec string) (t topology, err error) {
+	kind, width, hasWidth := strings.Cut(spec, ":")
+	t.kind = kind
+	switch name := t.row().name; {
+	case name == "":
+		return t, setting.Errorf("{topology} %s: unknown topology%s", spec, suggest.Among(spec, topologyNames()))
+	case strings.HasSuffix(name, ":k"):
+		if t.width, err = strconv.Atoi(width); err != nil || t.width < 1 {
+			return t, setting.Errorf("{topology} %s: write %s with a whole number k of at least 1", spec, name)
 		}
-		t.width = n
-	default:
-		return t, setting.Errorf("{topology} %s: unknown topology%s", spec,
-			suggest.Among(spec, strings.Split(topologyNames, ", ")))
+	case hasWidth:
+		return t, setting.Errorf("{topology} %s: %s does not take a number", spec, kind)
 	}
 	return t, nil
 }
 
 // neighbours returns the neighbours of node i among n nodes, in ascending order.
 func (t topology) neighbours(i, n int) []int {
-	var near []int
-	add := func(j int) {
-		if 0 <= j && j < n && j != i {
-			near = append(near, j)
-		}
-	}
-	switch t.kind {
-	case "line":
-		add(i - 1)
-		add(i + 1)
-	case "grid":
-		t.grid(i, n, add)
-	case "tree":
-		if i > 0 {
-			add((i - 1) / t.width)
-		}
-		width := min(t.width, n) // A wider tree is the same star.
-		for child := range width {
-			add(i*width + 1 + child)
-		}
-	case "star":
-		if i > 0 {
-			add(0)
-			break
-		}
-		for j := range n {
-			add(j)
-		}
-	case "clusters":
-		t.cluster(i, n, add)
-	case "mesh":
-		for j := range n {
-			add(j)
-		}
-	}
-	return near
+	near := slices.DeleteFunc(t.row().links(i, n, min(t.width, n)), func(j int) bool { return j < 0 || j >= n || j == i })
+	slices.Sort(near)
+	return slices.Compact(near)
 }
 
-// grid lays out the nodes like Maelstrom's own grid, whose side is the square root of n, rounded up.
-func (topology) grid(i, n int, add func(int)) {
+// indexes returns first, first+step and so on, up to but not including end.
+func indexes(first, end, step int) (all []int) {
+	for i := first; i < end; i += step {
+		all = append(all, i)
+	}
+	return all
+}
+
+// gridLinks lays out the nodes like Maelstrom's own grid, whose side is the square root of n, rounded up.
+func gridLinks(i, n, _ int) []int {
 	side := int(math.Ceil(math.Sqrt(float64(n))))
-	add(i - side)
-	if i%side > 0 {
-		add(i - 1)
-	}
-	if i%side < side-1 {
-		add(i + 1)
-	}
-	add(i + side)
+	rowStart := i - i%side
+	return []int{i - side, max(i-1, rowStart), min(i+1, rowStart+side-1), i + side}
 }
 
-// cluster forms groups of width nodes. The first node of a group is its hub, and is linked to the group and to every
-// other hub.
-func (t topology) cluster(i, n int, add func(int)) {
-	hub := i - i%t.width
-	if i != hub {
-		add(hub)
-		return
+// treeLinks links a node to its children and to its parent.
+func treeLinks(i, n, width int) []int {
+	firstChild := i*width + 1
+	return append(indexes(firstChild, min(firstChild+width, n), 1), (i-1)/width)
+}
+
+// clusterLinks forms groups of width nodes. The first node of a group is its hub, and is linked to the group and to
+// every other hub.
+func clusterLinks(i, n, width int) []int {
+	if hub := i - i%width; hub != i {
+		return []int{hub}
 	}
-	for other := 0; other < n; other += t.width {
-		if other == hub {
-			for member := hub + 1; member < hub+min(t.width, n); member++ {
-				add(member)
-			}
-			continue
-		}
-		add(other)
-	}
+	return append(indexes(i, i+width, 1), indexes(0, n, width)...)
 }
 
 // betweenHubs reports whether the nodes i and j are both hubs of clusters.

@@ -3,6 +3,7 @@ package gossip
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -38,7 +39,15 @@ func TestTopologiesHaveTheExpectedNeighbours(t *testing.T) {
 }
 
 func TestEveryTopologyIsConnectedAndMutual(t *testing.T) {
-	for _, spec := range []string{"line", "grid", "tree:1", "tree:3", "star", "clusters:1", "clusters:4", "mesh"} {
+	var specs []string
+	for _, name := range topologyNames() {
+		for _, width := range []string{":1", ":3", ":4"} {
+			if name != "given" {
+				specs = append(specs, strings.Replace(name, ":k", width, 1))
+			}
+		}
+	}
+	for _, spec := range slices.Compact(specs) {
 		topology, err := parseTopology(spec)
 		if err != nil {
 			t.Fatal(err)

@@ -15,7 +15,6 @@ import (
 	"eddy/kafka/internal/mailbox"
 	"eddy/kafka/internal/pending"
 	"eddy/kafka/internal/replicated"
-	"eddy/kafka/internal/stored"
 )
 
 // broker is the actor that owns a node's logs. It validates requests, exchanges items with the link actors, and leaves
@@ -71,12 +70,7 @@ func newBroker(c *mailbox.Context, n *node.Node, config Config, start startState
 		b.strategy.Receive(c, d)
 		b.logDecisions()
 	})
-	forwarder := exchange.NewForwarder(b.peers, b.pending)
-	if config.usesLinKV() {
-		b.strategy = stored.New(n, config.stored(), b.peers, forwarder, b.pending)
-	} else {
-		b.strategy = replicated.New(c, n, start.storage, b.peers, forwarder, b.replyToInit)
-	}
+	b.strategy = config.row().create(c, n, config, b, start)
 	return b
 }
 

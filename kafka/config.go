@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -73,32 +74,32 @@ type Config struct {
 
 // Settings describes the fields of c. Each setting is listed after the settings that its default depends on.
 func (c *Config) Settings() setting.List {
+	windowRule := strategyTable.Describe(func(r row) any { return r.window }) + "; " + shortWindow.String() + " with {acks} all"
 	return slices.Concat(setting.List{
-		{Name: "strategy", Field: &c.Strategy, Default: Leaderless,
-			Choices: setting.Names(Leaderless, Owner, CAS, Fallback, Local, Raft)},
+		strategyTable.Setting(&c.Strategy, Leaderless),
 		{Name: "acks", Field: &c.Acks, Default: AcksOne,
 			Choices: setting.Names(AcksOne, AcksAll),
-			Help:    "which nodes must have a message before its send is acknowledged (leaderless strategy only)"},
+			Help:    "which nodes must have a message before its send is acknowledged"},
 		{Name: "window", Field: &c.Window,
-			Help: "minimum time between batches to a peer (owner, fallback and leaderless strategies only)",
-			Default: setting.Rule("100ms; 5ms for owner, fallback and {acks} all", func() time.Duration {
-				if c.Strategy == Owner || c.Strategy == Fallback || c.Acks == AcksAll {
-					return 5 * time.Millisecond // keep it short: each send waits for two windows
+			Help: "minimum time between batches to a peer",
+			Default: setting.Rule(windowRule, func() time.Duration {
+				if c.Acks == AcksAll {
+					return shortWindow
 				}
-				return 100 * time.Millisecond
+				return cmp.Or(c.row().window, longWindow)
 			})},
 		{Name: "retry", Field: &c.Retry,
-			Help: "retransmission timeout for unacknowledged entries (owner, fallback and leaderless strategies only)",
+			Help: "retransmission timeout for unacknowledged entries",
 			Default: setting.Rule("600ms, at least 4 windows", func() time.Duration {
 				return max(600*time.Millisecond, 4*c.Window)
 			})},
 		{Name: "patience", Field: &c.Patience, Default: 500 * time.Millisecond,
-			Help: "how long to wait for a key's owner before writing to lin-kv directly (fallback strategy only)"},
+			Help: "how long to wait for a key's owner before writing to lin-kv directly"},
 		{Name: "refresh", Field: &c.Refresh,
 			Default: setting.Rule("200ms; 20ms for raft", func() time.Duration { return 200 * time.Millisecond }),
-			Help:    "maximum age of cached data for a poll (cas, fallback and raft strategies only)"},
+			Help:    "maximum age of cached data for a poll"},
 		{Name: "chunk-bytes", Field: &c.ChunkBytes, Default: 4 << 10,
-			Help: "maximum size in bytes of a lin-kv value (cas and fallback strategies only)"},
+			Help: "maximum size in bytes of a lin-kv value"},
 		{Name: "idle", Field: &c.Idle, Default: 30 * time.Second,
 			Help: "has no effect, because idle logs use memory only for their entries"},
 		{Name: "mailbox", Field: &c.Mailbox, Default: 256, Max: overrides.MailboxMax, Help: "capacity of each actor's mailbox, in messages"},
@@ -113,9 +114,6 @@ func (c *Config) Settings() setting.List {
 func (c *Config) mailboxOptions() []actor.Option {
 	return []actor.Option{actor.Capacity(c.Mailbox), c.Overflow.Option()}
 }
-
-// usesLinKV reports whether the strategy belongs to package stored. The others belong to package replicated.
-func (c *Config) usesLinKV() bool { return c.Strategy == CAS || c.Strategy == Fallback }
 
 func (c *Config) exchange() exchange.Config {
 	return exchange.Config{Window: c.Window, Retry: c.Retry, Mailbox: c.mailboxOptions()}
@@ -141,7 +139,13 @@ func (c *Config) pollBudget() msglog.Budget {
 
 // withDefaults returns c with its defaults filled in, or an error if c is invalid.
 func (c Config) withDefaults() (Config, error) {
-	err := c.Settings().Complete(c.checkCombination)
+	if c.Strategy == Raft {
+		return c, setting.Errorf("{strategy} raft is not part of package eddy/kafka: use Service of package eddy/kafka/raft")
+	}
+	if c.Acks == AcksOne { // Every strategy accepts the default.
+		c.Acks = ""
+	}
+	err := c.Settings().Complete(func() error { return nil })
 	return c, err
 }
 
@@ -149,35 +153,4 @@ func (c Config) withDefaults() (Config, error) {
 func (c Config) Check() error {
 	_, err := c.withDefaults()
 	return err
-}
-
-// checkCombination rejects combinations of fields that are each valid on their own.
-func (c *Config) checkCombination() error {
-	usesLinks := c.Strategy != Local && c.Strategy != CAS
-	switch {
-	case c.Strategy == Raft:
-		return setting.Errorf("{strategy} raft is not part of package eddy/kafka: use Service of package eddy/kafka/raft")
-	case c.Acks == AcksAll && c.Strategy != Leaderless:
-		return setting.Errorf("{acks} all cannot be used with {strategy} %s: "+
-			"only leaderless keeps every entry on every node", c.Strategy)
-	case c.Journal.Dir != "" && c.usesLinKV():
-		return setting.Errorf("{data} %s cannot be used with {strategy} %s: "+
-			"its logs are in lin-kv, so a node has nothing to persist", c.Journal.Dir, c.Strategy)
-	case c.Window != 0 && !usesLinks:
-		return setting.Errorf("{window} %v cannot be used with {strategy} %s: its nodes exchange no messages",
-			c.Window, c.Strategy)
-	case c.Retry != 0 && !usesLinks:
-		return setting.Errorf("{retry} %v cannot be used with {strategy} %s: its nodes exchange no messages",
-			c.Retry, c.Strategy)
-	case c.Patience != 0 && c.Strategy != Fallback:
-		return setting.Errorf("{patience} %v cannot be used with {strategy} %s: only fallback bypasses the owner",
-			c.Patience, c.Strategy)
-	case c.Refresh != 0 && !c.usesLinKV():
-		return setting.Errorf("{refresh} %v cannot be used with {strategy} %s: only cas and fallback read from lin-kv",
-			c.Refresh, c.Strategy)
-	case c.ChunkBytes != 0 && !c.usesLinKV():
-		return setting.Errorf("{chunk-bytes} %d cannot be used with {strategy} %s: "+
-			"only cas and fallback write to lin-kv", c.ChunkBytes, c.Strategy)
-	}
-	return nil
 }

@@ -1,8 +1,6 @@
 package kafka
 
 import (
-	"slices"
-
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/deadline"
@@ -33,13 +31,14 @@ func serve(n *node.Node, config Config, build constructor) error {
 			"this strategy supports only one", len(n.IDs()))
 	}
 	deadline.AllowFor(n, 0)
-	cluster.Declare(n, config.terms())
+	cluster.Declare(n, config.row().terms)
 	storage, err := replicated.Open(n, config.replicated())
 	if err != nil {
 		return err
 	}
 	replyToInit := func() {}
-	if len(n.IDs()) > 1 && storage.Empty() && !config.usesLinKV() {
+	keepsLogs := config.row().Accepts("data") // Otherwise lin-kv keeps them.
+	if len(n.IDs()) > 1 && storage.Empty() && keepsLogs {
 		// An empty node needs all its peers before its first send. Clients and faults start when every node has replied
 		// to init, so the handshake of a new cluster goes first.
 		replyToInit = n.HoldInit()
@@ -59,15 +58,4 @@ func serve(n *node.Node, config Config, build constructor) error {
 	node.Route[mailbox.HandOver](n, handover.Type, to)
 	node.Route[exchange.Frame](n, exchange.FrameType, to)
 	return nil
-}
-
-// terms returns what the nodes of a cluster must agree on.
-func (c *Config) terms() cluster.Terms {
-	switch c.Strategy {
-	case CAS, Fallback: // These share the logs in lin-kv, to which any node may append.
-		return cluster.Terms{Strategy: "kafka --strategy cas or fallback", Compatible: func(_, _ []string) bool { return true }}
-	case Owner:
-		return cluster.Terms{Strategy: "kafka --strategy owner", Compatible: cluster.SameSet}
-	}
-	return cluster.Terms{Strategy: "kafka --strategy " + string(c.Strategy), Compatible: slices.Equal[[]string]}
 }

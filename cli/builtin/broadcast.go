@@ -16,7 +16,7 @@ import (
 func Broadcast() service.Service {
 	return service.Service{
 		Workload: broadcast.New(), Short: "Delivers every value to every node",
-		Long: help("broadcast"), Flags: gossipFlags(gossip.Broadcast, gossip.Config.Check),
+		Long: helpWithStrategies("broadcast", new(gossip.Config)), Flags: gossipFlags(gossip.Broadcast, gossip.Config.Check),
 		Bugs: gossipBugs, Hunt: gossipHunt, Search: gossipSearch,
 		Best: map[string]service.Strategy{
 			"3c": {Flags: []string{"--strategy", "paced"}, Default: true},
@@ -30,7 +30,7 @@ func Broadcast() service.Service {
 func GSet() service.Service {
 	return service.Service{
 		Workload: gset.New(), Short: "An eventually consistent grow-only set",
-		Long: help("broadcast"), Flags: gossipFlags(gossip.GSet, gossip.CheckGSet),
+		Long: helpWithStrategies("broadcast", new(gossip.Config)), Flags: gossipFlags(gossip.GSet, gossip.CheckGSet),
 		Bugs: gossipBugs, Hunt: gossipHunt, Search: gossipSearch,
 	}
 }

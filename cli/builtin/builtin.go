@@ -5,6 +5,7 @@ package builtin
 
 import (
 	"embed"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -35,6 +36,28 @@ var helpPages embed.FS
 // help returns the page that explains the strategies of a service.
 func help(page string) string {
 	return strings.TrimSpace(textfile.Embedded(helpPages, "help/"+page+".txt"))
+}
+
+// helpWithStrategies is like help, and replaces the line {strategies} with the table of a configuration.
+func helpWithStrategies(page string, c configuration) string {
+	const columns = 80
+	table, width := c.Settings().Strategies(), 0
+	for _, s := range table {
+		width = max(width, len(s.Name))
+	}
+	var lines []string
+	for _, s := range table {
+		line := fmt.Sprintf("  %-*s ", width, s.Name)
+		indent := strings.Repeat(" ", len(line))
+		for word := range strings.FieldsSeq(s.Summary) {
+			if len(line)+len(" ")+len(word) > columns {
+				lines, line = append(lines, line), indent
+			}
+			line += " " + word
+		}
+		lines = append(lines, line)
+	}
+	return strings.Replace(help(page), "{strategies}", strings.Join(lines, "\n"), 1)
 }
 
 // Echo returns the echo service.

@@ -11,13 +11,15 @@ import (
 
 // GCounter returns the g-counter service, a grow-only counter.
 func GCounter() service.Service {
-	return service.Service{Workload: workload.G(), Short: "A counter that only grows", Long: help("counter"), Flags: counterFlags(counter.GCounter), Bugs: counterBugs, Hunt: counterHunt, Search: counterSearch}
+	return service.Service{Workload: workload.G(), Short: "A counter that only grows", Long: counterHelp(), Flags: counterFlags(counter.GCounter), Bugs: counterBugs, Hunt: counterHunt, Search: counterSearch}
 }
 
 // PNCounter returns the pn-counter service, a counter that can be incremented and decremented.
 func PNCounter() service.Service {
-	return service.Service{Workload: workload.PN(), Short: "A counter that can increase and decrease", Long: help("counter"), Flags: counterFlags(counter.PNCounter), Bugs: counterBugs, Hunt: counterHunt, Search: counterSearch}
+	return service.Service{Workload: workload.PN(), Short: "A counter that can increase and decrease", Long: counterHelp(), Flags: counterFlags(counter.PNCounter), Bugs: counterBugs, Hunt: counterHunt, Search: counterSearch}
 }
+
+func counterHelp() string { return helpWithStrategies("counter", new(counter.Config)) }
 
 var counterSearch = []string{"strategy=crdt,seq-kv", "topology=star,mesh", "interval=100ms..2s"}
 

@@ -37,7 +37,7 @@ func flagsOf[C any, P interface {
 func configFlags(flags *pflag.FlagSet, c configuration) (check func() error) {
 	all := c.Settings()
 	for _, s := range all {
-		service.DeclareFlag(flags, s)
+		service.DeclareFlag(flags, all.Annotated(s))
 	}
 	flags.VisitAll(func(f *pflag.Flag) { f.Hidden = f.Hidden || strings.HasPrefix(f.Usage, "has no effect") })
 	flags.SetNormalizeFunc(currentName)

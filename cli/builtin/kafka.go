@@ -18,7 +18,7 @@ import (
 // Kafka returns the kafka service, a set of replicated logs.
 func Kafka() service.Service {
 	return service.Service{
-		Workload: workload.New(), Short: "Replicated logs with offsets", Long: help("kafka"), Flags: kafkaFlags, Record: kv.Describe,
+		Workload: workload.New(), Short: "Replicated logs with offsets", Long: helpWithStrategies("kafka", new(kafka.Config)), Flags: kafkaFlags, Record: kv.Describe,
 		Bugs: kafkaBugs, Hunt: kafkaHunt, Search: []string{"strategy=leaderless,owner,cas,fallback", "window=5ms..500ms"},
 		Best: map[string]service.Strategy{"5a": {Flags: []string{"--strategy", "local"}}},
 	}
@@ -42,7 +42,7 @@ type kafkaConfig struct {
 func (c *kafkaConfig) Settings() setting.List {
 	all := c.base.Settings()
 	for _, s := range without(c.raft.Settings(), all) {
-		s.Help = cmp.Or(s.Help, "how polls and lists avoid stale results") + " (raft strategy only)"
+		s.Help = cmp.Or(s.Help, "how polls and lists avoid stale results") + " (raft only)"
 		all = append(all, s)
 	}
 	return all
@@ -58,10 +58,7 @@ func (c *kafkaConfig) Check() error {
 	if bug := c.base.Journal.Bug; bug != "" && bug != journal.AckBeforeSync && bug != journal.SkipLast {
 		return setting.Errorf("{bug} %s cannot be used with {strategy} raft: it breaks another strategy", bug)
 	}
-	foreign := without(c.base.Settings(), append(c.raft.Settings(), setting.Setting{Name: "strategy"}))
-	return errors.Join(
-		rejectSet(foreign, "cannot be used with {strategy} raft: it applies only to other strategies, so remove it"),
-		c.raftConfig().Check())
+	return errors.Join(c.base.Settings().CheckStrategy(), c.raftConfig().Check())
 }
 
 func (c kafkaConfig) raftConfig() raft.Config {

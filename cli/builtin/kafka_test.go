@@ -22,8 +22,8 @@ func TestKafkaRejectsTheFlagsOfOtherStrategies(t *testing.T) {
 	for line, want := range map[string]string{
 		"--strategy raft --data d --retention 5 --poll-count 1 --refresh 1s --members n0,n1 --read lease": "",
 
-		"--strategy raft --acks all":         "acks cannot be used with strategy raft",
-		"--strategy raft --window 1s":        "window cannot be used with strategy raft",
+		"--strategy raft --acks all":         "acks all cannot be used with strategy raft",
+		"--strategy raft --window 1s":        "window 1s cannot be used with strategy raft",
 		"--strategy raft --bug blind-append": "it breaks another strategy",
 		"--strategy raft --retention -1":     "retention -1",
 		"--strategy raft --election 3":       "election 3",

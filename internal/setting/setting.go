@@ -28,6 +28,8 @@ type Setting struct {
 	Choices  []string // of a string, or of each in a list
 	// Refusal is what an error says after a wrong value. Empty: what the limits or the choices allow.
 	Refusal string
+	// Strategies describes the choices of the setting that [Table.Setting] returns.
+	Strategies []Strategy
 }
 
 // Words describes a default that the program sets instead of [List.Fill].
@@ -184,7 +186,7 @@ func (all List) Complete(sense func() error) error {
 	err := all.Check()
 	if err == nil {
 		all[:1].Fill()
-		err = sense()
+		err = cmp.Or(all.CheckStrategy(), sense())
 	}
 	if err == nil {
 		all.Fill()

@@ -39,35 +39,24 @@ const (
 	both = memory | disk
 )
 
-var table = []row{
+// table has the rows of the strategy tables, their variations, and the other services.
+var table = slices.Concat(claimedRows(), []row{
 	{"unique-ids", "--strategy counter", memory},
 	{"unique-ids", "--strategy snowflake", both},
-	{"broadcast", "--strategy batch", both | needsHub},
 	{"broadcast", "--strategy batch --ack each", both | needsHub},
-	{"broadcast", "--strategy paced", both},
-	{"broadcast", "--strategy flood", both | needsHub},
-	{"broadcast", "--strategy origin", both},
-	{"broadcast", "--strategy detour", both},
 	{"g-set", "", both | needsHub},
-	{"g-counter", "--strategy crdt", both},
 	{"g-counter", "--strategy crdt --topology mesh", both},
-	{"g-counter", "--strategy seq-kv", memory},
 	{"g-counter", "--strategy seq-kv --read owners", memory},
 	{"g-counter", "--strategy seq-kv --write behind", both},
 	{"pn-counter", "", both},
-	{"kafka", "--strategy leaderless", both | needsAll},
 	{"kafka", "--strategy leaderless --acks all", both | needsAll},
-	{"kafka", "--strategy owner", both | needsAll},
-	{"kafka", "--strategy raft", both | heartbeats | raft},
-	{"kafka", "--strategy cas", memory},
-	{"kafka", "--strategy fallback", memory},
 	{"txn-rw-register", "--strategy transactions", both},
 	{"txn-rw-register", "--strategy writes", both},
 	{"txn-list-append", "--strategy raft", both | heartbeats | raft},
 	{"txn-list-append", "--strategy chunks", memory},
 	{"lin-kv", "", both | heartbeats | raft},
 	{"lock", "", both | heartbeats | raft},
-}
+})
 
 func (r row) has(t trait) bool { return r.traits&t != 0 }
 

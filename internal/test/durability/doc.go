@@ -13,6 +13,8 @@
 // tokens and IDs. Without --data, every restart is the loss of a disk. The strategies that do not replicate (local)
 // or do not retransmit (--ack none) are exempt.
 //
+// The strategies of gossip, counter and kafka are tested for what their own tables claim (claims_test.go).
+//
 // Each row of the table in contract_test.go is tested in three ways. The scenarios (scenarios_test.go) lose particular
 // disks at particular moments, and compare every node with a model of the acknowledged writes (models_test.go). The
 // seeds run the row's workload and its checker with the faults replace, restore, roll and retire, among partitions and

@@ -82,16 +82,18 @@ var scenarios = []scenario{
 		c.replace(id)
 		c.Cut = nil
 	}},
-	{"one peer has the data of a lost node", needsAll, func(c *cluster, id, peer string) {
-		if c.row.has(needsHub) && id == "n0" {
-			id, peer = "n2", "n0"
-		}
-		c.writeToPair(id, peer)
-		c.Kill(id)
-		c.Cut = nil
-		c.settle() // The peers need extra time to notice the loss.
-	}},
+	lostNode,
 }
+
+var lostNode = scenario{"one peer has the data of a lost node", needsAll, func(c *cluster, id, peer string) {
+	if c.row.has(needsHub) && id == "n0" {
+		id, peer = "n2", "n0"
+	}
+	c.writeToPair(id, peer)
+	c.Kill(id)
+	c.Cut = nil
+	c.settle() // The peers need extra time to notice the loss.
+}}
 
 // run plays the scenario for a leaf of the star topology and for its hub, which is also Raft's first leader.
 func (s scenario) run(t *testing.T, r row, built node.Service) {

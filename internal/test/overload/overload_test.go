@@ -15,6 +15,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/test/strategies"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/cluster/action"
@@ -67,6 +68,22 @@ func TestDrawnRunsKeepServing(t *testing.T) {
 	}
 	t.Logf("Of %d runs without faults, %d served half of their capacity, or of a lower load; %d served 95 %% of the requests one timeout later.",
 		faultless, halfOfCapacity, recovered)
+}
+
+// Each row of the strategy tables gets twice its capacity, which the actor that serves its clients limits.
+func TestClaims(t *testing.T) {
+	for _, row := range strategies.All() {
+		t.Run(row.Workload+"/"+row.Name, func(t *testing.T) {
+			s := scenario{
+				subject: subject{workload: row.Workload, flags: row.Flag()}, seed: 1 + testscale.Offset(), nodes: row.Nodes(3),
+				distribution: network.Constant, overrides: []string{row.Actor + ":service-time=8ms"}, load: 2,
+			}
+			if row.Accepts("window") { // See subject.interval.
+				s.flags += " --window 100ms"
+			}
+			s.check(t, s.calibrate(t))
+		})
+	}
 }
 
 // In this run, kafka's final polls name more keys than a node can read from lin-kv before a poll times out.

@@ -11,4 +11,5 @@
 //
 //	go test ./internal/test/stability -runs 1000
 //	go test ./internal/test/stability -runs 1000 -v -run 'Drawn/^17$'  # one seed, with its settings and message counts
+//	go test ./internal/test/stability -runs 300 -run Claims/broadcast/push-pull  # one row of a strategy table
 package stability

@@ -11,6 +11,7 @@ import (
 	"eddy/actor/node/journal"
 	"eddy/counter"
 	"eddy/gossip"
+	"eddy/internal/test/strategies"
 	"eddy/kafka"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
@@ -44,7 +45,7 @@ var routed = []strategy{
 	{"crdt, fast", counter.Config{Interval: 300 * time.Millisecond}, 128, 2500, 50, 0},
 }
 
-// fixed lists the other strategies. Those in which all pairs of nodes exchange messages are linear only in the number
+// fixed lists further configurations. Those in which all pairs of nodes exchange messages are linear only in the number
 // of pairs, and get small clusters. Those that reply only after several round trips get latencies at which they can do
 // so before the request times out.
 var fixed = []strategy{
@@ -64,6 +65,17 @@ var fixed = []strategy{
 	{"fallback", kafka.Config{Strategy: kafka.Fallback}, 16, 100, 50, 10},
 }
 
+// strategyOf returns the limits of a row in a strategy table. Unless the lists above have its own, it gets a small
+// cluster, in which it may send as many messages as the most expensive of them.
+func strategyOf(row strategies.Row) strategy {
+	for _, s := range slices.Concat(routed, fixed) {
+		if s.name == row.Name {
+			return s
+		}
+	}
+	return strategy{row.Name, row.Config, 16, 2500, 200, 25}
+}
+
 // scenario is one drawn run.
 type scenario struct {
 	strategy
@@ -80,8 +92,13 @@ func logUniform(r *rand.Rand, low, high float64) float64 {
 
 func draw(seed uint64) scenario {
 	r := rand.New(rand.NewPCG(seed, 0))
-	s := scenario{strategy: pick(r, pick(r, routed, routed, fixed)...)}
-	faults := drawFaults(r)
+	return drawFor(pick(r, pick(r, routed, routed, fixed)...), r, seed, true)
+}
+
+// drawFor draws a run of a strategy. kills reports whether the strategy can survive them.
+func drawFor(chosen strategy, r *rand.Rand, seed uint64, kills bool) scenario {
+	s := scenario{strategy: chosen}
+	faults := slices.DeleteFunc(drawFaults(r), func(fault string) bool { return fault == nemesis.FaultKill && !kills })
 	service, load := s.start(r, slices.Contains(faults, nemesis.FaultKill))
 
 	o := testbench.Defaults(workload.Workloads{load})

@@ -1,6 +1,7 @@
 package stability
 
 import (
+	"cmp"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -10,6 +11,8 @@ import (
 	"time"
 
 	"eddy/gossip"
+	"eddy/internal/setting"
+	"eddy/internal/test/strategies"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/cluster/network"
@@ -39,11 +42,42 @@ func TestDrawnRunsAreValidCheapAndFallSilent(t *testing.T) {
 	}
 }
 
+// A random choice may miss a strategy, so each row that claims to survive network faults also gets runs of its own.
+func TestClaims(t *testing.T) {
+	for _, row := range strategies.Surviving(setting.NetworkFaults) {
+		if row.IsRaft() { // See TestRaftAtTheLimitsIsValid.
+			continue
+		}
+		s := strategyOf(row)
+		s.maxNodes = min(s.maxNodes, 16) // The test above covers large clusters.
+		t.Run(row.Workload+"/"+row.Name, func(t *testing.T) {
+			for i := range cmp.Or(*runs, testscale.Size(2, 4, 4, 30)) {
+				seed := testscale.Offset() + 1 + i
+				t.Run(fmt.Sprint(seed), func(t *testing.T) {
+					check(t, drawFor(s, rand.New(rand.NewPCG(seed, 0)), seed, row.Durable))
+				})
+			}
+		})
+	}
+}
+
+// In this run, a node receives nothing for minutes, and then replies to all requests that have piled up.
+func TestPushPullBacksOffFromASilentPeer(t *testing.T) {
+	row := strategies.Row{Strategy: setting.Strategy{Name: "push-pull"}, Config: gossip.Config{Dissemination: gossip.PushPull}}
+	check(t, drawFor(strategyOf(row), rand.New(rand.NewPCG(280, 0)), 280, true))
+}
+
 // In this run, the mailbox of a link drops the command for every pong that would bring a leaf back to the hub.
 func TestLeafReturnsAlthoughAMailboxDropsItsPongs(t *testing.T) { check(t, draw(700)) }
 
 // In this run, kafka's round trips are so long that its nodes keep taking each other to be absent.
 func TestSlowPeersCauseNoEndlessTransfers(t *testing.T) { check(t, draw(30)) }
+
+// In this run, each transfer makes a kafka node take a further peer to be absent.
+func TestFalseAbsencesDoNotCascade(t *testing.T) {
+	row := strategies.Row{Strategy: setting.Strategy{Name: "leaderless"}}
+	check(t, drawFor(strategyOf(row), rand.New(rand.NewPCG(2, 0)), 2, true))
+}
 
 // The drawn faults end before the recovery. This loss does not, so suspicions keep being false.
 func TestIdleClusterFallsSilentDespiteSteadyLoss(t *testing.T) {

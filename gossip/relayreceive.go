@@ -61,7 +61,7 @@ const catchUpTime = 3 * time.Second
 
 // summarize replies to a peer's query.
 func (r *relayer) summarize(p *peer, q relay.Query) {
-	keys, restored := r.sketchKeys(), r.restored
+	keys, restored := r.store.sketchKeys(), r.set.restored
 	if r.contacted && r.c.Elapsed()-r.contactedAt > catchUpTime {
 		restored = len(keys)
 	}
@@ -81,21 +81,13 @@ func (r *relayer) noteContact(p *peer, restarted bool) {
 
 // receiveValues learns a peer's values, and then calls saved, which passes the message to the link. So only values that
 // are in the set and, with --data, on the disk are acknowledged. If the disk fails, the link gets the message without
-// the values, and the peer retransmits them. Clients and other nodes may see the values before they are on this disk,
-// because the node that received them from a client has them on its own.
+// the values, and the peer retransmits them.
 func (r *relayer) receiveValues(p *peer, values []wire.Raw, returned bool, saved func(error)) {
 	origin := set.Origin{Link: p.index, Hub: p.role.BetweenHubs && !returned}
 	if returned && r.rules.Direct() {
-		origin = set.Origin{Link: set.FromClient}
+		origin = fromClient
 	}
-	before := r.set.Len()
-	for _, value := range values {
-		if v, err := set.ValueOf(value); err == nil && r.set.Learn(v, origin) {
-			traceLearned(r.c, r.set.Last())
-		}
-	}
-	r.storage.save(saved)
-	if r.set.Len() > before {
+	if r.set.learn(values, origin, saved) {
 		r.offerAll(origin)
 		r.scheduleAudit()
 	}

@@ -1,0 +1,132 @@
+package setting
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+// Strategy is the part of a row in a service's table of strategies that the flags, the help and the tests read.
+type Strategy struct {
+	Name    string
+	Summary string // for the help of the service
+	// Flags names the settings that apply, separated by spaces. A setting that no row names applies to all rows. A row
+	// with "data" claims that its acknowledged writes survive a kill of all nodes.
+	Flags string
+	// Reasons may explain why other settings do not apply, by their names.
+	Reasons  map[string]string
+	Survives Faults
+}
+
+// Faults is a set of faults that a strategy claims to survive with its default settings. The tests check each claim.
+type Faults uint
+
+const (
+	// NetworkFaults are partitions, pauses, and lost, duplicated, reordered or slow messages.
+	NetworkFaults Faults = 1 << iota
+	// DiskLoss means that a node returns with older data or none; see package eddy/internal/test/durability.
+	DiskLoss
+	// LeafLoss means that a node is lost for good, unless it is the only connection between other nodes.
+	LeafLoss
+	hubLoss
+	// NodeLoss means that any one node is lost for good.
+	NodeLoss = LeafLoss | hubLoss
+)
+
+// Accepts reports whether the row names a setting.
+func (s Strategy) Accepts(name string) bool { return slices.Contains(strings.Fields(s.Flags), name) }
+
+// Claims reports whether the strategy claims to survive all the given faults.
+func (s Strategy) Claims(f Faults) bool { return s.Survives&f == f }
+
+func (s Strategy) strategy() Strategy { return s }
+
+// Table lists the strategies of a service. Its rows embed a [Strategy].
+type Table[R interface{ strategy() Strategy }] []R
+
+// Row returns the row with the given name, or the zero row if there is none.
+func (t Table[R]) Row(name string) (row R) {
+	for _, r := range t {
+		if r.strategy().Name == name {
+			return r
+		}
+	}
+	return row
+}
+
+// Setting returns the setting that selects a row. It must be the first of its [List].
+func (t Table[R]) Setting(field, defaultValue any) Setting {
+	s := Setting{Name: "strategy", Field: field, Default: defaultValue}
+	for _, r := range t {
+		s.Choices, s.Strategies = append(s.Choices, r.strategy().Name), append(s.Strategies, r.strategy())
+	}
+	return s
+}
+
+// Describe returns a column as text, such as "grid for flood; star for batch and paced". It omits zero values.
+func (t Table[R]) Describe(column func(R) any) string {
+	var values []any
+	names := make(map[any][]string)
+	for _, r := range t {
+		v := column(r)
+		if names[v] == nil && !reflect.ValueOf(v).IsZero() {
+			values = append(values, v)
+		}
+		names[v] = append(names[v], r.strategy().Name)
+	}
+	var parts []string
+	for _, v := range values {
+		parts = append(parts, fmt.Sprintf("%v for %s", v, enumerate(names[v])))
+	}
+	return strings.Join(parts, "; ")
+}
+
+// enumerate returns a text such as "a, b and c".
+func enumerate(names []string) string {
+	last := len(names) - 1
+	if last == 0 {
+		return names[0]
+	}
+	return strings.Join(names[:last], ", ") + " and " + names[last]
+}
+
+// Strategies returns the table of the first setting, or nil if it has none.
+func (all List) Strategies() []Strategy { return all[0].Strategies }
+
+// restriction returns the strategies that a setting applies to, or nil if it applies to all.
+func (all List) restriction(name string) (names []string) {
+	for _, s := range all.Strategies() {
+		if s.Accepts(name) {
+			names = append(names, s.Name)
+		}
+	}
+	if len(names) == len(all.Strategies()) {
+		return nil
+	}
+	return names
+}
+
+// Annotated returns s with a help text that names the strategies that it applies to, unless it applies to all.
+func (all List) Annotated(s Setting) Setting {
+	if names := all.restriction(s.Name); names != nil {
+		s.Help += " (" + enumerate(names) + " only)"
+	}
+	return s
+}
+
+// CheckStrategy returns an error for the first setting that has a value but does not apply to the selected strategy.
+func (all List) CheckStrategy() error {
+	selected := Table[Strategy](all.Strategies()).Row(reflect.ValueOf(all[0].Field).Elem().String())
+	for _, s := range all {
+		if s.IsZero() || selected.Accepts(s.Name) {
+			continue
+		}
+		if names := all.restriction(s.Name); names != nil {
+			return Errorf("{"+s.Name+"} %v cannot be used with {strategy} %s: %s", reflect.ValueOf(s.Field).Elem(),
+				selected.Name, cmp.Or(selected.Reasons[s.Name], "it applies only to "+enumerate(names)))
+		}
+	}
+	return nil
+}
