@@ -68,6 +68,8 @@
 // [Ref.Send], [Ask] and [Call] cover nearly every program, and a trace finds their senders and causes by itself. Each
 // of the other functions is for one situation:
 //
+//   - [Ref.Forward]: a router passes a request on, which must fail if the next actor does not handle it.
+//   - [Ref.TryForward]: the sender keeps the message if the receiver has terminated, to send it elsewhere.
 //   - [Ref.SendWait]: code outside actors should wait while the mailbox is full.
 //   - [CallContext]: the caller has a context instead of a timeout, as an HTTP handler does.
 //   - [AskFor]: a component of an actor handles the reply in a callback, without a message type for it.
@@ -96,6 +98,7 @@
 //
 // An actor that stops handles its queued messages, rejects new ones and stops its children, all together or one at a
 // time ([StopInReverse]). A stop has a deadline, after which it returns the paths of the actors that are still busy.
+// [Ref.Await] waits for one actor to terminate.
 //
 // # Rules
 //

@@ -1,4 +1,4 @@
-// Package chat_test has a chat room. The room and each guest are actors; a guest that leaves is forgotten.
+// Package chat_test has a chat room. The room and each guest are actors; a guest that leaves or stops is forgotten.
 package chat_test
 
 import (
@@ -18,7 +18,7 @@ type (
 		guest actor.Ref[line]
 	}
 	say  struct{ name, text string }
-	left struct{ name string }
+	left struct{ name string } // the guest has left, or its actor has terminated
 
 	line string // what a guest can be sent
 )
@@ -36,9 +36,10 @@ func (m join) handle(r *room, c *actor.Context[message]) {
 
 func (m say) handle(r *room, _ *actor.Context[message]) { r.tell(line(m.name + ": " + m.text)) }
 
-func (m left) handle(r *room, _ *actor.Context[message]) {
+func (m left) handle(r *room, c *actor.Context[message]) {
 	for i, g := range r.guests {
 		if g.name == m.name {
+			actor.Unwatch(c, g.guest)
 			r.guests = append(r.guests[:i], r.guests[i+1:]...)
 			break
 		}
@@ -64,7 +65,7 @@ func Example() {
 	sys.DefaultOverflow(actor.Grow)
 	lobby := actor.Spawn(sys, "room", func(*actor.Context[message]) actor.Actor[message] { return &room{} })
 	ann, bob := actor.Spawn(sys, "ann", newGuest("ann")), actor.Spawn(sys, "bob", newGuest("bob"))
-	for _, m := range []message{join{"ann", ann}, join{"bob", bob}, say{"bob", "hello"}} {
+	for _, m := range []message{join{"ann", ann}, join{"bob", bob}, say{"bob", "hello"}, left{"bob"}, join{"bob", bob}} {
 		lobby.Send(m)
 		simulator.Run(time.Second)
 	}
@@ -74,5 +75,7 @@ func Example() {
 	// (ann reads) bob joins
 	// (ann reads) bob: hello
 	// (bob reads) bob: hello
+	// (ann reads) bob leaves
+	// (ann reads) bob joins
 	// (ann reads) bob leaves
 }

@@ -34,6 +34,13 @@ func (h *History) Check() []Violation {
 			x.checkRequest(f)
 		case watch:
 			x.checkWatch(f)
+			x.checkUnwatch(f)
+		case hop:
+			if d, _ := x.delivery(f); f.first(refused) != absent || d != actor.Accepted && f.first(handled) != absent {
+				x.report(noSilentLoss, "a forwarded request is refused, or handled although it was not accepted", f.first(returned))
+			}
+		case await:
+			x.checkAwait(f)
 		case work:
 			x.checkWork(f)
 			x.checkWorkIsNotLost(f)
@@ -121,10 +128,15 @@ func (x *index) checkSend(f *fate) {
 		if d != actor.Stopped {
 			x.report(noSilentLoss, "a send to the zero Ref does not return Stopped", f.first(returned))
 		}
+		if f.forwards != (cause == actor.ErrStopped) {
+			x.report(noSilentLoss, "a message to the zero Ref is not refused exactly by Forward", f.first(returned))
+		}
 	case d != actor.Accepted && handledAt != absent:
 		x.report(noSilentLoss, "a message is handled although it was not accepted", f.first(returned), handledAt)
 	case d == actor.Rejected || d == actor.Dropped:
-		if refusedAt != absent {
+		if f.forwards && cause != actor.ErrFull {
+			x.report(noSilentLoss, "Forward does not refuse a message for a full mailbox", f.first(returned))
+		} else if !f.forwards && refusedAt != absent {
 			x.report(noSilentLoss, "a message is refused although it was left with its sender", refusedAt)
 		}
 		if f.waits || f.to.overflow == actor.DropOldest || f.to.overflow == actor.Grow || (d == actor.Rejected) != (f.to.overflow == actor.Reject) {
@@ -132,7 +144,9 @@ func (x *index) checkSend(f *fate) {
 		}
 		x.checkWasFull(f, f.first(returned))
 	case d == actor.Stopped:
-		if !errors.Is(cause, actor.ErrStopped) {
+		if f.tries && refusedAt != absent {
+			x.report(noSilentLoss, "a message is refused although it was left with its sender", refusedAt)
+		} else if !f.tries && !errors.Is(cause, actor.ErrStopped) {
 			x.report(noSilentLoss, "a message to a terminated actor is not refused", f.first(returned))
 		}
 		if to := x.lives[f.to]; to.terminated > f.first(returned) && !x.neverStarts(to) {
@@ -280,7 +294,8 @@ func (x *index) checkRequest(f *fate) {
 	if at == absent {
 		return
 	}
-	e, to := x.events[at], x.lives[f.to]
+	last := f.lastHop()
+	e, to := x.events[at], x.lives[last.to]
 	keeperEnded := f.first(kept) != absent && min(to.ended(x.events[f.first(kept)].incarnation), x.mayStopAt(to), x.childFailed(to)) < at
 	switch {
 	case f.to == nil:
@@ -300,18 +315,23 @@ func (x *index) checkRequest(f *fate) {
 			x.checkNoTimelyReply(f, at)
 		}
 	case f.kind == call && e.err == actor.ErrStopped && x.systemStops < at:
+	case errors.As(e.err, new(*actor.PanicError)) && last != f && x.panicked(f) < at:
 	case keeperEnded:
 		if f.first(replied) < min(to.ended(x.events[f.first(kept)].incarnation), x.mayStopAt(to), x.childFailed(to)) {
 			x.report(requestsEnd, "a kept request fails although it was answered", f.first(replied), at)
 		}
 	case errors.As(e.err, new(*actor.PanicError)):
-		if f.left > at || x.events[f.left].ok {
+		if x.panicked(f) > at {
 			x.report(requestsEnd, "a request fails with a panic that did not happen", at)
 		}
-	case f.first(handled) != absent:
-		x.report(requestsEnd, "a request is handled and yet fails", f.first(handled), at)
+	case last.first(handled) != absent || last.first(invoked) > at:
+		x.report(requestsEnd, "a request is handled or passed on, and yet fails", last.first(invoked), last.first(handled), at)
+	case to == nil:
+		if e.err != actor.ErrStopped {
+			x.report(requestsEnd, "a request to the zero Ref does not fail", at)
+		}
 	default:
-		x.checkRefusal(f, at, e.err)
+		x.checkRefusal(last, at, e.err)
 	}
 }
 
@@ -346,11 +366,48 @@ func (x *index) checkWatch(f *fate) {
 	case e.err == actor.ErrStopped && (f.withSpawn || f.first(returned) < x.lastStep(to)):
 		x.report(endedIsFinal, "Ended has ErrStopped for an actor that was alive or had just been spawned", f.first(returned), at)
 	default:
-		for _, later := range to.inbox {
-			if d, known := x.delivery(later); known && later.first(invoked) > at && d != actor.Stopped {
-				x.report(endedIsFinal, "a send after Ended does not return Stopped", at, later.first(returned))
-			}
+		x.checkAcceptsNothing(to, at)
+	}
+}
+
+// checkAcceptsNothing checks the sends to an actor after the position at which its termination was reported.
+func (x *index) checkAcceptsNothing(l *life, at int) {
+	for _, later := range l.inbox {
+		if d, known := x.delivery(later); known && later.first(invoked) > at && d != actor.Stopped {
+			x.report(endedIsFinal, "a send after Ended does not return Stopped", at, later.first(returned))
 		}
+	}
+}
+
+// checkUnwatch checks that Unwatch finds a pending watch, which then reports nothing.
+func (x *index) checkUnwatch(f *fate) {
+	at, fired := f.first(cancelled), f.first(resolved)
+	if at < fired && (fired != absent || !x.events[at].ok && x.callerEnded(f) > at) {
+		x.report(endedIsFinal, "Unwatch does not cancel a watch", at, fired)
+	}
+}
+
+// checkAwait checks that Await returns the reason of a termination that has happened, or else times out.
+func (x *index) checkAwait(f *fate) {
+	at := f.first(returned)
+	if at == absent {
+		return
+	}
+	switch e, to := x.events[at], x.lives[f.to]; {
+	case to == nil:
+		if e.err != actor.ErrStopped {
+			x.report(endedIsFinal, "Await has the wrong error", at)
+		}
+	case e.err == actor.ErrTimeout:
+		if e.at-x.time(f.first(invoked)) < f.delay && to.abandoned > at || x.sequential && to.terminated < at {
+			x.report(endedIsFinal, "Await times out early, or after the termination", f.first(invoked), at)
+		}
+	case to.terminated > at:
+		x.report(endedIsFinal, "Await returns before the termination", at)
+	case e.err != x.events[to.terminated].err:
+		x.report(endedIsFinal, "Await has the wrong error", to.terminated, at)
+	default:
+		x.checkAcceptsNothing(to, at)
 	}
 }
 
@@ -388,7 +445,7 @@ func (x *index) checkTimers(l *life) {
 	}
 	for _, f := range x.items {
 		for n, i := range f.positions[cancelled] {
-			if f.from != l.spec {
+			if f.from != l.spec || f.kind != timer {
 				continue
 			}
 			pending := n == 0 && f.first(resolved) > i
@@ -411,7 +468,7 @@ func (x *index) checkPunctual(f *fate, at int) {
 // checkNoTimelyReply checks that a request which has timed out had no reply queued before its deadline. A simulated
 // reply is queued only when the step that sends it has taken its service time.
 func (x *index) checkNoTimelyReply(f *fate, at int) {
-	if i := f.first(replied); i < at && x.lives[f.to].serviceTime == 0 && x.time(i)-x.time(f.first(invoked)) < f.delay {
+	if i := f.first(replied); i < at && x.lives[f.lastHop().to].serviceTime == 0 && x.time(i)-x.time(f.first(invoked)) < f.delay {
 		x.report(requestsEnd, "a request times out although its reply was queued in time", i, at)
 	}
 }
@@ -670,7 +727,7 @@ func (x *index) checkCounters(l *life) {
 		}
 	}
 	for _, f := range l.inbox {
-		if d, _ := x.delivery(f); f.first(handled) > l.stats && f.first(invoked) < l.stats {
+		if d, _ := x.delivery(f); f.first(handled) > l.stats && f.first(invoked) < l.stats && (!f.tries || d != actor.Stopped) {
 			if rejected.most++; d != actor.Accepted && f.first(returned) < quiet || f.first(refused) < quiet {
 				rejected.least++
 			}
@@ -683,7 +740,7 @@ func (x *index) checkCounters(l *life) {
 			continue
 		}
 		if f.first(handled) != absent || f.first(resolved) == absent || x.events[f.first(resolved)].err == actor.ErrTimeout {
-			late.most += 3 // two replies and a panic, all after the timeout
+			late.most += 2 + len(f.route) // two replies and a panic on each hop, all after the timeout
 		}
 		if at := f.first(resolved); x.sequential && len(l.incarnations) == 1 && l.ended(0) == absent && l.serviceTime == 0 && at < quiet &&
 			(f.first(repeated) < quiet || at < f.first(replying) && f.first(replied) < quiet) {

@@ -22,7 +22,7 @@ var (
 	patience = flag.Duration("patience", 20*time.Second, "how long to wait for something that must happen")
 )
 
-// The sample of the gate must include seed 559, in which an abandoned actor has a backlog.
+// The sample of the gate must include seed 314, in which an abandoned actor has a backlog.
 func TestSimulated(t *testing.T) { check(t, contract.Simulated, testscale.Size(100, 150, 1000, 3000)) }
 func TestLive(t *testing.T)      { check(t, contract.Live, testscale.Size(30, 100, 500, 2000)) }
 func TestObserved(t *testing.T)  { check(t, contract.Observed, testscale.Size(10, 30, 200, 500)) }

@@ -44,7 +44,9 @@ func (s *spec) staysDown() bool { return s.firstBackoff == forever }
 type itemKind string
 
 const (
-	send    itemKind = "send"    // Send, SendBy, SendWait or SendFrom
+	send    itemKind = "send"    // Send, SendBy, SendWait or SendFrom; also Forward or TryForward without a Reply
+	hop     itemKind = "hop"     // Forward or TryForward with a Reply
+	await   itemKind = "await"   // Ref.Await
 	ask     itemKind = "ask"     // Ask, AskFor or AskBy
 	call    itemKind = "call"    // Call or CallContext
 	timer   itemKind = "timer"   // After
@@ -63,6 +65,9 @@ type item struct {
 	to          *spec
 	delay       time.Duration   // the delay of a timer, or the timeout of a request
 	waits       bool            // the sender blocks while the mailbox is full
+	forwards    bool            // the call is Forward
+	tries       bool            // the call is TryForward
+	request     *item           // for a hop: the request that it passes on
 	after       *item           // for a timer: the timer whose handler set it, or nil
 	inWork      bool            // the call was made by work that was started by Do
 	withSpawn   bool            // for a watch: the same step has spawned its target
@@ -96,7 +101,7 @@ const (
 	replied   eventKind = "replied"   // that reply has been sent
 	repeated  eventKind = "repeated"  // a second reply is about to be sent
 	kept      eventKind = "kept"      // the receiver of a request has called Reply.Keep
-	cancelled eventKind = "cancelled" // Timer.Cancel has returned
+	cancelled eventKind = "cancelled" // Timer.Cancel or Unwatch has returned
 
 	// These events are calls of the program by the runtime. Each of the first six begins a step, and left ends it.
 	constructed eventKind = "constructed"
@@ -135,7 +140,7 @@ type event struct {
 	delivery    actor.Delivery
 	err         error
 	value       uint64 // the value of a reply or of work
-	ok          bool   // the result of Ref.Stop or Timer.Cancel, whether a step has returned, or whether work was cancelled
+	ok          bool   // the result of Ref.Stop or a cancellation, whether a step has returned, or whether work was cancelled
 	stats       *actor.Stats
 	ctx         context.Context       // for working: the context of the work
 	state       weak.Pointer[ballast] // for constructed: the memory of the new incarnation
@@ -150,7 +155,7 @@ func (e *event) String() string {
 		text += ": " + e.item.String()
 	}
 	switch {
-	case e.kind == returned && e.item.kind == send:
+	case e.kind == returned && (e.item.kind == send || e.item.kind == hop):
 		text += " " + e.delivery.String()
 	case e.kind == left && !e.ok:
 		text += " by a panic"

@@ -27,7 +27,22 @@ type index struct {
 type fate struct {
 	*item
 	positions map[eventKind][]int
-	left      int // the end of the step that handled the item
+	left      int     // the end of the step that handled the item
+	route     []*fate // the item itself, followed by the hops that have passed it on
+}
+
+// lastHop returns the item that has carried a request to its final receiver.
+func (f *fate) lastHop() *fate { return f.route[len(f.route)-1] }
+
+// panicked returns the first position at which a handler of a request has panicked, on any hop.
+func (x *index) panicked(f *fate) int {
+	at := absent
+	for _, h := range f.route {
+		if h.left != absent && !x.events[h.left].ok {
+			at = min(at, h.left)
+		}
+	}
+	return at
 }
 
 // first returns the position of the item's first event of a kind.
@@ -107,6 +122,10 @@ func (x *index) addItemEvent(i int, e *event) {
 	if f == nil {
 		f = &fate{item: e.item, positions: make(map[eventKind][]int), left: absent}
 		x.fates[e.item], x.items = f, append(x.items, f)
+		f.route = []*fate{f}
+		if request := x.fates[f.request]; request != nil {
+			request.route = append(request.route, f)
+		}
 		switch to := x.lives[f.to]; {
 		case f.kind == spawn || f.kind == respawn:
 			l := &life{spec: f.to, spawn: f, stats: absent, stopped: absent, terminated: absent, escalated: absent, abandoned: absent}
@@ -117,7 +136,7 @@ func (x *index) addItemEvent(i int, e *event) {
 		case to == nil:
 		case f.kind == stop:
 			to.stops = append(to.stops, f)
-		case f.kind != watch:
+		case f.kind != watch && f.kind != await:
 			to.inbox = append(to.inbox, f)
 		}
 	}
@@ -185,7 +204,7 @@ func (x *index) report(g Guarantee, rule string, evidence ...any) {
 
 // delivery returns the result of a send, and whether the send has returned.
 func (x *index) delivery(f *fate) (d actor.Delivery, known bool) {
-	if i := f.first(returned); f.kind == send && i != absent {
+	if i := f.first(returned); (f.kind == send || f.kind == hop) && i != absent {
 		return x.events[i].delivery, true
 	}
 	return 0, false

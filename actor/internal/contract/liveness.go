@@ -18,7 +18,7 @@ func (h *History) outstanding() []Violation {
 }
 
 func (x *index) itemOutstanding(f *fate) {
-	to := x.lives[f.to]
+	to := x.lives[f.lastHop().to]
 	down := to != nil && to.isDown()
 	switch {
 	case f.first(returned) == absent:
@@ -27,6 +27,7 @@ func (x *index) itemOutstanding(f *fate) {
 		if d, _ := x.delivery(f); d == actor.Accepted && !down && min(f.first(handled), f.first(refused)) == absent {
 			x.report(noSilentLoss, "an accepted message is neither handled nor refused", f.first(returned))
 		}
+	case f.kind == hop: // Its request accounts for it.
 	case f.first(working) != absent && f.first(worked) == absent:
 		x.report(progress, "work does not return", f.first(working))
 	case f.first(resolved) != absent || x.callerEnded(f) != absent:
@@ -34,17 +35,17 @@ func (x *index) itemOutstanding(f *fate) {
 		x.report(progress, "a timer does not fire", f.first(invoked))
 	case f.kind == work:
 		x.report(requestsEnd, "work has no result", f.first(invoked))
-	case f.kind == watch && (to == nil || to.terminated != absent || x.neverStarts(to)):
+	case f.kind == watch && f.first(cancelled) == absent && (to == nil || to.terminated != absent || x.neverStarts(to)):
 		x.report(endedIsFinal, "a watch does not report the termination", f.first(invoked))
 	case f.kind != ask:
 	case f.delay != forever:
 		x.report(requestsEnd, "a request does not time out", f.first(invoked))
-	case f.first(handled) == absent && !down:
+	case f.lastHop().first(handled) == absent && !down:
 		x.report(requestsEnd, "a request is neither handled nor failed", f.first(invoked))
 	case f.first(replied) != absent:
 		x.report(requestsEnd, "a reply does not arrive", f.first(replied))
-	case f.left != absent && !x.events[f.left].ok:
-		x.report(requestsEnd, "a request does not fail when its handler does", f.left)
+	case x.panicked(f) != absent:
+		x.report(requestsEnd, "a request does not fail when its handler does", x.panicked(f))
 	case f.first(kept) != absent && to.ended(x.events[f.first(kept)].incarnation) != absent:
 		x.report(requestsEnd, "a kept request does not fail when the incarnation ends", f.first(kept))
 	}

@@ -46,6 +46,11 @@ func (m message) Refuse(cause error) {
 	}
 }
 
+// foreignRequest stands for a request that the runtime has not made, such as a node's.
+type foreignRequest struct{ message }
+
+func (r foreignRequest) Fail(cause error) { r.Refuse(cause) }
+
 // ballast stands for the memory of an incarnation. Every function that the incarnation gives to the runtime refers to
 // it.
 type ballast struct{ _ [64]byte }
@@ -63,6 +68,7 @@ type member struct {
 	steps       int        // written by every step, so that the race detector notices overlapping steps
 
 	timers    []pendingTimer
+	watches   []pendingWatch
 	deferred  []message      // requests to answer in a later step
 	respawned map[*spec]bool // children whose names have been reused
 }
@@ -70,6 +76,11 @@ type member struct {
 type pendingTimer struct {
 	item  *item
 	timer actor.Timer
+}
+
+type pendingWatch struct {
+	item   *item
+	target actor.Ref[message]
 }
 
 // idler is a member with an Idle method.
@@ -173,6 +184,9 @@ func (m *member) Receive(_ *actor.Context[message], msg message) {
 			d.setTimer(0)
 		case !msg.outcome && (it.kind == ask || it.kind == call):
 			d.serve(msg)
+		case it.kind == hop:
+			msg.item = it.request
+			d.serve(msg)
 		}
 		d.actSome()
 	})
@@ -262,7 +276,9 @@ func (d *doer) act() {
 		d.setTimer(d.duration())
 	case n < 67:
 		d.cancelTimer()
-	case n < 76:
+	case n < 69:
+		d.unwatch()
+	case n < 77:
 		d.watch(d.target(), false)
 	case n < 82:
 		d.answerDeferred()
@@ -309,6 +325,8 @@ func (d *doer) actOutside(n int) {
 		for range 3 + d.random.IntN(10) {
 			d.send(to, maxDepth)
 		}
+	case n < 70 && d.mayBlock:
+		d.await(to)
 	case n < 90 && d.mayBlock:
 		d.call(to, d.duration())
 	case n < 92:
@@ -320,12 +338,18 @@ func (d *doer) actOutside(n int) {
 
 // send sends a message. minDepth limits what its handler does.
 func (d *doer) send(to peer, minDepth int) {
-	how := d.random.IntN(4)
-	waits := d.mayBlock && how >= 2 && (to.spec == nil || !to.staysDown())
-	it := d.invoke(item{kind: send, to: to.spec, waits: waits || to.spec != nil && to.isSink(), depth: minDepth})
+	how := d.random.IntN(6)
+	waits := d.mayBlock && (how == 2 || how == 3) && (to.spec == nil || !to.staysDown())
+	it := d.invoke(item{
+		kind: send, to: to.spec, waits: waits || to.spec != nil && to.isSink(), depth: minDepth, forwards: how == 4, tries: how == 5,
+	})
 	msg := message{run: d.run, item: it}
 	var delivery actor.Delivery
-	switch {
+	switch request := pick[interface{ Fail(error) }](d.random, nil, foreignRequest{msg}); {
+	case it.forwards:
+		delivery = to.ref.Forward(msg, request)
+	case it.tries:
+		delivery = to.ref.TryForward(msg, request)
 	case waits && how == 2:
 		delivery = to.ref.SendWait(msg)
 	case waits:
@@ -409,6 +433,8 @@ func (d *doer) serve(request message) {
 	m := d.member
 	switch n := d.random.IntN(20); {
 	case request.item.depth > maxDepth || n == 0: // Never reply.
+	case n >= 15 && !m.spec.isSink():
+		d.forward(request)
 	case n < 4:
 		request.reply.Keep(m.c)
 		d.log(event{kind: kept, item: request.item})
@@ -433,6 +459,21 @@ func (d *doer) serve(request message) {
 		fallthrough
 	default:
 		d.answer(request)
+	}
+}
+
+// forward passes a request on. If it has only tried a receiver that does not accept it, it draws another one.
+func (d *doer) forward(request message) {
+	to, tries := d.target(), d.random.IntN(2) == 0
+	it := d.invoke(item{kind: hop, to: to.spec, request: request.item, waits: to.spec != nil && to.isSink(), forwards: !tries, tries: tries})
+	pass := to.ref.Forward
+	if tries {
+		pass = to.ref.TryForward
+	}
+	delivery := pass(message{run: d.run, item: it, reply: request.reply}, request.reply)
+	d.log(event{kind: returned, item: it, delivery: delivery})
+	if tries && delivery != actor.Accepted {
+		d.forward(request)
 	}
 }
 
@@ -491,6 +532,7 @@ func (d *doer) cancelTimer() {
 func (d *doer) watch(target peer, withSpawn bool) {
 	m, it := d.member, d.invoke(item{kind: watch, to: target.spec, withSpawn: withSpawn})
 	wrap := m.wrap(it)
+	m.watches = append(m.watches, pendingWatch{it, target.ref})
 	actor.Watch(m.c, target.ref, func(e actor.Ended) message {
 		a := actor.Answer[uint64]{Err: e.Err}
 		if e.Path == target.ref.Path() {
@@ -499,6 +541,30 @@ func (d *doer) watch(target peer, withSpawn bool) {
 		return wrap(a)
 	})
 	d.log(event{kind: returned, item: it})
+}
+
+// unwatch cancels the watches of one target, which may have fired already.
+func (d *doer) unwatch() {
+	m := d.member
+	if len(m.watches) == 0 {
+		d.watch(d.target(), false)
+	}
+	target := pick(d.random, m.watches...).target
+	ok := actor.Unwatch(m.c, target)
+	for _, w := range m.watches {
+		if w.target == target {
+			d.log(event{kind: cancelled, item: w.item, ok: ok})
+		}
+	}
+}
+
+// await waits for an actor to terminate, which it sometimes brings about.
+func (d *doer) await(target peer) {
+	if d.random.IntN(4) == 0 {
+		d.stop(target)
+	}
+	it := d.invoke(item{kind: await, to: target.spec, delay: min(d.duration(), shortTime)})
+	d.log(event{kind: returned, item: it, err: target.ref.Await(it.delay)})
 }
 
 func (d *doer) stop(target peer) {

@@ -20,7 +20,7 @@
 //  2. mailbox.go, signal.go and loss.go: the rules of delivery, which are the same on every executor.
 //  3. loop.go: one step, and what follows a panic.
 //  4. phase.go, lifecycle.go, family.go, restart.go and cleanup.go: stopping, children and supervision.
-//  5. timer.go, tick.go, ask.go, call.go and watch.go: the ways to wait for something.
+//  5. timer.go, tick.go, ask.go, forward.go, call.go, watch.go and await.go: the ways to wait for something.
 //  6. executor.go, live.go and live_queue.go: goroutines, and a mailbox made of channels.
 //  7. spillway.go, throttle.go and gauge.go: what does not fit into a channel, and back-pressure.
 package kernel

@@ -4,6 +4,7 @@ import (
 	"path"
 	"reflect"
 	"runtime"
+	"slices"
 	"strings"
 
 	"eddy/internal/actorkit/goroutine"
@@ -28,12 +29,17 @@ func CallsHandlers(f goroutine.Frame) bool {
 	return isHandle || f.Function == functionName((*Actor).protect)
 }
 
-// RemedyForCall returns the advice for a handler with the given frames that makes a blocking request.
-func RemedyForCall(frames []goroutine.Frame) string {
-	if goroutine.InTask(frames) {
-		return "Use task.Call, which lets other tasks run while it waits"
+// DescribeCall returns the name of the function in which a handler with the given frames waits as a [Caller], and the
+// advice for that handler.
+func DescribeCall(frames []goroutine.Frame) (name, remedy string) {
+	await := functionName((*Actor).Await)
+	if slices.ContainsFunc(frames, func(f goroutine.Frame) bool { return f.Function == await }) {
+		return "Ref.Await", "Use actor.Watch, which reports the termination as a message"
 	}
-	return "Use actor.Ask, whose reply arrives as a message"
+	if goroutine.InTask(frames) {
+		return "actor.Call", "Use task.Call, which lets other tasks run while it waits"
+	}
+	return "actor.Call", "Use actor.Ask, whose reply arrives as a message"
 }
 
 // Blocked describes a handler that has not returned. It has the fields of actor.BlockedError.

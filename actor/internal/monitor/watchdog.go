@@ -132,7 +132,8 @@ func (s actorStacks) isInCycle(address string) bool {
 func checkCall(a *kernel.Actor) {
 	frames := goroutine.Here().Frames()
 	if slices.ContainsFunc(frames, kernel.CallsHandlers) || goroutine.InTask(frames) {
-		err := fmt.Errorf("a handler calls actor.Call%s, and handles no messages while it waits. %s", goroutine.At(goroutine.Origin(frames)), kernel.RemedyForCall(frames))
+		name, remedy := kernel.DescribeCall(frames)
+		err := fmt.Errorf("a handler calls %s%s, and handles no messages while it waits. %s", name, goroutine.At(goroutine.Origin(frames)), remedy)
 		a.System().Report(&kernel.Event{Kind: kernel.EventBlockingCall, Path: a.Path(), Err: err})
 	}
 }

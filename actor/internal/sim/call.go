@@ -17,7 +17,7 @@ type call struct {
 }
 
 func (sim *Simulator) BeginCall(ctx context.Context, s *kernel.System, timeout time.Duration) *kernel.Caller {
-	sim.checkBlocking("actor.Call", kernel.RemedyForCall)
+	sim.checkBlocking(kernel.DescribeCall)
 	c := &call{simulator: sim, system: s, ctx: ctx}
 	c.caller = kernel.NewCaller(s, c)
 	sim.cancellableAt(kernel.Later(sim.time, timeout), &c.timeout, c.caller.Expire)

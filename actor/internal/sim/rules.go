@@ -141,17 +141,18 @@ func foreignContext(user, owner *kernel.Actor, purpose string) Violation {
 
 // checkBlocking reports a blocking call as a violation if a handler made it. Work that was started by actor.Do may
 // block.
-func (sim *Simulator) checkBlocking(call string, remedy func([]goroutine.Frame) string) {
+func (sim *Simulator) checkBlocking(describe func([]goroutine.Frame) (call, remedy string)) {
 	a := sim.running
 	if sim.rules == nil || a == nil || a.IsWorker() {
 		return
 	}
 	frames := goroutine.Here().Frames()
-	sim.rules.add(blockingCall(a, call, goroutine.Origin(frames), remedy(frames)))
+	call, remedy := describe(frames)
+	sim.rules.add(blockingCall(a, call, goroutine.Origin(frames), remedy))
 }
 
-func remedyForSendWait([]goroutine.Frame) string {
-	return "Use Send, with the policy actor.Grow if the message must not be rejected"
+func describeSendWait([]goroutine.Frame) (call, remedy string) {
+	return "SendWait", "Use Send, with the policy actor.Grow if the message must not be rejected"
 }
 
 // blockingCall returns the violation for a handler of the actor that made a blocking call.

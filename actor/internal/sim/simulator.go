@@ -223,7 +223,7 @@ func (sim *Simulator) addSystem(s *kernel.System) {
 
 func (sim *Simulator) Send(to *kernel.Actor, p kernel.Parcel, s kernel.Sender) kernel.Delivery {
 	if s.Blocks && to.Overflow() != kernel.Wait {
-		sim.checkBlocking("SendWait", remedyForSendWait)
+		sim.checkBlocking(describeSendWait)
 	}
 	if sim.invariants != nil && sim.invariants.checking != nil {
 		panic("it has sent a message, but may only read")

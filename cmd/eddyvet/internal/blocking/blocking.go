@@ -57,6 +57,7 @@ func init() {
 	add("use Context.After to get a message later", "time", "Sleep")
 	add("use actor.Ask, whose reply arrives as a message", api.Actor, "Call CallContext")
 	add("use Ref.Send and check its result, or actor.Ask", api.Actor, "Ref.SendWait Ref.SendFrom")
+	add("use actor.Watch, which reports the termination as a message", api.Actor, "Ref.Await")
 	add("use System.BeginStop", api.Actor, "System.Stop")
 	add(useDo, api.Actor, "System.Stats")
 	add("give the state to one actor, and use actor.Ask", "sync", "Mutex.Lock RWMutex.Lock RWMutex.RLock Locker.Lock")

@@ -48,6 +48,14 @@ func (w *wrong) sendsMap(c ctx, to ref) {
 	to.SendBy(c, update{seen: w.seen}) // want `field seen of message update refers to wrong.seen, which the actor modifies \(alias.go:\d+\), in wrong.sendsMap`
 }
 
+func (w *wrong) forwardsMap(c ctx, to ref, reply actor.Reply[int]) {
+	to.Forward(update{seen: w.seen}, reply) // want `field seen of message update refers to wrong.seen`
+}
+
+func (w *wrong) triesMap(c ctx, to ref) {
+	to.TryForward(update{seen: w.seen}, nil) // want `field seen of message update refers to wrong.seen`
+}
+
 func (w *wrong) reusesBuffer(c ctx, to ref) {
 	to.Send(&update{list: w.buffer}) // want `field list of message update`
 	w.buffer = w.buffer[:0]

@@ -51,6 +51,7 @@ func (s *state) Receive(c ctx, m any) {
 	s.mu.Lock()                                                                 // want `sync.Mutex.Lock`
 	s.other.SendWait(m)                                                         // want `Ref.SendWait`
 	actor.Call(s.other, time.Second, func(r actor.Reply[int]) any { return r }) // want `actor.Call blocks .* use actor.Ask`
+	s.other.Await(time.Second)                                                  // want `Ref.Await blocks .* use actor.Watch`
 	s.conn.Write(nil)                                                           // want `net.Conn.Write`
 	fmt.Fprintln(s.conn, m)                                                     // want `fmt.Fprintln on a file or connection`
 }

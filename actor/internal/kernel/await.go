@@ -1,0 +1,36 @@
+package kernel
+
+import (
+	"context"
+	"time"
+)
+
+// Await blocks until the actor has terminated, and returns the reason. It returns [ErrTimeout] if the actor is still
+// alive at the timeout, or when its system has stopped. It is for goroutines outside the actors.
+func (a *Actor) Await(timeout time.Duration) error {
+	ended, reason := a.awaitNotice(timeout)
+	if !ended && !a.isAlive() {
+		// The actor notifies its parent first, so the end of the system can overtake the notice. A second watch fires
+		// immediately. Reading the reason directly would be wrong in a replay, which may not have reached it yet.
+		_, reason = a.awaitNotice(0)
+	}
+	return reason
+}
+
+// awaitNotice watches the actor on behalf of a [Caller].
+func (a *Actor) awaitNotice(timeout time.Duration) (ended bool, reason error) {
+	exec := a.id.sys.exec
+	c := exec.BeginCall(context.Background(), a.id.sys, timeout)
+	defer exec.EndCall(c)
+	w := &watch{target: a, call: &Request[struct{}]{}}
+	c.begin(a, &w.call.head, w.call)
+	a.Deliver(&Signal{action: w})
+	if exec.Await(c) == nil {
+		w.cancel()
+		return false, ErrTimeout
+	}
+	if a.phase == Starting { // It was spawned under a parent that was terminating.
+		return true, ErrStopped
+	}
+	return true, w.call.err
+}

@@ -1,0 +1,63 @@
+package kernel
+
+// A request that is passed on gets a new [RequestHead] for each hop, through which that hop's receiver fails it. The
+// previous head cannot be reused, because the forwarding handler may still panic while the next receiver is running.
+
+// Forward sends a message to an actor, which may be nil, and refuses it if it is not accepted. hop is the signal from
+// [Request.NextHop] or [ForeignHop], or nil for a plain message.
+func Forward(to *Actor, message any, hop *Signal) Delivery {
+	d := forward(to, message, hop, Sender{})
+	if to == nil {
+		refuse(Parcel{message, hop}, ErrStopped)
+	} else if d == Rejected || d == Dropped {
+		refuse(Parcel{message, hop}, ErrFull)
+	}
+	return d
+}
+
+// TryForward is like Forward, but leaves a message that is not accepted with its sender.
+func TryForward(to *Actor, message any, hop *Signal) Delivery {
+	return forward(to, message, hop, Sender{Tries: true})
+}
+
+func forward(to *Actor, message any, hop *Signal, s Sender) Delivery {
+	if to == nil {
+		return Stopped
+	}
+	return to.id.sys.exec.Send(to, Parcel{message, to.hooks.sending(hop, nil)}, s)
+}
+
+// NextHop returns the signal with which the holder of the Reply passes the request on. It is nil for a nil request.
+func (r *Request[A]) NextHop() *Signal {
+	if r == nil {
+		return nil
+	}
+	return r.head.nextHop()
+}
+
+func (h *RequestHead) nextHop() *Signal {
+	hop := &RequestHead{Cause: h.reply.request.Cause, keeping: h.keeping, gen: h.gen, isHop: true}
+	hop.init(h.replyTo, h.reply.action)
+	if !h.replied { // Otherwise the requester may be reading the signal.
+		h.reply.request = hop // The last receiver's step is the cause of the reply.
+	}
+	return &hop.request
+}
+
+// ForeignHop is like [Request.NextHop] for a request that the runtime has not made, such as a node's.
+func ForeignHop(request interface{ Fail(error) }) *Signal {
+	r := &foreignRequest{request: request}
+	r.head.init(r, poke{})
+	return &r.head.request
+}
+
+// foreignRequest is the [Inbox] that turns the failure of a hop into a call of Fail. It never receives a reply.
+type foreignRequest struct {
+	head    RequestHead
+	request interface{ Fail(error) }
+}
+
+func (r *foreignRequest) Deliver(sig *Signal) {
+	defer func() { _ = recover() }() // A panic in Fail must not affect other messages.
+	r.request.Fail(sig.action.(*requestFailure).err)
+}
