@@ -621,7 +621,21 @@ func (x *index) mayBeOverdue(l *life, at int) bool {
 		timeout = min(timeout, s.stopWithin)
 	}
 	began := x.mayStopAt(l)
-	return began < at && x.time(at)-x.time(began) >= timeout-timeout/10
+	return began < at && x.time(at)-x.earliestStart(began) >= timeout-timeout/10
+}
+
+// earliestStart returns the earliest time from which the deadline of a stop that an event has caused can be counted. An
+// actor reads the clock before it records a restart or an escalation, and a live one can be descheduled in between. The
+// reading is then only known to follow its previous step.
+func (x *index) earliestStart(at int) time.Duration {
+	if e := x.events[at]; !x.sequential && (e.kind == restarted || e.kind == escalated) {
+		for _, earlier := range slices.Backward(x.events[:at]) {
+			if earlier.kind == left && earlier.actor.path == e.path {
+				return earlier.at
+			}
+		}
+	}
+	return x.time(at)
 }
 
 // checkDeadlines checks that an actor is abandoned only after the deadline, that its parent reports it, and that a busy
