@@ -17,7 +17,7 @@ import (
 )
 
 // Request is a message from a client or another node. Its fields are decoded into a Q, and its reply is an R. Each
-// request must get one reply. An actor may keep it and reply later, or pass it on with [actor.Ref.Forward].
+// request must get one reply. An actor may keep it and reply later, or pass it on ([actor.Ref.Forward]).
 type Request[Q, R any] struct {
 	From string // the node or client that sent it
 	Body Q
