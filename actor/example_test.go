@@ -510,3 +510,20 @@ func ExampleContext_Cleanup() {
 	// close
 	// <nil>
 }
+
+// After Unwatch, the termination of an actor sends no message.
+func ExampleUnwatch() {
+	simulator := actor.NewSimulator(1)
+	sys := actor.NewSystem("house", simulator)
+	attic, cellar := actor.Spawn(sys, "attic", newThermostat), actor.Spawn(sys, "cellar", newThermostat)
+	actor.Spawn(sys, "monitor", func(c *actor.Context[string]) actor.Actor[string] {
+		for _, room := range []actor.Ref[message]{attic, cellar} {
+			actor.Watch(c, room, func(e actor.Ended) string { return e.Path })
+			room.Stop()
+		}
+		actor.Unwatch(c, attic)
+		return actor.Func[string](func(_ *actor.Context[string], path string) { fmt.Println(path, "has terminated") })
+	})
+	simulator.Run(time.Second)
+	// Output: cellar has terminated
+}
