@@ -65,15 +65,14 @@ var fixed = []strategy{
 	{"fallback", kafka.Config{Strategy: kafka.Fallback}, 16, 100, 50, 10},
 }
 
-// strategyOf returns the limits of a row in a strategy table. Unless the lists above have its own, it gets a small
-// cluster, in which it may send as many messages as the most expensive of them.
+// strategyOf returns the limits of a row in a strategy table. A row makes no claim about its cost, so it gets a small
+// cluster, in which it may send as many messages as the most expensive configurations above.
 func strategyOf(row strategies.Row) strategy {
-	for _, s := range slices.Concat(routed, fixed) {
-		if s.name == row.Name {
-			return s
-		}
+	s := strategy{row.Name, row.Config, 16, 2500, 200, 25}
+	if i := slices.IndexFunc(fixed, func(f strategy) bool { return f.name == row.Name }); i >= 0 {
+		s.maxLatencyMs = fixed[i].maxLatencyMs
 	}
-	return strategy{row.Name, row.Config, 16, 2500, 200, 25}
+	return s
 }
 
 // scenario is one drawn run.

@@ -14,6 +14,7 @@ import (
 	"eddy/internal/setting"
 	"eddy/internal/test/strategies"
 	"eddy/internal/test/testscale"
+	"eddy/kafka"
 	"eddy/testbench"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/engine/sim"
@@ -49,7 +50,6 @@ func TestClaims(t *testing.T) {
 			continue
 		}
 		s := strategyOf(row)
-		s.maxNodes = min(s.maxNodes, 16) // The test above covers large clusters.
 		t.Run(row.Workload+"/"+row.Name, func(t *testing.T) {
 			for i := range cmp.Or(*runs, testscale.Size(2, 4, 4, 30)) {
 				seed := testscale.Offset() + 1 + i
@@ -75,7 +75,7 @@ func TestSlowPeersCauseNoEndlessTransfers(t *testing.T) { check(t, draw(30)) }
 
 // In this run, each transfer makes a kafka node take a further peer to be absent.
 func TestFalseAbsencesDoNotCascade(t *testing.T) {
-	row := strategies.Row{Strategy: setting.Strategy{Name: "leaderless"}}
+	row := strategies.Row{Strategy: setting.Strategy{Name: "leaderless"}, Config: kafka.Config{}}
 	check(t, drawFor(strategyOf(row), rand.New(rand.NewPCG(2, 0)), 2, true))
 }
 
