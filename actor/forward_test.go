@@ -129,3 +129,31 @@ func TestCancelledWatchesAndFailedHopsAreReleased(t *testing.T) {
 		t.Errorf("the heap has grown by %d bytes", grown)
 	}
 }
+
+// ErrStopped promises that a request had no effect, so a keeper must not report it for a request that it has passed on.
+func TestForwardEndsKeep(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T, on virtualTime) {
+		sys := actor.NewSystem("s", on.Executor, actor.WithObserver(nil))
+		defer stop(t, sys)
+		var held routed
+		slow := spawnWith(sys, "slow", func(c *actor.Context[routed], r routed) {
+			if r == (routed{}) {
+				held.Send(1)
+				return
+			}
+			held = r
+			c.After(time.Millisecond, routed{})
+		})
+		for i, want := range []error{nil, actor.ErrStopped} {
+			to := []actor.Ref[routed]{slow, {}}[i] // A request that is not accepted stays with its keeper.
+			keeper := spawnWith(sys, fmt.Sprint("keeper", i), func(c *actor.Context[routed], r routed) {
+				r.Keep(c)
+				c.Cleanup(func() { to.TryForward(r, r) })
+				c.Stop()
+			})
+			if err := callRouted(keeper); err != want {
+				t.Errorf("got %v, want %v", err, want)
+			}
+		}
+	})
+}

@@ -434,6 +434,9 @@ func (d *doer) serve(request message) {
 	switch n := d.random.IntN(20); {
 	case request.item.depth > maxDepth || n == 0: // Never reply.
 	case n >= 15 && !m.spec.isSink():
+		if n >= 18 { // Forwarding undoes this, so the history does not show it.
+			request.reply.Keep(m.c)
+		}
 		d.forward(request)
 	case n < 4:
 		request.reply.Keep(m.c)

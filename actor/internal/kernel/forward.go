@@ -21,10 +21,18 @@ func TryForward(to *Actor, message any, hop *Signal) Delivery {
 }
 
 func forward(to *Actor, message any, hop *Signal, s Sender) Delivery {
-	if to == nil {
-		return Stopped
+	var kept *keeping
+	if hop != nil {
+		kept = hop.request.keeping
 	}
-	return to.id.sys.exec.Send(to, Parcel{message, to.hooks.sending(hop, nil)}, s)
+	d := Stopped
+	if to != nil {
+		d = to.id.sys.exec.Send(to, Parcel{message, to.hooks.sending(hop, nil)}, s)
+	}
+	if kept != nil && (d == Accepted || !s.Tries) {
+		kept.passOn()
+	}
+	return d
 }
 
 // NextHop returns the signal with which the holder of the Reply passes the request on. It is nil for a nil request.
@@ -36,7 +44,7 @@ func (r *Request[A]) NextHop() *Signal {
 }
 
 func (h *RequestHead) nextHop() *Signal {
-	hop := &RequestHead{Cause: h.reply.request.Cause, keeping: h.keeping, gen: h.gen, isHop: true}
+	hop := &RequestHead{Cause: h.reply.request.Cause, keeping: h.keeping, gen: h.gen}
 	hop.init(h.replyTo, h.reply.action)
 	if !h.replied { // Otherwise the requester may be reading the signal.
 		h.reply.request = hop // The last receiver's step is the cause of the reply.

@@ -47,9 +47,6 @@ func (a *Actor) DiscardAll(all []Parcel) {
 func refuse(p Parcel, cause error) {
 	if request := p.Signal.Request(); request != nil {
 		request.fail(cause)
-		if request.isHop { // An earlier receiver that has called Keep would otherwise hold the request forever.
-			request.unkeep()
-		}
 	} else if m, ok := p.Message.(refusable); ok {
 		defer func() { _ = recover() }() // A panic in Refuse must not affect other messages.
 		m.Refuse(cause)
