@@ -22,6 +22,7 @@ var strategyTable = setting.Table[row]{
 			Name:     string(CRDT),
 			Summary:  "every node has all shards, and gossips changes to its neighbours",
 			Flags:    "topology interval patience data",
+			Reasons:  map[string]string{"max-age": "its interval sets the staleness"},
 			Survives: setting.NetworkFaults | setting.DiskLoss | setting.NodeLoss,
 		},
 		interval: 1500 * time.Millisecond, start: startCRDT,

@@ -132,7 +132,7 @@ func (c *Config) Settings() setting.List {
 					return 0
 				})},
 		{Name: "retry", Field: &c.Retry,
-			Help: "timeout before unacknowledged values are retransmitted",
+			Help: "how long a node waits for an acknowledgement before it retries",
 			Default: setting.Rule("1s, plus {ack-delay}; for paced an interval, at least 500ms, plus {ack-delay}",
 				func() time.Duration {
 					if isPaced() {
@@ -141,7 +141,7 @@ func (c *Config) Settings() setting.List {
 					return c.AckDelay + retryAfterAck
 				})},
 		{Name: "retry-max", Field: &c.RetryMax,
-			Help: "upper limit for the exponential backoff of {retry}, unless round trips are longer",
+			Help: "upper limit for the exponential backoff of {retry}; except with push-pull, longer round trips raise it",
 			Default: setting.Rule("{retry} for cumulative, otherwise twice that", func() time.Duration {
 				if c.Ack == AckCumulative {
 					return c.Retry // no backoff: Retry includes AckDelay, and a retry to a silent peer is one message
@@ -149,7 +149,7 @@ func (c *Config) Settings() setting.List {
 				return 2 * c.Retry
 			})},
 		{Name: "batch-bytes", Field: &c.BatchBytes, Default: 64 << 10,
-			Help: "maximum bytes of values per message; a longer value is sent alone"},
+			Help: "maximum bytes of values per message, or with push-pull in flight to a peer; a longer value is sent alone"},
 		{Name: "mailbox", Field: &c.Mailbox, Default: 256, Max: overrides.MailboxMax, Help: "capacity of each actor's mailbox, in messages"},
 		{Name: "overflow", Field: &c.Overflow, Default: node.Reject,
 			Choices: setting.Names(node.Reject, node.DropNewest, node.DropOldest, node.Grow),

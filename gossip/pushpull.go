@@ -28,7 +28,7 @@ type pushPullBody struct {
 	Pull     bool        `json:"pull,omitzero"` // the sender requests a reply
 	Sender   int64       `json:"sender"`        // incarnation of the sender's link
 	Receiver int64       `json:"receiver"`      // incarnation of the receiver's link; 0 if it is unknown
-	Attempt  int         `json:"attempt"`
+	Attempt  int         `json:"attempt"`       // see pushPullLink.attempt
 	First    int         `json:"first"`
 	End      int         `json:"end"`
 	Values   []wire.Raw  `json:"values,omitzero"` // the log from First to End, without values from the receiver
@@ -42,7 +42,7 @@ type pushPullAck struct {
 	Gap     bool `json:"gap,omitzero"` // the last message ended after Count, so an earlier one is missing
 }
 
-// Describe writes the line that eddy logs shows for the message.
+// Describe writes the line that eddy trace shows for the message.
 func (b pushPullBody) Describe(d *describe.Description) {
 	d.AddIf(len(b.Values) > 0, "values {values}", b.Values)
 	d.Add("log up to {end}; acknowledges {ack}", b.End, b.Ack.Count)
@@ -184,7 +184,9 @@ func (l *pushPullLink) Receive(c *actor.Context[pushPullCommand], m pushPullComm
 		l.handle(m.received, m.log)
 	case !l.isUpToDate(m.log) && c.Elapsed() >= l.retryAt:
 		l.retryAt = c.Elapsed() + rtt.Backoff(l.config.Retry, l.unanswered, l.config.RetryMax)
-		l.unanswered++
+		if l.unanswered++; l.unanswered > 1 && c.Traced() {
+			c.Trace(actor.RecordRetry, actor.Fact{Peer: l.peer, About: "the request has no reply"})
+		}
 		l.send(m.log, true)
 	}
 	m.Send(l.isUpToDate(m.log))
@@ -213,7 +215,7 @@ func (l *pushPullLink) handle(b *pushPullBody, log set.Log) {
 		l.ack.Count = max(l.ack.Count, b.End)
 	}
 	l.ack.Attempt, l.ack.Gap = b.Attempt, l.ack.Count < b.End
-
+	// An acknowledgement counts only if it refers to what this incarnation has sent since it last moved back.
 	if b.Receiver == l.incarnation && b.Ack.Attempt == l.attempt && 0 <= b.Ack.Count && b.Ack.Count <= log.Len() {
 		l.confirmed = true
 		l.acked, l.sent = max(l.acked, b.Ack.Count), max(l.sent, b.Ack.Count)
@@ -237,13 +239,12 @@ func (l *pushPullLink) send(log set.Log, pull bool) {
 			b.Values = append(b.Values, v)
 		}
 	}
-	if b.End = l.sent; b.End == log.Len() {
+	if b.End = l.sent; b.End == log.Len() { // All values from the peer are in the log, so each has been skipped.
 		l.fromPeer = make(map[string]bool)
 	}
 	l.node.Send(l.peer, pushPullType, b)
 }
 
-// View implements [actor.Viewer].
 func (l *pushPullLink) View() string {
 	return fmt.Sprintf("sent %d values, of which %s has acknowledged %d; received %d", l.sent, l.peer, l.acked, l.ack.Count)
 }

@@ -2,6 +2,7 @@ package gossip
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"eddy/actor"
@@ -30,8 +31,9 @@ func GSet(config Config) node.Service {
 // CheckGSet returns an error if config is invalid for a g-set.
 func CheckGSet(config Config) error {
 	if config.Topology == "given" {
+		others := slices.DeleteFunc(topologyNames(), func(name string) bool { return name == "given" })
 		return setting.Errorf("{topology} given: Maelstrom sends no topology to a g-set; choose another one from %s",
-			strings.Join(topologyNames(), ", "))
+			strings.Join(others, ", "))
 	}
 	return config.Check()
 }

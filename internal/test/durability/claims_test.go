@@ -49,7 +49,7 @@ func buildRow(t *testing.T, r row) node.Service {
 	return r.build(t, all[slices.IndexFunc(all, func(s service.Service) bool { return s.Workload.Name == r.service })])
 }
 
-// checkRestart kills all nodes twice: after the writes have spread, and immediately after a write.
+// checkRestart kills all nodes twice: after the writes have spread, and immediately after a write. Then it kills one.
 func checkRestart(t *testing.T, r row, built node.Service, nodes int) {
 	c := &cluster{Cluster: nodetest.New(t, 1, built, nodes), t: t, row: r, model: newModel(r.service)}
 	c.emptyStores()
@@ -61,6 +61,16 @@ func checkRestart(t *testing.T, r row, built node.Service, nodes int) {
 		c.verify("after a restart of all nodes")
 		c.write("n0")
 	}
+	// A node that cannot store a peer's write must get it again.
+	last := c.IDs[nodes-1]
+	c.settle()
+	c.Disks[last].Faults.Full = true
+	c.write("n0")
+	c.settle()
+	c.Disks[last].Faults.Full = false
+	c.Restart(last)
+	c.settle()
+	c.verify("after the restart of a node whose disk was full")
 }
 
 // A strategy can make these claims without keeping the whole contract.
