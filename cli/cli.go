@@ -8,16 +8,19 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/stdin"
 	"eddy/cli/program"
 	"eddy/cli/service"
 	"eddy/cli/workers"
@@ -35,7 +38,7 @@ type Service = service.Service
 func Main(services ...Service) { os.Exit(Run(calledAs(os.Args[0], os.Args[1:]), services...)) }
 
 // Run executes one command line and returns the exit status: 0 for success or a valid run, 1 for an invalid run, and 2
-// if the command could not run.
+// if the command could not run. A program with one service, no arguments and messages on stdin serves them.
 func Run(args []string, services ...Service) int {
 	p, err := newProgram(services, servedBy(args))
 	if p != nil {
@@ -77,11 +80,12 @@ type commandLine struct {
 }
 
 func (l commandLine) execute() error {
+	input, err := l.serveByDefault()
+	if err != nil {
+		return err
+	}
 	if os.Getenv(replay.Variable) != "" && servedBy(l.args) == "" { // The arguments come from a file.
 		return errors.New("the recording was not made by the serve command, so it cannot be replayed")
-	}
-	if err := l.checkNode(); err != nil {
-		return err
 	}
 	if slices.Equal(l.args, []string{"--version"}) || slices.Equal(l.args, []string{"-v"}) {
 		fmt.Printf("%s %s\n", filepath.Base(program.Name()), cmdline.Version())
@@ -89,7 +93,8 @@ func (l commandLine) execute() error {
 	}
 	root := l.rootCommand()
 	root.SetArgs(l.args)
-	err := root.Execute()
+	root.SetIn(input)
+	err = root.Execute()
 	if unknown := unknownCommand(root, l.args); err != nil && unknown != nil {
 		return unknown
 	}
@@ -139,17 +144,23 @@ func (l commandLine) unknownFlag(cmd *cobra.Command, err error) error {
 	return cmdline.ExplainUnknown(err, cmd.Flags())
 }
 
-// checkNode returns an error if a test bench has started this program as a node without naming a service, that is, with
-// no arguments and with messages on stdin. Printing the help in that case would produce invalid node output.
-func (l commandLine) checkNode() error {
-	if len(l.args) > 0 || !cmdline.MessagesOnStdin() {
-		return nil
+// serveByDefault handles a program that a test bench has started as a node, that is, with no arguments and with
+// messages on stdin. It selects the program's only service, or returns an error if there are several. Printing the help
+// would produce invalid node output. Unless input is nil, it replaces stdin, part of which has been read.
+func (l *commandLine) serveByDefault() (input io.Reader, err error) {
+	if len(l.args) > 0 {
+		return nil, nil
 	}
 	services := l.program.Services.Names()
 	if len(services) == 1 {
-		return fmt.Errorf("no arguments: to run the node, add -- serve %s after --bin and the other flags", services[0])
+		const initTimeout = 10 * time.Second // On a busy machine, Maelstrom may take that long to send init.
+		if input = stdin.Messages(initTimeout); input != nil || os.Getenv(replay.Variable) != "" {
+			l.args = []string{"serve", services[0]}
+		}
+	} else if cmdline.MessagesOnStdin() {
+		return nil, fmt.Errorf("no arguments: to run a node, add -- serve SERVICE after --bin and the other flags, with one of %s", strings.Join(services, ", "))
 	}
-	return fmt.Errorf("no arguments: to run a node, add -- serve SERVICE after --bin and the other flags, with one of %s", strings.Join(services, ", "))
+	return input, nil
 }
 
 // exitStatus is an error that carries the exit status of a command that has already printed its own message.

@@ -5,14 +5,17 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"eddy/actor"
 	"eddy/actor/node"
+	tasks "eddy/actor/node/task"
 	"eddy/cli/configurations"
 	"eddy/testbench"
+	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/explain/overview"
 	"eddy/testbench/explain/timeline"
 	"eddy/testbench/many/sweep"
@@ -110,6 +113,53 @@ func TestReportBeginsWithPanicsRestartsAndRejections(t *testing.T) {
 		t.Fatal(err)
 	}
 	expectMatches(t, text.String(), `mishaps_test.go:\d+`)
+}
+
+func TestEachKindOfWarningOfTheRuntimeIsReportedOnce(t *testing.T) {
+	t.Parallel()
+	s := simulated(t, shortOptions("broadcast", 3), "")
+	s.Actors.Service = func(n *node.Node) error {
+		n.Log().Warn("the program's own warning")
+		tasks.Handle(n, "topology", func(*tasks.Task, node.None) (node.None, error) { return node.None{}, nil })
+		tasks.Handle(n, "broadcast", func(*tasks.Task, struct{ Message int }) (node.None, error) { return node.None{}, nil })
+		return nil
+	}
+	out := s.Record(t.TempDir(), nil)
+	for _, lines := range [][]string{out.Meta.Actors, stored.Mishaps(out.Meta.Dir), s.Show(nil).Meta.Actors} {
+		const warned = "The runtime warned on n0 and 2 other nodes: "
+		expectMatches(t, strings.Join(lines, " "),
+			`^`+warned+`a field stays empty[^.]*field: Message, tag: json:"message"\)\. `+warned+`unknown type of message \(type: read[^.]*\.$`)
+	}
+}
+
+func TestFaultThatNeverActsIsReported(t *testing.T) {
+	t.Parallel()
+	for _, fault := range slices.Concat(nemesis.Known(), nemesis.Maintenance()) {
+		warned := func(o testbench.Options, target, nodeArgs string) bool {
+			f, targets := &o.Faults, []string{target}
+			f.Kill.Targets, f.Pause.Targets, f.Skew.Targets, f.Disk.Targets, f.Membership.Targets = targets, targets, targets, targets, targets
+			o.Nemesis, o.NemesisInterval, o.LatencyMs = append(o.Nemesis, fault), 300*time.Millisecond, 5
+			out := simulated(t, o, nodeArgs).Run()
+			if out.Err != nil {
+				t.Fatal(fault, out.Err)
+			}
+			return strings.Contains(strings.Join(out.Untested, " "), "--nemesis "+fault+", which affected no")
+		}
+		if warned(shortOptions("broadcast", 3), nemesis.TargetOne, "--data simulated") {
+			t.Errorf("%s has acted, but is reported as untested", fault)
+		}
+		idle, nodeArgs := shortOptions("echo", 3), ""
+		if fault == nemesis.FaultDisk {
+			idle.Workload, nodeArgs = "broadcast", "--data simulated"
+		}
+		idle.Nemesis = []string{nemesis.FaultRoll} // Its stops are no kills.
+		if slices.Contains(nemesis.Known(), fault) && !warned(idle, nemesis.TargetMinorityThird, nodeArgs) {
+			t.Errorf("%s has not acted, but is not reported", fault)
+		}
+	}
+	o := shortOptions("echo", 3)
+	o.Nemesis, o.NemesisInterval = []string{nemesis.FaultRoll, nemesis.FaultReplace}, time.Hour // There is only one window.
+	expectMatches(t, strings.Join(simulated(t, o, "").Run().Untested, " "), `^The run does not test --nemesis \w+, which affected no node\.$`)
 }
 
 func TestTraceCountsAndFollowsStoreRequests(t *testing.T) {

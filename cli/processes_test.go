@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -22,6 +23,9 @@ func TestMain(m *testing.M) {
 	if name := filepath.Base(os.Args[0]); name == "eddy" || name == maelstromName {
 		Main(builtin.Services()...)
 		return
+	}
+	if filepath.Base(os.Args[0]) == "echo-only" {
+		Main(slices.DeleteFunc(builtin.Services(), func(s Service) bool { return s.Workload.Name != "echo" })...)
 	}
 	os.Exit(m.Run())
 }
@@ -53,6 +57,17 @@ func TestNodeWithoutArgumentsSaysWhatToAdd(t *testing.T) {
 	out, err := node.CombinedOutput()
 	if err == nil || !strings.Contains(string(out), "add -- serve SERVICE after --bin") {
 		t.Errorf("err %v, output %s", err, out)
+	}
+}
+
+func TestProgramWithOneServiceServesMessagesWithoutArguments(t *testing.T) {
+	const init = `{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}` + "\n"
+	for input, want := range map[string]string{init: `"init_ok"`, "": groupRun, "hello\n": groupRun} {
+		node := exec.Command(eddyProgram(t))
+		node.Args[0], node.Stdin = "echo-only", strings.NewReader(input)
+		if out, err := node.CombinedOutput(); err != nil || !strings.Contains(string(out), want) {
+			t.Errorf("input %q: err %v, output %s", input, err, out)
+		}
 	}
 }
 

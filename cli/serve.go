@@ -96,7 +96,7 @@ func serveOne(s Service) *cobra.Command {
 		}
 		terminated, release := onTerminate()
 		defer release()
-		options.Stop = terminated
+		options.In, options.Stop = cmd.InOrStdin(), terminated
 		if err := node.Run(made.Service, options); err != nil {
 			return exitStatus(1) // The node has already logged the error.
 		}

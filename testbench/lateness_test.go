@@ -3,6 +3,7 @@ package testbench
 import (
 	"math"
 	"math/rand/v2"
+	"strings"
 	"testing"
 	"time"
 
@@ -65,6 +66,22 @@ func TestAsManyOperationsAsInMaelstrom(t *testing.T) {
 		}
 		if math.Abs(float64(got)/float64(c.want)-1) > 0.05 {
 			t.Errorf("%d operations in %d s at %v a second, %d in Maelstrom", got, c.seconds, c.rate, c.want)
+		}
+	}
+}
+
+func TestReportBeginsWithTheMachineOnlyIfItSpoiledTheRun(t *testing.T) {
+	const ms = time.Millisecond
+	for _, c := range []struct {
+		p99, max time.Duration
+		latency  float64
+		want     bool
+	}{{90 * ms, time.Second, 599, false}, {90 * ms, time.Second, 700, true}, {5 * ms, 20 * ms, 700, false}, {time.Second, time.Second, 599, true}, {ms, time.Minute, 599, true}} {
+		target := report.Target{Below: 600, Unit: "ms", Measure: func(checker.Results) (float64, bool) { return c.latency, true }}
+		out := Judge(smallOptions(), Run{Late: delays.Figures{Count: 1000, P99: c.p99, Max: c.max}}, report.Meta{Targets: []report.Target{target}})
+		var text strings.Builder
+		if err := report.Terminal(&text, out.Results, out.Meta); err != nil || strings.HasPrefix(text.String(), "MACHINE TOO BUSY") != c.want {
+			t.Errorf("%+v: %v\n%s", c, err, &text)
 		}
 	}
 }

@@ -21,11 +21,15 @@ type maintenance struct {
 	retires  bool     // whether a node is still to be retired
 	hands    action.Hands
 	backups  map[string]int // number of backups that each node has
+	done     []string       // the faults that have been performed
 
 	due     time.Duration // when the next window opens, or when the current one did
 	steps   []func()      // remaining steps of that window; empty if there are no more windows
 	waiting time.Duration // no step is taken before this time
 }
+
+// maintenanceCause is the value with which the history's operations for maintenance are invoked.
+const maintenanceCause = "maintenance"
 
 // maintenanceNodesMin is the size of the smallest cluster in which a majority survives the loss of a node.
 const maintenanceNodesMin = 3
@@ -43,7 +47,7 @@ func (c *Conductor) addMaintenance() error {
 	}
 	c.maintenance = maintenance{
 		repeated: without(faults, []string{nemesis.FaultRetire}), retires: c.options.hasFault(nemesis.FaultRetire),
-		hands:   action.Hands{Cluster: c.cluster, Record: c.entries.recordNemesis, Cause: "maintenance"},
+		hands:   action.Hands{Cluster: c.cluster, Record: c.entries.recordNemesis, Cause: maintenanceCause},
 		backups: map[string]int{},
 	}
 	return nil
@@ -98,6 +102,7 @@ func (c *Conductor) planWindow(fault string) {
 	for _, node := range nodes {
 		settle := func() { m.waiting, c.traffic.suspended = c.clock.Now()+c.options.Recovery, true }
 		m.steps = append(m.steps, settle, func() {
+			m.done = append(m.done, fault)
 			for _, a := range work {
 				a.Nodes = []string{node}
 				c.perform(&m.hands, a)

@@ -67,16 +67,17 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 	meta.Workload = options.Workload
 	meta.Warnings = slices.Concat(meta.Warnings, run.Warnings)
 	stormAt := len(meta.Warnings)
+	notTested := untested(&options, &run)
+	meta.Warnings = append(meta.Warnings, notTested...)
 	meta.MessageFaults = messageFaults(run.Net.Harm)
 	if n := partitionsOf(run.History); n > 0 && run.Net.All.Sends > 0 && run.Net.Harm.LostInPartition == 0 {
 		meta.MessageFaults = append(meta.MessageFaults, "no message lost in "+report.Plural(n, "partition", "partitions")+", so the run does not test partitions")
+		meta.Warnings = without(meta.Warnings, []string{idleFault(nemesis.FaultPartition, "message")}) // Once is enough.
 	}
 	if n := killsOf(run.History); n > 0 && len(run.PowerCuts) == 0 && (run.Net.Packets > 0 || options.KillProcess) {
 		meta.MessageFaults = append(meta.MessageFaults, killed(n, options.KillProcess))
 	}
 	meta.Stalls = describeStalls(&options, run.Stalls)
-	notTested := untested(&options, &run)
-	meta.Warnings = append(meta.Warnings, notTested...)
 	meta.Errors = run.Errors
 	meta.Interrupted = run.Interrupted
 	out := Outcome{
@@ -149,6 +150,9 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 				out.Meta.Warnings = append(out.Meta.Warnings, warning)
 			}
 		}
+	}
+	if !options.OpenLoop { // An open loop is meant to saturate the machine.
+		out.NoteLateness(run.Late)
 	}
 	out.Meta.PowerCuts = describePowerCuts(run.PowerCuts, options.CrashModel, out.ExitStatus() != 0)
 	if silent := silentFinally(run.History, options.NodeOf()); silent != "" {

@@ -114,6 +114,25 @@ func (r *Run) busy(results checker.Results, meta report.Meta) string {
 	return ""
 }
 
+// These are the 99th percentiles of the test bench's own delays above which a missed target, or any result, may be due
+// to the machine.
+const (
+	lateForTargets = 50 * time.Millisecond
+	lateForVerdict = 500 * time.Millisecond
+)
+
+// NoteLateness sets o.Meta.Busy if the given delays of the test bench were so long that the results say little about
+// the nodes. It does not change the verdict.
+func (o *Outcome) NoteLateness(late delays.Figures) {
+	const text = "the test ran up to %v behind its schedule, so %s may be due to the machine. Run it again on an idle machine, or use the simulator."
+	switch {
+	case late.P99 > lateForVerdict || late.Excessive() && late.Max > o.Options.RequestTimeout():
+		o.Meta.Busy = fmt.Sprintf(text, report.Brief(late.Max), "its latencies, timeouts and verdict")
+	case late.P99 > lateForTargets && report.MissedTargets(o.Results, o.Meta) > 0:
+		o.Meta.Busy = fmt.Sprintf(text, report.Brief(late.Max), "a missed target")
+	}
+}
+
 // fewerShareMax is the largest fraction by which Maelstrom has been seen to fall short of the requested rate on a
 // laptop.
 const fewerShareMax = 0.18

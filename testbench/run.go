@@ -26,7 +26,7 @@ type Run struct {
 	Problems    []checker.Problem // protocol violations that make the run invalid
 	Tolerated   []checker.Problem // protocol violations that Maelstrom tolerates
 	Errors      []string          // error replies to clients, by code
-	Ineffective []string          // describes each action that had no effect; also included in Warnings
+	Ineffective []string          // describes each action or fault that had no effect; also included in Warnings
 	Warnings    []string          // for example, that the test bench was too slow
 	Interrupted bool              // the run was stopped early
 	Started     time.Time         // start time, on the clock that the nodes' logs use; zero if unknown
@@ -79,6 +79,7 @@ type Run struct {
 	Err error
 
 	blockedByKills time.Duration // how long all clients were waiting for killed nodes
+	maintained     []string      // the maintenance faults that were performed
 }
 
 // stopped returns the reason why the test bench stopped the run, or "" if it did not. It also reports whether the
@@ -212,6 +213,7 @@ func (c *Conductor) measure() Run {
 
 		CommonError:    c.commonError(),
 		blockedByKills: c.workers.blocked,
+		maintained:     c.maintenance.done,
 	}
 }
 

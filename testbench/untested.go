@@ -16,11 +16,60 @@ import (
 // untested returns a sentence for each thing that the options ask for but that the run did not test. Without these
 // warnings, the nodes would seem to have passed such a test.
 func untested(o *Options, run *Run) []string {
-	all := []string{membersKept(run.History), blockedByKills(o, run), unsupported(run.History)}
+	all := append(idleFaults(o, run), membersKept(run.History), blockedByKills(o, run), unsupported(run.History))
 	if len(o.SkipOperations) > 0 {
 		all = append(all, "The run does not test "+strings.Join(o.SkipOperations, " and ")+", because of --skip-operations.")
 	}
 	return slices.DeleteFunc(all, func(text string) bool { return text == "" })
+}
+
+// idleFaults returns a warning for each fault of --nemesis that affected no node or no message.
+func idleFaults(o *Options, run *Run) (warnings []string) {
+	if len(o.Nemesis) == 0 || run.Err != nil || run.Interrupted {
+		return nil
+	}
+	harm, hit := run.Net.Harm, faultsThatHitNodes(run.History)
+	messages := map[string]int64{
+		nemesis.FaultPartition: harm.LostInPartition, nemesis.FaultLoss: harm.LostOnTheWay, nemesis.FaultDuplicate: harm.Duplicated,
+		nemesis.FaultReorder: harm.HeldBack, nemesis.FaultLatency: harm.Slowed,
+	}
+	for _, fault := range slices.Concat(nemesis.Known(), nemesis.Maintenance()) {
+		affected, ofMessages := messages[fault]
+		switch {
+		case !o.hasFault(fault), affected > 0, hit[fault], slices.Contains(run.maintained, fault):
+		case ofMessages && run.Net.All.Sends == 0: // The engine does not count messages.
+		case fault == nemesis.FaultLatency && o.Ordered(): // There it only permits more orders.
+		case ofMessages:
+			warnings = append(warnings, idleFault(fault, "message"))
+		case o.Ordered() || slices.Contains(nemesis.Maintenance(), fault):
+			warnings = append(warnings, idleFault(fault, "node"))
+		case fault == nemesis.FaultDisk:
+			warnings = append(warnings, idleFault(fault, "node")+" It needs nodes that have files; if they do, try --disk-targets one.")
+		default:
+			warnings = append(warnings, idleFault(fault, "node")+" A minority of a small cluster can be empty; try --"+fault+"-targets one.")
+		}
+	}
+	return warnings
+}
+
+func idleFault(fault, target string) string {
+	return fmt.Sprintf("The run does not test --nemesis %s, which affected no %s.", fault, target)
+}
+
+// faultsThatHitNodes returns the faults whose completions in h name at least one node. The history also shows an exit
+// for maintenance as a kill, which does not count.
+func faultsThatHitNodes(h history.History) map[string]bool {
+	hit := make(map[string]bool)
+	for i := range h {
+		if h[i].Process != history.Nemesis || i > 0 && string(h[i-1].Value) == `"`+maintenanceCause+`"` {
+			continue
+		}
+		var states map[string]json.RawMessage
+		if fault, _, begins := nemesis.Begins(h[i].F); begins && json.Unmarshal(h[i].Value, &states) == nil && len(states) > 0 {
+			hit[fault] = true
+		}
+	}
+	return hit
 }
 
 // membersKept returns a warning if the nemesis tried to remove nodes from the cluster but never succeeded.

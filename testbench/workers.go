@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"time"
 
 	"eddy/internal/actorkit/panicsite"
@@ -263,35 +262,12 @@ func (ws *workers) complete(w *worker, done workload.Completion) {
 		Type: done.Type, Process: w.process, F: w.invocation.F,
 		Value: done.Value, List: done.List, Final: w.invocation.Final, Error: done.Error, Extra: done.Extra,
 	})
-	if done.Remark != "" {
-		ws.cluster.Findings.Add(ws.cluster.ByID[w.node], cluster.Finding{Kind: cluster.KindRemark, About: w.invocation.F, Warning: true,
-			What: done.Remark + "; Maelstrom accepts this"})
-	}
-	if done.Malformed != nil {
-		ws.cluster.Findings.Add(ws.cluster.ByID[w.node], malformedReply(w.requestType(), done.Malformed))
+	if done.Remark != "" || done.Malformed != nil {
+		ws.cluster.Findings.AddReply(ws.cluster.ByID[w.node], w.requestType(), done)
 	}
 	if done.Type == history.Info {
 		w.process += ws.threads.workers
 	}
 	ws.threads.release(w.thread)
 	ws.ended(w, done)
-}
-
-// malformedReply returns a finding for a reply that is malformed or contains operations other than those requested.
-func malformedReply(request string, m *workload.MalformedError) cluster.Finding {
-	if m.Altered {
-		return cluster.Finding{Kind: cluster.KindAlteredReply, About: "altered", Line: m.Body, Expected: "a reply that repeats the requested operations, with the reads filled in",
-			What: fmt.Sprintf("replied to a %s with operations that differ from those requested, so the outcome is unknown: %s", request, strings.Join(m.Faults, "; "))}
-	}
-	// Replies with the same defects are grouped into one finding, regardless of the values they contain.
-	kind := request + " "
-	for _, fault := range m.Faults {
-		field, quoted, _ := strings.Cut(fault, " is ")
-		if kind += field; quoted == "missing" {
-			kind += " missing"
-		}
-		kind += ";"
-	}
-	return cluster.Finding{Kind: cluster.KindMalformedReply, About: kind, Line: m.Body, Warning: true, Expected: m.Want.String(),
-		What: fmt.Sprintf("sent a malformed reply to %s, so the outcome is unknown: %s", request, strings.Join(m.Faults, "; "))}
 }

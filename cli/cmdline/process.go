@@ -1,10 +1,10 @@
 package cmdline
 
 import (
-	"os"
-	"runtime"
 	"runtime/debug"
 	"time"
+
+	"eddy/cli/internal/stdin"
 )
 
 // version is the release number. [Version] appends the commit for a build from a checkout.
@@ -31,25 +31,5 @@ func Version() string {
 	return version + " (" + commit + changed + ")"
 }
 
-// MessagesOnStdin reports whether stdin is a pipe that contains a message. It waits only briefly for the first byte,
-// because programs other than test benches may also leave an open pipe on stdin.
-func MessagesOnStdin() bool {
-	if runtime.GOOS == "wasip1" {
-		return true
-	}
-	if info, err := os.Stdin.Stat(); err != nil || info.Mode()&os.ModeNamedPipe == 0 {
-		return false
-	}
-	first := make(chan byte, 1)
-	go func() {
-		var b [1]byte
-		_, _ = os.Stdin.Read(b[:])
-		first <- b[0]
-	}()
-	select {
-	case b := <-first:
-		return b == '{'
-	case <-time.After(time.Second):
-		return false
-	}
-}
+// MessagesOnStdin reports whether a message arrives on stdin within a second. It consumes the input that it reads.
+func MessagesOnStdin() bool { return stdin.Messages(time.Second) != nil }

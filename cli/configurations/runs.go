@@ -114,7 +114,9 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 
 // warnOfFailures prints the panics and restarts of the first run that has any. The table shows only rejected messages.
 func (r *Runs) warnOfFailures(row int, v *many.Verdict) {
-	lines := slices.DeleteFunc(slices.Clone(v.Actors), func(line string) bool { return strings.HasPrefix(line, "Full mailboxes") || overload.IsWait(line) })
+	lines := slices.DeleteFunc(slices.Clone(v.Actors), func(line string) bool {
+		return strings.HasPrefix(line, "Full mailboxes") || strings.HasPrefix(line, "The runtime warned") || overload.IsWait(line)
+	})
 	if r.failures || len(lines) == 0 {
 		return
 	}

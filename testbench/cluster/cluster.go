@@ -147,7 +147,15 @@ func (c *Cluster) Kill(id string) (state json.RawMessage) {
 	if n.State == NodeKilled || c.Network.Spares() {
 		return nil
 	}
+	n.pollExit()
 	return c.terminate(n, c.killProcess)
+}
+
+// pollExit lets an engine that must poll its nodes report an exit, before a kill or a stop hides it.
+func (n *Node) pollExit() {
+	if port, polls := n.Port.(interface{ PollExit() }); polls && n.Ready && !n.stopping {
+		port.PollExit()
+	}
 }
 
 // terminate takes a node down. Unless onlyProcess is set, a simulated node also loses its power.
@@ -253,6 +261,7 @@ func (c *Cluster) RepairDisks(nodes []string) (states map[string]json.RawMessage
 		if !n.Harmed {
 			return nil
 		}
+		n.pollExit() // An exit is acceptable only during the fault.
 		n.Harmed = false
 		if n.Port.(nemesis.DiskFaulty).RepairDisk() || n.exited {
 			c.Kill(id)

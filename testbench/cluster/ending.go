@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"errors"
+	"slices"
 	"strings"
 )
 
@@ -41,6 +42,11 @@ func (e *ending) add(f failure) {
 		}
 	}
 	e.failures = append(e.failures, f)
+}
+
+// blames reports whether n has caused a failure.
+func (e *ending) blames(n *Node) bool {
+	return slices.ContainsFunc(e.failures, func(f failure) bool { return f.node == n.ID || slices.Contains(f.others, n.ID) })
 }
 
 func (e *ending) Err() (err error) {

@@ -9,6 +9,7 @@ import (
 
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster/network"
+	"eddy/workload"
 	"eddy/workload/checker"
 )
 
@@ -85,6 +86,35 @@ func (l *findings) Add(n *Node, f Finding) {
 	f.first, f.count, f.Line = l.clock.Now(), 1, bytes.Clone(f.Line) // The line may be borrowed.
 	l.byKey[key] = &f
 	l.List = append(l.List, &f)
+}
+
+// AddReply adds the findings about n's reply to a request of the given type, from the completion that it has caused.
+func (l *findings) AddReply(n *Node, request string, done workload.Completion) {
+	if done.Remark != "" {
+		l.Add(n, Finding{Kind: KindRemark, About: request, Warning: true, What: done.Remark + "; Maelstrom accepts this"})
+	}
+	if done.Malformed != nil {
+		l.Add(n, malformedReply(request, done.Malformed))
+	}
+}
+
+// malformedReply returns a finding for a reply that is malformed or contains operations other than those requested.
+func malformedReply(request string, m *workload.MalformedError) Finding {
+	if m.Altered {
+		return Finding{Kind: KindAlteredReply, About: "altered", Line: m.Body, Expected: "a reply that repeats the requested operations, with the reads filled in",
+			What: fmt.Sprintf("replied to a %s with operations that differ from those requested, so the outcome is unknown: %s", request, strings.Join(m.Faults, "; "))}
+	}
+	// Replies with the same defects are grouped into one finding, regardless of the values they contain.
+	kind := request + " "
+	for _, fault := range m.Faults {
+		field, quoted, _ := strings.Cut(fault, " is ")
+		if kind += field; quoted == "missing" {
+			kind += " missing"
+		}
+		kind += ";"
+	}
+	return Finding{Kind: KindMalformedReply, About: kind, Line: m.Body, Warning: true, Expected: m.Want.String(),
+		What: fmt.Sprintf("sent a malformed reply to %s, so the outcome is unknown: %s", request, strings.Join(m.Faults, "; "))}
 }
 
 func (f *Finding) began() time.Duration { return cmp.Or(f.Since, f.first) }

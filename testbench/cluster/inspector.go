@@ -163,13 +163,9 @@ func (i *inspector) pass(n *Node, m network.Parsed, lacks history.Shortened, lin
 	r.Lacks = lacks
 	if toClient {
 		i.cluster.Silence.replied(n)
+	} else {
+		i.checkID(n, line, m.Body, r.MsgID)
 	}
-	body := m.Body
-	if r.MsgID != nil && lacks.Bytes > 0 { // Recognising a retransmission requires the whole body.
-		at := bytes.Index(lacks.Text, body)
-		body = line[at : at+len(body)+lacks.Bytes]
-	}
-	i.checkID(n, line, body, r.MsgID)
 	if cl := i.cluster.Clients.open[m.Dest]; cl != nil {
 		i.reply(n, cl, line, &r)
 	}
@@ -280,7 +276,7 @@ func (i *inspector) Exited(n *Node, status string, lastStderr []string) {
 		what = fmt.Sprintf("exited with %s before replying to topology", status)
 	}
 	silent := len(lastStderr) == 0
-	lastStderr = crash.WithoutTrace(lastStderr)
+	lastStderr = crash.Condense(lastStderr)
 	f := Finding{Kind: checker.Exit, What: what, stderr: crash.Excerpt(lastStderr, stderrLines),
 		Expected: "a node that keeps running until the end of the test, whatever requests it receives"}
 	if reason := crash.Reason(lastStderr); reason != "" {
@@ -428,10 +424,10 @@ type usedIDs struct {
 const usedIDsMax = 1024
 
 // checkID reports a node that uses one msg_id for two different messages. The same body may be sent repeatedly, and to
-// several nodes.
+// several nodes. Replies do not count, because nothing replies to them.
 func (i *inspector) checkID(n *Node, line, body, raw []byte) {
 	ids := &n.output.usedIDs
-	if ids.reported || raw == nil || string(raw) == "null" {
+	if ids.reported || raw == nil || string(raw) == "null" || jsontext.NonNull(body, "in_reply_to") != nil {
 		return
 	}
 	id, digest := string(raw), crc64.Checksum(body, crc64.MakeTable(crc64.ECMA))
@@ -470,12 +466,17 @@ func (i *inspector) AddServices(random *rand.Rand) {
 func (i *inspector) serve(name string, s service.Service, m *network.Message, random *rand.Rand) {
 	reply, err := s.Handle(m.Src, m.Body, random)
 	if err != nil {
-		if n := i.cluster.ByID[m.Src]; n != nil {
-			i.cluster.Findings.Add(n, Finding{Kind: kindUnserved, Line: m.Body, Warning: true,
-				What: fmt.Sprintf("sent %s an unsupported request: %v", name, err)})
-		}
+		i.unserved(m, err)
 		return
 	}
 	// Send fails only if the node used the src of a client that has closed.
 	_ = i.cluster.Network.Send(name, m.Src, reply)
+}
+
+// unserved reports a request that a service has rejected with err.
+func (i *inspector) unserved(m *network.Message, err error) {
+	if n := i.cluster.ByID[m.Src]; n != nil {
+		i.cluster.Findings.Add(n, Finding{Kind: kindUnserved, Line: m.Body, Warning: true,
+			What: fmt.Sprintf("sent %s an unsupported request: %v", m.Dest, err)})
+	}
 }

@@ -1,8 +1,10 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,10 +22,14 @@ import (
 // A Review applies the cluster's checks to a run that Maelstrom has conducted, so that a mistake has the same finding
 // on every engine. The caller reports the run's events in order of time.
 type Review struct {
-	Cluster  *Cluster
+	Cluster *Cluster
+	// Complete returns the completion that a reply gives the request with the given body. If it is nil, replies to
+	// operations are not checked, which is necessary if messages may be missing.
+	Complete func(request []byte, r workload.Reply) workload.Completion
+
 	clock    reviewClock
-	requests []reviewedRequest  // requests of the last client timeout, oldest first
-	waiting  map[requestID]bool // those of them that have no reply yet
+	requests []reviewedRequest    // requests of the last client timeout, oldest first
+	waiting  map[requestID][]byte // the bodies of those that have no reply yet
 }
 
 type reviewedRequest struct {
@@ -43,7 +49,7 @@ func (c *reviewClock) Now() time.Duration { return c.now }
 // NewReview begins the review of a run whose history has the given number of client processes. A run without any has
 // not completed its setup.
 func NewReview(config Config, processes int) *Review {
-	r := &Review{waiting: make(map[requestID]bool)}
+	r := &Review{waiting: make(map[requestID][]byte)}
 	config.Clock, config.End = &r.clock, func() {}
 	r.Cluster = New(config)
 	r.Cluster.Clients.opened = 2*len(config.Names) + processes // Each node has two clients for its setup.
@@ -61,39 +67,85 @@ func (r *Review) Advance(to time.Duration) {
 		n, id := c.ByID[request.client.node], requestID{request.client.id, request.client.lastID}
 		r.clock.now = request.deadline
 		switch {
-		case !r.waiting[id]:
+		case r.waiting[id] == nil:
 		case c.Silence.active[nemesis.FaultKill] || c.Silence.active[nemesis.FaultPause]: // The node may be down.
 			c.Silence.joined(n)
 		default:
 			c.Unanswered.TimedOut(n, &request.client, request.typ)
 			c.Silence.TimedOut(n)
 		}
+		if cl := c.Clients.open[id.client]; cl.lastID == id.msgID {
+			cl.waiting = false
+		}
 		delete(r.waiting, id)
 	}
 	r.clock.now = to
 }
 
-// Sent records a message from or to a client.
+// Sent records a message.
 func (r *Review) Sent(m *network.Message) {
-	c, body := r.Cluster, workload.ParseReply(m.Body)
-	switch from, to := c.ByID[m.Src], c.ByID[m.Dest]; {
-	case from != nil:
-		from.Ready = from.Ready || m.Dest == from.initClient && body.InReplyTo == 1
-		from.asksTopology = from.asksTopology && (m.Dest != from.topologyClient || body.InReplyTo != 1)
-		c.Silence.replied(from)
-		c.Unanswered.answered(&Client{id: m.Dest}, body.InReplyTo)
-		delete(r.waiting, requestID{m.Dest, body.InReplyTo})
-	case to == nil:
-	case body.Type == "init":
-		to.initClient = m.Src
-	case body.Type == "topology":
-		to.topologyClient, to.asksTopology = m.Src, true
-	default:
-		msgID, _ := strconv.ParseInt(string(body.MsgID), 10, 64) // Maelstrom's clients always send an integer.
-		client := Client{id: m.Src, node: m.Dest, lastID: msgID, number: int(m.ID)}
-		r.waiting[requestID{m.Src, msgID}] = true
-		r.requests = append(r.requests, reviewedRequest{client, body.Type, r.clock.now + c.Silence.Timeout})
+	c := r.Cluster
+	from, to := c.ByID[m.Src], c.ByID[m.Dest]
+	if from != nil && to != nil && from.Ready {
+		return
 	}
+	switch body, n := workload.ParseReply(m.Body), cmp.Or(from, to); { // A node may fail to swap src and dest.
+	case n == nil:
+	case body.Type == workload.InitReply.Type && !n.Ready && n.initClient != "" && (m.Dest != n.initClient || body.InReplyTo != 1):
+		c.Inspector.checkInitReply(n, m.Dest, &body)
+	case wire.IsClient(m.Dest):
+		r.replied(n, m, body)
+	case slices.Contains(service.Names(), m.Dest): // Whether a request is supported does not depend on the service's state.
+		if _, err := service.New(m.Dest).Handle(m.Src, m.Body, rand.New(rand.NewPCG(0, 0))); err != nil {
+			c.Inspector.unserved(m, err)
+		}
+	case !wire.IsClient(m.Src) || body.Answered != nil:
+	case body.Type == "init":
+		n.initClient = m.Src
+	case body.Type == "topology":
+		n.topologyClient, n.asksTopology = m.Src, true
+		r.requested(m, body)
+	default:
+		cl := r.requested(m, body)
+		r.waiting[requestID{cl.id, cl.lastID}] = m.Body
+		r.requests = append(r.requests, reviewedRequest{*cl, body.Type, r.clock.now + c.Silence.Timeout})
+	}
+}
+
+// requested updates the client that has sent a request, and returns it.
+func (r *Review) requested(m *network.Message, body workload.Reply) *Client {
+	cl := cmp.Or(r.Cluster.Clients.open[m.Src], &Client{id: m.Src})
+	r.Cluster.Clients.open[m.Src] = cl
+	cl.lastID, _ = strconv.ParseInt(string(body.MsgID), 10, 64) // Maelstrom's clients always send an integer.
+	cl.open = append(cl.open, cl.lastID)
+	cl.node, cl.number, cl.waiting = m.Dest, int(m.ID), true
+	return cl
+}
+
+// replied checks a message from n to a client.
+func (r *Review) replied(n *Node, m *network.Message, body workload.Reply) {
+	c, id := r.Cluster, requestID{m.Dest, body.InReplyTo}
+	var err error
+	switch {
+	case !n.Ready && id == requestID{n.initClient, 1}:
+		err = c.Setup.checkSetup("init", n, body, true, workload.InitReply, "")
+		n.Ready = err == nil
+	case n.asksTopology && id == requestID{n.topologyClient, 1}:
+		err = c.Setup.checkSetup("topology", n, body, true, workload.TopologyReply, "")
+		n.asksTopology = false
+	}
+	if err != nil {
+		c.Ending.abort(n, err.Error())
+	}
+	if cl := c.Clients.open[m.Dest]; cl != nil && r.Complete != nil {
+		c.Inspector.reply(n, cl, fmt.Appendf(nil, `{"src":%q,"dest":%q,"body":%s}`, m.Src, m.Dest, m.Body), &body)
+		if request := r.waiting[id]; request != nil {
+			c.Findings.AddReply(n, workload.ParseReply(request).Type, r.Complete(request, body))
+		}
+	}
+	c.Silence.replied(n)
+	c.Unanswered.answered(&Client{id: m.Dest}, body.InReplyTo)
+	delete(r.waiting, id)
 }
 
 // Rejected records a line after which Maelstrom ignored a node. If the operations are over, Maelstrom has closed all
@@ -132,6 +184,9 @@ func (r *Review) Rejected(e jepsenlog.Rejection, over bool) {
 func (r *Review) SetupTimedOut() {
 	c := r.Cluster
 	for _, n := range c.Nodes {
+		if c.Ending.blames(n) {
+			continue
+		}
 		var err error
 		if n.asksTopology && !n.exited {
 			err = c.Setup.checkSetup("topology", n, workload.Reply{}, false, workload.TopologyReply, c.Setup.timeout.String())

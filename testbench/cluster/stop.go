@@ -18,6 +18,7 @@ func (c *Cluster) Stop(id string, down func(state json.RawMessage)) (running boo
 	if n.State == NodeKilled || n.stopping || c.Network.Spares() {
 		return false
 	}
+	n.pollExit()
 	c.Resume(id) // Service managers send SIGCONT together with SIGTERM.
 	n.stopping, n.Maintained = true, true
 	c.Silence.starting(n, true)

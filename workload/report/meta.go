@@ -25,8 +25,11 @@ type Meta struct {
 	MessageFaults []string // summaries of network faults, such as "12 lost in partitions"
 	Stalls        string   // describes the stalls of actors and the bursts of requests; empty if there were none
 
-	// Actors holds sentences about the panics, restarts and rejected messages of the nodes' actors, and about input
-	// that waited for them.
+	// Busy, if not empty, explains that the machine was too busy for a meaningful run. The report begins with it.
+	Busy string
+
+	// Actors holds sentences about the panics, restarts and rejected messages of the nodes' actors, about input that
+	// waited for them, and about the runtime's other warnings.
 	Actors []string
 
 	// PowerCuts holds a summary of the power cuts, followed by lines that list the lost writes. Disks is the directory

@@ -23,6 +23,10 @@ import (
 // writing to w fails.
 func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 	p := newPage(w)
+	if title := "MACHINE TOO BUSY"; meta.Busy != "" {
+		p.Paragraph(p.doubt(title)+": ", title+": ", meta.Busy, "")
+		p.section()
+	}
 	p.overload(r.Overloads, meta.Actors)
 	p.headline(r, meta)
 	p.actors(meta.Actors)

@@ -19,6 +19,7 @@ import (
 	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/realtime"
 	"eddy/testbench/engine/sim"
+	"eddy/workload/report"
 )
 
 var record = flag.Bool("record", false, "use real processes and $MAELSTROM, and store Maelstrom's runs in testdata")
@@ -28,8 +29,16 @@ type engine func(*testing.T, testbench.Options) testbench.Outcome
 var engines = map[string]func(*testing.T) engine{
 	"maelstrom": func(*testing.T) engine { return underMaelstrom },
 	"builtin":   func(*testing.T) engine { return onBuiltin },
+	"actors":    func(*testing.T) engine { return inProcess },
 	"native":    func(t *testing.T) engine { return simulator(t, programs.Build{}) },
 	"wasm":      func(t *testing.T) engine { return simulator(t, programs.Build{WASM: true}) },
+}
+
+func inProcess(t *testing.T, o testbench.Options) testbench.Outcome {
+	if o.Args[0] != supervisor {
+		t.Skip("the node is not built from actors")
+	}
+	return sim.Run(o, sim.Actors{Service: supervised(o.Args[1])}.Config(report.Meta{}))
 }
 
 func simulator(t *testing.T, how programs.Build) engine {

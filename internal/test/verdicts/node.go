@@ -23,6 +23,9 @@ func main() { os.Exit(serve(os.Args[1:], os.Stdin, os.Stdout, os.Stderr)) }
 
 // serve runs the node, and returns its exit status.
 func serve(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
+	if args[0] == supervisor {
+		return serveSupervised(args[1], stdin, stdout, stderr)
+	}
 	for in, number := bufio.NewScanner(stdin), 0; in.Scan(); number++ {
 		var m struct {
 			Src  string         `json:"src"`
@@ -51,6 +54,16 @@ func serve(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 			panic("out of order")
 		case "print":
 			fmt.Fprintln(stdout, "debug: got it")
+			reply()
+		case "error":
+			m.Body["type"], m.Body["code"] = "error", 13
+			reply()
+		case "unrelated":
+			delete(m.Body, "in_reply_to")
+			reply()
+		case "extra":
+			m.Body["extra"] = true
+			reply()
 			reply()
 		case "late":
 			delay := 9 * time.Second

@@ -4,11 +4,13 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"eddy/testbench"
+	"eddy/testbench/cluster/action"
 	"eddy/testbench/engine/sim"
 	"eddy/workload/builtin"
 )
@@ -32,6 +34,7 @@ func TestMistakeHasTheSameVerdictOnEveryEngine(t *testing.T) {
 		exited   = "a node exited"
 		protocol = "a node broke the protocol: "
 		printed  = "printed a line to stdout that is not a message: the line is not JSON"
+		gaveUp   = "n1 exited during the run with exit status 1 (actor fragile failed more than 3 times in 10s"
 		noReply  = "1 request was never answered although no fault was active; the first was echo c"
 	)
 	rows := []struct {
@@ -39,7 +42,7 @@ func TestMistakeHasTheSameVerdictOnEveryEngine(t *testing.T) {
 		moment  moment
 		status  int
 		failure string
-		begins  string // the beginning of the error, or of the first problem
+		begins  string // the beginning of the error, of the first problem, or else of the warnings about n1
 		quotes  string // a later part of it
 	}{
 		{"exit", beforeInit, 2, sim.CouldNotRun, "node n1 exited with exit status 3 before replying to init", "giving up"},
@@ -49,6 +52,11 @@ func TestMistakeHasTheSameVerdictOnEveryEngine(t *testing.T) {
 		{"panic", beforeInit, 2, sim.CouldNotRun, "node n1 exited with exit status 2 before replying to init", "panic: out of order"},
 		{"panic", middle, 1, exited, "n1 exited during the run with exit status 2", "(panic: out of order"},
 		{"panic", last, 1, exited, "n1 exited during the run with exit status 2", "(panic: out of order"},
+		{supervisor, middle, 1, exited, gaveUp, "supervised.go:27: out of order)"},
+		{supervisor, afterLast, 1, exited, gaveUp, "supervised.go:27: out of order)"},
+		{"error", beforeInit, 2, sim.CouldNotRun, "node n1 replied to init with error 13", "(crash)"},
+		{"unrelated", beforeInit, 2, sim.CouldNotRun, "node n1 replied to init with {", "whose in_reply_to matches no request"},
+		{"extra", middle, 0, "", "n1 sent a duplicate reply to request 2", `"extra" is not an allowed field`},
 		{"print", beforeInit, 2, sim.CouldNotRun, "node n1 sent no valid reply to init: it " + printed, "debug: got it"},
 		{"print", middle, 1, protocol + "malformed line", "n1 " + printed, "debug: got it"},
 		{"print", last, 1, protocol + "malformed line", "n1 " + printed, "debug: got it"},
@@ -76,6 +84,10 @@ func TestMistakeHasTheSameVerdictOnEveryEngine(t *testing.T) {
 					text := fmt.Sprint(out.Err)
 					if problems := out.Results.Problems; len(problems) > 0 {
 						text = strings.TrimSpace(problems[0].Node + " " + problems[0].Text + " " + problems[0].Line)
+					} else if out.Err == nil {
+						warnings := slices.DeleteFunc(out.Meta.Warnings, func(w string) bool { return !strings.HasPrefix(w, "n1 ") })
+						slices.Sort(warnings)
+						text = strings.Join(warnings, " ")
 					}
 					if status, failure := out.ExitStatus(), sim.Failure(&out); status != row.status || failure != row.failure {
 						t.Errorf("got status %d (%s), want %d (%s)", status, failure, row.status, row.failure)
@@ -86,5 +98,24 @@ func TestMistakeHasTheSameVerdictOnEveryEngine(t *testing.T) {
 				})
 			}
 		})
+	}
+}
+
+func TestSimulatorNoticesAnExitThatNoMessageReveals(t *testing.T) {
+	for name, change := range map[string]func(*testbench.Options){
+		"killed later": func(o *testbench.Options) {
+			o.Actions = []action.Action{{At: time.Second, Do: action.DoKill, Nodes: o.NodeNames}}
+		},
+		"stopped later": func(o *testbench.Options) {
+			o.Actions = []action.Action{{At: time.Second, Do: action.DoStop, Nodes: o.NodeNames}}
+		},
+		"slow handlers": func(o *testbench.Options) { o.ServiceTime = time.Millisecond },
+	} {
+		o := testbench.Defaults(builtin.Workloads())
+		o.Workload, o.NodeNames, o.Rate, o.Seed, o.Args = "echo", []string{"n1"}, 0.001, 1, []string{supervisor, "1"}
+		change(&o)
+		if out := inProcess(t, o); sim.Failure(&out) != "a node exited" {
+			t.Errorf("%s: failure %q, error %v, actors %q", name, sim.Failure(&out), out.Err, out.Meta.Actors)
+		}
 	}
 }

@@ -3,11 +3,16 @@
 package crash
 
 import (
+	"encoding/json"
 	"path"
 	"slices"
 	"strings"
 
+	"eddy/internal/actorkit/panicsite"
 	"eddy/internal/lazy"
+	"eddy/internal/text/elide"
+	"eddy/internal/text/jsontext"
+	"eddy/internal/text/logline"
 )
 
 // Reason returns the line that says why a program ended, with the place in its source. Without a report of a runtime it is
@@ -93,10 +98,31 @@ func Excerpt(stderr []string, most int) []string {
 var routine = lazy.Regexp(`^\{("time":\d+,"event":"(receive|send|tick|state|retry|timeout|spawn|stop)","node":|` +
 	`"level":"info","time":\d+,"event":"metrics","node":"[^"]*","interval_ns":)`)
 
-// WithoutTrace returns stderr without routine trace records and metrics. They would hide the program's own lines, and a
-// message's body could be mistaken for an error.
-func WithoutTrace(stderr []string) []string {
-	return slices.DeleteFunc(slices.Clone(stderr), routine().MatchString)
+// Condense prepares stderr for a report. It removes routine trace records and metrics, which would hide the program's
+// own lines, and in which a message's body could be mistaken for an error. If Eddy's runtime has logged why the node
+// failed, a [NodeFailure] replaces the runtime's lines. Long lines are shortened.
+func Condense(stderr []string) []string {
+	lines := slices.DeleteFunc(slices.Clone(stderr), routine().MatchString)
+	fromRuntime := func(line string) bool {
+		return json.Valid([]byte(line)) && line[0] == '{' && logline.FromRuntime([]byte(line))
+	}
+	if i := slices.IndexFunc(lines, func(l string) bool { return strings.Contains(l, `:"`+FailureEvent+`"`) && fromRuntime(l) }); i >= 0 {
+		reason, _ := jsontext.Text(jsontext.Field([]byte(lines[i]), "error"))
+		lines[i] = NodeFailure(reason, panicsite.InLogLine([]byte(lines[i])))
+		lines = slices.DeleteFunc(lines, fromRuntime)
+	}
+	for i, line := range lines {
+		lines[i] = elide.Line(line)
+	}
+	return lines
+}
+
+// FailureEvent is the message with which Eddy's runtime logs the error that terminates a node.
+const FailureEvent = "the node failed"
+
+// NodeFailure returns the line that stands for that log entry in a report. place is the FILE:LINE of a panic, or empty.
+func NodeFailure(reason, place string) string {
+	return FailureEvent + ": " + strings.ReplaceAll(panicsite.Insert(reason, place), "\n", "; ")
 }
 
 // causedBy begins what Java names as the cause of an error; the last one is the first that happened.
@@ -122,7 +148,7 @@ func rootCause(lines []string) string {
 
 var (
 	// opening begins the report of a runtime; what follows names the place.
-	opening = lazy.Regexp(`^(panic: |fatal error: |SIG[A-Z]+: |thread .* panicked at |Exception in thread |Unhandled exception|\*\* \(|terminate called )`)
+	opening = lazy.Regexp(`^(panic: |fatal error: |SIG[A-Z]+: |thread .* panicked at |Exception in thread |Unhandled exception|\*\* \(|terminate called |` + FailureEvent + `: )`)
 	// ruby names the place first: later.rb:3:in 'load': settings.yml is missing (RuntimeError).
 	ruby = lazy.Regexp("^\\S.*:\\d+:in [`'].*': ")
 	// caret is the line below the source that JavaScript quotes: the error follows it.
@@ -197,6 +223,9 @@ func tracedBack(lines []string) bool {
 // reported returns the reason that a report gives, whose message stands at an index.
 func reported(lines []string, at int) string {
 	why, after := strings.TrimSpace(lines[at]), lines[at+1:]
+	if reason, ok := strings.CutPrefix(why, FailureEvent+": "); ok {
+		return reason
+	}
 	if len(after) > 0 && (strings.HasSuffix(why, ":") || strings.HasPrefix(why, "terminate called ")) { // Rust, C++
 		why += " " + strings.TrimSpace(after[0])
 	}

@@ -112,8 +112,14 @@ func TestTraceRecordsAreNotAReason(t *testing.T) {
 	const metrics = `{"level":"info","time":2,"event":"metrics","node":"n0","interval_ns":1}`
 	const panicked = `{"time":3,"event":"panic","node":"n0","actor":"store","text":"full"}`
 	for _, want := range []string{"the disk is full", panicked} {
-		if got := Reason(WithoutTrace([]string{record, want, record, metrics})); got != want {
+		if got := Reason(Condense([]string{record, want, record, metrics})); got != want {
 			t.Errorf("the reason is %q, want %q", got, want)
 		}
+	}
+}
+
+func TestLongLineIsShortened(t *testing.T) {
+	if got := Reason(Condense([]string{"panic: " + strings.Repeat("x", 9000) + " end"})); len(got) > 500 || !strings.HasSuffix(got, " end") {
+		t.Errorf("got %q", got)
 	}
 }

@@ -14,6 +14,9 @@ const (
 	stringMax  = 800 // the longest text between two quotation marks in a paragraph that is too long
 	stringKept = 300 // how much of a longer one is kept
 
+	lineMax  = 500 // the longest line that is left unchanged
+	lineKept = 300 // how much of a longer one is kept
+
 	nameMax  = 120 // the longest name that is left unchanged
 	nameKept = 40  // how much of a longer one is kept
 )
@@ -24,6 +27,14 @@ func Name(name string) string {
 		return name
 	}
 	return middle(name, nameKept)
+}
+
+// Line shortens a line of a program's log.
+func Line(line string) string {
+	if len(line) <= lineMax {
+		return line
+	}
+	return middle(line, lineKept)
 }
 
 // Paragraph shortens a text that is too long. It first omits the middle of each long string, so that the sentences

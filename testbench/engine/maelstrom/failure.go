@@ -27,11 +27,13 @@ var nodeCrash = lazy.Regexp(`(?s)Node (\S+) crashed with exit status (-?\d+)\. .
 
 // noResults returns the error for a run in which Maelstrom stored no results. Maelstrom's output ends with a long
 // stack trace, so the error includes the last lines of output only if the cause cannot be found.
-func noResults(o *testbench.Options, dir string, e ending) error {
+func noResults(out *testbench.Outcome, e ending) error {
+	o, dir := &out.Options, out.Meta.Dir
 	path := filepath.Join(dir, OutputFile)
 	log, _ := textfile.ReadFile(path, textfile.ReportBytesMax) // If the log is unreadable, the last lines are used.
 	_, exception, _ := strings.Cut(string(log), "Jepsen broke. Here's why:\n")
-	r, _ := replay(o, currentDir(dir), nil, exitIn(exception, currentDir(dir))) // The journal may be incomplete.
+	r, _ := replay(o, currentDir(dir), &testbench.Run{}, exitIn(exception, currentDir(dir))) // The journal may be incomplete.
+	out.Meta.Warnings = append(out.Meta.Warnings, r.Cluster.Findings.Warnings()...)
 	if strings.Contains(exception, "Client read timeout") || strings.Contains(exception, "node did not respond") {
 		r.SetupTimedOut()
 	}

@@ -36,7 +36,7 @@ func TestRunWithoutResultsNamesItsCause(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, OutputFile), []byte(log), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		got := noResults(&o, dir, ending{status: "exit status 255", lastLines: "the last lines"}).Error()
+		got := noResults(&testbench.Outcome{Options: o, Meta: report.Meta{Dir: dir}}, ending{status: "exit status 255", lastLines: "the last lines"}).Error()
 		if !strings.Contains(got, want) || strings.Contains(got, "core.clj") {
 			t.Errorf("got %q, want %q without the stack", got, want)
 		}
@@ -77,6 +77,19 @@ func TestNodeThatExitsMakesTheRunInvalid(t *testing.T) {
 		p := out.Results.Problems[0]
 		if p.Kind != checker.Exit || p.Node != "n1" || !strings.Contains(p.Text, "panic: full") || p.First != time.Second || !p.AfterFirst {
 			t.Errorf("the problem is %+v", p)
+		}
+	}
+}
+
+func TestScriptThatCannotStartIsDescribedAsOnTheBuiltinEngine(t *testing.T) {
+	for script, want := range map[string]string{"#!/no/python\n": "exists, but the interpreter", "print(1)\n": "first line names its interpreter"} {
+		o := options("echo")
+		o.Bin = filepath.Join(t.TempDir(), "node.py")
+		if err := os.WriteFile(o.Bin, []byte(script), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		if err := Run(o, Config{Program: "false", Store: t.TempDir()}).Err; err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v, want %q", script, err, want)
 		}
 	}
 }

@@ -14,7 +14,8 @@ import (
 )
 
 // progress is a writer that condenses Maelstrom's output, which has a line for each operation, into a status line.
-// It passes through only warnings and the lines requested by --log-stderr, --log-net-send and --log-net-recv.
+// It passes through only the lines requested by --log-stderr, --log-net-send and --log-net-recv. Exceptions stay in the
+// log, because the report describes the mistakes that cause them.
 type progress struct {
 	to       io.Writer
 	status   testbench.Status
@@ -23,7 +24,7 @@ type progress struct {
 	began    time.Time
 	shown    time.Time
 	partial  []byte
-	warning  bool // the last log entry was a warning, whose text may continue on the following lines
+	warned   bool // Maelstrom has logged a warning
 }
 
 // Progress returns a writer for [Config.Output] that prints the progress of a run.
@@ -53,6 +54,7 @@ func (p *progress) Write(text []byte) (int, error) {
 var (
 	operation = lazy.Regexp(`jepsen\.util:? +-?\d+\t:(invoke|ok|fail|info)\t`)
 	entry     = lazy.Regexp(`^(?:[-0-9]+ [0-9:,]+\{GMT\}\t)?(INFO|WARN|ERROR)\b`)
+	crashed   = lazy.Regexp(` Process \d+ crashed$`) // An operation that throws an exception has no other completion.
 	asked     = lazy.Regexp(` stderr\W.*maelstrom\.process|maelstrom\.net:? :(send|recv)\b`)
 )
 
@@ -82,13 +84,17 @@ func (p *progress) read(line string) {
 	}
 	level := entry().FindStringSubmatch(line)
 	switch {
-	case level != nil && level[1] != "INFO" || level != nil && asked().MatchString(line):
-		p.warning = level[1] != "INFO"
+	case level == nil:
+	case asked().MatchString(line):
 		p.print(line)
-	case level != nil:
-		p.warning = false
-	case p.warning && line != "" && !strings.HasPrefix(strings.TrimSpace(line), "at "): // Skip stack frames.
-		p.print(line)
+	case level[1] != "INFO":
+		if crashed().MatchString(line) {
+			p.status.Unknown++
+		}
+		if !p.warned {
+			p.warned = true
+			p.print("Maelstrom's own warnings are in " + OutputFile + ", in the run's directory.")
+		}
 	}
 	switch {
 	case level == nil: // Skip other lines: Jepsen also prints the test's generator, which contains the strings below.

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-func TestProgressCountsOperationsAndKeepsWarnings(t *testing.T) {
+func TestProgressCountsOperationsAndLeavesExceptionsInTheLog(t *testing.T) {
 	var shown strings.Builder
 	p := Progress(&shown, false)
 	for i := range 500 {
@@ -16,18 +16,19 @@ func TestProgressCountsOperationsAndKeepsWarnings(t *testing.T) {
 		fmt.Fprintf(p, "INFO\t[jepsen worker %d] jepsen.util: %d\t:ok\t:read\t[1 2]\n", i%5, i)
 	}
 	fmt.Fprint(p, "WARN\t[n1 stdout] maelstrom.process: Error!\nclojure.lang.ExceptionInfo: Node n1 printed a line\n\tat clojure.core$ex_info\nINFO\t[n1 stderr] maelstrom.process: a line of n1\n")
+	fmt.Fprint(p, "WARN\t[jepsen worker 0] jepsen.generator.interpreter: Process 0 crashed\n")
 	fmt.Fprint(p, "INFO\t[jepsen test runner] jepsen.core: Analyzing...\n{:perf {:valid? true}}\n")
 	got := shown.String()
 	if lines := strings.Count(got, "\n"); lines > 8 {
 		t.Errorf("%d lines", lines)
 	}
-	for _, want := range []string{"500 operations: 500 ok", "checking", "Node n1 printed a line", "a line of n1"} {
+	for _, want := range []string{"500 operations: 500 ok", "checking", "1 unknown", OutputFile, "a line of n1"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("no %q in\n%s", want, got)
 		}
 	}
-	if strings.Contains(got, "clojure.core") {
-		t.Errorf("calls are shown:\n%s", got)
+	if strings.Contains(got, "clojure") {
+		t.Errorf("the exception is shown:\n%s", got)
 	}
 }
 

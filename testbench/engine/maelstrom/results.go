@@ -23,6 +23,9 @@ import (
 
 // judge checks a run in Maelstrom's store as the other engines do, and replaces out with the outcome.
 func judge(out *testbench.Outcome, store string, run testbench.Run) {
+	if w, err := out.Options.Workloads.Named(out.Options.Workload); err == nil {
+		rewordErrors(w, run.History)
+	}
 	addMistakes(&run, &out.Options, store)
 	run.Races = goroutines.RacesIn(out.Meta.Dir)
 	*out = testbench.Judge(out.Options, run, out.Meta)

@@ -1,7 +1,6 @@
 package maelstrom
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"path/filepath"
@@ -15,6 +14,7 @@ import (
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/stored"
+	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 )
@@ -30,17 +30,18 @@ func addMistakes(run *testbench.Run, o *testbench.Options, store string) {
 		return
 	}
 	exit := loggedExit(store)
-	r, err := replay(o, store, run.History, exit)
+	r, err := replay(o, store, run, exit)
 	c := r.Cluster
 	switch {
 	case run.Interrupted || exit != nil: // Maelstrom names only one node that has exited, so others would seem silent.
 	case err != nil:
-		run.Warnings = append(run.Warnings, "Requests without a reply could not be checked: "+err.Error()+".")
+		run.Warnings = append(run.Warnings, "The replies could not be checked: "+err.Error()+".")
 	default:
 		run.Unanswered = c.Unanswered.Finding(c.AddSilences(false))
 		run.Hang.Nodes, run.Hang.First = c.Unanswered.Nodes(), c.Unanswered.FirstTimeout()
 	}
 	run.Problems, run.Warnings = c.Findings.Problems(false), append(run.Warnings, c.Findings.Warnings()...)
+	run.Tolerated, run.Errors = c.Findings.Problems(true), c.Inspector.Errors.Rows()
 }
 
 // innerProblems returns the problems that the program has stored itself, if it is `eddy maelstrom`.
@@ -52,20 +53,22 @@ func innerProblems(store string) []checker.Problem {
 }
 
 // replay passes the events of a test to a review: the faults in its history, the lines that Maelstrom rejected, the
-// clients' messages, and an exit, which may be nil. After an error, only messages are missing from the review.
-func replay(o *testbench.Options, store string, h history.History, exit *nodeExit) (r *cluster.Review, err error) {
+// messages, and an exit, which may be nil. After an error, only messages are missing from the review. It adds a warning
+// to run if the messages show that partitions had no effect.
+func replay(o *testbench.Options, store string, run *testbench.Run, exit *nodeExit) (*cluster.Review, error) {
 	type event struct {
 		at    time.Duration
 		apply func()
 	}
+	var r *cluster.Review
 	var events []event
 	var end time.Duration
-	processes, hasTimeouts := make(map[int]bool), false
+	h, processes := run.History, make(map[int]bool)
 	for _, op := range h {
 		if end = op.Time; op.Process == history.Nemesis {
 			events = append(events, event{op.Time, func() { r.Cluster.Silence.FaultChanged(op.F, op.Time) }})
 		} else {
-			processes[op.Process], hasTimeouts = true, hasTimeouts || bytes.Contains(op.Error, []byte("timeout"))
+			processes[op.Process] = true
 		}
 	}
 	rejections, start := jepsenlog.Rejections(store), jepsenlog.Start(store)
@@ -97,13 +100,20 @@ func replay(o *testbench.Options, store string, h history.History, exit *nodeExi
 		config.Names = append(config.Names, exit.node)
 	}
 	r = cluster.NewReview(config, len(processes))
-	if hasTimeouts || len(rejections) > 0 || len(h) == 0 { // Otherwise every request got a reply.
-		err = eachClientMessage(store, h, func(e *journalEvent) {
-			if len(h) > 0 { // Without a history, the journal's times cannot be related to those of the log.
-				advance(e.at)
-			}
-			r.Sent(&e.message)
-		})
+	if w, err := o.Workloads.Named(o.Workload); err == nil && !run.Interrupted {
+		r.Complete = func(request []byte, reply workload.Reply) workload.Completion { return complete(w, request, reply) }
+	}
+	var j journal
+	err := j.eachSent(store, h, func(e *journalEvent) {
+		if len(h) > 0 { // Without a history, the journal's times cannot be related to those of the log.
+			advance(e.at)
+		}
+		r.Sent(&e.message)
+	})
+	harmless := len(partitionsOf(h)) == 0 || err == nil && len(j.requests) > 0 && len(j.unread) == 0
+	if harmless && !run.Interrupted && slices.Contains(o.Nemesis, nemesis.FaultPartition) {
+		run.Ineffective = []string{"The run does not test --nemesis partition, which affected no message."}
+		run.Warnings = append(run.Warnings, run.Ineffective...)
 	}
 	advance(1<<63 - 1)
 	if exit != nil {
@@ -113,16 +123,15 @@ func replay(o *testbench.Options, store string, h history.History, exit *nodeExi
 	return r, err
 }
 
-// eachClientMessage calls each for every message that was sent from or to a client, with its time in the history.
-func eachClientMessage(store string, h history.History, each func(*journalEvent)) error {
+// eachSent surveys the journal, and calls each for every message that was sent, with its time in the history.
+func (j *journal) eachSent(store string, h history.History, each func(*journalEvent)) error {
 	paths, err := journalFiles(store)
-	var j journal
 	if err = cmp.Or(err, eachEvent(paths, j.survey)); err != nil {
 		return err
 	}
 	start := originOf(announcedStart(store), j.latestStart(h), jvmOrigin())
 	return eachEvent(paths, func(e *journalEvent) error {
-		if e.at -= start.journal; !e.received && e.message.InvolvesClient() {
+		if e.at -= start.journal; !e.received {
 			each(e)
 		}
 		return nil

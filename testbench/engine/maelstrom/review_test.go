@@ -59,3 +59,17 @@ func TestRejectedLineIsAProblemUnlessTheTestIsOver(t *testing.T) {
 		}
 	}
 }
+
+func TestMalformedReplyGetsEddysErrorInTheHistory(t *testing.T) {
+	w, err := options("kafka").Workloads.Named("kafka")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, typ := range []string{"send", "commit_offsets"} {
+		h := history.History{{Error: []byte(`"indeterminate: Malformed RPC response. The request:\n\n{:type \"` + typ +
+			`\"}\n\n... but instead received\n\n{:type \"` + typ + `_ok\",\n :extra 1}\n\nThis is malformed"`)}}
+		if rewordErrors(w, h); !strings.Contains(string(h[0].Error), `\"extra\" is not an allowed field`) {
+			t.Errorf("%s: got %s", typ, h[0].Error)
+		}
+	}
+}

@@ -14,6 +14,7 @@ import (
 	"eddy/internal/text/loggap"
 	"eddy/testbench"
 	"eddy/testbench/engine/child"
+	"eddy/testbench/engine/internal/prerequisites"
 	"eddy/testbench/engine/realtime"
 	"eddy/testbench/stored"
 	"eddy/workload/report"
@@ -95,7 +96,26 @@ func run(out *testbench.Outcome, config Config) error {
 	if isCrash, err := readCrashed(out); isCrash {
 		return err
 	}
-	return noResults(&out.Options, out.Meta.Dir, ended)
+	if err := tryStart(bin, out.Options.Args); err != nil {
+		return err
+	}
+	return noResults(out, ended)
+}
+
+// tryStart returns an error if the operating system cannot start a node's program, and otherwise kills it immediately.
+// The launcher's shell obscures that error: it calls a script with a wrong #! line "not found", and runs one without
+// such a line itself.
+func tryStart(bin string, args []string) error {
+	starter := child.NewStarter()
+	defer starter.End()
+	p, err := starter.StartPiped(exec.Command(bin, args...))
+	if err != nil {
+		return prerequisites.StartError(bin, err)
+	}
+	defer p.Release()
+	p.Kill()
+	_, err = p.Wait()
+	return err
 }
 
 // launcherFile is the name of the script in the run's directory with which Maelstrom starts a node.

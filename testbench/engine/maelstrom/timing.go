@@ -77,13 +77,14 @@ func originOf(announced time.Time, latest time.Duration, zero time.Time) origin 
 const lateP99Max = 50 * time.Millisecond
 
 // busyWarning returns a warning if Maelstrom delivered messages much later than the options specify, or late enough
-// to explain a missed target.
+// to explain a missed target. It also passes the delays to [testbench.Outcome.NoteLateness].
 func busyWarning(out *testbench.Outcome) string {
 	if slices.Contains(out.Options.Nemesis, nemesis.FaultKill) ||
 		slices.Contains(out.Options.Nemesis, nemesis.FaultPause) {
 		return "" // Messages are expected to wait while a node is killed or paused.
 	}
 	late, err := lateDeliveries(out.Meta.Dir, &out.Options)
+	out.NoteLateness(late)
 	if err != nil || late.P99 <= lateP99Max && !(late.Excessive() && report.MissedTargets(out.Results, out.Meta) > 0) {
 		return ""
 	}
@@ -140,7 +141,8 @@ func lateDeliveries(dir string, o *testbench.Options) (delays.Figures, error) {
 				late.Add(m.At - at - wait.Took)
 			}
 		case isSetup(m.Body): // The node may still be starting.
-		case wire.IsClient(m.Src) || wire.IsClient(m.Dest):
+		case wire.IsClient(m.Dest): // A client reads a late or duplicate reply only during its next request.
+		case wire.IsClient(m.Src):
 			due[m.ID] = m.At
 		case constant:
 			due[m.ID] = m.At + time.Duration(o.LatencyMs)*time.Millisecond

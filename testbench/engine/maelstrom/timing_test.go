@@ -75,6 +75,9 @@ func TestHeadOfLineWaitIsNotLateness(t *testing.T) {
 			recording.Sent(at+5*ms, request)
 			recording.Received(at+100*ms, peer)
 			recording.Received(at+100*ms+late, request)
+			duplicate := &network.Message{ID: 100 + i, Src: "n0", Dest: "c1", Body: body} // It waits for the next request.
+			recording.Sent(at+200*ms, duplicate)
+			recording.Received(at+900*ms, duplicate)
 		}
 		if err := recording.Close(); err != nil {
 			t.Fatal(err)

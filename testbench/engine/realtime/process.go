@@ -10,11 +10,11 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
-	"syscall"
 	"time"
 
 	"eddy/internal/gobuild"
 	"eddy/internal/setting"
+	"eddy/testbench/engine/internal/prerequisites"
 )
 
 // Process is a program running on this or another machine, together with the test bench's ends of its pipes. It is
@@ -53,20 +53,9 @@ func (e *engine) startLocal(bin string) (Process, error) {
 	command.Env = append(os.Environ(), e.options.NodeEnv(e.dir)...)
 	p, err := e.starter.StartPiped(command)
 	if err != nil {
-		return nil, startError(bin, err)
+		return nil, prerequisites.StartError(bin, err)
 	}
 	return p, nil
-}
-
-// startError returns an error that explains why a program did not start and how to fix the problem.
-func startError(bin string, err error) error {
-	switch {
-	case errors.Is(err, syscall.ENOEXEC):
-		return fmt.Errorf("%s cannot run on this machine: expected an executable for %s/%s, or a script whose first line names its interpreter, such as #!/usr/bin/env python3", bin, runtime.GOOS, runtime.GOARCH)
-	case errors.Is(err, fs.ErrNotExist):
-		return fmt.Errorf("%s exists, but the interpreter named in its first line (#!) or a library it needs does not", bin)
-	}
-	return err
 }
 
 // ifRunning calls f unless the process has exited, in which case its process ID may have been reused.

@@ -54,7 +54,10 @@ func (n *host) begin() {
 		})
 	}
 	if p, ok := n.process.(*node.Simulated); ok {
-		lifecycle.Observe(p, func(r *actor.Record) { n.run.mishaps.Add(n.id, n.run.simulator.Elapsed(), r) })
+		lifecycle.Observe(p, func(r *actor.Record) {
+			n.run.mishaps.Add(n.id, n.run.Now(), r)
+			n.run.planOvertime(r)
+		})
 		lifecycle.OnFatal(p, func(line string) { n.Exited("exit status 1", []string{line}) })
 	}
 	if attached, ok := n.process.(Attached); ok {
@@ -92,12 +95,7 @@ type parsing interface{ FeedMessage(node.Parsed) }
 
 // Deliver passes a message to the process: in parsed form if the process supports that, and otherwise as a line.
 func (n *host) Deliver(m *network.Message, _ time.Duration) {
-	if n.ended {
-		return
-	}
-	if err := n.process.Err(); err != nil {
-		n.ended = true
-		n.run.conductor.Exited(n.id, fmt.Sprintf("error: %v", err), nil)
+	if n.checkErr(); n.ended {
 		return
 	}
 	if p, ok := n.process.(parsing); ok {

@@ -28,6 +28,7 @@ type Logs struct {
 	byID   map[string]*nodeLog
 	all    []*nodeLog // in the order in which the nodes started
 	waits  mishap.Waits
+	warned mishap.Warnings
 }
 
 // LogsIn returns Logs that record entries at or above the given level. They are written to files in the existing
@@ -138,6 +139,7 @@ func (l *nodeLog) Write(line []byte) (int, error) {
 	if bytes.Contains(line, []byte(overload.Event)) {
 		l.logs.waits.Add(l.id, line)
 	}
+	l.logs.warned.Add(l.id, line)
 	l.records(line)
 	return len(line), l.flush()
 }

@@ -26,6 +26,7 @@ type Session struct {
 	seen      overrides.Seen // filled only if the actors have overrides
 	mishaps   mishap.Log
 	over      bool
+	overtime  overtime
 	unchecked bool // the rules for actors are not checked
 	skews     int
 	powerCuts []testbench.PowerCut
@@ -129,7 +130,7 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 // Step takes the next step and reports whether the run continues.
 func (s *Session) Step() bool {
 	if !s.continues() {
-		return false
+		return s.stepOvertime()
 	}
 	if s.ordersSteps {
 		return s.stepAmongActors()
@@ -284,7 +285,7 @@ func (s *Session) Run() (testbench.Run, error) {
 }
 
 func (s *Session) result() testbench.Run {
-	run := s.conductor.Run()
+	run := s.runWithExits()
 	run.Started = s.simulator.Now().Add(-s.simulator.Elapsed())
 	run.PowerCuts = s.powerCuts
 	s.noteStalls(&run)

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"bytes"
 	"fmt"
 	"hash/fnv"
 	"os"
@@ -64,7 +65,13 @@ func (s Simulation) Config(logs *Logs) Config {
 	}
 	var log func(id string, text []byte)
 	if logs != nil {
-		log = func(id string, text []byte) { logs.Records(id)(text) }
+		logs.warned.Unobserved = true
+		log = func(id string, text []byte) {
+			for line := range bytes.Lines(text) { // The runtime writes whole lines.
+				logs.warned.Add(id, line)
+			}
+			logs.Records(id)(text)
+		}
 	}
 	c := s.Programs.Config(&s.Options, s.NodeArgs, log)
 	c.Meta = s.Meta
@@ -110,7 +117,7 @@ func (s Simulation) Record(store string, attend func(*testbench.Conductor)) (out
 	defer func() {
 		logs.Close()
 		out.Meta.Warnings = append(out.Meta.Warnings, logs.warnings()...)
-		out.Meta.Actors = append(logs.waits.Lines(), out.Meta.Actors...)
+		out.Meta.Actors = slices.Concat(logs.waits.Lines(), out.Meta.Actors, logs.warned.Lines())
 	}()
 	if s.Programs == nil || s.Programs.Identity() == "" {
 		return Record(dir, s.Options, c, s.netLog)
@@ -132,7 +139,7 @@ func (s Simulation) Show(attend func(*testbench.Conductor)) testbench.Outcome {
 	defer logs.Close()
 	c.Recorder = s.netLog(testbench.Discard{})
 	out := Run(s.Options, c)
-	out.Meta.Actors = append(logs.waits.Lines(), out.Meta.Actors...)
+	out.Meta.Actors = slices.Concat(logs.waits.Lines(), out.Meta.Actors, logs.warned.Lines())
 	return out
 }
 

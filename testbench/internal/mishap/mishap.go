@@ -1,6 +1,6 @@
 // Package mishap collects what the runtime knows for certain about the actors of a run: their panics, their restarts,
-// the messages that their full mailboxes rejected, and input that waited for them. A report states these facts before
-// anything that it infers.
+// the messages that their full mailboxes rejected, input that waited for them, and its other warnings. A report states
+// these facts before anything that it infers.
 //
 // The simulator passes the events to a [Log] as they happen. For real processes, [InRun] reads them from the nodes'
 // logs. The package may import package trace and its dependencies.
@@ -121,8 +121,8 @@ func (l *Log) addTotal(k key, total int64) {
 	}
 }
 
-// InRun returns the [Waits.Lines] and the [Log.Lines] of the stored run in dir. A log that cannot be read contributes
-// nothing.
+// InRun returns the [Waits.Lines], [Log.Lines] and [Warnings.Lines] of the stored run in dir. A log that cannot be read
+// contributes nothing.
 func InRun(dir string) []string {
 	run, err := trace.Open(dir)
 	if err != nil {
@@ -130,7 +130,9 @@ func InRun(dir string) []string {
 	}
 	var l Log
 	var waits Waits
+	var warnings Warnings
 	_ = run.EachLogLine(func(e *trace.Record) error {
+		warnings.Add(e.Node, e.Raw)
 		if e.Kind == overload.Event {
 			waits.Add(e.Node, e.Raw)
 		}
@@ -148,7 +150,7 @@ func InRun(dir string) []string {
 		l.addTotal(key{kind: actor.RecordRejected, node: m.Node, path: m.Path}, m.Rejected)
 		l.addTotal(key{kind: actor.RecordRestart, node: m.Node, path: m.Path}, m.Restarts)
 	}
-	return append(waits.Lines(), l.Lines()...)
+	return slices.Concat(waits.Lines(), l.Lines(), warnings.Lines())
 }
 
 // Lines returns a sentence for each place at which actors panicked, one for the restarts, and one for the rejected

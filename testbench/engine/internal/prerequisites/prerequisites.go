@@ -1,11 +1,15 @@
 // Package prerequisites lists the programs that Maelstrom runs, and explains how to install one that is missing. It
-// owns no state, and imports no other part of the test bench.
+// also explains what a node's program needs to start. It owns no state, and imports no other part of the test bench.
 package prerequisites
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"os/exec"
+	"runtime"
 	"strings"
+	"syscall"
 
 	"eddy/internal/lazy"
 	"eddy/internal/setting"
@@ -82,4 +86,15 @@ func Remedy(output string) string {
 		}
 	}
 	return ""
+}
+
+// StartError returns an error that explains why a program did not start and how to fix the problem.
+func StartError(bin string, err error) error {
+	switch {
+	case errors.Is(err, syscall.ENOEXEC):
+		return fmt.Errorf("%s cannot run on this machine: expected an executable for %s/%s, or a script whose first line names its interpreter, such as #!/usr/bin/env python3", bin, runtime.GOOS, runtime.GOARCH)
+	case errors.Is(err, fs.ErrNotExist):
+		return fmt.Errorf("%s exists, but the interpreter named in its first line (#!) or a library it needs does not", bin)
+	}
+	return err
 }

@@ -1,0 +1,35 @@
+// Package stdin finds out whether a program has been started as a node. It imports only the standard library.
+package stdin
+
+import (
+	"bufio"
+	"io"
+	"os"
+	"runtime"
+	"time"
+)
+
+// Messages returns a reader for all of stdin if stdin begins with a message, and nil otherwise. It waits for the first
+// byte only until the timeout, because programs other than test benches may also leave an open pipe on stdin. It never
+// reads from a terminal.
+func Messages(timeout time.Duration) io.Reader {
+	if runtime.GOOS == "wasip1" {
+		return os.Stdin
+	}
+	if info, err := os.Stdin.Stat(); err != nil || info.Mode()&os.ModeCharDevice != 0 {
+		return nil
+	}
+	in, first := bufio.NewReader(os.Stdin), make(chan string, 1)
+	go func() {
+		b, _ := in.Peek(1) // After an error, b is empty.
+		first <- string(b)
+	}()
+	select {
+	case b := <-first:
+		if b == "{" {
+			return in
+		}
+	case <-time.After(timeout):
+	}
+	return nil
+}

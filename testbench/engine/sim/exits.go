@@ -1,0 +1,100 @@
+package sim
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/internal/text/crash"
+	"eddy/testbench"
+	"eddy/workload/checker"
+)
+
+// PollExit calls checkErr, unless the process reports its own exit. Such a process omits an exit that a limit of the
+// simulator has caused.
+func (n *host) PollExit() {
+	if _, reports := n.process.(Attached); !reports {
+		n.checkErr()
+	}
+}
+
+// checkErr reports to the conductor if the process has exited with an error. A node that is built from actors gets the
+// status and the reason that its real process would have.
+func (n *host) checkErr() {
+	if n.ended {
+		return
+	}
+	err := n.process.Err()
+	if err == nil {
+		return
+	}
+	if _, ofActors := n.process.(*node.Simulated); !ofActors {
+		n.Exited("error: "+err.Error(), nil)
+		return
+	}
+	place := ""
+	if panicked, ok := errors.AsType[*actor.PanicError](err); ok {
+		place = panicked.Place
+	}
+	n.Exited("exit status 1", []string{crash.NodeFailure(err.Error(), place)})
+}
+
+// overtime is the time after the end of a run in which a failure may still be on its way to a node's root supervisor,
+// because handlers take time or are stalled. Only a run in which an actor has failed has any.
+type overtime struct {
+	due    bool
+	steps  int
+	before *testbench.Run // the result at the end of the run; nil if there was no overtime
+}
+
+const (
+	exitDelayMax     = 5 * time.Second // the default of [actor.StopWithin]
+	overtimeStepsMax = 100_000
+)
+
+// planOvertime notes an event after which a node may exit with a delay. After a mere panic, that requires slow actors:
+// others have handled all their messages when the run ends.
+func (s *Session) planOvertime(r *actor.Record) {
+	slow := s.staller != nil || s.simulator.ServiceTime() > 0
+	if r.Kind == actor.RecordEscalate || r.Kind == actor.RecordPanic && slow {
+		s.overtime.due = true
+	}
+}
+
+// stepOvertime takes a step after the end of the run if a node may be about to exit, and reports whether it did.
+func (s *Session) stepOvertime() bool {
+	o := &s.overtime
+	if !o.due || o.steps == overtimeStepsMax || s.broken != nil {
+		return false
+	}
+	s.pollExits()
+	// A failed run needs no overtime, and open operations must not complete in it.
+	if now := s.conductor.Status(); now.Problems > 0 || now.Invoked > now.OK+now.Failed+now.Unknown {
+		return false
+	}
+	if o.steps++; o.before == nil {
+		o.before = new(s.conductor.Run())
+	}
+	at, _ := s.simulator.Next()
+	return !o.before.Interrupted && at <= o.before.Elapsed+exitDelayMax && s.simulator.Step()
+}
+
+func (s *Session) pollExits() {
+	for _, n := range s.nodes {
+		n.PollExit()
+	}
+}
+
+// runWithExits returns the conductor's result, including the exits that no later message has revealed.
+func (s *Session) runWithExits() testbench.Run {
+	s.pollExits()
+	run := s.conductor.Run()
+	if before := s.overtime.before; before != nil {
+		exits := slices.DeleteFunc(run.Problems, func(p checker.Problem) bool { return p.Kind != checker.Exit })
+		run = *before
+		run.Problems = slices.Concat(run.Problems, exits)
+	}
+	return run
+}
