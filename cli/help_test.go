@@ -54,6 +54,15 @@ func TestHelpFitsATerminalOf80Columns(t *testing.T) {
 	}
 }
 
+func TestHelpOmitsEmptyDefaults(t *testing.T) {
+	for _, command := range []string{"check", "glomers", "replay", "sim", "serve broadcast"} {
+		help := strings.Join(strings.Fields(printedBy(t, eddy, "help --help-all "+command)), " ")
+		if strings.Contains(help, "(default )") || strings.Contains(help, "(default [])") {
+			t.Errorf("the help of %s shows an empty default:\n%s", command, help)
+		}
+	}
+}
+
 func TestHelpOfATestListsTheWorkloads(t *testing.T) {
 	for _, name := range []string{"test", "sim", "bench"} {
 		cmd, _, err := commandLine{program: eddy}.rootCommand().Find([]string{name})

@@ -99,6 +99,7 @@ func flagSection(title string, flags *pflag.FlagSet) string {
 	flags.VisitAll(func(f *pflag.Flag) {
 		if f.DefValue == "[]" { // Do not print an empty list as a default.
 			copied := *f
+			copied.Value = struct{ pflag.Value }{f.Value} // For its own list types, pflag would print "(default )".
 			copied.DefValue, f = "", &copied
 		}
 		shown.AddFlag(f)

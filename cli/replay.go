@@ -55,7 +55,7 @@ func (c *replayCommand) cobra() *cobra.Command {
 	flags.StringVar(&c.trace, "trace", "", "with `full`: write the full trace of the replay to the run's node logs")
 	ofTests := pflag.NewFlagSet("test", pflag.ContinueOnError)
 	cmdline.Declare(ofTests, &c.options)
-	c.storeMax = flags.VarPF(ofTests.Lookup("store-max").Value, "store-max", "", "with --trace: size limit of each log; 0 means no limit (default: that of the run)")
+	c.storeMax = flags.VarPF(ofTests.Lookup("store-max").Value, "store-max", "", "with --trace: size limit of each log; 0 means no limit (default: the run's limit)")
 	c.storeMax.DefValue = "0" // The help omits it.
 	flags.BoolVar(&c.json, "json", false, "print JSON")
 	flags.StringVar(&c.store, "store", stored.DefaultStore, "`directory` in which runs are stored")
