@@ -38,7 +38,13 @@ func TestNetworkFaultsAndPausesLoseNoAdds(t *testing.T) {
 				}
 				simtest.Run(t, simtest.Cluster{
 					StrictActors: true,
-					Service:      service, Workload: judged, Faults: nonCrashFaults, Options: testruns.Vary,
+					Service:      service, Workload: judged, Faults: nonCrashFaults,
+					Options: func(o *testbench.Options) {
+						testruns.Vary(o)
+						if c.Read == counter.FromOwners { // Reads block the clients during most faults, which leaves few adds.
+							o.TimeLimit *= 2
+						}
+					},
 					Seeds: int(testscale.Size(1, 2, 15, 100)), SeedOffset: testscale.Offset(), Also: checkEnoughAdds,
 				})
 			}
