@@ -160,6 +160,9 @@ func TestMsgIDOfTwoMessagesIsToldAndOfCopiesIsNot(t *testing.T) {
 	if none := reuse(func(i int) string { return fmt.Sprintf(`"type":"x_ok","msg_id":1,"in_reply_to":%d`, i) }); len(none) != 0 {
 		t.Errorf("with replies: warnings %q", none)
 	}
+	if none := reuse(func(i int) string { return fmt.Sprintf(`"type":"x","msg_id":1,"eddy":"n1/%d@1"`, i) }); len(none) != 0 {
+		t.Errorf("with traced retransmissions: warnings %q", none)
+	}
 	if same := reuse(func(i int) string { return fmt.Sprintf(`"type":"x","msg_id":%d,"value":%d`, i, i) }); len(same) != 0 {
 		t.Errorf("warnings %q", same)
 	}

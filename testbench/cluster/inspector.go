@@ -430,7 +430,12 @@ func (i *inspector) checkID(n *Node, line, body, raw []byte) {
 	if ids.reported || raw == nil || string(raw) == "null" || jsontext.NonNull(body, "in_reply_to") != nil {
 		return
 	}
-	id, digest := string(raw), crc64.Checksum(body, crc64.MakeTable(crc64.ECMA))
+	id, digest, table := string(raw), uint64(0), crc64.MakeTable(crc64.ECMA)
+	jsontext.EachField(body, func(name string, value []byte) {
+		if name != "eddy" && name != "cluster" { // Eddy's runtime adds these, and they may differ in a retransmission.
+			digest = crc64.Update(crc64.Update(digest, table, []byte(name)), table, value)
+		}
+	})
 	before, used := ids.used[id]
 	switch {
 	case used && before != digest:
