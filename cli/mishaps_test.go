@@ -132,6 +132,36 @@ func TestEachKindOfWarningOfTheRuntimeIsReportedOnce(t *testing.T) {
 	}
 }
 
+func TestExitOfASlowActorAfterTheLastRequestIsFound(t *testing.T) {
+	t.Parallel()
+	o := shortOptions("echo", 1)
+	o.Stalls, o.Overrides = "off", []string{"fragile:service-time=1ms"}
+	s := simulated(t, o, "")
+	requests, fatal := 0, 0
+	type body struct {
+		Echo string `json:"echo"`
+	}
+	s.Actors.Service = func(n *node.Node) error {
+		fragile := actor.Spawn(n, "fragile", func(*actor.Context[int]) actor.Actor[int] {
+			return actor.Func[int](func(*actor.Context[int], int) { panic("injected") })
+		}, actor.Restarts(1, time.Hour))
+		fragile.Send(0)
+		tasks.Handle(n, "echo", func(_ *tasks.Task, b body) (body, error) {
+			if requests++; requests == fatal {
+				fragile.Send(0)
+			}
+			return b, nil
+		})
+		return nil
+	}
+	for want := range 2 { // The first run counts the requests.
+		if out := s.Run(); out.Err != nil || len(out.Results.Problems) != want {
+			t.Errorf("error %v, problems %+v, want %d", out.Err, out.Results.Problems, want)
+		}
+		requests, fatal = 0, requests
+	}
+}
+
 func TestFaultThatNeverActsIsReported(t *testing.T) {
 	t.Parallel()
 	for _, fault := range slices.Concat(nemesis.Known(), nemesis.Maintenance()) {

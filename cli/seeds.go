@@ -86,8 +86,9 @@ func tellMissed(to io.Writer, r *many.Result) {
 	}
 }
 
-// tellUntested prints the "not tested" notes that apply to at least half of a sweep's runs. It uses the wording of the
-// first run that has each note, and calls it an example if the figures of other runs differ.
+// tellUntested prints the "not tested" notes that apply to at least half of a sweep's runs, and all those about a
+// fault that hit no node. It uses the wording of the first run that has each note, and calls it an example if the
+// figures of other runs differ.
 func tellUntested(to io.Writer, r *many.Result) {
 	var firsts []string
 	counts, copies := make(map[string]int), make(map[string]int) // by the kind of a note, and by its exact text
@@ -101,7 +102,7 @@ func tellUntested(to io.Writer, r *many.Result) {
 		}
 	}
 	for _, text := range firsts {
-		if n := counts[kindOf(text)]; 2*n >= len(r.All) {
+		if n := counts[kindOf(text)]; 2*n >= len(r.All) || strings.Contains(text, "which affected no node") {
 			example := ""
 			if copies[text] < n {
 				example = ", for example"

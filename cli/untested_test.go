@@ -31,6 +31,14 @@ func TestSweepReportsWhatMostOfItsRunsDidNotTest(t *testing.T) {
 	}
 }
 
+func TestSweepReportsEvenOneRunInWhichAFaultHitNoNode(t *testing.T) {
+	o := shortOptions("echo", 3)
+	o.Nemesis, o.Faults.Kill.Targets = []string{"kill"}, []string{"minority-third"}
+	var out strings.Builder
+	tellUntested(&out, &many.Result{All: []many.Verdict{{Untested: simulated(t, o, "").Run().Untested}, {}, {}}})
+	expectMatches(t, out.String(), "in 1 of 3 seeds: The run does not test --nemesis kill")
+}
+
 func TestChallengesWithLatencyTargetsChooseRarePausesAndSaySo(t *testing.T) {
 	for args, want := range map[string]string{
 		"--challenge 3d":                goroutines.PausesRarely,

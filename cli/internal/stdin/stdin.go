@@ -6,8 +6,12 @@ import (
 	"io"
 	"os"
 	"runtime"
+	"strings"
 	"time"
 )
+
+// skipped holds the bytes that may precede the first message: white space and a byte order mark.
+const skipped = " \t\r\n\ufeff"
 
 // Messages returns a reader for all of stdin if stdin begins with a message, and nil otherwise. It waits for the first
 // byte only until the timeout, because programs other than test benches may also leave an open pipe on stdin. It never
@@ -21,8 +25,13 @@ func Messages(timeout time.Duration) io.Reader {
 	}
 	in, first := bufio.NewReader(os.Stdin), make(chan string, 1)
 	go func() {
-		b, _ := in.Peek(1) // After an error, b is empty.
-		first <- string(b)
+		for n := 1; ; n++ {
+			b, err := in.Peek(n)
+			if err != nil || strings.IndexByte(skipped, b[n-1]) < 0 {
+				first <- string(b[n-1:]) // After an error, this is empty.
+				return
+			}
+		}
 	}()
 	select {
 	case b := <-first:
