@@ -38,7 +38,7 @@ func (o Options) oldestFormat() int { return cmp.Or(o.OldestFormat, o.Format) }
 // what describes the journal's contents in the help text.
 func Settings(dir *string, syncLatency *time.Duration, what string) setting.List {
 	return setting.List{
-		{Name: "data", Field: dir, Help: "`directory` for " + what + " (default: keep them in memory). In the simulator any value gives each node a disk"},
+		{Name: "data", Field: dir, Help: "`directory` for " + what + " (default: use only memory). In the simulator any value gives each node a disk"},
 		{Name: "disk-latency", Field: syncLatency, Default: syncLatencyDefault, Help: "simulator: mean time of a sync"},
 	}
 }
