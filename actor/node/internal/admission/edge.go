@@ -413,6 +413,9 @@ func (e *Edge) passes(l *lane, m *Message, now time.Duration) bool {
 		return true
 	}
 	if ok, retry := r.mailbox.gates.passes(from, b, limit, c); !ok {
+		if e.rejects && from == fromClient && e.isHeldByShared(now) && l.cause.Actor != "" {
+			return hold(l.cause, retry) // The limit is low only because of the shared queue.
+		}
 		return hold(Cause{Actor: b.Actor}, retry)
 	}
 	if q, retry := e.closedQueue(from, r, now); q != nil {
@@ -427,6 +430,11 @@ func (e *Edge) passes(l *lane, m *Message, now time.Duration) bool {
 		}
 	}
 	return true
+}
+
+// isHeldByShared reports whether a shared queue has recently held up a message.
+func (e *Edge) isHeldByShared(now time.Duration) bool {
+	return e.sharedHeldAt > 0 && now-e.sharedHeldAt < initialPatience
 }
 
 func (e *Edge) classOf(l *lane) int {
@@ -449,7 +457,7 @@ func (e *Edge) limitOf(box *mailbox, b *Backlog, from int, c clock) int {
 		return b.Capacity + peerRoom
 	case e.rejects:
 		limit := box.gates.meter.shortLimit(b, c)
-		if e.sharedHeldAt > 0 && c.now-e.sharedHeldAt < initialPatience { // What waits here will add to that backlog.
+		if e.isHeldByShared(c.now) { // What waits here will add to that backlog.
 			limit = min(limit, max(box.gates.meter.room, 2*minSlowRoom))
 		}
 		return limit
