@@ -1,7 +1,7 @@
 // Perkey starts one actor per key on demand, and stops it when it is idle. Each account collects its deposits, and
 // hands them to a ledger when it stops, so the memory follows the active accounts.
 //
-// An idle account does not stop itself, because it would then reject a deposit that is already on its way. It asks the
+// An idle account does not stop itself, because it would then reject a deposit that is already in flight. It asks the
 // bank, which is its only sender. The bank stops it, and holds further deposits until it has terminated.
 package main
 

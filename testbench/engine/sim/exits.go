@@ -41,7 +41,7 @@ func (n *host) checkErr() {
 	n.Exited("exit status 1", []string{crash.NodeFailure(err.Error(), place)})
 }
 
-// overtime is the time after the end of a run in which a failure may still be on its way to a node's root supervisor,
+// overtime is the time after the end of a run in which a failure may not yet have reached a node's root supervisor,
 // because handlers take time or are stalled. Only a run in which an actor has failed has any.
 type overtime struct {
 	due    bool
