@@ -37,6 +37,9 @@
 // peer costs one message per RetryMax. If the first message from the peer shows that it has just started, the link
 // immediately retransmits what it sent before. An idle link sends nothing.
 //
+// The single messages to a silent peer request an immediate reply, as a handshake does. Of such requests that carry no
+// new item, eight in 100 ms get one, and the others share a reply at the end of that time.
+//
 // The timeout doubles from Retry up to RetryMax, and exceeds both if round trips are steadily longer; see package rtt.
 // More than 16 KiB are retransmitted only after a ping has shown that they are lost, and not just waiting on a slow
 // link; see ping.go.

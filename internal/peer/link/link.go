@@ -30,6 +30,8 @@ type Link struct {
 	gapAt           time.Duration
 	ackPending      bool // an acknowledgement is pending; it is sent alone at ackAt unless piggybacked earlier
 	ackAt           time.Duration
+	repeats         int // hellos without new items in the period that ends at repeatsUntil
+	repeatsUntil    time.Duration
 
 	// Sending.
 	epoch       int64         // incremented whenever the numbering of items restarts
@@ -91,6 +93,10 @@ const (
 
 	// gapTimeout is how long to wait for reordered messages before reporting a gap.
 	gapTimeout = 100 * time.Millisecond
+
+	// In one repeatPeriod, at most maxRepeats hellos without new items get an immediate reply.
+	maxRepeats   = 8
+	repeatPeriod = 100 * time.Millisecond
 )
 
 // IncarnationMax is the maximum incarnation ID. It is small enough for every JSON parser to represent it exactly.
@@ -233,7 +239,7 @@ func (l *Link) receive(now time.Duration, m *Frame, r *Received) {
 		l.helloPending, r.Known = false, true
 	}
 	if m.Hello != 0 {
-		l.scheduleAck(now, true)
+		l.answerHello(now, m)
 	}
 	switch {
 	case m.To != 0 && m.To != l.peer.local:
@@ -320,6 +326,21 @@ func (l *Link) scheduleAck(now time.Duration, immediately bool) {
 	if immediately {
 		l.ackAt = min(l.ackAt, now)
 	}
+}
+
+// answerHello schedules the reply to a frame that requests one. A node that was paused reads hundreds of identical
+// probes at once, so those beyond maxRepeats share one reply at the end of the period.
+func (l *Link) answerHello(now time.Duration, m *Frame) {
+	if m.First+int64(len(m.Items))-1 > l.receivedUpTo {
+		l.scheduleAck(now, true)
+		return
+	}
+	if now >= l.repeatsUntil {
+		l.repeats, l.repeatsUntil = 0, now+repeatPeriod
+	}
+	l.repeats++
+	l.scheduleAck(now, l.repeats <= maxRepeats)
+	l.ackAt = min(l.ackAt, l.repeatsUntil)
 }
 
 // handleAck removes the items up to the given number from the queue. It ignores a stale or impossible acknowledgement.

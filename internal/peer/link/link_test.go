@@ -235,6 +235,41 @@ func TestSilentPeerCostsOneMessagePerRetry(t *testing.T) {
 	}
 }
 
+// A node that was paused reads all probes that its peer has sent meanwhile.
+func TestBacklogOfProbesGetsFewReplies(t *testing.T) {
+	a, b := newLink(1), newLink(2)
+	b.config.AckDelay = time.Minute
+	meet(t, 0, a, b)
+	a.Push([]byte(`1`), 1)
+	const resumed = 500 * time.Second
+	var probe *Frame
+	replies := 0
+	for now := 2 * time.Second; now < resumed; now += time.Second {
+		for _, o := range a.Due(now) {
+			probe = read(t, o)
+			b.Receive(resumed, probe)
+			replies += len(b.Due(resumed))
+		}
+	}
+	if replies != 8 {
+		t.Errorf("the backlog got %d immediate replies, want 8", replies)
+	}
+	if at, wanted := b.Next(resumed); !wanted || at != resumed+100*ms {
+		t.Errorf("the reply to the other probes is due at %v (%v), want 100 ms after %v", at, wanted, resumed)
+	}
+
+	fresh := *probe
+	fresh.First++
+	b.Receive(resumed, &fresh)
+	if len(b.Due(resumed)) != 1 {
+		t.Error("a probe with a new item got no immediate reply")
+	}
+	b.Receive(resumed+100*ms, probe)
+	if len(b.Due(resumed+100*ms)) != 1 {
+		t.Error("a later probe got no immediate reply")
+	}
+}
+
 // meet completes the handshake between two links.
 func meet(t *testing.T, now time.Duration, a, b *Link) {
 	t.Helper()

@@ -67,6 +67,9 @@ func TestPushPullBacksOffFromASilentPeer(t *testing.T) {
 	check(t, drawFor(strategyOf(row), rand.New(rand.NewPCG(280, 0)), 280, true))
 }
 
+// In this run, a hub is paused for minutes, and then reads more than a thousand probes.
+func TestResumedHubDoesNotReplyToEveryProbe(t *testing.T) { check(t, draw(873)) }
+
 // In this run, the mailbox of a link drops the command for every pong that would bring a leaf back to the hub.
 func TestLeafReturnsAlthoughAMailboxDropsItsPongs(t *testing.T) { check(t, draw(700)) }
 
