@@ -192,6 +192,17 @@ func TestFaultThatNeverActsIsReported(t *testing.T) {
 	expectMatches(t, strings.Join(simulated(t, o, "").Run().Untested, " "), `^The run does not test --nemesis \w+, which affected no node\.$`)
 }
 
+func TestSteadyLossThatLosesNothingIsReported(t *testing.T) {
+	t.Parallel()
+	for workload, want := range map[string]string{"echo": "The run does not test --p-loss, which affected no message.", "broadcast": ""} {
+		o := shortOptions(workload, 3)
+		o.Loss = 0.5
+		if got := strings.Join(simulated(t, o, "").Run().Untested, " "); got != want {
+			t.Errorf("%s: got %q, want %q", workload, got, want)
+		}
+	}
+}
+
 func TestTraceCountsAndFollowsStoreRequests(t *testing.T) {
 	t.Parallel()
 	o := shortOptions("kafka", 2)

@@ -16,7 +16,7 @@ import (
 // untested returns a sentence for each thing that the options ask for but that the run did not test. Without these
 // warnings, the nodes would seem to have passed such a test.
 func untested(o *Options, run *Run) []string {
-	all := append(idleFaults(o, run), membersKept(run.History), blockedByKills(o, run), unsupported(run.History))
+	all := append(idleFaults(o, run), idleLoss(o, run), membersKept(run.History), blockedByKills(o, run), unsupported(run.History))
 	if len(o.SkipOperations) > 0 {
 		all = append(all, "The run does not test "+strings.Join(o.SkipOperations, " and ")+", because of --skip-operations.")
 	}
@@ -54,6 +54,14 @@ func idleFaults(o *Options, run *Run) (warnings []string) {
 
 func idleFault(fault, target string) string {
 	return fmt.Sprintf("The run does not test --nemesis %s, which affected no %s.", fault, target)
+}
+
+// idleLoss returns a warning if --p-loss lost no message.
+func idleLoss(o *Options, run *Run) string {
+	if o.Loss == 0 || run.Net.Harm.LostOnTheWay > 0 || run.Err != nil || run.Interrupted {
+		return ""
+	}
+	return "The run does not test --p-loss, which affected no message."
 }
 
 // faultsThatHitNodes returns the faults whose completions in h name at least one node. The history also shows an exit
