@@ -346,9 +346,9 @@ func awaitWorkers(t *testing.T, url string, workers int) {
 	}
 }
 
+// This test is not parallel, because the workers have to announce themselves and compile a program within fixed times.
 func TestNodesOnWorkersGetTheVerdictsOfLocalProcesses(t *testing.T) {
 	testscale.CheckOnly(t)
-	t.Parallel()
 	bin := eddyProgram(t)
 	worker := exec.Command(bin, "worker", "--listen", "127.0.0.1:0", "--name", "one", "--allow-bin", filepath.Dir(bin))
 	said, err := worker.StdoutPipe()
