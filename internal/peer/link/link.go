@@ -329,7 +329,7 @@ func (l *Link) scheduleAck(now time.Duration, immediately bool) {
 }
 
 // answerHello schedules the reply to a frame that requests one. A node that was paused reads hundreds of identical
-// probes at once, so those beyond maxRepeats share one reply at the end of the period.
+// probes in a burst. The first maxRepeats get an immediate reply, and the others share one at the end of repeatPeriod.
 func (l *Link) answerHello(now time.Duration, m *Frame) {
 	if m.First+int64(len(m.Items))-1 > l.receivedUpTo {
 		l.scheduleAck(now, true)
