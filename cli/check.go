@@ -176,11 +176,14 @@ func workloadOf(dir string) (string, error) {
 const memoryMin = 960 << 20
 
 // limitMemory sets a soft memory limit in proportion to the size of the history file, to keep the check's peak memory
-// low. It does nothing if GOMEMLIMIT has already set a limit.
-func limitMemory(path string) {
-	if info, err := os.Stat(path); err == nil && debug.SetMemoryLimit(-1) == math.MaxInt64 {
-		debug.SetMemoryLimit(max(memoryMin, 3*info.Size()-memoryMin/2))
+// low. It does nothing if GOMEMLIMIT has already set a limit. The limit applies to the whole process until lift is called.
+func limitMemory(path string) (lift func()) {
+	info, err := os.Stat(path)
+	if err != nil || debug.SetMemoryLimit(-1) != math.MaxInt64 {
+		return func() {}
 	}
+	debug.SetMemoryLimit(max(memoryMin, 3*info.Size()-memoryMin/2))
+	return func() { debug.SetMemoryLimit(math.MaxInt64) }
 }
 
 func (c *checkCommand) checkHistory(workload, path string, options checker.Options, availability string) (checker.Results, report.Meta, error) {
@@ -192,7 +195,7 @@ func (c *checkCommand) checkHistory(workload, path string, options checker.Optio
 	shown := progress.New(false)
 	defer shown.Clear()
 	shown.Show("checking " + path)
-	limitMemory(path)
+	defer limitMemory(path)()
 	h, assumed, err := history.ReadFileSharing(path)
 	if cut := (*history.TruncatedError)(nil); errors.As(err, &cut) && cut.Last && len(h) > 0 {
 		// A full disk or a kill truncated the file. The earlier lines are intact, but later operations may be missing.

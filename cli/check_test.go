@@ -3,9 +3,11 @@ package cli
 import (
 	"eddy/cli/cmdline"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -172,6 +174,21 @@ func TestRunIsJudgedAgainAsItWas(t *testing.T) {
 		}
 		if _, _, err := (&checkCommand{program: eddy}).toCheck([]string{other}); err == nil || !strings.Contains(err.Error(), "read ") {
 			t.Errorf("%s: %v", wrong, err)
+		}
+	}
+}
+
+// A program may go on after Run, with more data than the limit of the check allows.
+func TestCheckRestoresTheMemoryLimit(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
+	for _, before := range []int64{math.MaxInt64, 8 << 30} {
+		debug.SetMemoryLimit(before)
+		check := checkCommand{program: eddy}
+		if _, _, err := check.checkHistory("broadcast", "../docs/examples/histories/maelstrom.edn", checker.Options{}, ""); err != nil {
+			t.Fatal(err)
+		}
+		if after := debug.SetMemoryLimit(-1); after != before {
+			t.Errorf("the memory limit is %d after the check, want %d", after, before)
 		}
 	}
 }
