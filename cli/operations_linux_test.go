@@ -94,8 +94,11 @@ func (s *site) verify() {
 		for _, w := range s.writes {
 			s.retry(func() error {
 				var reply json.RawMessage
-				if err := s.request(number, w.fill(s.service.read), &reply); err != nil || !s.service.shows(string(reply), w) {
-					return fmt.Errorf("machine %d is missing the write %d: %s (%v)", number, w.number, reply, err)
+				if err := s.request(number, w.fill(s.service.read), &reply); err != nil {
+					return fmt.Errorf("read the write %d from machine %d: %w", w.number, number, err)
+				}
+				if !s.service.shows(string(reply), w) {
+					return fmt.Errorf("machine %d is missing the write %d: %s", number, w.number, reply)
 				}
 				return nil
 			})
@@ -198,9 +201,10 @@ func (s *site) step(node int, fault string, replace bool) {
 var yielded = regexp.MustCompile("has replaced this one|is already running")
 
 // The seed selects the service and the steps. The timing is that of real processes, so the test only waits for results.
+// It does not run in parallel with other tests: their simulations and dozens of clusters can delay each wake-up of this
+// test's clients by seconds, so that requests time out although the nodes are healthy.
 func TestDrawnOperationsLoseNothing(t *testing.T) {
 	testscale.CheckOnly(t)
-	t.Parallel()
 	services := []string{
 		"g-counter --strategy seq-kv", "kafka --data $ID", "lin-kv --data $ID", "g-counter --data $ID", "broadcast --data $ID",
 		"kafka --strategy cas", "txn-rw-register --data $ID", "g-counter --strategy seq-kv --write behind --data $ID",
