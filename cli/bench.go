@@ -78,7 +78,7 @@ func (c *benchCommand) cobra() *cobra.Command {
 			case c.replay != "":
 				return c.runReplay(cmd, args)
 			case len(args) > 0 && strings.EqualFold(filepath.Ext(args[0]), ".csv"):
-				return showFiles(args)
+				return showFiles(cmd.Flags(), args)
 			}
 			return c.run(cmd, args)
 		},
@@ -115,7 +115,12 @@ func (c *benchCommand) declare(flags *pflag.FlagSet) {
 }
 
 // showFiles prints a stored sweep, or compares two.
-func showFiles(args []string) error {
+func showFiles(flags *pflag.FlagSet, args []string) error {
+	flags.Visit(func(f *pflag.Flag) {
+		if f.Name != "quiet" {
+			warn([]string{fmt.Sprintf("--%s has no effect when bench prints or compares stored files.", f.Name)})
+		}
+	})
 	var all []sweep.Sweep
 	for _, path := range args {
 		s, err := sweep.ReadFile(path)

@@ -3,6 +3,7 @@ package cli
 import (
 	"maps"
 	"math"
+	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -110,5 +111,20 @@ func TestReleasedFileWithoutStalenessIsCompared(t *testing.T) {
 	text := later.Against(earlier)
 	if !regexp.MustCompile(`\n100ms +\d`).MatchString(text) || !strings.Contains(text, "Not measured in the earlier benchmark: median staleness") {
 		t.Errorf("the comparison is\n%s", text)
+	}
+}
+
+func TestFlagsBesideAStoredBenchmarkGetAWarning(t *testing.T) {
+	t.Parallel()
+	path, err := filepath.Abs("testdata/kafka-ea880980.csv")
+	if err != nil {
+		t.Fatal(err)
+	}
+	run := inShell(t)
+	for flags, want := range map[string]bool{"--goal messages-per-op": true, "--quiet": false, "": false} {
+		text, status := run("'my tools/eddy' bench '" + path + "' " + flags)
+		if status != 0 || strings.Contains(text, "has no effect") != want {
+			t.Errorf("%q: status %d, want a warning: %t\n%s", flags, status, want, text)
+		}
 	}
 }
