@@ -134,8 +134,14 @@ func TestEachKindOfWarningOfTheRuntimeIsReportedOnce(t *testing.T) {
 
 func TestExitOfASlowActorAfterTheLastRequestIsFound(t *testing.T) {
 	t.Parallel()
+	t.Run("flag", func(t *testing.T) { expectLateExit(t, []string{"fragile:service-time=1ms"}, 0) })
+	t.Run("option", func(t *testing.T) { expectLateExit(t, nil, time.Millisecond) })
+}
+
+// expectLateExit checks that a run is invalid if its last request makes the actor "fragile" exhaust its restarts.
+func expectLateExit(t *testing.T, overrides []string, serviceTime time.Duration) {
 	o := shortOptions("echo", 1)
-	o.Stalls, o.Overrides = "off", []string{"fragile:service-time=1ms"}
+	o.Stalls, o.Overrides = "off", overrides
 	s := simulated(t, o, "")
 	requests, fatal := 0, 0
 	type body struct {
@@ -144,7 +150,7 @@ func TestExitOfASlowActorAfterTheLastRequestIsFound(t *testing.T) {
 	s.Actors.Service = func(n *node.Node) error {
 		fragile := actor.Spawn(n, "fragile", func(*actor.Context[int]) actor.Actor[int] {
 			return actor.Func[int](func(*actor.Context[int], int) { panic("injected") })
-		}, actor.Restarts(1, time.Hour))
+		}, actor.Restarts(1, time.Hour), actor.ServiceTime(serviceTime))
 		fragile.Send(0)
 		tasks.Handle(n, "echo", func(_ *tasks.Task, b body) (body, error) {
 			if requests++; requests == fatal {

@@ -25,6 +25,8 @@ func (c *control) Order(search *orders.Search) {
 func (c *control) Take(i int)   { c.sim.ordering.take(c.sim.ordering.choices[i]) }
 func (c *control) Waited() bool { return c.sim.waited }
 
+func (c *control) TakesTime() bool { return c.sim.serviceTime > 0 || c.sim.hasSlowActor }
+
 func (c *control) Close() {
 	if o := c.sim.ordering; o != nil && o.current == nil { // Otherwise a handler is still blocked.
 		o.finishSteps()

@@ -40,6 +40,7 @@ type Simulator struct {
 	stallFor     func(system, path string) time.Duration // nil unless the test bench stalls actors
 	closers      []*closer                               // see [queue.OnClose]
 	waited       bool                                    // a message from outside has been queued behind another one
+	hasSlowActor bool                                    // an actor with its own service time has been spawned
 }
 
 // simulatorEpoch is the time of day at which every Simulator begins.
@@ -185,6 +186,7 @@ func (sim *Simulator) NewWaker() kernel.Waker { return &simWaker{simulator: sim}
 
 func (sim *Simulator) Prepare(a *kernel.Actor, o kernel.Options) kernel.Queue {
 	q := &queue{actor: a, simulator: sim, serviceTime: o.ServiceTime, hasServiceTime: o.HasServiceTime}
+	sim.hasSlowActor = sim.hasSlowActor || o.ServiceTime > 0
 	if sim.ordering != nil {
 		q.ordered = &orderedActor{}
 	}

@@ -35,6 +35,8 @@ type Control interface {
 	Inspect(at time.Duration, system, path string)
 	// Waited reports whether any message from outside the actors has been queued behind another one.
 	Waited() bool
+	// TakesTime reports whether the simulator, or any actor that has been spawned in it, has a service time.
+	TakesTime() bool
 }
 
 // Step is something that an actor can do next.

@@ -55,9 +55,9 @@ const (
 )
 
 // planOvertime notes an event after which a node may exit with a delay. After a mere panic, that requires slow actors:
-// others have handled all their messages when the run ends. A service time that a program sets in its code is not seen.
+// others have handled all their messages when the run ends.
 func (s *Session) planOvertime(r *actor.Record) {
-	slow := s.staller != nil || s.simulator.ServiceTime() > 0 || len(s.config.overrides) > 0
+	slow := s.staller != nil || s.control.TakesTime()
 	if r.Kind == actor.RecordEscalate || r.Kind == actor.RecordPanic && slow {
 		s.overtime.due = true
 	}
