@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -196,6 +197,22 @@ func TestFaultThatNeverActsIsReported(t *testing.T) {
 	o := shortOptions("echo", 3)
 	o.Nemesis, o.NemesisInterval = []string{nemesis.FaultRoll, nemesis.FaultReplace}, time.Hour // There is only one window.
 	expectMatches(t, strings.Join(simulated(t, o, "").Run().Untested, " "), `^The run does not test --nemesis \w+, which affected no node\.$`)
+}
+
+func TestResultsFileListsFaultsThatNeverActed(t *testing.T) {
+	t.Parallel()
+	for target, want := range map[string]int{nemesis.TargetMinorityThird: 1, nemesis.TargetOne: 0} {
+		o := shortOptions("echo", 3)
+		o.Nemesis, o.NemesisInterval, o.Faults.Pause.Targets = []string{nemesis.FaultPause}, 300*time.Millisecond, []string{target}
+		text, err := os.ReadFile(filepath.Join(simulated(t, o, "").Record(t.TempDir(), nil).Meta.Dir, stored.ResultsFile))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var results struct{ Untested []string }
+		if err := json.Unmarshal(text, &results); err != nil || len(results.Untested) != want {
+			t.Errorf("%s: untested is %q (%v), want %d entries", target, results.Untested, err, want)
+		}
+	}
 }
 
 func TestSteadyLossThatLosesNothingIsReported(t *testing.T) {

@@ -117,6 +117,8 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 	out.Results, err = options.Workloads.Check(options.Workload, run.History, checks)
 	if err != nil {
 		out.Err = fmt.Errorf("the run cannot be checked: %w", err)
+	} else {
+		out.Results.Untested = out.Untested
 	}
 	if run.Storm.Text != "" {
 		hasSymptoms := out.Results.Unjudged != run.Storm.Text

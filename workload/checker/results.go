@@ -10,7 +10,7 @@ import (
 
 // Results holds the verdict and the metrics of a run. Its JSON encoding has the keys of Maelstrom's results, except the
 // keys for plots. Eddy's own keys are omitted if empty: latencies, problems, witnesses, overloads, unjudged,
-// stricter-than-maelstrom and cause.
+// stricter-than-maelstrom, untested and cause.
 type Results struct {
 	Valid        Verdict         `json:"valid?"`
 	Stats        Stats           `json:"stats"`
@@ -37,6 +37,9 @@ type Results struct {
 	// StrictFindings lists findings that Maelstrom does not check and that did not affect the verdict. Each is a short
 	// phrase for use in a sentence.
 	StrictFindings []string `json:"stricter-than-maelstrom,omitempty"`
+
+	// Untested has a sentence for each requested fault or operation that the run did not exercise.
+	Untested []string `json:"untested,omitempty"`
 
 	// Cause is a sentence that describes the first thing that went wrong, if it is known.
 	Cause string `json:"cause,omitempty"`

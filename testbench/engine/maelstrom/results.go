@@ -70,7 +70,7 @@ func readFinished(out *testbench.Outcome, imported bool) error {
 	case checked && theirs.Valid != ours.Valid:
 		warn("Maelstrom's own verdict is %v. Eddy's checks are stricter; docs/verdicts.md lists the differences.", theirs.Valid)
 	}
-	out.Results.Net = theirs.Net
+	out.Results.Net, out.Results.Untested = theirs.Net, out.Untested
 	keep(out, "latest", true)
 	return nil
 }
