@@ -117,6 +117,20 @@ func TestAActionAfterTheRunIsWarnedOf(t *testing.T) {
 	}
 }
 
+func TestActionOnAMessageThatIsNeverSentIsReported(t *testing.T) {
+	// The hub n0 exchanges messages with every leaf, but the leaves exchange none.
+	const idle = "1s lose n2 n3; 1s late n3 n4 1s; 1s twice n4 n2 30ms; 1s lose n0 n1 100000"
+	out := byHand(t, "broadcast", "", idle+"; 1s lose n0 n1; 1s late n0 n2 1s; 1s twice n3 n0 30ms").Run()
+	if out.Err != nil || len(out.Untested) != 4 {
+		t.Fatalf("%v, %q", out.Err, out.Untested)
+	}
+	for i, text := range strings.Split(idle, "; ") {
+		if !strings.Contains(out.Untested[i], `"`+text+`" had no effect`) {
+			t.Errorf("got %q, want a warning about %q", out.Untested[i], text)
+		}
+	}
+}
+
 func TestANodeIsNotCutFromItself(t *testing.T) {
 	o := testbench.Defaults(eddy.Workloads)
 	o.Workload, o.NodeCount, o.Actions = "broadcast", 3, []action.Action{{Do: action.DoCut, Nodes: []string{"n0", "n1"}, Others: []string{"n1", "n2"}}}

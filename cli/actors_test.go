@@ -26,6 +26,18 @@ func TestAConfigurationThatLosesValuesDiffers(t *testing.T) {
 	}
 }
 
+func TestBenchWarnsOnceOfAFaultThatDoesNotAct(t *testing.T) {
+	t.Parallel()
+	run := inShell(t)
+	for nodes, want := range map[string]int{"1": 1, "3": 0} {
+		text, status := run("'my tools/eddy' bench broadcast --seeds 2 --time-limit 3 --rate 20 --nemesis loss --loss-rate 0.5 " +
+			"--vary interval=50ms,200ms --quiet --node-count " + nodes)
+		if status != 0 || strings.Count(text, "does not test --nemesis loss") != want {
+			t.Errorf("%s nodes: status %d, want %d warnings in\n%s", nodes, status, want, text)
+		}
+	}
+}
+
 func TestWrongActorOptionsAreRejected(t *testing.T) {
 	t.Parallel()
 	run := inShell(t)

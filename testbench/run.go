@@ -246,7 +246,7 @@ func (c *Conductor) Run() Run {
 	if c.silent {
 		run.Warnings = append(run.Warnings, c.cluster.Silence.Warning(c.options.TimeLimit))
 	}
-	run.Ineffective = c.hands.Ineffective
+	run.Ineffective = slices.Clone(c.hands.Ineffective)
 	for _, d := range c.options.Actions {
 		if d.At > run.Elapsed {
 			run.Ineffective = append(run.Ineffective, fmt.Sprintf("The action %q had no effect: the run had already ended.", d))

@@ -40,6 +40,7 @@ type Runs struct {
 	patterns *patternChecks
 	warned   bool // a warning about an unmatched pattern has been printed
 	failures bool // a warning about panics and restarts has been printed
+	untested bool // a warning about a fault that did not act has been printed
 	resolved bool // the goal has been resolved against the metrics that the runs measure
 }
 
@@ -101,6 +102,7 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 		row, _ := work.Job(job)
 		r.checkPatterns(&all[row], &v)
 		r.warnOfFailures(rows[row], &v)
+		r.warnOfUntested(rows[row], &v)
 		r.take(rows[row], v, &searches[job])
 		if done++; !r.Of.Processes {
 			r.Shown.Show(progress.Bar(done, jobs, fmt.Sprintf("runs, comparing %s with %s each", report.Plural(len(rows), "configuration", "configurations"), report.Plural(first+count, "seed", "seeds"))))
@@ -123,6 +125,17 @@ func (r *Runs) warnOfFailures(row int, v *many.Verdict) {
 	r.failures = true
 	r.Shown.Clear()
 	warning := fmt.Errorf("actors failed in the run with seed %d, which can distort its results. %s", v.Seed, strings.Join(lines, " "))
+	fmt.Fprintf(os.Stderr, "warning: %v\n", r.inConfiguration(row, warning))
+}
+
+// warnOfUntested prints the notes of the first run that did not test a requested fault or operation.
+func (r *Runs) warnOfUntested(row int, v *many.Verdict) {
+	if r.untested || len(v.Untested) == 0 {
+		return
+	}
+	r.untested = true
+	r.Shown.Clear()
+	warning := fmt.Errorf("in the run with seed %d: %s", v.Seed, report.OneLine(strings.Join(v.Untested, " ")))
 	fmt.Fprintf(os.Stderr, "warning: %v\n", r.inConfiguration(row, warning))
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/nemesis"
+	"eddy/testbench/cluster/network"
 )
 
 // Hands applies manually scheduled actions to a cluster, injecting and ending
@@ -28,6 +29,19 @@ func (m *Hands) Do(a Action) (reason string) { return a.kind().inject(m, a) }
 // Refuse records the reason why an action had no effect.
 func (m *Hands) Refuse(a Action, reason string) {
 	m.Ineffective = append(m.Ineffective, fmt.Sprintf("The action %q had no effect: %s.", a, reason))
+}
+
+// setFate assigns a fate to the future message that an action selects. The action
+// counts as ineffective until that message is sent.
+func (m *Hands) setFate(a Action, fate network.Fate) {
+	src, dest := a.Nodes[0], a.Others[0]
+	m.Refuse(a, fmt.Sprintf("%s sent no such message to %s", src, dest))
+	sentence := m.Ineffective[len(m.Ineffective)-1]
+	m.Cluster.Network.SetFateFunc(src, dest, int(a.Message), fate, func() {
+		if i := slices.Index(m.Ineffective, sentence); i >= 0 {
+			m.Ineffective = slices.Delete(m.Ineffective, i, i+1)
+		}
+	})
 }
 
 // record adds an action to the history as a nemesis operation, with an

@@ -220,7 +220,7 @@ func (d Action) others() string { return strings.Join(d.Others, " and ") }
 
 func fate(of func(a Action) network.Fate) func(m *Hands, a Action) string {
 	return func(m *Hands, a Action) string {
-		m.Cluster.Network.SetFate(a.Nodes[0], a.Others[0], int(a.Message), of(a))
+		m.setFate(a, of(a))
 		return ""
 	}
 }

@@ -30,12 +30,18 @@ type order struct {
 	src, dest string
 	after     int // number of messages on the link to skip first
 	fate      Fate
+	applied   func()
 }
 
 // SetFate sets the fate of a future message from src to dest. which selects the
 // message: 1 is the next one, 2 the one after it, and so on.
 func (n *Network) SetFate(src, dest string, which int, f Fate) {
-	n.orders = append(n.orders, order{src: src, dest: dest, after: which - 1, fate: f})
+	n.SetFateFunc(src, dest, which, f, func() {})
+}
+
+// SetFateFunc is like [Network.SetFate], and calls applied when that message is sent.
+func (n *Network) SetFateFunc(src, dest string, which int, f Fate, applied func()) {
+	n.orders = append(n.orders, order{src: src, dest: dest, after: which - 1, fate: f, applied: applied})
 }
 
 // addOrdered adds to f the fates that actions have assigned to m, and removes
@@ -49,6 +55,7 @@ func (n *Network) addOrdered(f *Fate, m *Message) {
 			o.after--
 		default:
 			f.add(o.fate)
+			o.applied()
 			continue
 		}
 		left = append(left, o)
