@@ -19,6 +19,9 @@ import (
 	"time"
 )
 
+// polling is no mistake. After each request, every node keeps reading from seq-kv until the end of the run.
+const polling = "polling"
+
 func main() { os.Exit(serve(os.Args[1:], os.Stdin, os.Stdout, os.Stderr)) }
 
 // serve runs the node, and returns its exit status.
@@ -36,6 +39,12 @@ func serve(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 			panic(err)
 		}
 		m.Src, m.Dest = m.Dest, m.Src
+		if args[0] == polling && number > 0 {
+			fmt.Fprintf(stdout, `{"src":%q,"dest":"seq-kv","body":{"type":"read","key":0,"msg_id":%d}}`+"\n", m.Src, number)
+			if m.Dest == "seq-kv" {
+				continue
+			}
+		}
 		m.Body = map[string]any{"type": fmt.Sprint(m.Body["type"], "_ok"), "in_reply_to": m.Body["msg_id"], "echo": m.Body["echo"]}
 		reply := func() { _ = json.NewEncoder(stdout).Encode(m) }
 		if m.Src != "n1" || strconv.Itoa(number) != args[1] {
@@ -58,6 +67,10 @@ func serve(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		case "error":
 			m.Body["type"], m.Body["code"] = "error", 13
 			reply()
+		case "error-exit":
+			m.Body["type"], m.Body["code"] = "error", 13
+			reply()
+			return 3
 		case "unrelated":
 			delete(m.Body, "in_reply_to")
 			reply()

@@ -11,7 +11,9 @@ import (
 
 	"eddy/testbench"
 	"eddy/testbench/cluster/action"
+	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/sim"
+	"eddy/testbench/goroutines"
 	"eddy/workload/builtin"
 )
 
@@ -98,6 +100,59 @@ func TestMistakeHasTheSameVerdictOnEveryEngine(t *testing.T) {
 				})
 			}
 		})
+	}
+}
+
+// Maelstrom has crashed after the stored run, because seq-kv replied to a node that it had removed. That is a race, so
+// -record may need several attempts. The unread messages to and from the store must not count as lost in a partition.
+func TestNodeThatPollsAStoreIsValid(t *testing.T) {
+	for _, name := range []string{"maelstrom", "builtin"} {
+		t.Run(polling+"-"+name, func(t *testing.T) {
+			o := testbench.Defaults(builtin.Workloads())
+			o.Workload, o.NodeCount, o.Rate, o.TimeLimit, o.LatencyMs = "echo", 2, 20, time.Second, 100
+			o.Seed, o.Args, o.Nemesis, o.NemesisInterval = 1, []string{polling, "never"}, []string{"partition"}, 500*time.Millisecond
+			out := engines[name](t)(t, o)
+			if out.ExitStatus() != 0 {
+				t.Fatalf("status %d, error %v, problems %+v", out.ExitStatus(), out.Err, out.Results.Problems)
+			}
+			if untested := out.Results.Untested; len(untested) != 1 || !strings.Contains(untested[0], "--nemesis partition") {
+				t.Errorf("untested is %q, want a note about partitions", untested)
+			}
+			if warnings := strings.Join(out.Meta.Warnings, " "); strings.Contains(warnings, "Maelstrom itself crashed") != (name == "maelstrom") {
+				t.Errorf("the warnings are %q", warnings)
+			}
+		})
+	}
+}
+
+func TestExitAfterAnErrorReplyToInitIsNotReportedAsASecondCause(t *testing.T) {
+	t.Run("error-exit-init", func(t *testing.T) {
+		o := testbench.Defaults(builtin.Workloads())
+		o.Workload, o.NodeCount, o.TimeLimit, o.Args = "echo", 2, time.Second, []string{"error-exit", "0"}
+		text := fmt.Sprint(underMaelstrom(t, o).Err)
+		if !strings.HasPrefix(text, "node n1 replied to init with error 13") || strings.Contains(text, "before replying") {
+			t.Errorf("the error is %q", text)
+		}
+	})
+}
+
+// In some of these seeds, the node's goroutine is paused between its last reply and its panic when the run ends.
+func TestSimulatorNoticesAnExitThatAPauseDelays(t *testing.T) {
+	run, delayed := simulator(t, programs.Build{}), 0
+	for seed := range uint64(60) {
+		o := testbench.Defaults(builtin.Workloads())
+		o.Workload, o.NodeNames, o.Rate, o.Seed, o.Args = "echo", []string{"n1"}, 0.001, seed+1, []string{"panic", "1", "after"}
+		o.Pauses = goroutines.PausesOften
+		out := run(t, o)
+		if sim.Failure(&out) != "a node exited" {
+			t.Errorf("seed %d: failure %q, error %v", o.Seed, sim.Failure(&out), out.Err)
+		}
+		if slices.ContainsFunc(out.Run.Pauses, func(p goroutines.Pause) bool { return p.At+p.For > out.Run.Elapsed }) {
+			delayed++
+		}
+	}
+	if delayed == 0 {
+		t.Error("no run ended during a pause")
 	}
 }
 

@@ -186,6 +186,9 @@ func (g *Guest) Pauses() (how string, listed []goroutines.Pause) {
 // Paused records the start of a goroutine pause.
 func (g *Guest) Paused(place string, visit int, span time.Duration) {
 	g.cluster.pauses = append(g.cluster.pauses, goroutines.Pause{Node: g.id, Incarnation: g.incarnation, Place: place, Visit: visit, For: span, At: g.Simulator.Elapsed()})
+	if bench, can := g.bench.(interface{ GoroutinePaused(time.Duration) }); can {
+		bench.GoroutinePaused(span)
+	}
 }
 
 // Spun counts a loop that had to be interrupted towards the bound on the run's work.

@@ -61,11 +61,18 @@ type nodeExit struct {
 	stderr       []string // the last lines that are not blank
 }
 
+// loggedCrash returns the exception that has aborted a test in Maelstrom's store, or an empty string. afterRun reports
+// whether all operations had completed before it.
+func loggedCrash(store string) (exception string, afterRun bool) {
+	log, _ := textfile.ReadFile(filepath.Join(store, jepsenlog.File), textfile.ReportBytesMax) // A missing log names no crash.
+	before, after, crashed := bytes.Cut(log, []byte("Test crashed!\n"))
+	return string(after), crashed && bytes.Contains(before, []byte("jepsen.core: Run complete"))
+}
+
 // loggedExit returns the exit that has aborted a test in Maelstrom's store, or nil.
 func loggedExit(store string) *nodeExit {
-	log, _ := textfile.ReadFile(filepath.Join(store, jepsenlog.File), textfile.ReportBytesMax) // A missing log names no crash.
-	_, exception, _ := bytes.Cut(log, []byte("Test crashed!\n"))
-	return exitIn(string(exception), store)
+	exception, _ := loggedCrash(store)
+	return exitIn(exception, store)
 }
 
 // exitIn returns the exit that an exception reports, or nil.
@@ -88,28 +95,32 @@ func exitIn(exception, store string) *nodeExit {
 // stderrBytesMax is the number of bytes at the end of a node's log that are searched for the cause of its exit.
 const stderrBytesMax = 256 << 10
 
-// readCrashed reads a test that Maelstrom has run to its end, but has not checked because a node had exited. Eddy's
-// checker takes its place, and the exit makes the run invalid, as on the other engines. isCrash is false for any other
-// test.
+// readCrashed reads a test that Maelstrom has run to its end, but has not checked. That happens if a node has exited,
+// which makes the run invalid as on the other engines. It also happens to correct nodes, if a service replies to one that
+// Maelstrom has just removed. Eddy's checker then takes Maelstrom's place. isCrash is false for any other test.
 func readCrashed(out *testbench.Outcome) (isCrash bool, err error) {
 	store, isExit := currentDir(out.Meta.Dir), func(p checker.Problem) bool { return p.Kind == checker.Exit }
-	if loggedExit(store) == nil && !slices.ContainsFunc(innerProblems(store), isExit) {
+	exception, afterRun := loggedCrash(store)
+	var reason string
+	switch {
+	case exitIn(exception, store) != nil || slices.ContainsFunc(innerProblems(store), isExit):
+		reason = "Maelstrom checks nothing after a node has exited"
+	case afterRun:
+		reason = "Maelstrom itself crashed after the last operation (its log has the exception)"
+	default:
 		return false, nil
 	}
 	h, err := history.ReadFile(filepath.Join(store, "history.edn"))
 	if err != nil { // The node exited during the setup, so the test could not run.
 		return false, nil
 	}
-	judge(out, store, testbench.Run{
-		History:  h,
-		Warnings: []string{"Maelstrom checks nothing after a node has exited, so these results are from Eddy's checker."},
-	})
-	if out.Err != nil {
-		exit := out.Run.Problems[slices.IndexFunc(out.Run.Problems, isExit)]
-		return true, fmt.Errorf("%s %s Also, %w", exit.Node, exit.Text, out.Err)
+	judge(out, store, testbench.Run{History: h, Warnings: []string{reason + ", so these results are from Eddy's checker."}})
+	if out.Err == nil {
+		keep(out, "current", true)
+	} else if i := slices.IndexFunc(out.Run.Problems, isExit); i >= 0 {
+		return true, fmt.Errorf("%s %s Also, %w", out.Run.Problems[i].Node, out.Run.Problems[i].Text, out.Err)
 	}
-	keep(out, "current", true)
-	return true, nil
+	return true, out.Err
 }
 
 // lastServed returns when the last successful operation at a node was invoked, or 0 if there is none. The node was

@@ -13,6 +13,7 @@ import (
 	"eddy/testbench"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/nemesis"
+	"eddy/testbench/cluster/service"
 	"eddy/testbench/stored"
 	"eddy/workload"
 	"eddy/workload/checker"
@@ -104,13 +105,17 @@ func replay(o *testbench.Options, store string, run *testbench.Run, exit *nodeEx
 		r.Complete = func(request []byte, reply workload.Reply) workload.Completion { return complete(w, request, reply) }
 	}
 	var j journal
+	mayBeCut := false // a message between two nodes was not received; partitions affect no others
 	err := j.eachSent(store, h, func(e *journalEvent) {
 		if len(h) > 0 { // Without a history, the journal's times cannot be related to those of the log.
 			advance(e.at)
 		}
 		r.Sent(&e.message)
+		if _, unread := j.unread[e.message.ID]; unread {
+			mayBeCut = mayBeCut || betweenNodes(e.message.Src, e.message.Dest)
+		}
 	})
-	harmless := len(partitionsOf(h)) == 0 || err == nil && len(j.requests) > 0 && len(j.unread) == 0
+	harmless := len(partitionsOf(h)) == 0 || err == nil && len(j.requests) > 0 && !mayBeCut
 	if harmless && !run.Interrupted && slices.Contains(o.Nemesis, nemesis.FaultPartition) {
 		run.Ineffective = []string{"The run does not test --nemesis partition, which affected no message."}
 		run.Warnings = append(run.Warnings, run.Ineffective...)
@@ -121,6 +126,11 @@ func replay(o *testbench.Options, store string, run *testbench.Run, exit *nodeEx
 		r.Exited(exit.node, exit.status, exit.stderr)
 	}
 	return r, err
+}
+
+// betweenNodes reports whether two addresses, neither of which is a client, are different nodes.
+func betweenNodes(src, dest string) bool {
+	return src != dest && !slices.Contains(service.Names(), src) && !slices.Contains(service.Names(), dest)
 }
 
 // eachSent surveys the journal, and calls each for every message that was sent, with its time in the history.

@@ -41,17 +41,23 @@ func (n *host) checkErr() {
 	n.Exited("exit status 1", []string{crash.NodeFailure(err.Error(), place)})
 }
 
-// overtime is the time after the end of a run in which a failure may not yet have reached a node's root supervisor,
-// because handlers take time or are stalled. Only a run in which an actor has failed has any.
+// overtime is the time after the end of a run in which a node may still exit because of its last request. A failure may
+// not yet have reached the root supervisor, because handlers take time or are stalled. In a program of --bin, the
+// goroutine that is about to fail may be paused. Other runs have no overtime.
 type overtime struct {
-	due    bool
-	steps  int
-	before *testbench.Run // the result at the end of the run; nil if there was no overtime
+	due         bool          // an actor has failed
+	pausedUntil time.Duration // the end of the last pause of a goroutine
+	steps       int
+	before      *testbench.Run // the result at the end of the run; nil if there was no overtime
 }
 
 const (
 	exitDelayMax     = 5 * time.Second // the default of [actor.StopWithin]
 	overtimeStepsMax = 100_000
+
+	// laterPausesMax is the time after the end of a run in which new pauses extend the overtime. A busy program may
+	// always have a paused goroutine.
+	laterPausesMax = 100 * time.Millisecond
 )
 
 // planOvertime notes an event after which a node may exit with a delay. After a mere panic, that requires slow actors:
@@ -63,10 +69,19 @@ func (s *Session) planOvertime(r *actor.Record) {
 	}
 }
 
+// GoroutinePaused notes that the simulator has paused one of the node's goroutines for the given time.
+func (n *host) GoroutinePaused(span time.Duration) {
+	if o, now := &n.run.overtime, n.run.Now(); o.before == nil || now <= o.before.Elapsed+laterPausesMax {
+		o.pausedUntil = max(o.pausedUntil, now+span)
+	}
+}
+
 // stepOvertime takes a step after the end of the run if a node may be about to exit, and reports whether it did.
 func (s *Session) stepOvertime() bool {
 	o := &s.overtime
-	if !o.due || o.steps == overtimeStepsMax || s.broken != nil {
+	at, _ := s.simulator.Next()
+	paused := o.pausedUntil > 0 && at <= o.pausedUntil
+	if !o.due && !paused || o.steps == overtimeStepsMax || s.broken != nil {
 		return false
 	}
 	s.pollExits()
@@ -77,8 +92,8 @@ func (s *Session) stepOvertime() bool {
 	if o.steps++; o.before == nil {
 		o.before = new(s.conductor.Run())
 	}
-	at, _ := s.simulator.Next()
-	return !o.before.Interrupted && at <= o.before.Elapsed+exitDelayMax && s.simulator.Step()
+	completed := !o.before.Interrupted && o.before.Err == nil && o.before.Storm.Text == ""
+	return completed && at <= o.before.Elapsed+exitDelayMax && s.simulator.Step()
 }
 
 func (s *Session) pollExits() {
