@@ -32,7 +32,7 @@ func (t *task) declare(p *program.Program, cmd *cobra.Command, o *testbench.Opti
 	t.program, *o = p, testbench.Defaults(p.Workloads)
 	cmdline.Declare(flags, o)
 	flags.StringVarP(&t.workload, "workload", "w", "", "`workload` to run, as an alternative to the first argument")
-	flags.StringVar(&t.challenge, "challenge", "", "use the flags and targets of a `challenge` (lin-kv and list-append are Eddy's, the rest are Gossip Glomers): "+strings.Join(t.program.ChallengeNumbers(), ", "))
+	flags.StringVar(&t.challenge, "challenge", "", "use the flags and targets of a `challenge` (those with a number are Gossip Glomers): "+strings.Join(t.program.ChallengeNumbers(), ", "))
 	_ = cmd.RegisterFlagCompletionFunc("challenge", func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 		return t.program.ChallengeNumbers(), cobra.ShellCompDirectiveNoFileComp
 	})

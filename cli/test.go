@@ -55,6 +55,8 @@ func (c *testCommand) cobra() *cobra.Command {
 	c.trace = cmdline.DeclareTrace(flags)
 	c.instruments.declare(flags)
 	hide(flags, onlySimulated...)
+	hide(flags, "stalls")
+	flags.Lookup("nemesis").Usage += "; eddy help faults says which of them need the simulator"
 	return cmd
 }
 
