@@ -200,8 +200,8 @@ func (r *Review) SetupTimedOut() {
 	}
 }
 
-// Exited records that a node has exited at an unknown time after the current one, unless its reply has already ended the
-// setup.
+// Exited records that a node has exited at an unknown time after the current one, unless its reply has already ended
+// the setup.
 func (r *Review) Exited(id, status string, lastStderr []string) {
 	if c := r.Cluster; c.ByID[id] != nil && !c.Ending.blames(c.ByID[id]) {
 		c.Inspector.Exited(c.ByID[id], status, lastStderr)

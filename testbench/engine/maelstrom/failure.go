@@ -96,8 +96,8 @@ func exitIn(exception, store string) *nodeExit {
 const stderrBytesMax = 256 << 10
 
 // readCrashed reads a test that Maelstrom has run to its end, but has not checked. That happens if a node has exited,
-// which makes the run invalid as on the other engines. It also happens to correct nodes, if a service replies to one that
-// Maelstrom has just removed. Eddy's checker then takes Maelstrom's place. isCrash is false for any other test.
+// which makes the run invalid as on the other engines. It also happens to correct nodes, if a service replies to one
+// that Maelstrom has just removed. Eddy's checker then takes Maelstrom's place. isCrash is false for any other test.
 func readCrashed(out *testbench.Outcome) (isCrash bool, err error) {
 	store, isExit := currentDir(out.Meta.Dir), func(p checker.Problem) bool { return p.Kind == checker.Exit }
 	exception, afterRun := loggedCrash(store)
