@@ -17,6 +17,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/program"
 	"eddy/cli/progress"
+	"eddy/internal/faults"
 	"eddy/internal/setting"
 	"eddy/testbench"
 	"eddy/testbench/stored"
@@ -206,6 +207,7 @@ func (c *checkCommand) checkHistory(workload, path string, options checker.Optio
 		return checker.Results{}, meta, err
 	}
 	meta.Warnings = append(assumed, missingFromHistory(path)...)
+	meta.Faults = h.Faults().Lines(faults.LinesInReport)
 	options.Availability = goal
 	results, err := c.program.Workloads.Check(workload, h, options)
 	return results, meta, err

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"eddy/internal/faults"
 	"eddy/internal/setting"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/action"
@@ -29,7 +30,7 @@ type maintenance struct {
 }
 
 // maintenanceCause is the value with which the history's operations for maintenance are invoked.
-const maintenanceCause = "maintenance"
+const maintenanceCause = faults.Maintenance
 
 // maintenanceNodesMin is the size of the smallest cluster in which a majority survives the loss of a node.
 const maintenanceNodesMin = 3

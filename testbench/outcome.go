@@ -10,6 +10,7 @@ import (
 
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/actorkit/stalls"
+	"eddy/internal/faults"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/goroutines"
@@ -70,7 +71,10 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 	notTested := untested(&options, &run)
 	meta.Warnings = append(meta.Warnings, notTested...)
 	meta.MessageFaults = messageFaults(run.Net.Harm)
-	if n := partitionsOf(run.History); n > 0 && run.Net.All.Sends > 0 && run.Net.Harm.LostInPartition == 0 {
+	injected := run.History.Faults()
+	meta.Faults = injected.Lines(faults.LinesInReport)
+	isPartition := func(f *faults.Fault) bool { return f.Kind == faults.Partition }
+	if n := len(injected.Where(isPartition)); n > 0 && run.Net.All.Sends > 0 && run.Net.Harm.LostInPartition == 0 {
 		meta.MessageFaults = append(meta.MessageFaults, "no message lost in "+report.Plural(n, "partition", "partitions")+", so the run does not test partitions")
 		meta.Warnings = without(meta.Warnings, []string{idleFault(nemesis.FaultPartition, "message")}) // Once is enough.
 	}
@@ -194,20 +198,6 @@ func describeStalls(o *Options, made Stalls) string {
 		return strings.Join(parts, ", and ")
 	}
 	return strings.Join(parts, ", and ") + "; to measure latencies, add --stalls off"
-}
-
-// partitionsOf returns the number of partitions in h. It counts the completions of the operations that start them.
-func partitionsOf(h history.History) int {
-	n := 0
-	for _, op := range h {
-		if op.Process != history.Nemesis {
-			continue
-		}
-		if fault, _, begins := nemesis.Begins(op.F); begins && fault == nemesis.FaultPartition && len(op.Value) > 0 && op.Value[0] == '[' {
-			n++
-		}
-	}
-	return n
 }
 
 // silentFinally returns a warning if some, but not all, of the final reads succeeded.

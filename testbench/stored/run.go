@@ -11,8 +11,10 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/faults"
 	"eddy/internal/text/textfile"
 	"eddy/testbench/internal/mishap"
+	"eddy/trace"
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/history"
@@ -122,6 +124,9 @@ func (s *Store) Report(to io.Writer, dir string) error {
 	}
 	meta := report.Meta{Workload: run.Workload, Engine: run.Engine, Flags: run.Flags, Cause: results.Cause, Interrupted: results.Interrupted}
 	meta.Actors = Mishaps(dir)
+	// The results do not depend on the history, so they are shown even if it is missing or damaged.
+	ops, _ := (&trace.Run{History: filepath.Join(dir, HistoryFile)}).Faults()
+	meta.Faults = ops.Faults().Lines(faults.LinesInReport)
 	if made, known, err := ReadManifest(dir); err == nil && known {
 		meta.NodeOf = made.Layout().NodeOf()
 	}

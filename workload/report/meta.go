@@ -22,6 +22,7 @@ type Meta struct {
 	ChangedFlags  []string
 	Warnings      []string // warnings for the user, one sentence each
 	Errors        []string // summaries of the error replies to clients, one for each code
+	Faults        []string // the faults with their times and nodes, one line each
 	MessageFaults []string // summaries of network faults, such as "12 lost in partitions"
 	Stalls        string   // describes the stalls of actors and the bursts of requests; empty if there were none
 

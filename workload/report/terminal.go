@@ -38,6 +38,7 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 		label := padded("error replies", labelWidth)
 		p.Paragraph(p.Faint(label)+" ", label+" ", answered, "  ")
 	}
+	p.lines("faults", meta.Faults)
 	if len(meta.MessageFaults) > 0 {
 		label := padded("message faults", labelWidth)
 		p.Paragraph(p.Faint(label)+" ", label+" ", strings.Join(meta.MessageFaults, ", "), "  ")
@@ -163,6 +164,14 @@ const labelWidth = 17
 // width.
 func (p *Page) Row(label, text string) {
 	p.Line("  " + p.Faint(padded(label, labelWidth)) + " " + text)
+}
+
+// lines writes a row with several lines. They do not wrap, so that a search finds each one whole.
+func (p *Page) lines(label string, lines []string) {
+	for _, line := range lines {
+		p.Row(label, line)
+		label = ""
+	}
 }
 
 func padded(text string, width int) string {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"eddy/internal/faults"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/cluster/network"
@@ -32,8 +33,8 @@ func (m *Hands) Refuse(a Action, reason string) {
 }
 
 // setFate assigns a fate to the future message that an action selects. The action
-// counts as ineffective until that message is sent.
-func (m *Hands) setFate(a Action, fate network.Fate) {
+// counts as ineffective until that message is sent, and is then recorded with its effect.
+func (m *Hands) setFate(a Action, fate network.Fate, effect string) {
 	src, dest := a.Nodes[0], a.Others[0]
 	m.Refuse(a, fmt.Sprintf("%s sent no such message to %s", src, dest))
 	sentence := m.Ineffective[len(m.Ineffective)-1]
@@ -41,6 +42,7 @@ func (m *Hands) setFate(a Action, fate network.Fate) {
 		if i := slices.Index(m.Ineffective, sentence); i >= 0 {
 			m.Ineffective = slices.Delete(m.Ineffective, i, i+1)
 		}
+		m.record(a.Do, map[string]string{src: "sends a message to " + dest + " that " + effect})
 	})
 }
 
@@ -54,7 +56,7 @@ func (m *Hands) record(f string, value any) {
 	if err != nil {
 		panic("actions: " + err.Error()) // cannot happen: values are names and raw JSON
 	}
-	m.Record(f, fmt.Appendf(nil, "%q", cmp.Or(m.Cause, "by hand")))
+	m.Record(f, fmt.Appendf(nil, "%q", cmp.Or(m.Cause, faults.ByHand)))
 	m.Record(f, text)
 	fault, _, begins := nemesis.Begins(f)
 	if !begins {
@@ -64,6 +66,15 @@ func (m *Hands) record(f string, value any) {
 	if begins {
 		m.Open = append(m.Open, fault)
 	}
+}
+
+// recordEnd records the operation f, which has ended a fault on some nodes. It marks the operation as partial if any
+// node is still affected.
+func (m *Hands) recordEnd(f string, states map[string]json.RawMessage, affected func(*cluster.Node) bool) {
+	if m.Cluster.Any(affected) {
+		f = faults.Partly + f
+	}
+	m.record(f, states)
 }
 
 // skew sets the clock offset of the action's nodes.
@@ -116,6 +127,8 @@ func (m *Hands) changeLinks(a Action) (reason string) {
 	}
 	if m.Cluster.Network.Cuts() == 0 {
 		m.record("stop-partition", "network-healed")
+	} else {
+		m.record(faults.Partly+"stop-partition", []any{"isolated", isolated})
 	}
 	return ""
 }
@@ -130,9 +143,7 @@ func (m *Hands) repairDisks(nodes []string) (reason string) {
 	if len(states) == 0 {
 		return "none of its nodes had a disk fault"
 	}
-	if !m.Cluster.Any(func(n *cluster.Node) bool { return n.Harmed }) {
-		m.record("stop-disk", map[string]string{})
-	}
+	m.recordEnd("stop-disk", states, func(n *cluster.Node) bool { return n.Harmed })
 	m.restart(killed)
 	return ""
 }
@@ -148,9 +159,8 @@ func (m *Hands) restart(nodes []string) (reason string) {
 		if n.State == cluster.NodeKilled && !n.Retired {
 			reason = ""
 			m.Cluster.Setup.Restart(n, func(state json.RawMessage) {
-				if !m.Cluster.Any(func(n *cluster.Node) bool { return n.State != cluster.NodeUp && !n.Retired }) {
-					m.record("start", map[string]json.RawMessage{id: state})
-				}
+				isDown := func(n *cluster.Node) bool { return n.State != cluster.NodeUp && !n.Retired }
+				m.recordEnd("start", map[string]json.RawMessage{id: state}, isDown)
 			})
 		}
 	}
@@ -162,8 +172,6 @@ func (m *Hands) resume(nodes []string) (reason string) {
 	if len(states) == 0 {
 		return "none of its nodes was paused"
 	}
-	if !m.Cluster.Any(func(n *cluster.Node) bool { return n.Paused }) {
-		m.record("resume", states)
-	}
+	m.recordEnd("resume", states, func(n *cluster.Node) bool { return n.Paused })
 	return ""
 }

@@ -140,10 +140,12 @@ var actionKinds = lazy.Of(func() []actionKind {
 			words:  func(a Action, began, _ string) string { return of(a) + " at " + began + " duplicated" },
 		}, {
 			do: DoDrop, args: []argument{messageArg}, weight: WeighsLittle,
-			inject: func(m *Hands, a Action) string { return inFlight(m.Cluster.Network.Drop(a.Message)) },
+			inject: func(m *Hands, a Action) string { return m.inFlight(a, "lost", m.Cluster.Network.Drop(a.Message)) },
 		}, {
 			do: DoDelay, args: []argument{messageArg, timeArg(0)}, delaysReplies: true, weight: WeighsLittle,
-			inject: func(m *Hands, a Action) string { return inFlight(m.Cluster.Network.Delay(a.Message, a.For)) },
+			inject: func(m *Hands, a Action) string {
+				return m.inFlight(a, "delayed by "+a.For.String(), m.Cluster.Network.Delay(a.Message, a.For))
+			},
 		},
 		{do: DoAsk, args: []argument{nodeArg, operationArg, valueArg}, weight: WeighsLittle},
 		{do: DoRate, args: []argument{numberArg("OPERATIONS-A-SECOND", func(x float64) bool { return x > 0 })}, weight: WeighsLittle},
@@ -153,6 +155,7 @@ var actionKinds = lazy.Of(func() []actionKind {
 				l := m.Cluster.Network.Latency()
 				l.MeanMs = int64(a.Number)
 				m.Cluster.Network.SetLatency(l)
+				m.record("set-latency", fmt.Sprintf("%d ms", l.MeanMs))
 				return ""
 			},
 		},
@@ -220,13 +223,16 @@ func (d Action) others() string { return strings.Join(d.Others, " and ") }
 
 func fate(of func(a Action) network.Fate) func(m *Hands, a Action) string {
 	return func(m *Hands, a Action) string {
-		m.setFate(a, of(a))
+		effect := map[string]string{DoLose: "is lost", DoLate: "is delayed by " + a.For.String(), DoTwice: "arrives twice"}
+		m.setFate(a, of(a), effect[a.Do])
 		return ""
 	}
 }
 
-func inFlight(is bool) (reason string) {
-	if is {
+// inFlight records the effect of an action on a message, if that message was in flight.
+func (m *Hands) inFlight(a Action, effect string, was bool) (reason string) {
+	if was {
+		m.record(a.Do, fmt.Sprintf("message %d %s", a.Message, effect))
 		return ""
 	}
 	return "the message was not in flight"

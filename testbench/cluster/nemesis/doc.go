@@ -12,6 +12,6 @@
 // # Adding a fault
 //
 // Add a file with the options and a [Fault], and list both in options.go. A message fault changes network.Faults, and a
-// node fault calls a method on the engine's nodes. Give the fault a colour in theme.css and theme.ts in
-// testbench/show/picture/page/src.
+// node fault calls a method on the engine's nodes. Package internal/faults reads it from the history, and puts it
+// into words. Give the fault a colour in theme.css and theme.ts in testbench/show/picture/page/src.
 package nemesis

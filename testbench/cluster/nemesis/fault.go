@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/faults"
 	"eddy/internal/lazy"
 	"eddy/internal/setting"
 	"eddy/testbench/cluster/network"
@@ -106,25 +107,10 @@ var known = lazy.Of(func() []Fault {
 // Begins returns the fault that the operation f begins, and the operation that
 // ends that fault. For an unknown fault x, the operations are assumed to be
 // named start-x and stop-x.
-func Begins(f string) (fault, end string, ok bool) {
-	for _, k := range known() {
-		if k.Begins == f {
-			return k.Name, k.Ends, true
-		}
-	}
-	fault, ok = strings.CutPrefix(f, "start-")
-	return fault, "stop-" + fault, ok
-}
+func Begins(f string) (fault, end string, ok bool) { return faults.Begins(f) }
 
 // Ends returns the fault that an operation ends.
-func Ends(f string) (fault string, ok bool) {
-	for _, k := range known() {
-		if k.Ends == f {
-			return k.Name, true
-		}
-	}
-	return strings.CutPrefix(f, "stop-")
-}
+func Ends(f string) (fault string, ok bool) { return faults.Ends(f) }
 
 // Label returns the text that diagrams show for an active fault, and the
 // affected nodes. nodes is empty if the fault affects the whole cluster.

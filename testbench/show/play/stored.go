@@ -6,17 +6,16 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"time"
 
+	"eddy/internal/faults"
 	"eddy/internal/text/logline"
 	"eddy/internal/text/suggest"
 	"eddy/testbench"
 	"eddy/testbench/cluster"
-	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/stored"
@@ -95,74 +94,29 @@ func (s *Stored) Start() Start {
 	return Start{Scene: Scene{Version: Version, Workload: s.run.simulation.Options.Workload, Run: s.name}}
 }
 
-// addFaults records what the nemesis did to nodes and links. Each nemesis
-// operation appears in the history twice: once when it was invoked and once
-// when it completed.
+// addFaults records what the nemesis did to nodes and links.
 func (c *recorder) addFaults(h history.History) {
-	asked := true
-	for _, op := range h {
-		if op.Process != history.Nemesis {
-			continue
+	states := map[string]string{faults.Kill: cluster.NodeDown, faults.Retire: cluster.NodeDown, faults.Pause: cluster.NodePaused}
+	cuts := make(map[[2]int]int) // for each link, the number of partitions that cut it
+	for _, e := range h.Faults().Events() {
+		state, change := states[e.Fault.Kind], 1
+		if e.Ends {
+			state, change = cluster.NodeRunning, -1
 		}
-		if asked = !asked; !asked {
-			continue
-		}
-		begun, _, begins := nemesis.Begins(op.F)
-		ended, ends := nemesis.Ends(op.F)
-		switch {
-		case begins && begun == nemesis.FaultKill, op.F == nemesis.FaultRetire:
-			c.setStates(op, cluster.NodeDown)
-		case begins && begun == nemesis.FaultPause:
-			c.setStates(op, cluster.NodePaused)
-		case ends && (ended == nemesis.FaultKill || ended == nemesis.FaultPause):
-			c.setStates(op, cluster.NodeRunning)
-		case begins && begun == nemesis.FaultPartition:
-			c.cutLinks(op)
-		case ends && ended == nemesis.FaultPartition:
-			c.healLinks(op.Time)
-		}
-	}
-}
-
-// setStates records the new state of the nodes that a nemesis operation
-// affected. The operation's value has a field for each of them.
-func (c *recorder) setStates(op history.Op, state string) {
-	var results map[string]json.RawMessage
-	if json.Unmarshal(op.Value, &results) != nil {
-		return
-	}
-	for _, id := range slices.Sorted(maps.Keys(results)) {
-		if i := slices.Index(c.film.Nodes, id); i >= 0 {
-			c.film.States = append(c.film.States, State{At: int64(op.Time), Node: i, State: state})
-		}
-	}
-}
-
-// cutLinks records a partition. The operation's value maps each receiver to the
-// senders whose messages it drops.
-func (c *recorder) cutLinks(op history.Op) {
-	var value [2]json.RawMessage
-	var from map[string][]string
-	if json.Unmarshal(op.Value, &value) != nil || json.Unmarshal(value[1], &from) != nil {
-		return
-	}
-	for _, to := range slices.Sorted(maps.Keys(from)) {
-		for _, src := range from[to] {
-			link := [2]int{slices.Index(c.film.Nodes, src), slices.Index(c.film.Nodes, to)}
-			if link[0] >= 0 && link[1] >= 0 && !c.cut[link] && len(c.film.Cuts) < cutsMax {
-				c.cut[link] = true
-				c.film.Cuts = append(c.film.Cuts, [4]int64{int64(op.Time), int64(link[0]), int64(link[1]), 1})
+		for from, node := range c.film.Nodes {
+			if states[e.Fault.Kind] != "" && e.Fault.Touches(node) {
+				c.film.States = append(c.film.States, State{At: int64(e.At), Node: from, State: state})
+			}
+			for to := 0; e.Fault.Kind == faults.Partition && to < len(c.film.Nodes); to++ {
+				link := [2]int{from, to}
+				if !e.Fault.Cuts(node, c.film.Nodes[to]) || cuts[link] == 0 && (e.Ends || len(c.film.Cuts) >= cutsMax) {
+					continue
+				}
+				cuts[link] += change
+				c.film.Cuts = append(c.film.Cuts, [4]int64{int64(e.At), int64(from), int64(to), int64(min(cuts[link], 1))})
 			}
 		}
 	}
-}
-
-func (c *recorder) healLinks(at time.Duration) {
-	all := slices.SortedFunc(maps.Keys(c.cut), func(a, b [2]int) int { return slices.Compare(a[:], b[:]) })
-	for _, link := range all {
-		c.film.Cuts = append(c.film.Cuts, [4]int64{int64(at), int64(link[0]), int64(link[1]), 0})
-	}
-	clear(c.cut)
 }
 
 var errOnlyShown = errors.New("this run cannot be reproduced, changed or searched, because it used real processes or a different version of the simulator: create a run with eddy sim")

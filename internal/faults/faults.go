@@ -1,0 +1,214 @@
+// Package faults reads the faults of a run from the nemesis's entries in its history. It is the one place that knows
+// the format of those entries, which is the same on every engine and in Maelstrom's own histories. Reports, listings,
+// exports and charts all show the [List] that [Read] returns.
+//
+// A fault begins and ends when the operation that changes it completes. A killed node is therefore down until it has
+// replied to init again.
+//
+// The package imports no other part of Eddy. [eddy/workload/history.History.Faults] connects it to histories.
+package faults
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Forever is the end of a fault that never ended.
+const Forever = time.Duration(math.MaxInt64)
+
+// These are the kinds of fault that need special treatment. The others have the name that --nemesis gives them.
+const (
+	Partition  = "partition"
+	Kill       = "kill"
+	Pause      = "pause"
+	Retire     = "retire"
+	skew       = "skew"
+	disk       = "disk"
+	membership = "membership"
+)
+
+// Fault is one fault, from its beginning to its end. Nodes that return at different times have separate faults.
+type Fault struct {
+	Kind        string
+	From, Until time.Duration // Until is [Forever] if the fault never ended, and equals From if it has no duration
+	// Nodes lists the affected nodes in natural order, and for a partition those that are cut off. It is empty if the
+	// fault is idle or affects all messages.
+	Nodes []string
+	Idle  bool   // the fault affected nothing, such as a partition that cuts no link
+	Text  string // describes the fault in one line; it may contain any text from the history
+	End   string // describes the end, such as "healed"; empty if there is no event for it
+
+	states map[string]string // for a fault of nodes, what it did to each
+	links  *links            // for a partition
+}
+
+// Cuts reports whether the fault is a partition that drops the messages from src to dest.
+func (f *Fault) Cuts(src, dest string) bool { return f.links != nil && f.links.cuts(src, dest) }
+
+// Hinders reports whether the fault can delay or lose a message from src to dest, or its handling.
+func (f *Fault) Hinders(src, dest string) bool {
+	if f.links != nil {
+		return f.Cuts(src, dest)
+	}
+	return f.Until > f.From && f.Kind != skew && f.Kind != "duplicate" && (f.Touches(src) || f.Touches(dest))
+}
+
+// Touches reports whether the fault affects a node or any of its links.
+func (f *Fault) Touches(node string) bool {
+	if f.links != nil {
+		return f.links.touches(node)
+	}
+	return !f.Idle && (len(f.Nodes) == 0 || slices.Contains(f.Nodes, node))
+}
+
+// String describes the fault with its times, as in "2.345 s n0 killed; 4.567 s restarted".
+func (f *Fault) String() string {
+	text := seconds(f.From) + " " + f.Text
+	if f.End != "" {
+		text += "; " + seconds(f.Until) + " " + f.End
+	}
+	return text
+}
+
+func seconds(d time.Duration) string { return fmt.Sprintf("%.3f s", d.Seconds()) }
+
+// MarshalJSON encodes the fault. The key until_ns is missing if it never ended.
+func (f Fault) MarshalJSON() ([]byte, error) {
+	var until *time.Duration
+	if f.Until != Forever {
+		until = &f.Until
+	}
+	return json.Marshal(struct {
+		Kind  string         `json:"kind"`
+		From  time.Duration  `json:"from_ns"`
+		Until *time.Duration `json:"until_ns,omitempty"`
+		Nodes []string       `json:"nodes,omitempty"`
+		Idle  bool           `json:"idle,omitempty"`
+		Text  string         `json:"text"`
+	}{f.Kind, f.From, until, f.Nodes, f.Idle, f.Text})
+}
+
+// List holds faults in the order in which they began.
+type List []Fault
+
+// Where returns the faults for which keep is true.
+func (l List) Where(keep func(f *Fault) bool) (some List) {
+	for i := range l {
+		if keep(&l[i]) {
+			some = append(some, l[i])
+		}
+	}
+	return some
+}
+
+// During returns the faults that overlap an interval, including its ends.
+func (l List) During(from, until time.Duration) List {
+	return l.Where(func(f *Fault) bool { return f.From <= until && from <= f.Until })
+}
+
+// LinesInReport is the number of lines that a report or a summary gives to faults.
+const LinesInReport = 8
+
+// Lines describes the faults in at most limit lines. If there are more faults, the last line counts the rest by kind.
+func (l List) Lines(limit int) (lines []string) {
+	if len(l) <= limit {
+		limit = len(l) + 1
+	}
+	rest := make(map[string]int)
+	for i := range l {
+		if i < limit-1 {
+			lines = append(lines, l[i].String())
+		} else {
+			rest[l[i].Kind]++
+		}
+	}
+	if len(rest) == 0 {
+		return lines
+	}
+	var kinds []string
+	for _, kind := range slices.Sorted(maps.Keys(rest)) {
+		kinds = append(kinds, fmt.Sprintf("%s %d", kind, rest[kind]))
+	}
+	return append(lines, fmt.Sprintf("and %d more (%s): eddy trace --type fault lists all", len(l)-len(lines), clip(strings.Join(kinds, ", "))))
+}
+
+// Event is the beginning or the end of a fault.
+type Event struct {
+	At    time.Duration
+	Ends  bool
+	Text  string // such as "n0 killed", "n0 restarted" or "healed"
+	Fault *Fault
+}
+
+// Events returns the beginnings and ends of the faults in order.
+func (l List) Events() (events []Event) {
+	for i := range l {
+		f := &l[i]
+		events = append(events, Event{At: f.From, Text: f.Text, Fault: f})
+		switch end := (Event{At: f.Until, Ends: true, Fault: f}); {
+		case f.End == "":
+			continue
+		case f.states != nil:
+			end.Text = Names(f.Nodes) + " " + f.End
+			events = append(events, end)
+		case f.links != nil:
+			end.Text = f.End + ": the partition from " + seconds(f.From) + " has ended"
+			events = append(events, end)
+		default:
+			end.Text = f.Kind + " " + f.End
+			events = append(events, end)
+		}
+	}
+	slices.SortStableFunc(events, func(a, b Event) int { return cmp.Compare(a.At, b.At) })
+	return events
+}
+
+// These constants keep a description on one line.
+const (
+	namesMax     = 12 // names and ranges of names
+	textBytesMax = 80
+)
+
+// Names lists nodes that are in natural order, as in "n0, n3..n7". It only counts those that do not fit on a line.
+func Names(nodes []string) string {
+	var parts []string
+	for i := 0; i < len(nodes); i++ {
+		if len(parts) == namesMax {
+			return fmt.Sprintf("%s and %d more", strings.Join(parts, ", "), len(nodes)-i)
+		}
+		last := i
+		for last+1 < len(nodes) && follows(nodes[last], nodes[last+1]) {
+			last++
+		}
+		if parts = append(parts, clip(nodes[i])); last >= i+2 {
+			parts[len(parts)-1] += ".." + nodes[last]
+			i = last
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+// follows reports whether b is the name of the node after a, such as n8 after n7.
+func follows(a, b string) bool {
+	number, err := strconv.Atoi(strings.TrimPrefix(a, "n"))
+	return err == nil && b == "n"+strconv.Itoa(number+1)
+}
+
+// sortedNames returns the keys of a map in natural order, in which n2 precedes n10.
+func sortedNames[V any](nodes map[string]V) []string {
+	return slices.SortedFunc(maps.Keys(nodes), func(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) })
+}
+
+func clip(text string) string {
+	if len(text) <= textBytesMax {
+		return text
+	}
+	return strings.ToValidUTF8(text[:textBytesMax], "") + "…"
+}
