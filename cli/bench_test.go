@@ -10,6 +10,8 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/configurations"
+	"eddy/cli/internal/bench"
+	"eddy/cli/internal/command"
 	"eddy/testbench"
 	"eddy/testbench/many/sweep"
 )
@@ -18,7 +20,7 @@ import (
 func swept(t *testing.T, args ...string) (sweep.Sweep, string) {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "sweep.csv")
-	cmd := (&benchCommand{program: eddy}).cobra()
+	cmd := bench.New(eddy).Cobra()
 	cmd.SilenceErrors, cmd.SilenceUsage = true, true
 	cmd.SetArgs(append([]string{"--quiet", "--csv", path}, args...))
 	if err := cmd.Execute(); err != nil {
@@ -82,7 +84,7 @@ func TestComparisonsOfTheManualHaveValidConfigurations(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if _, err := compared(strings.Split(strings.TrimSpace(string(words)), "\n")...); err != nil {
+			if err := compared(strings.Split(strings.TrimSpace(string(words)), "\n")...); err != nil {
 				t.Errorf("eddy bench %s: %v", line, err)
 			}
 			tried++
@@ -94,37 +96,30 @@ func TestComparisonsOfTheManualHaveValidConfigurations(t *testing.T) {
 }
 
 // compared sets up a comparison from the given arguments, without running it.
-func compared(args ...string) (*benchCommand, error) {
-	c := &benchCommand{program: eddy}
-	cmd := c.cobra()
+func compared(args ...string) error {
+	c := bench.New(eddy)
+	cmd := c.Cobra()
 	if err := cmd.ParseFlags(args); err != nil {
-		return c, err
+		return err
 	}
-	own, given := splitAtDash(cmd, cmd.Flags().Args())
-	err := c.settle(cmd.Flags(), own, given)
-	if err == nil {
-		err = c.place(cmd.Flags(), given)
-	}
-	if err == nil {
-		err = c.grid()
-	}
-	return c, err
+	own, given := command.SplitAtDash(cmd, cmd.Flags().Args())
+	return c.Prepare(cmd.Flags(), own, given)
 }
 
 func TestAValueThatDoesNotFitTheStrategyOfAChallengeNamesTheRemedy(t *testing.T) {
 	for arg, remedy := range map[string]bool{"topology=star,tree:4": true, "topology=star,tre:4": false} {
-		if _, err := compared("--challenge", "3d", "--vary", arg); err == nil || strings.Contains(err.Error(), "--vary strategy=") != remedy {
+		if err := compared("--challenge", "3d", "--vary", arg); err == nil || strings.Contains(err.Error(), "--vary strategy=") != remedy {
 			t.Errorf("--vary %s: %v", arg, err)
 		}
 	}
 }
 
 func TestAResumedComparisonWritesTheSameFiles(t *testing.T) {
-	cmd := (&benchCommand{program: eddy}).cobra()
+	cmd := bench.New(eddy).Cobra()
 	if err := cmd.ParseFlags(strings.Fields("--csv a.csv --svg plot.svg --quiet --seeds 9 --vary topology=star,line")); err != nil {
 		t.Fatal(err)
 	}
-	got := strings.Join(sameFiles(cmd.Flags(), strings.Fields("broadcast --seed=1 --seeds=9 --vary topology=star,line -- --interval 70ms")), " ")
+	got := strings.Join(bench.SameFiles(cmd.Flags(), strings.Fields("broadcast --seed=1 --seeds=9 --vary topology=star,line -- --interval 70ms")), " ")
 	if want := "bench broadcast --seed=1 --seeds=9 --vary topology=star,line --csv=a.csv --quiet=true --svg=plot.svg -- --interval 70ms"; got != want {
 		t.Errorf("it is resumed by %s, want %s", got, want)
 	}
@@ -154,7 +149,7 @@ func TestConfigurationsAreComparedAsWholes(t *testing.T) {
 }
 
 func TestFlagsToVaryAreFoundByName(t *testing.T) {
-	of := benchCommand{program: eddy, options: testbench.Options{Workload: "broadcast"}}
+	options := testbench.Options{Workload: "broadcast"}
 	for _, c := range []struct {
 		flag, value  string
 		ofTest       bool
@@ -169,7 +164,7 @@ func TestFlagsToVaryAreFoundByName(t *testing.T) {
 		{flag: "seed", wantMistaken: "--vary seed: neither a strategy flag"},
 		{flag: "interval", ofTest: true, wantMistaken: "--vary-test interval"},
 	} {
-		placed, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &of.options, []sweep.Axis{{Flag: c.flag, Values: []string{c.value}, OfTest: c.ofTest}})
+		placed, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &options, []sweep.Axis{{Flag: c.flag, Values: []string{c.value}, OfTest: c.ofTest}})
 		switch {
 		case c.wantMistaken != "":
 			if err == nil || !strings.Contains(err.Error(), c.wantMistaken) {
@@ -179,16 +174,16 @@ func TestFlagsToVaryAreFoundByName(t *testing.T) {
 			t.Errorf("%s: %+v, %v", c.flag, placed, err)
 		}
 	}
-	of.options.Bin = "./mynode"
-	if placed, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &of.options, []sweep.Axis{{Flag: "every", Values: []string{"1s", "2s"}}}); err != nil || placed[0].OfTest {
+	options.Bin = "./mynode"
+	if placed, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &options, []sweep.Axis{{Flag: "every", Values: []string{"1s", "2s"}}}); err != nil || placed[0].OfTest {
 		t.Errorf("a flag of another program: %v", err)
 	}
-	if _, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &of.options, []sweep.Axis{{Flag: "node-cuont", Values: []string{"1"}}}); err == nil || !strings.Contains(err.Error(), "did you mean the test flag node-count?") {
+	if _, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &options, []sweep.Axis{{Flag: "node-cuont", Values: []string{"1"}}}); err == nil || !strings.Contains(err.Error(), "did you mean the test flag node-count?") {
 		t.Errorf("a misspelt flag of the test: %v", err)
 	}
-	of.options.Bin = ""
+	options.Bin = ""
 	twice := []sweep.Axis{{Flag: "interval"}, {Flag: "interval"}}
-	if _, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &of.options, twice); err == nil || !strings.Contains(err.Error(), "twice") {
+	if _, err := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &options, twice); err == nil || !strings.Contains(err.Error(), "twice") {
 		t.Errorf("the same flag twice: %v", err)
 	}
 }
@@ -204,7 +199,7 @@ func TestPointLeavesTheBaseAlone(t *testing.T) {
 }
 
 func TestReplayTakesNoOtherFlags(t *testing.T) {
-	cmd := (&benchCommand{program: eddy}).cobra()
+	cmd := bench.New(eddy).Cobra()
 	cmd.SilenceErrors, cmd.SilenceUsage = true, true
 	cmd.SetArgs([]string{"--replay", "x.csv", "--rate", "5"})
 	if err := cmd.Execute(); err == nil || !strings.Contains(err.Error(), "--rate cannot be used with --replay") {
@@ -230,7 +225,7 @@ func TestValuesThatAreNeverValidAreErrors(t *testing.T) {
 		{"interval=1s,2x", "--vary interval=2x"},
 		{"node-count=3,many", "--vary-test node-count=many"},
 	} {
-		cmd := (&benchCommand{program: eddy}).cobra()
+		cmd := bench.New(eddy).Cobra()
 		cmd.SilenceErrors, cmd.SilenceUsage = true, true
 		cmd.SetArgs([]string{"broadcast", "--vary", c[0]})
 		if err := cmd.Execute(); err == nil || !strings.Contains(err.Error(), c[1]) {

@@ -98,7 +98,7 @@ func TestBenchAlternatesUnderMaelstromAndKeepsFinishedRunsAfterAnInterrupt(t *te
 	if text, status := run("'my tools/eddy' bench broadcast --engine maelstrom --recovery 1s"); status != 2 || !strings.Contains(text, "Maelstrom always waits") {
 		t.Errorf("exit status %d\n%s", status, text)
 	}
-	if text, status := run("'my tools/eddy' bench broadcast --engine maelstrom --goal bytes/op"); status != 2 || !strings.Contains(text, "--goal: "+noBytesUnderMaelstrom) {
+	if text, status := run("'my tools/eddy' bench broadcast --engine maelstrom --goal bytes/op"); status != 2 || !strings.Contains(text, "--goal: Maelstrom does not count the bytes between nodes") {
 		t.Errorf("exit status %d\n%s", status, text)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"eddy/cli/internal/command"
 	"eddy/cli/workers"
 	"eddy/remote"
 	"eddy/remote/client"
@@ -20,7 +21,7 @@ func callCommand() *cobra.Command {
 	var within time.Duration
 	var url string
 	cmd := described("call", &cobra.Command{
-		Args: exactly(3, "a cluster, a node and a body", `for example eddy call demo n1 '{"type": "read"}'`),
+		Args: command.Exactly(3, "a cluster, a node and a body", `for example eddy call demo n1 '{"type": "read"}'`),
 	})
 	cmd.Flags().StringVar(&url, "nats", "nats://"+remote.ListenDefault, "URL of the NATS server")
 	cmd.Flags().DurationVar(&within, "timeout", 5*time.Second, "how long to wait for the reply")
@@ -42,7 +43,7 @@ func callCommand() *cobra.Command {
 		switch {
 		case errors.As(err, &coded):
 			fmt.Fprintf(os.Stderr, "%s replied with error %d: %s\n", args[1], coded.Code, report.Printable(coded.Text))
-			return exitStatus(1)
+			return command.ExitStatus(1)
 		case errors.Is(err, client.ErrNoNode):
 			return fmt.Errorf("node %s of cluster %s is not connected to %s: start it with eddy serve SERVICE --cluster %s --id %s", args[1], args[0], conn.URL(), args[0], args[1])
 		case errors.Is(err, context.DeadlineExceeded):

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/testbench"
@@ -22,7 +23,7 @@ import (
 
 type causeCommand struct {
 	program *program.Program
-	to      outputs
+	to      command.Outputs
 	bin     string
 }
 
@@ -30,17 +31,17 @@ func (c *causeCommand) cobra() *cobra.Command {
 	cmd := described("cause", &cobra.Command{
 		Args: cobra.MaximumNArgs(1),
 	})
-	cmd.Flags().StringVar(&c.to.store, "store", stored.DefaultStore, "`directory` in which runs are stored")
-	cmd.Flags().StringVar(&c.to.json, "json", "", "also write the result to this `file`; use - for standard output")
-	cmd.Flags().BoolVar(&c.to.quiet, "quiet", false, "do not show progress")
+	cmd.Flags().StringVar(&c.to.Store, "store", stored.DefaultStore, "`directory` in which runs are stored")
+	cmd.Flags().StringVar(&c.to.JSON, "json", "", "also write the result to this `file`; use - for standard output")
+	cmd.Flags().BoolVar(&c.to.Quiet, "quiet", false, "do not show progress")
 	cmd.Flags().StringVar(&c.bin, "bin", "", "simulate this `program` instead of the one that the run used")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		dir := filepath.Join(c.to.store, "latest")
+		dir := filepath.Join(c.to.Store, "latest")
 		if len(args) == 1 {
 			dir = args[0]
 		}
 		var err error
-		if c.to.reports, err = cmdline.PrepareOutputs(cmd.Flags(), "json"); err != nil {
+		if c.to.Reports, err = cmdline.PrepareOutputs(cmd.Flags(), "json"); err != nil {
 			return err
 		}
 		return c.run(dir)
@@ -57,7 +58,7 @@ func (c *causeCommand) run(dir string) error {
 	var d explain.Decisions
 	config := s.Config(nil)
 	config.Recorder = &d
-	repeated := progress.New(c.to.quiet)
+	repeated := progress.New(c.to.Quiet)
 	config.Attend = func(run *testbench.Conductor) {
 		if repeated.Due() {
 			repeated.Show("reproducing the run: " + run.Status().String())
@@ -84,8 +85,8 @@ func (c *causeCommand) run(dir string) error {
 		return fmt.Errorf("%s is vacuous (%s): specify a failed run", dir, failure)
 	}
 	futures, said := sim.FuturesOf(&out, func() sim.Config { return s.Config(nil) })
-	fmt.Fprintf(c.to.out(), "%s: %s\n", s.Options.Workload, report.OneLine(said))
-	shown, release := progress.Watched(c.to.quiet)
+	fmt.Fprintf(c.to.Out(), "%s: %s\n", s.Options.Workload, report.OneLine(said))
+	shown, release := progress.Watched(c.to.Quiet)
 	defer release()
 	found := explain.FindInevitable(sim.LastMoment(out.History), false, func(at time.Duration, n int, tell func(bool) bool) {
 		shown.Show(fmt.Sprintf("simulating %d futures from %.3f s", n, at.Seconds()))
@@ -98,11 +99,11 @@ func (c *causeCommand) run(dir string) error {
 		return errors.New("interrupted before finding when the failure became inevitable")
 	}
 	cause := explain.Examination{Failure: said, Inevitable: found, Decisions: d.Last(found.From.At)}
-	cause.Tell(c.to.out())
+	cause.Tell(c.to.Out())
 	if r, err := stored.Results(dir, c.program.Workloads); err == nil && r.Cause != "" {
-		fmt.Fprintf(c.to.out(), "\nWhat went wrong first: %s\n", report.OneLine(r.Cause))
+		fmt.Fprintf(c.to.Out(), "\nWhat went wrong first: %s\n", report.OneLine(r.Cause))
 	}
-	return errors.Join(cmdline.WriteJSONFile(filepath.Join(dir, explain.ExaminationFile), cause), cmdline.WriteJSONFile(c.to.json, cause))
+	return errors.Join(cmdline.WriteJSONFile(filepath.Join(dir, explain.ExaminationFile), cause), cmdline.WriteJSONFile(c.to.JSON, cause))
 }
 
 // fromFiles explains a run that cannot be reproduced, using only its stored history and messages.
@@ -126,7 +127,7 @@ func (c *causeCommand) fromFiles(dir string, o testbench.Options, why error) err
 		return fmt.Errorf("%s is valid: specify a failed run", dir)
 	}
 	explain.Of(dir, &out)
-	fmt.Fprintf(c.to.out(), "%s: %s\nThis analysis uses only the run's stored files, which do not show when the failure became inevitable: %v. %s.\n\nWhat went wrong first: %s\n",
+	fmt.Fprintf(c.to.Out(), "%s: %s\nThis analysis uses only the run's stored files, which do not show when the failure became inevitable: %v. %s.\n\nWhat went wrong first: %s\n",
 		o.Workload, report.OneLine(sim.Failure(&out)), why, useItsVersion, report.OneLine(out.Meta.Cause))
 	return nil
 }

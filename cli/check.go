@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/internal/faults"
@@ -85,12 +86,12 @@ func (c *checkCommand) run(flags *pflag.FlagSet, args []string) error {
 	}
 	if err != nil {
 		_ = report.CouldNotRun(reports, setting.Flags(err), meta)
-		return exitStatus(testbench.ExitCouldNot)
+		return command.ExitStatus(testbench.ExitCouldNot)
 	}
 	if err := report.Terminal(reports, results, meta); err != nil {
 		return err
 	}
-	return outputs{json: c.json}.keep(statusError(report.ExitStatus(results)), results)
+	return command.Outputs{JSON: c.json}.Keep(command.StatusError(report.ExitStatus(results)), results)
 }
 
 // asChecked restores the options with which the run was originally checked. Flags on the command line take precedence.
@@ -211,11 +212,4 @@ func (c *checkCommand) checkHistory(workload, path string, options checker.Optio
 	options.Availability = goal
 	results, err := c.program.Workloads.Check(workload, h, options)
 	return results, meta, err
-}
-
-func statusError(status int) error {
-	if status == 0 {
-		return nil
-	}
-	return exitStatus(status)
 }

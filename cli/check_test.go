@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"eddy/cli/cmdline"
 	"io/fs"
 	"math"
 	"os"
@@ -12,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"eddy/cli/cmdline"
 
 	"eddy/testbench"
 	"eddy/testbench/stored"

@@ -20,6 +20,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/bench"
+	"eddy/cli/internal/command"
+	"eddy/cli/internal/searches"
+	"eddy/cli/internal/serve"
 	"eddy/cli/internal/stdin"
 	"eddy/cli/program"
 	"eddy/cli/service"
@@ -50,7 +54,7 @@ func Run(args []string, services ...Service) int {
 	if err == nil {
 		err = suggestBin(commandLine{p, args}.execute(), args)
 	}
-	var status exitStatus
+	var status command.ExitStatus
 	switch {
 	case err == nil:
 		return 0
@@ -163,11 +167,6 @@ func (l *commandLine) serveByDefault() (input io.Reader, err error) {
 	return input, nil
 }
 
-// exitStatus is an error that carries the exit status of a command that has already printed its own message.
-type exitStatus int
-
-func (s exitStatus) Error() string { return fmt.Sprintf("exit status %d", int(s)) }
-
 // subcommand describes one of eddy's subcommands. The help lists it under the heading group; a subcommand with an empty
 // group is not listed under any of these headings.
 type subcommand struct {
@@ -193,9 +192,9 @@ func (l commandLine) subcommands() []subcommand {
 		{groupInspect, "trace", (&traceCommand{program: p}).cobra},
 		{groupInspect, "top", (&topCommand{}).cobra},
 		{groupInspect, "replay", (&replayCommand{}).cobra},
-		{groupBench, "bench", (&benchCommand{program: p}).cobra},
+		{groupBench, "bench", func() *cobra.Command { return described("bench", bench.New(p).Cobra()) }},
 		{groupWrite, "new", (&newCommand{}).cobra},
-		{groupWrite, "serve", (&serveCommand{program: p, only: servedBy(l.args)}).cobra},
+		{groupWrite, "serve", func() *cobra.Command { return described("serve", serve.Command(p, servedBy(l.args))) }},
 		{groupOthers, "glomers", (&glomersCommand{program: p}).cobra},
 		{groupOthers, "play", (&playCommand{program: p}).cobra},
 		{groupOthers, maelstromName, (&maelstromCommand{program: p}).cobra},
@@ -205,8 +204,8 @@ func (l commandLine) subcommands() []subcommand {
 		{groupOthers, "journal", (&journalCommand{program: p}).cobra},
 		{groupOthers, "call", callCommand},
 		{groupOthers, "worker", (&workerCommand{program: p}).cobra},
-		{groupDevelopers, "hunt", (&huntCommand{program: p}).cobra},
-		{groupDevelopers, "mutate", (&mutateCommand{program: p}).cobra},
+		{groupDevelopers, "hunt", func() *cobra.Command { return described("hunt", searches.HuntCommand(p)) }},
+		{groupDevelopers, "mutate", func() *cobra.Command { return described("mutate", searches.MutateCommand(p)) }},
 		{"", "version", versionCommand},
 		{"", program.RunWASIName, runWASICommand},
 	}

@@ -19,6 +19,7 @@ import (
 	"time"
 	"unicode"
 
+	"eddy/cli/internal/command"
 	"eddy/internal/text/redact"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -53,7 +54,7 @@ func sendSpans(address string, r *trace.Run, f trace.Filter) (spans int, err err
 			report.Plural(int(c.rejected), "span was rejected", "spans were rejected"), strings.Join(c.messages, "; "))
 	}
 	for _, text := range c.messages {
-		warn([]string{"The collector replied: " + text})
+		command.Warn([]string{"The collector replied: " + text})
 	}
 	return spans, nil
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/cli/internal/searches"
 	"eddy/cli/progress"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
@@ -80,7 +81,7 @@ func decisionsOf(t *testing.T, o testbench.Options, strategy string) (failure st
 	for ; s.Options.Seed < o.Seed+50; s = s.Seeded(s.Options.Seed + 1) {
 		out := s.Run()
 		if failure = sim.Failure(&out); failure != "" && !sim.Vacuous(&out) {
-			smallest, _ = shrink(s, failure, progress.New(true))
+			smallest, _ = searches.Shrink(s, failure, progress.New(true))
 			return failure, smallest
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/cli/internal/searches"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
@@ -15,7 +16,7 @@ import (
 // scope returns the options for a small exhaustive search of a workload.
 func scope(workload string, faults ...string) testbench.Options {
 	o := testbench.Defaults(eddy.Workloads)
-	o.Workload, o.Seed, o.NodeCount, o.OperationCount, o.TimeLimit, o.Nemesis = workload, 1, scopeNodes, scopeOperations, scopeTime, faults
+	o.Workload, o.Seed, o.NodeCount, o.OperationCount, o.TimeLimit, o.Nemesis = workload, 1, searches.ScopeNodes, searches.ScopeOperations, searches.ScopeTime, faults
 	return o
 }
 
@@ -57,7 +58,7 @@ func TestAnExhaustiveSearchFindsARaceAndProvesItsMend(t *testing.T) {
 	if sim.Failure(&found) != failure {
 		t.Errorf("--order %s gives %q, not %q", o.Order, sim.Failure(&found), failure)
 	}
-	smallest, _ := shrink(s.With(o), failure, quiet)
+	smallest, _ := searches.Shrink(s.With(o), failure, quiet)
 	if out := smallest.Run(); sim.Failure(&out) != failure || len(smallest.Options.Order) > len(o.Order) {
 		t.Errorf("--order %s was shrunk to %s, which gives %q", o.Order, smallest.Options.Order, sim.Failure(&out))
 	}

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/cli/internal/command"
 	"eddy/gossip"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
@@ -104,7 +105,7 @@ func TestFailedRunEndsByNamingWhatWentWrongFirst(t *testing.T) {
 	s := simulated(t, faultyOptions(1), "")
 	s.Actors.Service = gossip.Broadcast(gossip.Config{Bug: gossip.SkipRetries})
 	out := s.Run()
-	explainRun(s, &out)
+	command.ExplainRun(s, &out)
 	w := firstLost(out.Results)
 	if w == nil {
 		t.Fatal("nothing is lost")
@@ -126,7 +127,7 @@ func TestFilesOfAFailedRunCanBeFollowedThoughItWasNotTraced(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	explainRun(s, &out)
+	command.ExplainRun(s, &out)
 	w := firstLost(out.Results)
 	run, err := trace.Open(out.Meta.Dir)
 	if w == nil || err != nil {
@@ -151,7 +152,7 @@ func TestFilesOfAFailedRunCanBeFollowedThoughItWasNotTraced(t *testing.T) {
 func TestValidRunIsNotExplained(t *testing.T) {
 	s := simulated(t, faultyOptions(1), "")
 	out := s.Run()
-	explainRun(s, &out)
+	command.ExplainRun(s, &out)
 	if out.ExitStatus() != 0 || out.Meta.Cause != "" || out.Meta.Commands != nil {
 		t.Errorf("status %d, %q, %q", out.ExitStatus(), out.Meta.Cause, out.Meta.Commands)
 	}
@@ -175,7 +176,7 @@ func TestSeedReplacesTheOneInTheArguments(t *testing.T) {
 		"test broadcast --seed=5 -- --strategy x":   "test broadcast --seed 7 -- --strategy x",
 		"test broadcast --test-count 3 --rate 5 --": "test broadcast --test-count 3 --rate 5 --seed 7 --",
 	} {
-		if got := strings.Join(withSeed(strings.Fields(given), 7), " "); got != want {
+		if got := strings.Join(command.WithSeed(strings.Fields(given), 7), " "); got != want {
 			t.Errorf("%s: %s, want %s", given, got, want)
 		}
 	}

@@ -10,7 +10,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
 	"eddy/testbench"
+	"eddy/testbench/many/sweep"
 	"eddy/workload/report"
 )
 
@@ -97,7 +99,7 @@ func TestRunsAreRepeatedUpToTheFirstThatFails(t *testing.T) {
 		err := repeated(io.Discard, 3, func(i int) error {
 			made++
 			if i == failing {
-				return exitStatus(1)
+				return command.ExitStatus(1)
 			}
 			return nil
 		})
@@ -119,7 +121,7 @@ func TestDefaultConcurrencyFitsTheGroupsOfTheWorkload(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		_, err := (&task{program: eddy}).settle(flags, []string{c.workload}, nil, &o, &report.Meta{})
+		_, err := (&command.Task{Program: eddy}).Settle(flags, []string{c.workload}, nil, &o, &report.Meta{})
 		if err != nil || o.Concurrency != c.want {
 			t.Errorf("%s --concurrency %q: %s, %v", c.workload, c.given, o.Concurrency, err)
 		}
@@ -172,13 +174,13 @@ func TestAComparisonWarnsOfOptionsOfFaultsThatNoPointHas(t *testing.T) {
 		{"--vary nemesis=loss,kill --loss-rate 0.5", ""},
 		{"--nemesis loss --vary operations=3,5 --loss-rate 0.5", "--loss-rate has no effect with --operations or --search exhaustive"},
 	} {
-		own := benchCommand{program: eddy, options: testbench.Defaults(eddy.Workloads)}
-		o := &own.options
+		o := new(testbench.Defaults(eddy.Workloads))
+		var vary []sweep.Axis
 		flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 		cmdline.Declare(flags, o)
-		own.declare(flags)
+		flags.Var(cmdline.Axes{To: &vary}, "vary", "")
 		err := flags.Parse(strings.Fields(c.args))
-		placed, wrong := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, &own.options, own.vary)
+		placed, wrong := cmdline.PlaceAxes(eddy.Services, eddy.Workloads, o, vary)
 		if err != nil || wrong != nil {
 			t.Fatal(err, wrong)
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/internal/text/suggest"
@@ -30,7 +31,7 @@ type glomersCommand struct {
 	programs map[string][]string // command line for each workload; the key "" applies to all workloads
 	args     []string            // the arguments after "--", for the program that serves all workloads
 	only     []string
-	to       outputs
+	to       command.Outputs
 	seed     uint64
 	log      bool // show the output of Maelstrom
 }
@@ -38,7 +39,7 @@ type glomersCommand struct {
 func (c *glomersCommand) cobra() *cobra.Command {
 	cmd := described("glomers", &cobra.Command{
 		RunE: func(cmd *cobra.Command, args []string) error {
-			args, c.args = splitAtDash(cmd, args)
+			args, c.args = command.SplitAtDash(cmd, args)
 			switch {
 			case len(args) > 0:
 				return fmt.Errorf("unexpected argument %s: select challenges with --only, and put a program's arguments after --", args[0])
@@ -49,7 +50,7 @@ func (c *glomersCommand) cobra() *cobra.Command {
 				return err
 			}
 			var err error
-			if c.to.reports, err = cmdline.PrepareOutputs(cmd.Flags(), "json"); err != nil {
+			if c.to.Reports, err = cmdline.PrepareOutputs(cmd.Flags(), "json"); err != nil {
 				return err
 			}
 			return c.run()
@@ -59,10 +60,10 @@ func (c *glomersCommand) cobra() *cobra.Command {
 	flags.StringArrayVar(&c.bins, "bin", nil, "`program` to test instead of eddy's own nodes, or workload='program arguments'; repeatable. The simulator accepts Go package directories and WASI modules")
 	flags.StringVar(&c.engine, "engine", "sim", "sim, builtin or maelstrom")
 	flags.StringSliceVar(&c.only, "only", nil, "`challenges` to run, comma-separated: "+strings.Join(c.program.ChallengeNumbers(), ", "))
-	flags.StringVar(&c.to.json, "json", "", "also write the results to this `file`")
-	flags.StringVar(&c.to.store, "store", stored.DefaultStore, "`directory` in which runs are stored; simulated runs are not stored")
+	flags.StringVar(&c.to.JSON, "json", "", "also write the results to this `file`")
+	flags.StringVar(&c.to.Store, "store", stored.DefaultStore, "`directory` in which runs are stored; simulated runs are not stored")
 	flags.Uint64Var(&c.seed, "seed", 1, "seed, for the simulator and the built-in engine")
-	flags.BoolVar(&c.to.quiet, "quiet", false, "do not show progress")
+	flags.BoolVar(&c.to.Quiet, "quiet", false, "do not show progress")
 	flags.BoolVar(&c.log, "log", false, "print Maelstrom's output, which is also saved in each run's maelstrom.log")
 	return cmd
 }
@@ -78,9 +79,9 @@ func (c *glomersCommand) run() error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(c.to.out(), says)
-	fmt.Fprintf(c.to.out(), "\n%s\n", challenges.Head())
-	shown, status := progress.New(c.to.quiet), 0
+	fmt.Fprintln(c.to.Out(), says)
+	fmt.Fprintf(c.to.Out(), "\n%s\n", challenges.Head())
+	shown, status := progress.New(c.to.Quiet), 0
 	var rows []challenges.Row
 	for i, of := range chosen {
 		shown.Show(progress.Bar(i, len(chosen), "challenges, running "+of.Number))
@@ -95,11 +96,11 @@ func (c *glomersCommand) run() error {
 			status = testbench.ExitCouldNot
 			break
 		}
-		fmt.Fprintln(c.to.out(), row.Line)
+		fmt.Fprintln(c.to.Out(), row.Line)
 		rows, status = append(rows, row), max(status, row.Status)
 	}
-	fmt.Fprintln(c.to.out(), "\n"+challenges.Summary(rows, len(chosen)))
-	return keepVerdict(statusError(status), cmdline.WriteJSONFile(c.to.json, map[string]any{"rows": rows}))
+	fmt.Fprintln(c.to.Out(), "\n"+challenges.Summary(rows, len(chosen)))
+	return command.KeepVerdict(command.StatusError(status), cmdline.WriteJSONFile(c.to.JSON, map[string]any{"rows": rows}))
 }
 
 // placeBins parses the values of --bin and assigns each program to its workload.
@@ -204,7 +205,7 @@ func (c *glomersCommand) runner(interrupts <-chan os.Signal) (run func(program.C
 			}
 		}
 		meta.NodeOf = o.NodeOf()
-		job := c.to.job(o, meta)
+		job := c.to.Job(o, meta)
 		job.Interrupts = interrupts
 		return chosen.Run(job)
 	}, chosen.Says, nil

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"eddy/cli/builtin"
+	"eddy/cli/internal/command"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/show/challenges"
@@ -19,7 +20,7 @@ func TestEveryChallengeHasARowAndMeetsItsTargets(t *testing.T) {
 	t.Parallel()
 	testscale.CheckOnly(t)
 	path := filepath.Join(t.TempDir(), "rows.json")
-	if err := (&glomersCommand{program: eddy, engine: "sim", seed: 1, to: outputs{json: path, quiet: true}}).run(); err != nil {
+	if err := (&glomersCommand{program: eddy, engine: "sim", seed: 1, to: command.Outputs{JSON: path, Quiet: true}}).run(); err != nil {
 		t.Fatal(err)
 	}
 	text, err := os.ReadFile(path)
@@ -80,7 +81,7 @@ func TestMissedTargetIsNotMet(t *testing.T) {
 }
 
 func TestOnlyRefusesWhatIsNoChallenge(t *testing.T) {
-	err := (&glomersCommand{program: eddy, engine: "sim", only: []string{"3d", "7z"}, to: outputs{quiet: true}}).run()
+	err := (&glomersCommand{program: eddy, engine: "sim", only: []string{"3d", "7z"}, to: command.Outputs{Quiet: true}}).run()
 	if err == nil || !strings.Contains(err.Error(), "7z") || !strings.Contains(err.Error(), "3e") {
 		t.Errorf("the error is %v", err)
 	}

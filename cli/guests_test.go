@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"eddy/cli/internal/command"
+	"eddy/cli/internal/searches"
 	"eddy/cli/progress"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
@@ -53,7 +55,7 @@ func TestFailureOfAProgramIsShrunk(t *testing.T) {
 		if failure != "values lost" {
 			t.Fatalf("node count %d: failure %q, err %v", nodeCount, failure, out.Err)
 		}
-		smallest, tries := shrink(s, failure, progress.New(true))
+		smallest, tries := searches.Shrink(s, failure, progress.New(true))
 		if o := smallest.Options; o.TimeLimit >= s.Options.TimeLimit && o.Rate >= s.Options.Rate {
 			t.Errorf("node count %d: %d tries shrank nothing: %s", nodeCount, tries, smallest.Command())
 		}
@@ -75,7 +77,7 @@ func TestProgramThatIsNoneIsRefusedWithTheFlag(t *testing.T) {
 }
 
 func TestChallengesRunWithAProgram(t *testing.T) {
-	own := glomersCommand{program: eddy, engine: "sim", bins: []string{"echo=../testbench/engine/wasi/testdata/echo"}, seed: 1, to: outputs{quiet: true}, only: []string{"1"}}
+	own := glomersCommand{program: eddy, engine: "sim", bins: []string{"echo=../testbench/engine/wasi/testdata/echo"}, seed: 1, to: command.Outputs{Quiet: true}, only: []string{"1"}}
 	if err := own.placeBins(); err != nil {
 		t.Fatal(err)
 	}

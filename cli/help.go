@@ -20,16 +20,6 @@ const helpWidth = 79
 //go:embed help
 var helpPages embed.FS
 
-// exactly returns a validator that requires exactly n positional arguments.
-func exactly(n int, expected, hint string) cobra.PositionalArgs {
-	return func(_ *cobra.Command, args []string) error {
-		if len(args) != n {
-			return fmt.Errorf("expected %s, found %d: %s", expected, len(args), hint)
-		}
-		return nil
-	}
-}
-
 // helpPage is a file in the help directory, which describes a command or a topic. Its first line is the usage and its
 // second line is the summary. The text follows after an empty line.
 //

@@ -12,6 +12,7 @@ import (
 
 	"eddy/actor/node"
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/serve"
 	"eddy/cli/workers"
 	"eddy/testbench"
 	"eddy/workload/report"
@@ -29,23 +30,9 @@ type instruments struct {
 const profileDir = "profiles"
 
 func (in *instruments) declare(flags *pflag.FlagSet) {
-	declareMetrics(flags, &in.metrics, time.Second)
+	serve.DeclareMetrics(flags, &in.metrics, time.Second)
 	flags.BoolVar(&in.noRecord, "no-record", false, "do not record the nodes for eddy replay and eddy trace --state")
 	flags.BoolVar(&in.profile, "profile", false, "store CPU profiles of the nodes, with a pprof label for each actor")
-}
-
-// declareMetrics declares the flag --metrics. If it is given without a value, the interval is one second.
-func declareMetrics(flags *pflag.FlagSet, to *time.Duration, usual time.Duration) {
-	flags.DurationVar(to, "metrics", usual,
-		"log the metrics of all actors for eddy top at this `interval`; 0 turns them off")
-	flags.Lookup("metrics").NoOptDefVal = "1s"
-}
-
-func checkMetrics(every time.Duration) error {
-	if every != 0 && every < 10*time.Millisecond {
-		return fmt.Errorf("--metrics=%v: expected at least 10ms, or 0 for none", every)
-	}
-	return nil
 }
 
 // settle validates the flags and adds the environment variable that enables metrics to the options.
@@ -63,7 +50,7 @@ func (in *instruments) settle(flags *pflag.FlagSet, engine string, noStore bool,
 	}
 	o.Record = !in.noRecord && !noStore
 	o.Env = append(o.Env, node.MetricsVariable+"="+in.metrics.String())
-	return checkMetrics(in.metrics)
+	return serve.CheckMetrics(in.metrics)
 }
 
 // profiled calls run. If --profile is set, it makes the nodes write CPU profiles to a temporary directory and then

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"eddy/cli/internal/command"
 	"eddy/cli/program"
 	"eddy/testbench/show/journals"
 )
@@ -44,7 +45,7 @@ func (c *journalCommand) cobra() *cobra.Command {
 			return err
 		}
 		if damaged {
-			return exitStatus(1)
+			return command.ExitStatus(1)
 		}
 		return nil
 	}

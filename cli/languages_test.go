@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"eddy/cli/configurations"
+	"eddy/cli/internal/command"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/engine/realtime"
@@ -115,7 +116,7 @@ func checkNode(t *testing.T, bin string, args []string, wrong string, valid chec
 	if out.Err != nil {
 		t.Fatal(out.Err)
 	}
-	explainTest(&out, false)
+	command.ExplainTest(&out, false)
 	var text bytes.Buffer
 	if err := report.Terminal(&text, out.Results, out.Meta); err != nil {
 		t.Fatal(err)

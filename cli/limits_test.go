@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"eddy/cli/internal/command"
 )
 
 func TestLargeStoreIsReportedWithACommandThatPrunesIt(t *testing.T) {
@@ -15,7 +17,7 @@ func TestLargeStoreIsReportedWithACommandThatPrunesIt(t *testing.T) {
 		t.Errorf("a small store is reported:\n%s", out)
 	}
 	writeRun(t, store, old, map[string]string{"history.jsonl": ""})
-	if err := os.Truncate(filepath.Join(store, old, "history.jsonl"), largeStoreBytes+1); err != nil { // a sparse file
+	if err := os.Truncate(filepath.Join(store, old, "history.jsonl"), command.LargeStoreBytes+1); err != nil { // a sparse file
 		t.Fatal(err)
 	}
 	out, _ := run(simulate)

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/cli/internal/bench"
 	"eddy/testbench"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/engine/realtime"
@@ -66,7 +67,7 @@ func TestLoadTestLeavesOutTheFirstElection(t *testing.T) {
 // BenchmarkLoadGenerator reports how many requests per second the test bench can drive through one echo node.
 func BenchmarkLoadGenerator(b *testing.B) {
 	o := testbench.Defaults(eddy.Workloads)
-	o.Workload, o.NodeCount, o.Concurrency, o.Rate, o.TimeLimit, o.OpenLoop = "echo", 1, clientsOfCapacity, 1e6, 2*time.Second, true
+	o.Workload, o.NodeCount, o.Concurrency, o.Rate, o.TimeLimit, o.OpenLoop = "echo", 1, bench.ClientsOfCapacity, 1e6, 2*time.Second, true
 	o.Bin, o.Args = eddyProgram(b), []string{"serve", "echo"}
 	for b.Loop() {
 		out := realtime.Run(o, realtime.Config{Store: b.TempDir()})

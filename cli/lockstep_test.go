@@ -9,6 +9,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/cli/builtin"
+	"eddy/cli/internal/command"
 	"eddy/cli/service"
 	"eddy/testbench"
 	"eddy/workload/report"
@@ -110,7 +111,7 @@ func TestNodesThatBlockEachOtherOnlyWithoutJitterAreToldSo(t *testing.T) {
 		t.Fatal(err)
 	}
 	out := made.Run()
-	explainRun(made, &out)
+	command.ExplainRun(made, &out)
 	if text := strings.Join(out.Meta.Warnings, "\n"); out.Results.Stats.InfoCount == 0 || !strings.Contains(text, "with --jitter 1ms") {
 		t.Errorf("%d requests without a reply; %s", out.Results.Stats.InfoCount, text)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
 	"eddy/cli/internal/runsize"
 	"eddy/cli/program"
 	"eddy/internal/setting"
@@ -64,7 +65,7 @@ func (c *maelstromCommand) cobra() *cobra.Command {
 func (c *maelstromCommand) run(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		fmt.Println(reflowed(cmd.Long))
-		return exitStatus(jepsenBadArguments)
+		return command.ExitStatus(jepsenBadArguments)
 	}
 	switch name := args[0]; {
 	case name == "help" || name == "--help" || name == "-h":
@@ -128,7 +129,7 @@ func (c *maelstromCommand) analyze(args []string) error {
 }
 
 // failMaelstrom prints err and returns the given Jepsen exit status. If err is nil, it returns nil.
-func failMaelstrom(status exitStatus, err error) error {
+func failMaelstrom(status command.ExitStatus, err error) error {
 	if err == nil {
 		return nil
 	}
@@ -156,11 +157,11 @@ func (c *maelstromCommand) test(args []string) error {
 	if err := jepsen.Current(stored.DefaultStore); err != nil {
 		t.Warnings = append(t.Warnings, "The link store/current could not be updated: "+err.Error()+".")
 	}
-	warn(t.Warnings)
+	command.Warn(t.Warnings)
 	t.Options.NoProgressCheck = true
 	meta := report.Meta{Flags: os.Args[1:], Warnings: t.Warnings, NodeOf: t.Options.NodeOf()}
 	return repeated(os.Stdout, t.Count, func(int) error {
-		job := outputs{store: stored.DefaultStore}.job(t.Options, meta)
+		job := command.Outputs{Store: stored.DefaultStore}.Job(t.Options, meta)
 		var release func()
 		job.Interrupts, release = realtime.Interrupts()
 		outcome := engine.Builtin(nil).Run(job)
@@ -176,9 +177,9 @@ func reportAsJepsen(outcome *testbench.Outcome) error {
 		if err := report.CouldNotRun(os.Stderr, setting.Flags(outcome.Err), outcome.Meta); err != nil {
 			return err
 		}
-		return exitStatus(jepsenError)
+		return command.ExitStatus(jepsenError)
 	}
-	explainTest(outcome, false)
+	command.ExplainTest(outcome, false)
 	if said := crashed(outcome.Results.Problems); said != "" && !outcome.Interrupted {
 		if err := jepsen.SaveHistory(outcome, said); err != nil {
 			outcome.Meta.Warnings = append(outcome.Meta.Warnings, "Some Jepsen files could not be written: "+err.Error()+".")
@@ -197,10 +198,10 @@ func reportAsJepsen(outcome *testbench.Outcome) error {
 		return err
 	}
 	if outcome.Interrupted {
-		return exitStatus(jepsenInterrupted)
+		return command.ExitStatus(jepsenInterrupted)
 	}
 	fmt.Printf("\n%s\n", jepsen.LastLine(outcome.Results.Valid))
-	return statusError(jepsenStatus(outcome.Results.Valid))
+	return command.StatusError(jepsenStatus(outcome.Results.Valid))
 }
 
 // crashed returns Maelstrom's message for the first node that exited during the run, or "" if none did. Maelstrom

@@ -15,6 +15,7 @@ import (
 	"eddy/actor/node"
 	tasks "eddy/actor/node/task"
 	"eddy/cli/configurations"
+	"eddy/cli/internal/command"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/explain/overview"
@@ -103,7 +104,7 @@ func TestReportBeginsWithPanicsRestartsAndRejections(t *testing.T) {
 
 	out = s.Record(t.TempDir(), nil)
 	expectMatches(t, strings.Join(stored.Mishaps(out.Meta.Dir), " "), panicked, `\. 1 restart.* 1 in set on n0`, `at least 4 messages: 4 in small on n0`)
-	explainRun(s, &out)
+	command.ExplainRun(s, &out)
 	expectMatches(t, out.Meta.Cause, `actor set panicked at mishaps_test.go:\d+: five`, `Restarts on n0 discarded the state of set at \d`)
 	run, err := trace.Open(out.Meta.Dir)
 	if err != nil {

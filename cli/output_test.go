@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
 )
 
 func TestOutputsAreTriedAndLeftAsTheyAre(t *testing.T) {
@@ -43,10 +44,10 @@ func TestOutputsAreTriedAndLeftAsTheyAre(t *testing.T) {
 
 func TestVerdictOutlivesAnOutputThatCannotBeWritten(t *testing.T) {
 	trouble := errors.New("no space left on device")
-	if err := keepVerdict(statusError(1), trouble); err != statusError(1) {
+	if err := command.KeepVerdict(command.StatusError(1), trouble); err != command.StatusError(1) {
 		t.Errorf("of an invalid run: %v", err)
 	}
-	if err := keepVerdict(nil, trouble); err != trouble {
+	if err := command.KeepVerdict(nil, trouble); err != trouble {
 		t.Errorf("of a valid run: %v", err)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/cli/internal/command"
 	"eddy/testbench/show/drawing"
 	"eddy/trace"
 	"eddy/workload/set"
@@ -15,7 +16,7 @@ import (
 func TestThePictureOfAFailedRunSaysWhyAndNamesTheLostValues(t *testing.T) {
 	s := simulated(t, faultyOptions(1), "--bug gives-up")
 	out := s.Record(t.TempDir(), nil)
-	explainRun(s, &out)
+	command.ExplainRun(s, &out)
 	run, err := trace.Open(out.Meta.Dir)
 	if err != nil {
 		t.Fatal(err)
@@ -52,7 +53,7 @@ func TestThePictureOfAFailedRunSaysWhyAndNamesTheLostValues(t *testing.T) {
 func TestThePictureOfAValidRunNamesNoValues(t *testing.T) {
 	s := simulated(t, faultyOptions(1), "")
 	out := s.Record(t.TempDir(), nil)
-	explainRun(s, &out)
+	command.ExplainRun(s, &out)
 	run, err := trace.Open(out.Meta.Dir)
 	if err != nil {
 		t.Fatal(err)

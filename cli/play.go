@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
 	"eddy/cli/internal/trust"
 	"eddy/cli/lessons"
 	"eddy/cli/program"
@@ -32,7 +33,7 @@ import (
 type playCommand struct {
 	program *program.Program
 	options testbench.Options
-	task    task
+	task    command.Task
 	port    int
 	export  string
 	remove  func() // deletes the temporary files of a stored run; may be nil
@@ -44,7 +45,7 @@ func (c *playCommand) cobra() *cobra.Command {
 		RunE:              c.run,
 	})
 	flags := cmd.Flags()
-	c.task.declare(c.program, cmd, &c.options)
+	c.task.Declare(c.program, cmd, &c.options)
 	flags.Lookup("seed").Usage = "seed for all random choices (default 1)"
 	flags.Lookup("bin").Usage = simulatedBin
 	flags.Lookup("rate").DefValue = "10"
@@ -55,7 +56,7 @@ func (c *playCommand) cobra() *cobra.Command {
 }
 
 func (c *playCommand) run(cmd *cobra.Command, args []string) error {
-	args, nodeArgs := splitAtDash(cmd, args)
+	args, nodeArgs := command.SplitAtDash(cmd, args)
 	open, err := c.open(cmd.Flags(), args, nodeArgs)
 	if c.remove != nil {
 		defer c.remove()
@@ -118,19 +119,19 @@ func (c *playCommand) open(flags *pflag.FlagSet, args, nodeArgs []string) (opene
 			return opened{}, fmt.Errorf("there is no run %s: eddy runs lists the stored runs", args[0])
 		}
 	}
-	if len(args) == 0 && c.task.challenge == "" {
+	if len(args) == 0 && c.task.Challenge == "" {
 		args = p.Workloads.Names()[:1]
 		if slices.Contains(p.Workloads.Names(), "broadcast") {
 			args = []string{"broadcast"}
 		}
 	}
 	var meta report.Meta
-	nodeArgs, err := c.task.settle(flags, args, nodeArgs, o, &meta)
+	nodeArgs, err := c.task.Settle(flags, args, nodeArgs, o, &meta)
 	if err != nil {
 		return opened{}, err
 	}
 	meta.Warnings = append(meta.Warnings, cmdline.Unused(p.Workloads, flags, o)...)
-	if c.task.challenge == "" {
+	if c.task.Challenge == "" {
 		if err := c.watchable(flags); err != nil {
 			return opened{}, err
 		}
@@ -145,7 +146,7 @@ func (c *playCommand) open(flags *pflag.FlagSet, args, nodeArgs []string) (opene
 	if err := play.CheckSize(&s.Options); err != nil {
 		return opened{}, err
 	}
-	warn(s.Meta.Warnings)
+	command.Warn(s.Meta.Warnings)
 	return opened{start: start(s), bin: o.Bin}, nil
 }
 
@@ -193,7 +194,7 @@ func (c *playCommand) openStored(flags *pflag.FlagSet, dir string) (opened, erro
 	case len(made.Again) > 0:
 		s, err := c.program.StoredSimulationOf(dir, c.options.Bin)
 		if rejected := (*trust.Error)(nil); errors.As(err, &rejected) {
-			warn([]string{"The page shows only the stored files, because " + suggestBin(err, []string{"play", dir}).Error()})
+			command.Warn([]string{"The page shows only the stored files, because " + suggestBin(err, []string{"play", dir}).Error()})
 			break
 		}
 		if err != nil {
@@ -210,7 +211,7 @@ func (c *playCommand) openStored(flags *pflag.FlagSet, dir string) (opened, erro
 		if !errors.Is(err, program.ErrOtherRun) {
 			return opened{}, err
 		}
-		warn([]string{dir + " cannot be reproduced, so the page shows its stored files: " + err.Error() + "."})
+		command.Warn([]string{dir + " cannot be reproduced, so the page shows its stored files: " + err.Error() + "."})
 	}
 	results, err := stored.Results(files, c.program.Workloads)
 	if err != nil {

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
 	"eddy/internal/cputime"
 	"eddy/internal/test/testscale"
 	"eddy/testbench/cluster"
@@ -87,7 +88,7 @@ func TestAFilmIsTheRunOfTheCommandLine(t *testing.T) {
 		t.Fatal(err)
 	}
 	out := s.Record(store, nil)
-	explainRun(s, &out)
+	command.ExplainRun(s, &out)
 	if out.Err != nil || out.Results.Valid != checker.Invalid {
 		t.Fatalf("%v, %v", out.Results.Valid, out.Err)
 	}

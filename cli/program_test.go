@@ -13,6 +13,7 @@ import (
 	"eddy/actor/node"
 	"eddy/cli/builtin"
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
 	"eddy/cli/service"
 	"eddy/testbench"
 	"eddy/workload"
@@ -105,7 +106,7 @@ func TestAProgramOfOneWorkloadDoesNotAskWhich(t *testing.T) {
 	o := testbench.Defaults(p.Workloads)
 	flags := cmdline.NewFlagSet("")
 	cmdline.Declare(flags, &o)
-	if _, err := (&task{program: p}).settle(flags, nil, nil, &o, &report.Meta{}); err != nil || o.Workload != "echo" {
+	if _, err := (&command.Task{Program: p}).Settle(flags, nil, nil, &o, &report.Meta{}); err != nil || o.Workload != "echo" {
 		t.Errorf("the workload is %q, %v", o.Workload, err)
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
 	"eddy/cli/internal/runner"
 	"eddy/cli/program"
 	"eddy/internal/actorkit/replay"
@@ -134,7 +135,7 @@ func (c *replayCommand) run(to io.Writer, path string) error {
 		}
 	}
 	if missing := run.unrecorded(); len(missing) > 0 && len(c.nodes) == 0 && c.debug == "" {
-		warn([]string{"The run has no recording of " + report.Clip(strings.Join(missing, ", ")) + "."})
+		command.Warn([]string{"The run has no recording of " + report.Clip(strings.Join(missing, ", ")) + "."})
 	}
 	status := replayStatus(results)
 	if c.json {
@@ -147,11 +148,11 @@ func (c *replayCommand) run(to io.Writer, path string) error {
 			fmt.Fprintf(to, "The node logs now have a full trace: %s\n", program.Command([]string{"trace", path}))
 		}
 		if originals := filepath.Join(path, stored.LogDir, filepath.Base(chosen[0].Node)+".log.original"); exists(originals) {
-			warn([]string{"This trace replaces the one that the nodes wrote. In it, handlers take no time, and messages between " +
+			command.Warn([]string{"This trace replaces the one that the nodes wrote. In it, handlers take no time, and messages between " +
 				"nodes have different IDs from those in the run's report. The original logs are kept; for example, see " + report.OneLine(originals) + "."})
 		}
 	}
-	return keepVerdict(statusError(status), err)
+	return command.KeepVerdict(command.StatusError(status), err)
 }
 
 // choose returns the recordings that the flags select, and the request for each.
@@ -267,7 +268,7 @@ func storeTraces(dir, traces string, recordings []runner.Recording, bytesMax int
 		if err := storeTrace(filepath.Join(dir, stored.LogDir, filepath.Base(rec.Node)+".log"), parts, &limit); err != nil {
 			return fmt.Errorf("the trace of %s cannot be stored: %w", rec.Node, err)
 		}
-		warn(limit.Warnings(report.OneLine(rec.Node)))
+		command.Warn(limit.Warnings(report.OneLine(rec.Node)))
 	}
 	return nil
 }

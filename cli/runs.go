@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
 	"eddy/cli/program"
 	"eddy/internal/text/suggest"
 	"eddy/testbench/stored"
@@ -115,7 +116,7 @@ func listRuns(to io.Writer, store string, all []stored.Entry) error {
 
 func (c *runsCommand) compare() *cobra.Command {
 	return described("runs-compare", &cobra.Command{
-		Args: exactly(2, "two runs", "eddy runs lists them"),
+		Args: command.Exactly(2, "two runs", "eddy runs lists them"),
 		RunE: func(_ *cobra.Command, args []string) error {
 			var runs [2]stored.Entry
 			for i, name := range args {

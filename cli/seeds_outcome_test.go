@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/cli/internal/searches"
 	"eddy/cli/workers"
 	"eddy/testbench"
 	"eddy/testbench/many"
@@ -21,7 +22,7 @@ func TestRunsThatCouldNotBeMadeAreNotCalledInvalid(t *testing.T) {
 		want     string
 	}{{[]many.Verdict{couldNot}, "could not run"}, {[]many.Verdict{couldNot, invalid}, "invalid"}, {[]many.Verdict{invalid}, "invalid"}} {
 		r := many.Result{Failures: c.failures}
-		if got := outcomeOf(&r); got != c.want {
+		if got := searches.Outcome(&r); got != c.want {
 			t.Errorf("%v: %s, want %s", c.failures, got, c.want)
 		}
 	}
@@ -46,7 +47,7 @@ func TestSummaryOfASweepStatesFirstHowItEnded(t *testing.T) {
 		{runs(7, 0, 0, true), "interrupted after 7 of 20 seeds: 0 failed, 7 valid"},
 		{runs(5, 1, 1, true), "interrupted after 7 of 20 seeds: 1 failed, 5 valid, 1 vacuous"},
 	} {
-		if got := summaryOf(c.r, 20); got != c.want {
+		if got := searches.Summary(c.r, 20); got != c.want {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
 	}
@@ -59,12 +60,12 @@ func TestASweepThatCannotPrintWritesItsFile(t *testing.T) {
 	}
 	o := testbench.Defaults(eddy.Workloads)
 	o.Workload, o.Seed, o.TimeLimit = "echo", 1, time.Second
-	own := simCommand{program: eddy, seeds: 2, search: search.Random, remote: &workers.Sweep{}}
-	own.to.reports, own.to.quiet, own.to.json = unwritable, true, filepath.Join(t.TempDir(), "sweep.json")
-	if err := own.runSeeds(simulated(t, o, "")); err == nil {
+	own := searches.Search{Seeds: 2, Strategy: search.Random, Remote: &workers.Sweep{}}
+	own.To.Reports, own.To.Quiet, own.To.JSON = unwritable, true, filepath.Join(t.TempDir(), "sweep.json")
+	if err := own.RunSeeds(simulated(t, o, "")); err == nil {
 		t.Error("no error")
 	}
-	if text, err := os.ReadFile(own.to.json); err != nil || !strings.Contains(string(text), `"seed": 2`) {
+	if text, err := os.ReadFile(own.To.JSON); err != nil || !strings.Contains(string(text), `"seed": 2`) {
 		t.Errorf("the file holds %s, %v", text, err)
 	}
 }

@@ -13,6 +13,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
+	"eddy/cli/internal/searches"
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
@@ -28,20 +30,14 @@ import (
 )
 
 type simCommand struct {
-	program   *program.Program
-	options   testbench.Options
-	task      task
-	to        outputs
-	times     int // the value of --test-count
-	seeds     int
-	search    string
-	faultsMax int
-	keepGoing bool
-	noShrink  bool
-	against   string
-	debug     string // --debug: a node and a time, such as n1@0.9s
-	trace     *cmdline.Trace
-	remote    *workers.Sweep
+	program *program.Program
+	options testbench.Options
+	task    command.Task
+	to      command.Outputs
+	times   int // the value of --test-count
+	many    searches.Search
+	debug   string // --debug: a node and a time, such as n1@0.9s
+	trace   *cmdline.Trace
 }
 
 func (c *simCommand) cobra() *cobra.Command {
@@ -50,11 +46,11 @@ func (c *simCommand) cobra() *cobra.Command {
 		RunE:              c.run,
 	})
 	flags := cmd.Flags()
-	c.task.declare(c.program, cmd, &c.options)
-	c.to.declare(flags)
+	c.task.Declare(c.program, cmd, &c.options)
+	c.to.Declare(flags)
 	flags.IntVar(&c.times, "test-count", 1, "number of runs; stops at the first failure")
 	c.declare(flags)
-	c.remote = workers.DeclareSweep(c.program, flags)
+	c.many.Remote = workers.DeclareSweep(c.program, flags)
 	return cmd
 }
 
@@ -62,12 +58,12 @@ func (c *simCommand) cobra() *cobra.Command {
 const simulatedBin = "comma-separated `programs` to run: Go package directories or WASI modules (default: eddy's own nodes)"
 
 func (c *simCommand) declare(flags *pflag.FlagSet) {
-	flags.IntVar(&c.seeds, "seeds", 0, "run `n` consecutive seeds, starting at --seed; only failed runs are stored")
-	flags.StringVar(&c.search, "search", search.Random, "`strategy` that chooses the runs: "+strings.Join(search.Names(), ", ")+" or exhaustive (docs/sim.md)")
-	flags.IntVar(&c.faultsMax, "max-faults", scopeFaults, "with --search exhaustive: maximum number of faults per run, of the kinds in --nemesis")
-	flags.BoolVar(&c.keepGoing, "keep-going", false, "continue after a failed run, and group the failures")
-	flags.StringVar(&c.against, "against", "", "with --keep-going: compare the failures with the earlier sweep in this `file`, written by --json")
-	flags.BoolVar(&c.noShrink, "no-shrink", false, "do not shrink a failed run")
+	flags.IntVar(&c.many.Seeds, "seeds", 0, "run `n` consecutive seeds, starting at --seed; only failed runs are stored")
+	flags.StringVar(&c.many.Strategy, "search", search.Random, "`strategy` that chooses the runs: "+strings.Join(search.Names(), ", ")+" or exhaustive (docs/sim.md)")
+	flags.IntVar(&c.many.FaultsMax, "max-faults", searches.ScopeFaults, "with --search exhaustive: maximum number of faults per run, of the kinds in --nemesis")
+	flags.BoolVar(&c.many.KeepGoing, "keep-going", false, "continue after a failed run, and group the failures")
+	flags.StringVar(&c.many.Against, "against", "", "with --keep-going: compare the failures with the earlier sweep in this `file`, written by --json")
+	flags.BoolVar(&c.many.NoShrink, "no-shrink", false, "do not shrink a failed run")
 	flags.StringVar(&c.debug, "debug", "", "pause a `node` for a debugger at a given time, such as n1@0.9s (docs/debug.md)")
 	c.trace = cmdline.DeclareTrace(flags)
 	flags.Lookup("bin").Usage = simulatedBin
@@ -79,8 +75,8 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 	if !flags.Changed("strict-actors") {
 		o.StrictActors = o.Strict && o.Bin == "" // This must happen before a challenge sets --strict.
 	}
-	args, nodeArgs := splitAtDash(cmd, args)
-	nodeArgs, err := c.task.settle(flags, args, nodeArgs, o, &meta)
+	args, nodeArgs := command.SplitAtDash(cmd, args)
+	nodeArgs, err := c.task.Settle(flags, args, nodeArgs, o, &meta)
 	if err != nil {
 		return err
 	}
@@ -90,25 +86,25 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 	if err := c.check(flags); err != nil {
 		return err
 	}
-	if c.search == search.AllOrders {
-		if err := c.setScope(flags, o); err != nil {
+	if c.many.Strategy == search.AllOrders {
+		if err := c.many.SetScope(flags, o, c.to); err != nil {
 			return err
 		}
 	}
 	if o.Stalls == "" && o.Bin == "" {
 		o.Stalls = defaultStalls(flags, o, meta)
 	}
-	if err := c.to.traceForPicture(flags); err != nil {
+	if err := c.to.TraceForPicture(flags); err != nil {
 		return err
 	}
-	if c.to.reports, err = cmdline.PrepareOutputs(flags, "json", "html"); err != nil {
+	if c.to.Reports, err = cmdline.PrepareOutputs(flags, "json", "html"); err != nil {
 		return err
 	}
 	if !flags.Changed("seed") {
 		o.Seed = engine.DrawSeed()
 	}
 	meta.Warnings = append(meta.Warnings, c.unused(flags)...)
-	c.remote.BuildWASM(o)
+	c.many.Remote.BuildWASM(o)
 	held, err := cmdline.ParseHold(c.debug, o)
 	if err != nil {
 		return err
@@ -128,14 +124,15 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 			return err
 		}
 	}
-	warn(made.Meta.Warnings)
+	command.Warn(made.Meta.Warnings)
 	sim.CollectLess(o)
 	defer exitSoonAfterInterrupt()()
-	if c.search == search.AllOrders {
-		return c.exhaust(made)
+	c.many.Challenge, c.many.To = c.task.Challenge, c.to
+	if c.many.Strategy == search.AllOrders {
+		return c.many.Exhaust(made)
 	}
-	if c.seeds > 0 {
-		return c.runSeeds(made)
+	if c.many.Seeds > 0 {
+		return c.many.RunSeeds(made)
 	}
 	return c.runOnce(made)
 }
@@ -154,37 +151,37 @@ func (c *simCommand) repeat(flags *pflag.FlagSet) error {
 	if c.times == 1 {
 		return nil
 	}
-	if flags.Changed("seeds") || c.keepGoing {
+	if flags.Changed("seeds") || c.many.KeepGoing {
 		return fmt.Errorf("--test-count %d cannot be used with --seeds or --keep-going: --test-count is Maelstrom's name for --seeds %d; use one of them", c.times, c.times)
 	}
-	c.seeds = c.times
+	c.many.Seeds = c.times
 	return nil
 }
 
 func (c *simCommand) check(flags *pflag.FlagSet) error {
 	switch {
-	case flags.Changed("seeds") && c.seeds < 1:
-		return fmt.Errorf("--seeds %d: expected at least 1", c.seeds)
-	case c.to.html != "" && (c.seeds > 0 || c.to.noStore):
+	case flags.Changed("seeds") && c.many.Seeds < 1:
+		return fmt.Errorf("--seeds %d: expected at least 1", c.many.Seeds)
+	case c.to.HTML != "" && (c.many.Seeds > 0 || c.to.NoStore):
 		return errors.New("--html cannot be used with --seeds or --no-store: a diagram needs the files of one run; rerun one seed with --seed and --html")
-	case c.search != search.AllOrders && !slices.Contains(search.Names(), c.search):
-		return fmt.Errorf("--search %s: expected one of %s, %s", c.search, strings.Join(search.Names(), ", "), search.AllOrders)
-	case c.debug != "" && (c.seeds > 0 || c.search == search.AllOrders):
+	case c.many.Strategy != search.AllOrders && !slices.Contains(search.Names(), c.many.Strategy):
+		return fmt.Errorf("--search %s: expected one of %s, %s", c.many.Strategy, strings.Join(search.Names(), ", "), search.AllOrders)
+	case c.debug != "" && (c.many.Seeds > 0 || c.many.Strategy == search.AllOrders):
 		return fmt.Errorf("--debug %s needs a single run: select it with --seed", c.debug)
-	case c.seeds == 0 && flags.Changed("search") && c.search != search.AllOrders:
-		return fmt.Errorf("--search %s requires --seeds: a search needs many runs; add --seeds 100", c.search)
-	case c.remote.Enabled() && c.search == search.Coverage:
-		return fmt.Errorf("--search %s cannot be used with --on: it learns from messages, which workers do not send back; use another strategy", c.search)
-	case flags.Changed("max-faults") && c.search != search.AllOrders:
-		return fmt.Errorf("--max-faults %d requires --search exhaustive: in other runs, --nemesis-interval controls the number of faults", c.faultsMax)
-	case c.faultsMax < 0:
-		return fmt.Errorf("--max-faults %d: expected 0 or more", c.faultsMax)
-	case c.against != "" && !c.keepGoing:
-		return fmt.Errorf("--against %s requires --keep-going: a sweep that stops at its first failure cannot tell which failures are gone", c.against)
-	case c.seeds == 0 && c.search != search.AllOrders && (c.keepGoing || c.noShrink || c.remote.Enabled()):
+	case c.many.Seeds == 0 && flags.Changed("search") && c.many.Strategy != search.AllOrders:
+		return fmt.Errorf("--search %s requires --seeds: a search needs many runs; add --seeds 100", c.many.Strategy)
+	case c.many.Remote.Enabled() && c.many.Strategy == search.Coverage:
+		return fmt.Errorf("--search %s cannot be used with --on: it learns from messages, which workers do not send back; use another strategy", c.many.Strategy)
+	case flags.Changed("max-faults") && c.many.Strategy != search.AllOrders:
+		return fmt.Errorf("--max-faults %d requires --search exhaustive: in other runs, --nemesis-interval controls the number of faults", c.many.FaultsMax)
+	case c.many.FaultsMax < 0:
+		return fmt.Errorf("--max-faults %d: expected 0 or more", c.many.FaultsMax)
+	case c.many.Against != "" && !c.many.KeepGoing:
+		return fmt.Errorf("--against %s requires --keep-going: a sweep that stops at its first failure cannot tell which failures are gone", c.many.Against)
+	case c.many.Seeds == 0 && c.many.Strategy != search.AllOrders && (c.many.KeepGoing || c.many.NoShrink || c.many.Remote.Enabled()):
 		return fmt.Errorf("%s requires --seeds: it applies only to a sweep of many runs; add --seeds 100", c.ofSweeps(flags))
 	}
-	return c.remote.Check(flags)
+	return c.many.Remote.Check(flags)
 }
 
 // unused returns a warning for each flag that was set but has no effect on the run.
@@ -199,7 +196,7 @@ func (c *simCommand) unused(flags *pflag.FlagSet) []string {
 		switch {
 		case c.options.Bin != "":
 			all = append(all, flag+" has no effect with --bin: only eddy's own nodes record more than messages.")
-		case c.to.noStore:
+		case c.to.NoStore:
 			all = append(all, flag+" has no effect with --no-store: a trace needs files.")
 		}
 	}
@@ -249,10 +246,10 @@ func interruptible(interrupts <-chan os.Signal) func(*testbench.Conductor) {
 }
 
 func (c *simCommand) runOnce(s sim.Simulation) error {
-	fmt.Fprintf(c.to.out(), "Running in the simulator from seed %d.\n", s.Options.Seed)
+	fmt.Fprintf(c.to.Out(), "Running in the simulator from seed %d.\n", s.Options.Seed)
 	interrupts, release := realtime.Interrupts()
 	defer release()
-	shown := progress.New(c.to.quiet)
+	shown := progress.New(c.to.Quiet)
 	end := interruptible(interrupts)
 	attend := func(c *testbench.Conductor) {
 		if shown.Due() {
@@ -261,10 +258,10 @@ func (c *simCommand) runOnce(s sim.Simulation) error {
 		end(c)
 	}
 	var outcome testbench.Outcome
-	if c.to.noStore {
+	if c.to.NoStore {
 		outcome = s.Show(attend)
 	} else {
-		outcome = s.Record(c.to.store, attend)
+		outcome = s.Record(c.to.Store, attend)
 	}
 	if held, ok := s.Programs.(programs.Held); ok {
 		s.Programs = held.Programs // The explanation reruns the simulation, and must not pause for the debugger.
@@ -272,7 +269,7 @@ func (c *simCommand) runOnce(s sim.Simulation) error {
 	if s.Options.StrictActors && !s.Options.NoActorChecks && outcome.ExitStatus() == 0 {
 		again.Recheck(s, &outcome, end)
 	}
-	explainRun(s, &outcome)
+	command.ExplainRun(s, &outcome)
 	shown.Clear()
-	return c.to.draw(c.program.Workloads, outcome.Meta.Dir, c.to.finish(&outcome))
+	return c.to.Draw(c.program.Workloads, outcome.Meta.Dir, c.to.Finish(&outcome))
 }

@@ -16,6 +16,8 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
+	"eddy/cli/internal/searches"
 	"eddy/cli/progress"
 	"eddy/gossip"
 	"eddy/internal/test/strategies"
@@ -211,7 +213,7 @@ func TestSeedsFindMissingRetransmissionAndShrinkIt(t *testing.T) {
 	if err != nil || len(failures) != 1 || failures[0].Failure != "values lost" {
 		t.Fatalf("20 seeds find %+v, %v", failures, err)
 	}
-	smallest, tries := shrink(b.Base.Seeded(failures[0].Seed), failures[0].Failure, quiet)
+	smallest, tries := searches.Shrink(b.Base.Seeded(failures[0].Seed), failures[0].Failure, quiet)
 	if smallest.Options.TimeLimit >= 5*time.Second || len(smallest.Options.Nodes()) >= 9 {
 		t.Errorf("shrunk to %s", smallest.Command())
 	}
@@ -243,18 +245,18 @@ func TestFirstFailureDoesNotDependOnTheNumberOfCores(t *testing.T) {
 func TestOnlyFailingSeedsLeaveFiles(t *testing.T) {
 	o := testbench.Defaults(eddy.Workloads)
 	o.Workload, o.NodeCount, o.Rate, o.TimeLimit = "broadcast", 3, 5, 2*time.Second
-	own := simCommand{program: eddy, seeds: 5, to: outputs{store: t.TempDir(), quiet: true}}
-	if err := own.runSeeds(simulated(t, o, "")); err != nil {
+	own := searches.Search{Seeds: 5, To: command.Outputs{Store: t.TempDir(), Quiet: true}}
+	if err := own.RunSeeds(simulated(t, o, "")); err != nil {
 		t.Fatal(err)
 	}
-	if runs, _ := filepath.Glob(filepath.Join(own.to.store, "*", "2*")); len(runs) != 0 {
+	if runs, _ := filepath.Glob(filepath.Join(own.To.Store, "*", "2*")); len(runs) != 0 {
 		t.Errorf("valid runs left %v", runs)
 	}
 	o.Loss = 0.3
-	if err := own.runSeeds(forgetful(t, o)); err != exitStatus(1) {
+	if err := own.RunSeeds(forgetful(t, o)); err != command.ExitStatus(1) {
 		t.Errorf("failing seeds end with %v", err)
 	}
-	if runs, _ := filepath.Glob(filepath.Join(own.to.store, "*", "2*")); len(runs) != 1 {
+	if runs, _ := filepath.Glob(filepath.Join(own.To.Store, "*", "2*")); len(runs) != 1 {
 		t.Errorf("the first failing run left %v", runs)
 	}
 }

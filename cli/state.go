@@ -16,6 +16,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
 	"eddy/cli/program"
 	"eddy/internal/actorkit/inspect"
 	"eddy/internal/actorkit/replay"
@@ -125,7 +126,7 @@ func replayedStates(dir, bin string, q stateQuestion) (states nodeStates, err er
 	if q.message == "" {
 		rec, _ := run.at(q.node, q.at)
 		if !run.whole && len(candidates) > 1 {
-			warn([]string{fmt.Sprintf("%s has %d recordings of %s, which may come from different runs. Times count from the "+
+			command.Warn([]string{fmt.Sprintf("%s has %d recordings of %s, which may come from different runs. Times count from the "+
 				"first recording in the directory, and this state is from %s. To choose another recording, specify its file or its run.",
 				dir, len(candidates), report.OneLine(q.node), report.OneLine(filepath.Base(rec.File)))})
 		}

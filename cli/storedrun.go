@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
 	"eddy/cli/internal/scratch"
 	"eddy/cli/program"
 	"eddy/internal/text/jepsenlog"
@@ -25,7 +26,7 @@ func chosenRuns(store string, args []string) []string {
 	for _, path := range args {
 		path = filepath.Clean(path)
 		if newest := stored.Newest(filepath.Dir(path)); filepath.Base(path) == "latest" && newest != path {
-			warn([]string{fmt.Sprintf("%s is not the newest run: Maelstrom has since started %s.", path, newest)})
+			command.Warn([]string{fmt.Sprintf("%s is not the newest run: Maelstrom has since started %s.", path, newest)})
 		}
 	}
 	return args
@@ -48,7 +49,7 @@ func importRun(p *program.Program, run stored.Entry, to string) testbench.Outcom
 		}
 	}
 	out := maelstrom.Import(run.Dir, to, options, report.Meta{Flags: run.Flags})
-	explainTest(&out, false)
+	command.ExplainTest(&out, false)
 	return out
 }
 

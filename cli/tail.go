@@ -9,23 +9,11 @@ import (
 	"path/filepath"
 	"time"
 
+	"eddy/cli/internal/command"
 	"eddy/cli/progress"
-	"eddy/internal/setting"
-	"eddy/testbench"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
-	"eddy/workload/report"
 )
-
-// errorFile is the file in the directory of a run that gives the reason why the run has no results.
-const errorFile = "error.txt"
-
-// storeError writes the [errorFile] of a run that could not run.
-func storeError(out *testbench.Outcome) {
-	if out.Err != nil && out.Meta.Dir != "" {
-		_ = os.WriteFile(filepath.Join(out.Meta.Dir, errorFile), []byte(report.Printable(setting.Flags(out.Err).Error())+"\n"), 0o644) // The report has it too.
-	}
-}
 
 // abandonedAfter is how long all files of a run must stay unchanged before --tail assumes that its command was killed.
 const abandonedAfter = 5 * time.Minute
@@ -48,7 +36,7 @@ func (c *traceCommand) runTail(to io.Writer, paths []string) error {
 		return err
 	}
 	if run, err := trace.Open(paths...); err == nil { // Only now are all its log messages known.
-		warn(unlistedLines(run, c.filter))
+		command.Warn(unlistedLines(run, c.filter))
 		if lines == 0 && logs.Finished() {
 			if err := c.checkEvents(run); err != nil {
 				return err
@@ -68,7 +56,7 @@ func (c *traceCommand) runTail(to io.Writer, paths []string) error {
 
 // awaitFailure waits until the run in dir has stopped without results, or ctx is cancelled, and returns the reason.
 func awaitFailure(ctx context.Context, dir string) (reason error) {
-	for path := filepath.Join(dir, errorFile); reason == nil; {
+	for path := filepath.Join(dir, command.ErrorFile); reason == nil; {
 		if _, err := os.Stat(path); err == nil {
 			reason = fmt.Errorf("it could not run; see %s", path)
 		} else if !changedSince(dir, time.Now().Add(-abandonedAfter)) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/cli/internal/command"
 	"eddy/internal/setting"
 	"eddy/testbench/engine/maelstrom"
 )
@@ -52,7 +53,7 @@ func TestAChallengeUnderMaelstromTakesItsStrategyForMaelstrom(t *testing.T) {
 			t.Errorf("eddy test --challenge %s called Maelstrom so: %s, want it to end in %s", number, line, strategy)
 		}
 		store = standIn(t)
-		_ = (&glomersCommand{program: eddy, engine: "maelstrom", only: []string{number}, to: outputs{store: store, quiet: true}}).run()
+		_ = (&glomersCommand{program: eddy, engine: "maelstrom", only: []string{number}, to: command.Outputs{Store: store, Quiet: true}}).run()
 		if line := calledWith(t, store); !strings.HasSuffix(line, strategy) {
 			t.Errorf("eddy glomers --only %s called Maelstrom so: %s, want it to end in %s", number, line, strategy)
 		}

@@ -14,6 +14,7 @@ import (
 
 	"eddy/actor/node"
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
 	"eddy/cli/internal/liveactors"
 	"eddy/cli/internal/runsize"
 	"eddy/cli/internal/scratch"
@@ -31,8 +32,8 @@ import (
 type testCommand struct {
 	program     *program.Program
 	options     testbench.Options
-	task        task
-	to          outputs
+	task        command.Task
+	to          command.Outputs
 	engine      string // the value of --engine
 	times       int    // the value of --test-count
 	trace       *cmdline.Trace
@@ -46,9 +47,9 @@ func (c *testCommand) cobra() *cobra.Command {
 		RunE:              c.run,
 	})
 	flags := cmd.Flags()
-	c.task.declare(c.program, cmd, &c.options)
-	c.task.processes = true
-	c.to.declare(flags)
+	c.task.Declare(c.program, cmd, &c.options)
+	c.task.Processes = true
+	c.to.Declare(flags)
 	flags.IntVar(&c.times, "test-count", 1, "number of runs; stops at the first failure")
 	flags.StringVar(&c.engine, "engine", "", "maelstrom, builtin or nats (nodes on other machines); default: Maelstrom if it is installed")
 	c.remote = workers.DeclareNodes(flags, logToStderr)
@@ -61,10 +62,10 @@ func (c *testCommand) cobra() *cobra.Command {
 }
 
 func (c *testCommand) run(cmd *cobra.Command, args []string) error {
-	args, nodeArgs := splitAtDash(cmd, args)
+	args, nodeArgs := command.SplitAtDash(cmd, args)
 	flags, o := cmd.Flags(), &c.options
 	meta := report.Meta{Flags: os.Args[1:]}
-	nodeArgs, err := c.task.settle(flags, args, nodeArgs, o, &meta)
+	nodeArgs, err := c.task.Settle(flags, args, nodeArgs, o, &meta)
 	if err != nil {
 		return err
 	}
@@ -84,7 +85,7 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	meta.Warnings = append(meta.Warnings, cmdline.Unused(c.program.Workloads, flags, o)...)
 	meta.Warnings = append(meta.Warnings, ignoredByProcesses(flags)...)
-	if err := c.instruments.settle(flags, c.engine, c.to.noStore, o); err != nil {
+	if err := c.instruments.settle(flags, c.engine, c.to.NoStore, o); err != nil {
 		return err
 	}
 	ownNodes := o.Bin == ""
@@ -107,37 +108,37 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	meta.Warnings = append(meta.Warnings, large...)
-	if c.to.reports, err = cmdline.PrepareOutputs(flags, "json", "html"); err != nil {
+	if c.to.Reports, err = cmdline.PrepareOutputs(flags, "json", "html"); err != nil {
 		return err
 	}
-	if c.to.noStore { // The engine writes files even with --no-store.
+	if c.to.NoStore { // The engine writes files even with --no-store.
 		var remove func()
-		if c.to.store, remove, err = scratch.New("test"); err != nil {
+		if c.to.Store, remove, err = scratch.New("test"); err != nil {
 			return err
 		}
 		defer remove()
 	}
-	if err := os.MkdirAll(filepath.Join(c.to.store, o.Workload), 0o755); err != nil {
-		return fmt.Errorf("--store %s: %w; choose another --store, or --no-store", c.to.store, err)
+	if err := os.MkdirAll(filepath.Join(c.to.Store, o.Workload), 0o755); err != nil {
+		return fmt.Errorf("--store %s: %w; choose another --store, or --no-store", c.to.Store, err)
 	}
 	meta.Warnings = append(meta.Warnings, nodes.Warnings...)
-	warn(meta.Warnings)
-	fmt.Fprintln(c.to.out(), chosen.Says)
+	command.Warn(meta.Warnings)
+	fmt.Fprintln(c.to.Out(), chosen.Says)
 	if o.Strict && chosen.Name == engine.NameMaelstrom {
-		fmt.Fprintln(c.to.out(), "Some checks of --strict need --engine builtin; docs/verdicts.md lists them.")
+		fmt.Fprintln(c.to.Out(), "Some checks of --strict need --engine builtin; docs/verdicts.md lists them.")
 	}
 	meta.NodeOf = o.NodeOf()
-	return repeated(c.to.out(), c.times, func(i int) error {
+	return repeated(c.to.Out(), c.times, func(i int) error {
 		if err := program.CheckUnused(nodes.Data); err != nil {
 			return err
 		}
-		job := c.to.job(*o, meta)
+		job := c.to.Job(*o, meta)
 		if o.Seed != 0 {
 			job.Options.Seed += uint64(i)
 		}
 		var release func()
 		job.Interrupts, release = realtime.Interrupts()
-		outcome := c.instruments.profiled(c.to.store, job.Options, func(o testbench.Options) testbench.Outcome {
+		outcome := c.instruments.profiled(c.to.Store, job.Options, func(o testbench.Options) testbench.Outcome {
 			job.Options = o
 			return chosen.Run(job)
 		})
@@ -152,16 +153,16 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 		}
 		outcome.Meta.Actors = stored.Mishaps(outcome.Meta.Dir)
 		if !noteBlocked(&outcome) { // A blocked handler already explains any failures that follow from it.
-			explainTest(&outcome, traced)
+			command.ExplainTest(&outcome, traced)
 		}
 		dir := outcome.Meta.Dir
-		if c.to.noStore {
-			scratch.KeepIfNamed(c.to.store, outcome.Err)
+		if c.to.NoStore {
+			scratch.KeepIfNamed(c.to.Store, outcome.Err)
 			outcome.Meta.Dir = ""
-			outcome.Meta.Commands = slices.DeleteFunc(outcome.Meta.Commands, func(command string) bool { return strings.Contains(command, c.to.store) })
+			outcome.Meta.Commands = slices.DeleteFunc(outcome.Meta.Commands, func(command string) bool { return strings.Contains(command, c.to.Store) })
 		}
-		outcome.Meta.Next = append(nextSteps(&outcome, c.to.store, traced, ownNodes), outcome.Meta.Next...)
-		return c.to.draw(c.program.Workloads, dir, c.to.finish(&outcome))
+		outcome.Meta.Next = append(nextSteps(&outcome, c.to.Store, traced, ownNodes), outcome.Meta.Next...)
+		return c.to.Draw(c.program.Workloads, dir, c.to.Finish(&outcome))
 	})
 }
 
@@ -170,7 +171,7 @@ func (c *testCommand) place(flags *pflag.FlagSet, nodeArgs []string) (nodes cmdl
 	o, bin := &c.options, c.options.Bin
 	if bin == "" {
 		// Only Eddy's own nodes are traced for the diagram. For other programs, it is drawn from the network's journal.
-		if err := c.to.traceForPicture(flags); err != nil {
+		if err := c.to.TraceForPicture(flags); err != nil {
 			return nodes, err
 		}
 		nodeArgs = append(slices.Clone(nodeArgs), c.trace.Arguments(flags)...)
@@ -204,11 +205,4 @@ func repeated(to io.Writer, times int, run func(i int) error) error {
 		}
 	}
 	return nil
-}
-
-func splitAtDash(cmd *cobra.Command, args []string) (own, rest []string) {
-	if dash := cmd.ArgsLenAtDash(); dash >= 0 {
-		return args[:dash], args[dash:]
-	}
-	return args, nil
 }

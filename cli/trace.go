@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
 	"eddy/cli/internal/slowest"
 	"eddy/cli/program"
 	"eddy/cli/progress"
@@ -165,12 +166,12 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 	defer release()
 	if err := c.checkEvents(run); err != nil {
 		shown.Clear()
-		warn(unlistedLines(run, c.filter))
+		command.Warn(unlistedLines(run, c.filter))
 		return err
 	}
 	if warnings := missingFromTrace(run); len(warnings) > 0 {
 		shown.Clear()
-		warn(warnings)
+		command.Warn(warnings)
 	}
 	switch {
 	case c.otlp != "":
@@ -194,7 +195,7 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 	case !c.filter.Any():
 		err := c.runFilter(to, run)
 		shown.Clear()
-		warn(unlistedLines(run, c.filter))
+		command.Warn(unlistedLines(run, c.filter))
 		return err
 	}
 	s, err := overview.Summarise(run)
@@ -313,7 +314,7 @@ func (c *traceCommand) runFollow(to io.Writer, run *trace.Run) error {
 		return err
 	}
 	if err = c.print(to, story); err == nil && story.Empty() {
-		return exitStatus(1)
+		return command.ExitStatus(1)
 	}
 	return err
 }
@@ -344,7 +345,7 @@ func (c *traceCommand) runDiff(to io.Writer, args []string) error {
 		same, result = comparison.Same, liveDifference{parting, comparison, comparison.Same}
 	}
 	if err = c.print(to, result); err == nil && !same {
-		return exitStatus(1)
+		return command.ExitStatus(1)
 	}
 	return err
 }
@@ -404,5 +405,5 @@ func (c *traceCommand) writeHTML(to io.Writer, run *trace.Run) error {
 	if c.filter.Between {
 		part = drawing.Span{From: c.filter.From, To: c.filter.To}
 	}
-	return writePicture(to, run, part, c.html, c.program.Workloads)
+	return command.WritePicture(to, run, part, c.html, c.program.Workloads)
 }

@@ -18,6 +18,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	tasks "eddy/actor/node/task"
+	"eddy/cli/internal/command"
 	"eddy/cli/internal/slowest"
 	"eddy/internal/text/loggap"
 	"eddy/testbench/stored"
@@ -259,6 +260,6 @@ func TestTailNoticesARunWithoutResults(t *testing.T) {
 		time.Sleep(time.Until(now))
 		expectMatches(t, awaitFailure(t.Context(), out.Meta.Dir).Error(), "seems to have stopped")
 	})
-	_ = outputs{reports: io.Discard}.finish(&out)
+	_ = command.Outputs{Reports: io.Discard}.Finish(&out)
 	expectMatches(t, captured(t, &os.Stderr, "trace", "--tail", out.Meta.Dir), "it could not run")
 }

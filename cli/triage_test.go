@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"eddy/cli/internal/command"
+	"eddy/cli/internal/searches"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/explain/again"
@@ -34,7 +36,7 @@ func TestFailuresOfOneReasonAreOneGroup(t *testing.T) {
 	}
 	before := []many.Group{{Kind: "values lost", Why: why[7], Seeds: make([]uint64, 4)}, {Kind: "values lost", Why: "it was forgotten", Seeds: make([]uint64, 2)}}
 	var told bytes.Buffer
-	tellGroups(&told, groups, before, func(many.Group) string { return "eddy sim" })
+	searches.TellGroups(&told, groups, before, func(many.Group) string { return "eddy sim" })
 	for _, want := range []string{"2 runs, new: values lost: value _, acknowledged by n_", "seeds 3, 5", "1 run, still failing (4 before): values lost", "gone: values lost: it was forgotten (2 before)", "      eddy sim"} {
 		if !strings.Contains(told.String(), want) {
 			t.Errorf("no %q in\n%s", want, &told)
@@ -92,7 +94,7 @@ func TestTheMomentOfNoReturnOfALostValueIsWhenItsLastCopyIsLost(t *testing.T) {
 		t.Fatalf("%v, %s", err, again.Command())
 	}
 	file := filepath.Join(store, "cause.json")
-	if err := (&causeCommand{program: eddy, to: outputs{json: file, quiet: true}}).run(made.Meta.Dir); err != nil {
+	if err := (&causeCommand{program: eddy, to: command.Outputs{JSON: file, Quiet: true}}).run(made.Meta.Dir); err != nil {
 		t.Fatal(err)
 	}
 	text, err := os.ReadFile(file)
@@ -133,13 +135,13 @@ func shownBy(t *testing.T, page string) string {
 
 func TestOnlyASimulatedRunHasOtherFutures(t *testing.T) {
 	dir := t.TempDir()
-	if err := (&causeCommand{program: eddy, to: outputs{quiet: true}}).run(dir); err == nil || !strings.Contains(err.Error(), "is not a run") {
+	if err := (&causeCommand{program: eddy, to: command.Outputs{Quiet: true}}).run(dir); err == nil || !strings.Contains(err.Error(), "is not a run") {
 		t.Errorf("%v", err)
 	}
 	if err := os.WriteFile(filepath.Join(dir, stored.RunFile), []byte(`{"workload":"echo","engine":"built-in bench","nodes":1,"concurrency":"1n"}`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if err := (&causeCommand{program: eddy, to: outputs{quiet: true}}).run(dir); err == nil || !strings.Contains(err.Error(), "ran on built-in bench") {
+	if err := (&causeCommand{program: eddy, to: command.Outputs{Quiet: true}}).run(dir); err == nil || !strings.Contains(err.Error(), "ran on built-in bench") {
 		t.Errorf("%v", err)
 	}
 }

@@ -11,6 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"eddy/cli/internal/command"
+	"eddy/cli/internal/searches"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/goroutines"
@@ -25,7 +27,7 @@ func TestSweepReportsWhatMostOfItsRunsDidNotTest(t *testing.T) {
 		{},
 	}}
 	var out strings.Builder
-	tellUntested(&out, r)
+	searches.TellUntested(&out, r)
 	if want := "  not tested      in 2 of 3 seeds, for example: For 4.9s of 5s all clients waited.\n"; out.String() != want {
 		t.Errorf("got %q, want %q", out.String(), want)
 	}
@@ -35,7 +37,7 @@ func TestSweepReportsEvenOneRunInWhichAFaultHitNoNode(t *testing.T) {
 	o := shortOptions("echo", 3)
 	o.Nemesis, o.Faults.Kill.Targets = []string{"kill"}, []string{"minority-third"}
 	var out strings.Builder
-	tellUntested(&out, &many.Result{All: []many.Verdict{{Untested: simulated(t, o, "").Run().Untested}, {}, {}}})
+	searches.TellUntested(&out, &many.Result{All: []many.Verdict{{Untested: simulated(t, o, "").Run().Untested}, {}, {}}})
 	expectMatches(t, out.String(), "in 1 of 3 seeds: The run does not test --nemesis kill")
 }
 
@@ -45,15 +47,15 @@ func TestChallengesWithLatencyTargetsChooseRarePausesAndSaySo(t *testing.T) {
 		"--challenge 3d --pauses often": goroutines.PausesOften,
 		"--challenge 3c":                goroutines.PausesOften,
 	} {
-		var task task
+		var task command.Task
 		var o testbench.Options
 		var meta report.Meta
 		cmd := &cobra.Command{}
-		task.declare(eddy, cmd, &o)
+		task.Declare(eddy, cmd, &o)
 		if err := cmd.ParseFlags(strings.Fields(args + " --bin .")); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := task.settle(cmd.Flags(), nil, nil, &o, &meta); err != nil {
+		if _, err := task.Settle(cmd.Flags(), nil, nil, &o, &meta); err != nil {
 			t.Fatal(err)
 		}
 		said := strings.Contains(strings.Join(meta.Warnings, " "), "--pauses rarely")

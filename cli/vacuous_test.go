@@ -11,6 +11,7 @@ import (
 
 	"eddy/actor"
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/searches"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/many"
@@ -110,7 +111,7 @@ func TestVacuousSweepShowsTheErrorAndACommand(t *testing.T) {
 			t.Fatalf("error %d: %d vacuous, status %d, %v", code, len(r.Vacuous), r.Status(), err)
 		}
 		var out strings.Builder
-		tellVacuous(&out, b, &r, search.Random)
+		searches.TellVacuous(&out, b, &r, search.Random)
 		text, want := out.String(), fmt.Sprintf("seed 1: error %d (", code)
 		if code == malformed {
 			want = "sent a malformed reply to "

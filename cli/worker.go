@@ -94,3 +94,5 @@ func (c *workerCommand) run(flags *pflag.FlagSet) error {
 		report.Plural(sweeps.Ranges, "range", "ranges"), report.Plural(tests.Processes, "node", "nodes"), report.Plural(sweeps.Refused+tests.Refused, "message", "messages"))
 	return nil
 }
+
+func logToStderr(text string) { fmt.Fprintln(os.Stderr, text) }

@@ -1,4 +1,6 @@
-package cli
+// Package bench implements eddy bench. It turns the flags into a trial, has package configurations execute the runs,
+// and prints what package sweep concludes from them.
+package bench
 
 import (
 	"cmp"
@@ -16,6 +18,7 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/configurations"
+	"eddy/cli/internal/command"
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
@@ -28,10 +31,11 @@ import (
 	"eddy/workload/report"
 )
 
-type benchCommand struct {
+// Command holds the flags and the state of one benchmark.
+type Command struct {
 	program     *program.Program
 	options     testbench.Options
-	task        task
+	task        command.Task
 	quiet       bool
 	vary        []sweep.Axis
 	recommended bool // vary holds the service's recommended configurations
@@ -70,8 +74,12 @@ const (
 	budgetOfGoal  = 2 * time.Minute
 )
 
-func (c *benchCommand) cobra() *cobra.Command {
-	cmd := described("bench", &cobra.Command{
+// New returns the command for the services of a program.
+func New(p *program.Program) *Command { return &Command{program: p} }
+
+// Cobra builds the command and declares its flags.
+func (c *Command) Cobra() *cobra.Command {
+	cmd := &cobra.Command{
 		ValidArgsFunction: c.program.CompleteWorkload,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
@@ -82,9 +90,9 @@ func (c *benchCommand) cobra() *cobra.Command {
 			}
 			return c.run(cmd, args)
 		},
-	})
+	}
 	flags := cmd.Flags()
-	c.task.declare(c.program, cmd, &c.options)
+	c.task.Declare(c.program, cmd, &c.options)
 	c.options.SameWorld = true
 	flags.Lookup("same-world").DefValue = "true"
 	flags.Lookup("seed").Usage = "first seed (default 1)"
@@ -94,7 +102,7 @@ func (c *benchCommand) cobra() *cobra.Command {
 	return cmd
 }
 
-func (c *benchCommand) declare(flags *pflag.FlagSet) {
+func (c *Command) declare(flags *pflag.FlagSet) {
 	flags.Var(cmdline.Axes{To: &c.vary}, "vary", "compare these values of a flag or an actor's option ('gossip/link/*:mailbox=1,256'), or a range (interval=50ms..1s); repeatable")
 	flags.Var(cmdline.Axes{To: &c.vary, OfTest: true}, "vary-test", "compare these values of a test flag; repeatable")
 	flags.Var(cmdline.Configurations{To: &c.vary}, "config", "compare this set of strategy flags; repeatable, '' means none")
@@ -118,7 +126,7 @@ func (c *benchCommand) declare(flags *pflag.FlagSet) {
 func showFiles(flags *pflag.FlagSet, args []string) error {
 	flags.Visit(func(f *pflag.Flag) {
 		if f.Name != "quiet" {
-			warn([]string{fmt.Sprintf("--%s has no effect when bench prints or compares stored files.", f.Name)})
+			command.Warn([]string{fmt.Sprintf("--%s has no effect when bench prints or compares stored files.", f.Name)})
 		}
 	})
 	var all []sweep.Sweep
@@ -147,7 +155,7 @@ var addable = append([]string{"json", "csv", "html", "svg", "benchstat", "agains
 
 // runReplay reruns a stored sweep. It takes the arguments from the sweep's file and the output flags from the current
 // command line.
-func (c *benchCommand) runReplay(cmd *cobra.Command, args []string) error {
+func (c *Command) runReplay(cmd *cobra.Command, args []string) error {
 	if foreign := givenFlags(cmd.Flags(), func(name string) bool { return !slices.Contains(addable, name) }); len(foreign) > 0 {
 		flag, _, _ := strings.Cut(foreign[0], "=")
 		return fmt.Errorf("%s cannot be used with --replay, because the file determines what to run; only these flags are allowed: %s", flag, strings.Join(addable, ", "))
@@ -160,7 +168,7 @@ func (c *benchCommand) runReplay(cmd *cobra.Command, args []string) error {
 		return fmt.Errorf("--replay: %w", err)
 	}
 	warnOfRedaction(c.replay, stored.Command)
-	again := (&benchCommand{program: c.program, replaying: true}).cobra()
+	again := (&Command{program: c.program, replaying: true}).Cobra()
 	again.SilenceErrors, again.SilenceUsage = true, true
 	added := givenFlags(cmd.Flags(), func(name string) bool { return name != "replay" })
 	if ranMixed(stored) && !slices.Contains(stored.Command, "--mixed=true") {
@@ -170,9 +178,9 @@ func (c *benchCommand) runReplay(cmd *cobra.Command, args []string) error {
 	return again.Execute()
 }
 
-func (c *benchCommand) run(cmd *cobra.Command, args []string) error {
+func (c *Command) run(cmd *cobra.Command, args []string) error {
 	flags := cmd.Flags()
-	args, given := splitAtDash(cmd, args)
+	args, given := command.SplitAtDash(cmd, args)
 	var earlier sweep.Sweep
 	if c.against != "" {
 		var err error
@@ -184,17 +192,7 @@ func (c *benchCommand) run(cmd *cobra.Command, args []string) error {
 		_ = flags.Set("mixed", "true") // cannot fail, because the value is valid
 	}
 	settings := c.settings(flags) // must be read before a challenge sets its own flags
-	if err := c.settle(flags, args, given); err != nil {
-		return err
-	}
-	if err := c.place(flags, given); err != nil {
-		return err
-	}
-	var err error
-	if c.reports, err = cmdline.PrepareOutputs(flags, "json", "csv", "html", "svg", "benchstat"); err != nil {
-		return err
-	}
-	if err := c.grid(); err != nil {
+	if err := c.Prepare(flags, args, given); err != nil {
 		return err
 	}
 	planned, _ := c.round(c.all.Expected)
@@ -203,8 +201,8 @@ func (c *benchCommand) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	c.trial.Command = c.arguments(args, settings, c.vary, given)
-	command := c.redactedArguments(args, settings, given)
-	status, err := c.tell(earlier, command)
+	redacted := c.redactedArguments(args, settings, given)
+	status, err := c.tell(earlier, redacted)
 	switch {
 	case c.goal != "":
 		if ended != "" {
@@ -217,19 +215,34 @@ func (c *benchCommand) run(cmd *cobra.Command, args []string) error {
 			when = "before every configuration had run once"
 		}
 		fmt.Fprintf(c.reports, "\n%s %s\n", ended, when)
-		tellResume(c.reports, c.remote, sameFiles(flags, c.trial.Command))
+		command.TellResume(c.reports, c.remote, SameFiles(flags, c.trial.Command))
 		status = testbench.ExitCouldNot
 	case ended == "" && c.capacity == nil:
-		c.tellHeavierLoad(command)
+		c.tellHeavierLoad(redacted)
 	}
 	if ended == configurations.Interrupted {
 		status = testbench.ExitCouldNot
 	}
-	return keepVerdict(statusError(status), err)
+	return command.KeepVerdict(command.StatusError(status), err)
 }
 
-// sameFiles returns the command line of a comparison, extended by the output flags that are set in flags.
-func sameFiles(flags *pflag.FlagSet, comparison []string) []string {
+// Prepare checks the flags and builds the configurations, without running them. args are the positional arguments, and
+// given are those for the nodes.
+func (c *Command) Prepare(flags *pflag.FlagSet, args, given []string) (err error) {
+	if err := c.settle(flags, args, given); err != nil {
+		return err
+	}
+	if err := c.place(flags, given); err != nil {
+		return err
+	}
+	if c.reports, err = cmdline.PrepareOutputs(flags, "json", "csv", "html", "svg", "benchstat"); err != nil {
+		return err
+	}
+	return c.grid()
+}
+
+// SameFiles returns the command line of a comparison, extended by the output flags that are set in flags.
+func SameFiles(flags *pflag.FlagSet, comparison []string) []string {
 	files := givenFlags(flags, func(name string) bool {
 		return slices.Contains([]string{"against", "benchstat", "csv", "html", "json", "quiet", "svg"}, name)
 	})
@@ -247,7 +260,7 @@ func givenFlags(flags *pflag.FlagSet, keep func(name string) bool) (given []stri
 }
 
 // settle checks the flags, and determines the workload and the arguments of the nodes.
-func (c *benchCommand) settle(flags *pflag.FlagSet, args, given []string) (err error) {
+func (c *Command) settle(flags *pflag.FlagSet, args, given []string) (err error) {
 	if !flags.Changed("seed") {
 		c.options.Seed = 1
 	}
@@ -274,12 +287,12 @@ func (c *benchCommand) settle(flags *pflag.FlagSet, args, given []string) (err e
 		c.vary = slices.Insert(c.vary, 0, sweep.Axis{Flag: "bin", Values: programs, OfTest: true})
 		c.options.Bin = programs[0]
 	}
-	c.task.processes = c.onProcesses()
-	nodeArgs, err := c.task.settle(flags, args, given, &c.options, &c.meta)
+	c.task.Processes = c.onProcesses()
+	nodeArgs, err := c.task.Settle(flags, args, given, &c.options, &c.meta)
 	if err != nil {
 		return err
 	}
-	c.all = configurations.Set{Program: c.program, NodeArgs: nodeArgs, Processes: c.task.processes, Capacity: c.capacity}
+	c.all = configurations.Set{Program: c.program, NodeArgs: nodeArgs, Processes: c.task.Processes, Capacity: c.capacity}
 	c.all.Maelstrom = c.engine == engine.NameMaelstrom
 	if c.capacity != nil {
 		c.trial.Goal = sweep.Goal{Objective: sweep.PerSecond, Chosen: true}
@@ -289,7 +302,7 @@ func (c *benchCommand) settle(flags *pflag.FlagSet, args, given []string) (err e
 		c.trial.Goal = sweep.TargetsOf(c.meta.Targets).Goal()
 	} else if goal := sweep.TargetsOf(c.meta.Targets).Goal(); c.goal == "" && goal.Bounds != nil {
 		c.meta.Warnings = append(c.meta.Warnings, fmt.Sprintf("The targets of challenge %s do not apply, because its flags were changed (%s). To rank by them anyway, add --goal '%s'.",
-			c.task.challenge, strings.Join(c.meta.ChangedFlags, " "), goal))
+			c.task.Challenge, strings.Join(c.meta.ChangedFlags, " "), goal))
 	}
 	switch {
 	case c.seeds < 1:
@@ -303,7 +316,7 @@ func (c *benchCommand) settle(flags *pflag.FlagSet, args, given []string) (err e
 }
 
 // place determines the axes of the sweep, that is, the flags that vary and their values.
-func (c *benchCommand) place(flags *pflag.FlagSet, given []string) error {
+func (c *Command) place(flags *pflag.FlagSet, given []string) error {
 	if c.goal != "" && len(c.vary) == 0 {
 		if err := c.varySearched(given); err != nil {
 			return err
@@ -314,38 +327,38 @@ func (c *benchCommand) place(flags *pflag.FlagSet, given []string) error {
 	if err != nil {
 		return err
 	}
-	warn(slices.Concat(configurations.DropOverridden(placed), configurations.Repeated(placed)))
+	command.Warn(slices.Concat(configurations.DropOverridden(placed), configurations.Repeated(placed)))
 	c.trial.Axes, c.all.Axes, c.all.Options = placed, placed, c.options
-	warn(slices.Concat(c.meta.Warnings, cmdline.Unused(c.program.Workloads, flags, &c.options), cmdline.UnusedOfAxes(flags, placed, &c.options)))
+	command.Warn(slices.Concat(c.meta.Warnings, cmdline.Unused(c.program.Workloads, flags, &c.options), cmdline.UnusedOfAxes(flags, placed, &c.options)))
 	return c.checkSize()
 }
 
 // The size of a comparison is limited because it validates all its configurations before it starts, and keeps the
 // metrics of all runs in memory.
 const (
-	benchConfigurationsMax = 100_000
-	benchRunsMax           = 10_000_000
+	configurationsMax = 100_000
+	runsMax           = 10_000_000
 )
 
 // checkSize rejects a comparison that has too many configurations or runs.
-func (c *benchCommand) checkSize() error {
+func (c *Command) checkSize() error {
 	combinations := 1.0
 	for _, a := range c.trial.Axes {
 		combinations *= float64(len(a.Values))
 	}
 	switch runs := combinations * float64(c.seeds); {
-	case combinations > benchConfigurationsMax:
+	case combinations > configurationsMax:
 		return fmt.Errorf("the values of --vary, --vary-test and --config give %.0f configurations, but the limit is %d: "+
-			"vary fewer flags or values", combinations, benchConfigurationsMax)
-	case c.goal == "" && runs > benchRunsMax: // A search performs only the runs that it needs.
+			"vary fewer flags or values", combinations, configurationsMax)
+	case c.goal == "" && runs > runsMax: // A search performs only the runs that it needs.
 		return fmt.Errorf("--seeds %d gives %.0f runs in total, but the limit is %d: use fewer seeds or configurations",
-			c.seeds, runs, benchRunsMax)
+			c.seeds, runs, runsMax)
 	}
 	return nil
 }
 
 // grid builds the rows of the trial. It returns an error if the user gave a value that is invalid in every combination.
-func (c *benchCommand) grid() (err error) {
+func (c *Command) grid() (err error) {
 	t := &c.trial
 	t.Rows = sweep.Grid(t.Axes, func(values []string) string { return c.all.At(values).Wrong })
 	for a, axis := range t.Axes {
@@ -360,7 +373,7 @@ func (c *benchCommand) grid() (err error) {
 				axis.Values = []string{value}
 				_, ofChallenge := c.program.Services.Parse(c.options.Workload, cmdline.AxisArguments(axis, value))
 				if len(c.meta.Strategy) > 0 && !axis.OfTest && ofChallenge == nil {
-					wrong += fmt.Sprintf(". Challenge %s sets the strategy: compare others with --vary strategy=…, or select one with -- --strategy …", c.task.challenge)
+					wrong += fmt.Sprintf(". Challenge %s sets the strategy: compare others with --vary strategy=…, or select one with -- --strategy …", c.task.Challenge)
 				}
 				given := cmdline.Shell(cmdline.AxisFlags(axis)) + ": "
 				wrong = strings.TrimPrefix(wrong, given)
@@ -385,7 +398,7 @@ func (c *benchCommand) grid() (err error) {
 }
 
 // make performs the runs. If it stops early, ended is the reason; otherwise ended is empty.
-func (c *benchCommand) make() (ended string, err error) {
+func (c *Command) make() (ended string, err error) {
 	runs := configurations.Runs{Of: &c.all, For: &c.trial, On: c.remote, Shown: progress.New(c.quiet), Budget: c.budget, Searches: c.goal != ""}
 	var release func()
 	runs.Interrupts, release = realtime.Interrupts()
@@ -409,8 +422,8 @@ func (c *benchCommand) make() (ended string, err error) {
 }
 
 // settings returns the flags that were set on the command line, except for the output flags and the flags that
-// [benchCommand.arguments] adds.
-func (c *benchCommand) settings(flags *pflag.FlagSet) []string {
+// [Command.arguments] adds.
+func (c *Command) settings(flags *pflag.FlagSet) []string {
 	elsewhere := append(slices.Clone(addable), "seed", "seeds", "vary", "vary-test", "config")
 	if c.goal == "" {
 		elsewhere = append(elsewhere, "budget")
@@ -420,7 +433,7 @@ func (c *benchCommand) settings(flags *pflag.FlagSet) []string {
 
 // arguments returns the arguments that reproduce the sweep. They omit the output flags, and always include --seed and
 // --seeds, because the defaults of those flags may change.
-func (c *benchCommand) arguments(args, settings []string, axes []sweep.Axis, nodeArgs []string) []string {
+func (c *Command) arguments(args, settings []string, axes []sweep.Axis, nodeArgs []string) []string {
 	seeds := c.seeds
 	if c.goal == "" {
 		seeds = max(seeds, c.trial.Seeds()) // The budget may have allowed additional seeds.
@@ -439,7 +452,7 @@ func (c *benchCommand) arguments(args, settings []string, axes []sweep.Axis, nod
 
 // tell prints the sweep and writes its output files, which record command as their command line. The --csv file also
 // includes the rows that a search abandoned.
-func (c *benchCommand) tell(earlier sweep.Sweep, command []string) (status int, err error) {
+func (c *Command) tell(earlier sweep.Sweep, command []string) (status int, err error) {
 	made, all := redactedSweep(c.trial.Result(), command), redactedSweep(c.trial.All(), command)
 	targets := sweep.TargetsOf(c.meta.Targets)
 	if _, err = fmt.Fprint(c.reports, made.Table()); c.against != "" {
@@ -464,7 +477,7 @@ func (c *benchCommand) tell(earlier sweep.Sweep, command []string) (status int, 
 }
 
 // varySearched makes the search vary the flags that the service recommends, except for any that the command line sets.
-func (c *benchCommand) varySearched(given []string) error {
+func (c *Command) varySearched(given []string) error {
 	c.recommended = true
 	of, err := c.program.Services.Named(c.options.Workload)
 	for _, text := range of.Search {
@@ -481,13 +494,13 @@ func (c *benchCommand) varySearched(given []string) error {
 }
 
 // tellBest prints the conclusion of a search: what was left untried, and the command that runs the best configuration.
-func (c *benchCommand) tellBest() {
+func (c *Command) tellBest() {
 	if best := c.trial.Best(); best != nil {
 		fmt.Fprintf(c.reports, "\n%s\nTo run the configuration in the first row:\n  %s\n", c.trial.Scope(), c.repeat(c.all.At(best)))
 	}
 }
 
-func (c *benchCommand) repeat(p configurations.Configuration) string {
+func (c *Command) repeat(p configurations.Configuration) string {
 	o := p.Options
 	o.Seed = c.options.Seed
 	args := cmdline.Repeat(o, cmdline.LastOfEach(p.NodeArgs))

@@ -1,4 +1,6 @@
-package cli
+// Package searches has the commands that search many simulated runs for failures: the sweeps and the exhaustive search
+// of eddy sim, eddy hunt and eddy mutate. Package many executes the runs; this package prints and shrinks their results.
+package searches
 
 import (
 	"cmp"
@@ -10,6 +12,7 @@ import (
 	"strings"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
 	"eddy/internal/actorkit/stalls"
@@ -25,9 +28,22 @@ import (
 	"eddy/workload/report"
 )
 
-// outcomeOf summarises the failures of a sweep. It returns "could not run" if none of the failed runs could run, and
+// Search holds the flags of eddy sim that apply to a search over many runs.
+type Search struct {
+	Seeds     int
+	Strategy  string // the value of --search
+	FaultsMax int
+	KeepGoing bool
+	NoShrink  bool
+	Against   string
+	Remote    *workers.Sweep
+	Challenge string
+	To        command.Outputs
+}
+
+// Outcome summarises the failures of a sweep. It returns "could not run" if none of the failed runs could run, and
 // "invalid" otherwise.
-func outcomeOf(r *many.Result) string {
+func Outcome(r *many.Result) string {
 	if slices.ContainsFunc(r.Failures, func(f many.Verdict) bool { return f.Status != testbench.ExitCouldNot }) {
 		return "invalid"
 	}
@@ -86,10 +102,10 @@ func tellMissed(to io.Writer, r *many.Result) {
 	}
 }
 
-// tellUntested prints the "not tested" notes that apply to at least half of a sweep's runs, and all those about a
+// TellUntested prints the "not tested" notes that apply to at least half of a sweep's runs, and all those about a
 // fault that hit no node. It uses the wording of the first run that has each note, and calls it an example if the
 // figures of other runs differ.
-func tellUntested(to io.Writer, r *many.Result) {
+func TellUntested(to io.Writer, r *many.Result) {
 	var firsts []string
 	counts, copies := make(map[string]int), make(map[string]int) // by the kind of a note, and by its exact text
 	kindOf := func(text string) string { return numbers().ReplaceAllString(text, "") }
@@ -159,27 +175,28 @@ func tellDependencies(to io.Writer, s sim.Simulation) {
 		"not tested", "", strings.Join(modules[:min(len(modules), most)], ","))
 }
 
-func (c *simCommand) runSeeds(s sim.Simulation) error {
-	b, err := many.NewSweep(s, c.seeds, c.search)
+// RunSeeds runs a simulation with many seeds, reports the results, and shrinks the runs that failed.
+func (c *Search) RunSeeds(s sim.Simulation) error {
+	b, err := many.NewSweep(s, c.Seeds, c.Strategy)
 	if err != nil {
 		return err
 	}
-	b.KeepGoing = c.keepGoing
+	b.KeepGoing = c.KeepGoing
 	var before []many.Group // nil if there is no earlier sweep to compare with
-	if c.against != "" {
-		if before, err = many.ReadGroups(c.against, s.Options.Workload); err != nil {
+	if c.Against != "" {
+		if before, err = many.ReadGroups(c.Against, s.Options.Workload); err != nil {
 			return fmt.Errorf("--against %w", err)
 		}
 	}
-	fmt.Fprintf(c.to.out(), "Running %d seeds from %d in the simulator%s.\n", b.Count, b.First, c.remote.Where())
-	shown, release := progress.Watched(c.to.quiet)
+	fmt.Fprintf(c.To.Out(), "Running %d seeds from %d in the simulator%s.\n", b.Count, b.First, c.Remote.Where())
+	shown, release := progress.Watched(c.To.Quiet)
 	defer release()
-	if c.remote.Enabled() {
+	if c.Remote.Enabled() {
 		work := workers.Work{
 			Runs: [][]string{cmdline.Arguments(s.Options, s.NodeArgs)}, First: b.First, Seeds: b.Count,
-			Search: c.search, Challenge: officially(c.task.challenge, s.Meta),
+			Search: c.Strategy, Challenge: officially(c.Challenge, s.Meta),
 		}
-		b.On = c.remote.Pool(work, shown.OfWorkers(shown.Interrupted))
+		b.On = c.Remote.Pool(work, shown.OfWorkers(shown.Interrupted))
 	}
 	made, err := b.Make(shown.Context, func(made, failed int) {
 		shown.Show(progress.Bar(made, b.Count, fmt.Sprintf("seeds, %d failed", failed)))
@@ -194,18 +211,18 @@ func (c *simCommand) runSeeds(s sim.Simulation) error {
 	status, failures := made.Status(), made.Failures
 	why, err := c.report(b, &made)
 	// Write the file before shrinking, which may take minutes.
-	err = errors.Join(err, cmdline.WriteJSONFile(c.to.json, b.File(&made, why)))
-	if c.keepGoing && (len(failures) > 1 || before != nil) {
+	err = errors.Join(err, cmdline.WriteJSONFile(c.To.JSON, b.File(&made, why)))
+	if c.KeepGoing && (len(failures) > 1 || before != nil) {
 		c.triage(b, &made, why, before, shown)
-	} else if len(failures) > 0 && failures[0].Nondeterminism == "" && !c.noShrink && !shown.Interrupted() {
-		shrinkAndTell(c.to.out(), b.Planned(failures[0].Seed), failures[0].Failure, shown)
+	} else if len(failures) > 0 && failures[0].Nondeterminism == "" && !c.NoShrink && !shown.Interrupted() {
+		shrinkAndTell(c.To.Out(), b.Planned(failures[0].Seed), failures[0].Failure, shown)
 	}
 	if made.Interrupted {
 		args, _ := s.Written(b.Base.Seeded(b.First).Options, s.NodeArgs, []string{"--seeds", fmt.Sprint(b.Count)})
-		tellResume(c.to.out(), c.remote, args)
+		command.TellResume(c.To.Out(), c.Remote, args)
 		status = testbench.ExitCouldNot
 	}
-	return keepVerdict(statusError(status), err)
+	return command.KeepVerdict(command.StatusError(status), err)
 }
 
 // officially returns challenge, or "" if the user has changed the challenge's flags, which makes its targets
@@ -219,26 +236,26 @@ func officially(challenge string, meta report.Meta) string {
 
 // report prints the first failure in full and, for each other failure, the command that replays it. It returns the
 // reasons for the first [reasonsMax] failures, keyed by seed.
-func (c *simCommand) report(b many.Sweep, r *many.Result) (why map[uint64]string, err error) {
+func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, err error) {
 	why = map[uint64]string{}
 	failures := r.Failures
 	if len(failures) == 0 {
-		tellOverloaded(c.to.out(), r)
-		tellActors(c.to.out(), r)
-		tellRanges(c.to.out(), r)
-		tellVacuous(c.to.out(), b, r, c.search)
-		tellRuns(c.to.out(), "finding", r.Found)
-		tellMissed(c.to.out(), r)
-		tellUntested(c.to.out(), r)
-		tellNoWaiting(c.to.out(), b.Base, r)
-		tellDependencies(c.to.out(), b.Base)
-		_, err := fmt.Fprintf(c.to.out(), "\n%s: %s\n", b.Base.Options.Workload, summaryOf(r, b.Count))
+		tellOverloaded(c.To.Out(), r)
+		tellActors(c.To.Out(), r)
+		tellRanges(c.To.Out(), r)
+		TellVacuous(c.To.Out(), b, r, c.Strategy)
+		tellRuns(c.To.Out(), "finding", r.Found)
+		tellMissed(c.To.Out(), r)
+		TellUntested(c.To.Out(), r)
+		tellNoWaiting(c.To.Out(), b.Base, r)
+		tellDependencies(c.To.Out(), b.Base)
+		_, err := fmt.Fprintf(c.To.Out(), "\n%s: %s\n", b.Base.Options.Workload, Summary(r, b.Count))
 		return why, err
 	}
 	for i, f := range failures {
 		s := b.Planned(f.Seed)
 		s.Meta.Flags = nil
-		fmt.Fprintf(c.to.out(), "\nseed %d: %s\n", f.Seed, report.OneLine(f.Failure))
+		fmt.Fprintf(c.To.Out(), "\nseed %d: %s\n", f.Seed, report.OneLine(f.Failure))
 		var outcome testbench.Outcome
 		if f.Nondeterminism == "" {
 			if outcome = c.runForFiles(s); sim.Differs(f.Digest, &outcome) {
@@ -247,31 +264,31 @@ func (c *simCommand) report(b many.Sweep, r *many.Result) (why map[uint64]string
 		}
 		if f.Nondeterminism != "" {
 			failures[i], why[f.Seed] = f, checker.NotDeterministic
-			tellNondeterminism(c.to.out(), f.Nondeterminism, outcome.Meta.Dir)
+			tellNondeterminism(c.To.Out(), f.Nondeterminism, outcome.Meta.Dir)
 			continue
 		}
 		if i < reasonsMax {
-			explainRun(s, &outcome)
+			command.ExplainRun(s, &outcome)
 			why[f.Seed] = many.Reason(cmp.Or(outcome.Meta.Cause, outcome.Run.Storm.Summary))
 			if failures[i].Nondeterminism = outcome.Run.Nondeterminism; outcome.Run.Nondeterminism != "" {
 				why[f.Seed] = checker.NotDeterministic
 			}
 		}
 		if i == 0 {
-			if err := (outputs{reports: c.to.reports}).finish(&outcome); err != nil && outcome.ExitStatus() == 0 {
+			if err := (command.Outputs{Reports: c.To.Reports}).Finish(&outcome); err != nil && outcome.ExitStatus() == 0 {
 				return why, err
 			}
 		} else if outcome.Meta.Dir != "" {
-			fmt.Fprintf(c.to.out(), "  files   %s\n", outcome.Meta.Dir)
+			fmt.Fprintf(c.To.Out(), "  files   %s\n", outcome.Meta.Dir)
 		}
-		fmt.Fprintf(c.to.out(), "  replay  %s\n", s.Command())
+		fmt.Fprintf(c.To.Out(), "  replay  %s\n", s.Command())
 	}
 	if len(r.Found)+len(r.Missed) > 0 {
-		fmt.Fprintln(c.to.out())
-		tellRuns(c.to.out(), "finding", r.Found)
-		tellMissed(c.to.out(), r)
+		fmt.Fprintln(c.To.Out())
+		tellRuns(c.To.Out(), "finding", r.Found)
+		tellMissed(c.To.Out(), r)
 	}
-	fmt.Fprintf(c.to.out(), "\n%s: %s\n", b.Base.Options.Workload, summaryOf(r, b.Count))
+	fmt.Fprintf(c.To.Out(), "\n%s: %s\n", b.Base.Options.Workload, Summary(r, b.Count))
 	return why, nil
 }
 
@@ -284,7 +301,8 @@ func tellNondeterminism(to io.Writer, text, dir string) {
 	}
 }
 
-func summaryOf(r *many.Result, planned int) string {
+// Summary returns the last line of the report of a sweep that was to have the planned number of runs.
+func Summary(r *many.Result, planned int) string {
 	made, failed, vacuous := len(r.All), len(r.Failures), ""
 	if n := len(r.Vacuous); n > 0 {
 		vacuous = fmt.Sprintf(", %d vacuous", n)
@@ -300,9 +318,9 @@ func summaryOf(r *many.Result, planned int) string {
 	case r.Interrupted:
 		return fmt.Sprintf("interrupted after %d of %d seeds: %d failed, %d valid%s", made, planned, failed, len(r.Valid), vacuous) + beyond
 	case failed > 0 && made < planned:
-		return fmt.Sprintf("%s, %d of %s failed%s (stopped at the first failure); --keep-going runs all %d", outcomeOf(r), failed, report.Plural(made, "seed", "seeds"), vacuous+beyond, planned)
+		return fmt.Sprintf("%s, %d of %s failed%s (stopped at the first failure); --keep-going runs all %d", Outcome(r), failed, report.Plural(made, "seed", "seeds"), vacuous+beyond, planned)
 	case failed > 0:
-		return fmt.Sprintf("%s, %d of %d seeds failed%s", outcomeOf(r), failed, planned, vacuous) + beyond
+		return fmt.Sprintf("%s, %d of %d seeds failed%s", Outcome(r), failed, planned, vacuous) + beyond
 	case vacuous != "":
 		return fmt.Sprintf("%d seeds: %d valid%s", made, len(r.Valid), vacuous) + beyond
 	}
@@ -310,15 +328,15 @@ func summaryOf(r *many.Result, planned int) string {
 }
 
 // runForFiles reruns a simulation and stores its files, unless --no-store is set.
-func (c *simCommand) runForFiles(s sim.Simulation) testbench.Outcome {
-	if c.to.noStore {
+func (c *Search) runForFiles(s sim.Simulation) testbench.Outcome {
+	if c.To.NoStore {
 		return s.Run()
 	}
-	return s.Record(c.to.store, nil)
+	return s.Record(c.To.Store, nil)
 }
 
-// shrink calls [many.Shrink] and displays its progress.
-func shrink(s sim.Simulation, failure string, shown *progress.Line) (smallest sim.Simulation, tries int) {
+// Shrink calls [many.Shrink] and displays its progress.
+func Shrink(s sim.Simulation, failure string, shown *progress.Line) (smallest sim.Simulation, tries int) {
 	defer shown.Clear()
 	return many.Shrink(shown.Context, s, failure, func(tries int, o *testbench.Options) {
 		shown.Show(fmt.Sprintf("shrinking the failed run: %d runs tried, now at %s and %v", tries, report.Plural(len(o.Nodes()), "node", "nodes"), o.TimeLimit))
@@ -330,7 +348,7 @@ func shrinkAndTell(to io.Writer, s sim.Simulation, failure string, shown *progre
 	if failure == sim.CouldNotRun || failure == sim.TooMuchWork {
 		return
 	}
-	smallest, tries := shrink(s, failure, shown)
+	smallest, tries := Shrink(s, failure, shown)
 	if text := many.Recheck(shown.Context, smallest, 0); text != "" {
 		fmt.Fprintln(to)
 		tellNondeterminism(to, text, "")

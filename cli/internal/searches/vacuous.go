@@ -1,4 +1,4 @@
-package cli
+package searches
 
 import (
 	"fmt"
@@ -14,10 +14,10 @@ import (
 // vacuousShareMax is the fraction of vacuous runs above which a sweep describes one of them in detail.
 const vacuousShareMax = 0.1
 
-// tellVacuous lists the vacuous runs. If there are many, it also prints the error and the command of one of them, with
+// TellVacuous lists the vacuous runs. If there are many, it also prints the error and the command of one of them, with
 // advice. Search strategies other than random generate short runs on purpose, so for them it prints these details only
 // if no run is valid.
-func tellVacuous(to io.Writer, b many.Sweep, r *many.Result, strategy string) {
+func TellVacuous(to io.Writer, b many.Sweep, r *many.Result, strategy string) {
 	tellRuns(to, "vacuous", r.Vacuous)
 	if float64(len(r.Vacuous)) <= vacuousShareMax*float64(len(r.All)) || strategy != search.Random && len(r.Valid) > 0 {
 		return

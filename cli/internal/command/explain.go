@@ -1,4 +1,4 @@
-package cli
+package command
 
 import (
 	"path/filepath"
@@ -15,19 +15,19 @@ import (
 	"eddy/testbench/stored"
 )
 
-// explainRun adds an explanation of what went wrong first to the outcome of a failed simulation.
-func explainRun(s sim.Simulation, out *testbench.Outcome) { again.Run(s, out, followCommands) }
+// ExplainRun adds an explanation of what went wrong first to the outcome of a failed simulation.
+func ExplainRun(s sim.Simulation, out *testbench.Outcome) { again.Run(s, out, followCommands) }
 
-// explainTest adds an explanation of what went wrong first to the outcome of a failed eddy test run, as far as the
+// ExplainTest adds an explanation of what went wrong first to the outcome of a failed eddy test run, as far as the
 // run's files show it.
-func explainTest(out *testbench.Outcome, traced bool) {
+func ExplainTest(out *testbench.Outcome, traced bool) {
 	if !again.NeedsCause(out) || out.Meta.Dir == "" {
 		return
 	}
 	commands := followCommands(out, explain.Of(out.Meta.Dir, out))
 	foreign := slices.ContainsFunc(out.Meta.Flags, func(flag string) bool { return strings.HasPrefix(flag, "--bin") })
 	if len(out.Meta.Flags) > 0 && (out.Options.Seed != 0 || !traced && !foreign) {
-		repeat := withSeed(out.Meta.Flags, out.Options.Seed)
+		repeat := WithSeed(out.Meta.Flags, out.Options.Seed)
 		if !traced && !foreign {
 			repeat = cmdline.With(repeat, "--trace", "full")
 		}
@@ -37,9 +37,9 @@ func explainTest(out *testbench.Outcome, traced bool) {
 	again.Keep(out)
 }
 
-// withSeed sets --seed in a run's arguments, so that they reproduce its operations and faults. A seed of 0 stands for a
+// WithSeed sets --seed in a run's arguments, so that they reproduce its operations and faults. A seed of 0 stands for a
 // Maelstrom run, which has no seed, and leaves the arguments unchanged.
-func withSeed(args []string, seed uint64) []string {
+func WithSeed(args []string, seed uint64) []string {
 	if seed == 0 {
 		return args
 	}

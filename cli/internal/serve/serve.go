@@ -1,4 +1,5 @@
-package cli
+// Package serve implements eddy serve, which runs one node of a service.
+package serve
 
 import (
 	"context"
@@ -16,54 +17,51 @@ import (
 
 	"eddy/actor/node"
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
 	"eddy/cli/program"
 	"eddy/cli/progress"
+	"eddy/cli/service"
 	"eddy/cli/workers"
 	"eddy/internal/actorkit/replay"
 )
 
-// serveCommand implements `eddy serve`, which has a subcommand for each service. If the field only names a service, the
-// subcommands for the other services are omitted.
-type serveCommand struct {
-	program *program.Program
-	only    string
-}
-
-func (c *serveCommand) cobra() *cobra.Command {
-	serve := described("serve", &cobra.Command{
+// Command returns the command serve, which has a subcommand for each service. If only names a service, the subcommands
+// for the other services are omitted.
+func Command(p *program.Program, only string) *cobra.Command {
+	serve := &cobra.Command{
 		Args: cobra.ArbitraryArgs,
 		// The flags belong to the services. If the service is missing, report that rather than an unknown flag.
 		FParseErrWhitelist: cobra.FParseErrWhitelist{UnknownFlags: true},
 		RunE: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return fmt.Errorf("missing service: specify one of %s", strings.Join(c.program.Services.Names(), ", "))
+				return fmt.Errorf("missing service: specify one of %s", strings.Join(p.Services.Names(), ", "))
 			}
-			_, err := c.program.Services.Named(args[0])
+			_, err := p.Services.Named(args[0])
 			return err
 		},
-	})
-	_, err := c.program.Services.Named(c.only)
-	for _, s := range c.program.Services {
-		if s.Flags != nil && (err != nil || s.Workload.Name == c.only) {
+	}
+	_, err := p.Services.Named(only)
+	for _, s := range p.Services {
+		if s.Flags != nil && (err != nil || s.Workload.Name == only) {
 			serve.AddCommand(serveOne(s))
 		}
 	}
 	return serve
 }
 
-func serveOne(s Service) *cobra.Command {
+func serveOne(s service.Service) *cobra.Command {
 	cmd := &cobra.Command{Use: s.Workload.Name, Short: s.Short, Long: s.Long, Args: cobra.NoArgs}
 	strategy := cmdline.DeclareStrategy(cmd.Flags(), s)
 	cluster := workers.DeclareCluster(cmd.Flags())
 	var metrics time.Duration
 	if cmd.Flags().Lookup("metrics") == nil { // a service may have its own flag of this name
-		declareMetrics(cmd.Flags(), &metrics, 0)
+		DeclareMetrics(cmd.Flags(), &metrics, 0)
 	}
 	record := declareRecord(cmd.Flags())
 	cmd.RunE = func(*cobra.Command, []string) error {
 		made, err := strategy.Build()
 		if err == nil {
-			err = checkMetrics(metrics)
+			err = CheckMetrics(metrics)
 		}
 		if err != nil {
 			return err
@@ -98,7 +96,7 @@ func serveOne(s Service) *cobra.Command {
 		defer release()
 		options.In, options.Stop = cmd.InOrStdin(), terminated
 		if err := node.Run(made.Service, options); err != nil {
-			return exitStatus(1) // The node has already logged the error.
+			return command.ExitStatus(1) // The node has already logged the error.
 		}
 		return nil
 	}
@@ -152,4 +150,19 @@ func declareRecord(flags *pflag.FlagSet) func() (node.RecordOptions, error) {
 		}
 		return node.RecordOptions{Dir: dir, BytesMax: mebibytes << 20}, nil
 	}
+}
+
+// DeclareMetrics declares the flag --metrics. If it is given without a value, the interval is one second.
+func DeclareMetrics(flags *pflag.FlagSet, to *time.Duration, usual time.Duration) {
+	flags.DurationVar(to, "metrics", usual,
+		"log the metrics of all actors for eddy top at this `interval`; 0 turns them off")
+	flags.Lookup("metrics").NoOptDefVal = "1s"
+}
+
+// CheckMetrics returns an error if the value of --metrics is invalid.
+func CheckMetrics(every time.Duration) error {
+	if every != 0 && every < 10*time.Millisecond {
+		return fmt.Errorf("--metrics=%v: expected at least 10ms, or 0 for none", every)
+	}
+	return nil
 }

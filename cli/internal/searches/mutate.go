@@ -1,4 +1,4 @@
-package cli
+package searches
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"eddy/cli/internal/command"
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/testbench"
@@ -25,11 +26,13 @@ type mutateCommand struct {
 // last run.
 const mutateSeedsMax = 10_000_000
 
-func (c *mutateCommand) cobra() *cobra.Command {
-	cmd := described("mutate", &cobra.Command{
-		Args:              exactly(1, "one service", "for example eddy mutate kafka"),
+// MutateCommand returns the command mutate, which shows the faults under which each deliberate bug is noticed.
+func MutateCommand(p *program.Program) *cobra.Command {
+	c := &mutateCommand{program: p}
+	cmd := &cobra.Command{
+		Args:              command.Exactly(1, "one service", "for example eddy mutate kafka"),
 		ValidArgsFunction: c.program.CompleteWorkload,
-	})
+	}
 	cmd.Flags().IntVar(&c.seeds, "seeds", 10, "runs per bug and fault")
 	cmd.Flags().Uint64Var(&c.seed, "seed", 1, "first seed")
 	cmd.Flags().StringSliceVar(&c.bugs, "bug", nil, "comma-separated `bugs` to test (default: all)")
@@ -68,10 +71,10 @@ func (c *mutateCommand) run(bugs []many.Bug) error {
 	}
 	if shown.Interrupted() {
 		fmt.Printf("\ninterrupted after %d of %d bugs\n", len(rows), len(bugs))
-		return exitStatus(testbench.ExitCouldNot)
+		return command.ExitStatus(testbench.ExitCouldNot)
 	}
 	if slices.ContainsFunc(rows, func(n many.Noticed) bool { return n.Any() == (n.Bug == many.NoBug) }) {
-		return exitStatus(1)
+		return command.ExitStatus(1)
 	}
 	return nil
 }

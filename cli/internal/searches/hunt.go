@@ -1,4 +1,4 @@
-package cli
+package searches
 
 import (
 	"errors"
@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/testbench"
@@ -32,11 +33,13 @@ type huntCommand struct {
 	quiet       bool
 }
 
-func (c *huntCommand) cobra() *cobra.Command {
-	cmd := described("hunt", &cobra.Command{
+// HuntCommand returns the command hunt, which measures how quickly each search strategy finds deliberate bugs.
+func HuntCommand(p *program.Program) *cobra.Command {
+	c := &huntCommand{program: p}
+	cmd := &cobra.Command{
 		ValidArgsFunction: c.program.CompleteWorkload,
 		RunE:              func(cmd *cobra.Command, args []string) error { return c.run(cmd.Flags(), args) },
-	})
+	}
 	flags := cmd.Flags()
 	flags.StringSliceVar(&c.searches, "search", search.Names(), "search `strategies`, comma-separated")
 	flags.StringSliceVar(&c.bugs, "bug", nil, "comma-separated `bugs` to test (default: all)")
@@ -104,9 +107,9 @@ func (c *huntCommand) run(flags *pflag.FlagSet, args []string) error {
 	switch {
 	case shown.Interrupted():
 		fmt.Fprintf(reports, "\ninterrupted after %s\n", report.Plural(len(hunts), "hunt", "hunts"))
-		return exitStatus(testbench.ExitCouldNot)
+		return command.ExitStatus(testbench.ExitCouldNot)
 	case slices.ContainsFunc(hunts, func(h many.Hunt) bool { return h.Bug == many.NoBug && h.Found }):
-		return exitStatus(1)
+		return command.ExitStatus(1)
 	}
 	return nil
 }

@@ -1,4 +1,4 @@
-package cli
+package command
 
 import (
 	"cmp"
@@ -17,30 +17,30 @@ import (
 	"eddy/workload/report"
 )
 
-// task specifies what a command runs: either a workload, or a challenge with its official flags.
-type task struct {
-	program   *program.Program
+// Task specifies what a command runs: either a workload, or a challenge with its official flags.
+type Task struct {
+	Program   *program.Program
 	workload  string
-	challenge string
-	processes bool // the nodes run as real processes
+	Challenge string
+	Processes bool // the nodes run as real processes
 }
 
-// declare declares the flags of a run, binding them to o with their default values, and the flags that select the
+// Declare declares the flags of a run, binding them to o with their default values, and the flags that select the
 // workload or the challenge.
-func (t *task) declare(p *program.Program, cmd *cobra.Command, o *testbench.Options) {
+func (t *Task) Declare(p *program.Program, cmd *cobra.Command, o *testbench.Options) {
 	flags := cmd.Flags()
-	t.program, *o = p, testbench.Defaults(p.Workloads)
+	t.Program, *o = p, testbench.Defaults(p.Workloads)
 	cmdline.Declare(flags, o)
 	flags.StringVarP(&t.workload, "workload", "w", "", "`workload` to run, as an alternative to the first argument")
-	flags.StringVar(&t.challenge, "challenge", "", "use the flags and targets of a `challenge` (those with a number are Gossip Glomers): "+strings.Join(t.program.ChallengeNumbers(), ", "))
+	flags.StringVar(&t.Challenge, "challenge", "", "use the flags and targets of a `challenge` (those with a number are Gossip Glomers): "+strings.Join(t.Program.ChallengeNumbers(), ", "))
 	_ = cmd.RegisterFlagCompletionFunc("challenge", func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-		return t.program.ChallengeNumbers(), cobra.ShellCompDirectiveNoFileComp
+		return t.Program.ChallengeNumbers(), cobra.ShellCompDirectiveNoFileComp
 	})
 }
 
-// settle determines the workload, applies the flags of a challenge, and returns the arguments of the nodes.
-func (t *task) settle(flags *pflag.FlagSet, args, nodeArgs []string, o *testbench.Options, meta *report.Meta) ([]string, error) {
-	p := t.program
+// Settle determines the workload, applies the flags of a challenge, and returns the arguments of the nodes.
+func (t *Task) Settle(flags *pflag.FlagSet, args, nodeArgs []string, o *testbench.Options, meta *report.Meta) ([]string, error) {
+	p := t.Program
 	if len(args) > 1 {
 		return nil, fmt.Errorf("%s: expected one workload; arguments for the nodes come after --", strings.Join(args, " and "))
 	}
@@ -50,8 +50,8 @@ func (t *task) settle(flags *pflag.FlagSet, args, nodeArgs []string, o *testbenc
 		}
 		t.workload = args[0]
 	}
-	if t.challenge != "" {
-		c, err := p.Challenge(t.challenge)
+	if t.Challenge != "" {
+		c, err := p.Challenge(t.Challenge)
 		if err != nil {
 			return nil, err
 		}
@@ -82,11 +82,11 @@ func (t *task) settle(flags *pflag.FlagSet, args, nodeArgs []string, o *testbenc
 		return nil, fmt.Errorf("there is no workload %q%s", t.workload, suggest.Among(t.workload, names))
 	}
 	o.Workload, meta.Workload = t.workload, t.workload
-	if o.Bin != "" && !o.WASM && !t.processes && !flags.Changed("pauses") {
+	if o.Bin != "" && !o.WASM && !t.Processes && !flags.Changed("pauses") {
 		o.Pauses = goroutines.PausesOften
 		if len(meta.ChangedFlags) == 0 && slices.ContainsFunc(meta.Targets, func(t report.Target) bool { return t.Unit == "ms" }) {
 			o.Pauses = goroutines.PausesRarely
-			meta.Warnings = append(meta.Warnings, "Challenge "+t.challenge+" has latency targets, so it runs with --pauses rarely. To look for races between goroutines, add --pauses often.")
+			meta.Warnings = append(meta.Warnings, "Challenge "+t.Challenge+" has latency targets, so it runs with --pauses rarely. To look for races between goroutines, add --pauses often.")
 		}
 	}
 	cmdline.FitConcurrency(flags, o)
@@ -98,8 +98,8 @@ func (t *task) settle(flags *pflag.FlagSet, args, nodeArgs []string, o *testbenc
 }
 
 // withStrategyName adds the default --strategy to node flags that have none, so that a report names what ran.
-func (t *task) withStrategyName(nodeArgs []string) []string {
-	strategy, err := t.program.Services.Strategy(t.workload)
+func (t *Task) withStrategyName(nodeArgs []string) []string {
+	strategy, err := t.Program.Services.Strategy(t.workload)
 	if err != nil || len(nodeArgs) == 0 || strategy.Set.Parse(nodeArgs) != nil {
 		return nodeArgs
 	}
@@ -113,8 +113,8 @@ func (t *task) withStrategyName(nodeArgs []string) []string {
 }
 
 // ignoresTopology reports whether the nodes choose their own topology and ignore the one that the test sends.
-func (t *task) ignoresTopology(nodeArgs []string) bool {
-	strategy, err := t.program.Services.Strategy(t.workload)
+func (t *Task) ignoresTopology(nodeArgs []string) bool {
+	strategy, err := t.Program.Services.Strategy(t.workload)
 	if err != nil {
 		return false
 	}
@@ -128,10 +128,10 @@ func (t *task) ignoresTopology(nodeArgs []string) bool {
 
 // combine merges the challenge's node flags with the flags that the user gave. It returns an error if the result is
 // invalid, for example because the user's flags belong to another strategy.
-func (t *task) combine(c program.Challenge, given []string) ([]string, error) {
-	all := c.StrategyOn(t.processes, given...)
-	if _, err := t.program.Services.Parse(c.Workload, all); err != nil {
-		if _, alone := t.program.Services.Parse(c.Workload, given); alone == nil {
+func (t *Task) combine(c program.Challenge, given []string) ([]string, error) {
+	all := c.StrategyOn(t.Processes, given...)
+	if _, err := t.Program.Services.Parse(c.Workload, all); err != nil {
+		if _, alone := t.Program.Services.Parse(c.Workload, given); alone == nil {
 			err = fmt.Errorf("%w. Challenge %s sets the strategy: override it with --strategy", err, c.Number)
 		}
 		return nil, err

@@ -1,4 +1,4 @@
-package cli
+package searches
 
 import (
 	"context"
@@ -35,7 +35,9 @@ const (
 	groupsShrunk = 5
 )
 
-func tellGroups(to io.Writer, groups, earlier []many.Group, shrunk func(many.Group) string) {
+// TellGroups prints each group of failures with the command that shrunk returns for it, and the earlier groups that are
+// gone.
+func TellGroups(to io.Writer, groups, earlier []many.Group, shrunk func(many.Group) string) {
 	if len(groups) > 0 {
 		fmt.Fprintf(to, "\nFailures by kind and, where known, by what went wrong first:\n")
 	}
@@ -64,12 +66,12 @@ func tellGroups(to io.Writer, groups, earlier []many.Group, shrunk func(many.Gro
 }
 
 // triage prints the failures of a --keep-going sweep by group, each with the command of a shrunk run.
-func (c *simCommand) triage(b many.Sweep, r *many.Result, why map[uint64]string, earlier []many.Group, shown *progress.Line) {
+func (c *Search) triage(b many.Sweep, r *many.Result, why map[uint64]string, earlier []many.Group, shown *progress.Line) {
 	ctx, cancel := context.WithTimeout(shown.Context, many.ShrinkTimeMax) // one deadline for all groups
 	defer cancel()
-	tellGroups(c.to.out(), many.Grouped(r.Failures, why), earlier, func(g many.Group) string {
+	TellGroups(c.To.Out(), many.Grouped(r.Failures, why), earlier, func(g many.Group) string {
 		s := b.Planned(g.Seeds[0])
-		if c.noShrink || why[g.Seeds[0]] == checker.NotDeterministic || ctx.Err() != nil {
+		if c.NoShrink || why[g.Seeds[0]] == checker.NotDeterministic || ctx.Err() != nil {
 			return s.Command()
 		}
 		smallest, _ := many.Shrink(ctx, s, g.Kind, func(tries int, _ *testbench.Options) {
@@ -79,6 +81,6 @@ func (c *simCommand) triage(b many.Sweep, r *many.Result, why map[uint64]string,
 		return smallest.Command()
 	})
 	if len(r.Failures) > reasonsMax {
-		fmt.Fprintf(c.to.out(), "  Only the first %d failures were analysed to find their cause.\n", reasonsMax)
+		fmt.Fprintf(c.To.Out(), "  Only the first %d failures were analysed to find their cause.\n", reasonsMax)
 	}
 }

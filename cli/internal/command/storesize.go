@@ -1,4 +1,4 @@
-package cli
+package command
 
 import (
 	"fmt"
@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	largeStoreBytes = 1 << 30
-	storeFilesMax   = 20_000 // limits the time spent measuring a store
+	LargeStoreBytes = 1 << 30 // the size above which a report suggests pruning the store
+	storeFilesMax   = 20_000  // limits the time spent measuring a store
 )
 
 // largeStoreWarning returns a warning that explains how to prune the store, or "" if its runs take up little space. The
@@ -34,12 +34,12 @@ func largeStoreWarning(store, except string) string {
 			}
 			return nil
 		})
-		if bytes > largeStoreBytes {
+		if bytes > LargeStoreBytes {
 			prune := []string{"runs", "prune", "--keep", "5"}
 			if store != stored.DefaultStore {
 				prune = append(prune, "--store", store)
 			}
-			return fmt.Sprintf("Earlier runs in %s take more than %d GiB. To delete all but the last five runs: %s", store, largeStoreBytes>>30, program.Command(prune))
+			return fmt.Sprintf("Earlier runs in %s take more than %d GiB. To delete all but the last five runs: %s", store, LargeStoreBytes>>30, program.Command(prune))
 		}
 		if files > storeFilesMax {
 			break

@@ -1,4 +1,4 @@
-package cli
+package bench
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
 	"eddy/internal/text/redact"
 	"eddy/testbench/many/sweep"
 )
@@ -51,8 +52,8 @@ func redactedSweep(s sweep.Sweep, command []string) sweep.Sweep {
 	return s
 }
 
-// redactedArguments is like [benchCommand.arguments], but redacts credentials.
-func (c *benchCommand) redactedArguments(args, settings, nodeArgs []string) []string {
+// redactedArguments is like [Command.arguments], but redacts credentials.
+func (c *Command) redactedArguments(args, settings, nodeArgs []string) []string {
 	axes := slices.Clone(c.vary)
 	for i := range axes {
 		axes[i] = redactedAxis(axes[i])
@@ -62,9 +63,9 @@ func (c *benchCommand) redactedArguments(args, settings, nodeArgs []string) []st
 
 // warnOfRedaction prints a warning if credentials were redacted from a stored command, because the nodes will not
 // receive the original values.
-func warnOfRedaction(path string, command []string) {
-	if slices.ContainsFunc(command, func(arg string) bool { return strings.Contains(arg, redact.Mark) }) {
-		warn([]string{fmt.Sprintf("Credentials were removed from %s, so the nodes receive %s instead. If the nodes need them, run the command "+
+func warnOfRedaction(path string, args []string) {
+	if slices.ContainsFunc(args, func(arg string) bool { return strings.Contains(arg, redact.Mark) }) {
+		command.Warn([]string{fmt.Sprintf("Credentials were removed from %s, so the nodes receive %s instead. If the nodes need them, run the command "+
 			"in the file's first line with the real values.", path, redact.Mark)})
 	}
 }

@@ -1,4 +1,4 @@
-package cli
+package bench
 
 import (
 	"slices"
@@ -25,7 +25,7 @@ func ranMixed(s sweep.Sweep) bool {
 func isBinAxis(a sweep.Axis) bool { return a.Flag == "bin" }
 
 // programsNote returns a line that says how the programs of --bin are used, if there are several.
-func (c *benchCommand) programsNote() string {
+func (c *Command) programsNote() string {
 	switch {
 	case c.mixed:
 		return "The programs run together in one cluster (--mixed).\n"

@@ -1,4 +1,4 @@
-package cli
+package bench
 
 import (
 	"errors"
@@ -17,12 +17,12 @@ import (
 )
 
 // onProcesses reports whether the nodes are real processes.
-func (c *benchCommand) onProcesses() bool {
+func (c *Command) onProcesses() bool {
 	return c.engine == engine.NameBuiltin || c.engine == engine.NameMaelstrom
 }
 
 // checkEngine returns an error if the engine does not exist, is not installed, or cannot run the test.
-func (c *benchCommand) checkEngine() error {
+func (c *Command) checkEngine() error {
 	switch c.engine {
 	case "sim", engine.NameBuiltin:
 		return nil
@@ -44,7 +44,7 @@ func (c *benchCommand) checkEngine() error {
 }
 
 // where returns the phrase that follows "Running" and names the engine, such as "under Maelstrom".
-func (c *benchCommand) where() string {
+func (c *Command) where() string {
 	switch c.engine {
 	case engine.NameBuiltin:
 		return "on the built-in bench"
@@ -55,7 +55,7 @@ func (c *benchCommand) where() string {
 }
 
 // announcement returns the line that is printed before a comparison starts, if there is no --goal.
-func (c *benchCommand) announcement() string {
+func (c *Command) announcement() string {
 	each, details := report.Plural(c.seeds, "run", "runs"), fmt.Sprint("from seed ", c.options.Seed)
 	if c.capacity != nil {
 		each = report.Plural(c.seeds, "capacity search", "capacity searches")
@@ -70,7 +70,7 @@ const noBytesUnderMaelstrom = "Maelstrom does not count the bytes between nodes"
 
 // unmeasured returns further lines for an announcement if the table will lack a column because of the engine. They
 // include the engine's warnings.
-func (c *benchCommand) unmeasured() string {
+func (c *Command) unmeasured() string {
 	if c.engine != engine.NameMaelstrom {
 		return ""
 	}
@@ -79,7 +79,7 @@ func (c *benchCommand) unmeasured() string {
 }
 
 // round returns the number of valid configurations and the total time needed to run each of them once.
-func (c *benchCommand) round(timeOf func(values []string) time.Duration) (runs int, all time.Duration) {
+func (c *Command) round(timeOf func(values []string) time.Duration) (runs int, all time.Duration) {
 	for _, r := range c.trial.Rows {
 		if r.Skipped == "" {
 			runs, all = runs+1, all+timeOf(r.Values)
@@ -90,7 +90,7 @@ func (c *benchCommand) round(timeOf func(values []string) time.Duration) (runs i
 
 // affordable returns an error if the nodes are real processes and the budget is too short to run every configuration
 // once.
-func (c *benchCommand) affordable() error {
+func (c *Command) affordable() error {
 	runs, all := c.round(func(values []string) time.Duration { return c.all.At(values).Options.TimeLimit })
 	if !c.onProcesses() || c.budget == 0 || all <= c.budget {
 		return nil
@@ -101,7 +101,7 @@ func (c *benchCommand) affordable() error {
 
 // tellHeavierLoad looks for a load that fills the mailboxes, if the comparison has not filled any, and prints the result.
 // command holds the arguments of the comparison.
-func (c *benchCommand) tellHeavierLoad(command []string) {
+func (c *Command) tellHeavierLoad(command []string) {
 	light := c.trial.Result().LightLoad()
 	if light == nil {
 		return

@@ -1,4 +1,4 @@
-package cli
+package bench
 
 import (
 	"errors"
@@ -17,14 +17,14 @@ import (
 const (
 	seedsOfCapacity     = 3
 	timeLimitOfCapacity = time.Second
-	// clientsOfCapacity is the number of clients per node. Each has one request in flight, and with fewer, the generator
+	// ClientsOfCapacity is the number of clients per node. Each has one request in flight, and with fewer, the generator
 	// and the node would often wait for each other instead of working concurrently.
-	clientsOfCapacity = "512n"
+	ClientsOfCapacity = "512n"
 )
 
 // settleCapacity handles --goal throughput. With that goal, each run of the comparison is a search for the highest
 // sustainable request rate.
-func (c *benchCommand) settleCapacity(flags *pflag.FlagSet) (err error) {
+func (c *Command) settleCapacity(flags *pflag.FlagSet) (err error) {
 	if c.capacity, err = configurations.ParseCapacity(c.goal); err != nil {
 		return fmt.Errorf("--goal: %w", err)
 	}
@@ -37,7 +37,7 @@ func (c *benchCommand) settleCapacity(flags *pflag.FlagSet) (err error) {
 		return errors.New("--goal throughput needs --engine builtin: handlers take time only in real processes")
 	case flags.Changed("rate") || slices.ContainsFunc(c.vary, func(a sweep.Axis) bool { return a.Flag == "rate" }):
 		return errors.New("--goal throughput chooses the rate itself: remove --rate")
-	case c.task.challenge != "":
+	case c.task.Challenge != "":
 		return errors.New("--goal throughput cannot be used with --challenge, which fixes the rate: specify a workload instead")
 	}
 	if c.goal, c.capacity.RecoveryMax = "", c.options.Recovery; !flags.Changed("seeds") {
@@ -47,7 +47,7 @@ func (c *benchCommand) settleCapacity(flags *pflag.FlagSet) (err error) {
 }
 
 // loadDefaults chooses values that suit a load test for the options that the command line does not set.
-func (c *benchCommand) loadDefaults(flags *pflag.FlagSet) {
+func (c *Command) loadDefaults(flags *pflag.FlagSet) {
 	o := &c.options
 	if !flags.Changed("time-limit") {
 		o.TimeLimit = timeLimitOfCapacity
@@ -56,13 +56,13 @@ func (c *benchCommand) loadDefaults(flags *pflag.FlagSet) {
 		o.NodeCount, c.oneNode = 1, true
 	}
 	if !flags.Changed("concurrency") {
-		o.Concurrency = clientsOfCapacity
+		o.Concurrency = ClientsOfCapacity
 	}
 }
 
 // explainPattern adds the likely cause to an error about a pattern that matched no actor, if the throughput goal has
 // defaulted the cluster to one node.
-func (c *benchCommand) explainPattern(err error) error {
+func (c *Command) explainPattern(err error) error {
 	if err == nil || !c.oneNode || !strings.Contains(err.Error(), "matched no actor") {
 		return err
 	}

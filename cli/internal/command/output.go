@@ -1,0 +1,123 @@
+package command
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+
+	"github.com/mattn/go-isatty"
+	"github.com/spf13/pflag"
+
+	"eddy/cli/cmdline"
+	"eddy/cli/program"
+	"eddy/cli/workers"
+	"eddy/internal/setting"
+	"eddy/testbench"
+	"eddy/testbench/engine"
+	"eddy/testbench/stored"
+	"eddy/workload/checker"
+	"eddy/workload/report"
+)
+
+// Outputs holds the flags that control where the results of a run are written.
+type Outputs struct {
+	JSON    string
+	HTML    string
+	Store   string
+	NoStore bool
+	Quiet   bool
+	Reports io.Writer // the writer returned by [cmdline.PrepareOutputs]; nil means standard output
+}
+
+// Declare declares the flags.
+func (to *Outputs) Declare(flags *pflag.FlagSet) {
+	flags.StringVar(&to.JSON, "json", "", "also write the results to this `file`; use - for standard output")
+	flags.StringVar(&to.Store, "store", stored.DefaultStore, "`directory` in which runs are stored")
+	flags.BoolVar(&to.NoStore, "no-store", false, "do not store the run")
+	flags.StringVar(&to.HTML, "html", "", "also write a space-time diagram to this `file`")
+	flags.BoolVar(&to.Quiet, "quiet", false, "do not show progress")
+}
+
+// Finish reports an outcome and returns its exit status as an error.
+func (to Outputs) Finish(outcome *testbench.Outcome) error {
+	storeError(outcome)
+	if outcome.Err != nil {
+		if err := report.CouldNotRun(to.Out(), setting.Flags(outcome.Err), outcome.Meta); err != nil {
+			return err
+		}
+		return ExitStatus(testbench.ExitCouldNot)
+	}
+	if err := report.Terminal(to.Out(), outcome.Results, outcome.Meta); err != nil {
+		return err
+	}
+	if outcome.Meta.Dir != "" {
+		if warning := largeStoreWarning(to.Store, outcome.Meta.Dir); warning != "" {
+			Warn([]string{warning})
+		}
+	}
+	status := outcome.ExitStatus()
+	if status == 0 && report.MissedTargets(outcome.Results, outcome.Meta) > 0 {
+		status = 1
+	}
+	return to.Keep(StatusError(status), outcome.Results)
+}
+
+// Keep writes the results to the --json file, if there is one, and returns the verdict.
+func (to Outputs) Keep(verdict error, r checker.Results) error {
+	return KeepVerdict(verdict, cmdline.WriteJSONFile(to.JSON, r))
+}
+
+// Job returns the engine's job description for a run with real processes.
+func (to Outputs) Job(o testbench.Options, meta report.Meta) engine.Job {
+	job := engine.Job{Options: o, Meta: meta, Store: to.Store, Terminal: isatty.IsTerminal(os.Stderr.Fd()), Quiet: to.Quiet}
+	if !to.Quiet || o.LogStderr || o.LogNetSend || o.LogNetRecv {
+		job.Progress = os.Stderr
+	}
+	return job
+}
+
+// Out returns the writer for reports.
+func (to Outputs) Out() io.Writer {
+	if to.Reports == nil {
+		return os.Stdout
+	}
+	return to.Reports
+}
+
+// Warn prints a run's warnings before the run begins. They also appear in its report.
+func Warn(warnings []string) {
+	for _, text := range warnings {
+		fmt.Fprintln(os.Stderr, "warning: "+text)
+	}
+}
+
+// KeepVerdict combines the verdict of a run with the error of writing its output. If both are errors, it prints the
+// second and returns the verdict.
+func KeepVerdict(verdict, err error) error {
+	if err == nil {
+		return verdict
+	}
+	if verdict == nil {
+		return err
+	}
+	fmt.Fprintln(os.Stderr, program.Name()+":", err)
+	return verdict
+}
+
+// TellResume prints the command that resumes an interrupted sweep on workers, if there is one.
+func TellResume(to io.Writer, of *workers.Sweep, args []string) {
+	if resume := of.Resume(args); resume != nil {
+		fmt.Fprintf(to, "  resume  %s\n", program.Command(resume))
+	}
+}
+
+// ErrorFile is the file in the directory of a run that gives the reason why the run has no results.
+const ErrorFile = "error.txt"
+
+// storeError writes the [ErrorFile] of a run that could not run.
+func storeError(out *testbench.Outcome) {
+	if out.Err != nil && out.Meta.Dir != "" {
+		_ = os.WriteFile(filepath.Join(out.Meta.Dir, ErrorFile), []byte(report.Printable(setting.Flags(out.Err).Error())+"\n"), 0o644) // The report has it too.
+	}
+}

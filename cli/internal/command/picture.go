@@ -1,0 +1,48 @@
+package command
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/spf13/pflag"
+
+	"eddy/actor/node"
+	"eddy/cli/cmdline"
+	"eddy/testbench/show/drawing"
+	"eddy/trace"
+	"eddy/workload"
+)
+
+// TraceForPicture enables full tracing if --html needs it for the diagram and --trace was not given.
+func (to Outputs) TraceForPicture(flags *pflag.FlagSet) error {
+	if to.HTML == "" || flags.Changed("trace") {
+		return nil
+	}
+	return flags.Set("trace", string(node.TraceFull))
+}
+
+// Draw writes the diagram of a run if --html is set. It returns verdict if that is not nil, and otherwise any error
+// from drawing.
+func (to Outputs) Draw(workloads workload.Workloads, dir string, verdict error) error {
+	if to.HTML == "" || dir == "" {
+		return verdict
+	}
+	run, err := trace.Open(dir)
+	if err == nil {
+		err = WritePicture(to.Out(), run, drawing.Span{}, to.HTML, workloads)
+	}
+	return KeepVerdict(verdict, err)
+}
+
+// WritePicture writes the page of a part of a run to path, and reports that to the writer.
+func WritePicture(to io.Writer, run *trace.Run, part drawing.Span, path string, workloads workload.Workloads) error {
+	page, err := drawing.Of(run, part, workloads)
+	if err != nil {
+		return fmt.Errorf("--html %s: %w", path, err)
+	}
+	if err := cmdline.WriteOutput(path, page.Write); err != nil {
+		return err
+	}
+	fmt.Fprintf(to, "%s: %d events\n", path, page.Events())
+	return nil
+}
