@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"cmp"
 	"debug/buildinfo"
+	"debug/elf"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -185,6 +186,20 @@ func canReplay(path string) error {
 	return err
 }
 
+// canDebug rejects an executable that was linked without debug information, as by task build or for a release.
+func canDebug(path string) error {
+	file, err := elf.Open(path)
+	if err != nil {
+		return nil // It may be a script that starts the program.
+	}
+	defer file.Close()
+	if file.Section(".debug_info") != nil {
+		return nil
+	}
+	return fmt.Errorf("%q has no debug information, which --debug needs: build it again with "+
+		"go build -gcflags='all=-N -l', or name such a build with --bin", path)
+}
+
 // Replay replays a recording. It fills in the request's File, Result and OtherBuild.
 func (run *Runner) Replay(r Recording, request replay.Request) (result replay.Result, err error) {
 	if r.Err != nil {
@@ -212,6 +227,11 @@ func (run *Runner) Replay(r Recording, request replay.Request) (result replay.Re
 const stderrMax = 2000
 
 func (run *Runner) replayIn(program string, r Recording, request replay.Request) (result replay.Result, err error) {
+	if !request.Hold.IsZero() {
+		if err := canDebug(program); err != nil {
+			return result, err
+		}
+	}
 	dir, err := os.MkdirTemp("", "eddy-replay-")
 	if err != nil {
 		return result, err

@@ -10,7 +10,17 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"go.etcd.io/raft/v3/raftpb"
 )
+
+func TestRaftMessagesHaveTheNamesOfRaftpb(t *testing.T) {
+	for number := range 128 { // all values that fit into one byte of a varint
+		if got, want := raftMessage([]byte{0x08, byte(number)}), raftpb.MessageType(number).String(); got != want {
+			t.Errorf("the message of type %d is named %q, want %q", number, got, want)
+		}
+	}
+}
 
 func TestPacketsAreNamedAfterTheMessagesInThem(t *testing.T) {
 	const response = "HTTP/1.1 200 OK\r\nX-Etcd-Cluster-Id: cdf818194e3a8c32\r\nTransfer-Encoding: chunked\r\n\r\n"

@@ -1,0 +1,59 @@
+package builtin_test
+
+import (
+	"os/exec"
+	"strings"
+	"testing"
+
+	"eddy/internal/test/testscale"
+)
+
+// goOutput runs the go command, and returns its standard output.
+func goOutput(t *testing.T, args ...string) string {
+	t.Helper()
+	var stderr strings.Builder
+	command := exec.Command("go", args...)
+	command.Stderr = &stderr
+	out, err := command.Output()
+	if err != nil {
+		t.Fatalf("go %s: %v\n%s", strings.Join(args, " "), err, &stderr)
+	}
+	return strings.TrimSpace(string(out))
+}
+
+// The compiler instantiates every generic type that it can reach from an imported type, and takes about 1 ms for each
+// function. An importer pays that again after every edit of a service.
+func TestImportersCompileNoMailboxOfAService(t *testing.T) {
+	testscale.CheckOnly(t) // The go command first builds the tool nm.
+	count := func(pkg string) (functions, ofMailboxes int) {
+		symbols := goOutput(t, "tool", "nm", goOutput(t, "list", "-export", "-f", "{{.Export}}", pkg))
+		return strings.Count(symbols, " T "), strings.Count(symbols, " T eddy/actor/internal/kernel.(*Cell[")
+	}
+	if _, ofMailboxes := count("eddy/gossip"); ofMailboxes == 0 {
+		t.Fatal("gossip seems to have no mailbox: this test searches for the wrong name")
+	}
+	const functionsMax = 600 // One mailbox with its routes adds more than the remaining margin.
+	for _, pkg := range []string{"./testdata/importer", "eddy/cli/builtin"} {
+		functions, ofMailboxes := count(pkg)
+		t.Logf("%s has %d functions", pkg, functions)
+		if ofMailboxes > 0 || functions > functionsMax {
+			t.Errorf("%s has %d functions, of which %d are methods of mailboxes; want at most %d and none. "+
+				"See the rule about generic types in docs/contributing.md", pkg, functions, ofMailboxes, functionsMax)
+		}
+	}
+}
+
+func TestOnlyProgramsWithRaftCompileProtobuf(t *testing.T) {
+	count := func(pkg string) int {
+		all := "\n" + goOutput(t, "list", "-deps", pkg)
+		return strings.Count(all, "\ngoogle.golang.org/protobuf/") + strings.Count(all, "\ngo.etcd.io/raft/")
+	}
+	if count("eddy/kv") == 0 {
+		t.Fatal("kv seems not to import Raft: this test searches for the wrong names")
+	}
+	for _, pkg := range []string{"eddy/examples/counter", "eddy/simtest", "eddy/cli", "eddy/gossip", "eddy/kafka"} {
+		if n := count(pkg); n > 0 {
+			t.Errorf("%s imports %d packages of protobuf and Raft, want none", pkg, n)
+		}
+	}
+}
