@@ -19,9 +19,10 @@
 //
 // # Reading order
 //
-// Begin with pushpull.go, which is a whole strategy. docs/experiments.md shows how to add your own.
+// Begin with pushpull.go, which is the shortest strategy. docs/experiments.md shows how to add your own.
 //
-//	pushpull.go      the strategy push-pull: its messages, its ticker and its links
+//	pushpull.go      the strategy push-pull: which peers it chooses, and when
+//	exchange.go      its messages and its actor gossip/link/n7, which a new strategy can reuse
 //	strategies.go    what a strategy implements, and the table of all strategies
 //	topology.go      the table of topologies
 //
@@ -31,7 +32,7 @@
 //	storage.go       keeps the values in the journal; record.go is its format
 //	handover.go      hands the set to other nodes during an orderly stop
 //
-//	relay.go         flood, origin, detour and batch: when they offer values to their links; ticker.go times the batches
+//	relay.go         flood, origin, detour and batch: when they offer values to their links
 //	relaypeers.go    which links they have
 //	relayreceive.go  how they handle the messages of peers
 //	relayaudit.go    what they do about a node that is lost

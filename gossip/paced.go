@@ -10,6 +10,7 @@ import (
 	"eddy/gossip/internal/star"
 	"eddy/gossip/set"
 	"eddy/internal/actorkit/describe"
+	"eddy/internal/actorkit/ticks"
 	"eddy/internal/limits"
 	"eddy/internal/peer/link"
 	"eddy/internal/peer/peers"
@@ -39,7 +40,7 @@ type pacedStar struct {
 	node        *node.Node
 	coordinator *star.Coordinator
 	links       *link.Set[message, star.Command, star.Report] // by the index of their peer
-	ticker      *ticks
+	ticker      *ticks.Ticker
 	timers      map[star.Timer]actor.Timer
 	store       *store `eddy:"-"`
 }
@@ -52,7 +53,7 @@ func newPacedStar(owner *store) strategy {
 	c, n, config := owner.c, owner.node, owner.config
 	s := &pacedStar{
 		c: c, node: n, store: owner,
-		ticker: &ticks{name: "ticker", message: tick{}},
+		ticker: ticks.New[message](c, "ticker", tick{}),
 		timers: make(map[star.Timer]actor.Timer),
 	}
 	s.links = link.NewSet[message](c, timerRetryLinks{}, link.Spec[star.Command, star.Report]{
@@ -115,7 +116,7 @@ func (s *pacedStar) receive(m message) {
 	case timerAnnounce:
 		s.coordinator.Announce()
 	case tick:
-		s.ticker.pending = false
+		s.ticker.Done()
 		s.coordinator.Expire(star.TimerWindow)
 	case starTimer:
 		s.coordinator.Expire(m.Timer)
@@ -164,7 +165,7 @@ func (s *pacedStar) Learned(value []byte) { traceLearned(s.c, value) }
 
 func (s *pacedStar) SetTimer(t star.Timer, after time.Duration) {
 	if t == star.TimerWindow {
-		s.ticker.after(s.c, after)
+		s.ticker.After(after)
 		return
 	}
 	s.timers[t].Cancel()

@@ -7,6 +7,7 @@ import (
 	"eddy/actor/node"
 	"eddy/gossip/internal/relay"
 	"eddy/gossip/set"
+	"eddy/internal/actorkit/ticks"
 	"eddy/internal/peer/link"
 )
 
@@ -79,15 +80,15 @@ type relayer struct {
 	peers     []*peer
 	byID      map[string]*peer `eddy:"-"`
 	interval  time.Duration    // time between ticks; 0 for none
-	ticker    *ticks
-	hubTicker *ticks // ticks for the links between hubs, if their interval differs
+	ticker    *ticks.Ticker
+	hubTicker *ticks.Ticker // ticks for the links between hubs, if their interval differs
 }
 
 func newRelayer(s *store) strategy {
 	r := &relayer{
 		store: s, c: s.c, node: s.node, config: &s.config, set: s.set, rules: s.config.rules(), byID: make(map[string]*peer),
-		ticker:    &ticks{name: "ticker", message: tick{}},
-		hubTicker: &ticks{name: "ticker/hubs", message: hubTick{}},
+		ticker:    ticks.New[message](s.c, "ticker", tick{}),
+		hubTicker: ticks.New[message](s.c, "ticker/hubs", hubTick{}),
 	}
 	r.links = link.NewSet[message](s.c, timerRetryLinks{}, link.Spec[relay.Command, relay.Report]{
 		Node: s.node, Options: s.config.mailboxOptions(), Open: r.openLink, Resync: r.resyncLink,
@@ -172,12 +173,12 @@ func (r *relayer) offerAll(origin set.Origin) {
 func (r *relayer) tell(p *peer, command relay.Command) {
 	p.pendingTicks = 2
 	if p.role.Interval > 0 {
-		r.tickerOf(p).next(r.c, p.role.Interval)
+		r.tickerOf(p).Next(p.role.Interval)
 	}
 	r.links.Send(int(p.index), command)
 }
 
-func (r *relayer) tickerOf(p *peer) *ticks {
+func (r *relayer) tickerOf(p *peer) *ticks.Ticker {
 	if p.role.Interval != r.interval {
 		return r.hubTicker
 	}
@@ -185,8 +186,8 @@ func (r *relayer) tickerOf(p *peer) *ticks {
 }
 
 // endInterval passes a tick to the active links of a ticker. The ticker pauses when there are none.
-func (r *relayer) endInterval(ticker *ticks) {
-	ticker.pending = false
+func (r *relayer) endInterval(ticker *ticks.Ticker) {
+	ticker.Done()
 	var command relay.Command = relay.BatchDue{Log: r.set.Log}
 	for _, p := range r.peers {
 		if p.pendingTicks == 0 || p.role.Interval == 0 || r.tickerOf(p) != ticker {
@@ -195,7 +196,7 @@ func (r *relayer) endInterval(ticker *ticks) {
 		r.links.Send(int(p.index), command)
 		p.pendingTicks--
 		if p.pendingTicks > 0 {
-			ticker.next(r.c, p.role.Interval)
+			ticker.Next(p.role.Interval)
 		}
 	}
 }

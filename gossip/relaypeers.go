@@ -64,7 +64,7 @@ func (r *relayer) connect(neighbours []string) {
 			r.resyncLink(int(p.index), 0)
 		}
 		if p.role.Interval > 0 {
-			r.tickerOf(p).next(r.c, p.role.Interval) // the first tick sets the phase of all later ticks
+			r.tickerOf(p).Next(p.role.Interval) // the first tick sets the phase of all later ticks
 		}
 	}
 }

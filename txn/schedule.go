@@ -4,35 +4,29 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/actorkit/ticks"
 	"eddy/internal/peer/link"
 )
 
 // schedule decides when a store sends to its peers: to all together, and at most once per interval. After an idle
 // period, new writes are sent immediately.
 type schedule struct {
-	ticker      actor.Ref[actor.Pace] // zero until the first tick is requested
-	tickPending bool
-	nextWindow  time.Duration // the earliest time for the next tick
-	linkTimer   actor.Timer   // delivers timerLinks
+	ticker     *ticks.Ticker
+	nextWindow time.Duration // the earliest time for the next tick
+	linkTimer  actor.Timer   // delivers timerLinks
 }
 
 // flushSoon requests a tick for the end of the current window.
 func (s *store) flushSoon(c *actor.Context[message]) {
-	w := &s.schedule
-	if w.tickPending || len(s.peers) == 0 {
-		return
+	if w := &s.schedule; !w.ticker.Pending() && len(s.peers) > 0 {
+		w.ticker.After(w.nextWindow - c.Elapsed())
 	}
-	if w.ticker.IsZero() {
-		w.ticker = actor.SpawnTicker[message](c, "ticker", 0, timerWindow{}, c.Self())
-	}
-	w.tickPending = true
-	w.ticker.Send(actor.Pace{Every: w.nextWindow - c.Elapsed(), Once: true})
 }
 
 // watchLinks sets timerLinks for the earliest time at which a link has a message due.
 func (s *store) watchLinks(c *actor.Context[message]) {
 	s.schedule.linkTimer.Cancel()
-	if s.schedule.tickPending {
+	if s.schedule.ticker.Pending() {
 		return
 	}
 	now := c.Elapsed()
@@ -51,7 +45,7 @@ func (timerLinks) handle(s *store, c *actor.Context[message]) { s.flushSoon(c) }
 
 // sendDue ends a window by sending the messages that are due.
 func (s *store) sendDue(c *actor.Context[message]) {
-	s.schedule.tickPending = false
+	s.schedule.ticker.Done()
 	now := c.Elapsed()
 	for _, p := range s.peers {
 		if s.flush(c, p, now) {

@@ -11,6 +11,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/internal/actorkit/describe"
+	"eddy/internal/actorkit/ticks"
 	"eddy/internal/durable"
 	"eddy/internal/peer/handover"
 	"eddy/internal/peer/link"
@@ -61,6 +62,7 @@ type store struct {
 func newStore(c *actor.Context[message], n *node.Node, config Config, j *journal.Journal[message], r *replica) actor.Actor[message] {
 	s := &store{replica: *r, config: config, node: n, incarnation: 1 + c.Rand().Int64N(link.IncarnationMax), journal: j}
 	s.saver.writer = durable.NewWriter[message](j, timerRetrySave{})
+	s.schedule.ticker = ticks.New[message](c, "ticker", timerWindow{})
 	s.decisions = describe.DecisionsOf(n)
 	s.relay.recent = versions{}
 	// The node may have lost writes that its peers still have, and cannot wait for them. Its new writes must win over

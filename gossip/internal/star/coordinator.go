@@ -154,13 +154,13 @@ func (c *Coordinator) checkNeighbours() {
 // Own assigns a unique ID to a client's value, and returns a Part to pass to [Coordinator.Add].
 func (c *Coordinator) Own(v set.Value) Part {
 	c.lastSeq++
-	ids := []int64{int64(c.self), c.incarnation, c.lastSeq, 1}
+	ids := appendRun(nil, idRun{node: int64(c.self), incarnation: c.incarnation, first: c.lastSeq, count: 1})
 	return Part{From: c.self, IDs: ids, Values: []wire.Raw{v.Text}, own: &v}
 }
 
 // Disown undoes [Coordinator.Own] for a value that could not be saved. It releases the ID of that value and all later
 // IDs.
-func (c *Coordinator) Disown(p Part) { c.lastSeq = min(c.lastSeq, p.IDs[2]-1) }
+func (c *Coordinator) Disown(p Part) { c.lastSeq = min(c.lastSeq, firstRun(p.IDs).first-1) }
 
 // Add adds a client's value.
 func (c *Coordinator) Add(p Part) {
@@ -179,7 +179,9 @@ func (c *Coordinator) Adopt(values []set.Value) {
 		}
 	}
 	if count := int64(len(p.Values)); count > 0 {
-		p.IDs = []int64{int64(c.self), c.incarnation%IncarnationMax + 1, c.lastAdopted + 1, count}
+		p.IDs = appendRun(nil, idRun{
+			node: int64(c.self), incarnation: c.incarnation%IncarnationMax + 1, first: c.lastAdopted + 1, count: count,
+		})
 		c.lastAdopted += count
 		c.Add(p)
 	}

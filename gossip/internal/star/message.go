@@ -87,8 +87,8 @@ func (b *Body) isProbe() bool { return b.HubSilent != 0 && len(b.Path) > 0 }
 
 // Part is a sequence of values in a history that came from one node. IDs identifies them, as in [Body].
 type Part struct {
-	From   int // index of the node
-	IDs    []int64
+	From   int     // index of the node
+	IDs    []int64 // encoded [idRun] values
 	Values []wire.Raw
 
 	own *set.Value // the parsed form of Values[0] if it came from a client of this node; otherwise nil
@@ -104,44 +104,6 @@ func (p Part) value(i int) (set.Value, error) {
 // Valid reports whether IDs matches Values, in a cluster with the given number of nodes.
 func (p Part) Valid(nodes int) bool {
 	return p.From >= 0 && p.From < nodes && validRuns(p.IDs, len(p.Values), nodes)
-}
-
-// validRuns reports whether the run-length encoded IDs in runs cover the given number of values, and refer only to
-// nodes that exist.
-func validRuns(runs []int64, values, nodes int) bool {
-	if len(runs)%4 != 0 {
-		return false
-	}
-	counted := int64(0)
-	for ; len(runs) > 0; runs = runs[4:] {
-		if runs[0] < 0 || runs[0] >= int64(nodes) || runs[2] < 1 || runs[3] < 1 || runs[3] > int64(values) {
-			return false
-		}
-		counted += runs[3]
-	}
-	return counted == int64(values)
-}
-
-// idsOf decodes run-length encoded value IDs; see [Body].
-func idsOf(runs []int64) (ids []valueID) {
-	for ; len(runs) > 0; runs = runs[4:] {
-		for i := range runs[3] {
-			ids = append(ids, valueID{incarnation{int32(runs[0]), runs[1]}, runs[2] + i})
-		}
-	}
-	return ids
-}
-
-// runsOf returns the IDs of items, run-length encoded as in [Body].
-func runsOf(items []item) (runs []int64) {
-	for i, it := range items {
-		if i > 0 && it.incarnation == items[i-1].incarnation && it.seq == items[i-1].seq+1 {
-			runs[len(runs)-1]++
-			continue
-		}
-		runs = append(runs, int64(it.node), it.number, it.seq, 1)
-	}
-	return runs
 }
 
 // Outgoing is a [Body] to send. On the wire, empty fields are omitted.

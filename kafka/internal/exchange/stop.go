@@ -1,9 +1,6 @@
 package exchange
 
-import (
-	"eddy/actor"
-	"eddy/internal/peer/handover"
-)
+import "eddy/internal/peer/handover"
 
 // This file holds what [Peers] does during an orderly stop of the node.
 
@@ -16,9 +13,9 @@ func (p *Peers) BeginStop() {
 
 // Hurry ends the current window immediately, if any items are waiting for that.
 func (p *Peers) Hurry() {
-	if p.tickPending {
+	if p.ticker.Pending() {
 		p.nextWindow = p.c.Elapsed() + p.config.Window
-		p.ticker.Send(actor.Pace{Once: true})
+		p.ticker.Hurry()
 	}
 }
 
