@@ -97,8 +97,9 @@ func (c *Config) Settings() setting.List {
 			Help: "how long reads may use cached shards; by default 0, or {interval} with {write} behind"},
 		{Name: "patience", Field: &c.Patience, Default: time.Second,
 			Help: "how long a read waits for unresponsive nodes before it uses the stored or last known shards"},
-		{Name: "retry", Field: &c.Retry, Default: 500 * time.Millisecond, Help: "timeout before a request is retried"},
-		{Name: "waiting-max", Field: &c.WaitingMax, Default: 4096,
+		{Name: "retry", Field: &c.Retry, Default: 500 * time.Millisecond, Common: true,
+			Help: "timeout before a request is retried"},
+		{Name: "waiting-max", Field: &c.WaitingMax, Default: 4096, Common: true,
 			Help: "maximum number of requests waiting for seq-kv or other nodes"},
 	}, journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "the shards")...)
 }

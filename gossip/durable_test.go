@@ -64,11 +64,11 @@ func TestRestartedNodesSendOnlyRecentData(t *testing.T) {
 		{}, {Topology: "mesh"}, {Dissemination: Paced}, {Dissemination: Flood}, {Dissemination: Flood, Topology: "mesh", Ack: AckCumulative},
 		{Dissemination: Origin}, {Dissemination: Detour},
 	}, 3) {
-		config, err := config.withDefaults()
+		filled, err := config.withDefaults()
 		if err != nil {
 			t.Fatal(err)
 		}
-		name := fmt.Sprintf("%s, %s, --ack %s", config.Dissemination, config.Topology, config.Ack)
+		name := fmt.Sprintf("%s, %s, --ack %s", filled.Dissemination, filled.Topology, filled.Ack)
 		for _, killed := range [][]string{{"n0"}, {"n2"}, all} {
 			sent := restarted(t, config, killed, false)
 			t.Logf("%s, %v killed: %d values were sent after the restart", name, killed, sent)

@@ -57,11 +57,11 @@ func newStarCluster(t *testing.T, seed uint64, n int) *starCluster {
 
 func newStarClusterOf(t *testing.T, seed uint64, n int, config Config) *starCluster {
 	t.Helper()
-	config, err := config.withSizeDefaults(n).withDefaults()
+	filled, err := config.withSizeDefaults(n).withDefaults()
 	if err != nil {
 		t.Fatal(err)
 	}
-	k := &starCluster{simulator: actor.NewSimulator(seed), config: config}
+	k := &starCluster{simulator: actor.NewSimulator(seed), config: filled}
 	for i := range n {
 		k.ids = append(k.ids, fmt.Sprintf("n%d", i))
 		k.shown = append(k.shown, make(map[int]time.Duration))

@@ -28,6 +28,8 @@ type Setting struct {
 	Choices  []string // of a string, or of each in a list
 	// Refusal is what an error says after a wrong value. Empty: what the limits or the choices allow.
 	Refusal string
+	// Common makes the setting apply to every strategy of a [Table], whichever rows name it.
+	Common bool
 	// Strategies describes the choices of the setting that [Table.Setting] returns.
 	Strategies []Strategy
 }
@@ -182,6 +184,9 @@ func (all List) Fill() {
 
 // Complete checks the settings and fills in their defaults. The first setting is the strategy, on which others depend.
 // Complete sets it first, and then calls sense, which returns an error for settings that do not fit together.
+//
+// Settings that do not apply to the strategy get their defaults too, because code that all strategies share may read
+// them. A second call would reject those values, so a service must be given the configuration as the user wrote it.
 func (all List) Complete(sense func() error) error {
 	err := all.Check()
 	if err == nil {

@@ -12,8 +12,8 @@ import (
 type Strategy struct {
 	Name    string
 	Summary string // for the help of the service
-	// Flags names the settings that apply, separated by spaces. A setting that no row names applies to all rows. A row
-	// with "data" claims that its acknowledged writes survive a kill of all nodes.
+	// Flags names the settings that apply, separated by spaces. It need not name those that are [Setting.Common].
+	// A row with "data" claims that its acknowledged writes survive a kill of all nodes.
 	Flags string
 	// Reasons may explain why other settings do not apply, by their names.
 	Reasons  map[string]string
@@ -58,7 +58,7 @@ func (t Table[R]) Row(name string) (row R) {
 
 // Setting returns the setting that selects a row. It must be the first of its [List].
 func (t Table[R]) Setting(field, defaultValue any) Setting {
-	s := Setting{Name: "strategy", Field: field, Default: defaultValue}
+	s := Setting{Name: "strategy", Field: field, Default: defaultValue, Common: true}
 	for _, r := range t {
 		s.Choices, s.Strategies = append(s.Choices, r.strategy().Name), append(s.Strategies, r.strategy())
 	}
@@ -96,10 +96,10 @@ func enumerate(names []string) string {
 func (all List) Strategies() []Strategy { return all[0].Strategies }
 
 // restriction returns the strategies that a setting applies to, or nil if it applies to all.
-func (all List) restriction(name string) (names []string) {
-	for _, s := range all.Strategies() {
-		if s.Accepts(name) {
-			names = append(names, s.Name)
+func (all List) restriction(s Setting) (names []string) {
+	for _, row := range all.Strategies() {
+		if s.Common || row.Accepts(s.Name) {
+			names = append(names, row.Name)
 		}
 	}
 	if len(names) == len(all.Strategies()) {
@@ -110,7 +110,7 @@ func (all List) restriction(name string) (names []string) {
 
 // Annotated returns s with a help text that names the strategies that it applies to, unless it applies to all.
 func (all List) Annotated(s Setting) Setting {
-	if names := all.restriction(s.Name); names != nil {
+	if names := all.restriction(s); names != nil {
 		s.Help += " (" + enumerate(names) + " only)"
 	}
 	return s
@@ -123,7 +123,7 @@ func (all List) CheckStrategy() error {
 		if s.IsZero() || selected.Accepts(s.Name) {
 			continue
 		}
-		if names := all.restriction(s.Name); names != nil {
+		if names := all.restriction(s); names != nil {
 			return Errorf("{"+s.Name+"} %v cannot be used with {strategy} %s: %s", reflect.ValueOf(s.Field).Elem(),
 				selected.Name, cmp.Or(selected.Reasons[s.Name], "it applies only to "+enumerate(names)))
 		}

@@ -39,7 +39,7 @@ func (o Options) oldestFormat() int { return cmp.Or(o.OldestFormat, o.Format) }
 func Settings(dir *string, syncLatency *time.Duration, what string) setting.List {
 	return setting.List{
 		{Name: "data", Field: dir, Help: "`directory` for " + what + " (default: use only memory). In the simulator any value gives each node a disk"},
-		{Name: "disk-latency", Field: syncLatency, Default: syncLatencyDefault, Help: "simulator: mean time of a sync"},
+		{Name: "disk-latency", Field: syncLatency, Default: syncLatencyDefault, Common: true, Help: "simulator: mean time of a sync"},
 	}
 }
 

@@ -1,0 +1,68 @@
+package gossip
+
+import (
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"eddy/internal/test/testscale"
+)
+
+// This test adds a strategy with a flag as docs/experiments.md describes, and runs the package's tests with it.
+func TestRecipeForANewStrategyWithAFlagPassesTheTests(t *testing.T) {
+	testscale.CheckOnly(t) // It compiles the package again.
+	if _, err := os.Stat("mine.go"); err == nil {
+		t.Skip("this clone has followed the recipe, so the other tests cover it")
+	}
+	read := func(path string) string {
+		text, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(text)
+	}
+	find := func(text, pattern string) string {
+		found := regexp.MustCompile(pattern).FindString(text)
+		if found == "" {
+			t.Fatalf("the recipe is outdated: nothing matches %s", pattern)
+		}
+		return found
+	}
+	insertAfter := func(text, pattern, addition string) string {
+		found := find(text, pattern)
+		return strings.Replace(text, found, found+addition, 1)
+	}
+	// The flag gets another name than on the page, which the clone may have used for a strategy of its own.
+	rename := strings.NewReplacer("pushPull", "mine", "PushPull", "Mine", "push-pull", "mine").Replace
+	entry := strings.NewReplacer("fanout", "recipe", "Fanout", "Recipe").
+		Replace(find(read("../docs/experiments.md"), `\{Name: "fanout".*\n`))
+	const rowPattern = `(?s)\t\{\n\t\tStrategy: setting.Strategy\{\s+Name: +"push-pull".*?\n\t\},\n`
+	table := read("strategies.go")
+	row := insertAfter(rename(find(table, rowPattern)), `Flags: +"`, "recipe mailbox ")
+	config := insertAfter(read("config.go"), `type Config struct \{\n`, "Recipe int\n")
+	strategy := rename(read("pushpull.go"))
+
+	dir, replaced := t.TempDir(), make(map[string]string)
+	write := func(name, text string) string {
+		path := filepath.Join(dir, name)
+		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		return path
+	}
+	replaced["mine.go"] = write("mine.go", strings.Replace(strategy, find(strategy, `min\(mineFanout`), "min(p.store.config.Recipe", 1))
+	replaced["strategies.go"] = write("strategies.go", insertAfter(table, rowPattern, row))
+	replaced["config.go"] = write("config.go", insertAfter(config, `strategyTable.Setting\(.*\n`, entry))
+	overlay, err := json.Marshal(map[string]any{"Replace": replaced})
+	if err != nil {
+		t.Fatal(err)
+	}
+	out, err := exec.Command("go", "test", "-short", "-v", "-vet=off", "-overlay", write("overlay.json", string(overlay)), ".").CombinedOutput()
+	if err != nil || !strings.Contains(string(out), "/mine") {
+		t.Errorf("the tests must pass, and cover the new strategy: %v\n%s", err, out)
+	}
+}
