@@ -11,7 +11,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/internal/actorkit/describe"
+	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/deadline"
 	"eddy/internal/peer/handover"
 	"eddy/internal/peer/link"
@@ -92,7 +92,7 @@ func newCRDTCounter(
 	s.own(own.name(n.IDs()))
 	r.replica = newReplica(r, n, config, own, own.firstIncarnation())
 	if r.replica.router != nil {
-		r.replica.router.LogTo(describe.DecisionsOf(n))
+		r.replica.router.LogTo(nodestate.Decisions(n))
 	}
 	r.replica.restore(s.others)
 	r.savedUpTo = r.replica.lastChange

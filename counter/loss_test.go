@@ -10,8 +10,8 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/actor/node/nodetest"
+	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/crashmodel"
-	"eddy/internal/peer/peers"
 	"eddy/internal/test/testscale"
 )
 
@@ -59,13 +59,14 @@ func TestCostOfARestartDoesNotGrowWithEarlierOnes(t *testing.T) {
 
 func TestManyShardsSurviveLossesInShortLines(t *testing.T) {
 	const lineMax = 1200
-	usual := peers.LineMax
-	peers.LineMax = func(peers.Node) int { return lineMax }
-	defer func() { peers.LineMax = usual }()
 	for seed := range testscale.Sweep(2, 4, 10, 20) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			config := Config{Journal: onDisk, Topology: []string{Star, Mesh}[seed%2]}
-			l := &lab{nodetest.New(t, seed, GCounter(config), 4), t}
+			service := func(n *node.Node) error {
+				nodestate.Of(n).LineMax = lineMax // The input keeps its limit, so that the test sees a line that is too long.
+				return GCounter(config)(n)
+			}
+			l := &lab{nodetest.New(t, seed, service, 4), t}
 			rng := l.Simulator.Rand()
 			l.OnMessage = func(m *nodetest.Message) {
 				if len(m.Data) > lineMax {

@@ -11,6 +11,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/actorkit/describe"
+	"eddy/internal/actorkit/nodestate"
 )
 
 // shardBody is the reply to a shardRequest.
@@ -77,7 +78,7 @@ type pendingRead struct {
 }
 
 func newPeerShards(counter *storeCounter) *peerShards {
-	p := &peerShards{counter: counter, decisions: describe.DecisionsOf(counter.node)}
+	p := &peerShards{counter: counter, decisions: nodestate.Decisions(counter.node)}
 	for _, id := range counter.node.IDs() {
 		if id != counter.node.ID() {
 			p.peers = append(p.peers, id)

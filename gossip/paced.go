@@ -9,7 +9,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/gossip/internal/star"
 	"eddy/gossip/set"
-	"eddy/internal/actorkit/describe"
+	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/actorkit/ticks"
 	"eddy/internal/limits"
 	"eddy/internal/peer/link"
@@ -66,7 +66,7 @@ func newPacedStar(owner *store) strategy {
 		Window: config.Interval, LatencyTarget: config.LatencyTarget, AckDelay: config.AckDelay, Retry: config.Retry,
 		BatchBytes: config.BatchBytes, SkipRetries: config.Bug == SkipRetries,
 	}, route.Layout{Nodes: len(n.IDs()), Width: owner.topology.width}, self, 1+c.Rand().Int64N(star.IncarnationMax))
-	s.coordinator.LogTo(describe.DecisionsOf(n))
+	s.coordinator.LogTo(nodestate.Decisions(n))
 	return s
 }
 

@@ -7,7 +7,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
-	"eddy/internal/actorkit/describe"
+	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/deadline"
 	"eddy/internal/limits"
 	"eddy/internal/peer/handover"
@@ -97,7 +97,7 @@ func newReplica(n *node.Node, config Config) (*replica, error) {
 		storage: raftlog.NewStorage[message](config.Bug.newLog(), raftid.New(place, 0)),
 		state:   state{config: config, store: kvstore.New(), members: members, compaction: compaction{config: config}},
 		members: members, election: election{timeout: config.Election}, outbox: newOutbox(len(n.IDs()), config.BatchBytes),
-		partly: make(map[int]*exchange.Assembly), pacer: pacer{config: config}, decisions: describe.DecisionsOf(n),
+		partly: make(map[int]*exchange.Assembly), pacer: pacer{config: config}, decisions: nodestate.Decisions(n),
 	}
 	if config.wholeMax > 0 {
 		r.outbox.wholeMax, r.outbox.partSize = config.wholeMax, config.wholeMax/6

@@ -11,6 +11,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
 	"eddy/internal/actorkit/describe"
+	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/actorkit/ticks"
 	"eddy/internal/durable"
 	"eddy/internal/peer/handover"
@@ -63,7 +64,7 @@ func newStore(c *actor.Context[message], n *node.Node, config Config, j *journal
 	s := &store{replica: *r, config: config, node: n, incarnation: 1 + c.Rand().Int64N(link.IncarnationMax), journal: j}
 	s.saver.writer = durable.NewWriter[message](j, timerRetrySave{})
 	s.schedule.ticker = ticks.New[message](c, "ticker", timerWindow{})
-	s.decisions = describe.DecisionsOf(n)
+	s.decisions = nodestate.Decisions(n)
 	s.relay.recent = versions{}
 	// The node may have lost writes that its peers still have, and cannot wait for them. Its new writes must win over
 	// those. A Lamport clock advances less than once per microsecond, so the wall clock is ahead of all earlier stamps.

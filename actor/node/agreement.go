@@ -7,6 +7,7 @@ import (
 
 	"go.uber.org/zap"
 
+	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/wire"
 	"eddy/internal/peer/peers"
 )
@@ -16,14 +17,7 @@ import (
 // fingerprint exchanges the details with the sender, and both log an error. Messages without the field come from
 // earlier versions, and are accepted.
 
-func init() {
-	peers.LineMax = func(n peers.Node) int { return n.(*Node).lineMax }
-	peers.Declare = func(n peers.Node, t peers.Terms) { n.(*Node).declare(t) }
-	peers.Declared = func(n peers.Node) peers.Terms { return n.(*Node).terms.Terms }
-}
-
 const (
-	fingerprintField = "cluster"
 	disagreementType = "cluster_mismatch"
 
 	// inquiryInterval is the number of messages with another fingerprint after which the details are exchanged again.
@@ -33,27 +27,15 @@ const (
 	maxDisagreements = 1024
 )
 
-// terms holds the terms that a node's service has declared.
-type terms struct {
-	peers.Terms
-	fingerprint string // as JSON; empty if nothing was declared
-	suffix      []byte // the end of a body whose last field is the fingerprint
-}
-
-func (n *Node) declare(t peers.Terms) {
-	fingerprint := `"` + peers.Fingerprint([]string{t.Strategy, n.nodes.fingerprint}) + `"`
-	n.terms = terms{t, fingerprint, []byte(`,"` + fingerprintField + `":` + fingerprint + "}")}
-}
-
 // addFingerprint adds the fingerprint to an encoded message if its destination is a peer.
 func (n *Node) addFingerprint(line []byte, dest string) []byte {
-	if n.terms.fingerprint == "" {
+	if n.state().Fingerprint == "" {
 		return line
 	}
 	if _, isPeer := n.Place(dest); !isPeer {
 		return line
 	}
-	return append(append(line[:len(line)-len("}}")], n.terms.suffix...), '}')
+	return append(append(line[:len(line)-len("}}")], n.state().Suffix...), '}')
 }
 
 // disagreement is the state of a peer whose fingerprint differs from this node's.
@@ -74,8 +56,8 @@ type disagreementBody struct {
 
 // agrees compares the fingerprint in m with this node's, and reports whether the service may handle m.
 func (in *ingress) agrees(m *wire.Message) bool {
-	own := &in.node.terms
-	if own.fingerprint == "" || m.Src == "" || bytes.HasSuffix(m.Body, own.suffix) {
+	own := in.node.state()
+	if own.Fingerprint == "" || m.Src == "" || bytes.HasSuffix(m.Body, own.Suffix) {
 		return true
 	}
 	if _, isPeer := in.node.Place(m.Src); !isPeer && wire.IsClient(m.Src) {
@@ -85,12 +67,12 @@ func (in *ingress) agrees(m *wire.Message) bool {
 		in.receiveDetails(m)
 		return false
 	}
-	fingerprint, found, _ := in.reader.decoder.Member(m.Body, fingerprintField) // Maelstrom may reorder the fields.
-	if !found || string(fingerprint) == own.fingerprint {
+	fingerprint, found, _ := in.reader.decoder.Member(m.Body, peers.FingerprintField) // Maelstrom may reorder the fields.
+	if !found || string(fingerprint) == own.Fingerprint {
 		return true
 	}
 	d := in.disagreementWith(m.Src, fingerprint)
-	safe := d.compatible || own.Compatible == nil
+	safe := d.compatible || own.Terms.Compatible == nil
 	if d.messages%inquiryInterval == 0 && !(safe && d.logged) {
 		in.sendDetails(m.Src, true)
 	}
@@ -114,8 +96,8 @@ func (in *ingress) disagreementWith(peer string, fingerprint wire.Raw) *disagree
 
 func (in *ingress) sendDetails(peer string, inquiry bool) {
 	n := in.node
-	body := disagreementBody{wire.Raw(n.terms.fingerprint), n.terms.Strategy, n.IDs(), inquiry}
-	n.write(wire.Header{Src: n.id, Dest: peer, Type: disagreementType}, body, n.tracer.source())
+	body := disagreementBody{wire.Raw(n.state().Fingerprint), n.state().Terms.Strategy, n.IDs(), inquiry}
+	n.write(wire.Header{Src: n.id, Dest: peer, Type: disagreementType}, body, n.tracer.Source())
 }
 
 // receiveDetails decides whether a disagreeing peer is compatible, and logs the difference once.
@@ -125,8 +107,8 @@ func (in *ingress) receiveDetails(m *wire.Message) {
 		in.rejectLine(*m, err)
 		return
 	}
-	n := in.node
-	if string(theirs.Fingerprint) == n.terms.fingerprint {
+	n, terms := in.node, in.node.state().Terms
+	if string(theirs.Fingerprint) == n.state().Fingerprint {
 		return // The message was meant for an earlier incarnation of this node.
 	}
 	if theirs.Inquiry {
@@ -136,11 +118,11 @@ func (in *ingress) receiveDetails(m *wire.Message) {
 	if d.logged {
 		return
 	}
-	sameStrategy := theirs.Strategy == n.terms.Strategy
+	sameStrategy := theirs.Strategy == terms.Strategy
 	d.logged = true
-	d.compatible = n.terms.Compatible == nil || sameStrategy && n.terms.Compatible(n.IDs(), theirs.Nodes)
+	d.compatible = terms.Compatible == nil || sameStrategy && terms.Compatible(n.IDs(), theirs.Nodes)
 
-	subject, here, there := "strategy", n.terms.Strategy, theirs.Strategy
+	subject, here, there := "strategy", terms.Strategy, theirs.Strategy
 	if !slices.Equal(n.IDs(), theirs.Nodes) { // The default strategy may depend on the list.
 		subject, here, there = "node list", strings.Join(n.IDs(), ","), strings.Join(theirs.Nodes, ",")
 	}
@@ -149,5 +131,5 @@ func (in *ingress) receiveDetails(m *wire.Message) {
 		effect = "data may not reach every node"
 	}
 	n.log.Error("a peer disagrees on the "+subject+", so "+effect+": start all nodes with the same "+subject,
-		zap.String("peer", truncate(m.Src)), zap.String("here", here), zap.String("there", there))
+		zap.String("peer", nodelog.Truncate(m.Src)), zap.String("here", here), zap.String("there", there))
 }

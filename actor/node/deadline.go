@@ -5,7 +5,6 @@ import (
 
 	"eddy/actor/internal/kernel"
 	"eddy/actor/node/wire"
-	"eddy/internal/deadline"
 )
 
 const (
@@ -14,15 +13,9 @@ const (
 	// replyMargin is the time allowed for a reply to reach its client.
 	replyMargin = 100 * time.Millisecond
 	// deadlineMargin is how long before the sender's timeout a request has its deadline, unless the service is one of
-	// Eddy's; see [deadline.Margin].
+	// Eddy's; see package deadline.
 	deadlineMargin = 200 * time.Millisecond
 )
-
-func init() {
-	deadline.AllowFor = func(n any, latency time.Duration) {
-		n.(*Node).edge.margin = func(timeout time.Duration) time.Duration { return deadline.Margin(timeout, latency) }
-	}
-}
 
 // AnswerWithin sets the reply timeout, which should be how long clients wait for a reply. The default is 5 s. The node
 // drops later replies, because Maelstrom stops reading from a node that writes to a closed client. Only a [Service] may
@@ -42,15 +35,12 @@ func (n *Node) AnswerWithin(client time.Duration) { n.replyTimeout = client - re
 // request can set a timer:
 //
 //	c.After(r.Deadline()-c.Elapsed(), expired{id})
-func (r Request[Q, R]) Deadline() time.Duration { return r.deadline }
+func (r Request[Q, R]) Deadline() time.Duration { return r.origin.deadline }
 
 // setTimeouts is called when the service has returned, in a replay too.
 func (e *edge) setTimeouts() {
 	budget := func(timeout time.Duration) time.Duration {
-		if e.margin != nil {
-			return max(timeout-e.margin(timeout), timeout/2)
-		}
-		return max(timeout-deadlineMargin, timeout/2)
+		return max(timeout-e.in.node.state().Margin(timeout), timeout/2)
 	}
 	e.timeout = e.in.node.replyTimeout
 	e.peerBudget = budget(kernel.Later(e.timeout, replyMargin))

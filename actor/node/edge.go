@@ -22,10 +22,9 @@ type edge struct {
 	replies *admission.Route // leads to the request table
 	preInit preInitQueue
 
-	rejects       bool                                      // the node knows that its clients have timeouts
-	clientTimeout time.Duration                             // see Options.ClientTimeout
-	waiting       []string                                  // the arguments of MayWait
-	margin        func(timeout time.Duration) time.Duration // replaces deadlineMargin unless it is nil
+	rejects       bool          // the node knows that its clients have timeouts
+	clientTimeout time.Duration // see Options.ClientTimeout
+	waiting       []string      // the arguments of MayWait
 
 	// setTimeouts sets these fields.
 	timeout                  time.Duration // how long the node has for a client's request

@@ -3,11 +3,11 @@ package node
 import (
 	"errors"
 	"fmt"
-	"unicode/utf8"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 
 	"eddy/actor"
+	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/wire"
 )
 
@@ -64,19 +64,6 @@ type errorFields struct {
 }
 
 // errorBody returns the fields of err. It shortens the text, which may quote megabytes of input.
-func errorBody(err *Error) errorFields { return errorFields{Code: err.Code, Text: truncate(err.Text)} }
-
-// maxTextBytes is the maximum length of an error message or a log field, in bytes.
-const maxTextBytes = 500
-
-// truncate shortens text to at most maxTextBytes bytes plus an ellipsis, without splitting a character.
-func truncate(text string) string {
-	if len(text) <= maxTextBytes {
-		return text
-	}
-	end := maxTextBytes
-	for end > 0 && !utf8.RuneStart(text[end]) {
-		end--
-	}
-	return text[:end] + "..."
+func errorBody(err *Error) errorFields {
+	return errorFields{Code: err.Code, Text: nodelog.Truncate(err.Text)}
 }

@@ -3,12 +3,16 @@ package node
 import (
 	"fmt"
 	"runtime/debug"
+	"time"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 	"go.uber.org/zap"
 
 	"eddy/actor"
+	"eddy/actor/node/internal/nodelog"
+	"eddy/actor/node/internal/tracing"
 	"eddy/actor/node/wire"
+	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/peer/handover"
 	"eddy/internal/text/jsontext"
 )
@@ -35,7 +39,7 @@ type ingress struct {
 // maxLoggedUnknownTypes is the maximum number of unknown message types that are logged.
 const maxLoggedUnknownTypes = 64
 
-func newIngress(sys *actor.System, log *zap.Logger, output output, service Service, reader *Reader, tracer *tracer) *ingress {
+func newIngress(sys *actor.System, log *zap.Logger, output output, service Service, reader *Reader, tracer *tracing.Tracer) *ingress {
 	in := &ingress{
 		rejections:    output,
 		service:       service,
@@ -43,7 +47,8 @@ func newIngress(sys *actor.System, log *zap.Logger, output output, service Servi
 		loggedUnknown: make(map[string]bool),
 		node: &Node{
 			System: sys, output: output, rpc: rpcTableRef{}, routes: make(map[string]route), tracer: tracer,
-			now: sys.Elapsed, replyTimeout: clientTimeout - replyMargin, handlers: new(any), statuses: make(chan *handover.Status, 1),
+			now: sys.Elapsed, replyTimeout: clientTimeout - replyMargin, statuses: make(chan *handover.Status, 1),
+			shared: nodestate.Share(&nodestate.State{Margin: func(time.Duration) time.Duration { return deadlineMargin }}),
 		},
 	}
 	in.node.setLog(log)
@@ -67,23 +72,23 @@ func (in *ingress) deliver(d *delivery) {
 func (in *ingress) dispatch(d *delivery) {
 	m := d.Message
 	if in.node.tracer != nil {
-		in.node.tracer.recordReceive(m, d.at, d.waited)
+		in.node.tracer.RecordReceive(m, d.at, d.waited)
 	}
 	if !in.agrees(m) {
 		return
 	}
 	if m.HasInReplyTo {
-		in.node.rpc.deliverReply(m.InReplyTo, &rpcReply{from: m.Src, typ: m.Type, body: m.Body}, in.node.tracer.source())
+		in.node.rpc.deliverReply(m.InReplyTo, &rpcReply{from: m.Src, typ: m.Type, body: m.Body}, in.node.tracer.Source())
 		return
 	}
 	to, known := in.node.routes[m.Type]
 	if !known {
-		in.reject(*m, Errorf(maelstrom.NotSupported, "this node does not support messages of type %q", truncate(m.Type)))
+		in.reject(*m, Errorf(maelstrom.NotSupported, "this node does not support messages of type %q", nodelog.Truncate(m.Type)))
 		in.logUnknownType(*m)
 		return
 	}
 	if err := callRoute(to, d); err != nil {
-		in.node.log.Warn("refused a request", zap.String("src", truncate(m.Src)), zap.String("type", m.Type), errorField(err), stackField(err))
+		in.node.log.Warn("refused a request", zap.String("src", nodelog.Truncate(m.Src)), zap.String("type", m.Type), nodelog.Error(err), nodelog.Stack(err))
 		in.node.reportReply(d.ticket, true)
 		in.reject(*m, toProtocolError(err))
 	}
@@ -108,32 +113,32 @@ func (in *ingress) rejectAtEdge(d *delivery) {
 		return
 	}
 	if n.tracer != nil {
-		n.tracer.recordReceive(d.Message, d.at, d.waited)
+		n.tracer.RecordReceive(d.Message, d.at, d.waited)
 	}
 	body := in.rejectionBodies[d.rejection]
 	if body == nil {
 		if in.rejectionBodies == nil || len(in.rejectionBodies) >= maxRejectionTexts {
 			in.rejectionBodies = make(map[string]any)
 		}
-		text := jsontext.AppendString(nil, truncate(d.rejection))
+		text := jsontext.AppendString(nil, nodelog.Truncate(d.rejection))
 		body = wire.Encoded(fmt.Sprintf(`"code":%d,"text":%s`, maelstrom.TemporarilyUnavailable, text))
 		in.rejectionBodies[d.rejection] = body
 	}
-	o := origin{node: n, from: d.Src, id: d.MsgID, arrived: d.at - d.aged, source: n.tracer.source()}
+	o := origin{node: n, from: d.Src, id: d.MsgID, arrived: d.at - d.aged, source: n.tracer.Source()}
 	o.send(in.rejections, "error", body, true, d.at)
 }
 
 // logUnknownType logs a warning the first time that a message type without a route is received.
 func (in *ingress) logUnknownType(m wire.Message) {
-	if typ := truncate(m.Type); !in.loggedUnknown[typ] && len(in.loggedUnknown) < maxLoggedUnknownTypes {
+	if typ := nodelog.Truncate(m.Type); !in.loggedUnknown[typ] && len(in.loggedUnknown) < maxLoggedUnknownTypes {
 		in.loggedUnknown[typ] = true
-		in.node.log.Warn("unknown type of message", zap.String("type", typ), zap.String("src", truncate(m.Src)))
+		in.node.log.Warn("unknown type of message", zap.String("type", typ), zap.String("src", nodelog.Truncate(m.Src)))
 	}
 }
 
 // rejectLine rejects a malformed or oversized line. If the line names its sender, the sender gets an error reply.
 func (in *ingress) rejectLine(m wire.Message, err error) {
-	in.node.log.Warn("refused a line", zap.String("src", truncate(m.Src)), errorField(err))
+	in.node.log.Warn("refused a line", zap.String("src", nodelog.Truncate(m.Src)), nodelog.Error(err))
 	in.reject(m, Errorf(maelstrom.MalformedRequest, "%v", err))
 }
 
@@ -147,5 +152,5 @@ func (in *ingress) reject(m wire.Message, err *Error) {
 	if !wantsReply(m) || m.HasInReplyTo || self == "" {
 		return
 	}
-	in.node.write(wire.Header{Src: self, Dest: m.Src, Type: "error", InReplyTo: m.MsgID, HasInReplyTo: true}, errorBody(err), in.node.tracer.source())
+	in.node.write(wire.Header{Src: self, Dest: m.Src, Type: "error", InReplyTo: m.MsgID, HasInReplyTo: true}, errorBody(err), in.node.tracer.Source())
 }

@@ -12,7 +12,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node/internal/admission"
-	"eddy/actor/node/internal/handlers"
+	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/panicsite"
 	"eddy/internal/peer/handover"
@@ -37,7 +37,7 @@ func (in *ingress) parseInit(m wire.Message) (id string, nodes *roster, err erro
 		return "", nil, fmt.Errorf("node_id is empty")
 	}
 	if _, listed := nodes.positions[body.NodeID]; !listed {
-		return "", nil, fmt.Errorf("node_ids does not contain the node_id %q", truncate(body.NodeID))
+		return "", nil, fmt.Errorf("node_ids does not contain the node_id %q", nodelog.Truncate(body.NodeID))
 	}
 	return body.NodeID, nodes, nil
 }
@@ -62,17 +62,17 @@ func (in *ingress) initialise(m wire.Message) error {
 
 // rejectInit logs an invalid init message and replies to it with error 12.
 func (in *ingress) rejectInit(m wire.Message, err error) {
-	in.node.log.Error("init refused", zap.String("src", truncate(m.Src)), errorField(err))
+	in.node.log.Error("init refused", zap.String("src", nodelog.Truncate(m.Src)), nodelog.Error(err))
 	in.reject(m, Errorf(maelstrom.MalformedRequest, "init: %v", err))
 }
 
 // startService handles the first init. If the service fails to start, the sender gets the error and the node exits.
 func (in *ingress) startService(m wire.Message, id string, nodes *roster) error {
-	in.node.id, in.node.nodes = id, nodes.forNode()
+	in.node.id, in.node.nodes, in.node.state().NodesHash = id, nodes.forNode(), nodes.fingerprint
 	in.node.setLog(in.node.log.With(zap.String("node", id)))
 	if in.node.tracer != nil {
-		in.node.tracer.setNode(in.node)
-		in.node.tracer.recordReceive(&m, in.node.now(), 0)
+		in.node.startTrace()
+		in.node.tracer.RecordReceive(&m, in.node.now(), 0)
 	}
 	table := spawnRPC(in.node)
 	in.node.rpc, in.node.edge.replies = rpcTableRef{table}, in.node.edge.addRoute("", table)
@@ -91,10 +91,13 @@ func (in *ingress) startService(m wire.Message, id string, nodes *roster) error 
 		in.reject(m, toProtocolError(err))
 		return err
 	}
-	in.node.tracer.endRoutes(in.node)
+	for _, r := range in.node.routes {
+		r.prepare()
+	}
+	in.node.tracer.EndRoutes()
 	in.initialised, in.handOver = true, in.node.routes[handover.Type]
 	delete(in.node.routes, handover.Type) // No input may reach it.
-	*in.node.handlers = handlers.Closed{}
+	in.node.state().Started = true
 	if !in.node.initHeld {
 		in.acknowledgeInit(m)
 	}
@@ -119,7 +122,7 @@ func (in *ingress) acknowledgeInit(m wire.Message) {
 
 // initOrigin returns the information that is needed to reply to the init message m.
 func (in *ingress) initOrigin(m wire.Message) *origin {
-	return &origin{node: in.node, from: m.Src, id: m.MsgID, wantsReply: wantsReply(m), arrived: in.node.now(), source: in.node.tracer.source()}
+	return &origin{node: in.node, from: m.Src, id: m.MsgID, wantsReply: wantsReply(m), arrived: in.node.now(), source: in.node.tracer.Source()}
 }
 
 // preInitQueue holds the messages that arrived before init, in order.

@@ -10,6 +10,8 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor/node/internal/admission"
+	"eddy/actor/node/internal/lines"
+	"eddy/actor/node/internal/metrics"
 )
 
 // liveInput is the goroutine that reads the input of a live node and drives its edge.
@@ -18,8 +20,8 @@ type liveInput struct {
 	src    io.Reader
 	record func([]byte) // passes an input to the ingress, and records it if the node is recorded
 	stop   <-chan struct{}
-	busy   *readerMeter // may be nil
-	meter  inputMeter   // may be nil
+	busy   *metrics.ReaderMeter // may be nil
+	meter  metrics.InputMeter   // may be nil
 
 	idle        chan struct{} // holds a token while an orderly stop may borrow the edge; nil without Options.Stop
 	woken       chan struct{}
@@ -41,10 +43,10 @@ const (
 	maxPause = 100 * time.Millisecond
 )
 
-func newLiveInput(in *ingress, o Options, record func([]byte), instruments *instruments, stop <-chan struct{}) *liveInput {
+func newLiveInput(in *ingress, o Options, record func([]byte), instruments *metrics.Instruments, stop <-chan struct{}) *liveInput {
 	e := in.node.edge
 	l := &liveInput{
-		edge: e, src: o.In, record: record, stop: stop, busy: instruments.reader, meter: instruments.input,
+		edge: e, src: o.In, record: record, stop: stop, busy: instruments.Reader, meter: instruments.Input,
 		woken: make(chan struct{}, 1), replies: make(chan admission.Reply, replyCapacity), lostReplies: make(chan struct{}, 1),
 		reads: make(chan readResult, 1), timer: time.NewTimer(admission.Never),
 	}
@@ -80,9 +82,9 @@ func raise(signal chan<- struct{}) {
 // readAll passes lines to the node until the input ends or the node exits.
 func (l *liveInput) readAll(lineMax int) error {
 	defer l.timer.Stop()
-	in, lines := l.edge.in, newLineReader(l, lineMax)
+	in, reader := l.edge.in, lines.NewReader(l, lineMax)
 	for {
-		line, err := lines.next()
+		line, err := reader.Next()
 		if isClosed(l.stop) {
 			return nil
 		}
@@ -99,11 +101,11 @@ func (l *liveInput) readAll(lineMax int) error {
 			l.pause()
 			return nil
 		default:
-			tooLong := new(lineTooLongError)
+			tooLong := new(lines.TooLongError)
 			if !errors.As(err, &tooLong) {
 				return fmt.Errorf("node: read standard input: %w", err)
 			}
-			l.record(tooLong.encode())
+			l.record(encodeTooLong(tooLong))
 		}
 	}
 }
@@ -149,7 +151,7 @@ func (l *liveInput) countReplies() {
 // Read implements [io.Reader].
 func (l *liveInput) Read(p []byte) (n int, err error) {
 	n, err = l.read(p)
-	l.edge.in.node.tracer.didRead(err)
+	l.edge.in.node.tracer.DidRead(err)
 	return n, err
 }
 
@@ -201,9 +203,9 @@ func (l *liveInput) serveWhile(condition func() bool) {
 
 // pause must be called before the goroutine blocks. It must not use the edge again until it has called resume.
 func (l *liveInput) pause() {
-	l.edge.in.node.tracer.flushInput()
-	l.meter.publish(l.edge)
-	l.busy.pause()
+	l.edge.in.node.tracer.FlushInput()
+	l.meter.Publish(&l.edge.report.Input, l.edge.Len(), l.edge.Bytes())
+	l.busy.Pause()
 	raise(l.idle)
 }
 
@@ -212,7 +214,7 @@ func (l *liveInput) resume() {
 	if l.idle != nil && !l.takeEdge() {
 		runtime.Goexit()
 	}
-	l.busy.resume()
+	l.busy.Resume()
 }
 
 // takeEdge waits until no other goroutine uses the edge. It returns false if the node exits first.

@@ -3,14 +3,25 @@ package node
 import (
 	"os"
 	"strings"
+	"time"
 
 	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
 	"eddy/actor/internal/logcore"
+	"eddy/actor/node/internal/metrics"
+	"eddy/actor/node/internal/nodelog"
 	"eddy/internal/actorkit/overrides"
 )
+
+// MetricsVariable is the name of the environment variable that sets the metrics interval, such as 1s, if
+// [Options.Metrics] is zero. `eddy test` sets it.
+const MetricsVariable = "EDDY_METRICS"
+
+// ProfileVariable is the environment variable that names a directory for a node's CPU profiles. `eddy test --profile`
+// sets it.
+const ProfileVariable = "EDDY_PROFILE"
 
 // Instrument connects an actor system to Eddy's tools. It is for a node that does not call [Run], such as one that is
 // built on maelstrom.Node. Use it for one system per process, which must be named after the node:
@@ -29,24 +40,16 @@ func Instrument() actor.SystemOption {
 		}
 		o := instrumentOptions(s.Name(), os.Stderr)
 		instruments := newInstruments(o)
-		instruments.setNode(s.Name())
-		instruments.systemOption()(s)
-		if instruments.metering != nil {
-			instruments.metering.CloseWith(s)
-		}
-		if instruments.profiler != nil {
-			go func() {
-				<-s.Done()
-				instruments.profiler.stop()
-			}()
-		}
+		instruments.SetNode(s.Name())
+		instruments.SystemOption()(s)
+		instruments.CloseWith(s)
 		if o.Trace.Mode == TraceFull { // Messages between nodes are in the network's journal.
 			tracer := newTracer(o.Trace)
-			tracer.setName(s.Name(), s)
-			tracer.systemOption()(s)
+			tracer.SetNode(s.Name(), s)
+			tracer.SystemOption()(s)
 		}
-		overridesOption(o.Actors, instruments.effects, false)(s)
-		actor.WithObserver(logObserver{o.Log, s.Name})(s)
+		overridesOption(o.Actors, instruments.Effects, false)(s)
+		actor.WithObserver(nodelog.Observer{Log: o.Log, NodeID: s.Name})(s)
 		actor.WithWatchdog(watchdogTimeout)(s)
 	}
 }
@@ -54,11 +57,11 @@ func Instrument() actor.SystemOption {
 // instrumentOptions returns the options that the environment sets for [Instrument]. A system option cannot fail, so
 // mistakes are logged.
 func instrumentOptions(name string, stderr *os.File) Options {
-	o := Options{Log: logcore.Runtime(newJSONLog(stderr, zapcore.WarnLevel)), Trace: traceOptionsFromEnv(), Actors: actorsFromEnv()}
+	o := Options{Log: logcore.Runtime(nodelog.NewJSON(stderr, zapcore.WarnLevel)), Trace: traceOptionsFromEnv(), Actors: actorsFromEnv()}
 	o.Trace.To = func(lines []byte) { _, _ = stderr.Write(lines) } // The node works without a log.
 	err := overrides.CheckLive(o.Actors)
 	if err != nil {
-		o.Log.Error(ActorsVariable+" is ignored", errorField(err))
+		o.Log.Error(ActorsVariable+" is ignored", nodelog.Error(err))
 		o.Actors = nil
 	}
 	if strings.TrimRight(name, "0123456789") != "n" { // Maelstrom names its nodes n0, n1 and so on.
@@ -66,4 +69,24 @@ func instrumentOptions(name string, stderr *os.File) Options {
 			zap.String("system", name))
 	}
 	return o
+}
+
+// newInstruments starts the metrics of a live node. They are written to the same output as the trace.
+func newInstruments(o Options) *metrics.Instruments {
+	m := metrics.Options{Interval: o.Metrics, To: os.Stderr, Overrides: o.Actors, ProfileDir: os.Getenv(ProfileVariable), Log: o.Log}
+	if m.Interval == 0 {
+		m.Interval, _ = time.ParseDuration(os.Getenv(MetricsVariable)) // ignore a malformed value
+	}
+	if o.Trace.To != nil {
+		m.To = linesWriter(o.Trace.To)
+	}
+	return metrics.New(m)
+}
+
+// linesWriter adapts [TraceOptions.To] to io.Writer. To may retain its argument, so Write passes it a copy.
+type linesWriter func(lines []byte)
+
+func (w linesWriter) Write(p []byte) (int, error) {
+	w(append([]byte(nil), p...))
+	return len(p), nil
 }

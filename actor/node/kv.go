@@ -7,24 +7,28 @@ import (
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 
 	"eddy/actor"
+	"eddy/internal/actorkit/nodestate"
 )
 
 // KV is a client for one of Maelstrom's key-value services. Keys and values may be any JSON. Operations return the same
 // errors as [RPC]. An [*Error] has code 20 if the key does not exist, and 22 if a compare-and-set found another value.
 type KV struct {
-	node    *Node
-	service string // name of the Maelstrom service, such as lin-kv
+	node *Node
+	store
 }
 
+// store holds the name of the service; see package nodestate.
+type store = nodestate.Store
+
 // LinKV returns a client for the linearizable key-value service.
-func (n *Node) LinKV() KV { return KV{n, maelstrom.LinKV} }
+func (n *Node) LinKV() KV { return KV{n, nodestate.NewStore(maelstrom.LinKV)} }
 
 // SeqKV returns a client for the sequentially consistent key-value service. That service may execute an operation
 // against a stale state if the operation changes nothing, as is the case for every read. See [ReadFresh].
-func (n *Node) SeqKV() KV { return KV{n, maelstrom.SeqKV} }
+func (n *Node) SeqKV() KV { return KV{n, nodestate.NewStore(maelstrom.SeqKV)} }
 
 // LWWKV returns a client for the last-writer-wins key-value service, which has two replicas that may disagree.
-func (n *Node) LWWKV() KV { return KV{n, maelstrom.LWWKV} }
+func (n *Node) LWWKV() KV { return KV{n, nodestate.NewStore(maelstrom.LWWKV)} }
 
 // KVOptions configure a call to a service. A compare-and-set that is retried may find the value that its first attempt
 // stored, and fail with error 22 although it took effect.
@@ -35,7 +39,7 @@ type KVOptions struct {
 
 // newCall returns a call to the service that consists of the given steps.
 func (kv KV) newCall(o KVOptions, steps ...step) *pendingCall {
-	return newPendingCall(Call{Dest: kv.service, Within: o.Within, Retry: o.Retry}, steps...)
+	return newPendingCall(Call{Dest: nodestate.ServiceOf(kv), Within: o.Within, Retry: o.Retry}, steps...)
 }
 
 type readFields struct {
@@ -97,7 +101,7 @@ func Write[M any](c *actor.Context[M], kv KV, key, value any, o KVOptions, wrap 
 // key is created. lww-kv does not support create, so on that service CompareAndSet fails with error 10 if create is
 // true.
 func CompareAndSet[M any](c *actor.Context[M], kv KV, key, from, to any, create bool, o KVOptions, wrap func(error) M) {
-	if create && kv.service == maelstrom.LWWKV {
+	if create && nodestate.ServiceOf(kv) == maelstrom.LWWKV {
 		c.After(0, wrap(Errorf(maelstrom.NotSupported, "lww-kv ignores create_if_not_exists")))
 		return
 	}
@@ -114,7 +118,7 @@ func Timestamp[M any](c *actor.Context[M], n *Node, o KVOptions, wrap func(actor
 	type ts struct {
 		TS int64 `json:"ts" wire:"required"`
 	}
-	tso := KV{n, timestampService}
+	tso := KV{n, nodestate.NewStore(timestampService)}
 	sendRequest(c, n, tso.newCall(o, n.newStep("ts", nil)), func(a actor.Answer[ts]) M {
 		return wrap(actor.Answer[int64]{Value: a.Value.TS, Err: a.Err})
 	})

@@ -54,7 +54,7 @@ func (l *liveInput) handOver(timeout time.Duration, inputEnded <-chan struct{}) 
 	for l.takeEdge() {
 		l.countReplies()
 		done := stop.step()
-		l.edge.in.node.tracer.flushInput()
+		l.edge.in.node.tracer.FlushInput()
 		if done || isClosed(inputEnded) && stop.status != nil { // Without input, no peer can confirm anything.
 			l.edge.serve()
 			return stop.result(), true

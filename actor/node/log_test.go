@@ -14,6 +14,7 @@ import (
 	"go.uber.org/zap/zaptest/observer"
 
 	"eddy/actor"
+	"eddy/actor/node/internal/nodelog"
 )
 
 // greeting is a request that its actor logs.
@@ -122,7 +123,7 @@ func TestWarningsNameTheNodeAndTheRejectedMessage(t *testing.T) {
 		},
 	} {
 		var lines strings.Builder
-		run(newJSONLog(zapcore.Lock(zapcore.AddSync(&lines)), zapcore.WarnLevel))
+		run(nodelog.NewJSON(zapcore.Lock(zapcore.AddSync(&lines)), zapcore.WarnLevel))
 		log := lines.String()
 		if strings.Count(log, "\n") != 3 || strings.Count(log, `"node":"n1"`) != 3 ||
 			!strings.Contains(log, `"event":"rejected","node":"n1","actor":"store","type":"node.tick"`) {

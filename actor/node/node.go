@@ -6,7 +6,10 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor"
+	"eddy/actor/node/internal/bodies"
+	"eddy/actor/node/internal/tracing"
 	"eddy/actor/node/wire"
+	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/peer/handover"
 )
 
@@ -16,8 +19,8 @@ type Line struct {
 	Data []byte
 	List []byte // elements omitted from the list at the end of Data; see [Simulated.ShareLists]
 
-	departure *departure  // nil if the node is not traced
-	reply     clientReply // zero unless the line is a reply to a client
+	departure *tracing.Departure // nil if the node is not traced
+	reply     clientReply        // zero unless the line is a reply to a client
 }
 
 // Service spawns the actors of a node and declares its routes. It runs when init arrives, before any other message is
@@ -29,18 +32,16 @@ type Service func(n *Node) error
 // The goroutine that reads the input owns the routing table. Everything else is immutable, so any actor may use a Node.
 type Node struct {
 	*actor.System
+	shared
 	id                 string
 	nodes              *roster     // all nodes of the cluster; nil before init
-	terms              terms       // what the peers must agree on
-	lineMax            int         // see Options.LineMax
 	log                *zap.Logger // for the runtime's own lines
 	serviceLog         *zap.Logger // see Log
 	disk               Disk        // nil if the node has no disk
 	output             output
 	rpc                rpcTable         // tracks outstanding RPCs
 	routes             map[string]route // keyed by message type
-	handlers           *any             // holds the Ref of the actor that runs the handlers of package task
-	tracer             *tracer          // nil if the node is not traced
+	tracer             *tracing.Tracer  // nil if the node is not traced
 	edge               *edge            // belongs to the goroutine that reads the input
 	minSharedListBytes int              // size from which a list is passed in Line.List; 0 means never
 	owner              actorContext     // the actor that uses this copy of the Node; set by For
@@ -60,6 +61,11 @@ type Node struct {
 	initReply    *origin       // the sender of init, for HoldInit; used only while the service starts
 	initHeld     bool          // the service has called HoldInit
 }
+
+// shared refers to the part of a node that Eddy's other packages use; see package nodestate.
+type shared = nodestate.Shared
+
+func (n *Node) state() *nodestate.State { return nodestate.Of(n) }
 
 // output is a Ref to the actor that writes lines. It is an interface to reduce build time: with a field of the generic
 // type Ref, every package that uses Node would instantiate the methods of Ref again.
@@ -129,10 +135,8 @@ func (n *Node) For(c interface{ Source() actor.Source }) *Node {
 
 // actor returns the actor that is using the node, or nil if that is unknown.
 func (n *Node) actor() actorContext {
-	if t := n.tracer; t != nil && t.tracing != nil {
-		if c, ok := t.active.Current().(actorContext); ok { // It precedes the owner, which may have shared its copy.
-			return c
-		}
+	if c, ok := n.tracer.Running().(actorContext); ok { // It precedes the owner, which may have shared its copy.
+		return c
 	}
 	return n.owner
 }
@@ -161,7 +165,7 @@ func (n *Node) encode(h wire.Header, fields any, from *actor.Source) Line {
 			}
 		}
 	}
-	line, err := n.appendMessage(make([]byte, 0, initialLineCapacity), &h, fields)
+	line, err := bodies.AppendMessage(n.anyForm, make([]byte, 0, initialLineCapacity), &h, fields)
 	if err != nil {
 		panic("node: encode " + h.Type + " to " + h.Dest + ": " + err.Error())
 	}
@@ -174,7 +178,7 @@ func (n *Node) encode(h wire.Header, fields any, from *actor.Source) Line {
 	}
 	out := Line{Dest: h.Dest, Data: append(line, '\n'), List: elements}
 	if n.tracer != nil {
-		out.departure = n.tracer.newDeparture(h.Type, fields, from, n.now())
+		out.departure = n.tracer.NewDeparture(h.Type, fields, from, n.now())
 	}
 	return out
 }

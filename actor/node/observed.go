@@ -8,7 +8,10 @@ import (
 	"slices"
 	"time"
 
+	"eddy/actor"
+	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/wire"
+	"eddy/internal/actorkit/nodestate"
 )
 
 // observations holds what a simulated node records about itself for the test bench's checks.
@@ -78,4 +81,17 @@ func (o *observations) addLine(at time.Duration, line, list []byte) {
 	}
 	sum := uint64(crc32.Checksum(line, o.crcTable)) | uint64(len(list))<<32
 	o.digest = (o.digest<<7 | o.digest>>57 ^ sum + uint64(at)) * 0x9e3779b97f4a7c15
+}
+
+// simObserver passes the events of a simulated node to its log, and to the test bench.
+type simObserver struct {
+	log  nodelog.Observer
+	node *Simulated
+}
+
+func (o simObserver) Record(e *actor.Record) {
+	if observe := nodestate.ObserversOf(o.node).Event; observe != nil && !o.node.killed {
+		observe(e)
+	}
+	o.log.Record(e)
 }

@@ -1,70 +1,24 @@
 package node
 
 import (
-	"cmp"
 	"time"
 
 	"go.uber.org/zap"
 
 	"eddy/actor/internal/kernel"
 	"eddy/actor/node/internal/admission"
+	"eddy/actor/node/internal/metrics"
 	"eddy/internal/text/overload"
 )
 
 // This file tells users why the input of a node waits: in a warning, in the metrics, and in each rejection.
 
-// inputMetrics is the part of a line of metrics that describes the edge. docs/log-formats.md lists the fields.
-type inputMetrics struct {
-	Waiting      int           `json:"waiting,omitempty"`
-	WaitingBytes int           `json:"waiting_bytes,omitempty"`
-	Rejected     int           `json:"rejected,omitempty"`
-	WaitMax      time.Duration `json:"wait_max_ns,omitempty"`
-	Reason       string        `json:"reason,omitempty"`
-	cause        overload.Cause
-}
-
-// inputMeter passes the metrics of the edge to the goroutine that logs them. The channel holds the values that have not
-// been logged.
-type inputMeter chan inputMetrics
-
-// publish adds what has happened at the edge since the previous call. It does nothing on a nil meter.
-func (m inputMeter) publish(e *edge) {
-	latest := &e.report.inputMetrics
-	if m == nil || *latest == (inputMetrics{}) && e.Len() == 0 {
-		return
-	}
-	sum := inputMetrics{}
-	select {
-	case sum = <-m:
-	default:
-	}
-	sum.Waiting, sum.WaitingBytes, sum.cause = e.Len(), e.Bytes(), cmp.Or(latest.cause, sum.cause)
-	sum.Rejected, sum.WaitMax = sum.Rejected+latest.Rejected, max(sum.WaitMax, latest.WaitMax)
-	m <- sum
-	*latest = inputMetrics{Waiting: sum.Waiting}
-}
-
-// next returns the metrics of the interval that follows the given one.
-func (m inputMeter) next(previous inputMetrics) (sum inputMetrics) {
-	select {
-	case sum = <-m:
-	default:
-		if previous.Waiting > 0 {
-			sum = inputMetrics{Waiting: previous.Waiting, WaitingBytes: previous.WaitingBytes, cause: previous.cause}
-		}
-	}
-	if sum.cause != (overload.Cause{}) {
-		sum.Reason = sum.cause.String()
-	}
-	return sum
-}
-
 // overloadReport holds what the edge tells users.
 type overloadReport struct {
-	inputMetrics                           // since they were last published
-	rejected     int                       // since the node started
-	warnsFrom    time.Duration             // no warning is logged before this time
-	texts        map[overload.Cause]string // the texts of rejections
+	metrics.Input                           // since they were last published
+	rejected      int                       // since the node started
+	warnsFrom     time.Duration             // no warning is logged before this time
+	texts         map[overload.Cause]string // the texts of rejections
 }
 
 const (
@@ -92,7 +46,7 @@ func (e *edge) noteRejection(reason admission.Cause, now time.Duration) string {
 	r, cause := &e.report, e.explain(reason)
 	r.rejected++
 	r.Rejected++
-	r.cause = cause
+	r.Cause = cause
 	e.warn(cause, now-e.current.Read, now)
 	if r.texts[cause] == "" {
 		if r.texts == nil || len(r.texts) >= maxRejectionTexts {
@@ -106,11 +60,11 @@ func (e *edge) noteRejection(reason admission.Cause, now time.Duration) string {
 // noteWait warns if a message has been waiting for long. Otherwise it returns the time at which that will be so.
 func (e *edge) noteWait(now time.Duration) (retry time.Duration) {
 	read, reason := e.Oldest()
-	e.report.cause = e.explain(reason)
+	e.report.Cause = e.explain(reason)
 	if long := kernel.Later(read, e.timeout/4); now < long {
 		return long
 	}
-	e.warn(e.report.cause, now-read, now)
+	e.warn(e.report.Cause, now-read, now)
 	return admission.Never
 }
 

@@ -16,6 +16,7 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor"
+	"eddy/actor/node/internal/lines"
 	"eddy/internal/actorkit/replay"
 )
 
@@ -155,10 +156,10 @@ func decodeWaited(data []byte) (d delivery, ok bool) {
 	return delivery{waited: time.Duration(fields[0]), aged: time.Duration(fields[1]), rejection: string(data[:fields[2]]), line: data[fields[2]:]}, true
 }
 
-// encode encodes e as an inputTooLong event for a recording.
-func (e *lineTooLongError) encode() []byte {
-	data := binary.LittleEndian.AppendUint64([]byte(inputTooLong), uint64(e.length))
-	return append(binary.LittleEndian.AppendUint64(data, uint64(e.limit)), e.prefix[:min(len(e.prefix), blockBytes)]...)
+// encodeTooLong encodes e as an inputTooLong event for a recording.
+func encodeTooLong(e *lines.TooLongError) []byte {
+	data := binary.LittleEndian.AppendUint64([]byte(inputTooLong), uint64(e.Length))
+	return append(binary.LittleEndian.AppendUint64(data, uint64(e.Limit)), e.Prefix[:min(len(e.Prefix), lines.BlockBytes)]...)
 }
 
 // handleInput handles one input of a live or a replayed node.
@@ -178,8 +179,8 @@ func (in *ingress) handleInput(data []byte) {
 	case string(data) == inputPoll:
 		in.poll()
 	case len(data) >= header:
-		in.rejectLongLine(&lineTooLongError{
-			length: int(binary.LittleEndian.Uint64(data[header-16:])), limit: int(binary.LittleEndian.Uint64(data[header-8:])), prefix: data[header:],
+		in.rejectLongLine(&lines.TooLongError{
+			Length: int(binary.LittleEndian.Uint64(data[header-16:])), Limit: int(binary.LittleEndian.Uint64(data[header-8:])), Prefix: data[header:],
 		})
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor"
+	"eddy/actor/node/internal/tracing"
 	"eddy/internal/actorkit/goroutine"
 	"eddy/internal/actorkit/recording"
 	"eddy/internal/actorkit/replay"
@@ -125,13 +126,13 @@ func newReplayedNode(request replay.Request, service Service, trace TraceOptions
 	program := func(on actor.Executor) func([]byte) {
 		tracer := newTracer(trace)
 		if tracer != nil {
-			tracer.derived = &derivedIDs{always: renumber, seen: make(map[uint64]uint64)}
+			tracer.DeriveIDs(renumber)
 		}
 		var note recordingNote
 		_ = json.Unmarshal(r.replay.Note(), &note) // Without a note, all options have their defaults.
-		r.sys = actor.NewSystem("node", on, actor.WithObserver(nil), overridesOption(note.Actors, nil, false), tracer.systemOption())
-		in := newIngress(r.sys, zap.NewNop(), replayedOutput{tracer.newSendTracer(), r.replay.Elapsed}, service, &Reader{}, tracer)
-		in.node.lineMax, in.node.edge.clientTimeout = note.LineMax, note.ClientTimeout
+		r.sys = actor.NewSystem("node", on, actor.WithObserver(nil), overridesOption(note.Actors, nil, false), tracer.SystemOption())
+		in := newIngress(r.sys, zap.NewNop(), replayedOutput{tracer.NewOutput(), r.replay.Elapsed}, service, &Reader{}, tracer)
+		in.node.state().LineMax, in.node.edge.clientTimeout = note.LineMax, note.ClientTimeout
 		in.node.now, in.node.recorded = r.replay.Elapsed, true
 		if note.Disk {
 			in.node.disk = recordedDisk{scope: r.sys, name: note.DiskName}
@@ -147,13 +148,13 @@ func newReplayedNode(request replay.Request, service Service, trace TraceOptions
 
 // replayedOutput replaces standard output in a replay. The replay has already compared each line with the recording.
 type replayedOutput struct {
-	sends *sendTracer
+	sends *tracing.Output
 	now   func() time.Duration
 }
 
 func (o replayedOutput) Send(line Line) actor.Delivery {
-	o.sends.recordSend(&line, o.now)
-	o.sends.flush()
+	o.sends.RecordSend(line.Dest, line.Data, line.departure, o.now)
+	o.sends.Flush()
 	return actor.Accepted
 }
 

@@ -12,6 +12,9 @@ import (
 	"eddy/actor"
 	"eddy/actor/internal/kernel"
 	"eddy/actor/node/internal/admission"
+	"eddy/actor/node/internal/bodies"
+	"eddy/actor/node/internal/nodelog"
+	"eddy/actor/node/internal/spelling"
 	"eddy/actor/node/wire"
 	"eddy/internal/peer/handover"
 )
@@ -21,7 +24,8 @@ import (
 type Request[Q, R any] struct {
 	From string // the node or client that sent it
 	Body Q
-	origin
+	// origin is not embedded, because the compiler would generate its methods again for each route.
+	origin origin
 }
 
 // origin holds the parts of a request that are needed to reply to it.
@@ -38,23 +42,23 @@ type origin struct {
 }
 
 // WantsReply reports whether the sender waits for a reply. If it does not, Reply and Fail do nothing.
-func (r Request[Q, R]) WantsReply() bool { return r.wantsReply }
+func (r Request[Q, R]) WantsReply() bool { return r.origin.wantsReply }
 
 // Reply sends a reply with the fields of body. The reply's type is the request's type followed by _ok.
 //
 // The body may be one that has been received, as a map or a wire.Raw. Its own type, msg_id and in_reply_to are left
 // out, except that a body of type error is sent as an error.
-func (r Request[Q, R]) Reply(body R) { r.reply(r.typ, body) }
+func (r Request[Q, R]) Reply(body R) { r.origin.reply(r.origin.typ, body) }
 
 // ReplyWith sends a reply whose fields are already encoded.
-func (r Request[Q, R]) ReplyWith(fields wire.Appender) { r.reply(r.typ, fields) }
+func (r Request[Q, R]) ReplyWith(fields wire.Appender) { r.origin.reply(r.origin.typ, fields) }
 
 // Fail replies with an error. An [*Error] keeps its code. [actor.ErrFull] and [actor.ErrStopped] become temporarily
 // unavailable (11), [actor.ErrTimeout] becomes timeout (0), and any other cause, such as a panic, becomes crash (13).
-func (r Request[Q, R]) Fail(cause error) { r.fail(toProtocolError(cause)) }
+func (r Request[Q, R]) Fail(cause error) { r.origin.fail(toProtocolError(cause)) }
 
 // MessageType returns the type of the request, for traces.
-func (r Request[Q, R]) MessageType() string { return strings.TrimSuffix(r.typ, "_ok") }
+func (r Request[Q, R]) MessageType() string { return strings.TrimSuffix(r.origin.typ, "_ok") }
 
 // Refuse implements [actor.Refusable]. It rejects the request by replying with an error. If the actor panics after it
 // has already replied, Refuse sends a second reply, which clients and nodes drop.
@@ -91,7 +95,7 @@ func (o *origin) send(to output, typ string, fields any, failed bool, now time.D
 	if wire.IsClient(o.from) && now-o.arrived > n.replyTimeout {
 		n.dropReply(o.from, reply, zap.Int64("in_reply_to", o.id))
 		if n.recorded { // Record the dropped reply too, because a replay compares all replies.
-			line, _ := n.appendMessage(nil, &header, fields)
+			line, _ := bodies.AppendMessage(n.anyForm, nil, &header, fields)
 			n.Output(line)
 		}
 		return
@@ -123,7 +127,7 @@ func (n *Node) mayWrite(dest string, reply clientReply, now time.Duration) bool 
 }
 
 func (n *Node) dropReply(client string, reply clientReply, request zap.Field) {
-	n.log.Warn("reply dropped: the client has stopped waiting", zap.String("dest", truncate(client)), request)
+	n.log.Warn("reply dropped: the client has stopped waiting", zap.String("dest", nodelog.Truncate(client)), request)
 	n.reportReply(reply.ticket, true)
 }
 
@@ -142,8 +146,9 @@ type None struct{}
 
 // route leads the messages of one type to an actor.
 type route struct {
-	edge *admission.Route
-	send func(*delivery) error // decodes a message and sends it
+	edge    *admission.Route
+	send    func(*delivery) error // decodes a message and sends it
+	prepare func()                // applies the choices of the service, once that has returned
 }
 
 // Handle routes messages of type typ to an actor. It decodes their fields into a Q, and wrap turns the request into a
@@ -158,32 +163,52 @@ type route struct {
 func Handle[Q, R, M any](n *Node, typ string, to actor.Ref[M], wrap func(Request[Q, R]) M) {
 	shape, err := wire.ShapeOf[Q]()
 	n.checkRoute(typ, err, to.IsZero(), reflect.TypeFor[M]())
-	traceRoute(n.tracer, typ, shape)
-	replyType := typ + "_ok"
-	_, isNone := any(*new(Q)).(None) // None has no fields to decode
-	first := true
-	send := func(d *delivery) error {
-		m, arrived := d.Message, d.at-d.aged
-		if first { // The service has made its choices by now.
-			first, shape = false, shape.With(n.anyForm)
-			n.warnOfRawAny(reflect.TypeFor[Q]())
-			n.warnOfSpelling(typ, untaggedFields(reflect.TypeFor[Q]()), m.Body)
+	requests := n.newRequestDecoder(typ, reflect.TypeFor[Q](), to.Path(),
+		func(body []byte, into any) error { return shape.Unmarshal(body, into.(*Q)) })
+	send := func(d *delivery) (err error) {
+		r := Request[Q, R]{From: d.Src}
+		if r.origin, err = requests.decode(d, &r.Body); err == nil {
+			to.SendFrom(wrap(r), admitted{r.origin.source}) // If the actor has terminated, this rejects the request.
 		}
-		r := Request[Q, R]{From: m.Src, origin: origin{
-			node: n, from: m.Src, typ: replyType, id: m.MsgID, wantsReply: wantsReply(*m),
-			arrived: arrived, deadline: n.deadlineOf(d), ticket: d.ticket,
-		}}
-		if !isNone {
-			if err := shape.Unmarshal(m.Body, &r.Body); err != nil {
-				return Errorf(maelstrom.MalformedRequest, "%s: %v", typ, err)
-			}
-		}
-		r.source = n.tracer.source()
-		n.observations.addRequest(m, to.Path(), arrived)
-		to.SendFrom(wrap(r), admitted{r.source}) // If the actor has terminated, this rejects the request.
-		return nil
+		return err
 	}
-	n.routes[typ] = route{n.edge.addRoute(typ, to), send}
+	n.routes[typ] = route{n.edge.addRoute(typ, to), send, func() { shape = shape.With(n.anyForm) }}
+}
+
+// requestDecoder is the part of [Handle] that is not compiled again for each route.
+type requestDecoder struct {
+	node           *Node
+	typ, replyType string
+	body           reflect.Type
+	path           string // of the receiving actor
+	unmarshal      func(body []byte, into any) error
+	checked        bool // the first request has been checked for common mistakes
+}
+
+func (n *Node) newRequestDecoder(typ string, body reflect.Type, path string, unmarshal func([]byte, any) error) *requestDecoder {
+	n.tracer.AddRoute(typ, body, unmarshal)
+	return &requestDecoder{node: n, typ: typ, replyType: typ + "_ok", body: body, path: path, unmarshal: unmarshal}
+}
+
+// decode decodes the fields of a request, and returns what is needed to reply to it.
+func (r *requestDecoder) decode(d *delivery, into any) (origin, error) {
+	n, m := r.node, d.Message
+	if !r.checked {
+		r.checked = true
+		n.warnOfRawAny(r.body)
+		spelling.Warn(n.log, r.typ, r.body, m.Body)
+	}
+	o := origin{
+		node: n, from: m.Src, typ: r.replyType, id: m.MsgID, wantsReply: wantsReply(*m),
+		arrived: d.at - d.aged, deadline: n.deadlineOf(d), ticket: d.ticket, source: n.tracer.Source(),
+	}
+	if _, isNone := into.(*None); !isNone { // None has no fields to decode.
+		if err := r.unmarshal(m.Body, into); err != nil {
+			return o, Errorf(maelstrom.MalformedRequest, "%s: %v", r.typ, err)
+		}
+	}
+	n.observations.addRequest(m, r.path, o.arrived)
+	return o, nil
 }
 
 // checkRoute panics if messages of type typ cannot be routed to an actor with the given message type. shapeErr is the

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/actor/node/internal/bodies"
 	"eddy/actor/node/wire"
 )
 
@@ -99,7 +100,7 @@ func newPendingCall(call Call, steps ...step) *pendingCall {
 
 // newStep encodes one message of a call. It panics if the fields cannot be encoded.
 func (n *Node) newStep(typ string, fields any) step {
-	encoded, err := n.encodeFields(fields)
+	encoded, err := bodies.Encode(n.anyForm, fields)
 	if err != nil {
 		panic("node: encode call of type " + typ + ": " + err.Error())
 	}

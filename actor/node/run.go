@@ -13,10 +13,16 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/internal/logcore"
+	"eddy/actor/node/internal/lines"
+	"eddy/actor/node/internal/metrics"
+	"eddy/actor/node/internal/nodelog"
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/actorkit/replay"
 	"eddy/internal/text/overload"
 )
+
+// LineMaxDefault is the default maximum length of an input line, in bytes, excluding the line feed.
+const LineMaxDefault = 64 << 20
 
 // Options configure a node. The zero value is valid.
 type Options struct {
@@ -74,7 +80,7 @@ func Run(service Service, o Options) error {
 	}
 	o.Actors = slices.Concat(o.Actors, actorsFromEnv())
 	if err := overrides.CheckLive(o.Actors); err != nil {
-		o.Log.Error("the node failed", errorField(err))
+		o.Log.Error("the node failed", nodelog.Error(err))
 		return err
 	}
 	var stopped stopResult
@@ -84,13 +90,13 @@ func Run(service Service, o Options) error {
 		}
 	}()
 	instruments := newInstruments(o)
-	defer instruments.close()
+	defer instruments.Close()
 	var in *ingress
 	var output *actor.System
 	input, endRecording := o.start(func(on actor.Executor) func([]byte) {
 		in, output = newLive(on, service, o, instruments)
 		return in.handleInput
-	}, instruments.idSet, instruments.nodeID)
+	}, instruments.IDSet, instruments.NodeID)
 	defer endRecording()
 	sys := in.node.System
 	read, stop := make(chan error, 1), make(chan struct{})
@@ -108,7 +114,7 @@ func Run(service Service, o Options) error {
 	}
 	err = errors.Join(err, sys.Stop(o.DrainFor), output.Stop(o.DrainFor))
 	if err != nil {
-		o.Log.Error("the node failed", errorField(err), stackField(err))
+		o.Log.Error("the node failed", nodelog.Error(err), nodelog.Stack(err))
 	}
 	return err
 }
@@ -123,29 +129,34 @@ func clientTimeoutFromEnv(log *zap.Logger) time.Duration {
 	case err == nil && timeout > 0:
 		return timeout
 	default:
-		log.Warn(overload.TimeoutVariable+" is ignored: expected a positive duration, such as 5s, or none", zap.String("value", truncate(text)))
+		log.Warn(overload.TimeoutVariable+" is ignored: expected a positive duration, such as 5s, or none", zap.String("value", nodelog.Truncate(text)))
 	}
 	return 0
 }
 
 // newLive creates the actor systems of a live node. The stdout actor runs in a separate system that stops last, so that
 // services can still reply while they stop. That system is not recorded for replay.
-func newLive(on actor.Executor, service Service, o Options, instruments *instruments) (in *ingress, output *actor.System) {
-	observer, tracer := actor.WithObserver(logObserver{o.Log, instruments.nodeID}), newTracer(o.Trace)
-	sys := actor.NewSystem("node", on, observer, withEdge, overridesOption(o.Actors, instruments.effects, false), tracer.systemOption(), instruments.systemOption(), actor.WithWatchdog(watchdogTimeout))
-	output = actor.NewSystem("output", actor.Live(), observer, overridesOption(o.Actors, instruments.effects, true), instruments.systemOption())
+func newLive(on actor.Executor, service Service, o Options, instruments *metrics.Instruments) (in *ingress, output *actor.System) {
+	observer, tracer := actor.WithObserver(nodelog.Observer{Log: o.Log, NodeID: instruments.NodeID}), newTracer(o.Trace)
+	sys := actor.NewSystem("node", on, observer, withEdge, overridesOption(o.Actors, instruments.Effects, false), tracer.SystemOption(), instruments.SystemOption(), actor.WithWatchdog(watchdogTimeout))
+	output = actor.NewSystem("output", actor.Live(), observer, overridesOption(o.Actors, instruments.Effects, true), instruments.SystemOption())
 	began := sys.Began()
 	now := func() time.Duration { return time.Since(began) }
-	stdout := spawnWriter(output, instruments.wrapOutput(o.Out), tracer, now, func(dest string, reply clientReply, now time.Duration) bool {
+	stdout := spawnWriter(output, instruments.WrapOutput(o.Out), tracer, now, func(dest string, reply clientReply, now time.Duration) bool {
 		return in.node.mayWrite(dest, reply, now)
 	})
-	in = newIngress(sys, o.Log, stdout, instruments.wrapService(service), o.Reader, tracer)
+	instrumented := func(n *Node) error {
+		instruments.SetNode(n.id)
+		instruments.SetLabels("stdin")
+		return service(n)
+	}
+	in = newIngress(sys, o.Log, stdout, instrumented, o.Reader, tracer)
 	in.node.edge.connect(stdout, o.ClientTimeout)
 	in.node.now, in.node.recorded, in.node.disk = now, o.Record.Dir != "", o.Disk
 	if in.node.recorded && o.Disk != nil {
 		in.node.disk = recordedDisk{sys, o.Disk.Name(), o.Disk}
 	}
-	in.node.lineMax = o.LineMax
+	in.node.state().LineMax = o.LineMax
 	if !in.node.recorded { // A recording needs the hash of each whole line.
 		in.node.minSharedListBytes = minWriterListBytes
 	}
@@ -172,7 +183,7 @@ func (o Options) withDefaults() (Options, func()) {
 		log, o.Trace.To, closeLog = NewTracedLog(os.Stderr, zapcore.WarnLevel)
 		o.Log = cmp.Or(o.Log, log)
 	case o.Log == nil:
-		o.Log, closeLog = defaultLog()
+		o.Log, closeLog = NewLog(os.Stderr, zapcore.WarnLevel)
 	}
 	if o.Reader == nil {
 		o.Reader = o.Roster
@@ -199,7 +210,7 @@ func (o Options) withDefaults() (Options, func()) {
 
 // rejectLongLine rejects a line that exceeds the limit. If the beginning of the line names its sender, the sender gets
 // an error reply.
-func (in *ingress) rejectLongLine(tooLong *lineTooLongError) {
-	m, _ := in.reader.decoder.Decode(tooLong.prefix)
+func (in *ingress) rejectLongLine(tooLong *lines.TooLongError) {
+	m, _ := in.reader.decoder.Decode(tooLong.Prefix)
 	in.rejectLine(m, tooLong)
 }

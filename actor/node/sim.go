@@ -2,6 +2,8 @@ package node
 
 import (
 	"bytes"
+	"fmt"
+	"strings"
 	"time"
 
 	"go.uber.org/zap"
@@ -9,6 +11,9 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/internal/logcore"
+	"eddy/actor/node/internal/lines"
+	"eddy/actor/node/internal/nodelog"
+	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/actorkit/overrides"
 )
 
@@ -19,6 +24,7 @@ import (
 // [actor.Simulator.Rand] to model latency and loss. The run is then deterministic: the Simulator's seed determines it,
 // byte for byte. A simulated node must be used only from the Simulator's goroutine.
 type Simulated struct {
+	observed
 	simulator   *actor.Simulator
 	host        *actor.Host
 	sys, output *actor.System
@@ -34,10 +40,10 @@ type Simulated struct {
 	input       simInput
 	inputClosed bool     // an orderly stop no longer reads the input
 	onExit      []func() // the arguments of the calls of Stop that are in progress
-
-	observe func(*actor.Record) // see [simObserver]; may be nil
-	onFatal func(line string)   // see [fatalHook]; may be nil
 }
+
+// observed holds the test bench's observers of a simulated node; see package nodestate.
+type observed = nodestate.Observed
 
 // Simulate starts a node in the simulator w. The node then waits for an init message. name is the name of its actor
 // system, which appears in traces and seeds the actors' random number generators; it is usually the ID that init will
@@ -56,9 +62,8 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 		o.Log = zap.NewNop()
 	}
 	s.options, _ = o.withDefaults()
-	log := o.Log.WithOptions(zap.WithClock(virtualClock{w}), zap.WithFatalHook(fatalHook{s}),
-		zap.WrapCore(func(c zapcore.Core) zapcore.Core { return aliveCore{c, s} }))
-	events := simObserver{logObserver{logcore.Runtime(log), s.nodeID}, s}
+	log := nodelog.Simulated(o.Log, w, &s.killed, s.exitOnFatal)
+	events := simObserver{nodelog.Observer{Log: logcore.Runtime(log), NodeID: s.nodeID}, s}
 	observer := actor.WithObserver(events)
 	if len(o.Actors) > 0 {
 		s.spawns = &spawnLog{Observer: events, paths: make(map[string]bool)}
@@ -68,17 +73,17 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 	}
 	tracer := newTracer(s.unlessKilled(o.Trace))
 	if tracer != nil {
-		tracer.serviceTime = w.ServiceTime()
+		tracer.ServiceTime = w.ServiceTime()
 	}
-	s.sys = actor.NewSystem(name, s.host, observer, withEdge, tracer.systemOption(), overridesOption(o.Actors, s.effects, false))
+	s.sys = actor.NewSystem(name, s.host, observer, withEdge, tracer.SystemOption(), overridesOption(o.Actors, s.effects, false))
 	s.output = actor.NewSystem(name+"/output", s.host, observer, overridesOption(o.Actors, s.effects, true))
-	sends := tracer.newSendTracer()
+	sends := tracer.NewOutput()
 	write := func(l Line) {
 		if !s.in.node.mayWrite(l.Dest, l.reply, w.Elapsed()) {
 			return
 		}
-		sends.recordSend(&l, w.Elapsed)
-		sends.flush()
+		l.Data = sends.RecordSend(l.Dest, l.Data, l.departure, w.Elapsed)
+		sends.Flush()
 		s.write(l)
 	}
 	sink := actor.Spawn(s.output, "stdout", func(*actor.Context[Line]) actor.Actor[Line] {
@@ -88,7 +93,7 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 	s.in.rejections = immediateOutput(write)
 	s.connectEdge(sink)
 	s.in.node.disk, s.in.node.observations = s.options.Disk, newObservations()
-	s.in.node.lineMax = s.options.LineMax
+	s.in.node.state().LineMax = s.options.LineMax
 	return s
 }
 
@@ -148,7 +153,7 @@ func (s *Simulated) read(line []byte) {
 	switch {
 	case s.exited():
 	case len(line) > s.options.LineMax:
-		s.in.rejectLongLine(&lineTooLongError{prefix: line, length: len(line), limit: s.options.LineMax})
+		s.in.rejectLongLine(&lines.TooLongError{Prefix: line, Length: len(line), Limit: s.options.LineMax})
 	default:
 		if m, err := s.in.reader.decoder.Decode(line); err != nil {
 			s.in.rejectLine(m, err)
@@ -183,10 +188,26 @@ func (s *Simulated) exited() bool { return s.killed || s.inputClosed || s.Err() 
 // exitOnError logs err and stops the node, unless err is nil or the node has been killed.
 func (s *Simulated) exitOnError(err error) {
 	if err != nil && !s.killed {
-		s.in.node.log.Error("the node failed", errorField(err), stackField(err))
+		s.in.node.log.Error("the node failed", nodelog.Error(err), nodelog.Stack(err))
 		s.exitErr = err
 		s.sys.BeginStop(s.options.DrainFor)
 	}
+}
+
+// exitOnFatal terminates the node, which has logged an entry at the fatal level.
+func (s *Simulated) exitOnFatal(entry zapcore.Entry, fields []zap.Field) {
+	err := fmt.Errorf("the node logged a fatal error: %s", nodelog.Truncate(entry.Message))
+	if !s.killed {
+		s.exitErr = err
+		s.Kill()
+		if exited := nodestate.ObserversOf(s).Fatal; exited != nil {
+			var line strings.Builder
+			log := nodelog.NewJSON(zapcore.AddSync(&line), zapcore.FatalLevel).With(zap.String("node", s.nodeID()))
+			_ = log.Core().Write(entry, fields) // A Builder returns no error.
+			exited(strings.TrimSpace(line.String()))
+		}
+	}
+	panic(err) // Fatal must not return. A node that has been killed reports no panics.
 }
 
 // write passes a line of output to the caller of Simulate, unless the node has been killed.
@@ -249,24 +270,3 @@ func (s *Simulated) Stats() []actor.Stats { return s.sys.Stats() }
 
 // States returns the states of the node's actors. It must be called between steps of the simulator.
 func (s *Simulated) States() []actor.State { return s.sys.States() }
-
-// virtualClock makes a logger use virtual time.
-type virtualClock struct{ simulator *actor.Simulator }
-
-func (c virtualClock) Now() time.Time { return c.simulator.Now() }
-
-// NewTicker panics, because a ticker would bring real time into the Simulator. Only zap's buffered writer calls it.
-func (virtualClock) NewTicker(time.Duration) *time.Ticker {
-	panic("node: a simulated node's logger does not support tickers")
-}
-
-// aliveCore is a zapcore.Core that discards log entries once the node has been killed, so that the termination of its
-// actors is not logged.
-type aliveCore struct {
-	zapcore.Core
-	node *Simulated
-}
-
-func (c aliveCore) Enabled(l zapcore.Level) bool { return !c.node.killed && c.Core.Enabled(l) }
-
-func (c aliveCore) With(f []zapcore.Field) zapcore.Core { return aliveCore{c.Core.With(f), c.node} }

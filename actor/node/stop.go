@@ -65,7 +65,7 @@ func (in *ingress) poll() {
 	m := &wire.Message{Src: n.id, Dest: n.id, Type: handover.Type, HasMsgID: true, Body: wire.Raw("{}")}
 	d := &delivery{Message: m, at: n.now()}
 	if n.tracer != nil {
-		n.tracer.recordReceive(m, d.at, 0)
+		n.tracer.RecordReceive(m, d.at, 0)
 	}
 	if err := callRoute(in.handOver, d); err != nil {
 		n.reportStatus(err)

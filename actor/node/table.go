@@ -1,6 +1,7 @@
 package node
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -11,8 +12,10 @@ import (
 	"eddy/actor"
 	"eddy/actor/internal/kernel"
 	"eddy/actor/node/internal/admission"
-	"eddy/actor/node/internal/handlers"
+	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/wire"
+	"eddy/internal/actorkit/describe"
+	"eddy/internal/actorkit/nodestate"
 )
 
 // rpcMessage is the message type of the request table.
@@ -113,7 +116,7 @@ func (t *requestTable) Receive(c *actor.Context[rpcMessage], m rpcMessage) {
 	case rpcInputEnd:
 		t.inputEnded = true
 		for _, msgID := range slices.Sorted(maps.Keys(t.outstanding)) {
-			t.remove(msgID).answer.Fail(handlers.ErrInputEnded)
+			t.remove(msgID).answer.Fail(nodestate.ErrInputEnded)
 		}
 	}
 }
@@ -126,7 +129,7 @@ func (t *requestTable) startCall(c *actor.Context[rpcMessage], call *pendingCall
 	case t.inputEnded && isSimulated: // A service that retries without a pause would otherwise stop virtual time.
 		c.After(stopInterval, rpcMessage{kind: rpcInputEnd})
 	case t.inputEnded:
-		t.remove(msgID).answer.Fail(handlers.ErrInputEnded)
+		t.remove(msgID).answer.Fail(nodestate.ErrInputEnded)
 	}
 }
 
@@ -183,8 +186,8 @@ func (t *requestTable) handleReply(c *actor.Context[rpcMessage], msgID int64, r 
 func (t *requestTable) countLate(msgID int64, r *rpcReply) {
 	if t.lateCount++; t.lateCount == t.nextLateLog {
 		t.nextLateLog *= 2
-		t.node.log.Info("reply dropped: late, or from the wrong node", zap.String("src", truncate(r.from)),
-			zap.String("type", truncate(r.typ)), zap.Int64("in_reply_to", msgID), zap.Int("count", t.lateCount))
+		t.node.log.Info("reply dropped: late, or from the wrong node", zap.String("src", nodelog.Truncate(r.from)),
+			zap.String("type", nodelog.Truncate(r.typ)), zap.Int64("in_reply_to", msgID), zap.Int("count", t.lateCount))
 	}
 }
 
@@ -202,4 +205,32 @@ func decodeError(body wire.Raw) *Error {
 		return Errorf(maelstrom.Crash, "error reply has no code: %s", fields.Text)
 	}
 	return Errorf(*fields.Code, "%s", fields.Text)
+}
+
+// Describe implements [describe.Message].
+func (m rpcMessage) Describe(d *describe.Description) {
+	switch m.kind {
+	case rpcCall:
+		last := m.call.steps[len(m.call.steps)-1]
+		d.Add("call {dest}: {type} {body}", m.call.dest, last.typ, wire.Raw("{"+string(last.fields)+"}"))
+	case rpcAnswer:
+		d.Add("{src} replies to request {in_reply_to}: {body}", m.answer.from, m.number, m.answer.body)
+	case rpcRetry:
+		d.Add("request {msg_id} has no reply yet", m.number)
+	case rpcDeadline:
+		d.Add("request {msg_id} has timed out", m.number)
+	case rpcInputEnd:
+		d.Add("the input has ended, so all requests fail")
+	}
+}
+
+// View implements [actor.Viewer].
+func (t *requestTable) View() string {
+	const shown = 5
+	view := fmt.Sprintf("requests without a reply: %d", len(t.outstanding))
+	for _, msgID := range slices.Sorted(maps.Keys(t.outstanding))[:min(len(t.outstanding), shown)] {
+		call := t.outstanding[msgID]
+		view += fmt.Sprintf("\n%d: %s to %s", msgID, call.steps[0].typ, call.dest)
+	}
+	return view
 }

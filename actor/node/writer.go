@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/actor/node/internal/tracing"
 )
 
 // writer is the actor that writes lines to standard output. It combines all queued lines into one write, and never
@@ -12,7 +13,7 @@ import (
 type writer struct {
 	w         io.Writer
 	buffer    []byte                                        // complete lines that have not been written
-	sends     *sendTracer                                   // nil if tracing is disabled
+	sends     *tracing.Output                               // nil if tracing is disabled
 	now       func() time.Duration                          // the node's clock
 	mayWrite  func(string, clientReply, time.Duration) bool // see Node.mayWrite
 	flushedAt time.Duration                                 // when the last write ended; only a write can delay the writer for long
@@ -27,9 +28,9 @@ const (
 )
 
 // spawnWriter spawns the stdout actor, which writes lines to the given writer.
-func spawnWriter(s actor.Scope, to io.Writer, tracer *tracer, now func() time.Duration, mayWrite func(string, clientReply, time.Duration) bool) actor.Ref[Line] {
+func spawnWriter(s actor.Scope, to io.Writer, tracer *tracing.Tracer, now func() time.Duration, mayWrite func(string, clientReply, time.Duration) bool) actor.Ref[Line] {
 	return actor.Spawn(s, "stdout", func(*actor.Context[Line]) actor.Actor[Line] {
-		return &writer{w: to, sends: tracer.newSendTracer(), now: now, mayWrite: mayWrite}
+		return &writer{w: to, sends: tracer.NewOutput(), now: now, mayWrite: mayWrite}
 	}, outputOptions()...)
 }
 
@@ -38,7 +39,7 @@ func (w *writer) Receive(_ *actor.Context[Line], line Line) {
 		return
 	}
 	if line.departure != nil {
-		w.sends.recordSend(&line, w.now)
+		line.Data = w.sends.RecordSend(line.Dest, line.Data, line.departure, w.now)
 	}
 	if line.List != nil {
 		at := len(line.Data) - len("]}}\n")
@@ -59,7 +60,7 @@ func (w *writer) Stopped() { w.flush() }
 
 // flush writes the buffered lines. If the output is closed, it panics, which terminates the node.
 func (w *writer) flush() {
-	w.sends.flush()
+	w.sends.Flush()
 	if len(w.buffer) == 0 {
 		return
 	}

@@ -7,11 +7,14 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/actorkit/nodestate"
 )
 
-// AllowFor makes a *node.Node set its deadlines with a [Margin] for the given latency, which is 0 if it is unknown. Only
-// a service may call it. Package node sets the function, so that it need not export it.
-var AllowFor func(node any, latency time.Duration)
+// AllowFor makes a node set its deadlines with a [Margin] for the given latency, which is 0 if it is unknown. Only a
+// service may call it.
+func AllowFor(n nodestate.Node, latency time.Duration) {
+	nodestate.Of(n).Margin = func(timeout time.Duration) time.Duration { return Margin(timeout, latency) }
+}
 
 // MinMargin is the shortest result of [Margin].
 const MinMargin = 150 * time.Millisecond

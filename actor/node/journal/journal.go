@@ -7,9 +7,9 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/disk"
 	"eddy/internal/limits"
-	"eddy/internal/peer/peers"
 )
 
 // Journal is the journal of an actor whose messages have type M. It belongs to that actor. A nil Journal stores
@@ -91,7 +91,7 @@ func load(n *node.Node, o Options, replay func(at Position, record []byte) error
 	number := 0
 	opening := opening{
 		scope: n, volume: d, header: j.header, options: o, real: n.Disk() == nil,
-		nodes: storedNodes(n), compatible: peers.Declared(n).Compatible,
+		nodes: storedNodes(n), compatible: nodestate.Of(n).Terms.Compatible,
 	}
 	opening.replay = func(at Position, record []byte) error {
 		number++
@@ -111,7 +111,7 @@ func load(n *node.Node, o Options, replay func(at Position, record []byte) error
 
 // storedNodes returns the nodes of the cluster if the service's records depend on them, and otherwise nil.
 func storedNodes(n *node.Node) []string {
-	if peers.Declared(n).Stored {
+	if nodestate.Of(n).Terms.Stored {
 		return n.IDs()
 	}
 	return nil

@@ -7,8 +7,8 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/actor/node/internal/handlers"
 	"eddy/actor/node/wire"
+	"eddy/internal/actorkit/nodestate"
 )
 
 // Call sends a request to an actor and waits for the reply. The function build puts the [actor.Reply] into the message,
@@ -51,7 +51,7 @@ func (s *strand) await(result *resumption, describe func() string) {
 		result.Err = errOverdue
 		return
 	}
-	if !errors.Is(result.Err, actor.ErrStopped) && !errors.Is(result.Err, handlers.ErrInputEnded) {
+	if !errors.Is(result.Err, actor.ErrStopped) && !errors.Is(result.Err, nodestate.ErrInputEnded) {
 		s.futileCalls = 0
 		s.pace(result, describe)
 		return

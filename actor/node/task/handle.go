@@ -10,8 +10,8 @@ import (
 	"eddy/actor"
 	"eddy/actor/internal/logcore"
 	"eddy/actor/node"
-	"eddy/actor/node/internal/handlers"
 	"eddy/internal/actorkit/actorpath"
+	"eddy/internal/actorkit/nodestate"
 )
 
 const (
@@ -52,16 +52,16 @@ func Handle[Q, R any](n *node.Node, typ string, handler func(t *Task, request Q)
 
 // handlersOf returns the actor that runs the node's handlers, and spawns it if necessary.
 func handlersOf(n *node.Node) actor.Ref[message] {
-	slot := handlers.Slot(n)
-	if *slot == (handlers.Closed{}) {
+	state := nodestate.Of(n)
+	if state.Started {
 		panic("task: Handle was called after the service had returned: declare all handlers in the service")
 	}
-	if *slot == nil {
-		*slot = actor.Spawn(n, actorpath.Handlers, func(c *actor.Context[message]) actor.Actor[message] {
+	if state.Handlers == nil {
+		state.Handlers = actor.Spawn(n, actorpath.Handlers, func(c *actor.Context[message]) actor.Actor[message] {
 			return newHost(c, n)
 		}, actor.Capacity(mailboxCapacity))
 	}
-	return (*slot).(actor.Ref[message])
+	return state.Handlers.(actor.Ref[message])
 }
 
 // request is the message that starts a handler, and the job of its task.

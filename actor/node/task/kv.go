@@ -4,9 +4,9 @@ import (
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 
 	"eddy/actor/node"
-	"eddy/actor/node/internal/handlers"
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/inspect"
+	"eddy/internal/actorkit/nodestate"
 )
 
 // Read returns the value of a key, or error 20 if the key does not exist. A value from seq-kv may be stale; see
@@ -90,7 +90,9 @@ func callStore(t *Task, kv node.KV, operation string, key any, send func(node.KV
 	s := t.running()
 	result := s.expect()
 	send(node.KVOptions{Within: s.limit(s.timeout, node.WithinDefault)}, result)
-	s.await(result, func() string { return "a reply to " + operation + describeKey(key) + " from " + handlers.Store(kv) })
+	s.await(result, func() string {
+		return "a reply to " + operation + describeKey(key) + " from " + nodestate.ServiceOf(kv)
+	})
 	return result
 }
 

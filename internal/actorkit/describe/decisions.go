@@ -22,9 +22,6 @@ type Decisions struct {
 
 type topic struct{ about, peer string }
 
-// DecisionsOf returns a new Decisions for an actor of a *node.Node. Package node sets it.
-var DecisionsOf func(node any) *Decisions
-
 // Change logs a decision, unless the two values are equal. The peer may be empty.
 func (d *Decisions) Change(about, peer, before, after string) {
 	if d != nil && before != after {

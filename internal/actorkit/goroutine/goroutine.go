@@ -145,10 +145,10 @@ func At(position string) string {
 }
 
 // libraries are Eddy's packages, apart from the runtime, that lie between a user's code and a call of [Here].
-var libraries = []string{modpath.Node, modpath.Actor + "/internal/ownership", reflect.TypeFor[Key]().PkgPath()}
+var libraries = []string{modpath.Actor + "/internal/ownership", reflect.TypeFor[Key]().PkgPath()}
 
 func isLibrary(function string) bool {
-	if path := modpath.PackageOf(function); modpath.IsRuntime(path) || slices.Contains(libraries, path) {
+	if path := modpath.PackageOf(function); modpath.IsRuntime(path) || modpath.IsNode(path) || slices.Contains(libraries, path) {
 		return true
 	}
 	for _, prefix := range []string{

@@ -25,6 +25,11 @@ var runtime = []string{Actor, Kernel, Actor + "/internal/sim", Actor + "/interna
 // IsRuntime reports whether an import path names package actor or one of the packages that implement it.
 func IsRuntime(path string) bool { return slices.Contains(runtime, path) }
 
+// IsNode reports whether an import path names package node or one of the packages that implement it.
+func IsNode(path string) bool {
+	return path == Node || strings.HasPrefix(path, Node+"/internal/") || path == Module+"/internal/actorkit/nodestate"
+}
+
 // PackageOf returns the import path in the name of a function, as a stack trace shows it.
 func PackageOf(function string) string {
 	dir := strings.LastIndexByte(function, '/') + 1

@@ -26,7 +26,7 @@ const (
 // whose work returns its types.
 func traitsOf(t reflect.Type) traits {
 	switch path := t.PkgPath(); path {
-	case modpath.Node, "os", "net", "sync":
+	case "os", "net", "sync":
 		return hidden | shareable | live
 	case modpath.Disk, "context", "net/http", "log", "log/slog", "testing", "reflect":
 		return hidden | shareable
@@ -37,7 +37,7 @@ func traitsOf(t reflect.Type) traits {
 	case "math/rand", "math/rand/v2":
 		return hidden
 	default:
-		if modpath.IsRuntime(path) {
+		if modpath.IsRuntime(path) || modpath.IsNode(path) {
 			return hidden | shareable | live
 		}
 		if strings.HasPrefix(path, "go.uber.org/zap") {
@@ -54,7 +54,7 @@ func isData(t reflect.Type) bool {
 	case modpath.Actor:
 		return slices.Contains([]string{"Ref", "Answer", "Ended", "Pace", "Fact", "PanicError", "BudgetError", "HungError"}, name)
 	case modpath.Node:
-		return !slices.Contains([]string{"Node", "origin", "KV", "departure"}, name)
+		return !slices.Contains([]string{"Node", "origin", "KV"}, name)
 	case modpath.Disk:
 		return name == "File" || name == "Opened"
 	}

@@ -8,6 +8,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/describe"
+	"eddy/internal/actorkit/nodestate"
 )
 
 // envelope is the message type of a link actor.
@@ -80,7 +81,7 @@ func newLinkActor[C, R any](
 	incarnation := func() int64 { return 1 + (c.Rand().Int64N(IncarnationMax)+int64(ownerRestarts)<<32)%IncarnationMax }
 	a.machine = newMachine(a, Start{Incarnation: incarnation, Restarts: c.Restarts()})
 	if _, decides := a.machine.(Decider); decides {
-		a.decisions = describe.DecisionsOf(n)
+		a.decisions = nodestate.Decisions(n)
 	}
 	a.declareInvariant()
 	return a

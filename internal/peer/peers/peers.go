@@ -1,8 +1,7 @@
 // Package peers holds what the nodes of one of Eddy's services must have in common: the limit on the length of their
 // messages, the strategy and the list of nodes.
 //
-// Package node keeps this state and enforces it. The services reach it through this package, so that package node need
-// not export it.
+// Package node enforces it; see [nodestate.State].
 package peers
 
 import (
@@ -12,37 +11,22 @@ import (
 	"strings"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
+
+	"eddy/internal/actorkit/nodestate"
 )
 
-// Node is a *node.Node. This package cannot name that type, because package node imports it.
-type Node interface {
-	ID() string
-	IDs() []string
-}
+// Terms describes what the nodes of a cluster must agree on.
+type Terms = nodestate.Terms
 
-// Package node sets these functions.
-var (
-	// LineMax returns the maximum length of the node's input lines. Its peers are assumed to have the same limit.
-	LineMax func(n Node) int
-	// Declare makes the node compare its terms with those of each peer that sends it a message, and log an error if they
-	// differ. Only a service may call it, before it opens its journal or spawns an actor.
-	Declare func(n Node, t Terms)
-	// Declared returns the terms that were passed to Declare, or the zero value.
-	Declared func(n Node) Terms
-)
+// FingerprintField is the name of the field in which a message to a peer carries the fingerprint of the terms.
+const FingerprintField = "cluster"
 
-// Terms describes what the nodes of a cluster must agree on, in addition to the list of nodes.
-type Terms struct {
-	// Strategy names the service and the flags that select its protocol, such as "kafka --strategy owner". Nodes of
-	// different versions compare it, so its spelling must not change.
-	Strategy string
-	// Compatible reports whether two nodes with the same strategy and different lists of nodes can safely work together.
-	// The node ignores the messages of all other peers that disagree with it. If Compatible is nil, a disagreement
-	// cannot corrupt data, and the node ignores no messages.
-	Compatible func(a, b []string) bool
-	// Stored reports whether the records of the journal depend on the list of nodes. The journal then records the list,
-	// and can be opened only with a compatible one.
-	Stored bool
+// Declare makes the node compare its terms with those of each peer that sends it a message, and log an error if they
+// differ. Only a service may call it, before it opens its journal or spawns an actor.
+func Declare(n nodestate.Node, t Terms) {
+	s := nodestate.Of(n)
+	s.Terms, s.Fingerprint = t, `"`+Fingerprint([]string{t.Strategy, s.NodesHash})+`"`
+	s.Suffix = []byte(`,"` + FingerprintField + `":` + s.Fingerprint + "}")
 }
 
 // SamePrefix reports whether one list begins with the other, so that an index never stands for two nodes.
@@ -75,14 +59,14 @@ func Fingerprint(list []string) string {
 const headerBytes = 512
 
 // PayloadMax returns how many bytes of values fit into one message to a peer.
-func PayloadMax(n Node) int {
-	limit := LineMax(n)
+func PayloadMax(n nodestate.Node) int {
+	limit := nodestate.Of(n).LineMax
 	return max(limit-headerBytes-2*len(n.ID()), limit/4)
 }
 
 // CheckSize returns a definite error for the client if the node has peers, and a value whose encoding has the given
 // size does not fit into a message to them.
-func CheckSize(n Node, size int) error {
+func CheckSize(n nodestate.Node, size int) error {
 	if len(n.IDs()) == 1 || size <= PayloadMax(n) {
 		return nil
 	}

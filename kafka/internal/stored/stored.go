@@ -9,6 +9,7 @@ import (
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/describe"
+	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/peer/handover"
 	cluster "eddy/internal/peer/peers"
 	"eddy/internal/text/jsontext"
@@ -47,7 +48,7 @@ type Strategy struct {
 func New(n *node.Node, config Config, p *exchange.Peers, f *exchange.Forwarder, q *pending.Table) *Strategy {
 	return &Strategy{
 		config: config, node: n, peers: p, owners: exchange.NewOwnership(n.ID(), p.IDs()), pending: q, forwarder: f,
-		logs: make(map[string]*storedLog), decisions: describe.DecisionsOf(n),
+		logs: make(map[string]*storedLog), decisions: nodestate.Decisions(n),
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
-	"eddy/internal/actorkit/lifecycle"
+	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/crashmodel"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
@@ -54,11 +54,12 @@ func (n *host) begin() {
 		})
 	}
 	if p, ok := n.process.(*node.Simulated); ok {
-		lifecycle.Observe(p, func(r *actor.Record) {
+		observers := nodestate.ObserversOf(p)
+		observers.Event = func(r *actor.Record) {
 			n.run.mishaps.Add(n.id, n.run.Now(), r)
 			n.run.planOvertime(r)
-		})
-		lifecycle.OnFatal(p, func(line string) { n.Exited("exit status 1", []string{line}) })
+		}
+		observers.Fatal = func(line string) { n.Exited("exit status 1", []string{line}) }
 	}
 	if attached, ok := n.process.(Attached); ok {
 		attached.Attach(n)

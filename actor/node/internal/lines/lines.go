@@ -1,4 +1,5 @@
-package node
+// Package lines splits the input of a node into lines of a limited length.
+package lines
 
 import (
 	"bytes"
@@ -6,12 +7,9 @@ import (
 	"io"
 )
 
-// LineMaxDefault is the default maximum length of an input line, in bytes, excluding the line feed.
-const LineMaxDefault = 64 << 20
-
-// lineReader splits a stream into lines. It reads into large buffers (blocks) that it never reuses, so messages can
+// Reader splits a stream into lines. It reads into large buffers (blocks) that it never reuses, so messages can
 // alias their lines, and most lines need no allocation.
-type lineReader struct {
+type Reader struct {
 	src      io.Reader
 	block    []byte // the current read buffer
 	consumed int    // bytes of block that were returned as lines
@@ -20,29 +18,30 @@ type lineReader struct {
 }
 
 const (
-	blockBytes    = 64 << 10 // minimum size of a block
+	BlockBytes    = 64 << 10 // minimum size of a block
 	maxEmptyReads = 100      // consecutive reads without data or error before fill gives up
 )
 
-func newLineReader(from io.Reader, limit int) *lineReader {
-	return &lineReader{src: from, limit: limit, block: make([]byte, 0, blockBytes)}
+// NewReader returns a reader for lines of at most limit bytes.
+func NewReader(from io.Reader, limit int) *Reader {
+	return &Reader{src: from, limit: limit, block: make([]byte, 0, BlockBytes)}
 }
 
-// lineTooLongError is the error for a line that exceeds the limit. It keeps the beginning of the line, which may name
+// TooLongError is the error for a line that exceeds the limit. It keeps the beginning of the line, which may name
 // the sender.
-type lineTooLongError struct {
-	prefix []byte // the beginning of the line
-	length int    // length of the whole line, in bytes
-	limit  int
+type TooLongError struct {
+	Prefix []byte // the beginning of the line
+	Length int    // length of the whole line, in bytes
+	Limit  int
 }
 
-func (e *lineTooLongError) Error() string {
-	return fmt.Sprintf("line of %d bytes exceeds the limit of %d", e.length, e.limit)
+func (e *TooLongError) Error() string {
+	return fmt.Sprintf("line of %d bytes exceeds the limit of %d", e.Length, e.Limit)
 }
 
-// next returns the next line without its line feed. After a *lineTooLongError, it continues with the next line. The
+// Next returns the next line without its line feed. After a *TooLongError, it continues with the next line. The
 // last line needs no line feed.
-func (r *lineReader) next() ([]byte, error) {
+func (r *Reader) Next() ([]byte, error) {
 	searched := 0
 	for {
 		pending := r.block[r.consumed:]
@@ -64,7 +63,7 @@ func (r *lineReader) next() ([]byte, error) {
 
 // lastLine returns the final line of an input that has no trailing line feed, or the read error if no bytes are
 // pending.
-func (r *lineReader) lastLine(pending []byte) ([]byte, error) {
+func (r *Reader) lastLine(pending []byte) ([]byte, error) {
 	if len(pending) == 0 {
 		return nil, r.err
 	}
@@ -73,17 +72,17 @@ func (r *lineReader) lastLine(pending []byte) ([]byte, error) {
 }
 
 // checkLength returns the line, or an error if it is too long.
-func (r *lineReader) checkLength(line []byte) ([]byte, error) {
+func (r *Reader) checkLength(line []byte) ([]byte, error) {
 	if len(line) > r.limit {
-		return nil, &lineTooLongError{prefix: line, length: len(line), limit: r.limit}
+		return nil, &TooLongError{Prefix: line, Length: len(line), Limit: r.limit}
 	}
 	return line, nil
 }
 
 // fill reads more input. If the block is full, it copies the unfinished line to a new, possibly larger block.
-func (r *lineReader) fill(pending []byte) {
+func (r *Reader) fill(pending []byte) {
 	if len(r.block) == cap(r.block) {
-		size := blockBytes
+		size := BlockBytes
 		for size < 2*len(pending) {
 			size *= 2
 		}
@@ -101,19 +100,19 @@ func (r *lineReader) fill(pending []byte) {
 }
 
 // skipLine skips the rest of a line that is too long.
-func (r *lineReader) skipLine(pending []byte) error {
-	tooLong := &lineTooLongError{prefix: bytes.Clone(pending[:min(len(pending), blockBytes)]), length: len(pending), limit: r.limit}
-	r.block, r.consumed = make([]byte, 0, blockBytes), 0
+func (r *Reader) skipLine(pending []byte) error {
+	tooLong := &TooLongError{Prefix: bytes.Clone(pending[:min(len(pending), BlockBytes)]), Length: len(pending), Limit: r.limit}
+	r.block, r.consumed = make([]byte, 0, BlockBytes), 0
 	for {
 		r.block = r.block[:0] // Reuse is safe: no line was returned from this block.
 		r.fill(nil)
 		i := bytes.IndexByte(r.block, '\n')
 		if i >= 0 {
-			tooLong.length += i
+			tooLong.Length += i
 			r.consumed = i + 1
 			return tooLong
 		}
-		tooLong.length += len(r.block)
+		tooLong.Length += len(r.block)
 		if r.err != nil {
 			r.consumed = len(r.block)
 			return tooLong

@@ -1,4 +1,4 @@
-package node
+package tracing
 
 import (
 	"bytes"
@@ -15,6 +15,9 @@ type derivedIDs struct {
 	always bool              // derive an id even for a message that carries one
 	seen   map[uint64]uint64 // number of occurrences of each message hash; distinguishes retransmissions
 }
+
+// DeriveIDs makes the tracer of a replay derive the IDs that messages do not carry, or all IDs if always is set.
+func (t *Tracer) DeriveIDs(always bool) { t.derived = &derivedIDs{always, make(map[uint64]uint64)} }
 
 // maxDerivedID is the upper bound of a derived ID's number. It keeps IDs short enough to type.
 const maxDerivedID = 1_000_000_000

@@ -1,4 +1,5 @@
-package node
+// Package spelling finds the fields of a request that a node leaves empty, although encoding/json would fill them.
+package spelling
 
 import (
 	"maps"
@@ -24,9 +25,10 @@ func untaggedFields(t reflect.Type) (names []string) {
 	return names
 }
 
-// warnOfSpelling warns of each field that a request leaves empty only because names are case-sensitive. Programs that
+// Warn warns of each field that a request leaves empty only because names are case-sensitive. Programs that
 // were written for encoding/json often have no tags, because that package ignores case.
-func (n *Node) warnOfSpelling(typ string, untagged []string, body []byte) {
+func Warn(log *zap.Logger, typ string, t reflect.Type, body []byte) {
+	untagged := untaggedFields(t)
 	var fields map[string]wire.Raw
 	if len(untagged) == 0 || wire.Unmarshal(body, &fields) != nil {
 		return
@@ -35,7 +37,7 @@ func (n *Node) warnOfSpelling(typ string, untagged []string, body []byte) {
 	for _, name := range untagged {
 		i := slices.IndexFunc(keys, func(key string) bool { return strings.EqualFold(key, name) })
 		if i >= 0 && fields[name] == nil {
-			n.log.Warn("a field stays empty, because names are case-sensitive: give it a JSON tag",
+			log.Warn("a field stays empty, because names are case-sensitive: give it a JSON tag",
 				zap.String("type", typ), zap.String("field", name), zap.String("tag", `json:"`+keys[i]+`"`))
 		}
 	}

@@ -1,4 +1,4 @@
-package node
+package metrics
 
 import (
 	"bytes"
@@ -10,19 +10,16 @@ import (
 	"time"
 
 	"go.uber.org/zap"
-)
 
-// ProfileVariable is the environment variable that names a directory for a node's CPU profiles. `eddy test --profile`
-// sets it.
-const ProfileVariable = "EDDY_PROFILE"
+	"eddy/actor/node/internal/nodelog"
+)
 
 // profiler writes CPU profiles of the process. A node is terminated with SIGKILL, and a profile is only readable once
 // it is complete. So the profiler writes a series of short profiles, which `go tool pprof` merges.
 type profiler struct{ stopping, stopped chan struct{} }
 
-// startProfiler starts a profiler if [ProfileVariable] is set, and otherwise returns nil.
-func startProfiler(node string, log *zap.Logger) *profiler {
-	dir := os.Getenv(ProfileVariable)
+// startProfiler starts a profiler if dir is not empty, and otherwise returns nil.
+func startProfiler(dir, node string, log *zap.Logger) *profiler {
 	if dir == "" {
 		return nil
 	}
@@ -31,7 +28,7 @@ func startProfiler(node string, log *zap.Logger) *profiler {
 		defer close(p.stopped)
 		// Include the process ID, so that a restarted node does not overwrite earlier profiles.
 		if err := p.run(filepath.Join(dir, fmt.Sprintf("%s-%d", url.PathEscape(node), os.Getpid()))); err != nil {
-			log.Warn("cannot write a CPU profile", errorField(err))
+			log.Warn("cannot write a CPU profile", nodelog.Error(err))
 		}
 	}()
 	return p

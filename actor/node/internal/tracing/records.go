@@ -1,4 +1,4 @@
-package node
+package tracing
 
 import (
 	"strconv"
@@ -6,15 +6,16 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/actor/node/internal/nodelog"
 	"eddy/internal/actorkit/describe"
 	"eddy/internal/actorkit/inspect"
 	"eddy/internal/text/jsontext"
 )
 
-// recordWriter encodes the trace records of one goroutine as JSON lines, and passes them to [TraceOptions.To] in
+// recordWriter encodes the trace records of one goroutine as JSON lines, and passes them to [Options.To] in
 // batches. docs/decisions/traces.md explains why it does not use a JSON library.
 type recordWriter struct {
-	tracer    *tracer
+	tracer    *Tracer
 	actorJSON []byte         // the actor's path, as a JSON string
 	buffer    []byte         // encoded records that have not been flushed
 	bodies    inspect.Bodies // renders messages as JSON
@@ -31,15 +32,15 @@ type recordWriter struct {
 }
 
 // Trail returns a writer for the trace records of the actor with the given path.
-func (t *tracer) Trail(path string) actor.Trail { return t.recordWriter(path) }
+func (t *Tracer) Trail(path string) actor.Trail { return t.recordWriter(path) }
 
-func (t *tracer) recordWriter(path string) *recordWriter {
+func (t *Tracer) recordWriter(path string) *recordWriter {
 	return &recordWriter{tracer: t, actorJSON: jsontext.AppendString(nil, path)}
 }
 
 // Body implements [actor.BodyTrail].
 func (w *recordWriter) Body(message any) {
-	subject := subjectOf(message)
+	subject := w.tracer.Subject(message)
 	w.text = w.describe(subject)
 	if _, hasFacts := subject.(describe.Message); hasFacts {
 		w.body = w.description.AppendFacts(w.body[:0])
@@ -54,12 +55,12 @@ func (w *recordWriter) Record(r *actor.Record) {
 		int(`,"depth":`, int64(r.Depth)).int(`,"waited_ns":`, int64(r.Waited)).int(`,"took_ns":`, int64(r.Took)).
 		int(`,"clock":`, int64(r.Clock))
 	if r.Count != 0 || r.Text != "" || r.Fact != (actor.Fact{}) {
-		o = o.int(`,"count":`, int64(r.Count)).text(`,"text":`, truncate(r.Text)).text(`,"about":`, r.About).
-			text(`,"peer":`, r.Peer).int(`,"first":`, r.First).int(`,"last":`, r.Last).text(`,"value":`, truncate(r.Value))
+		o = o.int(`,"count":`, int64(r.Count)).text(`,"text":`, nodelog.Truncate(r.Text)).text(`,"about":`, r.About).
+			text(`,"peer":`, r.Peer).int(`,"first":`, r.First).int(`,"last":`, r.Last).text(`,"value":`, nodelog.Truncate(r.Value))
 	}
 	if r.Kind == actor.RecordState && r.Type == describe.DecisionType {
 		before, after, _ := strings.Cut(r.Value, describe.Arrow)
-		o = o.text(`,"old":`, truncate(before)).text(`,"new":`, truncate(after))
+		o = o.text(`,"old":`, nodelog.Truncate(before)).text(`,"new":`, nodelog.Truncate(after))
 	}
 	if r.ID.Of != "" || r.Kind == actor.RecordDrop {
 		if r.Text == "" {
@@ -104,7 +105,7 @@ func (w *recordWriter) end(record openRecord) {
 // recordBatchBytes is the approximate number of bytes of trace records that are buffered before a flush.
 const recordBatchBytes = 16 << 10
 
-// Flush passes the buffered lines to [TraceOptions.To].
+// Flush passes the buffered lines to [Options.To].
 func (w *recordWriter) Flush() {
 	if len(w.buffer) == 0 {
 		return

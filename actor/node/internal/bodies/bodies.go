@@ -1,4 +1,5 @@
-package node
+// Package bodies encodes the bodies that a program passes to a node.
+package bodies
 
 import (
 	"fmt"
@@ -7,10 +8,10 @@ import (
 	"eddy/internal/text/jsontext"
 )
 
-// appendMessage is [wire.AppendMessage] in the node's form, but fields may also be a whole body, such as a map that a
+// AppendMessage is [wire.AppendMessage] in the node's form, but fields may also be a whole body, such as a map that a
 // request or a reply was decoded into; see [withoutHeader]. The type of h changes if such a body is an error reply.
-func (n *Node) appendMessage(dst []byte, h *wire.Header, fields any) ([]byte, error) {
-	fields, err := n.inChosenForm(fields)
+func AppendMessage(form wire.AnyForm, dst []byte, h *wire.Header, fields any) ([]byte, error) {
+	fields, err := inChosenForm(form, fields)
 	if err != nil {
 		return dst, fmt.Errorf("message of type %q cannot be encoded: %w", h.Type, err)
 	}
@@ -28,9 +29,9 @@ func (n *Node) appendMessage(dst []byte, h *wire.Header, fields any) ([]byte, er
 	return wire.AppendMessage(dst, *h, payload)
 }
 
-// encodeFields is [wire.Encode] in the node's form for the fields of a request, which may also be a whole body.
-func (n *Node) encodeFields(fields any) (wire.Encoded, error) {
-	fields, err := n.inChosenForm(fields)
+// Encode is [wire.Encode] in the node's form for the fields of a request, which may also be a whole body.
+func Encode(form wire.AnyForm, fields any) (wire.Encoded, error) {
+	fields, err := inChosenForm(form, fields)
 	if err != nil {
 		return nil, fmt.Errorf("fields cannot be encoded: %w", err)
 	}
@@ -44,15 +45,15 @@ func (n *Node) encodeFields(fields any) (wire.Encoded, error) {
 }
 
 // inChosenForm encodes a struct or a map if the node has chosen [wire.AnyStandard]. It returns other fields unchanged.
-func (n *Node) inChosenForm(fields any) (any, error) {
+func inChosenForm(form wire.AnyForm, fields any) (any, error) {
 	switch fields.(type) {
 	case nil, wire.Appender, wire.Raw:
 		return fields, nil
 	}
-	if n.anyForm != wire.AnyStandard {
+	if form != wire.AnyStandard {
 		return fields, nil
 	}
-	return n.anyForm.Marshal(fields)
+	return form.Marshal(fields)
 }
 
 // withoutHeader encodes a body without its type, msg_id and in_reply_to, and returns the type as JSON, or "". ok is

@@ -1,0 +1,212 @@
+// Package tracing writes the trace of a node: the records of its input, its output and its actors, and the marks that
+// carry causes from one node to another. docs/log-formats.md describes the records.
+package tracing
+
+import (
+	"bytes"
+	"math"
+	"strconv"
+	"time"
+
+	"eddy/actor"
+	"eddy/actor/internal/active"
+	"eddy/actor/node/wire"
+	"eddy/internal/text/jsontext"
+)
+
+// Options configure a [Tracer]; see node.TraceOptions.
+type Options struct {
+	Full    bool // also record the messages between actors
+	BodyMax int
+	Sample  int
+	To      func(lines []byte)
+	Subject func(message any) any // returns the value that describes an actor's message
+}
+
+// Tracer records the messages of a node. The first group of fields does not change after the first actor is spawned.
+type Tracer struct {
+	Options
+	startNanos  int64          // start time of the executor, in nanoseconds since 1970
+	nodeJSON    []byte         // the node's ID, as a JSON string
+	idPrefix    string         // prefix of the IDs of output lines
+	peers       map[string]int // the cluster's nodes; only messages to them carry a markField
+	tracing     *actor.Tracing // nil unless the trace is full
+	active      active.Actors  // the running actors; valid if tracing is not nil
+	ServiceTime time.Duration  // the virtual time that the stdout actor spends on each line
+	nodeID      string         // the node's ID
+	derived     *derivedIDs    // nil except in a replay
+	nodeIDs     []string       // the IDs of all nodes
+
+	// The service's routes add decoders while its actors are already running. They may be read once routed is closed.
+	routed   chan struct{}
+	decoders map[string]func(body []byte) any // by message type
+
+	// The following fields belong to the goroutine that reads the input.
+	stdin      *recordWriter     // writes the records of received messages
+	clock      uint64            // Lamport clock of the received messages
+	rootCount  int               // number of messages from clients and services, for sampling
+	batching   bool              // records may be buffered, because the next read flushes them
+	sinceRead  int               // number of records written since the last read of the input
+	idPrefixes map[string]string // ID prefixes of clients and services, by name
+	arriving   actor.Source      // origin of the message that is being routed
+}
+
+// New returns a tracer. Most of its methods also accept a nil tracer, which records nothing.
+func New(o Options) *Tracer {
+	o.BodyMax = min(o.BodyMax, math.MaxInt/4) // Other limits are multiples of it.
+	t := &Tracer{Options: o, idPrefixes: make(map[string]string)}
+	t.routed, t.decoders = make(chan struct{}), make(map[string]func([]byte) any)
+	t.stdin = t.recordWriter("stdin")
+	if o.Full {
+		t.active = active.New()
+		t.tracing = actor.TraceTo(t, o.Sample)
+	}
+	return t
+}
+
+// ActiveActors implements [active.Keeper].
+func (t *Tracer) ActiveActors() active.Actors { return t.active }
+
+// Running returns the Context of the actor that the calling goroutine runs. It is nil unless the trace is full.
+func (t *Tracer) Running() active.Actor {
+	if t == nil || !t.Full {
+		return nil
+	}
+	return t.active.Current()
+}
+
+// SystemOption returns the option that configures tracing for the node's actor system.
+func (t *Tracer) SystemOption() actor.SystemOption {
+	if t == nil {
+		return actor.WithTracing(nil)
+	}
+	return actor.WithTracing(t.tracing)
+}
+
+// SetNode sets the node's ID in records and in message IDs.
+func (t *Tracer) SetNode(id string, sys *actor.System) {
+	t.startNanos = sys.Began().UnixNano()
+	t.nodeJSON = jsontext.AppendString(nil, id)
+	t.nodeID = id
+	incarnation := ""
+	if _, simulated := sys.Executor().(*actor.Host); !simulated {
+		incarnation = "." + strconv.FormatInt(sys.Began().UnixMilli()/100%incarnationTags, 36)
+	} else if sys.Incarnation() > 0 {
+		incarnation = "." + strconv.Itoa(sys.Incarnation())
+	}
+	t.idPrefix = id + incarnation + "/"
+	if t.tracing != nil {
+		t.tracing.Name(id + incarnation + ":")
+	}
+}
+
+// SetCluster sets the IDs of all nodes, and their indexes.
+func (t *Tracer) SetCluster(ids []string, indexes map[string]int) { t.nodeIDs, t.peers = ids, indexes }
+
+// incarnationTags is the number of tags that distinguish the incarnations of a live node. A tag is four base-36 digits
+// that count tenths of a second, so tags repeat after two days.
+const incarnationTags = 36 * 36 * 36 * 36
+
+// RecordReceive records a message that leaves the edge, and sets its origin for the receiving actor.
+func (t *Tracer) RecordReceive(m *wire.Message, at, waited time.Duration) {
+	mark, marked := findMark(m)
+	_, peer := t.peers[m.Src]
+	switch {
+	case peer && t.derived != nil && (!marked || t.derived.always):
+		t.arriving = actor.Source{ID: t.derived.idFor(m.Src, t.nodeID, m.Body)}
+	case marked:
+		t.arriving = mark
+	case peer:
+		t.arriving = actor.Source{Skipped: true} // The sender did not trace this message.
+		return
+	default:
+		t.arriving = actor.Source{Skipped: true}
+		if t.rootCount++; t.Sample > 1 && (t.rootCount-1)%t.Sample != 0 {
+			return
+		}
+		t.arriving = actor.Source{ID: t.externalID(m)}
+	}
+	t.clock = max(t.clock, t.arriving.Clock) + 1
+	t.arriving.Clock = t.clock
+	s := t.stdin
+	o := s.begin(at, actor.RecordReceive).text(`,"type":`, m.Type).id(`,"id":"`, t.arriving.ID).text(`,"src":`, m.Src).
+		int(`,"waited_ns":`, int64(waited)).int(`,"clock":`, int64(t.clock))
+	s.end(s.withBody(o, m.Src, m.Type, m.Body))
+	if t.sinceRead++; !t.batching || t.sinceRead <= unbatchedLines {
+		s.Flush()
+	}
+}
+
+// unbatchedLines is the number of input lines per read whose trace records are flushed immediately, so that they appear
+// in the log before the records of their handlers. If one read returns more lines, the node is saturated, and the
+// remaining records are batched to save time.
+const unbatchedLines = 8
+
+// FlushInput flushes the records of received messages. It must be called before the input's goroutine blocks.
+func (t *Tracer) FlushInput() {
+	if t != nil {
+		t.stdin.Flush()
+	}
+}
+
+// DidRead is called after each read of the input, with its error.
+func (t *Tracer) DidRead(err error) {
+	if t != nil {
+		t.sinceRead, t.batching = 0, err == nil
+	}
+}
+
+// externalID derives an ID for a message from a client or a service from the message's own fields.
+func (t *Tracer) externalID(m *wire.Message) actor.MessageID {
+	prefix, known := t.idPrefixes[m.Src]
+	if !known {
+		if len(t.idPrefixes) >= wire.MaxNames {
+			clear(t.idPrefixes)
+		}
+		prefix = m.Src + "/"
+		t.idPrefixes[m.Src] = prefix
+	}
+	switch {
+	case m.HasMsgID:
+		return actor.MessageID{Of: prefix, N: m.MsgID}
+	case m.HasInReplyTo:
+		return actor.MessageID{Of: prefix + m.Dest + "-", N: m.InReplyTo} // A service replies only once.
+	}
+	return actor.MessageID{Of: prefix + "?", N: int64(t.rootCount)}
+}
+
+// markField is the prefix of a mark: the body field that carries the trace context of a message between nodes. A mark
+// holds the message's ID and its sender's Lamport clock, such as "eddy":"n1/17@93".
+const markField = `"eddy":"`
+
+// findMark parses the trace context in the body of m (see markField), and reports whether it is present and valid.
+func findMark(m *wire.Message) (actor.Source, bool) {
+	if !bytes.Contains(m.Body, []byte(markField[1:])) { // This search is much faster than the one from the end.
+		return actor.Source{}, false
+	}
+	i := bytes.LastIndex(m.Body, []byte(markField))
+	if i < 0 {
+		return actor.Source{}, false
+	}
+	text, _, _ := bytes.Cut(m.Body[i+len(markField):], []byte{'"'})
+	id, clock, ok := bytes.Cut(text, []byte{'@'})
+	slash := bytes.LastIndexByte(id, '/')
+	if !ok || slash < 0 || !bytes.HasPrefix(id, []byte(m.Src)) {
+		return actor.Source{}, false
+	}
+	n, err := strconv.ParseInt(string(id[slash+1:]), 10, 64)
+	lamport, err2 := strconv.ParseUint(string(clock), 10, 64)
+	if err != nil || err2 != nil {
+		return actor.Source{}, false
+	}
+	return actor.Source{ID: actor.MessageID{Of: string(id[:slash+1]), N: n}, Clock: lamport}, true
+}
+
+// Source returns the origin of the message that is being routed, or nil if tracing is disabled.
+func (t *Tracer) Source() *actor.Source {
+	if t == nil {
+		return nil
+	}
+	from := t.arriving
+	return &from
+}
