@@ -126,7 +126,7 @@ func (c *traceCommand) replayedSamples(dir string) (times []time.Duration, state
 // simulatedSamples returns the states of the node at several times of a simulated run.
 func (c *traceCommand) simulatedSamples(dir string) (times []time.Duration, states [][]actor.State, err error) {
 	// This finds the end of the run, and checks the node's name and that the seed still gives the stored run.
-	end, err := simulatedStates(c.program, dir, stateQuestion{node: c.state, at: endOfRun})
+	end, err := simulatedStates(c.program, dir, stateQuestion{node: c.state, at: endOfRun}, []string{c.state})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -139,7 +139,7 @@ func (c *traceCommand) simulatedSamples(dir string) (times []time.Duration, stat
 		return nil, nil, err
 	}
 	defer session.Close()
-	times = sampleTimes(dir, 0, end.At)
+	times = sampleTimes(dir, 0, end[0].At)
 	for _, at := range times {
 		session.To(at)
 		states = append(states, session.States(slices.Index(s.Options.Nodes(), c.state)))

@@ -20,6 +20,7 @@ import (
 	"eddy/cli/program"
 	"eddy/internal/actorkit/inspect"
 	"eddy/internal/actorkit/replay"
+	"eddy/internal/faults"
 	"eddy/internal/text/suggest"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/stored"
@@ -51,8 +52,10 @@ type nodeStates struct {
 	Note    string        `json:"note,omitempty"`
 	Before  []actor.State `json:"before,omitempty"` // the states before the message, if the query names one
 	Actors  []actor.State `json:"actors"`
+	Faults  faults.List   `json:"faults,omitempty"` // the faults that affect the node at that time
 
 	allFields bool // the text includes the fields of actors that have a view
+	last      bool // no other node follows in the text
 }
 
 // runState implements eddy trace --state.
@@ -66,7 +69,8 @@ func (c *traceCommand) runState(to io.Writer, dir string) error {
 			return fmt.Errorf("--at %s: expected a time, such as 4.2s, or a message ID, such as n4/17", c.at)
 		}
 	}
-	var states nodeStates
+	var all clusterStates
+	nodes := strings.Split(q.node, ",")
 	made, _, err := stored.ReadManifest(dir)
 	if len(made.Again) > 0 {
 		if o, _, _ := cmdline.Parse(c.program.Workloads, made.Again); o.Bin != "" {
@@ -81,18 +85,41 @@ func (c *traceCommand) runState(to io.Writer, dir string) error {
 	case c.growth:
 		return c.runGrowth(to, dir, len(made.Again) > 0)
 	case len(made.Again) > 0:
-		states, err = simulatedStates(c.program, dir, q)
+		all, err = simulatedStates(c.program, dir, q, nodes)
 	default:
-		states, err = replayedStates(dir, c.bin, q)
+		all = make(clusterStates, len(nodes))
+		for i := 0; i < len(nodes) && err == nil; i++ {
+			q.node = nodes[i]
+			all[i], err = replayedStates(dir, c.bin, q)
+		}
 	}
 	if err != nil {
 		return err
 	}
-	if err := states.keep(c.filter.Actor); err != nil {
-		return err
+	// The states do not depend on the history, so they are shown even if it is missing.
+	ops, _ := (&trace.Run{History: filepath.Join(dir, trace.HistoryFile)}).Faults()
+	for i := range all {
+		states := &all[i]
+		if err := states.keep(c.filter.Actor); err != nil {
+			return err
+		}
+		states.allFields, states.last = c.filter.Actor != "", i == len(all)-1
+		states.Faults = ops.Faults().During(states.At, states.At).Where(func(f *faults.Fault) bool { return f.Touches(states.Node) })
 	}
-	states.allFields = c.filter.Actor != ""
-	return c.print(to, &states)
+	if len(all) == 1 {
+		return c.print(to, &all[0])
+	}
+	return c.print(to, all)
+}
+
+// clusterStates holds the states of several nodes at one time.
+type clusterStates []nodeStates
+
+func (all clusterStates) WriteText(to io.Writer) (err error) {
+	for i := 0; i < len(all) && err == nil; i++ {
+		err = all[i].WriteText(to)
+	}
+	return err
 }
 
 // receiverOf looks up a message in the sender's log and returns its destination. If the log does not show that sender
@@ -162,43 +189,47 @@ func replayedStates(dir, bin string, q stateQuestion) (states nodeStates, err er
 	return states, errNotHandled(q)
 }
 
-func simulatedStates(p *program.Program, dir string, q stateQuestion) (states nodeStates, err error) {
+func simulatedStates(p *program.Program, dir string, q stateQuestion, nodes []string) (all clusterStates, err error) {
 	if q.at < 0 {
-		return states, fmt.Errorf("--at %v: a simulated run begins at 0s", q.at)
+		return nil, fmt.Errorf("--at %v: a simulated run begins at 0s", q.at)
 	}
 	s, err := p.StoredSimulation(dir)
 	if err != nil {
-		return states, err
+		return nil, err
 	}
-	index := slices.Index(s.Options.Nodes(), q.node)
-	if index < 0 {
-		return states, fmt.Errorf("%s has no node %q%s", dir, q.node, suggest.Among(q.node, s.Options.Nodes()))
+	for _, node := range nodes {
+		if !slices.Contains(s.Options.Nodes(), node) {
+			return nil, fmt.Errorf("%s has no node %q%s", dir, node, suggest.Among(node, s.Options.Nodes()))
+		}
 	}
-	states = nodeStates{Node: q.node, Message: q.message}
+	states := nodeStates{Node: q.node, Message: q.message}
 	steps := 0
 	if q.message != "" {
 		if steps, err = stepsToMessage(s, &states); err != nil {
-			return states, err
+			return nil, err
 		} else if states.Handler == "" {
-			return states, errNotHandled(q)
+			return nil, errNotHandled(q)
 		}
 	}
 	session, err := sim.Begin(s.Options, s.Config(nil))
 	if err != nil {
-		return states, err
+		return nil, err
 	}
 	defer session.Close()
 	if q.message != "" {
 		for range steps - 1 {
 			session.Step()
 		}
-		states.Before = session.States(index)
+		states.Before = session.States(slices.Index(s.Options.Nodes(), q.node))
 		session.Step()
 		states.At = session.Now()
 	} else if states.At = q.at; !session.To(q.at) {
 		states.At, states.Note = session.Now(), "the run ends here"
 	}
-	states.Actors = session.States(index)
+	for _, node := range nodes {
+		states.Node, states.Actors = node, session.States(slices.Index(s.Options.Nodes(), node))
+		all = append(all, states)
+	}
 	// The states belong to the stored run only if the seed still reproduces that run.
 	for session.Step() {
 	}
@@ -209,7 +240,7 @@ func simulatedStates(p *program.Program, dir string, q stateQuestion) (states no
 	if errors.Is(err, program.ErrOtherRun) {
 		err = fmt.Errorf("%w. %s", err, useItsVersion)
 	}
-	return states, err
+	return all, err
 }
 
 // stepsToMessage returns the number of steps up to and including the one that handles states.Message. It also sets
@@ -267,6 +298,9 @@ func (s *nodeStates) WriteText(to io.Writer) error {
 	default:
 		line("%s at %.3f s", s.Node, s.At.Seconds())
 	}
+	if len(s.Faults) > 0 {
+		line("during %s", s.Faults.Brief())
+	}
 	if len(s.Actors) == 0 {
 		line("It has no actors at that moment.")
 	}
@@ -282,7 +316,7 @@ func (s *nodeStates) WriteText(to io.Writer) error {
 			path = ""
 		}
 	}
-	if len(others) < len(s.Actors) {
+	if len(others) < len(s.Actors) && s.last {
 		line("These are the actors' views. --actor PATTERN adds their fields.")
 	}
 	for _, a := range others {
@@ -301,6 +335,9 @@ func (s *nodeStates) WriteText(to io.Writer) error {
 		if writeRows(line, changes); len(changes) == 0 {
 			line("  no visible field has changed")
 		}
+	}
+	if !s.last {
+		line("")
 	}
 	_, err := io.WriteString(to, text.String())
 	return err

@@ -33,23 +33,24 @@ import (
 )
 
 type traceCommand struct {
-	program  *program.Program
-	filter   trace.Filter
-	between  string
-	follow   string
-	diff     bool
-	json     bool
-	otlp     string
-	html     string
-	store    string
-	list     int
-	slowest  int
-	tail     bool
-	growth   bool
-	perfetto string
-	state    string // the node named by --state
-	at       string
-	bin      string
+	program   *program.Program
+	filter    trace.Filter
+	between   string
+	follow    string
+	diff      bool
+	json      bool
+	otlp      string
+	html      string
+	store     string
+	list      int
+	listGiven bool // whether --list was given; its default does not apply to --follow
+	slowest   int
+	tail      bool
+	growth    bool
+	perfetto  string
+	state     string // the nodes named by --state
+	at        string
+	bin       string
 }
 
 func (c *traceCommand) cobra() *cobra.Command {
@@ -61,6 +62,7 @@ func (c *traceCommand) cobra() *cobra.Command {
 		if cmd.Flags().Changed("follow") && c.follow == "" {
 			return errors.New("--follow \"\": expected a value, such as 412, a message ID, such as n4/17, or a key")
 		}
+		c.listGiven = cmd.Flags().Changed("list")
 		if c.list < 0 {
 			return fmt.Errorf("--list %d: expected 0 or more", c.list)
 		}
@@ -98,6 +100,10 @@ func checkTraceModes(flags *pflag.FlagSet) error {
 	if flags.Changed("growth") && (!flags.Changed("state") || flags.Changed("at")) {
 		return errors.New("--growth needs --state and cannot be used with --at, because it covers the whole run; for example, use --state n1 --growth")
 	}
+	if nodes, at := flags.Lookup("state").Value.String(), flags.Lookup("at").Value.String(); strings.Contains(nodes, ",") &&
+		(flags.Changed("growth") || strings.ContainsAny(at, "/:")) {
+		return fmt.Errorf("--state %s: expected one node with --growth, or with a message ID in --at", nodes)
+	}
 	if flags.Changed("bin") && !flags.Changed("state") {
 		return errors.New("--bin needs --state: only --state runs the nodes' program")
 	}
@@ -114,11 +120,11 @@ func (c *traceCommand) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.filter.Actor, "actor", "", "show only actors whose path matches this pattern, such as gossip/link/*")
 	flags.StringVar(&c.filter.Node, "node", "", "show only these nodes, such as n1,n2")
 	flags.StringVar(&c.filter.Event, "event", "", "show only these events or log messages, such as retry,drop")
-	flags.StringVar(&c.filter.Type, "type", "", "show only these types of message or state change, such as gossip,read or decision")
+	flags.StringVar(&c.filter.Type, "type", "", "show only these types of message or state change, such as gossip,read, decision or fault")
 	flags.StringVar(&c.between, "between", "", "show only this part of the run, such as 3.2s..4s")
 	flags.StringVar(&c.follow, "follow", "", "follow a value, a message ID or a key through the run")
 	flags.IntVar(&c.slowest, "slowest", 0, "break down the latency of the `n` slowest client requests")
-	flags.StringVar(&c.state, "state", "", "print the states of this `node`'s actors, by replaying or simulating the run")
+	flags.StringVar(&c.state, "state", "", "print the states of the actors of these `nodes`, such as n0,n1, by replaying or simulating the run")
 	flags.StringVar(&c.at, "at", "", "with --state: a time, such as 4.2s, or a message ID, to see what that message changed (default: the end of the run)")
 	flags.BoolVar(&c.growth, "growth", false, "with --state: show the size of each actor's state over the run, and the field that grows")
 	flags.StringVar(&c.bin, "bin", "", "with --state: replay with this `program`, or Go package, instead of the recorded one")
@@ -129,7 +135,7 @@ func (c *traceCommand) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.otlp, "otlp", "", "write OpenTelemetry spans to this file, or send them to a collector: http://localhost:4318")
 	flags.StringVar(&c.html, "html", "", "write a space-time diagram to this HTML file; --between limits it to part of the run")
 	flags.StringVar(&c.store, "store", stored.DefaultStore, "directory in which runs are stored")
-	flags.IntVar(&c.list, "list", linesShown, "with a filter: the maximum number of lines to show; 0 means no limit")
+	flags.IntVar(&c.list, "list", linesShown, "with a filter: the maximum number of lines to show; 0 means no limit (with --follow, the default is 24)")
 }
 
 const linesShown = 200
@@ -214,7 +220,7 @@ func (c *traceCommand) print(to io.Writer, result interface{ WriteText(io.Writer
 
 // checkEvents rejects values of --event that are neither a kind of record nor the message of a log line in the run.
 func (c *traceCommand) checkEvents(run *trace.Run) error {
-	known := trace.Kinds()
+	known := append(trace.Kinds(), "fault")
 	unknown := slices.DeleteFunc(strings.Split(c.filter.Event, ","), func(name string) bool { return slices.Contains(known, name) })
 	if c.filter.Event == "" || len(unknown) == 0 {
 		return nil
@@ -313,6 +319,10 @@ func (c *traceCommand) runFollow(to io.Writer, run *trace.Run) error {
 	if err != nil {
 		return err
 	}
+	if !c.listGiven {
+		c.list = -1
+	}
+	story.Select(c.filter, c.list)
 	if err = c.print(to, story); err == nil && story.Empty() {
 		return command.ExitStatus(1)
 	}

@@ -3,7 +3,9 @@ package trace
 import (
 	"bytes"
 	"slices"
+	"time"
 
+	"eddy/internal/faults"
 	"eddy/internal/text/jsontext"
 	"eddy/workload/history"
 )
@@ -43,6 +45,25 @@ func (r *Run) Faults() (history.History, error) {
 	}
 	h, err := history.Read(bytes.NewReader(some), r.History)
 	return slices.DeleteFunc(h, func(op history.Op) bool { return op.Process != history.Nemesis }), err
+}
+
+// faultsNode is the name under which the exports show faults, in the place of a node's name.
+const faultsNode = "faults"
+
+// exportedFaults returns the faults in a filter's interval. One that never ended lasts until the given end. A damaged
+// history has no faults, so that the records can still be exported.
+func (r *Run) exportedFaults(f Filter, end time.Duration) faults.List {
+	ops, _ := r.Faults()
+	all := ops.Faults()
+	if f.Between {
+		all = all.During(f.From, f.To)
+	}
+	for i := range all {
+		if all[i].Until == faults.Forever {
+			all[i].Until = max(all[i].From, end)
+		}
+	}
+	return all
 }
 
 // CountOps counts the operations that clients invoked.

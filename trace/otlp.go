@@ -1,10 +1,12 @@
 package trace
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"hash/fnv"
 	"io"
+	"time"
 
 	"eddy/actor/node/wire"
 	"eddy/internal/text/jsontext"
@@ -12,8 +14,9 @@ import (
 
 // WriteOTLP writes a run as OpenTelemetry spans in OTLP JSON, and returns the number of spans. There is a span for each
 // message that an actor handled and each message between nodes, and a span of zero length for each state record. A
-// client request or a tick forms one trace with everything that it causes, and each node is a service. Lines are kept
-// below 1 MiB, because the file receiver of the OpenTelemetry collector truncates longer ones.
+// client request or a tick forms one trace with everything that it causes, and each node is a service. Each fault is a
+// span of the service "faults". Lines are kept below 1 MiB, because the file receiver of the OpenTelemetry collector
+// truncates longer ones.
 func WriteOTLP(w io.Writer, r *Run, f Filter) (spans int, err error) {
 	return writeOTLP(w, r, f, 0xedd1edd1edd1edd1, 0)
 }
@@ -53,12 +56,20 @@ func writeOTLP(w io.Writer, r *Run, f Filter, run uint64, later int64) (spans in
 	}); err != nil {
 		return 0, err
 	}
+	var end time.Duration
 	err = r.Merged(func(e *Record) error {
-		if f.Lets(e) {
+		if end = max(end, e.At); f.Lets(e) {
 			return o.add(e)
 		}
 		return nil
 	})
+	for i, fault := range r.exportedFaults(f, end) {
+		id, start := hashOf(fmt.Appendf(nil, "fault %d", i)), r.began+later
+		err = cmp.Or(err, o.put(faultsNode, &otlpSpan{
+			Trace: fmt.Sprintf("%016x%016x", run, id), ID: fmt.Sprintf("%016x", id), Name: fault.Text, Kind: otlpInternal,
+			Start: start + int64(fault.From), End: start + int64(fault.Until), Attributes: []otlpAttribute{{"eddy.event", otlpValue{Text: "fault"}}},
+		}))
+	}
 	if err == nil && (o.bytes > 0 || o.all == 0) {
 		err = o.flush()
 	}

@@ -14,7 +14,7 @@ import (
 // WritePerfetto writes a run in the JSON trace event format, which Perfetto and chrome://tracing read, and returns the
 // number of slices. A node is a process and an actor is a thread. Each handled message, and each message that enters or
 // leaves a node, is a slice with a flow arrow from its cause. Other records are instant events, and the depth of each
-// mailbox is a counter.
+// mailbox is a counter. Faults are asynchronous slices of the process "faults", because they may overlap.
 //
 // Perfetto attaches an arrow to the slice that is open at the arrow's timestamp. In virtual time many messages are
 // handled at the same instant, so every slice lasts at least a microsecond and starts after its cause. The argument
@@ -45,6 +45,7 @@ func WritePerfetto(w io.Writer, r *Run, f Filter) (sliceCount int, err error) {
 	}); err != nil {
 		return 0, err
 	}
+	p.writeFaults(r, f)
 	p.out.WriteString("\n]}\n")
 	return p.sliceCount, p.out.Flush()
 }
@@ -185,6 +186,18 @@ func (p *perfetto) write(e *Record, index int) {
 	if e.Handled() && e.Depth > 0 {
 		p.counter(e.Actor, event.track, start, e.Depth)
 		p.counter(e.Actor, event.track, start+event.took-1, e.Depth-1)
+	}
+}
+
+func (p *perfetto) writeFaults(r *Run, f Filter) {
+	end := p.origin
+	for i := range p.events {
+		end = max(end, p.events[i].start+p.events[i].took)
+	}
+	for i, fault := range r.exportedFaults(f, end) {
+		track := p.track(&Record{Node: faultsNode, Actor: "nemesis"})
+		p.end(p.timed(p.begin("b", fault.Text, track), "ts", max(fault.From-p.origin, 0)).Text("cat", "fault").Int("id", int64(i)), "")
+		p.end(p.timed(p.begin("e", fault.Text, track), "ts", max(fault.Until-p.origin, 0)).Text("cat", "fault").Int("id", int64(i)), "")
 	}
 }
 

@@ -139,6 +139,18 @@ func (l List) Lines(limit int) (lines []string) {
 	return append(lines, fmt.Sprintf("and %d more (%s): eddy trace --type fault lists all", len(l)-len(lines), clip(strings.Join(kinds, ", "))))
 }
 
+// Brief describes the faults in a part of one line. It names the first two, and counts the others.
+func (l List) Brief() string {
+	var all []string
+	for i := range l {
+		all = append(all, l[i].String())
+	}
+	if all = slices.Compact(all); len(all) > 2 {
+		all = append(all[:2], fmt.Sprintf("%d more", len(all)-2))
+	}
+	return strings.Join(all, ", and ")
+}
+
 // Event is the beginning or the end of a fault.
 type Event struct {
 	At    time.Duration

@@ -21,6 +21,8 @@ type Results struct {
 
 	// ReadStaleness stores the result of [Results.Staleness]. Maelstrom's results do not have it.
 	ReadStaleness *checker.Quantiles `json:"staleness,omitempty"`
+	// StalestRead describes the read with the largest staleness. It is nil if no read is stale.
+	StalestRead *stalestRead `json:"stalest-read,omitempty"`
 
 	// Error holds the error from Maelstrom's checker, if that checker failed.
 	Error json.RawMessage `json:"error,omitempty"`
@@ -65,7 +67,7 @@ func (c *Results) Off(sum *big.Int) *big.Int {
 
 // check verifies that every final read returned a possible sum, using the same rules as Maelstrom's
 // src/maelstrom/workload/pn_counter.clj. An add that never completed has an unknown outcome.
-func check(h history.History, pairs history.Pairing, _ checker.Options) (checker.WorkloadResults, []checker.Witness, error) {
+func check(h history.History, pairs history.Pairing, o checker.Options) (checker.WorkloadResults, []checker.Witness, error) {
 	fold := counterFold{sum: new(big.Int), byProcess: map[int]*addsOf{}}
 	c := &Results{FinalReads: []json.RawMessage{}}
 	for i, op := range h {
@@ -100,7 +102,9 @@ func check(h history.History, pairs history.Pairing, _ checker.Options) (checker
 			c.Errors = append(c.Errors, op)
 		}
 	}
-	c.ReadStaleness = stalenessOf(h, pairs)
+	if c.ReadStaleness, c.StalestRead = stalenessOf(h, pairs); c.StalestRead != nil {
+		c.StalestRead.addCandidates(h, o.NodeOf)
+	}
 	c.Valid = checker.VerdictOf(len(c.Errors) == 0)
 	if len(c.FinalReads) == 0 {
 		c.Valid = checker.Unknown

@@ -30,8 +30,9 @@ type acknowledgement struct {
 }
 
 // stalenessOf computes [Results.Staleness] in O(n log n) time. Requiring one more add can only narrow the range of
-// possible sums, so a binary search finds the first acknowledgement that contradicts a read.
-func stalenessOf(h history.History, pairs history.Pairing) *checker.Quantiles {
+// possible sums, so a binary search finds the first acknowledgement that contradicts a read. It also returns the
+// stalest read, if any is stale.
+func stalenessOf(h history.History, pairs history.Pairing) (_ *checker.Quantiles, stalest *stalestRead) {
 	var invoked, acknowledged totals
 	var acks []acknowledgement
 	var stalenessMs []int64
@@ -47,7 +48,7 @@ func stalenessOf(h history.History, pairs history.Pairing) *checker.Quantiles {
 		case op.F == "add":
 			delta, err := strconv.ParseInt(string(result.Value), 10, 32) // With 32 bits, the totals cannot overflow.
 			if err != nil {
-				return nil
+				return nil, nil
 			}
 			if op.Type == history.Invoke {
 				invoked.add(delta)
@@ -66,9 +67,12 @@ func stalenessOf(h history.History, pairs history.Pairing) *checker.Quantiles {
 				age = max(0, h[partner].Time-acks[first].at)
 			}
 			stalenessMs = append(stalenessMs, age.Milliseconds())
+			if began := h[partner].Time; age >= time.Millisecond && (stalest == nil || age > stalest.Began-stalest.Since) {
+				stalest = &stalestRead{Process: op.Process, Began: began, Value: value, Since: began - age}
+			}
 		}
 	}
-	return checker.QuantilesOf(stalenessMs)
+	return checker.QuantilesOf(stalenessMs), stalest
 }
 
 // Staleness returns the quantiles of the staleness of the successful reads, except the final ones.

@@ -7,8 +7,12 @@ import (
 	"eddy/workload/report"
 )
 
-// WriteFigures writes the staleness of the reads.
-func (c *Results) WriteFigures(p *report.Page) { p.Quantiles("staleness", c.ReadStaleness) }
+// WriteFigures writes the staleness of the reads, and describes the stalest one.
+func (c *Results) WriteFigures(p *report.Page) {
+	if p.Quantiles("staleness", c.ReadStaleness); c.StalestRead != nil {
+		c.StalestRead.write(p)
+	}
+}
 
 // Summary reports the number of final reads and the expected sums.
 func (c *Results) Summary() string {

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/faults"
 	"eddy/internal/headofline"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/overload"
@@ -57,6 +58,7 @@ type Request struct {
 	Parts    map[Part]time.Duration `json:"parts_ns"`
 	Path     []Segment              `json:"path"`               // in the order of time
 	Rejected bool                   `json:"rejected,omitempty"` // the node was overloaded, and replied with error 11
+	Faults   faults.List            `json:"faults,omitempty"`   // the faults that affected the node while the request was open
 
 	reply     string // the reply's name in the network's journal
 	wait      headofline.Wait
@@ -94,9 +96,12 @@ func Find(r *trace.Run, n int, f trace.Filter) (*Report, error) {
 		return nil, err
 	}
 	report.Traced = len(events.byID) > 0
+	ops, _ := r.Faults() // A damaged history must not hide the requests.
+	injected := ops.Faults()
 	for _, request := range report.Requests {
 		events.explain(request)
 		request.includeClient()
+		request.Faults = injected.During(request.At, request.At+request.Latency).Where(func(f *faults.Fault) bool { return f.Touches(request.Node) })
 	}
 	return report, nil
 }

@@ -36,6 +36,9 @@ func (r *Report) WriteText(w io.Writer) error {
 			}
 			p.Line("  %s: the largest part is %s, %s: %s", request.ID, s.Part, total, where)
 		}
+		if len(request.Faults) > 0 {
+			p.Line("  %s: during %s", request.ID, request.Faults.Brief())
+		}
 	}
 	if r.Unanswered > 0 {
 		p.Line("%s had no reply.", report.Plural(r.Unanswered, "request", "requests"))

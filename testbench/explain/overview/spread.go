@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/testbench/explain/internal/spread"
 	"eddy/trace"
 )
 
@@ -111,34 +112,40 @@ func (s *spreads) conclude(to *Summary, rejected map[string]bool) {
 	slices.SortStableFunc(missing, func(a, b span) int { return cmp.Compare(a.first, b.first) })
 	to.Missed = len(missing)
 	for _, m := range missing[:min(len(missing), standOut)] {
-		to.Missing = append(to.Missing, s.spread(m.value, to.Nodes))
+		to.Missing = append(to.Missing, s.spread(m.value, to))
 	}
 	slices.SortStableFunc(spans, func(a, b span) int { return cmp.Compare(b.took, a.took) })
 	for _, slow := range spans[:min(len(spans), standOut)] {
-		to.Slowest = append(to.Slowest, s.spread(slow.value, to.Nodes))
+		to.Slowest = append(to.Slowest, s.spread(slow.value, to))
 	}
 }
 
 // spread describes how one value reached the nodes, including its path to the
 // last of them.
-func (s *spreads) spread(value int, nodes []NodeSummary) Spread {
-	all := slices.Clone(s.arrivals[value])
-	slices.SortStableFunc(all, func(a, b spreadArrival) int { return cmp.Compare(a.at, b.at) })
-	first := make(map[int32]spreadArrival) // each node's first arrival; a restarted node learns a value again
-	for _, a := range all {
-		if _, known := first[a.node]; !known {
-			first[a.node] = a
+func (s *spreads) spread(value int, of *Summary) Spread {
+	var all []spread.Arrival
+	first := make(map[string]time.Duration) // each node's first arrival; a restarted node learns a value again
+	for _, a := range slices.SortedStableFunc(slices.Values(s.arrivals[value]), func(a, b spreadArrival) int { return cmp.Compare(a.at, b.at) }) {
+		arrival := spread.Arrival{Node: s.nodes[a.node], At: a.at}
+		if a.from >= 0 {
+			arrival.From = s.nodes[a.from]
 		}
+		if _, known := first[arrival.Node]; !known {
+			first[arrival.Node] = a.at
+		}
+		all = append(all, arrival)
 	}
-	last := all[len(all)-1]
-	out := Spread{Value: s.values[value], Nodes: len(first), Took: last.at - all[0].at}
-	for a, known := first[last.node], true; known && len(out.Path) <= len(first); a, known = first[a.from] {
-		out.Path = append(out.Path, Hop{s.nodes[a.node], a.at})
+	out := Spread{Value: s.values[value], Nodes: len(first), Took: all[len(all)-1].At - all[0].At}
+	for i, index := range spread.Path(all) {
+		a := all[index]
+		hop := Hop{Node: a.Node, At: a.At, Again: a.At > first[a.Node]}
+		if i > 0 {
+			hop.Faults = spread.Faults(of.Faults, out.Path[i-1].Node, a.Node, out.Path[i-1].At, a.At, out.Took)
+		}
+		out.Path = append(out.Path, hop)
 	}
-	slices.Reverse(out.Path)
-	for _, n := range nodes {
-		i, known := s.node[n.Node]
-		if _, has := first[i]; !known || !has {
+	for _, n := range of.Nodes {
+		if _, has := first[n.Node]; !has {
 			out.Without = append(out.Without, n.Node)
 		}
 	}

@@ -12,8 +12,10 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/actorpath"
 	"eddy/internal/actorkit/histogram"
+	"eddy/internal/faults"
 	"eddy/internal/text/overload"
 	"eddy/testbench/cluster/sockets"
+	"eddy/testbench/explain/internal/effects"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 )
@@ -59,6 +61,10 @@ type Summary struct {
 	Handlers    []HandlerSummary `json:"handlers,omitempty"`
 	BusiestType *HandlerSummary  `json:"busiest_type,omitempty"`
 
+	// Faults lists the faults that were injected into the run.
+	Faults faults.List `json:"faults,omitempty"`
+
+	effects       *effects.Counter
 	overloadCause overload.Cause // the most frequent reason for rejecting a request
 }
 
@@ -130,6 +136,9 @@ type Spread struct {
 type Hop struct {
 	Node string        `json:"node"`
 	At   time.Duration `json:"at_ns"`
+	// Again is set if the node had learned the value before, and has lost it in a restart.
+	Again  bool        `json:"again,omitempty"`
+	Faults faults.List `json:"faults,omitempty"` // the faults that may have delayed this hop
 }
 
 // standOut is the number of entries in each list of notable items.
@@ -162,6 +171,7 @@ type counting struct {
 	values     *spreads
 	outgoing   *requestCounter
 	rejections rejections
+	effects    *effects.Counter
 }
 
 // Summarise reads a run's logs, its network's journal and its history.
@@ -169,11 +179,12 @@ func Summarise(r *trace.Run) (*Summary, error) {
 	c := &counting{
 		nodes: make(map[string]*NodeSummary), actors: make(map[actorKey]*actorCount),
 		types: make(map[string]int64), links: make(map[linkKey]*Traffic), values: newSpreads(),
-		outgoing: newRequestCounter(),
+		outgoing: newRequestCounter(), effects: effects.New(r),
 	}
 	c.from = 1<<63 - 1
 	tally, err := r.Records(func(e *trace.Record) error {
 		c.add(e)
+		c.effects.AddRecord(e)
 		if r.Messages == "" {
 			c.outgoing.addRecord(e)
 		}
@@ -183,6 +194,7 @@ func Summarise(r *trace.Run) (*Summary, error) {
 		return nil, err
 	}
 	s := &Summary{Tally: tally, Untraced: r.Untraced(), From: min(c.from, c.to), To: c.to, Ops: c.clientOps, Lost: make(map[string]int64)}
+	s.Faults, s.effects = c.effects.Faults, c.effects
 	if err := c.readJournal(r, s); err != nil {
 		return nil, err
 	}
@@ -367,6 +379,7 @@ func (c *counting) readJournal(r *trace.Run, s *Summary) error {
 			c.addReply(m.Src, m.Dest, m.Body)
 		}
 		if m.Kind == trace.MessageLost {
+			c.effects.AddMessage(m)
 			s.Lost[m.Why]++
 			if !wire.IsClient(m.Src) && !wire.IsClient(m.Dest) {
 				c.link(m.Src, m.Dest).Lost++

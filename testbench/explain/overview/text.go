@@ -8,7 +8,9 @@ import (
 	"strings"
 
 	"eddy/internal/actorkit/actorpath"
+	"eddy/internal/faults"
 	"eddy/internal/text/elide"
+	"eddy/testbench/explain/internal/spread"
 	"eddy/testbench/explain/timeline"
 	"eddy/workload/report"
 )
@@ -34,6 +36,7 @@ func (s *Summary) WriteText(w io.Writer) error {
 		p.Line("The nodes recorded nothing, so this summary is based on the network's messages.")
 	}
 	s.overloadLine(p)
+	s.faultLines(p)
 	s.actorTable(p)
 	// A program that does not run as a node has no network traffic.
 	if slices.ContainsFunc(s.Nodes, func(n NodeSummary) bool { return n.In+n.Out > 0 }) {
@@ -63,6 +66,23 @@ func (s *Summary) notes() string {
 		return ""
 	}
 	return "; " + strings.Join(parts, "; ")
+}
+
+// faultLines writes the first faults, each with its effects.
+func (s *Summary) faultLines(p *timeline.Printer) {
+	if len(s.Faults) > 0 {
+		p.Line("")
+		p.Line("Faults")
+	}
+	lines := s.Faults.Lines(faults.LinesInReport)
+	for i, line := range lines {
+		if p.Line("  %s", line); s.effects == nil || i == len(lines)-1 && len(lines) < len(s.Faults) {
+			continue
+		}
+		for _, effect := range s.effects.Lines(&s.Faults[i]) {
+			p.Line("      %s", effect)
+		}
+	}
 }
 
 func (s *Summary) actorTable(p *timeline.Printer) {
@@ -161,9 +181,15 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 		p.Line("  %s more values did not reach every node", report.Grouped(s.Missed-len(s.Missing)))
 	}
 	for _, j := range s.Slowest {
-		if j.Took > 0 {
-			p.Line("  value %s took %s: %s", report.Clip(j.Value), timeline.Short(j.Took), pathWords(j.Path))
+		if j.Took <= 0 {
+			continue
 		}
+		var during faults.List
+		for _, h := range j.Path {
+			during = append(during, h.Faults...)
+		}
+		text := fmt.Sprintf("  value %s took %s: %s", report.Clip(j.Value), timeline.Short(spread.Part(0, j.Took, 0, j.Took)), pathWords(j.Path))
+		p.Line("%s", strings.TrimSuffix(text+", during "+during.Brief(), ", during "))
 	}
 	for _, l := range s.Retriers {
 		p.Line("  link %s -> %s retransmitted %s", l.Src, elide.Name(l.Dest), times(l.Retries))
@@ -195,7 +221,10 @@ func pathWords(path []Hop) string {
 	for i, h := range path {
 		at := report.Seconds(h.At)
 		if i > 0 {
-			at = "+" + timeline.Short(h.At-path[i-1].At)
+			at = "+" + timeline.Short(spread.Part(path[i-1].At, h.At, path[0].At, path[len(path)-1].At-path[0].At))
+		}
+		if h.Again {
+			at += " (again, after a restart)"
 		}
 		words = append(words, h.Node+" "+at)
 	}

@@ -34,6 +34,8 @@ type entry struct {
 	value   string        // its value
 	repeats int           // number of further records that the text does not show
 	until   time.Duration // the time of the last one
+	others  []string      // in the excerpt of a timeline, the nodes that recorded this fact one after another
+	omitted int           // in such an excerpt, the number of lines that this one replaces
 }
 
 const (
@@ -53,6 +55,8 @@ type folder struct {
 	lastClock uint64
 
 	maxClock uint64 // the highest clock of all records so far
+
+	decided map[[3]string]time.Duration // the time of the last decision, by node, topic and peer
 }
 
 func (f *folder) add(e *trace.Record) {
@@ -65,6 +69,12 @@ func (f *folder) add(e *trace.Record) {
 		}
 		if e.Kind == trace.State && e.Type != describe.DecisionType && e.Peer == "" && e.Last == 0 && len(e.Value) > 0 {
 			next.about, next.value = e.About, jsontext.Unescape(e.Value)
+		}
+		if topic := [3]string{e.Node, e.About, e.Peer}; e.Type == describe.DecisionType {
+			if since, known := f.decided[topic]; known && e.At > since {
+				next.Text += " (after " + Short(e.At-since) + ")"
+			}
+			f.decided[topic] = e.At
 		}
 	case next.Cause != "" && next.Cause == string(f.lastID):
 		next.Clock = f.lastClock

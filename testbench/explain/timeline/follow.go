@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/text/jsontext"
+	"eddy/internal/faults"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/internal/payload"
 	"eddy/testbench/explain/stores"
@@ -38,16 +38,19 @@ type Step struct {
 	Fate   string        `json:"fate,omitempty"`      // why the message did not arrive, if it did not
 	Clock  uint64        `json:"clock"`
 	Text   string        `json:"text,omitempty"`
-	Body   string        `json:"body,omitempty"` // fields of the message, as JSON
+	Body   string        `json:"body,omitempty"`  // fields of the message, as JSON
+	Reply  string        `json:"reply,omitempty"` // fields of the reply, if the step stands for a request and its reply
+
+	fact string // the kind of state change
 }
 
 func stepOf(e *trace.Record) Step {
 	s := Step{
 		At: e.At, Node: e.Node, Actor: e.Actor, Event: e.Kind, Type: e.Type, ID: string(e.ID), Cause: string(e.Cause), From: e.From,
-		Depth: e.Depth, Waited: e.Waited, Took: e.Took, Clock: e.Clock, Text: e.Words(), Peer: e.Src,
+		Depth: e.Depth, Waited: e.Waited, Took: e.Took, Clock: e.Clock, Text: e.Words(), Peer: e.Src, fact: e.About,
 	}
-	if !e.Crossing() && isInternal(e) {
-		s.Body = string(e.BodyText())
+	if e.Crossing() || isInternal(e) {
+		s.Body = bodyOf(e)
 	}
 	if e.Actor == trace.Stdout {
 		s.Peer = e.Dest
@@ -56,6 +59,15 @@ func stepOf(e *trace.Record) Step {
 		s.Text = stores.Words(e.BodyText())
 	}
 	return s
+}
+
+// bodyOf returns the body of a record as it is listed.
+func bodyOf(e *trace.Record) string {
+	body := string(trace.WithoutMark(e.BodyText()))
+	if e.Raw == nil { // The record comes from the network's journal, which has untruncated bodies.
+		return report.ClipRunes(body, loggedBytesMax)
+	}
+	return body
 }
 
 // isInternal reports whether a record's message was created inside its node.
@@ -74,6 +86,17 @@ type Timeline struct {
 	Missing  []Cause `json:"missing,omitempty"` // why the other nodes do not have it
 	Held     []Hold  `json:"held,omitempty"`    // the nodes that held it longest before forwarding it
 
+	// Conclusion states what became of the subject, one line each. Faults lists the faults during the steps.
+	Conclusion []string    `json:"conclusion,omitempty"`
+	Faults     faults.List `json:"faults,omitempty"`
+
+	onPath    map[string]bool            // the nodes through which a value reached the last one; nil if there is no such path
+	pathLinks map[linkEnds]time.Duration // the links between them, with the time of the value's arrival
+	ofKey     bool                       // the steps are the requests for a key
+	filter    trace.Filter
+	lines     int  // the number of lines for the steps; 0 for the default
+	unlimited bool // all steps are written in full
+
 	inferred bool // the nodes did not trace their output, so its causes come from the times of messages
 	unlinked bool // some steps are included only because they happened while the request was open
 }
@@ -81,19 +104,38 @@ type Timeline struct {
 // stepsMax is the maximum number of steps in a timeline.
 const stepsMax = 2000
 
-// Follow returns the timeline of a value, a message ID or a key.
+// Follow returns the timeline of a message ID, a key that clients have used, a value, or else any word. The prefix
+// "value=" skips the first two.
 func Follow(r *trace.Run, of string) (*Timeline, error) {
-	s, err := follow(r, of)
-	if s != nil {
-		s.inferred = r.Inferred()
+	ops, _ := r.Faults() // A damaged history must not hide the messages.
+	injected := ops.Faults()
+	s, err := follow(r, of, injected)
+	if s == nil {
+		return nil, err
+	}
+	if s.inferred, s.Faults = r.Inferred(), nil; len(s.Steps) > 0 {
+		s.Faults = injected.During(s.Steps[0].At, s.Steps[len(s.Steps)-1].At)
 	}
 	return s, err
 }
 
-func follow(r *trace.Run, of string) (*Timeline, error) {
-	if isMessageID(of) {
+// valuePrefix makes [Follow] look for a value that equals a key.
+const valuePrefix = "value="
+
+func (s *Timeline) conclude(format string, args ...any) {
+	s.Conclusion = append(s.Conclusion, fmt.Sprintf(format, args...))
+}
+
+func follow(r *trace.Run, of string, injected faults.List) (*Timeline, error) {
+	of, isValue := strings.CutPrefix(of, valuePrefix)
+	if !isValue && isMessageID(of) {
 		// A key such as kafka/0/9 has the form of an ID.
-		if s, err := followMessage(r, of); err != nil || !s.Empty() {
+		if s, err := followMessage(r, of, injected); err != nil || !s.Empty() {
+			return s, err
+		}
+	}
+	if !isValue && len(r.Values) == 0 {
+		if s, err := followKey(r, keyName([]byte(of))); err != nil || !s.Empty() {
 			return s, err
 		}
 	}
@@ -195,7 +237,7 @@ func (d *ValueTrace) timeline(r *trace.Run) (*Timeline, error) {
 		s.Missing = append(s.Missing, c)
 	}
 	s.Held, err = d.holds(recording)
-	return s, err
+	return s, errors.Join(err, s.addDelay(d, recording))
 }
 
 // addUnrecorded adds the messages with the value that are in the network's journal, but not in the nodes' records.
@@ -299,24 +341,29 @@ func (s *Timeline) order() {
 // followWord collects the records that mention a word, such as a key.
 func followWord(r *trace.Run, of string) (*Timeline, error) {
 	s := &Timeline{Of: of}
+	var last time.Duration
 	err := r.Merged(func(e *trace.Record) error {
 		if (e.Crossing() || isInternal(e)) && mentions(e.Body, of) || mentions([]byte(e.Words()), of) {
+			last = e.At
 			s.add(stepOf(e))
 		}
 		return nil
 	})
-	s.order()
+	if s.order(); len(s.Steps) > 0 {
+		s.conclude("%s appears in %s, from %s to %s", report.Clip(of), report.Plural(len(s.Steps)+s.More, "record", "records"),
+			report.Seconds(s.Steps[0].At), report.Seconds(last))
+	}
 	return s, err
 }
 
 // followMessage collects the causes and effects of a message. It stops at
 // ticks, because each tick causes all later ones.
-func followMessage(r *trace.Run, id string) (*Timeline, error) {
+func followMessage(r *trace.Run, id string, injected faults.List) (*Timeline, error) {
 	family, err := familyOf(r, id)
 	if err != nil {
 		return nil, err
 	}
-	s := &Timeline{Of: id}
+	s := &Timeline{Of: id, Faults: injected}
 	sent := make(map[string]time.Duration)
 	err = r.Merged(func(e *trace.Record) error {
 		if !family.includes(e) {
@@ -337,12 +384,12 @@ func followMessage(r *trace.Run, id string) (*Timeline, error) {
 	}
 	err = errors.Join(s.addOpen(r, family), s.addLogged(r, func(cause string) bool { return family.has([]byte(cause)) }))
 	s.order()
-	return s, errors.Join(err, s.addLosses(r), s.addStale(r))
+	return s, errors.Join(err, s.addLosses(r), s.addStale(r), s.concludeMessage(r))
 }
 
-// addOpen completes the timeline of a client's request to a node that did not trace its output. It adds the bodies of
-// the request and its reply, and the node's other messages to and from services in between, because any delay in the
-// node breaks the chain of inferred causes.
+// addOpen completes the timeline of a client's request to a node that did not trace its output. It adds the node's
+// other messages to and from services until the reply, because any delay in the node breaks the chain of inferred
+// causes.
 func (s *Timeline) addOpen(r *trace.Run, family *family) error {
 	last := slices.IndexFunc(s.Steps, func(step Step) bool { return step.Cause == s.Of && wire.IsClient(step.Peer) })
 	if !r.Inferred() || last < 0 || s.Steps[0].ID != s.Of {
@@ -352,10 +399,6 @@ func (s *Timeline) addOpen(r *trace.Run, family *family) error {
 	return r.Merged(func(e *trace.Record) error {
 		switch {
 		case e.Node != request.Node || !e.Crossing() || e.Clock < request.Clock || e.Clock > reply.Clock:
-		case string(e.ID) == request.ID:
-			s.Steps[0].Body = jsontext.Abbreviate(e.BodyText(), loggedBytesMax)
-		case string(e.ID) == reply.ID:
-			s.Steps[last].Body = jsontext.Abbreviate(e.BodyText(), loggedBytesMax)
 		case !family.includes(e) && (wire.IsService(e.Src) || wire.IsService(e.Dest)):
 			s.add(stepOf(e))
 			s.unlinked = true

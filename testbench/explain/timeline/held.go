@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/faults"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -30,7 +31,9 @@ type Hold struct {
 	CutFrom    time.Duration `json:"cut_from_ns,omitempty"`
 	CutUntil   time.Duration `json:"cut_until_ns,omitempty"`
 
-	cause string // the message that the actor was handling when it sent the value
+	cause  string        // the message that the actor was handling when it sent the value
+	shown  time.Duration // the duration, rounded as a part of a longer delay; 0 if it is not such a part
+	faults faults.List   // the faults that may have prolonged the hold
 }
 
 // Only the holdsShown longest holds are reported. Holds shorter than holdMin
@@ -42,7 +45,6 @@ const (
 
 // holds returns the longest holds of the value, in chronological order.
 func (v *ValueTrace) holds(recording *claim.Recording) ([]Hold, error) {
-	r := recording.Run
 	var all []Hold
 	for _, node := range v.Nodes {
 		first := v.firstDelivery(node)
@@ -51,34 +53,41 @@ func (v *ValueTrace) holds(recording *claim.Recording) ([]Hold, error) {
 		}
 		has, known := v.LearnedBy(first.Src)
 		sent := v.firstOnLink(first, has.At)
-		if arrived, learned := v.LearnedBy(node); known && learned && arrived.At >= first.Received && sent.Sent-has.At >= holdMin {
+		if arrived, learned := v.LearnedBy(node); known && learned && arrived.At >= first.Received {
 			all = append(all, Hold{Node: first.Src, Actor: sent.actor, To: node, From: has.At, Until: sent.Sent, cause: sent.cause})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Hold) int { return cmp.Compare(b.Until-b.From, a.Until-a.From) })
-	all = all[:min(len(all), holdsShown)]
-	slices.SortStableFunc(all, func(a, b Hold) int { return cmp.Compare(a.From, b.From) })
+	all = longest(all)
+	return all, describeHolds(recording, all)
+}
+
+// describeHolds adds to each hold the partitions that cut its link, and the messages that were lost on it.
+func describeHolds(recording *claim.Recording, all []Hold) error {
 	if len(all) == 0 {
-		return nil, nil
+		return nil
 	}
-	if err := nameCallers(r, all); err != nil {
-		return nil, err
+	injected := recording.History.Faults()
+	for i := range all {
+		h := &all[i]
+		for _, f := range injected.During(h.From+1, h.Until-1).Where(func(f *faults.Fault) bool { return f.Cuts(h.Node, h.To) }) {
+			if h.Partitions++; h.Partitions == 1 {
+				h.CutFrom = f.From
+			}
+			h.CutUntil = min(f.Until, recording.History[len(recording.History)-1].Time)
+		}
 	}
-	partitions := partitionsOf(recording.History)
-	err := r.EachMessage(func(m *trace.Message) error {
+	if err := nameCallers(recording.Run, all); err != nil {
+		return err
+	}
+	return recording.Run.EachMessage(func(m *trace.Message) error {
 		for i := range all {
 			if h := &all[i]; m.Kind == trace.MessageLost && m.Src == h.Node && m.Dest == h.To && m.At >= h.From && m.At <= h.Until {
 				h.Lost++
 				h.Why = cmp.Or(h.Why, m.Why)
-				partitions.addLoss(m)
 			}
 		}
 		return nil
 	})
-	for i := range all {
-		partitions.addTo(&all[i])
-	}
-	return all, err
 }
 
 // rpcActor is the actor that sends requests on behalf of a node's other actors.
@@ -104,13 +113,14 @@ func nameCallers(r *trace.Run, all []Hold) error {
 // String describes the hold in one line.
 func (h *Hold) String() string {
 	text := fmt.Sprintf("%s held it for %s before sending it to %s at %s",
-		strings.TrimSpace(h.Node+" "+h.Actor), Short(h.Until-h.From), h.To, report.Seconds(h.Until))
+		strings.TrimSpace(h.Node+" "+h.Actor), Short(cmp.Or(h.shown, h.Until-h.From)), h.To, report.Seconds(h.Until))
 	switch from, until := report.Seconds(h.CutFrom), report.Seconds(h.CutUntil); {
 	case h.Partitions == 1:
 		text += fmt.Sprintf(": the partition from %s to %s cut that link", from, until)
 	case h.Partitions > 1:
 		text += fmt.Sprintf(": %d partitions between %s and %s cut that link", h.Partitions, from, until)
 	}
+	text += meanwhile(h.faults.Where(func(f *faults.Fault) bool { return !f.Cuts(h.Node, h.To) }))
 	if h.Lost > 0 {
 		text += fmt.Sprintf("; meanwhile, %s %s", report.Plural(h.Lost, "message was", "messages were"),
 			trace.LossWords(h.Why))

@@ -38,7 +38,7 @@ func TestFilterAndRawRecordsOfAnUntracedRun(t *testing.T) {
 		t.Fatal(err)
 	}
 	lines := strings.Split(strings.TrimSpace(text.String()), "\n")
-	if len(lines) != 3 || lines[1] != `{"time":31000000,"event":"receive","node":"n2","actor":"stdin","type":"sync","id":"n1:6","src":"n1","clock":5,"body":{"type":"sync","state":{"77":{"at":3}}}}` {
+	if len(lines) != 3 || lines[1] != `{"time":31000000,"event":"receive","node":"n2","actor":"stdin","type":"sync","id":"n1:6","src":"n1","clock":5,"body":{"type":"sync","state":{"77":{"at":3}}},"at_s":0.031}` {
 		t.Errorf("%d lines: %q", len(lines), lines)
 	}
 }

@@ -1,22 +1,32 @@
 package timeline
 
 import (
+	"bytes"
+	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
+	"eddy/internal/actorkit/describe"
+	"eddy/internal/faults"
 	"eddy/internal/text/elide"
+	"eddy/testbench/cluster/nemesis"
+	"eddy/testbench/explain/internal/effects"
 	"eddy/trace"
 	"eddy/workload/report"
 )
 
-// List writes the records and log lines that match a filter, ordered by time. It
-// writes at most limit lines, or all of them if limit is 0. If raw is true, it
-// writes the records as they appear in the logs. Otherwise it puts a message
-// before its effects, folds a run of similar records into one line, and marks
-// lost messages.
+// List writes the records and log lines that match a filter, ordered by time. It writes at most limit lines, or all of
+// them if limit is 0.
+//
+// If raw is true, it writes the records as they appear in the logs, with their seconds since the start, and the faults
+// that match the filter. Otherwise it puts a message before its effects, folds a run of similar records into one line,
+// marks lost messages, and shows the faults between the records whatever their type.
 func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error {
 	p := NewPrinter(w)
 	shown, more := 0, 0
@@ -26,8 +36,34 @@ func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error 
 		}
 		return more == 0
 	}
+	counter := effects.New(r)
+	selects := func(e faults.Event) bool { return selectsFault(f, e.Fault.Kind) }
+	between := faultLines{pending: eventsFor(counter.Faults, f), effects: counter}
+	asked := f.Type+f.Event+f.Actor != "" && slices.ContainsFunc(between.pending, selects)
+	// An interval that contains a fault is not empty, even if it has no records.
+	found := asked || f.Between && slices.ContainsFunc(between.pending, func(e faults.Event) bool { return selects(e) && e.At >= f.From })
+	if between.folds = !raw && !asked; !between.folds {
+		between.pending = slices.DeleteFunc(between.pending, func(e faults.Event) bool { return !selects(e) })
+	}
+	var failed error
+	between.write = func(e faults.Event) {
+		switch {
+		case between.folds && more > 0, !between.folds && !fits():
+		case raw:
+			failed = cmp.Or(failed, writeFaultJSON(w, e, r.Start()))
+		default:
+			between.print(p, e)
+		}
+	}
+	if asked && !raw { // The other effects need two more passes over the run.
+		_, err := r.Records(func(e *trace.Record) error { counter.AddRecord(e); return nil })
+		failed = errors.Join(err, r.EachMessage(func(m *trace.Message) error { counter.AddMessage(m); return nil }))
+	}
 	var lost losses
-	lines := folder{emit: func(line *entry) {
+	lines := folder{decided: make(map[[3]string]time.Duration), emit: func(line *entry) {
+		if more == 0 || !between.folds {
+			between.upTo(p, line.At)
+		}
 		if !fits() {
 			return
 		}
@@ -42,42 +78,82 @@ func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error 
 		case !f.Lets(e):
 		case !raw:
 			lines.add(e)
-		case fits():
-			_, err := fmt.Fprintf(w, "%s\n", e.Line())
-			return err
+		default:
+			if between.upTo(p, e.At); fits() {
+				_, err := fmt.Fprintln(w, withSeconds(e.Line(), e.At))
+				return err
+			}
 		}
 		return p.Err()
 	})
 	lines.flush(len(lines.pending))
-	if err == nil && !raw {
-		switch {
-		case shown == 0:
-			why := unknown(f, r)
-			if why == "" && r.Untraced() && f.Actor+f.Event != "" {
-				why = " The nodes recorded nothing, so there are only messages at stdin and stdout: run with --trace full."
-			}
-			p.Line("No record matches.%s", why)
-		case more > 0:
-			p.Line("and %s more: --list %d shows all, and --json prints the records", report.Grouped(more), shown)
-		}
+	if err == nil && !raw && shown == 0 && !found {
+		p.Line("%s", noMatch(f, r, counter.Faults))
 	}
-	if err == nil {
-		err = p.Err()
+	if err == nil && (more == 0 || !between.folds) {
+		between.upTo(p, faults.Forever)
 	}
-	return err
+	if err == nil && !raw && more > 0 {
+		p.Line("and %s more: --list %d shows all, and --json prints the records", report.Grouped(more), shown)
+	}
+	return cmp.Or(err, failed, p.Err())
+}
+
+// withSeconds adds the key at_s to a line of JSON. It holds the seconds since the start of the run, because jq rounds a
+// time in nanoseconds since 1970.
+func withSeconds(line []byte, at time.Duration) string {
+	object, isObject := bytes.CutSuffix(bytes.TrimSpace(line), []byte("}"))
+	if !isObject {
+		return string(line)
+	}
+	return string(object) + `,"at_s":` + strconv.FormatFloat(float64(at)/1e9, 'f', -1, 64) + "}"
 }
 
 // listed returns the step for a record with its body, or for an ordinary log entry.
 func listed(e *trace.Record) Step {
 	step := stepOf(e)
-	step.Body = string(trace.WithoutMark(e.BodyText()))
-	if e.Level != "" {
+	if step.Body = bodyOf(e); e.Level != "" {
 		step = Step{At: e.At, Node: e.Node, Actor: e.Actor, Event: Logged, Cause: step.Cause, Text: e.LogText()}
 	}
-	if e.Raw == nil { // The record comes from the network's journal, which has untruncated bodies.
-		step.Body = report.ClipRunes(step.Body, loggedBytesMax)
-	}
 	return step
+}
+
+// These are the names that --type knows even if a run has no record of them: the topics of decisions, and the kinds of
+// fault.
+var (
+	decisionTypes = []string{describe.DecisionType, "hub", "route", "leader", "term", "vote", "voters", "suspected", "back", "owner", "catch-up"}
+	faultTypes    = slices.Concat(nemesis.Known(), nemesis.Maintenance(), []string{faultEvent, faultEvent + "s", "nemesis"})
+)
+
+// noMatch explains why a listing is empty.
+func noMatch(f trace.Filter, r *trace.Run, injected faults.List) string {
+	allIn := func(list string, known []string) bool {
+		return !slices.ContainsFunc(strings.Split(list, ","), func(name string) bool { return !slices.Contains(known, name) })
+	}
+	scope, others := "in this run", trace.Filter{Node: f.Node, Actor: f.Actor}
+	if f.Node != "" || f.Between || f.Actor != "" || f.Type != "" && f.Event != "" {
+		scope = "that matches the filter"
+	}
+	switch {
+	case allIn(f.Type, decisionTypes):
+		about := strings.TrimSuffix(" about "+strings.ReplaceAll(f.Type, ",", " or "), " about "+describe.DecisionType)
+		if r.Untraced() {
+			scope += ". The nodes recorded nothing: Eddy's nodes log decisions with --trace full, or with -- --log-level info"
+		}
+		return "No actor logged a decision" + about + " " + scope + "." + unknown(others, r)
+	case !allIn(f.Type, faultTypes) && f.Event != faultEvent:
+	case r.History == "":
+		return "Faults are read from " + trace.HistoryFile + ", which is missing: specify the directory of a run."
+	case len(injected) == 0:
+		return "The run has no faults."
+	default:
+		return "No fault matches: --type fault lists all." + unknown(others, r)
+	}
+	why := unknown(f, r)
+	if why == "" && r.Untraced() && f.Actor+f.Event != "" {
+		why = " The nodes recorded nothing, so there are only messages at stdin and stdout: run with --trace full."
+	}
+	return "No record matches." + why
 }
 
 // unknown reports the nodes, message types and actors that the filter names but
@@ -95,7 +171,10 @@ func unknown(f trace.Filter, r *trace.Run) string {
 		return ""
 	}
 	delete(types, "")
-	text := missing("node", f.Node, nodes) + missing("message type", f.Type, types)
+	named := slices.DeleteFunc(strings.Split(f.Type, ","), func(name string) bool {
+		return slices.Contains(decisionTypes, name) || slices.Contains(faultTypes, name)
+	})
+	text := missing("node", f.Node, nodes) + missing("message type", strings.Join(named, ","), types)
 	if !r.Untraced() && !f.LetsAny(actors) {
 		patterns := make(map[string]bool) // with node names replaced by *, so that links share one entry
 		for path := range actors {

@@ -39,7 +39,7 @@ func Tail(ctx context.Context, w io.Writer, logs *trace.Watcher, f trace.Filter,
 		if !f.Lets(e) || backlog && len(batch) >= tailBacklog && e.At < batch[0].step.At {
 			return
 		}
-		step, text := listed(e), string(e.Raw)
+		step, text := listed(e), withSeconds(e.Raw, e.At)
 		if !raw {
 			text = step.String()
 		}

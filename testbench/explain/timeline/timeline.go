@@ -15,35 +15,16 @@ import (
 
 // Empty reports whether the run has no records of the value, message or key
 // that was followed.
-func (s *Timeline) Empty() bool { return len(s.Steps) == 0 && len(s.Missing) == 0 }
+func (s *Timeline) Empty() bool { return len(s.Steps)+len(s.Missing)+len(s.Conclusion)+s.Has == 0 }
 
-// WriteText writes the timeline in human-readable form.
+// WriteText writes the conclusion, and then as many steps as fit on a screen; see [Timeline.Select].
 func (s *Timeline) WriteText(w io.Writer) error {
 	p := NewPrinter(w)
 	if s.Empty() {
 		p.Line("There are no records of %s: expected a value, a message's id such as n1/17, or a key in some record.", s.Of)
 		return p.Err()
 	}
-	for i := range s.Steps {
-		p.Line("%s", s.Steps[i].String())
-	}
-	if s.More > 0 {
-		p.Line("and %s more", report.Grouped(s.More))
-	}
-	if s.inferred && slices.ContainsFunc(s.Steps, func(step Step) bool { return step.Actor == trace.Stdout && step.Cause != "" }) {
-		p.Line(`The nodes did not trace their output. Except for a reply, "because of" is inferred: it names the last message received.`)
-	}
-	if s.unlinked {
-		p.Line("All of the node's calls to services while the request was open are shown. Some may belong to other requests.")
-	}
-	if len(s.Held) > 0 {
-		p.Line("")
-	}
-	for i := range s.Held {
-		p.Line("%s", s.Held[i].String())
-	}
 	if s.Nodes > 0 {
-		p.Line("")
 		inTime := ""
 		if slices.ContainsFunc(s.Missing, func(c Cause) bool { return c.Kind == late }) {
 			inTime = " in time for their last read"
@@ -59,6 +40,23 @@ func (s *Timeline) WriteText(w io.Writer) error {
 	}
 	if more := s.Nodes - s.Has - len(s.Missing); more > 0 && s.Nodes > 0 {
 		p.Line("  also missing on %s", report.Plural(more, "other node", "other nodes"))
+	}
+	for _, line := range s.Conclusion {
+		if first, rest, found := strings.Cut(line, "; meanwhile"); found && len(line) > lineRunesMax {
+			p.Line("%s;", first)
+			line = "      meanwhile" + rest
+		}
+		p.Line("%s", line)
+	}
+	if p.Lines() > 0 && len(s.Steps) > 0 {
+		p.Line("")
+	}
+	s.writeSteps(p)
+	if s.inferred && slices.ContainsFunc(s.Steps, func(step Step) bool { return step.Actor == trace.Stdout && step.Cause != "" }) {
+		p.Line(`The nodes did not trace their output. Except for a reply, "because of" is inferred: it names the last message received.`)
+	}
+	if s.unlinked {
+		p.Line("All of the node's calls to services while the request was open are shown. Some may belong to other requests.")
 	}
 	return p.Err()
 }
@@ -109,6 +107,9 @@ func (s *Step) String() string {
 	}
 	if s.Body != "" && !s.described() {
 		fmt.Fprintf(&b, "  %s", s.Body)
+	}
+	if s.Reply != "" {
+		fmt.Fprintf(&b, " -> %s", s.Reply)
 	}
 	return b.String()
 }

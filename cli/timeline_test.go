@@ -1,0 +1,197 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+	"unicode/utf8"
+
+	"eddy/testbench/stored"
+)
+
+// scriptedRun simulates three nodes with actions, and returns the report and the directory of the run.
+func scriptedRun(t *testing.T, flags, actions string) (report, dir string) {
+	t.Helper()
+	store := t.TempDir()
+	report = eddyOutput(t, "sim --node-count 3 --rate 20 --time-limit 6 --latency 20 --seed 1 --stalls off --store "+store+" "+flags, "--actions", actions)
+	return report, filepath.Join(store, "latest")
+}
+
+// expectOneScreen checks that a text is neither too long nor too wide.
+func expectOneScreen(t *testing.T, text string) {
+	t.Helper()
+	lines := strings.Split(text, "\n")
+	for _, line := range lines {
+		if len(lines) > 50 || utf8.RuneCountInString(line) > 200 {
+			t.Fatalf("this does not fit on a screen:\n%s", text)
+		}
+	}
+}
+
+// firstID returns the first message ID in the output of a listing.
+func firstID(t *testing.T, listing, dir string) string {
+	t.Helper()
+	out := eddyOutput(t, "trace "+listing, dir)
+	id := regexp.MustCompile(`\bc\d+/\d+`).FindString(out)
+	if id == "" {
+		t.Fatalf("no ID in\n%s", out)
+	}
+	return id
+}
+
+func TestEveryOutputShowsTheFaults(t *testing.T) {
+	for _, traced := range []string{"", "--trace full"} {
+		report, dir := scriptedRun(t, "broadcast "+traced, "2.345s cut n0 n1,n2; 4.567s heal")
+		const whole = `2\.345 s partition: n0 cut off from n1, n2; 4\.567 s healed`
+		expectMatches(t, report, "faults "+whole)
+		expectMatches(t, eddyOutput(t, "check", dir), "faults "+whole)
+		var again strings.Builder
+		if err := stored.New("", eddy.Workloads).Report(&again, dir); err != nil {
+			t.Fatal(err)
+		}
+		expectMatches(t, again.String(), "faults "+whole)
+		expectMatches(t, eddyOutput(t, "trace", dir), "Faults "+whole+` \d+ messages were lost`, `value \d+ took [^v]* during `+whole)
+		expectMatches(t, eddyOutput(t, "trace --json", dir), `"kind": ?"partition", ?"from_ns": ?2345000000, ?"until_ns": ?4567000000`)
+		for _, filter := range []string{"--type fault", "--event fault", "--type partition", "--type broadcast_ok", "--between 4.5s..4.6s --node n1"} {
+			out := eddyOutput(t, "trace "+filter, dir)
+			if expectMatches(t, out, `2\.345 s ---- fault partition: n0 cut off.* 4\.567 s ---- fault healed`); strings.Contains(out, "No ") {
+				t.Errorf("%s:\n%s", filter, out)
+			}
+		}
+		expectMatches(t, eddyOutput(t, "trace --json --between 2.3s..2.4s", dir), `"event":"fault","type":"partition","ends":false,"nodes":\["n0"\].*?"at_s":2\.345}`)
+		if out := eddyOutput(t, "trace --json --type read", dir); strings.Contains(out, "fault") || strings.Count(out, `"at_s":`) != strings.Count(out, "\n") {
+			t.Errorf("expected only reads, each with its seconds:\n%s", out)
+		}
+		for _, export := range []string{"--perfetto", "--otlp"} {
+			file := filepath.Join(t.TempDir(), "out.json")
+			eddyOutput(t, "trace "+export, file, dir)
+			if text, err := os.ReadFile(file); err != nil || !strings.Contains(string(text), "partition: n0 cut off") {
+				t.Errorf("%s has no fault: %v", export, err)
+			}
+		}
+	}
+}
+
+func TestActionsThatEndOnlyAPartOfAFaultHaveTheirOwnTimes(t *testing.T) {
+	_, dir := scriptedRun(t, "broadcast", "0.5s lose n0 n1; 1s cut n0 n1,n2; 1.5s heal n0 n1; 2s heal; 2.5s pause n1,n2; 2.6s resume n1; 2.7s resume n2; "+
+		"3s kill n1,n2; 4s restart n2; 5s restart n1; 5.5s latency 5")
+	expectMatches(t, eddyOutput(t, "trace --type fault", dir), `lose: n0 sends a message to n1 that is lost`,
+		`1\.500 s ---- fault healed in part.* 1\.500 s ---- fault partition: n0 cut off from n2 2\.000 s ---- fault healed`,
+		`2\.600 s ---- fault n1 resumed.* 2\.700 s ---- fault n2 resumed`, `4\.000 s ---- fault n2 restarted.* 5\.000 s ---- fault n1 restarted`,
+		`5\.500 s ---- fault set-latency: 5 ms`)
+}
+
+func TestManyFaultsAreFoldedUnlessTheyAreSelected(t *testing.T) {
+	report, dir := scriptedRun(t, "broadcast --nemesis partition,pause --nemesis-interval 0.1", "6s end")
+	expectMatches(t, report, `and \d+ more \(partition \d+, pause \d+\)`, "partition: cuts no link")
+	expectOneScreen(t, eddyOutput(t, "trace --type init", dir))
+	expectOneScreen(t, eddyOutput(t, "trace --follow 3", dir))
+	if all := eddyOutput(t, "trace --type fault --list 0", dir); strings.Count(all, "---- fault") < 60 {
+		t.Errorf("faults are missing:\n%s", all)
+	}
+}
+
+func TestPartsOfADelayAddUpAndNameTheFault(t *testing.T) {
+	sum := func(text, pattern string) (total time.Duration) {
+		for _, m := range regexp.MustCompile(pattern).FindAllStringSubmatch(text, -1) {
+			d, err := time.ParseDuration(strings.ReplaceAll(strings.Join(m[1:], ""), " ", ""))
+			if err != nil {
+				t.Fatal(err)
+			}
+			total += d
+		}
+		return total
+	}
+	const number = `([\d.]+ [num]?s)`
+	for _, c := range []struct{ flags, actions, fault string }{
+		{"--trace full", "2s kill n0; 5s restart n0", "n0 killed"},
+		{"", "2s kill n0; 5s restart n0", "n0 killed"},
+		{"--trace full", "2s pause n1; 5s resume n1", "n1 paused"},
+		{"--trace full --node-count 25 --latency-dist exponential", "1s cut n7 n0,n1,n2,n3,n4,n5,n6,n8,n9,n10,n11,n12,n13,n14,n15,n16,n17,n18,n19,n20,n21,n22,n23,n24; 5s heal", "partition"},
+	} {
+		_, dir := scriptedRun(t, "broadcast "+c.flags, c.actions)
+		slow := regexp.MustCompile(`value (\d+) took .*`).FindAllStringSubmatch(eddyOutput(t, "trace", dir), -1)
+		if len(slow) == 0 {
+			t.Fatalf("%v: no slow values", c)
+		}
+		for _, m := range slow {
+			if sum(m[0], "took "+number) != sum(m[0], `\+`+number) || !strings.Contains(m[0], c.fault) {
+				t.Errorf("%v: %s", c, m[0])
+			}
+			out := eddyOutput(t, "trace --follow "+m[1], dir)
+			expectOneScreen(t, out)
+			conclusion, _, _ := strings.Cut(out, "\n\n")
+			total := sum(conclusion, "It took "+number)
+			if !strings.HasPrefix(out, "value "+m[1]+" is on") || total == 0 || total != sum(conclusion, "held it for "+number+"|"+number+" passed") ||
+				!strings.Contains(conclusion, c.fault) {
+				t.Errorf("%v:\n%s", c, out)
+			}
+		}
+	}
+}
+
+func TestFollowGivesTheErrorOfARequestAndWhatPrecededIt(t *testing.T) {
+	_, dir := scriptedRun(t, "lin-kv --trace full", "2s cut n0 n1,n2")
+	out := eddyOutput(t, "trace --follow "+firstID(t, "--node n0 --type error --between 3.5s..", dir), dir)
+	expectMatches(t, out, `^c\d+/\d+ \w+, sent to n0 at [^{]* with error 11 \(temporarily-unavailable\): no leader`,
+		`during 2\.000 s partition: n0 cut off`, `decisions of n0: .*leader: n\d -> none`, `from c\d+ \{"type":"\w+","key":`, `"code":11`)
+	expectMatches(t, eddyOutput(t, "trace --type leader --node n0", dir), `leader: none -> n\d \(after \d\.\d+ s\)|leader: n\d -> none \(after \d\.\d+ s\)`,
+		`meanwhile, \d+ of \d+ operations failed on n0.* temporarily-unavailable`)
+}
+
+func TestFollowTakesAKafkaSendToTheFirstPoll(t *testing.T) {
+	for _, traced := range []string{"", "--trace full"} {
+		_, dir := scriptedRun(t, "kafka --node-count 2 "+traced, "1s cut n0 n1; 3s heal")
+		out := eddyOutput(t, "trace --follow "+firstID(t, "--node n0 --actor stdin --type send --between 1.5s..", dir), dir)
+		expectOneScreen(t, out)
+		expectMatches(t, out, `to reach n1, the last node, at [34]\.`, `the partition from 1\.000 s to 3\.000 s cut that link`,
+			`first returned by these polls: .*c\d+/\d+ on n1`, `n1 stdin \S+ kafka from n0`, `poll from c\d+ .*"poll_ok"`)
+	}
+}
+
+func TestFollowOfAKeyOmitsEqualNumbers(t *testing.T) {
+	_, dir := scriptedRun(t, "lin-kv --rate 0", `1s ask n0 write [1,2]; 2s ask n1 write [2,1]; 3s ask n2 cas [1,[2,3]]; 4s ask n0 read [2,null]; 5s ask n0 read [1,null]`)
+	out := eddyOutput(t, "trace --follow 1", dir)
+	if expectMatches(t, out, `^key 1 had 3 requests`, `"key":1[^>]*-> \{"type":"read_ok","value":3\}`); strings.Contains(out, `"key":2`) {
+		t.Errorf("another key is mixed in:\n%s", out)
+	}
+	expectMatches(t, eddyOutput(t, "trace --follow value=1", dir), `^value 1 is on`)
+
+	_, dir = scriptedRun(t, "kafka --rate 200 --trace full", "1s cut n0 n1; 3s heal")
+	out = eddyOutput(t, "trace --follow 9", dir)
+	expectOneScreen(t, out)
+	expectMatches(t, out, `^key 9 had`, `"key":"9","msg":1\} -> \{"type":"send_ok","offset":\d`, "This is an excerpt")
+	all := eddyOutput(t, "trace --follow 9 --list 0", dir)
+	if other := regexp.MustCompile(`"(key":")?[0-8]"|\+entry [0-8] `).FindString(all); other != "" || len(all) <= len(out) {
+		t.Errorf("expected more lines, and no %s:\n%s", other, all)
+	}
+}
+
+func TestEmptyListingOfDecisionsOrFaultsSaysSo(t *testing.T) {
+	_, dir := scriptedRun(t, "echo --trace full", "1s end")
+	for filter, want := range map[string]string{
+		"--type decision": "No actor logged a decision in this run.\n",
+		"--type hub":      "No actor logged a decision about hub in this run.\n",
+		"--type fault":    "The run has no faults.\n",
+	} {
+		if got := eddyOutput(t, "trace "+filter, dir); got != want {
+			t.Errorf("%s: %q, want %q", filter, got, want)
+		}
+	}
+	expectMatches(t, eddyOutput(t, "trace --type decison", dir), "no message type decison")
+}
+
+func TestCounterRunNamesItsStalestReadAndTheStatesOfSeveralNodes(t *testing.T) {
+	report, dir := scriptedRun(t, "g-counter --rate 0 --time-limit 12 --trace full",
+		"0.1s ask n2 add 1; 5s cut n2 n0,n1; 6s ask n0 add 10; 7s ask n1 add 100; 9s ask n2 read; 10s heal")
+	expectMatches(t, report, `stalest read process \d+ on n2 at 9\.000 s read 1, but 111 had been acknowledged`,
+		`it may miss the adds since 5\.000 s: 100 on n1, 10 on n0 during 5\.000 s partition: n2 cut off`)
+	expectMatches(t, eddyOutput(t, "trace --type fault", dir), `the last node's sum reached 111, the total at its end, \d\.\d+ s later`)
+	expectMatches(t, eddyOutput(t, "trace --state n0,n2 --at 9.5s", dir), `^n0 at 9\.500 s .* n2 at 9\.500 s during 5\.000 s partition.* sum 1 `)
+	if all := decoded[[]nodeStates](t, eddyOutput(t, "trace --json --state n0,n1,n2", dir)); len(all) != 3 || all[2].Node != "n2" {
+		t.Errorf("expected three nodes: %+v", all)
+	}
+}

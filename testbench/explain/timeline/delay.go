@@ -1,0 +1,134 @@
+package timeline
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"eddy/internal/faults"
+	"eddy/testbench/explain/internal/claim"
+	"eddy/testbench/explain/internal/spread"
+	"eddy/trace"
+	"eddy/workload/report"
+)
+
+// arrivals returns the first arrival of the value in each incarnation of each node, and the message that brought it,
+// which is nil if there is none.
+func (v *ValueTrace) arrivals() (all []spread.Arrival, by []*Transfer) {
+	last := make(map[string]time.Duration)
+	for _, a := range v.Learned {
+		var brought *Transfer
+		for i := range v.Transfers {
+			t := &v.Transfers[i]
+			if t.Dest != a.Node || !t.Delivered {
+				continue
+			}
+			if t.Name != "" && t.Name == a.Cause {
+				brought = t
+				break
+			}
+			if t.Received <= a.At && (brought == nil || t.Received > brought.Received) {
+				brought = t
+			}
+		}
+		before, again := last[a.Node]
+		restarted := slices.ContainsFunc(v.starts[a.Node], func(at time.Duration) bool { return before < at && at <= a.At })
+		// Without records, only a message after a restart shows that a node has learned the value again.
+		if again && !v.hasStates && (!restarted || brought == nil || brought.Received != a.At) {
+			continue
+		}
+		arrival := spread.Arrival{Node: a.Node, At: a.At}
+		if brought != nil {
+			arrival.From = brought.Src
+		}
+		all, by, last[a.Node] = append(all, arrival), append(by, brought), a.At
+	}
+	return all, by
+}
+
+// addDelay adds to the conclusion how long the value took to reach the last node, in parts that add up to the total. It
+// marks the messages on the path to that node, and those that were lost on it, as essential.
+func (s *Timeline) addDelay(v *ValueTrace, recording *claim.Recording) error {
+	all, by := v.arrivals()
+	// If the workload does not say where its values are, the same number in several requests may mean different things.
+	if ambiguous := len(v.fields) == 0 && !v.hasStates && len(v.Requests) > 1; len(all) < 2 || v.unlearned || ambiguous {
+		return nil
+	}
+	path, first, last := spread.Path(all), all[0], all[len(all)-1]
+	total := last.At - first.At
+	part := func(from, until time.Duration) time.Duration { return spread.Part(from, until, first.At, total) }
+	var holds []Hold
+	var unexplained []string
+	var flight time.Duration
+	var inFlight faults.List
+	injected := recording.History.Faults()
+	s.onPath = map[string]bool{first.Node: true}
+	s.pathLinks = make(map[linkEnds]time.Duration)
+	for hop, i := range path[1:] {
+		from, to, t := all[path[hop]], all[i], by[i]
+		if s.onPath[to.Node] = true; t == nil || t.Src != from.Node {
+			unexplained = append(unexplained, fmt.Sprintf("%s passed until %s had it; no message between nodes shows how%s",
+				Short(part(from.At, to.At)), to.Node, meanwhile(spread.Faults(injected, from.Node, to.Node, from.At, to.At, total))))
+			continue
+		}
+		s.pathLinks[linkEnds{t.Src, t.Dest}] = to.At
+		since := from.At
+		for _, start := range v.starts[to.Node] { // An earlier incarnation may have received earlier copies.
+			if start <= t.Sent {
+				since = max(since, start)
+			}
+		}
+		t = v.firstOnLink(t, since)
+		sent := min(max(t.Sent, from.At), to.At) // The clocks of the journal and of a node can differ slightly.
+		holds = append(holds, Hold{Node: t.Src, Actor: t.actor, To: t.Dest, From: from.At, Until: sent, cause: t.cause, shown: part(from.At, sent),
+			faults: spread.Faults(injected, t.Src, t.Dest, from.At, sent, total)})
+		flight += part(sent, to.At)
+		inFlight = append(inFlight, spread.Faults(injected, t.Src, t.Dest, sent, to.At, faults.Forever)...)
+	}
+	again := ", the last node,"
+	if slices.ContainsFunc(all[:len(all)-1], func(a spread.Arrival) bool { return a.Node == last.Node }) {
+		again = " again, after its restart,"
+	}
+	s.conclude("It took %s from %s at %s to reach %s%s at %s:", Short(part(first.At, last.At)), first.Node, report.Seconds(first.At),
+		last.Node, again, report.Seconds(last.At))
+	hops, held := len(holds), time.Duration(0)
+	for _, h := range holds {
+		held += h.shown
+	}
+	holds = longest(holds)
+	err := describeHolds(recording, holds)
+	for i := range holds {
+		s.conclude("  %s", holds[i].String())
+		held -= holds[i].shown
+	}
+	for _, text := range unexplained {
+		s.conclude("  %s", text)
+	}
+	if held > 0 {
+		s.conclude("  %s passed in shorter waits before it was sent", Short(held))
+	}
+	if hops > 0 {
+		s.conclude("  %s passed in flight, over %s%s", Short(flight), report.Plural(hops, "hop", "hops"), meanwhile(inFlight))
+	}
+	return err
+}
+
+// longest returns the longest holds, in chronological order.
+func longest(all []Hold) []Hold {
+	all = slices.DeleteFunc(all, func(h Hold) bool { return h.Until-h.From < holdMin })
+	slices.SortStableFunc(all, func(a, b Hold) int { return cmp.Compare(b.Until-b.From, a.Until-a.From) })
+	all = all[:min(len(all), holdsShown)]
+	slices.SortStableFunc(all, func(a, b Hold) int { return cmp.Compare(a.From, b.From) })
+	return all
+}
+
+// isEssential reports whether a step is needed to understand the conclusion.
+func (s *Timeline) isEssential(step *Step) bool {
+	if s.onPath == nil || !isBetweenNodes(step) {
+		return true
+	}
+	arrived, onPath := s.pathLinks[linkEnds{step.Node, step.Peer}]
+	blamed := slices.ContainsFunc(s.Missing, func(c Cause) bool { return c.Src == step.Node && c.Dest == step.Peer })
+	return step.Actor == trace.Stdout && (onPath && step.At <= arrived || blamed)
+}

@@ -1,0 +1,131 @@
+package timeline
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"eddy/internal/faults"
+	"eddy/internal/text/jsontext"
+	"eddy/trace"
+	"eddy/workload/report"
+)
+
+// keyName returns a key as it is written in the name of a field, so that 9 and "9" are the same key.
+func keyName(key []byte) string {
+	if text, quoted := jsontext.Text(key); quoted {
+		return text
+	}
+	return string(key)
+}
+
+// usesKey reports whether a client's request names a key in one of the positions that Maelstrom's workloads have.
+func usesKey(body []byte, key string) (uses bool) {
+	for field := jsontext.In(body); field.Next() && !uses; {
+		switch name := string(field.Name); name {
+		case "key":
+			uses = keyName(field.Value) == key
+		case "offsets":
+			uses = jsontext.Field(field.Value, key) != nil
+		case "keys", "txn":
+			for list := jsontext.In(field.Value); list.Next() && !uses; {
+				if step := jsontext.In(list.Value); name == "txn" && step.Next() && step.Next() { // [function, key, value]
+					uses = keyName(step.Value) == key
+				} else {
+					uses = keyName(list.Value) == key
+				}
+			}
+		}
+	}
+	return uses
+}
+
+// project returns a body without its message IDs, and without the other keys in kafka's requests and replies.
+func project(body []byte, key string) []byte {
+	out := jsontext.Object{'{'}
+	for field := jsontext.In(body); field.Next(); {
+		switch name := string(field.Name); name {
+		case "msg_id", "in_reply_to":
+		case "keys":
+			out = append(jsontext.AppendString(append(out.Name(name), '['), key), ']')
+		case "offsets", "msgs":
+			inner := jsontext.Object{'{'}
+			if value := jsontext.Field(field.Value, key); value != nil {
+				inner = append(append(jsontext.AppendString(inner, key), ':'), value...)
+			}
+			out = append(append(out.Name(name), inner...), '}')
+		default:
+			out = append(out.Name(name), field.Value...)
+		}
+	}
+	return append(out, '}')
+}
+
+// step returns one step for a request and its reply, with the parts of their bodies that concern a key.
+func (q *request) step(key string) Step {
+	shorten := func(body []byte) string {
+		return string(jsontext.AppendShortened(nil, project(body, key), loggedBytesMax/2))
+	}
+	s := Step{At: q.sent, Node: q.node, Actor: trace.Stdin, Event: trace.Receive, Type: q.kind, ID: q.id, Peer: q.client, Body: shorten(q.body)}
+	if q.reply == nil {
+		s.Fate = "no reply"
+	} else {
+		s.Reply, s.Took = shorten(q.reply), q.replied-q.sent
+	}
+	return s
+}
+
+// followKey collects the clients' requests for a key, and the facts that kafka's nodes record about it. The timeline is
+// empty if no client used the key.
+func followKey(r *trace.Run, key string) (*Timeline, error) {
+	s := &Timeline{Of: key}
+	type tally struct {
+		count    int
+		failures map[string]int
+		last     Step // the last success
+	}
+	kinds, nodes := make(map[string]*tally), make(map[string]bool)
+	match := func(m *trace.Message) bool { return bytes.Contains(m.Body, []byte(key)) && usesKey(m.Body, key) }
+	err := eachRequest(r, match, func(q *request) {
+		if kinds[q.kind] == nil {
+			kinds[q.kind] = &tally{failures: make(map[string]int)}
+		}
+		t, step := kinds[q.kind], q.step(key)
+		if failure := q.failure(); failure != "" {
+			t.failures[failure]++
+		} else {
+			t.last = step
+		}
+		t.count, nodes[q.node] = t.count+1, true
+		s.Steps = append(s.Steps, step) // There is no limit, because the last steps matter as much as the first.
+	})
+	if err != nil || s.Empty() {
+		return s, err
+	}
+	s.order()
+	s.conclude("key %s had %s on %s, from %s to %s", report.Clip(key), report.Plural(len(s.Steps), "request", "requests"),
+		faults.Names(slices.SortedFunc(maps.Keys(nodes), trace.CompareNames)), report.Seconds(s.Steps[0].At), report.Seconds(s.Steps[len(s.Steps)-1].At))
+	for _, kind := range slices.Sorted(maps.Keys(kinds)) {
+		t := kinds[kind]
+		text := report.Grouped(t.count) + " " + report.Clip(kind)
+		for _, failure := range slices.Sorted(maps.Keys(t.failures)) {
+			text += fmt.Sprintf(", %s with %s", report.Grouped(t.failures[failure]), failure)
+		}
+		if s.conclude("  %s", text); t.last.ID != "" {
+			s.conclude("      last success at %s on %s: %s", report.Seconds(t.last.At), t.last.Node,
+				report.ClipRunes(t.last.Body+" -> "+t.last.Reply, lineRunesMax-40))
+		}
+	}
+	_, err = r.Records(func(e *trace.Record) error {
+		if offset, found := strings.CutPrefix(string(e.Value), key+" "); found && isNumber(offset) && (e.About == entryFact || e.About == "committed") {
+			s.Steps = append(s.Steps, stepOf(e))
+		}
+		return nil
+	})
+	slices.SortStableFunc(s.Steps, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
+	s.ofKey = true
+	return s, err
+}

@@ -1,0 +1,140 @@
+package timeline
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"unicode/utf8"
+
+	"eddy/actor/node/wire"
+	"eddy/internal/faults"
+	"eddy/trace"
+	"eddy/workload/report"
+)
+
+// These constants define the screen on which a timeline should fit.
+const (
+	stepLinesDefault = 24
+	lineRunesMax     = 160
+	excerptRunesMax  = 120 // for the messages between nodes in an excerpt
+	faultsInline     = 4   // more faults are listed before the steps, and not between them
+)
+
+// Select keeps the steps that match a filter, and sets the number of lines that [Timeline.WriteText] gives to them. With
+// 0 it writes all steps in full, and with a negative number as many as fit on a screen. The conclusion does not change.
+func (s *Timeline) Select(f trace.Filter, lines int) {
+	s.filter, s.lines, s.unlimited = f, max(lines, 0), lines == 0
+	s.Steps = slices.DeleteFunc(s.Steps, func(step Step) bool {
+		return !f.Lets(&trace.Record{At: step.At, Node: step.Node, Actor: step.Actor, Kind: step.Event, Type: step.Type, About: step.fact})
+	})
+}
+
+func isCrossing(s *Step) bool {
+	return s.ID != "" && (s.Actor == trace.Stdin || s.Actor == trace.Stdout)
+}
+
+func isBetweenNodes(s *Step) bool { return isCrossing(s) && wire.IsNode(s.Peer) }
+
+// condensed returns a line for each step if there is room. Otherwise it leaves out the actors' ordinary handling of
+// messages, then what the conclusion does not need, and at last the middle.
+func (s *Timeline) condensed() (lines []*entry, complete bool) {
+	limit := cmp.Or(s.lines, stepLinesDefault)
+	outer := func(step *Step) bool {
+		return isCrossing(step) || !s.ofKey && step.Event != trace.Receive && step.Event != trace.Tick
+	}
+	for level, keep := range []func(*Step) bool{
+		func(*Step) bool { return true }, outer, func(step *Step) bool { return outer(step) && s.isEssential(step) },
+	} {
+		lines = nil
+		repeated := make(map[Step]*entry) // the first of the messages on one link that had the same fate
+		for i := range s.Steps {
+			step := &s.Steps[i]
+			link := Step{Node: step.Node, Actor: step.Actor, Peer: step.Peer, Type: step.Type, Fate: step.Fate}
+			switch first, last := repeated[link], len(lines)-1; {
+			case !keep(step):
+			case first != nil && s.ofKey && (first.Body != step.Body || first.Reply != step.Reply):
+				repeated[link] = &entry{Step: *step}
+				lines = append(lines, repeated[link])
+			case first != nil && (level == 2 || level == 1 && step.Fate != ""):
+				first.repeats, first.until = first.repeats+1, step.At
+			case level == 2 && step.fact != "" && !s.onPath[step.Node] && last >= 0 && lines[last].others != nil && lines[last].Text == step.Text:
+				lines[last].others, lines[last].until = append(lines[last].others, step.Node), step.At
+			default:
+				line := &entry{Step: *step}
+				if lines = append(lines, line); isBetweenNodes(step) || s.ofKey && level == 2 {
+					repeated[link] = line
+				} else if step.fact != "" && !s.onPath[step.Node] {
+					line.others = []string{step.Node}
+				}
+			}
+		}
+		if s.unlimited || len(lines) <= limit {
+			return lines, level == 0
+		}
+	}
+	omitted := lines[limit/2 : len(lines)-(limit-1)/2]
+	gap := &entry{Step: Step{At: omitted[0].At}, omitted: len(omitted), until: omitted[len(omitted)-1].At}
+	return slices.Concat(lines[:limit/2], []*entry{gap}, lines[len(lines)-(limit-1)/2:]), false
+}
+
+// writeSteps writes the steps, with the faults between them.
+func (s *Timeline) writeSteps(p *Printer) {
+	between := faultLines{pending: eventsFor(s.Faults, s.filter)}
+	between.write = func(e faults.Event) { between.print(p, e) }
+	if len(s.Faults) > faultsInline && !s.unlimited && !s.filter.Between {
+		between.pending = nil
+		for _, line := range s.Faults.Lines(faultsInline) {
+			p.Line("fault: %s", line)
+		}
+	}
+	lines, complete := s.condensed()
+	for _, line := range lines {
+		between.upTo(p, line.At)
+		width := lineRunesMax
+		if !complete && !wire.IsClient(line.Peer) {
+			width = excerptRunesMax
+		}
+		switch text := line.String(); {
+		case line.omitted > 0:
+			p.Line("%12s  %s more lines until %s", "…", report.Grouped(line.omitted), report.Seconds(line.until))
+		case len(line.others) > 1:
+			slices.SortFunc(line.others, trace.CompareNames)
+			p.Line("%12s  %s: %s, until %s", report.Seconds(line.At), faults.Names(slices.Compact(line.others)), line.Text, report.Seconds(line.until))
+		case s.unlimited || complete && (s.onPath == nil || wire.IsClient(line.Peer)) || utf8.RuneCountInString(text) <= width:
+			p.Line("%s", text)
+		default:
+			p.Line("%s", line.narrow(width))
+		}
+	}
+	between.upTo(p, faults.Forever)
+	switch {
+	case len(s.Steps) == 0 && !s.filter.Any():
+		p.Line("No record matches the filter.")
+	case !complete:
+		p.Line("This is an excerpt of %s: --list 0 shows all, and --node, --type and --between select some.", report.Plural(len(s.Steps), "record", "records"))
+	}
+	if s.More > 0 {
+		p.Line("%s later records were not collected.", report.Grouped(s.More))
+	}
+}
+
+// narrow formats a line that is too wide. It leaves out the cause and the times in the node, and then shortens the
+// contents.
+func (l entry) narrow(width int) string {
+	l.Cause, l.Waited, l.Took, l.Depth = "", 0, 0, 0
+	excess := utf8.RuneCountInString(l.String()) - width
+	contents := &l.Body
+	switch {
+	case excess <= 0:
+		return l.String()
+	case l.described() || l.Body == "":
+		contents = &l.Text
+	case len(l.Reply) > len(l.Body):
+		contents = &l.Reply
+	}
+	const runesMin = 24
+	if n := utf8.RuneCountInString(*contents); n > runesMin {
+		*contents = fmt.Sprintf("%.*s…", max(n-excess-1, runesMin), *contents)
+	}
+	return l.String()
+}

@@ -1,0 +1,74 @@
+package counter
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"eddy/internal/faults"
+	"eddy/workload/history"
+	"eddy/workload/report"
+)
+
+// stalestRead describes the read with the largest staleness. A sum does not show which adds it includes, so Adds holds
+// the candidates: those on the nodes that a fault kept from the reader, or else those on all other nodes.
+type stalestRead struct {
+	Process      int              `json:"process"`
+	Node         string           `json:"node,omitempty"`
+	Began        time.Duration    `json:"at_ns"`
+	Value        int64            `json:"value"`
+	Acknowledged int64            `json:"acknowledged"` // the sum of the adds that were acknowledged before the read began
+	Since        time.Duration    `json:"since_ns"`
+	Adds         map[string]int64 `json:"adds,omitempty"` // by node, the sum of its adds from Since until the read began
+	Faults       string           `json:"faults,omitempty"`
+}
+
+// addCandidates fills in the adds that the read may have missed. Since must be the beginning of its staleness.
+func (s *stalestRead) addCandidates(h history.History, nodeOf func(process int) string) {
+	if nodeOf == nil {
+		nodeOf = func(int) string { return "" }
+	}
+	s.Node, s.Adds = nodeOf(s.Process), make(map[string]int64)
+	during := h.Faults().During(s.Since, s.Began).Where(func(f *faults.Fault) bool { return f.Touches(s.Node) && f.Kind == faults.Partition })
+	if s.Faults = during.Brief(); during != nil {
+		s.Since = min(s.Since, during[0].From)
+	}
+	for i := range h {
+		op := &h[i]
+		if op.F != "add" || op.Type != history.OK || op.Time > s.Began {
+			continue
+		}
+		delta, _ := strconv.ParseInt(string(op.Value), 10, 64) // A read is stale only if all deltas are integers.
+		s.Acknowledged += delta
+		node := nodeOf(op.Process)
+		if op.Time >= s.Since && node != s.Node && (during == nil || slices.ContainsFunc(during, func(f faults.Fault) bool { return f.Cuts(node, s.Node) })) {
+			s.Adds[node] += delta
+		}
+	}
+}
+
+// addersNamed is the number of nodes whose adds the report lists.
+const addersNamed = 6
+
+func (s *stalestRead) write(p *report.Page) {
+	p.Row("stalest read", fmt.Sprintf("process %d%s at %s read %d, but %d had been acknowledged",
+		s.Process, strings.TrimSuffix(" on "+s.Node, " on "), report.Seconds(s.Began), s.Value, s.Acknowledged))
+	var adds []string
+	nodes := slices.SortedFunc(maps.Keys(s.Adds), func(a, b string) int { return cmp.Or(cmp.Compare(s.Adds[b], s.Adds[a]), cmp.Compare(a, b)) })
+	for _, node := range nodes[:min(len(nodes), addersNamed)] {
+		adds = append(adds, fmt.Sprintf("%d on %s", s.Adds[node], node))
+	}
+	if len(nodes) > addersNamed {
+		adds = append(adds, "the rest on "+report.Plural(len(nodes)-addersNamed, "other node", "other nodes"))
+	}
+	if adds != nil {
+		p.Row("", fmt.Sprintf("it may miss the adds since %s: %s", report.Seconds(s.Since), strings.Join(adds, ", ")))
+	}
+	if s.Faults != "" {
+		p.Row("", "during "+s.Faults)
+	}
+}
