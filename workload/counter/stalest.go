@@ -15,7 +15,8 @@ import (
 )
 
 // stalestRead describes the read with the largest staleness. A sum does not show which adds it includes, so Adds holds
-// the candidates: those on the nodes that a fault kept from the reader, or else those on all other nodes.
+// the candidates: the adds on other nodes during the staleness and during a partition that overlaps it. If those do
+// not make up the difference, it also holds earlier ones.
 type stalestRead struct {
 	Process      int              `json:"process"`
 	Node         string           `json:"node,omitempty"`
@@ -32,23 +33,35 @@ func (s *stalestRead) addCandidates(h history.History, nodeOf func(process int) 
 	if nodeOf == nil {
 		nodeOf = func(int) string { return "" }
 	}
-	s.Node, s.Adds = nodeOf(s.Process), make(map[string]int64)
-	during := h.Faults().During(s.Since, s.Began).Where(func(f *faults.Fault) bool { return f.Touches(s.Node) && f.Kind == faults.Partition })
-	if s.Faults = during.Brief(); during != nil {
-		s.Since = min(s.Since, during[0].From)
-	}
-	for i := range h {
-		op := &h[i]
-		if op.F != "add" || op.Type != history.OK || op.Time > s.Began {
-			continue
-		}
-		delta, _ := strconv.ParseInt(string(op.Value), 10, 64) // A read is stale only if all deltas are integers.
-		s.Acknowledged += delta
-		node := nodeOf(op.Process)
-		if op.Time >= s.Since && node != s.Node && (during == nil || slices.ContainsFunc(during, func(f faults.Fault) bool { return f.Cuts(node, s.Node) })) {
-			s.Adds[node] += delta
+	s.Node = nodeOf(s.Process)
+	var others []*history.Op // the acknowledged adds on other nodes, latest first
+	for i := len(h) - 1; i >= 0; i-- {
+		if op := &h[i]; op.F == "add" && op.Type == history.OK && op.Time <= s.Began {
+			if s.Acknowledged += deltaOf(op); nodeOf(op.Process) != s.Node {
+				others = append(others, op)
+			}
 		}
 	}
+	s.Adds = make(map[string]int64)
+	missing, stale := s.Acknowledged-s.Value, s.Since
+	during := h.Faults().During(stale, s.Began).Where(func(f *faults.Fault) bool { return f.Kind == faults.Partition && f.Touches(s.Node) })
+	if during != nil {
+		stale = min(stale, during[0].From)
+	}
+	for _, op := range others {
+		if missing <= 0 && op.Time < stale {
+			break
+		}
+		s.Adds[nodeOf(op.Process)] += deltaOf(op)
+		missing, s.Since = missing-deltaOf(op), op.Time
+	}
+	s.Since, s.Faults = min(s.Since, stale), during.Brief()
+}
+
+// deltaOf returns the delta of an add. A read is stale only if all deltas are integers.
+func deltaOf(add *history.Op) int64 {
+	delta, _ := strconv.ParseInt(string(add.Value), 10, 64)
+	return delta
 }
 
 // addersNamed is the number of nodes whose adds the report lists.

@@ -84,7 +84,9 @@ func (s *Timeline) addDelay(v *ValueTrace, recording *claim.Recording) error {
 		holds = append(holds, Hold{Node: t.Src, Actor: t.actor, To: t.Dest, From: from.At, Until: sent, cause: t.cause, shown: part(from.At, sent),
 			faults: spread.Faults(injected, t.Src, t.Dest, from.At, sent, total)})
 		flight += part(sent, to.At)
-		inFlight = append(inFlight, spread.Faults(injected, t.Src, t.Dest, sent, to.At, faults.Forever)...)
+		inFlight = append(inFlight, injected.During(sent+1, to.At-1).Where(func(f *faults.Fault) bool {
+			return f.Kind != faults.Partition && f.Hinders(t.Src, t.Dest) // A partition loses a message, and never slows it.
+		})...)
 	}
 	again := ", the last node,"
 	if slices.ContainsFunc(all[:len(all)-1], func(a spread.Arrival) bool { return a.Node == last.Node }) {

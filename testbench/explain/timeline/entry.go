@@ -83,7 +83,10 @@ func (s *Timeline) followEntry(r *trace.Run, send *request) error {
 	if !v.hasStates {
 		v.Learned = v.inferLearned(func(Arrival) bool { return true })
 	}
-	if err := s.addDelay(v, claim.Open(r)); err != nil {
+	if n := len(v.Learned); n > 1 && len(v.Transfers) == 0 { // The entry went through a store, or in a form that is not recognised.
+		first, last := v.Learned[0], v.Learned[n-1]
+		s.conclude("%s was the first node to record it, at %s, and %s the last, at %s.", first.Node, report.Seconds(first.At), last.Node, report.Seconds(last.At))
+	} else if err := s.addDelay(v, claim.Open(r)); err != nil {
 		return err
 	}
 	entry := "The entry of key " + report.Clip(name) + strings.TrimSuffix(" at offset "+report.Clip(offset), " at offset ")
