@@ -26,8 +26,8 @@
 //
 // The rows of a service share 60 seeds in the gate, and 300 in .ci/run deep-services. These commands run more:
 //
-//	go test ./internal/test/durability -runs 300 -run 'Contract/kafka'  # 300 seeds for each row
-//	go test ./internal/test/durability -runs 300 -run 'Contract/kafka/owner,disk/operations/^17$'  # one sequence
-//	go test ./internal/test/durability -runs 300 -run SmallLimits
-//	go test ./internal/test/durability -runs 100 -run SlowLinks
+//	go test -tags check ./internal/test/durability -runs 300 -run 'Contract/kafka'  # 300 seeds for each row
+//	go test -tags check ./internal/test/durability -runs 300 -run 'Contract/kafka/owner,disk/operations/^17$'  # one sequence
+//	go test -tags check ./internal/test/durability -runs 300 -run SmallLimits
+//	go test -tags check ./internal/test/durability -runs 100 -run SlowLinks
 package durability

@@ -9,7 +9,7 @@
 //
 // Continuous integration runs a sample. After a change to a protocol, run more:
 //
-//	go test ./internal/test/stability -runs 1000
-//	go test ./internal/test/stability -runs 1000 -v -run 'Drawn/^17$'  # one seed, with its settings and message counts
-//	go test ./internal/test/stability -runs 300 -run Claims/broadcast/push-pull  # one row of a strategy table
+//	go test -tags check ./internal/test/stability -runs 1000
+//	go test -tags check ./internal/test/stability -runs 1000 -v -run 'Drawn/^17$'  # one seed, with its settings and message counts
+//	go test -tags check ./internal/test/stability -runs 300 -run Claims/broadcast/push-pull  # one row of a strategy table
 package stability

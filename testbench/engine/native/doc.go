@@ -72,7 +72,7 @@
 //  2. Compare runtime/rand.go, proc.go, time.go, lock_spinbit.go and netpoll*.go with the previous version. Look for
 //     new sources of randomness, background threads and reads of the real clock. Compare each file that the overlay
 //     replaces, too: a new declaration there must be added to ours.
-//  3. Run `GOTOOLCHAIN=go1.N.0 EDDY_CHECK=1 go test ./testbench/engine/native`. It runs every test program twice for
-//     each seed and compares the messages, and it checks the behaviour of sockets.
+//  3. Run `GOTOOLCHAIN=go1.N.0 EDDY_CHECK=1 go test -tags check ./testbench/engine/native`. It runs every test
+//     program twice for each seed and compares the messages, and it checks the behaviour of sockets.
 //  4. Update fallbackToolchains and the versions in .ci/run.
 package native

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/test/testscale"
 	"eddy/testbench/engine/guest"
 	"eddy/testbench/engine/sim"
 )
@@ -70,6 +71,7 @@ func TestInvalidModulesAreRefusedWithARemedy(t *testing.T) {
 }
 
 func TestDirectoryThatDoesNotBuildIsRefusedWithItsRemedy(t *testing.T) {
+	testscale.CheckOnly(t) // It compiles the standard library for WASI.
 	h, err := host()
 	if err != nil {
 		t.Fatal(err)

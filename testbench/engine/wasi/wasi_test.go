@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/engine/guest"
 	"eddy/testbench/engine/sim"
@@ -34,6 +35,9 @@ var (
 // program builds and compiles one of the nodes in testdata.
 func program(t testing.TB, name string) *Program {
 	t.Helper()
+	if _, isTest := t.(*testing.T); isTest {
+		testscale.CheckOnly(t) // It compiles the standard library for WASI.
+	}
 	h, err := host()
 	if err != nil {
 		t.Fatal(err)

@@ -7,5 +7,5 @@
 //
 // This command prints the number of true, silent and false explanations for each mistake:
 //
-//	EDDY_CHECK=deep go test -v -run TestNoExplanationIsFalse ./testbench/explain/internal/planted
+//	EDDY_CHECK=deep go test -tags check -v -run TestNoExplanationIsFalse ./testbench/explain/internal/planted
 package planted
