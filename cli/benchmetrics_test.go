@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/test/testscale"
 	"eddy/testbench/many/sweep"
 )
 
@@ -48,6 +49,7 @@ func reportedMetrics(t *testing.T, report string) map[string]float64 {
 }
 
 func TestBenchAgreesWithTheReportOfTheSameRun(t *testing.T) {
+	testscale.CheckOnly(t)
 	shell := inShell(t)
 	for _, workload := range eddy.Workloads.Names() {
 		for _, faults := range []string{"", "--nemesis partition --nemesis-interval 2"} {

@@ -117,6 +117,7 @@ func checkEvidence(t *testing.T, values int, simulate func(flags string) (dir st
 }
 
 func TestMoreEvidenceNeverGivesAPoorerAnswer(t *testing.T) {
+	testscale.CheckOnly(t)
 	var lost, held int
 	for seed := range testscale.Size(1, 1, 1, 3) {
 		for _, strategy := range []string{"", "--strategy batch --bug gives-up", "--strategy batch --bug trusts-the-network"} {

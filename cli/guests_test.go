@@ -42,6 +42,7 @@ func TestReplayOfAProgramNamesIt(t *testing.T) {
 }
 
 func TestFailureOfAProgramIsShrunk(t *testing.T) {
+	testscale.CheckOnly(t) // It builds a program for the simulator.
 	// A count of 0 means the five nodes n1 to n5, whereas the names in smaller clusters begin with n0.
 	for _, nodeCount := range testscale.Cases([]int{3, 0}, 1) {
 		o := guestOptions()
@@ -67,6 +68,7 @@ func TestFailureOfAProgramIsShrunk(t *testing.T) {
 }
 
 func TestProgramThatIsNoneIsRefusedWithTheFlag(t *testing.T) {
+	testscale.CheckOnly(t) // It builds a program for the simulator.
 	for file, want := range map[string]string{"../go.mod": "this is not a WebAssembly module", "guests_test.go": "this is a source file"} {
 		o := guestOptions()
 		o.Bin = floodNode + "," + file
@@ -77,6 +79,7 @@ func TestProgramThatIsNoneIsRefusedWithTheFlag(t *testing.T) {
 }
 
 func TestChallengesRunWithAProgram(t *testing.T) {
+	testscale.CheckOnly(t) // It builds a program for the simulator.
 	own := glomersCommand{program: eddy, engine: "sim", bins: []string{"echo=../testbench/engine/wasi/testdata/echo"}, seed: 1, to: command.Outputs{Quiet: true}, only: []string{"1"}}
 	if err := own.placeBins(); err != nil {
 		t.Fatal(err)
@@ -128,6 +131,7 @@ func main() {
 }
 
 func TestARunThatDiffersFromItsFirstTimeIsNamed(t *testing.T) {
+	testscale.CheckOnly(t) // It builds a program for the simulator.
 	bin := writeNode(t)
 	for argument, differs := range map[string]bool{"": false, "clock": true} {
 		o := guestOptions()
@@ -148,6 +152,7 @@ func TestARunThatDiffersFromItsFirstTimeIsNamed(t *testing.T) {
 }
 
 func TestCompileErrorNamesTheUsersFileAndColumn(t *testing.T) {
+	testscale.CheckOnly(t) // It builds a program for the simulator.
 	o := guestOptions()
 	o.Bin = writeNode(t)
 	source := "package main\n\nfunc main() {\n\tprintln(missing)\n}\n"
@@ -162,6 +167,7 @@ func TestCompileErrorNamesTheUsersFileAndColumn(t *testing.T) {
 
 // The node divides by the time that its own code has taken, so it fails only if there are no pauses.
 func TestSingleSeedUsesTheDefaultPauses(t *testing.T) {
+	testscale.CheckOnly(t) // It builds a program for the simulator.
 	bin := writeNode(t)
 	main := filepath.Join(bin, "main.go")
 	source, err := os.ReadFile(main)

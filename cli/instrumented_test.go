@@ -6,10 +6,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"eddy/internal/test/testscale"
 )
 
 // The example keeps maelstrom.Node, and has the option node.Instrument.
 func TestToolsWorkWithMaelstromsLibrary(t *testing.T) {
+	testscale.CheckOnly(t) // It links another program.
 	t.Parallel()
 	example := filepath.Join(t.TempDir(), "node")
 	out, err := exec.Command("go", "build", "-o", example, "eddy/examples/maelstromnode").CombinedOutput()

@@ -13,6 +13,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"eddy/internal/test/testscale"
 )
 
 // leader returns the node that a majority has voted for last, according to eddy journal.
@@ -79,6 +81,7 @@ func (c *servedCluster) verify(id string, sends []acknowledgedSend) {
 }
 
 func TestRaftLogSurvivesTheLossOfTheLeaderAndItsDirectory(t *testing.T) {
+	testscale.CheckOnly(t) // It needs a NATS server.
 	t.Parallel()
 	// With these limits, a node catches up from a snapshot that is much longer than a line.
 	c := startServedCluster(t, "kafka --strategy raft --snapshot-every 20 --snapshot-behind 1 --line-max 4096")

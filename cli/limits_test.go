@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"eddy/cli/internal/command"
+	"eddy/internal/test/testscale"
 )
 
 func TestLargeStoreIsReportedWithACommandThatPrunesIt(t *testing.T) {
@@ -71,6 +72,7 @@ func TestTraceOfTheSimulatorEndsAtTheStoreLimit(t *testing.T) {
 // Maelstrom writes the logs itself, so the node must stop its own trace at the limit. The stand-in for Maelstrom keeps
 // its default limit.
 func TestTraceUnderMaelstromEndsAtTheStoreLimit(t *testing.T) {
+	testscale.CheckOnly(t)
 	t.Parallel()
 	run, store := inShell(t), t.TempDir()
 	out, _ := run(`ln -s "my tools/eddy" maelstrom && MAELSTROM=$PWD/maelstrom 'my tools/eddy' test echo --node-count 1 ` +

@@ -47,6 +47,7 @@ func drawOverrides(rng *rand.Rand, paths []string) (all []string) {
 
 // Requests may fail when mailboxes are full, but no reply may be wrong, and the service must keep working.
 func TestNoMailboxSettingMakesAServiceWrong(t *testing.T) {
+	testscale.CheckOnly(t)
 	t.Parallel()
 	for _, c := range mailboxCases {
 		t.Run(c.workload+" "+c.strategy, func(t *testing.T) {

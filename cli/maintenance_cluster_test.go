@@ -146,6 +146,7 @@ func forEachOperated(t *testing.T, flags string, test func(o *operator)) {
 
 // The test runs the commands of docs/durability.md after orderly stops, and then loses a machine and rolls the cluster back.
 func TestManualsStepsToBackUpRestoreAndReplaceANode(t *testing.T) {
+	testscale.CheckOnly(t) // It needs a NATS server.
 	t.Parallel()
 	page, err := os.ReadFile("../docs/durability.md")
 	if err != nil {
@@ -182,6 +183,7 @@ func TestManualsStepsToBackUpRestoreAndReplaceANode(t *testing.T) {
 }
 
 func TestRollingRestartOfProcessesWithoutDisks(t *testing.T) {
+	testscale.CheckOnly(t) // It needs a NATS server.
 	t.Parallel()
 	forEachOperated(t, "", func(o *operator) {
 		for _, id := range o.ids {
@@ -191,6 +193,7 @@ func TestRollingRestartOfProcessesWithoutDisks(t *testing.T) {
 }
 
 func TestLastLineCountsTheEmbeddedServerAsPartOfTheNode(t *testing.T) {
+	testscale.CheckOnly(t) // It needs a NATS server.
 	t.Parallel()
 	node := exec.Command(eddyProgram(t), strings.Fields("serve g-counter --strategy seq-kv --cluster demo --id n1 --nodes n1 --listen 127.0.0.1:0")...)
 	var log strings.Builder

@@ -5,11 +5,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"eddy/internal/test/testscale"
 )
 
 // This test starts with a simulated run and a live run. It executes every command that appears in their reports, or in
 // the output of the commands that inspect them, and passes every printed message ID to --follow.
 func TestEveryPrintedCommandAndIDWorksWhenPasted(t *testing.T) {
+	testscale.CheckOnly(t)
 	const self = "'my tools/eddy' "
 	const flags = " broadcast --node-count 3 --rate 20 --time-limit 1 --recovery 500ms --latency 20 --p-loss 0.5 --seed 1 --trace full --quiet" +
 		" -- --strategy batch --interval 50ms --bug trusts-the-network"

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 )
 
@@ -79,6 +80,7 @@ func TestAReportNamesTheStrategyOfItsChallengeAndATopologyWithoutEffect(t *testi
 }
 
 func TestASweepOfSeedsJudgesTheTargetsOfItsChallenge(t *testing.T) {
+	testscale.CheckOnly(t)
 	run := inShell(t)
 	for _, c := range []struct {
 		flags, says string
@@ -96,6 +98,7 @@ func TestASweepOfSeedsJudgesTheTargetsOfItsChallenge(t *testing.T) {
 }
 
 func TestASweepOfProgramsThatNeverAnswerInitShrinksNothing(t *testing.T) {
+	testscale.CheckOnly(t) // It builds a program for the simulator.
 	flood, err := filepath.Abs(floodNode)
 	if err != nil {
 		t.Fatal(err)

@@ -56,6 +56,7 @@ func writtenBy(t *testing.T, line string) string {
 }
 
 func TestWorkersGiveTheSameSweepByteForByte(t *testing.T) {
+	testscale.CheckOnly(t) // It needs a NATS server.
 	for _, line := range testscale.Cases([]string{
 		"sim broadcast --node-count 3 --time-limit 2 --seed 1 --seeds 5 --quiet --json FILE",
 		"sim broadcast --node-count 3 --time-limit 2 --seed 1 --seeds 6 --quiet --json FILE --p-loss 0.05 --no-store --no-shrink -- --strategy flood --ack none",
@@ -120,6 +121,7 @@ func TestWorkerRunsOnlyItsOwnSimulator(t *testing.T) {
 }
 
 func TestWorkerFetchesProgramsByTheirHash(t *testing.T) {
+	testscale.CheckOnly(t) // It builds a program for the simulator.
 	host, err := program.NewWASIHost()
 	if err != nil {
 		t.Fatal(err)
@@ -218,6 +220,7 @@ func TestWrongFlagsOfNodesOverNATSAreExplained(t *testing.T) {
 }
 
 func TestCallSendsARequestToAServiceOverNATS(t *testing.T) {
+	testscale.CheckOnly(t) // It needs a NATS server.
 	server, err := remote.StartServer(remote.ServerOptions{Listen: "127.0.0.1:0"})
 	if err != nil {
 		t.Fatal(err)

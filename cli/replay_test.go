@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"debug/elf"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -171,5 +172,25 @@ func TestStateIsShownAtANegativeTime(t *testing.T) {
 END`, dir))
 	if status != 0 || !strings.Contains(text, "n0 at -") {
 		t.Errorf("status %d\n%s", status, text)
+	}
+}
+
+func TestDebuggingAProgramWithoutDebugInformationSaysHowToBuildIt(t *testing.T) {
+	t.Parallel()
+	// Unless it is told otherwise, go test links without debug information, as task build does.
+	self, err := elf.Open(eddyProgram(t))
+	if err != nil {
+		t.Skipf("--debug needs Linux: %v", err)
+	}
+	defer self.Close()
+	if _, err := self.DWARF(); err == nil {
+		t.Skip("this test program has debug information, so the replay would wait for a debugger")
+	}
+	text, status := inShell(t)(`'my tools/eddy' serve echo --record recorded <<END
+{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}
+END
+'my tools/eddy' replay recorded --debug n0@1s`)
+	if status != 2 || !strings.Contains(text, "has no debug information") || !strings.Contains(text, "go build -gcflags") {
+		t.Errorf("status %d:\n%s", status, text)
 	}
 }

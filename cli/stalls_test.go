@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"eddy/internal/test/testscale"
 )
 
 // Seed 3 has stalls, and seed 1 has none.
@@ -45,6 +47,7 @@ func TestStallsAreOffWhereARunMeasuresTiming(t *testing.T) {
 }
 
 func TestASeedIsTheSameRunAloneInASweepAndFromItsFiles(t *testing.T) {
+	testscale.CheckOnly(t)
 	t.Parallel()
 	run := inShell(t)
 	figures := regexp.MustCompile(`(?m)^  (operations|messages per op|values|stable latency) .*$`)

@@ -14,6 +14,7 @@ import (
 
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/internal/test/testscale"
 	"eddy/testbench/stored"
 	"eddy/trace"
 )
@@ -49,6 +50,7 @@ func strategyFlags(t *testing.T, workload string) (all []string) {
 }
 
 func TestEveryRecordOfEveryStrategyIsReadable(t *testing.T) {
+	testscale.CheckOnly(t)
 	unreadable := regexp.MustCompile(`"command":|[A-Za-z0-9+/]{40}|"m":\["|"[Dd]ata":|View panicked|unknown item|invalid`)
 	for _, workload := range eddy.Services.Names() {
 		for _, flags := range strategyFlags(t, workload) {
