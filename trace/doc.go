@@ -30,7 +30,8 @@
 //	sum 42                            the new value of a counter without a store
 //	+entry k1 17                      kafka's log for this key has an entry at this offset
 //	committed k1 16                   a kafka client committed this offset
-//	+txn 1767225600000017             a register transaction committed its writes at this Lamport time
+//	+txn 1767225600000017 42          a register transaction of incarnation 42 committed at this Lamport time
+//	+txn 1..1767225600000017 42       the node has received all transactions of that incarnation in this range
 //	StateLeader in term 4, leader n2  the node's new role in Raft
 //	hub: n0 -> n1                     a record of the type decision; docs/traces.md lists their topics
 package trace

@@ -259,6 +259,7 @@ func (s *store) completeTransfer(c *actor.Context[message], p *peer, items []rec
 // It returns the writes that changed a register.
 func (s *store) absorb(c *actor.Context[message], groups []groupBody, have []int64) (news []group) {
 	s.saver.noteBacklog(s.have)
+	traceArrivals(c, s.have, have)
 	r := record{groups: s.apply(groups), have: s.have.merge(have...)}
 	s.saveCopies(c, r)
 	return r.groups

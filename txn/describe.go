@@ -1,6 +1,9 @@
 package txn
 
 import (
+	"strconv"
+
+	"eddy/actor"
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/describe"
 	"eddy/internal/peer/link"
@@ -63,6 +66,23 @@ func (s *store) logDecisions() {
 			s.decisions.CatchUp(p.id, "comparing")
 		default:
 			s.decisions.CatchUp(p.id, describe.Idle)
+		}
+	}
+}
+
+// traceTxns records that the registers include an incarnation's transactions in a range of Lamport times. For a
+// transaction of this node, first is 0.
+func traceTxns(c *actor.Context[message], incarnation, first, last int64) {
+	if c.Traced() {
+		c.Trace(actor.RecordState, actor.Fact{About: "+txn", First: first, Last: last, Value: strconv.FormatInt(incarnation, 10)})
+	}
+}
+
+// traceArrivals records the transactions that a vector, in the form of [versions.list], adds to those in before.
+func traceArrivals(c *actor.Context[message], before versions, list []int64) {
+	for i := 0; c.Traced() && i+1 < len(list); i += 2 {
+		if known := before[list[i]]; known < list[i+1] {
+			traceTxns(c, list[i], known+1, list[i+1])
 		}
 	}
 }

@@ -85,6 +85,9 @@ func newStore(c *actor.Context[message], n *node.Node, config Config, j *journal
 		c.After(aloneFor, timerAlone{})
 	}
 	j.SnapshotBy(s.snapshot)
+	if c.Traced() {
+		traceArrivals(c, nil, s.have.list(len(s.have)))
+	}
 	return s
 }
 
@@ -144,7 +147,7 @@ func (r txn) handle(s *store, c *actor.Context[message]) {
 			}
 		}
 		s.publish(c, groups)
-		c.Trace(actor.RecordState, actor.Fact{About: "+txn", Last: at.time})
+		traceTxns(c, s.incarnation, 0, at.time)
 		r.ReplyWith(x.answer)
 	})
 }
