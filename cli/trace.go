@@ -133,7 +133,7 @@ func (c *traceCommand) declare(flags *pflag.FlagSet) {
 	flags.BoolVar(&c.diff, "diff", false, "show how two runs differ")
 	flags.BoolVar(&c.json, "json", false, "print JSON")
 	flags.StringVar(&c.otlp, "otlp", "", "write OpenTelemetry spans to this file, or send them to a collector: http://localhost:4318")
-	flags.StringVar(&c.html, "html", "", "write a space-time diagram to this HTML file; --between limits it to part of the run")
+	flags.StringVar(&c.html, "html", "", "write charts of state and a space-time diagram to this HTML file; --between limits it to part of the run")
 	flags.StringVar(&c.store, "store", stored.DefaultStore, "directory in which runs are stored")
 	flags.IntVar(&c.list, "list", linesShown, "with a filter: the maximum number of lines to show; 0 means no limit (with --follow, the default is 24)")
 }

@@ -35,7 +35,7 @@ func (to *Outputs) Declare(flags *pflag.FlagSet) {
 	flags.StringVar(&to.JSON, "json", "", "also write the results to this `file`; use - for standard output")
 	flags.StringVar(&to.Store, "store", stored.DefaultStore, "`directory` in which runs are stored")
 	flags.BoolVar(&to.NoStore, "no-store", false, "do not store the run")
-	flags.StringVar(&to.HTML, "html", "", "also write a space-time diagram to this `file`")
+	flags.StringVar(&to.HTML, "html", "", "also write charts of state and a space-time diagram to this `file`")
 	flags.BoolVar(&to.Quiet, "quiet", false, "do not show progress")
 }
 

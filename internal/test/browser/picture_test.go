@@ -373,6 +373,11 @@ func TestALostValueOfARealRunIsFollowed(t *testing.T) {
 		if got := b.text("#cause"); !strings.HasPrefix(got, "What went wrong first: The value "+value+", acknowledged by n") {
 			t.Errorf("the cause is %q", got)
 		}
+		if n := b.count(fmt.Sprintf(`#values:not([hidden]) button[data-value=%q]`, value)); n != 1 {
+			t.Errorf("the lost value %s is listed %d times above the charts", value, n)
+		}
+		b.keys("v")
+		b.shoot(strings.TrimSuffix(filepath.Base(page), ".html") + "-values")
 		b.do(chromedp.Click(chromedp.CSS(fmt.Sprintf(`#gutter button[data-value=%q]`, value))))
 		b.frames(2)
 		status := regexp.MustCompile(`^\d+ messages carry \d+, [1-9]\d* of them lost, [1-4] of 5 nodes learned it, .*\bn\d never$`)

@@ -115,6 +115,13 @@ func (b *tab) drag(x1, y1, x2, y2 float64) {
 // dragWith drags while keys are held: 8 is shift.
 func (b *tab) dragWith(keys int64, x1, y1, x2, y2 float64) {
 	b.t.Helper()
+	b.mouseDrag(keys, x1, y1, x2, y2)
+	b.settled()
+}
+
+// mouseDrag is like dragWith, but does not wait for the page of eddy play.
+func (b *tab) mouseDrag(keys int64, x1, y1, x2, y2 float64) {
+	b.t.Helper()
 	for _, e := range []input.DispatchMouseEventParams{
 		{Type: chromedp.MousePressed, X: x1, Y: y1, Button: input.MouseButtonLeft, ClickCount: 1},
 		{Type: chromedp.MouseMoved, X: (x1 + x2) / 2, Y: (y1 + y2) / 2, Button: input.MouseButtonLeft},
@@ -126,7 +133,6 @@ func (b *tab) dragWith(keys int64, x1, y1, x2, y2 float64) {
 			b.t.Fatal(err)
 		}
 	}
-	b.settled()
 }
 
 func TestTimePlaysStepsAndScrubs(t *testing.T) {

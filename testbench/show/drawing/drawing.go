@@ -8,6 +8,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/testbench/cluster/service"
+	"eddy/testbench/show/drawing/internal/series"
 	"eddy/testbench/show/picture"
 	"eddy/trace"
 )
@@ -18,21 +19,29 @@ type Span struct{ From, To time.Duration }
 
 func (s Span) holds(at time.Duration) bool { return at >= s.From && (s.To == 0 || at <= s.To) }
 
-// Draw builds the diagram for part of a run. It keeps only the page and the
+// Draw builds the charts and the diagram for part of a run. It keeps only the page, the history, the facts and the
 // messages in flight in memory.
 func Draw(run *trace.Run, part Span) (*picture.Page, error) {
+	page, _, err := draw(run, part)
+	return page, err
+}
+
+// draw is like Draw, and also returns the number of charts.
+func draw(run *trace.Run, part Span) (page *picture.Page, charts int, err error) {
 	d := &drawing{page: &picture.Page{}, part: part, journal: run.Messages != "", run: run, sent: make(map[int64]picture.Hop), left: make(map[string]picture.Hop)}
 	if err := run.Together(d.message, d.record); err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	for _, id := range slices.Sorted(maps.Keys(d.sent)) {
 		d.hop(d.sent[id])
 	}
 	d.addUnread()
-	if err := d.faults(run); err != nil {
-		return nil, err
+	state, err := d.state()
+	if err != nil {
+		return nil, 0, err
 	}
-	return d.page, nil
+	d.page.Charts(state)
+	return d.page, len(state), nil
 }
 
 func (d *drawing) hop(h picture.Hop) {
@@ -46,6 +55,8 @@ type drawing struct {
 	page *picture.Page
 	part Span
 	run  *trace.Run
+
+	facts series.Facts
 
 	journal bool
 	sent    map[int64]picture.Hop // messages in flight, keyed by network ID
@@ -117,6 +128,7 @@ func outer(id, edge string) picture.Lane {
 
 // record draws one record from a node's trace.
 func (d *drawing) record(e *trace.Record) error {
+	d.facts.Add(e) // The state in a part of the run depends on all that came before.
 	if !d.part.holds(e.At) {
 		return nil
 	}

@@ -140,8 +140,8 @@ n1/1 for n1:1: n1 stdout to n2 stdin, got
 		t.Errorf("the arrows are\n%s\nnot\n%s", got, want)
 	}
 	shades, _ := json.Marshal(p["shades"])
-	const wantShades = `[{"from":600000,"kind":"pause","label":"paused","nodes":[2],"to":700000},` +
-		`{"from":500000,"kind":"partition","label":"partition: cut off n3","nodes":[],"to":1100000}]`
+	const wantShades = `[{"from":500000,"kind":"partition","label":"partition: n3 cut off from n1, n2","nodes":[3],"to":1100000},` +
+		`{"from":600000,"kind":"pause","label":"n2 paused","nodes":[2],"to":700000}]`
 	if string(shades) != wantShades {
 		t.Errorf("the shades are %s", shades)
 	}

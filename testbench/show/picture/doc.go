@@ -1,5 +1,5 @@
-// Package picture draws a run as a space-time diagram, in a single HTML page
-// that needs no network access or other files.
+// Package picture draws a run as charts of its state and as a space-time diagram, in a single HTML page that needs no
+// network access or other files.
 //
 //	page := picture.Page{Title: "broadcast", End: 30 * time.Second}
 //	page.Message(picture.Message{ID: "n1/7", Type: "gossip", Body: `{"type":"gossip"}`})

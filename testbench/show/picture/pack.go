@@ -13,6 +13,8 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 	"github.com/klauspost/compress/gzip"
+
+	"eddy/testbench/show/internal/chart"
 )
 
 // overview is the data that the page shows before it loads any part.
@@ -27,6 +29,7 @@ type overview struct {
 	Shades  []packedShade `json:"shades"`
 	Traffic packedTraffic `json:"traffic"`
 	Values  packedValues  `json:"values"`
+	Charts  []chart.Chart `json:"charts"`
 	Parts   []partInfo    `json:"parts"`
 }
 
@@ -314,7 +317,7 @@ func isNode(name string) bool { return name != Clients && !slices.Contains(nodes
 func (p *Page) overview(parts []part) overview {
 	out := overview{
 		Title: p.Title, Verdict: p.Verdict, End: max(1, us(p.End)),
-		Lanes: make([]int, len(p.order)), Traffic: p.traffic.packed(),
+		Lanes: make([]int, len(p.order)), Traffic: p.traffic.packed(), Charts: p.charts,
 	}
 	for _, each := range parts {
 		out.Parts = append(out.Parts, each.partInfo)

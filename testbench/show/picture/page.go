@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"eddy/testbench/show/internal/chart"
 )
 
 // Page holds the content of a diagram. Times are measured from the start of the
@@ -27,6 +29,7 @@ type Page struct {
 	shades  []Shade
 	traffic traffic
 	values  values
+	charts  []chart.Chart
 }
 
 // Verdict is the checker's verdict on a run. It is the zero value if there is
@@ -78,7 +81,7 @@ type Event struct {
 type Shade struct {
 	Kind     string // selects the colour, such as "partition", "pause" or "kill"
 	From, To time.Duration
-	Nodes    []string // the affected nodes; empty means all
+	Nodes    []string // the affected nodes, or those that a partition cuts off; empty means all
 	Label    string
 }
 
@@ -125,6 +128,22 @@ func (p *Page) Restart(node string, at time.Duration) { p.values.restarted(node,
 func (p *Page) Shade(s Shade) {
 	p.shades = append(p.shades, s)
 	p.stretch(s.From)
+}
+
+// Charts sets the charts of state over time, with which the page then opens. Package drawing computes them. Call it
+// after adding the arrows and ticks.
+func (p *Page) Charts(all []chart.Chart) {
+	p.charts = all
+	if p.Events() > 0 {
+		return
+	}
+	for _, c := range all { // A shade is kept only if its nodes have lanes.
+		for _, r := range c.Rows {
+			if r.Node != "" {
+				p.lane(Lane{Node: r.Node})
+			}
+		}
+	}
 }
 
 func (p *Page) stretch(at time.Duration) { p.End = max(p.End, at) }

@@ -12,6 +12,17 @@ export function drawDiagram(c: CanvasRenderingContext2D, s: State, theme: Theme)
   drawFound(c, s, theme);
   writeReasons();
   drawUnread(c, s, theme);
+  drawMoment(c, s, theme);
+}
+
+/** Marks the time and the node to which a click in a chart led. */
+function drawMoment(c: CanvasRenderingContext2D, s: State, theme: Theme): void {
+  if (!s.moment) return;
+  const x = s.x(s.moment.at);
+  const row = s.lanes.nodeRow(s.moment.node);
+  c.fillStyle = theme.ring;
+  c.fillRect(x - 0.5, 0, 1, s.height);
+  if (row) c.fillRect(x - 2.5, row.top - s.top, 5, row.height);
 }
 
 /** Marks the time range whose messages were not loaded because there are too many to show at once. */
@@ -45,8 +56,10 @@ export function drawShades(c: CanvasRenderingContext2D, s: State, theme: Theme):
     const width = Math.max(1, Math.min(s.width, s.x(shade.to)) - left);
     if (s.x(shade.to) < 0 || left > s.width || !(shade.kind === "partition" || shade.nodes.length > 0)) continue;
     c.fillStyle = theme.shade[shade.kind] ?? theme.otherShade;
-    if (shade.nodes.length === 0) c.fillRect(left, 0, width, s.values ? s.height : Math.min(s.height, s.lanes.height - s.top));
-    if (s.values) continue;
+    c.globalAlpha = shade.nodes.length > 0 ? 0.5 : 1; // The lanes that a partition cuts off are darker.
+    if (shade.kind === "partition") c.fillRect(left, 0, width, s.view === "values" ? s.height : Math.min(s.height, s.lanes.height - s.top));
+    c.globalAlpha = 1;
+    if (s.view === "values") continue;
     for (const row of s.lanes.rows) {
       if (shade.nodes.includes(row.node)) c.fillRect(left, row.top - s.top, width, row.height);
     }

@@ -16,9 +16,13 @@ export class Gutter {
 
   draw(): void {
     const s = this.state;
-    const head = s.values ? "value, and the nodes that have it" : "";
+    const head = {
+      state: s.picture.shades.some(({ nodes }) => nodes.length > 0) ? "A node's row is underlined while a fault hits it. Click a chart to see the messages." : "Click a chart to see the messages.",
+      values: "value, and the nodes that have it", messages: "",
+    }[s.view];
     if (this.head.textContent !== head) this.head.textContent = head;
-    if (s.values) return this.drawValues();
+    if (s.view === "state") return;
+    if (s.view === "values") return this.drawValues();
     const rows = s.lanes.rows.filter((r) => r.top + r.height > s.top && r.top < s.top + s.height);
     const now = `${s.top} ${s.height} ${rows.map((r) => `${r.node},${r.lane},${r.height}`).join(" ")} ${[...s.lanes.opened].join(",")} ${s.found.path?.value}`;
     if (now === this.shown) return;

@@ -2,6 +2,7 @@ import { scaleLinear } from "d3-scale";
 import { select } from "d3-selection";
 import { zoom, zoomIdentity, type D3ZoomEvent } from "d3-zoom";
 import { effectsOf, light, spotlight } from "./causality";
+import { Charts } from "./charts";
 import { drawDiagram, messageAt } from "./diagram";
 import { Gutter } from "./gutter";
 import { Lanes } from "./lanes";
@@ -10,7 +11,7 @@ import { showMessage } from "./panel";
 import type { Picture } from "./picture";
 import { readRun, type Run } from "./run";
 import { endOf, nothingFound, search, timeOf } from "./search";
-import type { State } from "./state";
+import type { State, View } from "./state";
 import { drawStrip, faultAt, stripHeight } from "./strip";
 import { readTheme, typeColour } from "./theme";
 import { drawValues, valueAt, valueHeight } from "./values";
@@ -20,6 +21,7 @@ import { element, seconds } from "./words";
 const byId = <T extends HTMLElement>(id: string) => document.getElementById(id) as T;
 const restMs = 120;
 const neverNamed = 5; // maximum number of nodes named in the status line; the gutter shows them all
+const momentSpan = 600_000; // time in µs that the diagram shows around a moment of a chart
 const scaleMax = 1e6; // maximum zoom factor, which magnifies 30 µs to the width of 30 s
 
 /** The page, including its mouse and keyboard handling. */
@@ -31,23 +33,32 @@ class Page {
   private readonly query = byId<HTMLInputElement>("query");
   private readonly state: State;
   private readonly gutter: Gutter;
+  private readonly charts: Charts;
   private readonly loader: Loader;
   private readonly zoom = zoom<HTMLCanvasElement, unknown>();
   private readonly stripHeight: number;
   private theme = readTheme();
+  private home: View; // the view to which Esc returns
+  private homeSpan: [number, number]; // the time range that the charts showed before a click led to the diagram
   private asked = false; // whether an animation frame has been requested
   private rest = 0; // timer for the full redraw after the diagram stops moving
 
   constructor(private readonly run: Run) {
     const whole = scaleLinear().domain([0, run.end]);
     this.loader = new Loader(run);
+    this.home = run.charts.length > 0 ? "state" : run.values.rows.length > 0 ? "values" : "messages";
+    this.homeSpan = [0, run.end];
     this.state = {
       picture: this.loader.picture, lanes: new Lanes(run), x: whole, top: 0, width: 0, height: 0, hiddenTypes: new Set(), light: null, found: nothingFound,
-      at: -1, follow: false, values: run.values.rows.length > 0, loaded: [0, run.end], moving: false,
+      at: -1, follow: false, view: this.home, moment: null, loaded: [0, run.end], moving: false,
     };
     this.stripHeight = stripHeight(run);
     byId("names").style.paddingTop = `${this.stripHeight}px`;
     this.gutter = new Gutter(byId("gutter"), this.state, () => this.redraw(), (value) => void this.follow(value));
+    byId("charts").style.top = `${this.stripHeight}px`;
+    this.charts = new Charts(byId("charts"), run, this.state, {
+      show: (from, to) => this.show(from, to), visit: (at, node, text) => this.visit(at, node, text), changed: () => this.redraw(),
+    });
     byId("title").textContent = run.title;
     showVerdict(run, { follow: (value) => void this.follow(value), find: (id) => void this.find(id).then(() => this.next(1)) });
     this.wireMouse();
@@ -67,7 +78,7 @@ class Page {
   /** Loads the messages that are in view, unless they are already loaded. */
   async load(): Promise<void> {
     const { state, loader } = this;
-    if (state.follow || (state.values && !loader.whole)) return;
+    if (state.follow || (state.view !== "messages" && !loader.whole)) return;
     const [from, to] = state.x.domain();
     if (await loader.show(from, to)) this.use();
     state.loaded = [loader.from, loader.to];
@@ -108,19 +119,24 @@ class Page {
       this.asked = false;
       const { state } = this;
       state.lanes.fit(state.height);
-      const height = state.values ? (state.picture.values.rows.length + 1) * valueHeight : state.lanes.height;
+      const height = state.view === "values" ? (state.picture.values.rows.length + 1) * valueHeight : state.lanes.height;
       state.top = Math.max(0, Math.min(state.top, height - state.height));
       drawStrip(this.strip.getContext("2d")!, state, this.theme);
-      (state.values ? drawValues : drawDiagram)(this.diagram.getContext("2d")!, state, this.theme);
+      byId("charts").hidden = state.view !== "state";
+      byId("gutter").hidden = state.view === "state";
+      if (state.view === "state") this.charts.draw(this.theme);
+      else (state.view === "values" ? drawValues : drawDiagram)(this.diagram.getContext("2d")!, state, this.theme);
       this.gutter.draw();
-      byId("shape").hidden = state.picture.values.rows.length === 0;
-      byId("shape").setAttribute("aria-pressed", String(state.values));
+      for (const button of document.querySelectorAll<HTMLElement>("[data-view]")) {
+        button.hidden = !this.has(button.dataset.view as View);
+        button.setAttribute("aria-pressed", String(state.view === button.dataset.view));
+      }
       byId("follow").setAttribute("aria-pressed", String(state.follow));
-      for (const id of ["follow", "legend"]) byId(id).hidden = state.values;
+      for (const id of ["follow", "legend"]) byId(id).hidden = state.view !== "messages";
       for (const button of document.querySelectorAll<HTMLElement>("#values button")) {
         button.setAttribute("aria-pressed", String(state.follow && state.found.path?.value === button.dataset.value));
       }
-      byId("unhide").hidden = state.values || state.lanes.hidden.size === 0;
+      byId("unhide").hidden = state.view !== "messages" || state.lanes.hidden.size === 0;
     });
   }
 
@@ -146,7 +162,7 @@ class Page {
       this.moves();
     }, { passive: false });
     this.diagram.addEventListener("click", (e) => {
-      if (this.state.values) {
+      if (this.state.view === "values") {
         const value = valueAt(this.state, e.offsetY);
         if (value) void this.follow(value.value);
         return;
@@ -160,7 +176,9 @@ class Page {
     });
     byId("keys").addEventListener("click", () => this.help());
     byId("follow").addEventListener("click", () => this.toggleFollow());
-    byId("shape").addEventListener("click", () => this.toggleValues());
+    for (const button of document.querySelectorAll<HTMLElement>("[data-view]")) {
+      button.addEventListener("click", () => this.turnTo(button.dataset.view as View));
+    }
     byId("unhide").addEventListener("click", () => {
       this.state.lanes.setAll(this.state.lanes.hidden, []);
       this.redraw();
@@ -204,7 +222,9 @@ class Page {
     "[": () => this.step(this.state.light?.past[0]),
     "]": () => this.step(this.state.light && this.state.light.message >= 0 ? effectsOf(this.picture, this.state.light.message)[0] : undefined),
     f: () => this.toggleFollow(),
-    v: () => this.toggleValues(),
+    s: () => this.turnTo("state"),
+    v: () => this.turnTo(this.state.view === "values" ? "messages" : "values"),
+    m: () => this.turnTo("messages"),
     o: () => this.openAll(),
     "?": () => this.help(),
     Escape: () => this.clear(),
@@ -221,6 +241,7 @@ class Page {
   }
 
   private scroll(by: number): void {
+    if (this.state.view === "state") return byId("charts").scrollBy(0, by);
     this.state.top += by;
     this.moves();
   }
@@ -247,14 +268,31 @@ class Page {
     this.redraw();
   }
 
-  /** Switches between all values and all messages. */
-  private toggleValues(): void {
+  /** Reports whether the run has anything to show in a view. */
+  private has(view: View): boolean {
+    return { state: this.run.charts, values: this.run.values.rows, messages: this.run.parts }[view].length > 0;
+  }
+
+  private turnTo(view: View): void {
+    if (!this.has(view)) return;
+    if (view === "messages") this.state.moment = null; // The diagram stays where it is.
+    else this.home = view;
+    this.clear(view);
+  }
+
+  /** Shows the messages around a moment of a chart. */
+  private visit(at: number, name: string, text: string): void {
     const { state } = this;
-    if (state.picture.values.rows.length === 0) return;
-    const values = !state.values;
-    this.clear();
-    state.values = values;
-    void this.load();
+    this.status.textContent = `${seconds(at)}, ${text}. ${this.has("messages") ? "Esc returns to the charts." : "The run has no messages to show."}`;
+    if (!this.has("messages")) return;
+    const [from, to] = (this.homeSpan = state.x.domain() as [number, number]);
+    const span = Math.min(to - from, momentSpan);
+    const begin = Math.max(0, Math.min(this.run.end - span, at - span / 2));
+    state.moment = { at, node: this.run.nodes.findIndex((node) => node.name === name) };
+    state.view = "messages";
+    state.top = (state.lanes.nodeRow(state.moment.node)?.top ?? 0) - state.height / 2;
+    this.show(begin, begin + span);
+    this.diagram.focus({ preventScroll: true });
   }
 
   /** Follows a value, showing only its path through the nodes. */
@@ -310,7 +348,7 @@ class Page {
       state.loaded = [0, this.run.end];
       state.follow = true;
     }
-    state.values &&= text.trim() === "";
+    if (text.trim() !== "") state.view = "messages";
     state.found = search(this.picture, text);
     state.at = -1;
     state.follow &&= state.found.messages.length > 0;
@@ -386,11 +424,13 @@ class Page {
     this.redraw();
   }
 
-  /** Clears the selection and the search, and goes back to all values. */
-  private clear(): void {
+  /** Clears the selection and the search. By default, it goes back to the view from which a value or a moment was chosen. */
+  private clear(view: View = this.state.follow || this.state.moment ? this.home : this.state.view): void {
     const { state } = this;
-    if (state.follow) this.show(0, this.run.end);
-    state.values ||= state.follow && state.picture.values.rows.length > 0;
+    if (state.moment) this.show(...this.homeSpan);
+    else if (state.follow) this.show(0, this.run.end);
+    state.view = view;
+    state.moment = null;
     state.follow = false;
     this.query.value = "";
     state.found = nothingFound;

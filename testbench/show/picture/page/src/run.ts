@@ -15,7 +15,7 @@ export interface Shade {
   kind: string; // the kind of fault
   from: number;
   to: number;
-  nodes: number[]; // the nodes that were paused or killed; empty if all are affected
+  nodes: number[]; // the nodes that were paused, killed or cut off; empty if all are affected
   label: string;
 }
 
@@ -25,6 +25,32 @@ export interface Value {
   lost: boolean; // whether some node is missing it at the end
   at: number[];
   has: number[];
+}
+
+/** A chart of state over time. Package chart describes its fields. */
+export interface Chart {
+  kind: "amounts" | "lines" | "bands";
+  title: string;
+  note: string;
+  rows: Row[];
+  brief: number;
+  marks: Span[];
+}
+
+export interface Row {
+  name: string;
+  node: string;
+  samples: boolean;
+  at: number[];
+  values: (number | null)[];
+  spans: Span[];
+}
+
+export interface Span {
+  from: number;
+  to: number;
+  text: string;
+  class: string;
 }
 
 interface Overview {
@@ -40,6 +66,7 @@ interface Overview {
   // rows lists the lost and slow values first. For values without a row, only
   // their times are kept.
   values: { total: number; cut: boolean; rows: Value[]; times: Record<string, [from: number, to: number]> };
+  charts: Chart[];
   parts: { from: number; to: number; events: number }[];
 }
 
@@ -76,6 +103,8 @@ export async function unpacked<Content>(from: Element): Promise<Content> {
   return (await new Response(stream).json()) as Content;
 }
 
+const slotsMax = 3; // rows for one kind of fault; any further faults overlap in the last one
+
 /** Assigns a row to each fault. Faults of the same kind share a row unless they overlap. */
 function slots(shades: Shade[]): number[] {
   const until: { kind: string; end: number }[] = []; // indexed by row
@@ -86,8 +115,9 @@ function slots(shades: Shade[]): number[] {
   for (const i of order) {
     const { kind, from, to } = shades[i];
     let line = until.findIndex((each) => each.kind === kind && each.end <= from);
+    if (line < 0 && until.filter((each) => each.kind === kind).length === slotsMax) line = until.length - 1;
     if (line < 0) line = until.push({ kind, end: to }) - 1;
-    until[line].end = to;
+    until[line].end = Math.max(to, until[line].end);
     slot[i] = line;
   }
   return slot;

@@ -4,6 +4,9 @@ import type { Lanes } from "./lanes";
 import type { Picture } from "./picture";
 import type { Found } from "./search";
 
+/** What the page shows below the strip: the charts, the spread of each value, or the space-time diagram. */
+export type View = "state" | "values" | "messages";
+
 /** The state of the view. */
 export interface State {
   picture: Picture;
@@ -17,7 +20,8 @@ export interface State {
   found: Found;
   at: number; // index of the search result that is shown
   follow: boolean; // whether only the search results are shown
-  values: boolean; // whether the diagram shows values instead of messages
+  view: View;
+  moment: { at: number; node: number } | null; // where a click in a chart led; node is -1 if there is none
   loaded: [number, number]; // the time range whose messages are loaded
   moving: boolean; // whether the view is moving, so that frames must be drawn quickly
 }

@@ -1,7 +1,8 @@
 import { format } from "d3-format";
-import type { Run } from "./run";
+import type { Run, Shade } from "./run";
 import type { State } from "./state";
 import type { Theme } from "./theme";
+import { seconds } from "./words";
 
 const wordsHeight = 16; // height of the caption above the chart
 const chartHeight = 72; // including the caption and the axis
@@ -56,7 +57,14 @@ export function drawStrip(c: CanvasRenderingContext2D, s: State, theme: Theme): 
 function faultWords(p: Run, i: number): string[] {
   const shade = p.shades[i];
   const names = shade.nodes.map((n) => p.nodes[n].name).join(", ");
-  return [`${names} ${shade.label}`.trim(), shade.label, shade.kind];
+  const label = shade.nodes.length === 0 || shade.label.includes(p.nodes[shade.nodes[0]].name) ? shade.label : `${names} ${shade.label}`;
+  const brief = label.replace(/^partition: /, "");
+  return [`${label}, ${seconds(shade.from)} to ${seconds(shade.to)}`, label, brief, brief.replace(/ (from|that) .*/, ""), shade.kind];
+}
+
+/** Describes a fault with its nodes and its times. */
+export function faultInFull(p: Run, i: number): string {
+  return faultWords(p, i)[0];
 }
 
 /** Returns the name of the fault at a point in the strip, or "" if there is none. */
@@ -64,7 +72,12 @@ export function faultAt(s: State, x: number, y: number): string {
   const { shades, shadeSlots } = s.picture;
   const slot = Math.floor((y - chartHeight) / faultHeight);
   const i = shades.findIndex((shade, i) => shadeSlots[i] === slot && s.x(shade.from) <= x && x <= Math.max(s.x(shade.to), s.x(shade.from) + 2));
-  return i < 0 ? "" : faultWords(s.picture, i)[0];
+  return i < 0 ? "" : faultInFull(s.picture, i);
+}
+
+/** Returns the colour of a fault. The style sheet defines it as #rrggbbaa. */
+export function shadeColour(theme: Theme, shade: Shade, opaque: boolean): string {
+  return (theme.shade[shade.kind] ?? theme.otherShade).slice(0, opaque ? 7 : undefined);
 }
 
 function drawFaults(c: CanvasRenderingContext2D, s: State, theme: Theme): void {
@@ -74,11 +87,17 @@ function drawFaults(c: CanvasRenderingContext2D, s: State, theme: Theme): void {
     const width = Math.max(1, Math.min(s.width, s.x(shade.to)) - left);
     if (s.x(shade.to) < 0 || left > s.width) return;
     const top = chartHeight + s.picture.shadeSlots[i] * faultHeight;
-    c.fillStyle = theme.shade[shade.kind] ?? theme.otherShade;
+    c.fillStyle = shadeColour(theme, shade, false);
     c.fillRect(left, top, width, faultHeight - 1);
+    c.fillStyle = shadeColour(theme, shade, true);
+    c.fillRect(left, top + faultHeight - 2, width, 2);
     c.fillStyle = theme.text;
-    const fitting = faultWords(s.picture, i).find((words) => c.measureText(words).width + 8 <= width);
-    if (fitting) c.fillText(fitting, left + 4, top + faultHeight / 2);
+    // The label of a short fault may extend to the next fault in its row.
+    const { shades, shadeSlots } = s.picture;
+    const next = shades.find((other, k) => shadeSlots[k] === shadeSlots[i] && k !== i && other.from >= shade.to);
+    const room = Math.min(s.width, next ? s.x(next.from) : Infinity) - left;
+    const fitting = room > 30 && faultWords(s.picture, i).find((words) => c.measureText(words).width + 8 <= room);
+    if (fitting) c.fillText(fitting, left + 4, top + faultHeight / 2 - 1);
   });
 }
 

@@ -1,0 +1,150 @@
+package series
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"eddy/internal/faults"
+	"eddy/testbench/show/internal/chart"
+	"eddy/trace"
+)
+
+// statesMax is the number of different values beyond which a topic's facts are events rather than states.
+const statesMax = 30
+
+func (t *topic) isState() bool {
+	values := make(map[string]bool)
+	tooMany := t.any(func(f fact) bool { values[f.value] = true; return len(values) > statesMax })
+	return !tooMany && !(len(values) == 1 && values[""])
+}
+
+// namesNodes reports whether each node chooses a node, such as a leader.
+func (b *builder) namesNodes(t *topic) bool {
+	isNode := func(f fact) bool { return slices.Contains(b.nodes, f.value) }
+	return t.any(isNode) && !t.any(func(f fact) bool { return f.peer != "" || !isNode(f) && f.value != "none" })
+}
+
+// band shows the value of a decision, or of another state, on each node.
+func (b *builder) band(t *topic) chart.Chart {
+	c := chart.Chart{Kind: chart.Bands, Title: t.name}
+	byPeer := t.any(func(f fact) bool { return f.peer != "" })
+	for _, node := range b.nodes {
+		if spans := b.spans(b.timeline(t, node), byPeer); len(spans) > 0 {
+			c.Rows = append(c.Rows, chart.Row{Name: node, Node: node, Spans: spans})
+		}
+	}
+	if !byPeer && len(c.Rows) < len(b.nodes) {
+		c.Note = "The other nodes recorded no change."
+	} else if b.namesNodes(t) && len(b.nodes) > 1 {
+		b.addMajority(&c)
+	}
+	return c
+}
+
+// spans returns the band of one node. If the facts are about peers, it lists the peers that are not in the state in
+// which they began, so that a node needs only one band.
+func (b *builder) spans(facts []fact, byPeer bool) (spans []chart.Span) {
+	states, usual := make(map[string]string), make(map[string]string) // by peer
+	begin := func(at int64, text, class string) {
+		if n := len(spans); n > 0 && spans[n-1].To == never {
+			if spans[n-1].Text == text {
+				return
+			}
+			if spans[n-1].To = at; spans[n-1].From == at {
+				spans = spans[:n-1]
+			}
+		}
+		if text != "" {
+			spans = append(spans, chart.Span{From: at, To: never, Text: text, Class: class})
+		}
+	}
+	since := int64(0) // the start of the incarnation, until it has recorded a fact
+	for _, f := range facts {
+		switch {
+		case f.life != running:
+			begin(f.at, "", "")
+			clear(states)
+			since = f.at
+		case !byPeer:
+			if since >= 0 {
+				begin(since, f.old, f.old)
+			}
+			begin(f.at, f.value, f.value)
+			since = -1
+		default:
+			if _, known := usual[f.peer]; !known {
+				usual[f.peer] = f.old
+			}
+			if states[f.peer] = f.value; f.value == usual[f.peer] || f.value == "abandoned" { // That ends a catch-up.
+				delete(states, f.peer)
+			}
+			text, class := describePeers(states)
+			begin(f.at, text, class)
+		}
+	}
+	if n := len(spans); n > 0 && spans[n-1].To == never {
+		spans[n-1].To = max(b.end, spans[n-1].From)
+	}
+	return spans
+}
+
+// describePeers groups peers by their states, as in "n1..n3 silent".
+func describePeers(states map[string]string) (text, class string) {
+	peers := make(map[string][]string)
+	for _, peer := range slices.SortedFunc(maps.Keys(states), trace.CompareNames) {
+		peers[states[peer]] = append(peers[states[peer]], peer)
+	}
+	var parts []string
+	for _, state := range slices.Sorted(maps.Keys(peers)) {
+		parts, class = append(parts, strings.TrimSpace(faults.Names(peers[state])+" "+state)), state
+	}
+	return strings.Join(parts, "; "), class
+}
+
+// addMajority adds a first row with the node that most nodes have chosen, including itself, and marks when all agree
+// after a fault. The chart must have a row for each node.
+func (b *builder) addMajority(c *chart.Chart) {
+	choices := make([]chart.Row, len(c.Rows)) // the chosen node's index
+	var times []int64
+	for i, r := range c.Rows {
+		for _, s := range r.Spans {
+			if chosen := slices.Index(b.nodes, s.Text); chosen >= 0 {
+				set(&choices[i], s.From, chart.Value(chosen))
+				if s.To < b.end {
+					set(&choices[i], s.To, chart.Unknown())
+				}
+			}
+		}
+		times = append(times, choices[i].At...)
+	}
+	var changes []fact
+	for _, at := range slices.Compact(slices.Sorted(slices.Values(append(times, 0)))) {
+		votes, winner := make([]int, len(b.nodes)), "none"
+		for i := range choices {
+			if v := valueAt(&choices[i], at); v.Known() {
+				if votes[int(v)]++; 2*votes[int(v)] > len(choices) && valueAt(&choices[int(v)], at) == v {
+					winner = b.nodes[int(v)]
+				}
+			}
+		}
+		changes = append(changes, fact{at: at, value: winner})
+	}
+	majority := chart.Row{Name: "majority", Spans: b.spans(changes, false)}
+	var total int64
+	var longest chart.Span
+	for _, s := range majority.Spans {
+		if s.Text == "none" {
+			if total += s.To - s.From; s.To-s.From > longest.To-longest.From {
+				longest = s
+			}
+		}
+	}
+	if total > 0 {
+		c.Note = fmt.Sprintf("No %s had a majority for %s in all; the longest period was %s, from %s.",
+			c.Title, seconds(total), seconds(longest.To-longest.From), seconds(longest.From))
+	}
+	c.Rows = slices.Insert(c.Rows, 0, majority)
+	b.markRecovery(c, "agreed", func(p period) int64 { return allEqual(choices, p) })
+}

@@ -1,0 +1,227 @@
+package series
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+
+	"eddy/internal/text/jsontext"
+	"eddy/testbench/show/internal/chart"
+	"eddy/workload/history"
+)
+
+// This file makes charts from the history alone. They need nothing from the nodes but their replies. A read is compared
+// with the updates that were acknowledged before it began, and is drawn at the time of its reply.
+
+// eachCompletion calls f for the completion of each client operation, with the time of its invocation.
+func (b *builder) eachCompletion(f func(op *history.Op, began int64)) {
+	invoked := make(map[int]int64)
+	for i := range b.History {
+		switch op := &b.History[i]; {
+		case op.Process == history.Nemesis:
+		case op.Type == history.Invoke:
+			invoked[op.Process] = op.Time.Microseconds()
+		default:
+			f(op, invoked[op.Process])
+		}
+	}
+}
+
+// sample adds the result of an operation to the row of its node.
+func (b *builder) sample(rows rowSet, op *history.Op, v chart.Value) {
+	r := rows.of(b.NodeOf(op.Process), "")
+	r.Samples = true
+	set(r, op.Time.Microseconds(), v)
+}
+
+// acknowledgedSum returns the sum of the acknowledged adds. The row is empty unless the clients read a counter.
+func (b *builder) acknowledgedSum() chart.Row {
+	sum, total, isCounter := chart.Row{Name: "acknowledged"}, chart.Value(0), false
+	set(&sum, 0, 0)
+	b.eachCompletion(func(op *history.Op, _ int64) {
+		if n, isNumber := integer(op.Value); isNumber && op.Type == history.OK && op.F == "add" {
+			total += chart.Value(n)
+			set(&sum, op.Time.Microseconds(), total)
+		} else if isNumber && op.F == "read" {
+			isCounter = true
+		}
+	})
+	if !isCounter {
+		return chart.Row{}
+	}
+	return sum
+}
+
+func integer(text []byte) (int64, bool) {
+	if len(text) > len("-9223372036854775808") { // An error would copy the text.
+		return 0, false
+	}
+	n, err := strconv.ParseInt(string(text), 10, 64)
+	return n, err == nil
+}
+
+// reads returns the charts of what the clients read from a counter, a set or logs.
+func (b *builder) reads(acknowledged chart.Row, withSums bool) []chart.Chart {
+	switch {
+	case b.NodeOf == nil:
+		return nil
+	case len(acknowledged.At) == 0:
+		return []chart.Chart{b.setReads(), b.polls()}
+	}
+	sums, behind := make(rowSet), make(rowSet)
+	b.eachCompletion(func(op *history.Op, began int64) {
+		if n, isNumber := integer(op.Value); isNumber && op.Type == history.OK && op.F == "read" {
+			b.sample(sums, op, chart.Value(n))
+			b.sample(behind, op, valueAt(&acknowledged, max(0, began-1))-chart.Value(n))
+		}
+	})
+	charts := []chart.Chart{b.amounts("reads: acknowledged adds minus the sum that each read returned", behind.sorted())}
+	if withSums {
+		charts = slices.Insert(charts, 0, b.sumLines("reads: the sum that each read returned", sums.sorted(), acknowledged))
+	}
+	return charts
+}
+
+// lastRead is the latest read of a set from one node. The next one usually begins with the same text, which is then not
+// parsed again.
+type lastRead struct {
+	holding
+	text []byte // the list without its closing bracket
+}
+
+// setReads shows how many acknowledged values each read of a set did not return.
+func (b *builder) setReads() chart.Chart {
+	numbers := make(map[string]int)
+	var acked []int64
+	var canonical []byte
+	b.eachCompletion(func(op *history.Op, _ int64) {
+		if op.Type == history.OK && (op.F == "broadcast" || op.F == "add") && op.Value != nil {
+			canonical = jsontext.AppendCanonical(canonical[:0], op.Value)
+			if _, known := numbers[string(canonical)]; !known {
+				numbers[string(canonical)], acked = len(acked), append(acked, op.Time.Microseconds())
+			}
+		}
+	})
+	rows, oldest, latest := make(rowSet), make(rowSet), make(map[string]*lastRead)
+	var list []byte
+	b.eachCompletion(func(op *history.Op, began int64) {
+		if op.Type != history.OK || op.F != "read" || len(acked) == 0 {
+			return
+		}
+		if list = append(list[:0], op.Value...); !op.List.IsZero() {
+			list = op.List.AppendJSON(list[:0])
+		}
+		if len(list) < 2 || list[0] != '[' {
+			return
+		}
+		node := b.NodeOf(op.Process)
+		r, from := latest[node], 0
+		if r != nil && len(list) > len(r.text) && bytes.HasPrefix(list, r.text) && strings.IndexByte(",]", list[len(r.text)]) >= 0 {
+			from = len(r.text)
+		} else {
+			r = &lastRead{holding: newHolding(len(acked))}
+			latest[node] = r
+		}
+		r.text = append(r.text, list[from:len(list)-1]...)
+		if list[from] != ']' {
+			list[from] = '['
+			jsontext.Elements(list[from:], func(element []byte) bool {
+				canonical = jsontext.AppendCanonical(canonical[:0], element)
+				if i, known := numbers[string(canonical)]; known {
+					r.gain(i)
+				}
+				return true
+			})
+		}
+		due, _ := slices.BinarySearch(acked, began)
+		missing := 0
+		for _, has := range r.has[min(r.complete, due):due] {
+			if !has {
+				missing++
+			}
+		}
+		b.sample(rows, op, chart.Value(missing))
+		b.sample(oldest, op, r.oldestMissing(acked))
+	})
+	c := b.amounts("reads: acknowledged values that each read did not return", rows.sorted())
+	b.markCaughtUp(&c, oldest.sorted())
+	return c
+}
+
+// polls shows how many acknowledged entries lie beyond the end of each poll, in the logs that its client is assigned.
+func (b *builder) polls() chart.Chart {
+	type entry struct{ offset, acked int64 }
+	logs := make(map[string][]entry)       // by key, sorted by offset
+	next := make(map[int]map[string]int64) // by process and key, the next offset to poll
+	byOffset := func(e entry, offset int64) int { return cmp.Compare(e.offset, offset) }
+	rows := make(rowSet)
+	b.eachCompletion(func(op *history.Op, began int64) {
+		if op.Type != history.OK {
+			return
+		}
+		switch op.F {
+		case "send": // [["send", key, [offset, message]]]
+			_, name, sent, _ := history.Mop(element(op.Value, 0))
+			if offset, ok := integer(element(sent, 0)); ok {
+				key, _ := jsontext.Text(name)
+				i, _ := slices.BinarySearchFunc(logs[key], offset, byOffset)
+				logs[key] = slices.Insert(logs[key], i, entry{offset, op.Time.Microseconds()})
+			}
+		case "assign":
+			next[op.Process] = assigned(op, next[op.Process])
+		case "poll": // [["poll", {key: [[offset, message], ...]}]]
+			positions := next[op.Process]
+			if positions == nil {
+				return
+			}
+			jsontext.EachField(element(element(op.Value, 0), 1), func(key string, messages []byte) {
+				history.EachElement(messages, func(message json.RawMessage) bool {
+					offset, _ := integer(element(message, 0))
+					positions[key] = max(positions[key], offset+1)
+					return true
+				})
+			})
+			missing := 0
+			for key, offset := range positions {
+				i, _ := slices.BinarySearchFunc(logs[key], offset, byOffset)
+				for _, e := range logs[key][i:] {
+					if e.acked < began {
+						missing++
+					}
+				}
+			}
+			b.sample(rows, op, chart.Value(missing))
+		}
+	})
+	return b.amounts("polls: acknowledged entries of the polled keys that each poll did not reach", rows.sorted())
+}
+
+// assigned returns a client's positions after an assign. A key keeps its position, or starts at its committed offset.
+// Maelstrom's histories do not have those offsets, so a new key is then left out until a poll returns it.
+func assigned(op *history.Op, before map[string]int64) map[string]int64 {
+	positions := make(map[string]int64)
+	history.EachElement(op.Value, func(name json.RawMessage) bool {
+		key, _ := jsontext.Text(name)
+		if offset, kept := before[key]; kept && !op.Final {
+			positions[key] = offset
+		} else if op.Extra != nil || op.Final {
+			positions[key], _ = integer(jsontext.Field(op.Extra, key))
+		}
+		return true
+	})
+	return positions
+}
+
+// element returns the element of a JSON list at an index, or nil if there is none.
+func element(list []byte, index int) (found []byte) {
+	history.EachElement(list, func(each json.RawMessage) bool {
+		if index--; index < 0 {
+			found = each
+		}
+		return index >= 0
+	})
+	return found
+}

@@ -1,0 +1,140 @@
+package series
+
+import (
+	"math"
+	"slices"
+	"strconv"
+
+	"eddy/actor"
+	"eddy/testbench/show/internal/chart"
+)
+
+// number returns the number that a fact states: its Value, or else Last.
+func (f fact) number() (v chart.Value, ok bool) {
+	if f.value == "" {
+		return chart.Value(f.last), true
+	}
+	x, err := strconv.ParseFloat(f.value, 64)
+	return chart.Value(x), err == nil && math.Abs(x) < 1e300 // Differences stay finite, and NaN is no number.
+}
+
+func (t *topic) isNumeric() bool {
+	return t.any(func(f fact) bool { return f.value != "" || f.last != 0 }) &&
+		!t.any(func(f fact) bool { _, ok := f.number(); return !ok })
+}
+
+// numberRows returns a row for each node, or for each node and peer.
+func (b *builder) numberRows(t *topic) []chart.Row {
+	rows := make(rowSet)
+	for _, node := range b.nodes {
+		peers := make(map[string]bool)
+		for _, f := range b.timeline(t, node) {
+			if f.life != running {
+				for peer := range peers {
+					set(rows.of(node, peer), f.at, chart.Unknown())
+				}
+				continue
+			}
+			v, _ := f.number()
+			peers[f.peer] = true
+			set(rows.of(node, f.peer), f.at, v)
+		}
+	}
+	return rows.sorted()
+}
+
+// number shows a number for each node, or for each node and peer.
+func (b *builder) number(t *topic) chart.Chart {
+	c := chart.Chart{Kind: chart.Lines, Title: t.name, Rows: b.numberRows(t)}
+	if t.any(func(f fact) bool { return f.peer != "" }) {
+		c.Kind = chart.Amounts
+		abridge(&c)
+	} else {
+		c.Note = b.agreement(c.Rows)
+	}
+	return c
+}
+
+// linksShown is the number of links that a chart shows at first.
+const linksShown = 8
+
+// abridge makes a chart of many links begin with the largest.
+func abridge(c *chart.Chart) {
+	if len(c.Rows) > linksShown {
+		largestFirst(c.Rows)
+		c.Brief = linksShown
+	}
+}
+
+// count shows how many facts of a topic each node has recorded.
+func (b *builder) count(t *topic, title string) chart.Chart {
+	rows := make(rowSet)
+	for _, node := range b.nodes {
+		n := chart.Value(0)
+		for _, f := range b.timeline(t, node) {
+			if f.life == running {
+				n++
+				set(rows.of(node, ""), f.at, n)
+			}
+		}
+	}
+	return chart.Chart{Kind: chart.Lines, Title: title, Rows: rows.sorted()}
+}
+
+// links shows how many sequence numbers each link has sent beyond the last one that was acknowledged.
+func (b *builder) links(t *topic) chart.Chart {
+	type progress struct{ sent, acked int64 }
+	rows := make(rowSet)
+	for _, node := range b.nodes {
+		peers := make(map[string]progress)
+		for _, f := range b.timeline(t, node) {
+			p := peers[f.peer]
+			switch {
+			case f.life != running:
+				for peer := range peers {
+					set(rows.of(node, peer), f.at, 0)
+				}
+				clear(peers)
+				continue
+			case f.about == actor.FactSent: // A link never sends what has been acknowledged, unless it has started again.
+				p = progress{max(p.sent, f.last), min(p.acked, f.first-1)}
+			case f.about == actor.FactAcked:
+				p.acked = f.last
+			default:
+				p = progress{}
+			}
+			peers[f.peer] = p
+			set(rows.of(node, f.peer), f.at, chart.Value(max(0, p.sent-p.acked)))
+		}
+	}
+	busy := slices.DeleteFunc(rows.sorted(), func(r chart.Row) bool { most, _ := peak(&r); return most == 0 })
+	c := b.amounts("links: items sent, and not yet acknowledged", busy)
+	if !t.any(func(f fact) bool { return f.about == actor.FactSent && !f.retry }) {
+		c.Note += " These links record only their retransmissions."
+	}
+	abridge(&c)
+	return c
+}
+
+// sums shows the nodes' sums with the sum of the acknowledged adds, and then the differences.
+func (b *builder) sums(title string, rows []chart.Row, acknowledged chart.Row) []chart.Chart {
+	var behind []chart.Row
+	for i := range rows {
+		r := chart.Row{Name: rows[i].Name, Node: rows[i].Node}
+		for _, at := range slices.Sorted(slices.Values(slices.Concat(rows[i].At, acknowledged.At))) {
+			set(&r, at, valueAt(&acknowledged, at)-valueAt(&rows[i], at))
+		}
+		behind = append(behind, r)
+	}
+	return []chart.Chart{b.sumLines(title, rows, acknowledged), b.amounts(title+": acknowledged adds minus each node's sum", behind)}
+}
+
+func (b *builder) sumLines(title string, rows []chart.Row, acknowledged chart.Row) chart.Chart {
+	c := chart.Chart{Kind: chart.Lines, Title: title, Note: b.agreement(rows), Rows: append([]chart.Row{acknowledged}, rows...)}
+	if slices.IsSorted(acknowledged.Values) {
+		b.markRecovery(&c, caughtUp(rows), func(p period) int64 { return allReach(rows, p, valueAt(&acknowledged, p.from)-1) })
+	} else {
+		b.markRecovery(&c, "equal", func(p period) int64 { return allEqual(rows, p) })
+	}
+	return c
+}

@@ -1,0 +1,154 @@
+package series
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"eddy/internal/faults"
+	"eddy/testbench/show/internal/chart"
+)
+
+// This file describes charts in words: their peaks, their ends, and how long the nodes took to recover from faults.
+
+const never = math.MaxInt64
+
+type period struct{ from, to int64 }
+
+// calmPeriods returns the periods that begin when the last active fault ends, and end with the next fault.
+func calmPeriods(all faults.List) (calm []period) {
+	until := int64(-1)
+	for _, f := range all {
+		if f.Idle || f.Until == f.From {
+			continue
+		}
+		if from := f.From.Microseconds(); until >= 0 && until < from {
+			calm = append(calm, period{until, from})
+		}
+		if f.Until == faults.Forever {
+			return calm
+		}
+		until = max(until, f.Until.Microseconds())
+	}
+	if until >= 0 {
+		calm = append(calm, period{until, never})
+	}
+	return calm
+}
+
+// markRecovery marks each calm period up to the time that recovered returns. The verb says what is true from then on.
+func (b *builder) markRecovery(c *chart.Chart, verb string, recovered func(period) int64) {
+	for _, p := range b.calm {
+		if at := recovered(p); at < p.to {
+			c.Marks = append(c.Marks, chart.Span{From: p.from, To: at, Text: verb + " after " + seconds(at-p.from)})
+		} else if p.from < b.end {
+			c.Marks = append(c.Marks, chart.Span{From: p.from, To: min(p.to, b.end), Text: "not " + verb, Class: "never"})
+		}
+	}
+}
+
+// allReach returns the time at which the last of the rows first exceeds a value, at or after a time.
+func allReach(rows []chart.Row, p period, exceeded chart.Value) int64 {
+	latest := p.from
+	for i := range rows {
+		r := &rows[i]
+		k := max(0, after(r, p.from)-1)
+		for k < len(r.At) && r.At[k] < p.to && !(r.Values[k] > exceeded) {
+			k++
+		}
+		if k == len(r.At) {
+			return never
+		}
+		latest = max(latest, r.At[k])
+	}
+	return latest
+}
+
+// markCaughtUp marks the time until each node has all the items from before the end of a fault. For each node, oldest
+// has the time of the oldest item that it is missing.
+func (b *builder) markCaughtUp(c *chart.Chart, oldest []chart.Row) {
+	b.markRecovery(c, caughtUp(oldest), func(p period) int64 { return allReach(oldest, p, chart.Value(p.from)) })
+}
+
+// caughtUp returns the words for a recovery. Reads show it only when they happen, which may be much later.
+func caughtUp(rows []chart.Row) string {
+	if len(rows) > 0 && rows[0].Samples {
+		return "seen to be caught up"
+	}
+	return "caught up"
+}
+
+// allEqual returns the first time in a period at which all rows have the same value.
+func allEqual(rows []chart.Row, p period) int64 {
+	for at := p.from; at < p.to; {
+		equal, next := true, int64(never)
+		for i := range rows {
+			equal = equal && valueAt(&rows[i], at) == valueAt(&rows[0], at)
+			if k := after(&rows[i], at); k < len(rows[i].At) {
+				next = min(next, rows[i].At[k])
+			}
+		}
+		if equal {
+			return at
+		}
+		at = next
+	}
+	return never
+}
+
+// ending returns the last values of the rows, and the time from which none of them changes.
+func ending(rows []chart.Row) (values []chart.Value, since int64) {
+	for _, r := range rows {
+		if n := len(r.At); n > 0 && r.Values[n-1].Known() {
+			values, since = append(values, r.Values[n-1]), max(since, r.At[n-1])
+		}
+	}
+	return values, since
+}
+
+// from describes the time from which something holds. It relates that to the last fault or the last update, whichever
+// is later.
+func (b *builder) from(at int64) string {
+	since, event := b.lastUpdate, "the last update"
+	if n := len(b.calm); n > 0 && b.calm[n-1].from >= since && b.calm[n-1].from < at {
+		since, event = b.calm[n-1].from, "a fault ended"
+	}
+	if since == 0 || since >= at {
+		return "from " + seconds(at) + " on"
+	}
+	return fmt.Sprintf("from %s on, %s after %s", seconds(at), seconds(at-since), event)
+}
+
+// amounts returns a chart of amounts that should fall to 0, with a note on its peak and its end.
+func (b *builder) amounts(title string, rows []chart.Row) chart.Chart {
+	c := chart.Chart{Kind: chart.Amounts, Title: title, Rows: rows, Note: "Always 0."}
+	var most chart.Value
+	for i := range rows {
+		if v, at := peak(&rows[i]); size(v) > size(most) {
+			most, c.Note = v, fmt.Sprintf("Peak: %s, for %s at %s.", words(v), rows[i].Name, seconds(at))
+		}
+	}
+	last, since := ending(rows)
+	switch left := len(slices.DeleteFunc(slices.Clone(last), func(v chart.Value) bool { return v == 0 })); {
+	case most == 0:
+	case left > 0:
+		c.Note += fmt.Sprintf(" In the end, %d of %d are not 0.", left, len(last))
+	case !rows[0].Samples:
+		c.Note += " All are 0 " + b.from(since) + "."
+	}
+	return c
+}
+
+// agreement describes whether the rows end with the same value.
+func (b *builder) agreement(rows []chart.Row) string {
+	last, since := ending(rows)
+	switch {
+	case len(last) < 2:
+		return ""
+	case slices.Min(last) != slices.Max(last):
+		return fmt.Sprintf("The nodes end between %s and %s.", words(slices.Min(last)), words(slices.Max(last)))
+	case rows[0].Samples:
+		return "The last read of each node returns " + words(last[0]) + "."
+	}
+	return fmt.Sprintf("All agree on %s %s.", words(last[0]), b.from(since))
+}

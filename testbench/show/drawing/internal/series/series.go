@@ -1,0 +1,261 @@
+// Package series computes the charts of a run's state over time, from the facts in its trace and from its history.
+//
+// The shape of a topic's facts selects its chart, so the package knows no service. docs/traces.md lists the shapes.
+// Times are in µs since the start of the run.
+package series
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/actor"
+	"eddy/internal/actorkit/describe"
+	"eddy/internal/faults"
+	"eddy/internal/text/jsontext"
+	"eddy/testbench/show/internal/chart"
+	"eddy/trace"
+	"eddy/workload/history"
+	"eddy/workload/report"
+)
+
+const (
+	topicsMax = 40        // a program that puts variable text into About would have a topic for each fact
+	factsMax  = 2_000_000 // each takes about 100 bytes
+	rowsMax   = 200
+)
+
+// Facts collects the facts of a run. The zero value is ready to use.
+type Facts struct {
+	topics  []*topic
+	starts  map[string][]int64 // by node, the times at which it received init
+	durable bool               // the nodes have journals
+	count   int
+	last    int64  // time of the latest fact
+	omitted string // says which limit was reached, if any
+}
+
+// shape is what can be said about a topic from one of its facts.
+type shape int
+
+const (
+	shapeItem shape = iota
+	shapeValue
+	shapeDecision
+	shapeLink
+	shapeEvent
+)
+
+// topic holds the facts that one chart shows.
+type topic struct {
+	name   string
+	shape  shape
+	byNode map[string][]fact
+}
+
+// fact is a state record, or the beginning or end of a node's incarnation.
+type fact struct {
+	at          int64
+	about       string
+	peer        string
+	first, last int64
+	old, value  string // old is set only in a decision
+	retry       bool
+	life        life
+}
+
+type life uint8
+
+const (
+	running life = iota
+	started
+	killed
+)
+
+// Add takes the next record or log line of the run, and keeps it if it is a fact.
+func (f *Facts) Add(e *trace.Record) {
+	at := e.At.Microseconds()
+	if e.Actor == trace.Stdin { // A fact of stdin is only inferred from a message.
+		if e.Kind == trace.Receive && e.Type == "init" {
+			if f.starts == nil {
+				f.starts = make(map[string][]int64)
+			}
+			f.starts[e.Node] = append(f.starts[e.Node], at)
+		}
+		return
+	}
+	f.durable = f.durable || e.Actor == "journal"
+	if e.About == "" || e.About == actor.FactHas || e.Level != "" && e.Type != describe.DecisionType {
+		return
+	}
+	if f.count == factsMax {
+		f.omitted = fmt.Sprintf("Facts after %s are not drawn, because there are more than %s.", seconds(f.last), report.Grouped(factsMax))
+		return
+	}
+	one := fact{at: at, about: e.About, peer: e.Peer, first: e.First, last: e.Last, retry: e.Kind == trace.Retry, value: jsontext.Unescape(e.Value)}
+	name, shape := classify(e, &one)
+	i := slices.IndexFunc(f.topics, func(t *topic) bool { return t.name == name && t.shape == shape })
+	if i < 0 {
+		if i = len(f.topics); i == topicsMax {
+			f.omitted = fmt.Sprintf("Only the first %d topics are drawn. Put variable text into a fact's Value, not into About.", topicsMax)
+			return
+		}
+		f.topics = append(f.topics, &topic{name, shape, make(map[string][]fact)})
+	}
+	f.topics[i].byNode[e.Node] = append(f.topics[i].byNode[e.Node], one)
+	f.count, f.last = f.count+1, at
+}
+
+// Empty reports whether no fact has been added.
+func (f *Facts) Empty() bool { return f.count == 0 }
+
+// classify returns the topic of a record. For a decision, it sets the old and the new value of one.
+func classify(e *trace.Record, one *fact) (name string, s shape) {
+	switch {
+	case e.Type == describe.DecisionType:
+		var found bool
+		if one.old, one.value, found = strings.Cut(one.value, describe.Arrow); !found {
+			one.old, _ = jsontext.Text(jsontext.Field(e.Raw, "old"))
+			one.value, _ = jsontext.Text(jsontext.Field(e.Raw, "new"))
+		}
+		if e.About == "back" {
+			return "suspected", shapeDecision
+		}
+		return e.About, shapeDecision
+	case e.Peer != "" && (e.About == actor.FactSent && e.First > 0 || e.About == actor.FactAcked || e.About == actor.FactForgot):
+		return "", shapeLink
+	case e.Kind != trace.State:
+		return e.Kind + ": " + e.About, shapeEvent
+	case e.About == actor.FactLearned:
+		return "value", shapeItem
+	case e.About == "+txn" && one.value == "": // In earlier releases, only the origin of a transaction recorded it.
+		return e.About, shapeEvent
+	case len(e.About) > 1 && e.About[0] == '+':
+		return e.About[1:], shapeItem
+	case strings.HasPrefix(e.About, "State") && strings.HasPrefix(one.value, "in term "): // Raft's role is in About.
+		one.value = strings.ToLower(strings.TrimPrefix(e.About, "State"))
+		return "role", shapeValue
+	}
+	return e.About, shapeValue
+}
+
+// Run is what the charts need to know about a run, apart from its facts.
+type Run struct {
+	History history.History
+	NodeOf  func(process int) string // nil if it is unknown which node a client used
+	Faults  faults.List
+	// Partial says why the trace is missing facts, if it is. Items, links and events cannot be counted then.
+	Partial  string
+	From, To time.Duration // the time to draw
+	IsPart   bool          // that is only a part of the run
+}
+
+// builder makes the charts of a run.
+type builder struct {
+	Run
+	nodes []string
+	lives map[string][]fact // by node, its starts and kills
+	calm  []period          // the periods without faults that follow a fault
+	end   int64
+	// lastUpdate is the time of the last successful operation that was not a read.
+	lastUpdate int64
+}
+
+// Charts returns the charts of a run, with those first that say most about its service.
+func (f *Facts) Charts(run Run) []chart.Chart {
+	b := newBuilder(f, run)
+	acknowledged := b.acknowledgedSum()
+	var main, own, links, suspicions, rest []chart.Chart
+	hasSum := false
+	for _, t := range f.topics {
+		switch {
+		case t.shape == shapeDecision && b.namesNodes(t):
+			main = append(main, b.band(t))
+		case t.shape == shapeDecision && t.name == "suspected":
+			suspicions = append(suspicions, b.band(t))
+		case t.shape == shapeDecision:
+			rest = append(rest, b.band(t))
+		case t.shape == shapeValue && t.name == "sum" && t.isNumeric() && len(acknowledged.At) > 0:
+			main, hasSum = slices.Insert(main, 0, b.sums("sum", b.numberRows(t), acknowledged)...), true
+		case t.shape == shapeValue && t.isNumeric():
+			own = append(own, b.number(t))
+		case t.shape == shapeValue && t.isState():
+			own = append(own, b.band(t))
+		case run.Partial != "":
+			f.omitted = "Items, links and events are not counted, because " + run.Partial + "."
+		case t.shape == shapeItem:
+			main = slices.Insert(main, 0, b.items(t, f.durable))
+		case t.shape == shapeLink:
+			links = append(links, b.links(t))
+		default:
+			rest = append(rest, b.count(t, t.name+": times recorded"))
+		}
+	}
+	reads := b.reads(acknowledged, !hasSum)
+	if len(main) == 0 || main[0].Kind == chart.Bands {
+		main, reads = append(reads, main...), nil
+	}
+	var all []chart.Chart
+	for _, c := range slices.Concat(main, []chart.Chart{b.failures()}, own, links, suspicions, reads, rest) {
+		if b.fit(&c); len(c.Rows) > 0 {
+			all = append(all, c)
+		}
+	}
+	if f.omitted != "" {
+		all = slices.Insert(all, 0, chart.Chart{Kind: chart.Bands, Title: "Incomplete", Note: f.omitted})
+	}
+	return all
+}
+
+func newBuilder(f *Facts, run Run) *builder {
+	b := &builder{Run: run, lives: make(map[string][]fact), end: run.To.Microseconds(), calm: calmPeriods(run.Faults)}
+	nodes := make(map[string]bool)
+	for node, times := range f.starts {
+		nodes[node] = true
+		for _, at := range times[1:] {
+			b.lives[node] = append(b.lives[node], fact{at: at, life: started})
+		}
+	}
+	for _, t := range f.topics {
+		for node := range t.byNode {
+			nodes[node] = true
+		}
+	}
+	for _, fault := range run.Faults {
+		if fault.Kind == "kill" || fault.Kind == "retire" {
+			for _, node := range fault.Nodes {
+				b.lives[node] = append(b.lives[node], fact{at: fault.From.Microseconds(), life: killed})
+			}
+		}
+	}
+	b.eachCompletion(func(op *history.Op, _ int64) {
+		if op.Type == history.OK && !op.Final && !slices.Contains([]string{"read", "poll", "assign"}, op.F) {
+			b.lastUpdate = op.Time.Microseconds()
+		}
+	})
+	b.nodes = slices.SortedFunc(maps.Keys(nodes), trace.CompareNames)
+	return b
+}
+
+// timeline returns a node's facts about a topic, with its restarts and kills, in the order of time.
+func (b *builder) timeline(t *topic, node string) []fact {
+	all := slices.Concat(b.lives[node], t.byNode[node])
+	rank := [...]int{started: 0, running: 1, killed: 2}
+	slices.SortStableFunc(all, func(x, y fact) int { return cmp.Or(cmp.Compare(x.at, y.at), rank[x.life]-rank[y.life]) })
+	return all
+}
+
+// any reports whether a fact of the topic satisfies a condition.
+func (t *topic) any(condition func(fact) bool) bool {
+	for _, facts := range t.byNode {
+		if slices.ContainsFunc(facts, condition) {
+			return true
+		}
+	}
+	return false
+}
+
+func seconds(at int64) string { return fmt.Sprintf("%.3f s", float64(at)/1e6) }
