@@ -1,7 +1,7 @@
 package latency
 
 import (
-	"encoding/json"
+	"strings"
 	"slices"
 	"time"
 
@@ -14,60 +14,27 @@ import (
 // interval is the time during which a fault was active.
 type interval struct {
 	what     string // the kind of fault, such as "partition"
-	how      string // its variant, such as "majority", if the history gives one
+	how      string // its description, such as "n0 cut off from n1", if the history gives one
 	from, to time.Duration
 }
 
-// moment is an operation of the nemesis that neither begins nor ends a fault.
+// moment is a fault without a duration.
 type moment struct {
 	what string
 	at   time.Duration
 }
 
-// faultsOf returns the faults of a history. A fault is active from the completion of the operation that begins it to
-// the invocation of the one that ends it, or to the end of the run.
-func faultsOf(h history.History, end time.Duration) ([]interval, []moment) {
-	var all []interval
-	var moments []moment
-	open := map[string]int{}
-	for _, op := range h {
-		if op.Process != history.Nemesis {
-			continue
-		}
-		started, _, starts := nemesis.Begins(op.F)
-		stopped, stops := nemesis.Ends(op.F)
-		switch {
-		case starts:
-			i, already := open[started]
-			if !already {
-				i = len(all)
-				open[started] = i
-				all = append(all, interval{what: started, to: end})
-			}
-			all[i].from = op.Time
-			if how := asText(op.Value); how != "" {
-				all[i].how = how
-			}
-		case stops:
-			if i, running := open[stopped]; running {
-				all[i].to = op.Time
-				delete(open, stopped)
-			}
-		default:
-			moments = append(moments, moment{what: op.F, at: op.Time})
+// faultsOf returns the faults of a history. One that never ended lasts until the end of the run.
+func faultsOf(h history.History, end time.Duration) (all []interval, moments []moment) {
+	for _, f := range h.Faults() {
+		if f.Until > f.From {
+			how := strings.TrimPrefix(strings.TrimPrefix(f.Text, f.Kind+": "), f.Kind)
+			all = append(all, interval{what: f.Kind, how: how, from: f.From, to: min(f.Until, end)})
+		} else if !f.Idle {
+			moments = append(moments, moment{what: f.Kind, at: f.From})
 		}
 	}
 	return all, moments
-}
-
-// asText returns raw as text if it is a JSON string, and "" otherwise. Other
-// values are too long for a label.
-func asText(raw json.RawMessage) string {
-	var text string
-	if json.Unmarshal(raw, &text) != nil {
-		return ""
-	}
-	return text
 }
 
 func (i interval) label() string {

@@ -20,18 +20,22 @@ func TestWhatTheNemesisDidBecomesIntervals(t *testing.T) {
 		return history.Op{Time: time.Duration(seconds) * time.Second, Type: history.Info, Process: history.Nemesis, F: f, Value: json.RawMessage(value)}
 	}
 	intervals, moments := faultsOf(history.History{
-		at(1, "start-partition", `"majority"`), at(2, "start-partition", `["isolated",{}]`), at(3, "start-kill", `null`),
-		at(4, "stop-partition", ``), at(5, "stop-partition", `"network-healed"`), at(6, "check-clocks", ``), at(7, "start-partition", `"one"`),
+		at(1, "start-partition", `"majority"`), at(2, "start-partition", `["isolated",{"n0":["n1"],"n1":["n0"]}]`),
+		at(3, "start-kill", `null`), at(3, "start-kill", `null`), at(4, "stop-partition", ``), at(5, "stop-partition", `"network-healed"`),
+		at(6, "check-clocks", ``), at(6, "check-clocks", ``), at(7, "start-partition", `"one"`), at(7, "start-partition", `["isolated",{}]`),
 	}, 9*time.Second)
-	want := []interval{{"partition", "majority", 2 * time.Second, 4 * time.Second}, {"kill", "", 3 * time.Second, 9 * time.Second}, {"partition", "one", 7 * time.Second, 9 * time.Second}}
+	want := []interval{
+		{"partition", "n0 cut off from n1", 2 * time.Second, 5 * time.Second}, {"kill", "", 3 * time.Second, 9 * time.Second},
+		{"partition", "cuts no link", 7 * time.Second, 9 * time.Second},
+	}
 	if !slices.Equal(intervals, want) {
 		t.Errorf("intervals %v, want %v", intervals, want)
 	}
 	struck, _ := faultsOf(history.History{
 		at(1, "kill", `"one"`), at(1, "pause", `"all"`), at(1, "kill", `{"n1":"killed"}`), at(1, "pause", `{"n2":"paused"}`),
-		at(3, "start", `"all"`), at(3, "start", `{"n1":"started"}`), at(4, "resume", `"all"`),
+		at(3, "start", `"all"`), at(3, "start", `{"n1":"started"}`), at(4, "resume", `"all"`), at(4, "resume", `{"n2":"resumed"}`),
 	}, 9*time.Second)
-	if want := []interval{{"kill", "one", time.Second, 3 * time.Second}, {"pause", "all", time.Second, 4 * time.Second}}; !slices.Equal(struck, want) {
+	if want := []interval{{"kill", "n1 killed", time.Second, 3 * time.Second}, {"pause", "n2 paused", time.Second, 4 * time.Second}}; !slices.Equal(struck, want) {
 		t.Errorf("intervals %v, want %v", struck, want)
 	}
 	if len(moments) != 1 || moments[0].what != "check-clocks" {

@@ -18,6 +18,11 @@ import (
 func (v *ValueTrace) arrivals() (all []spread.Arrival, by []*Transfer) {
 	last := make(map[string]time.Duration)
 	for _, a := range v.Learned {
+		before, again := last[a.Node]
+		restarted := slices.ContainsFunc(v.starts[a.Node], func(at time.Duration) bool { return before < at && at <= a.At })
+		if again && !v.hasStates && !restarted {
+			continue
+		}
 		var brought *Transfer
 		for i := range v.Transfers {
 			t := &v.Transfers[i]
@@ -32,10 +37,8 @@ func (v *ValueTrace) arrivals() (all []spread.Arrival, by []*Transfer) {
 				brought = t
 			}
 		}
-		before, again := last[a.Node]
-		restarted := slices.ContainsFunc(v.starts[a.Node], func(at time.Duration) bool { return before < at && at <= a.At })
 		// Without records, only a message after a restart shows that a node has learned the value again.
-		if again && !v.hasStates && (!restarted || brought == nil || brought.Received != a.At) {
+		if again && !v.hasStates && (brought == nil || brought.Received != a.At) {
 			continue
 		}
 		arrival := spread.Arrival{Node: a.Node, At: a.At}
