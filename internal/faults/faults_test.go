@@ -76,7 +76,7 @@ func TestEachKindOfFaultIsDescribedWithItsTimesAndNodes(t *testing.T) {
 			1 pause {"n0":"paused"}
 			2 kill {"n0":"killed"}
 			3 resume {}`,
-			"1.000 s n0 paused|2.000 s n0 killed"},
+			"1.000 s n0 paused; 2.000 s no longer paused|2.000 s n0 killed"},
 		"no target": {"1 kill \"minority\"\n1 kill {}\n2 start \"all\"\n2 start {}", "1.000 s kill: affects no node"},
 		"a repair restarts nodes": {`
 			1 start-disk {"n0":"sync","n1":"slow"}

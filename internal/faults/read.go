@@ -159,7 +159,7 @@ func (r *reader) beginOnNodes(kind string, at time.Duration, states map[string]s
 	}
 	if kind == Kill || kind == Retire {
 		for _, i := range r.end(Pause, at, states) {
-			r.all[i].End = ""
+			r.all[i].End = "no longer paused"
 		}
 	}
 	if len(states) == 0 {

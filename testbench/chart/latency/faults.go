@@ -1,8 +1,8 @@
 package latency
 
 import (
-	"strings"
 	"slices"
+	"strings"
 	"time"
 
 	"eddy/testbench/chart"
