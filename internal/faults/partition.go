@@ -123,7 +123,8 @@ func describeSides(side, others []string, oneWay bool) (nodes []string, text str
 	return side, Names(side) + " cut off from " + rest
 }
 
-// describeEach describes a partition without two sides, such as a ring. A link that is cut in one direction has an arrow.
+// describeEach describes a partition without two sides, such as a ring. A link that is cut in one direction has an
+// arrow.
 func (l *links) describeEach(receivers []string) (nodes []string, text string) {
 	var pairs []string
 	involved := make(map[string]bool)

@@ -27,8 +27,8 @@ const (
 )
 
 // Partly is the prefix of an operation that ends a fault only for the nodes or links in its value, as "partly-resume"
-// does while another node is still paused. Without the prefix, an operation ends all faults of its kind. Releases before
-// this prefix did not record such changes, so in their runs all nodes seem to return with the last one.
+// does while another node is still paused. Without the prefix, an operation ends all faults of its kind. Releases
+// before this prefix did not record such changes, so in their runs all nodes seem to return with the last one.
 const Partly = "partly-"
 
 // irregular lists the kinds of fault whose operations are not named start-KIND and stop-KIND.

@@ -20,9 +20,9 @@ const entryFact = "+entry"
 // pollsShown is the number of nodes whose first poll of an entry is named.
 const pollsShown = 5
 
-// followEntry continues the timeline of a kafka send, whose chain of causes ends at the timer that sends the next batch.
-// It adds the messages that carry the entry, the facts of the nodes that store it, and each node's first poll that
-// returns it.
+// followEntry continues the timeline of a kafka send, whose chain of causes ends at the timer that sends the next
+// batch. It adds the messages that carry the entry, the facts of the nodes that store it, and each node's first poll
+// that returns it.
 func (s *Timeline) followEntry(r *trace.Run, send *request) error {
 	key, msg := jsontext.Field(send.body, "key"), jsontext.Field(send.body, "msg")
 	if key == nil || msg == nil {

@@ -28,8 +28,8 @@ type faultLines struct {
 	write   func(e faults.Event)
 }
 
-// selectsFault reports whether a filter's actor, events and types match a kind of fault. The words fault and nemesis match
-// all kinds.
+// selectsFault reports whether a filter's actor, events and types match a kind of fault. The words fault and nemesis
+// match all kinds.
 func selectsFault(f trace.Filter, kind string) bool {
 	has := func(list string) bool {
 		return list == "" || slices.ContainsFunc(strings.Split(list, ","), func(name string) bool {

@@ -20,8 +20,9 @@ const (
 	faultsInline     = 4   // more faults are listed before the steps, and not between them
 )
 
-// Select keeps the steps that match a filter, and sets the number of lines that [Timeline.WriteText] gives to them. With
-// 0 it writes all steps in full, and with a negative number as many as fit on a screen. The conclusion does not change.
+// Select keeps the steps that match a filter, and sets the number of lines that [Timeline.WriteText] gives to them.
+// With 0 it writes all steps in full, and with a negative number as many as fit on a screen. The conclusion does not
+// change.
 func (s *Timeline) Select(f trace.Filter, lines int) {
 	s.filter, s.lines, s.unlimited = f, max(lines, 0), lines == 0
 	s.Steps = slices.DeleteFunc(s.Steps, func(step Step) bool {
