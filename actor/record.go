@@ -75,6 +75,10 @@ type Record struct {
 }
 
 // Fact is a statement that an actor adds to a trace about its state. Fields that do not apply are empty.
+//
+// If Value is a JSON number, a log also has it in the field number, which jq can compare, except for
+// [FactLearned]. If About is "+entry" or "committed", and Value is a key, a space and an integer, the log also has the
+// fields key and offset.
 type Fact struct {
 	About string // topic: a Fact constant such as [FactSent], or any other word
 	Peer  string // ID of the peer node that the fact concerns

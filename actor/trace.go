@@ -31,7 +31,8 @@ type Tracer interface {
 	Trail(path string) Trail
 }
 
-// Trail receives the records of one goroutine.
+// Trail receives the records of one goroutine. It gets the record of a message when the handler has returned, and then
+// the records that the handler has added.
 type Trail interface {
 	Observer
 	// Flush is called before the actor waits for messages.

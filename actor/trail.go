@@ -33,6 +33,7 @@ type trail struct {
 	dueKind   RecordKind    // the kind of record for that deadline
 	tag       *tag          // the tag of the message that is being handled, or nil
 	record    Record        // the record of the message that is being handled
+	effects   []Record      // the records of its handler, which follow it
 	idleSince time.Duration // when the previous handler returned
 
 	context active.Actor  // the actor's Context
@@ -259,7 +260,17 @@ func (tr *trail) End(failed bool) {
 		}
 		tr.out.Record(&tr.record)
 	}
+	for i := range tr.effects {
+		tr.out.Record(&tr.effects[i])
+	}
+	clear(tr.effects)
+	if tr.effects = tr.effects[:0]; cap(tr.effects) > maxIdleEffects {
+		tr.effects = nil
+	}
 }
+
+// maxIdleEffects is the number of records for which a trail keeps memory between two messages.
+const maxIdleEffects = 256
 
 func (tr *trail) Idle() {
 	if tr.awake {
@@ -296,8 +307,12 @@ func (tr *trail) add(r Record) {
 	}
 }
 
-// write is like add, but ignores sampling.
+// write is like add, but ignores sampling. The record of a message is complete only when its handler returns, so the
+// records of that handler wait for it. They also get a later clock.
 func (tr *trail) write(r Record) {
+	if tr.clock > 0 && tr.clock == tr.record.Clock {
+		tr.clock++
+	}
 	r.At, r.Path, r.Type, r.Clock = tr.now(), tr.actor.Path(), kernel.CutTypeArguments(r.Type), tr.clock
 	r.Cause = tr.current().ID
 	if r.Err != nil {
@@ -306,7 +321,11 @@ func (tr *trail) write(r Record) {
 	if panicked, ok := r.Err.(*PanicError); ok && r.Kind == RecordPanic {
 		r.Text = panicsite.Insert(r.Text, panicked.Place)
 	}
-	tr.out.Record(&r)
+	if tr.tag != nil {
+		tr.effects = append(tr.effects, r)
+		return
+	}
+	tr.out.Record(new(r))
 }
 
 // trace implements [Context.Trace].
@@ -352,7 +371,7 @@ func (tr *trail) Dropped(p kernel.Parcel, reason string) {
 	}
 	to.Record(&Record{
 		At: tr.now(), Kind: RecordDrop, Path: a.Path(), Type: a.MessageName(p.Message),
-		ID: lost.id, Cause: lost.source.ID, From: lost.source.From, Depth: depth, Clock: lost.source.Clock, Text: reason,
+		ID: lost.id, Cause: lost.source.ID, From: lost.source.From, Depth: depth, Clock: lost.source.Clock + 1, Text: reason,
 	})
 	to.Flush()
 }

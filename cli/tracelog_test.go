@@ -153,6 +153,7 @@ func TestEveryJqCommandOfTheManualWorks(t *testing.T) {
 	for _, workload := range []string{"broadcast", "lin-kv --concurrency 2n"} {
 		log = append(log, eddyOutput(t, "trace --json --event send", tracedRun(t, workload, ""))...)
 	}
+	log = append(log, eddyOutput(t, "trace --json --event state", tracedRun(t, "kafka", "--strategy cas"))...)
 	// A program may also print plain text, and a node may be killed within a line.
 	if err := os.WriteFile(filepath.Join(logs, "n0.log"), append(log, "plain text\n{\"time\":"...), 0o644); err != nil {
 		t.Fatal(err)
@@ -161,6 +162,8 @@ func TestEveryJqCommandOfTheManualWorks(t *testing.T) {
 		"uniq -c":   `^\d+ gossip( \d+ \w+)+$`,
 		".actors[]": `^(\{"actor":"gossip"\S* ?)+$`,
 		".cause":    `^n0 gossip c1/2: metrics$`,
+		".offset":   `^(\["n\d","\d+",[0-4]\] ?)+$`,
+		`"start"`:   `^\{"service":"\S+","strategy":\S+,"settings":\{.*"trace":"full"`,
 		".values[]": `^\["n\d","values [^"]*\b7\b`,
 		`"vote"`:    `^\{"node":"n\d","type":"vote","candidate":"n\d","term":\d+\}`,
 	}

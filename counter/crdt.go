@@ -130,7 +130,7 @@ func (m add) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
 			return
 		}
 		r.replica.setOwn(r.saved.durable)
-		r.traceSum(c)
+		traceSum(c, r.replica.total)
 		m.Reply(node.None{})
 	})
 }
@@ -156,7 +156,7 @@ func (m stateMessage) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage])
 	}
 	if changed {
 		r.saveCopies()
-		r.traceSum(c)
+		traceSum(c, r.replica.total)
 	}
 	r.confirmHandOver(m.From, m.Body.header())
 	if r.replica.caughtUp() {
@@ -243,11 +243,5 @@ func (r *crdtCounter) openLink(peer int) (string, link.Constructor[linkCommand, 
 	}
 	return config.ids[peer], func(env link.Env[linkCommand, peerSilent], _ link.Start) link.Machine[linkCommand] {
 		return newCRDTLink(env, config)
-	}
-}
-
-func (r *crdtCounter) traceSum(c *actor.Context[crdtMessage]) {
-	if c.Traced() {
-		c.Trace(actor.RecordState, actor.Fact{About: "sum", Value: r.replica.total().String()})
 	}
 }

@@ -1,6 +1,9 @@
 package counter
 
 import (
+	"math/big"
+
+	"eddy/actor"
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/describe"
 	"eddy/internal/peer/route"
@@ -102,5 +105,12 @@ func (l *crdtLink) LogDecisions(d *describe.Decisions, peer string) {
 		d.CatchUp(peer, "sending")
 	default:
 		d.CatchUp(peer, describe.Idle)
+	}
+}
+
+// traceSum records the sum with which the node would now reply to a read. Every strategy calls it.
+func traceSum[M any](c *actor.Context[M], sum func() *big.Int) {
+	if c.Traced() {
+		c.Trace(actor.RecordState, actor.Fact{About: "sum", Value: sum().String()})
 	}
 }

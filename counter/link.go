@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"eddy/actor"
 	"eddy/internal/peer/link"
 	"eddy/internal/peer/route"
 )
@@ -252,6 +253,7 @@ func (m received) apply(l *crdtLink) {
 	if h.From != l.peerIncarnation {
 		if l.peerIncarnation != 0 {
 			l.confirmAt, l.contact = m.state.lastChange, contactNeeded
+			l.env.Trace(actor.RecordState, actor.Fact{About: actor.FactForgot})
 		}
 		l.peerIncarnation = h.From
 		l.acked, l.sent, l.receivedUpTo = 0, 0, 0
@@ -274,7 +276,10 @@ func (m received) apply(l *crdtLink) {
 		l.receiveReply(h)
 	}
 	if h.addressedTo(l.config.incarnation) {
-		l.receivedUpTo = max(l.receivedUpTo, h.UpTo)
+		if h.UpTo > l.receivedUpTo {
+			l.receivedUpTo = h.UpTo
+			l.env.Trace(actor.RecordState, actor.Fact{About: actor.FactHas, Last: h.UpTo})
+		}
 	} else {
 		l.owesReply = true // the message was for an earlier incarnation, so announce the current one
 	}
@@ -356,7 +361,10 @@ func (l *crdtLink) ping(s snapshot) {
 
 // acknowledge records that the neighbour has all changes up to and including change.
 func (l *crdtLink) acknowledge(change int64) {
-	l.acked = max(l.acked, change)
+	if change > l.acked {
+		l.acked = change
+		l.env.Trace(actor.RecordState, actor.Fact{About: actor.FactAcked, Last: change})
+	}
 	maps.DeleteFunc(l.covered, func(_ int, change int64) bool { return change <= l.acked })
 }
 
@@ -383,6 +391,9 @@ func (l *crdtLink) send(s snapshot, kind messageKind) {
 	if l.peerPing != 0 {
 		h.Pong, l.peerPing = route.Echo(l.peerPing, l.env.Now()-l.peerPingAt), 0
 	}
+	if len(shards) > 0 {
+		l.traceSent(h.UpTo, kind == helloMessage)
+	}
 	l.env.Send(stateType, outgoing{h, shards, l.config.ids})
 	l.state, l.advertised = s, s.advert
 	if wantsAck {
@@ -402,5 +413,16 @@ func (l *crdtLink) send(s snapshot, kind messageKind) {
 	}
 	if l.config.bug == HearsAll {
 		l.acknowledge(s.lastChange)
+	}
+}
+
+// traceSent records a message with the shards up to a change. Every message repeats the unacknowledged shards, so that
+// counts as a retransmission only in a hello, or if the acknowledgement is overdue.
+func (l *crdtLink) traceSent(upTo int64, isHello bool) {
+	if l.acked < l.sent && (isHello || l.isOverdue(l.sentAt)) {
+		l.env.Trace(actor.RecordRetry, actor.Fact{About: actor.FactSent, First: l.acked + 1, Last: l.sent})
+	}
+	if upTo > l.sent {
+		l.env.Trace(actor.RecordState, actor.Fact{About: actor.FactSent, First: l.sent + 1, Last: upTo})
 	}
 }

@@ -111,13 +111,7 @@ func (p *peerShards) read(c *actor.Context[storeMessage], m read) {
 	}
 }
 
-func (p *peerShards) reply(m read) {
-	pending := shard{}
-	if p.counter.config.Write == Behind {
-		pending = p.counter.pending
-	}
-	replySum(m, p.counter.total(pending))
-}
+func (p *peerShards) reply(m read) { replySum(m, p.counter.visibleSum()) }
 
 // startRound starts fetching the other nodes' shards, unless a round is already in progress.
 func (p *peerShards) startRound(c *actor.Context[storeMessage]) {
@@ -265,7 +259,10 @@ func (p *peerShards) recordShard(c *actor.Context[storeMessage], m shardFetched)
 		}
 		return
 	case m.Err == nil:
-		p.shards[m.index] = m.Value
+		changed := c.Traced() && !p.shards[m.index].equal(m.Value)
+		if p.shards[m.index] = m.Value; changed {
+			traceSum(c, p.counter.visibleSum)
+		}
 		if !p.fallingBack {
 			p.decisions.Bypass(m.peer, false)
 		}

@@ -8,6 +8,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/deadline"
 	"eddy/internal/limits"
 	"eddy/internal/peer/handover"
@@ -53,6 +54,11 @@ func service(config Config, signed bool) node.Service {
 			return err
 		}
 		config.signed = signed
+		name := "g-counter"
+		if signed {
+			name = "pn-counter"
+		}
+		nodestate.Announce(n, name, config.Settings)
 		deadline.AllowFor(n, 0)
 		r := config.row()
 		peers.Declare(n, peers.Terms{Strategy: "counter --strategy " + r.Name, Compatible: r.compatible})

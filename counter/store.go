@@ -197,6 +197,7 @@ func (s *storeCounter) adopt(c *actor.Context[storeMessage], value shard, done f
 	if s.saved.journal != nil {
 		s.pending = s.saved.durable.minus(value)
 	}
+	traceSum(c, s.visibleSum)
 	done(nil)
 }
 
@@ -251,6 +252,7 @@ func (m add) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) {
 				return
 			}
 			s.pending = s.pending.withDelta(m.Body.Delta)
+			traceSum(c, s.visibleSum)
 			m.Reply(node.None{})
 		})
 		return
@@ -274,6 +276,14 @@ func (s *storeCounter) total(pending shard) *big.Int {
 	s.stored.addTo(sum)
 	pending.addTo(sum)
 	return sum
+}
+
+// visibleSum returns the sum that a read gets from the cache.
+func (s *storeCounter) visibleSum() *big.Int {
+	if s.config.Write == Behind {
+		return s.total(s.pending)
+	}
+	return s.total(shard{})
 }
 
 // wroteWithin reports whether this node has started a write within the last maxAge. If so, values that it reads from
@@ -319,6 +329,9 @@ func (m written) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) {
 func (s *storeCounter) finishWrite(c *actor.Context[storeMessage]) {
 	s.stored, s.pending, s.writing = s.target, s.pending.minus(s.sent), false
 	s.wrote = true
+	if s.config.Write == Through {
+		traceSum(c, s.visibleSum)
+	}
 	for _, m := range s.inWrite {
 		m.Reply(node.None{})
 	}

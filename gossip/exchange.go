@@ -150,6 +150,9 @@ type pushPullLink struct {
 }
 
 func (l *pushPullLink) Receive(c *actor.Context[pushPullCommand], m pushPullCommand) {
+	if c.Traced() {
+		defer l.traceChanges(c, *l)
+	}
 	switch {
 	case m.received != nil:
 		l.handle(m.received, m.log)
@@ -162,7 +165,7 @@ func (l *pushPullLink) Receive(c *actor.Context[pushPullCommand], m pushPullComm
 // request sends a request, and sets the time before which the link waits for the reply.
 func (l *pushPullLink) request(c *actor.Context[pushPullCommand], log set.Log) {
 	if l.unanswered > 0 && c.Traced() {
-		c.Trace(actor.RecordRetry, actor.Fact{Peer: l.peer, About: "the request has no reply"})
+		c.Trace(actor.RecordRetry, actor.Fact{Peer: l.peer, About: actor.FactSent})
 	}
 	l.retryAt = c.Elapsed() + rtt.Backoff(l.config.Retry, l.unanswered, l.config.RetryMax)
 	l.unanswered++
@@ -247,4 +250,23 @@ func (l *pushPullLink) send(log set.Log, pull bool) {
 
 func (l *pushPullLink) View() string {
 	return fmt.Sprintf("sent %d values, of which %s has acknowledged %d; received %d", l.sent, l.peer, l.acked, l.ack.Count)
+}
+
+// traceChanges records the progress of the link since an earlier copy of it, as docs/log-formats.md defines the facts.
+func (l *pushPullLink) traceChanges(c *actor.Context[pushPullCommand], before pushPullLink) {
+	traceIf := func(changed bool, kind actor.RecordKind, about string, first, last int) {
+		if changed {
+			c.Trace(kind, actor.Fact{About: about, Peer: l.peer, First: int64(first), Last: int64(last)})
+		}
+	}
+	restarted := before.peerIncarnation != 0 && before.peerIncarnation != l.peerIncarnation
+	if restarted {
+		before.reset()
+	}
+	traceIf(restarted, actor.RecordState, actor.FactForgot, 0, 0)
+	traceIf(l.ack.Count > before.ack.Count, actor.RecordState, actor.FactHas, 0, l.ack.Count)
+	traceIf(l.acked > before.acked, actor.RecordState, actor.FactAcked, 0, l.acked)
+	traceIf(l.attempt > before.attempt && l.acked < before.sent, actor.RecordRetry, actor.FactSent, l.acked+1, before.sent)
+	sent := max(before.sent, l.acked)
+	traceIf(l.sent > sent, actor.RecordState, actor.FactSent, sent+1, l.sent)
 }

@@ -13,6 +13,7 @@ import (
 	"eddy/internal/peer/handover"
 	"eddy/internal/peer/peers"
 	"eddy/internal/setting"
+	"eddy/internal/stateful"
 	"eddy/kv/internal/bootstrap"
 	"eddy/kv/internal/exchange"
 	"eddy/kv/internal/kvstore"
@@ -51,6 +52,7 @@ func replicate(n *node.Node, config Config) (actor.Ref[message], error) {
 		return actor.Ref[message]{}, err
 	}
 	config = config.filled().fitted(peers.PayloadMax(n))
+	nodestate.Announce(n, config.Owner, config.Settings)
 	// A Raft ID contains the index of its node.
 	peers.Declare(n, peers.Terms{Strategy: config.Owner, Compatible: peers.SameIndexes, Stored: true})
 	r, err := newReplica(n, config)
@@ -69,6 +71,9 @@ func replicate(n *node.Node, config Config) (actor.Ref[message], error) {
 	}
 	to := actor.Spawn(n, "replica", func(c *actor.Context[message]) actor.Actor[message] {
 		r.start(c)
+		if m, ok := config.stateMachine.(stateful.Traced); ok {
+			m.TraceTo(c)
+		}
 		return r
 	}, actor.Capacity(capacity), actor.Restarts(0, 0)) // a restart would lose unsaved state
 	actor.SpawnTicker[message](n, "ticker", config.Latency, timerTick{}, to)

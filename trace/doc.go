@@ -23,15 +23,6 @@
 //	has      peer, last         has n7 up to 31    everything that n7 sent up to this number has arrived
 //	forgot   peer               forgot n7          n7 has lost its state, so the sequence numbers restart
 //
-// It prints other kinds without analysing them:
-//
-//	sent lin-kv 40                    rpc retransmitted the request with this msg_id (a retry)
-//	silent lin-kv 40                  rpc abandoned that request (a timeout)
-//	sum 42                            the new value of a counter without a store
-//	+entry k1 17                      kafka's log for this key has an entry at this offset
-//	committed k1 16                   a kafka client committed this offset
-//	+txn 1767225600000017 42          a register transaction of incarnation 42 committed at this Lamport time
-//	+txn 1..1767225600000017 42       the node has received all transactions of that incarnation in this range
-//	StateLeader in term 4, leader n2  the node's new role in Raft
-//	hub: n0 -> n1                     a record of the type decision; docs/traces.md lists their topics
+// It prints other kinds without analysing them, such as "sum 42" and "+entry k1 17", and decisions as "hub: n0 -> n1".
+// docs/log-formats.md defines all kinds that Eddy's services record, and docs/traces.md the topics of decisions.
 package trace

@@ -6,6 +6,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
+	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/deadline"
 	"eddy/internal/peer/handover"
 	"eddy/internal/peer/peers"
@@ -18,6 +19,7 @@ func Service(config Config) node.Service {
 		if err != nil {
 			return err
 		}
+		nodestate.Announce(n, "txn-rw-register", config.Settings)
 		if config.Strategy == Local && len(n.IDs()) > 1 {
 			n.Log().Warn("strategy local does not replicate writes, so the nodes will never converge", zap.Int("nodes", len(n.IDs())))
 		}

@@ -43,6 +43,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/journal"
+	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/peer/handover"
 	"eddy/internal/setting"
 )
@@ -112,6 +113,11 @@ func (c Config) serve(n *node.Node) error {
 	if err := c.Check(); err != nil {
 		return err
 	}
+	nodestate.Announce(n, "unique-ids", func() setting.List {
+		filled := c
+		filled.Settings().Fill()
+		return filled.Settings()
+	})
 	if c.Strategy == Snowflake {
 		return serveSnowflakes(n, c)
 	}

@@ -9,6 +9,7 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor"
+	"eddy/actor/node/internal/metrics"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/internal/tracing"
 	"eddy/actor/node/wire"
@@ -23,6 +24,7 @@ type ingress struct {
 	node          *Node
 	service       Service
 	reader        *Reader
+	instruments   *metrics.Instruments     // nil unless the node is live
 	handOver      route                    // leads the polls of an orderly stop to the service; zero if it has no such route
 	initialised   bool                     // init has been handled
 	loggedUnknown map[string]bool          // message types without a route that have been logged

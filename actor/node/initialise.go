@@ -71,14 +71,21 @@ func (in *ingress) startService(m wire.Message, id string, nodes *roster) error 
 	in.node.id, in.node.nodes, in.node.state().NodesHash = id, nodes.forNode(), nodes.fingerprint
 	in.node.setLog(in.node.log.With(zap.String("node", id)))
 	if in.node.tracer != nil {
-		in.node.startTrace()
+		in.node.startTrace(in.service)
 		in.node.tracer.RecordReceive(&m, in.node.now(), 0)
 	}
 	table := spawnRPC(in.node)
 	in.node.rpc, in.node.edge.replies = rpcTableRef{table}, in.node.edge.addRoute("", table)
 	in.node.anyWarning = newAnyWarning()
 	in.node.initReply = in.initOrigin(m)
+	if in.instruments != nil {
+		in.instruments.SetNode(id)
+		in.instruments.SetLabels("stdin")
+	}
 	err := callRecovering("service", func() error { return in.service(in.node) })
+	if begin := in.node.state().BeginTrace; begin != nil {
+		begin()
+	}
 	if err == nil {
 		err = in.node.edge.configure()
 	}

@@ -2,6 +2,7 @@ package node
 
 import (
 	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -44,8 +45,9 @@ func Instrument() actor.SystemOption {
 		instruments.SystemOption()(s)
 		instruments.CloseWith(s)
 		if o.Trace.Mode == TraceFull { // Messages between nodes are in the network's journal.
-			tracer := newTracer(o.Trace)
+			tracer := newTracer(o.Trace, o.Actors)
 			tracer.SetNode(s.Name(), s)
+			o.Trace.To(tracer.StartLine(0, filepath.Base(os.Args[0]), make(map[string]any)))
 			tracer.SystemOption()(s)
 		}
 		overridesOption(o.Actors, instruments.Effects, false)(s)

@@ -124,12 +124,12 @@ func newReplayedNode(request replay.Request, service Service, trace TraceOptions
 	defer file.Close()
 	r := &replayedNode{file: request.File}
 	program := func(on actor.Executor) func([]byte) {
-		tracer := newTracer(trace)
+		var note recordingNote
+		_ = json.Unmarshal(r.replay.Note(), &note) // Without a note, all options have their defaults.
+		tracer := newTracer(trace, note.Actors)
 		if tracer != nil {
 			tracer.DeriveIDs(renumber)
 		}
-		var note recordingNote
-		_ = json.Unmarshal(r.replay.Note(), &note) // Without a note, all options have their defaults.
 		r.sys = actor.NewSystem("node", on, actor.WithObserver(nil), overridesOption(note.Actors, nil, false), tracer.SystemOption())
 		in := newIngress(r.sys, zap.NewNop(), replayedOutput{tracer.NewOutput(), r.replay.Elapsed}, service, &Reader{}, tracer)
 		in.node.state().LineMax, in.node.edge.clientTimeout = note.LineMax, note.ClientTimeout

@@ -137,7 +137,7 @@ func clientTimeoutFromEnv(log *zap.Logger) time.Duration {
 // newLive creates the actor systems of a live node. The stdout actor runs in a separate system that stops last, so that
 // services can still reply while they stop. That system is not recorded for replay.
 func newLive(on actor.Executor, service Service, o Options, instruments *metrics.Instruments) (in *ingress, output *actor.System) {
-	observer, tracer := actor.WithObserver(nodelog.Observer{Log: o.Log, NodeID: instruments.NodeID}), newTracer(o.Trace)
+	observer, tracer := actor.WithObserver(nodelog.Observer{Log: o.Log, NodeID: instruments.NodeID}), newTracer(o.Trace, o.Actors)
 	sys := actor.NewSystem("node", on, observer, withEdge, overridesOption(o.Actors, instruments.Effects, false), tracer.SystemOption(), instruments.SystemOption(), actor.WithWatchdog(watchdogTimeout))
 	output = actor.NewSystem("output", actor.Live(), observer, overridesOption(o.Actors, instruments.Effects, true), instruments.SystemOption())
 	began := sys.Began()
@@ -145,12 +145,8 @@ func newLive(on actor.Executor, service Service, o Options, instruments *metrics
 	stdout := spawnWriter(output, instruments.WrapOutput(o.Out), tracer, now, func(dest string, reply clientReply, now time.Duration) bool {
 		return in.node.mayWrite(dest, reply, now)
 	})
-	instrumented := func(n *Node) error {
-		instruments.SetNode(n.id)
-		instruments.SetLabels("stdin")
-		return service(n)
-	}
-	in = newIngress(sys, o.Log, stdout, instrumented, o.Reader, tracer)
+	in = newIngress(sys, o.Log, stdout, service, o.Reader, tracer)
+	in.instruments = instruments
 	in.node.edge.connect(stdout, o.ClientTimeout)
 	in.node.now, in.node.recorded, in.node.disk = now, o.Record.Dir != "", o.Disk
 	if in.node.recorded && o.Disk != nil {
@@ -169,6 +165,7 @@ const watchdogTimeout = 3 * time.Second
 // withDefaults returns the options with defaults in place of zero values, and a function that closes the default log.
 func (o Options) withDefaults() (Options, func()) {
 	closeLog := func() {}
+	o.Trace.To = o.traceDestination()
 	fromEnv := TraceOptions{}
 	if o.Trace.Mode == "" {
 		fromEnv = traceOptionsFromEnv()
@@ -178,7 +175,7 @@ func (o Options) withDefaults() (Options, func()) {
 		o.Trace = fromEnv
 	}
 	switch {
-	case fromEnv.On() && o.Trace.To == nil:
+	case (fromEnv.On() || o.Trace.ToLog) && o.Trace.To == nil:
 		var log *zap.Logger
 		log, o.Trace.To, closeLog = NewTracedLog(os.Stderr, zapcore.WarnLevel)
 		o.Log = cmp.Or(o.Log, log)

@@ -71,7 +71,8 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 		observer = actor.WithObserver(s.spawns)
 		_, s.exitErr = overrides.ParseAll(o.Actors)
 	}
-	tracer := newTracer(s.unlessKilled(o.Trace))
+	o.Trace.To = o.traceDestination()
+	tracer := newTracer(s.unlessKilled(o.Trace), o.Actors)
 	if tracer != nil {
 		tracer.ServiceTime = w.ServiceTime()
 	}

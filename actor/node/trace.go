@@ -4,9 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"reflect"
+	"runtime"
 	"strconv"
 	"strings"
 
+	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/internal/tracing"
 	"eddy/internal/actorkit/describe"
 	"eddy/internal/peer/handover"
@@ -33,6 +36,10 @@ type TraceOptions struct {
 	// To receives the records as one or more JSON lines, each with its line feed. It is called from many goroutines,
 	// and may keep the bytes.
 	To func(lines []byte)
+	// ToLog sends the records and the metrics through [Options.Log] instead of To, at level info. The logger's encoder,
+	// level, fields, hooks and sinks then apply, but not its sampling, as package zaplog describes. `eddy trace` reads the
+	// output if it is JSON. This is slower, and actors wait for a slow sink. Without a Log, they go to standard error.
+	ToLog bool
 }
 
 // TraceBodyMaxDefault is the default maximum number of bytes of a message body that a trace records; see
@@ -95,20 +102,39 @@ func (o TraceOptions) On() bool { return o.Mode == TraceMessages || o.Mode == Tr
 type Numbered interface{ Numbers() (first, last int64) }
 
 // newTracer returns a tracer, or nil if the node records nothing.
-func newTracer(o TraceOptions) *tracing.Tracer {
+func newTracer(o TraceOptions, overrides []string) *tracing.Tracer {
 	if !o.On() || o.To == nil {
 		return nil
 	}
 	return tracing.New(tracing.Options{
 		Full: o.Mode == TraceFull, BodyMax: cmp.Or(o.BodyMax, TraceBodyMaxDefault), Sample: o.Sample, To: o.To, Subject: subjectOf,
+		Overrides: overrides,
 	})
 }
 
-// startTrace is called when init arrives at a traced node.
-func (n *Node) startTrace() {
+// traceDestination returns the function that receives the node's records, or nil.
+func (o Options) traceDestination() func(lines []byte) {
+	switch {
+	case !o.Trace.ToLog:
+		return o.Trace.To
+	case o.Log == nil:
+		return nil
+	}
+	return nodelog.Forward(o.Log)
+}
+
+// startTrace is called when init arrives at a traced node. Records are held back until the service has announced its
+// settings or has returned, so that those come first.
+func (n *Node) startTrace(service Service) {
+	state, at, release := n.state(), n.now(), n.tracer.Hold()
+	state.Service, state.Settings = runtime.FuncForPC(reflect.ValueOf(service).Pointer()).Name(), make(map[string]any)
+	state.BeginTrace = func() {
+		state.BeginTrace, state.Settings["line-max"] = nil, state.LineMax
+		release(n.tracer.StartLine(at, state.Service, state.Settings))
+	}
 	n.tracer.SetNode(n.id, n.System)
 	n.tracer.SetCluster(n.nodes.ids, n.nodes.positions)
-	n.state().TraceDecision = func(d describe.Decision) { n.tracer.RecordDecision(d, n.now()) }
+	state.TraceDecision = func(d describe.Decision) { n.tracer.RecordDecision(d, n.now()) }
 	if n.tracer.Full {
 		n.nameActorInLog()
 	}

@@ -39,6 +39,9 @@ func recordsOf(t *testing.T, log []byte) []parsedRecord {
 	t.Helper()
 	var all []parsedRecord
 	for line := range bytes.Lines(log) {
+		if bytes.Contains(line, []byte(`"event":"start"`)) {
+			continue
+		}
 		var r parsedRecord
 		in := json.NewDecoder(bytes.NewReader(line))
 		in.DisallowUnknownFields()

@@ -26,6 +26,7 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
+	"eddy/actor/internal/fact"
 	"eddy/actor/internal/logcore"
 	"eddy/internal/actorkit/describe"
 	"eddy/internal/actorkit/inspect"
@@ -39,7 +40,7 @@ const bodyMax = 256
 func Trace(log *zap.Logger) actor.SystemOption {
 	return func(s *actor.System) {
 		Metrics(log)(s)
-		tracing := actor.TraceTo(tracer{core: unsampled(log.Core()), node: s.Name(), began: s.Began()}, 1)
+		tracing := actor.TraceTo(tracer{core: logcore.Unsampled(log.Core()), node: s.Name(), began: s.Began()}, 1)
 		tracing.Name(s.Name() + ":")
 		actor.WithTracing(tracing)(s)
 	}
@@ -53,13 +54,13 @@ func Metrics(log *zap.Logger) actor.SystemOption {
 		case *actor.Simulator, *actor.Host:
 			return
 		}
-		core := unsampled(log.Core())
+		core := logcore.Unsampled(log.Core())
 		metering := actor.MeterTo(time.Second, func(interval time.Duration, actors []actor.Metrics) {
 			select {
 			case <-s.Done(): // The report is late, and the program may have closed the log.
 			default:
 				now := time.Now()
-				write(core, now, "metrics", []zap.Field{
+				logcore.WriteUnsampled(core, zapcore.Entry{Time: now, Message: "metrics"}, []zap.Field{
 					zap.Int64("time", now.UnixNano()), zap.String("event", "metrics"), zap.String("node", s.Name()),
 					zap.Int64("interval_ns", int64(interval)), zap.Reflect("actors", actors),
 				})
@@ -69,13 +70,6 @@ func Metrics(log *zap.Logger) actor.SystemOption {
 		actor.WithMetering(metering)(s)
 		actor.WithProfileLabels(s.Name)(s)
 	}
-}
-
-// write logs a line at level info, even if a sampler would drop it. It calls Check, because only that method selects the
-// destinations and the hooks of a line.
-func write(core zapcore.Core, at time.Time, message string, fields []zap.Field) {
-	fields = append(fields, logcore.Mark())
-	unsampled(core).Check(zapcore.Entry{Level: zapcore.InfoLevel, Time: at, Message: message}, nil).Write(fields...)
 }
 
 type tracer struct {
@@ -119,13 +113,18 @@ func (t *trail) Record(r *actor.Record) {
 		number("clock", int64(r.Clock)).number("count", int64(r.Count)).text("text", text).
 		text("about", r.About).text("peer", r.Peer).number("first", r.First).number("last", r.Last).
 		text("value", r.Value)
+	if fact.IsNumber(r.About, r.Value) {
+		f = append(f, logcore.JSON("number", []byte(r.Value)))
+	} else if key, offset, ok := fact.Position(r.About, r.Value); ok {
+		f = append(f, zap.String("key", key), zap.Int64("offset", offset))
+	}
 	if len(t.body) > 0 && ofMessage {
 		f, t.body = append(f, zap.Reflect("body", json.RawMessage(t.body))), nil
 	}
 	if panicked, ok := errors.AsType[*actor.PanicError](r.Err); ok && r.Kind == actor.RecordPanic {
 		f = f.text("stack", string(panicked.Stack))
 	}
-	write(t.core, at, string(r.Kind), f)
+	logcore.WriteUnsampled(t.core, zapcore.Entry{Time: at, Message: string(r.Kind)}, f)
 }
 
 // fields is a list of log fields that leaves out empty values.

@@ -1,6 +1,8 @@
 package zaplog
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +12,7 @@ import (
 	"go.uber.org/zap/zaptest/observer"
 
 	"eddy/actor"
+	"eddy/actor/internal/logcore"
 )
 
 func TestRecordsPassSamplersAndRespectLevels(t *testing.T) {
@@ -36,7 +39,7 @@ func TestRecordsPassSamplersAndRespectLevels(t *testing.T) {
 		errors, errorLines := observer.New(zap.ErrorLevel)
 		core, at := build(all, errors), time.Unix(1_700_000_000, 0)
 		for range 100 {
-			write(core, at, "receive", nil)
+			logcore.WriteUnsampled(core, zapcore.Entry{Time: at, Message: "receive"}, nil)
 		}
 		if lines.Len() != 100 || errorLines.Len() != 0 || !lines.All()[0].Time.Equal(at) {
 			t.Errorf("%s: %d lines and %d error lines, the first at %v", name, lines.Len(), errorLines.Len(), lines.All()[0].Time)
@@ -55,7 +58,7 @@ func TestRecordsRunHooksAndDoNotResetSampling(t *testing.T) {
 	hooks := 0
 	log := zap.New(zapcore.NewSamplerWithOptions(all, time.Hour, 2, 0), zap.Hooks(func(zapcore.Entry) error { hooks++; return nil }))
 	for range 100 {
-		write(log.Core(), time.Now(), "stop", nil)
+		logcore.WriteUnsampled(log.Core(), zapcore.Entry{Time: time.Now(), Message: "stop"}, nil)
 		log.Info("stop", zap.Bool("own", true))
 	}
 	if own := lines.FilterFieldKey("own").Len(); own != 2 || lines.Len() != 102 || hooks != 102 {
@@ -77,5 +80,25 @@ func TestOnlyPanicRecordHasStack(t *testing.T) {
 	}
 	if stack := withStack[0].ContextMap()["stack"].(string); !strings.Contains(stack, "zaplog.explode") {
 		t.Errorf("the stack does not name the handler:\n%s", stack)
+	}
+}
+
+func TestFactsFollowTheirMessageAndHaveNumbers(t *testing.T) {
+	core, lines := observer.New(zap.InfoLevel)
+	simulator := actor.NewSimulator(1)
+	actor.Spawn(actor.NewSystem("shop", simulator, Trace(zap.New(core))), "till", func(*actor.Context[int]) actor.Actor[int] {
+		return actor.Func[int](func(c *actor.Context[int], _ int) {
+			c.Trace(actor.RecordState, actor.Fact{About: "cash", Value: "7"})
+			c.Trace(actor.RecordState, actor.Fact{About: "+entry", Value: "k 0"})
+		})
+	}).Send(1)
+	simulator.Run(time.Second)
+	var got []string
+	for _, line := range lines.FilterFieldKey("clock").All() {
+		f := line.ContextMap()
+		got = append(got, fmt.Sprintf("%v %v %#v %v %v", line.Message, f["clock"], f["number"], f["key"], f["offset"]))
+	}
+	if want := []string{"receive 1 <nil> <nil> <nil>", "state 2 7 <nil> <nil>", "state 2 <nil> k 0"}; !slices.Equal(got, want) {
+		t.Errorf("logged %q, want %q", got, want)
 	}
 }

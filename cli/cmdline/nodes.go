@@ -1,7 +1,9 @@
 package cmdline
 
 import (
+	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -10,6 +12,7 @@ import (
 
 	"eddy/actor/node"
 	"eddy/cli/service"
+	"eddy/internal/actorkit/nodestate"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/engine/sim"
@@ -64,12 +67,21 @@ type Strategy struct {
 	lineMax *int
 	trace   *Trace
 	actors  *actorFlags
+	own     []*pflag.Flag // the service's flags and --log-level, which a trace lists
 }
 
 // DeclareStrategy declares the service's own flags and the flags that all services share.
 func DeclareStrategy(flags *pflag.FlagSet, s service.Service) Strategy {
+	others := make(map[*pflag.Flag]bool)
+	flags.VisitAll(func(flag *pflag.Flag) { others[flag] = true })
 	f := Strategy{name: s.Workload.Name, Set: flags, build: s.Flags(flags)}
+	flags.VisitAll(func(flag *pflag.Flag) {
+		if !others[flag] {
+			f.own = append(f.own, flag)
+		}
+	})
 	f.level, f.lineMax, f.trace = DeclareNode(flags)
+	f.own = append(f.own, flags.Lookup("log-level"))
 	f.actors = declareActorFlags(flags)
 	return f
 }
@@ -97,6 +109,7 @@ func (f Strategy) Build() (n Nodes, err error) {
 	if n.Service, n.Warnings, err = service.BuildWith(f.build); err != nil {
 		return n, err
 	}
+	n.Service = f.named(n.Service)
 	if n.Overrides, err = f.actors.overrides(); err != nil {
 		return n, err
 	}
@@ -114,6 +127,29 @@ func (f Strategy) Build() (n Nodes, err error) {
 	}
 	n.Members, _ = f.Set.GetStringSlice("members") // Not every service has this flag.
 	return n, nil
+}
+
+// named returns a service whose trace begins with the name of the workload and the flags that are not zero. Eddy's own
+// services add the defaults that they derive.
+func (f Strategy) named(s node.Service) node.Service {
+	settings := make(map[string]any)
+	for _, flag := range f.own {
+		text := flag.Value.String()
+		if slices.Contains([]string{"", "0", "0s", "false", "[]"}, text) {
+			continue
+		}
+		settings[flag.Name] = text
+		if typ := flag.Value.Type(); (typ == "bool" || strings.Contains(typ, "int") || strings.HasPrefix(typ, "float")) && json.Valid([]byte(text)) {
+			settings[flag.Name] = json.RawMessage(text)
+		}
+	}
+	return func(n *node.Node) error {
+		if state := nodestate.Of(n); state.BeginTrace != nil {
+			state.Service = f.name
+			maps.Copy(state.Settings, settings)
+		}
+		return s(n)
+	}
 }
 
 // Trace holds the flags that control what nodes write to their traces.

@@ -130,3 +130,22 @@ func (all List) CheckStrategy() error {
 	}
 	return nil
 }
+
+// InEffect returns the values that are not zero and apply to the selected strategy, by name. A duration has the form of
+// its flag, such as "1.5s".
+func (all List) InEffect() map[string]any {
+	values := make(map[string]any)
+	for _, s := range all {
+		strategy, _ := values["strategy"].(string)
+		if names := all.restriction(s); s.IsZero() || names != nil && !slices.Contains(names, strategy) {
+			continue
+		}
+		field := reflect.ValueOf(s.Field).Elem()
+		if _, isStringer := s.Field.(fmt.Stringer); isStringer || field.Kind() == reflect.String {
+			values[s.Name] = fmt.Sprint(field)
+		} else {
+			values[s.Name] = field.Interface()
+		}
+	}
+	return values
+}

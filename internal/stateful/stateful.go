@@ -2,7 +2,11 @@
 // to be copied or to be sent in one message.
 package stateful
 
-import "time"
+import (
+	"time"
+
+	"eddy/actor"
+)
 
 // Machine is implemented by a kv.StateMachine that keeps its own state instead of using the store's values. From the
 // call of kv.Replicate on, it belongs to the replica.
@@ -28,3 +32,12 @@ type Blocks [][]byte
 // Mark is the first byte of a block. It distinguishes blocks from the other records in a journal, so that they can be
 // written without being copied first.
 const Mark = '#'
+
+// Traced is implemented by a state machine that records its changes in the trace of its replica.
+type Traced interface{ TraceTo(replica Tracer) }
+
+// Tracer is the Context of an actor.
+type Tracer interface {
+	Traced() bool
+	Trace(kind actor.RecordKind, what any)
+}

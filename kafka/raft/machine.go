@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/stateful"
 	"eddy/kafka/internal/protocol"
 )
 
@@ -17,11 +18,15 @@ type machine struct {
 	config Config          `eddy:"-"`
 	logs   []*log          // in order of creation
 	byKey  map[string]*log `eddy:"-"`
+	tracer stateful.Tracer `eddy:"-"` // nil until the replica has started
 }
 
 func newMachine(config Config) *machine {
 	return &machine{config: config, byKey: make(map[string]*log)}
 }
+
+// TraceTo implements [stateful.Traced].
+func (m *machine) TraceTo(replica stateful.Tracer) { m.tracer = replica }
 
 // Check implements [kv.StateMachine]. Commands come only from the broker, which has validated the requests.
 func (*machine) Check(command wire.Raw) (reads bool, err error) {
@@ -67,6 +72,7 @@ func (m *machine) logOf(key string) *log {
 func (m *machine) send(key string, value []byte) []byte {
 	l := m.logOf(key)
 	offset := l.append(value)
+	protocol.TraceEntry(m.tracer, key, offset)
 	if offset <= l.committed {
 		l.trim(int64(m.config.Retention))
 	}
@@ -78,6 +84,7 @@ func (m *machine) commit(offsets []keyOffset) {
 		l := m.logOf(o.key)
 		advanced := l.commit(o.offset)
 		if advanced {
+			protocol.TraceCommitted(m.tracer, o.key, l.committed)
 			l.trim(int64(m.config.Retention))
 		}
 	}

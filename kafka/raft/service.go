@@ -3,6 +3,8 @@ package raft
 import (
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/actorkit/nodestate"
+	"eddy/internal/setting"
 	"eddy/kv"
 )
 
@@ -14,6 +16,9 @@ func (c Config) serve(n *node.Node) error {
 		return err
 	}
 	c.Settings().Fill()
+	nodestate.Announce(n, "kafka", func() setting.List {
+		return append(c.Settings(), setting.Setting{Name: "strategy", Field: new("raft")})
+	})
 	c.Raft.Owner = "kafka --strategy raft"
 	replica, err := kv.Replicate(n, c.Raft, newMachine(c))
 	if err != nil {

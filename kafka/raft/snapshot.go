@@ -2,6 +2,7 @@ package raft
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -9,6 +10,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/stateful"
 	"eddy/internal/text/jsontext"
+	"eddy/kafka/internal/protocol"
 )
 
 var _ stateful.Machine = (*machine)(nil)
@@ -48,7 +50,8 @@ func (m *machine) Snapshot() stateful.Blocks {
 
 // Restore implements [stateful.Machine]. It neither copies nor reads the entries.
 func (m *machine) Restore(blocks stateful.Blocks) error {
-	*m = *newMachine(m.config)
+	before := m.byKey
+	m.logs, m.byKey = nil, make(map[string]*log)
 	for len(blocks) > 0 {
 		var h logHeader
 		if err := headerShape.Unmarshal(blocks[0][1:], &h); err != nil {
@@ -68,6 +71,21 @@ func (m *machine) Restore(blocks stateful.Blocks) error {
 			l.blocks = append(l.blocks, block{first, slices.Clip(data)})
 		}
 		blocks = blocks[1+h.Blocks:]
+		m.traceRestored(before[h.Key], l)
 	}
 	return nil
+}
+
+// traceRestored records what a snapshot has added to a log. before is nil for a new key.
+func (m *machine) traceRestored(before, after *log) {
+	if m.tracer == nil || !m.tracer.Traced() {
+		return
+	}
+	before = cmp.Or(before, &log{committed: noCommit})
+	for offset := max(before.end, after.start); offset < after.end; offset++ {
+		protocol.TraceEntry(m.tracer, after.key, offset)
+	}
+	if after.committed > before.committed {
+		protocol.TraceCommitted(m.tracer, after.key, after.committed)
+	}
 }

@@ -3,6 +3,7 @@ package serial
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"time"
 
 	"eddy/internal/setting"
@@ -76,17 +77,28 @@ func (c Config) Check() error {
 
 // Unused returns an error that names the fields which are set but have no effect under the selected strategy.
 func (c Config) Unused() error {
-	others, owner := c.chunkSettings(), Chunks
+	owner := Chunks
 	if c.Strategy == Chunks {
-		others, owner = c.Raft.Settings(), Raft
+		owner = Raft
 	}
 	var unused []error
-	for _, s := range others {
-		if shared := s.Name == "latency" || s.Name == "client-timeout"; !shared && !s.IsZero() {
+	for _, s := range c.Settings() {
+		if !c.applies(s.Name) && !s.IsZero() {
 			unused = append(unused, setting.Errorf("{"+s.Name+"} has no effect: it applies only to {strategy} %s", owner))
 		}
 	}
 	return errors.Join(unused...)
+}
+
+// applies reports whether a setting has an effect under the selected strategy.
+func (c Config) applies(name string) bool {
+	ofChunks := slices.ContainsFunc(c.chunkSettings(), func(s setting.Setting) bool { return s.Name == name })
+	return name == "strategy" || name == "latency" || name == "client-timeout" || ofChunks == (c.Strategy == Chunks)
+}
+
+// applicable returns the settings that have an effect.
+func (c Config) applicable() setting.List {
+	return slices.DeleteFunc(c.Settings(), func(s setting.Setting) bool { return !c.applies(s.Name) })
 }
 
 const (

@@ -4,6 +4,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/wire"
+	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/deadline"
 	"eddy/internal/peer/handover"
 	"eddy/internal/peer/peers"
@@ -21,9 +22,12 @@ func Service(config Config) node.Service {
 			config.Raft.Bug = kv.StaleLocalRead
 		}
 		config.Raft.Owner = "txn-list-append"
-		return kv.Transactions(config.Raft, stateMachine{config.Bug})
 	}
 	return func(n *node.Node) error {
+		nodestate.Announce(n, "txn-list-append", config.applicable)
+		if config.Strategy == Raft {
+			return kv.Transactions(config.Raft, stateMachine{config.Bug})(n)
+		}
 		n.AnswerWithin(config.Raft.ClientTimeout)
 		deadline.AllowFor(n, config.Raft.Latency)
 		peers.Declare(n, peers.Terms{Strategy: "txn-list-append --strategy chunks"})

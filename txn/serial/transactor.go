@@ -414,7 +414,9 @@ func (t *transactor) committed(c *actor.Context[message]) {
 	done := t.commit
 	t.commit, t.latest = nil, done.chunk.commits
 	done.chunk.saved(done.id)
-	c.Trace(actor.RecordState, actor.Fact{About: "committed", Value: done.id})
+	if c.Traced() {
+		c.Trace(actor.RecordState, actor.Fact{About: "commit", Value: done.id})
+	}
 	t.cache.put(done.id, done.chunk)
 	if t.config.Bug == StaleRead {
 		t.root = done.id

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"slices"
+	"strconv"
 
 	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
@@ -93,4 +94,16 @@ func encode(f zap.Field) (fields []zap.Field) {
 		fields = append(fields, zap.Reflect(key, json.RawMessage(value)))
 	})
 	return fields
+}
+
+// JSON returns a field with a JSON value, which it keeps. Strings and integers get their own types, for hooks and for
+// encoders other than JSON.
+func JSON(key string, value []byte) zap.Field {
+	if text, ok := jsontext.Text(value); ok {
+		return zap.String(key, text)
+	}
+	if n, err := strconv.ParseInt(string(value), 10, 64); err == nil {
+		return zap.Int64(key, n)
+	}
+	return zap.Reflect(key, json.RawMessage(value))
 }

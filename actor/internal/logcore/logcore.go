@@ -93,7 +93,10 @@ func (c core) Write(e zapcore.Entry, fields []zap.Field) error {
 // complete returns the fields of a line as they are written. It does not modify its argument.
 func (c core) complete(e zapcore.Entry, fields []zap.Field) (zapcore.Entry, []zap.Field) {
 	if slices.ContainsFunc(fields, isMark) {
-		return e, slices.Concat(c.nested, fields)
+		if fields = slices.Concat(c.nested, fields); c.role == shared { // Its encoder writes these keys of a record itself.
+			fields = slices.DeleteFunc(fields, func(f zap.Field) bool { return f.Key == "time" || f.Key == "event" })
+		}
+		return e, fields
 	}
 	var head []zap.Field
 	if c.origin != nil {

@@ -301,6 +301,10 @@ func (l *Link) scheduleBatch() {
 func (l *Link) sendPending() {
 	for more := l.pending(); more; {
 		m := l.progress.next(l.node.items, l.config.BatchBytes, l.config.MessageBytes)
+		if before := l.progress.sentMax; l.progress.sent > before {
+			l.progress.sentMax = l.progress.sent
+			l.trace(actor.RecordState, actor.FactSent, max(int64(before), m.First)+1, m.To)
+		}
 		l.sentAt = l.env.Now()
 		if !l.silent() {
 			l.progress.flight.add(l.sentAt, &m)

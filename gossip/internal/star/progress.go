@@ -24,6 +24,7 @@ type progress struct {
 	epoch         int64         // increases whenever the link starts again from position 0
 	acked         int           // the peer has acknowledged everything before this position
 	sent          int           // everything before this position has been sent
+	sentMax       int           `eddy:"-"` // the highest value of sent in this epoch; only for the trace
 	scanned       int           // nothing before this position remains to be sent
 	lostBefore    int           // the peer may have lost the values before this position, so resend even those it sent
 	ownOnly       bool          // for now, only values that started on this node are sent
@@ -44,7 +45,7 @@ func newProgress(c LinkConfig, restarts int) progress {
 
 func (p *progress) startEpoch() {
 	p.epoch++
-	p.acked, p.sent, p.scanned, p.lastGapResent = 0, 0, 0, -1
+	p.acked, p.sent, p.sentMax, p.scanned, p.lastGapResent = 0, 0, 0, 0, -1
 	p.flight = flight{}
 }
 

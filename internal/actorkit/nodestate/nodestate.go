@@ -7,12 +7,14 @@ package nodestate
 
 import (
 	"fmt"
+	"maps"
 	"time"
 
 	"go.uber.org/zap"
 
 	"eddy/actor"
 	"eddy/internal/actorkit/describe"
+	"eddy/internal/setting"
 )
 
 // State is the shared part of a node. Only its service may change it, before it spawns an actor.
@@ -23,6 +25,12 @@ type State struct {
 	Margin func(timeout time.Duration) time.Duration
 	// TraceDecision writes a decision to the trace. It is nil if the node is not traced.
 	TraceDecision func(describe.Decision)
+
+	// BeginTrace writes the first line of the trace, with Service and Settings. It is nil once it has been called, and if
+	// the node is not traced. The node calls it at the latest when the service returns.
+	BeginTrace func()
+	Service    string
+	Settings   map[string]any // by the names of their flags
 
 	Terms       Terms  // what the peers must agree on; see package peers
 	NodesHash   string // the fingerprint of the list of nodes
@@ -65,6 +73,16 @@ func Share(s *State) Shared { return Shared{s} }
 
 // Of returns the state of a node.
 func Of(n Node) *State { return n.shared() }
+
+// Announce begins the trace of a node with the name of its service, and with settings whose defaults have been filled in.
+// A service calls it before it logs anything. Only the first call counts, so one service may build on another.
+func Announce(n Node, service string, settings func() setting.List) {
+	if s := Of(n); s.BeginTrace != nil {
+		s.Service = service
+		maps.Copy(s.Settings, settings().InEffect())
+		s.BeginTrace()
+	}
+}
 
 // Decisions returns a new log of decisions for an actor of a node, or nil if nobody would read it.
 func Decisions(n Node) *describe.Decisions {

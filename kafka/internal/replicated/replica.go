@@ -4,7 +4,6 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
@@ -16,6 +15,7 @@ import (
 	"eddy/kafka/internal/history"
 	"eddy/kafka/internal/mailbox"
 	"eddy/kafka/internal/msglog"
+	"eddy/kafka/internal/protocol"
 )
 
 // replica is this node's copy of every log and every committed offset. It serves polls and lists.
@@ -86,7 +86,7 @@ func (r *replica) insert(c *mailbox.Context, key string, e msglog.Entry) bool {
 		}
 		r.skipped = &skippedEntry{key, e.Offset, l.maxPolled}
 	}
-	traceOffset(c, "+entry", key, e.Offset)
+	protocol.TraceEntry(c, key, e.Offset)
 	r.offsets.extend(key, e.Offset)
 	keep := r.config.Retention
 	if committed, found := r.offsets.committed[key]; keep == 0 || !found || e.Offset > committed {
@@ -217,6 +217,7 @@ func (r *replica) advanceCommitted(c *mailbox.Context, key string, offset int64)
 		return false
 	}
 	r.offsets.committed[key], r.commits = offset, r.commits+1
+	protocol.TraceCommitted(c, key, offset)
 	if r.config.Retention > 0 && r.logs[key] != nil {
 		r.drop(c, key, offset+1, r.config.Retention)
 	}
@@ -231,11 +232,4 @@ func (r *replica) list(m mailbox.List) {
 		}
 	}
 	m.Finish(pairs, nil)
-}
-
-// traceOffset records in the trace that a key has a new entry or a new committed offset.
-func traceOffset(c *mailbox.Context, about, key string, offset int64) {
-	if c.Traced() {
-		c.Trace(actor.RecordState, actor.Fact{About: about, Value: key + " " + strconv.FormatInt(offset, 10)})
-	}
 }

@@ -262,7 +262,6 @@ func (r *Strategy) Commit(c *mailbox.Context, m mailbox.Commit) {
 			r.replication.publishCommit(slices.Min(slices.Collect(maps.Keys(m.Body.Offsets))))
 		}
 		for _, key := range advanced {
-			traceOffset(c, "committed", key, r.offsets.committed[key])
 			r.replication.publishCommit(key)
 		}
 		m.Finish(err)

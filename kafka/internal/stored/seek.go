@@ -10,6 +10,7 @@ import (
 
 	"eddy/kafka/internal/mailbox"
 	"eddy/kafka/internal/msglog"
+	"eddy/kafka/internal/protocol"
 )
 
 // A node that is far behind the end of a log in lin-kv, for example after a restart, finds the last complete chunk by
@@ -116,8 +117,8 @@ func (c *chain) closeGaps(closed gap) {
 	c.gaps = left
 }
 
-// fillGap adds a skipped chunk to the cache.
-func (c *chain) fillGap(chunk int64, text string) error {
+// fillGap adds a skipped chunk to the cache, and calls found for each of its entries.
+func (c *chain) fillGap(chunk int64, text string, found func(offset int64)) error {
 	lines, err := parseChunk(chunk, text)
 	if err != nil {
 		return err
@@ -129,6 +130,7 @@ func (c *chain) fillGap(chunk int64, text string) error {
 	for _, line := range lines {
 		for _, value := range line.Values {
 			c.log.Put(msglog.MemoryEntry(next, value))
+			found(next)
 			next++
 		}
 	}
@@ -183,7 +185,7 @@ func (l *storedLog) advanceGaps(c *mailbox.Context) {
 	}
 	l.readForGap(c, chunkKey(l.key, chunk), func(text string) error {
 		if text != tombstone {
-			return l.chain.fillGap(chunk, text)
+			return l.chain.fillGap(chunk, text, func(offset int64) { protocol.TraceEntry(c, l.key, offset) })
 		}
 		l.readForGap(c, startKey(l.key), func(text string) error { return l.chain.dropBefore(text, chunk) })
 		return nil

@@ -15,6 +15,7 @@ import (
 	"eddy/kafka/internal/exchange"
 	"eddy/kafka/internal/mailbox"
 	"eddy/kafka/internal/msglog"
+	"eddy/kafka/internal/protocol"
 )
 
 // pendingPoll is a poll that is waiting for the entries at or above an offset.
@@ -152,6 +153,9 @@ func (timerStoreRetry) MessageType() string { return "kafka.timerStoreRetry" }
 func (l *storedLog) handleReply(c *mailbox.Context, m storeReply) {
 	fn := l.inFlight[m.topic]
 	l.inFlight[m.topic] = nil
+	if c.Traced() && m.topic != topicTrim && node.HasCode(m.err, maelstrom.PreconditionFailed) {
+		c.Trace(actor.RecordRetry, actor.Fact{About: "conflict", Value: "on the " + topicNames[m.topic] + " of key " + l.key})
+	}
 	fn(c, m)
 	l.advance(c)
 }
@@ -243,7 +247,10 @@ func (l *storedLog) handleChunk(c *mailbox.Context, text string) {
 		l.skipDropped(c)
 		return
 	}
-	ended, err := l.chain.update(text, l.completeWrite)
+	ended, err := l.chain.update(text, func(by string, seq, offset int64) {
+		protocol.TraceEntry(c, l.key, offset)
+		l.completeWrite(by, seq, offset)
+	})
 	if err != nil {
 		l.reportInvalid(c, err)
 		return
@@ -327,8 +334,15 @@ func (l *storedLog) advanceCommitted(c *mailbox.Context) {
 					l.readCommitted(c)
 					return
 				}
-				l.chain.committed = max(l.chain.committed, target)
+				l.raiseCommitted(c, target)
 			}))
+	}
+}
+
+func (l *storedLog) raiseCommitted(c *mailbox.Context, offset int64) {
+	if offset > l.chain.committed {
+		l.chain.committed = offset
+		protocol.TraceCommitted(c, l.key, offset)
 	}
 }
 
@@ -345,7 +359,7 @@ func (l *storedLog) readCommitted(c *mailbox.Context) {
 }
 
 func (l *storedLog) handleCommitted(c *mailbox.Context, m storeReply, lists []offsetReply) {
-	l.chain.committed = max(l.chain.committed, m.offset)
+	l.raiseCommitted(c, m.offset)
 	for _, reply := range lists {
 		reply(l.chain.committed, m.err)
 	}

@@ -15,8 +15,8 @@ import (
 	"eddy/workload/report"
 )
 
-// compareSteps orders steps by time, and causes before their effects. A log has the record of a message after those of
-// its effects, because that record includes the handler's duration.
+// compareSteps orders steps by time, and causes before their effects. In the logs of earlier releases, the record of a
+// message follows those of its effects, and has the same clock.
 func compareSteps(a, b *Step) int {
 	isEffect := func(s *Step) int {
 		if s.ID == "" {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/actor/internal/fact"
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/describe"
 	"eddy/internal/text/jsontext"
@@ -78,5 +79,8 @@ func (t *Tracer) RecordDecision(d describe.Decision, at time.Duration) {
 	line := jsontext.Object(`{"level":"info"`).Int("time", t.startNanos+int64(at)).
 		Text("event", describe.DecisionType).Text("node", t.nodeID).Text("type", describe.DecisionType).
 		Text("about", d.About).Text("peer", d.Peer).Text("old", d.Old).Text("new", d.New)
-	t.To(append(line, "}\n"...))
+	if fact.IsNumber(d.About, d.New) {
+		line = append(line.Name("number"), d.New...)
+	}
+	t.emit(append(line, "}\n"...))
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/actor/internal/fact"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/internal/actorkit/describe"
 	"eddy/internal/actorkit/inspect"
@@ -58,9 +59,17 @@ func (w *recordWriter) Record(r *actor.Record) {
 		o = o.int(`,"count":`, int64(r.Count)).text(`,"text":`, nodelog.Truncate(r.Text)).text(`,"about":`, r.About).
 			text(`,"peer":`, r.Peer).int(`,"first":`, r.First).int(`,"last":`, r.Last).text(`,"value":`, nodelog.Truncate(r.Value))
 	}
+	value := r.Value
 	if r.Kind == actor.RecordState && r.Type == describe.DecisionType {
 		before, after, _ := strings.Cut(r.Value, describe.Arrow)
 		o = o.text(`,"old":`, nodelog.Truncate(before)).text(`,"new":`, nodelog.Truncate(after))
+		value = after
+	}
+	if fact.IsNumber(r.About, value) {
+		o = append(append(o, `,"number":`...), value...)
+	} else if key, offset, ok := fact.Position(r.About, value); ok {
+		o = jsontext.AppendString(append(o, `,"key":`...), nodelog.Truncate(key))
+		o = strconv.AppendInt(append(o, `,"offset":`...), offset, 10)
 	}
 	if r.ID.Of != "" || r.Kind == actor.RecordDrop {
 		if r.Text == "" {
@@ -111,11 +120,11 @@ func (w *recordWriter) Flush() {
 		return
 	}
 	if len(w.buffer) < recordBatchBytes/2 { // copy a short batch and keep the buffer
-		w.tracer.To(append([]byte(nil), w.buffer...))
+		w.tracer.emit(append([]byte(nil), w.buffer...))
 		w.buffer = w.buffer[:0]
 		return
 	}
-	w.tracer.To(w.buffer)
+	w.tracer.emit(w.buffer)
 	w.buffer = nil
 }
 

@@ -16,11 +16,12 @@ import (
 
 // Options configure a [Tracer]; see node.TraceOptions.
 type Options struct {
-	Full    bool // also record the messages between actors
-	BodyMax int
-	Sample  int
-	To      func(lines []byte)
-	Subject func(message any) any // returns the value that describes an actor's message
+	Full      bool // also record the messages between actors
+	BodyMax   int
+	Sample    int
+	To        func(lines []byte)
+	Overrides []string              // see node.Options.Actors
+	Subject   func(message any) any // returns the value that describes an actor's message
 }
 
 // Tracer records the messages of a node. The first group of fields does not change after the first actor is spawned.
@@ -41,6 +42,9 @@ type Tracer struct {
 	routed   chan struct{}
 	decoders map[string]func(body []byte) any // by message type
 
+	holding, released chan struct{} // closed when [Tracer.Hold] begins and ends
+	early             chan []byte   // carries the lines in between
+
 	// The following fields belong to the goroutine that reads the input.
 	stdin      *recordWriter     // writes the records of received messages
 	clock      uint64            // Lamport clock of the received messages
@@ -54,8 +58,9 @@ type Tracer struct {
 // New returns a tracer. Most of its methods also accept a nil tracer, which records nothing.
 func New(o Options) *Tracer {
 	o.BodyMax = min(o.BodyMax, math.MaxInt/4) // Other limits are multiples of it.
-	t := &Tracer{Options: o, idPrefixes: make(map[string]string)}
+	t := &Tracer{Options: o, nodeJSON: []byte(`""`), idPrefixes: make(map[string]string)}
 	t.routed, t.decoders = make(chan struct{}), make(map[string]func([]byte) any)
+	t.holding, t.released, t.early = make(chan struct{}), make(chan struct{}), make(chan []byte)
 	t.stdin = t.recordWriter("stdin")
 	if o.Full {
 		t.active = active.New()

@@ -1,4 +1,4 @@
-package zaplog
+package logcore
 
 import (
 	"reflect"
@@ -15,9 +15,9 @@ var (
 	samplerType = reflect.TypeOf(zapcore.NewSamplerWithOptions(zapcore.NewNopCore(), time.Second, 1, 0))
 )
 
-// unsampled returns a core that has the destinations, levels and hooks of core, but not its samplers. It does not modify
+// Unsampled returns a core that has the destinations, levels and hooks of core, but not its samplers. It does not modify
 // core, whose samplers therefore count only the program's own lines.
-func unsampled(core zapcore.Core) unsampledCore {
+func Unsampled(core zapcore.Core) zapcore.Core {
 	if done, ok := core.(unsampledCore); ok {
 		return done
 	}
@@ -61,4 +61,11 @@ func withoutSamplers(core zapcore.Core) zapcore.Core {
 		clone = clone.Elem()
 	}
 	return clone.Interface().(zapcore.Core)
+}
+
+// WriteUnsampled logs a line of the runtime at level info, even if a sampler would drop it. It calls Check, because only
+// that method selects the destinations and the hooks of a line.
+func WriteUnsampled(core zapcore.Core, e zapcore.Entry, fields []zapcore.Field) {
+	e.Level = zapcore.InfoLevel
+	Unsampled(core).Check(e, nil).Write(append(fields, Mark())...)
 }

@@ -1,0 +1,66 @@
+package tracing
+
+import (
+	"encoding/json"
+	"time"
+
+	"eddy/internal/text/jsontext"
+	"eddy/internal/text/logline"
+)
+
+// StartLine returns the log line that begins a trace. It adds the tracer's own options to settings, and moves the
+// strategy from there to a field of the line.
+func (t *Tracer) StartLine(at time.Duration, service string, settings map[string]any) []byte {
+	strategy, _ := settings["strategy"].(string)
+	delete(settings, "strategy")
+	settings["trace"], settings["trace-body"], settings["trace-sample"] = "messages", t.BodyMax, max(t.Sample, 1)
+	if t.Full {
+		settings["trace"] = "full"
+	}
+	if len(t.Overrides) > 0 {
+		settings["actor"] = t.Overrides
+	}
+	encoded, _ := json.Marshal(settings) // The values are strings, integers, booleans and lists of strings.
+	line := jsontext.Object(`{"level":"info"`).Int("time", t.startNanos+int64(at)).Text("event", "start").
+		Text("node", t.nodeID).Text("service", service).Text("strategy", strategy).Name("settings")
+	return append(jsontext.Object(append(line, encoded...)).Name(logline.Key), "true}\n"...)
+}
+
+// Hold holds back all records until release is called with the line that must precede them. The node's actors already
+// run in the meantime, so a goroutine owns the held lines.
+func (t *Tracer) Hold() (release func(first []byte)) {
+	collected := make(chan [][]byte)
+	go func() {
+		var held [][]byte
+		for {
+			select {
+			case lines := <-t.early:
+				held = append(held, lines)
+			case collected <- held:
+				return
+			}
+		}
+	}()
+	close(t.holding)
+	return func(first []byte) {
+		defer close(t.released)
+		t.To(first)
+		for _, lines := range <-collected {
+			t.To(lines)
+		}
+	}
+}
+
+// emit passes lines to [Options.To], unless they must be held back.
+func (t *Tracer) emit(lines []byte) {
+	select {
+	case <-t.holding:
+		select {
+		case t.early <- lines:
+			return
+		case <-t.released:
+		}
+	default:
+	}
+	t.To(lines)
+}
