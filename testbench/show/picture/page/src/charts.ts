@@ -46,7 +46,7 @@ export class Charts {
     for (const s of this.sections) {
       const box = s.canvas.getBoundingClientRect();
       const now = `${x.domain()} ${width} ${s.plot.height} ${s.lit?.name} ${theme.page}`;
-      if (now === s.drawn || box.top > view.bottom + view.height || box.bottom < view.top - view.height) continue;
+      if (now === s.drawn || box.top > view.bottom || box.bottom < view.top) continue;
       s.drawn = now;
       s.canvas.width = width * devicePixelRatio;
       s.canvas.height = s.plot.height * devicePixelRatio;

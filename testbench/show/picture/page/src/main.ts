@@ -122,6 +122,8 @@ class Page {
       const height = state.view === "values" ? (state.picture.values.rows.length + 1) * valueHeight : state.lanes.height;
       state.top = Math.max(0, Math.min(state.top, height - state.height));
       drawStrip(this.strip.getContext("2d")!, state, this.theme);
+      // The values of the verdict are also the first rows of the view of values.
+      byId("values").hidden = this.run.verdict.values.length === 0 || (state.view !== "state" && this.has("values"));
       byId("charts").hidden = state.view !== "state";
       byId("gutter").hidden = state.view === "state";
       if (state.view === "state") this.charts.draw(this.theme);

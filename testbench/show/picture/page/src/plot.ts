@@ -65,16 +65,16 @@ export class Colours {
 
 /** Draws plots for one range of time. */
 export class Painter {
+  private readonly width: number;
+
   constructor(
     private readonly c: CanvasRenderingContext2D,
     private readonly run: Run,
     private readonly x: ScaleLinear<number, number>,
     private readonly theme: Theme,
     private readonly colours: Colours,
-  ) {}
-
-  private get width(): number {
-    return this.x.range()[1];
+  ) {
+    this.width = x.range()[1];
   }
 
   /** Draws a plot. If a row of a chart of lines is lit, the others are faint. */
@@ -124,11 +124,14 @@ export class Painter {
   /** Calls each with the pixels and the value of every known point in view. */
   private eachPoint(row: Row, each: (left: number, right: number, value: number) => void): void {
     const [from, to] = this.x.domain();
+    const { width } = this;
+    const pixels = width / (to - from); // Calling the scale for each point would be several times slower.
     for (let i = Math.max(0, pointAt(row, from)); i < row.at.length && row.at[i] <= to; i++) {
-      const [left, value] = [this.x(row.at[i]), row.values[i]];
+      const left = (row.at[i] - from) * pixels;
+      const value = row.values[i];
       if (value === null || (row.samples && left < 0)) continue;
       if (row.samples) each(left - 1, left + 1, value);
-      else each(Math.max(0, left), Math.min(this.width, this.x(row.at[i + 1] ?? this.run.end)), value);
+      else each(Math.max(0, left), Math.min(width, ((row.at[i + 1] ?? this.run.end) - from) * pixels), value);
     }
   }
 
@@ -152,12 +155,16 @@ export class Painter {
         if (!(Math.abs(columns[i]) >= Math.abs(value))) columns[i] = value;
       }
     });
+    // Whole pixels let neighbouring columns share a rectangle.
+    const heights = columns.map((value) => Math.sign(value) * Math.ceil((Math.abs(value) / most) ** (p.root ? 0.5 : 1) * (p.rowHeight - 3)));
+    let colour = "";
     for (let i = 0, end = 1; i < columns.length; i = end++) {
-      const value = columns[i];
-      while (columns[end] === value) end++;
+      const value = heights[i];
+      while (heights[end] === value) end++;
       if (Number.isNaN(value) || (value === 0 && !row.samples)) continue;
-      this.c.fillStyle = value === 0 ? this.theme.otherType : this.theme.types[value > 0 ? 0 : 3];
-      const tall = Math.max(1, (Math.abs(value) / most) ** (p.root ? 0.5 : 1) * (p.rowHeight - 2.5));
+      const wanted = value === 0 ? this.theme.otherType : this.theme.types[value > 0 ? 0 : 3];
+      if (wanted !== colour) this.c.fillStyle = colour = wanted;
+      const tall = Math.max(1, Math.abs(value));
       this.c.fillRect(i, foot - tall, end - i, tall);
     }
   }

@@ -17,7 +17,6 @@ export function showVerdict(p: Run, acts: Acts): void {
   told.hidden = cause === "";
   told.replaceChildren(element("b", "What went wrong first:"), " ", ...linked(p, cause, acts));
   const list = document.getElementById("values")!;
-  list.hidden = values.length === 0 || (p.charts.length === 0 && p.values.rows.length > 0); // The page then opens with them.
   list.setAttribute("aria-label", heading);
   list.replaceChildren(element("b", `${heading}${total > 1 ? `, ${total}` : ""}`), ...values.map((value) => {
     const button = element("button", value);
