@@ -1,4 +1,4 @@
-package inspect
+package inspect_test
 
 import (
 	"encoding/json"
@@ -6,6 +6,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+
+	"eddy/internal/actorkit/inspect"
 )
 
 func TestBodiesAreValidJSONWithinTheLimit(t *testing.T) {
@@ -14,7 +16,7 @@ func TestBodiesAreValidJSONWithinTheLimit(t *testing.T) {
 		Items  []item
 		Secret string `eddy:"-"`
 	}
-	var bodies Bodies
+	var bodies inspect.Bodies
 	if got := bodies.Append([]byte("x"), struct{ f func() }{}, 100); string(got) != "x" {
 		t.Errorf("a message without visible fields gives %s", got)
 	}
@@ -76,7 +78,7 @@ func TestBodiesOmitMemoryThatALockProtects(t *testing.T) {
 		}{m: data},
 		new(atomic.Int64),
 	} {
-		var bodies Bodies
+		var bodies inspect.Bodies
 		if got := string(bodies.Append(nil, value, 100)); got != `"… (shared)"` {
 			t.Errorf("%T as a message gives %s", value, got)
 		}
@@ -113,7 +115,7 @@ func TestStateShowsStructsWhoseMutexIsFree(t *testing.T) {
 	}{log: &storage{entries: []int{7}}}
 	state.stats.last, state.nested.child = "k", child{&state.nested.mu, "c"}
 	render := func() string {
-		return string(Append(nil, &state, Limits{Depth: 8, Elements: 8, Bytes: 1000, Once: true}))
+		return string(inspect.Append(nil, &state, inspect.Limits{Depth: 8, Elements: 8, Bytes: 1000, Once: true}))
 	}
 	const rest = `"stats":{"hits":{"v":0},"last":"k"},"nested":{"child":{"name":"c"}}}`
 	if got := render(); got != `{"log":{"entries":[7]},`+rest {

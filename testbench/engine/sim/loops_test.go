@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/workload/builtin"
 	"eddy/workload/checker"
@@ -33,6 +34,7 @@ func looping(begin, pause map[string]time.Duration, requests map[string][]string
 func fastClients(o *testbench.Options) { o.Rate = 1000 }
 
 func TestEarlierLoopIsDescribedBeforeItsBusierVictim(t *testing.T) {
+	testscale.CheckOnly(t)
 	out := runScripted("echo", fastClients, looping(
 		map[string]time.Duration{"n1": 100 * time.Millisecond, "n0": 200 * time.Millisecond},
 		map[string]time.Duration{"n1": 20 * time.Microsecond, "n0": time.Microsecond},
@@ -53,6 +55,7 @@ func TestLoopOfReadsNamesTheValueAndItsWriter(t *testing.T) {
 }
 
 func TestTimerLoopIsNotDescribedAsAnEcho(t *testing.T) {
+	testscale.CheckOnly(t)
 	other, ticking := map[string]string{"n0": "n1", "n1": "n0"}, make(map[string]bool)
 	timers := func(n *scripted, _ *received) {
 		var tick func()

@@ -103,6 +103,7 @@ func retrying(times int) func(*scripted, *received) {
 }
 
 func TestEndlessRetryIsStoppedAndNamed(t *testing.T) {
+	testscale.CheckOnly(t)
 	// A run with a fault could be mistaken for a vacuous one.
 	partitioned := func(o *testbench.Options) { o.Nemesis = []string{"partition"} }
 	out := runScripted("echo", partitioned, retrying(1<<30))
@@ -117,6 +118,7 @@ func TestEndlessRetryIsStoppedAndNamed(t *testing.T) {
 }
 
 func TestMaxWorkLetsALongRetryFinish(t *testing.T) {
+	testscale.CheckOnly(t)
 	out := runScripted("echo", func(o *testbench.Options) { o.MaxWork = 2 }, retrying(60_000))
 	if out.Results.Valid != checker.Valid || out.Run.Net.Servers.Sends != 120_000 {
 		t.Errorf("%d messages: %s", out.Run.Net.Servers.Sends, report.Reasons(out.Results))

@@ -4,10 +4,13 @@ import (
 	"regexp"
 	"testing"
 	"time"
+
+	"eddy/internal/test/testscale"
 )
 
 // The test covers only the first half of each run, because later some of them reach the bound itself.
 func TestOnlyFastSteadyGrowthIsStoppedEarly(t *testing.T) {
+	testscale.CheckOnly(t)
 	const length, tick = 20 * time.Second, 100 * time.Millisecond
 	for _, c := range []struct {
 		name   string
