@@ -67,6 +67,9 @@ type Environment struct {
 	// OnLoad, if not nil, is called before the load of a run with [Options.OpenLoop], and again when its main
 	// phase is over.
 	OnLoad func(begins bool)
+	// Behind, if not nil, reports whether the engine has a backlog of messages. While it has, a run with
+	// [Options.OpenLoop] postpones its operations.
+	Behind func() bool
 }
 
 // initTimeout is the default value of [Environment.InitTimeout].
@@ -121,7 +124,7 @@ func New(options Options, env Environment) (*Conductor, error) {
 	options.Actions = action.Expand(options.Actions)
 	c := &Conductor{
 		clock: env.Clock, options: options, workload: w,
-		random: newRandomSources(&options, env.Rand), ended: env.Ended, loadMeter: loadMeter{notify: env.OnLoad},
+		random: newRandomSources(&options, env.Rand), ended: env.Ended, loadMeter: loadMeter{notify: env.OnLoad, behind: env.Behind},
 		threads: newThreads(options.Workers(), &options), rate: rateMeter{jepsen: env.JepsenPace}, bursts: newBurster(&options),
 	}
 	_, discards := env.Recorder.(Discard)

@@ -1,7 +1,6 @@
 package testbench
 
 import (
-	"bytes"
 	"slices"
 	"time"
 
@@ -18,7 +17,7 @@ import (
 type Load struct {
 	PerSecond        float64 // number of operations served per second
 	Median, P99, Max time.Duration
-	// Unserved counts the operations that timed out, were rejected as temporarily unavailable, or were never started.
+	// Unserved counts the operations that were not served (see [history.Op.Served]), or were never started.
 	// Each is recorded with a latency equal to the client timeout.
 	Unserved int64
 	// NotStarted counts the unserved operations that were never started, because the load had fallen behind.
@@ -42,6 +41,7 @@ type loadMeter struct {
 	warm      time.Duration     // time at which the warm-up ends; 0 before the first operation
 	early     int64             // number of served operations that were due during the warm-up
 	notify    func(begins bool) // see [Environment.OnLoad]
+	behind    func() bool       // see [Environment.Behind]
 }
 
 const warmUpMax = 200 * time.Millisecond
@@ -62,8 +62,9 @@ func (m *loadMeter) ended(worker int, done workload.Completion, now, timeout tim
 	}
 	due := m.due[worker]
 	m.due[worker] = -1
-	switch {
-	case !isServed(done):
+	switch op := (history.Op{Type: done.Type, Error: done.Error}); {
+	case !op.Requested():
+	case !op.Served():
 		m.unserved++
 		m.latencies.Add(max(now-due, timeout))
 	case due < m.warm:
@@ -71,17 +72,6 @@ func (m *loadMeter) ended(worker int, done workload.Completion, now, timeout tim
 	default:
 		m.latencies.Add(now - due)
 	}
-}
-
-// isServed reports whether an operation got a definite reply other than a rejection as temporarily unavailable.
-func isServed(done workload.Completion) bool {
-	switch done.Type {
-	case history.Info: // Without an error, the client crashed on purpose, as kafka clients do.
-		return done.Error == nil
-	case history.Fail:
-		return !bytes.Contains(done.Error, []byte("temporarily-unavailable")) && !bytes.Contains(done.Error, []byte("net-timeout"))
-	}
-	return true
 }
 
 // reservedOpsMax limits the number of history entries that an open-loop run preallocates.

@@ -34,6 +34,19 @@ func TestOpenLoopRunHasTwoFinalReadsPerNode(t *testing.T) {
 	}
 }
 
+func TestOpenLoopRunStartsNothingWhileTheEngineIsBehind(t *testing.T) {
+	o := floodOptions()
+	o.NodeCount, o.Concurrency, o.Rate, o.TimeLimit, o.OpenLoop = 1, "50n", 1000, time.Second, true
+	const behindFrom = 500 * time.Millisecond
+	s := simulateWith(t, o, nil, func(c *Conductor, clock *virtualClock) {
+		c.loadMeter.behind = func() bool { return clock.Now() >= behindFrom }
+	})
+	late := slices.ContainsFunc(s.History, func(op history.Op) bool { return op.Type == history.Invoke && !op.Final && op.Time >= behindFrom })
+	if l := s.Load; late || l.NotStarted < 400 || l.Unserved != l.NotStarted {
+		t.Errorf("operations were started late: %t; the load is %+v", late, l)
+	}
+}
+
 // The node answers each read twice, so that a finding quotes a line too.
 func TestBorrowedLinesMayBeOverwritten(t *testing.T) {
 	o := floodOptions()

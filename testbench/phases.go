@@ -133,6 +133,10 @@ func (c *Conductor) stepMain() (more bool) {
 		return false
 	case next == startFault:
 		c.injectFault(c.nemesis.Take(now))
+	case c.options.OpenLoop && c.loadMeter.behind != nil && c.loadMeter.behind():
+		// More operations would only make the earlier ones time out. The wait counts as latency.
+		c.wakeAt(now + time.Millisecond)
+		return false
 	default:
 		c.startOperation(now)
 	}

@@ -33,7 +33,7 @@ type Run struct {
 	Elapsed     time.Duration
 	Late        delays.Figures   // how late operations started when a worker was free (scheduling delay)
 	Held        delays.Figures   // how long operations waited for a free worker (queueing delay)
-	Delivery    delays.Figures   // how late messages were delivered to nodes; real-time runs only
+	Delivery    delays.Figures   // how late messages reached nodes or, if worse under an open-loop load, clients; real-time runs only
 	PerSecond   float64          // operations per second in the main phase
 	Usage       Usage            // resources that the node processes used
 	Types       map[string]int64 // counts by type for a sample of the messages between nodes

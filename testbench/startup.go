@@ -5,6 +5,7 @@ import (
 
 	"eddy/testbench/cluster"
 	"eddy/workload"
+	"eddy/workload/history"
 )
 
 // A load test waits until the cluster serves, because a node may reply to init long before that, for example while it
@@ -45,7 +46,7 @@ func (c *Conductor) stepStartup() {
 // continueStartup counts a completed operation, and schedules the next step.
 func (c *Conductor) continueStartup(done workload.Completion) {
 	next := c.clock.Now()
-	if isServed(done) {
+	if op := (history.Op{Type: done.Type, Error: done.Error}); op.Served() || !op.Requested() {
 		c.startup.served++
 	} else {
 		c.startup.served = 0

@@ -1,7 +1,6 @@
 package configurations
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"math"
@@ -26,6 +25,7 @@ const (
 	timeoutPerBound    = 10 // the timeout is at least this multiple of the goal's bounds
 	overloadClientsMax = 250_000
 	offeredShareMin    = 0.95 // the share of the requests that must start for the load to count as offered
+	timeoutPerDelay    = 4    // the timeout must be at least this multiple of the load generator's own delay
 )
 
 // goodputMetric is the name of the goodput in a [sweep.Extra].
@@ -73,6 +73,9 @@ func (s *capacitySearch) measureGoodput(seed uint64, capacity float64, interrupt
 	case float64(l.NotStarted) > (1-offeredShareMin)*due:
 		g.note = fmt.Sprintf("no goodput: this machine could offer only %s of %s ops/s, which is twice the capacity",
 			report.Grouped(int((due-float64(l.NotStarted))/o.TimeLimit.Seconds())), report.Grouped(int(o.Rate)))
+	case out.Run.Delivery.P99 > o.ClientTimeout/timeoutPerDelay:
+		g.note = fmt.Sprintf("no goodput: the load generator could not deliver %s ops/s, which is twice the capacity; it delayed messages by %v",
+			report.Grouped(int(o.Rate)), report.Brief(out.Run.Delivery.P99))
 	default:
 		g.measured, g.perSecond = true, servedPerSecond(out.History, l.Start+o.TimeLimit/2, l.Start+o.TimeLimit)
 		if isInvalid(&out) {
@@ -84,17 +87,11 @@ func (s *capacitySearch) measureGoodput(seed uint64, capacity float64, interrupt
 
 func hasFinals(h history.History) bool { return len(h) > 0 && h[len(h)-1].Final }
 
-// servedPerSecond returns the rate of the operations that were served in a period of the history. As in
-// [testbench.Load], an operation is served unless it times out, is rejected as temporarily unavailable, or
-// gets an error that leaves its outcome unknown.
+// servedPerSecond returns the rate of the operations that were served in a period of the history.
 func servedPerSecond(h history.History, from, to time.Duration) float64 {
 	served := 0
 	for i := range h {
-		op := &h[i]
-		if op.Type == history.Invoke || op.Process == history.Nemesis || op.Final || op.Time < from || op.Time >= to {
-			continue
-		}
-		if op.Error == nil || op.Type == history.Fail && !bytes.Contains(op.Error, []byte("temporarily-unavailable")) && !bytes.Contains(op.Error, []byte("net-timeout")) {
+		if op := &h[i]; op.Served() && op.Process != history.Nemesis && !op.Final && from <= op.Time && op.Time < to {
 			served++
 		}
 	}

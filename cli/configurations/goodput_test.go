@@ -51,6 +51,7 @@ func TestGoodputIsMeasuredAfterAQueueWouldHaveCausedTimeouts(t *testing.T) {
 		{time.Hour, rejected, func(*testbench.Outcome) {}, 1000, ""},
 		{time.Second, timedOut, func(*testbench.Outcome) {}, 0, ""},
 		{time.Hour, rejected, func(o *testbench.Outcome) { o.Run.Load.NotStarted = 1000 }, -1, "this machine could offer only"},
+		{0, timedOut, func(o *testbench.Outcome) { o.Run.Delivery.P99 = time.Second }, -1, "the load generator could not deliver"},
 		{time.Hour, timedOut, func(o *testbench.Outcome) {
 			o.Results.Valid, o.Results.Problems = checker.Invalid, []checker.Problem{{Kind: checker.Exit}}
 		}, 1000, "was invalid: a node exited"},

@@ -49,6 +49,7 @@ func limitOf(run *testbench.Run, bound time.Duration) (limit string, generator b
 	part, used := busiestPart(a), l.GeneratorCPU+l.NodesCPU
 	busiest := part.busy >= loaded && part.busy > l.GeneratorBusy
 	generatorBusy := fmt.Sprintf("the load generator, which was busy %.0f %% of the time", 100*l.GeneratorBusy)
+	generatorLate := fmt.Sprintf("the load generator, which was up to %v late because the machine was busy", late.Round(time.Millisecond))
 	generatorCPU := fmt.Sprintf("used %.0f %% of the machine's CPU time, while the nodes used %.0f %%", 100*l.GeneratorCPU, 100*l.NodesCPU)
 	switch {
 	case a.Refused > 0 && l.Unserved > l.NotStarted: // Rejections that make no request fail are an effect of the overload.
@@ -57,6 +58,8 @@ func limitOf(run *testbench.Run, bound time.Duration) (limit string, generator b
 		return part.String(), false
 	case l.OtherCPU > disturbed: // They also make every goroutine look busier than it is.
 		return fmt.Sprintf("other processes, which used %.0f %% of the CPU time", 100*l.OtherCPU), true
+	case late >= bound: // That alone breaks the bound.
+		return generatorLate, true
 	case busiest && part.name == writerName && l.GeneratorCPU > l.NodesCPU:
 		// The writer's busy time includes waiting for the pipe. Of its two ends, the slower one does more work.
 		return "the load generator, which read the replies too slowly; it " + generatorCPU, true
@@ -74,7 +77,7 @@ func limitOf(run *testbench.Run, bound time.Duration) (limit string, generator b
 	case l.GeneratorBusy >= saturated || l.GeneratorBusy >= loaded && l.GeneratorCPU >= l.NodesCPU:
 		return generatorBusy, true
 	case late > bound/2:
-		return fmt.Sprintf("the load generator, which was up to %v late because the machine was busy", late.Round(time.Millisecond)), true
+		return generatorLate, true
 	case a.Hottest == "":
 		return "unknown, because the nodes log no metrics", false
 	}

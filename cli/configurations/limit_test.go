@@ -42,3 +42,11 @@ func TestLimitNamesThePartThatWasSaturated(t *testing.T) {
 		}
 	}
 }
+
+func TestANodeIsNotBlamedIfTheLoadGeneratorAloneBrokeTheBound(t *testing.T) {
+	run := testbench.Run{Actors: testbench.Actors{Hottest: "kafka", BusyShare: 0.7}, Load: &testbench.Load{GeneratorBusy: 0.5}}
+	run.Delivery.P99 = 30 * time.Millisecond
+	if got, generator := limitOf(&run, 20*time.Millisecond); !generator || !strings.Contains(got, "30ms late") {
+		t.Errorf("got %q and %v", got, generator)
+	}
+}

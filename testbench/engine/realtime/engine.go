@@ -131,6 +131,9 @@ type engine struct {
 	watch     *watch
 	line      []byte      // reused for encoding each message to a node
 	load      loadMonitor // only in an open-loop run
+
+	repliesLate delays.Collection // how long the output of the nodes waited for the loop, in an open-loop run
+	replyDelay  time.Duration     // the latest of those delays
 }
 
 // run starts the nodes, conducts the run and kills the nodes. It returns an error if the run could not start.
@@ -159,6 +162,9 @@ func (e *engine) run(bin string) (testbench.Run, error) {
 		measured.Usage.CPU += p.program.CPU()
 	}
 	measured.Delivery = late.Figures()
+	if replies := e.repliesLate.Figures(); replies.P99 > measured.Delivery.P99 {
+		measured.Delivery = replies
+	}
 	measured.Warnings = append(measured.Warnings, e.warnings(measured.Delivery)...)
 	measured.Warnings = append(measured.Warnings, e.cutLogs()...)
 	if measured.Load != nil {
@@ -180,6 +186,8 @@ func (e *engine) linger() (measured testbench.Run) {
 	for end, deadline := e.loop.Now(), time.After(lingerTime); ; {
 		select {
 		case event := <-e.loop.events:
+			e.loop.call(event, end)
+		case event := <-e.loop.urgent:
 			e.loop.call(event, end)
 		case <-deadline:
 			e.loop.call(func() { measured = e.conductor.Run() }, end)
@@ -213,12 +221,21 @@ func (e *engine) prepare(bin string) error {
 		Recorder: netlog.Wrap(recorder, &e.options, e.console.tryLine),
 		Ended:    e.loop.stop,
 		OnLoad:   e.monitorLoad,
+		Behind:   e.behind,
 
 		InitTimeout:   initTimeout,
 		JepsenPace:    true,
 		ProgressLimit: progressLimit,
 	})
 	return err
+}
+
+// backlogMax is how long the loop may keep replies waiting before it stops starting the operations of an open-loop load.
+const backlogMax = 10 * time.Millisecond
+
+// behind reports whether replies wait too long for the loop, or the current callback has already taken that long.
+func (e *engine) behind() bool {
+	return e.replyDelay > backlogMax && len(e.loop.events) > 0 || e.loop.elapsed()-e.loop.Now() > backlogMax
 }
 
 // initTimeout is longer than the default, because starting many interpreters on a busy machine takes a while.
@@ -332,6 +349,7 @@ func (e *engine) join(p *process, deadline <-chan time.Time) {
 	for ended != nil || written != nil {
 		select {
 		case <-e.loop.events:
+		case <-e.loop.urgent:
 		case <-ended:
 			ended = nil
 		case <-written:

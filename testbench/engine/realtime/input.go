@@ -144,6 +144,6 @@ func (in *input) write(to io.Writer) {
 	for text := range in.rest {
 		_, _ = to.Write(text)
 		at := in.loop.elapsed()
-		in.loop.events <- func() { in.written(at) }
+		in.loop.urgent <- func() { in.written(at) }
 	}
 }

@@ -13,6 +13,9 @@ import (
 type loop struct {
 	start  time.Time
 	events chan func()
+	// urgent carries the events that let deliveries continue. They overtake the others, because a node would otherwise
+	// get no input until the loop has read all its earlier output.
+	urgent chan func()
 	due    eventqueue.Queue[func()]
 	// soon[first:] holds the callbacks that were scheduled for the current time, in order. Most callbacks are, and this
 	// queue is cheaper than the heap.
@@ -31,7 +34,7 @@ const eventsMax = 4096
 const turnMax = 128
 
 func newLoop() *loop {
-	return &loop{start: time.Now(), events: make(chan func(), eventsMax)}
+	return &loop{start: time.Now(), events: make(chan func(), eventsMax), urgent: make(chan func(), eventsMax)}
 }
 
 // Now returns the time at which the current callback began, which saves a dozen readings of the clock per operation.
@@ -67,8 +70,11 @@ func (l *loop) At(t time.Duration, f func()) {
 	l.soon = append(l.soon, e)
 }
 
-// next removes the earliest callback that is due, or returns nil.
+// next removes an urgent event or the earliest callback that is due, or returns nil.
 func (l *loop) next(now time.Duration) func() {
+	if len(l.urgent) > 0 {
+		return <-l.urgent
+	}
 	if l.first < len(l.soon) {
 		if e := l.soon[l.first]; len(l.due) == 0 || cmp.Or(cmp.Compare(e.At, l.due[0].At), cmp.Compare(e.Order, l.due[0].Order)) < 0 {
 			l.first++
@@ -99,13 +105,15 @@ func (l *loop) run() {
 		}
 		timer.Reset(wait)
 		since := l.elapsed()
+		var event func()
 		select {
-		case event := <-l.events:
-			now := l.elapsed()
-			l.idle += now - since
-			l.call(event, now)
+		case event = <-l.events:
+		case event = <-l.urgent:
 		case <-timer.C:
-			l.idle += l.elapsed() - since
+		}
+		now := l.elapsed()
+		if l.idle += now - since; event != nil {
+			l.call(event, now)
 		}
 	}
 }

@@ -42,6 +42,7 @@ func (e *engine) readOutput(p *process) {
 	}
 	for {
 		n, err := from.Read(buffer)
+		read := e.loop.elapsed()
 		text, lent := buffer[:n], n > outputBufferBytes/16
 		if !lent { // Many short texts may wait for the loop, and should not occupy a buffer each.
 			text = bytes.Clone(text)
@@ -51,6 +52,10 @@ func (e *engine) readOutput(p *process) {
 			buffer = make([]byte, outputBufferBytes)
 		}
 		e.post(p, func() {
+			if e.options.OpenLoop { // Replies that wait for the loop time out although the node has sent them.
+				e.replyDelay = e.loop.Now() - read
+				e.repliesLate.Add(e.replyDelay)
+			}
 			if out.take(text, err != nil); lent && len(spare) < spareBuffers {
 				spare <- text[:outputBufferBytes]
 			}

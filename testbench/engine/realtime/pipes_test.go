@@ -53,6 +53,30 @@ func read(t *testing.T, from io.Reader, count int, l *loop) {
 	l.events <- l.stop
 }
 
+func TestInputContinuesBeforeTheLoopHasReadAllOutput(t *testing.T) {
+	l := newLoop()
+	from, to := io.Pipe() // Every write to it waits for the reader.
+	in := newInput(l, to)
+	for range batchLinesMax {
+		in.put([]byte("\n"), 0)
+	}
+	outputs := 0
+	for range eventsMax - 1 {
+		l.events <- func() { outputs++ }
+	}
+	l.events <- l.stop
+	if _, err := io.ReadFull(from, make([]byte, batchLinesMax)); err != nil {
+		t.Fatal(err)
+	}
+	written := <-l.urgent
+	l.urgent <- func() { written(); l.stop() }
+	if l.run(); in.writing || outputs > 0 {
+		t.Errorf("the input continued after %d outputs: %t", outputs, !in.writing)
+	}
+	in.end()
+	<-in.done
+}
+
 func TestInputOverTheLimitIsDropped(t *testing.T) {
 	l := newLoop()
 	from, to := io.Pipe()
