@@ -24,6 +24,9 @@ const (
 	StalenessMaxMs    = "max staleness, ms"
 )
 
+// stalenessIsLowerBound is a key of [Entry.Figures] if the true staleness may be higher than the measured one.
+const stalenessIsLowerBound = "staleness is a lower bound"
+
 // figureNames lists the metrics in the order in which a comparison shows them.
 var figureNames = []string{
 	Operations, OKFraction, MessagesPerOp, StableMedianMs, StableMaxMs, StalenessMedianMs, StalenessMaxMs,
@@ -42,6 +45,9 @@ func figuresOf(r checker.Results) map[string]float64 {
 	}
 	if q := r.Staleness(); q != nil {
 		values[StalenessMedianMs], values[StalenessMaxMs] = float64(q.MedianMs), float64(q.MaxMs)
+		if r.StalenessIsLowerBound() {
+			values[stalenessIsLowerBound] = 1
+		}
 	}
 	if all, known := r.Latencies.Combined(); known {
 		values[RequestMedianMs], values[RequestP99Ms] = all.MedianMs, all.P99Ms
@@ -52,16 +58,20 @@ func figuresOf(r checker.Results) map[string]float64 {
 	return values
 }
 
-// Figure formats the named metric, or returns "-" if the run does not have it.
+// Figure formats the named metric, or returns "-" if the run does not have it. A lower bound begins with "≥".
 func (r *Entry) Figure(name string) string {
 	value, known := r.Figures[name]
 	if !known {
 		return "-"
 	}
-	if value >= 1000 || value <= -1000 {
-		return strconv.FormatFloat(value, 'f', 0, 64) // The 'g' format would give 1.002e+04.
+	prefix := ""
+	if (name == StalenessMedianMs || name == StalenessMaxMs) && r.Figures[stalenessIsLowerBound] != 0 {
+		prefix = "≥"
 	}
-	return strconv.FormatFloat(value, 'g', 4, 64)
+	if value >= 1000 || value <= -1000 {
+		return prefix + strconv.FormatFloat(value, 'f', 0, 64) // The 'g' format would give 1.002e+04.
+	}
+	return prefix + strconv.FormatFloat(value, 'g', 4, 64)
 }
 
 // Change holds one metric's formatted values in two runs, and the percentage by which it changed.

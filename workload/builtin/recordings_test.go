@@ -35,7 +35,7 @@ func TestVerdictsAndFiguresAreMaelstroms(t *testing.T) {
 }
 
 // ownKeys lists the JSON keys that Eddy's results have and Maelstrom's do not.
-var ownKeys = map[string]bool{"repeated": true, "messages": true, "realtime-lags": true, "staleness": true, "stalest-read": true, "answered-fraction": true}
+var ownKeys = map[string]bool{"repeated": true, "messages": true, "realtime-lags": true, "staleness": true, "staleness-is-lower-bound": true, "stalest-read": true, "answered-fraction": true}
 
 // knossosKeys lists the JSON keys that describe the search by Knossos, Maelstrom's linearizability checker.
 var knossosKeys = map[string]bool{"configs": true, "final-paths": true, "last-op": true}

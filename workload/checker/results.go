@@ -56,6 +56,13 @@ func (r Results) Staleness() *Quantiles {
 	return nil
 }
 
+// StalenessIsLowerBound reports whether reads may have been further behind than [Results.Staleness] shows. A workload
+// declares that by giving its [WorkloadResults] a method with the same name and signature.
+func (r Results) StalenessIsLowerBound() bool {
+	w, ok := r.Workload.(interface{ StalenessIsLowerBound() bool })
+	return ok && w.StalenessIsLowerBound()
+}
+
 // WorkloadResults is the result of a workload's own checker. It may also implement optional interfaces such as
 // [StrictReporter] and [StableLatencies], and the interfaces of package [eddy/workload/report].
 type WorkloadResults interface {

@@ -23,6 +23,8 @@ type Results struct {
 	ReadStaleness *checker.Quantiles `json:"staleness,omitempty"`
 	// StalestRead describes the read with the largest staleness. It is nil if no read is stale.
 	StalestRead *stalestRead `json:"stalest-read,omitempty"`
+	// LowerBound is set with ReadStaleness, so that stored results say what [Results.StalenessIsLowerBound] does.
+	LowerBound bool `json:"staleness-is-lower-bound,omitempty"`
 
 	// Error holds the error from Maelstrom's checker, if that checker failed.
 	Error json.RawMessage `json:"error,omitempty"`
@@ -105,6 +107,7 @@ func check(h history.History, pairs history.Pairing, o checker.Options) (checker
 	if c.ReadStaleness, c.StalestRead = stalenessOf(h, pairs); c.StalestRead != nil {
 		c.StalestRead.addCandidates(h, o.NodeOf)
 	}
+	c.LowerBound = c.ReadStaleness != nil
 	c.Valid = checker.VerdictOf(len(c.Errors) == 0)
 	if len(c.FinalReads) == 0 {
 		c.Valid = checker.Unknown

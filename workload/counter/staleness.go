@@ -84,3 +84,6 @@ func stalenessOf(h history.History, pairs history.Pairing) (_ *checker.Quantiles
 //
 // Reads that no d explains are left out. The result is nil if no read remains, or if a delta does not fit in 32 bits.
 func (c *Results) Staleness() *checker.Quantiles { return c.ReadStaleness }
+
+// StalenessIsLowerBound returns true; see [Results.Staleness].
+func (c *Results) StalenessIsLowerBound() bool { return true }

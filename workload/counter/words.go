@@ -9,7 +9,10 @@ import (
 
 // WriteFigures writes the staleness of the reads, and describes the stalest one.
 func (c *Results) WriteFigures(p *report.Page) {
-	if p.Quantiles("staleness", c.ReadStaleness); c.StalestRead != nil {
+	if p.Quantiles("staleness", c.ReadStaleness); c.ReadStaleness != nil {
+		p.Row("", "These are lower bounds: a sum does not show which adds it is missing.")
+	}
+	if c.StalestRead != nil {
 		c.StalestRead.write(p)
 	}
 }

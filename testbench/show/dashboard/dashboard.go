@@ -123,6 +123,9 @@ func figure(run stored.Entry, name string) string {
 	if !known {
 		return ""
 	}
+	if strings.HasPrefix(run.Figure(name), "≥") {
+		return "≥" + report.Figure(value)
+	}
 	return report.Figure(value)
 }
 
