@@ -45,6 +45,9 @@ func reportedMetrics(t *testing.T, report string) map[string]float64 {
 		}
 	}
 	metrics["failed requests"] = 100 - metrics["failed requests"]
+	if strings.Contains(report, "\n  crash ") { // Like Maelstrom, the report counts these operations, which send no request.
+		delete(metrics, "failed requests")
+	}
 	return metrics
 }
 
@@ -65,6 +68,8 @@ func TestBenchAgreesWithTheReportOfTheSameRun(t *testing.T) {
 					got[f.String()] = run.Figures[f]
 				}
 			}
+			delete(got, "staleness is a lower bound")
+			delete(got, "unserved requests") // The report does not have it.
 			report, _ := shell("'my tools/eddy' sim --same-world " + flags)
 			for name, want := range reportedMetrics(t, report) {
 				// The report rounds to two decimals or three digits.
@@ -72,6 +77,9 @@ func TestBenchAgreesWithTheReportOfTheSameRun(t *testing.T) {
 					t.Errorf("%s: bench has %v for %s (measured: %v), but the report has %v:\n%s", flags, value, name, measured, want, report)
 				}
 				delete(got, name)
+			}
+			if workload == "kafka" {
+				delete(got, "failed requests")
 			}
 			delete(got, sweep.DeepestMailbox.String()) // The report does not have it.
 			if len(got) > 0 {

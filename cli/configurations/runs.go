@@ -83,6 +83,7 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 	}
 	jobs, done := len(rows)*count, 0
 	searches := make([]capacitySearch, jobs) // the state of the capacity search at the end of each job
+	late := make([]bool, jobs)
 	failed := makes(jobs, func(job int) many.Verdict {
 		row, _ := work.Job(job)
 		seed := work.Seed(job)
@@ -93,6 +94,7 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 		if search := all[row].search; search != nil {
 			searches[job] = *search
 		}
+		late[job] = r.Of.Processes && (out.Run.Late.Excessive() || out.Run.Delivery.Excessive())
 		return many.Judge(seed, &out)
 	}, func(job int, v many.Verdict) bool {
 		if v.Interrupted {
@@ -103,7 +105,7 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 		r.checkPatterns(&all[row], &v)
 		r.warnOfFailures(rows[row], &v)
 		r.warnOfUntested(rows[row], &v)
-		r.take(rows[row], v, &searches[job])
+		r.take(rows[row], v, &searches[job], late[job])
 		if done++; !r.Of.Processes {
 			r.Shown.Show(progress.Bar(done, jobs, fmt.Sprintf("runs, comparing %s with %s each", report.Plural(len(rows), "configuration", "configurations"), report.Plural(first+count, "seed", "seeds"))))
 		}
@@ -186,10 +188,10 @@ func (r *Runs) oneByOne(valuesOf func(job int) []string) many.Pool {
 	}
 }
 
-func (r *Runs) take(row int, v many.Verdict, search *capacitySearch) {
+func (r *Runs) take(row int, v many.Verdict, search *capacitySearch, late bool) {
 	run := sweep.Run{Seed: v.Seed, Figures: v.Figures, Failure: cmp.Or(v.Trouble, v.Failure), Finding: v.Finding, Busiest: v.Busiest, Types: v.Types}
 	run.Extra, run.Hottest, run.BusyShare = v.Extra, v.Hottest, v.BusyShare
-	run.Rejecting, run.DeepestWatched = v.Rejecting, new(v.DeepestWatched)
+	run.Rejecting, run.DeepestWatched, run.Late = v.Rejecting, new(v.DeepestWatched), late
 	run.Defaults = strings.Trim(v.Defaults+r.Of.flagDefaults(), overrides.Separator)
 	run.Curve, run.Limit, run.GeneratorLimit = search.curve, search.limit, search.generator
 	if run.GoodputNote = search.goodput.note; search.goodput.measured {

@@ -45,6 +45,7 @@ type Command struct {
 	html        string
 	svg         string
 	benchstat   string
+	markdown    string
 	capacity    *configurations.Capacity // the latency bounds of a throughput goal; goal is empty if this is set
 	against     string
 	baseline    string
@@ -66,6 +67,9 @@ type Command struct {
 
 // seedsOfBudget limits the seeds that --budget adds to a comparison without a goal.
 const seedsOfBudget = 10_000
+
+// seedsOfBenchstat is the number of runs that benchstat needs for a confidence interval.
+const seedsOfBenchstat = 6
 
 // These are the defaults of --seeds (without and with --goal) and of --budget (with --goal).
 const (
@@ -113,7 +117,8 @@ func (c *Command) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.csv, "csv", "", "write the metrics to this `file`, and each seed's metrics to a second file; --replay can rerun the sweep from this file")
 	flags.StringVar(&c.html, "html", "", "write a page with a chart and the table to this `file`")
 	flags.StringVar(&c.svg, "svg", "", "write the chart to this `file`")
-	flags.StringVar(&c.benchstat, "benchstat", "", "write each run to this `file` in Go's benchmark format, for benchstat")
+	flags.StringVar(&c.markdown, "markdown", "", "write the headline, the table and the command to this `file`, in Markdown")
+	flags.StringVar(&c.benchstat, "benchstat", "", "write each run to this `file` in Go's benchmark format, for benchstat; raises the default of --seeds to 6")
 	flags.StringVar(&c.against, "against", "", "compare with the earlier sweep in this `file`, written by --csv")
 	flags.StringVar(&c.goal, "goal", "", "find the best configuration for a `goal`: a metric to minimise, and bounds for others, such as 'messages-per-op, median < 300ms'; or find each one's capacity: 'throughput, p99 < 20ms'")
 	flags.Var(cmdline.Seconds(&c.budget), "budget", "run additional seeds until all ranks are certain or this time has passed (default 120 with --goal)")
@@ -150,8 +155,11 @@ func showFiles(flags *pflag.FlagSet, args []string) error {
 	return err
 }
 
+// outputs lists the flags that name output files.
+var outputs = []string{"json", "csv", "html", "svg", "markdown", "benchstat"}
+
 // addable lists the flags that may be added to --replay, because they do not change which runs a sweep performs.
-var addable = append([]string{"json", "csv", "html", "svg", "benchstat", "against", "replay", "quiet"}, workers.SweepFlags...)
+var addable = slices.Concat(outputs, []string{"against", "replay", "quiet"}, workers.SweepFlags)
 
 // runReplay reruns a stored sweep. It takes the arguments from the sweep's file and the output flags from the current
 // command line.
@@ -235,7 +243,7 @@ func (c *Command) Prepare(flags *pflag.FlagSet, args, given []string) (err error
 	if err := c.place(flags, given); err != nil {
 		return err
 	}
-	if c.reports, err = cmdline.PrepareOutputs(flags, "json", "csv", "html", "svg", "benchstat"); err != nil {
+	if c.reports, err = cmdline.PrepareOutputs(flags, outputs...); err != nil {
 		return err
 	}
 	return c.grid()
@@ -244,7 +252,7 @@ func (c *Command) Prepare(flags *pflag.FlagSet, args, given []string) (err error
 // SameFiles returns the command line of a comparison, extended by the output flags that are set in flags.
 func SameFiles(flags *pflag.FlagSet, comparison []string) []string {
 	files := givenFlags(flags, func(name string) bool {
-		return slices.Contains([]string{"against", "benchstat", "csv", "html", "json", "quiet", "svg"}, name)
+		return slices.Contains(outputs, name) || name == "against" || name == "quiet"
 	})
 	return append([]string{"bench"}, cmdline.With(comparison, files...)...)
 }
@@ -276,6 +284,11 @@ func (c *Command) settle(flags *pflag.FlagSet, args, given []string) (err error)
 		}
 		if !flags.Changed("budget") {
 			c.budget = budgetOfGoal
+		}
+	}
+	if c.benchstat != "" {
+		if c.trial.SeedsMin = seedsOfBenchstat; !flags.Changed("seeds") {
+			c.seeds = max(c.seeds, seedsOfBenchstat)
 		}
 	}
 	switch programs := programs.Paths(c.options.Bin); {
@@ -328,6 +341,9 @@ func (c *Command) place(flags *pflag.FlagSet, given []string) error {
 		return err
 	}
 	command.Warn(slices.Concat(configurations.DropOverridden(placed), configurations.Repeated(placed)))
+	for a := range c.vary { // The stored command must show which axes are conditions of the test.
+		c.vary[a].OfTest = placed[a].OfTest
+	}
 	c.trial.Axes, c.all.Axes, c.all.Options = placed, placed, c.options
 	command.Warn(slices.Concat(c.meta.Warnings, cmdline.Unused(c.program.Workloads, flags, &c.options), cmdline.UnusedOfAxes(flags, placed, &c.options)))
 	return c.checkSize()
@@ -450,10 +466,10 @@ func (c *Command) arguments(args, settings []string, axes []sweep.Axis, nodeArgs
 	return all
 }
 
-// tell prints the sweep and writes its output files, which record command as their command line. The --csv file also
+// tell prints the sweep and writes its output files, which record args as their command line. The --csv file also
 // includes the rows that a search abandoned.
-func (c *Command) tell(earlier sweep.Sweep, command []string) (status int, err error) {
-	made, all := redactedSweep(c.trial.Result(), command), redactedSweep(c.trial.All(), command)
+func (c *Command) tell(earlier sweep.Sweep, args []string) (status int, err error) {
+	made, all := redactedSweep(c.trial.Result(), args), redactedSweep(c.trial.All(), args)
 	targets := sweep.TargetsOf(c.meta.Targets)
 	if _, err = fmt.Fprint(c.reports, made.Table()); c.against != "" {
 		fmt.Fprintf(c.reports, "\nAgainst %s:\n\n%s", c.against, made.Against(earlier))
@@ -465,12 +481,16 @@ func (c *Command) tell(earlier sweep.Sweep, command []string) (status int, err e
 	if slices.ContainsFunc(made.Rows, func(r sweep.Row) bool { return r.Failed > 0 }) {
 		status = 1
 	}
+	if c.benchstat != "" && slices.ContainsFunc(made.Rows, func(r sweep.Row) bool { return r.Skipped == "" && r.Runs-r.Failed < seedsOfBenchstat }) {
+		command.Warn([]string{fmt.Sprintf("benchstat needs %d valid runs of a configuration for its confidence intervals: raise --seeds.", seedsOfBenchstat)})
+	}
 	return status, errors.Join(
 		err,
 		cmdline.WriteOutput(c.json, made.WriteJSON),
 		cmdline.WriteOutput(c.csv, all.WriteCSV),
 		cmdline.WriteOutput(seeds, all.WriteSeeds),
 		cmdline.WriteOutput(c.benchstat, func(w io.Writer) error { return all.WriteBenchstat(w, c.options.Workload) }),
+		cmdline.WriteOutput(c.markdown, func(w io.Writer) error { return made.Markdown(w, title) }),
 		cmdline.WriteOutput(c.html, func(w io.Writer) error { return made.HTML(w, title, targets) }),
 		cmdline.WriteOutput(c.svg, func(w io.Writer) error { return made.SVG(w, title, targets) }),
 	)

@@ -79,26 +79,32 @@ func (s Sweep) split(r *Row) (settings []actorSetting, others string) {
 	return settings, strings.Join(rest, " ")
 }
 
-// actorGroups partitions the rows that have runs into groups whose rows differ only in actor settings. It returns nil
-// if no two rows differ in that way, or if the user has chosen a goal. The rows are then ranked by the goal.
-func (s Sweep) actorGroups() (groups [][]int) {
-	if s.Goal.Chosen {
-		return nil
-	}
-	index, compares := make(map[string]int), false
-	for _, i := range s.made() {
-		settings, others := s.split(&s.Rows[i])
-		n, known := index[others]
-		if !known {
-			n, index[others], groups = len(groups), len(groups), append(groups, nil)
-		}
-		if groups[n] = append(groups[n], i); known {
-			first, _ := s.split(&s.Rows[groups[n][0]])
-			compares = compares || !slices.Equal(first, settings)
+// conditions returns the flags of a row that describe the test rather than the nodes, such as the rate of requests.
+func (s Sweep) conditions(row int) string {
+	r := Row{Values: slices.Clone(s.Rows[row].Values)}
+	for a, axis := range s.Axes {
+		if !axis.ofServiceTime() && (!axis.OfTest || axis.ofActors() || axis.Flag == "bin") {
+			r.Values[a] = NotApplicable
 		}
 	}
-	if !compares {
-		return nil
+	return s.label(&r)
+}
+
+// partition returns the groups of rows that compete with each other. A setting that suits one load may not suit
+// another, so actor settings are ranked separately for each combination of [Sweep.conditions], unless the user has
+// chosen a goal. The groups and their rows keep the order of rows.
+func (s Sweep) partition(rows []int) (groups [][]int) {
+	separate := !s.Goal.Chosen && len(s.exercised(rows).varied) > 0
+	index := make(map[string]int)
+	for _, i := range rows {
+		conditions := ""
+		if separate {
+			conditions = s.conditions(i)
+		}
+		if _, known := index[conditions]; !known {
+			index[conditions], groups = len(groups), append(groups, nil)
+		}
+		groups[index[conditions]] = append(groups[index[conditions]], i)
 	}
 	return groups
 }
@@ -114,10 +120,18 @@ func (s Sweep) departures(row int) int {
 	}))
 }
 
-// changes is like departures, but adds one if the row has any other flag.
-func (s Sweep) changes(row int) int {
-	_, others := s.split(&s.Rows[row])
-	return s.departures(row) + min(len(others), 1)
+// plainer orders equal rows, whatever their order on the command line. The row that departs least from the defaults
+// comes first, then the one with the simpler actor settings, and then the one with the lower values.
+func (s Sweep) plainer(i, j int) int {
+	changes := func(row int) int {
+		_, others := s.split(&s.Rows[row])
+		return s.departures(row) + min(len(others), 1)
+	}
+	return cmp.Or(cmp.Compare(changes(i), changes(j)), s.simpler(i, j), slices.CompareFunc(s.Rows[i].Values, s.Rows[j].Values, func(a, b string) int {
+		x, _ := quantity(a)
+		y, _ := quantity(b)
+		return cmp.Or(cmp.Compare(x, y), strings.Compare(a, b))
+	}))
 }
 
 // simpler orders rows by their settings: the row that has the fewest settings comes first, then the smaller
@@ -186,9 +200,10 @@ func (e exercise) light() bool {
 	return e.varied[keyOverflow]
 }
 
-// effective reports whether any of the settings that differ can have had an effect.
+// effective reports whether any of the settings that differ can have had an effect. If none differ, the rows differ in
+// some other way.
 func (e exercise) effective() bool {
-	return e.varied[keyOnDemand] && e.processes || (e.varied[keyMailbox] || e.varied[keyOverflow]) && !e.light()
+	return len(e.varied) == 0 || e.varied[keyOnDemand] && e.processes || (e.varied[keyMailbox] || e.varied[keyOverflow]) && !e.light()
 }
 
 // onProcesses reports whether the nodes were real processes. It relies on the fact that only real processes have a
@@ -244,7 +259,7 @@ func (s Sweep) queuesBeyondMailbox(row int) bool {
 	settings, _ := s.split(&s.Rows[row])
 	return slices.ContainsFunc(settings, func(x actorSetting) bool {
 		size, err := strconv.Atoi(x.value)
-		return x.key == keyMailbox && err == nil && s.Rows[row].typical(DeepestMailbox) > float64(size)
+		return x.key == keyMailbox && err == nil && s.Rows[row].mean(DeepestMailbox) > float64(size)
 	})
 }
 
@@ -276,13 +291,13 @@ type LightLoad struct {
 // LightLoad describes the sweep if its rows differ only in actor settings and the load was too light to compare them.
 // Otherwise it returns nil.
 func (s Sweep) LightLoad() *LightLoad {
-	groups := s.actorGroups()
-	if len(groups) != 1 || slices.ContainsFunc(s.Rows, func(r Row) bool { return r.Failed > 0 }) {
+	r := s.rank()
+	if len(r.groups) != 1 || !r.idle[r.order[0]] || slices.ContainsFunc(s.Rows, func(r Row) bool { return r.Failed > 0 }) {
 		return nil
 	}
-	e := s.exercised(groups[0])
-	if !e.light() || e.effective() {
+	e := s.exercised(r.order)
+	if !e.light() {
 		return nil
 	}
-	return &LightLoad{Values: s.Rows[slices.MaxFunc(groups[0], s.simpler)].Values, Pattern: e.pattern, Size: e.smallest}
+	return &LightLoad{Values: s.Rows[slices.MaxFunc(r.order, s.simpler)].Values, Pattern: e.pattern, Size: e.smallest}
 }

@@ -30,17 +30,17 @@ func onProcesses(rng *rand.Rand, noise float64, flag string, values []string, tr
 		if i < len(truths) {
 			maps.Copy(truth, truths[i])
 		}
-		var samples []Sample
-		for range 5 {
-			sample := figured()
+		var runs []Run
+		for seed := range uint64(5) {
+			run := Run{Seed: seed + 1, Figures: figured()}
 			for _, f := range slices.Sorted(maps.Keys(truth)) {
-				if sample[f] = truth[f]; f != DeepestMailbox && f != RefusedMessages {
-					sample[f] *= math.Exp(noise * rng.NormFloat64())
+				if run.setValue(f, truth[f]); f != DeepestMailbox && f != RefusedMessages {
+					run.setValue(f, truth[f]*math.Exp(noise*rng.NormFloat64()))
 				}
 			}
-			samples = append(samples, sample)
+			runs = append(runs, run)
 		}
-		s.Rows = append(s.Rows, sampled([]string{value}, samples...))
+		s.Rows = append(s.Rows, Collect([]string{value}, runs))
 	}
 	return s
 }
@@ -52,18 +52,18 @@ func TestActorSettingsAreRecommendedInTheOrderOfTheCriteria(t *testing.T) {
 		truths       []metrics
 		ranks, want  string
 	}{
-		{linkMailbox, "1,256,16", []metrics{{RefusedMessages: 369, RequestP99Ms: 1}}, "[3 1 1]",
-			"Use mailbox=16 for gossip/link/*. With 1, full mailboxes rejected 369 messages per run. The cost, compared to 1: the p99 request latency was 3.99 ms instead of 1.00 ms. 256 is no better."},
+		{linkMailbox, "1,256,16", []metrics{{RefusedMessages: 369, CPUPerThousand: 0.05}}, "[3 1 1]",
+			"Use mailbox=16 for gossip/link/*. With 1, full mailboxes rejected 369 messages per run. The cost, compared to 1: the CPU time was 0.20 ms per op instead of 0.05 ms per op. 256 is no better."},
 		{"mailbox", "4,16", []metrics{{RequestP99Ms: 40, CPUPerThousand: 0.1}}, "[2 1]", "Use mailbox=16. With 4, the p99 request latency was "},
 		{"**:on-demand", "false,true", []metrics{{CPUPerThousand: 0.4, PeakMiB: 10}}, "[2 1]",
 			"Use on-demand=true for all actors. With on-demand=false, the CPU time was "},
 		{"mailbox", "4,16", []metrics{{PeakMiB: 60}}, "[2 1]", "Use mailbox=16. With 4, the memory was "},
-		{"mailbox", "4,16", []metrics{{PeakMiB: 30.9}}, "[1 1]", "No difference found in latency, rejected messages, CPU time or memory"},
+		{"mailbox", "4,16", []metrics{{PeakMiB: 30.9}}, "[1 1]", "No clear difference with 5 runs of each configuration. The simplest is mailbox=4."},
 		{"mailbox", "1,2", []metrics{{RefusedMessages: 90}, {RefusedMessages: 9}}, "[2 1]",
-			"Use mailbox=2. With 1, full mailboxes rejected 90 messages per run instead of 9. Every valid setting rejected or dropped messages. Try larger"},
+			"Use mailbox=2. With 1, full mailboxes rejected 90 messages per run instead of 9. With 2, full mailboxes rejected 9 messages per run. Try larger"},
 		{Configurations, "--mailbox 1,--actor **:mailbox=8,(default)", []metrics{{RefusedMessages: 5}}, "[3 1 1]", "Use the default. With --mailbox 1, "},
 		{"mailbox", "4,16", []metrics{{DeepestMailbox: 3, RequestP99Ms: 40}, light}, "[1 1]",
-			"No difference: the load was too light to tell the settings apart, because no mailbox ever held more than 3 messages."},
+			"No difference: the load was too light to tell the settings apart, because no mailbox ever filled."},
 		{"overflow", "drop-oldest,reject", nil, "[1 1]", "No difference: no message was rejected or dropped, so the overflow policy never applied. Even in a full mailbox, it does not apply to input that waits for space."},
 	} {
 		s := onProcesses(random(), 0.002, c.flag, strings.Split(c.values, ","), c.truths...)
@@ -86,7 +86,8 @@ func TestNoiseRarelyRecommendsASetting(t *testing.T) {
 	const tries = 300
 	rng, wrong := random(), 0
 	for range tries {
-		if ranks(onProcesses(rng, 0.3, "mailbox", []string{"4", "16", "64"})) != "[1 1 1]" {
+		s := onProcesses(rng, 0.3, "mailbox", []string{"4", "16", "64"})
+		if standings, _ := s.Standings(); slices.ContainsFunc(standings, func(s Standing) bool { return s.First > 1 }) || strings.HasPrefix(s.Headline(), "Use") {
 			wrong++
 		}
 	}
@@ -113,13 +114,19 @@ func TestAGoalOverridesTheOrderOfActorSettings(t *testing.T) {
 	}
 }
 
-func TestEachConditionGetsItsOwnRecommendation(t *testing.T) {
+// underConditions returns a sweep of two mailbox sizes at two rates.
+func underConditions() Sweep {
 	s := onProcesses(random(), 0.01, "mailbox", []string{"1", "16", "1", "16"}, nil, nil, metrics{RefusedMessages: 9})
 	s.Axes = append(s.Axes, Axis{Flag: "rate", OfTest: true})
 	for i, rate := range []string{"10", "10", "900", "900"} {
 		s.Rows[i].Values = append(s.Rows[i].Values, rate)
 	}
-	if text := s.Headline(); !strings.Contains(text, "For rate=10: No difference found") || !strings.Contains(text, "For rate=900: Use mailbox=16.") {
+	s.Command = []string{"--vary", "mailbox=1,16", "--vary-test", "rate=10,900"}
+	return s
+}
+
+func TestEachConditionGetsItsOwnRecommendation(t *testing.T) {
+	if text := underConditions().Headline(); !strings.Contains(text, "For rate=10: No clear difference") || !strings.Contains(text, "For rate=900: Use mailbox=16.") {
 		t.Error(text)
 	}
 }
@@ -132,7 +139,7 @@ func TestTheTableShowsWhatDiffersAndExplainsItsMarks(t *testing.T) {
 		s            Sweep
 		has, missing []string
 	}{
-		{actors, []string{"rejected", "369", "\nThe differences in p99 request latency, CPU time and memory may be noise.\n"}, []string{"msgs/op", "ratio", "*:", "\nno: ", "range of ranks"}},
+		{actors, []string{"rejected", "369", "\nThe differences in maximum latency, median latency, p99 request latency and CPU\ntime are small or may be noise.\n"}, []string{"msgs/op", "ratio", "*:", "\nno: "}},
 		{bounded, []string{"\nno: ", "\nmaybe: ", "\na range of ranks: ", "\nratio: "}, []string{"*", "max"}},
 		{worlds(random(), 5, 0.01, 1, 2), []string{"1*", "\n*: "}, []string{"maybe", "noise"}},
 	} {
@@ -166,7 +173,7 @@ func TestANoteFitsOnALine(t *testing.T) {
 
 func TestNoDifferenceNamesASetting(t *testing.T) {
 	s := onProcesses(random(), 0.002, "gossip/ticker:on-demand", []string{"true", "false"})
-	if text := s.Headline(); !strings.HasSuffix(text, "the simplest is on-demand=false for gossip/ticker.") {
+	if text := s.Headline(); !strings.HasSuffix(text, "The simplest is on-demand=false for gossip/ticker.") {
 		t.Error(text)
 	}
 }
@@ -194,8 +201,8 @@ func TestAWinnerThatMayMissABoundComesWithASafeChoice(t *testing.T) {
 		sampled([]string{"300ms"}, figured(3, 140), figured(3, 141), figured(3, 142)),
 	}}
 	s.Goal, _ = ParseGoal("messages-per-op, median < 200ms")
-	const doubt = "It met median < 200ms with 195 ms, but more --seeds are needed to confirm that. "
-	if text := s.Headline(); !strings.Contains(text, doubt+"If they do not, fall back to interval=300ms, with 3.") {
+	const doubt = "With 195 ms, it is close to median < 200ms, so more --seeds are needed. "
+	if text := s.Headline(); !strings.Contains(text, doubt+"If it misses the bound, fall back to interval=300ms.") {
 		t.Error(text)
 	}
 	if s.Rows = s.Rows[:2]; !strings.Contains(s.Headline(), doubt+"No configuration is certain") {

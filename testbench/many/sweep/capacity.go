@@ -29,13 +29,15 @@ func (r *Row) limiting() *Run {
 	return &runs[len(runs)/2]
 }
 
-// unranked returns the sentence that replaces the ranking if the load generator was the bottleneck for any
-// configuration. Otherwise it returns "".
+// unranked returns the sentence that replaces the ranking if the load generator was the bottleneck in at least half
+// of the searches of any configuration. Otherwise it returns "".
 func (s Sweep) unranked() string {
 	var limited []string
 	names := s.namesIn(s.made())
 	for _, i := range s.made() {
-		if run := s.Rows[i].limiting(); run != nil && run.GeneratorLimit {
+		r := &s.Rows[i]
+		others := slices.DeleteFunc(slices.Clone(r.Seeds), func(run Run) bool { return run.GeneratorLimit || run.Failure != "" })
+		if r.isLowerBound(PerSecond) && 2*len(others) <= r.Runs-r.Failed {
 			limited = append(limited, cmp.Or(names.keyed(i), "the configuration"))
 		}
 	}

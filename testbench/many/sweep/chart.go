@@ -73,9 +73,8 @@ func abbreviated(text string) string {
 // drawing is the layout that all panels of a sweep share. One axis of the sweep is the x axis, and each combination of
 // the other axes is a series with its own colour and shape.
 type drawing struct {
-	Sweep
+	*ranking
 	targets  Targets
-	order    []int // row indices, best first
 	xName    string
 	xValues  []string // from left to right
 	numeric  bool     // the values are quantities, so lines connect the points of a series
@@ -86,7 +85,7 @@ type drawing struct {
 }
 
 func (s Sweep) drawing(targets Targets) *drawing {
-	d := &drawing{Sweep: s, targets: targets, order: s.ranked(), position: make(map[int]struct{ x, series int }), winner: -1}
+	d := &drawing{ranking: s.rank(), targets: targets, position: make(map[int]struct{ x, series int }), winner: -1}
 	axis, curves := d.chooseAxis(), s.hasCurves()
 	for _, i := range s.made() {
 		others, x := Row{Values: slices.Clone(s.Rows[i].Values)}, 0
@@ -106,8 +105,8 @@ func (s Sweep) drawing(targets Targets) *drawing {
 		lines := folded(value, d.labelRunes())
 		return len(lines) > labelLines || slices.ContainsFunc(strings.FieldsFunc(value, isBreak), func(word string) bool { return len(word) > d.labelRunes() })
 	})
-	standings, _ := s.Standings()
-	if s.unranked() == "" && len(s.actorGroups()) < 2 && slices.ContainsFunc(d.order, func(i int) bool { return standings[i].First > 1 }) {
+	if s.unranked() == "" && len(d.groups) == 1 && d.Rows[d.order[0]].Failed == 0 &&
+		slices.ContainsFunc(d.order, func(i int) bool { return !d.ties(i, d.order[0]) }) {
 		d.winner = d.order[0]
 	}
 	return d
@@ -165,15 +164,12 @@ func (d *drawing) panels() (all []panel) {
 	if curves, drawn := d.curves(); drawn {
 		all = append(all, curves)
 	}
-	_, quoted := d.summary()
-	shown, clear := d.shown(quoted, false)
-	if len(shown) == 0 { // The rows are equal, so show what they have in common.
-		median, most := d.latencies()
-		shown = []Figure{median, most}
-	}
+	shown := d.shown(false)
 	for _, f := range shown[:min(len(shown), panelsMax-len(all))] {
 		title := strings.ReplaceAll(f.heading(), "\n", " ")
-		if !slices.Contains(clear, f) && !d.uniform(f) {
+		if slices.ContainsFunc(d.order, func(i int) bool { return d.Rows[i].isLowerBound(f) }) {
+			title += " (lower bound)"
+		} else if len(d.groups) == 1 && !d.differs(f) && !d.uniform(f) {
 			title += " (no clear difference)"
 		}
 		all = append(all, panel{title, func(page *chart.Page) { d.plot(page, f, title) }})
@@ -209,17 +205,13 @@ func (d *drawing) legend() (all []legendEntry) {
 	return all
 }
 
-// interval returns the 95% confidence interval of the typical value of a metric. With only one run, low and high are
-// equal.
+// interval returns the 95% confidence interval of the mean of a metric. With only one run, low and high are equal.
 func (r *Row) interval(f Figure) (low, high float64) {
-	e := r.logs(f)
+	e := r.estimate(f)
 	if e.N < 2 {
-		return r.typical(f), r.typical(f)
+		return r.mean(f), r.mean(f)
 	}
-	if mean := r.estimate(f); f.bursty() {
-		return max(0, mean.Mean-mean.Half), mean.Mean + mean.Half
-	}
-	return max(0, math.Exp(e.Mean-e.Half)-about[f].step), math.Exp(e.Mean+e.Half) - about[f].step
+	return max(0, e.Mean-e.Half), e.Mean + e.Half
 }
 
 // bound returns the limit that the goal or the challenge sets for a metric, and its label. The label is empty if there
@@ -241,7 +233,7 @@ func (d *drawing) bound(f Figure) (limit float64, label string) {
 func (d *drawing) plot(page *chart.Page, f Figure, title string) {
 	var values []float64
 	for _, i := range d.order {
-		if x := d.Rows[i].typical(f); !math.IsNaN(x) {
+		if x := d.Rows[i].mean(f); !math.IsNaN(x) {
 			values = append(values, x)
 		}
 	}
@@ -335,7 +327,7 @@ func (d *drawing) points(page *chart.Page, f Figure, y chart.Scale) {
 	previous := make(map[int][2]float64) // the latest point of each series
 	for _, i := range rows {
 		r, at := &d.Rows[i], d.position[i]
-		x, value := plotLeft+d.slot()*(float64(at.x)+0.5)+shift*(float64(at.series)-float64(len(d.series)-1)/2), r.typical(f)
+		x, value := plotLeft+d.slot()*(float64(at.x)+0.5)+shift*(float64(at.series)-float64(len(d.series)-1)/2), r.mean(f)
 		if math.IsNaN(value) {
 			if r.Failed > 0 {
 				cross(page, x, plotBottom-2*pointRadius, d.tooltip(r, f))
@@ -365,7 +357,7 @@ func (d *drawing) points(page *chart.Page, f Figure, y chart.Scale) {
 func (d *drawing) tooltip(r *Row, f Figure) string {
 	lines := []string{d.label(r)}
 	if low, high := r.interval(f); !math.IsNaN(low) {
-		lines = append(lines, fmt.Sprintf("%s (%s to %s)", f.amount(r.typical(f)), f.format(low), f.format(high)))
+		lines = append(lines, fmt.Sprintf("%s (%s to %s)", f.amount(r.mean(f)), f.format(low), f.format(high)))
 	}
 	for _, n := range d.notesOn(r) {
 		lines = append(lines, n.line("", math.MaxInt))

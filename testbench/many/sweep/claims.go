@@ -3,23 +3,23 @@ package sweep
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
 	"eddy/workload/report"
 )
 
-// This file has the statements that all kinds of headline share. Each derives from the values that the table shows.
+// This file has the statements of which headlines consist. Each derives from the values that the table shows.
 
-// writer composes a headline, and records the metrics that it quotes, so that the table can show them.
+// writer composes the headline of a group, and records the metrics that it quotes, so that the table can show them.
 type writer struct {
-	Sweep
+	*ranking
+	rows   []int // best first
+	first  int
+	valid  []int // see [Sweep.valid]
+	names  rowNames
 	quoted []Figure
 }
-
-// tradeOffs lists the metrics in which a winner can have a cost, most important first.
-var tradeOffs = slices.Concat(costs, []Figure{bytesPerOp})
 
 // factsMax is the maximum number of metrics in a sentence.
 const factsMax = 2
@@ -27,11 +27,14 @@ const factsMax = 2
 // quote returns a row's value of a metric, with its unit.
 func (w *writer) quote(row int, f Figure) string {
 	w.quoted = append(w.quoted, f)
-	x := w.Rows[row].typical(f)
-	if f.counts() && x >= 1 {
-		return report.Grouped(int(math.RoundToEven(x)))
+	switch r := &w.Rows[row]; {
+	case r.estimate(f).N == 0:
+		return "no value"
+	case r.isLowerBound(f):
+		return "at least " + f.amount(r.mean(f))
+	default:
+		return f.amount(r.mean(f))
 	}
-	return f.amount(x)
 }
 
 // fact compares two rows in a metric, as in "the memory was 60 MiB instead of 30 MiB".
@@ -66,15 +69,15 @@ func (w *writer) rejections(row int) string {
 	return fmt.Sprintf("%s %s %s %s per run", who, w.overflowVerb(&w.Rows[row]), count, noun)
 }
 
-// cost returns a sentence about the largest disadvantages that the winner has against one of its rivals, or "" if it
-// has no large one. It skips rejected messages, which [writer.rejecting] reports, and the metrics in accepted.
-func (w *writer) cost(winner int, rivals []int, accepted []Figure, name func(row int) string) string {
+// cost returns a sentence about the largest disadvantages that the first row has against one of the rows behind it
+// that meet the bounds, or "" if it has no large one. The goal accepts the costs in its bounded metrics.
+func (w *writer) cost(behind []int) string {
 	var found []comparison
-	for _, rival := range rivals {
-		for _, f := range w.comparable()[1:] {
-			c := comparison{winner, rival, f}
-			factor := w.worseBy(c)
-			if !slices.Contains(accepted, f) && (factor >= striking || factor >= large && change(&w.Rows[rival], &w.Rows[winner], f).chance() <= chance) {
+	for _, f := range w.metrics() {
+		for _, rival := range behind {
+			c := comparison{w.first, rival, f}
+			accepted := w.Goal.beyond(&w.Rows[rival]) > 0 || slices.Contains(w.Goal.figures()[1:], f)
+			if !accepted && f != RefusedMessages && (w.worseBy(c) >= striking || w.worseBy(c) >= large && w.clear(c)) {
 				found = append(found, c)
 			}
 		}
@@ -89,44 +92,33 @@ func (w *writer) cost(winner int, rivals []int, accepted []Figure, name func(row
 			facts = append(facts, w.fact(c))
 		}
 	}
-	return fmt.Sprintf("The cost, compared to %s: %s.", name(found[0].other), listed(facts, "and"))
+	return fmt.Sprintf("The cost, compared to %s: %s.", w.names.short(found[0].other), listed(facts, "and"))
 }
 
-// comparable returns the [tradeOffs]. After partitions, excess latencies take the place of stable latencies.
-func (s Sweep) comparable() []Figure {
-	all := slices.Clone(tradeOffs)
-	for n, f := range all {
-		if excess, isLatency := beyondPartitions[f]; isLatency && s.has(excess) {
-			all[n] = excess
-		}
+// losses returns a sentence about the requests that the first row did not serve and the messages that it rejected or
+// dropped, or "" if there are none.
+func (w *writer) losses() string {
+	var facts []string
+	if w.Rows[w.first].mean(unserved) > 0 {
+		facts = append(facts, w.quote(w.first, unserved)+" of the requests were not served")
 	}
-	return all
-}
-
-// rejecting returns a sentence if the winner rejected or dropped messages, and otherwise "".
-func (w *writer) rejecting(winner int, name string) string {
-	if !w.Rows[winner].rejects() {
+	if w.Rows[w.first].rejects() {
+		facts = append(facts, w.rejections(w.first))
+	}
+	if facts == nil {
 		return ""
 	}
-	return fmt.Sprintf("With %s, %s.", name, w.rejections(winner))
-}
-
-// unproven looks for a large difference among rows that the tests cannot tell apart, and says which row looks best in
-// it. It returns "" if there is none.
-func (w *writer) unproven(rows []int, figures []Figure, least float64, name func(row int) string) string {
-	for _, f := range figures {
-		c := w.extremes(rows, f)
-		if w.worseBy(c) >= least && f.format(w.Rows[c.row].typical(f)) != f.format(w.Rows[c.other].typical(f)) {
-			return fmt.Sprintf("In %s, %s looks best, with %s against %s; more --seeds would tell.", f.noun(), name(c.other), w.quote(c.other, f), w.quote(c.row, f))
-		}
-	}
-	return ""
+	return fmt.Sprintf("With %s, %s.", w.names.short(w.first), strings.Join(facts, ", and "))
 }
 
 // extremes compares the worst of the rows in a metric with the best.
 func (s Sweep) extremes(rows []int, f Figure) comparison {
+	known := slices.DeleteFunc(slices.Clone(rows), func(i int) bool { return s.Rows[i].estimate(f).N == 0 })
+	if len(known) == 0 {
+		return comparison{rows[0], rows[0], f}
+	}
 	byScore := func(i, j int) int { return cmp.Compare(s.score(i, f), s.score(j, f)) }
-	return comparison{slices.MaxFunc(rows, byScore), slices.MinFunc(rows, byScore), f}
+	return comparison{slices.MaxFunc(known, byScore), slices.MinFunc(known, byScore), f}
 }
 
 // misses lists all the bounds that a row misses, as in "misses max < 600ms with 700 ms".
@@ -137,9 +129,9 @@ func (w *writer) misses(row int) string {
 		if b.beyond(&w.Rows[row]) > 0 {
 			missed = append(missed, fmt.Sprintf("%s with %s", b, w.quote(row, b.Figure)))
 		}
-	}
-	if w.missesSurely(row) {
-		verb = "misses "
+		if b.verdict(&w.Rows[row]) < 0 {
+			verb = "misses "
+		}
 	}
 	return verb + listed(missed, "and")
 }
@@ -152,33 +144,33 @@ func (s Sweep) valid(rows []int) []int {
 	})
 }
 
-// flawed returns sentences about those of the rows that have invalid runs or findings, or "" if there are none.
-func (s Sweep) flawed(rows []int, name func(row int) string) string {
+// flawed returns sentences about the rows that have invalid runs or findings, or "" if there are none.
+func (w *writer) flawed() string {
 	var invalid, found []int
-	for _, i := range rows {
-		if s.Rows[i].Failed > 0 {
+	for _, i := range w.rows {
+		if w.Rows[i].Failed > 0 {
 			invalid = append(invalid, i)
-		} else if len(s.Rows[i].Found) > 0 {
+		} else if len(w.Rows[i].Found) > 0 {
 			found = append(found, i)
 		}
 	}
 	var sentences []string
 	if len(invalid) == 1 {
-		r, verb := &s.Rows[invalid[0]], "were"
+		r, verb := &w.Rows[invalid[0]], "were"
 		if r.Failed == 1 {
 			verb = "was"
 		}
-		sentences = append(sentences, fmt.Sprintf("With %s, %d of %s %s invalid.", name(invalid[0]), r.Failed, report.Plural(r.Runs, "run", "runs"), verb))
+		sentences = append(sentences, fmt.Sprintf("With %s, %d of %s %s invalid.", w.names.short(invalid[0]), r.Failed, report.Plural(r.Runs, "run", "runs"), verb))
 	} else if len(invalid) > 1 {
-		sentences = append(sentences, fmt.Sprintf("%d configurations have invalid runs.", len(invalid)))
+		sentences = append(sentences, "Several configurations have invalid runs.")
 	}
 	if len(found) > 1 {
-		sentences = append(sentences, fmt.Sprintf("%d configurations have findings.", len(found)))
+		sentences = append(sentences, "Several configurations have findings.")
 	}
 	if len(found) > 0 {
-		r := &s.Rows[found[0]]
+		r := &w.Rows[found[0]]
 		finding, _, _ := strings.Cut(report.OneLine(r.Finding), ". ") // The note below the table has all of it.
-		sentences = append(sentences, fmt.Sprintf("With %s, %d of %s had a finding: %s.", name(found[0]), len(r.Found), report.Plural(r.Runs, "run", "runs"), finding))
+		sentences = append(sentences, fmt.Sprintf("With %s, %d of %s had a finding: %s.", w.names.short(found[0]), len(r.Found), report.Plural(r.Runs, "run", "runs"), finding))
 	}
 	return paragraph(sentences...)
 }

@@ -18,21 +18,21 @@ type column struct {
 
 func (c column) width() int {
 	width := 0
-	for _, text := range append(strings.Split(c.heading, "\n"), c.cells...) {
+	for _, text := range strings.Split(c.heading+"\n"+strings.Join(c.cells, "\n"), "\n") {
 		width = max(width, utf8.RuneCountInString(text))
 	}
 	return width
 }
 
 // aligned formats the columns as text. It narrows the columns that can wrap until the lines fit in [tableWidth]
-// characters, if that is possible.
+// characters, but leaves them [axesWidth] characters in total.
 func aligned(columns []column) string {
 	widths, all := make([]int, len(columns)), -2
 	for i, c := range columns {
 		widths[i] = c.width()
 		all += widths[i] + 2
 	}
-	for all > tableWidth {
+	for all > max(tableWidth, least(columns)) {
 		widest := -1
 		for i, c := range columns {
 			if c.wraps && widths[i] > 4 && (widest < 0 || widths[i] > widths[widest]) {

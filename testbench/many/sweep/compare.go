@@ -23,8 +23,8 @@ func change(before, now *Row, f Figure) contrast {
 	if x.N == 0 || y.N == 0 {
 		return contrast{}
 	}
-	old, u := f.log(before.typical(f))
-	new, v := f.log(now.typical(f))
+	old, u := f.log(before.mean(f))
+	new, v := f.log(now.mean(f))
 	c := contrast{n: min(x.N, y.N), mean: new - old}
 	if math.Abs(c.mean) <= negligible {
 		return contrast{n: c.n}
@@ -37,6 +37,32 @@ func change(before, now *Row, f Figure) contrast {
 	}
 	c.err = math.Hypot(max(relative(x), u/math.Sqrt(float64(x.N))), max(relative(y), v/math.Sqrt(float64(y.N))))
 	return c
+}
+
+// possible returns the range in which a metric of the row would lie if this release had computed it. Earlier releases
+// counted operations without a request as failed, and most of them stored geometric means. If the runs are unknown, the
+// inequalities of Samuelson and of Cartwright and Field limit how much higher their arithmetic mean is.
+func (r *Row) possible(f Figure) (low, high float64) {
+	e := r.estimate(f)
+	switch {
+	case r.earlier && f == failedRequests:
+		return 0, e.Mean
+	case r.earlier && len(r.Seeds) == 0 && e.N > 1:
+		reach := e.err() * float64(e.N-1) // the greatest distance of a run from the mean
+		if lowest := e.Mean + about[f].step - reach; lowest > 0 {
+			reach = min(reach, reach*e.err()/(2*lowest))
+		}
+		return e.Mean, e.Mean + reach
+	}
+	return e.Mean, e.Mean
+}
+
+// incomparable reports whether two rows differ in a metric, but perhaps only because of how it was computed.
+func incomparable(a, b *Row, f Figure) bool {
+	const rounding = 1 + 1e-6 // Earlier releases rounded their means.
+	aLow, aHigh := a.possible(f)
+	bLow, bHigh := b.possible(f)
+	return (aLow < aHigh || bLow < bHigh) && aLow <= bHigh*rounding && bLow <= aHigh*rounding
 }
 
 // Against compares each row with the same row of an earlier sweep. The text begins with what got worse, and its tables
@@ -79,6 +105,12 @@ func (s Sweep) Against(earlier Sweep) string {
 			list("Looks worse, but more --seeds are needed to tell", nouns[doubtful]) + list("Got better", nouns[better])
 		var omitted []string
 		tables, omitted = s.revisionTables(both, metrics)
+		if strings.Contains(tables, markAtLeast) {
+			notes += markAtLeast + ": a lower bound; the true values may be higher\n"
+		}
+		if strings.Contains(tables, markIncomparable) {
+			notes += wrapped(markIncomparable+": an earlier release computed this value in another way, which can explain the difference", "  ")
+		}
 		notes += list("Not shown, and without a significant change", omitted) + list("Not measured in the earlier benchmark", unmeasured)
 	}
 	const warning = "Warning: the flags differ, and only the %s benchmark had"
@@ -169,7 +201,7 @@ func (s Sweep) revisions(both [][2]*Row) (all []revision) {
 	for _, f := range figures {
 		r := revision{f, flat, column{heading: f.heading(), left: true}}
 		for i, rows := range both {
-			cell, t := changed(f, rows[0].typical(f), rows[1].typical(f), changes[f][i], limit)
+			cell, t := changed(f, rows[0], rows[1], changes[f][i], limit)
 			r.cells, r.trend = append(r.cells, cell), min(r.trend, t)
 		}
 		all = append(all, r)
@@ -203,21 +235,26 @@ func (s Sweep) revisionTables(both [][2]*Row, metrics []revision) (text string, 
 	return text + "\n" + aligned(columns), omitted
 }
 
+const markIncomparable = "n/a"
+
 // changed describes a change in a metric. The change is significant if its p-value is at most limit.
-func changed(f Figure, before, now float64, c contrast, limit float64) (string, trend) {
-	switch {
+func changed(f Figure, earlier, later *Row, c contrast, limit float64) (string, trend) {
+	before, now := earlier.mean(f), later.mean(f)
+	text := fmt.Sprintf("%s → %s ", earlier.format(f), later.format(f))
+	switch explained := incomparable(earlier, later, f); {
 	case c.n == 0 || math.IsNaN(before) || math.IsNaN(now):
 		return "-", flat
-	case c.same():
-		return number(now) + " same", flat
+	case c.same() || explained && f.format(before) == f.format(now):
+		return later.format(f) + " same", flat
+	case explained:
+		return text + markIncomparable, flat
 	}
-	text := fmt.Sprintf("%s → %s ", number(before), number(now))
 	worseBy := (now + about[f].step) / (before + about[f].step)
 	if about[f].rises {
 		worseBy = 1 / worseBy
 	}
 	switch {
-	case c.chance() > limit && (worseBy >= large || f.bursty() && before == 0):
+	case c.chance() > limit && (worseBy >= large || f.countsLosses() && before == 0):
 		return text + "unsure", doubtful
 	case c.chance() > limit:
 		return text + "unsure", flat

@@ -85,7 +85,7 @@ func TestSeedsOfAnotherSweepDoNotReplaceTheMeans(t *testing.T) {
 
 func TestAGoalKeepsTheDefaultAmongEquals(t *testing.T) {
 	s := onProcesses(random(), 0, Configurations, []string{"--strategy flood", "--mailbox 4", "(default)"})
-	if s.Goal, _ = ParseGoal("median"); s.ranked()[0] != 2 {
+	if s.Goal, _ = ParseGoal("median"); s.rank().order[0] != 2 {
 		t.Error(s.Table())
 	}
 }

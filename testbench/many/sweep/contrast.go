@@ -12,6 +12,8 @@ type contrast struct {
 	n    int
 	mean float64 // mean of the log ratios
 	err  float64 // standard error of the mean
+
+	ratio Estimate // the ratio of the values that the table shows; set only by [ratioOf]
 }
 
 // alike is the ratio within which two configurations are considered practically equivalent.
@@ -66,7 +68,33 @@ func compared(a, b *Row, f Figure) contrast {
 		y, v := f.log(r.value(f))
 		logs, noise = append(logs, y-x), noise+u*u+v*v
 	}
-	return contrasted(logs, noise/float64(max(1, len(logs))))
+	return contrasted(logs, noise/float64(max(1, len(logs)))).supporting(a, b, f)
+}
+
+// supporting discards the evidence of a contrast if it contradicts the means that the table shows. That can happen
+// because a single high value has much more effect on a mean than on the mean of the logarithms.
+func (c contrast) supporting(a, b *Row, f Figure) contrast {
+	if c.mean*(b.mean(f)-a.mean(f)) <= 0 {
+		c.mean = 0
+	}
+	return c
+}
+
+// ratioOf is like [compared], but also returns the ratio of the means. Its confidence interval comes from the delta
+// method, with the runs paired by seed.
+func ratioOf(baseline, r *Row, f Figure) contrast {
+	c := compared(baseline, r, f)
+	ratio := r.mean(f) / baseline.mean(f)
+	var residuals []float64
+	for i := range r.Seeds {
+		if base := baseline.of[r.Seeds[i].Seed]; base != nil && r.Seeds[i].Failure == "" {
+			residuals = append(residuals, (r.Seeds[i].value(f)-ratio*base.value(f))/baseline.mean(f))
+		}
+	}
+	if !math.IsNaN(ratio) && !math.IsInf(ratio, 0) {
+		c.ratio = Estimate{N: 1, Mean: ratio, Half: estimated(slices.DeleteFunc(residuals, math.IsNaN)).Half}
+	}
+	return c
 }
 
 // unpaired is like [compared], but treats the runs of the two rows as independent samples with a common variance.
@@ -77,10 +105,10 @@ func unpaired(a, b *Row, f Figure) contrast {
 	}
 	n, m := float64(x.N), float64(y.N)
 	variance := (n*(n-1)*x.err()*x.err() + m*(m-1)*y.err()*y.err()) / (n + m - 2)
-	_, u := f.log(a.typical(f))
-	_, v := f.log(b.typical(f))
+	_, u := f.log(a.mean(f))
+	_, v := f.log(b.mean(f))
 	// The field n exceeds the degrees of freedom by one.
-	return contrast{n: x.N + y.N - 1, mean: y.Mean - x.Mean, err: math.Sqrt(max(variance, (u*u+v*v)/2) * (1/n + 1/m))}
+	return contrast{n: x.N + y.N - 1, mean: y.Mean - x.Mean, err: math.Sqrt(max(variance, (u*u+v*v)/2) * (1/n + 1/m))}.supporting(a, b, f)
 }
 
 // logs estimates the mean logarithm of a metric over the valid runs.
@@ -140,17 +168,9 @@ func (c contrast) chance() float64 {
 	return tail(c.mean/c.err, c.n-1)
 }
 
-// half returns the half-width of the confidence interval that misses the true value with the given probability.
-func (c contrast) half(chance float64) float64 {
-	if c.n < 2 {
-		return math.Inf(1)
-	}
-	return studentT(c.n-1, chance) * c.err
-}
-
 // alike reports whether the ratio is, with confidence, so close to 1 that the difference does not matter.
 func (c contrast) alike(chance float64) bool {
-	return c.same() || math.Abs(c.mean)+c.half(chance) < math.Log(alike)
+	return c.same() || c.n > 1 && math.Abs(c.mean)+studentT(c.n-1, chance)*c.err < math.Log(alike)
 }
 
 // seedsMax caps the estimates of how many seeds are needed to decide a comparison.
@@ -173,40 +193,11 @@ func (c contrast) seeds(chance float64) int {
 
 // String returns the ratio with its 95% confidence interval, such as "1.20 ± 0.04".
 func (c contrast) String() string {
-	switch {
-	case c.n == 0:
-		return "-"
-	case c.same():
+	if c.same() {
 		return "same"
-	case c.n == 1:
-		return number(toDigits(math.Exp(c.mean), 3))
 	}
-	ratio := math.Exp(c.mean)
-	return number(toDigits(ratio, 3)) + " ± " + number(rounded(ratio*math.Expm1(min(c.half(chance), 7))))
-}
-
-// typical returns the geometric mean of a metric over the valid runs, or NaN if there are none. An arithmetic mean
-// would be dominated by the few seeds in which long partitions increase the latencies of every configuration a
-// hundredfold. For a [Figure.bursty] metric, it returns the arithmetic mean.
-func (r *Row) typical(f Figure) float64 {
-	if len(r.Seeds) == 0 || f.bursty() { // A row without seeds was read from a file.
-		return r.estimate(f).Mean
+	if c.ratio.Half <= c.ratio.Mean/1000 { // Such an interval is narrower than the rounding.
+		c.ratio.Half = math.NaN()
 	}
-	values := r.measured(f)
-	sum := 0.0
-	for _, x := range values {
-		log, _ := f.log(x)
-		sum += log
-	}
-	mean := math.Exp(sum/float64(len(values))) - about[f].step
-	if mean < negligible*about[f].step {
-		return 0 // Anything this small is a rounding error.
-	}
-	return toDigits(mean, 9)
-}
-
-// bursty reports whether the metric counts losses, of which most runs may have none and a few very many. A geometric
-// mean would hide those few runs.
-func (f Figure) bursty() bool {
-	return f == RefusedMessages || f == failedRequests || f == overloadRejections
+	return c.ratio.String()
 }

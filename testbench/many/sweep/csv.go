@@ -25,11 +25,12 @@ import (
 //	interval,messages_per_op,messages_per_op_ci95,median_ms,median_ms_ci95,max_ms,max_ms_ci95,runs,invalid,note
 //	50ms,2.31,0.04,122,1.2,301,4.1,5,0,
 //
-// Each metric is the mean over the valid runs that the table shows. A _ci95 column holds the half-width of the
-// 95% confidence interval of the runs' mean. Metrics that were not measured are empty. A skipped row has 0 runs, and
+// Each metric is the arithmetic mean of the valid runs, as in the table. A _ci95 column holds the half-width of its
+// 95% confidence interval. Metrics that were not measured are empty. A skipped row has 0 runs, and
 // its note gives the reason. The remaining metrics follow the note, and then comes the column "format", which holds the
 // version of the file format. New columns are added at the end, because programs may read the existing ones by
-// position.
+// position. The column "lower_bounds" names the columns whose true values may be higher, and "goal" holds the goal that
+// ranked the rows. Files without these two columns are from earlier releases; see [Row.possible].
 
 const commandPrefix = "# eddy bench "
 
@@ -41,6 +42,8 @@ const (
 	csvFormat     = 1
 	formatColumn  = "format"
 	hottestColumn = "busiest_actor"
+	boundsColumn  = "lower_bounds"
+	goalColumn    = "goal"
 )
 
 // runColumns names the columns that describe a row's runs. They follow the first figuresBeforeRuns metrics.
@@ -59,6 +62,8 @@ func (s Sweep) header() (names []string) {
 			names = append(names, runColumns...)
 		case indexed:
 			names = append(names, formatColumn, hottestColumn, "busy_share")
+		case unserved:
+			names = append(names, boundsColumn, goalColumn)
 		}
 		names = append(names, about[f].column, about[f].column+intervalSuffix)
 	}
@@ -66,7 +71,7 @@ func (s Sweep) header() (names []string) {
 }
 
 // record returns the cells of a row.
-func (r *Row) record() []string {
+func (s Sweep) record(r *Row) []string {
 	cells := slices.Clone(r.Values)
 	for f := range figures {
 		switch f {
@@ -75,11 +80,27 @@ func (r *Row) record() []string {
 		case indexed:
 			hottest, share := r.hottest()
 			cells = append(cells, strconv.Itoa(csvFormat), hottest, cell(share, 1, 1))
+		case unserved:
+			cells = append(cells, columnsOf(r.lowerBounds), s.Goal.String())
 		}
 		e := r.estimate(f)
-		cells = append(cells, cell(r.typical(f), e.N, 1), cell(e.Half, e.N, 2))
+		cells = append(cells, cell(r.mean(f), e.N, 1), cell(e.Half, e.N, 2))
 	}
 	return cells
+}
+
+// columnsOf returns the column names of the metrics, separated by spaces.
+func columnsOf(metrics []Figure) string {
+	var names []string
+	for _, f := range metrics {
+		names = append(names, about[f].column)
+	}
+	return strings.Join(names, " ")
+}
+
+// figuresIn is the inverse of [columnsOf]. It ignores unknown names.
+func figuresIn(columns string) []Figure {
+	return slices.DeleteFunc(allFigures(), func(f Figure) bool { return !slices.Contains(strings.Fields(columns), about[f].column) })
 }
 
 // WriteCSV writes the sweep as CSV, preceded by a comment line that holds its command.
@@ -93,7 +114,7 @@ func (s Sweep) WriteCSV(w io.Writer) error {
 	out := csv.NewWriter(&text)
 	_ = out.Write(s.header()) // writes to a bytes.Buffer do not fail
 	for i := range s.Rows {
-		_ = out.Write(asText(s.Rows[i].record()))
+		_ = out.Write(asText(s.record(&s.Rows[i])))
 	}
 	out.Flush()
 	_, err = w.Write(text.Bytes())
@@ -105,15 +126,15 @@ func (s Sweep) WriteCSV(w io.Writer) error {
 func (s Sweep) WriteJSON(w io.Writer) error {
 	names := s.header()
 	var rows []json.RawMessage
-	for _, i := range s.ranked() {
+	for _, i := range s.rank().order {
 		var fields []string
-		for n, text := range s.Rows[i].record() {
+		for n, text := range s.record(&s.Rows[i]) {
 			name := names[n]
 			if slices.Contains(names[:n], name) {
 				name += "_2" // The test and the strategy both have a flag of this name.
 			}
 			value, _ := json.Marshal(text) // Marshalling a string cannot fail.
-			if n >= len(s.Axes) && name != "note" && name != hottestColumn {
+			if n >= len(s.Axes) && !slices.Contains([]string{"note", hottestColumn, boundsColumn, goalColumn}, name) {
 				value = []byte(cmp.Or(text, "null"))
 			}
 			fields = append(fields, fmt.Sprintf("%q:%s", name, value))
@@ -141,12 +162,16 @@ func SeedsFile(path string) string {
 const seedColumn, invalidColumn, findingColumn, defaultsColumn = "seed", "invalid", "finding", "defaults"
 
 // WriteSeeds writes a CSV file with a row for each run. The row holds the flags, the seed, the metrics and, for an
-// invalid run, the reason. Columns for findings and for [Run.Defaults] follow if any run needs them.
+// invalid run, the reason. Columns for lower bounds, findings and [Run.Defaults] follow if any run needs them.
 func (s Sweep) WriteSeeds(w io.Writer) error {
 	out := csv.NewWriter(w)
 	header := append(s.header()[:len(s.Axes)], seedColumn)
 	for _, a := range about {
 		header = append(header, a.column)
+	}
+	bounds := slices.ContainsFunc(s.Rows, func(r Row) bool { return len(r.lowerBounds) > 0 })
+	if bounds {
+		header = append(header, boundsColumn)
 	}
 	findings := slices.ContainsFunc(s.Rows, func(r Row) bool { return len(r.Found) > 0 })
 	if findings {
@@ -163,6 +188,9 @@ func (s Sweep) WriteSeeds(w io.Writer) error {
 			record := append(slices.Clone(r.Values), strconv.FormatUint(run.Seed, 10))
 			for f := range figures {
 				record = append(record, cell(run.value(f), 1, 1))
+			}
+			if bounds {
+				record = append(record, columnsOf(run.lowerBounds()))
 			}
 			if findings {
 				record = append(record, run.Finding)
@@ -198,6 +226,7 @@ func (s *Sweep) addSeeds(r io.Reader) error {
 			return fmt.Errorf("%s is %q: expected an integer", seedColumn, cells[seedColumn])
 		}
 		run.Failure, run.Finding, run.Defaults = cells[invalidColumn], cells[findingColumn], cells[defaultsColumn]
+		run.GeneratorLimit = slices.Contains(figuresIn(cells[boundsColumn]), PerSecond)
 		for f, a := range about {
 			x := math.NaN()
 			if text := cells[a.column]; text != "" {
@@ -213,6 +242,7 @@ func (s *Sweep) addSeeds(r io.Reader) error {
 	for i, r := range s.Rows {
 		if of := runs[strings.Join(r.Values, "\x00")]; r.summarises(of) {
 			s.Rows[i] = Collect(r.Values, of)
+			s.Rows[i].lowerBounds, s.Rows[i].earlier = r.lowerBounds, r.earlier
 		}
 	}
 	return nil
@@ -309,7 +339,8 @@ func Read(r io.Reader) (Sweep, error) {
 		return s, fmt.Errorf("the columns do not match a sweep: expected the varied flags, then %s", about[0].column)
 	}
 	for _, flag := range header[:axes] {
-		s.Axes = append(s.Axes, Axis{Flag: flag})
+		at := slices.IndexFunc(s.Command, func(arg string) bool { return strings.HasPrefix(arg, flag+"=") })
+		s.Axes = append(s.Axes, Axis{Flag: flag, OfTest: at > 0 && s.Command[at-1] == "--vary-test"})
 	}
 	for i, record := range records[1:] {
 		cells := make(map[string]string) // keyed by column name; some columns are missing from older files
@@ -323,6 +354,9 @@ func Read(r io.Reader) (Sweep, error) {
 		if err != nil {
 			return s, fmt.Errorf("point %d: %w", i+1, err)
 		}
+		if goal, err := ParseGoal(cells[goalColumn]); err == nil { // Otherwise the rows are ranked as without a goal.
+			s.Goal.Objective, s.Goal.Bounds = goal.Objective, goal.Bounds
+		}
 		for a, value := range row.Values {
 			if !slices.Contains(s.Axes[a].Values, value) {
 				s.Axes[a].Values = append(s.Axes[a].Values, value)
@@ -334,7 +368,11 @@ func Read(r io.Reader) (Sweep, error) {
 }
 
 func parseRow(values []string, cells map[string]string) (row Row, err error) {
-	row = Row{Values: values, Failure: cells["note"]}
+	bounds, marked := cells[boundsColumn]
+	row = Row{Values: values, Failure: cells["note"], lowerBounds: figuresIn(bounds), earlier: !marked}
+	if !marked && cells[about[stalenessMaxMs].column] != "" { // The file does not say whether its staleness is exact, as kafka's is.
+		row.lowerBounds = []Figure{stalenessMedianMs, stalenessMaxMs}
+	}
 	for i, to := range []*int{&row.Runs, &row.Failed} {
 		column := runColumns[i]
 		if *to, err = strconv.Atoi(cells[column]); err != nil {

@@ -9,34 +9,41 @@
 // The exported arrays keep their lengths, so a new metric belongs to [Extra]. Add its constant, its entries in the
 // tables about, wording and benchUnits, and its value in [MeasureExtra]. Goals, tables, charts and files then have it.
 //
+// # Values
+//
+// A row is represented by the arithmetic mean of its valid runs: in cells, ratios, charts, files and the bounds of a
+// goal. A metric that is only a lower bound is marked, and never confirms that a row stays below a limit.
+//
 // # Ranks
 //
-// Correctness comes first: a row with invalid runs ranks last, and a row with a finding ranks below every row without.
-// Next, a row whose overloaded nodes rejected requests ranks below the others, unless the objective is throughput or a
-// count of failures.
-// Other ranks come from paired t tests on the logarithms of a metric, with Holm's correction, so at most one table in
-// twenty contains a wrong rank. If the seeds vary by 3 %, five seeds detect a difference of 10 % in nine cases out of
-// ten. Rows that are within 1 % of each other, or equal for every seed, share a rank. After a single seed, only rows
-// that are far apart get separate ranks.
+// One ranking produces the order of the rows, their marks and the headline. It applies these criteria in order, and a
+// tie passes to the next one:
 //
-// # Actor settings
+//  1. fewer invalid runs, and no findings;
+//  2. the bounds of the goal or the challenge;
+//  3. fewer requests that were not served, unless the goal accounts for them itself, and then comes first;
+//  4. the objective of the goal, which by default is the messages per operation and does not apply to rows that differ
+//     only in actor settings;
+//  5. the latencies and the staleness, beginning with the one in which the rows differ by the most milliseconds;
+//  6. throughput, rejected messages, CPU time, memory, messages and bytes.
 //
-// Rows that differ only in the size or overflow policy of mailboxes, or in on-demand goroutines, send about the same
-// messages. Unless the user has chosen a goal, they are ranked by these criteria, in this order: correctness, the bounds
-// of a challenge, messages that mailboxes or overloaded nodes rejected or dropped, request latency, CPU time, memory,
-// and then stable latency or staleness, throughput, messages per operation and failed requests.
+// A difference counts if it is at least 5 % and significant. In the objective, 25 % always counts; if the user has
+// chosen the goal, so do any 5 % and a significant 1 %. So does 1 % of the requests that only an overloaded row did
+// not serve. If more seeds could change the order of two rows, they get a range of ranks. Among rows that tie, one that looks twice as good, or worse
+// in nothing, comes first, and otherwise the default or the smaller setting. If actor settings cannot have had an
+// effect, because no mailbox filled, all differences count as noise.
 //
-// A metric is decisive if the rows differ by at least 5 %, and a paired t test on its logarithms is significant. All
-// metrics and all pairs of rows share one significance level of 5 %. For real processes, the level is 2.5 %, it also
-// covers an unpaired test, and each row needs at least four runs. The simulator is deterministic, so there a row with
-// rejected messages ranks below a row with none without a test. In a tie, the default or the smaller setting comes
-// first. If the settings cannot have had an effect, because no mailbox filled, all differences count as noise.
+// Significance comes from paired t tests on the logarithms of a metric, which must agree with the means about the
+// direction. All metrics and all pairs of rows share one level of 5 %, with Holm's correction. If the seeds vary by 3 %,
+// five seeds detect a difference of 10 % in nine cases out of ten. For real processes, the level is 2.5 %, it also covers
+// an unpaired test, and each row needs at least four runs, because overflows come in bursts. The simulator is
+// deterministic, so there a row with rejected messages differs from a row with none without a test.
 //
 // # Headlines
 //
-// A headline quotes only typical values of valid rows, and the table gives their columns priority. It calls rows equal
-// only if they are within 25 % of each other. It reports the winner's rejected messages, and its largest cost: a metric
-// without a bound in which the winner is twice as bad as another row, or significantly worse by at least 25 %.
+// A headline quotes only cells of the table. It names the first row, the criterion that placed the next one, the first
+// row's losses, and its largest cost: a metric without a bound in which it is twice as bad as another row, or
+// significantly worse by at least 25 %.
 //
 // # Error rates
 //
@@ -46,5 +53,5 @@
 //
 // With 2 to 5 runs, equal settings get a winner in at most 3.3 % of the trials. A twofold difference is found in 95 %
 // of the trials with 5 runs that vary by 15 %, in 99 % with 15 runs that vary by 30 %, and in 97 % with 25 runs of
-// which a fifth are three times as high. Processes need the stricter test because their overflows come in bursts.
+// which a fifth are three times as high.
 package sweep

@@ -47,7 +47,7 @@ func TestExtraFiguresFollowTheReleasedColumnsAndAreReadAgain(t *testing.T) {
 		t.Fatalf("%v\n%s", err, &seeds)
 	}
 	again, err := Read(strings.NewReader(fileOf(t, s)))
-	if err != nil || math.Round(again.Rows[1].typical(bytesPerOp)) != 400 {
+	if err != nil || math.Round(again.Rows[1].mean(bytesPerOp)) != 400 {
 		t.Fatalf("%v\n%s", err, again.Table())
 	}
 	if err := again.addSeeds(&seeds); err != nil || again.Rows[1].Seeds[0].value(bytesPerOp) != 400 {

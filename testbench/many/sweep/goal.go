@@ -18,8 +18,8 @@ import (
 type Goal struct {
 	Objective Figure
 	Bounds    []Bound
-	// Chosen is set if the user has chosen the goal. Otherwise, actor settings are not ranked by the objective, but as
-	// the package comment describes.
+	// Chosen is set if the user has chosen the goal. Otherwise, the objective does not apply to rows that differ only in
+	// actor settings; see the package comment.
 	Chosen bool
 }
 
@@ -227,26 +227,31 @@ var beyondPartitions = map[Figure]Figure{MedianMs: ExcessMedianMs, MaxMs: Excess
 // room returns the margin by which a row meets the bound. The mean of the result is positive if the row meets the
 // bound, and negative if it misses it.
 func (b Bound) room(r *Row) contrast {
-	limit, _ := b.log(b.Limit)
-	var logs []float64
-	noise := 0.0
-	for _, x := range r.measured(b.Figure) {
-		log, u := b.log(x)
-		if logs, noise = append(logs, limit-log), noise+u*u; b.Above {
-			logs[len(logs)-1] = log - limit
-		}
+	e := r.estimate(b.Figure)
+	if e.N == 0 {
+		return contrast{}
 	}
-	room := contrasted(logs, noise/float64(max(1, len(logs))))
-	if b.bursty() && room.n > 0 && !room.same() { // The bound applies to the value that the table shows.
-		log, _ := b.log(r.typical(b.Figure))
-		if room.mean = limit - log; b.Above {
-			room.mean = log - limit
+	limit, _ := b.log(b.Limit)
+	mean, _ := b.log(e.Mean)
+	room := contrast{n: e.N, mean: limit - mean, err: varies}
+	if math.Abs(room.mean) <= negligible && !(e.Half > 0) {
+		return contrast{n: e.N}
+	}
+	if e.N > 1 { // The error is scaled like the margin, which gives the t test of the mean itself.
+		step := about[b.Figure].step
+		scale := 1 / (e.Mean + step)
+		if room.mean != 0 {
+			scale = room.mean / (b.Limit - e.Mean)
 		}
+		room.err = scale * max(e.err(), step/2/math.Sqrt(float64(e.N)))
+	}
+	if b.Above {
+		room.mean = -room.mean
 	}
 	return room
 }
 
-// beyond returns the amount by which the row's typical value misses the bound, or 0 if it meets the bound.
+// beyond returns the amount by which the row's mean misses the bound, or 0 if it meets the bound.
 func (b Bound) beyond(r *Row) float64 {
 	switch room := b.room(r); {
 	case room.n == 0:
@@ -272,11 +277,25 @@ func (g Goal) missed(r *Row) Bound {
 	return slices.MaxFunc(g.Bounds, func(a, b Bound) int { return cmp.Compare(a.beyond(r), b.beyond(r)) })
 }
 
-// surely returns 1 if the row's typical value meets the bound with confidence, -1 if it misses the bound with
+// surely returns 1 if the row's mean meets the bound with confidence, -1 if it misses the bound with
 // confidence, and 0 if the result is not significant.
 func (b Bound) surely(r *Row) int {
-	if room := b.room(r); room.chance() <= chance {
+	switch room := b.room(r); {
+	case room.same() && b.Equal:
+		return 1
+	case room.same() || room.n == 0:
+		return -1
+	case room.chance() <= chance:
 		return cmp.Compare(room.mean, 0)
+	}
+	return 0
+}
+
+// verdict is like [Bound.surely], but allows for a metric that is only a lower bound. Such a metric can show that the
+// true value is above a limit, but never that it is below one.
+func (b Bound) verdict(r *Row) int {
+	if verdict := b.surely(r); !r.isLowerBound(b.Figure) || verdict > 0 == b.Above {
+		return verdict
 	}
 	return 0
 }

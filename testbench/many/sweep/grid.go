@@ -100,9 +100,22 @@ type Row struct {
 	Figures [indexed]Estimate
 	Seeds   []Run // all runs, if they are known
 
-	extra [figures - indexed]Estimate // continues Figures
-	of    map[uint64]*Run
+	extra       [figures - indexed]Estimate // continues Figures
+	lowerBounds []Figure                    // the metrics whose true values may be higher
+	earlier     bool                        // the row was read from a file of an earlier release; see [Row.possible]
+	of          map[uint64]*Run
 }
+
+// mean returns the value that represents a metric everywhere: the arithmetic mean of the valid runs, or NaN if there
+// are none. A median would hide losses, of which most runs may have none and a few very many.
+func (r *Row) mean(f Figure) float64 {
+	if e := r.estimate(f); e.N > 0 {
+		return e.Mean
+	}
+	return math.NaN()
+}
+
+func (r *Row) isLowerBound(f Figure) bool { return slices.Contains(r.lowerBounds, f) }
 
 // estimate returns the address of the row's estimate of any metric.
 func (r *Row) estimate(f Figure) *Estimate {
@@ -133,6 +146,8 @@ type Run struct {
 	DeepestWatched *int
 	Defaults       string // the actor settings that equal the program's own; see [testbench.Actors]
 
+	Late bool // the load generator was so far behind its schedule that the latencies may be too high
+
 	// These fields are set only by a capacity search. In that case Figures comes from the run with the highest rate
 	// that stayed within the bounds.
 	Curve          []LoadPoint
@@ -150,6 +165,17 @@ func (r *Run) value(f Figure) float64 {
 		return x
 	}
 	return math.NaN()
+}
+
+// lowerBounds returns the metrics of the run whose true values may be higher.
+func (r *Run) lowerBounds() (all []Figure) {
+	if r.Extra[stalenessIsLowerBound] != 0 {
+		all = append(all, stalenessMedianMs, stalenessMaxMs)
+	}
+	if r.GeneratorLimit {
+		all = append(all, PerSecond)
+	}
+	return all
 }
 
 // setValue sets any metric of the run. NaN means that the run did not measure it.
@@ -171,6 +197,9 @@ func Collect(values []string, runs []Run) Row {
 	slices.SortFunc(runs, func(a, b Run) int { return cmp.Compare(a.Seed, b.Seed) })
 	row := Row{Values: values, Runs: len(runs), Seeds: runs}
 	for _, r := range runs {
+		if r.Failure == "" {
+			row.lowerBounds = distinct(append(row.lowerBounds, r.lowerBounds()...))
+		}
 		switch {
 		case r.Failure != "":
 			row.Failed++
@@ -258,37 +287,4 @@ func (s Sweep) made() (rows []int) {
 		}
 	}
 	return rows
-}
-
-// onFrontier reports for each row whether it is on the Pareto frontier, that is, whether no other row dominates it in
-// messages per op and the delays. Rows with an invalid run are never on the frontier, and neither are rows with
-// findings or overloaded nodes if another row has none.
-func onFrontier(rows []Row, delays ...Figure) []bool {
-	on := make([]bool, len(rows))
-	flawless := slices.ContainsFunc(rows, func(r Row) bool { return r.Measured() && r.flaws() == 0 })
-	valid := func(r Row) bool { return r.Measured() && r.Failed == 0 && (!flawless || r.flaws() == 0) }
-	served := slices.ContainsFunc(rows, func(r Row) bool { return valid(r) && !r.overloaded() })
-	eligible := func(r Row) bool { return valid(r) && (!served || !r.overloaded()) }
-	for i, r := range rows {
-		on[i] = eligible(r)
-		for _, other := range rows {
-			if on[i] && eligible(other) && dominates(other, r, delays) {
-				on[i] = false
-			}
-		}
-	}
-	return on
-}
-
-// dominates reports whether a is better than b in messages per op or in one of the delays, and no worse in the others.
-func dominates(a, b Row, delays []Figure) bool {
-	better := false
-	for _, f := range append([]Figure{MessagesPerOp}, delays...) {
-		x, y := a.typical(f), b.typical(f)
-		if x > y || math.IsNaN(x) || math.IsNaN(y) {
-			return false
-		}
-		better = better || x < y
-	}
-	return better
 }

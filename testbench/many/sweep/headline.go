@@ -6,185 +6,249 @@ import (
 	"slices"
 	"strings"
 
+	"eddy/internal/actorkit/overrides"
 	"eddy/workload/report"
 )
 
 // Headline returns a summary of which configuration to use, why, and how certain the result is. It is empty if there is
 // only one row.
 func (s Sweep) Headline() string {
-	text, _ := s.summary()
+	text, _ := s.rank().summary()
 	return strings.TrimSpace(text + " " + s.HeavierCommand)
 }
 
-const allInvalid = "Every configuration has invalid runs."
+// groupsAdvised limits the number of groups for which the headline recommends a setting.
+const groupsAdvised = 4
 
-// summary returns the headline without the command that may follow it, and the metrics that it quotes.
-func (s Sweep) summary() (text string, quoted []Figure) {
-	w := writer{Sweep: s}
-	if preferences := s.preferences(); preferences != nil {
-		text = w.advice(preferences)
-	} else {
-		text = w.byGoal()
+// summary returns the headline without the command that may follow it, and the metrics that it quotes. If there are
+// several groups, the headline has a line for each.
+func (r *ranking) summary() (text string, quoted []Figure) {
+	if text := r.unranked(); text != "" || len(r.order) < 2 {
+		return text, nil
 	}
-	return text, distinct(w.quoted)
-}
-
-// byGoal returns the headline of a sweep whose rows are ranked by the goal. Only valid rows compete.
-func (w *writer) byGoal() string {
-	order := w.ranked()
-	if text := w.unranked(); text != "" || len(order) < 2 {
-		return text
-	}
-	valid, names := w.valid(order), w.namesIn(order)
-	if len(valid) == 0 {
-		return allInvalid
-	}
-	name := func(row int) string { return cmp.Or(names.keyed(row), w.label(&w.Rows[row])) }
-	valid, overloaded := w.withoutOverloaded(valid, name)
-	best, invalid := valid[0], paragraph(overloaded, w.flawed(order, name))
-	if !w.Goal.Chosen && len(names.differ) > 0 && !slices.ContainsFunc(names.differ, func(a int) bool { return !w.Axes[a].ofServiceTime() }) {
-		return paragraph("There is no setting to recommend: service-time only sets how slow the simulated actors are.",
-			fmt.Sprintf("To find a mailbox size for each time, add --vary '%s:mailbox=1,256'.", cmp.Or(names.pattern, "**")), invalid)
-	}
-	var text string
-	switch meets := w.Goal.beyond(&w.Rows[best]) == 0; {
-	case meets && len(valid) == 1 && (overloaded != "" || slices.ContainsFunc(order, func(i int) bool { return w.Rows[i].flaws() == 1 })):
-		return paragraph(fmt.Sprintf("Use %s.", w.label(&w.Rows[best])), invalid, w.rejecting(best, name(best)))
-	case meets && len(valid) == 1:
-		return paragraph(fmt.Sprintf("Use %s, the only configuration without invalid runs.", w.label(&w.Rows[best])), w.rejecting(best, name(best)))
-	case meets && w.equal(valid):
-		return paragraph(fmt.Sprintf("No difference: with every seed, %s have the same metrics.", w.competitors(valid)), w.rejecting(best, "each"), invalid)
-	case w.tied(valid):
-		if text, best = w.tie(valid, name); best < 0 {
-			return paragraph(text, w.rejecting(valid[0], name(valid[0])), invalid)
+	groups := slices.DeleteFunc(slices.Clone(r.groups), func(rows []int) bool { return len(rows) < 2 })
+	var lines []string
+	for _, order := range groups[:min(len(groups), groupsAdvised)] {
+		w := writer{ranking: r, rows: order, valid: r.valid(order), first: order[0], names: r.namesIn(order)}
+		line := w.conclusion()
+		if len(r.groups) > 1 {
+			line = fmt.Sprintf("For %s: %s", r.conditions(order[0]), line)
 		}
-	default:
-		text = w.winner(valid, name)
+		lines, quoted = append(lines, line), append(quoted, w.quoted...)
 	}
-	rivals := slices.DeleteFunc(slices.Clone(valid), func(i int) bool { return w.Goal.beyond(&w.Rows[i]) > 0 })
-	return paragraph(text, w.rejecting(best, name(best)), w.cost(best, rivals, w.Goal.figures(), name), invalid)
+	if len(groups) > groupsAdvised {
+		lines = append(lines, "The table also ranks the settings for the other conditions.")
+	}
+	return strings.Join(lines, "\n"), distinct(quoted)
 }
 
-func (s Sweep) competitors(valid []int) string {
-	if len(valid) < len(s.valid(s.made())) {
-		return "the valid configurations without overload"
-	}
-	if slices.ContainsFunc(s.made(), func(i int) bool { return s.Rows[i].flaws() == 1 && !slices.Contains(valid, i) }) {
-		return "the configurations without findings"
-	}
-	if len(valid) < len(s.made()) {
-		return "the valid configurations"
-	}
-	return "all configurations"
-}
-
-// winner names the first of the valid rows and the runner-up, and says how certain their order is.
-func (w *writer) winner(valid []int, name func(row int) string) string {
-	standings, seeds := w.Standings()
-	first, best, objective := valid[0], &w.Rows[valid[0]], w.Goal.Objective
-	text := superlative(objective)
+// conclusion returns the headline of a group.
+func (w *writer) conclusion() string {
+	isSetting := func(a int) bool { return !w.Axes[a].ofServiceTime() }
 	switch {
-	case w.Goal.beyond(best) > 0:
-		_, bounds, _ := strings.Cut(w.Goal.String(), ", ")
-		text = fmt.Sprintf("No configuration meets %s. The closest", bounds)
-		if len(valid) < len(w.made()) {
-			text = strings.Replace(text, "No configuration", "None of "+w.competitors(valid), 1)
+	case len(w.valid) == 0:
+		return "Every configuration has invalid runs."
+	case !w.Goal.Chosen && len(w.names.differ) > 0 && !slices.ContainsFunc(w.names.differ, isSetting):
+		return paragraph("There is no setting to recommend: service-time only sets how slow the simulated actors are.",
+			fmt.Sprintf("To find a mailbox size for each time, add --vary '%s:mailbox=1,256'.", cmp.Or(w.names.pattern, "**")), w.flawed())
+	}
+	var tied, behind []int
+	for _, i := range w.valid[1:] {
+		if w.ties(i, w.first) {
+			tied = append(tied, i)
+		} else {
+			behind = append(behind, i)
 		}
-	case w.Goal.Bounds != nil:
-		text = fmt.Sprintf("Best for %s", w.Goal)
 	}
-	text += fmt.Sprintf(": %s, with %s", w.label(best), w.quote(first, objective))
-	next := 1
-	for next < len(valid) && standings[valid[next]].Last == 1 && w.worseBy(w.extremes(valid[:next+1], objective)) < matters {
-		next++
+	// A goal orders the rows even without proof, but noise must not seem to have picked a winner.
+	differs := len(w.valid) < len(w.rows) || slices.ContainsFunc(behind, func(i int) bool {
+		c := comparison{i, w.first, w.Goal.Objective}
+		return w.reasons[[2]int{i, w.first}].by != byGoal || w.clear(c) || !w.onProcesses() && !(w.worseBy(c) < large)
+	})
+	var sentences []string
+	if !differs {
+		sentences = []string{w.noDifference(), w.rival(tied), w.cost(behind), w.missing()}
+	} else {
+		sentences = []string{w.choice(behind), w.flawed(), w.runnerUp(behind), w.uncertainty(behind), w.cost(behind), cmp.Or(w.rival(tied), w.names.noBetter(tied))}
 	}
-	if next > 1 {
-		text += fmt.Sprintf(", tied with %d more", next-1)
+	return paragraph(slices.Concat(sentences, []string{w.unconfirmed(), w.losses()}, w.actorNotes(differs))...)
+}
+
+// choice names the first row. It claims the best value of the objective only if no valid row has a better one.
+func (w *writer) choice(behind []int) string {
+	objective, name := w.Goal.Objective, cmp.Or(w.names.full(w.first), w.label(&w.Rows[w.first]))
+	if settings, _ := w.split(&w.Rows[w.first]); len(settings) > 0 && w.departures(w.first) == 0 && !w.hasGoal(w.rows) {
+		name += ", which is the default"
 	}
-	sentences := []string{text + "."}
-	if w.Goal.beyond(best) > 0 {
-		sentences = append(sentences, "It "+w.misses(first)+".")
+	extremes := w.extremes(w.valid, objective)
+	leads := w.worseBy(comparison{w.first, extremes.other, objective}) <= 1 && w.worseBy(extremes) >= w.threshold(objective)
+	switch {
+	case w.missing() != "":
+		return w.missing()
+	case !w.hasGoal(w.rows) || len(w.valid) == 1:
+	case w.Goal.Bounds == nil && leads:
+		return fmt.Sprintf("%s: %s, with %s.", superlative(objective), name, w.quote(w.first, objective))
+	case w.Goal.Bounds != nil || w.Goal.Chosen || len(behind) > 0 && w.reasons[[2]int{behind[0], w.first}].by == byGoal:
+		return fmt.Sprintf("Best for %s: %s, with %s.", w.Goal, name, w.quote(w.first, objective))
 	}
-	if doubt := w.doubt(valid, name); doubt != "" {
-		return paragraph(append(sentences, doubt)...)
+	return "Use " + name + "."
+}
+
+// missing returns a sentence if the first row misses a bound, and therefore all valid rows do.
+func (w *writer) missing() string {
+	if w.Goal.beyond(&w.Rows[w.first]) == 0 {
+		return ""
 	}
-	if next < len(valid) {
-		result := "has " + w.quote(valid[next], objective)
-		if w.Goal.beyond(&w.Rows[valid[next]]) > 0 {
-			result = w.misses(valid[next])
+	_, bounds, _ := strings.Cut(w.Goal.String(), ", ")
+	none := "No configuration"
+	if len(w.valid) < len(w.rows) {
+		none = "No correct configuration"
+	}
+	return fmt.Sprintf("%s meets %s. The closest, %s, %s.", none, bounds, w.names.keyed(w.first), w.misses(w.first))
+}
+
+// runnerUp says why the first of the rows is behind. It also explains a row that looks best by the objective, but is
+// behind because it served fewer requests.
+func (w *writer) runnerUp(behind []int) string {
+	if len(behind) == 0 {
+		return ""
+	}
+	rows := []int{behind[0]}
+	if best := w.extremes(w.valid, w.Goal.Objective).other; w.hasGoal(w.rows) && w.reasons[[2]int{best, w.first}] == (reason{by: w.unserved()}) {
+		rows = slices.Compact(append(rows, best))
+	}
+	var sentences []string
+	for _, i := range rows {
+		switch f, _ := w.deciding(i, w.first); w.reasons[[2]int{i, w.first}].by {
+		case byBounds:
+			sentences = append(sentences, fmt.Sprintf("The runner-up, %s, %s.", w.names.keyed(i), w.misses(i)))
+		case byGoal:
+			sentences = append(sentences, fmt.Sprintf("The runner-up, %s, has %s.", w.names.keyed(i), w.quote(i, f)))
+		default:
+			sentences = append(sentences, fmt.Sprintf("With %s, %s.", w.names.short(i), w.fact(comparison{i, w.first, f})))
 		}
-		sentences = append(sentences, fmt.Sprintf("The runner-up, %s, %s.", name(valid[next]), result))
-	}
-	if standings[first].Last > 1 || best.Runs == 1 {
-		sentences = append(sentences, fmt.Sprintf("With %s, this is not certain.", report.Plural(best.Runs, "seed", "seeds")))
-	}
-	if seeds > 0 {
-		sentences = append(sentences, fmt.Sprintf("About %d seeds would settle the ranking (set --seeds, or a time limit with --budget).", seeds))
 	}
 	return paragraph(sentences...)
 }
 
-// doubt returns a warning if the best row keeps a bound only by less than the seeds vary, and names the best row that
-// surely keeps all bounds. Otherwise, it returns the empty string.
-func (w *writer) doubt(valid []int, name func(row int) string) string {
-	unsure := func(r *Row) int {
-		return slices.IndexFunc(w.Goal.Bounds, func(b Bound) bool { return b.surely(r) <= 0 && !b.room(r).same() })
+// uncertainty returns a warning if more seeds may place one of the rows before the first. If the first row may miss a
+// bound, it names the best row that surely meets all bounds.
+func (w *writer) uncertainty(behind []int) string {
+	unsure := func(row int) int {
+		return slices.IndexFunc(w.Goal.Bounds, func(b Bound) bool { return b.surely(&w.Rows[row]) <= 0 })
 	}
-	best := &w.Rows[valid[0]]
-	if w.Goal.beyond(best) > 0 || unsure(best) < 0 {
-		return ""
-	}
-	b := w.Goal.Bounds[unsure(best)]
-	text := fmt.Sprintf("It met %s with %s, but more --seeds are needed to confirm that.", b, w.quote(valid[0], b.Figure))
-	for _, i := range valid[1:] {
-		if r := &w.Rows[i]; w.Goal.beyond(r) == 0 && unsure(r) < 0 {
-			return text + fmt.Sprintf(" If they do not, fall back to %s, with %s.", name(i), w.quote(i, w.Goal.Objective))
+	if w.Goal.beyond(&w.Rows[w.first]) == 0 && unsure(w.first) >= 0 && w.unconfirmed() == "" {
+		b := w.Goal.Bounds[unsure(w.first)]
+		text := fmt.Sprintf("With %s, it is close to %s, so more --seeds are needed.", w.quote(w.first, b.Figure), b)
+		if n := slices.IndexFunc(w.valid, func(i int) bool { return unsure(i) < 0 }); n >= 0 {
+			return text + fmt.Sprintf(" If it misses the bound, fall back to %s.", w.names.keyed(w.valid[n]))
 		}
+		return text + " No configuration is certain to meet the bounds."
 	}
-	return text + " No configuration is certain to meet the bounds."
+	if runs := w.Rows[w.first].Runs; slices.ContainsFunc(behind, func(i int) bool { _, open := w.doubt(i, w.first); return open || runs == 1 }) {
+		return fmt.Sprintf("With %s of each configuration, this is not certain.", report.Plural(runs, "run", "runs"))
+	}
+	return ""
 }
 
-// tied reports whether the goal cannot distinguish the valid rows. That applies to runs with real processes, where
-// noise would otherwise pick a winner. It also applies to simulated runs that do not differ at all, or that have the
-// same objective but differ in rejected messages.
-func (s Sweep) tied(valid []int) bool {
-	objective, best := s.Goal.Objective, &s.Rows[valid[0]]
-	standings, _ := s.Standings()
-	differing, level := s.differingAmong(valid), true
-	for _, i := range valid {
-		if s.Goal.beyond(&s.Rows[i]) > 0 || standings[i].First > 1 {
-			return false
+// unconfirmed returns a warning if the first row meets a bound only by a lower bound of the metric.
+func (w *writer) unconfirmed() string {
+	for _, b := range w.Goal.Bounds {
+		if r := &w.Rows[w.first]; r.isLowerBound(b.Figure) && !b.Above && w.Goal.beyond(r) == 0 {
+			return fmt.Sprintf("The %s was %s. That is only a lower bound, so it cannot confirm %s.", b.noun(), w.quote(w.first, b.Figure), b)
 		}
-		level = level && change(best, &s.Rows[i], objective).same()
 	}
-	spread := s.worseBy(s.extremes(valid, objective))
-	if spread >= large && !s.onProcesses() || slices.Contains(differing, objective) {
-		return false
-	}
-	return s.onProcesses() || level && slices.Contains(differing, RefusedMessages) || len(differing) == 0 && best.Runs > 1 && spread < matters
+	return ""
 }
 
-// tie describes rows that are [Sweep.tied], and returns the row that it favours, or -1. That is the row that looks best
-// by the objective, or else the best row in the most important metric in which they clearly differ.
-func (w *writer) tie(valid []int, name func(row int) string) (text string, best int) {
-	objective, differing := w.Goal.Objective, w.differingAmong(valid)
-	if hint := w.unproven(valid, []Figure{objective}, matters, name); hint != "" {
-		return fmt.Sprintf("No clear difference with %s. %s", report.Plural(w.Rows[valid[0]].Runs, "seed", "seeds"), hint), valid[0]
+// noDifference describes a group in which no row is clearly behind the first.
+func (w *writer) noDifference() string {
+	if w.idle[w.first] {
+		return w.noEffect(w.exercised(w.rows))
 	}
-	for _, f := range w.comparable() {
-		if c := w.extremes(valid, f); slices.Contains(differing, f) && w.worseBy(c) > 1 {
-			return fmt.Sprintf("No difference found in %s. %s: %s, with %s, compared to %s with %s.", objective.label(), superlative(f),
-				w.label(&w.Rows[c.other]), w.quote(c.other, f), w.quote(c.row, f), name(c.row)), c.other
+	if w.equal(w.rows) {
+		return "No difference: with every seed, all configurations have the same metrics."
+	}
+	in := ""
+	if slices.ContainsFunc(w.rows[1:], func(i int) bool { return !w.ties(i, w.first) }) { // Other metrics may differ.
+		in = " in the " + w.Goal.Objective.noun()
+	}
+	text := fmt.Sprintf("No clear difference%s with %s of each configuration.", in, report.Plural(w.Rows[w.first].Runs, "run", "runs"))
+	for _, i := range w.rows[1:] {
+		if f, suggested := w.deciding(i, w.first); suggested {
+			return text + fmt.Sprintf(" In %s, %s looks best, with %s against %s; more --seeds would tell.",
+				f.noun(), w.names.keyed(w.first), w.quote(w.first, f), w.quote(i, f))
 		}
 	}
-	text = fmt.Sprintf("No clear difference between %s, with %s.", strings.Replace(w.competitors(valid), "all", "the", 1), report.Plural(w.Rows[valid[0]].Runs, "seed", "seeds"))
-	return paragraph(text, w.unproven(valid, w.comparable(), large, name)), -1
+	return text + " The simplest is " + cmp.Or(w.names.full(w.first), "the first") + "."
+}
+
+// rival returns a sentence about a tied row that may be much better than the first one, or "" if there is none.
+func (w *writer) rival(tied []int) string {
+	for _, f := range w.metrics() {
+		for _, i := range tied {
+			if !w.idle[i] && w.worseBy(comparison{w.first, i, f}) >= large {
+				return fmt.Sprintf("In %s, %s looks better, with %s against %s.", f.noun(), w.names.short(i), w.quote(i, f), w.quote(w.first, f))
+			}
+		}
+	}
+	return ""
+}
+
+// noEffect explains why the settings of a group cannot have made a difference.
+func (s Sweep) noEffect(e exercise) string {
+	if !e.light() {
+		return "No difference."
+	}
+	fact := "no mailbox ever filled."
+	if e.pattern != overrides.Everything {
+		fact = "no mailbox of " + e.pattern + " ever filled."
+	}
+	text := "No difference: the load was too light to tell the settings apart, because " + fact
+	switch {
+	case !e.varied[keyMailbox]:
+		text = "No difference: no message was rejected or dropped, so the overflow policy never applied."
+	case s.NeverFills:
+		text = "No difference: the setting cannot have had any effect, because " + fact
+	}
+	switch {
+	case !e.varied[keyMailbox] && s.HeavierCommand == "":
+		return text + " Even in a full mailbox, it does not apply to input that waits for space."
+	case s.NeverFills:
+		return text + " A much heavier load did not change that."
+	case s.HeavierCommand != "":
+		return text + " This command fills the mailboxes:"
+	case e.processes:
+		return text + " Raise --rate and --concurrency."
+	}
+	return text + " Raise --rate and --concurrency, and add a --service-time."
+}
+
+// actorNotes returns the remarks that apply only to actor settings. recommends is set if the headline recommends a row.
+func (w *writer) actorNotes(recommends bool) (notes []string) {
+	e, first := w.exercised(w.rows), &w.Rows[w.first]
+	if e.varied[keyOnDemand] && !e.processes {
+		notes = append(notes, "The simulator has no goroutines, so on-demand has no effect there; compare it with --engine builtin.")
+	}
+	if !recommends || w.hasGoal(w.rows) {
+		return notes
+	}
+	if e.varied[keyOverflow] && e.varied[keyMailbox] && !first.rejects() {
+		notes = append(notes, "The overflow policy has no effect while no mailbox overflows.")
+	}
+	if e.varied[keyMailbox] && first.overflows() && w.first == slices.MaxFunc(w.rows, w.simpler) {
+		notes = append(notes, "Try larger mailboxes.")
+	}
+	if !slices.ContainsFunc(w.rows, func(i int) bool { return w.departures(i) == 0 }) {
+		notes = append(notes, "The program's default may be as good: no row is known to have it.")
+	}
+	return notes
 }
 
 // equal reports whether the rows have identical metrics for every seed.
 func (s Sweep) equal(rows []int) bool {
-	for _, i := range rows[1:] {
-		for _, f := range s.measured() {
+	for _, f := range s.measured() {
+		for _, i := range rows[1:] {
 			if c := change(&s.Rows[rows[0]], &s.Rows[i], f); c.n > 0 && !c.same() {
 				return false
 			}
@@ -194,13 +258,12 @@ func (s Sweep) equal(rows []int) bool {
 }
 
 func superlative(f Figure) string {
-	if about[f].rises {
+	switch {
+	case about[f].rises:
 		return "Most " + f.label()
-	}
-	if f == MessagesPerOp || f == bytesPerOp || f.bursty() {
+	case f == MessagesPerOp || f == bytesPerOp || f.countsLosses():
 		return "Fewest " + f.label()
-	}
-	if f == CPUPerThousand {
+	case f == CPUPerThousand:
 		return "Least " + f.noun()
 	}
 	return "Lowest " + f.label()

@@ -64,7 +64,7 @@ func (n rowNames) full(row int) string {
 	switch name := n.keyed(row); {
 	case name == "(default)":
 		return "the default"
-	case n.pattern == "":
+	case n.pattern == "" || name == "":
 		return name
 	case n.pattern == overrides.Everything:
 		return name + " for all actors"
@@ -76,7 +76,7 @@ func (n rowNames) full(row int) string {
 // short returns a name such as "16", for a row that is mentioned after another.
 func (n rowNames) short(row int) string {
 	if len(n.differ) == 1 {
-		if value := n.rows[row].Values[n.differ[0]]; value != "true" && value != "false" {
+		if value := n.rows[row].Values[n.differ[0]]; value != "true" && value != "false" && value != NotApplicable {
 			return strings.Replace(value, "(default)", "the default", 1)
 		}
 	}
@@ -90,34 +90,38 @@ func (n rowNames) noBetter(rows []int) string {
 		names = append(names, n.short(i))
 	}
 	switch text := strings.Replace(listed(names, "and"), "the default", "The default", 1); {
+	case len(rows) == 0:
+		return ""
 	case len(rows) == 1:
 		return text + " is no better."
 	case len(text) <= tableWidth/2:
 		return text + " are no better."
 	}
-	return fmt.Sprintf("The other %d with rank 1 are no better.", len(rows))
+	return "The other configurations with the first rank are no better."
 }
 
 // wording gives each metric the noun that is used in sentences, and its column heading, which includes the unit. A
 // metric that has no entry falls back to its name.
 var wording = [figures]struct{ noun, heading string }{
-	MessagesPerOp:   {"number of messages per op", "msgs/op"},
-	MedianMs:        {"median latency", "median\nlatency ms"},
-	MaxMs:           {"maximum latency", "max\nlatency ms"},
-	RequestMedianMs: {"median request latency", "median\nrequest ms"},
-	RequestP99Ms:    {"p99 request latency", "p99\nrequest ms"},
-	PerSecond:       {"throughput", "ops/s"},
-	CPUPerThousand:  {"CPU time", "CPU ms\nper op"},
-	PeakMiB:         {"memory", "memory\nMiB"},
-	ExcessP95Ms:     {"p95 excess latency", "p95\nexcess ms"},
-	ExcessMedianMs:  {"median excess latency", "median\nexcess ms"},
-	ExcessMaxMs:     {"maximum excess latency", "max\nexcess ms"},
-	DeepestMailbox:  {"deepest mailbox", "most msgs\nqueued"},
-	RefusedMessages: {"rejected or dropped messages", "rejected or\ndropped msgs"},
-	HandlerUs:       {"CPU time per message", "CPU µs\nper msg"},
-	bytesPerOp:      {"bytes per op", "bytes/op"},
-	failedRequests:  {"failed requests", "failed\nrequests %"},
-	goodput:         {"goodput at twice the capacity", "ops/s at\n2× load"},
+	MessagesPerOp:      {"number of messages per op", "msgs/op"},
+	MedianMs:           {"median latency", "median\nlatency ms"},
+	MaxMs:              {"maximum latency", "max\nlatency ms"},
+	RequestMedianMs:    {"median request latency", "median\nrequest ms"},
+	RequestP99Ms:       {"p99 request latency", "p99\nrequest ms"},
+	PerSecond:          {"throughput", "ops/s"},
+	CPUPerThousand:     {"CPU time", "CPU ms\nper op"},
+	PeakMiB:            {"memory", "memory\nMiB"},
+	ExcessP95Ms:        {"p95 excess latency", "p95\nexcess ms"},
+	ExcessMedianMs:     {"median excess latency", "median\nexcess ms"},
+	ExcessMaxMs:        {"maximum excess latency", "max\nexcess ms"},
+	DeepestMailbox:     {"deepest mailbox", "most msgs\nqueued"},
+	RefusedMessages:    {"rejected or dropped messages", "rejected or\ndropped msgs"},
+	HandlerUs:          {"CPU time per message", "CPU µs\nper msg"},
+	bytesPerOp:         {"bytes per op", "bytes/op"},
+	failedRequests:     {"failed requests", "failed\nrequests %"},
+	unserved:           {"requests that were not served", "not\nserved %"},
+	overloadRejections: {"overload rejections", "overload\nrejections"},
+	goodput:            {"goodput at twice the capacity", "ops/s at\n2× load"},
 
 	stalenessMedianMs: {"median staleness", "median\nstale ms"},
 	stalenessMaxMs:    {"maximum staleness", "max\nstale ms"},
@@ -133,9 +137,9 @@ func (f Figure) noun() string {
 // subject returns the noun in the singular, as in "the … was".
 func (f Figure) subject() string {
 	switch f {
-	case bytesPerOp:
+	case bytesPerOp, overloadRejections:
 		return "number of " + f.noun()
-	case failedRequests:
+	case failedRequests, unserved:
 		return "share of " + f.noun()
 	}
 	return f.noun()
@@ -144,6 +148,11 @@ func (f Figure) subject() string {
 // counts reports whether the metric is a number of messages.
 func (f Figure) counts() bool {
 	return f == DeepestMailbox || f == RefusedMessages || f == overloadRejections
+}
+
+// countsLosses reports whether the metric counts requests or messages that were lost.
+func (f Figure) countsLosses() bool {
+	return f == RefusedMessages || f == failedRequests || f == overloadRejections || f == unserved
 }
 
 func (f Figure) heading() string {

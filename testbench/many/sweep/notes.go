@@ -46,9 +46,13 @@ func (s Sweep) notesOn(r *Row) []note {
 		}
 		return notes
 	}
+	if late := slices.DeleteFunc(slices.Clone(r.Seeds), func(run Run) bool { return !run.Late }); len(late) > 0 {
+		notes = append(notes, note{whole: true, text: fmt.Sprintf("in %d of %s, the load generator fell behind on this machine, "+
+			"so the results may be worse than the nodes are", len(late), report.Plural(r.Runs, "run", "runs"))})
+	}
 	counts := r.measured(RefusedMessages)
 	if bursts := slices.DeleteFunc(slices.Clone(counts), func(n float64) bool { return n == 0 }); len(bursts) > 0 && len(bursts) < len(counts) {
-		total := int(math.Round(r.typical(RefusedMessages) * float64(len(counts))))
+		total := int(math.Round(r.mean(RefusedMessages) * float64(len(counts))))
 		notes = append(notes, note{text: fmt.Sprintf("%s %s, in %d of %d runs", report.Plural(total, "message", "messages"), s.overflowVerb(r), len(bursts), len(counts))})
 	}
 	run := r.refusing()
@@ -128,8 +132,8 @@ func (n note) line(name string, width int) string {
 	return text + "…"
 }
 
-// skipped lists the skipped rows, with a paragraph for each reason.
-func (s Sweep) skipped() string {
+// skipped returns a line for each reason why rows were skipped.
+func (s Sweep) skipped() (lines []string) {
 	var reasons []string
 	points := make(map[string][]string)
 	for _, r := range s.Rows {
@@ -141,12 +145,8 @@ func (s Sweep) skipped() string {
 		}
 		points[r.Skipped] = append(points[r.Skipped], s.label(&r))
 	}
-	var text strings.Builder
 	for _, reason := range reasons {
-		text.WriteString("\n" + wrapped("skipped: "+reason, ""))
-		for _, label := range points[reason] {
-			text.WriteString(wrapped("  "+label, "    "))
-		}
+		lines = append(lines, fmt.Sprintf("skipped: %s (%s)", reason, strings.Join(points[reason], "; ")))
 	}
-	return text.String()
+	return lines
 }

@@ -33,7 +33,7 @@ func TestAnOverloadedSettingIsNotBlamedOnMailboxes(t *testing.T) {
 	s := onProcesses(random(), 0.001, "mailbox", []string{"4", "16"}, metrics{RefusedMessages: 900}, metrics{RefusedMessages: 5})
 	setAll(&s.Rows[0], overloadRejections, 900)
 	setAll(&s.Rows[1], overloadRejections, 0)
-	want := "Use mailbox=16. With 4, overloaded nodes rejected 900 requests per run (with the best setting, full mailboxes rejected 5 messages per run)"
+	want := "Use mailbox=16. With 4, the number of overload rejections was 900 instead of 0. With 16, full mailboxes rejected 5 messages per run."
 	if got := s.Headline(); !strings.HasPrefix(got, want) {
 		t.Errorf(" got %s\nwant %s", got, want)
 	}
@@ -41,9 +41,11 @@ func TestAnOverloadedSettingIsNotBlamedOnMailboxes(t *testing.T) {
 
 func TestAnOverloadedRowDoesNotWinByTheMessagesThatItSaved(t *testing.T) {
 	s := worlds(random(), 5, 0.001, 1, 2, 4)
-	setAll(&s.Rows[0], RefusedMessages, 900)
-	setAll(&s.Rows[0], overloadRejections, 900)
-	if got := s.Headline(); ranks(s) != "[3 1 2]" || !strings.Contains(got, "the nodes rejected 900 requests per run") {
+	for i, rejected := range []float64{900, 0, 0} {
+		setAll(&s.Rows[i], overloadRejections, rejected)
+		setAll(&s.Rows[i], unserved, rejected/100)
+	}
+	if got := s.Headline(); ranks(s) != "[3 1 2]" || !strings.Contains(got, "With 1ms, the share of requests that were not served was 9 % instead of 0 %.") {
 		t.Errorf("the ranks are %s\n%s", ranks(s), s.Table())
 	}
 }
@@ -59,7 +61,7 @@ func TestTheGoodputIsShownStoredAndExplained(t *testing.T) {
 			t.Errorf("%q is missing:\n%s", want, s.Table())
 		}
 	}
-	if again, err := Read(strings.NewReader(fileOf(t, s))); err != nil || again.Rows[0].typical(goodput) != 1234 {
+	if again, err := Read(strings.NewReader(fileOf(t, s))); err != nil || again.Rows[0].mean(goodput) != 1234 {
 		t.Errorf("%v\n%s", err, again.Table())
 	}
 	var text bytes.Buffer

@@ -2,7 +2,6 @@ package sweep
 
 import (
 	"bytes"
-	"cmp"
 	_ "embed"
 	"fmt"
 	"io"
@@ -36,11 +35,10 @@ func (s Sweep) HTML(w io.Writer, title string, targets Targets) error {
 		}
 		legend.WriteString(chart.Escaped(entry.text) + "</li>")
 	}
-	t, all := s.table(math.MaxInt, false), s.table(math.MaxInt, true)
-	notes := strings.Join(slices.Concat(t.legend, s.notes(t.order, math.MaxInt)), "\n") + "\n" + s.skipped()
-	summary, _ := s.summary()
+	t, all := d.table(math.MaxInt, false), d.table(math.MaxInt, true)
+	notes := strings.Join(slices.Concat(t.legend, s.notes(t.order, math.MaxInt), s.skipped()), "\n")
 	_, err := strings.NewReplacer(
-		"{title}", chart.Escaped(title), "{headline}", chart.Escaped(cmp.Or(summary, "One configuration")),
+		"{title}", chart.Escaped(title), "{headline}", chart.Escaped(d.opening()),
 		"{command}", commandHTML(title), "{heavier}", commandHTML(s.HeavierCommand), "{charts}", charts.String(), "{legend}", legend.String(),
 		"{table}", t.html(), "{all}", all.html(), "{all-legend}", chart.Escaped(strings.Join(all.legend, "\n")),
 		"{notes}", chart.Escaped(strings.TrimSpace(notes)),

@@ -49,7 +49,7 @@ func misjudged(tries, seeds int, noise float64, objective Figure, base ...float6
 	different := 0.0
 	for range tries {
 		s := worlds(rng, seeds, noise, base...)
-		s.Goal.Objective = objective
+		s.Goal = Goal{Objective: objective, Chosen: true}
 		standings, _ := s.Standings()
 		mistaken := 0.0
 		for i, a := range standings {
@@ -131,7 +131,7 @@ func TestEqualIsEqual(t *testing.T) {
 
 func TestATrialMakesAsManyRunsAsItsRanksNeed(t *testing.T) {
 	all := worlds(random(), 200, 0.03, 1, 1.03, 5)
-	trial := Trial{Sweep: Sweep{Axes: all.Axes}, SeedsMax: 200}
+	trial := Trial{Sweep: Sweep{Axes: all.Axes, Goal: Goal{Chosen: true}}, SeedsMax: 200}
 	for _, r := range all.Rows {
 		trial.Rows = append(trial.Rows, Row{Values: r.Values})
 	}
@@ -162,20 +162,19 @@ func TestAGoalPrefersWhatKeepsItsBounds(t *testing.T) {
 		t.Error(text)
 	}
 	s.Goal.Bounds[0].Limit = 10
-	want := "No configuration meets median < 10ms. The closest: interval=4ms, with 1"
-	if text := s.Headline(); !strings.HasPrefix(text, want) || !strings.Contains(text, " It misses median < 10ms with 4") {
+	if text := s.Headline(); !strings.HasPrefix(text, "No configuration meets median < 10ms. The closest, interval=4ms, misses median < 10ms with 50.5 ms.") {
 		t.Error(text)
 	}
 }
 
 func TestOfConfigurationsWithTheSameObjectiveTheOneWithFewerMessagesIsNamed(t *testing.T) {
-	s := Sweep{Goal: Goal{Objective: MedianMs}, Axes: []Axis{{Flag: "interval"}}, Rows: []Row{
+	s := Sweep{Goal: Goal{Objective: MedianMs, Chosen: true}, Axes: []Axis{{Flag: "interval"}}, Rows: []Row{
 		sampled([]string{"1s"}, figured(2, 0, 9)), sampled([]string{"2s"}, figured(0, 0, 9)),
 	}}
-	if text := s.Headline(); !strings.HasPrefix(text, "Lowest median latency: interval=2s, with 0 ms, tied with 1 more.") {
+	if text := s.Headline(); !strings.HasPrefix(text, "Best for median: interval=2s, with 0 ms. With 1s, the number of messages per op was 2 instead of 0.") {
 		t.Error(text)
 	}
-	if got := s.Rows[1].typical(MessagesPerOp); got != 0 {
+	if got := s.Rows[1].mean(MessagesPerOp); got != 0 {
 		t.Errorf("no messages are %v", got)
 	}
 }

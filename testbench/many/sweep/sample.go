@@ -9,6 +9,7 @@ import (
 
 	"eddy/testbench"
 	"eddy/workload/checker"
+	"eddy/workload/history"
 )
 
 // Figure identifies one of the metrics that a sweep compares.
@@ -32,11 +33,12 @@ const (
 	HandlerUs                     // CPU time of the nodes per message that their actors handle
 
 	bytesPerOp         // bytes in the bodies of messages between nodes, per client operation
-	failedRequests     // percentage of the requests that did not succeed
+	failedRequests     // percentage of the requests that did not succeed, including those with a correct error reply
 	overloadRejections // the part of RefusedMessages that overloaded nodes rejected
 	goodput            // operations served per second at twice the capacity; set by the capacity search
 	stalenessMedianMs  // median staleness of reads or polls; see [checker.Results.Staleness]
 	stalenessMaxMs     // maximum of that staleness
+	unserved           // percentage of the requests that were not served; see [history.Op.Served]
 	figures
 )
 
@@ -73,6 +75,7 @@ var about = [figures]struct {
 	goodput:            {name: "goodput at twice the capacity", short: "goodput", heading: "goodput", column: "goodput_at_2x", step: 1, rises: true},
 	stalenessMedianMs:  {name: "median staleness", short: "staleness-median", heading: "median stale", column: "staleness_median_ms", step: 1, unit: "ms"},
 	stalenessMaxMs:     {name: "max staleness", short: "staleness-max", heading: "max stale", column: "staleness_max_ms", step: 1, unit: "ms"},
+	unserved:           {name: "unserved requests", short: "unserved-requests", heading: "unserved", column: "unserved_percent", step: 0.1, unit: "%"},
 }
 
 // Figures returns the metrics of a [Sample]. Goals, tables and files also have those of [Extra].
@@ -111,6 +114,9 @@ type Sample [indexed]float64
 // run did not measure are missing.
 type Extra map[string]float64
 
+// stalenessIsLowerBound is a key that an [Extra] has if the true staleness may be higher than the measured one.
+const stalenessIsLowerBound = "staleness is a lower bound"
+
 // MeasureExtra returns the metrics of a run that [Measure] does not.
 func MeasureExtra(o *testbench.Outcome) Extra {
 	e := make(Extra)
@@ -118,12 +124,31 @@ func MeasureExtra(o *testbench.Outcome) Extra {
 	if net := o.Results.Net; net != nil && net.Servers.MsgsPerOp != nil && (net.ServerBytes > 0 || net.Servers.MsgCount == 0) {
 		e[bytesPerOp.String()] = float64(net.ServerBytesPerOp)
 	}
-	if stats := o.Results.Stats; stats.Count > 0 {
-		e[failedRequests.String()] = 100 * float64(stats.Count-stats.OKCount) / float64(stats.Count)
+	stats, counted := o.Results.Stats, 0
+	requests, notServed := stats.Count, 0
+	for i := range o.History {
+		op := &o.History[i]
+		if op.Type == history.Invoke || op.Process == history.Nemesis {
+			continue
+		}
+		switch counted++; {
+		case counted > stats.Count: // The statistics omit the final reads that Maelstrom does not have.
+		case !op.Requested():
+			requests--
+		case !op.Served():
+			notServed++
+		}
+	}
+	if requests > 0 {
+		e[failedRequests.String()] = 100 * float64(requests-stats.OKCount) / float64(requests)
+		e[unserved.String()] = 100 * float64(notServed) / float64(requests)
 		e[overloadRejections.String()] = overloadRejectionsOf(o)
 	}
 	if q := o.Results.Staleness(); q != nil {
 		e[stalenessMedianMs.String()], e[stalenessMaxMs.String()] = float64(q.MedianMs), float64(q.MaxMs)
+		if o.Results.StalenessIsLowerBound() {
+			e[stalenessIsLowerBound] = 1
+		}
 	}
 	return e
 }

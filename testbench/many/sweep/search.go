@@ -12,6 +12,7 @@ import (
 // finished.
 type Trial struct {
 	Sweep
+	SeedsMin int // a search does not finish with fewer seeds, unless SeedsMax is lower
 	SeedsMax int
 	// Admit prepares a row with new values for running, and reports whether the values are valid.
 	Admit func(values []string) bool
@@ -42,7 +43,7 @@ func (t *Trial) Compare(seeds int, more bool) {
 	t.field = t.made()
 	for t.take(seeds) && more && t.seeds < t.SeedsMax {
 		t.Looks++
-		_, needed := t.Result().Standings()
+		needed := t.Result().rank().seeds
 		if needed == 0 {
 			return
 		}
@@ -93,9 +94,9 @@ func (t *Trial) Find() {
 		}
 		t.Looks++
 		final := t.Result()
-		standings, _ := final.Standings()
-		order := final.ranked()
-		if t.seeds == t.SeedsMax || t.seeds > 1 && standings[order[0]].Last == 1 {
+		ranking := final.rank()
+		standings, order := ranking.standings, ranking.order
+		if t.seeds == t.SeedsMax || t.seeds >= max(2, t.SeedsMin) && standings[order[0]].Last == 1 {
 			return
 		}
 		var kept []int
@@ -122,7 +123,7 @@ func (t *Trial) eccentric(row int) (distance int) {
 
 // hopeless reports whether a row is much worse than the best one.
 func (g Goal) hopeless(r, best *Row) bool {
-	cost := math.Log(r.typical(g.Objective) / best.typical(g.Objective))
+	cost := math.Log(r.mean(g.Objective) / best.mean(g.Objective))
 	if about[g.Objective].rises {
 		cost = -cost
 	}
@@ -148,7 +149,7 @@ func (t *Trial) Result() Sweep {
 			}
 		}
 		if final.Baseline < 0 {
-			final.Baseline = final.ranked()[0]
+			final.Baseline = final.rank().order[0]
 		}
 	}
 	return final
@@ -186,7 +187,7 @@ func (t *Trial) Best() []string {
 // best returns the best of the rows that are still being compared.
 func (t *Trial) best() *Row {
 	final := t.Result()
-	return &final.Rows[final.ranked()[0]]
+	return &final.Rows[final.rank().order[0]]
 }
 
 // between adds rows with intermediate values wherever a better row than the current best may lie, and returns their
@@ -243,7 +244,7 @@ func (t *Trial) between() (added []int) {
 
 // saves reports whether a's objective is better than b's by a margin that matters in practice.
 func (g Goal) saves(a, b *Row) bool {
-	x, y := a.typical(g.Objective), b.typical(g.Objective)
+	x, y := a.mean(g.Objective), b.mean(g.Objective)
 	if about[g.Objective].rises {
 		x, y = y, x
 	}

@@ -1,113 +1,96 @@
 package sweep
 
-import (
-	"math"
-	"slices"
-)
+import "slices"
 
 // This file selects the metrics that tables and charts show.
 
-// shown returns the metrics to show, most important first. These are the metrics that rank the rows, those in which the
-// rows clearly differ, and those that the headline has quoted. If all is set, it adds the metrics that differ only by
-// noise. The result clear lists the metrics whose differences are reliable, or that have their own measure of
-// certainty.
-func (s Sweep) shown(quoted []Figure, all bool) (shown, clear []Figure) {
-	if len(s.made()) < 2 {
-		return s.important(), s.important()
-	}
-	preferences := s.preferences()
-	median, most := s.latencies()
-	always, usual := s.Goal.figures(), append(s.staleness(), median, most)
-	if s.has(goodput) {
-		always = append(always, goodput)
-	}
-	if s.onProcesses() {
-		usual = []Figure{RequestP99Ms, CPUPerThousand, PeakMiB}
-	}
-	clear = s.differing()
-	if preferences != nil {
-		always = always[1:] // The objective does not rank actor settings.
-		clear = slices.DeleteFunc(clear, func(f Figure) bool {
-			return len(preferences) == 1 && (slices.Contains(costs, f) || !preferences[0].effective()) || s.spread(f) < matters
-		})
-		decisive := slices.DeleteFunc(slices.Clone(costs), func(f Figure) bool {
-			return !slices.ContainsFunc(preferences, func(p preference) bool { return p.decides(f) })
-		})
-		if slices.ContainsFunc(s.Rows, func(r Row) bool { return r.rejects() }) {
-			usual = slices.Insert(usual, 0, RefusedMessages)
+// required returns the metrics that a table must show: those of the goal, those that placed a row after the previous
+// one or after the first one, and those that the headline quotes.
+func (r *ranking) required() []Figure {
+	var goal, deciding, ofTies []Figure
+	for _, order := range r.groups {
+		if r.hasGoal(order) && (r.Goal.Chosen || !r.uniform(r.Goal.Objective)) {
+			goal = []Figure{r.Goal.Objective}
 		}
-		clear = slices.Concat(decisive, clear)
-		shown = slices.Concat(decisive, always, usual[:1], clear, usual)
-		if len(preferences) > 1 && s.spread(MessagesPerOp) >= matters { // This metric orders the groups.
-			shown = slices.Insert(shown, 0, MessagesPerOp)
-		}
-	} else if s.onProcesses() {
-		if s.Goal.Objective == MessagesPerOp { // Staleness is the usual price of saving messages.
-			shown = s.staleness()
-		}
-		shown = slices.Concat(always, shown, clear, usual, []Figure{bytesPerOp})
-	} else {
-		shown = slices.Concat(always, usual, []Figure{bytesPerOp}, clear)
-	}
-	if shown = append(shown, quoted...); all {
-		shown = append(shown, s.measured()...)
-	}
-	needed := slices.Concat(always, quoted)
-	shown = slices.DeleteFunc(distinct(shown), func(f Figure) bool { return !slices.Contains(needed, f) && s.uniform(f) })
-	return shown, slices.Concat(always, clear)
-}
-
-// spread returns the ratio of the highest to the lowest typical value of a metric.
-func (s Sweep) spread(f Figure) float64 {
-	low, high := math.Inf(1), math.Inf(-1)
-	for _, i := range s.made() {
-		if log, _ := f.log(s.Rows[i].typical(f)); !math.IsNaN(log) {
-			low, high = min(low, log), max(high, log)
-		}
-	}
-	return math.Exp(high - low)
-}
-
-// differing returns the metrics in which at least two rows differ significantly. The probability that any metric is
-// listed by chance is at most 5%.
-func (s Sweep) differing() []Figure { return s.differingAmong(s.made()) }
-
-func (s Sweep) differingAmong(rows []int) []Figure {
-	lowest := make(map[Figure]float64)
-	var chances []float64
-	for _, f := range s.measured() {
-		lowest[f] = 1
-		for n, i := range rows {
-			for _, j := range rows[:n] {
-				if c, p := s.difference(&s.Rows[i], &s.Rows[j], f); c.n > 0 && !c.same() && (p == 0 || !c.alike(chance)) {
-					chances, lowest[f] = append(chances, p), min(lowest[f], p)
+		for n := 1; n < len(order); n++ {
+			for _, earlier := range []int{order[0], order[n-1]} {
+				if f, ok := r.deciding(order[n], earlier); ok && r.ties(order[n], earlier) {
+					ofTies = append(ofTies, f)
+				} else if ok {
+					deciding = append(deciding, f)
 				}
+			}
+			// Without this column, the first row could seem to lose every column to a row with which it ties.
+			if f, ok := r.advantage(order[0], order[n]); ok && r.ties(order[n], order[0]) && !r.idle[order[0]] {
+				ofTies = append(ofTies, f)
 			}
 		}
 	}
-	limit, _ := holm(chances, s.level())
-	return slices.DeleteFunc(distinct(slices.Concat(tradeOffs, allFigures())), func(f Figure) bool {
-		p, tested := lowest[f]
-		return !s.has(f) || !tested || p > limit
+	if goal = append(goal, r.Goal.figures()[1:]...); r.has(goodput) {
+		goal = append(goal, goodput)
+	}
+	_, quoted := r.summary()
+	deciding = slices.DeleteFunc(r.metrics(), func(f Figure) bool { return !slices.Contains(deciding, f) })
+	return distinct(slices.Concat(goal, deciding, quoted, ofTies))
+}
+
+// shown returns the metrics to show, most important first. After the required metrics come the usual ones, and those in
+// which the rows clearly differ. If all is set, it adds the metrics that differ only by noise.
+func (r *ranking) shown(all bool) []Figure {
+	if len(r.order) < 2 {
+		return r.important()
+	}
+	required, others := r.required(), r.usual()
+	for _, f := range distinct(slices.Concat(r.metrics(), r.measured())) {
+		if all || r.differs(f) {
+			others = append(others, f)
+		}
+	}
+	others = slices.DeleteFunc(others, func(f Figure) bool {
+		return r.uniform(f) && !(f == r.unserved() && r.loses(f)) || r.redundant(f)
+	})
+	if len(required)+len(others) == 0 { // The rows are equal, so show what they have in common.
+		return r.usualDelays()
+	}
+	return distinct(append(required, others...))
+}
+
+// differs reports whether two competing rows clearly differ in a metric.
+func (r *ranking) differs(f Figure) bool {
+	return slices.ContainsFunc(r.groups, func(order []int) bool {
+		return slices.ContainsFunc(order, func(i int) bool {
+			return slices.ContainsFunc(order, func(j int) bool { return r.clear(comparison{i, j, f}) })
+		})
 	})
 }
 
-// important returns all measured metrics, most important first. The goal's metrics come first, followed by the
-// latencies by which rows are compared.
+// usual returns the metrics that most readers want to see, whether or not the rows clearly differ in them.
+func (s Sweep) usual() []Figure {
+	all := append([]Figure{s.unserved()}, s.usualDelays()...)
+	if s.loses(RefusedMessages) {
+		all = append(all, RefusedMessages)
+	}
+	if s.onProcesses() {
+		return append(all, RequestP99Ms, CPUPerThousand, PeakMiB)
+	}
+	return append(all, MessagesPerOp, bytesPerOp)
+}
+
+// important returns the measured metrics, most important first.
 func (s Sweep) important() []Figure {
-	median, most := s.latencies()
-	first := s.Goal.figures()
-	if s.onProcesses() { // Real processes have more metrics than fit, so list the differing ones first.
-		first = slices.Concat(first, []Figure{goodput}, s.differing(), []Figure{RequestP99Ms, CPUPerThousand})
+	all := distinct(slices.Concat(s.Goal.figures(), []Figure{goodput}, s.usual(), s.measured()))
+	if !s.loses(s.unserved()) { // A column of zeros should not displace the others.
+		all = append(slices.DeleteFunc(all, func(f Figure) bool { return f == s.unserved() }), s.unserved())
 	}
-	rest := append(s.staleness(), median, most)
-	others := slices.DeleteFunc(s.measured(), func(f Figure) bool { return !s.onProcesses() && (f == RequestMedianMs || f == RequestP99Ms) })
-	if slices.ContainsFunc(s.Rows, func(r Row) bool { return r.rejects() }) {
-		rest = append(rest, RefusedMessages)
+	return slices.DeleteFunc(all, func(f Figure) bool { return f != s.Goal.Objective && (!s.has(f) || s.redundant(f)) })
+}
+
+// redundant reports whether a metric outside the goal only repeats another one in every row.
+func (s Sweep) redundant(f Figure) bool {
+	repeats := func(other Figure) bool {
+		return !slices.ContainsFunc(s.made(), func(i int) bool { return f.format(s.Rows[i].mean(f)) != f.format(s.Rows[i].mean(other)) })
 	}
-	return slices.DeleteFunc(distinct(slices.Concat(first, rest, []Figure{bytesPerOp}, others, s.measured())), func(f Figure) bool {
-		return f != s.Goal.Objective && !s.has(f)
-	})
+	return !slices.Contains(s.Goal.figures(), f) && (f == overloadRejections || f == failedRequests && repeats(unserved))
 }
 
 // distinct returns the metrics with duplicates removed.
@@ -120,31 +103,51 @@ func distinct(all []Figure) (once []Figure) {
 	return once
 }
 
-// measured returns the metrics for tables that at least one row has measured. It always includes messages per op.
+// measured returns the metrics that at least one row has measured.
 func (s Sweep) measured() []Figure {
-	return slices.DeleteFunc(allFigures(), func(f Figure) bool { return f != MessagesPerOp && !s.has(f) || f == overloadRejections })
+	return slices.DeleteFunc(allFigures(), func(f Figure) bool { return !s.has(f) })
 }
 
 func (s Sweep) has(f Figure) bool {
-	return slices.ContainsFunc(s.Rows, func(r Row) bool { return r.estimate(f).N > 0 })
-}
-
-// staleness returns the metrics of staleness, or nil if no row has measured them.
-func (s Sweep) staleness() []Figure {
-	if !s.has(stalenessMedianMs) {
-		return nil
+	for i := range s.Rows {
+		if s.Rows[i].estimate(f).N > 0 {
+			return true
+		}
 	}
-	return []Figure{stalenessMedianMs, stalenessMaxMs}
+	return false
 }
 
-// latencies returns the latency metrics by which rows are compared. These are the stable latencies, minus any delay
-// that partitions made unavoidable. If there are no stable latencies, they are the request latencies.
-func (s Sweep) latencies() (median, most Figure) {
+// loses reports whether a count of losses is above 0 in any row.
+func (s Sweep) loses(f Figure) bool {
+	return slices.ContainsFunc(s.made(), func(i int) bool { return s.Rows[i].mean(f) > 0 })
+}
+
+// unserved returns the metric for the requests that were not served. Files of earlier releases have only the requests
+// that overloaded nodes rejected.
+func (s Sweep) unserved() Figure {
+	if s.has(unserved) {
+		return unserved
+	}
+	return overloadRejections
+}
+
+// delays returns all latencies that rank the rows.
+func (s Sweep) delays() []Figure {
+	return distinct(append(s.usualDelays(), RequestMedianMs, RequestP99Ms))
+}
+
+// usualDelays returns the delays that a workload is mainly about. These are the stable latencies, minus any delay that
+// partitions made unavoidable, or else the staleness and the request latencies.
+func (s Sweep) usualDelays() []Figure {
 	switch {
 	case s.has(ExcessMedianMs):
-		return ExcessMedianMs, ExcessMaxMs
+		return []Figure{ExcessMedianMs, ExcessMaxMs}
+	case s.has(stalenessMedianMs) && s.has(MedianMs):
+		return []Figure{stalenessMedianMs, stalenessMaxMs, MedianMs, MaxMs}
+	case s.has(stalenessMedianMs):
+		return []Figure{stalenessMedianMs, stalenessMaxMs, RequestMedianMs, RequestP99Ms}
 	case !s.has(MedianMs) && s.has(RequestMedianMs):
-		return RequestMedianMs, RequestP99Ms
+		return []Figure{RequestMedianMs, RequestP99Ms}
 	}
-	return MedianMs, MaxMs
+	return []Figure{MedianMs, MaxMs}
 }

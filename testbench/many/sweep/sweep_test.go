@@ -54,7 +54,11 @@ func example() Sweep {
 }
 
 func TestFrontierIsWhatNothingBeats(t *testing.T) {
-	if got := onFrontier(example().Rows, MedianMs); !slices.Equal(got, []bool{true, true, false, false, false}) {
+	var got []bool
+	for _, standing := range example().rank().standings {
+		got = append(got, standing.Star)
+	}
+	if !slices.Equal(got, []bool{true, true, false, false, false}) {
 		t.Errorf("the frontier is %v", got)
 	}
 }
@@ -125,13 +129,15 @@ func TestNewerFileIsRefusedAndAnOlderOneIsRead(t *testing.T) {
 	if err := s.WriteCSV(&text); err != nil {
 		t.Fatal(err)
 	}
-	newer := strings.ReplaceAll(text.String(), ",1,,,,,,,,,,,,,,\n", ",2,,,,,,,,,,,,,,\n")
+	const afterFormat = ",,,,,,,,,,,,,,,,messages-per-op,,\n"
+	newer := strings.ReplaceAll(text.String(), ",1"+afterFormat, ",2"+afterFormat)
 	if _, err := Read(strings.NewReader(newer)); err == nil || !strings.Contains(err.Error(), `format "2"`) {
 		t.Errorf("a newer file: %v", err)
 	}
 	older := strings.ReplaceAll(strings.ReplaceAll(text.String(), ",format,busiest_actor,busy_share,bytes_per_op,bytes_per_op_ci95,failed_percent,failed_percent_ci95"+
 		",overload_rejections,overload_rejections_ci95,goodput_at_2x,goodput_at_2x_ci95"+
-		",staleness_median_ms,staleness_median_ms_ci95,staleness_max_ms,staleness_max_ms_ci95\n", "\n"), ",1,,,,,,,,,,,,,,\n", "\n")
+		",staleness_median_ms,staleness_median_ms_ci95,staleness_max_ms,staleness_max_ms_ci95"+
+		",lower_bounds,goal,unserved_percent,unserved_percent_ci95\n", "\n"), ",1"+afterFormat, "\n")
 	if again, err := Read(strings.NewReader(older)); err != nil || fileOf(t, again) != fileOf(t, s) {
 		t.Errorf("a file without a format: %v\n%s", err, again.Table())
 	}
@@ -153,7 +159,7 @@ func TestForeignFilesAreRefusedInWords(t *testing.T) {
 	if err := example().WriteCSV(&text); err != nil {
 		t.Fatal(err)
 	}
-	saved := strings.Replace(text.String(), ","+cell(example().Rows[0].typical(MedianMs), 1, 1)+",", ",NaN,", 1)
+	saved := strings.Replace(text.String(), ","+cell(example().Rows[0].mean(MedianMs), 1, 1)+",", ",NaN,", 1)
 	if _, err := Read(strings.NewReader(saved)); saved == text.String() || err == nil || !strings.Contains(err.Error(), `"NaN": expected a number`) {
 		t.Errorf("a figure that is no number: %v", err)
 	}
@@ -177,7 +183,7 @@ func TestOnlyChangesBeyondNoiseCount(t *testing.T) {
 	} {
 		before, now := Row{}, Row{}
 		before.Figures[MessagesPerOp], now.Figures[MessagesPerOp] = c.before, c.now
-		if got, _ := changed(MessagesPerOp, c.before.Mean, c.now.Mean, change(&before, &now, MessagesPerOp), chance); got != c.want {
+		if got, _ := changed(MessagesPerOp, &before, &now, change(&before, &now, MessagesPerOp), chance); got != c.want {
 			t.Errorf("%v, then %v: %s, want %s", c.before, c.now, got, c.want)
 		}
 	}

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -12,30 +13,41 @@ import (
 // Table formats the sweep for a terminal. The text consists of the headline, a row for each configuration with the best
 // first, the legend, and notes on individual rows.
 func (s Sweep) Table() string {
-	if len(s.made()) == 0 {
-		return "No run has finished.\n"
-	}
+	r := s.rank()
 	var text strings.Builder
-	summary, _ := s.summary()
-	if summary == "" {
-		summary = "Only one configuration ran, so there is nothing to compare it with."
-	}
-	for line := range strings.SplitSeq(summary, "\n") {
+	for line := range strings.SplitSeq(r.opening(), "\n") {
 		text.WriteString(wrapped(line, ""))
+	}
+	if len(r.order) == 0 {
+		return text.String()
 	}
 	if s.HeavierCommand != "" {
 		text.WriteString("  " + s.HeavierCommand + "\n")
 	}
-	text.WriteString("\n")
-	t := s.table(tableWidth, false)
-	text.WriteString(aligned(t.columns))
+	t := r.table(tableWidth, false)
+	text.WriteString("\n" + aligned(t.columns))
 	for _, line := range slices.Concat(t.legend, s.notes(t.order, tableWidth)) {
 		text.WriteString(wrapped(line, ""))
 	}
-	return text.String() + s.skipped()
+	for _, line := range s.skipped() {
+		text.WriteString("\n" + wrapped(line, "  "))
+	}
+	return text.String()
 }
 
-// table is the layout of a sweep's table, shared by the terminal and HTML output.
+// opening returns the text that precedes the table.
+func (r *ranking) opening() string {
+	if len(r.order) == 0 {
+		return "No run has finished."
+	}
+	summary, _ := r.summary()
+	if len(r.order) > 1 {
+		return cmp.Or(summary, "No two configurations ran under the same conditions.")
+	}
+	return cmp.Or(summary, "Only one configuration ran, so there is nothing to compare it with.")
+}
+
+// table is the layout of a sweep's table, shared by the terminal, HTML and Markdown output.
 type table struct {
 	order   []int // row indices, best first
 	columns []column
@@ -61,92 +73,61 @@ const (
 	markMissed  = " no"
 	markUnsure  = " maybe"
 	markInvalid = "invalid"
+	markAtLeast = "≥"
 )
 
-// table returns a table with the ranks, the flags, and as many metrics as fit in width, most important first. Metrics
-// with bounds and the goodput always appear, and those that the headline quotes are the last to be left out. If all is
-// set, the table also has the less important metrics that differ only by noise.
-func (s Sweep) table(width int, all bool) table {
-	standings, _ := s.Standings()
-	t := table{order: s.ranked()}
-	groups := s.actorGroups()
-	ranked := len(t.order) > 1 && s.unranked() == ""
+// table returns a table with the ranks, the flags, the [ranking.required] metrics, and as many others as fit in width.
+// If all is set, the table also has the less important metrics that differ only by noise.
+func (r *ranking) table(width int, all bool) table {
+	t := table{order: r.order}
+	ranked, hasGoal := len(t.order) > 1 && r.unranked() == "", slices.ContainsFunc(r.groups, r.hasGoal)
 	if ranked {
-		starred := groups == nil && s.Goal.Bounds == nil && s.Goal.Objective == MessagesPerOp && len(s.differing()) > 0
+		starred := hasGoal && r.Goal.Bounds == nil && r.Goal.Objective == MessagesPerOp && r.differs(MessagesPerOp)
 		t.add(column{heading: "rank", left: true}, func(i int) string {
-			if s.Rows[i].Failed > 0 {
+			if r.Rows[i].Failed > 0 {
 				return markInvalid
 			}
-			return standings[i].text(starred)
+			return r.standings[i].text(starred)
 		})
 	}
-	for a, axis := range s.Axes {
+	for a, axis := range r.Axes {
 		heading := axis.Flag
 		if colon := strings.LastIndexByte(heading, ':'); colon > 0 {
 			heading = heading[:colon] + "\n" + heading[colon+1:]
 		}
-		t.add(column{heading: heading, left: true, wraps: true}, func(i int) string { return s.Rows[i].Values[a] })
+		t.add(column{heading: heading, left: true, wraps: true}, func(i int) string { return r.Rows[i].Values[a] })
 	}
-	busiest := s.busiest(t.order, all)
+	busiest := r.busiest(t.order, all)
 	if busiest.cells != nil {
 		width -= busiest.width() + 2
 	}
-	_, quoted := s.summary()
-	shown, clear := s.shown(quoted, all)
-	metrics, ratio := make(map[Figure][]column), ""
-	for n, f := range shown {
-		part := table{order: t.order}
-		s.addFigure(&part, f)
-		if n == 0 && ranked && s.Rows[s.Baseline].typical(f) > 0 && (groups == nil || s.Baseline != s.made()[0]) {
-			ratio = strings.ReplaceAll(f.heading(), "\n", " ")
-			part.add(column{heading: "ratio"}, func(i int) string { return s.ratio(i, f) })
-		}
-		metrics[f] = part.columns
-	}
-	required := slices.Concat(shown[:min(1, len(shown))], s.Goal.figures()[1:], []Figure{goodput})
-	fitting := slices.Clone(t.columns)
-	for _, f := range distinct(slices.Concat(required, quoted, shown)) {
-		if wider := slices.Concat(fitting, metrics[f]); slices.Contains(required, f) || least(wider) <= width {
-			fitting = wider
-		} else {
-			delete(metrics, f)
-		}
-	}
+	shown, required := r.shown(all), r.required()
 	var omitted, noisy []string
-	for _, f := range shown {
-		t.columns = append(t.columns, metrics[f]...)
-		switch isClear := slices.Contains(clear, f); {
-		case metrics[f] == nil && (isClear || slices.Contains(quoted, f)):
+	for n, f := range shown {
+		wider := table{order: t.order, columns: slices.Clone(t.columns)}
+		r.addFigure(&wider, f)
+		differs := r.differs(f)
+		if n > 0 && !slices.Contains(required, f) && least(wider.columns) > width {
 			omitted = append(omitted, f.noun())
-		case metrics[f] != nil && len(t.order) > 1 && !isClear && !s.uniform(f):
+			continue
+		}
+		if t.columns = wider.columns; len(t.order) > 1 && !differs && !r.uniform(f) && len(r.groups) == 1 {
 			noisy = append(noisy, f.noun())
+		}
+		if base := &r.Rows[r.Baseline]; n == 0 && ranked && base.mean(f) > 0 && !base.isLowerBound(f) && (hasGoal || r.Baseline != r.made()[0]) {
+			t.add(column{heading: "ratio"}, func(i int) string {
+				if i == r.Baseline {
+					return "baseline"
+				}
+				return ratioOf(base, &r.Rows[i], f).String()
+			})
 		}
 	}
 	if busiest.cells != nil {
 		t.columns = append(t.columns, busiest)
 	}
-	traded := "messages and median latency"
-	if s.staleness() != nil {
-		traded = "messages, median latency and staleness"
-	}
-	t.explain(ranked, len(groups) > 1, traded, ratio, noisy, omitted)
-	if metrics[DeepestMailbox] != nil && slices.ContainsFunc(t.order, s.queuesBeyondMailbox) {
-		t.legend = append(t.legend, s.queueLegend(t.order))
-	}
+	r.explain(&t, ranked, shown[0], noisy, omitted)
 	return t
-}
-
-// ratio returns a row's cell in the column that compares a metric with the baseline, whose value is not 0.
-func (s Sweep) ratio(row int, f Figure) string {
-	switch {
-	case row == s.Baseline:
-		return "baseline"
-	case s.Rows[row].typical(f) == 0:
-		return "0"
-	case f.bursty():
-		return number(toDigits(s.Rows[row].typical(f)/s.Rows[s.Baseline].typical(f), 3))
-	}
-	return compared(&s.Rows[s.Baseline], &s.Rows[row], f).String()
 }
 
 // addFigure appends the column for a metric. If the metric has a bound, the cells show which rows miss it or may miss
@@ -157,7 +138,7 @@ func (s Sweep) addFigure(t *table, f Figure) {
 		// The bound already includes the unit.
 		heading = strings.TrimSuffix(heading, f.unit()) + "\n" + strings.TrimSpace(s.Goal.Bounds[b].limit())
 		mark = func(i int) string {
-			return map[int]string{-1: markMissed, 0: markUnsure}[s.Goal.Bounds[b].surely(&s.Rows[i])]
+			return map[int]string{-1: markMissed, 0: markUnsure}[s.Goal.Bounds[b].verdict(&s.Rows[i])]
 		}
 	}
 	widest := 0
@@ -165,14 +146,36 @@ func (s Sweep) addFigure(t *table, f Figure) {
 		widest = max(widest, len(mark(i)))
 	}
 	t.add(column{heading: heading}, func(i int) string {
-		switch values := s.Rows[i].measured(f); {
-		case s.Rows[i].estimate(f).N == 0:
-			return "-"
-		case len(t.order) == 1 && len(values) > 1 && slices.Min(values) < slices.Max(values):
-			return fmt.Sprintf("%s (%s%s%s)%s", f.format(s.Rows[i].typical(f)), f.format(slices.Min(values)), markRange, f.format(slices.Max(values)), mark(i))
+		if s.Rows[i].estimate(f).N == 0 {
+			return fmt.Sprintf("-%*s", widest, "")
 		}
-		return fmt.Sprintf("%s%-*s", f.format(s.Rows[i].typical(f)), widest, mark(i))
+		return fmt.Sprintf("%s%-*s", s.Rows[i].format(f), widest, mark(i)) + s.Rows[i].spread(f, len(t.order) == 1)
 	})
+}
+
+// format returns the mean of a metric without its unit, and marks a lower bound.
+func (r *Row) format(f Figure) string {
+	switch {
+	case r.estimate(f).N == 0:
+		return "-"
+	case r.isLowerBound(f):
+		return markAtLeast + f.format(r.mean(f))
+	}
+	return f.format(r.mean(f))
+}
+
+// spread returns a second line for a cell, with the lowest and the highest result of a run, if these are at least half
+// of the mean apart, or if always is set and they differ. Otherwise it returns "".
+func (r *Row) spread(f Figure, always bool) string {
+	values := r.measured(f)
+	if len(values) < 2 {
+		return ""
+	}
+	low, high := slices.Min(values), slices.Max(values)
+	if f.format(low) == f.format(high) || !always && high-low < max(r.mean(f)/2, 2*about[f].step) {
+		return ""
+	}
+	return "\n(" + f.format(low) + markRange + f.format(high) + ")"
 }
 
 // busyShown is the utilisation at which an actor may be a bottleneck. At or above it, every table shows the busiest
@@ -193,9 +196,9 @@ func (s Sweep) busiest(order []int, always bool) column {
 	return c
 }
 
-// explain sets the legend. traded names the metrics that decide the stars. ratio names the metric of the column
-// "ratio", if there is one. noisy names the columns in which no two rows clearly differ.
-func (t *table) explain(ranked, grouped bool, traded, ratio string, noisy, omitted []string) {
+// explain sets the legend of a table. first is its first metric, and noisy names the columns in which no two rows
+// clearly differ.
+func (r *ranking) explain(t *table, ranked bool, first Figure, noisy, omitted []string) {
 	var ranks, figures, headings string
 	for n, c := range t.columns {
 		if n == 0 && ranked {
@@ -204,7 +207,8 @@ func (t *table) explain(ranked, grouped bool, traded, ratio string, noisy, omitt
 			figures, headings = figures+strings.Join(c.cells, "\n")+"\n", headings+c.heading
 		}
 	}
-	if ratio = "ratio: " + ratio + " relative to the baseline"; strings.Contains(figures, "±") {
+	ratio := "ratio: " + strings.ReplaceAll(first.heading(), "\n", " ") + " relative to the baseline"
+	if strings.Contains(figures, "±") {
 		ratio += ", ± its 95 % confidence interval"
 	}
 	hasRatio := slices.ContainsFunc(t.columns, func(c column) bool { return c.heading == "ratio" && !c.left })
@@ -212,31 +216,51 @@ func (t *table) explain(ranked, grouped bool, traded, ratio string, noisy, omitt
 		appears bool
 		text    string
 	}{
-		{ranked && grouped, "rank: among the rows that differ only in actor settings"},
-		{strings.Contains(ranks, markRange), "a range of ranks: more seeds are needed to order these rows"},
-		{strings.Contains(ranks, markStar), markStar + ": one of the best trade-offs between " + traded},
-		{hasRatio, ratio},
+		{true, r.method()},
 		{strings.Contains(figures, markRange), "in brackets: the lowest and the highest result of a run"},
+		{strings.Contains(figures, markAtLeast), markAtLeast + ": a lower bound; the true value may be higher"},
+		{ranked && len(r.groups) > 1, "rank: among the rows with the same conditions"},
+		{strings.Contains(ranks, markRange), fmt.Sprintf("a range of ranks: about %d --seeds would order these rows", r.seeds)},
+		{strings.Contains(ranks, markStar), markStar + ": one of the best trade-offs between messages and delays"},
+		{hasRatio, ratio},
 		{strings.Contains(headings, "excess"), "excess: stable latency beyond the delay that partitions made unavoidable"},
 		{strings.Contains(headings, "stale"), "stale: the age of the oldest write that a read or poll is known to have missed"},
-		{strings.Contains(headings, "failed"), "failed: timed out or got any error; request latencies leave these out"},
+		{strings.Contains(headings, unserved.heading()), "not served: timed out, was rejected, or got an error that is no result"},
+		{strings.Contains(headings, "failed"), "failed: got any error, such as a missing key; request latencies leave these out"},
 		{strings.Contains(headings, goodput.heading()), "2× load: requests served in time while twice the capacity was offered"},
 		{strings.Contains(figures, markMissed), "no: the row misses the bound in the heading"},
-		{strings.Contains(figures, markUnsure), "maybe: more seeds are needed to tell whether the row meets the bound"},
-		{len(noisy) > 0, "The differences in " + listed(noisy, "and") + " may be noise."},
-		{len(omitted) > 0, "Also in --csv and --html: " + strings.Join(omitted, ", ")},
+		{strings.Contains(figures, markUnsure), "maybe: these runs cannot tell whether the row meets the bound"},
+		{len(noisy) > 0, "The differences in " + listed(noisy, "and") + " are small or may be noise."},
+		{len(omitted) > 0 && len(t.order) > 1, "Also in --csv and --html: " + strings.Join(omitted, ", ")},
 	} {
 		if entry.appears {
 			t.legend = append(t.legend, entry.text)
 		}
 	}
+	if strings.Contains(headings, DeepestMailbox.heading()) && slices.ContainsFunc(t.order, r.queuesBeyondMailbox) {
+		t.legend = append(t.legend, r.queueLegend(t.order))
+	}
+}
+
+// method returns a sentence that says what the values of the table are.
+func (r *ranking) method() string {
+	first := &r.Rows[r.order[0]]
+	switch {
+	case first.earlier && len(first.Seeds) == 0:
+		return "The values may be geometric means: the file is from an earlier release, and its file of seeds is missing."
+	case slices.ContainsFunc(r.order, func(i int) bool { return r.Rows[i].Runs != first.Runs || r.Rows[i].Failed > 0 }):
+		return "Each value is the mean of the valid runs."
+	case first.Runs == 1:
+		return "Each value is from 1 run."
+	}
+	return fmt.Sprintf("Each value is the mean of %d runs.", first.Runs)
 }
 
 // uniform reports whether the table would show the same value of a metric in every row.
 func (s Sweep) uniform(f Figure) bool {
 	var values []string
 	for _, i := range s.made() {
-		if x := s.Rows[i].typical(f); !math.IsNaN(x) {
+		if x := s.Rows[i].mean(f); !math.IsNaN(x) {
 			values = append(values, f.format(x))
 		}
 	}

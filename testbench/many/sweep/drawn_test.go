@@ -1,0 +1,242 @@
+package sweep
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"eddy/internal/test/testscale"
+)
+
+// generated returns a sweep of a protocol setting, an actor setting or both. Its effects, noise, zeros, ties, outliers,
+// invalid runs, seed counts and goal are random.
+func generated(rng *rand.Rand) Sweep {
+	pick := func(values ...float64) float64 { return values[rng.IntN(len(values))] }
+	mailbox := Axis{Flag: "mailbox", Values: []string{"small", "medium", "big", "huge"}[:2+rng.IntN(3)]}
+	strategy := Axis{Flag: "strategy", Values: []string{"star", "line", "tree", "mesh"}[:2+rng.IntN(3)]}
+	s := Sweep{Axes: [][]Axis{{mailbox}, {strategy}, {strategy, mailbox}}[rng.IntN(3)]}
+	if rng.IntN(3) == 0 {
+		s.Goal = Goal{Objective: []Figure{RefusedMessages, RequestP99Ms, MaxMs, MessagesPerOp}[rng.IntN(4)], Chosen: true}
+	}
+	if rng.IntN(4) == 0 {
+		s.Goal.Bounds = []Bound{{Figure: MedianMs, Limit: pick(10, 21, 40)}}
+	}
+	seeds, noise, outliers, processes := 1+rng.IntN(6), pick(0, 0.002, 0.05, 0.4), pick(0, 0, 0.1), rng.IntN(2) == 0
+	effects := make(map[Figure]float64) // A metric with the effect 0 ties.
+	for _, f := range allFigures() {
+		effects[f] = pick(0, 0, 0.1, 0.7, 2)
+	}
+	rejections, losses, zeros := pick(0, 1), pick(0, 0, 1), pick(0, 0, 0.2)
+	for _, values := range Points(s.Axes) {
+		truth := metrics{RefusedMessages: rejections * pick(0, 4, 500, 560), unserved: losses * pick(0, 4, 30)}
+		for _, f := range allFigures() {
+			if x := usualMetrics[f]; x > 0 && (processes || f != PerSecond && f != CPUPerThousand && f != PeakMiB) {
+				if truth[f] = x * math.Exp(effects[f]*rng.NormFloat64()); rng.Float64() < zeros {
+					truth[f] = 0
+				}
+			}
+		}
+		var runs []Run
+		for seed := range seeds {
+			run := Run{Seed: uint64(seed + 1), Figures: figured()}
+			for _, f := range allFigures() {
+				if x, measured := truth[f]; measured {
+					if rng.Float64() < outliers {
+						x *= pick(0, 100)
+					}
+					run.setValue(f, x*math.Exp(noise*rng.NormFloat64()))
+				}
+			}
+			run.Figures[DeepestMailbox], run.Figures[RefusedMessages] = 40, math.Round(run.Figures[RefusedMessages])
+			if rng.IntN(40) == 0 {
+				run.Failure = "values lost"
+			}
+			runs = append(runs, run)
+		}
+		s.Rows = append(s.Rows, Collect(values, runs))
+	}
+	return s
+}
+
+// forEachGenerated calls check with many generated sweeps, and fails the test if it returns a problem.
+func forEachGenerated(t *testing.T, check func(s Sweep, rng *rand.Rand) (problem string)) {
+	for seed := range testscale.Size(500, 500, 2000, 50_000) {
+		rng := rand.New(rand.NewPCG(seed, 0))
+		s := generated(rng)
+		if problem := check(s, rng); problem != "" {
+			t.Fatalf("seed %d: %s\n%s", seed, problem, s.Table())
+		}
+	}
+}
+
+// factor returns how many times worse the mean of a row is than that of another.
+func factor(r, other *Row, f Figure) float64 {
+	x := (r.estimate(f).Mean + about[f].step) / (other.estimate(f).Mean + about[f].step)
+	if about[f].rises {
+		return 1 / x
+	}
+	return x
+}
+
+// figuresOfTable returns the metrics that have a column in a terminal.
+func figuresOfTable(r *ranking) []Figure {
+	columns := r.table(tableWidth, false).columns
+	return slices.DeleteFunc(allFigures(), func(f Figure) bool {
+		return !slices.ContainsFunc(columns, func(c column) bool {
+			return c.heading == f.heading() || strings.HasPrefix(c.heading, strings.TrimSuffix(f.heading(), f.unit())+"\n<")
+		})
+	})
+}
+
+func TestTheFirstRowNeverLosesEveryColumn(t *testing.T) {
+	forEachGenerated(t, func(s Sweep, _ *rand.Rand) string {
+		r := s.rank()
+		first, shown := &s.Rows[r.order[0]], figuresOfTable(r)
+		for _, i := range r.order[1:] {
+			other := &s.Rows[i]
+			if first.Failed > 0 && other.Failed == 0 {
+				return "the first row is invalid"
+			}
+			worse := slices.ContainsFunc(shown, func(f Figure) bool { return factor(first, other, f) >= 1.05 })
+			better := slices.ContainsFunc(shown, func(f Figure) bool { return factor(first, other, f) < 1 })
+			if other.Failed == 0 && worse && !better && !r.idle[i] {
+				return fmt.Sprint(other.Values, " beats the first row")
+			}
+		}
+		return ""
+	})
+}
+
+func TestTheOrderOfTheCommandLineChangesNoRank(t *testing.T) {
+	describe := func(s Sweep) (lines []string) {
+		r := s.rank()
+		for _, i := range r.order {
+			lines = append(lines, s.label(&s.Rows[i])+" "+r.standings[i].text(true))
+		}
+		return append(lines, s.Headline())
+	}
+	forEachGenerated(t, func(s Sweep, rng *rand.Rand) string {
+		shuffled := s
+		shuffled.Rows = slices.Clone(s.Rows)
+		rng.Shuffle(len(s.Rows), func(i, j int) { shuffled.Rows[i], shuffled.Rows[j] = shuffled.Rows[j], shuffled.Rows[i] })
+		if !slices.Equal(describe(s), describe(shuffled)) {
+			return "another order gives\n" + shuffled.Table()
+		}
+		return ""
+	})
+}
+
+func TestRanksFollowTheOrderAndTheMetricThatDecidedIsAColumn(t *testing.T) {
+	forEachGenerated(t, func(s Sweep, _ *rand.Rand) string {
+		r := s.rank()
+		shown := figuresOfTable(r)
+		for n := 1; n < len(r.order); n++ {
+			above, below := &s.Rows[r.order[n-1]], &s.Rows[r.order[n]]
+			a, b := r.standings[r.order[n-1]], r.standings[r.order[n]]
+			if a.First > b.First || a.Last > b.Last || b.First > n+1 {
+				return "the ranks contradict the order"
+			}
+			if a.Last < b.First && below.Failed == 0 && !slices.ContainsFunc(shown, func(f Figure) bool { return factor(below, above, f) > 1 }) {
+				return fmt.Sprint("no column shows why ", below.Values, " has a worse rank")
+			}
+		}
+		return ""
+	})
+}
+
+var (
+	anyNumber = regexp.MustCompile(`<?\d[\d,]*(\.\d+)?(e-\d+)?`)
+	favoured  = regexp.MustCompile(`^Use (.+?)[.,]|^[^.]+: ([^,]+), with|The closest, ([^,]+),|The simplest is (.+?)\.|, ([^,]+) looks best`)
+	runnerUp  = regexp.MustCompile(`The runner-up, ([^,]+),`)
+	noBetter  = regexp.MustCompile(`\. ([\w=, ]+) (?:is|are) no better`)
+	insteadOf = regexp.MustCompile(`With ([\w= ]+), the (.+?) was [\d.]+.*? instead of`)
+)
+
+// falseClaim returns a description of the first claim in the headline that the table contradicts, or "". It counts the
+// claims that it has checked in seen.
+func falseClaim(s Sweep, seen map[string]int) string {
+	r, text := s.rank(), s.Headline()
+	_, table, _ := strings.Cut(s.Table(), "\n\n")
+	for _, number := range anyNumber.FindAllString(strings.ReplaceAll(text, "p99", ""), -1) {
+		if !slices.Contains(anyNumber.FindAllString(table, -1), strings.TrimSuffix(number, ",")) {
+			return number + " is not in the table"
+		}
+	}
+	var valid []*Row
+	rows := make(map[string]*Row)
+	for i := range s.Rows {
+		if rows[s.label(&s.Rows[i])], rows[s.Rows[i].Values[0]] = &s.Rows[i], &s.Rows[i]; s.Rows[i].Failed == 0 {
+			valid = append(valid, &s.Rows[i])
+		}
+	}
+	winner := &s.Rows[r.order[0]]
+	worseThan := func(others []*Row, limit float64, figures ...Figure) bool {
+		return slices.ContainsFunc(others, func(other *Row) bool {
+			return slices.ContainsFunc(figures, func(f Figure) bool { return factor(winner, other, f) > limit })
+		})
+	}
+	claims := func(part string) bool {
+		if strings.Contains(text, part) {
+			seen[part]++
+		}
+		return strings.Contains(text, part)
+	}
+	if len(valid) < len(s.Rows) != claims("invalid") {
+		return "invalid runs"
+	}
+	if len(valid) == 0 || r.idle[r.order[0]] && r.ties(r.order[1], r.order[0]) {
+		return ""
+	}
+	named := favoured.FindStringSubmatch(text)
+	unbounded := slices.DeleteFunc(r.metrics(), func(f Figure) bool { return f == RefusedMessages || s.Goal.Bounds != nil })
+	switch {
+	case named == nil && !claims("the same metrics"):
+		return "no row is named"
+	case named != nil && rows[strings.Join(named[1:], "")] != winner:
+		return "the headline does not name the first row"
+	case winner.rejects() && !claims("full mailboxes rejected"):
+		return "the winner's rejections are hidden"
+	case winner.mean(unserved) > 0 && !claims("were not served"):
+		return "the winner's unserved requests are hidden"
+	case worseThan(valid, 2, unbounded...) && !claims("The cost") && !claims("looks better"):
+		return "the winner's cost is hidden"
+	case (claims("Fewest") || claims("Lowest")) && worseThan(valid, 1, s.Goal.Objective):
+		return "the winner is not the best"
+	case s.Goal.Chosen && s.Goal.Bounds == nil && !s.loses(unserved) && worseThan(valid, 1.05, s.Goal.Objective):
+		return "the winner does not follow the goal"
+	case claims("meets") != (s.Goal.Bounds != nil && winner.mean(MedianMs) >= s.Goal.Bounds[0].Limit):
+		return "the bound"
+	}
+	if m := runnerUp.FindStringSubmatch(text); claims("runner-up") && rows[m[1]].Failed > 0 {
+		return "the runner-up is invalid"
+	}
+	if m := insteadOf.FindStringSubmatch(text); m != nil {
+		f := slices.IndexFunc(allFigures(), func(f Figure) bool { return f.subject() == m[2] })
+		if seen["drawback"]++; factor(rows[m[1]], winner, Figure(f)) <= 1 {
+			return "the drawback is none"
+		}
+	}
+	if m := noBetter.FindStringSubmatch(text); claims("no better") && m != nil {
+		for name := range strings.SplitSeq(strings.ReplaceAll(m[1], " and ", ", "), ", ") {
+			if rows[name] != nil && worseThan([]*Row{rows[name]}, 1.25, r.metrics()...) {
+				return name + " is better"
+			}
+		}
+	}
+	return ""
+}
+
+func TestHeadlinesFollowFromTheRows(t *testing.T) {
+	seen := make(map[string]int)
+	forEachGenerated(t, func(s Sweep, _ *rand.Rand) string { return falseClaim(s, seen) })
+	for _, claim := range []string{"invalid", "runner-up", "looks better", "The cost", "no better", "drawback", "Fewest", "meets", "were not served", "full mailboxes rejected"} {
+		if seen[claim] == 0 {
+			t.Errorf("no headline had %s", strconv.Quote(claim))
+		}
+	}
+}
