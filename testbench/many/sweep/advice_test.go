@@ -139,7 +139,7 @@ func TestTheTableShowsWhatDiffersAndExplainsItsMarks(t *testing.T) {
 		s            Sweep
 		has, missing []string
 	}{
-		{actors, []string{"rejected", "369", "\nThe differences in maximum latency, median latency, p99 request latency and CPU\ntime are small or may be noise.\n"}, []string{"msgs/op", "ratio", "*:", "\nno: "}},
+		{actors, []string{"rejected", "369", "\nThe differences in median latency, maximum latency, p99 request latency and CPU\ntime are small or may be noise.\n"}, []string{"msgs/op", "ratio", "*:", "\nno: "}},
 		{bounded, []string{"\nno: ", "\nmaybe: ", "\na range of ranks: ", "\nratio: "}, []string{"*", "max"}},
 		{worlds(random(), 5, 0.01, 1, 2), []string{"1*", "\n*: "}, []string{"maybe", "noise"}},
 	} {

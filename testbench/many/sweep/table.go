@@ -102,25 +102,32 @@ func (r *ranking) table(width int, all bool) table {
 		width -= busiest.width() + 2
 	}
 	shown, required := r.shown(all), r.required()
+	var fitting []Figure
 	var omitted, noisy []string
+	trial := table{order: t.order, columns: slices.Clone(t.columns)}
 	for n, f := range shown {
-		wider := table{order: t.order, columns: slices.Clone(t.columns)}
-		r.addFigure(&wider, f)
-		differs := r.differs(f)
-		if n > 0 && !slices.Contains(required, f) && least(wider.columns) > width {
+		wider := trial
+		if r.addFigure(&wider, f); n == 0 && ranked && (hasGoal || r.Baseline != r.made()[0]) {
+			r.addRatio(&wider, f)
+		}
+		switch {
+		case n == 0:
+			trial, t.columns = wider, slices.Clone(wider.columns)
+		case slices.Contains(required, f) || least(wider.columns) <= width:
+			trial, fitting = wider, append(fitting, f)
+		default:
 			omitted = append(omitted, f.noun())
+		}
+	}
+	// The metrics were chosen by their importance, but related ones belong next to each other.
+	for _, f := range distinct(slices.Concat(shown[:1], r.Goal.figures()[1:], []Figure{goodput}, r.metrics(), allFigures())) {
+		if slices.Contains(fitting, f) {
+			r.addFigure(&t, f)
+		} else if f != shown[0] {
 			continue
 		}
-		if t.columns = wider.columns; len(t.order) > 1 && !differs && !r.uniform(f) && len(r.groups) == 1 {
+		if len(t.order) > 1 && len(r.groups) == 1 && !r.uniform(f) && !r.differs(f) {
 			noisy = append(noisy, f.noun())
-		}
-		if base := &r.Rows[r.Baseline]; n == 0 && ranked && base.mean(f) > 0 && !base.isLowerBound(f) && (hasGoal || r.Baseline != r.made()[0]) {
-			t.add(column{heading: "ratio"}, func(i int) string {
-				if i == r.Baseline {
-					return "baseline"
-				}
-				return ratioOf(base, &r.Rows[i], f).String()
-			})
 		}
 	}
 	if busiest.cells != nil {
@@ -128,6 +135,19 @@ func (r *ranking) table(width int, all bool) table {
 	}
 	r.explain(&t, ranked, shown[0], noisy, omitted)
 	return t
+}
+
+// addRatio appends the column that compares a metric with the baseline, unless the baseline's value is 0 or only a
+// lower bound.
+func (s Sweep) addRatio(t *table, f Figure) {
+	if base := &s.Rows[s.Baseline]; base.mean(f) > 0 && !base.isLowerBound(f) {
+		t.add(column{heading: "ratio"}, func(i int) string {
+			if i == s.Baseline {
+				return "baseline"
+			}
+			return ratioOf(base, &s.Rows[i], f).String()
+		})
+	}
 }
 
 // addFigure appends the column for a metric. If the metric has a bound, the cells show which rows miss it or may miss
