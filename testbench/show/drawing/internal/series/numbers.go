@@ -108,7 +108,7 @@ func (b *builder) links(t *topic) chart.Chart {
 		}
 	}
 	busy := slices.DeleteFunc(rows.sorted(), func(r chart.Row) bool { most, _ := peak(&r); return most == 0 })
-	c := b.amounts("links: items sent, and not yet acknowledged", busy)
+	c := b.amounts("links: sequence numbers sent, and not yet acknowledged", busy)
 	if !t.any(func(f fact) bool { return f.about == actor.FactSent && !f.retry }) {
 		c.Note += " These links record only their retransmissions."
 	}

@@ -185,7 +185,7 @@ func TestTheShapeOfAFactSelectsItsChart(t *testing.T) {
 			40 n0 forgot peer=n1
 			50 n0 sent peer=n1 first=1 last=2
 			50 n1 has peer=n0 last=2`, want: `
-			amounts links: items sent, and not yet acknowledged
+			amounts links: sequence numbers sent, and not yet acknowledged
 			n0 → n1: 10=3 30=1 40=0 50=2`},
 		"a leader needs a majority, and must be running": {script: `
 			10 n0 decide leader none n0
