@@ -24,6 +24,7 @@ import (
 // [actor.Simulator.Rand] to model latency and loss. The run is then deterministic: the Simulator's seed determines it,
 // byte for byte. A simulated node must be used only from the Simulator's goroutine.
 type Simulated struct {
+	//lint:ignore U1000 Package nodestate calls its promoted method.
 	observed
 	simulator   *actor.Simulator
 	host        *actor.Host

@@ -60,8 +60,10 @@ type Node interface {
 	ID() string
 	IDs() []string
 	Log() *zap.Logger
-	shared() *State
+	holder
 }
+
+type holder interface{ shared() *State }
 
 // Shared is the field through which a node and its copies refer to their [State].
 type Shared struct{ state *State }
