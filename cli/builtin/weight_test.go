@@ -32,7 +32,7 @@ func TestImportersCompileNoMailboxOfAService(t *testing.T) {
 	if _, ofMailboxes := count("eddy/gossip"); ofMailboxes == 0 {
 		t.Fatal("gossip seems to have no mailbox: this test searches for the wrong name")
 	}
-	const functionsMax = 800 // The mailboxes of gossip and kafka would add more than 1,500.
+	const functionsMax = 600 // The mailboxes of gossip and kafka would add more than 1,500.
 	for _, pkg := range []string{"./testdata/importer", "eddy/cli/builtin"} {
 		functions, ofMailboxes := count(pkg)
 		t.Logf("%s has %d functions", pkg, functions)
