@@ -21,7 +21,7 @@ func TestActorOptionsAreVariedByPath(t *testing.T) {
 func TestAConfigurationThatLosesValuesDiffers(t *testing.T) {
 	text, _ := inShell(t)("'my tools/eddy' bench broadcast --node-count 3 --time-limit 3 --seeds 2 --nemesis loss --loss-rate 0.6 " +
 		"--vary ack=none,each --quiet -- --strategy flood")
-	if strings.Contains(text, "No difference") || !strings.Contains(text, "Use ack=each. With none, 2 of 2 runs were invalid.") {
+	if strings.Contains(text, "No difference") || !strings.Contains(text, "Use ack=each. With ack=none, 2 of 2 runs were invalid.") {
 		t.Error(text)
 	}
 }

@@ -131,7 +131,7 @@ func TestFlagsBesideAStoredBenchmarkGetAWarning(t *testing.T) {
 		t.Fatal(err)
 	}
 	run := inShell(t)
-	for flags, want := range map[string]bool{"--goal messages-per-op": true, "--quiet": false, "": false} {
+	for flags, want := range map[string]bool{"--goal messages-per-op": true, "--quiet": false, "--markdown b.md && grep -q '^| rank' b.md": false, "": false} {
 		text, status := run("'my tools/eddy' bench '" + path + "' " + flags)
 		if status != 0 || strings.Contains(text, "has no effect") != want {
 			t.Errorf("%q: status %d, want a warning: %t\n%s", flags, status, want, text)

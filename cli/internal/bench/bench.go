@@ -90,7 +90,7 @@ func (c *Command) Cobra() *cobra.Command {
 			case c.replay != "":
 				return c.runReplay(cmd, args)
 			case len(args) > 0 && strings.EqualFold(filepath.Ext(args[0]), ".csv"):
-				return showFiles(cmd.Flags(), args)
+				return c.showFiles(cmd.Flags(), args)
 			}
 			return c.run(cmd, args)
 		},
@@ -127,10 +127,10 @@ func (c *Command) declare(flags *pflag.FlagSet) {
 	flags.BoolVar(&c.quiet, "quiet", false, "do not show progress")
 }
 
-// showFiles prints a stored sweep, or compares two.
-func showFiles(flags *pflag.FlagSet, args []string) error {
+// showFiles prints a stored sweep, or compares two. One sweep can also be written as Markdown.
+func (c *Command) showFiles(flags *pflag.FlagSet, args []string) error {
 	flags.Visit(func(f *pflag.Flag) {
-		if f.Name != "quiet" {
+		if f.Name != "quiet" && (f.Name != "markdown" || len(args) > 1) {
 			command.Warn([]string{fmt.Sprintf("--%s has no effect when bench prints or compares stored files.", f.Name)})
 		}
 	})
@@ -145,7 +145,13 @@ func showFiles(flags *pflag.FlagSet, args []string) error {
 	var text string
 	switch len(all) {
 	case 1:
-		text = all[0].Table()
+		title := program.Command(append([]string{"bench"}, all[0].Command...))
+		if err := cmdline.WriteOutput(c.markdown, func(w io.Writer) error { return all[0].Markdown(w, title) }); err != nil {
+			return err
+		}
+		if c.markdown != cmdline.ToStdout {
+			text = all[0].Table()
+		}
 	case 2:
 		text = all[1].Against(all[0])
 	default:
@@ -489,7 +495,7 @@ func (c *Command) tell(earlier sweep.Sweep, args []string) (status int, err erro
 		cmdline.WriteOutput(c.json, made.WriteJSON),
 		cmdline.WriteOutput(c.csv, all.WriteCSV),
 		cmdline.WriteOutput(seeds, all.WriteSeeds),
-		cmdline.WriteOutput(c.benchstat, func(w io.Writer) error { return all.WriteBenchstat(w, c.options.Workload) }),
+		cmdline.WriteOutput(c.benchstat, func(w io.Writer) error { return made.WriteBenchstat(w, c.options.Workload) }),
 		cmdline.WriteOutput(c.markdown, func(w io.Writer) error { return made.Markdown(w, title) }),
 		cmdline.WriteOutput(c.html, func(w io.Writer) error { return made.HTML(w, title, targets) }),
 		cmdline.WriteOutput(c.svg, func(w io.Writer) error { return made.SVG(w, title, targets) }),

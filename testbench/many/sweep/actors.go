@@ -36,6 +36,11 @@ func (a Axis) ofActors() bool {
 
 func (a Axis) ofServiceTime() bool { return a.key() == "service-time" }
 
+// isCondition reports whether the axis describes the test rather than the nodes, as the rate of requests does.
+func (a Axis) isCondition() bool {
+	return a.ofServiceTime() || a.OfTest && !a.ofActors() && a.Flag != "bin"
+}
+
 // key returns the flag of the axis without its actor pattern.
 func (a Axis) key() string { return a.Flag[strings.LastIndexByte(a.Flag, ':')+1:] }
 
@@ -79,11 +84,11 @@ func (s Sweep) split(r *Row) (settings []actorSetting, others string) {
 	return settings, strings.Join(rest, " ")
 }
 
-// conditions returns the flags of a row that describe the test rather than the nodes, such as the rate of requests.
+// conditions returns the flags of a row for which [Axis.isCondition] holds.
 func (s Sweep) conditions(row int) string {
 	r := Row{Values: slices.Clone(s.Rows[row].Values)}
 	for a, axis := range s.Axes {
-		if !axis.ofServiceTime() && (!axis.OfTest || axis.ofActors() || axis.Flag == "bin") {
+		if !axis.isCondition() {
 			r.Values[a] = NotApplicable
 		}
 	}

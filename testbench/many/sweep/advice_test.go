@@ -53,14 +53,14 @@ func TestActorSettingsAreRecommendedInTheOrderOfTheCriteria(t *testing.T) {
 		ranks, want  string
 	}{
 		{linkMailbox, "1,256,16", []metrics{{RefusedMessages: 369, CPUPerThousand: 0.05}}, "[3 1 1]",
-			"Use mailbox=16 for gossip/link/*. With 1, full mailboxes rejected 369 messages per run. The cost, compared to 1: the CPU time was 0.20 ms per op instead of 0.05 ms per op. 256 is no better."},
-		{"mailbox", "4,16", []metrics{{RequestP99Ms: 40, CPUPerThousand: 0.1}}, "[2 1]", "Use mailbox=16. With 4, the p99 request latency was "},
+			"Use mailbox=16 for gossip/link/*. With mailbox=1, full mailboxes rejected 369 messages per run. The cost, compared to mailbox=1: the CPU time was 0.20 ms per op instead of 0.05 ms per op. 256 is no better."},
+		{"mailbox", "4,16", []metrics{{RequestP99Ms: 40, CPUPerThousand: 0.1}}, "[2 1]", "Use mailbox=16. With mailbox=4, the p99 request latency was "},
 		{"**:on-demand", "false,true", []metrics{{CPUPerThousand: 0.4, PeakMiB: 10}}, "[2 1]",
 			"Use on-demand=true for all actors. With on-demand=false, the CPU time was "},
-		{"mailbox", "4,16", []metrics{{PeakMiB: 60}}, "[2 1]", "Use mailbox=16. With 4, the memory was "},
+		{"mailbox", "4,16", []metrics{{PeakMiB: 60}}, "[2 1]", "Use mailbox=16. With mailbox=4, the memory was "},
 		{"mailbox", "4,16", []metrics{{PeakMiB: 30.9}}, "[1 1]", "No clear difference with 5 runs of each configuration. The simplest is mailbox=4."},
 		{"mailbox", "1,2", []metrics{{RefusedMessages: 90}, {RefusedMessages: 9}}, "[2 1]",
-			"Use mailbox=2. With 1, full mailboxes rejected 90 messages per run instead of 9. With 2, full mailboxes rejected 9 messages per run. Try larger"},
+			"Use mailbox=2. With mailbox=1, full mailboxes rejected 90 messages per run instead of 9. Try larger"},
 		{Configurations, "--mailbox 1,--actor **:mailbox=8,(default)", []metrics{{RefusedMessages: 5}}, "[3 1 1]", "Use the default. With --mailbox 1, "},
 		{"mailbox", "4,16", []metrics{{DeepestMailbox: 3, RequestP99Ms: 40}, light}, "[1 1]",
 			"No difference: the load was too light to tell the settings apart, because no mailbox ever filled."},
@@ -77,7 +77,7 @@ func TestAnInvalidSettingIsLastHoweverFast(t *testing.T) {
 	s := onProcesses(random(), 0.01, "mailbox", []string{"1", "16"}, metrics{RequestP99Ms: 0.1}, metrics{RefusedMessages: 7})
 	s.Rows[0].Seeds[2].Failure = "values lost"
 	s.Rows[0] = Collect(s.Rows[0].Values, s.Rows[0].Seeds)
-	if text := s.Table(); !strings.HasPrefix(text, "Use mailbox=16. With 1, 1 of 5 runs was invalid.") || !strings.Contains(text, "\ninvalid  1 ") {
+	if text := s.Table(); !strings.HasPrefix(text, "Use mailbox=16. With mailbox=1, 1 of 5 runs was invalid.") || !strings.Contains(text, "\ninvalid  1 ") {
 		t.Error(text)
 	}
 }

@@ -19,6 +19,7 @@ type writer struct {
 	valid  []int // see [Sweep.valid]
 	names  rowNames
 	quoted []Figure
+	told   []Figure // the metrics in which a sentence has compared another row with the first
 }
 
 // factsMax is the maximum number of metrics in a sentence.
@@ -39,6 +40,9 @@ func (w *writer) quote(row int, f Figure) string {
 
 // fact compares two rows in a metric, as in "the memory was 60 MiB instead of 30 MiB".
 func (w *writer) fact(c comparison) string {
+	if c.other == w.first {
+		w.told = append(w.told, c.figure)
+	}
 	if c.figure != RefusedMessages {
 		return fmt.Sprintf("the %s was %s instead of %s", c.figure.subject(), w.quote(c.row, c.figure), w.quote(c.other, c.figure))
 	}
@@ -87,28 +91,31 @@ func (w *writer) cost(behind []int) string {
 	}
 	slices.SortStableFunc(found, func(a, b comparison) int { return cmp.Compare(w.worseBy(b), w.worseBy(a)) })
 	var facts []string
+	lead := "The cost"
 	for _, c := range found {
 		if c.other == found[0].other && len(facts) < factsMax {
-			facts = append(facts, w.fact(c))
+			if facts = append(facts, w.fact(c)); !w.clear(c) {
+				lead = "The possible cost"
+			}
 		}
 	}
-	return fmt.Sprintf("The cost, compared to %s: %s.", w.names.short(found[0].other), listed(facts, "and"))
+	return fmt.Sprintf("%s, compared to %s: %s.", lead, w.names.keyed(found[0].other), listed(facts, "and"))
 }
 
 // losses returns a sentence about the requests that the first row did not serve and the messages that it rejected or
 // dropped, or "" if there are none.
 func (w *writer) losses() string {
 	var facts []string
-	if w.Rows[w.first].mean(unserved) > 0 {
+	if w.Rows[w.first].mean(unserved) > 0 && !slices.Contains(w.told, unserved) {
 		facts = append(facts, w.quote(w.first, unserved)+" of the requests were not served")
 	}
-	if w.Rows[w.first].rejects() {
+	if w.Rows[w.first].rejects() && !slices.Contains(w.told, RefusedMessages) {
 		facts = append(facts, w.rejections(w.first))
 	}
 	if facts == nil {
 		return ""
 	}
-	return fmt.Sprintf("With %s, %s.", w.names.short(w.first), strings.Join(facts, ", and "))
+	return fmt.Sprintf("With %s, %s.", w.names.keyed(w.first), strings.Join(facts, ", and "))
 }
 
 // extremes compares the worst of the rows in a metric with the best.
@@ -160,7 +167,7 @@ func (w *writer) flawed() string {
 		if r.Failed == 1 {
 			verb = "was"
 		}
-		sentences = append(sentences, fmt.Sprintf("With %s, %d of %s %s invalid.", w.names.short(invalid[0]), r.Failed, report.Plural(r.Runs, "run", "runs"), verb))
+		sentences = append(sentences, fmt.Sprintf("With %s, %d of %s %s invalid.", w.names.keyed(invalid[0]), r.Failed, report.Plural(r.Runs, "run", "runs"), verb))
 	} else if len(invalid) > 1 {
 		sentences = append(sentences, "Several configurations have invalid runs.")
 	}
@@ -170,7 +177,7 @@ func (w *writer) flawed() string {
 	if len(found) > 0 {
 		r := &w.Rows[found[0]]
 		finding, _, _ := strings.Cut(report.OneLine(r.Finding), ". ") // The note below the table has all of it.
-		sentences = append(sentences, fmt.Sprintf("With %s, %d of %s had a finding: %s.", w.names.short(found[0]), len(r.Found), report.Plural(r.Runs, "run", "runs"), finding))
+		sentences = append(sentences, fmt.Sprintf("With %s, %d of %s had a finding: %s.", w.names.keyed(found[0]), len(r.Found), report.Plural(r.Runs, "run", "runs"), finding))
 	}
 	return paragraph(sentences...)
 }

@@ -354,6 +354,9 @@ func Read(r io.Reader) (Sweep, error) {
 		if err != nil {
 			return s, fmt.Errorf("point %d: %w", i+1, err)
 		}
+		if row.earlier && row.estimate(stalenessMaxMs).N > 0 && !slices.ContainsFunc(s.Command, namesKafka) {
+			row.lowerBounds = []Figure{stalenessMedianMs, stalenessMaxMs}
+		}
 		if goal, err := ParseGoal(cells[goalColumn]); err == nil { // Otherwise the rows are ranked as without a goal.
 			s.Goal.Objective, s.Goal.Bounds = goal.Objective, goal.Bounds
 		}
@@ -364,15 +367,22 @@ func Read(r io.Reader) (Sweep, error) {
 		}
 		s.Rows = append(s.Rows, row)
 	}
+	for _, arg := range s.Command {
+		if text, ok := strings.CutPrefix(arg, "--baseline="); ok && len(s.Rows) > 0 {
+			s.Baseline, _ = s.Find(text) // Without a match, the first row is the baseline.
+		}
+	}
 	return s, nil
+}
+
+// namesKafka reports whether an argument selects the workload kafka, whose staleness is exact.
+func namesKafka(arg string) bool {
+	return strings.TrimPrefix(arg, "--workload=") == "kafka" || strings.HasPrefix(arg, "--challenge=5")
 }
 
 func parseRow(values []string, cells map[string]string) (row Row, err error) {
 	bounds, marked := cells[boundsColumn]
 	row = Row{Values: values, Failure: cells["note"], lowerBounds: figuresIn(bounds), earlier: !marked}
-	if !marked && cells[about[stalenessMaxMs].column] != "" { // The file does not say whether its staleness is exact, as kafka's is.
-		row.lowerBounds = []Figure{stalenessMedianMs, stalenessMaxMs}
-	}
 	for i, to := range []*int{&row.Runs, &row.Failed} {
 		column := runColumns[i]
 		if *to, err = strconv.Atoi(cells[column]); err != nil {

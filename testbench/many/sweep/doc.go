@@ -27,17 +27,19 @@
 //  5. the latencies and the staleness, beginning with the one in which the rows differ by the most milliseconds;
 //  6. throughput, rejected messages, CPU time, memory, messages and bytes.
 //
-// A difference counts if it is at least 5 % and significant. In the objective, 25 % always counts; if the user has
-// chosen the goal, so do any 5 % and a significant 1 %. So does 1 % of the requests that only an overloaded row did
-// not serve. If more seeds could change the order of two rows, they get a range of ranks. Among rows that tie, one that looks twice as good, or worse
-// in nothing, comes first, and otherwise the default or the smaller setting. If actor settings cannot have had an
-// effect, because no mailbox filled, all differences count as noise.
+// A difference counts if it is at least 5 % and significant. Some differences are too important to pass over, and count
+// without proof: twice as many requests that were not served, if that is at least 1 % more; in the simulator, twice the
+// latency; and 25 % in the objective. If the user has chosen the goal, any 5 % and a significant 1 % count in it. If more
+// seeds could change the order of two rows, they get a range of ranks. Among rows that tie, one that looks twice as good,
+// or worse in nothing, comes first, and otherwise the default or the smaller setting. If actor settings cannot have had
+// an effect, because no mailbox filled, all differences count as noise.
 //
 // Significance comes from paired t tests on the logarithms of a metric, which must agree with the means about the
-// direction. All metrics and all pairs of rows share one level of 5 %, with Holm's correction. If the seeds vary by 3 %,
-// five seeds detect a difference of 10 % in nine cases out of ten. For real processes, the level is 2.5 %, it also covers
-// an unpaired test, and each row needs at least four runs, because overflows come in bursts. The simulator is
-// deterministic, so there a row with rejected messages differs from a row with none without a test.
+// direction. The objective has a level of 5 % for all pairs of rows, with Holm's correction, and the other metrics share
+// another. If the seeds vary by 3 %, five seeds detect a difference of 10 % in nine cases out of ten. For real processes,
+// the level is 2.5 %, it also covers an unpaired test, and each row needs at least four runs, because overflows come in
+// bursts. The simulator is deterministic, so there a row with rejected messages differs from a row with none without a
+// test.
 //
 // # Headlines
 //

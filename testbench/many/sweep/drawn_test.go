@@ -203,7 +203,7 @@ func falseClaim(s Sweep, seen map[string]int) string {
 		return "the winner's rejections are hidden"
 	case winner.mean(unserved) > 0 && !claims("were not served"):
 		return "the winner's unserved requests are hidden"
-	case worseThan(valid, 2, unbounded...) && !claims("The cost") && !claims("looks better"):
+	case worseThan(valid, 2, unbounded...) && !claims("cost, compared") && !claims("looks better"):
 		return "the winner's cost is hidden"
 	case (claims("Fewest") || claims("Lowest")) && worseThan(valid, 1, s.Goal.Objective):
 		return "the winner is not the best"
@@ -234,7 +234,7 @@ func falseClaim(s Sweep, seen map[string]int) string {
 func TestHeadlinesFollowFromTheRows(t *testing.T) {
 	seen := make(map[string]int)
 	forEachGenerated(t, func(s Sweep, _ *rand.Rand) string { return falseClaim(s, seen) })
-	for _, claim := range []string{"invalid", "runner-up", "looks better", "The cost", "no better", "drawback", "Fewest", "meets", "were not served", "full mailboxes rejected"} {
+	for _, claim := range []string{"invalid", "runner-up", "looks better", "cost, compared", "no better", "drawback", "Fewest", "meets", "were not served", "full mailboxes rejected"} {
 		if seen[claim] == 0 {
 			t.Errorf("no headline had %s", strconv.Quote(claim))
 		}

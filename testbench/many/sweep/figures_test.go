@@ -67,11 +67,36 @@ func TestATiePassesToTheLatencyThatDiffersMost(t *testing.T) {
 			{metrics{unserved: 4, RequestP99Ms: 1, MessagesPerOp: 1}, metrics{unserved: 0}, "share of requests that were not served was 4 % instead of 0 %"},
 		} {
 			s := onProcesses(random(), 0, flag, []string{"1", "2"}, c.a, c.b)
-			if expectText(t, s.Headline(), "Use "+flag+"=2. With 1, the "+c.want); ranks(s) != "[2 1]" {
+			if expectText(t, s.Headline(), "Use "+flag+"=2. With "+flag+"=1, the "+c.want); ranks(s) != "[2 1]" {
 				t.Error(s.Table())
 			}
 		}
 	}
+}
+
+func TestALargeDifferenceThatClientsSeeIsNotPassedOverAsNoise(t *testing.T) {
+	for _, c := range []struct {
+		figure Figure
+		goal   bool
+	}{{unserved, true}, {unserved, false}, {MaxMs, false}} {
+		s := rejecting([]float64{0, 0, 0, 0, 0}, []float64{90, 90, 90, 90, 90})
+		for i, values := range [][]float64{{5, 40, 12, 2, 26}, {4, 6, 1, 1.9, 13}} {
+			for n, x := range values {
+				s.Rows[i].Seeds[n].setValue(c.figure, x)
+			}
+			setAll(&s.Rows[i], MessagesPerOp, 3+0.3*float64(i))
+		}
+		if s.Goal.Chosen = c.goal; s.rank().order[0] != 1 || ranks(s) != "[1–2 1–2]" || !strings.Contains(s.Headline(), "not certain") {
+			t.Error(s.Table())
+		}
+	}
+}
+
+func TestAMeanOfOnlySomeRunsIsNoted(t *testing.T) {
+	s := worlds(random(), 3, 0.01, 1, 2)
+	s.Rows[0].Seeds[1].Figures[MedianMs] = math.NaN()
+	s.Rows[0] = Collect(s.Rows[0].Values, s.Rows[0].Seeds)
+	expectText(t, s.Table(), "Some runs could not measure the median latency")
 }
 
 func TestOnlyRequestsWithoutAResultAreNotServed(t *testing.T) {
@@ -128,6 +153,7 @@ func TestAStoredSweepPrintsTheSameTable(t *testing.T) {
 	expectText(t, limited.Table(), "Not ranked", "16 ≥")
 	challenge := worlds(random(), 5, 0.01, 0.2, 1)
 	challenge.Goal = Targets{MedianMs: 150}.Goal()
+	challenge.Baseline, challenge.Command = 1, []string{"--baseline=interval=2ms"}
 	for _, s := range []Sweep{capacity, limited, challenge, underConditions()} {
 		if stored := reread(t, s); stored.Table() != s.Table() {
 			t.Errorf("bench printed\n%s\nbut its files give\n%s", s.Table(), stored.Table())

@@ -81,15 +81,16 @@ func (w *writer) choice(behind []int) string {
 		name += ", which is the default"
 	}
 	extremes := w.extremes(w.valid, objective)
-	leads := w.worseBy(comparison{w.first, extremes.other, objective}) <= 1 && w.worseBy(extremes) >= w.threshold(objective)
+	decides := len(behind) > 0 && w.reasons[[2]int{behind[0], w.first}].by == byGoal
 	switch {
 	case w.missing() != "":
 		return w.missing()
-	case !w.hasGoal(w.rows) || len(w.valid) == 1:
-	case w.Goal.Bounds == nil && leads:
+	case decides && w.Goal.Bounds == nil && w.worseBy(comparison{w.first, extremes.other, objective}) <= 1:
 		return fmt.Sprintf("%s: %s, with %s.", superlative(objective), name, w.quote(w.first, objective))
-	case w.Goal.Bounds != nil || w.Goal.Chosen || len(behind) > 0 && w.reasons[[2]int{behind[0], w.first}].by == byGoal:
+	case w.hasGoal(w.rows) && len(w.valid) > 1 && (decides || w.Goal.Bounds != nil || w.Goal.Chosen):
 		return fmt.Sprintf("Best for %s: %s, with %s.", w.Goal, name, w.quote(w.first, objective))
+	case !slices.ContainsFunc(w.names.differ, func(a int) bool { return !w.Axes[a].isCondition() }):
+		return "The results are best with " + name + "." // A condition of the test is not a setting to use.
 	}
 	return "Use " + name + "."
 }
@@ -119,13 +120,14 @@ func (w *writer) runnerUp(behind []int) string {
 	}
 	var sentences []string
 	for _, i := range rows {
-		switch f, _ := w.deciding(i, w.first); w.reasons[[2]int{i, w.first}].by {
-		case byBounds:
-			sentences = append(sentences, fmt.Sprintf("The runner-up, %s, %s.", w.names.keyed(i), w.misses(i)))
-		case byGoal:
+		f, _ := w.deciding(i, w.first)
+		switch by := w.reasons[[2]int{i, w.first}].by; {
+		case by == byBounds:
+			sentences = append(sentences, fmt.Sprintf("With %s, the cluster %s.", w.names.keyed(i), w.misses(i)))
+		case by == byGoal && i == w.rows[1]:
 			sentences = append(sentences, fmt.Sprintf("The runner-up, %s, has %s.", w.names.keyed(i), w.quote(i, f)))
 		default:
-			sentences = append(sentences, fmt.Sprintf("With %s, %s.", w.names.short(i), w.fact(comparison{i, w.first, f})))
+			sentences = append(sentences, fmt.Sprintf("With %s, %s.", w.names.keyed(i), w.fact(comparison{i, w.first, f})))
 		}
 	}
 	return paragraph(sentences...)
@@ -145,10 +147,19 @@ func (w *writer) uncertainty(behind []int) string {
 		}
 		return text + " No configuration is certain to meet the bounds."
 	}
-	if runs := w.Rows[w.first].Runs; slices.ContainsFunc(behind, func(i int) bool { _, open := w.doubt(i, w.first); return open || runs == 1 }) {
-		return fmt.Sprintf("With %s of each configuration, this is not certain.", report.Plural(runs, "run", "runs"))
+	if runs := w.Rows[w.first].Runs; slices.ContainsFunc(behind, func(i int) bool { f, _ := w.doubt(i, w.first); return f != settled || runs == 1 }) {
+		return "With " + w.runs() + ", this is not certain."
 	}
 	return ""
+}
+
+// runs returns a phrase such as "5 runs of each configuration".
+func (w *writer) runs() string {
+	runs := w.Rows[w.first].Runs
+	if slices.ContainsFunc(w.rows, func(i int) bool { return w.Rows[i].Runs != runs }) {
+		return "these runs"
+	}
+	return report.Plural(runs, "run", "runs") + " of each configuration"
 }
 
 // unconfirmed returns a warning if the first row meets a bound only by a lower bound of the metric.
@@ -173,7 +184,7 @@ func (w *writer) noDifference() string {
 	if slices.ContainsFunc(w.rows[1:], func(i int) bool { return !w.ties(i, w.first) }) { // Other metrics may differ.
 		in = " in the " + w.Goal.Objective.noun()
 	}
-	text := fmt.Sprintf("No clear difference%s with %s of each configuration.", in, report.Plural(w.Rows[w.first].Runs, "run", "runs"))
+	text := fmt.Sprintf("No clear difference%s with %s.", in, w.runs())
 	for _, i := range w.rows[1:] {
 		if f, suggested := w.deciding(i, w.first); suggested {
 			return text + fmt.Sprintf(" In %s, %s looks best, with %s against %s; more --seeds would tell.",
@@ -188,7 +199,7 @@ func (w *writer) rival(tied []int) string {
 	for _, f := range w.metrics() {
 		for _, i := range tied {
 			if !w.idle[i] && w.worseBy(comparison{w.first, i, f}) >= large {
-				return fmt.Sprintf("In %s, %s looks better, with %s against %s.", f.noun(), w.names.short(i), w.quote(i, f), w.quote(w.first, f))
+				return fmt.Sprintf("In %s, %s looks better, with %s against %s.", f.noun(), w.names.keyed(i), w.quote(i, f), w.quote(w.first, f))
 			}
 		}
 	}

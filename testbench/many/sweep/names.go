@@ -56,14 +56,12 @@ func (n rowNames) keyed(row int) string {
 		differing.Axes = append(differing.Axes, Axis{Flag: strings.TrimPrefix(n.axes[a].Flag, n.pattern+":")})
 		r.Values = append(r.Values, n.rows[row].Values[a])
 	}
-	return differing.label(&r)
+	return strings.Replace(differing.label(&r), "(default)", "the default", 1)
 }
 
 // full returns a name such as "mailbox=16 for gossip/link/*".
 func (n rowNames) full(row int) string {
 	switch name := n.keyed(row); {
-	case name == "(default)":
-		return "the default"
 	case n.pattern == "" || name == "":
 		return name
 	case n.pattern == overrides.Everything:

@@ -49,8 +49,9 @@ type ranking struct {
 	tiers    [][]Figure     // the criteria, in order
 	protocol map[int]string // for each row, its flags other than actor settings
 	idle     map[int]bool   // the rows whose settings cannot have had an effect, so that all differences are noise
-	// A difference is significant if its p-value is at most limit. each is the level that remains for the others.
-	limit, each float64
+	// A difference in a metric is significant if its p-value is at most the metric's limit. each is the level that
+	// remains for the others.
+	limit, each [figures]float64
 }
 
 // rank ranks the rows that have runs.
@@ -70,7 +71,12 @@ func (s Sweep) rank() *ranking {
 			r.idle[i] = idle
 		}
 	}
-	r.test(groups)
+	others := s.measured()
+	if slices.ContainsFunc(groups, r.hasGoal) {
+		others = slices.DeleteFunc(others, func(f Figure) bool { return f == s.Goal.Objective })
+		r.test(groups, s.Goal.Objective)
+	}
+	r.test(groups, others...)
 	for _, group := range groups {
 		order := r.sorted(group, false)
 		r.groups, r.order = append(r.groups, order), append(r.order, order...)
@@ -140,11 +146,12 @@ func (s Sweep) threshold(f Figure) float64 {
 	return matters
 }
 
-// test sets the significance level. It applies Holm's correction over all metrics and all pairs of competing rows, and
-// halves the level for each time that the sweep has examined its ranks to decide whether it needs more seeds.
-func (r *ranking) test(groups [][]int) {
+// test sets the significance level of a family of metrics. It applies Holm's correction over these metrics and all pairs
+// of competing rows, and halves the level for each time that the sweep has examined its ranks to decide whether it needs
+// more seeds.
+func (r *ranking) test(groups [][]int, family ...Figure) {
 	var chances []float64
-	for _, f := range r.measured() {
+	for _, f := range family {
 		for _, group := range groups {
 			for n, i := range group {
 				for _, j := range group[:n] {
@@ -155,7 +162,10 @@ func (r *ranking) test(groups [][]int) {
 			}
 		}
 	}
-	r.limit, r.each = holm(chances, r.level()/math.Pow(2, float64(r.Looks)))
+	limit, each := holm(chances, r.level()/math.Pow(2, float64(r.Looks)))
+	for _, f := range family {
+		r.limit[f], r.each[f] = limit, each
+	}
 }
 
 // clear reports whether a row is worse than another in a metric by an amount that is significant and not a tie.
@@ -164,7 +174,7 @@ func (r *ranking) clear(c comparison) bool {
 		return false
 	}
 	_, p := r.difference(&r.Rows[c.other], &r.Rows[c.row], c.figure)
-	return p <= r.limit
+	return p <= r.limit[c.figure]
 }
 
 // counts reports whether a difference gives a row a worse rank than another. The row's score must be the higher one.
@@ -178,11 +188,11 @@ func (r *ranking) counts(c comparison) bool {
 		c.figure = r.Goal.Objective
 		withoutProof := r.worseBy(c) >= large || r.Goal.Chosen && r.worseBy(c) >= matters || r.Rows[c.row].estimate(c.figure).N == 0
 		return r.hasGoal([]int{c.row, c.other}) && (withoutProof || r.clear(c))
-	case c.figure == r.unserved() && r.Rows[c.row].overloaded() && !r.Rows[c.other].overloaded() &&
-		r.Rows[c.row].mean(c.figure)-r.Rows[c.other].mean(c.figure) >= 1:
-		return true
+	case c.figure == r.unserved():
+		return r.clear(c) || r.worseBy(c) >= striking && r.Rows[c.row].mean(c.figure)-r.Rows[c.other].mean(c.figure) >= 1
 	}
-	return r.clear(c) && !r.outweighed(c)
+	withoutProof := about[c.figure].unit == "ms" && r.worseBy(c) >= striking && !r.onProcesses() && !r.idle[c.row]
+	return (withoutProof || r.clear(c)) && !r.outweighed(c)
 }
 
 // suggests reports whether a difference that does not count still orders two rows: it is striking, it is in the

@@ -171,7 +171,7 @@ func TestOfConfigurationsWithTheSameObjectiveTheOneWithFewerMessagesIsNamed(t *t
 	s := Sweep{Goal: Goal{Objective: MedianMs, Chosen: true}, Axes: []Axis{{Flag: "interval"}}, Rows: []Row{
 		sampled([]string{"1s"}, figured(2, 0, 9)), sampled([]string{"2s"}, figured(0, 0, 9)),
 	}}
-	if text := s.Headline(); !strings.HasPrefix(text, "Best for median: interval=2s, with 0 ms. With 1s, the number of messages per op was 2 instead of 0.") {
+	if text := s.Headline(); !strings.HasPrefix(text, "Best for median: interval=2s, with 0 ms. With interval=1s, the number of messages per op was 2 instead of 0.") {
 		t.Error(text)
 	}
 	if got := s.Rows[1].mean(MessagesPerOp); got != 0 {

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"math"
 	"slices"
 )
@@ -35,10 +36,10 @@ func (r *ranking) place(order []int) {
 	for n, i := range order {
 		r.standings[i].First = 1
 		for _, earlier := range order[:n] {
-			switch doubt, isOpen := r.doubt(i, earlier); {
-			case isOpen:
+			switch f, doubt := r.doubt(i, earlier); {
+			case f >= 0:
 				open[i], open[earlier] = open[i]+1, open[earlier]+1
-				r.seeds = max(r.seeds, doubt.seeds(r.each), runsMin)
+				r.seeds = max(r.seeds, doubt.seeds(cmp.Or(r.each[f], chance)), runsMin, r.Rows[i].Runs+1)
 			case !r.ties(i, earlier):
 				r.standings[i].First++
 			}
@@ -58,46 +59,51 @@ func (r *ranking) place(order []int) {
 	}
 }
 
-// doubt reports whether more seeds could change the order of a row and an earlier one, and returns the measurement
+// settled is the result of [ranking.doubt] if there is no doubt.
+const settled Figure = -1
+
+// doubt returns a metric in which more seeds could change the order of a row and an earlier one, and the measurement
 // that they would have to settle.
-func (r *ranking) doubt(row, earlier int) (c contrast, open bool) {
+func (r *ranking) doubt(row, earlier int) (Figure, contrast) {
 	worse, better := &r.Rows[row], &r.Rows[earlier]
-	if better.Failed > 0 || worse.flaws() != better.flaws() || r.idle[row] && r.ties(row, earlier) {
-		return c, false
+	ties, by := r.ties(row, earlier), r.reasons[[2]int{row, earlier}].by
+	open := func(f Figure) (Figure, contrast) { return f, change(better, worse, f) }
+	if better.Failed > 0 || worse.flaws() != better.flaws() || r.idle[row] && ties {
+		return settled, contrast{}
 	}
-	if by := r.reasons[[2]int{row, earlier}].by; r.Goal.Chosen && by >= 0 && by != r.unserved() {
-		if c := change(better, worse, r.Goal.Objective); c.n > 0 && !c.alike(r.each) { // The objective may yet decide.
-			return c, true
+	if by == byBounds && r.Goal.beyond(better) == 0 {
+		if missed := r.Goal.missed(worse); missed.surely(worse) < 0 {
+			return settled, contrast{}
+		} else if !r.clear(comparison{row, earlier, r.Goal.Objective}) { // Otherwise it loses even if it meets the bound.
+			return missed.Figure, missed.room(worse)
 		}
+	} else if f, _ := r.deciding(row, earlier); !ties && worse.estimate(f).N > 0 && !r.clear(comparison{row, earlier, f}) {
+		return open(f)
 	}
-	if r.ties(row, earlier) {
-		for _, f := range r.metrics() {
-			if d := (comparison{row, earlier, f}); max(r.worseBy(d), r.worseBy(d.reversed())) >= r.threshold(f) {
-				return change(better, worse, f), true
+	// A criterion that was passed over as a tie may still decide.
+	for _, tier := range r.tiers[2:] {
+		if !ties && (by == byBounds || slices.Contains(tier, by)) {
+			break
+		}
+		for _, f := range tier {
+			if f == byGoal && !r.hasGoal([]int{row, earlier}) {
+				continue
+			} else if f == byGoal {
+				f = r.Goal.Objective
+			}
+			c := comparison{earlier, row, f}
+			if r.Goal.Chosen && f == r.Goal.Objective && !change(better, worse, f).alike(r.each[f]) ||
+				r.worseBy(c) >= large || ties && max(r.worseBy(c), r.worseBy(c.reversed())) >= matters {
+				return open(f)
 			}
 		}
-		return c, false
-	}
-	f, _ := r.deciding(row, earlier)
-	proven := r.clear(comparison{row, earlier, f}) || worse.estimate(f).N == 0
-	if r.reasons[[2]int{row, earlier}].by == byBounds && r.Goal.beyond(better) == 0 {
-		missed := r.Goal.missed(worse)
-		if missed.surely(worse) < 0 {
-			return c, false
-		} else if !r.clear(comparison{row, earlier, r.Goal.Objective}) { // Otherwise it loses even if it meets the bound.
-			return missed.room(worse), true
-		}
-		proven = true
-	}
-	if !proven {
-		return change(better, worse, f), true
 	}
 	for _, b := range r.Goal.Bounds {
-		if r.Goal.beyond(better) == 0 && b.surely(better) == 0 {
-			return b.room(better), true
+		if !ties && r.Goal.beyond(better) == 0 && b.surely(better) == 0 {
+			return b.Figure, b.room(better)
 		}
 	}
-	return c, false
+	return settled, contrast{}
 }
 
 // star marks the best trade-offs of a group, whose rows are in order. These are the first row, and each row that no

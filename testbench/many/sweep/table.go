@@ -133,7 +133,7 @@ func (r *ranking) table(width int, all bool) table {
 	if busiest.cells != nil {
 		t.columns = append(t.columns, busiest)
 	}
-	r.explain(&t, ranked, shown[0], noisy, omitted)
+	r.explain(&t, ranked, append(shown[:1:1], fitting...), noisy, omitted)
 	return t
 }
 
@@ -216,9 +216,9 @@ func (s Sweep) busiest(order []int, always bool) column {
 	return c
 }
 
-// explain sets the legend of a table. first is its first metric, and noisy names the columns in which no two rows
+// explain sets the legend of a table. shown lists its metrics, and noisy names the columns in which no two rows
 // clearly differ.
-func (r *ranking) explain(t *table, ranked bool, first Figure, noisy, omitted []string) {
+func (r *ranking) explain(t *table, ranked bool, shown []Figure, noisy, omitted []string) {
 	var ranks, figures, headings string
 	for n, c := range t.columns {
 		if n == 0 && ranked {
@@ -227,9 +227,15 @@ func (r *ranking) explain(t *table, ranked bool, first Figure, noisy, omitted []
 			figures, headings = figures+strings.Join(c.cells, "\n")+"\n", headings+c.heading
 		}
 	}
-	ratio := "ratio: " + strings.ReplaceAll(first.heading(), "\n", " ") + " relative to the baseline"
+	ratio := "ratio: " + strings.ReplaceAll(shown[0].heading(), "\n", " ") + " relative to the baseline"
 	if strings.Contains(figures, "±") {
 		ratio += ", ± its 95 % confidence interval"
+	}
+	var partial []string
+	for _, f := range shown {
+		if slices.ContainsFunc(r.Rows, func(row Row) bool { n := len(row.measured(f)); return n > 0 && n < row.Runs-row.Failed }) {
+			partial = append(partial, f.noun())
+		}
 	}
 	hasRatio := slices.ContainsFunc(t.columns, func(c column) bool { return c.heading == "ratio" && !c.left })
 	for _, entry := range []struct {
@@ -237,6 +243,7 @@ func (r *ranking) explain(t *table, ranked bool, first Figure, noisy, omitted []
 		text    string
 	}{
 		{true, r.method()},
+		{len(partial) > 0, "Some runs could not measure the " + listed(partial, "and") + ", and are left out of those means."},
 		{strings.Contains(figures, markRange), "in brackets: the lowest and the highest result of a run"},
 		{strings.Contains(figures, markAtLeast), markAtLeast + ": a lower bound; the true value may be higher"},
 		{ranked && len(r.groups) > 1, "rank: among the rows with the same conditions"},
@@ -268,6 +275,8 @@ func (r *ranking) method() string {
 	switch {
 	case first.earlier && len(first.Seeds) == 0:
 		return "The values may be geometric means: the file is from an earlier release, and its file of seeds is missing."
+	case len(first.Seeds) == 0:
+		return "Each value is a mean. Without the file of seeds, spreads are unknown and ranks are less certain."
 	case slices.ContainsFunc(r.order, func(i int) bool { return r.Rows[i].Runs != first.Runs || r.Rows[i].Failed > 0 }):
 		return "Each value is the mean of the valid runs."
 	case first.Runs == 1:
