@@ -53,7 +53,7 @@
 //
 //	go test ./testbench/many/sweep -run Rule -v -trials 2000
 //
-// With 2 to 5 runs, equal settings get a winner in at most 3.3 % of the trials. A twofold difference is found in 95 %
-// of the trials with 5 runs that vary by 15 %, in 99 % with 15 runs that vary by 30 %, and in 97 % with 25 runs of
+// With 2 to 5 runs, equal settings get a winner in at most 3.1 % of the trials. A twofold difference is found in 94 %
+// of the trials with 5 runs that vary by 15 %, in 98 % with 15 runs that vary by 30 %, and in 96 % with 25 runs of
 // which a fifth are three times as high.
 package sweep
