@@ -31,6 +31,22 @@ func expectOneScreen(t *testing.T, text string) {
 	}
 }
 
+// rows returns the number of rows that a text takes on a screen of 120 columns.
+func rows(text string) (n int) {
+	for line := range strings.Lines(text) {
+		n += 1 + max(utf8.RuneCountInString(line)-2, 0)/120
+	}
+	return n
+}
+
+// expectNone checks that a text does not match a pattern.
+func expectNone(t *testing.T, text, pattern string) {
+	t.Helper()
+	if found := regexp.MustCompile(pattern).FindString(text); found != "" {
+		t.Errorf("unexpected %q in\n%s", found, text)
+	}
+}
+
 // firstID returns the first message ID in the output of a listing.
 func firstID(t *testing.T, listing, dir string) string {
 	t.Helper()
@@ -53,7 +69,8 @@ func TestEveryOutputShowsTheFaults(t *testing.T) {
 			t.Fatal(err)
 		}
 		expectMatches(t, again.String(), "faults "+whole)
-		expectMatches(t, eddyOutput(t, "trace", dir), "Faults "+whole+` \d+ messages were lost`, `value \d+ took [^v]* during `+whole)
+		expectMatches(t, eddyOutput(t, "trace", dir), "Faults "+whole+` \d+ messages were lost`, `lost: \d+ from n0 to n\d`,
+			`value \d+ took [^v]* during `+whole)
 		expectMatches(t, eddyOutput(t, "trace --json", dir), `"kind": ?"partition", ?"from_ns": ?2345000000, ?"until_ns": ?4567000000`)
 		for _, filter := range []string{"--type fault", "--event fault", "--type partition", "--type broadcast_ok", "--between 4.5s..4.6s --node n1"} {
 			out := eddyOutput(t, "trace "+filter, dir)
@@ -117,6 +134,9 @@ func TestPartsOfADelayAddUpAndNameTheFault(t *testing.T) {
 		if len(slow) == 0 {
 			t.Fatalf("%v: no slow values", c)
 		}
+		if top, _, _ := strings.Cut(eddyOutput(t, "trace", dir), slow[len(slow)-1][0]); rows(top) > 40 {
+			t.Errorf("%v: the slowest values are not on the first screen:\n%s", c, top)
+		}
 		for _, m := range slow {
 			if sum(m[0], "took "+number) != sum(m[0], `\+`+number) || !strings.Contains(m[0], c.fault) {
 				t.Errorf("%v: %s", c, m[0])
@@ -131,6 +151,63 @@ func TestPartsOfADelayAddUpAndNameTheFault(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestSampledTraceShowsNoRestartAndNoMissingValues(t *testing.T) {
+	_, dir := scriptedRun(t, "broadcast --time-limit 8 --trace full --trace-sample 5", "2s cut n0 n1,n2; 5s heal")
+	for _, value := range []string{"23", "24", "25", "26"} {
+		out := eddyOutput(t, "trace --follow "+value, dir)
+		expectMatches(t, out, `the last node, at 5\.\d+ s`)
+		expectNone(t, out, "restart")
+	}
+	expectNone(t, eddyOutput(t, "trace --type fault", dir), "before its end")
+}
+
+func TestValueThatIsLearnedAgainWasNotDelayed(t *testing.T) {
+	_, dir := scriptedRun(t, "broadcast --rate 0 --latency 0 --trace full", "1s ask n0 broadcast 7; 2s kill n1; 3s ask n0 broadcast 8; 3.5s ask n1 read; 4s restart n1")
+	out := eddyOutput(t, "trace --follow 7", dir)
+	expectMatches(t, out, `n1 had it at 1\.\d+ s, and got it again from n\d at [4-9]\.\d+ s, after a restart \(2\.000 s n1 killed`)
+	expectNone(t, out, `(took|held it for) [\d.]+ s|took 0 | 0 passed`)
+	expectMatches(t, eddyOutput(t, "trace", dir), `What stands out value 8 took`)
+	expectMatches(t, eddyOutput(t, "trace --follow 7 --json", dir), `"at_s": ?1\b`)
+
+	listing := eddyOutput(t, "trace --type fault", dir)
+	expectMatches(t, listing, `1 read, invoked at 3\.500 s; see --follow c\d+/\d+`)
+	expectMatches(t, eddyOutput(t, "trace --follow "+firstID(t, "--type fault", dir), dir), `read, sent to n1 at 3\.500 s, got no reply`)
+}
+
+func TestCatchingUpIsClaimedOnlyIfTheNodesDid(t *testing.T) {
+	// The first request is lost with its node. The later add lifts the sums beyond the total at the restart.
+	store := t.TempDir()
+	for _, c := range []struct{ workload, asks, want string }{
+		{"broadcast", "1.5s ask n2 broadcast 7; 1.6s ask n0 broadcast 8", `1 value from before its end never reached some of n0, n1`},
+		{"g-counter", "1.5s ask n2 add 5; 5s ask n0 add 100", `all nodes had the sum 100, and the acknowledged adds total 105`},
+	} {
+		eddyOutput(t, "sim "+c.workload+" --node-count 3 --rate 0 --time-limit 6 --latency 20 --seed 1 --stalls off --trace full --store "+store,
+			"--actions", "1s cut n2 n0,n1; 2s kill n2; 3s restart n2; 4s heal; "+c.asks)
+		dir := filepath.Join(store, "latest")
+		out := eddyOutput(t, "trace --type fault", dir)
+		expectMatches(t, out, c.want)
+		expectNone(t, out, "s later")
+		expectMatches(t, eddyOutput(t, "trace --follow "+firstID(t, "--node n2 --actor stdin --between 1.4s..1.7s --type add,broadcast", dir), dir),
+			`before 2\.000 s n2 killed`)
+	}
+}
+
+func TestValueCountsForAFaultOnlyIfANodeHadItByTheEnd(t *testing.T) {
+	_, dir := scriptedRun(t, "broadcast --rate 0 --trace full", "0.5s pause n2; 1s cut n0 n1; 1.5s ask n2 broadcast 7; 2s heal; 4s resume n2")
+	expectNone(t, eddyOutput(t, "trace --type partition", dir), "before its end")
+}
+
+func TestSlowRestartHasABeginningAndAnEnd(t *testing.T) {
+	report, dir := scriptedRun(t, "kafka --node-count 2 --trace full", "1s kill n0; 1.5s pause n1; 2s restart n0; 3s resume n1")
+	expectMatches(t, report, `1\.000 s n0 killed; 2\.000 s restarted; [3-9]\.\d+ s ready`)
+	expectMatches(t, eddyOutput(t, "trace --node n0 --type init", dir), `2\.000 s ---- fault n0 restarted 2\.000 s n0 stdin .* ---- fault n0 ready`)
+}
+
+func TestFollowNamesTheFaultsOfARequestsNodeFirst(t *testing.T) {
+	_, dir := scriptedRun(t, "broadcast --rate 0", "1s pause n0; 1.1s pause n1; 1.2s kill n2; 2s ask n2 read; 3s resume n0,n1; 3s restart n2")
+	expectMatches(t, eddyOutput(t, "trace --follow "+firstID(t, "--type kill", dir), dir), `during 1\.200 s n2 killed`)
 }
 
 func TestFollowGivesTheErrorOfARequestAndWhatPrecededIt(t *testing.T) {
@@ -163,6 +240,15 @@ func TestFollowOfAKeyOmitsEqualNumbers(t *testing.T) {
 	_, dir = scriptedRun(t, "kafka --rate 200 --trace full", "1s cut n0 n1; 3s heal")
 	out = eddyOutput(t, "trace --follow 9", dir)
 	expectOneScreen(t, out)
+	if keyed := eddyOutput(t, "trace --follow key=9", dir); keyed != out || rows(out) > 50 {
+		t.Errorf("expected the same screen twice:\n%s\n%s", out, keyed)
+	}
+	sends := eddyOutput(t, "trace --follow value=9", dir)
+	if expectMatches(t, sends, `^9 is the message of \d+ sends`); strings.Contains(sends, "poll") {
+		t.Errorf("the key is mixed in:\n%s", sends)
+	}
+	offset := regexp.MustCompile(`"offset":(\d+)`).FindAllStringSubmatch(eddyOutput(t, "trace --type send_ok --between 5s..", dir), -1)[0][1]
+	expectMatches(t, eddyOutput(t, "trace --follow "+offset, dir), `^\d+ is the offset of one send`, `send from c`, `\+entry \d+ `+offset)
 	expectMatches(t, out, `^key 9 had`, `"key":"9","msg":1\} -> \{"type":"send_ok","offset":\d`, "This is an excerpt")
 	all := eddyOutput(t, "trace --follow 9 --list 0", dir)
 	if other := regexp.MustCompile(`"(key":")?[0-8]"|\+entry [0-8] `).FindString(all); other != "" || len(all) <= len(out) {
@@ -189,7 +275,7 @@ func TestCounterRunNamesItsStalestReadAndTheStatesOfSeveralNodes(t *testing.T) {
 		"0.1s ask n2 add 1; 5s cut n2 n0,n1; 6s ask n0 add 10; 7s ask n1 add 100; 9s ask n2 read; 10s heal")
 	expectMatches(t, report, `stalest read process \d+ on n2 at 9\.000 s read 1, but 111 had been acknowledged`,
 		`it may miss the adds since 5\.000 s: 100 on n1, 10 on n0 during 5\.000 s partition: n2 cut off`)
-	expectMatches(t, eddyOutput(t, "trace --type fault", dir), `the last node's sum reached 111, the total at its end, \d\.\d+ s later`)
+	expectMatches(t, eddyOutput(t, "trace --type fault", dir), `all nodes next had the sum of the acknowledged adds, 111, \d\.\d+ s later`)
 	expectMatches(t, eddyOutput(t, "trace --state n0,n2 --at 9.5s", dir), `^n0 at 9\.500 s .* n2 at 9\.500 s during 5\.000 s partition.* sum 1 `)
 	if all := decoded[[]nodeStates](t, eddyOutput(t, "trace --json --state n0,n1,n2", dir)); len(all) != 3 || all[2].Node != "n2" {
 		t.Errorf("expected three nodes: %+v", all)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"eddy/internal/setting"
@@ -104,7 +105,7 @@ func writtenFaults(o *Options, h history.History) (groups [][]action.Action, err
 			continue
 		}
 		at := asked.Time
-		byHand := string(asked.Value) == `"by hand"`
+		byHand := strings.HasPrefix(string(asked.Value), `"by hand`)
 		asked = nil
 		if byHand {
 			continue

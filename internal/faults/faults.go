@@ -3,7 +3,7 @@
 // exports and charts all show the [List] that [Read] returns.
 //
 // A fault begins and ends when the operation that changes it completes. A killed node is therefore down until it has
-// replied to init again.
+// replied to init again. If that takes long, the start of its process is a further event.
 //
 // The package imports no other part of Eddy. [eddy/workload/history.History.Faults] connects it to histories.
 package faults
@@ -45,8 +45,9 @@ type Fault struct {
 	Text  string // describes the fault in one line; it may contain any text from the history
 	End   string // describes the end, such as "healed"; empty if there is no event for it
 
-	states map[string]string // for a fault of nodes, what it did to each
-	links  *links            // for a partition
+	states  map[string]string // for a fault of nodes, what it did to each
+	started time.Duration     // if End is ready, when the restart began
+	links   *links            // for a partition
 }
 
 // Cuts reports whether the fault is a partition that drops the messages from src to dest.
@@ -71,6 +72,9 @@ func (f *Fault) Touches(node string) bool {
 // String describes the fault with its times, as in "2.345 s n0 killed; 4.567 s restarted".
 func (f *Fault) String() string {
 	text := seconds(f.From) + " " + f.Text
+	if f.End == ready {
+		text += "; " + seconds(f.started) + " " + endings[Kill]
+	}
 	if f.End != "" {
 		text += "; " + seconds(f.Until) + " " + f.End
 	}
@@ -151,7 +155,7 @@ func (l List) Brief() string {
 	return strings.Join(all, ", and ")
 }
 
-// Event is the beginning or the end of a fault.
+// Event is the beginning or the end of a fault, or the beginning of a slow restart.
 type Event struct {
 	At    time.Duration
 	Ends  bool
@@ -164,6 +168,9 @@ func (l List) Events() (events []Event) {
 	for i := range l {
 		f := &l[i]
 		events = append(events, Event{At: f.From, Text: f.Text, Fault: f})
+		if f.End == ready {
+			events = append(events, Event{At: f.started, Text: Names(f.Nodes) + " " + endings[Kill], Fault: f})
+		}
 		switch end := (Event{At: f.Until, Ends: true, Fault: f}); {
 		case f.End == "":
 			continue

@@ -67,7 +67,12 @@ func TestEachKindOfFaultIsDescribedWithItsTimesAndNodes(t *testing.T) {
 			3 pause "by hand"
 			3 pause {"n1":"paused"}
 			4 start {"n0":"started"}`,
-			"1.000 s n0 killed; 4.000 s restarted|3.000 s n1 paused"},
+			"1.000 s n0 killed; 2.000 s restarted; 4.000 s ready|3.000 s n1 paused"},
+		"a slow restart by hand": {`
+			1 kill {"n0":"killed"}
+			4 start "by hand, took 1.5s"
+			4 start {"n0":"started"}`,
+			"1.000 s n0 killed; 2.500 s restarted; 4.000 s ready"},
 		"a restart fails": {`
 			1 kill {"n0":"killed"}
 			2 start {"n0":"started, but init is not answered"}`,

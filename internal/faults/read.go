@@ -26,6 +26,16 @@ const (
 	Maintenance = "maintenance"
 )
 
+// Took separates one of these values from the duration of a slow operation, as in "by hand, took 2.2s". Both entries
+// of such an operation have the time of its completion.
+const Took = ", took "
+
+// SlowRestart is the shortest restart whose beginning and end are separate events. The end is then called ready.
+const (
+	SlowRestart = 250 * time.Millisecond
+	ready       = "ready"
+)
+
 // Partly is the prefix of an operation that ends a fault only for the nodes or links in its value, as "partly-resume"
 // does while another node is still paused. Without the prefix, an operation ends all faults of its kind. Releases
 // before this prefix did not record such changes, so in their runs all nodes seem to return with the last one.
@@ -61,19 +71,25 @@ func Ends(f string) (kind string, ok bool) {
 // that it does not know by its name and its value.
 func Read(entries []Entry) List {
 	var r reader
-	invoked := make(map[string]string) // the arguments of the operations in progress, by name
+	invoked := make(map[string]Entry) // the operations in progress, by name
 	for i := 0; i < len(entries); i++ {
 		e := entries[i]
-		argument, inProgress := invoked[e.F]
-		switch text := textOf(e.Value); {
+		invocation, inProgress := invoked[e.F]
+		r.began = e.At
+		switch text, took, _ := strings.Cut(textOf(e.Value), Took); {
 		case (text == ByHand || text == Maintenance) && i+1 < len(entries):
+			d, _ := time.ParseDuration(took)
+			r.began -= d
 			i++
 			r.apply(entries[i], text)
-		case inProgress || isResult(e.Value):
+		case inProgress:
 			delete(invoked, e.F)
-			r.apply(e, argument)
+			r.began = invocation.At
+			r.apply(e, textOf(invocation.Value))
+		case isResult(e.Value):
+			r.apply(e, "")
 		default:
-			invoked[e.F] = text
+			invoked[e.F] = e
 		}
 	}
 	slices.SortStableFunc(r.all, func(a, b Fault) int { return cmp.Compare(a.From, b.From) })
@@ -94,8 +110,9 @@ func textOf(value json.RawMessage) (text string) {
 }
 
 type reader struct {
-	all  List
-	open []int // the indices in all of the faults that have not ended
+	began time.Duration // when the current operation began
+	all   List
+	open  []int // the indices in all of the faults that have not ended
 }
 
 // apply processes the completion of an operation that was invoked with the given argument.
@@ -241,6 +258,9 @@ func (r *reader) end(kind string, at time.Duration, nodes map[string]string) (cl
 			f = nodeFault(kind, f.From, at, ending)
 		}
 		f.Until, f.End = at, cmp.Or(endings[kind], "ended")
+		if kind == Kill && f.From <= r.began && at-r.began >= SlowRestart {
+			f.started, f.End = r.began, ready
+		}
 		r.all[i], closed = f, append(closed, i)
 	}
 	return closed

@@ -329,3 +329,6 @@ func (c *Cluster) IgnoredText() string {
 	}
 	return text
 }
+
+// Now returns the time on the cluster's clock.
+func (c *Cluster) Now() time.Duration { return c.clock.Now() }

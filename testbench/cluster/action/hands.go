@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"time"
 
 	"eddy/internal/faults"
 	"eddy/testbench/cluster"
@@ -48,7 +49,10 @@ func (m *Hands) setFate(a Action, fate network.Fate, effect string) {
 
 // record adds an action to the history as a nemesis operation, with an
 // invocation and a completion.
-func (m *Hands) record(f string, value any) {
+func (m *Hands) record(f string, value any) { m.recordAfter(0, f, value) }
+
+// recordAfter is like record for an action that took some time.
+func (m *Hands) recordAfter(took time.Duration, f string, value any) {
 	if m.Cluster.Ending.Over {
 		return
 	}
@@ -56,7 +60,11 @@ func (m *Hands) record(f string, value any) {
 	if err != nil {
 		panic("actions: " + err.Error()) // cannot happen: values are names and raw JSON
 	}
-	m.Record(f, fmt.Appendf(nil, "%q", cmp.Or(m.Cause, faults.ByHand)))
+	cause := cmp.Or(m.Cause, faults.ByHand)
+	if took >= faults.SlowRestart {
+		cause += faults.Took + took.String()
+	}
+	m.Record(f, fmt.Appendf(nil, "%q", cause))
 	m.Record(f, text)
 	fault, _, begins := nemesis.Begins(f)
 	if !begins {
@@ -70,11 +78,11 @@ func (m *Hands) record(f string, value any) {
 
 // recordEnd records the operation f, which has ended a fault on some nodes. It marks the operation as partial if any
 // node is still affected.
-func (m *Hands) recordEnd(f string, states map[string]json.RawMessage, affected func(*cluster.Node) bool) {
+func (m *Hands) recordEnd(took time.Duration, f string, states map[string]json.RawMessage, affected func(*cluster.Node) bool) {
 	if m.Cluster.Any(affected) {
 		f = faults.Partly + f
 	}
-	m.record(f, states)
+	m.recordAfter(took, f, states)
 }
 
 // skew sets the clock offset of the action's nodes.
@@ -143,7 +151,7 @@ func (m *Hands) repairDisks(nodes []string) (reason string) {
 	if len(states) == 0 {
 		return "none of its nodes had a disk fault"
 	}
-	m.recordEnd("stop-disk", states, func(n *cluster.Node) bool { return n.Harmed })
+	m.recordEnd(0, "stop-disk", states, func(n *cluster.Node) bool { return n.Harmed })
 	m.restart(killed)
 	return ""
 }
@@ -151,6 +159,7 @@ func (m *Hands) repairDisks(nodes []string) (reason string) {
 // restart restarts killed nodes.
 func (m *Hands) restart(nodes []string) (reason string) {
 	reason = "none of its nodes was down"
+	began := m.Cluster.Now()
 	for _, id := range nodes {
 		n := m.Cluster.ByID[id]
 		if n.Retired && reason != "" {
@@ -160,7 +169,7 @@ func (m *Hands) restart(nodes []string) (reason string) {
 			reason = ""
 			m.Cluster.Setup.Restart(n, func(state json.RawMessage) {
 				isDown := func(n *cluster.Node) bool { return n.State != cluster.NodeUp && !n.Retired }
-				m.recordEnd("start", map[string]json.RawMessage{id: state}, isDown)
+				m.recordEnd(m.Cluster.Now()-began, "start", map[string]json.RawMessage{id: state}, isDown)
 			})
 		}
 	}
@@ -172,6 +181,6 @@ func (m *Hands) resume(nodes []string) (reason string) {
 	if len(states) == 0 {
 		return "none of its nodes was paused"
 	}
-	m.recordEnd("resume", states, func(n *cluster.Node) bool { return n.Paused })
+	m.recordEnd(0, "resume", states, func(n *cluster.Node) bool { return n.Paused })
 	return ""
 }

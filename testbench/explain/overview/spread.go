@@ -98,8 +98,8 @@ func (s *spreads) conclude(to *Summary, rejected map[string]bool) {
 		}
 		from, until, nodes := all[0].at, all[0].at, 0
 		for _, a := range all {
-			from, until = min(from, a.at), max(until, a.at)
-			if last[a.node] != i+1 {
+			if last[a.node] != i+1 { // Later arrivals on this node follow a restart.
+				from, until = min(from, a.at), max(until, a.at)
 				last[a.node] = i + 1
 				nodes++
 			}
@@ -135,8 +135,9 @@ func (s *spreads) spread(value int, of *Summary) Spread {
 		}
 		all = append(all, arrival)
 	}
-	out := Spread{Value: s.values[value], Nodes: len(first), Took: all[len(all)-1].At - all[0].At}
-	for i, index := range spread.Path(all) {
+	path := spread.Path(all)
+	out := Spread{Value: s.values[value], Nodes: len(first), Took: all[path[len(path)-1]].At - all[0].At}
+	for i, index := range path {
 		a := all[index]
 		hop := Hop{Node: a.Node, At: a.At, Again: a.At > first[a.Node]}
 		if i > 0 {

@@ -378,8 +378,7 @@ func (c *counting) readJournal(r *trace.Run, s *Summary) error {
 		if m.Kind == trace.MessageSent && wire.IsNode(m.Src) {
 			c.addReply(m.Src, m.Dest, m.Body)
 		}
-		if m.Kind == trace.MessageLost {
-			c.effects.AddMessage(m)
+		if c.effects.AddMessage(m); m.Kind == trace.MessageLost {
 			s.Lost[m.Why]++
 			if !wire.IsClient(m.Src) && !wire.IsClient(m.Dest) {
 				c.link(m.Src, m.Dest).Lost++

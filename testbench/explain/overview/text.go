@@ -36,14 +36,19 @@ func (s *Summary) WriteText(w io.Writer) error {
 		p.Line("The nodes recorded nothing, so this summary is based on the network's messages.")
 	}
 	s.overloadLine(p)
-	s.faultLines(p)
+	if len(s.Faults) > 0 { // The tables would push the consequences of the faults off the screen.
+		s.faultLines(p)
+		s.standsOut(p)
+	}
 	s.actorTable(p)
 	// A program that does not run as a node has no network traffic.
 	if slices.ContainsFunc(s.Nodes, func(n NodeSummary) bool { return n.In+n.Out > 0 }) {
 		s.trafficTables(p)
 		s.requestTable(p)
 	}
-	s.standsOut(p)
+	if len(s.Faults) == 0 {
+		s.standsOut(p)
+	}
 	return p.Err()
 }
 
@@ -70,10 +75,8 @@ func (s *Summary) notes() string {
 
 // faultLines writes the first faults, each with its effects.
 func (s *Summary) faultLines(p *timeline.Printer) {
-	if len(s.Faults) > 0 {
-		p.Line("")
-		p.Line("Faults")
-	}
+	p.Line("")
+	p.Line("Faults")
 	lines := s.Faults.Lines(faults.LinesInReport)
 	for i, line := range lines {
 		if p.Line("  %s", line); s.effects == nil || i == len(lines)-1 && len(lines) < len(s.Faults) {

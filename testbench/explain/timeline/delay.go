@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"eddy/internal/faults"
@@ -20,7 +21,7 @@ func (v *ValueTrace) arrivals() (all []spread.Arrival, by []*Transfer) {
 	for _, a := range v.Learned {
 		before, again := last[a.Node]
 		restarted := slices.ContainsFunc(v.starts[a.Node], func(at time.Duration) bool { return before < at && at <= a.At })
-		if again && !v.hasStates && !restarted {
+		if again && !restarted {
 			continue
 		}
 		var brought *Transfer
@@ -37,8 +38,8 @@ func (v *ValueTrace) arrivals() (all []spread.Arrival, by []*Transfer) {
 				brought = t
 			}
 		}
-		// Without records, only a message after a restart shows that a node has learned the value again.
-		if again && !v.hasStates && (brought == nil || brought.Received != a.At) {
+		// Without a record, only a message after a restart shows that a node has received the value again.
+		if recorded := v.hasStates && a.Clock > 0; again && !recorded && (brought == nil || brought.Received != a.At) {
 			continue
 		}
 		arrival := spread.Arrival{Node: a.Node, At: a.At}
@@ -58,14 +59,18 @@ func (s *Timeline) addDelay(v *ValueTrace, recording *claim.Recording) error {
 	if ambiguous := len(v.fields) == 0 && !v.hasStates && len(v.Requests) > 1; len(all) < 2 || v.unlearned || ambiguous {
 		return nil
 	}
-	path, first, last := spread.Path(all), all[0], all[len(all)-1]
+	path, injected := spread.Path(all), recording.History.Faults()
+	defer s.addRepeated(all, injected)
+	if len(path) < 2 {
+		return nil
+	}
+	first, last := all[0], all[path[len(path)-1]]
 	total := last.At - first.At
 	part := func(from, until time.Duration) time.Duration { return spread.Part(from, until, first.At, total) }
 	var holds []Hold
 	var unexplained []string
 	var flight time.Duration
 	var inFlight faults.List
-	injected := recording.History.Faults()
 	s.onPath = map[string]bool{first.Node: true}
 	s.pathLinks = make(map[linkEnds]time.Duration)
 	for hop, i := range path[1:] {
@@ -91,12 +96,12 @@ func (s *Timeline) addDelay(v *ValueTrace, recording *claim.Recording) error {
 			return f.Kind != faults.Partition && f.Hinders(t.Src, t.Dest) // A partition loses a message, and never slows it.
 		})...)
 	}
-	again := ", the last node,"
-	if slices.ContainsFunc(all[:len(all)-1], func(a spread.Arrival) bool { return a.Node == last.Node }) {
-		again = " again, after its restart,"
+	if total == 0 {
+		s.conclude("%s had it at %s, and so had %s, the last node.", first.Node, report.Seconds(first.At), last.Node)
+		return nil
 	}
-	s.conclude("It took %s from %s at %s to reach %s%s at %s:", Short(part(first.At, last.At)), first.Node, report.Seconds(first.At),
-		last.Node, again, report.Seconds(last.At))
+	s.conclude("It took %s from %s at %s to reach %s, the last node, at %s:", Short(part(first.At, last.At)), first.Node,
+		report.Seconds(first.At), last.Node, report.Seconds(last.At))
 	hops, held := len(holds), time.Duration(0)
 	for _, h := range holds {
 		held += h.shown
@@ -113,10 +118,25 @@ func (s *Timeline) addDelay(v *ValueTrace, recording *claim.Recording) error {
 	if held > 0 {
 		s.conclude("  %s passed in shorter waits before it was sent", Short(held))
 	}
-	if hops > 0 {
+	if flight > 0 {
 		s.conclude("  %s passed in flight, over %s%s", Short(flight), report.Plural(hops, "hop", "hops"), meanwhile(inFlight))
 	}
 	return err
+}
+
+// addRepeated adds to the conclusion the last time that a node got the value again after a restart.
+func (s *Timeline) addRepeated(all []spread.Arrival, injected faults.List) {
+	for i, a := range slices.Backward(all) {
+		for _, before := range slices.Backward(all[:i]) {
+			if before.Node != a.Node {
+				continue
+			}
+			s.conclude("%s had it at %s, and got it again%s at %s, after a restart%s.", a.Node, report.Seconds(before.At),
+				strings.TrimSuffix(" from "+a.From, " from "), report.Seconds(a.At),
+				meanwhile(injected.During(before.At, a.At).Where(func(f *faults.Fault) bool { return f.Kind == faults.Kill && f.Touches(a.Node) })))
+			return
+		}
+	}
 }
 
 // longest returns the longest holds, in chronological order.

@@ -20,6 +20,43 @@ const entryFact = "+entry"
 // pollsShown is the number of nodes whose first poll of an entry is named.
 const pollsShown = 5
 
+// followSends follows the kafka sends that have a value as their message, or else as their offset if orOffset is set.
+// Any other equal number is a key, a position or a count. It returns nil if the run has no sends.
+func followSends(r *trace.Run, value string, orOffset bool, injected faults.List) (*Timeline, error) {
+	hasSends, found := false, make(map[string][]Step)
+	err := eachRequest(r, func(m *trace.Message) bool {
+		return jsontext.Field(m.Body, "msg") != nil && jsontext.Field(m.Body, "key") != nil && string(jsontext.Field(m.Body, "type")) == `"send"`
+	}, func(q *request) {
+		if hasSends = true; keyName(jsontext.Field(q.body, "msg")) == keyName([]byte(value)) {
+			found["message"] = append(found["message"], q.step(""))
+		} else if orOffset && string(jsontext.Field(q.reply, "offset")) == value {
+			found["offset"] = append(found["offset"], q.step(""))
+		}
+	})
+	role := "message"
+	if found[role] == nil {
+		role = "offset"
+	}
+	sends := found[role]
+	switch {
+	case err != nil || !hasSends:
+		return nil, err
+	case sends == nil && orOffset:
+		return followWord(r, value)
+	case len(sends) == 1:
+		s, err := followMessage(r, sends[0].ID, injected)
+		if s != nil {
+			s.Conclusion = slices.Insert(s.Conclusion, 0, fmt.Sprintf("%s is the %s of one send.", report.Clip(value), role))
+		}
+		return s, err
+	}
+	s := &Timeline{Of: value, Steps: sends, ofKey: true}
+	if s.order(); sends != nil {
+		s.conclude("%s is the %s of %s sends. Follow the ID of one to see how its entry spread.", report.Clip(value), role, report.Grouped(len(sends)))
+	}
+	return s, nil
+}
+
 // followEntry continues the timeline of a kafka send, whose chain of causes ends at the timer that sends the next
 // batch. It adds the messages that carry the entry, the facts of the nodes that store it, and each node's first poll
 // that returns it.

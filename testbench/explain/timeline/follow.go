@@ -3,6 +3,7 @@ package timeline
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"hash/maphash"
@@ -104,8 +105,15 @@ type Timeline struct {
 // stepsMax is the maximum number of steps in a timeline.
 const stepsMax = 2000
 
+// MarshalJSON encodes the step with its time in seconds, as a listing does.
+func (s Step) MarshalJSON() ([]byte, error) {
+	type plain Step
+	text, err := json.Marshal(plain(s))
+	return []byte(withSeconds(text, s.At)), err
+}
+
 // Follow returns the timeline of a message ID, a key that clients have used, a value, or else any word. The prefix
-// "value=" skips the first two.
+// "value=" skips the first two, and "key=" all but the second.
 func Follow(r *trace.Run, of string) (*Timeline, error) {
 	ops, _ := r.Faults() // A damaged history must not hide the messages.
 	injected := ops.Faults()
@@ -119,14 +127,23 @@ func Follow(r *trace.Run, of string) (*Timeline, error) {
 	return s, err
 }
 
-// valuePrefix makes [Follow] look for a value that equals a key.
-const valuePrefix = "value="
+// These prefixes make [Follow] look only for a value, or only for a key.
+const (
+	valuePrefix = "value="
+	keyPrefix   = "key="
+)
 
 func (s *Timeline) conclude(format string, args ...any) {
 	s.Conclusion = append(s.Conclusion, fmt.Sprintf(format, args...))
 }
 
 func follow(r *trace.Run, of string, injected faults.List) (*Timeline, error) {
+	if of == valuePrefix || of == keyPrefix {
+		return nil, fmt.Errorf("cannot follow %s: expected something after the equals sign, as in %s9", of, of)
+	}
+	if key, isKey := strings.CutPrefix(of, keyPrefix); isKey {
+		return followKey(r, keyName([]byte(key)))
+	}
 	of, isValue := strings.CutPrefix(of, valuePrefix)
 	if !isValue && isMessageID(of) {
 		// A key such as kafka/0/9 has the form of an ID.
@@ -136,6 +153,11 @@ func follow(r *trace.Run, of string, injected faults.List) (*Timeline, error) {
 	}
 	if !isValue && len(r.Values) == 0 {
 		if s, err := followKey(r, keyName([]byte(of))); err != nil || !s.Empty() {
+			return s, err
+		}
+	}
+	if len(r.Values) == 0 {
+		if s, err := followSends(r, of, !isValue, injected); err != nil || s != nil {
 			return s, err
 		}
 	}

@@ -116,7 +116,7 @@ func followKey(r *trace.Run, key string) (*Timeline, error) {
 		}
 		if s.conclude("  %s", text); t.last.ID != "" {
 			s.conclude("      last success at %s on %s: %s", report.Seconds(t.last.At), t.last.Node,
-				report.ClipRunes(t.last.Body+" -> "+t.last.Reply, lineRunesMax-40))
+				report.ClipRunes(t.last.Body+" -> "+t.last.Reply, excerptRunesMax-45))
 		}
 	}
 	_, err = r.Records(func(e *trace.Record) error {

@@ -93,6 +93,17 @@ func (s *Timeline) concludeMessage(r *trace.Run) error {
 	return nil
 }
 
+// relevance ranks a fault by how directly it affects a node.
+func relevance(f *faults.Fault, node string) (rank int) {
+	for _, holds := range []bool{f.Touches(node), len(f.Nodes) > 0, f.Kind != faults.Partition, f.Kind == faults.Kill || f.Kind == faults.Pause} {
+		if !holds {
+			break
+		}
+		rank++
+	}
+	return rank
+}
+
 // decisionsShown is the number of a node's latest decisions that are given for a failed request.
 const decisionsShown = 3
 
@@ -115,7 +126,11 @@ func (s *Timeline) concludeRequest(r *trace.Run, q *request) error {
 		until = max(until, s.Steps[len(s.Steps)-1].At)
 	}
 	if during := s.Faults.During(q.sent, until).Where(func(f *faults.Fault) bool { return !f.Idle }); during != nil {
+		slices.SortStableFunc(during, func(a, b faults.Fault) int { return relevance(&b, q.node) - relevance(&a, q.node) })
 		s.conclude("  during %s", during.Brief())
+	}
+	if kills := s.Faults.Where(func(f *faults.Fault) bool { return f.Kind == faults.Kill && f.From > until && f.Touches(q.node) }); kills != nil {
+		s.conclude("  before %s", kills[:1].Brief())
 	}
 	if failure != "" {
 		var decisions []string

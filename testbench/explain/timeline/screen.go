@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"unicode/utf8"
 
 	"eddy/actor/node/wire"
 	"eddy/internal/faults"
+	"eddy/internal/text/elide"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -16,7 +18,7 @@ import (
 const (
 	stepLinesDefault = 24
 	lineRunesMax     = 160
-	excerptRunesMax  = 120 // for the messages between nodes in an excerpt
+	excerptRunesMax  = 120 // for the messages between nodes in an excerpt, and the requests for a key
 	faultsInline     = 4   // more faults are listed before the steps, and not between them
 )
 
@@ -51,6 +53,9 @@ func (s *Timeline) condensed() (lines []*entry, complete bool) {
 		for i := range s.Steps {
 			step := &s.Steps[i]
 			link := Step{Node: step.Node, Actor: step.Actor, Peer: step.Peer, Type: step.Type, Fate: step.Fate}
+			if s.ofKey {
+				link.Peer = "" // Many clients send the same final requests.
+			}
 			switch first, last := repeated[link], len(lines)-1; {
 			case !keep(step):
 			case first != nil && s.ofKey && (first.Body != step.Body || first.Reply != step.Reply):
@@ -101,6 +106,8 @@ func (s *Timeline) writeSteps(p *Printer) {
 		case len(line.others) > 1:
 			slices.SortFunc(line.others, trace.CompareNames)
 			p.Line("%12s  %s: %s, until %s", report.Seconds(line.At), faults.Names(slices.Compact(line.others)), line.Text, report.Seconds(line.until))
+		case s.ofKey && !s.unlimited && line.Actor == trace.Stdin:
+			p.Line("%s", line.request())
 		case s.unlimited || complete && (s.onPath == nil || wire.IsClient(line.Peer)) || utf8.RuneCountInString(text) <= width:
 			p.Line("%s", text)
 		default:
@@ -117,6 +124,21 @@ func (s *Timeline) writeSteps(p *Printer) {
 	if s.More > 0 {
 		p.Line("%s later records were not collected.", report.Grouped(s.More))
 	}
+}
+
+// request formats a client's request with its reply. It omits what the bodies and the ID already say.
+func (l *entry) request() string {
+	text := fmt.Sprintf("%12s  %-4s %-7s %s -> %s", report.Seconds(l.At), elide.Name(l.Node), l.ID, l.Body, cmp.Or(l.Reply, strings.ToUpper(l.Fate)))
+	var suffix string
+	if l.repeats > 0 {
+		suffix = fmt.Sprintf("  (%d times until %s)", l.repeats+1, report.Seconds(l.until))
+	} else if l.Took > 0 {
+		suffix = "  took " + Short(l.Took)
+	}
+	if room := excerptRunesMax - len(suffix); utf8.RuneCountInString(text) > room {
+		text = fmt.Sprintf("%.*s…", room-1, text)
+	}
+	return text + suffix
 }
 
 // narrow formats a line that is too wide. It leaves out the cause and the times in the node, and then shortens the

@@ -38,6 +38,14 @@ func TestValueIsFollowedAcrossNodesInTheOrderOfClocks(t *testing.T) {
 	}
 }
 
+func TestPrefixAloneCannotBeFollowed(t *testing.T) {
+	for _, of := range []string{"value=", "key="} {
+		if s, err := timeline.Follow(tracetest.Story(t, tracetest.StoryJournal), of); err == nil {
+			t.Errorf("%s: %+v", of, s)
+		}
+	}
+}
+
 func TestTimeInFlightIsByOneClock(t *testing.T) {
 	late := make(map[string]string)
 	for node, text := range tracetest.StoryRecords {

@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
+	"eddy/actor/node/wire"
 	"eddy/internal/faults"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/internal/claim"
@@ -19,50 +19,59 @@ import (
 	"eddy/workload/report"
 )
 
-// faultsMax is the number of faults whose effects are counted. Each operation and fact is compared with all of them.
+// faultsMax is the number of faults whose effects are counted. Each operation and message is compared with all of them.
 const faultsMax = 64
 
 // Counter counts the effects of the first faults of a run.
 type Counter struct {
 	Faults faults.List // all faults of the run
 
-	of     []effect
-	issued map[string]time.Duration // when each value was given to a node
-	sums   map[string]int64         // each node's latest sum
+	of       []effect
+	progress progress
 }
 
 type effect struct {
 	*faults.Fault
 	operations, failed int
-	errors             map[string]int  // failed operations, by the name of their error
+	errors, functions  map[string]int  // failed operations, by the name of their error and of their function
 	nodes              map[string]bool // where they failed
-	first, last        time.Duration   // when the first and the last of them failed
-	lost               int
-	added              int64         // the sum of the adds that were acknowledged before the fault ended
-	caughtUp           time.Duration // the last time at which a node received something from before the end
+	first, last        time.Duration   // when the first and the last of them were invoked
+	example            failure
+	lost               map[string]int // messages, by link
 }
+
+// failure is a failed operation, whose request is looked up in the journal.
+type failure struct {
+	node               string
+	invoked, completed time.Duration
+	requests           []string // the IDs of the requests to its node at its time that have not succeeded
+}
+
+// sendDelayMax is the time within which a client is expected to send the request for an operation.
+const sendDelayMax = 50 * time.Millisecond
 
 // New reads the faults and the operations of a run. The history of a run without faults is not decoded, and a damaged
 // one has no faults.
 func New(r *trace.Run) *Counter {
 	ops, _ := r.Faults()
-	c := &Counter{Faults: ops.Faults(), issued: make(map[string]time.Duration), sums: make(map[string]int64)}
+	c := &Counter{Faults: ops.Faults()}
 	for i := range c.Faults[:min(len(c.Faults), faultsMax)] {
-		c.of = append(c.of, effect{Fault: &c.Faults[i], errors: make(map[string]int), nodes: make(map[string]bool)})
+		c.of = append(c.of, effect{Fault: &c.Faults[i], errors: make(map[string]int), functions: make(map[string]int),
+			nodes: make(map[string]bool), lost: make(map[string]int)})
 	}
 	if len(c.of) == 0 {
 		return c
 	}
+	c.progress = newProgress(r, c.Faults)
 	recording, invoked := claim.Open(r), make(map[int]time.Duration)
 	for i := range recording.History {
 		switch op := &recording.History[i]; {
 		case op.Process == history.Nemesis || op.F == "crash": // Kafka's clients crash on purpose.
-		case op.Type != history.Invoke:
-			c.addOperation(op, invoked[op.Process], recording.NodeOf)
+		case op.Type == history.Invoke:
+			invoked[op.Process] = op.Time
 		default:
-			if invoked[op.Process] = op.Time; len(r.Values) > 0 && op.Value != nil {
-				c.issued[string(op.Value)] = op.Time
-			}
+			c.addOperation(op, invoked[op.Process], recording.NodeOf)
+			c.progress.addOperation(op)
 		}
 	}
 	return c
@@ -70,16 +79,6 @@ func New(r *trace.Run) *Counter {
 
 func (c *Counter) addOperation(op *history.Op, invoked time.Duration, nodeOf func(int) string) {
 	name := errorName(op)
-	if delta, err := strconv.ParseInt(string(op.Value), 10, 32); err == nil && op.F == "add" && op.Type == history.OK {
-		if delta < 0 {
-			c.sums = nil // A sum that can fall does not show which adds it includes.
-		}
-		for i := range c.of {
-			if op.Time <= c.of[i].Until {
-				c.of[i].added += delta
-			}
-		}
-	}
 	for i := range c.of {
 		e := &c.of[i]
 		if op.Time < e.From || invoked > e.Until {
@@ -89,9 +88,15 @@ func (c *Counter) addOperation(op *history.Op, invoked time.Duration, nodeOf fun
 		if e.operations++; op.Type == history.OK || name == "precondition-failed" || name == "key-does-not-exist" {
 			continue
 		}
-		e.failed, e.first, e.last = e.failed+1, cmp.Or(e.first, op.Time), op.Time
+		if e.failed++; e.failed == 1 {
+			e.first = invoked
+		}
+		e.first, e.last = min(e.first, invoked), max(e.last, invoked)
+		e.functions[report.Clip(op.F)]++
 		if e.errors[name]++; nodeOf != nil {
-			e.nodes[nodeOf(op.Process)] = true
+			if e.nodes[nodeOf(op.Process)] = true; e.example.node == "" || e.example.invoked < e.From {
+				e.example = failure{node: nodeOf(op.Process), invoked: invoked, completed: op.Time}
+			}
 		}
 	}
 }
@@ -106,45 +111,38 @@ func errorName(op *history.Op) string {
 	return report.Clip(cmp.Or(name, "unknown"))
 }
 
+// lossKinds holds the kind of fault for each reason why a message is lost.
+var lossKinds = map[string]string{trace.LostInPartition: faults.Partition, trace.LostWithNode: faults.Kill, trace.LostOnTheWay: "loss"}
+
 // AddMessage processes a line of the network's journal.
 func (c *Counter) AddMessage(m *trace.Message) {
-	if m.Kind != trace.MessageLost {
-		return
-	}
-	kinds := map[string]string{trace.LostInPartition: faults.Partition, trace.LostWithNode: faults.Kill, trace.LostOnTheWay: "loss"}
 	for i := range c.of {
-		if e := &c.of[i]; e.Kind == kinds[m.Why] && e.From <= m.At && m.At <= e.Until && e.Hinders(m.Src, m.Dest) {
-			e.lost++
+		switch e := &c.of[i]; {
+		case m.Kind == trace.MessageSent:
+			e.example.addMessage(m)
+		case m.Kind == trace.MessageLost && e.Kind == lossKinds[m.Why] && e.From <= m.At && m.At <= e.Until && e.Hinders(m.Src, m.Dest):
+			e.lost["from "+m.Src+" to "+m.Dest]++
+		}
+	}
+}
+
+func (f *failure) addMessage(m *trace.Message) {
+	switch {
+	case m.At < f.invoked || m.At > f.completed:
+	case m.Dest == f.node && wire.IsClient(m.Src) && m.At <= f.invoked+sendDelayMax:
+		f.requests = append(f.requests, m.Name())
+	case m.Src == f.node && wire.IsClient(m.Dest):
+		if code := string(jsontext.Field(m.Body, "code")); code == "" || code == "20" || code == "22" {
+			id := m.Dest + "/" + string(jsontext.Field(m.Body, "in_reply_to"))
+			f.requests = slices.DeleteFunc(f.requests, func(other string) bool { return other == id })
 		}
 	}
 }
 
 // AddRecord processes a record. The records of each node must be in order.
 func (c *Counter) AddRecord(record *trace.Record) {
-	if record.Kind != trace.State || len(c.of) == 0 {
-		return
-	}
-	var isOld func(e *effect) bool // reports whether the node has now received something from before a fault's end
-	if value, learned := record.Learned(); learned {
-		issued, known := c.issued[value]
-		isOld = func(e *effect) bool { return known && issued <= e.Until }
-	} else if sum, err := strconv.ParseInt(string(record.Value), 10, 64); err == nil && record.About == "sum" && c.sums != nil {
-		before := c.sums[record.Node]
-		c.sums[record.Node] = sum
-		isOld = func(e *effect) bool { return before < e.added && e.added <= sum }
-	} else {
-		return
-	}
-	// What a node learns after a kill says nothing about the faults that had ended before that kill.
-	for i := len(c.of) - 1; i >= 0; i-- {
-		e := &c.of[i]
-		if e.Until < record.At && isOld(e) {
-			e.caughtUp = max(e.caughtUp, record.At)
-		}
-		if e.Kind == faults.Kill && e.From <= record.At && e.Touches(record.Node) {
-			was, killed := isOld, e.From
-			isOld = func(e *effect) bool { return e.Until >= killed && was(e) }
-		}
+	if len(c.of) > 0 {
+		c.progress.addRecord(record)
 	}
 }
 
@@ -156,11 +154,6 @@ func (c *Counter) Lines(f *faults.Fault) (lines []string) {
 	}
 	e := &c.of[i]
 	if e.failed > 0 {
-		var errors []string
-		names := slices.SortedFunc(maps.Keys(e.errors), func(a, b string) int { return cmp.Or(e.errors[b]-e.errors[a], cmp.Compare(a, b)) })
-		for _, name := range names[:min(len(names), 3)] {
-			errors = append(errors, report.Grouped(e.errors[name])+" "+name)
-		}
 		where := ""
 		if len(e.nodes) > 0 {
 			where = " on " + faults.Names(slices.SortedFunc(maps.Keys(e.nodes), trace.CompareNames))
@@ -169,22 +162,38 @@ func (c *Counter) Lines(f *faults.Fault) (lines []string) {
 		if e.last > e.first {
 			when = "from " + report.Seconds(e.first) + " to " + report.Seconds(e.last)
 		}
-		lines = append(lines, fmt.Sprintf("meanwhile, %s of %s failed%s, %s: %s", report.Grouped(e.failed),
-			report.Plural(e.operations, "operation", "operations"), where, when, strings.Join(errors, ", ")))
-	}
-	var parts []string
-	if e.lost > 0 {
-		parts = append(parts, report.Plural(e.lost, "message was", "messages were")+" lost")
-	}
-	if e.caughtUp > 0 {
-		what := "the last value from before its end arrived"
-		if len(c.issued) == 0 {
-			what = "the last node's sum reached " + report.Grouped(int(e.added)) + ", the total at its end,"
+		example := ""
+		if len(e.example.requests) > 0 {
+			example = "; see --follow " + report.Clip(e.example.requests[0])
 		}
-		parts = append(parts, what+" "+report.Seconds(e.caughtUp-e.Until)+" later")
+		errors, _ := mostFrequent(e.errors, 3)
+		functions, _ := mostFrequent(e.functions, 3)
+		lines = append(lines,
+			fmt.Sprintf("meanwhile, %s of %s failed%s: %s", report.Grouped(e.failed), report.Plural(e.operations, "operation", "operations"), where, errors),
+			fmt.Sprintf("  %s, invoked %s%s", functions, when, example))
 	}
-	if len(parts) > 0 {
-		lines = append(lines, strings.Join(parts, "; "))
+	if links, total := mostFrequent(e.lost, 2); total > 0 {
+		lines = append(lines, report.Plural(total, "message was", "messages were")+" lost: "+links)
+	}
+	if text := c.progress.after(f); text != "" {
+		lines = append(lines, text)
 	}
 	return lines
+}
+
+// mostFrequent lists the names with the highest counts and sums up the others, as in "5 read, 3 add, and 2 more".
+func mostFrequent(counts map[string]int, limit int) (text string, total int) {
+	var parts []string
+	rest := 0
+	for _, name := range slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(counts[b]-counts[a], cmp.Compare(a, b)) }) {
+		if total += counts[name]; len(parts) < limit {
+			parts = append(parts, report.Grouped(counts[name])+" "+name)
+		} else {
+			rest += counts[name]
+		}
+	}
+	if rest > 0 {
+		parts = append(parts, "and "+report.Grouped(rest)+" more")
+	}
+	return strings.Join(parts, ", "), total
 }

@@ -15,10 +15,16 @@ type Arrival struct {
 	At   time.Duration
 }
 
-// Path returns the indices of the arrivals that lead from the first to the last, given all arrivals in order. If the
+// Path returns the indices of the arrivals that lead from the first node to the last, given all arrivals in order. It
+// ends at that node's first arrival, because the time until a node learns a value again is no delay of the value. If the
 // senders are known only part of the way back, its first hop covers the rest.
 func Path(all []Arrival) []int {
-	path := []int{len(all) - 1}
+	path, reached := []int{0}, make(map[string]bool)
+	for i, a := range all {
+		if !reached[a.Node] {
+			path[0], reached[a.Node] = i, true
+		}
+	}
 	for at := path[0]; at > 0; path = append(path, at) {
 		next := 0
 		for i, a := range all {
