@@ -181,8 +181,11 @@ func TestFollowOmitsUnrelatedRecordsIfAValueCameFromAStore(t *testing.T) {
 	store := t.TempDir()
 	eddyOutput(t, "sim kafka --node-count 3 --rate 10 --time-limit 10 --latency 20 --seed 2 --trace full",
 		"--store", store, "--actions", "3s kill n0; 7s restart n0", "--", "--strategy", "fallback")
-	send := firstID(t, "--follow 3 --store", store)
-	if got := eddyOutput(t, "trace --list 0 --follow "+send, "--store", store); strings.Contains(got, "spawn") || !strings.Contains(got, "from lin-kv") {
+	var got string
+	for _, send := range regexp.MustCompile(`\bc\d+/\d+`).FindAllString(eddyOutput(t, "trace --follow 3 --store", store), -1) {
+		got += eddyOutput(t, "trace --list 0 --follow "+send, "--store", store)
+	}
+	if strings.Contains(got, "spawn") || !strings.Contains(got, "from lin-kv") {
 		t.Errorf("expected replies of lin-kv and no spawns:\n%s", got)
 	}
 }
