@@ -30,8 +30,10 @@ type Chart struct {
 // Row is the series of a node or a link. It has spans in a chart of bands, and otherwise points.
 type Row struct {
 	Name    string  `json:"name"`
-	Node    string  `json:"node"`    // empty if the row belongs to the whole cluster
-	Samples bool    `json:"samples"` // each value holds only at its time, and not until the next one
+	Node    string  `json:"node"`           // empty if the row belongs to the whole cluster
+	Peer    string  `json:"peer"`           // set if the row belongs to a link
+	Hits    []Span  `json:"hits,omitempty"` // the faults that hit a link, with their kinds as classes
+	Samples bool    `json:"samples"`        // each value holds only at its time, and not until the next one
 	At      []int64 `json:"at"`
 	Values  []Value `json:"values"`
 	Spans   []Span  `json:"spans"`

@@ -15,6 +15,9 @@ import (
 const statesMax = 30
 
 func (t *topic) isState() bool {
+	if t.name == "committed" || t.name == "commit" { // These name a position or a chunk, however few there are.
+		return false
+	}
 	values := make(map[string]bool)
 	tooMany := t.any(func(f fact) bool { values[f.value] = true; return len(values) > statesMax })
 	return !tooMany && !(len(values) == 1 && values[""])
@@ -35,12 +38,30 @@ func (b *builder) band(t *topic) chart.Chart {
 			c.Rows = append(c.Rows, chart.Row{Name: node, Node: node, Spans: spans})
 		}
 	}
-	if !byPeer && len(c.Rows) < len(b.nodes) {
-		c.Note = "The other nodes recorded no change."
-	} else if b.namesNodes(t) && len(b.nodes) > 1 {
+	// A node that recorded no change still has its first choice, which is known only if nodes begin with none.
+	known := len(c.Rows) == len(b.nodes) || t.any(func(f fact) bool { return f.old == "none" })
+	switch {
+	case known && b.namesNodes(t) && len(b.nodes) > 1:
 		b.addMajority(&c)
+	case !byPeer && len(c.Rows) < len(b.nodes):
+		c.Note = "The other nodes recorded no change."
+	case t.name == "suspected" && slices.ContainsFunc(c.Rows, func(r chart.Row) bool { return r.Spans[len(r.Spans)-1].To >= b.end }):
+		c.Note = "A suspicion ends only when the node hears from that peer, so it remains if the two no longer exchange messages."
 	}
 	return c
+}
+
+// withHubs returns the topic of routes with a break at each change of hub, which can change a route without a record.
+func (f *Facts) withHubs(routes *topic) *topic {
+	broken := &topic{routes.name, routes.shape, maps.Clone(routes.byNode)}
+	if i := slices.IndexFunc(f.topics, func(t *topic) bool { return t.name == "hub" && t.shape == shapeDecision }); i >= 0 {
+		for node, changes := range f.topics[i].byNode {
+			for _, change := range changes {
+				broken.byNode[node] = append(broken.byNode[node], fact{at: change.at, life: started})
+			}
+		}
+	}
+	return broken
 }
 
 // spans returns the band of one node. If the facts are about peers, it lists the peers that are not in the state in
@@ -60,13 +81,15 @@ func (b *builder) spans(facts []fact, byPeer bool) (spans []chart.Span) {
 			spans = append(spans, chart.Span{From: at, To: never, Text: text, Class: class})
 		}
 	}
-	since := int64(0) // the start of the incarnation, until it has recorded a fact
+	since := int64(0) // the time from which the next fact's old value has held; -1 if that is drawn or unknown
 	for _, f := range facts {
 		switch {
 		case f.life != running:
 			begin(f.at, "", "")
 			clear(states)
-			since = f.at
+			if since = f.at; f.life == killed {
+				since = -1
+			}
 		case !byPeer:
 			if since >= 0 {
 				begin(since, f.old, f.old)
@@ -104,11 +127,15 @@ func describePeers(states map[string]string) (text, class string) {
 }
 
 // addMajority adds a first row with the node that most nodes have chosen, including itself, and marks when all agree
-// after a fault. The chart must have a row for each node.
+// after a fault. A choice does not count while either node is paused, or a link between them is cut.
 func (b *builder) addMajority(c *chart.Chart) {
-	choices := make([]chart.Row, len(c.Rows)) // the chosen node's index
-	var times []int64
-	for i, r := range c.Rows {
+	choices := make([]chart.Row, len(b.nodes)) // the chosen node's index
+	times := []int64{0}
+	for _, f := range b.Faults {
+		times = append(times, f.From.Microseconds(), f.Until.Microseconds())
+	}
+	for _, r := range c.Rows {
+		i := slices.Index(b.nodes, r.Node)
 		for _, s := range r.Spans {
 			if chosen := slices.Index(b.nodes, s.Text); chosen >= 0 {
 				set(&choices[i], s.From, chart.Value(chosen))
@@ -120,16 +147,23 @@ func (b *builder) addMajority(c *chart.Chart) {
 		times = append(times, choices[i].At...)
 	}
 	var changes []fact
-	for _, at := range slices.Compact(slices.Sorted(slices.Values(append(times, 0)))) {
+	for _, at := range slices.Compact(slices.Sorted(slices.Values(times))) {
 		votes, winner := make([]int, len(b.nodes)), "none"
-		for i := range choices {
-			if v := valueAt(&choices[i], at); v.Known() {
+		active := b.Faults.Where(func(f *faults.Fault) bool {
+			return (f.Kind == faults.Pause || f.Kind == faults.Partition) && f.From.Microseconds() <= at && at < f.Until.Microseconds()
+		})
+		for i, node := range b.nodes {
+			v := valueAt(&choices[i], at)
+			apart := func(f faults.Fault) bool { return f.Hinders(node, b.nodes[int(v)]) || f.Hinders(b.nodes[int(v)], node) }
+			if v.Known() && !slices.ContainsFunc(active, apart) {
 				if votes[int(v)]++; 2*votes[int(v)] > len(choices) && valueAt(&choices[int(v)], at) == v {
 					winner = b.nodes[int(v)]
 				}
 			}
 		}
-		changes = append(changes, fact{at: at, value: winner})
+		if at < b.end {
+			changes = append(changes, fact{at: at, value: winner})
+		}
 	}
 	majority := chart.Row{Name: "majority", Spans: b.spans(changes, false)}
 	var total int64
@@ -142,8 +176,8 @@ func (b *builder) addMajority(c *chart.Chart) {
 		}
 	}
 	if total > 0 {
-		c.Note = fmt.Sprintf("No %s had a majority for %s in all; the longest period was %s, from %s.",
-			c.Title, seconds(total), seconds(longest.To-longest.From), seconds(longest.From))
+		c.Note = fmt.Sprintf("No %s could reach a majority of the %d nodes for %s in all; the longest period was %s, from %s.",
+			c.Title, len(b.nodes), seconds(total), seconds(longest.To-longest.From), seconds(longest.From))
 	}
 	c.Rows = slices.Insert(c.Rows, 0, majority)
 	b.markRecovery(c, "agreed", func(p period) int64 { return allEqual(choices, p) })

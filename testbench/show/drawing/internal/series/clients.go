@@ -37,6 +37,21 @@ func (b *builder) sample(rows rowSet, op *history.Op, v chart.Value) {
 	set(r, op.Time.Microseconds(), v)
 }
 
+// latencies shows how long each successful request took, if there are faults to compare that with.
+func (b *builder) latencies() chart.Chart {
+	rows, most := make(rowSet), int64(0)
+	b.eachCompletion(func(op *history.Op, began int64) {
+		if took := op.Time.Microseconds() - began; op.Type == history.OK && b.NodeOf != nil {
+			b.sample(rows, op, chart.Value(took)/1000)
+			most = max(most, took)
+		}
+	})
+	if most == 0 || len(b.Faults) == 0 {
+		return chart.Chart{}
+	}
+	return chart.Chart{Kind: chart.Amounts, Title: "latency: ms that each successful request took, at its reply", Rows: rows.sorted()}
+}
+
 // acknowledgedSum returns the sum of the acknowledged adds. The row is empty unless the clients read a counter.
 func (b *builder) acknowledgedSum() chart.Row {
 	sum, total, isCounter := chart.Row{Name: "acknowledged"}, chart.Value(0), false
@@ -80,7 +95,7 @@ func (b *builder) reads(acknowledged chart.Row, withSums bool) []chart.Chart {
 	})
 	charts := []chart.Chart{b.amounts("reads: acknowledged adds minus the sum that each read returned", behind.sorted())}
 	if withSums {
-		charts = slices.Insert(charts, 0, b.sumLines("reads: the sum that each read returned", sums.sorted(), acknowledged))
+		charts = slices.Insert(charts, 0, b.sumLines("reads: the sum that each read returned", sums.sorted(), behind.sorted(), acknowledged))
 	}
 	return charts
 }

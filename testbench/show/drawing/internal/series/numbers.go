@@ -126,15 +126,21 @@ func (b *builder) sums(title string, rows []chart.Row, acknowledged chart.Row) [
 		}
 		behind = append(behind, r)
 	}
-	return []chart.Chart{b.sumLines(title, rows, acknowledged), b.amounts(title+": acknowledged adds minus each node's sum", behind)}
+	return []chart.Chart{b.sumLines(title, rows, behind, acknowledged), b.amounts(title+": acknowledged adds minus each node's sum", behind)}
 }
 
-func (b *builder) sumLines(title string, rows []chart.Row, acknowledged chart.Row) chart.Chart {
+// sumLines shows the sums, and marks when each has first been equal to the acknowledged one after a fault. Reaching an
+// earlier total would prove nothing, because later adds can make up for lost ones. Adds in progress can do so for a
+// moment, so there are no marks unless the differences, which are in behind, end at 0.
+func (b *builder) sumLines(title string, rows, behind []chart.Row, acknowledged chart.Row) chart.Chart {
 	c := chart.Chart{Kind: chart.Lines, Title: title, Note: b.agreement(rows), Rows: append([]chart.Row{acknowledged}, rows...)}
-	if slices.IsSorted(acknowledged.Values) {
-		b.markRecovery(&c, caughtUp(rows), func(p period) int64 { return allReach(rows, p, valueAt(&acknowledged, p.from)-1) })
-	} else {
-		b.markRecovery(&c, "equal", func(p period) int64 { return allEqual(rows, p) })
+	if last, _ := ending(behind); len(last) == 0 || slices.Min(last) != 0 || slices.Max(last) != 0 {
+		c.Note += " The sum of the acknowledged adds is " + words(valueAt(&acknowledged, never)) + "."
+		return c
 	}
+	b.markRecovery(&c, "each had matched the acknowledged sum", func(p period) int64 {
+		return allReach(behind, p, func(v chart.Value) bool { return v == 0 })
+	})
+	c.Marks = slices.DeleteFunc(c.Marks, func(m chart.Span) bool { return m.Class == "never" }) // Steady adds can prevent a match.
 	return c
 }

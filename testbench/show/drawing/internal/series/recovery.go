@@ -47,13 +47,16 @@ func (b *builder) markRecovery(c *chart.Chart, verb string, recovered func(perio
 	}
 }
 
-// allReach returns the time at which the last of the rows first exceeds a value, at or after a time.
-func allReach(rows []chart.Row, p period, exceeded chart.Value) int64 {
+// allReach returns the time in a period by which each row has had a value that satisfies a condition.
+func allReach(rows []chart.Row, p period, reached func(chart.Value) bool) int64 {
 	latest := p.from
 	for i := range rows {
 		r := &rows[i]
-		k := max(0, after(r, p.from)-1)
-		for k < len(r.At) && r.At[k] < p.to && !(r.Values[k] > exceeded) {
+		k := after(r, p.from)
+		if k > 0 && !r.Samples {
+			k--
+		}
+		for k < len(r.At) && r.At[k] < p.to && !reached(r.Values[k]) {
 			k++
 		}
 		if k == len(r.At) {
@@ -67,15 +70,13 @@ func allReach(rows []chart.Row, p period, exceeded chart.Value) int64 {
 // markCaughtUp marks the time until each node has all the items from before the end of a fault. For each node, oldest
 // has the time of the oldest item that it is missing.
 func (b *builder) markCaughtUp(c *chart.Chart, oldest []chart.Row) {
-	b.markRecovery(c, caughtUp(oldest), func(p period) int64 { return allReach(oldest, p, chart.Value(p.from)) })
-}
-
-// caughtUp returns the words for a recovery. Reads show it only when they happen, which may be much later.
-func caughtUp(rows []chart.Row) string {
-	if len(rows) > 0 && rows[0].Samples {
-		return "seen to be caught up"
+	verb := "caught up"
+	if len(oldest) > 0 && oldest[0].Samples { // Reads show a recovery only when they happen, which may be much later.
+		verb = "seen to be caught up"
 	}
-	return "caught up"
+	b.markRecovery(c, verb, func(p period) int64 {
+		return allReach(oldest, p, func(v chart.Value) bool { return v > chart.Value(p.from) })
+	})
 }
 
 // allEqual returns the first time in a period at which all rows have the same value.

@@ -65,7 +65,7 @@ type rowSet map[[2]string]*chart.Row
 func (s rowSet) of(node, peer string) *chart.Row {
 	r := s[[2]string{node, peer}]
 	if r == nil {
-		r = &chart.Row{Name: node, Node: node}
+		r = &chart.Row{Name: node, Node: node, Peer: peer}
 		if peer != "" {
 			r.Name += " → " + peer
 		}
@@ -113,6 +113,11 @@ func (b *builder) fit(c *chart.Chart) {
 	for i := range c.Rows {
 		r := &c.Rows[i]
 		r.Spans = slices.DeleteFunc(r.Spans, outside)
+		for _, f := range b.Faults {
+			if r.Peer != "" && (f.Cuts(r.Node, r.Peer) || len(f.Nodes) > 0 && f.Hinders(r.Node, r.Peer)) {
+				r.Hits = append(r.Hits, chart.Span{From: f.From.Microseconds(), To: min(f.Until.Microseconds(), b.end), Class: f.Kind})
+			}
+		}
 		first, end := max(0, after(r, from)-1), after(r, b.end)
 		r.At, r.Values = r.At[first:end], r.Values[first:end]
 		if len(r.At) > limit {

@@ -176,6 +176,8 @@ func (f *Facts) Charts(run Run) []chart.Chart {
 			main = append(main, b.band(t))
 		case t.shape == shapeDecision && t.name == "suspected":
 			suspicions = append(suspicions, b.band(t))
+		case t.shape == shapeDecision && t.name == "route":
+			rest = append(rest, b.band(f.withHubs(t)))
 		case t.shape == shapeDecision:
 			rest = append(rest, b.band(t))
 		case t.shape == shapeValue && t.name == "sum" && t.isNumeric() && len(acknowledged.At) > 0:
@@ -199,7 +201,7 @@ func (f *Facts) Charts(run Run) []chart.Chart {
 		main, reads = append(reads, main...), nil
 	}
 	var all []chart.Chart
-	for _, c := range slices.Concat(main, []chart.Chart{b.failures()}, own, links, suspicions, reads, rest) {
+	for _, c := range slices.Concat(main, []chart.Chart{b.failures()}, own, links, suspicions, reads, []chart.Chart{b.latencies()}, rest) {
 		if b.fit(&c); len(c.Rows) > 0 {
 			all = append(all, c)
 		}

@@ -202,6 +202,34 @@ func TestTheShapeOfAFactSelectsItsChart(t *testing.T) {
 			n1: 0-11=none 11-40=n0 40-100=n1
 			n2: 0-12=none 12-45=n0 45-100=n1
 			60-70 agreed`},
+		"a paused leader does not lead, and a node without a decision has chosen none": {script: `
+			0 n2 init
+			10 n0 decide leader none n0
+			11 n1 decide leader none n0
+			70 n1 decide leader n0 none`, faults: faults.List{fault("pause", 30, 40, "n0")}, want: `
+			bands leader
+			majority: 0-11=none 11-30=n0 30-40=none 40-70=n0 70-100=none
+			n0: 0-10=none 10-100=n0
+			n1: 0-11=none 11-70=n0 70-100=none
+			40-100 not agreed`},
+		"a route is known only between changes of hub": {script: `
+			0 n0 init
+			10 n2 decide hub n0 n2
+			20 n2 decide route n1,n2 n0,n1,n2
+			30 n2 decide hub n2 n0`, want: `
+			bands hub
+			n2: 0-10=n0 10-30=n2 30-100=n0
+			bands route
+			n2: 10-20=n1,n2 20-30=n0,n1,n2`},
+		"an old value is not drawn back to a kill": {script: `
+			50 n0 decide term 1 2`, faults: faults.List{fault("kill", 20, 30, "n0")}, want: `
+			bands term
+			n0: 50-100=2`},
+		"a few commits are counted, like many": {script: `
+			10 n0 committed value=a
+			20 n0 committed value=b`, want: `
+			lines committed: times recorded
+			n0: 10=1 20=2`},
 		"a node's suspicions share a band": {script: `
 			10 n0 decide suspected replying silent peer=n1
 			20 n0 decide suspected replying silent peer=n2
@@ -286,21 +314,73 @@ func TestSumsAreComparedWithTheAcknowledgedAdds(t *testing.T) {
 		lines reads: the sum that each read returned
 		acknowledged: 0=0 10=5 30=7
 		n1: 35=0 51=7
-		15-51 seen to be caught up
+		15-51 each had matched the acknowledged sum
 		amounts reads: acknowledged adds minus the sum that each read returned
-		n1: 35=5 51=0`)
+		n1: 35=5 51=0
+		amounts latency: ms that each successful request took, at its reply
+		n0: 10=0.001 30=0.001
+		n1: 35=0.015 51=0.001`)
 	traced := c.charts(scripted(t, "10 n0 sum value=5\n30 n0 sum value=7\n0 n1 sum value=0\n40 n1 sum value=7"), 100, healed)
 	expect(t, traced[:2], `
 		lines sum
 		acknowledged: 0=0 10=5 30=7
 		n0: 10=5 30=7
 		n1: 0=0 40=7
-		15-40 caught up
+		15-40 each had matched the acknowledged sum
 		amounts sum: acknowledged adds minus each node's sum
 		n0: 0=NaN 10=0
 		n1: 0=0 10=5 30=7 40=0`)
 	if want := "All agree on 7 from 0.000 s on, 0.000 s after the last update."; traced[0].Note != want {
 		t.Errorf("the note is %q", traced[0].Note)
+	}
+}
+
+func TestLaterAddsDoNotMakeUpForLostOnes(t *testing.T) {
+	var c clients
+	c.do(0, 9, 10, "add", "5")
+	c.do(0, 29, 31, "add", "5") // Until this is acknowledged, the sum matches by chance.
+	c.do(0, 50, 51, "read", "5")
+	for _, f := range []*Facts{new(Facts), scripted(t, "10 n0 sum value=5\n20 n0 sum value=0\n30 n0 sum value=5")} {
+		sums := c.charts(f, 100, fault("kill", 15, 20, "n0"))[0]
+		if len(sums.Marks) > 0 || !strings.Contains(sums.Note, "acknowledged adds is 10.") {
+			t.Errorf("%s has the marks %v and the note %q", sums.Title, sums.Marks, sums.Note)
+		}
+	}
+}
+
+func TestASuspicionWithoutAnEndIsExplained(t *testing.T) {
+	const suspects = "10 n0 decide suspected replying silent peer=n1\n"
+	for script, want := range map[string]bool{suspects: true, suspects + "20 n0 decide back silent replying peer=n1": false} {
+		if note := scripted(t, script).Charts(Run{To: time.Second})[0].Note; strings.Contains(note, "hears from that peer") != want {
+			t.Errorf("the note for %q is %q", script, note)
+		}
+	}
+}
+
+func TestACutHitsBothDirectionsOfItsLinksAndDeposesALeader(t *testing.T) {
+	h := history.History{
+		{Time: 30 * time.Microsecond, Type: history.Info, Process: history.Nemesis, F: "start-partition"},
+		{Time: 30 * time.Microsecond, Type: history.Info, Process: history.Nemesis, F: "start-partition",
+			Value: json.RawMessage(`["isolated",{"n0":["n1","n2"],"n1":["n0"],"n2":["n0"]}]`)},
+	}
+	charts := scripted(t, `
+		10 n0 decide leader none n0
+		10 n1 decide leader none n0
+		10 n0 sent peer=n1 first=1 last=1
+		10 n1 sent peer=n0 first=1 last=1
+		10 n1 sent peer=n2 first=1 last=1
+		10 n2 decide leader none n0`).Charts(Run{Faults: h.Faults(), To: 100 * time.Microsecond})
+	if got := text(charts); !strings.Contains(got, "majority: 0-10=none 10-30=n0 30-100=none\n") {
+		t.Errorf("the charts are\n%s", got)
+	}
+	var hit []string
+	for _, r := range charts[1].Rows {
+		if slices.Equal(r.Hits, []chart.Span{{From: 30, To: 100, Class: "partition"}}) {
+			hit = append(hit, r.Name)
+		}
+	}
+	if !slices.Equal(hit, []string{"n0 → n1", "n1 → n0"}) {
+		t.Errorf("the partition hits %q", hit)
 	}
 }
 

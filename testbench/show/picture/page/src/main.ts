@@ -41,6 +41,7 @@ class Page {
   private home: View; // the view to which Esc returns
   private homeSpan: [number, number]; // the time range that the charts showed before a click led to the diagram
   private asked = false; // whether an animation frame has been requested
+  private resized = false; // whether the next frame must size the canvases; that clears them, so it cannot be done earlier
   private rest = 0; // timer for the full redraw after the diagram stops moving
 
   constructor(private readonly run: Run) {
@@ -100,12 +101,9 @@ class Page {
     const before = this.state.width;
     this.state.width = home.clientWidth;
     this.state.height = Math.max(50, home.clientHeight - this.stripHeight);
-    for (const [canvas, height] of [[this.diagram, this.state.height], [this.strip, this.stripHeight]] as const) {
-      canvas.width = this.state.width * devicePixelRatio;
-      canvas.height = height * devicePixelRatio;
-      canvas.style.height = `${height}px`;
-      canvas.getContext("2d")!.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0);
-    }
+    this.diagram.style.height = `${this.state.height}px`;
+    this.strip.style.height = `${this.stripHeight}px`;
+    this.resized = true;
     const area: [[number, number], [number, number]] = [[0, 0], [this.state.width, this.state.height]];
     this.zoom.extent(area).translateExtent([[0, -Infinity], [this.state.width, Infinity]]);
     if (before !== this.state.width) this.show(...(this.state.x.domain() as [number, number]));
@@ -118,6 +116,14 @@ class Page {
     requestAnimationFrame(() => {
       this.asked = false;
       const { state } = this;
+      if (this.resized) {
+        for (const [canvas, height] of [[this.diagram, state.height], [this.strip, this.stripHeight]] as const) {
+          canvas.width = state.width * devicePixelRatio;
+          canvas.height = height * devicePixelRatio;
+          canvas.getContext("2d")!.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0);
+        }
+        this.resized = false;
+      }
       state.lanes.fit(state.height);
       const height = state.view === "values" ? (state.picture.values.rows.length + 1) * valueHeight : state.lanes.height;
       state.top = Math.max(0, Math.min(state.top, height - state.height));

@@ -103,9 +103,11 @@ export class Painter {
     return right < 0 || left > this.width ? null : [left, Math.max(1, right - left)];
   }
 
-  /** Shades the period of each fault and, more strongly, the rows of the nodes that it hits. In front, it underlines those. */
+  /** Shades the period of each fault and, more strongly, the rows that it hits. In front, it underlines those. */
   private faults(p: Plot, inFront: boolean): void {
     const { c } = this;
+    const height = inFront ? 2 : p.rowHeight;
+    const fillRow = (i: number, [left, width]: [number, number]) => c.fillRect(left, p.top + (i + 1) * p.rowHeight - height, width, height);
     for (const shade of this.run.shades) {
       const extent = this.extent(shade.from, shade.to);
       if (!extent) continue;
@@ -114,11 +116,17 @@ export class Painter {
       c.globalAlpha = shade.kind === "partition" ? 0.5 : 0.3;
       if (!inFront) c.fillRect(extent[0], 0, extent[1], p.height);
       c.globalAlpha = 1;
-      const height = inFront ? 2 : p.rowHeight;
       p.rows.forEach((row, i) => {
-        if (hit.has(row.node)) c.fillRect(extent[0], p.top + (i + 1) * p.rowHeight - height, extent[1], height);
+        if (row.peer === "" && hit.has(row.node)) fillRow(i, extent);
       });
     }
+    p.rows.forEach((row, i) => {
+      for (const hit of row.hits ?? []) {
+        const extent = this.extent(hit.from, hit.to);
+        c.fillStyle = shadeColour(this.theme, { kind: hit.class }, inFront);
+        if (extent) fillRow(i, extent);
+      }
+    });
   }
 
   /** Calls each with the pixels and the value of every known point in view. */

@@ -40,6 +40,8 @@ export interface Chart {
 export interface Row {
   name: string;
   node: string;
+  peer: string;
+  hits?: Span[];
   samples: boolean;
   at: number[];
   values: (number | null)[];

@@ -76,7 +76,7 @@ export function faultAt(s: State, x: number, y: number): string {
 }
 
 /** Returns the colour of a fault. The style sheet defines it as #rrggbbaa. */
-export function shadeColour(theme: Theme, shade: Shade, opaque: boolean): string {
+export function shadeColour(theme: Theme, shade: Pick<Shade, "kind">, opaque: boolean): string {
   return (theme.shade[shade.kind] ?? theme.otherShade).slice(0, opaque ? 7 : undefined);
 }
 
