@@ -293,7 +293,7 @@ func TestNoWriteSucceedsWhileTheChartShowsNoLeader(t *testing.T) {
 					t.Errorf("%s completed a write at %d µs, without a leader", node, us)
 				}
 			})
-			if s.Text == "none" && s.From > 3e6 {
+			if s.Text == "none" && s.From >= 3e6 {
 				without += s.To - s.From
 			}
 		}
