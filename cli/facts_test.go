@@ -160,6 +160,7 @@ func TestLogBeginsWithTheSettingsInEffect(t *testing.T) {
 		{"kafka", "--strategy raft", `"batch":"5ms"`, `"chunk-bytes"`},
 		{"txn-list-append", "--strategy chunks", `"cache-chunks":4096`, `"heartbeat"`},
 		{"lock", "", `"service":"lock".*"heartbeat":5`, `"strategy"`},
+		{"g-counter", "--data password=hush", `"data":"password=REDACTED"`, "hush"},
 		{"echo", "--log-level info", `"service":"echo".*"log-level":"info"`, `"strategy"`},
 	} {
 		o := shortOptions(c.workload, 1)

@@ -2,10 +2,15 @@ package tracing
 
 import (
 	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
 	"time"
 
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/logline"
+	"eddy/internal/text/redact"
 )
 
 // StartLine returns the log line that begins a trace. It adds the tracer's own options to settings, and moves the
@@ -19,6 +24,13 @@ func (t *Tracer) StartLine(at time.Duration, service string, settings map[string
 	}
 	if len(t.Overrides) > 0 {
 		settings["actor"] = t.Overrides
+	}
+	for _, name := range slices.Sorted(maps.Keys(settings)) { // People share logs, so they must not contain credentials.
+		flag := "--" + name + "="
+		arg := flag + fmt.Sprint(settings[name])
+		if clean := redact.Args([]string{arg})[0]; clean != arg {
+			settings[name] = strings.TrimPrefix(clean, flag)
+		}
 	}
 	encoded, _ := json.Marshal(settings) // The values are strings, integers, booleans and lists of strings.
 	line := jsontext.Object(`{"level":"info"`).Int("time", t.startNanos+int64(at)).Text("event", "start").
