@@ -141,7 +141,9 @@ func (s *spreads) spread(value int, of *Summary) Spread {
 		a := all[index]
 		hop := Hop{Node: a.Node, At: a.At, Again: a.At > first[a.Node]}
 		if i > 0 {
-			hop.Faults = spread.Faults(of.Faults, out.Path[i-1].Node, a.Node, out.Path[i-1].At, a.At, out.Took)
+			if during := spread.Faults(of.Faults, out.Path[i-1].Node, a.Node, out.Path[i-1].At, a.At, out.Took); len(during) > 0 {
+				hop.Faults = &during
+			}
 		}
 		out.Path = append(out.Path, hop)
 	}

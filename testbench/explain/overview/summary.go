@@ -137,8 +137,9 @@ type Hop struct {
 	Node string        `json:"node"`
 	At   time.Duration `json:"at_ns"`
 	// Again is set if the node had learned the value before, and has lost it in a restart.
-	Again  bool        `json:"again,omitempty"`
-	Faults faults.List `json:"faults,omitempty"` // the faults that may have delayed this hop
+	Again bool `json:"again,omitempty"`
+	// Faults lists the faults that may have delayed this hop, or is nil. The pointer keeps Hop comparable.
+	Faults *faults.List `json:"faults,omitempty"`
 }
 
 // standOut is the number of entries in each list of notable items.

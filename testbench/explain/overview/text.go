@@ -189,7 +189,9 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 		}
 		var during faults.List
 		for _, h := range j.Path {
-			during = append(during, h.Faults...)
+			if h.Faults != nil {
+				during = append(during, *h.Faults...)
+			}
 		}
 		text := fmt.Sprintf("  value %s took %s: %s", report.Clip(j.Value), timeline.Short(spread.Part(0, j.Took, 0, j.Took)), pathWords(j.Path))
 		p.Line("%s", strings.TrimSuffix(text+", during "+during.Brief(), ", during "))

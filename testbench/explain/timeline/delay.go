@@ -90,7 +90,7 @@ func (s *Timeline) addDelay(v *ValueTrace, recording *claim.Recording) error {
 		t = v.firstOnLink(t, since)
 		sent := min(max(t.Sent, from.At), to.At) // The clocks of the journal and of a node can differ slightly.
 		holds = append(holds, Hold{Node: t.Src, Actor: t.actor, To: t.Dest, From: from.At, Until: sent, cause: t.cause, shown: part(from.At, sent),
-			faults: spread.Faults(injected, t.Src, t.Dest, from.At, sent, total)})
+			faults: new(spread.Faults(injected, t.Src, t.Dest, from.At, sent, total))})
 		flight += part(sent, to.At)
 		inFlight = append(inFlight, injected.During(sent+1, to.At-1).Where(func(f *faults.Fault) bool {
 			return f.Kind != faults.Partition && f.Hinders(t.Src, t.Dest) // A partition loses a message, and never slows it.

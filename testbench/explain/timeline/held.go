@@ -33,7 +33,7 @@ type Hold struct {
 
 	cause  string        // the message that the actor was handling when it sent the value
 	shown  time.Duration // the duration, rounded as a part of a longer delay; 0 if it is not such a part
-	faults faults.List   // the faults that may have prolonged the hold
+	faults *faults.List  // the faults that may have prolonged the hold; a pointer keeps Hold comparable
 }
 
 // Only the holdsShown longest holds are reported. Holds shorter than holdMin
@@ -120,7 +120,9 @@ func (h *Hold) String() string {
 	case h.Partitions > 1:
 		text += fmt.Sprintf(": %d partitions between %s and %s cut that link", h.Partitions, from, until)
 	}
-	text += meanwhile(h.faults.Where(func(f *faults.Fault) bool { return !f.Cuts(h.Node, h.To) }))
+	if h.faults != nil {
+		text += meanwhile(h.faults.Where(func(f *faults.Fault) bool { return !f.Cuts(h.Node, h.To) }))
+	}
 	if h.Lost > 0 {
 		text += fmt.Sprintf("; meanwhile, %s %s", report.Plural(h.Lost, "message was", "messages were"),
 			trace.LossWords(h.Why))
