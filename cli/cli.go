@@ -1,8 +1,9 @@
 // Package cli provides the eddy command as a library. Call [Main] with one or more [Service] values to build a program
 // that offers eddy's subcommands for those services. [Run] does the same without exiting.
 //
-// The package contains the subcommands, their flags and their help texts. It connects the services, whose protocols are
-// implemented in their own packages, to the test bench.
+// The package contains the subcommands, their flags and their help texts; bench, serve and the searches over seeds have
+// packages of their own in internal. It connects the services, whose protocols are implemented in their own packages, to
+// the test bench.
 package cli
 
 import (

@@ -197,7 +197,7 @@ func canDebug(path string) error {
 		return nil
 	}
 	return fmt.Errorf("%q has no debug information, which --debug needs: build it again with "+
-		"go build -gcflags='all=-N -l', or name such a build with --bin", path)
+		"go build -gcflags='all=-N -l' and its package, such as ./cmd/eddy, or name such a build with --bin", path)
 }
 
 // Replay replays a recording. It fills in the request's File, Result and OtherBuild.
