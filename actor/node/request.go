@@ -180,7 +180,7 @@ type requestDecoder struct {
 	node           *Node
 	typ, replyType string
 	body           reflect.Type
-	path           string // of the receiving actor
+	path           string // path of the actor that receives the requests
 	unmarshal      func(body []byte, into any) error
 	checked        bool // the first request has been checked for common mistakes
 }

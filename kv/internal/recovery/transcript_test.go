@@ -213,7 +213,7 @@ func (c *cluster) founders() (ids []uint64) {
 	return ids
 }
 
-// writeDisk replaces the journal with that of an initial member, or with an empty one if there are no terms.
+// writeDisk gives the replica the journal of an initial member, or an empty journal if terms is empty.
 func (r *replica) writeDisk(terms, starts []uint64, data string) {
 	r.Facts = Facts{Log: raftlog.New(), Members: membership.New(len(r.names))}
 	r.starts = make([]uint64, len(r.names))

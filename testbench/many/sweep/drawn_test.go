@@ -74,7 +74,7 @@ func forEachGenerated(t *testing.T, check func(s Sweep, rng *rand.Rand) (problem
 	}
 }
 
-// factor returns how many times worse the mean of a row is than that of another.
+// factor returns the ratio between the means of r and other for the metric f. It is above 1 if r is worse.
 func factor(r, other *Row, f Figure) float64 {
 	x := (r.estimate(f).Mean + about[f].step) / (other.estimate(f).Mean + about[f].step)
 	if about[f].rises {

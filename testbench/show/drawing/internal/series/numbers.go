@@ -129,9 +129,10 @@ func (b *builder) sums(title string, rows []chart.Row, acknowledged chart.Row) [
 	return []chart.Chart{b.sumLines(title, rows, behind, acknowledged), b.amounts(title+": acknowledged adds minus each node's sum", behind)}
 }
 
-// sumLines shows the sums, and marks when each has first been equal to the acknowledged one after a fault. Reaching an
-// earlier total would prove nothing, because later adds can make up for lost ones. Adds in progress can do so for a
-// moment, so there are no marks unless the differences, which are in behind, end at 0.
+// sumLines returns a chart of each node's sum. It marks the first time after a fault at which a node's sum equals the
+// sum of the acknowledged adds. Reaching an earlier total would prove nothing, because later adds can make up for lost
+// ones. Adds in flight can also hide a loss for a moment, so the chart has marks only if the rows in behind, which
+// hold each node's difference from the acknowledged sum, end at 0.
 func (b *builder) sumLines(title string, rows, behind []chart.Row, acknowledged chart.Row) chart.Chart {
 	c := chart.Chart{Kind: chart.Lines, Title: title, Note: b.agreement(rows), Rows: append([]chart.Row{acknowledged}, rows...)}
 	if last, _ := ending(behind); len(last) == 0 || slices.Min(last) != 0 || slices.Max(last) != 0 {

@@ -83,7 +83,7 @@ func (s rowSet) sorted() (rows []chart.Row) {
 	return rows
 }
 
-// largestFirst sorts rows by their peaks.
+// largestFirst sorts rows in descending order of the magnitude of their peak values.
 func largestFirst(rows []chart.Row) {
 	peaks := make(map[string]float64)
 	for i := range rows {
