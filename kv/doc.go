@@ -11,6 +11,7 @@
 // that order. The replica's parts are state machines of the same kind, and each owns its state:
 //
 //	requests.go    requests that go through the log: proposed until applied, and replied to once
+//	flights.go     the proposals in flight, which show how far the leader lags
 //	reads.go       reads that bypass the log: they wait for a read index, or use a lease
 //	members.go     add_member and remove_member requests that wait for other nodes
 //	state.go       applies the log to the store and to the cluster configuration

@@ -97,7 +97,7 @@ var (
 	RaftChunkBytes = define("RaftChunkBytes", 1<<10, 16, 256)
 	// RaftHistoryPositions limits the positions that identify a replica's log. Each term takes two.
 	RaftHistoryPositions = define("RaftHistoryPositions", 2048, 4, 16)
-	// RaftRequests limits the number of pending requests, and separately the number of queued reads.
+	// RaftRequests limits the number of pending requests, and separately the queued reads and the proposals in flight.
 	RaftRequests = define("RaftRequests", 10_000, 2, 16)
 )
 
