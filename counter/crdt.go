@@ -85,7 +85,7 @@ func newCRDTCounter(
 	r.links = link.NewSet[crdtMessage](c, timerRetryLinks{}, link.Spec[linkCommand, peerSilent]{
 		Node: n, Options: []actor.Option{actor.WhenFull(actor.Reject)}, Open: r.openLink,
 		OnReport: func(peer int, _ peerSilent) { r.replica.silent(peer) },
-		Resync:   func(peer, _ int) { r.replica.check(peer) },
+		Resync:   func(peer, _ int) { r.replica.resync(peer) },
 	})
 	self, _ := n.Place(n.ID())
 	own := owner{self, c.Rand().Uint64()}

@@ -38,6 +38,8 @@ type snapshot struct {
 	timing  route.Timing
 	signals route.Signals
 	inbound inbound       // what has arrived from the link's peer
+	recent  []numbered    `eddy:"-"` // see [member]
+	checks  int           `eddy:"-"` // number of check commands so far
 	closes  time.Duration // when this node's current window closes
 	window  time.Duration // the length of that window; 0 if no window is open
 }
@@ -48,7 +50,7 @@ func (s snapshot) state() snapshot { return s }
 type (
 	// received is a message from the peer, after the coordinator has learned its values.
 	received struct {
-		body Body // the message, with its values removed
+		numbered
 		snapshot
 	}
 	// update tells a link that there are new values for the hub, or that the link's role has changed.

@@ -146,9 +146,14 @@ func (c *Coordinator) Announce() {
 func (c *Coordinator) checkNeighbours() {
 	for peer := range c.layout.Nodes {
 		if peer != c.self && c.adjacent(peer) {
-			c.host.Tell(peer, check{c.snapshot(peer)})
+			c.check(peer)
 		}
 	}
+}
+
+func (c *Coordinator) check(peer int) {
+	c.member(peer).checks++
+	c.host.Tell(peer, check{c.snapshot(peer)})
 }
 
 // Own assigns a unique ID to a client's value, and returns a Part to pass to [Coordinator.Add].
@@ -221,8 +226,11 @@ func (c *Coordinator) Receive(from int, b *Body) {
 	}
 	c.router.Receive(from, header)
 
-	r := received{body: *b, snapshot: c.snapshot(from)}
-	r.body.IDs, r.body.Values = nil, nil
+	body := *b
+	body.IDs, body.Values = nil, nil
+	m.messages++
+	r := received{numbered{&body, m.messages}, c.snapshot(from)}
+	m.keep(r.numbered)
 	c.host.Tell(from, r)
 	if r.role == roleLeaf {
 		m.lead = fromMicros(b.Lead)
@@ -285,8 +293,9 @@ func (c *Coordinator) member(index int) *member {
 }
 
 func (c *Coordinator) snapshot(peer int) snapshot {
+	m := c.member(peer)
 	s := snapshot{
-		items: slices.Clip(c.history.items), inbound: c.member(peer).inbound,
+		items: slices.Clip(c.history.items), inbound: m.inbound, recent: m.recent, checks: m.checks,
 		advert: c.router.AdvertFor(peer), timing: c.router.Timing(peer), signals: c.router.Signals(peer),
 	}
 	switch {
@@ -312,7 +321,7 @@ func (h routerHost) Send(peer int) {
 	h.c.host.Tell(peer, routing{h.c.snapshot(peer)})
 }
 
-func (h routerHost) Check(peer int) { h.c.host.Tell(peer, check{h.c.snapshot(peer)}) }
+func (h routerHost) Check(peer int) { h.c.check(peer) }
 
 func (h routerHost) Changed(previous int) {
 	if previous != h.c.router.Parent() {

@@ -38,6 +38,8 @@ type Link struct {
 	config      LinkConfig
 	node        snapshot // the coordinator's state, as of the last instruction
 	started     bool     // an instruction has arrived
+	messages    int      `eddy:"-"` // the number of the last message that has been handled
+	checks      int      `eddy:"-"` // the value of node.checks at the last check
 	progress    progress
 	ownVersions versionCache // this node's version vector, for handshakes
 
@@ -92,10 +94,16 @@ func (l *Link) Handle(command Command) {
 		l.observe(instruction.state())
 	}
 	l.sendSignals()
+	for _, m := range l.node.recent {
+		if m.number > l.messages { // the link has missed its command
+			l.receive(m)
+		}
+	}
 	command.apply(l)
-	if l.node.role != roleNone && !l.progress.synced && l.pingedAt == 0 {
+	if l.node.role != roleNone && (!l.progress.synced || l.checks != l.node.checks) && l.pingedAt == 0 {
 		l.ping()
 	}
+	l.checks = l.node.checks
 	l.scheduleBatch()
 	if l.next.Ping != 0 || l.next.Pong != 0 {
 		l.send(Outgoing{})
@@ -122,6 +130,9 @@ func (l *Link) observe(node snapshot) {
 	l.node, p.lostBefore = node, node.inbound.lostBefore
 	if !l.started {
 		l.started, before.role = true, node.role
+		if n := len(node.recent); n > 0 { // an earlier link may have handled these long ago
+			l.messages = node.recent[n-1].number
+		}
 	}
 	replaced := p.incarnation != node.inbound.incarnation || before.inbound.lostBefore != p.lostBefore
 	if p.incarnation != 0 && replaced {
@@ -170,10 +181,15 @@ func (l *Link) scheduleAck(before inbound) {
 }
 
 func (r received) apply(l *Link) {
-	b, p := &r.body, &l.progress
-	l.receiveTimes(b)
-	l.heardLately = l.awaiting
-	if b.Ping != 0 && !b.isProbe() {
+	l.receiveTimes(r.body)
+	l.receive(r.numbered)
+}
+
+// receive handles the ping, the pong, the versions and the acknowledgement in a message.
+func (l *Link) receive(m numbered) {
+	b, p := m.body, &l.progress
+	l.messages, l.heardLately = m.number, l.awaiting
+	if b.pingsLink() {
 		l.next.Pong, l.next.WantsVersions = b.Ping, max(l.next.WantsVersions, b.WantsVersions)
 	}
 	p.versions.merge(b.Versions)
@@ -226,11 +242,7 @@ func (f flush) apply(l *Link) {
 	}
 }
 
-func (check) apply(l *Link) {
-	if l.node.role != roleNone && l.pingedAt == 0 {
-		l.ping()
-	}
-}
+func (check) apply(*Link) {}
 
 func (routing) apply(*Link) {}
 

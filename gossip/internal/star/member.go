@@ -12,6 +12,30 @@ type member struct {
 	inbound inbound
 	retired []retiree     // earlier incarnations, whose messages are ignored
 	lead    time.Duration // how far ahead of a batch the peer must send (see [pacer.lead]); 0 if unknown
+	checks  int           // number of check commands that the link has been sent
+
+	// A full mailbox may drop the command for every ping or pong, and the two nodes would then suspect each other forever.
+	// So each snapshot repeats the latest message of each kind.
+	messages int        // number of messages so far
+	recent   []numbered `eddy:"-"` // in order of arrival; never modified
+}
+
+// numbered is a message from a peer, with its values removed.
+type numbered struct {
+	body   *Body
+	number int `eddy:"-"` // counts the messages from this peer
+}
+
+// keep adds a message to the recent ones, in place of those whose pings, pongs and versions it supersedes.
+func (m *member) keep(latest numbered) {
+	recent := make([]numbered, 0, len(m.recent)+1)
+	for _, old := range m.recent {
+		a, b := old.body, latest.body
+		if a.pingsLink() && !b.pingsLink() || a.Pong != 0 && b.Pong == 0 || a.WantsVersions > b.WantsVersions {
+			recent = append(recent, old)
+		}
+	}
+	m.recent = append(recent, latest)
 }
 
 // inbound tracks how much of a peer's history this node has. It belongs to the coordinator, which sees every message,
@@ -77,7 +101,7 @@ func (m *member) observe(now time.Duration, incarnation int64, historyLen int) (
 	}
 	next.lostBefore = historyLen
 	m.retired = append(m.retired, retiree{inbound: m.inbound, since: now})
-	m.inbound, m.lead = next, 0
+	m.inbound, m.lead, m.recent = next, 0, nil
 	return true, true
 }
 

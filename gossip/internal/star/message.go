@@ -85,6 +85,9 @@ func (b *Body) roundTrip(now time.Duration) time.Duration {
 // expects a pong for every ping.
 func (b *Body) isProbe() bool { return b.HubSilent != 0 && len(b.Path) > 0 }
 
+// pingsLink reports whether the body has a ping to which the link must reply.
+func (b *Body) pingsLink() bool { return b.Ping != 0 && !b.isProbe() }
+
 // Part is a sequence of values in a history that came from one node. IDs identifies them, as in [Body].
 type Part struct {
 	From   int     // index of the node

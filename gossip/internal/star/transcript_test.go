@@ -50,6 +50,7 @@ func TestLinkTranscripts(t *testing.T) {
 				node.closes, node.window = s.Now()+testConfig.Window, testConfig.Window
 				l.Handle(flush{true, node})
 			case "probe":
+				node.checks++
 				l.Handle(check{node})
 			case "role":
 				node.role = map[string]role{"none": roleNone, "hub": roleHub}[in.Rest]
@@ -62,7 +63,7 @@ func TestLinkTranscripts(t *testing.T) {
 				peer.observe(s.Now(), body.Incarnation, len(node.items))
 				peer.inbound.receive(&body)
 				node.inbound = peer.inbound
-				l.Handle(received{body, node})
+				l.Handle(received{numbered{body: &body}, node})
 			case "view":
 				s.Printf("%s", l.View())
 			default:
