@@ -88,6 +88,9 @@ func (s *cumulative) flush(interval time.Duration) {
 	}
 	s.pushed += int64(len(s.queue))
 	s.queue = nil
+	if s.full() {
+		s.endpoint.Hurry()
+	}
 	s.endpoint.Flush(func(o link.Outgoing) { s.send(o, interval) })
 }
 

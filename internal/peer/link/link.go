@@ -46,6 +46,7 @@ type Link struct {
 	gapEnd      int64         // last item of the gap that the peer has reported; 0 for none
 	lastGapAck  int64         // value of acked when a gap was last retransmitted; -1 for none
 	reached     int64         // highest item.mark that the peer has acknowledged
+	awaited     int64         // the item that is to be acknowledged immediately; 0 for none
 	overflowed  bool          // the queue grew too long and was cleared, and Receive has not reported that yet
 
 	// Round trips. One item at a time is timed, and not if it is retransmitted (Karn's rule).
@@ -178,6 +179,9 @@ func (l *Link) Greet() { l.helloPending = true }
 // not retransmitted.
 func (l *Link) Announce(now time.Duration) { l.scheduleAck(now, false) }
 
+// Hurry requests an immediate acknowledgement of the last item in the queue. It is for a caller whose own window is full.
+func (l *Link) Hurry() { l.awaited = l.acked + int64(len(l.queue)) }
+
 // Received is the result of handling a frame.
 type Received struct {
 	Items []wire.Raw // the new items, in order
@@ -284,7 +288,7 @@ func (l *Link) startPeerEpoch(epoch int64) {
 // startEpoch starts a new epoch with an empty queue.
 func (l *Link) startEpoch() {
 	l.epoch++
-	l.timed, l.pings = 0, pings{}
+	l.timed, l.awaited, l.pings = 0, 0, pings{}
 	l.queue, l.acked, l.sent, l.highestSent, l.probing, l.tries, l.gapEnd, l.lastGapAck = nil, 0, 0, 0, false, 0, 0, -1
 }
 
@@ -386,7 +390,7 @@ func (l *Link) Due(now time.Duration) []Outgoing {
 		if l.timed == 0 && !o.retransmission {
 			l.timed, l.timedAt = l.sent, now
 		}
-		if l.flightBytes() >= int64(limits.FlightBytes.Get())/2 {
+		if l.flightBytes() >= int64(limits.FlightBytes.Get())/2 || l.sent == l.awaited {
 			o.hello = 1 // a delayed acknowledgement would let the window fill
 		}
 		out = append(out, o)
