@@ -3,7 +3,8 @@
 //
 //   - The workload's checker finds it valid.
 //   - After the last fault and request, every node returns to its usual parent, and the cluster falls silent.
-//   - In no second do the nodes send more messages than a bound that is linear in the size of the cluster.
+//   - In no second do the nodes send more messages than a bound that is linear in the size of the cluster. A router's
+//     pongs have their own bound: one for each ping or probe.
 //
 // Further seeds draw small internal limits, slow links and faulty disks, also for Raft; see limits_test.go.
 //

@@ -50,22 +50,26 @@ func atLimitsRuns() uint64 {
 }
 
 func TestRunsAtTheLimitsAreValidAndFallSilent(t *testing.T) {
-	strategies := slices.Concat(routed, fixed)
 	for i := range atLimitsRuns() {
 		seed := testscale.Offset() + 1 + i
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			t.Log(limits.Shrink(t, seed))
-			r := rand.New(rand.NewPCG(seed, 0))
-			s := scenario{strategy: strategies[seed%uint64(len(strategies))]}
-			// Small batches and windows need a message for each value, and one to acknowledge it.
-			s.perRequest = max(s.perRequest, 15)
-			var load workload.Workload
-			s.service, load = s.start(r, true)
-			s.options = drawAtLimits(r, seed, load)
-			s.options.Recovery = settleTime + silence
-			check(t, s)
-		})
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { checkAtLimits(t, seed) })
 	}
+}
+
+// In this run, a window holds five values, and a restarted node is missing hundreds.
+func TestFullWindowDoesNotWaitForDelayedAcknowledgements(t *testing.T) { checkAtLimits(t, 840227) }
+
+func checkAtLimits(t *testing.T, seed uint64) {
+	t.Log(limits.Shrink(t, seed))
+	r, strategies := rand.New(rand.NewPCG(seed, 0)), slices.Concat(routed, fixed)
+	s := scenario{strategy: strategies[seed%uint64(len(strategies))]}
+	// Small batches and windows need a message for each value, and one to acknowledge it.
+	s.perRequest = max(s.perRequest, 15)
+	var load workload.Workload
+	s.service, load = s.start(r, true)
+	s.options = drawAtLimits(r, seed, load)
+	s.options.Recovery = settleTime + silence
+	check(t, s)
 }
 
 // Raft never falls silent, so its runs only have to be valid.

@@ -3,6 +3,7 @@
 package stability
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"flag"
@@ -75,6 +76,34 @@ func TestResumedHubDoesNotReplyToEveryProbe(t *testing.T) { check(t, draw(873)) 
 // In this run, the mailbox of a link drops the command for every pong that would bring a leaf back to the hub.
 func TestLeafReturnsAlthoughAMailboxDropsItsPongs(t *testing.T) { check(t, draw(700)) }
 
+// In these runs, long latencies make the pings and probes of many seconds arrive together.
+func TestBacklogOfPingsCausesOnlyPongs(t *testing.T) {
+	for _, seed := range []uint64{840061, 840100, 840501, 840126, 840293, 840964}[:testscale.Size(1, 1, 3, 6)] {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { check(t, draw(seed)) })
+	}
+}
+
+// In this run, the mailbox of a link drops the command for every pong that has the hub's versions.
+func TestLinkSynchronizesAlthoughAMailboxDropsItsPongs(t *testing.T) { check(t, draw(840335)) }
+
+// Without latency, a reply reaches a link at the same instant as its next command, so one of them is always dropped.
+func TestIdleClusterFallsSilentWithTinyMailboxes(t *testing.T) {
+	mesh := fixed[slices.IndexFunc(fixed, func(s strategy) bool { return s.name == "crdt, mesh" })]
+	for _, strategy := range append([]strategy{mesh}, routed...) {
+		for i := range testscale.Size(1, 1, 2, 10) {
+			seed := testscale.Offset() + 1 + i
+			s := scenario{strategy: strategy}
+			service, load := s.start(rand.New(rand.NewPCG(seed, 0)), true)
+			o := testbench.Defaults(workload.Workloads{load})
+			o.Seed, o.NodeCount, o.Rate, o.TimeLimit, o.Stalls = seed, min(s.maxNodes, 25), 3, 5*time.Second, "off"
+			o.Nemesis, o.NemesisInterval, o.Recovery = []string{"pause", "kill"}, time.Second, settleTime+silence
+			o.Overrides, o.NoActorChecks = []string{"**:mailbox=1,overflow=drop-oldest"}, true
+			s.service, s.options = service, o
+			t.Run(fmt.Sprint(s.name, "/", seed), func(t *testing.T) { check(t, s) })
+		}
+	}
+}
+
 // In this run, kafka's round trips are so long that its nodes keep taking each other to be absent.
 func TestSlowPeersCauseNoEndlessTransfers(t *testing.T) { check(t, draw(30)) }
 
@@ -106,6 +135,10 @@ func check(t *testing.T, s scenario) {
 	}
 	sim.CollectLess(&o)
 	seen := &traffic{recovery: o.Recovery, perSecond: make(map[time.Duration]int), lastBody: make(map[[2]string][]byte)}
+	isRouted := slices.ContainsFunc(routed, func(r strategy) bool { return r.name == s.name })
+	if isRouted {
+		seen.pings = make(map[[2]string]int)
+	}
 	simulation := sim.Simulation{Options: o, Actors: sim.Actors{Service: s.service}}
 	config := simulation.Config(nil)
 	config.Recorder = seen
@@ -127,7 +160,7 @@ func check(t *testing.T, s scenario) {
 	if bound := int(float64(o.NodeCount) * (s.perNode + s.perRequest*o.Rate)); seen.peak > bound {
 		t.Errorf("%d messages in one second, want at most %d", seen.peak, bound)
 	}
-	if slices.ContainsFunc(routed, func(r strategy) bool { return r.name == s.name }) {
+	if isRouted {
 		checkParents(t, s, seen)
 	}
 }
@@ -165,6 +198,7 @@ type traffic struct {
 	total, peak int
 	perSecond   map[time.Duration]int
 	lastBody    map[[2]string][]byte // by sender and receiver
+	pings       map[[2]string]int    // pings and probes without a pong, likewise; nil unless the strategy has a router
 
 	lastServerAt, lastRequestAt time.Duration
 	recovered                   bool          // the final reads have begun
@@ -177,7 +211,9 @@ func (r *traffic) Sent(at time.Duration, m *network.Message) {
 	case !m.InvolvesClient():
 		second := at.Truncate(time.Second)
 		r.total++
-		r.perSecond[second]++
+		if !r.isOwedPong(m) {
+			r.perSecond[second]++
+		}
 		r.peak = max(r.peak, r.perSecond[second])
 		r.lastServerAt, r.lastBody[[2]string{m.Src, m.Dest}] = at, m.Body
 	case m.Src[0] != 'c':
@@ -186,4 +222,22 @@ func (r *traffic) Sent(at time.Duration, m *network.Message) {
 	default:
 		r.lastRequestAt = at
 	}
+}
+
+// isOwedPong reports whether a message is only the first reply to a ping or a probe.
+//
+// A router limits how often it pings and probes, but the network decides when those messages arrive. After a long
+// latency or a pause, the ones from many seconds arrive together, so no protocol that replies promptly can bound its
+// pongs per second. Their bound is one for each ping or probe, and any further pong counts as an ordinary message.
+func (r *traffic) isOwedPong(m *network.Message) bool {
+	has := func(field string) bool { return bytes.Contains(m.Body, []byte(`"`+field+`":`)) }
+	switch back := [2]string{m.Dest, m.Src}; {
+	case r.pings == nil:
+	case has("ask") || has("ping") || has("probe"): // the first is gossip's field, and the others are the counter's
+		r.pings[[2]string{m.Src, m.Dest}]++
+	case (has("answer") || has("pong")) && !has("values") && r.pings[back] > 0:
+		r.pings[back]--
+		return true
+	}
+	return false
 }
