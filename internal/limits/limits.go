@@ -109,6 +109,9 @@ var (
 	TxnPartBytes = define("TxnPartBytes", 256<<10, 128, 512)
 )
 
+// RaftResultBytes limits the results that a Raft store keeps for duplicates of its clients' requests.
+var RaftResultBytes = define("RaftResultBytes", 4<<20, 64, 2048)
+
 // Limit is the size of one queue, batch, window or cache.
 type Limit struct {
 	name         string

@@ -12,7 +12,7 @@ import (
 )
 
 // A snapshot is a JSON object. Its field "values" lists the store's key-value pairs, and its field "sessions" lists
-// imageSessions. Both lists are sorted, so equal stores have equal snapshots.
+// imageSessions. The pairs are sorted by key and the sessions by their last use, so equal stores have equal snapshots.
 type imageSession struct {
 	Client string           `json:"client"`
 	Floor  int64            `json:"floor"`
@@ -56,7 +56,7 @@ func (s *Store) finishSnapshot(data []byte) []byte {
 		data = append(data, ']')
 	}
 	var sessions []imageSession
-	for _, client := range slices.Sorted(maps.Keys(s.sessions)) {
+	for _, client := range s.clientsByUse() {
 		of := s.sessions[client]
 		kept := imageSession{Client: client, Floor: of.floor}
 		for _, done := range of.last {
@@ -118,10 +118,12 @@ func (s *Store) restoreSessions(list []byte) error {
 }
 
 func (s *Store) restoreSession(kept imageSession) {
-	of := &session{floor: kept.Floor}
+	s.uses++
+	of := &session{floor: kept.Floor, usedAt: s.uses}
 	for _, done := range kept.Last {
 		done.Result.Failed = done.Failed
 		of.last = append(of.last, done.completed)
+		s.resultBytes += done.Result.size()
 	}
 	s.sessions[kept.Client] = of
 }

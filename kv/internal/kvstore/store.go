@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 	pb "go.etcd.io/raft/v3/raftpb"
@@ -19,6 +18,8 @@ import (
 type Store struct {
 	Values       map[string]wire.Raw // indexed by the key's canonical form
 	sessions     map[string]*session // indexed by client name
+	uses         uint64              `eddy:"-"` // the highest session.usedAt
+	resultBytes  int                 `eddy:"-"` // total size of the results in the sessions
 	proposers    []*proposer         // replaces sessions for a stateful.Machine; in order of their first entries
 	StateMachine StateMachine        // executes transactions; not part of the state
 }
@@ -28,22 +29,6 @@ type StateMachine interface {
 	Check(txn wire.Raw) (reads bool, err error)
 	Execute(values map[string]wire.Raw, txn wire.Raw) wire.Raw
 }
-
-// session holds a client's recent requests and their results, to deduplicate commands. A command can appear in the log
-// twice if its node did not know that the first proposal had succeeded.
-type session struct {
-	last  []completed // the most recent requests, in the order in which they were applied
-	floor int64       // the highest request ID that was evicted from last
-}
-
-type completed struct {
-	ID     int64  `json:"id"`
-	Result Result `json:"result"`
-}
-
-// SessionMax is the number of requests remembered for each client. It exceeds the number that a client has in flight,
-// because clients wait for each reply.
-const SessionMax = 16
 
 // Command is one request in the log. Client and ID identify it, because clients number their requests. A command
 // without a Client is not deduplicated.
@@ -116,35 +101,6 @@ func (s *Store) ApplyEntry(e *pb.Entry, bug Bug) ([]Command, []Result) {
 		results[i] = s.Apply(&commands[i], bug)
 	}
 	return commands, results
-}
-
-// Apply executes a command from the log, unless it is a duplicate, and returns its result.
-func (s *Store) Apply(c *Command, bug Bug) Result {
-	if c.Op == OpRead || c.Client == "" {
-		return s.Perform(c)
-	}
-	of := s.sessions[c.Client]
-	if of == nil {
-		of = &session{floor: -1}
-		s.sessions[c.Client] = of
-	}
-	if bug != casTwice {
-		for _, done := range of.last {
-			if done.ID == c.ID {
-				return done.Result
-			}
-		}
-		if c.ID <= of.floor {
-			return Failure(maelstrom.Crash, fmt.Sprintf("request %d of %s is too old to determine whether it took effect", c.ID, c.Client))
-		}
-	}
-	r := s.Perform(c)
-	of.last = append(of.last, completed{c.ID, r})
-	if len(of.last) > SessionMax {
-		of.floor = max(of.floor, of.last[0].ID)
-		of.last = slices.Delete(of.last, 0, 1)
-	}
-	return r
 }
 
 // Perform executes a command without deduplication.

@@ -1,0 +1,100 @@
+package kvstore
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
+
+	"eddy/internal/limits"
+)
+
+// The request IDs in a session decide whether a command is executed, so all releases must keep the same ones, and a
+// session is never removed. The results only serve the replies to duplicates, so a store may discard them.
+
+// session holds a client's recent requests and their results, to deduplicate commands. A command can appear in the log
+// twice if its node did not know that the first proposal had succeeded.
+type session struct {
+	last  []completed // the most recent requests, in the order in which they were applied
+	floor int64       // the highest request ID that was evicted from last
+
+	usedAt uint64 `eddy:"-"` // orders the sessions by their last command
+}
+
+type completed struct {
+	ID     int64  `json:"id"`
+	Result Result `json:"result"`
+}
+
+// SessionMax is the number of requests remembered for each client. It exceeds the number that a client has in flight,
+// because clients wait for each reply.
+const SessionMax = 16
+
+func (r *Result) size() int { return len(r.Value) + len(r.Text) }
+
+// Apply executes a command from the log, unless it is a duplicate, and returns its result.
+func (s *Store) Apply(c *Command, bug Bug) Result {
+	if c.Op == OpRead || c.Client == "" {
+		return s.Perform(c)
+	}
+	of := s.sessions[c.Client]
+	if of == nil {
+		of = &session{floor: -1}
+		s.sessions[c.Client] = of
+	}
+	s.uses++
+	of.usedAt = s.uses
+	if bug != casTwice {
+		i := slices.IndexFunc(of.last, func(done completed) bool { return done.ID == c.ID })
+		if i >= 0 && !of.last[i].discarded() {
+			return of.last[i].Result
+		}
+		if i >= 0 || c.ID <= of.floor {
+			return Failure(maelstrom.Crash, fmt.Sprintf("request %d of %s is too old to determine whether it took effect", c.ID, c.Client))
+		}
+	}
+	r := s.Perform(c)
+	of.last = append(of.last, completed{c.ID, r})
+	s.resultBytes += r.size()
+	if len(of.last) > SessionMax {
+		of.floor = max(of.floor, of.last[0].ID)
+		s.resultBytes -= of.last[0].Result.size()
+		of.last = slices.Delete(of.last, 0, 1)
+	}
+	s.discardResults(of)
+	return r
+}
+
+func (c *completed) discarded() bool { return c.Result.Failed && c.Result.size() == 0 }
+
+// discardResults keeps the results of all sessions except current within their limit. It begins with the session that
+// has been idle longest, and frees half of the limit, so that it rarely has to sort them.
+func (s *Store) discardResults(current *session) {
+	limit, own := limits.RaftResultBytes.Get(), 0
+	for i := range current.last {
+		own += current.last[i].Result.size()
+	}
+	if s.resultBytes-own <= limit {
+		return
+	}
+	for _, client := range s.clientsByUse() {
+		if s.resultBytes-own <= limit/2 {
+			return
+		}
+		for i, done := range s.sessions[client].last {
+			if size := done.Result.size(); size > 0 {
+				s.resultBytes -= size
+				s.sessions[client].last[i].Result = Failure(maelstrom.Crash, "")
+			}
+		}
+	}
+}
+
+// clientsByUse returns the names of the sessions in the order of their last commands.
+func (s *Store) clientsByUse() []string {
+	return slices.SortedFunc(maps.Keys(s.sessions), func(a, b string) int {
+		return cmp.Compare(s.sessions[a].usedAt, s.sessions[b].usedAt)
+	})
+}
