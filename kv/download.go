@@ -96,20 +96,27 @@ type upload struct {
 	to          uint64
 	term, index uint64
 	blocks      stateful.Blocks `eddy:"-"`
-	activeAt    int             // tick of the offer or of the last request
+	activeAt    int             // tick of the offer or of the last progress
+	partSender
 }
 
 // offerBlocks makes the blocks of the snapshot in m available to its receiver. If a newer snapshot has replaced them,
 // the receiver's requests are ignored until the leader retries with that one.
 func (r *replica) offerBlocks(m *pb.Message) {
 	index, blocks := m.GetSnapshot().GetMetadata().GetIndex(), r.storage.Log.Blocks().Current
-	if len(blocks) == 0 || index != r.state.compaction.at {
-		return
+	if len(blocks) > 0 && index == r.state.compaction.at {
+		r.addUpload(m).blocks = blocks
 	}
+}
+
+// addUpload records an upload of the snapshot in m, in place of any earlier one to the same node.
+func (r *replica) addUpload(m *pb.Message) *upload {
 	if r.uploads == nil {
 		r.uploads = make(map[int]*upload)
 	}
-	r.uploads[raftid.Place(m.GetTo())] = &upload{m.GetTo(), m.GetTerm(), index, blocks, r.ticks}
+	u := &upload{to: m.GetTo(), term: m.GetTerm(), index: m.GetSnapshot().GetMetadata().GetIndex(), activeAt: r.ticks}
+	r.uploads[raftid.Place(u.to)], r.state.compaction.uploading = u, true
+	return u
 }
 
 func (m chunkRequest) handle(r *replica, _ *actor.Context[message]) {

@@ -3,12 +3,16 @@ package kv
 import (
 	"bytes"
 	"fmt"
+	"math/rand/v2"
+	"strings"
 	"testing"
 	"time"
 
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
+	"eddy/actor/node/nodetest"
+	"eddy/internal/limits"
 	"eddy/internal/test/testscale"
 	"eddy/kv/internal/exchange"
 	"eddy/kv/internal/raftid"
@@ -54,5 +58,43 @@ func TestFollowerGetsASnapshotThatIsLongerThanALine(t *testing.T) {
 	c.Run(20 * time.Second)
 	if got := c.must(away, read("8")); len(got.Value) != len(value) {
 		t.Errorf("the follower reads %d bytes, want %d", len(got.Value), len(value))
+	}
+}
+
+// Each node has one link for all its messages, as it has to a NATS server.
+func TestMajorityServesWhileAFollowerGetsALargeSnapshot(t *testing.T) {
+	const bytesPerMs, keys = 500, 20
+	for _, loss := range []float64{0, 0.02} {
+		c := newCluster(t, 1, 3, Config{SnapshotEvery: 5, SnapshotBehind: 20, Data: "simulated"})
+		c.must("n1", write("0", "0"))
+		leader, away := c.leads, c.Others(c.leads)[0]
+		c.isolate(away)
+		for i := range keys + 30 {
+			c.must(leader, write(fmt.Sprint(i), `"`+strings.Repeat("x", 50_000*min(max(keys-i, 0), 1))+`"`))
+		}
+		random, freeAt, parts := rand.New(rand.NewPCG(1, 0)), map[string]time.Duration{}, 0
+		c.Route = func(m *nodetest.Message) []time.Duration {
+			freeAt[m.Src] = max(freeAt[m.Src], c.Simulator.Elapsed()) + time.Duration(len(m.Data))*time.Millisecond/bytesPerMs
+			if bytes.Contains(m.Data, []byte(`"part"`)) {
+				parts++
+			}
+			if (m.Dest == away || m.Src == away) && m.Dest[0] == 'n' && random.Float64() < loss {
+				return []time.Duration{}
+			}
+			return []time.Duration{freeAt[m.Src] - c.Simulator.Elapsed() + 5*time.Millisecond}
+		}
+		c.heal()
+		for end := c.Simulator.Elapsed() + 20*time.Second; c.Simulator.Elapsed() < end; c.Run(50 * time.Millisecond) {
+			start := c.Simulator.Elapsed()
+			if c.must(leader, write(`"small"`, "1")); c.Simulator.Elapsed()-start > 300*time.Millisecond {
+				t.Fatalf("with a loss of %v, a write takes %v", loss, c.Simulator.Elapsed()-start)
+			}
+		}
+		if got := c.must(away, read(fmt.Sprint(keys-1))); len(got.Value) < 50_000 {
+			t.Errorf("the follower reads %d bytes", len(got.Value))
+		}
+		if once := keys*50_000/(partChunks*limits.RaftChunkBytes.Get()) + 2; loss == 0 && parts > once {
+			t.Errorf("the leader sends %d parts, want at most %d", parts, once)
+		}
 	}
 }

@@ -6,8 +6,7 @@ import (
 	"eddy/actor/node"
 )
 
-// A Raft message that exceeds the line limit between nodes, such as a snapshot of a large store, is split into parts.
-// All other messages are sent whole, so that nodes from releases without parts can understand them.
+// A Raft message is split into parts if it is a large snapshot, or exceeds the line limit between nodes.
 
 const (
 	// WholeBytesMax is the size of the largest message that fits in one line, given that base64 encoding makes it a

@@ -1,0 +1,98 @@
+package kv
+
+import (
+	"maps"
+	"slices"
+
+	pb "go.etcd.io/raft/v3/raftpb"
+
+	"eddy/actor"
+	"eddy/internal/limits"
+	"eddy/kv/internal/exchange"
+	"eddy/kv/internal/raftid"
+	"eddy/kv/internal/raftlog"
+)
+
+// The snapshot of a key-value store is a single Raft message, and followers of earlier releases cannot download it. If
+// the leader sent it at once, its messages to the other followers would wait behind it on a shared link. So it sends
+// the message in small parts, a burst at a time. Each burst ends with the query of a roll call, whose reply shows that
+// the burst has left the link. The bursts are sized and retransmitted like the chunks of a download.
+//
+// A single lost part goes unnoticed until the snapshot times out. It is then split in the same way again, so that the
+// follower can fill its gaps.
+
+// partSender is the progress of an [upload] that is sent in parts.
+type partSender struct {
+	parts []exchange.Part `eddy:"-"` // the parts that the follower has not confirmed; empty for a download
+	burst int             // how many of them are in flight
+	nonce uint64          // identifies the query that follows those
+	pace  chunkPace
+}
+
+// partChunks is the size of a part, as a multiple of the smallest chunk.
+const partChunks = 4
+
+// offerParts starts to send a large snapshot in parts, and reports whether m is one.
+func (r *replica) offerParts(m *pb.Message) bool {
+	size := min(partChunks*limits.RaftChunkBytes.Get(), r.outbox.partSize)
+	if r.leader == nil || r.config.statefulMachine() != nil || len(m.GetSnapshot().GetData()) <= max(size, limits.BlindBytes.Get()) {
+		return false
+	}
+	index := m.GetSnapshot().GetMetadata().GetIndex()
+	if u := r.uploads[raftid.Place(m.GetTo())]; u != nil && len(u.parts) > 0 && u.to == m.GetTo() && u.term == m.GetTerm() && u.index == index {
+		return true // a slow burst has made the snapshot time out
+	}
+	r.addUpload(m).partSender = partSender{parts: exchange.Split(raftlog.Marshal(m), size), pace: chunkPace{bytes: size}}
+	return true
+}
+
+// sendParts sends the next burst to each follower that has none in flight.
+func (r *replica) sendParts(c *actor.Context[message]) {
+	if len(r.uploads) == 0 {
+		return
+	}
+	for _, place := range slices.Sorted(maps.Keys(r.uploads)) {
+		if u := r.uploads[place]; len(u.parts) > 0 && u.burst == 0 {
+			u.burst = min(max(u.pace.bytes/len(u.parts[0].Data), 1), len(u.parts))
+			u.nonce = raftid.Random(raftid.Place(r.id), c.Rand().Uint64())
+			r.sendBurst(c, u)
+		}
+	}
+}
+
+func (r *replica) sendBurst(c *actor.Context[message], u *upload) {
+	u.pace.sends, u.pace.requestedAt = u.pace.sends+1, c.Elapsed()
+	if r.leader == nil || r.term != u.term || !r.joiner.maySend(r, c, raftid.Place(u.to)) {
+		return
+	}
+	peer := r.nameOf(u.to)
+	for i := range u.parts[:u.burst] {
+		r.node.Send(peer, exchange.Type, exchange.Body{
+			Part: &u.parts[i], Silence: r.config.Silence - r.config.Heartbeat, ReplyNow: true, Migrated: r.storage.Migrated,
+		})
+	}
+	r.node.Send(peer, exchange.Type, r.facts().Query(exchange.Query{Nonce: u.nonce}, u.to))
+	r.leader.snapshotSent(u.to, r.ticks, u.parts[0].Size)
+}
+
+// retryBurst retransmits a burst if m has overtaken the reply to it.
+func (r *replica) retryBurst(c *actor.Context[message], m *pb.Message) {
+	if u := r.uploads[raftid.Place(m.GetFrom())]; u != nil && u.to == m.GetFrom() && u.pace.overdue(c.Elapsed(), r.config.electionTimeout()) {
+		r.sendBurst(c, u)
+	}
+}
+
+// confirmBurst handles a peer's report if it replies to a burst, and reports whether it does.
+func (r *replica) confirmBurst(c *actor.Context[message], place int, p *exchange.Report) bool {
+	u := r.uploads[place]
+	if p == nil || u == nil || u.burst == 0 || u.nonce != p.Nonce {
+		return false
+	}
+	u.parts, u.burst, u.activeAt = u.parts[u.burst:], 0, r.ticks
+	if len(u.parts) == 0 {
+		u.parts = nil // release the encoded snapshot
+	}
+	// A burst may take half as long as a chunk, because it also delays the entries that the majority is waiting for.
+	u.pace.arrived(c.Elapsed(), r.config.electionTimeout()/2, inflightBytesMax)
+	return true
+}
