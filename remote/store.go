@@ -1,6 +1,7 @@
 package remote
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/base64"
@@ -130,31 +131,40 @@ const (
 func (k *store) awaitReplica(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, replicaTimeout)
 	defer cancel()
-	for written := false; k.replicas > 1; time.Sleep(replicaInterval) {
+	// A request is lost if the leader changes, so the first timeout is short. It grows for a distant leader.
+	for previous, timeout := uint64(0), time.Second; k.replicas > 1; time.Sleep(replicaInterval) {
 		if ctx.Err() != nil {
 			return false
 		}
-		attempt, cancel := context.WithTimeout(ctx, time.Second) // a request is lost if the leader changes
-		if !written {                                            // Until the next write, the leader reports the progress of the server's predecessor.
-			_, err := k.timestamp(attempt)
-			written = err == nil
+		attempt, cancel := context.WithTimeout(ctx, timeout)
+		written, err := k.timestamp(attempt) // Until the next write, the leader reports the progress of the server's predecessor.
+		var info *jetstream.StreamInfo
+		if err == nil {
+			info, err = k.stream.Info(attempt)
 		}
-		current := written && k.hasReplica(attempt)
-		if cancel(); current {
+		if cancel(); err == nil && hasReplica(info, k.js.Conn().ConnectedServerName(), cmp.Or(previous, written)) {
 			break
+		}
+		if previous = written; errors.Is(err, context.DeadlineExceeded) {
+			timeout = min(2*timeout, requestTimeout)
 		}
 	}
 	return true
 }
 
-// hasReplica reports whether the server of this connection is up to date, or is not meant to have a copy.
-func (k *store) hasReplica(ctx context.Context) bool {
-	info, err := k.stream.Info(ctx)
-	if err != nil || info.Cluster == nil || info.Cluster.Leader == "" {
+// hasReplica reports whether a server has the bucket up to the given recent message, or is not meant to have a copy.
+//
+// Under steady writes, a server outside the fastest majority is never Current, which means that it has the leader's
+// last commit. Its Lag counts the missing entries of the Raft log or, while it copies a snapshot, the missing messages
+// of that. An entry may hold several messages, so the result can be early, but only by about as many messages as have
+// followed the given one. A server that has not joined the stream's group is neither current nor lagging.
+func hasReplica(info *jetstream.StreamInfo, server string, message uint64) bool {
+	if info.Cluster == nil || info.Cluster.Leader == "" {
 		return false
 	}
-	name := k.js.Conn().ConnectedServerName()
-	return !slices.ContainsFunc(info.Cluster.Replicas, func(p *jetstream.PeerInfo) bool { return p.Name == name && !p.Current })
+	return !slices.ContainsFunc(info.Cluster.Replicas, func(p *jetstream.PeerInfo) bool {
+		return p.Name == server && !p.Current && (p.Lag == 0 || message+p.Lag > info.State.LastSeq)
+	})
 }
 
 func (k *store) timestamp(ctx context.Context) (uint64, error) {

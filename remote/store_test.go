@@ -14,6 +14,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 	"github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go/jetstream"
 
 	"eddy/actor/node/wire"
 	"eddy/internal/test/testscale"
@@ -170,6 +171,27 @@ var register = porcupine.Model{
 		return true, held // it was not carried out
 	},
 	Equal: func(a, b any) bool { return a == b },
+}
+
+func TestServerHasAReplicaIfItLagsOnlyByLaterMessages(t *testing.T) {
+	for name, c := range map[string]struct {
+		peer jetstream.PeerInfo
+		want bool
+	}{
+		"current":                  {jetstream.PeerInfo{Name: "own", Current: true}, true},
+		"distant":                  {jetstream.PeerInfo{Name: "own", Lag: 10}, true},
+		"missing the message":      {jetstream.PeerInfo{Name: "own", Lag: 11}, false},
+		"not in the group":         {jetstream.PeerInfo{Name: "own"}, false},
+		"the leader, or no member": {jetstream.PeerInfo{Name: "other", Lag: 100}, true},
+	} {
+		info := jetstream.StreamInfo{
+			State:   jetstream.StreamState{LastSeq: 100},
+			Cluster: &jetstream.ClusterInfo{Leader: "leader", Replicas: []*jetstream.PeerInfo{&c.peer}},
+		}
+		if got := hasReplica(&info, "own", 90); got != c.want {
+			t.Errorf("%s: got %t", name, got)
+		}
+	}
 }
 
 type asksKey struct{ kind, from, to string }
