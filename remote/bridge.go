@@ -43,12 +43,16 @@ func (c *Conn) RunNode(ctx context.Context, n Node) (NodeStats, error) {
 	if err := n.Validate(); err != nil {
 		return NodeStats{}, err
 	}
-	running, err := c.checkPeers(ctx, &n)
+	roundTrip, err := ping(c.nc)
+	if err != nil {
+		roundTrip = 0 // the server is away, and the gate measures it later
+	}
+	running, err := c.checkPeers(ctx, &n, roundTrip)
 	if err != nil || ctx.Err() != nil {
 		return NodeStats{}, err
 	}
 	incarnation := rand.Text()[:incarnationLength]
-	g := newGate(c, n, incarnation, running)
+	g := newGate(c, n, incarnation, running, roundTrip)
 	if err := g.subscribe(); err != nil {
 		return NodeStats{}, c.explain(err)
 	}

@@ -18,6 +18,12 @@ const (
 	claimTimeout    = time.Second
 	sightingTimeout = 10 * time.Second // how long a witness remembers a claim
 	witnessesMax    = 4
+	// witnessTrips is the number of round trips to a server in an exchange through a witness. The other processes are
+	// assumed to be no farther from their servers than this one.
+	witnessTrips = 4
+	// briefDivisor shortens the wait for an objection after a reconnection without a silence, as when a server restarts.
+	// The rest of the wait is for a rival that has to recover from the same long outage.
+	briefDivisor = 5
 )
 
 // claim decides which of two processes keeps a node's ID. Each publishes its rank, and the smaller rank wins.
@@ -79,15 +85,13 @@ func (g *gate) tick() {
 	if isClosed(g.replaced) || !g.nc.IsConnected() {
 		return
 	}
-	if time.Since(g.heardAt) >= claimTimeout*2/5 { // The last claim has not come back. The server may forbid its subject.
-		go func() { // Waiting here would make a distant server look silent.
-			if g.nc.FlushTimeout(claimTimeout) == nil {
-				offer(g.pongs, struct{}{})
-			}
-		}()
-	}
+	go func() { // Waiting here would make a distant server look silent.
+		if roundTrip, err := ping(g.nc); err == nil {
+			offer(g.pongs, roundTrip)
+		}
+	}()
 	offer(g.payloads, int(g.nc.MaxPayload()))
-	if w := &g.witnesses; open && !w.reachedAt.IsZero() && w.repliedAt.Sub(w.reachedAt) >= claimTimeout {
+	if w := &g.witnesses; open && !w.reachedAt.IsZero() && w.repliedAt.Sub(w.reachedAt) >= claimTimeout+witnessTrips*g.roundTrip() {
 		g.claim.established = true
 	}
 	g.publishClaim("")
@@ -95,7 +99,7 @@ func (g *gate) tick() {
 
 // noteRoundTrip records a reply from the server. After a silence, only isOpen may do that.
 func (g *gate) noteRoundTrip() {
-	if time.Since(g.heardAt) < claimTimeout {
+	if !g.isSilence(g.heardAt) {
 		g.heardAt = time.Now()
 	}
 }
@@ -113,16 +117,16 @@ func (g *gate) publishClaim(beats string) {
 }
 
 // awaitObjection closes the gate for as long as a rival may take to reply to a new claim.
-func (g *gate) awaitObjection() {
+func (g *gate) awaitObjection(hold time.Duration, why string) {
 	g.publishClaim("")
-	g.opensAt = time.Now().Add(g.hold)
+	g.closeFor(hold, why)
 }
 
 // seekWitness checks whether the routes to other servers are back, which a client is not told. While they are not, its
 // own server replies immediately.
 func (g *gate) seekWitness() {
 	for _, id := range g.witnesses.ids {
-		m, err := g.nc.Request(g.node.helloSubject(id), g.node.hello(hello{Rank: g.claim.rank()}), claimTimeout)
+		m, err := g.nc.Request(g.node.helloSubject(id), g.node.hello(hello{Rank: g.claim.rank()}), claimTimeout+2*g.roundTrip())
 		if errors.Is(err, nats.ErrNoResponders) {
 			g.noteRoundTrip()
 			continue
@@ -130,7 +134,7 @@ func (g *gate) seekWitness() {
 		if err == nil {
 			g.handleWitness(m)
 		} else {
-			g.awaitObjection() // A slow witness may know of a rival.
+			g.awaitObjection(g.hold, id+" has not replied to its claim") // A slow witness may know of a rival.
 		}
 		g.witnesses.cutOff = false
 		return
@@ -146,8 +150,8 @@ func (g *gate) handleWitness(m *nats.Msg) {
 		w.cutOff = w.cutOff || w.absent == len(w.ids)
 		return
 	}
-	if reply.Contested && (w.cutOff || now.Sub(w.repliedAt) >= claimTimeout) {
-		g.awaitObjection()
+	if reply.Contested && (w.cutOff || g.isSilence(w.repliedAt)) {
+		g.awaitObjection(g.hold, reply.ID+" has seen another process with its ID")
 	}
 	w.reachedAt, w.repliedAt, w.cutOff = cmp.Or(w.reachedAt, now), now, false
 }
@@ -170,7 +174,7 @@ func (g *gate) handleHello(m *nats.Msg) {
 	case !peer.Relayed || g.claim.owns(peer.Beats):
 		close(g.replaced)
 	default: // A slow witness may relay the claim of a process that has exited since.
-		g.opensAt = time.Now().Add(g.hold)
+		g.closeFor(g.hold, "a peer has seen another process with its ID")
 	}
 }
 
@@ -180,8 +184,9 @@ func (g *gate) replyToHello(inbox string, peer hello) {
 	reply := func(contested bool) { _ = g.nc.Publish(inbox, n.hello(hello{Contested: contested})) }
 	switch {
 	case peer.Starting && time.Since(seen.at) < sightingTimeout:
+		timeout := claimTimeout*3/4 + 2*g.roundTrip()
 		go func() {
-			_, err := g.nc.Request(n.helloSubject(peer.ID), n.hello(hello{}), claimTimeout*3/4)
+			_, err := g.nc.Request(n.helloSubject(peer.ID), n.hello(hello{}), timeout)
 			reply(err == nil)
 		}()
 	case peer.Rank != "" && slices.Contains(n.Nodes, peer.ID):

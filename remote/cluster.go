@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/nats-io/nats.go"
 
@@ -122,9 +123,9 @@ func (h hello) encode() []byte {
 }
 
 // checkPeers checks that this node is compatible with the cluster's running nodes, and returns their number.
-func (c *Conn) checkPeers(ctx context.Context, n *Node) (running int, err error) {
+func (c *Conn) checkPeers(ctx context.Context, n *Node, roundTrip time.Duration) (running int, err error) {
 	for _, id := range n.Nodes {
-		attempt, cancel := context.WithTimeout(ctx, c.waits.hello)
+		attempt, cancel := context.WithTimeout(ctx, c.waits.hello+witnessTrips*roundTrip)
 		m, err := c.nc.RequestWithContext(attempt, n.helloSubject(id), n.hello(hello{Starting: true}))
 		cancel()
 		var peer hello

@@ -389,7 +389,7 @@ func TestANodeThatDoesNotFitItsClusterIsRefused(t *testing.T) {
 	run := scripted(func(string, func(string)) {})
 	there := join(t, connect(t, s), Node{Cluster: "demo", Service: "broadcast", ID: "n1", Nodes: []string{"n1", "n2"}, Run: run, Setup: nil})
 	eventually(t, "n1 is there", func() bool {
-		_, err := c.checkPeers(t.Context(), &Node{Cluster: "demo", ID: "n1", Nodes: []string{"n1"}})
+		_, err := c.checkPeers(t.Context(), &Node{Cluster: "demo", ID: "n1", Nodes: []string{"n1"}}, 0)
 		return err != nil
 	})
 	for want, n := range map[string]Node{

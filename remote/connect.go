@@ -57,7 +57,7 @@ var defaultWaits = waits{
 const (
 	connectTimeout  = 5 * time.Second
 	requestTimeout  = 5 * time.Second
-	reconnectFirst  = 100 * time.Millisecond
+	reconnectFirst  = 50 * time.Millisecond
 	reconnectMax    = 5 * time.Second
 	reconnectSpread = 4 // a delay is randomly lengthened by up to a quarter
 	pingsMax        = 4 // pings without a reply after which a server is presumed dead
@@ -179,12 +179,20 @@ func (c *Conn) Client(cluster string) client.Cluster { return client.New(c.nc, c
 // URL returns the URL of the server, without secrets.
 func (c *Conn) URL() string { return c.url }
 
+// ping measures a round trip to the server.
+func ping(nc *nats.Conn) (time.Duration, error) {
+	start := time.Now()
+	err := nc.FlushTimeout(requestTimeout)
+	return time.Since(start), err
+}
+
 // report queues a status message for the user, or drops it if the queue is full.
 func (c *Conn) report(text string) { offer(c.events, text) }
 
-// reconnectDelay implements exponential backoff, with jitter so that clients do not all reconnect simultaneously.
+// reconnectDelay implements exponential backoff, with jitter so that clients do not all reconnect simultaneously. The
+// delay doubles only with every third attempt, so that a client soon finds a server that has restarted.
 func reconnectDelay(attempts int) time.Duration {
-	pause := min(reconnectMax, reconnectFirst<<min(attempts, 16))
+	pause := min(reconnectMax, reconnectFirst<<min(attempts/3, 16))
 	return pause + rand.N(pause/reconnectSpread+1)
 }
 

@@ -1,6 +1,8 @@
 package remote
 
 import (
+	"fmt"
+	"slices"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -9,24 +11,27 @@ import (
 const (
 	gateBatch = 256 // messages that pass the gate together
 	hellosMax = 4096
+	pingsKept = 8 // number of recent round trips from which the gate takes the shortest
 )
 
 // gate passes messages between a bridge and NATS for as long as this process has the node's ID; see claim. It has its
 // own goroutine, because every method of the connection blocks while the library dials a silent server.
 //
 // A process can be replaced only while it is disconnected, silent or cut off from its peers. When it returns, the gate
-// stays closed until a replacement has had the chance to object.
+// stays closed until a replacement has had the chance to object. All such waits grow with the round trip to the server.
 //
 // A process that has been replaced sends nothing more, not even errors, because its replacement receives the same
 // requests and may execute them.
 type gate struct {
-	nc   *nats.Conn
-	node Node
-	hold time.Duration // see waits.objection
+	nc     *nats.Conn
+	node   Node
+	hold   time.Duration // see waits.objection
+	report func(string)
 
-	received chan *nats.Msg // from NATS
-	hellos   chan *nats.Msg // replies to claims, and copies of the hellos in received, which must not wait
-	pongs    chan struct{}  // the server's replies to pings
+	received    chan *nats.Msg     // from NATS
+	hellos      chan *nats.Msg     // replies to claims, and copies of the hellos in received, which must not wait
+	pongs       chan time.Duration // the round trips of pings
+	reconnected chan nats.Status
 
 	in, out  chan []*nats.Msg // to and from the bridge
 	queries  chan chan bool   // requests for the result of isOpen
@@ -38,9 +43,11 @@ type gate struct {
 	subscriptions     []*nats.Subscription
 	inbound, outbound []*nats.Msg // messages that have been taken from their channel, but not passed on
 
-	reconnects uint64    // the connection's count at the last check
-	heardAt    time.Time // when the last round trip to the server was completed
-	opensAt    time.Time // until when a replacement may still object
+	reconnects uint64          // the connection's count at the last check
+	heardAt    time.Time       // when the last round trip to the server was completed
+	opensAt    time.Time       // until when a replacement may still object
+	holding    bool            // the user has been told that the gate is closed
+	roundTrips []time.Duration // the latest ones, oldest first
 
 	claim     claim
 	witnesses witnesses
@@ -48,7 +55,7 @@ type gate struct {
 }
 
 // newGate returns the gate of a process that has just started, and has found the given number of running peers.
-func newGate(c *Conn, n Node, incarnation string, running int) *gate {
+func newGate(c *Conn, n Node, incarnation string, running int, roundTrip time.Duration) *gate {
 	nc, now, alone := c.nc, time.Now(), running == 0 && len(n.Nodes) > 1
 	w := witnesses{ids: witnessesOf(&n), inbox: nc.NewInbox(), cutOff: alone}
 	if !alone {
@@ -56,8 +63,9 @@ func newGate(c *Conn, n Node, incarnation string, running int) *gate {
 	}
 	return &gate{
 		nc: nc, node: n, hold: c.waits.objection, reconnects: nc.Stats().Reconnects, heardAt: now,
+		report: c.report, roundTrips: []time.Duration{roundTrip}, reconnected: nc.StatusChanged(nats.CONNECTED),
 		claim: claim{incarnation: incarnation, started: now, established: !alone}, witnesses: w, sightings: map[string]sighting{},
-		received: make(chan *nats.Msg, receivedMax), hellos: make(chan *nats.Msg, hellosMax), pongs: make(chan struct{}, 1),
+		received: make(chan *nats.Msg, receivedMax), hellos: make(chan *nats.Msg, hellosMax), pongs: make(chan time.Duration, pingsKept),
 		in: make(chan []*nats.Msg), out: make(chan []*nats.Msg), queries: make(chan chan bool),
 		payloads: make(chan int, 1), failures: make(chan error, gateBatch),
 		replaced: make(chan struct{}), done: make(chan struct{}),
@@ -83,6 +91,7 @@ func (g *gate) subscribe() error {
 }
 
 func (g *gate) unsubscribe() {
+	g.nc.RemoveStatusListener(g.reconnected)
 	for _, s := range g.subscriptions {
 		_ = s.Drain() // Unlike Unsubscribe, this delivers the messages that are in flight. It fails if the server is gone.
 	}
@@ -105,8 +114,12 @@ func (g *gate) run(stop <-chan struct{}) {
 		} else {
 			in = nil
 		}
+		var opens <-chan time.Time
 		if !open {
 			in, out = nil, nil
+			if wait := time.Until(g.opensAt); wait > 0 {
+				opens = time.After(wait)
+			}
 		}
 		select {
 		case m := <-received:
@@ -121,8 +134,12 @@ func (g *gate) run(stop <-chan struct{}) {
 			reply <- g.isOpen()
 		case m := <-g.hellos:
 			g.handleHello(m)
-		case <-g.pongs:
+		case roundTrip := <-g.pongs:
+			g.roundTrips = append(g.roundTrips[max(len(g.roundTrips)+1-pingsKept, 0):], roundTrip)
 			g.noteRoundTrip()
+		case <-g.reconnected:
+			g.isOpen() // starts the wait for an objection
+		case <-opens:
 		case <-ticker.C:
 			g.tick()
 		case <-g.replaced:
@@ -152,16 +169,18 @@ func (g *gate) isOpen() bool {
 	if isClosed(g.replaced) || !g.nc.IsConnected() {
 		return false
 	}
-	if time.Since(g.heardAt) >= claimTimeout {
+	if g.isSilence(g.heardAt) {
+		why := fmt.Sprintf("it has not heard from its server for %v", time.Since(g.heardAt).Round(claimTimeout/10))
+		g.explain(why)
 		if g.nc.FlushTimeout(requestTimeout) != nil {
 			return false
 		}
 		g.heardAt = time.Now()
-		g.awaitObjection()
+		g.awaitObjection(g.hold, why)
 	}
 	if count := g.nc.Stats().Reconnects; count != g.reconnects {
-		g.reconnects = count
-		g.awaitObjection()
+		g.reconnects, g.witnesses.repliedAt = count, time.Time{} // A witness that has seen a rival extends the wait.
+		g.awaitObjection(g.hold/briefDivisor, "it has reconnected")
 	}
 	now := time.Now()
 	for range len(g.hellos) {
@@ -170,7 +189,36 @@ func (g *gate) isOpen() bool {
 	if g.witnesses.cutOff && g.nc.ConnectedClusterName() != "" { // A single server has no routes.
 		g.seekWitness()
 	}
-	return !now.Before(g.opensAt) && !isClosed(g.replaced)
+	open := !now.Before(g.opensAt) && !isClosed(g.replaced)
+	if open && g.holding {
+		g.holding = false
+		g.report(fmt.Sprintf("Node %s passes its messages on again.", g.node.ID))
+	}
+	return open
+}
+
+// closeFor keeps the gate closed for at least the given time, plus the round trips of an objection.
+func (g *gate) closeFor(hold time.Duration, why string) {
+	if until := time.Now().Add(hold + witnessTrips*g.roundTrip()); until.After(g.opensAt) {
+		g.opensAt = until
+	}
+	g.explain(why)
+}
+
+// explain logs why the gate is closed, unless it has not opened since the last explanation.
+func (g *gate) explain(why string) {
+	if !g.holding {
+		g.holding = true
+		g.report(fmt.Sprintf("Node %s holds back its messages in case it has been replaced, because %s.", g.node.ID, why))
+	}
+}
+
+// roundTrip returns the round trip to the server. A stall delays some pings, but must not make the next one look normal.
+func (g *gate) roundTrip() time.Duration { return slices.Min(g.roundTrips) }
+
+// isSilence reports whether a replacement may have started unnoticed if nothing has arrived since the given time.
+func (g *gate) isSilence(since time.Time) bool {
+	return time.Since(since) >= claimTimeout+g.roundTrip()
 }
 
 // admits is isOpen for other goroutines. While the server is connected, it waits up to requestTimeout for the gate to open.

@@ -184,11 +184,45 @@ func TestGateDoesNotWaitForADistantServer(t *testing.T) {
 	})
 }
 
+func TestGateLearnsALongRoundTripAndLogsWhyItIsClosed(t *testing.T) {
+	t.Parallel()
+	g, said := distantGate(t, claimTimeout*11/10, "n1"), make(chan string, 100)
+	g.report = func(text string) { offer(said, text) }
+	go g.run(t.Context().Done())
+	t.Cleanup(func() { <-g.done })
+	for _, want := range []string{"because it has not heard from its server", "passes its messages on again"} {
+		if text := receive(t, said); !strings.Contains(text, want) {
+			t.Fatalf("the gate logs %q, want %q", text, want)
+		}
+	}
+	eventually(t, "the gate is open", g.admits)
+}
+
+func TestGateWaitsLongerAfterASilenceOrARivalThanAfterAReconnection(t *testing.T) {
+	t.Parallel()
+	g := distantGate(t, 0, "n1", "n2")
+	g.hold, g.heardAt, g.witnesses.repliedAt = time.Hour, time.Now().Add(time.Hour), time.Now().Add(time.Hour)
+	g.witnesses.cutOff = false
+	expect := func(after string, long bool) {
+		t.Helper()
+		if open, wait := g.isOpen(), time.Until(g.opensAt); open || wait > g.hold/2 != long {
+			t.Errorf("after %s, isOpen returns %t, and the gate opens in %v", after, open, wait)
+		}
+	}
+	g.reconnects++
+	expect("a reconnection", false)
+	g.handleWitness(&nats.Msg{Data: hello{ID: "n2", Contested: true}.encode()})
+	expect("the report of a rival", true)
+	g.opensAt, g.heardAt = time.Time{}, time.Time{}
+	g.reconnects++
+	expect("a silence and a reconnection", true)
+}
+
 // distantGate returns the gate of the first node, whose peers are not running.
 func distantGate(t *testing.T, roundTrip time.Duration, nodes ...string) *gate {
 	nc := must(nats.Connect("127.0.0.1", nats.InProcessServer(distantServer(roundTrip)), nats.Timeout(patience)))(t)
 	t.Cleanup(nc.Close)
-	g := newGate(&Conn{nc: nc, waits: defaultWaits}, Node{Cluster: "demo", ID: nodes[0], Nodes: nodes}, "12345678", 0)
+	g := newGate(&Conn{nc: nc, waits: defaultWaits}, Node{Cluster: "demo", ID: nodes[0], Nodes: nodes}, "12345678", 0, 0)
 	must(0, g.subscribe())(t)
 	return g
 }
