@@ -23,6 +23,7 @@ import (
 
 // partSender is the progress of an [upload] that is sent in parts.
 type partSender struct {
+	whole *pb.Message     `eddy:"-"`
 	parts []exchange.Part `eddy:"-"` // the parts that the follower has not confirmed; empty for a download
 	burst int             // how many of them are in flight
 	nonce uint64          // identifies the query that follows those
@@ -32,17 +33,21 @@ type partSender struct {
 // partChunks is the size of a part, as a multiple of the smallest chunk.
 const partChunks = 4
 
-// offerParts starts to send a large snapshot in parts, and reports whether m is one.
+// offerParts reports whether m is a large snapshot, and if so, takes over its transfer.
 func (r *replica) offerParts(m *pb.Message) bool {
 	size := min(partChunks*limits.RaftChunkBytes.Get(), r.outbox.partSize)
 	if r.leader == nil || r.config.statefulMachine() != nil || len(m.GetSnapshot().GetData()) <= max(size, limits.BlindBytes.Get()) {
 		return false
 	}
-	index := m.GetSnapshot().GetMetadata().GetIndex()
+	index, conf := m.GetSnapshot().GetMetadata().GetIndex(), m.GetSnapshot().GetMetadata().GetConfState()
+	if !slices.Contains(slices.Concat(conf.GetVoters(), conf.GetLearners(), conf.GetVotersOutgoing()), m.GetTo()) {
+		r.leader.snapshotSent(m.GetTo(), r.ticks, 0) // A new member would reject it, and the next one is being built.
+		return true
+	}
 	if u := r.uploads[raftid.Place(m.GetTo())]; u != nil && len(u.parts) > 0 && u.to == m.GetTo() && u.term == m.GetTerm() && u.index == index {
 		return true // a slow burst has made the snapshot time out
 	}
-	r.addUpload(m).partSender = partSender{parts: exchange.Split(raftlog.Marshal(m), size), pace: chunkPace{bytes: size}}
+	r.addUpload(m).partSender = partSender{whole: m, parts: exchange.Split(raftlog.Marshal(m), size), pace: chunkPace{bytes: size}}
 	return true
 }
 
@@ -88,10 +93,11 @@ func (r *replica) confirmBurst(c *actor.Context[message], place int, p *exchange
 	if p == nil || u == nil || u.burst == 0 || u.nonce != p.Nonce {
 		return false
 	}
-	u.parts, u.burst, u.activeAt = u.parts[u.burst:], 0, r.ticks
-	if len(u.parts) == 0 {
-		u.parts = nil // release the encoded snapshot
+	if p.Legacy { // its release may not know parts
+		r.outbox.add(u.whole, r.ticks)
+		u.burst = len(u.parts)
 	}
+	u.parts, u.burst, u.activeAt = u.parts[u.burst:], 0, r.ticks
 	// A burst may take half as long as a chunk, because it also delays the entries that the majority is waiting for.
 	u.pace.arrived(c.Elapsed(), r.config.electionTimeout()/2, inflightBytesMax)
 	return true

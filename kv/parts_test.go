@@ -98,3 +98,20 @@ func TestMajorityServesWhileAFollowerGetsALargeSnapshot(t *testing.T) {
 		}
 	}
 }
+
+func TestFollowerOfAReleaseWithoutPartsGetsAWholeSnapshot(t *testing.T) {
+	c := newCluster(t, 1, 3, Config{SnapshotEvery: 5, SnapshotBehind: 1})
+	c.must("n1", write("0", "0"))
+	leader, away := c.leads, c.Others(c.leads)[0]
+	c.isolate(away)
+	for i := range 11 {
+		c.must(leader, write(fmt.Sprint(i), `"`+strings.Repeat("x", 10_000)+`"`))
+	}
+	c.Route = func(m *nodetest.Message) []time.Duration {
+		m.Data = bytes.Replace(bytes.Replace(m.Data, []byte(`"part"`), []byte(`"trap"`), 1), []byte(`"query"`), []byte(`"yreuq"`), 1)
+		return nil
+	}
+	c.heal()
+	c.Run(2 * time.Second)
+	c.must(away, read("0"))
+}
