@@ -102,6 +102,7 @@ type Conductor struct {
 	maintenance maintenance
 	final       finalPhase
 	rate        rateMeter
+	added       addedDelays
 	bursts      burster
 	progress    progress
 	measured    *Run // metrics taken before the epilogue, if there is one; see [progress]

@@ -151,6 +151,7 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 		}
 		for _, warning := range []string{
 			run.busy(out.Results, meta), near(out.Results, meta), pausesCost(&options, &run, out.Results, meta), unluckyCas(&run, out.Results),
+			run.timeoutWarning(&options, out.Results.Valid),
 		} {
 			if warning != "" {
 				out.Meta.Warnings = append(out.Meta.Warnings, warning)

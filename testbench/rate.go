@@ -78,7 +78,7 @@ const heldShareMax = 0.05
 
 // warnings returns warnings about delays that affect the run's metrics. hung is set if requests were never answered or
 // the nodes were overloaded, in which case more clients would not help.
-func (m *rateMeter) warnings(o *Options, hung bool) []string {
+func (m *rateMeter) warnings(o *Options, hung bool, added addedDelays) []string {
 	var warnings []string
 	if late := m.late.Figures(); late.Excessive() {
 		warnings = append(warnings, fmt.Sprintf("The test bench started operations late (%v): the machine is too slow or too busy for --rate %v with this cluster, and measured latencies may be too high by the same amount.",
@@ -90,6 +90,9 @@ func (m *rateMeter) warnings(o *Options, hung bool) []string {
 		advice := " Increase --concurrency to sustain the rate."
 		if hung {
 			advice = ""
+		}
+		if text := added.describe(m.started, m.stopped, m.held.Figures().Sum/addedShare, "during the operations"); text != "" && !hung {
+			advice = " " + text + advice
 		}
 		warnings = append(warnings, fmt.Sprintf("The run reached %.1f operations per second instead of --rate %v: for %v of %v every client was waiting for a reply.%s",
 			m.perSecond(), o.Rate, report.Brief(m.held.Figures().Sum), report.Brief(run), advice))

@@ -80,6 +80,7 @@ type Run struct {
 
 	blockedByKills time.Duration // how long all clients were waiting for killed nodes
 	maintained     []string      // the maintenance faults that were performed
+	added          addedDelays
 }
 
 // stopped returns the reason why the test bench stopped the run, or "" if it did not. It also reports whether the
@@ -214,6 +215,7 @@ func (c *Conductor) measure() Run {
 		CommonError:    c.commonError(),
 		blockedByKills: c.workers.blocked,
 		maintained:     c.maintenance.done,
+		added:          c.added,
 	}
 }
 
@@ -256,7 +258,7 @@ func (c *Conductor) Run() Run {
 	if !c.silent && !storm.unfinished {
 		rejected := func(op history.Op) bool { _, found := overload.FindRejection(op.Error); return found }
 		hung := len(silent)+len(run.Hang.Nodes) > 0 || slices.ContainsFunc(run.History, rejected)
-		run.Warnings = append(run.Warnings, c.rate.warnings(&c.options, hung)...)
+		run.Warnings = append(run.Warnings, c.rate.warnings(&c.options, hung, c.added)...)
 	}
 	if workers := c.threads.workers; workers < len(c.cluster.Nodes) {
 		run.Warnings = append(run.Warnings, fmt.Sprintf("%d clients for %d nodes: %s and later nodes have no client. Use --concurrency 1n for one client per node.",

@@ -29,6 +29,9 @@ func serve(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	if args[0] == supervisor {
 		return serveSupervised(args[1], stdin, stdout, stderr)
 	}
+	if args[0] == sequential {
+		return serveSequential(args[1], args[2], stdin, stdout)
+	}
 	for in, number := bufio.NewScanner(stdin), 0; in.Scan(); number++ {
 		var m struct {
 			Src  string         `json:"src"`

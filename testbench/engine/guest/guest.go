@@ -101,6 +101,7 @@ type Guest struct {
 // Attach sets the test bench that the guest reports to.
 func (g *Guest) Attach(b sim.Bench) {
 	g.bench = b
+	g.retries.bench, _ = b.(pollingBench)
 	if links, ok := b.(sockets.Links); ok {
 		g.cluster.network.Links = links
 	}
@@ -278,7 +279,7 @@ func (g *Guest) step() {
 		g.busy = g.Simulator.Elapsed() + service
 		g.Simulator.At(g.busy, func() { g.pass(lines) })
 	} else {
-		g.busy = g.retries.nextStep(g.Simulator.Elapsed(), lines, g.timedOut)
+		g.busy = g.retries.nextStep(g.Simulator.Elapsed(), lines)
 		g.pass(lines)
 	}
 	if !alive {
@@ -286,12 +287,6 @@ func (g *Guest) step() {
 		return
 	}
 	g.arm()
-}
-
-// timedOut reports whether a client's request has timed out since the node last replied to one.
-func (g *Guest) timedOut() bool {
-	bench, can := g.bench.(interface{ TimedOut() bool })
-	return can && bench.TimedOut()
 }
 
 func (g *Guest) pass(lines [][]byte) {

@@ -26,24 +26,40 @@ const (
 	// retryTime is the time that a retry takes. It is of the order of a round trip between real processes.
 	retryTime = 500 * time.Microsecond
 	// longSeries is longer than any pause of a goroutine. In a series that lasts longer, a retry takes a quarter of the
-	// time since the node's last reply to a client, up to retryTimeMax. That keeps loops which poll in the background
-	// within the bound on the run's work.
+	// time since the node's last progress, up to retryTimeMax. That keeps loops which poll in the background within the
+	// bound on the run's work. While a client waits, the step may serve its request, so it takes at most retryTime for
+	// each of its messages.
 	longSeries   = 250 * time.Millisecond
 	retryTimeMax = 8 * time.Millisecond
 )
 
+// pollingBench is implemented by benches that know the state of the clients, and report the delays of retries.
+type pollingBench interface {
+	TimedOut() bool    // a client's request has timed out since the node last replied to one
+	ClientWaits() bool // a client of any node is waiting for a reply
+	Polled(delay time.Duration)
+}
+
 // retries lets virtual time pass while a program polls or retries without sleeping. At latency 0, a round trip takes no
 // time, so the loop would otherwise wait forever for a goroutine that is paused or asleep, such as a lock's holder.
+//
+// Clients with equal requests also cause equal messages, so this may delay a program that does not poll. The test bench
+// therefore learns of each delay.
 type retries struct {
-	since    time.Duration   // when the current series of steps began
-	next     time.Duration   // when the next step of that series is due
-	survives time.Duration   // until then, the series continues after a wait, because it has been delayed recently
-	replied  time.Duration   // when the node last replied to a client in a long series
-	steps    int             // number of steps in the series
-	extra    int             // what remains of extraLines
-	rejected int             // the loop counts as rejected until steps has this value
-	distinct int             // number of compared steps in a row that had no retry
-	sent     map[uint64]bool // hashes of the messages of the compared steps
+	bench pollingBench // may be nil
+
+	since    time.Duration // when the current series of steps began
+	next     time.Duration // when the next step of that series is due
+	survives time.Duration // until then, the series continues after a wait, because it has been delayed recently
+	// progress is when the node last replied to a client in a long series or, while a client was waiting, sent a message
+	// for the first time since such a reply.
+	progress time.Duration
+	replies  int            // number of steps with such replies
+	steps    int            // number of steps in the series
+	extra    int            // what remains of extraLines
+	rejected int            // the loop counts as rejected until steps has this value
+	distinct int            // number of compared steps in a row that had no retry
+	sent     map[uint64]int // hashes of the messages of the compared steps, with the value of replies at their last use
 }
 
 // received notes a line of the program's input.
@@ -55,53 +71,67 @@ func (r *retries) received(line []byte) {
 
 // nextStep returns the earliest time for the step that follows one in which the program printed the given lines.
 //
-// timedOut reports whether a client has waited for the node in vain. A loop whose requests are rejected is then
-// probably the cause. It takes no more time, so that the bound on the run's work stops it and describes it.
-func (r *retries) nextStep(now time.Duration, lines [][]byte, timedOut func() bool) time.Duration {
+// If a client has waited for the node in vain, a loop whose requests are rejected is probably the cause. It takes no
+// more time, so that the bound on the run's work stops it and describes it.
+func (r *retries) nextStep(now time.Duration, lines [][]byte) time.Duration {
 	if now > r.next && now < r.survives {
 		r.next, r.extra = now, extraLines
 	} else if now > r.next {
-		*r = retries{since: now, next: now}
+		*r = retries{bench: r.bench, since: now, next: now}
 	}
 	if r.steps++; r.steps <= freeSteps {
 		return now
 	}
 	long := now-r.since >= longSeries
 	if long && slices.ContainsFunc(lines, isToClient) {
-		r.replied, r.extra = now, extraLines
+		r.progress, r.extra = now, extraLines
+		r.replies++
 	}
 	if r.extra > 0 {
 		r.extra -= len(lines)
 		return now
 	}
-	if !r.isRetry(lines) || long && r.steps <= r.rejected && timedOut() {
+	repeated, fresh := r.compare(lines)
+	awaited := r.bench != nil && r.bench.ClientWaits()
+	if fresh && awaited {
+		r.progress = now
+	}
+	if !repeated || long && r.steps <= r.rejected && r.bench != nil && r.bench.TimedOut() {
 		return now
 	}
 	delay := retryTime
 	if long {
-		delay = min(max(delay, (now-r.replied)/4), retryTimeMax)
+		delay = min(max(delay, (now-r.progress)/4), retryTimeMax)
+	}
+	if awaited {
+		delay = min(delay, time.Duration(len(lines))*retryTime)
+	}
+	if r.bench != nil {
+		r.bench.Polled(delay)
 	}
 	r.next, r.survives = now+delay, now+longSeries
 	return r.next
 }
 
-// isRetry notes the lines of a step, and reports whether they show that the program is in a loop.
-func (r *retries) isRetry(lines [][]byte) (repeated bool) {
+// compare notes the lines of a step. It reports whether they suggest that the program is in a loop, and whether one of
+// them is new since the last reply to a client.
+func (r *retries) compare(lines [][]byte) (repeated, fresh bool) {
 	if len(lines) == 0 || r.distinct == distinctStepsMax {
-		return len(lines) > 0
+		return len(lines) > 0, false
 	}
 	if r.sent == nil || len(r.sent) >= rememberedMax {
-		r.sent = make(map[uint64]bool)
+		r.sent = make(map[uint64]int)
 	}
 	for _, line := range lines {
 		hash := hashWithoutID(line)
-		repeated = repeated || r.sent[hash]
-		r.sent[hash] = true
+		replies, known := r.sent[hash]
+		repeated, fresh = repeated || known, fresh || !known || replies < r.replies
+		r.sent[hash] = r.replies
 	}
 	if r.distinct++; repeated {
 		r.distinct = 0
 	}
-	return repeated
+	return repeated, fresh
 }
 
 func isToClient(line []byte) bool { return bytes.HasPrefix(jsontext.Field(line, "dest"), []byte(`"c`)) }

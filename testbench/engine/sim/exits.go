@@ -71,6 +71,7 @@ func (s *Session) planOvertime(r *actor.Record) {
 
 // GoroutinePaused notes that the simulator has paused one of the node's goroutines for the given time.
 func (n *host) GoroutinePaused(span time.Duration) {
+	n.run.conductor.Delayed(n.id, span, false)
 	if o, now := &n.run.overtime, n.run.Now(); o.before == nil || now <= o.before.Elapsed+laterPausesMax {
 		o.pausedUntil = max(o.pausedUntil, now+span)
 	}

@@ -215,6 +215,12 @@ func (n *host) MaxWork() int { return n.run.maxWork }
 // TimedOut reports whether a client's request has timed out since the node last replied to one.
 func (n *host) TimedOut() bool { return n.run.conductor.TimedOut(n.id) }
 
+// ClientWaits reports whether any client is waiting for a reply.
+func (n *host) ClientWaits() bool { return n.run.conductor.ClientWaits() }
+
+// Polled notes that the node's next step is delayed, because the node seems to poll.
+func (n *host) Polled(delay time.Duration) { n.run.conductor.Delayed(n.id, delay, true) }
+
 // Spun accounts for a loop of the node that the engine had to interrupt.
 func (n *host) Spun() { n.run.conductor.Spun(n.id) }
 
