@@ -207,9 +207,9 @@ func (c *checkCommand) checkHistory(workload, path string, options checker.Optio
 	if err != nil {
 		return checker.Results{}, meta, err
 	}
-	meta.Warnings = append(assumed, missingFromHistory(path)...)
 	meta.Faults = h.Faults().Lines(faults.LinesInReport)
 	options.Availability = goal
 	results, err := c.program.Workloads.Check(workload, h, options)
+	meta.Warnings = append(assumed, missingFromHistory(path, results.Problems)...)
 	return results, meta, err
 }

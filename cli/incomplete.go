@@ -39,8 +39,8 @@ func missingFromTrace(run *trace.Run) (warnings []string) {
 }
 
 // missingFromHistory returns a warning for each reason why a check of the history at path may differ from the verdict
-// of its run.
-func missingFromHistory(path string) (warnings []string) {
+// of its run. found lists the problems that the history itself shows.
+func missingFromHistory(path string, found []checker.Problem) (warnings []string) {
 	if how := shrinkage(path); how != "" {
 		warnings = append(warnings, how+", so operations are missing, and the verdict may differ from the run's.")
 	}
@@ -52,6 +52,9 @@ func missingFromHistory(path string) (warnings []string) {
 	if filepath.Base(path) != stored.HistoryFile || err != nil || json.Unmarshal(text, &results) != nil {
 		return warnings
 	}
+	results.Problems = slices.DeleteFunc(results.Problems, func(p checker.Problem) bool {
+		return slices.ContainsFunc(found, func(f checker.Problem) bool { return f.Kind == p.Kind })
+	})
 	if results.Valid == checker.Invalid && len(results.Problems) > 0 {
 		first := results.Problems[0]
 		warnings = append(warnings, "This check covers only the history. The run itself was invalid, and had a problem that a history does not show: "+

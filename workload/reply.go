@@ -98,6 +98,9 @@ type MalformedError struct {
 
 // Error describes the reply, the schema and the differences between them.
 func (e *MalformedError) Error() string {
+	if e.Altered {
+		return alteredPrefix + strings.Join(e.Faults, "; ")
+	}
 	return fmt.Sprintf("malformed reply %s: expected %s; %s",
 		jsontext.Abbreviate(e.Body, 200), e.Want, strings.Join(e.Faults, "; "))
 }

@@ -98,8 +98,10 @@ type Call struct {
 }
 
 // Check checks the history of a run. If the history belongs to another workload, the error is a
-// [*checker.ForeignError].
+// [*checker.ForeignError]. A completion that alters its request is a protocol violation; see [Workload.MarkAltered].
 func (w *Workload) Check(h history.History, options checker.Options) (checker.Results, error) {
+	h = w.MarkAltered(h)
+	options.Problems = w.withAltered(h, options)
 	return w.Checker.Results(w.Name, h, options)
 }
 

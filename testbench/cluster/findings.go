@@ -26,7 +26,7 @@ const (
 
 // KindAlteredReply is the kind of problem in which a reply echoes operations
 // that differ from the requested ones.
-const KindAlteredReply = "altered reply"
+const KindAlteredReply = checker.AlteredReply
 
 // These values of [Finding.About] identify the warnings that matter to the explanation of a failure.
 const (

@@ -130,6 +130,9 @@ type Problem struct {
 // Exit is the kind of [Problem] in which a node exited on its own.
 const Exit = "exit"
 
+// AlteredReply is the kind of [Problem] in which a reply echoes operations that differ from the requested ones.
+const AlteredReply = "altered reply"
+
 // NoProgress is the kind of [Problem] in which requests kept failing after all faults had ended.
 const NoProgress = "no progress"
 

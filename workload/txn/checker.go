@@ -35,6 +35,9 @@ type Results struct {
 	// does not check this.
 	LostWrites int `json:"lost-writes,omitempty"`
 
+	// NoReads is set if no transaction with a read succeeded before the final reads. Maelstrom accepts such a run.
+	NoReads bool `json:"no-reads,omitempty"`
+
 	// unwritten describes a read of a value that no transaction wrote. It is set only if the models allow such reads.
 	unwritten string
 	// strictFindings are findings that Maelstrom does not check.
@@ -84,7 +87,8 @@ func Check(h history.History, data analysis.Data, options checker.Options) (*Res
 	if found.Unrelated {
 		t.AnomalyTypes = append(t.AnomalyTypes, unrelatedAnomaly)
 	}
-	if t.Valid == checker.Valid && len(t.AnomalyTypes) > 0 {
+	t.NoReads = !slices.ContainsFunc(h, hasRead)
+	if t.Valid == checker.Valid && (len(t.AnomalyTypes) > 0 || t.NoReads) {
 		t.Valid = checker.Unknown
 	}
 	if len(t.AnomalyTypes) == 0 {
@@ -117,6 +121,14 @@ func Check(h history.History, data analysis.Data, options checker.Options) (*Res
 		t.strictFindings = nil
 	}
 	return t, witnesses, nil
+}
+
+// hasRead reports whether op is the successful completion of a transaction with a read.
+func hasRead(op history.Op) (found bool) {
+	if op.Type == history.OK && op.Process != history.Nemesis {
+		eachMop(op.Value, func(f, _, _ json.RawMessage) { found = found || isRead(f) })
+	}
+	return found
 }
 
 // reasonOf returns the explanation of the first finding of a kind, or "" if there is none.

@@ -3,6 +3,7 @@
 package txn
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
@@ -114,7 +115,7 @@ func alters(asked, replied json.RawMessage) string {
 		return fmt.Sprintf("the request has %s, but the reply has %d", report.Plural(len(want), "operation", "operations"), len(got))
 	}
 	for i := range want {
-		if w, g := want[i], got[i]; repeated(w) != repeated(g) && !slices.Equal(sorted(want), sorted(got)) {
+		if w, g := want[i], got[i]; !isCopy(w, g) && repeated(w) != repeated(g) && !slices.Equal(sorted(want), sorted(got)) {
 			return fmt.Sprintf("operation %d is %s in the request, but %s in the reply", i+1, written(w), written(g))
 		}
 	}
@@ -126,7 +127,7 @@ func alters(asked, replied json.RawMessage) string {
 func reordered(asked, replied json.RawMessage) string {
 	want, got := operations(asked), operations(replied)
 	for i := range min(len(want), len(got)) {
-		if repeated(want[i]) != repeated(got[i]) {
+		if !isCopy(want[i], got[i]) && repeated(want[i]) != repeated(got[i]) {
 			return fmt.Sprintf("replied to a transaction with its operations in a different order: operation %d is %s in the request, but %s in the reply", i+1, written(want[i]), written(got[i]))
 		}
 	}
@@ -144,10 +145,18 @@ func sorted(txn []mop) (all []string) {
 // repeated returns the part of an operation that a reply must echo.
 func repeated(parts mop) [3]string {
 	all := [3]string{string(parts[0]), strings.Trim(history.Canonical(parts[1]), `"`)}
-	if string(parts[0]) != `"r"` {
+	if !isRead(parts[0]) {
 		all[2] = history.Canonical(parts[2])
 	}
 	return all
+}
+
+// isRead reports whether f is the name of a read. In a stored history, a keyword may have kept its colon.
+func isRead(f json.RawMessage) bool { return string(f) == `"r"` || string(f) == `":r"` }
+
+// isCopy reports whether got repeats want byte for byte, apart from the result of a read.
+func isCopy(want, got mop) bool {
+	return bytes.Equal(want[0], got[0]) && bytes.Equal(want[1], got[1]) && (isRead(want[0]) || bytes.Equal(want[2], got[2]))
 }
 
 func written(parts mop) string {

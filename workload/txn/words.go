@@ -18,15 +18,17 @@ func (t *Results) Summary() string {
 	return text
 }
 
-// TooFew reports whether there is no verdict because no transaction depends on another.
+// TooFew reports whether there is no verdict because no transaction depends on another, or none has read anything.
 func (t *Results) TooFew() bool {
-	return slices.Equal(t.AnomalyTypes, []string{unrelatedAnomaly})
+	return slices.Equal(t.AnomalyTypes, []string{unrelatedAnomaly}) || t.NoReads && len(t.AnomalyTypes) == 0
 }
 
 // Reason names the anomalies and the models that they violate, and counts the keys that did not converge.
 func (t *Results) Reason() string {
 	var all []string
-	if t.TooFew() {
+	if t.NoReads && len(t.AnomalyTypes) == 0 {
+		all = append(all, "no transaction with a read succeeded, so the run proves nothing")
+	} else if t.TooFew() {
 		all = append(all, "no transaction depends on another, so the run proves nothing")
 	} else if len(t.AnomalyTypes) > 0 {
 		text := strings.Join(t.AnomalyTypes, ", ")

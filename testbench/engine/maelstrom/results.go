@@ -25,6 +25,7 @@ import (
 func judge(out *testbench.Outcome, store string, run testbench.Run) {
 	if w, err := out.Options.Workloads.Named(out.Options.Workload); err == nil {
 		rewordErrors(w, run.History)
+		run.History = w.MarkAltered(run.History)
 	}
 	addMistakes(&run, &out.Options, store)
 	run.Races = goroutines.RacesIn(out.Meta.Dir)
