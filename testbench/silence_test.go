@@ -39,6 +39,20 @@ func TestNodeThatStopsAnsweringInvalidatesTheRun(t *testing.T) {
 	}
 }
 
+func TestIgnoredTypeOfRequestIsNotCalledAStop(t *testing.T) {
+	o := smallOptions()
+	o.TimeLimit = 60 * time.Second
+	out := simulate(t, o, func(n *fakeNode, _ string, b body) bool { return b.Type == "read" }).judge(t, o)
+	if len(out.Results.Problems) == 0 {
+		t.Fatalf("verdict %v without a problem", out.Results.Valid)
+	}
+	for _, p := range out.Results.Problems {
+		if !strings.HasPrefix(p.Text, "never replied to a request of type read: ") {
+			t.Errorf("problem %+v", p)
+		}
+	}
+}
+
 func TestMoreClientsAreNotAdvisedIfRequestsHang(t *testing.T) {
 	o := smallOptions()
 	o.TimeLimit = 8 * time.Second

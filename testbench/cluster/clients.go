@@ -85,12 +85,13 @@ func (all *clients) waiting(node string, id int64, except *Client) *Client {
 // Client sends one request at a time and waits for the reply. It ignores replies to earlier requests. Between requests,
 // messages stay in its queue.
 type Client struct {
-	of     *clients
-	id     string
-	lastID int64   // msg_id of the last request
-	number int     // position of the last request among those of all clients
-	node   string  // the node that this client sends all its requests to
-	open   []int64 // msg_ids of unanswered requests, including those that timed out
+	of      *clients
+	id      string
+	lastID  int64   // msg_id of the last request
+	request []byte  // body of the last request
+	number  int     // position of the last request among those of all clients
+	node    string  // the node that this client sends all its requests to
+	open    []int64 // msg_ids of unanswered requests, including those that timed out
 
 	waiting  bool
 	deadline time.Duration
@@ -146,7 +147,8 @@ func (cl *Client) Request(node string, body func(msgID int64) []byte, timeout ti
 		cl.doom()
 	}
 	cl.deadline = cl.of.clock.Now() + timeout
-	if err := cl.of.network.Send(cl.id, node, body(cl.lastID)); err != nil {
+	cl.request = body(cl.lastID)
+	if err := cl.of.network.Send(cl.id, node, cl.request); err != nil {
 		panic("testbench: " + err.Error()) // nodes stay in the network for the whole run
 	}
 	cl.of.network.Listen(cl.id, true)

@@ -92,7 +92,9 @@ type Node struct {
 	initReply                  []byte        // body of the reply to init
 	initAt                     time.Duration // when the run's first init was sent
 
-	output     output
+	output        output
+	answeredTypes []string // the types of the clients' requests that the node has ever replied to
+
 	unanswered unanswered
 	awaited    []peerRequest // this node's unanswered requests to other nodes, oldest first
 }

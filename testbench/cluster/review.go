@@ -118,7 +118,7 @@ func (r *Review) requested(m *network.Message, body workload.Reply) *Client {
 	r.Cluster.Clients.open[m.Src] = cl
 	cl.lastID, _ = strconv.ParseInt(string(body.MsgID), 10, 64) // Maelstrom's clients always send an integer.
 	cl.open = append(cl.open, cl.lastID)
-	cl.node, cl.number, cl.waiting = m.Dest, int(m.ID), true
+	cl.node, cl.request, cl.number, cl.waiting = m.Dest, m.Body, int(m.ID), true
 	return cl
 }
 

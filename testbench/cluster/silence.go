@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/cluster/network"
+	"eddy/workload"
 	"eddy/workload/report"
 )
 
@@ -38,6 +40,7 @@ type SilenceDetector struct {
 type unanswered struct {
 	requests    int
 	firstType   string        // type of the first request, if it is known
+	types       []string      // the types of all these requests
 	firstNumber int           // see [Client.number]
 	calm        bool          // whether no fault was active during the latest request
 	since, last time.Duration // when the first was sent, and when the latest timed out
@@ -95,6 +98,20 @@ func (s *SilenceDetector) replied(n *Node) {
 	n.unanswered = unanswered{replied: s.lastReply}
 }
 
+// answered records that n has replied to one of cl's requests.
+func (n *Node) answered(cl *Client, r *workload.Reply) {
+	typ := strings.TrimSuffix(r.Type, "_ok") // The client keeps only its last request.
+	if r.InReplyTo == cl.lastID && !slices.Contains(n.answeredTypes, typ) {
+		typ, _ = jsontext.Text(jsontext.Field(cl.request, "type"))
+	}
+	if len(n.answeredTypes) < answeredTypesMax && !slices.Contains(n.answeredTypes, typ) {
+		n.answeredTypes = append(n.answeredTypes, typ)
+	}
+}
+
+// answeredTypesMax limits the types that are kept for a node, which may invent any number of them.
+const answeredTypesMax = 64
+
 // joined records that a restarted node has replied to init. As after any fault, it has one client timeout to recover.
 func (s *SilenceDetector) joined(n *Node) {
 	n.unanswered = unanswered{replied: s.clock.Now(), recovered: s.clock.Now() + s.Timeout}
@@ -147,10 +164,16 @@ func (s *SilenceDetector) Finding(n *Node, allSilent bool) (f Finding, found boo
 	}
 	what := fmt.Sprintf("stopped replying to clients at %.3f s: %s got no reply within %v, although no fault was active at the end",
 		since.Seconds(), requests, s.Timeout)
+	about := "silent"
+	if len(u.types) > 0 && !slices.ContainsFunc(u.types, func(t string) bool { return slices.Contains(n.answeredTypes, t) }) {
+		types := jsontext.Abbreviate([]byte(strings.Join(slices.Sorted(slices.Values(u.types)), " or ")), 120)
+		about, what = types, fmt.Sprintf("never replied to a request of type %s: from %.3f s on, %s got no reply within %v, although no fault was active at the end",
+			types, u.since.Seconds(), report.Plural(u.requests, "such request", "such requests"), s.Timeout)
+	}
 	if out := &n.output; out.unfinished > 0 {
 		what += fmt.Sprintf("; its last %d bytes of output do not end with a newline: %s", out.unfinished, jsontext.Abbreviate(out.unfinishedStart, findingLineBytesMax))
 	}
-	return Finding{Kind: KindSilence, About: "silent", What: what, Since: since,
+	return Finding{Kind: KindSilence, About: about, What: what, Since: since,
 		Expected: "a reply to each request, even if it is an error, while the node is running"}, true
 }
 

@@ -35,6 +35,9 @@ func (u *unansweredRequests) TimedOut(n *Node, cl *Client, f string) {
 	if n.unanswered.requests == 0 || cl.number < n.unanswered.firstNumber { // Equal deadlines expire in any order.
 		n.unanswered.firstType, n.unanswered.firstNumber = f, cl.number
 	}
+	if !slices.Contains(n.unanswered.types, f) {
+		n.unanswered.types = append(n.unanswered.types, f)
+	}
 	s := u.silence
 	sent := s.clock.Now() - s.Timeout
 	calm := s.Calm(sent-s.Timeout) || s.calmSince == 0 && s.Calm(sent)
