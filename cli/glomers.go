@@ -24,6 +24,10 @@ import (
 	"eddy/workload/report"
 )
 
+// glomersSeed is the default seed. Its first partition splits a cluster of any size in half for 15 s, whereas that of
+// many other seeds is too short to lose a message, or isolates no node of a small cluster.
+const glomersSeed = 8
+
 type glomersCommand struct {
 	program  *program.Program
 	engine   string
@@ -62,7 +66,7 @@ func (c *glomersCommand) cobra() *cobra.Command {
 	flags.StringSliceVar(&c.only, "only", nil, "`challenges` to run, comma-separated: "+strings.Join(c.program.ChallengeNumbers(), ", "))
 	flags.StringVar(&c.to.JSON, "json", "", "also write the results to this `file`")
 	flags.StringVar(&c.to.Store, "store", stored.DefaultStore, "`directory` in which runs are stored; simulated runs are not stored")
-	flags.Uint64Var(&c.seed, "seed", 1, "seed, for the simulator and the built-in engine")
+	flags.Uint64Var(&c.seed, "seed", glomersSeed, "seed, for the simulator and the built-in engine")
 	flags.BoolVar(&c.to.Quiet, "quiet", false, "do not show progress")
 	flags.BoolVar(&c.log, "log", false, "print Maelstrom's output, which is also saved in each run's maelstrom.log")
 	return cmd
@@ -172,6 +176,7 @@ func (c *glomersCommand) optionsOf(of program.Challenge) (testbench.Options, err
 	cmdline.Declare(set, &o)
 	err := of.Apply(set)
 	o.Workload, o.Seed = of.Workload, c.seed
+	o.IndependentStreams = c.engine == "sim" && len(o.Nemesis) > 0 // The faults must not depend on the program.
 	return o, err
 }
 

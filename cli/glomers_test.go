@@ -6,12 +6,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"eddy/cli/builtin"
 	"eddy/cli/internal/command"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/show/challenges"
+	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/report"
 )
@@ -20,7 +22,7 @@ func TestEveryChallengeHasARowAndMeetsItsTargets(t *testing.T) {
 	t.Parallel()
 	testscale.CheckOnly(t)
 	path := filepath.Join(t.TempDir(), "rows.json")
-	if err := (&glomersCommand{program: eddy, engine: "sim", seed: 1, to: command.Outputs{JSON: path, Quiet: true}}).run(); err != nil {
+	if err := (&glomersCommand{program: eddy, engine: "sim", seed: glomersSeed, to: command.Outputs{JSON: path, Quiet: true}}).run(); err != nil {
 		t.Fatal(err)
 	}
 	text, err := os.ReadFile(path)
@@ -77,6 +79,83 @@ func TestMissedTargetIsNotMet(t *testing.T) {
 	failed := testbench.Outcome{Err: os.ErrNotExist}
 	if row := challenges.Of(c.Challenge, c.Workload, &failed); row.Met || row.Status != testbench.ExitCouldNot || row.Failure != os.ErrNotExist.Error() {
 		t.Errorf("the row of what could not run is %+v", row)
+	}
+}
+
+func TestDefaultSeedCutsLinksForSeveralSecondsInEveryChallengeWithPartitions(t *testing.T) {
+	c, tested := &glomersCommand{program: eddy, engine: "sim", seed: glomersSeed}, 0
+	for _, of := range eddy.Challenges {
+		o, err := c.optionsOf(of)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(o.Nemesis) == 0 {
+			continue
+		}
+		o.Rate = 1 // The faults do not depend on the operations.
+		s, err := eddy.NewSimulation(o, of.StrategyOn(false), report.Meta{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var began, longest time.Duration
+		cutting := false
+		for _, op := range s.Run().History {
+			if op.F == "start-partition" && strings.Contains(string(op.Value), `:["n`) {
+				began, cutting = op.Time, true
+			} else if op.F == "stop-partition" && cutting {
+				longest, cutting = max(longest, op.Time-began), false
+			}
+		}
+		if tested++; longest < 10*time.Second {
+			t.Errorf("challenge %s: the longest partition that cuts a link lasts %v", of.Number, longest)
+		}
+	}
+	if tested < 5 {
+		t.Errorf("only %d challenges have partitions", tested)
+	}
+}
+
+func TestRowSaysWhatTheRunDidNotTest(t *testing.T) {
+	const untested = "The run does not test --nemesis partition, which affected no message."
+	out := testbench.Outcome{Results: checker.Results{Valid: checker.Valid}, Untested: []string{untested}}
+	row := challenges.Of(workload.Challenge{Number: "3c"}, "broadcast", &out)
+	if row.Status != 0 || !strings.HasSuffix(row.Line, "met, but not fully tested\n  warning: "+untested) {
+		t.Errorf("the row is %+v", row)
+	}
+	if summary := challenges.Summary([]challenges.Row{row}, 1); !strings.HasSuffix(summary, "not fully tested: 3c") {
+		t.Error(summary)
+	}
+}
+
+func TestEddysTargetIsMarkedAndDoesNotDecideTheOfficialChallenge(t *testing.T) {
+	for _, c := range []struct {
+		number        string
+		verdict       checker.Verdict
+		marked        bool
+		aboutOfficial string
+	}{
+		{"5c", checker.Valid, true, "Fly.io's challenge is solved"},
+		{"5c", checker.Invalid, true, "Fly.io's challenge is not solved"},
+		{"lin-kv", checker.Valid, true, ""},
+		{"3d", checker.Valid, false, ""},
+	} {
+		of, err := eddy.Challenge(c.number)
+		if err != nil {
+			t.Fatal(err)
+		}
+		out := testbench.Outcome{Results: checker.Results{Valid: c.verdict}} // No operation has succeeded.
+		var text strings.Builder
+		if err := report.Terminal(&text, out.Results, report.Meta{Targets: of.Targets}); err != nil {
+			t.Fatal(err)
+		}
+		if got := text.String(); strings.Contains(got, "(Eddy's target)") != c.marked || !strings.Contains(got, c.aboutOfficial) ||
+			strings.Contains(got, "Fly.io") != (c.aboutOfficial != "") {
+			t.Errorf("%s, %v:\n%s", c.number, c.verdict, got)
+		}
+		row, solved := challenges.Of(of.Challenge, of.Workload, &out), strings.HasSuffix(c.aboutOfficial, "is solved")
+		if row.Status != 1 || row.Solved != solved || strings.Contains(row.Line, "is solved") != solved || strings.Contains(row.Line, "(Eddy's)") != c.marked {
+			t.Errorf("%s, %v: the row is %+v", c.number, c.verdict, row)
+		}
 	}
 }
 

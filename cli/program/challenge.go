@@ -80,7 +80,7 @@ func (c Challenge) Apply(flags *pflag.FlagSet) error {
 }
 
 // neutral lists the flags that can be changed without making a challenge unofficial.
-var neutral = []string{"seed", "pauses", "pause-modules", "race", "actor", "strict", "strict-actors", "no-actor-checks", "bin", "log-stderr", "log-net-send", "log-net-recv", "store-max"}
+var neutral = []string{"seed", "apart", "pauses", "pause-modules", "race", "actor", "strict", "strict-actors", "no-actor-checks", "bin", "log-stderr", "log-net-send", "log-net-recv", "store-max"}
 
 // ApplyTo is like [Challenge.Apply], but also returns the flags that the user set to values other than the official
 // ones.

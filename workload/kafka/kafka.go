@@ -34,9 +34,9 @@ func New() workload.Workload {
 		// These challenges are lenient, because a solution may let the last commit win, so that a committed offset
 		// moves backwards.
 		Challenges: []workload.Challenge{
-			{Number: "5a", Flags: []string{"node-count=1", "concurrency=2n", "time-limit=20", "rate=1000"}, Lenient: true, Targets: []report.Target{report.NotOK(500)}},
-			{Number: "5b", Flags: []string{"node-count=2", "concurrency=2n", "time-limit=20", "rate=1000"}, Lenient: true, Targets: []report.Target{report.NotOK(500)}},
-			{Number: "5c", Flags: []string{"node-count=2", "concurrency=2n", "time-limit=20", "rate=1000"}, Lenient: true, Targets: []report.Target{report.NotOK(500), report.ServerMessagesPerOp(0.1)}},
+			{Number: "5a", Flags: []string{"node-count=1", "concurrency=2n", "time-limit=20", "rate=1000"}, Lenient: true, Targets: []report.Target{added(report.NotOK(500))}},
+			{Number: "5b", Flags: []string{"node-count=2", "concurrency=2n", "time-limit=20", "rate=1000"}, Lenient: true, Targets: []report.Target{added(report.NotOK(500))}},
+			{Number: "5c", Flags: []string{"node-count=2", "concurrency=2n", "time-limit=20", "rate=1000"}, Lenient: true, Targets: []report.Target{added(report.NotOK(500)), added(report.ServerMessagesPerOp(0.1))}},
 		},
 		Final:        finalPolls,
 		FinalLimit:   10 * time.Second,
@@ -225,4 +225,10 @@ func isOffset(value []byte) bool {
 func isOffsets(value []byte) bool {
 	good := true
 	return jsontext.EachField(value, func(_ string, offset []byte) { good = good && isOffset(offset) }) && good
+}
+
+// added marks a target as Eddy's addition to one of Fly.io's challenges, which set no numbers for kafka.
+func added(t report.Target) report.Target {
+	t.SetBy, t.AddedTo = "Eddy", "Fly.io's challenge"
+	return t
 }

@@ -21,6 +21,8 @@ import (
 // once a certain number of processes have used the current one, because more would make the history hard to check. An
 // operation's value is a pair of key and argument.
 func New() workload.Workload {
+	messages := report.ServerMessagesPerOp(4)
+	messages.SetBy = "Eddy"
 	return workload.Workload{
 		Name: "lin-kv",
 		Checker: checker.Checker{
@@ -32,7 +34,7 @@ func New() workload.Workload {
 		},
 		// This challenge comes from Maelstrom's guide, not from Gossip Glomers.
 		Challenges: []workload.Challenge{
-			{Number: "lin-kv", Flags: []string{"node-count=5", "concurrency=4n", "time-limit=20", "rate=300", "nemesis=partition"}, Targets: []report.Target{report.ServerMessagesPerOp(4)}},
+			{Number: "lin-kv", Flags: []string{"node-count=5", "concurrency=4n", "time-limit=20", "rate=300", "nemesis=partition"}, Targets: []report.Target{messages}},
 		},
 		KeepsClients: true,
 		GroupsOf:     func(nodes int) int { return 2 * nodes },

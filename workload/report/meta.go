@@ -70,6 +70,9 @@ type Target struct {
 	Below   float64 // exclusive upper bound
 	Unit    string  // unit of the metric, such as "ms"; may be empty
 	Measure func(checker.Results) (figure float64, measured bool)
+	// SetBy names who has set the target, if it is not an official one. AddedTo names the official challenge, such as
+	// "Fly.io's challenge", if there is one that can be solved without meeting the target.
+	SetBy, AddedTo string
 }
 
 // Met reports whether the metric was measured and is below the bound.

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"maps"
@@ -342,9 +343,30 @@ func (p *Page) targets(r checker.Results, meta Meta) {
 		}
 		p.Row(label, fmt.Sprintf("%s  %9s  %s", padded(bound(t), width), figures, answer))
 	}
+	if name, solved := Official(r, targets); name != "" && len(meta.ChangedFlags) == 0 && !solved {
+		p.Row("", name+" is not solved by this run")
+	} else if name != "" && len(meta.ChangedFlags) == 0 {
+		p.Row("", name+" is solved")
+	}
 }
 
-func bound(t Target) string { return t.Name + " < " + Figure(t.Below) + unitOf(t) }
+// Official reports whether a run is valid and meets all targets but those that were added to an official challenge. It
+// also returns the name of that challenge, or "" if no target was added.
+func Official(r checker.Results, targets []Target) (name string, solved bool) {
+	solved = r.Valid == checker.Valid
+	for _, t := range targets {
+		name, solved = cmp.Or(name, t.AddedTo), solved && (t.AddedTo != "" || t.Met(r))
+	}
+	return name, solved
+}
+
+func bound(t Target) string {
+	text := t.Name + " < " + Figure(t.Below) + unitOf(t)
+	if t.SetBy != "" {
+		text += " (" + t.SetBy + "'s target)"
+	}
+	return text
+}
 
 func unitOf(t Target) string {
 	if t.Unit == "" {
@@ -450,7 +472,11 @@ func missedTargets(r checker.Results, meta Meta) string {
 	if beyond(r) != "" {
 		conjunction = "and"
 	}
-	return fmt.Sprintf(", %s %d of %s missed", conjunction, missed, Plural(len(meta.Targets), "target", "targets"))
+	text := fmt.Sprintf(", %s %d of %s missed", conjunction, missed, Plural(len(meta.Targets), "target", "targets"))
+	if name, solved := Official(r, meta.Targets); solved {
+		text += "; " + name + " is solved, because it has no such target"
+	}
+	return text
 }
 
 // MissedTargets counts the targets that a run has missed. It is 0 if the run did not use the official flags.

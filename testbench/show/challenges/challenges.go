@@ -3,6 +3,7 @@ package challenges
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"eddy/internal/setting"
@@ -24,8 +25,11 @@ type Row struct {
 	Measured  map[string]float64 `json:"measured"`
 	Failure   string             `json:"failure,omitempty"`
 	Warnings  []string           `json:"warnings,omitempty"` // the run's warnings, if the challenge has failed
+	// Solved is set if the run is valid, and meets all targets but those that were added to the official challenge.
+	Solved   bool     `json:"solved"`
+	Untested []string `json:"untested,omitempty"` // the faults and operations that the run did not exercise
 
-	Line   string `json:"-"` // the formatted table row, followed by a line for each warning
+	Line   string `json:"-"` // the formatted table row, followed by a line for each warning, or for each entry of Untested
 	Status int    `json:"-"`
 }
 
@@ -47,8 +51,10 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 			setFigure(row.Measured, figure, value)
 		}
 	}
+	official, solved := report.Official(o.Results, c.Targets)
+	row.Solved, row.Untested = solved && o.Err == nil, o.Untested
 	var asked, measured []string
-	for _, t := range c.Targets {
+	for i, t := range c.Targets {
 		setFigure(row.Targets, t, t.Below)
 		row.Met = row.Met && t.Met(o.Results)
 		figure := "-"
@@ -59,33 +65,42 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 			}
 		}
 		asked = append(asked, strings.TrimSpace(fmt.Sprintf("%s < %g %s", shortName(t), t.Below, t.Unit)))
+		if t.SetBy != "" && (i+1 == len(c.Targets) || c.Targets[i+1].SetBy != t.SetBy) {
+			asked[i] += " (" + t.SetBy + "'s)"
+		}
 		measured = append(measured, figure)
 	}
 	if len(c.Targets) == 0 {
 		asked, measured = []string{"valid"}, []string{o.Results.Valid.String()}
 	}
-	row.Line = fmt.Sprintf(form, c.Number, name, strings.Join(asked, ", "), strings.Join(measured, ", "), row.words())
+	row.Line = fmt.Sprintf(form, c.Number, name, strings.Join(asked, ", "), strings.Join(measured, ", "), row.words(official))
 	if !row.Met {
 		row.Status = max(row.Status, 1)
 	}
 	if row.Status != 0 { // A warning may show that the machine is to blame, rather than the nodes.
 		row.Warnings = o.Meta.Warnings
 	}
-	for _, warning := range row.Warnings {
+	unlisted := slices.DeleteFunc(slices.Clone(row.Untested), func(text string) bool { return slices.Contains(row.Warnings, text) })
+	for _, warning := range slices.Concat(row.Warnings, unlisted) {
 		row.Line += "\n  warning: " + report.OneLine(warning)
 	}
 	return row
 }
 
 // form is the format string for a table row.
-const form = "%-11s %-15s %-53s %-24s %s"
+const form = "%-11s %-15s %-54s %-24s %s"
 
-func (r *Row) words() string {
+// words returns the verdict of the row. official is the name that [report.Official] returns.
+func (r *Row) words(official string) string {
 	switch {
 	case r.Failure != "":
 		return r.Valid.String() + ": " + r.Failure
+	case r.Met && len(r.Untested) > 0:
+		return "met, but not fully tested"
 	case r.Met:
 		return "met"
+	case r.Solved:
+		return "valid, but missed; " + official + " is solved"
 	}
 	return "valid, but missed"
 }
@@ -116,18 +131,26 @@ func setFigure(figures map[string]float64, t report.Target, value float64) {
 // Summary returns a line that reports how many challenges were met. all is the
 // total number of challenges.
 func Summary(rows []Row, all int) string {
-	var wanting []string
+	var wanting, untested []string
 	for _, r := range rows {
-		if r.Status != 0 {
+		switch {
+		case r.Status != 0 && r.Solved:
+			wanting = append(wanting, r.Challenge+" (only an unofficial target)")
+		case r.Status != 0:
 			wanting = append(wanting, r.Challenge)
+		case len(r.Untested) > 0:
+			untested = append(untested, r.Challenge)
 		}
 	}
 	if len(rows) < all {
 		return fmt.Sprintf("glomers: interrupted after %d of %d challenges, %d of them valid and within their targets", len(rows), all, len(rows)-len(wanting))
 	}
-	if len(wanting) == 0 {
-		return fmt.Sprintf("glomers: %d of %d challenges valid and within their targets", len(rows), len(rows))
+	text := fmt.Sprintf("glomers: %d of %d challenges valid and within their targets", len(rows)-len(wanting), len(rows))
+	if len(wanting) > 0 {
+		text += "; failed: " + strings.Join(wanting, ", ")
 	}
-	return fmt.Sprintf("glomers: %d of %d challenges valid and within their targets; failed: %s",
-		len(rows)-len(wanting), len(rows), strings.Join(wanting, ", "))
+	if len(untested) > 0 {
+		text += "; not fully tested: " + strings.Join(untested, ", ")
+	}
+	return text
 }
