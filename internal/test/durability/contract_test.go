@@ -118,9 +118,9 @@ func TestContract(t *testing.T) {
 			}
 			t.Run(r.service+"/"+r.name(), func(t *testing.T) {
 				built := r.build(t, s)
-				// By default, the rows of a service take turns at the scenarios. The gate runs all pairs.
+				// With -short, the rows of a service take turns at the scenarios.
 				for j, each := range scenarios {
-					if !r.has(each.except) && (i+j)%2 < int(testscale.Seeds(1, 1, 2)) {
+					if !r.has(each.except) && (i+j)%2 < int(testscale.Seeds(1, 2, 2)) {
 						t.Run(each.name, func(t *testing.T) { each.run(t, r, built) })
 					}
 				}
