@@ -18,7 +18,7 @@ func suited(p *program.Program, text, program string) string {
 	hasBroadcast := slices.Contains(names, "broadcast")
 	if program != "eddy" || !hasBroadcast {
 		// Another program has its own actors, so only the pattern for all actors is sure to match.
-		text = strings.NewReplacer("  eddy ", "  "+program+" ", "gossip/link/*", "**").Replace(text)
+		text = strings.NewReplacer("  eddy ", "  "+program+" ", " ./eddy ", " ./"+program+" ", "gossip/link/*", "**").Replace(text)
 	}
 	if !hasBroadcast {
 		ofChallenge := regexp.MustCompile(`(?m)^(  #.*\n)?  .* --(challenge|only) .*\n`)

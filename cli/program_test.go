@@ -133,3 +133,13 @@ func TestNodesGetTheWholePathOfTheirData(t *testing.T) {
 		t.Errorf("%q, %v", o.Args, err)
 	}
 }
+
+func TestExamplesInTheHelpNameTheProgram(t *testing.T) {
+	for _, c := range (commandLine{program: eddy}).rootCommand().Commands() {
+		for line := range strings.Lines(suited(eddy, c.Long, "node")) {
+			if strings.HasPrefix(line, "  eddy ") || strings.Contains(line, " ./eddy ") {
+				t.Errorf("%s: %s", c.Name(), line)
+			}
+		}
+	}
+}
