@@ -208,6 +208,7 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 	if err != nil {
 		return err
 	}
+	s.Error = command.StoredError(run.Dir)
 	return c.print(to, s)
 }
 

@@ -44,3 +44,11 @@ func TestRunThatCannotStartStopsTheCommandAndKeepsItsLog(t *testing.T) {
 		}
 	}
 }
+
+func TestTraceOfARunThatCouldNotStartGivesTheReason(t *testing.T) {
+	run := inShell(t)
+	text, _ := run("'my tools/eddy' test echo --engine builtin --bin false --quiet >/dev/null 2>&1; 'my tools/eddy' trace")
+	if !strings.Contains(text, "test could not run: node n") || strings.Contains(text, "\n  nothing") {
+		t.Error(text)
+	}
+}

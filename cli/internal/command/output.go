@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/mattn/go-isatty"
 	"github.com/spf13/pflag"
@@ -13,6 +14,7 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/workers"
 	"eddy/internal/setting"
+	"eddy/internal/text/textfile"
 	"eddy/testbench"
 	"eddy/testbench/engine"
 	"eddy/testbench/stored"
@@ -120,4 +122,14 @@ func storeError(out *testbench.Outcome) {
 	if out.Err != nil && out.Meta.Dir != "" {
 		_ = os.WriteFile(filepath.Join(out.Meta.Dir, ErrorFile), []byte(report.Printable(setting.Flags(out.Err).Error())+"\n"), 0o644) // The report has it too.
 	}
+}
+
+// StoredError returns the first line of the [ErrorFile] in the directory of a run, or "" if there is none.
+func StoredError(dir string) string {
+	text, err := textfile.ReadFile(filepath.Join(dir, ErrorFile), textfile.ReportBytesMax)
+	if dir == "" || err != nil {
+		return ""
+	}
+	first, _, _ := strings.Cut(string(text), "\n")
+	return report.Printable(first)
 }

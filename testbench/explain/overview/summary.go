@@ -54,6 +54,7 @@ type Summary struct {
 	Busiest  *ActorSummary   `json:"busiest,omitempty"` // the busiest actor; nil if handlers took no time
 	Panics   []trace.Failure `json:"panics,omitempty"`
 	Crashes  []trace.Failure `json:"crashes,omitempty"` // crashes of whole nodes, from the run's results
+	Error    string          `json:"error,omitempty"`   // why the test could not run, if the caller has set it
 
 	// Handlers breaks down handler time by actor and message type, largest
 	// total first. BusiestType is the message type on which Busiest spent the

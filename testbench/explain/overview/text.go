@@ -23,6 +23,10 @@ func (s *Summary) WriteText(w io.Writer) error {
 		for _, f := range s.Panics[:min(len(s.Panics), standOut)] {
 			p.Line("%s", f.String())
 		}
+		if s.Error != "" {
+			p.Line("The test could not run: %s", s.Error)
+			return p.Err()
+		}
 		if s.Foreign > 0 {
 			p.Line("A record is a JSON object on one line. If these logs are compressed other than by gzip, or were")
 			p.Line("reformatted, restore them. Otherwise, enable tracing with --trace messages or --trace full.")
@@ -156,6 +160,9 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 	p.Line("")
 	p.Line("What stands out")
 	before := p.Lines()
+	if s.Error != "" {
+		p.Line("  the test could not run: %s", s.Error)
+	}
 	for _, f := range s.Crashes {
 		p.Line("  %s", f.String())
 	}
