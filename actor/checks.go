@@ -10,7 +10,7 @@ import (
 
 // Violation is a breach of the rules for actors that a [Simulator] has observed. See [Simulator.CheckRules].
 type Violation struct {
-	Rule     string // "shared memory", "blocking call" or "goroutine"
+	Rule     string // "shared memory", "blocking call", "goroutine" or "forwarded twice"
 	System   string // the name of the system in which it happened; empty if that is not known
 	Position string // FILE:LINE of the send or the call; empty if it is not known
 	Text     string // sentences that describe what happened, where in the source, and how to correct it
@@ -21,10 +21,10 @@ func (v Violation) String() string { return v.Rule + ": " + v.Text }
 
 // CheckRules makes the simulator look for actors that break the rules: memory that is sent in a message and then
 // modified while both actors can reach it, handlers that call [Call] or [Ref.SendWait], actors that wait for space in
-// each other's mailboxes, and timers, requests and children that are started with another actor's [Context]. Under
-// [Simulator.Guard] it also notices handlers that sleep, and goroutines that send messages on a handler's behalf. The
-// checks do not change the run. Call CheckRules before any actor is spawned, and [Simulator.Violations] for the
-// results.
+// each other's mailboxes, a request that one call of a handler forwards twice, and timers, requests and children that
+// are started with another actor's [Context]. Under [Simulator.Guard] it also notices handlers that sleep, and
+// goroutines that send messages on a handler's behalf. The checks do not change the run. Call CheckRules before any
+// actor is spawned, and [Simulator.Violations] for the results.
 //
 // It is safe to transfer ownership of memory, to share settings that nobody modifies, or to share the prefix of a slice
 // to which only its owner appends. None of these is reported. A buffer may be reused, as in append(buf[:0], …), only

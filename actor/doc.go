@@ -61,7 +61,8 @@
 // A handler never blocks. To send a request to another actor, it calls [Ask]; the reply, the rejection or the timeout
 // arrives later as a message. [Do] runs blocking work, such as I/O, concurrently with the actor, and its result arrives
 // as a message too. [SpawnTicker] sends a message periodically. An actor supervises the actors that it spawns on its
-// Context. [Func] turns a function into an actor. Each of these has an example.
+// Context. [Func] turns a function into an actor, and [SpawnShards] divides keys among several actors of one type. Each
+// of these has an example.
 //
 // # Other ways to send and ask
 //

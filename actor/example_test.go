@@ -527,3 +527,23 @@ func ExampleUnwatch() {
 	simulator.Run(time.Second)
 	// Output: cellar has terminated
 }
+
+func ExampleSpawnShards() {
+	simulator := actor.NewSimulator(1)
+	sys := actor.NewSystem("shop", simulator)
+	counters := actor.SpawnShards(sys, "counter", func(*actor.Context[string]) actor.Actor[string] {
+		counts := make(map[string]int) // Each shard has its own.
+		return actor.Func[string](func(c *actor.Context[string], key string) {
+			counts[key]++
+			fmt.Println(c.Path(), key, counts[key])
+		})
+	}, actor.Shards(4))
+	for _, key := range []string{"apple", "pear", "apple"} {
+		counters.Owner(key).Send(key)
+		simulator.Run(time.Second)
+	}
+	// Output:
+	// counter/3 apple 1
+	// counter/1 pear 1
+	// counter/3 apple 2
+}

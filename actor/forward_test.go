@@ -3,6 +3,7 @@ package actor_test
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -156,4 +157,39 @@ func TestForwardEndsKeep(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestSimulatorReportsARequestThatIsForwardedTwice(t *testing.T) {
+	type job struct{ reply actor.Reply[int] }
+	for name, c := range map[string]struct {
+		route    func(j job, a, b, stopped actor.Ref[job])
+		reported bool
+	}{
+		"Forward":              {func(j job, a, b, _ actor.Ref[job]) { a.Forward(j, j.reply); b.Forward(j, j.reply) }, true},
+		"TryForward":           {func(j job, a, b, _ actor.Ref[job]) { a.TryForward(j, j.reply); b.TryForward(j, j.reply) }, true},
+		"after a failure":      {func(j job, a, _, stopped actor.Ref[job]) { stopped.Forward(j, j.reply); a.Forward(j, j.reply) }, true},
+		"after a refused try":  {func(j job, a, _, stopped actor.Ref[job]) { stopped.TryForward(j, j.reply); a.Forward(j, j.reply) }, false},
+		"without the requests": {func(j job, a, b, _ actor.Ref[job]) { a.Forward(j, nil); b.Forward(job{}, nil) }, false},
+	} {
+		sim := actor.NewSimulator(1)
+		sim.CheckRules()
+		sys := actor.NewSystem("s", sim, actor.WithObserver(nil))
+		spawn := func(name string, handle func(job)) actor.Ref[job] {
+			return actor.Spawn(sys, name, func(*actor.Context[job]) actor.Actor[job] {
+				return actor.Func[job](func(_ *actor.Context[job], j job) { handle(j) })
+			})
+		}
+		reply := func(j job) { j.reply.Send(1) }
+		a, b, stopped := spawn("a", reply), spawn("b", reply), spawn("stopped", reply)
+		stopped.Stop()
+		sim.Run(time.Second)
+		router := spawn("router", func(j job) { c.route(j, a, b, stopped) })
+		for range 3 {
+			_, _ = actor.Call(router, time.Second, func(r actor.Reply[int]) job { return job{r} })
+		}
+		found := sim.Violations()
+		if c.reported != (len(found) == 1) || c.reported && !(strings.Contains(found[0].Text, "AskFor") && strings.Contains(found[0].Position, "forward_test.go")) {
+			t.Errorf("%s: %v", name, found)
+		}
+	}
 }

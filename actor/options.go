@@ -10,7 +10,8 @@ import (
 // options holds the settings of one actor, which [Option] values modify.
 type options struct {
 	kernel.Options
-	fixed *fixedOptions // nil unless a setting is [Fixed]
+	shards int           // 0 unless [Shards] is set
+	fixed  *fixedOptions // nil unless a setting is [Fixed]
 }
 
 // Defaults for the options of an actor.

@@ -6,12 +6,14 @@ import (
 	"path"
 
 	"eddy/actor/internal/kernel"
+	"eddy/internal/actorkit/actorpath"
 )
 
 // WithOverride applies options to the actors whose paths match a pattern, after the options that they were spawned
 // with. It lets a program or its user tune actors without changing the code that spawns them. The pattern has the
 // syntax of [path.Match], so gossip/link/* matches gossip/link/n7; the pattern ** matches every actor. Later overrides
-// take precedence.
+// take precedence. A pattern that matches the path of a [Group] applies to all its shards, and only such a pattern can
+// change their number.
 //
 // An override does not change an option that the actor has marked as [Fixed]. The system reports the attempt with a
 // record of the kind [RecordOverrideRejected].
@@ -27,9 +29,15 @@ type override struct {
 	options []Option
 }
 
-// Fixed applies an option that sets the capacity, the overflow policy or [OnDemand], and protects that setting from
-// [WithOverride]. The reason appears in the error for an attempt to override it. An override with the catch-all pattern
-// ** skips fixed settings without an error.
+// matches reports whether the override applies to the actor or the group with the given path, which may be "" for none.
+func (o override) matches(name string) bool {
+	matches, _ := path.Match(o.pattern, name)
+	return name != "" && (matches || o.pattern == "**")
+}
+
+// Fixed applies an option that sets the capacity, the overflow policy, [OnDemand] or [Shards], and protects that setting
+// from [WithOverride]. The reason appears in the error for an attempt to override it. An override with the catch-all
+// pattern ** skips fixed settings without an error.
 func Fixed(option Option, reason string) Option {
 	// Find out which fields the option sets: apply it to two different values, and see which fields become equal.
 	a := option(options{Options: kernel.Options{Capacity: -1, Overflow: kernel.Reject}})
@@ -49,44 +57,69 @@ func Fixed(option Option, reason string) Option {
 		if a.OnDemand == b.OnDemand {
 			fixed.onDemand = reason
 		}
+		if a.shards != 0 {
+			fixed.shards = reason
+		}
 		o.fixed = &fixed
 		return o
 	}
 }
 
 // fixedOptions holds the reason for each setting that cannot be overridden.
-type fixedOptions struct{ capacity, overflow, onDemand string }
+type fixedOptions struct{ capacity, overflow, onDemand, shards string }
 
-// applyOverrides applies the system's matching overrides to an actor's options, and returns the result.
-func (s *System) applyOverrides(actor string, o options) options {
+// applyOverrides applies the overrides that match an actor or its group to its options, and returns the result.
+func (s *System) applyOverrides(actor, group string, o options) options {
 	for _, override := range s.settings.overrides {
-		all := override.pattern == "**"
-		if matches, _ := path.Match(override.pattern, actor); !matches && !all {
+		if !override.matches(actor) && !override.matches(group) {
 			continue
 		}
 		original := o
 		for _, option := range override.options {
 			o = option(o)
 		}
-		fixed := cmp.Or(original.fixed, &fixedOptions{})
-		reject := func(setting, reason string) {
-			if !all {
-				s.inner.Report(&kernel.Event{Kind: kernel.EventOverrideRejected, Path: actor, Err: fmt.Errorf("the %s of %s is fixed: %s", setting, actor, reason)})
-			}
-		}
+		fixed, reject := cmp.Or(original.fixed, &fixedOptions{}), s.rejecter(override, actor)
 		restoreFixed(&o.Capacity, original.Capacity, "mailbox", fixed.capacity, reject)
 		restoreFixed(&o.Overflow, original.Overflow, "overflow policy", fixed.overflow, reject)
 		restoreFixed(&o.OnDemand, original.OnDemand, "on-demand option", fixed.onDemand, reject)
-		note := func(key string, changed bool) {
-			if changed && s.inner.OverrideChanged != nil {
-				s.inner.OverrideChanged(override.pattern, key)
-			}
-		}
-		note("mailbox", o.Capacity != original.Capacity)
-		note("overflow", o.Overflow != original.Overflow)
-		note("on-demand", o.OnDemand != original.OnDemand)
+		s.noteOverride(override, "mailbox", o.Capacity != original.Capacity)
+		s.noteOverride(override, "overflow", o.Overflow != original.Overflow)
+		s.noteOverride(override, "on-demand", o.OnDemand != original.OnDemand)
 	}
 	return o
+}
+
+// overrideShards returns the number of shards of a group with the options o, after the overrides that match the group.
+func (s *System) overrideShards(group string, o options) int {
+	for _, override := range s.settings.overrides {
+		if !override.matches(group) {
+			continue
+		}
+		original := o
+		for _, option := range override.options {
+			o = option(o)
+		}
+		restoreFixed(&o.shards, original.shards, "number of shards", cmp.Or(original.fixed, &fixedOptions{}).shards, s.rejecter(override, group))
+		s.noteOverride(override, "shards", o.shards != original.shards)
+		s.noteOverride(override, actorpath.MatchedGroup, true)
+	}
+	return o.shards
+}
+
+// rejecter returns a function that reports the attempt of an override to change a fixed setting of an actor.
+func (s *System) rejecter(o override, actor string) func(setting, reason string) {
+	return func(setting, reason string) {
+		if o.pattern != "**" {
+			s.inner.Report(&kernel.Event{Kind: kernel.EventOverrideRejected, Path: actor, Err: fmt.Errorf("the %s of %s is fixed: %s", setting, actor, reason)})
+		}
+	}
+}
+
+// noteOverride tells the system's owner if an override has had an effect.
+func (s *System) noteOverride(o override, key string, changed bool) {
+	if changed && s.inner.OverrideChanged != nil {
+		s.inner.OverrideChanged(o.pattern, key)
+	}
 }
 
 // restoreFixed resets *setting to fixed if an override has changed a setting that is marked as [Fixed].

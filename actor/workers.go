@@ -123,10 +123,11 @@ func (w *workerPool) reportLoss(count int, warning string) {
 
 // spawnWorker starts another worker.
 func (w *workerPool) spawnWorker(sys *System) worker {
-	c := newContext(sys, w.owner.Path()+"/work/"+strconv.Itoa(len(w.workers)+1), newWorker, []Option{
+	path := w.owner.Path() + "/work/" + strconv.Itoa(len(w.workers)+1)
+	c := newContext(sys, path, newWorker, sys.optionsFor(path, "", []Option{
 		Fixed(Capacity(1), "a worker gets one job at a time"),
 		func(o options) options { o.Worker = true; return o },
-	})
+	}))
 	if c.owner().HasHooks() {
 		c.owner().AddHook(jobWait{pool: w})
 	}

@@ -6,6 +6,7 @@
 //
 //   - A [Service] spawns the actors of a [Node] and declares its routes. It begins with [Node.UseRecommended].
 //   - [Route] and [Handle] deliver messages of one type to an actor, each as a [Request] that the actor replies to.
+//     [HandleByKey] delivers them to the shard that owns their key.
 //   - [Node.Send] sends a message to another node, and [RPC] sends a request whose reply arrives as a message.
 //   - [Run] runs a service on standard input and output, and [Simulate] runs it in a deterministic simulation.
 //

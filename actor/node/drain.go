@@ -1,20 +1,21 @@
 package node
 
 import (
+	"slices"
 	"time"
 
 	"eddy/actor/internal/kernel"
 )
 
 // drainer runs before any actor stops. It waits until the actors have handled the remaining input and all messages that
-// result from it. It polls the counters of all actors until all respond, the counters no longer change, no mailbox
-// holds a message, and no request with a deadline is outstanding. Replies from other nodes can no longer arrive at this
-// point.
+// result from it. It polls all actors until two polls in a row find the same actors with the same counters, none is
+// starting or terminating, no mailbox holds a message, and no request with a deadline is outstanding. Replies from other
+// nodes can no longer arrive at this point.
 type drainer struct {
 	in       *ingress
 	input    func([]byte) // passes an input to the ingress, and records it if the node is recorded
 	deadline time.Duration
-	handled  uint64 // number of messages that the actors had handled at the last poll
+	previous []kernel.Stats // the result of the last poll
 }
 
 // step polls the actors once, and reports whether they can stop.
@@ -26,14 +27,12 @@ func (d *drainer) step() (done bool) {
 	if !in.endDelivered {
 		d.input([]byte(inputEnded))
 	}
-	stats, busy := kernel.SystemOf(in.node.System).Stats()
-	before, outstanding := d.handled, len(busy)
-	d.handled = 0
-	for _, s := range stats {
-		d.handled += s.Received
-		outstanding += s.Waiting + s.Asking
-	}
-	return in.endDelivered && outstanding == 0 && d.handled == before
+	stats, settled := kernel.SystemOf(in.node.System).Stats()
+	unchanged := slices.EqualFunc(d.previous, stats, func(a, b kernel.Stats) bool {
+		return a.Path == b.Path && a.Received == b.Received && b.Waiting+b.Asking == 0
+	})
+	d.previous = stats
+	return in.endDelivered && settled && unchanged
 }
 
 // drain runs a [drainer] for a live node.

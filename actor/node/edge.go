@@ -55,7 +55,8 @@ type delivery struct {
 	waited    time.Duration // how long it was at the edge
 	aged      time.Duration // how much of that counts towards its sender's timeout
 	ticket    admission.Ticket
-	rejection string // the text of the error if the edge has rejected the message
+	entry     entryID // set by the route
+	rejection string  // the text of the error if the edge has rejected the message
 }
 
 // admitted is the origin of a message that the edge has admitted; see [kernel.Admitted].
@@ -84,7 +85,9 @@ func (e *edge) configure() error {
 		if !found {
 			return fmt.Errorf("MayWait names the type %q, which has no route: correct the name, or add a handler for it", typ)
 		}
-		r.edge.Exempt()
+		for _, route := range r.edges {
+			route.Exempt()
+		}
 	}
 	return nil
 }
@@ -102,6 +105,7 @@ func newEdge(in *ingress) *edge {
 // connect prepares the edge of a node that receives input. stdout is the Ref of the actor that writes the output.
 func (e *edge) connect(stdout output, clientTimeout time.Duration) {
 	e.stdout, e.clientTimeout = kernel.ActorOf(stdout).Queue(), clientTimeout
+	e.in.node.ledger = newLedger()
 }
 
 // addRoute returns the route of the messages that go to an actor, which is given as an actor.Ref.
@@ -143,7 +147,8 @@ func (e *edge) start() {
 func (e *edge) offer(now time.Duration) admission.Decision {
 	m := &e.current
 	if m.Route = e.replies; !m.HasInReplyTo {
-		m.Route = e.in.node.routes[m.Type].edge
+		r := e.in.node.routes[m.Type]
+		m.Route = r.edgeOf(m.Body)
 	}
 	decision := e.Offer(m, now)
 	switch decision {
@@ -182,7 +187,7 @@ func (e *edge) serve() (retry time.Duration) {
 func (e *edge) release(now time.Duration, rejection string) {
 	m, d := &e.current, &e.delivery
 	d.Message, d.line, d.ticket, d.rejection = &m.Message, m.Line, m.Ticket, rejection
-	d.at, d.waited, d.aged = now, now-m.Read, now-m.Since
+	d.at, d.waited, d.aged, d.entry = now, now-m.Read, now-m.Since, entryID{}
 	e.report.WaitMax = max(e.report.WaitMax, d.waited)
 	e.pass(d)
 	m.Body, m.Line, d.line = nil, nil, nil // An idle node must not retain its last message.

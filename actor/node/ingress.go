@@ -92,6 +92,7 @@ func (in *ingress) dispatch(d *delivery) {
 	if err := callRoute(to, d); err != nil {
 		in.node.log.Warn("refused a request", zap.String("src", nodelog.Truncate(m.Src)), zap.String("type", m.Type), nodelog.Error(err), nodelog.Stack(err))
 		in.node.reportReply(d.ticket, true)
+		in.node.ledger.report([]entryID{d.entry})
 		in.reject(*m, toProtocolError(err))
 	}
 }

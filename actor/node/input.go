@@ -23,12 +23,14 @@ type liveInput struct {
 	busy   *metrics.ReaderMeter // may be nil
 	meter  metrics.InputMeter   // may be nil
 
-	idle        chan struct{} // holds a token while an orderly stop may borrow the edge; nil without Options.Stop
+	idle        chan struct{} // holds a token while another goroutine may borrow the edge
+	handedOver  chan struct{} // closed when an orderly stop has kept the edge, and no longer uses it
 	woken       chan struct{}
 	replies     chan admission.Reply
 	lostReplies chan struct{} // holds a token if replies was full
 	reads       chan readResult
 	timer       *time.Timer
+	willCheck   bool // checkLedger is scheduled
 }
 
 type readResult struct {
@@ -49,9 +51,7 @@ func newLiveInput(in *ingress, o Options, record func([]byte), instruments *metr
 		edge: e, src: o.In, record: record, stop: stop, busy: instruments.Reader, meter: instruments.Input,
 		woken: make(chan struct{}, 1), replies: make(chan admission.Reply, replyCapacity), lostReplies: make(chan struct{}, 1),
 		reads: make(chan readResult, 1), timer: time.NewTimer(admission.Never),
-	}
-	if o.Stop != nil {
-		l.idle = make(chan struct{}, 1)
+		idle: make(chan struct{}, 1), handedOver: make(chan struct{}),
 	}
 	e.wake = func() { raise(l.woken) }
 	e.replied = func(r admission.Reply) {
@@ -206,12 +206,41 @@ func (l *liveInput) pause() {
 	l.edge.in.node.tracer.FlushInput()
 	l.meter.Publish(&l.edge.report.Input, l.edge.Len(), l.edge.Bytes())
 	l.busy.Pause()
+	l.lendEdge()
+}
+
+// lendEdge lets another goroutine take the edge. It keeps the ledger checked even if no more input arrives.
+func (l *liveInput) lendEdge() {
+	if !l.willCheck && !l.edge.in.node.ledger.isEmpty() {
+		l.willCheck = true
+		time.AfterFunc(ledgerInterval, l.checkLedger)
+	}
 	raise(l.idle)
+}
+
+func (l *liveInput) checkLedger() {
+	if n := l.edge.in.node; l.takeEdge() {
+		n.ledger.check(n, n.now())
+		l.willCheck = false
+		l.lendEdge()
+	}
+}
+
+// logUnanswered logs the requests that remain when the actors have stopped. It gives up if the edge is still in use.
+func (l *liveInput) logUnanswered() {
+	select {
+	case <-l.idle:
+	case <-l.handedOver:
+	case <-time.After(maxPause):
+		return
+	}
+	n := l.edge.in.node
+	n.ledger.expire(n, admission.Never)
 }
 
 // resume takes the edge back. If an orderly stop has kept it, the goroutine exits together with the node.
 func (l *liveInput) resume() {
-	if l.idle != nil && !l.takeEdge() {
+	if !l.takeEdge() {
 		runtime.Goexit()
 	}
 	l.busy.Resume()

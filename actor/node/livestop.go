@@ -20,6 +20,7 @@ func (l *liveInput) stopInOrder(o Options, read <-chan error, outputDone <-chan 
 		if r, ok := l.handOver(o.DrainFor, inputEnded); ok {
 			results <- r
 			l.edge.in.drain(o.DrainFor, l.record)
+			close(l.handedOver)
 		}
 	}()
 	stuck := time.NewTimer(kernel.Later(o.DrainFor, stuckMargin))

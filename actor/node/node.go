@@ -43,6 +43,7 @@ type Node struct {
 	routes             map[string]route // keyed by message type
 	tracer             *tracing.Tracer  // nil if the node is not traced
 	edge               *edge            // belongs to the goroutine that reads the input
+	ledger             *ledger          // belongs to that goroutine too; nil in a replay
 	minSharedListBytes int              // size from which a list is passed in Line.List; 0 means never
 	owner              actorContext     // the actor that uses this copy of the Node; set by For
 

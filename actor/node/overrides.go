@@ -7,6 +7,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/internal/kernel"
+	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/actorkit/overrides"
 )
 
@@ -72,4 +73,4 @@ func (s *Simulated) Overridden() (paths, rejected []string) {
 
 // Defaults returns the settings in [Options.Actors] that have changed no actor so far, because they repeat the program's
 // own choice. Each has the form "gossip:mailbox=16".
-func (s *Simulated) Defaults() []string { return s.effects.Defaults() }
+func (s *Simulated) Defaults() []string { return nodestate.ObserversOf(s).Effects.Defaults() }

@@ -20,13 +20,18 @@ import (
 )
 
 // Request is a message from a client or another node. Its fields are decoded into a Q, and its reply is an R. Each
-// request must get one reply. An actor may keep it and reply later, or pass it on ([actor.Ref.Forward]).
+// request must get one reply. An actor may store it and reply later ([Request.Keep]), or pass it on
+// ([actor.Ref.Forward]). The node logs a client's request that gets no reply.
 type Request[Q, R any] struct {
 	From string // the node or client that sent it
 	Body Q
 	// origin is not embedded, because the compiler would generate its methods again for each route.
 	origin origin
+	tie
 }
+
+// tie connects a request with the actor that has called Keep. It has no exported members.
+type tie = kernel.Tie
 
 // origin holds the parts of a request that are needed to reply to it.
 type origin struct {
@@ -38,6 +43,7 @@ type origin struct {
 	arrived    time.Duration    // the time from which the sender's timeout is counted
 	deadline   time.Duration    // see Request.Deadline
 	ticket     admission.Ticket // zero unless the edge counts the request
+	entry      entryID          // zero unless the ledger lists the request
 	source     *actor.Source    // cause of the reply, for the trace; nil if the node is not traced
 }
 
@@ -48,14 +54,43 @@ func (r Request[Q, R]) WantsReply() bool { return r.origin.wantsReply }
 //
 // The body may be one that has been received, as a map or a wire.Raw. Its own type, msg_id and in_reply_to are left
 // out, except that a body of type error is sent as an error.
-func (r Request[Q, R]) Reply(body R) { r.origin.reply(r.origin.typ, body) }
+func (r Request[Q, R]) Reply(body R) { r.origin.finish(r.tie, r.origin.typ, body, false) }
 
 // ReplyWith sends a reply whose fields are already encoded.
-func (r Request[Q, R]) ReplyWith(fields wire.Appender) { r.origin.reply(r.origin.typ, fields) }
+func (r Request[Q, R]) ReplyWith(fields wire.Appender) {
+	r.origin.finish(r.tie, r.origin.typ, fields, false)
+}
 
 // Fail replies with an error. An [*Error] keeps its code. [actor.ErrFull] and [actor.ErrStopped] become temporarily
 // unavailable (11), [actor.ErrTimeout] becomes timeout (0), and any other cause, such as a panic, becomes crash (13).
-func (r Request[Q, R]) Fail(cause error) { r.origin.fail(toProtocolError(cause)) }
+func (r Request[Q, R]) Fail(cause error) { r.origin.fail(r.tie, toProtocolError(cause)) }
+
+// Keep ties the request to the current incarnation of the actor whose Context is c. An actor calls it when it stores a
+// request to reply later. If the incarnation ends before the reply, the sender immediately gets error 13, which leaves
+// open whether the request has taken effect. [actor.Stopper.Stopped] can still reply.
+//
+// The runtime remembers the request until any copy of it is answered, so answer every kept request, and do not keep an
+// answered one. If another actor calls Keep later, the request is tied to that actor instead, and [actor.Ref.Forward]
+// unties it. Keep panics if c is a Node or a System.
+func (r Request[Q, R]) Keep(c actor.Scope) { keptRequest{r.origin, r.tie}.keep(c) }
+
+// keptRequest is the part of a kept request that is needed to fail it.
+type keptRequest struct {
+	origin origin
+	tie    tie
+}
+
+func (k keptRequest) keep(c actor.Scope) {
+	keeper := kernel.ActorOf(c)
+	if keeper == nil {
+		panic("node: Keep needs the Context of the actor that stores the request, but got a Node or a System")
+	}
+	kernel.Keep(k.tie, keeper, &k)
+}
+
+func (k *keptRequest) Fail(cause error) {
+	k.origin.fail(k.tie, Errorf(maelstrom.Crash, "the actor that held the request has failed or stopped: %v", cause))
+}
 
 // MessageType returns the type of the request, for traces.
 func (r Request[Q, R]) MessageType() string { return strings.TrimSuffix(r.origin.typ, "_ok") }
@@ -64,19 +99,20 @@ func (r Request[Q, R]) MessageType() string { return strings.TrimSuffix(r.origin
 // has already replied, Refuse sends a second reply, which clients and nodes drop.
 func (r Request[Q, R]) Refuse(cause error) { r.Fail(cause) }
 
-func (o *origin) fail(err *Error) {
+func (o *origin) fail(t tie, err *Error) {
 	isSymptom := err.Code == maelstrom.Timeout || err.Code == maelstrom.TemporarilyUnavailable || err.Code == maelstrom.Crash
-	o.finish("error", errorBody(err), isSymptom)
+	o.finish(t, "error", errorBody(err), isSymptom)
 }
 
-func (o *origin) reply(typ string, fields any) { o.finish(typ, fields, false) }
+func (o *origin) reply(typ string, fields any) { o.finish(tie{}, typ, fields, false) }
 
 // finish sends a reply, unless the sender expects none. failed says whether it is an error that overload can cause.
-func (o *origin) finish(typ string, fields any, failed bool) {
+func (o *origin) finish(t tie, typ string, fields any, failed bool) {
 	if !o.wantsReply {
 		return
 	}
 	n, now := o.node, time.Duration(0)
+	kernel.Untie(t)
 	if o.typ == handover.Type+"_ok" {
 		n.reportStatus(fields)
 		return
@@ -90,10 +126,11 @@ func (o *origin) finish(typ string, fields any, failed bool) {
 
 // send sends a reply, unless the sender is a client that has timed out. It needs the time only for a client.
 func (o *origin) send(to output, typ string, fields any, failed bool, now time.Duration) {
-	n, reply := o.node, clientReply{ticket: o.ticket, failed: failed}
+	n, reply := o.node, clientReply{ticket: o.ticket, entry: o.entry, failed: failed}
 	header := wire.Header{Src: n.id, Dest: o.from, Type: typ, InReplyTo: o.id, HasInReplyTo: true}
 	if wire.IsClient(o.from) && now-o.arrived > n.replyTimeout {
 		n.dropReply(o.from, reply, zap.Int64("in_reply_to", o.id))
+		n.ledger.report([]entryID{o.entry})
 		if n.recorded { // Record the dropped reply too, because a replay compares all replies.
 			line, _ := bodies.AppendMessage(n.anyForm, nil, &header, fields)
 			n.Output(line)
@@ -112,7 +149,8 @@ func (o *origin) send(to output, typ string, fields any, failed bool, now time.D
 type clientReply struct {
 	expires time.Duration // the time after which it must not be written
 	ticket  admission.Ticket
-	failed  bool // see origin.finish
+	entry   entryID // also set in a reply to a peer
+	failed  bool    // see origin.finish
 }
 
 // mayWrite is called by the stdout actor for each line, and reports whether its destination is still waiting. now need
@@ -144,11 +182,12 @@ func wantsReply(m wire.Message) bool { return m.HasMsgID && m.Src != "" }
 // None is an empty message body, such as the body of broadcast_ok.
 type None struct{}
 
-// route leads the messages of one type to an actor.
+// route leads the messages of one type to an actor, or to a group of shards.
 type route struct {
-	edge    *admission.Route
-	send    func(*delivery) error // decodes a message and sends it
-	prepare func()                // applies the choices of the service, once that has returned
+	edges   []*admission.Route       // one for each actor
+	key     func(body []byte) string // nil unless the route leads to a group
+	send    func(*delivery) error    // decodes a message and sends it
+	prepare func()                   // applies the choices of the service, once that has returned
 }
 
 // Handle routes messages of type typ to an actor. It decodes their fields into a Q, and wrap turns the request into a
@@ -163,16 +202,17 @@ type route struct {
 func Handle[Q, R, M any](n *Node, typ string, to actor.Ref[M], wrap func(Request[Q, R]) M) {
 	shape, err := wire.ShapeOf[Q]()
 	n.checkRoute(typ, err, to.IsZero(), reflect.TypeFor[M]())
-	requests := n.newRequestDecoder(typ, reflect.TypeFor[Q](), to.Path(),
+	path, requests := to.Path(), n.newRequestDecoder(typ, reflect.TypeFor[Q](),
 		func(body []byte, into any) error { return shape.Unmarshal(body, into.(*Q)) })
 	send := func(d *delivery) (err error) {
 		r := Request[Q, R]{From: d.Src}
-		if r.origin, err = requests.decode(d, &r.Body); err == nil {
+		if err = requests.decode(d, &r.Body); err == nil {
+			r.origin, r.tie = requests.open(d, path)
 			to.SendFrom(wrap(r), admitted{r.origin.source}) // If the actor has terminated, this rejects the request.
 		}
 		return err
 	}
-	n.routes[typ] = route{n.edge.addRoute(typ, to), send, func() { shape = shape.With(n.anyForm) }}
+	n.routes[typ] = route{edges: []*admission.Route{n.edge.addRoute(typ, to)}, send: send, prepare: func() { shape = shape.With(n.anyForm) }}
 }
 
 // requestDecoder is the part of [Handle] that is not compiled again for each route.
@@ -180,35 +220,43 @@ type requestDecoder struct {
 	node           *Node
 	typ, replyType string
 	body           reflect.Type
-	path           string // path of the actor that receives the requests
 	unmarshal      func(body []byte, into any) error
 	checked        bool // the first request has been checked for common mistakes
 }
 
-func (n *Node) newRequestDecoder(typ string, body reflect.Type, path string, unmarshal func([]byte, any) error) *requestDecoder {
+func (n *Node) newRequestDecoder(typ string, body reflect.Type, unmarshal func([]byte, any) error) *requestDecoder {
 	n.tracer.AddRoute(typ, body, unmarshal)
-	return &requestDecoder{node: n, typ: typ, replyType: typ + "_ok", body: body, path: path, unmarshal: unmarshal}
+	return &requestDecoder{node: n, typ: typ, replyType: typ + "_ok", body: body, unmarshal: unmarshal}
 }
 
-// decode decodes the fields of a request, and returns what is needed to reply to it.
-func (r *requestDecoder) decode(d *delivery, into any) (origin, error) {
-	n, m := r.node, d.Message
+// decode decodes the fields of a request.
+func (r *requestDecoder) decode(d *delivery, into any) error {
 	if !r.checked {
 		r.checked = true
-		n.warnOfRawAny(r.body)
-		spelling.Warn(n.log, r.typ, r.body, m.Body)
+		r.node.warnOfRawAny(r.body)
+		spelling.Warn(r.node.log, r.typ, r.body, d.Body)
 	}
-	o := origin{
+	if _, isNone := into.(*None); !isNone { // None has no fields to decode.
+		if err := r.unmarshal(d.Body, into); err != nil {
+			return Errorf(maelstrom.MalformedRequest, "%s: %v", r.typ, err)
+		}
+	}
+	return nil
+}
+
+// open notes that a request goes to the actor with the given path, and returns what is needed to reply to it.
+func (r *requestDecoder) open(d *delivery, receiver string) (o origin, t tie) {
+	n, m := r.node, d.Message
+	o = origin{
 		node: n, from: m.Src, typ: r.replyType, id: m.MsgID, wantsReply: wantsReply(*m),
 		arrived: d.at - d.aged, deadline: n.deadlineOf(d), ticket: d.ticket, source: n.tracer.Source(),
 	}
-	if _, isNone := into.(*None); !isNone { // None has no fields to decode.
-		if err := r.unmarshal(m.Body, into); err != nil {
-			return o, Errorf(maelstrom.MalformedRequest, "%s: %v", r.typ, err)
-		}
+	n.observations.addRequest(m, receiver, o.arrived)
+	if o.wantsReply {
+		o.entry, t = n.ledger.add(&o, r.typ, receiver)
+		d.entry = o.entry
 	}
-	n.observations.addRequest(m, r.path, o.arrived)
-	return o, nil
+	return o, t
 }
 
 // checkRoute panics if messages of type typ cannot be routed to an actor with the given message type. shapeErr is the
@@ -221,7 +269,7 @@ func (n *Node) checkRoute(typ string, shapeErr error, zeroRef bool, message refl
 	case taken || typ == "init":
 		panic("node: route " + typ + ": this type already has a route")
 	case zeroRef:
-		panic("node: route " + typ + ": the Ref is zero")
+		panic("node: route " + typ + ": the Ref is zero, or the group is empty")
 	case message.Kind() != reflect.Interface && !message.Implements(reflect.TypeFor[actor.Refusable]()):
 		panic(fmt.Sprintf("node: route %s: %v has no Refuse method, so its sender would get no reply after a panic", typ, message))
 	}

@@ -116,6 +116,7 @@ func Run(service Service, o Options) error {
 	if err != nil {
 		o.Log.Error("the node failed", nodelog.Error(err), nodelog.Stack(err))
 	}
+	live.logUnanswered()
 	return err
 }
 
@@ -144,7 +145,7 @@ func newLive(on actor.Executor, service Service, o Options, instruments *metrics
 	now := func() time.Duration { return time.Since(began) }
 	stdout := spawnWriter(output, instruments.WrapOutput(o.Out), tracer, now, func(dest string, reply clientReply, now time.Duration) bool {
 		return in.node.mayWrite(dest, reply, now)
-	})
+	}, func(answered []entryID) { in.node.ledger.report(answered) })
 	in = newIngress(sys, o.Log, stdout, service, o.Reader, tracer)
 	in.instruments = instruments
 	in.node.edge.connect(stdout, o.ClientTimeout)

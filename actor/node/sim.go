@@ -33,9 +33,8 @@ type Simulated struct {
 	out         func(Line) // receives each line of output
 	listOut     func(Line) // replaces out for lines with a shared list; see ShareLists
 	options     Options
-	spawns      *spawnLog         // nil without Options.Actors
-	effects     overrides.Effects // nil without Options.Actors
-	exitErr     error             // the error with which the node has exited, if known
+	spawns      *spawnLog // nil without Options.Actors
+	exitErr     error     // the error with which the node has exited, if known
 	killed      bool
 
 	input       simInput
@@ -68,7 +67,7 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 	observer := actor.WithObserver(events)
 	if len(o.Actors) > 0 {
 		s.spawns = &spawnLog{Observer: events, paths: make(map[string]bool)}
-		s.effects = overrides.NewEffects(o.Actors)
+		nodestate.ObserversOf(s).Effects = overrides.NewEffects(o.Actors)
 		observer = actor.WithObserver(s.spawns)
 		_, s.exitErr = overrides.ParseAll(o.Actors)
 	}
@@ -77,11 +76,12 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 	if tracer != nil {
 		tracer.ServiceTime = w.ServiceTime()
 	}
-	s.sys = actor.NewSystem(name, s.host, observer, withEdge, tracer.SystemOption(), overridesOption(o.Actors, s.effects, false))
-	s.output = actor.NewSystem(name+"/output", s.host, observer, overridesOption(o.Actors, s.effects, true))
+	effects := nodestate.ObserversOf(s).Effects
+	s.sys = actor.NewSystem(name, s.host, observer, withEdge, tracer.SystemOption(), overridesOption(o.Actors, effects, false))
+	s.output = actor.NewSystem(name+"/output", s.host, observer, overridesOption(o.Actors, effects, true))
 	sends := tracer.NewOutput()
 	write := func(l Line) {
-		if !s.in.node.mayWrite(l.Dest, l.reply, w.Elapsed()) {
+		if s.in.node.ledger.remove(l.reply.entry); !s.in.node.mayWrite(l.Dest, l.reply, w.Elapsed()) {
 			return
 		}
 		l.Data = sends.RecordSend(l.Dest, l.Data, l.departure, w.Elapsed)

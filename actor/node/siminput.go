@@ -43,7 +43,8 @@ func (s *Simulated) serveAt(at time.Duration, begin func()) {
 
 // receive passes a message to the edge, or leaves it in the pipe.
 func (s *Simulated) receive(m wire.Message) {
-	e := s.in.node.edge
+	n, e := s.in.node, s.in.node.edge
+	n.ledger.check(n, n.now())
 	if len(s.input.pipe) > 0 || e.IsFull() {
 		s.input.pipe = append(s.input.pipe, m)
 		return

@@ -3,6 +3,7 @@ package node
 import (
 	"eddy/actor"
 	"eddy/actor/internal/kernel"
+	"eddy/actor/node/internal/admission"
 )
 
 // Stop begins an orderly stop, as [Options.Stop] does for a live node. It calls exited in a later event, when the node
@@ -15,6 +16,7 @@ func (s *Simulated) Stop(exited func()) {
 	}
 	stop := newOrderlyStop(s.in, s.in.handleInput, s.options.DrainFor)
 	report := func() bool {
+		s.in.node.ledger.expire(s.in.node, admission.Never)
 		stop.result().report(s.options.Stopped, s.simulator.Now())
 		return true
 	}

@@ -16,6 +16,8 @@ type writer struct {
 	sends     *tracing.Output                               // nil if tracing is disabled
 	now       func() time.Duration                          // the node's clock
 	mayWrite  func(string, clientReply, time.Duration) bool // see Node.mayWrite
+	answered  []entryID                                     // the requests whose replies have arrived since the last flush
+	report    func([]entryID)                               // see ledger.report
 	flushedAt time.Duration                                 // when the last write ended; only a write can delay the writer for long
 }
 
@@ -28,13 +30,16 @@ const (
 )
 
 // spawnWriter spawns the stdout actor, which writes lines to the given writer.
-func spawnWriter(s actor.Scope, to io.Writer, tracer *tracing.Tracer, now func() time.Duration, mayWrite func(string, clientReply, time.Duration) bool) actor.Ref[Line] {
+func spawnWriter(s actor.Scope, to io.Writer, tracer *tracing.Tracer, now func() time.Duration, mayWrite func(string, clientReply, time.Duration) bool, report func([]entryID)) actor.Ref[Line] {
 	return actor.Spawn(s, "stdout", func(*actor.Context[Line]) actor.Actor[Line] {
-		return &writer{w: to, sends: tracer.NewOutput(), now: now, mayWrite: mayWrite}
+		return &writer{w: to, sends: tracer.NewOutput(), now: now, mayWrite: mayWrite, report: report}
 	}, outputOptions()...)
 }
 
 func (w *writer) Receive(_ *actor.Context[Line], line Line) {
+	if line.reply.entry != (entryID{}) {
+		w.answered = append(w.answered, line.reply.entry)
+	}
 	if !w.mayWrite(line.Dest, line.reply, w.flushedAt) {
 		return
 	}
@@ -61,6 +66,10 @@ func (w *writer) Stopped() { w.flush() }
 // flush writes the buffered lines. If the output is closed, it panics, which terminates the node.
 func (w *writer) flush() {
 	w.sends.Flush()
+	if len(w.answered) > 0 {
+		w.report(w.answered)
+		w.answered = make([]entryID, 0, len(w.answered))
+	}
 	if len(w.buffer) == 0 {
 		return
 	}

@@ -29,10 +29,28 @@ func forward(to *Actor, message any, hop *Signal, s Sender) Delivery {
 	if to != nil {
 		d = to.id.sys.exec.Send(to, Parcel{message, to.hooks.sending(hop, nil)}, s)
 	}
-	if kept != nil && (d == Accepted || !s.Tries) {
+	isPassedOn := d == Accepted || !s.Tries
+	if kept != nil && isPassedOn {
 		kept.passOn()
 	}
+	if to != nil && hop != nil && to.id.sys.auditor != nil {
+		if id := hop.request.identity(); id != nil {
+			to.id.sys.auditor.Forwarded(id, to, isPassedOn)
+		}
+	}
 	return d
+}
+
+// identity returns a comparable value that all hops of a request share, or nil if there is none.
+func (h *RequestHead) identity() any {
+	foreign, isForeign := h.replyTo.(*foreignRequest)
+	switch {
+	case !isForeign:
+		return h.reply.action
+	case foreign.tie == Tie{}:
+		return nil
+	}
+	return foreign.tie
 }
 
 // NextHop returns the signal with which the holder of the Reply passes the request on. It is nil for a nil request.
@@ -56,6 +74,10 @@ func (h *RequestHead) nextHop() *Signal {
 func ForeignHop(request interface{ Fail(error) }) *Signal {
 	r := &foreignRequest{request: request}
 	r.head.init(r, poke{})
+	if tied, ok := request.(interface{ tie() Tie }); ok {
+		r.tie = tied.tie()
+		r.head.keeping = r.tie.current()
+	}
 	return &r.head.request
 }
 
@@ -63,6 +85,7 @@ func ForeignHop(request interface{ Fail(error) }) *Signal {
 type foreignRequest struct {
 	head    RequestHead
 	request interface{ Fail(error) }
+	tie     Tie
 }
 
 func (r *foreignRequest) Deliver(sig *Signal) {

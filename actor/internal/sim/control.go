@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"eddy/actor/internal/kernel"
+	"eddy/internal/actorkit/imbalance"
 	"eddy/internal/actorkit/orders"
 	"eddy/internal/actorkit/schedule"
 )
@@ -26,6 +27,17 @@ func (c *control) Take(i int)   { c.sim.ordering.take(c.sim.ordering.choices[i])
 func (c *control) Waited() bool { return c.sim.waited }
 
 func (c *control) TakesTime() bool { return c.sim.serviceTime > 0 || c.sim.hasSlowActor }
+
+func (c *control) Loads(system string) (all []imbalance.Load) {
+	s := c.sim.systems[system]
+	if s == nil {
+		return nil
+	}
+	for next := s.Root().Children(); len(next) > 0; next = append(next[1:], next[0].Children()...) {
+		all = append(all, imbalance.Load{Node: system, Path: next[0].Path(), Handled: int64(next[0].Received()), Busy: queueOf(next[0]).busy})
+	}
+	return all
+}
 
 func (c *control) Close() {
 	if o := c.sim.ordering; o != nil && o.current == nil { // Otherwise a handler is still blocked.

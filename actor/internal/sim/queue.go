@@ -16,12 +16,14 @@ type queue struct {
 	queued         int           // number of messages in the backlog
 	serviceTime    time.Duration // the virtual time for each message, if hasServiceTime is set
 	hasServiceTime bool
+	busy           time.Duration    // the sum of the service times so far
 	taken          uint64           // number of messages that have left the backlog
 	listed         bool             // the actor is in the list congested of its root
 	ready          bool             // the actor is scheduled to take a step
 	stepping       bool             // the actor is taking a step, in which other actors' steps may be nested
 	holder         *ownership.Actor // the actor's entry in the shared-memory checker; created on first use
 	outbox         outbox
+	forwards       forwards       // see [Simulator.Forwarded]
 	blocked        []blockedInput // the hosts whose input waits for this actor
 	watcher        func()         // see [kernel.Gauge]; may be nil
 	watchedTakes   int            // number of calls of a watcher

@@ -16,6 +16,7 @@ const (
 	ruleSharedMemory = "shared memory"
 	ruleBlockingCall = "blocking call"
 	ruleGoroutine    = "goroutine"
+	ruleForward      = "forwarded twice"
 )
 
 // CheckRules makes the simulator look for actors that break the rules.
@@ -47,6 +48,12 @@ type ruleChecker struct {
 	reported chan Violation     // violations that other goroutines have found
 
 	coroutines goroutine.Local[queue] // the actor of each goroutine that has called [queue.Join]
+}
+
+// forwards holds the requests that one call of a handler has passed on.
+type forwards struct {
+	handler   uint64         // the number of messages that the actor had received
+	receivers map[any]string // the path of the actor to which each request has gone
 }
 
 // maxPendingViolations bounds the violations that other goroutines can report between two calls of collect.
@@ -137,6 +144,28 @@ func foreignContext(user, owner *kernel.Actor, purpose string) Violation {
 	text := fmt.Sprintf("%s used the Context of %s to %s%s. It runs in another goroutine, so in a live system this is a data race. %s.",
 		who, owner.Path(), purpose, goroutine.At(position), remedy)
 	return Violation{ruleGoroutine, owner.System().Name(), position, text}
+}
+
+// Forwarded reports a violation if the running handler has already passed the request on. A later handler may have got
+// the request back, so it is not checked.
+func (sim *Simulator) Forwarded(request any, to *kernel.Actor, isPassedOn bool) {
+	a := sim.running
+	if sim.rules == nil || a == nil {
+		return
+	}
+	f := &queueOf(a).forwards
+	if f.receivers == nil || f.handler != a.Received() {
+		*f = forwards{a.Received(), make(map[any]string)}
+	}
+	if first, found := f.receivers[request]; found {
+		position := goroutine.Origin(goroutine.Here().Frames())
+		sim.rules.add(Violation{ruleForward, a.System().Name(), position, fmt.Sprintf("a handler of %s forwarded a request to %s, and "+
+			"then again to %s%s. Only one actor may own a request, because each receiver would answer it or fail it. To ask several "+
+			"actors, call Keep on the request, send each actor its own request with actor.AskFor, and reply once.",
+			a.Path(), first, to.Path(), goroutine.At(position))})
+	} else if isPassedOn {
+		f.receivers[request] = to.Path()
+	}
 }
 
 // checkBlocking reports a blocking call as a violation if a handler made it. Work that was started by actor.Do may

@@ -148,6 +148,7 @@ func (sim *Simulator) stepActor() {
 	if sim.pausedHosts > 0 && sim.deferIfPaused(actor) {
 		return
 	}
+	actor.busy = kernel.Later(actor.busy, actor.timePerMessage())
 	busy := kernel.Later(actor.timePerMessage(), sim.stallOf(actor.actor))
 	if busy == 0 {
 		actor.advance()
@@ -282,5 +283,7 @@ func (sim *Simulator) Adopt(root, child *kernel.Actor) error {
 func (sim *Simulator) Census(target *kernel.Actor) *kernel.Census {
 	sim.ordering.touchAll()
 	queueOf(target).noteInterest(kernel.DistinguishesNotices)
-	return target.CensusWithView()
+	c, q := target.CensusWithView(), queueOf(target)
+	c.Unsettled = c.Unsettled || q.stepping || !q.outbox.isEmpty() // A live actor would respond only after its step.
+	return c
 }

@@ -1,4 +1,4 @@
-// Package actorpath recognises the actors that the runtime spawns by their paths.
+// Package actorpath recognises the actors that the runtime spawns by their paths, and assigns keys to shards.
 package actorpath
 
 import (

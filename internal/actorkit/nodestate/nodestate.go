@@ -14,6 +14,7 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/actorkit/describe"
+	"eddy/internal/actorkit/overrides"
 	"eddy/internal/setting"
 )
 
@@ -105,10 +106,12 @@ func Decisions(n Node) *describe.Decisions {
 	return &describe.Decisions{Nodes: n.IDs(), Write: write}
 }
 
-// Observers lets the test bench observe a simulated node, whether or not the node has a log. Either field may be nil.
+// Observers lets the test bench observe a simulated node, whether or not the node has a log. The functions may be nil.
 type Observers struct {
 	Event func(*actor.Record) // receives the life cycle events of the node's actors, until it is killed
 	Fatal func(line string)   // receives the log line if the logger's Fatal method terminates the node
+
+	Effects overrides.Effects // set by the node; nil unless its actors have overrides
 }
 
 // Observed is embedded in a node.Simulated.

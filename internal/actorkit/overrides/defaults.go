@@ -5,10 +5,12 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"eddy/internal/actorkit/actorpath"
 )
 
 // Effects tracks which settings of a node's overrides have changed an actor. The others only repeat what the program
-// chooses by itself. Any goroutine may use it.
+// chooses by itself. It also tracks which patterns have matched a group of shards. Any goroutine may use it.
 type Effects map[[2]string]effect // by pattern and key
 
 type effect struct {
@@ -21,6 +23,7 @@ func NewEffects(texts []string) Effects {
 	effects := make(Effects)
 	all, _ := ParseAll(texts)
 	for _, o := range all {
+		effects[[2]string{o.Pattern, actorpath.MatchedGroup}] = effect{changed: make(chan struct{}, 1)}
 		for setting := range strings.SplitSeq(o.Text[strings.LastIndexByte(o.Text, ':')+1:], ",") {
 			if key, value, _ := strings.Cut(strings.TrimSpace(setting), "="); key != "service-time" {
 				effects[[2]string{o.Pattern, key}] = effect{o.Pattern + ":" + key + "=" + cmp.Or(value, "true"), make(chan struct{}, 1)}
@@ -41,11 +44,22 @@ func (e Effects) Changed(pattern, key string) {
 // Defaults returns the settings that have changed no actor so far, sorted.
 func (e Effects) Defaults() (settings []string) {
 	for _, key := range slices.SortedFunc(maps.Keys(e), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) }) {
-		if len(e[key].changed) == 0 {
+		if key[1] != actorpath.MatchedGroup && len(e[key].changed) == 0 {
 			settings = append(settings, e[key].setting)
 		}
 	}
 	return settings
+}
+
+// Groups returns the patterns that have matched a group so far, sorted.
+func (e Effects) Groups() (patterns []string) {
+	for key, effect := range e {
+		if key[1] == actorpath.MatchedGroup && len(effect.changed) > 0 {
+			patterns = append(patterns, key[0])
+		}
+	}
+	slices.Sort(patterns)
+	return patterns
 }
 
 // AddDefaults adds a node's result of [Effects.Defaults].

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/actorkit/actorpath"
 	"eddy/internal/text/suggest"
 )
 
@@ -32,7 +33,7 @@ type Override struct {
 	Options []actor.Option
 }
 
-var keys = []string{"mailbox", "overflow", "on-demand", "service-time"}
+var keys = []string{"mailbox", "overflow", "on-demand", "shards", "service-time"}
 
 var policies = map[string]actor.Overflow{"grow": actor.Grow, "reject": actor.Reject, "drop-newest": actor.DropNewest, "drop-oldest": actor.DropOldest}
 
@@ -96,6 +97,12 @@ func optionOf(key, value string) (actor.Option, error) {
 			return actor.OwnGoroutine(), nil
 		}
 		return nil, fmt.Errorf("on-demand=%s: expected true or false", value)
+	case "shards":
+		n, err := strconv.Atoi(value)
+		if err != nil || n < 1 || n > actorpath.MaxShards {
+			return nil, fmt.Errorf("shards=%s: expected a number of actors from 1 to %d", value, actorpath.MaxShards)
+		}
+		return actor.Shards(n), nil
 	case "service-time":
 		d, err := time.ParseDuration(value)
 		if err != nil || d < 0 || d > time.Hour {
@@ -106,8 +113,13 @@ func optionOf(key, value string) (actor.Option, error) {
 	return nil, fmt.Errorf("there is no setting %q%s", key, suggest.Among(key, keys))
 }
 
-// Matches reports whether the override names the actor with the given path.
+// Matches reports whether the override names the actor with the given path, or the group to which it seems to belong.
 func (o Override) Matches(actor string) bool {
+	group, _, isShard := actorpath.GroupOf(actor)
+	return o.names(actor) || isShard && o.names(group)
+}
+
+func (o Override) names(actor string) bool {
 	if o.Pattern == Everything {
 		return actor != "stdout"
 	}
@@ -134,6 +146,7 @@ func CheckLive(texts []string) error {
 // Seen is what the nodes of a run have reported about their actors.
 type Seen struct {
 	Paths    []string // the paths of all actors that were spawned, with duplicates
+	Groups   []string // the patterns that have matched a group of shards, with duplicates
 	Rejected []string // the reasons why overrides were rejected
 
 	defaults    []string
@@ -159,7 +172,12 @@ func (e *UnmatchedError) Error() string {
 	if len(paths) > pathsShown {
 		paths = append(slices.Clone(paths[:pathsShown]), "…")
 	}
-	return fmt.Sprintf("--actor %s: the pattern matched no actor on any node. The actors are: %s", e.Overrides[0].Text, strings.Join(paths, ", "))
+	o, cause := e.Overrides[0], "no actor on any node"
+	if slices.Contains(o.Keys, "shards") {
+		cause = "no group of shards on any node. A program creates one with actor.SpawnShards, and its path has no number: " +
+			"the group of log/0 and log/1 is log"
+	}
+	return fmt.Sprintf("--actor %s: the pattern matched %s. The actors are: %s", o.Text, cause, strings.Join(paths, ", "))
 }
 
 // Check returns an error if an override was rejected, or an [UnmatchedError] if one has matched no actor on any node.
@@ -168,7 +186,9 @@ func (s Seen) Check(texts []string) error {
 	if len(s.Rejected) > 0 {
 		return errors.New("--actor: " + s.Rejected[0])
 	}
-	all = slices.DeleteFunc(all, func(o Override) bool { return slices.ContainsFunc(s.Paths, o.Matches) })
+	all = slices.DeleteFunc(all, func(o Override) bool {
+		return slices.Contains(s.Groups, o.Pattern) || !slices.Contains(o.Keys, "shards") && slices.ContainsFunc(s.Paths, o.names)
+	})
 	switch {
 	case len(all) == 0:
 		return err

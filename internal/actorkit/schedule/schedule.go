@@ -5,6 +5,7 @@ package schedule
 import (
 	"time"
 
+	"eddy/internal/actorkit/imbalance"
 	"eddy/internal/actorkit/orders"
 )
 
@@ -37,6 +38,8 @@ type Control interface {
 	Waited() bool
 	// TakesTime reports whether the simulator, or any actor that has been spawned in it, has a service time.
 	TakesTime() bool
+	// Loads returns the work of each actor of the latest system with that name. Stalls do not count as busy time.
+	Loads(system string) []imbalance.Load
 }
 
 // Step is something that an actor can do next.

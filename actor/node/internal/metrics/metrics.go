@@ -52,15 +52,18 @@ func New(o Options) *Instruments {
 	var input Input
 	inst.metering = actor.MeterTo(o.Interval, func(interval time.Duration, actors []actor.Metrics) {
 		if id := inst.NodeID(); id != "" {
-			edge, defaults := zap.Skip(), zap.Skip()
+			edge, defaults, groups := zap.Skip(), zap.Skip(), zap.Skip()
 			if settings := inst.Effects.Defaults(); settings != nil {
 				defaults = zap.Strings("defaults", settings)
+			}
+			if patterns := inst.Effects.Groups(); patterns != nil {
+				groups = zap.Strings("groups", patterns)
 			}
 			if input = inst.Input.next(input); input != (Input{}) {
 				edge = zap.Reflect("input", input)
 			}
 			log.Info("metrics", zap.String("node", id), zap.Int64("interval_ns", int64(interval)),
-				zap.Int64("reader_busy_ns", int64(inst.Reader.take())), edge, zap.Reflect("actors", actors), applied, defaults)
+				zap.Int64("reader_busy_ns", int64(inst.Reader.take())), edge, zap.Reflect("actors", actors), applied, defaults, groups)
 		}
 	})
 	return inst

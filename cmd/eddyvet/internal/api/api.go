@@ -157,7 +157,7 @@ var (
 	// Builds are the functions that pass the result of a function argument to another actor.
 	Builds = map[string]int{
 		Actor + ".Ask": 3, Actor + ".AskBy": 3, Actor + ".AskFor": 3, Actor + ".Call": 2, Actor + ".CallContext": 2,
-		Spawn: 2, Task + ".Call": 2,
+		Spawn: 2, SpawnShards: 2, Task + ".Call": 2,
 	}
 	// Starts are the functions that run a function argument in another goroutine.
 	Starts = map[string]int{
@@ -166,8 +166,11 @@ var (
 	}
 )
 
-// Spawn is the name of the function that starts an actor.
-const Spawn = Actor + ".Spawn"
+// These functions start one actor, or several with the same constructor.
+const (
+	Spawn       = Actor + ".Spawn"
+	SpawnShards = Actor + ".SpawnShards"
+)
 
 // encodes are the functions that send a message to another node. They encode it before they return.
 var encodes = []string{
@@ -199,7 +202,7 @@ func CallsBack(f *types.Func, i int) bool {
 		return false
 	}
 	name := Name(f)
-	elsewhere := []string{Spawn, Node + ".Handle", Task + ".Handle", Task + ".Spawn"}
+	elsewhere := []string{Spawn, SpawnShards, Node + ".Handle", Node + ".HandleByKey", Task + ".Handle", Task + ".Spawn"}
 	if work, starts := Starts[name]; starts && work == i || slices.Contains(elsewhere, name) {
 		return false
 	}

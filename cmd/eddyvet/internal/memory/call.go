@@ -73,6 +73,9 @@ func (f *function) runtime(site ssa.CallInstruction) {
 			f.send(f.eval(arg), arg.Type(), describe(arg), api.IsDelivery(resultOf(site)))
 		case is(api.Starts):
 			f.start(Callback{Access: f.here(), By: "the function passed to " + api.Short(name)}, f.eval(arg))
+		case is(api.Builds) && name == api.SpawnShards: // The second shard must not use what the first has taken over.
+			f.build(api.Spawn, arg)
+			f.build(api.Spawn, arg)
 		case is(api.Builds):
 			f.build(name, arg)
 		case name == api.Task+".Spawn" && isFunction(arg):

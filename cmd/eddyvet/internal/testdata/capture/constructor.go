@@ -82,3 +82,8 @@ func (p *parent) correct(c ctx) {
 		return actor.Func[any](func(own ctx, m any) { c.Self().SendBy(own, m) })
 	})
 }
+
+func (p *parent) shards(c ctx, r node.Request[node.None, node.None]) {
+	actor.SpawnShards(c, "a", func(ctx) actor.Actor[any] { r.Keep(c); return nil }) // want `Context of its parent`
+	actor.SpawnShards(c, "b", func(own ctx) actor.Actor[any] { r.Keep(own); return nil })
+}

@@ -1,0 +1,123 @@
+package actor_test
+
+import (
+	"fmt"
+	"hash/fnv"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/actor"
+)
+
+func newIdleShard(*actor.Context[int]) actor.Actor[int] {
+	return actor.Func[int](func(*actor.Context[int], int) {})
+}
+
+func TestOwnerIsTheFNVHashOfTheKey(t *testing.T) {
+	sys := actor.NewSystem("s", actor.NewSimulator(1))
+	for _, n := range []int{1, 3, 16, 256} {
+		group := actor.SpawnShards(sys, fmt.Sprint("of", n), newIdleShard, actor.Shards(n))
+		for _, key := range []string{"", "0", "9", "12345", "kafka", "\xff\x00é"} {
+			hash := fnv.New32a()
+			hash.Write([]byte(key))
+			if got, want := group.Owner(key).Path(), fmt.Sprintf("of%d/%d", n, hash.Sum32()%uint32(n)); got != want {
+				t.Errorf("the owner of %q is %s, want %s", key, got, want)
+			}
+		}
+	}
+	if !actor.Group[int](nil).Owner("a").IsZero() {
+		t.Error("an empty group has an owner")
+	}
+}
+
+func TestShardsKeepTheOrderOfAKeyAndRestartAlone(t *testing.T) {
+	type write struct {
+		key string
+		n   int
+	}
+	actor.Explore(t, actor.Bounds{}, func(sim *actor.Simulator) error {
+		sys := actor.NewSystem("s", sim, actor.WithObserver(nil))
+		handled := map[string]*[]int{"s/0": new([]int), "s/1": new([]int)}
+		group := actor.SpawnShards(sys, "s", func(c *actor.Context[write]) actor.Actor[write] {
+			return actor.Func[write](func(c *actor.Context[write], w write) {
+				if w.n == 0 {
+					panic("a bug")
+				}
+				*handled[c.Path()] = append(*handled[c.Path()], w.n)
+			})
+		}, actor.Shards(2))
+		for _, w := range []write{{"a", 1}, {"b", 2}, {"a", 0}, {"b", 3}, {"a", 4}} {
+			group.Owner(w.key).Send(w)
+		}
+		sim.Run(time.Second)
+		stats := sys.Stats()
+		got := fmt.Sprint(*handled["s/0"], *handled["s/1"], stats[0].Restarts, stats[1].Restarts)
+		if got != "[1 4] [2 3] 1 0" {
+			return fmt.Errorf("the messages and restarts are %s", got)
+		}
+		return nil
+	})
+}
+
+func TestOverridesSetTheNumberOfShards(t *testing.T) {
+	two, fixed := actor.Shards(2), actor.Fixed(actor.Shards(2), "the files are named after the shards")
+	for _, c := range []struct {
+		pattern  string
+		option   actor.Option
+		want     int
+		rejected string
+	}{
+		{"p/log", two, 5, ""}, {"p/l*", two, 5, ""}, {"**", two, 5, ""}, {"p/log/*", two, 2, ""}, {"log", two, 2, ""},
+		{"p/log", actor.Capacity(3), 5, ""}, {"**", fixed, 2, ""},
+		{"p/log", fixed, 2, "the number of shards of p/log is fixed: the files are named after the shards"},
+	} {
+		sim, rejected := actor.NewSimulator(1), rejectedOverrides{}
+		sys := actor.NewSystem("s", sim, actor.WithOverride(c.pattern, actor.Shards(5)), actor.WithObserver(&rejected))
+		var group actor.Group[int]
+		actor.Spawn(sys, "p", func(parent *actor.Context[int]) actor.Actor[int] {
+			group = actor.SpawnShards(parent, "log", newIdleShard, c.option)
+			return newIdleShard(parent)
+		})
+		sim.Run(time.Second)
+		if len(group) != c.want || strings.Join(rejected, "") != c.rejected {
+			t.Errorf("%s: %d shards, want %d; rejected: %q", c.pattern, len(group), c.want, rejected)
+		}
+	}
+}
+
+type rejectedOverrides []string
+
+func (r *rejectedOverrides) Record(e *actor.Record) {
+	if e.Kind == actor.RecordOverrideRejected {
+		*r = append(*r, e.Err.Error())
+	}
+}
+
+func TestOverrideOfAGroupAppliesToEachShard(t *testing.T) {
+	sys := actor.NewSystem("s", actor.NewSimulator(1), actor.WithOverride("log", actor.Capacity(1), actor.WhenFull(actor.DropNewest)))
+	for _, shard := range actor.SpawnShards(sys, "log", newIdleShard, actor.Shards(3)) {
+		if got := []actor.Delivery{shard.Send(1), shard.Send(2)}; !slices.Equal(got, []actor.Delivery{actor.Accepted, actor.Dropped}) {
+			t.Errorf("%s: %v", shard.Path(), got)
+		}
+	}
+}
+
+func TestMisuseOfShardsPanics(t *testing.T) {
+	sys := actor.NewSystem("s", actor.NewSimulator(1))
+	for want, misuse := range map[string]func(){
+		"Shards(0): a group has between 1 and 256": func() { actor.Shards(0) },
+		"Shards(257)":       func() { actor.Shards(257) },
+		"needs SpawnShards": func() { actor.Spawn(sys, "a", newIdleShard, actor.Shards(2)) },
+	} {
+		func() {
+			defer func() {
+				if got := fmt.Sprint(recover()); !strings.Contains(got, want) {
+					t.Errorf("the panic is %q, want %q", got, want)
+				}
+			}()
+			misuse()
+		}()
+	}
+}

@@ -1,0 +1,141 @@
+package node
+
+import (
+	"math/bits"
+	"time"
+
+	"go.uber.org/zap"
+
+	"eddy/actor/internal/kernel"
+	"eddy/actor/node/internal/nodelog"
+	"eddy/actor/node/wire"
+)
+
+// ledger lists the requests that the node has passed to its actors, so that the log can name those that never get a
+// reply. It belongs to the owner of the edge, except for the method report.
+type ledger struct {
+	entries  []ledgerEntry
+	free     []int32        // the indexes of the entries that are not in use
+	answered chan []entryID // holds the requests that have been answered since the last call of collect
+	checked  time.Duration  // the time of the last call of check
+	serial   uint32         // identifies the latest request
+	logged   int            // the number of requests that have not been answered
+}
+
+// ledgerEntry is a request that waits for its reply.
+type ledgerEntry struct {
+	tie       kernel.Tie // remains for the next request, unless this one may still be answered
+	serial    uint32     // 0 if the entry is not in use
+	from, typ string
+	msgID     int64
+	receiver  string // the path of the actor to which it was routed
+	arrived   time.Duration
+}
+
+// entryID identifies a request in a ledger. The zero entryID identifies none.
+type entryID struct {
+	position int32 // the index plus one
+	serial   uint32
+}
+
+const (
+	// ledgerInterval is the shortest time between two searches for requests without a reply.
+	ledgerInterval = time.Second
+	// maxLoggedUnanswered is the number of such requests after which the log names only the 32nd, the 64th and so on.
+	maxLoggedUnanswered = 16
+	// maxIdleEntries is the largest number of entries that an empty ledger retains.
+	maxIdleEntries = 1024
+)
+
+func newLedger() *ledger { return &ledger{answered: make(chan []entryID, 1)} }
+
+// add adds a request that waits for a reply. A nil ledger, which a replay has, only makes its tie.
+func (l *ledger) add(o *origin, typ, receiver string) (entryID, kernel.Tie) {
+	if l == nil {
+		return entryID{}, kernel.NextTie(kernel.Tie{})
+	}
+	if len(l.free) == 0 {
+		l.collect()
+	}
+	if len(l.free) == 0 {
+		l.entries, l.free = append(l.entries, ledgerEntry{}), append(l.free, int32(len(l.entries)))
+	}
+	index := l.free[len(l.free)-1]
+	l.free = l.free[:len(l.free)-1]
+	e := &l.entries[index]
+	if o.node.recorded { // Late use of an answered request must have the same effect in the replay.
+		e.tie = kernel.Tie{}
+	}
+	l.serial = max(l.serial+1, 1)
+	*e = ledgerEntry{kernel.NextTie(e.tie), l.serial, o.from, typ, o.id, receiver, o.arrived}
+	return entryID{index + 1, l.serial}, e.tie
+}
+
+// report passes answered requests to the ledger, which takes ownership of the slice. Any goroutine may call it.
+func (l *ledger) report(answered []entryID) {
+	for l != nil {
+		select {
+		case l.answered <- answered:
+			return
+		case earlier := <-l.answered:
+			answered = append(earlier, answered...)
+		}
+	}
+}
+
+// collect removes the requests that have been reported.
+func (l *ledger) collect() {
+	select {
+	case answered := <-l.answered:
+		for _, id := range answered {
+			l.remove(id)
+		}
+	default:
+	}
+}
+
+// remove removes a request, unless it has already been removed.
+func (l *ledger) remove(id entryID) {
+	if index := id.position - 1; index >= 0 && int(index) < len(l.entries) && l.entries[index].serial == id.serial {
+		l.entries[index].serial, l.free = 0, append(l.free, index)
+	}
+}
+
+func (l *ledger) isEmpty() bool { return len(l.free) == len(l.entries) }
+
+// check logs the requests that were already overdue at the previous check. The delay lets a node that has been paused
+// catch up first.
+func (l *ledger) check(n *Node, now time.Duration) {
+	if now-l.checked >= ledgerInterval {
+		l.expire(n, l.checked-n.replyTimeout)
+		l.checked = now
+	}
+}
+
+// expire removes the requests that arrived before the given time, and logs those of clients. A peer may retransmit a
+// request and expect only one reply.
+func (l *ledger) expire(n *Node, before time.Duration) {
+	l.collect()
+	for i := range l.entries {
+		e := &l.entries[i]
+		if e.serial == 0 || e.arrived >= before {
+			continue
+		}
+		if wire.IsClient(e.from) {
+			l.log(n, e)
+		}
+		e.tie = kernel.Tie{}
+		l.remove(entryID{int32(i + 1), e.serial})
+	}
+	if l.isEmpty() && len(l.entries) > maxIdleEntries {
+		l.entries, l.free = nil, nil
+	}
+}
+
+func (l *ledger) log(n *Node, e *ledgerEntry) {
+	if l.logged++; l.logged <= maxLoggedUnanswered || bits.OnesCount(uint(l.logged)) == 1 {
+		n.log.Warn("a request got no reply in time", zap.String("type", e.typ), zap.String("src", nodelog.Truncate(e.from)),
+			zap.Int64("msg_id", e.msgID), zap.String("receiver", e.receiver), zap.Int("count", l.logged),
+			zap.String("remedy", "reply to every request, and call Keep on one that an actor stores"))
+	}
+}

@@ -1,0 +1,74 @@
+// Package imbalance finds a shard that is much busier than the others of its group.
+//
+// It recognises a group by its paths, which end with all numbers from 0 on. A shard is much busier if its load is at
+// least twice the mean of the others. The load is the time in handlers if a shard has used 100 ms, and otherwise the
+// number of messages if a shard has handled 100. Smaller loads differ too much by chance.
+package imbalance
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"eddy/internal/actorkit/actorpath"
+	"eddy/internal/text/elide"
+)
+
+const (
+	minRatio   = 2
+	minBusy    = 100 * time.Millisecond
+	minHandled = 100
+)
+
+// Load is the work that one actor has done in some period.
+type Load struct {
+	Node, Path string
+	Handled    int64
+	Busy       time.Duration
+}
+
+// Describe returns a clause about the most uneven group among the actors, or "" if all groups are balanced.
+func Describe(loads []Load) (text string) {
+	groups, sizes := make(map[[2]string][]Load), make(map[[2]string]int)
+	for _, l := range loads {
+		if group, index, ok := actorpath.GroupOf(l.Path); ok {
+			key := [2]string{l.Node, group}
+			groups[key], sizes[key] = append(groups[key], l), max(sizes[key], index+1)
+		}
+	}
+	worst := 0.0
+	for _, key := range slices.SortedFunc(maps.Keys(groups), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) }) {
+		shards := groups[key]
+		if len(shards) < 2 || len(shards) != sizes[key] {
+			continue
+		}
+		// The ratio of the busiest shard to the mean of the others is share*(n-1)/(1-share).
+		n := float64(len(shards))
+		if l, share, unit := busiest(shards); share*(n-1) >= minRatio*(1-share) && share*n > worst {
+			worst = share * n
+			text = fmt.Sprintf("%s %s is much busier than the other shards, with %.0f %% of the %s of all %d",
+				elide.Name(l.Node), elide.Name(l.Path), 100*share, unit, len(shards))
+		}
+	}
+	return text
+}
+
+// busiest returns the shard with the highest load, its share of the group's load, and the name of that load. The share
+// is 0 if the load is too small to compare.
+func busiest(shards []Load) (most Load, share float64, unit string) {
+	of, least, unit := func(l Load) int64 { return l.Handled }, int64(minHandled), "messages"
+	if slices.ContainsFunc(shards, func(l Load) bool { return l.Busy >= minBusy }) {
+		of, least, unit = func(l Load) int64 { return int64(l.Busy) }, int64(minBusy), "handler time"
+	}
+	most = slices.MaxFunc(shards, func(a, b Load) int { return cmp.Or(cmp.Compare(of(a), of(b)), cmp.Compare(b.Path, a.Path)) })
+	var total int64
+	for _, l := range shards {
+		total += of(l)
+	}
+	if of(most) < least {
+		return most, 0, unit
+	}
+	return most, float64(of(most)) / float64(total), unit
+}
