@@ -174,7 +174,7 @@ func (o *Options) Settings() setting.List {
 		{Name: "bandwidth", Field: &o.Bandwidth, Help: "bytes per second of the messages on each link between nodes, such as 500kB or 4MB (default: unlimited)", Refusal: "expected a non-negative number of bytes per second; 0 means no limit"},
 		{Name: "p-loss", Field: &o.Loss, Max: 1, Help: "`probability` that a message between nodes is lost; applies to the whole run", Refusal: "expected a probability from 0 to 1"},
 		{Name: "strict", Field: &o.Strict, Help: "also fail a run for violations that Maelstrom's checkers ignore (docs/verdicts.md); enabled by challenges"},
-		{Name: "actor", Field: &o.Overrides, Help: "override the options of actors whose paths match a pattern, such as 'gossip/link/*:mailbox=16'; the keys are mailbox, overflow, on-demand and service-time; repeatable (docs/benchmarks.md)"},
+		{Name: "actor", Field: &o.Overrides, Help: "override the options of actors whose paths match a pattern, such as 'gossip/link/*:mailbox=16'; the keys are mailbox, overflow, on-demand, shards and service-time; repeatable (docs/benchmarks.md)"},
 		{Name: "strict-actors", Field: &o.StrictActors, Help: "simulator: fail a run in which actors break their rules (docs/actors.md); an explicit {strict} implies it"},
 		{Name: "no-actor-checks", Field: &o.NoActorChecks, Help: "simulator: do not check the rules for actors or their invariants, which saves some CPU time"},
 		{Name: "stalls", Field: &o.Stalls, Help: "simulator: `whether` to stall actors and send requests in bursts, for half of the seeds: on, off, or a list printed by shrinking (default: on, unless the run measures timing; docs/sim.md)"},

@@ -135,9 +135,11 @@ type Actors struct {
 	Deepest int    // highest number of messages queued in any mailbox (high-water mark)
 	Busiest string // node and path of the actor with the deepest mailbox
 	// Hottest is the path of the actor that spent the largest share of the time in its handlers, and BusyShare is that
-	// share, from 0 to 1. They are measured only for real processes.
+	// share, from 0 to 1. In the simulator, they need a service time.
 	Hottest   string
 	BusyShare float64
+	// Imbalance describes a shard that was much busier than the others of its group. It is empty if there was none.
+	Imbalance string
 	// ReaderBusy is the largest share of the time in which a node's stdin reader decoded and routed messages. It
 	// is measured only for real processes, with [Options.OpenLoop].
 	ReaderBusy float64

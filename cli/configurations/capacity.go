@@ -70,13 +70,16 @@ func (c *Capacity) tightest() time.Duration {
 
 // These are the parameters of the search. Rates are in operations per second, and steps are ratios between rates.
 const (
-	rateFirst     = 1000
-	rateMin       = 20
-	rateMax       = 1e6
-	stepFirst     = 3    // step for the first search of a configuration
-	stepLater     = 1.3  // initial step when starting from the previous search's result
-	resolution    = 1.16 // the search stops when a passing and a failing rate are within this ratio
-	recoveryFirst = 200 * time.Millisecond
+	rateFirst  = 1000
+	rateMin    = 20
+	rateMax    = 1e6
+	stepFirst  = 3    // step for the first search of a configuration
+	stepLater  = 1.3  // initial step when starting from the previous search's result
+	resolution = 1.16 // the search stops when a passing and a failing rate are within this ratio
+	// The simulator has no noise, so its search is more exact. Each operation takes real time, so it stops earlier.
+	simulatedResolution = 1.02
+	simulatedRateMax    = 50_000
+	recoveryFirst       = 200 * time.Millisecond
 	// sharedListBytes replaces the default of [testbench.Options.ShareLists]. Parsing the shorter lists in full would
 	// take most of the generator's time.
 	sharedListBytes = 256
@@ -84,11 +87,12 @@ const (
 
 // capacitySearch finds the capacity of one configuration, once for each seed.
 type capacitySearch struct {
-	goal     *Capacity
-	options  testbench.Options
-	run      func(o testbench.Options, interrupts <-chan os.Signal) testbench.Outcome
-	recovery time.Duration
-	previous float64 // the result of the previous search; 0 before the first
+	goal      *Capacity
+	options   testbench.Options
+	run       func(o testbench.Options, interrupts <-chan os.Signal) testbench.Outcome
+	simulated bool
+	recovery  time.Duration
+	previous  float64 // the result of the previous search; 0 before the first
 
 	curve     []sweep.LoadPoint // the rates and latencies that the latest search has measured
 	limit     string
@@ -106,14 +110,18 @@ func (s *capacitySearch) find(seed uint64, interrupts <-chan os.Signal) testbenc
 	}
 	// A random offset prevents different searches from probing the same set of rates. Otherwise two equivalent
 	// configurations could differ by exactly one step every time.
-	rate *= math.Pow(resolution, rand.Float64()-0.5)
+	offset, resolution, rateMax := rand.Float64(), resolution, rateMax
+	if s.simulated {
+		offset, resolution, rateMax = rand.New(rand.NewPCG(seed, 0)).Float64(), simulatedResolution, simulatedRateMax
+	}
+	rate *= math.Pow(resolution, offset-0.5)
 	var kept, broken testbench.Outcome
 	s.goodput = goodput{}
 	low, high := 0.0, math.Inf(1)
-	for s.curve = nil; high/low > resolution && low < rateMax && high > rateMin; {
+	for s.curve = nil; high/low > resolution && high-low > 1 && low < rateMax && high > rateMin; {
 		rate = math.Round(min(max(rate, rateMin), rateMax))
 		out := s.probe(seed, rate, interrupts)
-		if s.goal.brokenByTail(&out) { // A single pause of the machine can cause this, so confirm it with a second run.
+		if !s.simulated && s.goal.brokenByTail(&out) { // A single pause of the machine can cause this, so confirm it with a second run.
 			s.curve = s.curve[:len(s.curve)-1]
 			out = s.probe(seed, rate, interrupts)
 		}

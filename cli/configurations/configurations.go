@@ -127,7 +127,39 @@ func (s *Set) makeRunnable(c *Configuration) error {
 	simulated, err := s.Program.NewSimulation(c.Options, c.NodeArgs, report.Meta{})
 	c.simulated = simulated
 	c.Run = func(seed uint64, _ <-chan os.Signal) testbench.Outcome { return simulated.Seeded(seed).Run() }
+	if s.Capacity != nil {
+		c.search = &capacitySearch{goal: s.Capacity, options: simulated.Options, run: simulatedLoad(simulated), simulated: true}
+		c.Run = func(seed uint64, interrupts <-chan os.Signal) testbench.Outcome {
+			search := *c.search
+			return search.find(seed, interrupts)
+		}
+	}
 	return err
+}
+
+// runOrSearch is like c.Run, and also stores the final state of a capacity search.
+func (c *Configuration) runOrSearch(seed uint64, interrupts <-chan os.Signal, search *capacitySearch) testbench.Outcome {
+	if c.search == nil {
+		return c.Run(seed, interrupts)
+	}
+	*search = *c.search
+	out := search.find(seed, interrupts)
+	if !search.simulated { // Simulated searches run concurrently, and must depend only on their seeds.
+		*c.search = *search
+	}
+	return out
+}
+
+// simulatedLoad returns the function with which a capacity search runs a simulation.
+func simulatedLoad(simulated sim.Simulation) func(testbench.Options, <-chan os.Signal) testbench.Outcome {
+	return func(o testbench.Options, interrupts <-chan os.Signal) testbench.Outcome {
+		out := simulateUntil(simulated.With(o), interrupts, func() bool { return false })
+		if out.Err == nil && !out.Interrupted && !isInvalid(&out) && out.Run.Actors.Hottest == "" {
+			out.Err = startError{errors.New("--goal throughput needs actors that take time: add a service time, such as " +
+				"--service-time 1ms or --actor 'PATTERN:service-time=1ms', or use real processes with --engine builtin")}
+		}
+		return out
+	}
 }
 
 // runProcesses implements [Set.makeRunnable] for real processes. The files of each run are deleted when it finishes,
@@ -187,8 +219,8 @@ func (s *Set) runProcesses(c *Configuration) error {
 	return err
 }
 
-// startError is the error of a run with real processes that failed before its first operation. Such a run is no
-// evidence about its configuration, so it stops the benchmark.
+// startError is the error of a run that is no evidence about its configuration, such as a run with real processes that
+// failed before its first operation. It stops the benchmark.
 type startError struct{ error }
 
 func (e startError) Unwrap() error { return e.error }

@@ -61,14 +61,18 @@ func (s *Set) runUntil(c *Configuration, deadline time.Time, interrupts <-chan o
 	if s.Processes {
 		return c.Run(s.Options.Seed, interrupts)
 	}
-	simulated := c.simulated.Seeded(s.Options.Seed)
+	return simulateUntil(c.simulated.Seeded(s.Options.Seed), interrupts, func() bool { return time.Now().After(deadline) })
+}
+
+// simulateUntil runs a simulation, and stops it at an interrupt or when isOver returns true.
+func simulateUntil(simulated sim.Simulation, interrupts <-chan os.Signal, isOver func() bool) testbench.Outcome {
 	config := simulated.Config(nil)
 	config.Attend = func(run *testbench.Conductor) {
 		select {
 		case <-interrupts:
 			run.Interrupt()
 		default:
-			if time.Now().After(deadline) {
+			if isOver() {
 				run.Interrupt()
 			}
 		}

@@ -83,17 +83,12 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 	}
 	jobs, done := len(rows)*count, 0
 	searches := make([]capacitySearch, jobs) // the state of the capacity search at the end of each job
-	late := make([]bool, jobs)
+	late, unstarted := make([]bool, jobs), make([]startError, jobs)
 	failed := makes(jobs, func(job int) many.Verdict {
 		row, _ := work.Job(job)
 		seed := work.Seed(job)
-		out := all[row].Run(seed, r.Interrupts)
-		if errors.As(out.Err, new(startError)) { // Real processes run one job at a time, so this does not race.
-			r.Err = r.inConfiguration(rows[row], out.Err)
-		}
-		if search := all[row].search; search != nil {
-			searches[job] = *search
-		}
+		out := all[row].runOrSearch(seed, r.Interrupts, &searches[job])
+		errors.As(out.Err, &unstarted[job])
 		late[job] = r.Of.Processes && (out.Run.Late.Excessive() || out.Run.Delivery.Excessive())
 		return many.Judge(seed, &out)
 	}, func(job int, v many.Verdict) bool {
@@ -102,6 +97,9 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 			return false
 		}
 		row, _ := work.Job(job)
+		if err := unstarted[job]; err.error != nil {
+			r.Err = r.inConfiguration(rows[row], err)
+		}
 		r.checkPatterns(&all[row], &v)
 		r.warnOfFailures(rows[row], &v)
 		r.warnOfUntested(rows[row], &v)
@@ -190,7 +188,7 @@ func (r *Runs) oneByOne(valuesOf func(job int) []string) many.Pool {
 
 func (r *Runs) take(row int, v many.Verdict, search *capacitySearch, late bool) {
 	run := sweep.Run{Seed: v.Seed, Figures: v.Figures, Failure: cmp.Or(v.Trouble, v.Failure), Finding: v.Finding, Busiest: v.Busiest, Types: v.Types}
-	run.Extra, run.Hottest, run.BusyShare = v.Extra, v.Hottest, v.BusyShare
+	run.Extra, run.Hottest, run.BusyShare, run.Imbalance = v.Extra, v.Hottest, v.BusyShare, v.Imbalance
 	run.Rejecting, run.DeepestWatched, run.Late = v.Rejecting, new(v.DeepestWatched), late
 	run.Defaults = strings.Trim(v.Defaults+r.Of.flagDefaults(), overrides.Separator)
 	run.Curve, run.Limit, run.GeneratorLimit = search.curve, search.limit, search.generator

@@ -41,6 +41,7 @@ type Verdict struct {
 
 	Hottest   string  `json:"hottest,omitempty"` // see [testbench.Actors]
 	BusyShare float64 `json:"busy_share,omitempty"`
+	Imbalance string  `json:"imbalance,omitempty"`
 
 	Rejecting      string `json:"rejecting,omitempty"` // see [testbench.Actors]
 	DeepestWatched int    `json:"deepest_watched,omitempty"`
@@ -76,7 +77,7 @@ func Judge(seed uint64, out *testbench.Outcome) Verdict {
 	if v.Vacuous {
 		v.Error = out.Run.CommonError
 	}
-	v.Hottest, v.BusyShare = out.Run.Actors.Hottest, out.Run.Actors.BusyShare
+	v.Hottest, v.BusyShare, v.Imbalance = out.Run.Actors.Hottest, out.Run.Actors.BusyShare, out.Run.Actors.Imbalance
 	v.Rejecting, v.DeepestWatched, v.Defaults = out.Run.Actors.Rejecting, out.Run.Actors.DeepestWatched, out.Run.Actors.Defaults
 	if out.Run.Actors.Refused > 0 {
 		v.Busiest = out.Run.Actors.Busiest

@@ -32,9 +32,9 @@ func (c *Command) settleCapacity(flags *pflag.FlagSet) (err error) {
 	case c.capacity == nil:
 		return nil
 	case c.engine == "maelstrom":
-		return errors.New("--goal throughput needs --engine builtin: Maelstrom cannot generate an open-loop load")
-	case c.engine != "builtin":
-		return errors.New("--goal throughput needs --engine builtin: handlers take time only in real processes")
+		return errors.New("--goal throughput needs --engine builtin or sim: Maelstrom cannot generate an open-loop load")
+	case c.remote.Enabled():
+		return errors.New("--goal throughput cannot be used with --on: workers do not search for a capacity")
 	case flags.Changed("rate") || slices.ContainsFunc(c.vary, func(a sweep.Axis) bool { return a.Flag == "rate" }):
 		return errors.New("--goal throughput chooses the rate itself: remove --rate")
 	case c.task.Challenge != "":

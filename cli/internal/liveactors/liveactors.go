@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/actorkit/imbalance"
 	"eddy/internal/actorkit/overrides"
 	"eddy/testbench"
 	"eddy/trace"
@@ -26,12 +27,15 @@ func Read(out *testbench.Outcome, actorFlags []string) {
 	out.Run.Actors.Watch(out.Options.Overrides)
 	if run, err := trace.Open(out.Meta.Dir); err == nil {
 		all, _ := run.Metrics(0, 0) // A log that cannot be read has no metrics.
+		var loads []imbalance.Load
 		for _, m := range all {
+			loads = append(loads, imbalance.Load{Node: m.Node, Path: m.Path, Handled: m.Handled, Busy: m.Busy})
 			if m.Path != "stdout" { // As in the simulator.
 				out.Run.Actors.Add(m.Node, actor.Stats{Path: m.Path, Received: uint64(m.Handled), Rejected: int(m.Rejected), Deepest: m.Deepest})
 			}
 		}
-		// The share is that of the time in which clients sent requests.
+		out.Run.Actors.Imbalance = imbalance.Describe(loads)
+		// The share refers to the time in which clients sent requests.
 		var from time.Duration
 		if len(out.History) > 0 {
 			from = out.History[0].Time
@@ -67,6 +71,7 @@ func configurable(run *trace.Run) (seen overrides.Seen) {
 		}
 		if len(line.Overrides) > 0 || hasWriter[line.Node] {
 			seen.AddDefaults(line.Defaults)
+			seen.Groups = slices.Compact(append(seen.Groups, line.Groups...))
 			for _, m := range line.Actors {
 				paths[m.Path] = true
 			}

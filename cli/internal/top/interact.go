@@ -134,7 +134,10 @@ func (d *display) lines(h *History, height int) []terminal.Line {
 		settings += "   filter: " + d.view.Filter
 	}
 	lines := []terminal.Line{{Text: t.title(), Style: terminal.Bold}, {Text: report.OneLine(settings + "   " + t.Run)}}
-	table, visible := t.lines(), max(height-4, 1)
+	if t.Imbalance != "" {
+		lines = append(lines, terminal.Line{Text: t.Imbalance, Style: terminal.Red})
+	}
+	table, visible := t.lines(), max(height-len(lines)-2, 1)
 	lines = append(lines, terminal.Line{Text: table[0], Style: terminal.Reverse})
 	d.skipped = max(min(d.skipped, len(t.Rows)-visible), 0)
 	for i := d.skipped; i < min(len(t.Rows), d.skipped+visible); i++ {

@@ -14,6 +14,7 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/actorkit/actorpath"
+	"eddy/internal/actorkit/imbalance"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -62,13 +63,14 @@ type Row struct {
 
 // Table is the state of a cluster at one time, or over a whole run.
 type Table struct {
-	Run      string        `json:"run,omitempty"`
-	Running  bool          `json:"running"`
-	WholeRun bool          `json:"whole_run"`
-	At       time.Duration `json:"at_ns"`
-	Nodes    int           `json:"nodes"`
-	Silent   []string      `json:"silent,omitempty"` // nodes without metrics at this time
-	Rows     []Row         `json:"actors"`
+	Run       string        `json:"run,omitempty"`
+	Running   bool          `json:"running"`
+	WholeRun  bool          `json:"whole_run"`
+	At        time.Duration `json:"at_ns"`
+	Nodes     int           `json:"nodes"`
+	Silent    []string      `json:"silent,omitempty"` // nodes without metrics at this time
+	Rows      []Row         `json:"actors"`
+	Imbalance string        `json:"imbalance,omitempty"` // describes a shard that is much busier than the others
 }
 
 // Table returns the table for a view. Stuck actors come first, and then the input of nodes that reject requests.
@@ -81,11 +83,13 @@ func (h *History) Table(v View) *Table {
 	actors, reasons, silent := h.at(when)
 	t.Silent = silent
 	index := make(map[[2]string]int)
+	var loads []imbalance.Load
 	for i := range actors {
 		a := &actors[i]
 		if !v.selects(a) {
 			continue
 		}
+		loads = append(loads, imbalance.Load{Node: a.Node, Path: a.Path, Handled: a.Handled, Busy: a.Busy})
 		key := [2]string{a.Node, a.Path}
 		if v.Fold != "none" {
 			key[1] = h.pattern(a.Path)
@@ -101,6 +105,7 @@ func (h *History) Table(v View) *Table {
 			row.Reason = cmp.Or(row.Reason, reasons[a.Node])
 		}
 	}
+	t.Imbalance = imbalance.Describe(loads)
 	slices.SortFunc(t.Rows, func(a, b Row) int {
 		return cmp.Or(cmp.Compare(b.Stuck, a.Stuck), cmp.Compare(b.rejectedInput(), a.rejectedInput()),
 			cmp.Compare(b.key(v.Sort), a.key(v.Sort)),
@@ -227,6 +232,9 @@ func (t *Table) WriteText(w io.Writer, limit int) error {
 	}
 	if len(t.Rows) == 0 {
 		lines = []string{"No actor matches."}
+	}
+	if t.Imbalance != "" {
+		lines = append(lines, t.Imbalance+".")
 	}
 	_, err := io.WriteString(w, t.title()+"\n"+strings.Join(lines, "\n")+"\n")
 	return err

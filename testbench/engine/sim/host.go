@@ -74,6 +74,7 @@ func (n *host) noteActors() {
 	if p, ok := n.process.(*node.Simulated); ok {
 		paths, rejected := p.Overridden()
 		n.run.seen.AddDefaults(p.Defaults())
+		n.run.seen.Groups = append(n.run.seen.Groups, nodestate.ObserversOf(p).Effects.Groups()...)
 		n.run.seen.Paths, n.run.seen.Rejected = append(n.run.seen.Paths, paths...), append(n.run.seen.Rejected, rejected...)
 	}
 }

@@ -31,6 +31,7 @@ type Session struct {
 	skews     int
 	powerCuts []testbench.PowerCut
 	seed      uint64
+	load      actorLoad
 	turns     map[string]uint64 // number of steps that each node has taken in an ordered run
 
 	control     schedule.Control
@@ -77,7 +78,7 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 	if s.unchecked = options.NoActorChecks; config.Actors && !s.unchecked {
 		s.simulator.CheckRules()
 	}
-	s.control = schedule.Of(s.simulator)
+	s.control, s.load = schedule.Of(s.simulator), actorLoad{span: options.TimeLimit, due: options.TimeLimit}
 	plan := planOf(&options)
 	if s.ordersSteps = options.Ordered() && plan.Random; s.ordersSteps {
 		s.control.Order(config.Steps)
@@ -101,6 +102,7 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 	s.conductor, err = testbench.New(options, testbench.Environment{
 		Clock: clock{s.simulator}, Rand: s.simulator.Rand(), Nodes: ports, Recorder: config.Recorder,
 		Ended: func() { s.over = true }, OnFate: config.OnFate, ProgressLimit: progressLimit, Speed: speed, Steps: config.Steps,
+		OnLoad: s.onOpenLoop,
 	})
 	if err != nil {
 		return nil, err
@@ -131,6 +133,9 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 func (s *Session) Step() bool {
 	if !s.continues() {
 		return s.stepOvertime()
+	}
+	if s.simulator.Elapsed() >= s.load.due {
+		s.measureLoad()
 	}
 	if s.ordersSteps {
 		return s.stepAmongActors()
@@ -299,6 +304,7 @@ func (s *Session) result() testbench.Run {
 			s.mishaps.AddStats(n.id, a)
 		}
 	}
+	run.Actors.Hottest, run.Actors.BusyShare, run.Actors.Imbalance = s.load.hottest, s.load.busyShare, s.load.imbalance
 	if len(s.config.overrides) > 0 && run.Err == nil && s.broken == nil && !run.Interrupted && run.Storm.Text == "" {
 		for _, n := range s.nodes {
 			n.noteActors()

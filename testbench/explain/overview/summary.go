@@ -12,6 +12,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/actorpath"
 	"eddy/internal/actorkit/histogram"
+	"eddy/internal/actorkit/imbalance"
 	"eddy/internal/faults"
 	"eddy/internal/text/overload"
 	"eddy/testbench/cluster/sockets"
@@ -66,6 +67,7 @@ type Summary struct {
 	Faults faults.List `json:"faults,omitempty"`
 
 	effects       *effects.Counter
+	imbalance     string         // describes a shard that was much busier than the others
 	overloadCause overload.Cause // the most frequent reason for rejecting a request
 }
 
@@ -89,7 +91,7 @@ type NodeSummary struct {
 // same path. Quantiles are accurate to within 12 %.
 type ActorSummary struct {
 	Node    string `json:"node"` // empty for a group
-	Path    string `json:"path"` // for a group, node names are replaced by *
+	Path    string `json:"path"` // for a group, the names of nodes and the numbers of shards are replaced by *
 	Actors  int    `json:"actors"`
 	Handled int64  `json:"handled"`
 
@@ -433,8 +435,10 @@ func (c *counting) summariseActors(s *Summary) {
 	keys, span := slices.SortedFunc(maps.Keys(c.actors), compareKeys), c.to-s.From
 	groups := make(map[string]*actorCount)
 	members := make(map[string]int)
+	var loads []imbalance.Load
 	for _, key := range keys {
 		a := c.actors[key]
+		loads = append(loads, imbalance.Load{Node: key.node, Path: key.path, Handled: a.handled, Busy: a.busy.total})
 		path := patternOf(key.path, func(name string) bool { return c.nodes[name] != nil })
 		g := groups[path]
 		if g == nil {
@@ -451,6 +455,7 @@ func (c *counting) summariseActors(s *Summary) {
 			s.Busiest = &one
 		}
 	}
+	s.imbalance = imbalance.Describe(loads)
 	if b := s.Busiest; b != nil {
 		if types := c.actors[actorKey{b.Node, b.Path}].byType.summaries(b.Path); len(types) > 0 {
 			s.BusiestType = &types[0]
@@ -471,11 +476,11 @@ func compareKeys(a, b actorKey) int {
 	return cmp.Or(trace.CompareNames(a.node, b.node), cmp.Compare(a.path, b.path))
 }
 
-// patternOf replaces the names of nodes in a path with *.
+// patternOf replaces the names of nodes and the numbers of shards in a path with *.
 func patternOf(path string, isNode func(name string) bool) string {
 	parts := strings.Split(path, "/")
 	for i, part := range parts {
-		if isNode(part) {
+		if _, _, isShard := actorpath.GroupOf(strings.Join(parts[:i+1], "/")); isShard || isNode(part) {
 			parts[i] = "*"
 		}
 	}

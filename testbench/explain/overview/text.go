@@ -177,6 +177,9 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 			p.Line("  %s restarted %s", elide.Name(a.Path), times(a.Restarts))
 		}
 	}
+	if s.imbalance != "" {
+		p.Line("  %s", s.imbalance)
+	}
 	s.unansweredLine(p)
 	if s.Cause != nil {
 		p.Line("  value %s is missing on %s: %s", report.Clip(s.Cause.Value), s.Cause.Node, s.Cause.Text)

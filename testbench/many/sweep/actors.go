@@ -18,7 +18,12 @@ const (
 	keyMailbox  = "mailbox"
 	keyOverflow = "overflow"
 	keyOnDemand = "on-demand"
+	keyShards   = "shards"
 )
+
+func isActorKey(key string) bool {
+	return slices.Contains([]string{keyMailbox, keyOverflow, keyOnDemand, keyShards}, key)
+}
 
 // actorSetting is one option for the actors whose paths match a pattern.
 type actorSetting struct{ pattern, key, value string }
@@ -31,7 +36,7 @@ func (x actorSetting) names(path string) bool {
 
 // ofActors reports whether the axis varies an actor setting.
 func (a Axis) ofActors() bool {
-	return slices.Contains([]string{keyMailbox, keyOverflow, keyOnDemand, "actor"}, a.key())
+	return isActorKey(a.key()) && a.Flag != keyShards || a.key() == "actor" // A service may have its own flag --shards.
 }
 
 func (a Axis) ofServiceTime() bool { return a.key() == "service-time" }
@@ -50,7 +55,7 @@ func (s Sweep) split(r *Row) (settings []actorSetting, others string) {
 	override := func(text string) {
 		colon := strings.LastIndexByte(text, ':')
 		for option := range strings.SplitSeq(text[colon+1:], ",") {
-			if key, value, _ := strings.Cut(option, "="); key == keyMailbox || key == keyOverflow || key == keyOnDemand {
+			if key, value, _ := strings.Cut(option, "="); isActorKey(key) {
 				settings = append(settings, actorSetting{text[:max(colon, 0)], key, value})
 			} else {
 				rest = append(rest, text[:colon+1]+option)
@@ -140,7 +145,7 @@ func (s Sweep) plainer(i, j int) int {
 }
 
 // simpler orders rows by their settings: the row that has the fewest settings comes first, then the smaller
-// mailbox, and then the policy reject and a goroutine for each actor, which are the defaults of package actor.
+// mailbox or group, and then the policy reject and a goroutine for each actor, which are the defaults of package actor.
 func (s Sweep) simpler(i, j int) int {
 	a, _ := s.split(&s.Rows[i])
 	b, _ := s.split(&s.Rows[j])
@@ -184,10 +189,10 @@ func (s Sweep) exercised(rows []int) exercise {
 		if rowsWith[x] == len(rows) {
 			continue
 		}
-		if e.varied[x.key] = true; x.key != keyOnDemand {
+		if e.varied[x.key] = true; x.key == keyMailbox || x.key == keyOverflow {
 			e.pattern = x.pattern
 		}
-		if size, err := strconv.Atoi(x.value); err == nil && (e.smallest == 0 || size < e.smallest) {
+		if size, err := strconv.Atoi(x.value); x.key == keyMailbox && err == nil && (e.smallest == 0 || size < e.smallest) {
 			e.smallest = size
 		}
 	}
@@ -208,12 +213,14 @@ func (e exercise) light() bool {
 // effective reports whether any of the settings that differ can have had an effect. If none differ, the rows differ in
 // some other way.
 func (e exercise) effective() bool {
-	return len(e.varied) == 0 || e.varied[keyOnDemand] && e.processes || (e.varied[keyMailbox] || e.varied[keyOverflow]) && !e.light()
+	return len(e.varied) == 0 || e.varied[keyShards] || e.varied[keyOnDemand] && e.processes || (e.varied[keyMailbox] || e.varied[keyOverflow]) && !e.light()
 }
 
-// onProcesses reports whether the nodes were real processes. It relies on the fact that only real processes have a
-// throughput metric.
-func (s Sweep) onProcesses() bool { return s.has(PerSecond) }
+// onProcesses reports whether the nodes were real processes. Only they have a throughput, except in a capacity search,
+// where only they have a CPU time.
+func (s Sweep) onProcesses() bool {
+	return s.has(PerSecond) && (s.has(CPUPerThousand) || !s.has(goodput) && !s.hasCurves())
+}
 
 // rejects reports whether a mailbox or an overloaded node rejected or dropped a message in any valid run.
 func (r *Row) rejects() bool { return r.Figures[RefusedMessages].Mean > 0 }

@@ -31,8 +31,8 @@
 // without proof: twice as many requests that were not served, if that is at least 1 % more; in the simulator, twice the
 // latency; and 25 % in the objective. If the user has chosen the goal, any 5 % and a significant 1 % count in it. If more
 // seeds could change the order of two rows, they get a range of ranks. Among rows that tie, one that looks twice as good,
-// or worse in nothing, comes first, and otherwise the default or the smaller setting. If actor settings cannot have had
-// an effect, because no mailbox filled, all differences count as noise.
+// or worse in nothing without more shards, comes first, and otherwise the default or the smaller setting. If actor
+// settings cannot have had an effect, because no mailbox filled, all differences count as noise.
 //
 // Significance comes from paired t tests on the logarithms of a metric, which must agree with the means about the
 // direction. The objective has a level of 5 % for all pairs of rows, with Holm's correction, and the other metrics share

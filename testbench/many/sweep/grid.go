@@ -135,10 +135,11 @@ type Run struct {
 	Busiest string           // the node and the actor that had the deepest mailbox
 	Types   map[string]int64 // count of each message type in a sample of the messages between nodes
 
-	// Hottest is the actor that was busy for the largest share of the run, and BusyShare is that share. They are set
-	// only for runs with real processes.
+	// Hottest is the actor that was busy for the largest share of the run, and BusyShare is that share. In the
+	// simulator, they need a service time.
 	Hottest   string
 	BusyShare float64
+	Imbalance string // see [testbench.Actors]
 
 	Rejecting string // the path of the actor whose mailbox rejected the most messages
 	// DeepestWatched is the greatest depth reached by a mailbox whose settings the configuration changes. It is nil if
@@ -230,11 +231,12 @@ func (r *Row) measured(f Figure) []float64 {
 func (r *Row) hottest() (path string, share float64) {
 	shares := make(map[string][]float64)
 	for _, run := range r.Seeds {
-		if run.Hottest == "" {
+		hottest := foldShard(run.Hottest)
+		if hottest == "" {
 			continue
 		}
-		if shares[run.Hottest] = append(shares[run.Hottest], run.BusyShare); len(shares[run.Hottest]) > len(shares[path]) {
-			path = run.Hottest
+		if shares[hottest] = append(shares[hottest], run.BusyShare); len(shares[hottest]) > len(shares[path]) {
+			path = hottest
 		}
 	}
 	return path, Median(shares[path])

@@ -241,6 +241,9 @@ func (w *writer) actorNotes(recommends bool) (notes []string) {
 	if e.varied[keyOnDemand] && !e.processes {
 		notes = append(notes, "The simulator has no goroutines, so on-demand has no effect there; compare it with --engine builtin.")
 	}
+	if e.varied[keyShards] {
+		notes = append(notes, w.shardsNote(recommends))
+	}
 	if !recommends || w.hasGoal(w.rows) {
 		return notes
 	}

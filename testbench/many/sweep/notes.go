@@ -34,10 +34,13 @@ func (r *Row) mistakes() (notes []note) {
 	return notes
 }
 
-// notesOn returns the notes about a row: its invalid runs and findings, followed by either its bottleneck or the runs
-// and the actor in which mailboxes overflowed.
+// notesOn returns the notes about a row: its invalid runs, its findings and an uneven group of shards, followed by
+// either its bottleneck or the runs and the actor in which mailboxes overflowed.
 func (s Sweep) notesOn(r *Row) []note {
 	notes := r.mistakes()
+	if text := r.imbalance(); text != "" {
+		notes = append(notes, note{text: text, whole: true})
+	}
 	if run := r.limiting(); run != nil {
 		notes = append(notes, note{text: "limited by " + run.Limit})
 		noted := slices.DeleteFunc(slices.Clone(r.Seeds), func(run Run) bool { return run.GoodputNote == "" })

@@ -196,7 +196,8 @@ func (r *ranking) counts(c comparison) bool {
 }
 
 // suggests reports whether a difference that does not count still orders two rows: it is striking, it is in the
-// objective, or the row is better in nothing. An objective that the user has not chosen comes after the latencies.
+// objective, or the row is better in nothing and has no fewer shards. An objective that the user has not chosen comes
+// after the latencies.
 func (r *ranking) suggests(c comparison) bool {
 	if c.figure == byGoal && r.Goal.Chosen || c.figure == r.Goal.Objective && r.hasGoal([]int{c.row, c.other}) {
 		return r.worseBy(c) >= alike
@@ -205,7 +206,7 @@ func (r *ranking) suggests(c comparison) bool {
 		return false
 	}
 	_, hasAdvantage := r.advantage(c.row, c.other)
-	return r.worseBy(c) >= striking || !hasAdvantage
+	return r.worseBy(c) >= striking || !hasAdvantage && r.byShards(c.row, c.other) >= 0
 }
 
 // advantage returns the metric in which a row is ahead of another by the greatest factor, if there is one.
