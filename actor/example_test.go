@@ -547,3 +547,14 @@ func ExampleSpawnShards() {
 	// counter/1 pear 1
 	// counter/3 apple 2
 }
+
+// An override changes the number of shards from outside, as the flag --actor does.
+func ExampleShards() {
+	sys := actor.NewSystem("shop", actor.NewSimulator(1), actor.WithOverride("*", actor.Shards(8)))
+	newShard := func(*actor.Context[string]) actor.Actor[string] {
+		return actor.Func[string](func(*actor.Context[string], string) {})
+	}
+	caches := actor.SpawnShards(sys, "cache", newShard, actor.Shards(2))
+	fmt.Println(len(caches), caches[7].Path())
+	// Output: 8 cache/7
+}

@@ -105,3 +105,26 @@ func ExampleSimulate() {
 	// 2.2s answered: true
 	// 4s answered: false
 }
+
+func ExampleHandleByKey() {
+	type visit struct {
+		Page string `json:"page"`
+	}
+	type request = node.Request[visit, map[string]any]
+	newCounter := func(*actor.Context[request]) actor.Actor[request] {
+		visits := make(map[string]int)
+		return actor.Func[request](func(c *actor.Context[request], r request) {
+			visits[r.Body.Page]++
+			r.Reply(map[string]any{"shard": c.Path(), "visits": visits[r.Body.Page]})
+		})
+	}
+	play(func(n *node.Node) error {
+		counters := actor.SpawnShards(n, "counter", newCounter, actor.Shards(4))
+		node.HandleByKey(n, "visit", counters, func(v visit) string { return v.Page }, func(r request) request { return r })
+		return nil
+	}, `{"type":"visit","msg_id":1,"page":"apple"}`, `{"type":"visit","msg_id":1,"page":"pear"}`, `{"type":"visit","msg_id":1,"page":"apple"}`)
+	// Output:
+	// {"src":"n1","dest":"c1","body":{"type":"visit_ok","in_reply_to":1,"shard":"counter/3","visits":1}}
+	// {"src":"n1","dest":"c1","body":{"type":"visit_ok","in_reply_to":1,"shard":"counter/1","visits":1}}
+	// {"src":"n1","dest":"c1","body":{"type":"visit_ok","in_reply_to":1,"shard":"counter/3","visits":2}}
+}
