@@ -21,8 +21,8 @@ const (
 	// witnessTrips is the number of round trips to a server in an exchange through a witness. The other processes are
 	// assumed to be no farther from their servers than this one.
 	witnessTrips = 4
-	// briefDivisor shortens the wait for an objection after a reconnection without a silence, as when a server restarts.
-	// The rest of the wait is for a rival that has to recover from the same long outage.
+	// briefDivisor shortens the wait for an objection after a reconnection without a silence, as when a server
+	// restarts. The rest of the wait is for a rival that has to recover from the same long outage.
 	briefDivisor = 5
 )
 

@@ -213,7 +213,8 @@ func (g *gate) explain(why string) {
 	}
 }
 
-// roundTrip returns the round trip to the server. A stall delays some pings, but must not make the next one look normal.
+// roundTrip returns the shortest recent round trip to the server. Pings that a stall has delayed must not make the next
+// stall look normal.
 func (g *gate) roundTrip() time.Duration { return slices.Min(g.roundTrips) }
 
 // isSilence reports whether a replacement may have started unnoticed if nothing has arrived since the given time.

@@ -14,8 +14,8 @@ type member struct {
 	lead    time.Duration // how far ahead of a batch the peer must send (see [pacer.lead]); 0 if unknown
 	checks  int           // number of check commands that the link has been sent
 
-	// A full mailbox may drop the command for every ping or pong, and the two nodes would then suspect each other forever.
-	// So each snapshot repeats the latest message of each kind.
+	// A full mailbox may drop the command for every ping or pong, and the two nodes would then suspect each other
+	// forever. So each snapshot repeats the latest message of each kind.
 	messages int        // number of messages so far
 	recent   []numbered `eddy:"-"` // in order of arrival; never modified
 }

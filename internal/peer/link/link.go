@@ -179,7 +179,7 @@ func (l *Link) Greet() { l.helloPending = true }
 // not retransmitted.
 func (l *Link) Announce(now time.Duration) { l.scheduleAck(now, false) }
 
-// Hurry requests an immediate acknowledgement of the last item in the queue. It is for a caller whose own window is full.
+// Hurry requests an immediate acknowledgement of the last item in the queue, for a caller whose window is full.
 func (l *Link) Hurry() { l.awaited = l.acked + int64(len(l.queue)) }
 
 // Received is the result of handling a frame.
