@@ -25,7 +25,7 @@ func TestRaftServesDuringASpikeAndRecovers(t *testing.T) {
 		"lin-kv with a slow leader": {linKV, 9, 2 * time.Millisecond, 0, 300},
 		"lin-kv with slow links":    {linKV, 3, 0, 30_000, 50},
 		"kafka with a slow leader":  {kafka, 9, 2 * time.Millisecond, 0, 200},
-		"kafka with slow links":     {kafka, 3, 0, 30_000, 50},
+		"kafka with slow links":     {kafka, 3, 0, 30_000, 300},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := scenario{
