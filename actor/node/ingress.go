@@ -9,6 +9,7 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor"
+	"eddy/actor/internal/kernel"
 	"eddy/actor/node/internal/metrics"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/internal/tracing"
@@ -30,8 +31,7 @@ type ingress struct {
 	loggedUnknown map[string]bool          // message types without a route that have been logged
 	disagreements map[string]*disagreement // by peer
 
-	rejections      output         // writes the edge's rejections
-	rejectionBodies map[string]any // their fields by text, encoded once because a rejection must be cheap
+	rejectionBodies map[string]any // the fields of the edge's rejections by text, encoded once because a rejection must be cheap
 
 	decoded      *delivery // the decoded form of the input that is being recorded; nil in a replay
 	fatalErr     error     // non-nil if handling the most recent line terminated the node
@@ -43,7 +43,6 @@ const maxLoggedUnknownTypes = 64
 
 func newIngress(sys *actor.System, log *zap.Logger, output output, service Service, reader *Reader, tracer *tracing.Tracer) *ingress {
 	in := &ingress{
-		rejections:    output,
 		service:       service,
 		reader:        reader,
 		loggedUnknown: make(map[string]bool),
@@ -128,7 +127,16 @@ func (in *ingress) rejectAtEdge(d *delivery) {
 		in.rejectionBodies[d.rejection] = body
 	}
 	o := origin{node: n, from: d.Src, id: d.MsgID, arrived: d.at - d.aged, source: n.tracer.Source()}
-	o.send(in.rejections, "error", body, true, d.at)
+	o.send(rejectionOutput{n}, "error", body, true, d.at)
+}
+
+// rejectionOutput marks the lines of rejections as free of service time. Otherwise a simulated rejection would cost as
+// much as the request, and no node could keep serving under overload.
+type rejectionOutput struct{ node *Node }
+
+func (r rejectionOutput) Send(l Line) actor.Delivery {
+	l.cost = kernel.Free()
+	return r.node.output.Send(l)
 }
 
 // logUnknownType logs a warning the first time that a message type without a route is received.

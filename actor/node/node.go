@@ -6,6 +6,7 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor"
+	"eddy/actor/internal/kernel"
 	"eddy/actor/node/internal/bodies"
 	"eddy/actor/node/internal/tracing"
 	"eddy/actor/node/wire"
@@ -21,7 +22,11 @@ type Line struct {
 
 	departure *tracing.Departure // nil if the node is not traced
 	reply     clientReply        // zero unless the line is a reply to a client
+	cost
 }
+
+// cost tells a simulator whether a line takes service time.
+type cost = kernel.Cost
 
 // Service spawns the actors of a node and declares its routes. It runs when init arrives, before any other message is
 // handled. If it returns an error, the node sends that as its reply to init and exits.

@@ -49,10 +49,9 @@ type observed = nodestate.Observed
 // system, which appears in traces and seeds the actors' random number generators; it is usually the ID that init will
 // assign.
 //
-// The node passes each line of output to out, with its line feed, one at a time and in order, except that a rejection
-// for overload takes no service time and may overtake other lines. out is called inside a step of the simulator.
-// It may call [actor.Simulator.At] and Feed, and may keep the line, but it must not run the
-// simulator.
+// The node passes each line of output to out, with its line feed, one at a time and in order. A rejection for overload
+// waits for its turn like any line, but takes no service time. out is called inside a step of the simulator. It may call
+// [actor.Simulator.At] and Feed, and may keep the line, but it must not run the simulator.
 //
 // Options.In and Options.Out are ignored. If Options.Log is nil, nothing is logged; otherwise the log uses virtual
 // time. The logger's Fatal method terminates only the node; see [Simulated.Err].
@@ -92,19 +91,10 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 		return actor.Func[Line](func(_ *actor.Context[Line], l Line) { write(l) })
 	}, outputOptions()...)
 	s.in = newIngress(s.sys, log, sink, service, s.options.Reader, tracer)
-	s.in.rejections = immediateOutput(write)
 	s.connectEdge(sink)
 	s.in.node.disk, s.in.node.observations = s.options.Disk, newObservations()
 	s.in.node.state().LineMax = s.options.LineMax
 	return s
-}
-
-// immediateOutput writes lines without the stdout actor, so that they take no service time.
-type immediateOutput func(Line)
-
-func (write immediateOutput) Send(l Line) actor.Delivery {
-	write(l)
-	return actor.Accepted
 }
 
 // nodeID returns the ID of the node, or "" before init.

@@ -175,12 +175,16 @@ func (q *queue) Wait(p kernel.Parcel, s kernel.Sender) (queued bool) {
 	return false
 }
 
-// timePerMessage returns the virtual time that the actor takes for each message.
+// timePerMessage returns the virtual time that the actor takes for its next message.
 func (q *queue) timePerMessage() time.Duration {
+	d := q.simulator.serviceTime
 	if q.hasServiceTime {
-		return q.serviceTime
+		d = q.serviceTime
 	}
-	return q.simulator.serviceTime
+	if d > 0 && q.IsNextFree() {
+		return 0
+	}
+	return d
 }
 
 // hasWork reports whether the actor can take a step.

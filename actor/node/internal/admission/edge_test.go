@@ -54,6 +54,41 @@ func (f *fixture) serve(now time.Duration) (decisions []string) {
 	}
 }
 
+// outputNode has an idle actor, and an output whose length the test sets.
+type outputNode struct {
+	fakeNode
+	length int
+}
+
+func (n *outputNode) Shared(time.Duration) []Backlog {
+	if n.length == 0 {
+		return nil
+	}
+	return []Backlog{{Queue: "stdout", Actor: "stdout", Length: n.length, Capacity: 512, IsOutput: true}}
+}
+
+// Bursts of rejections of rising size look like an input whose effects reach the output late.
+func TestEmptyOutputHoldsUpNoRequest(t *testing.T) {
+	node := &outputNode{fakeNode: fakeNode{"a": {Actor: "a", Capacity: 64}}}
+	f := &fixture{Edge: New(node)}
+	f.work = f.AddRoute("work", "a")
+	f.Start(5*second, 4900*ms, true)
+	for i, burst := range []int{200, 400, 800} {
+		now := time.Duration(i+1) * 200 * ms
+		node.length = burst
+		for range 100 {
+			f.Offer(&Message{Message: wire.Message{Src: "c1", HasMsgID: true}, Route: f.work, Read: now}, now)
+		}
+		if f.serve(now); f.Len() != 100 {
+			t.Fatalf("%d of 100 requests wait behind an output of %d lines", f.Len(), burst)
+		}
+		node.length = 0
+		if f.serve(now + 10*ms); f.Len() > 0 {
+			t.Fatalf("after a burst of %d lines, %d requests wait for an empty output", burst, f.Len())
+		}
+	}
+}
+
 func TestQueuesAreBoundedInBytes(t *testing.T) {
 	body := make([]byte, 256<<10)
 	for _, c := range []struct {
