@@ -3,6 +3,7 @@
 package overload
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
@@ -25,6 +26,7 @@ type cluster struct {
 	latency   time.Duration            // between nodes
 	delays    map[string]time.Duration // the additional latency of the messages to a node
 	isCutOff  map[string]bool
+	noise     noise
 
 	entries   int           // clients use this number of nodes
 	oneSender bool          // all requests have the same source
@@ -74,7 +76,13 @@ func (c *cluster) newRand() *rand.Rand { return rand.New(rand.NewPCG(c.seeds.Uin
 func (c *cluster) deliver(src string, l node.Line) {
 	if to := c.nodes[l.Dest]; to != nil {
 		if !c.isCutOff[src] && !c.isCutOff[l.Dest] {
-			c.after(c.latency+c.delays[l.Dest], func() { to.Feed(l.Data) })
+			copies := 1
+			if bytes.Contains(l.Data, []byte(`"in_reply_to"`)) {
+				copies += c.noise.duplicates
+			}
+			for i := range copies {
+				c.after(c.latency+c.delays[l.Dest]+time.Duration(i)*duplicateInterval, func() { to.Feed(l.Data) })
+			}
 		}
 		return
 	}
@@ -118,6 +126,39 @@ func (c *cluster) repeat(clients int, meanPause time.Duration, step func(r *rand
 			})
 		}
 		next()
+	}
+}
+
+// noise describes replies for which no call is waiting, although there is no backlog.
+type noise struct {
+	duplicates int           // the number of additional copies of each reply between nodes, as after retransmissions
+	lateEvery  time.Duration // the mean time between the late replies that n0 gets to unrelated calls; 0 if there are none
+}
+
+func (n noise) String() string {
+	return fmt.Sprintf("of %d duplicates and late replies every %v", n.duplicates, n.lateEvery)
+}
+
+const duplicateInterval = 200 * time.Millisecond
+
+func drawNoise(r *rand.Rand) (n noise) {
+	if n.duplicates = pick(r, 0, 0, 1, 5); r.IntN(2) == 0 {
+		n.lateEvery = drawDuration(r, 10*time.Millisecond, 2*time.Second)
+	}
+	return n
+}
+
+// addNoise takes its random numbers from r, so that those of the clients do not depend on it.
+func (c *cluster) addNoise(n noise, r *rand.Rand) {
+	var late func()
+	late = func() {
+		if c.simulator.Elapsed() < c.end {
+			c.nodes["n0"].Feed([]byte(`{"src":"lin-kv","dest":"n0","body":{"type":"write_ok","in_reply_to":0}}`))
+			c.after(exponential(r, n.lateEvery), late)
+		}
+	}
+	if c.noise = n; n.lateEvery > 0 {
+		c.after(time.Second, late)
 	}
 }
 

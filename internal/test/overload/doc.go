@@ -14,8 +14,9 @@
 //	go test -tags check ./internal/test/overload -v -run Drawn -seed 17
 //	EDDY_CHECK=1 go test -tags check ./internal/test/overload -v -run Table  # for docs/performance.md
 //
-// Another test checks the opposite. It draws programs and services whose actors are idle, with many clients, bursts and
-// faults, and runs each with and without rejections. Admission must not make a run worse for more than 30 s:
+// Another test checks the opposite. It draws programs and services whose actors are idle, with many clients, bursts,
+// faults, and late and duplicate replies, and runs each with and without rejections. Admission must not make a run
+// worse for more than 30 s:
 //
 //	go test -tags check ./internal/test/overload -v -timeout 0 -run Idle -runs 500
 package overload

@@ -125,7 +125,7 @@ func TestTableKeepsMostOfItsCapacity(t *testing.T) {
 			s.overrides = []string{"stdout:service-time=0s"}
 			c := s.calibrate(t)
 			for _, s.load = range loads {
-				if r := s.check(t, c); r.goodput < 0.7 {
+				if r := s.check(t, c); r.goodput < 0.85 {
 					t.Errorf("at %v times the capacity, the goodput is %.0f %% of it", s.load, 100*r.goodput)
 				}
 			}

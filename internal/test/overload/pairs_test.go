@@ -35,7 +35,7 @@ type pair struct {
 func TestAdmissionDoesNoLastingHarmToIdleNodes(t *testing.T) {
 	pairs, alike, longest := 0, 0, time.Duration(0)
 	all := seeds(10, 16, 36, 500)
-	for _, seed := range []uint64{20, 67, 248, 433} { // These have found limits that lasted: on locks, and on a slow store.
+	for _, seed := range []uint64{15, 20, 33, 67, 248, 433} { // These have found limits that lasted: on barriers, locks and a slow store.
 		if *onlySeed == 0 && !slices.Contains(all, seed) {
 			all = append(all, seed)
 		}
@@ -95,16 +95,22 @@ func drawFaults(r *rand.Rand, nodes int) (faults []fault) {
 func runProgram(t *testing.T, seed uint64, r *rand.Rand) pair {
 	p := pick(r, programs...)(r)
 	faults, latency := drawFaults(r, p.nodes), drawDuration(r, time.Millisecond, 200*time.Millisecond)
+	noise := drawNoise(rand.New(rand.NewPCG(seed, 3)))
+	if p.waits == "acquire" { // A node that gets any message from a store treats a contended lock as a real queue.
+		noise.lateEvery = 0
+	}
 	run := func(timeout time.Duration, serve func(*node.Node)) *requests {
 		c := newCluster(seed, p.nodes, timeout, serve)
 		c.latency = latency
+		c.addNoise(noise, rand.New(rand.NewPCG(seed, 4)))
 		for _, f := range faults {
 			c.inject(f)
 		}
 		p.clients(c)
 		return c.run(pairLength)
 	}
-	result := pair{fmt.Sprintf("%s, latency %v, faults %v", p.about, latency, faults), run(clientTimeout, p.serve), run(noTimeout, p.serve)}
+	about := fmt.Sprintf("%s, latency %v, faults %v, noise %v", p.about, latency, faults, noise)
+	result := pair{about, run(clientTimeout, p.serve), run(noTimeout, p.serve)}
 	if slices.Equal(result.with.all, result.without.all) { // There is no limit even without the declaration.
 		return result
 	}

@@ -25,9 +25,11 @@ const (
 	// targetEpochs is how long a strict limit lets a request wait in the queue. It is halved once calls time out or
 	// are retried.
 	targetEpochs = 4
-	// A limit ends after maxDoubts rounds in a row in which it has not helped. If nothing succeeds, it has no success to
-	// prevent, and lasts for maxSilence rounds, or for maxStall if it has helped before.
-	maxDoubts, maxSilence, maxStall = 2, 4, 12
+	// A limit expires maxUnproven timeouts after it began, or maxStall timeouts after the last round in which it helped.
+	// One stream of late replies can start limits for maxStall timeouts.
+	maxUnproven, maxStall = 5, 12
+	// maxDoubts is the number of rounds without a benefit after which a review ends a limit earlier.
+	maxDoubts = 2
 	// probeInterval is the number of rounds in which a limit helps between two probes.
 	probeInterval = 3
 
@@ -48,9 +50,8 @@ type window struct {
 	hasBase bool
 	misses  int // the number of misses since the last slow success
 
-	climb        climb
-	collapse     collapse
-	relapseUntil time.Duration // another backlog before this time shows a real queue
+	climb    climb
+	collapse collapse
 }
 
 // limit is the state of one experiment.
@@ -59,14 +60,14 @@ type limit struct {
 	size       int
 	perRequest time.Duration // what each request in progress adds to the latency
 	probeFrom  time.Duration // the mean latency before the probe
+	expires    time.Duration // only a round in which the limit helps can postpone this
 	wasLate    bool          // calls have had late replies, or have all timed out
 
-	round           counts
-	roundEnds       time.Duration
-	isMeasured      bool // a gate has caused rejections in this round, so there is a queue inside the node
-	isReached       bool // the limit has held up a request in this round
-	proofs          int  // the number of rounds in which it has helped
-	doubts, silence int  // the number of rounds since the last of those, with and without a success
+	round          counts
+	roundEnds      time.Duration
+	isMeasured     bool // a gate has caused rejections in this round, so there is a queue inside the node
+	isReached      bool // the limit has held up a request in this round
+	proofs, doubts int  // the number of rounds in which it has helped, and of those without a benefit since then
 }
 
 // climb is a sequence of samples with rising latencies.
@@ -76,10 +77,12 @@ type climb struct {
 	steps int
 }
 
-// collapse describes the time since the last success.
+// collapse describes a stream of late replies, which ends with a pause of two timeouts or when a limit helps.
 type collapse struct {
-	misses, lateEpochs int
-	isFutile           bool // a limit has not ended the late replies
+	misses, lateEpochs int           // since the last success
+	lateAt             time.Duration // the end of the last epoch with a late reply
+	staleAt            time.Duration // from then on the stream starts no limit; 0 until it has started one
+	hasExpired         bool          // a limit has expired during the stream
 }
 
 func (w *window) hasLimit() bool { return w.state >= cautious }
@@ -93,26 +96,35 @@ func (w *window) allows(open int) bool {
 
 // endEpoch updates the window. c.now is the end of the epoch.
 func (w *window) endEpoch(e *epochResult, c clock) {
+	if w.hasLimit() && c.now >= w.expires { // This bound holds whatever the reviews have decided.
+		w.end()
+		w.collapse.hasExpired = true
+		return
+	}
 	if w.state == exempt {
 		return
 	}
 	if e.quick+e.slow > 0 {
-		if w.collapse = (collapse{}); !w.hasBase || e.sample.latency < w.base {
+		if w.collapse.misses, w.collapse.lateEpochs = 0, 0; !w.hasBase || e.sample.latency < w.base {
 			w.base, w.hasBase = e.sample.latency, true
+		}
+		if w.state == unlimited && w.collapse.hasExpired { // Behind a backlog, this request would have failed.
+			w.collapse.staleAt = c.now
 		}
 	}
 	if w.misses += e.misses; e.slow > 0 {
 		w.misses = 0
 	}
-	isBacklog, hasClimbed := w.collapse.showsBacklog(e), w.climb.showsQueue(e, c)
+	isBacklog, hasClimbed := w.collapse.showsBacklog(e, c), w.climb.showsQueue(e, c)
 	isFailing := w.collapse.misses >= lateMisses && !c.isAlone
 	switch w.round.add(e.counts); {
-	case w.state == unlimited && isBacklog && c.now < w.relapseUntil:
+	case w.state == unlimited && isBacklog && w.collapse.staleAt > 0: // A backlog that returns shows a real queue.
 		w.enter(strict, c)
 	case w.state == unlimited && isBacklog:
+		w.collapse.staleAt = c.now + maxStall*c.timeout
 		w.enter(draining, c)
 	case w.state == draining && e.quick+e.slow > 0: // The callee may only have been slow for a while.
-		w.state, w.relapseUntil = unlimited, c.now+2*c.timeout
+		w.state = unlimited
 		return
 	case w.state == draining:
 	case w.state == unlimited && (hasClimbed || e.isRejecting && e.sample.latency > w.budget(c)):
@@ -135,10 +147,14 @@ func (w *window) isTooLate(e *epochResult) bool { return w.misses >= lateMisses 
 // enter changes the state, and begins a round.
 func (w *window) enter(state windowState, c clock) {
 	if w.state == unlimited {
-		w.limit = limit{size: maxLimit}
+		w.limit = limit{size: maxLimit, expires: c.now + maxUnproven*c.timeout}
 	}
-	w.state, w.round, w.roundEnds, w.isReached = state, counts{}, c.now+c.timeout, false
-	w.isMeasured = false
+	w.state, w.round, w.roundEnds, w.isReached, w.isMeasured = state, counts{}, c.now+c.timeout, false, false
+}
+
+// end ends a limit that has not helped, and discards the evidence for it, so that the next limit needs its own.
+func (w *window) end() {
+	w.state, w.hasBase, w.climb, w.collapse.misses, w.collapse.lateEpochs = unlimited, false, climb{}, 0, 0
 }
 
 // budget returns how long a request should take.
@@ -182,28 +198,28 @@ func (w *window) review(c clock) {
 	switch {
 	case w.isMeasured && r.misses > 0: // Requests time out in a real queue, so the limit needs no proof.
 		next = strict
-	case !w.isReached || r.needsNoQueue(c):
-		next = unlimited
-	case r.slow == 0 && r.late > 4*r.misses: // A backlog is being worked off.
-		next = strict
-	case r.slow+r.quick == 0 && (r.late == 0 || r.late > r.misses+minLimit): // Otherwise the callee is merely slow.
-		w.silence++
+	case !w.isReached: // The latency may still be climbing.
+		next, w.collapse.misses = unlimited, 0
+	case r.needsNoQueue(c):
+		next, w.collapse.misses, w.climb = unlimited, 0, climb{}
+	case r.slow+r.quick == 0 && (r.late == 0 || r.late > r.misses+minLimit):
+		// The callee is stalled, or works off a backlog. With fewer late replies, it is merely slow.
 	case w.state == cautious, r.slow <= r.misses, latency > 3*w.budget(c), w.state == probing && latency < w.probeFrom*9/8:
 		w.doubts++
 	case w.state == probing:
 		next, w.doubts = strict, 0
 	default:
-		if w.proofs, w.doubts, w.silence = w.proofs+1, 0, 0; w.proofs%probeInterval == 1 {
+		w.expires, w.collapse = c.now+maxStall*c.timeout, collapse{}
+		if w.proofs, w.doubts = w.proofs+1, 0; w.proofs%probeInterval == 1 {
 			next, w.probeFrom = probing, latency
 		}
 	}
-	if w.doubts >= maxDoubts || w.silence >= maxStall || w.proofs == 0 && w.doubts+w.silence >= maxSilence {
-		next, w.hasBase, w.collapse.isFutile = unlimited, false, r.late > 0
+	if w.enter(next, c); w.doubts >= maxDoubts {
+		if w.collapse.lateEpochs >= collapseEpochs { // Even a few calls get only late replies.
+			w.collapse.staleAt = c.now
+		}
+		w.end()
 	}
-	if next == unlimited && w.isReached { // The next limit needs new evidence.
-		w.climb = climb{}
-	}
-	w.enter(next, c)
 }
 
 // needsNoQueue reports whether too many requests succeed quickly or out of order for one queue to be what delays them. A
@@ -231,7 +247,13 @@ func (k *climb) showsQueue(e *epochResult, c clock) bool {
 
 // showsBacklog adds an epoch to the collapse, and reports whether a peer or a store works only on calls that have timed
 // out. A dead one sends no late replies, and one that was paused sends them all together.
-func (k *collapse) showsBacklog(e *epochResult) bool {
-	k.misses, k.lateEpochs = k.misses+e.misses, k.lateEpochs+min(e.late, 1)
-	return k.misses >= collapseMisses && k.lateEpochs >= collapseEpochs && e.late > 0 && !k.isFutile
+func (k *collapse) showsBacklog(e *epochResult, c clock) bool {
+	if k.misses += e.misses; e.late == 0 {
+		return false
+	}
+	if c.now-k.lateAt > 2*c.timeout {
+		*k = collapse{misses: k.misses}
+	}
+	k.lateEpochs, k.lateAt = k.lateEpochs+1, c.now
+	return k.misses >= collapseMisses && k.lateEpochs >= collapseEpochs && (k.staleAt == 0 || c.now < k.staleAt)
 }
