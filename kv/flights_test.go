@@ -92,8 +92,9 @@ func TestIntervalFollowsTheLagExceptDuringARepair(t *testing.T) {
 		}
 	}
 	p.noteRejection(&pb.Message{Type: pb.MsgAppResp.Enum()})
+	p.noteRejection(&pb.Message{Type: pb.MsgAppResp.Enum(), Reject: new(true), Term: new(uint64(2)), LogTerm: new(uint64(1))})
 	for lag, want := range map[time.Duration]time.Duration{40 * ms: 10 * ms, 160 * ms: 20 * ms, time.Minute: 50 * ms} {
-		expect("without rejections", lag, want)
+		expect("without a gap in the current term", lag, want)
 	}
 	p.noteRejection(&pb.Message{Type: pb.MsgAppResp.Enum(), Reject: new(true)})
 	for range repairTimeouts * p.config.Election {

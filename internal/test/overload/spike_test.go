@@ -20,16 +20,16 @@ func TestRaftServesDuringASpikeAndRecovers(t *testing.T) {
 		nodes       int
 		serviceTime time.Duration
 		bandwidth   int64
-		goodput     float64 // per second, in the second half of the spike
+		goodput     float64 // per second of the spike
 	}{
 		"lin-kv with a slow leader": {linKV, 9, 2 * time.Millisecond, 0, 300},
-		"lin-kv with slow links":    {linKV, 3, 0, 30_000, 50},
+		"lin-kv with slow links":    {linKV, 3, 0, 30_000, 40},
 		"kafka with a slow leader":  {kafka, 9, 2 * time.Millisecond, 0, 200},
 		"kafka with slow links":     {kafka, 3, 0, 30_000, 300},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := scenario{
-				subject: c.subject, seed: 1, nodes: c.nodes, latencyMs: 5, distribution: network.Constant,
+			s := scenario{ // With this seed, lin-kv's slow links also cause an election.
+				subject: c.subject, seed: 3, nodes: c.nodes, latencyMs: 5, distribution: network.Constant,
 				serviceTime: c.serviceTime, overrides: []string{"stdout:service-time=0s"},
 			}
 			service, o := s.build(t)
@@ -40,11 +40,11 @@ func TestRaftServesDuringASpikeAndRecovers(t *testing.T) {
 			o.Actions = parse(t, fmt.Sprintf("%v rate 600; %v rate %d", begin, end, calmRate))
 			config := sim.Simulation{Options: o, Actors: sim.Actors{Service: service}}.Config(nil)
 			s.runUntil(t, o, config, &operationCounter{requests: seen, to: to + seen.timeout})
-			goodput := seen.goodput((begin+end)/2, end)
+			goodput := seen.goodput(begin, end)
 			_, recovered := seen.offered(from, to)
 			t.Logf("%.0f requests are served per second, and %.0f %% two timeouts after the spike", goodput, 100*recovered)
-			if goodput < c.goodput || recovered < 0.99 {
-				t.Errorf("want %v requests per second, and then 99 %%", c.goodput)
+			if goodput < c.goodput || recovered < minRecovered {
+				t.Errorf("want %v requests per second, and then %.0f %%", c.goodput, 100*minRecovered)
 			}
 		})
 	}
