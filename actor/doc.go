@@ -80,7 +80,7 @@
 //
 // # Guarantees
 //
-// These hold on every executor. docs/actors.md has the complete list.
+// These hold on every executor. docs/decisions/contract.md has the complete list.
 //
 //   - A send does not block a handler, and it returns what happened to the message ([Delivery]).
 //   - An actor handles messages and replies in the order in which they were sent.

@@ -1,5 +1,4 @@
-// Command shards is a node for challenge 5a whose logs are spread over a group of actors. The number of actors is a
-// setting, which task bench-shards compares.
+// Command shards solves challenge 5a with a group of actors, whose number task bench-shards compares.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// Package contract tests the guarantees that docs/actors.md lists.
+// Package contract tests the guarantees that docs/decisions/contract.md lists.
 //
 // [Run] executes a random program on an executor. The program makes every call of package actor from every place where
 // it is allowed, with random options, and writes a [History] of what it did and saw. [History.Check] then verifies each

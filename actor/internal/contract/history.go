@@ -190,7 +190,7 @@ func (h *History) String() string {
 	return b.String()
 }
 
-// Guarantee is the number of a guarantee in docs/actors.md.
+// Guarantee is the number of a guarantee in docs/decisions/contract.md.
 type Guarantee int
 
 // The guarantees that a history can violate.
