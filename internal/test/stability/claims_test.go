@@ -15,8 +15,8 @@ import (
 	"eddy/workload"
 )
 
-// hardScenarios has a scenario for each part of the claim [setting.NetworkFaults]. The requests stop long before a fault
-// ends, so no later request makes up for a value that the strategy has given up.
+// hardScenarios has a scenario for each part of the claim [setting.NetworkFaults]. The requests stop long before a
+// fault ends, so no later request makes up for a value that the strategy has given up.
 var hardScenarios = []struct {
 	name, actions string
 	change        func(o *testbench.Options)

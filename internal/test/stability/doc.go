@@ -6,6 +6,8 @@
 //   - In no second do the nodes send more messages than a bound that is linear in the size of the cluster. A router's
 //     pongs have their own bound: one for each ping or probe.
 //
+// Each row of a strategy table also gets fixed scenarios with long faults; see claims_test.go.
+//
 // Further seeds draw small internal limits, slow links and faulty disks, also for Raft; see limits_test.go.
 //
 // Continuous integration runs a sample. After a change to a protocol, run more:

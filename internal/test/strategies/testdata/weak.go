@@ -7,8 +7,8 @@ import (
 	"eddy/internal/setting"
 )
 
-// The test adds this file to package gossip. Each of its strategies is push-pull with one flaw, and makes the claim that
-// the flaw breaks. The strategy weak-control has no flaw, and makes all claims.
+// The test adds this file to package gossip. Each of its strategies is push-pull with one flaw, and makes the claim
+// that the flaw breaks. The strategy weak-control has no flaw, and makes all claims.
 func init() {
 	for _, weak := range []struct {
 		flaw, flags, topology string
