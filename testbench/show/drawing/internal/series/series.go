@@ -1,7 +1,7 @@
 // Package series computes the charts of a run's state over time, from the facts in its trace and from its history.
 //
-// The shape of a topic's facts selects its chart, so the package knows no service. docs/traces.md lists the shapes.
-// Times are in µs since the start of the run.
+// The shape of a topic's facts selects its chart, so the package knows no service. docs/decisions/traces.md lists the
+// shapes. Times are in µs since the start of the run.
 package series
 
 import (
