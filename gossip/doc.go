@@ -130,4 +130,19 @@
 //
 // Values are any JSON, compared by canonical form. A read copies the encoded set. The cost of adding a value does not
 // depend on the size of the set.
+//
+// # Limits
+//
+//   - The retransmission timeout follows the measured round trips if they are steadily longer. If more than 16 KiB are
+//     unacknowledged, they may still be in flight on a slow link, so the sender pings its peer before it retransmits.
+//   - Values for an absent peer wait in the set. A link has at most 16 MiB of them in flight, and messages stay within
+//     --line-max.
+//   - With push-pull, a node contacts only two neighbours per interval, even if they are unreachable, so values spread
+//     slowly through the hub of a large star. A link has at most --batch-bytes in flight. Its timeout does not follow
+//     the round trips, and values are retransmitted only when the peer reports a gap.
+//   - With paced, timeouts are at least 300 ms. Over a one-way link, values pass only between a node and its usual hub.
+//     In a star of more than 256 nodes, only the first 32 nodes relay. Peers ignore a node whose list is reordered.
+//   - With the clusters topology, paced links each hub only to the first hub. With the other strategies, all hubs are
+//     linked, and the nodes of a cluster wait for their hub if it fails.
+//   - With the given topology, a node that restarts without a topology message sends to all others.
 package gossip

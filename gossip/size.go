@@ -19,7 +19,7 @@ import (
 // of the last hop.
 //
 // Large clusters use a longer interval because each node adds one message per interval, and one acknowledgement every
-// three intervals. See "Large clusters" in docs/broadcast.md.
+// three intervals.
 const (
 	maxStarNodes  = 256
 	largeInterval = 2 * defaultInterval
