@@ -76,6 +76,8 @@
 //   - With CRDT, a journal from another history is merged, so the adds of both histories count. With Store, such a
 //     journal changes no shard that the current history has marked; if it is larger, the node rejects requests.
 //   - With [FromOwners], a read gets the shard from the store if a peer's reply takes longer than [Config.Patience].
+//   - With CRDT, reads wait after every start, also in a new cluster, until the neighbours have replied to a handshake
+//     or [Config.Patience] has passed. A node cannot tell its first start from a restart that lost its shards.
 //   - Sums are exact. An add that would overflow 64 bits, as far as its node knows, gets error 22. Concurrent adds on
 //     several nodes can still cause an overflow; reads then get error 22 until the sum is back in range.
 //   - With CRDT, adds take indirect paths while links are cut, and a panic of a link loses nothing.
