@@ -55,4 +55,12 @@
 // 12. A node that has started and cannot reach enough peers replies with error 11; internal/replicated/recovery.go has
 // the rules and their limits. So does a node whose journal is from another history; see arbiter.go there. Any other
 // request that cannot be completed before its client gives up gets error 0, a timeout, and may have taken effect.
+//
+// An empty node delays its reply to init by up to 2.2 s while it waits for its peers. If no majority of nodes shares
+// one history, all starting nodes reject requests.
+//
+// In a poll's reply, each key that has entries gets at least one, unless the whole reply would then exceed both
+// --poll-bytes and 1 MiB. In that case, the keys take turns as the consumer advances. An entry that exceeds the limit
+// is returned alone. With cas and fallback, keys that a poll cannot read from lin-kv within a second come from the
+// node's cache. Links retransmit entries after --retry, or later if the measured round trips are longer.
 package kafka
