@@ -114,7 +114,8 @@ var kvBugs = []service.Bug{
 	bug(kv.SnapshotWithoutSessions, "a snapshot omits the list of applied requests", small),
 	under(bug(kv.LeaseTooLong, "a leader reads under an expired lease", "--data d --read lease --silence 5"), "--rate 100 --nemesis partition --nemesis-interval 1"),
 	bug(kv.ReadsBeforeApplied, "a read does not wait for the entries that it must see", small),
-	bug(kv.UnconfirmedIndex, "a leader serves reads without confirming its leadership", small),
+	// The old leader must serve a read after a new one has committed a write, and before it steps down.
+	under(bug(kv.UnconfirmedIndex, "a leader serves reads without confirming its leadership", small), "--rate 100 --nemesis partition --nemesis-interval 1"),
 	bug(kv.AnswersEarly, "a write is acknowledged when it is proposed", small),
 	bug(kv.AnswersForEarlierIncarnations, "an entry from before a restart is mistaken for a later request", small),
 	bug(journal.AckBeforeSync, "votes and entries are acknowledged before they are on disk", small+" "+slow),
