@@ -74,6 +74,7 @@ func (f *function) runtime(site ssa.CallInstruction) {
 		case is(api.Starts):
 			f.start(Callback{Access: f.here(), By: "the function passed to " + api.Short(name)}, f.eval(arg))
 		case is(api.Builds) && name == api.SpawnShards: // The second shard must not use what the first has taken over.
+			f.checkShards(arg)
 			f.build(api.Spawn, arg)
 			f.build(api.Spawn, arg)
 		case is(api.Builds):

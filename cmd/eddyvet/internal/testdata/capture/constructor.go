@@ -87,3 +87,19 @@ func (p *parent) shards(c ctx, r node.Request[node.None, node.None]) {
 	actor.SpawnShards(c, "a", func(ctx) actor.Actor[any] { r.Keep(c); return nil }) // want `Context of its parent`
 	actor.SpawnShards(c, "b", func(own ctx) actor.Actor[any] { r.Keep(own); return nil })
 }
+
+func sharedByShards(sys *actor.System) {
+	seen, next := map[any]int{}, 0
+	actor.SpawnShards(sys, "a", func(ctx) actor.Actor[any] {
+		return actor.Func[any](func(_ ctx, m any) { seen[m]++ }) // want `each shard modifies memory that all shards have captured`
+	})
+	actor.SpawnShards(sys, "b", func(ctx) actor.Actor[any] {
+		next++ // want `each shard modifies memory that all shards have captured`
+		return nil
+	})
+	limits := []int{1}
+	actor.SpawnShards(sys, "c", func(ctx) actor.Actor[any] {
+		own, count := map[any]int{}, 0
+		return actor.Func[any](func(_ ctx, m any) { own[m], count = limits[0], count+1 })
+	})
+}
