@@ -544,7 +544,7 @@ func ExampleSpawnShards() {
 	}
 	// Output:
 	// counter/3 apple 1
-	// counter/1 pear 1
+	// counter/0 pear 1
 	// counter/3 apple 2
 }
 

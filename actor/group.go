@@ -13,8 +13,9 @@ import (
 // not be modified, and any goroutine may use it.
 type Group[M any] []Ref[M]
 
-// Owner returns the shard that owns a key. Its index is the key's 32-bit FNV-1a hash modulo the number of shards, so it
-// is the same in every process and in every release of Go and of this package. An empty Group returns the zero Ref.
+// Owner returns the shard that owns a key. Its index depends only on the key and the number of shards, and is the same
+// in every process and in every release of Go and of this package. So if a shard divides its keys among a group of its
+// own, it should give them a prefix. An empty Group returns the zero Ref.
 func (g Group[M]) Owner(key string) Ref[M] {
 	if len(g) == 0 {
 		return Ref[M]{}

@@ -2,7 +2,6 @@ package actor_test
 
 import (
 	"fmt"
-	"hash/fnv"
 	"slices"
 	"strings"
 	"testing"
@@ -15,20 +14,38 @@ func newIdleShard(*actor.Context[int]) actor.Actor[int] {
 	return actor.Func[int](func(*actor.Context[int], int) {})
 }
 
-func TestOwnerIsTheFNVHashOfTheKey(t *testing.T) {
+// Programs store data by shard, so these owners must never change.
+func TestOwnersAreFixed(t *testing.T) {
 	sys := actor.NewSystem("s", actor.NewSimulator(1))
-	for _, n := range []int{1, 3, 16, 256} {
-		group := actor.SpawnShards(sys, fmt.Sprint("of", n), newIdleShard, actor.Shards(n))
+	for n, want := range map[int]string{3: "[0 2 2 1 2 2]", 256: "[0 59 68 214 233 235]"} {
+		group := actor.SpawnShards(sys, fmt.Sprint(n), newIdleShard, actor.Shards(n))
+		var owners []int
 		for _, key := range []string{"", "0", "9", "12345", "kafka", "\xff\x00é"} {
-			hash := fnv.New32a()
-			hash.Write([]byte(key))
-			if got, want := group.Owner(key).Path(), fmt.Sprintf("of%d/%d", n, hash.Sum32()%uint32(n)); got != want {
-				t.Errorf("the owner of %q is %s, want %s", key, got, want)
-			}
+			owners = append(owners, slices.Index(group, group.Owner(key)))
+		}
+		if got := fmt.Sprint(owners); got != want {
+			t.Errorf("the owners among %d shards are %s, want %s", n, got, want)
 		}
 	}
 	if !actor.Group[int](nil).Owner("a").IsZero() {
 		t.Error("an empty group has an owner")
+	}
+}
+
+func TestRegularKeysAreSpreadEvenly(t *testing.T) {
+	const keys = 20_000
+	sys := actor.NewSystem("s", actor.NewSimulator(1))
+	for _, n := range []int{2, 3, 4, 10, 16} {
+		group := actor.SpawnShards(sys, fmt.Sprint(n), newIdleShard, actor.Shards(n))
+		for _, format := range []string{"%d", "%d0", "%08x", "user%[1]d/cart%[1]d", "%d.json"} {
+			counts := make([]int, n)
+			for i := range keys {
+				counts[slices.Index(group, group.Owner(fmt.Sprintf(format, i)))]++
+			}
+			if slices.Min(counts)*n < keys*85/100 || slices.Max(counts)*n > keys*115/100 {
+				t.Errorf("keys of the form %s: %v", format, counts)
+			}
+		}
 	}
 }
 

@@ -99,9 +99,10 @@ func (s *System) overrideShards(group string, o options) int {
 		for _, option := range override.options {
 			o = option(o)
 		}
-		restoreFixed(&o.shards, original.shards, "number of shards", cmp.Or(original.fixed, &fixedOptions{}).shards, s.rejecter(override, group))
+		reason := cmp.Or(original.fixed, &fixedOptions{}).shards
+		restoreFixed(&o.shards, original.shards, "number of shards", reason, s.rejecter(override, group))
 		s.noteOverride(override, "shards", o.shards != original.shards)
-		s.noteOverride(override, actorpath.MatchedGroup, true)
+		s.noteOverride(override, actorpath.MatchedGroup, override.pattern != "**" || reason == "")
 	}
 	return o.shards
 }

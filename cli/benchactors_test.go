@@ -29,7 +29,7 @@ func TestBenchFindsOutWhichSettingIsTheDefault(t *testing.T) {
 			t.Parallel()
 			text, _ := inShell(t)("set -f; 'my tools/eddy' bench broadcast --node-count 2 --time-limit 1 --recovery 1s --seeds 1 --quiet " +
 				"--vary rate=10,20 --csv b.csv " + flags + " && cat b-seeds.csv")
-			if !regexp.MustCompile(`(?m)^10,256,.*:mailbox=256$`).MatchString(text) || regexp.MustCompile(`(?m)^10,64,.*:mailbox=64`).MatchString(text) {
+			if !regexp.MustCompile(`(?m)^10,256,.*:mailbox=256(,|$)`).MatchString(text) || regexp.MustCompile(`(?m)^10,64,.*:mailbox=64`).MatchString(text) {
 				t.Error(text)
 			}
 		})
@@ -123,5 +123,14 @@ func TestTableComesBeforeSearchForHeavierLoad(t *testing.T) {
 	text, _ := inShell(t)("'my tools/eddy' bench echo --node-count 1 --time-limit 1 --seeds 1 --quiet --vary 'echo:mailbox=8,16'")
 	if table := strings.Index(text, "\nrank "); table < 0 || strings.Index(text, "with heavier loads") < table {
 		t.Error(text)
+	}
+}
+
+// Echo has no final reads, so its run ends together with the load.
+func TestTheThroughputGoalWorksInTheSimulator(t *testing.T) {
+	t.Parallel()
+	text, status := inShell(t)("'my tools/eddy' bench echo --seeds 1 --time-limit 10 --goal 'throughput, p99 < 500ms' --actor 'echo:service-time=10ms' --quiet")
+	if status != 0 || !strings.Contains(text, "limited by the node's actor echo") || !regexp.MustCompile(`(?m)^\s*(9\d(\.\d)?|10\d)\s`).MatchString(text) {
+		t.Errorf("an actor that takes 10 ms serves about 100 requests a second; exit status %d\n%s", status, text)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/actorkit/actorpath"
 )
 
 // Filter selects records. All fields that are set must match. Type also matches [Record.About].
@@ -38,7 +39,7 @@ func (f *Filter) Lets(e *Record) bool {
 		return false
 	case f.Type != "" && !hasWords(f.Type, e.Type) && (e.About == "" || !oneOf(f.Type, e.About)):
 		return false
-	case f.Actor != "" && !matches(f.Actor, e.Actor):
+	case f.Actor != "" && !MatchesActor(f.Actor, e.Actor):
 		return false
 	}
 	return true
@@ -47,7 +48,7 @@ func (f *Filter) Lets(e *Record) bool {
 // LetsAny reports whether any actor path in the set actors matches the filter.
 func (f *Filter) LetsAny(actors map[string]bool) bool {
 	for actor := range actors {
-		if f.Actor == "" || matches(f.Actor, actor) {
+		if f.Actor == "" || MatchesActor(f.Actor, actor) {
 			return true
 		}
 	}
@@ -91,5 +92,12 @@ func matches(pattern, actor string) bool {
 	return ok && err == nil
 }
 
-// MatchesActor reports whether an actor's path matches a pattern of [Filter.Actor].
-func MatchesActor(pattern, path string) bool { return matches(pattern, path) }
+// MatchesActor reports whether an actor's path matches a pattern of [Filter.Actor]. The path of a group, such as log,
+// matches its shards.
+func MatchesActor(pattern, path string) bool {
+	if matches(pattern, path) {
+		return true
+	}
+	group, _, isShard := actorpath.GroupOf(path)
+	return isShard && group == pattern
+}

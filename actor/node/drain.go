@@ -27,12 +27,12 @@ func (d *drainer) step() (done bool) {
 	if !in.endDelivered {
 		d.input([]byte(inputEnded))
 	}
-	stats, settled := kernel.SystemOf(in.node.System).Stats()
+	stats, busy := kernel.SystemOf(in.node.System).Stats()
 	unchanged := slices.EqualFunc(d.previous, stats, func(a, b kernel.Stats) bool {
 		return a.Path == b.Path && a.Received == b.Received && b.Waiting+b.Asking == 0
 	})
 	d.previous = stats
-	return in.endDelivered && settled && unchanged
+	return in.endDelivered && len(busy) == 0 && unchanged
 }
 
 // drain runs a [drainer] for a live node.

@@ -125,6 +125,6 @@ func ExampleHandleByKey() {
 	}, `{"type":"visit","msg_id":1,"page":"apple"}`, `{"type":"visit","msg_id":1,"page":"pear"}`, `{"type":"visit","msg_id":1,"page":"apple"}`)
 	// Output:
 	// {"src":"n1","dest":"c1","body":{"type":"visit_ok","in_reply_to":1,"shard":"counter/3","visits":1}}
-	// {"src":"n1","dest":"c1","body":{"type":"visit_ok","in_reply_to":1,"shard":"counter/1","visits":1}}
+	// {"src":"n1","dest":"c1","body":{"type":"visit_ok","in_reply_to":1,"shard":"counter/0","visits":1}}
 	// {"src":"n1","dest":"c1","body":{"type":"visit_ok","in_reply_to":1,"shard":"counter/3","visits":2}}
 }

@@ -173,7 +173,7 @@ func TestLogNamesARequestWithoutAReply(t *testing.T) {
 				r.every(time.Second, 4*time.Second, func() { r.request("c1", "answer") })
 			}
 			logged := r.logs.FilterMessage(event)
-			if logged.Len() != 1 || logged.FilterField(zap.String("src", "c2")).FilterField(zap.Int64("msg_id", 1)).FilterField(zap.String("receiver", "holder")).Len() != 1 {
+			if logged.Len() != 1 || logged.FilterField(zap.String("src", "c2")).FilterField(zap.Int64("msg_id", 1)).FilterField(zap.String("routed_to", "holder")).Len() != 1 {
 				r.t.Errorf("the log has %v", r.logs.All())
 			}
 		})

@@ -40,7 +40,7 @@ type entryID struct {
 
 const (
 	// ledgerInterval is the shortest time between two searches for requests without a reply.
-	ledgerInterval = time.Second
+	ledgerInterval = 250 * time.Millisecond
 	// maxLoggedUnanswered is the number of such requests after which the log names only the 32nd, the 64th and so on.
 	maxLoggedUnanswered = 16
 	// maxIdleEntries is the largest number of entries that an empty ledger retains.
@@ -103,13 +103,17 @@ func (l *ledger) remove(id entryID) {
 
 func (l *ledger) isEmpty() bool { return len(l.free) == len(l.entries) }
 
-// check logs the requests that were already overdue at the previous check. The delay lets a node that has been paused
-// catch up first.
+// check logs the requests whose senders have timed out. After a gap, it logs only those that were overdue before it,
+// which lets a node that has been paused catch up first.
 func (l *ledger) check(n *Node, now time.Duration) {
-	if now-l.checked >= ledgerInterval {
-		l.expire(n, l.checked-n.replyTimeout)
+	if now-l.checked < ledgerInterval {
+		return
+	}
+	if now-l.checked <= 2*ledgerInterval {
 		l.checked = now
 	}
+	l.expire(n, l.checked-kernel.Later(n.replyTimeout, replyMargin))
+	l.checked = now
 }
 
 // expire removes the requests that arrived before the given time, and logs those of clients. A peer may retransmit a
@@ -135,7 +139,7 @@ func (l *ledger) expire(n *Node, before time.Duration) {
 func (l *ledger) log(n *Node, e *ledgerEntry) {
 	if l.logged++; l.logged <= maxLoggedUnanswered || bits.OnesCount(uint(l.logged)) == 1 {
 		n.log.Warn("a request got no reply in time", zap.String("type", e.typ), zap.String("src", nodelog.Truncate(e.from)),
-			zap.Int64("msg_id", e.msgID), zap.String("receiver", e.receiver), zap.Int("count", l.logged),
-			zap.String("remedy", "reply to every request, and call Keep on one that an actor stores"))
+			zap.Int64("msg_id", e.msgID), zap.String("routed_to", e.receiver), zap.Int("count", l.logged),
+			zap.String("remedy", "reply to every request before its Deadline; Keep fails a stored request if its actor restarts or stops"))
 	}
 }

@@ -73,7 +73,9 @@ func TestBenchExplainsWhyMoreShardsDoNotHelp(t *testing.T) {
 		t.Fatal("the task bench-shards is missing:", err)
 	}
 	dir := t.TempDir()
-	command(t, dir, string(args[1]), 0, `Use shards=4 for log`, `because a busy key cannot be divided`, `log/\* \d+ %`, `shards=8: n0 log/4 is much busier`)
+	want := []string{`Use shards=4 for log`, `because the keys load them unevenly`, `log/\* \d+ %`, `shards=8: n0 log/\d is much busier`}
+	command(t, dir, string(args[1])+" --csv stored.csv", 0, want...)
+	command(t, dir, "bench stored.csv", 0, want...)
 	command(t, dir, "bench --rate 100 --time-limit 1 --seeds 2 --vary log:shards=1,2"+skewed, 0, `Simulated handlers take no time, so add --actor 'log:service-time`)
 }
 
@@ -91,8 +93,9 @@ func TestToolsFoldTheGroup(t *testing.T) {
 	testscale.CheckOnly(t)
 	dir := t.TempDir()
 	command(t, dir, "sim --seed 1 --rate 500 --time-limit 2 --trace full --actor log:shards=8"+skewed, 0)
-	command(t, dir, "trace", 0, `(?m)^\s*log/\* 8 `, `n0 log/4 is much busier than the other shards`)
-	command(t, dir, "top", 0, `n0 log/\* 8 `, `n0 log/4 is much busier than the other shards`)
+	command(t, dir, "trace", 0, `(?m)^\s*log/\* 8 `, `n0 log/\d is much busier than the rest of log/\*`)
+	command(t, dir, "trace --state n0 --at 1s --actor log", 0, `log/0`, `log/7`)
+	command(t, dir, "top", 0, `n0 log/\* 8 `, `n0 log/\d is much busier than the rest of log/\*`)
 }
 
 func TestProcessesAreValidAndReplay(t *testing.T) {

@@ -20,6 +20,7 @@ type Actor struct {
 
 	stopRequested bool // the actor has called actor.Context.Stop
 	isWorker      bool // see [Options]
+	isShard       bool // see [Options]
 	isIdler       bool // the incarnation is an Idler
 	mayOvertake   bool // the current entry has come from the channel while others are in the spillway
 	knowsAnnex    bool // the actor has called mailbox.ensureAnnex, so that it may read the field
@@ -29,7 +30,7 @@ type Actor struct {
 // init initialises an actor that has not started yet.
 func (a *Actor) init(c typed, sys *System, path string, o Options) {
 	a.id, a.inbox, a.limits = identity{sys: sys, path: path}, a, o.Limits.shared()
-	a.typed, a.isWorker = c, o.Worker
+	a.typed, a.isWorker, a.isShard = c, o.Worker, o.Shard
 	a.box.init(o)
 	a.addHooks()
 	a.box.queue = sys.exec.Prepare(a, o)

@@ -8,21 +8,29 @@ import (
 // MaxShards is the largest number of shards in a group.
 const MaxShards = 256
 
+// ShardText is the text in the record of a shard's spawn.
+const ShardText = "as a shard"
+
 // MatchedGroup takes the place of a setting's key when a system reports that the pattern of an override has matched a
 // group.
 const MatchedGroup = "group"
 
 // ShardOf returns the index of the shard that owns a key. Programs store data by shard, so the result must never change.
 //
-// It is the 32-bit FNV-1a hash of the key, modulo the number of shards. If that number is a power of two, keys that
-// differ only in their last digit take turns, which suits the few numbered keys of Maelstrom's workloads better than a
-// stronger hash would.
+// All bytes but the last go through FNV-1a and the finalizer of MurmurHash3. Without the finalizer, the low bits would
+// depend only on the low bits of the bytes, and keys such as user7/cart7 would all have an even index. The last byte is
+// added, so that keys which differ only in it take turns. That spreads a few numbered keys better than chance would.
 func ShardOf(key string, shards int) int {
-	h := uint32(2166136261)
-	for i := range len(key) {
+	if key == "" {
+		return 0
+	}
+	last, h := len(key)-1, uint32(2166136261)
+	for i := range last {
 		h = (h ^ uint32(key[i])) * 16777619
 	}
-	return int(h % uint32(shards))
+	h = (h ^ h>>16) * 0x85ebca6b
+	h = (h ^ h>>13) * 0xc2b2ae35
+	return int((uint64(h^h>>16) + uint64(key[last])) % uint64(shards))
 }
 
 // GroupOf splits a path such as log/3 into the path of its group and its index. ok is false if no shard can have the

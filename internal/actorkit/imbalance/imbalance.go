@@ -1,7 +1,7 @@
 // Package imbalance finds a shard that is much busier than the others of its group.
 //
 // It recognises a group by its paths, which end with all numbers from 0 on. A shard is much busier if its load is at
-// least twice the mean of the others. The load is the time in handlers if a shard has used 100 ms, and otherwise the
+// least twice the mean of the others that have handled a message. The load is the time in handlers if a shard has used 100 ms, and otherwise the
 // number of messages if a shard has handled 100. Smaller loads differ too much by chance.
 package imbalance
 
@@ -44,12 +44,12 @@ func Describe(loads []Load) (text string) {
 		if len(shards) < 2 || len(shards) != sizes[key] {
 			continue
 		}
-		// The ratio of the busiest shard to the mean of the others is share*(n-1)/(1-share).
-		n := float64(len(shards))
-		if l, share, unit := busiest(shards); share*(n-1) >= minRatio*(1-share) && share*n > worst {
+		// The ratio of the busiest shard to the mean of the others is share*others/(1-share).
+		n, others := float64(len(shards)), max(len(slices.DeleteFunc(slices.Clone(shards), func(l Load) bool { return l.Handled == 0 }))-1, 1)
+		if l, share, unit := busiest(shards); share*float64(others) >= minRatio*(1-share) && share*n > worst {
 			worst = share * n
-			text = fmt.Sprintf("%s %s is much busier than the other shards, with %.0f %% of the %s of all %d",
-				elide.Name(l.Node), elide.Name(l.Path), 100*share, unit, len(shards))
+			text = fmt.Sprintf("%s %s is much busier than the rest of %s/*, with %.0f %% of the %s of all %d",
+				elide.Name(l.Node), elide.Name(l.Path), elide.Name(key[1]), 100*share, unit, len(shards))
 		}
 	}
 	return text

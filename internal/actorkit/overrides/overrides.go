@@ -176,6 +176,9 @@ func (e *UnmatchedError) Error() string {
 	if slices.Contains(o.Keys, "shards") {
 		cause = "no group of shards on any node. A program creates one with actor.SpawnShards, and its path has no number: " +
 			"the group of log/0 and log/1 is log"
+		if o.Pattern == Everything {
+			cause = "no group of shards whose number is not fixed. A program creates a group with actor.SpawnShards"
+		}
 	}
 	return fmt.Sprintf("--actor %s: the pattern matched %s. The actors are: %s", o.Text, cause, strings.Join(paths, ", "))
 }

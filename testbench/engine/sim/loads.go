@@ -23,8 +23,8 @@ const never = time.Duration(math.MaxInt64)
 
 // onOpenLoop follows the main phase of an open-loop run, which begins only when the cluster serves.
 func (s *Session) onOpenLoop(begins bool) {
-	if s.load.due = 0; begins {
-		s.load.due = never
+	if s.load.due = never; !begins {
+		s.measureLoad()
 	}
 }
 

@@ -73,7 +73,7 @@ func Compare(a, b *trace.Run) (*Comparison, error) {
 	}
 	groups := make(map[string][]actorKey)
 	for _, key := range slices.SortedFunc(maps.Keys(c.actors), compareKeys) {
-		path := patternOf(key.path, func(name string) bool { return c.nodes[name] })
+		path := patternOf(key.path, func(name, _ string) bool { return c.nodes[name] })
 		groups[path] = append(groups[path], key)
 	}
 	result := &Comparison{Types: []TypeComparison{}, Order: []OrderDifference{}}

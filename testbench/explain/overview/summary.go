@@ -154,6 +154,7 @@ type actorCount struct {
 	handled                            int64
 	waited, took                       histogram.Histogram
 	deepest                            int
+	isShard                            bool
 	busy                               busyTime
 	byType                             handlerTimes
 	drops, restarts, retries, timeouts int64
@@ -305,6 +306,8 @@ func (c *counting) add(e *trace.Record) {
 		a.byType.of(e.Type).Add(e.Took)
 	}
 	switch e.Kind {
+	case trace.Spawn:
+		a.isShard = string(e.Text) == actorpath.ShardText
 	case trace.Send:
 		c.addSent(e, n, a)
 	case trace.Drop:
@@ -438,8 +441,13 @@ func (c *counting) summariseActors(s *Summary) {
 	var loads []imbalance.Load
 	for _, key := range keys {
 		a := c.actors[key]
-		loads = append(loads, imbalance.Load{Node: key.node, Path: key.path, Handled: a.handled, Busy: a.busy.total})
-		path := patternOf(key.path, func(name string) bool { return c.nodes[name] != nil })
+		if a.isShard {
+			loads = append(loads, imbalance.Load{Node: key.node, Path: key.path, Handled: a.handled, Busy: a.busy.total})
+		}
+		path := patternOf(key.path, func(name, upTo string) bool {
+			named := c.actors[actorKey{key.node, upTo}]
+			return c.nodes[name] != nil || named != nil && named.isShard
+		})
 		g := groups[path]
 		if g == nil {
 			g = &actorCount{}
@@ -476,11 +484,11 @@ func compareKeys(a, b actorKey) int {
 	return cmp.Or(trace.CompareNames(a.node, b.node), cmp.Compare(a.path, b.path))
 }
 
-// patternOf replaces the names of nodes and the numbers of shards in a path with *.
-func patternOf(path string, isNode func(name string) bool) string {
-	parts := strings.Split(path, "/")
+// patternOf replaces the names in a path for which folds returns true with *. upTo is the path up to that name.
+func patternOf(path string, folds func(name, upTo string) bool) string {
+	parts, end := strings.Split(path, "/"), -1
 	for i, part := range parts {
-		if _, _, isShard := actorpath.GroupOf(strings.Join(parts[:i+1], "/")); isShard || isNode(part) {
+		if end += 1 + len(part); folds(part, path[:end]) {
 			parts[i] = "*"
 		}
 	}

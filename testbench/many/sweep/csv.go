@@ -42,6 +42,7 @@ const (
 	csvFormat     = 1
 	formatColumn  = "format"
 	hottestColumn = "busiest_actor"
+	busyColumn    = "busy_share"
 	boundsColumn  = "lower_bounds"
 	goalColumn    = "goal"
 )
@@ -61,7 +62,7 @@ func (s Sweep) header() (names []string) {
 		case figuresBeforeRuns:
 			names = append(names, runColumns...)
 		case indexed:
-			names = append(names, formatColumn, hottestColumn, "busy_share")
+			names = append(names, formatColumn, hottestColumn, busyColumn)
 		case unserved:
 			names = append(names, boundsColumn, goalColumn)
 		}
@@ -159,10 +160,14 @@ func SeedsFile(path string) string {
 }
 
 // These are the columns of the seeds file that are neither flags nor metrics.
-const seedColumn, invalidColumn, findingColumn, defaultsColumn = "seed", "invalid", "finding", "defaults"
+const (
+	seedColumn, invalidColumn, findingColumn, defaultsColumn = "seed", "invalid", "finding", "defaults"
+	imbalanceColumn                                          = "imbalance"
+)
 
 // WriteSeeds writes a CSV file with a row for each run. The row holds the flags, the seed, the metrics and, for an
-// invalid run, the reason. Columns for lower bounds, findings and [Run.Defaults] follow if any run needs them.
+// invalid run, the reason. Columns for lower bounds, findings, [Run.Defaults] and the busiest actor follow if any run
+// needs them.
 func (s Sweep) WriteSeeds(w io.Writer) error {
 	out := csv.NewWriter(w)
 	header := append(s.header()[:len(s.Axes)], seedColumn)
@@ -181,6 +186,12 @@ func (s Sweep) WriteSeeds(w io.Writer) error {
 	if defaults {
 		header = append(header, defaultsColumn)
 	}
+	loads := slices.ContainsFunc(s.Rows, func(r Row) bool {
+		return slices.ContainsFunc(r.Seeds, func(run Run) bool { return run.Hottest+run.Imbalance != "" })
+	})
+	if loads {
+		header = append(header, hottestColumn, busyColumn, imbalanceColumn)
+	}
 	invalidAt := len(s.Axes) + 1 + int(indexed)                    // Released columns keep their positions.
 	_ = out.Write(slices.Insert(header, invalidAt, invalidColumn)) // out.Error reports any error below.
 	for _, r := range s.Rows {
@@ -197,6 +208,9 @@ func (s Sweep) WriteSeeds(w io.Writer) error {
 			}
 			if defaults {
 				record = append(record, run.Defaults)
+			}
+			if loads {
+				record = append(record, run.Hottest, cell(run.BusyShare, 1, 1), run.Imbalance)
 			}
 			_ = out.Write(asText(slices.Insert(record, invalidAt, run.Failure)))
 		}
@@ -226,6 +240,11 @@ func (s *Sweep) addSeeds(r io.Reader) error {
 			return fmt.Errorf("%s is %q: expected an integer", seedColumn, cells[seedColumn])
 		}
 		run.Failure, run.Finding, run.Defaults = cells[invalidColumn], cells[findingColumn], cells[defaultsColumn]
+		if run.Hottest, run.Imbalance = cells[hottestColumn], cells[imbalanceColumn]; run.Hottest != "" {
+			if run.BusyShare, err = figure(busyColumn, cells[busyColumn]); err != nil {
+				return err
+			}
+		}
 		run.GeneratorLimit = slices.Contains(figuresIn(cells[boundsColumn]), PerSecond)
 		for f, a := range about {
 			x := math.NaN()

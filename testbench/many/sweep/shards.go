@@ -77,7 +77,7 @@ func (w *writer) shardsNote(recommends bool) string {
 	case needed < saturatedShare:
 		reason = fmt.Sprintf("no actor was busy for more than %.0f %% of the time", 100*needed)
 	case isUneven:
-		reason = fmt.Sprintf("a busy key cannot be divided: even among %d shards, one was busy for %.0f %% of the time", count, 100*share)
+		reason = fmt.Sprintf("the keys load them unevenly: even among %d shards, one was busy for %.0f %% of the time", count, 100*share)
 	case w.onProcesses():
 		return "More shards can help only if each has an idle core."
 	default:
