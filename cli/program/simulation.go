@@ -42,7 +42,7 @@ func (p *Program) SimulationWith(o testbench.Options, nodeArgs []string, meta re
 	}
 	meta.Warnings = slices.Concat(meta.Warnings, warnings)
 	if len(o.Overrides) > 0 {
-		return sim.Simulation{}, errors.New("--actor cannot be used with --bin: the simulator cannot reach the actors inside a program. Use that program's own sim command, or eddy test")
+		return sim.Simulation{}, errors.New("--actor cannot be used with --bin: the simulator cannot reach the actors inside a program. Use that program's own sim command, or real processes with --engine builtin in eddy test or eddy bench")
 	}
 	loaded, err := load(o.Bin, programs.Build{WASM: o.WASM, Build: native.Build{Race: o.Race, PauseModules: strings.Join(o.PauseModules, ",")}})
 	switch {

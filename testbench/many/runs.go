@@ -83,7 +83,8 @@ func Judge(seed uint64, out *testbench.Outcome) Verdict {
 		v.Busiest = out.Run.Actors.Busiest
 	}
 	if out.Err != nil {
-		v.Trouble, _, _ = strings.Cut(setting.Flags(out.Err).Error(), "\n")
+		text := strings.Replace(setting.Flags(out.Err).Error(), "stderr:\n ", "stderr:", 1) // Keep the first of those lines.
+		v.Trouble, _, _ = strings.Cut(text, "\n")
 	}
 	return v
 }
