@@ -90,8 +90,9 @@ func (all addedDelays) describe(from, until, least time.Duration, when string) s
 // timeoutMin is the shortest time after which an error may be a node's own timeout.
 const timeoutMin = 20 * time.Millisecond
 
-// aboutTheData matches the errors that depend on the data rather than on time.
-var aboutTheData = lazy.Regexp(`^\["(key-does-not-exist|key-already-exists|precondition-failed|txn-conflict|not-supported)"`)
+// saysTimeout matches the error of an operation whose client gave up, or whose node reported a timeout. It does not
+// match the description of a malformed or altered reply, which may quote any text.
+var saysTimeout = lazy.Regexp(`(?i)^("net-|\[|"indeterminate: (no reply|error)).*(timed?[ -]?out|deadline)`)
 
 // timeoutWarning returns a warning if the simulator's delays may have made an operation time out, on its client or in
 // a node.
@@ -113,10 +114,10 @@ func (r *Run) timeoutWarning(o *Options, verdict checker.Verdict) string {
 		}
 		from := began[op.Process]
 		took := op.Time - from
-		if op.Process == history.Nemesis || op.Type == history.OK || took < timeoutMin || aboutTheData().Match(op.Error) {
+		if op.Process == history.Nemesis || op.Type == history.OK || took < timeoutMin || !saysTimeout().Match(op.Error) {
 			continue
 		}
-		suspects, least := r.added, took/2 // An error need not be a timeout, so it takes more to suspect the delays.
+		suspects, least := r.added, took/2 // A node may only pass a timeout on, so it takes more to suspect the delays.
 		if took >= timeout {
 			least = took / addedShare
 		}
