@@ -1,6 +1,7 @@
 package testbench
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -49,6 +50,32 @@ func TestIgnoredTypeOfRequestIsNotCalledAStop(t *testing.T) {
 	for _, p := range out.Results.Problems {
 		if !strings.HasPrefix(p.Text, "never replied to a request of type read: ") {
 			t.Errorf("problem %+v", p)
+		}
+	}
+}
+
+func TestIgnoredTypeIsCountedFromItsFirstUnansweredRequest(t *testing.T) {
+	for served, phrase := range map[int]string{0: "never replied to a request", 1: "stopped replying to requests"} {
+		o := smallOptions()
+		o.TimeLimit = 60 * time.Second
+		var reads []time.Duration
+		var answeredLater bool
+		out := simulate(t, o, func(n *fakeNode, src string, b body) bool {
+			if n.id != "n1" || src[0] != 'c' {
+				return false
+			}
+			if b.Type == "read" {
+				reads = append(reads, n.run.clock.Now())
+			}
+			answeredLater = answeredLater || b.Type != "read" && len(reads) > served
+			return b.Type == "read" && len(reads) > served
+		}).judge(t, o)
+		if len(out.Results.Problems) != 1 || !answeredLater {
+			t.Fatalf("problems %+v, later replies: %v", out.Results.Problems, answeredLater)
+		}
+		want := fmt.Sprintf("%s of type read: from %.3f s on, %d such requests ", phrase, reads[served].Seconds(), len(reads)-served)
+		if got := out.Results.Problems[0].Text; !strings.HasPrefix(got, want) {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

@@ -92,8 +92,8 @@ type Node struct {
 	initReply                  []byte        // body of the reply to init
 	initAt                     time.Duration // when the run's first init was sent
 
-	output        output
-	answeredTypes []string // the types of the clients' requests that the node has ever replied to
+	output       output
+	requestTypes map[string]typeRecord // by the type of the clients' requests
 
 	unanswered unanswered
 	awaited    []peerRequest // this node's unanswered requests to other nodes, oldest first

@@ -352,7 +352,7 @@ func (i *inspector) reply(n *Node, cl *Client, line []byte, r *workload.Reply) {
 	default:
 		cl.open = slices.DeleteFunc(cl.open, func(id int64) bool { return id == r.InReplyTo })
 		i.cluster.Unanswered.answered(cl, r.InReplyTo)
-		n.answered(cl, r)
+		n.answered(cl, r, i.cluster.clock.Now())
 		if r.Type == "error" {
 			i.Errors.count(n, *r, i.cluster.clock.Now())
 		}

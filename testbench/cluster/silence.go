@@ -98,19 +98,62 @@ func (s *SilenceDetector) replied(n *Node) {
 	n.unanswered = unanswered{replied: s.lastReply}
 }
 
-// answered records that n has replied to one of cl's requests.
-func (n *Node) answered(cl *Client, r *workload.Reply) {
-	typ := strings.TrimSuffix(r.Type, "_ok") // The client keeps only its last request.
-	if r.InReplyTo == cl.lastID && !slices.Contains(n.answeredTypes, typ) {
-		typ, _ = jsontext.Text(jsontext.Field(cl.request, "type"))
+// typeRecord summarises how a node has treated one type of request.
+type typeRecord struct {
+	answered bool          // whether the node has ever replied to such a request
+	replied  time.Duration // when it last did
+	ignored  int           // number of the requests sent since then that have timed out
+	since    time.Duration // when the first of those was sent
+}
+
+// requestTypesMax limits the types that are kept for a node, which may invent any number of them.
+const requestTypesMax = 64
+
+func (n *Node) setType(typ string, r typeRecord) {
+	if n.requestTypes == nil {
+		n.requestTypes = make(map[string]typeRecord)
 	}
-	if len(n.answeredTypes) < answeredTypesMax && !slices.Contains(n.answeredTypes, typ) {
-		n.answeredTypes = append(n.answeredTypes, typ)
+	if _, known := n.requestTypes[typ]; known || len(n.requestTypes) < requestTypesMax {
+		n.requestTypes[typ] = r
 	}
 }
 
-// answeredTypesMax limits the types that are kept for a node, which may invent any number of them.
-const answeredTypesMax = 64
+// answered records that n has replied to one of cl's requests.
+func (n *Node) answered(cl *Client, r *workload.Reply, now time.Duration) {
+	typ, ok := strings.CutSuffix(r.Type, "_ok") // The client keeps only its last request.
+	if r.InReplyTo == cl.lastID && !(ok && n.requestTypes[typ].answered) {
+		typ, _ = jsontext.Text(jsontext.Field(cl.request, "type"))
+	}
+	n.setType(typ, typeRecord{answered: true, replied: now})
+}
+
+// ignored records that a request to n, which was sent at the given time, has timed out.
+func (n *Node) ignored(typ string, sent time.Duration) {
+	r := n.requestTypes[typ]
+	if sent < r.replied {
+		return
+	}
+	if r.ignored++; r.ignored == 1 {
+		r.since = sent
+	}
+	n.setType(typ, r)
+}
+
+// ignoredTypes combines the records of the types that have timed out since n's last reply. It reports whether n ignores
+// just those types: it has never replied to them, or went on replying to others after it had begun to ignore them.
+func (n *Node) ignoredTypes() (all typeRecord, only bool) {
+	for i, typ := range n.unanswered.types {
+		r := n.requestTypes[typ]
+		if r.ignored == 0 || r.answered && r.since >= n.unanswered.replied {
+			return typeRecord{}, false
+		}
+		if i == 0 || r.since < all.since {
+			all.since = r.since
+		}
+		all.answered, all.ignored = all.answered || r.answered, all.ignored+r.ignored
+	}
+	return all, all.ignored > 0
+}
 
 // joined records that a restarted node has replied to init. As after any fault, it has one client timeout to recover.
 func (s *SilenceDetector) joined(n *Node) {
@@ -165,10 +208,14 @@ func (s *SilenceDetector) Finding(n *Node, allSilent bool) (f Finding, found boo
 	what := fmt.Sprintf("stopped replying to clients at %.3f s: %s got no reply within %v, although no fault was active at the end",
 		since.Seconds(), requests, s.Timeout)
 	about := "silent"
-	if len(u.types) > 0 && !slices.ContainsFunc(u.types, func(t string) bool { return slices.Contains(n.answeredTypes, t) }) {
-		types := jsontext.Abbreviate([]byte(strings.Join(slices.Sorted(slices.Values(u.types)), " or ")), 120)
-		about, what = types, fmt.Sprintf("never replied to a request of type %s: from %.3f s on, %s got no reply within %v, although no fault was active at the end",
-			types, u.since.Seconds(), report.Plural(u.requests, "such request", "such requests"), s.Timeout)
+	if ignored, only := n.ignoredTypes(); only {
+		about, since = "never replied to a request of type ", ignored.since
+		if ignored.answered {
+			about = "stopped replying to requests of type "
+		}
+		about += jsontext.Abbreviate([]byte(strings.Join(slices.Sorted(slices.Values(u.types)), " or ")), 120)
+		what = fmt.Sprintf("%s: from %.3f s on, %s got no reply within %v, although no fault was active at the end",
+			about, since.Seconds(), report.Plural(ignored.ignored, "such request", "such requests"), s.Timeout)
 	}
 	if out := &n.output; out.unfinished > 0 {
 		what += fmt.Sprintf("; its last %d bytes of output do not end with a newline: %s", out.unfinished, jsontext.Abbreviate(out.unfinishedStart, findingLineBytesMax))

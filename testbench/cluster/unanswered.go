@@ -40,6 +40,7 @@ func (u *unansweredRequests) TimedOut(n *Node, cl *Client, f string) {
 	}
 	s := u.silence
 	sent := s.clock.Now() - s.Timeout
+	n.ignored(f, sent)
 	calm := s.Calm(sent-s.Timeout) || s.calmSince == 0 && s.Calm(sent)
 	if !calm || n.State != NodeUp || n.Paused || n.exited || n.output.ignoring {
 		return
