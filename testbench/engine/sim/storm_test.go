@@ -125,6 +125,37 @@ func TestMaxWorkLetsALongRetryFinish(t *testing.T) {
 	}
 }
 
+// scanning returns a handler that reads the given number of missing keys, one after the other, before it echoes. Each
+// node must have one client.
+func scanning(keys int) func(*scripted, *received) {
+	requests, next := make(map[string]*received), make(map[string]int)
+	return func(n *scripted, m *received) {
+		if m.Body.Type == "echo" {
+			requests[n.id], next[n.id] = m, 0
+		}
+		if next[n.id]++; next[n.id] <= keys {
+			n.send("lin-kv", fmt.Sprintf(`"type":"read","key":%d`, next[n.id]))
+		} else {
+			n.reply(requests[n.id], `,"echo":`+string(requests[n.id].Body.Echo))
+		}
+	}
+}
+
+func TestStoreReadsThatServeOperationsAreStoppedOnlyByTheTotalBound(t *testing.T) {
+	testscale.CheckOnly(t)
+	lasting := func(d time.Duration) func(*testbench.Options) {
+		return func(o *testbench.Options) { o.NodeCount, o.Rate, o.TimeLimit = 1, 200, d }
+	}
+	if out := runScripted("echo", lasting(2*time.Second), scanning(400)); out.Results.Valid != checker.Valid || out.Run.Net.Servers.Sends < 200_000 {
+		t.Errorf("%d messages: %s", out.Run.Net.Servers.Sends, report.Reasons(out.Results))
+	}
+	out := runScripted("echo", lasting(time.Minute), scanning(400))
+	expectStopped(t, &out, checker.Unknown, `the nodes and services sent each other at least .* while the clients began about`)
+	if warnings := strings.Join(out.Meta.Warnings, " "); !strings.Contains(warnings, "--max-work 10") || strings.Contains(warnings, "repeated") {
+		t.Error(warnings)
+	}
+}
+
 // chatter returns a handler that replies to clients with the given fields, and responds to every message from a
 // node with another message.
 func chatter(fields func(*received) string) func(*scripted, *received) {

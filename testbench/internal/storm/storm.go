@@ -8,9 +8,10 @@
 // that flooding a full mesh stays within them.
 //
 // While a run is exceeding its allowance, the [Detector] also examines the messages. If they are merely repetitions,
-// and their rate would use up the reserve before the end of the run, it stops the run immediately. Fewer
-// repetitions suffice if the nodes log a lot meanwhile. It also stops an expensive run whose history is already invalid,
-// and a run whose messages or statements keep growing so fast that they would use up their reserve.
+// and their rate would use up the reserve before the end of the run, it stops the run immediately. Requests to
+// stores that are repeated at most once per operation are exempt. Fewer repetitions suffice if the nodes log a lot
+// meanwhile. It also stops an expensive run whose history is already invalid, and a run whose messages or statements
+// keep growing so fast that they would use up their reserve.
 //
 // The detector sees only part of the messages in detail, so the counts in its descriptions are lower bounds.
 //
@@ -244,7 +245,7 @@ func (d *Detector) Sent(now time.Duration, m *network.Message) *Storm {
 	}
 	d.tally.add(now, m)
 	switch {
-	case d.repeats() && (tooMany || d.willExhaust()):
+	case d.repeats() && (tooMany || !d.tally.servesOperations() && d.willExhaust()):
 		return d.tally.repetition(d.config.NoLatency)
 	case tooLarge:
 		return d.exhausted("the nodes and services sent each other "+d.phase.String(), extraBytes)

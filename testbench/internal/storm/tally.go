@@ -60,6 +60,7 @@ type tally struct {
 	forgotten bool                      // awaited has overflowed, so the counts of replies are too low
 	compared  int                       // number of messages, excluding replies to awaited requests
 	repeats   int                       // number of compared messages whose content was sent at least copiesMin times
+	toStores  int                       // number of those that were sent to a service
 	most      int                       // the largest number of copies of one content
 	stuck     int                       // the most consecutive rejections of a cas that found the same value in one key
 	requests  int                       // number of compared messages that are not replies
@@ -241,6 +242,7 @@ func (t *tally) addContent(hash uint64, key flowKey, body []byte) *content {
 	}
 	c.span.last, c.count, c.interval = t.now, c.count+1, interval
 	t.most = max(t.most, c.count)
+	before := t.repeats
 	switch {
 	case c.count == copiesMin:
 		t.repeats += copiesMin
@@ -248,7 +250,17 @@ func (t *tally) addContent(hash uint64, key flowKey, body []byte) *content {
 	case c.count > copiesMin:
 		t.repeats++
 	}
+	if wire.IsService(key.dest) {
+		t.toStores += t.repeats - before
+	}
 	return c
+}
+
+// servesOperations reports whether the repeated messages are requests to stores, and none has more copies than there
+// were operations. Each copy may then serve a different operation, as when every read sums the same keys. A loop soon
+// outnumbers the operations, especially if the clients wait for it.
+func (t *tally) servesOperations() bool {
+	return t.most <= t.operations+openMax && t.toStores > 0 && 4*t.toStores >= 3*t.repeats
 }
 
 func (t *tally) addReply(c *content, typ string, body []byte) {
