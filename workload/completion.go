@@ -20,7 +20,7 @@ type Completion struct {
 	// Malformed is set if the outcome is unknown because of a malformed reply.
 	Malformed *MalformedError
 	// Remark describes a reply that is unusual but accepted. It is printed after the node's name, so it starts with a
-	// verb, as in "answered a ...".
+	// verb, as in "answered a ...". Unless it mentions Maelstrom, the report adds that Maelstrom accepts the reply.
 	Remark string
 }
 

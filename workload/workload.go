@@ -92,7 +92,7 @@ type Call struct {
 	// Alters, if not nil, compares a request with a reply that should echo it. It returns a description of the
 	// difference, or "" if they match.
 	Alters func(argument, reply json.RawMessage) string
-	// Remarks, if not nil, describes anything unusual in a reply that Maelstrom accepts; see [Completion].
+	// Remarks, if not nil, describes anything unusual in a reply that is accepted; see [Completion].
 	Remarks    func(argument, reply json.RawMessage) string
 	Idempotent bool // the operation changes no state, so errors and timeouts are definite failures
 }

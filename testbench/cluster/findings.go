@@ -91,7 +91,11 @@ func (l *findings) Add(n *Node, f Finding) {
 // AddReply adds the findings about n's reply to a request of the given type, from the completion that it has caused.
 func (l *findings) AddReply(n *Node, request string, done workload.Completion) {
 	if done.Remark != "" {
-		l.Add(n, Finding{Kind: KindRemark, About: request, Warning: true, What: done.Remark + "; Maelstrom accepts this"})
+		f := Finding{Kind: KindRemark, About: request, Warning: true, What: done.Remark + "; Maelstrom accepts this"}
+		if strings.Contains(done.Remark, "Maelstrom") {
+			f.About, f.What = request+" under Maelstrom", done.Remark
+		}
+		l.Add(n, f)
 	}
 	if done.Malformed != nil {
 		l.Add(n, malformedReply(request, done.Malformed))

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"
@@ -69,6 +70,27 @@ func TestStoredTransactionIsNotTakenForAltered(t *testing.T) {
 		h := serial(t, [3]string{`[["append",1,7]]`, "ok", `[["append",1,7]]`}, read)
 		if r, err := named(t, "txn-list-append").Check(h, checker.Options{}); err != nil || r.Valid != checker.Valid {
 			t.Errorf("%s: %s, error %v", read, report.Reasons(r), err)
+		}
+	}
+}
+
+func TestWriteWithoutItsValueIsAlteredAndAKeyAsAStringIsRemarkedOn(t *testing.T) {
+	for _, c := range transactional {
+		complete := func(txn string) workload.Completion {
+			request := workload.Invocation{F: "txn", Value: fmt.Appendf(nil, `[["r",8,null],[%q,8,7]]`, c.write)}
+			body := fmt.Appendf(nil, `{"type":"txn_ok","in_reply_to":1,"txn":%s}`, strings.ReplaceAll(txn, "WRITE", c.write))
+			return named(t, c.name).Complete(request, workload.ParseReply(body))
+		}
+		if done := complete(`[["r",8,null],["WRITE",8]]`); done.Malformed == nil || !done.Malformed.Altered || !strings.Contains(string(done.Error), "operation 2 is ") {
+			t.Errorf("%s, a write without its value: %s", c.name, done.Error)
+		}
+		for _, txn := range []string{`[["r",8],["WRITE",8,7]]`, `[7,[]]`, `null`} {
+			if done := complete(txn); done.Malformed == nil || done.Malformed.Altered {
+				t.Errorf("%s, %s: %s", c.name, txn, done.Error)
+			}
+		}
+		if done := complete(`[["r","8",null],["WRITE","8",7]]`); done.Type != history.OK || !strings.Contains(done.Remark, `the string "8" for the key 8`) {
+			t.Errorf("%s, keys as strings: %v, remark %q", c.name, done.Type, done.Remark)
 		}
 	}
 }

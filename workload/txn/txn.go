@@ -29,6 +29,8 @@ var (
 // New returns a transactional workload, for which the caller must set Checker.Check. The argument write is the name of
 // the write operation, such as "w" or "append".
 func New(name, write string, kind *workload.Kind) workload.Workload {
+	reply := *kind // A write without its value is not merely malformed, so it must reach alters.
+	reply.Admits = func(value []byte) bool { return kind.Admits(value) || shortWrite(value) != "" }
 	return workload.Workload{
 		Name:         name,
 		Checker:      checker.Checker{Fs: []string{"txn"}, NamesKeys: true, ChecksUnfinished: true, Admits: kind.Admits, Empty: func() checker.WorkloadResults { return &Results{} }},
@@ -41,7 +43,7 @@ func New(name, write string, kind *workload.Kind) workload.Workload {
 			return &generator{pool: workload.NewKeyPool(s.Options), write: write, least: s.Options.MinTxnLength, most: s.Options.MaxTxnLength}
 		},
 		Calls: []workload.Call{
-			{F: "txn", Argument: "txn", Example: `[["r",1,null],["` + write + `",1,7777]]`, Reply: workload.Schema{Type: "txn_ok", Field: "txn", Kind: kind}, Alters: alters, Remarks: reordered},
+			{F: "txn", Argument: "txn", Example: `[["r",1,null],["` + write + `",1,7777]]`, Reply: workload.Schema{Type: "txn_ok", Field: "txn", Kind: &reply}, Alters: alters, Remarks: remarks},
 		},
 	}
 }
@@ -110,6 +112,9 @@ func isListTxn(value []byte) bool     { return isTxn(value, "append", workload.I
 // alters describes how a reply fails to echo the requested operations, which it may list in any order. The values of
 // reads are ignored, and keys may be returned as strings.
 func alters(asked, replied json.RawMessage) string {
+	if how := shortWrite(replied); how != "" {
+		return how
+	}
 	want, got := operations(asked), operations(replied)
 	if len(want) != len(got) {
 		return fmt.Sprintf("the request has %s, but the reply has %d", report.Plural(len(want), "operation", "operations"), len(got))
@@ -122,13 +127,33 @@ func alters(asked, replied json.RawMessage) string {
 	return ""
 }
 
-// reordered describes a reply that echoes the requested operations in a different order. Elle uses the order in the
-// reply.
-func reordered(asked, replied json.RawMessage) string {
+// shortWrite describes the first write in a reply that has a key but no value. It returns "" if there is none.
+func shortWrite(replied json.RawMessage) string {
+	if len(replied) == 0 || replied[0] != '[' {
+		return ""
+	}
+	for i, mops := 1, jsontext.In(replied); mops.Next(); i++ {
+		if mops.Value[0] != '[' {
+			continue
+		}
+		parts := jsontext.In(mops.Value)
+		if parts.Next() && (string(parts.Value) == `"w"` || string(parts.Value) == `"append"`) && parts.Next() && !parts.Next() {
+			return fmt.Sprintf("operation %d is %s in the reply, without the value that was written", i, jsontext.Abbreviate(mops.Value, 40))
+		}
+	}
+	return ""
+}
+
+// remarks describes a reply that echoes the requested operations in a different order, or their keys as strings. Elle
+// uses the order in the reply.
+func remarks(asked, replied json.RawMessage) string {
 	want, got := operations(asked), operations(replied)
 	for i := range min(len(want), len(got)) {
 		if !isCopy(want[i], got[i]) && repeated(want[i]) != repeated(got[i]) {
 			return fmt.Sprintf("replied to a transaction with its operations in a different order: operation %d is %s in the request, but %s in the reply", i+1, written(want[i]), written(got[i]))
+		}
+		if got[i][1][0] == '"' && want[i][1][0] != '"' {
+			return fmt.Sprintf("replied to a transaction with the string %s for the key %s; Eddy takes it for the number, but Maelstrom's checker can fail with an exception", got[i][1], want[i][1])
 		}
 	}
 	return ""
