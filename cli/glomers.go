@@ -19,6 +19,7 @@ import (
 	"eddy/testbench"
 	"eddy/testbench/engine"
 	"eddy/testbench/engine/realtime"
+	"eddy/testbench/goroutines"
 	"eddy/testbench/show/challenges"
 	"eddy/testbench/stored"
 	"eddy/workload/report"
@@ -202,7 +203,13 @@ func (c *glomersCommand) runner(interrupts <-chan os.Signal) (run func(program.C
 			if err != nil {
 				return testbench.Outcome{Options: o, Err: err}
 			}
-			return s.Show(interruptible(interrupts))
+			outcome := s.Show(interruptible(interrupts))
+			var more []string
+			if o.Bin != "" { // Unlike glomers, eddy sim pauses goroutines by default.
+				more = []string{"--pauses", goroutines.PausesNever}
+			}
+			outcome.Meta.Warnings = withSimCommand(outcome.Meta.Warnings, s.Command(more...))
+			return outcome
 		}
 		if o.Args = args; o.Bin == "" {
 			if _, err := c.program.ServeItself(&o, args); err != nil {
@@ -214,4 +221,12 @@ func (c *glomersCommand) runner(interrupts <-chan os.Signal) (run func(program.C
 		job.Interrupts = interrupts
 		return chosen.Run(job)
 	}, chosen.Says, nil
+}
+
+// withSimCommand adds the command that reproduces a run to its warnings, if they suggest flags. Glomers rejects those.
+func withSimCommand(warnings []string, command string) []string {
+	if !slices.ContainsFunc(warnings, func(w string) bool { return strings.Contains(w, " --") }) {
+		return warnings
+	}
+	return append(slices.Clip(warnings), "Glomers does not take the flags of a run. Add them to this command, before any \"--\": "+command)
 }

@@ -153,9 +153,30 @@ func TestEddysTargetIsMarkedAndDoesNotDecideTheOfficialChallenge(t *testing.T) {
 			t.Errorf("%s, %v:\n%s", c.number, c.verdict, got)
 		}
 		row, solved := challenges.Of(of.Challenge, of.Workload, &out), strings.HasSuffix(c.aboutOfficial, "is solved")
-		if row.Status != 1 || row.Solved != solved || strings.Contains(row.Line, "is solved") != solved || strings.Contains(row.Line, "(Eddy's)") != c.marked {
+		if row.Status != 1 || row.Solved != solved || strings.Contains(row.Line, "is solved") != solved || strings.Contains(row.Line, " Eddy's: ") != c.marked {
 			t.Errorf("%s, %v: the row is %+v", c.number, c.verdict, row)
 		}
+	}
+}
+
+func TestAdviceAboutFlagsComesWithTheCommandThatTakesThem(t *testing.T) {
+	c := &glomersCommand{program: eddy, engine: "sim", seed: glomersSeed}
+	of, err := eddy.Challenge("3b")
+	if err != nil {
+		t.Fatal(err)
+	}
+	o, err := c.optionsOf(of)
+	if err != nil {
+		t.Fatal(err)
+	}
+	run, _, err := c.runner(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	o.TimeLimit, o.Rate, o.ServiceTime = time.Second, 1000, 20*time.Millisecond // A warning says that --rate was missed.
+	warnings := run(of, o).Meta.Warnings
+	if n := len(warnings); n < 2 || !strings.Contains(warnings[n-1], " sim broadcast ") || !strings.Contains(warnings[n-1], "--seed 8") {
+		t.Errorf("the warnings are %q", warnings)
 	}
 }
 

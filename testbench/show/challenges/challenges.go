@@ -28,8 +28,10 @@ type Row struct {
 	// Solved is set if the run is valid, and meets all targets but those that were added to the official challenge.
 	Solved   bool     `json:"solved"`
 	Untested []string `json:"untested,omitempty"` // the faults and operations that the run did not exercise
+	// Findings lists the nodes' violations, followed by the findings that Maelstrom does not check.
+	Findings []string `json:"findings,omitempty"`
 
-	Line   string `json:"-"` // the formatted table row, followed by a line for each warning, or for each entry of Untested
+	Line   string `json:"-"` // the formatted table row, followed by a line for each finding, warning and entry of Untested
 	Status int    `json:"-"`
 }
 
@@ -65,8 +67,8 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 			}
 		}
 		asked = append(asked, strings.TrimSpace(fmt.Sprintf("%s < %g %s", shortName(t), t.Below, t.Unit)))
-		if t.SetBy != "" && (i+1 == len(c.Targets) || c.Targets[i+1].SetBy != t.SetBy) {
-			asked[i] += " (" + t.SetBy + "'s)"
+		if t.SetBy != "" && (i == 0 || c.Targets[i-1].SetBy != t.SetBy) {
+			asked[i] = t.SetBy + "'s: " + asked[i]
 		}
 		measured = append(measured, figure)
 	}
@@ -80,12 +82,28 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 	if row.Status != 0 { // A warning may show that the machine is to blame, rather than the nodes.
 		row.Warnings = o.Meta.Warnings
 	}
+	for _, p := range o.Results.Problems {
+		row.Findings = append(row.Findings, strings.TrimSpace(p.Node+" "+p.Text))
+	}
+	for _, finding := range o.Results.StrictFindings {
+		row.Findings = append(row.Findings, finding+". Maelstrom does not check this.")
+	}
+	for i, finding := range row.Findings {
+		if i == findingsShownMax {
+			row.Line += fmt.Sprintf("\n  and %d more, which --json lists", len(row.Findings)-i)
+			break
+		}
+		row.Line += "\n  finding: " + report.OneLine(finding)
+	}
 	unlisted := slices.DeleteFunc(slices.Clone(row.Untested), func(text string) bool { return slices.Contains(row.Warnings, text) })
 	for _, warning := range slices.Concat(row.Warnings, unlisted) {
 		row.Line += "\n  warning: " + report.OneLine(warning)
 	}
 	return row
 }
+
+// findingsShownMax limits the findings that are printed under a row.
+const findingsShownMax = 5
 
 // form is the format string for a table row.
 const form = "%-11s %-15s %-54s %-24s %s"

@@ -26,3 +26,15 @@ func TestOnlyAFailedChallengeShowsTheWarningsOfItsRun(t *testing.T) {
 		}
 	}
 }
+
+func TestRowShowsTheFindingsOfItsRun(t *testing.T) {
+	for want, results := range map[string]checker.Results{
+		"n1 never replied.":                            {Valid: checker.Invalid, Problems: []checker.Problem{{Node: "n1", Text: "never replied."}}},
+		"7 is missing. Maelstrom does not check this.": {Valid: checker.Valid, StrictFindings: []string{"7 is missing"}},
+	} {
+		row := Of(workload.Challenge{Number: "1"}, "echo", &testbench.Outcome{Results: results})
+		if !strings.HasSuffix(row.Line, "\n  finding: "+want) || !slices.Equal(row.Findings, []string{want}) {
+			t.Errorf("the row is %+v", row)
+		}
+	}
+}
