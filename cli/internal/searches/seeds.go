@@ -102,6 +102,24 @@ func tellMissed(to io.Writer, r *many.Result) {
 	}
 }
 
+// tellSolved prints how many runs have solved the official challenge, if targets were added to it.
+func tellSolved(to io.Writer, meta report.Meta, r *many.Result) {
+	name, _ := report.Official(checker.Results{}, meta.Targets)
+	if name == "" || len(meta.ChangedFlags) > 0 {
+		return
+	}
+	isOfficial := func(missed string) bool {
+		return slices.ContainsFunc(meta.Targets, func(t report.Target) bool { return t.AddedTo == "" && strings.HasPrefix(missed, t.Name+" <") })
+	}
+	solved := 0
+	for _, v := range r.All {
+		if v.Failure == "" && !v.Interrupted && !slices.ContainsFunc(v.Missed, isOfficial) {
+			solved++
+		}
+	}
+	fmt.Fprintf(to, "  official         %s is solved in %d of %s\n", name, solved, report.Plural(len(r.All), "seed", "seeds"))
+}
+
 // TellUntested prints the "not tested" notes that apply to at least half of a sweep's runs, and all those about a
 // fault that hit no node. It uses the wording of the first run that has each note, and calls it an example if the
 // figures of other runs differ.
@@ -246,6 +264,7 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 		TellVacuous(c.To.Out(), b, r, c.Strategy)
 		tellRuns(c.To.Out(), "finding", r.Found)
 		tellMissed(c.To.Out(), r)
+		tellSolved(c.To.Out(), b.Base.Meta, r)
 		TellUntested(c.To.Out(), r)
 		tellNoWaiting(c.To.Out(), b.Base, r)
 		tellDependencies(c.To.Out(), b.Base)
@@ -288,6 +307,7 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 		tellRuns(c.To.Out(), "finding", r.Found)
 		tellMissed(c.To.Out(), r)
 	}
+	tellSolved(c.To.Out(), b.Base.Meta, r)
 	fmt.Fprintf(c.To.Out(), "\n%s: %s\n", b.Base.Options.Workload, Summary(r, b.Count))
 	return why, nil
 }
