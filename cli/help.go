@@ -78,6 +78,7 @@ func (h *helper) install(root *cobra.Command) {
 	})
 	full := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
+		suitFlags(cmd.Flags(), root.Name())
 		if text := h.firstLevel(cmd, slices.Contains(args, "-h")); text != "" && !h.all {
 			_, _ = io.WriteString(cmd.OutOrStdout(), text)
 			return

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/spf13/pflag"
+
 	"eddy/cli/program"
 )
 
@@ -25,6 +27,12 @@ func suited(p *program.Program, text, program string) string {
 		text = strings.ReplaceAll(ofChallenge.ReplaceAllString(text, ""), " broadcast", " "+names[0])
 	}
 	return reflowed(text)
+}
+
+// suitFlags makes the descriptions of flags use the program's name.
+func suitFlags(flags *pflag.FlagSet, program string) {
+	named := strings.NewReplacer(" eddy ", " "+program+" ", " eddy's ", " "+program+"'s ")
+	flags.VisitAll(func(f *pflag.Flag) { f.Usage = named.Replace(f.Usage) })
 }
 
 // reflowed wraps the paragraphs of a help text. Indented lines stay as they are.

@@ -62,6 +62,7 @@ func (h *helper) runHelp(help *cobra.Command, args []string) error {
 	if len(args) > 0 && slices.Contains(helpTopics, args[0]) {
 		page := readTopic(args[0])
 		flags := selected((&simCommand{program: h.program}).cobra().Flags(), withFaultFlags(page.flags))
+		suitFlags(flags, root.Name())
 		_, err := io.WriteString(help.OutOrStdout(), suited(h.program, page.text, root.Name())+flagSection("Flags", flags)+"\n")
 		return err
 	}

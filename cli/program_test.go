@@ -143,3 +143,19 @@ func TestExamplesInTheHelpNameTheProgram(t *testing.T) {
 		}
 	}
 }
+
+func TestFlagsInTheHelpNameTheProgram(t *testing.T) {
+	for _, name := range []string{"test", "sim"} {
+		root := (commandLine{program: eddy}).rootCommand()
+		var text strings.Builder
+		root.Use = "node"
+		root.SetOut(&text)
+		root.SetArgs([]string{name, "--help"})
+		if err := root.Execute(); err != nil {
+			t.Fatal(err)
+		}
+		if help := strings.Join(strings.Fields(text.String()), " "); !strings.Contains(help, "(default: node") {
+			t.Error(help)
+		}
+	}
+}

@@ -195,7 +195,8 @@ func (c *simCommand) unused(flags *pflag.FlagSet) []string {
 	for _, flag := range c.trace.Arguments(flags) {
 		switch {
 		case c.options.Bin != "":
-			all = append(all, flag+" has no effect with --bin: only eddy's own nodes record more than messages.")
+			all = append(all, flag+" has no effect with --bin: the simulator records only a program's messages. "+
+				"If the program is built on Eddy's actors, "+program.Command([]string{"test", "--bin"})+" traces it fully.")
 		case c.to.NoStore:
 			all = append(all, flag+" has no effect with --no-store: a trace needs files.")
 		}

@@ -93,7 +93,7 @@ func (c Challenge) ApplyTo(flags *pflag.FlagSet, workloads workload.Workloads) (
 	flags.Visit(func(f *pflag.Flag) {
 		isNeutral := slices.Contains(neutral, f.Name) || f.Name == "stalls" && f.Value.String() == stalls.Off
 		if other := official.Lookup(f.Name); other != nil && !isNeutral && other.Value.String() != f.Value.String() {
-			unofficial = append(unofficial, "--"+f.Name+" "+strings.Trim(f.Value.String(), "[]"))
+			unofficial = append(unofficial, cmdline.Shell([]string{"--" + f.Name, strings.Trim(f.Value.String(), "[]")}))
 		}
 	})
 	return unofficial, c.Apply(flags)

@@ -62,7 +62,16 @@ type Step struct {
 	Command string // shell command line
 }
 
-func (m Meta) flagLine() string { return strings.Join(m.Flags, " ") }
+// flagLine returns the command's arguments. It quotes those that a shell would split or expand.
+func (m Meta) flagLine() string {
+	words := make([]string, len(m.Flags))
+	for i, arg := range m.Flags {
+		if words[i] = arg; arg == "" || strings.ContainsAny(arg, " \t;&|<>()$`\\\"'*?[{#") {
+			words[i] = "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
+		}
+	}
+	return strings.Join(words, " ")
+}
 
 // Target is an upper bound for a metric. A missed target does not make a run invalid.
 type Target struct {

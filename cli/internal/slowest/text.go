@@ -17,7 +17,11 @@ func (r *Report) WriteText(w io.Writer) error {
 	if len(r.Requests) == 0 {
 		p.Line("No matching client request received a reply.")
 	} else {
-		p.Line("The %d slowest of %s requests", len(r.Requests), report.Grouped(r.Answered))
+		count := ""
+		if len(r.Requests) > 1 {
+			count = report.Grouped(len(r.Requests)) + " "
+		}
+		p.Line("The %sslowest of %s", count, report.Plural(r.Answered, "request", "requests"))
 		p.Line("")
 		p.Table(r.rows())
 		p.Line("")

@@ -21,4 +21,7 @@ func TestLargestPartAgreesWithTheTable(t *testing.T) {
 	if want := "the largest part is pipe, 7 ms, of which 4 ms: n1 stdout"; err != nil || !strings.Contains(text.String(), want) {
 		t.Errorf("%q is missing (%v):\n%s", want, err, &text)
 	}
+	if !strings.HasPrefix(text.String(), "The slowest of 1 request\n") {
+		t.Errorf("the title is wrong:\n%s", &text)
+	}
 }
