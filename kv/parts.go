@@ -19,7 +19,8 @@ import (
 // the burst has left the link. The bursts are sized and retransmitted like the chunks of a download.
 //
 // A single lost part goes unnoticed until the snapshot times out. It is then split in the same way again, so that the
-// follower can fill its gaps.
+// follower can fill its gaps. On a lossy link that takes much longer than one message does, so the leader sends the whole
+// message if a burst may be that large anyway, or if there is no majority without the follower that it could protect.
 
 // partSender is the progress of an [upload] that is sent in parts.
 type partSender struct {
@@ -57,12 +58,29 @@ func (r *replica) sendParts(c *actor.Context[message]) {
 		return
 	}
 	for _, place := range slices.Sorted(maps.Keys(r.uploads)) {
-		if u := r.uploads[place]; len(u.parts) > 0 && u.burst == 0 {
+		switch u := r.uploads[place]; {
+		case len(u.parts) == 0 || r.leader == nil || r.term != u.term:
+		case u.burst == 0 && u.pace.bytes >= u.parts[0].Size || r.needsForMajority(place):
+			r.leader.snapshotSent(u.to, r.ticks, u.parts[0].Size)
+			r.outbox.add(u.whole, r.ticks)
+			u.parts, u.burst, u.pace.sends = nil, 0, 0
+			r.flush(c)
+		case u.burst == 0:
 			u.burst = min(max(u.pace.bytes/len(u.parts[0].Data), 1), len(u.parts))
 			u.nonce = raftid.Random(raftid.Place(r.id), c.Rand().Uint64())
 			r.sendBurst(c, u)
 		}
 	}
+}
+
+// needsForMajority reports whether too few of the other followers reply, and need no snapshot themselves.
+func (r *replica) needsForMajority(place int) bool {
+	peers := r.members.Peers(r.id)
+	others := slices.DeleteFunc(slices.Clone(peers), func(other int) bool {
+		f := &r.leader.followers[other]
+		return r.uploads[other] != nil || f.owesReply && r.ticks-f.owedSince >= r.config.Election
+	})
+	return slices.Contains(peers, place) && len(others) < r.members.Quorum(peers)
 }
 
 func (r *replica) sendBurst(c *actor.Context[message], u *upload) {

@@ -99,6 +99,34 @@ func TestMajorityServesWhileAFollowerGetsALargeSnapshot(t *testing.T) {
 	}
 }
 
+// The other follower is cut off, so nothing is committed until the snapshot has arrived.
+func TestFollowerThatTheMajorityNeedsCatchesUpDespiteLoss(t *testing.T) {
+	for seed := range uint64(5) {
+		c := newCluster(t, seed, 3, Config{SnapshotEvery: 5, SnapshotBehind: 1})
+		c.must("n1", write("0", "0"))
+		leader, away, other := c.leads, c.Others(c.leads)[0], c.Others(c.leads)[1]
+		c.isolate(away)
+		for i := range 20 {
+			c.must(leader, write(fmt.Sprint(i), `"`+strings.Repeat("x", 50_000)+`"`))
+		}
+		c.heal()
+		random := rand.New(rand.NewPCG(seed, 0))
+		c.Route = func(m *nodetest.Message) []time.Duration {
+			if m.Src[0] == 'n' && m.Dest[0] == 'n' && (m.Src == other || m.Dest == other || random.Float64() < 0.1) {
+				return []time.Duration{}
+			}
+			return nil
+		}
+		healed := c.Simulator.Elapsed()
+		for c.do(leader, write(`"small"`, "1")).Type != "write_ok" {
+			if c.Run(100 * time.Millisecond); c.Simulator.Elapsed()-healed > 10*time.Second {
+				t.Fatalf("seed %d: no write has succeeded in 10 s", seed)
+			}
+		}
+		t.Logf("seed %d: the first write has succeeded after %v", seed, c.Simulator.Elapsed()-healed)
+	}
+}
+
 func TestFollowerOfAReleaseWithoutPartsGetsAWholeSnapshot(t *testing.T) {
 	c := newCluster(t, 1, 3, Config{SnapshotEvery: 5, SnapshotBehind: 1})
 	c.must("n1", write("0", "0"))
