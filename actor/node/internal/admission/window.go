@@ -26,8 +26,12 @@ const (
 	// are retried.
 	targetEpochs = 4
 	// A limit expires maxUnproven timeouts after it began, or maxStall timeouts after the last round in which it helped.
-	// One stream of late replies can start limits for maxStall timeouts.
 	maxUnproven, maxStall = 5, 12
+	// Limits that have not helped hold up requests for at most one part in holdOffFactor of the time.
+	holdOffFactor = 10
+	// proofEpochs is the number of a round's epochs that need a slow success for the limit to have helped. A queue
+	// serves steadily, whereas an event completes all waiting requests together, however few the limit has admitted.
+	proofEpochs = 4
 	// maxDoubts is the number of rounds without a benefit after which a review ends a limit earlier.
 	maxDoubts = 2
 	// probeInterval is the number of rounds in which a limit helps between two probes.
@@ -52,6 +56,7 @@ type window struct {
 
 	climb    climb
 	collapse collapse
+	holdOff  holdOff
 }
 
 // limit is the state of one experiment.
@@ -62,9 +67,11 @@ type limit struct {
 	probeFrom  time.Duration // the mean latency before the probe
 	expires    time.Duration // only a round in which the limit helps can postpone this
 	wasLate    bool          // calls have had late replies, or have all timed out
+	hasExpired bool          // the limit has ended by its expiry, not by a review
 
 	round          counts
 	roundEnds      time.Duration
+	slowEpochs     int  // the number of epochs with a slow success in this round
 	isMeasured     bool // a gate has caused rejections in this round, so there is a queue inside the node
 	isReached      bool // the limit has held up a request in this round
 	proofs, doubts int  // the number of rounds in which it has helped, and of those without a benefit since then
@@ -77,12 +84,26 @@ type climb struct {
 	steps int
 }
 
-// collapse describes a stream of late replies, which ends with a pause of two timeouts or when a limit helps.
+// collapse describes a stream of late replies, which ends with a pause of two timeouts.
 type collapse struct {
 	misses, lateEpochs int           // since the last success
 	lateAt             time.Duration // the end of the last epoch with a late reply
-	staleAt            time.Duration // from then on the stream starts no limit; 0 until it has started one
-	hasExpired         bool          // a limit has expired during the stream
+}
+
+// holdOff is the span of time in which no limit is inferred, because a series of limits has not helped. It begins at most
+// maxStall timeouts after the series, since a long backlog needs several limits to drain. Only a limit that helps
+// cancels it.
+type holdOff struct{ from, until time.Duration }
+
+func (h holdOff) isOver(c clock) bool   { return c.now >= max(h.from, h.until) }
+func (h holdOff) isActive(c clock) bool { return h.from <= c.now && c.now < h.until }
+
+// extend accounts for an epoch in which a limit has held up requests without having helped.
+func (h *holdOff) extend(c clock) {
+	if h.isOver(c) {
+		*h = holdOff{from: c.now + maxStall*c.timeout, until: c.now}
+	}
+	h.until += holdOffFactor * c.epoch()
 }
 
 func (w *window) hasLimit() bool { return w.state >= cautious }
@@ -96,9 +117,13 @@ func (w *window) allows(open int) bool {
 
 // endEpoch updates the window. c.now is the end of the epoch.
 func (w *window) endEpoch(e *epochResult, c clock) {
-	if w.hasLimit() && c.now >= w.expires { // This bound holds whatever the reviews have decided.
+	// The hold-off and the expiry bound every limit, whatever the reviews have decided.
+	if w.hasLimit() && w.isReached && w.proofs == 0 && !w.isMeasured {
+		w.holdOff.extend(c)
+	}
+	if w.hasLimit() && c.now >= w.expires {
 		w.end()
-		w.collapse.hasExpired = true
+		w.hasExpired = true
 		return
 	}
 	if w.state == exempt {
@@ -108,20 +133,21 @@ func (w *window) endEpoch(e *epochResult, c clock) {
 		if w.collapse.misses, w.collapse.lateEpochs = 0, 0; !w.hasBase || e.sample.latency < w.base {
 			w.base, w.hasBase = e.sample.latency, true
 		}
-		if w.state == unlimited && w.collapse.hasExpired { // Behind a backlog, this request would have failed.
-			w.collapse.staleAt = c.now
+		if w.state == unlimited && w.hasExpired { // Behind a backlog, this request would have failed.
+			w.holdOff.from = c.now
 		}
 	}
 	if w.misses += e.misses; e.slow > 0 {
-		w.misses = 0
+		w.misses, w.slowEpochs = 0, w.slowEpochs+1
 	}
 	isBacklog, hasClimbed := w.collapse.showsBacklog(e, c), w.climb.showsQueue(e, c)
 	isFailing := w.collapse.misses >= lateMisses && !c.isAlone
 	switch w.round.add(e.counts); {
-	case w.state == unlimited && isBacklog && w.collapse.staleAt > 0: // A backlog that returns shows a real queue.
+	case w.state == unlimited && w.holdOff.isActive(c) && !e.isRejecting: // A gate's rejections are no inference.
+		return
+	case w.state == unlimited && isBacklog && w.wasLate && !w.holdOff.isOver(c): // A backlog that returns is real.
 		w.enter(strict, c)
 	case w.state == unlimited && isBacklog:
-		w.collapse.staleAt = c.now + maxStall*c.timeout
 		w.enter(draining, c)
 	case w.state == draining && e.quick+e.slow > 0: // The callee may only have been slow for a while.
 		w.state = unlimited
@@ -149,7 +175,8 @@ func (w *window) enter(state windowState, c clock) {
 	if w.state == unlimited {
 		w.limit = limit{size: maxLimit, expires: c.now + maxUnproven*c.timeout}
 	}
-	w.state, w.round, w.roundEnds, w.isReached, w.isMeasured = state, counts{}, c.now+c.timeout, false, false
+	w.state, w.roundEnds = state, c.now+c.timeout
+	w.round, w.slowEpochs, w.isReached, w.isMeasured = counts{}, 0, false, false
 }
 
 // end ends a limit that has not helped, and discards the evidence for it, so that the next limit needs its own.
@@ -204,19 +231,20 @@ func (w *window) review(c clock) {
 		next, w.collapse.misses, w.climb = unlimited, 0, climb{}
 	case r.slow+r.quick == 0 && (r.late == 0 || r.late > r.misses+minLimit):
 		// The callee is stalled, or works off a backlog. With fewer late replies, it is merely slow.
-	case w.state == cautious, r.slow <= r.misses, latency > 3*w.budget(c), w.state == probing && latency < w.probeFrom*9/8:
+	case w.state == cautious, r.slow <= r.misses, w.slowEpochs < proofEpochs, latency > 3*w.budget(c),
+		w.state == probing && latency < w.probeFrom*9/8:
 		w.doubts++
 	case w.state == probing:
 		next, w.doubts = strict, 0
 	default:
-		w.expires, w.collapse = c.now+maxStall*c.timeout, collapse{}
+		w.expires, w.collapse, w.holdOff = c.now+maxStall*c.timeout, collapse{}, holdOff{}
 		if w.proofs, w.doubts = w.proofs+1, 0; w.proofs%probeInterval == 1 {
 			next, w.probeFrom = probing, latency
 		}
 	}
 	if w.enter(next, c); w.doubts >= maxDoubts {
 		if w.collapse.lateEpochs >= collapseEpochs { // Even a few calls get only late replies.
-			w.collapse.staleAt = c.now
+			w.holdOff.from = c.now
 		}
 		w.end()
 	}
@@ -255,5 +283,5 @@ func (k *collapse) showsBacklog(e *epochResult, c clock) bool {
 		*k = collapse{misses: k.misses}
 	}
 	k.lateEpochs, k.lateAt = k.lateEpochs+1, c.now
-	return k.misses >= collapseMisses && k.lateEpochs >= collapseEpochs && (k.staleAt == 0 || c.now < k.staleAt)
+	return k.misses >= collapseMisses && k.lateEpochs >= collapseEpochs
 }

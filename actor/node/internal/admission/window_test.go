@@ -191,3 +191,16 @@ func TestWindowFindsQueuesWithoutLateRepliesOrWithoutAClimb(t *testing.T) {
 		}
 	}
 }
+
+func TestEventThatCompletesLongPollsIsNoProofForALimit(t *testing.T) {
+	for period := 13 * second; period < 40*second; period += 2 * second {
+		w := newWindowRig(4800 * ms)
+		polls := func(now time.Duration) time.Duration { return (now + period).Truncate(period) }
+		for w.now < 100*second {
+			w.current.late++ // This reply belongs to an unrelated call.
+			if w.run(200*ms, polls); w.window.proofs > 0 {
+				t.Fatalf("with an event every %v, the limit counts as helpful at %v", period, w.now)
+			}
+		}
+	}
+}
