@@ -89,7 +89,7 @@ func TestEveryLimitEndsAndNeedsNewEvidence(t *testing.T) {
 
 // Each input repeats a few phases, so that whatever has started a limit returns. The test does not trust the window's own
 // verdicts. A limit is excused for five timeouts after a gate's rejection, and for twelve after a span of one timeout in
-// which more requests succeeded slowly than failed, in at least four epochs. In any span of time between such successes,
+// which more requests succeeded slowly than failed, in at least three epochs. In any span of time between such successes,
 // the other limits hold up requests for at most 17 timeouts and a tenth of the span.
 func TestUnhelpfulLimitsTakeATenthOfTheTime(t *testing.T) {
 	nearBound := 0
@@ -114,7 +114,7 @@ func TestUnhelpfulLimitsTakeATenthOfTheTime(t *testing.T) {
 			surplus += e.slow - e.misses - (old.slow - old.misses)
 			slowEpochs += min(e.slow, 1) - min(old.slow, 1)
 			switch {
-			case hadLimit && surplus > 0 && slowEpochs >= 4:
+			case hadLimit && surplus > 0 && slowEpochs >= 3:
 				excusedUntil, excess = c.now+12*c.timeout, 0
 			case p.isMeasured || p.isRejecting && !hadLimit:
 				excusedUntil = max(excusedUntil, c.now+5*c.timeout)

@@ -31,7 +31,7 @@ const (
 	holdOffFactor = 10
 	// proofEpochs is the number of a round's epochs that need a slow success for the limit to have helped. A queue
 	// serves steadily, whereas an event completes all waiting requests together, however few the limit has admitted.
-	proofEpochs = 4
+	proofEpochs = 3
 	// maxDoubts is the number of rounds without a benefit after which a review ends a limit earlier.
 	maxDoubts = 2
 	// probeInterval is the number of rounds in which a limit helps between two probes.
@@ -231,11 +231,11 @@ func (w *window) review(c clock) {
 		next, w.collapse.misses, w.climb = unlimited, 0, climb{}
 	case r.slow+r.quick == 0 && (r.late == 0 || r.late > r.misses+minLimit):
 		// The callee is stalled, or works off a backlog. With fewer late replies, it is merely slow.
-	case w.state == cautious, r.slow <= r.misses, w.slowEpochs < proofEpochs, latency > 3*w.budget(c),
-		w.state == probing && latency < w.probeFrom*9/8:
+	case w.state == cautious, r.slow <= r.misses, latency > 3*w.budget(c), w.state == probing && latency < w.probeFrom*9/8:
 		w.doubts++
 	case w.state == probing:
 		next, w.doubts = strict, 0
+	case w.slowEpochs < proofEpochs: // This may be one event, or the end of a stall.
 	default:
 		w.expires, w.collapse, w.holdOff = c.now+maxStall*c.timeout, collapse{}, holdOff{}
 		if w.proofs, w.doubts = w.proofs+1, 0; w.proofs%probeInterval == 1 {
