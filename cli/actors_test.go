@@ -48,7 +48,7 @@ func TestWrongActorOptionsAreRejected(t *testing.T) {
 		"sim echo --actor 'stdout:overflow=reject'":                                                       "the overflow policy of stdout is fixed",
 		"sim echo --actor 'echo:mailbox=0'":                                                               "from 1 to",
 		"test echo --actor 'echo:service-time=1ms'":                                                       "only in the simulator",
-		"bench echo --goal 'throughput, p99 < 20ms'":                                                      "needs --engine builtin",
+		"bench echo --goal 'throughput, p99 < 20ms'":                                                      "add a service time",
 	} {
 		if text, status := run("'my tools/eddy' " + command); status != 2 || !strings.Contains(text, want) {
 			t.Errorf("%s: status %d, expected %q in\n%s", command, status, want, text)

@@ -219,10 +219,15 @@ func TestLastLineCountsTheEmbeddedServerAsPartOfTheNode(t *testing.T) {
 
 func TestLossWithAReplacedSenderIsNotBlamedOnTheReceiver(t *testing.T) {
 	t.Parallel()
-	text, status := inShell(t)("'my tools/eddy' sim g-set --node-count 3 --seed 1 --rate 20 --time-limit 12 " +
-		"--actions '1s cut n0 n1,n2; 2s replace n0; 9s heal' -- --data d")
-	if text = strings.Join(strings.Fields(text), " "); status != 1 || !strings.Contains(text, "is missing on n0") || strings.Contains(text, "without having received") {
-		t.Errorf("exit status %d: %s", status, text)
+	run := inShell(t)
+	// The explanation is about the node that made the last read, which depends on the seed.
+	causes := regexp.MustCompile(`is missing on n0: n0 returned it|never reached n[12]: n0 sent it .* n0 did not send it to n[12] again`)
+	for _, seed := range []string{"1", "2", "3", "4"} {
+		text, status := run("'my tools/eddy' sim g-set --node-count 3 --seed " + seed + " --rate 20 --time-limit 12 " +
+			"--actions '1s cut n0 n1,n2; 2s replace n0; 9s heal' -- --data d")
+		if text = strings.Join(strings.Fields(text), " "); status != 1 || !causes.MatchString(text) || strings.Contains(text, "without having received") {
+			t.Errorf("seed %s: exit status %d: %s", seed, status, text)
+		}
 	}
 }
 
