@@ -25,8 +25,8 @@ import (
 	"eddy/workload/report"
 )
 
-// glomersSeed is the default seed. Its first partition splits a cluster of any size in half for 15 s, whereas that of
-// many other seeds is too short to lose a message, or isolates no node of a small cluster.
+// glomersSeed is the default seed. Its first partition splits a cluster of any size in half for 15 s. With many other
+// seeds, the first partition is too short to lose a message, or isolates no node of a small cluster.
 const glomersSeed = 8
 
 type glomersCommand struct {
