@@ -126,8 +126,11 @@ func storeError(out *testbench.Outcome) {
 
 // StoredError returns the first line of the [ErrorFile] in the directory of a run, or "" if there is none.
 func StoredError(dir string) string {
+	if dir == "" {
+		return ""
+	}
 	text, err := textfile.ReadFile(filepath.Join(dir, ErrorFile), textfile.ReportBytesMax)
-	if dir == "" || err != nil {
+	if err != nil {
 		return ""
 	}
 	first, _, _ := strings.Cut(string(text), "\n")

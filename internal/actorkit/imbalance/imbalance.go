@@ -1,8 +1,8 @@
 // Package imbalance finds a shard that is much busier than the others of its group.
 //
 // It recognises a group by its paths, which end with all numbers from 0 on. A shard is much busier if its load is at
-// least twice the mean of the others that have handled a message. The load is the time in handlers if a shard has used 100 ms, and otherwise the
-// number of messages if a shard has handled 100. Smaller loads differ too much by chance.
+// least twice the mean of the others that have handled a message. The load is the time in handlers if a shard has used
+// 100 ms, and otherwise the number of messages if a shard has handled 100. Smaller loads differ too much by chance.
 package imbalance
 
 import (
