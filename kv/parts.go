@@ -3,6 +3,7 @@ package kv
 import (
 	"maps"
 	"slices"
+	"time"
 
 	pb "go.etcd.io/raft/v3/raftpb"
 
@@ -29,10 +30,30 @@ type partSender struct {
 	burst int             // how many of them are in flight
 	nonce uint64          // identifies the query that follows those
 	pace  chunkPace
+
+	partTime time.Duration // the shortest round trip per part so far; a part occupies the link for at most that long
 }
 
-// partChunks is the size of a part, as a multiple of the smallest chunk.
-const partChunks = 4
+const (
+	// partChunks is the size of a part, as a multiple of the smallest chunk.
+	partChunks = 4
+	// idleBytesPerSecond converts the time that a burst has spent without occupying the link to a minimum size for the
+	// next one. The pace would otherwise take varying round trips for a slow link, and send one part at a time.
+	idleBytesPerSecond = 256 << 10
+)
+
+// confirm removes the burst in flight, and selects the size of the next one. election is the election timeout.
+func (s *partSender) confirm(now, election time.Duration) {
+	took, parts := now-s.pace.requestedAt, time.Duration(s.burst)
+	if s.partTime == 0 || took/parts < s.partTime {
+		s.partTime = took / parts
+	}
+	s.parts, s.burst = s.parts[s.burst:], 0
+	// A burst may take half as long as a chunk, because it also delays the entries that the majority is waiting for.
+	s.pace.arrived(now, election/2, inflightBytesMax)
+	idle := min(took-parts*s.partTime, maxRequestBackoff*election) // A longer time is a pause of the follower.
+	s.pace.bytes = max(s.pace.bytes, int(idle.Seconds()*idleBytesPerSecond))
+}
 
 // offerParts reports whether m is a large snapshot, and if so, takes over its transfer.
 func (r *replica) offerParts(m *pb.Message) bool {
@@ -98,9 +119,11 @@ func (r *replica) sendBurst(c *actor.Context[message], u *upload) {
 	r.leader.snapshotSent(u.to, r.ticks, u.parts[0].Size)
 }
 
-// retryBurst retransmits a burst if m has overtaken the reply to it.
+// retryBurst retransmits a burst if m shows that a heartbeat has overtaken it. The follower's requests show nothing,
+// because they also arrive while the burst waits on a slow link.
 func (r *replica) retryBurst(c *actor.Context[message], m *pb.Message) {
-	if u := r.uploads[raftid.Place(m.GetFrom())]; u != nil && u.to == m.GetFrom() && u.pace.overdue(c.Elapsed(), r.config.electionTimeout()) {
+	u := r.uploads[raftid.Place(m.GetFrom())]
+	if u != nil && u.to == m.GetFrom() && m.GetType() == pb.MsgHeartbeatResp && u.pace.overdue(c.Elapsed(), r.config.electionTimeout()) {
 		r.sendBurst(c, u)
 	}
 }
@@ -115,8 +138,7 @@ func (r *replica) confirmBurst(c *actor.Context[message], place int, p *exchange
 		r.outbox.add(u.whole, r.ticks)
 		u.burst = len(u.parts)
 	}
-	u.parts, u.burst, u.activeAt = u.parts[u.burst:], 0, r.ticks
-	// A burst may take half as long as a chunk, because it also delays the entries that the majority is waiting for.
-	u.pace.arrived(c.Elapsed(), r.config.electionTimeout()/2, inflightBytesMax)
+	u.activeAt = r.ticks
+	u.confirm(c.Elapsed(), r.config.electionTimeout())
 	return true
 }

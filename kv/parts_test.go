@@ -99,17 +99,82 @@ func TestMajorityServesWhileAFollowerGetsALargeSnapshot(t *testing.T) {
 	}
 }
 
+// leaveBehind returns a cluster with a follower that needs a snapshot of 1 MB, and can now reach the others again.
+func leaveBehind(t *testing.T, seed uint64) (c *cluster, away string) {
+	c = newCluster(t, seed, 3, Config{SnapshotEvery: 5, SnapshotBehind: 1})
+	c.must("n1", write("0", "0"))
+	leader, away := c.leads, c.Others(c.leads)[0]
+	c.isolate(away)
+	for i := range 20 {
+		c.must(leader, write(fmt.Sprint(i), `"`+strings.Repeat("x", 50_000)+`"`))
+	}
+	c.heal()
+	return c, away
+}
+
+// The bandwidth is unlimited. With one part for each round trip, the transfer would take about 45 s.
+func TestVaryingRoundTripsDoNotKeepBurstsSmall(t *testing.T) {
+	const mean = 100 * time.Millisecond
+	for name, latency := range map[string]func(*rand.Rand) float64{
+		"uniform":     func(r *rand.Rand) float64 { return 2 * r.Float64() },
+		"exponential": (*rand.Rand).ExpFloat64,
+	} {
+		for seed := range uint64(3) {
+			c, away := leaveBehind(t, seed)
+			random, healed := rand.New(rand.NewPCG(seed, 0)), c.Simulator.Elapsed()
+			c.Route = func(m *nodetest.Message) []time.Duration {
+				if m.Src[0] == 'n' && m.Dest[0] == 'n' && (m.Src == away || m.Dest == away) {
+					return []time.Duration{time.Duration(latency(random) * float64(mean))}
+				}
+				return nil
+			}
+			for c.do(away, read("19")).Type != "read_ok" {
+				if c.Run(mean); c.Simulator.Elapsed()-healed > 10*time.Second {
+					t.Fatalf("%s latencies, seed %d: the follower has not caught up in 10 s", name, seed)
+				}
+			}
+		}
+	}
+}
+
+// The link to the follower slows down, so that a burst is overdue while the follower's requests keep arriving.
+func TestBurstThatWaitsOnASlowLinkIsNotRetransmitted(t *testing.T) {
+	c, away := leaveBehind(t, 1)
+	freeAt, sends := time.Duration(0), map[int]int{}
+	c.Route = func(m *nodetest.Message) []time.Duration {
+		var body exchange.Body
+		if m.Src[0] != 'n' || m.Dest != away || m.Decode(&body) != nil {
+			return nil
+		}
+		if body.Part != nil {
+			sends[body.Part.At]++
+		}
+		bytesPerMs := time.Duration(500)
+		if len(sends) > 50 {
+			bytesPerMs = 30
+		}
+		freeAt = max(freeAt, c.Simulator.Elapsed()) + time.Duration(len(m.Data))*time.Millisecond/bytesPerMs
+		return []time.Duration{freeAt - c.Simulator.Elapsed() + 5*time.Millisecond}
+	}
+	for range 100 {
+		c.ask(away, read("0"))
+		c.Run(50 * time.Millisecond)
+	}
+	if len(sends) < 60 {
+		t.Fatalf("only %d parts were sent", len(sends))
+	}
+	for at, n := range sends {
+		if n > 1 {
+			t.Fatalf("the part at offset %d was sent %d times", at, n)
+		}
+	}
+}
+
 // The other follower is cut off, so nothing is committed until the snapshot has arrived.
 func TestFollowerThatTheMajorityNeedsCatchesUpDespiteLoss(t *testing.T) {
 	for seed := range uint64(5) {
-		c := newCluster(t, seed, 3, Config{SnapshotEvery: 5, SnapshotBehind: 1})
-		c.must("n1", write("0", "0"))
-		leader, away, other := c.leads, c.Others(c.leads)[0], c.Others(c.leads)[1]
-		c.isolate(away)
-		for i := range 20 {
-			c.must(leader, write(fmt.Sprint(i), `"`+strings.Repeat("x", 50_000)+`"`))
-		}
-		c.heal()
+		c, _ := leaveBehind(t, seed)
+		leader, other := c.leads, c.Others(c.leads)[1]
 		random := rand.New(rand.NewPCG(seed, 0))
 		c.Route = func(m *nodetest.Message) []time.Duration {
 			if m.Src[0] == 'n' && m.Dest[0] == 'n' && (m.Src == other || m.Dest == other || random.Float64() < 0.1) {
