@@ -157,7 +157,6 @@ type chunkPace struct {
 	bytes       int           // size of the next chunk
 	sends       int           // number of times that it has been requested
 	requestedAt time.Duration // time of the last request
-	fastest     time.Duration // the shortest round trip, which is mostly latency
 	roundTrips  rtt.Estimator
 }
 
@@ -167,14 +166,11 @@ func (p *chunkPace) arrived(now, election time.Duration, bytesMax int) {
 	if p.sends = 0; !measured {
 		return
 	}
-	if p.roundTrips.Samples() == 0 || took < p.fastest {
-		p.fastest = took
-	}
 	p.roundTrips.Add(now, took)
-	switch {
-	case took <= p.fastest+election/4:
+	switch transfer := took - p.roundTrips.Fastest(); {
+	case transfer <= election/4:
 		p.bytes = min(2*p.bytes, bytesMax)
-	case took > p.fastest+election/2:
+	case transfer > election/2:
 		p.bytes = max(p.bytes/2, limits.RaftChunkBytes.Get())
 	}
 }

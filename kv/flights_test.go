@@ -71,6 +71,22 @@ func TestLagOutlastsARequestButNotAnIdlePeriod(t *testing.T) {
 	}
 }
 
+func TestLatencyOfTheNetworkIsNoQueueing(t *testing.T) {
+	const roundTrip = 200 * time.Millisecond
+	writes := proposeAt(0, roundTrip)
+	writes.applied(&kvstore.Command{Origin: 1, Incarnation: 1, Serial: 1}, kvstore.Result{})
+	reads := reads{tickLength: roundTrip}
+	reads.confirm(reads.batch(0, 1).context, 0, 1)
+	reads.serve(0, nil)
+	reads.batch(1, 1)
+	for i, want := range []time.Duration{0, 0, roundTrip} {
+		writes.tick(time.Duration(i+1)*roundTrip, time.Hour, 1, 1)
+		if w, r := writes.queueing(), reads.queueing(i+1); w != want || r != want {
+			t.Errorf("after %d round trips, a write has queued for %v and a read for %v, want %v", i, w, r, want)
+		}
+	}
+}
+
 func TestProposalsInFlightAreBounded(t *testing.T) {
 	limits.RaftRequests.Set(t, 3)
 	var f flights

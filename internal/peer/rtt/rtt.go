@@ -6,8 +6,9 @@ import "time"
 // Estimator tracks the mean and the mean deviation of round-trip times. The zero value has no samples.
 type Estimator struct {
 	averages
-	outlier outlier // the most recent one
-	wasTiny bool    // the last sample was less than a tinyFraction of the timeout
+	outlier outlier       // the most recent one
+	wasTiny bool          // the last sample was less than a tinyFraction of the timeout
+	fastest time.Duration `eddy:"-"`
 }
 
 // averages holds the moving averages of an [Estimator].
@@ -40,7 +41,9 @@ const (
 
 // Add records a round trip that has ended at the time now.
 func (e *Estimator) Add(now, sample time.Duration) {
-	sample = max(sample, 0)
+	if sample = max(sample, 0); e.samples == 0 || sample < e.fastest {
+		e.fastest = sample
+	}
 	o := &e.outlier
 	if now < o.until && sample > o.before.limit() {
 		return
@@ -85,6 +88,9 @@ func (a *averages) limit() time.Duration   { return max(maxGrowth*a.timeout(), m
 
 // Samples returns the number of round trips in the averages.
 func (e *Estimator) Samples() int { return e.samples }
+
+// Fastest returns the shortest round trip so far, which is mostly latency rather than queueing. It is 0 without samples.
+func (e *Estimator) Fastest() time.Duration { return e.fastest }
 
 // Floor returns the value that [Estimator.Timeout] would have if round trips did not vary.
 func (e *Estimator) Floor() time.Duration { return e.floor() }

@@ -21,7 +21,7 @@ var accepted = []difference{{
 		return usesRaft && strings.Contains(s.nemesis, "reorder")
 	},
 	reason: "until an append of the current term is rejected, a replica takes a delayed message for a queue, and slows " +
-		"down. While messages are reordered, five nodes serve 74 % of the requests instead of 79 %",
+		"down. While messages are reordered, five nodes serve 73 % of the requests instead of 76 %",
 }}
 
 // acceptance returns the reason for which a metric may be worse than in the release, or an empty string.
