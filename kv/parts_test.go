@@ -149,11 +149,11 @@ func TestBurstThatWaitsOnASlowLinkIsNotRetransmitted(t *testing.T) {
 		if body.Part != nil {
 			sends[body.Part.At]++
 		}
-		bytesPerMs := time.Duration(500)
+		bytesPerMs := 500
 		if len(sends) > 50 {
 			bytesPerMs = 30
 		}
-		freeAt = max(freeAt, c.Simulator.Elapsed()) + time.Duration(len(m.Data))*time.Millisecond/bytesPerMs
+		freeAt = max(freeAt, c.Simulator.Elapsed()) + time.Duration(len(m.Data))*time.Millisecond/time.Duration(bytesPerMs)
 		return []time.Duration{freeAt - c.Simulator.Elapsed() + 5*time.Millisecond}
 	}
 	for range 100 {
