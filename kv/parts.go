@@ -37,8 +37,8 @@ type partSender struct {
 const (
 	// partChunks is the size of a part, as a multiple of the smallest chunk.
 	partChunks = 4
-	// idleBytesPerSecond converts the time that a burst has spent without occupying the link to a minimum size for the
-	// next one. The pace would otherwise take varying round trips for a slow link, and send one part at a time.
+	// idleBytesPerSecond sets a minimum size for the next burst, in proportion to how long the link was idle during the
+	// last one. Without it, chunkPace would mistake jitter for low bandwidth, and send one part per round trip.
 	idleBytesPerSecond = 256 << 10
 )
 
@@ -51,7 +51,7 @@ func (s *partSender) confirm(now, election time.Duration) {
 	s.parts, s.burst = s.parts[s.burst:], 0
 	// A burst may take half as long as a chunk, because it also delays the entries that the majority is waiting for.
 	s.pace.arrived(now, election/2, inflightBytesMax)
-	idle := min(took-parts*s.partTime, maxRequestBackoff*election) // A longer time is a pause of the follower.
+	idle := min(took-parts*s.partTime, maxRequestBackoff*election) // The limit guards against a paused follower.
 	s.pace.bytes = max(s.pace.bytes, int(idle.Seconds()*idleBytesPerSecond))
 }
 
@@ -119,8 +119,8 @@ func (r *replica) sendBurst(c *actor.Context[message], u *upload) {
 	r.leader.snapshotSent(u.to, r.ticks, u.parts[0].Size)
 }
 
-// retryBurst retransmits a burst if m shows that a heartbeat has overtaken it. The follower's requests show nothing,
-// because they also arrive while the burst waits on a slow link.
+// retryBurst retransmits an overdue burst if m is the reply to a heartbeat, which must then have overtaken the burst.
+// Other messages from the follower are no sign of loss, because they also arrive while the burst waits on a slow link.
 func (r *replica) retryBurst(c *actor.Context[message], m *pb.Message) {
 	u := r.uploads[raftid.Place(m.GetFrom())]
 	if u != nil && u.to == m.GetFrom() && m.GetType() == pb.MsgHeartbeatResp && u.pace.overdue(c.Elapsed(), r.config.electionTimeout()) {

@@ -133,6 +133,7 @@ func TestVaryingRoundTripsDoNotKeepBurstsSmall(t *testing.T) {
 					t.Fatalf("%s latencies, seed %d: the follower has not caught up in 10 s", name, seed)
 				}
 			}
+			t.Logf("%s latencies, seed %d: the follower has caught up after %v", name, seed, c.Simulator.Elapsed()-healed)
 		}
 	}
 }
