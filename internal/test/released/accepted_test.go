@@ -2,8 +2,6 @@
 
 package released
 
-import "strings"
-
 // difference is a metric that may be worse than in a release.
 type difference struct {
 	release string // the entry has no effect once a later release exists, and should then be deleted
@@ -14,15 +12,7 @@ type difference struct {
 
 // accepted lists the differences that are the price of a deliberate change. Restrict each to the settings that its
 // reason explains.
-var accepted = []difference{{
-	release: "e3a42382", metric: "failures in %",
-	applies: func(s setting) bool {
-		usesRaft := s.service == "lin-kv" || s.service == "lock" || s.strategy == "raft"
-		return usesRaft && strings.Contains(s.nemesis, "reorder")
-	},
-	reason: "until an append of the current term is rejected, a replica takes a delayed message for a queue, and slows " +
-		"down. While messages are reordered, five nodes serve 73 % of the requests instead of 76 %",
-}}
+var accepted []difference
 
 // acceptance returns the reason for which a metric may be worse than in the release, or an empty string.
 func acceptance(list []difference, release, metric string, s setting) string {
