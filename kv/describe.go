@@ -30,12 +30,12 @@ func (m snapshotMade) Describe(d *describe.Description) {
 }
 
 func (r *chunkRange) Describe(d *describe.Description) {
-	d.Add("requests the snapshot at index {index}, from byte {byte} of block {block}", r.Index, r.Byte, r.Block)
+	d.Add("requests a [chunk] of the snapshot at index {index}, from byte {byte} of block {block}", r.Index, r.Byte, r.Block)
 }
 
 func (c *chunk) Describe(d *describe.Description) {
 	d.Encoded = true
-	d.Add("{bytes} bytes of the snapshot at index {index}, from byte {byte} of block {block}",
+	d.Add("[chunk] with {bytes} bytes of the snapshot at index {index}, from byte {byte} of block {block}",
 		len(c.Data), c.From.Index, c.From.Byte, c.From.Block)
 }
 

@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	pb "go.etcd.io/raft/v3/raftpb"
+
 	"eddy/internal/limits"
 	"eddy/internal/stateful"
 	"eddy/kv/internal/kvstore"
@@ -30,9 +32,19 @@ func TestInvalidChunksAreRejected(t *testing.T) {
 	}
 }
 
+func TestDataOfAnotherSizeIsRejected(t *testing.T) {
+	head := &pb.Message{Type: pb.MsgSnap.Enum(), Index: new(uint64(3))}
+	for data, want := range map[string]bool{"ab": false, "abc": true, "abcd": false} {
+		d := download{snapshot: head, blocks: 1}
+		if _, ok := d.add(chunk{Data: []byte(data), Ends: []int{len(data)}}); ok != want {
+			t.Errorf("%q is accepted: %v", data, ok)
+		}
+	}
+}
+
 func TestChunksFollowTheSpeedOfTheLink(t *testing.T) {
 	const election, latency = 200 * time.Millisecond, 20 * time.Millisecond
-	p, now := chunkPace{bytes: limits.RaftChunkBytes.Get()}, time.Duration(0)
+	p, now := chunkPace{bytes: limits.RaftChunkBytes.Get(), minBytes: limits.RaftChunkBytes.Get()}, time.Duration(0)
 	for _, bytesPerMs := range []int{4000, 100, 1000} {
 		var took time.Duration
 		for range 20 {

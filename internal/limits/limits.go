@@ -93,7 +93,7 @@ var (
 	RaftInflightMessages = define("RaftInflightMessages", 256, 1, 4)
 	// RaftChunkBlocks limits the number of blocks in a chunk of a snapshot.
 	RaftChunkBlocks = define("RaftChunkBlocks", 4096, 1, 4)
-	// RaftChunkBytes is the size of the first chunk of a download, and the minimum of the later ones.
+	// RaftChunkBytes is the size of the first chunk of a state machine's snapshot, and the minimum of the later ones.
 	RaftChunkBytes = define("RaftChunkBytes", 1<<10, 16, 256)
 	// RaftHistoryPositions limits the positions that identify a replica's log. Each term takes two.
 	RaftHistoryPositions = define("RaftHistoryPositions", 2048, 4, 16)

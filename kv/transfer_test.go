@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -12,7 +14,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"eddy/actor/node/nodetest"
-	"eddy/internal/limits"
+	"eddy/internal/actorkit/describe"
 	"eddy/internal/test/testscale"
 	"eddy/kv/internal/exchange"
 	"eddy/kv/internal/raftid"
@@ -72,12 +74,9 @@ func TestMajorityServesWhileAFollowerGetsALargeSnapshot(t *testing.T) {
 		for i := range keys + 30 {
 			c.must(leader, write(fmt.Sprint(i), `"`+strings.Repeat("x", 50_000*min(max(keys-i, 0), 1))+`"`))
 		}
-		random, freeAt, parts := rand.New(rand.NewPCG(1, 0)), map[string]time.Duration{}, 0
+		random, freeAt := rand.New(rand.NewPCG(1, 0)), map[string]time.Duration{}
 		c.Route = func(m *nodetest.Message) []time.Duration {
 			freeAt[m.Src] = max(freeAt[m.Src], c.Simulator.Elapsed()) + time.Duration(len(m.Data))*time.Millisecond/bytesPerMs
-			if bytes.Contains(m.Data, []byte(`"part"`)) {
-				parts++
-			}
 			if (m.Dest == away || m.Src == away) && m.Dest[0] == 'n' && random.Float64() < loss {
 				return []time.Duration{}
 			}
@@ -92,9 +91,6 @@ func TestMajorityServesWhileAFollowerGetsALargeSnapshot(t *testing.T) {
 		}
 		if got := c.must(away, read(fmt.Sprint(keys-1))); len(got.Value) < 50_000 {
 			t.Errorf("the follower reads %d bytes", len(got.Value))
-		}
-		if once := keys*50_000/(partChunks*limits.RaftChunkBytes.Get()) + 2; loss == 0 && parts > once {
-			t.Errorf("the leader sends %d parts, want at most %d", parts, once)
 		}
 	}
 }
@@ -112,8 +108,8 @@ func leaveBehind(t *testing.T, seed uint64) (c *cluster, away string) {
 	return c, away
 }
 
-// The bandwidth is unlimited. With one part for each round trip, the transfer would take about 45 s.
-func TestVaryingRoundTripsDoNotKeepBurstsSmall(t *testing.T) {
+// The bandwidth is unlimited. With the smallest chunks of a state machine, the transfer would take minutes.
+func TestVaryingRoundTripsDoNotKeepChunksSmall(t *testing.T) {
 	const mean = 100 * time.Millisecond
 	for name, latency := range map[string]func(*rand.Rand) float64{
 		"uniform":     func(r *rand.Rand) float64 { return 2 * r.Float64() },
@@ -134,39 +130,6 @@ func TestVaryingRoundTripsDoNotKeepBurstsSmall(t *testing.T) {
 				}
 			}
 			t.Logf("%s latencies, seed %d: the follower has caught up after %v", name, seed, c.Simulator.Elapsed()-healed)
-		}
-	}
-}
-
-// The link to the follower slows down, so that a burst is overdue while the follower's requests keep arriving.
-func TestBurstThatWaitsOnASlowLinkIsNotRetransmitted(t *testing.T) {
-	c, away := leaveBehind(t, 1)
-	freeAt, sends := time.Duration(0), map[int]int{}
-	c.Route = func(m *nodetest.Message) []time.Duration {
-		var body exchange.Body
-		if m.Src[0] != 'n' || m.Dest != away || m.Decode(&body) != nil {
-			return nil
-		}
-		if body.Part != nil {
-			sends[body.Part.At]++
-		}
-		bytesPerMs := 500
-		if len(sends) > 50 {
-			bytesPerMs = 30
-		}
-		freeAt = max(freeAt, c.Simulator.Elapsed()) + time.Duration(len(m.Data))*time.Millisecond/time.Duration(bytesPerMs)
-		return []time.Duration{freeAt - c.Simulator.Elapsed() + 5*time.Millisecond}
-	}
-	for range 100 {
-		c.ask(away, read("0"))
-		c.Run(50 * time.Millisecond)
-	}
-	if len(sends) < 60 {
-		t.Fatalf("only %d parts were sent", len(sends))
-	}
-	for at, n := range sends {
-		if n > 1 {
-			t.Fatalf("the part at offset %d was sent %d times", at, n)
 		}
 	}
 }
@@ -193,7 +156,7 @@ func TestFollowerThatTheMajorityNeedsCatchesUpDespiteLoss(t *testing.T) {
 	}
 }
 
-func TestFollowerOfAReleaseWithoutPartsGetsAWholeSnapshot(t *testing.T) {
+func TestFollowerOfAnEarlierReleaseGetsAWholeSnapshot(t *testing.T) {
 	c := newCluster(t, 1, 3, Config{SnapshotEvery: 5, SnapshotBehind: 1})
 	c.must("n1", write("0", "0"))
 	leader, away := c.leads, c.Others(c.leads)[0]
@@ -202,10 +165,79 @@ func TestFollowerOfAReleaseWithoutPartsGetsAWholeSnapshot(t *testing.T) {
 		c.must(leader, write(fmt.Sprint(i), `"`+strings.Repeat("x", 10_000)+`"`))
 	}
 	c.Route = func(m *nodetest.Message) []time.Duration {
-		m.Data = bytes.Replace(bytes.Replace(m.Data, []byte(`"part"`), []byte(`"trap"`), 1), []byte(`"query"`), []byte(`"yreuq"`), 1)
+		m.Data = bytes.Replace(bytes.Replace(m.Data, []byte(`"downloads"`), []byte(`"unknown"`), 1), []byte(`"head"`), []byte(`"ignored"`), 1)
 		return nil
 	}
 	c.heal()
 	c.Run(2 * time.Second)
 	c.must(away, read("0"))
+}
+
+// The node without a disk returns as a new member, while the leader's snapshot is still from before that.
+func TestNewMemberDownloadsOnlyOneSnapshot(t *testing.T) {
+	const keys, valueBytes = 60, 50_000
+	c := newCluster(t, 1, 0, Config{SnapshotEvery: 5, SnapshotBehind: 1})
+	c.IDs, c.Options.Actors = []string{"n1", "n2", "n3"}, []string{"**/snapshotter:service-time=300ms"}
+	c.StartAll()
+	for i := range keys {
+		c.must("n1", write(fmt.Sprint(i), `"`+strings.Repeat("x", valueBytes)+`"`))
+	}
+	c.Run(time.Second)
+	away, downloaded := c.Others(c.leads)[0], 0
+	c.OnMessage = func(m *nodetest.Message) {
+		var body chunk
+		if m.Type() == chunkType && m.Decode(&body) == nil {
+			downloaded += len(body.Data)
+		}
+	}
+	c.Restart(away)
+	c.Run(10 * time.Second)
+	c.must(away, read("0"))
+	if size := keys * valueBytes; downloaded < size || downloaded > size*11/10 {
+		t.Errorf("the member has downloaded %d bytes of a store with %d", downloaded, size)
+	}
+}
+
+// The follower has announced that it downloads snapshots, and is then replaced by a release that knows no heads.
+func TestHeadOfASnapshotIsHiddenFromEarlierReleases(t *testing.T) {
+	c, away := leaveBehind(t, 1)
+	heads := 0
+	c.Route = func(m *nodetest.Message) []time.Duration {
+		if m.Body["head"] != nil {
+			heads++
+		}
+		m.Data = bytes.Replace(m.Data, []byte(`"head"`), []byte(`"ignored"`), 1)
+		if heads > 0 {
+			m.Data = bytes.Replace(m.Data, []byte(`"downloads"`), []byte(`"unknown"`), 1)
+		}
+		return nil
+	}
+	c.Run(3 * time.Second)
+	if got := c.must(away, read("0")); heads == 0 || len(got.Value) < 50_000 {
+		t.Errorf("after %d heads, the follower reads %d bytes", heads, len(got.Value))
+	}
+}
+
+func TestTraceNamesASnapshotAndItsChunks(t *testing.T) {
+	c, away := leaveBehind(t, 1)
+	var texts []string
+	c.OnMessage = func(m *nodetest.Message) {
+		body := map[string]any{exchange.Type: new(exchange.Body), chunkRequestType: new(chunkRange), chunkType: new(chunk)}[m.Type()]
+		if body != nil && m.Decode(body) == nil {
+			d := describe.Description{Nodes: c.IDs, Limit: 1000}
+			d.Set(body)
+			texts = append(texts, d.Text())
+		}
+	}
+	c.Run(3 * time.Second)
+	c.must(away, read("0"))
+	for _, want := range []string{
+		`^snapshot up to index \d+ in term \d+. \d+ bytes to download$`,
+		`^requests a chunk of the snapshot at index \d+, from byte 0 of block 0$`,
+		`^chunk with 32768 bytes of the snapshot at index \d+, from byte 0 of block 0$`,
+	} {
+		if !slices.ContainsFunc(texts, regexp.MustCompile(want).MatchString) {
+			t.Errorf("no message is described as %s", want)
+		}
+	}
 }
