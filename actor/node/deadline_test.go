@@ -5,9 +5,12 @@ import (
 	"testing"
 	"time"
 
+	"go.uber.org/zap"
+
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/task"
+	texts "eddy/internal/text/overload"
 )
 
 // keep routes the type wait to an actor that passes each request to f.
@@ -79,6 +82,26 @@ func TestWarningAboutAWindowNamesMayWaitWhichRemovesIt(t *testing.T) {
 		}
 		if declared == nil && (len(warnings) == 0 || !strings.Contains(warnings[0].ContextMap()["remedy"].(string), `n.MayWait("put")`)) {
 			t.Errorf("the warnings are %v", warnings)
+		}
+	}
+}
+
+func TestEachLimitedTypeGetsItsOwnWarning(t *testing.T) {
+	r, types := &rig{t: t}, []string{"put", "get"}
+	r.start(impatient, func(n *node.Node) {
+		for _, typ := range types {
+			handle(n, typ, func(t *task.Task, i int) error { t.Sleep(time.Duration(i) * 10 * ms); return nil })
+		}
+	})
+	r.every(10*ms, 5*time.Second, func() {
+		for _, typ := range types {
+			r.request("", typ)
+		}
+	})
+	for _, typ := range types {
+		remedy := zap.String("remedy", texts.Cause{Type: typ}.Remedy())
+		if warnings := r.logs.FilterField(remedy).Len(); len(r.causes(typ)) == 0 || warnings != 1 {
+			t.Errorf("%s has %d warnings, and the rejections %q", typ, warnings, r.causes(typ))
 		}
 	}
 }

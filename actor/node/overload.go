@@ -17,12 +17,13 @@ import (
 type overloadReport struct {
 	metrics.Input                           // since they were last published
 	rejected      int                       // since the node started
-	warnsFrom     time.Duration             // no warning is logged before this time
+	warnsFrom     map[string]time.Duration  // by the cause's type of request, the time of the next warning
 	texts         map[overload.Cause]string // the texts of rejections
 }
 
 const (
-	// warningInterval is the shortest time between two warnings of overload.
+	// warningInterval is the shortest time between two warnings of overload. Each limited type of request has its own
+	// warnings, because their remedy names it.
 	warningInterval = 5 * time.Second
 	// maxRejectionTexts is the number of texts that are cached.
 	maxRejectionTexts = 256
@@ -69,8 +70,11 @@ func (e *edge) noteWait(now time.Duration) (retry time.Duration) {
 }
 
 func (e *edge) warn(cause overload.Cause, waited, now time.Duration) {
-	if r := &e.report; now >= r.warnsFrom {
-		r.warnsFrom = now + warningInterval
+	if r := &e.report; now >= r.warnsFrom[cause.Type] {
+		if r.warnsFrom == nil {
+			r.warnsFrom = make(map[string]time.Duration)
+		}
+		r.warnsFrom[cause.Type] = now + warningInterval
 		e.in.node.log.Warn(overload.Event, zap.Stringer("reason", cause), zap.String("remedy", cause.Remedy()),
 			zap.Int("waiting", e.Len()), zap.Int64("waited_ns", int64(waited)), zap.Int("rejected", r.rejected))
 	}

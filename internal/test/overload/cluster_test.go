@@ -7,7 +7,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"slices"
+	"strings"
 	"time"
+
+	"go.uber.org/zap"
+	"go.uber.org/zap/zaptest/observer"
 
 	"eddy/actor"
 	"eddy/actor/node"
@@ -27,6 +32,7 @@ type cluster struct {
 	delays    map[string]time.Duration // the additional latency of the messages to a node
 	isCutOff  map[string]bool
 	noise     noise
+	warnings  *observer.ObservedLogs
 
 	entries   int           // clients use this number of nodes
 	oneSender bool          // all requests have the same source
@@ -40,6 +46,8 @@ func newCluster(seed uint64, count int, timeout time.Duration, serve func(*node.
 		simulator: actor.NewSimulator(seed), seeds: rand.New(rand.NewPCG(seed, 1)), nodes: make(map[string]*node.Simulated),
 		delays: make(map[string]time.Duration), isCutOff: make(map[string]bool), entries: 1, seen: requestsWithin(clientTimeout),
 	}
+	core, warnings := observer.New(zap.WarnLevel)
+	c.warnings = warnings
 	var ids []string
 	for i := range count {
 		ids = append(ids, fmt.Sprint("n", i))
@@ -51,7 +59,8 @@ func newCluster(seed uint64, count int, timeout time.Duration, serve func(*node.
 		return nil
 	}
 	for _, id := range ids {
-		c.nodes[id] = node.Simulate(c.simulator, id, service, func(l node.Line) { c.deliver(id, l) }, node.Options{ClientTimeout: timeout})
+		options := node.Options{ClientTimeout: timeout, Log: zap.New(core)}
+		c.nodes[id] = node.Simulate(c.simulator, id, service, func(l node.Line) { c.deliver(id, l) }, options)
 		c.nodes[id].Feed(fmt.Appendf(nil, `{"src":"c0","dest":%q,"body":{"type":"init","node_id":%[1]q,"node_ids":%s}}`, id, list))
 	}
 	return c
@@ -66,6 +75,13 @@ func (c *cluster) run(length time.Duration) *requests {
 	}
 	c.simulator.Run(clientTimeout)
 	return c.seen
+}
+
+// hasLoggedRemedy reports whether the remedy in a warning of any node contains a text.
+func (c *cluster) hasLoggedRemedy(text string) bool {
+	return slices.ContainsFunc(c.warnings.All(), func(e observer.LoggedEntry) bool {
+		return strings.Contains(fmt.Sprint(e.ContextMap()["remedy"]), text)
+	})
 }
 
 func (c *cluster) after(d time.Duration, f func()) { c.simulator.At(c.simulator.Elapsed()+d, f) }

@@ -64,6 +64,12 @@ var subjects = []subject{
 	{"echo", starter, "handlers", ""},
 }
 
+// usesRaft reports whether the subject is a service on Raft.
+func (s subject) usesRaft() bool {
+	isDefault := s.flags == "" && slices.Contains([]string{"lin-kv", "lock", "txn-list-append"}, s.workload)
+	return isDefault || strings.Contains(s.flags, "--strategy raft")
+}
+
 // scenario is one run.
 type scenario struct {
 	subject

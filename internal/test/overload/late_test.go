@@ -35,9 +35,11 @@ func TestLateRepliesOfOneOwnerDoNotLimitTheKeysOfAnother(t *testing.T) {
 	}
 }
 
-func TestUnrelatedLateRepliesDoNotKeepLongPollsLimited(t *testing.T) {
-	for _, clients := range []int{8, 20, 300} {
+// While nothing happens, long polls time out. Together with late replies to other calls, that looks like a backlog.
+func TestLongPollsAmidLateRepliesNeedMayWait(t *testing.T) {
+	run := func(clients int, declared ...string) (*cluster, *requests) {
 		c := newCluster(1, 1, clientTimeout, func(n *node.Node) {
+			n.MayWait(declared...)
 			task.Handle(n, "poll", func(t *task.Task, _ keyBody) (node.None, error) {
 				t.Sleep(2*time.Minute - t.Elapsed()%(2*time.Minute))
 				return node.None{}, nil
@@ -45,8 +47,15 @@ func TestUnrelatedLateRepliesDoNotKeepLongPollsLimited(t *testing.T) {
 		})
 		c.addNoise(noise{lateEvery: 200 * time.Millisecond}, c.newRand())
 		c.repeat(clients, 10*time.Millisecond, func(_ *rand.Rand, next func()) { c.send("poll", 0, func(bool) { next() }) })
-		if got := c.run(2*time.Minute).summary(0, 2*time.Minute).served; got < clients*9/10 {
-			t.Errorf("after two quiet minutes, %d of %d polls get the event", got, clients)
+		return c, c.run(2 * time.Minute)
+	}
+	for _, clients := range []int{8, 20, 300} {
+		if c, seen := run(clients); seen.limited == 0 || !c.hasLoggedRemedy(`n.MayWait("poll")`) {
+			t.Errorf("of %d clients' polls, %d are limited, and %d warnings name no remedy", clients, seen.limited, c.warnings.Len())
+		}
+		_, seen := run(clients, "poll")
+		if got := seen.summary(0, 2*time.Minute).served; got < clients*9/10 || seen.limited > 0 {
+			t.Errorf("after MayWait and two quiet minutes, %d of %d polls get the event, and %d are limited", got, clients, seen.limited)
 		}
 	}
 }

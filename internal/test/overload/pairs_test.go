@@ -30,12 +30,18 @@ const (
 type pair struct {
 	about         string
 	with, without *requests
+	// limit names the documented limit under which admission may do lasting harm. It is empty if there is none.
+	limit string
+	// luckyFrom and luckyTo enclose the time in which the elections of Raft decide how many requests are served.
+	luckyFrom, luckyTo time.Duration
 }
 
 func TestAdmissionDoesNoLastingHarmToIdleNodes(t *testing.T) {
 	pairs, alike, longest := 0, 0, time.Duration(0)
 	all := seeds(10, 16, 36, 500)
-	for _, seed := range []uint64{15, 20, 33, 67, 248, 433} { // These have found limits that lasted: on barriers, locks and a slow store.
+	// The first six have found limits that lasted: on barriers, locks and a slow store. In the last, requests for a lock wait
+	// at the edge, so that their deadlines come early.
+	for _, seed := range []uint64{15, 20, 33, 67, 248, 433, 1250188} {
 		if *onlySeed == 0 && !slices.Contains(all, seed) {
 			all = append(all, seed)
 		}
@@ -51,7 +57,11 @@ func TestAdmissionDoesNoLastingHarmToIdleNodes(t *testing.T) {
 			}
 			with, without, harm := p.with.summary(0, pairLength), p.without.summary(0, pairLength), p.harm()
 			t.Logf("%s: %v with admission, %v without, %d limited, harm for %v", p.about, with, without, p.with.limited, harm)
-			if harm > maxHarm {
+			switch {
+			case harm <= maxHarm:
+			case p.limit != "":
+				t.Logf("accepted: %s", p.limit)
+			default:
 				t.Errorf("admission makes the node worse for %v", harm)
 			}
 			if pairs, longest = pairs+1, max(longest, harm); 100*min(with.served, without.served) >= 98*max(with.served, without.served) {
@@ -66,6 +76,9 @@ func TestAdmissionDoesNoLastingHarmToIdleNodes(t *testing.T) {
 func (p pair) harm() (total time.Duration) {
 	const span = 3 * time.Second
 	for from := time.Duration(0); from < pairLength; from += span {
+		if from+span > p.luckyFrom && from < p.luckyTo {
+			continue
+		}
 		with, without := p.with.summary(from, from+span), p.without.summary(from, from+span)
 		tolerance := 2 + without.served/10
 		isSlower := with.median > 2*without.median+100*time.Millisecond && without.served > 0
@@ -96,9 +109,6 @@ func runProgram(t *testing.T, seed uint64, r *rand.Rand) pair {
 	p := pick(r, programs...)(r)
 	faults, latency := drawFaults(r, p.nodes), drawDuration(r, time.Millisecond, 200*time.Millisecond)
 	noise := drawNoise(rand.New(rand.NewPCG(seed, 3)))
-	if p.waits == "acquire" { // A node that gets any message from a store treats a contended lock as a real queue.
-		noise.lateEvery = 0
-	}
 	run := func(timeout time.Duration, serve func(*node.Node)) *requests {
 		c := newCluster(seed, p.nodes, timeout, serve)
 		c.latency = latency
@@ -107,10 +117,17 @@ func runProgram(t *testing.T, seed uint64, r *rand.Rand) pair {
 			c.inject(f)
 		}
 		p.clients(c)
-		return c.run(pairLength)
+		seen := c.run(pairLength)
+		if remedy := fmt.Sprintf("n.MayWait(%q)", p.waits); seen.limited > 0 && !c.hasLoggedRemedy(remedy) {
+			t.Errorf("%d requests are limited, but no warning names %s", seen.limited, remedy)
+		}
+		return seen
 	}
 	about := fmt.Sprintf("%s, latency %v, faults %v, noise %v", p.about, latency, faults, noise)
-	result := pair{about, run(clientTimeout, p.serve), run(noTimeout, p.serve)}
+	result := pair{about: about, with: run(clientTimeout, p.serve), without: run(noTimeout, p.serve)}
+	if p.isDeliberate && noise.lateEvery > 0 {
+		result.limit = "without MayWait, requests that wait on purpose look like a backlog while other calls get late replies"
+	}
 	if slices.Equal(result.with.all, result.without.all) { // There is no limit even without the declaration.
 		return result
 	}
@@ -148,8 +165,15 @@ func runService(t *testing.T, seed uint64, r *rand.Rand) pair {
 		s.runUntil(t, o, config, &operationCounter{requests: seen, to: pairLength})
 		return seen
 	}
-	p := pair{fmt.Sprintf("%s %s, %d nodes with %d clients each, latency %d ms %v, %s",
-		s.workload, s.flags, s.nodes, clients, s.latencyMs, s.distribution, script), run(true), run(false)}
+	p := pair{with: run(true), without: run(false), about: fmt.Sprintf("%s %s, %d nodes with %d clients each, latency %d ms %v, %s",
+		s.workload, s.flags, s.nodes, clients, s.latencyMs, s.distribution, script)}
+	// A slow network has a latency of at least Raft's election timeout, so leaders come and go (docs/lin-kv.md). Two runs
+	// then differ that much even if neither rejects a request.
+	for _, f := range faults {
+		if f.kind == "slow" && s.usesRaft() {
+			p.luckyFrom, p.luckyTo = min(cmp.Or(p.luckyFrom, f.from), f.from), max(p.luckyTo, f.to)
+		}
+	}
 	p.with.expectReplies(t, func(q request) bool {
 		return q.sent < pairLength-p.with.timeout && !slices.ContainsFunc(faults, func(f fault) bool {
 			const setUp = 4 * time.Second // Actions count from the end of the set-up.

@@ -17,11 +17,13 @@ import (
 
 // program is a service with its clients.
 type program struct {
-	about   string
-	nodes   int
-	waits   string // the type of request that may wait
-	serve   func(n *node.Node)
-	clients func(c *cluster)
+	about string
+	nodes int
+	waits string // the type of request that may wait
+	// isDeliberate is set if those requests wait on purpose, instead of for a peer or a store.
+	isDeliberate bool
+	serve        func(n *node.Node)
+	clients      func(c *cluster)
 }
 
 // programs holds the functions that draw a program.
@@ -112,7 +114,7 @@ func longPolls(r *rand.Rand) program {
 	isRegular, quiet := r.IntN(2) == 0, pick(r, 0, 6*time.Second, 15*time.Second)
 	return program{
 		about: fmt.Sprintf("%d long polls, topics %+v, events every %v (regular: %v) but for %v", clients, topics, interval, isRegular, quiet),
-		nodes: 1, waits: "poll",
+		nodes: 1, waits: "poll", isDeliberate: true,
 		serve: func(n *node.Node) {
 			waiting := make(map[int][]keyRequest)
 			own(n, func(_ *actor.Context[keyRequest], q keyRequest) {
@@ -147,7 +149,7 @@ func barrier(r *rand.Rand) program {
 	clients, interval, spread := drawClients(r), drawDuration(r, time.Second, 8*time.Second), drawDuration(r, 10*time.Millisecond, 6*time.Second)
 	return program{
 		about: fmt.Sprintf("a barrier of %d clients every %v, which arrive within %v", clients, interval, spread),
-		nodes: 1, waits: "arrive",
+		nodes: 1, waits: "arrive", isDeliberate: true,
 		serve: func(n *node.Node) {
 			arrived := make(map[int][]keyRequest)
 			own(n, func(_ *actor.Context[keyRequest], q keyRequest) {
@@ -168,29 +170,25 @@ func barrier(r *rand.Rand) program {
 	}
 }
 
-// locks draws clients that queue for locks. A lock skips the clients that have given up.
+// locks draws clients that queue for locks. A lock skips the requests whose deadline has passed.
 func locks(r *rand.Rand) program {
 	clients, names, hold := drawClients(r), drawKeys(r, 1, 3, 30, 1000), drawDuration(r, 10*time.Millisecond, 500*time.Millisecond)
 	pause, oneSender := time.Duration(clients)*drawDuration(r, 5*time.Millisecond, 50*time.Millisecond), r.IntN(3) == 0
-	type waiter struct {
-		keyRequest
-		since time.Duration
-	}
 	return program{
 		about: fmt.Sprintf("%d clients hold locks %+v for %v and pause for %v, one sender: %v", clients, names, hold, pause, oneSender),
-		nodes: 1, waits: "acquire",
+		nodes: 1, waits: "acquire", isDeliberate: true,
 		serve: func(n *node.Node) {
-			queues, heldUntil := make(map[int][]waiter), make(map[int]time.Duration)
+			queues, heldUntil := make(map[int][]keyRequest), make(map[int]time.Duration)
 			own(n, func(c *actor.Context[keyRequest], q keyRequest) {
 				name, now := q.Body.Key, c.Elapsed()
 				if q.MessageType() == "release" {
 					heldUntil[name] = 0
 					q.Reply(node.None{})
 				} else {
-					queues[name] = append(queues[name], waiter{q, now})
+					queues[name] = append(queues[name], q)
 				}
 				for ; len(queues[name]) > 0 && heldUntil[name] <= now; queues[name] = queues[name][1:] {
-					if first := queues[name][0]; now-first.since < 4800*time.Millisecond {
+					if first := queues[name][0]; now < first.Deadline() {
 						heldUntil[name] = now + hold + time.Second // The lease frees a lock whose release is lost.
 						first.Reply(node.None{})
 					}
@@ -268,7 +266,7 @@ func mixture(r *rand.Rand) program {
 	slowShare, isUneven, l := pick(r, 0.05, 0.3, 0.5, 0.95, 1), r.IntN(2) == 0, drawLoad(r)
 	return program{
 		about: fmt.Sprintf("%v of the requests take %d ms (uneven: %v) and the others %d ms, load %+v", slowShare, slow, isUneven, fast, l),
-		nodes: 1, waits: "get",
+		nodes: 1, waits: "get", isDeliberate: true,
 		serve: func(n *node.Node) {
 			task.Handle(n, "get", func(t *task.Task, b keyBody) (node.None, error) {
 				t.Sleep(time.Duration(b.Key) * time.Millisecond)

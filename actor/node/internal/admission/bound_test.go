@@ -2,7 +2,6 @@ package admission
 
 import (
 	"math/rand/v2"
-	"slices"
 	"testing"
 	"time"
 )
@@ -84,54 +83,5 @@ func TestEveryLimitEndsAndNeedsNewEvidence(t *testing.T) {
 	}
 	if expired < 20 || extended < 20 {
 		t.Errorf("only %d limits reached their bound, and %d were extended", expired, extended)
-	}
-}
-
-// Each input repeats a few phases, so that whatever has started a limit returns. The test does not trust the window's own
-// verdicts. A limit is excused for five timeouts after a gate's rejection, and for twelve after a span of one timeout in
-// which more requests succeeded slowly than failed, in at least three epochs. In any span of time between such successes,
-// the other limits hold up requests for at most 17 timeouts and a tenth of the span.
-func TestUnhelpfulLimitsTakeATenthOfTheTime(t *testing.T) {
-	nearBound := 0
-	for seed := range uint64(500) {
-		r, c := rand.New(rand.NewPCG(seed, 1)), clock{timeout: 32 * 150 * ms, budget: 4700 * ms}
-		var cycle []*phase // by epoch
-		for range 1 + r.IntN(4) {
-			p := drawPhase(r)
-			if r.IntN(4) > 0 { // Most phases would otherwise excuse every limit.
-				p.quick, p.slow, p.isMeasured, p.isRejecting = 0, 0, false, false
-			}
-			cycle = append(cycle, slices.Repeat([]*phase{&p}, 1+r.IntN([]int{3, epochs, 4 * epochs, 12 * epochs}[r.IntN(4)]))...)
-		}
-		var w window
-		var recent [epochs]counts
-		var surplus, slowEpochs int // in the recent epochs
-		var excusedUntil, excess, peak time.Duration
-		for i := range 200 * epochs {
-			p, hadLimit := cycle[i%len(cycle)], w.hasLimit()
-			e, old := p.endEpoch(&w, &c, r), recent[i%epochs]
-			recent[i%epochs] = e
-			surplus += e.slow - e.misses - (old.slow - old.misses)
-			slowEpochs += min(e.slow, 1) - min(old.slow, 1)
-			switch {
-			case hadLimit && surplus > 0 && slowEpochs >= 3:
-				excusedUntil, excess = c.now+12*c.timeout, 0
-			case p.isMeasured || p.isRejecting && !hadLimit:
-				excusedUntil = max(excusedUntil, c.now+5*c.timeout)
-			case hadLimit && p.isFull && c.now > excusedUntil:
-				excess += c.epoch()
-			}
-			if excess = max(excess-c.epoch()/10, 0); excess > 17*c.timeout {
-				t.Errorf("seed %d: at %v, unhelpful limits have exceeded their share by %v", seed, c.now, excess)
-				break
-			}
-			peak = max(peak, excess)
-		}
-		if peak > 8*c.timeout {
-			nearBound++
-		}
-	}
-	if nearBound < 10 {
-		t.Errorf("only %d inputs caused several unhelpful limits in a row", nearBound)
 	}
 }

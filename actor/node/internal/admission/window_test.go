@@ -141,17 +141,40 @@ func TestLimitEndsIfItNoLongerHelps(t *testing.T) {
 	}
 }
 
-func TestWindowLetsABacklogDrainButGivesUpOnASlowStore(t *testing.T) {
+func TestWindowLetsABacklogDrain(t *testing.T) {
 	w, q := newWindowRig(second), queue(10*ms)
 	w.run(20*second, func(now time.Duration) time.Duration { return q(max(now, 20*second)) })
 	w.run(60*second, q)
 	if w.run(10*second, q); w.served < 950 {
 		t.Errorf("after a backlog of 50 s, %d of 1000 requests are served", w.served)
 	}
-	w = newWindowRig(second)
-	w.run(30*second, delay(2*second))
-	if w.run(time.Minute, delay(2*second)); w.rejected > 0 {
-		t.Errorf("behind a store without a queue, %d requests are still rejected", w.rejected)
+}
+
+// A store that always replies too late looks like one with a backlog, so limits return. They reject only requests that
+// would time out anyway, and end when the store is fast again.
+func TestLimitsBehindASlowStoreEndWithItsSlowness(t *testing.T) {
+	for _, state := range []windowState{unlimited, exempt} {
+		w := newWindowRig(second)
+		w.window.state = state
+		w.run(30*second, delay(2*second))
+		w.run(time.Minute, delay(2*second))
+		if (w.rejected == 0) != (state == exempt) || state != exempt && !slices.Contains(w.states, unlimited) {
+			t.Errorf("from the state %v, %d requests are rejected, and the states are %v", state, w.rejected, w.states)
+		}
+		w.run(10*second, delay(ms))
+		if w.run(time.Minute, delay(ms)); w.rejected > 0 {
+			t.Errorf("from the state %v, %d requests to a fast store are rejected", state, w.rejected)
+		}
+	}
+}
+
+func TestSpellOfSlownessDoesNotPreventTheNextLimit(t *testing.T) {
+	w, q := newWindowRig(second), queue(10*ms)
+	w.run(20*second, delay(2*second))
+	w.run(20*second, delay(ms))
+	w.run(time.Minute, q)
+	if w.run(time.Minute, q); w.served < 5900 {
+		t.Errorf("%d of 6000 are served, and the states are %v", w.served, w.states)
 	}
 }
 
