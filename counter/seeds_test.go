@@ -1,7 +1,6 @@
 package counter_test
 
 import (
-	"fmt"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -17,6 +16,9 @@ import (
 // nonCrashFaults lists the faults that preserve a node's memory.
 var nonCrashFaults = []string{"partition", "loss", "duplicate", "reorder", "latency", "pause"}
 
+// minAdds is the number of adds that must succeed for a run to be meaningful.
+const minAdds = 5
+
 func TestNetworkFaultsAndPausesLoseNoAdds(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]counter.Config{
@@ -31,6 +33,8 @@ func TestNetworkFaultsAndPausesLoseNoAdds(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+			seeds := int(testscale.Size(1, 2, 15, 100))
+			var starved atomic.Int64
 			for _, signed := range []bool{false, true} {
 				service, judged := counter.GCounter(c), workload.G()
 				if signed {
@@ -45,20 +49,21 @@ func TestNetworkFaultsAndPausesLoseNoAdds(t *testing.T) {
 							o.TimeLimit *= 2
 						}
 					},
-					Seeds: int(testscale.Size(1, 2, 15, 100)), SeedOffset: testscale.Offset(), Also: checkEnoughAdds,
+					Seeds: seeds, SeedOffset: testscale.Offset(),
+					Also: func(out *testbench.Outcome) error {
+						if out.Results.Stats.ByF["add"].OKCount < minAdds {
+							starved.Add(1)
+						}
+						return nil
+					},
 				})
+			}
+			// A seed's faults may block its few clients for most of the run, so only the sweep must be meaningful.
+			if runs := int64(2 * seeds); starved.Load() > runs/20 {
+				t.Errorf("in %d of %d runs, fewer than %d adds succeeded", starved.Load(), runs, minAdds)
 			}
 		})
 	}
-}
-
-// checkEnoughAdds returns an error if too few adds succeeded for the run to be meaningful. A seed may pause its nodes for most
-// of the time.
-func checkEnoughAdds(out *testbench.Outcome) error {
-	if n := out.Results.Stats.ByF["add"].OKCount; n < 5 {
-		return fmt.Errorf("only %d adds succeeded", n)
-	}
-	return nil
 }
 
 func TestKillsLoseNoAddsWithWriteThrough(t *testing.T) {
