@@ -71,6 +71,7 @@ func (flush) Describe(d *describe.Description) {
 }
 func (check) Describe(d *describe.Description)   { d.Add("ping the peer, and report if it is silent") }
 func (routing) Describe(d *describe.Description) { d.Add("send the route, with any probe or reply") }
+func (resync) Describe(d *describe.Description)  { d.Add("make up for the dropped commands") }
 func (m batchDue) Describe(d *describe.Description) {
 	d.Add("send any changes up to #{last}", m.state.lastChange)
 }

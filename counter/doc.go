@@ -29,6 +29,7 @@
 //	replica.go     its shards; tree.go chooses its neighbours
 //	link.go        the actor counter/link/n7; linkstate.go names its states, and protocol.go is its wire format
 //	catchup.go     how it exchanges many shards after a restart
+//	resync.go      how the replica makes up for commands that the link's mailbox has dropped
 //
 //	store.go       the actor counter with Store, which writes this node's shard; spawns the ticker
 //	peershards.go  how it reads the other nodes' shards

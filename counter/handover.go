@@ -90,7 +90,7 @@ func (r *crdtCounter) isPeer(id string) bool {
 }
 
 func (m deliver) apply(l *crdtLink) {
-	l.move(m.state)
+	l.update(m.state)
 	l.send(m.state, helloMessage)
 }
 

@@ -14,7 +14,7 @@ import (
 // linkCommand is an input to a crdtLink.
 type linkCommand interface{ apply(*crdtLink) }
 
-// The commands from the replica.
+// The commands from the replica. A full mailbox may drop any of them; see resync.go.
 type (
 	// handshake makes the link announce this node, unless the neighbour has already made contact.
 	handshake struct{ state snapshot }
@@ -29,6 +29,7 @@ type (
 	}
 	// received is a message from the neighbour, after the replica has merged its shards.
 	received struct {
+		number  int `eddy:"-"` // counts the messages from the neighbour, starting with 1
 		header  stateHeader
 		covered []version // shards for which the message was at least as new as the replica
 		// state.lastChange is higher than the change number in any earlier message to the neighbour. state.shards is
@@ -39,6 +40,9 @@ type (
 	check struct{ state snapshot }
 	// routing makes the link send a bare message for the router.
 	routing struct{ state snapshot }
+	// resync follows commands that the link has missed. It sends only what they would have sent, because the reply to any
+	// other message could make the mailbox drop a further command, without end.
+	resync struct{ state snapshot }
 )
 
 // timerOverdue is a timer of the link. It fires when an acknowledgement is overdue.
@@ -54,6 +58,9 @@ type snapshot struct {
 	timing     route.Timing  // empty in a mesh
 	signals    route.Signals // empty in a mesh
 	to         int64         // in a star, the peer's incarnation, which the link may not have seen yet
+	greets     bool          `eddy:"-"` // the link has been sent a handshake
+	checks     int           `eddy:"-"` // number of check commands so far
+	recent     []received    `eddy:"-"` // see [linkHistory]
 }
 
 // version identifies a state of a shard.
@@ -92,6 +99,9 @@ type linkConfig struct {
 type crdtLink struct {
 	env    link.Env[linkCommand, peerSilent]
 	config linkConfig `eddy:"-"`
+
+	messages int `eddy:"-"` // the number of the last received command that has been applied
+	checks   int `eddy:"-"` // snapshot.checks as of the last check
 
 	contact         contactState
 	peerIncarnation int64 // the neighbour's incarnation; 0 before its first message
@@ -162,16 +172,14 @@ func (l *crdtLink) View() string {
 }
 
 func (m handshake) apply(l *crdtLink) {
-	if l.contact == contactNeeded {
+	if l.receiveMissed(m.state); l.contact == contactNeeded {
 		l.send(m.state, helloMessage)
 	}
 }
 
 func (m check) apply(l *crdtLink) {
-	if l.signalled != m.state.signals && m.state.signals != (route.Signals{}) { // the link has missed a command
-		routing(m).apply(l)
-	}
-	l.move(m.state)
+	l.update(m.state)
+	l.checks = m.state.checks
 	switch {
 	case !m.state.neighbour || l.expected.pings > 0:
 	case l.detector == detectorSilent:
@@ -182,7 +190,7 @@ func (m check) apply(l *crdtLink) {
 }
 
 func (m flush) apply(l *crdtLink) {
-	l.move(m.state)
+	l.update(m.state)
 	if !m.state.neighbour || l.detector == detectorSilent {
 		return
 	}
@@ -193,7 +201,7 @@ func (m flush) apply(l *crdtLink) {
 }
 
 func (m routing) apply(l *crdtLink) {
-	l.move(m.state)
+	l.update(m.state)
 	s := l.signalled.Advance(m.state.signals)
 	if l.detector == detectorSilent && s.Probe != 0 && s.Pong == 0 {
 		// The router also takes the reply to a ping as an offer, so one message serves both.
@@ -220,7 +228,7 @@ func (timerOverdue) apply(l *crdtLink) {
 // apply sends a message if the neighbour is missing a new change or waits for a reply. Changes that were sent before
 // are retransmitted only after two intervals, because the neighbour acknowledges at the end of its own interval.
 func (m batchDue) apply(l *crdtLink) {
-	l.move(m.state)
+	l.update(m.state)
 	overdue := l.isOverdue(l.sentAt)
 	since := l.sent
 	if overdue {
@@ -245,7 +253,9 @@ func (l *crdtLink) isOverdue(sentAt time.Duration) bool {
 }
 
 func (m received) apply(l *crdtLink) {
+	l.receiveMissed(m.state)
 	h := m.header
+	l.messages = m.number
 	if l.detector == detectorWatching {
 		l.expected.maxPings = maxPingsIfHeard
 	}

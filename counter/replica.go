@@ -33,9 +33,10 @@ type replica struct {
 	cachedCopy []entry       // an immutable copy of shards; nil if it is out of date
 	sum        *big.Int      // the sum of all shards; nil if it is out of date
 
-	usualNeighbours []int        // node indices of the neighbours when there are no faults, in ascending order
-	awaited         map[int]bool // peers that have not sent this incarnation their state yet
-	stopChange      int64        // the change that a peer must confirm before this node exits; 0 before the stop
+	usualNeighbours []int                // node indices of the neighbours when there are no faults, in ascending order
+	awaited         map[int]bool         // peers that have not sent this incarnation their state yet
+	histories       map[int]*linkHistory `eddy:"-"` // by peer
+	stopChange      int64                // the change that a peer must confirm before this node exits; 0 before the stop
 
 	router       *route.Router // chooses the neighbours in a star; nil in a mesh
 	incarnations map[int]int64 // by peer, the incarnation that sent the last message
@@ -45,7 +46,7 @@ type replica struct {
 
 // replicaHost is the interface through which a replica reaches its links and its clock.
 type replicaHost interface {
-	// sendToLink sends a command to the link to a peer. The command may be lost; the host then calls [replica.check].
+	// sendToLink sends a command to the link to a peer. The command may be lost; the host then calls [replica.resync].
 	sendToLink(peer int, command linkCommand)
 	now() time.Duration
 	// setTimer calls [replica.expire] after a delay. It replaces a pending timer of the same kind.
@@ -69,6 +70,7 @@ func newReplica(host replicaHost, nodes roster, config Config, own owner, incarn
 	r := &replica{
 		host: host, roster: nodes, incarnation: incarnation, own: own, joinAdds: config.Bug == JoinAdds,
 		positions: make(map[owner]int), awaited: make(map[int]bool), incarnations: make(map[int]int64),
+		histories: make(map[int]*linkHistory),
 	}
 	if config.Topology != Mesh {
 		r.router = route.New(routerHost{r}, route.Config{
@@ -111,6 +113,7 @@ func (r *replica) setOwn(state shard) { r.merge(r.own, state) }
 // startHandshake announces this node to its neighbours, which reply with their shards.
 func (r *replica) startHandshake() {
 	for _, peer := range r.linkedPeers() {
+		r.historyOf(peer).greets = true
 		r.host.sendToLink(peer, handshake{r.snapshot(peer)})
 	}
 }
@@ -164,6 +167,7 @@ func (r *replica) receive(from string, m *stateBody) (changed bool, err error) {
 	if command.header.addressedTo(r.incarnation) && !m.Bare {
 		delete(r.awaited, neighbour)
 	}
+	command.number = r.historyOf(neighbour).add(command)
 	r.host.sendToLink(neighbour, command)
 	return changed, nil
 }
@@ -194,6 +198,9 @@ func (r *replica) merge(o owner, state shard) (position int, covers bool) {
 // position returns a snapshot for the link to a peer, without the shards.
 func (r *replica) position(peer int) snapshot {
 	s := snapshot{lastChange: r.lastChange, stopChange: r.stopChange, neighbour: r.isNeighbour(peer)}
+	if h := r.histories[peer]; h != nil {
+		s.greets, s.checks, s.recent = h.greets, h.checks, h.recent
+	}
 	if r.router != nil {
 		s.advert, s.timing = r.router.AdvertFor(peer), r.router.Timing(peer)
 		s.signals, s.to = r.router.Signals(peer), r.incarnations[peer]

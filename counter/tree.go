@@ -94,17 +94,10 @@ func (r *replica) flushSoon() {
 	}
 }
 
-// resync makes up for the commands that a link has missed. In a mesh, the next ticks do that, as they do for lost
-// messages. A check would add a hello and its reply, for which small mailboxes would drop further commands without end.
-func (r *replica) resync(peer int) {
-	if r.router != nil {
-		r.check(peer)
-	}
-}
-
 // check makes the link to a neighbour send its shards and require an immediate reply.
 func (r *replica) check(peer int) {
 	r.lastChange++ // only a reply to this message can acknowledge this number
+	r.historyOf(peer).checks++
 	r.host.sendToLink(peer, check{r.snapshot(peer)})
 }
 

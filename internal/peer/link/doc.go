@@ -11,6 +11,10 @@
 // command may be lost. A link that panics restarts without its state. One rule covers both cases: the owner keeps
 // everything that must not be lost, and [Spec.Resync] tells it to send the link its current state again.
 //
+// A small mailbox may drop the same command each time, such as the one for every pong. So the effect of a command must
+// follow from the later ones, or come from a retransmission that Resync does not cause. And Resync must send the peer
+// nothing that the missed commands would not have sent, because the reply could displace a further command.
+//
 // # Reliable connections
 //
 // A [Link] is one node's end of a connection over a network that may lose, duplicate, delay and reorder messages. Both

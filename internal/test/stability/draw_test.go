@@ -84,6 +84,22 @@ type scenario struct {
 	options testbench.Options
 }
 
+// handshakeMessages is what a node sends to a peer when either of them starts, or a partition between them ends. kafka
+// sends its position, its own history, all histories that it knows, and its promise. Gossip sends a hello, and the queries
+// and values of a comparison. Each also replies to the same from the peer.
+const handshakeMessages = 8
+
+// maxPerSecond returns how many messages the cluster may send in one second.
+func (s scenario) maxPerSecond() int {
+	nodes := float64(s.options.NodeCount)
+	perNode := s.perNode + s.perRequest*s.options.Rate
+	// These have a link to every peer, but their perNode does not allow for that, unlike that of leaderless.
+	if slices.Contains([]string{"owner", "origin", "detour"}, s.name) {
+		perNode += handshakeMessages * (nodes - 1)
+	}
+	return int(nodes * perNode)
+}
+
 func pick[T any](r *rand.Rand, from ...T) T { return from[r.IntN(len(from))] }
 
 // logUniform returns a number from low to high, whose logarithm is uniformly distributed. One draw in ten is high.

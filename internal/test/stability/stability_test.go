@@ -86,23 +86,50 @@ func TestBacklogOfPingsCausesOnlyPongs(t *testing.T) {
 // In this run, the mailbox of a link drops the command for every pong that has the hub's versions.
 func TestLinkSynchronizesAlthoughAMailboxDropsItsPongs(t *testing.T) { check(t, draw(840335)) }
 
-// Without latency, a reply reaches a link at the same instant as its next command, so one of them is always dropped.
+// withTinyMailboxes returns a run without latency. A reply then reaches a link at the same instant as its next command, so
+// one of them is always dropped.
+func withTinyMailboxes(strategy strategy, seed uint64, overflow string, kills bool) scenario {
+	s := scenario{strategy: strategy}
+	service, load := s.start(rand.New(rand.NewPCG(seed, 0)), kills)
+	o := testbench.Defaults(workload.Workloads{load})
+	o.Seed, o.NodeCount, o.Rate, o.TimeLimit, o.Stalls = seed, min(s.maxNodes, 25), 3, 5*time.Second, "off"
+	o.Nemesis, o.NemesisInterval, o.Recovery = []string{"pause"}, time.Second, settleTime+silence
+	if kills {
+		o.Nemesis = append(o.Nemesis, "kill")
+	}
+	o.Overrides, o.NoActorChecks = []string{"**:mailbox=1,overflow=" + overflow}, true
+	s.service, s.options = service, o
+	return s
+}
+
 func TestIdleClusterFallsSilentWithTinyMailboxes(t *testing.T) {
-	mesh := fixed[slices.IndexFunc(fixed, func(s strategy) bool { return s.name == "crdt, mesh" })]
-	for _, strategy := range append([]strategy{mesh}, routed...) {
-		for i := range testscale.Size(1, 1, 2, 10) {
-			seed := testscale.Offset() + 1 + i
-			s := scenario{strategy: strategy}
-			service, load := s.start(rand.New(rand.NewPCG(seed, 0)), true)
-			o := testbench.Defaults(workload.Workloads{load})
-			o.Seed, o.NodeCount, o.Rate, o.TimeLimit, o.Stalls = seed, min(s.maxNodes, 25), 3, 5*time.Second, "off"
-			o.Nemesis, o.NemesisInterval, o.Recovery = []string{"pause", "kill"}, time.Second, settleTime+silence
-			o.Overrides, o.NoActorChecks = []string{"**:mailbox=1,overflow=drop-oldest"}, true
-			s.service, s.options = service, o
-			t.Run(fmt.Sprint(s.name, "/", seed), func(t *testing.T) { check(t, s) })
+	run := func(s strategy, name string, kills bool) {
+		for _, overflow := range []string{"drop-oldest", "drop-newest", "reject"} {
+			for i := range cmp.Or(*runs, testscale.Size(1, 1, 1, 5)) {
+				seed := testscale.Offset() + 1 + i
+				t.Run(fmt.Sprint(name, "/", overflow, "/", seed), func(t *testing.T) { check(t, withTinyMailboxes(s, seed, overflow, kills)) })
+			}
+		}
+	}
+	for _, s := range slices.Concat(routed, testscale.Cases(fixed, 3)) {
+		run(s, s.name, true)
+	}
+	for _, row := range testscale.Cases(strategies.Surviving(setting.NetworkFaults), 0) {
+		isListed := slices.ContainsFunc(slices.Concat(routed, fixed), func(s strategy) bool { return s.name == row.Name })
+		if !row.IsRaft() && !isListed {
+			run(strategyOf(row), row.Workload+" "+row.Name, row.Durable)
 		}
 	}
 }
+
+// In this run, the links of twenty counters miss the command for every pong of their hub.
+func TestCounterKeepsItsHubAlthoughAMailboxDropsItsPongs(t *testing.T) {
+	crdt := routed[slices.IndexFunc(routed, func(s strategy) bool { return s.name == "crdt" })]
+	check(t, withTinyMailboxes(crdt, 1730001, "drop-oldest", true))
+}
+
+// In this run, sixteen owners start together, and each pair of them compares its histories.
+func TestStartOfAllOwnersCostsOneHandshakePerPair(t *testing.T) { check(t, draw(1730832)) }
 
 // In this run, kafka's round trips are so long that its nodes keep taking each other to be absent.
 func TestSlowPeersCauseNoEndlessTransfers(t *testing.T) { check(t, draw(30)) }
@@ -157,7 +184,7 @@ func check(t *testing.T, s scenario) {
 	if seen.silentFor < silence {
 		t.Errorf("after a recovery of %v, the cluster has been silent for %v, want %v", o.Recovery, seen.silentFor, silence)
 	}
-	if bound := int(float64(o.NodeCount) * (s.perNode + s.perRequest*o.Rate)); seen.peak > bound {
+	if bound := s.maxPerSecond(); seen.peak > bound {
 		t.Errorf("%d messages in one second, want at most %d", seen.peak, bound)
 	}
 	if isRouted {
