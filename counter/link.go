@@ -40,8 +40,8 @@ type (
 	check struct{ state snapshot }
 	// routing makes the link send a bare message for the router.
 	routing struct{ state snapshot }
-	// resync follows commands that the link has missed. It sends only what they would have sent, because the reply to any
-	// other message could make the mailbox drop a further command, without end.
+	// resync follows commands that the link has missed. It sends only what they would have sent, because the reply to
+	// any other message could make the mailbox drop a further command, without end.
 	resync struct{ state snapshot }
 )
 

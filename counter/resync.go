@@ -19,9 +19,9 @@ type linkHistory struct {
 	greets   bool // one of them was a handshake
 	checks   int
 	messages int
-	// recent holds the neighbour's latest message, and any earlier one with a ping, a pong or an acknowledgement that no
-	// later one replaces. If the command for every pong were lost, the node would suspect a healthy peer forever. The
-	// messages are in the order of their arrival, and the slice is never modified.
+	// recent holds the neighbour's latest message, and any earlier one with a ping, a pong or an acknowledgement that
+	// no later one replaces. If the command for every pong were lost, the node would suspect a healthy peer forever.
+	// The messages are in the order of their arrival, and the slice is never modified.
 	recent []received
 }
 

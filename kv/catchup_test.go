@@ -36,9 +36,9 @@ const (
 	writeInterval = 40 * time.Millisecond
 	// entryOverhead is more than a write's entry has in addition to its value.
 	entryOverhead = 100
-	// logShare is the share of the bandwidth that the steady writes may take. The leader sends missed entries at full speed,
-	// and again after a lost or overtaken append. While that takes longer than an election timeout, a leader that needs the
-	// follower keeps stepping down, and the writes must not add as much in the meantime.
+	// logShare is the share of the bandwidth that the steady writes may take. The leader sends missed entries at full
+	// speed, and again after a lost or overtaken append. While that takes longer than an election timeout, a leader
+	// that needs the follower keeps stepping down, and the writes must not add as much in the meantime.
 	logShare = 1.0 / 16
 )
 
@@ -75,8 +75,8 @@ func (s catchUp) roundTrip(bytes float64) time.Duration {
 	return time.Duration(once + s.failureRate()/(1-s.failureRate())*retryTime())
 }
 
-// transferTime returns how long one download takes. Chunks double until they take a quarter of an election timeout longer
-// than the fastest one, and jitter counts towards that.
+// transferTime returns how long one download takes. Chunks double until they take a quarter of an election timeout
+// longer than the fastest one, and jitter counts towards that.
 func (s catchUp) transferTime() time.Duration {
 	config, smallest := Config{}.filled(), float64(dataChunkFactor*limits.BlindBytes.Get())
 	spare := config.electionTimeout().Seconds()/4 - 4*s.jitter*s.latency.Seconds()
@@ -89,10 +89,10 @@ func (s catchUp) transferTime() time.Duration {
 	return total
 }
 
-// bound returns the time within which the follower must serve. It may need two downloads, because the first snapshot may
-// be replaced, and a third one from a new leader. The log after the snapshot is at most as large as the store. Finding
-// the end of the follower's log, the head of each snapshot, an election and a read take a few round trips each. Beyond
-// the expected losses, the bound allows for a series of them that has a probability of one in a million.
+// bound returns the time within which the follower must serve. It may need two downloads, because the first snapshot
+// may be replaced, and a third one from a new leader. The log after the snapshot is at most as large as the store.
+// Finding the end of the follower's log, the head of each snapshot, an election and a read take a few round trips each.
+// Beyond the expected losses, the bound allows for a series of them that has a probability of one in a million.
 func (s catchUp) bound() time.Duration {
 	const controlRoundTrips = 5
 	transfers := time.Duration(2)

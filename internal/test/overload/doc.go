@@ -16,13 +16,13 @@
 //
 // Another test checks the opposite. It draws programs and services whose actors are idle, with many clients, bursts,
 // faults, and late and duplicate replies, and runs each with and without rejections. Admission must not make a run
-// worse for more than 30 s. Requests that wait on purpose amid late replies are exempt from that, but not once their type
-// is declared with MayWait. So is the time in which the network is too slow for Raft to keep a leader.
+// worse for more than 30 s. Requests that wait on purpose amid late replies are exempt from that, but not once their
+// type is declared with MayWait. So is the time in which the network is too slow for Raft to keep a leader.
 //
 //	go test -tags check ./internal/test/overload -v -timeout 0 -run Idle -runs 500
 //
-// A third test draws programs whose store stalls for 10 to 300 s, up to three times. At 70 % of the store's capacity, the
-// nodes must recover after each stall, in a time that follows from its backlog:
+// A third test draws programs whose store stalls for 10 to 300 s, up to three times. At 70 % of the store's capacity,
+// the nodes must recover after each stall, in a time that follows from its backlog:
 //
 //	go test -tags check ./internal/test/overload -v -timeout 0 -run Stall -runs 30
 package overload

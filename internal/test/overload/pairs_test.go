@@ -39,8 +39,8 @@ type pair struct {
 func TestAdmissionDoesNoLastingHarmToIdleNodes(t *testing.T) {
 	pairs, alike, longest := 0, 0, time.Duration(0)
 	all := seeds(10, 16, 36, 500)
-	// The first six have found limits that lasted: on barriers, locks and a slow store. In the last, requests for a lock wait
-	// at the edge, so that their deadlines come early.
+	// The first six have found limits that lasted: on barriers, locks and a slow store. In the last, requests for a
+	// lock wait at the edge, so that their deadlines come early.
 	for _, seed := range []uint64{15, 20, 33, 67, 248, 433, 1250188} {
 		if *onlySeed == 0 && !slices.Contains(all, seed) {
 			all = append(all, seed)
@@ -167,8 +167,8 @@ func runService(t *testing.T, seed uint64, r *rand.Rand) pair {
 	}
 	p := pair{with: run(true), without: run(false), about: fmt.Sprintf("%s %s, %d nodes with %d clients each, latency %d ms %v, %s",
 		s.workload, s.flags, s.nodes, clients, s.latencyMs, s.distribution, script)}
-	// A slow network has a latency of at least Raft's election timeout, so leaders come and go (docs/lin-kv.md). Two runs
-	// then differ that much even if neither rejects a request.
+	// A slow network has a latency of at least Raft's election timeout, so leaders come and go (docs/lin-kv.md). Two
+	// runs then differ that much even if neither rejects a request.
 	for _, f := range faults {
 		if f.kind == "slow" && s.usesRaft() {
 			p.luckyFrom, p.luckyTo = min(cmp.Or(p.luckyFrom, f.from), f.from), max(p.luckyTo, f.to)

@@ -26,8 +26,8 @@ type stalledStore struct {
 
 const (
 	stalledLoad = 0.7
-	// minDrainShare is the lowest result of drainShare for which the test expects a recovery. Below it, the retries between
-	// two limits refill the store's queue about as fast as it drains; see docs/decisions/admission.md.
+	// minDrainShare is the lowest result of drainShare for which the test expects a recovery. Below it, the retries
+	// between two limits refill the store's queue about as fast as it drains; see docs/decisions/admission.md.
 	minDrainShare = 0.25
 )
 
@@ -65,14 +65,14 @@ func (s stalledStore) drainShare() float64 {
 	return 1 - s.copies()*admitted/(s.capacity*(limited+unlimited))
 }
 
-// recovery returns how long the nodes may take to recover from a stall: twice as long as its backlog needs to drain, and
-// a minute for the last limit.
+// recovery returns how long the nodes may take to recover from a stall: twice as long as its backlog needs to drain,
+// and a minute for the last limit.
 func (s stalledStore) recovery(stall time.Duration) time.Duration {
 	return (time.Duration(2*float64(stall)*stalledLoad*s.copies()/s.drainShare()) + time.Minute).Round(time.Second)
 }
 
-// run returns how long the nodes take after each stall until they have served nearly all requests for a calm period. The
-// next stall follows that period. It gives up after a stall from which they do not recover in time.
+// run returns how long the nodes take after each stall until they have served nearly all requests for a calm period.
+// The next stall follows that period. It gives up after a stall from which they do not recover in time.
 func (s stalledStore) run(seed uint64) (took []time.Duration) {
 	const calm = 20 * time.Second
 	store := fmt.Sprint("n", s.nodes)

@@ -85,8 +85,8 @@ type scenario struct {
 }
 
 // handshakeMessages is what a node sends to a peer when either of them starts, or a partition between them ends. kafka
-// sends its position, its own history, all histories that it knows, and its promise. Gossip sends a hello, and the queries
-// and values of a comparison. Each also replies to the same from the peer.
+// sends its position, its own history, all histories that it knows, and its promise. Gossip sends a hello, and the
+// queries and values of a comparison. Each also replies to the same from the peer.
 const handshakeMessages = 8
 
 // maxPerSecond returns how many messages the cluster may send in one second.

@@ -86,8 +86,8 @@ func TestBacklogOfPingsCausesOnlyPongs(t *testing.T) {
 // In this run, the mailbox of a link drops the command for every pong that has the hub's versions.
 func TestLinkSynchronizesAlthoughAMailboxDropsItsPongs(t *testing.T) { check(t, draw(840335)) }
 
-// withTinyMailboxes returns a run without latency. A reply then reaches a link at the same instant as its next command, so
-// one of them is always dropped.
+// withTinyMailboxes returns a run without latency. A reply then reaches a link at the same instant as its next command,
+// so one of them is always dropped.
 func withTinyMailboxes(strategy strategy, seed uint64, overflow string, kills bool) scenario {
 	s := scenario{strategy: strategy}
 	service, load := s.start(rand.New(rand.NewPCG(seed, 0)), kills)
