@@ -27,7 +27,7 @@ type compaction struct {
 	due      bool   // a snapshot is needed now, because new members reject snapshots from before they joined
 	underWay bool   // the snapshotter is building a snapshot
 
-	uploading bool // a follower is downloading a snapshot, and will need the entries after it
+	uploading bool // a follower is downloading a snapshot, or receiving the entries after it
 }
 
 const (

@@ -198,6 +198,35 @@ func TestNewMemberDownloadsOnlyOneSnapshot(t *testing.T) {
 	}
 }
 
+// Snapshots are due much more often than the follower can download one, and the first appends after each are lost.
+func TestLeaderKeepsItsEntriesUntilTheFollowerHasThem(t *testing.T) {
+	c := newCluster(t, 1, 3, Config{SnapshotEvery: 5, SnapshotBehind: 5, BatchBytes: 10_000})
+	c.must("n1", write("0", "0"))
+	leader, away := c.leads, c.Others(c.leads)[0]
+	c.isolate(away)
+	for i := range 20 {
+		c.must(leader, write(fmt.Sprint(i), `"`+strings.Repeat("x", 20_000)+`"`))
+	}
+	c.heal()
+	downloads, lastChunkAt := map[int64]bool{}, time.Duration(0)
+	c.OnMessage = func(m *nodetest.Message) {
+		if m.Type() == chunkRequestType {
+			downloads[m.Int("index")], lastChunkAt = true, c.Simulator.Elapsed()
+		}
+	}
+	c.drop = func(_ string, m *pb.Message) bool {
+		isForAway := c.IDs[raftid.Place(m.GetTo())] == away
+		return isForAway && m.GetType() == pb.MsgApp && c.Simulator.Elapsed() < lastChunkAt+300*time.Millisecond
+	}
+	for range 200 {
+		c.ask(leader, write(`"small"`, "1"))
+		c.Run(20 * time.Millisecond)
+	}
+	if got := c.do(away, read("19")); len(downloads) != 1 || got.Type != "read_ok" {
+		t.Errorf("after %d downloads, the follower replies with %s", len(downloads), got.Type)
+	}
+}
+
 // The follower has announced that it downloads snapshots, and is then replaced by a release that knows no heads.
 func TestHeadOfASnapshotIsHiddenFromEarlierReleases(t *testing.T) {
 	c, away := leaveBehind(t, 1)
