@@ -140,22 +140,32 @@ func TestKilledNodesGetInitAgainAndNoTopology(t *testing.T) {
 	}
 }
 
-// A restarted node receives init first, and receives nothing else until it has replied.
-func TestNobodyReachesANodeBeforeItIsInitialisedAgain(t *testing.T) {
-	o := faultyOptions("kill")
-	first := map[int]bool{}
-	key := func(n *fakeNode) int { return int(n.id[1])*1000 + n.restarts }
-	simulate(t, o, func(n *fakeNode, src string, b body) bool {
-		if b.Type == "init" {
-			first[key(n)] = true
-			n.run.clock.At(n.run.clock.Now()+300*time.Millisecond, func() { n.reply(src, b, `"type":"init_ok"`); first[-key(n)] = true })
-			return true
+func TestRestartedNodeGetsInitFirstThenPeersAndClientsAfterItsReply(t *testing.T) {
+	for _, latency := range []int64{0, 10, 100} {
+		o := faultyOptions("kill")
+		o.LatencyMs = latency
+		type incarnation struct {
+			id       string
+			restarts int
 		}
-		if !first[key(n)] || n.restarts > 0 && !first[-key(n)] {
-			t.Errorf("%s was sent %s after restart %d, before init was answered", n.id, b.Type, n.restarts)
+		hasInit, hasReplied, fromPeers := map[incarnation]bool{}, map[incarnation]bool{}, 0
+		simulate(t, o, func(n *fakeNode, src string, b body) bool {
+			switch self := (incarnation{n.id, n.restarts}); {
+			case b.Type == "init":
+				hasInit[self] = true
+				n.run.clock.At(n.run.clock.Now()+300*time.Millisecond, func() { n.reply(src, b, `"type":"init_ok"`); hasReplied[self] = true })
+				return true
+			case !hasInit[self] || !hasReplied[self] && strings.HasPrefix(src, "c"):
+				t.Errorf("%s was sent %s by %s too soon after restart %d", n.id, b.Type, src, n.restarts)
+			case !hasReplied[self]:
+				fromPeers++
+			}
+			return false
+		})
+		if fromPeers == 0 {
+			t.Errorf("latency %d: no peer has reached a node between its init and the reply", latency)
 		}
-		return false
-	})
+	}
 }
 
 func TestOperationsOpenAtAKillEndUnknownOrFailed(t *testing.T) {

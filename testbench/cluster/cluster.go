@@ -192,22 +192,20 @@ func (c *Cluster) Retire(id string) (state json.RawMessage) {
 	return stateKilled
 }
 
-// restarted records that a killed node is running again. Only the given client
-// can reach the node until it has replied to init.
+// restarted records that a killed node is running again. The given client sends it init. Peers and services can reach
+// the node as soon as it has received that, and other clients when it has replied.
 func (c *Cluster) restarted(n *Node, client string) {
 	n.State, n.exited, n.output.ignoring = nodeStarting, false, false
 	c.Changes++
-	n.admitted = client
+	n.admitted, n.output.usedIDs = client, usedIDs{}
 	c.Network.Admit(n.ID, client)
 }
 
-// joined records that a restarted node has replied to init, and reconnects it
-// to the rest of the network.
+// joined records that a restarted node has replied to init, and lets all clients reach it.
 func (c *Cluster) joined(n *Node) {
 	n.State, n.Ready = NodeUp, true
 	c.Silence.joined(n)
 	c.Changes++
-	n.output.usedIDs = usedIDs{}
 	c.Network.Up(n.ID)
 }
 

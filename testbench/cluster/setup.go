@@ -167,7 +167,7 @@ func (s *setup) RestartKilled(done func(map[string]json.RawMessage)) {
 
 // Restart restarts a killed node and sends it init before any other message. After a kill, the node is not sent the
 // topology again, as in Maelstrom. After maintenance it is, as at every start of eddy serve --cluster. A node that does
-// not reply to init stays unreachable.
+// not reply to init becomes unreachable.
 func (s *setup) Restart(n *Node, done func(state json.RawMessage)) {
 	s.cluster.Silence.starting(n, true)
 	n.Port.(nemesis.Killable).Start(func(err error) {
@@ -191,6 +191,7 @@ func (s *setup) Restart(n *Node, done func(state json.RawMessage)) {
 			s.cluster.Silence.starting(n, false)
 			if err := s.checkSetup("init", n, r, answered, workload.InitReply, s.initTimeout.String()); err != nil {
 				n.State = NodeKilled
+				s.cluster.Network.Down(n.ID)
 				s.cluster.Changes++
 				s.cluster.Findings.Add(n, Finding{Kind: kindNoInit, Expected: "a reply to init after every restart",
 					What: fmt.Sprintf("was restarted after a kill and %v", err)})

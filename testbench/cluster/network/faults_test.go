@@ -66,7 +66,6 @@ func TestWhatIsOnItsWayToAKilledNodeIsLost(t *testing.T) {
 		w.send(t, "c0", "n1", "ask")
 		w.clock.until(20 * ms)
 		w.Admit("n1", "c0")
-		w.send(t, "c0", "n1", "init")
 		w.send(t, "n0", "n1", "too early")
 		w.clock.until(200 * ms)
 		w.Up("n1")
@@ -79,12 +78,28 @@ func TestWhatIsOnItsWayToAKilledNodeIsLost(t *testing.T) {
 		early := map[bool]string{false: "20ms", true: "120ms"}[ideal]
 		w.expect(t,
 			"10ms lost by killed n0>n1 held", "10ms lost by killed n2>n1 queued", "10ms lost by killed c0>n1 ask",
-			"20ms c0>n1 init", early+" lost by killed n0>n1 too early",
+			early+" lost by killed n0>n1 too early",
 			late+" n1>n0 again", late+" n0>n1 there")
 		if lost := w.Stats().Harm.LostWithNode; lost != 4 {
 			t.Errorf("%d messages lost with the node, want 4", lost)
 		}
 		w.got = nil
+	}
+}
+
+func TestStartingNodeReceivesFromPeersAfterItsInit(t *testing.T) {
+	for _, ideal := range []bool{false, true} {
+		w := newWorld(Config{Latency: Latency{MeanMs: 100}, IdealDelivery: ideal})
+		w.Add("c9", func(*Message, time.Duration) {})
+		w.Down("n1")
+		w.Admit("n1", "c0")
+		w.send(t, "c0", "n1", "init")
+		w.send(t, "n0", "n1", "hello")
+		w.clock.until(10 * ms)
+		w.send(t, "c9", "n1", "ask") // It must not wait behind the peer's message until the node is up.
+		w.clock.until(20 * ms)
+		w.Up("n1")
+		w.expect(t, "0s c0>n1 init", "10ms lost by killed c9>n1 ask", map[bool]string{false: "99ms", true: "100ms"}[ideal]+" n0>n1 hello")
 	}
 }
 
