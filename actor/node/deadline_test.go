@@ -56,14 +56,13 @@ func TestDeadlineCountsFromTheReadingOfTheRequest(t *testing.T) {
 func TestStopWaitsForARequestOnlyUntilItsTimeout(t *testing.T) {
 	for age, wait := range map[time.Duration]time.Duration{3 * time.Second: 1800 * ms, time.Minute: 0} {
 		onBothNodes(t, func(r *rig) {
-			r.start(impatient, func(n *node.Node) {
-				n.MayWait("wait")
-				keep(n, func(node.Request[node.None, node.None]) {})
-			})
+			r.start(impatient, func(n *node.Node) { keep(n, func(node.Request[node.None, node.None]) {}) })
 			r.request("", "wait")
 			r.run(age)
 			r.stop()
-			r.expectExit(wait, wait+200*ms, "does not report")
+			if r.expectExit(wait, wait+200*ms, "does not report"); wait > 0 {
+				r.expectOneReply("wait", 13)
+			}
 		})
 	}
 }

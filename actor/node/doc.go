@@ -63,8 +63,10 @@
 //   - The node never replies to a message without a msg_id, or to a client that has timed out. After such a reply,
 //     Maelstrom would ignore this node.
 //   - It encodes each line once, keeps integers exact, and never writes partial lines.
-//   - When the input ends, it handles and replies to everything that it has read before it exits.
+//   - When the input ends, it handles and replies to everything that it has read before it exits. A request to which
+//     no actor has replied by then gets error 13, and one that is still waiting for init gets error 11.
 //   - After [Options.Stop], it rejects new requests, lets its service hand over its data, and exits in a bounded time.
+//     It fails the requests that remain in the same way, as it does when it exits because an actor has failed.
 //
 // A node runs either live, on standard input and output ([Run]), or simulated, together with other nodes in one process
 // and in virtual time ([Simulate]). Its actors are the same in both cases.

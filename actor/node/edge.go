@@ -72,7 +72,8 @@ func (n *Node) RejectOverload() { n.edge.rejects = true }
 
 // MayWait declares that requests of the given types wait on purpose, like a long poll, a barrier or the acquisition of a
 // lock. The node then never takes their latency or their timeouts for overload, and does not limit how many are in
-// progress. They still wait at the edge, and may be rejected, while the node's own actors have a backlog.
+// progress. They still wait at the edge, and may be rejected, while the node's own actors have a backlog. An orderly
+// stop does not wait for them, and fails those that remain with error 13.
 //
 // Only a [Service] may call it, before or after it declares the routes. The service fails if a type gets no route.
 func (n *Node) MayWait(types ...string) { n.edge.waiting = append(n.edge.waiting, types...) }
@@ -103,9 +104,9 @@ func newEdge(in *ingress) *edge {
 }
 
 // connect prepares the edge of a node that receives input. stdout is the Ref of the actor that writes the output.
-func (e *edge) connect(stdout output, clientTimeout time.Duration) {
+func (e *edge) connect(stdout actor.Ref[Line], clientTimeout time.Duration) {
 	e.stdout, e.clientTimeout = kernel.ActorOf(stdout).Queue(), clientTimeout
-	e.in.node.ledger = newLedger()
+	e.in.node.ledger = newLedger(func(l Line) { stdout.SendFrom(l, admitted{}) })
 }
 
 // addRoute returns the route of the messages that go to an actor, which is given as an actor.Ref.
@@ -121,6 +122,8 @@ func (e *edge) receive(m *wire.Message, line []byte) (mustServe bool) {
 		e.pass(&delivery{Message: new(*m), line: line, at: now})
 		if e.in.initialised && !wasInitialised {
 			e.start()
+		} else if e.in.fatalErr != nil {
+			e.rejectPreInit()
 		}
 	case wasInitialised:
 		e.current = admission.Message{Message: *m, Line: line, Read: now}
@@ -139,6 +142,14 @@ func (e *edge) start() {
 		e.current = m
 		e.offer(e.in.node.now())
 		e.serve()
+	}
+	e.preInit = preInitQueue{}
+}
+
+// rejectPreInit rejects the messages that wait for init, because the node is about to exit.
+func (e *edge) rejectPreInit() {
+	for _, m := range e.preInit.messages {
+		e.pass(&delivery{Message: &m.Message, line: m.Line, at: e.in.node.now(), rejection: "the node exited before its service had started"})
 	}
 	e.preInit = preInitQueue{}
 }

@@ -43,6 +43,7 @@ type rig struct {
 type exchange struct {
 	typ           string
 	sent, replied time.Duration
+	replies       int
 	replyType     string // empty without a reply
 	code          int
 	text          string
@@ -148,6 +149,7 @@ func (r *rig) receive(line []byte) {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		x := r.exchanges[m.Body.InReplyTo]
+		x.replies++
 		x.replied, x.replyType, x.code, x.text = r.now(), m.Body.Type, m.Body.Code, m.Body.Text
 	}
 }

@@ -95,6 +95,7 @@ func (in *ingress) startService(m wire.Message, id string, nodes *roster) error 
 			where = " at " + panicsite.Short(panicked.Place)
 		}
 		err = fmt.Errorf("node %s cannot start its service%s: %w", id, where, err)
+		in.node.ledger.report([]entryID{in.node.initReply.entry})
 		in.reject(m, toProtocolError(err))
 		return err
 	}

@@ -24,7 +24,7 @@ type liveInput struct {
 	meter  metrics.InputMeter   // may be nil
 
 	idle        chan struct{} // holds a token while another goroutine may borrow the edge
-	handedOver  chan struct{} // closed when an orderly stop has kept the edge, and no longer uses it
+	drained     chan struct{} // closed when the drain has kept the edge, and no longer uses it
 	woken       chan struct{}
 	replies     chan admission.Reply
 	lostReplies chan struct{} // holds a token if replies was full
@@ -51,7 +51,7 @@ func newLiveInput(in *ingress, o Options, record func([]byte), instruments *metr
 		edge: e, src: o.In, record: record, stop: stop, busy: instruments.Reader, meter: instruments.Input,
 		woken: make(chan struct{}, 1), replies: make(chan admission.Reply, replyCapacity), lostReplies: make(chan struct{}, 1),
 		reads: make(chan readResult, 1), timer: time.NewTimer(admission.Never),
-		idle: make(chan struct{}, 1), handedOver: make(chan struct{}),
+		idle: make(chan struct{}, 1), drained: make(chan struct{}),
 	}
 	e.wake = func() { raise(l.woken) }
 	e.replied = func(r admission.Reply) {
@@ -79,6 +79,15 @@ func raise(signal chan<- struct{}) {
 	}
 }
 
+// run calls readAll, and lends the edge when that has returned.
+func (l *liveInput) run(lineMax int) error {
+	err := callRecovering("stdin", func() error { return l.readAll(lineMax) })
+	if !isClosed(l.stop) {
+		l.pause()
+	}
+	return err
+}
+
 // readAll passes lines to the node until the input ends or the node exits.
 func (l *liveInput) readAll(lineMax int) error {
 	defer l.timer.Stop()
@@ -96,9 +105,9 @@ func (l *liveInput) readAll(lineMax int) error {
 		case errors.Is(err, io.EOF):
 			if queued := len(l.edge.preInit.messages); queued > 0 {
 				in.node.log.Warn("the input ended before init: the first message must be init", zap.Int("unanswered", queued))
+				l.edge.rejectPreInit()
 			}
 			l.serveWhile(func() bool { return l.edge.Len() > 0 })
-			l.pause()
 			return nil
 		default:
 			tooLong := new(lines.TooLongError)
@@ -224,18 +233,6 @@ func (l *liveInput) checkLedger() {
 		l.willCheck = false
 		l.lendEdge()
 	}
-}
-
-// logUnanswered logs the requests that remain when the actors have stopped. It gives up if the edge is still in use.
-func (l *liveInput) logUnanswered() {
-	select {
-	case <-l.idle:
-	case <-l.handedOver:
-	case <-time.After(maxPause):
-		return
-	}
-	n := l.edge.in.node
-	n.ledger.expire(n, admission.Never)
 }
 
 // resume takes the edge back. If an orderly stop has kept it, the goroutine exits together with the node.

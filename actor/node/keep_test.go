@@ -99,15 +99,7 @@ func TestKeptRequestGetsOneReply(t *testing.T) {
 			t.Errorf("%s, live: the outcomes are %s, want %s", types, got, want)
 		}
 		actor.Explore(t, actor.Bounds{Runs: 200}, func(sim *actor.Simulator) error {
-			n, exited := begin(sim, "n1", holderService, node.Options{}), false
-			n.Feed([]byte(initLine))
-			sim.Run(time.Second)
-			for _, line := range lines {
-				n.Feed([]byte(line))
-			}
-			n.Stop(func() { exited = true })
-			sim.RunWhile(func() bool { return !exited })
-			if got := outcomes(t, n.said, len(lines)); got != want {
+			if got := outcomes(t, stopAfter(sim, holderService, node.Options{}, lines), len(lines)); got != want {
 				return fmt.Errorf("%s: the outcomes are %s, want %s", types, got, want)
 			}
 			return nil
@@ -164,7 +156,8 @@ func TestLogNamesARequestWithoutAReply(t *testing.T) {
 				r.t.Errorf("the client is still waiting, but the log has %v", r.logs.All())
 			}
 			switch {
-			case stops:
+			case stops: // The stop would fail a request whose client was still waiting.
+				r.run(time.Second)
 				r.stop()
 				r.run(time.Minute)
 			case r.isLive:

@@ -19,8 +19,7 @@ func (l *liveInput) stopInOrder(o Options, read <-chan error, outputDone <-chan 
 		defer close(results)
 		if r, ok := l.handOver(o.DrainFor, inputEnded); ok {
 			results <- r
-			l.edge.in.drain(o.DrainFor, l.record)
-			close(l.handedOver)
+			l.drain(o.DrainFor, afterStop)
 		}
 	}()
 	stuck := time.NewTimer(kernel.Later(o.DrainFor, stuckMargin))
@@ -64,4 +63,26 @@ func (l *liveInput) handOver(timeout time.Duration, inputEnded <-chan struct{}) 
 		time.Sleep(stopInterval)
 	}
 	return r, false
+}
+
+// drain runs a [drainer]. The caller must own the edge, which it leaves to [liveInput.failOpenRequests].
+func (l *liveInput) drain(timeout time.Duration, cause drainCause) {
+	d := newDrainer(l.edge.in, l.record, timeout, cause)
+	for interval := 10 * time.Microsecond; !d.step(); interval = min(2*interval, maxDrainPollInterval) {
+		time.Sleep(interval)
+	}
+	close(l.drained)
+}
+
+// failOpenRequests fails the requests that remain when the actors have stopped. It gives up if the owner of the edge is
+// blocked by the output.
+func (l *liveInput) failOpenRequests() {
+	select {
+	case <-l.idle:
+	case <-l.drained:
+	case <-time.After(stuckMargin):
+		return
+	}
+	n := l.edge.in.node
+	n.ledger.failAll(n)
 }

@@ -95,9 +95,13 @@ func (n *Node) Disk() Disk { return n.disk }
 
 // HoldInit delays the reply to init until the returned function is called. It is for services that cannot serve clients
 // until their nodes have contacted each other. Only a [Service] may call it. The returned function must be called well
-// before the 10 s timeout for init expires. Calling it again does nothing.
+// before the 10 s timeout for init expires. Calling it again does nothing. If the node exits first, init gets error 13.
 func (n *Node) HoldInit() (reply func()) {
 	o := n.initReply
+	if !n.initHeld && o.wantsReply {
+		o.arrived = kernel.Never
+		o.entry, _ = n.ledger.add(o, "init", "")
+	}
 	n.initHeld = true
 	return func() {
 		if o != nil {

@@ -21,7 +21,8 @@ import (
 
 // Request is a message from a client or another node. Its fields are decoded into a Q, and its reply is an R. Each
 // request must get one reply. An actor may store it and reply later ([Request.Keep]), or pass it on
-// ([actor.Ref.Forward]). The node logs a client's request that gets no reply.
+// ([actor.Ref.Forward]). The node logs a client's request that gets no reply in time, and fails the requests that remain
+// when it exits.
 type Request[Q, R any] struct {
 	From string // the node or client that sent it
 	Body Q
@@ -138,11 +139,16 @@ func (o *origin) send(to output, typ string, fields any, failed bool, now time.D
 		return
 	}
 	if wire.IsClient(o.from) && typ != "init_ok" {
-		reply.expires = kernel.Later(kernel.Later(o.arrived, n.replyTimeout), replyMargin/2)
+		reply.expires = n.replyExpiry(o.arrived)
 	}
 	line := n.encode(header, fields, o.source)
 	line.reply = reply
 	to.Send(line)
+}
+
+// replyExpiry returns the time after which the stdout actor drops the reply to a client's request.
+func (n *Node) replyExpiry(arrived time.Duration) time.Duration {
+	return kernel.Later(kernel.Later(arrived, n.replyTimeout), replyMargin/2)
 }
 
 // clientReply is what the stdout actor needs to know about a reply to a client, which may wait in its mailbox.
@@ -151,6 +157,8 @@ type clientReply struct {
 	ticket  admission.Ticket
 	entry   entryID // also set in a reply to a peer
 	failed  bool    // see origin.finish
+
+	isSubstitute bool // the reply comes from the ledger; see substitute.go
 }
 
 // mayWrite is called by the stdout actor for each line, and reports whether its destination is still waiting. now need
@@ -252,7 +260,7 @@ func (r *requestDecoder) open(d *delivery, receiver string) (o origin, t tie) {
 		arrived: d.at - d.aged, deadline: n.deadlineOf(d), ticket: d.ticket, source: n.tracer.Source(),
 	}
 	n.observations.addRequest(m, receiver, o.arrived)
-	if o.wantsReply {
+	if o.wantsReply && r.typ != handover.Type {
 		o.entry, t = n.ledger.add(&o, r.typ, receiver)
 		d.entry = o.entry
 	}

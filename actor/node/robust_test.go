@@ -73,7 +73,7 @@ func TestLineLimitAppliesToDataReturnedWithEOF(t *testing.T) {
 
 func TestReplyOfTypeInitDoesNotInitialise(t *testing.T) {
 	got := run(t, echoService, node.Options{}, strings.Replace(initLine, `"msg_id":1`, `"in_reply_to":1`, 1)+"\n"+echo(2, `1`)+"\n")
-	if len(got.out) != 0 {
+	if wantError(t, got.out, "c1", 2, 11); len(got.out) != 1 {
 		t.Errorf("the node said %v", got.out)
 	}
 }

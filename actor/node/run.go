@@ -50,7 +50,7 @@ type Options struct {
 	// Stop begins an orderly stop of a live node when it is closed, for example on SIGTERM. The node then rejects its
 	// clients' new requests with error 11, but goes on reading for up to DrainFor, so that Eddy's services can hand the
 	// data that they have acknowledged to their peers. A node with a ClientTimeout also waits for the replies to the
-	// requests that it has admitted. It then exits as it does at the end of its input.
+	// requests that it has admitted, except those of [Node.MayWait]. It then exits as it does at the end of its input.
 	Stop <-chan struct{}
 	// Stopped is called at the end of an orderly stop, with a text that says whether any data remains only on this node.
 	// If it is nil, the node logs that text as its last line, whatever the level of the log.
@@ -102,21 +102,22 @@ func Run(service Service, o Options) error {
 	read, stop := make(chan error, 1), make(chan struct{})
 	defer close(stop)
 	live := newLiveInput(in, o, input, instruments, stop)
-	go func() { read <- callRecovering("stdin", func() error { return live.readAll(o.LineMax) }) }()
+	go func() { read <- live.run(o.LineMax) }()
 	var err error
 	select {
 	case err = <-read:
-		in.drain(o.DrainFor, input)
+		live.takeEdge()
+		live.drain(o.DrainFor, afterInput)
 	case <-o.Stop:
 		stopped, err = live.stopInOrder(o, read, output.Done())
 	case <-sys.Done():
 	case <-output.Done():
 	}
-	err = errors.Join(err, sys.Stop(o.DrainFor), output.Stop(o.DrainFor))
-	if err != nil {
+	stopErr := sys.Stop(o.DrainFor)
+	live.failOpenRequests()
+	if err = errors.Join(err, stopErr, output.Stop(o.DrainFor)); err != nil {
 		o.Log.Error("the node failed", nodelog.Error(err), nodelog.Stack(err))
 	}
-	live.logUnanswered()
 	return err
 }
 

@@ -10,6 +10,7 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
+	"eddy/actor/internal/kernel"
 	"eddy/actor/internal/logcore"
 	"eddy/actor/node/internal/lines"
 	"eddy/actor/node/internal/nodelog"
@@ -79,8 +80,9 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 	s.sys = actor.NewSystem(name, s.host, observer, withEdge, tracer.SystemOption(), overridesOption(o.Actors, effects, false))
 	s.output = actor.NewSystem(name+"/output", s.host, observer, overridesOption(o.Actors, effects, true))
 	sends := tracer.NewOutput()
+	var filter replyFilter
 	write := func(l Line) {
-		if s.in.node.ledger.remove(l.reply.entry); !s.in.node.mayWrite(l.Dest, l.reply, w.Elapsed()) {
+		if s.in.node.ledger.remove(l.reply.entry); !filter.passes(&l.reply) || !s.in.node.mayWrite(l.Dest, l.reply, w.Elapsed()) {
 			return
 		}
 		l.Data = sends.RecordSend(l.Dest, l.Data, l.departure, w.Elapsed)
@@ -92,6 +94,7 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 	}, outputOptions()...)
 	s.in = newIngress(s.sys, log, sink, service, s.options.Reader, tracer)
 	s.connectEdge(sink)
+	kernel.SystemOf(s.sys).BeforeDone(s.afterActors)
 	s.in.node.disk, s.in.node.observations = s.options.Disk, newObservations()
 	s.in.node.state().LineMax = s.options.LineMax
 	return s

@@ -3,6 +3,7 @@ package node
 import (
 	"time"
 
+	"eddy/actor"
 	"eddy/actor/node/internal/admission"
 	"eddy/actor/node/wire"
 )
@@ -14,7 +15,7 @@ type simInput struct {
 	timerAt time.Duration  // when a later event will do so, or admission.Never
 }
 
-func (s *Simulated) connectEdge(stdout output) {
+func (s *Simulated) connectEdge(stdout actor.Ref[Line]) {
 	e := s.in.node.edge
 	e.connect(stdout, s.options.ClientTimeout)
 	s.input.timerAt = admission.Never

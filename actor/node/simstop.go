@@ -2,8 +2,6 @@ package node
 
 import (
 	"eddy/actor"
-	"eddy/actor/internal/kernel"
-	"eddy/actor/node/internal/admission"
 )
 
 // Stop begins an orderly stop, as [Options.Stop] does for a live node. It calls exited in a later event, when the node
@@ -15,13 +13,31 @@ func (s *Simulated) Stop(exited func()) {
 		return
 	}
 	stop := newOrderlyStop(s.in, s.in.handleInput, s.options.DrainFor)
+	failOpen := func() bool {
+		s.in.node.ledger.failAll(s.in.node)
+		return true
+	}
 	report := func() bool {
-		s.in.node.ledger.expire(s.in.node, admission.Never)
 		stop.result().report(s.options.Stopped, s.simulator.Now())
 		return true
 	}
-	phases := []func() bool{stop.step, s.drainPhase(), s.stopPhase(s.sys), s.stopPhase(s.output), report}
+	phases := []func() bool{stop.step, s.drainPhase(), s.stopPhase(s.sys), failOpen, s.stopPhase(s.output), report}
 	s.simulator.At(s.simulator.Elapsed(), func() { s.runPhases(phases) })
+}
+
+// afterActors is called when the node's actors have terminated. It fails the open requests of a node that exits
+// without an orderly stop.
+func (s *Simulated) afterActors() {
+	if s.killed {
+		return
+	}
+	s.simulator.At(s.simulator.Elapsed(), func() {
+		s.host.Enter(func() {
+			if !s.killed {
+				s.in.node.ledger.failAll(s.in.node)
+			}
+		})
+	})
 }
 
 // runPhases calls each function periodically until it returns true, and then ends the node.
@@ -43,14 +59,14 @@ func (s *Simulated) runPhases(phases []func() (done bool)) {
 	})
 }
 
-// drainPhase returns the counterpart of [ingress.drain].
+// drainPhase returns the counterpart of [liveInput.drain].
 func (s *Simulated) drainPhase() func() (done bool) {
 	var d *drainer
 	return func() bool {
 		if d == nil {
 			s.in.node.edge.serve()
 			s.inputClosed = true
-			d = &drainer{in: s.in, input: s.in.handleInput, deadline: kernel.Later(s.in.node.now(), s.options.DrainFor)}
+			d = newDrainer(s.in, s.in.handleInput, s.options.DrainFor, afterStop)
 		}
 		return d.step()
 	}

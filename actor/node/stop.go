@@ -11,8 +11,9 @@ import (
 	"eddy/internal/peer/handover"
 )
 
-// orderlyStop is the first phase of an orderly stop, in which the node rejects new requests, finishes the admitted ones,
-// and polls its service; see package handover. Whoever owns the edge calls step; livestop.go and simstop.go do that.
+// orderlyStop is the first phase of an orderly stop, in which the node rejects new requests, finishes the admitted ones
+// except those that wait on purpose, and polls its service; see package handover. Whoever owns the edge calls step;
+// livestop.go and simstop.go do that.
 type orderlyStop struct {
 	in       *ingress
 	input    func([]byte) // passes an input to the ingress, and records it if the node is recorded
@@ -35,8 +36,10 @@ func (s *orderlyStop) step() (done bool) {
 	n := s.in.node
 	n.edge.Close()
 	n.edge.wake()
-	open, _ := n.edge.Open(n.now())
-	isBusy, isLate := open > 0, n.now() >= s.deadline
+	n.edge.rejectPreInit()
+	n.ledger.failOverdue(n)
+	_, working := n.edge.Open(n.now())
+	isBusy, isLate := working > 0, n.now() >= s.deadline
 	if s.in.handOver.send == nil {
 		return !isBusy || isLate
 	}

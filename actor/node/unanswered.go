@@ -12,7 +12,8 @@ import (
 )
 
 // ledger lists the requests that the node has passed to its actors, so that the log can name those that never get a
-// reply. It belongs to the owner of the edge, except for the method report.
+// reply, and the node can fail those that remain when it exits (substitute.go). It belongs to the owner of the
+// edge, except for the method report.
 type ledger struct {
 	entries  []ledgerEntry
 	free     []int32        // the indexes of the entries that are not in use
@@ -20,6 +21,7 @@ type ledger struct {
 	checked  time.Duration  // the time of the last call of check
 	serial   uint32         // identifies the latest request
 	logged   int            // the number of requests that have not been answered
+	send     func(Line)     // sends a line to the stdout actor, and never blocks
 }
 
 // ledgerEntry is a request that waits for its reply.
@@ -28,8 +30,8 @@ type ledgerEntry struct {
 	serial    uint32     // 0 if the entry is not in use
 	from, typ string
 	msgID     int64
-	receiver  string // the path of the actor to which it was routed
-	arrived   time.Duration
+	receiver  string        // the path of the actor to which it was routed; empty for init
+	arrived   time.Duration // kernel.Never for init, whose timeout is longer than that of other requests
 }
 
 // entryID identifies a request in a ledger. The zero entryID identifies none.
@@ -47,7 +49,9 @@ const (
 	maxIdleEntries = 1024
 )
 
-func newLedger() *ledger { return &ledger{answered: make(chan []entryID, 1)} }
+func newLedger(send func(Line)) *ledger {
+	return &ledger{answered: make(chan []entryID, 1), send: send}
+}
 
 // add adds a request that waits for a reply. A nil ledger, which a replay has, only makes its tie.
 func (l *ledger) add(o *origin, typ, receiver string) (entryID, kernel.Tie) {
@@ -119,21 +123,34 @@ func (l *ledger) check(n *Node, now time.Duration) {
 // expire removes the requests that arrived before the given time, and logs those of clients. A peer may retransmit a
 // request and expect only one reply.
 func (l *ledger) expire(n *Node, before time.Duration) {
-	l.collect()
-	for i := range l.entries {
-		e := &l.entries[i]
-		if e.serial == 0 || e.arrived >= before {
+	for id, e := range l.open {
+		if e.arrived >= before {
 			continue
 		}
 		if wire.IsClient(e.from) {
 			l.log(n, e)
 		}
-		e.tie = kernel.Tie{}
-		l.remove(entryID{int32(i + 1), e.serial})
+		l.abandon(id)
 	}
 	if l.isEmpty() && len(l.entries) > maxIdleEntries {
 		l.entries, l.free = nil, nil
 	}
+}
+
+// open iterates over the requests whose replies have not been reported.
+func (l *ledger) open(yield func(entryID, *ledgerEntry) bool) {
+	l.collect()
+	for i := range l.entries {
+		if e := &l.entries[i]; e.serial != 0 && !yield(entryID{int32(i + 1), e.serial}, e) {
+			return
+		}
+	}
+}
+
+// abandon removes an open request that an actor may still hold.
+func (l *ledger) abandon(id entryID) {
+	l.entries[id.position-1].tie = kernel.Tie{}
+	l.remove(id)
 }
 
 func (l *ledger) log(n *Node, e *ledgerEntry) {

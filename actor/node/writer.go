@@ -18,7 +18,8 @@ type writer struct {
 	mayWrite  func(string, clientReply, time.Duration) bool // see Node.mayWrite
 	answered  []entryID                                     // the requests whose replies have arrived since the last flush
 	report    func([]entryID)                               // see ledger.report
-	flushedAt time.Duration                                 // when the last write ended; only a write can delay the writer for long
+	filter    replyFilter
+	flushedAt time.Duration // when the last write ended; only a write can delay the writer for long
 }
 
 const (
@@ -40,7 +41,7 @@ func (w *writer) Receive(_ *actor.Context[Line], line Line) {
 	if line.reply.entry != (entryID{}) {
 		w.answered = append(w.answered, line.reply.entry)
 	}
-	if !w.mayWrite(line.Dest, line.reply, w.flushedAt) {
+	if !w.filter.passes(&line.reply) || !w.mayWrite(line.Dest, line.reply, w.flushedAt) {
 		return
 	}
 	if line.departure != nil {

@@ -1,0 +1,286 @@
+package node_test
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"go.uber.org/zap"
+
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/actor/node/task"
+)
+
+// expectOneReply checks the reply to the only request of a type. A code of 0 stands for success.
+func (r *rig) expectOneReply(typ string, code int) {
+	r.t.Helper()
+	all := r.where(typ, func(*exchange) bool { return true })
+	if x := all[0]; x.replies != 1 || x.code != code || x.isServed() != (code == 0) || x.replied-x.sent > 4900*ms {
+		r.t.Errorf("want one reply with code %d in time, got %+v", code, x)
+	}
+}
+
+// stopAfter feeds lines to a simulated node that has handled its init, stops it, and returns its output.
+func stopAfter(sim *actor.Simulator, service node.Service, o node.Options, lines []string) []said {
+	n, exited := begin(sim, "n1", service, o), false
+	n.Feed([]byte(initLine))
+	sim.Run(time.Second)
+	for _, line := range lines {
+		n.Feed([]byte(line))
+	}
+	n.Stop(func() { exited = true })
+	sim.RunWhile(func() bool { return !exited })
+	return n.said
+}
+
+func TestExitFailsTheRequestsThatRemain(t *testing.T) {
+	for types, want := range map[string]string{
+		"lose":                   "13",
+		"lose keep answer":       "13 ok ok",
+		"keep lose stop":         "13 13 ok",
+		"lose keep-and-panic":    "13 13",
+		"lose keep forward lose": "13 ok ok 13",
+	} {
+		lines := requestLines(types)
+		live := run(t, holderService, node.Options{}, initLine+"\n"+strings.Join(lines, "\n")+"\n")
+		if got := outcomes(t, live.out, len(lines)); got != want {
+			t.Errorf("%s, live: the outcomes are %s, want %s", types, got, want)
+		}
+		actor.Explore(t, actor.Bounds{Runs: 300}, func(sim *actor.Simulator) error {
+			if got := outcomes(t, stopAfter(sim, holderService, node.Options{}, lines), len(lines)); got != want {
+				return fmt.Errorf("%s: the outcomes are %s, want %s", types, got, want)
+			}
+			return nil
+		})
+	}
+}
+
+// The actor replies at the very moment at which the node fails the request.
+func TestReplyThatRacesWithTheExitIsTheOnlyOne(t *testing.T) {
+	seen := map[string]bool{}
+	for _, after := range []time.Duration{848 * ms, 850 * ms, 852 * ms} {
+		service := func(n *node.Node) error {
+			node.Handle(n, "x", actor.Spawn(n, "a", func(*actor.Context[any]) actor.Actor[any] {
+				return actor.Func[any](func(c *actor.Context[any], m any) {
+					if r, isRequest := m.(noneRequest); isRequest {
+						c.After(after, func() { r.Reply(node.None{}) })
+					} else {
+						m.(func())()
+					}
+				})
+			}), func(r noneRequest) any { return r })
+			return nil
+		}
+		actor.Explore(t, actor.Bounds{Runs: 200}, func(sim *actor.Simulator) error {
+			got := outcomes(t, stopAfter(sim, service, node.Options{ClientTimeout: time.Second}, requestLines("x")), 1)
+			if seen[got] = true; got == "none" {
+				return errors.New("the node has exited without a reply")
+			}
+			return nil
+		})
+	}
+	if !seen["ok"] || !seen["13"] {
+		t.Errorf("the outcomes are only %v, so there was no race", seen)
+	}
+}
+
+func TestExitFailsTheRequestsOfPeers(t *testing.T) {
+	got := run(t, holderService, node.Options{}, initLine+"\n"+`{"src":"n2","dest":"n1","body":{"type":"lose","msg_id":7}}`+"\n")
+	if wantError(t, got.out, "n2", 7, 13); !bytes.Contains(got.raw, []byte("before actor holder had replied")) || len(got.warnings()) > 0 {
+		t.Errorf("the node wrote %s and logged %q", got.raw, got.warnings())
+	}
+}
+
+func TestFailedNodeFailsItsOpenRequests(t *testing.T) {
+	onBothNodes(t, func(r *rig) {
+		r.start(node.Options{}, func(n *node.Node) {
+			keep(n, func(noneRequest) {})
+			node.Handle(n, "panic", actor.Spawn(n, "fragile", func(*actor.Context[noneRequest]) actor.Actor[noneRequest] {
+				return actor.Func[noneRequest](func(*actor.Context[noneRequest], noneRequest) { panic("a bug") })
+			}, actor.Restarts(0, 0)), func(q noneRequest) noneRequest { return q })
+		})
+		r.request("", "wait")
+		r.request("", "panic")
+		r.run(time.Second)
+		r.expectOneReply("wait", 13)
+		r.expectOneReply("panic", 13)
+	})
+}
+
+func TestHeldInitGetsOneReply(t *testing.T) {
+	for _, failure := range []error{nil, errors.New("a bad setting")} {
+		got := run(t, func(n *node.Node) error {
+			n.HoldInit()
+			return failure
+		}, node.Options{}, initLine+"\n")
+		wantError(t, got.out, "c0", 1, 13)
+	}
+}
+
+func TestRequestsThatWaitForInitAreRejectedAtTheExit(t *testing.T) {
+	wantError(t, run(t, echoService, node.Options{}, echo(2, "1")+"\n").out, "c1", 2, 11)
+	failing := func(*node.Node) error { return errors.New("a bad setting") }
+	wantError(t, run(t, failing, node.Options{}, echo(2, "1")+"\n"+initLine+"\n").out, "c1", 2, 11)
+
+	sim := actor.NewSimulator(1)
+	n := begin(sim, "n1", echoService, node.Options{})
+	n.Feed([]byte(echo(2, "1")))
+	n.Stop(func() {})
+	sim.Run(time.Second)
+	wantError(t, n.said, "c1", 2, 11)
+}
+
+func TestStopDoesNotWaitForRequestsThatWaitOnPurpose(t *testing.T) {
+	for name, route := range map[string]func(n *node.Node){
+		"stored": func(n *node.Node) { keep(n, func(noneRequest) {}) },
+		"sleeping": func(n *node.Node) {
+			handle(n, "wait", func(t *task.Task, _ int) error { t.Sleep(time.Minute); return nil })
+		},
+		"calling": func(n *node.Node) {
+			silent := actor.Spawn(n, "silent", func(*actor.Context[func()]) actor.Actor[func()] {
+				return actor.Func[func()](func(*actor.Context[func()], func()) {})
+			})
+			handle(n, "wait", func(t *task.Task, _ int) error { return visit(t, silent) })
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			onBothNodes(t, func(r *rig) {
+				r.storeDelay = 300 * ms
+				r.start(impatient, func(n *node.Node) {
+					n.MayWait("wait")
+					route(n)
+					handle(n, "write", func(t *task.Task, value int) error { return task.Write(t, n.LinKV(), "k", value) })
+				})
+				r.request("", "wait")
+				r.request("", "write")
+				r.run(ms)
+				r.stop()
+				r.expectExit(290*ms, 400*ms, "does not report")
+				r.expectOneReply("wait", 13)
+				r.expectOneReply("write", 0)
+			})
+		})
+	}
+}
+
+// The stop outlasts the first request because of the second, which must still be served.
+func TestStopFailsARequestBeforeItsClientTimesOut(t *testing.T) {
+	onBothNodes(t, func(r *rig) {
+		r.storeDelay = 800 * ms
+		var held noneRequest
+		r.start(impatient, func(n *node.Node) {
+			keep(n, func(q noneRequest) { held = q })
+			handle(n, "write", func(t *task.Task, value int) error { return task.Write(t, n.LinKV(), "k", value) })
+		})
+		r.request("", "wait")
+		r.run(4500 * ms)
+		r.request("", "write")
+		r.run(ms)
+		r.stop()
+		r.run(380 * ms)
+		held.Reply(node.None{}) // The client is still waiting, but it has had its reply.
+		r.expectExit(400*ms, 500*ms, "does not report")
+		r.expectOneReply("wait", 13)
+		r.expectOneReply("write", 0)
+	})
+}
+
+// spawnTicking starts an actor that calls f on each tick of a ticker.
+func spawnTicking(n *node.Node, every time.Duration, f func()) {
+	actor.SpawnTicker(n, "ticker", every, 0, actor.Spawn(n, "ticked", func(*actor.Context[int]) actor.Actor[int] {
+		return actor.Func[int](func(*actor.Context[int], int) { f() })
+	}))
+}
+
+func TestPeriodicTimersDoNotDelayTheExit(t *testing.T) {
+	ignore := func(*actor.Context[int]) actor.Actor[int] { return actor.Func[int](func(*actor.Context[int], int) {}) }
+	for name, service := range map[string]func(n *node.Node){
+		"a ticker": func(n *node.Node) { spawnTicking(n, ms, func() {}) },
+		"ticks that are passed on": func(n *node.Node) {
+			next := actor.Spawn(n, "next", ignore)
+			spawnTicking(n, ms, func() { next.Send(0) })
+		},
+		"a background task": func(n *node.Node) {
+			task.Spawn(n, "loop", func(t *task.Task) {
+				for {
+					t.Sleep(ms)
+				}
+			})
+		},
+		"many timers": func(n *node.Node) {
+			actor.SpawnShards(n, "cache", func(c *actor.Context[int]) actor.Actor[int] {
+				c.After(time.Duration(c.Rand().Int64N(int64(100*ms))), 0)
+				return actor.Func[int](func(c *actor.Context[int], _ int) { c.After(100*ms, 0) })
+			}, actor.Shards(256))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			onBothNodes(t, func(r *rig) {
+				r.start(node.Options{}, service)
+				r.stop()
+				r.expectExit(0, 500*ms, "does not report")
+			})
+		})
+	}
+}
+
+func TestExitWaitsForWhatTicksStillSend(t *testing.T) {
+	const batches = 400
+	got := stopAfter(actor.NewSimulator(1), func(n *node.Node) error {
+		queue := make(chan int, batches)
+		handle(n, "fill", func(*task.Task, int) error {
+			for i := range batches {
+				queue <- i
+			}
+			return nil
+		})
+		spawnTicking(n, ms, func() {
+			if len(queue) > 0 {
+				n.Send("n2", "batch", serialBody{<-queue})
+			}
+		})
+		return nil
+	}, node.Options{}, requestLines("fill"))
+	sent := 0
+	for _, s := range got {
+		if s.typ() == "batch" {
+			sent++
+		}
+	}
+	if sent != batches {
+		t.Errorf("%d of %d batches have left", sent, batches)
+	}
+}
+
+func TestExitWaitsForARequestThatTicksAdvance(t *testing.T) {
+	got := stopAfter(actor.NewSimulator(1), func(n *node.Node) error {
+		held, steps := make(chan noneRequest, 1), 0
+		keep(n, func(q noneRequest) { held <- q })
+		spawnTicking(n, ms, func() {
+			if steps += len(held); steps == 500 && len(held) > 0 {
+				(<-held).Reply(node.None{})
+			}
+		})
+		return nil
+	}, node.Options{}, requestLines("wait"))
+	if outcome := outcomes(t, got, 1); outcome != "ok" {
+		t.Errorf("the outcome is %s", outcome)
+	}
+}
+
+func TestLogNamesTheActorsThatDelayTheExit(t *testing.T) {
+	sim := actor.NewSimulator(1)
+	log, logs := logged(zap.WarnLevel)
+	stopAfter(sim, func(n *node.Node) error {
+		spawnTicking(n, ms, func() { n.Send("n2", "heartbeat", nil) })
+		return nil
+	}, node.Options{Log: log, DrainFor: 2 * time.Second}, nil)
+	warnings := logs.FilterMessage("the exit is waiting for busy actors").All()
+	if len(warnings) != 1 || fmt.Sprint(warnings[0].ContextMap()["actors"]) != "[ticked ticker]" {
+		t.Errorf("the log has %v", logs.All())
+	}
+}

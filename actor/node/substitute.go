@@ -1,0 +1,94 @@
+package node
+
+import (
+	"time"
+
+	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
+
+	"eddy/actor/internal/kernel"
+	"eddy/actor/node/internal/bodies"
+	"eddy/actor/node/wire"
+)
+
+// A node that exits replies with an error to each request that its actors have left open. The ledger sends that
+// substitute reply. It cannot know whether the request has taken effect, so the error is always the indefinite 13.
+//
+// The ledger learns of replies with a delay, and an actor may still be running, so a substitute can race with the real
+// reply. Both pass through the stdout actor, whose replyFilter lets only the first one leave.
+//
+// Substitutes do not come from a step of an actor, so a recording and its replay do not contain them.
+
+// failOverdue fails the requests whose senders would time out before the node has exited. It must be called frequently
+// from the beginning of the exit. It acts after a request's deadline, so that an actor's own timeout comes first.
+func (l *ledger) failOverdue(n *Node) {
+	timeout := n.edge.timeout
+	l.failUntil(n, n.now()-max(timeout-replyMargin/2, timeout*3/4))
+}
+
+// failAll fails all open requests.
+func (l *ledger) failAll(n *Node) { l.failUntil(n, kernel.Never) }
+
+// failUntil fails the requests that had arrived at the given time. It only logs those whose senders have timed out.
+func (l *ledger) failUntil(n *Node, arrived time.Duration) {
+	l.expire(n, n.now()-n.replyTimeout)
+	for id, e := range l.open {
+		if e.arrived <= arrived {
+			n.observations.removeRequest(e.from, e.msgID)
+			l.send(e.substitute(n, id))
+			l.abandon(id)
+		}
+	}
+}
+
+// substitute returns the error reply to a request.
+func (e *ledgerEntry) substitute(n *Node, id entryID) Line {
+	err := Errorf(maelstrom.Crash, "the node exited before its service was ready")
+	if e.receiver != "" {
+		err = Errorf(maelstrom.Crash, "the node exited before actor %s had replied, so the request may or may not have taken effect", e.receiver)
+	}
+	header := wire.Header{Src: n.id, Dest: e.from, Type: "error", InReplyTo: e.msgID, HasInReplyTo: true}
+	data, _ := bodies.AppendMessage(n.anyForm, nil, &header, errorBody(err)) // These fields can always be encoded.
+	line := Line{Dest: e.from, Data: append(n.addFingerprint(data, e.from), '\n'), cost: kernel.Free()}
+	line.reply = clientReply{entry: id, isSubstitute: true}
+	if wire.IsClient(e.from) {
+		line.reply.expires = n.replyExpiry(e.arrived)
+	}
+	if n.tracer != nil {
+		line.departure = n.tracer.NewDeparture("error", nil, nil, n.now())
+	}
+	return line
+}
+
+// replyFilter keeps a request from getting both its real reply and a substitute. It belongs to the stdout actor.
+type replyFilter struct {
+	// latest holds, for each position in the ledger, the serial number of the newest request that has had a reply.
+	latest      []uint32
+	substituted map[entryID]bool
+}
+
+// passes reports whether a line with the given reply may be written.
+func (f *replyFilter) passes(reply *clientReply) bool {
+	id := reply.entry
+	if id == (entryID{}) {
+		return true
+	}
+	for len(f.latest) < int(id.position) {
+		f.latest = append(f.latest, 0)
+	}
+	latest := &f.latest[id.position-1]
+	if !reply.isSubstitute {
+		// A peer may get a late reply after the position has been used again. Serial numbers wrap around.
+		if *latest == 0 || int32(id.serial-*latest) > 0 {
+			*latest = id.serial
+		}
+		return f.substituted == nil || !f.substituted[id]
+	}
+	if *latest == id.serial {
+		return false
+	}
+	if f.substituted == nil {
+		f.substituted = make(map[entryID]bool)
+	}
+	f.substituted[id] = true
+	return true
+}
