@@ -94,6 +94,7 @@ func (r *replica) logFollowers() {
 	for place, peer := range d.Nodes {
 		if phases[place] == "" {
 			d.Abandon(peer)
+			d.Unwatch(peer)
 			continue
 		}
 		d.CatchUp(peer, phases[place])

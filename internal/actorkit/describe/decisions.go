@@ -48,6 +48,13 @@ func (d *Decisions) Suspect(peer string, silent bool) {
 	d.Change(about, peer, d.swap(topic{"suspected", peer}, "replying", state), state)
 }
 
+// Unwatch ends the suspicion of a peer, if there is one, because the node no longer awaits its replies.
+func (d *Decisions) Unwatch(peer string) {
+	if d != nil && d.swap(topic{"suspected", peer}, "replying", "replying") != "replying" {
+		d.Change("suspected", peer, "silent", "abandoned")
+	}
+}
+
 // Bypass logs that the node begins or ceases to use a store instead of the peer that owns the data.
 func (d *Decisions) Bypass(owner string, bypassed bool) {
 	state := "used"
