@@ -31,7 +31,7 @@ var layers = []string{
 	"workload/checker workload/history workload/reach workload/report",
 	"workload",
 	"trace",
-	"testbench actor/node/nodetest",
+	"testbench actor/node/nodetest internal/model",
 	"remote simtest",
 	"cli",
 	"cmd",
@@ -105,13 +105,14 @@ func TestTopLevelInternalIsShared(t *testing.T) {
 	}
 }
 
-// TestTopLevelInternalImportsNothingAboveNode exempts test helpers, which are the packages that only tests import.
+// TestTopLevelInternalImportsNothingAboveNode exempts test helpers, which are the packages that only tests import, and
+// the packages that have a layer.
 func TestTopLevelInternalImportsNothingAboveNode(t *testing.T) {
 	inProduct := make(map[string]bool)
 	eachImport(t, func(_, name string) { inProduct[name] = true })
 	eachImport(t, func(path, name string) {
 		imported, own := strings.CutPrefix(name, "eddy/")
-		if own && strings.HasPrefix(path, "internal/") && inProduct["eddy/"+pathpkg.Dir(path)] && layer(imported) > layer("actor/node") {
+		if own && strings.HasPrefix(path, "internal/") && layer(pathpkg.Dir(path)) < 0 && inProduct["eddy/"+pathpkg.Dir(path)] && layer(imported) > layer("actor/node") {
 			t.Errorf("%s imports %s, which is above actor/node", path, name)
 		}
 	})

@@ -19,6 +19,7 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/internal/faults"
+	"eddy/internal/model"
 	"eddy/internal/setting"
 	"eddy/testbench"
 	"eddy/testbench/stored"
@@ -78,6 +79,7 @@ func (c *checkCommand) run(flags *pflag.FlagSet, args []string) error {
 	}
 	if known {
 		c.asChecked(flags, &made)
+		c.options.LostInPartition = model.LostInPartition(func() *model.Run { return modelOf(filepath.Dir(path)) })
 	}
 	results, meta, err := c.checkHistory(name, path, c.options, c.availability)
 	meta.NodeOf = c.options.NodeOf

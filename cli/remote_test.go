@@ -26,20 +26,26 @@ import (
 // captured runs a command and returns what it writes to the given standard stream.
 func captured(t *testing.T, standard **os.File, args ...string) string {
 	t.Helper()
+	text, _ := capturedWithStatus(t, standard, args...)
+	return text
+}
+
+func capturedWithStatus(t *testing.T, standard **os.File, args ...string) (string, int) {
+	t.Helper()
 	was := *standard
 	file, err := os.Create(filepath.Join(t.TempDir(), "captured"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	*standard = file
-	Run(args, builtin.Services()...)
+	status := Run(args, builtin.Services()...)
 	*standard = was
 	file.Close()
 	text, err := os.ReadFile(file.Name())
 	if err != nil {
 		t.Fatal(err)
 	}
-	return string(text)
+	return string(text), status
 }
 
 // writtenBy returns what a command writes to standard output and to FILE, without the phrase that states where its runs

@@ -97,14 +97,14 @@ func (c *traceCommand) runState(to io.Writer, dir string) error {
 		return err
 	}
 	// The states do not depend on the history, so they are shown even if it is missing.
-	ops, _ := (&trace.Run{History: filepath.Join(dir, trace.HistoryFile)}).Faults()
+	run := modelOf(dir)
 	for i := range all {
 		states := &all[i]
 		if err := states.keep(c.filter.Actor); err != nil {
 			return err
 		}
 		states.allFields, states.last = c.filter.Actor != "", i == len(all)-1
-		states.Faults = ops.Faults().During(states.At, states.At).Where(func(f *faults.Fault) bool { return f.Touches(states.Node) })
+		states.Faults = run.Affecting(states.Node, states.At, states.At)
 	}
 	if len(all) == 1 {
 		return c.print(to, &all[0])

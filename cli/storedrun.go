@@ -9,6 +9,7 @@ import (
 	"eddy/cli/internal/command"
 	"eddy/cli/internal/scratch"
 	"eddy/cli/program"
+	"eddy/internal/model"
 	"eddy/internal/text/jepsenlog"
 	"eddy/testbench"
 	"eddy/testbench/engine/maelstrom"
@@ -91,4 +92,13 @@ func openRun(p *program.Program, paths ...string) (run *trace.Run, release func(
 		release()
 	}
 	return run, release, err
+}
+
+// modelOf returns the model of the run in dir. It is empty if the run cannot be opened.
+func modelOf(dir string) *model.Run {
+	run, err := trace.Open(dir)
+	if err != nil {
+		run = new(trace.Run)
+	}
+	return model.Open(run)
 }

@@ -160,7 +160,10 @@ func TestSampledTraceShowsNoRestartAndNoMissingValues(t *testing.T) {
 		expectMatches(t, out, `the last node, at 5\.\d+ s`)
 		expectNone(t, out, "restart")
 	}
-	expectNone(t, eddyOutput(t, "trace --type fault", dir), "before its end")
+	_, whole := scriptedRun(t, "broadcast --time-limit 8 --trace full", "2s cut n0 n1,n2; 5s heal")
+	if got, want := eddyOutput(t, "trace --type fault", dir), eddyOutput(t, "trace --type fault", whole); got != want || !strings.Contains(got, "s later") {
+		t.Errorf("the sampled trace has\n%s\nand the whole one\n%s", got, want)
+	}
 }
 
 func TestValueThatIsLearnedAgainWasNotDelayed(t *testing.T) {
@@ -168,7 +171,7 @@ func TestValueThatIsLearnedAgainWasNotDelayed(t *testing.T) {
 	out := eddyOutput(t, "trace --follow 7", dir)
 	expectMatches(t, out, `n1 had it at 1\.\d+ s, and got it again from n\d at [4-9]\.\d+ s, after a restart \(2\.000 s n1 killed`)
 	expectNone(t, out, `(took|held it for) [\d.]+ s|took 0 | 0 passed`)
-	expectMatches(t, eddyOutput(t, "trace", dir), `What stands out value 8 took`)
+	expectMatches(t, eddyOutput(t, "trace", dir), `What stands out 1 of 6 operations got no result value 8 took [^v]* actor of`)
 	expectMatches(t, eddyOutput(t, "trace --follow 7 --json", dir), `"at_s": ?1\b`)
 
 	listing := eddyOutput(t, "trace --type fault", dir)
@@ -180,8 +183,8 @@ func TestCatchingUpIsClaimedOnlyIfTheNodesDid(t *testing.T) {
 	// The first request is lost with its node. The later add lifts the sums beyond the total at the restart.
 	store := t.TempDir()
 	for _, c := range []struct{ workload, asks, want string }{
-		{"broadcast", "1.5s ask n2 broadcast 7; 1.6s ask n0 broadcast 8", `1 value from before its end never reached some of n0, n1`},
-		{"g-counter", "1.5s ask n2 add 5; 5s ask n0 add 100", `all nodes had the sum 100, and the acknowledged adds total 105`},
+		{"broadcast", "1.5s ask n2 broadcast 7; 1.6s ask n0 broadcast 8", `1 value from before its end is missing on n0..n2 in the end`},
+		{"g-counter", "1.5s ask n2 add 5; 5s ask n0 add 100", `3 messages were lost`},
 	} {
 		eddyOutput(t, "sim "+c.workload+" --node-count 3 --rate 0 --time-limit 6 --latency 20 --seed 1 --stalls off --trace full --store "+store,
 			"--actions", "1s cut n2 n0,n1; 2s kill n2; 3s restart n2; 4s heal; "+c.asks)
@@ -216,7 +219,7 @@ func TestFollowGivesTheErrorOfARequestAndWhatPrecededIt(t *testing.T) {
 	expectMatches(t, out, `^c\d+/\d+ \w+, sent to n0 at [^{]* with error 11 \(temporarily-unavailable\): no leader`,
 		`during 2\.000 s partition: n0 cut off`, `decisions of n0: .*leader: n\d -> none`, `from c\d+ \{"type":"\w+","key":`, `"code":11`)
 	expectMatches(t, eddyOutput(t, "trace --type leader --node n0", dir), `leader: none -> n\d \(after \d\.\d+ s\)|leader: n\d -> none \(after \d\.\d+ s\)`,
-		`meanwhile, \d+ of \d+ operations failed on n0.* temporarily-unavailable`)
+		`meanwhile, \d+ of \d+ operations got no result on n0 \(\d+ failed.* temporarily-unavailable`)
 }
 
 func TestFollowTakesAKafkaSendToTheFirstPoll(t *testing.T) {
@@ -275,9 +278,40 @@ func TestCounterRunNamesItsStalestReadAndTheStatesOfSeveralNodes(t *testing.T) {
 		"0.1s ask n2 add 1; 5s cut n2 n0,n1; 6s ask n0 add 10; 7s ask n1 add 100; 9s ask n2 read; 10s heal")
 	expectMatches(t, report, `stalest read process \d+ on n2 at 9\.000 s read 1, but 111 had been acknowledged`,
 		`it may miss the adds since 5\.000 s: 100 on n1, 10 on n0 during 5\.000 s partition: n2 cut off`)
-	expectMatches(t, eddyOutput(t, "trace --type fault", dir), `all nodes next had the sum of the acknowledged adds, 111, \d\.\d+ s later`)
+	expectMatches(t, eddyOutput(t, "check", dir), `10 on n0 during 5\.000 s partition`)
 	expectMatches(t, eddyOutput(t, "trace --state n0,n2 --at 9.5s", dir), `^n0 at 9\.500 s .* n2 at 9\.500 s during 5\.000 s partition.* sum 1 `)
 	if all := decoded[[]nodeStates](t, eddyOutput(t, "trace --json --state n0,n1,n2", dir)); len(all) != 3 || all[2].Node != "n2" {
 		t.Errorf("expected three nodes: %+v", all)
+	}
+}
+
+func TestStalestReadNamesOnlyAPartitionThatLostMessagesOfItsNode(t *testing.T) {
+	// These nodes send messages only to seq-kv, which no partition cuts off.
+	store := t.TempDir()
+	report := eddyOutput(t, "sim g-counter --node-count 3 --rate 100 --time-limit 4 --latency 20 --seed 1 --stalls off --store "+store,
+		"--actions", "0s cut n0 n1,n2; 3.9s heal", "--", "--strategy", "seq-kv", "--write", "behind", "--read", "store")
+	for _, text := range []string{report, eddyOutput(t, "check", filepath.Join(store, "latest"))} {
+		expectMatches(t, text, "stalest read", "it may miss the adds since")
+		expectNone(t, text, `during .*partition|since 0\.000 s`)
+	}
+	expectMatches(t, eddyOutput(t, "trace --type fault", filepath.Join(store, "latest")), "has ended it affected no message$")
+}
+
+func TestLeaderThatStepsDownEndsItsSuspicions(t *testing.T) {
+	_, dir := scriptedRun(t, "lin-kv --rate 50 --latency 10 --trace full", "2s end")
+	leader := regexp.MustCompile(`-> (n\d)`).FindStringSubmatch(eddyOutput(t, "trace --type leader", dir))[1]
+	others := strings.Trim(strings.Replace(",n0,n1,n2,", ","+leader, "", 1), ",")
+	_, dir = scriptedRun(t, "lin-kv --rate 50 --latency 10 --trace full", "2s cut "+leader+" "+others+"; 4s heal")
+	out := eddyOutput(t, "trace --type suspected,back --node "+leader, dir)
+	if begun := strings.Count(out, "-> silent"); begun == 0 || begun != strings.Count(out, "silent ->") {
+		t.Errorf("not every suspicion of %s ends:\n%s", leader, out)
+	}
+}
+
+func TestJSONOfAKeyAlsoHasTheFieldsAboutAValue(t *testing.T) {
+	_, dir := scriptedRun(t, "kafka --trace full", "6s end")
+	for _, of := range []string{"9", "value=9"} {
+		expectMatches(t, eddyOutput(t, "trace --json --follow "+of, dir), `"given": \d+, "has": \d, "nodes": 3, .*"held": \[.*"conclusion"`)
+		expectNone(t, eddyOutput(t, "trace --follow "+of, dir), "is on . of")
 	}
 }

@@ -106,6 +106,7 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 		Net:               netStats(run.Net),
 		Problems:          run.Problems,
 		NodeOf:            options.NodeOf(),
+		LostInPartition:   run.LostInPartition,
 		Strict:            options.Strict,
 		Latency:           time.Duration(options.LatencyMs) * time.Millisecond,
 		Interrupted:       run.Interrupted,

@@ -41,6 +41,8 @@ type Run struct {
 	// Convergence measures how long values took to spread from the first node to the last. It is nil if the
 	// workload's checker already reports this metric.
 	Convergence *checker.Quantiles
+	// LostInPartition becomes [checker.Options.LostInPartition].
+	LostInPartition func(node string, from, until time.Duration) bool `json:"-"`
 	// Runaway describes the message traffic if the nodes never stop sending. It is empty otherwise.
 	Runaway string
 	// Races are the data races that Go's race detector found in the nodes; see [goroutines.Races].
@@ -213,6 +215,8 @@ func (c *Conductor) measure() Run {
 		Types:     c.traffic.types(),
 		Runaway:   c.traffic.finding(len(c.cluster.Nodes), c.rate.started, c.rate.stopped),
 		Load:      c.load(),
+
+		LostInPartition: c.traffic.lostInPartition(),
 
 		CommonError:    c.commonError(),
 		blockedByKills: c.workers.blocked,

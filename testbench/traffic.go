@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"eddy/testbench/cluster/network"
+	"eddy/trace"
 	"eddy/workload"
 )
 
@@ -18,6 +19,8 @@ type traffic struct {
 	// that time is reached.
 	quietFrom time.Duration
 	quietTo   time.Duration
+
+	cutOff map[string][]time.Duration // by node, the times at which partitions lost its messages
 
 	noRecovery bool // the run ended without a recovery period
 	suspended  bool // messages are not counted, because the cluster is idle for maintenance
@@ -202,4 +205,29 @@ func (c counted) Sent(at time.Duration, m *network.Message) {
 func (c counted) Received(at time.Duration, m *network.Message) {
 	c.Observer.Received(at, m)
 	c.work.detector.Received(m)
+}
+
+func (c counted) Lost(at time.Duration, m *network.Message, why string) {
+	c.Observer.Lost(at, m, why)
+	if why != trace.LostInPartition {
+		return
+	}
+	if c.traffic.cutOff == nil {
+		c.traffic.cutOff = make(map[string][]time.Duration)
+	}
+	for _, node := range [...]string{m.Src, m.Dest} {
+		c.traffic.cutOff[node] = append(c.traffic.cutOff[node], at)
+	}
+}
+
+// lostInPartition returns the value of [Run.LostInPartition], which is nil if no partition has lost a message.
+func (t *traffic) lostInPartition() func(node string, from, until time.Duration) bool {
+	cutOff := t.cutOff
+	if cutOff == nil {
+		return nil
+	}
+	return func(node string, from, until time.Duration) bool {
+		i, _ := slices.BinarySearch(cutOff[node], from)
+		return i < len(cutOff[node]) && cutOff[node][i] <= until
+	}
 }

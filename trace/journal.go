@@ -36,6 +36,8 @@ type Message struct {
 	Dest string
 	Body []byte // the message's body in a send event, and otherwise nil
 	Why  string // the reason for a loss: partition, loss or killed
+	// Bytes is the length of the body as it was sent, if the journal has only a part of it. Otherwise it is 0.
+	Bytes int
 
 	untraced bool   // nodes recorded nothing: the name uses the network's number
 	name     string // that Name has returned
@@ -151,6 +153,11 @@ func (p *parser) message(line []byte) (m Message, ok bool) {
 	}
 	if m.Body = body[:len(body)-1]; fields < 5 { // another program wrote the line
 		_, ok = p.fields(&m, line)
+	} else if !bytes.HasSuffix(m.Body, []byte{'}'}) {
+		const length = `,"body_bytes":`
+		if at := bytes.LastIndex(m.Body, []byte(length)); at >= 0 {
+			m.Body, m.Bytes = m.Body[:at], int(integer(m.Body[at+len(length):]))
+		}
 	}
 	return m, ok
 }

@@ -3,19 +3,19 @@ package trace
 import (
 	"bytes"
 	"encoding/json"
-	"slices"
 	"strconv"
 	"time"
 
 	"eddy/actor"
 	"eddy/actor/node/wire"
+	"eddy/internal/carriers"
 	"eddy/internal/text/jsontext"
 )
 
 // If the nodes did not record their input, records are made from the network's journal: a message that enters or leaves
 // a node is a record of its stdin or stdout. The cause of a message is the request that it replies to; without one, it
 // is the last message that the node received, unless that is longer ago than causeWithin: then a timer sent it. A node
-// learns a value when it first receives a message that contains it, in any field.
+// learns a value when it first receives a message that carries it, by the rule of package carriers.
 
 // causeWithin is how long after a message a node may send others because of it.
 const causeWithin = 5 * time.Millisecond
@@ -37,9 +37,9 @@ type journalRecords struct {
 	clocks    map[string]uint64            // Lamport's, by node
 	received  map[string]receivedMessage   // the last one, by node
 	requests  map[string]map[string]string // that a node has not replied to: their names, by their source and msg_id
-	values    map[string]int               // that clients sent, numbered
-	learned   map[string][]bool            // by node, and by the number of a value
-	searched  int64                        // bytes of bodies
+	carriers  *carriers.Rule
+	learned   map[string][]bool // by node, and by the number of a value
+	searched  int64             // bytes of bodies
 }
 
 type sentMessage struct {
@@ -58,9 +58,13 @@ type receivedMessage struct {
 // it gets each line before the records that are made from it.
 func (r *Run) recordsOfJournal(message func(m *Message) error, each func(e *Record) error) (Tally, error) {
 	var t Tally
+	rule, err := r.Carriers()
+	if err != nil {
+		return t, err
+	}
 	j := &journalRecords{
 		run: r, types: newParser(), sent: make(map[int64]*sentMessage), clocks: make(map[string]uint64), received: make(map[string]receivedMessage),
-		requests: make(map[string]map[string]string), values: make(map[string]int), learned: make(map[string][]bool),
+		requests: make(map[string]map[string]string), carriers: rule, learned: make(map[string][]bool),
 	}
 	j.each = func(e *Record) error {
 		t.Records++
@@ -68,7 +72,7 @@ func (r *Run) recordsOfJournal(message func(m *Message) error, each func(e *Reco
 		e.Time, e.untraced = r.began+int64(e.At), true
 		return each(e)
 	}
-	err := r.EachMessage(func(m *Message) error {
+	err = r.EachMessage(func(m *Message) error {
 		if message != nil {
 			if err := message(m); err != nil {
 				return err
@@ -176,32 +180,27 @@ func (j *journalRecords) addReceived(m *Message) error {
 	return err
 }
 
-// addLearned records the values that a node sees for the first time.
-func (j *journalRecords) addLearned(m *Message, sent *sentMessage) error {
-	if wire.IsClient(m.Src) {
-		for _, field := range j.run.Values {
-			if value := jsontext.Field(sent.body, field); value != nil {
-				if _, known := j.values[string(value)]; !known {
-					j.values[string(value)] = len(j.values)
-				}
-			}
-		}
-	}
-	if len(j.values) == 0 || j.searched > searchedBytesMax {
+// addLearned records the values that a node receives for the first time.
+func (j *journalRecords) addLearned(m *Message, sent *sentMessage) (failed error) {
+	values := j.carriers.Values()
+	if len(values) == 0 || j.searched > searchedBytesMax {
 		return nil
 	}
 	j.searched += int64(len(sent.body))
-	learned := j.learned[m.Dest]
-	learned = append(learned, make([]bool, len(j.values)-len(learned))...)
-	j.learned[m.Dest] = learned
-	var failed error
-	eachScalar(sent.body, true, func(value []byte) {
-		i, known := j.values[string(value)]
-		if failed != nil || !known || learned[i] {
+	if j.learned[m.Dest] == nil {
+		j.learned[m.Dest] = make([]bool, len(values))
+	}
+	learned, ofSender := j.learned[m.Dest], j.learned[m.Src]
+	j.carriers.Each(sent.body, func(i int, kind carriers.Kind) {
+		if failed != nil || learned[i] || kind == carriers.Other {
+			return
+		}
+		senderHasIt := wire.IsService(m.Src) || ofSender != nil && ofSender[i]
+		if kind == carriers.Listed && !(senderHasIt && j.carriers.Confirmed(m.Dest, values[i], m.At)) {
 			return
 		}
 		learned[i] = true
-		quoted, _ := json.Marshal(string(value)) // a string has JSON
+		quoted, _ := json.Marshal(values[i]) // A string can always be encoded.
 		j.record = Record{
 			At: m.At, Kind: State, Node: m.Dest, Actor: Stdin, About: actor.FactLearned, Value: inside(quoted), Cause: []byte(sent.name), Clock: j.clocks[m.Dest],
 		}
@@ -210,23 +209,24 @@ func (j *journalRecords) addLearned(m *Message, sent *sentMessage) error {
 	return failed
 }
 
-// eachScalar returns the numbers, strings, words and keys in the fields of a body that are not the protocol's, at any
-// depth. A key is given twice: as a string, and without its quotes, in case it is a number.
-func eachScalar(text []byte, top bool, f func(value []byte)) {
-	if i := jsontext.SkipSpace(text, 0); i < len(text) && text[i] != '{' && text[i] != '[' {
-		f(bytes.TrimSpace(text))
-		return
+// Carriers returns the rule that decides which parts of the run's messages carry the clients' values. It is intended
+// for Eddy's own analyses. The first call reads the network's journal.
+func (r *Run) Carriers() (*carriers.Rule, error) {
+	if r.carriers != nil {
+		return r.carriers, nil
 	}
-	for part := jsontext.In(text); part.Next(); {
-		if part.Name != nil && top && IsProtocolField(part.Name) {
-			continue
-		}
-		if len(part.Name) > 0 && !top {
-			f(slices.Concat([]byte{'"'}, part.Name, []byte{'"'}))
-			f(part.Name)
-		}
-		eachScalar(part.Value, false, f)
+	rule, err := carriers.Learn(r.Values, func(add func(at time.Duration, src, dest string, body []byte)) error {
+		return r.EachMessage(func(m *Message) error {
+			if m.Kind == MessageSent {
+				add(m.At, m.Src, m.Dest, m.Body)
+			}
+			return nil
+		})
+	})
+	if err == nil {
+		r.carriers = rule
 	}
+	return rule, err
 }
 
 // Line returns the record as a line of JSON. A record that was derived from the journal is encoded as if a node had
@@ -258,10 +258,4 @@ func (e *Record) Line() []byte {
 
 // IsProtocolField reports whether a field of a body belongs to Maelstrom's protocol and therefore holds no client
 // values.
-func IsProtocolField(name []byte) bool {
-	switch string(name) {
-	case "type", "msg_id", "in_reply_to", "topology":
-		return true
-	}
-	return false
-}
+func IsProtocolField(name []byte) bool { return carriers.IsProtocolField(name) }

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/carriers"
 	"eddy/internal/text/jepsenlog"
 	"eddy/internal/text/textfile"
 	"eddy/workload/history"
@@ -40,6 +41,7 @@ type Run struct {
 	untraced   bool              // there is a journal, and no node recorded anything
 	actorsOnly bool              // there is a journal, and the nodes recorded their actors but not their input and output
 	held       map[string][]byte // the files of a run in memory
+	carriers   *carriers.Rule    // nil until it is needed
 }
 
 // FormatVersion is the format version of a run's files, which is stored in run.json. A run has version 1 if run.json

@@ -29,6 +29,8 @@ const (
 	Kill       = "kill"
 	Pause      = "pause"
 	Retire     = "retire"
+	Loss       = "loss"
+	Duplicate  = "duplicate"
 	skew       = "skew"
 	disk       = "disk"
 	membership = "membership"
@@ -50,6 +52,15 @@ type Fault struct {
 	links   *links            // for a partition
 }
 
+// Ended returns the time at which the fault was undone. For a kill, that is when the process started again, which may
+// be long before the node is ready at Until.
+func (f *Fault) Ended() time.Duration {
+	if f.End == ready {
+		return f.started
+	}
+	return f.Until
+}
+
 // Cuts reports whether the fault is a partition that drops the messages from src to dest.
 func (f *Fault) Cuts(src, dest string) bool { return f.links != nil && f.links.cuts(src, dest) }
 
@@ -58,7 +69,7 @@ func (f *Fault) Hinders(src, dest string) bool {
 	if f.links != nil {
 		return f.Cuts(src, dest)
 	}
-	return f.Until > f.From && f.Kind != skew && f.Kind != "duplicate" && (f.Touches(src) || f.Touches(dest))
+	return f.Until > f.From && f.Kind != skew && f.Kind != Duplicate && (f.Touches(src) || f.Touches(dest))
 }
 
 // Touches reports whether the fault affects a node or any of its links.
@@ -115,6 +126,23 @@ func (l List) Where(keep func(f *Fault) bool) (some List) {
 // During returns the faults that overlap an interval, including its ends.
 func (l List) During(from, until time.Duration) List {
 	return l.Where(func(f *Fault) bool { return f.From <= until && from <= f.Until })
+}
+
+// Period is a time during which at least one fault was active.
+type Period struct{ From, Until time.Duration }
+
+// Periods merges the faults that overlap. It omits those that are idle or have no duration.
+func (l List) Periods() (all []Period) {
+	for _, f := range l {
+		switch last := len(all) - 1; {
+		case f.Idle || f.Until == f.From:
+		case last >= 0 && f.From <= all[last].Until:
+			all[last].Until = max(all[last].Until, f.Until)
+		default:
+			all = append(all, Period{f.From, f.Until})
+		}
+	}
+	return all
 }
 
 // LinesInReport is the number of lines that a report or a summary gives to faults.

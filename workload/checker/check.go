@@ -21,6 +21,10 @@ type Options struct {
 	// NodeOf returns the node of a client process. It is nil if that is not known.
 	NodeOf func(process int) string
 
+	// LostInPartition reports whether the partition that began at from had lost a message from or to a node by until. If
+	// it is nil, none is known to have. The counters' checker names only such partitions for a stale read.
+	LostInPartition func(node string, from, until time.Duration) bool
+
 	// Strict makes a run invalid for findings that Maelstrom does not check. Otherwise the verdict is Maelstrom's, and
 	// such findings are reported separately; see [StrictReporter].
 	Strict bool

@@ -105,7 +105,7 @@ func check(h history.History, pairs history.Pairing, o checker.Options) (checker
 		}
 	}
 	if c.ReadStaleness, c.StalestRead = stalenessOf(h, pairs); c.StalestRead != nil {
-		c.StalestRead.addCandidates(h, o.NodeOf)
+		c.StalestRead.addCandidates(h, o)
 	}
 	c.LowerBound = c.ReadStaleness != nil
 	c.Valid = checker.VerdictOf(len(c.Errors) == 0)

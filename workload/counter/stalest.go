@@ -10,13 +10,14 @@ import (
 	"time"
 
 	"eddy/internal/faults"
+	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
 // stalestRead describes the read with the largest staleness. A sum does not show which adds it includes, so Adds holds
-// the candidates: the adds on other nodes during the staleness and during a partition that overlaps it. If those do
-// not make up the difference, it also holds earlier ones.
+// the candidates: the adds on other nodes during the staleness and during a partition that overlaps it and has lost
+// messages of the node. If those do not make up the difference, it also holds earlier ones.
 type stalestRead struct {
 	Process      int              `json:"process"`
 	Node         string           `json:"node,omitempty"`
@@ -29,7 +30,8 @@ type stalestRead struct {
 }
 
 // addCandidates fills in the adds that the read may have missed. Since must be the beginning of its staleness.
-func (s *stalestRead) addCandidates(h history.History, nodeOf func(process int) string) {
+func (s *stalestRead) addCandidates(h history.History, o checker.Options) {
+	nodeOf := o.NodeOf
 	if nodeOf == nil {
 		nodeOf = func(int) string { return "" }
 	}
@@ -44,7 +46,9 @@ func (s *stalestRead) addCandidates(h history.History, nodeOf func(process int) 
 	}
 	s.Adds = make(map[string]int64)
 	missing, stale := s.Acknowledged-s.Value, s.Since
-	during := h.Faults().During(stale, s.Began).Where(func(f *faults.Fault) bool { return f.Kind == faults.Partition && f.Touches(s.Node) })
+	during := h.Faults().During(stale, s.Began).Where(func(f *faults.Fault) bool {
+		return f.Kind == faults.Partition && f.Touches(s.Node) && o.LostInPartition != nil && o.LostInPartition(s.Node, f.From, min(f.Until, s.Began))
+	})
 	if during != nil {
 		stale = min(stale, during[0].From)
 	}

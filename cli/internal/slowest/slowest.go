@@ -1,7 +1,8 @@
 // Package slowest finds the slowest client requests of a run, and splits the latency of each into its parts.
 //
 // The latency of a request lasts from the moment its client sent it until the client received the reply, according to
-// the network's journal. Under Maelstrom, it also has the time inside the client, as the run's report does.
+// the network's journal. Under Maelstrom, it also has the time inside the client, as the run's report does. If the reply
+// came after the client had given up, the request is marked as late, and its latency lasts until the node replied.
 //
 // The parts come from the critical path: starting at the reply, the analysis goes back to the handler that sent it,
 // then to the message that this handler received, and so on, across nodes, until it reaches the time at which the
@@ -17,8 +18,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/faults"
 	"eddy/internal/headofline"
-	"eddy/internal/text/jsontext"
-	"eddy/internal/text/overload"
+	"eddy/internal/model"
 	"eddy/trace"
 )
 
@@ -43,8 +43,9 @@ var parts = []Part{Network, HeadOfLine, Pipe, Admission, Mailbox, Handler, Timer
 // Report lists the slowest requests of a run.
 type Report struct {
 	Answered   int        `json:"answered"`
-	Unanswered int        `json:"unanswered"`
-	Traced     bool       `json:"traced"` // the nodes recorded what their actors did
+	Unanswered int        `json:"unanswered"`     // the requests whose clients got no reply in time
+	Late       int        `json:"late,omitempty"` // those of them that got one later
+	Traced     bool       `json:"traced"`         // the nodes recorded what their actors did
 	Requests   []*Request `json:"requests"`
 }
 
@@ -57,6 +58,8 @@ type Request struct {
 	Latency  time.Duration          `json:"latency_ns"`
 	Parts    map[Part]time.Duration `json:"parts_ns"`
 	Path     []Segment              `json:"path"`               // in the order of time
+	Outcome  model.Outcome          `json:"outcome"`            // what the client saw
+	Late     bool                   `json:"late,omitempty"`     // the client had given up before the reply
 	Rejected bool                   `json:"rejected,omitempty"` // the node was overloaded, and replied with error 11
 	Faults   faults.List            `json:"faults,omitempty"`   // the faults that affected the node while the request was open
 
@@ -65,7 +68,7 @@ type Request struct {
 	delivered time.Duration // when the network passed the request to the node
 	replied   time.Duration // when the network took the reply from the node
 
-	beforeSend, afterReply time.Duration // the time inside the client; see [addClientTimes]
+	of *model.Request
 }
 
 // Segment is one step of a critical path.
@@ -87,7 +90,8 @@ func Find(r *trace.Run, n int, f trace.Filter) (*Report, error) {
 		return nil, errors.New("client latencies are read from " + trace.MessagesFile + ", which this run does not have: specify the directory of a run that " +
 			"has finished. Maelstrom stores its messages only if it is not interrupted")
 	}
-	report, err := findRequests(r, n, f)
+	m := model.Open(r)
+	report, err := findRequests(m, n, f)
 	if err != nil {
 		return nil, err
 	}
@@ -96,80 +100,75 @@ func Find(r *trace.Run, n int, f trace.Filter) (*Report, error) {
 		return nil, err
 	}
 	report.Traced = len(events.byID) > 0
-	ops, _ := r.Faults() // A damaged history must not hide the requests.
-	injected := ops.Faults()
 	for _, request := range report.Requests {
 		events.explain(request)
 		request.includeClient()
-		request.Faults = injected.During(request.At, request.At+request.Latency).Where(func(f *faults.Fault) bool { return f.Touches(request.Node) })
+		request.Faults = m.Affecting(request.Node, request.At, request.At+request.Latency)
 	}
 	return report, nil
 }
 
-// findRequests pairs the requests of clients with their replies, and keeps the n slowest.
-func findRequests(r *trace.Run, n int, f trace.Filter) (*Report, error) {
-	report := &Report{Requests: []*Request{}}
-	inFlight := make(map[int64]*Request) // requests and replies, by the network's number
-	open := make(map[string]*Request)    // by ID
-	trim := func() {
-		slices.SortStableFunc(report.Requests, func(a, b *Request) int { return cmp.Compare(b.total(), a.total()) })
-		report.Requests = report.Requests[:min(len(report.Requests), n)]
+// latency returns the time by which requests are ranked.
+func latency(q *model.Request) time.Duration {
+	if q.Late() {
+		return q.Replied - q.Began
 	}
-	threads, err := threadsOf(r)
+	return q.Ended - q.Began
+}
+
+// findRequests returns the n slowest requests that have a reply, with their times in the network's journal.
+func findRequests(m *model.Run, n int, f trace.Filter) (*Report, error) {
+	all, err := m.Requests()
 	if err != nil {
 		return nil, err
 	}
-	var all []*Request // kept only to be matched with the operations of the threads
-	selected := func(request *Request) bool {
-		return f.Lets(&trace.Record{At: request.At, Node: request.Node, Type: request.Type})
-	}
-	var waits headofline.Tracker
-	err = r.EachMessage(func(m *trace.Message) error {
-		wait := waits.Add(networkEvent(m))
-		switch request := inFlight[m.ID]; {
-		case m.Kind == trace.MessageSent && wire.IsClient(m.Src):
-			typ := string(jsontext.Field(m.Body, "type"))
-			typ = typ[min(len(typ), 1):max(len(typ)-1, min(len(typ), 1))]
-			if typ != "init" && typ != "topology" {
-				request = &Request{ID: m.Name(), Type: typ, Node: m.Dest, At: m.At}
-				if inFlight[m.ID], open[request.ID] = request, request; threads != nil {
-					all = append(all, request)
-				}
-			}
-		case m.Kind == trace.MessageSent && wire.IsClient(m.Dest):
-			if request = open[m.Dest+"/"+string(jsontext.Field(m.Body, "in_reply_to"))]; request != nil &&
-				request.reply == "" {
-				request.reply, request.replied, inFlight[m.ID] = m.Name(), m.At, request
-				if string(jsontext.Field(m.Body, "type")) == `"error"` {
-					_, request.Rejected = overload.FindRejection(m.Body)
-				}
-			}
-		case request == nil:
-		case m.Kind == trace.MessageReceived && wire.IsClient(m.Dest):
-			request.Latency = m.At - request.At
-			delete(open, request.ID)
-			delete(inFlight, m.ID)
-			if !selected(request) {
-				break
-			}
-			report.Answered++
-			if report.Requests = append(report.Requests, request); threads == nil && len(report.Requests) > 2*n+64 {
-				trim()
-			}
+	report := &Report{Requests: []*Request{}}
+	var replied []*model.Request
+	for _, q := range all {
+		switch {
+		case q.ID == "" || q.AfterTest || !f.Lets(&trace.Record{At: q.Sent, Node: q.Node, Type: q.Type}):
+		case q.Answered():
+			report.Answered, replied = report.Answered+1, append(replied, q)
+		case q.Late():
+			report.Unanswered, report.Late, replied = report.Unanswered+1, report.Late+1, append(replied, q)
 		default:
-			request.delivered, request.wait = m.At, wait
-			delete(inFlight, m.ID)
-		}
-		return nil
-	})
-	addClientTimes(threads, all)
-	trim()
-	for _, request := range open {
-		if selected(request) {
 			report.Unanswered++
 		}
 	}
-	return report, err
+	slices.SortStableFunc(replied, func(a, b *model.Request) int { return cmp.Compare(latency(b), latency(a)) })
+	byNumber := make(map[int64]*Request) // by the network's numbers for the request and the reply
+	for _, q := range replied[:min(len(replied), n)] {
+		request := &Request{ID: q.ID, Type: q.Type, Node: q.Node, At: q.Sent, Latency: min(q.Received, q.Began+latency(q)) - q.Sent,
+			Outcome: q.Outcome, Late: q.Late(), Rejected: q.Rejected, delivered: m.FateOf(q.Number).Ended, replied: q.Replied, of: q}
+		report.Requests, byNumber[q.Number], byNumber[q.ReplyNumber] = append(report.Requests, request), request, request
+	}
+	var waits headofline.Tracker
+	return report, m.Files.EachMessage(func(line *trace.Message) error {
+		wait := waits.Add(networkEvent(line))
+		switch request := byNumber[line.ID]; {
+		case request == nil:
+		case line.Kind == trace.MessageReceived && line.ID == request.of.Number:
+			request.wait = wait
+		case line.Kind == trace.MessageSent && line.ID == request.of.ReplyNumber:
+			request.reply = line.Name()
+		}
+		return nil
+	})
+}
+
+// includeClient extends an explained request by the time that its client took to send it and to report the reply.
+func (r *Request) includeClient() {
+	const where = "inside the client"
+	before := r.At - r.of.Began
+	after := latency(r.of) - r.Latency - before
+	if after > 0 {
+		r.Path = append(r.Path, Segment{Part: Network, Where: where, At: r.At + r.Latency, Took: after})
+	}
+	if before > 0 {
+		r.Path = slices.Insert(r.Path, 0, Segment{Part: Network, Where: where, At: r.of.Began, Took: before})
+	}
+	r.Parts[Network] += before + after
+	r.At, r.Latency = r.of.Began, latency(r.of)
 }
 
 // networkEvent converts a line of the journal for a [headofline.Tracker].

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"eddy/internal/model"
 	"eddy/testbench/explain/timeline"
 	"eddy/workload/report"
 )
@@ -21,7 +22,7 @@ func (r *Report) WriteText(w io.Writer) error {
 		if len(r.Requests) > 1 {
 			count = report.Grouped(len(r.Requests)) + " "
 		}
-		p.Line("The %sslowest of %s", count, report.Plural(r.Answered, "request", "requests"))
+		p.Line("The %sslowest of %s", count, report.Plural(r.Answered+r.Late, "request", "requests"))
 		p.Line("")
 		p.Table(r.rows())
 		p.Line("")
@@ -40,12 +41,18 @@ func (r *Report) WriteText(w io.Writer) error {
 			}
 			p.Line("  %s: the largest part is %s, %s: %s", request.ID, s.Part, total, where)
 		}
+		if request.Late {
+			p.Line("  %s: its client had timed out before the reply; outcome: %s", request.ID, request.Outcome)
+		}
 		if len(request.Faults) > 0 {
 			p.Line("  %s: during %s", request.ID, request.Faults.Brief())
 		}
 	}
-	if r.Unanswered > 0 {
-		p.Line("%s had no reply.", report.Plural(r.Unanswered, "request", "requests"))
+	if r.Late > 0 {
+		p.Line("%s a reply only after the client had timed out.", report.Plural(r.Late, "request had", "requests had"))
+	}
+	if r.Unanswered > r.Late {
+		p.Line("%s had no reply.", report.Plural(r.Unanswered-r.Late, "request", "requests"))
 	}
 	if !r.Traced && len(r.Requests) > 0 {
 		p.Line("The nodes did not record their actors. Run with --trace full to break down the time spent inside the nodes.")
@@ -64,8 +71,13 @@ func (r *Report) rows() [][]string {
 	}
 	for _, request := range r.Requests {
 		name := request.ID + " " + report.ClipRunes(request.Type, 30) + " " + request.Node
-		if request.Rejected {
+		switch {
+		case request.Late:
+			name += " (too late)"
+		case request.Rejected:
 			name += " (rejected)"
+		case request.Outcome == model.Failed || request.Outcome == model.Unknown:
+			name += " (" + string(request.Outcome) + ")"
 		}
 		row := []string{name, report.Seconds(request.At), timeline.Short(request.Latency)}
 		for _, part := range shown {

@@ -309,7 +309,7 @@ func TestNoWriteSucceedsWhileTheChartShowsNoLeader(t *testing.T) {
 		b := open(t, c.page)
 		b.shoot("state-lin-kv-" + level)
 		b.says("#charts h2", "No leader could reach a majority of the 3 nodes for ")
-		b.says("#charts", fmt.Sprintf("requests that failed or timed out %d in all", failed))
+		b.says("#charts", fmt.Sprintf("requests that failed or have an unknown outcome %d in all", failed))
 		b.quiet()
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/testbench/cluster/nemesis"
+	"eddy/internal/faults"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/stored"
 	"eddy/trace"
@@ -49,14 +49,15 @@ func recordTest(to *stored.Recording, paths []string, h history.History, latency
 		return announced, err
 	}
 	start := originOf(announced, j.latestStart(h), jvmOrigin())
-	partitions := partitionsOf(h)
+	injected := h.Faults()
 	latency = max(latency, time.Millisecond)
 	var lost []journalEvent // lost messages whose loss has not been recorded yet
 	recordLosses := func(until time.Duration) {
 		for len(lost) > 0 && lost[0].at+latency <= until {
 			sent, due := lost[0].at, lost[0].at+latency
 			why := "never received"
-			if slices.ContainsFunc(partitions, func(p span) bool { return p.from <= due && sent <= p.to }) {
+			cuts := func(f faults.Fault) bool { return f.Cuts(lost[0].message.Src, lost[0].message.Dest) }
+			if slices.ContainsFunc(injected.During(sent-nemesisDelay, due+nemesisDelay), cuts) {
 				why = trace.LostInPartition
 			}
 			to.Lost(due, &lost[0].message, why)
@@ -148,25 +149,8 @@ func isSetup(body []byte) bool {
 	return typ == "init" || typ == "topology"
 }
 
-type span struct{ from, to time.Duration }
-
-// partitionsOf returns the intervals during which the network was partitioned.
-func partitionsOf(h history.History) []span {
-	var all []span
-	for _, op := range h {
-		if op.Process != history.Nemesis {
-			continue
-		}
-		if fault, _, begins := nemesis.Begins(op.F); begins && fault == nemesis.FaultPartition {
-			all = append(all, span{op.Time, 1<<63 - 1})
-		} else if fault, ends := nemesis.Ends(op.F); ends && fault == nemesis.FaultPartition {
-			for i := range all {
-				all[i].to = min(all[i].to, op.Time)
-			}
-		}
-	}
-	return all
-}
+// nemesisDelay is how long Maelstrom's nemesis may take to record that it has cut or healed a link.
+const nemesisDelay = 500 * time.Millisecond
 
 // eachEvent merges the events of all files in order of event number, and calls the given function for each one.
 func eachEvent(paths []string, each func(*journalEvent) error) error {

@@ -11,11 +11,15 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
+	"eddy/internal/model"
 	"eddy/internal/text/jepsenlog"
 	"eddy/testbench"
 	"eddy/testbench/engine/internal/prerequisites"
 	"eddy/testbench/goroutines"
+	"eddy/testbench/stored"
+	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"
@@ -29,8 +33,23 @@ func judge(out *testbench.Outcome, store string, run testbench.Run) {
 	}
 	addMistakes(&run, &out.Options, store)
 	run.Races = goroutines.RacesIn(out.Meta.Dir)
+	run.LostInPartition = model.LostInPartition(func() *model.Run { return modelOf(store, run.History, &out.Options) })
 	*out = testbench.Judge(out.Options, run, out.Meta)
 	out.Results.Net = nil // Only Maelstrom's results have the message counts.
+}
+
+// modelOf returns the model of a test in Maelstrom's store, whose files have not been converted yet. It has no messages
+// if they cannot be read; writeFiles reports that.
+func modelOf(store string, h history.History, o *testbench.Options) *model.Run {
+	run, files := new(trace.Run), make(stored.Memory)
+	paths, _ := journalFiles(store)
+	if recording, err := stored.NewRecordingTo(files.Create, o.StoreBytesMax); err == nil && len(paths) > 0 {
+		_, err = recordTest(recording, paths, h, time.Duration(o.LatencyMs)*time.Millisecond, announcedStart(store))
+		if errors.Join(err, recording.Close()) == nil {
+			run, _ = trace.Held(files.Texts(), nil)
+		}
+	}
+	return model.Of(run, h, o.NodeOf(), "Maelstrom")
 }
 
 // readFinished reads a run for which Maelstrom has results. Eddy's checker also checks the history, and the worse of

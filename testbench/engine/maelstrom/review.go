@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/faults"
 	"eddy/internal/text/jepsenlog"
 	"eddy/internal/text/textfile"
 	"eddy/testbench"
@@ -115,7 +116,8 @@ func replay(o *testbench.Options, store string, run *testbench.Run, exit *nodeEx
 			mayBeCut = mayBeCut || betweenNodes(e.message.Src, e.message.Dest)
 		}
 	})
-	harmless := len(partitionsOf(h)) == 0 || err == nil && len(j.requests) > 0 && !mayBeCut
+	partitioned := slices.ContainsFunc(h.Faults(), func(f faults.Fault) bool { return f.Kind == faults.Partition })
+	harmless := !partitioned || err == nil && len(j.requests) > 0 && !mayBeCut
 	if harmless && !run.Interrupted && slices.Contains(o.Nemesis, nemesis.FaultPartition) {
 		run.Ineffective = []string{"The run does not test --nemesis partition, which affected no message."}
 		run.Warnings = append(run.Warnings, run.Ineffective...)

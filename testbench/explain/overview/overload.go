@@ -59,11 +59,11 @@ func (s *Summary) overloadLine(p *timeline.Printer) {
 	}
 }
 
-// longestInputWait returns a clause about the node whose input waited longest, or "" if none waited. Mailboxes stay
+// longestInputWait returns a clause about the node whose input waited longest, or "" if none waited long. Mailboxes stay
 // short while input waits, so their waits do not show this time.
 func (s *Summary) longestInputWait() string {
 	n := slices.MaxFunc(s.Nodes, func(a, b NodeSummary) int { return cmp.Compare(a.InputWaitMax, b.InputWaitMax) })
-	if n.InputWaitMax == 0 {
+	if n.InputWaitMax < waitMin {
 		return ""
 	}
 	return fmt.Sprintf("%s stdin: messages waited up to %s for admission", n.Node, timeline.Short(n.InputWaitMax))

@@ -11,6 +11,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/histogram"
+	"eddy/internal/model"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
@@ -34,9 +35,9 @@ type Requests struct {
 
 // requestCounter pairs the requests of the nodes with their replies.
 type requestCounter struct {
-	groups  map[[2]string]*requestGroup // by destination and type
-	pending map[requestID]pendingRequest
-	replies map[int64]reply // replies in flight, by the network's number
+	groups   map[[2]string]*requestGroup // by destination and type
+	pending  map[requestID]pendingRequest
+	answered []requestID // the pending requests whose replies have been sent, in that order
 }
 
 type requestGroup struct {
@@ -47,9 +48,10 @@ type requestGroup struct {
 type requestID struct{ src, dest, msgID string }
 
 type pendingRequest struct {
-	group *requestGroup
-	sent  time.Duration
-	body  uint32 // checksum, because some programs use the same msg_id for different requests
+	group   *requestGroup
+	sent    time.Duration
+	replied time.Duration // when the reply arrives; 0 until it is known
+	body    uint32        // checksum, because some programs use the same msg_id for different requests
 }
 
 type reply struct {
@@ -58,26 +60,15 @@ type reply struct {
 }
 
 func newRequestCounter() *requestCounter {
-	return &requestCounter{
-		groups: make(map[[2]string]*requestGroup), pending: make(map[requestID]pendingRequest), replies: make(map[int64]reply),
-	}
+	return &requestCounter{groups: make(map[[2]string]*requestGroup), pending: make(map[requestID]pendingRequest)}
 }
 
-// addMessage adds a line of the network's journal, whose bodies are complete.
-func (c *requestCounter) addMessage(m *trace.Message) {
-	switch {
-	case wire.IsClient(m.Src) || wire.IsClient(m.Dest):
-	case m.Kind != trace.MessageSent:
-		if r, isReply := c.replies[m.ID]; isReply && m.Kind == trace.MessageReceived {
-			c.addReply(r, m.At)
-		}
-		delete(c.replies, m.ID)
-	default:
-		if msgID := jsontext.NonNull(m.Body, "in_reply_to"); msgID != nil {
-			c.replies[m.ID] = reply{requestID{m.Dest, m.Src, string(msgID)}, errorCode(m.Body)}
-		} else {
-			c.addRequest(m.Src, m.Dest, m.Body, m.At)
-		}
+// addMessage adds a message between nodes from the network's journal, whose bodies are complete.
+func (c *requestCounter) addMessage(m *model.Message) {
+	if msgID := jsontext.NonNull(m.Body, "in_reply_to"); msgID == nil {
+		c.addRequest(m.Src, m.Dest, m.Body, m.At)
+	} else if m.Delivered {
+		c.addReply(reply{requestID{m.Dest, m.Src, string(msgID)}, errorCode(m.Body)}, m.Ended)
 	}
 }
 
@@ -108,6 +99,11 @@ func errorCode(body []byte) string {
 }
 
 func (c *requestCounter) addRequest(src, dest string, body []byte, at time.Duration) {
+	for ; len(c.answered) > 0 && c.pending[c.answered[0]].replied <= at; c.answered = c.answered[1:] {
+		if c.pending[c.answered[0]].replied != 0 {
+			delete(c.pending, c.answered[0])
+		}
+	}
 	msgID := jsontext.NonNull(body, "msg_id")
 	if msgID == nil {
 		return
@@ -119,21 +115,24 @@ func (c *requestCounter) addRequest(src, dest string, body []byte, at time.Durat
 		c.groups[key] = g
 	}
 	id, checksum := requestID{src, dest, string(msgID)}, crc32.ChecksumIEEE(body)
-	if earlier := c.pending[id]; earlier.group == g && earlier.body == checksum {
+	if earlier := c.pending[id]; earlier.group == g && earlier.body == checksum && (earlier.replied == 0 || at < earlier.replied) {
 		g.Retransmitted++
 		return
 	}
 	g.Sent++
 	g.Unanswered++
-	c.pending[id] = pendingRequest{g, at, checksum}
+	c.pending[id] = pendingRequest{group: g, sent: at, body: checksum}
 }
 
 func (c *requestCounter) addReply(r reply, at time.Duration) {
 	request, found := c.pending[r.to]
-	if !found {
+	if !found || request.replied != 0 {
 		return
 	}
-	delete(c.pending, r.to)
+	// The request stays, because it may be retransmitted while the reply is in flight.
+	request.replied = max(at, 1)
+	c.pending[r.to] = request
+	c.answered = append(c.answered, r.to)
 	g := request.group
 	g.Unanswered--
 	g.latency.Add(at - request.sent)

@@ -14,6 +14,7 @@ import (
 	"eddy/internal/actorkit/histogram"
 	"eddy/internal/actorkit/imbalance"
 	"eddy/internal/faults"
+	"eddy/internal/model"
 	"eddy/internal/text/overload"
 	"eddy/testbench/cluster/sockets"
 	"eddy/testbench/explain/internal/effects"
@@ -26,23 +27,26 @@ type Summary struct {
 	trace.Tally
 	// Untraced is set if no node recorded anything, so that the records were
 	// derived from the network's journal.
-	Untraced bool             `json:"untraced,omitempty"`
-	From     time.Duration    `json:"from_ns"`
-	To       time.Duration    `json:"to_ns"` // time of the last record
-	Nodes    []NodeSummary    `json:"nodes"`
-	Actors   []ActorSummary   `json:"actors"`            // actors with the same path, combined across nodes
-	Ops      int64            `json:"ops"`               // number of operations that clients invoked
-	Messages int64            `json:"messages"`          // number of messages between nodes, and to and from services
-	Packets  int64            `json:"packets,omitempty"` // number of packets on the nodes' own connections
-	Lost     map[string]int64 `json:"lost"`
-	Types    []Traffic        `json:"types"` // messages between nodes by type, most frequent first
-	Links    []Traffic        `json:"links"` // messages by link, busiest first
+	Untraced  bool             `json:"untraced,omitempty"`
+	From      time.Duration    `json:"from_ns"`
+	To        time.Duration    `json:"to_ns"` // time of the last record
+	Nodes     []NodeSummary    `json:"nodes"`
+	Actors    []ActorSummary   `json:"actors"`               // actors with the same path, combined across nodes
+	Ops       int64            `json:"ops"`                  // number of operations that clients invoked
+	Failed    int64            `json:"failed,omitempty"`     // number of those that certainly had no effect
+	Unknown   int64            `json:"unknown,omitempty"`    // number of those that may have had one
+	Messages  int64            `json:"messages"`             // number of messages between nodes, and to and from services
+	Packets   int64            `json:"packets,omitempty"`    // number of packets on the nodes' own connections
+	AfterTest int64            `json:"after_test,omitempty"` // how many of the messages and packets the run's report leaves out
+	Lost      map[string]int64 `json:"lost"`
+	Types     []Traffic        `json:"types"` // messages between nodes by type, most frequent first
+	Links     []Traffic        `json:"links"` // messages by link, busiest first
 
 	// Requests lists the requests of the nodes by destination and type. If the network's journal became too large to
 	// record every message, it covers only the time before that.
 	Requests []Requests `json:"requests,omitempty"`
 
-	Slowest []Spread `json:"slowest"` // values that took longest to reach the last node
+	Slowest []Spread `json:"slowest"` // values that took longest to reach all nodes
 	Missing []Spread `json:"missing"` // values that some node does not have
 	Missed  int      `json:"missed"`  // total number of such values
 	Values  int      `json:"values"`  // number of values that were followed
@@ -66,7 +70,11 @@ type Summary struct {
 	// Faults lists the faults that were injected into the run.
 	Faults faults.List `json:"faults,omitempty"`
 
-	effects       *effects.Counter
+	// Logged counts the warnings and errors in the logs by their message, with the most frequent first.
+	Logged []logged `json:"logged,omitempty"`
+
+	effects       [][]string     // by the index of a fault
+	unserved      int            // the number of operations that got no result
 	imbalance     string         // describes a shard that was much busier than the others
 	overloadCause overload.Cause // the most frequent reason for rejecting a request
 }
@@ -130,9 +138,9 @@ type Traffic struct {
 type Spread struct {
 	Value   string        `json:"value"` // the value as JSON
 	Took    time.Duration `json:"took_ns"`
-	Nodes   int           `json:"nodes"`   // number of nodes that learned it
+	Nodes   int           `json:"nodes"`   // number of nodes that have it in the end
 	Path    []Hop         `json:"path"`    // the route from the first node that learned it to the last
-	Without []string      `json:"without"` // nodes that never learned it
+	Without []string      `json:"without"` // nodes that do not have it in the end
 }
 
 // Hop is one node on the path of a value.
@@ -164,78 +172,56 @@ type linkKey struct{ src, dest string }
 
 // counting accumulates the data for a summary.
 type counting struct {
-	from, to   time.Duration
-	nodes      map[string]*NodeSummary
-	actors     map[actorKey]*actorCount
-	last       actorKey
-	lastCount  *actorCount
-	types      map[string]int64
-	links      map[linkKey]*Traffic
-	clientOps  int64 // client requests that appear in the records
-	requests   int64 // client requests that the network delivered
-	values     *spreads
-	outgoing   *requestCounter
-	rejections rejections
-	effects    *effects.Counter
+	from, to    time.Duration
+	nodes       map[string]*NodeSummary
+	actors      map[actorKey]*actorCount
+	last        actorKey
+	lastCount   *actorCount
+	types       map[string]int64
+	links       map[linkKey]*Traffic
+	clientOps   int64 // client requests that appear in the records
+	fromRecords bool  // whether the traffic is counted from the records, because there is no complete journal
+	outgoing    *requestCounter
+	rejections  rejections
 }
 
 // Summarise reads a run's logs, its network's journal and its history.
 func Summarise(r *trace.Run) (*Summary, error) {
+	m := model.Open(r)
 	c := &counting{
-		nodes: make(map[string]*NodeSummary), actors: make(map[actorKey]*actorCount),
-		types: make(map[string]int64), links: make(map[linkKey]*Traffic), values: newSpreads(),
-		outgoing: newRequestCounter(), effects: effects.New(r),
+		from: model.Forever, nodes: make(map[string]*NodeSummary), actors: make(map[actorKey]*actorCount),
+		types: make(map[string]int64), links: make(map[linkKey]*Traffic), outgoing: newRequestCounter(),
 	}
-	c.from = 1<<63 - 1
-	tally, err := r.Records(func(e *trace.Record) error {
-		c.add(e)
-		c.effects.AddRecord(e)
-		if r.Messages == "" {
+	s := &Summary{Untraced: r.Untraced(), Lost: make(map[string]int64), Faults: m.Faults, Crashes: r.Crashes()}
+	if err := c.readJournal(m, s); err != nil {
+		return nil, err
+	}
+	var err error
+	if s.Tally, err = m.Records(func(e *trace.Record) error {
+		if c.add(e); r.Messages == "" {
 			c.outgoing.addRecord(e)
 		}
 		return nil
-	})
-	if err != nil {
+	}); err != nil {
 		return nil, err
 	}
-	s := &Summary{Tally: tally, Untraced: r.Untraced(), From: min(c.from, c.to), To: c.to, Ops: c.clientOps, Lost: make(map[string]int64)}
-	s.Faults, s.effects = c.effects.Faults, c.effects
-	if err := c.readJournal(r, s); err != nil {
-		return nil, err
-	}
-	if ops, known, err := r.CountOps(); err != nil {
-		return nil, err
-	} else if known {
-		s.Ops = ops
-	}
-	if gaps, err := c.hasGaps(r); err != nil {
-		return nil, err
-	} else if gaps { // A node may have a value even though the trace has no record of it.
-		c.values = newSpreads()
-	}
-	if len(c.values.values) == 0 && r.Messages != "" && !r.Inferred() {
-		err := r.LearnedByMessages(nil, func(e *trace.Record) error {
-			value, _ := e.Learned()
-			c.values.add(value, e)
-			return nil
-		})
-		if err != nil {
-			return nil, err
-		}
-	}
+	s.From, s.To = min(c.from, c.to), c.to
+	s.countOperations(m, c.clientOps)
 	if err := c.useMetrics(r); err != nil {
 		return nil, err
 	}
 	c.conclude(s)
-	s.Panics, err = r.Panics()
-	if err == nil && len(s.Panics) == 0 &&
-		slices.ContainsFunc(s.Nodes, func(n NodeSummary) bool { return n.Deaths > 0 }) {
-		s.Panics, err = r.RecordedPanics()
-	}
+	values, err := m.Values()
 	if err != nil {
 		return nil, err
 	}
-	s.Crashes = r.Crashes()
+	s.addValues(m, values)
+	if s.effects, err = effects.Of(m, true); err != nil {
+		return nil, err
+	}
+	if err := s.readLogLines(r); err != nil {
+		return nil, err
+	}
 	if len(s.Missing) == 0 || s.Bytes > explainBytesMax {
 		return s, nil
 	}
@@ -246,6 +232,37 @@ func Summarise(r *trace.Run) (*Summary, error) {
 	cause, err := timeline.Explain(r, d, s.Missing[0].Without[0])
 	s.Cause = &cause
 	return s, err
+}
+
+// countOperations counts the operations by their outcome. Without a history, the requests in the records count.
+func (s *Summary) countOperations(m *model.Run, recorded int64) {
+	if s.Ops = int64(len(m.Operations())); m.Files.History == "" {
+		s.Ops = recorded
+	}
+	for i := range m.Operations() {
+		op := &m.Operations()[i]
+		switch op.Outcome {
+		case model.Failed:
+			s.Failed++
+		case model.Unknown:
+			s.Unknown++
+		}
+		if op.Unserved() {
+			s.unserved++
+		}
+	}
+}
+
+// readLogLines adds the panics, and the other errors and warnings in the logs.
+func (s *Summary) readLogLines(r *trace.Run) (err error) {
+	if s.Logged, err = readLogged(r, s.Records > 0 && !s.Untraced); err != nil {
+		return err
+	}
+	s.Panics, err = r.Panics()
+	if err == nil && len(s.Panics) == 0 && slices.ContainsFunc(s.Nodes, func(n NodeSummary) bool { return n.Deaths > 0 }) {
+		s.Panics, err = r.RecordedPanics()
+	}
+	return err
 }
 
 // explainBytesMax is the maximum size of the logs for which a missing value is
@@ -325,10 +342,6 @@ func (c *counting) add(e *trace.Record) {
 		a.timeouts++
 	case trace.Panic:
 		n.Deaths++
-	case trace.State:
-		if value, learned := e.Learned(); learned {
-			c.values.add(value, e)
-		}
 	}
 }
 
@@ -340,9 +353,8 @@ func (c *counting) addReceived(e *trace.Record, n *NodeSummary) {
 		n.Incarnations++
 	case wire.IsClient(e.Src) && e.Type != "topology":
 		c.clientOps++
-	case wire.IsService(e.Src): // A service has no records in which this message is sent.
-		c.types[e.Type]++
-		c.link(e.Src, e.Node).Messages++
+	case wire.IsService(e.Src) && c.fromRecords: // A service has no records in which this message is sent.
+		c.addTraffic(e.Type, e.Src, e.Node)
 	}
 }
 
@@ -355,41 +367,42 @@ func (c *counting) addSent(e *trace.Record, n *NodeSummary, a *actorCount) {
 	a.waited.Add(e.Waited)
 	a.took.Add(e.Took)
 	a.busy.add(e.At, e.Took)
-	if !wire.IsClient(e.Dest) {
-		c.types[e.Type]++
-		c.link(e.Node, e.Dest).Messages++
+	if !wire.IsClient(e.Dest) && c.fromRecords {
+		c.addTraffic(e.Type, e.Node, e.Dest)
 	}
 }
 
-// hasGaps reports whether the trace is sampled or has lost records. A sampled
-// trace contains at most half of the requests, apart from each node's init and
-// topology requests.
-func (c *counting) hasGaps(r *trace.Run) (bool, error) {
-	if len(c.values.values) == 0 {
-		return false, nil
-	}
-	logs, err := r.Incomplete()
-	return len(logs) > 0 || 4*c.clientOps < 3*(c.requests-2*int64(len(c.nodes))), err
+func (c *counting) addTraffic(messageType, src, dest string) {
+	c.types[messageType]++
+	c.link(src, dest).Messages++
 }
 
-// readJournal counts the messages that the network lost, the client requests
-// that it delivered, the rejections, and the requests of the nodes.
-func (c *counting) readJournal(r *trace.Run, s *Summary) error {
-	return r.EachMessage(func(m *trace.Message) error {
-		if r.Sampled == 0 || m.At < r.Sampled {
-			c.outgoing.addMessage(m)
+// readJournal counts the messages between nodes, the lost messages, the rejections, and the requests of the nodes.
+func (c *counting) readJournal(m *model.Run, s *Summary) error {
+	r := m.Files
+	c.fromRecords = r.Messages == ""
+	return m.Messages(func(message *model.Message) error {
+		c.fromRecords = r.Sampled > 0 // The model has read the whole journal by now.
+		if wire.IsNode(message.Src) {
+			c.addReply(message.Src, message.Dest, message.Body)
 		}
-		if m.Kind == trace.MessageReceived && wire.IsClient(m.Src) {
-			c.requests++
+		if message.Lost != "" {
+			s.Lost[message.Lost]++
 		}
-		if m.Kind == trace.MessageSent && wire.IsNode(m.Src) {
-			c.addReply(m.Src, m.Dest, m.Body)
+		if !message.BetweenNodes() {
+			return nil
 		}
-		if c.effects.AddMessage(m); m.Kind == trace.MessageLost {
-			s.Lost[m.Why]++
-			if !wire.IsClient(m.Src) && !wire.IsClient(m.Dest) {
-				c.link(m.Src, m.Dest).Lost++
-			}
+		if message.Lost != "" {
+			c.link(message.Src, message.Dest).Lost++
+		}
+		if message.AfterTest {
+			s.AfterTest++
+		}
+		if !c.fromRecords {
+			c.addTraffic(message.Type(), message.Src, message.Dest)
+		}
+		if r.Sampled == 0 || message.At < r.Sampled {
+			c.outgoing.addMessage(message)
 		}
 		return nil
 	})
@@ -429,7 +442,6 @@ func (c *counting) conclude(s *Summary) {
 	s.Requests = c.outgoing.summary()
 	c.summariseActors(s)
 	s.overloadCause = c.rejections.cause
-	c.values.conclude(s, c.rejections.requests)
 }
 
 // summariseActors combines the actors with the same path across all nodes, and

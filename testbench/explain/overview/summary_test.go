@@ -36,8 +36,8 @@ func TestSummaryCountsAndPointsAtWhatStandsOut(t *testing.T) {
 	if s.Missed != 1 || len(s.Missing) != 1 || s.Missing[0].Value != "7" || strings.Join(s.Missing[0].Without, " ") != "n3" {
 		t.Errorf("missing: %+v", s.Missing)
 	}
-	if len(s.Slowest) != 1 || s.Slowest[0].Took != 1000 || len(s.Slowest[0].Path) != 2 || s.Slowest[0].Path[0].Node != "n1" || s.Slowest[0].Path[1].Node != "n2" {
-		t.Errorf("slowest: %+v", s.Slowest)
+	if j := s.Missing[0]; j.Took != 1000 || len(j.Path) != 2 || j.Path[0].Node != "n1" || j.Path[1].Node != "n2" || len(s.Slowest) > 0 {
+		t.Errorf("a value that is missing on n3 has the path %+v, and the slowest values are %+v", j.Path, s.Slowest)
 	}
 	var text bytes.Buffer
 	if err := s.WriteText(&text); err != nil || !strings.Contains(text.String(), "value 7 is missing on n3") {
@@ -146,5 +146,27 @@ func TestRequestWithoutReplyStandsOut(t *testing.T) {
 	var text bytes.Buffer
 	if err := s.WriteText(&text); err != nil || !strings.Contains(text.String(), "no reply is recorded for 1 request") {
 		t.Errorf("%v:\n%s", err, text.String())
+	}
+}
+
+func TestWarningsAndErrorsStandOutAndShortWaitsDoNot(t *testing.T) {
+	const record = `{"time":1000000000,"event":"receive","node":"n1","actor":"set","type":"add","id":"c1/1","depth":2,"waited_ns":31000}` + "\n"
+	line := func(level, message string) string {
+		return fmt.Sprintf(`{"level":%q,"time":2000000000,"msg":%q}`+"\n", level, message)
+	}
+	for want, logs := range map[string]map[string]string{
+		"What stands out\n  nothing\n": {"n1": record + line("info", "ready")},
+		"What stands out\n  the logs have 3 warnings and 1 error:\n    warn: slow (3 times on n1, n2, from 1.000 s)\n    error: broken (once on n2, from 1.000 s)\n": {
+			"n1": record + line("warn", "slow") + line("warn", "slow"), "n2": line("WARN", "slow") + line("ERROR", "broken"),
+		},
+	} {
+		s, err := overview.Summarise(tracetest.RunOf(t, logs, ""))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var text strings.Builder
+		if err := s.WriteText(&text); err != nil || !strings.HasSuffix(text.String(), want) {
+			t.Errorf("%v:\n%s", err, &text)
+		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"eddy/internal/actorkit/actorpath"
 	"eddy/internal/faults"
@@ -23,7 +24,7 @@ func (s *Summary) WriteText(w io.Writer) error {
 		for _, f := range s.Panics[:min(len(s.Panics), standOut)] {
 			p.Line("%s", f.String())
 		}
-		if s.Error != "" {
+		if s.loggedLines(p); s.Error != "" {
 			p.Line("The test could not run: %s", s.Error)
 			return p.Err()
 		}
@@ -83,10 +84,10 @@ func (s *Summary) faultLines(p *timeline.Printer) {
 	p.Line("Faults")
 	lines := s.Faults.Lines(faults.LinesInReport)
 	for i, line := range lines {
-		if p.Line("  %s", line); s.effects == nil || i == len(lines)-1 && len(lines) < len(s.Faults) {
+		if p.Line("  %s", line); i >= len(s.effects) || i == len(lines)-1 && len(lines) < len(s.Faults) {
 			continue
 		}
-		for _, effect := range s.effects.Lines(&s.Faults[i]) {
+		for _, effect := range s.effects[i] {
 			p.Line("      %s", effect)
 		}
 	}
@@ -133,6 +134,12 @@ func (s *Summary) trafficTables(p *timeline.Printer) {
 	if s.Packets > 0 {
 		p.Line("Packets on the nodes' own connections: %s", grouped(s.Packets))
 	}
+	if s.AfterTest > 0 {
+		p.Line("The report leaves out %s of them, which came after the last operation, during the check for progress.", grouped(s.AfterTest))
+	}
+	if len(s.Types) == 0 {
+		return
+	}
 	rows := [][]string{{"type", "messages", "an op"}}
 	for _, t := range s.Types[:min(len(s.Types), 2*standOut)] {
 		rows = append(rows, []string{t.Type, grouped(t.Messages), fmt.Sprintf("%.2f", t.PerOp)})
@@ -143,6 +150,10 @@ func (s *Summary) trafficTables(p *timeline.Printer) {
 		rows = append(rows, []string{l.Src + " -> " + l.Dest, grouped(l.Messages), fmt.Sprintf("%.2f", l.PerOp), count(l.Lost), count(l.Retries)})
 	}
 	p.Table(rows)
+	if len(s.Slowest) > 0 && s.Slowest[0].Took > 0 && s.Slowest[0].delayedBy() == nil {
+		p.Line("")
+		p.Line("The slowest of %s: %s", report.Plural(s.Values, "value", "values"), s.Slowest[0].words())
+	}
 }
 
 func (s *Summary) lossWords() string {
@@ -156,6 +167,10 @@ func (s *Summary) lossWords() string {
 	return "; " + strings.Join(parts, ", ")
 }
 
+// waitMin is the shortest wait in a queue that stands out.
+const waitMin = 10 * time.Millisecond
+
+// standsOut writes what may need attention. Anything that every healthy run has belongs into the tables instead.
 func (s *Summary) standsOut(p *timeline.Printer) {
 	p.Line("")
 	p.Line("What stands out")
@@ -180,6 +195,9 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 	if s.imbalance != "" {
 		p.Line("  %s", s.imbalance)
 	}
+	if s.loggedLines(p); s.unserved > 0 {
+		p.Line("  %s of %s got no result", report.Grouped(s.unserved), report.Plural(int(s.Ops), "operation", "operations"))
+	}
 	s.unansweredLine(p)
 	if s.Cause != nil {
 		p.Line("  value %s is missing on %s: %s", report.Clip(s.Cause.Value), s.Cause.Node, s.Cause.Text)
@@ -188,34 +206,26 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 		if s.Cause != nil && s.Cause.Value == j.Value && len(j.Without) == 1 {
 			continue // The cause above already covers this value.
 		}
-		p.Line("  value %s never reached %s", report.Clip(j.Value), strings.Join(j.Without[:min(len(j.Without), 8)], ", "))
+		p.Line("  value %s is missing on %s", report.Clip(j.Value), faults.Names(j.Without))
 	}
 	if s.Missed > len(s.Missing) {
-		p.Line("  %s more values did not reach every node", report.Grouped(s.Missed-len(s.Missing)))
+		p.Line("  %s missing on some node", report.Plural(s.Missed-len(s.Missing), "more value is", "more values are"))
 	}
 	for _, j := range s.Slowest {
-		if j.Took <= 0 {
-			continue
+		if during := j.delayedBy(); during != nil {
+			p.Line("  %s, during %s", j.words(), during.Brief())
 		}
-		var during faults.List
-		for _, h := range j.Path {
-			if h.Faults != nil {
-				during = append(during, *h.Faults...)
-			}
-		}
-		text := fmt.Sprintf("  value %s took %s: %s", report.Clip(j.Value), timeline.Short(spread.Part(0, j.Took, 0, j.Took)), pathWords(j.Path))
-		p.Line("%s", strings.TrimSuffix(text+", during "+during.Brief(), ", during "))
-	}
-	for _, l := range s.Retriers {
-		p.Line("  link %s -> %s retransmitted %s", l.Src, elide.Name(l.Dest), times(l.Retries))
 	}
 	if text := s.longestInputWait(); text != "" {
 		p.Line("  %s", text)
 	}
 	for _, a := range s.Behind {
-		if a.WaitMax > 0 && actorpath.IsWorker(a.Path) {
+		if a.WaitMax < waitMin {
+			continue
+		}
+		if actorpath.IsWorker(a.Path) {
 			p.Line("  %s %s: jobs waited up to %s for this worker", a.Node, elide.Name(a.Path), timeline.Short(a.WaitMax))
-		} else if a.WaitMax > 0 {
+		} else {
 			depth := ""
 			if a.Deepest > 0 {
 				depth = fmt.Sprintf(", %d deep", a.Deepest)
@@ -229,6 +239,20 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 	if p.Lines() == before {
 		p.Line("  nothing")
 	}
+}
+
+// delayedBy returns the faults that may have delayed a value on its path.
+func (j *Spread) delayedBy() (all faults.List) {
+	for _, h := range j.Path {
+		if h.Faults != nil {
+			all = append(all, *h.Faults...)
+		}
+	}
+	return all
+}
+
+func (j *Spread) words() string {
+	return fmt.Sprintf("value %s took %s: %s", report.Clip(j.Value), timeline.Short(spread.Part(0, j.Took, 0, j.Took)), pathWords(j.Path))
 }
 
 func pathWords(path []Hop) string {

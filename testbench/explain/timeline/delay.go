@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"eddy/internal/faults"
-	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/internal/spread"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -53,14 +52,14 @@ func (v *ValueTrace) arrivals() (all []spread.Arrival, by []*Transfer) {
 
 // addDelay adds to the conclusion how long the value took to reach the last node, in parts that add up to the total. It
 // marks the messages on the path to that node, and those that were lost on it, as essential.
-func (s *Timeline) addDelay(v *ValueTrace, recording *claim.Recording) error {
+func (s *Timeline) addDelay(v *ValueTrace) error {
 	all, by := v.arrivals()
 	// If the workload does not say where its values are, the same number in several requests may mean different things.
-	if ambiguous := len(v.fields) == 0 && !v.hasStates && len(v.Requests) > 1; len(all) < 2 || v.unlearned || ambiguous {
+	if ambiguous := v.rule == nil && !v.hasStates && len(v.Requests) > 1; len(all) < 2 || v.unlearned || ambiguous {
 		return nil
 	}
-	path, injected := spread.Path(all), recording.History.Faults()
-	defer s.addRepeated(all, injected)
+	path, m := spread.Path(all), v.model
+	defer s.addRepeated(all, m.Faults)
 	if len(path) < 2 {
 		return nil
 	}
@@ -77,7 +76,7 @@ func (s *Timeline) addDelay(v *ValueTrace, recording *claim.Recording) error {
 		from, to, t := all[path[hop]], all[i], by[i]
 		if s.onPath[to.Node] = true; t == nil || t.Src != from.Node {
 			unexplained = append(unexplained, fmt.Sprintf("%s passed until %s had it; no message between nodes shows how%s",
-				Short(part(from.At, to.At)), to.Node, meanwhile(spread.Faults(injected, from.Node, to.Node, from.At, to.At, total))))
+				Short(part(from.At, to.At)), to.Node, meanwhile(spread.Faults(m, from.Node, to.Node, from.At, to.At, total))))
 			continue
 		}
 		s.pathLinks[linkEnds{t.Src, t.Dest}] = to.At
@@ -90,24 +89,28 @@ func (s *Timeline) addDelay(v *ValueTrace, recording *claim.Recording) error {
 		t = v.firstOnLink(t, since)
 		sent := min(max(t.Sent, from.At), to.At) // The clocks of the journal and of a node can differ slightly.
 		holds = append(holds, Hold{Node: t.Src, Actor: t.actor, To: t.Dest, From: from.At, Until: sent, cause: t.cause, shown: part(from.At, sent),
-			faults: new(spread.Faults(injected, t.Src, t.Dest, from.At, sent, total))})
+			faults: new(spread.Faults(m, t.Src, t.Dest, from.At, sent, total))})
 		flight += part(sent, to.At)
-		inFlight = append(inFlight, injected.During(sent+1, to.At-1).Where(func(f *faults.Fault) bool {
-			return f.Kind != faults.Partition && f.Hinders(t.Src, t.Dest) // A partition loses a message, and never slows it.
+		inFlight = append(inFlight, m.Hindering(t.Src, t.Dest, sent+1, to.At-1).Where(func(f *faults.Fault) bool {
+			return f.Kind != faults.Partition && f.Kind != faults.Loss // These lose a message, and never slow it.
 		})...)
 	}
+	which := "the last node"
+	if slices.ContainsFunc(v.Nodes, func(node string) bool { _, got := v.LearnedBy(node); return !got }) {
+		which = "the last node that is known to have got it"
+	}
 	if total == 0 {
-		s.conclude("%s had it at %s, and so had %s, the last node.", first.Node, report.Seconds(first.At), last.Node)
+		s.conclude("%s had it at %s, and so had %s, %s.", first.Node, report.Seconds(first.At), last.Node, which)
 		return nil
 	}
-	s.conclude("It took %s from %s at %s to reach %s, the last node, at %s:", Short(part(first.At, last.At)), first.Node,
-		report.Seconds(first.At), last.Node, report.Seconds(last.At))
+	s.conclude("It took %s from %s at %s to reach %s, %s, at %s:", Short(part(first.At, last.At)), first.Node,
+		report.Seconds(first.At), last.Node, which, report.Seconds(last.At))
 	hops, held := len(holds), time.Duration(0)
 	for _, h := range holds {
 		held += h.shown
 	}
 	holds = longest(holds)
-	err := describeHolds(recording, holds)
+	err := describeHolds(m, holds)
 	for i := range holds {
 		s.conclude("  %s", holds[i].String())
 		held -= holds[i].shown
@@ -115,7 +118,7 @@ func (s *Timeline) addDelay(v *ValueTrace, recording *claim.Recording) error {
 	for _, text := range unexplained {
 		s.conclude("  %s", text)
 	}
-	if held > 0 {
+	if held > 0 { // The parts must add up, however small they are.
 		s.conclude("  %s passed in shorter waits before it was sent", Short(held))
 	}
 	if flight > 0 {

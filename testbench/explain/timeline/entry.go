@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"eddy/internal/faults"
+	"eddy/internal/model"
 	"eddy/internal/text/jsontext"
-	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -22,16 +22,18 @@ const pollsShown = 5
 
 // followSends follows the kafka sends that have a value as their message, or else as their offset if orOffset is set.
 // Any other equal number is a key, a position or a count. It returns nil if the run has no sends.
-func followSends(r *trace.Run, value string, orOffset bool, injected faults.List) (*Timeline, error) {
+func followSends(m *model.Run, value string, orOffset bool) (*Timeline, error) {
 	hasSends, found := false, make(map[string][]Step)
-	err := eachRequest(r, func(m *trace.Message) bool {
-		return jsontext.Field(m.Body, "msg") != nil && jsontext.Field(m.Body, "key") != nil && string(jsontext.Field(m.Body, "type")) == `"send"`
-	}, func(q *request) {
-		if hasSends = true; keyName(jsontext.Field(q.body, "msg")) == keyName([]byte(value)) {
-			found["message"] = append(found["message"], q.step(""))
-		} else if orOffset && string(jsontext.Field(q.reply, "offset")) == value {
-			found["offset"] = append(found["offset"], q.step(""))
+	isSend := func(q *model.Request, body []byte) bool {
+		return !q.AfterTest && q.Type == "send" && jsontext.Field(body, "msg") != nil && jsontext.Field(body, "key") != nil
+	}
+	err := m.Exchanges(isSend, func(x *model.Exchange) error {
+		if hasSends = true; keyName(jsontext.Field(x.Body, "msg")) == keyName([]byte(value)) {
+			found["message"] = append(found["message"], stepOfRequest(x, ""))
+		} else if orOffset && string(jsontext.Field(x.Reply, "offset")) == value {
+			found["offset"] = append(found["offset"], stepOfRequest(x, ""))
 		}
+		return nil
 	})
 	role := "message"
 	if found[role] == nil {
@@ -42,9 +44,9 @@ func followSends(r *trace.Run, value string, orOffset bool, injected faults.List
 	case err != nil || !hasSends:
 		return nil, err
 	case sends == nil && orOffset:
-		return followWord(r, value)
+		return followWord(m.Files, value)
 	case len(sends) == 1:
-		s, err := followMessage(r, sends[0].ID, injected)
+		s, err := followMessage(m, sends[0].ID)
 		if s != nil {
 			s.Conclusion = slices.Insert(s.Conclusion, 0, fmt.Sprintf("%s is the %s of one send.", report.Clip(value), role))
 		}
@@ -60,36 +62,20 @@ func followSends(r *trace.Run, value string, orOffset bool, injected faults.List
 // followEntry continues the timeline of a kafka send, whose chain of causes ends at the timer that sends the next
 // batch. It adds the messages that carry the entry, the facts of the nodes that store it, and each node's first poll
 // that returns it.
-func (s *Timeline) followEntry(r *trace.Run, send *request) error {
-	key, msg := jsontext.Field(send.body, "key"), jsontext.Field(send.body, "msg")
+func (s *Timeline) followEntry(m *model.Run, send *model.Exchange) error {
+	key, msg := jsontext.Field(send.Body, "key"), jsontext.Field(send.Body, "msg")
 	if key == nil || msg == nil {
 		return nil
 	}
-	name, offset := keyName(key), string(jsontext.Field(send.reply, "offset"))
-	var polls []*request
-	err := eachRequest(r, func(m *trace.Message) bool { return jsontext.Field(jsontext.Field(m.Body, "offsets"), name) != nil }, func(q *request) {
-		if q.replied < send.sent || slices.ContainsFunc(polls, func(p *request) bool { return p.node == q.node }) {
-			return
-		}
-		for pairs := jsontext.In(jsontext.Field(jsontext.Field(q.reply, "msgs"), name)); pairs.Next(); {
-			pair := jsontext.In(pairs.Value)
-			if !pair.Next() {
-				continue
-			}
-			if at := string(pair.Value); pair.Next() && bytes.Equal(pair.Value, msg) && (offset == "" || offset == at) {
-				offset, polls = at, append(polls, q)
-				q.reply = fmt.Appendf(nil, `{"type":"poll_ok","msgs":{%s:["…",%s,"…"]}}`, jsontext.AppendString(nil, name), pairs.Value)
-				return
-			}
-		}
-	})
-	v, traceErr := TraceWrite(r, string(key), string(msg))
+	name := keyName(key)
+	polls, offset, err := firstPolls(m, send, name, msg)
+	v, traceErr := traceWrite(m, string(key), string(msg))
 	if err := errors.Join(err, traceErr); err != nil {
 		return err
 	}
 	// A poll or a commit may pair the key with an offset that equals the message.
-	v.Requests, v.replies, v.Learned = []Arrival{{Node: send.node, At: send.sent}}, nil, nil
-	v.Transfers = slices.DeleteFunc(v.Transfers, func(t Transfer) bool { return t.Sent < send.sent })
+	v.Requests, v.replies, v.Learned = []Arrival{{Node: send.Node, At: send.Sent}}, nil, nil
+	v.Transfers = slices.DeleteFunc(v.Transfers, func(t Transfer) bool { return t.Sent < send.Sent })
 	transfers := make(map[string]*Transfer)
 	for i := range v.Transfers {
 		transfers[v.Transfers[i].Name] = &v.Transfers[i]
@@ -99,7 +85,7 @@ func (s *Timeline) followEntry(r *trace.Run, send *request) error {
 	for _, step := range s.Steps {
 		shown[step.identity()] = true
 	}
-	if err := r.Merged(func(e *trace.Record) error {
+	if err := m.Files.Merged(func(e *trace.Record) error {
 		stored := e.About == entryFact && jsontext.Unescape(e.Value) == name+" "+offset
 		if stored {
 			v.Learned, v.hasStates = append(v.Learned, Arrival{e.Node, e.At, string(e.Cause), e.Clock}), true
@@ -123,7 +109,7 @@ func (s *Timeline) followEntry(r *trace.Run, send *request) error {
 	if n := len(v.Learned); n > 1 && len(v.Transfers) == 0 { // The entry went through a store, or in a form that is not recognised.
 		first, last := v.Learned[0], v.Learned[n-1]
 		s.conclude("%s was the first node to record it, at %s, and %s the last, at %s.", first.Node, report.Seconds(first.At), last.Node, report.Seconds(last.At))
-	} else if err := s.addDelay(v, claim.Open(r)); err != nil {
+	} else if err := s.addDelay(v); err != nil {
 		return err
 	}
 	entry := "The entry of key " + report.Clip(name) + strings.TrimSuffix(" at offset "+report.Clip(offset), " at offset ")
@@ -132,13 +118,13 @@ func (s *Timeline) followEntry(r *trace.Run, send *request) error {
 	}
 	var polled []string
 	for i, q := range polls {
-		if polled = append(polled, q.node); i == 0 {
+		if polled = append(polled, q.Node); i == 0 {
 			s.conclude("%s was first returned by these polls:", entry)
 		}
 		if i < pollsShown {
-			s.conclude("  %s on %s at %s, %s after the send", q.id, q.node, report.Seconds(q.replied), Short(q.replied-send.sent))
-			step := q.step(name)
-			step.At, step.Clock = q.replied, ^uint64(0)
+			s.conclude("  %s on %s at %s, %s after the send", q.ID, q.Node, report.Seconds(q.Replied), Short(q.Replied-send.Sent))
+			step := stepOfRequest(q, name)
+			step.At, step.Clock = q.Replied, ^uint64(0)
 			s.add(step)
 		}
 	}
@@ -147,6 +133,33 @@ func (s *Timeline) followEntry(r *trace.Run, send *request) error {
 	}
 	s.order()
 	return nil
+}
+
+// firstPolls returns each node's first poll that gave a client the message of a send, and the offset of that entry. The
+// replies have only that entry. The offset is empty if neither the send nor a poll has returned it.
+func firstPolls(m *model.Run, send *model.Exchange, key string, msg []byte) (polls []*model.Exchange, offset string, err error) {
+	offset = string(jsontext.Field(send.Reply, "offset"))
+	pollsKey := func(q *model.Request, body []byte) bool {
+		return q.Answered() && q.Replied >= send.Sent && jsontext.Field(jsontext.Field(body, "offsets"), key) != nil
+	}
+	err = m.Exchanges(pollsKey, func(x *model.Exchange) error {
+		if slices.ContainsFunc(polls, func(p *model.Exchange) bool { return p.Node == x.Node }) {
+			return nil
+		}
+		for pairs := jsontext.In(jsontext.Field(jsontext.Field(x.Reply, "msgs"), key)); pairs.Next(); {
+			pair := jsontext.In(pairs.Value) // [offset, message]
+			if !pair.Next() {
+				continue
+			}
+			if at := string(pair.Value); pair.Next() && bytes.Equal(pair.Value, msg) && (offset == "" || offset == at) {
+				offset, polls = at, append(polls, x)
+				x.Reply = fmt.Appendf(nil, `{"type":"poll_ok","msgs":{%s:["…",%s,"…"]}}`, jsontext.AppendString(nil, key), pairs.Value)
+				break
+			}
+		}
+		return nil
+	})
+	return polls, offset, err
 }
 
 // identity returns the fields that distinguish the record of a step from all others.

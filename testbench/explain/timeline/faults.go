@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"eddy/internal/faults"
-	"eddy/testbench/explain/internal/effects"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -23,7 +22,7 @@ const faultRunMax = 6
 // faultLines writes the beginnings and ends of faults between the lines of a listing.
 type faultLines struct {
 	pending []faults.Event
-	effects *effects.Counter // nil if the effects are not shown
+	effects func(f *faults.Fault) []string // nil if the effects are not shown
 	folds   bool
 	write   func(e faults.Event)
 }
@@ -70,7 +69,7 @@ func (l *faultLines) upTo(p *Printer, at time.Duration) {
 func (l *faultLines) print(p *Printer, e faults.Event) {
 	p.Line("%12s  %-23s %s", report.Seconds(e.At), "---- fault", e.Text)
 	if l.effects != nil && (e.Ends || e.Fault.End == "") {
-		for _, line := range l.effects.Lines(e.Fault) {
+		for _, line := range l.effects(e.Fault) {
 			p.Line("%37s %s", "", line)
 		}
 	}

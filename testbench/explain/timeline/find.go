@@ -2,32 +2,16 @@ package timeline
 
 import (
 	"bytes"
-	"slices"
 	"strings"
 
 	"eddy/internal/text/jsontext"
 	"eddy/trace"
 )
 
-// findInFields looks for a value in the given fields of a body. If the value is
-// in a list, index is its position.
-func findInFields(body, value []byte, fields []string) (index int, found bool) {
-	if !bytes.Contains(body, value) {
-		return 0, false
-	}
-	for field := jsontext.In(body); field.Next(); {
-		if slices.Contains(fields, string(field.Name)) {
-			if index, found = equalOrListed(field.Value, value); found {
-				return index, true
-			}
-		}
-	}
-	return 0, false
-}
-
 // findAnywhere looks for a value in all fields of a body except the protocol's
 // own. The value may stand alone, be nested in lists and objects at any depth,
-// or be an object key. index is its position in the innermost list.
+// or be an object key. index is its position in a list. It is for workloads
+// that do not say which fields hold their values.
 func findAnywhere(body, value []byte) (index int, found bool) {
 	if !bytes.Contains(body, bytes.Trim(value, `"`)) {
 		return 0, false

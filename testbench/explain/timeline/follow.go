@@ -13,11 +13,10 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/faults"
+	"eddy/internal/model"
 	"eddy/testbench/explain/internal/claim"
-	"eddy/testbench/explain/internal/payload"
 	"eddy/testbench/explain/stores"
 	"eddy/trace"
-	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
@@ -36,13 +35,14 @@ type Step struct {
 	Waited time.Duration `json:"waited_ns,omitempty"`
 	Took   time.Duration `json:"took_ns,omitempty"`
 	Flight time.Duration `json:"flight_ns,omitempty"` // time in flight, if the message came from another node
-	Fate   string        `json:"fate,omitempty"`      // why the message did not arrive, if it did not
+	Fate   string        `json:"fate,omitempty"`      // why the message did not arrive, or that it came too late
 	Clock  uint64        `json:"clock"`
 	Text   string        `json:"text,omitempty"`
 	Body   string        `json:"body,omitempty"`  // fields of the message, as JSON
 	Reply  string        `json:"reply,omitempty"` // fields of the reply, if the step stands for a request and its reply
 
 	fact string // the kind of state change
+	name string // the message's name in the network's journal, if it leaves the node
 }
 
 func stepOf(e *trace.Record) Step {
@@ -54,7 +54,7 @@ func stepOf(e *trace.Record) Step {
 		s.Body = bodyOf(e)
 	}
 	if e.Actor == trace.Stdout {
-		s.Peer = e.Dest
+		s.Peer, s.name = e.Dest, e.Name()
 	}
 	if e.Crossing() && wire.IsService(s.Peer) && s.Text == "" {
 		s.Text = stores.Words(e.BodyText())
@@ -91,12 +91,13 @@ type Timeline struct {
 	Conclusion []string    `json:"conclusion,omitempty"`
 	Faults     faults.List `json:"faults,omitempty"`
 
-	onPath    map[string]bool            // the nodes through which a value reached the last one; nil if there is no such path
-	pathLinks map[linkEnds]time.Duration // the links between them, with the time of the value's arrival
-	ofKey     bool                       // the steps are the requests for a key
-	filter    trace.Filter
-	lines     int  // the number of lines for the steps; 0 for the default
-	unlimited bool // all steps are written in full
+	onPath     map[string]bool            // the nodes through which a value reached the last one; nil if there is no such path
+	pathLinks  map[linkEnds]time.Duration // the links between them, with the time of the value's arrival
+	ofRequests bool                       // the steps belong to requests, so the text omits the fields about a value
+	ofKey      bool                       // the steps are the requests for a key
+	filter     trace.Filter
+	lines      int  // the number of lines for the steps; 0 for the default
+	unlimited  bool // all steps are written in full
 
 	inferred bool // the nodes did not trace their output, so its causes come from the times of messages
 	unlinked bool // some steps are included only because they happened while the request was open
@@ -115,14 +116,13 @@ func (s Step) MarshalJSON() ([]byte, error) {
 // Follow returns the timeline of a message ID, a key that clients have used, a value, or else any word. The prefix
 // "value=" skips the first two, and "key=" all but the second.
 func Follow(r *trace.Run, of string) (*Timeline, error) {
-	ops, _ := r.Faults() // A damaged history must not hide the messages.
-	injected := ops.Faults()
-	s, err := follow(r, of, injected)
+	m := model.Open(r)
+	s, err := follow(m, of)
 	if s == nil {
 		return nil, err
 	}
-	if s.inferred, s.Faults = r.Inferred(), nil; len(s.Steps) > 0 {
-		s.Faults = injected.During(s.Steps[0].At, s.Steps[len(s.Steps)-1].At)
+	if s.inferred = r.Inferred(); len(s.Steps) > 0 {
+		s.Faults = m.Faults.During(s.Steps[0].At, s.Steps[len(s.Steps)-1].At)
 	}
 	return s, err
 }
@@ -137,61 +137,108 @@ func (s *Timeline) conclude(format string, args ...any) {
 	s.Conclusion = append(s.Conclusion, fmt.Sprintf(format, args...))
 }
 
-func follow(r *trace.Run, of string, injected faults.List) (*Timeline, error) {
+// follow tries the meanings of its argument in turn, and returns the first timeline that the run has for it.
+func follow(m *model.Run, of string) (*Timeline, error) {
 	if of == valuePrefix || of == keyPrefix {
 		return nil, fmt.Errorf("cannot follow %s: expected something after the equals sign, as in %s9", of, of)
 	}
 	if key, isKey := strings.CutPrefix(of, keyPrefix); isKey {
-		return followKey(r, keyName([]byte(key)))
+		return followKey(m, keyName([]byte(key)))
 	}
-	of, isValue := strings.CutPrefix(of, valuePrefix)
-	if !isValue && isMessageID(of) {
-		// A key such as kafka/0/9 has the form of an ID.
-		if s, err := followMessage(r, of, injected); err != nil || !s.Empty() {
+	of, onlyValue := strings.CutPrefix(of, valuePrefix)
+	if !onlyValue && isMessageID(of) {
+		// A key such as kafka/0/9 has the form of an ID, so an empty timeline decides nothing.
+		if s, err := followMessage(m, of); err != nil || !s.Empty() {
 			return s, err
 		}
 	}
-	if !isValue && len(r.Values) == 0 {
-		if s, err := followKey(r, keyName([]byte(of))); err != nil || !s.Empty() {
+	if isSet := len(m.Files.Values) > 0; !isSet { // The workloads with sets have neither keys nor sends.
+		s, err := followRequests(m, of, onlyValue)
+		if err != nil || s != nil {
 			return s, err
 		}
 	}
-	if len(r.Values) == 0 {
-		if s, err := followSends(r, of, !isValue, injected); err != nil || s != nil {
-			return s, err
-		}
-	}
-	d, err := TraceValue(r, of)
+	d, err := findValue(m, of)
 	if err != nil {
 		return nil, err
 	}
-	if d.isEmpty() && !strings.HasPrefix(of, `"`) {
-		quoted, err := TraceValue(r, quote(of)) // Try the value as a string, since quotes are hard to type in a shell.
-		if err != nil {
-			return nil, err
-		}
-		if !quoted.isEmpty() {
-			d = quoted
-		}
-	}
 	if d.isEmpty() {
-		return followWord(r, of)
+		return followWord(m.Files, of)
 	}
-	return d.timeline(r)
+	return d.timeline()
+}
+
+// followRequests returns the timeline of the requests for a key, or else of kafka's sends with a message or an offset.
+// It returns nil if the run has no such key and no sends.
+func followRequests(m *model.Run, of string, onlyValue bool) (s *Timeline, err error) {
+	if !onlyValue {
+		s, err = followKey(m, keyName([]byte(of)))
+	}
+	if err == nil && (onlyValue || s.Empty()) {
+		s, err = followSends(m, of, !onlyValue)
+	}
+	if err != nil || s == nil || s.Empty() {
+		return s, err
+	}
+	// Scripts read the fields about a value from the JSON of every timeline that is not about a message.
+	s.ofRequests = true
+	d, err := findValue(m, of)
+	if err != nil || d.isEmpty() {
+		return s, err
+	}
+	return s, d.summarise(s)
+}
+
+// findValue traces a value. It also tries the value as a string, since quotes are hard to type in a shell.
+func findValue(m *model.Run, value string) (*ValueTrace, error) {
+	d, err := traceWrite(m, "", value)
+	if err != nil || !d.isEmpty() || strings.HasPrefix(value, `"`) {
+		return d, err
+	}
+	return traceWrite(m, "", quote(value))
 }
 
 func quote(text string) string { return `"` + strings.ReplaceAll(text, `"`, `\"`) + `"` }
 
-// timeline collects the requests that introduced a value, the messages that
-// transferred it, the times at which nodes learned it, and the reasons why the
-// remaining nodes did not.
-func (d *ValueTrace) timeline(r *trace.Run) (*Timeline, error) {
-	s := &Timeline{Of: d.Value, Requests: len(d.Requests), Nodes: len(d.Nodes)}
+// timeline collects the requests that introduced a value, the messages that transferred it, the times at which nodes
+// learned it, and the reasons why the remaining nodes did not.
+func (d *ValueTrace) timeline() (*Timeline, error) {
+	s := &Timeline{Of: d.Value}
+	if err := d.addSteps(s); err != nil {
+		return nil, err
+	}
+	if err := d.summarise(s); err != nil {
+		return nil, err
+	}
+	return s, s.addDelay(d)
+}
+
+// summarise sets the fields of a timeline that say which nodes have the value, and why the others do not.
+func (d *ValueTrace) summarise(s *Timeline) (err error) {
+	recording, without := claim.Open(d.model), d.Without()
+	for _, node := range d.Nodes {
+		if d.exitBeforeArrival(recording, node) != nil && !slices.Contains(without, node) {
+			without = append(without, node)
+		}
+	}
+	s.Requests, s.Nodes, s.Has = len(d.Requests), len(d.Nodes), max(0, len(d.Nodes)-len(without))
+	for _, node := range without[:min(len(without), missingShown)] {
+		c, err := d.explain(recording, node)
+		if err != nil {
+			return err
+		}
+		s.Missing = append(s.Missing, c)
+	}
+	s.Held, err = d.holds()
+	return err
+}
+
+// messageIDs returns the IDs of the messages whose records belong to the value's timeline, each with its transfer if it
+// went from node to node.
+func (d *ValueTrace) messageIDs() map[string]*Transfer {
 	ids := make(map[string]*Transfer)
 	for i := range d.Transfers {
-		if d.Transfers[i].Name != "" {
-			ids[d.Transfers[i].Name] = &d.Transfers[i]
-		}
+		ids[d.Transfers[i].Name] = &d.Transfers[i]
 	}
 	for _, g := range d.Requests {
 		ids[g.Cause] = nil
@@ -201,65 +248,49 @@ func (d *ValueTrace) timeline(r *trace.Run) (*Timeline, error) {
 		replies[a.Cause] = true
 	}
 	for _, l := range d.Learned {
-		// Later replies that contain the value add no information.
+		// A reply with the value matters only if nothing earlier shows that its node has it.
 		if _, known := ids[l.Cause]; !known && (!replies[l.Cause] || !shown[l.Node]) {
 			ids[l.Cause] = nil
 		}
 		shown[l.Node] = true
 	}
 	delete(ids, "") // An untraced message has no ID, and neither have unrelated records such as spawns.
+	return ids
+}
+
+// addSteps adds the records and the log lines about the value.
+func (d *ValueTrace) addSteps(s *Timeline) error {
+	r, ids, recording := d.model.Files, d.messageIDs(), claim.Open(d.model)
 	inFamily := func(*trace.Record) bool { return false }
 	if d.unlearned { // What the node did instead of learning the value is the best clue.
 		family, err := familyOf(r, d.Learned[0].Cause)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		inFamily = family.includes
 	}
 	err := r.Merged(func(e *trace.Record) error {
-		c, wanted := ids[string(e.ID)]
+		transfer, wanted := ids[string(e.ID)]
 		learned, isLearned := e.Learned()
-		if !wanted && !(isLearned && learned == d.Value) && !inFamily(e) {
-			return nil
+		// The network also delivers messages to a node that has exited, but that node learns nothing from them.
+		isLearned = isLearned && learned == d.Value && !(r.Inferred() && recording.ExitBefore(e.Node, e.At) != nil)
+		if wanted || isLearned || inFamily(e) {
+			step := stepOf(e)
+			if transfer != nil {
+				step.addFlight(transfer)
+			}
+			s.add(step)
 		}
-		step := stepOf(e)
-		if c != nil {
-			step.addFlight(c)
-		}
-		s.add(step)
 		return nil
 	})
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if !r.Inferred() {
 		s.addUnrecorded(d)
 	}
-	if err := s.addLogged(r, func(cause string) bool { _, wanted := ids[cause]; return wanted }); err != nil {
-		return nil, err
-	}
-	s.order()
-	recording := claim.Open(r)
-	without := slices.Concat(d.Without(), d.missedByLastRead(recording))
-	for _, node := range d.Nodes {
-		if d.exitBeforeArrival(recording, node) != nil && !slices.Contains(without, node) {
-			without = append(without, node)
-		}
-	}
-	// The network also delivers messages to a node that has exited, but that node learns nothing from them.
-	s.Steps = slices.DeleteFunc(s.Steps, func(step Step) bool {
-		return r.Inferred() && step.Event == trace.State && recording.ExitBefore(step.Node, step.At) != nil
-	})
-	s.Has = s.Nodes - len(without)
-	for _, node := range without[:min(len(without), missingShown)] {
-		c, err := d.explain(recording, node)
-		if err != nil {
-			return nil, err
-		}
-		s.Missing = append(s.Missing, c)
-	}
-	s.Held, err = d.holds(recording)
-	return s, errors.Join(err, s.addDelay(d, recording))
+	defer s.order()
+	return s.addLogged(r, func(cause string) bool { _, wanted := ids[cause]; return wanted })
 }
 
 // addUnrecorded adds the messages with the value that are in the network's journal, but not in the nodes' records.
@@ -291,34 +322,6 @@ func (s *Timeline) addUnrecorded(d *ValueTrace) {
 			add(Step{At: t.Received, Node: t.Dest, Actor: trace.Stdin, Event: trace.Receive, ID: t.Name, Peer: t.Src}, t)
 		}
 	}
-}
-
-// missedByLastRead returns the nodes that received the value but never returned
-// it, either because it arrived after their final read had begun or because
-// that read omitted it.
-func (d *ValueTrace) missedByLastRead(r *claim.Recording) (nodes []string) {
-	began, lacks := make(map[string]time.Duration), make(map[string]bool)
-	added := slices.ContainsFunc(r.History, func(op history.Op) bool { return string(op.Value) == d.Value })
-	for i := range r.History {
-		if op := &r.History[i]; op.Final && op.F == "read" && op.Process >= 0 && r.NodeOf != nil {
-			switch node := r.NodeOf(op.Process); op.Type {
-			case history.Invoke:
-				began[node] = op.Time
-			case history.OK:
-				set := op.Whole()
-				lacks[node] = added && bytes.HasPrefix(set, []byte("[")) && !payload.Lists(set, []byte(d.Value))
-			}
-		}
-	}
-	for _, node := range d.Nodes {
-		arrival, _ := d.LearnedBy(node)
-		at, read := began[node]
-		if read && d.has(node) && (arrival.At >= at || lacks[node]) &&
-			!slices.ContainsFunc(d.replies, func(a Arrival) bool { return a.Node == node }) {
-			nodes = append(nodes, node)
-		}
-	}
-	return nodes
 }
 
 // exitBeforeArrival returns the exit of a node if the value reached it only afterwards, and the node never restarted.
@@ -380,12 +383,13 @@ func followWord(r *trace.Run, of string) (*Timeline, error) {
 
 // followMessage collects the causes and effects of a message. It stops at
 // ticks, because each tick causes all later ones.
-func followMessage(r *trace.Run, id string, injected faults.List) (*Timeline, error) {
+func followMessage(m *model.Run, id string) (*Timeline, error) {
+	r := m.Files
 	family, err := familyOf(r, id)
 	if err != nil {
 		return nil, err
 	}
-	s := &Timeline{Of: id, Faults: injected}
+	s := &Timeline{Of: id}
 	sent := make(map[string]time.Duration)
 	err = r.Merged(func(e *trace.Record) error {
 		if !family.includes(e) {
@@ -406,7 +410,7 @@ func followMessage(r *trace.Run, id string, injected faults.List) (*Timeline, er
 	}
 	err = errors.Join(s.addOpen(r, family), s.addLogged(r, func(cause string) bool { return family.has([]byte(cause)) }))
 	s.order()
-	return s, errors.Join(err, s.addLosses(r), s.addStale(r), s.concludeMessage(r))
+	return s, errors.Join(err, s.addLosses(m), s.addStale(r), s.concludeMessage(m))
 }
 
 // addOpen completes the timeline of a client's request to a node that did not trace its output. It adds the node's
@@ -478,29 +482,27 @@ func relatives(all []trace.Relation, of uint64) map[uint64]bool {
 }
 
 // addLosses annotates the steps whose messages were lost with the reason.
-func (s *Timeline) addLosses(r *trace.Run) error {
-	lost, err := readLosses(r)
+func (s *Timeline) addLosses(m *model.Run) error {
+	lost, err := readLosses(m)
 	for i := range s.Steps {
 		lost.mark(&s.Steps[i])
 	}
 	return err
 }
 
-// losses holds the reasons why the network lost messages, by message ID.
+// losses describes the messages that the network lost and the replies that came too late, by their names.
 type losses map[string]string
 
-// readLosses finds the lost messages between nodes. A duplicated message is lost only if no copy arrived.
-func readLosses(r *trace.Run) (losses, error) {
-	lost, undelivered := make(losses), make(map[int64]string)
-	return lost, r.EachMessage(func(m *trace.Message) error {
-		switch name := undelivered[m.ID]; {
-		case m.Kind == trace.MessageSent && !wire.IsClient(m.Src) && !wire.IsClient(m.Dest):
-			undelivered[m.ID] = m.Name()
-		case m.Kind == trace.MessageLost && name != "":
-			lost[name] = trace.LossWords(m.Why)
-		case m.Kind == trace.MessageReceived:
-			delete(lost, name)
-			delete(undelivered, m.ID)
+// tooLate is the fate of a reply that its client no longer waited for.
+const tooLate = "too late"
+
+func readLosses(m *model.Run) (losses, error) {
+	lost := make(losses)
+	return lost, m.Messages(func(message *model.Message) error {
+		if message.Late {
+			lost[message.Label()] = tooLate
+		} else if message.Lost != "" {
+			lost[message.Label()] = trace.LossWords(message.Lost)
 		}
 		return nil
 	})
@@ -508,7 +510,7 @@ func readLosses(r *trace.Run) (losses, error) {
 
 func (l losses) mark(s *Step) {
 	if s.Actor == trace.Stdout {
-		s.Fate = l[s.ID]
+		s.Fate = l[s.name]
 	}
 }
 

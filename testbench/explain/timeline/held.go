@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"eddy/internal/faults"
-	"eddy/testbench/explain/internal/claim"
+	"eddy/internal/model"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -44,7 +44,7 @@ const (
 )
 
 // holds returns the longest holds of the value, in chronological order.
-func (v *ValueTrace) holds(recording *claim.Recording) ([]Hold, error) {
+func (v *ValueTrace) holds() ([]Hold, error) {
 	var all []Hold
 	for _, node := range v.Nodes {
 		first := v.firstDelivery(node)
@@ -58,32 +58,31 @@ func (v *ValueTrace) holds(recording *claim.Recording) ([]Hold, error) {
 		}
 	}
 	all = longest(all)
-	return all, describeHolds(recording, all)
+	return all, describeHolds(v.model, all)
 }
 
-// describeHolds adds to each hold the partitions that cut its link, and the messages that were lost on it.
-func describeHolds(recording *claim.Recording, all []Hold) error {
+// describeHolds adds to each hold the partitions that lost messages on its link, and the messages that were lost on it.
+func describeHolds(m *model.Run, all []Hold) error {
 	if len(all) == 0 {
 		return nil
 	}
-	injected := recording.History.Faults()
 	for i := range all {
 		h := &all[i]
-		for _, f := range injected.During(h.From+1, h.Until-1).Where(func(f *faults.Fault) bool { return f.Cuts(h.Node, h.To) }) {
+		for _, f := range m.Hindering(h.Node, h.To, h.From+1, h.Until-1).Where(func(f *faults.Fault) bool { return f.Kind == faults.Partition }) {
 			if h.Partitions++; h.Partitions == 1 {
 				h.CutFrom = f.From
 			}
-			h.CutUntil = min(f.Until, recording.History[len(recording.History)-1].Time)
+			h.CutUntil = min(f.Until, m.End())
 		}
 	}
-	if err := nameCallers(recording.Run, all); err != nil {
+	if err := nameCallers(m.Files, all); err != nil {
 		return err
 	}
-	return recording.Run.EachMessage(func(m *trace.Message) error {
+	return m.Messages(func(message *model.Message) error {
 		for i := range all {
-			if h := &all[i]; m.Kind == trace.MessageLost && m.Src == h.Node && m.Dest == h.To && m.At >= h.From && m.At <= h.Until {
-				h.Lost++
-				h.Why = cmp.Or(h.Why, m.Why)
+			h := &all[i]
+			if message.Lost != "" && message.Src == h.Node && message.Dest == h.To && h.From <= message.Ended && message.Ended <= h.Until {
+				h.Lost, h.Why = h.Lost+1, cmp.Or(h.Why, message.Lost)
 			}
 		}
 		return nil

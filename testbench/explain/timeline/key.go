@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"eddy/internal/faults"
+	"eddy/internal/model"
 	"eddy/internal/text/jsontext"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -64,43 +65,48 @@ func project(body []byte, key string) []byte {
 	return append(out, '}')
 }
 
-// step returns one step for a request and its reply, with the parts of their bodies that concern a key.
-func (q *request) step(key string) Step {
+// stepOfRequest returns one step for a request and its reply, with the parts of their bodies that concern a key.
+func stepOfRequest(x *model.Exchange, key string) Step {
 	shorten := func(body []byte) string {
 		return string(jsontext.AppendShortened(nil, project(body, key), loggedBytesMax/2))
 	}
-	s := Step{At: q.sent, Node: q.node, Actor: trace.Stdin, Event: trace.Receive, Type: q.kind, ID: q.id, Peer: q.client, Body: shorten(q.body)}
-	if q.reply == nil {
+	s := Step{At: x.Sent, Node: x.Node, Actor: trace.Stdin, Event: trace.Receive, Type: x.Type, ID: x.ID, Peer: x.Client, Body: shorten(x.Body)}
+	if x.Reply == nil {
 		s.Fate = "no reply"
-	} else {
-		s.Reply, s.Took = shorten(q.reply), q.replied-q.sent
+		return s
+	}
+	if s.Reply, s.Took = shorten(x.Reply), x.Replied-x.Sent; x.Late() {
+		s.Fate = tooLate
 	}
 	return s
 }
 
 // followKey collects the clients' requests for a key, and the facts that kafka's nodes record about it. The timeline is
 // empty if no client used the key.
-func followKey(r *trace.Run, key string) (*Timeline, error) {
+func followKey(m *model.Run, key string) (*Timeline, error) {
 	s := &Timeline{Of: key}
 	type tally struct {
 		count    int
-		failures map[string]int
-		last     Step // the last success
+		failures map[string]int // by outcome and error
+		last     Step           // the last success
 	}
 	kinds, nodes := make(map[string]*tally), make(map[string]bool)
-	match := func(m *trace.Message) bool { return bytes.Contains(m.Body, []byte(key)) && usesKey(m.Body, key) }
-	err := eachRequest(r, match, func(q *request) {
-		if kinds[q.kind] == nil {
-			kinds[q.kind] = &tally{failures: make(map[string]int)}
+	match := func(q *model.Request, body []byte) bool {
+		return !q.AfterTest && bytes.Contains(body, []byte(key)) && usesKey(body, key)
+	}
+	err := m.Exchanges(match, func(x *model.Exchange) error {
+		if kinds[x.Type] == nil {
+			kinds[x.Type] = &tally{failures: make(map[string]int)}
 		}
-		t, step := kinds[q.kind], q.step(key)
-		if failure := q.failure(); failure != "" {
-			t.failures[failure]++
-		} else {
+		t, step := kinds[x.Type], stepOfRequest(x, key)
+		if x.Outcome == model.OK {
 			t.last = step
+		} else {
+			t.failures[fmt.Sprintf("%s (%s)", x.Outcome, report.Clip(x.Error))]++
 		}
-		t.count, nodes[q.node] = t.count+1, true
+		t.count, nodes[x.Node] = t.count+1, true
 		s.Steps = append(s.Steps, step) // There is no limit, because the last steps matter as much as the first.
+		return nil
 	})
 	if err != nil || s.Empty() {
 		return s, err
@@ -112,14 +118,14 @@ func followKey(r *trace.Run, key string) (*Timeline, error) {
 		t := kinds[kind]
 		text := report.Grouped(t.count) + " " + report.Clip(kind)
 		for _, failure := range slices.Sorted(maps.Keys(t.failures)) {
-			text += fmt.Sprintf(", %s with %s", report.Grouped(t.failures[failure]), failure)
+			text += fmt.Sprintf(", %s %s", report.Grouped(t.failures[failure]), failure)
 		}
 		if s.conclude("  %s", text); t.last.ID != "" {
 			s.conclude("      last success at %s on %s: %s", report.Seconds(t.last.At), t.last.Node,
 				report.ClipRunes(t.last.Body+" -> "+t.last.Reply, excerptRunesMax-45))
 		}
 	}
-	_, err = r.Records(func(e *trace.Record) error {
+	_, err = m.Files.Records(func(e *trace.Record) error {
 		if offset, found := strings.CutPrefix(string(e.Value), key+" "); found && isNumber(offset) && (e.About == entryFact || e.About == "committed") {
 			s.Steps = append(s.Steps, stepOf(e))
 		}

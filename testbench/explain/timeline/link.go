@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/carriers"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -248,10 +249,10 @@ func (l *link) mentionsAfter(at time.Duration) []Transfer {
 	return slices.DeleteFunc(slices.Clone(l.mentions), func(t Transfer) bool { return t.Src != l.src || t.Dest != l.dest || t.Sent <= at })
 }
 
-// mentionReached reports whether a node received a collection with an equal value, in another field. A single equal
-// number is usually a counter.
+// mentionReached reports whether a node received a list with an equal value, in another field. A single equal number is
+// usually a counter.
 func (l *link) mentionReached(node string) bool {
-	return slices.ContainsFunc(l.mentions, func(t Transfer) bool { return t.Dest == node && t.Delivered && t.collected })
+	return slices.ContainsFunc(l.mentions, func(t Transfer) bool { return t.Dest == node && t.Delivered && t.field == carriers.Listed })
 }
 
 // readLater reports whether a node answered a read that began after it had received the value.

@@ -3,7 +3,6 @@ package timeline
 import (
 	"bytes"
 	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -14,6 +13,7 @@ import (
 
 	"eddy/internal/actorkit/describe"
 	"eddy/internal/faults"
+	"eddy/internal/model"
 	"eddy/internal/text/elide"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/explain/internal/effects"
@@ -36,9 +36,11 @@ func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error 
 		}
 		return more == 0
 	}
-	counter := effects.New(r)
+	m := model.Open(r)
 	selects := func(e faults.Event) bool { return selectsFault(f, e.Fault.Kind) }
-	between := faultLines{pending: eventsFor(counter.Faults, f), effects: counter}
+	between := faultLines{pending: eventsFor(m.Faults, f)}
+	// If the filter asks for faults, it selects them like records. Otherwise they are the context of the records, so
+	// all kinds are shown, and a long run of them is folded.
 	asked := f.Type+f.Event+f.Actor != "" && slices.ContainsFunc(between.pending, selects)
 	// An interval that contains a fault is not empty, even if it has no records.
 	found := asked || f.Between && slices.ContainsFunc(between.pending, func(e faults.Event) bool { return selects(e) && e.At >= f.From })
@@ -55,9 +57,16 @@ func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error 
 			between.print(p, e)
 		}
 	}
-	if asked && !raw { // The other effects need two more passes over the run.
-		_, err := r.Records(func(e *trace.Record) error { counter.AddRecord(e); return nil })
-		failed = errors.Join(err, r.EachMessage(func(m *trace.Message) error { counter.AddMessage(m); return nil }))
+	if !raw && len(between.pending) > 0 {
+		described, _ := effects.Of(m, asked) // A damaged journal must not hide the nodes' records.
+		between.effects = func(f *faults.Fault) []string {
+			for i := range described {
+				if f == &m.Faults[i] {
+					return described[i]
+				}
+			}
+			return nil
+		}
 	}
 	var lost losses
 	lines := folder{decided: make(map[[3]string]time.Duration), emit: func(line *entry) {
@@ -68,7 +77,7 @@ func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error 
 			return
 		}
 		if lost == nil && line.Actor == trace.Stdout {
-			lost, _ = readLosses(r) // A damaged journal must not hide the nodes' records.
+			lost, _ = readLosses(m)
 		}
 		lost.mark(&line.Step)
 		p.Line("%s", line)
@@ -88,7 +97,7 @@ func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error 
 	})
 	lines.flush(len(lines.pending))
 	if err == nil && !raw && shown == 0 && !found {
-		p.Line("%s", noMatch(f, r, counter.Faults))
+		p.Line("%s", noMatch(f, r, m.Faults))
 	}
 	if err == nil && (more == 0 || !between.folds) {
 		between.upTo(p, faults.Forever)

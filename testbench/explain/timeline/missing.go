@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"eddy/internal/model"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -54,7 +55,11 @@ type Cause struct {
 // Explain finds out why a value is missing on a node. If no cause passes the check against the run's files, the result
 // has the kind "unknown".
 func Explain(r *trace.Run, v *ValueTrace, node string) (Cause, error) {
-	return v.explain(claim.Open(r), node)
+	m := v.model
+	if m == nil || m.Files != r {
+		m = model.Open(r)
+	}
+	return v.explain(claim.Open(m), node)
 }
 
 func (v *ValueTrace) explain(r *claim.Recording, node string) (Cause, error) {

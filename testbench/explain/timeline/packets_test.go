@@ -17,7 +17,7 @@ import (
 // is no evidence about the value 98.
 func TestPacketsDoNotBringTheirSizeAsAValue(t *testing.T) {
 	r := tracetest.Untraced(t, `1 send 0 n0 n1 {"type":"tcp 6222","bytes":98}`, `2 recv 0 n0 n1`,
-		`3 send 1 c1 n0 {"type":"add","element":98,"msg_id":1}`, `3 recv 1 c1 n0`)
+		`3 send 1 c1 n0 {"type":"broadcast","message":98,"msg_id":1}`, `3 recv 1 c1 n0`)
 	v, err := timeline.TraceValue(r, "98")
 	if err != nil || len(v.Transfers) != 0 || len(v.Requests) != 1 {
 		t.Fatalf("%+v, %v", v, err)

@@ -38,11 +38,14 @@ func (m *absence) reach() []claim.Claim {
 			lost = append(lost, t)
 		}
 	}
+	// Every message that left the holders with an equal number, in whatever field, must be one of the lost ones.
 	outgoing := 0
 	err := k.Run.EachMessage(func(msg *trace.Message) error {
 		if msg.Kind == trace.MessageSent && wire.IsNode(msg.Src) && !wire.IsClient(msg.Dest) && !slices.Contains(holders, msg.Dest) &&
-			slices.Contains(holders, msg.Src) && hasAt(msg.Body, m.Value, func([]byte) bool { return true }) {
-			outgoing++
+			slices.Contains(holders, msg.Src) {
+			if _, found := findAnywhere(msg.Body, []byte(m.Value)); found {
+				outgoing++
+			}
 		}
 		return nil
 	})

@@ -2,9 +2,7 @@ package timeline
 
 import (
 	"bytes"
-	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -12,70 +10,26 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/describe"
 	"eddy/internal/faults"
+	"eddy/internal/model"
 	"eddy/internal/text/jsontext"
 	"eddy/trace"
-	"eddy/workload"
 	"eddy/workload/report"
 )
 
-// request is a client's request with its reply. Both come from the network's journal, which has whole bodies for nodes
-// in any language.
-type request struct {
-	id, client, node, kind string
-	sent, replied          time.Duration
-	body, reply            []byte // reply is nil if there was none
-}
-
-// eachRequest calls each for the requests that match, in the order of their replies, and then for those without one.
-// The reply is valid only during the call.
-func eachRequest(r *trace.Run, match func(m *trace.Message) bool, each func(q *request)) error {
-	open := make(map[string]*request)
-	err := r.EachMessage(func(m *trace.Message) error {
-		switch {
-		case m.Kind != trace.MessageSent:
-		case wire.IsClient(m.Src) && match(m):
-			kind, _ := jsontext.Text(jsontext.Field(m.Body, "type"))
-			open[m.Name()] = &request{id: m.Name(), client: m.Src, node: m.Dest, kind: kind, sent: m.At, body: bytes.Clone(m.Body)}
-		case wire.IsClient(m.Dest) && len(open) > 0:
-			if q := open[m.Dest+"/"+string(jsontext.Field(m.Body, "in_reply_to"))]; q != nil {
-				delete(open, q.id)
-				q.replied, q.reply = m.At, m.Body
-				each(q)
-			}
-		}
-		return nil
-	})
-	for _, q := range slices.SortedFunc(maps.Values(open), func(a, b *request) int { return cmp.Or(cmp.Compare(a.sent, b.sent), cmp.Compare(a.id, b.id)) }) {
-		each(q)
-	}
-	return err
-}
-
-// failure returns the code and the name of a request's error, "no reply", or "" if it has succeeded.
-func (q *request) failure() string {
-	if q.reply == nil {
-		return "no reply"
-	}
-	if reply := workload.ParseReply(q.reply); reply.Type == "error" {
-		e := workload.ParseError(reply)
-		return fmt.Sprintf("error %s (%s)", report.Clip(string(e.Code)), e.Name())
-	}
-	return ""
-}
-
 // concludeMessage states what became of the message that is followed.
-func (s *Timeline) concludeMessage(r *trace.Run) error {
-	var q *request
+func (s *Timeline) concludeMessage(m *model.Run) error {
+	var request *model.Exchange
 	if wire.IsClient(s.Of) {
-		err := eachRequest(r, func(m *trace.Message) bool { return m.Name() == s.Of }, func(found *request) {
-			q, found.reply = found, bytes.Clone(found.reply)
+		err := m.Exchanges(func(q *model.Request, _ []byte) bool { return q.ID == s.Of }, func(x *model.Exchange) error {
+			request, x.Reply = x, bytes.Clone(x.Reply)
+			return nil
 		})
 		if err != nil {
 			return err
 		}
 	}
-	if q != nil {
-		return s.concludeRequest(r, q)
+	if request != nil {
+		return s.concludeRequest(m, request)
 	}
 	own := slices.DeleteFunc(slices.Clone(s.Steps), func(step Step) bool { return step.ID != s.Of })
 	if len(own) == 0 {
@@ -93,66 +47,107 @@ func (s *Timeline) concludeMessage(r *trace.Run) error {
 	return nil
 }
 
-// relevance ranks a fault by how directly it affects a node.
-func relevance(f *faults.Fault, node string) (rank int) {
-	for _, holds := range []bool{f.Touches(node), len(f.Nodes) > 0, f.Kind != faults.Partition, f.Kind == faults.Kill || f.Kind == faults.Pause} {
-		if !holds {
-			break
-		}
-		rank++
+// concludeRequest states the outcome of a client's request, and the faults that affected its node meanwhile.
+func (s *Timeline) concludeRequest(m *model.Run, x *model.Exchange) error {
+	s.conclude("%s %s, sent to %s at %s, %s", x.ID, report.Clip(x.Type), x.Node, report.Seconds(x.Sent), outcomeWords(x))
+	if x.Late() {
+		s.conclude("  Its reply, %s, was sent at %s, too late for the client.", report.Clip(replyWords(x)), report.Seconds(x.Replied))
 	}
-	return rank
-}
-
-// decisionsShown is the number of a node's latest decisions that are given for a failed request.
-const decisionsShown = 3
-
-// concludeRequest states the outcome of a client's request. For a failure, it adds what the node had last decided.
-func (s *Timeline) concludeRequest(r *trace.Run, q *request) error {
-	head, failure := fmt.Sprintf("%s %s, sent to %s at %s,", q.id, report.Clip(q.kind), q.node, report.Seconds(q.sent)), q.failure()
-	until, after := max(q.sent, q.replied), "after "+Short(q.replied-q.sent)
-	if q.replied == q.sent {
-		after = "immediately"
-	}
-	switch text, _ := jsontext.Text(jsontext.Field(q.reply, "text")); {
-	case q.reply == nil:
-		s.conclude("%s got no reply.", head)
-	case failure != "":
-		s.conclude("%s failed %s with %s%s", head, after, failure, strings.TrimSuffix(": "+report.ClipRunes(text, loggedBytesMax), ": "))
-	default:
-		s.conclude("%s succeeded %s.", head, after)
-	}
-	if q.reply == nil && len(s.Steps) > 0 {
-		until = max(until, s.Steps[len(s.Steps)-1].At)
-	}
-	if during := s.Faults.During(q.sent, until).Where(func(f *faults.Fault) bool { return !f.Idle }); during != nil {
-		slices.SortStableFunc(during, func(a, b faults.Fault) int { return relevance(&b, q.node) - relevance(&a, q.node) })
+	if during := m.Affecting(x.Node, x.Began, x.Ended); during != nil {
+		// A fault of the node itself says more than one that has only hit its messages.
+		slices.SortStableFunc(during, func(a, b faults.Fault) int { return remoteness(&a, x.Node) - remoteness(&b, x.Node) })
 		s.conclude("  during %s", during.Brief())
 	}
-	if kills := s.Faults.Where(func(f *faults.Fault) bool { return f.Kind == faults.Kill && f.From > until && f.Touches(q.node) }); kills != nil {
-		s.conclude("  before %s", kills[:1].Brief())
-	}
-	if failure != "" {
-		var decisions []string
-		if _, err := r.Records(func(e *trace.Record) error {
-			if e.Type == describe.DecisionType && e.Node == q.node && e.At <= until {
-				decisions = append(decisions[max(0, len(decisions)+1-decisionsShown):], report.Seconds(e.At)+" "+report.Clip(e.Words()))
-			}
-			return nil
-		}); err != nil {
+	if x.Outcome != model.OK {
+		if err := s.addDecisions(m.Files, x.Node, x.Ended); err != nil {
 			return err
 		}
-		if decisions != nil {
-			s.conclude("  after these decisions of %s: %s", q.node, strings.Join(decisions, "; "))
+	} else if !slices.Contains([]string{"read", "poll", "list_committed_offsets"}, x.Type) {
+		// An acknowledged update is often lost with the memory of its node.
+		later := func(f *faults.Fault) bool { return f.Kind == faults.Kill && f.From > x.Ended && f.Touches(x.Node) }
+		if kills := m.Faults.Where(later); kills != nil {
+			s.conclude("  before %s", kills[:1].Brief())
 		}
 	}
-	for _, field := range r.Values {
-		if value := jsontext.Field(q.body, field); value != nil {
+	for _, field := range m.Files.Values {
+		if value := jsontext.Field(x.Body, field); value != nil {
 			s.conclude("  To see how its value spread, follow %s.", report.Clip(string(value)))
 		}
 	}
-	if q.kind == "send" {
-		return s.followEntry(r, q)
+	if x.Type == "send" {
+		return s.followEntry(m, x)
 	}
 	return nil
+}
+
+// outcomeWords describes what the client of a request saw, as the predicate of a sentence.
+func outcomeWords(x *model.Exchange) string {
+	after := "after " + Short(x.Ended-x.Began)
+	if x.Ended == x.Began {
+		after = "immediately"
+	}
+	result := "its outcome is unknown"
+	if x.Outcome == model.Failed {
+		result = "it counts as failed" // Such a request has no effect even if it is executed.
+	}
+	text, _ := jsontext.Text(jsontext.Field(x.Reply, "text"))
+	text = strings.TrimSuffix(": "+report.ClipRunes(text, loggedBytesMax), ": ")
+	switch {
+	case x.Outcome == model.OK:
+		return "succeeded " + after + "."
+	case x.Answered() && x.Error == model.Malformed:
+		return fmt.Sprintf("got a reply %s that the client did not accept, so %s.", after, result)
+	case x.Answered() && x.Outcome == model.Failed:
+		return fmt.Sprintf("failed %s with %s%s", after, replyWords(x), text)
+	case x.Answered():
+		return fmt.Sprintf("has an unknown outcome. It ended %s with %s%s", after, replyWords(x), text)
+	case x.Error == model.Unfinished:
+		return "got no reply before the run ended, so " + result + "."
+	case x.Error == model.Reset:
+		return fmt.Sprintf("got no reply. Its connection was reset %s, so %s.", after, result)
+	case x.Ended == model.Forever: // The history does not have the request.
+		return "got no reply in time, so " + result + "."
+	}
+	return fmt.Sprintf("got no reply in time. Its client timed out %s, so %s.", after, result)
+}
+
+// replyWords returns the type of a request's reply, or the code and the name of its error.
+func replyWords(x *model.Exchange) string {
+	kind, _ := jsontext.Text(jsontext.Field(x.Reply, "type"))
+	if kind != "error" {
+		return kind
+	}
+	if x.Code == "" {
+		return "an error without a code"
+	}
+	return fmt.Sprintf("error %s (%s)", report.Clip(x.Code), x.CodeName())
+}
+
+// remoteness is 0 for a kill or a pause of a node, 1 for another fault that names it, and 2 for any other fault.
+func remoteness(f *faults.Fault, node string) int {
+	switch {
+	case !slices.Contains(f.Nodes, node):
+		return 2
+	case f.Kind != faults.Kill && f.Kind != faults.Pause:
+		return 1
+	}
+	return 0
+}
+
+// decisionsShown is the number of a node's latest decisions that are given for a request that did not succeed.
+const decisionsShown = 3
+
+// addDecisions adds the last decisions of a node up to some time.
+func (s *Timeline) addDecisions(r *trace.Run, node string, until time.Duration) error {
+	var decisions []string
+	_, err := r.Records(func(e *trace.Record) error {
+		if e.Type == describe.DecisionType && e.Node == node && e.At <= until {
+			decisions = append(decisions[max(0, len(decisions)+1-decisionsShown):], report.Seconds(e.At)+" "+report.Clip(e.Words()))
+		}
+		return nil
+	})
+	if decisions != nil {
+		s.conclude("  after these decisions of %s: %s", node, strings.Join(decisions, "; "))
+	}
+	return err
 }

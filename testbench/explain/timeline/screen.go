@@ -135,6 +135,9 @@ func (l *entry) request() string {
 	} else if l.Took > 0 {
 		suffix = "  took " + Short(l.Took)
 	}
+	if l.Fate == tooLate {
+		suffix += "  " + strings.ToUpper(tooLate)
+	}
 	if room := excerptRunesMax - len(suffix); utf8.RuneCountInString(text) > room {
 		text = fmt.Sprintf("%.*s…", room-1, text)
 	}

@@ -24,22 +24,8 @@ func (s *Timeline) WriteText(w io.Writer) error {
 		p.Line("There are no records of %s: expected a value, a message's id such as n1/17, or a key in some record.", s.Of)
 		return p.Err()
 	}
-	if s.Nodes > 0 {
-		inTime := ""
-		if slices.ContainsFunc(s.Missing, func(c Cause) bool { return c.Kind == late }) {
-			inTime = " in time for their last read"
-		}
-		p.Line("value %s is on %d of %d nodes%s", report.Clip(s.Of), s.Has, s.Nodes, inTime)
-	}
-	for i := 0; i < len(s.Missing); {
-		nodes, text := []string{s.Missing[i].Node}, s.Missing[i].Text
-		for i++; i < len(s.Missing) && s.Missing[i].Text == text; i++ {
-			nodes = append(nodes, s.Missing[i].Node)
-		}
-		p.Line("  missing on %s: %s", strings.Join(nodes, ", "), text)
-	}
-	if more := s.Nodes - s.Has - len(s.Missing); more > 0 && s.Nodes > 0 {
-		p.Line("  also missing on %s", report.Plural(more, "other node", "other nodes"))
+	if !s.ofRequests {
+		s.writeHolders(p)
 	}
 	for _, line := range s.Conclusion {
 		if first, rest, found := strings.Cut(line, "; meanwhile"); found && len(line) > lineRunesMax {
@@ -59,6 +45,27 @@ func (s *Timeline) WriteText(w io.Writer) error {
 		p.Line("All of the node's calls to services while the request was open are shown. Some may belong to other requests.")
 	}
 	return p.Err()
+}
+
+// writeHolders writes how many nodes have the value, and why the others do not.
+func (s *Timeline) writeHolders(p *Printer) {
+	if s.Nodes > 0 {
+		inTime := ""
+		if slices.ContainsFunc(s.Missing, func(c Cause) bool { return c.Kind == late }) {
+			inTime = " in time for their last read"
+		}
+		p.Line("value %s is on %d of %d nodes%s", report.Clip(s.Of), s.Has, s.Nodes, inTime)
+	}
+	for i := 0; i < len(s.Missing); {
+		nodes, text := []string{s.Missing[i].Node}, s.Missing[i].Text
+		for i++; i < len(s.Missing) && s.Missing[i].Text == text; i++ {
+			nodes = append(nodes, s.Missing[i].Node)
+		}
+		p.Line("  missing on %s: %s", strings.Join(nodes, ", "), text)
+	}
+	if more := s.Nodes - s.Has - len(s.Missing); more > 0 && s.Nodes > 0 {
+		p.Line("  also missing on %s", report.Plural(more, "other node", "other nodes"))
+	}
 }
 
 // loggedBytesMax is the length to which log lines are truncated.

@@ -10,9 +10,10 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/carriers"
+	"eddy/internal/model"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster/sockets"
-	"eddy/testbench/explain/internal/payload"
 	"eddy/trace"
 )
 
@@ -32,19 +33,8 @@ type Transfer struct {
 	index int    // position of the value in the message's list
 	actor string // the actor that sent the message
 	cause string // the message that the actor was handling at the time
-	field fieldKind
-
-	collected bool // whether the value is outside the usual fields, in a list or as a key of an object
+	field carriers.Kind
 }
-
-// fieldKind indicates where in a message a value was found.
-type fieldKind uint8
-
-const (
-	usualField fieldKind = iota // a field in which the workload's values are expected
-	otherList                   // a list in another field
-	otherField                  // any other field, where an equal number might just be a counter
-)
 
 // Arrival records when a value reached a node.
 type Arrival struct {
@@ -62,18 +52,17 @@ type ValueTrace struct {
 	Transfers []Transfer
 	Nodes     []string // all nodes of the run, sorted
 
+	model      *model.Run
+	rule       *carriers.Rule             // nil if the workload does not say which fields hold values
 	key        string                     // for a write, its key as JSON; a message must contain both key and value
 	unreceived []Arrival                  // client requests that never arrived, with their destination and send time
-	mentions   []Transfer                 // messages between nodes that have the value only in an [otherField]
+	mentions   []Transfer                 // messages between nodes with an equal value that they probably do not carry
 	replies    []Arrival                  // replies to clients that contained the value
 	links      map[string]map[string]bool // links in use, keyed by sender and receiver
 	starts     map[string][]time.Duration // start times of the incarnations, by node
 	hasStates  bool                       // whether the nodes recorded what they learned
 	unlearned  bool                       // whether all nodes that received the value were traced, but none learned it
 	handled    map[string]bool            // messages with the value that the trace shows an actor handling
-	fields     []string                   // message fields that contain values; empty if they are not known
-	anyField   bool                       // whether to search all fields, since a program may choose its own names
-	paths      map[string]bool            // where that search accepts the value in messages between nodes; empty for everywhere
 	changed    string                     // the value converted to another type, which is also searched for
 	open       map[string]bool            // unanswered requests with the value, keyed by client and msg_id
 }
@@ -85,29 +74,32 @@ func TraceValue(r *trace.Run, value string) (*ValueTrace, error) { return TraceW
 // value to key, both given as JSON. If key is empty, it is equivalent to
 // [TraceValue].
 func TraceWrite(r *trace.Run, key, value string) (*ValueTrace, error) {
-	v := &ValueTrace{Value: value, key: key, fields: r.Values, open: make(map[string]bool), handled: make(map[string]bool),
+	return traceWrite(model.Open(r), key, value)
+}
+
+func traceWrite(m *model.Run, key, value string) (v *ValueTrace, err error) {
+	v = &ValueTrace{Value: value, model: m, key: key, open: make(map[string]bool), handled: make(map[string]bool),
 		links: make(map[string]map[string]bool), starts: make(map[string][]time.Duration)}
-	if err := v.readJournal(r); err != nil {
-		return nil, err
-	}
-	if err := v.readRecords(r); err != nil {
-		return nil, err
-	}
-	v.sortOutOtherFields()
-	if !v.hasStates && len(v.Transfers) == 0 && key == "" && (len(v.Requests) > 0 || len(v.unreceived) == 0) {
-		var err error
-		if len(v.Requests) > 0 {
-			v.paths, err = valuePaths(r)
-		}
-		if err := cmp.Or(err, v.searchAnyField(r, "")); err != nil {
+	if key == "" && len(m.Files.Values) > 0 {
+		if v.rule, err = m.Files.Carriers(); err != nil {
 			return nil, err
 		}
-		if changed := withOtherType(value); len(v.Transfers) == 0 && changed != "" {
-			if err := v.searchAnyField(r, changed); err != nil {
-				return nil, err
-			}
+	}
+	if err := v.readJournal(); err != nil {
+		return nil, err
+	}
+	// A value that never left its node may have done so as another type, such as "7" for 7.
+	if changed := withOtherType(value); len(v.Transfers) == 0 && len(v.Requests) > 0 && key == "" && changed != "" {
+		v.changed, v.Requests, v.unreceived, v.replies, v.mentions = changed, nil, nil, nil, nil
+		clear(v.starts)
+		if err := v.readJournal(); err != nil {
+			return nil, err
 		}
 	}
+	if err := v.readRecords(m.Files); err != nil {
+		return nil, err
+	}
+	v.sortOutMentions()
 	sortArrivals(v.Requests)
 	sortArrivals(v.Learned)
 	slices.SortFunc(v.Nodes, trace.CompareNames)
@@ -116,53 +108,11 @@ func TraceWrite(r *trace.Run, key, value string) (*ValueTrace, error) {
 		v.Learned = v.inferLearned(func(Arrival) bool { return true })
 		return v, nil
 	}
-	return v, v.completeLearned(r)
-}
-
-// sortOutOtherFields removes doubtful transfers that were found outside the
-// usual fields. It keeps a transfer in another list only if the usual fields
-// carry the value too and the nodes do not log what they learn; nodes that do
-// so use no other fields. A list may also hold counters, so it proves that its
-// receiver had the value only if a reply from that node confirms it.
-func (v *ValueTrace) sortOutOtherFields() {
-	lists := !v.hasStates && slices.ContainsFunc(v.Transfers, func(t Transfer) bool { return t.field == usualField })
-	v.Transfers = slices.DeleteFunc(v.Transfers, func(t Transfer) bool {
-		if t.field == otherList && t.Delivered && !slices.ContainsFunc(v.replies, func(a Arrival) bool { return a.Node == t.Dest }) {
-			t.field = otherField
-		}
-		if lists && t.field == otherField {
-			v.mentions = append(v.mentions, t)
-		}
-		return t.field == otherField || t.field == otherList && !lists
-	})
-}
-
-// findInOtherFields looks for the value in all fields of a message except the
-// protocol's own.
-func (v *ValueTrace) findInOtherFields(body []byte) (kind fieldKind, found bool) {
-	if _, found = findAnywhere(body, []byte(v.Value)); !found {
-		return usualField, false
-	}
-	inList := func(path []byte) bool { return bytes.HasSuffix(path, []byte(elementStep)) }
-	if payload.IsContainer(v.Value) || hasAt(body, v.Value, inList) {
-		return otherList, true
-	}
-	return otherField, true
+	return v, v.completeLearned(m.Files)
 }
 
 func sortArrivals(all []Arrival) {
 	slices.SortStableFunc(all, func(a, b Arrival) int { return cmp.Compare(a.At, b.At) })
-}
-
-// searchAnyField reads the journal again, looking for the value in all fields.
-// It also looks for changed, unless that is empty.
-func (v *ValueTrace) searchAnyField(r *trace.Run, changed string) error {
-	v.anyField, v.changed, v.Nodes, v.Requests, v.unreceived, v.replies = true, changed, nil, nil, nil, nil
-	clear(v.starts)
-	v.mentions = nil
-	err := v.readJournal(r)
-	v.sortOutOtherFields()
-	return err
 }
 
 // withOtherType converts a JSON number to a string, or a numeric string to a
@@ -184,74 +134,77 @@ func isNumber(text string) bool {
 	return text != "" && strings.Trim(text, "-0123456789") == ""
 }
 
-// readJournal collects the transfers from the network's journal.
-func (v *ValueTrace) readJournal(r *trace.Run) error {
-	transfers := make(map[int64]int) // index in v.Transfers, keyed by network ID
-	requests := make(map[int64]Arrival)
-	inits := make(map[int64]bool)
+// readJournal collects the requests, the replies and the transfers with the value from the network's journal.
+func (v *ValueTrace) readJournal() error {
 	seen := make(map[string]bool)
-	holders := make(map[string]bool) // nodes that have received the value
-	return r.EachMessage(func(m *trace.Message) error {
-		switch m.Kind {
-		case trace.MessageSent:
-			if wire.IsNode(m.Src) && !seen[m.Src] {
-				seen[m.Src] = true
-				v.Nodes = append(v.Nodes, m.Src)
-			}
-			if isClient := wire.IsClient(m.Dest); isClient || wire.IsService(m.Dest) {
-				if isClient && wire.IsNode(m.Src) {
-					v.addReply(m)
-				}
-				return nil
-			}
-			kind, _ := jsontext.Text(jsontext.Field(m.Body, "type"))
-			if sockets.IsPacket(kind) {
-				return nil // Only a packet's size is recorded, not its content.
-			}
-			if kind == "init" {
-				inits[m.ID] = true
-			}
-			if wire.IsNode(m.Src) {
-				v.addLink(m.Src, m.Dest)
-			}
-			index, as, found := v.findIn(m, inits[m.ID])
-			field := usualField
-			if !found && holders[m.Src] && v.key == "" {
-				field, found = v.findInOtherFields(m.Body)
-			}
-			switch {
-			case !found:
-			case wire.IsClient(m.Src):
-				v.open[m.Src+"/"+string(jsontext.Field(m.Body, "msg_id"))] = true
-				requests[m.ID] = Arrival{Node: m.Dest, At: m.At, Cause: m.Name()}
-				v.unreceived = append(v.unreceived, requests[m.ID])
-			default:
-				transfers[m.ID] = len(v.Transfers)
-				t := newTransfer(m, index)
-				t.As, t.field = as, field
-				t.collected = field == otherList || field == otherField && hasAt(m.Body, v.Value, isName)
-				v.Transfers = append(v.Transfers, t)
-			}
-		case trace.MessageReceived:
-			if i, known := transfers[m.ID]; known {
-				v.Transfers[i].Received, v.Transfers[i].Delivered = m.At, true
-				holders[m.Dest] = holders[m.Dest] || v.Transfers[i].field != otherField
-			}
-			if inits[m.ID] {
-				v.starts[m.Dest] = append(v.starts[m.Dest], m.At)
-			}
-			if request, known := requests[m.ID]; known {
-				v.unreceived = slices.DeleteFunc(v.unreceived, func(a Arrival) bool { return a == request })
-				request.At, holders[m.Dest] = m.At, true
-				v.Requests = append(v.Requests, request)
-			}
-		case trace.MessageLost:
-			if i, known := transfers[m.ID]; known {
-				v.Transfers[i].LostAt, v.Transfers[i].Lost = m.At, m.Why
-			}
+	since := make(map[string]time.Duration) // when each node first received the value
+	return v.model.Messages(func(m *model.Message) error {
+		if wire.IsNode(m.Src) && !seen[m.Src] {
+			seen[m.Src], v.Nodes = true, append(v.Nodes, m.Src)
+		}
+		if wire.IsClient(m.Dest) && wire.IsNode(m.Src) {
+			v.addReply(m.Message)
+		}
+		// Of a packet, only the size is recorded.
+		kind := m.Type()
+		if !wire.IsNode(m.Dest) || sockets.IsPacket(kind) {
+			return nil
+		}
+		if kind == "init" && m.Delivered {
+			v.starts[m.Dest] = append(v.starts[m.Dest], m.Ended)
+		}
+		if wire.IsNode(m.Src) {
+			v.addLink(m.Src, m.Dest)
+		}
+		t, found := v.transferOf(m)
+		had, hasIt := since[m.Src]
+		switch hasIt = hasIt && had <= m.At || wire.IsService(m.Src); {
+		case !found, t.field != carriers.Usual && !hasIt:
+			return nil
+		case wire.IsClient(m.Src):
+			v.addRequest(m)
+		case t.field == carriers.Usual, t.field == carriers.Listed && t.Delivered && v.rule.Confirmed(m.Dest, v.Value, m.Ended):
+			v.Transfers = append(v.Transfers, t)
+		default:
+			v.mentions = append(v.mentions, t)
+			return nil
+		}
+		if had, hasIt := since[m.Dest]; m.Delivered && (!hasIt || m.Ended < had) {
+			since[m.Dest] = m.Ended
 		}
 		return nil
 	})
+}
+
+// sortOutMentions decides about the messages that have an equal value in an unusual position. They are ignored if the
+// nodes record what they learn, or if the value has not been sent at all. No read can confirm a list that did not
+// arrive, so that counts as an attempt to send the value, unless another such list arrived to no effect. The others
+// only keep an explanation from saying that the value was never sent again.
+func (v *ValueTrace) sortOutMentions() {
+	doubtful := v.mentions
+	if v.mentions = nil; v.hasStates || !slices.ContainsFunc(v.Transfers, func(t Transfer) bool { return t.field == carriers.Usual }) {
+		return
+	}
+	ineffective := slices.ContainsFunc(doubtful, func(t Transfer) bool { return t.field == carriers.Listed && t.Delivered })
+	for _, t := range doubtful {
+		switch {
+		case wire.IsService(t.Src):
+		case t.field == carriers.Listed && !ineffective:
+			v.Transfers = append(v.Transfers, t)
+		default:
+			v.mentions = append(v.mentions, t)
+		}
+	}
+	slices.SortStableFunc(v.Transfers, func(a, b Transfer) int { return cmp.Compare(a.Sent, b.Sent) })
+}
+
+func (v *ValueTrace) addRequest(m *model.Message) {
+	v.open[m.Src+"/"+string(jsontext.Field(m.Body, "msg_id"))] = true
+	if m.Delivered {
+		v.Requests = append(v.Requests, Arrival{Node: m.Dest, At: m.Ended, Cause: m.Name()})
+	} else {
+		v.unreceived = append(v.unreceived, Arrival{Node: m.Dest, At: m.At, Cause: m.Name()})
+	}
 }
 
 func (v *ValueTrace) addReply(m *trace.Message) {
@@ -260,59 +213,46 @@ func (v *ValueTrace) addReply(m *trace.Message) {
 	}
 	_, found := findAnywhere(m.Body, []byte(v.Value))
 	if found && v.key != "" {
-		_, found = v.find(m.Body)
+		_, _, found = v.find(m.Body, v.Value)
 	}
 	if found && string(jsontext.Field(m.Body, "type")) != `"error"` { // An error's code may equal the value.
 		v.replies = append(v.replies, Arrival{Node: m.Src, At: m.At, Cause: m.Name()})
 	}
 }
 
-// findIn looks for the value in a message to a node. If the message contains
-// the value with a different type, as is the form in which it appears.
-func (v *ValueTrace) findIn(m *trace.Message, isInit bool) (index int, as string, found bool) {
-	if index, found = v.find(m.Body); found {
-		return index, "", true
+// transferOf looks for the value in a message to a node.
+func (v *ValueTrace) transferOf(m *model.Message) (t Transfer, found bool) {
+	t = Transfer{Src: m.Src, Dest: m.Dest, Sent: m.At, Delivered: m.Delivered, Lost: m.Lost}
+	t.field, t.index, found = v.find(m.Body, v.Value)
+	if (!found || t.field != carriers.Usual) && v.changed != "" && !wire.IsClient(m.Src) {
+		t.As = v.changed
+		t.field, t.index, found = v.find(m.Body, v.changed)
+		found = found && t.field == carriers.Usual
 	}
-	if v.anyField && !isInit {
-		if index, found = v.findAtPaths(m, v.Value); found {
-			return index, "", true
-		}
+	if !found {
+		return t, false
 	}
-	if v.changed != "" && !wire.IsClient(m.Src) {
-		index, found = v.findAtPaths(m, v.changed)
-		as = v.changed
+	if m.Delivered {
+		t.Received = m.Ended
+	} else {
+		t.LostAt = m.Ended
 	}
-	return index, as, found
-}
-
-// findAtPaths looks for a value in all fields of a message. If a node sent the message, the value must be at one of the
-// paths at which nodes send values.
-func (v *ValueTrace) findAtPaths(m *trace.Message, value string) (index int, found bool) {
-	index, found = findAnywhere(m.Body, []byte(value))
-	if found && len(v.paths) > 0 && wire.IsNode(m.Src) && !payload.IsContainer(value) {
-		found = hasAt(m.Body, value, func(path []byte) bool { return v.paths[string(path)] })
-	}
-	return index, found
-}
-
-// find looks for the value in the fields that are expected to hold values. If
-// the value is in a list, index is its position.
-func (v *ValueTrace) find(body []byte) (index int, found bool) {
-	switch {
-	case v.key != "":
-		return 0, bytes.Contains(body, []byte(v.Value)) && hasWrite(body, []byte(v.key), []byte(v.Value))
-	case len(v.fields) == 0:
-		return findAnywhere(body, []byte(v.Value))
-	}
-	return findInFields(body, []byte(v.Value), v.fields)
-}
-
-func newTransfer(m *trace.Message, index int) Transfer {
-	t := Transfer{Src: m.Src, Dest: m.Dest, Sent: m.At, index: index}
 	if m.Named() {
 		t.Name = m.Name()
 	}
-	return t
+	return t, true
+}
+
+// find looks for a value in a body. If it is in a list, index is its position.
+func (v *ValueTrace) find(body []byte, value string) (kind carriers.Kind, index int, found bool) {
+	switch {
+	case v.key != "":
+		return carriers.Usual, 0, bytes.Contains(body, []byte(value)) && hasWrite(body, []byte(v.key), []byte(value))
+	case v.rule != nil:
+		return v.rule.Find(body, value)
+	}
+	index, found = findAnywhere(body, []byte(value))
+	return carriers.Usual, index, found
 }
 
 // setNumber sets the value's sequence number on the link from the sender's
@@ -390,9 +330,9 @@ func (v *ValueTrace) addCrossing(e *trace.Record, transfers map[string]int) {
 	} else if wire.IsNode(dest) {
 		v.addLink(src, dest)
 	}
-	index, found := v.find(e.BodyText())
+	kind, index, found := v.find(e.BodyText(), v.Value)
 	switch {
-	case !found, wire.IsService(src), wire.IsService(dest), wire.IsClient(dest):
+	case !found, kind != carriers.Usual, wire.IsService(src), wire.IsService(dest), wire.IsClient(dest):
 		return
 	case wire.IsClient(src):
 		v.Requests = append(v.Requests, Arrival{e.Node, e.At, string(e.ID), e.Clock})
@@ -513,9 +453,9 @@ func (v *ValueTrace) neverShown(node string) bool {
 	return slices.ContainsFunc(v.Requests, of) && !slices.ContainsFunc(v.replies, of) && !slices.ContainsFunc(v.Transfers, sent)
 }
 
-// has reports whether a node has the value at the end, that is, whether it
-// learned the value or returned it to a client in its last incarnation. A node
-// does not record the values that it restores from its disk.
+// has reports whether a node learned the value or returned it to a client in
+// its last incarnation. It is for values that the model does not follow, such as
+// those in a key-value store.
 func (v *ValueTrace) has(node string) bool {
 	start := time.Duration(math.MinInt64)
 	if all := v.starts[node]; len(all) > 0 {
@@ -537,5 +477,11 @@ func (v *ValueTrace) Only(node string) bool {
 
 // Without returns the nodes that do not have the value at the end.
 func (v *ValueTrace) Without() []string {
+	if v.model != nil && v.key == "" {
+		// An error has kept the trace itself from being read, unless the files have been removed since.
+		if values, err := v.model.Values(); err == nil && values.Find(v.Value) != nil {
+			return values.Without(values.Find(v.Value))
+		}
+	}
 	return slices.DeleteFunc(slices.Clone(v.Nodes), v.has)
 }

@@ -2,11 +2,10 @@ package drawing
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/model"
 	"eddy/testbench/cluster/service"
 	"eddy/testbench/show/drawing/internal/series"
 	"eddy/testbench/show/picture"
@@ -19,8 +18,8 @@ type Span struct{ From, To time.Duration }
 
 func (s Span) holds(at time.Duration) bool { return at >= s.From && (s.To == 0 || at <= s.To) }
 
-// Draw builds the charts and the diagram for part of a run. It keeps only the page, the history, the facts and the
-// messages in flight in memory.
+// Draw builds the charts and the diagram for part of a run. It keeps only the page, the facts and the run's model
+// in memory.
 func Draw(run *trace.Run, part Span) (*picture.Page, error) {
 	page, _, err := draw(run, part)
 	return page, err
@@ -28,12 +27,9 @@ func Draw(run *trace.Run, part Span) (*picture.Page, error) {
 
 // draw is like Draw, and also returns the number of charts.
 func draw(run *trace.Run, part Span) (page *picture.Page, charts int, err error) {
-	d := &drawing{page: &picture.Page{}, part: part, journal: run.Messages != "", run: run, sent: make(map[int64]picture.Hop), left: make(map[string]picture.Hop)}
+	d := &drawing{page: &picture.Page{}, part: part, journal: run.Messages != "", run: run, model: model.Open(run), left: make(map[string]picture.Hop)}
 	if err := run.Together(d.message, d.record); err != nil {
 		return nil, 0, err
-	}
-	for _, id := range slices.Sorted(maps.Keys(d.sent)) {
-		d.hop(d.sent[id])
 	}
 	d.addUnread()
 	state, err := d.state()
@@ -52,43 +48,38 @@ func (d *drawing) hop(h picture.Hop) {
 
 // drawing holds the state for building a diagram.
 type drawing struct {
-	page *picture.Page
-	part Span
-	run  *trace.Run
+	page  *picture.Page
+	part  Span
+	run   *trace.Run
+	model *model.Run
 
 	facts series.Facts
 
 	journal bool
-	sent    map[int64]picture.Hop // messages in flight, keyed by network ID
 
 	left     map[string]picture.Hop // messages that no node has read yet, keyed by name; used if there is no journal
 	departed []string               // names of the messages added to left, in order
 }
 
-// message draws an entry of the network's journal.
-func (d *drawing) message(m *trace.Message) error {
-	if m.Kind == trace.MessageSent {
-		name := m.Name()
-		d.sent[m.ID] = picture.Hop{
-			Message: name, From: outer(m.Src, trace.Stdout), To: outer(m.Dest, trace.Stdin), Sent: m.At,
-			Lost: true, Why: "still in flight when the run ended",
-		}
-		if d.part.holds(m.At) {
-			d.page.Message(picture.Message{ID: name, Body: body(m.Body, m.Dest)})
-		}
+// message draws a message of the network's journal, given the line in which it was sent.
+func (d *drawing) message(line *trace.Message) error {
+	if line.Kind != trace.MessageSent || !d.part.holds(line.At) {
 		return nil
 	}
-	h, known := d.sent[m.ID]
-	if !known { // This is the second copy of a duplicated message.
-		return nil
+	fate := d.model.FateOf(line.ID)
+	h := picture.Hop{Message: line.Name(), From: outer(line.Src, trace.Stdout), To: outer(line.Dest, trace.Stdin), Sent: line.At}
+	switch {
+	case fate.Late:
+		h.Lost, h.Why = true, "too late: the client had timed out"
+	case fate.Delivered:
+		h.Got = fate.Ended
+	case fate.Lost != "":
+		h.Lost, h.Why = true, trace.LossWords(fate.Lost)
+	default:
+		h.Lost, h.Why = true, "still in flight when the run ended"
 	}
-	delete(d.sent, m.ID)
-	if m.Kind == trace.MessageReceived {
-		h.Lost, h.Why, h.Got = false, "", m.At
-	} else {
-		h.Why = trace.LossWords(m.Why)
-	}
-	d.hop(h)
+	d.page.Message(picture.Message{ID: h.Message, Body: body(line.Body, line.Dest)})
+	d.page.Hop(h)
 	return nil
 }
 
@@ -141,8 +132,7 @@ func (d *drawing) record(e *trace.Record) error {
 	case e.Handled():
 		d.addHandled(e, here)
 	default:
-		learned, _ := e.Learned()
-		d.page.Event(picture.Event{At: e.At, Lane: here, Kind: e.Kind, Message: string(e.Cause), Text: e.Words(), Learned: learned})
+		d.page.Event(picture.Event{At: e.At, Lane: here, Kind: e.Kind, Message: string(e.Cause), Text: e.Words()})
 	}
 	return nil
 }
@@ -151,9 +141,6 @@ func (d *drawing) record(e *trace.Record) error {
 func (d *drawing) addReceived(e *trace.Record, here picture.Lane) {
 	name := e.Name()
 	d.page.Message(picture.Message{ID: name, Type: e.Type, Body: d.bodyOf(e)})
-	if e.Type == "init" {
-		d.page.Restart(e.Node, e.At)
-	}
 	if d.journal {
 		return
 	}

@@ -133,8 +133,8 @@ c5/1: n1 stdin to n1 gossip, got
 n1:1 for c5/1: n1 gossip to n1 gossip/link/n2, got
 n1/1 for n1:1: n1 gossip/link/n2 to n1 stdout, got
 n1/2 for c5/1: n1 gossip to n1 stdout, got
-n1/2 for c5/1: n1 stdout to n3 stdin, lost in a partition
 n1/1 for n1:1: n1 stdout to n2 stdin, got
+n1/2 for c5/1: n1 stdout to n3 stdin, lost in a partition
 `
 	if got := hops(p); got != want {
 		t.Errorf("the arrows are\n%s\nnot\n%s", got, want)

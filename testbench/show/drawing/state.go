@@ -2,67 +2,76 @@ package drawing
 
 import (
 	"cmp"
-	"path/filepath"
 	"slices"
-	"strings"
 
 	"eddy/internal/faults"
+	"eddy/internal/model"
 	"eddy/testbench/show/drawing/internal/series"
 	"eddy/testbench/show/internal/chart"
 	"eddy/testbench/show/picture"
-	"eddy/testbench/stored"
 	"eddy/trace"
 )
 
-// state shades the faults, and returns the charts of state over time. All records must have been drawn.
-func (d *drawing) state() ([]chart.Chart, error) {
-	h, err := d.run.OpsSharing()
-	if err != nil { // The history of a run in progress may end in the middle of a line.
-		if h, err = d.run.Faults(); err != nil {
-			return nil, err
-		}
+// state shades the faults, adds the values, and returns the charts of state over time. All records must have been drawn.
+func (d *drawing) state() (charts []chart.Chart, err error) {
+	m := d.model
+	if d.part.To == 0 {
+		d.page.End = max(d.page.End, m.End())
 	}
-	if n := len(h); n > 0 && d.part.To == 0 {
-		d.page.End = max(d.page.End, h[n-1].Time)
+	d.page.End = cmp.Or(d.page.End, d.part.To)
+	run := series.Run{Operations: m.Operations(), Faults: slices.Clone(m.Faults), Stops: m.Stops(), From: d.part.From, To: d.page.End, IsPart: d.part != Span{}}
+	for i := range run.Faults {
+		run.Faults[i].Idle = m.Harmless(i) // Nothing has to recover from it.
 	}
-	run := series.Run{History: h, Faults: h.Faults(), From: d.part.From, To: cmp.Or(d.page.End, d.part.To), IsPart: d.part != Span{}}
-	d.page.End = run.To
+	if run.Values, err = m.Values(); err != nil {
+		return nil, err
+	}
 	if d.facts.Empty() { // Without a full trace, decisions are log lines.
 		err = d.run.EachLogLine(func(e *trace.Record) error {
 			d.facts.Add(e)
 			return nil
 		})
 	} else {
-		var logs []string
-		if logs, err = d.run.Incomplete(); len(logs) > 0 {
-			run.Partial = "records are missing from " + filepath.Base(logs[0])
-		}
+		run.Partial, err = m.Partial()
 	}
 	if err != nil {
 		return nil, err
 	}
 	var nodes []string
-	if d.run.Dir != "" {
-		if made, found, err := stored.ReadManifest(d.run.Dir); found && err == nil {
-			nodes, run.NodeOf = made.Layout().Nodes(), made.Layout().NodeOf()
-			if isSampled(made.Flags) {
-				run.Partial = "the trace is sampled"
-			}
-		}
+	if m.NodeOf != nil {
+		nodes = m.Manifest.Layout().Nodes()
 	}
-	d.addFaults(run.Faults, nodes)
-	charts := d.facts.Charts(run)
-	if len(charts) > 0 {
+	d.addFaults(m.Faults, nodes)
+	d.addValues(run.Values)
+	if charts = d.facts.Charts(run); len(charts) > 0 {
 		d.page.End += (d.page.End - d.part.From) / 50 // The final reads would otherwise be hidden at the edge.
 	}
 	return charts, nil
 }
 
-// isSampled reports whether a command line makes the nodes trace only some of their messages.
-func isSampled(args []string) bool {
-	words := strings.Fields(strings.ReplaceAll(strings.Join(args, " "), "=", " "))
-	i := slices.Index(words, "--trace-sample")
-	return i >= 0 && i+1 < len(words) && words[i+1] != "1"
+// addValues adds the periods in which each node had each value. It omits a value that reached all nodes if the time of
+// an arrival is unknown. If such a value is lost, the other nodes are shown to get it at the end.
+func (d *drawing) addValues(values *model.Items) {
+	var gaps []model.Gap
+	for i := range values.All {
+		item := &values.All[i]
+		gaps = values.Gaps(gaps[:0], item)
+		unseen := slices.ContainsFunc(gaps, func(g model.Gap) bool { return g.Until == model.Unseen })
+		if item.Void || !d.part.holds(item.Born) || unseen && len(item.Missing) == 0 {
+			continue
+		}
+		for k, gap := range gaps {
+			node := values.Nodes[gap.Node]
+			if k == 0 || gaps[k-1].Node == gap.Node { // The value is born, or the node has lost it.
+				d.page.Holds(node, item.Value, gap.From, false)
+			}
+			if gap.Until == model.Unseen {
+				d.page.Holds(node, item.Value, max(gap.From, d.page.End), true)
+			} else if gap.Until != model.Forever {
+				d.page.Holds(node, item.Value, gap.Until, true)
+			}
+		}
+	}
 }
 
 // addFaults shades the period of each fault.

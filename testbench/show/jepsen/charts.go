@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/faults"
 	"eddy/testbench/chart"
-	"eddy/testbench/cluster/nemesis"
 	"eddy/workload/history"
 )
 
@@ -27,10 +27,9 @@ const (
 )
 
 type plots struct {
-	lines  []*line         // one for each combination of function and outcome
-	end    float64         // end of the time axis, in seconds
-	faulty []float64       // times in seconds at which shaded intervals alternately begin and end
-	active map[string]bool // faults that have begun and not yet ended
+	lines  []*line   // one for each combination of function and outcome
+	end    float64   // end of the time axis, in seconds
+	faulty []float64 // times in seconds at which shaded intervals alternately begin and end
 }
 
 // line holds the completed operations with the same function and outcome,
@@ -75,12 +74,10 @@ func plotsOf(h history.History) (*plots, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &plots{end: 1, active: map[string]bool{}}
+	p := &plots{end: 1, faulty: shadedTimes(h.Faults())}
 	for i, op := range h {
 		p.end = max(p.end, op.Time.Seconds())
-		if op.Process == history.Nemesis {
-			p.fault(op)
-		} else if at, ended := pairs.Of(i); ended && op.Type == history.Invoke {
+		if at, ended := pairs.Of(i); ended && op.Type == history.Invoke {
 			l := p.line(op.F, h[at].Type)
 			l.seconds = append(l.seconds, op.Time.Seconds())
 			l.ms = append(l.ms, float64(h[at].Time-op.Time)/float64(time.Millisecond))
@@ -104,17 +101,15 @@ func (p *plots) line(f string, outcome history.Type) *line {
 	return p.lines[i]
 }
 
-// fault records a nemesis operation. Overlapping faults share one shaded
-// interval, which lasts until all of them have ended.
-func (p *plots) fault(op history.Op) {
-	if fault, _, begins := nemesis.Begins(op.F); begins {
-		p.active[fault] = true
-	} else if fault, ends := nemesis.Ends(op.F); ends {
-		delete(p.active, fault)
+// shadedTimes returns the value of plots.faulty. Overlapping faults share one
+// shaded interval, which lasts until all of them have ended.
+func shadedTimes(all faults.List) (times []float64) {
+	for _, p := range all.Periods() {
+		if times = append(times, p.From.Seconds()); p.Until != faults.Forever {
+			times = append(times, p.Until.Seconds())
+		}
 	}
-	if shading := len(p.faulty)%2 == 1; shading != (len(p.active) > 0) {
-		p.faulty = append(p.faulty, op.Time.Seconds())
-	}
+	return times
 }
 
 func (p *plots) latencies(w io.Writer) error {

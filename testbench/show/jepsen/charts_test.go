@@ -35,10 +35,15 @@ func TestAnOperationIsADotAtItsTimeAndLatency(t *testing.T) {
 
 func TestOverlappingFaultsAreShadedUntilTheLastEnds(t *testing.T) {
 	var h history.History
-	for i, f := range []string{"resume", "start-partition", "kill", "stop-partition", "resume", "start", "pause"} {
+	for i, op := range [][2]string{
+		{"resume", `{}`}, {"start-partition", `["isolated",{"n0":["n1"]}]`}, {"kill", `{"n0":"killed"}`}, {"stop-partition", `"network-healed"`},
+		{"resume", `{}`}, {"start", `{"n0":"started"}`}, {"pause", `{"n1":"paused"}`},
+	} {
 		// A nemesis operation appears twice: when it is invoked and when it completes.
-		op := history.Op{Process: history.Nemesis, Type: history.Info, F: f, Time: time.Duration(i) * time.Second}
-		h = append(h, op, op)
+		invoked := history.Op{Process: history.Nemesis, Type: history.Info, F: op[0], Time: time.Duration(i) * time.Second}
+		completed := invoked
+		completed.Value = []byte(op[1])
+		h = append(h, invoked, completed)
 	}
 	p, err := plotsOf(h)
 	if err != nil {

@@ -115,7 +115,7 @@ func (p *Page) Event(e Event) {
 	p.stretch(e.At + e.Took)
 	p.traffic.add(e.At, 0, e.Depth)
 	if e.Learned != "" {
-		p.values.learned(e.Learned, e.Lane.Node, e.At)
+		p.values.add(e.Learned, e.Lane.Node, e.At, true)
 	}
 	p.packFull()
 }
@@ -123,6 +123,12 @@ func (p *Page) Event(e Event) {
 // Restart records that a node began a new incarnation, which starts without any
 // values.
 func (p *Page) Restart(node string, at time.Duration) { p.values.restarted(node, at) }
+
+// Holds records that a node has a value, or no longer has it, from some time on. It is an alternative to
+// [Event.Learned] and [Page.Restart] for callers that know which values survive a restart.
+func (p *Page) Holds(node, value string, at time.Duration, has bool) {
+	p.values.add(value, node, at, has)
+}
 
 // Shade adds a shaded region.
 func (p *Page) Shade(s Shade) {

@@ -16,10 +16,11 @@ type values struct {
 	restarts [][]time.Duration // indexed by node number
 }
 
-// learning is the moment at which a node learned a value.
+// learning is the moment at which a node learned or lost a value.
 type learning struct {
 	at   time.Duration
 	node int32
+	has  bool
 }
 
 const (
@@ -66,7 +67,7 @@ func (v *values) restarted(node string, at time.Duration) {
 	v.restarts[i] = append(v.restarts[i], at)
 }
 
-func (v *values) learned(value, node string, at time.Duration) {
+func (v *values) add(value, node string, at time.Duration, has bool) {
 	i, known := v.number[value]
 	if !known && len(v.names) == valuesMax {
 		v.cut = true
@@ -80,7 +81,7 @@ func (v *values) learned(value, node string, at time.Duration) {
 		v.number[value] = i
 		v.names, v.learns = append(v.names, value), append(v.learns, nil)
 	}
-	v.learns[i] = append(v.learns[i], learning{at, v.node(node)})
+	v.learns[i] = append(v.learns[i], learning{at, v.node(node), has})
 }
 
 // packed returns the values in display order: first those that the verdict
@@ -146,25 +147,20 @@ type step struct {
 // steps returns the number of nodes that have a value over time. A node that
 // restarts loses the value until it learns it again.
 func (v *values) steps(learned []learning) []step {
-	slices.SortStableFunc(learned, func(a, b learning) int { return cmp.Compare(a.at, b.at) })
-	type change struct {
-		learning
-		learns bool
-	}
-	var changes []change
+	var changes []learning
 	for _, l := range learned {
-		changes = append(changes, change{l, true})
+		changes = append(changes, l)
 		for _, at := range v.restarts[l.node] {
 			if at > l.at {
-				changes = append(changes, change{learning{at, l.node}, false})
+				changes = append(changes, learning{at, l.node, false})
 			}
 		}
 	}
-	slices.SortStableFunc(changes, func(a, b change) int { return cmp.Compare(a.at, b.at) })
+	slices.SortStableFunc(changes, func(a, b learning) int { return cmp.Compare(a.at, b.at) })
 	has := make(map[int32]bool)
 	var steps []step
 	for _, c := range changes {
-		if c.learns {
+		if c.has {
 			has[c.node] = true
 		} else {
 			delete(has, c.node)

@@ -2,18 +2,15 @@ package claim
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"iter"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
+	"eddy/internal/model"
 	"eddy/internal/text/crash"
-	"eddy/internal/text/textfile"
-	"eddy/testbench/cluster"
 	"eddy/testbench/explain/internal/payload"
 	"eddy/trace"
 	"eddy/workload/checker"
@@ -32,34 +29,9 @@ type Recording struct {
 	traffic *traffic // computed on first use
 }
 
-// Open reads the recording of a stored run. It omits the parts whose files are missing or damaged.
-func Open(run *trace.Run) *Recording {
-	r := &Recording{Run: run}
-	r.History, _ = run.OpsSharing()
-	var results struct{ Problems []checker.Problem }
-	if readJSON(run, trace.ResultsFile, &results) {
-		r.Stops = Stops(results.Problems)
-	}
-	var manifest struct {
-		Nodes       int
-		Names       []string `json:"node-names"`
-		Concurrency string
-	}
-	if readJSON(run, trace.RunFile, &manifest) && manifest.Nodes >= 0 && manifest.Nodes <= cluster.NodesMax {
-		layout := cluster.Layout{Count: manifest.Nodes, Names: manifest.Names, Concurrency: manifest.Concurrency}
-		if _, err := layout.Workers(); err == nil {
-			r.NodeOf = layout.NodeOf()
-		}
-	}
-	return r
-}
-
-func readJSON(run *trace.Run, name string, into any) bool {
-	if run.Dir == "" {
-		return false
-	}
-	text, err := textfile.ReadFile(filepath.Join(run.Dir, name), textfile.ReportBytesMax)
-	return err == nil && json.Unmarshal(text, into) == nil
+// Open returns the recording of a stored run.
+func Open(m *model.Run) *Recording {
+	return &Recording{Run: m.Files, History: m.History(), NodeOf: m.NodeOf, Stops: Stops(m.Problems())}
 }
 
 // errEnough ends a pass over the messages.

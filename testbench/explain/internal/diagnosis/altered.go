@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"slices"
+	"time"
 
 	"eddy/testbench/cluster"
 	"eddy/testbench/explain/internal/claim"
@@ -25,10 +26,13 @@ func (d *diagnosis) alteredReply() []claim.Claim {
 	p := &r.Problems[i]
 	c := claim.Claim{Mechanism: claim.WrongReply, Text: d.explainProblem(p)}
 	for _, op := range d.ops {
-		if op.outcome == history.Info && op.f == "txn" && op.node == p.Node && (op.end-p.First).Abs() <= requestSlack {
+		if op.outcome == history.Info && op.f == "txn" && op.node == p.Node && (op.end-p.First).Abs() <= replySlack {
 			c.Request = d.requestName(op)
 			break
 		}
 	}
 	return []claim.Claim{c}
 }
+
+// replySlack is the longest time between the report of a reply and the end of its operation.
+const replySlack = 2 * time.Millisecond

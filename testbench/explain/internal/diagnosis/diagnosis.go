@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"eddy/internal/lazy"
+	"eddy/internal/model"
 	"eddy/testbench"
 	"eddy/testbench/cluster"
 	"eddy/testbench/explain/internal/claim"
@@ -22,6 +23,7 @@ import (
 // diagnosis holds the state of the search for the cause of one failure.
 type diagnosis struct {
 	*claim.Checker
+	model    *model.Run
 	out      *testbench.Outcome
 	again    Again            // nil if the run cannot be repeated
 	witness  *checker.Witness // nil if the workload's checker found nothing
@@ -40,7 +42,8 @@ func diagnose(run *trace.Run, again Again, out *testbench.Outcome) *diagnosis {
 		r.NodeOf = func(process int) string { return fmt.Sprint("the node of process ", process) }
 	}
 	d := &diagnosis{Checker: &claim.Checker{Recording: r}, out: out, again: again, witness: firstWitness(out.Results)}
-	d.ops, d.Symptom.At, d.circulation = operationsOf(r), shownAt(d.witness), findCirculation(r)
+	d.model = model.Of(r.Run, out.History, out.Meta.NodeOf, out.Meta.Engine)
+	d.ops, d.Symptom.At, d.circulation = operationsOf(d.model, r.NodeOf), shownAt(d.witness), findCirculation(r)
 	if d.isLoss() {
 		d.failure = d.knownValue() + ", is missing" + d.onReader() + "."
 		d.Reads = func(node string) []claim.Read { return r.SetReads(node, string(d.witness.Value)) }

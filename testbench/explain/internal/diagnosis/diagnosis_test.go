@@ -139,11 +139,15 @@ func TestTheRequestOfAnOperationIsNotTheNextOneOfItsClient(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for key, want := range map[string]string{"5": "c3/1", "6": "c4/1"} {
-		end := map[string]time.Duration{"5": 5 * time.Millisecond, "6": 6 * time.Millisecond}[key]
-		found := diagnose(run, nil, new(testbench.Outcome)).requestsOf(operation{node: "n0", f: "read", value: []byte(key), began: time.Millisecond, end: end})
-		if len(found) != 1 || found[0].name != want {
-			t.Errorf("key %s: %+v", key, found)
+	entry := func(ms time.Duration, process int, kind history.Type) history.Op {
+		return history.Op{Time: ms * time.Millisecond, Process: process, Type: kind, F: "read"}
+	}
+	d := diagnose(run, nil, &testbench.Outcome{History: history.History{
+		entry(1, 0, history.Invoke), entry(1, 1, history.Invoke), entry(5, 0, history.OK), entry(5, 0, history.Invoke), entry(6, 1, history.OK),
+	}})
+	for i, want := range []string{"c3/1", "c4/1", "c3/2"} {
+		if got := d.requestName(d.ops[i]); got != want {
+			t.Errorf("operation %d has the request %q, not %s", i, got, want)
 		}
 	}
 }
@@ -168,9 +172,15 @@ func TestCrashComesBeforeTheMessagesThatItLeftUnpolled(t *testing.T) {
 	explained(t, kafkaRun(t, w, exit)).hasNoRule()
 }
 
+// withFault appends the invocation and the completion of a fault to a history.
+func withFault(h history.History, f, result string) history.History {
+	return append(h, history.Op{Index: len(h), Process: history.Nemesis, Type: history.Info, F: f},
+		history.Op{Index: len(h) + 1, Process: history.Nemesis, Type: history.Info, F: f, Value: json.RawMessage(result)})
+}
+
 func TestPartitionIsNamedOnlyIfAMessageWasLost(t *testing.T) {
 	h, messages := echoed(`{"type":"echo_ok","echo":"b","in_reply_to":1}`)
-	h = append(h, history.Op{Index: 2, Process: history.Nemesis, Type: history.Info, F: "start-partition"})
+	h = withFault(h, "start-partition", `["isolated",{"n0":["n2"],"n2":["n0"]}]`)
 	passes := func(testbench.Options, testbench.Recorder) testbench.Outcome {
 		return testbench.Outcome{Results: checker.Results{Valid: checker.Valid}}
 	}
@@ -186,7 +196,7 @@ func TestFaultsNamesOnlyWhatRerunsHaveShown(t *testing.T) {
 	h, messages := echoed(`{"type":"echo_ok","echo":"b","in_reply_to":1}`)
 	faults := []string{"loss", "pause", "reorder", "duplicate"}
 	for _, f := range faults {
-		h = append(h, history.Op{Index: len(h), Process: history.Nemesis, Type: history.Info, F: f})
+		h = withFault(h, f, `{"n0":"paused"}`)
 	}
 	failsRarely := func(o testbench.Options, _ testbench.Recorder) testbench.Outcome {
 		return testbench.Outcome{Results: checker.Results{Valid: checker.VerdictOf(!slices.Equal(o.Nemesis, faults[3:]))}}

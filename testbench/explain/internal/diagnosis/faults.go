@@ -7,13 +7,13 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/faults"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/goroutines"
 	"eddy/trace"
 	"eddy/workload/checker"
-	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
@@ -191,13 +191,7 @@ func (d *diagnosis) shownBy() time.Duration {
 // became visible.
 func (d *diagnosis) injected(fault string) bool {
 	until := d.shownBy()
-	return slices.ContainsFunc(d.History, func(op history.Op) bool {
-		if op.Process != history.Nemesis || op.Time > until {
-			return false
-		}
-		kind, _, begins := nemesis.Begins(op.F)
-		return begins && kind == fault || op.F == fault // A maintenance fault has an operation of its own name.
-	})
+	return slices.ContainsFunc(d.model.Faults, func(f faults.Fault) bool { return f.Kind == fault && f.From <= until && !f.Idle })
 }
 
 // mayHaveLostMessage returns false if the recording proves that no message was

@@ -274,7 +274,7 @@ func (d *diagnosis) failedRequests() (i Incident, found bool) {
 
 // about returns the diagnosis of another failure in the same run. ops are the indices of the operations that show it.
 func (d *diagnosis) about(failure string, ops []int) *diagnosis {
-	own := &diagnosis{Checker: &claim.Checker{Recording: d.Recording}, out: d.out, ops: d.ops, failure: failure}
+	own := &diagnosis{model: d.model, Checker: &claim.Checker{Recording: d.Recording}, out: d.out, ops: d.ops, failure: failure}
 	own.lookUp(ops)
 	return own
 }

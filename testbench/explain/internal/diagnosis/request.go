@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -8,12 +9,10 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/model"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/overload"
-	"eddy/testbench/explain/internal/claim"
-	"eddy/testbench/explain/internal/payload"
 	"eddy/trace"
-	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"
@@ -84,90 +83,63 @@ type operation struct {
 	first, last   int             // the indices of its invocation and its completion; equal if it never completed
 	began, end    time.Duration
 	txn           string // see [request]
+	joined        *model.Operation
 }
 
-// operationsOf returns the operations of a run in the order in which they began. A malformed history has none.
-func operationsOf(r *claim.Recording) (all []*operation) {
-	h := r.History
-	pairs, err := h.Pair()
-	for i, op := range h {
-		if err != nil || op.Type != history.Invoke || op.Process == history.Nemesis {
-			continue
-		}
-		w := &operation{node: r.NodeOf(op.Process), f: op.F, value: op.Value, outcome: history.Invoke, first: i, last: i,
-			began: op.Time, end: h[len(h)-1].Time}
-		if last, ended := pairs.Of(i); ended {
-			w.result, w.outcome, w.last, w.end = h[last].Value, h[last].Type, last, h[last].Time
+// operationsOf returns the operations of a run in the order in which they began.
+func operationsOf(m *model.Run, nodeOf func(process int) string) (all []*operation) {
+	for i := range m.Operations() {
+		op := &m.Operations()[i]
+		w := &operation{node: nodeOf(op.Invocation.Process), f: op.Invocation.F, value: op.Invocation.Value, outcome: history.Invoke,
+			first: op.First, last: op.Last, began: op.Began, end: min(op.Ended, m.End()), joined: op}
+		if op.Completion != nil {
+			w.result, w.outcome = op.Completion.Value, op.Completion.Type
 		}
 		all = append(all, w)
 	}
 	return all
 }
 
-// requestSlack is the maximum delay between the start of an operation and the
-// record of its request.
-const requestSlack = 2 * time.Millisecond
-
-// candidate is a request that may belong to an operation.
+// candidate is a request whose reply is being looked for.
 type candidate struct {
 	request
 	client, msgID string
-	number        int64 // ID of the message in the network
-	addressed     bool  // whether any node has sent the client a message since the request
-	fits          int   // how well it matches the operation; higher is better
+	addressed     bool // whether any node has sent the client a message since the request
 }
 
-const candidatesMax = 1000
-
-// requestsOf finds the requests for the given operations, in the same order. It
-// finds none if the run has no message journal.
-//
-// Such a request is one that a client sent to the node when the operation began. If there are several, it is the one
-// that has the operation's type and values and whose reply completed the operation.
+// requestsOf returns the first request of each of the given operations, in the same order. It finds none if the run has
+// no message journal. Unlike the model, it also accepts a reply that the client has ignored because of its form.
 func (d *diagnosis) requestsOf(all ...operation) (found []request) {
 	if len(all) == 0 {
 		return nil
 	}
-	candidates := make([][]candidate, len(all))
-	err := d.Run.EachMessage(func(m *trace.Message) error {
-		if m.Kind == trace.MessageLost && wire.IsClient(m.Src) {
-			for i := range candidates {
-				for j := range candidates[i] {
-					if c := &candidates[i][j]; c.number == m.ID {
-						c.lost = m.Why
-					}
-				}
-			}
-		}
-		if m.Kind != trace.MessageSent {
-			return nil
-		}
+	candidates := make([]*candidate, len(all))
+	_, err := d.model.Requests()
+	err = cmp.Or(err, d.model.Messages(func(m *model.Message) error {
 		for i, w := range all {
-			switch {
-			case m.Dest == w.node && wire.IsClient(m.Src) && m.At >= w.began && m.At <= w.began+requestSlack && workload.ParseReply(m.Body).Type != "init" && len(candidates[i]) < candidatesMax:
-				candidates[i] = append(candidates[i], candidate{
-					request: request{name: m.Name(), node: w.node, body: jsontext.Abbreviate(m.Body, bodyBytesMax), sent: m.At, ended: w.end, txn: w.txn, alone: true},
-					client:  m.Src, msgID: string(jsontext.NonNull(m.Body, "msg_id")), number: m.ID, fits: w.fits(m.Body),
-				})
-			case m.Src == w.node && !wire.IsClient(m.Dest):
-				for j := range candidates[i] {
-					candidates[i][j].alone = candidates[i][j].alone && candidates[i][j].reply != ""
+			switch c, q := candidates[i], w.joined.FirstRequest; {
+			case q != nil && q.ID != "" && q.Number == m.ID:
+				candidates[i] = &candidate{
+					request: request{name: q.ID, node: q.Node, body: jsontext.Abbreviate(m.Body, bodyBytesMax), sent: m.At, ended: w.end, txn: w.txn,
+						lost: m.Lost, alone: true},
+					client: m.Src, msgID: string(jsontext.NonNull(m.Body, "msg_id")),
 				}
+			case c == nil:
+			case m.Src == c.node && !wire.IsClient(m.Dest):
+				c.alone = c.alone && c.reply != ""
 			case wire.IsClient(m.Dest):
-				for j := range candidates[i] {
-					candidates[i][j].answer(m)
-				}
+				c.answer(m.Message)
 			}
 		}
 		return nil
-	})
+	}))
 	if err != nil {
 		d.Err = err
 		return nil
 	}
-	for i, w := range all {
-		if best := w.best(candidates[i]); best != nil {
-			found = append(found, best.request)
+	for _, c := range candidates {
+		if c != nil {
+			found = append(found, c.request)
 		}
 	}
 	return found
@@ -196,40 +168,6 @@ func (c *candidate) answer(m *trace.Message) {
 	c.errorCode = errorCode(m.Body)
 	_, c.overloaded = overload.FindRejection(m.Body)
 	c.reply, c.replied = quoted(m.Body), m.At
-}
-
-// fits returns a score for how well a request body matches the operation.
-func (w *operation) fits(body []byte) int {
-	fits, values := 0, payload.Scalars(w.value)
-	if workload.ParseReply(body).Type == w.f {
-		fits += 1 + len(values)
-	}
-	for _, value := range values {
-		if payload.Contains(body, value) {
-			fits++
-		}
-	}
-	return fits
-}
-
-// best returns the candidate that matches best. It breaks ties in favour of the
-// candidate whose reply is closest to the end of the operation.
-func (w *operation) best(candidates []candidate) *candidate {
-	var best *candidate
-	for i := range candidates {
-		c := &candidates[i]
-		if best == nil || c.fits > best.fits || c.fits == best.fits && w.untilEnd(c) < w.untilEnd(best) {
-			best = c
-		}
-	}
-	return best
-}
-
-func (w *operation) untilEnd(c *candidate) time.Duration {
-	if c.reply == "" {
-		return w.end - w.began // The operation may have ended without a reply.
-	}
-	return (w.end - c.replied).Abs()
 }
 
 // answers reports whether body is a reply to the request with the given msg_id,

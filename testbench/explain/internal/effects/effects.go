@@ -1,5 +1,6 @@
-// Package effects describes what happened during each fault of a run: the operations that failed, the messages that
-// were lost, and how long the nodes then took to catch up. These are observations, and not claims about causes.
+// Package effects describes what happened during each fault of a run: the operations that got no result, the messages
+// that the fault lost, and how long the nodes then took to catch up. These are observations, and not claims about
+// causes.
 package effects
 
 import (
@@ -10,183 +11,147 @@ import (
 	"strings"
 	"time"
 
-	"eddy/actor/node/wire"
 	"eddy/internal/faults"
-	"eddy/internal/text/jsontext"
-	"eddy/testbench/explain/internal/claim"
+	"eddy/internal/model"
 	"eddy/trace"
-	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
-// faultsMax is the number of faults whose effects are counted. Each operation and message is compared with all of them.
+// faultsMax is the number of faults whose effects are described. Each is compared with all operations.
 const faultsMax = 64
 
-// Counter counts the effects of the first faults of a run.
-type Counter struct {
-	Faults faults.List // all faults of the run
-
-	of       []effect
-	progress progress
-}
-
-type effect struct {
-	*faults.Fault
-	operations, failed int
-	errors, functions  map[string]int  // failed operations, by the name of their error and of their function
-	nodes              map[string]bool // where they failed
-	first, last        time.Duration   // when the first and the last of them were invoked
-	example            failure
-	lost               map[string]int // messages, by link
-}
-
-// failure is a failed operation, whose request is looked up in the journal.
-type failure struct {
-	node               string
-	invoked, completed time.Duration
-	requests           []string // the IDs of the requests to its node at its time that have not succeeded
-}
-
-// sendDelayMax is the time within which a client is expected to send the request for an operation.
-const sendDelayMax = 50 * time.Millisecond
-
-// New reads the faults and the operations of a run. The history of a run without faults is not decoded, and a damaged
-// one has no faults.
-func New(r *trace.Run) *Counter {
-	ops, _ := r.Faults()
-	c := &Counter{Faults: ops.Faults()}
-	for i := range c.Faults[:min(len(c.Faults), faultsMax)] {
-		c.of = append(c.of, effect{Fault: &c.Faults[i], errors: make(map[string]int), functions: make(map[string]int),
-			nodes: make(map[string]bool), lost: make(map[string]int)})
+// Of returns the lines that describe the effects of the first faults, by their index in the run's faults. Unless whole
+// is set, it describes only the operations, which saves several passes over the run's files.
+func Of(m *model.Run, whole bool) ([][]string, error) {
+	lines := make([][]string, min(len(m.Faults), faultsMax))
+	if len(lines) == 0 {
+		return nil, nil
 	}
-	if len(c.of) == 0 {
-		return c
+	if _, err := m.Requests(); err != nil {
+		return lines, err
 	}
-	c.progress = newProgress(r, c.Faults)
-	recording, invoked := claim.Open(r), make(map[int]time.Duration)
-	for i := range recording.History {
-		switch op := &recording.History[i]; {
-		case op.Process == history.Nemesis || op.F == "crash": // Kafka's clients crash on purpose.
-		case op.Type == history.Invoke:
-			invoked[op.Process] = op.Time
+	lost, values := make([]map[string]int, len(lines)), new(model.Items)
+	if whole {
+		err := m.Messages(func(message *model.Message) error {
+			if i := message.Fault; i >= 0 && i < len(lost) {
+				if lost[i] == nil {
+					lost[i] = make(map[string]int)
+				}
+				lost[i]["from "+message.Src+" to "+message.Dest]++
+			}
+			return nil
+		})
+		if err == nil {
+			values, err = m.Values()
+		}
+		if err != nil {
+			return lines, err
+		}
+	}
+	for i := range lines {
+		switch f := &m.Faults[i]; {
+		case f.Idle || f.From == f.Until:
+		case m.Harmless(i):
+			lines[i] = []string{"it affected no message"}
 		default:
-			c.addOperation(op, invoked[op.Process], recording.NodeOf)
-			c.progress.addOperation(op)
+			lines[i] = slices.Concat(unserved(m, i), losses(lost[i]), recovery(values, f))
 		}
 	}
-	return c
+	return lines, nil
 }
 
-func (c *Counter) addOperation(op *history.Op, invoked time.Duration, nodeOf func(int) string) {
-	name := errorName(op)
-	for i := range c.of {
-		e := &c.of[i]
-		if op.Time < e.From || invoked > e.Until {
-			continue
-		}
-		// These two errors are ordinary results of a read or a cas.
-		if e.operations++; op.Type == history.OK || name == "precondition-failed" || name == "key-does-not-exist" {
-			continue
-		}
-		if e.failed++; e.failed == 1 {
-			e.first = invoked
-		}
-		e.first, e.last = min(e.first, invoked), max(e.last, invoked)
-		e.functions[report.Clip(op.F)]++
-		if e.errors[name]++; nodeOf != nil {
-			if e.nodes[nodeOf(op.Process)] = true; e.example.node == "" || e.example.invoked < e.From {
-				e.example = failure{node: nodeOf(op.Process), invoked: invoked, completed: op.Time}
+// unserved describes the operations that overlap a fault and got no result, if the fault may explain any of them.
+func unserved(m *model.Run, fault int) []string {
+	f, operations, total := &m.Faults[fault], m.Operations(), 0
+	var all []*model.Operation
+	var example *model.Operation // preferably one that began during the fault
+	for i := range operations {
+		if op := &operations[i]; op.Began <= f.Until && f.From <= op.Ended && (op.Outcome == model.OK || op.Error != "") {
+			if total++; op.Unserved() {
+				all = append(all, op)
 			}
 		}
 	}
-}
-
-// errorName returns the name of an operation's error, which is a string or the first element of a list.
-func errorName(op *history.Op) string {
-	first := []byte(op.Error)
-	if parts := jsontext.In(first); parts.Next() {
-		first = parts.Value
-	}
-	name, _ := jsontext.Text(first)
-	return report.Clip(cmp.Or(name, "unknown"))
-}
-
-// lossKinds holds the kind of fault for each reason why a message is lost.
-var lossKinds = map[string]string{trace.LostInPartition: faults.Partition, trace.LostWithNode: faults.Kill, trace.LostOnTheWay: "loss"}
-
-// AddMessage processes a line of the network's journal.
-func (c *Counter) AddMessage(m *trace.Message) {
-	for i := range c.of {
-		switch e := &c.of[i]; {
-		case m.Kind == trace.MessageSent:
-			e.example.addMessage(m)
-		case m.Kind == trace.MessageLost && e.Kind == lossKinds[m.Why] && e.From <= m.At && m.At <= e.Until && e.Hinders(m.Src, m.Dest):
-			e.lost["from "+m.Src+" to "+m.Dest]++
+	for _, op := range all {
+		if (example == nil || example.Began < f.From) && mayExplain(m, fault, op) {
+			example = op
 		}
 	}
-}
-
-func (f *failure) addMessage(m *trace.Message) {
-	switch {
-	case m.At < f.invoked || m.At > f.completed:
-	case m.Dest == f.node && wire.IsClient(m.Src) && m.At <= f.invoked+sendDelayMax:
-		f.requests = append(f.requests, m.Name())
-	case m.Src == f.node && wire.IsClient(m.Dest):
-		if code := string(jsontext.Field(m.Body, "code")); code == "" || code == "20" || code == "22" {
-			id := m.Dest + "/" + string(jsontext.Field(m.Body, "in_reply_to"))
-			f.requests = slices.DeleteFunc(f.requests, func(other string) bool { return other == id })
-		}
-	}
-}
-
-// AddRecord processes a record. The records of each node must be in order.
-func (c *Counter) AddRecord(record *trace.Record) {
-	if len(c.of) > 0 {
-		c.progress.addRecord(record)
-	}
-}
-
-// Lines describes the effects of a fault, which must point into c.Faults. It returns nil if none were found.
-func (c *Counter) Lines(f *faults.Fault) (lines []string) {
-	i := slices.IndexFunc(c.of, func(e effect) bool { return e.Fault == f })
-	if i < 0 || f.Idle || f.From == f.Until {
+	if example == nil {
 		return nil
 	}
-	e := &c.of[i]
-	if e.failed > 0 {
-		where := ""
-		if len(e.nodes) > 0 {
-			where = " on " + faults.Names(slices.SortedFunc(maps.Keys(e.nodes), trace.CompareNames))
-		}
-		when := "at " + report.Seconds(e.first)
-		if e.last > e.first {
-			when = "from " + report.Seconds(e.first) + " to " + report.Seconds(e.last)
-		}
-		example := ""
-		if len(e.example.requests) > 0 {
-			example = "; see --follow " + report.Clip(e.example.requests[0])
-		}
-		errors, _ := mostFrequent(e.errors, 3)
-		functions, _ := mostFrequent(e.functions, 3)
-		lines = append(lines,
-			fmt.Sprintf("meanwhile, %s of %s failed%s: %s", report.Grouped(e.failed), report.Plural(e.operations, "operation", "operations"), where, errors),
-			fmt.Sprintf("  %s, invoked %s%s", functions, when, example))
+	outcomes, errors, functions, nodes := make(map[string]int), make(map[string]int), make(map[string]int), make(map[string]bool)
+	for _, op := range all {
+		outcomes[string(op.Outcome)]++
+		errors[report.Clip(op.Error)]++
+		functions[report.Clip(op.Invocation.F)]++
+		nodes[op.Node] = true
 	}
-	if links, total := mostFrequent(e.lost, 2); total > 0 {
-		lines = append(lines, report.Plural(total, "message was", "messages were")+" lost: "+links)
+	where, see := "", ""
+	if !nodes[""] {
+		where = " on " + faults.Names(slices.SortedFunc(maps.Keys(nodes), trace.CompareNames))
 	}
-	if text := c.progress.after(f); text != "" {
-		lines = append(lines, text)
+	if q := example.LastRequest; q != nil && q.ID != "" {
+		see = "; see --follow " + report.Clip(q.ID)
 	}
-	return lines
+	return []string{
+		fmt.Sprintf("meanwhile, %s of %s got no result%s (%s): %s", report.Grouped(len(all)), report.Plural(total, "operation", "operations"),
+			where, mostFrequent(outcomes, 2), mostFrequent(errors, 3)),
+		fmt.Sprintf("  %s, invoked %s%s", mostFrequent(functions, 3), period(all[0].Began, all[len(all)-1].Began), see),
+	}
+}
+
+// mayExplain is false if a fault has not affected the node of an operation, or if another fault has lost its request.
+func mayExplain(m *model.Run, fault int, op *model.Operation) bool {
+	if q := op.LastRequest; q != nil && q.ID != "" && m.FateOf(q.Number).Fault >= 0 {
+		return m.FateOf(q.Number).Fault == fault
+	}
+	return op.Node == "" || m.Affected(fault, op.Node, op.Ended)
+}
+
+func period(first, last time.Duration) string {
+	if first == last {
+		return "at " + report.Seconds(first)
+	}
+	return "from " + report.Seconds(first) + " to " + report.Seconds(last)
+}
+
+// losses describes the messages that a fault has lost, given their number on each link.
+func losses(byLink map[string]int) []string {
+	total := 0
+	for _, count := range byLink {
+		total += count
+	}
+	if total == 0 {
+		return nil
+	}
+	return []string{report.Plural(total, "message was", "messages were") + " lost: " + mostFrequent(byLink, 2)}
+}
+
+// recovery says when the values that some node had by the end of a fault were on all nodes.
+func recovery(values *model.Items, f *faults.Fault) []string {
+	if f.Until == faults.Forever || values.Omitted > 0 {
+		return nil
+	}
+	switch r := values.CaughtUp(f.Until); {
+	case r.Missing > 0:
+		where := faults.Names(r.Without)
+		if len(r.Without) > 1 && r.Missing > 1 {
+			where = "some of " + where
+		}
+		return []string{report.Plural(r.Missing, "value from before its end is", "values from before its end are") + " missing on " + where + " in the end"}
+	case r.At > f.Until && r.At != model.Unseen:
+		return []string{"the last value from before its end arrived " + report.Seconds(r.At-f.Until) + " later"}
+	}
+	return nil
 }
 
 // mostFrequent lists the names with the highest counts and sums up the others, as in "5 read, 3 add, and 2 more".
-func mostFrequent(counts map[string]int, limit int) (text string, total int) {
+func mostFrequent(counts map[string]int, limit int) string {
 	var parts []string
 	rest := 0
 	for _, name := range slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(counts[b]-counts[a], cmp.Compare(a, b)) }) {
-		if total += counts[name]; len(parts) < limit {
+		if len(parts) < limit {
 			parts = append(parts, report.Grouped(counts[name])+" "+name)
 		} else {
 			rest += counts[name]
@@ -195,5 +160,5 @@ func mostFrequent(counts map[string]int, limit int) (text string, total int) {
 	if rest > 0 {
 		parts = append(parts, "and "+report.Grouped(rest)+" more")
 	}
-	return strings.Join(parts, ", "), total
+	return strings.Join(parts, ", ")
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"eddy/internal/faults"
+	"eddy/internal/model"
 )
 
 // Arrival is a moment at which a node learned a value. A node that has lost its memory learns the value again.
@@ -49,11 +50,12 @@ func Part(from, until, start, total time.Duration) time.Duration {
 }
 
 // Faults returns the faults that may have delayed a hop. If none hindered its link although it takes most of the total,
-// they are the partitions that touched one of its nodes, because those can make a node wait for another route.
-func Faults(all faults.List, src, dest string, from, until, total time.Duration) faults.List {
-	all = all.During(from+1, until-1)
-	if some := all.Where(func(f *faults.Fault) bool { return f.Hinders(src, dest) }); some != nil || 2*(until-from) < total {
+// they are the partitions that lost other messages of its nodes, because those can make a node wait for another route.
+func Faults(m *model.Run, src, dest string, from, until, total time.Duration) faults.List {
+	if some := m.Hindering(src, dest, from+1, until-1); some != nil || 2*(until-from) < total {
 		return some
 	}
-	return all.Where(func(f *faults.Fault) bool { return f.Kind == faults.Partition && (f.Touches(src) || f.Touches(dest)) })
+	return m.During(from+1, until-1, func(i int) bool {
+		return m.Faults[i].Kind == faults.Partition && (m.Affected(i, src, until) || m.Affected(i, dest, until))
+	})
 }

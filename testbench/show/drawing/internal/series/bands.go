@@ -1,6 +1,7 @@
 package series
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -34,7 +35,9 @@ func (b *builder) band(t *topic) chart.Chart {
 	c := chart.Chart{Kind: chart.Bands, Title: t.name}
 	byPeer := t.any(func(f fact) bool { return f.peer != "" })
 	for _, node := range b.nodes {
-		if spans := b.spans(b.timeline(t, node), byPeer); len(spans) > 0 {
+		facts := append(b.timeline(t, node), b.ends[node]...)
+		slices.SortStableFunc(facts, func(x, y fact) int { return cmp.Compare(x.at, y.at) })
+		if spans := b.spans(facts, byPeer); len(spans) > 0 {
 			c.Rows = append(c.Rows, chart.Row{Name: node, Node: node, Spans: spans})
 		}
 	}
@@ -46,7 +49,7 @@ func (b *builder) band(t *topic) chart.Chart {
 	case !byPeer && len(c.Rows) < len(b.nodes):
 		c.Note = "The other nodes recorded no change."
 	case t.name == "suspected" && slices.ContainsFunc(c.Rows, func(r chart.Row) bool { return r.Spans[len(r.Spans)-1].To >= b.end }):
-		c.Note = "A suspicion ends only when the node hears from that peer, so it remains if the two no longer exchange messages."
+		c.Note = "A suspicion remains until the node hears from that peer, or stops watching it."
 	}
 	return c
 }
@@ -68,6 +71,7 @@ func (f *Facts) withHubs(routes *topic) *topic {
 // which they began, so that a node needs only one band.
 func (b *builder) spans(facts []fact, byPeer bool) (spans []chart.Span) {
 	states, usual := make(map[string]string), make(map[string]string) // by peer
+	owners := make(map[string]string)                                 // by peer, or under "" if there are none, the actor that has the state
 	begin := func(at int64, text, class string) {
 		if n := len(spans); n > 0 && spans[n-1].To == never {
 			if spans[n-1].Text == text {
@@ -83,7 +87,18 @@ func (b *builder) spans(facts []fact, byPeer bool) (spans []chart.Span) {
 	}
 	since := int64(0) // the time from which the next fact's old value has held; -1 if that is drawn or unknown
 	for _, f := range facts {
+		if f.life == running {
+			owners[f.peer] = f.actor
+		}
 		switch {
+		case f.life == actorEnded && byPeer:
+			maps.DeleteFunc(states, func(peer, _ string) bool { return owners[peer] == f.actor })
+			text, class := describePeers(states)
+			begin(f.at, text, class)
+		case f.life == actorEnded:
+			if since < 0 && owners[""] == f.actor {
+				begin(f.at, "", "")
+			}
 		case f.life != running:
 			begin(f.at, "", "")
 			clear(states)
@@ -100,7 +115,7 @@ func (b *builder) spans(facts []fact, byPeer bool) (spans []chart.Span) {
 			if _, known := usual[f.peer]; !known {
 				usual[f.peer] = f.old
 			}
-			if states[f.peer] = f.value; f.value == usual[f.peer] || f.value == "abandoned" { // That ends a catch-up.
+			if states[f.peer] = f.value; f.value == usual[f.peer] || f.value == "abandoned" { // That ends a catch-up or a suspicion.
 				delete(states, f.peer)
 			}
 			text, class := describePeers(states)

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"eddy/internal/model"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/show/internal/chart"
 	"eddy/workload/history"
@@ -16,35 +17,38 @@ import (
 // This file makes charts from the history alone. They need nothing from the nodes but their replies. A read is compared
 // with the updates that were acknowledged before it began, and is drawn at the time of its reply.
 
-// eachCompletion calls f for the completion of each client operation, with the time of its invocation.
-func (b *builder) eachCompletion(f func(op *history.Op, began int64)) {
-	invoked := make(map[int]int64)
-	for i := range b.History {
-		switch op := &b.History[i]; {
-		case op.Process == history.Nemesis:
-		case op.Type == history.Invoke:
-			invoked[op.Process] = op.Time.Microseconds()
-		default:
-			f(op, invoked[op.Process])
+// eachSuccess calls f for each successful operation, with the time of its invocation.
+func (b *builder) eachSuccess(f func(op success, began int64)) {
+	for _, op := range b.completed {
+		if op.Outcome == model.OK {
+			f(success{op.Completion, op.Node, op.Final}, op.Began.Microseconds())
 		}
 	}
 }
 
+// success is the completion of a successful operation.
+type success struct {
+	*history.Op
+	node  string // empty if it is unknown
+	final bool
+}
+
 // sample adds the result of an operation to the row of its node.
-func (b *builder) sample(rows rowSet, op *history.Op, v chart.Value) {
-	r := rows.of(b.NodeOf(op.Process), "")
-	r.Samples = true
-	set(r, op.Time.Microseconds(), v)
+func (b *builder) sample(rows rowSet, op success, v chart.Value) {
+	if op.node != "" {
+		r := rows.of(op.node, "")
+		r.Samples = true
+		set(r, op.Time.Microseconds(), v)
+	}
 }
 
 // latencies shows how long each successful request took, if there are faults to compare that with.
 func (b *builder) latencies() chart.Chart {
 	rows, most := make(rowSet), int64(0)
-	b.eachCompletion(func(op *history.Op, began int64) {
-		if took := op.Time.Microseconds() - began; op.Type == history.OK && b.NodeOf != nil {
-			b.sample(rows, op, chart.Value(took)/1000)
-			most = max(most, took)
-		}
+	b.eachSuccess(func(op success, began int64) {
+		took := op.Time.Microseconds() - began
+		b.sample(rows, op, chart.Value(took)/1000)
+		most = max(most, took)
 	})
 	if most == 0 || len(b.Faults) == 0 {
 		return chart.Chart{}
@@ -56,8 +60,8 @@ func (b *builder) latencies() chart.Chart {
 func (b *builder) acknowledgedSum() chart.Row {
 	sum, total, isCounter := chart.Row{Name: "acknowledged"}, chart.Value(0), false
 	set(&sum, 0, 0)
-	b.eachCompletion(func(op *history.Op, _ int64) {
-		if n, isNumber := integer(op.Value); isNumber && op.Type == history.OK && op.F == "add" {
+	b.eachSuccess(func(op success, _ int64) {
+		if n, isNumber := integer(op.Value); isNumber && op.F == "add" {
 			total += chart.Value(n)
 			set(&sum, op.Time.Microseconds(), total)
 		} else if isNumber && op.F == "read" {
@@ -80,15 +84,12 @@ func integer(text []byte) (int64, bool) {
 
 // reads returns the charts of what the clients read from a counter, a set or logs.
 func (b *builder) reads(acknowledged chart.Row, withSums bool) []chart.Chart {
-	switch {
-	case b.NodeOf == nil:
-		return nil
-	case len(acknowledged.At) == 0:
+	if len(acknowledged.At) == 0 {
 		return []chart.Chart{b.setReads(), b.polls()}
 	}
 	sums, behind := make(rowSet), make(rowSet)
-	b.eachCompletion(func(op *history.Op, began int64) {
-		if n, isNumber := integer(op.Value); isNumber && op.Type == history.OK && op.F == "read" {
+	b.eachSuccess(func(op success, began int64) {
+		if n, isNumber := integer(op.Value); isNumber && op.F == "read" {
 			b.sample(sums, op, chart.Value(n))
 			b.sample(behind, op, valueAt(&acknowledged, max(0, began-1))-chart.Value(n))
 		}
@@ -103,8 +104,9 @@ func (b *builder) reads(acknowledged chart.Row, withSums bool) []chart.Chart {
 // lastRead is the latest read of a set from one node. The next one usually begins with the same text, which is then not
 // parsed again.
 type lastRead struct {
-	holding
-	text []byte // the list without its closing bracket
+	text     []byte // the list without its closing bracket
+	has      []bool // by the number of a value, in the order of their acknowledgements
+	complete int    // the lowest number that is not in the list
 }
 
 // setReads shows how many acknowledged values each read of a set did not return.
@@ -112,8 +114,8 @@ func (b *builder) setReads() chart.Chart {
 	numbers := make(map[string]int)
 	var acked []int64
 	var canonical []byte
-	b.eachCompletion(func(op *history.Op, _ int64) {
-		if op.Type == history.OK && (op.F == "broadcast" || op.F == "add") && op.Value != nil {
+	b.eachSuccess(func(op success, _ int64) {
+		if (op.F == "broadcast" || op.F == "add") && op.Value != nil {
 			canonical = jsontext.AppendCanonical(canonical[:0], op.Value)
 			if _, known := numbers[string(canonical)]; !known {
 				numbers[string(canonical)], acked = len(acked), append(acked, op.Time.Microseconds())
@@ -122,8 +124,8 @@ func (b *builder) setReads() chart.Chart {
 	})
 	rows, oldest, latest := make(rowSet), make(rowSet), make(map[string]*lastRead)
 	var list []byte
-	b.eachCompletion(func(op *history.Op, began int64) {
-		if op.Type != history.OK || op.F != "read" || len(acked) == 0 {
+	b.eachSuccess(func(op success, began int64) {
+		if op.F != "read" || len(acked) == 0 {
 			return
 		}
 		if list = append(list[:0], op.Value...); !op.List.IsZero() {
@@ -132,13 +134,12 @@ func (b *builder) setReads() chart.Chart {
 		if len(list) < 2 || list[0] != '[' {
 			return
 		}
-		node := b.NodeOf(op.Process)
-		r, from := latest[node], 0
+		r, from := latest[op.node], 0
 		if r != nil && len(list) > len(r.text) && bytes.HasPrefix(list, r.text) && strings.IndexByte(",]", list[len(r.text)]) >= 0 {
 			from = len(r.text)
 		} else {
-			r = &lastRead{holding: newHolding(len(acked))}
-			latest[node] = r
+			r = &lastRead{has: make([]bool, len(acked))}
+			latest[op.node] = r
 		}
 		r.text = append(r.text, list[from:len(list)-1]...)
 		if list[from] != ']' {
@@ -146,10 +147,13 @@ func (b *builder) setReads() chart.Chart {
 			jsontext.Elements(list[from:], func(element []byte) bool {
 				canonical = jsontext.AppendCanonical(canonical[:0], element)
 				if i, known := numbers[string(canonical)]; known {
-					r.gain(i)
+					r.has[i] = true
 				}
 				return true
 			})
+		}
+		for r.complete < len(r.has) && r.has[r.complete] {
+			r.complete++
 		}
 		due, _ := slices.BinarySearch(acked, began)
 		missing := 0
@@ -159,10 +163,19 @@ func (b *builder) setReads() chart.Chart {
 			}
 		}
 		b.sample(rows, op, chart.Value(missing))
-		b.sample(oldest, op, r.oldestMissing(acked))
+		if r.complete < len(acked) {
+			b.sample(oldest, op, chart.Value(acked[r.complete]))
+		} else {
+			b.sample(oldest, op, never)
+		}
 	})
 	c := b.amounts("reads: acknowledged values that each read did not return", rows.sorted())
-	b.markCaughtUp(&c, oldest.sorted())
+	// Reads show a recovery only when they happen, which may be much later. oldest has the time of each read's oldest
+	// missing value.
+	since := oldest.sorted()
+	b.markRecovery(&c, "seen to be caught up", func(p period) int64 {
+		return allReach(since, p, func(v chart.Value) bool { return v > chart.Value(p.from) })
+	})
 	return c
 }
 
@@ -173,10 +186,7 @@ func (b *builder) polls() chart.Chart {
 	next := make(map[int]map[string]int64) // by process and key, the next offset to poll
 	byOffset := func(e entry, offset int64) int { return cmp.Compare(e.offset, offset) }
 	rows := make(rowSet)
-	b.eachCompletion(func(op *history.Op, began int64) {
-		if op.Type != history.OK {
-			return
-		}
+	b.eachSuccess(func(op success, began int64) {
 		switch op.F {
 		case "send": // [["send", key, [offset, message]]]
 			_, name, sent, _ := history.Mop(element(op.Value, 0))
@@ -216,13 +226,13 @@ func (b *builder) polls() chart.Chart {
 
 // assigned returns a client's positions after an assign. A key keeps its position, or starts at its committed offset.
 // Maelstrom's histories do not have those offsets, so a new key is then left out until a poll returns it.
-func assigned(op *history.Op, before map[string]int64) map[string]int64 {
+func assigned(op success, before map[string]int64) map[string]int64 {
 	positions := make(map[string]int64)
 	history.EachElement(op.Value, func(name json.RawMessage) bool {
 		key, _ := jsontext.Text(name)
-		if offset, kept := before[key]; kept && !op.Final {
+		if offset, kept := before[key]; kept && !op.final {
 			positions[key] = offset
-		} else if op.Extra != nil || op.Final {
+		} else if op.Extra != nil || op.final {
 			positions[key], _ = integer(jsontext.Field(op.Extra, key))
 		}
 		return true

@@ -4,43 +4,24 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
-	"eddy/internal/text/jsontext"
+	"eddy/internal/model"
 	"eddy/testbench/show/internal/chart"
-	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
-// ordinaryErrors are the errors with which a working store replies to some requests.
-var ordinaryErrors = []string{"key-does-not-exist", "key-already-exists", "precondition-failed"}
-
-// errorName returns the name of an operation's error, without its details. It is empty for an ordinary error.
-func errorName(op *history.Op) string {
-	name, isText := jsontext.Text(op.Error)
-	if !isText {
-		name, _ = jsontext.Text(element(op.Error, 0))
-	}
-	name, _, _ = strings.Cut(strings.TrimPrefix(name, "indeterminate: "), ": ")
-	if slices.Contains(ordinaryErrors, name) {
-		return ""
-	}
-	return report.Clip(cmp.Or(name, "error"))
-}
-
-// failures shows the requests that failed or timed out, from their invocation to their completion. Those with the same
-// node and error share a span, unless more than a thousandth of the drawn time lies between them.
+// failures shows the operations that got no result, from their invocation to their completion. Those with the same node
+// and error share a span, unless more than a thousandth of the drawn time lies between them.
 func (b *builder) failures() chart.Chart {
-	byNode, total := make(rowSet), 0
-	b.eachCompletion(func(op *history.Op, began int64) {
-		if op.Type == history.OK || op.Error == nil || b.NodeOf == nil {
-			return
+	byNode, outcomes := make(rowSet), make(map[model.Outcome]int)
+	for i := range b.Operations {
+		if op := &b.Operations[i]; op.Unserved() && op.Node != "" {
+			r := byNode.of(op.Node, "")
+			until := min(op.Ended, max(b.To, op.Began))
+			r.Spans = append(r.Spans, chart.Span{From: op.Began.Microseconds(), To: until.Microseconds(), Class: report.Clip(cmp.Or(op.Error, "error"))})
+			outcomes[op.Outcome]++
 		}
-		if name := errorName(op); name != "" {
-			r := byNode.of(b.NodeOf(op.Process), "")
-			r.Spans, total = append(r.Spans, chart.Span{From: began, To: op.Time.Microseconds(), Class: name}), total+1
-		}
-	})
+	}
 	rows, gap := byNode.sorted(), (b.end-b.From.Microseconds())/1000
 	for i := range rows {
 		single := rows[i].Spans
@@ -57,5 +38,7 @@ func (b *builder) failures() chart.Chart {
 		slices.SortStableFunc(merged, func(x, y chart.Span) int { return cmp.Compare(x.From, y.From) })
 		rows[i].Spans = merged
 	}
-	return chart.Chart{Kind: chart.Bands, Title: "requests that failed or timed out", Note: report.Grouped(total) + " in all.", Rows: rows}
+	note := fmt.Sprintf("%s in all: %s failed, and %s unknown. Errors that follow from the data, such as a missing key, are left out.", report.Grouped(outcomes[model.Failed]+outcomes[model.Unknown]),
+		report.Grouped(outcomes[model.Failed]), report.Grouped(outcomes[model.Unknown]))
+	return chart.Chart{Kind: chart.Bands, Title: "requests that failed or have an unknown outcome", Note: note, Rows: rows}
 }

@@ -17,21 +17,13 @@ type period struct{ from, to int64 }
 
 // calmPeriods returns the periods that begin when the last active fault ends, and end with the next fault.
 func calmPeriods(all faults.List) (calm []period) {
-	until := int64(-1)
-	for _, f := range all {
-		if f.Idle || f.Until == f.From {
-			continue
+	active := all.Periods()
+	for i, p := range active {
+		if i+1 < len(active) {
+			calm = append(calm, period{p.Until.Microseconds(), active[i+1].From.Microseconds()})
+		} else if p.Until != faults.Forever {
+			calm = append(calm, period{p.Until.Microseconds(), never})
 		}
-		if from := f.From.Microseconds(); until >= 0 && until < from {
-			calm = append(calm, period{until, from})
-		}
-		if f.Until == faults.Forever {
-			return calm
-		}
-		until = max(until, f.Until.Microseconds())
-	}
-	if until >= 0 {
-		calm = append(calm, period{until, never})
 	}
 	return calm
 }
@@ -65,18 +57,6 @@ func allReach(rows []chart.Row, p period, reached func(chart.Value) bool) int64 
 		latest = max(latest, r.At[k])
 	}
 	return latest
-}
-
-// markCaughtUp marks the time until each node has all the items from before the end of a fault. For each node, oldest
-// has the time of the oldest item that it is missing.
-func (b *builder) markCaughtUp(c *chart.Chart, oldest []chart.Row) {
-	verb := "caught up"
-	if len(oldest) > 0 && oldest[0].Samples { // Reads show a recovery only when they happen, which may be much later.
-		verb = "seen to be caught up"
-	}
-	b.markRecovery(c, verb, func(p period) int64 {
-		return allReach(oldest, p, func(v chart.Value) bool { return v > chart.Value(p.from) })
-	})
 }
 
 // allEqual returns the first time in a period at which all rows have the same value.

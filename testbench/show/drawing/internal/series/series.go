@@ -15,10 +15,10 @@ import (
 	"eddy/actor"
 	"eddy/internal/actorkit/describe"
 	"eddy/internal/faults"
+	"eddy/internal/model"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/show/internal/chart"
 	"eddy/trace"
-	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
@@ -31,8 +31,9 @@ const (
 // Facts collects the facts of a run. The zero value is ready to use.
 type Facts struct {
 	topics  []*topic
-	starts  map[string][]int64 // by node, the times at which it received init
-	durable bool               // the nodes have journals
+	starts  map[string][]time.Duration // by node, the times at which it received init
+	ends    map[string][]fact          // by node, the stops and restarts of its actors
+	durable bool                       // the nodes have journals
 	count   int
 	last    int64  // time of the latest fact
 	omitted string // says which limit was reached, if any
@@ -56,9 +57,10 @@ type topic struct {
 	byNode map[string][]fact
 }
 
-// fact is a state record, or the beginning or end of a node's incarnation.
+// fact is a state record, or the beginning or end of an incarnation.
 type fact struct {
 	at          int64
+	actor       string
 	about       string
 	peer        string
 	first, last int64
@@ -73,6 +75,7 @@ const (
 	running life = iota
 	started
 	killed
+	actorEnded // one actor has stopped, or has restarted without its state
 )
 
 // Add takes the next record or log line of the run, and keeps it if it is a fact.
@@ -81,13 +84,19 @@ func (f *Facts) Add(e *trace.Record) {
 	if e.Actor == trace.Stdin { // A fact of stdin is only inferred from a message.
 		if e.Kind == trace.Receive && e.Type == "init" {
 			if f.starts == nil {
-				f.starts = make(map[string][]int64)
+				f.starts = make(map[string][]time.Duration)
 			}
-			f.starts[e.Node] = append(f.starts[e.Node], at)
+			f.starts[e.Node] = append(f.starts[e.Node], e.At)
 		}
 		return
 	}
 	f.durable = f.durable || e.Actor == "journal"
+	if (e.Kind == trace.Restart || e.Kind == string(actor.RecordStop)) && f.count < factsMax {
+		if f.ends == nil {
+			f.ends = make(map[string][]fact)
+		}
+		f.ends[e.Node] = append(f.ends[e.Node], fact{at: at, actor: e.Actor, life: actorEnded})
+	}
 	if e.About == "" || e.About == actor.FactHas || e.Level != "" && e.Type != describe.DecisionType {
 		return
 	}
@@ -95,7 +104,7 @@ func (f *Facts) Add(e *trace.Record) {
 		f.omitted = fmt.Sprintf("Facts after %s are not drawn, because there are more than %s.", seconds(f.last), report.Grouped(factsMax))
 		return
 	}
-	one := fact{at: at, about: e.About, peer: e.Peer, first: e.First, last: e.Last, retry: e.Kind == trace.Retry, value: jsontext.Unescape(e.Value)}
+	one := fact{at: at, actor: e.Actor, about: e.About, peer: e.Peer, first: e.First, last: e.Last, retry: e.Kind == trace.Retry, value: jsontext.Unescape(e.Value)}
 	name, shape := classify(e, &one)
 	i := slices.IndexFunc(f.topics, func(t *topic) bool { return t.name == name && t.shape == shape })
 	if i < 0 {
@@ -111,6 +120,9 @@ func (f *Facts) Add(e *trace.Record) {
 
 // Empty reports whether no fact has been added.
 func (f *Facts) Empty() bool { return f.count == 0 }
+
+// valueTopic is the topic of the values that nodes learn.
+const valueTopic = "value"
 
 // classify returns the topic of a record. For a decision, it sets the old and the new value of one.
 func classify(e *trace.Record, one *fact) (name string, s shape) {
@@ -130,7 +142,7 @@ func classify(e *trace.Record, one *fact) (name string, s shape) {
 	case e.Kind != trace.State:
 		return e.Kind + ": " + e.About, shapeEvent
 	case e.About == actor.FactLearned:
-		return "value", shapeItem
+		return valueTopic, shapeItem
 	case e.About == "+txn" && one.value == "": // In earlier releases, only the origin of a transaction recorded it.
 		return e.About, shapeEvent
 	case len(e.About) > 1 && e.About[0] == '+':
@@ -144,9 +156,10 @@ func classify(e *trace.Record, one *fact) (name string, s shape) {
 
 // Run is what the charts need to know about a run, apart from its facts.
 type Run struct {
-	History history.History
-	NodeOf  func(process int) string // nil if it is unknown which node a client used
-	Faults  faults.List
+	Operations []model.Operation
+	Faults     faults.List
+	Stops      map[string][]time.Duration // by node, the times at which it was killed or exited
+	Values     *model.Items               // nil if they are to be taken from the facts
 	// Partial says why the trace is missing facts, if it is. Items, links and events cannot be counted then.
 	Partial  string
 	From, To time.Duration // the time to draw
@@ -156,10 +169,12 @@ type Run struct {
 // builder makes the charts of a run.
 type builder struct {
 	Run
-	nodes []string
-	lives map[string][]fact // by node, its starts and kills
-	calm  []period          // the periods without faults that follow a fault
-	end   int64
+	nodes     []string
+	outages   [][]model.Outage   // by the index of a node
+	completed []*model.Operation // in the order in which they ended
+	ends      map[string][]fact
+	calm      []period // the periods without faults that follow a fault
+	end       int64
 	// lastUpdate is the time of the last successful operation that was not a read.
 	lastUpdate int64
 }
@@ -213,38 +228,45 @@ func (f *Facts) Charts(run Run) []chart.Chart {
 }
 
 func newBuilder(f *Facts, run Run) *builder {
-	b := &builder{Run: run, lives: make(map[string][]fact), end: run.To.Microseconds(), calm: calmPeriods(run.Faults)}
+	b := &builder{Run: run, ends: f.ends, end: run.To.Microseconds(), calm: calmPeriods(run.Faults)}
 	nodes := make(map[string]bool)
-	for node, times := range f.starts {
+	for node := range f.starts {
 		nodes[node] = true
-		for _, at := range times[1:] {
-			b.lives[node] = append(b.lives[node], fact{at: at, life: started})
-		}
 	}
 	for _, t := range f.topics {
 		for node := range t.byNode {
 			nodes[node] = true
 		}
 	}
-	for _, fault := range run.Faults {
-		if fault.Kind == "kill" || fault.Kind == "retire" {
-			for _, node := range fault.Nodes {
-				b.lives[node] = append(b.lives[node], fact{at: fault.From.Microseconds(), life: killed})
-			}
+	b.nodes = slices.SortedFunc(maps.Keys(nodes), trace.CompareNames)
+	for _, node := range b.nodes {
+		b.outages = append(b.outages, model.Outages(f.starts[node], run.Stops[node]))
+	}
+	for i := range run.Operations {
+		if op := &run.Operations[i]; op.Completion != nil {
+			b.completed = append(b.completed, op)
 		}
 	}
-	b.eachCompletion(func(op *history.Op, _ int64) {
-		if op.Type == history.OK && !op.Final && !slices.Contains([]string{"read", "poll", "assign"}, op.F) {
-			b.lastUpdate = op.Time.Microseconds()
+	slices.SortFunc(b.completed, func(x, y *model.Operation) int { return x.Last - y.Last })
+	for _, op := range b.completed {
+		if op.Outcome == model.OK && !op.Final && !slices.Contains([]string{"read", "poll", "assign"}, op.Invocation.F) {
+			b.lastUpdate = op.Ended.Microseconds()
 		}
-	})
-	b.nodes = slices.SortedFunc(maps.Keys(nodes), trace.CompareNames)
+	}
 	return b
 }
 
 // timeline returns a node's facts about a topic, with its restarts and kills, in the order of time.
 func (b *builder) timeline(t *topic, node string) []fact {
-	all := slices.Concat(b.lives[node], t.byNode[node])
+	all := slices.Clone(t.byNode[node])
+	for _, o := range b.outages[slices.Index(b.nodes, node)] {
+		if o.Down < o.Up {
+			all = append(all, fact{at: o.Down.Microseconds(), life: killed})
+		}
+		if o.Up != model.Forever {
+			all = append(all, fact{at: o.Up.Microseconds(), life: started})
+		}
+	}
 	rank := [...]int{started: 0, running: 1, killed: 2}
 	slices.SortStableFunc(all, func(x, y fact) int { return cmp.Or(cmp.Compare(x.at, y.at), rank[x.life]-rank[y.life]) })
 	return all

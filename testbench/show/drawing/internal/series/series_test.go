@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"eddy/internal/faults"
+	"eddy/internal/model"
 	"eddy/testbench/show/internal/chart"
 	"eddy/trace"
 	"eddy/workload/history"
@@ -32,6 +33,8 @@ func scripted(t *testing.T, script string) *Facts {
 			e.Kind, e.Actor, e.Type, e.About = trace.Receive, trace.Stdin, "init", ""
 		case "journal":
 			e.Kind, e.Actor, e.About = trace.Spawn, "journal", ""
+		case "restart":
+			e.Kind, e.About = trace.Restart, ""
 		case "decide":
 			e.Type, e.About, e.Value = "decision", w[3], []byte(w[4]+" -> "+w[5])
 		case "retry":
@@ -43,6 +46,8 @@ func scripted(t *testing.T, script string) *Facts {
 				e.Value = []byte(value)
 			case "peer":
 				e.Peer = value
+			case "actor":
+				e.Actor = value
 			case "first":
 				fmt.Sscan(value, &e.First)
 			case "last":
@@ -86,6 +91,10 @@ func expect(t *testing.T, charts []chart.Chart, want string) {
 
 func fault(kind string, from, until time.Duration, nodes ...string) faults.Fault {
 	return faults.Fault{Kind: kind, From: from * time.Microsecond, Until: until * time.Microsecond, Nodes: nodes}
+}
+
+func stops(all faults.List) map[string][]time.Duration {
+	return (&model.Run{Files: new(trace.Run), Faults: all}).Stops()
 }
 
 func TestTheShapeOfAFactSelectsItsChart(t *testing.T) {
@@ -230,6 +239,17 @@ func TestTheShapeOfAFactSelectsItsChart(t *testing.T) {
 			20 n0 committed value=b`, want: `
 			lines committed: times recorded
 			n0: 10=1 20=2`},
+		"a state ends with the actor that has it": {script: `
+			10 n0 decide suspected replying silent peer=n1 actor=link/n1
+			10 n0 decide suspected replying silent peer=n2 actor=link/n2
+			15 n0 phase value=open
+			20 n0 restart actor=link/n1
+			30 n0 decide suspected silent abandoned peer=n2 actor=link/n2
+			40 n0 restart`, want: `
+			bands phase
+			n0: 15-40=open
+			bands suspected
+			n0: 10-20=n1, n2 silent 20-30=n2 silent`},
 		"a node's suspicions share a band": {script: `
 			10 n0 decide suspected replying silent peer=n1
 			20 n0 decide suspected replying silent peer=n2
@@ -239,7 +259,7 @@ func TestTheShapeOfAFactSelectsItsChart(t *testing.T) {
 			n0: 10-20=n1 silent 20-30=n1, n2 silent 30-40=n2 silent`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			expect(t, scripted(t, c.script).Charts(Run{Faults: c.faults, To: 100 * time.Microsecond}), c.want)
+			expect(t, scripted(t, c.script).Charts(Run{Faults: c.faults, Stops: stops(c.faults), To: 100 * time.Microsecond}), c.want)
 		})
 	}
 }
@@ -299,7 +319,8 @@ func (c *clients) do(process int, from, to time.Duration, f, value string) *hist
 
 func (c *clients) charts(f *Facts, to time.Duration, during ...faults.Fault) []chart.Chart {
 	slices.SortStableFunc(c.History, func(a, b history.Op) int { return int(a.Time - b.Time) })
-	return f.Charts(Run{History: c.History, NodeOf: func(p int) string { return fmt.Sprint("n", p%2) }, Faults: during, To: to * time.Microsecond})
+	m := model.Of(new(trace.Run), c.History, func(p int) string { return fmt.Sprint("n", p%2) }, "")
+	return f.Charts(Run{Operations: m.Operations(), Faults: during, Stops: stops(during), To: to * time.Microsecond})
 }
 
 func TestSumsAreComparedWithTheAcknowledgedAdds(t *testing.T) {
@@ -404,11 +425,13 @@ func TestPollsAreComparedWithTheAcknowledgedSends(t *testing.T) {
 
 func TestFailedRequestsAreGroupedByNodeAndError(t *testing.T) {
 	var c clients
-	for i, why := range []string{`"net-timeout"`, `"net-timeout"`, `["precondition-failed","x"]`, `"indeterminate: error 11 (busy): details"`} {
+	for i, why := range []string{`"net-timeout"`, `"net-timeout"`, `["precondition-failed","x"]`, `"indeterminate: error 11 (temporarily-unavailable): details"`} {
 		op := c.do(2*i, time.Duration(10+i), time.Duration(20+i), "cas", "null")
-		op.Type, op.Error = history.Fail, json.RawMessage(why)
+		if op.Type, op.Error = history.Fail, json.RawMessage(why); strings.Contains(why, "indeterminate") {
+			op.Type = history.Info
+		}
 	}
-	expect(t, c.charts(new(Facts), 100), "bands requests that failed or timed out\nn0: 10-21=2 × net-timeout 13-23=1 × error 11 (busy)")
+	expect(t, c.charts(new(Facts), 100), "bands requests that failed or have an unknown outcome\nn0: 10-21=2 × net-timeout 13-23=1 × temporarily-unavailable")
 }
 
 // The reads extend, reorder and lose their node's earlier values, and are compared with a plain count.

@@ -1,0 +1,290 @@
+// Package carriers has the rule that decides which parts of a message carry the values that clients have added to a
+// set. The values are small numbers, so a count or a sequence number in a message often equals one of them.
+//
+// A position in a message is [Usual] if it is a field that the workload names, or a list in such a field. Programs may
+// choose other names, so each value also votes for its positions in the first message in which its origin, the node
+// that got it from a client, passes it on. A position is usual if it has more votes than the workload's fields, and at
+// least three quarters as many as the best position. A counter gets a vote only if it happens to equal a value in that
+// very message.
+//
+// Nodes also exchange their whole state in other lists, but they acknowledge sequence numbers in that way too. Such a
+// position, or the name of a field, is [Listed] unless it has held a number that no client had sent yet, or only ever
+// repeats numbers that came from its receiver. A value there counts only if the sender had it, and if the receiver's
+// next read returned it; see [Rule.Confirmed]. An equal number anywhere else never counts.
+package carriers
+
+import (
+	"bytes"
+	"math"
+	"slices"
+	"strconv"
+	"time"
+
+	"eddy/actor/node/wire"
+	"eddy/internal/text/jsontext"
+)
+
+// Kind classifies a position in a message. A lower kind is stronger evidence that the message carries a value.
+type Kind uint8
+
+// These are the kinds of position; see the package comment.
+const (
+	Usual Kind = iota
+	Listed
+	Other
+)
+
+// A path names a position by the steps that lead to it, as in ".batch[].value". Fields that are named after a value, a
+// number or a node all have the same step, because such names are data.
+const (
+	elementStep = "[]"
+	dataStep    = ".*"
+	nameStep    = "{}" // the name of such a field, rather than its value
+)
+
+// These constants limit the values that vote, the positions that get votes, and the numbers whose echoes are noticed.
+const (
+	votersMax = 200
+	pathsMax  = 1000
+	echoesMax = 1000
+)
+
+// Rule classifies the positions in the messages of one run.
+type Rule struct {
+	fields     []string
+	usual      map[string]bool    // by path
+	values     []string           // the values that clients have sent, as JSON
+	numbers    map[string]int     // the index of each one in values
+	containers bool               // whether a value is a list or an object
+	refuted    map[string]bool    // by path, the lists that hold something other than values
+	readers    map[string]*reader // by node
+
+	origins map[string]string              // the origin of each value that has not voted yet, keyed without quotes
+	votes   map[string]int                 // by path
+	asked   map[string]time.Duration       // by client, when it sent its last request
+	told    map[[2]string]*[echoesMax]bool // by sender and receiver, the numbers that have been in a message
+	news    map[string]bool                // by the path of a list, whether it has held a number that did not come from its receiver
+}
+
+// reader holds what the reads of a node show.
+type reader struct {
+	last time.Duration // when its latest read began
+	// missedAt has, by the number of a value, when the last read began that came before the first one with the value.
+	missedAt []time.Duration
+}
+
+// never is the entry of [reader.missedAt] for a value that no read has returned.
+const never = time.Duration(math.MaxInt64)
+
+// slack is the time that a node may need to act on a message.
+const slack = 10 * time.Millisecond
+
+// Learn returns the rule for a run whose workload has its values in the given fields. It calls read once, which must
+// pass every message of the run to its argument, in the order in which they were sent.
+func Learn(fields []string, read func(add func(at time.Duration, src, dest string, body []byte)) error) (*Rule, error) {
+	r := &Rule{
+		fields: fields, usual: make(map[string]bool), numbers: make(map[string]int), refuted: make(map[string]bool),
+		readers: make(map[string]*reader), asked: make(map[string]time.Duration),
+		origins: make(map[string]string), votes: make(map[string]int),
+		told: make(map[[2]string]*[echoesMax]bool), news: make(map[string]bool),
+	}
+	if len(fields) == 0 {
+		return r, nil
+	}
+	err := read(r.add)
+	for path, hasNews := range r.news {
+		r.refuted[path] = r.refuted[path] || !hasNews
+	}
+	named, most := 0, 0
+	for _, field := range fields {
+		for _, path := range []string{"." + field, "." + field + elementStep} {
+			r.usual[path], named = true, named+r.votes[path]
+		}
+	}
+	for _, votes := range r.votes {
+		most = max(most, votes)
+	}
+	for path, votes := range r.votes {
+		if votes > named && 4*votes >= 3*most {
+			r.usual[path] = true
+		}
+	}
+	return r, err
+}
+
+func (r *Rule) add(at time.Duration, src, dest string, body []byte) {
+	switch {
+	case wire.IsClient(src):
+		r.asked[src] = at
+		r.addRequest(dest, body)
+	case wire.IsClient(dest):
+		r.addReply(src, r.asked[dest], body)
+	case wire.IsNode(src) && wire.IsNode(dest) && (len(r.origins) > 0 || len(r.values) < votersMax):
+		r.vote(src, dest, body)
+	}
+}
+
+func (r *Rule) addRequest(node string, body []byte) {
+	for _, field := range r.fields {
+		value := jsontext.Field(body, field)
+		if _, known := r.numbers[string(value)]; known || value == nil {
+			continue
+		}
+		r.numbers[string(value)], r.values = len(r.values), append(r.values, string(value))
+		r.containers = r.containers || isContainer(value)
+		if len(r.values) <= votersMax {
+			r.origins[string(bytes.Trim(value, `"`))] = node
+		}
+	}
+}
+
+// addReply notes the values in the lists of a reply. A single number, such as the code of an error, is not a value.
+func (r *Rule) addReply(node string, began time.Duration, body []byte) {
+	n := r.readers[node]
+	if n == nil {
+		n = &reader{last: -never}
+		r.readers[node] = n
+	}
+	n.missedAt = append(n.missedAt, slices.Repeat([]time.Duration{never}, len(r.values)-len(n.missedAt))...)
+	for field := jsontext.In(body); field.Next(); {
+		if field.Value[0] != '[' {
+			continue
+		}
+		for list := jsontext.In(field.Value); list.Next(); {
+			if number, known := r.numbers[string(list.Value)]; known && n.missedAt[number] == never {
+				n.missedAt[number] = n.last
+			}
+		}
+		n.last = max(n.last, began)
+	}
+}
+
+// vote counts the positions of the values that a node passes on for the first time, and refutes lists. It ignores
+// quotes, so that a program which turns 7 into "7" still has a usual position.
+func (r *Rule) vote(node, dest string, body []byte) {
+	type ballot struct{ value, path string }
+	var ballots []ballot
+	told, heard := r.toldBy(node, dest), r.toldBy(dest, node)
+	r.walk(body, r.containers, func(path, text []byte, _ int) {
+		listed := r.kindOf(path) == Listed && len(r.refuted)+len(r.news) < pathsMax
+		if isNumber(text) {
+			if _, known := r.numbers[string(text)]; listed && !known {
+				r.refuted[string(path)] = true
+			}
+			if n, err := strconv.Atoi(string(text)); err == nil && 0 <= n && n < echoesMax {
+				told[n] = true
+				if listed && !r.news[string(path)] {
+					r.news[string(path)] = !heard[n]
+				}
+			}
+		}
+		text = bytes.Trim(text, `"`)
+		if r.origins[string(text)] != node {
+			return
+		}
+		if b := (ballot{string(text), string(path)}); !slices.Contains(ballots, b) {
+			ballots = append(ballots, b)
+		}
+	})
+	for _, b := range ballots {
+		delete(r.origins, b.value)
+		if r.votes[b.path] > 0 || len(r.votes) < pathsMax {
+			r.votes[b.path]++
+		}
+	}
+}
+
+func (r *Rule) toldBy(src, dest string) *[echoesMax]bool {
+	link := [2]string{src, dest}
+	if r.told[link] == nil {
+		r.told[link] = new([echoesMax]bool)
+	}
+	return r.told[link]
+}
+
+// Values returns the values that clients have sent, as JSON. The index of a value is its number.
+func (r *Rule) Values() []string { return r.values }
+
+// Confirmed reports whether the reads of a node agree that a value arrived there at some time: one has returned it, and
+// none that began clearly later has missed it before that.
+func (r *Rule) Confirmed(node, value string, at time.Duration) bool {
+	number, known := r.numbers[value]
+	n := r.readers[node]
+	return known && n != nil && number < len(n.missedAt) && n.missedAt[number] < at+slack
+}
+
+// Each calls f for each position in a body that equals a client's value, with the number of that value.
+func (r *Rule) Each(body []byte, f func(number int, kind Kind)) {
+	r.walk(body, r.containers, func(path, text []byte, _ int) {
+		if number, known := r.numbers[string(text)]; known {
+			f(number, r.kindOf(path))
+		}
+	})
+}
+
+// Find returns the kind of the best position in a body that equals a value, and its index if it is in a list.
+func (r *Rule) Find(body []byte, value string) (kind Kind, index int, found bool) {
+	if !bytes.Contains(body, bytes.Trim([]byte(value), `"`)) {
+		return Other, 0, false
+	}
+	r.walk(body, isContainer([]byte(value)), func(path, text []byte, at int) {
+		if string(text) == value && (!found || r.kindOf(path) < kind) {
+			kind, index, found = r.kindOf(path), at, true
+		}
+	})
+	return kind, index, found
+}
+
+func (r *Rule) kindOf(path []byte) Kind {
+	switch {
+	case r.usual[string(path)]:
+		return Usual
+	case r.refuted[string(path)]:
+		return Other
+	case bytes.HasSuffix(path, []byte(elementStep)), bytes.HasSuffix(path, []byte(nameStep)):
+		return Listed
+	}
+	return Other
+}
+
+// walk calls visit for each scalar in a body except those of the protocol, and also for each list and object if
+// containers is set. A name that is data is visited with and without its quotes. The path is valid only during a call.
+func (r *Rule) walk(body []byte, containers bool, visit func(path, text []byte, index int)) {
+	var quoted []byte
+	var descend func(path, text []byte, index int)
+	descend = func(path, text []byte, index int) {
+		if len(path) > 0 && (containers || !isContainer(text)) {
+			visit(path, text, index)
+		}
+		for i, part := 0, jsontext.In(text); part.Next(); i++ {
+			if part.Name == nil {
+				descend(append(path, elementStep...), part.Value, i)
+				continue
+			}
+			quoted = append(append(append(quoted[:0], '"'), part.Name...), '"')
+			switch _, isValue := r.numbers[string(quoted)]; {
+			case len(path) == 0 && IsProtocolField(part.Name):
+			case len(path) > 0 && isValue, isNumber(bytes.TrimPrefix(part.Name, []byte("n"))):
+				visit(append(path, nameStep...), part.Name, 0)
+				visit(append(path, nameStep...), quoted, 0)
+				descend(append(path, dataStep...), part.Value, index)
+			default:
+				descend(append(append(path, '.'), part.Name...), part.Value, index)
+			}
+		}
+	}
+	descend(make([]byte, 0, 64), body, 0)
+}
+
+func isContainer(value []byte) bool { return len(value) > 0 && (value[0] == '[' || value[0] == '{') }
+
+func isNumber(text []byte) bool { return len(text) > 0 && len(bytes.Trim(text, "-0123456789")) == 0 }
+
+// IsProtocolField reports whether a field of a body belongs to Maelstrom's protocol, and therefore holds no values.
+func IsProtocolField(name []byte) bool {
+	switch string(name) {
+	case "type", "msg_id", "in_reply_to", "topology":
+		return true
+	}
+	return false
+}

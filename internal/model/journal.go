@@ -1,0 +1,165 @@
+package model
+
+import (
+	"bytes"
+	"strconv"
+	"time"
+
+	"eddy/actor/node/wire"
+	"eddy/internal/text/jsontext"
+	"eddy/trace"
+)
+
+// Message is a message on the network, with its fate.
+type Message struct {
+	*trace.Message // the line of the journal in which it was sent
+	Fate
+	AfterTest bool // see [Run.AfterTest]
+}
+
+// Fate is what became of a message. If it was neither delivered nor lost, it was in flight when the run ended.
+type Fate struct {
+	Delivered bool
+	Lost      string        // the reason for its loss; empty unless no copy arrived
+	Ended     time.Duration // when the first copy arrived, or the last one was lost
+	Late      bool          // it is a reply that its client no longer waited for
+	Fault     int           // the index in [Run.Faults] of the fault that lost it, or -1
+}
+
+// Label returns the name of the message in listings. A message that has none is named by its number in the network.
+func (m *Message) Label() string {
+	if name := m.Name(); name != "" {
+		return name
+	}
+	return m.Src + ":" + strconv.FormatInt(m.ID, 10)
+}
+
+// Type returns the type in the message's body.
+func (m *Message) Type() string { return typeOf(m.Body) }
+
+// BetweenNodes reports whether neither end of the message is a client. Maelstrom's services count as nodes.
+func (m *Message) BetweenNodes() bool { return !wire.IsClient(m.Src) && !wire.IsClient(m.Dest) }
+
+func typeOf(body []byte) string {
+	text, _ := jsontext.Text(jsontext.Field(body, "type"))
+	return text
+}
+
+// journal holds what one pass over the network's journal has found.
+type journal struct {
+	err     error
+	fates   map[int64]*[pageSize]fate // by the network's number divided by pageSize
+	reasons []string                  // the reasons for losses
+	harm    harm
+	clients clients
+	nodes   map[string]bool
+	starts  map[string][]time.Duration // by node, the times at which it received init
+	packets bool                       // whether the nodes used their own sockets
+}
+
+// pageSize is the number of fates that are allocated together. The network numbers its messages consecutively.
+const pageSize = 64
+
+// fate is the compact form of a [Fate].
+type fate struct {
+	ended     time.Duration
+	fault     int32 // an index in Run.Faults, plus 1
+	reason    uint8 // an index in journal.reasons, plus 1
+	delivered bool
+	isInit    bool
+}
+
+// readJournal reads the network's journal, unless it has been read before.
+func (m *Run) readJournal() *journal {
+	if m.journal == nil {
+		m.journal = &journal{
+			fates: make(map[int64]*[pageSize]fate), harm: newHarm(m.Faults), clients: newClients(m.Files.Values),
+			nodes: make(map[string]bool), starts: make(map[string][]time.Duration),
+		}
+		m.journal.err = m.Files.EachMessage(func(line *trace.Message) error {
+			m.journal.add(line)
+			if m.Files.Sampled == 0 || line.At < m.Files.Sampled || line.Kind != trace.MessageSent || !wire.IsClient(line.Src) {
+				m.journal.clients.add(line)
+			}
+			return nil
+		})
+	}
+	return m.journal
+}
+
+func (j *journal) add(line *trace.Message) {
+	j.harm.advance(line.At)
+	switch f := j.slot(line.ID); line.Kind {
+	case trace.MessageSent:
+		f.isInit = wire.IsClient(line.Src) && typeOf(line.Body) == "init"
+		j.packets = j.packets || bytes.HasPrefix(line.Body, []byte(`{"type":"tcp `))
+		j.harm.sent(line)
+		for _, end := range [...]string{line.Src, line.Dest} {
+			if wire.IsNode(end) {
+				j.nodes[end] = true
+			}
+		}
+	case trace.MessageReceived:
+		if f.delivered {
+			j.harm.repeated(line)
+			return
+		}
+		f.delivered, f.ended = true, line.At
+		if f.isInit {
+			j.starts[line.Dest] = append(j.starts[line.Dest], line.At)
+		}
+	case trace.MessageLost:
+		if fault := j.harm.lost(line); !f.delivered {
+			f.ended, f.fault, f.reason = line.At, int32(fault+1), j.numberOf(line.Why)
+		}
+	}
+}
+
+func (j *journal) slot(number int64) *fate {
+	page := j.fates[int64(uint64(number)/pageSize)]
+	if page == nil {
+		page = new([pageSize]fate)
+		j.fates[int64(uint64(number)/pageSize)] = page
+	}
+	return &page[uint64(number)%pageSize]
+}
+
+// numberOf returns the number of a reason. Eddy has four; a foreign journal with hundreds shares the last number.
+func (j *journal) numberOf(reason string) uint8 {
+	if reason == "" {
+		reason = "lost"
+	}
+	for i, known := range j.reasons {
+		if known == reason || i == 254 {
+			return uint8(i + 1)
+		}
+	}
+	j.reasons = append(j.reasons, reason)
+	return uint8(len(j.reasons))
+}
+
+// FateOf returns the fate of the message that has a number in the network.
+func (m *Run) FateOf(number int64) Fate {
+	j := m.readJournal()
+	f := j.slot(number)
+	if f.delivered || f.reason == 0 {
+		return Fate{Delivered: f.delivered, Ended: f.ended, Late: j.clients.unseen[number] != nil, Fault: -1}
+	}
+	return Fate{Lost: j.reasons[f.reason-1], Ended: f.ended, Fault: int(f.fault) - 1}
+}
+
+// Messages calls each for every message, in the order in which they were sent. The message is valid only during the
+// call.
+func (m *Run) Messages(each func(*Message) error) error {
+	if err := m.readJournal().err; err != nil {
+		return err
+	}
+	var message Message
+	return m.Files.EachMessage(func(line *trace.Message) error {
+		if line.Kind != trace.MessageSent {
+			return nil
+		}
+		message = Message{line, m.FateOf(line.ID), m.AfterTest(line.ID)}
+		return each(&message)
+	})
+}

@@ -1,0 +1,151 @@
+// Package model joins the files of a run. Everything that explains or draws a run takes its facts from here, and
+// eddy trace --sql shows the same facts as tables.
+//
+//	history.jsonl ──┬─▶ Faults ◀──────────────┐
+//	                └─▶ Operations ◀─┐        │ which fault lost or delayed a message
+//	                                 │        │
+//	messages.jsonl ─┬─▶ Requests ────┘        │
+//	                └─▶ Messages ─────────────┘
+//	                       │
+//	node-logs/*.log ──▶ Records ──▶ Values ◀── the last read of each node
+//
+// The model keeps these invariants:
+//
+//   - All times count from the start of the run.
+//   - A [Request] is one message from a client, other than init and topology. Its outcome is what the client saw. A
+//     reply that came after the client had given up is late, and does not change the outcome.
+//   - The last request of an [Operation] has the outcome that the history records. Its earlier ones have succeeded.
+//   - A [Message] is lost only if no copy of it arrived.
+//   - A node gets a value when it records that it has learned it or, without such records, when a message carries it
+//     there. Package carriers has the rule for messages. Whether a node has a value in the end is decided by its final
+//     read, which is also what the checker sees. Only a node without a final read is judged by what it got.
+//   - A fault affects the nodes that it names, and both ends of each link on which it has lost, held or repeated a
+//     message. A partition names no node in this sense, so one that has lost no message has affected nothing.
+//
+// Each part is read when it is first needed, and only once. A missing or damaged file leaves its part empty. The bodies
+// of messages and the records are streamed; memory grows with the history, by 16 bytes for each message, and by 16
+// bytes for each arrival of a value at a node.
+package model
+
+import (
+	"encoding/json"
+	"path/filepath"
+	"time"
+
+	"eddy/internal/faults"
+	"eddy/internal/text/textfile"
+	"eddy/testbench/stored"
+	"eddy/trace"
+	"eddy/workload/checker"
+	"eddy/workload/history"
+)
+
+// Forever is the time of an event that never happened.
+const Forever = faults.Forever
+
+// Run is the model of one run. It is not safe for concurrent use.
+type Run struct {
+	Files  *trace.Run
+	Faults faults.List
+	// NodeOf returns the node of a client process. It is nil if the run does not say.
+	NodeOf func(process int) string
+	// Manifest is the zero value if the run has none.
+	Manifest stored.Manifest
+
+	// The other fields are set on first use.
+	history    *history.History
+	damage     error
+	operations []Operation
+	results    *results
+	journal    *journal
+	facts      *facts
+	values     *Items
+}
+
+// Open returns the model of a stored run.
+func Open(files *trace.Run) *Run {
+	entries, err := files.Faults() // This is much faster than decoding the whole history.
+	m := &Run{Files: files, Faults: entries.Faults(), damage: err}
+	if files.Dir != "" {
+		if made, found, err := stored.ReadManifest(files.Dir); found && err == nil {
+			m.Manifest, m.NodeOf = made, made.Layout().NodeOf()
+		}
+	}
+	return m
+}
+
+// Of returns the model of a run that has just ended, whose history is still in memory.
+func Of(files *trace.Run, h history.History, nodeOf func(process int) string, engine string) *Run {
+	return &Run{Files: files, Faults: h.Faults(), NodeOf: nodeOf, Manifest: stored.Manifest{Engine: engine}, history: &h}
+}
+
+// History returns as much of the history as can be read. Long reads are in [history.Op.List].
+func (m *Run) History() history.History {
+	if m.history == nil {
+		m.history = new(history.History)
+		*m.history, m.damage = m.Files.OpsSharing()
+	}
+	return *m.history
+}
+
+// End returns the time of the last entry of the history, or 0.
+func (m *Run) End() time.Duration {
+	if h := m.History(); len(h) > 0 {
+		return h[len(h)-1].Time
+	}
+	return 0
+}
+
+// Damage returns the error that has kept a part of the history from being read, or nil if there has been none so far.
+func (m *Run) Damage() error { return m.damage }
+
+// results holds the parts of a run's results that the model uses.
+type results struct {
+	Problems []checker.Problem
+	Net      *checker.Net
+}
+
+func (m *Run) readResults() *results {
+	if m.results == nil {
+		m.results = new(results)
+		if m.Files.Dir != "" {
+			text, _ := textfile.ReadFile(filepath.Join(m.Files.Dir, trace.ResultsFile), textfile.ReportBytesMax)
+			_ = json.Unmarshal(text, m.results) // A run that has not finished has no results either.
+		}
+	}
+	return m.results
+}
+
+// Problems returns the violations of the protocol that the run's results list, including the exits of nodes.
+func (m *Run) Problems() []checker.Problem { return m.readResults().Problems }
+
+// AfterTest reports whether the message with a number in the network was sent after the last operation, while the test
+// bench checked that the nodes make progress again. The history and the report leave such messages out.
+func (m *Run) AfterTest(number int64) bool {
+	net := m.readResults().Net // Eddy's network numbers its messages from 0.
+	return net != nil && !m.underMaelstrom() && number >= int64(net.All.MsgCount+net.Packets)
+}
+
+// Stops returns the times at which each node was killed or exited. It omits exits whose time is unknown.
+func (m *Run) Stops() map[string][]time.Duration {
+	stops := make(map[string][]time.Duration)
+	for _, f := range m.Faults {
+		if isKill(&f) {
+			for _, node := range f.Nodes {
+				stops[node] = append(stops[node], f.From)
+			}
+		}
+	}
+	for _, p := range m.Problems() {
+		if p.Kind != checker.Exit || p.AfterFirst {
+			continue
+		}
+		stops[p.Node] = append(stops[p.Node], p.First)
+		for i, at := range p.OthersFirst[:min(len(p.OthersFirst), len(p.Others))] {
+			stops[p.Others[i]] = append(stops[p.Others[i]], at)
+		}
+	}
+	return stops
+}
+
+func (m *Run) underMaelstrom() bool { return m.Manifest.Engine == "Maelstrom" }

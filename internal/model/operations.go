@@ -1,0 +1,144 @@
+package model
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/internal/lazy"
+	"eddy/internal/text/jsontext"
+	"eddy/workload/history"
+)
+
+// Outcome is the result of an operation or a request, as its client saw it.
+type Outcome string
+
+// These are the outcomes, in the words of the manual.
+const (
+	OK      Outcome = "ok"
+	Failed  Outcome = "failed"  // it certainly had no effect
+	Unknown Outcome = "unknown" // it may have had an effect
+)
+
+// These are the names of the errors that a client finds itself. All others are Maelstrom's names for error codes.
+const (
+	Timeout    = "net-timeout"
+	Reset      = "connection-reset"
+	Malformed  = "malformed-reply"
+	Unfinished = "unfinished" // the run ended while the client was waiting
+)
+
+// Operation is an invocation in the history, together with its completion.
+type Operation struct {
+	Invocation  *history.Op
+	Completion  *history.Op // nil if the operation never completed
+	First, Last int         // the positions of the two in the history; equal if the operation never completed
+	Node        string      // empty if it is unknown
+
+	Began, Ended time.Duration // Ended is [Forever] if the operation never completed
+	Outcome      Outcome
+	Error        string // the name of the error; empty if the outcome is OK
+	Final        bool   // the operation belongs to the final phase
+
+	// These are set by [Run.Requests]. They remain nil if the operation needs no request.
+	FirstRequest, LastRequest *Request
+}
+
+// Unserved reports whether the client did not get a result. An error that follows from the data, such as a missing key,
+// is a result, and so is nothing if a client of kafka crashes on purpose.
+func (op *Operation) Unserved() bool {
+	return op.Completion == nil || op.Completion.Requested() && !op.Completion.Served()
+}
+
+// Operations returns the operations of the clients, in the order in which they began.
+func (m *Run) Operations() []Operation {
+	if m.operations != nil {
+		return m.operations
+	}
+	h := m.History()
+	m.operations = make([]Operation, 0, len(h)/2+1)
+	open := make(map[int]int) // by process, the index of its operation
+	for i := range h {
+		switch entry := &h[i]; {
+		case entry.Process == history.Nemesis:
+		case entry.Type == history.Invoke:
+			op := Operation{Invocation: entry, First: i, Last: i, Began: entry.Time, Ended: Forever, Outcome: Unknown, Error: Unfinished, Final: entry.Final}
+			if m.NodeOf != nil {
+				op.Node = m.NodeOf(entry.Process)
+			}
+			open[entry.Process], m.operations = len(m.operations), append(m.operations, op)
+		default:
+			if at, found := open[entry.Process]; found {
+				m.operations[at].complete(entry, i)
+				delete(open, entry.Process)
+			}
+		}
+	}
+	if workers, err := m.Manifest.Layout().Workers(); err == nil && len(m.Files.Values) > 0 && !m.Manifest.Interrupted {
+		markFinalReads(m.operations, workers)
+	} else if m.underMaelstrom() {
+		markFinalPolls(m.operations)
+	}
+	return m.operations
+}
+
+func (op *Operation) complete(entry *history.Op, position int) {
+	op.Completion, op.Last, op.Ended, op.Error = entry, position, entry.Time, errorName(entry.Error)
+	switch entry.Type {
+	case history.OK:
+		op.Outcome, op.Error = OK, ""
+	case history.Fail:
+		op.Outcome = Failed
+	}
+}
+
+// markFinalReads marks the reads with which the workers end the test of a set. The history of g-set does not mark them.
+func markFinalReads(all []Operation, workers int) {
+	last, seen := all[max(0, len(all)-workers):], make(map[int]bool)
+	for i := range last {
+		if last[i].Invocation.F == "read" {
+			seen[last[i].Invocation.Process%workers] = true
+		}
+	}
+	for i := range last {
+		last[i].Final = last[i].Final || len(seen) == workers
+	}
+}
+
+// markFinalPolls marks the final phase of kafka, which Maelstrom's history does not mark. It follows a long pause, and
+// has no sends.
+func markFinalPolls(all []Operation) {
+	const recovery = 10 * time.Second
+	for i := len(all) - 1; i > 0 && slices.Contains([]string{"crash", "assign", "poll"}, all[i].Invocation.F); i-- {
+		if all[i].Began-all[i-1].Began >= recovery {
+			for j := i; j < len(all); j++ {
+				all[j].Final = true
+			}
+			return
+		}
+	}
+}
+
+// codeName matches the name of an error code in the text of an indeterminate error, in Eddy's and in Jepsen's spelling.
+var codeName = lazy.Regexp(`^indeterminate: error [^(]*\(([a-z-]+)\)|:name :([a-z-]+)`)
+
+// errorName returns the name of an error in a history. That is a name, a list that begins with one, or a sentence.
+func errorName(value []byte) string {
+	if list := jsontext.In(value); list.Next() {
+		value = list.Value
+	}
+	text, _ := jsontext.Text(value)
+	if !strings.Contains(text, " ") {
+		return text
+	}
+	switch name := codeName().FindStringSubmatch(text); {
+	case name != nil:
+		return cmp.Or(name[1], name[2])
+	case strings.HasPrefix(text, "indeterminate: no reply"), strings.HasPrefix(text, "indeterminate: Client read timeout"):
+		return Timeout
+	case strings.HasPrefix(text, "indeterminate: connection reset"):
+		return Reset
+	}
+	return Malformed
+}

@@ -1,0 +1,228 @@
+package model
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"strconv"
+	"time"
+
+	"eddy/actor/node/wire"
+	"eddy/internal/text/jsontext"
+	"eddy/internal/text/overload"
+	"eddy/trace"
+	"eddy/workload"
+)
+
+// Request is a message from a client, with what became of it.
+type Request struct {
+	// ID is the name of the message, such as c7/4. It is empty if the journal does not have the message, so that the
+	// request stands for a whole operation of the history.
+	ID                 string
+	Client, Node, Type string
+	Op                 *Operation // nil if the history has no operation for the request
+
+	// Began and Ended are the times that the client saw. Under Maelstrom they include the time inside the client, as
+	// the history does. Ended is [Forever] if it is unknown when the client gave up.
+	Began, Ended time.Duration
+	Outcome      Outcome
+	Error        string // the name of the error; empty if the outcome is OK
+
+	// These are the times in the network's journal. Each is [Forever] if the event did not happen.
+	Sent     time.Duration // the client sent the request
+	Replied  time.Duration // a node sent the reply
+	Received time.Duration // the client received the reply while it was waiting for it
+
+	Code     string // the code in the reply, if that is an error
+	Rejected bool   // the reply says that the node was overloaded
+
+	AfterTest bool // see [Run.AfterTest]; such a request has no operation, and counts nowhere
+
+	Number, ReplyNumber int64 // the network's numbers for the request and its reply
+
+	isError bool // whether the reply is an error
+}
+
+// Answered reports whether the client received a reply in time.
+func (q *Request) Answered() bool { return q.Received != Forever }
+
+// Late reports whether there is a reply that the client did not see.
+func (q *Request) Late() bool { return q.Replied != Forever && !q.Answered() }
+
+// CodeName returns Maelstrom's name for the code in the reply.
+func (q *Request) CodeName() string { return workload.RPCError{Code: []byte(q.Code)}.Name() }
+
+// clients pairs the requests in the journal with their replies.
+type clients struct {
+	all    []*Request
+	joined bool                // whether the requests have their operations and outcomes
+	open   map[string]*Request // the requests without a reply, by ID
+	last   map[string]*Request // by client
+	unseen map[int64]*Request  // the requests whose replies the client has not accepted, by the number of the reply
+	types  map[string]string   // holds one string for each type
+
+	fields []string            // the fields that hold values
+	adds   map[string]*Request // by value, the last request that added it
+}
+
+func newClients(fields []string) clients {
+	return clients{
+		open: make(map[string]*Request), last: make(map[string]*Request), unseen: make(map[int64]*Request),
+		types: make(map[string]string), fields: fields, adds: make(map[string]*Request),
+	}
+}
+
+func (c *clients) add(m *trace.Message) {
+	switch {
+	case m.Kind == trace.MessageSent && wire.IsClient(m.Src):
+		c.addRequest(m)
+	case m.Kind == trace.MessageSent && wire.IsClient(m.Dest):
+		c.addReply(m)
+	case m.Kind == trace.MessageReceived && wire.IsClient(m.Dest):
+		// A client takes messages only while it waits. So it receives a late reply after its next request, or never.
+		if q := c.unseen[m.ID]; q != nil && c.last[q.Client] == q {
+			q.Received = m.At
+			delete(c.unseen, m.ID)
+		}
+	}
+}
+
+func (c *clients) addRequest(m *trace.Message) {
+	kind, id := typeOf(m.Body), m.Name()
+	// A request that is already open has been forwarded by a node, in the name of its client.
+	if kind == "init" || kind == "topology" || id == "" || c.open[id] != nil {
+		return
+	}
+	if c.types[kind] == "" {
+		c.types[kind] = kind
+	}
+	q := &Request{ID: id, Client: m.Src, Node: m.Dest, Type: c.types[kind], Sent: m.At, Replied: Forever, Received: Forever, Number: m.ID}
+	c.all, c.open[id], c.last[m.Src] = append(c.all, q), q, q
+	for _, field := range c.fields {
+		if value := jsontext.Field(m.Body, field); value != nil {
+			c.adds[string(value)] = q
+		}
+	}
+}
+
+func (c *clients) addReply(m *trace.Message) {
+	reply := workload.ParseReply(m.Body)
+	q := c.open[m.Dest+"/"+strconv.FormatInt(reply.InReplyTo, 10)]
+	if q == nil || !reply.Answers {
+		return
+	}
+	delete(c.open, q.ID)
+	q.Replied, q.ReplyNumber, c.unseen[m.ID] = m.At, m.ID, q
+	if q.isError = reply.Type == "error"; q.isError {
+		q.Code = string(workload.ParseError(reply).Code)
+		_, q.Rejected = overload.FindRejection(m.Body)
+	}
+}
+
+// Requests returns the requests of the clients, in the order in which they began.
+func (m *Run) Requests() ([]*Request, error) {
+	j := m.readJournal()
+	c := &j.clients
+	if c.joined {
+		return c.all, j.err
+	}
+	c.joined = true
+	operations := m.Operations()
+	join(c.all, operations, m.underMaelstrom())
+	for _, q := range c.all {
+		q.AfterTest = q.Op == nil && m.AfterTest(q.Number)
+		q.conclude()
+	}
+	for i := range operations {
+		op := &operations[i]
+		unrecorded := m.Files.Messages == "" || m.Files.Sampled > 0 && op.Began >= m.Files.Sampled
+		if unrecorded && op.FirstRequest == nil && mayHaveRequest(op) {
+			q := &Request{Node: op.Node, Type: op.Invocation.F, Op: op, Began: op.Began, Ended: op.Ended, Outcome: op.Outcome,
+				Error: op.Error, Sent: Forever, Replied: Forever, Received: Forever}
+			op.FirstRequest, op.LastRequest, c.all = q, q, append(c.all, q)
+		}
+	}
+	slices.SortStableFunc(c.all, func(a, b *Request) int { return cmp.Compare(a.Began, b.Began) })
+	return c.all, j.err
+}
+
+// conclude sets the outcome of a request, and the times that its client saw.
+func (q *Request) conclude() {
+	q.Began, q.Ended, q.Outcome = q.Sent, q.Received, OK
+	switch e := (workload.RPCError{Code: []byte(q.Code)}); {
+	case !q.Answered() && q.AfterTest:
+		q.Outcome, q.Error = Unknown, Unfinished
+	case !q.Answered():
+		q.Outcome, q.Error = Unknown, Timeout
+	case q.isError && e.Definite():
+		q.Outcome, q.Error = Failed, e.Name()
+	case q.isError:
+		q.Outcome, q.Error = Unknown, e.Name()
+	}
+	op := q.Op
+	if op == nil || op.LastRequest != q {
+		return
+	}
+	// The history knows more than the messages. For example, a read has no effect even if it times out.
+	if q.Outcome = op.Outcome; !q.isError || !q.Answered() || op.Outcome == OK {
+		q.Error = op.Error
+	}
+	if op.Error = q.Error; op.FirstRequest == q {
+		q.Began = min(q.Sent, op.Began)
+	}
+	switch {
+	case !q.Answered():
+		q.Ended = op.Ended
+	case op.FirstRequest == q && op.Completion != nil:
+		q.Ended = max(q.Ended, op.Ended) // The clocks of Maelstrom's history and journal differ slightly.
+	}
+}
+
+// Exchange is a request with the bodies of its messages.
+type Exchange struct {
+	*Request
+	Body  []byte
+	Reply []byte // nil if no node replied; it may be late
+	// Shortened is set if the journal has only a part of one of the bodies.
+	Shortened bool
+}
+
+// Exchanges calls each for the requests that match accepts, as soon as their bodies have been read, so not in the order
+// in which they began. The reply is valid only during the call.
+func (m *Run) Exchanges(match func(q *Request, body []byte) bool, each func(*Exchange) error) error {
+	all, err := m.Requests()
+	if err != nil {
+		return err
+	}
+	unsent, unanswered := make(map[int64]*Request, len(all)), make(map[int64]*Exchange)
+	for _, q := range all {
+		if q.ID != "" {
+			unsent[q.Number] = q
+		}
+	}
+	err = m.Files.EachMessage(func(line *trace.Message) error {
+		if line.Kind != trace.MessageSent {
+			return nil
+		}
+		x := unanswered[line.ID]
+		if q := unsent[line.ID]; q != nil && match(q, line.Body) {
+			x = &Exchange{Request: q, Body: bytes.Clone(line.Body), Shortened: line.Bytes > 0}
+			if q.Replied != Forever {
+				unanswered[q.ReplyNumber] = x
+				return nil
+			}
+		} else if x != nil {
+			delete(unanswered, line.ID)
+			x.Reply, x.Shortened = line.Body, x.Shortened || line.Bytes > 0
+		} else {
+			return nil
+		}
+		return each(x)
+	})
+	for _, q := range all {
+		if err == nil && q.ID == "" && match(q, nil) {
+			err = each(&Exchange{Request: q})
+		}
+	}
+	return err
+}

@@ -1,0 +1,229 @@
+package model
+
+import (
+	"bytes"
+	"maps"
+	"slices"
+	"time"
+
+	"eddy/actor/node/wire"
+	"eddy/internal/text/jsontext"
+	"eddy/trace"
+)
+
+// arrivalsMax limits the arrivals that are kept. Values beyond its share for each node are only counted.
+const arrivalsMax = 8 << 20
+
+// arrivals collects the records in which nodes learn values.
+type arrivals struct {
+	limit   int // the number of values to keep
+	items   []Item
+	numbers map[string]int // by value, its index in items, or -1 if it is omitted
+	nodes   []string       // the nodes that the arrivals refer to, in the order in which they appeared
+	indices map[string]int32
+	learns  map[string]bool // the nodes that have recorded a value themselves
+}
+
+func newArrivals(nodes int) arrivals {
+	return arrivals{limit: arrivalsMax / max(nodes, 1), numbers: make(map[string]int), indices: make(map[string]int32), learns: make(map[string]bool)}
+}
+
+func (a *arrivals) indexOf(node string) int32 {
+	i, known := a.indices[node]
+	if !known {
+		i, a.indices[node], a.nodes = int32(len(a.nodes)), int32(len(a.nodes)), append(a.nodes, node)
+	}
+	return i
+}
+
+// item returns the item for a value, or nil if there are too many.
+func (a *arrivals) item(value string) *Item {
+	i, known := a.numbers[value]
+	if !known {
+		if i = -1; len(a.items) < a.limit {
+			i, a.items = len(a.items), append(a.items, Item{Value: value})
+		}
+		a.numbers[value] = i
+	}
+	if i < 0 {
+		return nil
+	}
+	return &a.items[i]
+}
+
+func (a *arrivals) add(e *trace.Record) {
+	value, learned := e.Learned()
+	if !learned {
+		return
+	}
+	if e.Actor != trace.Stdin {
+		a.learns[e.Node] = true
+	}
+	if item := a.item(value); item != nil {
+		arrival := Arrival{At: e.At, Node: a.indexOf(e.Node), From: -1}
+		if sender := senderOf(e.Cause); sender != "" && sender != e.Node && wire.IsNode(sender) {
+			arrival.From = a.indexOf(sender)
+		}
+		item.Arrivals = append(item.Arrivals, arrival)
+	}
+}
+
+// senderOf extracts the sender's name from a message ID, without its incarnation tag.
+func senderOf(id []byte) string {
+	if at := bytes.LastIndexAny(id, "/:"); at >= 0 {
+		id = id[:at]
+	}
+	node, _, _ := bytes.Cut(id, []byte{'.'})
+	return string(node)
+}
+
+// Values returns the values that clients have added to a set, and when each node got them. It has no items for other
+// workloads, unless their nodes record what they learn.
+func (m *Run) Values() (*Items, error) {
+	if m.values != nil {
+		return m.values, nil
+	}
+	f, err := m.readFacts()
+	if err != nil {
+		return nil, err
+	}
+	if len(f.learned.items) == 0 && len(m.Files.Values) == 0 {
+		m.values = new(Items)
+		return m.values, nil
+	}
+	found, complete, err := m.findArrivals()
+	if err != nil {
+		return nil, err
+	}
+	if _, err := m.Requests(); err != nil {
+		return nil, err
+	}
+	adds := m.journal.clients.adds
+	for _, value := range slices.Sorted(maps.Keys(adds)) { // Perhaps no node has recorded it.
+		if item := found.item(value); item != nil { // Its arrivals, if there are any, replace this time.
+			item.Born = adds[value].Sent
+		}
+	}
+	s := m.newValues(found)
+	reads := m.lastReads(s, found.numbers)
+	s.settle(func(item *Item, node int32, got bool) bool {
+		if read := &reads[node]; read.has != nil && (read.final || read.has[found.numbers[item.Value]]) {
+			return read.has[found.numbers[item.Value]]
+		}
+		if add := adds[item.Value]; add != nil && add.Outcome == Failed && !s.forgets[node] && len(item.Arrivals) == 1 {
+			return false // The node has only received the request, and has rejected it.
+		}
+		return got || !complete
+	})
+	for i := range s.All {
+		item := &s.All[i]
+		add := adds[item.Value]
+		item.Void = len(item.Missing) == len(s.Nodes) && add != nil && add.Outcome != OK
+	}
+	m.values = s
+	return s, nil
+}
+
+// findArrivals returns the arrivals that the nodes have recorded, and those that messages show for the other nodes.
+// Incomplete records or messages are not used, and complete is false if that leaves neither.
+func (m *Run) findArrivals() (found *arrivals, complete bool, err error) {
+	partial, err := m.Partial()
+	if err != nil {
+		return nil, false, err
+	}
+	nodes := m.nodes()
+	hasMessages := m.Files.Messages != "" && len(m.Files.Values) > 0 && m.Files.Sampled == 0
+	if found = &m.facts.learned; partial != "" || m.Files.Untraced() && !hasMessages {
+		found = new(newArrivals(len(nodes)))
+	}
+	if !hasMessages || m.Files.Untraced() || len(found.learns) == len(nodes) {
+		return found, hasMessages || len(found.learns) > 0, nil
+	}
+	return found, true, m.Files.LearnedByMessages(nil, func(e *trace.Record) error {
+		if !found.learns[e.Node] {
+			found.add(e)
+		}
+		return nil
+	})
+}
+
+// nodes returns the nodes that have records or messages, in natural order.
+func (m *Run) nodes() []string {
+	all := maps.Clone(m.readJournal().nodes)
+	maps.Copy(all, m.facts.nodes)
+	return slices.SortedFunc(maps.Keys(all), trace.CompareNames)
+}
+
+// exitSlack is how long after its exit a node may still have handled a message, as far as the times can tell.
+const exitSlack = 10 * time.Millisecond
+
+// newValues turns arrivals into items, whose missing nodes have not been found yet.
+func (m *Run) newValues(found *arrivals) *Items {
+	s := &Items{Nodes: m.nodes(), All: found.items, Omitted: len(found.numbers) - len(found.items), durable: m.facts.durable}
+	stops := m.Stops()
+	for _, node := range s.Nodes {
+		starts := m.journal.starts[node]
+		if starts == nil || m.Files.Sampled > 0 {
+			starts = m.facts.starts[node]
+		}
+		// A message may bring a value that the node still has, but a node records only what is new to it.
+		s.Outages, s.forgets = append(s.Outages, Outages(starts, stops[node])), append(s.forgets, found.learns[node])
+	}
+	indices := make([]int32, len(found.nodes))
+	for i, node := range found.nodes {
+		indices[i] = int32(slices.Index(s.Nodes, node))
+	}
+	for i := range s.All {
+		arrivals := s.All[i].Arrivals
+		for k := range arrivals {
+			if arrivals[k].Node = indices[arrivals[k].Node]; arrivals[k].From >= 0 {
+				arrivals[k].From = indices[arrivals[k].From]
+			}
+		}
+		// The network also delivers messages to a node that has exited.
+		s.All[i].Arrivals = slices.DeleteFunc(arrivals, func(a Arrival) bool {
+			return !s.forgets[a.Node] && slices.ContainsFunc(s.Outages[a.Node], func(o Outage) bool { return o.Down+exitSlack < a.At && a.At < o.Up })
+		})
+	}
+	return s
+}
+
+// read is the result of a read of the set.
+type read struct {
+	final bool
+	has   []bool // by the number of a value; nil if there was no read
+}
+
+// lastReads returns, for each node, the successful read that began last, unless the node has restarted since.
+func (m *Run) lastReads(s *Items, numbers map[string]int) []read {
+	last := make(map[string]*Operation)
+	for i := range m.Operations() {
+		if op := &m.operations[i]; op.Invocation.F == "read" && op.Outcome == OK {
+			last[op.Node] = op
+		}
+	}
+	reads := make([]read, len(s.Nodes))
+	for i, node := range s.Nodes {
+		op := last[node]
+		if op == nil || op.Ended < s.lastStart(int32(i)) {
+			continue
+		}
+		has := make([]bool, len(s.All))
+		var canonical []byte
+		isList := jsontext.Elements(op.Completion.Whole(), func(element []byte) bool {
+			number, known := numbers[string(element)]
+			if !known { // The node may write 7 as 7.0.
+				canonical = jsontext.AppendCanonical(canonical[:0], element)
+				number, known = numbers[string(canonical)]
+			}
+			if known && number >= 0 {
+				has[number] = true
+			}
+			return true
+		})
+		if isList || op.Completion.Whole() == nil { // An empty set may be null.
+			reads[i] = read{op.Final, has}
+		}
+	}
+	return reads
+}
