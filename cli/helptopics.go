@@ -9,13 +9,18 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"eddy/cli/internal/tables"
 	"eddy/internal/text/suggest"
 )
 
 // helpTopics names the pages in help/topics. Their flags are those of the sim command.
-var helpTopics = []string{"faults", "actors", "seeds", "actions"}
+var helpTopics = []string{"faults", "actors", "seeds", "actions", "sql"}
 
-func readTopic(name string) helpPage { return readHelpPage("topics/" + name) }
+func readTopic(name string) helpPage {
+	page := readHelpPage("topics/" + name)
+	page.text = strings.Replace(page.text, "{schema}", strings.TrimSpace(tables.Schema), 1)
+	return page
+}
 
 // withTopics replaces each "{topic NAME}" in a help text with the text of that topic.
 func withTopics(text string) string {

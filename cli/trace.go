@@ -51,6 +51,7 @@ type traceCommand struct {
 	state     string // the nodes named by --state
 	at        string
 	bin       string
+	sql, db   string
 }
 
 func (c *traceCommand) cobra() *cobra.Command {
@@ -69,10 +70,10 @@ func (c *traceCommand) cobra() *cobra.Command {
 		if cmd.Flags().Changed("slowest") && (c.slowest < 1 || c.slowest > slowest.Max) {
 			return fmt.Errorf("--slowest %d: expected a number of requests from 1 to %d", c.slowest, slowest.Max)
 		}
-		if err := checkTraceModes(cmd.Flags()); err != nil {
+		if err := cmp.Or(c.checkSQL(cmd.Flags()), checkTraceModes(cmd.Flags())); err != nil {
 			return err
 		}
-		files := []string{"html", "perfetto"}
+		files := []string{"html", "perfetto", "db"}
 		if !isCollector(c.otlp) {
 			files = append(files, "otlp")
 		}
@@ -123,6 +124,8 @@ func (c *traceCommand) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.filter.Type, "type", "", "show only these types of message or state change, such as gossip,read, decision or fault")
 	flags.StringVar(&c.between, "between", "", "show only this part of the run, such as 3.2s..4s")
 	flags.StringVar(&c.follow, "follow", "", "follow a value, a message ID or a key through the run")
+	flags.StringVar(&c.sql, "sql", "", "answer this `query` about the tables requests, messages, records and faults")
+	flags.StringVar(&c.db, "db", "", "write these tables to an SQLite database in this `file`")
 	flags.IntVar(&c.slowest, "slowest", 0, "break down the latency of the `n` slowest client requests")
 	flags.StringVar(&c.state, "state", "", "print the states of the actors of these `nodes`, such as n0,n1, by replaying or simulating the run")
 	flags.StringVar(&c.at, "at", "", "with --state: a time, such as 4.2s, or a message ID, to see what that message changed (default: the end of the run)")
@@ -135,7 +138,7 @@ func (c *traceCommand) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.otlp, "otlp", "", "write OpenTelemetry spans to this file, or send them to a collector: http://localhost:4318")
 	flags.StringVar(&c.html, "html", "", "write charts of state and a space-time diagram to this HTML file; --between limits it to part of the run")
 	flags.StringVar(&c.store, "store", stored.DefaultStore, "directory in which runs are stored")
-	flags.IntVar(&c.list, "list", linesShown, "with a filter: the maximum number of lines to show; 0 means no limit (with --follow, the default is 24)")
+	flags.IntVar(&c.list, "list", linesShown, "with a filter or --sql: the maximum number of lines to show; 0 means no limit (with --follow, the default is 24)")
 }
 
 const linesShown = 200
@@ -180,6 +183,9 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 		command.Warn(warnings)
 	}
 	switch {
+	case c.sql != "" || c.db != "":
+		shown.Clear()
+		return c.runSQL(to, run)
 	case c.otlp != "":
 		// Span IDs are derived from the directory, so use the run's own directory rather than the temporary copy.
 		if len(args) == 1 && isMaelstromRun(args[0]) {

@@ -150,21 +150,14 @@ func TestEveryJqCommandOfTheManualWorks(t *testing.T) {
 		t.Fatal(err)
 	}
 	log := liveLog(t)
-	for _, workload := range []string{"broadcast", "lin-kv --concurrency 2n"} {
-		log = append(log, eddyOutput(t, "trace --json --event send", tracedRun(t, workload, ""))...)
-	}
-	log = append(log, eddyOutput(t, "trace --json --event state", tracedRun(t, "kafka", "--strategy cas"))...)
+	log = append(log, eddyOutput(t, "trace --json --event send", tracedRun(t, "lin-kv --concurrency 2n", ""))...)
 	// A program may also print plain text, and a node may be killed within a line.
 	if err := os.WriteFile(filepath.Join(logs, "n0.log"), append(log, "plain text\n{\"time\":"...), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	outputs := map[string]string{ // by a part of the command
-		"uniq -c":   `^\d+ gossip( \d+ \w+)+$`,
 		".actors[]": `^(\{"actor":"gossip"\S* ?)+$`,
-		".cause":    `^n0 gossip c1/2: metrics$`,
-		".offset":   `^(\["n\d","\d+",[0-4]\] ?)+$`,
 		`"start"`:   `^\{"service":"\S+","strategy":\S+,"settings":\{.*"trace":"full"`,
-		".values[]": `^\["n\d","values [^"]*\b7\b`,
 		`"vote"`:    `^\{"node":"n\d","type":"vote","candidate":"n\d","term":\d+\}`,
 	}
 	var manual []byte

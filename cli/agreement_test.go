@@ -1,0 +1,429 @@
+package cli
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"math"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/cli/internal/slowest"
+	"eddy/internal/test/testscale"
+	"eddy/testbench/explain/timeline"
+	"eddy/testbench/stored"
+)
+
+// TestAllViewsOfARunAgree draws runs, and compares the verdict, the summary, --follow, --slowest, the page and the
+// tables with each other and with the run's files, which it reads without Eddy's readers.
+func TestAllViewsOfARunAgree(t *testing.T) {
+	needSQLite(t)
+	workloads := eddy.Workloads.Names()
+	seen := make(map[string]int)
+	for seed := range testscale.Sweep(2, 4, 2*uint64(len(workloads)), 300) {
+		rng := rand.New(rand.NewPCG(seed, 135))
+		flags := workloads[seed%uint64(len(workloads))] + drawnFaults(rng, "partition", "kill", "pause", "loss", "duplicate")
+		if seed/uint64(len(workloads))%2 == 1 {
+			flags += " --trace full"
+		}
+		if strings.HasPrefix(flags, "broadcast") { // Some of these lose values.
+			flags += " -- --strategy " + []string{"paced", "flood", "push-pull", "batch --bug gives-up", "batch"}[seed/uint64(len(workloads))%5]
+		}
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { checkAgreement(t, seed, flags, seen) })
+	}
+	if testscale.Seeds(0, 0, 1) == 1 && testscale.Offset() == 0 {
+		expectSeen(t, seen, "failed", "unknown", "late", "lost message", "missing value", "slowest value", "warning")
+	}
+}
+
+func TestAllViewsAgreeForAProgramWithCountsAndSequenceNumbers(t *testing.T) {
+	testscale.CheckOnly(t) // It builds a program for the simulator.
+	needSQLite(t)
+	seen := make(map[string]int)
+	for seed := range testscale.Sweep(8, 8, 8, 200) {
+		rng := rand.New(rand.NewPCG(seed, 135))
+		workload := [][2]string{{"broadcast", "messages"}, {"g-set", "value"}}[rng.IntN(2)]
+		flags := fmt.Sprintf("%s%s --bin testdata/numbered --pauses never -- -form %s -repair=%t %s", workload[0], drawnFaults(rng, "partition", "loss", "duplicate"),
+			[]string{"values", "batch", "nested", "singly"}[seed%4], seed/4%2 == 1, workload[1])
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			dir := checkAgreement(t, seed, flags, seen)
+			// The program logs each value that it gets, and Eddy infers the same from the messages alone.
+			row := queried[struct{ Logged, Inferred, Both int }](t, dir, `with got as (select node, body->>'got' value, t from records where event = 'got')
+				select (select count(*) from got) logged, (select count(*) from facts) inferred,
+				  (select count(*) from got join facts f on f.node = got.node and f.value = got.value and abs(f.t - got.t) < 0.002) both`)[0]
+			if seen["arrival"] += row.Both; row.Both != row.Logged || row.Both != row.Inferred {
+				t.Errorf("%s: the numbers of arrivals differ: %+v", flags, row)
+			}
+		})
+	}
+	expectSeen(t, seen, "lost message", "missing value", "lost value", "slowest value", "arrival")
+}
+
+func drawnFaults(rng *rand.Rand, kinds ...string) string {
+	rng.Shuffle(len(kinds), func(i, j int) { kinds[i], kinds[j] = kinds[j], kinds[i] })
+	return fmt.Sprintf(" --node-count %d --concurrency 2n --rate %d --latency %d --time-limit 6 --nemesis-interval 1.5 --nemesis %s",
+		2+rng.IntN(3), 10+rng.IntN(50), []int{0, 5, 50}[rng.IntN(3)], strings.Join(kinds[:2+rng.IntN(2)], ","))
+}
+
+func expectSeen(t *testing.T, seen map[string]int, kinds ...string) {
+	t.Helper()
+	for _, kind := range kinds {
+		if seen[kind] == 0 {
+			t.Errorf("no run had a %s, so that was not compared: %v", kind, seen)
+		}
+	}
+}
+
+// agreement holds the views of one run.
+type agreement struct {
+	*testing.T
+	dir, workload string
+	seen          map[string]int
+
+	operations map[int]rawOperation // by the index of the invocation
+	messages   map[int64]*rawMessage
+	results    struct {
+		Stats struct {
+			Count   int `json:"count"`
+			Failed  int `json:"fail-count"`
+			Unknown int `json:"info-count"`
+		}
+		Net struct {
+			Servers struct {
+				Count int `json:"msg-count"`
+			}
+		}
+		Workload json.RawMessage
+	}
+	summary struct {
+		Records, Ops, Failed, Unknown, Messages, Missed int
+		AfterTest                                       int `json:"after_test"`
+		Lost                                            map[string]int
+		Missing, Slowest                                []struct {
+			Value   string
+			Took    time.Duration `json:"took_ns"`
+			Without []string
+		}
+		Logged []struct{ Count int }
+	}
+	page struct {
+		Values struct {
+			Rows []struct {
+				Value string
+				Lost  bool
+				At    []int64
+				Has   []int
+			}
+		}
+		Charts []struct{ Title, Note string }
+	}
+	requests []requestRow
+}
+
+type rawEntry struct {
+	Index        int
+	Time         time.Duration
+	Type, F      string
+	Process      any
+	Value, Error json.RawMessage
+	Final        bool `json:"final?"`
+}
+
+type rawOperation struct{ invoked, completed rawEntry }
+
+type rawMessage struct {
+	Type, Src, Dest, Why string
+	ID                   int64
+	delivered            bool
+}
+
+type requestRow struct {
+	ID, Node, Type, Outcome, Error, Body, Reply string
+	T, Ms                                       float64
+	Op                                          *int
+	Late                                        int
+}
+
+func jsonLines[T any](t *testing.T, text string) (all []T) {
+	t.Helper()
+	for line := range strings.Lines(text) {
+		all = append(all, decoded[T](t, line))
+	}
+	return all
+}
+
+func checkAgreement(t *testing.T, seed uint64, flags string, seen map[string]int) (dir string) {
+	store := t.TempDir()
+	t.Log("eddy sim --seed", seed, flags)
+	eddyOutput(t, fmt.Sprintf("sim --seed %d --quiet --store %s %s", seed, store, flags))
+	a := &agreement{T: t, dir: filepath.Join(store, "latest"), workload: strings.Fields(flags)[0], seen: seen}
+	a.read()
+	a.checkCounts()
+	a.checkRequests()
+	a.checkSlowest()
+	a.checkFollowedRequests()
+	if a.workload == "broadcast" || a.workload == "g-set" {
+		a.checkValues()
+	}
+	return a.dir
+}
+
+func (a *agreement) file(name string) string {
+	text, err := os.ReadFile(filepath.Join(a.dir, name))
+	if err != nil {
+		a.Fatal(err)
+	}
+	return string(text)
+}
+
+func (a *agreement) into(result any, text string) {
+	if err := json.Unmarshal([]byte(text), result); err != nil {
+		a.Fatalf("%v in %.300s", err, text)
+	}
+}
+
+func (a *agreement) read() {
+	a.operations, a.messages = make(map[int]rawOperation), make(map[int64]*rawMessage)
+	open := make(map[any]rawEntry)
+	for _, e := range jsonLines[rawEntry](a.T, a.file(stored.HistoryFile)) {
+		if e.Type == "invoke" {
+			open[e.Process] = e
+		} else if e.Process != "nemesis" {
+			a.operations[open[e.Process].Index] = rawOperation{open[e.Process], e}
+		}
+	}
+	for _, line := range jsonLines[rawMessage](a.T, a.file(stored.MessagesFile)) {
+		switch line.Type {
+		case "send":
+			a.messages[line.ID] = &line
+		case "recv":
+			a.messages[line.ID].delivered = true
+		case "lost":
+			a.messages[line.ID].Why = line.Why
+		}
+	}
+	a.into(&a.results, a.file(stored.ResultsFile))
+	a.into(&a.summary, eddyOutput(a.T, "trace --json", a.dir))
+	a.requests = queried[requestRow](a.T, a.dir, "select * from requests order by t, rowid")
+
+	eddyOutput(a.T, "trace --html", filepath.Join(a.dir, "page.html"), a.dir)
+	data := regexp.MustCompile(`<script id="data"[^>]*>([^<]*)<`).FindStringSubmatch(a.file("page.html"))[1]
+	plain, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(data)))
+	if err == nil {
+		err = json.NewDecoder(plain).Decode(&a.page)
+	}
+	if err != nil {
+		a.Fatal(err)
+	}
+}
+
+// equal checks that all views have the same number, and notes that it was compared unless it is 0.
+func (a *agreement) equal(what string, views ...int) {
+	a.Helper()
+	if a.seen[what] += views[0]; slices.Min(views) != slices.Max(views) {
+		a.Errorf("%s: the views have %v", what, views)
+	}
+}
+
+func (a *agreement) count(query string) int {
+	return queried[struct{ N int }](a.T, a.dir, "select count(*) n from "+query)[0].N
+}
+
+func (a *agreement) checkCounts() {
+	outcomes, lost, between := make(map[string]int), make(map[string]int), 0
+	unserved, added := make(map[string]int), make(map[string]int)
+	for _, op := range a.operations {
+		outcomes[op.completed.Type]++
+		if op.invoked.Final && a.workload == "txn-rw-register" { // Maelstrom has no such reads, so the verdict does not count them.
+			added[""]++
+			added[op.completed.Type]++
+		}
+		if e := op.completed.Error; e != nil && !regexp.MustCompile(`^\["(key-|precondition-|txn-conflict)`).Match(e) {
+			unserved[op.completed.Type]++
+		}
+	}
+	for _, m := range a.messages {
+		if m.Why != "" && !m.delivered {
+			lost[m.Why]++
+		}
+		if m.Src[0] != 'c' && m.Dest[0] != 'c' {
+			between++
+		}
+	}
+	a.equal("operation", len(a.operations), a.results.Stats.Count+added[""], a.summary.Ops)
+	a.equal("failed", outcomes["fail"], a.results.Stats.Failed+added["fail"], a.summary.Failed)
+	a.equal("unknown", outcomes["info"], a.results.Stats.Unknown+added["info"], a.summary.Unknown)
+	a.equal("message", between, a.summary.Messages, a.count("messages where between_nodes"))
+	a.equal("message in the report", a.results.Net.Servers.Count, a.summary.Messages-a.summary.AfterTest, a.count("messages where between_nodes and not after_test"))
+	for _, why := range []string{"partition", "loss", "killed"} {
+		a.equal("lost message", lost[why], a.summary.Lost[why], a.count("messages where lost = '"+why+"' and fault in (select id from faults)"))
+	}
+	a.equal("record", a.summary.Records, a.count("records where level is null"))
+	logged := 0
+	for _, l := range a.summary.Logged {
+		logged += l.Count
+	}
+	a.equal("warning", logged, a.count("records where level in ('warn', 'error')"))
+	var all, failed, unknown int
+	for _, c := range a.page.Charts {
+		if strings.HasPrefix(c.Title, "requests that failed") {
+			fmt.Sscanf(c.Note, "%d in all: %d failed, and %d unknown", &all, &failed, &unknown)
+		}
+	}
+	a.equal("failed without a result", unserved["fail"], failed)
+	a.equal("unknown without a result", unserved["info"], unknown)
+}
+
+// checkRequests checks that each request has the right operation, and that the last one has its outcome and its times.
+func (a *agreement) checkRequests() {
+	byOperation, late := make(map[int][]requestRow), 0
+	for _, q := range a.requests {
+		if q.Op == nil {
+			a.Fatalf("%+v has no operation", q)
+		}
+		late, byOperation[*q.Op] = late+q.Late, append(byOperation[*q.Op], q)
+	}
+	a.equal("late", late, a.count("messages where late and dest in (select client from requests)"))
+	for index, op := range a.operations {
+		rows := byOperation[index]
+		if needsNone := op.invoked.F == "crash" || op.invoked.F == "assign" && op.invoked.Final; needsNone != (rows == nil) {
+			a.Errorf("%+v has the requests %+v", op, rows)
+		}
+		if rows == nil {
+			continue
+		}
+		first, last := rows[0], rows[len(rows)-1]
+		for _, number := range regexp.MustCompile(`\w*\d`).FindAllString(string(op.invoked.Value), -1) {
+			if !regexp.MustCompile(`\b` + number + `\b`).MatchString(first.Body) {
+				a.Errorf("%s is the request of %s %s", first.Body, op.invoked.F, op.invoked.Value)
+			}
+		}
+		timedOut := bytes.Contains(op.completed.Error, []byte("net-timeout")) || bytes.Contains(op.completed.Error, []byte("no reply within"))
+		want := map[string]string{"ok": "ok", "fail": "failed", "info": "unknown"}[op.completed.Type]
+		if last.Outcome != want || timedOut != (last.Error == "net-timeout") || timedOut != (last.Reply == "") ||
+			math.Abs(first.T-op.invoked.Time.Seconds()) > 1e-9 || math.Abs(last.T+last.Ms/1000-op.completed.Time.Seconds()) > 1e-9 {
+			a.Errorf("%+v has the requests %+v", op, rows)
+		}
+	}
+}
+
+func (a *agreement) checkSlowest() {
+	var report slowest.Report
+	a.into(&report, eddyOutput(a.T, "trace --slowest 30 --json", a.dir))
+	a.equal("answered", report.Answered, a.count("requests where reply is not null"))
+	a.equal("unanswered", report.Unanswered, a.count("requests where reply is null"))
+	a.equal("late", report.Late, a.count("requests where late"))
+	for _, r := range report.Requests {
+		q := a.requests[slices.IndexFunc(a.requests, func(q requestRow) bool { return q.ID == r.ID })]
+		if string(r.Outcome) != q.Outcome || r.Late != (q.Late == 1) || !r.Late && math.Abs(r.Latency.Seconds()*1000-q.Ms) > 1e-6 {
+			a.Errorf("--slowest has %+v for %+v", r, q)
+		}
+	}
+}
+
+// checkFollowedRequests follows one request of each kind of result.
+func (a *agreement) checkFollowedRequests() {
+	done := make(map[string]bool)
+	for _, q := range a.requests {
+		if kind := fmt.Sprint(q.Outcome, q.Error, q.Late); !done[kind] {
+			done[kind] = true
+			text := strings.Join(decoded[timeline.Timeline](a.T, eddyOutput(a.T, "trace --json --follow", q.ID, a.dir)).Conclusion, "\n")
+			sentence, _, _ := strings.Cut(text, "\n")
+			for word, want := range map[string]bool{
+				"succeeded": q.Outcome == "ok", " failed": q.Outcome == "failed", " unknown": q.Outcome == "unknown", "client timed out": q.Error == "net-timeout",
+			} {
+				if claim, _, _ := strings.Cut(sentence, " with error"); strings.Contains(claim, word) != want || strings.Contains(text, "too late") != (q.Late == 1) {
+					a.Errorf("%+v is described as\n%s", q, text)
+				}
+			}
+		}
+	}
+}
+
+// missingValues returns the nodes whose final read did not return each value that some client has seen.
+func (a *agreement) missingValues() (missing map[string][]string, nodes int) {
+	made, _, err := stored.ReadManifest(a.dir)
+	if err != nil {
+		a.Fatal(err)
+	}
+	known, finals := make(map[string]bool), make(map[string][]json.RawMessage)
+	for i, index := range slices.Sorted(maps.Keys(a.operations)) {
+		if op := a.operations[index]; op.completed.Type == "ok" && op.invoked.F != "read" {
+			known[string(op.invoked.Value)] = true
+		} else if op.completed.Type == "ok" && i >= len(a.operations)-2*made.Nodes { // Each worker has one.
+			finals[made.Layout().NodeOf()(int(op.invoked.Process.(float64)))] = decoded[[]json.RawMessage](a.T, string(op.completed.Value))
+		}
+	}
+	if len(finals) != made.Nodes {
+		a.Fatalf("only %d nodes have a final read", len(finals))
+	}
+	for _, value := range slices.Concat(slices.Collect(maps.Values(finals))...) {
+		known[string(value)] = true
+	}
+	missing = make(map[string][]string)
+	for value := range known {
+		for _, node := range made.Layout().Nodes() {
+			if !slices.ContainsFunc(finals[node], func(read json.RawMessage) bool { return string(read) == value }) {
+				missing[value] = append(missing[value], node)
+			}
+		}
+	}
+	return missing, made.Nodes
+}
+
+func (a *agreement) checkValues() {
+	missing, nodes := a.missingValues()
+	for _, value := range decoded[struct{ Lost []json.RawMessage }](a.T, string(a.results.Workload)).Lost {
+		if a.seen["lost value"]++; missing[string(value)] == nil {
+			a.Errorf("the verdict has lost %s, which every node has", value)
+		}
+	}
+	onPage, spans := 0, make(map[string]int64)
+	for _, row := range a.page.Values.Rows {
+		if row.Lost {
+			onPage++
+		} else {
+			spans[row.Value] = row.At[len(row.At)-1] - row.At[0]
+		}
+		if row.Has[len(row.Has)-1] != nodes-len(missing[row.Value]) {
+			a.Errorf("the page has %+v, which is missing on %v", row, missing[row.Value])
+		}
+	}
+	a.equal("missing value", len(missing), a.summary.Missed, onPage, a.count(`(
+		select distinct a.value from requests a, requests r
+		where r.final and r.outcome = 'ok' and a.type != 'read'
+		  and a.value not in (select value from json_each(coalesce(r.reply->'messages', r.reply->'value')))
+		  and (a.outcome = 'ok' or a.value in (
+		    select j.value from requests f, json_each(coalesce(f.reply->'messages', f.reply->'value')) j where f.final)))`))
+	for _, spread := range a.summary.Missing {
+		followed := decoded[timeline.Timeline](a.T, eddyOutput(a.T, "trace --json --follow", spread.Value, a.dir))
+		var without []string
+		for _, cause := range followed.Missing {
+			without = append(without, cause.Node)
+		}
+		if want := missing[spread.Value]; !slices.Equal(spread.Without, want) || !slices.Equal(without, want) || followed.Has != nodes-len(want) {
+			a.Errorf("%s is missing on %v; the summary has %v, and --follow %v", spread.Value, want, spread.Without, without)
+		}
+	}
+	for _, spread := range a.summary.Slowest {
+		a.seen["slowest value"]++
+		text := eddyOutput(a.T, "trace --follow", spread.Value, a.dir)
+		var took time.Duration
+		if found := regexp.MustCompile(`It took ([\d.]+) (\w+)`).FindStringSubmatch(text); found != nil {
+			took, _ = time.ParseDuration(found[1] + found[2])
+		}
+		// The page also shows when a restarted node got the value again.
+		if missing[spread.Value] != nil || (took-spread.Took).Abs() > spread.Took/100 || spans[spread.Value]+1 < spread.Took.Microseconds() {
+			a.Errorf("the summary has %+v, the page %d µs, and --follow\n%s", spread, spans[spread.Value], text)
+		}
+	}
+}

@@ -1,0 +1,149 @@
+package tables
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"eddy/cli/internal/scratch"
+	"eddy/internal/model"
+	"eddy/workload/report"
+)
+
+const (
+	fileName = "run.db"
+	// minorMin is the oldest usable version of SQLite 3. It has safe mode, and the operator ->>.
+	minorMin = 38
+	install  = "install it with apt install sqlite3, dnf install sqlite, brew install sqlite or winget install SQLite.SQLite"
+)
+
+// Database is a temporary database with the tables of a run.
+type Database struct {
+	program, dir string
+	remove       func()
+	run          *model.Run
+	shortened    map[string]int // see [loader]
+}
+
+// New creates the database of a run. Unless query is empty, it fills only the tables and columns which that needs. The
+// caller must call [Database.Close].
+func New(m *model.Run, query string) (*Database, error) {
+	program, err := findProgram()
+	if err != nil {
+		return nil, err
+	}
+	d := &Database{program: program, run: m}
+	if d.dir, d.remove, err = scratch.New("sql"); err != nil {
+		return nil, err
+	}
+	var wanted names
+	if query != "" {
+		wanted = namesIn(query)
+	}
+	cmd, stderr := d.command(fileName)
+	stdin, err := cmd.StdinPipe()
+	if err == nil {
+		err = cmd.Start()
+	}
+	if err == nil {
+		d.shortened, err = load(stdin, m, wanted)
+		stdin.Close()
+		if failed := cmd.Wait(); failed != nil {
+			err = fmt.Errorf("sqlite3 cannot create the database in %s (%v): %s", filepath.Dir(d.dir), failed, report.ClipRunes(stderr.String(), 300))
+		}
+	}
+	if err != nil {
+		d.Close()
+		return nil, err
+	}
+	return d, nil
+}
+
+func findProgram() (string, error) {
+	program, err := exec.LookPath("sqlite3")
+	if err != nil {
+		return "", errors.New("--sql and --db need the program sqlite3, which is not on the PATH: " + install)
+	}
+	version, err := exec.Command(program, "-version").Output()
+	if err != nil {
+		return "", fmt.Errorf("%s does not run (%w): %s", program, err, install)
+	}
+	var major, minor int
+	if _, err := fmt.Sscanf(string(version), "%d.%d", &major, &minor); err == nil && major == 3 && minor < minorMin {
+		return "", fmt.Errorf("--sql and --db need SQLite 3.%d or later, but %s is 3.%d: install a newer one", minorMin, program, minor)
+	}
+	return program, nil
+}
+
+// command returns a call of sqlite3 that ignores the user's settings, and stops at the first error.
+func (d *Database) command(args ...string) (cmd *exec.Cmd, stderr *bytes.Buffer) {
+	cmd = exec.Command(d.program, append([]string{"-init", os.DevNull, "-batch", "-bail"}, args...)...)
+	stderr = new(bytes.Buffer)
+	cmd.Dir, cmd.Stderr = d.dir, stderr
+	return cmd, stderr
+}
+
+// Close removes the database.
+func (d *Database) Close() { d.remove() }
+
+// Copy writes the file of the database.
+func (d *Database) Copy(to io.Writer) error {
+	file, err := os.Open(filepath.Join(d.dir, fileName))
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	_, err = io.Copy(to, file)
+	return err
+}
+
+// MayReplace returns an error if path is a file with other content than an SQLite database.
+func MayReplace(path string) error {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() == 0 {
+		return nil
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	const header = "SQLite format 3\x00"
+	if start, _ := io.ReadAll(io.LimitReader(file, int64(len(header)))); string(start) != header {
+		return fmt.Errorf("--db %s: the file exists, and is not a database: choose another name", path)
+	}
+	return nil
+}
+
+// Query writes the result of a query: as one JSON object for each row, or as a table with at most limit rows. A limit
+// of 0 is no limit.
+func (d *Database) Query(to io.Writer, query string, asJSON bool, limit int) error {
+	// The space keeps sqlite3 from taking the query for an option, or for one of its dot commands.
+	cmd, stderr := d.command("-safe", "-readonly", "-json", fileName, " "+query)
+	stdout, err := cmd.StdoutPipe()
+	if err == nil {
+		err = cmd.Start()
+	}
+	if err != nil {
+		return err
+	}
+	out := &output{to: to, asJSON: asJSON, limit: limit}
+	if err := out.read(stdout); err != nil {
+		_ = cmd.Process.Kill()
+		_ = cmd.Wait()
+		return err
+	}
+	if err := cmd.Wait(); err != nil {
+		message := strings.NewReplacer("Error: ", "", "in prepare, ", "", "stepping, ", "", "line 0: ", "").Replace(stderr.String())
+		if message = strings.TrimSpace(message); message == "" {
+			message = err.Error()
+		}
+		return fmt.Errorf("--sql: %s\nThe tables are requests, messages, records and faults, and the views handled and facts; "+
+			"the help topic sql lists their columns", message)
+	}
+	return out.flush()
+}

@@ -1,0 +1,210 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// needSQLite skips a test if sqlite3 is missing, except in the gate, which installs it.
+func needSQLite(t *testing.T) {
+	t.Helper()
+	if _, err := exec.LookPath("sqlite3"); err != nil && os.Getenv("EDDY_CHECK") == "" {
+		t.Skip("sqlite3 is not installed")
+	}
+}
+
+// queried returns the rows of a query.
+func queried[Row any](t *testing.T, dir, query string) []Row {
+	t.Helper()
+	out, remarks, status := eddyResult(t, "trace", "--json", "--sql", query, dir)
+	if status != 0 {
+		t.Fatalf("%s: %s", query, remarks)
+	}
+	return jsonLines[Row](t, out)
+}
+
+// eddyResult runs a command in this process, and returns its standard output, its standard error and its exit status.
+func eddyResult(t *testing.T, args ...string) (out, remarks string, status int) {
+	t.Helper()
+	file, err := os.Create(filepath.Join(t.TempDir(), "stderr"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	was := os.Stderr
+	os.Stderr = file
+	defer func() { os.Stderr = was }()
+	out, status = capturedWithStatus(t, &os.Stdout, args...)
+	text, err := os.ReadFile(file.Name())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out, string(text), status
+}
+
+func TestPlausibleQueriesAreRightOrGetANote(t *testing.T) {
+	needSQLite(t)
+	const actions = "1s cut n1 n0,n2; 2s heal; 3s kill n2; 3.5s restart n2; 4s pause n0,n1; 5.5s resume n0,n1"
+	runs := make(map[string]string)
+	for _, workload := range []string{"broadcast", "g-counter", "kafka", "lin-kv"} {
+		_, runs[workload] = scriptedRun(t, workload+" --rate 60 --trace full --trace-body 64", actions)
+	}
+	for _, c := range []struct{ workload, holds, note string }{
+		{"lin-kv", "(select count(*) = 1 and ended = 3.5 and ready >= ended from faults where kind = 'kill' and nodes = 'n2')", ""},
+		{"lin-kv", "(select count(*) from faults where kind = 'pause') = 2", "a row for each"},
+		{"kafka", "(select count(distinct type) from requests) = 4", ""},
+		{"kafka", "(select min(c.op = p.op and c.t = p.ended) from requests c, requests p where c.type = 'commit_offsets' and p.type = 'poll' and p.op = c.op)", ""},
+		{"broadcast", "(select count(*) from records where about = 'learned' and number = 7 and value = 7 and value = '7') >= 3", ""},
+		{"lin-kv", "(select count(*) > 0 and sum(late) > 0 and min(error = 'net-timeout') from requests where reply is null)", ""},
+		{"g-counter", "(select count(*) from requests where error = 'net-timeout') > 0", ""},
+		{"g-counter", "(select count(*) from records where event = 'receive') > 0", "view handled"},
+		{"g-counter", "(select count(*) = 0 from handled where actor = 'stdin') and (select count(*) > 0 from handled where actor = 'stdout')", ""},
+		{"g-counter", "(select max(value) > 10 and min(value >= coalesce(last, 0)) from " +
+			"(select value, lag(value) over (order by t) last from records where about = 'sum' and node = 'n1'))", ""},
+		{"g-counter", "(select max(reply->'value') from requests) is not null", "compared as text"},
+		{"broadcast", "(select count(*) from records l join records r on r.id = l.cause where l.about = 'learned') > 0", "view facts"},
+		{"broadcast", "(select count(*) = count(src) from facts where about = 'learned')", ""},
+		{"lin-kv", "(with recursive c(id) as (select 'c7/1' union select r.id from records r, c where r.cause = c.id) select count(*) from c) > 0", "--slowest"},
+		{"broadcast", "(select max(json_array_length(body, '$.values')) from records) > 0", "is shortened"},
+		{"kafka", "(select count(*) from requests where key = 9 and key = '9') > 0", ""},
+		{"kafka", "(select count(*) from requests where body->>'key' = 9) = 0", "column key"},
+		{"kafka", "(select avg(ms) from requests where type = 'poll') > 0", "not final"},
+		{"kafka", "(select avg(ms) from requests where type = 'poll' and not final) > 0", ""},
+	} {
+		out, notes, _ := eddyResult(t, "trace", "--json", "--sql", "select "+c.holds+" as holds", runs[c.workload])
+		if out != `{"holds":1}`+"\n" || !strings.Contains(notes, c.note) || c.note == "" && notes != "" {
+			t.Errorf("%s: %s\n%s%s", c.workload, c.holds, out, notes)
+		}
+	}
+}
+
+func TestDatabaseHasEveryColumnAndAgreesWithQueries(t *testing.T) {
+	needSQLite(t)
+	_, dir := scriptedRun(t, "kafka --trace full", "1s cut n1 n0,n2; 2s heal")
+	file := filepath.Join(t.TempDir(), "-run.db")
+	for range 2 { // The second call replaces the file.
+		expectMatches(t, eddyOutput(t, "trace --db", file, dir), "requests, messages, records and faults in")
+	}
+	for _, table := range []string{"requests", "messages", "records", "faults", "handled", "facts"} {
+		var counts []string
+		for _, column := range queried[struct{ Name string }](t, dir, "select name from pragma_table_info('"+table+"')") {
+			counts = append(counts, fmt.Sprintf("count(distinct %q) as %[1]q", column.Name))
+		}
+		query := "select " + strings.Join(counts, ", ") + " from " + table
+		stored, err := exec.Command("sqlite3", "-json", file, query).Output()
+		if err != nil {
+			t.Fatal(err)
+		}
+		for column, want := range decoded[[]map[string]int](t, string(stored))[0] {
+			// A query that names one column fills only that.
+			if table == "faults" || column == "cause" || column == "src" || column == "offset" {
+				if got := queried[struct{ N int }](t, dir, fmt.Sprintf("select count(distinct %q) n from %s", column, table))[0].N; got != want {
+					t.Errorf("%s.%s has %d values in the file, and %d in a query", table, column, want, got)
+				}
+			}
+			if want == 0 && !slices.Contains([]string{"error", "code", "number"}, column) {
+				t.Errorf("%s.%s is empty", table, column)
+			}
+		}
+	}
+}
+
+func TestTextOfLogsStaysText(t *testing.T) {
+	needSQLite(t)
+	dir := t.TempDir()
+	texts := []string{"it's \"quoted\"", "a\n.shell touch " + filepath.Join(dir, "made") + "\n", ".quit", "a\x00b'); drop table records; --", "\r\ngo\n/\n", "é\\n\x1b[2J"}
+	var log strings.Builder
+	for i, text := range texts {
+		quoted, _ := json.Marshal(text)
+		fmt.Fprintf(&log, `{"level":"warn","time":%d,"event":%s,"error":%[2]s}`+"\n", 1735689600000000000+i, quoted)
+	}
+	file := filepath.Join(dir, "n0.log")
+	if err := os.WriteFile(file, []byte(log.String()), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	rows := queried[struct{ Event, Text string }](t, file, "select event, text from records")
+	for i, text := range texts {
+		if want := strings.ReplaceAll(text, "\x00", "\u2400"); len(rows) != len(texts) || rows[i].Event != want || rows[i].Text != want {
+			t.Fatalf("%q is not row %d of %q", want, i, rows)
+		}
+	}
+	if table := eddyOutput(t, "trace --sql", "select text from records", file); strings.Count(table, "\n") != len(texts)+1 || strings.Contains(table, "\x1b") {
+		t.Errorf("the table is %q", table)
+	}
+	if files, _ := os.ReadDir(dir); len(files) != 1 {
+		t.Errorf("the directory has %v", files)
+	}
+}
+
+func TestQueryChangesNothingAndAWrongOneNamesTheTables(t *testing.T) {
+	needSQLite(t)
+	_, dir := scriptedRun(t, "echo", "1s end")
+	history := filepath.Join(dir, "history.jsonl")
+	before, _ := os.ReadFile(history)
+	made := filepath.Join(dir, "made")
+	for query, want := range map[string]string{
+		"select * from request": "no such table: request",
+		"selec 1":               "syntax error",
+		"delete from requests":  "readonly",
+		"select writefile('" + history + "', 'x')":  "writefile",
+		"attach '" + made + "' as other":            "ATTACH",
+		"vacuum into '" + made + "'":                "ATTACH",
+		".once " + made + "\nselect 1":              "syntax error",
+		"select 1;\n.shell touch " + made + "\n;--": "syntax error",
+	} {
+		if _, message, status := eddyResult(t, "trace", "--sql", query, dir); status != 2 || !strings.Contains(message, want) || !strings.Contains(message, "requests, messages, records and faults") {
+			t.Errorf("%s: status %d, %s", query, status, message)
+		}
+	}
+	for args, want := range map[string]string{
+		"--db " + history: "is not a database", "--sql 1 --node n0": "where clause", "--sql 1 --follow 1": "cannot be combined", "--sql=": "expected a query",
+	} {
+		if _, message, status := eddyResult(t, strings.Fields("trace "+args+" "+dir)...); status != 2 || !strings.Contains(message, want) {
+			t.Errorf("%s: status %d, %s", args, status, message)
+		}
+	}
+	after, _ := os.ReadFile(history)
+	if _, err := os.Stat(made); err == nil || string(after) != string(before) {
+		t.Error("the run has changed")
+	}
+	for query, want := range map[string]string{
+		"-- a comment\nselect 1 where 0":                       "0 rows\n",
+		"select 0.1 + 0.2 a, null b, 'x' c union select 9,9,9": "  a     b  c\n0.3  null  x\n  9     9  9\n",
+		"select 1 a union select 2 union select 3":             "a\n1\n2\nand 1 more: --list 0 shows all\n",
+	} {
+		if got := eddyOutput(t, "trace --list 2 --sql", query, dir); got != want {
+			t.Errorf("%s:\n%s", query, got)
+		}
+	}
+}
+
+func TestMissingSQLiteSaysHowToInstallIt(t *testing.T) {
+	_, dir := scriptedRun(t, "echo", "1s end")
+	t.Setenv("PATH", t.TempDir())
+	if _, message, status := eddyResult(t, "trace", "--sql", "select 1", dir); status != 2 || !strings.Contains(message, "apt install sqlite3") {
+		t.Errorf("status %d, %s", status, message)
+	}
+	expectMatches(t, printedBy(t, eddy, "trace --help"), "eddy help sql")
+	expectMatches(t, printedBy(t, eddy, "help sql"), "create table requests .* create table faults")
+}
+
+func TestRunsOfEarlierReleasesHaveTables(t *testing.T) {
+	needSQLite(t)
+	runs, _ := filepath.Glob("../internal/test/released/testdata/*/run")
+	for _, dir := range runs {
+		row := queried[struct{ Requests, Joined, Records int }](t, dir,
+			"select count(*) requests, count(op) joined, (select count(*) from records where body->>'type' is not null) records from requests")[0]
+		if row.Requests == 0 || row.Joined != row.Requests || row.Records == 0 {
+			t.Errorf("%s: %+v", dir, row)
+		}
+	}
+	if len(runs) == 0 {
+		t.Error("there are no stored runs")
+	}
+}
