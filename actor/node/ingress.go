@@ -160,7 +160,7 @@ func (in *ingress) reject(m wire.Message, err *Error) {
 	if self == "" {
 		self = m.Dest
 	}
-	if !wantsReply(m) || m.HasInReplyTo || self == "" {
+	if !wantsReply(&m) || m.HasInReplyTo || self == "" {
 		return
 	}
 	in.node.write(wire.Header{Src: self, Dest: m.Src, Type: "error", InReplyTo: m.MsgID, HasInReplyTo: true}, errorBody(err), in.node.tracer.Source())

@@ -130,7 +130,7 @@ func (in *ingress) acknowledgeInit(m wire.Message) {
 
 // initOrigin returns the information that is needed to reply to the init message m.
 func (in *ingress) initOrigin(m wire.Message) *origin {
-	return &origin{node: in.node, from: m.Src, id: m.MsgID, wantsReply: wantsReply(m), arrived: in.node.now(), source: in.node.tracer.Source()}
+	return &origin{node: in.node, from: m.Src, id: m.MsgID, wantsReply: wantsReply(&m), arrived: in.node.now(), source: in.node.tracer.Source()}
 }
 
 // preInitQueue holds the messages that arrived before init, in order.

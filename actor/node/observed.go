@@ -57,7 +57,7 @@ func (s *Simulated) Digest() uint64 { return s.in.node.observations.digest }
 
 // addRequest records that m was passed to an actor, if m is a client's request.
 func (o *observations) addRequest(m *wire.Message, actor string, arrived time.Duration) {
-	if o != nil && wantsReply(*m) && wire.IsClient(m.Src) {
+	if o != nil && wantsReply(m) && wire.IsClient(m.Src) {
 		o.open[requestKey{m.Src, m.MsgID}] = OpenRequest{m.Src, m.MsgID, m.Type, actor, arrived}
 	}
 }

@@ -185,7 +185,7 @@ func (n *Node) reportReply(t admission.Ticket, failed bool) {
 }
 
 // wantsReply reports whether the sender of m expects a reply, which is the case if m has a msg_id and a source.
-func wantsReply(m wire.Message) bool { return m.HasMsgID && m.Src != "" }
+func wantsReply(m *wire.Message) bool { return m.HasMsgID && m.Src != "" }
 
 // None is an empty message body, such as the body of broadcast_ok.
 type None struct{}
@@ -213,9 +213,10 @@ func Handle[Q, R, M any](n *Node, typ string, to actor.Ref[M], wrap func(Request
 	path, requests := to.Path(), n.newRequestDecoder(typ, reflect.TypeFor[Q](),
 		func(body []byte, into any) error { return shape.Unmarshal(body, into.(*Q)) })
 	send := func(d *delivery) (err error) {
-		r := Request[Q, R]{From: d.Src}
-		if err = requests.decode(d, &r.Body); err == nil {
-			r.origin, r.tie = requests.open(d, path)
+		body := new(Q) // Decoding into the request would move all of it to the heap.
+		if err = requests.decode(d, body); err == nil {
+			r := Request[Q, R]{From: d.Src, Body: *body}
+			r.tie = requests.open(d, path, &r.origin)
 			to.SendFrom(wrap(r), admitted{r.origin.source}) // If the actor has terminated, this rejects the request.
 		}
 		return err
@@ -252,19 +253,18 @@ func (r *requestDecoder) decode(d *delivery, into any) error {
 	return nil
 }
 
-// open notes that a request goes to the actor with the given path, and returns what is needed to reply to it.
-func (r *requestDecoder) open(d *delivery, receiver string) (o origin, t tie) {
+// open notes that a request goes to the actor with the given path. It stores what is needed to reply in o, which must be
+// zero, and returns the request's tie.
+func (r *requestDecoder) open(d *delivery, receiver string, o *origin) (t tie) {
 	n, m := r.node, d.Message
-	o = origin{
-		node: n, from: m.Src, typ: r.replyType, id: m.MsgID, wantsReply: wantsReply(*m),
-		arrived: d.at - d.aged, deadline: n.deadlineOf(d), ticket: d.ticket, source: n.tracer.Source(),
-	}
+	o.node, o.from, o.typ, o.id, o.wantsReply = n, m.Src, r.replyType, m.MsgID, wantsReply(m)
+	o.arrived, o.deadline, o.ticket, o.source = d.at-d.aged, n.deadlineOf(d), d.ticket, n.tracer.Source()
 	n.observations.addRequest(m, receiver, o.arrived)
 	if o.wantsReply && r.typ != handover.Type {
-		o.entry, t = n.ledger.add(&o, r.typ, receiver)
+		o.entry, t = n.ledger.add(o, r.typ, receiver)
 		d.entry = o.entry
 	}
-	return o, t
+	return t
 }
 
 // checkRoute panics if messages of type typ cannot be routed to an actor with the given message type. shapeErr is the

@@ -38,12 +38,12 @@ func HandleByKey[Q, R, M any](n *Node, typ string, to actor.Group[M], key func(Q
 		return key(fields)
 	}
 	r.send = func(d *delivery) error {
-		request := Request[Q, R]{From: d.Src}
-		if err := requests.decode(d, &request.Body); err != nil {
+		body := new(Q) // See Handle.
+		if err := requests.decode(d, body); err != nil {
 			return err
 		}
-		owner := to.Owner(key(request.Body))
-		request.origin, request.tie = requests.open(d, owner.Path())
+		request, owner := Request[Q, R]{From: d.Src, Body: *body}, to.Owner(key(*body))
+		request.tie = requests.open(d, owner.Path(), &request.origin)
 		owner.SendFrom(wrap(request), admitted{request.origin.source})
 		return nil
 	}

@@ -71,7 +71,8 @@ func (l *ledger) add(o *origin, typ, receiver string) (entryID, kernel.Tie) {
 		e.tie = kernel.Tie{}
 	}
 	l.serial = max(l.serial+1, 1)
-	*e = ledgerEntry{kernel.NextTie(e.tie), l.serial, o.from, typ, o.id, receiver, o.arrived}
+	e.tie, e.serial, e.from, e.typ = kernel.NextTie(e.tie), l.serial, o.from, typ
+	e.msgID, e.receiver, e.arrived = o.id, receiver, o.arrived
 	return entryID{index + 1, l.serial}, e.tie
 }
 

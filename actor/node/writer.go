@@ -2,6 +2,7 @@ package node
 
 import (
 	"io"
+	"slices"
 	"time"
 
 	"eddy/actor"
@@ -25,6 +26,7 @@ type writer struct {
 const (
 	writerCapacity      = 1024      // mailbox capacity of the writer
 	flushThresholdBytes = 256 << 10 // flush when the buffer reaches this size
+	answeredChunk       = 512       // the number of requests for which writer.answered is allocated, across flushes
 	// minWriterListBytes is the size from which the writer copies a [wire.Lister]'s elements straight from the service's
 	// memory, so that a queued reply takes no memory of its own.
 	minWriterListBytes = 128
@@ -39,6 +41,9 @@ func spawnWriter(s actor.Scope, to io.Writer, tracer *tracing.Tracer, now func()
 
 func (w *writer) Receive(_ *actor.Context[Line], line Line) {
 	if line.reply.entry != (entryID{}) {
+		if cap(w.answered) == 0 {
+			w.answered = make([]entryID, 0, answeredChunk)
+		}
 		w.answered = append(w.answered, line.reply.entry)
 	}
 	if !w.filter.passes(&line.reply) || !w.mayWrite(line.Dest, line.reply, w.flushedAt) {
@@ -68,8 +73,8 @@ func (w *writer) Stopped() { w.flush() }
 func (w *writer) flush() {
 	w.sends.Flush()
 	if len(w.answered) > 0 {
-		w.report(w.answered)
-		w.answered = make([]entryID, 0, len(w.answered))
+		w.report(slices.Clip(w.answered))
+		w.answered = w.answered[len(w.answered):]
 	}
 	if len(w.buffer) == 0 {
 		return
