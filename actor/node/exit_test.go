@@ -111,6 +111,28 @@ func TestFailedNodeFailsItsOpenRequests(t *testing.T) {
 	})
 }
 
+func TestFailedNodeRejectsTheRequestsThatWaitAtItsEdge(t *testing.T) {
+	inBothModes(t, func(r *rig, o node.Options) {
+		r.start(o, func(n *node.Node) {
+			node.Handle(n, "work", actor.Spawn(n, "fragile", func(*actor.Context[noneRequest]) actor.Actor[noneRequest] {
+				return actor.Func[noneRequest](func(*actor.Context[noneRequest], noneRequest) {
+					if r.isLive {
+						time.Sleep(10 * ms)
+					}
+					panic("a bug")
+				})
+			}, actor.Restarts(0, 0), actor.Capacity(4), actor.ServiceTime(10*ms)), func(q noneRequest) noneRequest { return q })
+		})
+		for range 200 {
+			r.request("", "work")
+		}
+		r.run(time.Second)
+		if wrong := r.where("work", func(x *exchange) bool { return x.replies != 1 }); len(wrong) > 0 {
+			r.t.Errorf("%d requests do not have one reply, first %+v", len(wrong), wrong[0])
+		}
+	})
+}
+
 func TestHeldInitGetsOneReply(t *testing.T) {
 	for _, failure := range []error{nil, errors.New("a bad setting")} {
 		got := run(t, func(n *node.Node) error {

@@ -74,15 +74,22 @@ func (l *liveInput) drain(timeout time.Duration, cause drainCause) {
 	close(l.drained)
 }
 
-// failOpenRequests fails the requests that remain when the actors have stopped. It gives up if the owner of the edge is
-// blocked by the output.
-func (l *liveInput) failOpenRequests() {
+// failOpenRequests fails the requests that remain when the actors have stopped. It gives up if it is blocked by the
+// output, or the owner of the edge is.
+func (l *liveInput) failOpenRequests(timeout time.Duration) {
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		select {
+		case <-l.idle:
+		case <-l.drained:
+		case <-l.stop:
+			return
+		}
+		l.edge.failRemaining()
+	}()
 	select {
-	case <-l.idle:
-	case <-l.drained:
-	case <-time.After(stuckMargin):
-		return
+	case <-done:
+	case <-time.After(timeout):
 	}
-	n := l.edge.in.node
-	n.ledger.failAll(n)
 }

@@ -114,7 +114,7 @@ func Run(service Service, o Options) error {
 	case <-output.Done():
 	}
 	stopErr := sys.Stop(o.DrainFor)
-	live.failOpenRequests()
+	live.failOpenRequests(o.DrainFor)
 	if err = errors.Join(err, stopErr, output.Stop(o.DrainFor)); err != nil {
 		o.Log.Error("the node failed", nodelog.Error(err), nodelog.Stack(err))
 	}

@@ -14,7 +14,7 @@ func (s *Simulated) Stop(exited func()) {
 	}
 	stop := newOrderlyStop(s.in, s.in.handleInput, s.options.DrainFor)
 	failOpen := func() bool {
-		s.in.node.ledger.failAll(s.in.node)
+		s.in.node.edge.failRemaining()
 		return true
 	}
 	report := func() bool {
@@ -34,7 +34,7 @@ func (s *Simulated) afterActors() {
 	s.simulator.At(s.simulator.Elapsed(), func() {
 		s.host.Enter(func() {
 			if !s.killed {
-				s.in.node.ledger.failAll(s.in.node)
+				s.in.node.edge.failRemaining()
 			}
 		})
 	})

@@ -25,8 +25,13 @@ func (l *ledger) failOverdue(n *Node) {
 	l.failUntil(n, n.now()-max(timeout-replyMargin/2, timeout*3/4))
 }
 
-// failAll fails all open requests.
-func (l *ledger) failAll(n *Node) { l.failUntil(n, kernel.Never) }
+// failRemaining is called when the actors have terminated. It rejects the messages that still wait at the edge, which
+// have had no effect, and fails all open requests.
+func (e *edge) failRemaining() {
+	e.Close()
+	e.serve()
+	e.in.node.ledger.failUntil(e.in.node, kernel.Never)
+}
 
 // failUntil fails the requests that had arrived at the given time. It only logs those whose senders have timed out.
 func (l *ledger) failUntil(n *Node, arrived time.Duration) {
