@@ -67,6 +67,9 @@ func (p Position) offset() int64 { return int64(p & (1<<offsetBits - 1)) }
 // A [node.Service] calls Load before it spawns the owner. Load blocks on the disk, which is acceptable there because
 // the node has not replied to init yet. The owner must not be restarted after a panic, since it would lose all state
 // that was added after Load; see [Journal.Restarts].
+//
+// A node has at most one journal, so that all its records have one order and share their syncs. A second call returns
+// an error, and creates no file. The example shows how a group of shards uses one journal.
 func Load[M any](n *node.Node, o Options, replay func(at Position, record []byte) error) (*Journal[M], error) {
 	j, err := load(n, o, replay)
 	if j == nil {
@@ -78,6 +81,10 @@ func Load[M any](n *node.Node, o Options, replay func(at Position, record []byte
 func load(n *node.Node, o Options, replay func(at Position, record []byte) error) (*journal, error) {
 	if o.Dir == "" {
 		return nil, nil
+	}
+	if first := nodestate.Of(n).Journal; first != "" {
+		return nil, fmt.Errorf("a node can have only one journal, and %s has already loaded %s: let one actor own that journal "+
+			"and write for the others, as the example of journal.Load shows for shards", n.ID(), first)
 	}
 	d, err := o.volume(n)
 	if err != nil {
@@ -105,7 +112,7 @@ func load(n *node.Node, o Options, replay func(at Position, record []byte) error
 		return nil, errors.Join(err, d.Close())
 	}
 	j.core = core{name: d.Name(), segment: j.table.active, size: size, waitingMax: limits.JournalQueue.Get()}
-	j.actors = spawnActors(n, o, d, j.header)
+	j.actors, nodestate.Of(n).Journal = spawnActors(n, o, d, j.header), cmp.Or(d.Name(), o.Dir)
 	return j, nil
 }
 

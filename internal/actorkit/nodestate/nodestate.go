@@ -40,6 +40,7 @@ type State struct {
 
 	Handlers interface{ Path() string } // the Ref of the actor that runs the handlers of package task, or nil
 	Started  bool                       // the service has returned
+	Journal  string                     // the name of the journal that the service has loaded, if any
 }
 
 // Terms describes what the nodes of a cluster must agree on, in addition to the list of nodes.
