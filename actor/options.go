@@ -114,7 +114,8 @@ func OwnGoroutine() Option {
 }
 
 // ServiceTime sets the virtual time that the actor takes for each message on a [Simulator], in place of
-// [Simulator.Busy]. A reply that comes too late takes no time. The option has no effect on a live actor.
+// [Simulator.Busy]. A reply that comes too late takes no time. The option has no effect on a live actor, unless
+// eddy sim --bin runs its node.
 func ServiceTime(d time.Duration) Option {
 	return func(o options) options { o.ServiceTime, o.HasServiceTime = max(d, 0), true; return o }
 }

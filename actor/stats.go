@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"eddy/actor/internal/kernel"
+	"eddy/internal/actorkit/hosted"
 	"eddy/internal/actorkit/inspect"
 )
 
@@ -56,7 +57,7 @@ type State struct {
 // States returns the states of all actors, sorted by path. The system must belong to a [Simulator] or a [Replay], and
 // the call must be made between steps. For a live system, whose states belong to other goroutines, States returns nil.
 func (s *System) States() (all []State) {
-	if kernel.IsLive(s.inner.Executor()) {
+	if kernel.IsLive(s.inner.Executor()) && hosted.Query() == "" { // During a query, the other goroutines stand still.
 		return nil
 	}
 	for next := []*kernel.Actor{s.inner.Root()}; len(next) > 0; next = next[1:] {

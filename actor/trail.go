@@ -8,9 +8,11 @@ import (
 
 	"eddy/actor/internal/active"
 	"eddy/actor/internal/fact"
+	"eddy/actor/internal/hosting"
 	"eddy/actor/internal/kernel"
 	"eddy/actor/internal/sim"
 	"eddy/internal/actorkit/describe"
+	"eddy/internal/actorkit/hosted"
 	"eddy/internal/actorkit/panicsite"
 )
 
@@ -184,6 +186,30 @@ func (tr *trail) Receive(message any) {
 	if tr.bodies != nil {
 		tr.bodies.Body(message)
 	}
+	if hook := tr.hostingHook(); hook != nil {
+		hook.Receive(tr.record.ID)
+	}
+}
+
+// hostingHook returns nil unless the simulator runs the actor's program as a process.
+func (tr *trail) hostingHook() *hosting.Hook {
+	if !hosted.Active {
+		return nil
+	}
+	return hosting.Of(tr.actor)
+}
+
+// retime gives the record of the handler that has just returned its times in the simulator: with the service time, and
+// without the pauses. A Trail that wants the pauses gets them before the record.
+func (tr *trail) retime(hook *hosting.Hook) {
+	r, now := &tr.record, tr.now()
+	t := hook.Times(now - r.At + r.Waited)
+	r.At, r.Waited, r.Took = now-t.Paused-t.Took, t.Waited, t.Took
+	if out, wants := tr.out.(interface {
+		Pauses(waiting, handling time.Duration)
+	}); wants {
+		out.Pauses(t.PausedWaiting, t.Paused)
+	}
 }
 
 // answered is called with the outcome of [AskFor], which does not become a message. The value is recorded only if it
@@ -255,6 +281,9 @@ func (tr *trail) End(failed bool) {
 	tr.idleSince = tr.now()
 	if !t.source.Skipped {
 		tr.record.Took = tr.idleSince - tr.record.At
+		if hook := tr.hostingHook(); hook != nil {
+			hosted.Unobserved(func() { tr.retime(hook) })
+		}
 		if failed {
 			tr.record.Text = "panic"
 		}

@@ -126,20 +126,30 @@ func (c *traceCommand) replayedSamples(dir string) (times []time.Duration, state
 // simulatedSamples returns the states of the node at several times of a simulated run.
 func (c *traceCommand) simulatedSamples(dir string) (times []time.Duration, states [][]actor.State, err error) {
 	// This finds the end of the run, and checks the node's name and that the seed still gives the stored run.
-	end, err := simulatedStates(c.program, dir, stateQuestion{node: c.state, at: endOfRun}, []string{c.state})
+	end, err := simulatedStates(c.program, dir, c.bin, stateQuestion{node: c.state, at: endOfRun}, []string{c.state})
 	if err != nil {
 		return nil, nil, err
 	}
-	s, err := c.program.StoredSimulation(dir)
+	s, err := c.program.StoredSimulationOf(dir, c.bin)
 	if err != nil {
 		return nil, nil, err
+	}
+	times = sampleTimes(dir, 0, end[0].At)
+	if s.Programs != nil {
+		for _, at := range times {
+			all, err := inspectPrograms(s, at, []string{c.state})
+			if err != nil {
+				return nil, nil, err
+			}
+			states = append(states, all[0].Actors)
+		}
+		return times, states, nil
 	}
 	session, err := sim.Begin(s.Options, s.Config(nil))
 	if err != nil {
 		return nil, nil, err
 	}
 	defer session.Close()
-	times = sampleTimes(dir, 0, end[0].At)
 	for _, at := range times {
 		session.To(at)
 		states = append(states, session.States(slices.Index(s.Options.Nodes(), c.state)))

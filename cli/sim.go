@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"eddy/actor/node"
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
 	"eddy/cli/internal/searches"
@@ -25,6 +26,7 @@ import (
 	"eddy/testbench/engine/realtime"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain/again"
+	"eddy/testbench/goroutines"
 	"eddy/testbench/many/search"
 	"eddy/workload/report"
 )
@@ -94,8 +96,10 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 	if o.Stalls == "" && o.Bin == "" {
 		o.Stalls = defaultStalls(flags, o, meta)
 	}
-	if err := c.to.TraceForPicture(flags); err != nil {
-		return err
+	if o.Bin == "" { // For programs, see traceActors.
+		if err := c.to.TraceForPicture(flags); err != nil {
+			return err
+		}
 	}
 	if c.to.Reports, err = cmdline.PrepareOutputs(flags, "json", "html"); err != nil {
 		return err
@@ -116,13 +120,11 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
+	if err := c.traceActors(flags, &made); err != nil {
+		return err
+	}
 	if c.debug != "" {
 		made.Programs = programs.Held{Programs: made.Programs.(programs.Programs), Hold: held}
-	}
-	if len(c.trace.Arguments(flags)) > 0 { // The trace flags do not affect the course of the run.
-		if made.Actors.Trace, err = c.trace.Options(); err != nil {
-			return err
-		}
 	}
 	command.Warn(made.Meta.Warnings)
 	sim.CollectLess(o)
@@ -135,6 +137,36 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 		return c.many.RunSeeds(made)
 	}
 	return c.runOnce(made)
+}
+
+// traceActors applies the trace flags to a simulation. It warns of each program that cannot be traced.
+func (c *simCommand) traceActors(flags *pflag.FlagSet, s *sim.Simulation) error {
+	asked, err := c.trace.Options()
+	loaded, _ := s.Programs.(programs.Programs)
+	if err != nil || loaded == nil {
+		if len(c.trace.Arguments(flags)) > 0 { // The trace does not affect the course of such a run.
+			s.Actors.Trace = asked
+		}
+		return err
+	}
+	traceable := 0
+	for i, path := range programs.Paths(s.Options.Bin) {
+		why := loaded.NoActors(i)
+		warning := fmt.Sprintf("--trace records only the network's messages for %s: %s.", path, why)
+		if why == "" {
+			traceable++
+		} else if asked.On() && !slices.Contains(s.Meta.Warnings, warning) {
+			s.Meta.Warnings = append(s.Meta.Warnings, warning)
+		}
+	}
+	// A diagram must show the run that the seed gives without it.
+	if c.to.HTML != "" && !flags.Changed("trace") && traceable == len(loaded) && s.Options.Pauses == goroutines.PausesNever {
+		asked.Mode = node.TraceFull
+	}
+	if asked.On() && traceable > 0 {
+		s.Options.Trace = asked
+	}
+	return nil
 }
 
 // defaultStalls returns the default value of --stalls. Stalls are off if the run has targets, because those measure
@@ -193,11 +225,7 @@ func (c *simCommand) unused(flags *pflag.FlagSet) []string {
 			"followed by the flags of the service.", program.Command(nil), o.Workload))
 	}
 	for _, flag := range c.trace.Arguments(flags) {
-		switch {
-		case c.options.Bin != "":
-			all = append(all, flag+" has no effect with --bin: the simulator records only a program's messages. "+
-				"If the program is built on Eddy's actors, "+program.Command([]string{"test", "--bin"})+" traces it fully.")
-		case c.to.NoStore:
+		if c.to.NoStore && c.options.Bin == "" { // In a program, a trace moves the pauses.
 			all = append(all, flag+" has no effect with --no-store: a trace needs files.")
 		}
 	}
@@ -263,6 +291,9 @@ func (c *simCommand) runOnce(s sim.Simulation) error {
 		outcome = s.Show(attend)
 	} else {
 		outcome = s.Record(c.to.Store, attend)
+	}
+	if c.trace.On() && s.Options.Trace.On() && outcome.Results.Stats.OKCount > 0 && outcome.Run.Actors.Handled == 0 {
+		outcome.Meta.Warnings = append(outcome.Meta.Warnings, "--trace found no actors: a program must call node.Run, or give its actor system the option node.Instrument().")
 	}
 	if held, ok := s.Programs.(programs.Held); ok {
 		s.Programs = held.Programs // The explanation reruns the simulation, and must not pause for the debugger.

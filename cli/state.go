@@ -72,20 +72,15 @@ func (c *traceCommand) runState(to io.Writer, dir string) error {
 	var all clusterStates
 	nodes := strings.Split(q.node, ",")
 	made, _, err := stored.ReadManifest(dir)
-	if len(made.Again) > 0 {
-		if o, _, _ := cmdline.Parse(c.program.Workloads, made.Again); o.Bin != "" {
-			return errors.New("--state cannot inspect programs that were simulated with --bin, because their actors do not run in the simulator itself")
-		}
-		if c.bin != "" {
-			return fmt.Errorf("--bin selects the program that replays a recording, but %s is a simulated run. %s", dir, useItsVersion)
-		}
-	}
+	o, _, _ := cmdline.Parse(c.program.Workloads, made.Again) // A real run has no such arguments.
 	switch {
 	case err != nil:
+	case len(made.Again) > 0 && o.Bin == "" && c.bin != "":
+		return fmt.Errorf("--bin selects the program that replays a recording, but %s is a simulated run. %s", dir, useItsVersion)
 	case c.growth:
 		return c.runGrowth(to, dir, len(made.Again) > 0)
 	case len(made.Again) > 0:
-		all, err = simulatedStates(c.program, dir, q, nodes)
+		all, err = simulatedStates(c.program, dir, c.bin, q, nodes)
 	default:
 		all = make(clusterStates, len(nodes))
 		for i := 0; i < len(nodes) && err == nil; i++ {
@@ -189,11 +184,11 @@ func replayedStates(dir, bin string, q stateQuestion) (states nodeStates, err er
 	return states, errNotHandled(q)
 }
 
-func simulatedStates(p *program.Program, dir string, q stateQuestion, nodes []string) (all clusterStates, err error) {
+func simulatedStates(p *program.Program, dir, bin string, q stateQuestion, nodes []string) (all clusterStates, err error) {
 	if q.at < 0 {
 		return nil, fmt.Errorf("--at %v: a simulated run begins at 0s", q.at)
 	}
-	s, err := p.StoredSimulation(dir)
+	s, err := p.StoredSimulationOf(dir, bin)
 	if err != nil {
 		return nil, err
 	}
@@ -201,6 +196,9 @@ func simulatedStates(p *program.Program, dir string, q stateQuestion, nodes []st
 		if !slices.Contains(s.Options.Nodes(), node) {
 			return nil, fmt.Errorf("%s has no node %q%s", dir, node, suggest.Among(node, s.Options.Nodes()))
 		}
+	}
+	if s.Programs != nil {
+		return programStates(s, dir, q, nodes)
 	}
 	states := nodeStates{Node: q.node, Message: q.message}
 	steps := 0

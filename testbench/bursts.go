@@ -2,11 +2,10 @@ package testbench
 
 import (
 	"math/rand/v2"
-	"slices"
 	"strconv"
-	"strings"
 	"time"
 
+	"eddy/internal/actorkit/overrides"
 	"eddy/internal/actorkit/stalls"
 	"eddy/internal/setting"
 	"eddy/testbench/cluster"
@@ -21,7 +20,7 @@ import (
 func (o *Options) DefaultStalls() string {
 	d := Defaults(o.Workloads)
 	timed := o.Availability != "" || o.Jitter > 0 || o.Bandwidth > 0 || o.ServiceTime > 0 || o.ClientTimeout != d.ClientTimeout || o.Recovery < d.Recovery ||
-		o.OpenLoop || o.SameWorld || slices.ContainsFunc(o.Overrides, func(text string) bool { return strings.Contains(text, "service-time=") })
+		o.OpenLoop || o.SameWorld || overrides.HaveServiceTime(o.Overrides)
 	if timed || len(o.Actions) > 0 || o.Ordered() || o.Bin != "" {
 		return stalls.Off
 	}

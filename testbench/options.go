@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/actor/node"
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/lazy"
@@ -115,6 +116,9 @@ type Options struct {
 	Stalls string
 	// Overrides change the options of the nodes' actors; see [eddy/actor/node.Options.Actors].
 	Overrides []string
+	// Trace selects what the simulated programs of Bin trace, if they are built on Eddy; its destination is ignored. It
+	// is an option of the run, because the statements that trace move the program's pauses.
+	Trace node.TraceOptions
 	// PauseModules lists the dependencies of a simulated Go program in which goroutines may pause at every statement.
 	PauseModules []string
 	// SkipOperations lists operations of the workload that clients do not perform, such as "cas".
@@ -185,7 +189,7 @@ func (o *Options) Settings() setting.List {
 		{Name: "store-max", Field: &o.StoreBytesMax, Default: storeBytesMaxDefault, Min: 0, Help: "size limit for the recorded history and messages together, and for each node's recording and stderr (under Maelstrom, only the trace records in stderr); 0 means no limit", Refusal: "expected a non-negative size; 0 means no limit"},
 		{Name: "service-time", Field: &o.ServiceTime, Help: "virtual time that an actor, or a program of --bin, takes to handle a message", Refusal: "expected a non-negative duration, such as 1ms"},
 		{Name: "wasm", Field: &o.WASM, Help: "with {bin}: build Go packages as WebAssembly instead of native code (docs/sim.md)"},
-		{Name: "pauses", Field: &o.Pauses, Help: "with {bin}: `how` goroutines pause: often (default), rarely, priorities, never, or a list printed by shrinking (docs/sim.md)"},
+		{Name: "pauses", Field: &o.Pauses, Help: "with {bin}: `how` goroutines pause: often, rarely, priorities, never, or a list printed by shrinking (default: often, unless the run measures actors; docs/sim.md)"},
 		{Name: "pause-modules", Field: &o.PauseModules, Help: "with {bin}: Go `modules` in which goroutines pause at every statement, comma-separated; other dependencies pause only at locks and channels"},
 		{Name: "race", Field: &o.Race, Help: "with {bin}: build Go packages with the race detector, and report data races"},
 		{Name: "actions", Field: &o.Actions, Help: "faults and requests at given times, such as '1.5s cut n1 n2; 4s heal' (see eddy help actions)"},

@@ -296,6 +296,7 @@ func attributes(e *Record) (all []otlpAttribute) {
 		{"eddy.event", e.Kind, 0}, {"eddy.actor", e.Actor, 0}, {"eddy.id", string(e.ID), 0}, {"eddy.cause", string(e.Cause), 0},
 		{"eddy.from", e.From, 0}, {"eddy.text", e.Words(), 0}, {"eddy.body", string(e.Body), 0},
 		{"eddy.depth", "", int64(e.Depth)}, {"eddy.waited_ns", "", int64(e.Waited)}, {"eddy.clock", "", int64(e.Clock)},
+		{"eddy.paused_waiting_ns", "", int64(e.PausedWaiting)}, {"eddy.paused_ns", "", int64(e.Paused)},
 	} {
 		if a.text != "" || a.number != 0 {
 			all = append(all, otlpAttribute{a.name, otlpValue{jsontext.Abbreviate([]byte(a.text), otlpTextBytesMax), a.number}})

@@ -211,6 +211,10 @@ func (p *parser) take(key, value []byte) {
 		e.Waited = time.Duration(integer(value))
 	case "took_ns":
 		e.Took = time.Duration(integer(value))
+	case "paused_waiting_ns":
+		e.PausedWaiting = time.Duration(integer(value))
+	case "paused_ns":
+		e.Paused = time.Duration(integer(value))
 	case "clock":
 		e.Clock = uint64(integer(value))
 	case "error": // of an ordinary line

@@ -173,6 +173,7 @@ func (p *perfetto) write(e *Record, index int) {
 	p.end(arguments(o).Text("id", string(e.ID)).Text("cause", string(e.Cause)).Text("from", cmp.Or(e.From, e.Src)).
 		Text("dest", e.Dest).
 		Int("at_ns", int64(e.At)).Int("waited_ns", int64(e.Waited)).Int("took_ns", int64(e.Took)).
+		Int("paused_waiting_ns", int64(e.PausedWaiting)).Int("paused_ns", int64(e.Paused)).
 		Text("text", e.Words()).Text("body", string(e.BodyText())), "}")
 	if event.from >= 0 {
 		// Both ends lie strictly inside their slices, so that the order of events with equal timestamps does not

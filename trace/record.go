@@ -42,6 +42,11 @@ type Record struct {
 	Took   time.Duration
 	Clock  uint64
 
+	// PausedWaiting and Paused are the simulator's pauses before and in the handler, in a program of --bin. They are not
+	// part of Waited and Took, so the message was sent at At-PausedWaiting-Waited, and its handler returned at
+	// At+Took+Paused.
+	PausedWaiting, Paused time.Duration
+
 	Level string // set for an ordinary log line, which otherwise has only Time, Kind, Node and Actor
 	Raw   []byte // the whole line
 

@@ -29,8 +29,8 @@ const ProfileVariable = "EDDY_PROFILE"
 //
 //	sys := actor.NewSystem(n.ID(), actor.Live(), node.Instrument())
 //
-// The system then obeys [TraceVariable], [MetricsVariable], [ActorsVariable] and [ProfileVariable], which `eddy test`
-// and `eddy bench` set. It also logs panics, rejected messages and blocked handlers, unless a later
+// The system then obeys [TraceVariable], [MetricsVariable], [ActorsVariable] and [ProfileVariable], which `eddy test`,
+// `eddy sim` and `eddy bench` set. It also logs panics, rejected messages and blocked handlers, unless a later
 // [actor.WithObserver] takes over. Each actor writes its own lines to standard error, so a slow reader slows the actors
 // down. The option replaces those of package zaplog, and has no effect on an [actor.Simulator].
 func Instrument() actor.SystemOption {
@@ -41,8 +41,9 @@ func Instrument() actor.SystemOption {
 		}
 		o := instrumentOptions(s.Name(), os.Stderr)
 		instruments := newInstruments(o)
-		instruments.SetNode(s.Name())
+		overridesOption(o.Actors, instruments.Effects, false)(s)
 		instruments.SystemOption()(s)
+		instruments.SetNode(s.Name())
 		instruments.CloseWith(s)
 		if o.Trace.Mode == TraceFull { // Messages between nodes are in the network's journal.
 			tracer := newTracer(o.Trace, o.Actors)
@@ -50,7 +51,6 @@ func Instrument() actor.SystemOption {
 			o.Trace.To(tracer.StartLine(0, filepath.Base(os.Args[0]), make(map[string]any)))
 			tracer.SystemOption()(s)
 		}
-		overridesOption(o.Actors, instruments.Effects, false)(s)
 		actor.WithObserver(nodelog.Observer{Log: o.Log, NodeID: s.Name})(s)
 		actor.WithWatchdog(watchdogTimeout)(s)
 	}
@@ -60,7 +60,9 @@ func Instrument() actor.SystemOption {
 // mistakes are logged.
 func instrumentOptions(name string, stderr *os.File) Options {
 	o := Options{Log: logcore.Runtime(nodelog.NewJSON(stderr, zapcore.WarnLevel)), Trace: traceOptionsFromEnv(), Actors: actorsFromEnv()}
-	o.Trace.To = func(lines []byte) { _, _ = stderr.Write(lines) } // The node works without a log.
+	if o.Trace.To == nil {
+		o.Trace.To = func(lines []byte) { _, _ = stderr.Write(lines) } // The node works without a log.
+	}
 	err := overrides.CheckLive(o.Actors)
 	if err != nil {
 		o.Log.Error(ActorsVariable+" is ignored", nodelog.Error(err))

@@ -12,7 +12,7 @@ import (
 )
 
 // ActorsVariable is the name of the environment variable that holds additional [Options.Actors] overrides for a live
-// node, separated by semicolons. They are applied after the overrides that the program sets. `eddy test --actor` sets
+// node, separated by semicolons. They are applied after the overrides that the program sets. The flag --actor sets
 // it.
 const ActorsVariable = "EDDY_ACTORS"
 

@@ -173,7 +173,9 @@ func (o Options) withDefaults() (Options, func()) {
 		fromEnv = traceOptionsFromEnv()
 	}
 	if fromEnv.On() {
-		fromEnv.To = o.Trace.To
+		if fromEnv.To == nil {
+			fromEnv.To = o.Trace.To
+		}
 		o.Trace = fromEnv
 	}
 	switch {

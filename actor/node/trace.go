@@ -12,6 +12,8 @@ import (
 	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/internal/tracing"
 	"eddy/internal/actorkit/describe"
+	"eddy/internal/actorkit/hosted"
+	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/peer/handover"
 	"eddy/internal/setting"
 )
@@ -48,7 +50,7 @@ const TraceBodyMaxDefault = 256
 
 // TraceVariable is the name of the environment variable that provides the [TraceOptions] if the program sets no
 // mode. Its value is the mode, optionally followed by BodyMax and Sample, as in "full" or "full,1024,10". `eddy test
-// --bin` sets it for --trace.
+// --bin` and `eddy sim --bin` set it for --trace.
 const TraceVariable = "EDDY_TRACE"
 
 // Variable returns the options in the form of [TraceVariable].
@@ -56,7 +58,8 @@ func (o TraceOptions) Variable() string {
 	return fmt.Sprintf("%s=%s,%d,%d", TraceVariable, o.Mode, o.BodyMax, o.Sample)
 }
 
-// traceOptionsFromEnv parses [TraceVariable]. A malformed value is ignored, so that the node still starts.
+// traceOptionsFromEnv parses [TraceVariable]. A malformed value is ignored, so that the node still starts. To is
+// set only if the simulator runs the program.
 func traceOptionsFromEnv() TraceOptions {
 	var o TraceOptions
 	words := strings.Split(os.Getenv(TraceVariable), ",")
@@ -72,6 +75,9 @@ func traceOptionsFromEnv() TraceOptions {
 	}
 	if o.Check() != nil {
 		return TraceOptions{}
+	}
+	if hosted.Active && o.On() {
+		o.To = hosted.Trace
 	}
 	return o
 }
@@ -102,14 +108,17 @@ func (o TraceOptions) On() bool { return o.Mode == TraceMessages || o.Mode == Tr
 type Numbered interface{ Numbers() (first, last int64) }
 
 // newTracer returns a tracer, or nil if the node records nothing.
-func newTracer(o TraceOptions, overrides []string) *tracing.Tracer {
+func newTracer(o TraceOptions, overrides []string) (t *tracing.Tracer) {
 	if !o.On() || o.To == nil {
 		return nil
 	}
-	return tracing.New(tracing.Options{
-		Full: o.Mode == TraceFull, BodyMax: cmp.Or(o.BodyMax, TraceBodyMaxDefault), Sample: o.Sample, To: o.To, Subject: subjectOf,
-		Overrides: overrides,
+	hosted.Unobserved(func() {
+		t = tracing.New(tracing.Options{
+			Full: o.Mode == TraceFull, BodyMax: cmp.Or(o.BodyMax, TraceBodyMaxDefault), Sample: o.Sample, To: o.To, Subject: subjectOf,
+			Overrides: overrides,
+		})
 	})
+	return t
 }
 
 // traceDestination returns the function that receives the node's records, or nil.
@@ -130,13 +139,27 @@ func (n *Node) startTrace(service Service) {
 	state.Service, state.Settings = runtime.FuncForPC(reflect.ValueOf(service).Pointer()).Name(), make(map[string]any)
 	state.BeginTrace = func() {
 		state.BeginTrace, state.Settings["line-max"] = nil, state.LineMax
-		release(n.tracer.StartLine(at, state.Service, state.Settings))
+		hosted.Unobserved(func() { release(n.tracer.StartLine(at, state.Service, state.Settings)) })
 	}
 	n.tracer.SetNode(n.id, n.System)
 	n.tracer.SetCluster(n.nodes.ids, n.nodes.positions)
 	state.TraceDecision = func(d describe.Decision) { n.tracer.RecordDecision(d, n.now()) }
 	if n.tracer.Full {
 		n.nameActorInLog()
+	}
+}
+
+// RecordDecision records a change in how the node runs its protocol, such as a new leader, unless before and after are
+// equal. The topic is a fixed word that eddy trace --type selects, and peer is the node that the decision concerns, or
+// "". An empty value is shown as none.
+//
+// Decisions are never sampled, and the page of a run draws them as bands. A node that is not traced logs them at level
+// info. Any actor or handler may call RecordDecision.
+func (n *Node) RecordDecision(topic, peer, before, after string) {
+	if decisions := nodestate.Decisions(n); decisions != nil {
+		// In a record, an arrow separates the two values.
+		shown := func(value string) string { return cmp.Or(strings.ReplaceAll(value, "->", "→"), "none") }
+		decisions.Change(cmp.Or(topic, describe.DecisionType), peer, shown(before), shown(after))
 	}
 }
 

@@ -3,11 +3,13 @@ package cmdline
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
 
+	"eddy/actor/node"
 	"eddy/cli/service"
 	"eddy/internal/text/suggest"
 	"eddy/testbench"
@@ -43,6 +45,13 @@ func Declare(flags *pflag.FlagSet, o *testbench.Options) {
 // Arguments returns the workload and the flags that reproduce a simulated run, except for the seed.
 func Arguments(o testbench.Options, nodeArgs []string) []string {
 	args := append([]string{o.Workload}, Flags(o, "seed")...)
+	if o.Trace.On() {
+		for _, s := range o.Trace.Settings() {
+			if value := fmt.Sprint(reflect.ValueOf(s.Field).Elem()); value != fmt.Sprint(s.Default) && value != "0" {
+				args = append(args, "--"+s.Name, value)
+			}
+		}
+	}
 	if len(nodeArgs) > 0 {
 		args = append(append(args, "--"), nodeArgs...)
 	}
@@ -119,6 +128,7 @@ func parse(all workload.Workloads, args []string) (o testbench.Options, nodeArgs
 	o = testbench.Defaults(all)
 	flags = NewFlagSet("sim")
 	Declare(flags, &o)
+	trace := DeclareTrace(flags)
 	o.Workload = args[0]
 	own := args[1:]
 	if dash := slices.Index(own, "--"); dash >= 0 {
@@ -130,5 +140,8 @@ func parse(all workload.Workloads, args []string) (o testbench.Options, nodeArgs
 	if flags.NArg() > 0 {
 		return o, nil, flags, fmt.Errorf("%q is not a flag", flags.Arg(0))
 	}
-	return o, nodeArgs, flags, nil
+	if o.Bin != "" && trace.Mode != node.TraceOff {
+		o.Trace, err = trace.Options()
+	}
+	return o, nodeArgs, flags, err
 }

@@ -151,7 +151,11 @@ func (s *capacitySearch) find(seed uint64, interrupts <-chan os.Signal) testbenc
 	if rejected > broken.Run.Actors.Refused { // Full mailboxes are not why the requests failed.
 		broken.Run.Actors.Refused = 0
 	}
-	if s.limit, s.generator = limitOf(&broken.Run, s.goal.tightest()); low == 0 {
+	s.limit, s.generator = limitOf(&broken.Run, s.goal.tightest())
+	if hasProgramTime(&s.options) && broken.Run.Load != nil && broken.Run.Actors.BusyShare < loaded {
+		s.limit, s.generator = "--service-time, which the whole program takes for each message", false
+	}
+	if low == 0 {
 		broken.Err = fmt.Errorf("the bound is exceeded even at %d operations per second: %s", rateMin, s.limit)
 		return broken
 	}

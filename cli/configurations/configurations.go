@@ -154,13 +154,16 @@ func (c *Configuration) runOrSearch(seed uint64, interrupts <-chan os.Signal, se
 func simulatedLoad(simulated sim.Simulation) func(testbench.Options, <-chan os.Signal) testbench.Outcome {
 	return func(o testbench.Options, interrupts <-chan os.Signal) testbench.Outcome {
 		out := simulateUntil(simulated.With(o), interrupts, func() bool { return false })
-		if out.Err == nil && !out.Interrupted && !isInvalid(&out) && out.Run.Actors.Hottest == "" {
+		if out.Err == nil && !out.Interrupted && !isInvalid(&out) && out.Run.Actors.Hottest == "" && !hasProgramTime(&o) {
 			out.Err = startError{errors.New("--goal throughput needs actors that take time: add a service time, such as " +
 				"--service-time 1ms or --actor 'PATTERN:service-time=1ms', or use real processes with --engine builtin")}
 		}
 		return out
 	}
 }
+
+// hasProgramTime reports whether a simulated program takes time for each message, as a whole.
+func hasProgramTime(o *testbench.Options) bool { return o.Bin != "" && o.ServiceTime > 0 }
 
 // runProcesses implements [Set.makeRunnable] for real processes. The files of each run are deleted when it finishes,
 // unless it could not start and its error refers to them.

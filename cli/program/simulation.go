@@ -41,9 +41,6 @@ func (p *Program) SimulationWith(o testbench.Options, nodeArgs []string, meta re
 		return sim.Simulation{}, err
 	}
 	meta.Warnings = slices.Concat(meta.Warnings, warnings)
-	if len(o.Overrides) > 0 {
-		return sim.Simulation{}, errors.New("--actor cannot be used with --bin: the simulator cannot reach the actors inside a program. Use that program's own sim command, or real processes with --engine builtin in eddy test or eddy bench")
-	}
 	loaded, err := load(o.Bin, programs.Build{WASM: o.WASM, Build: native.Build{Race: o.Race, PauseModules: strings.Join(o.PauseModules, ",")}})
 	switch {
 	case err != nil:
@@ -51,7 +48,10 @@ func (p *Program) SimulationWith(o testbench.Options, nodeArgs []string, meta re
 	case loaded.HaveWASM() && slices.Contains(o.Nemesis, nemesis.FaultDisk):
 		return sim.Simulation{}, fmt.Errorf("--nemesis %s does not support WebAssembly programs; specify the directory of a Go package, without --wasm", nemesis.FaultDisk)
 	}
-	for _, path := range programs.Paths(o.Bin) {
+	for i, path := range programs.Paths(o.Bin) {
+		if len(o.Overrides) > 0 && loaded.NoActors(i) != "" {
+			return sim.Simulation{}, fmt.Errorf("--actor cannot be used with --bin %s: %s", path, loaded.NoActors(i))
+		}
 		trust.Remember(path)
 	}
 	return sim.Simulation{NodeArgs: nodeArgs, Meta: meta, Written: cmdline.Written(Name()), Programs: loaded}.With(o), nil

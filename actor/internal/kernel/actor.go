@@ -32,7 +32,7 @@ func (a *Actor) init(c typed, sys *System, path string, o Options) {
 	a.id, a.inbox, a.limits = identity{sys: sys, path: path}, a, o.Limits.shared()
 	a.typed, a.isWorker, a.isShard = c, o.Worker, o.Shard
 	a.box.init(o)
-	a.addHooks()
+	a.addHooks(o)
 	a.box.queue = sys.exec.Prepare(a, o)
 	if a.box.done == nil {
 		a.box.done = make(chan *Actor)

@@ -7,7 +7,7 @@
 //
 //   - An [Executor] decides who runs next and what time it is, and gives each actor its [Queue]. Packages sim and
 //     replay implement it.
-//   - A [Hook] observes the steps of one actor. Package monitor, recordings and traces implement it.
+//   - A [Hook] observes the steps of one actor. Packages monitor and hosting, recordings and traces implement it.
 //   - An [Action] is a signal that runs in its receiver's goroutine, such as the result of actor.Do.
 //
 // Other interfaces serve single features. For example, an [Auditor] lets the simulator check the rules for actors, and

@@ -38,6 +38,9 @@ type Event struct {
 
 // Report passes an event to the system's observer. Any goroutine may call it.
 func (s *System) Report(e *Event) {
+	if s.Reported != nil {
+		s.Reported(*e)
+	}
 	switch {
 	case s.observer != nil:
 		s.observer(*e)

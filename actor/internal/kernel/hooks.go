@@ -6,7 +6,8 @@ import (
 )
 
 // Hook observes one actor. Tracing, metrics, the watchdog, profile labels and recording are hooks, and this is the only
-// place where the runtime calls them. A hook never changes what the actor sees.
+// place where the runtime calls them. A hook never changes what the actor sees, except that package hosting
+// lets virtual time pass.
 //
 // Except for Sending, its methods run in the actor's goroutine.
 type Hook interface {
@@ -104,7 +105,7 @@ type hooks struct {
 }
 
 // addHooks gives a new actor the hooks that its system's options call for.
-func (a *Actor) addHooks() {
+func (a *Actor) addHooks(o Options) {
 	if a.id.path == "" { // The root of a system runs no code of the user.
 		return
 	}
@@ -114,12 +115,15 @@ func (a *Actor) addHooks() {
 		a.hooks.trail = tracer
 	}
 	for _, option := range a.id.sys.hooks {
-		option.install(a)
+		option.install(a, o)
 	}
 }
 
 // HasHooks reports whether anything observes the actor.
 func (a *Actor) HasHooks() bool { return a.hooks != nil }
+
+// Hooks returns the actor's hooks, which the caller must not modify.
+func (a *Actor) Hooks() []Hook { return a.hooks.list() }
 
 // Tracer returns the actor's tracer, or nil. Any goroutine may call it.
 func (a *Actor) Tracer() Tracer { return a.hooks.tracer() }
@@ -138,12 +142,12 @@ func (a *Actor) AddHook(h Hook) {
 // hookOption is an option of a system that gives its actors a hook.
 type hookOption struct {
 	name    string
-	install func(*Actor)
+	install func(*Actor, Options)
 }
 
 // ObserveLive makes a live system call install with each new actor, so that it can add a hook. It replaces an earlier
 // call with the same name.
-func (s *System) ObserveLive(name string, install func(*Actor)) {
+func (s *System) ObserveLive(name string, install func(*Actor, Options)) {
 	if IsLive(s.exec) {
 		others := slices.DeleteFunc(s.hooks, func(o hookOption) bool { return o.name == name })
 		s.hooks = append(others, hookOption{name, install})

@@ -10,6 +10,7 @@ import (
 	"eddy/actor/internal/kernel"
 	"eddy/internal/actorkit/eventqueue"
 	"eddy/internal/actorkit/goroutine"
+	"eddy/internal/actorkit/hosted"
 )
 
 // Simulator is the executor that runs actors in virtual time, in the goroutine that calls Step or Run.
@@ -43,9 +44,6 @@ type Simulator struct {
 	hasSlowActor bool                                    // an actor with its own service time has been spawned
 }
 
-// simulatorEpoch is the time of day at which every Simulator begins.
-var simulatorEpoch = time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC)
-
 // simulatorStream is the second PCG seed of the simulator's own generator. It keeps that generator's sequence distinct
 // from those of the actors.
 const simulatorStream = 0x9e3779b97f4a7c15
@@ -55,7 +53,7 @@ func New(seed uint64) *Simulator {
 	source := rand.NewPCG(seed, simulatorStream)
 	return &Simulator{
 		seed: seed, source: source, random: rand.New(source),
-		epoch: simulatorEpoch, systems: make(map[string]*kernel.System),
+		epoch: hosted.Epoch, systems: make(map[string]*kernel.System),
 	}
 }
 

@@ -27,6 +27,7 @@ import (
 	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/realtime"
 	"eddy/testbench/engine/sim"
+	"eddy/testbench/goroutines"
 	"eddy/testbench/many/sweep"
 	"eddy/workload/report"
 )
@@ -310,6 +311,10 @@ func (c *Command) settle(flags *pflag.FlagSet, args, given []string) (err error)
 	nodeArgs, err := c.task.Settle(flags, args, given, &c.options, &c.meta)
 	if err != nil {
 		return err
+	}
+	ofActors := func(a sweep.Axis) bool { return strings.Contains(a.Flag, ":") }
+	if c.options.Pauses != "" && !flags.Changed("pauses") && (c.capacity != nil || len(c.options.Overrides) > 0 || slices.ContainsFunc(c.vary, ofActors)) {
+		c.options.Pauses = goroutines.PausesNever // They would fill mailboxes, and outweigh the service times.
 	}
 	c.all = configurations.Set{Program: c.program, NodeArgs: nodeArgs, Processes: c.task.Processes, Capacity: c.capacity}
 	c.all.Maelstrom = c.engine == engine.NameMaelstrom

@@ -11,6 +11,7 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/program"
+	"eddy/internal/actorkit/overrides"
 	"eddy/internal/text/suggest"
 	"eddy/testbench"
 	"eddy/testbench/goroutines"
@@ -84,7 +85,9 @@ func (t *Task) Settle(flags *pflag.FlagSet, args, nodeArgs []string, o *testbenc
 	o.Workload, meta.Workload = t.workload, t.workload
 	if o.Bin != "" && !o.WASM && !t.Processes && !flags.Changed("pauses") {
 		o.Pauses = goroutines.PausesOften
-		if len(meta.ChangedFlags) == 0 && slices.ContainsFunc(meta.Targets, func(t report.Target) bool { return t.Unit == "ms" }) {
+		if overrides.HaveServiceTime(o.Overrides) { // The run measures timing.
+			o.Pauses = goroutines.PausesNever
+		} else if len(meta.ChangedFlags) == 0 && slices.ContainsFunc(meta.Targets, func(t report.Target) bool { return t.Unit == "ms" }) {
 			o.Pauses = goroutines.PausesRarely
 			meta.Warnings = append(meta.Warnings, "Challenge "+t.Challenge+" has latency targets, so it runs with --pauses rarely. To look for races between goroutines, add --pauses often.")
 		}

@@ -13,6 +13,8 @@ import (
 // event is a record of a message that an actor handled, or that entered or left a node.
 type event struct {
 	at, waited, took time.Duration
+	pausedWaiting    time.Duration // see [trace.Record]
+	paused           time.Duration
 	clock            uint64
 	kind, typ        string
 	node, actor      string
@@ -20,10 +22,10 @@ type event struct {
 	peer             string // at the edge of a node: the sender or the receiver
 }
 
-func (e *event) end() time.Duration { return e.at + e.took }
+func (e *event) end() time.Duration { return e.at + e.took + e.paused }
 
 // sent returns the time at which the message began to wait.
-func (e *event) sent() time.Duration { return e.at - e.waited }
+func (e *event) sent() time.Duration { return e.at - e.pausedWaiting - e.waited }
 
 // place identifies something within one node: an actor or a message.
 type place struct{ node, name string }
@@ -41,6 +43,8 @@ type events struct {
 	flights  map[string][]flight
 	// asked maps the ID of a service's reply to the record of the request.
 	asked map[string]*event
+	// hasPauses is set if the simulator has paused the nodes. Their input and output then take no other time.
+	hasPauses bool
 }
 
 func readEvents(r *trace.Run, requests []*Request) (*events, error) {
@@ -54,7 +58,8 @@ func readEvents(r *trace.Run, requests []*Request) (*events, error) {
 	}
 	open := spansOf(requests)
 	_, err := r.Records(func(e *trace.Record) error {
-		if (e.Handled() || e.Crossing()) && open.overlap(e.At-e.Waited, e.At+e.Took) {
+		all.hasPauses = all.hasPauses || e.Paused > 0
+		if (e.Handled() || e.Crossing()) && open.overlap(e.At-e.PausedWaiting-e.Waited, e.At+e.Took+e.Paused) {
 			all.add(e)
 		}
 		return nil
@@ -90,8 +95,8 @@ func readEvents(r *trace.Run, requests []*Request) (*events, error) {
 func (all *events) add(r *trace.Record) {
 	e := &event{
 		at: r.At, waited: r.Waited, took: r.Took, clock: r.Clock, kind: r.Kind, typ: r.Type, node: r.Node,
-		actor: r.Actor,
-		id:    string(r.ID), cause: string(r.Cause), from: r.From, peer: cmp.Or(r.Src, r.Dest),
+		actor: r.Actor, pausedWaiting: r.PausedWaiting, paused: r.Paused,
+		id: string(r.ID), cause: string(r.Cause), from: r.From, peer: cmp.Or(r.Src, r.Dest),
 	}
 	if cause := (place{e.node, e.cause}); e.cause != "" && e.actor != trace.Stdin {
 		all.effects[cause] = append(all.effects[cause], e)

@@ -9,6 +9,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/actorpath"
+	"eddy/internal/faults"
 	"eddy/trace"
 )
 
@@ -19,35 +20,37 @@ type walk struct {
 	cursor  time.Duration // everything after this time has been assigned to a part
 	floor   time.Duration // the walk does not go below this time
 	visited map[*event]bool
+	isHeld  bool // a fault has paused a process while the request was open
 }
 
 // explain fills in the path and the parts of a request.
-func (all *events) explain(r *Request) {
+func (all *events) explain(r *Request, injected faults.List) {
 	r.Parts = make(map[Part]time.Duration)
 	for _, part := range parts {
 		r.Parts[part] = 0
 	}
 	w := &walk{events: all, request: r, cursor: r.At + r.Latency, floor: r.delivered, visited: make(map[*event]bool)}
+	w.isHeld = len(injected.During(r.At, w.cursor).Where(func(f *faults.Fault) bool { return f.Kind == faults.Pause })) > 0
 	w.take(Network, r.replied, r.Node+" to the client")
 	id := place{r.Node, r.ID}
 	if reply, read := cmp.Or(all.written[r.reply], all.written[r.ID]), all.read[id]; reply != nil && len(read) > 0 {
 		w.floor = max(w.floor, read[0].at)
-		w.take(Pipe, reply.at, r.Node+" stdout")
+		w.take(w.outsideActors(Pipe), reply.at, r.Node+" stdout")
 		// Until its own handler returns, the request is not waiting for anything else.
 		first := all.byID[id]
 		if first != nil {
-			w.floor = max(w.floor, min(first.end(), reply.at-reply.waited))
+			w.floor = max(w.floor, min(first.end(), reply.sent()))
 		}
 		w.follow(reply)
 		w.take(Unexplained, w.floor, "")
 		if w.floor = max(r.delivered, read[0].at); first != nil {
 			w.handled(first)
-			w.take(Handler, w.floor, r.Node+" stdin")
+			w.take(w.outsideActors(Handler), w.floor, r.Node+" stdin")
 		}
 		w.take(Unexplained, w.floor, "")
 		w.floor = r.delivered
 		w.admitted(read[0])
-		w.take(Pipe, w.floor, r.Node+" stdin")
+		w.take(w.outsideActors(Pipe), w.floor, r.Node+" stdin")
 	}
 	w.take(Unexplained, w.floor, "")
 	w.floor = r.At
@@ -73,7 +76,8 @@ func (w *walk) follow(e *event) {
 		switch e.actor {
 		case trace.Stdout:
 			w.take(Handler, e.at-e.took, e.node+" stdout")
-			w.take(Mailbox, e.at-e.waited, e.node+" stdout")
+			w.take(Pause, e.at-e.pausedWaiting, e.node+" stdout")
+			w.take(Mailbox, e.sent(), e.node+" stdout")
 			e = w.sender(e)
 		case trace.Stdin:
 			w.admitted(e)
@@ -87,18 +91,32 @@ func (w *walk) follow(e *event) {
 
 // admitted takes the time in which a message waited at the edge of a node, given its record of stdin.
 func (w *walk) admitted(e *event) {
-	if e.waited > 0 {
-		w.take(Admission, e.at-e.waited, e.node+" stdin")
+	if e.pausedWaiting > 0 {
+		w.take(Pause, e.at-e.pausedWaiting, e.node+" stdin")
 	}
+	if e.waited > 0 {
+		w.take(Admission, e.sent(), e.node+" stdin")
+	}
+}
+
+// outsideActors returns the part for time that a node spends outside the handlers of its actors. In the simulator only
+// a pause or a fault lets time pass there.
+func (w *walk) outsideActors(usual Part) Part {
+	if w.hasPauses && (usual != Pipe || !w.isHeld) {
+		return Pause
+	}
+	return usual
 }
 
 // handled takes the time of a handler and of its message's wait in the mailbox.
 func (w *walk) handled(e *event) {
 	where := e.node + " " + e.actor
 	w.take(Unexplained, e.end(), "")
+	w.take(Pause, e.at+e.took, where)
 	w.take(onDisk(e, Handler), e.at, where+", "+e.typ)
+	w.take(Pause, e.at-e.pausedWaiting, where)
 	steps := len(w.request.Path)
-	if w.take(onDisk(e, Mailbox), e.at-e.waited, where); len(w.request.Path) > steps {
+	if w.take(onDisk(e, Mailbox), e.sent(), where); len(w.request.Path) > steps {
 		wait := &w.request.Path[steps]
 		wait.Behind = w.ahead(e, wait.At, wait.At+wait.Took)
 	}
@@ -172,7 +190,7 @@ func (w *walk) before(e *event) *event {
 	if arrival == nil {
 		return w.sender(e)
 	}
-	w.take(Handler, arrival.at, e.node+" stdin")
+	w.take(w.outsideActors(Handler), arrival.at, e.node+" stdin")
 	return arrival
 }
 
@@ -213,7 +231,7 @@ func (w *walk) sender(e *event) *event {
 	// An Idler sends after its last handler has returned.
 	handlers := w.handlers[place{e.node, e.from}]
 	if i := firstEndingAt(handlers, sent); i > 0 && e.from != "" && sent-handlers[i-1].end() < slack {
-		w.take(Handler, handlers[i-1].end(), e.node+" "+e.from)
+		w.take(w.outsideActors(Handler), handlers[i-1].end(), e.node+" "+e.from)
 		return handlers[i-1]
 	}
 	return cause
@@ -250,7 +268,7 @@ func (w *walk) arrived(e *event) *event {
 		}
 	}
 	if last != nil {
-		w.take(Pipe, last.received, e.node+" stdin")
+		w.take(w.outsideActors(Pipe), last.received, e.node+" stdin")
 	}
 	if wire.IsClient(e.peer) { // the request was waiting for a request of another client
 		w.take(Unexplained, w.floor, "until "+e.id+" arrived")
@@ -264,7 +282,7 @@ func (w *walk) arrived(e *event) *event {
 		w.take(Network, w.floor, route)
 	case last != nil && !wire.IsService(e.peer):
 		w.take(Network, last.sent, route)
-		w.take(Pipe, departure.at, departure.node+" stdout")
+		w.take(w.outsideActors(Pipe), departure.at, departure.node+" stdout")
 	default:
 		w.take(Network, departure.at, route)
 	}

@@ -35,10 +35,11 @@ const (
 	Handler     Part = "handler"
 	Timer       Part = "timer" // waiting for a timer or a timeout
 	Disk        Part = "disk"  // in the actors of the journal
+	Pause       Part = "pause" // added by the simulator to a program of --bin
 	Unexplained Part = "unexplained"
 )
 
-var parts = []Part{Network, HeadOfLine, Pipe, Admission, Mailbox, Handler, Timer, Disk, Unexplained}
+var parts = []Part{Network, HeadOfLine, Pipe, Admission, Mailbox, Handler, Timer, Disk, Pause, Unexplained}
 
 // Report lists the slowest requests of a run.
 type Report struct {
@@ -101,7 +102,7 @@ func Find(r *trace.Run, n int, f trace.Filter) (*Report, error) {
 	}
 	report.Traced = len(events.byID) > 0
 	for _, request := range report.Requests {
-		events.explain(request)
+		events.explain(request, m.Faults)
 		request.includeClient()
 		request.Faults = m.Affecting(request.Node, request.At, request.At+request.Latency)
 	}

@@ -61,10 +61,9 @@ func (r *Report) WriteText(w io.Writer) error {
 }
 
 func (r *Report) rows() [][]string {
-	shown := parts
-	if !slices.ContainsFunc(r.Requests, func(request *Request) bool { return request.Parts[Admission] > 0 }) {
-		shown = slices.DeleteFunc(slices.Clone(parts), func(part Part) bool { return part == Admission })
-	}
+	shown := slices.DeleteFunc(slices.Clone(parts), func(part Part) bool {
+		return (part == Admission || part == Pause) && !slices.ContainsFunc(r.Requests, func(request *Request) bool { return request.Parts[part] > 0 })
+	})
 	rows := [][]string{{"request", "at", "latency"}}
 	for _, part := range shown {
 		rows[0] = append(rows[0], string(part))

@@ -107,6 +107,7 @@ var recordColumns = []column[*trace.Record]{
 	{"message", func(e *trace.Record) any { return e.Name() }},
 	{"waited_ms", func(e *trace.Record) any { return when(isTimed(e), milliseconds(e.Waited)) }},
 	{"took_ms", func(e *trace.Record) any { return when(isTimed(e), milliseconds(e.Took)) }},
+	{"paused_ms", func(e *trace.Record) any { return when(isTimed(e), milliseconds(e.PausedWaiting+e.Paused)) }},
 	{"depth", func(e *trace.Record) any { return when(e.Depth > 0, int64(e.Depth)) }},
 	{"about", func(e *trace.Record) any { return name(e.About) }},
 	{"peer", func(e *trace.Record) any { return name(e.Peer) }},

@@ -41,6 +41,7 @@ create table records (
   dest text,      -- at stdout, its destination
   message text,   -- at stdin and stdout, its id in the table messages
   waited_ms real, took_ms real, depth int,
+  paused_ms real, -- the simulator's pauses, which those two leave out
   about text, peer text, value numeric, number real,  -- facts
   key numeric, offset int, first int, last int,
   old numeric, new numeric,  -- decisions

@@ -13,6 +13,7 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/actorkit/actorpath"
+	"eddy/internal/actorkit/hosted"
 	"eddy/internal/text/suggest"
 )
 
@@ -132,11 +133,16 @@ func (o Override) ChangesMailbox() bool {
 	return slices.Contains(o.Keys, "mailbox") || slices.Contains(o.Keys, "overflow")
 }
 
-// CheckLive rejects settings that only the simulator can honour.
+// HaveServiceTime reports whether one of the overrides sets a service time.
+func HaveServiceTime(texts []string) bool {
+	return slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(text, "service-time=") })
+}
+
+// CheckLive rejects settings that only the simulator can honour, unless it runs this program.
 func CheckLive(texts []string) error {
 	all, err := ParseAll(texts)
 	for _, o := range all {
-		if slices.Contains(o.Keys, "service-time") {
+		if slices.Contains(o.Keys, "service-time") && !hosted.Active {
 			return fmt.Errorf("--actor %s: service-time works only in the simulator; it cannot change how long real handlers take", o.Text)
 		}
 	}

@@ -25,6 +25,7 @@ type Config struct {
 	ServiceTime   time.Duration // virtual time that a step takes
 	Pauses        string        // see testbench.Options.Pauses
 	ClientTimeout time.Duration // see testbench.Options.RequestTimeout; native programs find it in their environment
+	Env           []string      // further environment variables for native programs that are built on Eddy
 	// Hold suspends the run at a given time, so that a debugger can attach to one node's program; see [Holds].
 	Hold Hold
 	// Log receives what a node writes to its standard error. It may be nil.
@@ -96,6 +97,7 @@ type Guest struct {
 	overlong bool // the program has printed a line that is too long
 	errors   report.Tail
 	refusals []refusal
+	inspect  func([]actor.State) // see Inspect
 }
 
 // Attach sets the test bench that the guest reports to.

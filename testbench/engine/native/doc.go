@@ -21,6 +21,7 @@
 //   - System calls. The runtime executes socket calls, and calls that read the clock, wait, or signal the process
 //     itself (syscall/calls.go, runtime/calls.go). TCP and UDP use the simulated network (runtime/net.go). A feature
 //     that is not simulated fails through hostUnsupported, which names it in the report.
+//   - Actors. A program that is built on Eddy reports its trace and its counters (runtime/observe.go).
 //
 // # What the machine can influence
 //

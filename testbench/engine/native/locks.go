@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"eddy/internal/actorkit/goroutine"
+	"eddy/internal/actorkit/hosted"
 	"eddy/workload/report"
 )
 
@@ -30,7 +31,7 @@ func (all heldLocks) add(content []byte, program *Program) {
 	field := func(i int) uint64 { return binary.LittleEndian.Uint64(content[8*i:]) }
 	waiter, mutex := field(0), field(2)
 	if all[mutex] == nil {
-		all[mutex] = &heldLock{holder: field(1), since: time.Duration(field(3)) - clockOrigin, place: program.place(uint32(field(4))),
+		all[mutex] = &heldLock{holder: field(1), since: time.Duration(field(3)) - hosted.ClockOrigin, place: program.place(uint32(field(4))),
 			reads: field(5) != 0}
 	}
 	all[mutex].waiters = append(all[mutex].waiters, waiter)

@@ -65,7 +65,7 @@ var edits = []edit{
 	// the program, but not those that the program itself issues for a time in the near future.
 	{"crypto/x509/verify.go", "if now.Before(c.NotBefore) {", "if now.Before(c.NotBefore) && c.NotBefore.Sub(now) < 24*time.Hour {"},
 	// Goroutines may pause at points where they can interact with other goroutines; see overlay/runtime/pauses.go.
-	{"runtime/runtime2.go", "\tparentGoid ", "\thostPlace  uint32\n\thostBusy   uint32\n\thostLow    bool\n\thostMutex  uintptr\n\tparentGoid "},
+	{"runtime/runtime2.go", "\tparentGoid ", "\thostPlace  uint32\n\thostBusy   uint32\n\thostLow    bool\n\thostQuiet  bool\n\thostSlept  int64\n\thostMutex  uintptr\n\tparentGoid "},
 	{"runtime/proc.go", "\tnewg.goid = pp.goidcache\n", "\tnewg.goid = pp.goidcache\n\thostBorn(callergp, newg)\n"},
 	{"runtime/chan.go", "func chansend(c *hchan, ep unsafe.Pointer, block bool, callerpc uintptr) bool {\n", "func chansend(c *hchan, ep unsafe.Pointer, block bool, callerpc uintptr) bool {\n\tif block {\n\t\thostMeets(hostLockWeight)\n\t}\n"},
 	{"runtime/chan.go", "func chanrecv(c *hchan, ep unsafe.Pointer, block bool) (selected, received bool) {\n", "func chanrecv(c *hchan, ep unsafe.Pointer, block bool) (selected, received bool) {\n\tif block {\n\t\thostMeets(hostLockWeight)\n\t}\n"},
@@ -95,6 +95,9 @@ var edits = []edit{
 	// A handler's goroutine starts with enough stack to decode and encode JSON. Growing each stack in steps would take
 	// about a sixth of a typical node's time. The GODEBUG settings in [environment] keep this size fixed.
 	{"runtime/stack.go", "var startingStackSize uint32 = fixedStack", "var startingStackSize uint32 = max(fixedStack, 8<<10)"},
+	// A program that is built on Eddy reports on its actors; see overlay/runtime/observe.go.
+	prefix("runtime/time.go", "func timeSleep(ns int64) {\n", "getg().hostSlept += max(ns, 0)"),
+	prefix("runtime/mgcscavenge.go", "func (s *scavengerState) wake() {\n", "if hostObserved { return }"), // Its timer would reorder equal ones.
 	// The race detector does not change the order of goroutines.
 	{"runtime/proc.go", "const randomizeScheduler = raceenabled", "const randomizeScheduler = false"},
 	{"sync/pool.go", "if runtime_randn(4) == 0 {", "if false && runtime_randn(4) == 0 {"},
@@ -110,6 +113,7 @@ var replaced = map[string]string{
 	"runtime/vgetrandom_linux.go": "overlay/runtime/random.go",
 	"runtime/host_pauses.go":      "overlay/runtime/pauses.go",
 	"runtime/host_yields.go":      "overlay/runtime/yields.go",
+	"runtime/host_observe.go":     "overlay/runtime/observe.go",
 	"runtime/host_locks.go":       "overlay/runtime/locks.go",
 	"runtime/host_disk.go":        "overlay/runtime/disk.go",
 	"syscall/host_disk.go":        "overlay/syscall/disk.go",

@@ -32,6 +32,7 @@ type points struct {
 	places  []string          // positions such as "main.go:31", indexed by the number passed to HostPoint
 	changed map[string][]byte // contents of the instrumented files, by path
 	module  string            // path of the module that contains package main
+	imports map[string]bool   // the import paths of all packages of the program
 }
 
 // own is a Go package as described by go list.
@@ -47,7 +48,7 @@ type own struct {
 func pointsIn(list []byte, deps *dependencies) (points, error) {
 	var main *module
 	// Place 0 stands for code that runs before main.
-	p := points{places: []string{""}, changed: make(map[string][]byte)}
+	p := points{places: []string{""}, changed: make(map[string][]byte), imports: make(map[string]bool)}
 	for in := json.NewDecoder(bytes.NewReader(list)); ; {
 		var pkg own
 		if err := in.Decode(&pkg); errors.Is(err, io.EOF) {
@@ -59,6 +60,7 @@ func pointsIn(list []byte, deps *dependencies) (points, error) {
 			return p, fmt.Errorf("read the output of go list: %w", err)
 		}
 		m := pkg.Module
+		p.imports[pkg.ImportPath] = true
 		if pkg.Standard || m == nil || !m.isLocal() && !deps.use(m) {
 			continue
 		}

@@ -12,14 +12,11 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"eddy/internal/actorkit/hosted"
 	"eddy/internal/text/overload"
 	"eddy/testbench/engine/guest"
 	"eddy/testbench/engine/internal/limit"
 )
-
-// clockOrigin is the monotonic clock's time at the start of a run. It is not 0, because some programs use 0 for "not
-// set".
-const clockOrigin = time.Second
 
 // These are the kinds of records that a program sends; see overlay/runtime/host.go.
 const (
@@ -34,6 +31,7 @@ const (
 	recordSpun     = 11
 	recordComputed = 12
 	recordLock     = 13
+	recordReport   = 14
 
 	recordHeadBytes = 5
 
@@ -52,6 +50,7 @@ type process struct {
 	begin     []byte // the seed and pause settings, which are sent with the first step
 	buffer    []byte // data from the program that has not been parsed yet
 	grant     []byte
+	query     string        // is sent with the next step; see [process.Query]
 	spins     int           // number of steps with a spinning goroutine since all goroutines last blocked voluntarily
 	spinsAt   string        // where the last spinning goroutine was, as ", at FILE:LINE"; empty if unknown
 	heldUntil time.Duration // when the last paused or spinning goroutine runs again
@@ -94,6 +93,9 @@ func (p *process) spawn() error {
 	}
 	p.in, p.out = toProgram[1], fromProgram[0]
 	env := append(environment(p.home.dir), overload.Variable(p.node.ClientTimeout()))
+	if p.home.program.NoActors() == "" {
+		env = append(env, p.node.Env()...)
+	}
 	if p.home.program.race {
 		env = append(env, "GORACE=exitcode=0 log_path="+p.home.dir+racesSuffix)
 	}
@@ -146,7 +148,7 @@ func (p *process) Continue() (waits guest.Wait, alive bool) {
 	if p.failure != nil {
 		return guest.Wait{}, false
 	}
-	if err := p.resumeAt(clockOrigin + p.node.Simulator.Elapsed()); err != nil {
+	if err := p.resumeAt(hosted.ClockOrigin + p.node.Simulator.Elapsed()); err != nil {
 		return guest.Wait{}, p.ended()
 	}
 	for p.writes = 0; ; {
@@ -167,6 +169,16 @@ func (p *process) Continue() (waits guest.Wait, alive bool) {
 			return guest.Wait{}, false
 		}
 	}
+}
+
+// Query passes the program a query for the states of its actors; see package hosted. It returns false if the
+// program has crashed.
+func (p *process) Query(text string) bool {
+	if p.query = text[:min(len(text), hosted.QueryBytesMax)]; text != hosted.QueryNow || p.begin != nil {
+		return true
+	}
+	_, alive := p.Continue()
+	return !alive && p.failure.Error() == "exit status 0"
 }
 
 // stop terminates a program that has reached a limit of the simulator.
@@ -192,8 +204,9 @@ func (p *process) resumeAt(now time.Duration) error {
 	binary.LittleEndian.PutUint32(b[head:], uint32(len(b)-head-12))
 	events := p.node.Sockets.Take()
 	binary.LittleEndian.PutUint32(b[head+4:], uint32(len(events)))
-	b = append(b, events...)
-	p.grant = b
+	binary.LittleEndian.PutUint32(b[head+8:], uint32(len(p.query)))
+	b = append(append(b, events...), p.query...)
+	p.grant, p.query = b, ""
 	for len(b) > 0 {
 		n, err := syscall.Write(p.in, b)
 		if err != nil && !errors.Is(err, syscall.EINTR) {
@@ -347,6 +360,8 @@ func (p *process) take() (waits guest.Wait, idle bool) {
 		case recordStderr:
 			p.writes++
 			p.node.Complain(content)
+		case recordReport:
+			p.node.Report(content)
 		case recordNet:
 			p.node.Sockets.Do(content)
 		case recordWarn:
@@ -375,7 +390,7 @@ func (p *process) take() (waits guest.Wait, idle bool) {
 			waits.Input = content[8]&waitReads != 0
 			p.countSpins(content[8]&waitSpins != 0)
 			if next := binary.LittleEndian.Uint64(content); next != 0 {
-				waits.Timed, waits.Due = true, time.Duration(next)-clockOrigin
+				waits.Timed, waits.Due = true, time.Duration(next)-hosted.ClockOrigin
 			}
 		}
 	}

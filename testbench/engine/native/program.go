@@ -15,6 +15,8 @@ import (
 	"slices"
 	"strings"
 
+	"eddy/internal/actorkit/hosted"
+	"eddy/internal/actorkit/modpath"
 	"eddy/internal/gobuild"
 )
 
@@ -29,6 +31,7 @@ type Program struct {
 
 	module       string   // path of the module that contains package main
 	dependencies []string // see [Program.Dependencies]
+	imports      map[string]bool
 }
 
 // Hash returns a hash of the program's sources, dependencies and toolchain.
@@ -36,6 +39,18 @@ func (p *Program) Hash() string { return filepath.Base(p.file) }
 
 // ToolchainNote explains why the program was not built with the user's own Go. It is empty if it was.
 func (p *Program) ToolchainNote() string { return p.note }
+
+// NoActors explains why the simulator can neither trace nor configure actors in the program, with a clause such as "it
+// is not built on actor/node". It is empty if the simulator can.
+func (p *Program) NoActors() string {
+	switch {
+	case !p.imports[modpath.Node]:
+		return "it is not built on Eddy's package actor/node"
+	case !p.imports[modpath.Hosted]:
+		return "it is built on an older release of Eddy; update that dependency"
+	}
+	return ""
+}
 
 // ErrUnsupported means that Go programs cannot run natively in the simulator on this machine. The error that wraps
 // it gives the reason. Programs that do not use sockets can still run as WebAssembly.
@@ -75,7 +90,7 @@ func (b Build) Load(dir, cache string) (*Program, error) {
 	}
 	p := &Program{name: filepath.Base(full), race: b.Race, note: chosen.note}
 	target := gobuild.Target{
-		Name: "for the simulator", Go: filepath.Join(changed.root, "bin", "go"), Tags: []string{"faketime"}, Cache: filepath.Join(cache, "native"), Paths: b.Debug,
+		Name: "for the simulator", Go: filepath.Join(changed.root, "bin", "go"), Tags: []string{"faketime", hosted.BuildTag}, Cache: filepath.Join(cache, "native"), Paths: b.Debug,
 		Env:   []string{"CGO_ENABLED=0", "GOTOOLCHAIN=local", "GOROOT=" + changed.root, "GOOS=" + runtime.GOOS, "GOARCH=" + runtime.GOARCH},
 		Strip: !b.Debug,
 		Hints: []gobuild.Hint{
@@ -90,6 +105,7 @@ func (b Build) Load(dir, cache string) (*Program, error) {
 				return nil, err
 			}
 			p.places, p.module, p.dependencies = points.places, points.module, slices.Sorted(slices.Values(deps.others))
+			p.imports = points.imports
 			list, err := changed.with(points.changed)
 			flags := []string{"-overlay", list}
 			if b.Debug && points.module != "" {

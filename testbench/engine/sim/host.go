@@ -24,6 +24,7 @@ type host struct {
 	ended   bool
 	ahead   time.Duration      // clock skew, which persists across restarts
 	backups []*crashmodel.Disk // copies of the node's files, latest first
+	reports reports
 
 	disturbed bool   // the node has been killed or paused
 	written   uint64 // checksum of the node's output, excluding a current process that computes its own
@@ -62,6 +63,7 @@ func (n *host) begin() {
 		observers.Fatal = func(line string) { n.Exited("exit status 1", []string{line}) }
 	}
 	if attached, ok := n.process.(Attached); ok {
+		n.reports = newReports(n.run.config.overrides)
 		attached.Attach(n)
 	}
 	if n.ahead != 0 {
@@ -71,6 +73,7 @@ func (n *host) begin() {
 
 // noteActors adds the actors of the node's current process to the set of actors seen in the run.
 func (n *host) noteActors() {
+	n.reports.addTo(&n.run.seen)
 	if p, ok := n.process.(*node.Simulated); ok {
 		paths, rejected := p.Overridden()
 		n.run.seen.AddDefaults(p.Defaults())

@@ -31,7 +31,7 @@ func (s *Session) onOpenLoop(begins bool) {
 func (s *Session) measureLoad() {
 	var loads []imbalance.Load
 	for _, n := range s.nodes {
-		loads = append(loads, slices.Concat(s.control.Loads(n.id), s.control.Loads(n.id+"/output"))...)
+		loads = append(loads, slices.Concat(s.control.Loads(n.id), s.control.Loads(n.id+"/output"), n.reports.loads(n.id))...)
 	}
 	var most imbalance.Load
 	for _, l := range loads {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/mattn/go-isatty"
@@ -69,6 +70,22 @@ func (l *Logs) logger(id string) *zap.Logger {
 	config := zap.NewProductionEncoderConfig()
 	config.TimeKey, config.EncodeTime, config.MessageKey = "time", zapcore.EpochNanosTimeEncoder, "event"
 	return zap.New(zapcore.NewCore(zapcore.NewJSONEncoder(config), l.of(id), level))
+}
+
+// note looks at a line of a node's log for the report.
+func (l *Logs) note(id string, line []byte) {
+	if bytes.Contains(line, []byte(overload.Event)) {
+		l.waits.Add(id, line)
+	}
+	l.warned.Add(id, line)
+}
+
+// around returns the report's lines about actors: those that the run has counted, and those from the logs.
+func (l *Logs) around(counted []string) []string {
+	if len(counted) > 0 {
+		l.warned.DropCounted()
+	}
+	return slices.Concat(l.waits.Lines(), counted, l.warned.Lines())
 }
 
 // Close flushes any buffered lines.
@@ -136,10 +153,7 @@ func (l *nodeLog) show(line string) {
 
 // Write appends a line from the zap logger, and flushes it immediately.
 func (l *nodeLog) Write(line []byte) (int, error) {
-	if bytes.Contains(line, []byte(overload.Event)) {
-		l.logs.waits.Add(l.id, line)
-	}
-	l.logs.warned.Add(l.id, line)
+	l.logs.note(l.id, line)
 	l.records(line)
 	return len(line), l.flush()
 }

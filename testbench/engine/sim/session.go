@@ -299,7 +299,7 @@ func (s *Session) result() testbench.Run {
 	}
 	for i, n := range s.nodes {
 		all, _ := s.Stats(i)
-		for _, a := range all {
+		for _, a := range append(all, n.reports.stats()...) {
 			run.Actors.Add(n.id, a)
 			s.mishaps.AddStats(n.id, a)
 		}

@@ -68,13 +68,13 @@ func (s Simulation) Config(logs *Logs) Config {
 		logs.warned.Unobserved = true
 		log = func(id string, text []byte) {
 			for line := range bytes.Lines(text) { // The runtime writes whole lines.
-				logs.warned.Add(id, line)
+				logs.note(id, line)
 			}
 			logs.Records(id)(text)
 		}
 	}
 	c := s.Programs.Config(&s.Options, s.NodeArgs, log)
-	c.Meta = s.Meta
+	c.Meta, c.overrides = s.Meta, s.Options.Overrides
 	return c
 }
 
@@ -117,7 +117,7 @@ func (s Simulation) Record(store string, attend func(*testbench.Conductor)) (out
 	defer func() {
 		logs.Close()
 		out.Meta.Warnings = append(out.Meta.Warnings, logs.warnings()...)
-		out.Meta.Actors = slices.Concat(logs.waits.Lines(), out.Meta.Actors, logs.warned.Lines())
+		out.Meta.Actors = logs.around(out.Meta.Actors)
 	}()
 	if s.Programs == nil || s.Programs.Identity() == "" {
 		return Record(dir, s.Options, c, s.netLog)
@@ -139,7 +139,7 @@ func (s Simulation) Show(attend func(*testbench.Conductor)) testbench.Outcome {
 	defer logs.Close()
 	c.Recorder = s.netLog(testbench.Discard{})
 	out := Run(s.Options, c)
-	out.Meta.Actors = slices.Concat(logs.waits.Lines(), out.Meta.Actors, logs.warned.Lines())
+	out.Meta.Actors = logs.around(out.Meta.Actors)
 	return out
 }
 
@@ -147,7 +147,7 @@ func (s Simulation) Show(attend func(*testbench.Conductor)) testbench.Outcome {
 // close the logs.
 func (s Simulation) Watched(attend func(*testbench.Conductor), logDir string) (Config, *Logs) {
 	logs := LogsIn(logDir, s.Options.LogStderr, s.Actors.LogLevel)
-	logs.limit = loggap.Limit{BytesMax: s.Options.StoreBytesMax, Traced: s.Actors.Trace.On()}
+	logs.limit = loggap.Limit{BytesMax: s.Options.StoreBytesMax, Traced: s.Actors.Trace.On() || s.Options.Trace.On()}
 	c := s.Config(logs)
 	c.Attend = attend
 	return c, logs

@@ -137,7 +137,7 @@ func findCause(s sim.Simulation, out *testbench.Outcome, follow Follow) {
 		}
 		return
 	}
-	// Guest programs write no trace, so only their messages are available.
+	// A trace could change the run of a program, so its explanation uses whatever was recorded.
 	traced := (s.Programs != nil || s.Actors.Trace.Mode == node.TraceFull && s.Actors.Trace.Sample <= 1) && out.Meta.Dir != ""
 	if traced {
 		if s.Programs != nil || Recheck(s, out, nil) { // Explaining the failure may repeat the run.

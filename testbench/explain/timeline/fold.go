@@ -123,6 +123,7 @@ func (l *entry) absorb(e *entry) bool {
 		return false
 	}
 	l.repeats, l.until = l.repeats+1, e.At
+	l.Paused = max(l.Paused, e.Paused)
 	l.Waited, l.Took, l.Depth = max(l.Waited, e.Waited), max(l.Took, e.Took), max(l.Depth, e.Depth)
 	return true
 }

@@ -34,6 +34,7 @@ type Step struct {
 	Depth  int           `json:"depth,omitempty"`
 	Waited time.Duration `json:"waited_ns,omitempty"`
 	Took   time.Duration `json:"took_ns,omitempty"`
+	Paused time.Duration `json:"paused_ns,omitempty"` // the simulator's pauses before and in the handler
 	Flight time.Duration `json:"flight_ns,omitempty"` // time in flight, if the message came from another node
 	Fate   string        `json:"fate,omitempty"`      // why the message did not arrive, or that it came too late
 	Clock  uint64        `json:"clock"`
@@ -48,7 +49,7 @@ type Step struct {
 func stepOf(e *trace.Record) Step {
 	s := Step{
 		At: e.At, Node: e.Node, Actor: e.Actor, Event: e.Kind, Type: e.Type, ID: string(e.ID), Cause: string(e.Cause), From: e.From,
-		Depth: e.Depth, Waited: e.Waited, Took: e.Took, Clock: e.Clock, Text: e.Words(), Peer: e.Src, fact: e.About,
+		Depth: e.Depth, Waited: e.Waited, Took: e.Took, Paused: e.PausedWaiting + e.Paused, Clock: e.Clock, Text: e.Words(), Peer: e.Src, fact: e.About,
 	}
 	if e.Crossing() || isInternal(e) {
 		s.Body = bodyOf(e)
@@ -400,7 +401,7 @@ func followMessage(m *model.Run, id string) (*Timeline, error) {
 			sent[step.ID] = e.At
 		}
 		if at, known := sent[step.ID]; known && e.Actor == trace.Stdin {
-			step.Flight = e.At - e.Waited - at
+			step.Flight = e.At - e.PausedWaiting - e.Waited - at
 		}
 		s.add(step)
 		return nil

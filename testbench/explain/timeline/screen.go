@@ -147,7 +147,7 @@ func (l *entry) request() string {
 // narrow formats a line that is too wide. It leaves out the cause and the times in the node, and then shortens the
 // contents.
 func (l entry) narrow(width int) string {
-	l.Cause, l.Waited, l.Took, l.Depth = "", 0, 0, 0
+	l.Cause, l.Waited, l.Took, l.Paused, l.Depth = "", 0, 0, 0, 0
 	excess := utf8.RuneCountInString(l.String()) - width
 	contents := &l.Body
 	switch {

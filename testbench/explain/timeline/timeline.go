@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"eddy/actor/node/wire"
 	"eddy/internal/text/elide"
@@ -71,6 +72,9 @@ func (s *Timeline) writeHolders(p *Printer) {
 // loggedBytesMax is the length to which log lines are truncated.
 const loggedBytesMax = 300
 
+// pausedMin is the shortest pause that a line shows. Shorter ones are mostly the time that a program takes to read the clock.
+const pausedMin = 100 * time.Microsecond
+
 // String formats the step as one line.
 func (s *Step) String() string {
 	var b strings.Builder
@@ -103,7 +107,8 @@ func (s *Step) String() string {
 		given bool
 	}{
 		{"in flight", Short(s.Flight), s.Flight > 0}, {"waited", Short(s.Waited), s.Waited > 0},
-		{"took", Short(s.Took), s.Took > 0}, {"depth", fmt.Sprint(s.Depth), s.Depth > 1},
+		{"took", Short(s.Took), s.Took > 0}, {"paused", Short(s.Paused), s.Paused >= pausedMin},
+		{"depth", fmt.Sprint(s.Depth), s.Depth > 1},
 	} {
 		if part.given {
 			fmt.Fprintf(&b, "  %s %s", part.name, part.value)

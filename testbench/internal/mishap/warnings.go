@@ -90,11 +90,20 @@ func (w *Warnings) reportedElsewhere(kind string, line []byte) bool {
 	switch actor.RecordKind(kind) {
 	case crash.FailureEvent, actor.RecordEscalate, actor.RecordUnblocked: // These follow a panic or a blocked handler.
 		return true
+	case overload.Event: // See [Waits].
+		return true
 	case actor.RecordPanic, actor.RecordRestart, actor.RecordRejected, actor.RecordBlocked, actor.RecordBlockingCall,
-		actor.RecordOverrideRejected, overload.Event:
+		actor.RecordOverrideRejected:
 		return !w.Unobserved
 	}
 	return kind == loggap.Event && bytes.Contains(line, []byte(loggap.TraceEnded))
+}
+
+// DropCounted removes the kinds that a [Log] counts, for nodes that turn out to report those events too.
+func (w *Warnings) DropCounted() {
+	for _, kind := range []actor.RecordKind{actor.RecordPanic, actor.RecordRestart, actor.RecordRejected} {
+		delete(w.kinds, string(kind))
+	}
 }
 
 // Lines returns a sentence for each kind.

@@ -158,7 +158,7 @@ func (d *drawing) addSent(e *trace.Record, here picture.Lane) {
 	name := e.Name()
 	d.page.Message(picture.Message{ID: name, Type: e.Type, Body: d.bodyOf(e), Cause: string(e.Cause)})
 	if e.From != "" {
-		d.hop(picture.Hop{Message: name, From: picture.Lane{Node: e.Node, Actor: e.From}, To: here, Sent: e.At - e.Waited, Got: e.At})
+		d.hop(picture.Hop{Message: name, From: picture.Lane{Node: e.Node, Actor: e.From}, To: here, Sent: e.At - e.PausedWaiting - e.Waited, Got: e.At})
 	}
 	if d.journal {
 		return
@@ -188,7 +188,7 @@ func (d *drawing) addHandled(e *trace.Record, here picture.Lane) {
 	if e.From == "" {
 		from.Actor = trace.Stdin
 	}
-	d.hop(picture.Hop{Message: id, From: from, To: here, Sent: e.At - e.Waited, Got: e.At})
+	d.hop(picture.Hop{Message: id, From: from, To: here, Sent: e.At - e.PausedWaiting - e.Waited, Got: e.At})
 }
 
 // addUnread draws the messages that no node has read.

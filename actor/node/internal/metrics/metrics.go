@@ -11,8 +11,11 @@ import (
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
+	"eddy/actor/internal/hosting"
+	"eddy/actor/internal/kernel"
 	"eddy/actor/internal/logcore"
 	"eddy/actor/node/internal/nodelog"
+	"eddy/internal/actorkit/hosted"
 	"eddy/internal/actorkit/overrides"
 )
 
@@ -73,6 +76,7 @@ func New(o Options) *Instruments {
 func (inst *Instruments) SetNode(id string) {
 	inst.id, inst.profiler = id, startProfiler(inst.options.ProfileDir, id, inst.options.Log)
 	close(inst.IDSet)
+	hosted.Reseed() // The service runs next.
 }
 
 // NodeID returns the id of the node, or "" before init. Any goroutine may call it.
@@ -85,11 +89,15 @@ func (inst *Instruments) NodeID() string {
 	}
 }
 
-// SystemOption returns the option that enables metrics and profile labels for a system of the node.
+// SystemOption returns the option that enables metrics and profile labels for a system of the node, and its reports to
+// the simulator. It must follow the overrides.
 func (inst *Instruments) SystemOption() actor.SystemOption {
 	return func(s *actor.System) {
 		actor.WithMetering(inst.metering)(s)
 		actor.WithProfileLabels(inst.NodeID)(s)
+		if hosted.Active {
+			hosting.Observe(kernel.SystemOf(s), func() any { return s.States() })
+		}
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"eddy/actor"
+	"eddy/internal/actorkit/hosted"
 )
 
 // Departure holds the trace metadata of an outgoing message.
@@ -53,6 +54,11 @@ func (st *Output) RecordSend(dest string, line []byte, d *Departure, elapsed fun
 	if st == nil || d == nil || d.cause.Skipped {
 		return line
 	}
+	hosted.Unobserved(func() { line = st.recordSend(dest, line, d, elapsed) })
+	return line
+}
+
+func (st *Output) recordSend(dest string, line []byte, d *Departure, elapsed func() time.Duration) []byte {
 	t := st.tracer
 	if d.cause.ID.Of == "" {
 		if st.rootCount++; t.Sample > 1 && (st.rootCount-1)%t.Sample != 0 {
@@ -69,7 +75,7 @@ func (st *Output) RecordSend(dest string, line []byte, d *Departure, elapsed fun
 	s, now := st.records, elapsed()
 	r := s.begin(now, actor.RecordSend).text(`,"type":`, d.typ).id(`,"id":"`, id).id(`,"cause":"`, d.cause.ID).
 		text(`,"from":`, d.cause.From).text(`,"dest":`, dest).int(`,"first":`, d.first).int(`,"last":`, d.last).
-		int(`,"waited_ns":`, int64(now-d.at)).int(`,"took_ns":`, int64(min(t.ServiceTime, now-d.at))).
+		wait(t.startNanos+int64(now), now-d.at).int(`,"took_ns":`, int64(min(t.ServiceTime, now-d.at))).
 		int(`,"clock":`, int64(st.clock))
 	s.end(s.withBody(r, dest, d.typ, bodyOf(line)))
 	if peer {

@@ -9,6 +9,7 @@ import (
 	"eddy/actor/internal/fact"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/internal/actorkit/describe"
+	"eddy/internal/actorkit/hosted"
 	"eddy/internal/actorkit/inspect"
 	"eddy/internal/text/jsontext"
 )
@@ -25,6 +26,8 @@ type recordWriter struct {
 
 	description describe.Description
 
+	pausedWaiting, paused time.Duration // the simulator's pauses in the next record
+
 	// Consecutive records mostly begin alike, except for the last six digits of the time.
 	head       []byte           // the fields of the previous record up to the actor
 	headMillis int64            // its time, in milliseconds
@@ -40,7 +43,9 @@ func (t *Tracer) recordWriter(path string) *recordWriter {
 }
 
 // Body implements [actor.BodyTrail].
-func (w *recordWriter) Body(message any) {
+func (w *recordWriter) Body(message any) { hosted.Unobserved(func() { w.render(message) }) }
+
+func (w *recordWriter) render(message any) {
 	subject := w.tracer.Subject(message)
 	w.text = w.describe(subject)
 	if _, hasFacts := subject.(describe.Message); hasFacts {
@@ -50,11 +55,22 @@ func (w *recordWriter) Body(message any) {
 	w.body = w.bodies.Append(w.body[:0], message, w.tracer.BodyMax)
 }
 
+// Pauses sets the time for which the simulator has paused the message of the next record, before and in its handler.
+func (w *recordWriter) Pauses(waiting, handling time.Duration) {
+	w.pausedWaiting, w.paused = waiting, handling
+}
+
 // Record encodes the trace record r and appends it to the buffer.
-func (w *recordWriter) Record(r *actor.Record) {
+func (w *recordWriter) Record(r *actor.Record) { hosted.Unobserved(func() { w.record(r) }) }
+
+func (w *recordWriter) record(r *actor.Record) {
 	o := w.begin(r.At, r.Kind).text(`,"type":`, r.Type).id(`,"id":"`, r.ID).id(`,"cause":"`, r.Cause).text(`,"from":`, r.From).
 		int(`,"depth":`, int64(r.Depth)).int(`,"waited_ns":`, int64(r.Waited)).int(`,"took_ns":`, int64(r.Took)).
 		int(`,"clock":`, int64(r.Clock))
+	if hosted.Active {
+		o = o.int(`,"paused_waiting_ns":`, int64(w.pausedWaiting)).int(`,"paused_ns":`, int64(w.paused))
+		w.Pauses(0, 0)
+	}
 	if r.Count != 0 || r.Text != "" || r.Fact != (actor.Fact{}) {
 		o = o.int(`,"count":`, int64(r.Count)).text(`,"text":`, nodelog.Truncate(r.Text)).text(`,"about":`, r.About).
 			text(`,"peer":`, r.Peer).int(`,"first":`, r.First).int(`,"last":`, r.Last).text(`,"value":`, nodelog.Truncate(r.Value))
@@ -137,6 +153,16 @@ func (o openRecord) int(prefix string, value int64) openRecord {
 		return o
 	}
 	return strconv.AppendInt(append(o, prefix...), value, 10)
+}
+
+// wait appends a wait at the input or the output that ended at the given time, in nanoseconds since 1970.
+func (o openRecord) wait(until int64, waited time.Duration) openRecord {
+	if !hosted.Active {
+		return o.int(`,"waited_ns":`, int64(waited))
+	}
+	end := hosted.ClockOrigin + time.Unix(0, until).Sub(hosted.Epoch)
+	waited, paused := hosted.Split(end-waited, end, 0)
+	return o.int(`,"waited_ns":`, int64(waited)).int(`,"paused_waiting_ns":`, int64(paused))
 }
 
 func (o openRecord) text(prefix, value string) openRecord {

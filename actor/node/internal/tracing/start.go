@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/actorkit/hosted"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/logline"
 	"eddy/internal/text/redact"
@@ -41,6 +42,9 @@ func (t *Tracer) StartLine(at time.Duration, service string, settings map[string
 // Hold holds back all records until release is called with the line that must precede them. The node's actors already
 // run in the meantime, so a goroutine owns the held lines.
 func (t *Tracer) Hold() (release func(first []byte)) {
+	if hosted.Active { // That goroutine would change the order in which the simulator runs the others.
+		return t.To
+	}
 	collected := make(chan [][]byte)
 	go func() {
 		var held [][]byte

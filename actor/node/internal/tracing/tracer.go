@@ -5,12 +5,15 @@ package tracing
 import (
 	"bytes"
 	"math"
+	"os"
 	"strconv"
+	"strings"
 	"time"
 
 	"eddy/actor"
 	"eddy/actor/internal/active"
 	"eddy/actor/node/wire"
+	"eddy/internal/actorkit/hosted"
 	"eddy/internal/text/jsontext"
 )
 
@@ -94,10 +97,15 @@ func (t *Tracer) SetNode(id string, sys *actor.System) {
 	t.nodeJSON = jsontext.AppendString(nil, id)
 	t.nodeID = id
 	incarnation := ""
-	if _, simulated := sys.Executor().(*actor.Host); !simulated {
-		incarnation = "." + strconv.FormatInt(sys.Began().UnixMilli()/100%incarnationTags, 36)
-	} else if sys.Incarnation() > 0 {
+	switch _, simulated := sys.Executor().(*actor.Host); {
+	case simulated && sys.Incarnation() > 0:
 		incarnation = "." + strconv.Itoa(sys.Incarnation())
+	case simulated:
+	case hosted.Active: // The records look like those of a node in the simulator's own process.
+		incarnation = strings.TrimSuffix("."+os.Getenv(hosted.IncarnationVariable), ".")
+		hosted.Unobserved(func() { t.startNanos = hosted.Now().UnixNano() - int64(time.Since(sys.Began())) })
+	default:
+		incarnation = "." + strconv.FormatInt(sys.Began().UnixMilli()/100%incarnationTags, 36)
 	}
 	t.idPrefix = id + incarnation + "/"
 	if t.tracing != nil {
@@ -114,6 +122,10 @@ const incarnationTags = 36 * 36 * 36 * 36
 
 // RecordReceive records a message that leaves the edge, and sets its origin for the receiving actor.
 func (t *Tracer) RecordReceive(m *wire.Message, at, waited time.Duration) {
+	hosted.Unobserved(func() { t.recordReceive(m, at, waited) })
+}
+
+func (t *Tracer) recordReceive(m *wire.Message, at, waited time.Duration) {
 	mark, marked := findMark(m)
 	_, peer := t.peers[m.Src]
 	switch {
@@ -135,7 +147,7 @@ func (t *Tracer) RecordReceive(m *wire.Message, at, waited time.Duration) {
 	t.arriving.Clock = t.clock
 	s := t.stdin
 	o := s.begin(at, actor.RecordReceive).text(`,"type":`, m.Type).id(`,"id":"`, t.arriving.ID).text(`,"src":`, m.Src).
-		int(`,"waited_ns":`, int64(waited)).int(`,"clock":`, int64(t.clock))
+		wait(t.startNanos+int64(at), waited).int(`,"clock":`, int64(t.clock))
 	s.end(s.withBody(o, m.Src, m.Type, m.Body))
 	if t.sinceRead++; !t.batching || t.sinceRead <= unbatchedLines {
 		s.Flush()

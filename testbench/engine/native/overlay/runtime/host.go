@@ -43,7 +43,7 @@ var hostGrant struct {
 	full       uint32 // 1 if the disk is full
 	size       uint32 // size of the input in bytes
 	net        uint32 // size of the network events in bytes
-	_          uint32
+	query      uint32 // size of the query in bytes; see observe.go
 }
 
 // hostWait is the content of the last hostRecordIdle.
@@ -198,6 +198,7 @@ func hostResume() {
 		hostInput.end += size
 	}
 	hostReceiveNet(uintptr(grant.net))
+	hostReceiveQuery(grant.query)
 }
 
 // hostMakeRoom ensures that the input buffer has space for size more bytes after the unread input.
@@ -233,6 +234,9 @@ func hostIdle(next int64) (*g, bool) {
 	if next == 0 && in.reader == 0 && !netpollAnyWaiters() && mcount()-sched.nmidle-sched.nmidlelocked-sched.nmsys == 1 {
 		return nil, false // This is a deadlock, which the runtime reports.
 	}
+	if inspector := hostWakeInspector(); inspector != nil {
+		return inspector, false
+	}
 	return hostWaits(next, 0)
 }
 
@@ -262,6 +266,9 @@ func hostWaits(next int64, how byte) (*g, bool) {
 	hostSend(hostRecordIdle, unsafe.Pointer(&hostWait), int32(len(hostWait)))
 	hostFlush()
 	hostResume()
+	if hostIsAsked() {
+		return hostWakeInspector(), false
+	}
 	hostRested()
 	hostTakeEvents()
 	if reader := in.reader.ptr(); reader != nil && in.start < in.end {

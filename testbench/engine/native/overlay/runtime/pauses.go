@@ -81,13 +81,16 @@ func hostReceivePauses(seed *[32]byte) {
 	hostRested()
 }
 
-// hostDraw returns a random number from 1 to most. The generator is SplitMix64 (Steele, Lea, Flood, 2014).
-func hostDraw(most uint32) int64 {
-	hostRandom += 0x9e3779b97f4a7c15
-	z := hostRandom
+// hostDraw returns a random number from 1 to most.
+func hostDraw(most uint32) int64 { return 1 + int64(hostSplitMix(&hostRandom)>>32*uint64(most)>>32) }
+
+// hostSplitMix advances a SplitMix64 generator (Steele, Lea, Flood, 2014).
+func hostSplitMix(state *uint64) uint64 {
+	*state += 0x9e3779b97f4a7c15
+	z := *state
 	z = (z ^ z>>30) * 0xbf58476d1ce4e5b9
 	z = (z ^ z>>27) * 0x94d049bb133111eb
-	return 1 + int64((z^z>>31)>>32*uint64(most)>>32)
+	return z ^ z>>31
 }
 
 func hostPlanPause() {
@@ -114,7 +117,7 @@ func hostRested() {
 
 // hostBorn initialises a new goroutine's place to where it was created, and chooses its priority.
 func hostBorn(parent, gp *g) {
-	gp.hostPlace, gp.hostLow, gp.hostBusy = parent.hostPlace, false, 0
+	gp.hostPlace, gp.hostLow, gp.hostBusy, gp.hostQuiet = parent.hostPlace, false, 0, false
 	if low := hostPauses.low; low > 0 && mainStarted && !isSystemGoroutine(gp, false) {
 		gp.hostLow = hostDraw(low) == 1
 	}
@@ -125,6 +128,9 @@ func hostBorn(parent, gp *g) {
 //go:noinline
 func HostPoint(place uint32, weight int64) {
 	gp := getg()
+	if gp.hostQuiet {
+		return
+	}
 	gp.hostPlace = place
 	hostComputes(1)
 	if hostStatements++; hostStatements%hostAllocEvery == 0 {
@@ -197,7 +203,7 @@ func hostPass(gp *g, weight int64) {
 
 // hostMeets is a pause point in the standard library. It is attributed to the calling statement in the program.
 func hostMeets(weight int64) {
-	if gp := getg(); gp == gp.m.curg {
+	if gp := getg(); gp == gp.m.curg && !gp.hostQuiet {
 		hostPass(gp, weight)
 	}
 }
@@ -260,6 +266,7 @@ func hostConsider(gp *g) {
 		return
 	}
 	hostSend(hostRecordPaused, unsafe.Pointer(&pause), int32(unsafe.Sizeof(pause)))
+	hostNotePause(pause.time)
 	hostHold(pause.time)
 	gp.hostPlace = place
 }
@@ -310,6 +317,9 @@ const (
 var hostLooks int
 
 func hostLook() {
+	if getg().hostQuiet {
+		return
+	}
 	hostLooks++
 	took := int64(hostPauses.clock)
 	if hostLooks > hostLooksMax {

@@ -67,7 +67,7 @@ func hostParks(reason waitReason) {
 // hostHold suspends a goroutine that has not asked to wait.
 func hostHold(time int64) {
 	gp := getg()
-	busy := gp.hostBusy
+	busy, slept := gp.hostBusy, gp.hostSlept
 	timeSleep(time)
-	gp.hostBusy = busy
+	gp.hostBusy, gp.hostSlept = busy, slept
 }

@@ -1,0 +1,275 @@
+package cli
+
+import (
+	"bytes"
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"eddy/actor/node"
+	"eddy/cli/service"
+	"eddy/cli/testdata/ownnode/services"
+	"eddy/internal/test/testscale"
+	"eddy/trace"
+	"eddy/workload/echo"
+)
+
+// ownNode returns the directory of a program on node.Run, whose argument is a key of [services.Named].
+func ownNode(t *testing.T) string {
+	t.Helper()
+	testscale.CheckOnly(t) // It builds a program for the simulator.
+	dir, err := filepath.Abs("testdata/ownnode")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// ownShell returns a function that runs eddy in a new directory, with BIN standing for [ownNode]. It fails the test if
+// the exit status is not the given one.
+func ownShell(t *testing.T) func(status int, args string) string {
+	bin, run := ownNode(t), inShell(t)
+	return func(status int, args string) string {
+		t.Helper()
+		text, got := run("set -f; 'my tools/eddy' " + strings.ReplaceAll(args, "BIN", "'"+bin+"'"))
+		if got != status {
+			t.Fatalf("eddy %s: exit status %d, want %d\n%s", args, got, status, text)
+		}
+		return text
+	}
+}
+
+// ownRun simulates [ownNode], and returns the directory of the run.
+func ownRun(t *testing.T, flags, service string) string {
+	t.Helper()
+	store := t.TempDir()
+	eddyOutput(t, "sim --quiet "+flags, "--bin", ownNode(t), "--store", store, "--", service)
+	return filepath.Join(store, "latest")
+}
+
+func fileOf(t *testing.T, parts ...string) []byte {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(parts...))
+	if err != nil || len(text) == 0 {
+		t.Fatalf("%d bytes, %v", len(text), err)
+	}
+	return text
+}
+
+func TestShardsRankAlikeBuiltInAndAsAProgram(t *testing.T) {
+	bin := ownNode(t)
+	builtIn := Service{Workload: echo.New(), Flags: func(*pflag.FlagSet) service.Build {
+		return func() (node.Service, error) { return services.Named["echo"], nil }
+	}}
+	bench := func(seed uint64, more ...string) (ranks []string, rows []map[string]any) {
+		file, table := filepath.Join(t.TempDir(), "rows.json"), filepath.Join(t.TempDir(), "table.md")
+		args := strings.Fields(fmt.Sprint("bench echo --node-count 1 --concurrency 32 --rate 900 --time-limit 1 --seeds 5 --quiet ",
+			"--actor echo:service-time=1ms --vary echo:shards=1,2,8 --seed ", seed))
+		if status := Run(slices.Concat(args, []string{"--json", file, "--markdown", table}, more), builtIn); status != 0 {
+			t.Fatalf("exit status %d", status)
+		}
+		ranks = regexp.MustCompile(`(?m)^\| *\d[^|]*\|[^|]*\|`).FindAllString(string(fileOf(t, table)), -1) // with the number of shards
+		return ranks, decoded[struct{ Rows []map[string]any }](t, string(fileOf(t, file))).Rows
+	}
+	for seed := range testscale.Sweep(1, 1, 1, 10) {
+		wantRanks, want := bench(1 + 5*seed)
+		gotRanks, got := bench(1+5*seed, "--bin", bin, "--", "echo")
+		if len(wantRanks) != 3 || !slices.Equal(gotRanks, wantRanks) || want[2]["echo:shards"] != "1" {
+			t.Fatalf("seed %d: the ranks are %q, but %q built in", seed, gotRanks, wantRanks)
+		}
+		for i := range want {
+			for _, key := range []string{"request_median_ms", "request_p99_ms"} {
+				if a, b := got[i][key].(float64), want[i][key].(float64); b < 1 || math.Abs(a/b-1) > 0.05 {
+					t.Errorf("seed %d, row %d: %s is %v, but %v built in", seed, i, key, a, b)
+				}
+			}
+		}
+	}
+}
+
+const faultySet = "g-set --node-count 3 --rate 50 --time-limit 3 --recovery 2s --latency 20 --latency-dist exponential " +
+	"--nemesis partition,pause,skew --nemesis-interval 1"
+
+func TestTracedRunsOfAProgramAreIdentical(t *testing.T) {
+	for seed := range testscale.Sweep(1, 2, 2, 30) {
+		flags := fmt.Sprint(faultySet, " --trace full --seed ", seed+1)
+		first, second := ownRun(t, flags, "unruly"), ownRun(t, flags, "unruly")
+		for _, name := range []string{"history.jsonl", "messages.jsonl", "node-logs/n0.log", "node-logs/n2.log"} {
+			if !bytes.Equal(fileOf(t, first, name), fileOf(t, second, name)) {
+				t.Errorf("seed %d: the two %s differ", seed+1, name)
+			}
+		}
+	}
+}
+
+// The service unruly depends on the order of its maps and on package rand, which a trace must not disturb either.
+func TestTraceDoesNotChangeARunWithoutPauses(t *testing.T) {
+	for seed := range testscale.Sweep(1, 2, 2, 30) {
+		flags := fmt.Sprint(faultySet, " --pauses never --seed ", seed+1)
+		if seed%2 == 1 {
+			flags += " --actor set:service-time=1ms"
+		}
+		want := fileOf(t, ownRun(t, flags, "unruly"), "history.jsonl")
+		for _, traced := range []string{" --trace full", " --trace messages", " --trace full --trace-sample 3"} {
+			if !bytes.Equal(fileOf(t, ownRun(t, flags+traced, "unruly"), "history.jsonl"), want) {
+				t.Errorf("seed %d:%s changes the history", seed+1, traced)
+			}
+		}
+	}
+}
+
+func TestPausesAreNotTheTimeOfActors(t *testing.T) {
+	const flags = "echo --node-count 1 --concurrency 16 --rate 100 --time-limit 3 --seed 1 --trace full --pauses often"
+	for _, c := range []struct {
+		service, flags string
+		took           time.Duration
+	}{{"echo", "", 0}, {"sleeping", "", 5 * time.Millisecond}, {"echo", " --actor echo:service-time=4ms", 4 * time.Millisecond}} {
+		dir := ownRun(t, flags+c.flags, c.service)
+		run, err := trace.Open(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var paused, waited time.Duration
+		if _, err = run.Records(func(e *trace.Record) error {
+			want := time.Duration(0)
+			if e.Actor == "echo/0" && e.Handled() {
+				want = c.took
+			}
+			if e.Took != want || e.Waited > 16*c.took { // A request waits only for those of the other clients.
+				t.Errorf("%s%s: %s", c.service, c.flags, e.Raw)
+			}
+			paused, waited = paused+e.Paused+e.PausedWaiting, waited+e.Waited
+			return nil
+		}); err != nil {
+			t.Fatal(err)
+		}
+		if paused < 200*time.Millisecond || waited < 20*c.took {
+			t.Errorf("%s%s: the records were paused for %v, and waited for %v", c.service, c.flags, paused, waited)
+		}
+		if c.took == 0 {
+			expectMatches(t, eddyOutput(t, "trace", dir), `No actor is a bottleneck`)
+			expectMatches(t, eddyOutput(t, "trace --actor echo/0", dir), `paused [\d.]+ ms`)
+			slowest := decoded[struct {
+				Requests []struct {
+					Latency time.Duration            `json:"latency_ns"`
+					Parts   map[string]time.Duration `json:"parts_ns"`
+				}
+			}](t, eddyOutput(t, "trace --slowest 20 --json", dir))
+			for _, r := range slowest.Requests {
+				if r.Parts["pause"] < r.Latency*99/100 || len(slowest.Requests) != 20 {
+					t.Errorf("the parts of %v are %v", r.Latency, r.Parts)
+				}
+			}
+		}
+	}
+}
+
+func TestActorSettingsOfAProgramAreChecked(t *testing.T) {
+	t.Parallel()
+	eddy := ownShell(t)
+	const run = "echo --bin BIN --node-count 1 --time-limit 1 --seed 1 --quiet "
+	expectMatches(t, eddy(2, "sim "+run+"--actor ecco:mailbox=1 -- echo"), `matched no actor on any node\. The actors are: echo/0, rpc, stdout `)
+	expectMatches(t, eddy(2, "sim "+run+"--actor rpc:shards=2 -- echo"), `matched no group of shards`)
+	expectMatches(t, eddy(2, "sim "+run+"--actor echo:shards=3 -- fixed"), `number of shards of echo is fixed: its data is stored by shard`)
+	expectMatches(t, eddy(2, "bench "+run+"--vary echo:shards=2,3 -- fixed"), `number of shards of echo is fixed`)
+	eddy(0, "sim "+run+"--actor echo:on-demand,shards=3 -- echo")
+	seeds := eddy(0, "bench "+run+"--seeds 1 --vary echo:mailbox=2,64 --csv b.csv -- echo >/dev/null && cat b-seeds.csv")
+	expectMatches(t, seeds, `64,\S*,echo:mailbox=64`) // This marks the default.
+	expectNone(t, seeds, `echo:mailbox=2`)
+	expectMatches(t, eddy(0, "bench "+run+"--seeds 1 --goal 'throughput, p99 < 20ms' --actor echo:service-time=10ms -- echo"),
+		`actor echo/0, which was busy`)
+}
+
+func TestReportSaysWhatTheActorsOfAProgramDid(t *testing.T) {
+	t.Parallel()
+	eddy := ownShell(t)
+	const run = "sim echo --bin BIN --node-count 1 --time-limit 1 --rate 20 --seed 1 --quiet "
+	text := eddy(0, run+"-- panicking")
+	expectMatches(t, text, `What the actors did \d+ panics at services.go:\d+ \(the third request\): \d+ in echo/0 on n0 from .* \d+ restarts`)
+	expectNone(t, text, `The runtime warned`)
+	expectMatches(t, eddy(0, run+"--seeds 2 -- panicking"), `panicked, restarted or rejected messages in 2 of 2 seeds`)
+	expectMatches(t, eddy(0, "sim g-set --bin BIN --node-count 1 --time-limit 1 --recovery 1s --rate 500 --concurrency 16 --seed 1 --quiet "+
+		"--actor set:service-time=5ms,mailbox=1,overflow=reject -- set"), `What the actors did Full mailboxes rejected or dropped [\d,]+ messages: \d+ in set/`)
+}
+
+func TestPrintedCommandsOfAProgramKeepTheTrace(t *testing.T) {
+	t.Parallel()
+	bin, run := ownNode(t), inShell(t)
+	text, status := run("'my tools/eddy' sim g-set --bin '" + bin + "' --node-count 2 --time-limit 1 --recovery 1s --actions '0s cut n0 n1' " +
+		"--p-loss 1 --seeds 2 --seed 1 --quiet --trace full --trace-body 99 -- set")
+	commands := regexp.MustCompile(`'my tools/eddy' sim .*`).FindAllString(text, -1)
+	if status != 1 || len(commands) < 2 {
+		t.Fatalf("exit status %d\n%s", status, text)
+	}
+	for _, command := range commands {
+		if text, status := run(command + " >/dev/null; s=$?; 'my tools/eddy' trace --type partner; exit $s"); status != 1 ||
+			!strings.Contains(command, "--trace full --trace-body 99") || !strings.Contains(text, "partner: none -> n") {
+			t.Errorf("%s: exit status %d\n%s", command, status, text)
+		}
+	}
+}
+
+func TestDiagramOfAProgramDoesNotChangeItsRun(t *testing.T) {
+	const flags = "g-set --node-count 2 --time-limit 1 --recovery 1s --seed 1 --pauses "
+	for pauses, traced := range map[string]bool{"often": false, "never": true} {
+		plain, drawn := ownRun(t, flags+pauses, "set"), ownRun(t, flags+pauses+" --html "+filepath.Join(t.TempDir(), "run.html"), "set")
+		log, _ := os.ReadFile(filepath.Join(drawn, "node-logs/n0.log"))
+		if !bytes.Equal(fileOf(t, plain, "history.jsonl"), fileOf(t, drawn, "history.jsonl")) || (len(log) > 0) != traced {
+			t.Errorf("--pauses %s: the histories differ, or the log has %d bytes", pauses, len(log))
+		}
+	}
+}
+
+func TestStatesOfAProgramCanBeInspected(t *testing.T) {
+	t.Parallel()
+	eddy := ownShell(t)
+	eddy(0, "sim g-set --bin BIN --node-count 2 --time-limit 2 --recovery 2s --seed 1 --quiet --trace full --actions '0.1s kill n1; 0.5s restart n1' --kills-forget -- set")
+	expectMatches(t, eddy(0, "trace --state n0,n1 --at 0.3s"), `n0 at 0.300 s .*set/2 .*ticks \d.*n1 at 0.300 s .*It has no actors`)
+	expectMatches(t, eddy(0, "trace --state n0 --growth"), `set/0 .* held`)
+	learned := regexp.MustCompile(`(set/\d) +\+value (\d+) +because of (n1\.1:\S+)`).FindStringSubmatch(eddy(0, "trace --node n1 --type learned"))
+	if learned == nil {
+		t.Fatal("the second incarnation of n1 learned nothing")
+	}
+	expectMatches(t, eddy(0, "trace --state n1 --at "+learned[3]), learned[1]+` handles services.message `+learned[3]+`.* held.*\b`+learned[2]+`\b`)
+	expectMatches(t, eddy(2, "trace --state n1 --at n1:9.999"), `no actor of n1 has handled`)
+}
+
+func TestProgramWithoutActorsSaysSoOnlyIfAsked(t *testing.T) {
+	t.Parallel()
+	eddy := ownShell(t)
+	flood, err := filepath.Abs(floodNode)
+	if err != nil {
+		t.Fatal(err)
+	}
+	// An older release has package node, but does not report to the simulator.
+	older := t.TempDir()
+	const program = "package main\n\nimport _ \"eddy/actor/node\"\n\nfunc main() {}\n"
+	for name, text := range map[string]string{"go.mod": "module eddy\n\ngo 1.25\n", "actor/node/node.go": "package node\n", "main.go": program} {
+		if err := os.MkdirAll(filepath.Dir(filepath.Join(older, name)), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(filepath.Join(older, name), []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, c := range []struct {
+		bin, why string
+		status   int
+	}{{"'" + flood + "'", "not built on Eddy", 0}, {"'" + flood + "' --wasm", "WebAssembly", 0}, {"'" + older + "'", "older release", 2}} {
+		run := "sim broadcast --node-count 2 --time-limit 1 --seed 1 --quiet --pauses never --bin " + c.bin
+		expectNone(t, eddy(c.status, run+" --html run.html"), `--trace|`+c.why)
+		expectMatches(t, eddy(c.status, run+" --trace full"), `warning: --trace records only the network's messages for \S+: it [^.]*`+c.why)
+		if c.status == 0 {
+			expectMatches(t, eddy(2, "trace --state n0"), `--state cannot inspect \S+: it [^.]*`+c.why)
+		}
+		expectMatches(t, eddy(2, run+" --actor a:mailbox=1"), `--actor cannot be used with --bin \S+: it [^.]*`+c.why)
+	}
+}

@@ -1,0 +1,26 @@
+// Package hosted connects a node to the simulator that runs it as a process, as eddy sim --bin does. It defines what
+// the node reports, and gives it access to the simulator's patches of Go's runtime. Package actor/internal/hosting makes
+// the reports, and the simulator's engine reads them.
+//
+// The simulator builds programs with [BuildTag]. In every other build, [Active] is the constant false, so the compiler
+// removes the code that depends on it.
+//
+// Observing a node must not change its run, except that the additional statements move the simulator's pauses. Reports
+// therefore bypass standard error and the goroutine that writes it, and the code that makes them runs in [Unobserved].
+//
+// The package imports only the standard library.
+package hosted
+
+// BuildTag is set when the simulator builds a program.
+const BuildTag = "eddysim"
+
+// IncarnationVariable is the environment variable that holds the number of times that the node has been restarted. It
+// may be missing if that is 0, or if the node is not traced.
+const IncarnationVariable = "EDDY_INCARNATION"
+
+// QueryNow asks a node for the states of its actors immediately, after which it exits. Any other query is the ID of a
+// message, and asks for the states before and after its handler.
+const QueryNow = "?"
+
+// QueryBytesMax is the length of the longest query.
+const QueryBytesMax = 256

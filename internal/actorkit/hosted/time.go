@@ -1,0 +1,31 @@
+package hosted
+
+import "time"
+
+// ClockOrigin is the time of the monotonic clock at the start of a run. It is not 0, because some programs use 0 for
+// "not set".
+const ClockOrigin = time.Second
+
+// Epoch is the simulator's time of day at the start of a run.
+var Epoch = time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// Now returns the simulator's time of day. The node's own clock differs from it by a small offset, and by any skew.
+func Now() time.Time {
+	now, _ := Times()
+	return Epoch.Add(now - ClockOrigin)
+}
+
+// clockReadsMax bounds the time that the simulator adds to one step of a program for reading the clock.
+const clockReadsMax = 100 * time.Microsecond
+
+// Split divides the period between two monotonic times into the program's own time and the simulator's pauses. The
+// program is known to have needed the duration work. The rest counts as a pause as far as any goroutine was paused,
+// since the caller may have been waiting for that goroutine.
+func Split(from, until, work time.Duration) (own, paused time.Duration) {
+	length := max(until-from, 0)
+	work = min(work, length)
+	if own = length - (pausedBefore(until) - pausedBefore(from)); own < work+clockReadsMax {
+		own = work
+	}
+	return own, length - own
+}

@@ -1,0 +1,50 @@
+package guest
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"eddy/actor"
+	"eddy/internal/actorkit/hosted"
+)
+
+// Env returns the environment variables for a program that is built on Eddy; see [Config.Env].
+func (g *Guest) Env() []string {
+	env := g.cluster.config.Env
+	if len(env) > 0 && g.incarnation > 1 {
+		return append(slices.Clone(env), fmt.Sprint(hosted.IncarnationVariable, "=", g.incarnation-1))
+	}
+	return env
+}
+
+// Report handles a report of a program about its actors. The lines of a trace go to the node's log, but unlike its
+// standard error, they neither count as work nor appear in the report of a crash.
+func (g *Guest) Report(report []byte) {
+	switch kind, content := hosted.Kind(report[0]), report[1:]; kind {
+	case hosted.KindTrace:
+		if log := g.cluster.config.Log; log != nil {
+			log(g.id, content)
+		}
+	case hosted.KindStates:
+		var states []actor.State
+		if json.Unmarshal(content, &states) == nil && g.inspect != nil {
+			g.inspect(states)
+		}
+	default:
+		if bench, can := g.bench.(interface{ Reported(hosted.Kind, []byte) }); can {
+			bench.Reported(kind, content)
+		}
+	}
+}
+
+// Inspect requests the states of the program's actors. If message is empty, it calls report immediately and terminates
+// the program, so the run must not continue. Otherwise it calls report before and after an actor of a traced program
+// handles the message with that ID. A program that is not running, or has no actors, reports nothing. The result is
+// false if the program has crashed instead of reporting.
+func (g *Guest) Inspect(message string, report func([]actor.State)) (ok bool) {
+	p, can := g.program.(interface{ Query(string) bool })
+	g.inspect = report
+	return !can || g.killed || g.ended || p.Query(cmp.Or(message, hosted.QueryNow))
+}

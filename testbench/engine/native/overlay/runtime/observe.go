@@ -1,0 +1,140 @@
+//go:build faketime
+
+// This file lets a program that is built on Eddy report on its actors without changing the run. Package
+// eddy/internal/actorkit/hosted calls the exported functions, and documents them. Users may build with the library of
+// another release, so their signatures must not change.
+
+package runtime
+
+import "unsafe"
+
+// hostRecordReport holds a report for package hosted.
+const hostRecordReport = 14
+
+// hostObserved is set once the program has called [HostInspectWith].
+var hostObserved bool
+
+func HostReport(report []byte) {
+	hostSend(hostRecordReport, unsafe.Pointer(unsafe.SliceData(report)), int32(len(report)))
+}
+
+func HostUnobserved(f func()) {
+	gp := getg()
+	quiet, generator, cheap := gp.hostQuiet, gp.m.chacha8, gp.m.cheaprand
+	defer func() {
+		gp.hostQuiet, gp.m.chacha8, gp.m.cheaprand = quiet, generator, cheap
+		hostLooks = 0 // A traced program reads the clock more often, which must not make its time pass sooner.
+	}()
+	gp.hostQuiet = true
+	f()
+}
+
+// hostReseeds generates the seeds of [HostReseed].
+var hostReseeds uint64
+
+func HostReseed() {
+	mp := getg().m
+	mp.chacha8.Init64([4]uint64{hostSplitMix(&hostReseeds)})
+	hostAssign(&mp.cheaprand, hostSplitMix(&hostReseeds))
+}
+
+// hostAssign sets a field whose type depends on the version of Go.
+func hostAssign[T uint32 | uint64](field *T, value uint64) { *field = T(value) }
+
+func HostTimes() (now, slept int64) { return faketime, getg().hostSlept }
+
+// hostPeriods is a ring of the latest periods in which at least one goroutine was paused. They are disjoint.
+var hostPeriods struct {
+	ring [1 << 16]struct {
+		from, until int64
+		before      int64 // total length of the earlier periods
+	}
+	count int
+}
+
+// hostNotePause adds a pause that begins now.
+func hostNotePause(time int64) {
+	p := &hostPeriods
+	last := &p.ring[max(p.count-1, 0)%len(p.ring)]
+	if p.count > 0 && last.until >= faketime {
+		last.until = max(last.until, faketime+time)
+		return
+	}
+	before, next := last.before+last.until-last.from, &p.ring[p.count%len(p.ring)]
+	next.from, next.until, next.before = faketime, faketime+time, before
+	p.count++
+}
+
+func HostPausedBefore(time int64) int64 {
+	p := &hostPeriods
+	low, high := max(p.count-len(p.ring), 0), p.count
+	for high-low > 1 { // Find the last period that begins before the time, or else the oldest one.
+		if middle := (low + high) / 2; p.ring[middle%len(p.ring)].from < time {
+			low = middle
+		} else {
+			high = middle
+		}
+	}
+	period := &p.ring[low%len(p.ring)]
+	return period.before + max(min(period.until, time)-period.from, 0)
+}
+
+// hostQuery is the latest query of the simulator. It follows the network events of a grant.
+var hostQuery struct {
+	text [256]byte
+	size uint32
+}
+
+func hostReceiveQuery(size uint32) {
+	if size > 0 {
+		hostQuery.size = size
+		hostReceive(unsafe.Pointer(&hostQuery.text), uintptr(size))
+	}
+}
+
+func HostQuery() string { return slicebytetostringtmp(&hostQuery.text[0], int(hostQuery.size)) }
+
+// hostInspector is the goroutine that [HostInspectWith] has started, while it is parked. It runs only when the program
+// is idle, to reply to a query or to collect garbage. A collection reorders the goroutines that are runnable, and a traced
+// program needs more of them.
+var hostInspector guintptr
+
+func HostInspectWith(inspect func()) {
+	if hostObserved {
+		return
+	}
+	hostObserved, hostReseeds = true, rand()
+	setGCPercent(200) // The inspector collects after half as much, which is Go's default.
+	go hostInspects(inspect)
+}
+
+func hostInspects(inspect func()) {
+	for getg().hostQuiet = true; ; HostUnobserved(GC) {
+		hostInspector.set(getg())
+		gopark(nil, nil, waitReasonIOWait, traceBlockNet, 1)
+		if hostIsAsked() {
+			inspect()
+			hostFlush()
+			exit(0)
+		}
+	}
+}
+
+// hostIsAsked reports whether the query is hosted.QueryNow.
+func hostIsAsked() bool { return hostQuery.size == 1 && hostQuery.text[0] == '?' }
+
+// hostWakeInspector returns the inspector if it has something to do, and otherwise nil.
+func hostWakeInspector() *g {
+	gp := hostInspector.ptr()
+	if gp == nil && hostIsAsked() {
+		exit(0)
+	}
+	if gp == nil {
+		return nil
+	}
+	if trigger, _ := gcController.trigger(); !hostIsAsked() && gcController.heapLive.Load() < gcController.heapMarked/2+trigger/2 {
+		return nil
+	}
+	hostInspector = 0
+	return gp
+}
