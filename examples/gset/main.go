@@ -4,6 +4,7 @@ package main
 
 import (
 	"os"
+	"strconv"
 	"time"
 
 	"eddy/actor"
@@ -21,8 +22,10 @@ type elements struct {
 
 // Messages to the set.
 type (
-	message interface{ handle(*set) }
-	learn   struct {
+	message interface {
+		handle(*set, *actor.Context[message])
+	}
+	learn struct {
 		elements []int64
 		reply    actor.Reply[node.None]
 	}
@@ -37,22 +40,23 @@ type set struct {
 	seen map[int64]bool
 }
 
-func (s *set) Receive(_ *actor.Context[message], m message) { m.handle(s) }
+func (s *set) Receive(c *actor.Context[message], m message) { m.handle(s, c) }
 
-func (m list) handle(s *set) { m.reply.Send(elements{s.held}) }
+func (m list) handle(s *set, _ *actor.Context[message]) { m.reply.Send(elements{s.held}) }
 
-func (m learn) handle(s *set) {
+func (m learn) handle(s *set, c *actor.Context[message]) {
 	for _, e := range m.elements {
 		if !s.seen[e] {
 			s.seen[e] = true
 			s.held = append(s.held, e)
+			c.Trace(actor.RecordState, actor.Fact{About: actor.FactLearned, Value: strconv.FormatInt(e, 10)})
 		}
 	}
 	m.reply.Send(node.None{})
 }
 
 // The next tick replaces any message that the network loses.
-func (tick) handle(s *set) {
+func (tick) handle(s *set, _ *actor.Context[message]) {
 	for _, peer := range s.node.IDs() {
 		if peer != s.node.ID() {
 			s.node.Send(peer, "merge", elements{s.held})

@@ -4,6 +4,7 @@ package main
 import (
 	"maps"
 	"slices"
+	"strconv"
 
 	"github.com/spf13/pflag"
 
@@ -31,8 +32,10 @@ type (
 
 // Messages to a shard.
 type (
-	message interface{ handle(*shard) }
-	send    struct {
+	message interface {
+		handle(*shard, *actor.Context[message])
+	}
+	send struct {
 		node.Request[record, map[string]int]
 	}
 	// access returns the logs of some keys, after it has committed the offsets that commits has for them.
@@ -54,15 +57,17 @@ type shard struct{ logs map[string]log }
 
 func newShard(*actor.Context[message]) actor.Actor[message] { return &shard{map[string]log{}} }
 
-func (s *shard) Receive(_ *actor.Context[message], m message) { m.handle(s) }
+func (s *shard) Receive(c *actor.Context[message], m message) { m.handle(s, c) }
 
-func (m send) handle(s *shard) {
+func (m send) handle(s *shard, c *actor.Context[message]) {
 	l := s.logs[m.Body.Key]
 	s.logs[m.Body.Key] = log{append(l.msgs, m.Body.Msg), l.committed}
-	m.Reply(map[string]int{"offset": len(l.msgs) + 1})
+	offset := len(l.msgs) + 1
+	c.Trace(actor.RecordState, actor.Fact{About: "+entry", Value: m.Body.Key + " " + strconv.Itoa(offset)})
+	m.Reply(map[string]int{"offset": offset})
 }
 
-func (m access) handle(s *shard) {
+func (m access) handle(s *shard, _ *actor.Context[message]) {
 	found := make(map[string]log)
 	for _, key := range m.keys {
 		s.logs[key] = log{s.logs[key].msgs, max(s.logs[key].committed, m.commits[key])}
