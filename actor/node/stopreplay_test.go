@@ -47,3 +47,30 @@ func TestOrderlyStopReplays(t *testing.T) {
 		t.Errorf("the replay has the result %+v, and the error %v", result, err)
 	}
 }
+
+func TestReplayLeavesOutTheErrorsOfAnExit(t *testing.T) {
+	losing := func(n *Node) error {
+		type request = Request[None, None]
+		Handle(n, "lose", actor.Spawn(n, "a", func(*actor.Context[request]) actor.Actor[request] {
+			return actor.Func[request](func(*actor.Context[request], request) {})
+		}), func(r request) request { return r })
+		return nil
+	}
+	const input = `{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}
+{"src":"c1","dest":"n0","body":{"type":"lose","msg_id":2}}
+`
+	var out strings.Builder
+	dir := t.TempDir()
+	err := Run(losing, Options{
+		In: strings.NewReader(input), Out: &out, Log: zap.NewNop(),
+		Record: RecordOptions{Dir: dir}, Trace: TraceOptions{Mode: TraceFull, To: func([]byte) {}},
+	})
+	if err != nil || !strings.Contains(out.String(), `"in_reply_to":2,"code":13`) {
+		t.Fatalf("the node wrote %s and returned %v", &out, err)
+	}
+	files, _ := filepath.Glob(filepath.Join(dir, "*"))
+	result, err := runReplay(replay.Request{File: files[0]}, losing)
+	if err != nil || !result.Finished || result.Difference != "" || result.Ended != "" || result.Outputs != 1 {
+		t.Errorf("the replay has the result %+v, and the error %v", result, err)
+	}
+}
