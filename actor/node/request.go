@@ -21,8 +21,8 @@ import (
 
 // Request is a message from a client or another node. Its fields are decoded into a Q, and its reply is an R. Each
 // request must get one reply. An actor may store it and reply later ([Request.Keep]), or pass it on
-// ([actor.Ref.Forward]). The node logs a client's request that gets no reply in time, and fails the requests that remain
-// when it exits.
+// ([actor.Ref.Forward]). The node logs a client's request that gets no reply in time, and fails the requests that
+// remain when it exits.
 type Request[Q, R any] struct {
 	From string // the node or client that sent it
 	Body Q
@@ -253,8 +253,8 @@ func (r *requestDecoder) decode(d *delivery, into any) error {
 	return nil
 }
 
-// open notes that a request goes to the actor with the given path. It stores what is needed to reply in o, which must be
-// zero, and returns the request's tie.
+// open notes that a request goes to the actor with the given path. It stores what is needed to reply in o, which must
+// be zero, and returns the request's tie.
 func (r *requestDecoder) open(d *delivery, receiver string, o *origin) (t tie) {
 	n, m := r.node, d.Message
 	o.node, o.from, o.typ, o.id, o.wantsReply = n, m.Src, r.replyType, m.MsgID, wantsReply(m)

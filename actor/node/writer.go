@@ -19,8 +19,8 @@ type writer struct {
 	mayWrite  func(string, clientReply, time.Duration) bool // see Node.mayWrite
 	answered  []entryID                                     // the requests whose replies have arrived since the last flush
 	report    func([]entryID)                               // see ledger.report
-	filter    replyFilter
-	flushedAt time.Duration // when the last write ended; only a write can delay the writer for long
+	filter    replyFilter                                   // drops a reply or its substitute
+	flushedAt time.Duration                                 // when the last write ended; only a write can delay the writer for long
 }
 
 const (
