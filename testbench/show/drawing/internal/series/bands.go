@@ -30,20 +30,21 @@ func (b *builder) namesNodes(t *topic) bool {
 	return t.any(isNode) && !t.any(func(f fact) bool { return f.peer != "" || !isNode(f) && f.value != "none" })
 }
 
-// band shows the value of a decision, or of another state, on each node.
+// band shows the value of a decision, or of another state, for each holder.
 func (b *builder) band(t *topic) chart.Chart {
 	c := chart.Chart{Kind: chart.Bands, Title: t.name}
 	byPeer := t.any(func(f fact) bool { return f.peer != "" })
-	for _, node := range b.nodes {
-		facts := append(b.timeline(t, node), b.ends[node]...)
+	for _, h := range b.holders(t) {
+		facts := append(b.factsOf(t, h), b.ends[h.node]...)
 		slices.SortStableFunc(facts, func(x, y fact) int { return cmp.Compare(x.at, y.at) })
 		if spans := b.spans(facts, byPeer); len(spans) > 0 {
-			c.Rows = append(c.Rows, chart.Row{Name: node, Node: node, Spans: spans})
+			c.Rows = append(c.Rows, chart.Row{Name: h.name(), Node: h.node, Spans: spans})
 		}
 	}
 	// A node that recorded no change still has its first choice, which is known only if nodes begin with none.
 	known := len(c.Rows) == len(b.nodes) || t.any(func(f fact) bool { return f.old == "none" })
 	switch {
+	case t.isShared(): // The actors may decide about different things, so they form no majority.
 	case known && b.namesNodes(t) && len(b.nodes) > 1:
 		b.addMajority(&c)
 	case !byPeer && len(c.Rows) < len(b.nodes):

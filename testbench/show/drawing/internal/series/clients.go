@@ -36,7 +36,7 @@ type success struct {
 // sample adds the result of an operation to the row of its node.
 func (b *builder) sample(rows rowSet, op success, v chart.Value) {
 	if op.node != "" {
-		r := rows.of(op.node, "")
+		r := rows.of(holder{node: op.node}, "")
 		r.Samples = true
 		set(r, op.Time.Microseconds(), v)
 	}

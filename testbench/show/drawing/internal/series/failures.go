@@ -16,7 +16,7 @@ func (b *builder) failures() chart.Chart {
 	byNode, outcomes := make(rowSet), make(map[model.Outcome]int)
 	for i := range b.Operations {
 		if op := &b.Operations[i]; op.Unserved() && op.Node != "" {
-			r := byNode.of(op.Node, "")
+			r := byNode.of(holder{node: op.Node}, "")
 			until := min(op.Ended, max(b.To, op.Began))
 			r.Spans = append(r.Spans, chart.Span{From: op.Began.Microseconds(), To: until.Microseconds(), Class: report.Clip(cmp.Or(op.Error, "error"))})
 			outcomes[op.Outcome]++

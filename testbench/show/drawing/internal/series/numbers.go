@@ -23,30 +23,30 @@ func (t *topic) isNumeric() bool {
 		!t.any(func(f fact) bool { _, ok := f.number(); return !ok })
 }
 
-// numberRows returns a row for each node, or for each node and peer.
+// numberRows returns a row for each holder, or for each holder and peer.
 func (b *builder) numberRows(t *topic) []chart.Row {
 	rows := make(rowSet)
-	for _, node := range b.nodes {
+	for _, h := range b.holders(t) {
 		peers := make(map[string]bool)
-		for _, f := range b.timeline(t, node) {
+		for _, f := range b.factsOf(t, h) {
 			if f.life != running {
 				for peer := range peers {
-					set(rows.of(node, peer), f.at, chart.Unknown())
+					set(rows.of(h, peer), f.at, chart.Unknown())
 				}
 				continue
 			}
 			v, _ := f.number()
 			peers[f.peer] = true
-			set(rows.of(node, f.peer), f.at, v)
+			set(rows.of(h, f.peer), f.at, v)
 		}
 	}
 	return rows.sorted()
 }
 
-// number shows a number for each node, or for each node and peer.
+// number shows a number for each holder, or for each holder and peer.
 func (b *builder) number(t *topic) chart.Chart {
 	c := chart.Chart{Kind: chart.Lines, Title: t.name, Rows: b.numberRows(t)}
-	if t.any(func(f fact) bool { return f.peer != "" }) {
+	if t.isShared() || t.any(func(f fact) bool { return f.peer != "" }) {
 		c.Kind = chart.Amounts
 		abridge(&c)
 	} else {
@@ -74,7 +74,7 @@ func (b *builder) count(t *topic, title string) chart.Chart {
 		for _, f := range b.timeline(t, node) {
 			if f.life == running {
 				n++
-				set(rows.of(node, ""), f.at, n)
+				set(rows.of(holder{node: node}, ""), f.at, n)
 			}
 		}
 	}
@@ -85,14 +85,14 @@ func (b *builder) count(t *topic, title string) chart.Chart {
 func (b *builder) links(t *topic) chart.Chart {
 	type progress struct{ sent, acked int64 }
 	rows := make(rowSet)
-	for _, node := range b.nodes {
+	for _, h := range b.holders(t) {
 		peers := make(map[string]progress)
-		for _, f := range b.timeline(t, node) {
+		for _, f := range b.factsOf(t, h) {
 			p := peers[f.peer]
 			switch {
 			case f.life != running:
 				for peer := range peers {
-					set(rows.of(node, peer), f.at, 0)
+					set(rows.of(h, peer), f.at, 0)
 				}
 				clear(peers)
 				continue
@@ -104,7 +104,7 @@ func (b *builder) links(t *topic) chart.Chart {
 				p = progress{}
 			}
 			peers[f.peer] = p
-			set(rows.of(node, f.peer), f.at, chart.Value(max(0, p.sent-p.acked)))
+			set(rows.of(h, f.peer), f.at, chart.Value(max(0, p.sent-p.acked)))
 		}
 	}
 	busy := slices.DeleteFunc(rows.sorted(), func(r chart.Row) bool { most, _ := peak(&r); return most == 0 })

@@ -59,17 +59,18 @@ func words(v chart.Value) string {
 	return strconv.FormatFloat(float64(v), 'f', -1, 64)
 }
 
-// rowSet holds rows by node and peer. The peer may be empty.
+// rowSet holds rows by the name of their holder, and by peer. The peer may be empty.
 type rowSet map[[2]string]*chart.Row
 
-func (s rowSet) of(node, peer string) *chart.Row {
-	r := s[[2]string{node, peer}]
+func (s rowSet) of(h holder, peer string) *chart.Row {
+	key := [2]string{h.name(), peer}
+	r := s[key]
 	if r == nil {
-		r = &chart.Row{Name: node, Node: node, Peer: peer}
+		r = &chart.Row{Name: h.name(), Node: h.node, Peer: peer}
 		if peer != "" {
 			r.Name += " → " + peer
 		}
-		s[[2]string{node, peer}] = r
+		s[key] = r
 	}
 	return r
 }

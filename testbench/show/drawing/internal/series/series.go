@@ -195,7 +195,7 @@ func (f *Facts) Charts(run Run) []chart.Chart {
 			rest = append(rest, b.band(f.withHubs(t)))
 		case t.shape == shapeDecision:
 			rest = append(rest, b.band(t))
-		case t.shape == shapeValue && t.name == "sum" && t.isNumeric() && len(acknowledged.At) > 0:
+		case t.shape == shapeValue && t.name == "sum" && t.isNumeric() && !t.isShared() && len(acknowledged.At) > 0:
 			main, hasSum = slices.Insert(main, 0, b.sums("sum", b.numberRows(t), acknowledged)...), true
 		case t.shape == shapeValue && t.isNumeric():
 			own = append(own, b.number(t))

@@ -102,6 +102,27 @@ func TestTheShapeOfAFactSelectsItsChart(t *testing.T) {
 		script, want string
 		faults       faults.List
 	}{
+		"a number of each shard": {script: `
+			10 n0 backlog value=7000 actor=log/0
+			10 n0 backlog value=0 actor=log/1
+			20 n0 backlog value=7001 actor=log/0
+			20 n0 backlog value=0 actor=log/1
+			30 n1 backlog value=5 actor=log/10
+			30 n1 backlog value=6 actor=log/2`, want: `
+			amounts backlog
+			n0 log/0: 10=7000 20=7001
+			n0 log/1: 10=0
+			n1 log/2: 30=6
+			n1 log/10: 30=5`},
+		"a decision of each shard": {script: `
+			10 n0 decide owner none n0 actor=log/0
+			10 n0 decide owner none n1 actor=log/1
+			20 n1 decide owner none n1 actor=log/1
+			50 n0 restart actor=log/1`, want: `
+			bands owner
+			n0 log/0: 0-10=none 10-100=n0
+			n0 log/1: 0-10=none 10-50=n1
+			n1 log/1: 0-20=none 20-100=n1`},
 		"items, with the recovery from a fault": {script: `
 			10 n0 +job value=a
 			20 n1 +job value=b
