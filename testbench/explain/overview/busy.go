@@ -79,7 +79,7 @@ func busier(a, b *ActorSummary) bool {
 func (s *Summary) bottleneck() string {
 	a := s.Busiest
 	if a == nil {
-		return "No actor is a bottleneck: handlers take no virtual time without --service-time."
+		return "No actor is a bottleneck: handlers take no virtual time without a service time, such as --actor '**:service-time=1ms'."
 	}
 	busy := fmt.Sprintf("busy for %s of the run and %s of its busiest second", percent(a.Busy), percent(a.BusyPeak))
 	if !isBottleneck(a) {

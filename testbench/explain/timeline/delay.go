@@ -158,5 +158,6 @@ func (s *Timeline) isEssential(step *Step) bool {
 	}
 	arrived, onPath := s.pathLinks[linkEnds{step.Node, step.Peer}]
 	blamed := slices.ContainsFunc(s.Missing, func(c Cause) bool { return c.Src == step.Node && c.Dest == step.Peer })
-	return step.Actor == trace.Stdout && (onPath && step.At <= arrived || blamed)
+	lostOnTheWay := step.Fate != "" && slices.Contains(s.lostTo, step.Peer)
+	return step.Actor == trace.Stdout && (onPath && step.At <= arrived || blamed || lostOnTheWay)
 }

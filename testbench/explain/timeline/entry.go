@@ -44,7 +44,7 @@ func followSends(m *model.Run, value string, orOffset bool) (*Timeline, error) {
 	case err != nil || !hasSends:
 		return nil, err
 	case sends == nil && orOffset:
-		return followWord(m.Files, value)
+		return followWord(m, value)
 	case len(sends) == 1:
 		s, err := followMessage(m, sends[0].ID)
 		if s != nil {
@@ -111,6 +111,11 @@ func (s *Timeline) followEntry(m *model.Run, send *model.Exchange) error {
 		s.conclude("%s was the first node to record it, at %s, and %s the last, at %s.", first.Node, report.Seconds(first.At), last.Node, report.Seconds(last.At))
 	} else if err := s.addDelay(v); err != nil {
 		return err
+	}
+	if v.hasStates {
+		if err := s.addLostOnTheWay(m, v.Learned); err != nil {
+			return err
+		}
 	}
 	entry := "The entry of key " + report.Clip(name) + strings.TrimSuffix(" at offset "+report.Clip(offset), " at offset ")
 	if len(polls) == 0 {

@@ -56,7 +56,7 @@ type folder struct {
 
 	maxClock uint64 // the highest clock of all records so far
 
-	decided map[[3]string]time.Duration // the time of the last decision, by node, topic and peer
+	decided map[[4]string]time.Duration // the time of the last decision, by node, actor, topic and peer
 }
 
 func (f *folder) add(e *trace.Record) {
@@ -70,7 +70,7 @@ func (f *folder) add(e *trace.Record) {
 		if e.Kind == trace.State && e.Type != describe.DecisionType && e.Peer == "" && e.Last == 0 && len(e.Value) > 0 {
 			next.about, next.value = e.About, jsontext.Unescape(e.Value)
 		}
-		if topic := [3]string{e.Node, e.About, e.Peer}; e.Type == describe.DecisionType {
+		if topic := [4]string{e.Node, e.Actor, e.About, e.Peer}; e.Type == describe.DecisionType {
 			if since, known := f.decided[topic]; known && e.At > since {
 				next.Text += " (after " + Short(e.At-since) + ")"
 			}

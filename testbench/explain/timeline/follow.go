@@ -14,6 +14,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/faults"
 	"eddy/internal/model"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/stores"
 	"eddy/trace"
@@ -94,6 +95,7 @@ type Timeline struct {
 
 	onPath     map[string]bool            // the nodes through which a value reached the last one; nil if there is no such path
 	pathLinks  map[linkEnds]time.Duration // the links between them, with the time of the value's arrival
+	lostTo     []string                   // the nodes that are missing the subject, and to which messages were lost
 	ofRequests bool                       // the steps belong to requests, so the text omits the fields about a value
 	ofKey      bool                       // the steps are the requests for a key
 	filter     trace.Filter
@@ -164,7 +166,7 @@ func follow(m *model.Run, of string) (*Timeline, error) {
 		return nil, err
 	}
 	if d.isEmpty() {
-		return followWord(m.Files, of)
+		return followWord(m, of)
 	}
 	return d.timeline()
 }
@@ -211,7 +213,15 @@ func (d *ValueTrace) timeline() (*Timeline, error) {
 	if err := d.summarise(s); err != nil {
 		return nil, err
 	}
-	return s, s.addDelay(d)
+	if err := s.addDelay(d); err != nil {
+		return nil, err
+	}
+	// If messages are known to carry the value, the steps have those that were lost, and the causes name them.
+	unexplained := len(d.Transfers) == 0 || slices.ContainsFunc(s.Missing, func(c Cause) bool { return c.Kind == undetermined })
+	if !d.hasStates || d.unlearned || len(s.Missing) == 0 || !unexplained {
+		return s, nil
+	}
+	return s, s.addLostOnTheWay(d.model, d.Learned)
 }
 
 // summarise sets the fields of a timeline that say which nodes have the value, and why the others do not.
@@ -364,11 +374,15 @@ func (s *Timeline) order() {
 	slices.SortStableFunc(s.Steps, func(a, b Step) int { return compareSteps(&a, &b) })
 }
 
-// followWord collects the records that mention a word, such as a key.
-func followWord(r *trace.Run, of string) (*Timeline, error) {
+// followWord collects the records that mention a word, such as a key, or an item that nodes record as a fact.
+func followWord(m *model.Run, of string) (*Timeline, error) {
 	s := &Timeline{Of: of}
 	var last time.Duration
-	err := r.Merged(func(e *trace.Record) error {
+	var recorded []Arrival
+	err := m.Files.Merged(func(e *trace.Record) error {
+		if e.Kind == trace.State && strings.HasPrefix(e.About, "+") && jsontext.Unescape(e.Value) == of {
+			recorded = append(recorded, Arrival{Node: e.Node, At: e.At})
+		}
 		if (e.Crossing() || isInternal(e)) && mentions(e.Body, of) || mentions([]byte(e.Words()), of) {
 			last = e.At
 			s.add(stepOf(e))
@@ -379,7 +393,10 @@ func followWord(r *trace.Run, of string) (*Timeline, error) {
 		s.conclude("%s appears in %s, from %s to %s", report.Clip(of), report.Plural(len(s.Steps)+s.More, "record", "records"),
 			report.Seconds(s.Steps[0].At), report.Seconds(last))
 	}
-	return s, err
+	if err != nil || recorded == nil {
+		return s, err
+	}
+	return s, s.addLostOnTheWay(m, recorded)
 }
 
 // followMessage collects the causes and effects of a message. It stops at

@@ -69,7 +69,7 @@ func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error 
 		}
 	}
 	var lost losses
-	lines := folder{decided: make(map[[3]string]time.Duration), emit: func(line *entry) {
+	lines := folder{decided: make(map[[4]string]time.Duration), emit: func(line *entry) {
 		if more == 0 || !between.folds {
 			between.upTo(p, line.At)
 		}

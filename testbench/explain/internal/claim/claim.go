@@ -80,7 +80,9 @@ type Claim struct {
 
 	// Request is the name of the client's request that Text is about, if that may differ from the checker's witness.
 	Request string
-	// Open is the time during which that request was open. It is set if the calls of its node should follow the facts.
+	// Send is the name of the kafka send whose entry was lost or contradicted, if following that shows more than Request.
+	Send string
+	// Open is the time during which Request was open. It is set if the calls of its node should follow the facts.
 	Open Span
 }
 

@@ -57,6 +57,8 @@ func (e *Explanation) Follow() string {
 	switch {
 	case e.unread != nil:
 		request = d.requestName(e.unread)
+	case e.Cause.Send != "" && d.shows(e.Cause.Send, ""):
+		return e.Cause.Send
 	case request == "" && decisive == "" && d.Symptom.Sum != nil && e.Cause.Mechanism != "":
 		return "" // The read shows only the result.
 	case request == "" && len(d.requests) > 0:

@@ -52,7 +52,7 @@ func TestSkippedEntryIsExplainedByItsOwnSend(t *testing.T) {
 		}, rest)...)
 	}
 	const accepted, rejected = `"type":"cas_ok"`, `"type":"error","code":22`
-	explained(t, run(accepted, "12")).claims("wrong log", "").states(`"next"`, "12", "11", "0.002 s")
+	explained(t, run(accepted, "12")).claims("wrong log", "").states(`"next"`, "12", "11", "0.002 s").follows("c1/1")
 	explained(t, run(rejected, "11")).claims("wrong log", "").states(`"next"`, "11", "12", "0.002 s")
 	copied := func(fields string) *testbench.Outcome {
 		return run(accepted, "12", `9 send 11 n0 n1 {"type":"copy","key":"7",`+fields+`}`, `10 recv 11 n0 n1`)
@@ -62,6 +62,16 @@ func TestSkippedEntryIsExplainedByItsOwnSend(t *testing.T) {
 	written := storeAccess(9, "n0", `"type":"write","key":"7/12","value":1`, `"type":"write_ok"`)
 	explained(t, run(accepted, "12", written...)).claims("wrong log", claim.Late).hasDetail("stored late").
 		states(`"7/12"`, "0.009 s")
+}
+
+func TestSendOfALostOrContradictedEntryIsFollowed(t *testing.T) {
+	for anomaly, polled := range map[string]string{analysis.Unseen: `"7":[],"8":[[0,5]]`, analysis.InconsistentOffsets: `"7":[[0,2]]`} {
+		kafkaCause(t, anomaly,
+			`1 send 1 c1 n0 {"type":"send","key":"7","msg":1,"msg_id":1}`,
+			`2 send 2 n0 c1 {"type":"send_ok","offset":0,"in_reply_to":1}`,
+			`3 send 3 c2 n1 {"type":"poll","offsets":{"7":0,"8":0},"msg_id":2}`,
+			`4 send 4 n1 c2 {"type":"poll_ok","msgs":{`+polled+`},"in_reply_to":2}`).follows("c1/1")
+	}
 }
 
 func TestRunInWhichEveryPollIsEmpty(t *testing.T) {

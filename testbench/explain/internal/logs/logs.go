@@ -19,6 +19,7 @@ type finding struct {
 	text  string // one or more complete sentences
 	kind  string // becomes the detail of the claim if no cause is found
 	reply *request
+	send  *request // the send whose entry the reply is missing or contradicts; may be nil
 	// causes holds the possible continuations of text, the most specific one first.
 	causes []claim.Claim
 	// evident is set if the wrong reply makes the mistake obvious by itself, as
@@ -42,6 +43,10 @@ func Claims(r *claim.Recording, anomalies []string) []claim.Claim {
 	all := append(f.causes, last)
 	for i := range all {
 		all[i].Text, all[i].Request = f.text+all[i].Text, f.reply.name
+		// The timeline of a send shows what became of its entry. That of a poll helps only if the poll itself went wrong.
+		if ofPoll := i < len(f.causes) && (all[i].Mechanism == claim.StaleRead || all[i].Mechanism == claim.WrongReply); f.send != nil && !ofPoll {
+			all[i].Send = f.send.name
+		}
 		if !t.usesStore { // Otherwise the text lists the accesses.
 			all[i].Open = claim.Span{Node: f.reply.node, From: f.reply.sent, Until: f.reply.replied}
 		}

@@ -197,7 +197,7 @@ func (r *request) acknowledged() string {
 func (t *traffic) skipped(p *poll, send *request) *finding {
 	text := fmt.Sprintf("%s, and returned %s, but not %d. %s.", p.asked(), p.returned(send.offset), send.offset,
 		send.acknowledged())
-	return &finding{kind: "skipped", text: text, reply: p.request, causes: t.whyMissing(send, p), evident: true}
+	return &finding{kind: "skipped", text: text, reply: p.request, send: send, causes: t.whyMissing(send, p), evident: true}
 }
 
 // neverPolled describes the first acknowledged message that no poll returned,
@@ -214,9 +214,9 @@ func (t *traffic) neverPolled() *finding {
 	p := send.missedBy
 	text := fmt.Sprintf("%s, but no poll returned it. %s, and returned %s.", send.acknowledged(), p.asked(),
 		p.returned(send.offset))
-	f := &finding{kind: "never polled", text: text, reply: p.request}
+	f := &finding{kind: "never polled", text: text, reply: p.request, send: send}
 	if !t.anyPolled && t.probed == claim.Forever {
-		f.kind, f.evident = "all polls empty", true
+		f.kind, f.evident, f.send = "all polls empty", true, nil
 		f.text += fmt.Sprintf(" Every poll_ok of the run was empty, although %s asked for messages that had already been acknowledged.",
 			report.Plural(len(t.missed), "poll", "polls"))
 	}
@@ -250,8 +250,10 @@ func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 		(slices.Contains(pair[:], send) || slices.Contains(pair[:], holder)) {
 		return t.wrongOffset(pair[0], pair[1])
 	}
+	f.send = send
 	switch {
 	case send == nil || send.sent > p.replied:
+		f.send = nil
 		f.text += ", although no client had sent that message to this key."
 	case send.ok:
 		f.text += fmt.Sprintf(", although %s acknowledged it with offset %d at %s.", send.node, send.offset,
@@ -264,7 +266,7 @@ func (t *traffic) wrongEntry(p *poll, e entry) *finding {
 		f.text += "."
 	}
 	if holder != nil && holder.sent <= p.replied {
-		f.text += " " + holder.acknowledged() + "."
+		f.text, f.send = f.text+" "+holder.acknowledged()+".", holder
 		// The other causes explain a missing entry, but not a wrong one.
 		f.causes = slices.DeleteFunc(t.whyMissing(holder, p), func(c claim.Claim) bool {
 			return c.Mechanism != claim.LostUpdate && c.Mechanism != claim.KeyCollision && c.Mechanism != claim.Kill
