@@ -23,6 +23,7 @@ import (
 type drainer struct {
 	in       *ingress
 	input    func([]byte) // passes an input to the ingress, and records it if the node is recorded
+	await    func(func()) // calls a function that waits for the actors; see [liveInput.await]
 	cause    drainCause
 	deadline time.Duration
 	warnAt   time.Duration // when to log what the drain is waiting for
@@ -60,11 +61,11 @@ const (
 	maxLoggedActors = 8
 )
 
-func newDrainer(in *ingress, input func([]byte), timeout time.Duration, cause drainCause) *drainer {
+func newDrainer(in *ingress, input func([]byte), await func(func()), timeout time.Duration, cause drainCause) *drainer {
 	now := in.node.now()
 	return &drainer{
 		in: in, input: input, cause: cause, deadline: kernel.Later(now, timeout), warnAt: now + min(drainWarningDelay, timeout/2),
-		previous: drainPoll{at: now},
+		previous: drainPoll{at: now}, await: await,
 	}
 }
 
@@ -109,7 +110,7 @@ func (d *drainer) openRequests() (isWorking bool, excused map[string]bool) {
 }
 
 func (d *drainer) poll(excused map[string]bool) (p drainPoll) {
-	p.actors, p.busy = d.in.node.edge.sys.Censuses()
+	d.await(func() { p.actors, p.busy = d.in.node.edge.sys.Censuses() })
 	p.at = d.in.node.now()
 	for i, c := range p.actors {
 		now, before := &c.Stats, d.previous.actors
@@ -143,5 +144,5 @@ func (d *drainer) warn(p drainPoll) {
 	actors := slices.Compact(slices.Sorted(slices.Values(slices.Concat(p.busy, p.changed))))
 	d.in.node.log.Warn("the exit is waiting for busy actors", zap.Strings("actors", actors[:min(len(actors), maxLoggedActors)]),
 		zap.Int("count", len(actors)), zap.Int64("remaining_ns", int64(max(d.deadline-p.at, 0))),
-		zap.String("remedy", "let actors send nothing on a tick while they are idle, or shorten Options.DrainFor"))
+		zap.String("remedy", "these actors have messages, wait for a reply, or keep sending on ticks; let them become idle, or shorten Options.DrainFor"))
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.uber.org/zap"
@@ -131,6 +132,21 @@ func TestFailedNodeRejectsTheRequestsThatWaitAtItsEdge(t *testing.T) {
 			r.t.Errorf("%d requests do not have one reply, first %+v", len(wrong), wrong[0])
 		}
 	})
+}
+
+func TestExitFailsTheRequestsOfAStuckActorInTime(t *testing.T) {
+	for _, drainFor := range []time.Duration{5 * time.Second, 3 * time.Second} { // The latter is over before the timeout.
+		synctest.Test(t, func(t *testing.T) {
+			got := run(t, func(n *node.Node) error {
+				keep(n, func(noneRequest) { time.Sleep(time.Minute) })
+				return nil
+			}, node.Options{DrainFor: drainFor}, initLine+"\n"+strings.Join(requestLines("wait wait"), "\n")+"\n")
+			if outcome := outcomes(t, got.out, 2); outcome != "13 13" {
+				t.Errorf("drain for %v: the outcomes are %s", drainFor, outcome)
+			}
+			time.Sleep(time.Hour)
+		})
+	}
 }
 
 func TestHeldInitGetsOneReply(t *testing.T) {

@@ -65,13 +65,43 @@ func (l *liveInput) handOver(timeout time.Duration, inputEnded <-chan struct{}) 
 	return r, false
 }
 
-// drain runs a [drainer]. The caller must own the edge, which it leaves to [liveInput.failOpenRequests].
+// drain runs a [drainer]. The caller must own the edge, which it leaves to [liveInput.stopActors].
 func (l *liveInput) drain(timeout time.Duration, cause drainCause) {
-	d := newDrainer(l.edge.in, l.record, timeout, cause)
+	d := newDrainer(l.edge.in, l.record, l.await, timeout, cause)
 	for interval := 10 * time.Microsecond; !d.step(); interval = min(2*interval, maxDrainPollInterval) {
 		time.Sleep(interval)
 	}
 	close(l.drained)
+}
+
+// await calls f, which a slow actor may block, and meanwhile fails the requests that become overdue. The caller must
+// own the edge, and f must not use it.
+func (l *liveInput) await(f func()) {
+	done, ticker := make(chan struct{}), time.NewTicker(maxDrainPollInterval)
+	defer ticker.Stop()
+	go func() {
+		defer close(done)
+		f()
+	}()
+	for n := l.edge.in.node; ; n.ledger.failOverdue(n) {
+		select {
+		case <-done:
+			return
+		case <-ticker.C:
+		}
+	}
+}
+
+// stopActors stops the node's actors, and then fails the requests that remain.
+func (l *liveInput) stopActors(timeout time.Duration) (err error) {
+	stop := func() { err = l.edge.in.node.Stop(timeout) }
+	if isClosed(l.drained) {
+		l.await(stop)
+	} else {
+		stop()
+	}
+	l.failOpenRequests(timeout)
+	return err
 }
 
 // failOpenRequests fails the requests that remain when the actors have stopped. It gives up if it is blocked by the

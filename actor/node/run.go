@@ -113,9 +113,8 @@ func Run(service Service, o Options) error {
 	case <-sys.Done():
 	case <-output.Done():
 	}
-	stopErr := sys.Stop(o.DrainFor)
-	live.failOpenRequests(o.DrainFor)
-	if err = errors.Join(err, stopErr, output.Stop(o.DrainFor)); err != nil {
+	err = errors.Join(err, live.stopActors(o.DrainFor), output.Stop(o.DrainFor))
+	if err != nil {
 		o.Log.Error("the node failed", nodelog.Error(err), nodelog.Stack(err))
 	}
 	return err

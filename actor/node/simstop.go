@@ -66,7 +66,7 @@ func (s *Simulated) drainPhase() func() (done bool) {
 		if d == nil {
 			s.in.node.edge.serve()
 			s.inputClosed = true
-			d = newDrainer(s.in, s.in.handleInput, s.options.DrainFor, afterStop)
+			d = newDrainer(s.in, s.in.handleInput, func(f func()) { f() }, s.options.DrainFor, afterStop)
 		}
 		return d.step()
 	}
