@@ -188,6 +188,11 @@ func TestActorSettingsOfAProgramAreChecked(t *testing.T) {
 		`actor echo/0, which was busy`)
 }
 
+func TestProgramAboveItsMemoryLimitKeepsRunning(t *testing.T) {
+	t.Parallel()
+	ownShell(t)(0, "sim echo --bin BIN --node-count 1 --time-limit 1 --seed 1 --quiet -- limited")
+}
+
 func TestReportSaysWhatTheActorsOfAProgramDid(t *testing.T) {
 	t.Parallel()
 	eddy := ownShell(t)

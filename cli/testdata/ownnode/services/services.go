@@ -5,6 +5,7 @@ package services
 import (
 	"errors"
 	"math/rand/v2"
+	"runtime/debug"
 	"slices"
 	"strconv"
 	"time"
@@ -18,6 +19,7 @@ import (
 var Named = map[string]node.Service{
 	"echo":     echo(func(int) {}),
 	"fixed":    echo(func(int) {}, actor.Fixed(actor.Shards(2), "its data is stored by shard")),
+	"limited":  echo(func(int) { debug.SetMemoryLimit(1) }),
 	"sleeping": echo(func(int) { time.Sleep(5 * time.Millisecond) }),
 	"panicking": echo(func(handled int) {
 		if handled == 3 {

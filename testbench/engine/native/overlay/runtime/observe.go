@@ -95,8 +95,8 @@ func hostReceiveQuery(size uint32) {
 func HostQuery() string { return slicebytetostringtmp(&hostQuery.text[0], int(hostQuery.size)) }
 
 // hostInspector is the goroutine that [HostInspectWith] has started, while it is parked. It runs only when the program
-// is idle, to reply to a query or to collect garbage. A collection reorders the goroutines that are runnable, and a traced
-// program needs more of them.
+// is idle, to reply to a query or to collect garbage. A collection at any other time would reorder the runnable
+// goroutines, and a traced program collects more often.
 var hostInspector guintptr
 
 func HostInspectWith(inspect func()) {
@@ -132,7 +132,10 @@ func hostWakeInspector() *g {
 	if gp == nil {
 		return nil
 	}
-	if trigger, _ := gcController.trigger(); !hostIsAsked() && gcController.heapLive.Load() < gcController.heapMarked/2+trigger/2 {
+	// A memory limit can keep the trigger below the live heap, which must not make the inspector collect without end.
+	trigger, _ := gcController.trigger()
+	marked := gcController.heapMarked
+	if !hostIsAsked() && gcController.heapLive.Load() < max(marked/2+trigger/2, marked+1<<20) {
 		return nil
 	}
 	hostInspector = 0
