@@ -131,7 +131,10 @@ func TestPausesAreNotTheTimeOfActors(t *testing.T) {
 	for _, c := range []struct {
 		service, flags string
 		took           time.Duration
-	}{{"echo", "", 0}, {"sleeping", "", 5 * time.Millisecond}, {"echo", " --actor echo:service-time=4ms", 4 * time.Millisecond}} {
+	}{
+		{"echo", "", 0}, {"sleeping", "", 5 * time.Millisecond}, {"echo", " --actor echo:service-time=4ms", 4 * time.Millisecond},
+		{"echo", " --service-time 2ms", 0},
+	} {
 		dir := ownRun(t, flags+c.flags, c.service)
 		run, err := trace.Open(dir)
 		if err != nil {
@@ -154,7 +157,7 @@ func TestPausesAreNotTheTimeOfActors(t *testing.T) {
 		if paused < 200*time.Millisecond || waited < 20*c.took {
 			t.Errorf("%s%s: the records were paused for %v, and waited for %v", c.service, c.flags, paused, waited)
 		}
-		if c.took == 0 {
+		if c.took == 0 && c.flags == "" {
 			expectMatches(t, eddyOutput(t, "trace", dir), `No actor is a bottleneck`)
 			expectMatches(t, eddyOutput(t, "trace --actor echo/0", dir), `paused [\d.]+ ms`)
 			slowest := decoded[struct {
@@ -170,6 +173,16 @@ func TestPausesAreNotTheTimeOfActors(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestPausesAreNotTheTimeOfTheNetwork(t *testing.T) {
+	dir := ownRun(t, "g-set --node-count 2 --rate 20 --time-limit 1 --recovery 1s --latency 0 --seed 1 --trace full", "set")
+	var all string
+	for _, of := range []string{"0", "1", "2", "3", "n0/5", "n0/6", "n0/7", "n0/8", "n0/9", "n0/10"} {
+		all += eddyOutput(t, "trace --follow "+of, dir)
+	}
+	expectMatches(t, all, `including the simulator's pauses`, `stdin n0/\d+ merge from n0 paused`)
+	expectNone(t, all, `in flight`)
 }
 
 func TestActorSettingsOfAProgramAreChecked(t *testing.T) {
@@ -271,7 +284,9 @@ func TestProgramWithoutActorsSaysSoOnlyIfAsked(t *testing.T) {
 	}{{"'" + flood + "'", "not built on Eddy", 0}, {"'" + flood + "' --wasm", "WebAssembly", 0}, {"'" + older + "'", "older release", 2}} {
 		run := "sim broadcast --node-count 2 --time-limit 1 --seed 1 --quiet --pauses never --bin " + c.bin
 		expectNone(t, eddy(c.status, run+" --html run.html"), `--trace|`+c.why)
-		expectMatches(t, eddy(c.status, run+" --trace full"), `warning: --trace records only the network's messages for \S+: it [^.]*`+c.why)
+		text := eddy(c.status, run+" --trace full")
+		expectNone(t, text, `(?s)--trace records.*--trace records`)
+		expectMatches(t, text, `warning: --trace records only the network's messages for \S+: it [^.]*`+c.why)
 		if c.status == 0 {
 			expectMatches(t, eddy(2, "trace --state n0"), `--state cannot inspect \S+: it [^.]*`+c.why)
 		}

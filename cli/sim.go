@@ -149,16 +149,17 @@ func (c *simCommand) traceActors(flags *pflag.FlagSet, s *sim.Simulation) error 
 		}
 		return err
 	}
-	traceable := 0
+	traceable, warnings := 0, []string(nil)
 	for i, path := range programs.Paths(s.Options.Bin) {
 		why := loaded.NoActors(i)
 		warning := fmt.Sprintf("--trace records only the network's messages for %s: %s.", path, why)
 		if why == "" {
 			traceable++
-		} else if asked.On() && !slices.Contains(s.Meta.Warnings, warning) {
-			s.Meta.Warnings = append(s.Meta.Warnings, warning)
+		} else if asked.On() && !slices.Contains(warnings, warning) {
+			warnings = append(warnings, warning)
 		}
 	}
+	command.Warn(warnings)
 	// A diagram must show the run that the seed gives without it.
 	if c.to.HTML != "" && !flags.Changed("trace") && traceable == len(loaded) && s.Options.Pauses == goroutines.PausesNever {
 		asked.Mode = node.TraceFull

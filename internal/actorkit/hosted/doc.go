@@ -18,6 +18,10 @@ const BuildTag = "eddysim"
 // may be missing if that is 0, or if the node is not traced.
 const IncarnationVariable = "EDDY_INCARNATION"
 
+// SlowStepsVariable is the environment variable that is set if the node is traced, and each step of its program takes a
+// service time. A paused goroutine then continues only in the next step, which may begin long after its pause.
+const SlowStepsVariable = "EDDY_SLOW_STEPS"
+
 // QueryNow asks a node for the states of its actors immediately, after which it exits. Any other query is the ID of a
 // message, and asks for the states before and after its handler.
 const QueryNow = "?"

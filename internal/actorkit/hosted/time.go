@@ -1,6 +1,9 @@
 package hosted
 
-import "time"
+import (
+	"os"
+	"time"
+)
 
 // ClockOrigin is the time of the monotonic clock at the start of a run. It is not 0, because some programs use 0 for
 // "not set".
@@ -18,13 +21,16 @@ func Now() time.Time {
 // clockReadsMax bounds the time that the simulator adds to one step of a program for reading the clock.
 const clockReadsMax = 100 * time.Microsecond
 
+var hasSlowSteps = Active && os.Getenv(SlowStepsVariable) != ""
+
 // Split divides the period between two monotonic times into the program's own time and the simulator's pauses. The
 // program is known to have needed the duration work. The rest counts as a pause as far as any goroutine was paused,
 // since the caller may have been waiting for that goroutine.
 func Split(from, until, work time.Duration) (own, paused time.Duration) {
 	length := max(until-from, 0)
 	work = min(work, length)
-	if own = length - (pausedBefore(until) - pausedBefore(from)); own < work+clockReadsMax {
+	anyPaused := pausedBefore(until) - pausedBefore(from)
+	if own = length - anyPaused; own < work+clockReadsMax || hasSlowSteps && anyPaused > 0 {
 		own = work
 	}
 	return own, length - own

@@ -68,7 +68,7 @@ func (s *Timeline) addDelay(v *ValueTrace) error {
 	part := func(from, until time.Duration) time.Duration { return spread.Part(from, until, first.At, total) }
 	var holds []Hold
 	var unexplained []string
-	var flight time.Duration
+	var flight, inNodes time.Duration
 	var inFlight faults.List
 	s.onPath = map[string]bool{first.Node: true}
 	s.pathLinks = make(map[linkEnds]time.Duration)
@@ -90,7 +90,11 @@ func (s *Timeline) addDelay(v *ValueTrace) error {
 		sent := min(max(t.Sent, from.At), to.At) // The clocks of the journal and of a node can differ slightly.
 		holds = append(holds, Hold{Node: t.Src, Actor: t.actor, To: t.Dest, From: from.At, Until: sent, cause: t.cause, shown: part(from.At, sent),
 			faults: new(spread.Faults(m, t.Src, t.Dest, from.At, sent, total))})
-		flight += part(sent, to.At)
+		received := to.At
+		if s.hasPauses() && t.Delivered { // A pause in the receiver must not look like the network's latency.
+			received = min(max(t.Received, sent), to.At)
+		}
+		flight, inNodes = flight+part(sent, received), inNodes+part(received, to.At)
 		inFlight = append(inFlight, m.Hindering(t.Src, t.Dest, sent+1, to.At-1).Where(func(f *faults.Fault) bool {
 			return f.Kind != faults.Partition && f.Kind != faults.Loss // These lose a message, and never slow it.
 		})...)
@@ -123,6 +127,9 @@ func (s *Timeline) addDelay(v *ValueTrace) error {
 	}
 	if flight > 0 {
 		s.conclude("  %s passed in flight, over %s%s", Short(flight), report.Plural(hops, "hop", "hops"), meanwhile(inFlight))
+	}
+	if inNodes > 0 {
+		s.conclude("  %s passed between its arrival at a node and the fact, including the simulator's pauses", Short(inNodes))
 	}
 	return err
 }

@@ -428,7 +428,32 @@ func followMessage(m *model.Run, id string) (*Timeline, error) {
 	}
 	err = errors.Join(s.addOpen(r, family), s.addLogged(r, func(cause string) bool { return family.has([]byte(cause)) }))
 	s.order()
-	return s, errors.Join(err, s.addLosses(m), s.addStale(r), s.concludeMessage(m))
+	return s, errors.Join(err, s.addLosses(m), s.takePausesFromFlights(m), s.addStale(r), s.concludeMessage(m))
+}
+
+// hasPauses reports whether the simulator has paused the program in one of the steps.
+func (s *Timeline) hasPauses() bool {
+	return slices.ContainsFunc(s.Steps, func(step Step) bool { return step.Paused > 0 })
+}
+
+// takePausesFromFlights corrects times in flight that come from the records of two nodes. Those include the pauses after
+// the first record and before the second.
+func (s *Timeline) takePausesFromFlights(m *model.Run) error {
+	if !s.hasPauses() {
+		return nil
+	}
+	arrivals := make(map[string]*Step)
+	for i := range s.Steps {
+		if step := &s.Steps[i]; step.Flight > 0 && arrivals[step.ID] == nil {
+			arrivals[step.ID] = step
+		}
+	}
+	return m.Messages(func(message *model.Message) error {
+		if step, flight := arrivals[message.Label()], message.Ended-message.At; step != nil && message.Delivered && flight < step.Flight {
+			step.Paused, step.Flight = step.Paused+step.Flight-flight, flight
+		}
+		return nil
+	})
 }
 
 // addOpen completes the timeline of a client's request to a node that did not trace its output. It adds the node's

@@ -64,7 +64,7 @@ func (s *Timeline) addLostOnTheWay(m *model.Run, recorded []Arrival) error {
 		s.conclude("Such messages were also lost on the way to %s.", faults.Names(s.lostTo[missingShown:]))
 	}
 	if len(lost) > 0 {
-		s.conclude("  The steps below include those messages, whether or not they carried it.")
+		s.conclude("  The steps below include those messages, whether or not they carried it; --list 0 shows each on its own line.")
 	}
 	s.order()
 	return err
