@@ -16,8 +16,9 @@
 //
 // Another test checks the opposite. It draws programs and services whose actors are idle, with many clients, bursts,
 // faults, and late and duplicate replies, and runs each with and without rejections. Admission must not make a run
-// worse for more than 30 s. Requests that wait on purpose amid late replies are exempt from that, but not once their
-// type is declared with MayWait. So is the time in which the network is too slow for Raft to keep a leader.
+// worse for more than 30 s. Requests that wait on purpose amid late replies, or for a store that is slower than their
+// calls' timeout, are exempt from that, but not once their type is declared with MayWait. The time in which the network
+// is too slow for Raft to keep a leader does not count.
 //
 //	go test -tags check ./internal/test/overload -v -timeout 0 -run Idle -runs 500
 //

@@ -128,6 +128,9 @@ func runProgram(t *testing.T, seed uint64, r *rand.Rand) pair {
 	if p.isDeliberate && noise.lateEvery > 0 {
 		result.limit = "without MayWait, requests that wait on purpose look like a backlog while other calls get late replies"
 	}
+	if p.isTooSlow {
+		result.limit = "a store that replies to most calls too late looks like one with a backlog"
+	}
 	if slices.Equal(result.with.all, result.without.all) { // There is no limit even without the declaration.
 		return result
 	}

@@ -3,6 +3,7 @@
 package overload
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -22,8 +23,10 @@ type program struct {
 	waits string // the type of request that may wait
 	// isDeliberate is set if those requests wait on purpose, instead of for a peer or a store.
 	isDeliberate bool
-	serve        func(n *node.Node)
-	clients      func(c *cluster)
+	// isTooSlow is set if they wait for a store whose mean latency comes to exceed the timeout of their calls.
+	isTooSlow bool
+	serve     func(n *node.Node)
+	clients   func(c *cluster)
 }
 
 // programs holds the functions that draw a program.
@@ -238,7 +241,7 @@ func slowStore(r *rand.Rand) program {
 	return program{
 		about: fmt.Sprintf("a store that goes from %v to %v in %v (uneven: %v), timeout %v, %d %% cached, load %+v",
 			before, after, change, isUneven, within, cached, l),
-		nodes: 2, waits: "get",
+		nodes: 2, waits: "get", isTooSlow: after > cmp.Or(within, node.WithinDefault),
 		serve: func(n *node.Node) {
 			task.Handle(n, "get", func(t *task.Task, b keyBody) (node.None, error) {
 				if b.Key%100 < cached {
