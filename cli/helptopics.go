@@ -18,7 +18,7 @@ var helpTopics = []string{"faults", "actors", "seeds", "actions", "sql"}
 
 func readTopic(name string) helpPage {
 	page := readHelpPage("topics/" + name)
-	page.text = strings.Replace(page.text, "{schema}", strings.TrimSpace(tables.Schema), 1)
+	page.text = strings.Replace(page.text, "{schema}", strings.ReplaceAll("  "+strings.ReplaceAll(strings.TrimSpace(tables.Schema), "\n", "\n  "), "  \n", "\n"), 1)
 	return page
 }
 

@@ -60,6 +60,10 @@ func (c *traceCommand) runSQL(to io.Writer, run *trace.Run) error {
 		}
 	}
 	command.Warn(missingFromTables(m))
+	// This reads the logs again, which takes long if they hold a trace.
+	if query := strings.ToLower(c.sql); strings.Contains(query, "records") && (run.Untraced() || strings.Contains(query, "level")) {
+		command.Warn(unlistedLines(run, trace.Filter{}))
+	}
 	if err := cmdline.WriteOutput(c.db, db.Copy); err != nil || c.sql != "" {
 		return err
 	}
@@ -71,6 +75,9 @@ func (c *traceCommand) runSQL(to io.Writer, run *trace.Run) error {
 func missingFromTables(m *model.Run) (warnings []string) {
 	if m.Files.Messages == "" {
 		warnings = append(warnings, "There is no "+trace.MessagesFile+", so the table messages is empty, and requests has only what a history records.")
+	}
+	if m.Files.History == "" {
+		warnings = append(warnings, "There is no "+trace.HistoryFile+", so the table faults is empty, and outcomes follow from the messages alone.")
 	}
 	if m.Files.Sampled > 0 {
 		warnings = append(warnings, "From "+report.Seconds(m.Files.Sampled)+" on, the table messages has only a sample, and requests has no IDs or bodies.")

@@ -208,3 +208,26 @@ func TestRunsOfEarlierReleasesHaveTables(t *testing.T) {
 		t.Error("there are no stored runs")
 	}
 }
+
+func TestDatabaseReplacesOnlyAnUnchangedOneOfItsOwn(t *testing.T) {
+	needSQLite(t)
+	_, dir := scriptedRun(t, "echo", "1s end")
+	own, other := filepath.Join(t.TempDir(), "run.db"), filepath.Join(t.TempDir(), "mine.db")
+	for range 2 {
+		eddyOutput(t, "trace --db", own, dir)
+	}
+	for path, change := range map[string]string{own: "pragma journal_mode = wal", other: "create table precious (x)"} {
+		if output, err := exec.Command("sqlite3", path, change).CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, output)
+		}
+		if _, message, status := eddyResult(t, "trace", "--db", path, dir); status != 2 || !strings.Contains(message, "the file exists") {
+			t.Errorf("after %s: status %d, %s", change, status, message)
+		}
+	}
+}
+
+func TestHelpKeepsTheLinesOfTheSchema(t *testing.T) {
+	if text := eddyOutput(t, "help sql"); !strings.Contains(text, "\n  create table requests (\n") {
+		t.Error(text)
+	}
+}

@@ -34,6 +34,14 @@ func TestEachKindOfFaultIsDescribedWithItsTimesAndNodes(t *testing.T) {
 			9 stop-partition
 			9 stop-partition "network-healed"`,
 			"1.500 s partition: n2 cut off from n0, n1; 3.500 s healed"},
+		"a start that finds a restart under way ends nothing": {`
+			1 kill "by hand"
+			1 kill {"n0":"killed"}
+			5 start "all"
+			5 start {}
+			6 start "by hand, took 3s"
+			6 start {"n0":"started"}`,
+			"1.000 s n0 killed; 3.000 s restarted; 6.000 s ready"},
 		"a partition without links": {`
 			1 start-partition "minority-third"
 			1 start-partition ["isolated",{"n0":[],"n1":[]}]`,

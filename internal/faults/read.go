@@ -131,6 +131,7 @@ func (r *reader) apply(e Entry, argument string) {
 	case ends && partly:
 		maps.DeleteFunc(states, func(_, state string) bool { return stillDown(state) })
 		r.end(ended, e.At, states)
+	case ends && ended == Kill && states != nil && len(states) == 0: // Another operation is still restarting the nodes.
 	case ends:
 		r.endAll(ended, e.At, states)
 	case states != nil && begins:

@@ -91,8 +91,8 @@ func (h *harm) lost(m *trace.Message) int {
 			explains = f.Cuts(m.Src, m.Dest)
 		case trace.LostWithNode:
 			explains = isKill(f) && f.Touches(m.Dest)
-		case trace.LostOnTheWay: // Outside the fault, --p-loss or an action has lost it.
-			explains = f.Kind == faults.Loss && distance(f, m.At) == 0
+		case trace.LostOnTheWay: // Outside a fault and the action lose, --p-loss has lost it.
+			explains = (f.Kind == faults.Loss || f.Kind == "lose" && f.Touches(m.Src)) && distance(f, m.At) == 0
 		}
 		if explains && (best < 0 || distance(f, m.At) < distance(&h.all[best], m.At)) {
 			best = i

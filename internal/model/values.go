@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/faults"
 	"eddy/internal/text/jsontext"
 	"eddy/trace"
 )
@@ -161,6 +162,7 @@ const exitSlack = 10 * time.Millisecond
 func (m *Run) newValues(found *arrivals) *Items {
 	s := &Items{Nodes: m.nodes(), All: found.items, Omitted: len(found.numbers) - len(found.items), durable: m.facts.durable}
 	stops := m.Stops()
+	neverResumed := m.Faults.Where(func(f *faults.Fault) bool { return f.Kind == faults.Pause && f.Until == Forever })
 	for _, node := range s.Nodes {
 		starts := m.journal.starts[node]
 		if starts == nil || m.Files.Sampled > 0 {
@@ -180,9 +182,11 @@ func (m *Run) newValues(found *arrivals) *Items {
 				arrivals[k].From = indices[arrivals[k].From]
 			}
 		}
-		// The network also delivers messages to a node that has exited.
+		// The network also delivers messages to a node that has exited, or that stays paused.
 		s.All[i].Arrivals = slices.DeleteFunc(arrivals, func(a Arrival) bool {
-			return !s.forgets[a.Node] && slices.ContainsFunc(s.Outages[a.Node], func(o Outage) bool { return o.Down+exitSlack < a.At && a.At < o.Up })
+			isDown := func(o Outage) bool { return o.Down+exitSlack < a.At && a.At < o.Up }
+			isPaused := func(f faults.Fault) bool { return f.From < a.At && f.Touches(s.Nodes[a.Node]) }
+			return !s.forgets[a.Node] && (slices.ContainsFunc(s.Outages[a.Node], isDown) || slices.ContainsFunc(neverResumed, isPaused))
 		})
 	}
 	return s

@@ -71,7 +71,7 @@ type loader struct {
 // load writes the statements for the wanted tables and columns of a run. It returns the value of [loader.shortened].
 func load(to io.Writer, m *model.Run, wanted names) (shortened map[string]int, err error) {
 	l := &loader{out: bufio.NewWriterSize(to, 64<<10), wanted: wanted, shortened: make(map[string]int)}
-	fmt.Fprintf(l.out, "pragma journal_mode = off;\npragma synchronous = off;\nbegin;\n%s\n", Schema)
+	fmt.Fprintf(l.out, "pragma journal_mode = off;\npragma synchronous = off;\nbegin;\npragma application_id = %d;\n%s\n", applicationID, Schema)
 	for _, err := range []error{
 		fill(l, "requests", requestColumns, func(r request) bool { return r.Shortened }, func(each func(request) error) error { return eachRequest(m, each) }),
 		fill(l, "messages", messageColumns, func(m *model.Message) bool { return m.Bytes > 0 }, m.Messages),

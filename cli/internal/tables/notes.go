@@ -16,6 +16,8 @@ var traps = []struct {
 	has          []string
 	unless, note string
 }{
+	{[]string{`\boutcome\b`, `'(fail|info)'`}, `\blevel\b`,
+		"The outcomes are ok, failed and unknown."},
 	{[]string{`->\s*'`}, `json_`,
 		"The operator -> gives JSON text, which is compared as text. Use ->> for a number."},
 	{[]string{`(->>\s*'|'\$\.)key'\)?\s*(=|!=|<|>|in\b)`}, `\bcast\b`,

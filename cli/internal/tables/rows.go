@@ -164,7 +164,7 @@ var faultColumns = []column[faultRow]{
 func eachFault(m *model.Run, each func(faultRow) error) error {
 	for i := range m.Faults {
 		nodes := m.Faults[i].Nodes
-		if len(nodes) == 0 {
+		if len(nodes) == 0 && !m.Faults[i].Idle {
 			nodes = []string{""}
 		}
 		for _, node := range nodes {

@@ -29,8 +29,9 @@ create table messages (
   shortened int   -- 1 if body is only a part of the message
 );
 
--- One row for each record of a trace, and each line of a JSON log. Without
--- a trace, the records are those of stdin and stdout, with inferred causes.
+-- One row for each record of a trace, and each log line in JSON that has a
+-- level, a time and a message. Without a trace, the records are those of
+-- stdin and stdout, with inferred causes.
 create table records (
   t real, node text, actor text,
   event text,     -- receive, send, state, ..., or a log line's message
@@ -45,13 +46,14 @@ create table records (
   about text, peer text, value numeric, number real,  -- facts
   key numeric, offset int, first int, last int,
   old numeric, new numeric,  -- decisions
-  level text,     -- null unless this is a log line
+  level text collate nocase,  -- null unless this is a log line
   text text,      -- the description, or a log line's error
   body text,      -- the body of the message, or the whole log line
   shortened int   -- 1 if --trace-body has cut the body
 );
 
--- One row for each fault and each node that it hit or cut off.
+-- One row for each fault and each node that it hit or cut off. A partition
+-- that cuts no link has no row.
 create table faults (
   id int,         -- the same in all rows of one fault
   kind text,      -- partition, kill, pause, loss, ...

@@ -2,6 +2,7 @@ package tables
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -17,6 +18,8 @@ import (
 
 const (
 	fileName = "run.db"
+	// applicationID marks the databases that Eddy writes. It spells "Eddy".
+	applicationID = 0x45646479
 	// minorMin is the oldest usable version of SQLite 3. It has safe mode, and the operator ->>.
 	minorMin = 38
 	install  = "install it with apt install sqlite3, dnf install sqlite, brew install sqlite or winget install SQLite.SQLite"
@@ -102,7 +105,8 @@ func (d *Database) Copy(to io.Writer) error {
 	return err
 }
 
-// MayReplace returns an error if path is a file with other content than an SQLite database.
+// MayReplace returns an error if path is a file with other content than a database that Eddy has written, and that
+// nothing has changed since.
 func MayReplace(path string) error {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() == 0 {
 		return nil
@@ -112,9 +116,10 @@ func MayReplace(path string) error {
 		return err
 	}
 	defer file.Close()
-	const header = "SQLite format 3\x00"
-	if start, _ := io.ReadAll(io.LimitReader(file, int64(len(header)))); string(start) != header {
-		return fmt.Errorf("--db %s: the file exists, and is not a database: choose another name", path)
+	const changesAt, applicationAt = 24, 68 // These are offsets in SQLite's header.
+	header, _ := io.ReadAll(io.LimitReader(file, 100))
+	if len(header) < 100 || binary.BigEndian.Uint32(header[applicationAt:]) != applicationID || binary.BigEndian.Uint32(header[changesAt:]) != 1 {
+		return fmt.Errorf("--db %s: the file exists, and is not a database as Eddy has written it: choose another name, or remove it", path)
 	}
 	return nil
 }

@@ -83,4 +83,7 @@ func (s *Summary) loggedLines(p *timeline.Printer) {
 	if more := len(s.Logged) - standOut; more > 0 {
 		p.Line("    and %s", report.Plural(more, "other message", "other messages"))
 	}
+	if s.Foreign > 0 {
+		p.Line("    not counted: %s without a level, a time and a message in JSON", report.Plural(int(s.Foreign), "line", "lines"))
+	}
 }

@@ -73,10 +73,11 @@ type Summary struct {
 	// Logged counts the warnings and errors in the logs by their message, with the most frequent first.
 	Logged []logged `json:"logged,omitempty"`
 
-	effects       [][]string     // by the index of a fault
-	unserved      int            // the number of operations that got no result
-	imbalance     string         // describes a shard that was much busier than the others
-	overloadCause overload.Cause // the most frequent reason for rejecting a request
+	lostBetween   map[string]int64 // like Lost, but without the messages of clients
+	effects       [][]string       // by the index of a fault
+	unserved      int              // the number of operations that got no result
+	imbalance     string           // describes a shard that was much busier than the others
+	overloadCause overload.Cause   // the most frequent reason for rejecting a request
 }
 
 // NodeSummary holds the metrics of one node.
@@ -192,7 +193,7 @@ func Summarise(r *trace.Run) (*Summary, error) {
 		from: model.Forever, nodes: make(map[string]*NodeSummary), actors: make(map[actorKey]*actorCount),
 		types: make(map[string]int64), links: make(map[linkKey]*Traffic), outgoing: newRequestCounter(),
 	}
-	s := &Summary{Untraced: r.Untraced(), Lost: make(map[string]int64), Faults: m.Faults, Crashes: r.Crashes()}
+	s := &Summary{Untraced: r.Untraced(), Lost: make(map[string]int64), lostBetween: make(map[string]int64), Faults: m.Faults, Crashes: r.Crashes()}
 	if err := c.readJournal(m, s); err != nil {
 		return nil, err
 	}
@@ -257,6 +258,12 @@ func (s *Summary) countOperations(m *model.Run, recorded int64) {
 func (s *Summary) readLogLines(r *trace.Run) (err error) {
 	if s.Logged, err = readLogged(r, s.Records > 0 && !s.Untraced); err != nil {
 		return err
+	}
+	for _, path := range r.Logs {
+		if s.Untraced { // The tally is that of the journal.
+			tally, _ := r.LogTally(path)
+			s.Foreign += tally.Foreign
+		}
 	}
 	s.Panics, err = r.Panics()
 	if err == nil && len(s.Panics) == 0 && slices.ContainsFunc(s.Nodes, func(n NodeSummary) bool { return n.Deaths > 0 }) {
@@ -394,6 +401,7 @@ func (c *counting) readJournal(m *model.Run, s *Summary) error {
 		}
 		if message.Lost != "" {
 			c.link(message.Src, message.Dest).Lost++
+			s.lostBetween[message.Lost]++
 		}
 		if message.AfterTest {
 			s.AfterTest++

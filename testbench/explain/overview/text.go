@@ -158,8 +158,8 @@ func (s *Summary) trafficTables(p *timeline.Printer) {
 
 func (s *Summary) lossWords() string {
 	var parts []string
-	for _, why := range slices.Sorted(maps.Keys(s.Lost)) {
-		parts = append(parts, fmt.Sprintf("%s lost (%s)", grouped(s.Lost[why]), why))
+	for _, why := range slices.Sorted(maps.Keys(s.lostBetween)) {
+		parts = append(parts, fmt.Sprintf("%s lost (%s)", grouped(s.lostBetween[why]), why))
 	}
 	if len(parts) == 0 {
 		return ""

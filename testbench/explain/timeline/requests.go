@@ -49,7 +49,7 @@ func (s *Timeline) concludeMessage(m *model.Run) error {
 
 // concludeRequest states the outcome of a client's request, and the faults that affected its node meanwhile.
 func (s *Timeline) concludeRequest(m *model.Run, x *model.Exchange) error {
-	s.conclude("%s %s, sent to %s at %s, %s", x.ID, report.Clip(x.Type), x.Node, report.Seconds(x.Sent), outcomeWords(x))
+	s.conclude("%s %s, sent to %s at %s, %s", x.ID, report.Clip(x.Type), x.Node, report.Seconds(x.Began), outcomeWords(x))
 	if x.Late() {
 		s.conclude("  Its reply, %s, was sent at %s, too late for the client.", report.Clip(replyWords(x)), report.Seconds(x.Replied))
 	}
