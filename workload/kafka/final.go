@@ -24,7 +24,7 @@ const finalPollMean = 200 * time.Millisecond
 
 func finalPolls(of workload.Generator) workload.Script {
 	awaited := make(map[string]int64)
-	for _, known := range of.(*generator).known.all {
+	for _, known := range of.(interface{ knownOffsets() offsets }).knownOffsets().all {
 		awaited[known.key] = known.offset
 	}
 	return &finalScript{keys: slices.SortedFunc(maps.Keys(awaited), compareKeys), awaited: awaited}

@@ -46,11 +46,15 @@ const (
 )
 
 func newGenerator(s workload.Setting, _ *rand.Rand) workload.Generator {
-	return &generator{
+	g := &generator{
 		pool: workload.NewKeyPool(s.Options), now: s.Now,
 		crashMean: crashInterval / time.Duration(max(1, s.Workers)), crashDue: s.Now(),
 		behind: make(map[string]seen),
 	}
+	if s.LoadTest {
+		return newLoad(g, s)
+	}
+	return g
 }
 
 // Next returns the next operation. Once a crash is due, each call returns it with a probability of 1/2.
@@ -110,6 +114,8 @@ func (g *generator) Ended(inv workload.Invocation, done workload.Completion) {
 		})
 	}
 }
+
+func (g *generator) knownOffsets() offsets { return g.known }
 
 func (g *generator) reach(key string) seen {
 	if s, ok := g.behind[key]; ok {
