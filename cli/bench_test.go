@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -255,7 +256,7 @@ func TestASearchEndsWithTheCommandOfTheWinner(t *testing.T) {
 	run := inShell(t)
 	text, status := run("'my tools/eddy' bench broadcast --node-count 5 --latency 50 --rate 50 --time-limit 2 --quiet --seeds 8" +
 		" --vary interval=50ms..1s --vary strategy=batch,flood --goal 'messages-per-op, median < 300ms, lost = 0'")
-	if status != 0 || !strings.Contains(text, "Best for messages-per-op, median < 300ms: interval=") {
+	if status != 0 || !strings.Contains(text, "Use interval=") {
 		t.Fatalf("exit status %d\n%s", status, text)
 	}
 	lines := strings.Split(strings.TrimSpace(text), "\n")
@@ -268,7 +269,7 @@ func TestASearchEndsWithTheCommandOfTheWinner(t *testing.T) {
 func TestASearchWithoutFlagsVariesWhatTheServiceRecommends(t *testing.T) {
 	run := inShell(t)
 	text, status := run("'my tools/eddy' bench broadcast --node-count 3 --latency 20 --time-limit 1 --quiet --seeds 2 --goal messages-per-op -- --topology star")
-	if status != 0 || !strings.Contains(text, "strategy=batch interval=") {
+	if status != 0 || !regexp.MustCompile(`strategy +interval(.|\n)* batch +110ms `).MatchString(text) {
 		t.Errorf("exit status %d\n%s", status, text)
 	}
 	if text, status := run("'my tools/eddy' bench echo --goal request-median"); status != 2 || !strings.Contains(text, "specify the flags to vary, such as --vary interval=50ms..1s") {

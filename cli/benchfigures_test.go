@@ -132,7 +132,7 @@ func addCheckedFigures(t *testing.T, dir string, figures map[string]float64) {
 }
 
 // notInAHistory lists the columns of the seeds file that a history cannot confirm, or that are not metrics.
-var notInAHistory = []string{"rate", "seed", "invalid", "lower_bounds", "finding", "deepest_mailbox", "refused_messages", "overload_rejections"}
+var notInAHistory = []string{"rate", "seed", "invalid", "lower_bounds", "finding", "deepest_mailbox", "refused_messages", "overload_rejections", "rate_reached"}
 
 // columnOfHeading maps the headings of the table to the columns of the files.
 var columnOfHeading = map[string]string{
@@ -140,7 +140,7 @@ var columnOfHeading = map[string]string{
 	"median request ms": "request_median_ms", "p99 request ms": "request_p99_ms", "median excess ms": "excess_median_ms",
 	"p95 excess ms": "excess_p95_ms", "max excess ms": "excess_max_ms", "median stale ms": "staleness_median_ms",
 	"max stale ms": "staleness_max_ms", "not served %": "unserved_percent", "failed requests %": "failed_percent",
-	"most msgs queued": "deepest_mailbox", "rejected or dropped msgs": "refused_messages",
+	"most msgs queued": "deepest_mailbox", "rejected or dropped msgs": "refused_messages", "rate reached": "rate_reached",
 }
 
 // markdownRows returns the rows of the table in a Markdown file, keyed by heading.
@@ -246,8 +246,11 @@ func checkCells(t *testing.T, values map[[2]string][]float64, isCounter bool) {
 				} else if slices.Max(all) > 2*slices.Min(all)+2 {
 					t.Errorf("%s is %s, which hides the spread of %v", what, cell, all)
 				}
-				if strings.HasPrefix(cell, "≥") != (isCounter && strings.Contains(heading, "stale")) {
-					t.Errorf("%s is %s, but only a counter's staleness is a lower bound", what, cell)
+				// A row is marked if half of its runs fell short, so one of them may have come close to the rate.
+				atLoad := strings.HasSuffix(heading, "request ms") || strings.HasSuffix(heading, "latency ms")
+				fellShort := atLoad && slices.Min(values[[2]string{row["rate"], "rate_reached"}]) < parsedNumber(t, row["rate"])/1.05
+				if marked := strings.HasPrefix(cell, "≥"); marked != (isCounter && strings.Contains(heading, "stale")) && !(marked && fellShort) {
+					t.Errorf("%s is %s, but only a counter's staleness and the latency below the rate are lower bounds", what, cell)
 				}
 			}
 		}

@@ -69,7 +69,9 @@ func TestBenchAgreesWithTheReportOfTheSameRun(t *testing.T) {
 				}
 			}
 			delete(got, "staleness is a lower bound")
-			delete(got, "unserved requests") // The report does not have it.
+			for _, name := range []string{"unserved requests", "rate reached", "fell short of the rate"} { // The report has no rows for these.
+				delete(got, name)
+			}
 			report, _ := shell("'my tools/eddy' sim --same-world " + flags)
 			for name, want := range reportedMetrics(t, report) {
 				// The report rounds to two decimals or three digits.
@@ -100,7 +102,7 @@ func TestBenchShowsAndBoundsStaleness(t *testing.T) {
 			t.Errorf("%s: the longer %s appears to be free:\n%s", workload, flag, table)
 		}
 		var err error
-		if s.Goal, err = sweep.ParseGoal("messages-per-op, staleness < 300ms"); err != nil || !strings.Contains(s.Headline(), "300ms: "+flag+"=50ms") {
+		if s.Goal, err = sweep.ParseGoal("messages-per-op, staleness < 300ms"); err != nil || !strings.HasPrefix(s.Headline(), "Use "+flag+"=50ms.") {
 			t.Errorf("%s: %v: %s", workload, err, s.Headline())
 		}
 		slower := s
@@ -136,5 +138,20 @@ func TestFlagsBesideAStoredBenchmarkGetAWarning(t *testing.T) {
 		if status != 0 || strings.Contains(text, "has no effect") != want {
 			t.Errorf("%q: status %d, want a warning: %t\n%s", flags, status, want, text)
 		}
+	}
+}
+
+func TestBenchSaysWhichRowFellShortOfTheRate(t *testing.T) {
+	text := strings.Join(strings.Fields(eddyOutput(t, "bench echo --node-count 1 --concurrency 4 --rate 1000 --time-limit 1 --seeds 2 --quiet "+
+		"--vary echo:service-time=100us,4ms")), " ")
+	if !strings.Contains(text, "service-time=4ms: reached only 249 ops/s") || !strings.Contains(text, "≥16") || strings.Count(text, "reached only") != 1 {
+		t.Error(text)
+	}
+}
+
+func TestBenchShowsEveryTargetOfAChallenge(t *testing.T) {
+	text := eddyOutput(t, "bench kafka --challenge 5c --seeds 1 --quiet")
+	if !strings.Contains(text, "< 0.1") || !strings.Contains(text, "< 0.05%") || strings.Count(text, " met") != 2 {
+		t.Error(text)
 	}
 }

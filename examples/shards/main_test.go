@@ -65,16 +65,17 @@ func TestValidWithAnyNumberOfShards(t *testing.T) {
 
 const skewed = " --node-count 1 --concurrency 16 --max-writes-per-key 100000 --quiet "
 
-func TestBenchExplainsWhyMoreShardsDoNotHelp(t *testing.T) {
+func TestBenchKeepsFourShardsAndNamesTheBusyOne(t *testing.T) {
 	testscale.CheckOnly(t)
 	tasks, err := os.ReadFile("../../Taskfile.yml")
-	args := regexp.MustCompile(`\./examples/shards (bench .*) \{\{`).FindSubmatch(tasks)
+	args := regexp.MustCompile(`--bin \./examples/shards (.*) \{\{`).FindSubmatch(tasks)
 	if args == nil {
 		t.Fatal("the task bench-shards is missing:", err)
 	}
 	dir := t.TempDir()
-	want := []string{`Use shards=4 for log`, `because the keys load them unevenly`, `log/\* \d+ %`, `shards=8: n0 log/\d is much busier`}
-	command(t, dir, string(args[1])+" --csv stored.csv", 0, want...)
+	want := []string{`keep shards=4 for log, which is the default`, `log/\* \d+ %`, `shards=8: n0 log/\d is much busier`}
+	command(t, dir, "bench "+string(args[1])+" --csv stored.csv", 0, want...)
+	command(t, dir, "bench "+string(args[1])+" --seeds 32", 0, want...)
 	command(t, dir, "bench stored.csv", 0, want...)
 	command(t, dir, "bench --rate 100 --time-limit 1 --seeds 2 --vary log:shards=1,2"+skewed, 0, `Simulated handlers take no time, so add --actor 'log:service-time`)
 }
@@ -83,9 +84,9 @@ func TestSimulatedCapacityFollowsTheServiceTime(t *testing.T) {
 	testscale.CheckOnly(t)
 	const search = "bench --goal throughput,p99<200ms --seeds 2 --time-limit 5" + skewed
 	dir := t.TempDir()
-	// A shard handles 100 messages a second, and at least the half of the operations that are sends need one.
-	command(t, dir, search+"--actor log:service-time=10ms --vary log:shards=1,4", 0, `Most ops per second: shards=4`,
-		`(?m)^\S+ 1 ([89]\d\.\d|1\d\d) `, `shards=1: limited by the node's actor log/0`)
+	// A shard handles 100 messages a second. Every operation needs one, and a poll that commits needs two.
+	command(t, dir, search+"--actor log:service-time=10ms --vary log:shards=1,4", 0, `Use shards=4`,
+		`(?m)^\S+ 1 [4-9]\d(\.\d)? `, `shards=1: limited by the node's actor log/0`)
 	command(t, dir, search+"--vary log:shards=1,4", 2, `--goal throughput needs actors that take time`)
 }
 

@@ -328,6 +328,9 @@ func (c *Command) settle(flags *pflag.FlagSet, args, given []string) (err error)
 		c.meta.Warnings = append(c.meta.Warnings, fmt.Sprintf("The targets of challenge %s do not apply, because its flags were changed (%s). To rank by them anyway, add --goal '%s'.",
 			c.task.Challenge, strings.Join(c.meta.ChangedFlags, " "), goal))
 	}
+	if len(c.meta.ChangedFlags) == 0 {
+		c.showTargets()
+	}
 	switch {
 	case c.seeds < 1:
 		return fmt.Errorf("--seeds %d: expected at least 1", c.seeds)
@@ -337,6 +340,19 @@ func (c *Command) settle(flags *pflag.FlagSet, args, given []string) (err error)
 		return errors.New("--resume cannot be used with --goal: a search cannot be resumed; start it again without --resume")
 	}
 	return cmp.Or(c.checkEngine(), c.remote.Check(flags))
+}
+
+// showTargets makes the table mark those targets of the challenge that are not among the bounds of the goal.
+func (c *Command) showTargets() {
+	goal, targets := &c.trial.Goal, sweep.TargetsOf(c.meta.Targets).Goal()
+	all := slices.Concat(targets.Bounds, targets.Shown)
+	for _, t := range c.meta.Targets {
+		if t.Name == report.NotOK(0).Name {
+			failures, _ := sweep.ParseGoal(fmt.Sprint("failed-requests < ", t.Below/1e4)) // The target is in ppm.
+			all = append(all, failures.Bounds...)
+		}
+	}
+	goal.Shown = slices.DeleteFunc(all, func(b sweep.Bound) bool { return slices.Contains(goal.Bounds, b) })
 }
 
 // place determines the axes of the sweep, that is, the flags that vary and their values.

@@ -130,37 +130,37 @@ func (s Sweep) departures(row int) int {
 	}))
 }
 
-// plainer orders equal rows, whatever their order on the command line. The row that departs least from the defaults
-// comes first, then the one with the simpler actor settings, and then the one with the lower values.
-func (s Sweep) plainer(i, j int) int {
-	changes := func(row int) int {
-		_, others := s.split(&s.Rows[row])
-		return s.departures(row) + min(len(others), 1)
+// isDefault reports whether a row is known to have the program's own settings, apart from the conditions of the test.
+func (s Sweep) isDefault(row int) bool {
+	r := Row{Values: slices.Clone(s.Rows[row].Values)}
+	for a, axis := range s.Axes {
+		if axis.isCondition() {
+			r.Values[a] = NotApplicable
+		}
 	}
-	return cmp.Or(cmp.Compare(changes(i), changes(j)), s.simpler(i, j), slices.CompareFunc(s.Rows[i].Values, s.Rows[j].Values, func(a, b string) int {
+	_, others := s.split(&r)
+	return others == "" && s.label(&r) != "" && s.departures(row) == 0
+}
+
+// byValues orders rows whatever their order on the command line: the one that departs least from the defaults comes
+// first, and then the one with the lower values.
+func (s Sweep) byValues(i, j int) int {
+	return cmp.Or(cmp.Compare(s.departures(i), s.departures(j)), slices.CompareFunc(s.Rows[i].Values, s.Rows[j].Values, func(a, b string) int {
 		x, _ := quantity(a)
 		y, _ := quantity(b)
 		return cmp.Or(cmp.Compare(x, y), strings.Compare(a, b))
 	}))
 }
 
-// simpler orders rows by their settings: the row that has the fewest settings comes first, then the smaller
-// mailbox or group, and then the policy reject and a goroutine for each actor, which are the defaults of package actor.
-func (s Sweep) simpler(i, j int) int {
-	a, _ := s.split(&s.Rows[i])
-	b, _ := s.split(&s.Rows[j])
-	weight := func(x actorSetting) int {
-		if size, err := strconv.Atoi(x.value); err == nil {
-			return size
+// mailbox returns the largest mailbox size that a row sets, or 0.
+func (s Sweep) mailbox(row int) (most int) {
+	settings, _ := s.split(&s.Rows[row])
+	for _, x := range settings {
+		if size, err := strconv.Atoi(x.value); x.key == keyMailbox && err == nil {
+			most = max(most, size)
 		}
-		if x.value == "reject" || x.value == "false" {
-			return 0
-		}
-		return 1
 	}
-	return cmp.Or(cmp.Compare(len(a), len(b)), slices.CompareFunc(a, b, func(x, y actorSetting) int {
-		return cmp.Or(strings.Compare(x.key, y.key), cmp.Compare(weight(x), weight(y)))
-	}))
+	return most
 }
 
 // exercise describes which actor settings differ among a set of rows, and how much the runs exercised those settings.
@@ -311,5 +311,6 @@ func (s Sweep) LightLoad() *LightLoad {
 	if !e.light() {
 		return nil
 	}
-	return &LightLoad{Values: s.Rows[slices.MaxFunc(r.order, s.simpler)].Values, Pattern: e.pattern, Size: e.smallest}
+	largest := slices.MaxFunc(r.order, func(i, j int) int { return cmp.Compare(s.mailbox(i), s.mailbox(j)) })
+	return &LightLoad{Values: s.Rows[largest].Values, Pattern: e.pattern, Size: e.smallest}
 }

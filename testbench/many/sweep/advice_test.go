@@ -53,18 +53,18 @@ func TestActorSettingsAreRecommendedInTheOrderOfTheCriteria(t *testing.T) {
 		ranks, want  string
 	}{
 		{linkMailbox, "1,256,16", []metrics{{RefusedMessages: 369, CPUPerThousand: 0.05}}, "[3 1 1]",
-			"Use mailbox=16 for gossip/link/*. With mailbox=1, full mailboxes rejected 369 messages per run. The cost, compared to mailbox=1: the CPU time was 0.20 ms per op instead of 0.05 ms per op. 256 is no better."},
+			"No difference that matters between mailbox=16 and mailbox=256; use one of these. With mailbox=1, the number of rejected or dropped messages was 369 instead of 0."},
 		{"mailbox", "4,16", []metrics{{RequestP99Ms: 40, CPUPerThousand: 0.1}}, "[2 1]", "Use mailbox=16. With mailbox=4, the p99 request latency was "},
 		{"**:on-demand", "false,true", []metrics{{CPUPerThousand: 0.4, PeakMiB: 10}}, "[2 1]",
 			"Use on-demand=true for all actors. With on-demand=false, the CPU time was "},
 		{"mailbox", "4,16", []metrics{{PeakMiB: 60}}, "[2 1]", "Use mailbox=16. With mailbox=4, the memory was "},
-		{"mailbox", "4,16", []metrics{{PeakMiB: 30.9}}, "[1 1]", "No clear difference with 5 runs of each configuration. The simplest is mailbox=4."},
+		{"mailbox", "4,16", []metrics{{PeakMiB: 30.9}}, "[1 1]", "No difference that matters; keep the default."},
 		{"mailbox", "1,2", []metrics{{RefusedMessages: 90}, {RefusedMessages: 9}}, "[2 1]",
-			"Use mailbox=2. With mailbox=1, full mailboxes rejected 90 messages per run instead of 9. Try larger"},
-		{Configurations, "--mailbox 1,--actor **:mailbox=8,(default)", []metrics{{RefusedMessages: 5}}, "[3 1 1]", "Use the default. With --mailbox 1, "},
+			"Use mailbox=2. With mailbox=1, the number of rejected or dropped messages was 90 instead of 9."},
+		{Configurations, "--mailbox 1,--actor **:mailbox=8,(default)", []metrics{{RefusedMessages: 5}}, "[3 1 1]", "No difference that matters between the default and --actor **:mailbox=8; keep the default. With --mailbox 1, "},
 		{"mailbox", "4,16", []metrics{{DeepestMailbox: 3, RequestP99Ms: 40}, light}, "[1 1]",
-			"No difference: the load was too light to tell the settings apart, because no mailbox ever filled."},
-		{"overflow", "drop-oldest,reject", nil, "[1 1]", "No difference: no message was rejected or dropped, so the overflow policy never applied. Even in a full mailbox, it does not apply to input that waits for space."},
+			"No difference, so keep the default: the load was too light to fill a mailbox."},
+		{"overflow", "drop-oldest,reject", nil, "[1 1]", "No difference, so keep the default: no message was rejected or dropped, so the overflow policy never applied. Even in a full mailbox, it does not apply to input that waits for space."},
 	} {
 		s := onProcesses(random(), 0.002, c.flag, strings.Split(c.values, ","), c.truths...)
 		if !strings.HasPrefix(s.Headline(), c.want) || ranks(s) != c.ranks {
@@ -126,7 +126,7 @@ func underConditions() Sweep {
 }
 
 func TestEachConditionGetsItsOwnRecommendation(t *testing.T) {
-	if text := underConditions().Headline(); !strings.Contains(text, "For rate=10: No clear difference") || !strings.Contains(text, "For rate=900: Use mailbox=16.") {
+	if text := underConditions().Headline(); text != "rate=10: No difference that matters; keep the default.\nrate=900: Use mailbox=16 (rejected messages: 0 against 9)." {
 		t.Error(text)
 	}
 }
@@ -139,8 +139,9 @@ func TestTheTableShowsWhatDiffersAndExplainsItsMarks(t *testing.T) {
 		s            Sweep
 		has, missing []string
 	}{
-		{actors, []string{"rejected", "369", "\nThe differences in median latency, maximum latency, p99 request latency and CPU\ntime are small or may be noise.\n"}, []string{"msgs/op", "ratio", "*:", "\nno: "}},
-		{bounded, []string{"\nno: ", "\nmaybe: ", "\na range of ranks: ", "\nratio: "}, []string{"*", "max"}},
+		{actors, []string{"rejected", "369", "\nThe differences in median latency, maximum latency, p99 request latency and CPU\ntime are small or may be noise.\n"}, []string{"msgs/op", "ratio", "*:", " met"}},
+		{bounded, []string{" met", " missed", "\nratio: "}, []string{"*", "max"}},
+		{worlds(random(), 1, 0.01, 1, 1.1), []string{"\na range of ranks: "}, []string{" met"}},
 		{worlds(random(), 5, 0.01, 1, 2), []string{"1*", "\n*: "}, []string{"maybe", "noise"}},
 	} {
 		text := c.s.Table()
@@ -156,7 +157,7 @@ func TestAWideTableKeepsItsBounds(t *testing.T) {
 	s := worlds(random(), 3, 0.1, 1, 2)
 	s.Axes[0].Flag = strings.Repeat("long-flag-", 4)
 	s.Goal, _ = ParseGoal("messages-per-op, median < 1000000ms, max < 100ms")
-	if text := s.Table(); !strings.Contains(text, "200 no") {
+	if text := s.Table(); !strings.Contains(text, "200 missed") {
 		t.Error(text)
 	}
 }
@@ -171,42 +172,54 @@ func TestANoteFitsOnALine(t *testing.T) {
 	}
 }
 
-func TestNoDifferenceNamesASetting(t *testing.T) {
-	s := onProcesses(random(), 0.002, "gossip/ticker:on-demand", []string{"true", "false"})
-	if text := s.Headline(); !strings.HasSuffix(text, "The simplest is on-demand=false for gossip/ticker.") {
-		t.Error(text)
-	}
-}
-
 func TestDroppedMessagesAreNotCalledRejected(t *testing.T) {
 	few, many := metrics{RefusedMessages: 9}, metrics{RefusedMessages: 90}
-	for _, c := range []struct{ flag, values, command, want, note string }{
-		{"overflow", "drop-oldest,reject", "", "rejected 90 messages per run (with the best setting, they dropped 9)", "dropped"},
-		{"mailbox", "2,1", "--actor=**:overflow=drop-newest", "dropped 90 messages per run instead of 9", "dropped"},
-		{"mailbox", "2,1", "-- --overflow drop-oldest", "dropped 90 messages per run instead of 9", "dropped"},
-		{Configurations, "--mailbox 2,--mailbox 1 --overflow drop-oldest", "--config --overflow=drop-oldest", "they rejected 9)", "rejected"},
+	for _, c := range []struct{ flag, values, command, note string }{
+		{"overflow", "drop-oldest,reject", "", "dropped"},
+		{"mailbox", "2,1", "--actor=**:overflow=drop-newest", "dropped"},
+		{"mailbox", "2,1", "-- --overflow drop-oldest", "dropped"},
+		{Configurations, "--mailbox 2,--mailbox 1 --overflow drop-oldest", "--config --overflow=drop-oldest", "rejected"},
 	} {
 		s := onProcesses(random(), 0.002, c.flag, strings.Split(c.values, ","), few, many)
 		s.Command, s.Rows[0].Seeds[0].Rejecting = strings.Fields(c.command), "rpc"
-		if !strings.Contains(s.Headline(), c.want) || !strings.Contains(s.Table(), ": rpc "+c.note+" the most messages") {
+		if !strings.Contains(s.Headline(), "rejected or dropped messages was 90 instead of 9") || !strings.Contains(s.Table(), ": rpc "+c.note+" the most messages") {
 			t.Errorf("%s=%s %s:\n%s", c.flag, c.values, c.command, s.Table())
 		}
 	}
 }
 
-func TestAWinnerThatMayMissABoundComesWithASafeChoice(t *testing.T) {
+func TestAWinnerThatMayMissABoundComesWithTheRunsThatMissedIt(t *testing.T) {
 	s := Sweep{Axes: []Axis{{Flag: "interval"}}, Rows: []Row{
 		sampled([]string{"400ms"}, figured(1, 180), figured(1, 195), figured(1, 210)),
 		sampled([]string{"390ms"}, figured(2, 175), figured(2, 190), figured(2, 205)),
 		sampled([]string{"300ms"}, figured(3, 140), figured(3, 141), figured(3, 142)),
 	}}
 	s.Goal, _ = ParseGoal("messages-per-op, median < 200ms")
-	const doubt = "With 195 ms, it is close to median < 200ms, so more --seeds are needed. "
-	if text := s.Headline(); !strings.Contains(text, doubt+"If it misses the bound, fall back to interval=300ms.") {
-		t.Error(text)
+	expectText(t, s.Headline(), "Use interval=400ms.", "This is not certain: about", "--seeds could settle the median latency.")
+	expectText(t, s.Table(), "195 met", "interval=400ms: 1 of 3 runs missed median < 200ms", "interval=390ms: 1 of 3 runs missed")
+}
+
+func TestATargetOnTheObjectiveIsShownToo(t *testing.T) {
+	s := Sweep{Axes: []Axis{{Flag: "interval"}}, Goal: Targets{MessagesPerOp: 2.5, MedianMs: 200}.Goal(), Rows: []Row{
+		sampled([]string{"400ms"}, figured(2, 100), figured(2.1, 100), figured(2.6, 100)),
+		sampled([]string{"300ms"}, figured(9, 100), figured(9, 100), figured(9, 100)),
+	}}
+	expectText(t, s.Table(), "< 2.5", "2.23 met", "9 missed", "With interval=400ms, 1 of 3 runs missed messages-per-op < 2.5.")
+}
+
+func TestARowThatFellShortOfTheRateDoesNotWinByItsLatency(t *testing.T) {
+	s := onProcesses(random(), 0.01, "mailbox", []string{"1", "2", "3"}, metrics{RequestP99Ms: 1, rateReached: 250}, metrics{rateReached: 1000}, metrics{rateReached: 1000})
+	for row, short := range []int{5, 0, 1} {
+		for _, run := range s.Rows[row].Seeds[:short] {
+			run.Extra[fellShortOfRate] = 1
+		}
+		s.Rows[row] = Collect(s.Rows[row].Values, s.Rows[row].Seeds)
 	}
-	if s.Rows = s.Rows[:2]; !strings.Contains(s.Headline(), doubt+"No configuration is certain") {
-		t.Error(s.Headline())
+	for _, s := range []Sweep{s, reread(t, s)} {
+		expectText(t, s.Table(), "With mailbox=1, the rate reached was 2", "≥1.0", "mailbox=1: reached only 2")
+		if ranks(s) != "[3 1 1]" || strings.Count(s.Table(), "reached only") != 1 {
+			t.Error(s.Table())
+		}
 	}
 }
 

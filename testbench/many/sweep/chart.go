@@ -81,7 +81,7 @@ type drawing struct {
 	lettered bool     // the values are too long for the axis, so letters stand for them
 	series   []string
 	position map[int]struct{ x, series int } // keyed by row index
-	winner   int                             // index of the clear winner or the recommended row, or -1
+	winner   int                             // index of the row that is clearly the best, or -1
 }
 
 func (s Sweep) drawing(targets Targets) *drawing {
@@ -106,7 +106,7 @@ func (s Sweep) drawing(targets Targets) *drawing {
 		return len(lines) > labelLines || slices.ContainsFunc(strings.FieldsFunc(value, isBreak), func(word string) bool { return len(word) > d.labelRunes() })
 	})
 	if s.unranked() == "" && len(d.groups) == 1 && d.Rows[d.order[0]].Failed == 0 &&
-		slices.ContainsFunc(d.order, func(i int) bool { return !d.ties(i, d.order[0]) }) {
+		len(d.order) > 1 && !slices.ContainsFunc(d.order[1:], func(i int) bool { return d.ties(i, d.order[0]) }) {
 		d.winner = d.order[0]
 	}
 	return d

@@ -27,8 +27,11 @@ func TestChartPlotsWhatDiffersAgainstTheSetting(t *testing.T) {
 	if texts[0] != "rejected or dropped msgs" || texts[1] != linkMailbox || x < 0 || !slices.Equal(texts[x:x+3], []string{"7", "33", "256"}) {
 		t.Errorf("the texts are %q", texts)
 	}
-	if slices.Contains(texts, "msgs/op") || !strings.Contains(image, `class="interval`) || !strings.Contains(image, `class="ring"`) {
+	if slices.Contains(texts, "msgs/op") || !strings.Contains(image, `class="interval`) || strings.Contains(image, `class="ring"`) {
 		t.Errorf("the chart is\n%s", image)
+	}
+	if image, _ = textsOf(t, onProcesses(random(), 0.05, linkMailbox, []string{"7", "33"}, metrics{RefusedMessages: 369})); !strings.Contains(image, `class="ring"`) {
+		t.Errorf("no ring marks the clear winner in\n%s", image)
 	}
 }
 

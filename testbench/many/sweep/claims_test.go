@@ -23,8 +23,7 @@ func rejecting(counts ...[]float64) Sweep {
 
 func TestFewerRejectionsWinOnlyWhenTheSeedsProveIt(t *testing.T) {
 	s := rejecting([]float64{1038, 1053}, []float64{86, 390})
-	const want = "In rejected or dropped messages, mailbox=2 looks best, with 238 against 1046; more --seeds would tell."
-	if text := s.Headline(); !strings.HasPrefix(text, "No clear difference") || !strings.Contains(text, want) || ranks(s) != "[1–2 1–2]" {
+	if text := s.Headline(); !strings.HasPrefix(text, "No clear difference; keep the default. About 4 --seeds could tell.") || ranks(s) != "[1–2 1–2]" {
 		t.Error(s.Table())
 	}
 	s = rejecting([]float64{1038, 1053, 990, 1100, 1020}, []float64{86, 390, 200, 150, 240})
@@ -46,7 +45,7 @@ func TestThereIsNoRatioToZero(t *testing.T) {
 func TestEveryMissedBoundIsNamed(t *testing.T) {
 	s := rejecting([]float64{5, 6}, []float64{0, 0})
 	s.Goal = Targets{MedianMs: 10, MaxMs: 30}.Goal()
-	if text := s.Headline(); !strings.Contains(text, "The closest, mailbox=2, misses median < 10ms with 20 ms and max < 30ms with 50 ms.") {
+	if text := s.Headline(); !strings.Contains(text, "With mailbox=2, the cluster misses median < 10ms with 20 ms and max < 30ms with 50 ms.") {
 		t.Error(text)
 	}
 }
@@ -61,7 +60,7 @@ func TestAServiceTimeIsNotRecommended(t *testing.T) {
 
 func TestRowsWithoutTheirSeedsAreNotCalledEqual(t *testing.T) {
 	s, err := Read(strings.NewReader(fileOf(t, worlds(random(), 5, 0.01, 1, 4))))
-	if text := s.Headline(); err != nil || !strings.HasPrefix(text, "Fewest messages per op: interval=1ms") {
+	if text := s.Headline(); err != nil || !strings.HasPrefix(text, "Use interval=1ms. With interval=2ms, the number of messages per op was") {
 		t.Error(err, text)
 	}
 }
@@ -80,7 +79,7 @@ func TestADeeperQueueDoesNotDecideATie(t *testing.T) {
 	for i, r := range s.Rows {
 		s.Rows[i] = Collect(r.Values, r.Seeds[:1])
 	}
-	if text := s.Headline(); text != "No clear difference in the throughput with 1 run of each configuration. In throughput, mailbox=256 looks best, with 259 ops/s against 228 ops/s; more --seeds would tell." {
+	if text := s.Headline(); text != "No clear difference; keep the default. About 4 --seeds could tell." {
 		t.Error(text)
 	}
 }

@@ -56,7 +56,7 @@ func TestTheDefaultWinsAmongEqualsAlsoInAStoredSweep(t *testing.T) {
 		return onProcesses(random(), 0.002, linkMailbox, []string{"1", "64", "256"}, metrics{RefusedMessages: 369})
 	}
 	s, stored := build(), build()
-	if text := s.Headline(); !strings.HasSuffix(text, "The program's default may be as good: no row is known to have it.") {
+	if text := s.Headline(); !strings.Contains(text, "mailbox=64 and mailbox=256; use one of these.") {
 		t.Error(text)
 	}
 	for i := range s.Rows[2].Seeds {
@@ -66,7 +66,7 @@ func TestTheDefaultWinsAmongEqualsAlsoInAStoredSweep(t *testing.T) {
 	if err := s.WriteSeeds(&seeds); err != nil || stored.addSeeds(&seeds) != nil {
 		t.Fatal("cannot store the runs", err)
 	}
-	if text := stored.Headline(); !strings.HasPrefix(text, "Use mailbox=256 for gossip/link/*, which is the default.") || !strings.HasSuffix(text, "64 is no better.") {
+	if text := stored.Headline(); !strings.Contains(text, "; keep mailbox=256 for gossip/link/*, which is the default.") {
 		t.Error(text)
 	}
 }

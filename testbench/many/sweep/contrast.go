@@ -9,9 +9,10 @@ import (
 // therefore treats 0.7 versus 0.8 messages the same as 70 versus 80, and a configuration does not appear noisier merely
 // because it sends more.
 type contrast struct {
-	n    int
-	mean float64 // mean of the log ratios
-	err  float64 // standard error of the mean
+	n     int
+	mean  float64 // mean of the log ratios
+	err   float64 // standard error of the mean
+	least float64 // the smallest size of a log ratio, if all have the same sign
 
 	ratio Estimate // the ratio of the values that the table shows; set only by [ratioOf]
 }
@@ -37,6 +38,7 @@ func contrasted(logs []float64, rounding float64) contrast {
 	if c.mean = e.Mean; slices.Max(logs)-slices.Min(logs) <= negligible && math.Abs(c.mean) <= negligible {
 		return contrast{n: c.n}
 	}
+	c.least = max(0, slices.Min(logs), -slices.Max(logs))
 	if c.err = varies; c.n > 1 {
 		c.err = e.err()
 	}
@@ -125,19 +127,22 @@ func (r *Row) logs(f Figure) Estimate {
 const runsMin = 4
 
 // difference compares a metric of two rows. The result p is the probability of such a difference between equal
-// configurations, and is 0 if the difference is exact.
+// configurations.
 //
 // Pairing the runs by seed removes the variation that the seeds cause, but halves the degrees of freedom. That is a
-// loss if the machine causes the variation, so for real processes p is the better of the paired and the unpaired test,
-// with Bonferroni's correction.
+// loss if the seeds cause little of it, so p is the better of the paired and the unpaired test, with Bonferroni's
+// correction.
+//
+// The package comment lists the differences for which p is 0.
 func (s Sweep) difference(a, b *Row, f Figure) (c contrast, p float64) {
 	c = change(a, b, f)
 	switch processes := s.onProcesses(); {
 	case c.n == 0 || c.same() || processes && c.n < runsMin:
 		return c, 1
-	case !processes && f == RefusedMessages && a.rejects() != b.rejects():
-		return c, 0 // The simulator gives equal configurations equal results, so the setting has caused the overflow.
-	case !processes:
+	case processes:
+	case f == RefusedMessages && a.rejects() != b.rejects(), f == s.Goal.Objective && c.least >= math.Log(1.6), c.n == 1 && c.least >= math.Log(striking):
+		return c, 0
+	case c.n == 1 || len(a.Seeds) == 0 || f == s.Goal.Objective: // In the simulator, the objective depends mostly on the seed.
 		return c, c.chance()
 	}
 	return c, min(1, 2*c.chance(), 2*unpaired(a, b, f).chance())
@@ -168,17 +173,16 @@ func (c contrast) chance() float64 {
 	return tail(c.mean/c.err, c.n-1)
 }
 
-// alike reports whether the ratio is, with confidence, so close to 1 that the difference does not matter.
-func (c contrast) alike(chance float64) bool {
-	return c.same() || c.n > 1 && math.Abs(c.mean)+studentT(c.n-1, chance)*c.err < math.Log(alike)
+// within reports whether the confidence interval of the ratio lies within a factor of 1.
+func (c contrast) within(factor float64) bool {
+	return c.n == 0 || c.same() || c.n > 1 && math.Abs(c.mean)+studentT(c.n-1, chance)*c.err < math.Log(factor)
 }
 
 // seedsMax caps the estimates of how many seeds are needed to decide a comparison.
 const seedsMax = 10_000
 
-// seeds estimates how many seeds would be needed to show either that the ratio is not 1, or that the difference does
-// not matter.
-func (c contrast) seeds(chance float64) int {
+// seeds estimates how many seeds would be needed to show either that the ratio is not 1, or that it is within a factor.
+func (c contrast) seeds(chance, factor float64) int {
 	if c.n < 2 {
 		return seedsFirst
 	}
@@ -186,7 +190,7 @@ func (c contrast) seeds(chance float64) int {
 	for range 6 {
 		// Beyond 100 degrees of freedom, the critical value hardly changes, but takes ever longer to compute.
 		half := studentT(min(int(needed)-1, 100), chance) * c.err * math.Sqrt(float64(c.n))
-		needed = min(max(math.Ceil(math.Pow(half/max(size, math.Log(alike)-size), 2)), float64(c.n+1)), seedsMax)
+		needed = min(max(math.Ceil(math.Pow(half/max(size, math.Log(factor)-size), 2)), float64(c.n+1)), seedsMax)
 	}
 	return int(needed)
 }

@@ -167,11 +167,11 @@ const (
 
 // WriteSeeds writes a CSV file with a row for each run. The row holds the flags, the seed, the metrics and, for an
 // invalid run, the reason. Columns for lower bounds, findings, [Run.Defaults] and the busiest actor follow if any run
-// needs them.
+// needs them, and then the metrics that are newer than those columns.
 func (s Sweep) WriteSeeds(w io.Writer) error {
 	out := csv.NewWriter(w)
 	header := append(s.header()[:len(s.Axes)], seedColumn)
-	for _, a := range about {
+	for _, a := range about[:rateReached] {
 		header = append(header, a.column)
 	}
 	bounds := slices.ContainsFunc(s.Rows, func(r Row) bool { return len(r.lowerBounds) > 0 })
@@ -192,12 +192,15 @@ func (s Sweep) WriteSeeds(w io.Writer) error {
 	if loads {
 		header = append(header, hottestColumn, busyColumn, imbalanceColumn)
 	}
+	for _, a := range about[rateReached:] {
+		header = append(header, a.column)
+	}
 	invalidAt := len(s.Axes) + 1 + int(indexed)                    // Released columns keep their positions.
 	_ = out.Write(slices.Insert(header, invalidAt, invalidColumn)) // out.Error reports any error below.
 	for _, r := range s.Rows {
 		for _, run := range r.Seeds {
 			record := append(slices.Clone(r.Values), strconv.FormatUint(run.Seed, 10))
-			for f := range figures {
+			for f := range rateReached {
 				record = append(record, cell(run.value(f), 1, 1))
 			}
 			if bounds {
@@ -211,6 +214,9 @@ func (s Sweep) WriteSeeds(w io.Writer) error {
 			}
 			if loads {
 				record = append(record, run.Hottest, cell(run.BusyShare, 1, 1), run.Imbalance)
+			}
+			for f := rateReached; f < figures; f++ {
+				record = append(record, cell(run.value(f), 1, 1))
 			}
 			_ = out.Write(asText(slices.Insert(record, invalidAt, run.Failure)))
 		}

@@ -16,44 +16,38 @@
 //
 // # Ranks
 //
-// One ranking produces the order of the rows, their marks and the headline. It applies these criteria in order, and a
-// tie passes to the next one:
+// A row is behind another if it is clearly worse by the first of these criteria in which the two clearly differ:
 //
-//  1. fewer invalid runs, and no findings;
+//  1. invalid runs and findings;
 //  2. the bounds of the goal or the challenge;
-//  3. fewer requests that were not served, unless the goal accounts for them itself, and then comes first;
-//  4. the objective of the goal, which by default is the messages per operation and does not apply to rows that differ
-//     only in actor settings;
-//  5. the latencies and the staleness, beginning with the one in which the rows differ by the most milliseconds;
-//  6. throughput, rejected messages, CPU time, memory, messages and bytes.
+//  3. requests that were not served, the rate that was reached, and the objective of the goal;
+//  4. the latencies and the staleness, and then throughput, rejected messages, CPU time, memory, messages and bytes.
 //
-// A difference counts if it is at least 5 % and significant. Some differences are too important to pass over, and count
-// without proof: twice as many requests that were not served, if that is at least 1 % more; in the simulator, twice the
-// latency; and 25 % in the objective. If the user has chosen the goal, any 5 % and a significant 1 % count in it. If more
-// seeds could change the order of two rows, they get a range of ranks. Among rows that tie, one that looks twice as good,
-// or worse in nothing without more shards, comes first, and otherwise the default or the smaller setting. If actor
-// settings cannot have had an effect, because no mailbox filled, all differences count as noise.
+// A difference is clear if it is significant and at least 5 %, or 1 % in the objective of a chosen goal. Any other
+// difference orders nothing. But no later criterion decides against a row that is closer to the bounds, 25 % better in the
+// objective or twice as good. Among tied rows, the default comes first, and then the closest to the bounds.
 //
-// Significance comes from paired t tests on the logarithms of a metric, which must agree with the means about the
-// direction. The objective has a level of 5 % for all pairs of rows, with Holm's correction, and the other metrics share
-// another. If the seeds vary by 3 %, five seeds detect a difference of 10 % in nine cases out of ten. For real processes,
-// the level is 2.5 %, it also covers an unpaired test, and each row needs at least four runs, because overflows come in
-// bursts. The simulator is deterministic, so there a row with rejected messages differs from a row with none without a
-// test.
+// # Significance
 //
-// # Headlines
+// Significance comes from t tests on the logarithms of a metric, paired by seed and unpaired, which must agree with the
+// means about the direction. The objective has a level of 5 % for all pairs of rows, with Holm's correction, and the other
+// metrics share half as much, or all of it if no objective applies. For real processes, the levels are halved, and each
+// row needs four runs, because overflows come in bursts. If actor settings cannot have had an effect, because no mailbox
+// filled, no difference is significant.
 //
-// A headline quotes only cells of the table. It names the first row, the criterion that placed the next one, the first
-// row's losses, and its largest cost: a metric without a bound in which it is twice as bad as another row, or
-// significantly worse by at least 25 %.
+// The simulator gives equal configurations equal results, so there three kinds of difference need no test: only one row
+// has rejected messages; the objective is 60 % higher with every seed; or the only seed shows a twofold difference.
+//
+// Rows share a rank only if the confidence intervals exclude a difference that matters. Otherwise they get a range.
 //
 // # Error rates
 //
-// This command measures the rule for actor settings on seeded synthetic runs of processes:
+// This command measures the rule on seeded synthetic runs:
 //
-//	go test ./testbench/many/sweep -run Rule -v -trials 2000
+//	go test ./testbench/many/sweep -run Rule -v -trials 500
 //
-// With 2 to 5 runs, equal settings get a winner in at most 3.1 % of the trials. A twofold difference is found in 94 %
-// of the trials with 5 runs that vary by 15 %, in 98 % with 15 runs that vary by 30 %, and in 96 % with 25 runs of
-// which a fifth are three times as high.
+// With 2 to 8 runs, the default stays first among three equal settings in at least 95 % of the trials, also if single runs
+// are up to ten times as slow. Four times the runs contradict a rank or a recommendation in at most 3 %. A twofold
+// difference between processes is found in 94 % of the trials with 5 runs that vary by 15 %, and in 97 % with 15 runs
+// that vary by 30 %. A single slow run often hides a twofold difference in a latency until there are many more runs.
 package sweep

@@ -104,7 +104,7 @@ func TestTheFirstRowNeverLosesEveryColumn(t *testing.T) {
 			}
 			worse := slices.ContainsFunc(shown, func(f Figure) bool { return factor(first, other, f) >= 1.05 })
 			better := slices.ContainsFunc(shown, func(f Figure) bool { return factor(first, other, f) < 1 })
-			if other.Failed == 0 && worse && !better && !r.idle[i] {
+			if other.Failed == 0 && worse && !better && !r.ties(i, r.order[0]) {
 				return fmt.Sprint(other.Values, " beats the first row")
 			}
 		}
@@ -151,18 +151,20 @@ func TestRanksFollowTheOrderAndTheMetricThatDecidedIsAColumn(t *testing.T) {
 
 var (
 	anyNumber = regexp.MustCompile(`<?\d[\d,]*(\.\d+)?(e-\d+)?`)
-	favoured  = regexp.MustCompile(`^Use (.+?)[.,]|^[^.]+: ([^,]+), with|The closest, ([^,]+),|The simplest is (.+?)\.|, ([^,]+) looks best`)
-	runnerUp  = regexp.MustCompile(`The runner-up, ([^,]+),`)
-	noBetter  = regexp.MustCompile(`\. ([\w=, ]+) (?:is|are) no better`)
-	insteadOf = regexp.MustCompile(`With ([\w= ]+), the (.+?) was [\d.]+.*? instead of`)
+	favoured  = regexp.MustCompile(`^Use (.+?)[.,]|^No clear difference between (.+?) and `)
+	insteadOf = regexp.MustCompile(`With ([\w= ]+), the ([\w ]+?) was [\d.]+[^.]*?(?:\.\d+)?[^.]* instead of`)
+	seedCount = regexp.MustCompile(`\d+ --seeds|the best \d+|p99`)
 )
 
 // falseClaim returns a description of the first claim in the headline that the table contradicts, or "". It counts the
 // claims that it has checked in seen.
 func falseClaim(s Sweep, seen map[string]int) string {
 	r, text := s.rank(), s.Headline()
-	_, table, _ := strings.Cut(s.Table(), "\n\n")
-	for _, number := range anyNumber.FindAllString(strings.ReplaceAll(text, "p99", ""), -1) {
+	headline, table, _ := strings.Cut(s.Table(), "\n\n")
+	if strings.Count(headline, "\n") >= 3 {
+		return "the headline has more than three lines"
+	}
+	for _, number := range anyNumber.FindAllString(seedCount.ReplaceAllString(text, ""), -1) {
 		if !slices.Contains(anyNumber.FindAllString(table, -1), strings.TrimSuffix(number, ",")) {
 			return number + " is not in the table"
 		}
@@ -186,46 +188,35 @@ func falseClaim(s Sweep, seen map[string]int) string {
 		}
 		return strings.Contains(text, part)
 	}
-	if len(valid) < len(s.Rows) != claims("invalid") {
+	if claims("Every configuration has invalid") != (len(valid) == 0) {
 		return "invalid runs"
 	}
-	if len(valid) == 0 || r.idle[r.order[0]] && r.ties(r.order[1], r.order[0]) {
+	if len(valid) == 0 {
 		return ""
 	}
 	named := favoured.FindStringSubmatch(text)
-	unbounded := slices.DeleteFunc(r.metrics(), func(f Figure) bool { return f == RefusedMessages || s.Goal.Bounds != nil })
+	meetsNone := s.Goal.Bounds != nil && !slices.ContainsFunc(valid, func(r *Row) bool { return r.mean(MedianMs) < s.Goal.Bounds[0].Limit })
 	switch {
-	case named == nil && !claims("the same metrics"):
-		return "no row is named"
-	case named != nil && rows[strings.Join(named[1:], "")] != winner:
-		return "the headline does not name the first row"
-	case winner.rejects() && !claims("full mailboxes rejected"):
-		return "the winner's rejections are hidden"
-	case winner.mean(unserved) > 0 && !claims("were not served"):
-		return "the winner's unserved requests are hidden"
-	case worseThan(valid, 2, unbounded...) && !claims("cost, compared") && !claims("looks better"):
-		return "the winner's cost is hidden"
-	case (claims("Fewest") || claims("Lowest")) && worseThan(valid, 1, s.Goal.Objective):
-		return "the winner is not the best"
-	case s.Goal.Chosen && s.Goal.Bounds == nil && !s.loses(unserved) && worseThan(valid, 1.05, s.Goal.Objective):
-		return "the winner does not follow the goal"
-	case claims("meets") != (s.Goal.Bounds != nil && winner.mean(MedianMs) >= s.Goal.Bounds[0].Limit):
+	case claims("configuration meets") != meetsNone:
 		return "the bound"
-	}
-	if m := runnerUp.FindStringSubmatch(text); claims("runner-up") && rows[m[1]].Failed > 0 {
-		return "the runner-up is invalid"
+	case meetsNone:
+	case claims("Use ") == (claims("No clear difference") || claims("No difference")):
+		return "there is not exactly one verdict"
+	case named != nil && rows[named[1]+named[2]] != winner:
+		return "the headline does not name the first row"
+	case claims("Use ") && s.Goal.Bounds != nil && winner.mean(MedianMs) >= s.Goal.Bounds[0].Limit:
+		return "the winner misses the bound"
+	case claims("Use ") && !claims("instead of") && !claims("invalid"):
+		return "no reason is given"
+	case claims("No clear difference") != claims(". About "):
+		return "the number of seeds"
+	case claims("In return") && !worseThan(valid, 1.25, r.metrics()...):
+		return "the cost is none"
 	}
 	if m := insteadOf.FindStringSubmatch(text); m != nil {
 		f := slices.IndexFunc(allFigures(), func(f Figure) bool { return f.subject() == m[2] })
 		if seen["drawback"]++; factor(rows[m[1]], winner, Figure(f)) <= 1 {
 			return "the drawback is none"
-		}
-	}
-	if m := noBetter.FindStringSubmatch(text); claims("no better") && m != nil {
-		for name := range strings.SplitSeq(strings.ReplaceAll(m[1], " and ", ", "), ", ") {
-			if rows[name] != nil && worseThan([]*Row{rows[name]}, 1.25, r.metrics()...) {
-				return name + " is better"
-			}
 		}
 	}
 	return ""
@@ -234,7 +225,7 @@ func falseClaim(s Sweep, seen map[string]int) string {
 func TestHeadlinesFollowFromTheRows(t *testing.T) {
 	seen := make(map[string]int)
 	forEachGenerated(t, func(s Sweep, _ *rand.Rand) string { return falseClaim(s, seen) })
-	for _, claim := range []string{"invalid", "runner-up", "looks better", "cost, compared", "no better", "drawback", "Fewest", "meets", "were not served", "full mailboxes rejected"} {
+	for _, claim := range []string{"invalid", "Use ", "No clear difference", "In return", "drawback", "configuration meets"} {
 		if seen[claim] == 0 {
 			t.Errorf("no headline had %s", strconv.Quote(claim))
 		}

@@ -46,12 +46,12 @@ func TestARunWithZeroDoesNotCollapseACellARatioOrABound(t *testing.T) {
 	s := Sweep{Axes: []Axis{{Flag: "strategy"}}, Goal: Goal{Objective: MaxMs, Chosen: true}, Rows: []Row{
 		withMaxima("steady", 1, 1390, 1390, 1390, 1390, 1390), withMaxima("erratic", 1, 235, 5738, 3246, 0, 4682),
 	}}
-	expectText(t, s.Table(), "Lowest max latency: strategy=steady", "erratic 2780 2.00 ± 2.30 (0–5738)")
+	expectText(t, s.Table(), "No clear difference", "erratic 2780 2.00 ± 2.30 (0–5738)")
 	if low, high := s.Rows[1].interval(MaxMs); low != 0 || math.Round(high) != 5994 {
 		t.Errorf("the chart shows %v to %v", low, high)
 	}
 	s.Goal, _ = ParseGoal("messages-per-op, max < 600ms")
-	expectText(t, s.Table(), "No configuration meets max < 600ms", "1390 no", "2780 maybe (0–5738)")
+	expectText(t, s.Table(), "No configuration meets max < 600ms", "1390 missed", "2780 missed (0–5738)")
 }
 
 func TestATiePassesToTheLatencyThatDiffersMost(t *testing.T) {
@@ -86,7 +86,7 @@ func TestALargeDifferenceThatClientsSeeIsNotPassedOverAsNoise(t *testing.T) {
 			}
 			setAll(&s.Rows[i], MessagesPerOp, 3+0.3*float64(i))
 		}
-		if s.Goal.Chosen = c.goal; s.rank().order[0] != 1 || ranks(s) != "[1–2 1–2]" || !strings.Contains(s.Headline(), "not certain") {
+		if s.Goal.Chosen = c.goal; ranks(s) != "[1–2 1–2]" || !strings.HasPrefix(s.Headline(), "No clear difference") {
 			t.Error(s.Table())
 		}
 	}
@@ -128,8 +128,8 @@ func TestALowerBoundRefutesAGoalButNeverConfirmsIt(t *testing.T) {
 	s.Goal, _ = ParseGoal("messages-per-op, staleness < 600ms")
 	s.Command = []string{"--goal=" + s.Goal.String()}
 	for _, s := range []Sweep{s, reread(t, s)} {
-		expectText(t, s.Table(), "600ms: interval=2ms", "at least 500 ms. That is only a lower bound, so it cannot confirm staleness-max < 600ms.",
-			"≥500 maybe", "≥900 no", "≥: a lower bound")
+		expectText(t, s.Table(), "Use interval=2ms.", "A lower bound cannot confirm staleness-max < 600ms.",
+			"≥500 maybe", "≥900 missed", "≥: a lower bound")
 		expectText(t, s.Against(s), "≥500 same", "≥: a lower bound")
 		image, _ := textsOf(t, s)
 		expectText(t, image, "max stale ms (lower bound)")
@@ -204,7 +204,7 @@ func TestNamesStayTextInMarkdown(t *testing.T) {
 		t.Fatal(err)
 	}
 	const first, second = "a\\|b\\`c\\`\\<b\\>\\*d\\*\\&amp;", `1\. \[e\](f)\\n\# g\\`
-	expectText(t, text.String(), "Fewest messages per op: interval="+first, "| rank | interval | msgs/op | ratio |", "| :-- | :-- | --: |",
+	expectText(t, text.String(), "Use interval="+first, "| rank | interval | msgs/op | ratio |", "| :-- | :-- | --: |",
 		`| 1\* | `+first+" |", "| "+second+" |", "- Each value is the mean of 5 runs.", "````sh eddy bench --config '```' ````")
 }
 

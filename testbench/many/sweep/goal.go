@@ -21,16 +21,21 @@ type Goal struct {
 	// Chosen is set if the user has chosen the goal. Otherwise, the objective does not apply to rows that differ only in
 	// actor settings; see the package comment.
 	Chosen bool
+	// Shown lists further bounds, which a table marks as met or missed although they do not rank its rows.
+	Shown []Bound
 }
 
 // Targets holds the exclusive upper limit that a challenge sets for each metric. A value of 0 means no limit.
 type Targets [indexed]float64
 
-// Goal returns the goal of the challenge: the fewest messages per operation within its other limits.
+// Goal returns the goal of the challenge: the fewest messages per operation within its other limits. Its limit on
+// messages changes no rank, so it is only shown.
 func (t Targets) Goal() (g Goal) {
 	for f, limit := range t {
 		if limit > 0 && Figure(f) != g.Objective {
 			g.Bounds = append(g.Bounds, Bound{Figure: Figure(f), Limit: limit})
+		} else if limit > 0 {
+			g.Shown = append(g.Shown, Bound{Figure: Figure(f), Limit: limit})
 		}
 	}
 	return g
@@ -291,19 +296,29 @@ func (b Bound) surely(r *Row) int {
 	return 0
 }
 
-// verdict is like [Bound.surely], but allows for a metric that is only a lower bound. Such a metric can show that the
-// true value is above a limit, but never that it is below one.
-func (b Bound) verdict(r *Row) int {
-	if verdict := b.surely(r); !r.isLowerBound(b.Figure) || verdict > 0 == b.Above {
-		return verdict
+// mark says whether the row's mean meets the bound. A metric that is only a lower bound can show that the true value is
+// above a limit, but never that it is below one.
+func (b Bound) mark(r *Row) string {
+	switch meets := b.beyond(r) == 0; {
+	case r.isLowerBound(b.Figure) && meets != b.Above:
+		return markUnsure
+	case meets:
+		return markMet
 	}
-	return 0
+	return markMissed
 }
+
+// missedBy returns the number of a row's valid runs that miss the bound.
+func (b Bound) missedBy(r *Row) int {
+	return len(slices.DeleteFunc(r.measured(b.Figure), func(x float64) bool { return x == b.Limit && b.Equal || x != b.Limit && x > b.Limit == b.Above }))
+}
+
+func (g Goal) allBounds() []Bound { return slices.Concat(g.Bounds, g.Shown) }
 
 // figures returns the objective, followed by the metrics that have bounds.
 func (g Goal) figures() []Figure {
 	all := []Figure{g.Objective}
-	for _, b := range g.Bounds {
+	for _, b := range g.allBounds() {
 		all = append(all, b.Figure)
 	}
 	return all

@@ -117,6 +117,9 @@ func (r *Row) mean(f Figure) float64 {
 
 func (r *Row) isLowerBound(f Figure) bool { return slices.Contains(r.lowerBounds, f) }
 
+// fellShort reports whether at least half of the row's valid runs fell short of the requested rate.
+func (r *Row) fellShort() bool { return r.isLowerBound(RequestP99Ms) }
+
 // estimate returns the address of the row's estimate of any metric.
 func (r *Row) estimate(f Figure) *Estimate {
 	if f < indexed {
@@ -176,6 +179,9 @@ func (r *Run) lowerBounds() (all []Figure) {
 	if r.GeneratorLimit {
 		all = append(all, PerSecond)
 	}
+	if r.Extra[fellShortOfRate] != 0 {
+		all = append(all, atLoad...)
+	}
 	return all
 }
 
@@ -197,9 +203,10 @@ func (r *Run) setValue(f Figure, x float64) {
 func Collect(values []string, runs []Run) Row {
 	slices.SortFunc(runs, func(a, b Run) int { return cmp.Compare(a.Seed, b.Seed) })
 	row := Row{Values: values, Runs: len(runs), Seeds: runs}
+	short := 0
 	for _, r := range runs {
 		if r.Failure == "" {
-			row.lowerBounds = distinct(append(row.lowerBounds, r.lowerBounds()...))
+			row.lowerBounds, short = distinct(append(row.lowerBounds, r.lowerBounds()...)), short+int(r.Extra[fellShortOfRate])
 		}
 		switch {
 		case r.Failure != "":
@@ -209,6 +216,9 @@ func Collect(values []string, runs []Run) Row {
 			row.Found = append(row.Found, r.Seed)
 			row.Finding = cmp.Or(row.Finding, r.Finding)
 		}
+	}
+	if 2*short < row.Runs-row.Failed { // A single slow run does not describe the configuration.
+		row.lowerBounds = slices.DeleteFunc(row.lowerBounds, func(f Figure) bool { return slices.Contains(atLoad, f) })
 	}
 	for _, f := range allFigures() {
 		*row.estimate(f) = estimated(row.measured(f))

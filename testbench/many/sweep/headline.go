@@ -10,15 +10,18 @@ import (
 	"eddy/workload/report"
 )
 
-// Headline returns a summary of which configuration to use, why, and how certain the result is. It is empty if there is
-// only one row.
+// Headline returns one of two verdicts: which configuration is clearly better and why, or that there is no clear
+// difference. It is empty if there is only one row.
 func (s Sweep) Headline() string {
 	text, _ := s.rank().summary()
 	return strings.TrimSpace(text + " " + s.HeavierCommand)
 }
 
-// groupsAdvised limits the number of groups for which the headline recommends a setting.
-const groupsAdvised = 4
+// These constants limit a headline. A row with a longer name is called by its position in the table.
+const (
+	headlineLines = 3
+	headlineName  = 50
+)
 
 // summary returns the headline without the command that may follow it, and the metrics that it quotes. If there are
 // several groups, the headline has a line for each.
@@ -26,259 +29,273 @@ func (r *ranking) summary() (text string, quoted []Figure) {
 	if text := r.unranked(); text != "" || len(r.order) < 2 {
 		return text, nil
 	}
-	groups := slices.DeleteFunc(slices.Clone(r.groups), func(rows []int) bool { return len(rows) < 2 })
 	var lines []string
-	for _, order := range groups[:min(len(groups), groupsAdvised)] {
-		w := writer{ranking: r, rows: order, valid: r.valid(order), first: order[0], names: r.namesIn(order)}
-		line := w.conclusion()
-		if len(r.groups) > 1 {
-			line = fmt.Sprintf("For %s: %s", r.conditions(order[0]), line)
+	for _, order := range r.groups {
+		if len(order) < 2 {
+			continue
+		}
+		w := writer{ranking: r, rows: order, first: order[0], names: r.namesIn(order), brief: len(r.groups) > 1}
+		sentences := slices.DeleteFunc(w.sentences(), func(text string) bool { return text == "" })
+		line := sentences[0]
+		if w.brief {
+			line, sentences = r.conditions(w.first)+": "+line, sentences[:1]
+		}
+		for _, next := range sentences[1:] { // The table and its notes have whatever does not fit.
+			if strings.Count(wrapped(line+" "+next, ""), "\n") <= headlineLines {
+				line += " " + next
+			}
 		}
 		lines, quoted = append(lines, line), append(quoted, w.quoted...)
-	}
-	if len(groups) > groupsAdvised {
-		lines = append(lines, "The table also ranks the settings for the other conditions.")
 	}
 	return strings.Join(lines, "\n"), distinct(quoted)
 }
 
-// conclusion returns the headline of a group.
-func (w *writer) conclusion() string {
-	isSetting := func(a int) bool { return !w.Axes[a].ofServiceTime() }
-	switch {
-	case len(w.valid) == 0:
-		return "Every configuration has invalid runs."
-	case !w.Goal.Chosen && len(w.names.differ) > 0 && !slices.ContainsFunc(w.names.differ, isSetting):
-		return paragraph("There is no setting to recommend: service-time only sets how slow the simulated actors are.",
-			fmt.Sprintf("To find a mailbox size for each time, add --vary '%s:mailbox=1,256'.", cmp.Or(w.names.pattern, "**")), w.flawed())
-	}
-	var tied, behind []int
-	for _, i := range w.valid[1:] {
-		if w.ties(i, w.first) {
-			tied = append(tied, i)
-		} else {
-			behind = append(behind, i)
-		}
-	}
-	// A goal orders the rows even without proof, but noise must not seem to have picked a winner.
-	differs := len(w.valid) < len(w.rows) || slices.ContainsFunc(behind, func(i int) bool {
-		c := comparison{i, w.first, w.Goal.Objective}
-		return w.reasons[[2]int{i, w.first}].by != byGoal || w.clear(c) || !w.onProcesses() && !(w.worseBy(c) < large)
-	})
-	var sentences []string
-	if !differs {
-		sentences = []string{w.noDifference(), w.rival(tied), w.cost(behind), w.missing()}
-	} else {
-		sentences = []string{w.choice(behind), w.flawed(), w.runnerUp(behind), w.uncertainty(behind), w.cost(behind), cmp.Or(w.rival(tied), w.names.noBetter(tied))}
-	}
-	return paragraph(slices.Concat(sentences, []string{w.unconfirmed(), w.losses()}, w.actorNotes(differs))...)
+// writer composes the headline of a group, and records the metrics that it quotes, so that the table can show them.
+type writer struct {
+	*ranking
+	rows   []int // best first
+	first  int
+	names  rowNames
+	brief  bool // only the first sentence is shown, on one line
+	quoted []Figure
 }
 
-// choice names the first row. It claims the best value of the objective only if no valid row has a better one.
-func (w *writer) choice(behind []int) string {
-	objective, name := w.Goal.Objective, cmp.Or(w.names.full(w.first), w.label(&w.Rows[w.first]))
-	if settings, _ := w.split(&w.Rows[w.first]); len(settings) > 0 && w.departures(w.first) == 0 && !w.hasGoal(w.rows) {
+// sentences returns the verdict, followed by its reason and by reservations, the most important one first.
+func (w *writer) sentences() []string {
+	isSetting := func(a int) bool { return !w.Axes[a].ofServiceTime() }
+	tied := slices.DeleteFunc(slices.Clone(w.rows), func(i int) bool { return !w.ties(i, w.first) })
+	behind := slices.DeleteFunc(slices.Clone(w.rows), func(i int) bool { return slices.Contains(tied, i) })
+	switch {
+	case w.Rows[w.first].Failed > 0:
+		return []string{"Every configuration has invalid runs."}
+	case !w.Goal.Chosen && len(w.names.differ) > 0 && !slices.ContainsFunc(w.names.differ, isSetting):
+		return []string{"There is no setting to recommend: service-time only sets how slow the simulated actors are.",
+			fmt.Sprintf("To find a mailbox size for each time, add --vary '%s:mailbox=1,256'.", cmp.Or(w.names.pattern, "**"))}
+	case !slices.ContainsFunc(tied, func(i int) bool { return w.Goal.beyond(&w.Rows[i]) == 0 }):
+		_, bounds, _ := strings.Cut(w.Goal.String(), ", ")
+		if w.Rows[w.rows[len(w.rows)-1]].flaws() > 0 {
+			return []string{"No correct configuration meets " + bounds + ".", w.missed(w.first)}
+		}
+		return []string{"No configuration meets " + bounds + ".", w.missed(w.first)}
+	case w.idle[w.first] && len(behind) == 0 && !w.brief:
+		return w.noEffect()
+	case len(tied) > 1:
+		return []string{w.noDifference(tied, behind), w.missed(w.first), w.shortfall(), w.against(behind), w.losses(), w.hint()}
+	}
+	verdict := "Use " + w.choice()
+	if !slices.ContainsFunc(w.names.differ, func(a int) bool { return !w.Axes[a].isCondition() }) {
+		verdict = "The results are best with " + w.choice() // A condition of the test is not a setting to use.
+	}
+	if f, ok := w.deciding(behind[0], w.first); ok && w.brief {
+		return []string{fmt.Sprintf("%s (%s: %s against %s).", verdict, f.label(), w.quote(w.first, f), w.quote(behind[0], f))}
+	}
+	return []string{verdict + ".", w.against(behind), w.uncertainty(behind), w.shortfall(), w.losses(), w.cost(behind[0])}
+}
+
+// name returns the flags in which a row differs from the others.
+func (w *writer) name(row int) string {
+	if name := report.OneLine(w.names.keyed(row)); name != "" && len(name) <= headlineName {
+		return name
+	}
+	return fmt.Sprint("row ", slices.Index(w.order, row)+1)
+}
+
+// choice returns the name of the first row with its actor pattern, and says whether it is the default.
+func (w *writer) choice() string {
+	name := w.name(w.first)
+	if full := report.OneLine(w.names.full(w.first)); !w.brief && full != "" && len(full) <= headlineName {
+		name = full
+	}
+	if w.isDefault(w.first) && name != "the default" && !w.brief {
 		name += ", which is the default"
 	}
-	extremes := w.extremes(w.valid, objective)
-	decides := len(behind) > 0 && w.reasons[[2]int{behind[0], w.first}].by == byGoal
+	return name
+}
+
+// noDifference returns the verdict on the rows that tie for the first place, and how many seeds could order them.
+func (w *writer) noDifference(tied, behind []int) string {
+	text, seeds := "No clear difference", 0
+	for _, i := range tied[1:] {
+		if _, n := w.doubt(i, w.first); seeds == 0 || n > 0 && n < seeds {
+			seeds = n
+		}
+	}
+	if seeds == 0 && !w.idle[w.first] {
+		text = "No difference that matters"
+	}
+	if len(behind) > 0 && len(tied) == 2 && !w.brief {
+		text += " between " + w.name(tied[0]) + " and " + w.name(tied[1])
+	} else if len(behind) > 0 {
+		text += fmt.Sprintf(" among the best %d", len(tied))
+	}
+	hasDefault := func(a int) bool { return !w.Axes[a].isCondition() && w.Axes[a].Flag != "bin" }
 	switch {
-	case w.missing() != "":
-		return w.missing()
-	case decides && w.Goal.Bounds == nil && w.worseBy(comparison{w.first, extremes.other, objective}) <= 1:
-		return fmt.Sprintf("%s: %s, with %s.", superlative(objective), name, w.quote(w.first, objective))
-	case w.hasGoal(w.rows) && len(w.valid) > 1 && (decides || w.Goal.Bounds != nil || w.Goal.Chosen):
-		return fmt.Sprintf("Best for %s: %s, with %s.", w.Goal, name, w.quote(w.first, objective))
-	case !slices.ContainsFunc(w.names.differ, func(a int) bool { return !w.Axes[a].isCondition() }):
-		return "The results are best with " + name + "." // A condition of the test is not a setting to use.
+	case w.isDefault(w.first):
+		text += "; keep " + w.choice()
+	case slices.ContainsFunc(tied, func(i int) bool { return w.Goal.beyond(&w.Rows[i]) > 0 }):
+		text += "; " + w.name(w.first) + " meets the bounds"
+	case !slices.ContainsFunc(w.names.differ, hasDefault):
+	case len(behind) == 0:
+		text += "; keep the default"
+	default:
+		text += "; use one of these"
 	}
-	return "Use " + name + "."
+	if seeds == 0 {
+		return text + "."
+	}
+	return fmt.Sprintf("%s. About %d --seeds could tell.", text, seeds)
 }
 
-// missing returns a sentence if the first row misses a bound, and therefore all valid rows do.
-func (w *writer) missing() string {
-	if w.Goal.beyond(&w.Rows[w.first]) == 0 {
-		return ""
-	}
-	_, bounds, _ := strings.Cut(w.Goal.String(), ", ")
-	none := "No configuration"
-	if len(w.valid) < len(w.rows) {
-		none = "No correct configuration"
-	}
-	return fmt.Sprintf("%s meets %s. The closest, %s, %s.", none, bounds, w.names.keyed(w.first), w.misses(w.first))
-}
-
-// runnerUp says why the first of the rows is behind. It also explains a row that looks best by the objective, but is
-// behind because it served fewer requests.
-func (w *writer) runnerUp(behind []int) string {
+// against says why the first of some rows is behind the first row of the group.
+func (w *writer) against(behind []int) string {
 	if len(behind) == 0 {
 		return ""
 	}
-	rows := []int{behind[0]}
-	if best := w.extremes(w.valid, w.Goal.Objective).other; w.hasGoal(w.rows) && w.reasons[[2]int{best, w.first}] == (reason{by: w.unserved()}) {
-		rows = slices.Compact(append(rows, best))
+	row, r := behind[0], &w.Rows[behind[0]]
+	switch c, _ := w.reason(row, w.first); {
+	case c.figure == byFlaws && r.Failed > 0:
+		return fmt.Sprintf("With %s, %d of %s %s invalid.", w.name(row), r.Failed, report.Plural(r.Runs, "run", "runs"), map[bool]string{true: "was", false: "were"}[r.Failed == 1])
+	case c.figure == byFlaws:
+		return fmt.Sprintf("With %s, %d of %s had a finding.", w.name(row), len(r.Found), report.Plural(r.Runs, "run", "runs"))
+	case c.figure == byBounds:
+		c, _ = w.metric(c)
+		return fmt.Sprintf("With %s, %s, which misses %s.", w.name(row), w.fact(c), w.Goal.missed(r))
+	default:
+		c, _ = w.metric(c)
+		return fmt.Sprintf("With %s, %s.", w.name(row), w.fact(c))
 	}
-	var sentences []string
-	for _, i := range rows {
-		f, _ := w.deciding(i, w.first)
-		switch by := w.reasons[[2]int{i, w.first}].by; {
-		case by == byBounds:
-			sentences = append(sentences, fmt.Sprintf("With %s, the cluster %s.", w.names.keyed(i), w.misses(i)))
-		case by == byGoal && i == w.rows[1]:
-			sentences = append(sentences, fmt.Sprintf("The runner-up, %s, has %s.", w.names.keyed(i), w.quote(i, f)))
-		default:
-			sentences = append(sentences, fmt.Sprintf("With %s, %s.", w.names.keyed(i), w.fact(comparison{i, w.first, f})))
-		}
-	}
-	return paragraph(sentences...)
 }
 
-// uncertainty returns a warning if more seeds may place one of the rows before the first. If the first row may miss a
-// bound, it names the best row that surely meets all bounds.
-func (w *writer) uncertainty(behind []int) string {
-	unsure := func(row int) int {
-		return slices.IndexFunc(w.Goal.Bounds, func(b Bound) bool { return b.surely(&w.Rows[row]) <= 0 })
+// quote returns a row's value of a metric, with its unit.
+func (w *writer) quote(row int, f Figure) string {
+	w.quoted = append(w.quoted, f)
+	switch r := &w.Rows[row]; {
+	case r.estimate(f).N == 0:
+		return "no value"
+	case r.isLowerBound(f):
+		return "at least " + f.amount(r.mean(f))
+	default:
+		return f.amount(r.mean(f))
 	}
-	if w.Goal.beyond(&w.Rows[w.first]) == 0 && unsure(w.first) >= 0 && w.unconfirmed() == "" {
-		b := w.Goal.Bounds[unsure(w.first)]
-		text := fmt.Sprintf("With %s, it is close to %s, so more --seeds are needed.", w.quote(w.first, b.Figure), b)
-		if n := slices.IndexFunc(w.valid, func(i int) bool { return unsure(i) < 0 }); n >= 0 {
-			return text + fmt.Sprintf(" If it misses the bound, fall back to %s.", w.names.keyed(w.valid[n]))
-		}
-		return text + " No configuration is certain to meet the bounds."
-	}
-	if runs := w.Rows[w.first].Runs; slices.ContainsFunc(behind, func(i int) bool { f, _ := w.doubt(i, w.first); return f != settled || runs == 1 }) {
-		return "With " + w.runs() + ", this is not certain."
-	}
-	return ""
 }
 
-// runs returns a phrase such as "5 runs of each configuration".
-func (w *writer) runs() string {
-	runs := w.Rows[w.first].Runs
-	if slices.ContainsFunc(w.rows, func(i int) bool { return w.Rows[i].Runs != runs }) {
-		return "these runs"
-	}
-	return report.Plural(runs, "run", "runs") + " of each configuration"
+// fact compares two rows in a metric, as in "the memory was 60 MiB instead of 30 MiB".
+func (w *writer) fact(c comparison) string {
+	return fmt.Sprintf("the %s was %s instead of %s", c.figure.subject(), w.quote(c.row, c.figure), w.quote(c.other, c.figure))
 }
 
-// unconfirmed returns a warning if the first row meets a bound only by a lower bound of the metric.
-func (w *writer) unconfirmed() string {
+// missed returns a sentence about the bounds that a row misses, or "" if there are none.
+func (w *writer) missed(row int) string {
+	var all []string
 	for _, b := range w.Goal.Bounds {
-		if r := &w.Rows[w.first]; r.isLowerBound(b.Figure) && !b.Above && w.Goal.beyond(r) == 0 {
-			return fmt.Sprintf("The %s was %s. That is only a lower bound, so it cannot confirm %s.", b.noun(), w.quote(w.first, b.Figure), b)
+		if b.beyond(&w.Rows[row]) > 0 {
+			all = append(all, fmt.Sprintf("%s with %s", b, w.quote(row, b.Figure)))
+		}
+	}
+	if all == nil {
+		return ""
+	}
+	return fmt.Sprintf("With %s, the cluster misses %s.", w.name(row), listed(all, "and"))
+}
+
+// uncertainty returns a reservation if more seeds may place one of the rows before the first.
+func (w *writer) uncertainty(behind []int) string {
+	for _, i := range behind {
+		if f, seeds := w.doubt(i, w.first); seeds > 0 {
+			return fmt.Sprintf("This is not certain: about %d --seeds could settle the %s.", seeds, f.subject())
 		}
 	}
 	return ""
 }
 
-// noDifference describes a group in which no row is clearly behind the first.
-func (w *writer) noDifference() string {
-	if w.idle[w.first] {
-		return w.noEffect(w.exercised(w.rows))
+// shortfall returns a reservation if the first row did not reach the rate, or misses a bound in its mean or in some runs.
+func (w *writer) shortfall() string {
+	r := &w.Rows[w.first]
+	if r.fellShort() && !slices.Contains(w.quoted, rateReached) {
+		return fmt.Sprintf("With %s, the rate reached only %s.", w.name(w.first), w.quote(w.first, rateReached))
 	}
-	if w.equal(w.rows) {
-		return "No difference: with every seed, all configurations have the same metrics."
-	}
-	in := ""
-	if slices.ContainsFunc(w.rows[1:], func(i int) bool { return !w.ties(i, w.first) }) { // Other metrics may differ.
-		in = " in the " + w.Goal.Objective.noun()
-	}
-	text := fmt.Sprintf("No clear difference%s with %s.", in, w.runs())
-	for _, i := range w.rows[1:] {
-		if f, suggested := w.deciding(i, w.first); suggested {
-			return text + fmt.Sprintf(" In %s, %s looks best, with %s against %s; more --seeds would tell.",
-				f.noun(), w.names.keyed(w.first), w.quote(w.first, f), w.quote(i, f))
+	for _, b := range w.Goal.allBounds() {
+		if n := b.missedBy(r); n > 0 {
+			return fmt.Sprintf("With %s, %d of %d runs missed %s.", w.name(w.first), n, len(r.measured(b.Figure)), b)
+		} else if b.mark(r) == markUnsure {
+			return fmt.Sprintf("A lower bound cannot confirm %s.", b)
 		}
 	}
-	return text + " The simplest is " + cmp.Or(w.names.full(w.first), "the first") + "."
+	return ""
 }
 
-// rival returns a sentence about a tied row that may be much better than the first one, or "" if there is none.
-func (w *writer) rival(tied []int) string {
+// losses returns a sentence about the requests that the first row did not serve, or else the messages that it rejected
+// or dropped, unless the headline has quoted them.
+func (w *writer) losses() string {
+	for _, f := range []Figure{unserved, RefusedMessages} {
+		if w.Rows[w.first].mean(f) > 0 && !slices.Contains(w.quoted, f) {
+			return fmt.Sprintf("With %s, the %s was %s.", w.name(w.first), f.subject(), w.quote(w.first, f))
+		}
+	}
+	return ""
+}
+
+// cost returns a sentence about the largest clear disadvantage of the first row against another, if it is large.
+func (w *writer) cost(rival int) string {
+	var costs []comparison
 	for _, f := range w.metrics() {
-		for _, i := range tied {
-			if !w.idle[i] && w.worseBy(comparison{w.first, i, f}) >= large {
-				return fmt.Sprintf("In %s, %s looks better, with %s against %s.", f.noun(), w.names.keyed(i), w.quote(i, f), w.quote(w.first, f))
-			}
+		if c := (comparison{w.first, rival, f}); w.worseBy(c) >= large && w.clear(c) && w.Rows[rival].Failed == 0 {
+			costs = append(costs, c)
 		}
 	}
-	return ""
+	if costs == nil {
+		return ""
+	}
+	return "In return, " + w.fact(slices.MaxFunc(costs, func(a, b comparison) int { return cmp.Compare(w.worseBy(a), w.worseBy(b)) })) + "."
 }
 
 // noEffect explains why the settings of a group cannot have made a difference.
-func (s Sweep) noEffect(e exercise) string {
-	if !e.light() {
-		return "No difference."
-	}
-	fact := "no mailbox ever filled."
+func (w *writer) noEffect() []string {
+	e, of := w.exercised(w.rows), ""
 	if e.pattern != overrides.Everything {
-		fact = "no mailbox of " + e.pattern + " ever filled."
+		of = " of " + e.pattern
 	}
-	text := "No difference: the load was too light to tell the settings apart, because " + fact
+	verdict := "No difference, so keep the default"
 	switch {
+	case !e.light():
+		return []string{verdict + ".", w.hint()}
 	case !e.varied[keyMailbox]:
-		text = "No difference: no message was rejected or dropped, so the overflow policy never applied."
-	case s.NeverFills:
-		text = "No difference: the setting cannot have had any effect, because " + fact
+		verdict += ": no message was rejected or dropped, so the overflow policy never applied."
+	case w.NeverFills:
+		verdict += ": no mailbox" + of + " ever filled."
+	default:
+		verdict += ": the load was too light to fill a mailbox" + of + "."
 	}
 	switch {
-	case !e.varied[keyMailbox] && s.HeavierCommand == "":
-		return text + " Even in a full mailbox, it does not apply to input that waits for space."
-	case s.NeverFills:
-		return text + " A much heavier load did not change that."
-	case s.HeavierCommand != "":
-		return text + " This command fills the mailboxes:"
+	case !e.varied[keyMailbox] && w.HeavierCommand == "":
+		return []string{verdict, "Even in a full mailbox, it does not apply to input that waits for space."}
+	case w.NeverFills:
+		return []string{verdict, "A much heavier load did not change that."}
+	case w.HeavierCommand != "":
+		return []string{verdict + " This command fills the mailboxes:"}
 	case e.processes:
-		return text + " Raise --rate and --concurrency."
+		return []string{verdict, "Raise --rate and --concurrency."}
 	}
-	return text + " Raise --rate and --concurrency, and add a --service-time."
+	return []string{verdict, "Raise --rate and --concurrency, and add a --service-time."}
 }
 
-// actorNotes returns the remarks that apply only to actor settings. recommends is set if the headline recommends a row.
-func (w *writer) actorNotes(recommends bool) (notes []string) {
-	e, first := w.exercised(w.rows), &w.Rows[w.first]
-	if e.varied[keyOnDemand] && !e.processes {
-		notes = append(notes, "The simulator has no goroutines, so on-demand has no effect there; compare it with --engine builtin.")
+// hint says why the simulator cannot show the effect of an actor setting, or returns "".
+func (w *writer) hint() string {
+	switch e := w.exercised(w.rows); {
+	case e.processes:
+	case e.varied[keyOnDemand]:
+		return "The simulator has no goroutines, so compare on-demand with --engine builtin."
+	case e.varied[keyShards] && !strings.Contains(strings.Join(w.Command, " "), "service-time"):
+		return fmt.Sprintf("Simulated handlers take no time, so add --actor '%s:service-time=1ms', or use --engine builtin.", cmp.Or(w.names.pattern, "**"))
 	}
-	if e.varied[keyShards] {
-		notes = append(notes, w.shardsNote(recommends))
-	}
-	if !recommends || w.hasGoal(w.rows) {
-		return notes
-	}
-	if e.varied[keyOverflow] && e.varied[keyMailbox] && !first.rejects() {
-		notes = append(notes, "The overflow policy has no effect while no mailbox overflows.")
-	}
-	if e.varied[keyMailbox] && first.overflows() && w.first == slices.MaxFunc(w.rows, w.simpler) {
-		notes = append(notes, "Try larger mailboxes.")
-	}
-	if !slices.ContainsFunc(w.rows, func(i int) bool { return w.departures(i) == 0 }) {
-		notes = append(notes, "The program's default may be as good: no row is known to have it.")
-	}
-	return notes
+	return ""
 }
 
-// equal reports whether the rows have identical metrics for every seed.
-func (s Sweep) equal(rows []int) bool {
-	for _, f := range s.measured() {
-		for _, i := range rows[1:] {
-			if c := change(&s.Rows[rows[0]], &s.Rows[i], f); c.n > 0 && !c.same() {
-				return false
-			}
-		}
+// listed joins words as in "a, b or c".
+func listed(words []string, conjunction string) string {
+	last := len(words) - 1
+	if last < 1 {
+		return strings.Join(words, "")
 	}
-	return true
-}
-
-func superlative(f Figure) string {
-	switch {
-	case about[f].rises:
-		return "Most " + f.label()
-	case f == MessagesPerOp || f == bytesPerOp || f.countsLosses():
-		return "Fewest " + f.label()
-	case f == CPUPerThousand:
-		return "Least " + f.noun()
-	}
-	return "Lowest " + f.label()
+	return strings.Join(words[:last], ", ") + " " + conjunction + " " + words[last]
 }

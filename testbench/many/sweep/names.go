@@ -71,33 +71,6 @@ func (n rowNames) full(row int) string {
 	}
 }
 
-// short returns a name such as "16", for a row that is mentioned after another.
-func (n rowNames) short(row int) string {
-	if len(n.differ) == 1 {
-		if value := n.rows[row].Values[n.differ[0]]; value != "true" && value != "false" && value != NotApplicable {
-			return strings.Replace(value, "(default)", "the default", 1)
-		}
-	}
-	return n.keyed(row)
-}
-
-// noBetter returns a sentence about the rows that tie with the recommended one.
-func (n rowNames) noBetter(rows []int) string {
-	var names []string
-	for _, i := range rows {
-		names = append(names, n.short(i))
-	}
-	switch text := strings.Replace(listed(names, "and"), "the default", "The default", 1); {
-	case len(rows) == 0:
-		return ""
-	case len(rows) == 1:
-		return text + " is no better."
-	case len(text) <= tableWidth/2:
-		return text + " are no better."
-	}
-	return "The other configurations with the first rank are no better."
-}
-
 // wording gives each metric the noun that is used in sentences, and its column heading, which includes the unit. A
 // metric that has no entry falls back to its name.
 var wording = [figures]struct{ noun, heading string }{
@@ -119,6 +92,7 @@ var wording = [figures]struct{ noun, heading string }{
 	failedRequests:     {"failed requests", "failed\nrequests %"},
 	unserved:           {"requests that were not served", "not\nserved %"},
 	overloadRejections: {"overload rejections", "overload\nrejections"},
+	rateReached:        {"rate reached", "rate\nreached"},
 	goodput:            {"goodput at twice the capacity", "ops/s at\n2× load"},
 
 	stalenessMedianMs: {"median staleness", "median\nstale ms"},
@@ -135,7 +109,7 @@ func (f Figure) noun() string {
 // subject returns the noun in the singular, as in "the … was".
 func (f Figure) subject() string {
 	switch f {
-	case bytesPerOp, overloadRejections:
+	case bytesPerOp, overloadRejections, RefusedMessages:
 		return "number of " + f.noun()
 	case failedRequests, unserved:
 		return "share of " + f.noun()
@@ -176,7 +150,7 @@ func (f Figure) amount(x float64) string {
 	switch f {
 	case CPUPerThousand:
 		return f.format(x) + " ms per op"
-	case PerSecond, goodput:
+	case PerSecond, goodput, rateReached:
 		return f.format(x) + " ops/s"
 	}
 	return f.format(x) + f.unit()

@@ -34,10 +34,20 @@ func (r *Row) mistakes() (notes []note) {
 	return notes
 }
 
-// notesOn returns the notes about a row: its invalid runs, its findings and an uneven group of shards, followed by
-// either its bottleneck or the runs and the actor in which mailboxes overflowed.
+// notesOn returns the notes about a row: its invalid runs and findings, a rate that it did not reach, the runs that missed
+// a bound which its mean meets, and an uneven group of shards. They are followed by either its bottleneck or the runs
+// and the actor in which mailboxes overflowed.
 func (s Sweep) notesOn(r *Row) []note {
 	notes := r.mistakes()
+	if r.fellShort() {
+		notes = append(notes, note{whole: true, text: "reached only " + rateReached.amount(r.mean(rateReached)) +
+			", because its clients wait for replies; its latencies are not those at --rate"})
+	}
+	for _, b := range s.Goal.allBounds() {
+		if n := b.missedBy(r); n > 0 && b.beyond(r) == 0 {
+			notes = append(notes, note{whole: true, text: fmt.Sprintf("%d of %d runs missed %s", n, len(r.measured(b.Figure)), b)})
+		}
+	}
 	if text := r.imbalance(); text != "" {
 		notes = append(notes, note{text: text, whole: true})
 	}

@@ -33,7 +33,7 @@ func TestAnOverloadedSettingIsNotBlamedOnMailboxes(t *testing.T) {
 	s := onProcesses(random(), 0.001, "mailbox", []string{"4", "16"}, metrics{RefusedMessages: 900}, metrics{RefusedMessages: 5})
 	setAll(&s.Rows[0], overloadRejections, 900)
 	setAll(&s.Rows[1], overloadRejections, 0)
-	want := "Use mailbox=16. With mailbox=4, the number of overload rejections was 900 instead of 0. With mailbox=16, full mailboxes rejected 5 messages per run."
+	want := "Use mailbox=16. With mailbox=4, the number of rejected or dropped messages was 900 instead of 5."
 	if got := s.Headline(); !strings.HasPrefix(got, want) {
 		t.Errorf(" got %s\nwant %s", got, want)
 	}
@@ -45,7 +45,7 @@ func TestAnOverloadedRowDoesNotWinByTheMessagesThatItSaved(t *testing.T) {
 		setAll(&s.Rows[i], overloadRejections, rejected)
 		setAll(&s.Rows[i], unserved, rejected/100)
 	}
-	if got := s.Headline(); ranks(s) != "[3 1 2]" || !strings.Contains(got, "With interval=1ms, the share of requests that were not served was 9 % instead of 0 %.") {
+	if got := s.Headline(); ranks(s) != "[3 1 2]" || !strings.HasPrefix(got, "Use interval=2ms.") || !strings.Contains(s.Table(), "served %") {
 		t.Errorf("the ranks are %s\n%s", ranks(s), s.Table())
 	}
 }

@@ -2,7 +2,6 @@ package sweep
 
 import (
 	"cmp"
-	"maps"
 	"math"
 	"slices"
 )
@@ -10,8 +9,8 @@ import (
 // These are thresholds for the ratio between two values of a metric.
 const (
 	matters  = 1.05 // a smaller difference is a tie, except in the objective of a chosen goal
-	large    = 1.25 // a headline never treats values that differ by this much as equal
-	striking = 2    // such a difference is worth naming even if there are too few seeds to prove it
+	large    = 1.25 // such a difference is worth naming, even if there are too few seeds to prove it
+	striking = 2    // no later criterion decides against such a difference
 )
 
 // These criteria are not metrics.
@@ -29,38 +28,38 @@ type comparison struct {
 
 func (c comparison) reversed() comparison { return comparison{c.other, c.row, c.figure} }
 
-// reason is the criterion that placed one row after another.
-type reason struct {
-	by Figure
-	// tied is set if no difference between the rows counts, so that the criterion only suggests their order.
-	tied bool
-}
-
 // ranking is the only order of a sweep's rows. The table, the headline, the charts and the search all read it. The
 // package comment describes the rule.
 type ranking struct {
 	Sweep
-	groups    [][]int           // the rows that compete with each other, best first; see [Sweep.partition]
-	order     []int             // all groups, one after the other
-	reasons   map[[2]int]reason // keyed by a row and an earlier row of its group; missing if the rows are equal
-	standings []Standing        // by row index
-	seeds     int               // an estimate of how many seeds would decide all ranks, or 0 if they are decided
+	groups    [][]int    // the rows that compete with each other, best first; see [Sweep.partition]
+	order     []int      // all groups, one after the other
+	standings []Standing // by row index
+	seeds     int        // an estimate of how many seeds would decide all ranks, or 0 if they are decided
 
-	tiers    [][]Figure     // the criteria, in order
-	protocol map[int]string // for each row, its flags other than actor settings
-	idle     map[int]bool   // the rows whose settings cannot have had an effect, so that all differences are noise
+	tiers    [][]Figure             // the criteria, in order
+	protocol map[int]string         // for each row, its flags other than actor settings
+	guesses  bool                   // see [Sweep.guess]
+	idle     map[int]bool           // the rows whose settings cannot have had an effect, so that all differences are noise
+	chances  map[comparison]float64 // the p-values, with the lower index first
 	// A difference in a metric is significant if its p-value is at most the metric's limit. each is the level that
 	// remains for the others.
 	limit, each [figures]float64
 }
 
 // rank ranks the rows that have runs.
-func (s Sweep) rank() *ranking {
+func (s Sweep) rank() *ranking { return s.ranked(false) }
+
+// guess is like rank, but takes every mean of the objective and of a bound at face value. A search uses it to choose what
+// to run next. Nothing that is reported depends on it.
+func (s Sweep) guess() *ranking { return s.ranked(true) }
+
+func (s Sweep) ranked(guesses bool) *ranking {
 	r := &ranking{
-		Sweep: s, reasons: make(map[[2]int]reason), standings: make([]Standing, len(s.Rows)),
-		tiers: s.criteria(), protocol: make(map[int]string), idle: make(map[int]bool),
+		Sweep: s, guesses: guesses, standings: make([]Standing, len(s.Rows)),
+		tiers: s.criteria(), protocol: make(map[int]string), idle: make(map[int]bool), chances: make(map[comparison]float64),
 	}
-	rows := slices.SortedStableFunc(slices.Values(s.made()), s.plainer)
+	rows := slices.SortedStableFunc(slices.Values(s.made()), s.byValues)
 	for _, i := range rows {
 		_, r.protocol[i] = s.split(&s.Rows[i])
 	}
@@ -71,14 +70,15 @@ func (s Sweep) rank() *ranking {
 			r.idle[i] = idle
 		}
 	}
-	others := s.measured()
+	others, level := slices.DeleteFunc(s.measured(), s.redundant), s.level()
 	if slices.ContainsFunc(groups, r.hasGoal) {
 		others = slices.DeleteFunc(others, func(f Figure) bool { return f == s.Goal.Objective })
-		r.test(groups, s.Goal.Objective)
+		r.test(groups, level, s.Goal.Objective)
+		level /= 2
 	}
-	r.test(groups, others...)
+	r.test(groups, level, others...)
 	for _, group := range groups {
-		order := r.sorted(group, false)
+		order := r.sorted(group)
 		r.groups, r.order = append(r.groups, order), append(r.order, order...)
 		r.place(order)
 		r.star(order)
@@ -94,6 +94,9 @@ func (s Sweep) criteria() [][]Figure {
 	// first only if it accounts for such requests itself.
 	if s.Goal.Objective == PerSecond || slices.ContainsFunc(s.Goal.figures(), Figure.countsLosses) {
 		tiers[2], tiers[3] = tiers[3], tiers[2]
+	}
+	if !s.redundant(rateReached) {
+		tiers = slices.Insert(tiers, 3, []Figure{rateReached})
 	}
 	tiers = append(tiers, s.delays())
 	for _, f := range []Figure{PerSecond, RefusedMessages, CPUPerThousand, PeakMiB, MessagesPerOp, bytesPerOp} {
@@ -149,20 +152,21 @@ func (s Sweep) threshold(f Figure) float64 {
 // test sets the significance level of a family of metrics. It applies Holm's correction over these metrics and all pairs
 // of competing rows, and halves the level for each time that the sweep has examined its ranks to decide whether it needs
 // more seeds.
-func (r *ranking) test(groups [][]int, family ...Figure) {
+func (r *ranking) test(groups [][]int, level float64, family ...Figure) {
 	var chances []float64
 	for _, f := range family {
 		for _, group := range groups {
 			for n, i := range group {
 				for _, j := range group[:n] {
-					if c, p := r.difference(&r.Rows[j], &r.Rows[i], f); c.n > 0 && !c.same() {
+					c, p := r.difference(&r.Rows[j], &r.Rows[i], f)
+					if r.chances[comparison{min(i, j), max(i, j), f}] = p; c.n > 0 && !c.same() {
 						chances = append(chances, p)
 					}
 				}
 			}
 		}
 	}
-	limit, each := holm(chances, r.level()/math.Pow(2, float64(r.Looks)))
+	limit, each := holm(chances, level/math.Pow(2, float64(r.Looks)))
 	for _, f := range family {
 		r.limit[f], r.each[f] = limit, each
 	}
@@ -173,116 +177,138 @@ func (r *ranking) clear(c comparison) bool {
 	if r.idle[c.row] || !(r.worseBy(c) >= r.threshold(c.figure)) {
 		return false
 	}
-	_, p := r.difference(&r.Rows[c.other], &r.Rows[c.row], c.figure)
-	return p <= r.limit[c.figure]
+	p, tested := r.chances[comparison{min(c.row, c.other), max(c.row, c.other), c.figure}]
+	return tested && p <= r.limit[c.figure] || r.guesses && c.figure == r.Goal.Objective
 }
 
-// counts reports whether a difference gives a row a worse rank than another. The row's score must be the higher one.
-func (r *ranking) counts(c comparison) bool {
+// metric returns the metric behind the criterion of a comparison. ok is false if there is none, or if it does not apply
+// to the two rows.
+func (r *ranking) metric(c comparison) (_ comparison, ok bool) {
 	switch {
-	case c.figure == byFlaws: // One run proves that a configuration can go wrong.
+	case c.figure == byGoal && r.hasGoal([]int{c.row, c.other}):
+		c.figure = r.Goal.Objective
+	case c.figure == byBounds && r.Goal.beyond(&r.Rows[c.row]) > 0:
+		c.figure = r.Goal.missed(&r.Rows[c.row]).Figure
+	}
+	return c, c.figure >= 0
+}
+
+// counts reports whether a difference puts a row behind another.
+func (r *ranking) counts(c comparison) bool {
+	if !(r.score(c.row, c.figure) > r.score(c.other, c.figure)) {
+		return false
+	}
+	row, other := &r.Rows[c.row], &r.Rows[c.other]
+	switch m, ok := r.metric(c); {
+	case !ok:
+		return c.figure == byFlaws // One run proves that a configuration can go wrong.
+	case row.estimate(m.figure).N == 0:
 		return true
 	case c.figure == byBounds:
-		return r.score(c.other, byBounds) == 0 || r.worseBy(c) >= matters
-	case c.figure == byGoal:
-		c.figure = r.Goal.Objective
-		withoutProof := r.worseBy(c) >= large || r.Goal.Chosen && r.worseBy(c) >= matters || r.Rows[c.row].estimate(c.figure).N == 0
-		return r.hasGoal([]int{c.row, c.other}) && (withoutProof || r.clear(c))
-	case c.figure == r.unserved():
-		return r.clear(c) || r.worseBy(c) >= striking && r.Rows[c.row].mean(c.figure)-r.Rows[c.other].mean(c.figure) >= 1
-	}
-	withoutProof := about[c.figure].unit == "ms" && r.worseBy(c) >= striking && !r.onProcesses() && !r.idle[c.row]
-	return (withoutProof || r.clear(c)) && !r.outweighed(c)
-}
-
-// suggests reports whether a difference that does not count still orders two rows: it is striking, it is in the
-// objective, or the row is better in nothing and has no fewer shards. An objective that the user has not chosen comes
-// after the latencies.
-func (r *ranking) suggests(c comparison) bool {
-	if c.figure == byGoal && r.Goal.Chosen || c.figure == r.Goal.Objective && r.hasGoal([]int{c.row, c.other}) {
-		return r.worseBy(c) >= alike
-	}
-	if c.figure < 0 || r.idle[c.row] || !(r.worseBy(c) >= matters) || r.outweighed(c) {
-		return false
-	}
-	_, hasAdvantage := r.advantage(c.row, c.other)
-	return r.worseBy(c) >= striking || !hasAdvantage && r.byShards(c.row, c.other) >= 0
-}
-
-// advantage returns the metric in which a row is ahead of another by the greatest factor, if there is one.
-func (r *ranking) advantage(row, other int) (best Figure, ok bool) {
-	most := alike
-	for _, f := range r.metrics() {
-		if factor := r.worseBy(comparison{other, row, f}); factor > most {
-			best, most, ok = f, factor, true
+		bound := r.Goal.missed(row)
+		if r.score(c.row, bound.Figure) < r.score(c.other, bound.Figure) { // The bound is on the good side of the metric.
+			m = m.reversed()
 		}
+		return r.guesses || r.clear(m) || r.Goal.beyond(other) == 0 && bound.surely(row) < 0 && bound.surely(other) > 0
+	case other.fellShort() && slices.Contains(atLoad, m.figure):
+		return false
+	default:
+		return r.clear(m) && !r.vetoed(c)
 	}
-	return best, ok
 }
 
-// outweighed reports whether a row that is worse in a latency gains more milliseconds in another latency.
-func (r *ranking) outweighed(c comparison) bool {
-	if about[c.figure].unit != "ms" {
-		return false
+// vetoed reports whether the row that is worse by a criterion may be far better by one that applies earlier, or in a
+// latency that matters more.
+func (r *ranking) vetoed(c comparison) bool {
+	row, other := &r.Rows[c.row], &r.Rows[c.other]
+	if own, others := r.Goal.beyond(row), r.Goal.beyond(other); own == 0 && others > 0 || own+math.Log(matters) <= others {
+		return true
 	}
-	loss := func(c comparison) float64 { return r.Rows[c.row].mean(c.figure) - r.Rows[c.other].mean(c.figure) }
-	return slices.ContainsFunc(r.delays(), func(f Figure) bool {
+	return slices.ContainsFunc(r.before(c), func(f Figure) bool {
 		gain := comparison{c.other, c.row, f}
-		return loss(gain) > loss(c) && (r.worseBy(gain) >= large || r.clear(gain))
+		if _, isGoal := r.metric(comparison{c.row, c.other, byGoal}); isGoal && f == r.Goal.Objective && r.worseBy(gain) >= large {
+			return true
+		}
+		if !(r.worseBy(gain) >= striking) {
+			return r.clear(gain)
+		}
+		// A few slow runs are no reason, but a few runs with losses are.
+		measured := change(row, other, f)
+		return r.clear(gain) || math.Abs(measured.mean) >= math.Log(striking) && (measured.least > 0 || f.countsLosses())
 	})
 }
 
-// sorted orders the rows by repeatedly taking the best of those that remain. If tied is set, the rows share a rank, and
-// the differences that [ranking.suggests] accepts order them. Equal rows keep their order.
-func (r *ranking) sorted(rows []int, tied bool) (order []int) {
-	for len(rows) > 0 {
-		best, removed := r.best(rows, tied)
-		for _, i := range best {
-			for row, f := range removed {
-				r.reasons[[2]int{row, i}] = reason{f, tied}
+// before returns the metrics that take precedence over the criterion of a comparison. Among the latencies, these are the
+// ones in which its row gains more milliseconds than it loses.
+func (r *ranking) before(c comparison) (all []Figure) {
+	loss := func(f Figure) float64 { return r.Rows[c.row].mean(f) - r.Rows[c.other].mean(f) }
+	for _, tier := range r.tiers[2:] {
+		for _, f := range tier {
+			m, ok := r.metric(comparison{c.row, c.other, f})
+			if ok && !(r.Rows[c.row].fellShort() && slices.Contains(atLoad, m.figure)) && (!slices.Contains(tier, c.figure) || len(tier) > 1 && -loss(f) > loss(c.figure)) {
+				all = append(all, m.figure)
 			}
 		}
-		if !tied {
-			best = r.sorted(best, true)
+		if slices.Contains(tier, c.figure) {
+			return all
 		}
-		order = append(order, best...)
-		rows = slices.DeleteFunc(slices.Clone(rows), func(i int) bool { _, remains := removed[i]; return !remains })
 	}
-	return order
+	return nil
 }
 
-// best applies the criteria one after the other. Each removes the rows that are worse than another remaining row, and
-// all rows that are no better than those, so that the order follows the values in the table.
-func (r *ranking) best(rows []int, tied bool) (best []int, removed map[int]Figure) {
-	worse := r.counts
-	if tied {
-		worse = r.suggests
-	}
-	best, removed = slices.Clone(rows), make(map[int]Figure)
-	for _, tier := range r.tiers {
-		widestFirst := func(f, g Figure) int { return cmp.Compare(r.span(best, g), r.span(best, f)) }
-		for _, f := range slices.SortedStableFunc(slices.Values(tier), widestFirst) {
-			scores := make(map[int]float64)
-			for _, i := range best {
-				if score := r.score(i, f); !math.IsNaN(score) {
-					scores[i] = score
-				}
-			}
-			byScore := slices.SortedFunc(maps.Keys(scores), func(i, j int) int { return cmp.Compare(scores[i], scores[j]) })
-			first := slices.IndexFunc(byScore, func(i int) bool {
-				return slices.ContainsFunc(byScore, func(j int) bool { return scores[j] < scores[i] && worse(comparison{i, j, f}) })
-			})
-			best = slices.DeleteFunc(best, func(i int) bool {
-				score, known := scores[i]
-				if first < 0 || !known || score < scores[byScore[first]] {
-					return false
-				}
-				removed[i] = f
-				return true
-			})
+// reason returns the first criterion that puts a row behind another. behind is false if the rows tie.
+func (r *ranking) reason(row, other int) (c comparison, behind bool) {
+	for _, f := range r.inOrder([]int{row, other}) {
+		if c = (comparison{row, other, f}); r.counts(c) {
+			return c, true
 		}
 	}
-	return best, removed
+	return c, false
+}
+
+// deciding returns the metric that puts a row behind another. ok is false if the rows tie, or if invalid runs or
+// findings order them.
+func (r *ranking) deciding(row, other int) (f Figure, ok bool) {
+	c, behind := r.reason(row, other)
+	c, ok = r.metric(c)
+	return c.figure, behind && ok
+}
+
+func (r *ranking) ties(row, other int) bool {
+	_, behind := r.reason(row, other)
+	return !behind
+}
+
+// inOrder returns the criteria in the order in which they apply to some rows.
+func (r *ranking) inOrder(rows []int) (all []Figure) {
+	for _, tier := range r.tiers {
+		widestFirst := func(f, g Figure) int { return cmp.Compare(r.span(rows, g), r.span(rows, f)) }
+		all = append(all, slices.SortedStableFunc(slices.Values(tier), widestFirst)...)
+	}
+	return all
+}
+
+// sorted orders the rows by repeatedly taking the best of those that remain. These are the rows that are left when each
+// criterion in turn has removed those that it puts behind another one.
+func (r *ranking) sorted(rows []int) (order []int) {
+	place := func(i int) float64 {
+		if r.isDefault(i) {
+			return -1
+		}
+		return r.Goal.beyond(&r.Rows[i])
+	}
+	for rows = slices.Clone(rows); len(rows) > 0; {
+		best := rows
+		for _, f := range r.inOrder(rows) {
+			rivals := best
+			best = slices.DeleteFunc(slices.Clone(best), func(i int) bool {
+				return slices.ContainsFunc(rivals, func(j int) bool { return r.counts(comparison{i, j, f}) })
+			})
+		}
+		slices.SortStableFunc(best, func(i, j int) int { return cmp.Compare(place(i), place(j)) })
+		order, rows = append(order, best...), slices.DeleteFunc(rows, func(i int) bool { return slices.Contains(best, i) })
+	}
+	return order
 }
 
 // span returns the difference between the highest and the lowest value of a metric.
@@ -296,27 +322,6 @@ func (s Sweep) span(rows []int, f Figure) float64 {
 	return high - low
 }
 
-// deciding returns the metric that placed a row after an earlier one. ok is false if the rows are equal, or if invalid
-// runs or findings placed them.
-func (r *ranking) deciding(row, earlier int) (f Figure, ok bool) {
-	switch why, differ := r.reasons[[2]int{row, earlier}]; {
-	case !differ || why.by == byFlaws:
-		return 0, false
-	case why.by == byBounds:
-		return r.Goal.missed(&r.Rows[row]).Figure, true
-	case why.by == byGoal:
-		return r.Goal.Objective, true
-	default:
-		return why.by, true
-	}
-}
-
-// ties reports whether no difference between a row and an earlier one counts.
-func (r *ranking) ties(row, earlier int) bool {
-	why, differ := r.reasons[[2]int{row, earlier}]
-	return !differ || why.tied
-}
-
 // flaws orders rows by correctness. It is 0 if all runs are valid and have no finding, 1 if they are valid but some have
 // a finding, and otherwise 1 plus the share of invalid runs.
 func (r *Row) flaws() float64 {
@@ -326,12 +331,12 @@ func (r *Row) flaws() float64 {
 	return 1 + float64(r.Failed)/float64(cmp.Or(r.Runs, 1))
 }
 
-// Compare orders two rows as a table for the goal would, and returns 0 if they are equal. A difference counts only if it
-// is large enough, so the order of three rows need not be transitive; [Sweep.Standings] ranks many rows.
+// Compare orders two rows by a goal, and returns 0 if they are equal. Unlike a table, it accepts a difference in the
+// objective or in a bound without proof. The order of three rows need not be transitive; [Sweep.Standings] ranks many.
 func (g Goal) Compare(a, b *Row) int {
 	g.Chosen = true
-	r := Sweep{Rows: []Row{*a, *b}, Goal: g}.rank()
-	if len(r.reasons) == 0 {
+	r := Sweep{Rows: []Row{*a, *b}, Goal: g}.guess()
+	if r.ties(r.order[1], r.order[0]) {
 		return 0
 	}
 	return r.order[0] - r.order[1]

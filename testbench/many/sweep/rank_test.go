@@ -115,7 +115,7 @@ func TestRanksFollowEffects(t *testing.T) {
 
 func TestEqualIsEqual(t *testing.T) {
 	s := worlds(random(), 5, 0, 1, 1, 1)
-	if got := ranks(s); got != "[1 1 1]" || !strings.HasPrefix(s.Table(), "No difference: with every seed, all configurations have the same metrics.") {
+	if got := ranks(s); got != "[1 1 1]" || !strings.HasPrefix(s.Table(), "No difference that matters; keep the default.") {
 		t.Errorf("the ranks are %s\n%s", got, s.Table())
 	}
 	for i := range s.Rows {
@@ -124,7 +124,7 @@ func TestEqualIsEqual(t *testing.T) {
 		}
 		s.Rows[i] = Collect(s.Rows[i].Values, s.Rows[i].Seeds)
 	}
-	if got := s.Headline(); got != "No difference: with every seed, all configurations have the same metrics." {
+	if got := s.Headline(); got != "No difference that matters; keep the default." {
 		t.Error(got)
 	}
 }
@@ -158,11 +158,11 @@ func TestAGoalPrefersWhatKeepsItsBounds(t *testing.T) {
 	if got := ranks(s); got != "[4 3 1 2]" {
 		t.Errorf("the ranks are %s", got)
 	}
-	if text := s.Headline(); !strings.HasPrefix(text, "Best for messages-per-op, median < 150ms: interval=3ms") {
+	if text := s.Headline(); !strings.HasPrefix(text, "Use interval=3ms.") {
 		t.Error(text)
 	}
 	s.Goal.Bounds[0].Limit = 10
-	if text := s.Headline(); !strings.HasPrefix(text, "No configuration meets median < 10ms. The closest, interval=4ms, misses median < 10ms with 50.5 ms.") {
+	if text := s.Headline(); !strings.HasPrefix(text, "No configuration meets median < 10ms. With interval=4ms, the cluster misses median < 10ms with 50.5 ms.") {
 		t.Error(text)
 	}
 }
@@ -171,7 +171,7 @@ func TestOfConfigurationsWithTheSameObjectiveTheOneWithFewerMessagesIsNamed(t *t
 	s := Sweep{Goal: Goal{Objective: MedianMs, Chosen: true}, Axes: []Axis{{Flag: "interval"}}, Rows: []Row{
 		sampled([]string{"1s"}, figured(2, 0, 9)), sampled([]string{"2s"}, figured(0, 0, 9)),
 	}}
-	if text := s.Headline(); !strings.HasPrefix(text, "Best for median: interval=2s, with 0 ms. With interval=1s, the number of messages per op was 2 instead of 0.") {
+	if text := s.Headline(); !strings.HasPrefix(text, "Use interval=2s. With interval=1s, the number of messages per op was 2 instead of 0.") {
 		t.Error(text)
 	}
 	if got := s.Rows[1].mean(MessagesPerOp); got != 0 {

@@ -39,6 +39,7 @@ const (
 	stalenessMedianMs  // median staleness of reads or polls; see [checker.Results.Staleness]
 	stalenessMaxMs     // maximum of that staleness
 	unserved           // percentage of the requests that were not served; see [history.Op.Served]
+	rateReached        // operations that were started per second, by clients that wait for their replies
 	figures
 )
 
@@ -76,6 +77,7 @@ var about = [figures]struct {
 	stalenessMedianMs:  {name: "median staleness", short: "staleness-median", heading: "median stale", column: "staleness_median_ms", step: 1, unit: "ms"},
 	stalenessMaxMs:     {name: "max staleness", short: "staleness-max", heading: "max stale", column: "staleness_max_ms", step: 1, unit: "ms"},
 	unserved:           {name: "unserved requests", short: "unserved-requests", heading: "unserved", column: "unserved_percent", step: 0.1, unit: "%"},
+	rateReached:        {name: "rate reached", short: "rate-reached", heading: "rate reached", column: "rate_reached", step: 0.01, rises: true},
 }
 
 // Figures returns the metrics of a [Sample]. Goals, tables and files also have those of [Extra].
@@ -117,6 +119,24 @@ type Extra map[string]float64
 // stalenessIsLowerBound is a key that an [Extra] has if the true staleness may be higher than the measured one.
 const stalenessIsLowerBound = "staleness is a lower bound"
 
+// fellShortOfRate is a key that an [Extra] has if the run's clients could not keep up the requested rate.
+const fellShortOfRate = "fell short of the rate"
+
+// atLoad lists the metrics that are only lower bounds if a run has fallen short of its rate. The time for which an
+// operation waited for a free client is in none of them.
+var atLoad = []Figure{RequestMedianMs, RequestP99Ms, MedianMs, MaxMs}
+
+// rateOf returns the rate at which a run started operations, and reports whether that is clearly less than requested
+// because its clients were busy. Operations are due at random, so a lower rate alone does not show that. Maelstrom does
+// not report busy clients, and is up to 18 % slower than requested even on an idle machine.
+func rateOf(o *testbench.Outcome) (rate float64, fellShort bool) {
+	if seconds := o.Options.TimeLimit.Seconds(); o.Meta.Engine == "Maelstrom" && seconds > 0 {
+		rate = float64(o.Results.Stats.Count) / seconds
+		return rate, rate < o.Options.Rate*(0.8-2/math.Sqrt(o.Options.Rate*seconds))
+	}
+	return o.Run.PerSecond, o.Run.PerSecond < o.Options.Rate/matters && o.Run.Held.Sum > o.Options.TimeLimit/20
+}
+
 // MeasureExtra returns the metrics of a run that [Measure] does not.
 func MeasureExtra(o *testbench.Outcome) Extra {
 	e := make(Extra)
@@ -143,6 +163,11 @@ func MeasureExtra(o *testbench.Outcome) Extra {
 		e[failedRequests.String()] = 100 * float64(requests-stats.OKCount) / float64(requests)
 		e[unserved.String()] = 100 * float64(notServed) / float64(requests)
 		e[overloadRejections.String()] = overloadRejectionsOf(o)
+	}
+	if rate, fellShort := rateOf(o); rate > 0 && !o.Options.OpenLoop {
+		if e[rateReached.String()] = rate; fellShort {
+			e[fellShortOfRate] = 1
+		}
 	}
 	if q := o.Results.Staleness(); q != nil {
 		e[stalenessMedianMs.String()], e[stalenessMaxMs.String()] = float64(q.MedianMs), float64(q.MaxMs)

@@ -94,8 +94,7 @@ func (t *Trial) Find() {
 		}
 		t.Looks++
 		final := t.Result()
-		ranking := final.rank()
-		standings, order := ranking.standings, ranking.order
+		standings, order := final.rank().standings, final.guess().order
 		if t.seeds == t.SeedsMax || t.seeds >= max(2, t.SeedsMin) && standings[order[0]].Last == 1 {
 			return
 		}
@@ -181,13 +180,13 @@ func (t *Trial) Best() []string {
 	if t.seeds == 0 {
 		return nil
 	}
-	return t.best().Values
+	return t.first(Sweep.rank).Values
 }
 
-// best returns the best of the rows that are still being compared.
-func (t *Trial) best() *Row {
+// first returns the first of the rows that are still being compared.
+func (t *Trial) first(rank func(Sweep) *ranking) *Row {
 	final := t.Result()
-	return &final.Rows[final.rank().order[0]]
+	return &final.Rows[rank(final).order[0]]
 }
 
 // between adds rows with intermediate values wherever a better row than the current best may lie, and returns their
@@ -198,7 +197,7 @@ func (t *Trial) best() *Row {
 //   - beyond the best row, if it is at the end of an axis and [Trial.Open] is set.
 func (t *Trial) between() (added []int) {
 	const halfway, beyond = 0.5, -1 // fractions of the way to a neighbour; -1 steps away from it
-	best := t.best()
+	best := t.first(Sweep.guess)
 	try := func(r, other *Row, axis int, fraction float64) {
 		value, ok := part(r.Values[axis], other.Values[axis], fraction)
 		if !ok {
@@ -296,7 +295,7 @@ func (t *Trial) Scope() string {
 	if left := len(slices.DeleteFunc(slices.Clone(t.Rows), func(r Row) bool { return r.Skipped != notRun })); left > 0 {
 		text += fmt.Sprintf(" The budget ran out before %d more could run.", left)
 	}
-	best := t.best()
+	best := t.first(Sweep.rank)
 	i := slices.IndexFunc(t.Rows, func(r Row) bool { return slices.Equal(r.Values, best.Values) })
 	for a, axis := range t.Axes {
 		own, numeric := quantity(best.Values[a])

@@ -7,31 +7,23 @@ import "slices"
 // required returns the metrics that a table must show: those of the goal, those that placed a row after the previous
 // one or after the first one, and those that the headline quotes.
 func (r *ranking) required() []Figure {
-	var goal, deciding, ofTies []Figure
+	var goal, deciding []Figure
 	for _, order := range r.groups {
 		if r.hasGoal(order) && (r.Goal.Chosen || !r.uniform(r.Goal.Objective)) {
 			goal = []Figure{r.Goal.Objective}
 		}
 		for n := 1; n < len(order); n++ {
 			for _, earlier := range []int{order[0], order[n-1]} {
-				if f, ok := r.deciding(order[n], earlier); ok && r.ties(order[n], earlier) {
-					ofTies = append(ofTies, f)
-				} else if ok {
+				if f, ok := r.deciding(order[n], earlier); ok {
 					deciding = append(deciding, f)
 				}
 			}
-			// Without this column, the first row could seem to lose every column to a row with which it ties.
-			if f, ok := r.advantage(order[0], order[n]); ok && r.ties(order[n], order[0]) && !r.idle[order[0]] {
-				ofTies = append(ofTies, f)
-			}
 		}
 	}
-	if goal = append(goal, r.Goal.figures()[1:]...); r.has(goodput) {
-		goal = append(goal, goodput)
-	}
+	load := slices.DeleteFunc([]Figure{goodput, rateReached}, func(f Figure) bool { return !r.has(f) || r.redundant(f) })
 	_, quoted := r.summary()
 	deciding = slices.DeleteFunc(r.metrics(), func(f Figure) bool { return !slices.Contains(deciding, f) })
-	return distinct(slices.Concat(goal, deciding, quoted, ofTies))
+	return distinct(slices.Concat(goal, r.Goal.figures()[1:], load, deciding, quoted))
 }
 
 // shown returns the metrics to show, most important first. After the required metrics come the usual ones, and those in
@@ -49,10 +41,13 @@ func (r *ranking) shown(all bool) []Figure {
 	others = slices.DeleteFunc(others, func(f Figure) bool {
 		return r.uniform(f) && !(f == r.unserved() && r.loses(f)) || r.redundant(f)
 	})
-	if len(required)+len(others) == 0 { // The rows are equal, so show what they have in common.
-		return r.usualDelays()
+	if len(required)+len(others) > 0 {
+		return distinct(append(required, others...))
 	}
-	return distinct(append(required, others...))
+	if f, seeds := r.doubt(r.order[1], r.order[0]); seeds > 0 {
+		return []Figure{f}
+	}
+	return r.usualDelays() // The rows are equal, so show what they have in common.
 }
 
 // differs reports whether two competing rows clearly differ in a metric.
@@ -78,15 +73,18 @@ func (s Sweep) usual() []Figure {
 
 // important returns the measured metrics, most important first.
 func (s Sweep) important() []Figure {
-	all := distinct(slices.Concat(s.Goal.figures(), []Figure{goodput}, s.usual(), s.measured()))
+	all := distinct(slices.Concat(s.Goal.figures(), []Figure{goodput, rateReached}, s.usual(), s.measured()))
 	if !s.loses(s.unserved()) { // A column of zeros should not displace the others.
 		all = append(slices.DeleteFunc(all, func(f Figure) bool { return f == s.unserved() }), s.unserved())
 	}
 	return slices.DeleteFunc(all, func(f Figure) bool { return f != s.Goal.Objective && (!s.has(f) || s.redundant(f)) })
 }
 
-// redundant reports whether a metric outside the goal only repeats another one in every row.
+// redundant reports whether a metric outside the goal only repeats another one, or the flag --rate, in every row.
 func (s Sweep) redundant(f Figure) bool {
+	if f == rateReached {
+		return !slices.ContainsFunc(s.Rows, func(r Row) bool { return r.fellShort() })
+	}
 	repeats := func(other Figure) bool {
 		return !slices.ContainsFunc(s.made(), func(i int) bool { return f.format(s.Rows[i].mean(f)) != f.format(s.Rows[i].mean(other)) })
 	}

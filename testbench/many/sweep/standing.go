@@ -36,11 +36,9 @@ func (r *ranking) place(order []int) {
 	for n, i := range order {
 		r.standings[i].First = 1
 		for _, earlier := range order[:n] {
-			switch f, doubt := r.doubt(i, earlier); {
-			case f >= 0:
-				open[i], open[earlier] = open[i]+1, open[earlier]+1
-				r.seeds = max(r.seeds, doubt.seeds(cmp.Or(r.each[f], chance)), runsMin, r.Rows[i].Runs+1)
-			case !r.ties(i, earlier):
+			if _, seeds := r.doubt(i, earlier); seeds > 0 {
+				open[i], open[earlier], r.seeds = open[i]+1, open[earlier]+1, max(r.seeds, seeds)
+			} else if !r.ties(i, earlier) {
 				r.standings[i].First++
 			}
 		}
@@ -59,51 +57,45 @@ func (r *ranking) place(order []int) {
 	}
 }
 
-// settled is the result of [ranking.doubt] if there is no doubt.
-const settled Figure = -1
-
-// doubt returns a metric in which more seeds could change the order of a row and an earlier one, and the measurement
-// that they would have to settle.
-func (r *ranking) doubt(row, earlier int) (Figure, contrast) {
+// doubt returns the metric that more seeds would settle soonest, if they could change the order of a row and an earlier
+// one, and estimates how many it needs. That number is 0 if the order is certain.
+func (r *ranking) doubt(row, earlier int) (soonest Figure, seeds int) {
 	worse, better := &r.Rows[row], &r.Rows[earlier]
-	ties, by := r.ties(row, earlier), r.reasons[[2]int{row, earlier}].by
-	open := func(f Figure) (Figure, contrast) { return f, change(better, worse, f) }
-	if better.Failed > 0 || worse.flaws() != better.flaws() || r.idle[row] && ties {
-		return settled, contrast{}
-	}
-	if by == byBounds && r.Goal.beyond(better) == 0 {
-		if missed := r.Goal.missed(worse); missed.surely(worse) < 0 {
-			return settled, contrast{}
-		} else if !r.clear(comparison{row, earlier, r.Goal.Objective}) { // Otherwise it loses even if it meets the bound.
-			return missed.Figure, missed.room(worse)
-		}
-	} else if f, _ := r.deciding(row, earlier); !ties && worse.estimate(f).N > 0 && !r.clear(comparison{row, earlier, f}) {
-		return open(f)
-	}
-	// A criterion that was passed over as a tie may still decide.
-	for _, tier := range r.tiers[2:] {
-		if !ties && (by == byBounds || slices.Contains(tier, by)) {
-			break
-		}
-		for _, f := range tier {
-			if f == byGoal && !r.hasGoal([]int{row, earlier}) {
-				continue
-			} else if f == byGoal {
-				f = r.Goal.Objective
-			}
-			c := comparison{earlier, row, f}
-			if r.Goal.Chosen && f == r.Goal.Objective && !change(better, worse, f).alike(r.each[f]) ||
-				r.worseBy(c) >= large || ties && max(r.worseBy(c), r.worseBy(c.reversed())) >= matters {
-				return open(f)
-			}
+	consider := func(f Figure, c contrast) {
+		if n := max(c.seeds(cmp.Or(r.each[f], chance), r.threshold(f)), runsMin, 2*worse.Runs); seeds == 0 || n < seeds {
+			soonest, seeds = f, n
 		}
 	}
+	why, behind := r.reason(row, earlier)
+	if better.Failed > 0 || worse.flaws() != better.flaws() || r.idle[row] && !behind {
+		return 0, 0
+	}
+	// A row that is behind by a bound may meet it after all, and then win by the objective. The earlier one may miss it.
 	for _, b := range r.Goal.Bounds {
-		if !ties && r.Goal.beyond(better) == 0 && b.surely(better) == 0 {
-			return b.Figure, b.room(better)
+		if r.Goal.beyond(better) == 0 && r.Goal.beyond(worse) == 0 && behind && b.surely(better) == 0 {
+			consider(b.Figure, b.room(better))
+		}
+		if b.beyond(worse) > 0 && b.surely(worse) == 0 && !r.clear(comparison{row, earlier, r.Goal.Objective}) {
+			consider(b.Figure, b.room(worse))
 		}
 	}
-	return settled, contrast{}
+	// A tie is open in every metric whose interval admits a difference that matters. An order is open only in the
+	// metrics that it has passed over, although they point far the other way or the user has chosen them.
+	open := r.metrics()
+	if behind {
+		open = slices.DeleteFunc(r.before(why), func(f Figure) bool {
+			return !(r.worseBy(comparison{earlier, row, f}) >= large || r.Goal.Chosen && f == r.Goal.Objective)
+		})
+	} else if r.hasGoal([]int{row, earlier}) {
+		open = append(open, r.Goal.Objective)
+	}
+	for _, f := range open {
+		if c := change(better, worse, f); !c.within(r.threshold(f)) {
+			c.mean = max(math.Abs(c.mean), math.Abs(r.score(row, f)-r.score(earlier, f)))
+			consider(f, c)
+		}
+	}
+	return soonest, seeds
 }
 
 // star marks the best trade-offs of a group, whose rows are in order. These are the first row, and each row that no
@@ -112,7 +104,7 @@ func (r *ranking) doubt(row, earlier int) (Figure, contrast) {
 func (r *ranking) star(order []int) {
 	rivals := slices.DeleteFunc(slices.Clone(order), func(i int) bool {
 		unserved := comparison{i, order[0], r.unserved()}
-		return r.Rows[i].Failed > 0 || r.Rows[i].flaws() > r.Rows[order[0]].flaws() || r.worseBy(unserved) > 1 && r.counts(unserved)
+		return r.Rows[i].Failed > 0 || r.Rows[i].flaws() > r.Rows[order[0]].flaws() || r.counts(unserved)
 	})
 	traded := append(r.usualDelays(), MessagesPerOp)
 	loses := func(row, other int) bool {

@@ -15,8 +15,10 @@ import (
 func (s Sweep) Table() string {
 	r := s.rank()
 	var text strings.Builder
-	for line := range strings.SplitSeq(r.opening(), "\n") {
-		text.WriteString(wrapped(line, ""))
+	if opening := r.opening(); len(r.groups) > 1 { // Each load has one line.
+		text.WriteString(opening + "\n")
+	} else {
+		text.WriteString(wrapped(opening, ""))
 	}
 	if len(r.order) == 0 {
 		return text.String()
@@ -70,7 +72,8 @@ const axesWidth = 26
 const (
 	markStar    = "*"
 	markRange   = "–"
-	markMissed  = " no"
+	markMet     = " met"
+	markMissed  = " missed"
 	markUnsure  = " maybe"
 	markInvalid = "invalid"
 	markAtLeast = "≥"
@@ -120,7 +123,7 @@ func (r *ranking) table(width int, all bool) table {
 		}
 	}
 	// The metrics were chosen by their importance, but related ones belong next to each other.
-	for _, f := range distinct(slices.Concat(shown[:1], r.Goal.figures()[1:], []Figure{goodput}, r.metrics(), allFigures())) {
+	for _, f := range distinct(slices.Concat(shown[:1], r.Goal.figures()[1:], []Figure{goodput, rateReached}, r.metrics(), allFigures())) {
 		if slices.Contains(fitting, f) {
 			r.addFigure(&t, f)
 		} else if f != shown[0] {
@@ -150,16 +153,17 @@ func (s Sweep) addRatio(t *table, f Figure) {
 	}
 }
 
-// addFigure appends the column for a metric. If the metric has a bound, the cells show which rows miss it or may miss
-// it.
+// addFigure appends the column for a metric. For each bound on the metric, the cells say whether the row meets it.
 func (s Sweep) addFigure(t *table, f Figure) {
-	heading, mark := f.heading(), func(int) string { return "" }
-	if b := slices.IndexFunc(s.Goal.Bounds, func(b Bound) bool { return b.Figure == f }); b >= 0 {
-		// The bound already includes the unit.
-		heading = strings.TrimSuffix(heading, f.unit()) + "\n" + strings.TrimSpace(s.Goal.Bounds[b].limit())
-		mark = func(i int) string {
-			return map[int]string{-1: markMissed, 0: markUnsure}[s.Goal.Bounds[b].verdict(&s.Rows[i])]
+	heading, bounds := f.heading(), slices.DeleteFunc(s.Goal.allBounds(), func(b Bound) bool { return b.Figure != f })
+	for _, b := range bounds {
+		heading = strings.TrimSuffix(heading, f.unit()) + "\n" + strings.TrimSpace(b.limit()) // The bound includes the unit.
+	}
+	mark := func(i int) (text string) {
+		for _, b := range bounds {
+			text += b.mark(&s.Rows[i])
 		}
+		return text
 	}
 	widest := 0
 	for _, i := range t.order {
@@ -247,7 +251,7 @@ func (r *ranking) explain(t *table, ranked bool, shown []Figure, noisy, omitted 
 		{strings.Contains(figures, markRange), "in brackets: the lowest and the highest result of a run"},
 		{strings.Contains(figures, markAtLeast), markAtLeast + ": a lower bound; the true value may be higher"},
 		{ranked && len(r.groups) > 1, "rank: among the rows with the same conditions"},
-		{strings.Contains(ranks, markRange), fmt.Sprintf("a range of ranks: about %d --seeds would order these rows", r.seeds)},
+		{strings.Contains(ranks, markRange), fmt.Sprintf("a range of ranks: about %d --seeds could order these rows", r.seeds)},
 		{strings.Contains(ranks, markStar), markStar + ": one of the best trade-offs between messages and delays"},
 		{hasRatio, ratio},
 		{strings.Contains(headings, "excess"), "excess: stable latency beyond the delay that partitions made unavoidable"},
@@ -255,8 +259,7 @@ func (r *ranking) explain(t *table, ranked bool, shown []Figure, noisy, omitted 
 		{strings.Contains(headings, unserved.heading()), "not served: timed out, was rejected, or got an error that is no result"},
 		{strings.Contains(headings, "failed"), "failed: got any error, such as a missing key; request latencies leave these out"},
 		{strings.Contains(headings, goodput.heading()), "2× load: requests served in time while twice the capacity was offered"},
-		{strings.Contains(figures, markMissed), "no: the row misses the bound in the heading"},
-		{strings.Contains(figures, markUnsure), "maybe: these runs cannot tell whether the row meets the bound"},
+		{strings.Contains(figures, markUnsure), "maybe: a lower bound cannot confirm the bound in the heading"},
 		{len(noisy) > 0, "The differences in " + listed(noisy, "and") + " are small or may be noise."},
 		{len(omitted) > 0 && len(t.order) > 1, "Also in --csv and --html: " + strings.Join(omitted, ", ")},
 	} {

@@ -50,7 +50,7 @@ func drawn(rng *rand.Rand, runs int, f Figure, sources ...source) Sweep {
 
 var trials = flag.Int("trials", 200, "number of synthetic benchmarks for each error rate")
 
-var recommended = regexp.MustCompile(`^Use mailbox=(\d+)|: mailbox=(\d+), with`)
+var recommended = regexp.MustCompile(`^Use mailbox=(\d+)`)
 
 // winners returns the percentage of trials in which each row is recommended. The key "" counts the trials without one.
 func winners(trial func(*rand.Rand) Sweep) map[string]float64 {
@@ -58,7 +58,7 @@ func winners(trial func(*rand.Rand) Sweep) map[string]float64 {
 	for range *trials {
 		winner := ""
 		if m := recommended.FindStringSubmatch(trial(rng).Headline()); m != nil {
-			winner = m[1] + m[2]
+			winner = m[1]
 		}
 		shares[winner] += 100 / float64(*trials)
 	}
@@ -126,7 +126,7 @@ func TestFindingOutranksEveryMetric(t *testing.T) {
 			check := func(s Sweep) {
 				t.Helper()
 				text := s.Headline()
-				if !strings.HasPrefix(text, "Use "+axis+"=16.") || !strings.Contains(text, "1 of 5 runs had a finding: "+finding) || ranks(s) != "[2 1]" {
+				if !strings.HasPrefix(text, "Use "+axis+"=16.") || !strings.Contains(text, "1 of 5 runs had a finding.") || !strings.Contains(oneLine(s.Table()), finding) || ranks(s) != "[2 1]" {
 					t.Errorf("%s, with a goal: %v\n%s", axis, chosen, s.Table())
 				}
 			}
@@ -144,7 +144,7 @@ func TestFindingOutranksEveryMetric(t *testing.T) {
 func TestOneBurstIsNotAveragedAway(t *testing.T) {
 	s := rejecting([]float64{0, 183, 0, 0, 0}, []float64{0, 0, 0, 0, 0})
 	text := s.Table()
-	if !strings.HasPrefix(text, "Use mailbox=2.") || !strings.Contains(text, "rejected 37 messages") || !strings.Contains(text, "183 messages rejected, in 1 of 5 runs") {
+	if !strings.HasPrefix(text, "Use mailbox=2.") || !strings.Contains(text, "messages was 37") || !strings.Contains(text, "183 messages rejected, in 1 of 5 runs") {
 		t.Error(text)
 	}
 	if _, high := s.Rows[0].interval(RefusedMessages); high < 37 {
