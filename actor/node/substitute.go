@@ -1,8 +1,6 @@
 package node
 
 import (
-	"time"
-
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 
 	"eddy/actor/internal/kernel"
@@ -18,11 +16,13 @@ import (
 //
 // Substitutes do not come from a step of an actor, so a recording and its replay do not contain them.
 
-// failOverdue fails the requests whose senders would time out before the node has exited. It must be called frequently
-// from the beginning of the exit. It acts after a request's deadline, so that an actor's own timeout comes first.
+// failOverdue fails the requests whose clients would time out before the node has exited. It must be called frequently
+// from the beginning of the exit. It acts after a request's deadline, so that an actor's own timeout comes first. It
+// leaves the requests of peers open, because a reply to a peer is never too late.
 func (l *ledger) failOverdue(n *Node) {
 	timeout := n.edge.timeout
-	l.failUntil(n, n.now()-max(timeout-replyMargin/2, timeout*3/4))
+	overdue := n.now() - max(timeout-replyMargin/2, timeout*3/4)
+	l.fail(n, func(e *ledgerEntry) bool { return e.arrived <= overdue && wire.IsClient(e.from) })
 }
 
 // failRemaining is called when the actors have terminated. It rejects the messages that still wait at the edge, which
@@ -30,14 +30,14 @@ func (l *ledger) failOverdue(n *Node) {
 func (e *edge) failRemaining() {
 	e.Close()
 	e.serve()
-	e.in.node.ledger.failUntil(e.in.node, kernel.Never)
+	e.in.node.ledger.fail(e.in.node, func(*ledgerEntry) bool { return true })
 }
 
-// failUntil fails the requests that had arrived at the given time. It only logs those whose senders have timed out.
-func (l *ledger) failUntil(n *Node, arrived time.Duration) {
+// fail fails the open requests that match. It only logs those whose senders have timed out.
+func (l *ledger) fail(n *Node, match func(*ledgerEntry) bool) {
 	l.expire(n, n.now()-n.replyTimeout)
 	for id, e := range l.open {
-		if e.arrived <= arrived {
+		if match(e) {
 			n.observations.removeRequest(e.from, e.msgID)
 			l.send(e.substitute(n, id))
 			l.abandon(id)
