@@ -103,10 +103,17 @@ func newEdge(in *ingress) *edge {
 	return e
 }
 
-// connect prepares the edge of a node that receives input. stdout is the Ref of the actor that writes the output.
-func (e *edge) connect(stdout actor.Ref[Line], clientTimeout time.Duration) {
+// connect prepares the edge of a node that receives input. stdout is the Ref of the actor that writes the output, and
+// substitute comes from [substitutesTo].
+func (e *edge) connect(stdout output, substitute func(Line), clientTimeout time.Duration) {
 	e.stdout, e.clientTimeout = kernel.ActorOf(stdout).Queue(), clientTimeout
-	e.in.node.ledger = newLedger(func(l Line) { stdout.SendFrom(l, admitted{}) })
+	e.in.node.ledger = newLedger(substitute)
+}
+
+// substitutesTo returns a function that sends the ledger's replies. It is no method, because a Ref in the signature of
+// one would make every importer compile a mailbox.
+func substitutesTo(stdout actor.Ref[Line]) func(Line) {
+	return func(l Line) { stdout.SendFrom(l, admitted{}) }
 }
 
 // addRoute returns the route of the messages that go to an actor, which is given as an actor.Ref.

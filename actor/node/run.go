@@ -148,7 +148,7 @@ func newLive(on actor.Executor, service Service, o Options, instruments *metrics
 	}, func(answered []entryID) { in.node.ledger.report(answered) })
 	in = newIngress(sys, o.Log, stdout, service, o.Reader, tracer)
 	in.instruments = instruments
-	in.node.edge.connect(stdout, o.ClientTimeout)
+	in.node.edge.connect(stdout, substitutesTo(stdout), o.ClientTimeout)
 	in.node.now, in.node.recorded, in.node.disk = now, o.Record.Dir != "", o.Disk
 	if in.node.recorded && o.Disk != nil {
 		in.node.disk = recordedDisk{sys, o.Disk.Name(), o.Disk}

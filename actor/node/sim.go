@@ -93,7 +93,7 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 		return actor.Func[Line](func(_ *actor.Context[Line], l Line) { write(l) })
 	}, outputOptions()...)
 	s.in = newIngress(s.sys, log, sink, service, s.options.Reader, tracer)
-	s.connectEdge(sink)
+	s.connectEdge(sink, substitutesTo(sink))
 	kernel.SystemOf(s.sys).BeforeDone(s.afterActors)
 	s.in.node.disk, s.in.node.observations = s.options.Disk, newObservations()
 	s.in.node.state().LineMax = s.options.LineMax

@@ -3,7 +3,6 @@ package node
 import (
 	"time"
 
-	"eddy/actor"
 	"eddy/actor/node/internal/admission"
 	"eddy/actor/node/wire"
 )
@@ -15,9 +14,9 @@ type simInput struct {
 	timerAt time.Duration  // when a later event will do so, or admission.Never
 }
 
-func (s *Simulated) connectEdge(stdout actor.Ref[Line]) {
+func (s *Simulated) connectEdge(stdout output, substitute func(Line)) {
 	e := s.in.node.edge
-	e.connect(stdout, s.options.ClientTimeout)
+	e.connect(stdout, substitute, s.options.ClientTimeout)
 	s.input.timerAt = admission.Never
 	e.wake = func() {
 		if e.Len() > 0 && !s.input.isWoken {
