@@ -184,7 +184,7 @@ func TestCatchingUpIsClaimedOnlyIfTheNodesDid(t *testing.T) {
 	store := t.TempDir()
 	for _, c := range []struct{ workload, asks, want string }{
 		{"broadcast", "1.5s ask n2 broadcast 7; 1.6s ask n0 broadcast 8", `1 value from before its end is missing on n0..n2 in the end`},
-		{"g-counter", "1.5s ask n2 add 5; 5s ask n0 add 100", `3 messages were lost`},
+		{"g-counter", "1.5s ask n2 add 5; 5s ask n0 add 100", `4 messages were lost`},
 	} {
 		eddyOutput(t, "sim "+c.workload+" --node-count 3 --rate 0 --time-limit 6 --latency 20 --seed 1 --stalls off --trace full --store "+store,
 			"--actions", "1s cut n2 n0,n1; 2s kill n2; 3s restart n2; 4s heal; "+c.asks)

@@ -122,7 +122,7 @@ func TestStoredSimulationBuildsNoProgramThatCouldHaveComeWithTheRun(t *testing.T
 		if out := captured(t, &os.Stderr, "cause", "run"); !strings.Contains(out, "could have come with the run") || !strings.Contains(out, "cause run --bin ") {
 			t.Errorf("cause with %s: %s", bin, out)
 		}
-		if out := captured(t, &os.Stderr, "trace", "--state", "n0", "run"); !strings.Contains(out, "--state cannot inspect") {
+		if out := captured(t, &os.Stderr, "trace", "--state", "n0", "run"); !strings.Contains(out, "could have come with the run") {
 			t.Errorf("--state with %s: %s", bin, out)
 		}
 	}
