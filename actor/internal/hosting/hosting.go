@@ -23,7 +23,7 @@ func Observe(s *kernel.System, states func() any) {
 			hosted.Report(hosted.KindEvent, hosted.Event{Kind: hosted.Changed, Path: pattern, Text: key})
 		}
 	}
-	s.ObserveLive("hosting", func(a *kernel.Actor, o kernel.Options) {
+	s.ObserveLiveWithOptions("hosting", func(a *kernel.Actor, o kernel.Options) {
 		a.AddHook(&Hook{actor: a, serviceTime: o.ServiceTime, counters: hosted.Counters{Path: a.Path()}, reportStates: reportStates})
 	})
 }

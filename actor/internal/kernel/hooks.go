@@ -147,7 +147,12 @@ type hookOption struct {
 
 // ObserveLive makes a live system call install with each new actor, so that it can add a hook. It replaces an earlier
 // call with the same name.
-func (s *System) ObserveLive(name string, install func(*Actor, Options)) {
+func (s *System) ObserveLive(name string, install func(*Actor)) {
+	s.ObserveLiveWithOptions(name, func(a *Actor, _ Options) { install(a) })
+}
+
+// ObserveLiveWithOptions is like [System.ObserveLive], but also passes the options of the actor.
+func (s *System) ObserveLiveWithOptions(name string, install func(*Actor, Options)) {
 	if IsLive(s.exec) {
 		others := slices.DeleteFunc(s.hooks, func(o hookOption) bool { return o.name == name })
 		s.hooks = append(others, hookOption{name, install})

@@ -10,7 +10,7 @@ import (
 
 // Label gives the goroutines of a live system's actors pprof labels.
 func Label(s *kernel.System, node func() string) {
-	s.ObserveLive("labels", func(a *kernel.Actor, _ kernel.Options) {
+	s.ObserveLive("labels", func(a *kernel.Actor) {
 		labels := pprof.WithLabels(context.Background(), pprof.Labels("node", node(), "actor", a.Path()))
 		a.AddHook(&labeller{path: a.Path(), labels: labels})
 	})

@@ -24,7 +24,7 @@ func StartWatchdog(s *kernel.System, timeout time.Duration, origin time.Time, ne
 	}
 	w := &watchdog{s, newMonitor(s.Done()), newError}
 	s.SampleCalls(checkCall)
-	s.ObserveLive("watchdog", func(a *kernel.Actor, _ kernel.Options) {
+	s.ObserveLive("watchdog", func(a *kernel.Actor) {
 		if !a.IsWorker() { // Work started by Do is allowed to block.
 			a.AddHook(w.monitor.newProbe(a))
 		}
