@@ -190,6 +190,9 @@ func TestFaultThatNeverActsIsReported(t *testing.T) {
 		if fault == nemesis.FaultDisk {
 			idle.Workload, nodeArgs = "broadcast", "--data simulated"
 		}
+		if fault == nemesis.FaultPartition {
+			idle.Concurrency = "1" // Clients on both sides would test it.
+		}
 		idle.Nemesis = []string{nemesis.FaultRoll} // Its stops are no kills.
 		if slices.Contains(nemesis.Known(), fault) && !warned(idle, nemesis.TargetMinorityThird, nodeArgs) {
 			t.Errorf("%s has not acted, but is not reported", fault)

@@ -2,11 +2,13 @@ package cli
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
+	"eddy/testbench/engine/sim"
 	"eddy/workload/checker"
 	"eddy/workload/report"
 )
@@ -19,13 +21,16 @@ func TestProgressCheckIsStoppedWhenMessagesKeepGrowing(t *testing.T) {
 	o.Nemesis, o.NemesisInterval = []string{"partition", "kill"}, 700*time.Millisecond
 	want := regexp.MustCompile(`waited for failed requests to succeed again: the nodes and services sent each other .* \d+ MiB of bodies.* of type raft to n\d`)
 	for o.Seed = 1; o.Seed <= 40; o.Seed++ {
-		out := simulated(t, o, "--data d --disk-latency 2ms --bug no-truncation").Run()
-		if reasons := report.Reasons(out.Results); want.MatchString(reasons) {
-			if out.Results.Valid == checker.Valid || out.ExitStatus() != 1 {
-				t.Errorf("seed %d: status %d: %s", o.Seed, out.ExitStatus(), reasons)
-			}
-			return
+		const bug = "--data d --disk-latency 2ms --bug no-truncation"
+		out := simulated(t, o, bug).Run()
+		if out.Results.Valid != checker.Valid || !want.MatchString(strings.Join(out.Results.StrictFindings, " ")) {
+			continue
 		}
+		o.Strict = true
+		if out = simulated(t, o, bug).Run(); out.Results.Valid != checker.Invalid || sim.Failure(&out) != "a node made no progress" {
+			t.Errorf("seed %d with --strict: %s", o.Seed, report.Reasons(out.Results))
+		}
+		return
 	}
-	t.Error("no seed was stopped in the progress check")
+	t.Error("no valid run was stopped in the progress check")
 }

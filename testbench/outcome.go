@@ -11,9 +11,9 @@ import (
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/actorkit/stalls"
 	"eddy/internal/faults"
-	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/goroutines"
+	"eddy/testbench/internal/partitions"
 	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/history"
@@ -65,6 +65,7 @@ const ExitCouldNot = 2
 
 // Judge runs the workload's checker on a run. It adds the workload and the run's warnings to meta.
 func Judge(options Options, run Run, meta report.Meta) Outcome {
+	run.diagnoseUnready()
 	meta.Workload = options.Workload
 	meta.Warnings = slices.Concat(meta.Warnings, run.Warnings)
 	stormAt := len(meta.Warnings)
@@ -75,8 +76,12 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 	meta.Faults = injected.Lines(faults.LinesInReport)
 	isPartition := func(f *faults.Fault) bool { return f.Kind == faults.Partition }
 	if n := len(injected.Where(isPartition)); n > 0 && run.Net.All.Sends > 0 && run.Net.Harm.LostInPartition == 0 {
-		meta.MessageFaults = append(meta.MessageFaults, "no message lost in "+report.Plural(n, "partition", "partitions")+", so the run does not test partitions")
-		meta.Warnings = without(meta.Warnings, []string{idleFault(nemesis.FaultPartition, "message")}) // Once is enough.
+		text := "no message lost in " + report.Plural(n, "partition", "partitions")
+		if untestedPartitions(&options, &run) == partitions.Idle {
+			text += ", so the run does not test partitions"
+			meta.Warnings = without(meta.Warnings, []string{partitions.Idle}) // Once is enough.
+		}
+		meta.MessageFaults = append(meta.MessageFaults, text)
 	}
 	if n := killsOf(run.History); n > 0 && len(run.PowerCuts) == 0 && (run.Net.Packets > 0 || options.KillProcess) {
 		meta.MessageFaults = append(meta.MessageFaults, killed(n, options.KillProcess))
@@ -100,11 +105,12 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 		out.Err = err
 		return out
 	}
+	problems, later := run.problems(options.Strict)
 	checks := checker.Options{
 		Availability:      goal,
 		ConsistencyModels: options.ConsistencyModels,
 		Net:               netStats(run.Net),
-		Problems:          run.Problems,
+		Problems:          problems,
 		NodeOf:            options.NodeOf(),
 		LostInPartition:   run.LostInPartition,
 		Strict:            options.Strict,
@@ -112,7 +118,7 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 		Interrupted:       run.Interrupted,
 		MayOverload:       options.OpenLoop,
 	}
-	checks.Stopped, checks.Unfinished = run.stopped()
+	checks.Stopped, checks.Unfinished = run.stopped(options.Strict)
 	if options.Strict {
 		checks.Problems = slices.Concat(checks.Problems, run.beyond())
 	}
@@ -130,7 +136,7 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 		out.Meta.Warnings = slices.Insert(out.Meta.Warnings, stormAt, run.stormWarning(&options, hasSymptoms))
 	}
 	// The problem already explains why the run ended. In the results, Stopped means that there was too much work.
-	if run.Broken != nil {
+	if run.Broken != nil && out.Results.Stopped {
 		out.Results.Stopped, out.Results.Unjudged = false, ""
 	}
 	if out.Err == nil {
@@ -147,6 +153,7 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 			}
 			out.Results.StrictFindings = append(out.Results.StrictFindings, text)
 		}
+		out.Results.StrictFindings = append(out.Results.StrictFindings, later...)
 		for _, p := range run.Violations {
 			out.Note(p)
 		}

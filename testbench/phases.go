@@ -298,7 +298,9 @@ func (c *Conductor) startFinal() {
 	if c.phase != phaseRecovery {
 		return
 	}
-	c.phase = phaseFinal
+	if c.phase = phaseFinal; c.workload.Checker.OwnFinals {
+		c.extend()
+	}
 	c.traffic.quietTo = c.clock.Now()
 	c.cluster.Clients.StartFinal()
 	c.final = finalPhase{open: c.finalWorkers()}

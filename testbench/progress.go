@@ -194,18 +194,31 @@ func (p *progress) stall() (stall Stall) {
 	return stall
 }
 
+// epilogueDelay separates the operations from the epilogue, so that an exit that the last operation has caused is not
+// attributed to a probe.
+const epilogueDelay = time.Second
+
 // finish ends a run whose operations are complete. If requests are still failing, it runs an epilogue first; see
 // [progress]. The epilogue is skipped if a node has already made the run invalid.
 func (c *Conductor) finish() {
-	silent := func(n *cluster.Node) bool { _, found := c.cluster.Silence.Finding(n, false); return found }
-	if !c.progress.begin() || len(c.cluster.Findings.Problems(false)) > 0 || c.cluster.Any(silent) {
+	if !c.progress.begin() || c.nodesFailed() {
 		c.end()
 		return
 	}
 	measured := c.measure()
-	c.measured, c.phase = &measured, phaseHeal
+	c.measured, c.phase = &measured, phaseProbe
 	c.cluster.Inspector.AllowLateReplies()
-	c.step()
+	c.clock.At(c.clock.Now()+epilogueDelay, func() {
+		if c.phase == phaseOver {
+			return
+		}
+		if c.extend(); c.nodesFailed() {
+			c.end()
+			return
+		}
+		c.phase = phaseHeal
+		c.step()
+	})
 }
 
 // Probing reports whether the run's operations are complete and the test bench is only retrying failed requests to

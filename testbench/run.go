@@ -55,6 +55,8 @@ type Run struct {
 	Unanswered string
 	// Hang names the nodes that left such requests unanswered.
 	Hang Hang
+	// Unready names the nodes that have not replied to init or topology since their last start.
+	Unready Hang
 	// Stalls describes the stalls of actors; see [Options.Stalls].
 	Stalls Stalls
 	// Broken is the actor invariant whose violation ended the run, or nil if there is none.
@@ -83,13 +85,22 @@ type Run struct {
 	blockedByKills time.Duration // how long all clients were waiting for killed nodes
 	maintained     []string      // the maintenance faults that were performed
 	added          addedDelays
+	talked         bool  // see [traffic]
+	extended       bool  // all Problems arose during Eddy's own requests; see [Conductor.extend]
+	probed         bool  // see [Conductor.Probing]
+	bareErr        error // Err without the advice that guesses why a node is silent
 }
 
-// stopped returns the reason why the test bench stopped the run, or "" if it did not. It also reports whether the
-// run's operations were incomplete at that point.
-func (r *Run) stopped() (reason string, unfinished bool) {
-	if r.Broken != nil {
+// stopped returns the reason why the test bench stopped the run, or "" if it did not or if that does not affect the
+// verdict. It also reports whether the run's operations were incomplete at that point.
+func (r *Run) stopped(strict bool) (reason string, unfinished bool) {
+	switch {
+	case r.Broken != nil && r.extended && !strict:
+		return "", !r.probed
+	case r.Broken != nil:
 		return fmt.Sprintf("the run was stopped at %.3f s, when the invariant %q broke", r.Broken.At.Seconds(), r.Broken.Name), true
+	case r.Storm.inExtension && (!strict || r.Storm.warning == ""): // See beyond.
+		return "", r.Storm.unfinished
 	}
 	return r.Storm.Text, r.Storm.unfinished
 }
@@ -106,7 +117,27 @@ func (r *Run) beyond() (all []checker.Problem) {
 	if r.Stall.Text != "" {
 		all = append(all, checker.Problem{Kind: checker.NoProgress, Text: r.Stall.Text + ".", Stack: r.Stall.Stack})
 	}
+	if r.Storm.inExtension && r.Storm.warning == "" { // A limit of the simulator is no mistake of the nodes.
+		all = append(all, checker.Problem{Kind: checker.NoProgress, Text: r.Storm.Text + "."})
+	}
 	return all
+}
+
+// diagnoseUnready adds to the complaints about the nodes in r.Unready where their goroutines wait, if that is known.
+func (r *Run) diagnoseUnready() {
+	stack := r.Unready.Stack
+	if len(stack) == 0 {
+		return
+	}
+	if r.bareErr != nil {
+		r.Err = fmt.Errorf("%w\n%s", r.bareErr, strings.Join(stack, "\n"))
+	}
+	unready := func(id string) bool { return slices.Contains(r.Unready.Nodes, id) }
+	for i, p := range r.Problems {
+		if p.Kind == cluster.KindNoInit && (unready(p.Node) || slices.ContainsFunc(p.Others, unready)) {
+			r.Problems[i].Stack = stack
+		}
+	}
 }
 
 // A Hang describes the nodes that never answered a request, although no fault was active.
@@ -222,6 +253,7 @@ func (c *Conductor) measure() Run {
 		blockedByKills: c.workers.blocked,
 		maintained:     c.maintenance.done,
 		added:          c.added,
+		talked:         c.traffic.talked,
 	}
 }
 
@@ -235,8 +267,11 @@ func (c *Conductor) Run() Run {
 		silent = c.cluster.AddSilences(c.silent)
 	}
 	run := c.measure()
-	run.History, run.Interrupted, run.Elapsed, run.Err = c.entries.history, c.interrupted, c.clock.Now(), c.cluster.Ending.Err()
+	run.History, run.Interrupted, run.Elapsed = c.entries.history, c.interrupted, c.clock.Now()
 	run.Problems, run.Tolerated = c.cluster.Findings.Problems(false), c.cluster.Findings.Problems(true)
+	run.extended, run.probed = c.extended, c.Probing()
+	run.Unready.Nodes = c.cluster.Setup.Silent()
+	run.Err, run.bareErr = c.cluster.Setup.Err()
 	for i, p := range run.Problems {
 		if p.Kind == cluster.KindSilence {
 			run.Problems[i].Text = strings.TrimSpace(p.Text + " " + c.cluster.UnansweredBetweenNodes(silent))

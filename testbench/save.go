@@ -37,7 +37,7 @@ func (o *Outcome) saveManifest(sizes map[string]int64) error {
 		LatencyMs:   o.Options.LatencyMs,
 		Interrupted: o.Interrupted, Started: o.Run.Started, Sizes: sizes,
 	}
-	m.Stopped, m.Unfinished = o.Run.stopped()
+	m.Stopped, m.Unfinished = o.Run.stopped(o.Options.Strict)
 	if o.History.HasLists() {
 		m.Version = history.FormatVersion
 	}

@@ -32,6 +32,8 @@ type Storm struct {
 	computes   bool   // the work consisted of the programs' own statements
 	decided    bool   // the work was within the bound, but the history was already invalid
 	unfinished bool   // the run's operations had not completed
+
+	inExtension bool // only Eddy's own requests were left; see [Conductor.extending]
 }
 
 // workBound stops a run whose nodes do too much work.
@@ -181,14 +183,15 @@ func (b *workBound) stop(s *storm.Storm) {
 	}
 	// The periods in the description are rounded up too.
 	when := report.Seconds((c.clock.Now() + time.Millisecond - 1).Truncate(time.Millisecond))
-	if c.Probing() {
-		when += ", while it waited for failed requests to succeed again"
+	extension := c.extending()
+	if extension != "" {
+		when += ", " + extension
 	}
 	failures := mostlyFailing(c.entries.history, c.workload.Checker.MayFail)
 	b.found = Storm{
 		Text: fmt.Sprintf("the run was stopped at %s: %s%s", when, s.Text, failures), Summary: s.Summary, Nodes: []string{s.Node},
 		example: s.Example, instant: s.Instant, spins: s.Spins, computes: s.Computes,
-		decided: s.Decided, unfinished: !c.Probing(),
+		decided: s.Decided, unfinished: !c.Probing(), inExtension: extension != "" && !s.Decided,
 		tooLong: (s.PerOperation || s.Computes && c.phase == phaseMain) && failures == "" && !c.Probing() && c.clock.Now() >= shortRun,
 	}
 	if s.Node == "" {

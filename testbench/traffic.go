@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"eddy/testbench/cluster/network"
+	"eddy/testbench/internal/partitions"
 	"eddy/trace"
 	"eddy/workload"
 )
@@ -22,6 +23,7 @@ type traffic struct {
 
 	cutOff map[string][]time.Duration // by node, the times at which partitions lost its messages
 
+	talked     bool // a node has sent a message to another node, rather than to a service
 	noRecovery bool // the run ended without a recovery period
 	suspended  bool // messages are not counted, because the cluster is idle for maintenance
 }
@@ -196,6 +198,7 @@ func (c counted) Sent(at time.Duration, m *network.Message) {
 	if m.InvolvesClient() {
 		return
 	}
+	c.traffic.talked = c.traffic.talked || partitions.CanCut(m)
 	if !m.Packet && !c.traffic.suspended {
 		c.traffic.message(at, m.Body)
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"eddy/testbench/cluster/nemesis"
+	"eddy/testbench/internal/partitions"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"
@@ -30,14 +31,16 @@ func idleFaults(o *Options, run *Run) (warnings []string) {
 	}
 	harm, hit := run.Net.Harm, faultsThatHitNodes(run.History)
 	messages := map[string]int64{
-		nemesis.FaultPartition: harm.LostInPartition, nemesis.FaultLoss: harm.LostOnTheWay, nemesis.FaultDuplicate: harm.Duplicated,
-		nemesis.FaultReorder: harm.HeldBack, nemesis.FaultLatency: harm.Slowed,
+		nemesis.FaultLoss: harm.LostOnTheWay, nemesis.FaultDuplicate: harm.Duplicated, nemesis.FaultReorder: harm.HeldBack,
+		nemesis.FaultLatency: harm.Slowed,
 	}
 	for _, fault := range slices.Concat(nemesis.Known(), nemesis.Maintenance()) {
 		affected, ofMessages := messages[fault]
 		switch {
 		case !o.hasFault(fault), affected > 0, hit[fault], slices.Contains(run.maintained, fault):
-		case ofMessages && run.Net.All.Sends == 0: // The engine does not count messages.
+		case (ofMessages || fault == nemesis.FaultPartition) && run.Net.All.Sends == 0: // The engine does not count messages.
+		case fault == nemesis.FaultPartition:
+			warnings = append(warnings, untestedPartitions(o, run))
 		case fault == nemesis.FaultLatency && o.Ordered(): // There it only permits more orders.
 		case ofMessages:
 			warnings = append(warnings, idleFault(fault, "message"))
@@ -50,6 +53,15 @@ func idleFaults(o *Options, run *Run) (warnings []string) {
 		}
 	}
 	return warnings
+}
+
+// untestedPartitions returns a warning if the partitions of a run have not tested its nodes.
+func untestedPartitions(o *Options, run *Run) string {
+	r := partitions.Run{History: run.History, NodeOf: o.NodeOf(), Talked: run.talked, Lost: run.Net.Harm.LostInPartition > 0}
+	if !o.Ordered() {
+		r.TimeLimit = o.TimeLimit
+	}
+	return r.Untested()
 }
 
 func idleFault(fault, target string) string {
@@ -162,7 +174,7 @@ func pausesCost(o *Options, run *Run, results checker.Results, meta report.Meta)
 		_, measured := t.Measure(results)
 		return t.Unit == "ms" && measured && !t.Met(results)
 	}
-	if len(run.Pauses) == 0 || len(meta.ChangedFlags) > 0 || !slices.ContainsFunc(meta.Targets, missed) {
+	if len(run.Pauses) == 0 || !slices.ContainsFunc(meta.Targets, missed) {
 		return ""
 	}
 	return fmt.Sprintf("The latencies include %s of goroutines (--pauses %s). To measure the protocol alone, add --pauses never.",

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/testbench/internal/partitions"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 )
@@ -111,6 +112,37 @@ func TestLongerRunIsSuggestedOnlyIfEveryCasGuessedWrong(t *testing.T) {
 		warned := len(starting(out.Meta.Warnings, "Maelstrom requires a successful cas")) == 1
 		if out.Results.Valid != checker.Invalid || warned != suggested {
 			t.Errorf("%s: verdict %v, warnings %q", reply, out.Results.Valid, out.Meta.Warnings)
+		}
+	}
+}
+
+func TestPartitionMustLastAndEitherLoseMessagesOrSeparateNodesThatNeedNone(t *testing.T) {
+	const hardly = "The run hardly tests --nemesis partition, which cut links for only 100ms of 10s. Try another --seed."
+	chatty := func(n *fakeNode, src string, b body) bool {
+		if b.Type == "generate" && n.id == "n1" {
+			n.send("n2", `"type":"hello"`)
+		}
+		return idsUnless(neverFails)(n, src, b)
+	}
+	for _, c := range []struct {
+		workload, actions, concurrency string
+		on                             func(*fakeNode, string, body) bool
+		want                           string
+	}{
+		{"unique-ids", "2s cut n0 n1,n2", "1n", idsUnless(neverFails), ""},
+		{"unique-ids", "2s cut n0 n1,n2", "1", idsUnless(neverFails), partitions.Idle},
+		{"unique-ids", "2s cut n0 n1", "1n", idsUnless(failsOnN1AfterAWhile), ""},
+		{"unique-ids", "4s cut n0 n1", "1n", idsUnless(failsOnN1AfterAWhile), partitions.Idle},
+		{"unique-ids", "2s cut n0 n1,n2", "1n", chatty, partitions.Idle},
+		{"unique-ids", "9.9s cut n0 n1,n2", "1n", idsUnless(neverFails), hardly},
+		{"broadcast", "2s cut n0 n1,n2", "1n", nil, ""},
+		{"broadcast", "9.9s cut n0 n1,n2", "1n", nil, strings.Replace(hardly, "100ms", "94ms", 1)}, // The operations began earlier.
+	} {
+		o := withActions(t, idOptions(), c.actions)
+		o.Workload, o.Concurrency, o.Rate, o.LatencyMs = c.workload, c.concurrency, 200, 0
+		run := simulate(t, o, c.on)
+		if got := untestedPartitions(&o, &run.Run); got != c.want {
+			t.Errorf("%s, %s, --concurrency %s: got %q, want %q", c.workload, c.actions, c.concurrency, got, c.want)
 		}
 	}
 }

@@ -69,6 +69,7 @@ type body struct {
 	NodeIDs   []string            `json:"node_ids,omitempty"`
 	Topology  map[string][]string `json:"topology,omitempty"`
 	Message   json.RawMessage     `json:"message,omitempty"`
+	Txn       [][3]any            `json:"txn,omitempty"`
 	Element   json.RawMessage     `json:"element,omitempty"`
 }
 

@@ -86,6 +86,7 @@ type Node struct {
 	Maintained bool // whether an operator has taken the node down or changed its disk since its last start
 	stopping   bool // whether the node is in an orderly stop
 
+	setupSilent                bool          // whether the last request for init or topology has had no reply
 	asksTopology               bool          // whether the topology request is still pending
 	initClient, topologyClient string        // IDs of the clients that send init and topology
 	admitted                   string        // the client that sends init after a restart
@@ -160,6 +161,13 @@ func (n *Node) pollExit() {
 	}
 }
 
+// PollExits lets an engine that must poll its nodes report the exits so far.
+func (c *Cluster) PollExits() {
+	for _, n := range c.Nodes {
+		n.pollExit()
+	}
+}
+
 // terminate takes a node down. Unless onlyProcess is set, a simulated node also loses its power.
 func (c *Cluster) terminate(n *Node, onlyProcess bool) (state json.RawMessage) {
 	if n.stopping {
@@ -195,7 +203,7 @@ func (c *Cluster) Retire(id string) (state json.RawMessage) {
 // restarted records that a killed node is running again. The given client sends it init. Peers and services can reach
 // the node as soon as it has received that, and other clients when it has replied.
 func (c *Cluster) restarted(n *Node, client string) {
-	n.State, n.exited, n.output.ignoring = nodeStarting, false, false
+	n.State, n.exited, n.output.ignoring, n.setupSilent = nodeStarting, false, false, false
 	c.Changes++
 	n.admitted, n.output.usedIDs = client, usedIDs{}
 	c.Network.Admit(n.ID, client)

@@ -2,7 +2,9 @@ package cluster
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"eddy/internal/text/jsontext"
@@ -113,19 +115,54 @@ func (s *setup) SendTopology(wanted bool, next func()) {
 	})
 }
 
+// These are the likely reasons why a node does not reply to its first requests.
+const (
+	adviceToFlush   = "; a program that buffers its output must flush stdout after each message"
+	adviceToAddress = ", with the request's msg_id as in_reply_to and its src as dest"
+)
+
+// Silent returns the nodes that have not replied to init or topology since their last start.
+func (s *setup) Silent() (ids []string) {
+	for _, n := range s.cluster.Nodes {
+		if n.setupSilent {
+			ids = append(ids, n.ID)
+		}
+	}
+	return ids
+}
+
+// Err returns the reason why the run could not be completed, with the requests that silent nodes are waiting for. bare is
+// the same without guesses at why they are silent, which would mislead if the engine knows where they wait.
+func (s *setup) Err() (err, bare error) {
+	if err = s.cluster.Ending.Err(); err == nil {
+		return nil, nil
+	}
+	silent := make(map[*Node]bool)
+	for _, n := range s.cluster.Nodes {
+		silent[n] = n.setupSilent
+	}
+	if awaited := s.cluster.UnansweredBetweenNodes(silent); awaited != "" {
+		err = fmt.Errorf("%w\n%s", err, awaited)
+	}
+	return err, errors.New(strings.NewReplacer(adviceToFlush, "", adviceToAddress, "").Replace(err.Error()))
+}
+
 // checkSetup returns an error if a node's reply to a setup request is missing
 // or wrong. The error text is a clause whose subject is the node.
 func (s *setup) checkSetup(request string, n *Node, r workload.Reply, answered bool, want workload.Schema, limit string) error {
 	expected := fmt.Sprintf("expected %s", want)
+	n.setupSilent = !answered && !n.Mute() && n.output.unfinished == 0
 	switch {
 	case !answered && n.output.ignoring:
 		return fmt.Errorf("sent no valid reply to %s: %s", request, s.cluster.Findings.last(n.ID))
 	case !answered && n.output.unfinished > 0:
 		return fmt.Errorf("did not reply to %s within %s: %s", request, limit, n.output.unfinishedText())
 	case !answered && !n.output.printed:
-		return fmt.Errorf("did not reply to %s within %s and printed nothing to stdout: %s; a program that buffers its output must flush stdout after each message", request, limit, expected)
+		return fmt.Errorf("did not reply to %s within %s and printed nothing to stdout: %s%s", request, limit, expected, adviceToFlush)
+	case !answered && request == "init": // An init_ok with a wrong address would have ended the run.
+		return fmt.Errorf("did not reply to init within %s: %s", limit, expected)
 	case !answered:
-		return fmt.Errorf("did not reply to %s within %s: %s, with the request's msg_id as in_reply_to and its src as dest", request, limit, expected)
+		return fmt.Errorf("did not reply to %s within %s: %s%s", request, limit, expected, adviceToAddress)
 	case r.Type == "error" && workload.ParseError(r).Name() == "crash": // The form of the reply is not the problem.
 		return fmt.Errorf("replied to %s with %w", request, workload.ParseError(r))
 	case r.Type == "error":
@@ -141,7 +178,8 @@ func (s *setup) checkSetup(request string, n *Node, r workload.Reply, answered b
 	return nil
 }
 
-const kindNoInit = "init"
+// KindNoInit is the kind of problem in which a restarted node does not reply to init or topology.
+const KindNoInit = "init"
 
 // RestartKilled restarts all killed nodes together. It calls done with their new states when each has answered init or
 // timed out.
@@ -193,7 +231,7 @@ func (s *setup) Restart(n *Node, done func(state json.RawMessage)) {
 				n.State = NodeKilled
 				s.cluster.Network.Down(n.ID)
 				s.cluster.Changes++
-				s.cluster.Findings.Add(n, Finding{Kind: kindNoInit, Expected: "a reply to init after every restart",
+				s.cluster.Findings.Add(n, Finding{Kind: KindNoInit, Expected: "a reply to init after every restart",
 					What: fmt.Sprintf("was restarted after a kill and %v", err)})
 				done(stateMute)
 				return
@@ -215,7 +253,7 @@ func (s *setup) resendTopology(n *Node) {
 		cl.Close()
 		disturbed := n.stopping || !answered && (s.cluster.Changes > changes || s.cluster.Silence.lossy)
 		if err := s.checkSetup("topology", n, r, answered, workload.TopologyReply, s.timeout.String()); err != nil && !disturbed {
-			s.cluster.Findings.Add(n, Finding{Kind: kindNoInit, Expected: "a reply to topology after maintenance",
+			s.cluster.Findings.Add(n, Finding{Kind: KindNoInit, Expected: "a reply to topology after maintenance",
 				What: fmt.Sprintf("was restarted and %v", err)})
 		}
 	})

@@ -111,6 +111,7 @@ func TestNodeThatPollsAStoreIsValid(t *testing.T) {
 			o := testbench.Defaults(builtin.Workloads())
 			o.Workload, o.NodeCount, o.Rate, o.TimeLimit, o.LatencyMs = "echo", 2, 20, time.Second, 100
 			o.Seed, o.Args, o.Nemesis, o.NemesisInterval = 1, []string{polling, "never"}, []string{"partition"}, 500*time.Millisecond
+			o.Concurrency = "1" // Clients on both sides would test the partition without a lost message.
 			out := engines[name](t)(t, o)
 			if out.ExitStatus() != 0 {
 				t.Fatalf("status %d, error %v, problems %+v", out.ExitStatus(), out.Err, out.Results.Problems)

@@ -449,6 +449,7 @@ func (c *Cluster) findings(run *testbench.Run) {
 	run.Stall.Stack = c.waiting(run.Stall.Silent)
 	run.Storm.Stack = c.waiting(run.Storm.Nodes)
 	run.Hang.Stack = c.waiting(run.Hang.Nodes)
+	run.Unready.Stack = c.waiting(run.Unready.Nodes)
 	for _, id := range c.ids {
 		if home := c.homes[id]; home != nil {
 			for _, race := range goroutines.Races(home.Races()) {

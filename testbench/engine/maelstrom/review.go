@@ -14,7 +14,7 @@ import (
 	"eddy/testbench"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/nemesis"
-	"eddy/testbench/cluster/service"
+	"eddy/testbench/internal/partitions"
 	"eddy/testbench/stored"
 	"eddy/workload"
 	"eddy/workload/checker"
@@ -56,7 +56,7 @@ func innerProblems(store string) []checker.Problem {
 
 // replay passes the events of a test to a review: the faults in its history, the lines that Maelstrom rejected, the
 // messages, and an exit, which may be nil. After an error, only messages are missing from the review. It adds a warning
-// to run if the messages show that partitions had no effect.
+// to run if its partitions have not tested the nodes.
 func replay(o *testbench.Options, store string, run *testbench.Run, exit *nodeExit) (*cluster.Review, error) {
 	type event struct {
 		at    time.Duration
@@ -106,21 +106,23 @@ func replay(o *testbench.Options, store string, run *testbench.Run, exit *nodeEx
 		r.Complete = func(request []byte, reply workload.Reply) workload.Completion { return complete(w, request, reply) }
 	}
 	var j journal
-	mayBeCut := false // a message between two nodes was not received; partitions affect no others
+	cuts := partitions.Run{History: h, NodeOf: o.NodeOf(), TimeLimit: o.TimeLimit}
 	err := j.eachSent(store, h, func(e *journalEvent) {
 		if len(h) > 0 { // Without a history, the journal's times cannot be related to those of the log.
 			advance(e.at)
 		}
 		r.Sent(&e.message)
-		if _, unread := j.unread[e.message.ID]; unread {
-			mayBeCut = mayBeCut || betweenNodes(e.message.Src, e.message.Dest)
+		if partitions.CanCut(&e.message) {
+			_, unread := j.unread[e.message.ID]
+			cuts.Talked, cuts.Lost = true, cuts.Lost || unread
 		}
 	})
-	partitioned := slices.ContainsFunc(h.Faults(), func(f faults.Fault) bool { return f.Kind == faults.Partition })
-	harmless := !partitioned || err == nil && len(j.requests) > 0 && !mayBeCut
-	if harmless && !run.Interrupted && slices.Contains(o.Nemesis, nemesis.FaultPartition) {
-		run.Ineffective = []string{"The run does not test --nemesis partition, which affected no message."}
-		run.Warnings = append(run.Warnings, run.Ineffective...)
+	partitioned := slices.ContainsFunc(h.Faults(), func(f faults.Fault) bool { return f.Kind == faults.Partition && !f.Idle })
+	cuts.Lost = partitioned && (cuts.Lost || err != nil || len(j.requests) == 0)
+	if !run.Interrupted && slices.Contains(o.Nemesis, nemesis.FaultPartition) {
+		if untested := cuts.Untested(); untested != "" {
+			run.Ineffective, run.Warnings = []string{untested}, append(run.Warnings, untested)
+		}
 	}
 	advance(1<<63 - 1)
 	if exit != nil {
@@ -128,11 +130,6 @@ func replay(o *testbench.Options, store string, run *testbench.Run, exit *nodeEx
 		r.Exited(exit.node, exit.status, exit.stderr)
 	}
 	return r, err
-}
-
-// betweenNodes reports whether two addresses, neither of which is a client, are different nodes.
-func betweenNodes(src, dest string) bool {
-	return src != dest && !slices.Contains(service.Names(), src) && !slices.Contains(service.Names(), dest)
 }
 
 // eachSent surveys the journal, and calls each for every message that was sent, with its time in the history.

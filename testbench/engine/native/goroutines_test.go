@@ -14,6 +14,7 @@ import (
 
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
+	"eddy/testbench/cluster/action"
 	"eddy/testbench/engine/guest"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/goroutines"
@@ -77,6 +78,14 @@ func main() {
 			work <- m
 		case "block", "relock", "return", "read":
 			go deadlock(m, map[int]string{5: os.Args[1]}[i])
+		case "init":
+			go deadlock(m, "relock")
+		case "restart":
+			if os.Mkdir("started", 0o700) != nil && i == 0 {
+				go deadlock(m, "relock")
+			} else {
+				reply(m)
+			}
 		case "loop":
 			for range 2000 {
 				time.Now()
@@ -102,6 +111,23 @@ func TestWaitingGoroutines(t *testing.T) {
 			if out := runWithPauses(options("echo"), p, how, "poll"); out.Err != nil || out.Results.Valid != checker.Valid {
 				t.Errorf("pauses %s: %v, %+v", how, out.Err, out.Results.Problems)
 			}
+		}
+	})
+	t.Run("a deadlock in init is reported instead of advice", func(t *testing.T) {
+		const want = "now tries to take it again at main.go:20"
+		o := options("echo")
+		if text := fmt.Sprint(run(o, p, "init").Err); !strings.Contains(text, want) || strings.Contains(text, "flush") {
+			t.Errorf("the error is %s", text)
+		}
+		if text := fmt.Sprint(run(o, p, "ignore").Err); !strings.Contains(text, "must flush stdout") {
+			t.Errorf("if no goroutine waits, the error is %s", text)
+		}
+		o.KillProcess, o.TimeLimit = true, 15*time.Second
+		if o.Actions, err = action.Parse("0.5s kill n0; 0.6s restart n0"); err != nil {
+			t.Fatal(err)
+		}
+		if problems := run(o, p, "restart").Results.Problems; len(problems) != 1 || !strings.Contains(fmt.Sprint(problems[0].Stack), want) {
+			t.Errorf("after a restart, the problems are %+v", problems)
 		}
 	})
 	t.Run("a deadlock is reported with its source lines", func(t *testing.T) {
