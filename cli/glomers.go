@@ -5,23 +5,24 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 
-	"github.com/mattn/go-shellwords"
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
 	"eddy/cli/program"
 	"eddy/cli/progress"
-	"eddy/internal/text/suggest"
+	"eddy/internal/actorkit/stalls"
 	"eddy/testbench"
 	"eddy/testbench/engine"
+	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/realtime"
 	"eddy/testbench/goroutines"
 	"eddy/testbench/show/challenges"
 	"eddy/testbench/stored"
+	"eddy/workload"
 	"eddy/workload/report"
 )
 
@@ -32,10 +33,11 @@ const glomersSeed = 8
 type glomersCommand struct {
 	program  *program.Program
 	engine   string
-	bins     []string            // values of --bin: a program, or workload=program
-	programs map[string][]string // command line for each workload; the key "" applies to all workloads
+	bins     []string            // values of --bin: a program, challenge=program or workload=program
+	programs map[string][]string // command line for each challenge or workload; the key "" applies to all
 	args     []string            // the arguments after "--", for the program that serves all workloads
 	only     []string
+	topology string // empty for the official one
 	to       command.Outputs
 	seed     uint64
 	log      bool // show the output of Maelstrom
@@ -62,9 +64,10 @@ func (c *glomersCommand) cobra() *cobra.Command {
 		},
 	})
 	flags := cmd.Flags()
-	flags.StringArrayVar(&c.bins, "bin", nil, "`program` to test instead of eddy's own nodes, or workload='program arguments'; repeatable. The simulator accepts Go package directories and WASI modules")
+	flags.StringArrayVar(&c.bins, "bin", nil, "`program` to test instead of eddy's own nodes, or name='program arguments' for one challenge or workload; repeatable. The simulator accepts Go package directories and WASI modules")
 	flags.StringVar(&c.engine, "engine", "sim", "sim, builtin or maelstrom")
 	flags.StringSliceVar(&c.only, "only", nil, "`challenges` to run, comma-separated: "+strings.Join(c.program.ChallengeNumbers(), ", "))
+	flags.StringVar(&c.topology, "topology", "", "`name` of the topology that broadcast nodes are given, such as tree4 (default: the official one, grid)")
 	flags.StringVar(&c.to.JSON, "json", "", "also write the results to this `file`")
 	flags.StringVar(&c.to.Store, "store", stored.DefaultStore, "`directory` in which runs are stored; simulated runs are not stored")
 	flags.Uint64Var(&c.seed, "seed", glomersSeed, "seed, for the simulator and the built-in engine")
@@ -73,160 +76,173 @@ func (c *glomersCommand) cobra() *cobra.Command {
 	return cmd
 }
 
+func (c *glomersCommand) simulated() bool { return c.engine == "sim" }
+
 func (c *glomersCommand) run() error {
-	chosen, err := c.chosen()
+	attempts, err := c.attempts()
 	if err != nil {
 		return err
 	}
+	simulator := engine.Engine{Name: "sim", Says: "Running in the simulator.", Virtual: true}
+	chosen, err := engine.Pick(c.engine, simulator, engine.Builtin(nil), engine.Maelstrom(c.log))
+	if err != nil {
+		return err
+	}
+	for _, a := range attempts {
+		if a.options.Bin != "" {
+			if err := c.checkProgram(a.options.Bin); err != nil {
+				return err
+			}
+		}
+	}
+	c.warnOfTopology(attempts)
+	if chosen.Name != engine.NameMaelstrom { // Maelstrom does not take a seed.
+		chosen.Says = fmt.Sprintf("%s from seed %d.", strings.TrimSuffix(chosen.Says, "."), c.seed)
+	}
+	fmt.Fprintf(c.to.Out(), "%s\n\n%s\n", chosen.Says, challenges.Head())
 	interrupts, release := realtime.Interrupts()
 	defer release()
-	run, says, err := c.runner(interrupts)
-	if err != nil {
-		return err
-	}
-	fmt.Fprintln(c.to.Out(), says)
-	fmt.Fprintf(c.to.Out(), "\n%s\n", challenges.Head())
 	shown, status := progress.New(c.to.Quiet), 0
 	var rows []challenges.Row
-	for i, of := range chosen {
-		shown.Show(progress.Bar(i, len(chosen), "challenges, running "+of.Number))
-		o, err := c.optionsOf(of)
-		if err != nil {
-			return err
+	for i, a := range attempts {
+		shown.Show(progress.Bar(i, len(attempts), "challenges, running "+a.Number))
+		var outcome testbench.Outcome
+		if chosen.Virtual {
+			outcome = c.simulate(a, interrupts)
+		} else {
+			outcome = c.test(a, chosen, interrupts)
 		}
-		outcome := run(of, o)
-		row := challenges.Of(of.Challenge, of.Workload, &outcome)
 		shown.Clear()
 		if outcome.Interrupted {
 			status = testbench.ExitCouldNot
 			break
 		}
+		// The built-in engine replaces the seed 0 with a random one.
+		repeat := command.WithSeed(a.meta.Flags, outcome.Options.Seed)
+		outcome.Meta.Next = []report.Step{{Purpose: "reproduce", Command: program.Command(repeat)}}
+		row := challenges.Of(a.Challenge.Challenge, a.Workload, &outcome)
 		fmt.Fprintln(c.to.Out(), row.Line)
 		rows, status = append(rows, row), max(status, row.Status)
 	}
-	fmt.Fprintln(c.to.Out(), "\n"+challenges.Summary(rows, len(chosen)))
+	fmt.Fprintln(c.to.Out(), "\n"+challenges.Summary(rows, len(attempts)))
 	return command.KeepVerdict(command.StatusError(status), cmdline.WriteJSONFile(c.to.JSON, map[string]any{"rows": rows}))
 }
 
-// placeBins parses the values of --bin and assigns each program to its workload.
-func (c *glomersCommand) placeBins() error {
-	c.programs = make(map[string][]string)
-	for _, given := range c.bins {
-		workload, command, named := strings.Cut(given, "=")
-		if !named || strings.ContainsAny(workload, "/. ") {
-			workload, command = "", given
-		}
-		words, err := shellwords.Parse(command)
-		switch {
-		case err != nil:
-			return fmt.Errorf("--bin %s: not a valid shell command: %w", given, err)
-		case len(words) == 0:
-			return fmt.Errorf("--bin %q: expected the path of a program that runs a node", given)
-		case workload != "" && !slices.Contains(c.program.Workloads.Names(), workload):
-			return fmt.Errorf("--bin %s: there is no workload %q%s", given, workload, suggest.Among(workload, c.program.Workloads.Names()))
-		case c.programs[workload] != nil:
-			return fmt.Errorf("--bin %s: this workload already has a program", given)
-		case workload == "":
-			words = append(words, c.args...)
-		}
-		c.programs[workload] = words
-	}
-	if len(c.args) > 0 && c.programs[""] == nil {
-		return errors.New("arguments after -- apply only to a program that serves all workloads: put a single workload's arguments into --bin, as in --bin kafka='python3 k.py'")
-	}
-	return nil
+// attempt is the run of one challenge. It is derived from the arguments of eddy sim or eddy test in meta.Flags, so that
+// those reproduce it.
+type attempt struct {
+	program.Challenge
+	options  testbench.Options
+	nodeArgs []string
+	meta     report.Meta
 }
 
-// programOf returns the command line that starts a node for the challenge, or nil if eddy's own nodes are used.
-func (c *glomersCommand) programOf(of program.Challenge) []string {
-	if words := c.programs[of.Workload]; words != nil {
-		return words
-	}
-	return c.programs[""]
-}
-
-// chosen returns the challenges to run: all that have a program, restricted to the list in --only if that flag is set.
-func (c *glomersCommand) chosen() (chosen []program.Challenge, err error) {
-	numbers := c.program.ChallengeNumbers()
-	if len(numbers) == 0 {
-		return nil, fmt.Errorf("no challenges: none of the workloads %s defines any; see Challenges in go doc eddy/workload.Workload", strings.Join(c.program.Workloads.Names(), ", "))
-	}
-	for i, number := range c.only {
-		if c.only[i] = strings.TrimSpace(number); !slices.Contains(numbers, c.only[i]) {
-			return nil, fmt.Errorf("--only %s: no such challenge; choose from %s", number, strings.Join(numbers, ", "))
-		}
-	}
-	for _, of := range c.program.Challenges {
-		wanted, runs := len(c.only) == 0 || slices.Contains(c.only, of.Number), len(c.programs) == 0 || c.programOf(of) != nil
-		if wanted && runs {
-			chosen = append(chosen, of)
-		}
-	}
-	switch {
-	case len(chosen) > 0:
-		return chosen, nil
-	case len(c.only) > 0:
-		return nil, fmt.Errorf("--only %s: --bin specifies no program for this challenge", strings.Join(c.only, ","))
-	}
-	return nil, errors.New("no challenge uses the workload given in --bin")
-}
-
-func (c *glomersCommand) optionsOf(of program.Challenge) (testbench.Options, error) {
-	o := testbench.Defaults(c.program.Workloads)
-	set := pflag.NewFlagSet("challenge", pflag.ContinueOnError)
-	cmdline.Declare(set, &o)
-	err := of.Apply(set)
-	o.Workload, o.Seed = of.Workload, c.seed
-	o.IndependentStreams = c.engine == "sim" && len(o.Nemesis) > 0 // The faults must not depend on the program.
-	return o, err
-}
-
-// runner returns a function that runs a challenge on the engine selected by --engine, and a sentence that names that
-// engine.
-func (c *glomersCommand) runner(interrupts <-chan os.Signal) (run func(program.Challenge, testbench.Options) testbench.Outcome, says string, err error) {
-	simulator := engine.Engine{Name: "sim", Says: "Running in the simulator.", Virtual: true}
-	chosen, err := engine.Pick(c.engine, simulator, engine.Builtin(nil), engine.Maelstrom(c.log))
+// attempts returns the runs of the chosen challenges.
+func (c *glomersCommand) attempts() (all []attempt, err error) {
+	chosen, err := c.chosen()
 	if err != nil {
-		return nil, "", err
+		return nil, err
 	}
-	if chosen.Name != engine.NameMaelstrom { // Maelstrom does not take a seed.
-		chosen.Says = fmt.Sprintf("%s from seed %d.", strings.TrimSuffix(chosen.Says, "."), c.seed)
+	if c.topology != "" {
+		if _, err := workload.Topology(c.topology, []string{"n0"}); err != nil {
+			return nil, fmt.Errorf("--topology: %w", err)
+		}
 	}
-	return func(of program.Challenge, o testbench.Options) testbench.Outcome {
-		args := of.StrategyOn(!chosen.Virtual)
-		if words := c.programOf(of); words != nil {
-			o.Bin, args, o.Strict = words[0], words[1:], false
+	for _, of := range chosen {
+		a, err := c.attemptAt(of)
+		if err != nil {
+			return nil, err
 		}
-		meta := report.Meta{Targets: of.Targets}
-		if chosen.Virtual {
-			s, err := c.program.NewSimulation(o, args, meta)
-			if err != nil {
-				return testbench.Outcome{Options: o, Err: err}
-			}
-			outcome := s.Show(interruptible(interrupts))
-			var more []string
-			if o.Bin != "" { // Unlike glomers, eddy sim pauses goroutines by default.
-				more = []string{"--pauses", goroutines.PausesNever}
-			}
-			outcome.Meta.Warnings = withSimCommand(outcome.Meta.Warnings, s.Command(more...))
-			return outcome
-		}
-		if o.Args = args; o.Bin == "" {
-			if _, err := c.program.ServeItself(&o, args); err != nil {
-				return testbench.Outcome{Options: o, Err: err}
-			}
-		}
-		meta.NodeOf = o.NodeOf()
-		job := c.to.Job(o, meta)
-		job.Interrupts = interrupts
-		return chosen.Run(job)
-	}, chosen.Says, nil
+		all = append(all, a)
+	}
+	return all, nil
 }
 
-// withSimCommand adds the command that reproduces a run to its warnings, if they suggest flags. Glomers rejects those.
-func withSimCommand(warnings []string, command string) []string {
-	if !slices.ContainsFunc(warnings, func(w string) bool { return strings.Contains(w, " --") }) {
-		return warnings
+func (c *glomersCommand) attemptAt(of program.Challenge) (a attempt, err error) {
+	flags, nodeArgs := c.flagsOf(of)
+	a.Challenge, a.meta.Flags = of, slices.Concat([]string{"test", of.Workload, "--engine", c.engine}, flags)
+	if c.simulated() {
+		a.meta.Flags = slices.Concat([]string{"sim", of.Workload}, flags)
 	}
-	return append(slices.Clip(warnings), "Glomers does not take the flags of a run. Add them to this command, before any \"--\": "+command)
+	if len(nodeArgs) > 0 {
+		a.meta.Flags = slices.Concat(a.meta.Flags, []string{"--"}, nodeArgs)
+	}
+	task, cmd := command.Task{Processes: !c.simulated()}, &cobra.Command{}
+	task.Declare(c.program, cmd, &a.options)
+	if err := cmd.ParseFlags(flags); err != nil {
+		return a, err
+	}
+	a.nodeArgs, err = task.Settle(cmd.Flags(), nil, nodeArgs, &a.options, &a.meta)
+	return a, err
+}
+
+// flagsOf returns the flags with which eddy sim or eddy test runs a challenge, and the arguments of the user's program.
+func (c *glomersCommand) flagsOf(of program.Challenge) (flags, nodeArgs []string) {
+	flags = []string{"--challenge", of.Number}
+	if w, err := c.program.Workloads.Named(of.Workload); err == nil && w.Topology && c.topology != "" {
+		flags = append(flags, "--topology", c.topology)
+	}
+	words := c.programOf(of)
+	if words != nil {
+		flags, nodeArgs = append(flags, "--bin", words[0]), words[1:]
+	}
+	// Like Maelstrom, glomers adds no delays of its own. The faults must not depend on the program.
+	switch {
+	case !c.simulated():
+	case words != nil:
+		flags = append(flags, "--pauses", goroutines.PausesNever)
+	case len(of.Targets) == 0:
+		flags = append(flags, "--stalls", stalls.Off)
+	}
+	if c.simulated() && slices.ContainsFunc(of.Flags, func(flag string) bool { return strings.HasPrefix(flag, "nemesis=") }) {
+		flags = append(flags, "--apart")
+	}
+	if c.engine != engine.NameMaelstrom {
+		flags = append(flags, "--seed", strconv.FormatUint(c.seed, 10))
+	}
+	return flags, nodeArgs
+}
+
+// warnOfTopology warns if --topology has no effect on any of the runs.
+func (c *glomersCommand) warnOfTopology(attempts []attempt) {
+	uses := func(a attempt) bool {
+		ignored := func(warning string) bool { return strings.HasPrefix(warning, "--topology") }
+		return slices.Contains(a.meta.Flags, "--topology") && !slices.ContainsFunc(a.meta.Warnings, ignored)
+	}
+	if c.topology != "" && !slices.ContainsFunc(attempts, uses) {
+		command.Warn([]string{"--topology " + c.topology + " has no effect: these nodes get no topology, or choose their own neighbours."})
+	}
+}
+
+// simulate runs a challenge in the simulator, and explains a failure.
+func (c *glomersCommand) simulate(a attempt, interrupts <-chan os.Signal) testbench.Outcome {
+	s, err := c.program.NewSimulation(a.options, a.nodeArgs, a.meta)
+	if err != nil {
+		return testbench.Outcome{Options: a.options, Meta: a.meta, Err: err}
+	}
+	outcome := s.Show(interruptible(interrupts))
+	command.ExplainRun(s, &outcome)
+	return outcome
+}
+
+// test runs a challenge with real processes, and explains a failure.
+func (c *glomersCommand) test(a attempt, on engine.Engine, interrupts <-chan os.Signal) testbench.Outcome {
+	o := a.options
+	var err error
+	if o.Args = a.nodeArgs; o.Bin == "" {
+		_, err = c.program.ServeItself(&o, a.nodeArgs)
+	} else if programs.IsWASM(o.Bin) {
+		o.Bin, o.Args, err = program.WASICommand(o.Bin, a.nodeArgs)
+	}
+	if err != nil {
+		return testbench.Outcome{Options: o, Meta: a.meta, Err: err}
+	}
+	a.meta.NodeOf = o.NodeOf()
+	job := c.to.Job(o, a.meta)
+	job.Interrupts = interrupts
+	outcome := on.Run(job)
+	if !noteBlocked(&outcome) {
+		command.ExplainTest(&outcome, false)
+	}
+	return outcome
 }

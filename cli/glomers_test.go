@@ -34,6 +34,8 @@ func TestEveryChallengeHasARowAndMeetsItsTargets(t *testing.T) {
 			Challenge string
 			Valid     bool `json:"valid?"`
 			Met       bool
+			Untested  []string
+			Findings  []string
 			Targets   map[string]float64
 			Measured  map[string]float64
 		}
@@ -44,7 +46,7 @@ func TestEveryChallengeHasARowAndMeetsItsTargets(t *testing.T) {
 	var numbers []string
 	for _, row := range written.Rows {
 		numbers = append(numbers, row.Challenge)
-		if !row.Valid || !row.Met {
+		if !row.Valid || !row.Met || len(row.Untested)+len(row.Findings) > 0 {
 			t.Errorf("row %+v", row)
 		}
 		for key, bound := range row.Targets {
@@ -64,16 +66,14 @@ func TestMissedTargetIsNotMet(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.Targets = []report.Target{report.ServerMessagesPerOp(0.01)}
-	o, err := (&glomersCommand{program: eddy, seed: 1}).optionsOf(c)
+	glomers := &glomersCommand{program: eddy, engine: "sim", seed: 1}
+	a, err := glomers.attemptAt(c)
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := eddy.NewSimulation(o, nil, report.Meta{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	out := s.Run()
-	if row := challenges.Of(c.Challenge, c.Workload, &out); row.Met || row.Valid != checker.Valid || row.Status != 1 {
+	out := glomers.simulate(a, nil)
+	if row := challenges.Of(c.Challenge, c.Workload, &out); row.Met || row.Valid != checker.Valid || row.Status != 1 ||
+		!strings.HasPrefix(row.Cause, "server messages per op is 0.9") || !strings.HasSuffix(row.Cause, ", not below 0.01.") {
 		t.Errorf("the row is %+v", row)
 	}
 	failed := testbench.Outcome{Err: os.ErrNotExist}
@@ -85,10 +85,11 @@ func TestMissedTargetIsNotMet(t *testing.T) {
 func TestDefaultSeedCutsLinksForSeveralSecondsInEveryChallengeWithPartitions(t *testing.T) {
 	c, tested := &glomersCommand{program: eddy, engine: "sim", seed: glomersSeed}, 0
 	for _, of := range eddy.Challenges {
-		o, err := c.optionsOf(of)
+		a, err := c.attemptAt(of)
 		if err != nil {
 			t.Fatal(err)
 		}
+		o := a.options
 		if len(o.Nemesis) == 0 {
 			continue
 		}
@@ -156,27 +157,6 @@ func TestEddysTargetIsMarkedAndDoesNotDecideTheOfficialChallenge(t *testing.T) {
 		if row.Status != 1 || row.Solved != solved || strings.Contains(row.Line, "is solved") != solved || strings.Contains(row.Line, " Eddy's: ") != c.marked {
 			t.Errorf("%s, %v: the row is %+v", c.number, c.verdict, row)
 		}
-	}
-}
-
-func TestAdviceAboutFlagsComesWithTheCommandThatTakesThem(t *testing.T) {
-	c := &glomersCommand{program: eddy, engine: "sim", seed: glomersSeed}
-	of, err := eddy.Challenge("3b")
-	if err != nil {
-		t.Fatal(err)
-	}
-	o, err := c.optionsOf(of)
-	if err != nil {
-		t.Fatal(err)
-	}
-	run, _, err := c.runner(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	o.TimeLimit, o.Rate, o.ServiceTime = time.Second, 1000, 20*time.Millisecond // A warning says that --rate was missed.
-	warnings := run(of, o).Meta.Warnings
-	if n := len(warnings); n < 2 || !strings.Contains(warnings[n-1], " sim broadcast ") || !strings.Contains(warnings[n-1], "--seed 8") {
-		t.Errorf("the warnings are %q", warnings)
 	}
 }
 

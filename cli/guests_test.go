@@ -14,7 +14,6 @@ import (
 	"eddy/testbench"
 	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/show/challenges"
 	"eddy/workload/report"
 )
 
@@ -84,21 +83,8 @@ func TestChallengesRunWithAProgram(t *testing.T) {
 	if err := own.placeBins(); err != nil {
 		t.Fatal(err)
 	}
-	run, _, err := own.runner(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	chosen, err := own.chosen()
-	if err != nil {
-		t.Fatal(err)
-	}
-	o, err := own.optionsOf(chosen[0])
-	if err != nil {
-		t.Fatal(err)
-	}
-	out := run(chosen[0], o)
-	if row := challenges.Of(chosen[0].Challenge, chosen[0].Workload, &out); !row.Met || row.Status != 0 {
-		t.Errorf("row %+v, err %v", row, out.Err)
+	if err := own.run(); err != nil {
+		t.Error(err)
 	}
 }
 

@@ -63,6 +63,7 @@ func TestGlomersTakesAProgramForEachWorkload(t *testing.T) {
 	}
 	for _, c := range []struct{ bin, want string }{
 		{"kafak=./k", `there is no workload "kafak"; did you mean kafka?`},
+		{"3f=./k", `there is no challenge "3f"; choose one of 1, 2, 3a,`},
 		{"kafka=", "expected the path of a program"},
 		{"kafka='x", "--bin kafka='x: "},
 	} {

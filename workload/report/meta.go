@@ -17,8 +17,8 @@ type Meta struct {
 	Replay   []string // arguments for eddy sim that reproduce a simulated run
 	Dir      string   // directory of the run's files; empty if there are none
 	Targets  []Target
-	// ChangedFlags lists the flags that differ from the challenge's official flags. If there are any, the targets do
-	// not apply.
+	// ChangedFlags lists the flags that differ from the challenge's official flags. If there are any, a report still
+	// compares the run with the targets, but [Missed] counts none.
 	ChangedFlags  []string
 	Warnings      []string // warnings for the user, one sentence each
 	Errors        []string // summaries of the error replies to clients, one for each code

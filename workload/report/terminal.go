@@ -319,7 +319,8 @@ func (p *Page) targets(r checker.Results, meta Meta) {
 	}
 	p.section()
 	if len(meta.ChangedFlags) > 0 {
-		p.Paragraph(p.doubt("not the official flags")+": ", "not the official flags: ", strings.Join(meta.ChangedFlags, " ")+". The targets do not apply.", "  ")
+		text := strings.Join(meta.ChangedFlags, " ") + ". The run differs from the official command, so the targets do not affect the exit status."
+		p.Paragraph(p.doubt("not the official flags")+": ", "not the official flags: ", text, "  ")
 	}
 	width := 0
 	for _, t := range targets {
@@ -335,11 +336,8 @@ func (p *Page) targets(r checker.Results, meta Meta) {
 		if t.Met(r) {
 			answer = p.good("met")
 		}
-		switch {
-		case !known:
+		if !known {
 			answer, figures = p.doubt("not measured"), "-"
-		case len(meta.ChangedFlags) > 0:
-			answer = ""
 		}
 		p.Row(label, fmt.Sprintf("%s  %9s  %s", padded(bound(t), width), figures, answer))
 	}
@@ -464,7 +462,7 @@ func (p *Page) lastLine(r checker.Results, meta Meta) {
 
 // missedTargets returns a clause to append to a valid verdict if the run missed any targets. Otherwise it returns "".
 func missedTargets(r checker.Results, meta Meta) string {
-	missed := MissedTargets(r, meta)
+	missed := MissedTargets(r, Meta{Targets: meta.Targets})
 	if missed == 0 {
 		return ""
 	}
@@ -473,7 +471,9 @@ func missedTargets(r checker.Results, meta Meta) string {
 		conjunction = "and"
 	}
 	text := fmt.Sprintf(", %s %d of %s missed", conjunction, missed, Plural(len(meta.Targets), "target", "targets"))
-	if name, solved := Official(r, meta.Targets); solved {
+	if len(meta.ChangedFlags) > 0 {
+		text += " with flags that are not official"
+	} else if name, solved := Official(r, meta.Targets); solved {
 		text += "; " + name + " is solved, because it has no such target"
 	}
 	return text

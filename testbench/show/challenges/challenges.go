@@ -2,6 +2,7 @@
 package challenges
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -31,19 +32,24 @@ type Row struct {
 	// Findings lists the nodes' violations, followed by the findings that Maelstrom does not check.
 	Findings []string `json:"findings,omitempty"`
 
-	Line   string `json:"-"` // the formatted table row, followed by a line for each finding, warning and entry of Untested
+	Cause        string   `json:"cause,omitempty"`         // why the challenge has failed, in one line
+	Command      string   `json:"command,omitempty"`       // reproduces the run with its full report
+	ChangedFlags []string `json:"changed-flags,omitempty"` // see [report.Meta]
+
+	Line   string `json:"-"` // the formatted table row, followed by its cause, findings, warnings and command
 	Status int    `json:"-"`
 }
 
 // Head returns the table's header line.
 func Head() string { return fmt.Sprintf(form, "", "workload", "target", "measured", "verdict") }
 
-// Of returns the row for a run that attempted challenge c of the named
-// workload.
+// Of returns the row for a run that attempted challenge c of the named workload. The first step in o.Meta.Next, if
+// there is one, must reproduce the run.
 func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 	row := Row{
 		Challenge: c.Number, Workload: name, Valid: o.Results.Valid, Met: o.Err == nil,
 		Targets: map[string]float64{}, Measured: map[string]float64{}, Failure: sim.Failure(o), Status: o.ExitStatus(),
+		ChangedFlags: o.Meta.ChangedFlags,
 	}
 	if o.Err != nil {
 		row.Failure = setting.Flags(o.Err).Error()
@@ -74,13 +80,19 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 	}
 	if len(c.Targets) == 0 {
 		asked, measured = []string{"valid"}, []string{o.Results.Valid.String()}
+		if o.Err != nil {
+			measured[0] = "-"
+		}
 	}
-	row.Line = fmt.Sprintf(form, c.Number, name, strings.Join(asked, ", "), strings.Join(measured, ", "), row.words(official))
+	row.Line = fmt.Sprintf(form, c.Number, name, strings.Join(asked, ", "), strings.Join(measured, ", "), row.words(official, o.Err))
+	if len(row.ChangedFlags) > 0 {
+		row.Line += " (with " + strings.Join(row.ChangedFlags, " ") + ")"
+	}
 	if !row.Met {
 		row.Status = max(row.Status, 1)
 	}
 	if row.Status != 0 { // A warning may show that the machine is to blame, rather than the nodes.
-		row.Warnings = o.Meta.Warnings
+		row.Cause, row.Warnings = causeOf(c, o), o.Meta.Warnings
 	}
 	for _, p := range o.Results.Problems {
 		row.Findings = append(row.Findings, strings.TrimSpace(p.Node+" "+p.Text))
@@ -88,18 +100,75 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 	for _, finding := range o.Results.StrictFindings {
 		row.Findings = append(row.Findings, finding+". Maelstrom does not check this.")
 	}
-	for i, finding := range row.Findings {
-		if i == findingsShownMax {
-			row.Line += fmt.Sprintf("\n  and %d more, which --json lists", len(row.Findings)-i)
-			break
-		}
-		row.Line += "\n  finding: " + report.OneLine(finding)
+	if len(o.Meta.Next) > 0 {
+		row.Command = o.Meta.Next[0].Command
 	}
-	unlisted := slices.DeleteFunc(slices.Clone(row.Untested), func(text string) bool { return slices.Contains(row.Warnings, text) })
-	for _, warning := range slices.Concat(row.Warnings, unlisted) {
-		row.Line += "\n  warning: " + report.OneLine(warning)
+	for _, line := range row.details(o.Meta.Dir) {
+		row.Line += "\n  " + report.OneLine(line)
 	}
 	return row
+}
+
+// lineRunesMax limits the line with a cause or a finding. The report of the run has all of it.
+const lineRunesMax = 500
+
+// causeOf returns a line that says why a run has failed its challenge.
+func causeOf(c workload.Challenge, o *testbench.Outcome) string {
+	var text string
+	switch {
+	case o.Err != nil:
+		for line := range strings.Lines(setting.Flags(o.Err).Error()) {
+			if line = strings.TrimSpace(line); line != "" && !strings.HasSuffix(line, ".") && !strings.HasSuffix(line, ":") {
+				line += "."
+			}
+			text += line + " "
+		}
+	case o.Results.Valid != checker.Valid:
+		text = cmp.Or(o.Meta.Cause, report.Reasons(o.Results)+".")
+	default:
+		var missed []string
+		for _, t := range c.Targets {
+			if value, known := t.Measure(o.Results); !known {
+				missed = append(missed, t.Name+" was not measured")
+			} else if !t.Met(o.Results) {
+				missed = append(missed, fmt.Sprintf("%s is %s, not below %s", t.Name, inUnit(t, value), inUnit(t, t.Below)))
+			}
+		}
+		text = strings.Join(missed, "; ") + ". " + o.Meta.Cause
+	}
+	return report.ClipRunes(strings.Join(strings.Fields(text), " "), lineRunesMax)
+}
+
+func inUnit(t report.Target, value float64) string {
+	return strings.TrimSpace(report.Figure(value) + " " + t.Unit)
+}
+
+// details returns the lines under the row. dir is the directory of the run's files, if it has any.
+func (r *Row) details(dir string) (lines []string) {
+	if r.Cause != "" {
+		lines = append(lines, "cause: "+r.Cause)
+	}
+	for i, finding := range r.Findings {
+		if i == findingsShownMax {
+			lines = append(lines, fmt.Sprintf("and %d more, which --json lists", len(r.Findings)-i))
+			break
+		}
+		lines = append(lines, "finding: "+report.ClipRunes(finding, lineRunesMax))
+	}
+	warnings := r.Untested
+	if r.Status != 0 { // What a run has not tested does not explain its failure.
+		warnings = slices.DeleteFunc(slices.Clone(r.Warnings), func(text string) bool { return slices.Contains(r.Untested, text) })
+	}
+	for _, warning := range warnings {
+		lines = append(lines, "warning: "+warning)
+	}
+	if len(lines) > 0 && dir != "" {
+		lines = append(lines, "files: "+dir)
+	}
+	if len(lines) > 0 && r.Command != "" {
+		lines = append(lines, "reproduce: "+r.Command)
+	}
+	return lines
 }
 
 // findingsShownMax limits the findings that are printed under a row.
@@ -108,9 +177,12 @@ const findingsShownMax = 5
 // form is the format string for a table row.
 const form = "%-11s %-15s %-54s %-24s %s"
 
-// words returns the verdict of the row. official is the name that [report.Official] returns.
-func (r *Row) words(official string) string {
+// words returns the verdict of the row. official is the name that [report.Official] returns, and err is the
+// reason why the challenge could not run.
+func (r *Row) words(official string, err error) string {
 	switch {
+	case err != nil:
+		return sim.CouldNotRun
 	case r.Failure != "":
 		return r.Valid.String() + ": " + r.Failure
 	case r.Met && len(r.Untested) > 0:
@@ -149,8 +221,11 @@ func setFigure(figures map[string]float64, t report.Target, value float64) {
 // Summary returns a line that reports how many challenges were met. all is the
 // total number of challenges.
 func Summary(rows []Row, all int) string {
-	var wanting, untested []string
+	var wanting, untested, unofficial []string
 	for _, r := range rows {
+		if len(r.ChangedFlags) > 0 {
+			unofficial = append(unofficial, r.Challenge)
+		}
 		switch {
 		case r.Status != 0 && r.Solved:
 			wanting = append(wanting, r.Challenge+" (only an unofficial target)")
@@ -169,6 +244,9 @@ func Summary(rows []Row, all int) string {
 	}
 	if len(untested) > 0 {
 		text += "; not fully tested: " + strings.Join(untested, ", ")
+	}
+	if len(unofficial) > 0 {
+		text += "; differing from the official command: " + strings.Join(unofficial, ", ")
 	}
 	return text
 }
