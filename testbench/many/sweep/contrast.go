@@ -99,9 +99,10 @@ func ratioOf(baseline, r *Row, f Figure) contrast {
 	return c
 }
 
-// unpaired is like [compared], but treats the runs of the two rows as independent samples with a common variance.
-func unpaired(a, b *Row, f Figure) contrast {
-	x, y := a.logs(f), b.logs(f)
+// unpaired is like [compared], but treats the runs of the two rows as independent samples with a common variance. It
+// leaves out the runs whose value is more than the factor outlying above their row's median.
+func unpaired(a, b *Row, f Figure, outlying float64) contrast {
+	x, y := a.logs(f, outlying), b.logs(f, outlying)
 	if x.N < 2 || y.N < 2 {
 		return contrast{}
 	}
@@ -113,14 +114,19 @@ func unpaired(a, b *Row, f Figure) contrast {
 	return contrast{n: x.N + y.N - 1, mean: y.Mean - x.Mean, err: math.Sqrt(max(variance, (u*u+v*v)/2) * (1/n + 1/m))}.supporting(a, b, f)
 }
 
-// logs estimates the mean logarithm of a metric over the valid runs.
-func (r *Row) logs(f Figure) Estimate {
+// logs estimates the mean logarithm of a metric over the valid runs, without those that exceed the median by more than the
+// factor outlying.
+func (r *Row) logs(f Figure, outlying float64) Estimate {
 	values := r.measured(f)
 	for i, x := range values {
 		values[i], _ = f.log(x)
 	}
-	return estimated(values)
+	limit := Median(values) + math.Log(outlying)
+	return estimated(slices.DeleteFunc(values, func(x float64) bool { return x > limit }))
 }
+
+// slowRun is the factor by which a time must exceed the median of its row for the run to count as slow.
+const slowRun = 1.6
 
 // runsMin is the number of runs of real processes below which no difference is significant. A t test does not allow for
 // bursts: if half of all runs have one, it would separate two equal rows of three runs in one trial out of 32.
@@ -131,21 +137,43 @@ const runsMin = 4
 //
 // Pairing the runs by seed removes the variation that the seeds cause, but halves the degrees of freedom. That is a
 // loss if the seeds cause little of it, so p is the better of the paired and the unpaired test, with Bonferroni's
-// correction.
-//
-// The package comment lists the differences for which p is 0.
+// correction. One slow run can hide any difference from both, so times are also compared without their slow runs.
 func (s Sweep) difference(a, b *Row, f Figure) (c contrast, p float64) {
 	c = change(a, b, f)
 	switch processes := s.onProcesses(); {
 	case c.n == 0 || c.same() || processes && c.n < runsMin:
 		return c, 1
-	case processes:
-	case f == RefusedMessages && a.rejects() != b.rejects(), f == s.Goal.Objective && c.least >= math.Log(1.6), c.n == 1 && c.least >= math.Log(striking):
+	case !processes && s.evident(a, b, f, c):
 		return c, 0
-	case c.n == 1 || len(a.Seeds) == 0 || f == s.Goal.Objective: // In the simulator, the objective depends mostly on the seed.
+	case !processes && (c.n == 1 || len(a.Seeds) == 0 || f == s.Goal.Objective): // There, the objective depends mostly on the seed.
 		return c, c.chance()
 	}
-	return c, min(1, 2*c.chance(), 2*unpaired(a, b, f).chance())
+	p = min(1, 2*c.chance(), 2*unpaired(a, b, f, math.Inf(1)).chance())
+	if about[f].unit != "ms" && f != CPUPerThousand {
+		return c, p
+	}
+	// Leaving runs out underestimates the variance, so this test gets a smaller share of the level.
+	if usual := unpaired(a, b, f, slowRun); usual.n < a.estimate(f).N+b.estimate(f).N-1 {
+		p = min(p, 6*usual.chance())
+	}
+	return c, p
+}
+
+// evident reports whether the contrast c between two simulated rows needs no test; see the package comment.
+func (s Sweep) evident(a, b *Row, f Figure, c contrast) bool {
+	steady := func(r *Row) bool {
+		values := r.measured(f)
+		return len(values) > 0 && slices.Max(values) <= 1.4*slices.Min(values)
+	}
+	switch {
+	case f == RefusedMessages && a.rejects() != b.rejects():
+		return true
+	case f == s.Goal.Objective:
+		return c.least >= math.Log(1.6)
+	case c.n == 1:
+		return c.least >= math.Log(striking)
+	}
+	return about[f].unit == "ms" && math.Abs(c.mean) >= math.Log(striking/matters) && steady(a) && steady(b)
 }
 
 // index builds the map from seeds to valid runs that comparisons use.

@@ -30,13 +30,15 @@
 // # Significance
 //
 // Significance comes from t tests on the logarithms of a metric, paired by seed and unpaired, which must agree with the
-// means about the direction. The objective has a level of 5 % for all pairs of rows, with Holm's correction, and the other
+// means about the direction. Times, except a simulated objective, are also tested without the runs that are 60 % above
+// their row's median. The objective has a level of 5 % for all pairs of rows, with Holm's correction, and the other
 // metrics share half as much, or all of it if no objective applies. For real processes, the levels are halved, and each
-// row needs four runs, because overflows come in bursts. If actor settings cannot have had an effect, because no mailbox
-// filled, no difference is significant.
+// row needs four runs, because overflows come in bursts. If actor settings cannot have had an effect, because no
+// mailbox filled, no difference is significant.
 //
-// The simulator gives equal configurations equal results, so there three kinds of difference need no test: only one row
-// has rejected messages; the objective is 60 % higher with every seed; or the only seed shows a twofold difference.
+// The simulator gives equal configurations equal results, so there these differences need no test: only one row has
+// rejected messages; the objective is 60 % higher with every seed; the only seed shows a twofold difference; or a latency
+// differs twofold, while the runs of each row are within 40 % of each other.
 //
 // Rows share a rank only if the confidence intervals exclude a difference that matters. Otherwise they get a range.
 //
@@ -47,7 +49,9 @@
 //	go test ./testbench/many/sweep -run Rule -v -trials 500
 //
 // With 2 to 8 runs, the default stays first among three equal settings in at least 95 % of the trials, also if single runs
-// are up to ten times as slow. Four times the runs contradict a rank or a recommendation in at most 3 %. A twofold
+// are up to ten times as slow. Four times the runs contradict a rank or a recommendation in at most 4 %. A twofold
 // difference between processes is found in 94 % of the trials with 5 runs that vary by 15 %, and in 97 % with 15 runs
-// that vary by 30 %. A single slow run often hides a twofold difference in a latency until there are many more runs.
+// that vary by 30 %. If one run in seven is slow, a twofold latency is found in half of the trials with 5 runs, and in
+// over 80 % with 8. Two simulated runs that vary by 30 % or more give a false winner in one trial out of ten, and one run
+// does so more often.
 package sweep

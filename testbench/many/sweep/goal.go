@@ -154,6 +154,9 @@ func figureNamed(text string) (Figure, error) {
 	if name == "staleness" { // A bound on staleness usually applies to every read.
 		return stalenessMaxMs, nil
 	}
+	if name == "p99" { // Only requests have this percentile.
+		return RequestP99Ms, nil
+	}
 	for f, a := range about {
 		for _, known := range []string{a.short, a.name, Figure(f).label(), a.column, a.heading} {
 			if name == strings.ToLower(strings.NewReplacer(" ", "-", "_", "-").Replace(known)) {

@@ -5,7 +5,8 @@ import "slices"
 // This file selects the metrics that tables and charts show.
 
 // required returns the metrics that a table must show: those of the goal, those that placed a row after the previous
-// one or after the first one, and those that the headline quotes.
+// one or after the first one, and those that the headline quotes. Staleness is the price of fewer messages, so it is
+// required too if the rows clearly differ in it.
 func (r *ranking) required() []Figure {
 	var goal, deciding []Figure
 	for _, order := range r.groups {
@@ -23,6 +24,9 @@ func (r *ranking) required() []Figure {
 	load := slices.DeleteFunc([]Figure{goodput, rateReached}, func(f Figure) bool { return !r.has(f) || r.redundant(f) })
 	_, quoted := r.summary()
 	deciding = slices.DeleteFunc(r.metrics(), func(f Figure) bool { return !slices.Contains(deciding, f) })
+	if r.differs(stalenessMaxMs) {
+		quoted = append(quoted, stalenessMaxMs)
+	}
 	return distinct(slices.Concat(goal, r.Goal.figures()[1:], load, deciding, quoted))
 }
 

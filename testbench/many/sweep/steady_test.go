@@ -120,17 +120,27 @@ func TestRuleMakesNoClaimThatMoreSeedsContradict(t *testing.T) {
 	}
 }
 
-func TestRuleFindsTwofoldDifferenceInTheSimulator(t *testing.T) {
+func TestRuleFindsTwofoldDifferenceDespiteFewOrSlowRuns(t *testing.T) {
 	for _, c := range []struct {
 		machine
 		runs   int
 		figure Figure
-	}{{machine{true, 0.03, 0}, 1, MessagesPerOp}, {machine{true, 0.03, 0}, 3, RequestP99Ms}, {machine{true, 0.15, 0}, 5, RequestP99Ms}} {
+		want   float64 // the least percentage of the trials
+	}{
+		{machine{true, 0.03, 0}, 1, MessagesPerOp, 95},
+		{machine{true, 0.03, 0}, 3, RequestP99Ms, 95},
+		{machine{true, 0.15, 0}, 5, RequestP99Ms, 95},
+		{machine{true, 0.15, 0}, 2, RequestP99Ms, 46},
+		{machine{true, 0.15, 0.15}, 5, RequestP99Ms, 58},
+		{machine{true, 0.15, 0.15}, 8, RequestP99Ms, 70},
+		{machine{false, 0.15, 0.15}, 5, RequestP99Ms, 40},
+		{machine{false, 0.15, 0.15}, 8, RequestP99Ms, 70},
+	} {
 		share := percentage(func(rng *rand.Rand) bool {
 			return strings.HasPrefix(c.sweep(rng, c.runs, nil, metrics{c.figure: 2}).Headline(), "Use mailbox=64")
 		})
-		if t.Logf("%+v: found in %.1f %%", c, share); share < 95 {
-			t.Error("want at least 95 %")
+		if t.Logf("%+v: found in %.1f %%", c, share); share < c.want {
+			t.Errorf("want at least %v %%", c.want)
 		}
 	}
 }

@@ -110,7 +110,7 @@ func (r *ranking) table(width int, all bool) table {
 	trial := table{order: t.order, columns: slices.Clone(t.columns)}
 	for n, f := range shown {
 		wider := trial
-		if r.addFigure(&wider, f); n == 0 && ranked && (hasGoal || r.Baseline != r.made()[0]) {
+		if r.addFigure(&wider, f); n == 0 && ranked && (hasGoal && r.ratioFits(trial, f, width) || r.Baseline != r.made()[0]) {
 			r.addRatio(&wider, f)
 		}
 		switch {
@@ -138,6 +138,16 @@ func (r *ranking) table(width int, all bool) table {
 	}
 	r.explain(&t, ranked, append(shown[:1:1], fitting...), noisy, omitted)
 	return t
+}
+
+// ratioFits reports whether the ratio of a metric leaves space in t for the required metrics.
+func (r *ranking) ratioFits(t table, f Figure, width int) bool {
+	t.columns = slices.Clone(t.columns)
+	for _, required := range r.required() {
+		r.addFigure(&t, required)
+	}
+	r.addRatio(&t, f)
+	return least(t.columns) <= width
 }
 
 // addRatio appends the column that compares a metric with the baseline, unless the baseline's value is 0 or only a
