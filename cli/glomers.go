@@ -103,7 +103,7 @@ func (c *glomersCommand) run() error {
 	interrupts, release := realtime.Interrupts()
 	defer release()
 	shown, status := progress.New(c.to.Quiet), 0
-	var rows []challenges.Row
+	rows := []challenges.Row{} // JSON needs a list, even if it is empty.
 	for i, a := range attempts {
 		shown.Show(progress.Bar(i, len(attempts), "challenges, running "+a.Number))
 		var outcome testbench.Outcome

@@ -30,6 +30,9 @@ func (c *glomersCommand) placeBins() error {
 			name, line = "", given
 		}
 		words, err := shellwords.Parse(line)
+		if _, missing := os.Stat(line); missing == nil { // A path needs no quotes, whatever it contains.
+			words, err = []string{line}, nil
+		}
 		switch {
 		case err != nil:
 			return fmt.Errorf("--bin %s: not a valid shell command: %w", given, err)
@@ -113,7 +116,7 @@ func (c *glomersCommand) checkProgram(bin string) error {
 		case !c.simulated() && err != nil:
 			return setting.Flags(err)
 		case !c.simulated():
-		case err == nil:
+		case err == nil || isScript(path):
 			return fmt.Errorf("--bin %s: the simulator runs only the directories of Go packages and WASI modules; "+
 				"to run this program as a process, add --engine builtin", path)
 		default:
@@ -123,4 +126,10 @@ func (c *glomersCommand) checkProgram(bin string) error {
 		}
 	}
 	return nil
+}
+
+// isScript reports whether path is a file in a language that the simulator cannot build.
+func isScript(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && !info.IsDir() && !slices.Contains([]string{".go", ".wasm"}, filepath.Ext(path))
 }

@@ -106,7 +106,7 @@ type Conductor struct {
 	bursts      burster
 	progress    progress
 	measured    *Run // metrics taken before the epilogue, if there is one; see [progress]
-	extended    bool // the nodes had not failed when Eddy's own requests began; see [Conductor.extend]
+	extended    bool // the nodes had not failed when the extension began; see [Conductor.extend]
 	silent      bool // the run ended because all nodes had stopped replying
 	interrupted bool
 }

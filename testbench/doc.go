@@ -24,7 +24,7 @@
 //   - manual: the schedule of the actions from package action
 //   - ordered: the steps of an ordered run
 //   - traffic, rate: messages and operations per second
-//   - progress, extension: the requests that Eddy adds after the history is complete
+//   - progress, extension: the phases that Eddy adds after the history is complete
 //
 // # Layers
 //

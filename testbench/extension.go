@@ -2,19 +2,21 @@ package testbench
 
 import (
 	"strings"
+	"time"
 
 	"eddy/testbench/cluster"
 	"eddy/workload/checker"
 )
 
-// After the history of a test is complete, Eddy may extend the run with requests that Maelstrom does not make: final
-// reads of its own, and the probes of the progress check. Whatever goes wrong in this extension is a finding, which
-// changes the verdict only with [Options.Strict].
+// After the history of a test is complete, Eddy may extend the run with phases that Maelstrom does not have: the
+// recovery and final reads of transactions, and the probes of the progress check. Whatever goes wrong in this extension
+// is a finding, which changes the verdict only with [Options.Strict].
 
 // These clauses describe the parts of the extension.
 const (
-	whileReading = "while it waited for its own final reads"
-	whileProbing = "while it waited for failed requests to succeed again"
+	whileRecovering = "while it waited for the nodes to recover"
+	whileReading    = "while it waited for its own final reads"
+	whileProbing    = "while it waited for failed requests to succeed again"
 )
 
 // extending returns the clause that describes the current part of the extension, or "" if the test is still running.
@@ -22,15 +24,24 @@ func (c *Conductor) extending() string {
 	switch {
 	case c.Probing():
 		return whileProbing
-	case c.phase == phaseFinal && c.workload.Checker.OwnFinals:
+	case !c.workload.Checker.OwnFinals || c.phase < phaseHeal:
+		return ""
+	case c.phase == phaseFinal:
 		return whileReading
 	}
-	return ""
+	return whileRecovering
 }
 
-// extend notes that Eddy's own requests begin. Unless the nodes have already failed, those requests may have caused all
-// problems from now on.
+// extensionDelay separates the operations from the extension, so that an exit that the last operation has caused still
+// decides the verdict.
+const extensionDelay = time.Second
+
+// extend notes that the extension begins. Unless the nodes have already failed, it may have caused all problems from now
+// on.
 func (c *Conductor) extend() {
+	if c.phase == phaseOver {
+		return
+	}
 	c.cluster.PollExits()
 	c.extended = c.extended || !c.nodesFailed()
 }
@@ -51,7 +62,7 @@ func (r *Run) problems(strict bool) (deciding []checker.Problem, findings []stri
 		if subject == "" {
 			subject = p.Kind + " is broken"
 		}
-		findings = append(findings, "after the history was complete, when Eddy made requests of its own, "+subject+" "+strings.TrimSuffix(p.Text, "."))
+		findings = append(findings, "after the history was complete, "+subject+" "+strings.TrimSuffix(p.Text, "."))
 	}
 	return nil, findings
 }

@@ -46,11 +46,16 @@ func TestMishapDuringTheProgressCheckIsAFinding(t *testing.T) {
 	expectOnlyAFinding(t, idOptions(), idsUnless(failsOnN1AfterAWhile), func(n *fakeNode) bool { return n.run.Probing() })
 }
 
-func TestMishapDuringEddysOwnFinalReadsIsAFinding(t *testing.T) {
+func registerOptions() Options {
 	o := smallOptions()
 	o.Workload, o.NodeCount, o.Concurrency, o.TimeLimit = "txn-rw-register", 1, "1", 5*time.Second
+	return o
+}
+
+// serveRegisters returns a handler that runs the transactions of a single node.
+func serveRegisters() func(*fakeNode, string, body) bool {
 	store := make(map[any]any)
-	expectOnlyAFinding(t, o, func(n *fakeNode, src string, b body) bool {
+	return func(n *fakeNode, src string, b body) bool {
 		if b.Type == "init" {
 			clear(store)
 			return false
@@ -64,7 +69,23 @@ func TestMishapDuringEddysOwnFinalReadsIsAFinding(t *testing.T) {
 		txn, _ := json.Marshal(b.Txn)
 		n.reply(src, b, `"type":"txn_ok","txn":`+string(txn))
 		return true
-	}, func(n *fakeNode) bool { return n.run.phase == phaseFinal })
+	}
+}
+
+func TestMishapDuringEddysOwnFinalReadsIsAFinding(t *testing.T) {
+	expectOnlyAFinding(t, registerOptions(), serveRegisters(), func(n *fakeNode) bool { return n.run.phase == phaseFinal })
+}
+
+func TestExitInTheRecoveryOfTransactionsIsAFindingUnlessItFollowsTheLastOperation(t *testing.T) {
+	o := registerOptions()
+	for delay, want := range map[time.Duration]checker.Verdict{100 * time.Millisecond: checker.Invalid, 5 * time.Second: checker.Valid} {
+		r := simulateWith(t, o, serveRegisters(), func(c *Conductor, clock *virtualClock) {
+			clock.At(o.TimeLimit+delay, func() { c.Exited("n0", "exit status 2", nil) })
+		}).judge(t, o).Results
+		if found := strings.Contains(strings.Join(r.StrictFindings, " "), "n0 exited"); r.Valid != want || found != (want == checker.Valid) {
+			t.Errorf("after %v: verdict %v, findings %q", delay, r.Valid, r.StrictFindings)
+		}
+	}
 }
 
 func TestExitJustAfterTheLastOperationDecidesTheVerdict(t *testing.T) {

@@ -268,6 +268,9 @@ func (c *Conductor) leaveMain(now time.Duration) (more bool) {
 		c.finish()
 		return false
 	}
+	if c.workload.Checker.OwnFinals {
+		c.clock.At(now+extensionDelay, c.extend)
+	}
 	c.phase = phaseHeal
 	return true
 }

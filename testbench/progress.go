@@ -194,10 +194,6 @@ func (p *progress) stall() (stall Stall) {
 	return stall
 }
 
-// epilogueDelay separates the operations from the epilogue, so that an exit that the last operation has caused is not
-// attributed to a probe.
-const epilogueDelay = time.Second
-
 // finish ends a run whose operations are complete. If requests are still failing, it runs an epilogue first; see
 // [progress]. The epilogue is skipped if a node has already made the run invalid.
 func (c *Conductor) finish() {
@@ -208,11 +204,8 @@ func (c *Conductor) finish() {
 	measured := c.measure()
 	c.measured, c.phase = &measured, phaseProbe
 	c.cluster.Inspector.AllowLateReplies()
-	c.clock.At(c.clock.Now()+epilogueDelay, func() {
-		if c.phase == phaseOver {
-			return
-		}
-		if c.extend(); c.nodesFailed() {
+	c.clock.At(c.clock.Now()+extensionDelay, func() {
+		if c.extend(); c.phase == phaseOver || c.nodesFailed() {
 			c.end()
 			return
 		}

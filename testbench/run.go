@@ -86,7 +86,7 @@ type Run struct {
 	maintained     []string      // the maintenance faults that were performed
 	added          addedDelays
 	talked         bool  // see [traffic]
-	extended       bool  // all Problems arose during Eddy's own requests; see [Conductor.extend]
+	extended       bool  // all Problems arose during the extension; see [Conductor.extend]
 	probed         bool  // see [Conductor.Probing]
 	bareErr        error // Err without the advice that guesses why a node is silent
 }

@@ -33,7 +33,7 @@ type Storm struct {
 	decided    bool   // the work was within the bound, but the history was already invalid
 	unfinished bool   // the run's operations had not completed
 
-	inExtension bool // only Eddy's own requests were left; see [Conductor.extending]
+	inExtension bool // the history was complete; see [Conductor.extending]
 }
 
 // workBound stops a run whose nodes do too much work.

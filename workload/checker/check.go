@@ -70,8 +70,8 @@ type Checker struct {
 	// NamesKeys is set if operations act on keys, in which case a history may give the key in a separate field; see
 	// [history.Op].
 	NamesKeys bool
-	// OwnFinals is set if Eddy adds final reads that Maelstrom's version of the workload does not have. These reads are
-	// excluded from the statistics.
+	// OwnFinals is set if Eddy adds a final phase that Maelstrom's version of the workload does not have. Its reads are
+	// excluded from the statistics, and a node's failure in it is only a finding.
 	OwnFinals bool
 	// Lasting is set if the checker tests a safety property: an invalid history stays invalid when operations are
 	// appended to it.

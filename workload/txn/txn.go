@@ -37,7 +37,7 @@ func New(name, write string, kind *workload.Kind) workload.Workload {
 		Models:       analysis.Models(),
 		KeepsClients: true,
 		Uses:         []string{"key-count", "min-txn-length", "max-txn-length", "max-writes-per-key"},
-		// The default final phase reads nothing. As in Maelstrom, it only waits for the nodes to recover.
+		// The default final phase reads nothing, and only waits for the nodes to recover. Maelstrom has no such phase.
 		Final: func(workload.Generator) workload.Script { return &everyKey{} },
 		NewGenerator: func(s workload.Setting, _ *rand.Rand) workload.Generator {
 			return &generator{pool: workload.NewKeyPool(s.Options), write: write, least: s.Options.MinTxnLength, most: s.Options.MaxTxnLength}

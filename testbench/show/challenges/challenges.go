@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"eddy/internal/setting"
 	"eddy/testbench"
@@ -118,6 +119,9 @@ func causeOf(c workload.Challenge, o *testbench.Outcome) string {
 	switch {
 	case o.Err != nil:
 		for line := range strings.Lines(setting.Flags(o.Err).Error()) {
+			if strings.HasPrefix(line, "# ") { // The compiler names the package.
+				continue
+			}
 			if line = strings.TrimSpace(line); line != "" && !strings.HasSuffix(line, ".") && !strings.HasSuffix(line, ":") {
 				line += "."
 			}
@@ -136,7 +140,19 @@ func causeOf(c workload.Challenge, o *testbench.Outcome) string {
 		}
 		text = strings.Join(missed, "; ") + ". " + o.Meta.Cause
 	}
-	return report.ClipRunes(strings.Join(strings.Fields(text), " "), lineRunesMax)
+	return shortened(strings.Join(strings.Fields(text), " "))
+}
+
+// shortened limits text to lineRunesMax runes, and ends it after a sentence if it can.
+func shortened(text string) string {
+	if utf8.RuneCountInString(text) <= lineRunesMax {
+		return text
+	}
+	text = report.ClipRunes(text, lineRunesMax)
+	if end := strings.LastIndex(text, ". "); end > 0 {
+		return text[:end] + ". …"
+	}
+	return text
 }
 
 func inUnit(t report.Target, value float64) string {
@@ -153,7 +169,7 @@ func (r *Row) details(dir string) (lines []string) {
 			lines = append(lines, fmt.Sprintf("and %d more, which --json lists", len(r.Findings)-i))
 			break
 		}
-		lines = append(lines, "finding: "+report.ClipRunes(finding, lineRunesMax))
+		lines = append(lines, "finding: "+shortened(finding))
 	}
 	warnings := r.Untested
 	if r.Status != 0 { // What a run has not tested does not explain its failure.

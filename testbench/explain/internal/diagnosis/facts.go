@@ -170,8 +170,8 @@ func (d *diagnosis) outage(process int) (text string, first int) {
 	if success < 0 || first < 0 || d.History[first].Final {
 		return "", 0
 	}
-	return fmt.Sprintf(" No operation on %s had succeeded since %s, and the following was the first to fail after that.", node,
-		report.Seconds(d.History[success].Time)), first
+	return fmt.Sprintf(" No operation on %s had succeeded since %s; the first that failed after that ended at %s.", node,
+		report.Seconds(d.History[success].Time), report.Seconds(d.History[first].Time)), first
 }
 
 // firstUnanswered returns the index of the operation with the first request that was never answered although no fault
