@@ -226,8 +226,8 @@ func TestJournalsAreReplacedWithoutLoss(t *testing.T) {
 		for seed := range testscale.Sweep(1, 1, 2, 6) {
 			run := simulated(t, killed(s.workload, seed), "--data simulated")
 			run.Actors.Service = s.service(journal.Options{Dir: "simulated", SyncLatency: 5 * time.Millisecond, SnapshotBytes: 200})
-			if out := run.Run(); len(out.Results.Witnesses) > 0 || len(out.Results.Problems) > 0 {
-				t.Errorf("%s, seed %d: %s, %+v, %+v", s.workload, seed, sim.Failure(&out), out.Results.Witnesses, out.Results.Problems)
+			if out := run.Run(); len(out.Results.Witnesses) > 0 || len(out.Run.Problems) > 0 {
+				t.Errorf("%s, seed %d: %s, %+v, %+v", s.workload, seed, sim.Failure(&out), out.Results.Witnesses, out.Run.Problems)
 			}
 		}
 	}

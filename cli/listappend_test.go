@@ -33,7 +33,7 @@ func serializable(t *testing.T, o testbench.Options, strategy string) testbench.
 	if out.Err != nil {
 		t.Fatalf("%s: %v", s.Command(), out.Err)
 	}
-	if out.Results.Valid != checker.Valid || len(out.Results.Problems) > 0 {
+	if out.Results.Valid != checker.Valid || len(out.Run.Problems) > 0 || out.Run.Storm.Text != "" {
 		var page bytes.Buffer
 		_ = report.Terminal(&page, out.Results, out.Meta)
 		t.Errorf("%s:\n%s", s.Command(), &page)

@@ -31,7 +31,7 @@ type ledgerEntry struct {
 	from, typ string
 	msgID     int64
 	receiver  string        // the path of the actor to which it was routed; empty for init
-	arrived   time.Duration // kernel.Never for init, whose timeout is longer than that of other requests
+	arrived   time.Duration // kernel.Never for init, which has a longer timeout than other requests
 }
 
 // entryID identifies a request in a ledger. The zero entryID identifies none.

@@ -34,7 +34,7 @@ func TestEachKindOfFaultIsDescribedWithItsTimesAndNodes(t *testing.T) {
 			9 stop-partition
 			9 stop-partition "network-healed"`,
 			"1.500 s partition: n2 cut off from n0, n1; 3.500 s healed"},
-		"a start that finds a restart under way ends nothing": {`
+		"a start that finds a restart in progress ends nothing": {`
 			1 kill "by hand"
 			1 kill {"n0":"killed"}
 			5 start "all"

@@ -7,8 +7,8 @@ import (
 	"eddy/workload/history"
 )
 
-// load is the generator of a load test. A client polls no key until its first assign, and a load test has so many
-// clients that most would never get one. Polls and assigns therefore go to as few workers as the load allows, and a poll
+// load is the generator of a load test. A client polls no key until its first assign, and most of a load test's
+// many clients would never get one. Polls and assigns therefore go to as few workers as the load allows, and a poll
 // by a client without keys waits for an assign.
 type load struct {
 	*generator

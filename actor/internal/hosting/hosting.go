@@ -12,7 +12,7 @@ import (
 )
 
 // Observe reports the actors of a live system to the simulator. It must follow the options that set overrides. The
-// function states returns the states of the actors; queries use that of the first system of the process.
+// function states returns the states of the actors; queries call it only for the process's first system.
 func Observe(s *kernel.System, states func() any) {
 	reportStates := func() { hosted.Report(hosted.KindStates, states()) }
 	hosted.InspectWith(reportStates)

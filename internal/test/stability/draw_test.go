@@ -93,7 +93,7 @@ const handshakeMessages = 8
 func (s scenario) maxPerSecond() int {
 	nodes := float64(s.options.NodeCount)
 	perNode := s.perNode + s.perRequest*s.options.Rate
-	// These have a link to every peer, but their perNode does not allow for that, unlike that of leaderless.
+	// These have a link to every peer. Unlike leaderless, they have a perNode that does not allow for those links.
 	if slices.Contains([]string{"owner", "origin", "detour"}, s.name) {
 		perNode += handshakeMessages * (nodes - 1)
 	}

@@ -175,8 +175,8 @@ func check(t *testing.T, s scenario) {
 		t.Fatal(out.Err)
 	}
 	// A run is vacuous if its faults let no operation of some kind succeed.
-	if out.Results.Valid != checker.Valid && !sim.Vacuous(&out) {
-		t.Errorf("the run is not valid: %.300s", fmt.Sprintf("%+v %+v", out.Results.Problems, out.Results.Workload))
+	if out.Results.Valid != checker.Valid && !sim.Vacuous(&out) || len(out.Run.Problems) > 0 || out.Run.Storm.Text != "" {
+		t.Errorf("the run is not valid: %.300s", fmt.Sprintf("%+v %s %+v", out.Run.Problems, out.Run.Storm.Text, out.Results.Workload))
 	}
 	if !seen.recovered { // kafka has no final reads if no send has succeeded
 		seen.silentFor = seen.lastRequestAt + o.Recovery - seen.lastServerAt

@@ -27,7 +27,7 @@ type logged struct {
 // loggedMax limits the different messages that are counted apart, because a program may put variable text into them.
 const loggedMax = 1000
 
-// isAlarming reports whether a log level is that of a warning or an error, in the spelling of any common logger.
+// isAlarming reports whether a log level means a warning or an error, in the spelling of any common logger.
 func isAlarming(level string) bool {
 	return slices.Contains([]string{"warn", "warning", "error", "dpanic", "panic", "fatal", "critical"}, strings.ToLower(level))
 }

@@ -260,7 +260,7 @@ func (s *Summary) readLogLines(r *trace.Run) (err error) {
 		return err
 	}
 	for _, path := range r.Logs {
-		if s.Untraced { // The tally is that of the journal.
+		if s.Untraced { // The tally comes from the journal.
 			tally, _ := r.LogTally(path)
 			s.Foreign += tally.Foreign
 		}

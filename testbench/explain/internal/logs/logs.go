@@ -43,7 +43,7 @@ func Claims(r *claim.Recording, anomalies []string) []claim.Claim {
 	all := append(f.causes, last)
 	for i := range all {
 		all[i].Text, all[i].Request = f.text+all[i].Text, f.reply.name
-		// The timeline of a send shows what became of its entry. That of a poll helps only if the poll itself went wrong.
+		// The timeline of a send shows what became of its entry. A poll's timeline helps only if the poll itself went wrong.
 		if ofPoll := i < len(f.causes) && (all[i].Mechanism == claim.StaleRead || all[i].Mechanism == claim.WrongReply); f.send != nil && !ofPoll {
 			all[i].Send = f.send.name
 		}

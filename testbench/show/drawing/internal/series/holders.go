@@ -14,7 +14,7 @@ type holder struct{ node, actor string }
 func (h holder) name() string { return strings.TrimSpace(h.node + " " + h.actor) }
 
 // isShared reports whether two actors of one node record the topic for the same peer, or for none, as shards do. In a
-// row for the whole node, each fact would then hide that of the other actor. Log lines name no actor.
+// row for the whole node, each fact would then hide the other actor's fact. Log lines name no actor.
 func (t *topic) isShared() bool {
 	for _, facts := range t.byNode {
 		actors := make(map[string]string) // by peer
