@@ -102,13 +102,19 @@ func requestFigures(t *testing.T, dir string, ownFinals bool) map[string]float64
 		Type, Src, Dest string
 		Body            json.RawMessage
 	}
+	var messages []message
 	seen := make(map[string]bool)
 	for line := range strings.Lines(fileText(t, filepath.Join(dir, "messages.jsonl"))) {
 		m := decoded[message](t, line)
 		if m.Src[0] == 'c' && !seen[m.Src] && m.Time > lastInvoked {
-			break // A new client probes whether the nodes have recovered, which is not measured.
+			// A new client probes whether the nodes have recovered. Neither that nor the second before it is measured.
+			messages = slices.DeleteFunc(messages, func(earlier message) bool { return earlier.Time > m.Time-1e9 })
+			break
 		}
-		if seen[m.Src] = true; m.Type == "send" && m.Src[0] != 'c' && m.Dest[0] != 'c' {
+		seen[m.Src], messages = true, append(messages, m)
+	}
+	for _, m := range messages {
+		if m.Type == "send" && m.Src[0] != 'c' && m.Dest[0] != 'c' {
 			figures["messages_per_op"] += 1 / invocations
 			figures["bytes_per_op"] += float64(len(m.Body)) / invocations
 		}
