@@ -44,7 +44,7 @@ func (c *causeCommand) cobra() *cobra.Command {
 		if c.to.Reports, err = cmdline.PrepareOutputs(cmd.Flags(), "json"); err != nil {
 			return err
 		}
-		return c.run(dir)
+		return c.run(orNewest(dir))
 	}
 	return cmd
 }

@@ -121,7 +121,7 @@ func (c *checkCommand) toCheck(args []string) (workload, path string, err error)
 	if len(args) == 0 || len(args) > 2 {
 		return "", "", fmt.Errorf("expected a workload and a history, such as broadcast history.edn, or the directory of a run; found %d arguments", len(args))
 	}
-	path = args[len(args)-1]
+	path = orNewest(args[len(args)-1])
 	info, err := os.Stat(path)
 	switch {
 	case err != nil && len(args) == 2:

@@ -19,7 +19,7 @@ func nextSteps(out *testbench.Outcome, store string, traced, ownNodes bool) []re
 	if out.Meta.Dir == "" || out.Err != nil {
 		return nil
 	}
-	latest := filepath.Join(store, "latest")
+	latest := orNewest(filepath.Join(store, "latest"))
 	command := func(name string, flags ...string) string {
 		args := []string{name}
 		if store != stored.DefaultStore {

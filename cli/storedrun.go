@@ -24,13 +24,22 @@ func chosenRuns(store string, args []string) []string {
 	if len(args) == 0 {
 		return []string{stored.Newest(store)}
 	}
-	for _, path := range args {
-		path = filepath.Clean(path)
+	for i := range args {
+		args[i] = orNewest(args[i])
+		path := filepath.Clean(args[i])
 		if newest := stored.Newest(filepath.Dir(path)); filepath.Base(path) == "latest" && newest != path {
 			command.Warn([]string{fmt.Sprintf("%s is not the newest run: Maelstrom has since started %s.", path, newest)})
 		}
 	}
 	return args
+}
+
+// orNewest returns path, unless that names the link latest of a store that has none. Then it returns the newest run.
+func orNewest(path string) string {
+	if _, err := os.Stat(path); err != nil && filepath.Base(path) == "latest" {
+		return stored.Newest(filepath.Dir(filepath.Clean(path)))
+	}
+	return path
 }
 
 // isMaelstromRun reports whether dir holds a run that was started directly with Maelstrom, and so has none of Eddy's

@@ -52,7 +52,7 @@ func (t Target) Build(dir string) (program string, err error) {
 	if _, err := exec.LookPath(cmp.Or(t.Go, "go")); err != nil {
 		return "", NoGo(dir)
 	}
-	users, err := t.userFlags(dir)
+	users, suffix, err := t.userFlags(dir)
 	if err != nil {
 		return "", err
 	}
@@ -83,7 +83,7 @@ func (t Target) Build(dir string) (program string, err error) {
 	if err != nil {
 		return "", t.Failure(dir, cmp.Or(unchanged.originalError(dir), err))
 	}
-	program = filepath.Join(t.Cache, fmt.Sprintf("%x", sha256.Sum256(fmt.Append(parts, users)))) // flags of the linker are in no build id
+	program = filepath.Join(t.Cache, fmt.Sprintf("%x%s", sha256.Sum256(fmt.Append(parts, users)), suffix)) // The linker's flags are in no build ID.
 	now := time.Now()
 	if os.Chtimes(program, now, now) == nil {
 		return program, nil
@@ -133,13 +133,14 @@ func SourceFile(path string) error {
 }
 
 // userFlags returns the flags that the user has set for all builds: GOFLAGS, in the environment or by go env -w. Its
-// form is that of cmd/internal/quoted.
-func (t Target) userFlags(dir string) (flags []string, err error) {
-	out, err := t.run(dir, "env", []string{"GOFLAGS"})
+// form is that of cmd/internal/quoted. It also returns the suffix of the target's executables, which Windows requires.
+func (t Target) userFlags(dir string) (flags []string, suffix string, err error) {
+	out, err := t.run(dir, "env", []string{"GOEXE", "GOFLAGS"})
 	if err != nil {
-		return nil, t.Failure(dir, err)
+		return nil, "", t.Failure(dir, err)
 	}
-	for rest := strings.TrimSpace(string(out)); rest != ""; rest = strings.TrimSpace(rest) {
+	suffix, rest, _ := strings.Cut(string(out), "\n")
+	for rest = strings.TrimSpace(rest); rest != ""; rest = strings.TrimSpace(rest) {
 		end := " "
 		if quote := rest[:1]; quote == "'" || quote == `"` {
 			rest, end = rest[1:], quote
@@ -148,7 +149,7 @@ func (t Target) userFlags(dir string) (flags []string, err error) {
 		flag, rest, _ = strings.Cut(rest, end)
 		flags = append(flags, flag)
 	}
-	return flags, nil
+	return flags, suffix, nil
 }
 
 // tagsIn returns the build tags in flags. Tags on the command line replace those of GOFLAGS.

@@ -9,3 +9,12 @@ func TestStrippingReplacesNoFlagOfTheUser(t *testing.T) {
 		}
 	}
 }
+
+func TestProgramsForWindowsEndInExe(t *testing.T) {
+	for system, want := range map[string]string{"windows": ".exe", "darwin": ""} {
+		flags, suffix, err := Target{Env: []string{"GOOS=" + system, "GOFLAGS=-tags=a"}}.userFlags(".")
+		if err != nil || suffix != want || len(flags) != 1 {
+			t.Errorf("%s: suffix %q, flags %q, error %v", system, suffix, flags, err)
+		}
+	}
+}

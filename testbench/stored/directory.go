@@ -72,11 +72,16 @@ func PointLatest(store, dir string) error {
 
 // Newest returns the path of the link to the newest run in a store. This is store/latest, unless Maelstrom has started
 // a test more recently. Maelstrom points store/current at a test when the test starts, and may not update store/latest
-// until it finishes.
+// until it finishes. If the store has no links, as on Windows, Newest returns the directory of the newest run itself.
 func Newest(store string) string {
 	latest, current := filepath.Join(store, "latest"), filepath.Join(store, "current")
 	running, err := filepath.EvalSymlinks(current)
 	if err != nil {
+		if _, err := os.Stat(latest); errors.Is(err, fs.ErrNotExist) {
+			if names, _ := New(store, nil).Names(); len(names) > 0 {
+				return filepath.Join(store, filepath.FromSlash(names[len(names)-1]))
+			}
+		}
 		return latest
 	}
 	finished, err := filepath.EvalSymlinks(latest)

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 
 	"eddy/internal/lazy"
@@ -104,7 +105,7 @@ func find() (string, error) {
 		return "", fmt.Errorf("$%s is %q: there is no %s: expected the maelstrom executable or the directory that contains it", Variable, os.Getenv(Variable), named)
 	case err != nil:
 		return "", fmt.Errorf("$%s is %q: %w", Variable, os.Getenv(Variable), err)
-	case info.IsDir() || info.Mode()&0o111 == 0:
+	case info.IsDir() || runtime.GOOS != "windows" && info.Mode()&0o111 == 0:
 		return "", fmt.Errorf("$%s is %q: %s cannot be executed: expected the maelstrom executable or the directory that contains it", Variable, os.Getenv(Variable), named)
 	}
 	return filepath.Abs(named)
