@@ -136,7 +136,7 @@ func TestWrongArgumentsOfMaelstromSayWhatIsWrong(t *testing.T) {
 		{"serve --port 99999", 255, "99999"},
 		{"doc", 254, "https://github.com/jepsen-io/maelstrom/tree/main/doc"},
 		{"demo", 254, "eddy glomers"},
-		{"test -w echo --bin /bin/false --time-limit 1", 255, "exit status 1"},
+		{"test -w echo --bin /usr/bin/false --time-limit 1", 255, "exit status 1"},
 	} {
 		stdout, stderr, status := callMaelstrom(t, program, strings.Fields(c.args)...)
 		if status != c.status || !strings.Contains(stdout+stderr, c.want) {

@@ -19,3 +19,9 @@ func TestShellQuotesSurviveTheReport(t *testing.T) {
 		t.Errorf("%s gives %q, want %q: %v", line, out, want, err)
 	}
 }
+
+func TestShellQuotesWhatOnlyZshExpands(t *testing.T) {
+	if got, want := Shell([]string{"=ls", "a=b", "log/*:mailbox=1"}), `'=ls' a=b 'log/*:mailbox=1'`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}

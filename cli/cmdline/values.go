@@ -165,7 +165,7 @@ func Shell(args []string) string {
 		words[i] = arg
 		if strings.ContainsFunc(arg, unprintable) {
 			words[i] = escaped(arg)
-		} else if arg == "" || strings.ContainsFunc(arg, func(c rune) bool { return !plain(c) }) {
+		} else if arg == "" || arg[0] == '=' || strings.ContainsFunc(arg, func(c rune) bool { return !plain(c) }) { // In zsh, =name is a path.
 			words[i] = "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
 		}
 	}

@@ -3,7 +3,7 @@
 // task, which own only their local variables, and the uses of decoded values of type any.
 //
 //	go build -C cmd/eddyvet -o "$PWD/eddyvet" .
-//	go vet -vettool="$PWD/eddyvet" ./...
+//	go vet -vettool "$PWD/eddyvet" ./...
 //
 // A project that gets Eddy from a repository builds it as "eddy new --help" shows.
 //

@@ -68,7 +68,7 @@ const skewed = " --node-count 1 --concurrency 16 --max-writes-per-key 100000 --q
 func TestBenchKeepsFourShardsAndNamesTheBusyOne(t *testing.T) {
 	testscale.CheckOnly(t)
 	tasks, err := os.ReadFile("../../Taskfile.yml")
-	args := regexp.MustCompile(`--bin \./examples/shards (.*) \{\{`).FindSubmatch(tasks)
+	args := regexp.MustCompile(`go run .*\./examples/shards bench (.*) \{\{`).FindSubmatch(tasks)
 	if args == nil {
 		t.Fatal("the task bench-shards is missing:", err)
 	}

@@ -1,4 +1,4 @@
-//go:build !linux
+//go:build !linux && !darwin
 
 // Package cputime measures the CPU time of a thread.
 package cputime
@@ -7,5 +7,5 @@ import "time"
 
 var start = time.Now()
 
-// OfThread is the time of the wall clock: other systems than Linux do not tell what a thread has used.
+// OfThread returns the elapsed time instead, because this system does not report the CPU time of a thread.
 func OfThread() time.Duration { return time.Since(start) }

@@ -11,7 +11,7 @@ import (
 )
 
 // goArgument matches a go command other than go test, and captures the package or the module file that it needs.
-var goArgument = regexp.MustCompile("go (?:(?:build|run|install) [^`|&\n]*?\\./|build -C |tool -modfile=)([\\w./-]+)")
+var goArgument = regexp.MustCompile("go (?:(?:build|run|install) [^`|&\n]*?\\./|build -C |tool -modfile )([\\w./-]+)")
 
 func TestSourceDirectoryHasWhatTheManualsCommandsNeed(t *testing.T) {
 	root := os.DirFS("../..")

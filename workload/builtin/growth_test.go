@@ -1,3 +1,7 @@
+//go:build linux
+
+// Maxrss is missing on Windows, and has another unit on macOS.
+
 package builtin
 
 import (

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"runtime"
 	"strings"
 	"time"
 
@@ -24,7 +25,13 @@ func (c *Command) onProcesses() bool {
 // checkEngine returns an error if the engine does not exist, is not installed, or cannot run the test.
 func (c *Command) checkEngine() error {
 	switch c.engine {
-	case "sim", engine.NameBuiltin:
+	case "sim":
+		return nil
+	case engine.NameBuiltin:
+		if runtime.GOOS != "linux" {
+			c.meta.Warnings = append(c.meta.Warnings, "Peak memory and the machine's load are measured only on Linux. "+
+				"The table has no memory column, and Eddy cannot tell whether other programs disturbed a run.")
+		}
 		return nil
 	case engine.NameMaelstrom:
 		w, err := c.program.Workloads.Named(c.options.Workload)

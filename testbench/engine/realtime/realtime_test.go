@@ -129,6 +129,7 @@ func TestRunLeavesItsFiles(t *testing.T) {
 	}
 	latest, err := filepath.EvalSymlinks(filepath.Join(store, "latest"))
 	here, _ := filepath.EvalSymlinks(out.Meta.Dir)
+	store, _ = filepath.EvalSymlinks(store) // On macOS, the temporary directory is behind a link.
 	if err != nil || latest != here || !strings.HasPrefix(here, filepath.Join(store, "broadcast")) {
 		t.Errorf("latest points to %s, %v; the run is in %s", latest, err, here)
 	}

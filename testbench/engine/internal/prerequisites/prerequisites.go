@@ -21,18 +21,27 @@ type tool struct {
 	command string
 	name    string // name under which users know it
 	debian  string // name of the package in Debian and Ubuntu
+	brew    string // arguments of brew install on macOS
 	purpose string // what Maelstrom cannot do without the tool; empty if it cannot run at all
 }
 
 var tools = []tool{
-	{"java", "Java 11 or later", "default-jre", ""},
-	{"git", "Git", "git", ""},
-	{"gnuplot", "gnuplot", "gnuplot", "draw its plots or check kafka"},
-	{"dot", "Graphviz", "graphviz", "report the anomalies of transactions"},
+	{"java", "Java 11 or later", "default-jre", "--cask temurin", ""},
+	{"git", "Git", "git", "git", ""},
+	{"gnuplot", "gnuplot", "gnuplot", "gnuplot", "draw its plots or check kafka"},
+	{"dot", "Graphviz", "graphviz", "graphviz", "report the anomalies of transactions"},
 }
 
-func (t tool) remedy() string {
-	return fmt.Sprintf("Install %s, for example with apt install %s.", t.name, t.debian)
+func (t tool) remedy() string { return t.remedyOn(runtime.GOOS) }
+
+func (t tool) remedyOn(system string) string {
+	switch system {
+	case "linux":
+		return fmt.Sprintf("Install %s, for example with apt install %s.", t.name, t.debian)
+	case "darwin":
+		return fmt.Sprintf("Install %s, for example with brew install %s.", t.name, t.brew)
+	}
+	return fmt.Sprintf("Install %s, and add it to the PATH.", t.name)
 }
 
 // startsJava matches the line with which the script in Maelstrom's release starts the java on the PATH.

@@ -1,3 +1,5 @@
+//go:build linux || darwin
+
 // Package cputime measures the CPU time of a thread.
 package cputime
 
