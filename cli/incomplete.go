@@ -47,6 +47,7 @@ func missingFromHistory(path string, found []checker.Problem) (warnings []string
 	var results struct {
 		Valid    checker.Verdict   `json:"valid?"`
 		Problems []checker.Problem `json:"problems"`
+		Later    []checker.Problem `json:"later-problems"`
 	}
 	text, err := textfile.ReadFile(filepath.Join(filepath.Dir(path), stored.ResultsFile), textfile.ReportBytesMax)
 	if filepath.Base(path) != stored.HistoryFile || err != nil || json.Unmarshal(text, &results) != nil {
@@ -59,6 +60,10 @@ func missingFromHistory(path string, found []checker.Problem) (warnings []string
 		first := results.Problems[0]
 		warnings = append(warnings, "This check covers only the history. The run itself was invalid, and had a problem that a history does not show: "+
 			strings.TrimSpace(first.Node+" "+first.Text))
+	}
+	if len(results.Later) > 0 {
+		warnings = append(warnings, "This check covers only the history. After it was complete, the run had a problem: "+
+			strings.TrimSpace(results.Later[0].Node+" "+results.Later[0].Text))
 	}
 	return warnings
 }

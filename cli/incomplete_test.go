@@ -19,6 +19,8 @@ func TestCommandsSayWhatARunsFilesLack(t *testing.T) {
 		"checked history cut": {"f=store/latest/history.jsonl; " + dropLines, "check store/latest", "history.jsonl has only "},
 		"crashed node": {`echo '{"valid?":false,"problems":[{"node":"n1","text":"exited."}]}' > store/latest/results.json`,
 			"check store/latest", "does not show: n1 exited."},
+		"later crash": {`echo '{"valid?":true,"later-problems":[{"node":"n1","text":"exited."}]}' > store/latest/results.json`,
+			"check store/latest", "had a problem: n1 exited."},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

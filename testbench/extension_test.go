@@ -30,9 +30,12 @@ func expectOnlyAFinding(t *testing.T, o Options, serve func(*fakeNode, string, b
 		if r := run.judge(t, o).Results; r.Valid != checker.Valid || !strings.Contains(strings.Join(r.StrictFindings, " "), text) {
 			t.Errorf("%s: verdict %v, problems %+v, findings %q", text, r.Valid, r.Problems, r.StrictFindings)
 		}
+		if r := run.judge(t, o).Results; text == "exited during the run" && (len(r.LaterProblems) != 1 || r.LaterProblems[0].Kind != checker.Exit) {
+			t.Errorf("the results keep the exit as %+v", r.LaterProblems)
+		}
 		strict := o
 		strict.Strict = true
-		if r := run.judge(t, strict).Results; r.Valid != checker.Invalid || len(r.Problems) == 0 {
+		if r := run.judge(t, strict).Results; r.Valid != checker.Invalid || len(r.Problems) == 0 || r.LaterProblems != nil {
 			t.Errorf("%s, with Strict: verdict %v, problems %+v", text, r.Valid, r.Problems)
 		}
 	}

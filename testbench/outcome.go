@@ -153,7 +153,9 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 			}
 			out.Results.StrictFindings = append(out.Results.StrictFindings, text)
 		}
-		out.Results.StrictFindings = append(out.Results.StrictFindings, later...)
+		if out.Results.StrictFindings = append(out.Results.StrictFindings, later...); later != nil {
+			out.Results.LaterProblems = run.Problems
+		}
 		for _, p := range run.Violations {
 			out.Note(p)
 		}

@@ -19,12 +19,13 @@ func (r *Run) Crashes() (all []Failure) {
 	}
 	var results struct {
 		Problems []checker.Problem `json:"problems"`
+		Later    []checker.Problem `json:"later-problems"`
 	}
 	text, err := textfile.ReadFile(filepath.Join(r.Dir, ResultsFile), textfile.ReportBytesMax)
 	if err != nil || json.Unmarshal(text, &results) != nil {
 		return nil
 	}
-	for _, p := range results.Problems {
+	for _, p := range append(results.Problems, results.Later...) {
 		if p.Kind == checker.Exit {
 			all = append(all, Failure{At: p.First, Node: p.Node, Text: exitText(p.Stderr), earliest: p.AfterFirst})
 			for i, at := range p.OthersFirst {

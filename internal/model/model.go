@@ -30,6 +30,7 @@ package model
 import (
 	"encoding/json"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"eddy/internal/faults"
@@ -102,6 +103,7 @@ func (m *Run) Damage() error { return m.damage }
 // results holds the parts of a run's results that the model uses.
 type results struct {
 	Problems []checker.Problem
+	Later    []checker.Problem `json:"later-problems"`
 	Net      *checker.Net
 }
 
@@ -116,8 +118,11 @@ func (m *Run) readResults() *results {
 	return m.results
 }
 
-// Problems returns the violations of the protocol that the run's results list, including the exits of nodes.
-func (m *Run) Problems() []checker.Problem { return m.readResults().Problems }
+// Problems returns the violations of the protocol that the run's results list, including the exits of nodes, whether
+// or not they have decided the verdict.
+func (m *Run) Problems() []checker.Problem {
+	return slices.Concat(m.readResults().Problems, m.readResults().Later)
+}
 
 // AfterTest reports whether the message with a number in the network was sent after the last operation, while the test
 // bench checked that the nodes make progress again. The history and the report leave such messages out.

@@ -9,8 +9,8 @@ import (
 )
 
 // Results holds the verdict and the metrics of a run. Its JSON encoding has the keys of Maelstrom's results, except the
-// keys for plots. Eddy's own keys are omitted if empty: latencies, problems, witnesses, overloads, unjudged,
-// stricter-than-maelstrom, untested and cause.
+// keys for plots. Eddy's own keys are omitted if empty: latencies, problems, later-problems, witnesses, overloads,
+// unjudged, stricter-than-maelstrom, untested and cause.
 type Results struct {
 	Valid        Verdict         `json:"valid?"`
 	Stats        Stats           `json:"stats"`
@@ -20,6 +20,9 @@ type Results struct {
 	Workload     WorkloadResults `json:"workload"`
 	Problems     []Problem       `json:"problems,omitempty"`
 	Witnesses    []Witness       `json:"witnesses,omitempty"`
+
+	// LaterProblems are those that came after the history was complete. They are findings, and do not affect the verdict.
+	LaterProblems []Problem `json:"later-problems,omitempty"`
 
 	// Overloads counts the operations that overloaded nodes rejected. Checkers treat them like any other error 11.
 	Overloads []Overload `json:"overloads,omitempty"`
