@@ -215,10 +215,16 @@ func (r *Run) Carriers() (*carriers.Rule, error) {
 	if r.carriers != nil {
 		return r.carriers, nil
 	}
-	rule, err := carriers.Learn(r.Values, func(add func(at time.Duration, src, dest string, body []byte)) error {
+	rule, err := carriers.Learn(r.Values, func(add carriers.Add) error {
+		inFlight := make(map[int64]func())
 		return r.EachMessage(func(m *Message) error {
 			if m.Kind == MessageSent {
-				add(m.At, m.Src, m.Dest, m.Body)
+				if arrived := add(m.At, m.Src, m.Dest, m.Body); arrived != nil {
+					inFlight[m.ID] = arrived
+				}
+			} else if arrived := inFlight[m.ID]; arrived != nil && m.Kind == MessageReceived {
+				arrived()
+				delete(inFlight, m.ID)
 			}
 			return nil
 		})

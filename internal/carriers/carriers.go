@@ -10,7 +10,12 @@
 // Nodes also exchange their whole state in other lists, but they acknowledge sequence numbers in that way too. Such a
 // position, or the name of a field, is [Listed] unless it has held a number that no client had sent yet, or only ever
 // repeats numbers that came from its receiver. A value there counts only if the sender had it, and if the receiver's
-// next read returned it; see [Rule.Confirmed]. An equal number anywhere else never counts.
+// next read returned it; see [Rule.Confirmed].
+//
+// A node that relays values, such as a hub, may put them elsewhere. That position is Listed too if it has held only
+// values that its sender had, and if some node first got three quarters of its values there, not counting those that
+// came in a usual position. A count runs ahead of its sender's values, and a sequence number that lags behind them is
+// not the first to bring them. An equal number anywhere else never counts.
 package carriers
 
 import (
@@ -53,6 +58,7 @@ const (
 type Rule struct {
 	fields     []string
 	usual      map[string]bool    // by path
+	relayed    map[string]bool    // by path; see [relays]
 	values     []string           // the values that clients have sent, as JSON
 	numbers    map[string]int     // the index of each one in values
 	containers bool               // whether a value is a list or an object
@@ -64,6 +70,7 @@ type Rule struct {
 	asked   map[string]time.Duration       // by client, when it sent its last request
 	told    map[[2]string]*[echoesMax]bool // by sender and receiver, the numbers that have been in a message
 	news    map[string]bool                // by the path of a list, whether it has held a number that did not come from its receiver
+	relays  relays
 }
 
 // reader holds what the reads of a node show.
@@ -71,6 +78,7 @@ type reader struct {
 	last time.Duration // when its latest read began
 	// missedAt has, by the number of a value, when the last read began that came before the first one with the value.
 	missedAt []time.Duration
+	shownAt  []time.Duration // by the number of a value, the time of the first reply with it
 }
 
 // never is the entry of [reader.missedAt] for a value that no read has returned.
@@ -79,14 +87,18 @@ const never = time.Duration(math.MaxInt64)
 // slack is the time that a node may need to act on a message.
 const slack = 10 * time.Millisecond
 
+// Add takes a message that has been sent. Unless the result is nil, it must be called when the message arrives.
+type Add func(at time.Duration, src, dest string, body []byte) (arrived func())
+
 // Learn returns the rule for a run whose workload has its values in the given fields. It calls read once, which must
 // pass every message of the run to its argument, in the order in which they were sent.
-func Learn(fields []string, read func(add func(at time.Duration, src, dest string, body []byte)) error) (*Rule, error) {
+func Learn(fields []string, read func(Add) error) (*Rule, error) {
 	r := &Rule{
 		fields: fields, usual: make(map[string]bool), numbers: make(map[string]int), refuted: make(map[string]bool),
 		readers: make(map[string]*reader), asked: make(map[string]time.Duration),
 		origins: make(map[string]string), votes: make(map[string]int),
 		told: make(map[[2]string]*[echoesMax]bool), news: make(map[string]bool),
+		relays: relays{first: make(map[string]map[int][]string), ahead: make(map[string]bool)},
 	}
 	if len(fields) == 0 {
 		return r, nil
@@ -109,20 +121,24 @@ func Learn(fields []string, read func(add func(at time.Duration, src, dest strin
 			r.usual[path] = true
 		}
 	}
+	r.relayed, r.relays = r.relays.positions(r.usual), relays{}
 	return r, err
 }
 
-func (r *Rule) add(at time.Duration, src, dest string, body []byte) {
+func (r *Rule) add(at time.Duration, src, dest string, body []byte) (arrived func()) {
 	switch {
 	case wire.IsClient(src):
 		r.asked[src] = at
 		r.addRequest(dest, body)
 	case wire.IsClient(dest):
-		r.addReply(src, r.asked[dest], body)
-	case wire.IsNode(src) && wire.IsNode(dest) && (len(r.origins) > 0 || len(r.values) < votersMax):
-		r.vote(src, dest, body)
+		r.addReply(src, r.asked[dest], at, body)
+	case wire.IsNode(src) && wire.IsNode(dest) && r.isVoting():
+		return r.vote(src, dest, body)
 	}
+	return nil
 }
+
+func (r *Rule) isVoting() bool { return len(r.origins) > 0 || len(r.values) < votersMax }
 
 func (r *Rule) addRequest(node string, body []byte) {
 	for _, field := range r.fields {
@@ -134,25 +150,29 @@ func (r *Rule) addRequest(node string, body []byte) {
 		r.containers = r.containers || isContainer(value)
 		if len(r.values) <= votersMax {
 			r.origins[string(bytes.Trim(value, `"`))] = node
+			r.relays.got(node, len(r.values)-1, []string{"." + field})
 		}
 	}
 }
 
 // addReply notes the values in the lists of a reply. A single number, such as the code of an error, is not a value.
-func (r *Rule) addReply(node string, began time.Duration, body []byte) {
+func (r *Rule) addReply(node string, began, at time.Duration, body []byte) {
 	n := r.readers[node]
 	if n == nil {
 		n = &reader{last: -never}
 		r.readers[node] = n
 	}
 	n.missedAt = append(n.missedAt, slices.Repeat([]time.Duration{never}, len(r.values)-len(n.missedAt))...)
+	n.shownAt = append(n.shownAt, make([]time.Duration, len(r.values)-len(n.shownAt))...)
 	for field := jsontext.In(body); field.Next(); {
 		if field.Value[0] != '[' {
 			continue
 		}
 		for list := jsontext.In(field.Value); list.Next(); {
 			if number, known := r.numbers[string(list.Value)]; known && n.missedAt[number] == never {
-				n.missedAt[number] = n.last
+				if n.missedAt[number], n.shownAt[number] = n.last, at; r.isVoting() {
+					r.relays.got(node, number, nil)
+				}
 			}
 		}
 		n.last = max(n.last, began)
@@ -161,14 +181,21 @@ func (r *Rule) addReply(node string, began time.Duration, body []byte) {
 
 // vote counts the positions of the values that a node passes on for the first time, and refutes lists. It ignores
 // quotes, so that a program which turns 7 into "7" still has a usual position.
-func (r *Rule) vote(node, dest string, body []byte) {
+func (r *Rule) vote(node, dest string, body []byte) (arrived func()) {
 	type ballot struct{ value, path string }
 	var ballots []ballot
+	brings := make(map[int][]string) // by the number of a value that dest is missing, its positions
 	told, heard := r.toldBy(node, dest), r.toldBy(dest, node)
 	r.walk(body, r.containers, func(path, text []byte, _ int) {
 		listed := r.kindOf(path) == Listed && len(r.refuted)+len(r.news) < pathsMax
+		number, known := r.numbers[string(text)]
+		if senderHas := known && r.relays.has(node, number); senderHas && !r.relays.has(dest, number) {
+			brings[number] = append(brings[number], string(path))
+		} else if !senderHas && number < votersMax && !r.relays.ahead[string(path)] && len(r.relays.ahead) < pathsMax {
+			r.relays.ahead[string(path)] = true
+		}
 		if isNumber(text) {
-			if _, known := r.numbers[string(text)]; listed && !known {
+			if listed && !known {
 				r.refuted[string(path)] = true
 			}
 			if n, err := strconv.Atoi(string(text)); err == nil && 0 <= n && n < echoesMax {
@@ -192,6 +219,14 @@ func (r *Rule) vote(node, dest string, body []byte) {
 			r.votes[b.path]++
 		}
 	}
+	if len(brings) == 0 {
+		return nil
+	}
+	return func() {
+		for number, paths := range brings {
+			r.relays.got(dest, number, paths)
+		}
+	}
 }
 
 func (r *Rule) toldBy(src, dest string) *[echoesMax]bool {
@@ -211,6 +246,14 @@ func (r *Rule) Confirmed(node, value string, at time.Duration) bool {
 	number, known := r.numbers[value]
 	n := r.readers[node]
 	return known && n != nil && number < len(n.missedAt) && n.missedAt[number] < at+slack
+}
+
+// FirstRead returns the time at which a node first returned a value to a client.
+func (r *Rule) FirstRead(node, value string) (at time.Duration, found bool) {
+	if !r.Confirmed(node, value, never-slack) {
+		return 0, false
+	}
+	return r.readers[node].shownAt[r.numbers[value]], true
 }
 
 // Each calls f for each position in a body that equals a client's value, with the number of that value.
@@ -239,6 +282,8 @@ func (r *Rule) kindOf(path []byte) Kind {
 	switch {
 	case r.usual[string(path)]:
 		return Usual
+	case r.relayed[string(path)]:
+		return Listed
 	case r.refuted[string(path)]:
 		return Other
 	case bytes.HasSuffix(path, []byte(elementStep)), bytes.HasSuffix(path, []byte(nameStep)):

@@ -10,14 +10,16 @@ import (
 // learned returns the rule for messages of the form "MILLISECONDS SRC DEST BODY".
 func learned(t *testing.T, messages ...string) *Rule {
 	t.Helper()
-	rule, err := Learn([]string{"message"}, func(add func(at time.Duration, src, dest string, body []byte)) error {
+	rule, err := Learn([]string{"message"}, func(add Add) error {
 		for _, m := range messages {
 			var ms time.Duration
 			var src, dest, body string
 			if _, err := fmt.Sscan(m, &ms, &src, &dest, &body); err != nil {
 				return err
 			}
-			add(ms*time.Millisecond, src, dest, []byte(body))
+			if arrived := add(ms*time.Millisecond, src, dest, []byte(body)); arrived != nil {
+				arrived()
+			}
 		}
 		return nil
 	})
@@ -60,5 +62,34 @@ func TestOtherListCountsOnlyIfItHoldsValuesAndAReadConfirmsIt(t *testing.T) {
 	}
 	if at := 150 * time.Millisecond; !rule.Confirmed("n1", "1", at) || rule.Confirmed("n1", "1", at/3) || rule.Confirmed("n1", "2", at) {
 		t.Error("only the value 1 is confirmed, and only after the first read")
+	}
+}
+
+// The leaf n1 gives each value to the hub n0, which pushes it to n2 together with numbers that resemble it.
+func TestHubMayPassValuesOnInAnotherPosition(t *testing.T) {
+	for push, want := range map[string]Kind{
+		`{"value":V,"seq":S,"count":C}`:                     Listed,
+		`{"entries":[{"origin":"n1","value":V}],"count":C}`: Listed,
+		`{"packed":"xV","seq":S,"count":C}`:                 Other,
+	} {
+		body := func(v, s, c int) string {
+			return strings.NewReplacer("V", fmt.Sprint(v), "S", fmt.Sprint(s), "C", fmt.Sprint(c)).Replace(push)
+		}
+		messages, read := []string{`0 c1 n1 {"message":0}`}, ""
+		for v := range 20 { // A client has always sent the next value, which the count equals.
+			read += fmt.Sprint(",", v)
+			messages = append(messages, fmt.Sprintf(`0 c1 n1 {"message":%d}`, v+1), fmt.Sprintf(`0 n1 n0 {"message":%d}`, v),
+				"0 n0 n2 "+body(v, max(v-1, 0), v+1), fmt.Sprintf(`%d n2 c2 {"messages":[%s]}`, v, read[1:]))
+		}
+		rule := learned(t, messages...)
+		if kind, _, found := rule.Find([]byte(body(9, 1, 1)), "9"); found && kind != want {
+			t.Errorf("%s: the value has the kind %d", push, kind)
+		}
+		if kind, _, found := rule.Find([]byte(body(1, 9, 9)), "9"); !found || kind != Other {
+			t.Errorf("%s: a sequence number or a count has the kind %d", push, kind)
+		}
+		if at, found := rule.FirstRead("n2", "9"); !found || at != 9*time.Millisecond {
+			t.Errorf("n2 first returned 9 at %v", at)
+		}
 	}
 }

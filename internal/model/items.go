@@ -120,15 +120,25 @@ func (s *Items) Without(item *Item) (nodes []string) {
 	return nodes
 }
 
-// Reached returns the time by which every node had got an item once. known is false if some node has no arrival.
-func (s *Items) Reached(item *Item) (at time.Duration, known bool) {
-	at, known = item.Born, true
+// Reached returns the time by which every node with an arrival had got an item once.
+func (s *Items) Reached(item *Item) time.Duration {
+	at := item.Born
 	s.eachNode(item, func(_ int32, arrivals []Arrival) {
-		if known = known && len(arrivals) > 0; known {
+		if len(arrivals) > 0 {
 			at = max(at, arrivals[0].At)
 		}
 	})
-	return at, known
+	return at
+}
+
+// Unseen returns the nodes that have an item in the end, although nothing shows when it arrived.
+func (s *Items) Unseen(item *Item) (nodes []int32) {
+	s.eachNode(item, func(node int32, arrivals []Arrival) {
+		if len(arrivals) == 0 && !slices.Contains(item.Missing, node) {
+			nodes = append(nodes, node)
+		}
+	})
+	return nodes
 }
 
 // Gap is a period in which a node was missing an item. Until is [Forever] if it still is in the end, and [Unseen] if

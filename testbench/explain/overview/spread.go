@@ -10,12 +10,8 @@ import (
 )
 
 // addValues adds the values that some node is missing, and those that took longest to reach all nodes.
-func (s *Summary) addValues(m *model.Run, values *model.Items) {
-	type span struct {
-		item *model.Item
-		took time.Duration
-	}
-	var spans []span
+func (s *Summary) addValues(m *model.Run, values *model.Items) error {
+	var reached, unseen []*model.Item
 	s.Unseen = values.Omitted
 	for i := range values.All {
 		item := &values.All[i]
@@ -27,14 +23,42 @@ func (s *Summary) addValues(m *model.Run, values *model.Items) {
 			if s.Missed++; len(s.Missing) < standOut {
 				s.Missing = append(s.Missing, spreadOf(m, values, item))
 			}
-		} else if last, known := values.Reached(item); known {
-			spans = append(spans, span{item, last - item.Born})
+		} else if len(values.Unseen(item)) == 0 {
+			reached = append(reached, item)
+		} else {
+			unseen = append(unseen, item)
 		}
 	}
-	slices.SortStableFunc(spans, func(a, b span) int { return cmp.Compare(b.took, a.took) })
-	for _, slow := range spans[:min(len(spans), standOut)] {
-		s.Slowest = append(s.Slowest, spreadOf(m, values, slow.item))
+	s.withoutArrival = len(unseen)
+	atMost := len(reached) == 0 && len(unseen) > 0
+	if atMost { // The first reads give upper bounds, which would displace any exact times.
+		rule, err := m.Files.Carriers()
+		if err != nil {
+			return err
+		}
+		for _, item := range unseen {
+			bounded := model.Item{Value: item.Value, Born: item.Born, Arrivals: slices.Clone(item.Arrivals)}
+			for _, node := range values.Unseen(item) {
+				if at, found := rule.FirstRead(values.Nodes[node], item.Value); found {
+					bounded.Arrivals = append(bounded.Arrivals, model.Arrival{At: at, Node: node, From: -1})
+				}
+			}
+			slices.SortStableFunc(bounded.Arrivals, func(a, b model.Arrival) int { return cmp.Compare(a.Node, b.Node) })
+			if len(values.Unseen(&bounded)) == 0 {
+				reached = append(reached, &bounded)
+			}
+		}
 	}
+	took := make(map[*model.Item]time.Duration, len(reached))
+	for _, item := range reached {
+		took[item] = values.Reached(item) - item.Born
+	}
+	slices.SortStableFunc(reached, func(a, b *model.Item) int { return cmp.Compare(took[b], took[a]) })
+	for i, item := range reached[:min(len(reached), standOut)] {
+		s.Slowest = append(s.Slowest, spreadOf(m, values, item))
+		s.Slowest[i].AtMost = atMost
+	}
+	return nil
 }
 
 // spreadOf describes how one value reached the nodes, including its path to the last of them.

@@ -73,11 +73,12 @@ type Summary struct {
 	// Logged counts the warnings and errors in the logs by their message, with the most frequent first.
 	Logged []logged `json:"logged,omitempty"`
 
-	lostBetween   map[string]int64 // like Lost, but without the messages of clients
-	effects       [][]string       // by the index of a fault
-	unserved      int              // the number of operations that got no result
-	imbalance     string           // describes a shard that was much busier than the others
-	overloadCause overload.Cause   // the most frequent reason for rejecting a request
+	lostBetween    map[string]int64 // like Lost, but without the messages of clients
+	effects        [][]string       // by the index of a fault
+	unserved       int              // the number of operations that got no result
+	withoutArrival int              // the number of values that reached some node in a way that was not recognised
+	imbalance      string           // describes a shard that was much busier than the others
+	overloadCause  overload.Cause   // the most frequent reason for rejecting a request
 }
 
 // NodeSummary holds the metrics of one node.
@@ -142,6 +143,8 @@ type Spread struct {
 	Nodes   int           `json:"nodes"`   // number of nodes that have it in the end
 	Path    []Hop         `json:"path"`    // the route from the first node that learned it to the last
 	Without []string      `json:"without"` // nodes that do not have it in the end
+	// AtMost is set if only reads show when some nodes had the value, so that Took is an upper bound.
+	AtMost bool `json:"at_most,omitempty"`
 }
 
 // Hop is one node on the path of a value.
@@ -216,7 +219,9 @@ func Summarise(r *trace.Run) (*Summary, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.addValues(m, values)
+	if err := s.addValues(m, values); err != nil {
+		return nil, err
+	}
 	if s.effects, err = effects.Of(m, true); err != nil {
 		return nil, err
 	}

@@ -2,7 +2,10 @@ package overview_test
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -11,6 +14,7 @@ import (
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 	"eddy/trace/tracetest"
+	"eddy/workload/checker"
 )
 
 func TestSummaryCountsAndPointsAtWhatStandsOut(t *testing.T) {
@@ -169,4 +173,85 @@ func TestWarningsAndErrorsStandOutAndShortWaitsDoNot(t *testing.T) {
 			t.Errorf("%v:\n%s", err, &text)
 		}
 	}
+}
+
+// n1 forwards each value to the hub n0, which pushes it to n2 in the given form. A client reads n2 a second later.
+func runThroughHub(t *testing.T, push string) *trace.Run {
+	var journal strings.Builder
+	id := 0
+	for v := range 5 {
+		for _, m := range []struct {
+			ms              int
+			src, dest, body string
+		}{
+			{0, "c1", "n1", `"type":"broadcast","msg_id":V,"message":V`}, {1, "n1", "n0", `"type":"broadcast","message":V`},
+			{50, "n0", "n2", push}, {999, "c2", "n2", `"type":"read","msg_id":V`},
+			{1000, "n2", "c2", `"type":"read_ok","in_reply_to":V,"messages":[V]`},
+		} {
+			id++
+			head := fmt.Sprintf(`{"time":%d,"id":%d,"src":%q,"dest":%q`, (2000*v+m.ms)*1e6, id, m.src, m.dest)
+			fmt.Fprintf(&journal, "%s,\"type\":\"send\",\"body\":{%s}}\n%[1]s,\"type\":\"recv\"}\n", head, strings.ReplaceAll(m.body, "V", fmt.Sprint(v)))
+		}
+	}
+	run := tracetest.RunOf(t, nil, journal.String())
+	var history strings.Builder
+	for process := range 3 {
+		fmt.Fprintf(&history, `{"index":%d,"type":"invoke","process":%d,"f":"read","time":11000000000,"final?":true}`+"\n", 2*process, process)
+		fmt.Fprintf(&history, `{"index":%d,"type":"ok","process":%d,"f":"read","value":[0,1,2,3,4],"time":11000000000,"final?":true}`+"\n", 2*process+1, process)
+	}
+	return withFiles(t, run, map[string]string{
+		trace.HistoryFile: history.String(), trace.RunFile: `{"nodes":3,"concurrency":"1n","values":["message"]}`,
+	})
+}
+
+// withFiles adds files to a run, and opens it again.
+func withFiles(t *testing.T, run *trace.Run, files map[string]string) *trace.Run {
+	t.Helper()
+	for name, text := range files {
+		if err := os.WriteFile(filepath.Join(run.Dir, name), []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	run, err := trace.Open(run.Dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return run
+}
+
+func TestValueThatAHubPassesOnHasAnExactTimeOrABound(t *testing.T) {
+	for push, want := range map[string]string{`"type":"push","value":V`: "took 50 ms", `"type":"push","packed":"xV"`: "took at most 1.000 s"} {
+		run := runThroughHub(t, push)
+		s, text := summarise(t, run)
+		if isBound := strings.Contains(want, "at most"); !strings.Contains(text, want) ||
+			s.Slowest[0].AtMost != isBound || strings.Contains(text, "shows when 5 of 5 values") != isBound {
+			t.Errorf("%s:\n%s", push, text)
+		}
+		if story, err := timeline.Follow(run, "3"); err != nil || !strings.Contains(story.Conclusion[0], want) {
+			t.Errorf("%s: %q, %v", push, story.Conclusion, err)
+		}
+	}
+}
+
+func TestCrashAfterTheHistoryStandsOut(t *testing.T) {
+	results, _ := json.Marshal(checker.Results{Valid: checker.Valid, LaterProblems: []checker.Problem{
+		{Node: "n1", Kind: checker.Exit, First: 4 * time.Second, Stderr: []string{"panic: the lock file exists"}},
+	}})
+	s, text := summarise(t, withFiles(t, tracetest.Gossiped(t), map[string]string{trace.ResultsFile: string(results)}))
+	if len(s.Crashes) != 1 || !strings.Contains(text, "What stands out\n  n1 at 4.000 s: panic: the lock file exists") {
+		t.Errorf("%+v\n%s", s.Crashes, text)
+	}
+}
+
+func summarise(t *testing.T, run *trace.Run) (*overview.Summary, string) {
+	t.Helper()
+	var text strings.Builder
+	s, err := overview.Summarise(run)
+	if err == nil {
+		err = s.WriteText(&text)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s, text.String()
 }

@@ -154,6 +154,9 @@ func (s *Summary) trafficTables(p *timeline.Printer) {
 		p.Line("")
 		p.Line("The slowest of %s: %s", report.Plural(s.Values, "value", "values"), s.Slowest[0].words())
 	}
+	if s.withoutArrival > 0 {
+		p.Line("No record or message shows when %s of %s reached all nodes.", report.Grouped(s.withoutArrival), report.Plural(s.Values, "value", "values"))
+	}
 }
 
 func (s *Summary) lossWords() string {
@@ -252,7 +255,11 @@ func (j *Spread) delayedBy() (all faults.List) {
 }
 
 func (j *Spread) words() string {
-	return fmt.Sprintf("value %s took %s: %s", report.Clip(j.Value), timeline.Short(spread.Part(0, j.Took, 0, j.Took)), pathWords(j.Path))
+	took := timeline.Short(spread.Part(0, j.Took, 0, j.Took))
+	if j.AtMost {
+		took = "at most " + took
+	}
+	return fmt.Sprintf("value %s took %s: %s", report.Clip(j.Value), took, pathWords(j.Path))
 }
 
 func pathWords(path []Hop) string {

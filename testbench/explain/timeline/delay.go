@@ -75,8 +75,8 @@ func (s *Timeline) addDelay(v *ValueTrace) error {
 	for hop, i := range path[1:] {
 		from, to, t := all[path[hop]], all[i], by[i]
 		if s.onPath[to.Node] = true; t == nil || t.Src != from.Node {
-			unexplained = append(unexplained, fmt.Sprintf("%s passed until %s had it; no message between nodes shows how%s",
-				Short(part(from.At, to.At)), to.Node, meanwhile(spread.Faults(m, from.Node, to.Node, from.At, to.At, total))))
+			unexplained = append(unexplained, fmt.Sprintf("%s%s passed until %s had it; no message between nodes shows how%s",
+				v.atMost(to), Short(part(from.At, to.At)), to.Node, meanwhile(spread.Faults(m, from.Node, to.Node, from.At, to.At, total))))
 			continue
 		}
 		s.pathLinks[linkEnds{t.Src, t.Dest}] = to.At
@@ -107,7 +107,7 @@ func (s *Timeline) addDelay(v *ValueTrace) error {
 		s.conclude("%s had it at %s, and so had %s, %s.", first.Node, report.Seconds(first.At), last.Node, which)
 		return nil
 	}
-	s.conclude("It took %s from %s at %s to reach %s, %s, at %s:", Short(part(first.At, last.At)), first.Node,
+	s.conclude("It took %s%s from %s at %s to reach %s, %s, at %s:", v.atMost(last), Short(part(first.At, last.At)), first.Node,
 		report.Seconds(first.At), last.Node, which, report.Seconds(last.At))
 	hops, held := len(holds), time.Duration(0)
 	for _, h := range holds {
@@ -132,6 +132,15 @@ func (s *Timeline) addDelay(v *ValueTrace) error {
 		s.conclude("  %s passed between its arrival at a node and the fact, including the simulator's pauses", Short(inNodes))
 	}
 	return err
+}
+
+// atMost returns the words that qualify the time until an arrival if only a reply to a client shows it.
+func (v *ValueTrace) atMost(a spread.Arrival) string {
+	isFirst := func(l Arrival) bool { return l.Node == a.Node && l.At == a.At }
+	if i := slices.IndexFunc(v.Learned, isFirst); slices.Contains(v.replies, v.Learned[i]) {
+		return "at most "
+	}
+	return ""
 }
 
 // addRepeated adds to the conclusion the last time that a node got the value again after a restart.
