@@ -1,5 +1,6 @@
 // Package released tests compatibility with earlier releases: programs still compile, clusters that mix both versions
-// work, stored data can still be opened, and no service has got worse. It contains only tests.
+// work, stored data can still be opened, no service has got worse, and other programs get the same results. It contains
+// only tests.
 //
 // commits.txt lists the released commits. After a release, add its commit there.
 //
@@ -19,4 +20,20 @@
 //
 // A difference counts only if it shows with the first seed and with six of eight seeds, so a rare failure goes
 // unnoticed. Handlers take no time in these simulations; package overload tests the services past their capacity.
+//
+// # Comparing the results of other programs
+//
+// TestOtherProgramsGetTheSameResults runs the example nodes, the older version's starters and the faulty nodes of
+// testdata/habits with both versions, under each kind of fault: in the simulator, natively and with --wasm, and as
+// processes (others_test.go). The exit statuses and the verdicts must stay the same, and no key of results.json or of
+// eddy trace --json may vanish, become null or change its type (behaviour_test.go). It needs Python, Node.js and Cargo,
+// and takes a few minutes. TestRebuiltActorProgramsGetTheSameResults does the same for the starter on Eddy's actors,
+// which takes much longer to build.
+//
+//	EDDY_CHECK=deep go test -tags check -timeout 1h ./internal/test/released -run TestOtherPrograms
+//	EDDY_CHECK=deep go test -tags check -timeout 1h ./internal/test/released -run TestOtherPrograms/wasm/habits -v
+//	EDDY_CHECK=deep go test -tags check -timeout 1h ./internal/test/released -run TestOtherPrograms -runs 13  # every fault for each
+//
+// The flags -old and -new apply too. List an intended change in accepted_test.go, with its reason. Unless both versions
+// make the same run of a seed, a difference again has to show with six of eight seeds.
 package released

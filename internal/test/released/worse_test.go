@@ -20,7 +20,7 @@ import (
 var (
 	oldFlag = flag.String("old", "", "a commit, or the absolute path of an eddy program, to compare with (default: the last release)")
 	newFlag = flag.String("new", "", "a commit, or the absolute path of an eddy program, to compare (default: this source)")
-	runs    = flag.Uint64("runs", 0, "number of settings to draw for each strategy")
+	runs    = flag.Uint64("runs", 0, "number of settings to draw for each strategy, or of faults for each other program")
 )
 
 // Two programs make different random choices, such as that of a leader, so one seed proves little. A metric has got
@@ -94,15 +94,13 @@ func program(t *testing.T, name string) string {
 }
 
 func TestNothingIsWorseThanInTheLastRelease(t *testing.T) {
-	all := releases(t)
-	last := all[len(all)-1].commit
-	older, newer := program(t, cmp.Or(*oldFlag, last)), program(t, *newFlag)
+	release, older, newer := versions(t)
 	compare := func(name string, s setting) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			t.Log(s.command(1))
 			for _, r := range comparePrograms(t, older, newer, s) {
-				if reason := acceptance(accepted, cmp.Or(*oldFlag, last), r.name, s); reason != "" {
+				if reason := acceptance(accepted, release, r.name, s); reason != "" {
 					t.Logf("accepted: %v: %s", r, reason)
 				} else {
 					t.Errorf("worse: %v", r)
