@@ -147,6 +147,7 @@ var columnOfHeading = map[string]string{
 	"p95 excess ms": "excess_p95_ms", "max excess ms": "excess_max_ms", "median stale ms": "staleness_median_ms",
 	"max stale ms": "staleness_max_ms", "not served %": "unserved_percent", "failed requests %": "failed_percent",
 	"most msgs queued": "deepest_mailbox", "rejected or dropped msgs": "refused_messages", "rate reached": "rate_reached",
+	"load served %": "served_percent",
 }
 
 // markdownRows returns the rows of the table in a Markdown file, keyed by heading.
@@ -199,6 +200,7 @@ func TestEveryFigureOfBenchFollowsFromTheHistories(t *testing.T) {
 				eddyOutput(t, fmt.Sprintf("sim %s --same-world --stalls off --rate %s --seed %s", flags, run["rate"], run["seed"]))
 				want := requestFigures(t, "store/latest", strings.HasPrefix(flags, "txn-rw-register"))
 				addCheckedFigures(t, "store/latest", want)
+				want["served_percent"] = (100 - want["unserved_percent"]) * min(1, parsedNumber(t, run["rate_reached"])/parsedNumber(t, run["rate"]))
 				for column, text := range run {
 					x, measured := want[column]
 					if measured && (text == "" || math.Abs(parsedNumber(t, text)-x) > 0.00051+x/1e6) ||

@@ -69,7 +69,7 @@ func TestBenchAgreesWithTheReportOfTheSameRun(t *testing.T) {
 				}
 			}
 			delete(got, "staleness is a lower bound")
-			for _, name := range []string{"unserved requests", "rate reached", "fell short of the rate"} { // The report has no rows for these.
+			for _, name := range []string{"unserved requests", "served requests", "rate reached", "fell short of the rate"} { // The report has no rows for these.
 				delete(got, name)
 			}
 			report, _ := shell("'my tools/eddy' sim --same-world " + flags)

@@ -53,18 +53,18 @@ func TestActorSettingsAreRecommendedInTheOrderOfTheCriteria(t *testing.T) {
 		ranks, want  string
 	}{
 		{linkMailbox, "1,256,16", []metrics{{RefusedMessages: 369, CPUPerThousand: 0.05}}, "[3 1 1]",
-			"No difference that matters between mailbox=16 and mailbox=256; use one of these. With mailbox=1, the number of rejected or dropped messages was 369 instead of 0."},
+			"mailbox=16 beats mailbox=1. With mailbox=1, the number of rejected or dropped messages was 369 instead of 0. No difference that matters between mailbox=16 and mailbox=256 ("},
 		{"mailbox", "4,16", []metrics{{RequestP99Ms: 40, CPUPerThousand: 0.1}}, "[2 1]", "Use mailbox=16. With mailbox=4, the p99 request latency was "},
 		{"**:on-demand", "false,true", []metrics{{CPUPerThousand: 0.4, PeakMiB: 10}}, "[2 1]",
 			"Use on-demand=true for all actors. With on-demand=false, the CPU time was "},
 		{"mailbox", "4,16", []metrics{{PeakMiB: 60}}, "[2 1]", "Use mailbox=16. With mailbox=4, the memory was "},
-		{"mailbox", "4,16", []metrics{{PeakMiB: 30.9}}, "[1 1]", "No difference that matters; keep the default."},
+		{"mailbox", "4,16", []metrics{{PeakMiB: 30.9}}, "[1 1]", "No difference that matters between mailbox=4 and mailbox=16 ("},
 		{"mailbox", "1,2", []metrics{{RefusedMessages: 90}, {RefusedMessages: 9}}, "[2 1]",
 			"Use mailbox=2. With mailbox=1, the number of rejected or dropped messages was 90 instead of 9."},
-		{Configurations, "--mailbox 1,--actor **:mailbox=8,(default)", []metrics{{RefusedMessages: 5}}, "[3 1 1]", "No difference that matters between the default and --actor **:mailbox=8; keep the default. With --mailbox 1, "},
+		{Configurations, "--mailbox 1,--actor **:mailbox=8,(default)", []metrics{{RefusedMessages: 5}}, "[3 1 1]", "The default beats --mailbox 1. With --mailbox 1, "},
 		{"mailbox", "4,16", []metrics{{DeepestMailbox: 3, RequestP99Ms: 40}, light}, "[1 1]",
-			"No difference, so keep the default: the load was too light to fill a mailbox."},
-		{"overflow", "drop-oldest,reject", nil, "[1 1]", "No difference, so keep the default: no message was rejected or dropped, so the overflow policy never applied. Even in a full mailbox, it does not apply to input that waits for space."},
+			"No difference: the load was too light to fill a mailbox."},
+		{"overflow", "drop-oldest,reject", nil, "[1 1]", "No difference: no message was rejected or dropped, so the overflow policy never applied. Even in a full mailbox, it does not apply to input that waits for space."},
 	} {
 		s := onProcesses(random(), 0.002, c.flag, strings.Split(c.values, ","), c.truths...)
 		if !strings.HasPrefix(s.Headline(), c.want) || ranks(s) != c.ranks {
@@ -126,7 +126,8 @@ func underConditions() Sweep {
 }
 
 func TestEachConditionGetsItsOwnRecommendation(t *testing.T) {
-	if text := underConditions().Headline(); text != "rate=10: No difference that matters; keep the default.\nrate=900: Use mailbox=16 (rejected messages: 0 against 9)." {
+	if text := underConditions().Headline(); !strings.HasPrefix(text, "rate=10: No difference that matters between mailbox=1 and mailbox=16 (") ||
+		!strings.HasSuffix(text, "); use either.\nrate=900: Use mailbox=16 (rejected messages: 0 against 9).") {
 		t.Error(text)
 	}
 }
@@ -195,7 +196,7 @@ func TestAWinnerThatMayMissABoundComesWithTheRunsThatMissedIt(t *testing.T) {
 		sampled([]string{"300ms"}, figured(3, 140), figured(3, 141), figured(3, 142)),
 	}}
 	s.Goal, _ = ParseGoal("messages-per-op, median < 200ms")
-	expectText(t, s.Headline(), "Use interval=400ms.", "This is not certain: about", "--seeds could settle the median latency.")
+	expectText(t, s.Headline(), "Use interval=400ms.", "This is not certain: more seeds (--budget) could settle the median latency.")
 	expectText(t, s.Table(), "195 met", "interval=400ms: 1 of 3 runs missed median < 200ms", "interval=390ms: 1 of 3 runs missed")
 }
 
@@ -208,7 +209,8 @@ func TestATargetOnTheObjectiveIsShownToo(t *testing.T) {
 }
 
 func TestARowThatFellShortOfTheRateDoesNotWinByItsLatency(t *testing.T) {
-	s := onProcesses(random(), 0.01, "mailbox", []string{"1", "2", "3"}, metrics{RequestP99Ms: 1, rateReached: 250}, metrics{rateReached: 1000}, metrics{rateReached: 1000})
+	s := onProcesses(random(), 0.01, "mailbox", []string{"1", "2", "3"}, metrics{RequestP99Ms: 1, rateReached: 250, served: 25},
+		metrics{rateReached: 1000, served: 99}, metrics{rateReached: 1000, served: 99})
 	for row, short := range []int{5, 0, 1} {
 		for _, run := range s.Rows[row].Seeds[:short] {
 			run.Extra[fellShortOfRate] = 1
@@ -216,7 +218,7 @@ func TestARowThatFellShortOfTheRateDoesNotWinByItsLatency(t *testing.T) {
 		s.Rows[row] = Collect(s.Rows[row].Values, s.Rows[row].Seeds)
 	}
 	for _, s := range []Sweep{s, reread(t, s)} {
-		expectText(t, s.Table(), "With mailbox=1, the rate reached was 2", "≥1.0", "mailbox=1: reached only 2")
+		expectText(t, s.Table(), "With mailbox=1, the share of requests served was 2", "≥1.0", "mailbox=1: reached only 2")
 		if ranks(s) != "[3 1 1]" || strings.Count(s.Table(), "reached only") != 1 {
 			t.Error(s.Table())
 		}

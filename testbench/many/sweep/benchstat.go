@@ -22,7 +22,7 @@ var benchUnits = [figures]struct {
 	RefusedMessages: {"rejected-msgs", 1}, HandlerUs: {"cpu-sec/msg", 1e-6}, bytesPerOp: {"net-B/op", 1},
 	failedRequests: {"failed-%", 1}, overloadRejections: {"overload-rejections", 1}, goodput: {"goodput-ops/s", 1},
 	stalenessMedianMs: {"staleness-median-sec", 1e-3}, stalenessMaxMs: {"staleness-max-sec", 1e-3}, unserved: {"unserved-%", 1},
-	rateReached: {"started-ops/s", 1},
+	rateReached: {"started-ops/s", 1}, served: {"served-%", 1},
 }
 
 // WriteBenchstat writes each valid run as a line in Go's benchmark format, which benchstat reads. Each benchmark name
@@ -30,12 +30,10 @@ var benchUnits = [figures]struct {
 // the mailbox axis.
 func (s Sweep) WriteBenchstat(w io.Writer, workload string) error {
 	var text bytes.Buffer
-	fmt.Fprintln(&text, "Unit ops/s better=higher")
-	if s.has(goodput) {
-		fmt.Fprintln(&text, "Unit goodput-ops/s better=higher")
-	}
-	if s.has(rateReached) {
-		fmt.Fprintln(&text, "Unit started-ops/s better=higher")
+	for _, f := range distinct(append([]Figure{PerSecond}, s.measured()...)) {
+		if about[f].rises {
+			fmt.Fprintln(&text, "Unit", benchUnits[f].unit, "better=higher")
+		}
 	}
 	for _, f := range s.measured() {
 		if slices.ContainsFunc(s.made(), func(i int) bool { return s.Rows[i].isLowerBound(f) }) {

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -23,7 +24,7 @@ func rejecting(counts ...[]float64) Sweep {
 
 func TestFewerRejectionsWinOnlyWhenTheSeedsProveIt(t *testing.T) {
 	s := rejecting([]float64{1038, 1053}, []float64{86, 390})
-	if text := s.Headline(); !strings.HasPrefix(text, "No clear difference; keep the default. About 4 --seeds could tell.") || ranks(s) != "[1–2 1–2]" {
+	if text := s.Headline(); text != "No clear difference between mailbox=1 and mailbox=2 (rejected or dropped messages: 1046 and 238). To decide, add seeds with --budget." || ranks(s) != "[1–2 1–2]" {
 		t.Error(s.Table())
 	}
 	s = rejecting([]float64{1038, 1053, 990, 1100, 1020}, []float64{86, 390, 200, 150, 240})
@@ -79,7 +80,56 @@ func TestADeeperQueueDoesNotDecideATie(t *testing.T) {
 	for i, r := range s.Rows {
 		s.Rows[i] = Collect(r.Values, r.Seeds[:1])
 	}
-	if text := s.Headline(); text != "No clear difference; keep the default. About 4 --seeds could tell." {
+	if text := s.Headline(); text != "No clear difference between mailbox=1 and mailbox=256 (throughput: 228 ops/s and 259 ops/s). To decide, add seeds with --budget." {
 		t.Error(text)
+	}
+}
+
+// The file is from a release that did not store the requests served. Its fifth row fails no request, but starts less
+// than half as many as the others.
+func TestAFewFailuresDoNotOutweighHalfOfTheLoad(t *testing.T) {
+	s, err := ReadFile("testdata/list-append.csv")
+	if err != nil {
+		t.Fatal(err)
+	}
+	expectText(t, s.Table(), "Use --batch 50ms.", "This is not certain: more seeds (--budget) could settle the share of requests served.",
+		"(0–1.53)", "its highest rate takes that place")
+	if order := s.rank().order; !slices.Equal(order[3:], []int{3, 4}) {
+		t.Error(s.Table())
+	}
+}
+
+func TestAHigherRateDoesNotCountAsServingMore(t *testing.T) {
+	s := worlds(random(), 5, 0.001, 2, 1)
+	s.Axes[0] = Axis{Flag: "rate", OfTest: true}
+	for i, m := range []metrics{{rateReached: 100, served: 100, unserved: 0}, {rateReached: 600, served: 60, unserved: 0}} {
+		s.Rows[i].Seeds[0].Extra = Extra{fellShortOfRate: float64(5 * i)}
+		for f, x := range m {
+			setAll(&s.Rows[i], f, x)
+		}
+	}
+	if ranks(s) != "[1 2]" {
+		t.Error(s.Table())
+	}
+}
+
+func TestOneSeedNamesNoWinnerWithoutAReservation(t *testing.T) {
+	for _, slow := range []float64{200, 300, 10_000} {
+		s := Sweep{Axes: []Axis{{Flag: "interval"}}, Rows: []Row{withMaxima("250ms", 1, 100), withMaxima("251ms", 1.01, slow)}}
+		if text := s.Headline(); strings.HasPrefix(text, "Use ") != strings.Contains(text, "not certain") {
+			t.Error(text)
+		}
+	}
+}
+
+func TestAHeadlineBeginsWithTheRowsThatAreBeaten(t *testing.T) {
+	s := Sweep{Axes: []Axis{{Flag: "shards"}}, Rows: []Row{
+		withMaxima("1", 1, 700, 710, 690, 700), withMaxima("2", 1, 490, 500, 480, 490),
+		withMaxima("4", 1, 310, 330, 290, 310), withMaxima("8", 1, 320, 270, 330, 280),
+	}}
+	const want = "shards=4 beats shards=2 and shards=1. With shards=2, the maximum latency was 490 ms instead of 310 ms. " +
+		"No clear difference between shards=4 and shards=8 (maximum latency: 310 ms and 300 ms). To decide, add seeds with --budget."
+	if got := s.Headline(); got != want {
+		t.Errorf(" got %s\nwant %s", got, want)
 	}
 }

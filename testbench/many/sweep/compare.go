@@ -197,7 +197,7 @@ func (s Sweep) revisions(both [][2]*Row) (all []revision) {
 			}
 		}
 	}
-	limit, _ := holm(chances, chance)
+	limit := holm(chances, chance)
 	for _, f := range figures {
 		r := revision{f, flat, column{heading: f.heading(), left: true}}
 		for i, rows := range both {

@@ -56,7 +56,7 @@ func TestTheDefaultWinsAmongEqualsAlsoInAStoredSweep(t *testing.T) {
 		return onProcesses(random(), 0.002, linkMailbox, []string{"1", "64", "256"}, metrics{RefusedMessages: 369})
 	}
 	s, stored := build(), build()
-	if text := s.Headline(); !strings.Contains(text, "mailbox=64 and mailbox=256; use one of these.") {
+	if text := s.Headline(); !strings.Contains(text, "between mailbox=64 and mailbox=256 (") || !strings.HasSuffix(text, "; use either.") {
 		t.Error(text)
 	}
 	for i := range s.Rows[2].Seeds {

@@ -161,19 +161,7 @@ func (s Sweep) difference(a, b *Row, f Figure) (c contrast, p float64) {
 
 // evident reports whether the contrast c between two simulated rows needs no test; see the package comment.
 func (s Sweep) evident(a, b *Row, f Figure, c contrast) bool {
-	steady := func(r *Row) bool {
-		values := r.measured(f)
-		return len(values) > 0 && slices.Max(values) <= 1.4*slices.Min(values)
-	}
-	switch {
-	case f == RefusedMessages && a.rejects() != b.rejects():
-		return true
-	case f == s.Goal.Objective:
-		return c.least >= math.Log(1.6)
-	case c.n == 1:
-		return c.least >= math.Log(striking)
-	}
-	return about[f].unit == "ms" && math.Abs(c.mean) >= math.Log(striking/matters) && steady(a) && steady(b)
+	return f == RefusedMessages && a.rejects() != b.rejects() || f == s.Goal.Objective && c.least >= math.Log(1.6)
 }
 
 // index builds the map from seeds to valid runs that comparisons use.
@@ -204,23 +192,6 @@ func (c contrast) chance() float64 {
 // within reports whether the confidence interval of the ratio lies within a factor of 1.
 func (c contrast) within(factor float64) bool {
 	return c.n == 0 || c.same() || c.n > 1 && math.Abs(c.mean)+studentT(c.n-1, chance)*c.err < math.Log(factor)
-}
-
-// seedsMax caps the estimates of how many seeds are needed to decide a comparison.
-const seedsMax = 10_000
-
-// seeds estimates how many seeds would be needed to show either that the ratio is not 1, or that it is within a factor.
-func (c contrast) seeds(chance, factor float64) int {
-	if c.n < 2 {
-		return seedsFirst
-	}
-	size, needed := math.Abs(c.mean), float64(c.n+1)
-	for range 6 {
-		// Beyond 100 degrees of freedom, the critical value hardly changes, but takes ever longer to compute.
-		half := studentT(min(int(needed)-1, 100), chance) * c.err * math.Sqrt(float64(c.n))
-		needed = min(max(math.Ceil(math.Pow(half/max(size, math.Log(factor)-size), 2)), float64(c.n+1)), seedsMax)
-	}
-	return int(needed)
 }
 
 // String returns the ratio with its 95% confidence interval, such as "1.20 ± 0.04".

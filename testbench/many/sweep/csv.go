@@ -270,6 +270,7 @@ func (s *Sweep) addSeeds(r io.Reader) error {
 			s.Rows[i].lowerBounds, s.Rows[i].earlier = r.lowerBounds, r.earlier
 		}
 	}
+	s.estimateServed()
 	return nil
 }
 
@@ -326,17 +327,37 @@ func ReadFile(path string) (Sweep, error) {
 		return Sweep{}, fmt.Errorf("read a sweep from %s: %w", path, err)
 	}
 	seeds, err := textfile.Open(SeedsFile(path), textfile.ReportBytesMax)
-	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) {
-		return s, nil // The sweep file was moved without its seeds file.
-	}
 	if err == nil {
 		defer seeds.Close()
 		err = s.addSeeds(seeds)
 	}
-	if err != nil {
+	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, fs.ErrPermission) { // The seeds are optional.
 		return Sweep{}, fmt.Errorf("read the seeds of a sweep from %s: %w", SeedsFile(path), err)
 	}
 	return s, nil
+}
+
+// estimateServed adds the metric served to a file of an earlier release. Such a file does not state the rate that the
+// load asked for, so the highest rate of a run under the same conditions takes its place.
+func (s *Sweep) estimateServed() {
+	if !s.servedIsEstimate {
+		return
+	}
+	asked := make(map[string]float64)
+	for i, r := range s.Rows {
+		if r.estimate(rateReached).N > 0 {
+			asked[s.conditions(i)] = slices.Max(append(r.measured(rateReached), r.mean(rateReached), asked[s.conditions(i)]))
+		}
+	}
+	for i := range s.Rows {
+		r, rate := &s.Rows[i], asked[s.conditions(i)]
+		for n, run := range r.Seeds {
+			r.Seeds[n].setValue(served, shareServed(run.value(unserved), run.value(rateReached), rate))
+		}
+		if *r.estimate(served) = estimated(r.measured(served)); len(r.Seeds) == 0 && r.estimate(unserved).N > 0 {
+			*r.estimate(served) = estimated([]float64{shareServed(r.mean(unserved), r.mean(rateReached), rate)})
+		}
+	}
 }
 
 // Read reads the output of WriteCSV. Each axis gets only the values that occur in some row.
@@ -397,6 +418,8 @@ func Read(r io.Reader) (Sweep, error) {
 			s.Baseline, _ = s.Find(text) // Without a match, the first row is the baseline.
 		}
 	}
+	s.servedIsEstimate = !s.has(served) && s.has(unserved)
+	s.estimateServed()
 	return s, nil
 }
 

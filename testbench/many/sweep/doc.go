@@ -20,12 +20,13 @@
 //
 //  1. invalid runs and findings;
 //  2. the bounds of the goal or the challenge;
-//  3. requests that were not served, the rate that was reached, and the objective of the goal;
+//  3. the requests served, of those that the load asked for, and then the objective of the goal;
 //  4. the latencies and the staleness, and then throughput, rejected messages, CPU time, memory, messages and bytes.
 //
 // A difference is clear if it is significant and at least 5 %, or 1 % in the objective of a chosen goal. Any other
 // difference orders nothing. But no later criterion decides against a row that is closer to the bounds, 25 % better in the
-// objective or twice as good. Among tied rows, the default comes first, and then the closest to the bounds.
+// objective or twice as good, or that serves 5 % more with half the failures. Among tied rows, the default comes first,
+// and then the closest to the bounds.
 //
 // # Significance
 //
@@ -36,9 +37,8 @@
 // row needs four runs, because overflows come in bursts. If actor settings cannot have had an effect, because no
 // mailbox filled, no difference is significant.
 //
-// The simulator gives equal configurations equal results, so there these differences need no test: only one row has
-// rejected messages; the objective is 60 % higher with every seed; the only seed shows a twofold difference; or a latency
-// differs twofold, while the runs of each row are within 40 % of each other.
+// The simulator gives equal configurations equal results, so there two differences need no test: only one row has
+// rejected messages, or the objective is 60 % higher with every seed.
 //
 // Rows share a rank only if the confidence intervals exclude a difference that matters. Otherwise they get a range.
 //
@@ -52,6 +52,6 @@
 // are up to ten times as slow. Four times the runs contradict a rank or a recommendation in at most 4 %. A twofold
 // difference between processes is found in 94 % of the trials with 5 runs that vary by 15 %, and in 97 % with 15 runs
 // that vary by 30 %. If one run in seven is slow, a twofold latency is found in half of the trials with 5 runs, and in
-// over 80 % with 8. Two simulated runs that vary by 30 % or more give a false winner in one trial out of ten, and one run
-// does so more often.
+// over 80 % with 8. Two simulated runs find it in one trial out of six. The winner of a single seed may be false, so the
+// headline always calls it uncertain.
 package sweep

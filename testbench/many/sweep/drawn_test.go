@@ -52,6 +52,7 @@ func generated(rng *rand.Rand) Sweep {
 					run.setValue(f, x*math.Exp(noise*rng.NormFloat64()))
 				}
 			}
+			run.setValue(served, max(0, 100-run.value(unserved)))
 			run.Figures[DeepestMailbox], run.Figures[RefusedMessages] = 40, math.Round(run.Figures[RefusedMessages])
 			if rng.IntN(40) == 0 {
 				run.Failure = "values lost"
@@ -151,9 +152,11 @@ func TestRanksFollowTheOrderAndTheMetricThatDecidedIsAColumn(t *testing.T) {
 
 var (
 	anyNumber = regexp.MustCompile(`<?\d[\d,]*(\.\d+)?(e-\d+)?`)
-	favoured  = regexp.MustCompile(`^Use (.+?)[.,]|^No clear difference between (.+?) and `)
+	favoured  = regexp.MustCompile(`^Use (.+?)[.,]|^([^.]+?) beats |^No clear difference between (.+?) and `)
 	insteadOf = regexp.MustCompile(`With ([\w= ]+), the ([\w ]+?) was [\d.]+[^.]*?(?:\.\d+)?[^.]* instead of`)
-	seedCount = regexp.MustCompile(`\d+ --seeds|the best \d+|p99`)
+	rowCount  = regexp.MustCompile(`\d+ other rows|the best \d+|p99`)
+	bestCount = regexp.MustCompile(`among the best (\d+)`)
+	twoValues = regexp.MustCompile(`No clear difference[^(]* \((.+: .+ (and|to) .+|all ranked metrics are equal)\)`)
 )
 
 // falseClaim returns a description of the first claim in the headline that the table contradicts, or "". It counts the
@@ -161,10 +164,10 @@ var (
 func falseClaim(s Sweep, seen map[string]int) string {
 	r, text := s.rank(), s.Headline()
 	headline, table, _ := strings.Cut(s.Table(), "\n\n")
-	if strings.Count(headline, "\n") >= 3 {
-		return "the headline has more than three lines"
+	if strings.Count(headline, "\n") >= 4 {
+		return "the headline has more than four lines"
 	}
-	for _, number := range anyNumber.FindAllString(seedCount.ReplaceAllString(text, ""), -1) {
+	for _, number := range anyNumber.FindAllString(rowCount.ReplaceAllString(text, ""), -1) {
 		if !slices.Contains(anyNumber.FindAllString(table, -1), strings.TrimSuffix(number, ",")) {
 			return number + " is not in the table"
 		}
@@ -202,16 +205,31 @@ func falseClaim(s Sweep, seen map[string]int) string {
 	case meetsNone:
 	case claims("Use ") == (claims("No clear difference") || claims("No difference")):
 		return "there is not exactly one verdict"
-	case named != nil && rows[named[1]+named[2]] != winner:
+	case named != nil && rows[named[1]+named[2]+named[3]] != winner:
 		return "the headline does not name the first row"
 	case claims("Use ") && s.Goal.Bounds != nil && winner.mean(MedianMs) >= s.Goal.Bounds[0].Limit:
 		return "the winner misses the bound"
 	case claims("Use ") && !claims("instead of") && !claims("invalid"):
 		return "no reason is given"
-	case claims("No clear difference") != claims(". About "):
-		return "the number of seeds"
+	case claims("No clear difference") && !twoValues.MatchString(text):
+		return "the values of the tied rows are missing"
+	case claims("default"):
+		return "no row is known to be the default"
+	case !claims("Use ") && claims(" beats ") != slices.ContainsFunc(r.order, func(i int) bool {
+		_, doubted := r.doubt(i, r.order[0])
+		return !doubted && !r.ties(i, r.order[0])
+	}):
+		return "the rows that are beaten"
 	case claims("In return") && !worseThan(valid, 1.25, r.metrics()...):
 		return "the cost is none"
+	}
+	if m := bestCount.FindStringSubmatch(text); m != nil {
+		n, _ := strconv.Atoi(m[1])
+		for at, i := range r.order[:n] {
+			if seen["the best"]++; slices.ContainsFunc(r.order[:at], func(j int) bool { return !r.ties(i, j) }) {
+				return "the best rows are not the first ones"
+			}
+		}
 	}
 	if m := insteadOf.FindStringSubmatch(text); m != nil {
 		f := slices.IndexFunc(allFigures(), func(f Figure) bool { return f.subject() == m[2] })
@@ -225,7 +243,7 @@ func falseClaim(s Sweep, seen map[string]int) string {
 func TestHeadlinesFollowFromTheRows(t *testing.T) {
 	seen := make(map[string]int)
 	forEachGenerated(t, func(s Sweep, _ *rand.Rand) string { return falseClaim(s, seen) })
-	for _, claim := range []string{"invalid", "Use ", "No clear difference", "In return", "drawback", "configuration meets"} {
+	for _, claim := range []string{"invalid", "Use ", "No clear difference", "In return", "drawback", "configuration meets", " beats ", "the best"} {
 		if seen[claim] == 0 {
 			t.Errorf("no headline had %s", strconv.Quote(claim))
 		}

@@ -64,7 +64,7 @@ func TestATiePassesToTheLatencyThatDiffersMost(t *testing.T) {
 			{metrics{RequestP99Ms: 2, MaxMs: 1050}, metrics{}, "maximum latency was 1050 ms instead of 50 ms"},
 			{metrics{RequestP99Ms: 1004, MedianMs: 18}, metrics{}, "p99 request latency was 1004 ms instead of 4 ms"},
 			{metrics{MaxMs: 1050}, metrics{RefusedMessages: 900, CPUPerThousand: 0.4}, "maximum latency was 1050 ms instead of 50 ms"},
-			{metrics{unserved: 4, RequestP99Ms: 1, MessagesPerOp: 1}, metrics{unserved: 0}, "share of requests that were not served was 4 % instead of 0 %"},
+			{metrics{unserved: 6, served: 94, RequestP99Ms: 1, MessagesPerOp: 1}, metrics{unserved: 0, served: 100}, "share of requests served was 94 % instead of 100 %"},
 		} {
 			s := onProcesses(random(), 0, flag, []string{"1", "2"}, c.a, c.b)
 			if expectText(t, s.Headline(), "Use "+flag+"=2. With "+flag+"=1, the "+c.want); ranks(s) != "[2 1]" {
@@ -82,7 +82,9 @@ func TestALargeDifferenceThatClientsSeeIsNotPassedOverAsNoise(t *testing.T) {
 		s := rejecting([]float64{0, 0, 0, 0, 0}, []float64{90, 90, 90, 90, 90})
 		for i, values := range [][]float64{{5, 40, 12, 2, 26}, {4, 6, 1, 1.9, 13}} {
 			for n, x := range values {
-				s.Rows[i].Seeds[n].setValue(c.figure, x)
+				if s.Rows[i].Seeds[n].setValue(c.figure, x); c.figure == unserved {
+					s.Rows[i].Seeds[n].setValue(served, 100-x)
+				}
 			}
 			setAll(&s.Rows[i], MessagesPerOp, 3+0.3*float64(i))
 		}
@@ -115,6 +117,12 @@ func TestOnlyRequestsWithoutAResultAreNotServed(t *testing.T) {
 	out.Results.Stats = checker.CheckStats(out.History, nil)
 	if e := MeasureExtra(&out); e[unserved.String()] != 50 || e[failedRequests.String()] != 87.5 {
 		t.Errorf("got %v", e)
+	}
+	out.Options.Rate = 100
+	for reached, want := range map[float64]float64{0: 50, 40: 20, 104: 50} { // The clients of an open loop have no rate.
+		if out.Run.PerSecond = reached; MeasureExtra(&out)[served.String()] != want {
+			t.Errorf("with %v operations per second: got %v, want %v %% served", reached, MeasureExtra(&out), want)
+		}
 	}
 }
 

@@ -273,6 +273,8 @@ type Sweep struct {
 	NeverFills     bool
 
 	LoadBounds LoadPoint // the latency bounds of a capacity search; 0 means no bound
+
+	servedIsEstimate bool // see [Sweep.estimateServed]
 }
 
 // Find returns the index of the first row that was run and has all the values in text. Each value is written either as

@@ -10,8 +10,8 @@ import (
 	"eddy/workload/report"
 )
 
-// Headline returns one of two verdicts: which configuration is clearly better and why, or that there is no clear
-// difference. It is empty if there is only one row.
+// Headline says which configuration is clearly the best and why, in which case it begins with "Use". Otherwise it says
+// which rows the first one beats, and which it does not. It is empty if there is only one row.
 func (s Sweep) Headline() string {
 	text, _ := s.rank().summary()
 	return strings.TrimSpace(text + " " + s.HeavierCommand)
@@ -19,9 +19,11 @@ func (s Sweep) Headline() string {
 
 // These constants limit a headline. A row with a longer name is called by its position in the table.
 const (
-	headlineLines = 3
+	headlineLines = 4
 	headlineName  = 50
 )
+
+func fits(headline string) bool { return strings.Count(wrapped(headline, ""), "\n") <= headlineLines }
 
 // summary returns the headline without the command that may follow it, and the metrics that it quotes. If there are
 // several groups, the headline has a line for each.
@@ -41,7 +43,7 @@ func (r *ranking) summary() (text string, quoted []Figure) {
 			line, sentences = r.conditions(w.first)+": "+line, sentences[:1]
 		}
 		for _, next := range sentences[1:] { // The table and its notes have whatever does not fit.
-			if strings.Count(wrapped(line+" "+next, ""), "\n") <= headlineLines {
+			if fits(line + " " + next) {
 				line += " " + next
 			}
 		}
@@ -63,15 +65,18 @@ type writer struct {
 // sentences returns the verdict, followed by its reason and by reservations, the most important one first.
 func (w *writer) sentences() []string {
 	isSetting := func(a int) bool { return !w.Axes[a].ofServiceTime() }
-	tied := slices.DeleteFunc(slices.Clone(w.rows), func(i int) bool { return !w.ties(i, w.first) })
-	behind := slices.DeleteFunc(slices.Clone(w.rows), func(i int) bool { return slices.Contains(tied, i) })
+	n := 1 // The best rows are the leading ones of which none is behind another.
+	for n < len(w.rows) && !slices.ContainsFunc(w.rows[:n], func(i int) bool { return !w.ties(w.rows[n], i) }) {
+		n++
+	}
+	tied, behind := w.rows[:n], slices.DeleteFunc(slices.Clone(w.rows), func(i int) bool { return w.ties(i, w.first) })
 	switch {
 	case w.Rows[w.first].Failed > 0:
 		return []string{"Every configuration has invalid runs."}
 	case !w.Goal.Chosen && len(w.names.differ) > 0 && !slices.ContainsFunc(w.names.differ, isSetting):
 		return []string{"There is no setting to recommend: service-time only sets how slow the simulated actors are.",
 			fmt.Sprintf("To find a mailbox size for each time, add --vary '%s:mailbox=1,256'.", cmp.Or(w.names.pattern, "**"))}
-	case !slices.ContainsFunc(tied, func(i int) bool { return w.Goal.beyond(&w.Rows[i]) == 0 }):
+	case !slices.ContainsFunc(w.rows, func(i int) bool { return w.ties(i, w.first) && w.Goal.beyond(&w.Rows[i]) == 0 }):
 		_, bounds, _ := strings.Cut(w.Goal.String(), ", ")
 		if w.Rows[w.rows[len(w.rows)-1]].flaws() > 0 {
 			return []string{"No correct configuration meets " + bounds + ".", w.missed(w.first)}
@@ -80,16 +85,16 @@ func (w *writer) sentences() []string {
 	case w.idle[w.first] && len(behind) == 0 && !w.brief:
 		return w.noEffect()
 	case len(tied) > 1:
-		return []string{w.noDifference(tied, behind), w.missed(w.first), w.shortfall(), w.against(behind), w.losses(), w.hint()}
+		return w.tie(tied, behind)
 	}
 	verdict := "Use " + w.choice()
-	if !slices.ContainsFunc(w.names.differ, func(a int) bool { return !w.Axes[a].isCondition() }) {
-		verdict = "The results are best with " + w.choice() // A condition of the test is not a setting to use.
+	if !w.hasChoice() {
+		verdict = "The results are best with " + w.choice()
 	}
 	if f, ok := w.deciding(behind[0], w.first); ok && w.brief {
 		return []string{fmt.Sprintf("%s (%s: %s against %s).", verdict, f.label(), w.quote(w.first, f), w.quote(behind[0], f))}
 	}
-	return []string{verdict + ".", w.against(behind), w.uncertainty(behind), w.shortfall(), w.losses(), w.cost(behind[0])}
+	return []string{verdict + ".", w.against(behind[0]), w.uncertainty(), w.shortfall(), w.losses(), w.cost(behind[0])}
 }
 
 // name returns the flags in which a row differs from the others.
@@ -112,46 +117,90 @@ func (w *writer) choice() string {
 	return name
 }
 
-// noDifference returns the verdict on the rows that tie for the first place, and how many seeds could order them.
-func (w *writer) noDifference(tied, behind []int) string {
-	text, seeds := "No clear difference", 0
-	for _, i := range tied[1:] {
-		if _, n := w.doubt(i, w.first); seeds == 0 || n > 0 && n < seeds {
-			seeds = n
+// tie is like sentences if several rows tie for the first place. It begins with the rows that are certainly behind.
+func (w *writer) tie(tied, behind []int) []string {
+	isOpen := func(i int) bool { _, doubted := w.doubt(i, w.first); return doubted }
+	doubted, remedy := slices.ContainsFunc(tied[1:], isOpen), ""
+	if doubted {
+		remedy = "To decide, add seeds with --budget."
+	}
+	verdict := w.noDifference(tied, doubted)
+	if behind = slices.DeleteFunc(behind, isOpen); len(behind) > 0 && !w.brief {
+		opening := w.beats(behind) + " "
+		if reason := w.against(behind[0]) + " "; fits(opening + reason + verdict) {
+			opening += reason
 		}
+		verdict = opening + verdict
 	}
-	if seeds == 0 && !w.idle[w.first] {
-		text = "No difference that matters"
+	return []string{verdict, w.missed(w.first), w.shortfall(), remedy, w.losses(), w.hint()}
+}
+
+// beats says that the first row is ahead of some others.
+func (w *writer) beats(behind []int) string {
+	var names []string
+	for _, i := range behind {
+		names = append(names, w.name(i))
 	}
-	if len(behind) > 0 && len(tied) == 2 && !w.brief {
-		text += " between " + w.name(tied[0]) + " and " + w.name(tied[1])
-	} else if len(behind) > 0 {
+	others := listed(names, "and")
+	if len(others) > headlineName {
+		others = fmt.Sprint(len(behind), " other rows")
+	}
+	text := w.name(w.first) + " beats " + others + "."
+	if strings.HasPrefix(text, "the default ") || strings.HasPrefix(text, "row ") {
+		text = strings.ToUpper(text[:1]) + text[1:]
+	}
+	return text
+}
+
+// noDifference returns the verdict on the rows that tie for the first place.
+func (w *writer) noDifference(tied []int, doubted bool) string {
+	text, which := "No difference that matters", "any of these"
+	if doubted || w.idle[w.first] {
+		text = "No clear difference"
+	}
+	if len(tied) == 2 {
+		text, which = text+" between "+w.name(tied[0])+" and "+w.name(tied[1]), "either"
+	} else if len(tied) < len(w.rows) {
 		text += fmt.Sprintf(" among the best %d", len(tied))
 	}
-	hasDefault := func(a int) bool { return !w.Axes[a].isCondition() && w.Axes[a].Flag != "bin" }
-	switch {
+	switch text += " (" + w.values(tied) + ")"; {
 	case w.isDefault(w.first):
 		text += "; keep " + w.choice()
 	case slices.ContainsFunc(tied, func(i int) bool { return w.Goal.beyond(&w.Rows[i]) > 0 }):
 		text += "; " + w.name(w.first) + " meets the bounds"
-	case !slices.ContainsFunc(w.names.differ, hasDefault):
-	case len(behind) == 0:
-		text += "; keep the default"
-	default:
-		text += "; use one of these"
+	case w.hasChoice() && !doubted:
+		text += "; use " + which
 	}
-	if seeds == 0 {
-		return text + "."
-	}
-	return fmt.Sprintf("%s. About %d --seeds could tell.", text, seeds)
+	return text + "."
 }
 
-// against says why the first of some rows is behind the first row of the group.
-func (w *writer) against(behind []int) string {
-	if len(behind) == 0 {
-		return ""
+// hasChoice reports whether the rows differ in more than the conditions of the test, which are no settings to use.
+func (w *writer) hasChoice() bool {
+	return slices.ContainsFunc(w.names.differ, func(a int) bool { return !w.Axes[a].isCondition() })
+}
+
+// values quotes tied rows in the first metric that would order them if its difference were significant, or else in the
+// first that differs at all. Of more than two rows, it quotes the range.
+func (w *writer) values(tied []int) string {
+	for _, mustMatter := range []bool{true, false} {
+		for _, f := range w.deciders(tied) {
+			ranked := slices.SortedFunc(slices.Values(tied), func(i, j int) int { return cmp.Compare(w.score(i, f), w.score(j, f)) })
+			best, worst := ranked[0], ranked[len(ranked)-1]
+			switch gap := w.worseBy(comparison{worst, best, f}); {
+			case !(gap > 1+negligible) || mustMatter && gap < w.threshold(f):
+			case len(tied) > 2:
+				return f.noun() + ": " + w.quote(best, f) + " to " + w.quote(worst, f)
+			default:
+				return f.noun() + ": " + w.quote(tied[0], f) + " and " + w.quote(tied[1], f)
+			}
+		}
 	}
-	row, r := behind[0], &w.Rows[behind[0]]
+	return "all ranked metrics are equal"
+}
+
+// against says why a row is behind the first row of the group.
+func (w *writer) against(row int) string {
+	r := &w.Rows[row]
 	switch c, _ := w.reason(row, w.first); {
 	case c.figure == byFlaws && r.Failed > 0:
 		return fmt.Sprintf("With %s, %d of %s %s invalid.", w.name(row), r.Failed, report.Plural(r.Runs, "run", "runs"), map[bool]string{true: "was", false: "were"}[r.Failed == 1])
@@ -198,11 +247,13 @@ func (w *writer) missed(row int) string {
 	return fmt.Sprintf("With %s, the cluster misses %s.", w.name(row), listed(all, "and"))
 }
 
-// uncertainty returns a reservation if more seeds may place one of the rows before the first.
-func (w *writer) uncertainty(behind []int) string {
-	for _, i := range behind {
-		if f, seeds := w.doubt(i, w.first); seeds > 0 {
-			return fmt.Sprintf("This is not certain: about %d --seeds could settle the %s.", seeds, f.subject())
+// uncertainty returns a reservation if more seeds may place another row before the first.
+func (w *writer) uncertainty() string {
+	for _, i := range w.rows[1:] {
+		if f, doubted := w.doubt(i, w.first); doubted {
+			return fmt.Sprintf("This is not certain: more seeds (--budget) could settle the %s.", f.subject())
+		} else if w.Rows[w.first].Runs == 1 && w.Rows[i].flaws() == 0 {
+			return "This is not certain, because it rests on one seed; --budget adds more."
 		}
 	}
 	return ""
@@ -211,8 +262,8 @@ func (w *writer) uncertainty(behind []int) string {
 // shortfall returns a reservation if the first row did not reach the rate, or misses a bound in its mean or in some runs.
 func (w *writer) shortfall() string {
 	r := &w.Rows[w.first]
-	if r.fellShort() && !slices.Contains(w.quoted, rateReached) {
-		return fmt.Sprintf("With %s, the rate reached only %s.", w.name(w.first), w.quote(w.first, rateReached))
+	if r.fellShort() {
+		return fmt.Sprintf("With %s, the rate reached only %s.", w.name(w.first), rateReached.amount(r.mean(rateReached)))
 	}
 	for _, b := range w.Goal.allBounds() {
 		if n := b.missedBy(r); n > 0 {
@@ -255,7 +306,10 @@ func (w *writer) noEffect() []string {
 	if e.pattern != overrides.Everything {
 		of = " of " + e.pattern
 	}
-	verdict := "No difference, so keep the default"
+	verdict := "No difference"
+	if w.isDefault(w.first) {
+		verdict += ", so keep the default"
+	}
 	switch {
 	case !e.light():
 		return []string{verdict + ".", w.hint()}

@@ -92,6 +92,7 @@ var wording = [figures]struct{ noun, heading string }{
 	failedRequests:     {"failed requests", "failed\nrequests %"},
 	unserved:           {"requests that were not served", "not\nserved %"},
 	overloadRejections: {"overload rejections", "overload\nrejections"},
+	served:             {"requests served", "load\nserved %"},
 	rateReached:        {"rate reached", "rate\nreached"},
 	goodput:            {"goodput at twice the capacity", "ops/s at\n2× load"},
 
@@ -111,7 +112,7 @@ func (f Figure) subject() string {
 	switch f {
 	case bytesPerOp, overloadRejections, RefusedMessages:
 		return "number of " + f.noun()
-	case failedRequests, unserved:
+	case failedRequests, unserved, served:
 		return "share of " + f.noun()
 	}
 	return f.noun()

@@ -44,6 +44,7 @@ func TestAnOverloadedRowDoesNotWinByTheMessagesThatItSaved(t *testing.T) {
 	for i, rejected := range []float64{900, 0, 0} {
 		setAll(&s.Rows[i], overloadRejections, rejected)
 		setAll(&s.Rows[i], unserved, rejected/100)
+		setAll(&s.Rows[i], served, 100-rejected/100)
 	}
 	if got := s.Headline(); ranks(s) != "[3 1 2]" || !strings.HasPrefix(got, "Use interval=2ms.") || !strings.Contains(s.Table(), "served %") {
 		t.Errorf("the ranks are %s\n%s", ranks(s), s.Table())

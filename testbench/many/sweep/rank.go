@@ -35,16 +35,14 @@ type ranking struct {
 	groups    [][]int    // the rows that compete with each other, best first; see [Sweep.partition]
 	order     []int      // all groups, one after the other
 	standings []Standing // by row index
-	seeds     int        // an estimate of how many seeds would decide all ranks, or 0 if they are decided
+	undecided bool       // more seeds could change the ranks
 
 	tiers    [][]Figure             // the criteria, in order
 	protocol map[int]string         // for each row, its flags other than actor settings
 	guesses  bool                   // see [Sweep.guess]
 	idle     map[int]bool           // the rows whose settings cannot have had an effect, so that all differences are noise
 	chances  map[comparison]float64 // the p-values, with the lower index first
-	// A difference in a metric is significant if its p-value is at most the metric's limit. each is the level that
-	// remains for the others.
-	limit, each [figures]float64
+	limit    [figures]float64       // for each metric, the highest p-value of a significant difference
 }
 
 // rank ranks the rows that have runs.
@@ -89,14 +87,11 @@ func (s Sweep) ranked(guesses bool) *ranking {
 // criteria returns the criteria in the order in which they apply. Within a tier, the metric in which the rows differ by
 // the greatest amount comes first.
 func (s Sweep) criteria() [][]Figure {
-	tiers := [][]Figure{{byFlaws}, {byBounds}, {s.unserved()}, {byGoal}}
+	tiers := [][]Figure{{byFlaws}, {byBounds}, {served}, {byGoal}}
 	// A request that is not served causes few messages and has no latency, so it improves most metrics. A goal comes
 	// first only if it accounts for such requests itself.
 	if s.Goal.Objective == PerSecond || slices.ContainsFunc(s.Goal.figures(), Figure.countsLosses) {
 		tiers[2], tiers[3] = tiers[3], tiers[2]
-	}
-	if !s.redundant(rateReached) {
-		tiers = slices.Insert(tiers, 3, []Figure{rateReached})
 	}
 	tiers = append(tiers, s.delays())
 	for _, f := range []Figure{PerSecond, RefusedMessages, CPUPerThousand, PeakMiB, MessagesPerOp, bytesPerOp} {
@@ -166,9 +161,9 @@ func (r *ranking) test(groups [][]int, level float64, family ...Figure) {
 			}
 		}
 	}
-	limit, each := holm(chances, level/math.Pow(2, float64(r.Looks)))
+	limit := holm(chances, level/math.Pow(2, float64(r.Looks)))
 	for _, f := range family {
-		r.limit[f], r.each[f] = limit, each
+		r.limit[f] = limit
 	}
 }
 
@@ -227,6 +222,9 @@ func (r *ranking) vetoed(c comparison) bool {
 	return slices.ContainsFunc(r.before(c), func(f Figure) bool {
 		gain := comparison{c.other, c.row, f}
 		if _, isGoal := r.metric(comparison{c.row, c.other, byGoal}); isGoal && f == r.Goal.Objective && r.worseBy(gain) >= large {
+			return true
+		}
+		if f == served && r.worseBy(gain) >= matters && r.worseBy(comparison{c.other, c.row, unserved}) >= striking {
 			return true
 		}
 		if !(r.worseBy(gain) >= striking) {

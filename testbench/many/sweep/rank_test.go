@@ -115,7 +115,7 @@ func TestRanksFollowEffects(t *testing.T) {
 
 func TestEqualIsEqual(t *testing.T) {
 	s := worlds(random(), 5, 0, 1, 1, 1)
-	if got := ranks(s); got != "[1 1 1]" || !strings.HasPrefix(s.Table(), "No difference that matters; keep the default.") {
+	if got := ranks(s); got != "[1 1 1]" || !strings.HasPrefix(s.Table(), "No difference that matters (all ranked metrics are equal); use any of these.") {
 		t.Errorf("the ranks are %s\n%s", got, s.Table())
 	}
 	for i := range s.Rows {
@@ -124,7 +124,7 @@ func TestEqualIsEqual(t *testing.T) {
 		}
 		s.Rows[i] = Collect(s.Rows[i].Values, s.Rows[i].Seeds)
 	}
-	if got := s.Headline(); got != "No difference that matters; keep the default." {
+	if got := s.Headline(); got != "No difference that matters (all ranked metrics are equal); use any of these." {
 		t.Error(got)
 	}
 }

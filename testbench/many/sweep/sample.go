@@ -40,6 +40,7 @@ const (
 	stalenessMaxMs     // maximum of that staleness
 	unserved           // percentage of the requests that were not served; see [history.Op.Served]
 	rateReached        // operations that were started per second, by clients that wait for their replies
+	served             // percentage of the requests that the load asked for that were started and served
 	figures
 )
 
@@ -78,6 +79,7 @@ var about = [figures]struct {
 	stalenessMaxMs:     {name: "max staleness", short: "staleness-max", heading: "max stale", column: "staleness_max_ms", step: 1, unit: "ms"},
 	unserved:           {name: "unserved requests", short: "unserved-requests", heading: "unserved", column: "unserved_percent", step: 0.1, unit: "%"},
 	rateReached:        {name: "rate reached", short: "rate-reached", heading: "rate reached", column: "rate_reached", step: 0.01, rises: true},
+	served:             {name: "served requests", short: "served-requests", heading: "served", column: "served_percent", step: 0.1, unit: "%", rises: true},
 }
 
 // Figures returns the metrics of a [Sample]. Goals, tables and files also have those of [Extra].
@@ -137,6 +139,15 @@ func rateOf(o *testbench.Outcome) (rate float64, fellShort bool) {
 	return o.Run.PerSecond, o.Run.PerSecond < o.Options.Rate/matters && o.Run.Held.Sum > o.Options.TimeLimit/20
 }
 
+// shareServed returns the metric served. A request that a waiting client could not even send is not served either.
+// reached is NaN if the clients do not wait.
+func shareServed(unservedPercent, reached, asked float64) float64 {
+	if reached < asked {
+		return (100 - unservedPercent) * reached / asked
+	}
+	return 100 - unservedPercent
+}
+
 // MeasureExtra returns the metrics of a run that [Measure] does not.
 func MeasureExtra(o *testbench.Outcome) Extra {
 	e := make(Extra)
@@ -159,15 +170,16 @@ func MeasureExtra(o *testbench.Outcome) Extra {
 			notServed++
 		}
 	}
-	if requests > 0 {
-		e[failedRequests.String()] = 100 * float64(requests-stats.OKCount) / float64(requests)
-		e[unserved.String()] = 100 * float64(notServed) / float64(requests)
-		e[overloadRejections.String()] = overloadRejectionsOf(o)
-	}
 	if rate, fellShort := rateOf(o); rate > 0 && !o.Options.OpenLoop {
 		if e[rateReached.String()] = rate; fellShort {
 			e[fellShortOfRate] = 1
 		}
+	}
+	if requests > 0 {
+		e[failedRequests.String()] = 100 * float64(requests-stats.OKCount) / float64(requests)
+		e[unserved.String()] = 100 * float64(notServed) / float64(requests)
+		e[served.String()] = shareServed(e[unserved.String()], (&Run{Extra: e}).value(rateReached), o.Options.Rate)
+		e[overloadRejections.String()] = overloadRejectionsOf(o)
 	}
 	if q := o.Results.Staleness(); q != nil {
 		e[stalenessMedianMs.String()], e[stalenessMaxMs.String()] = float64(q.MedianMs), float64(q.MaxMs)

@@ -31,8 +31,10 @@ const (
 	seedsFirst = 4 // with fewer seeds, noise may mislead a search
 	fieldMin   = 4 // number of rows that a search keeps until the end
 	hopeless   = 2 // a row is dropped if it is this many times worse than the best row or a bound
-	growthMax  = 4 // maximum factor by which the number of seeds grows in one round
 )
+
+// moreSeeds returns the number of seeds for the round after one that has left ranks open.
+func moreSeeds(seeds int) int { return max(2*seeds, seedsFirst) }
 
 // Add adds a run to a row.
 func (t *Trial) Add(row int, r Run) { t.Rows[row].Seeds = append(t.Rows[row].Seeds, r) }
@@ -42,12 +44,10 @@ func (t *Trial) Add(row int, r Run) { t.Rows[row].Seeds = append(t.Rows[row].See
 func (t *Trial) Compare(seeds int, more bool) {
 	t.field = t.made()
 	for t.take(seeds) && more && t.seeds < t.SeedsMax {
-		t.Looks++
-		needed := t.Result().rank().seeds
-		if needed == 0 {
+		if t.Looks++; !t.Result().rank().undecided {
 			return
 		}
-		seeds = min(needed, growthMax*t.seeds, t.SeedsMax)
+		seeds = min(moreSeeds(t.seeds), t.SeedsMax)
 	}
 }
 
@@ -85,7 +85,7 @@ const notRun = "bench stopped before its first run"
 func (t *Trial) Find() {
 	t.searching, t.field = true, t.made()
 	slices.SortStableFunc(t.field, func(i, j int) int { return cmp.Compare(t.eccentric(i), t.eccentric(j)) })
-	for seeds := 1; t.take(seeds); seeds = min(max(2*seeds, seedsFirst), t.SeedsMax) {
+	for seeds := 1; t.take(seeds); seeds = min(moreSeeds(seeds), t.SeedsMax) {
 		for added := t.between(); len(added) > 0; added = t.between() {
 			if !t.Run(added, 0, t.seeds) {
 				return

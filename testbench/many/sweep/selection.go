@@ -6,7 +6,7 @@ import "slices"
 
 // required returns the metrics that a table must show: those of the goal, those that placed a row after the previous
 // one or after the first one, and those that the headline quotes. Staleness is the price of fewer messages, so it is
-// required too if the rows clearly differ in it.
+// required too if the rows clearly differ in it. So are the requests that a row has failed to start or to serve.
 func (r *ranking) required() []Figure {
 	var goal, deciding []Figure
 	for _, order := range r.groups {
@@ -21,7 +21,8 @@ func (r *ranking) required() []Figure {
 			}
 		}
 	}
-	load := slices.DeleteFunc([]Figure{goodput, rateReached}, func(f Figure) bool { return !r.has(f) || r.redundant(f) })
+	needed := map[Figure]bool{goodput: r.has(goodput), served: r.has(served) && !r.redundant(rateReached), unserved: r.loses(unserved)}
+	load := slices.DeleteFunc([]Figure{goodput, served, unserved}, func(f Figure) bool { return !needed[f] })
 	_, quoted := r.summary()
 	deciding = slices.DeleteFunc(r.metrics(), func(f Figure) bool { return !slices.Contains(deciding, f) })
 	if r.differs(stalenessMaxMs) {
@@ -43,13 +44,10 @@ func (r *ranking) shown(all bool) []Figure {
 		}
 	}
 	others = slices.DeleteFunc(others, func(f Figure) bool {
-		return r.uniform(f) && !(f == r.unserved() && r.loses(f)) || r.redundant(f)
+		return r.uniform(f) || r.redundant(f) || !all && (f == served || f == rateReached)
 	})
 	if len(required)+len(others) > 0 {
 		return distinct(append(required, others...))
-	}
-	if f, seeds := r.doubt(r.order[1], r.order[0]); seeds > 0 {
-		return []Figure{f}
 	}
 	return r.usualDelays() // The rows are equal, so show what they have in common.
 }
@@ -65,7 +63,7 @@ func (r *ranking) differs(f Figure) bool {
 
 // usual returns the metrics that most readers want to see, whether or not the rows clearly differ in them.
 func (s Sweep) usual() []Figure {
-	all := append([]Figure{s.unserved()}, s.usualDelays()...)
+	all := append([]Figure{unserved}, s.usualDelays()...)
 	if s.loses(RefusedMessages) {
 		all = append(all, RefusedMessages)
 	}
@@ -75,18 +73,18 @@ func (s Sweep) usual() []Figure {
 	return append(all, MessagesPerOp, bytesPerOp)
 }
 
-// important returns the measured metrics, most important first.
+// important returns the measured metrics, most important first. It has the two parts of the metric served in its place.
 func (s Sweep) important() []Figure {
 	all := distinct(slices.Concat(s.Goal.figures(), []Figure{goodput, rateReached}, s.usual(), s.measured()))
-	if !s.loses(s.unserved()) { // A column of zeros should not displace the others.
-		all = append(slices.DeleteFunc(all, func(f Figure) bool { return f == s.unserved() }), s.unserved())
+	if !s.loses(unserved) { // A column of zeros should not displace the others.
+		all = append(slices.DeleteFunc(all, func(f Figure) bool { return f == unserved }), unserved)
 	}
-	return slices.DeleteFunc(all, func(f Figure) bool { return f != s.Goal.Objective && (!s.has(f) || s.redundant(f)) })
+	return slices.DeleteFunc(all, func(f Figure) bool { return f != s.Goal.Objective && (!s.has(f) || s.redundant(f) || f == served) })
 }
 
 // redundant reports whether a metric outside the goal only repeats another one, or the flag --rate, in every row.
 func (s Sweep) redundant(f Figure) bool {
-	if f == rateReached {
+	if f == rateReached || f == served && !s.loses(unserved) {
 		return !slices.ContainsFunc(s.Rows, func(r Row) bool { return r.fellShort() })
 	}
 	repeats := func(other Figure) bool {
@@ -122,15 +120,6 @@ func (s Sweep) has(f Figure) bool {
 // loses reports whether a count of losses is above 0 in any row.
 func (s Sweep) loses(f Figure) bool {
 	return slices.ContainsFunc(s.made(), func(i int) bool { return s.Rows[i].mean(f) > 0 })
-}
-
-// unserved returns the metric for the requests that were not served. Files of earlier releases have only the requests
-// that overloaded nodes rejected.
-func (s Sweep) unserved() Figure {
-	if s.has(unserved) {
-		return unserved
-	}
-	return overloadRejections
 }
 
 // delays returns all latencies that rank the rows.

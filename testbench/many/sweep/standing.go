@@ -1,7 +1,6 @@
 package sweep
 
 import (
-	"cmp"
 	"math"
 	"slices"
 )
@@ -18,16 +17,18 @@ type Standing struct {
 }
 
 // Standings ranks the rows as the package comment describes, compares them with the baseline, and returns their
-// standings by row index. The result seeds estimates how many seeds would decide all ranks. It is 0 if they are already
-// decided.
+// standings by row index. The result seeds is the number of seeds to try next, or 0 if all ranks are decided.
 func (s Sweep) Standings() (all []Standing, seeds int) {
 	r := s.rank()
 	for _, i := range r.order {
 		for _, f := range Figures() {
 			r.standings[i].Against[f] = ratioOf(&s.Rows[s.Baseline], &s.Rows[i], f)
 		}
+		if r.undecided {
+			seeds = max(seeds, moreSeeds(s.Rows[i].Runs))
+		}
 	}
-	return r.standings, r.seeds
+	return r.standings, seeds
 }
 
 // place sets the ranks of a group, whose rows are in order.
@@ -36,14 +37,14 @@ func (r *ranking) place(order []int) {
 	for n, i := range order {
 		r.standings[i].First = 1
 		for _, earlier := range order[:n] {
-			if _, seeds := r.doubt(i, earlier); seeds > 0 {
-				open[i], open[earlier], r.seeds = open[i]+1, open[earlier]+1, max(r.seeds, seeds)
+			if _, doubted := r.doubt(i, earlier); doubted {
+				open[i], open[earlier], r.undecided = open[i]+1, open[earlier]+1, true
 			} else if !r.ties(i, earlier) {
 				r.standings[i].First++
 			}
 		}
 		if n > 0 && r.Rows[i].Runs == 1 && !r.ties(i, order[0]) {
-			r.seeds = max(r.seeds, seedsFirst) // With one seed, the variation between seeds is only an assumption.
+			r.undecided = true // With one seed, the variation between seeds is only an assumption.
 		}
 	}
 	// The ranges are widened so that neither of their ends decreases down the table.
@@ -57,45 +58,49 @@ func (r *ranking) place(order []int) {
 	}
 }
 
-// doubt returns the metric that more seeds would settle soonest, if they could change the order of a row and an earlier
-// one, and estimates how many it needs. That number is 0 if the order is certain.
-func (r *ranking) doubt(row, earlier int) (soonest Figure, seeds int) {
+// doubt reports whether more seeds could change the order of a row and an earlier one, and returns the first metric
+// that they could settle.
+func (r *ranking) doubt(row, earlier int) (_ Figure, doubted bool) {
 	worse, better := &r.Rows[row], &r.Rows[earlier]
-	consider := func(f Figure, c contrast) {
-		if n := max(c.seeds(cmp.Or(r.each[f], chance), r.threshold(f)), runsMin, 2*worse.Runs); seeds == 0 || n < seeds {
-			soonest, seeds = f, n
-		}
-	}
 	why, behind := r.reason(row, earlier)
 	if better.Failed > 0 || worse.flaws() != better.flaws() || r.idle[row] && !behind {
-		return 0, 0
+		return 0, false
 	}
 	// A row that is behind by a bound may meet it after all, and then win by the objective. The earlier one may miss it.
 	for _, b := range r.Goal.Bounds {
-		if r.Goal.beyond(better) == 0 && r.Goal.beyond(worse) == 0 && behind && b.surely(better) == 0 {
-			consider(b.Figure, b.room(better))
-		}
-		if b.beyond(worse) > 0 && b.surely(worse) == 0 && !r.clear(comparison{row, earlier, r.Goal.Objective}) {
-			consider(b.Figure, b.room(worse))
+		mayMiss := r.Goal.beyond(better) == 0 && r.Goal.beyond(worse) == 0 && behind && b.surely(better) == 0
+		mayMeet := b.beyond(worse) > 0 && b.surely(worse) == 0 && !r.clear(comparison{row, earlier, r.Goal.Objective})
+		if mayMiss || mayMeet {
+			return b.Figure, true
 		}
 	}
 	// A tie is open in every metric whose interval admits a difference that matters. An order is open only in the
 	// metrics that it has passed over, although they point far the other way or the user has chosen them.
-	open := r.metrics()
+	open := r.deciders([]int{row, earlier})
 	if behind {
 		open = slices.DeleteFunc(r.before(why), func(f Figure) bool {
-			return !(r.worseBy(comparison{earlier, row, f}) >= large || r.Goal.Chosen && f == r.Goal.Objective)
+			gain := r.worseBy(comparison{earlier, row, f})
+			return !(gain >= large || f == served && gain >= matters || r.Goal.Chosen && f == r.Goal.Objective)
 		})
-	} else if r.hasGoal([]int{row, earlier}) {
-		open = append(open, r.Goal.Objective)
 	}
 	for _, f := range open {
-		if c := change(better, worse, f); !c.within(r.threshold(f)) {
-			c.mean = max(math.Abs(c.mean), math.Abs(r.score(row, f)-r.score(earlier, f)))
-			consider(f, c)
+		if !change(better, worse, f).within(r.threshold(f)) {
+			return f, true
 		}
 	}
-	return soonest, seeds
+	return 0, false
+}
+
+// deciders returns the metrics that can order some rows, in the order in which they apply.
+func (r *ranking) deciders(rows []int) (all []Figure) {
+	for _, f := range r.inOrder(rows) {
+		if f == byGoal && r.hasGoal(rows) {
+			all = append(all, r.Goal.Objective)
+		} else if f >= 0 && !(f == served && r.redundant(f)) {
+			all = append(all, f)
+		}
+	}
+	return all
 }
 
 // star marks the best trade-offs of a group, whose rows are in order. These are the first row, and each row that no
@@ -103,8 +108,7 @@ func (r *ranking) doubt(row, earlier int) (soonest Figure, seeds int) {
 // serve fewer requests than the first one do not take part.
 func (r *ranking) star(order []int) {
 	rivals := slices.DeleteFunc(slices.Clone(order), func(i int) bool {
-		unserved := comparison{i, order[0], r.unserved()}
-		return r.Rows[i].Failed > 0 || r.Rows[i].flaws() > r.Rows[order[0]].flaws() || r.counts(unserved)
+		return r.Rows[i].Failed > 0 || r.Rows[i].flaws() > r.Rows[order[0]].flaws() || r.counts(comparison{i, order[0], served})
 	})
 	traded := append(r.usualDelays(), MessagesPerOp)
 	loses := func(row, other int) bool {
@@ -125,16 +129,15 @@ func (s Sweep) level() float64 {
 }
 
 // holm applies Holm's method (1979) to the p-values in chances. Rejecting the hypotheses whose p-values are at most
-// limit keeps the probability of any false rejection within allowed. The result each is the significance level that
-// remains for each of the other tests.
-func holm(chances []float64, allowed float64) (limit, each float64) {
+// limit keeps the probability of any false rejection within allowed.
+func holm(chances []float64, allowed float64) (limit float64) {
 	slices.Sort(chances)
-	limit, each = math.Inf(-1), allowed
+	limit = math.Inf(-1)
 	for n, p := range chances {
-		if each = allowed / float64(len(chances)-n); p > each {
+		if p > allowed/float64(len(chances)-n) {
 			break
 		}
 		limit = p
 	}
-	return limit, each
+	return limit
 }

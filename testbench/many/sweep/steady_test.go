@@ -130,7 +130,7 @@ func TestRuleFindsTwofoldDifferenceDespiteFewOrSlowRuns(t *testing.T) {
 		{machine{true, 0.03, 0}, 1, MessagesPerOp, 95},
 		{machine{true, 0.03, 0}, 3, RequestP99Ms, 95},
 		{machine{true, 0.15, 0}, 5, RequestP99Ms, 95},
-		{machine{true, 0.15, 0}, 2, RequestP99Ms, 46},
+		{machine{true, 0.15, 0}, 2, RequestP99Ms, 10},
 		{machine{true, 0.15, 0.15}, 5, RequestP99Ms, 58},
 		{machine{true, 0.15, 0.15}, 8, RequestP99Ms, 70},
 		{machine{false, 0.15, 0.15}, 5, RequestP99Ms, 40},

@@ -123,7 +123,7 @@ func (r *ranking) table(width int, all bool) table {
 		}
 	}
 	// The metrics were chosen by their importance, but related ones belong next to each other.
-	for _, f := range distinct(slices.Concat(shown[:1], r.Goal.figures()[1:], []Figure{goodput, rateReached}, r.metrics(), allFigures())) {
+	for _, f := range distinct(slices.Concat(shown[:1], r.Goal.figures()[1:], []Figure{goodput, served, rateReached, unserved}, r.metrics(), allFigures())) {
 		if slices.Contains(fitting, f) {
 			r.addFigure(&t, f)
 		} else if f != shown[0] {
@@ -261,11 +261,13 @@ func (r *ranking) explain(t *table, ranked bool, shown []Figure, noisy, omitted 
 		{strings.Contains(figures, markRange), "in brackets: the lowest and the highest result of a run"},
 		{strings.Contains(figures, markAtLeast), markAtLeast + ": a lower bound; the true value may be higher"},
 		{ranked && len(r.groups) > 1, "rank: among the rows with the same conditions"},
-		{strings.Contains(ranks, markRange), fmt.Sprintf("a range of ranks: about %d --seeds could order these rows", r.seeds)},
+		{strings.Contains(ranks, markRange), "a range of ranks: more seeds could order these rows; --budget adds them"},
 		{strings.Contains(ranks, markStar), markStar + ": one of the best trade-offs between messages and delays"},
 		{hasRatio, ratio},
 		{strings.Contains(headings, "excess"), "excess: stable latency beyond the delay that partitions made unavoidable"},
 		{strings.Contains(headings, "stale"), "stale: the age of the oldest write that a read or poll is known to have missed"},
+		{slices.Contains(shown, served), "load served: the requests sent and served, of those that --rate asked for"},
+		{slices.Contains(shown, served) && r.servedIsEstimate, "This older file does not state --rate, so its highest rate takes that place."},
 		{strings.Contains(headings, unserved.heading()), "not served: timed out, was rejected, or got an error that is no result"},
 		{strings.Contains(headings, "failed"), "failed: got any error, such as a missing key; request latencies leave these out"},
 		{strings.Contains(headings, goodput.heading()), "2× load: requests served in time while twice the capacity was offered"},
