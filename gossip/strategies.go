@@ -89,7 +89,9 @@ var strategyTable = setting.Table[row]{
 			Name: "paced",
 			Summary: "batch over a star, timed so that the hub gets each node's batch just before it sends its own; " +
 				"it routes around cut links and failed hubs",
-			Flags:    linkFlags + " interval latency-target",
+			Flags:    "topology ack ack-delay retry batch-bytes data interval latency-target",
+			Ignores:  "retry-max",
+			Reasons:  map[string]string{"retry-max": "its timeouts follow the measured round trips"},
 			Survives: setting.NetworkFaults | setting.DiskLoss | setting.NodeLoss,
 		},
 		defaults: Config{Topology: "star", Ack: AckCumulative, Interval: defaultWindow},

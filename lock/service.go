@@ -40,6 +40,14 @@ const (
 // Check returns an error if the configuration is invalid.
 func (c Config) Check() error { return c.Settings().Complete(c.Raft.Check) }
 
+// Unused returns an error if a field is set that has no effect on locks.
+func (c Config) Unused() error {
+	if c.Raft.Read == "" {
+		return nil
+	}
+	return setting.Errorf("{read} has no effect on requests: every operation on a lock goes through the log")
+}
+
 // Settings describes the fields of c.Raft as settings, from which flags are derived.
 func (c *Config) Settings() setting.List {
 	return c.Raft.Settings().WithDefault("client-timeout", 5*time.Second)

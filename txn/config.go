@@ -51,11 +51,17 @@ func (c Config) link() link.Config {
 
 const defaultInterval = 50 * time.Millisecond
 
+var strategyTable = setting.Table[setting.Strategy]{
+	{Name: string(Transactions)},
+	{Name: string(Writes), Ignores: "batch-bytes"},
+	{Name: string(Local), Ignores: "batch-bytes queue-max"},
+}
+
 // Settings describes the fields of c as settings, from which flags are derived. A setting whose default depends on
 // other settings is listed after them.
 func (c *Config) Settings() setting.List {
 	return append(setting.List{
-		{Name: "strategy", Field: &c.Strategy, Default: Transactions, Choices: setting.Names(Transactions, Writes, Local)},
+		strategyTable.Setting(&c.Strategy, Transactions),
 		{Name: "interval", Field: &c.Interval, Default: defaultInterval, Help: "interval between messages to a node"},
 		{Name: "ack-delay", Field: &c.AckDelay, Help: "how long an acknowledgement waits to be piggybacked on another message", Default: setting.Rule("4 intervals", func() time.Duration {
 			return 4 * c.Interval
@@ -63,8 +69,8 @@ func (c *Config) Settings() setting.List {
 		{Name: "retry", Field: &c.Retry, Help: "timeout before unacknowledged writes are retransmitted", Default: setting.Rule("1s plus {ack-delay}", func() time.Duration {
 			return time.Second + c.AckDelay
 		})},
-		{Name: "batch-bytes", Field: &c.BatchBytes, Default: 64 << 10, Help: "maximum bytes of writes per message"},
-		{Name: "queue-max", Field: &c.QueueMax, Default: 1 << 16, Help: "number of transactions to queue for an unresponsive node; beyond that or 8 MiB, it is later sent the registers that it is missing"},
+		{Name: "batch-bytes", Field: &c.BatchBytes, Default: 64 << 10, Common: true, Help: "maximum bytes of writes per message"},
+		{Name: "queue-max", Field: &c.QueueMax, Default: 1 << 16, Common: true, Help: "number of transactions to queue for an unresponsive node; beyond that or 8 MiB, it is later sent the registers that it is missing"},
 		{Name: "mailbox", Field: &c.Mailbox, Default: 256, Max: overrides.MailboxMax, Help: "capacity of each actor's mailbox, in messages"},
 		{Name: "overflow", Field: &c.Overflow, Default: node.Reject, Choices: setting.Names(node.Reject, node.DropNewest, node.DropOldest, node.Grow), Help: "overflow policy of a full mailbox"},
 	}, journal.Settings(&c.Journal.Dir, &c.Journal.SyncLatency, "the registers")...)

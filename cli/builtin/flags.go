@@ -32,6 +32,9 @@ func flagsOf[C any, P interface {
 	}
 }
 
+// noEffect begins the help of a flag that is kept only for compatibility.
+const noEffect = "has no effect"
+
 // configFlags declares the settings of a configuration as flags. The returned function validates the configuration
 // after the flags are parsed, and returns a [service.Warning] if any of them has no effect.
 func configFlags(flags *pflag.FlagSet, c configuration) (check func() error) {
@@ -39,7 +42,7 @@ func configFlags(flags *pflag.FlagSet, c configuration) (check func() error) {
 	for _, s := range all {
 		service.DeclareFlag(flags, all.Annotated(s))
 	}
-	flags.VisitAll(func(f *pflag.Flag) { f.Hidden = f.Hidden || strings.HasPrefix(f.Usage, "has no effect") })
+	flags.VisitAll(func(f *pflag.Flag) { f.Hidden = f.Hidden || strings.HasPrefix(f.Usage, noEffect) })
 	flags.SetNormalizeFunc(currentName)
 	return func() error {
 		wrong := []error{c.Check()}
@@ -51,10 +54,20 @@ func configFlags(flags *pflag.FlagSet, c configuration) (check func() error) {
 		if err := errors.Join(wrong...); err != nil {
 			return err
 		}
+		unused := all.Unused()
 		if c, ok := c.(interface{ Unused() error }); ok {
-			if err := c.Unused(); err != nil {
-				return service.Warning{Unused: err}
+			unused = append(unused, c.Unused())
+		}
+		for _, s := range all {
+			if why, obsolete := strings.CutPrefix(s.Help, noEffect); obsolete && !s.IsZero() {
+				unused = append(unused, setting.Errorf("{"+s.Name+"} "+noEffect+why))
 			}
+		}
+		if data, _ := flags.GetString("data"); data == "" && flags.Changed("disk-latency") {
+			unused = append(unused, setting.Errorf("{disk-latency} has no effect without {data}"))
+		}
+		if err := errors.Join(unused...); err != nil {
+			return service.Warning{Unused: err}
 		}
 		return nil
 	}

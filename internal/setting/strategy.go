@@ -15,6 +15,9 @@ type Strategy struct {
 	// Flags names the settings that apply, separated by spaces. It need not name those that are [Setting.Common].
 	// A row with "data" claims that its acknowledged writes survive a kill of all nodes.
 	Flags string
+	// Ignores names the settings that have no effect, but that get a warning instead of an error, because a release
+	// has accepted them.
+	Ignores string
 	// Reasons may explain why other settings do not apply, by their names.
 	Reasons  map[string]string
 	Survives Faults
@@ -37,6 +40,8 @@ const (
 
 // Accepts reports whether the row names a setting.
 func (s Strategy) Accepts(name string) bool { return slices.Contains(strings.Fields(s.Flags), name) }
+
+func (s Strategy) ignores(name string) bool { return slices.Contains(strings.Fields(s.Ignores), name) }
 
 // Claims reports whether the strategy claims to survive all the given faults.
 func (s Strategy) Claims(f Faults) bool { return s.Survives&f == f }
@@ -98,7 +103,7 @@ func (all List) Strategies() []Strategy { return all[0].Strategies }
 // restriction returns the strategies that a setting applies to, or nil if it applies to all.
 func (all List) restriction(s Setting) (names []string) {
 	for _, row := range all.Strategies() {
-		if s.Common || row.Accepts(s.Name) {
+		if (s.Common || row.Accepts(s.Name)) && !row.ignores(s.Name) {
 			names = append(names, row.Name)
 		}
 	}
@@ -116,19 +121,40 @@ func (all List) Annotated(s Setting) Setting {
 	return s
 }
 
-// CheckStrategy returns an error for the first setting that has a value but does not apply to the selected strategy.
+// selected returns the row of the selected strategy, or else that of the default.
+func (all List) selected() Strategy {
+	name := reflect.ValueOf(all[0].Field).Elem().String()
+	return Table[Strategy](all.Strategies()).Row(cmp.Or(name, fmt.Sprint(all[0].Default)))
+}
+
+// reason says why a setting does not apply to a strategy.
+func (all List) reason(row Strategy, s Setting) string {
+	if text := row.Reasons[s.Name]; text != "" {
+		return text
+	}
+	return "it applies only to " + enumerate(all.restriction(s))
+}
+
+// CheckStrategy returns an error for the first setting that has a value, but that the selected strategy rejects.
 func (all List) CheckStrategy() error {
-	selected := Table[Strategy](all.Strategies()).Row(reflect.ValueOf(all[0].Field).Elem().String())
+	row := all.selected()
 	for _, s := range all {
-		if s.IsZero() || selected.Accepts(s.Name) {
-			continue
-		}
-		if names := all.restriction(s); names != nil {
-			return Errorf("{"+s.Name+"} %v cannot be used with {strategy} %s: %s", reflect.ValueOf(s.Field).Elem(),
-				selected.Name, cmp.Or(selected.Reasons[s.Name], "it applies only to "+enumerate(names)))
+		if !s.IsZero() && !row.Accepts(s.Name) && !row.ignores(s.Name) && all.restriction(s) != nil {
+			return Errorf("{"+s.Name+"} %v cannot be used with {strategy} %s: %s", reflect.ValueOf(s.Field).Elem(), row.Name, all.reason(row, s))
 		}
 	}
 	return nil
+}
+
+// Unused returns an error for each setting that has a value, but that the selected strategy ignores.
+func (all List) Unused() (unused []error) {
+	row := all.selected()
+	for _, s := range all {
+		if !s.IsZero() && row.ignores(s.Name) {
+			unused = append(unused, Errorf("{"+s.Name+"} has no effect with {strategy} %s: %s", row.Name, all.reason(row, s)))
+		}
+	}
+	return unused
 }
 
 // InEffect returns the values that are not zero and apply to the selected strategy, by name. A duration has the form of
