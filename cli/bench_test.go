@@ -256,7 +256,7 @@ func TestASearchEndsWithTheCommandOfTheFirstRow(t *testing.T) {
 	run := inShell(t)
 	text, status := run("'my tools/eddy' bench broadcast --node-count 5 --latency 50 --rate 50 --time-limit 2 --quiet --seeds 8" +
 		" --vary interval=50ms..1s --vary strategy=batch,flood --goal 'messages-per-op, median < 300ms, lost = 0'")
-	if status != 0 || !strings.Contains(text, "No clear difference between interval=570ms and interval=630ms") {
+	if status != 0 || !strings.Contains(strings.Join(strings.Fields(text), " "), "No clear difference between interval=570ms and interval=630ms") {
 		t.Fatalf("exit status %d\n%s", status, text)
 	}
 	lines := strings.Split(strings.TrimSpace(text), "\n")
@@ -290,5 +290,37 @@ func TestVaryTakesTheFlagsOfAnotherProgram(t *testing.T) {
 	lines := strings.Fields(strings.NewReplacer("=", " ").Replace(string(given)))
 	if slices.Sort(lines); status != 0 || err != nil || strings.Join(lines, " ") != "--flavour --flavour --size --size 3 3 sour sweet" || !strings.Contains(stdout, "sour") {
 		t.Errorf("status %d, %v, the nodes got %q\n%s%s", status, err, given, stdout, stderr)
+	}
+}
+
+func TestBenchNamesItsStrategyAndACommandThatRepeatsARow(t *testing.T) {
+	run := inShell(t)
+	text, status := run("'my tools/eddy' bench --challenge 3c --time-limit 3 --vary interval=100ms,482ms --seeds 1 --seed 2 --quiet --json a.json")
+	row := regexp.MustCompile(`(?m)^1\S* +\d+ms +([\d.]+) `).FindStringSubmatch(text)
+	if status != 0 || row == nil || !strings.Contains(text, "the nodes run with --strategy paced.\n") {
+		t.Fatalf("exit status %d\n%s", status, text)
+	}
+	command := commandIn(t, text, "sim")
+	if again, status := run(command); status != 0 || !regexp.MustCompile(`messages per op +`+row[1]+` `).MatchString(again) {
+		t.Errorf("%s ends with exit status %d, and does not repeat the first row of\n%s\n%s", command, status, text, again)
+	}
+}
+
+func TestBenchWarnsOfSettingsThatNoRowHeeds(t *testing.T) {
+	run := inShell(t)
+	for flags, want := range map[string]string{
+		"--vary retry-max=3s,60s -- --strategy paced":             "--retry-max has no effect with --strategy paced",
+		"--vary key-count=1,2":                                    "--key-count has no effect on the workload broadcast",
+		"--vary pauses=never,often":                               "--pauses has no effect without --bin",
+		"--vary-test topology=line,grid":                          "--topology line,grid has no effect",
+		"--vary interval=1s,2s --log-stderr":                      "--log-stderr has no effect in eddy bench",
+		"--vary latency=0,10 --latency-dist uniform":              "",
+		"--vary-test topology=line,grid -- --topology given":      "",
+		"--vary retry-max=3s,60s --vary strategy=batch,push-pull": "",
+	} {
+		text, status := run("'my tools/eddy' bench broadcast --node-count 2 --time-limit 1 --seeds 1 --quiet " + flags)
+		if status != 0 || strings.Count(text, "has no effect") != min(1, len(want)) || !strings.Contains(text, want) {
+			t.Errorf("%s: exit status %d\n%s", flags, status, text)
+		}
 	}
 }

@@ -58,19 +58,6 @@ func TestFlagsThatDoNothingAreWarnedOf(t *testing.T) {
 	}
 }
 
-func TestSimulatorFlagsAreWarnedOfForProcesses(t *testing.T) {
-	o := testbench.Defaults(eddy.Workloads)
-	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
-	cmdline.Declare(flags, &o)
-	if err := flags.Parse([]string{"--rate", "7", "--max-work", "10"}); err != nil {
-		t.Fatal(err)
-	}
-	want := []string{"--max-work has no effect on real processes; it works only in eddy sim."}
-	if got := ignoredByProcesses(flags); !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
-	}
-}
-
 func TestOtherFlagsThanTheOfficialMakeNoTargetMet(t *testing.T) {
 	c, err := eddy.Challenge("3d")
 	if err != nil {

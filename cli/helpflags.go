@@ -107,20 +107,6 @@ func flagSection(title string, flags *pflag.FlagSet) string {
 	return fmt.Sprintf("\n\n%s:\n%s", title, strings.TrimRight(shown.FlagUsagesWrapped(helpWidth), "\n"))
 }
 
-// onlySimulated lists the run flags that only the simulator supports.
-var onlySimulated = []string{"actions", "apart", "branch", "crash-model", "kill-process", "max-work", "no-actor-checks", "operations", "order", "pause-modules", "pauses", "preempt", "race", "service-time", "strict-actors", "wasm"}
-
-// ignoredByProcesses returns a warning for each flag that was set, but that affects only the simulator. Flags that
-// would change the meaning of the test are rejected earlier, by [cmdline.CheckProcesses].
-func ignoredByProcesses(flags *pflag.FlagSet) (warnings []string) {
-	for _, name := range onlySimulated {
-		if flags.Changed(name) && name != "kill-process" { // The built-in engine resets the connections of clients.
-			warnings = append(warnings, fmt.Sprintf("--%s has no effect on real processes; it works only in eddy sim.", name))
-		}
-	}
-	return warnings
-}
-
 // hide omits flags from a command's help. They are still parsed, so that using one produces a helpful error.
 func hide(flags *pflag.FlagSet, names ...string) {
 	for _, name := range names {

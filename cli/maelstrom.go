@@ -228,7 +228,7 @@ func jepsenStatus(v checker.Verdict) int {
 
 func usageOfTest(t *cmdline.MaelstromTest) string {
 	t.HideJVM()
-	hide(t.Flags, onlySimulated...)
+	hide(t.Flags, command.OnlySimulated...)
 	t.Flags.Lookup("bin").Usage = "`program` that runs a node"
 	return fmt.Sprintf(`Usage: %s test --bin PROGRAM [flags] [program arguments]
 

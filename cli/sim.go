@@ -16,6 +16,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
 	"eddy/cli/internal/searches"
+	"eddy/cli/internal/vet"
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
@@ -123,6 +124,11 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 	if err := c.traceActors(flags, &made); err != nil {
 		return err
 	}
+	if !c.many.Remote.Enabled() {
+		var warnings []string
+		made.Violations, warnings = vet.Check(made)
+		made.Meta.Warnings = append(made.Meta.Warnings, warnings...)
+	}
 	if c.debug != "" {
 		made.Programs = programs.Held{Programs: made.Programs.(programs.Programs), Hold: held}
 	}
@@ -219,12 +225,7 @@ func (c *simCommand) check(flags *pflag.FlagSet) error {
 
 // unused returns a warning for each flag that was set but has no effect on the run.
 func (c *simCommand) unused(flags *pflag.FlagSet) []string {
-	all := cmdline.Unused(c.program.Workloads, flags, &c.options)
-	if o := c.options; o.Race && o.Bin == "" {
-		all = append(all, fmt.Sprintf("--race has no effect without --bin, because the simulator runs this program's actors in one goroutine. "+
-			"To use the race detector, run in the directory of the program's source: %s sim %s --race --bin . -- serve %[2]s, "+
-			"followed by the flags of the service.", program.Command(nil), o.Workload))
-	}
+	all := slices.Concat(cmdline.Unused(c.program.Workloads, flags, &c.options), command.Unused(flags, &c.options, nil, command.Simulator))
 	for _, flag := range c.trace.Arguments(flags) {
 		if c.to.NoStore && c.options.Bin == "" { // In a program, a trace moves the pauses.
 			all = append(all, flag+" has no effect with --no-store: a trace needs files.")

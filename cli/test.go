@@ -55,7 +55,7 @@ func (c *testCommand) cobra() *cobra.Command {
 	c.remote = workers.DeclareNodes(flags, logToStderr)
 	c.trace = cmdline.DeclareTrace(flags)
 	c.instruments.declare(flags)
-	hide(flags, onlySimulated...)
+	hide(flags, command.OnlySimulated...)
 	hide(flags, "stalls")
 	flags.Lookup("nemesis").Usage += "; eddy help faults says which of them need the simulator"
 	return cmd
@@ -84,7 +84,7 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	meta.Warnings = append(meta.Warnings, cmdline.Unused(c.program.Workloads, flags, o)...)
-	meta.Warnings = append(meta.Warnings, ignoredByProcesses(flags)...)
+	meta.Warnings = append(meta.Warnings, command.Unused(flags, o, nodeArgs, chosen.Name)...)
 	if err := c.instruments.settle(flags, c.engine, c.to.NoStore, o); err != nil {
 		return err
 	}

@@ -86,13 +86,14 @@ func unusedByWorkload(all workload.Workloads, flags *pflag.FlagSet, w *workload.
 	uses := map[string]func(*workload.Workload) bool{
 		"consistency-models": func(w *workload.Workload) bool { return len(w.Models) > 0 },
 		"topology":           func(w *workload.Workload) bool { return w.Topology },
+		"kills-forget":       func(w *workload.Workload) bool { return len(w.Values) > 0 },
 	}
 	for _, flag := range []string{"key-count", "min-txn-length", "max-txn-length", "max-writes-per-key"} {
 		uses[flag] = func(w *workload.Workload) bool { return slices.Contains(w.Uses, flag) }
 	}
-	flags.Visit(func(f *pflag.Flag) {
+	flags.VisitAll(func(f *pflag.Flag) {
 		used := uses[f.Name]
-		if used == nil || used(w) {
+		if !f.Changed || used == nil || used(w) {
 			return
 		}
 		var users []string

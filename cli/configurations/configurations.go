@@ -16,9 +16,11 @@ import (
 
 	"eddy/actor/node"
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
 	"eddy/cli/internal/liveactors"
 	"eddy/cli/internal/runsize"
 	"eddy/cli/internal/scratch"
+	"eddy/cli/internal/vet"
 	"eddy/cli/program"
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/setting"
@@ -29,6 +31,7 @@ import (
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/many/sweep"
 	"eddy/testbench/stored"
+	"eddy/workload/checker"
 	"eddy/workload/report"
 )
 
@@ -42,7 +45,8 @@ type Set struct {
 	Axes      []sweep.Axis
 	Capacity  *Capacity // if it is not nil, each run is a search for the highest rate
 
-	known map[string]Configuration // cache of configurations, keyed by their axis values
+	known  map[string]Configuration     // cache of configurations, keyed by their axis values
+	vetted map[string][]checker.Problem // what eddyvet has found, by the value of --bin
 }
 
 // Configuration is one combination of axis values.
@@ -62,15 +66,15 @@ func (s *Set) At(values []string) Configuration {
 	if c, known := s.known[key]; known {
 		return c
 	}
+	if s.known == nil {
+		s.known, s.vetted = make(map[string]Configuration), make(map[string][]checker.Problem)
+	}
 	c, err := s.settled(values)
 	if err == nil {
 		err = s.makeRunnable(&c)
 	}
 	if err != nil {
 		c.Wrong = strings.ReplaceAll(setting.Flags(err).Error(), "\n", "; ")
-	}
-	if s.known == nil {
-		s.known = make(map[string]Configuration)
 	}
 	s.known[key] = c
 	return c
@@ -125,6 +129,9 @@ func (s *Set) makeRunnable(c *Configuration) error {
 		return s.runProcesses(c)
 	}
 	simulated, err := s.Program.NewSimulation(c.Options, c.NodeArgs, report.Meta{})
+	if err == nil && c.Options.StrictActors {
+		simulated.Violations = s.violations(simulated)
+	}
 	c.simulated = simulated
 	c.Run = func(seed uint64, _ <-chan os.Signal) testbench.Outcome { return simulated.Seeded(seed).Run() }
 	if s.Capacity != nil {
@@ -135,6 +142,18 @@ func (s *Set) makeRunnable(c *Configuration) error {
 		}
 	}
 	return err
+}
+
+// violations returns what eddyvet finds in the programs of a simulation. It checks each list of programs once.
+func (s *Set) violations(of sim.Simulation) []checker.Problem {
+	found, known := s.vetted[of.Options.Bin]
+	if !known {
+		var warnings []string
+		found, warnings = vet.Check(of)
+		command.Warn(warnings)
+		s.vetted[of.Options.Bin] = found
+	}
+	return found
 }
 
 // runOrSearch is like c.Run, and also stores the final state of a capacity search.

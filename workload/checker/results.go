@@ -152,7 +152,7 @@ const InvariantPrefix = "invariant "
 // BreaksActorRule reports whether the problem is a violation of the actor model, rather than of Maelstrom's protocol.
 func (p Problem) BreaksActorRule() bool {
 	switch p.Kind {
-	case NotDeterministic, UnansweredRequest, BlockedHandler, "shared memory", "blocking call", "goroutine":
+	case NotDeterministic, UnansweredRequest, BlockedHandler, "shared memory", "blocking call", "goroutine", "eddyvet":
 		return true
 	}
 	return false

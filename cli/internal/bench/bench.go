@@ -22,6 +22,7 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
+	"eddy/internal/text/redact"
 	"eddy/testbench"
 	"eddy/testbench/engine"
 	"eddy/testbench/engine/programs"
@@ -63,7 +64,8 @@ type Command struct {
 	all   configurations.Set
 	trial sweep.Trial
 
-	oneNode bool // the throughput goal has defaulted the cluster to one node
+	oneNode bool     // the throughput goal has defaulted the cluster to one node
+	implied []string // defaults that a stored command must state, because earlier releases had others
 }
 
 // seedsOfBudget limits the seeds that --budget adds to a comparison without a goal.
@@ -210,6 +212,7 @@ func (c *Command) run(cmd *cobra.Command, args []string) error {
 	if err := c.Prepare(flags, args, given); err != nil {
 		return err
 	}
+	settings = append(settings, c.implied...)
 	planned, _ := c.round(c.all.Expected)
 	ended, err := c.make()
 	if err != nil {
@@ -223,7 +226,10 @@ func (c *Command) run(cmd *cobra.Command, args []string) error {
 		if ended != "" {
 			fmt.Fprintf(c.reports, "\nStopped early: %s.\n", ended)
 		}
-		c.tellBest()
+		if c.trial.Best() != nil {
+			fmt.Fprintf(c.reports, "\n%s", c.trial.Scope())
+		}
+		c.tellFirstRow()
 	case ended != "" && (ended == configurations.Interrupted || c.trial.Seeds() < c.seeds):
 		when := "after " + report.Plural(c.trial.Seeds(), "run", "runs") + " of each configuration"
 		if ran, _ := c.round(c.all.Expected); ran < planned {
@@ -233,6 +239,7 @@ func (c *Command) run(cmd *cobra.Command, args []string) error {
 		command.TellResume(c.reports, c.remote, SameFiles(flags, c.trial.Command))
 		status = testbench.ExitCouldNot
 	case ended == "" && c.capacity == nil:
+		c.tellFirstRow()
 		c.tellHeavierLoad(redacted)
 	}
 	if ended == configurations.Interrupted {
@@ -253,7 +260,11 @@ func (c *Command) Prepare(flags *pflag.FlagSet, args, given []string) (err error
 	if c.reports, err = cmdline.PrepareOutputs(flags, outputs...); err != nil {
 		return err
 	}
-	return c.grid()
+	if err := c.grid(); err != nil {
+		return err
+	}
+	c.warnOfUnused(flags)
+	return nil
 }
 
 // SameFiles returns the command line of a comparison, extended by the output flags that are set in flags.
@@ -308,13 +319,10 @@ func (c *Command) settle(flags *pflag.FlagSet, args, given []string) (err error)
 		c.options.Bin = programs[0]
 	}
 	c.task.Processes = c.onProcesses()
+	c.settlePauses(flags)
 	nodeArgs, err := c.task.Settle(flags, args, given, &c.options, &c.meta)
 	if err != nil {
 		return err
-	}
-	ofActors := func(a sweep.Axis) bool { return strings.Contains(a.Flag, ":") }
-	if c.options.Pauses != "" && !flags.Changed("pauses") && (c.capacity != nil || len(c.options.Overrides) > 0 || slices.ContainsFunc(c.vary, ofActors)) {
-		c.options.Pauses = goroutines.PausesNever // They would fill mailboxes, and outweigh the service times.
 	}
 	c.all = configurations.Set{Program: c.program, NodeArgs: nodeArgs, Processes: c.task.Processes, Capacity: c.capacity}
 	c.all.Maelstrom = c.engine == engine.NameMaelstrom
@@ -340,6 +348,20 @@ func (c *Command) settle(flags *pflag.FlagSet, args, given []string) (err error)
 		return errors.New("--resume cannot be used with --goal: a search cannot be resumed; start it again without --resume")
 	}
 	return cmp.Or(c.checkEngine(), c.remote.Check(flags))
+}
+
+// settlePauses turns off the pauses of a simulated program's goroutines unless they are requested, because they add to
+// every latency. A stored command without --pauses is from an earlier release, and keeps the default that it had.
+func (c *Command) settlePauses(flags *pflag.FlagSet) {
+	ofActors := func(a sweep.Axis) bool { return strings.Contains(a.Flag, ":") }
+	hadPauses := !c.options.WASM && c.capacity == nil && len(c.options.Overrides) == 0 && !slices.ContainsFunc(c.vary, ofActors)
+	if c.options.Bin == "" || c.onProcesses() || flags.Changed("pauses") || hadPauses && c.replaying {
+		return
+	}
+	_ = flags.Set("pauses", goroutines.PausesNever) // cannot fail, because the value is valid
+	if hadPauses {
+		c.implied = []string{"--pauses=" + goroutines.PausesNever}
+	}
 }
 
 // showTargets makes the table mark those targets of the challenge that are not among the bounds of the goal.
@@ -372,7 +394,6 @@ func (c *Command) place(flags *pflag.FlagSet, given []string) error {
 		c.vary[a].OfTest = placed[a].OfTest
 	}
 	c.trial.Axes, c.all.Axes, c.all.Options = placed, placed, c.options
-	command.Warn(slices.Concat(c.meta.Warnings, cmdline.Unused(c.program.Workloads, flags, &c.options), cmdline.UnusedOfAxes(flags, placed, &c.options)))
 	return c.checkSize()
 }
 
@@ -447,7 +468,7 @@ func (c *Command) make() (ended string, err error) {
 	runs.Interrupts, release = realtime.Interrupts()
 	defer release()
 	c.trial.Run = runs.Make
-	fmt.Fprint(c.reports, c.programsNote())
+	fmt.Fprint(c.reports, c.programsNote(), c.strategyNote())
 	if c.goal == "" {
 		fmt.Fprintf(c.reports, "%s\n\n", c.announcement())
 		c.trial.SeedsMax = seedsOfBudget
@@ -540,19 +561,19 @@ func (c *Command) varySearched(given []string) error {
 	return err
 }
 
-// tellBest prints the conclusion of a search: what was left untried, and the command that runs the best configuration.
-func (c *Command) tellBest() {
-	if best := c.trial.Best(); best != nil {
-		fmt.Fprintf(c.reports, "\n%s\nTo run the configuration in the first row:\n  %s\n", c.trial.Scope(), c.repeat(c.all.At(best)))
+// tellFirstRow prints the command that repeats the first run of the best configuration.
+func (c *Command) tellFirstRow() {
+	best := c.trial.Best()
+	if best == nil {
+		return
 	}
-}
-
-func (c *Command) repeat(p configurations.Configuration) string {
-	o := p.Options
-	o.Seed = c.options.Seed
-	args := cmdline.Repeat(o, cmdline.LastOfEach(p.NodeArgs))
+	p := c.all.At(best)
+	args := cmdline.Repeat(p.Options, redact.Args(cmdline.LastOfEach(p.NodeArgs)))
+	if c.engine == engine.NameMaelstrom { // It has no seeds.
+		args = slices.DeleteFunc(slices.Delete(args, 2, 4), func(arg string) bool { return arg == "--same-world" })
+	}
 	if c.onProcesses() {
-		args = slices.Concat([]string{"test", o.Workload, "--engine", c.engine}, args[2:])
+		args = slices.Concat([]string{"test", p.Options.Workload, "--engine", c.engine}, args[2:])
 	}
-	return program.Command(args)
+	fmt.Fprintf(c.reports, "\nTo run the configuration in the first row:\n  %s\n", program.Command(args))
 }

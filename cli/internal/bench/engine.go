@@ -3,8 +3,8 @@ package bench
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 

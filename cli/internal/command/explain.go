@@ -7,16 +7,24 @@ import (
 	"strings"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/vet"
 	"eddy/cli/program"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain"
 	"eddy/testbench/explain/again"
 	"eddy/testbench/stored"
+	"eddy/workload/report"
 )
 
 // ExplainRun adds an explanation of what went wrong first to the outcome of a failed simulation.
-func ExplainRun(s sim.Simulation, out *testbench.Outcome) { again.Run(s, out, followCommands) }
+// If the nodes are programs with actors, whose rules no run checks by default, it also suggests --strict-actors.
+func ExplainRun(s sim.Simulation, out *testbench.Outcome) {
+	again.Run(s, out, followCommands)
+	if again.NeedsCause(out) && !s.Options.StrictActors && vet.Applies(s) {
+		out.Meta.Next = append(out.Meta.Next, report.Step{Purpose: "check actors", Command: s.Command("--strict-actors")})
+	}
+}
 
 // ExplainTest adds an explanation of what went wrong first to the outcome of a failed eddy test run, as far as the
 // run's files show it.

@@ -64,7 +64,9 @@ func (t *Task) Settle(flags *pflag.FlagSet, args, nodeArgs []string, o *testbenc
 			if nodeArgs, err = t.combine(c, nodeArgs); err != nil {
 				return nil, err
 			}
-			meta.Strategy = t.withStrategyName(nodeArgs)
+			if len(nodeArgs) > 0 {
+				meta.Strategy = t.WithStrategyName(nodeArgs)
+			}
 		}
 		if meta.ChangedFlags, err = c.ApplyTo(flags, p.Workloads); err != nil {
 			return nil, err
@@ -93,17 +95,15 @@ func (t *Task) Settle(flags *pflag.FlagSet, args, nodeArgs []string, o *testbenc
 		}
 	}
 	cmdline.FitConcurrency(flags, o)
-	if o.Bin == "" && flags.Changed("topology") && t.ignoresTopology(nodeArgs) {
-		meta.Warnings = append(meta.Warnings, "--topology "+o.Topology+" has no effect: with this strategy, the nodes choose their own neighbours. To use the test's topology, add -- --topology given.")
-	}
+	meta.Warnings = append(meta.Warnings, t.UnusedTopology(flags, o, o.Topology, nodeArgs)...)
 	meta.Warnings = append(meta.Warnings, cmdline.Growing(o)...)
 	return nodeArgs, cmdline.CheckValues(flags, o)
 }
 
-// withStrategyName adds the default --strategy to node flags that have none, so that a report names what ran.
-func (t *Task) withStrategyName(nodeArgs []string) []string {
+// WithStrategyName adds the default --strategy to node flags that have none, so that a report names what ran.
+func (t *Task) WithStrategyName(nodeArgs []string) []string {
 	strategy, err := t.Program.Services.Strategy(t.workload)
-	if err != nil || len(nodeArgs) == 0 || strategy.Set.Parse(nodeArgs) != nil {
+	if err != nil || strategy.Set.Parse(nodeArgs) != nil {
 		return nodeArgs
 	}
 	if f := strategy.Set.Lookup("strategy"); f != nil && !f.Changed {
@@ -115,18 +115,20 @@ func (t *Task) withStrategyName(nodeArgs []string) []string {
 	return nodeArgs
 }
 
-// ignoresTopology reports whether the nodes choose their own topology and ignore the one that the test sends.
-func (t *Task) ignoresTopology(nodeArgs []string) bool {
+// UnusedTopology returns a warning if --topology has the given value, but the nodes choose their own topology and
+// ignore the one that the test sends.
+func (t *Task) UnusedTopology(flags *pflag.FlagSet, o *testbench.Options, value string, nodeArgs []string) []string {
+	if o.Bin != "" || !flags.Changed("topology") {
+		return nil
+	}
 	strategy, err := t.Program.Services.Strategy(t.workload)
-	if err != nil {
-		return false
+	if err == nil {
+		_, err = strategy.Parse(nodeArgs)
 	}
-	own := strategy.Set.Lookup("topology")
-	if own == nil {
-		return false
+	if err != nil || strategy.Set.Lookup("topology") == nil || strategy.Set.Lookup("topology").Value.String() == "given" {
+		return nil
 	}
-	_, err = strategy.Parse(nodeArgs)
-	return err == nil && own.Value.String() != "given"
+	return []string{"--topology " + value + " has no effect: with this strategy, the nodes choose their own neighbours. To use the test's topology, add -- --topology given."}
 }
 
 // combine merges the challenge's node flags with the flags that the user gave. It returns an error if the result is

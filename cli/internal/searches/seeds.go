@@ -200,7 +200,8 @@ func (c *Search) RunSeeds(s sim.Simulation) error {
 		return err
 	}
 	b.KeepGoing = c.KeepGoing
-	var before []many.Group // nil if there is no earlier sweep to compare with
+	c.NoShrink = c.NoShrink || len(s.Violations) > 0 // Every run of such a program fails.
+	var before []many.Group                          // nil if there is no earlier sweep to compare with
 	if c.Against != "" {
 		if before, err = many.ReadGroups(c.Against, s.Options.Workload); err != nil {
 			return fmt.Errorf("--against %w", err)

@@ -16,6 +16,7 @@ import (
 
 // violations returns the violations of the rules for actors in a finished run.
 func (s *Session) violations(run *testbench.Run) (all []checker.Problem) {
+	all = append(all, s.config.violations...)
 	for _, v := range s.simulator.Violations() {
 		all = append(all, checker.Problem{Node: v.System, Kind: v.Rule, Text: v.Text})
 	}

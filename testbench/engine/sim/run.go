@@ -17,6 +17,7 @@ import (
 	"eddy/testbench"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/stored"
+	"eddy/workload/checker"
 	"eddy/workload/report"
 )
 
@@ -99,9 +100,10 @@ type Config struct {
 	// a lot. It can show progress or interrupt the run.
 	Attend func(*testbench.Conductor)
 
-	overrides     []string       // the values of --actor; each must match an actor by the end of the run
-	inProcess     bool           // the nodes are built from actors, even if Actors was cleared to skip its checks
-	clientTimeout *time.Duration // if not nil, the run stores its clients' timeout there before it calls Start
+	overrides     []string          // the values of --actor; each must match an actor by the end of the run
+	violations    []checker.Problem // see [Simulation.Violations]
+	inProcess     bool              // the nodes are built from actors, even if Actors was cleared to skip its checks
+	clientTimeout *time.Duration    // if not nil, the run stores its clients' timeout there before it calls Start
 }
 
 // Run executes a run and checks it. If the run could not be executed, the outcome's Err field holds the reason.

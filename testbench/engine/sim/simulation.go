@@ -13,6 +13,7 @@ import (
 	"eddy/testbench"
 	"eddy/testbench/engine/netlog"
 	"eddy/testbench/stored"
+	"eddy/workload/checker"
 	"eddy/workload/report"
 )
 
@@ -24,6 +25,8 @@ type Simulation struct {
 	NodeArgs []string // arguments passed to the nodes
 	Actors   Actors   // the nodes, if Programs is nil
 	Programs Programs // nil if the nodes are built from actors
+	// Violations lists the rules for actors that the source of Programs breaks. Every run reports them.
+	Violations []checker.Problem
 	// Written returns the command that executes a run with the given options and additional flags, both as a list
 	// of arguments and as a shell command line.
 	Written func(o testbench.Options, nodeArgs, more []string) (arguments []string, line string)
@@ -74,7 +77,7 @@ func (s Simulation) Config(logs *Logs) Config {
 		}
 	}
 	c := s.Programs.Config(&s.Options, s.NodeArgs, log)
-	c.Meta, c.overrides = s.Meta, s.Options.Overrides
+	c.Meta, c.overrides, c.violations = s.Meta, s.Options.Overrides, s.Violations
 	return c
 }
 

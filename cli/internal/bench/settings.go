@@ -1,0 +1,57 @@
+package bench
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
+	"eddy/internal/text/redact"
+)
+
+// warnOfUnused prints the warnings of the benchmark. A flag of the test gets one if it has no effect on any row. A flag
+// of the nodes gets one for each strategy that ignores it.
+func (c *Command) warnOfUnused(flags *pflag.FlagSet) {
+	topologies := c.options.Topology
+	for _, a := range c.trial.Axes {
+		if f := flags.Lookup(a.Flag); a.OfTest && f != nil {
+			if f.Changed = true; a.Flag == "topology" {
+				topologies = strings.Join(a.Values, ",")
+			}
+		}
+	}
+	all := slices.Concat(c.meta.Warnings, cmdline.Unused(c.program.Workloads, flags, &c.options), cmdline.UnusedOfAxes(flags, c.trial.Axes, &c.options))
+	rows, unusedIn := 0, make(map[string]int)
+	var ofTest []string
+	for _, r := range c.trial.Rows {
+		if r.Skipped != "" {
+			continue
+		}
+		p := c.all.At(r.Values)
+		ofTest = append(command.Unused(flags, &p.Options, p.NodeArgs, c.engine), c.task.UnusedTopology(flags, &p.Options, topologies, p.NodeArgs)...)
+		for _, text := range ofTest {
+			unusedIn[text]++
+		}
+		if rows++; p.Options.Bin == "" {
+			nodes, _ := c.program.Services.Parse(p.Options.Workload, p.NodeArgs) // The row is valid.
+			all = appendNew(all, nodes.Warnings)
+		}
+	}
+	command.Warn(appendNew(all, slices.DeleteFunc(ofTest, func(text string) bool { return unusedIn[text] < rows })))
+}
+
+// appendNew appends the texts that a list does not contain yet.
+func appendNew(list, texts []string) []string {
+	return append(list, slices.DeleteFunc(texts, func(text string) bool { return slices.Contains(list, text) })...)
+}
+
+// strategyNote returns a line with the flags that all rows start from, which include the strategy of a challenge.
+func (c *Command) strategyNote() string {
+	args := c.task.WithStrategyName(c.all.NodeArgs)
+	if c.options.Bin != "" || len(args) == 0 {
+		return ""
+	}
+	return "Unless a row sets otherwise, the nodes run with " + cmdline.Shell(redact.Args(args)) + ".\n"
+}

@@ -1,0 +1,86 @@
+package vet
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"eddy/internal/test/testscale"
+	"eddy/testbench"
+	"eddy/testbench/engine/sim"
+)
+
+const (
+	mainFile = `package main
+
+import "example.org/node/internal/handlers"
+
+func main() { _ = handlers.Sleeper{} }
+`
+	handlersFile = `package handlers
+
+import (
+	"time"
+
+	"eddy/actor"
+)
+
+type Sleeper struct{}
+
+func (Sleeper) Receive(_ *actor.Context[int], _ int) { time.Sleep(time.Second) }
+`
+)
+
+// project writes a module with the given files, in which EDDY stands for the directory of this clone.
+func project(t *testing.T, files map[string]string) string {
+	root, err := filepath.Abs("../../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := filepath.Join(t.TempDir(), "my node")
+	for name, text := range files {
+		path := filepath.Join(dir, name)
+		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(path, []byte(strings.ReplaceAll(text, "EDDY", `"`+filepath.ToSlash(root)+`"`)), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dir
+}
+
+func strictly(bin string) sim.Simulation {
+	return sim.Simulation{Options: testbench.Options{Bin: bin, StrictActors: true}}
+}
+
+func TestMistakesInAllPackagesOfAProgramAreFound(t *testing.T) {
+	testscale.CheckOnly(t) // It builds eddyvet.
+	const module = "module example.org/node\ngo 1.26.0\nrequire eddy v0.0.0\nreplace eddy => EDDY\n"
+	workspace := project(t, map[string]string{
+		"go.mod": module, "go.work": "go 1.26.0\nuse (\n.\nEDDY\n)\n", "cmd/node/main.go": mainFile, "internal/handlers/handlers.go": handlersFile,
+	})
+	replaced := project(t, map[string]string{"go.mod": module, "main.go": mainFile, "internal/handlers/handlers.go": handlersFile})
+	if _, err := (source{dir: replaced}).run("mod", "tidy"); err != nil {
+		t.Fatal(err)
+	}
+	for _, bin := range []string{workspace, filepath.Join(workspace, "cmd", "node"), replaced, replaced + "," + replaced} {
+		found, warnings := Check(strictly(bin))
+		if len(found) != 1 || warnings != nil || !Applies(strictly(bin)) {
+			t.Fatalf("%s: found %v, with the warnings %q", bin, found, warnings)
+		}
+		if p := found[0]; !p.BreaksActorRule() || !strings.Contains(p.Text, "handlers.go:11:") || !strings.Contains(p.Text, "time.Sleep blocks") {
+			t.Errorf("%s: found %v", bin, p)
+		}
+	}
+}
+
+func TestAProgramThatCannotBeCheckedGetsAWarning(t *testing.T) {
+	plain := project(t, map[string]string{"go.mod": "module node\ngo 1.26.0\n", "main.go": "package main\nfunc main() {}\n"})
+	for bin, want := range map[string]string{plain: "not built on Eddy's package actor", filepath.Join(plain, "main.go"): "it needs the source"} {
+		if found, warnings := Check(strictly(bin)); found != nil || len(warnings) != 1 || !strings.Contains(warnings[0], want) || Applies(strictly(bin)) {
+			t.Errorf("%s: found %v, with the warnings %q", bin, found, warnings)
+		}
+	}
+}

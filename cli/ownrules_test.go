@@ -1,0 +1,51 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestBenchRunsWithoutPausesUnlessAStoredCommandHadThem(t *testing.T) {
+	args := []string{"echo", "--bin", ownNode(t), "--time-limit", "1", "--rate", "50", "--seeds", "1", "--vary", "latency=0,1", "--", "echo"}
+	rows := func(file string) string { _, rows, _ := strings.Cut(file, "\n"); return rows }
+	s, unpaused := swept(t, args...)
+	_, paused := swept(t, append([]string{"--pauses", "often"}, args...)...)
+	if !slices.Contains(s.Command, "--pauses=never") || rows(unpaused) == rows(paused) {
+		t.Fatalf("by default:\n%s\nwith pauses:\n%s", unpaused, paused)
+	}
+	earlier := strings.Replace(paused, `"--pauses=often",`, "", 1) // Releases did not store their default.
+	for _, stored := range []string{unpaused, earlier} {
+		path := filepath.Join(t.TempDir(), "stored.csv")
+		if err := os.WriteFile(path, []byte(stored), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		if _, again := swept(t, "--replay", path); rows(again) != rows(stored) || strings.Contains(again, "--pauses") != strings.Contains(stored, "--pauses") {
+			t.Errorf("first\n%s\nagain\n%s", stored, again)
+		}
+	}
+}
+
+func TestStrictActorsChecksTheSourceOfAProgram(t *testing.T) {
+	run := ownShell(t)
+	sleeper := "'" + filepath.Join(filepath.Dir(ownNode(t)), "sleeper") + "'"
+	flags := " echo --time-limit 1 --seed 1 --quiet --bin "
+	for _, command := range []string{"sim", "sim --seeds 3"} {
+		text := run(1, command+flags+sleeper+" --strict-actors")
+		if !strings.Contains(text, "Violations of the rules for actors") || !strings.Contains(text, "main.go:20:") || strings.Contains(text, "check actors") {
+			t.Errorf("%s --strict-actors:\n%s", command, text)
+		}
+	}
+	if text := run(1, "bench --vary latency=0,1 --seeds 1"+flags+sleeper+" --strict-actors"); !strings.Contains(text, "an actor broke a rule: eddyvet") {
+		t.Error(text)
+	}
+	if text := run(0, "sim"+flags+sleeper); strings.Contains(text, "--strict-actors") {
+		t.Errorf("a valid run suggests the flag:\n%s", text)
+	}
+	text := run(1, "sim"+flags+"BIN --rate 50 --availability total -- panicking")
+	if _, step, _ := strings.Cut(text, "check actors"); !strings.Contains(step, " --strict-actors ") {
+		t.Errorf("a failed run does not suggest the flag:\n%s", text)
+	}
+}
