@@ -31,8 +31,6 @@ type LinkConfig struct {
 // acknowledgement is overdue, the link retransmits with a ping, and it reports every ping that gets no pong. After
 // maxRetries attempts it stops retransmitting, and starts again from the exchange of vectors. Until the peer replies,
 // the link still sends each new value once, because the peer may be able to receive but not to send.
-//
-// Invariant: if the peer is the hub or a leaf, and pingedAt is set or values are unacknowledged, timerRetry is set.
 type Link struct {
 	env         link.Env[Command, Report]
 	config      LinkConfig
@@ -48,14 +46,7 @@ type Link struct {
 	signalled  route.Signals // the router's probe and pong that were sent last
 	advertised route.Advert  // the advert in the last message
 
-	awaiting    bool          // timerRetry is set
-	pingedAt    int64         // the oldest ping that has had no pong; 0 for none
-	heardLately bool          // a message has arrived since the link began to wait
-	ackedLately bool          // an acknowledgement has arrived since the last timeout, while a pong was outstanding
-	retries     int           // number of timeouts since the last pong
-	missedPings int           // number of those timeouts that were for a ping
-	extraPings  int           // number of further pings since the last pong; see [route.Timing.Retries]
-	awaitedWith time.Duration // the timeout from which timerRetry was computed
+	detector detector // which acknowledgement or pong is due
 
 	owesAck    bool // the peer has sent values that this node has not acknowledged yet
 	gapPending bool // timerGap is set
@@ -100,7 +91,7 @@ func (l *Link) Handle(command Command) {
 		}
 	}
 	command.apply(l)
-	if l.node.role != roleNone && (!l.progress.synced || l.checks != l.node.checks) && l.pingedAt == 0 {
+	if l.node.role != roleNone && (!l.progress.synced || l.checks != l.node.checks) && !l.detector.pinging() {
 		l.ping()
 	}
 	l.checks = l.node.checks
@@ -157,7 +148,7 @@ func (l *Link) peerRestarted() {
 	l.trace(actor.RecordState, actor.FactForgot, 0, 0)
 	l.progress.forget()
 	// If the hub was back before it was missed, it still has all its leaves, and each would send it the whole history.
-	if l.node.role == roleHub && !l.silent() {
+	if l.node.role == roleHub && !l.detector.silent() {
 		l.progress.ownOnly = true
 		l.env.SetTimer(timerSendAll{}, settleWindows*l.config.Window+l.retryTimeout())
 	}
@@ -174,7 +165,7 @@ func (l *Link) scheduleAck(before inbound) {
 		l.owesAck = true
 		l.env.SetTimer(timerAck{}, max(l.config.AckDelay, l.config.Window))
 	}
-	if l.node.inbound.hasGap() && !l.gapPending && l.node.role != roleNone && !l.silent() {
+	if l.node.inbound.hasGap() && !l.gapPending && l.node.role != roleNone && !l.detector.silent() {
 		l.gapPending = true
 		l.env.SetTimer(timerGap{}, gapTimeout)
 	}
@@ -188,7 +179,7 @@ func (r received) apply(l *Link) {
 // receive handles the ping, the pong, the versions and the acknowledgement in a message.
 func (l *Link) receive(m numbered) {
 	b, p := m.body, &l.progress
-	l.messages, l.heardLately = m.number, l.awaiting
+	l.messages, l.detector.heardLately = m.number, l.detector.awaiting
 	if b.pingsLink() {
 		l.next.Pong, l.next.WantsVersions = b.Ping, max(l.next.WantsVersions, b.WantsVersions)
 	}
@@ -198,7 +189,7 @@ func (l *Link) receive(m numbered) {
 	}
 	switch {
 	case l.node.role == roleNone:
-	case l.silent():
+	case l.detector.silent():
 		if l.next.Pong != 0 {
 			l.ping() // only a pong proves that the peer can hear this node again
 		}
@@ -233,11 +224,11 @@ func (update) apply(*Link) {}
 
 func (f flush) apply(l *Link) {
 	// A silent leaf probably receives nothing, so it gets a batch only in every third window.
-	if l.node.role != roleLeaf || l.silent() && l.env.Now()-l.sentAt < l.config.Window*5/2 {
+	if l.node.role != roleLeaf || l.detector.silent() && l.env.Now()-l.sentAt < l.config.Window*5/2 {
 		return
 	}
 	l.sendPending()
-	if !l.silent() && (f.acks && l.owesAck || l.node.advert.Differs(l.advertised)) {
+	if !l.detector.silent() && (f.acks && l.owesAck || l.node.advert.Differs(l.advertised)) {
 		l.send(Outgoing{})
 	}
 }
@@ -288,7 +279,7 @@ func (timerSendAll) apply(l *Link) {
 
 // pending reports whether there are values that the link may send.
 func (l *Link) pending() bool {
-	return (l.progress.synced && !l.progress.flight.full() || l.silent()) && l.progress.pending(l.node.items)
+	return (l.progress.synced && !l.progress.flight.full() || l.detector.silent()) && l.progress.pending(l.node.items)
 }
 
 // scheduleBatch sends the hub what it is missing, at the time that the pacer chooses.
@@ -297,7 +288,7 @@ func (l *Link) scheduleBatch() {
 		return
 	}
 	wait := l.pacer.wait(l.env.Now())
-	if l.silent() {
+	if l.detector.silent() {
 		wait = l.sentAt + l.config.Window - l.env.Now()
 	}
 	if wait > 0 {
@@ -318,7 +309,7 @@ func (l *Link) sendPending() {
 			l.trace(actor.RecordState, actor.FactSent, max(int64(before), m.First)+1, m.To)
 		}
 		l.sentAt = l.env.Now()
-		if !l.silent() {
+		if !l.detector.silent() {
 			l.progress.flight.add(l.sentAt, &m)
 		}
 		more = l.pending()
@@ -327,7 +318,7 @@ func (l *Link) sendPending() {
 			continue
 		}
 		// A ping saves the separate message that timerRetry would send a silent peer, and its pong opens a full window.
-		if l.silent() || l.progress.flight.full() {
+		if l.detector.silent() || l.progress.flight.full() {
 			l.ping()
 		}
 		l.send(m)

@@ -9,17 +9,69 @@ import (
 	"eddy/internal/peer/rtt"
 )
 
-// This file holds the part of a [Link] that waits for acknowledgements and pongs.
+// This file holds the part of a [Link] that waits for acknowledgements and pongs. Its state is a [detector].
 
-const (
-	// maxRetries is the number of timeouts after which a link stops retransmitting, and its peer counts as silent.
-	maxRetries = 3
-	// retryJitter is the random jitter of the retransmission timeout, as a fraction of the timeout.
-	retryJitter = 0.05
-)
+// retryJitter is the random jitter of the retransmission timeout, as a fraction of the timeout.
+const retryJitter = 0.05
 
-// silent reports whether the link has given up retransmitting.
-func (l *Link) silent() bool { return l.retries > maxRetries }
+// apply handles an overdue acknowledgement or pong. This is how a link recovers from a lost message.
+func (timerRetry) apply(l *Link) {
+	l.detector.awaiting = false
+	switch {
+	case !l.expectsReply():
+	case l.timeoutHasGrown():
+		l.await(l.retryTimeout() - l.detector.awaitedWith)
+	case l.pongMayStillCome():
+		l.ping()
+	case l.detector.hasSparePing(l.node.timing.Retries):
+		l.detector.extraPings++
+		l.ping()
+	default:
+		l.countTimeout()
+		l.retransmitOrPing()
+	}
+}
+
+func (l *Link) expectsReply() bool {
+	return (l.detector.pinging() || l.progress.unacked()) && !l.config.SkipRetries
+}
+
+// timeoutHasGrown reports whether longer round trips have been measured since timerRetry was set.
+func (l *Link) timeoutHasGrown() bool {
+	return l.retryTimeout() > l.detector.awaitedWith && !l.detector.silent()
+}
+
+// pongMayStillCome reports whether round trips are longer than the time between retries, and the pong is not overdue yet.
+func (l *Link) pongMayStillCome() bool {
+	timeout := l.node.timing.Timeout
+	return l.detector.pinging() && timeout > l.retryTimeout() && l.env.Now()-fromMicros(l.detector.pingedAt) < timeout
+}
+
+// countTimeout reports a peer that has missed a ping, and stops retransmitting to one that has become silent.
+func (l *Link) countTimeout() {
+	wasSilent := l.detector.silent()
+	if l.detector.countTimeout(l.node.timing.Samples > 0) {
+		l.env.Report(peerSilent)
+	}
+	if l.detector.silent() && !wasSilent {
+		// Send only what is new if the peer may have any part of the history, or if there is a backlog.
+		if !l.progress.known || l.progress.flight.full() {
+			l.progress.skipTo(len(l.node.items))
+		}
+		l.progress.synced = false // the peer may now get values from other nodes
+	}
+}
+
+// retransmitOrPing retransmits the unacknowledged values with a ping. If there are many, they may only be queued on a slow
+// link, so the ping goes alone, and its pong shows whether they were lost.
+func (l *Link) retransmitOrPing() {
+	if l.progress.synced && l.progress.unacked() && l.progress.flight.bytes <= limits.BlindBytes.Get() {
+		l.retransmit()
+	}
+	if !l.detector.awaiting {
+		l.ping()
+	}
+}
 
 // retryTimeout returns how long the link waits for a reply before it tries again. A leaf that rarely sends has measured
 // few round trips, but the hub's batches show it how much latencies vary.
@@ -35,16 +87,16 @@ func (l *Link) retryTimeout() time.Duration {
 // carry version vectors.
 func (l *Link) ping() {
 	l.next.Ping = route.Stamp(l.env.Now())
-	if l.pingedAt == 0 {
-		l.pingedAt = l.next.Ping
+	if !l.detector.pinging() {
+		l.detector.pingedAt = l.next.Ping
 	}
 	if !l.progress.synced {
 		l.next.WantsVersions = 1
 	}
-	if l.silent() {
+	if l.detector.silent() {
 		l.await(l.node.timing.Round)
 	} else {
-		l.await(rtt.Backoff(l.retryTimeout(), l.missedPings, max(l.node.timing.Round, l.retryTimeout())))
+		l.await(rtt.Backoff(l.retryTimeout(), l.detector.missedPings, max(l.node.timing.Round, l.retryTimeout())))
 	}
 }
 
@@ -53,7 +105,7 @@ func (l *Link) ping() {
 // trip, and is extended if round trips take longer.
 func (l *Link) awaitAck() {
 	switch {
-	case l.awaiting || !l.progress.unacked():
+	case l.detector.awaiting || !l.progress.unacked():
 	case l.node.role == roleHub:
 		l.await(l.pacer.ackWait(l.env.Now(), l.config.Window) + l.retryTimeout())
 	case l.node.role == roleLeaf:
@@ -62,14 +114,12 @@ func (l *Link) awaitAck() {
 }
 
 func (l *Link) await(timeout time.Duration) {
-	l.awaiting, l.awaitedWith = true, l.retryTimeout()
+	l.detector.awaiting, l.detector.awaitedWith = true, l.retryTimeout()
 	l.env.SetJitteredTimer(timerRetry{}, timeout, retryJitter)
 }
 
 func (l *Link) stopAwaiting() {
-	l.awaiting, l.pingedAt = false, 0
-	l.retries, l.missedPings, l.extraPings = 0, 0, 0
-	l.heardLately, l.ackedLately = false, false
+	l.detector = detector{}
 	l.env.StopTimer(timerRetry{})
 }
 
@@ -80,11 +130,11 @@ func (l *Link) receiveAck(b *Body) {
 	advanced := p.ack(b, len(l.node.items))
 	if advanced {
 		p.flight.ack(now, p.acked)
-		l.ackedLately = true
+		l.detector.ackedLately = true
 		l.trace(actor.RecordState, actor.FactAcked, 0, int64(p.acked))
 	}
-	ponged := l.pingedAt != 0 && l.pingedAt <= b.Pong && b.Pong <= route.Stamp(now)
-	if ponged || advanced && l.pingedAt == 0 {
+	ponged := l.detector.pinging() && l.detector.pingedAt <= b.Pong && b.Pong <= route.Stamp(now)
+	if ponged || advanced && !l.detector.pinging() {
 		l.stopAwaiting()
 		if p.synced {
 			l.awaitAck()
@@ -96,68 +146,13 @@ func (l *Link) receiveAck(b *Body) {
 	switch {
 	case !p.synced || l.node.role == roleNone:
 	case !overtaken && b.Gap != 0 && p.flight.mayBeQueued(0): // The gap's values may be on their way.
-		if l.pingedAt == 0 {
+		if !l.detector.pinging() {
 			l.ping()
 		}
 	case (overtaken || p.reportsGap(b)) && !l.config.SkipRetries:
 		l.retransmit()
 	case wasFull:
 		l.sendPending()
-	}
-}
-
-// suspects reports whether the peer must be reported, now that a ping has timed out. A peer whose other messages arrive
-// gets a second ping, or all attempts if the timeout is only a guess.
-func (l *Link) suspects() bool {
-	switch {
-	case l.ackedLately:
-		return false
-	case !l.heardLately:
-		return true
-	case l.node.timing.Samples > 0:
-		return l.missedPings > 1
-	}
-	return l.retries >= maxRetries
-}
-
-func (timerRetry) apply(l *Link) {
-	l.awaiting = false
-	if l.pingedAt == 0 && !l.progress.unacked() || l.config.SkipRetries {
-		return
-	}
-	if grown := l.retryTimeout() - l.awaitedWith; grown > 0 && !l.silent() {
-		l.await(grown)
-		return
-	}
-	if l.pingedAt != 0 {
-		if timeout := l.node.timing.Timeout; timeout > l.retryTimeout() && l.env.Now()-fromMicros(l.pingedAt) < timeout {
-			l.ping() // it is time to try again, but the pong is not overdue yet
-			return
-		}
-		if l.extraPings < l.node.timing.Retries && l.missedPings == 0 && !l.silent() {
-			l.extraPings++
-			l.ping()
-			return
-		}
-		l.missedPings++
-		if l.suspects() {
-			l.env.Report(peerSilent)
-		}
-	}
-	l.ackedLately = false
-	l.retries++
-	if l.retries == maxRetries+1 {
-		// Send only what is new if the peer may have any part of the history, or if there is a backlog.
-		if !l.progress.known || l.progress.flight.full() {
-			l.progress.skipTo(len(l.node.items))
-		}
-		l.progress.synced = false // the peer may now get values from other nodes
-	}
-	if l.progress.synced && l.progress.unacked() && l.progress.flight.bytes <= limits.BlindBytes.Get() {
-		l.retransmit()
-	}
-	if !l.awaiting {
-		l.ping()
 	}
 }
 
