@@ -254,48 +254,75 @@ func (l *crdtLink) isOverdue(sentAt time.Duration) bool {
 
 func (m received) apply(l *crdtLink) {
 	l.receiveMissed(m.state)
-	h := m.header
 	l.messages = m.number
+	l.noteSignOfLife()
+	l.move(m.state)
+	l.observeIncarnation(m)
+	l.receiveAck(m)
+	l.receiveChanges(m.header)
+	l.reply(m)
+}
+
+// noteSignOfLife allows a further ping, because a neighbour whose messages arrive has probably lost only one.
+func (l *crdtLink) noteSignOfLife() {
 	if l.detector == detectorWatching {
 		l.expected.maxPings = maxPingsIfHeard
 	}
-	l.move(m.state)
-	if h.From != l.peerIncarnation {
-		if l.peerIncarnation != 0 {
-			l.confirmAt, l.contact = m.state.lastChange, contactNeeded
-			l.env.Trace(actor.RecordState, actor.Fact{About: actor.FactForgot})
-		}
-		l.peerIncarnation = h.From
-		l.acked, l.sent, l.receivedUpTo = 0, 0, 0
-		l.peerPing = 0
-		clear(l.covered)
+}
+
+// observeIncarnation forgets what the neighbour has, if a message comes from another incarnation than the last one.
+func (l *crdtLink) observeIncarnation(m received) {
+	if m.header.From == l.peerIncarnation {
+		return
 	}
-	if h.Ping != 0 {
-		l.peerPing, l.peerPingAt = h.Ping, l.env.Now()
+	if l.peerIncarnation != 0 {
+		l.confirmAt, l.contact = m.state.lastChange, contactNeeded
+		l.env.Trace(actor.RecordState, actor.Fact{About: actor.FactForgot})
 	}
+	l.peerIncarnation = m.header.From
+	l.acked, l.sent, l.receivedUpTo = 0, 0, 0
+	l.peerPing = 0
+	clear(l.covered)
+}
+
+// receiveAck records which shards the neighbour has: those that it has sent, and those that it acknowledges.
+func (l *crdtLink) receiveAck(m received) {
 	for _, v := range m.covered {
 		l.covered[v.position] = v.change
 	}
-	if h.To == l.config.incarnation && h.Ack < m.state.lastChange {
-		if h.Ack >= l.confirmAt {
-			l.contact = contactConfirmed
-		} else if l.contact == contactRequested {
-			l.contact = contactNeeded
-		}
-		l.acknowledge(h.Ack)
-		l.receiveReply(h)
+	h := m.header
+	if h.To != l.config.incarnation || h.Ack >= m.state.lastChange {
+		return
 	}
-	if h.addressedTo(l.config.incarnation) {
-		if h.UpTo > l.receivedUpTo {
-			l.receivedUpTo = h.UpTo
-			l.env.Trace(actor.RecordState, actor.Fact{About: actor.FactHas, Last: h.UpTo})
-		}
-	} else {
+	if h.Ack >= l.confirmAt {
+		l.contact = contactConfirmed
+	} else if l.contact == contactRequested {
+		l.contact = contactNeeded
+	}
+	l.acknowledge(h.Ack)
+	l.receiveReply(h)
+}
+
+// receiveChanges records how many of the neighbour's changes this node now has, and whether it must acknowledge them.
+func (l *crdtLink) receiveChanges(h stateHeader) {
+	switch {
+	case !h.addressedTo(l.config.incarnation):
 		l.owesReply = true // the message was for an earlier incarnation, so announce the current one
+	case h.UpTo > l.receivedUpTo:
+		l.receivedUpTo = h.UpTo
+		l.env.Trace(actor.RecordState, actor.Fact{About: actor.FactHas, Last: h.UpTo})
 	}
 	l.owesReply = l.owesReply || h.WantsAck
 	if l.transfer == transferWithheld && (h.Sketch != "" || h.To == l.config.incarnation && h.UpTo > 0) {
 		l.transfer = transferWhole
+	}
+}
+
+// reply answers a hello, or continues a partial transfer. Any other reply waits for the end of the interval.
+func (l *crdtLink) reply(m received) {
+	h := m.header
+	if h.Ping != 0 {
+		l.peerPing, l.peerPingAt = h.Ping, l.env.Now()
 	}
 	switch {
 	case h.Hello && h.Sketch != "" && h.UpTo == 0:

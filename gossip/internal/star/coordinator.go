@@ -102,9 +102,6 @@ func (c *Coordinator) Values() *set.Set { return &c.history.values }
 // history may hold duplicates; see [history.learn].
 func (c *Coordinator) Len() int { return len(c.history.items) }
 
-// History returns the history starting at index first, in parts of about maxBytes bytes.
-func (c *Coordinator) History(first, maxBytes int) []Part { return c.history.parts(first, maxBytes) }
-
 // Hub returns the index of this node's hub, which is the node itself if it is the root of its tree.
 func (c *Coordinator) Hub() int { return c.router.Hub() }
 
@@ -116,46 +113,6 @@ func (c *Coordinator) Waiting() int {
 	return c.Len() - c.windows.released
 }
 
-// Recall restores the values of a journal record after a restart. It must be called before any other method.
-func (c *Coordinator) Recall(p Part) {
-	c.history.learn(p)
-	c.recalled = c.Len()
-}
-
-// Greet starts the protocol. It must be called before the node handles its first message; later calls
-// do nothing. topology reports whether that message is Maelstrom's topology, which all nodes get when the cluster
-// starts, but a restarted node does not. A restarted node exchanges version vectors with its peers. It cannot do so at
-// init, because in a new cluster the peers may not be running yet.
-func (c *Coordinator) Greet(topology bool) {
-	if c.started {
-		return
-	}
-	c.started, c.newCluster = true, topology && c.Len() == 0
-	if !c.newCluster {
-		c.checkNeighbours()
-	}
-}
-
-// Announce starts the exchange that [Coordinator.Greet] skips in a new cluster, unless it has exchanged values.
-func (c *Coordinator) Announce() {
-	if c.newCluster && (len(c.members) == 0 || c.Len() == 0) {
-		c.checkNeighbours()
-	}
-}
-
-func (c *Coordinator) checkNeighbours() {
-	for peer := range c.layout.Nodes {
-		if peer != c.self && c.adjacent(peer) {
-			c.check(peer)
-		}
-	}
-}
-
-func (c *Coordinator) check(peer int) {
-	c.member(peer).checks++
-	c.host.Tell(peer, check{c.snapshot(peer)})
-}
-
 // Own assigns a unique ID to a client's value, and returns a Part to pass to [Coordinator.Add].
 func (c *Coordinator) Own(v set.Value) Part {
 	c.lastSeq++
@@ -163,33 +120,11 @@ func (c *Coordinator) Own(v set.Value) Part {
 	return Part{From: c.self, IDs: ids, Values: []wire.Raw{v.Text}, own: &v}
 }
 
-// Disown undoes [Coordinator.Own] for a value that could not be saved. It releases the ID of that value and all later
-// IDs.
-func (c *Coordinator) Disown(p Part) { c.lastSeq = min(c.lastSeq, firstRun(p.IDs).first-1) }
-
 // Add adds a client's value.
 func (c *Coordinator) Add(p Part) {
 	c.learn(p)
 	c.wakeWindows()
 	c.offerToHub()
-}
-
-// Adopt adds values that have arrived without their IDs, and gives the unknown ones new IDs. These have their own
-// incarnation number, so that [Coordinator.Disown] never releases them.
-func (c *Coordinator) Adopt(values []set.Value) {
-	p := Part{From: c.self}
-	for _, v := range values {
-		if !c.Values().Knows(v) {
-			p.Values = append(p.Values, v.Text)
-		}
-	}
-	if count := int64(len(p.Values)); count > 0 {
-		p.IDs = appendRun(nil, idRun{
-			node: int64(c.self), incarnation: c.incarnation%IncarnationMax + 1, first: c.lastAdopted + 1, count: count,
-		})
-		c.lastAdopted += count
-		c.Add(p)
-	}
 }
 
 // learn adds values to the history and reports whether it has grown.
@@ -204,20 +139,17 @@ func (c *Coordinator) learn(p Part) bool {
 // Receive handles a message from a peer. It ignores malformed messages, and those that come from an earlier
 // incarnation.
 func (c *Coordinator) Receive(from int, b *Body) {
-	if from == c.self || !b.valid(from, c.layout.Nodes) {
+	if from == c.self || !b.valid(from, c.layout.Nodes) || !c.observeIncarnation(from, b) {
 		return
-	}
-	m := c.member(from)
-	m.reconsider(c.host.Now(), b, c.incarnation)
-	current, restarted := m.observe(c.host.Now(), b.Incarnation, c.Len())
-	if !current {
-		return
-	}
-	if restarted {
-		c.router.Restarted(from)
 	}
 	fresh := c.learn(Part{From: from, IDs: b.IDs, Values: b.Values})
-	m.inbound.receive(b)
+	c.member(from).inbound.receive(b)
+	c.passToRouter(from, b)
+	role := c.passToLink(from, b)
+	c.spread(from, role, b, fresh)
+}
+
+func (c *Coordinator) passToRouter(from int, b *Body) {
 	header := b.header()
 	if b.AckIncarnation != c.incarnation {
 		header.Pong = 0 // the ping came from an earlier incarnation
@@ -225,26 +157,34 @@ func (c *Coordinator) Receive(from int, b *Body) {
 		header.RoundTrip = b.roundTrip(c.host.Now())
 	}
 	c.router.Receive(from, header)
+}
 
-	body := *b
+// passToLink gives a message without its values to the link that acknowledges it, and returns the role of its sender.
+func (c *Coordinator) passToLink(from int, b *Body) role {
+	m, body := c.member(from), *b
 	body.IDs, body.Values = nil, nil
 	m.messages++
 	r := received{numbered{&body, m.messages}, c.snapshot(from)}
 	m.keep(r.numbered)
 	c.host.Tell(from, r)
-	if r.role == roleLeaf {
-		m.lead = fromMicros(b.Lead)
+	return r.role
+}
+
+// spread schedules the batches that a message causes. fresh reports whether it had new values.
+func (c *Coordinator) spread(from int, sender role, b *Body, fresh bool) {
+	if sender == roleLeaf {
+		c.member(from).lead = fromMicros(b.Lead)
 		if fresh {
 			c.forwardIfLate(b)
 		}
 	}
 	switch {
-	case fresh && r.role == roleHub && !c.router.IsRoot():
+	case fresh && sender == roleHub && !c.router.IsRoot():
 		c.followHub(fromMicros(b.Window))
 	case fresh:
 		c.wakeWindows()
 		c.offerToHub()
-	case b.Epoch != 0 && r.role == roleLeaf:
+	case b.Epoch != 0 && sender == roleLeaf:
 		c.wakeWindows() // a hub sends its acknowledgements with the next batch, so schedule one
 	}
 }
@@ -308,27 +248,6 @@ func (c *Coordinator) snapshot(peer int) snapshot {
 		s.closes, s.window = c.windows.closed+c.windows.length, c.windows.length
 	}
 	return s
-}
-
-// routerHost is the environment of a coordinator's router.
-type routerHost struct{ c *Coordinator }
-
-func (h routerHost) Now() time.Duration { return h.c.host.Now() }
-
-func (h routerHost) SetTimer(t route.Timer, after time.Duration) { h.c.host.SetTimer(Timer(t), after) }
-
-func (h routerHost) Send(peer int) {
-	h.c.host.Tell(peer, routing{h.c.snapshot(peer)})
-}
-
-func (h routerHost) Check(peer int) { h.c.check(peer) }
-
-func (h routerHost) Changed(previous int) {
-	if previous != h.c.router.Parent() {
-		h.c.offerToHub()
-		h.c.host.Tell(previous, update{h.c.snapshot(previous)})
-	}
-	h.c.wakeWindows()
 }
 
 func fromMicros(us int64) time.Duration { return time.Duration(us) * time.Microsecond }

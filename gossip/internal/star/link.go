@@ -64,13 +64,8 @@ type arrival struct {
 	sentAt int64         // time of sending in µs, by the leaf's clock; 0 once reported back to the leaf
 }
 
-const (
-	// gapTimeout is how long a link waits for missing values before it treats them as lost rather than reordered.
-	gapTimeout = 100 * time.Millisecond
-	// settleWindows is the number of windows during which a leaf sends a restarted hub only the values from its own
-	// clients.
-	settleWindows = 3
-)
+// gapTimeout is how long a link waits for missing values before it treats them as lost rather than reordered.
+const gapTimeout = 100 * time.Millisecond
 
 // NewLink returns a link that has not exchanged any messages. restarts is the number of earlier links to the same peer
 // in this incarnation of the node.
@@ -79,23 +74,44 @@ func NewLink(env link.Env[Command, Report], config LinkConfig, restarts int) *Li
 	return &Link{env: env, config: config, progress: newProgress(config, restarts)}
 }
 
-// Handle implements [link.Machine].
+// Handle implements [link.Machine]. Most steps compare the link's state with the coordinator's snapshot, so they also
+// make up for commands that a full mailbox has dropped.
 func (l *Link) Handle(command Command) {
+	l.adoptSnapshot(command)
+	l.sendSignals()
+	l.replayMissed()
+	command.apply(l)
+	l.handshakeIfNeeded()
+	l.scheduleBatch()
+	l.sendPingAndPong()
+}
+
+// adoptSnapshot takes over the coordinator's state from a command. The link's own timers do not carry one.
+func (l *Link) adoptSnapshot(command Command) {
 	if instruction, ok := command.(interface{ state() snapshot }); ok {
 		l.observe(instruction.state())
 	}
-	l.sendSignals()
+}
+
+// replayMissed handles the peer's recent messages whose commands the link has missed.
+func (l *Link) replayMissed() {
 	for _, m := range l.node.recent {
-		if m.number > l.messages { // the link has missed its command
+		if m.number > l.messages {
 			l.receive(m)
 		}
 	}
-	command.apply(l)
+}
+
+// handshakeIfNeeded pings a hub or a leaf whose values the link does not know, or about which the router has doubts.
+func (l *Link) handshakeIfNeeded() {
 	if l.node.role != roleNone && (!l.progress.synced || l.checks != l.node.checks) && !l.detector.pinging() {
 		l.ping()
 	}
 	l.checks = l.node.checks
-	l.scheduleBatch()
+}
+
+// sendPingAndPong sends a ping or a pong that no message with values has carried.
+func (l *Link) sendPingAndPong() {
 	if l.next.Ping != 0 || l.next.Pong != 0 {
 		l.send(Outgoing{})
 	}
@@ -142,18 +158,6 @@ func (l *Link) observe(node snapshot) {
 	if before.role == roleHub && node.role == roleNone {
 		l.send(Outgoing{}) // the advert tells the old hub to stop
 	}
-}
-
-func (l *Link) peerRestarted() {
-	l.trace(actor.RecordState, actor.FactForgot, 0, 0)
-	l.progress.forget()
-	// If the hub was back before it was missed, it still has all its leaves, and each would send it the whole history.
-	if l.node.role == roleHub && !l.detector.silent() {
-		l.progress.ownOnly = true
-		l.env.SetTimer(timerSendAll{}, settleWindows*l.config.Window+l.retryTimeout())
-	}
-	l.stopAwaiting()
-	l.pacer, l.owesAck = pacer{}, false // the new process has a different clock
 }
 
 // scheduleAck schedules the acknowledgement of the values that have just arrived. A leaf gets it when a window closes.
@@ -220,8 +224,6 @@ func (l *Link) receiveTimes(b *Body) {
 	}
 }
 
-func (update) apply(*Link) {}
-
 func (f flush) apply(l *Link) {
 	// A silent leaf probably receives nothing, so it gets a batch only in every third window.
 	if l.node.role != roleLeaf || l.detector.silent() && l.env.Now()-l.sentAt < l.config.Window*5/2 {
@@ -233,9 +235,11 @@ func (f flush) apply(l *Link) {
 	}
 }
 
-func (check) apply(*Link) {}
+// These commands only deliver a snapshot, on which a step of [Link.Handle] acts.
 
-func (routing) apply(*Link) {}
+func (update) apply(*Link)  {} // see scheduleBatch
+func (check) apply(*Link)   {} // see handshakeIfNeeded
+func (routing) apply(*Link) {} // see sendSignals
 
 // sendSignals sends the router's probe and pong, if they are new.
 func (l *Link) sendSignals() {
@@ -267,13 +271,6 @@ func (timerGap) apply(l *Link) {
 	l.gapPending = false
 	if l.node.inbound.hasGap() {
 		l.send(Outgoing{Body: Body{Gap: 1}})
-	}
-}
-
-func (timerSendAll) apply(l *Link) {
-	if p := &l.progress; p.ownOnly {
-		p.ownOnly, p.synced = false, false
-		p.startEpoch()
 	}
 }
 

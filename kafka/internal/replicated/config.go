@@ -10,7 +10,7 @@ import (
 // Kind names a strategy of this package, as the flag --strategy does.
 type Kind string
 
-// These are the strategies; assigner.go has their differences.
+// These are the strategies; leaderless.go and assigner.go have their differences.
 const (
 	Leaderless Kind = "leaderless"
 	Owner      Kind = "owner"

@@ -5,8 +5,10 @@
 //
 // # Reading order
 //
-//	replicated.go   handles the broker's requests, and the items from peers; item.go lists their types
-//	assigner.go     how each strategy assigns offsets; forwarded.go recognizes a message that is forwarded twice
+//	leaderless.go   how every node assigns offsets by itself, and how far a poll may read
+//	clients.go      handles the requests of clients; replicated.go connects the parts of the strategy
+//	peers.go        handles the items from peers; item.go lists their types
+//	assigner.go     how owner and local assign offsets; forwarded.go recognizes a message that is forwarded twice
 //	offsets.go      the clock, the end of each log, and the committed offsets
 //	replica.go      this node's copy of the logs; invariants.go checks it in simulations
 //	replication.go  which items go to which peer; transfer.go brings a peer up to date
