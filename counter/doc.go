@@ -18,7 +18,7 @@
 //	          |- counter/link/n7     which shards n7 has; sends and retransmits the others -> stdout
 //	          `- counter/ticker      when an interval ends
 //
-// With Store, it has only counter (store.go) and, for write-behind, counter/ticker.
+// With Store, it has only counter (seqkv.go) and, for write-behind, counter/ticker.
 //
 // # Reading order
 //
@@ -31,7 +31,7 @@
 //	catchup.go     how it exchanges many shards after a restart
 //	resync.go      how the replica makes up for commands that the link's mailbox has dropped
 //
-//	store.go       the actor counter with Store, which writes this node's shard; spawns the ticker
+//	seqkv.go       the actor counter with Store, which writes this node's shard; spawns the ticker
 //	peershards.go  how it reads the other nodes' shards
 //	history.go     how it recognises a journal from another history
 //

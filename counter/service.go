@@ -30,7 +30,7 @@ func (r readReply) AppendFields(dst []byte) []byte {
 	return strconv.AppendInt(append(dst, `"value":`...), r.Value, 10)
 }
 
-// The messages that both strategies handle. Each strategy declares additional message types, in crdt.go and store.go.
+// The messages that both strategies handle. Each strategy declares additional message types, in crdt.go and seqkv.go.
 type (
 	add struct {
 		node.Request[addBody, node.None]

@@ -22,7 +22,7 @@
 // Begin with pushpull.go, which is the shortest strategy. docs/experiments.md shows how to add your own.
 //
 //	pushpull.go      the strategy push-pull: which peers it chooses, and when
-//	exchange.go      its messages and its actor gossip/link/n7, which a new strategy can reuse
+//	pushpull_link.go      its messages and its actor gossip/link/n7, which a new strategy can reuse
 //	strategies.go    what a strategy implements, and the table of all strategies
 //	topology.go      the table of topologies
 //

@@ -139,7 +139,7 @@ func (h *handOver) accept(peer string, values []wire.Raw, replyType string, repl
 		return
 	}
 	h.outdated = true // If this node is stopping too, it must pass on what the peer relies on it for.
-	h.store.handshake(false)
+	h.store.ensureStarted()
 	h.store.replica.adopt(values, func(err error) {
 		if err == nil {
 			h.node.Send(peer, replyType, reply)

@@ -74,6 +74,9 @@ func (s *pacedStar) values() *set.Set { return s.coordinator.Values() }
 func (s *pacedStar) recall(r record)  { s.coordinator.Recall(r.part()) }
 func (s *pacedStar) logLen() int      { return s.coordinator.Len() }
 
+// ensureStarted begins the handshake, because a peer may contact this node before any client does.
+func (s *pacedStar) ensureStarted() { s.handshake(false) }
+
 func (s *pacedStar) handshake(topology bool) {
 	s.coordinator.Greet(topology)
 	if topology {
@@ -126,7 +129,7 @@ func (s *pacedStar) receive(m message) {
 // receiveFromPeer handles a peer's message without waiting for the journal write. After a kill, the next incarnation
 // tells its peers which values it has, and they send the rest again.
 func (s *pacedStar) receiveFromPeer(m starMessage) {
-	s.handshake(false)
+	s.ensureStarted()
 	from, listed := s.node.Place(m.From)
 	if !listed {
 		return

@@ -10,8 +10,8 @@ import (
 )
 
 // This file is the strategy push-pull (Demers et al., "Epidemic Algorithms for Replicated Database Maintenance"). On
-// each tick, a node exchanges values with random peers, over the links in exchange.go. A peer stays due until it has
-// acknowledged the node's whole log.
+// each tick, a node exchanges values with random peers, over the links in pushpull_link.go. A peer stays due until it
+// has acknowledged the node's whole log.
 
 const (
 	pushPullType     = "push-pull"           // type of the messages between nodes

@@ -98,6 +98,9 @@ func newRelayer(s *store) strategy {
 	return r
 }
 
+// ensureStarted begins the handshake, because a peer may contact this node before any client does.
+func (r *relayer) ensureStarted() { r.handshake(false) }
+
 func (r *relayer) handshake(topology bool) {
 	if r.started {
 		return

@@ -13,7 +13,7 @@ import (
 
 // sender returns the peer that has sent a message, or nil if it is not in the cluster.
 func (r *relayer) sender(id string) *peer {
-	r.handshake(false)
+	r.ensureStarted()
 	if p := r.byID[id]; p != nil {
 		return p
 	}

@@ -23,9 +23,9 @@ const (
 type role uint8
 
 const (
-	roleNone role = iota // the link carries only probes and acknowledgements
-	roleHub              // the peer is this node's parent
-	roleLeaf             // the peer is a child of this node
+	peerIsNeither role = iota // the link carries only probes and acknowledgements
+	peerIsHub                 // the peer is this node's parent
+	peerIsLeaf                // the peer is a child of this node
 )
 
 // snapshot is the part of the coordinator's state that a link needs. Every instruction carries the current one, and a

@@ -172,19 +172,19 @@ func (c *Coordinator) passToLink(from int, b *Body) role {
 
 // spread schedules the batches that a message causes. fresh reports whether it had new values.
 func (c *Coordinator) spread(from int, sender role, b *Body, fresh bool) {
-	if sender == roleLeaf {
+	if sender == peerIsLeaf {
 		c.member(from).lead = fromMicros(b.Lead)
 		if fresh {
 			c.forwardIfLate(b)
 		}
 	}
 	switch {
-	case fresh && sender == roleHub && !c.router.IsRoot():
+	case fresh && sender == peerIsHub && !c.router.IsRoot():
 		c.followHub(fromMicros(b.Window))
 	case fresh:
 		c.wakeWindows()
 		c.offerToHub()
-	case b.Epoch != 0 && sender == roleLeaf:
+	case b.Epoch != 0 && sender == peerIsLeaf:
 		c.wakeWindows() // a hub sends its acknowledgements with the next batch, so schedule one
 	}
 }
@@ -240,9 +240,9 @@ func (c *Coordinator) snapshot(peer int) snapshot {
 	}
 	switch {
 	case peer == c.router.Parent():
-		s.role = roleHub
+		s.role = peerIsHub
 	case c.router.IsChild(peer):
-		s.role = roleLeaf
+		s.role = peerIsLeaf
 	}
 	if c.windows.running {
 		s.closes, s.window = c.windows.closed+c.windows.length, c.windows.length

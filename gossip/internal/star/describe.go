@@ -44,9 +44,9 @@ func (r received) Describe(d *describe.Description) {
 }
 
 func (u update) Describe(d *describe.Description) {
-	d.AddIf(u.role == roleHub, "queue values up to #{last} for the hub", len(u.items))
-	d.AddIf(u.role == roleLeaf, "the peer is now a [leaf]")
-	d.AddIf(u.role == roleNone, "the peer is no longer a neighbour")
+	d.AddIf(u.role == peerIsHub, "queue values up to #{last} for the hub", len(u.items))
+	d.AddIf(u.role == peerIsLeaf, "the peer is now a [leaf]")
+	d.AddIf(u.role == peerIsNeither, "the peer is no longer a neighbour")
 }
 
 func (f flush) Describe(d *describe.Description) {
@@ -62,14 +62,14 @@ func (c *Coordinator) LogTo(d *describe.Decisions) { c.router.LogTo(d) }
 func (l *Link) LogDecisions(d *describe.Decisions, peer string) {
 	p := &l.progress
 	switch {
-	case l.node.role == roleNone:
+	case l.snapshot.role == peerIsNeither:
 		d.Abandon(peer)
 	case !p.synced:
-		l.catchUpTo = len(l.node.items)
+		l.catchUpTo = len(l.snapshot.items)
 		d.CatchUp(peer, "comparing")
 	default:
 		for i := p.acked; i < l.catchUpTo; i++ {
-			if p.needs(i, &l.node.items[i]) {
+			if p.needs(i, &l.snapshot.items[i]) {
 				d.CatchUp(peer, "sending")
 				return
 			}

@@ -15,7 +15,7 @@ func (l *Link) WatchAcks() func() (incarnation int64, values iter.Seq[[]byte]) {
 		if p.epoch != epoch {
 			epoch, checked = p.epoch, 0
 		}
-		fresh := l.node.items[checked:p.acked]
+		fresh := l.snapshot.items[checked:p.acked]
 		if checked = p.acked; len(fresh) == 0 || p.ownOnly { // With ownOnly, the link skips values until its next epoch.
 			return 0, nil
 		}

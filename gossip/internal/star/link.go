@@ -34,10 +34,10 @@ type LinkConfig struct {
 type Link struct {
 	env         link.Env[Command, Report]
 	config      LinkConfig
-	node        snapshot // the coordinator's state, as of the last instruction
+	snapshot    snapshot // the coordinator's state, as of the last instruction
 	started     bool     // an instruction has arrived
 	messages    int      `eddy:"-"` // the number of the last message that has been handled
-	checks      int      `eddy:"-"` // the value of node.checks at the last check
+	checks      int      `eddy:"-"` // the value of snapshot.checks at the last check
 	progress    progress
 	ownVersions versionCache // this node's version vector, for handshakes
 
@@ -95,7 +95,7 @@ func (l *Link) adoptSnapshot(command Command) {
 
 // replayMissed handles the peer's recent messages whose commands the link has missed.
 func (l *Link) replayMissed() {
-	for _, m := range l.node.recent {
+	for _, m := range l.snapshot.recent {
 		if m.number > l.messages {
 			l.receive(m)
 		}
@@ -104,10 +104,10 @@ func (l *Link) replayMissed() {
 
 // handshakeIfNeeded pings a hub or a leaf whose values the link does not know, or about which the router has doubts.
 func (l *Link) handshakeIfNeeded() {
-	if l.node.role != roleNone && (!l.progress.synced || l.checks != l.node.checks) && !l.detector.pinging() {
+	if l.snapshot.role != peerIsNeither && (!l.progress.synced || l.checks != l.snapshot.checks) && !l.detector.pinging() {
 		l.ping()
 	}
-	l.checks = l.node.checks
+	l.checks = l.snapshot.checks
 }
 
 // sendPingAndPong sends a ping or a pong that no message with values has carried.
@@ -126,50 +126,50 @@ func (l *Link) Acknowledged() (position int, heardFrom bool) {
 // View implements [link.Machine].
 func (l *Link) View() string {
 	p := &l.progress
-	inFlight, queued := p.missing(l.node.items, p.acked, p.sent), p.missing(l.node.items, p.sent, len(l.node.items))
+	inFlight, queued := p.missing(l.snapshot.items, p.acked, p.sent), p.missing(l.snapshot.items, p.sent, len(l.snapshot.items))
 	return fmt.Sprintf("acknowledged up to %d, %d in flight, %d queued; received up to %d%s",
-		p.acked, len(inFlight), len(queued), l.node.inbound.upTo, preview.Queued(queued))
+		p.acked, len(inFlight), len(queued), l.snapshot.inbound.upTo, preview.Queued(queued))
 }
 
 // observe adopts a snapshot, and handles what has changed since the previous one.
-func (l *Link) observe(node snapshot) {
-	before, p := l.node, &l.progress
-	l.node, p.lostBefore = node, node.inbound.lostBefore
+func (l *Link) observe(s snapshot) {
+	before, p := l.snapshot, &l.progress
+	l.snapshot, p.lostBefore = s, s.inbound.lostBefore
 	if !l.started {
-		l.started, before.role = true, node.role
-		if n := len(node.recent); n > 0 { // an earlier link may have handled these long ago
-			l.messages = node.recent[n-1].number
+		l.started, before.role = true, s.role
+		if n := len(s.recent); n > 0 { // an earlier link may have handled these long ago
+			l.messages = s.recent[n-1].number
 		}
 	}
-	replaced := p.incarnation != node.inbound.incarnation || before.inbound.lostBefore != p.lostBefore
+	replaced := p.incarnation != s.inbound.incarnation || before.inbound.lostBefore != p.lostBefore
 	if p.incarnation != 0 && replaced {
 		l.peerRestarted()
 		before.inbound = inbound{}
 	}
-	p.incarnation = node.inbound.incarnation
-	if node.role != before.role {
+	p.incarnation = s.inbound.incarnation
+	if s.role != before.role {
 		l.stopAwaiting()
 		timerSendAll{}.apply(l)
 		l.pacer, p.synced = pacer{}, false
 	}
-	if node.inbound.parts != before.inbound.parts {
+	if s.inbound.parts != before.inbound.parts {
 		l.scheduleAck(before.inbound)
 	}
-	if before.role == roleHub && node.role == roleNone {
+	if before.role == peerIsHub && s.role == peerIsNeither {
 		l.send(Outgoing{}) // the advert tells the old hub to stop
 	}
 }
 
 // scheduleAck schedules the acknowledgement of the values that have just arrived. A leaf gets it when a window closes.
 func (l *Link) scheduleAck(before inbound) {
-	if in := l.node.inbound; in.epoch != before.epoch && in.upTo > 0 || in.upTo > before.upTo {
+	if in := l.snapshot.inbound; in.epoch != before.epoch && in.upTo > 0 || in.upTo > before.upTo {
 		l.trace(actor.RecordState, actor.FactHas, 0, in.upTo)
 	}
 	if !l.owesAck {
 		l.owesAck = true
 		l.env.SetTimer(timerAck{}, max(l.config.AckDelay, l.config.Window))
 	}
-	if l.node.inbound.hasGap() && !l.gapPending && l.node.role != roleNone && !l.detector.silent() {
+	if l.snapshot.inbound.hasGap() && !l.gapPending && l.snapshot.role != peerIsNeither && !l.detector.silent() {
 		l.gapPending = true
 		l.env.SetTimer(timerGap{}, gapTimeout)
 	}
@@ -192,7 +192,7 @@ func (l *Link) receive(m numbered) {
 		l.receiveAck(b)
 	}
 	switch {
-	case l.node.role == roleNone:
+	case l.snapshot.role == peerIsNeither:
 	case l.detector.silent():
 		if l.next.Pong != 0 {
 			l.ping() // only a pong proves that the peer can hear this node again
@@ -204,7 +204,7 @@ func (l *Link) receive(m numbered) {
 		} else {
 			l.catchUp()
 		}
-	case l.node.role == roleLeaf && l.pending():
+	case l.snapshot.role == peerIsLeaf && l.pending():
 		l.env.Report(leafBehind)
 	}
 }
@@ -212,7 +212,7 @@ func (l *Link) receive(m numbered) {
 // receiveTimes handles the timestamps of a message. A leaf learns from them when the hub's windows close; a hub records
 // when the leaf's message arrived.
 func (l *Link) receiveTimes(b *Body) {
-	if l.node.role != roleHub {
+	if l.snapshot.role != peerIsHub {
 		l.arrival = arrival{at: l.env.Now(), sentAt: b.SentAt}
 		return
 	}
@@ -226,11 +226,11 @@ func (l *Link) receiveTimes(b *Body) {
 
 func (f flush) apply(l *Link) {
 	// A silent leaf probably receives nothing, so it gets a batch only in every third window.
-	if l.node.role != roleLeaf || l.detector.silent() && l.env.Now()-l.sentAt < l.config.Window*5/2 {
+	if l.snapshot.role != peerIsLeaf || l.detector.silent() && l.env.Now()-l.sentAt < l.config.Window*5/2 {
 		return
 	}
 	l.sendPending()
-	if !l.detector.silent() && (f.acks && l.owesAck || l.node.advert.Differs(l.advertised)) {
+	if !l.detector.silent() && (f.acks && l.owesAck || l.snapshot.advert.Differs(l.advertised)) {
 		l.send(Outgoing{})
 	}
 }
@@ -243,7 +243,7 @@ func (routing) apply(*Link) {} // see sendSignals
 
 // sendSignals sends the router's probe and pong, if they are new.
 func (l *Link) sendSignals() {
-	s := l.signalled.Advance(l.node.signals)
+	s := l.signalled.Advance(l.snapshot.signals)
 	if s == (route.Signals{}) {
 		return
 	}
@@ -256,7 +256,7 @@ func (l *Link) sendSignals() {
 
 func (timerBatch) apply(l *Link) {
 	l.batchPending = false
-	if l.node.role == roleHub {
+	if l.snapshot.role == peerIsHub {
 		l.sendPending()
 	}
 }
@@ -269,19 +269,19 @@ func (timerAck) apply(l *Link) {
 
 func (timerGap) apply(l *Link) {
 	l.gapPending = false
-	if l.node.inbound.hasGap() {
+	if l.snapshot.inbound.hasGap() {
 		l.send(Outgoing{Body: Body{Gap: 1}})
 	}
 }
 
 // pending reports whether there are values that the link may send.
 func (l *Link) pending() bool {
-	return (l.progress.synced && !l.progress.flight.full() || l.detector.silent()) && l.progress.pending(l.node.items)
+	return (l.progress.synced && !l.progress.flight.full() || l.detector.silent()) && l.progress.pending(l.snapshot.items)
 }
 
 // scheduleBatch sends the hub what it is missing, at the time that the pacer chooses.
 func (l *Link) scheduleBatch() {
-	if l.node.role != roleHub || l.batchPending || !l.pending() {
+	if l.snapshot.role != peerIsHub || l.batchPending || !l.pending() {
 		return
 	}
 	wait := l.pacer.wait(l.env.Now())
@@ -300,7 +300,7 @@ func (l *Link) scheduleBatch() {
 // pong acknowledges everything.
 func (l *Link) sendPending() {
 	for more := l.pending(); more; {
-		m := l.progress.next(l.node.items, l.config.BatchBytes, l.config.MessageBytes)
+		m := l.progress.next(l.snapshot.items, l.config.BatchBytes, l.config.MessageBytes)
 		if before := l.progress.sentMax; l.progress.sent > before {
 			l.progress.sentMax = l.progress.sent
 			l.trace(actor.RecordState, actor.FactSent, max(int64(before), m.First)+1, m.To)
@@ -328,14 +328,14 @@ func (l *Link) send(m Outgoing) {
 	m.Ping, m.Pong, m.WantsVersions = l.next.Ping, l.next.Pong, l.next.WantsVersions
 	l.next = Body{}
 	if m.WantsVersions != 0 {
-		m.setVersions(l.ownVersions.list(l.node.items), l.config.MessageBytes)
+		m.setVersions(l.ownVersions.list(l.snapshot.items), l.config.MessageBytes)
 	}
 	l.transmit(m)
 }
 
 // transmit fills in the fields that are common to all messages, and sends m to the peer.
 func (l *Link) transmit(m Outgoing) {
-	a, in, now := &l.node.advert, &l.node.inbound, l.env.Now()
+	a, in, now := &l.snapshot.advert, &l.snapshot.inbound, l.env.Now()
 	m.Incarnation, m.Hub, m.Moves, m.Path = l.config.incarnation, int64(a.Parent), a.Version, a.Path
 	m.AckIncarnation, m.AckEpoch, m.Ack = in.incarnation, in.epoch, in.upTo
 	l.advertised = *a
@@ -343,13 +343,13 @@ func (l *Link) transmit(m Outgoing) {
 		l.owesAck = false
 		l.env.StopTimer(timerAck{})
 	}
-	switch l.node.role {
-	case roleHub:
+	switch l.snapshot.role {
+	case peerIsHub:
 		m.SentAt, m.Lead, m.Closes = route.Stamp(now), l.pacer.lead().Microseconds(), l.pacer.aim(now).Microseconds()
-	case roleLeaf:
-		m.SentAt, m.Closes, m.Window = route.Stamp(now), l.node.closes.Microseconds(), l.node.window.Microseconds()
+	case peerIsLeaf:
+		m.SentAt, m.Closes, m.Window = route.Stamp(now), l.snapshot.closes.Microseconds(), l.snapshot.window.Microseconds()
 		m.Missing = a.Missing
-		if l.node.window != 0 && l.arrival.sentAt != 0 {
+		if l.snapshot.window != 0 && l.arrival.sentAt != 0 {
 			m.Arrived, m.ArrivedOf = l.arrival.at.Microseconds(), l.arrival.sentAt
 			l.arrival.sentAt = 0
 		}

@@ -67,10 +67,10 @@ func TestLeafSendsImmediatelyWithoutTheHubsSchedule(t *testing.T) {
 
 func TestLeafDiscardsClockOfRestartedHub(t *testing.T) {
 	l := NewLink(transcript.NewEnv[Command, Report](new(transcript.Script), nil), LinkConfig{Config: testConfig, self: 1}, 0)
-	l.Handle(update{snapshot{role: roleHub, inbound: inbound{incarnation: 1}}})
+	l.Handle(update{snapshot{role: peerIsHub, inbound: inbound{incarnation: 1}}})
 	l.pacer.observeHub(time.Second, 10*time.Second, 11*time.Second, time.Second) // the hub's clock is 9 s ahead
 	l.pacer.observeArrival(time.Second, 10*time.Second)
-	l.Handle(received{numbered{body: &Body{Incarnation: 2, Arrived: 2e6, ArrivedOf: 1.9e6}}, snapshot{role: roleHub, inbound: inbound{incarnation: 2}}})
+	l.Handle(received{numbered{body: &Body{Incarnation: 2, Arrived: 2e6, ArrivedOf: 1.9e6}}, snapshot{role: peerIsHub, inbound: inbound{incarnation: 2}}})
 	if want := []time.Duration{100 * time.Millisecond}; !slices.Equal(l.pacer.upDelays, want) || len(l.pacer.downDelays) > 0 {
 		t.Errorf("the samples are %v and %v, want only %v from the new hub", l.pacer.upDelays, l.pacer.downDelays, want)
 	}

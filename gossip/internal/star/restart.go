@@ -90,7 +90,7 @@ func (l *Link) peerRestarted() {
 	l.trace(actor.RecordState, actor.FactForgot, 0, 0)
 	l.progress.forget()
 	// If the hub was back before it was missed, it still has all its leaves, and each would send it the whole history.
-	if l.node.role == roleHub && !l.detector.silent() {
+	if l.snapshot.role == peerIsHub && !l.detector.silent() {
 		l.progress.ownOnly = true
 		l.env.SetTimer(timerSendAll{}, settleWindows*l.config.Window+l.retryTimeout())
 	}

@@ -23,7 +23,7 @@ func (timerRetry) apply(l *Link) {
 		l.await(l.retryTimeout() - l.detector.awaitedWith)
 	case l.pongMayStillCome():
 		l.ping()
-	case l.detector.hasSparePing(l.node.timing.Retries):
+	case l.detector.hasSparePing(l.snapshot.timing.Retries):
 		l.detector.extraPings++
 		l.ping()
 	default:
@@ -43,20 +43,20 @@ func (l *Link) timeoutHasGrown() bool {
 
 // pongMayStillCome reports whether round trips are longer than the time between retries, and the pong is not overdue yet.
 func (l *Link) pongMayStillCome() bool {
-	timeout := l.node.timing.Timeout
+	timeout := l.snapshot.timing.Timeout
 	return l.detector.pinging() && timeout > l.retryTimeout() && l.env.Now()-fromMicros(l.detector.pingedAt) < timeout
 }
 
 // countTimeout reports a peer that has missed a ping, and stops retransmitting to one that has become silent.
 func (l *Link) countTimeout() {
 	wasSilent := l.detector.silent()
-	if l.detector.countTimeout(l.node.timing.Samples > 0) {
+	if l.detector.countTimeout(l.snapshot.timing.Samples > 0) {
 		l.env.Report(peerSilent)
 	}
 	if l.detector.silent() && !wasSilent {
 		// Send only what is new if the peer may have any part of the history, or if there is a backlog.
 		if !l.progress.known || l.progress.flight.full() {
-			l.progress.skipTo(len(l.node.items))
+			l.progress.skipTo(len(l.snapshot.items))
 		}
 		l.progress.synced = false // the peer may now get values from other nodes
 	}
@@ -76,8 +76,8 @@ func (l *Link) retransmitOrPing() {
 // retryTimeout returns how long the link waits for a reply before it tries again. A leaf that rarely sends has measured
 // few round trips, but the hub's batches show it how much latencies vary.
 func (l *Link) retryTimeout() time.Duration {
-	timeout := l.node.timing.Timeout
-	if delays := l.pacer.downDelays; l.node.timing.Samples < route.TrustedSamples && len(delays) > 0 {
+	timeout := l.snapshot.timing.Timeout
+	if delays := l.pacer.downDelays; l.snapshot.timing.Samples < route.TrustedSamples && len(delays) > 0 {
 		timeout = max(timeout, 3*spread(delays))
 	}
 	return min(timeout, route.MaxRetryInterval)
@@ -94,9 +94,9 @@ func (l *Link) ping() {
 		l.next.WantsVersions = 1
 	}
 	if l.detector.silent() {
-		l.await(l.node.timing.Round)
+		l.await(l.snapshot.timing.Round)
 	} else {
-		l.await(rtt.Backoff(l.retryTimeout(), l.detector.missedPings, max(l.node.timing.Round, l.retryTimeout())))
+		l.await(rtt.Backoff(l.retryTimeout(), l.detector.missedPings, max(l.snapshot.timing.Round, l.retryTimeout())))
 	}
 }
 
@@ -106,9 +106,9 @@ func (l *Link) ping() {
 func (l *Link) awaitAck() {
 	switch {
 	case l.detector.awaiting || !l.progress.unacked():
-	case l.node.role == roleHub:
+	case l.snapshot.role == peerIsHub:
 		l.await(l.pacer.ackWait(l.env.Now(), l.config.Window) + l.retryTimeout())
-	case l.node.role == roleLeaf:
+	case l.snapshot.role == peerIsLeaf:
 		l.await(l.config.Retry + max(l.retryTimeout()-max(l.config.Retry-l.config.AckDelay, route.MinTimeout), 0))
 	}
 }
@@ -127,7 +127,7 @@ func (l *Link) stopAwaiting() {
 func (l *Link) receiveAck(b *Body) {
 	p, now := &l.progress, l.env.Now()
 	wasFull := p.flight.full()
-	advanced := p.ack(b, len(l.node.items))
+	advanced := p.ack(b, len(l.snapshot.items))
 	if advanced {
 		p.flight.ack(now, p.acked)
 		l.detector.ackedLately = true
@@ -144,7 +144,7 @@ func (l *Link) receiveAck(b *Body) {
 	overtaken := ponged && p.unacked() &&
 		(route.Stamp(l.sentAt) < b.Pong || p.flight.sentBefore(fromMicros(b.Pong)-l.retryTimeout()))
 	switch {
-	case !p.synced || l.node.role == roleNone:
+	case !p.synced || l.snapshot.role == peerIsNeither:
 	case !overtaken && b.Gap != 0 && p.flight.mayBeQueued(0): // The gap's values may be on their way.
 		if !l.detector.pinging() {
 			l.ping()
@@ -157,7 +157,7 @@ func (l *Link) receiveAck(b *Body) {
 }
 
 func (l *Link) retransmit() {
-	l.trace(actor.RecordRetry, actor.FactSent, int64(l.progress.acked)+1, int64(len(l.node.items)))
+	l.trace(actor.RecordRetry, actor.FactSent, int64(l.progress.acked)+1, int64(len(l.snapshot.items)))
 	l.catchUp()
 }
 

@@ -36,14 +36,14 @@ func TestLinkTranscripts(t *testing.T) {
 			switch in.Verb {
 			case "start":
 				l = NewLink(env, LinkConfig{Config: testConfig, self: in.Int(0), peer: in.Int(1), incarnation: 1, peerEmpty: true}, 0)
-				node.role, node.advert.Path = roleLeaf, route.Path{0}
+				node.role, node.advert.Path = peerIsLeaf, route.Path{0}
 				if in.Int(0) != 0 {
-					node.role, node.advert.Path = roleHub, route.Path{0, int64(in.Int(0))}
+					node.role, node.advert.Path = peerIsHub, route.Path{0, int64(in.Int(0))}
 				}
 			case "add":
 				self := int32(l.config.self)
 				id := valueID{incarnation{self, 1}, int64(len(node.items) + 1)}
-				if node.items = append(node.items, item{id, []byte(in.Rest), self}); node.role == roleHub {
+				if node.items = append(node.items, item{id, []byte(in.Rest), self}); node.role == peerIsHub {
 					l.Handle(update{node})
 				}
 			case "close":
@@ -53,7 +53,7 @@ func TestLinkTranscripts(t *testing.T) {
 				node.checks++
 				l.Handle(check{node})
 			case "role":
-				node.role = map[string]role{"none": roleNone, "hub": roleHub}[in.Rest]
+				node.role = map[string]role{"none": peerIsNeither, "hub": peerIsHub}[in.Rest]
 				l.Handle(update{node})
 			case "panic":
 				l = NewLink(env, l.config, 1)
