@@ -1,41 +1,58 @@
 // Package counter implements the services g-counter and pn-counter: a sum that all nodes share. Clients add to it and
 // read it through any node.
 //
-// [GCounter] and [PNCounter] return the services, and a [Config] selects the strategy. With [CRDT], every node keeps
-// every shard, and periodically sends its neighbours the shards that have changed. With [Store], each shard is a key in
-// seq-kv that only its node writes, either before it acknowledges an add (write-through) or periodically
-// (write-behind).
+// [GCounter] and [PNCounter] return the services, and a [Config] selects the strategy. Each node adds only to its own
+// part of the sum, its shard. A shard has two totals that only grow, one for additions and one for subtractions. So the
+// larger of two states of a shard is the newer one, in whatever order they arrive.
 //
-// A shard has two totals that only grow, one for additions and one for subtractions (shard.go). So the larger of two
-// states of a shard is the newer one, in whatever order they arrive.
+// # The path of an add in challenge 4
 //
-// # Actors
-//
-// With CRDT, a node has these actors. The replica and the links are deterministic state machines, and the transcripts
-// in testdata show example exchanges.
+// Challenge 4, which task test-counter runs, uses the default strategy [CRDT]. Every node keeps every shard. The nodes
+// form a star, in which n0 is the hub and the others are its leaves. Each node has these actors, with a link for each
+// neighbour:
 //
 //	stdin -> counter                 the shards; serves clients
-//	          |- counter/link/n7     which shards n7 has; sends and retransmits the others -> stdout
+//	          |- counter/link/n1     which shards n1 has; sends and retransmits the others -> stdout
 //	          `- counter/ticker      when an interval ends
 //
-// With Store, it has only counter (seqkv.go) and, for write-behind, counter/ticker.
+// Leaves have a ticker too, because each node sends at its own intervals. Only a cluster of one node has none.
 //
-// # Reading order
+//  1. A client sends an add to the leaf n1. Its actor counter adds the delta to its own shard, numbers that change, and
+//     replies.
+//  2. The ticker ends the interval, and counter gives the link to the hub a snapshot of all shards.
+//  3. The link sends the shards that have changed since the last change that the hub has acknowledged.
+//  4. On the hub, counter keeps the larger state of each shard, and passes the rest of the message to counter/link/n1.
+//  5. At the hub's next tick, that link acknowledges the change, and the other links send the shard to their leaves.
+//  6. A read on any node returns the sum of the shards that this node has.
+//
+// If a message is lost, the next one makes up for it, because each has the latest state of all unacknowledged shards.
+// If the acknowledgement is overdue, the link sends those shards again, with a ping. If that gets no reply either, it
+// tells counter, which looks for another route. A duplicate changes nothing.
+//
+// These files contain that path:
 //
 //	service.go     spawns the actor counter, and routes requests to it
-//	shard.go       one node's part of the sum; saved.go keeps it in the journal
+//	shard.go       one node's part of the sum
+//	crdt.go        the actor counter; spawns the links and the ticker
+//	replica.go     its shards
+//	link.go        the actor counter/link/n1; linkstate.go names its states, and protocol.go is its wire format
 //
-//	crdt.go        the actor counter with CRDT; spawns the links and the ticker
-//	replica.go     its shards; tree.go chooses its neighbours
-//	link.go        the actor counter/link/n7; linkstate.go names its states, and protocol.go is its wire format
-//	catchup.go     how it exchanges many shards after a restart
+// The replica and the links are deterministic state machines, and the transcripts in testdata show example exchanges.
+//
+// # Storage, recovery and the other strategy
+//
+//	tree.go        how a replica chooses other neighbours while links are cut
+//	saved.go       keeps the shards in the journal
+//	catchup.go     how a link exchanges many shards after a restart
 //	resync.go      how the replica makes up for commands that the link's mailbox has dropped
+//	handover.go    the orderly stop, for both strategies
+//
+// With [Store], each shard is a key in seq-kv that only its node writes, either before it acknowledges an add
+// (write-through) or periodically (write-behind). A node has no links, and a ticker only for write-behind.
 //
 //	seqkv.go       the actor counter with Store, which writes this node's shard; spawns the ticker
 //	peershards.go  how it reads the other nodes' shards
 //	history.go     how it recognises a journal from another history
-//
-//	handover.go    the orderly stop, for both strategies
 //
 // # State
 //
@@ -53,7 +70,7 @@
 //
 //	acks       with CRDT: a neighbour's incarnation, and which changes it has acknowledged
 //	           crdtLink (link.go)
-//	           counter/link/n7
+//	           counter/link/n1
 //	           ticks and the neighbour's messages, both from counter; a timer
 //
 //	schedule   when the current interval ends

@@ -1,48 +1,72 @@
 // Package gossip implements the services broadcast and g-set: a set of values that only grows. Clients add values
 // through any node, and every node gets them.
 //
-// [Broadcast] and [GSet] return the services. A [Config] selects the strategy: how values spread, over which links, and
-// how they are acknowledged. docs/broadcast.md describes what each strategy costs and which faults it survives.
+// [Broadcast] and [GSet] return the services, and a [Config] selects the strategy. The default is batch, but challenge
+// 3d, which task test-broadcast runs, uses paced. docs/broadcast.md describes what each strategy costs and which faults
+// it survives.
 //
-// # Actors
+// # The path of a value in challenge 3d
 //
-// With every strategy, a node has a store, a link for each peer that it exchanges messages with, and a ticker if it
-// sends batches. Links are spawned when they are first needed, so a leaf of a star has one link.
+// The 25 nodes form a star: n0 is the hub, and the others are its leaves. The hub has these actors:
 //
 //	stdin -> gossip                  the set; serves clients
 //	          |- gossip/link/n7      what n7 has acknowledged; sends and retransmits -> stdout
 //	          |- gossip/link/n9
-//	          `- gossip/ticker       when a batch is due
+//	          `- gossip/ticker       when the window, which is the hub's batch interval, ends
 //
-// A message from a peer goes to the store first, which learns its values, and then to the link, which acknowledges
-// them.
+// A leaf has only gossip and gossip/link/n0. It needs no ticker, because it has no schedule of its own: its link sets a
+// timer for each batch, from the times that the hub reports.
 //
-// # Reading order
+//  1. A client sends a value to the leaf n7. Its actor gossip adds the value to the set, replies, and gives the link to
+//     the hub a snapshot of the set.
+//  2. That link waits until a message would arrive just before the hub's window ends. It then sends all values that the
+//     hub is missing.
+//  3. On the hub, gossip adds them to its set, and passes the rest of the message to gossip/link/n7.
+//  4. The ticker ends the window, and gossip tells all links. Each sends its leaf the values that the leaf is missing,
+//     with the acknowledgement of the leaf's own batch.
+//  5. On each leaf, gossip adds the values, and the link acknowledges them with its next batch.
 //
-// Begin with pushpull.go, which is the shortest strategy. docs/experiments.md shows how to add your own.
+// If a message is lost, the set still has its values, and the sender's link has not seen them acknowledged. The link
+// retransmits them when its timer expires, or earlier if a later message makes the receiver report a gap. It adds a
+// ping, and if that gets no pong either, it tells gossip, which looks for another route.
 //
-//	pushpull.go      the strategy push-pull: which peers it chooses, and when
-//	pushpull_link.go      its messages and its actor gossip/link/n7, which a new strategy can reuse
-//	strategies.go    what a strategy implements, and the table of all strategies
-//	topology.go      the table of topologies
+// These files contain that path:
 //
-//	service.go       spawns the store, and routes messages to it
-//	store.go         the actor gossip, which leaves the exchange with peers to a strategy
-//	replica.go       the set that the store provides
-//	storage.go       keeps the values in the journal; record.go is its format
-//	handover.go      hands the set to other nodes during an orderly stop
+//	store.go                       the actor gossip, which leaves the exchange with peers to a strategy
+//	paced.go                       the strategy; spawns the links and the ticker
+//	internal/star/doc.go           the protocol in brief
+//	internal/star/coordinator.go   its part in the actor gossip
+//	internal/star/command.go       the messages between that actor and a link
+//	internal/star/link.go          the actor gossip/link/n7
+//	internal/star/retry.go         what a link does about a lost message; detector.go has its states
 //
-//	relay.go         flood, origin, detour and batch: when they offer values to their links
-//	relaypeers.go    which links they have
-//	relayreceive.go  how they handle the messages of peers
-//	relayaudit.go    what they do about a node that is lost
-//	internal/relay   the actor gossip/link/n7 of these strategies
+// The timing of the batches is in windows.go for the hub, and in pacer.go for a leaf. The package gossip/paced is not
+// what runs here: it offers the same protocol to programs without actors.
 //
-//	paced.go         the strategy paced; spawns its links
-//	internal/star    its protocol: coordinator.go runs in the store, and link.go is the actor gossip/link/n7
+// # Storage, recovery and other strategies
 //
-// The links in these two packages are deterministic state machines, and the transcripts in their testdata show them at
-// work. Package eddy/internal/peer/link runs them as actors.
+// Every strategy has the actor gossip, and spawns a link when it first needs one. A node has a ticker only if it sends
+// at intervals of its own: with push-pull every node, with paced a node that has leaves, and with batch a node that has
+// several neighbours or a --leaf-interval. docs/experiments.md shows how to add a strategy.
+//
+//	service.go         spawns the store, and routes messages to it
+//	replica.go         the set that the store provides, except with paced
+//	storage.go         keeps the values in the journal; record.go is its format
+//	handover.go        hands the set to other nodes during an orderly stop
+//	strategies.go      what a strategy implements, and the table of all strategies
+//	topology.go        the table of topologies
+//
+//	pushpull.go        push-pull, the shortest strategy: which peers it chooses, and when
+//	pushpull_link.go   its messages and its actor gossip/link/n7, which a new strategy can reuse
+//
+//	relay.go           flood, origin, detour and batch: when they offer values to their links
+//	relaypeers.go      which links they have
+//	relayreceive.go    how they handle the messages of peers
+//	relayaudit.go      what they do about a node that is lost
+//	internal/relay     the actor gossip/link/n7 of these strategies
+//
+// The links in the packages star and relay are deterministic state machines, and the transcripts in their testdata show
+// them at work. Package eddy/internal/peer/link runs them as actors.
 //
 // # State
 //

@@ -4,24 +4,54 @@
 // [Service] returns the service. A [Config] selects the strategy, which decides where the logs are stored and which
 // node assigns offsets. docs/kafka.md describes what each strategy costs and which faults it survives.
 //
-// # Actors
+// # The path of a send in challenge 5c
 //
-// Links and the ticker are spawned when they are first needed, so the local and cas strategies have neither.
+// Challenge 5c, which task test-kafka runs, uses the default strategy [Leaderless]. Every node keeps every log, and has
+// these actors, with a link for each other node:
 //
 //	stdin -> kafka                 the broker: the logs and their offsets; serves clients
-//	          |- kafka/link/n7     tracks n7's acknowledgements; sends and retransmits -> stdout
-//	          `- kafka/ticker      when a window ends
+//	          |- kafka/link/n1     what n1 has acknowledged; sends and retransmits -> stdout
+//	          `- kafka/ticker      when a window, which is the batch interval, ends
+//
+// There is no hub, so every node has a ticker for its own windows.
+//
+//  1. A client sends a message to n0. The broker gives it an offset that only n0 may use, adds the entry to the log,
+//     queues it for each peer, and replies.
+//  2. The ticker ends the window. The broker adds a promise, which is an offset up to which n0 will assign no more
+//     entries, and hands each link the items for its peer.
+//  3. The link numbers the items, sends them, and keeps them until they are acknowledged.
+//  4. On n1, the broker passes the message to kafka/link/n0, which reports the new items back, once and in order. The
+//     broker adds the entry to its log, and answers with a promise of its own in its next window.
+//  5. A poll on any node returns the entries up to the smallest promise of all nodes, so it never skips one.
+//
+// If a message is lost, the sender's link retransmits its items after --retry, or earlier if a later message makes the
+// receiver report a gap. The receiver's link holds back the items after the gap, including their promises. So polls
+// return older entries meanwhile, while sends still succeed.
+//
+// These files contain that path:
+//
+//	internal/replicated/leaderless.go    the offsets and the promises, which are the whole idea
+//	broker.go                            the actor kafka, and the interface of a strategy
+//	internal/replicated/clients.go       the requests of clients
+//	internal/replicated/replication.go   which items go to which peer
+//	internal/exchange/peers.go           the broker's queues; spawns the links and the ticker
+//	internal/exchange/link.go            the actor kafka/link/n1
+//	internal/replicated/peers.go         the items that arrive from peers
+//
+// The package comment of eddy/internal/peer/link describes the acknowledgements and retransmissions.
+//
+// # Storage, recovery and other strategies
+//
+// service.go opens the journal and spawns the broker. Links and the ticker are spawned when they are first needed, so
+// the local and cas strategies have neither.
 //
 // A link's full mailbox loses a peer's message, which the peer retransmits, or delays a batch by a window. After a panic
 // in a link, the two nodes send each other what they are missing, as after a restart, and sends that were being
 // forwarded over that link may time out. After a panic in the broker, it restarts empty or, with a journal, the node
 // exits.
 //
-// # Reading order
-//
-// Start with broker.go, which holds the actor kafka and the interface of a strategy; service.go spawns that actor. Then
-// read either internal/stored, which is the shorter, or internal/replicated. Neither imports the other. Each of these
-// packages imports only later ones:
+// The package comment of internal/replicated lists its files for the journal and for recovery. It and internal/stored
+// do not import each other, and each of these packages imports only later ones:
 //
 //	raft                  the strategy raft, a service of its own that shares only internal/protocol
 //	internal/replicated   the strategies leaderless, owner and local, in which every node keeps every log

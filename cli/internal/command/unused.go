@@ -21,8 +21,8 @@ const Simulator = "sim"
 // change the meaning of a test.
 var OnlySimulated = []string{"actions", "apart", "branch", "crash-model", "kill-process", "max-work", "no-actor-checks", "operations", "order", "pause-modules", "pauses", "preempt", "race", "service-time", "strict-actors", "wasm"}
 
-// Unused returns a warning for each flag that was set, but has no effect with this kind of node, on the named engine, or
-// without another flag. [cmdline.Unused] covers the flags of workloads and of single faults.
+// Unused returns a warning for each flag that was set, but has no effect with this kind of node, on the named engine,
+// or without another flag. [cmdline.Unused] covers the flags of workloads and of single faults.
 func Unused(flags *pflag.FlagSet, o *testbench.Options, nodeArgs []string, on string) (warnings []string) {
 	value := func(name string) string {
 		if f := flags.Lookup(name); f != nil {

@@ -2,8 +2,8 @@ package star
 
 import "time"
 
-// detector is the failure detector of a [Link]. It records which reply the link is waiting for, and counts the timeouts.
-// retry.go has the timeouts themselves, and what the link sends when one expires.
+// detector is the failure detector of a [Link]. It records which reply the link is waiting for, and counts the
+// timeouts. retry.go has the timeouts themselves, and what the link sends when one expires.
 //
 // The detector is in one of four states:
 //
@@ -23,7 +23,8 @@ import "time"
 //	pinging, silent  -> idle      the pong has arrived
 //	any              -> idle      the peer has restarted, or its role has changed
 //
-// Invariant: if the peer is the hub or a leaf, and a ping is outstanding or values are unacknowledged, timerRetry is set.
+// Invariant: if the peer is the hub or a leaf, and a ping is outstanding or values are unacknowledged, timerRetry is
+// set.
 type detector struct {
 	awaiting    bool          // timerRetry is set
 	awaitedWith time.Duration // the timeout from which timerRetry was computed
@@ -46,8 +47,8 @@ func (d *detector) pinging() bool { return d.pingedAt != 0 }
 // silent reports whether the link has given up retransmitting.
 func (d *detector) silent() bool { return d.retries > maxRetries }
 
-// hasSparePing reports whether the link may repeat its first ping without counting a timeout. The router allows a number
-// of spare pings if messages are often lost.
+// hasSparePing reports whether the link may repeat its first ping without counting a timeout. The router allows a
+// number of spare pings if messages are often lost.
 func (d *detector) hasSparePing(allowed int) bool {
 	return d.pinging() && d.extraPings < allowed && d.missedPings == 0 && !d.silent()
 }

@@ -31,5 +31,5 @@
 // with a ping, and if the pong is overdue too, the router looks for another hub. With a latency of 100 ms, that is
 // about 600 ms after the batch. A leaf may delay its acknowledgements, so a hub waits for Retry before it pings. The
 // timeouts follow the round trips that the router has measured, and double with each ping that gets no pong. A send
-// window (flight.go) limits the bytes that are unacknowledged.
+// window (flight.go) limits the bytes that are unacknowledged. restart.go handles nodes that start or stop.
 package star

@@ -104,7 +104,8 @@ func (l *Link) replayMissed() {
 
 // handshakeIfNeeded pings a hub or a leaf whose values the link does not know, or about which the router has doubts.
 func (l *Link) handshakeIfNeeded() {
-	if l.snapshot.role != peerIsNeither && (!l.progress.synced || l.checks != l.snapshot.checks) && !l.detector.pinging() {
+	needed := !l.progress.synced || l.checks != l.snapshot.checks
+	if needed && l.snapshot.role != peerIsNeither && !l.detector.pinging() {
 		l.ping()
 	}
 	l.checks = l.snapshot.checks
@@ -125,8 +126,8 @@ func (l *Link) Acknowledged() (position int, heardFrom bool) {
 
 // View implements [link.Machine].
 func (l *Link) View() string {
-	p := &l.progress
-	inFlight, queued := p.missing(l.snapshot.items, p.acked, p.sent), p.missing(l.snapshot.items, p.sent, len(l.snapshot.items))
+	p, items := &l.progress, l.snapshot.items
+	inFlight, queued := p.missing(items, p.acked, p.sent), p.missing(items, p.sent, len(items))
 	return fmt.Sprintf("acknowledged up to %d, %d in flight, %d queued; received up to %d%s",
 		p.acked, len(inFlight), len(queued), l.snapshot.inbound.upTo, preview.Queued(queued))
 }
@@ -347,8 +348,8 @@ func (l *Link) transmit(m Outgoing) {
 	case peerIsHub:
 		m.SentAt, m.Lead, m.Closes = route.Stamp(now), l.pacer.lead().Microseconds(), l.pacer.aim(now).Microseconds()
 	case peerIsLeaf:
-		m.SentAt, m.Closes, m.Window = route.Stamp(now), l.snapshot.closes.Microseconds(), l.snapshot.window.Microseconds()
-		m.Missing = a.Missing
+		m.SentAt, m.Missing = route.Stamp(now), a.Missing
+		m.Closes, m.Window = l.snapshot.closes.Microseconds(), l.snapshot.window.Microseconds()
 		if l.snapshot.window != 0 && l.arrival.sentAt != 0 {
 			m.Arrived, m.ArrivedOf = l.arrival.at.Microseconds(), l.arrival.sentAt
 			l.arrival.sentAt = 0

@@ -83,7 +83,8 @@ func (c *Coordinator) observeIncarnation(from int, b *Body) bool {
 	return current
 }
 
-// settleWindows is the number of windows during which a leaf sends a restarted hub only the values from its own clients.
+// settleWindows is the number of windows during which a leaf sends a restarted hub only the values from its own
+// clients.
 const settleWindows = 3
 
 func (l *Link) peerRestarted() {

@@ -41,7 +41,8 @@ func (l *Link) timeoutHasGrown() bool {
 	return l.retryTimeout() > l.detector.awaitedWith && !l.detector.silent()
 }
 
-// pongMayStillCome reports whether round trips are longer than the time between retries, and the pong is not overdue yet.
+// pongMayStillCome reports whether round trips are longer than the time between retries, and the pong is not overdue
+// yet.
 func (l *Link) pongMayStillCome() bool {
 	timeout := l.snapshot.timing.Timeout
 	return l.detector.pinging() && timeout > l.retryTimeout() && l.env.Now()-fromMicros(l.detector.pingedAt) < timeout
@@ -62,8 +63,8 @@ func (l *Link) countTimeout() {
 	}
 }
 
-// retransmitOrPing retransmits the unacknowledged values with a ping. If there are many, they may only be queued on a slow
-// link, so the ping goes alone, and its pong shows whether they were lost.
+// retransmitOrPing retransmits the unacknowledged values with a ping. If there are many, they may only be queued on a
+// slow link, so the ping goes alone, and its pong shows whether they were lost.
 func (l *Link) retransmitOrPing() {
 	if l.progress.synced && l.progress.unacked() && l.progress.flight.bytes <= limits.BlindBytes.Get() {
 		l.retransmit()

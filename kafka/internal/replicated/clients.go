@@ -21,8 +21,8 @@ type clientRequest interface {
 	Fail(error)
 }
 
-// admit reports whether the node may serve a request now. If its history is still in doubt, admit holds the request, and
-// later either rejects it or calls handle again.
+// admit reports whether the node may serve a request now. If its history is still in doubt, admit holds the request,
+// and later either rejects it or calls handle again.
 func admit[M clientRequest](r *Strategy, c *mailbox.Context, m M, handle func(*Strategy, *mailbox.Context, M)) bool {
 	r.prepare(c)
 	if r.arbiter.mayServe() {

@@ -52,6 +52,6 @@
 // are up to ten times as slow. Four times the runs contradict a rank or a recommendation in at most 4 %. A twofold
 // difference between processes is found in 94 % of the trials with 5 runs that vary by 15 %, and in 97 % with 15 runs
 // that vary by 30 %. If one run in seven is slow, a twofold latency is found in half of the trials with 5 runs, and in
-// over 80 % with 8. Two simulated runs find it in one trial out of six. The winner of a single seed may be false, so the
-// headline always calls it uncertain.
+// over 80 % with 8. Two simulated runs find it in one trial out of six. The winner of a single seed may be false, so
+// the headline always calls it uncertain.
 package sweep
