@@ -140,7 +140,8 @@ func TestKilledNodesGetInitAgainAndNoTopology(t *testing.T) {
 	}
 }
 
-func TestRestartedNodeGetsInitFirstThenPeersAndClientsAfterItsReply(t *testing.T) {
+// A node on Maelstrom's Go library may handle a peer's message before init, if it finds both in its input.
+func TestRestartedNodeGetsInitFirstThenPeersOnceItSendsAndClientsAfterItsReply(t *testing.T) {
 	for _, latency := range []int64{0, 10, 100} {
 		o := faultyOptions("kill")
 		o.LatencyMs = latency
@@ -148,22 +149,23 @@ func TestRestartedNodeGetsInitFirstThenPeersAndClientsAfterItsReply(t *testing.T
 			id       string
 			restarts int
 		}
-		hasInit, hasReplied, fromPeers := map[incarnation]bool{}, map[incarnation]bool{}, 0
+		hasSent, hasReplied, fromPeers := map[incarnation]bool{}, map[incarnation]bool{}, 0
 		simulate(t, o, func(n *fakeNode, src string, b body) bool {
+			after := func(d time.Duration, f func()) { n.run.clock.At(n.run.clock.Now()+d, f) }
 			switch self := (incarnation{n.id, n.restarts}); {
 			case b.Type == "init":
-				hasInit[self] = true
-				n.run.clock.At(n.run.clock.Now()+300*time.Millisecond, func() { n.reply(src, b, `"type":"init_ok"`); hasReplied[self] = true })
+				after(300*time.Millisecond, func() { n.send("n0", `"type":"hello"`); hasSent[self] = true })
+				after(600*time.Millisecond, func() { n.reply(src, b, `"type":"init_ok"`); hasReplied[self] = true })
 				return true
-			case !hasInit[self] || !hasReplied[self] && strings.HasPrefix(src, "c"):
+			case !hasSent[self] || !hasReplied[self] && strings.HasPrefix(src, "c"):
 				t.Errorf("%s was sent %s by %s too soon after restart %d", n.id, b.Type, src, n.restarts)
-			case !hasReplied[self]:
+			case !hasReplied[self] && n.restarts > 0:
 				fromPeers++
 			}
 			return false
 		})
 		if fromPeers == 0 {
-			t.Errorf("latency %d: no peer has reached a node between its init and the reply", latency)
+			t.Errorf("latency %d: no peer has reached a node between its first message and its reply to init", latency)
 		}
 	}
 }

@@ -201,7 +201,7 @@ func (c *Cluster) Retire(id string) (state json.RawMessage) {
 }
 
 // restarted records that a killed node is running again. The given client sends it init. Peers and services can reach
-// the node as soon as it has received that, and other clients when it has replied.
+// the node as soon as it has received that and sent a message, and other clients when it has replied.
 func (c *Cluster) restarted(n *Node, client string) {
 	n.State, n.exited, n.output.ignoring, n.setupSilent = nodeStarting, false, false, false
 	c.Changes++

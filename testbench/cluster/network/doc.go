@@ -27,9 +27,9 @@
 //     a queue without a limit. A message's latency begins when it has been transmitted. Packets are not limited,
 //     and the field that tracing adds to a body takes no time.
 //   - Messages in flight to a node that goes down ([Network.Down]) are lost, and so are those that
-//     arrive before it has received its next init. From then on it receives the messages of nodes and services, as
-//     in Maelstrom, which delivers to a process whether or not it has replied to init. The requests of other clients
-//     are lost until it is up.
+//     arrive before it has received its next init and sent a message. A node that needs its peers or a service to
+//     start asks them first, and so gets their replies. Maelstrom would deliver earlier, but its libraries may then
+//     handle a peer's message before init. The requests of other clients are lost until the node is up.
 //
 // Sending a message from or to an unknown id returns an [UnknownEndpointError].
 // The caller decides what that means for the node that sent it.

@@ -105,7 +105,7 @@ func (n *Network) Down(id string) {
 }
 
 // Admit lets messages from one client reach a node that is down. Once the node has received the first of them, which is
-// its init, it also receives the messages of other nodes and of services.
+// its init, and has then sent a message, it also receives the messages of other nodes and of services.
 func (n *Network) Admit(id, src string) {
 	if e := n.endpoints[id]; e != nil && e.down {
 		e.admits = src
@@ -115,6 +115,6 @@ func (n *Network) Admit(id, src string) {
 // Up lets messages reach a node again.
 func (n *Network) Up(id string) {
 	if e := n.endpoints[id]; e != nil {
-		e.down, e.admits, e.hasInit = false, "", false
+		e.down, e.admits, e.hasInit, e.hasSent = false, "", false, false
 	}
 }

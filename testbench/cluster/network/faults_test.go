@@ -87,13 +87,15 @@ func TestWhatIsOnItsWayToAKilledNodeIsLost(t *testing.T) {
 	}
 }
 
-func TestStartingNodeReceivesFromPeersAfterItsInit(t *testing.T) {
+func TestStartingNodeReceivesFromPeersAfterItsFirstMessage(t *testing.T) {
 	for _, ideal := range []bool{false, true} {
 		w := newWorld(Config{Latency: Latency{MeanMs: 100}, IdealDelivery: ideal})
 		w.Add("c9", func(*Message, time.Duration) {})
 		w.Down("n1")
 		w.Admit("n1", "c0")
 		w.send(t, "c0", "n1", "init")
+		w.clock.until(0)
+		w.send(t, "n1", "c9", "first")
 		w.send(t, "n0", "n1", "hello")
 		w.clock.until(10 * ms)
 		w.send(t, "c9", "n1", "ask") // It must not wait behind the peer's message until the node is up.
@@ -101,6 +103,15 @@ func TestStartingNodeReceivesFromPeersAfterItsInit(t *testing.T) {
 		w.Up("n1")
 		w.expect(t, "0s c0>n1 init", "10ms lost by killed c9>n1 ask", map[bool]string{false: "99ms", true: "100ms"}[ideal]+" n0>n1 hello")
 	}
+}
+
+func TestStartingNodeReceivesNothingFromPeersBeforeItsFirstMessage(t *testing.T) {
+	w := newWorld(constant(0))
+	w.Down("n1")
+	w.Admit("n1", "c0")
+	w.send(t, "c0", "n1", "init")
+	w.send(t, "n0", "n1", "too early")
+	w.expect(t, "0s c0>n1 init", "0s lost by killed n0>n1 too early")
 }
 
 func TestDivisionStandsForManyCuts(t *testing.T) {
