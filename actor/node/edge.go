@@ -73,7 +73,7 @@ func (n *Node) RejectOverload() { n.edge.rejects = true }
 // MayWait declares that requests of the given types wait on purpose, like a long poll, a barrier or the acquisition of a
 // lock. The node then never takes their latency or their timeouts for overload, and does not limit how many are in
 // progress. They still wait at the edge, and may be rejected, while the node's own actors have a backlog. An orderly
-// stop does not wait for them, and fails those that remain with error 13.
+// stop waits for them only until they are 250 ms old, and fails those that remain.
 //
 // Only a [Service] may call it, before or after it declares the routes. The service fails if a type gets no route.
 func (n *Node) MayWait(types ...string) { n.edge.waiting = append(n.edge.waiting, types...) }

@@ -59,8 +59,9 @@ func toProtocolError(cause error) *Error {
 
 // errorFields holds the body fields of an error reply, except for type and in_reply_to.
 type errorFields struct {
-	Code int    `json:"code"`
-	Text string `json:"text"`
+	Code   int    `json:"code"`
+	Text   string `json:"text"`
+	Exited bool   `json:"exited,omitempty"` // the reply is a substitute for a peer; see substitute.go
 }
 
 // errorBody returns the fields of err. It shortens the text, which may quote megabytes of input.

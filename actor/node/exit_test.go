@@ -322,3 +322,72 @@ func TestLogNamesTheActorsThatDelayTheExit(t *testing.T) {
 		t.Errorf("the log has %v", logs.All())
 	}
 }
+
+func TestStopFinishesARequestThatMayWaitButHasOnlyBegun(t *testing.T) {
+	for _, src := range []string{"", "n1"} {
+		onBothNodes(t, func(r *rig) {
+			r.storeDelay = 200 * ms
+			r.start(impatient, func(n *node.Node) {
+				n.MayWait("take")
+				handle(n, "take", func(t *task.Task, value int) error { return task.Write(t, n.LinKV(), "k", value) })
+			})
+			r.request(src, "take")
+			r.run(5 * ms)
+			r.stop()
+			r.expectExit(190*ms, 240*ms, "does not report")
+			r.expectOneReply("take", 0)
+		})
+	}
+}
+
+func TestRequestsThatMayWaitDelayAStopByAQuarterOfASecondAtMost(t *testing.T) {
+	for age, delay := range map[time.Duration]time.Duration{0: 250 * ms, 200 * ms: 50 * ms, time.Second: 0} {
+		onBothNodes(t, func(r *rig) {
+			r.start(impatient, func(n *node.Node) {
+				n.MayWait("wait")
+				keep(n, func(noneRequest) {})
+			})
+			r.request("", "wait")
+			r.run(age)
+			r.stop()
+			r.expectExit(max(delay-10*ms, 0), delay+40*ms, "does not report")
+		})
+	}
+	onBothNodes(t, func(r *rig) { // A peer's requests keep arriving.
+		r.start(impatient, func(n *node.Node) {
+			n.MayWait("wait")
+			keep(n, func(noneRequest) {})
+		})
+		r.request("n1", "wait")
+		r.run(ms)
+		r.stop()
+		r.after(200*ms, func() { r.request("n1", "wait") })
+		r.expectExit(240*ms, 290*ms, "does not report")
+	})
+}
+
+// The caller gets the reply that a real node writes at its exit.
+func TestRetryOutlastsTheExitOfItsDestination(t *testing.T) {
+	exit := run(t, holderService, node.Options{}, initLine+"\n"+`{"src":"n2","dest":"n1","body":{"type":"lose","msg_id":7}}`+"\n")
+	_, fields, _ := strings.Cut(string(exit.raw), `"in_reply_to":7`)
+	fields = `,"type":"error"` + strings.TrimSuffix(fields, "}}\n")
+	retried := node.Call{Dest: "n2", Type: "echo", Within: time.Minute, Retry: node.Retry{First: 100 * ms}}
+
+	p := newProbe(1, node.Options{})
+	p.call("a", retried)
+	p.answer(0, "n2", fields)
+	p.simulator.Run(150 * ms)
+	p.answer(1, "n2", `,"type":"echo_ok","echo":1`)
+	p.want(t, outcomeOf{"a", "1", nil, 150 * ms})
+
+	for _, c := range []struct {
+		call  node.Call
+		reply string
+	}{{call, fields}, {retried, `,"type":"error","code":13,"text":"the node exited before actor a had replied"`}} {
+		p = newProbe(1, node.Options{})
+		p.call("a", c.call)
+		if p.answer(0, "n2", c.reply); len(p.calls) != 1 || !node.HasCode(p.calls[0].err, 13) {
+			t.Errorf("the reply %s to a call with %+v gave %v, want error 13", c.reply, c.call.Retry, p.calls)
+		}
+	}
+}

@@ -23,7 +23,7 @@ const WithinDefault = time.Second
 
 // Retry is the schedule for retransmitting a request that has no reply yet. The zero Retry sends the request once.
 // Retry only requests that are idempotent, or that the receiver deduplicates by msg_id, which is the same in every
-// attempt.
+// attempt. An error reply ends the call, except for the one with which an exiting node fails its remaining requests.
 type Retry struct {
 	First  time.Duration // delay before the first retry; 0 disables retries
 	Factor float64       // growth factor of the delay; if less than 1, a factor of 2 is used

@@ -50,7 +50,8 @@ type Options struct {
 	// Stop begins an orderly stop of a live node when it is closed, for example on SIGTERM. The node then rejects its
 	// clients' new requests with error 11, but goes on reading for up to DrainFor, so that Eddy's services can hand the
 	// data that they have acknowledged to their peers. A node with a ClientTimeout also waits for the replies to the
-	// requests that it has admitted, except those of [Node.MayWait]. It then exits as it does at the end of its input.
+	// requests that it has admitted, but only briefly for those of [Node.MayWait]. It then exits as it does at the end
+	// of its input.
 	Stop <-chan struct{}
 	// Stopped is called at the end of an orderly stop, with a text that says whether any data remains only on this node.
 	// If it is nil, the node logs that text as its last line, whatever the level of the log.

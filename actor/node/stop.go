@@ -1,6 +1,7 @@
 package node
 
 import (
+	"slices"
 	"time"
 
 	"go.uber.org/zap"
@@ -12,11 +13,12 @@ import (
 )
 
 // orderlyStop is the first phase of an orderly stop, in which the node rejects new requests, finishes the admitted ones
-// except those that wait on purpose, and polls its service; see package handover. Whoever owns the edge calls step;
-// livestop.go and simstop.go do that.
+// except those that turn out to wait on purpose, and polls its service; see package handover. Whoever owns the edge
+// calls step; livestop.go and simstop.go do that.
 type orderlyStop struct {
 	in       *ingress
 	input    func([]byte) // passes an input to the ingress, and records it if the node is recorded
+	began    time.Duration
 	deadline time.Duration
 
 	isPolling bool             // the service has yet to reply to a poll
@@ -24,11 +26,16 @@ type orderlyStop struct {
 	status    *handover.Status // the latest reply; nil if there was none
 }
 
-// stopInterval is the time between two steps of an orderly stop.
-const stopInterval = 2 * time.Millisecond
+const (
+	// stopInterval is the time between two steps of an orderly stop.
+	stopInterval = 2 * time.Millisecond
+	// waitGrace is the age from which a stop takes a request of [Node.MayWait] to be waiting, rather than working.
+	waitGrace = 250 * time.Millisecond
+)
 
 func newOrderlyStop(in *ingress, input func([]byte), timeout time.Duration) *orderlyStop {
-	return &orderlyStop{in: in, input: input, deadline: kernel.Later(in.node.now(), timeout)}
+	now := in.node.now()
+	return &orderlyStop{in: in, input: input, began: now, deadline: kernel.Later(now, timeout)}
 }
 
 // step advances the stop, and reports whether the node can stop reading its input.
@@ -39,7 +46,7 @@ func (s *orderlyStop) step() (done bool) {
 	n.edge.rejectPreInit()
 	n.ledger.failOverdue(n)
 	_, working := n.edge.Open(n.now())
-	isBusy, isLate := working > 0, n.now() >= s.deadline
+	isBusy, isLate := working > 0 || s.hasYoungWaiter(), n.now() >= s.deadline
 	if s.in.handOver.send == nil {
 		return !isBusy || isLate
 	}
@@ -58,6 +65,18 @@ func (s *orderlyStop) step() (done bool) {
 	if !s.isPolling {
 		s.isPolling, s.wasBusy = true, isBusy
 		s.input([]byte(inputPoll))
+	}
+	return false
+}
+
+// hasYoungWaiter reports whether a request of [Node.MayWait] is open and younger than waitGrace. Peers' requests keep
+// arriving during the stop, so none counts as younger than the stop itself.
+func (s *orderlyStop) hasYoungWaiter() bool {
+	n := s.in.node
+	for _, e := range n.ledger.open {
+		if n.now()-min(e.arrived, s.began) < waitGrace && slices.Contains(n.edge.waiting, e.typ) {
+			return true
+		}
 	}
 	return false
 }

@@ -10,6 +10,7 @@ import (
 
 // A node that exits replies with an error to each request that its actors have left open. The ledger sends that
 // substitute reply. It cannot know whether the request has taken effect, so the error is always the indefinite 13.
+// A substitute for a peer has the field "exited", so that a call with a [Retry] can go on until the node is back.
 //
 // The ledger learns of replies with a delay, and an actor may still be running, so a substitute can race with the real
 // reply. Both pass through the stdout actor, whose replyFilter lets only the first one leave.
@@ -52,7 +53,9 @@ func (e *ledgerEntry) substitute(n *Node, id entryID) Line {
 		err = Errorf(maelstrom.Crash, "the node exited before actor %s had replied, so the request may or may not have taken effect", e.receiver)
 	}
 	header := wire.Header{Src: n.id, Dest: e.from, Type: "error", InReplyTo: e.msgID, HasInReplyTo: true}
-	data, _ := bodies.AppendMessage(n.anyForm, nil, &header, errorBody(err)) // These fields can always be encoded.
+	fields := errorBody(err)
+	fields.Exited = !wire.IsClient(e.from)
+	data, _ := bodies.AppendMessage(n.anyForm, nil, &header, fields) // These fields can always be encoded.
 	line := Line{Dest: e.from, Data: append(n.addFingerprint(data, e.from), '\n'), cost: kernel.Free()}
 	line.reply = clientReply{entry: id, isSubstitute: true}
 	if wire.IsClient(e.from) {

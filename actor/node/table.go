@@ -169,6 +169,9 @@ func (t *requestTable) handleReply(c *actor.Context[rpcMessage], msgID int64, r 
 		t.node.edge.replied(admission.Reply{At: t.node.now()})
 		return
 	}
+	if r.typ == "error" && call.retry.First > 0 && isSubstitute(r.body) {
+		return // No handler has replied, so a retransmission may still reach the node after its restart.
+	}
 	t.remove(msgID)
 	switch {
 	case r.typ == "error":
@@ -189,6 +192,12 @@ func (t *requestTable) countLate(msgID int64, r *rpcReply) {
 		t.node.log.Info("reply dropped: late, or from the wrong node", zap.String("src", nodelog.Truncate(r.from)),
 			zap.String("type", nodelog.Truncate(r.typ)), zap.Int64("in_reply_to", msgID), zap.Int("count", t.lateCount))
 	}
+}
+
+// isSubstitute reports whether the body of an error reply comes from the ledger of an exiting node.
+func isSubstitute(body wire.Raw) bool {
+	var fields errorFields
+	return wire.Unmarshal(body, &fields) == nil && fields.Exited
 }
 
 // decodeError decodes the body of an error reply. If the body is malformed, it returns a crash error (code 13), which
