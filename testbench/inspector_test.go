@@ -107,6 +107,21 @@ func TestSecondReplyToInitIsCalledOne(t *testing.T) {
 	}
 }
 
+// Maelstrom closes the client that sends init, but not the one that sends the topology.
+func TestSecondReplyToTopologyIsOnlyAWarning(t *testing.T) {
+	o := smallOptions()
+	run := simulate(t, o, func(n *fakeNode, src string, b body) bool {
+		if b.Type == "topology" {
+			n.handle(src, b)
+			n.run.clock.At(time.Second, func() { n.handle(src, b) })
+		}
+		return b.Type == "topology"
+	})
+	if out := run.judge(t, o); out.Results.Valid != checker.Valid || !strings.Contains(strings.Join(run.Warnings, "\n"), "duplicate reply") {
+		t.Errorf("verdict %v, problems %+v, warnings %q", out.Results.Valid, out.Results.Problems, run.Warnings)
+	}
+}
+
 func TestErrorsThatNodesAnswerAreCountedWithTheirText(t *testing.T) {
 	o := lintOptions()
 	out := simulate(t, o, func(n *fakeNode, src string, b body) bool {

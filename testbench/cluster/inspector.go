@@ -370,23 +370,15 @@ func (i *inspector) meantFor(n *Node, got *Client, id int64) string {
 	return ""
 }
 
-// repeatedSetup detects a duplicate reply to init or topology, sent after the
-// requesting client has closed.
+// repeatedSetup detects a duplicate reply to init, sent after the requesting client has closed.
 func repeatedSetup(n *Node, line []byte, client string, body []byte) (Finding, bool) {
-	request := ""
-	switch client {
-	case n.initClient:
-		request = "init"
-	case n.topologyClient:
-		request = "topology"
-	}
-	if request == "" || !n.Ready || jsontext.Field(body, "in_reply_to") == nil {
+	if client != n.initClient || !n.Ready || jsontext.Field(body, "in_reply_to") == nil {
 		return Finding{}, false
 	}
 	f := Finding{Kind: kindSecondReply, Line: line,
-		What:     fmt.Sprintf("sent a duplicate reply to %s after client %s had closed", request, client),
+		What:     fmt.Sprintf("sent a duplicate reply to init after client %s had closed", client),
 		Expected: "one reply to each request; the official libraries reply to init themselves, after the node's own handler"}
-	if request == "init" && n.initReply != nil {
+	if n.initReply != nil {
 		f.What += "; the first reply was " + jsontext.Abbreviate(n.initReply, 100)
 	}
 	return f, true

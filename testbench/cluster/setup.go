@@ -74,17 +74,14 @@ func (s *setup) nodeReady(next func()) {
 }
 
 // SendTopology sends the topology to every node if wanted is true, and calls
-// next when all have replied. It creates the clients for these requests either
-// way, so that client IDs match Maelstrom's.
+// next when all have replied. As in Maelstrom, the clients for these requests
+// exist either way, and stay open for the whole run.
 func (s *setup) SendTopology(wanted bool, next func()) {
 	var clients []*Client
 	for range s.cluster.Nodes {
 		clients = append(clients, s.cluster.Clients.Add())
 	}
 	if !wanted {
-		for _, cl := range clients {
-			cl.Close()
-		}
 		next()
 		return
 	}
@@ -104,7 +101,6 @@ func (s *setup) SendTopology(wanted bool, next func()) {
 		n, cl := s.cluster.Nodes[i], clients[i]
 		n.topologyClient, n.asksTopology = cl.id, true
 		cl.Request(n.ID, s.topologyBody, s.timeout, func(r workload.Reply, answered bool) {
-			cl.Close()
 			n.asksTopology = false
 			if err := s.checkSetup("topology", n, r, answered, workload.TopologyReply, s.timeout.String()); err != nil {
 				s.cluster.Ending.abort(n, err.Error())
@@ -250,7 +246,6 @@ func (s *setup) Restart(n *Node, done func(state json.RawMessage)) {
 func (s *setup) resendTopology(n *Node) {
 	cl, changes := s.cluster.Clients.Add(), s.cluster.Changes
 	cl.Request(n.ID, s.topologyBody, s.timeout, func(r workload.Reply, answered bool) {
-		cl.Close()
 		disturbed := n.stopping || !answered && (s.cluster.Changes > changes || s.cluster.Silence.lossy)
 		if err := s.checkSetup("topology", n, r, answered, workload.TopologyReply, s.timeout.String()); err != nil && !disturbed {
 			s.cluster.Findings.Add(n, Finding{Kind: KindNoInit, Expected: "a reply to topology after maintenance",

@@ -69,6 +69,10 @@ var (
 
 var commitReply = workload.Schema{Type: "commit_offsets_ok"}
 
+// rejectedCommit is the remark about a definite error, after which Maelstrom's client has other positions than this one.
+const rejectedCommit = "rejected a commit_offsets with a definite error; Maelstrom's client would then skip the messages" +
+	" that it has just polled, which can make the run invalid there"
+
 // client keeps the position of the next poll for each of its assigned keys.
 type client struct {
 	workload  *workload.Workload
@@ -110,7 +114,11 @@ func (c *client) Invoke(inv workload.Invocation) workload.Step {
 func (c *client) Answered(r workload.Reply) workload.Step {
 	call := c.workload.Call(c.inv.F)
 	if r.Type == "error" {
-		return workload.Step{Done: c.workload.Failed(c.inv, call, workload.ParseError(r))}
+		done := c.workload.Failed(c.inv, call, workload.ParseError(r))
+		if c.committing && done.Type == history.Fail {
+			done.Remark = rejectedCommit
+		}
+		return workload.Step{Done: done}
 	}
 	want := call.Reply
 	if c.committing {
@@ -124,7 +132,7 @@ func (c *client) Answered(r workload.Reply) workload.Step {
 	case c.committing:
 		return c.showPolled()
 	case c.inv.F == "assign":
-		c.assign(field)
+		c.assign()
 		return workload.Step{Done: workload.Completion{Type: history.OK, Value: c.inv.Value, Extra: field}}
 	case c.inv.F == "poll":
 		return c.advance(field)
@@ -137,16 +145,12 @@ func (c *client) Answered(r workload.Reply) workload.Step {
 // TimedOut completes the operation, regardless of which of its requests timed out.
 func (c *client) TimedOut() workload.Step { return workload.Step{Done: c.workload.TimedOut(c.inv)} }
 
-// assign sets the client's keys. Keys that were already assigned keep their positions, and new keys start at their
-// committed offset or 0.
-func (c *client) assign(committed json.RawMessage) {
-	var stored, next offsets
-	jsontext.EachField(committed, func(key string, value []byte) { stored.set(key, parseOffset(value)) })
+// assign sets the client's keys. Keys that were already assigned keep their positions, and new keys start at 0.
+// Maelstrom's client asks for the committed offsets too, but looks for them in the wrong part of the reply.
+func (c *client) assign() {
+	var next offsets
 	eachKey(c.inv.Value, func(key string) {
-		at, known := c.positions.get(key)
-		if !known {
-			at, _ = stored.get(key)
-		}
+		at, _ := c.positions.get(key)
 		next.set(key, at)
 	})
 	c.positions = next

@@ -55,17 +55,17 @@ func TestPollGoesOnFromWhereItWasAndCommits(t *testing.T) {
 	conversation(t, c, opOf("assign", `["a","b"]`),
 		[]string{`{"type":"list_committed_offsets","keys":["a","b"],"msg_id":7}`}, []string{`{"type":"list_committed_offsets_ok","offsets":{"b":4},"in_reply_to":7}`})
 	done := conversation(t, c, opOf("poll", `[["poll"]]`),
-		[]string{`{"type":"poll","offsets":{"a":0,"b":4},"msg_id":7}`, `{"type":"commit_offsets","offsets":{"b":9},"msg_id":7}`},
+		[]string{`{"type":"poll","offsets":{"a":0,"b":0},"msg_id":7}`, `{"type":"commit_offsets","offsets":{"b":9},"msg_id":7}`},
 		[]string{`{"type":"poll_ok","msgs":{"b":[[4,"x"],[9,"y"]],"a":[]},"in_reply_to":7}`, `{"type":"commit_offsets_ok","in_reply_to":7}`})
 	if done.Type != history.OK || string(done.Value) != `[["poll",{"b":[[4,"x"],[9,"y"]],"a":[]}]]` {
 		t.Errorf("%v %s", done.Type, done.Value)
 	}
 	// An empty poll commits nothing.
 	conversation(t, c, opOf("poll", `[["poll"]]`), []string{`{"type":"poll","offsets":{"a":0,"b":10},"msg_id":7}`}, []string{`{"type":"poll_ok","msgs":{},"in_reply_to":7}`})
-	// A key that is already assigned keeps its position. A new key starts at its committed offset.
+	// A key that is already assigned keeps its position. As in Maelstrom, a new key starts at 0, whatever is listed.
 	conversation(t, c, opOf("assign", `["b","c"]`),
-		[]string{`{"type":"list_committed_offsets","keys":["b","c"],"msg_id":7}`}, []string{`{"type":"list_committed_offsets_ok","offsets":{"b":2,"c":3},"in_reply_to":7}`})
-	conversation(t, c, opOf("poll", `[["poll"]]`), []string{`{"type":"poll","offsets":{"b":10,"c":3},"msg_id":7}`}, []string{`{"type":"poll_ok","msgs":{},"in_reply_to":7}`})
+		[]string{`{"type":"list_committed_offsets","keys":["b","c"],"msg_id":7}`}, []string{`{"type":"list_committed_offsets_ok","offsets":{"b":2,"c":-1},"in_reply_to":7}`})
+	conversation(t, c, opOf("poll", `[["poll"]]`), []string{`{"type":"poll","offsets":{"b":10,"c":0},"msg_id":7}`}, []string{`{"type":"poll_ok","msgs":{},"in_reply_to":7}`})
 }
 
 func TestFinalAssignStartsFromTheBeginningWithoutAsking(t *testing.T) {
@@ -298,15 +298,19 @@ func TestPollWhoseCommitIsRefusedIsMadeAgainFromTheSamePlace(t *testing.T) {
 	c := kafkaClientOf(t)
 	c.Invoke(workload.Invocation{F: "assign", Value: json.RawMessage(`["a"]`)})
 	c.Answered(workload.ParseReply([]byte(`{"type":"list_committed_offsets_ok","offsets":{},"in_reply_to":1}`)))
-	poll := func(commit, then string) {
+	poll := func(commit, then string) (remark string) {
 		t.Helper()
 		if body := string(c.Invoke(workload.Invocation{F: "poll"}).Request(2)); !strings.Contains(body, then) {
 			t.Errorf("the poll is %s, want %s in it", body, then)
 		}
 		c.Answered(workload.ParseReply([]byte(`{"type":"poll_ok","msgs":{"a":[[4,1]]},"in_reply_to":2}`)))
-		c.Answered(workload.ParseReply([]byte(commit)))
+		return c.Answered(workload.ParseReply([]byte(commit))).Done.Remark
 	}
-	poll(`{"type":"error","code":11,"text":"full","in_reply_to":3}`, `"offsets":{"a":0}`)
+	if remark := poll(`{"type":"error","code":11,"text":"full","in_reply_to":3}`, `"offsets":{"a":0}`); !strings.Contains(remark, "Maelstrom's client") {
+		t.Errorf("the remark is %q, want a warning that Maelstrom's client differs", remark)
+	}
 	poll(`{"type":"commit_offsets_ok","in_reply_to":3}`, `"offsets":{"a":0}`)
-	poll(`{"type":"commit_offsets_ok","in_reply_to":3}`, `"offsets":{"a":5}`)
+	if remark := poll(`{"type":"error","code":13,"in_reply_to":3}`, `"offsets":{"a":5}`); remark != "" {
+		t.Errorf("an indefinite error, after which both clients are replaced, has the remark %q", remark)
+	}
 }

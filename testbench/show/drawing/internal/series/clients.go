@@ -224,16 +224,13 @@ func (b *builder) polls() chart.Chart {
 	return b.amounts("polls: acknowledged entries of the polled keys that each poll did not reach", rows.sorted())
 }
 
-// assigned returns a client's positions after an assign. A key keeps its position, or starts at its committed offset.
-// Maelstrom's histories do not have those offsets, so a new key is then left out until a poll returns it.
+// assigned returns a client's positions after an assign. A key keeps its position, or starts at 0.
 func assigned(op success, before map[string]int64) map[string]int64 {
 	positions := make(map[string]int64)
 	history.EachElement(op.Value, func(name json.RawMessage) bool {
 		key, _ := jsontext.Text(name)
-		if offset, kept := before[key]; kept && !op.final {
-			positions[key] = offset
-		} else if op.Extra != nil || op.final {
-			positions[key], _ = integer(jsontext.Field(op.Extra, key))
+		if positions[key] = before[key]; op.final {
+			positions[key] = 0
 		}
 		return true
 	})

@@ -432,7 +432,7 @@ func TestPollsAreComparedWithTheAcknowledgedSends(t *testing.T) {
 	c.do(0, 3, 4, "send", `[["send","a",[30,2]]]`)
 	c.do(0, 5, 6, "send", `[["send","a",[20,3]]]`)
 	c.do(0, 7, 8, "send", `[["send","b",[0,1]]]`)
-	c.do(1, 10, 11, "assign", `["a"]`).Extra = json.RawMessage(`{"a":20}`)
+	c.do(1, 10, 11, "assign", `["a"]`).Extra = json.RawMessage(`{"a":20}`) // The client starts at 0 nevertheless.
 	c.do(1, 12, 13, "poll", `[["poll",{}]]`)
 	c.do(1, 14, 17, "poll", `[["poll",{"a":[[20,3]]}]]`)
 	c.do(0, 15, 16, "send", `[["send","a",[40,4]]]`)
@@ -440,8 +440,8 @@ func TestPollsAreComparedWithTheAcknowledgedSends(t *testing.T) {
 	c.do(2, 22, 23, "poll", `[["poll",{"a":[[30,2]]}]]`)
 	expect(t, c.charts(new(Facts), 100), `
 		amounts polls: acknowledged entries of the polled keys that each poll did not reach
-		n0: 23=1
-		n1: 13=2 17=1`)
+		n0: 23=2
+		n1: 13=3 17=1`)
 }
 
 func TestFailedRequestsAreGroupedByNodeAndError(t *testing.T) {
