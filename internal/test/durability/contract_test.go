@@ -125,7 +125,7 @@ func TestContract(t *testing.T) {
 					}
 				}
 				t.Run("seeds", func(t *testing.T) { r.sweep(t, s.Workload, built, seeds) })
-				t.Run("operations", func(t *testing.T) { r.operate(t, s, seeds) })
+				t.Run("operations", func(t *testing.T) { r.operate(t, s, testscale.Offset()+1, seeds) })
 			})
 		}
 	}

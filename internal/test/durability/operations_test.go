@@ -16,9 +16,9 @@ import (
 	"go.uber.org/zap/zaptest/observer"
 
 	"eddy/actor/node"
+	"eddy/cli/builtin"
 	cliservice "eddy/cli/service"
 	"eddy/internal/crashmodel"
-	"eddy/internal/test/testscale"
 	"eddy/testbench/cluster/service"
 )
 
@@ -37,6 +37,7 @@ type operator struct {
 	errors  map[string]*observer.ObservedLogs // the errors that each node has logged since its start
 	exited  map[string]bool                   // the nodes that have completed an orderly stop
 	steps   []string                          // describes what has happened, for the report of a failure
+	early   writeSet                          // the writes that a cluster has accepted before all its nodes were restored
 
 	withRecover node.Service // the service with --recover, if it uses Raft
 }
@@ -52,14 +53,21 @@ type backup struct {
 	stores map[string]service.Service // the key-value services of its cluster, which are never rolled back
 }
 
-// operate runs a random sequence of steps for each seed.
-func (r row) operate(t *testing.T, s cliservice.Service, seeds int) {
+// In this sequence, two nodes accept a write after a rollback, and the third then starts with another history.
+func TestLeaderlessPollsShowAWriteOnceTheOutsiderIsReplaced(t *testing.T) {
+	services, rows := builtin.Services(), rowsOf("kafka")
+	kafka := services[slices.IndexFunc(services, func(s cliservice.Service) bool { return s.Workload.Name == "kafka" })]
+	rows[slices.IndexFunc(rows, func(r row) bool { return r.name() == "leaderless,disk" })].operate(t, kafka, 2410019, 1)
+}
+
+// operate runs a random sequence of steps for each of several consecutive seeds.
+func (r row) operate(t *testing.T, s cliservice.Service, first uint64, seeds int) {
 	built, withRecover := r.build(t, s), node.Service(nil)
 	if r.has(raft) {
 		withRecover = row{r.service, r.flags + " --recover", r.traits}.build(t, s)
 	}
 	for i := range uint64(seeds) {
-		seed := testscale.Offset() + 1 + i
+		seed := first + i
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			o := &operator{
 				cluster: newCluster(t, seed, r, built), rng: rand.New(rand.NewPCG(seed, uint64(len(r.service+r.flags)))),
@@ -264,6 +272,7 @@ func (o *operator) rollBack() {
 		o.note("set --recover") // The backups may show neither their age nor the same members.
 		o.Service = o.withRecover
 	}
+	before := upTo(o.writes)
 	for _, i := range o.rng.Perm(len(o.IDs)) {
 		o.startFrom(o.IDs[i], from[o.IDs[i]])
 		if o.Run(pause); pause > 0 && o.coin() {
@@ -274,7 +283,9 @@ func (o *operator) rollBack() {
 	if !mixed && !latest.uneven || o.row.has(raft) {
 		from = nil // No node has a write that the others could have abandoned.
 	}
+	o.early = upTo(o.writes) &^ before
 	o.check("after a rollback", from)
+	o.early = 0
 	o.writeSome()
 	o.check("after a rollback and further writes", nil)
 }
@@ -381,7 +392,13 @@ func (o *operator) replaceOutsider(when, id string, b *backup) {
 		o.mustWrite(draw(o, o.Others(id)...))
 		o.settle()
 	}
+	abandoned := o.abandoned
+	if o.row.service == "kafka" && o.row.has(needsAll) {
+		// Polls end at the lowest promise of all nodes, and this one makes none. The writes must appear once it is replaced.
+		o.abandoned |= o.early
+	}
 	o.verifyNodes(when, o.Others(id))
+	o.abandoned = abandoned
 	o.stop(id)
 	before, after := b.disks[id].Root(), o.Disks[id].Files().Root()
 	for _, name := range before.Names() {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -59,6 +60,13 @@ func TestRunsAtTheLimitsAreValidAndFallSilent(t *testing.T) {
 // In this run, a window holds five values, and a restarted node is missing hundreds.
 func TestFullWindowDoesNotWaitForDelayedAcknowledgements(t *testing.T) { checkAtLimits(t, 840227) }
 
+// In these runs, the journal's queue holds one or two records, and a message has five or seven.
+func TestMessagesThatOverflowTheJournalTakeOneRetransmission(t *testing.T) {
+	for _, seed := range []uint64{2410087, 2410127} {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { checkAtLimits(t, seed) })
+	}
+}
+
 func checkAtLimits(t *testing.T, seed uint64) {
 	t.Log(limits.Shrink(t, seed))
 	r, strategies := rand.New(rand.NewPCG(seed, 0)), slices.Concat(routed, fixed)
@@ -68,8 +76,21 @@ func checkAtLimits(t *testing.T, seed uint64) {
 	var load workload.Workload
 	s.service, load = s.start(r, true)
 	s.options = drawAtLimits(r, seed, load)
-	s.options.Recovery = settleTime + silence
+	s.options.Recovery = settleTime + s.retransmissionTime() + silence
 	check(t, s)
+}
+
+// retransmissionTime returns how much longer the batch strategy may take to catch up if the values of one message can
+// overflow the journal's queue. The receiver then keeps the values, but acknowledges only their retransmission, so a
+// link moves one window per timeout. The usual queue holds thousands of messages.
+func (s scenario) retransmissionTime() time.Duration {
+	const valueBytes, timeout = 64 + len("999"), 1750 * time.Millisecond // see cost in package relay, and --retry
+	window := limits.CumulativeBytes.Get()/valueBytes + 1
+	if !strings.HasPrefix(s.name, "batch") || window <= limits.JournalQueue.Get() {
+		return 0
+	}
+	values := int(s.options.Rate*s.options.TimeLimit.Seconds()) / 2 // The other operations are reads.
+	return time.Duration(values/window+1) * timeout
 }
 
 // Raft never falls silent, so its runs only have to be valid.

@@ -23,6 +23,7 @@ import (
 	"eddy/testbench/engine/sim"
 	"eddy/workload"
 	"eddy/workload/checker"
+	"eddy/workload/history"
 )
 
 var runs = flag.Uint64("runs", 0, "number of drawn runs; 0 for a sample")
@@ -85,6 +86,13 @@ func TestBacklogOfPingsCausesOnlyPongs(t *testing.T) {
 
 // In this run, the mailbox of a link drops the command for every pong that has the hub's versions.
 func TestLinkSynchronizesAlthoughAMailboxDropsItsPongs(t *testing.T) { check(t, draw(840335)) }
+
+// In these runs, nodes are paused for minutes, and then reply to every retransmission and query that has piled up.
+func TestBacklogOfAPausedNodeCausesOnlyReplies(t *testing.T) {
+	for _, seed := range []uint64{2410827, 2410173}[:testscale.Size(1, 1, 1, 2)] {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { check(t, draw(seed)) })
+	}
+}
 
 // withTinyMailboxes returns a run without latency. A reply then reaches a link at the same instant as its next command,
 // so one of them is always dropped.
@@ -161,7 +169,10 @@ func check(t *testing.T, s scenario) {
 		t.Fatalf("%v: %v", s, err)
 	}
 	sim.CollectLess(&o)
-	seen := &traffic{recovery: o.Recovery, perSecond: make(map[time.Duration]int), lastBody: make(map[[2]string][]byte)}
+	seen := &traffic{
+		recovery: o.Recovery, perSecond: make(map[time.Duration]int), lastBody: make(map[[2]string][]byte),
+		backlog: make(map[[2]string]int),
+	}
 	isRouted := slices.ContainsFunc(routed, func(r strategy) bool { return r.name == s.name })
 	if isRouted {
 		seen.pings = make(map[[2]string]int)
@@ -226,6 +237,8 @@ type traffic struct {
 	perSecond   map[time.Duration]int
 	lastBody    map[[2]string][]byte // by sender and receiver
 	pings       map[[2]string]int    // pings and probes without a pong, likewise; nil unless the strategy has a router
+	backlog     map[[2]string]int    // messages with an ID that reached a paused node and have no reply, likewise
+	paused      map[string]string    // by node, its state in the latest pause or resume
 
 	lastServerAt, lastRequestAt time.Duration
 	recovered                   bool          // the final reads have begun
@@ -238,7 +251,7 @@ func (r *traffic) Sent(at time.Duration, m *network.Message) {
 	case !m.InvolvesClient():
 		second := at.Truncate(time.Second)
 		r.total++
-		if !r.isOwedPong(m) {
+		if !r.isOwedPong(m) && !r.isOwedByPausedNode(m) {
 			r.perSecond[second]++
 		}
 		r.peak = max(r.peak, r.perSecond[second])
@@ -257,7 +270,7 @@ func (r *traffic) Sent(at time.Duration, m *network.Message) {
 // latency or a pause, the ones from many seconds arrive together, so no protocol that replies promptly can bound its
 // pongs per second. Their bound is one for each ping or probe, and any further pong counts as an ordinary message.
 func (r *traffic) isOwedPong(m *network.Message) bool {
-	has := func(field string) bool { return bytes.Contains(m.Body, []byte(`"`+field+`":`)) }
+	has := func(field string) bool { return hasField(m, field) }
 	switch back := [2]string{m.Dest, m.Src}; {
 	case r.pings == nil:
 	case has("ask") || has("ping") || has("probe"): // the first is gossip's field, and the others are the counter's
@@ -267,4 +280,34 @@ func (r *traffic) isOwedPong(m *network.Message) bool {
 		return true
 	}
 	return false
+}
+
+func hasField(m *network.Message, name string) bool {
+	return bytes.Contains(m.Body, []byte(`"`+name+`":`))
+}
+
+func (r *traffic) Op(op history.Op) {
+	if op.Process == history.Nemesis && (op.F == "pause" || op.F == "resume") {
+		_ = json.Unmarshal(op.Value, &r.paused) // Only the fault's completion has the states.
+	}
+}
+
+func (r *traffic) Received(_ time.Duration, m *network.Message) {
+	if r.paused[m.Dest] == "paused" && hasField(m, "id") && !hasField(m, "sketch") {
+		r.backlog[[2]string{m.Src, m.Dest}]++
+	}
+}
+
+// isOwedByPausedNode reports whether a message is only the first reply to one that has waited for the end of a pause.
+//
+// Gossip acknowledges every copy of a message with --ack each, and replies to every copy of a query with a sketch. Its
+// peers limit how often they retransmit, but a node that resumes reads all those copies together. So these replies have
+// the same bound as pongs: one for each message.
+func (r *traffic) isOwedByPausedNode(m *network.Message) bool {
+	back := [2]string{m.Dest, m.Src}
+	if r.backlog[back] == 0 || !hasField(m, "acked") && !hasField(m, "sketch") {
+		return false
+	}
+	r.backlog[back]--
+	return true
 }
