@@ -40,6 +40,7 @@ type glomersCommand struct {
 	topology string // empty for the official one
 	to       command.Outputs
 	seed     uint64
+	seeds    int  // the most further seeds for each challenge; see glomersseeds.go
 	log      bool // show the output of Maelstrom
 }
 
@@ -52,6 +53,10 @@ func (c *glomersCommand) cobra() *cobra.Command {
 				return fmt.Errorf("unexpected argument %s: select challenges with --only, and put a program's arguments after --", args[0])
 			case len(c.args) > 0 && len(c.bins) == 0:
 				return errors.New("arguments after -- need --bin: eddy chooses the flags of its own nodes")
+			case c.seeds < 0:
+				return fmt.Errorf("--seeds %d: expected the number of further runs, or 0 for none", c.seeds)
+			case c.seeds > 0 && cmd.Flags().Changed("seeds") && (len(c.bins) == 0 || !c.simulated()):
+				command.Warn([]string{"--seeds has no effect: it applies only to programs from --bin in the simulator."})
 			}
 			if err := c.placeBins(); err != nil {
 				return err
@@ -71,6 +76,7 @@ func (c *glomersCommand) cobra() *cobra.Command {
 	flags.StringVar(&c.to.JSON, "json", "", "also write the results to this `file`")
 	flags.StringVar(&c.to.Store, "store", stored.DefaultStore, "`directory` in which runs are stored; simulated runs are not stored")
 	flags.Uint64Var(&c.seed, "seed", glomersSeed, "seed, for the simulator and the built-in engine")
+	flags.IntVar(&c.seeds, "seeds", furtherSeeds, "`number` of further short runs, with goroutine pauses, for each challenge that a program solves in the simulator")
 	flags.BoolVar(&c.to.Quiet, "quiet", false, "do not show progress")
 	flags.BoolVar(&c.log, "log", false, "print Maelstrom's output, which is also saved in each run's maelstrom.log")
 	return cmd
@@ -96,6 +102,7 @@ func (c *glomersCommand) run() error {
 		}
 	}
 	c.warnOfTopology(attempts)
+	c.build(attempts)
 	if chosen.Name != engine.NameMaelstrom { // Maelstrom does not take a seed.
 		chosen.Says = fmt.Sprintf("%s from seed %d.", strings.TrimSuffix(chosen.Says, "."), c.seed)
 	}
@@ -106,26 +113,43 @@ func (c *glomersCommand) run() error {
 	rows := []challenges.Row{} // JSON needs a list, even if it is empty.
 	for i, a := range attempts {
 		shown.Show(progress.Bar(i, len(attempts), "challenges, running "+a.Number))
-		var outcome testbench.Outcome
-		if chosen.Virtual {
-			outcome = c.simulate(a, interrupts)
-		} else {
-			outcome = c.test(a, chosen, interrupts)
-		}
+		row, isInterrupted := c.runChallenge(a, chosen, interrupts)
 		shown.Clear()
-		if outcome.Interrupted {
+		if row != nil {
+			fmt.Fprintln(c.to.Out(), row.Line)
+			rows, status = append(rows, *row), max(status, row.Status)
+		}
+		if isInterrupted {
 			status = testbench.ExitCouldNot
 			break
 		}
-		// The built-in engine replaces the seed 0 with a random one.
-		repeat := command.WithSeed(a.meta.Flags, outcome.Options.Seed)
-		outcome.Meta.Next = []report.Step{{Purpose: "reproduce", Command: program.Command(repeat)}}
-		row := challenges.Of(a.Challenge.Challenge, a.Workload, &outcome)
-		fmt.Fprintln(c.to.Out(), row.Line)
-		rows, status = append(rows, row), max(status, row.Status)
 	}
 	fmt.Fprintln(c.to.Out(), "\n"+challenges.Summary(rows, len(attempts)))
+	if advice := c.adviceToLookFurther(attempts, rows); advice != "" {
+		fmt.Fprintln(c.to.Out(), advice)
+	}
 	return command.KeepVerdict(command.StatusError(status), cmdline.WriteJSONFile(c.to.JSON, map[string]any{"rows": rows}))
+}
+
+// runChallenge runs a challenge and its further seeds. The row is nil if the challenge's own run was interrupted.
+func (c *glomersCommand) runChallenge(a attempt, on engine.Engine, interrupts <-chan os.Signal) (row *challenges.Row, isInterrupted bool) {
+	var outcome testbench.Outcome
+	switch {
+	case a.buildErr != nil:
+		outcome = testbench.Outcome{Options: a.options, Meta: a.meta, Err: a.buildErr}
+	case on.Virtual:
+		outcome = c.simulate(a, interrupts)
+	default:
+		outcome = c.test(a, on, interrupts)
+	}
+	if outcome.Interrupted {
+		return nil, true
+	}
+	row = new(a.row(&outcome))
+	if on.Virtual && a.options.Bin != "" && row.Solved {
+		isInterrupted = c.lookFurther(a, row, interrupts)
+	}
+	return row, isInterrupted
 }
 
 // attempt is the run of one challenge. It is derived from the arguments of eddy sim or eddy test in meta.Flags, so that
@@ -135,6 +159,15 @@ type attempt struct {
 	options  testbench.Options
 	nodeArgs []string
 	meta     report.Meta
+	buildErr error // why the user's program cannot be built
+}
+
+// row returns the row for the attempt's outcome.
+func (a attempt) row(outcome *testbench.Outcome) challenges.Row {
+	// The built-in engine replaces the seed 0 with a random one.
+	repeat := command.WithSeed(a.meta.Flags, outcome.Options.Seed)
+	outcome.Meta.Next = []report.Step{{Purpose: "reproduce", Command: program.Command(repeat)}}
+	return challenges.Of(a.Challenge.Challenge, a.Workload, outcome)
 }
 
 // attempts returns the runs of the chosen challenges.
@@ -158,8 +191,12 @@ func (c *glomersCommand) attempts() (all []attempt, err error) {
 	return all, nil
 }
 
-func (c *glomersCommand) attemptAt(of program.Challenge) (a attempt, err error) {
+func (c *glomersCommand) attemptAt(of program.Challenge) (attempt, error) {
 	flags, nodeArgs := c.flagsOf(of)
+	return c.attemptWith(of, flags, nodeArgs)
+}
+
+func (c *glomersCommand) attemptWith(of program.Challenge, flags, nodeArgs []string) (a attempt, err error) {
 	a.Challenge, a.meta.Flags = of, slices.Concat([]string{"test", of.Workload, "--engine", c.engine}, flags)
 	if c.simulated() {
 		a.meta.Flags = slices.Concat([]string{"sim", of.Workload}, flags)
@@ -178,18 +215,11 @@ func (c *glomersCommand) attemptAt(of program.Challenge) (a attempt, err error) 
 
 // flagsOf returns the flags with which eddy sim or eddy test runs a challenge, and the arguments of the user's program.
 func (c *glomersCommand) flagsOf(of program.Challenge) (flags, nodeArgs []string) {
-	flags = []string{"--challenge", of.Number}
-	if w, err := c.program.Workloads.Named(of.Workload); err == nil && w.Topology && c.topology != "" {
-		flags = append(flags, "--topology", c.topology)
-	}
-	words := c.programOf(of)
-	if words != nil {
-		flags, nodeArgs = append(flags, "--bin", words[0]), words[1:]
-	}
+	flags, nodeArgs = c.selection(of)
 	// Like Maelstrom, glomers adds no delays of its own. The faults must not depend on the program.
 	switch {
 	case !c.simulated():
-	case words != nil:
+	case c.programOf(of) != nil:
 		flags = append(flags, "--pauses", goroutines.PausesNever)
 	case len(of.Targets) == 0:
 		flags = append(flags, "--stalls", stalls.Off)
@@ -199,6 +229,18 @@ func (c *glomersCommand) flagsOf(of program.Challenge) (flags, nodeArgs []string
 	}
 	if c.engine != engine.NameMaelstrom {
 		flags = append(flags, "--seed", strconv.FormatUint(c.seed, 10))
+	}
+	return flags, nodeArgs
+}
+
+// selection returns the flags that select a challenge, its topology and its program, and that program's arguments.
+func (c *glomersCommand) selection(of program.Challenge) (flags, nodeArgs []string) {
+	flags = []string{"--challenge", of.Number}
+	if w, err := c.program.Workloads.Named(of.Workload); err == nil && w.Topology && c.topology != "" {
+		flags = append(flags, "--topology", c.topology)
+	}
+	if words := c.programOf(of); words != nil {
+		flags, nodeArgs = append(flags, "--bin", words[0]), words[1:]
 	}
 	return flags, nodeArgs
 }

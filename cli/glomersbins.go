@@ -30,8 +30,11 @@ func (c *glomersCommand) placeBins() error {
 			name, line = "", given
 		}
 		words, err := shellwords.Parse(line)
-		if _, missing := os.Stat(line); missing == nil { // A path needs no quotes, whatever it contains.
+		if _, missing := os.Stat(expandHome(line)); missing == nil { // A path needs no quotes, whatever it contains.
 			words, err = []string{line}, nil
+		}
+		for i, word := range words {
+			words[i] = expandHome(word)
 		}
 		switch {
 		case err != nil:
@@ -55,6 +58,15 @@ func (c *glomersCommand) placeBins() error {
 		return errors.New("arguments after -- apply only to a program that serves all workloads: put a single workload's arguments into --bin, as in --bin kafka='python3 k.py'")
 	}
 	return nil
+}
+
+// expandHome replaces a leading ~/ with the home directory. A shell does not do that in a word such as 3d=~/node.
+func expandHome(word string) string {
+	home, err := os.UserHomeDir()
+	if rest, found := strings.CutPrefix(word, "~/"); found && err == nil {
+		return home + "/" + rest
+	}
+	return word
 }
 
 // programOf returns the command line that starts a node for the challenge, or nil if eddy's own nodes are used.
@@ -107,8 +119,7 @@ func (c *glomersCommand) checkProgram(bin string) error {
 		paths = programs.Paths(bin)
 	}
 	for _, path := range paths {
-		entries, _ := os.ReadDir(path)
-		if programs.IsWASM(path) || slices.ContainsFunc(entries, func(e os.DirEntry) bool { return filepath.Ext(e.Name()) == ".go" }) {
+		if canSimulate(path) {
 			continue
 		}
 		_, err := realtime.FindProgram(path)
@@ -126,6 +137,28 @@ func (c *glomersCommand) checkProgram(bin string) error {
 		}
 	}
 	return nil
+}
+
+// canSimulate reports whether path is a WASI module or the directory of a Go package.
+func canSimulate(path string) bool {
+	entries, _ := os.ReadDir(path)
+	return programs.IsWASM(path) || slices.ContainsFunc(entries, func(e os.DirEntry) bool { return filepath.Ext(e.Name()) == ".go" })
+}
+
+// build builds each of the user's programs once, so that the notes of a build do not interrupt the table.
+func (c *glomersCommand) build(attempts []attempt) {
+	errs := map[string]error{"": nil}
+	for i, a := range attempts {
+		bin := a.options.Bin
+		switch _, isBuilt := errs[bin]; {
+		case isBuilt:
+		case c.simulated():
+			_, errs[bin] = c.program.NewSimulation(a.options, a.nodeArgs, a.meta)
+		case !programs.IsWASM(bin):
+			_, errs[bin] = realtime.FindProgram(bin)
+		}
+		attempts[i].buildErr = errs[bin]
+	}
 }
 
 // isScript reports whether path is a file in a language that the simulator cannot build.

@@ -37,7 +37,8 @@ func glomersRows(t *testing.T, c glomersCommand) ([]challenges.Row, string) {
 // expectReproduced runs the command of a simulated row, and expects the row's verdict and metrics.
 func expectReproduced(t *testing.T, p *program.Program, row challenges.Row, table string) {
 	t.Helper()
-	if !strings.Contains(table, "\n  cause: "+row.Cause+"\n") || !strings.Contains(table, "\n  reproduce: "+row.Command+"\n") || row.Cause == "" {
+	isExplained := row.Valid == checker.Valid && row.Failure == "" || strings.Contains(table, "\n  cause: "+row.Cause+"\n") // A row shows its missed targets.
+	if !isExplained || !strings.Contains(table, "\n  reproduce: "+row.Command+"\n") || row.Cause == "" {
 		t.Errorf("challenge %s has no cause or no command in\n%s", row.Challenge, table)
 	}
 	words, err := shellwords.Parse(row.Command)

@@ -2,11 +2,9 @@
 package challenges
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"eddy/internal/setting"
 	"eddy/testbench"
@@ -26,12 +24,15 @@ type Row struct {
 	Targets   map[string]float64 `json:"targets"` // exclusive upper bounds
 	Measured  map[string]float64 `json:"measured"`
 	Failure   string             `json:"failure,omitempty"`
-	Warnings  []string           `json:"warnings,omitempty"` // the run's warnings, if the challenge has failed
+	Warnings  []string           `json:"warnings,omitempty"` // those about wrong messages, or all if the challenge has failed
+	Errors    []string           `json:"errors,omitempty"`   // the error replies of a user's program or a failed run, by code
 	// Solved is set if the run is valid, and meets all targets but those that were added to the official challenge.
 	Solved   bool     `json:"solved"`
 	Untested []string `json:"untested,omitempty"` // the faults and operations that the run did not exercise
 	// Findings lists the nodes' violations, followed by the findings that Maelstrom does not check.
 	Findings []string `json:"findings,omitempty"`
+	// FindingCommand is set if a run with another seed has failed, and reproduces it. That failure is the last finding.
+	FindingCommand string `json:"finding-command,omitempty"`
 
 	Cause        string   `json:"cause,omitempty"`         // why the challenge has failed, in one line
 	Command      string   `json:"command,omitempty"`       // reproduces the run with its full report
@@ -92,11 +93,14 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 	if !row.Met {
 		row.Status = max(row.Status, 1)
 	}
-	if row.Status != 0 { // A warning may show that the machine is to blame, rather than the nodes.
-		row.Cause, row.Warnings = causeOf(c, o), o.Meta.Warnings
+	var cause string // what the row does not show yet
+	if row.Status != 0 {
+		cause = causeOf(c, o)
+		row.Cause = shortened(missedTargets(c, o) + " " + cause)
 	}
-	for _, p := range o.Results.Problems {
-		row.Findings = append(row.Findings, strings.TrimSpace(p.Node+" "+p.Text))
+	row.Findings, row.Warnings = sentences(o.Results.Problems), warningsOf(o, row.Status != 0)
+	if row.Status != 0 || slices.Contains(o.Meta.Flags, "--bin") {
+		row.Errors = o.Meta.Errors
 	}
 	for _, finding := range o.Results.StrictFindings {
 		row.Findings = append(row.Findings, finding+". Maelstrom does not check this.")
@@ -104,91 +108,11 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 	if len(o.Meta.Next) > 0 {
 		row.Command = o.Meta.Next[0].Command
 	}
-	for _, line := range row.details(o.Meta.Dir) {
+	for _, line := range row.details(shortened(cause), o.Meta.Dir) {
 		row.Line += "\n  " + report.OneLine(line)
 	}
 	return row
 }
-
-// lineRunesMax limits the line with a cause or a finding. The report of the run has all of it.
-const lineRunesMax = 500
-
-// causeOf returns a line that says why a run has failed its challenge.
-func causeOf(c workload.Challenge, o *testbench.Outcome) string {
-	var text string
-	switch {
-	case o.Err != nil:
-		for line := range strings.Lines(setting.Flags(o.Err).Error()) {
-			if strings.HasPrefix(line, "# ") { // The compiler names the package.
-				continue
-			}
-			if line = strings.TrimSpace(line); line != "" && !strings.HasSuffix(line, ".") && !strings.HasSuffix(line, ":") {
-				line += "."
-			}
-			text += line + " "
-		}
-	case o.Results.Valid != checker.Valid:
-		text = cmp.Or(o.Meta.Cause, report.Reasons(o.Results)+".")
-	default:
-		var missed []string
-		for _, t := range c.Targets {
-			if value, known := t.Measure(o.Results); !known {
-				missed = append(missed, t.Name+" was not measured")
-			} else if !t.Met(o.Results) {
-				missed = append(missed, fmt.Sprintf("%s is %s, not below %s", t.Name, inUnit(t, value), inUnit(t, t.Below)))
-			}
-		}
-		text = strings.Join(missed, "; ") + ". " + o.Meta.Cause
-	}
-	return shortened(strings.Join(strings.Fields(text), " "))
-}
-
-// shortened limits text to lineRunesMax runes, and ends it after a sentence if it can.
-func shortened(text string) string {
-	if utf8.RuneCountInString(text) <= lineRunesMax {
-		return text
-	}
-	text = report.ClipRunes(text, lineRunesMax)
-	if end := strings.LastIndex(text, ". "); end > 0 {
-		return text[:end] + ". …"
-	}
-	return text
-}
-
-func inUnit(t report.Target, value float64) string {
-	return strings.TrimSpace(report.Figure(value) + " " + t.Unit)
-}
-
-// details returns the lines under the row. dir is the directory of the run's files, if it has any.
-func (r *Row) details(dir string) (lines []string) {
-	if r.Cause != "" {
-		lines = append(lines, "cause: "+r.Cause)
-	}
-	for i, finding := range r.Findings {
-		if i == findingsShownMax {
-			lines = append(lines, fmt.Sprintf("and %d more, which --json lists", len(r.Findings)-i))
-			break
-		}
-		lines = append(lines, "finding: "+shortened(finding))
-	}
-	warnings := r.Untested
-	if r.Status != 0 { // What a run has not tested does not explain its failure.
-		warnings = slices.DeleteFunc(slices.Clone(r.Warnings), func(text string) bool { return slices.Contains(r.Untested, text) })
-	}
-	for _, warning := range warnings {
-		lines = append(lines, "warning: "+warning)
-	}
-	if len(lines) > 0 && dir != "" {
-		lines = append(lines, "files: "+dir)
-	}
-	if len(lines) > 0 && r.Command != "" {
-		lines = append(lines, "reproduce: "+r.Command)
-	}
-	return lines
-}
-
-// findingsShownMax limits the findings that are printed under a row.
-const findingsShownMax = 5
 
 // form is the format string for a table row.
 const form = "%-11s %-15s %-54s %-24s %s"
@@ -237,10 +161,13 @@ func setFigure(figures map[string]float64, t report.Target, value float64) {
 // Summary returns a line that reports how many challenges were met. all is the
 // total number of challenges.
 func Summary(rows []Row, all int) string {
-	var wanting, untested, unofficial []string
+	var wanting, untested, flaky, unofficial []string
 	for _, r := range rows {
 		if len(r.ChangedFlags) > 0 {
 			unofficial = append(unofficial, r.Challenge)
+		}
+		if r.FindingCommand != "" {
+			flaky = append(flaky, r.Challenge)
 		}
 		switch {
 		case r.Status != 0 && r.Solved:
@@ -257,6 +184,9 @@ func Summary(rows []Row, all int) string {
 	text := fmt.Sprintf("glomers: %d of %d challenges valid and within their targets", len(rows)-len(wanting), len(rows))
 	if len(wanting) > 0 {
 		text += "; failed: " + strings.Join(wanting, ", ")
+	}
+	if len(flaky) > 0 {
+		text += "; a further seed fails: " + strings.Join(flaky, ", ")
 	}
 	if len(untested) > 0 {
 		text += "; not fully tested: " + strings.Join(untested, ", ")

@@ -9,6 +9,7 @@ import (
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/report"
+	"eddy/workload/set"
 )
 
 func TestOnlyAFailedChallengeShowsTheWarningsOfItsRun(t *testing.T) {
@@ -36,5 +37,56 @@ func TestRowShowsTheFindingsOfItsRun(t *testing.T) {
 		if !strings.HasSuffix(row.Line, "\n  finding: "+want) || !slices.Equal(row.Findings, []string{want}) {
 			t.Errorf("the row is %+v", row)
 		}
+	}
+}
+
+func TestMetRowShowsWrongReplies(t *testing.T) {
+	const errors = "error 13 (crash) 7 times from n0"
+	out := testbench.Outcome{
+		Results: checker.Results{Valid: checker.Valid, Workload: &set.Results{Repeated: checker.Multiplicities{{Value: []byte("4"), Times: 2}}}},
+		Run:     testbench.Run{Tolerated: []checker.Problem{{Node: "n1", Text: "sent a malformed reply."}}},
+		Meta:    report.Meta{Flags: []string{"sim", "--bin", "node"}, Errors: []string{errors}, Warnings: []string{"The machine is too busy."}},
+	}
+	row := Of(workload.Challenge{Number: "3a"}, "broadcast", &out)
+	lines := strings.Split(row.Line, "\n  ")
+	if len(lines) != 4 || row.Status != 0 || lines[1] != "replies: "+errors || lines[2] != "warning: n1 sent a malformed reply." || len(row.Warnings) != 2 {
+		t.Errorf("the row is\n%s", row.Line)
+	}
+}
+
+func TestRowShowsEqualFindingsOnce(t *testing.T) {
+	out := testbench.Outcome{Meta: report.Meta{Cause: "n3 printed hello. The line was `hello`."}, Results: checker.Results{
+		Valid: checker.Invalid, Problems: []checker.Problem{
+			{Node: "n0", Text: "exited (index 7 out of range, at main.go:12) (at 0.950 s)."},
+			{Node: "n1", Text: "exited (index 1,024 out of range, at main.go:12) (at 12.001 s)."},
+			{Node: "n2", Text: "exited (index 7 out of range, at main.go:34) (at 3.000 s)."},
+			{Node: "n3", Text: "printed hello."},
+		},
+	}}
+	row := Of(workload.Challenge{Number: "1"}, "echo", &out)
+	want := []string{"cause: " + out.Meta.Cause, "finding: " + row.Findings[0] + " (and 1 more like it)", "finding: " + row.Findings[2]}
+	if !slices.Equal(strings.Split(row.Line, "\n  ")[1:], want) || len(row.Findings) != 4 {
+		t.Errorf("the row is\n%s", row.Line)
+	}
+}
+
+func TestCauseOfAMissedTargetIsShownOnlyIfItAddsToTheRow(t *testing.T) {
+	const errors = "error 20 (key-does-not-exist) 30 times from n0"
+	out := testbench.Outcome{Meta: report.Meta{Next: []report.Step{{Command: "eddy sim"}}}, Results: checker.Results{
+		Valid: checker.Valid, MayFail: []string{"crash"},
+		Stats: checker.Stats{Counts: checker.Counts{Count: 2042, OKCount: 2010}, ByF: map[string]checker.Counts{
+			"assign": {Count: 40, OKCount: 10}, "crash": {Count: 2}, "send": {Count: 2000, OKCount: 2000},
+		}},
+	}}
+	slow := report.Target{Name: "latency", Below: 2, Measure: func(checker.Results) (float64, bool) { return 3, true }}
+	row := Of(workload.Challenge{Number: "3d", Targets: []report.Target{slow}}, "broadcast", &out)
+	if !strings.HasSuffix(row.Line, "valid, but missed\n  reproduce: eddy sim") || row.Cause != "latency is 3, not below 2." {
+		t.Errorf("the row is %+v", row)
+	}
+	out.Meta.Errors = []string{errors}
+	row = Of(workload.Challenge{Number: "5a", Targets: []report.Target{report.NotOK(500)}}, "kafka", &out)
+	cause := "30 of 40 assign operations did not succeed. The clients got " + errors + "."
+	if !strings.HasSuffix(row.Line, "missed\n  cause: "+cause+"\n  reproduce: eddy sim") || !strings.HasSuffix(row.Cause, cause) {
+		t.Errorf("the row is %+v", row)
 	}
 }

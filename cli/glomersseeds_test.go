@@ -1,0 +1,93 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/mattn/go-shellwords"
+
+	"eddy/internal/test/testscale"
+	"eddy/testbench/show/challenges"
+)
+
+func TestFurtherSeedsFindARaceButKeepTheVerdict(t *testing.T) {
+	testscale.CheckOnly(t) // It builds a program for the simulator.
+	c := glomersCommand{program: eddy, engine: "sim", seed: glomersSeed, bins: []string{"testdata/unlocked"}, only: []string{"3b"}}
+	if rows, table := glomersRows(t, c); !rows[0].Met || len(rows[0].Findings) > 0 {
+		t.Fatalf("without further seeds, the table is\n%s", table)
+	}
+	c.seeds = furtherSeeds
+	rows, table := glomersRows(t, c)
+	row := rows[0]
+	expectMatches(t, table, ` met finding: A short run with another seed fails \(a node exited\).* concurrent map.* reproduce: \S+ sim broadcast `,
+		`1 of 1 challenges valid and within their targets; a further seed fails: 3b$`)
+	if !row.Met || row.Failure != "" || len(row.Findings) != 1 || !strings.Contains(table, "reproduce: "+row.FindingCommand+"\n") {
+		t.Fatalf("the row is %+v", row)
+	}
+	words, err := shellwords.Parse(row.FindingCommand)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if report, status := capturedWithStatus(t, &os.Stdout, append(words[1:], "--no-store", "--quiet")...); status != 1 || !strings.Contains(report, "concurrent map") {
+		t.Errorf("%s has status %d:\n%s", row.FindingCommand, status, report)
+	}
+}
+
+func TestFurtherRunsAreSmallAndHaveOnlyTheFaultsOfTheirChallenge(t *testing.T) {
+	c := &glomersCommand{program: eddy, engine: "sim", programs: map[string][]string{"": {"./node"}}}
+	for _, of := range eddy.Challenges {
+		official, err := c.attemptAt(of)
+		if err != nil {
+			t.Fatal(err)
+		}
+		further, err := c.attemptWith(of, c.harderFlags(official), nil)
+		if o := further.options; err != nil || o.NodeCount != min(official.options.NodeCount, 5) || o.TimeLimit.Seconds() != 3 ||
+			!slices.Equal(o.Nemesis, official.options.Nemesis) || o.Strict {
+			t.Errorf("challenge %s: %q: %v", of.Number, further.meta.Flags, err)
+		}
+	}
+}
+
+func TestAdviceAfterProcessesNamesAHarderRunOfASolvedChallenge(t *testing.T) {
+	for _, each := range []struct{ engine, bin, want string }{
+		{"builtin", "python3 node.py", " test broadcast --engine builtin --challenge 3c --bin python3 --time-limit 3 --rate 100 --nemesis-interval 1 -- node.py"},
+		{"maelstrom", "testdata/unlocked", " sim broadcast --seeds 100 --challenge 3c --bin testdata/unlocked --time-limit 3 --rate 100 --nemesis-interval 1"},
+		{"sim", "testdata/unlocked", ""},
+	} {
+		c := &glomersCommand{program: eddy, engine: each.engine, bins: []string{each.bin}, only: []string{"3b", "3c", "3d", "4"}, seeds: furtherSeeds}
+		if err := c.placeBins(); err != nil {
+			t.Fatal(err)
+		}
+		attempts, err := c.attempts()
+		if err != nil {
+			t.Fatal(err)
+		}
+		advice := c.adviceToLookFurther(attempts, []challenges.Row{{Solved: true}, {Solved: true}, {Solved: true}, {}})
+		if !strings.HasSuffix(advice, each.want) || (advice == "") != (each.want == "") {
+			t.Errorf("%+v: the advice is %q", each, advice)
+		}
+		if advice := c.adviceToLookFurther(attempts, make([]challenges.Row, 4)); advice != "" {
+			t.Errorf("%+v: without a solved challenge, the advice is %q", each, advice)
+		}
+	}
+}
+
+func TestTildeInABinIsTheHomeDirectory(t *testing.T) {
+	home := filepath.Join(t.TempDir(), "my home")
+	t.Setenv("HOME", home)
+	t.Setenv("USERPROFILE", home)
+	if err := os.MkdirAll(filepath.Join(home, "my node"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	c := &glomersCommand{program: eddy, bins: []string{"1=~/go/bin/echo", "2=~/my node", "kafka=python3 ~/k.py a~/b"}}
+	if err := c.placeBins(); err != nil {
+		t.Fatal(err)
+	}
+	got := slices.Concat(c.programs["1"], c.programs["2"], c.programs["kafka"])
+	if want := []string{home + "/go/bin/echo", home + "/my node", "python3", home + "/k.py", "a~/b"}; !slices.Equal(got, want) {
+		t.Errorf("the programs are %q, want %q", got, want)
+	}
+}

@@ -1,0 +1,172 @@
+package challenges
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"eddy/internal/lazy"
+	"eddy/internal/setting"
+	"eddy/testbench"
+	"eddy/testbench/checker"
+	"eddy/workload"
+	"eddy/workload/report"
+)
+
+// This file writes the lines under a row.
+
+const (
+	// lineRunesMax limits the line with a cause or a finding. The report of the run has all of it.
+	lineRunesMax = 500
+	// findingsShownMax limits the findings that are printed under a row.
+	findingsShownMax = 5
+)
+
+// causeOf returns a text that says why a run has failed its challenge, apart from the targets that it has missed. It
+// may be empty.
+func causeOf(c workload.Challenge, o *testbench.Outcome) (text string) {
+	switch {
+	case o.Err != nil:
+		for line := range strings.Lines(setting.Flags(o.Err).Error()) {
+			if strings.HasPrefix(line, "# ") { // The compiler names the package.
+				continue
+			}
+			if line = strings.TrimSpace(line); line != "" && !strings.HasSuffix(line, ".") && !strings.HasSuffix(line, ":") {
+				line += "."
+			}
+			text += line + " "
+		}
+		return text
+	case o.Results.Valid != checker.Valid:
+		return cmp.Or(o.Meta.Cause, report.Reasons(o.Results)+".")
+	case slices.ContainsFunc(c.Targets, func(t report.Target) bool { return t.Name == report.NotOK(0).Name && !t.Met(o.Results) }):
+		return unsuccessful(o) + o.Meta.Cause
+	}
+	return o.Meta.Cause
+}
+
+// unsuccessful returns sentences about the kinds of operations that did not succeed, and about the error replies.
+func unsuccessful(o *testbench.Outcome) (text string) {
+	for _, f := range slices.Sorted(maps.Keys(o.Results.Stats.ByF)) {
+		if n := o.Results.Stats.ByF[f]; n.OKCount < n.Count && !slices.Contains(o.Results.MayFail, f) {
+			text += fmt.Sprintf("%s of %s %s operations did not succeed. ", report.Grouped(n.Count-n.OKCount), report.Grouped(n.Count), f)
+		}
+	}
+	if len(o.Meta.Errors) > 0 {
+		text += "The clients got " + strings.Join(o.Meta.Errors, "; ") + ". "
+	}
+	return text
+}
+
+// missedTargets returns a sentence about the targets that a valid run has missed.
+func missedTargets(c workload.Challenge, o *testbench.Outcome) string {
+	if o.Err != nil || o.Results.Valid != checker.Valid {
+		return ""
+	}
+	var missed []string
+	for _, t := range c.Targets {
+		if value, known := t.Measure(o.Results); !known {
+			missed = append(missed, t.Name+" was not measured")
+		} else if !t.Met(o.Results) {
+			missed = append(missed, fmt.Sprintf("%s is %s, not below %s", t.Name, inUnit(t, value), inUnit(t, t.Below)))
+		}
+	}
+	return strings.Join(missed, "; ") + "."
+}
+
+func inUnit(t report.Target, value float64) string {
+	return strings.TrimSpace(report.Figure(value) + " " + t.Unit)
+}
+
+// warningsOf returns the warnings about the nodes' messages. A failed run has all its warnings, because one may show
+// that the machine is to blame, rather than the nodes.
+func warningsOf(o *testbench.Outcome, hasFailed bool) []string {
+	warnings := sentences(o.Run.Tolerated)
+	if hasFailed {
+		warnings = o.Meta.Warnings
+	}
+	if w, ok := o.Results.Workload.(report.Warner); ok {
+		warnings = slices.Concat(warnings, w.Warnings(report.Locator{NodeOf: o.Meta.NodeOf}))
+	}
+	return warnings
+}
+
+func sentences(problems []checker.Problem) (all []string) {
+	for _, p := range problems {
+		all = append(all, strings.TrimSpace(p.Node+" "+p.Text))
+	}
+	return all
+}
+
+// shortened puts text on one line of at most lineRunesMax runes, and ends it after a sentence if it can.
+func shortened(text string) string {
+	if text = strings.Join(strings.Fields(text), " "); utf8.RuneCountInString(text) <= lineRunesMax {
+		return text
+	}
+	text = report.ClipRunes(text, lineRunesMax)
+	if end := strings.LastIndex(text, ". "); end > 0 {
+		return text[:end] + ". …"
+	}
+	return text
+}
+
+// details returns the lines under the row. They omit what the cause contains. dir is the directory of the run's files,
+// if it has any.
+func (r *Row) details(cause, dir string) (lines []string) {
+	add := func(label string, texts ...string) {
+		for _, text := range texts {
+			if !strings.Contains(cause, text) {
+				lines = append(lines, label+": "+text)
+			}
+		}
+	}
+	if cause != "" {
+		lines = append(lines, "cause: "+cause)
+	}
+	findings := distinct(r.Findings)
+	add("finding", findings[:min(len(findings), findingsShownMax)]...)
+	if more := len(findings) - findingsShownMax; more > 0 {
+		lines = append(lines, fmt.Sprintf("and %d more, which --json lists", more))
+	}
+	add("replies", r.Errors...)
+	add("warning", slices.DeleteFunc(slices.Clone(r.Warnings), func(text string) bool { return slices.Contains(r.Untested, text) })...)
+	if r.Status == 0 { // What a run has not tested does not explain its failure.
+		add("warning", r.Untested...)
+	}
+	if len(lines) == 0 && r.Status == 0 {
+		return nil
+	}
+	if dir != "" {
+		lines = append(lines, "files: "+dir)
+	}
+	if r.Command != "" {
+		lines = append(lines, "reproduce: "+r.Command)
+	}
+	return lines
+}
+
+// numbers matches a number, and captures it if it is the line of a source file.
+var numbers = lazy.Regexp(`(\.[a-z]+:\d+)|\d+(?:[,.]\d+)*`)
+
+// distinct shortens findings, and merges those that differ only in their nodes, times and values.
+func distinct(findings []string) (shown []string) {
+	kindOf := func(finding string) string { return numbers().ReplaceAllString(finding, "$1") }
+	counts := make(map[string]int)
+	for _, finding := range findings {
+		counts[kindOf(finding)]++
+	}
+	for _, finding := range findings {
+		switch kind := kindOf(finding); counts[kind] {
+		case 0: // An earlier finding stands for this one.
+		case 1:
+			shown = append(shown, shortened(finding))
+		default:
+			shown = append(shown, fmt.Sprintf("%s (and %d more like it)", shortened(finding), counts[kind]-1))
+			counts[kind] = 0
+		}
+	}
+	return shown
+}
