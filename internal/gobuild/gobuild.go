@@ -8,6 +8,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -31,6 +32,8 @@ type Target struct {
 	// Change returns flags that depend on the packages, which it gets as go list -deps -json describes them. After a
 	// compile error it is called again without packages. It may be nil.
 	Change func(packages []byte) (flags []string, err error)
+
+	notice *notice
 }
 
 // Hint is the remedy for errors of the go command whose cause is known.
@@ -39,16 +42,11 @@ type Hint struct {
 	Remedy    string
 }
 
-// Announce says what is being built, and why it may take long, unless the returned function is called within a second.
-func Announce(path, purpose string, say func(text string)) (done func() bool) {
-	return time.AfterFunc(time.Second, func() {
-		say("Building " + path + " " + purpose + ". The first build compiles Go's standard library too, which can take a minute.")
-	}).Stop
-}
-
 // Build builds the package and returns the path of the program. The same sources, dependencies, flags and version of Go
-// are built once.
+// are built once. The first build that compiles something and takes over a second prints a note to standard error.
 func (t Target) Build(dir string) (program string, err error) {
+	t.notice = cmp.Or(t.notice, newNotice(dir+" "+t.Name))
+	defer t.notice.cancel()
 	if _, err := exec.LookPath(cmp.Or(t.Go, "go")); err != nil {
 		return "", NoGo(dir)
 	}
@@ -97,6 +95,7 @@ func (t Target) Build(dir string) (program string, err error) {
 	}
 	defer os.RemoveAll(made)
 	fresh := filepath.Join(made, "node")
+	t.notice.arm()
 	if _, err := t.run(dir, "build", append(slices.Clone(t.Flags), "-o", fresh, ".")); err != nil {
 		return "", t.Failure(dir, err)
 	}
@@ -109,7 +108,7 @@ func (t Target) Build(dir string) (program string, err error) {
 
 // compile compiles the package and its dependencies without linking them, and returns their build IDs.
 func (t Target) compile(dir string) ([]byte, error) {
-	return t.run(dir, "list", append(slices.Clone(t.Flags), "-export", "-deps", "-f", "{{.ImportPath}} {{.BuildID}}", "."))
+	return t.run(dir, "list", append(slices.Clone(t.Flags), "-export", "-v", "-deps", "-f", "{{.ImportPath}} {{.BuildID}}", "."))
 }
 
 // originalError returns the compiler's error for the user's own files, if [Target.Change] replaces them with copies.
@@ -207,10 +206,12 @@ func (t Target) run(dir, verb string, args []string) ([]byte, error) {
 	command.Dir = dir
 	command.Env = append(os.Environ(), t.Env...)
 	var complaint bytes.Buffer
-	command.Stderr = &complaint
+	if command.Stderr = &complaint; slices.Contains(args, "-export") {
+		command.Stderr = io.MultiWriter(&complaint, t.notice)
+	}
 	out, err := command.Output()
-	if err != nil && complaint.Len() > 0 {
-		err = errors.New(strings.TrimSpace(complaint.String()))
+	if text := strings.TrimSpace(compiledPackage().ReplaceAllString(complaint.String(), "")); err != nil && text != "" {
+		err = errors.New(text)
 	}
 	return out, err
 }

@@ -1,6 +1,13 @@
 package gobuild
 
-import "testing"
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+)
 
 func TestStrippingReplacesNoFlagOfTheUser(t *testing.T) {
 	for flag, strips := range map[string]bool{"-tags=ldflags": true, "-ldflags=-X main.v=1": false, "--gcflags=-l": false} {
@@ -16,5 +23,29 @@ func TestProgramsForWindowsEndInExe(t *testing.T) {
 		if err != nil || suffix != want || len(flags) != 1 {
 			t.Errorf("%s: suffix %q, flags %q, error %v", system, suffix, flags, err)
 		}
+	}
+}
+
+func TestOnlyABuildThatCompilesSomethingIsAnnounced(t *testing.T) {
+	dir, cache := t.TempDir(), t.TempDir()
+	build := func(main string) (isAnnounced bool, err error) {
+		for name, text := range map[string]string{"go.mod": "module example.org/node\n", "main.go": main} {
+			if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
+				t.Fatal(err)
+			}
+		}
+		n := &notice{due: time.Now().Add(time.Hour)}
+		_, err = Target{Paths: true, Cache: cache, notice: n}.Build(dir)
+		return n.timer != nil, err
+	}
+	for i, want := range []bool{true, false} {
+		if got, err := build("package main\nfunc main() {}\n"); got != want || err != nil {
+			t.Errorf("build %d: announced: %v, error: %v", i+1, got, err)
+		}
+	}
+	// Nothing is linked after a compile error, and the error does not list the compiled packages.
+	got, err := build("package main\nfunc main() { missing() }\n")
+	if text := fmt.Sprint(err); !got || !strings.Contains(text, "undefined: missing") || strings.Contains(text, "\n  example.org/node\n") {
+		t.Errorf("announced: %v, error: %v", got, err)
 	}
 }

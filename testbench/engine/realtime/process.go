@@ -2,7 +2,6 @@ package realtime
 
 import (
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -120,9 +119,7 @@ func build(dir string) (string, error) {
 	if err != nil {
 		cache = os.TempDir()
 	}
-	const purpose = "for this machine"
-	defer gobuild.Announce(dir, purpose, func(text string) { fmt.Fprintln(os.Stderr, text) })()
-	program, err := gobuild.Target{Name: purpose, Paths: true, Cache: filepath.Join(cache, "eddy", "programs")}.Build(dir)
+	program, err := gobuild.Target{Name: "for this machine", Paths: true, Cache: filepath.Join(cache, "eddy", "programs")}.Build(dir)
 	if err != nil {
 		return "", setting.Errorf("{bin} %w", err)
 	}
