@@ -61,7 +61,7 @@ func (r trial) args(node []string, seed uint64) []string {
 var (
 	slowStart = trial{processes, "habits slow-start", "broadcast", "kill", "--kill-targets one --kills-forget --time-limit 5"}
 	slowInit  = trial{native, "habits slow-init", "broadcast", "kill", "--kill-targets one --kills-forget --time-limit 10"}
-	lateCrash = trial{native, "habits lock-file", "unique-ids", "kill", "--kill-targets one --kill-duration 10s --kill-process"}
+	lateCrash = trial{native, "habits lock-file", "unique-ids", "kill", "--kill-targets one --kill-duration 10s"}
 	hub       = trial{native, "habits hub", "broadcast", "", "--node-count 5 --latency 50"}
 )
 
@@ -74,7 +74,8 @@ func simulatedFaults() []string {
 // trials returns the trials of the quick comparison. The example in Go meets every kind of fault that each engine of the
 // simulator has. The other programs take turns with the faults, and each further round moves them on by one.
 func trials(rounds uint64) []trial {
-	realCrash := trial{processes, lateCrash.program, lateCrash.workload, lateCrash.fault, "--kill-targets one --kill-duration 10s"}
+	realCrash := lateCrash
+	realCrash.engine = processes
 	all, faults := []trial{slowStart, realCrash}, simulatedFaults()
 	for _, engine := range []string{native, wasm} {
 		for _, fault := range faults {
