@@ -69,7 +69,7 @@ var (
 
 var commitReply = workload.Schema{Type: "commit_offsets_ok"}
 
-// rejectedCommit is the remark about a definite error, after which Maelstrom's client has other positions than this one.
+// rejectedCommit is the remark about a definite error, after which Maelstrom's client would have other positions.
 const rejectedCommit = "rejected a commit_offsets with a definite error; Maelstrom's client would then skip the messages" +
 	" that it has just polled, which can make the run invalid there"
 

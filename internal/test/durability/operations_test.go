@@ -394,7 +394,7 @@ func (o *operator) replaceOutsider(when, id string, b *backup) {
 	}
 	abandoned := o.abandoned
 	if o.row.service == "kafka" && o.row.has(needsAll) {
-		// Polls end at the lowest promise of all nodes, and this one makes none. The writes must appear once it is replaced.
+		// Polls end at the lowest promise of all nodes, and this one makes none until it is replaced.
 		o.abandoned |= o.early
 	}
 	o.verifyNodes(when, o.Others(id))

@@ -120,7 +120,9 @@ func trials(rounds uint64) []trial {
 			all = append(all, r)
 		}
 	}
-	return slices.DeleteFunc(all, func(r trial) bool { return r.fault == nemesis.FaultDisk && (r.engine == wasm || runtime.GOOS != "linux") })
+	return slices.DeleteFunc(all, func(r trial) bool {
+		return r.fault == nemesis.FaultDisk && (r.engine == wasm || runtime.GOOS != "linux")
+	})
 }
 
 // workshop prepares the programs of trials, each only once.
