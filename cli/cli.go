@@ -45,6 +45,9 @@ func Main(services ...Service) { os.Exit(Run(calledAs(os.Args[0], os.Args[1:]), 
 // Run executes one command line and returns the exit status: 0 for success or a valid run, 1 for an invalid run, and 2
 // if the command could not run. A program with one service, no arguments and messages on stdin serves them.
 func Run(args []string, services ...Service) int {
+	if serve.Simulated {
+		return exitStatus(serve.Node(services, args))
+	}
 	p, err := newProgram(services, servedBy(args))
 	if p != nil {
 		defer p.Loader.Close()
@@ -55,6 +58,11 @@ func Run(args []string, services ...Service) int {
 	if err == nil {
 		err = suggestBin(commandLine{p, args}.execute(), args)
 	}
+	return exitStatus(err)
+}
+
+// exitStatus prints the error of a command, unless the command has already done so, and returns the exit status.
+func exitStatus(err error) int {
 	var status command.ExitStatus
 	switch {
 	case err == nil:

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -33,13 +34,46 @@ func ownNode(t *testing.T) string {
 	return dir
 }
 
+// TestAsWebAssembly repeats the tests of a user's own actors on the engine that macOS has. The gate runs a sample.
+func TestAsWebAssembly(t *testing.T) {
+	for _, c := range []struct {
+		name   string
+		test   func(*testing.T)
+		sample bool
+	}{
+		{"trace changes no run", TestTraceDoesNotChangeARunWithoutPauses, true},
+		{"pauses and actors", TestPausesAreNotTheTimeOfActors, true},
+		{"states", TestStatesOfAProgramCanBeInspected, true},
+		{"report", TestReportSaysWhatTheActorsOfAProgramDid, false},
+		{"shards", TestShardsRankAlikeBuiltInAndAsAProgram, false},
+		{"identical runs", TestTracedRunsOfAProgramAreIdentical, false},
+		{"settings", TestActorSettingsOfAProgramAreChecked, false},
+		{"memory limit", TestProgramAboveItsMemoryLimitKeepsRunning, false},
+		{"diagram", TestDiagramOfAProgramDoesNotChangeItsRun, false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			if !c.sample {
+				testscale.DeepOnly(t)
+			}
+			c.test(t)
+		})
+	}
+}
+
+// isWASM reports whether the test's programs run as WebAssembly.
+func isWASM(t *testing.T) bool {
+	return strings.HasPrefix(t.Name(), "TestAsWebAssembly/") || runtime.GOOS != "linux"
+}
+
+func engineFlag(t *testing.T) string { return fmt.Sprint("--wasm=", isWASM(t)) }
+
 // ownShell returns a function that runs eddy in a new directory, with BIN standing for [ownNode]. It fails the test if
 // the exit status is not the given one.
 func ownShell(t *testing.T) func(status int, args string) string {
 	bin, run := ownNode(t), inShell(t)
 	return func(status int, args string) string {
 		t.Helper()
-		text, got := run("set -f; 'my tools/eddy' " + strings.ReplaceAll(args, "BIN", "'"+bin+"'"))
+		text, got := run("set -f; 'my tools/eddy' " + strings.ReplaceAll(args, "BIN", "'"+bin+"' "+engineFlag(t)))
 		if got != status {
 			t.Fatalf("eddy %s: exit status %d, want %d\n%s", args, got, status, text)
 		}
@@ -51,7 +85,7 @@ func ownShell(t *testing.T) func(status int, args string) string {
 func ownRun(t *testing.T, flags, service string) string {
 	t.Helper()
 	store := t.TempDir()
-	eddyOutput(t, "sim --quiet "+flags, "--bin", ownNode(t), "--store", store, "--", service)
+	eddyOutput(t, "sim --quiet "+flags, engineFlag(t), "--bin", ownNode(t), "--store", store, "--", service)
 	return filepath.Join(store, "latest")
 }
 
@@ -81,7 +115,7 @@ func TestShardsRankAlikeBuiltInAndAsAProgram(t *testing.T) {
 	}
 	for seed := range testscale.Sweep(1, 1, 1, 10) {
 		wantRanks, want := bench(1 + 5*seed)
-		gotRanks, got := bench(1+5*seed, "--bin", bin, "--", "echo")
+		gotRanks, got := bench(1+5*seed, engineFlag(t), "--bin", bin, "--", "echo")
 		if len(wantRanks) != 3 || !slices.Equal(gotRanks, wantRanks) || want[2]["echo:shards"] != "1" {
 			t.Fatalf("seed %d: the ranks are %q, but %q built in", seed, gotRanks, wantRanks)
 		}
@@ -135,6 +169,9 @@ func TestPausesAreNotTheTimeOfActors(t *testing.T) {
 		{"echo", "", 0}, {"sleeping", "", 5 * time.Millisecond}, {"echo", " --actor echo:service-time=4ms", 4 * time.Millisecond},
 		{"echo", " --service-time 2ms", 0},
 	} {
+		if c.service == "sleeping" && isWASM(t) {
+			continue // A sleep that overlaps any pause counts as paused there.
+		}
 		dir := ownRun(t, flags+c.flags, c.service)
 		run, err := trace.Open(dir)
 		if err != nil {
@@ -281,7 +318,7 @@ func TestProgramWithoutActorsSaysSoOnlyIfAsked(t *testing.T) {
 	for _, c := range []struct {
 		bin, why string
 		status   int
-	}{{"'" + flood + "'", "not built on Eddy", 0}, {"'" + flood + "' --wasm", "WebAssembly", 0}, {"'" + older + "'", "older release", 2}} {
+	}{{"'" + flood + "'", "not built on Eddy", 0}, {"'" + flood + "' --wasm", "not built on Eddy", 0}, {"'" + older + "'", "older release", 2}} {
 		run := "sim broadcast --node-count 2 --time-limit 1 --seed 1 --quiet --pauses never --bin " + c.bin
 		expectNone(t, eddy(c.status, run+" --html run.html"), `--trace|`+c.why)
 		text := eddy(c.status, run+" --trace full")

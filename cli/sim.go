@@ -129,8 +129,11 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 		made.Violations, warnings = vet.Check(made)
 		made.Meta.Warnings = append(made.Meta.Warnings, warnings...)
 	}
-	if c.debug != "" {
-		made.Programs = programs.Held{Programs: made.Programs.(programs.Programs), Hold: held}
+	if loaded, _ := made.Programs.(programs.Programs); c.debug != "" && loaded.HaveWASM() {
+		return fmt.Errorf("--debug %s: a debugger cannot attach to WebAssembly, so this needs a Go package on Linux. "+
+			"To see the actors' states, run without --debug, and then use %s", c.debug, program.Command([]string{"trace", "--state", held.Node, "--at", held.At.String()}))
+	} else if c.debug != "" {
+		made.Programs = programs.Held{Programs: loaded, Hold: held}
 	}
 	command.Warn(made.Meta.Warnings)
 	sim.CollectLess(o)

@@ -47,6 +47,7 @@ type Set struct {
 
 	known  map[string]Configuration     // cache of configurations, keyed by their axis values
 	vetted map[string][]checker.Problem // what eddyvet has found, by the value of --bin
+	warned []string                     // the values of --bin whose warnings have been printed
 }
 
 // Configuration is one combination of axis values.
@@ -131,6 +132,10 @@ func (s *Set) makeRunnable(c *Configuration) error {
 	simulated, err := s.Program.NewSimulation(c.Options, c.NodeArgs, report.Meta{})
 	if err == nil && c.Options.StrictActors {
 		simulated.Violations = s.violations(simulated)
+	}
+	if c.Options.Bin != "" && err == nil && !slices.Contains(s.warned, c.Options.Bin) {
+		s.warned = append(s.warned, c.Options.Bin)
+		command.Warn(simulated.Meta.Warnings)
 	}
 	c.simulated = simulated
 	c.Run = func(seed uint64, _ <-chan os.Signal) testbench.Outcome { return simulated.Seeded(seed).Run() }

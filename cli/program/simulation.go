@@ -14,9 +14,12 @@ import (
 	"eddy/cli/internal/trust"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
+	"eddy/testbench/engine/guest"
 	"eddy/testbench/engine/native"
 	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/sim"
+	"eddy/testbench/engine/wasi"
+	"eddy/testbench/goroutines"
 	"eddy/testbench/stored"
 	"eddy/trace"
 	"eddy/workload/history"
@@ -46,15 +49,47 @@ func (p *Program) SimulationWith(o testbench.Options, nodeArgs []string, meta re
 	case err != nil:
 		return sim.Simulation{}, fmt.Errorf("--bin %w", err)
 	case loaded.HaveWASM() && slices.Contains(o.Nemesis, nemesis.FaultDisk):
-		return sim.Simulation{}, fmt.Errorf("--nemesis %s does not support WebAssembly programs; specify the directory of a Go package, without --wasm", nemesis.FaultDisk)
+		return sim.Simulation{}, fmt.Errorf("--nemesis %s does not support WebAssembly programs; it needs the directory of a Go package, on Linux and without --wasm. To test power cuts instead, use --nemesis kill", nemesis.FaultDisk)
 	}
 	for i, path := range programs.Paths(o.Bin) {
 		if len(o.Overrides) > 0 && loaded.NoActors(i) != "" {
 			return sim.Simulation{}, fmt.Errorf("--actor cannot be used with --bin %s: %s", path, loaded.NoActors(i))
 		}
 		trust.Remember(path)
+		if i < len(loaded) && !slices.Contains(programs.Paths(o.Bin)[:i], path) {
+			meta.Warnings = append(meta.Warnings, unchecked(o, nodeArgs, path, loaded[i])...)
+		}
 	}
 	return sim.Simulation{NodeArgs: nodeArgs, Meta: meta, Written: cmdline.Written(Name()), Programs: loaded}.With(o), nil
+}
+
+// unchecked returns a warning for each check that o requests, but that is not possible because the program at path runs
+// as WebAssembly.
+func unchecked(o testbench.Options, nodeArgs []string, path string, loaded guest.Executable) (warnings []string) {
+	module, isWASM := loaded.(*wasi.Program)
+	if !isWASM {
+		return nil
+	}
+	if o.Race {
+		live := testbench.Defaults(o.Workloads)
+		live.Workload, live.Bin, live.Strict = o.Workload, path, o.Strict
+		live.NodeCount, live.Concurrency, live.Rate, live.TimeLimit = o.NodeCount, o.Concurrency, o.Rate, o.TimeLimit
+		if !module.CanPause() {
+			live.Bin = "PACKAGE"
+		}
+		warnings = append(warnings, fmt.Sprintf("--race has no effect: %s runs as WebAssembly, which has no race detector. "+
+			"To look for data races, run real processes: GOFLAGS=-race %s", path, Command(append([]string{"test"}, cmdline.Arguments(live, nodeArgs)...))))
+	}
+	switch {
+	case o.Pauses == "" || o.Pauses == goroutines.PausesNever:
+	case !module.CanPause():
+		warnings = append(warnings, fmt.Sprintf("--pauses has no effect on %s, because a prebuilt module has no pause points. "+
+			"To look for races in a Go program, give --bin the directory of its package.", path))
+	case o.Pauses == goroutines.PausesByPriority:
+		warnings = append(warnings, fmt.Sprintf("--pauses %s makes only a few long pauses in %s, because goroutines have no priorities "+
+			"in WebAssembly. To look for races, use --pauses often.", o.Pauses, path))
+	}
+	return warnings
 }
 
 // StoredSimulation returns the simulation that produced the run in dir. It returns an error if the run names an
@@ -92,7 +127,7 @@ func (p *Program) StoredSimulationOf(dir, bin string) (sim.Simulation, error) {
 		}
 	}
 	if _, err := os.Stat(filepath.Join(dir, sim.RepeatFile)); err != nil && o.Bin != "" {
-		o.WASM = true // The run comes from a release that built all programs as WebAssembly.
+		o.WASM = true // Only runs of native programs have that file.
 	}
 	return p.NewSimulation(o, nodeArgs, report.Meta{})
 }

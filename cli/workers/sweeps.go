@@ -8,6 +8,7 @@ import (
 	"os"
 	"runtime"
 	"slices"
+	"strings"
 
 	"github.com/spf13/pflag"
 
@@ -178,7 +179,7 @@ func (r *Sweep) uploadPrograms(conn *remote.Conn, work *Work) error {
 				}
 				work.Programs = make(map[string]string)
 			}
-			code, err := host.Code(path)
+			code, err := host.CodeWith(path, strings.Join(o.PauseModules, ","))
 			if err != nil {
 				return fmt.Errorf("--bin %w", err)
 			}

@@ -67,7 +67,7 @@ func (t Target) Build(dir string) (program string, err error) {
 	}
 	unchanged := t
 	if t.Change != nil {
-		packages, err := t.run(dir, "list", append(slices.Clone(t.Flags), "-deps", "-json=Dir,ImportPath,GoFiles,Standard,Module", "."))
+		packages, err := t.run(dir, "list", append(slices.Clone(t.Flags), "-deps", "-json=Dir,Name,ImportPath,GoFiles,Standard,Module", "."))
 		if err != nil {
 			return "", t.Failure(dir, err)
 		}
@@ -102,7 +102,7 @@ func (t Target) Build(dir string) (program string, err error) {
 	if err := os.Rename(fresh, program); err != nil {
 		return "", fmt.Errorf("%s: cache the built program: %w", dir, err)
 	}
-	t.tidy()
+	KeepNewest(t.Cache, keptMax)
 	return program, nil
 }
 
@@ -179,25 +179,6 @@ func NoGo(dir string) error {
 
 // keptMax is how many programs stay in the cache.
 const keptMax = 64
-
-// tidy removes the programs that were not used for longest.
-func (t Target) tidy() {
-	entries, err := os.ReadDir(t.Cache)
-	if err != nil || len(entries) <= keptMax {
-		return
-	}
-	used := func(e os.DirEntry) time.Time {
-		info, err := e.Info()
-		if err != nil {
-			return time.Time{}
-		}
-		return info.ModTime()
-	}
-	slices.SortFunc(entries, func(a, b os.DirEntry) int { return used(b).Compare(used(a)) })
-	for _, e := range entries[keptMax:] {
-		_ = os.RemoveAll(filepath.Join(t.Cache, e.Name()))
-	}
-}
 
 // run runs the go command in a directory and returns its output. If it fails, the error is the text of its standard
 // error.

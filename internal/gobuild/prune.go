@@ -3,6 +3,7 @@ package gobuild
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 )
 
@@ -24,4 +25,23 @@ func Use(dir string) error {
 		}
 	}
 	return nil
+}
+
+// KeepNewest removes all but the n most recently modified entries of a directory in a cache.
+func KeepNewest(dir string, n int) {
+	entries, err := os.ReadDir(dir)
+	if err != nil || len(entries) <= n {
+		return
+	}
+	used := func(e os.DirEntry) time.Time {
+		info, err := e.Info()
+		if err != nil {
+			return time.Time{}
+		}
+		return info.ModTime()
+	}
+	slices.SortFunc(entries, func(a, b os.DirEntry) int { return used(b).Compare(used(a)) })
+	for _, e := range entries[n:] {
+		_ = os.RemoveAll(filepath.Join(dir, e.Name()))
+	}
 }

@@ -1,4 +1,4 @@
-// Package hosting gives live actors what the simulator gives its own, when it runs their program as a process: a
+// Package hosting gives live actors what the simulator gives its own, when it runs their program: a
 // service time, counters, and times that leave out the simulator's pauses. Package hosted describes the connection. Of
 // the runtime's packages, this one imports only the kernel.
 package hosting
@@ -78,6 +78,9 @@ func (h *Hook) Begin(sig *kernel.Signal) {
 	h.began, h.slept = hosted.Times()
 	if h.serviceTime > 0 && (sig.IsMessage() || !sig.IsLateReply()) {
 		time.Sleep(h.serviceTime)
+		if _, slept := hosted.Times(); slept == h.slept { // WebAssembly does not count sleeps.
+			h.slept -= h.serviceTime
+		}
 	}
 	hosted.Reseed()
 	if sig != kernel.StartSignal {

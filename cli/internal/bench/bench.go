@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -355,7 +356,8 @@ func (c *Command) settle(flags *pflag.FlagSet, args, given []string) (err error)
 func (c *Command) settlePauses(flags *pflag.FlagSet) {
 	ofActors := func(a sweep.Axis) bool { return strings.Contains(a.Flag, ":") }
 	hadPauses := !c.options.WASM && c.capacity == nil && len(c.options.Overrides) == 0 && !slices.ContainsFunc(c.vary, ofActors)
-	if c.options.Bin == "" || c.onProcesses() || flags.Changed("pauses") || hadPauses && c.replaying {
+	keeps := hadPauses && c.replaying && runtime.GOOS == "linux" // Those releases had no pauses on other systems.
+	if c.options.Bin == "" || c.onProcesses() || flags.Changed("pauses") || keeps {
 		return
 	}
 	_ = flags.Set("pauses", goroutines.PausesNever) // cannot fail, because the value is valid

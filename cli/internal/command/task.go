@@ -14,6 +14,7 @@ import (
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/text/suggest"
 	"eddy/testbench"
+	"eddy/testbench/engine/programs"
 	"eddy/testbench/goroutines"
 	"eddy/workload/report"
 )
@@ -85,7 +86,8 @@ func (t *Task) Settle(flags *pflag.FlagSet, args, nodeArgs []string, o *testbenc
 		return nil, fmt.Errorf("there is no workload %q%s", t.workload, suggest.Among(t.workload, names))
 	}
 	o.Workload, meta.Workload = t.workload, t.workload
-	if o.Bin != "" && !o.WASM && !t.Processes && !flags.Changed("pauses") {
+	isPackage := func(path string) bool { return !programs.IsWASM(path) } // A prebuilt module has no pause points.
+	if slices.ContainsFunc(programs.Paths(o.Bin), isPackage) && !t.Processes && !flags.Changed("pauses") {
 		o.Pauses = goroutines.PausesOften
 		if overrides.HaveServiceTime(o.Overrides) { // The run measures timing.
 			o.Pauses = goroutines.PausesNever

@@ -2,6 +2,7 @@ package command
 
 import (
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -49,9 +50,13 @@ func Unused(flags *pflag.FlagSet, o *testbench.Options, nodeArgs []string, on st
 	warn(on == engine.NameMaelstrom && !isBench, "under Maelstrom, which has no seeds; use --engine builtin", "seed")
 	warn(isBench, "in eddy bench, which neither prints nor keeps a run; use eddy sim or eddy test", "log-stderr", "log-net-send", "log-net-recv")
 	warn(simulated && (isBench || value("no-store") == "true"), "on a run that is not stored", "store", "store-max")
+	withDetector := program.Command([]string{"sim", o.Workload, "--race"})
+	if runtime.GOOS != "linux" { // WebAssembly has no race detector.
+		withDetector = "GOFLAGS=-race " + program.Command([]string{"test", o.Workload})
+	}
 	warn(o.Bin == "", fmt.Sprintf("without --bin, because the simulator runs this program's actors in one goroutine. "+
-		"To use the race detector, run in the directory of the program's source: %s sim %s --race --bin . -- serve %[2]s, "+
-		"followed by the flags of the service", program.Command(nil), o.Workload), "race")
+		"To use the race detector, run in the directory of the program's source: %s --bin . -- serve %s, "+
+		"followed by the flags of the service", withDetector, o.Workload), "race")
 	warn(o.Bin == "", "without --bin", "wasm", "pauses", "pause-modules")
 	warn(o.Pauses == goroutines.PausesNever, "with --pauses never", "pause-modules")
 	warn(o.Bin == "" && o.NoActorChecks, "with --no-actor-checks", "strict-actors")

@@ -189,8 +189,12 @@ func tellDependencies(to io.Writer, s sim.Simulation) {
 		return
 	}
 	const most = 3
-	fmt.Fprintf(to, "  %-15s Goroutines in dependencies pause only at locks and channels. To pause them at every statement, add\n  %-15s --pause-modules %s\n",
-		"not tested", "", strings.Join(modules[:min(len(modules), most)], ","))
+	how := "pause only at locks and channels"
+	if loaded.HaveWASM() {
+		how = "do not pause"
+	}
+	fmt.Fprintf(to, "  %-15s Goroutines in dependencies %s. To pause them at every statement, add\n  %-15s --pause-modules %s\n",
+		"not tested", how, "", strings.Join(modules[:min(len(modules), most)], ","))
 }
 
 // RunSeeds runs a simulation with many seeds, reports the results, and shrinks the runs that failed.

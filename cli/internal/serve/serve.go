@@ -22,6 +22,7 @@ import (
 	"eddy/cli/progress"
 	"eddy/cli/service"
 	"eddy/cli/workers"
+	"eddy/internal/actorkit/hosted"
 	"eddy/internal/actorkit/replay"
 )
 
@@ -47,6 +48,33 @@ func Command(p *program.Program, only string) *cobra.Command {
 		}
 	}
 	return serve
+}
+
+// Simulated reports whether the simulator has built the program as WebAssembly. Such a program calls only [Node], so the
+// linker omits the other commands. They contain a web server, and would take minutes to compile after every edit.
+const Simulated = hosted.Active && runtime.GOOS == "wasip1"
+
+// Node runs the command serve, given a program's whole command line. That may be empty if there is only one service.
+func Node(services cmdline.Services, args []string) error {
+	if len(args) == 0 && len(services) == 1 {
+		args = []string{"serve", services[0].Workload.Name}
+	}
+	if len(args) < 2 || args[0] != "serve" {
+		return fmt.Errorf("to run a node, add -- serve SERVICE after --bin and the other flags, with one of %s", strings.Join(services.Names(), ", "))
+	}
+	s, err := services.Named(args[1])
+	if err != nil {
+		return err
+	} else if s.Flags == nil {
+		return fmt.Errorf("the workload %s has no service", args[1])
+	}
+	cmd := serveOne(s)
+	if err := cmd.ParseFlags(args[2:]); err != nil {
+		return cmdline.ExplainUnknown(err, cmd.Flags())
+	} else if err := cmd.ValidateArgs(cmd.Flags().Args()); err != nil {
+		return err
+	}
+	return cmd.RunE(cmd, nil)
 }
 
 func serveOne(s service.Service) *cobra.Command {
@@ -84,7 +112,7 @@ func serveOne(s service.Service) *cobra.Command {
 		}
 		options := node.Options{LineMax: made.LineMax, Log: log, Trace: made.Trace, Metrics: metrics, Record: recorded, Actors: made.Overrides}
 		defer runtime.KeepAlive(newBallast())
-		if cluster.Given(cmd.Flags()) {
+		if !Simulated && cluster.Given(cmd.Flags()) {
 			ctx, release := progress.UntilInterrupt()
 			defer release()
 			return cluster.Serve(ctx, cmd.Flags(), s, made.Service, options)

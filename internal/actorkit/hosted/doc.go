@@ -1,18 +1,22 @@
-// Package hosted connects a node to the simulator that runs it as a process, as eddy sim --bin does. It defines what
-// the node reports, and gives it access to the simulator's patches of Go's runtime. Package actor/internal/hosting makes
-// the reports, and the simulator's engine reads them.
+// Package hosted connects a node to the simulator that runs it as a program, as eddy sim --bin does. It defines what
+// the node reports, and gives it access to the simulator: through the patches of Go's runtime (runtime.go), or through
+// functions that the WebAssembly host provides (wasi.go). Package actor/internal/hosting makes the reports, and the
+// simulator's engine reads them.
 //
-// The simulator builds programs with [BuildTag]. In every other build, [Active] is the constant false, so the compiler
-// removes the code that depends on it.
+// The simulator builds programs with [BuildTag] or [WASIBuildTag]. In every other build, [Active] is the constant false,
+// so the compiler removes the code that depends on it.
 //
 // Observing a node must not change its run, except that the additional statements move the simulator's pauses. Reports
 // therefore bypass standard error and the goroutine that writes it, and the code that makes them runs in [Unobserved].
 //
-// The package imports only the standard library.
+// The package imports only the standard library and package goroutine.
 package hosted
 
-// BuildTag is set when the simulator builds a program.
-const BuildTag = "eddysim"
+// One of these tags is set when the simulator builds a program: natively, or as WebAssembly.
+const (
+	BuildTag     = "eddysim"
+	WASIBuildTag = "eddywasi"
+)
 
 // IncarnationVariable is the environment variable that holds the number of times that the node has been restarted. It
 // may be missing if that is 0, or if the node is not traced.

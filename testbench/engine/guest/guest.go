@@ -24,8 +24,8 @@ type Config struct {
 	Args          []string      // passed to every program
 	ServiceTime   time.Duration // virtual time that a step takes
 	Pauses        string        // see testbench.Options.Pauses
-	ClientTimeout time.Duration // see testbench.Options.RequestTimeout; native programs find it in their environment
-	Env           []string      // further environment variables for native programs that are built on Eddy
+	ClientTimeout time.Duration // see testbench.Options.RequestTimeout; native programs and those built on Eddy find it in their environment
+	Env           []string      // further environment variables for programs that are built on Eddy
 	// Hold suspends the run at a given time, so that a debugger can attach to one node's program; see [Holds].
 	Hold Hold
 	// Log receives what a node writes to its standard error. It may be nil.

@@ -15,7 +15,7 @@
 //   - Time and randomness. The clock is the virtual one. All generators, including those behind map iteration and
 //     select, are seeded by the simulator (runtime/random.go).
 //   - Pauses. Channel operations, locks and map writes may pause a goroutine, to explore other interleavings
-//     (runtime/pauses.go). points.go inserts further pause points into the program's own statements.
+//     (runtime/pauses.go). Package points inserts further pause points into the program's own statements.
 //   - Files. File changes are reported and syncs are simulated (syscall/disk.go). mirror.go replays them on a disk
 //     from package crashmodel, and realfiles.go applies the losses from a power cut to the real files.
 //   - System calls. The runtime executes socket calls, and calls that read the clock, wait, or signal the process
@@ -75,5 +75,5 @@
 //     replaces, too: a new declaration there must be added to ours.
 //  3. Run `GOTOOLCHAIN=go1.N.0 EDDY_CHECK=1 go test -tags check ./testbench/engine/native`. It runs every test
 //     program twice for each seed and compares the messages, and it checks the behaviour of sockets.
-//  4. Update fallbackToolchains and the versions in .ci/run.
+//  4. Update fallbackToolchains and the versions in .ci/run, and eddypoints/maps.go in package points.
 package native

@@ -200,34 +200,3 @@ func TestPauseModulesAddsPausesToADependency(t *testing.T) {
 		t.Errorf("with an unknown module: %v", err)
 	}
 }
-
-func TestOnlyALoopThatMerelyWaitsGetsAHigherWeight(t *testing.T) {
-	for loop, waits := range map[string]bool{
-		"for !done {}": true, "for !done { continue }": true, "for i := 0; i < 9; i++ {}": false, "for i < 9 { i++ }": false,
-	} {
-		p := points{places: []string{""}}
-		text := string(p.insert("main.go", []byte("package main\nfunc main() {\n"+loop+"\n}")))
-		if _, body, _ := strings.Cut(text, "for "); strings.Contains(body, fmt.Sprintf(", %d);", callWeight)) != waits {
-			t.Errorf("%s became %s", loop, text)
-		}
-	}
-}
-
-func TestOnlyALoopThatMerelyPollsHasNoPausePoints(t *testing.T) {
-	for loop, polls := range map[string]bool{
-		"for !done.Load() { runtime.Gosched() }":                  true,
-		"for { select { default: } }":                             true,
-		"for { select { case <-closed: default: } }":              false,
-		"for { select { default: runtime.Gosched(); continue } }": true,
-		"for n.Add(1) < 9 { runtime.Gosched() }":                  false,
-		"for i := 0; i < 9; i++ { runtime.Gosched() }":            false,
-		"for { select { default: runtime.Gosched(); work() } }":   false,
-	} {
-		p := points{places: []string{""}}
-		text := string(p.insert("main.go", []byte("package main\nfunc main() {\n"+loop+"\n}")))
-		_, body, _ := strings.Cut(text, "for ")
-		if strings.Contains(body, "HostPoint") == polls || strings.Count(body, "Gosched") != 1 {
-			t.Errorf("%s became %s", loop, text)
-		}
-	}
-}

@@ -11,6 +11,7 @@ import (
 
 	"eddy/internal/actorkit/goroutine"
 	"eddy/internal/actorkit/hosted"
+	"eddy/testbench/engine/internal/points"
 	"eddy/workload/report"
 )
 
@@ -75,11 +76,11 @@ func (l *heldLock) byWhom(stacks []goroutine.Stack, module string) string {
 	if i < 0 {
 		return ""
 	}
-	switch place, found := placeOf(stacks[i], module); {
+	switch place, found := points.PlaceOf(stacks[i], module); {
 	case !found:
 		return ""
 	case slices.Contains(l.waiters, l.holder):
-		return " by a goroutine that now tries to take it again at " + place.position
+		return " by a goroutine that now tries to take it again at " + place.Position
 	default:
 		return " by a goroutine that now waits at " + place.String()
 	}

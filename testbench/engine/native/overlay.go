@@ -4,13 +4,14 @@ import (
 	"crypto/sha256"
 	"embed"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"eddy/internal/gobuild"
 )
 
 // edit is a text replacement in a file of the Go standard library. The old text must occur exactly once, unless it
@@ -189,27 +190,9 @@ func (l library) write(dir, root string) (replace map[string]string, err error) 
 		if _, err := os.Stat(path); err == nil {
 			continue
 		}
-		if err := atomically(path, []byte(text)); err != nil {
+		if err := gobuild.WriteAtomically(path, []byte(text)); err != nil {
 			return nil, err
 		}
 	}
 	return replace, nil
-}
-
-// atomically writes a file so that it appears complete or not at all.
-// Other processes may be writing the same file concurrently.
-func atomically(path string, text []byte) error {
-	file, err := os.CreateTemp(filepath.Dir(path), "new-")
-	if err != nil {
-		return fmt.Errorf("cache a patched source file: %w", err)
-	}
-	_, err = file.Write(text)
-	if err = errors.Join(err, file.Close()); err == nil {
-		err = os.Rename(file.Name(), path)
-	}
-	if err != nil {
-		_ = os.Remove(file.Name())
-		return fmt.Errorf("cache a patched source file: %w", err)
-	}
-	return nil
 }

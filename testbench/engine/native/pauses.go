@@ -8,41 +8,26 @@ import (
 	"time"
 
 	"eddy/testbench/engine/guest"
+	"eddy/testbench/engine/internal/points"
 	"eddy/testbench/goroutines"
 )
-
-// pausing specifies how often and for how long goroutines pause; see hostPauses in overlay/runtime/pauses.go.
-type pausing struct {
-	gap         uint32 // mean total weight of the pause points between two pauses
-	low         uint32 // one in this many new goroutines has low priority
-	short, long time.Duration
-}
-
-var pausings = map[string]pausing{
-	goroutines.PausesRarely:     {gap: 2000, short: 2 * time.Millisecond, long: 64 * time.Millisecond},
-	goroutines.PausesOften:      {gap: 128, short: 2 * time.Millisecond, long: 64 * time.Millisecond},
-	goroutines.PausesByPriority: {gap: 5000, low: 4, short: 2 * time.Millisecond, long: 100 * time.Millisecond},
-}
-
-// lookTime is the virtual time that reading the clock takes when pauses are enabled.
-const lookTime = 50 * time.Nanosecond
 
 // syncSuffix distinguishes the pause point before a file sync from the statement that performs the sync.
 const syncSuffix = " sync"
 
 // place returns the name of the pause point with the given number.
 func (p *Program) place(number uint32) string {
-	if number >= placesMax {
-		return p.places[number-placesMax] + syncSuffix
+	if number >= points.PlacesMax {
+		return p.source.Places[number-points.PlacesMax] + syncSuffix
 	}
-	return p.places[number]
+	return p.source.Places[number]
 }
 
 // pauses returns the encoded pause settings, which the program's runtime reads after its seed.
 func (p *Program) pauses(node *guest.Guest) []byte {
 	how, listed := node.Pauses()
-	own := pausings[how]
-	look := lookTime
+	own := points.Frequencies[how]
+	look := points.LookTime
 	if how == "" || how == goroutines.PausesNever {
 		look = 0
 	}
@@ -53,16 +38,16 @@ func (p *Program) pauses(node *guest.Guest) []byte {
 	var all []planned
 	for _, pause := range listed {
 		statement, syncs := strings.CutSuffix(pause.Place, syncSuffix)
-		if place := slices.Index(p.places, statement); place >= 0 {
+		if place := slices.Index(p.source.Places, statement); place >= 0 {
 			if syncs {
-				place += placesMax
+				place += points.PlacesMax
 			}
 			all = append(all, planned{place, pause.Visit, pause.For})
 		}
 	}
 	slices.SortFunc(all, func(a, b planned) int { return cmp.Or(cmp.Compare(a.place, b.place), cmp.Compare(a.visit, b.visit)) })
 	var b []byte
-	for _, n := range []uint32{own.gap, own.low, uint32(own.short), uint32(own.long), uint32(look), uint32(len(all))} {
+	for _, n := range []uint32{own.Gap, own.Low, uint32(own.Short), uint32(own.Long), uint32(look), uint32(len(all))} {
 		b = binary.LittleEndian.AppendUint32(b, n)
 	}
 	for _, each := range all {

@@ -1,37 +1,28 @@
 package native
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strings"
 
 	"eddy/internal/actorkit/hosted"
-	"eddy/internal/actorkit/modpath"
 	"eddy/internal/gobuild"
+	"eddy/testbench/engine/internal/points"
 )
 
 // Program is a program that was built for the simulator. It is safe for concurrent use.
 type Program struct {
 	name   string
 	file   string
-	places []string // positions at which goroutines may pause; see points
-	race   bool     // whether the program was built with the race detector
+	source points.Program
+	race   bool // whether the program was built with the race detector
 	homes  homes
 	note   string
-
-	module       string   // path of the module that contains package main
-	dependencies []string // see [Program.Dependencies]
-	imports      map[string]bool
 }
 
 // Hash returns a hash of the program's sources, dependencies and toolchain.
@@ -42,15 +33,11 @@ func (p *Program) ToolchainNote() string { return p.note }
 
 // NoActors explains why the simulator can neither trace nor configure actors in the program, with a clause such as "it
 // is not built on actor/node". It is empty if the simulator can.
-func (p *Program) NoActors() string {
-	switch {
-	case !p.imports[modpath.Node]:
-		return "it is not built on Eddy's package actor/node"
-	case !p.imports[modpath.Hosted]:
-		return "it is built on an older release of Eddy; update that dependency"
-	}
-	return ""
-}
+func (p *Program) NoActors() string { return p.source.NoActors }
+
+// Dependencies returns the modules that the program requires directly and in which goroutines pause only at locks and
+// channels; see [Build.PauseModules].
+func (p *Program) Dependencies() []string { return slices.Clone(p.source.Dependencies) }
 
 // ErrUnsupported means that Go programs cannot run natively in the simulator on this machine. The error that wraps
 // it gives the reason. Programs that do not use sockets can still run as WebAssembly.
@@ -98,18 +85,15 @@ func (b Build) Load(dir, cache string) (*Program, error) {
 			{Complaint: `build constraints exclude all Go files|undefined: C\.`, Remedy: "the simulator runs programs without cgo: build it with CGO_ENABLED=0, or use --race, which allows cgo"},
 		},
 		Change: func(packages []byte) ([]string, error) {
-			deps := dependencies{links: filepath.Join(changed.dir, "modules"), linked: make(map[string]*module)}
-			deps.selected = slices.Compact(slices.Sorted(strings.FieldsFuncSeq(b.PauseModules, func(r rune) bool { return r == ',' || r == ' ' })))
-			points, err := pointsIn(packages, &deps)
+			source, files, err := points.Insert(packages, points.Options{Modules: b.PauseModules, Links: filepath.Join(changed.dir, "modules")})
 			if err != nil {
 				return nil, err
 			}
-			p.places, p.module, p.dependencies = points.places, points.module, slices.Sorted(slices.Values(deps.others))
-			p.imports = points.imports
-			list, err := changed.with(points.changed)
+			p.source = source
+			list, err := gobuild.Overlay(filepath.Join(changed.dir, "programs"), changed.replace, files)
 			flags := []string{"-overlay", list}
-			if b.Debug && points.module != "" {
-				flags = append(flags, "-gcflags="+points.module+"/...=-N -l")
+			if b.Debug && source.Module != "" {
+				flags = append(flags, "-gcflags="+source.Module+"/...=-N -l")
 			}
 			return flags, err
 		},
@@ -145,33 +129,4 @@ func (t toolchain) changes(cache string) (changes, error) {
 	var err error
 	c.replace, err = t.library.write(c.dir, c.root)
 	return c, err
-}
-
-// with returns the path of a file for go build -overlay that lists the patched standard library and the given files
-// of the program.
-func (c changes) with(files map[string][]byte) (list string, err error) {
-	replace, hash := maps.Clone(c.replace), sha256.New()
-	for _, path := range slices.Sorted(maps.Keys(files)) {
-		fmt.Fprintln(hash, path, len(files[path]))
-		_, _ = hash.Write(files[path])
-	}
-	dir := filepath.Join(c.dir, "programs", hex.EncodeToString(hash.Sum(nil)[:8]))
-	if err := gobuild.Use(dir); err != nil {
-		return "", fmt.Errorf("cache the instrumented program: %w", err)
-	}
-	list = filepath.Join(dir, "overlay.json")
-	if _, err := os.Stat(list); err == nil {
-		return list, nil
-	}
-	for i, path := range slices.Sorted(maps.Keys(files)) {
-		replace[path] = filepath.Join(dir, fmt.Sprintf("%d_%s", i, filepath.Base(path)))
-		if err := atomically(replace[path], files[path]); err != nil {
-			return "", err
-		}
-	}
-	text, err := json.Marshal(map[string]any{"Replace": replace})
-	if err != nil {
-		return "", err
-	}
-	return list, atomically(list, text) // The list is written last, so its presence means that all files exist.
 }

@@ -3,15 +3,11 @@
 package native
 
 import (
-	"cmp"
 	"encoding/binary"
-	"fmt"
-	"path"
-	"slices"
 	"strings"
 
 	"eddy/internal/actorkit/goroutine"
-	"eddy/workload/report"
+	"eddy/testbench/engine/internal/points"
 )
 
 // Waiting describes where the program's goroutines are blocked, with one line for each location, after lines about the
@@ -25,8 +21,8 @@ func (p *process) Waiting() []string {
 		return nil
 	}
 	p.node.Complain([]byte("\nThese are the goroutines of the node at the end of the run:\n" + dump))
-	stacks, module := goroutine.Parse(dump), p.home.program.module
-	return append(locks.describe(p.node.Simulator.Elapsed(), stacks, module), waitingPlaces(stacks, module)...)
+	stacks, module := goroutine.Parse(dump), p.home.program.source.Module
+	return append(locks.describe(p.node.Simulator.Elapsed(), stacks, module), points.Waiting(stacks, module)...)
 }
 
 // dumpStacks returns the stacks of all goroutines, and the locks that they wait for. It sends the program a negative
@@ -51,83 +47,4 @@ func (p *process) dumpStacks() (string, heldLocks) {
 		b = b[end:]
 	}
 	return dump.String(), locks
-}
-
-// waitingPlacesMax limits the number of locations that are listed for one node.
-const waitingPlacesMax = 6
-
-// waitingPlace is a line of source code at which goroutines are blocked.
-type waitingPlace struct {
-	position string // FILE:LINE
-	call     string // the function that the line called; empty if state is sufficient
-	state    string // such as "chan send" or "sync.Mutex.Lock"
-	own      bool   // the line is in the program's own module
-}
-
-func (w waitingPlace) String() string {
-	if w.call == "" {
-		return w.position + " [" + w.state + "]"
-	}
-	return w.position + " in " + w.call + " [" + w.state + "]"
-}
-
-// rank orders places by how likely they are to explain a deadlock: locks and nil channels first, and the program's own
-// code before its dependencies.
-func (w waitingPlace) rank() (rank int) {
-	if !strings.Contains(w.state, "Mutex") && !strings.Contains(w.state, "nil chan") {
-		rank += 2
-	}
-	if !w.own {
-		rank++
-	}
-	return rank
-}
-
-// waitingPlaces groups goroutines by the location at which they are blocked, and returns a line for each group.
-func waitingPlaces(stacks []goroutine.Stack, module string) (lines []string) {
-	counts := make(map[waitingPlace]int)
-	var places []waitingPlace
-	for _, stack := range stacks {
-		if place, found := placeOf(stack, module); found {
-			if counts[place]++; counts[place] == 1 {
-				places = append(places, place)
-			}
-		}
-	}
-	slices.SortStableFunc(places, func(a, b waitingPlace) int {
-		return cmp.Or(cmp.Compare(a.rank(), b.rank()), cmp.Compare(counts[b], counts[a]))
-	})
-	for _, place := range places[:min(len(places), waitingPlacesMax)] {
-		lines = append(lines, fmt.Sprintf("%s at %s", report.Plural(counts[place], "goroutine waits", "goroutines wait"), place))
-	}
-	if more := len(places) - waitingPlacesMax; more > 0 {
-		lines = append(lines, "goroutines wait at "+report.Plural(more, "other place", "other places")+"; the node's log has all stacks")
-	}
-	return lines
-}
-
-// placeOf returns the innermost call in the program's own module or, if there is none, in a dependency. It ignores
-// goroutines that wait for input, as those of a healthy node do.
-func placeOf(stack goroutine.Stack, module string) (place waitingPlace, found bool) {
-	frames := stack.Frames()
-	i := slices.IndexFunc(frames, func(f goroutine.Frame) bool { return strings.HasPrefix(f.Position, module+"/") })
-	if place.own = i >= 0; !place.own {
-		i = slices.IndexFunc(frames, func(f goroutine.Frame) bool { return strings.Contains(f.Position, "@v") })
-	}
-	if i < 0 || stack.State == "IO wait" {
-		return place, false
-	}
-	place.position, place.state = strings.TrimPrefix(frames[i].Position, module+"/"), stack.State
-	if slices.ContainsFunc(frames[:i], isPoint) {
-		place.state = "paused by the simulator"
-	} else if i > 0 && !strings.HasPrefix(stack.State, "sync.") { // A sync state already names the call.
-		_, place.call, _ = strings.Cut(path.Base(frames[i-1].Function), ".")
-	}
-	return place, true
-}
-
-// isPoint reports whether a frame is a call that the simulator has added to the program in order to pause it. A
-// goroutine that keeps reading the clock is paused there.
-func isPoint(f goroutine.Frame) bool {
-	return f.Function == "runtime.HostPoint" || f.Function == "time.now" || strings.HasSuffix(f.Function, ".hostMeets")
 }

@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"runtime"
 
+	"eddy/internal/actorkit/modpath"
 	"eddy/testbench/engine/guest"
 	"eddy/testbench/engine/wasi"
 )
@@ -12,6 +14,7 @@ import (
 // moduleRequest is a request to load a program as WebAssembly.
 type moduleRequest struct {
 	path  string
+	how   Build
 	check func(code []byte) error // may reject the module before it is compiled; may be nil
 	reply chan<- moduleReply
 }
@@ -30,7 +33,7 @@ func (b builder) serveModules() {
 				return nil, err
 			}
 		}
-		code, err := host.Code(r.path)
+		code, err := host.CodeWith(r.path, r.how.PauseModules)
 		if err == nil && r.check != nil {
 			err = r.check(code)
 		}
@@ -51,10 +54,10 @@ func (b builder) serveModules() {
 }
 
 // wasm loads a WebAssembly module, or builds one from a Go package.
-func (b builder) wasm(path string, check func(code []byte) error) (guest.Executable, error) {
+func (b builder) wasm(path string, how Build, check func(code []byte) error) (guest.Executable, error) {
 	reply := make(chan moduleReply, 1)
 	select {
-	case b.modules <- moduleRequest{path, check, reply}:
+	case b.modules <- moduleRequest{path, how, check, reply}:
 		r := <-reply
 		return r.program, r.err
 	case <-b.closed:
@@ -64,22 +67,27 @@ func (b builder) wasm(path string, check func(code []byte) error) (guest.Executa
 
 // wasmInstead builds a Go package as WebAssembly because it cannot run natively. It rejects a program that needs
 // sockets: every run would be invalid, through no fault of the program.
-func (b builder) wasmInstead(path string, reason error) (guest.Executable, error) {
-	program, err := b.wasm(path, func(code []byte) error {
+func (b builder) wasmInstead(path string, how Build, reason error) (guest.Executable, error) {
+	program, err := b.wasm(path, how, func(code []byte) error {
 		if listens(code) {
 			return errors.New("it listens on sockets, which WebAssembly does not support; " +
-				"use Linux with a supported Go, or --wasm if the nodes do not need their sockets")
+				"use eddy test or Linux, or add --wasm if the nodes do not need their sockets")
 		}
 		return nil
 	})
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w.\nIt cannot run as WebAssembly either: %w", path, reason, err)
 	}
-	b.say(fmt.Sprintf("%s runs as WebAssembly, which is slower: %v.", path, reason))
+	if runtime.GOOS == "linux" { // Elsewhere, WebAssembly is the only engine.
+		b.say(fmt.Sprintf("%s runs as WebAssembly, which is slower: %v.", path, reason))
+	}
 	return program, nil
 }
 
 // listens reports whether a module built from Go can listen on a socket. Importing package net does not show that,
 // because many logging and flag packages import it. The linker keeps these functions, and their names, only if they
-// are reachable.
-func listens(code []byte) bool { return bytes.Contains(code, []byte("net.(*sysListener).listen")) }
+// are reachable. A program that calls cli.Main of an older release contains Eddy's own web server, so the test does
+// not apply to it.
+func listens(code []byte) bool {
+	return bytes.Contains(code, []byte("net.(*sysListener).listen")) && !bytes.Contains(code, []byte(modpath.Module+"/testbench/show/local.Listen"))
+}

@@ -32,7 +32,7 @@ func TestOnlyProgramsWithoutSocketsFallBackToWebAssembly(t *testing.T) {
 		b := builder{cache: t.TempDir(), say: func(text string) { said = text }, modules: make(chan moduleRequest),
 			closed: make(chan struct{})}
 		go b.serveModules()
-		_, err := b.wasmInstead(dir, native.ErrUnsupported)
+		_, err := b.wasmInstead(dir, Build{}, native.ErrUnsupported)
 		close(b.closed)
 		switch {
 		case accepted && (err != nil || !strings.Contains(said, "runs as WebAssembly")):

@@ -26,9 +26,7 @@ func (c call) fdSync() {
 func (c call) sync(f *file, s crashmodel.Span) {
 	disk, takes := c.files.disk, c.files.disk.SyncTime()
 	disk.Files().BeginSync(takes)
-	for due := c.now() + takes; c.now() < due; {
-		c.instance.await(guest.Wait{Timed: true, Due: due})
-	}
+	c.sleepUntil(c.now() + takes)
 	if !f.IsDir() && disk.SyncFails() {
 		disk.FailSync(f, s)
 		panic(errIO)
@@ -83,6 +81,9 @@ func (c call) fdSetSize() {
 func (c call) fdRead() {
 	f := c.files.get(c.arg(0))
 	switch {
+	case f == c.instance.inspector.file:
+		c.readInspector()
+		return
 	case f.file == nil:
 		c.readStandard(f)
 		return

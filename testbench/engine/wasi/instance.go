@@ -13,6 +13,7 @@ import (
 	"github.com/tetratelabs/wazero/api"
 	"github.com/tetratelabs/wazero/sys"
 
+	"eddy/internal/text/overload"
 	"eddy/testbench/engine/guest"
 	"eddy/testbench/engine/internal/limit"
 )
@@ -20,7 +21,8 @@ import (
 // instance is a running module. It implements [guest.Program] and runs as a coroutine of the simulator.
 type instance struct {
 	node    *guest.Guest
-	args    []string
+	args    []string // including the program's name
+	env     []string
 	program *Program
 	files   *fileTable
 	random  *rand.ChaCha8
@@ -30,6 +32,12 @@ type instance struct {
 	yield    func(guest.Wait) bool
 	failure  error // why the module exited or crashed
 	noMemory bool  // the program has logged that an allocation failed
+
+	pauses    pauses
+	inspector inspector
+	query     string           // see [instance.Query]
+	polling   bool             // the guest is blocked in poll_oneoff
+	dump      *strings.Builder // receives standard error once the stacks have been requested
 
 	fuel   api.MutableGlobal // loop iterations left in this step; nil before the first step
 	calls  int               // number of host function calls in this step
@@ -49,7 +57,11 @@ func (p *Program) Home(args []string) guest.Home { return &home{p, args, newDisk
 func (h *home) Start(node *guest.Guest, seed [32]byte) guest.Program {
 	h.Seed(seed)
 	node.Sockets.Take() // Discard the pending socket events, because WASI programs open no sockets.
-	g := &instance{node: node, args: h.args, program: h.program, random: rand.NewChaCha8(seed), files: newFileTable(h.disk, h.program.nonblock)}
+	g := &instance{node: node, args: append([]string{h.program.name}, h.args...), program: h.program, random: rand.NewChaCha8(seed),
+		files: newFileTable(h.disk, h.program.nonblock), pauses: newPauses(node, h.program, seed)}
+	if h.program.NoActors() == "" {
+		g.env = append([]string{overload.Variable(node.ClientTimeout())}, node.Env()...)
+	}
 	g.next, g.stop = iter.Pull(func(yield func(guest.Wait) bool) {
 		g.yield = yield
 		g.failure = g.run()
@@ -61,8 +73,9 @@ func (h *home) Remove()       {}
 func (h *home) Races() []byte { return nil }
 
 func (g *instance) Continue() (guest.Wait, bool) {
-	g.calls = 0
-	if g.fuel != nil {
+	// A pause does not show that a loop has ended, so it does not renew the limits on a step.
+	if g.pauses.beginStep(g.node.Simulator.Elapsed()) && g.fuel != nil {
+		g.calls = 0
 		g.fuel.Set(g.loopsMax())
 	}
 	return g.next()
@@ -128,6 +141,10 @@ var (
 // complain handles text on standard error. The host is not told when memory fails to grow, so complain looks for the
 // messages with which Go and Rust then abort.
 func (g *instance) complain(text []byte) {
+	if g.dump != nil {
+		g.dump.Write(text)
+		return
+	}
 	g.noMemory = g.noMemory || bytes.HasPrefix(text, []byte("runtime: out of memory")) || bytes.HasPrefix(text, []byte("memory allocation of "))
 	g.node.Complain(text)
 }

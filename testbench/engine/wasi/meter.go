@@ -1,7 +1,6 @@
 package wasi
 
 import (
-	"bytes"
 	"math"
 	"slices"
 
@@ -156,13 +155,4 @@ func (s *sections) joinData() {
 	image := make([]byte, high-low)
 	each(func(at uint64, data []byte) { copy(image[at-low:], data) })
 	s.set(sectionData, join(uleb(1), []byte{0, opI32Const}, leb(int64(low)), []byte{opEnd}, uleb(uint64(len(image))), image))
-}
-
-// isGo reports whether the module, which must be well formed, was built by the Go toolchain. Go programs poll for
-// input, whereas other programs block.
-func isGo(code []byte) bool {
-	const name = "go:buildid"
-	return slices.ContainsFunc(readSections(code), func(s section) bool {
-		return s.id == sectionCustom && bytes.HasPrefix(s.data, append(uleb(uint64(len(name))), name...))
-	})
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"eddy/internal/actorkit/hosted"
 	"eddy/testbench/engine/guest"
 )
 
@@ -36,9 +37,11 @@ func (c call) ready(s *subscription) (ready bool, size int) {
 	case s.failed != 0:
 		return true, 0
 	case s.kind == waitClock:
-		return s.due <= c.now(), 0
+		return s.due <= c.time(), 0
 	case s.kind == waitRead && s.fd == stdin:
 		return c.instance.node.Input.There(), c.instance.node.Input.Size()
+	case s.kind == waitRead && c.files.get(s.fd) == c.instance.inspector.file:
+		return c.instance.inspector.ready, 1
 	}
 	return true, 1 // All other descriptors are always ready.
 }
@@ -62,8 +65,15 @@ func (c call) poll() {
 		}
 	}
 	isReady := func(s subscription) bool { ready, _ := c.ready(&s); return ready }
-	for !slices.ContainsFunc(subscriptions, isReady) {
+	for !slices.ContainsFunc(subscriptions, isReady) && c.instance.dump == nil { // Go sleeps before it prints the stacks.
+		if c.instance.wakeInspector() {
+			continue
+		}
+		c.instance.polling = true
 		c.instance.await(w)
+		if c.instance.polling = false; c.instance.dump != nil {
+			panic(errIO)
+		}
 	}
 	// The guest's memory may have moved during the wait, so the input slice is no longer valid.
 	out := c.read(c.arg(1), count*eventBytes)
@@ -85,6 +95,13 @@ func (c call) poll() {
 	c.put32(c.arg(3), events)
 }
 
+// sleepUntil blocks the whole guest until a time, or until the simulator asks for the states of its actors.
+func (c call) sleepUntil(due time.Duration) {
+	for c.now() < due && c.instance.query != hosted.QueryNow {
+		c.instance.await(guest.Wait{Timed: true, Due: due})
+	}
+}
+
 // subscribe decodes the subscription in b into s.
 func (c call) subscribe(s *subscription, b []byte) {
 	s.userdata, s.kind = binary.LittleEndian.Uint64(b), b[8]
@@ -100,5 +117,5 @@ func (c call) subscribe(s *subscription, b []byte) {
 	if binary.LittleEndian.Uint16(b[40:])&absolute != 0 {
 		timeout -= min(timeout, now)
 	}
-	s.due = c.now() + time.Duration(min(timeout, math.MaxInt64/2))
+	s.due = c.time() + time.Duration(min(timeout, math.MaxInt64/2))
 }

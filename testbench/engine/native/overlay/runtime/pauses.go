@@ -2,8 +2,8 @@
 
 // This file interleaves the goroutines of a simulated program. Running code takes no virtual time, so a goroutine
 // would otherwise always finish its work before the next message arrives. To prevent that, a goroutine pauses at
-// some of the pause points that it passes: statements in the program's own packages (see points.go in package
-// native), lock and channel operations, map writes, and output.
+// some of the pause points that it passes: statements in the program's own packages (see package
+// points), lock and channel operations, map writes, and output.
 
 package runtime
 

@@ -5,7 +5,7 @@
 //
 // A loop that computes between its yields must not be slower than in a real process, or its clients would time out. A
 // loop that only polls should cost little CPU time. A yield counts as a poll if the program has passed no statement's
-// pause point since the previous yield; points.go in package native leaves them out of loops that merely wait. A
+// pause point since the previous yield; package points leaves them out of loops that merely wait. A
 // loop that lies wholly in a dependency has none either, unless --pause-modules names that dependency.
 
 package runtime

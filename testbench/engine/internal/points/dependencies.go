@@ -1,4 +1,4 @@
-package native
+package points
 
 import (
 	"errors"
@@ -101,7 +101,3 @@ func (d *dependencies) redirect(main *module, changed map[string][]byte) error {
 	changed[main.GoMod] = append(text, directives...)
 	return nil
 }
-
-// Dependencies returns the modules that the program requires directly and in which goroutines pause only at locks and
-// channels; see [Build.PauseModules].
-func (p *Program) Dependencies() []string { return slices.Clone(p.dependencies) }

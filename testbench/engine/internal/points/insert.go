@@ -1,114 +1,65 @@
-package native
+package points
 
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"io"
-	"os"
-	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 )
 
 // These are the weights of the points at which a goroutine may pause. callWeight applies to a statement that calls
-// a function or uses a channel, and plainWeight to all other statements. See overlay/runtime/pauses.go.
+// a function or uses a channel, and plainWeight to all other statements.
 const (
 	callWeight  = 16
 	plainWeight = 1
 )
 
-// placesMax is the maximum number of lines that can have pause points. In a larger program, the later files have none.
-const placesMax = 1 << 20
+// PlacesMax is the maximum number of lines that can have pause points. In a larger program, the later files have none.
+const PlacesMax = 1 << 20
 
-// points inserts a call to runtime.HostPoint before each statement in a program's own packages. Each call is on the
-// same line as its statement.
-type points struct {
-	places  []string          // positions such as "main.go:31", indexed by the number passed to HostPoint
-	changed map[string][]byte // contents of the instrumented files, by path
-	module  string            // path of the module that contains package main
-	imports map[string]bool   // the import paths of all packages of the program
-}
-
-// own is a Go package as described by go list.
-type own struct {
-	Dir        string
-	GoFiles    []string
-	Standard   bool
-	Module     *module
-	ImportPath string
-}
-
-// pointsIn inserts pause points into the packages in list, which is the output of go list -deps -json.
-func pointsIn(list []byte, deps *dependencies) (points, error) {
-	var main *module
-	// Place 0 stands for code that runs before main.
-	p := points{places: []string{""}, changed: make(map[string][]byte), imports: make(map[string]bool)}
-	for in := json.NewDecoder(bytes.NewReader(list)); ; {
-		var pkg own
-		if err := in.Decode(&pkg); errors.Is(err, io.EOF) {
-			if main == nil {
-				return p, nil
-			}
-			return p, deps.redirect(main, p.changed)
-		} else if err != nil {
-			return p, fmt.Errorf("read the output of go list: %w", err)
-		}
-		m := pkg.Module
-		p.imports[pkg.ImportPath] = true
-		if pkg.Standard || m == nil || !m.isLocal() && !deps.use(m) {
-			continue
-		}
-		main, p.module = m, m.Path // Package main comes last.
-		for _, name := range pkg.GoFiles {
-			path := filepath.Join(pkg.Dir, name)
-			shown, err := filepath.Rel(m.Dir, path)
-			if err != nil || !m.Main {
-				shown = filepath.Join(pkg.ImportPath, name)
-			}
-			text, err := os.ReadFile(path)
-			if err != nil {
-				return p, fmt.Errorf("read the program: %w", err)
-			}
-			if !m.isLocal() {
-				path = deps.pathOf(m, path)
-			}
-			if with := p.insert(filepath.ToSlash(shown), text); with != nil {
-				p.changed[path] = with
-			}
-		}
-	}
+// inserter inserts a call to HostPoint before each statement of a file. Each call is on the same line as its statement.
+type inserter struct {
+	places []string // see [Program.Places]
+	// support is the import path of the package that implements the calls in WebAssembly. It is empty for the native
+	// engine, where the runtime does.
+	support string
 }
 
 // insertion is text to be inserted at an offset in a file.
 type insertion struct {
-	at   int
-	text string
+	at       int
+	text     string
+	replaces int // number of bytes to remove at the offset
 }
 
 // insert returns the file's text with pause points added, or nil if it adds none. It skips generated code, and
 // leaves code that does not parse to the compiler, which reports errors better.
-func (p *points) insert(name string, text []byte) []byte {
+func (p *inserter) insert(name string, text []byte) []byte {
 	files := token.NewFileSet()
 	file, err := parser.ParseFile(files, name, text, parser.ParseComments|parser.SkipObjectResolution)
-	if err != nil || ast.IsGenerated(file) || len(p.places)+bytes.Count(text, []byte("\n")) > placesMax {
+	if err != nil || ast.IsGenerated(file) || len(p.places)+bytes.Count(text, []byte("\n")) > PlacesMax {
 		return nil
 	}
 	var all []insertion
 	numbers := make(map[int]int) // place numbers, by line
 	offset := func(at token.Pos) int { return files.PositionFor(at, false).Offset }
-	point := func(at token.Pos, weight int) {
-		line := files.PositionFor(at, false).Line
+	lineOf := func(at token.Pos) int { return files.PositionFor(at, false).Line }
+	add := func(at token.Pos, text string) { all = append(all, insertion{at: offset(at), text: text}) }
+	place := func(at token.Pos) int {
+		line := lineOf(at)
 		if numbers[line] == 0 {
 			numbers[line] = len(p.places)
 			p.places = append(p.places, fmt.Sprintf("%s:%d", name, line))
 		}
-		all = append(all, insertion{offset(at), fmt.Sprintf("eddyruntime.HostPoint(%d, %d); ", numbers[line], weight)})
+		return numbers[line]
+	}
+	point := func(at token.Pos, weight int) {
+		add(at, fmt.Sprintf("eddyruntime.HostPoint(%d, %d); ", place(at), weight))
 	}
 	polls := make(map[ast.Stmt]bool) // statements that get no pause point, because they only poll
 	statements := func(list []ast.Stmt) {
@@ -116,10 +67,18 @@ func (p *points) insert(name string, text []byte) []byte {
 			if _, empty := s.(*ast.EmptyStmt); !empty && !polls[s] {
 				point(s.Pos(), weightOf(s))
 			}
+			if target := writtenBy(s); target != nil && p.support != "" && lineOf(target.Pos()) == lineOf(target.End()) {
+				written := text[offset(target.Pos()):offset(target.End())]
+				add(s.End(), fmt.Sprintf("; if eddyruntime.HostDue(%d, %d) { eddyruntime.HostHold(%s) }", place(s.Pos()), callWeight, written))
+			}
 		}
 	}
 	ast.Inspect(file, func(n ast.Node) bool {
 		switch n := n.(type) {
+		case *ast.ImportSpec:
+			if n.Path.Value == `"os/signal"` && p.support != "" {
+				all = append(all, insertion{offset(n.Path.Pos()), strconv.Quote(p.support + "/signal"), len(n.Path.Value)})
+			}
 		case *ast.FuncDecl:
 			return n.Doc == nil || !slices.ContainsFunc(n.Doc.List, func(c *ast.Comment) bool { return strings.HasPrefix(c.Text, "//go:nosplit") })
 		case *ast.BlockStmt:
@@ -135,11 +94,14 @@ func (p *points) insert(name string, text []byte) []byte {
 			for _, s := range repeated {
 				polls[s] = true
 			}
+			if repeated != nil && p.support != "" {
+				add(n.Body.Lbrace+1, " eddyruntime.HostPolls(); ")
+			}
 			for _, clause := range emptyCases(repeated) { // A channel that is always ready makes the loop spin.
 				point(clause.Colon+1, callWeight)
 			}
 			if idle != nil { // Polling with Gosched lets virtual time pass at little cost.
-				all = append(all, insertion{offset(idle.Colon + 1), " eddyruntime.Gosched(); "})
+				add(idle.Colon+1, " eddyruntime.Gosched(); ")
 			} else if onlyWaits(n) { // With a higher weight, the simulator interrupts it sooner.
 				point(n.Body.Lbrace+1, callWeight)
 			} else if len(n.Body.List) == 0 {
@@ -151,14 +113,16 @@ func (p *points) insert(name string, text []byte) []byte {
 	if len(all) == 0 {
 		return nil
 	}
-	all = append(all, insertion{offset(file.Name.End()), `; import eddyruntime "runtime"`})
+	if p.support == "" {
+		add(file.Name.End(), `; import eddyruntime "runtime"`)
+	}
 	slices.SortStableFunc(all, func(a, b insertion) int { return cmp.Compare(a.at, b.at) })
 	var out bytes.Buffer
 	done := 0
 	for _, i := range all {
 		out.Write(text[done:i.at])
 		out.WriteString(i.text)
-		done = i.at
+		done = i.at + i.replaces
 	}
 	out.Write(text[done:])
 	return out.Bytes()
@@ -196,4 +160,38 @@ func weightOf(s ast.Stmt) int {
 		return weight == plainWeight
 	})
 	return weight
+}
+
+// writtenBy returns the map that a statement may write, or nil. Without types, it also returns slices and arrays. The
+// expression can be evaluated again after the statement, without any effect.
+func writtenBy(s ast.Stmt) (target ast.Expr) {
+	var element ast.Expr
+	switch s := s.(type) {
+	case *ast.AssignStmt:
+		if len(s.Lhs) == 1 {
+			element = s.Lhs[0]
+		}
+	case *ast.IncDecStmt:
+		element = s.X
+	case *ast.ExprStmt:
+		if call, ok := s.X.(*ast.CallExpr); ok && len(call.Args) == 2 {
+			if name, _ := call.Fun.(*ast.Ident); name != nil && name.Name == "delete" {
+				target = call.Args[0]
+			}
+		}
+	}
+	if index, ok := element.(*ast.IndexExpr); ok {
+		target = index.X
+	}
+	if target == nil {
+		return nil
+	}
+	for n := range ast.Preorder(target) {
+		switch n.(type) {
+		case *ast.Ident, *ast.SelectorExpr, *ast.IndexExpr, *ast.StarExpr, *ast.ParenExpr:
+		default:
+			return nil
+		}
+	}
+	return target
 }

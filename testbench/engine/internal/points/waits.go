@@ -1,7 +1,7 @@
-package native
+package points
 
 // This file recognises loops that only wait for another goroutine, so that simulating them takes little CPU time. A
-// loop that it misses still works; see overlay/runtime/yields.go.
+// loop that it misses still works; see overlay/runtime/yields.go in package native.
 
 import (
 	"go/ast"

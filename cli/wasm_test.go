@@ -1,0 +1,59 @@
+package cli
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"eddy/internal/test/testscale"
+)
+
+func TestWebAssemblyNamesTheChecksThatItCannotMake(t *testing.T) {
+	testscale.CheckOnly(t) // It builds programs for the simulator.
+	t.Parallel()
+	bin, run := writeNode(t), inShell(t)
+	module := filepath.Join(t.TempDir(), "node.wasm")
+	build := exec.Command("go", "build", "-trimpath", "-o", module, ".")
+	build.Dir, build.Env = bin, append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm")
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	const flags = " echo --node-count 1 --time-limit 1 --seed 1 --quiet --wasm --bin "
+	for _, c := range []struct {
+		args, want string
+		status     int
+	}{
+		{"sim" + flags + bin + " --race --strict", `--race has no effect: .* GOFLAGS=-race 'my tools/eddy' test echo --bin \S+ .*--strict`, 0},
+		{"sim" + flags + bin + " --race --seeds 2", `--race has no effect`, 0},
+		{"bench" + flags + bin + " --race --seeds 1 --vary latency=1,2", `--race has no effect`, 0},
+		{"sim" + flags + bin + " --pauses priorities", `goroutines have no priorities`, 0},
+		{"sim" + flags + module + " --pauses often", `--pauses has no effect on .* directory of its package`, 0},
+		{"sim" + flags + module + " --trace full", `prebuilt WebAssembly module`, 0},
+		{"sim" + strings.Replace(flags, " --wasm", "", 1) + module + " --debug n0@1s", `a debugger cannot attach`, 2},
+	} {
+		text, status := run("'my tools/eddy' " + c.args)
+		if expectMatches(t, text, c.want); status != c.status {
+			t.Errorf("%s: exit status %d, want %d", c.args, status, c.status)
+		}
+	}
+	for _, program := range []string{bin, module} {
+		text, _ := run("'my tools/eddy' sim" + flags + program)
+		expectNone(t, text, `warning`)
+	}
+}
+
+// A program that calls cli.Main contains the command's web server, unless the simulator builds it.
+func TestProgramWithEddysCommandsRunsAsWebAssembly(t *testing.T) {
+	testscale.DeepOnly(t) // It compiles most of Eddy for WebAssembly.
+	bin, err := filepath.Abs("../examples/shards")
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, status := inShell(t)("'my tools/eddy' sim kafka --wasm --node-count 1 --time-limit 1 --seed 1 --quiet --actor log:shards=2 --bin '" + bin + "'")
+	if status != 0 || regexp.MustCompile(`sockets|warning`).MatchString(text) {
+		t.Errorf("exit status %d\n%s", status, text)
+	}
+}

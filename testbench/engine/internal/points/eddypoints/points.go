@@ -1,0 +1,106 @@
+//go:build eddywasi
+
+// Package eddypoints implements pause points in a program that runs as WebAssembly. It counts the points that the
+// program passes, and asks the simulator whenever a pause may be due; see pauses.go in package wasi.
+//
+// It is compiled with the language version of the user's module, so it uses no recent features. Unless a goroutine
+// pauses, it neither allocates nor draws random numbers.
+package eddypoints
+
+import (
+	"reflect"
+	"runtime"
+	"time"
+	"unsafe"
+)
+
+//line /eddypoints/points.go:17
+
+// Code that runs only once, such as initialisation, has few chances to pause, so its first visits weigh more.
+const (
+	newVisits = 4
+	newWeight = 8
+)
+
+var places [placeCount]struct {
+	visits   uint32
+	unlisted uint32 // the last visit before the next listed pause; 0 until the simulator has been asked
+}
+
+// state is shared with the simulator, which writes all fields but the first.
+var state struct {
+	passed   int64 // total weight of the points passed so far
+	next     int64 // value of passed at which to ask the simulator again
+	pause    time.Duration
+	unlisted uint32
+}
+
+// quiet is set by package hosted while code runs unobserved.
+//
+//go:linkname quiet eddypoints.quiet
+var quiet bool
+
+//go:wasmimport eddy point
+func ask(place, visit uint32, state unsafe.Pointer) uint32
+
+//go:linkname point eddypoints.point
+func point(place uint32, weight int64) {
+	if due(place, weight) {
+		time.Sleep(state.pause)
+	}
+}
+
+// due passes a point, and reports whether the goroutine must pause there.
+//
+//go:linkname due eddypoints.due
+func due(place uint32, weight int64) bool {
+	if quiet {
+		return false
+	}
+	p := &places[place]
+	if p.visits++; p.visits <= newVisits {
+		weight *= newWeight
+	}
+	polls = 0
+	if state.passed += weight; state.passed < state.next && p.visits <= p.unlisted {
+		return false
+	}
+	ask(place, p.visits, unsafe.Pointer(&state))
+	p.unlisted = state.unlisted
+	return state.pause > 0
+}
+
+// hold pauses a goroutine that has just written an element. If that belongs to a map, the map stays marked as being
+// written, so the runtime detects any other goroutine that uses it meanwhile, as it would on a second core.
+//
+//go:linkname hold eddypoints.hold
+func hold(written interface{}) {
+	if v := reflect.ValueOf(written); writingOffset != 0 && v.Kind() == reflect.Map && !v.IsNil() {
+		writing := (*uint8)(unsafe.Pointer(v.Pointer() + writingOffset))
+		*writing ^= 1
+		defer func() { *writing ^= 1 }()
+	}
+	time.Sleep(state.pause)
+}
+
+// writingOffset is the offset of the field "writing" in the runtime's map type, or 0 if it is not known.
+var writingOffset uintptr
+
+// A loop that only polls never blocks, so it sleeps after pollsMax iterations in a row to let virtual time pass.
+const (
+	pollsMax = 256
+	pollTime = time.Millisecond
+)
+
+var polls int
+
+//go:linkname poll eddypoints.poll
+func poll() {
+	if polls++; polls > pollsMax {
+		polls = 0
+		time.Sleep(pollTime)
+	}
+}
+
+//go:linkname yield eddypoints.yield
+func yield() { runtime.Gosched() }

@@ -1,0 +1,103 @@
+package wasi
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"eddy/internal/actorkit/hosted"
+	"eddy/internal/gobuild"
+	"eddy/internal/text/textfile"
+	"eddy/testbench/engine/internal/points"
+)
+
+// target returns the build target for compiling Go packages to WASI.
+func target(cache string) gobuild.Target {
+	return gobuild.Target{
+		Name: "with GOOS=wasip1 GOARCH=wasm", Env: []string{"GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0"}, Cache: cache,
+		Tags: []string{hosted.WASIBuildTag},
+		Hints: []gobuild.Hint{
+			{Complaint: `sirupsen/logrus`, Remedy: "logrus older than 1.9.3 does not build for WASI: run go get github.com/sirupsen/logrus@v1.9.3 in the module"},
+			{Complaint: `unsupported GOOS/GOARCH pair`, Remedy: "building for WASI requires Go 1.21 or later: install a newer version"},
+			{Complaint: `undefined: (syscall|unix)\.|undefined: os\.|build constraints exclude all Go files|golang.org/x/sys`, Remedy: "WASI has no signals, processes or sockets: move the code that needs them to files that are not built for wasip1 (//go:build !wasip1)"},
+		},
+	}
+}
+
+// Code returns the module at path. If path is a directory, it builds the Go package there, with pause points.
+func (h *Host) Code(path string) ([]byte, error) { return h.CodeWith(path, "") }
+
+// CodeWith is like [Host.Code], but also inserts pause points into the downloaded modules in a comma-separated list.
+func (h *Host) CodeWith(path, pauseModules string) ([]byte, error) {
+	info, err := os.Stat(path)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil, fmt.Errorf("%s: there is no such file: expected a program built for WASI, or the directory of a Go package", path)
+	case err != nil:
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	var description []byte
+	if info.IsDir() {
+		if path, description, err = h.build(path, pauseModules); err != nil {
+			return nil, err
+		}
+	}
+	code, err := textfile.ReadBinary(path, textfile.ProgramBytesMax)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return append(code, description...), nil
+}
+
+// sourceSection is the name of the custom section that holds a [points.Program] as JSON. A module carries it along when
+// it is sent to a worker.
+const sourceSection = "eddy.source"
+
+// build builds a Go package. It returns the path of the module, and a section to append to it.
+func (h *Host) build(dir, pauseModules string) (path string, description []byte, err error) {
+	t, source := target(filepath.Join(h.cache, "wasi")), points.Program{}
+	t.Change = func(packages []byte) (_ []string, err error) {
+		var files map[string][]byte
+		source, files, err = points.Insert(packages, points.Options{WASM: true, Modules: pauseModules, Links: filepath.Join(h.cache, "wasi-modules")})
+		if err != nil {
+			return nil, err
+		}
+		list, err := gobuild.Overlay(filepath.Join(h.cache, "wasi-sources"), nil, files)
+		return []string{"-overlay", list}, err
+	}
+	if path, err = t.Build(dir); err != nil {
+		return "", nil, err
+	}
+	text, err := json.Marshal(source)
+	content := join(uleb(uint64(len(sourceSection))), []byte(sourceSection), text)
+	return path, join([]byte{sectionCustom}, uleb(uint64(len(content))), content), err
+}
+
+// sourceOf describes a module, which must be well formed. It has no places unless [Host.build] has built it.
+func sourceOf(code []byte) (source points.Program) {
+	if text, found := customSection(code, sourceSection); !found || json.Unmarshal(text, &source) != nil {
+		return points.Program{NoActors: "it is a prebuilt WebAssembly module, which hides its actors; for Go, specify the directory of the package"}
+	}
+	return source
+}
+
+// isGo reports whether the module, which must be well formed, was built by the Go toolchain. Go programs poll for
+// input, whereas other programs block.
+func isGo(code []byte) bool {
+	_, found := customSection(code, "go:buildid")
+	return found
+}
+
+// customSection returns the content of the module's custom section with the given name.
+func customSection(code []byte, name string) (content []byte, found bool) {
+	for _, s := range readSections(code) {
+		if content, found = bytes.CutPrefix(s.data, append(uleb(uint64(len(name))), name...)); found && s.id == sectionCustom {
+			return content, true
+		}
+	}
+	return nil, false
+}
