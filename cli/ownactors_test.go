@@ -297,6 +297,18 @@ func TestStatesOfAProgramCanBeInspected(t *testing.T) {
 	expectMatches(t, eddy(2, "trace --state n1 --at n1:9.999"), `no actor of n1 has handled`)
 }
 
+// The run is long enough for several garbage collections, which the inspection must not move.
+func TestStateAroundALateMessageOfAProgramCanBeInspected(t *testing.T) {
+	testscale.CheckOnly(t) // It builds a program for the simulator.
+	store := t.TempDir()
+	dir := filepath.Join(store, "latest")
+	eddyOutput(t, "sim g-set --bin ../examples/gset --node-count 3 --rate 100 --time-limit 20 --latency 20 --seed 1 --trace full --quiet --store", store)
+	ids := regexp.MustCompile(`because of (n0:\S+)`).FindAllStringSubmatch(eddyOutput(t, "trace --list 0 --node n0 --type learned", dir), -1)
+	for _, id := range []string{ids[0][1], ids[len(ids)-1][1]} {
+		expectMatches(t, eddyOutput(t, "trace --state n0 --at", id, dir), `set handles \S+ `+id)
+	}
+}
+
 func TestProgramWithoutActorsSaysSoOnlyIfAsked(t *testing.T) {
 	t.Parallel()
 	eddy := ownShell(t)

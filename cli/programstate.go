@@ -12,9 +12,11 @@ import (
 	"eddy/actor/node"
 	"eddy/cli/program"
 	"eddy/internal/actorkit/replay"
+	"eddy/testbench"
 	"eddy/testbench/engine/guest"
 	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/sim"
+	"eddy/workload/history"
 )
 
 // programStates implements eddy trace --state for a simulation of programs.
@@ -29,9 +31,12 @@ func programStates(s sim.Simulation, dir string, q stateQuestion, nodes []string
 	if q.message != "" && s.Options.Trace.Mode != node.TraceFull {
 		return nil, fmt.Errorf("--at %s: only a traced program gives its messages IDs: specify a time, or simulate it with --trace full", q.message)
 	}
-	step, err := replayProgram(s, dir, q)
-	if err != nil || q.message != "" {
+	if q.message != "" {
+		step, err := inspectStep(s, dir, q)
 		return clusterStates{step}, err
+	}
+	if err := checkProgram(s, dir); err != nil {
+		return nil, err
 	}
 	return inspectPrograms(s, q.at, nodes)
 }
@@ -59,9 +64,25 @@ func inspectPrograms(s sim.Simulation, at time.Duration, nodes []string) (all cl
 	return all, nil
 }
 
-// replayProgram repeats a run, and returns an error if it differs from the stored one. If the query names a message, it
-// returns the states around its handler.
-func replayProgram(s sim.Simulation, dir string, q stateQuestion) (step nodeStates, err error) {
+// checkProgram repeats a run, and returns an error if it differs from the stored one.
+func checkProgram(s sim.Simulation, dir string) error {
+	out := sim.Run(s.Options, s.Config(nil))
+	if out.Err != nil {
+		return out.Err
+	}
+	if err := program.CheckSame(dir, out.History); !errors.Is(err, program.ErrOtherRun) {
+		return err
+	}
+	return errChanged(s, dir)
+}
+
+func errChanged(s sim.Simulation, dir string) error {
+	return fmt.Errorf("%s no longer gives the run in %s, because the program or Eddy has changed: simulate it again", s.Options.Bin, dir)
+}
+
+// inspectStep repeats a run up to a message, and returns the states around its handler. Reporting them changes the
+// program's heap, and with it the rest of the run, so only the history before the message is compared.
+func inspectStep(s sim.Simulation, dir string, q stateQuestion) (step nodeStates, err error) {
 	step = nodeStates{Node: q.node, Message: q.message}
 	var reports [][]actor.State
 	config := s.Config(sim.LogsTo(func(id string, lines []byte) {
@@ -69,26 +90,46 @@ func replayProgram(s sim.Simulation, dir string, q stateQuestion) (step nodeStat
 			step.Handler, step.Type, _ = replay.Handler(lines, q.message)
 		}
 	}, zapcore.FatalLevel))
+	comparer := &historyComparer{rest: modelOf(dir).History()}
+	config.Recorder = comparer
 	onStart(&config, func(id string, g *guest.Guest) {
-		if id == q.node && q.message != "" {
+		if id == q.node {
 			g.Inspect(q.message, func(states []actor.State) {
-				if reports = append(reports, states); len(reports) == 2 {
+				if comparer.rest, reports = nil, append(reports, states); len(reports) == 2 {
 					step.At, step.Before, step.Actors = g.Simulator.Elapsed(), reports[0], reports[1]
 				}
 			})
 		}
 	})
-	out := sim.Run(s.Options, config)
-	if err = out.Err; err == nil {
-		err = program.CheckSame(dir, out.History)
+	session, err := sim.Begin(s.Options, config)
+	if err != nil {
+		return step, err
+	}
+	defer session.Close()
+	for !comparer.differs && (step.Handler == "" || len(reports) < 2) && session.Step() {
 	}
 	switch {
-	case errors.Is(err, program.ErrOtherRun):
-		err = fmt.Errorf("%s no longer gives the run in %s, because the program or Eddy has changed: simulate it again", s.Options.Bin, dir)
-	case err == nil && q.message != "" && step.Handler == "":
+	case comparer.differs:
+		err = errChanged(s, dir)
+	case step.Handler == "":
 		err = errNotHandled(q)
 	}
 	return step, err
+}
+
+// historyComparer compares the entries of a history with those of a stored one, while they are made.
+type historyComparer struct {
+	testbench.Discard
+	rest    history.History
+	differs bool
+}
+
+func (c *historyComparer) Op(op history.Op) {
+	if len(c.rest) > 0 {
+		stored := c.rest[0]
+		c.differs = c.differs || op.Time != stored.Time || op.Type != stored.Type || op.Process != stored.Process || op.F != stored.F
+		c.rest = c.rest[1:]
+	}
 }
 
 // onStart makes a run of programs call started with each new incarnation of a node.

@@ -111,10 +111,11 @@ func (h *Hook) End(bool) {
 // Idle forgets the steps so far, because no message is waiting for them.
 func (h *Hook) Idle() { h.inStep, h.steps = false, h.steps[:0] }
 
-// Receive is called with the ID of a traced message, before its handler.
-func (h *Hook) Receive(id fmt.Stringer) {
+// Receive is called with the ID of a traced message, before its handler. It must allocate the same with and without a
+// query. Otherwise a garbage collection would move, and the run would differ before it reaches the queried message.
+func (h *Hook) Receive(id interface{ AppendText([]byte) []byte }) {
 	hosted.Unobserved(func() {
-		if query := hosted.Query(); query != "" && query == id.String() {
+		if h.buffer = id.AppendText(h.buffer[:0]); len(h.buffer) > 0 && hosted.Query() == string(h.buffer) {
 			h.queried = true
 			h.reportStates()
 		}
