@@ -32,3 +32,15 @@ func TestRatesOmitMaelstromsUnmarkedFinalPolls(t *testing.T) {
 		}
 	}
 }
+
+func TestRatesOmitTheUnmarkedFinalReadsOfASet(t *testing.T) {
+	var h history.History
+	for i, second := range []time.Duration{0, 1, 2, 2, 12, 12} {
+		for _, typ := range []history.Type{history.Invoke, history.OK} {
+			h = append(h, history.Op{Index: len(h), Time: second * time.Second, Type: typ, Process: i % 2, F: []string{"add", "read"}[min(i/2, 1)]})
+		}
+	}
+	if got := LatenciesOf(h); got["add"].PerSecond != 1 || got["read"].Count != 2 {
+		t.Errorf("the latencies are %+v", got)
+	}
+}

@@ -35,7 +35,11 @@ func LatenciesOf(h history.History) Latencies {
 func latenciesOf(h history.History, pairs history.Pairing) Latencies {
 	waits := make(map[string][]time.Duration)
 	first, last := time.Duration(math.MaxInt64), time.Duration(0)
-	for i, op := range h[:finalPolls(h)] {
+	end := finalPolls(h)
+	if !slices.ContainsFunc(h, func(op history.Op) bool { return op.Final }) {
+		end = min(end, h.FinalReads())
+	}
+	for i, op := range h[:end] {
 		if op.Process == history.Nemesis || op.Type != history.Invoke || op.Final {
 			continue
 		}

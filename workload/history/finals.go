@@ -13,18 +13,37 @@ var setOps = []string{"add", "broadcast", "read"}
 // marked only if partial is true. It returns the number of marked reads, and applies = false for workloads without
 // final reads.
 func (h History) markFinals(partial bool) (marked int, applies bool) {
+	start, marked, applies := h.findFinals(partial)
+	invoked := map[int]bool{} // whether each process has invoked its final read
+	for i := start; i < len(h); i++ {
+		op := &h[i]
+		invoked[op.Process] = invoked[op.Process] || op.Type == Invoke
+		op.Final = op.Process != Nemesis && invoked[op.Process]
+	}
+	return marked, applies
+}
+
+// FinalReads returns the index at which the final reads of a set or a counter begin, or len(h) if there are none. It
+// recognises them by their shape, because the history of g-set does not mark them.
+func (h History) FinalReads() int {
+	start, _, _ := h.findFinals(false)
+	return start
+}
+
+// findFinals returns the index of the first final read, or len(h), and the results of [History.markFinals].
+func (h History) findFinals(partial bool) (start, count int, applies bool) {
 	written := false
 	for _, op := range h {
 		if op.Process != Nemesis && !slices.Contains(setOps, op.F) {
-			return 0, false
+			return len(h), 0, false
 		}
 		written = written || op.F != "read" && op.Process != Nemesis
 	}
 	if !written {
-		return 0, false
+		return len(h), 0, false
 	}
 	workers, last := h.workers(), map[int]bool{}
-	start := len(h)
+	start = len(h)
 	for start > 0 && len(last) < workers {
 		op := &h[start-1]
 		if op.Process != Nemesis && op.Type == Invoke {
@@ -36,15 +55,9 @@ func (h History) markFinals(partial bool) (marked int, applies bool) {
 		start--
 	}
 	if len(last) == 0 || len(last) < workers && !partial {
-		return 0, true
+		return len(h), 0, true
 	}
-	invoked := map[int]bool{} // whether each process has invoked its final read
-	for i := start; i < len(h); i++ {
-		op := &h[i]
-		invoked[op.Process] = invoked[op.Process] || op.Type == Invoke
-		op.Final = op.Process != Nemesis && invoked[op.Process]
-	}
-	return len(last), true
+	return start, len(last), true
 }
 
 // workers infers the number of workers in a run. As in Jepsen, worker i starts as process i, and after each operation
