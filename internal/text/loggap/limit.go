@@ -92,6 +92,11 @@ func (l *Limit) Append(file *os.File, text []byte) error {
 	return err
 }
 
+// MarksLimit reports whether a [Limit] has written a line, in the place of others that it has removed.
+func MarksLimit(line []byte) bool {
+	return bytes.HasPrefix(line, []byte("[eddy: ")) || bytes.HasSuffix(line, []byte(`"error":"`+TraceEnded+`"}`))
+}
+
 // Inspect sets TraceEnded for a log that a node has limited itself. It reads nothing of a file below half the limit.
 func (l *Limit) Inspect(path string) {
 	file, err := os.Open(path)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"eddy/internal/setting"
+	"eddy/internal/text/logtimes"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/delays"
@@ -278,7 +279,9 @@ func (e *engine) connect(p *process) {
 				e.console.line(p.id + ": " + report.NodeLine(line, e.console.terminal && report.Colours()))
 			}
 		}
-		p.log.copy(p.program.Stderr(), show)
+		times := logtimes.NewWriter(e.dir, p.id, e.loop.elapsed)
+		p.log.copy(io.TeeReader(p.program.Stderr(), times), show)
+		times.Flush()
 		copied <- struct{}{}
 	}()
 	go e.await(p, copied)

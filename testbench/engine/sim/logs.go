@@ -7,14 +7,17 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/mattn/go-isatty"
 	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
 
 	"eddy/internal/text/loggap"
+	"eddy/internal/text/logtimes"
 	"eddy/internal/text/overload"
 	"eddy/testbench/internal/mishap"
+	"eddy/testbench/stored"
 	"eddy/workload/report"
 )
 
@@ -26,6 +29,7 @@ type Logs struct {
 	level  zapcore.Level
 	limit  loggap.Limit                  // initial size limit for each file
 	to     func(id string, lines []byte) // if not nil, receives the lines instead of files
+	now    func() time.Duration          // set if the nodes are programs, whose lines may have no time of their own
 	byID   map[string]*nodeLog
 	all    []*nodeLog // in the order in which the nodes started
 	waits  mishap.Waits
@@ -52,6 +56,9 @@ func (l *Logs) of(id string) *nodeLog {
 			log.path = filepath.Join(l.dir, id+".log")
 			_ = os.WriteFile(log.path, nil, 0o644) // An error here must not stop the run.
 		}
+		if l.now != nil && filepath.Base(l.dir) == stored.LogDir {
+			log.times = logtimes.NewWriter(filepath.Dir(l.dir), id, l.now)
+		}
 		l.byID[id] = log
 		l.all = append(l.all, log)
 	}
@@ -60,6 +67,17 @@ func (l *Logs) of(id string) *nodeLog {
 
 // Records returns a function that appends complete lines to a node's log.
 func (l *Logs) Records(id string) func(lines []byte) { return l.of(id).records }
+
+// addOutput appends what a program has written to its log.
+func (l *Logs) addOutput(id string, text []byte) {
+	for line := range bytes.Lines(text) { // The runtime writes whole lines.
+		l.note(id, line)
+	}
+	log := l.of(id)
+	if log.records(text); log.times != nil {
+		_, _ = log.times.Write(text)
+	}
+}
 
 // logger returns a logger that writes to a node's log.
 func (l *Logs) logger(id string) *zap.Logger {
@@ -97,7 +115,9 @@ func (l *Logs) Close() {
 		}
 		_ = log.flush()
 		log.limit.Traced, log.buffer = false, log.limit.Rest()
-		_ = log.flush()
+		if _ = log.flush(); log.times != nil {
+			log.times.Flush()
+		}
 	}
 }
 
@@ -117,7 +137,8 @@ type nodeLog struct {
 	path   string // empty if there is no file
 	buffer []byte
 	limit  loggap.Limit
-	begun  []byte // partial line not yet shown on standard error; programs print a stack trace in pieces
+	times  *logtimes.Writer // nil unless the file belongs to a stored run of programs
+	begun  []byte           // partial line not yet shown on standard error; programs print a stack trace in pieces
 }
 
 // nodeLogBytes is the buffer size at which lines are flushed to the file.

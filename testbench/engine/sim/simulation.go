@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"bytes"
 	"fmt"
 	"hash/fnv"
 	"os"
@@ -9,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"eddy/actor"
 	"eddy/internal/text/loggap"
 	"eddy/testbench"
 	"eddy/testbench/engine/netlog"
@@ -67,16 +67,17 @@ func (s Simulation) Config(logs *Logs) Config {
 		return s.Actors.Config(s.Meta)
 	}
 	var log func(id string, text []byte)
+	var simulator *actor.Simulator
 	if logs != nil {
-		logs.warned.Unobserved = true
-		log = func(id string, text []byte) {
-			for line := range bytes.Lines(text) { // The runtime writes whole lines.
-				logs.note(id, line)
-			}
-			logs.Records(id)(text)
-		}
+		log, logs.warned.Unobserved = logs.addOutput, true
+		logs.now = func() time.Duration { return simulator.Elapsed() }
 	}
 	c := s.Programs.Config(&s.Options, s.NodeArgs, log)
+	start := c.Start
+	c.Start = func(w *actor.Simulator, id string, out func([]byte)) Process {
+		simulator = w
+		return start(w, id, out)
+	}
 	c.Meta, c.overrides, c.violations = s.Meta, s.Options.Overrides, s.Violations
 	return c
 }
