@@ -251,7 +251,7 @@ func TestTraceCountsAndFollowsStoreRequests(t *testing.T) {
 		if err := summary.WriteText(&text); err != nil || int(summary.Messages) != out.Results.Net.Servers.MsgCount {
 			t.Errorf("%d messages, but the report has %d: %v", summary.Messages, out.Results.Net.Servers.MsgCount, err)
 		}
-		expectMatches(t, text.String(), `lin-kv cas [\d,]+ \d.* ms - \d+ with code 22`, `lin-kv read \d+ \d\S* ms \d\S* ms \d\S* ms - `)
+		expectMatches(t, text.String(), `lin-kv cas [\d,]+ \d.* ms - - \d+ with code 22`, `lin-kv read \d+ \d\S* ms \d\S* ms \d\S* ms - `)
 
 		key, err := timeline.Follow(run, "kafka/0/9")
 		if err != nil || key.Empty() {

@@ -124,7 +124,7 @@ func (c *traceCommand) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.filter.Type, "type", "", "show only these types of message or state change, such as gossip,read, decision or fault")
 	flags.StringVar(&c.between, "between", "", "show only this part of the run, such as 3.2s..4s")
 	flags.StringVar(&c.follow, "follow", "", "follow a value, a message ID or a key through the run")
-	flags.StringVar(&c.sql, "sql", "", "answer this `query` about the tables requests, messages, records and faults")
+	flags.StringVar(&c.sql, "sql", "", "answer this `query` about the tables requests, messages, records, logs and faults")
 	flags.StringVar(&c.db, "db", "", "write these tables to an SQLite database in this `file`")
 	flags.IntVar(&c.slowest, "slowest", 0, "break down the latency of the `n` slowest client requests")
 	flags.StringVar(&c.state, "state", "", "print the states of the actors of these `nodes`, such as n0,n1, by replaying or simulating the run")
@@ -178,9 +178,15 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 		command.Warn(unlistedLines(run, c.filter))
 		return err
 	}
-	if warnings := missingFromTrace(run); len(warnings) > 0 {
-		shown.Clear()
-		command.Warn(warnings)
+	warn := func() {
+		if warnings := missingFromTrace(run); len(warnings) > 0 {
+			shown.Clear()
+			command.Warn(warnings)
+		}
+	}
+	// The summary and --follow find the gaps in the logs while they read them, so they warn afterwards.
+	if c.sql+c.db+c.otlp+c.html+c.perfetto != "" || c.slowest > 0 || c.follow == "" && !c.filter.Any() {
+		warn()
 	}
 	switch {
 	case c.sql != "" || c.db != "":
@@ -203,7 +209,7 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 		}
 		return c.print(to, requests)
 	case c.follow != "":
-		return c.runFollow(to, run)
+		return c.runFollow(to, run, warn)
 	case !c.filter.Any():
 		err := c.runFilter(to, run)
 		shown.Clear()
@@ -211,7 +217,7 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 		return err
 	}
 	s, err := overview.Summarise(run)
-	if err != nil {
+	if warn(); err != nil {
 		return err
 	}
 	s.Error = command.StoredError(run.Dir)
@@ -318,12 +324,12 @@ func unlistedLines(run *trace.Run, f trace.Filter) []string {
 		return nil
 	}
 	return []string{fmt.Sprintf("Skipped %s of stderr, because only JSON with a level, a time and a message can be listed. "+
-		"Read the nodes' logs, starting with %s.", report.Plural(count, "line", "lines"), report.Clip(first))}
+		"Query the table logs with --sql, or read the nodes' logs, starting with %s.", report.Plural(count, "line", "lines"), report.Clip(first))}
 }
 
-func (c *traceCommand) runFollow(to io.Writer, run *trace.Run) error {
+func (c *traceCommand) runFollow(to io.Writer, run *trace.Run, warn func()) error {
 	story, err := timeline.Follow(run, c.follow)
-	if err != nil {
+	if warn(); err != nil {
 		return err
 	}
 	if !c.listGiven {

@@ -2,7 +2,6 @@ package trace
 
 import (
 	"bytes"
-	"errors"
 	"strconv"
 
 	"eddy/actor/node/wire"
@@ -13,29 +12,23 @@ import (
 // Incomplete returns the paths of the logs from which records are missing. Either the log says that lines were dropped,
 // or the numbers in its IDs skip some, because another tool has removed lines.
 func (r *Run) Incomplete() (logs []string, err error) {
-	marker := []byte(`"event":"` + loggap.Event + `"`)
-	p := newParser()
+	incomplete := r.incomplete
+	if incomplete == nil {
+		incomplete = make(map[string]bool)
+		_, err = r.visit(Visitor{}, incomplete)
+	}
 	for _, path := range r.Logs {
-		numbers := make(numbering)
-		err := r.eachLine(path, func(line []byte, _ bool) error {
-			// The marker is near the start of its line. Later text may be the body of a message.
-			line = unwrap(line)
-			if bytes.Contains(line[:min(len(line), 112)], marker) && logline.FromRuntime(line) {
-				return errStop
-			}
-			isLogLine := mayHaveLevel(line) && p.parse(line) == lineLog // Its field id is the program's.
-			if !isLogLine && numbers.skips(line) && p.parse(line) == lineRecord {
-				return errStop
-			}
-			return nil
-		})
-		if errors.Is(err, errStop) {
+		if incomplete[path] {
 			logs = append(logs, path)
-		} else if err != nil {
-			return nil, err
 		}
 	}
-	return logs, nil
+	return logs, err
+}
+
+// marksGap reports whether a line says that other lines were dropped. The marker is near the start of its line, and
+// later text may be the body of a message.
+func marksGap(line []byte) bool {
+	return bytes.Contains(line[:min(len(line), 112)], []byte(`"event":"`+loggap.Event+`"`)) && logline.FromRuntime(line)
 }
 
 // numbering follows the numbers at the end of IDs. Each actor numbers the internal messages that it handles, as in
@@ -49,17 +42,16 @@ type sequence struct {
 	last   int64
 }
 
-// skips takes the next line of a log, and reports whether its ID shows that an earlier record is missing. Parsing every
-// line would slow down all commands, so it only searches for the fields that it needs.
-func (n numbering) skips(line []byte) bool {
-	id := textAfter(line, `"id":"`)
+// skips takes the next record of a log, and reports whether its ID shows that an earlier one is missing.
+func (n numbering) skips(e *Record) bool {
+	id := e.ID
 	at := bytes.LastIndexAny(id, "./:")
 	if at < 0 || id[at] == ':' { // In the first releases, all actors of a node shared one counter, as in n1:88.
 		return false
 	}
 	key, isOutput := id[:at], id[at] == '/'
-	if isOutput && string(textAfter(line, `"actor":"`)) == Stdout && string(textAfter(line, `"event":"`)) == Send {
-		key = textAfter(line, `"node":"`)
+	if isOutput && e.Actor == Stdout && e.Kind == Send {
+		key = []byte(e.Node)
 	} else if isOutput || bytes.IndexByte(id, ':') < 0 {
 		return false
 	}
@@ -69,7 +61,7 @@ func (n numbering) skips(line []byte) bool {
 		n[string(key)] = s
 	}
 	// In the trace of a replay, a message to another node uses up a number, but has a hash in its ID.
-	if isOutput && wire.IsNode(string(textAfter(line, `"dest":"`))) {
+	if isOutput && wire.IsNode(e.Dest) {
 		s.last++
 		return false
 	}
@@ -83,19 +75,4 @@ func (n numbering) skips(line []byte) bool {
 	skipped := number > s.last+1
 	s.last = max(s.last, number)
 	return skipped
-}
-
-// textAfter returns the text between the first occurrence of start and the next quotation mark.
-func textAfter(line []byte, start string) []byte {
-	// The search omits the opening quotation mark, which is so frequent that it would be slow.
-	for from := 0; ; {
-		i := bytes.Index(line[from:], []byte(start[1:]))
-		if i < 0 {
-			return nil
-		}
-		if from += i + len(start) - 1; from >= len(start) && line[from-len(start)] == '"' {
-			text, _, _ := bytes.Cut(line[from:], []byte(`"`))
-			return text
-		}
-	}
 }

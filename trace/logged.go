@@ -7,7 +7,6 @@ import (
 	"iter"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"eddy/actor"
@@ -22,33 +21,20 @@ import (
 // EachLogLine calls each for every log line that is not a trace record. Services and the runtime write such lines even
 // if tracing is off. In these records, Kind holds the log message, and Text holds the error, if any.
 func (r *Run) EachLogLine(each func(e *Record) error) error {
-	p := newParser()
-	for _, path := range r.Logs {
-		err := r.eachLine(path, func(line []byte, _ bool) error {
-			if p.parse(line) != lineLog {
-				return nil
-			}
-			p.record.At = time.Duration(p.record.Time - r.began)
-			p.record.setLogNode(path)
-			return each(&p.record)
-		})
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+	_, err := r.visit(Visitor{LogLine: each}, nil)
+	return err
 }
 
 // LogTally counts the lines of the log at path.
 func (r *Run) LogTally(path string) (t Tally, err error) {
-	err = r.readLog(path, newParser(), &t, func(*Record) error { return nil })
+	err = r.readLog(path, newParser(), &t, Visitor{}, nil)
 	return t, err
 }
 
 // setLogNode sets the node of a log line from the path of its file, if the line names none. In the directory of a run
 // the path always decides, because a program with its own logger may use the key node for a peer.
 func (e *Record) setLogNode(path string) {
-	name := strings.TrimSuffix(strings.TrimSuffix(filepath.Base(path), ".gz"), ".log")
+	name := nodeOfLog(path)
 	if e.Node == "" || e.Node != name && filepath.Base(filepath.Dir(path)) == LogDir && wire.IsNode(name) && !logline.FromRuntime(e.Raw) {
 		e.Node = name
 	}

@@ -42,6 +42,7 @@ type Run struct {
 	actorsOnly bool              // there is a journal, and the nodes recorded their actors but not their input and output
 	held       map[string][]byte // the files of a run in memory
 	carriers   *carriers.Rule    // nil until it is needed
+	incomplete map[string]bool   // the logs that are missing records; nil until [Run.Visit] has read all logs
 }
 
 // FormatVersion is the format version of a run's files, which is stored in run.json. A run has version 1 if run.json
@@ -216,74 +217,6 @@ func CompareNames(a, b string) int {
 		return len(a) - len(b)
 	}
 	return strings.Compare(a, b)
-}
-
-// Tally holds statistics about the log lines that [Run.Records] read.
-type Tally struct {
-	Bytes    int64    `json:"bytes"`
-	Records  int64    `json:"records"`
-	LogLines int64    `json:"log_lines"` // log lines that are not trace records
-	Foreign  int64    `json:"foreign"`   // lines that are neither trace records nor log lines
-	Cut      int      `json:"cut"`       // number of files whose last line is truncated
-	Silent   []string `json:"silent"`    // nodes that logged no trace records
-}
-
-// errStop ends a reading early. The caller does not see it.
-var errStop = errors.New("stop")
-
-// Records calls each for every record, one log file at a time, in the order written. If the callback returns an error,
-// Records stops and returns it.
-func (r *Run) Records(each func(e *Record) error) (Tally, error) {
-	if r.untraced {
-		return r.recordsOfJournal(nil, each)
-	}
-	var t Tally
-	p := newParser()
-	for _, path := range r.Logs {
-		before := t.Records
-		err := r.readLog(path, p, &t, each)
-		if errors.Is(err, errStop) {
-			return t, nil
-		}
-		if err != nil {
-			return t, err
-		}
-		if t.Records == before {
-			t.Silent = append(t.Silent, strings.TrimSuffix(filepath.Base(path), ".log"))
-		}
-	}
-	if !r.actorsOnly {
-		return t, nil
-	}
-	derived, err := r.recordsOfJournal(nil, each)
-	t.Records += derived.Records
-	return t, err
-}
-
-// LogRecords reads the log at path and passes every record to the callback.
-func (r *Run) LogRecords(path string, each func(e *Record) error) error {
-	return r.readLog(path, newParser(), &Tally{}, each)
-}
-
-func (r *Run) readLog(path string, p *parser, t *Tally, each func(*Record) error) error {
-	return r.eachLine(path, func(line []byte, whole bool) error {
-		t.Bytes += int64(len(line)) + 1
-		kind := p.parse(line)
-		switch {
-		case kind == lineRecord:
-			t.Records++
-			p.record.At = time.Duration(p.record.Time - r.began)
-			return each(&p.record)
-		case kind == lineLog:
-			t.LogLines++
-		case kind == lineMetrics:
-		case !whole:
-			t.Cut++
-		case len(line) > 0:
-			t.Foreign++
-		}
-		return nil
-	})
 }
 
 // eachLine calls f for the lines of a file, as [lines.next] has them.

@@ -79,6 +79,17 @@ type reader struct {
 	// missedAt has, by the number of a value, when the last read began that came before the first one with the value.
 	missedAt []time.Duration
 	shownAt  []time.Duration // by the number of a value, the time of the first reply with it
+	list     []byte          // the list in its latest reply
+}
+
+// unread returns a list without the numbers at its start that the previous list began with too. Reads are long, and
+// usually differ only at their ends.
+func (n *reader) unread(list []byte) []byte {
+	same := 0
+	for ; same < min(len(list), len(n.list)) && list[same] == n.list[same] && (same == 0 || list[same] <= '9' && list[same] != '"'); same++ {
+	}
+	n.list = append(n.list[:same], list[same:]...)
+	return append([]byte{'['}, list[max(0, bytes.LastIndexByte(list[:same], ','))+1:]...)
 }
 
 // never is the entry of [reader.missedAt] for a value that no read has returned.
@@ -168,7 +179,7 @@ func (r *Rule) addReply(node string, began, at time.Duration, body []byte) {
 		if field.Value[0] != '[' {
 			continue
 		}
-		for list := jsontext.In(field.Value); list.Next(); {
+		for list := jsontext.In(n.unread(field.Value)); list.Next(); {
 			if number, known := r.numbers[string(list.Value)]; known && n.missedAt[number] == never {
 				if n.missedAt[number], n.shownAt[number] = n.last, at; r.isVoting() {
 					r.relays.got(node, number, nil)
@@ -260,6 +271,17 @@ func (r *Rule) FirstRead(node, value string) (at time.Duration, found bool) {
 func (r *Rule) Each(body []byte, f func(number int, kind Kind)) {
 	r.walk(body, r.containers, func(path, text []byte, _ int) {
 		if number, known := r.numbers[string(text)]; known {
+			f(number, r.kindOf(path))
+		}
+	})
+}
+
+// EachEvenIfQuoted is like [Rule.Each], but also takes "7" for the value 7, which a program may have sent by mistake.
+func (r *Rule) EachEvenIfQuoted(body []byte, f func(number int, kind Kind)) {
+	r.walk(body, r.containers, func(path, text []byte, _ int) {
+		if number, known := r.numbers[string(text)]; known {
+			f(number, r.kindOf(path))
+		} else if number, known := r.numbers[string(bytes.Trim(text, `"`))]; known {
 			f(number, r.kindOf(path))
 		}
 	})

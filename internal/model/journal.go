@@ -163,3 +163,6 @@ func (m *Run) Messages(each func(*Message) error) error {
 		return each(&message)
 	})
 }
+
+// HasLosses reports whether the network has lost any copy of a message.
+func (m *Run) HasLosses() bool { return len(m.readJournal().reasons) > 0 }

@@ -1,4 +1,4 @@
-// Package model joins the files of a run. Everything that explains or draws a run takes its facts from here, and
+// Package model joins the files of a run. The explanations and the page of a stored run take their facts from here, and
 // eddy trace --sql shows the same facts as tables.
 //
 //	history.jsonl ──┬─▶ Faults ◀──────────────┐
@@ -8,10 +8,13 @@
 //	                └─▶ Messages ─────────────┘
 //	                       │
 //	node-logs/*.log ──▶ Records ──▶ Values ◀── the last read of each node
+//	                       │          ▲
+//	                       └──────▶ Causes
 //
 // The model keeps these invariants:
 //
 //   - All times count from the start of the run.
+//   - Busy times, waits and rates describe the [Run.Load], and not the recovery or the final reads that follow it.
 //   - A [Request] is one message from a client, other than init and topology. Its outcome is what the client saw. A
 //     reply that came after the client had given up is late, and does not change the outcome.
 //   - The last request of an [Operation] has the outcome that the history records. Its earlier ones have succeeded.
@@ -19,12 +22,14 @@
 //   - A node gets a value when it records that it has learned it or, without such records, when a message carries it
 //     there. Package carriers has the rule for messages. Whether a node has a value in the end is decided by its final
 //     read, which is also what the checker sees. Only a node without a final read is judged by what it got.
+//   - Whatever an actor does has at most one origin: the message from the network with which its chain of [Causes]
+//     began. The sender of that message is where a fact came from.
 //   - A fault affects the nodes that it names, and both ends of each link on which it has lost, held or repeated a
 //     message. A partition names no node in this sense, so one that has lost no message has affected nothing.
 //
 // Each part is read when it is first needed, and only once. A missing or damaged file leaves its part empty. The bodies
-// of messages and the records are streamed; memory grows with the history, by 16 bytes for each message, and by 16
-// bytes for each arrival of a value at a node.
+// of messages and the records are streamed; memory grows with the history, by 16 bytes for each message and for
+// each arrival of a value at a node, and by 32 bytes for each message between actors.
 package model
 
 import (
@@ -61,6 +66,7 @@ type Run struct {
 	journal    *journal
 	facts      *facts
 	values     *Items
+	only       string // see [Run.FollowOnly]
 }
 
 // Open returns the model of a stored run.

@@ -93,6 +93,35 @@ func (op *Operation) complete(entry *history.Op, position int) {
 	}
 }
 
+// Period is a part of a run, including both of its ends.
+type Period struct{ From, Until time.Duration }
+
+// Holds reports whether a time lies in the period.
+func (p Period) Holds(at time.Duration) bool { return p.From <= at && at <= p.Until }
+
+// Overlap returns how much of the time from one moment to another lies in the period.
+func (p Period) Overlap(from, until time.Duration) time.Duration {
+	return max(0, min(until, p.Until)-max(from, p.From))
+}
+
+// Load returns the period under load. It lasts from the first operation until the last one before the final phase has
+// begun, or has succeeded; a client that waits for its timeout is no load. Without such operations, it has no bounds.
+func (m *Run) Load() Period {
+	load := Period{Forever, -Forever}
+	for i := range m.Operations() {
+		if op := &m.operations[i]; !op.Final {
+			load = Period{min(load.From, op.Began), max(load.Until, op.Began)}
+			if op.Outcome == OK {
+				load.Until = max(load.Until, op.Ended)
+			}
+		}
+	}
+	if load.From >= load.Until {
+		return Period{-Forever, Forever}
+	}
+	return load
+}
+
 // markFinalReads marks the reads with which the workers end the test of a set. The history of g-set does not mark them.
 func markFinalReads(all []Operation, workers int) {
 	last, seen := all[max(0, len(all)-workers):], make(map[int]bool)

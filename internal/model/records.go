@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/text/logtimes"
 	"eddy/trace"
 )
 
@@ -14,29 +15,45 @@ import (
 type facts struct {
 	nodes    map[string]bool
 	learned  arrivals
+	causes   *Causes
 	requests map[string]int             // by node, the number of clients' requests that it has recorded
 	starts   map[string][]time.Duration // by node, the times at which it recorded init
 	durable  bool                       // whether a node has a journal
 	partial  *string                    // see [Run.Partial]; nil until it is needed
 }
 
-// Records is like [trace.Run.Records]. It also collects the facts for [Run.Values], which saves a pass over the logs.
-func (m *Run) Records(each func(e *trace.Record) error) (trace.Tally, error) {
+// Visit is like [trace.Run.Visit]. It also collects the facts for [Run.Values] and [Run.Causes], which saves a pass over
+// the logs.
+func (m *Run) Visit(v trace.Visitor) (trace.Tally, error) {
 	if m.facts != nil {
-		return m.Files.Records(each)
+		return m.Files.Visit(v)
 	}
 	f := &facts{
-		nodes: make(map[string]bool), learned: newArrivals(len(m.Files.Logs)), requests: make(map[string]int),
-		starts: make(map[string][]time.Duration),
+		nodes: make(map[string]bool), learned: newArrivals(len(m.Files.Logs), m.only), causes: newCauses(),
+		requests: make(map[string]int), starts: make(map[string][]time.Duration),
 	}
-	tally, err := m.Files.Records(func(e *trace.Record) error {
-		f.add(e, m.Files.Untraced())
+	each := v.Record
+	v.Record = func(e *trace.Record) error {
+		if f.add(e, m.Files.Untraced()); each == nil {
+			return nil
+		}
 		return each(e)
-	})
+	}
+	tally, err := m.Files.Visit(v)
 	if err == nil {
+		f.learned.resolve(f.causes)
 		m.facts = f
 	}
 	return tally, err
+}
+
+// Causes returns the chains of causes through the nodes' actors.
+func (m *Run) Causes() (*Causes, error) {
+	f, err := m.readFacts()
+	if err != nil {
+		return nil, err
+	}
+	return f.causes, nil
 }
 
 // add takes the next record. A fact of stdin is inferred from a message, and is kept only if there are no others.
@@ -44,6 +61,7 @@ func (f *facts) add(e *trace.Record, untraced bool) {
 	if f.nodes[e.Node] = true; untraced || e.Actor != trace.Stdin {
 		f.learned.add(e)
 	}
+	f.causes.add(e)
 	f.durable = f.durable || e.Actor == "journal"
 	switch {
 	case e.Actor != trace.Stdin || e.Kind != trace.Receive:
@@ -56,7 +74,7 @@ func (f *facts) add(e *trace.Record, untraced bool) {
 
 func (m *Run) readFacts() (f *facts, err error) {
 	if m.facts == nil {
-		_, err = m.Records(func(*trace.Record) error { return nil })
+		_, err = m.Visit(trace.Visitor{})
 	}
 	return m.facts, err
 }
@@ -102,4 +120,31 @@ func (m *Run) seemsSampled() bool {
 		}
 	}
 	return 4*recorded < 3*delivered
+}
+
+// LogLine is a line of a node's log that is not a trace record.
+type LogLine struct {
+	Node   string
+	Number int           // its position in the log, from 1
+	At     time.Duration // the time in the line, or else the time at which it was written; [Forever] if both are unknown
+	Level  string        // empty unless the line is JSON with a level, a time and a message
+	Text   []byte        // valid only during the call that gets the line
+}
+
+// LogLines calls each for the lines of all logs, one log at a time.
+func (m *Run) LogLines(each func(LogLine) error) error {
+	line, times := LogLine{}, new(logtimes.Reader)
+	_, err := m.Files.Visit(trace.Visitor{Text: func(node string, number int, text []byte, e *trace.Record) error {
+		if node != line.Node && m.Files.Dir != "" {
+			times = logtimes.Open(m.Files.Dir, node)
+		}
+		line = LogLine{Node: node, Number: number, At: Forever, Text: text}
+		if at, known := times.Time(number, text); e != nil {
+			line.At, line.Level = e.At, e.Level
+		} else if known {
+			line.At = at
+		}
+		return each(line)
+	}})
+	return err
 }

@@ -54,12 +54,13 @@ func (q *Request) CodeName() string { return workload.RPCError{Code: []byte(q.Co
 
 // clients pairs the requests in the journal with their replies.
 type clients struct {
-	all    []*Request
-	joined bool                // whether the requests have their operations and outcomes
-	open   map[string]*Request // the requests without a reply, by ID
-	last   map[string]*Request // by client
-	unseen map[int64]*Request  // the requests whose replies the client has not accepted, by the number of the reply
-	types  map[string]string   // holds one string for each type
+	all      []*Request
+	joined   bool // whether the requests have their operations and outcomes
+	byID     map[string]*Request
+	byNumber map[int64]*Request  // by the network's numbers of the request and of its reply
+	last     map[string]*Request // by client
+	unseen   map[int64]*Request  // the requests whose replies the client has not accepted, by the number of the reply
+	types    map[string]string   // holds one string for each type
 
 	fields []string            // the fields that hold values
 	adds   map[string]*Request // by value, the last request that added it
@@ -67,7 +68,7 @@ type clients struct {
 
 func newClients(fields []string) clients {
 	return clients{
-		open: make(map[string]*Request), last: make(map[string]*Request), unseen: make(map[int64]*Request),
+		byID: make(map[string]*Request), byNumber: make(map[int64]*Request), last: make(map[string]*Request), unseen: make(map[int64]*Request),
 		types: make(map[string]string), fields: fields, adds: make(map[string]*Request),
 	}
 }
@@ -89,15 +90,15 @@ func (c *clients) add(m *trace.Message) {
 
 func (c *clients) addRequest(m *trace.Message) {
 	kind, id := typeOf(m.Body), m.Name()
-	// A request that is already open has been forwarded by a node, in the name of its client.
-	if kind == "init" || kind == "topology" || id == "" || c.open[id] != nil {
+	// A request that is already known has been forwarded by a node, in the name of its client.
+	if kind == "init" || kind == "topology" || id == "" || c.byID[id] != nil {
 		return
 	}
 	if c.types[kind] == "" {
 		c.types[kind] = kind
 	}
 	q := &Request{ID: id, Client: m.Src, Node: m.Dest, Type: c.types[kind], Sent: m.At, Replied: Forever, Received: Forever, Number: m.ID}
-	c.all, c.open[id], c.last[m.Src] = append(c.all, q), q, q
+	c.all, c.byID[id], c.byNumber[m.ID], c.last[m.Src] = append(c.all, q), q, q, q
 	for _, field := range c.fields {
 		if value := jsontext.Field(m.Body, field); value != nil {
 			c.adds[string(value)] = q
@@ -107,17 +108,23 @@ func (c *clients) addRequest(m *trace.Message) {
 
 func (c *clients) addReply(m *trace.Message) {
 	reply := workload.ParseReply(m.Body)
-	q := c.open[m.Dest+"/"+strconv.FormatInt(reply.InReplyTo, 10)]
-	if q == nil || !reply.Answers {
+	q := c.byID[m.Dest+"/"+strconv.FormatInt(reply.InReplyTo, 10)]
+	if q == nil || q.Replied != Forever || !reply.Answers {
 		return
 	}
-	delete(c.open, q.ID)
-	q.Replied, q.ReplyNumber, c.unseen[m.ID] = m.At, m.ID, q
+	q.Replied, q.ReplyNumber, c.unseen[m.ID], c.byNumber[m.ID] = m.At, m.ID, q, q
 	if q.isError = reply.Type == "error"; q.isError {
 		q.Code = string(workload.ParseError(reply).Code)
 		_, q.Rejected = overload.FindRejection(m.Body)
 	}
 }
+
+// RequestOf returns the request that a message in the network is, or that it is the first reply to, or else nil. It reads
+// only the journal, so the request may not have its operation and its outcome yet.
+func (m *Run) RequestOf(number int64) *Request { return m.readJournal().clients.byNumber[number] }
+
+// RequestNamed is like [Run.RequestOf] for the ID of a request.
+func (m *Run) RequestNamed(id string) *Request { return m.readJournal().clients.byID[id] }
 
 // Requests returns the requests of the clients, in the order in which they began.
 func (m *Run) Requests() ([]*Request, error) {
@@ -194,18 +201,13 @@ func (m *Run) Exchanges(match func(q *Request, body []byte) bool, each func(*Exc
 	if err != nil {
 		return err
 	}
-	unsent, unanswered := make(map[int64]*Request, len(all)), make(map[int64]*Exchange)
-	for _, q := range all {
-		if q.ID != "" {
-			unsent[q.Number] = q
-		}
-	}
+	unanswered := make(map[int64]*Exchange)
 	err = m.Files.EachMessage(func(line *trace.Message) error {
 		if line.Kind != trace.MessageSent {
 			return nil
 		}
 		x := unanswered[line.ID]
-		if q := unsent[line.ID]; q != nil && match(q, line.Body) {
+		if q := m.RequestOf(line.ID); q != nil && q.Number == line.ID && match(q, line.Body) {
 			x = &Exchange{Request: q, Body: bytes.Clone(line.Body), Shortened: line.Bytes > 0}
 			if q.Replied != Forever {
 				unanswered[q.ReplyNumber] = x

@@ -17,16 +17,24 @@ const arrivalsMax = 8 << 20
 
 // arrivals collects the records in which nodes learn values.
 type arrivals struct {
-	limit   int // the number of values to keep
-	items   []Item
-	numbers map[string]int // by value, its index in items, or -1 if it is omitted
-	nodes   []string       // the nodes that the arrivals refer to, in the order in which they appeared
-	indices map[string]int32
-	learns  map[string]bool // the nodes that have recorded a value themselves
+	limit    int    // the number of values to keep
+	only     string // see [Run.FollowOnly]
+	indirect []indirect
+	items    []Item
+	numbers  map[string]int // by value, its index in items, or -1 if it is omitted
+	nodes    []string       // the nodes that the arrivals refer to, in the order in which they appeared
+	indices  map[string]int32
+	learns   map[string]bool // the nodes that have recorded a value themselves
 }
 
-func newArrivals(nodes int) arrivals {
-	return arrivals{limit: arrivalsMax / max(nodes, 1), numbers: make(map[string]int), indices: make(map[string]int32), learns: make(map[string]bool)}
+// indirect is an arrival whose cause is a message between actors, so that its sender is not known yet.
+type indirect struct {
+	item, arrival int
+	cause         string
+}
+
+func newArrivals(nodes int, only string) arrivals {
+	return arrivals{limit: arrivalsMax / max(nodes, 1), only: only, numbers: make(map[string]int), indices: make(map[string]int32), learns: make(map[string]bool)}
 }
 
 func (a *arrivals) indexOf(node string) int32 {
@@ -37,8 +45,11 @@ func (a *arrivals) indexOf(node string) int32 {
 	return i
 }
 
-// item returns the item for a value, or nil if there are too many.
+// item returns the item for a value, or nil if it is not followed.
 func (a *arrivals) item(value string) *Item {
+	if a.only != "" && value != a.only {
+		return nil
+	}
 	i, known := a.numbers[value]
 	if !known {
 		if i = -1; len(a.items) < a.limit {
@@ -62,11 +73,24 @@ func (a *arrivals) add(e *trace.Record) {
 	}
 	if item := a.item(value); item != nil {
 		arrival := Arrival{At: e.At, Node: a.indexOf(e.Node), From: -1}
-		if sender := senderOf(e.Cause); sender != "" && sender != e.Node && wire.IsNode(sender) {
+		if sender := senderOf(e.Cause); sender == e.Node {
+			a.indirect = append(a.indirect, indirect{a.numbers[value], len(item.Arrivals), string(e.Cause)})
+		} else if wire.IsNode(sender) {
 			arrival.From = a.indexOf(sender)
 		}
 		item.Arrivals = append(item.Arrivals, arrival)
 	}
+}
+
+// resolve finds the senders of the indirect arrivals.
+func (a *arrivals) resolve(causes *Causes) {
+	for _, i := range a.indirect {
+		arrival := &a.items[i.item].Arrivals[i.arrival]
+		if sender := senderOf([]byte(causes.Origin([]byte(i.cause)))); wire.IsNode(sender) && sender != a.nodes[arrival.Node] {
+			arrival.From = a.indexOf(sender)
+		}
+	}
+	a.indirect = nil
 }
 
 // senderOf extracts the sender's name from a message ID, without its incarnation tag.
@@ -77,6 +101,9 @@ func senderOf(id []byte) string {
 	node, _, _ := bytes.Cut(id, []byte{'.'})
 	return string(node)
 }
+
+// FollowOnly limits [Run.Values] to one value, which saves the work for all others.
+func (m *Run) FollowOnly(value string) { m.only, m.facts, m.values = value, nil, nil }
 
 // Values returns the values that clients have added to a set, and when each node got them. It has no items for other
 // workloads, unless their nodes record what they learn.
@@ -135,7 +162,7 @@ func (m *Run) findArrivals() (found *arrivals, complete bool, err error) {
 	nodes := m.nodes()
 	hasMessages := m.Files.Messages != "" && len(m.Files.Values) > 0 && m.Files.Sampled == 0
 	if found = &m.facts.learned; partial != "" || m.Files.Untraced() && !hasMessages {
-		found = new(newArrivals(len(nodes)))
+		found = new(newArrivals(len(nodes), m.only))
 	}
 	if !hasMessages || m.Files.Untraced() || len(found.learns) == len(nodes) {
 		return found, hasMessages || len(found.learns) > 0, nil

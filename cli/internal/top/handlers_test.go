@@ -18,3 +18,11 @@ func TestHandlersRowNamesEachRequestType(t *testing.T) {
 		}
 	}
 }
+
+func TestActorsOfNeighboursAndShardsShareARow(t *testing.T) {
+	for path, want := range map[string]string{"peer-n1": "peer-*", "gossip/link/n12": "gossip/link/*", "log/3/work/1": "log/*/work/*", "sha256": "sha256"} {
+		if got := new(History).pattern(path); got != want {
+			t.Errorf("%s has the row %s", path, got)
+		}
+	}
+}

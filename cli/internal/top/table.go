@@ -139,13 +139,15 @@ func (v *View) selects(a *trace.ActorMetrics) bool {
 	return matched || v.Filter == a.Node || strings.Contains(a.Path, v.Filter)
 }
 
-// pattern replaces the parts of a path that are node names or numbers with *.
+// pattern replaces the node names and numbers in a path with *, if they are a whole part or end one, as in peer-n1.
 func (h *History) pattern(actorPath string) string {
 	parts := strings.Split(actorPath, "/")
-	for i, part := range parts[1:] {
-		digits := strings.TrimPrefix(part, "n")
-		if h.nodes[part] != nil || digits != "" && strings.Trim(digits, "0123456789") == "" {
-			parts[i+1] = "*"
+	for i, part := range parts {
+		name := part[strings.LastIndexAny(part, "-_.:")+1:]
+		if digits := strings.TrimPrefix(name, "n"); i > 0 && h.nodes[part] != nil {
+			parts[i] = "*"
+		} else if h.nodes[name] != nil || digits != "" && strings.Trim(digits, "0123456789") == "" {
+			parts[i] = strings.TrimSuffix(part, name) + "*"
 		}
 	}
 	return strings.Join(parts, "/")

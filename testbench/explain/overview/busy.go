@@ -6,24 +6,28 @@ import (
 	"time"
 
 	"eddy/internal/actorkit/histogram"
+	"eddy/internal/model"
 	"eddy/internal/text/elide"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 )
 
-// busyTime is the time that one actor spent in its handlers.
+// busyTime is the time that one actor spent in its handlers under load.
 type busyTime struct {
 	total  time.Duration
 	peak   float64       // highest fraction of any one second spent in handlers
 	second int           // the second that is being counted
 	within time.Duration // busy time so far in that second
+	ever   bool          // a handler has taken time, even if that was not under load
+	stuck  time.Duration // the last time at which the metrics showed a stuck handler
 }
 
 // add records one handler call. The calls of an actor must be added in
 // chronological order.
-func (b *busyTime) add(at, took time.Duration) {
+func (b *busyTime) add(at, took time.Duration, load model.Period) {
+	b.ever, took = b.ever || took > 0, load.Overlap(at, at+took)
 	b.total += took
-	for second, part := range histogram.BySecond(at, took) {
+	for second, part := range histogram.BySecond(max(at, load.From), took) {
 		if second != b.second {
 			b.second, b.within = second, 0
 		}
@@ -32,32 +36,37 @@ func (b *busyTime) add(at, took time.Duration) {
 	}
 }
 
+// addMetrics adds the busy times in a line of metrics, in proportion to the part of its interval that was under load.
+func (c *counting) addMetrics(line *trace.MetricsLine) error {
+	share := float64(c.load.Overlap(line.At-line.Interval, line.At)) / float64(line.Interval)
+	for _, m := range line.Actors {
+		key := actorKey{line.Node, m.Path}
+		b := cmp.Or(c.measured[key], new(busyTime))
+		one := trace.ActorMetrics{Span: max(line.Interval, time.Second), Metrics: m}
+		b.total, b.peak = b.total+time.Duration(share*float64(m.Busy)), max(b.peak, share*one.BusyShare())
+		if c.measured[key], b.ever = b, b.ever || m.Busy > 0; m.Stuck > 0 {
+			b.stuck = line.At
+		}
+	}
+	return nil
+}
+
 // useMetrics raises the busy times computed from the records to the values in
 // the nodes' metrics lines, where those are higher. Either source may be
 // incomplete. A killed node logs no final line, and the records omit the stdout
 // actor, handlers that never return, and the messages that a sampled trace
 // leaves out.
-func (c *counting) useMetrics(r *trace.Run) error {
-	totals := make(map[*actorCount]time.Duration)
-	return r.EachMetricsLine(func(line *trace.MetricsLine) error {
-		for _, m := range line.Actors {
-			a := c.actors[actorKey{line.Node, m.Path}]
-			if a == nil {
-				continue
-			}
-			totals[a] += m.Busy
-			one := trace.ActorMetrics{Span: max(line.Interval, time.Second), Metrics: m}
-			a.busy.total, a.busy.peak = max(a.busy.total, totals[a]), max(a.busy.peak, one.BusyShare())
-			if m.Stuck > 0 { // The run continued, although the stuck handler has no record.
-				c.to = max(c.to, line.At)
-			}
+func (c *counting) useMetrics() {
+	for key, b := range c.measured {
+		if a := c.actors[key]; a != nil {
+			a.busy.total, a.busy.peak, a.busy.ever = max(a.busy.total, b.total), max(a.busy.peak, b.peak), a.busy.ever || b.ever
+			c.to = max(c.to, b.stuck) // The run continued, although the stuck handler has no record.
 		}
-		return nil
-	})
+	}
 }
 
 // An actor is a bottleneck if it is busy for at least bottleneckShare of the
-// run or bottleneckPeak of any one second.
+// time under load or bottleneckPeak of any one second.
 const (
 	bottleneckShare = 0.3
 	bottleneckPeak  = 0.8
@@ -81,7 +90,7 @@ func (s *Summary) bottleneck() string {
 	if a == nil {
 		return "No actor is a bottleneck: handlers take no virtual time without a service time, such as --actor '**:service-time=1ms'."
 	}
-	busy := fmt.Sprintf("busy for %s of the run and %s of its busiest second", percent(a.Busy), percent(a.BusyPeak))
+	busy := fmt.Sprintf("busy for %s of the time under load and %s of its busiest second", percent(a.Busy), percent(a.BusyPeak))
 	if !isBottleneck(a) {
 		return fmt.Sprintf("No actor is a bottleneck: the busiest, %s %s, was %s.", a.Node, elide.Name(a.Path), busy)
 	}

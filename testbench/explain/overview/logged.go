@@ -2,7 +2,6 @@ package overview
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -32,34 +31,47 @@ func isAlarming(level string) bool {
 	return slices.Contains([]string{"warn", "warning", "error", "dpanic", "panic", "fatal", "critical"}, strings.ToLower(level))
 }
 
-// readLogged counts the warnings and errors in the logs, with the most frequent first. If the nodes were traced, it
-// omits the lines in which the runtime repeats a record, such as a panic.
-func readLogged(r *trace.Run, traced bool) (all []logged, err error) {
-	type key struct{ level, message string }
-	counts, nodes := make(map[key]*logged), make(map[key]map[string]bool)
-	err = r.EachLogLine(func(e *trace.Record) error {
-		if !isAlarming(e.Level) || traced && slices.Contains(trace.Kinds(), e.Kind) && logline.FromRuntime(e.Raw) {
-			return nil
-		}
-		k := key{strings.ToLower(e.Level), jsontext.Unescape([]byte(e.Kind))}
-		if counts[k] == nil && len(counts) >= loggedMax {
-			k.message = ""
-		}
-		if counts[k] == nil {
-			counts[k], nodes[k] = &logged{Level: k.level, Message: k.message, First: e.At}, make(map[string]bool)
-		}
-		counts[k].Count++
-		counts[k].First, nodes[k][e.Node] = min(counts[k].First, e.At), true
+// logCounter counts the warnings and errors in the logs.
+type logCounter struct {
+	counts   map[logKey]*logged
+	hasPanic bool
+}
+
+type logKey struct {
+	level, message string
+	isRecord       bool // the runtime also records this event in a trace, as it does a panic
+}
+
+func newLogCounter() *logCounter { return &logCounter{counts: make(map[logKey]*logged)} }
+
+func (c *logCounter) add(e *trace.Record) error {
+	if c.hasPanic = c.hasPanic || e.Kind == trace.Panic; !isAlarming(e.Level) {
 		return nil
-	})
-	for k, l := range counts {
-		l.Nodes = slices.SortedFunc(maps.Keys(nodes[k]), trace.CompareNames)
-		all = append(all, *l)
+	}
+	k := logKey{strings.ToLower(e.Level), jsontext.Unescape([]byte(e.Kind)), slices.Contains(trace.Kinds(), e.Kind) && logline.FromRuntime(e.Raw)}
+	if c.counts[k] == nil && len(c.counts) >= loggedMax {
+		k.message = ""
+	}
+	l := cmp.Or(c.counts[k], &logged{Level: k.level, Message: k.message, First: e.At})
+	c.counts[k], l.Count, l.First = l, l.Count+1, min(l.First, e.At)
+	if i, found := slices.BinarySearchFunc(l.Nodes, e.Node, trace.CompareNames); !found {
+		l.Nodes = slices.Insert(l.Nodes, i, e.Node)
+	}
+	return nil
+}
+
+// summary returns the counts, with the most frequent first. If the nodes were traced, it omits the lines that repeat
+// records.
+func (c *logCounter) summary(traced bool) (all []logged) {
+	for k, l := range c.counts {
+		if !traced || !k.isRecord {
+			all = append(all, *l)
+		}
 	}
 	slices.SortFunc(all, func(a, b logged) int {
 		return cmp.Or(b.Count-a.Count, cmp.Compare(a.First, b.First), cmp.Compare(a.Message, b.Message), cmp.Compare(a.Level, b.Level))
 	})
-	return all, err
+	return all
 }
 
 // loggedLines writes the number of warnings and errors, and the most frequent ones.
@@ -84,6 +96,6 @@ func (s *Summary) loggedLines(p *timeline.Printer) {
 		p.Line("    and %s", report.Plural(more, "other message", "other messages"))
 	}
 	if s.Foreign > 0 {
-		p.Line("    not counted: %s without a level, a time and a message in JSON", report.Plural(int(s.Foreign), "line", "lines"))
+		p.Line("    not counted: %s without a level, a time and a message in JSON; the SQL table logs has them", report.Plural(int(s.Foreign), "line", "lines"))
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"hash/crc32"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -28,6 +29,8 @@ type Requests struct {
 	Retransmitted int64            `json:"retransmitted,omitempty"` // further copies of requests that had no reply yet
 	Errors        map[string]int64 `json:"errors,omitempty"`        // number of error replies, by code
 	Unanswered    int64            `json:"unanswered"`
+	TimedOut      int64            `json:"timed_out,omitempty"` // the caller has recorded that it gave up
+	Late          int64            `json:"late,omitempty"`      // the reply came after that
 	P50           time.Duration    `json:"p50_ns"`
 	P99           time.Duration    `json:"p99_ns"`
 	Max           time.Duration    `json:"max_ns"`
@@ -37,6 +40,7 @@ type Requests struct {
 type requestCounter struct {
 	groups   map[[2]string]*requestGroup // by destination and type
 	pending  map[requestID]pendingRequest
+	timedOut map[requestID]bool
 	answered []requestID // the pending requests whose replies have been sent, in that order
 }
 
@@ -60,7 +64,7 @@ type reply struct {
 }
 
 func newRequestCounter() *requestCounter {
-	return &requestCounter{groups: make(map[[2]string]*requestGroup), pending: make(map[requestID]pendingRequest)}
+	return &requestCounter{groups: make(map[[2]string]*requestGroup), pending: make(map[requestID]pendingRequest), timedOut: make(map[requestID]bool)}
 }
 
 // addMessage adds a message between nodes from the network's journal, whose bodies are complete.
@@ -86,6 +90,15 @@ func (c *requestCounter) addRecord(e *trace.Record) {
 		c.addReply(reply{requestID{e.Node, e.Src, msgID}, errorCode(body)}, e.At)
 	} else if e.Kind == trace.Send && msgID == "" {
 		c.addRequest(e.Node, e.Dest, body, e.At)
+	}
+}
+
+// addTimeout adds the record of a call that has timed out. Its request is added earlier if that comes from the records,
+// and later if it comes from the journal.
+func (c *requestCounter) addTimeout(e *trace.Record) {
+	id := requestID{e.Node, e.Peer, strconv.FormatInt(e.Last, 10)}
+	if c.timedOut[id] = true; c.pending[id].group != nil {
+		c.pending[id].group.TimedOut++
 	}
 }
 
@@ -120,7 +133,9 @@ func (c *requestCounter) addRequest(src, dest string, body []byte, at time.Durat
 		return
 	}
 	g.Sent++
-	g.Unanswered++
+	if g.Unanswered++; c.timedOut[id] {
+		g.TimedOut++
+	}
 	c.pending[id] = pendingRequest{group: g, sent: at, body: checksum}
 }
 
@@ -134,7 +149,9 @@ func (c *requestCounter) addReply(r reply, at time.Duration) {
 	c.pending[r.to] = request
 	c.answered = append(c.answered, r.to)
 	g := request.group
-	g.Unanswered--
+	if g.Unanswered--; c.timedOut[r.to] {
+		g.Late++
+	}
 	g.latency.Add(at - request.sent)
 	if r.code == "" {
 		return
@@ -158,7 +175,7 @@ func (c *requestCounter) summary() (all []Requests) {
 }
 
 func (r Requests) failed() int64 {
-	n := r.Unanswered
+	n := r.Unanswered + r.Late
 	for _, count := range r.Errors {
 		n += count
 	}
@@ -171,7 +188,7 @@ func (s *Summary) requestTable(p *timeline.Printer) {
 	}
 	p.Line("")
 	p.Line("Requests that the nodes sent")
-	rows := [][]string{{"to", "type", "sent", "latency p50", "p99", "max", "no reply", "errors"}}
+	rows := [][]string{{"to", "type", "sent", "latency p50", "p99", "max", "timed out", "no reply", "errors"}}
 	for _, r := range s.Requests[:min(len(s.Requests), 2*standOut)] {
 		var codes []string
 		for _, code := range slices.SortedFunc(maps.Keys(r.Errors), trace.CompareNames) {
@@ -185,11 +202,30 @@ func (s *Summary) requestTable(p *timeline.Printer) {
 		if r.Retransmitted > 0 {
 			sent += " + " + grouped(r.Retransmitted) + " retransmitted"
 		}
-		rows = append(rows, slices.Concat([]string{r.Dest, r.Type, sent}, latencies, []string{count(r.Unanswered), cmp.Or(strings.Join(codes, ", "), "-")}))
+		rows = append(rows, slices.Concat([]string{r.Dest, r.Type, sent}, latencies, []string{count(r.TimedOut), count(r.Unanswered), cmp.Or(strings.Join(codes, ", "), "-")}))
 	}
 	p.Table(rows)
 	if more := len(s.Requests) - 2*standOut; more > 0 {
 		p.Line("  and %s; --json has all of them", report.Plural(more, "more row", "more rows"))
+	}
+}
+
+// timeoutLine writes a line about the calls to other nodes that timed out, if there are any.
+func (s *Summary) timeoutLine(p *timeline.Printer) {
+	var total, late int64
+	var most Requests
+	for _, r := range s.Requests {
+		if total, late = total+r.TimedOut, late+r.Late; r.TimedOut > most.TimedOut {
+			most = r
+		}
+	}
+	if total == 0 {
+		return
+	}
+	p.Line("  %s timed out, including %s of the %s of type %s to %s", report.Plural(int(total), "call", "calls"), grouped(most.TimedOut),
+		grouped(most.Sent), most.Type, most.Dest)
+	if late > 0 {
+		p.Line("    %s of them got a late reply, so the timeout may be shorter than a round trip", grouped(late))
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"eddy/actor/node/wire"
@@ -93,15 +92,15 @@ type NodeSummary struct {
 	Deaths       int64  `json:"deaths"`
 	Incarnations int    `json:"incarnations"`
 
-	Rejected     int64         `json:"rejected,omitempty"`          // clients' requests that the node rejected because it was overloaded
-	InputWaitMax time.Duration `json:"input_wait_max_ns,omitempty"` // longest time that a message waited for admission
+	Rejected     int64         `json:"rejected,omitempty"` // clients' requests that the node rejected because it was overloaded
+	InputWaitMax time.Duration `json:"input_wait_max_ns"`  // longest time that a message waited for admission under load
 }
 
 // ActorSummary holds the metrics of one actor, or of a group of actors with the
-// same path. Quantiles are accurate to within 12 %.
+// same path. Counts are totals, but times and Deepest describe the run under load. Quantiles are accurate to within 12 %.
 type ActorSummary struct {
 	Node    string `json:"node"` // empty for a group
-	Path    string `json:"path"` // for a group, the names of nodes and the numbers of shards are replaced by *
+	Path    string `json:"path"` // for a group, the names of nodes and numbers are replaced by *
 	Actors  int    `json:"actors"`
 	Handled int64  `json:"handled"`
 
@@ -112,7 +111,7 @@ type ActorSummary struct {
 	TookP99 time.Duration `json:"took_p99_ns"`
 	TookMax time.Duration `json:"took_max_ns"`
 
-	// Busy is the fraction of the run that the actor spent in its handlers, and
+	// Busy is the fraction of the time under load that the actor spent in its handlers, and
 	// BusyPeak is the same fraction for its busiest second. For a group, both
 	// are the maximum over its actors.
 	Busy     float64 `json:"busy_share"`
@@ -123,6 +122,8 @@ type ActorSummary struct {
 	Restarts int64 `json:"restarts"`
 	Retries  int64 `json:"retries"`
 	Timeouts int64 `json:"timeouts"`
+
+	unanswered int64 // the calls to other actors that timed out
 }
 
 // Traffic counts the messages of one type or on one link.
@@ -163,13 +164,15 @@ const standOut = 5
 type actorKey struct{ node, path string }
 
 type actorCount struct {
-	handled                            int64
+	handled, underLoad                 int64
 	waited, took                       histogram.Histogram
 	deepest                            int
+	queued                             bool // a message has waited at some time, even if that was not under load
 	isShard                            bool
 	busy                               busyTime
 	byType                             handlerTimes
 	drops, restarts, retries, timeouts int64
+	unanswered                         int64 // calls to other actors that timed out
 }
 
 type linkKey struct{ src, dest string }
@@ -177,6 +180,8 @@ type linkKey struct{ src, dest string }
 // counting accumulates the data for a summary.
 type counting struct {
 	from, to    time.Duration
+	load        model.Period
+	measured    map[actorKey]*busyTime // by the nodes' metrics
 	nodes       map[string]*NodeSummary
 	actors      map[actorKey]*actorCount
 	last        actorKey
@@ -195,25 +200,29 @@ func Summarise(r *trace.Run) (*Summary, error) {
 	c := &counting{
 		from: model.Forever, nodes: make(map[string]*NodeSummary), actors: make(map[actorKey]*actorCount),
 		types: make(map[string]int64), links: make(map[linkKey]*Traffic), outgoing: newRequestCounter(),
+		load: m.Load(), measured: make(map[actorKey]*busyTime),
 	}
 	s := &Summary{Untraced: r.Untraced(), Lost: make(map[string]int64), lostBetween: make(map[string]int64), Faults: m.Faults, Crashes: r.Crashes()}
-	if err := c.readJournal(m, s); err != nil {
+	if _, err := m.Requests(); err != nil { // This reads the journal, which shows whether it is sampled.
 		return nil, err
 	}
+	c.fromRecords = r.Messages == "" || r.Sampled > 0
+	logs := newLogCounter()
 	var err error
-	if s.Tally, err = m.Records(func(e *trace.Record) error {
+	if s.Tally, err = m.Visit(trace.Visitor{LogLine: logs.add, Metrics: c.addMetrics, Record: func(e *trace.Record) error {
 		if c.add(e); r.Messages == "" {
 			c.outgoing.addRecord(e)
 		}
 		return nil
-	}); err != nil {
+	}}); err != nil {
+		return nil, err
+	}
+	if err := c.readJournal(m, s); err != nil {
 		return nil, err
 	}
 	s.From, s.To = min(c.from, c.to), c.to
 	s.countOperations(m, c.clientOps)
-	if err := c.useMetrics(r); err != nil {
-		return nil, err
-	}
+	c.useMetrics()
 	c.conclude(s)
 	values, err := m.Values()
 	if err != nil {
@@ -225,7 +234,7 @@ func Summarise(r *trace.Run) (*Summary, error) {
 	if s.effects, err = effects.Of(m, true); err != nil {
 		return nil, err
 	}
-	if err := s.readLogLines(r); err != nil {
+	if err := s.addLogLines(r, logs); err != nil {
 		return nil, err
 	}
 	if len(s.Missing) == 0 || s.Bytes > explainBytesMax {
@@ -259,18 +268,11 @@ func (s *Summary) countOperations(m *model.Run, recorded int64) {
 	}
 }
 
-// readLogLines adds the panics, and the other errors and warnings in the logs.
-func (s *Summary) readLogLines(r *trace.Run) (err error) {
-	if s.Logged, err = readLogged(r, s.Records > 0 && !s.Untraced); err != nil {
-		return err
+// addLogLines adds the panics, and the other errors and warnings in the logs. Only a panic makes it read them again.
+func (s *Summary) addLogLines(r *trace.Run, logs *logCounter) (err error) {
+	if s.Logged = logs.summary(s.Records > 0 && !s.Untraced); logs.hasPanic {
+		s.Panics, err = r.Panics()
 	}
-	for _, path := range r.Logs {
-		if s.Untraced { // The tally comes from the journal.
-			tally, _ := r.LogTally(path)
-			s.Foreign += tally.Foreign
-		}
-	}
-	s.Panics, err = r.Panics()
 	if err == nil && len(s.Panics) == 0 && slices.ContainsFunc(s.Nodes, func(n NodeSummary) bool { return n.Deaths > 0 }) {
 		s.Panics, err = r.RecordedPanics()
 	}
@@ -324,14 +326,13 @@ func (c *counting) add(e *trace.Record) {
 	}
 	a := c.actor(e)
 	if e.Depth > a.deepest && !actorpath.IsWorker(e.Actor) {
-		a.deepest = e.Depth
+		if a.queued = a.queued || e.Depth > 1; c.load.Holds(e.At) {
+			a.deepest = e.Depth
+		}
 	}
 	if e.Handled() {
 		n.Handled++
-		a.handled++
-		a.waited.Add(e.Waited)
-		a.took.Add(e.Took)
-		a.busy.add(e.At, e.Took)
+		a.addTimes(e, c.load)
 		a.byType.of(e.Type).Add(e.Took)
 	}
 	switch e.Kind {
@@ -351,15 +352,32 @@ func (c *counting) add(e *trace.Record) {
 			c.link(e.Node, e.Peer).Retries++
 		}
 	case trace.Timeout:
-		a.timeouts++
+		if a.timeouts++; e.Handled() {
+			a.unanswered++
+		} else if e.Actor == model.RPC {
+			c.outgoing.addTimeout(e)
+		}
 	case trace.Panic:
 		n.Deaths++
 	}
 }
 
+// addTimes counts a message that the actor has handled. Its times count only if it was sent under load.
+func (a *actorCount) addTimes(e *trace.Record, load model.Period) {
+	a.handled++
+	a.busy.add(e.At, e.Took, load)
+	if a.queued = a.queued || e.Waited > 0; load.Holds(e.At - e.PausedWaiting - e.Waited) {
+		a.underLoad++
+		a.waited.Add(e.Waited)
+		a.took.Add(e.Took)
+	}
+}
+
 func (c *counting) addReceived(e *trace.Record, n *NodeSummary) {
 	n.In++
-	n.InputWaitMax = max(n.InputWaitMax, e.Waited)
+	if c.load.Holds(e.At - e.Waited) {
+		n.InputWaitMax = max(n.InputWaitMax, e.Waited)
+	}
 	switch {
 	case e.Type == "init":
 		n.Incarnations++
@@ -375,10 +393,7 @@ func (c *counting) addSent(e *trace.Record, n *NodeSummary, a *actorCount) {
 	if e.Type == "error" {
 		c.addReply(e.Node, e.Dest, e.BodyText())
 	}
-	a.handled++
-	a.waited.Add(e.Waited)
-	a.took.Add(e.Took)
-	a.busy.add(e.At, e.Took)
+	a.addTimes(e, c.load)
 	if !wire.IsClient(e.Dest) && c.fromRecords {
 		c.addTraffic(e.Type, e.Node, e.Dest)
 	}
@@ -392,9 +407,7 @@ func (c *counting) addTraffic(messageType, src, dest string) {
 // readJournal counts the messages between nodes, the lost messages, the rejections, and the requests of the nodes.
 func (c *counting) readJournal(m *model.Run, s *Summary) error {
 	r := m.Files
-	c.fromRecords = r.Messages == ""
 	return m.Messages(func(message *model.Message) error {
-		c.fromRecords = r.Sampled > 0 // The model has read the whole journal by now.
 		if wire.IsNode(message.Src) {
 			c.addReply(message.Src, message.Dest, message.Body)
 		}
@@ -460,19 +473,17 @@ func (c *counting) conclude(s *Summary) {
 // summariseActors combines the actors with the same path across all nodes, and
 // picks out the individual actors that fell behind.
 func (c *counting) summariseActors(s *Summary) {
-	keys, span := slices.SortedFunc(maps.Keys(c.actors), compareKeys), c.to-s.From
+	keys, span := slices.SortedFunc(maps.Keys(c.actors), compareKeys), c.load.Overlap(s.From, c.to)
+	patterns := c.patterns(keys)
 	groups := make(map[string]*actorCount)
 	members := make(map[string]int)
 	var loads []imbalance.Load
 	for _, key := range keys {
 		a := c.actors[key]
 		if a.isShard {
-			loads = append(loads, imbalance.Load{Node: key.node, Path: key.path, Handled: a.handled, Busy: a.busy.total})
+			loads = append(loads, imbalance.Load{Node: key.node, Path: key.path, Handled: a.underLoad, Busy: a.busy.total})
 		}
-		path := patternOf(key.path, func(name, upTo string) bool {
-			named := c.actors[actorKey{key.node, upTo}]
-			return c.nodes[name] != nil || named != nil && named.isShard
-		})
+		path := patterns[key]
 		g := groups[path]
 		if g == nil {
 			g = &actorCount{}
@@ -481,10 +492,10 @@ func (c *counting) summariseActors(s *Summary) {
 		members[path]++
 		g.merge(a)
 		one := a.summary(key.node, key.path, 1, span)
-		if a.waited.Max > 0 || a.deepest > 1 {
+		if a.queued {
 			s.Behind = append(s.Behind, one)
 		}
-		if a.busy.total > 0 && (s.Busiest == nil || busier(&one, s.Busiest)) {
+		if a.busy.ever && (s.Busiest == nil || busier(&one, s.Busiest)) {
 			s.Busiest = &one
 		}
 	}
@@ -509,17 +520,6 @@ func compareKeys(a, b actorKey) int {
 	return cmp.Or(trace.CompareNames(a.node, b.node), cmp.Compare(a.path, b.path))
 }
 
-// patternOf replaces the names in a path for which folds returns true with *. upTo is the path up to that name.
-func patternOf(path string, folds func(name, upTo string) bool) string {
-	parts, end := strings.Split(path, "/"), -1
-	for i, part := range parts {
-		if end += 1 + len(part); folds(part, path[:end]) {
-			parts[i] = "*"
-		}
-	}
-	return strings.Join(parts, "/")
-}
-
 func (a *actorCount) merge(other *actorCount) {
 	a.handled += other.handled
 	a.waited.Merge(&other.waited)
@@ -533,6 +533,7 @@ func (a *actorCount) merge(other *actorCount) {
 	a.restarts += other.restarts
 	a.retries += other.retries
 	a.timeouts += other.timeouts
+	a.unanswered += other.unanswered
 }
 
 func (a *actorCount) summary(node, path string, actors int, span time.Duration) ActorSummary {
@@ -543,5 +544,6 @@ func (a *actorCount) summary(node, path string, actors int, span time.Duration) 
 		TookP50: a.took.Quantile(0.5), TookP99: a.took.Quantile(0.99), TookMax: a.took.Max,
 		Busy: busy, BusyPeak: max(a.busy.peak, busy),
 		Deepest: a.deepest, Drops: a.drops, Restarts: a.restarts, Retries: a.retries, Timeouts: a.timeouts,
+		unanswered: a.unanswered,
 	}
 }

@@ -255,3 +255,55 @@ func summarise(t *testing.T, run *trace.Run) (*overview.Summary, string) {
 	}
 	return s, text.String()
 }
+
+func TestActorsThatDifferByANodeOrANumberShareARow(t *testing.T) {
+	logs := make(map[string]string)
+	for node, paths := range map[string]string{"n1": "peer-n2 link2 sha256 pool/7 db/work/1", "n2": "peer-n1 link10 sha256 pool/8 n1.out"} {
+		for path := range strings.FieldsSeq(paths) {
+			logs[node] += fmt.Sprintf(`{"time":1,"event":"spawn","node":%q,"actor":%q}`+"\n", node, path)
+		}
+	}
+	s, _ := summarise(t, tracetest.RunOf(t, logs, ""))
+	got := ""
+	for _, a := range s.Actors {
+		got += fmt.Sprintf("%s %d, ", a.Path, a.Actors)
+	}
+	if got != "*.out 1, db/work/1 1, link* 2, peer-* 2, pool/* 2, sha256 2, " {
+		t.Errorf("the rows are %s", got)
+	}
+}
+
+func TestCallsThatTimedOutStandOut(t *testing.T) {
+	records := map[string]string{"n0": `"time":1,"event":"send","actor":"stdout","type":"ping","id":"n0/1","dest":"n1","body":{"type":"ping","msg_id":1}
+"time":5,"event":"timeout","actor":"rpc","about":"silent","peer":"n1","last":1
+"time":6,"event":"timeout","actor":"set","type":"answer","id":"n0:2.1"
+"time":9,"event":"receive","actor":"stdin","type":"ping_ok","id":"n1/1","src":"n1","body":{"type":"ping_ok","in_reply_to":1}`}
+	for _, journal := range []string{"", `{"time":0,"type":"send","id":1,"src":"n0","dest":"n1","body":{"type":"ping","msg_id":1}}
+{"time":4,"type":"send","id":2,"src":"n1","dest":"n0","body":{"type":"ping_ok","in_reply_to":1}}
+{"time":8,"type":"recv","id":2,"src":"n1","dest":"n0"}
+`} {
+		s, text := summarise(t, tracetest.Told(t, records, journal))
+		want := "  set: 1 call to other actors timed out\n  1 call timed out, including 1 of the 1 of type ping to n1\n    1 of them got a late reply"
+		if r := s.Requests[0]; r.TimedOut != 1 || r.Late != 1 || !strings.Contains(text, want) {
+			t.Errorf("%+v\n%s", r, text)
+		}
+	}
+}
+
+// The actor is busy for 0.7 s of the one second of load. Nine seconds later, a final read waits for long.
+func TestTimesDescribeTheLoadAndCountsTheWholeRun(t *testing.T) {
+	run := withFiles(t, tracetest.Told(t, map[string]string{"n0": `"time":1,"event":"receive","actor":"set","id":"c1/1","depth":1,"took_ns":700000000
+"time":10000000000,"event":"receive","actor":"set","id":"c1/2","depth":9,"waited_ns":50000000,"took_ns":1000000`}, ""), map[string]string{
+		trace.HistoryFile: `{"index":0,"type":"invoke","process":0,"f":"read","time":0}
+{"index":1,"type":"ok","process":0,"f":"read","time":1000000000}
+{"index":2,"type":"invoke","process":0,"f":"read","time":9900000000,"final?":true}
+{"index":3,"type":"ok","process":0,"f":"read","time":10001000000,"final?":true}
+`})
+	s, text := summarise(t, run)
+	if a := s.Actors[0]; a.Busy != 0.7 || a.WaitMax != 0 || a.Deepest != 1 || a.Handled != 2 || s.Handlers[0].Took != 701*time.Millisecond || s.Behind == nil {
+		t.Errorf("%+v", s)
+	}
+	if !strings.Contains(text, "The bottleneck is n0 set") || strings.Contains(text, "waited up to") {
+		t.Error(text)
+	}
+}

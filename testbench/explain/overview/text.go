@@ -191,6 +191,9 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 		if a.Drops > 0 {
 			p.Line("  %s dropped %s", elide.Name(a.Path), report.Plural(int(a.Drops), "message", "messages"))
 		}
+		if a.unanswered > 0 {
+			p.Line("  %s: %s to other actors timed out", elide.Name(a.Path), report.Plural(int(a.unanswered), "call", "calls"))
+		}
 		if a.Restarts > 0 {
 			p.Line("  %s restarted %s", elide.Name(a.Path), times(a.Restarts))
 		}
@@ -201,6 +204,7 @@ func (s *Summary) standsOut(p *timeline.Printer) {
 	if s.loggedLines(p); s.unserved > 0 {
 		p.Line("  %s of %s got no result", report.Grouped(s.unserved), report.Plural(int(s.Ops), "operation", "operations"))
 	}
+	s.timeoutLine(p)
 	s.unansweredLine(p)
 	if s.Cause != nil {
 		p.Line("  value %s is missing on %s: %s", report.Clip(s.Cause.Value), s.Cause.Node, s.Cause.Text)

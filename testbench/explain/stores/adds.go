@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/model"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
@@ -32,27 +33,25 @@ func (a *add) open(at time.Duration) bool { return a.at <= at && at <= a.until }
 // addsOf returns the adds of clients. If withNodes is set, it includes those that nodes received from nodes.
 func addsOf(r *trace.Run, withNodes bool) (all []*add, err error) {
 	inFlight := make(map[int64]*add)
-	open := make(map[string]*add) // keyed by client and msg_id
+	run, open := model.Of(r, nil, nil, ""), make(map[*model.Request]*add)
 	err = r.EachMessage(func(m *trace.Message) error {
-		switch {
+		switch q := run.RequestOf(m.ID); {
 		case m.Kind == trace.MessageReceived && inFlight[m.ID] != nil:
 			inFlight[m.ID].at, all = m.At, append(all, inFlight[m.ID])
 			delete(inFlight, m.ID)
 		case m.Kind != trace.MessageSent:
-		case wire.IsNode(m.Dest) && (wire.IsClient(m.Src) || withNodes && wire.IsNode(m.Src)):
+		case wire.IsNode(m.Dest) && (q != nil || withNodes && wire.IsNode(m.Src)):
 			delta, ok := integer(string(jsontext.Field(m.Body, "delta")))
 			switch a := (&add{node: m.Dest, delta: delta, fromNode: wire.IsNode(m.Src), at: m.At, until: claim.Forever}); {
 			case !ok:
 			case a.fromNode:
 				inFlight[m.ID] = a
 			default:
-				all, open[m.Src+"/"+string(jsontext.Field(m.Body, "msg_id"))] = append(all, a), a
+				all, open[q] = append(all, a), a
 			}
-		case wire.IsClient(m.Dest):
-			if a := open[m.Dest+"/"+string(jsontext.Field(m.Body, "in_reply_to"))]; a != nil {
-				typ, _ := jsontext.Text(jsontext.Field(m.Body, "type"))
-				a.answered, a.until = typ == "add_ok", m.At
-			}
+		case open[q] != nil:
+			typ, _ := jsontext.Text(jsontext.Field(m.Body, "type"))
+			open[q].answered, open[q].until = typ == "add_ok", m.At
 		}
 		return nil
 	})

@@ -21,7 +21,7 @@ func asked(t *testing.T, lines ...string) *trace.Run { return askedOf(t, "lin-kv
 // askedOf is like asked for the given store.
 func askedOf(t *testing.T, store string, lines ...string) *trace.Run {
 	var journal []string
-	id, at, open := 0, 0, make(map[string]int)
+	id, at, open, adds := 0, 0, make(map[string]int), make(map[string]int)
 	say := func(src, dest, body string) {
 		journal = append(journal, fmt.Sprintf("%d send %d %s %s %s", at, id, src, dest, body), fmt.Sprintf("%d recv %d %s %s", at, id, src, dest))
 		id, at = id+1, at+1
@@ -30,11 +30,12 @@ func askedOf(t *testing.T, store string, lines ...string) *trace.Run {
 		f := strings.Fields(line)
 		request, value, _ := strings.Cut(f[1], "=")
 		if request == "add" {
-			say("c"+f[0][1:], f[0], `{"type":"add","delta":`+value+`,"msg_id":1}`)
+			adds[f[0]]++
+			say("c"+f[0][1:], f[0], fmt.Sprintf(`{"type":"add","delta":%s,"msg_id":%d}`, value, adds[f[0]]))
 			continue
 		}
 		if request == "added" {
-			say(f[0], "c"+f[0][1:], `{"type":"add_ok","in_reply_to":1}`)
+			say(f[0], "c"+f[0][1:], fmt.Sprintf(`{"type":"add_ok","in_reply_to":%d}`, adds[f[0]]))
 			continue
 		}
 		if request != "-" {

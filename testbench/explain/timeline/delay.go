@@ -24,12 +24,13 @@ func (v *ValueTrace) arrivals() (all []spread.Arrival, by []*Transfer) {
 			continue
 		}
 		var brought *Transfer
+		origin := v.causes.Origin([]byte(a.Cause))
 		for i := range v.Transfers {
 			t := &v.Transfers[i]
 			if t.Dest != a.Node || !t.Delivered {
 				continue
 			}
-			if t.Name != "" && t.Name == a.Cause {
+			if t.Name != "" && t.Name == origin {
 				brought = t
 				break
 			}
@@ -88,7 +89,7 @@ func (s *Timeline) addDelay(v *ValueTrace) error {
 		}
 		t = v.firstOnLink(t, since)
 		sent := min(max(t.Sent, from.At), to.At) // The clocks of the journal and of a node can differ slightly.
-		holds = append(holds, Hold{Node: t.Src, Actor: t.actor, To: t.Dest, From: from.At, Until: sent, cause: t.cause, shown: part(from.At, sent),
+		holds = append(holds, Hold{Node: t.Src, Actor: t.actor, To: t.Dest, From: from.At, Until: sent, shown: part(from.At, sent),
 			faults: new(spread.Faults(m, t.Src, t.Dest, from.At, sent, total))})
 		received := to.At
 		if s.hasPauses() && t.Delivered { // A pause in the receiver must not look like the network's latency.

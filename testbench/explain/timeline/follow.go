@@ -207,15 +207,17 @@ func quote(text string) string { return `"` + strings.ReplaceAll(text, `"`, `\"`
 // learned it, and the reasons why the remaining nodes did not.
 func (d *ValueTrace) timeline() (*Timeline, error) {
 	s := &Timeline{Of: d.Value}
-	if err := d.addSteps(s); err != nil {
+	if err := d.summarise(s); err != nil {
 		return nil, err
 	}
-	if err := d.summarise(s); err != nil {
+	actors := newActorTrail(d, s.Missing)
+	if err := d.addSteps(s, actors); err != nil {
 		return nil, err
 	}
 	if err := s.addDelay(d); err != nil {
 		return nil, err
 	}
+	actors.conclude(s)
 	// If messages are known to carry the value, the steps have those that were lost, and the causes name them.
 	unexplained := len(d.Transfers) == 0 || slices.ContainsFunc(s.Missing, func(c Cause) bool { return c.Kind == undetermined })
 	if !d.hasStates || d.unlearned || len(s.Missing) == 0 || !unexplained {
@@ -254,6 +256,7 @@ func (d *ValueTrace) messageIDs() map[string]*Transfer {
 	for _, g := range d.Requests {
 		ids[g.Cause] = nil
 	}
+	isCarrier := func(id string) bool { _, known := ids[id]; return known && id != "" }
 	shown, replies := make(map[string]bool), make(map[string]bool)
 	for _, a := range d.replies {
 		replies[a.Cause] = true
@@ -263,29 +266,50 @@ func (d *ValueTrace) messageIDs() map[string]*Transfer {
 		if _, known := ids[l.Cause]; !known && (!replies[l.Cause] || !shown[l.Node]) {
 			ids[l.Cause] = nil
 		}
+		for id, actor := range d.causes.Chain(l.Cause) { // The messages between the input and the actor that learned it.
+			if actor == "" || !isCarrier(d.causes.Origin([]byte(id))) {
+				break
+			}
+			ids[id] = nil
+		}
 		shown[l.Node] = true
 	}
 	delete(ids, "") // An untraced message has no ID, and neither have unrelated records such as spawns.
 	return ids
 }
 
+// trailMax is for how long the records are read after the last one about a value that all nodes have. Until then, the
+// value may still reach further actors.
+const trailMax = 10 * time.Second
+
+var errEnough = errors.New("enough records have been read")
+
 // addSteps adds the records and the log lines about the value.
-func (d *ValueTrace) addSteps(s *Timeline) error {
+func (d *ValueTrace) addSteps(s *Timeline, actors *actorTrail) error {
 	r, ids, recording := d.model.Files, d.messageIDs(), claim.Open(d.model)
+	until := d.lastRecord
+	for _, a := range d.Learned {
+		if _, isListed := ids[a.Cause]; isListed || a.Cause == "" {
+			until = max(until, a.At)
+		}
+	}
 	inFamily := func(*trace.Record) bool { return false }
 	if d.unlearned { // What the node did instead of learning the value is the best clue.
-		family, err := familyOf(r, d.Learned[0].Cause)
+		family, err := familyOf(d.model, d.Learned[0].Cause)
 		if err != nil {
 			return err
 		}
 		inFamily = family.includes
 	}
 	err := r.Merged(func(e *trace.Record) error {
+		if len(s.Missing) == 0 && !d.unlearned && e.At > until+trailMax {
+			return errEnough
+		}
 		transfer, wanted := ids[string(e.ID)]
 		learned, isLearned := e.Learned()
 		// The network also delivers messages to a node that has exited, but that node learns nothing from them.
 		isLearned = isLearned && learned == d.Value && !(r.Inferred() && recording.ExitBefore(e.Node, e.At) != nil)
-		if wanted || isLearned || inFamily(e) {
+		if reached := actors.add(e, wanted, isLearned); reached || wanted || isLearned || inFamily(e) {
 			step := stepOf(e)
 			if transfer != nil {
 				step.addFlight(transfer)
@@ -294,14 +318,17 @@ func (d *ValueTrace) addSteps(s *Timeline) error {
 		}
 		return nil
 	})
-	if err != nil {
+	if err != nil && !errors.Is(err, errEnough) {
 		return err
 	}
 	if !r.Inferred() {
 		s.addUnrecorded(d)
 	}
 	defer s.order()
-	return s.addLogged(r, func(cause string) bool { _, wanted := ids[cause]; return wanted })
+	if !d.logged {
+		return nil
+	}
+	return s.addLogged(r, func(cause string) bool { _, wanted := ids[cause]; return wanted || actors.listed[cause] })
 }
 
 // addUnrecorded adds the messages with the value that are in the network's journal, but not in the nodes' records.
@@ -403,7 +430,7 @@ func followWord(m *model.Run, of string) (*Timeline, error) {
 // ticks, because each tick causes all later ones.
 func followMessage(m *model.Run, id string) (*Timeline, error) {
 	r := m.Files
-	family, err := familyOf(r, id)
+	family, err := familyOf(m, id)
 	if err != nil {
 		return nil, err
 	}
@@ -482,10 +509,23 @@ type family struct {
 	members map[uint64]bool // hashes of IDs
 }
 
-func familyOf(r *trace.Run, id string) (*family, error) {
+// familyOf returns the family of a message. The records name a call as the cause of its answer, so the family of a
+// request or a reply includes the effects of its call, and that of an answer includes the reply.
+func familyOf(m *model.Run, id string) (*family, error) {
 	f := &family{seed: maphash.MakeSeed()}
-	all, err := r.Relations(f.hash)
-	f.members = relatives(all, f.hash([]byte(id)))
+	causes, err := m.Causes()
+	if err != nil {
+		return nil, err
+	}
+	calls := make(map[uint64]bool)
+	for call := range causes.Calls() {
+		calls[f.hash([]byte(call))] = strings.Contains(id, "/")
+	}
+	all, err := m.Files.Relations(f.hash)
+	f.members = relatives(all, f.hash([]byte(id)), calls)
+	for cause := range causes.Chain(id) {
+		f.members[f.hash([]byte(cause))] = true
+	}
 	return f, err
 }
 
@@ -497,20 +537,23 @@ func (f *family) includes(e *trace.Record) bool {
 	return f.has(e.ID) || len(e.ID) == 0 && f.has(e.Cause)
 }
 
-// relatives returns the ID hashes of a message, its causes and its effects.
-func relatives(all []trace.Relation, of uint64) map[uint64]bool {
+// relatives returns the ID hashes of a message, its causes and its effects. If one of the calls has sent the message or
+// the request that it replies to, the effects of that call count too.
+func relatives(all []trace.Relation, of uint64, calls map[uint64]bool) map[uint64]bool {
 	slices.SortFunc(all, func(a, b trace.Relation) int { return cmp.Compare(a.ID, b.ID) })
-	family := map[uint64]bool{of: true}
+	family, queue := map[uint64]bool{of: true}, []uint64{of}
 	for at := of; ; {
 		i, found := slices.BinarySearchFunc(all, at, func(r trace.Relation, id uint64) int { return cmp.Compare(r.ID, id) })
 		if !found || all[i].Tick || family[all[i].Cause] {
 			break
 		}
 		at = all[i].Cause
-		family[at] = true
+		if family[at] = true; calls[at] && len(family) <= 3 {
+			queue = append(queue, at)
+		}
 	}
 	slices.SortFunc(all, func(a, b trace.Relation) int { return cmp.Compare(a.Cause, b.Cause) })
-	for queue := []uint64{of}; len(queue) > 0 && len(family) < stepsMax; {
+	for len(queue) > 0 && len(family) < stepsMax {
 		next := queue[0]
 		queue = queue[1:]
 		i, _ := slices.BinarySearchFunc(all, next, func(r trace.Relation, id uint64) int { return cmp.Compare(r.Cause, id) })

@@ -3,7 +3,6 @@ package timeline
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -31,7 +30,6 @@ type Hold struct {
 	CutFrom    time.Duration `json:"cut_from_ns,omitempty"`
 	CutUntil   time.Duration `json:"cut_until_ns,omitempty"`
 
-	cause  string        // the message that the actor was handling when it sent the value
 	shown  time.Duration // the duration, rounded as a part of a longer delay; 0 if it is not such a part
 	faults *faults.List  // the faults that may have prolonged the hold; a pointer keeps Hold comparable
 }
@@ -54,7 +52,7 @@ func (v *ValueTrace) holds() ([]Hold, error) {
 		has, known := v.LearnedBy(first.Src)
 		sent := v.firstOnLink(first, has.At)
 		if arrived, learned := v.LearnedBy(node); known && learned && arrived.At >= first.Received {
-			all = append(all, Hold{Node: first.Src, Actor: sent.actor, To: node, From: has.At, Until: sent.Sent, cause: sent.cause})
+			all = append(all, Hold{Node: first.Src, Actor: sent.actor, To: node, From: has.At, Until: sent.Sent})
 		}
 	}
 	all = longest(all)
@@ -75,8 +73,8 @@ func describeHolds(m *model.Run, all []Hold) error {
 			h.CutUntil = min(f.Until, m.End())
 		}
 	}
-	if err := nameCallers(m.Files, all); err != nil {
-		return err
+	if !m.HasLosses() {
+		return nil
 	}
 	return m.Messages(func(message *model.Message) error {
 		for i := range all {
@@ -87,26 +85,6 @@ func describeHolds(m *model.Run, all []Hold) error {
 		}
 		return nil
 	})
-}
-
-// rpcActor is the actor that sends requests on behalf of a node's other actors.
-const rpcActor = "rpc"
-
-// nameCallers replaces the rpc actor in each hold with the actor on whose
-// behalf it sent the request.
-func nameCallers(r *trace.Run, all []Hold) error {
-	if !slices.ContainsFunc(all, func(h Hold) bool { return h.Actor == rpcActor }) {
-		return nil
-	}
-	_, err := r.Records(func(e *trace.Record) error {
-		for i := range all {
-			if h := &all[i]; h.Actor == rpcActor && e.Actor == rpcActor && e.Node == h.Node && string(e.ID) == h.cause && e.From != "" {
-				h.Actor = e.From
-			}
-		}
-		return nil
-	})
-	return err
 }
 
 // String describes the hold in one line.

@@ -29,7 +29,7 @@ func TestValueIsFollowedAcrossNodesInTheOrderOfClocks(t *testing.T) {
 			t.Errorf("n1/3 flew for %d", step.Flight)
 		}
 	}
-	want := "n1 c1/5|n1 c1/5|n1|n1 n1/1 dropped by the network|n1 n1/2 lost in a partition|n1 n1/3|n2 n1/3|n2 n1/3|n2"
+	want := "n1 c1/5|n1 c1/5|n1|n1 n1:1|n1 n1:2|n1 n1/1 dropped by the network|n1 n1/2 lost in a partition|n1 n1/3|n2 n1/3|n2 n1/3|n2"
 	if got := strings.Join(ways, "|"); got != want {
 		t.Errorf("followed %s\nexpected %s", got, want)
 	}

@@ -31,8 +31,8 @@ type Transfer struct {
 	As        string // the value as it appears in the message, if its type changed, such as "7" for 7
 
 	index int    // position of the value in the message's list
-	actor string // the actor that sent the message
-	cause string // the message that the actor was handling at the time
+	actor string // the actor that sent the message, or that made the call
+	cause string // the message that the sender was handling at the time
 	field carriers.Kind
 }
 
@@ -53,6 +53,9 @@ type ValueTrace struct {
 	Nodes     []string // all nodes of the run, sorted
 
 	model      *model.Run
+	causes     *model.Causes
+	lastRecord time.Duration              // the time of the last record of a message with the value
+	logged     bool                       // whether a log line names its cause
 	rule       *carriers.Rule             // nil if the workload does not say which fields hold values
 	key        string                     // for a write, its key as JSON; a message must contain both key and value
 	unreceived []Arrival                  // client requests that never arrived, with their destination and send time
@@ -80,7 +83,7 @@ func TraceWrite(r *trace.Run, key, value string) (*ValueTrace, error) {
 func traceWrite(m *model.Run, key, value string) (v *ValueTrace, err error) {
 	v = &ValueTrace{Value: value, model: m, key: key, open: make(map[string]bool), handled: make(map[string]bool),
 		links: make(map[string]map[string]bool), starts: make(map[string][]time.Duration)}
-	if key == "" && len(m.Files.Values) > 0 {
+	if m.FollowOnly(value); key == "" && len(m.Files.Values) > 0 {
 		if v.rule, err = m.Files.Carriers(); err != nil {
 			return nil, err
 		}
@@ -211,7 +214,10 @@ func (v *ValueTrace) addReply(m *trace.Message) {
 	if len(v.open) > 0 {
 		delete(v.open, m.Dest+"/"+string(jsontext.Field(m.Body, "in_reply_to")))
 	}
-	_, found := findAnywhere(m.Body, []byte(v.Value))
+	found := bytes.Contains(m.Body, []byte(","+v.Value+",")) // This saves parsing most reads, which are long.
+	if !found {
+		_, found = findAnywhere(m.Body, []byte(v.Value))
+	}
 	if found && v.key != "" {
 		_, _, found = v.find(m.Body, v.Value)
 	}
@@ -286,7 +292,11 @@ func (v *ValueTrace) readRecords(r *trace.Run) error {
 	for _, a := range v.Requests {
 		requests[a.Cause] = true
 	}
-	_, err := r.Records(func(e *trace.Record) error {
+	logLine := func(e *trace.Record) error {
+		v.logged = v.logged || len(e.Cause) > 0
+		return nil
+	}
+	_, err := v.model.Visit(trace.Visitor{LogLine: logLine, Record: func(e *trace.Record) error {
 		if !seen[e.Node] {
 			seen[e.Node] = true
 			v.Nodes = append(v.Nodes, e.Node)
@@ -310,15 +320,23 @@ func (v *ValueTrace) readRecords(r *trace.Run) error {
 				requests[v.Requests[len(v.Requests)-1].Cause] = true
 			}
 		}
-		if _, known := transfers[string(e.ID)]; (known || requests[string(e.ID)]) && !e.Crossing() {
-			v.handled[string(e.ID)] = true
+		if _, known := transfers[string(e.ID)]; known || requests[string(e.ID)] {
+			v.lastRecord, v.handled[string(e.ID)] = max(v.lastRecord, e.At), v.handled[string(e.ID)] || !e.Crossing()
 		}
 		if i, known := transfers[string(e.ID)]; known && e.Actor == trace.Stdout {
 			v.Transfers[i].setNumber(e)
 			v.Transfers[i].actor, v.Transfers[i].cause = e.From, string(e.Cause)
 		}
 		return nil
-	})
+	}})
+	if err == nil {
+		v.causes, err = v.model.Causes()
+	}
+	for i := 0; i < len(v.Transfers) && err == nil; i++ {
+		if t := &v.Transfers[i]; t.actor == model.RPC {
+			t.actor = cmp.Or(v.causes.Caller(t.cause), t.actor)
+		}
+	}
 	return err
 }
 

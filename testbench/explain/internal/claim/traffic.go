@@ -1,14 +1,13 @@
 package claim
 
 import (
-	"bytes"
 	"slices"
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/carriers"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster/sockets"
-	"eddy/testbench/explain/internal/payload"
 	"eddy/trace"
 )
 
@@ -43,7 +42,11 @@ func (r *Recording) usualTraffic() (*traffic, error) {
 		return r.traffic, nil
 	}
 	t := &traffic{values: make(map[string]*control)}
-	if err := r.Run.EachMessage(func(m *trace.Message) error { t.add(m, r.Run.Values); return nil }); err != nil {
+	rule, err := r.Run.Carriers()
+	if err == nil {
+		err = r.Run.EachMessage(func(m *trace.Message) error { t.add(m, r.Run.Values, rule); return nil })
+	}
+	if err != nil {
 		return nil, err
 	}
 	r.traffic = t
@@ -52,7 +55,7 @@ func (r *Recording) usualTraffic() (*traffic, error) {
 
 // add updates the summary with a message. fields names the fields in which
 // clients send values.
-func (t *traffic) add(m *trace.Message, fields []string) {
+func (t *traffic) add(m *trace.Message, fields []string, rule *carriers.Rule) {
 	if m.Kind == trace.MessageLost {
 		t.lastLoss = m.At
 	}
@@ -76,16 +79,12 @@ func (t *traffic) add(m *trace.Message, fields []string) {
 		return
 	}
 	on, toClient := link{m.Src, m.Dest}, wire.IsClient(m.Dest)
-	payload.EachScalar(m.Body, func(value []byte) {
-		c := t.values[string(value)]
-		if c == nil {
-			c = t.values[string(bytes.Trim(value, `"`))] // The number may be quoted or used as a field name.
-		}
-		switch {
+	rule.EachEvenIfQuoted(m.Body, func(number int, kind carriers.Kind) {
+		switch c := t.values[rule.Values()[number]]; {
 		case c == nil:
 		case toClient:
 			c.spread = c.spread || m.Src != c.origin
-		case len(c.sent[on]) < transmissionsMax && !slices.Contains(c.sent[on], m.At):
+		case kind != carriers.Other && len(c.sent[on]) < transmissionsMax && !slices.Contains(c.sent[on], m.At):
 			c.sent[on] = append(c.sent[on], m.At)
 		}
 	})

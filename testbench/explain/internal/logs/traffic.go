@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/model"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
@@ -72,7 +73,7 @@ type traffic struct {
 func readTraffic(r *claim.Recording) *traffic {
 	t := &traffic{Recording: r, polls: make(map[int64]*request), logs: make(map[string]*log),
 		contacts: make(map[string][]int), missed: make(map[*request]bool), probed: claim.Forever}
-	known := make(map[string]*request) // keyed by client and msg_id
+	run, known := model.Of(r.Run, nil, nil, ""), make(map[*model.Request]*request)
 	inFlight := make(map[int64]*request)
 	last := make(map[string]*request) // keyed by client
 	for m := range t.Messages(0, claim.Forever) {
@@ -80,27 +81,25 @@ func readTraffic(r *claim.Recording) *traffic {
 			break
 		}
 		t.position++
-		switch {
+		switch q := run.RequestOf(m.ID); {
 		case m.Kind != trace.MessageSent:
 			if r := inFlight[m.ID]; r != nil {
 				delete(inFlight, m.ID)
 				r.stay.from = t.position
 			}
-		case wire.IsClient(m.Src):
-			id := m.Src + "/" + string(jsontext.Field(m.Body, "msg_id"))
-			if r := known[id]; r != nil { // A node has forwarded the request in the name of its client.
+		case wire.IsClient(m.Src) && q == nil: // This begins a test, or a node has forwarded a request in its client's name.
+			if r := known[run.RequestNamed(m.Name())]; r != nil {
 				t.contacts[r.stay.node], t.betweenNodes = append(t.contacts[r.stay.node], t.position), true
-				break
 			}
+		case wire.IsClient(m.Src):
 			r := t.addRequest(m)
 			if p := last[m.Src]; p != nil && r != nil && p.typ == "poll" && r.typ == "commit_offsets" {
 				p.commit = r
 			}
 			last[m.Src] = r
-			known[id], inFlight[m.ID] = r, r
+			known[q], inFlight[m.ID] = r, r
 		case wire.IsClient(m.Dest):
-			r := known[m.Dest+"/"+string(jsontext.Field(m.Body, "in_reply_to"))]
-			if r != nil && r.replied == claim.Forever {
+			if r := known[q]; r != nil {
 				t.addReply(r, m)
 			}
 		default:

@@ -1,0 +1,188 @@
+package timeline
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"strings"
+
+	"eddy/internal/actorkit/actorpath"
+	"eddy/internal/carriers"
+	"eddy/internal/lazy"
+	"eddy/internal/model"
+	"eddy/trace"
+)
+
+// actorTrail follows a value through the actors of the nodes. The value reaches an actor with a message that
+//
+//   - comes from the network with the value, or has the value and descends from such a message;
+//   - descends from a client's request with the value, whatever its body is;
+//   - has the value in a list, and was sent on a timer by an actor that the value had reached; or
+//   - makes the actor send the value to another node.
+//
+// A trace does not show how an actor changes its state. So if the value is missing somewhere, the conclusion shows the
+// actor at which its trail ends, and the first message of each kind that this actor handled next.
+type actorTrail struct {
+	*ValueTrace
+	missing  []Cause              // the causes for which an actor may be to blame
+	carriers map[string]bool      // the messages that brought the value to a node; true for the requests of clients
+	sends    map[string]*Transfer // by the ID of a message, a transfer that its handler began
+	calls    map[string]bool      // the messages that made the actor rpc send the value
+	listed   map[string]bool      // the messages with which the value first reached an actor
+	visits   []*visit             // in the order in which the value reached the actors
+	byActor  map[[2]string]*visit // by node and path
+	passers  map[[2]string]bool   // the actors that have passed the value to another one, whose record may come first
+}
+
+// visit describes what one actor did with a value.
+type visit struct {
+	last    Step      // the last message with which the value reached it
+	next    []Step    // the first later record of each kind, and the answer to its call
+	kinds   []string  // the kinds of those records
+	seen    int       // the number of later records
+	sent    *Transfer // its last transfer, or nil
+	learned bool      // it has recorded the value as a fact
+}
+
+// These constants limit the actors in a conclusion, the later records shown for each, and those that are examined.
+const (
+	suspectsShown = 2
+	nextShown     = 6
+	nextExamined  = 2000
+)
+
+func newActorTrail(v *ValueTrace, missing []Cause) *actorTrail {
+	a := &actorTrail{
+		ValueTrace: v, carriers: make(map[string]bool), sends: make(map[string]*Transfer), calls: make(map[string]bool),
+		listed: make(map[string]bool), byActor: make(map[[2]string]*visit), passers: make(map[[2]string]bool),
+	}
+	a.missing = slices.DeleteFunc(slices.Clone(missing), func(c Cause) bool {
+		return slices.Contains([]Kind{LostInKill, LostInCrash, InFlight, late, outputIgnored}, c.Kind)
+	})
+	for i := range v.Transfers {
+		t := &v.Transfers[i]
+		a.carriers[t.Name] = false
+		for id, actor := range v.causes.Chain(t.cause) {
+			if a.calls[id] = actor == model.RPC; !a.calls[id] {
+				a.sends[id] = t
+				break
+			}
+		}
+	}
+	for _, request := range v.Requests {
+		a.carriers[request.Cause] = true
+	}
+	delete(a.carriers, "")
+	return a
+}
+
+// add takes the next record, and reports whether the value first reaches an actor with it. isWanted says that the
+// record's message is known to have the value, and isLearned that the record is the fact about the value.
+func (a *actorTrail) add(e *trace.Record, isWanted, isLearned bool) (isFirst bool) {
+	if e.Crossing() || e.Actor == model.RPC {
+		return false
+	}
+	v := a.byActor[[2]string{e.Node, e.Actor}]
+	switch isAnswer := e.From == model.RPC && a.calls[string(e.Cause)]; {
+	case v != nil && isLearned:
+		v.learned = true
+	case v != nil && isAnswer:
+		v.next = append(v.next[:min(len(v.next), nextShown-1)], stepOf(e))
+	case (e.Handled() || e.Kind == trace.Drop) && (isWanted || a.sends[string(e.ID)] != nil || a.brings(e)):
+		if isFirst = v == nil; isFirst {
+			v = new(visit)
+			a.visits, a.byActor[[2]string{e.Node, e.Actor}], a.listed[string(e.ID)] = append(a.visits, v), v, true
+		}
+		v.last, v.next, v.kinds, v.seen, v.sent = stepOf(e), nil, nil, 0, cmp.Or(a.sends[string(e.ID)], v.sent)
+		if v.last.Body = bodyOf(e); e.From != e.Actor {
+			a.passers[[2]string{e.Node, e.From}] = true
+		}
+	case v != nil && len(a.missing) > 0 && e.Kind != trace.State:
+		v.addLater(e)
+	}
+	return isFirst
+}
+
+// brings reports whether a message between actors has the value. Request handlers only get replies in that way.
+func (a *actorTrail) brings(e *trace.Record) bool {
+	_, mayHaveIt := findAnywhere(e.Body, []byte(a.Value))
+	mayHaveIt = mayHaveIt || bytes.Contains(e.Body, []byte("…"))
+	if e.Actor == actorpath.Handlers || !mayHaveIt && !slices.ContainsFunc(a.Requests, func(r Arrival) bool { return r.Node == e.Node }) {
+		return false
+	}
+	origin := a.causes.OriginOf(e)
+	if isRequest, isCarrier := a.carriers[origin]; isCarrier {
+		return isRequest || mayHaveIt
+	}
+	if origin != "" || a.rule == nil || a.byActor[[2]string{e.Node, e.From}] == nil {
+		return false
+	}
+	kind, _, found := a.rule.Find(e.Body, a.Value)
+	return found && kind != carriers.Other
+}
+
+// digits matches a number or a list of them.
+var digits = lazy.Regexp(`\d[\d,]*`)
+
+// addLater keeps a record if it is the first of its kind. Many actors have only one type of message, so the kind
+// includes the form of the body.
+func (v *visit) addLater(e *trace.Record) {
+	if v.seen++; v.seen > nextExamined || len(v.next) >= nextShown {
+		return
+	}
+	kind := strings.Join([]string{e.Kind, e.Type, e.From, digits().ReplaceAllString(string(e.Body), "0")}, " ")
+	if !slices.Contains(v.kinds, kind) {
+		step := stepOf(e)
+		step.Body = bodyOf(e)
+		v.kinds, v.next = append(v.kinds, kind), append(v.next, step)
+	}
+}
+
+// rank orders the actors that the value has reached by how likely they are to have lost it. Lower is more likely.
+func (a *actorTrail) rank(v *visit, c *Cause) int {
+	switch {
+	case v.last.Event == trace.Drop, v.last.Node == c.Node && v.learned, v.sent != nil && v.sent.Dest == c.Dest:
+		return 0
+	case v.sent == nil && !a.passers[[2]string{v.last.Node, v.last.Actor}], v.sent != nil && !v.sent.Delivered:
+		return 1
+	case v.learned:
+		return 2
+	case v.sent == nil && v.last.Actor != actorpath.Handlers:
+		return 3
+	}
+	return 4
+}
+
+// suspects returns the actors at which the trail ends, on the last node that the value reached on its way to c.Node.
+func (a *actorTrail) suspects(c *Cause) []*visit {
+	all := slices.Clone(a.visits)
+	for _, node := range []string{c.Node, c.Dest, c.Src} {
+		if slices.ContainsFunc(all, func(v *visit) bool { return v.last.Node == node }) {
+			all = slices.DeleteFunc(all, func(v *visit) bool { return v.last.Node != node })
+			break
+		}
+	}
+	slices.SortStableFunc(all, func(v, w *visit) int { return a.rank(v, c) - a.rank(w, c) })
+	return slices.DeleteFunc(slices.Clone(all), func(v *visit) bool { return a.rank(v, c) > a.rank(all[0], c) })
+}
+
+// conclude adds the actors at which the trail of a missing value ends to the conclusion.
+func (a *actorTrail) conclude(s *Timeline) {
+	var shown []*visit
+	for i := range a.missing {
+		for _, v := range a.suspects(&a.missing[i]) {
+			if len(shown) < suspectsShown && !slices.Contains(shown, v) {
+				shown = append(shown, v)
+			}
+		}
+	}
+	for _, v := range shown {
+		s.conclude("Its trail ends at %s %s. This is that actor's last message with it, and then the next one of each kind:", v.last.Node, v.last.Actor)
+		for _, step := range append([]Step{v.last}, v.next...) {
+			s.conclude("%s", entry{Step: step}.narrow(lineRunesMax))
+		}
+	}
+	if shown != nil {
+		s.conclude("--state NODE --at ID shows what one of these messages changed.")
+	}
+}
