@@ -6,10 +6,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"eddy/cli/internal/command"
+	"eddy/testbench/delays"
 	"eddy/testbench/show/drawing"
+	"eddy/testbench/stored"
 	"eddy/trace"
+	"eddy/workload/report"
 	"eddy/workload/set"
 )
 
@@ -61,4 +65,16 @@ func TestThePictureOfAValidRunNamesNoValues(t *testing.T) {
 	if _, v := drawing.VerdictOf(run, eddy.Workloads); v.Word != "valid" || !strings.HasSuffix(v.Reason, "none lost") || v.Cause != "" || len(v.Values) > 0 {
 		t.Errorf("%+v", v)
 	}
+}
+
+func TestRunKeepsItsMissedTargetsAndABusyMachineForThePage(t *testing.T) {
+	s := simulated(t, shortOptions("broadcast", 2), "")
+	s.Meta.Targets = []report.Target{report.ServerMessagesPerOp(0.001), report.MaxStableLatency(time.Hour)}
+	out := s.Record(t.TempDir(), nil)
+	out.NoteLateness(delays.Figures{Count: 100, P99: time.Second, Max: time.Second})
+	if err := out.Save(); err != nil {
+		t.Fatal(err)
+	}
+	made, _, _ := stored.ReadManifest(out.Meta.Dir)
+	expectMatches(t, strings.Join(made.Warnings, " "), `^The machine was too busy: .* Missed targets: server messages per op < [\d.]+\.$`)
 }

@@ -38,6 +38,12 @@ func (o *Outcome) saveManifest(sizes map[string]int64) error {
 		Interrupted: o.Interrupted, Started: o.Run.Started, Sizes: sizes,
 	}
 	m.Stopped, m.Unfinished = o.Run.stopped(o.Options.Strict)
+	if o.Meta.Busy != "" {
+		m.Warnings = append(m.Warnings, "The machine was too busy: "+o.Meta.Busy)
+	}
+	if sizes != nil && report.MissedTargets(o.Results, o.Meta) > 0 { // There are no results when a run begins.
+		m.Warnings = append(m.Warnings, "Missed targets: "+strings.Join(report.Missed(o.Results, o.Meta), "; ")+".")
+	}
 	if o.History.HasLists() {
 		m.Version = history.FormatVersion
 	}

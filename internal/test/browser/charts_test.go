@@ -376,3 +376,25 @@ func TestRunsOfEarlierReleasesOpenWithTheirCharts(t *testing.T) {
 	}
 	b.quiet()
 }
+
+func TestHeaderHasMissedTargetsAndTheCaptionInventsNothing(t *testing.T) {
+	page := filepath.Join(t.TempDir(), "page.html")
+	ran(t, "sim", "broadcast", "--challenge", "3d", "--trace", "off", "--seed", "1", "--quiet", "--store", t.TempDir(), "--html", page, "--", "--strategy", "batch", "--interval", "900ms")
+	if got := open(t, page).text("#warnings"); !strings.Contains(got, "Missed targets: median stable latency < 400 ms") {
+		t.Errorf("the header has %q", got)
+	}
+
+	ran(t, "sim", "echo", "--node-count", "1", "--time-limit", "2", "--trace", "off", "--seed", "1", "--quiet", "--store", t.TempDir(), "--html", page)
+	text, err := os.ReadFile(page)
+	const spy = `<script>CanvasRenderingContext2D.prototype.fillText = (text) => { if (/messages/.test(text)) document.title = text }</script>`
+	if err == nil {
+		err = os.WriteFile(page, []byte(strings.Replace(string(text), "<head>", "<head>"+spy, 1)), 0o644)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	b := open(t, page)
+	if b.frames(2); b.value("document.title") != "no messages from node to node" {
+		t.Errorf("the caption is %q", b.value("document.title"))
+	}
+}

@@ -1,6 +1,7 @@
 package drawing
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -28,6 +29,8 @@ func Draw(run *trace.Run, part Span) (*picture.Page, error) {
 // draw is like Draw, and also returns the number of charts.
 func draw(run *trace.Run, part Span) (page *picture.Page, charts int, err error) {
 	d := &drawing{page: &picture.Page{}, part: part, journal: run.Messages != "", run: run, model: model.Open(run), left: make(map[string]picture.Hop)}
+	d.page.Warn(d.model.Manifest.Warnings...)
+	d.activity = series.NewActivity(part.From, cmp.Or(part.To, d.model.End()), d.model.Load())
 	if err := run.Together(d.message, d.record); err != nil {
 		return nil, 0, err
 	}
@@ -53,7 +56,8 @@ type drawing struct {
 	run   *trace.Run
 	model *model.Run
 
-	facts series.Facts
+	facts    series.Facts
+	activity *series.Activity
 
 	journal bool
 
@@ -120,6 +124,7 @@ func outer(id, edge string) picture.Lane {
 // record draws one record from a node's trace.
 func (d *drawing) record(e *trace.Record) error {
 	d.facts.Add(e) // The state in a part of the run depends on all that came before.
+	d.activity.Add(e)
 	if !d.part.holds(e.At) {
 		return nil
 	}

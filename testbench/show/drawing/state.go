@@ -34,6 +34,10 @@ func (d *drawing) state() (charts []chart.Chart, err error) {
 	} else {
 		run.Partial, err = m.Partial()
 	}
+	if run.Activity = d.activity; err == nil && (d.activity.Empty() || m.SaysSampled()) { // The metrics count every message.
+		d.activity.Reset()
+		err = d.run.EachMetricsLine(d.activity.AddMetrics)
+	}
 	if err != nil {
 		return nil, err
 	}

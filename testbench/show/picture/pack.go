@@ -21,16 +21,17 @@ import (
 // page/src/run.ts reads it. Times are in µs. Empty lists are encoded as [], not
 // null.
 type overview struct {
-	Title   string        `json:"title"`
-	Verdict Verdict       `json:"verdict"`
-	End     int64         `json:"end"`
-	Nodes   []packedNode  `json:"nodes"`
-	Lanes   []int         `json:"lanes"` // maps a lane's number in the parts to its display position
-	Shades  []packedShade `json:"shades"`
-	Traffic packedTraffic `json:"traffic"`
-	Values  packedValues  `json:"values"`
-	Charts  []chart.Chart `json:"charts"`
-	Parts   []partInfo    `json:"parts"`
+	Title    string        `json:"title"`
+	Verdict  Verdict       `json:"verdict"`
+	Warnings []string      `json:"warnings"`
+	End      int64         `json:"end"`
+	Nodes    []packedNode  `json:"nodes"`
+	Lanes    []int         `json:"lanes"` // maps a lane's number in the parts to its display position
+	Shades   []packedShade `json:"shades"`
+	Traffic  packedTraffic `json:"traffic"`
+	Values   packedValues  `json:"values"`
+	Charts   []chart.Chart `json:"charts"`
+	Parts    []partInfo    `json:"parts"`
 }
 
 type packedNode struct {
@@ -316,7 +317,7 @@ func isNode(name string) bool { return name != Clients && !slices.Contains(nodes
 // overview returns the data that the page shows initially.
 func (p *Page) overview(parts []part) overview {
 	out := overview{
-		Title: p.Title, Verdict: p.Verdict, End: max(1, us(p.End)),
+		Title: p.Title, Verdict: p.Verdict, Warnings: p.warnings, End: max(1, us(p.End)),
 		Lanes: make([]int, len(p.order)), Traffic: p.traffic.packed(), Charts: p.charts,
 	}
 	for _, each := range parts {

@@ -22,14 +22,15 @@ type Page struct {
 	hops     []Hop
 	events   []Event
 
-	packed  int          // number of arrows and ticks that have been packed
-	parts   []chan part  // each channel delivers its part once it is packed
-	lanes   map[Lane]int // lane numbers, assigned in order of first appearance
-	order   []Lane
-	shades  []Shade
-	traffic traffic
-	values  values
-	charts  []chart.Chart
+	packed   int          // number of arrows and ticks that have been packed
+	parts    []chan part  // each channel delivers its part once it is packed
+	lanes    map[Lane]int // lane numbers, assigned in order of first appearance
+	order    []Lane
+	shades   []Shade
+	traffic  traffic
+	values   values
+	charts   []chart.Chart
+	warnings []string
 }
 
 // Verdict is the checker's verdict on a run. It is the zero value if there is
@@ -129,6 +130,9 @@ func (p *Page) Restart(node string, at time.Duration) { p.values.restarted(node,
 func (p *Page) Holds(node, value string, at time.Duration, has bool) {
 	p.values.add(value, node, at, has)
 }
+
+// Warn adds sentences to the header, which qualify the verdict.
+func (p *Page) Warn(sentences ...string) { p.warnings = append(p.warnings, sentences...) }
 
 // Shade adds a shaded region.
 func (p *Page) Shade(s Shade) {

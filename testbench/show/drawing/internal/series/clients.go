@@ -42,18 +42,21 @@ func (b *builder) sample(rows rowSet, op success, v chart.Value) {
 	}
 }
 
-// latencies shows how long each successful request took, if there are faults to compare that with.
+// latencies shows how long each successful request under load took.
 func (b *builder) latencies() chart.Chart {
 	rows, most := make(rowSet), int64(0)
 	b.eachSuccess(func(op success, began int64) {
-		took := op.Time.Microseconds() - began
-		b.sample(rows, op, chart.Value(took)/1000)
-		most = max(most, took)
+		if took := op.Time.Microseconds() - began; !op.final { // The final reads come in a burst, which would set the scale.
+			b.sample(rows, op, chart.Value(took)/1000)
+			most = max(most, took)
+		}
 	})
-	if most == 0 || len(b.Faults) == 0 {
+	if most == 0 {
 		return chart.Chart{}
 	}
-	return chart.Chart{Kind: chart.Amounts, Title: "latency: ms that each successful request took, at its reply", Rows: rows.sorted()}
+	c := chart.Chart{Kind: chart.Amounts, Title: "latency: ms that each successful request took, at its reply", Note: "The final phase is left out.", Rows: rows.sorted()}
+	abridge(&c)
+	return c
 }
 
 // acknowledgedSum returns the sum of the acknowledged adds. The row is empty unless the clients read a counter.

@@ -55,10 +55,10 @@ func (b *builder) number(t *topic) chart.Chart {
 	return c
 }
 
-// linksShown is the number of links that a chart shows at first.
+// linksShown is the number of links, actors or latencies that a chart shows at first.
 const linksShown = 8
 
-// abridge makes a chart of many links begin with the largest.
+// abridge makes a chart of many rows begin with the largest.
 func abridge(c *chart.Chart) {
 	if len(c.Rows) > linksShown {
 		largestFirst(c.Rows)

@@ -160,6 +160,7 @@ type Run struct {
 	Faults     faults.List
 	Stops      map[string][]time.Duration // by node, the times at which it was killed or exited
 	Values     *model.Items               // nil if they are to be taken from the facts
+	Activity   *Activity                  // may be nil
 	// Partial says why the trace is missing facts, if it is. Items, links and events cannot be counted then.
 	Partial  string
 	From, To time.Duration // the time to draw
@@ -216,7 +217,7 @@ func (f *Facts) Charts(run Run) []chart.Chart {
 		main, reads = append(reads, main...), nil
 	}
 	var all []chart.Chart
-	for _, c := range slices.Concat(main, []chart.Chart{b.failures()}, own, links, suspicions, reads, []chart.Chart{b.latencies()}, rest) {
+	for _, c := range slices.Concat(main, []chart.Chart{b.failures()}, own, links, suspicions, []chart.Chart{b.Activity.chart(), b.latencies()}, reads, rest) {
 		if b.fit(&c); len(c.Rows) > 0 {
 			all = append(all, c)
 		}

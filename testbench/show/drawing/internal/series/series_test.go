@@ -438,7 +438,7 @@ func TestPollsAreComparedWithTheAcknowledgedSends(t *testing.T) {
 	c.do(0, 15, 16, "send", `[["send","a",[40,4]]]`)
 	c.do(2, 20, 21, "assign", `["a","b"]`) // as in Maelstrom's history, which does not have the committed offsets
 	c.do(2, 22, 23, "poll", `[["poll",{"a":[[30,2]]}]]`)
-	expect(t, c.charts(new(Facts), 100), `
+	expect(t, c.charts(new(Facts), 100)[:1], `
 		amounts polls: acknowledged entries of the polled keys that each poll did not reach
 		n0: 23=2
 		n1: 13=3 17=1`)

@@ -58,6 +58,7 @@ export interface Span {
 interface Overview {
   title: string;
   verdict: Verdict;
+  warnings: string[];
   end: number;
   nodes: { name: string; actors: string[] }[];
   lanes: number[]; // maps a lane's number in the parts to its display position

@@ -27,11 +27,11 @@ export function drawStrip(c: CanvasRenderingContext2D, s: State, theme: Theme): 
   const depths = rates.map((_, i) => Math.max(0, ...depth.slice(Math.floor(spanAt(i)), Math.ceil(spanAt(i + 1)))));
   const room = chartHeight - axisHeight - wordsHeight - 2;
   const foot = chartHeight - axisHeight;
-  const rateMax = Math.max(1, ...rates);
-  const depthMax = Math.max(1, ...depths);
+  const rateMax = Math.max(0, ...rates);
+  const depthMax = Math.max(0, ...depths);
   c.fillStyle = theme.bar;
   rates.forEach((rate, i) => {
-    const height = (rate / rateMax) * room;
+    const height = rate > 0 ? (rate / rateMax) * room : 0;
     c.fillRect(i * barWidth, foot - height, barWidth - 1, height);
   });
   if (depthMax >= depthTold) {
@@ -48,7 +48,9 @@ export function drawStrip(c: CanvasRenderingContext2D, s: State, theme: Theme): 
   c.font = "11px system-ui, sans-serif";
   c.textBaseline = "top";
   c.fillStyle = theme.text;
-  c.fillText(`up to ${format(".3s")(rateMax)} messages/s between nodes (bars), mailboxes up to ${depthMax} deep${depthMax >= depthTold ? " (line)" : ""}`, 4, 2);
+  const traffic = rateMax > 0 ? `up to ${format(",.3~r")(rateMax)} messages/s between nodes (bars)` : "no messages from node to node";
+  const mailboxes = depthMax > 0 ? `, mailboxes up to ${depthMax} deep${depthMax >= depthTold ? " (line)" : ""}` : "";
+  c.fillText(traffic + mailboxes, 4, 2);
   drawAxis(c, s, theme);
   drawFaults(c, s, theme);
 }

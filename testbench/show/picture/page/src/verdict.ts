@@ -7,12 +7,15 @@ export interface Acts {
   find(id: string): void;
 }
 
-/** Shows the verdict, what went wrong first, and the values involved in the failure. */
+/** Shows the verdict, its warnings, what went wrong first, and the values involved in the failure. */
 export function showVerdict(p: Run, acts: Acts): void {
   const { word, reason, cause, heading, total, values } = p.verdict;
   const home = document.getElementById("verdict")!;
   home.className = word;
   home.replaceChildren(element("strong", (word || "not judged").toUpperCase()), element("span", reason));
+  const warnings = document.getElementById("warnings")!;
+  warnings.hidden = p.warnings.length === 0;
+  warnings.textContent = p.warnings.join(" ");
   const told = document.getElementById("cause")!;
   told.hidden = cause === "";
   told.replaceChildren(element("b", "What went wrong first:"), " ", ...linked(p, cause, acts));
