@@ -21,12 +21,13 @@ import (
 	"eddy/internal/test/testscale"
 	"eddy/testbench/explain/timeline"
 	"eddy/testbench/stored"
+	"eddy/trace"
 )
 
 // TestAllViewsOfARunAgree draws runs, and compares the verdict, the summary, --follow, --slowest, the page and the
-// tables with each other and with the run's files, which it reads without Eddy's readers.
+// tables with each other and with the run's files, which it reads without Eddy's readers. It skips the
+// tables if sqlite3 is missing.
 func TestAllViewsOfARunAgree(t *testing.T) {
-	needSQLite(t)
 	workloads := eddy.Workloads.Names()
 	seen := make(map[string]int)
 	for seed := range testscale.Sweep(2, 4, 2*uint64(len(workloads)), 300) {
@@ -39,6 +40,18 @@ func TestAllViewsOfARunAgree(t *testing.T) {
 			flags += " -- --strategy " + []string{"paced", "flood", "push-pull", "batch --bug gives-up", "batch"}[seed/uint64(len(workloads))%5]
 		}
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { checkAgreement(t, seed, flags, seen) })
+	}
+	// These nodes pass each value through a chain of actors. Most lose values, and some crash.
+	mistakes := []string{"ack-clears", "crash", "", "gives-up", "panic", "no-ticks", "short-batch"}
+	for seed := range testscale.Sweep(2, 3, uint64(len(mistakes)), 140) {
+		mistake, flags := mistakes[seed%uint64(len(mistakes))], drawnFaults(rand.New(rand.NewPCG(seed, 144)), "partition", "pause", "loss", "duplicate")
+		t.Run(fmt.Sprint("chain", seed), func(t *testing.T) {
+			a := checkRun(t, chainRun(t, mistake, fmt.Sprint("--service-time 100us --seed ", seed, flags)), "broadcast", seen)
+			a.checkChains()
+		})
+	}
+	if testscale.Offset() == 0 {
+		expectSeen(t, seen, "handler", "timeout", "crash", "missing value", "trail", "hop")
 	}
 	if testscale.Seeds(0, 0, 1) == 1 && testscale.Offset() == 0 {
 		expectSeen(t, seen, "failed", "unknown", "late", "lost message", "missing value", "slowest value", "warning")
@@ -57,10 +70,11 @@ func TestAllViewsAgreeForAProgramWithCountsAndSequenceNumbers(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			dir := checkAgreement(t, seed, flags, seen)
 			// The program logs each value that it gets, and Eddy infers the same from the messages alone.
-			row := queried[struct{ Logged, Inferred, Both int }](t, dir, `with got as (select node, body->>'got' value, t from records where event = 'got')
+			row := queried[struct{ Logged, Inferred, Both, Plain int }](t, dir, `with got as (select node, body->>'got' value, t from records where event = 'got')
 				select (select count(*) from got) logged, (select count(*) from facts) inferred,
-				  (select count(*) from got join facts f on f.node = got.node and f.value = got.value and abs(f.t - got.t) < 0.002) both`)[0]
-			if seen["arrival"] += row.Both; row.Both != row.Logged || row.Both != row.Inferred {
+				  (select count(*) from got join facts f on f.node = got.node and f.value = got.value and abs(f.t - got.t) < 0.002) both,
+				  (select count(*) from got join logs l on l.node = got.node and l.text = 'plain ' || got.value and abs(l.t - got.t) < 0.002) plain`)[0]
+			if seen["arrival"] += row.Both; row.Both != row.Logged || row.Both != row.Inferred || row.Both != row.Plain {
 				t.Errorf("%s: the numbers of arrivals differ: %+v", flags, row)
 			}
 		})
@@ -88,7 +102,9 @@ type agreement struct {
 	*testing.T
 	dir, workload string
 	seen          map[string]int
+	hasSQL        bool
 
+	records    []rawRecord          // with the log lines
 	operations map[int]rawOperation // by the index of the invocation
 	messages   map[int64]*rawMessage
 	results    struct {
@@ -103,6 +119,7 @@ type agreement struct {
 			}
 		}
 		Workload json.RawMessage
+		Problems []struct{ Kind string }
 	}
 	summary struct {
 		Records, Ops, Failed, Unknown, Messages, Missed int
@@ -112,8 +129,17 @@ type agreement struct {
 			Value   string
 			Took    time.Duration `json:"took_ns"`
 			Without []string
+			Path    []struct{ Node string }
 		}
-		Logged []struct{ Count int }
+		Logged   []struct{ Count int }
+		Crashes  []struct{ Node string }
+		Requests []struct {
+			TimedOut int `json:"timed_out"`
+		}
+		Busiest struct {
+			Node, Path string
+			Share      float64 `json:"busy_share"`
+		}
 	}
 	page struct {
 		Values struct {
@@ -143,7 +169,15 @@ type rawOperation struct{ invoked, completed rawEntry }
 type rawMessage struct {
 	Type, Src, Dest, Why string
 	ID                   int64
+	Body                 json.RawMessage
 	delivered            bool
+}
+
+type rawRecord struct {
+	Time                          int64
+	Level, Event, Node, Actor, ID string
+	Runtime                       bool
+	Took                          time.Duration `json:"took_ns"`
 }
 
 type requestRow struct {
@@ -165,16 +199,23 @@ func checkAgreement(t *testing.T, seed uint64, flags string, seen map[string]int
 	store := t.TempDir()
 	t.Log("eddy sim --seed", seed, flags)
 	eddyOutput(t, fmt.Sprintf("sim --seed %d --quiet --store %s %s", seed, store, flags))
-	a := &agreement{T: t, dir: filepath.Join(store, "latest"), workload: strings.Fields(flags)[0], seen: seen}
+	return checkRun(t, filepath.Join(store, "latest"), strings.Fields(flags)[0], seen).dir
+}
+
+func checkRun(t *testing.T, dir, workload string, seen map[string]int) *agreement {
+	a := &agreement{T: t, dir: dir, workload: workload, seen: seen, hasSQL: hasSQLite()}
 	a.read()
 	a.checkCounts()
-	a.checkRequests()
+	a.checkWarnings()
+	if a.hasSQL {
+		a.checkRequests()
+	}
 	a.checkSlowest()
 	a.checkFollowedRequests()
-	if a.workload == "broadcast" || a.workload == "g-set" {
+	if (workload == "broadcast" || workload == "g-set") && a.summary.Crashes == nil { // Otherwise, a final read is missing.
 		a.checkValues()
 	}
-	return a.dir
+	return a
 }
 
 func (a *agreement) file(name string) string {
@@ -212,8 +253,23 @@ func (a *agreement) read() {
 		}
 	}
 	a.into(&a.results, a.file(stored.ResultsFile))
-	a.into(&a.summary, eddyOutput(a.T, "trace --json", a.dir))
-	a.requests = queried[requestRow](a.T, a.dir, "select * from requests order by t, rowid")
+	summary, warnings, _ := eddyResult(a.T, "trace", "--json", a.dir)
+	if a.into(&a.summary, summary); warnings != "" {
+		a.Errorf("the files are complete, but the summary warns: %s", warnings)
+	}
+	logs, _ := filepath.Glob(filepath.Join(a.dir, stored.LogDir, "*.log"))
+	for _, log := range logs {
+		for line := range strings.Lines(a.file(filepath.Join(stored.LogDir, filepath.Base(log)))) {
+			record := rawRecord{Level: "plain"}
+			if line[0] == '{' {
+				record = decoded[rawRecord](a.T, line)
+			}
+			a.records = append(a.records, record)
+		}
+	}
+	if a.hasSQL {
+		a.requests = queried[requestRow](a.T, a.dir, "select * from requests order by t, rowid")
+	}
 
 	eddyOutput(a.T, "trace --html", filepath.Join(a.dir, "page.html"), a.dir)
 	data := regexp.MustCompile(`<script id="data"[^>]*>([^<]*)<`).FindStringSubmatch(a.file("page.html"))[1]
@@ -229,12 +285,19 @@ func (a *agreement) read() {
 // equal checks that all views have the same number, and notes that it was compared unless it is 0.
 func (a *agreement) equal(what string, views ...int) {
 	a.Helper()
+	views = slices.DeleteFunc(views, func(n int) bool { return n == skipped })
 	if a.seen[what] += views[0]; slices.Min(views) != slices.Max(views) {
 		a.Errorf("%s: the views have %v", what, views)
 	}
 }
 
+// skipped is the result of a query if sqlite3 is missing.
+const skipped = math.MinInt
+
 func (a *agreement) count(query string) int {
+	if !a.hasSQL {
+		return skipped
+	}
 	return queried[struct{ N int }](a.T, a.dir, "select count(*) n from "+query)[0].N
 }
 
@@ -268,11 +331,6 @@ func (a *agreement) checkCounts() {
 		a.equal("lost message", lost[why], a.summary.Lost[why], a.count("messages where lost = '"+why+"' and fault in (select id from faults)"))
 	}
 	a.equal("record", a.summary.Records, a.count("records where level is null"))
-	logged := 0
-	for _, l := range a.summary.Logged {
-		logged += l.Count
-	}
-	a.equal("warning", logged, a.count("records where level in ('warn', 'error')"))
 	var all, failed, unknown int
 	for _, c := range a.page.Charts {
 		if strings.HasPrefix(c.Title, "requests that failed") {
@@ -323,6 +381,14 @@ func (a *agreement) checkSlowest() {
 	a.equal("unanswered", report.Unanswered, a.count("requests where reply is null"))
 	a.equal("late", report.Late, a.count("requests where late"))
 	for _, r := range report.Requests {
+		if !a.hasSQL { // These are then the requests to follow.
+			row := requestRow{ID: r.ID, Outcome: string(r.Outcome)}
+			if r.Late {
+				row.Late, row.Error = 1, "net-timeout"
+			}
+			a.requests = append(a.requests, row)
+			continue
+		}
 		q := a.requests[slices.IndexFunc(a.requests, func(q requestRow) bool { return q.ID == r.ID })]
 		if string(r.Outcome) != q.Outcome || r.Late != (q.Late == 1) || !r.Late && math.Abs(r.Latency.Seconds()*1000-q.Ms) > 1e-6 {
 			a.Errorf("--slowest has %+v for %+v", r, q)
@@ -406,6 +472,7 @@ func (a *agreement) checkValues() {
 		    select j.value from requests f, json_each(coalesce(f.reply->'messages', f.reply->'value')) j where f.final)))`))
 	for _, spread := range a.summary.Missing {
 		followed := decoded[timeline.Timeline](a.T, eddyOutput(a.T, "trace --json --follow", spread.Value, a.dir))
+		a.checkConclusion(spread.Value, &followed)
 		var without []string
 		for _, cause := range followed.Missing {
 			without = append(without, cause.Node)
@@ -416,6 +483,9 @@ func (a *agreement) checkValues() {
 	}
 	for _, spread := range a.summary.Slowest {
 		a.seen["slowest value"]++
+		for i, hop := range spread.Path[1:] {
+			a.expectMessage("hop", spread.Path[i].Node, hop.Node, func(m *rawMessage) bool { return m.delivered })
+		}
 		text := eddyOutput(a.T, "trace --follow", spread.Value, a.dir)
 		var took time.Duration
 		if found := regexp.MustCompile(`It took ([\d.]+) (\w+)`).FindStringSubmatch(text); found != nil {
@@ -425,5 +495,108 @@ func (a *agreement) checkValues() {
 		if missing[spread.Value] != nil || (took-spread.Took).Abs() > spread.Took/100 || spans[spread.Value]+1 < spread.Took.Microseconds() {
 			a.Errorf("the summary has %+v, the page %d µs, and --follow\n%s", spread, spans[spread.Value], text)
 		}
+	}
+}
+
+// checkWarnings compares what stands out with the records, the log lines and the results.
+func (a *agreement) checkWarnings() {
+	raw := make(map[string]int)
+	isTraced := slices.ContainsFunc(a.records, func(r rawRecord) bool { return r.Level == "" })
+	for _, r := range a.records {
+		switch repeatsRecord := isTraced && r.Runtime && slices.Contains(trace.Kinds(), r.Event); {
+		case r.Level == "" && r.Event == "timeout" && r.Actor == "rpc":
+			raw["timeout"]++
+		case (r.Level == "warn" || r.Level == "error") && !repeatsRecord:
+			raw["warning"]++
+		}
+		if r.Level != "" {
+			raw["log line"]++
+		}
+	}
+	logged, timedOut := 0, 0
+	for _, l := range a.summary.Logged {
+		logged += l.Count
+	}
+	for _, r := range a.summary.Requests {
+		timedOut += r.TimedOut
+	}
+	a.equal("warning", raw["warning"], logged, a.count(fmt.Sprintf("records where level in ('warn', 'error') and not (%t and event in ('%s'))",
+		isTraced, strings.Join(trace.Kinds(), "','"))))
+	a.equal("log line", raw["log line"], a.count("logs where t is not null"))
+	a.equal("timeout", raw["timeout"], timedOut)
+	exited := slices.ContainsFunc(a.results.Problems, func(p struct{ Kind string }) bool { return p.Kind == "exit" })
+	if a.seen["crash"] += len(a.summary.Crashes); exited && a.summary.Crashes == nil {
+		a.Error("the summary has no crash")
+	}
+	for _, crash := range a.summary.Crashes {
+		if !slices.ContainsFunc(a.records, func(r rawRecord) bool { return r.Node == crash.Node && r.Event == "escalate" }) {
+			a.Errorf("the summary has a crash of %s, but its log has none", crash.Node)
+		}
+	}
+}
+
+// expectMessage checks that the network had a message on a link, with some property.
+func (a *agreement) expectMessage(what, src, dest string, holds func(*rawMessage) bool) {
+	a.Helper()
+	a.seen[what]++
+	for _, m := range a.messages {
+		if m.Src == src && m.Dest == dest && holds(m) {
+			return
+		}
+	}
+	a.Errorf("%s: there is no such message from %s to %s", what, src, dest)
+}
+
+// checkConclusion looks up what --follow says about a missing value in the messages and the records.
+func (a *agreement) checkConclusion(value string, followed *timeline.Timeline) {
+	hasValue := regexp.MustCompile(`[\[,:]` + value + `[\],}]`).Match
+	for _, cause := range followed.Missing {
+		if strings.Contains(cause.Text, ", but the message was lost") {
+			a.expectMessage("lost transfer", cause.Src, cause.Dest, func(m *rawMessage) bool { return !m.delivered && hasValue(m.Body) })
+		}
+		for _, m := range a.messages {
+			if cause.Kind == timeline.NotSent && m.Src == cause.Src && m.Dest == cause.Dest && m.delivered && regexp.MustCompile(`"messages":\[(\d+,)*`+value+`\b`).Match(m.Body) {
+				a.Errorf("%s, but the network has %s", cause.Text, m.Body)
+			}
+		}
+	}
+	var node, actor string
+	for _, line := range followed.Conclusion {
+		if found := regexp.MustCompile(`^Its trail ends at (\S+) (\S+)\. `).FindStringSubmatch(line); found != nil {
+			node, actor = found[1], found[2]
+		} else if id := regexp.MustCompile(`^ +[\d.]+ s .*? (n\d\S*:[\d.]+) `).FindStringSubmatch(line); id != nil {
+			a.seen["trail"]++
+			if !slices.ContainsFunc(a.records, func(r rawRecord) bool { return r.ID == id[1] && r.Node == node && r.Actor == actor }) {
+				a.Errorf("%s %s has no record for: %s", node, actor, line)
+			}
+		}
+	}
+}
+
+// checkChains checks the views of [services.Chain] that depend on its actors.
+func (a *agreement) checkChains() {
+	a.equal("fact without its sender", 0, a.count(`facts f where about = 'learned' and not exists (select 1 from messages m
+		where m.id = f.origin and m.src = f.src and m.dest = f.node
+		  and (m.body->>'message' = f.value or f.value in (select value from json_each(m.body, '$.messages'))))`))
+	var from, until, busy time.Duration = math.MaxInt64, 0, 0
+	for _, op := range a.operations {
+		if !op.invoked.Final {
+			if from, until = min(from, op.invoked.Time), max(until, op.invoked.Time); op.completed.Type == "ok" {
+				until = max(until, op.completed.Time)
+			}
+		}
+	}
+	busiest := a.summary.Busiest
+	for _, r := range a.records {
+		at := time.Unix(0, r.Time).Sub(time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC))
+		if r.Node == busiest.Node && r.Actor == busiest.Path && from <= at && at <= until {
+			busy, a.seen["handler"] = busy+r.Took, a.seen["handler"]+1
+		}
+	}
+	if share := float64(busy) / float64(until-from); math.Abs(share/busiest.Share-1) > 0.03 {
+		a.Errorf("the summary has %+v, and the records a share of %v", busiest, share)
+	}
+	if !slices.ContainsFunc(a.page.Charts, func(c struct{ Title, Note string }) bool { return c.Title == "actors: % of the time in handlers" }) {
+		a.Errorf("the page has the charts %v", a.page.Charts)
 	}
 }

@@ -1,11 +1,15 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"os/signal"
+	"slices"
 	"strings"
+	"syscall"
 
 	"github.com/spf13/pflag"
 
@@ -13,6 +17,7 @@ import (
 	"eddy/cli/internal/command"
 	"eddy/cli/internal/tables"
 	"eddy/internal/model"
+	"eddy/testbench"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -41,12 +46,27 @@ func (c *traceCommand) checkSQL(flags *pflag.FlagSet) error {
 }
 
 // runSQL writes the database of a run, answers a query, or does both.
+// After a signal, or if the reader of the output has exited, it first terminates sqlite3 and removes the database.
 func (c *traceCommand) runSQL(to io.Writer, run *trace.Run) error {
+	ctx, restore := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer restore()
+	context.AfterFunc(ctx, restore) // A second signal does not wait.
+	pipes := make(chan os.Signal, 1)
+	signal.Notify(pipes, syscall.SIGPIPE) // A write then returns an error.
+	defer signal.Stop(pipes)
+	err := c.useTables(ctx, to, run)
+	if ctx.Err() != nil || errors.Is(err, syscall.EPIPE) {
+		return command.ExitStatus(testbench.ExitCouldNot)
+	}
+	return err
+}
+
+func (c *traceCommand) useTables(ctx context.Context, to io.Writer, run *trace.Run) error {
 	m, needed := model.Open(run), c.sql
 	if c.db != "" {
 		needed = "" // The file gets all tables.
 	}
-	db, err := tables.New(m, needed)
+	db, err := tables.New(ctx, m, needed)
 	if err != nil {
 		return err
 	}
@@ -64,11 +84,23 @@ func (c *traceCommand) runSQL(to io.Writer, run *trace.Run) error {
 	if query := strings.ToLower(c.sql); strings.Contains(query, "records") && (run.Untraced() || strings.Contains(query, "level")) {
 		command.Warn(unlistedLines(run, trace.Filter{}))
 	}
+	if strings.Contains(strings.ToLower(c.sql), "facts") && run.Untraced() {
+		command.Warn(unseenArrivals(m))
+	}
 	if err := cmdline.WriteOutput(c.db, db.Copy); err != nil || c.sql != "" {
 		return err
 	}
-	_, err = fmt.Fprintf(to, "requests, messages, records and faults in %s\n", c.db)
+	_, err = fmt.Fprintf(to, "requests, messages, records, logs and faults in %s\n", c.db)
 	return err
+}
+
+// unseenArrivals returns a warning if nodes have values for which no fact could be inferred.
+func unseenArrivals(m *model.Run) []string {
+	values, err := m.Values()
+	if err != nil || !slices.ContainsFunc(values.All, func(item model.Item) bool { return values.Unseen(&item) != nil }) {
+		return nil
+	}
+	return []string{"Some values reached nodes in a form that Eddy does not recognise, so the view facts is missing these arrivals."}
 }
 
 // missingFromTables returns a warning for each reason why a table has fewer rows than the run had events.

@@ -14,9 +14,14 @@ import (
 // needSQLite skips a test if sqlite3 is missing, except in the gate, which installs it.
 func needSQLite(t *testing.T) {
 	t.Helper()
-	if _, err := exec.LookPath("sqlite3"); err != nil && os.Getenv("EDDY_CHECK") == "" {
+	if !hasSQLite() {
 		t.Skip("sqlite3 is not installed")
 	}
+}
+
+func hasSQLite() bool {
+	_, err := exec.LookPath("sqlite3")
+	return err == nil || os.Getenv("EDDY_CHECK") != ""
 }
 
 // queried returns the rows of a query.
@@ -63,18 +68,28 @@ func TestPlausibleQueriesAreRightOrGetANote(t *testing.T) {
 		{"broadcast", "(select count(*) from records where about = 'learned' and number = 7 and value = 7 and value = '7') >= 3", ""},
 		{"lin-kv", "(select count(*) > 0 and sum(late) > 0 and min(error = 'net-timeout') from requests where reply is null)", ""},
 		{"g-counter", "(select count(*) from requests where error = 'net-timeout') > 0", ""},
-		{"g-counter", "(select count(*) from records where event = 'receive') > 0", "view handled"},
+		{"g-counter", "(select count(*) from records where event = 'receive') > 0", ""},
 		{"g-counter", "(select count(*) = 0 from handled where actor = 'stdin') and (select count(*) > 0 from handled where actor = 'stdout')", ""},
 		{"g-counter", "(select max(value) > 10 and min(value >= coalesce(last, 0)) from " +
 			"(select value, lag(value) over (order by t) last from records where about = 'sum' and node = 'n1'))", ""},
-		{"g-counter", "(select max(reply->'value') from requests) is not null", "compared as text"},
-		{"broadcast", "(select count(*) from records l join records r on r.id = l.cause where l.about = 'learned') > 0", "view facts"},
+		{"g-counter", "(select max(reply->'value') from requests) is not null", ""},
+		{"broadcast", "(select count(*) from records l join records r on r.id = l.cause where l.about = 'learned') > 0", ""},
 		{"broadcast", "(select count(*) = count(src) from facts where about = 'learned')", ""},
-		{"lin-kv", "(with recursive c(id) as (select 'c7/1' union select r.id from records r, c where r.cause = c.id) select count(*) from c) > 0", "--slowest"},
+		{"lin-kv", "(with recursive c(id) as (select 'c7/1' union select r.id from records r, c where r.cause = c.id) select count(*) from c) > 0", ""},
 		{"broadcast", "(select max(json_array_length(body, '$.values')) from records) > 0", "is shortened"},
 		{"kafka", "(select count(*) from requests where key = 9 and key = '9') > 0", ""},
-		{"kafka", "(select count(*) from requests where body->>'key' = 9) = 0", "column key"},
-		{"kafka", "(select avg(ms) from requests where type = 'poll') > 0", "not final"},
+		{"kafka", "(select count(*) from requests where body->>'key' = 9) = 0", ""},
+		{"kafka", "(select avg(ms) from requests where type = 'poll') > 0", ""},
+		{"broadcast", "(select count(distinct src || ' -> ' || dest) from messages) > 0", ""},
+		{"broadcast", "(select count(*) from messages where lost) = 0", "lost is not null"},
+		{"broadcast", "(select count(*) from messages m where between_nodes and not m.lost group by 'x') > 0", "lost is not null"},
+		{"broadcast", "(select sum(lost) from messages) = 0", "lost is not null"},
+		{"broadcast", "(select count(*) from messages where lost = 1) = 0", "lost is not null"},
+		{"broadcast", "(select count(lost) > 0 from messages where lost is not null and lost = 'partition' group by src, lost order by lost)", ""},
+		{"broadcast", "(select min(1) from (select count(lost) as lost from messages) where lost)", ""},
+		{"broadcast", "(select count(*) from logs where text like '%where lost and found%') = 0", ""},
+		{"lin-kv", "(select count(*) from requests where outcome in ('ok', 'timeout')) > 0", "outcomes are"},
+		{"lin-kv", "(select count(*) from requests where outcome in ('ok', 'unknown') and error is not 'info') > 0", ""},
 		{"kafka", "(select avg(ms) from requests where type = 'poll' and not final) > 0", ""},
 	} {
 		out, notes, _ := eddyResult(t, "trace", "--json", "--sql", "select "+c.holds+" as holds", runs[c.workload])
@@ -89,7 +104,7 @@ func TestDatabaseHasEveryColumnAndAgreesWithQueries(t *testing.T) {
 	_, dir := scriptedRun(t, "kafka --trace full", "1s cut n1 n0,n2; 2s heal")
 	file := filepath.Join(t.TempDir(), "-run.db")
 	for range 2 { // The second call replaces the file.
-		expectMatches(t, eddyOutput(t, "trace --db", file, dir), "requests, messages, records and faults in")
+		expectMatches(t, eddyOutput(t, "trace --db", file, dir), "requests, messages, records, logs and faults in")
 	}
 	for _, table := range []string{"requests", "messages", "records", "faults", "handled", "facts"} {
 		var counts []string
@@ -158,7 +173,7 @@ func TestQueryChangesNothingAndAWrongOneNamesTheTables(t *testing.T) {
 		".once " + made + "\nselect 1":              "syntax error",
 		"select 1;\n.shell touch " + made + "\n;--": "syntax error",
 	} {
-		if _, message, status := eddyResult(t, "trace", "--sql", query, dir); status != 2 || !strings.Contains(message, want) || !strings.Contains(message, "requests, messages, records and faults") {
+		if _, message, status := eddyResult(t, "trace", "--sql", query, dir); status != 2 || !strings.Contains(message, want) || !strings.Contains(message, "requests, messages, records, logs and faults") {
 			t.Errorf("%s: status %d, %s", query, status, message)
 		}
 	}
@@ -230,4 +245,46 @@ func TestHelpKeepsTheLinesOfTheSchema(t *testing.T) {
 	if text := eddyOutput(t, "help sql"); !strings.Contains(text, "\n  create table requests (\n") {
 		t.Error(text)
 	}
+}
+
+func TestPlainLogLinesOfAProcessHaveTheirTimes(t *testing.T) {
+	needSQLite(t)
+	store, script := t.TempDir(), filepath.Join(t.TempDir(), "node.sh")
+	const text = "printf 'cache is cold\\n\\377\\n' >&2; exec \"$1\" serve echo\n"
+	if err := os.WriteFile(script, []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	eddyOutput(t, "test echo --engine builtin --node-count 1 --time-limit 0.2 --rate 50 --quiet --bin sh --store", store, "--", script, eddyProgram(t))
+	const query = "select text, t > 0 and t <= (select max(ended) + 60 from requests) timed from logs where node = 'n0' and level is null order by line"
+	if got := eddyOutput(t, "trace --json --sql", query, filepath.Join(store, "latest")); got != `{"text":"cache is cold","timed":1}`+"\n"+`{"text":"`+"\uFFFD"+`","timed":1}`+"\n" {
+		t.Error(got)
+	}
+}
+
+// withSQLite returns a value for PATH in which sqlite3 is a script. The real program is its variable $real.
+func withSQLite(t *testing.T, script string) string {
+	needSQLite(t)
+	real, _ := exec.LookPath("sqlite3")
+	dir := t.TempDir()
+	// Another process writes the file, because a child of this one could inherit it while it is open for writing.
+	write := exec.Command("sh", "-c", "cat > sqlite3 && chmod +x sqlite3")
+	write.Dir, write.Stdin = dir, strings.NewReader("#!/bin/sh\nreal='"+real+"'\n"+script+"\n")
+	if err := write.Run(); err != nil {
+		t.Fatal(err)
+	}
+	return dir + string(os.PathListSeparator) + os.Getenv("PATH")
+}
+
+func TestQueryAccessesNoFileEvenIfSafeModeAllowsIt(t *testing.T) {
+	t.Setenv("PATH", withSQLite(t, `[ "$1" = -version ] && exec echo 3.38.0
+for arg; do shift; [ "$arg" = -safe ] || set -- "$@" "$arg"; done; exec "$real" "$@"`))
+	_, dir := scriptedRun(t, "echo", "1s end")
+	made := filepath.Join(dir, "made")
+	for _, name := range []string{"writefile", `"WriteFile" `, "[writefile]/**/", "`writefile`--\n"} {
+		_, message, status := eddyResult(t, "trace", "--sql", "select "+name+"('"+made+"', 'x')", dir)
+		if _, err := os.Stat(made); err == nil || status != 2 || !strings.Contains(message, "must not access files") {
+			t.Fatalf("%s: status %d, %s", name, status, message)
+		}
+	}
+	expectMatches(t, eddyOutput(t, "trace --sql", "select count(*) n from logs where text like '%edit%'", dir), "n 0")
 }

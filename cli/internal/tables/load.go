@@ -16,6 +16,7 @@ import (
 
 	"eddy/internal/lazy"
 	"eddy/internal/model"
+	"eddy/trace"
 )
 
 // Schema creates the tables and the views. Its comments are their documentation.
@@ -71,11 +72,19 @@ type loader struct {
 // load writes the statements for the wanted tables and columns of a run. It returns the value of [loader.shortened].
 func load(to io.Writer, m *model.Run, wanted names) (shortened map[string]int, err error) {
 	l := &loader{out: bufio.NewWriterSize(to, 64<<10), wanted: wanted, shortened: make(map[string]int)}
+	causes := new(model.Causes)
+	if wanted.has("records") && (wanted.has("origin") || wanted.has(star)) { // This takes a pass over the logs.
+		if causes, err = m.Causes(); err != nil {
+			return nil, err
+		}
+	}
+	origin := column[*trace.Record]{"origin", func(e *trace.Record) any { return name(causes.OriginOf(e)) }}
 	fmt.Fprintf(l.out, "pragma journal_mode = off;\npragma synchronous = off;\nbegin;\npragma application_id = %d;\n%s\n", applicationID, Schema)
 	for _, err := range []error{
 		fill(l, "requests", requestColumns, func(r request) bool { return r.Shortened }, func(each func(request) error) error { return eachRequest(m, each) }),
 		fill(l, "messages", messageColumns, func(m *model.Message) bool { return m.Bytes > 0 }, m.Messages),
-		fill(l, "records", recordColumns, isShortened, m.Files.MergedWithLogLines),
+		fill(l, "records", append(slices.Clip(recordColumns), origin), isShortened, m.Files.MergedWithLogLines),
+		fill(l, "logs", logColumns, func(model.LogLine) bool { return false }, m.LogLines),
 		fill(l, "faults", faultColumns, func(faultRow) bool { return false }, func(each func(faultRow) error) error { return eachFault(m, each) }),
 	} {
 		if err != nil {
@@ -83,7 +92,7 @@ func load(to io.Writer, m *model.Run, wanted names) (shortened map[string]int, e
 		}
 	}
 	// SQLite indexes a join by itself, but it scans the whole table for each row of a subquery or a recursion.
-	for _, index := range [][2]string{{"requests", "id"}, {"messages", "id"}, {"records", "id"}, {"records", "cause"}} {
+	for _, index := range [][2]string{{"requests", "id"}, {"messages", "id"}, {"records", "id"}, {"records", "cause"}, {"records", "origin"}} {
 		if wanted.has(index[0]) && wanted.has(index[1]) && wanted.has(nested) {
 			fmt.Fprintf(l.out, "create index %s_%s on %[1]s (%[2]s);\n", index[0], index[1])
 		}

@@ -2,44 +2,34 @@ package tables
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"eddy/internal/faults"
+	"eddy/internal/lazy"
 	"eddy/workload/report"
 )
 
-// traps lists the kinds of query that run without an error, but probably do not mean what they seem to. A query gets
-// the note if it matches all patterns in has, and not the one in unless, which shows that its author knows.
-var traps = []struct {
-	has          []string
-	unless, note string
-}{
-	{[]string{`\boutcome\b`, `'(fail|info)'`}, `\blevel\b`,
-		"The outcomes are ok, failed and unknown."},
-	{[]string{`->\s*'`}, `json_`,
-		"The operator -> gives JSON text, which is compared as text. Use ->> for a number."},
-	{[]string{`(->>\s*'|'\$\.)key'\)?\s*(=|!=|<|>|in\b)`}, `\bcast\b`,
-		"In JSON, the keys of kafka are strings, and the others are numbers. The column key equals both 9 and '9'."},
-	{[]string{`\brecords\b`, `'receive'`}, `\bstdin\b|\bactor\s*(=|like|glob|in\b)`,
-		"The event receive also has a row at stdin for each input, and omits timers and stdout. The view handled has one row for each call of a handler."},
-	{[]string{`\brecords\b.*\brecords\b`, `\bid\s*=\s*\w+\.cause\b|\bcause\s*=\s*\w+\.id\b`}, `\bactor\s*(=|!=|<>|like|glob|in\b|not\b)|\bunion\b`,
-		"A message has a record at stdout, at stdin and at its actor, so this join may repeat rows. The view facts has the sender of a fact's cause."},
-	{[]string{`\bunion\b`, `\w\.cause\b|\bcause\s*=`}, `^$`,
-		"Causes lead through timers, and not to the messages that a handler waited for. --slowest has the critical path of a request."},
-	{[]string{`\brequests\b`, `\bms\b`, `\b(avg|median|percentile\w*|cume_dist|percent_rank|ntile|row_number)\s*\(|\blimit 1 offset\b`}, `\bfinal\b`,
-		"The latencies in a report leave out the final phase. To do the same, add: and not final."},
-}
+// These patterns find two mistakes that run without an error. They see a query in lower case, with single spaces.
+var (
+	// A text is false in SQLite, so the column lost must not stand alone as a condition, or be compared with a number.
+	lostAsBoolean = lazy.Regexp(`(\b(where|and|or|not|when|on)[ (]+|\b(sum|avg|total|iif) ?\( ?)(\w+\.)?lost ?` +
+		`($|[);,]|\b(and|or|then|group|order|limit|union)\b|(=|==|!=|<>|is( not)?) ?(0|1|true|false)\b)`)
+	// A query may give the names lost and outcome to results of its own.
+	renamed  = lazy.Regexp(`(\bas|\bend|null|\)) (lost|outcome)\b`)
+	outcomes = lazy.Regexp(`\boutcome ?(=|==|!=|<>|is( not)?|(not )?in) ?\(?( ?'[^']*' ?,?)+`)
+	literal  = lazy.Regexp(`'[^']*'`)
+)
 
-// Notes returns remarks on the ways in which the result of a query may mislead.
+// Notes returns remarks on the ways in which the result of a query misleads.
 func (d *Database) Notes(query string) (notes []string) {
 	text, words := strings.Join(strings.Fields(strings.ToLower(query)), " "), namesIn(query)
-	fails := func(pattern string) bool { return !regexp.MustCompile(pattern).MatchString(text) }
-	for _, trap := range traps {
-		if !slices.ContainsFunc(trap.has, fails) && fails(trap.unless) {
-			notes = append(notes, trap.note)
-		}
+	if !renamed().MatchString(text) && lostAsBoolean().MatchString(literal().ReplaceAllString(text, "''")) {
+		notes = append(notes, "The column lost holds a reason, which SQLite takes for false. Write lost is not null, or lost is null.")
+	}
+	isUnknown := func(name string) bool { return !slices.Contains([]string{"'ok'", "'failed'", "'unknown'"}, name) }
+	if compared := strings.Join(outcomes().FindAllString(text, -1), " "); !renamed().MatchString(text) && slices.ContainsFunc(literal().FindAllString(compared, -1), isUnknown) {
+		notes = append(notes, "The outcomes are ok, failed and unknown. The column error has names such as net-timeout.")
 	}
 	severalRows := slices.ContainsFunc(d.run.Faults, func(f faults.Fault) bool { return len(f.Nodes) > 1 })
 	if words["faults"] && severalRows && (words["count"] || words["sum"]) && !words["distinct"] && !words["node"] && !words["nodes"] {

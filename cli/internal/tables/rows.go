@@ -143,6 +143,14 @@ func isShortened(e *trace.Record) bool {
 	return e.Level == "" && e.Raw != nil && (bytes.Contains(e.Body, []byte("…")) || bytes.HasPrefix(e.Body, []byte(`"`)))
 }
 
+var logColumns = []column[model.LogLine]{
+	{"t", func(l model.LogLine) any { return seconds(l.At) }},
+	{"node", func(l model.LogLine) any { return l.Node }},
+	{"line", func(l model.LogLine) any { return int64(l.Number) }},
+	{"level", func(l model.LogLine) any { return strings.ToLower(name(l.Level)) }},
+	{"text", func(l model.LogLine) any { return bytes.ToValidUTF8(l.Text, []byte("\uFFFD")) }},
+}
+
 // faultRow is the source of a row of faults.
 type faultRow struct {
 	*faults.Fault

@@ -49,7 +49,18 @@ create table records (
   level text collate nocase,  -- null unless this is a log line
   text text,      -- the description, or a log line's error
   body text,      -- the body of the message, or the whole log line
-  shortened int   -- 1 if --trace-body has cut the body
+  shortened int,  -- 1 if --trace-body has cut the body
+  origin text     -- the input of the node with which its chain of causes
+                  -- began, such as c7/4; null if a timer began it
+);
+
+-- One row for each line of a node's log that is not a record of a trace.
+create table logs (
+  t real,         -- null for plain text under Maelstrom
+  node text,
+  line int,       -- its number in node-logs/NODE.log
+  level text collate nocase,  -- null for plain text
+  text text       -- the whole line
 );
 
 -- One row for each fault and each node that it hit or cut off. A partition
@@ -67,11 +78,13 @@ create table faults (
 
 -- One row for each time that an actor handled a message.
 create view handled as
-  select t, node, actor, type, id, cause, sender, waited_ms, took_ms, depth
+  select t, node, actor, type, id, cause, sender, waited_ms, took_ms, depth,
+    origin
   from records where took_ms is not null and actor != 'stdin';
 
--- One row for each fact or decision. src has sent the message that caused it.
+-- One row for each fact or decision. src has sent its origin.
 create view facts as
   select t, node, actor, about, peer, value, key, offset, first, last, old,
-    new, cause, (select src from messages m where m.id = cause) as src
+    new, cause, (select src from messages m where m.id = origin) as src,
+    number, origin
   from records where about is not null;

@@ -2,6 +2,7 @@ package tables
 
 import (
 	"bytes"
+	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -9,9 +10,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"eddy/cli/internal/scratch"
+	"eddy/internal/lazy"
 	"eddy/internal/model"
 	"eddy/workload/report"
 )
@@ -27,20 +30,22 @@ const (
 
 // Database is a temporary database with the tables of a run.
 type Database struct {
+	ctx          context.Context // terminates sqlite3
 	program, dir string
+	unsafe       bool // safe mode does not reject the functions in [accessesFiles]
 	remove       func()
 	run          *model.Run
 	shortened    map[string]int // see [loader]
 }
 
 // New creates the database of a run. Unless query is empty, it fills only the tables and columns which that needs. The
-// caller must call [Database.Close].
-func New(m *model.Run, query string) (*Database, error) {
-	program, err := findProgram()
+// caller must call [Database.Close]. When ctx is done, sqlite3 is killed.
+func New(ctx context.Context, m *model.Run, query string) (*Database, error) {
+	d := &Database{ctx: ctx, run: m}
+	err := d.findProgram()
 	if err != nil {
 		return nil, err
 	}
-	d := &Database{program: program, run: m}
 	if d.dir, d.remove, err = scratch.New("sql"); err != nil {
 		return nil, err
 	}
@@ -67,25 +72,29 @@ func New(m *model.Run, query string) (*Database, error) {
 	return d, nil
 }
 
-func findProgram() (string, error) {
-	program, err := exec.LookPath("sqlite3")
+func (d *Database) findProgram() (err error) {
+	if d.program, err = exec.LookPath("sqlite3"); err != nil {
+		return errors.New("--sql and --db need the program sqlite3, which is not on the PATH: " + install)
+	}
+	version, err := exec.Command(d.program, "-version").Output()
 	if err != nil {
-		return "", errors.New("--sql and --db need the program sqlite3, which is not on the PATH: " + install)
+		return fmt.Errorf("%s does not run (%w): %s", d.program, err, install)
 	}
-	version, err := exec.Command(program, "-version").Output()
-	if err != nil {
-		return "", fmt.Errorf("%s does not run (%w): %s", program, err, install)
+	var major, minor, patch int
+	if n, _ := fmt.Sscanf(string(version), "%d.%d.%d", &major, &minor, &patch); n >= 2 && major == 3 && minor < minorMin {
+		return fmt.Errorf("--sql and --db need SQLite 3.%d or later, but %s is 3.%d: install a newer one", minorMin, d.program, minor)
 	}
-	var major, minor int
-	if _, err := fmt.Sscanf(string(version), "%d.%d", &major, &minor); err == nil && major == 3 && minor < minorMin {
-		return "", fmt.Errorf("--sql and --db need SQLite 3.%d or later, but %s is 3.%d: install a newer one", minorMin, program, minor)
-	}
-	return program, nil
+	d.unsafe = slices.Compare([]int{major, minor, patch}, []int{3, 40, 1}) < 0
+	return nil
 }
+
+// accessesFiles matches a call of a function that safe mode should reject, but does not before SQLite 3.40.1. The name
+// may be quoted, and a comment may follow it.
+var accessesFiles = lazy.Regexp(`(?i)\b(edit|fts3_tokenizer|load_extension|readfile|writefile|zipfile|zipfile_cds)["'\]\x60\s]*(\(|/\*|--)`)
 
 // command returns a call of sqlite3 that ignores the user's settings, and stops at the first error.
 func (d *Database) command(args ...string) (cmd *exec.Cmd, stderr *bytes.Buffer) {
-	cmd = exec.Command(d.program, append([]string{"-init", os.DevNull, "-batch", "-bail"}, args...)...)
+	cmd = exec.CommandContext(d.ctx, d.program, append([]string{"-init", os.DevNull, "-batch", "-bail"}, args...)...)
 	stderr = new(bytes.Buffer)
 	cmd.Dir, cmd.Stderr = d.dir, stderr
 	return cmd, stderr
@@ -127,6 +136,9 @@ func MayReplace(path string) error {
 // Query writes the result of a query: as one JSON object for each row, or as a table with at most limit rows. A limit
 // of 0 is no limit.
 func (d *Database) Query(to io.Writer, query string, asJSON bool, limit int) error {
+	if call := accessesFiles().FindStringSubmatch(query); d.unsafe && call != nil {
+		return fmt.Errorf("--sql: cannot use the function %s, because a query must not access files", call[1])
+	}
 	// The space keeps sqlite3 from taking the query for an option, or for one of its dot commands.
 	cmd, stderr := d.command("-safe", "-readonly", "-json", fileName, " "+query)
 	stdout, err := cmd.StdoutPipe()
@@ -147,7 +159,7 @@ func (d *Database) Query(to io.Writer, query string, asJSON bool, limit int) err
 		if message = strings.TrimSpace(message); message == "" {
 			message = err.Error()
 		}
-		return fmt.Errorf("--sql: %s\nThe tables are requests, messages, records and faults, and the views handled and facts; "+
+		return fmt.Errorf("--sql: %s\nThe tables are requests, messages, records, logs and faults, and the views handled and facts; "+
 			"the help topic sql lists their columns", message)
 	}
 	return out.flush()
