@@ -22,8 +22,8 @@ type facts struct {
 	partial  *string                    // see [Run.Partial]; nil until it is needed
 }
 
-// Visit is like [trace.Run.Visit]. It also collects the facts for [Run.Values] and [Run.Causes], which saves a pass over
-// the logs.
+// Visit is like [trace.Run.Visit]. It also collects the facts for [Run.Values] and [Run.Causes], which saves a pass
+// over the logs.
 func (m *Run) Visit(v trace.Visitor) (trace.Tally, error) {
 	if m.facts != nil {
 		return m.Files.Visit(v)

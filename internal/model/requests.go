@@ -119,8 +119,8 @@ func (c *clients) addReply(m *trace.Message) {
 	}
 }
 
-// RequestOf returns the request that a message in the network is, or that it is the first reply to, or else nil. It reads
-// only the journal, so the request may not have its operation and its outcome yet.
+// RequestOf returns the request that a message in the network is, or that it is the first reply to, or else nil. It
+// reads only the journal, so the request may not have its operation and its outcome yet.
 func (m *Run) RequestOf(number int64) *Request { return m.readJournal().clients.byNumber[number] }
 
 // RequestNamed is like [Run.RequestOf] for the ID of a request.

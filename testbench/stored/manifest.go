@@ -40,7 +40,7 @@ type Manifest struct {
 	Stopped           string    `json:"stopped,omitempty"` // like Unfinished, a copy of the checker's option
 	Unfinished        bool      `json:"unfinished,omitempty"`
 	Values            []string  `json:"values,omitempty"` // see [workload.Workload]
-	// Warnings has a sentence for each reason why the verdict is not the whole result: a busy machine, or missed targets.
+	// Warnings has the sentences that qualify the verdict: the machine was too busy, or targets were missed.
 	Warnings []string `json:"warnings,omitempty"`
 	// Sizes holds the sizes of the history and the messages at the end of the run, by file name. It shows whether a copy
 	// of the run is complete.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -379,7 +380,10 @@ func TestRunsOfEarlierReleasesOpenWithTheirCharts(t *testing.T) {
 
 func TestHeaderHasMissedTargetsAndTheCaptionInventsNothing(t *testing.T) {
 	page := filepath.Join(t.TempDir(), "page.html")
-	ran(t, "sim", "broadcast", "--challenge", "3d", "--trace", "off", "--seed", "1", "--quiet", "--store", t.TempDir(), "--html", page, "--", "--strategy", "batch", "--interval", "900ms")
+	missing := exec.Command(eddy, "sim", "broadcast", "--challenge", "3d", "--trace", "off", "--seed", "1", "--store", t.TempDir(), "--html", page, "--", "--strategy", "batch", "--interval", "900ms")
+	if report, _ := missing.CombinedOutput(); missing.ProcessState.ExitCode() != 1 {
+		t.Fatalf("the run has missed no target:\n%s", report)
+	}
 	if got := open(t, page).text("#warnings"); !strings.Contains(got, "Missed targets: median stable latency < 400 ms") {
 		t.Errorf("the header has %q", got)
 	}

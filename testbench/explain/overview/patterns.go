@@ -33,8 +33,8 @@ func (c *counting) patterns(keys []actorKey) map[actorKey]string {
 	return patterns
 }
 
-// patternOf replaces the names in a path for which folds returns true with *. A name is a part of the path, or a word in
-// one, as in peer-n1. upTo is the path up to that part, and is empty for a word.
+// patternOf replaces the names in a path for which folds returns true with *. A name is a part of the path, or a word
+// in one, as in peer-n1. upTo is the path up to that part, and is empty for a word.
 func patternOf(path string, folds func(name, upTo string) bool) string {
 	parts, end := strings.Split(path, "/"), -1
 	for i, part := range parts {

@@ -97,7 +97,8 @@ type NodeSummary struct {
 }
 
 // ActorSummary holds the metrics of one actor, or of a group of actors with the
-// same path. Counts are totals, but times and Deepest describe the run under load. Quantiles are accurate to within 12 %.
+// same path. Counts are totals, but times and Deepest describe the run under load.
+// Quantiles are accurate to within 12 %.
 type ActorSummary struct {
 	Node    string `json:"node"` // empty for a group
 	Path    string `json:"path"` // for a group, the names of nodes and numbers are replaced by *

@@ -79,8 +79,8 @@ func (l *link) Receive(c *actor.Context[event], e event) {
 	}
 }
 
-// Chain returns a service for broadcast, in which a value passes a request handler, the actor set, and an actor for each
-// neighbour, which sends it on a tick. The nodes form a line. The mistake is empty, or one of these:
+// Chain returns a service for broadcast, in which a value passes a request handler, the actor set, and an actor for
+// each neighbour, which sends it on a tick. The nodes form a line. The mistake is empty, or one of these:
 //
 //	ack-clears   a reply makes a neighbour's actor forget all values, including those that it has not sent
 //	gives-up     a timeout makes it forget the values of that call
