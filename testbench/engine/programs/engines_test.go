@@ -8,6 +8,7 @@ import (
 	"bytes"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"reflect"
 	"runtime"
@@ -25,25 +26,29 @@ import (
 
 // onBothEngines builds the package in dir for each engine of this system, and runs a subtest with it.
 func onBothEngines(t *testing.T, dir string, test func(t *testing.T, p Programs)) {
-	cache, err := os.UserCacheDir()
-	if err != nil {
-		cache = t.TempDir()
-	}
 	for name, how := range map[string]Build{"native": {}, "wasm": {WASM: true}} {
 		if !how.WASM && runtime.GOOS != "linux" {
 			continue
 		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			loader := NewLoader(filepath.Join(cache, "eddy"), func(string) {})
-			defer loader.Close()
-			p, err := loader.Load(dir, how)
-			if err != nil || p.HaveWASM() != how.WASM {
-				t.Fatalf("WebAssembly: %v, error %v", p.HaveWASM(), err)
-			}
-			test(t, p)
+			test(t, load(t, dir, how))
 		})
 	}
+}
+
+func load(t *testing.T, list string, how Build) Programs {
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		cache = t.TempDir()
+	}
+	loader := NewLoader(filepath.Join(cache, "eddy"), func(string) {})
+	defer loader.Close()
+	p, err := loader.Load(list, how)
+	if err != nil || p.HaveWASM() != how.WASM {
+		t.Fatalf("WebAssembly: %v, error %v", p.HaveWASM(), err)
+	}
+	return p
 }
 
 // options returns the options of a short run under load, with pauses.
@@ -134,6 +139,26 @@ func TestSeedOrListOfPausesDeterminesTheRun(t *testing.T) {
 			}
 		}
 	})
+}
+
+// The run is long enough for several garbage collections, whose timing orders the goroutines.
+func TestWithoutPausesAPackageRunsLikeItsPrebuiltModule(t *testing.T) {
+	testscale.DeepOnly(t)
+	const dir = "../../../examples/nodes/go"
+	module := filepath.Join(t.TempDir(), "go") // The program sees its name.
+	build := exec.Command("go", "build", "-trimpath", "-o", module, ".")
+	build.Dir, build.Env = dir, append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm")
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	p := load(t, dir+","+module, Build{WASM: true})
+	o := options("broadcast", 3)
+	o.Concurrency, o.TimeLimit, o.LatencyMs, o.Pauses = "1n", 20*time.Second, 10, goroutines.PausesNever
+	o.Nemesis, o.NemesisInterval, o.Recovery = []string{"partition", "loss"}, 3*time.Second, 10*time.Second
+	got, _ := run(p[:1], o)
+	if want, failure := run(p[1:], o); failure != "" || !reflect.DeepEqual(got.History, want.History) {
+		t.Errorf("the histories differ, or the run fails: %s", failure)
+	}
 }
 
 func TestHabitsOfGoroutines(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"eddy/internal/actorkit/hosted"
 	"eddy/internal/gobuild"
@@ -40,26 +41,33 @@ func (h *Host) CodeWith(path, pauseModules string) ([]byte, error) {
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	var description []byte
 	if info.IsDir() {
-		if path, description, err = h.build(path, pauseModules); err != nil {
-			return nil, err
-		}
+		return h.build(path, pauseModules)
 	}
+	return readModule(path)
+}
+
+func readModule(path string) ([]byte, error) {
 	code, err := textfile.ReadBinary(path, textfile.ProgramBytesMax)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	return append(code, description...), nil
+	return code, nil
 }
 
-// sourceSection is the name of the custom section that holds a [points.Program] as JSON. A module carries it along when
-// it is sent to a worker.
-const sourceSection = "eddy.source"
+// These custom sections are added to a module that is built from a Go package, so they travel with it to a worker.
+const (
+	// sourceSection holds a [points.Program] as JSON.
+	sourceSection = "eddy.source"
+	// plainSection holds the module that Go builds from the unchanged source, unless the program needs the simulator's
+	// additions. Even idle pause points change what the compiler inlines, and thereby when garbage is collected.
+	plainSection = "eddy.plain"
+)
 
-// build builds a Go package. It returns the path of the module, and a section to append to it.
-func (h *Host) build(dir, pauseModules string) (path string, description []byte, err error) {
-	t, source := target(filepath.Join(h.cache, "wasi")), points.Program{}
+// build builds a Go package, and returns its module.
+func (h *Host) build(dir, pauseModules string) ([]byte, error) {
+	plain, source := target(filepath.Join(h.cache, "wasi")), points.Program{}
+	t := plain
 	t.Change = func(packages []byte) (_ []string, err error) {
 		var files map[string][]byte
 		source, files, err = points.Insert(packages, points.Options{WASM: true, Modules: pauseModules, Links: filepath.Join(h.cache, "wasi-modules")})
@@ -69,12 +77,30 @@ func (h *Host) build(dir, pauseModules string) (path string, description []byte,
 		list, err := gobuild.Overlay(filepath.Join(h.cache, "wasi-sources"), nil, files)
 		return []string{"-overlay", list}, err
 	}
-	if path, err = t.Build(dir); err != nil {
-		return "", nil, err
+	code, err := buildModule(t, dir)
+	if err != nil {
+		return nil, err
 	}
-	text, err := json.Marshal(source)
-	content := join(uleb(uint64(len(sourceSection))), []byte(sourceSection), text)
-	return path, join([]byte{sectionCustom}, uleb(uint64(len(content))), content), err
+	description, _ := json.Marshal(source) // It has only strings and booleans.
+	code = appendSection(code, sourceSection, description)
+	if source.NoActors == "" || source.NeedsSupport {
+		return code, nil
+	}
+	unchanged, err := buildModule(plain, dir)
+	return appendSection(code, plainSection, unchanged), err
+}
+
+func buildModule(t gobuild.Target, dir string) ([]byte, error) {
+	path, err := t.Build(dir)
+	if err != nil {
+		return nil, err
+	}
+	return readModule(path)
+}
+
+func appendSection(code []byte, name string, content []byte) []byte {
+	head := append(uleb(uint64(len(name))), name...)
+	return slices.Concat(code, []byte{sectionCustom}, uleb(uint64(len(head)+len(content))), head, content)
 }
 
 // sourceOf describes a module, which must be well formed. It has no places unless [Host.build] has built it.

@@ -88,7 +88,15 @@ func (g *instance) Close() { g.stop() }
 // run runs the program until it exits, and returns the reason. The error is never nil.
 func (g *instance) run() error {
 	ctx := context.WithValue(context.Background(), guestKey{}, g)
-	module, err := g.program.host.runtime.InstantiateModule(ctx, g.program.module, wazero.NewModuleConfig().WithName("").WithStartFunctions())
+	variant := g.program.plain
+	if g.pauses.enabled {
+		variant = g.program.module
+	}
+	code, err := variant()
+	if err != nil {
+		return fmt.Errorf("%w: %w", limit.ErrNoStart, err)
+	}
+	module, err := g.program.host.runtime.InstantiateModule(ctx, code, wazero.NewModuleConfig().WithName("").WithStartFunctions())
 	if err != nil {
 		return fmt.Errorf("no start: %s", firstLine(err.Error()))
 	}

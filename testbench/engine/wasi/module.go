@@ -173,6 +173,13 @@ func readSections(code []byte) (all sections) {
 	return all
 }
 
+// checkSections returns an error if the module cannot be divided into sections.
+func checkSections(code []byte) (err error) {
+	defer damage.Return(&err)
+	readSections(code)
+	return nil
+}
+
 func (s sections) find(id byte) []byte {
 	if i := slices.IndexFunc(s, func(s section) bool { return s.id == id }); i >= 0 {
 		return s[i].data

@@ -27,7 +27,8 @@ type inserter struct {
 	places []string // see [Program.Places]
 	// support is the import path of the package that implements the calls in WebAssembly. It is empty for the native
 	// engine, where the runtime does.
-	support string
+	support      string
+	needsSupport bool // see [Program.NeedsSupport]
 }
 
 // insertion is text to be inserted at an offset in a file.
@@ -78,6 +79,7 @@ func (p *inserter) insert(name string, text []byte) []byte {
 		case *ast.ImportSpec:
 			if n.Path.Value == `"os/signal"` && p.support != "" {
 				all = append(all, insertion{offset(n.Path.Pos()), strconv.Quote(p.support + "/signal"), len(n.Path.Value)})
+				p.needsSupport = true
 			}
 		case *ast.FuncDecl:
 			return n.Doc == nil || !slices.ContainsFunc(n.Doc.List, func(c *ast.Comment) bool { return strings.HasPrefix(c.Text, "//go:nosplit") })
@@ -96,6 +98,7 @@ func (p *inserter) insert(name string, text []byte) []byte {
 			}
 			if repeated != nil && p.support != "" {
 				add(n.Body.Lbrace+1, " eddyruntime.HostPolls(); ")
+				p.needsSupport = true
 			}
 			for _, clause := range emptyCases(repeated) { // A channel that is always ready makes the loop spin.
 				point(clause.Colon+1, callWeight)

@@ -31,6 +31,8 @@ type Program struct {
 	// NoActors explains why the simulator can neither trace nor configure actors in the program, with a clause such as
 	// "it is not built on actor/node". It is empty if the simulator can.
 	NoActors string
+	// NeedsSupport is set if the program polls or waits for signals, which WebAssembly can do only with inserted code.
+	NeedsSupport bool
 }
 
 // Options specifies which points are inserted.
@@ -96,6 +98,7 @@ func Insert(list []byte, o Options) (p Program, changed map[string][]byte, err e
 	p.Places, p.Module, p.Dependencies = in.places, main.Module.Path, slices.Sorted(slices.Values(deps.others))
 	if o.WASM {
 		addSupport(changed, main, len(p.Places))
+		p.NeedsSupport = in.needsSupport
 	}
 	return p, changed, deps.redirect(main.Module, changed)
 }
