@@ -1,6 +1,7 @@
 package challenges
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -41,15 +42,15 @@ func TestRowShowsTheFindingsOfItsRun(t *testing.T) {
 }
 
 func TestMetRowShowsWrongReplies(t *testing.T) {
-	const errors = "error 13 (crash) 7 times from n0"
+	const replies = "error 13 (crash) 7 times from n0"
 	out := testbench.Outcome{
 		Results: checker.Results{Valid: checker.Valid, Workload: &set.Results{Repeated: checker.Multiplicities{{Value: []byte("4"), Times: 2}}}},
 		Run:     testbench.Run{Tolerated: []checker.Problem{{Node: "n1", Text: "sent a malformed reply."}}},
-		Meta:    report.Meta{Flags: []string{"sim", "--bin", "node"}, Errors: []string{errors}, Warnings: []string{"The machine is too busy."}},
+		Meta:    report.Meta{Flags: []string{"sim", "--bin", "node"}, Errors: []string{replies}, Warnings: []string{"The machine is too busy."}},
 	}
 	row := Of(workload.Challenge{Number: "3a"}, "broadcast", &out)
 	lines := strings.Split(row.Line, "\n  ")
-	if len(lines) != 4 || row.Status != 0 || lines[1] != "replies: "+errors || lines[2] != "warning: n1 sent a malformed reply." || len(row.Warnings) != 2 {
+	if len(lines) != 4 || row.Status != 0 || lines[1] != "replies: "+replies || lines[2] != "warning: n1 sent a malformed reply." || len(row.Warnings) != 2 {
 		t.Errorf("the row is\n%s", row.Line)
 	}
 }
@@ -71,7 +72,7 @@ func TestRowShowsEqualFindingsOnce(t *testing.T) {
 }
 
 func TestCauseOfAMissedTargetIsShownOnlyIfItAddsToTheRow(t *testing.T) {
-	const errors = "error 20 (key-does-not-exist) 30 times from n0"
+	const replies = "error 20 (key-does-not-exist) 30 times from n0"
 	out := testbench.Outcome{Meta: report.Meta{Next: []report.Step{{Command: "eddy sim"}}}, Results: checker.Results{
 		Valid: checker.Valid, MayFail: []string{"crash"},
 		Stats: checker.Stats{Counts: checker.Counts{Count: 2042, OKCount: 2010}, ByF: map[string]checker.Counts{
@@ -83,10 +84,17 @@ func TestCauseOfAMissedTargetIsShownOnlyIfItAddsToTheRow(t *testing.T) {
 	if !strings.HasSuffix(row.Line, "valid, but missed\n  reproduce: eddy sim") || row.Cause != "latency is 3, not below 2." {
 		t.Errorf("the row is %+v", row)
 	}
-	out.Meta.Errors = []string{errors}
+	out.Meta.Errors = []string{replies}
 	row = Of(workload.Challenge{Number: "5a", Targets: []report.Target{report.NotOK(500)}}, "kafka", &out)
-	cause := "30 of 40 assign operations did not succeed. The clients got " + errors + "."
+	cause := "30 of 40 assign operations did not succeed. The clients got " + replies + "."
 	if !strings.HasSuffix(row.Line, "missed\n  cause: "+cause+"\n  reproduce: eddy sim") || !strings.HasSuffix(row.Cause, cause) {
 		t.Errorf("the row is %+v", row)
+	}
+}
+
+func TestCauseOfACompileErrorOmitsThePackage(t *testing.T) {
+	out := testbench.Outcome{Err: errors.New("Output of go build:\n  # node\n  ./main.go:2:14: undefined: x")}
+	if row := Of(workload.Challenge{Number: "1"}, "echo", &out); row.Cause != "Output of go build: ./main.go:2:14: undefined: x." {
+		t.Errorf("the cause is %q", row.Cause)
 	}
 }

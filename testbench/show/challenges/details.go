@@ -31,10 +31,10 @@ func causeOf(c workload.Challenge, o *testbench.Outcome) (text string) {
 	switch {
 	case o.Err != nil:
 		for line := range strings.Lines(setting.Flags(o.Err).Error()) {
-			if strings.HasPrefix(line, "# ") { // The compiler names the package.
+			if line = strings.TrimSpace(line); strings.HasPrefix(line, "# ") { // The compiler names the package.
 				continue
 			}
-			if line = strings.TrimSpace(line); line != "" && !strings.HasSuffix(line, ".") && !strings.HasSuffix(line, ":") {
+			if line != "" && !strings.HasSuffix(line, ".") && !strings.HasSuffix(line, ":") {
 				line += "."
 			}
 			text += line + " "
