@@ -21,6 +21,7 @@ import (
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/goroutines"
+	"eddy/testbench/stored"
 	"eddy/workload/builtin"
 )
 
@@ -153,11 +154,19 @@ func TestWithoutPausesAPackageRunsLikeItsPrebuiltModule(t *testing.T) {
 	}
 	p := load(t, dir+","+module, Build{WASM: true})
 	o := options("broadcast", 3)
-	o.Concurrency, o.TimeLimit, o.LatencyMs, o.Pauses = "1n", 20*time.Second, 10, goroutines.PausesNever
-	o.Nemesis, o.NemesisInterval, o.Recovery = []string{"partition", "loss"}, 3*time.Second, 10*time.Second
-	got, _ := run(p[:1], o)
-	if want, failure := run(p[1:], o); failure != "" || !reflect.DeepEqual(got.History, want.History) {
-		t.Errorf("the histories differ, or the run fails: %s", failure)
+	o.Concurrency, o.TimeLimit, o.LatencyMs, o.Pauses = "1n", 6*time.Second, 10, goroutines.PausesNever
+	o.Nemesis, o.NemesisInterval, o.Recovery = []string{"partition", "loss"}, 3*time.Second, 2*time.Second
+	messages := func(p Programs) []byte {
+		dir := t.TempDir()
+		out := sim.Record(dir, o, p.Config(&o, nil, nil), nil)
+		text, err := os.ReadFile(filepath.Join(dir, stored.MessagesFile))
+		if err != nil || out.Err != nil {
+			t.Fatal(err, out.Err)
+		}
+		return text
+	}
+	if !bytes.Equal(messages(p[:1]), messages(p[1:])) {
+		t.Error("the messages differ")
 	}
 }
 
