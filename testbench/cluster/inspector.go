@@ -74,7 +74,7 @@ func (i *inspector) line(n *Node, line []byte, borrowed bool) {
 	var unknown *network.UnknownEndpointError
 	if err := i.pass(n, parsed, lacks, line); errors.As(err, &unknown) {
 		if why := i.mayBeLate(unknown.ID); unknown.Field == "dest" && why != "" {
-			i.cluster.Findings.Add(n, Finding{Kind: kindUnknownAddress, Warning: true,
+			i.cluster.Findings.Add(n, Finding{Kind: kindUnknownAddress, Line: line, Warning: true,
 				What: "replied after the client had timed out; the reply is ignored, because " + why})
 			return
 		}

@@ -45,7 +45,7 @@ func TestMetRowShowsWrongReplies(t *testing.T) {
 	const replies = "error 13 (crash) 7 times from n0"
 	out := testbench.Outcome{
 		Results: checker.Results{Valid: checker.Valid, Workload: &set.Results{Repeated: checker.Multiplicities{{Value: []byte("4"), Times: 2}}}},
-		Run:     testbench.Run{Tolerated: []checker.Problem{{Node: "n1", Text: "sent a malformed reply."}}},
+		Run:     testbench.Run{Tolerated: []checker.Problem{{Node: "n1", Text: "sent a malformed reply.", Line: "{}"}, {Text: "opened /sys."}}},
 		Meta:    report.Meta{Flags: []string{"sim", "--bin", "node"}, Errors: []string{replies}, Warnings: []string{"The machine is too busy."}},
 	}
 	row := Of(workload.Challenge{Number: "3a"}, "broadcast", &out)

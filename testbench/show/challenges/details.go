@@ -12,6 +12,7 @@ import (
 	"eddy/internal/setting"
 	"eddy/testbench"
 	"eddy/testbench/checker"
+	"eddy/testbench/cluster"
 	"eddy/workload"
 	"eddy/workload/report"
 )
@@ -84,7 +85,9 @@ func inUnit(t report.Target, value float64) string {
 // warningsOf returns the warnings about the nodes' messages. A failed run has all its warnings, because one may show
 // that the machine is to blame, rather than the nodes.
 func warningsOf(o *testbench.Outcome, hasFailed bool) []string {
-	warnings := sentences(o.Run.Tolerated)
+	warnings := sentences(slices.DeleteFunc(slices.Clone(o.Run.Tolerated), func(p checker.Problem) bool {
+		return p.Line == "" && p.Expected == "" && p.Kind != cluster.KindRemark // It is a note of the simulator.
+	}))
 	if hasFailed {
 		warnings = o.Meta.Warnings
 	}
