@@ -3,6 +3,7 @@ package cli
 import (
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +11,9 @@ import (
 
 func TestBenchRunsWithoutPausesUnlessAStoredCommandHadThem(t *testing.T) {
 	args := []string{"echo", "--bin", ownNode(t), "--time-limit", "1", "--rate", "50", "--seeds", "1", "--vary", "latency=0,1", "--", "echo"}
+	if runtime.GOOS != "linux" {
+		t.Skip("earlier releases paused goroutines only on Linux")
+	}
 	rows := func(file string) string { _, rows, _ := strings.Cut(file, "\n"); return rows }
 	s, unpaused := swept(t, args...)
 	_, paused := swept(t, append([]string{"--pauses", "often"}, args...)...)
@@ -44,8 +48,10 @@ func TestStrictActorsChecksTheSourceOfAProgram(t *testing.T) {
 	if text := run(0, "sim"+flags+sleeper); strings.Contains(text, "--strict-actors") {
 		t.Errorf("a valid run suggests the flag:\n%s", text)
 	}
-	text := run(1, "sim"+flags+"BIN --rate 50 --availability total -- panicking")
-	if _, step, _ := strings.Cut(text, "check actors"); !strings.Contains(step, " --strict-actors ") {
-		t.Errorf("a failed run does not suggest the flag:\n%s", text)
+	for _, command := range []string{"sim", "sim --seeds 3 --no-shrink"} {
+		text := run(1, command+flags+"BIN --rate 50 --availability total -- panicking")
+		if _, step, _ := strings.Cut(text, "check actors"); !strings.Contains(step, " --strict-actors ") {
+			t.Errorf("%s does not suggest the flag after a failure:\n%s", command, text)
+		}
 	}
 }

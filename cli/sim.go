@@ -307,6 +307,7 @@ func (c *simCommand) runOnce(s sim.Simulation) error {
 		again.Recheck(s, &outcome, end)
 	}
 	command.ExplainRun(s, &outcome)
+	command.SuggestStrictActors(s, &outcome)
 	shown.Clear()
 	return c.to.Draw(c.program.Workloads, outcome.Meta.Dir, c.to.Finish(&outcome))
 }

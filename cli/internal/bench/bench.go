@@ -356,7 +356,8 @@ func (c *Command) settle(flags *pflag.FlagSet, args, given []string) (err error)
 func (c *Command) settlePauses(flags *pflag.FlagSet) {
 	ofActors := func(a sweep.Axis) bool { return strings.Contains(a.Flag, ":") }
 	hadPauses := !c.options.WASM && c.capacity == nil && len(c.options.Overrides) == 0 && !slices.ContainsFunc(c.vary, ofActors)
-	keeps := hadPauses && c.replaying && runtime.GOOS == "linux" // Those releases had no pauses on other systems.
+	// Those releases had no pauses in WebAssembly, which other systems and workers use.
+	keeps := hadPauses && c.replaying && runtime.GOOS == "linux" && !c.remote.Enabled()
 	if c.options.Bin == "" || c.onProcesses() || flags.Changed("pauses") || keeps {
 		return
 	}

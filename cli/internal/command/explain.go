@@ -18,9 +18,11 @@ import (
 )
 
 // ExplainRun adds an explanation of what went wrong first to the outcome of a failed simulation.
-// If the nodes are programs with actors, whose rules no run checks by default, it also suggests --strict-actors.
-func ExplainRun(s sim.Simulation, out *testbench.Outcome) {
-	again.Run(s, out, followCommands)
+func ExplainRun(s sim.Simulation, out *testbench.Outcome) { again.Run(s, out, followCommands) }
+
+// SuggestStrictActors adds that flag to the report of a failed simulation of programs with actors, whose rules nothing
+// checks without it.
+func SuggestStrictActors(s sim.Simulation, out *testbench.Outcome) {
 	if again.NeedsCause(out) && !s.Options.StrictActors && vet.Applies(s) {
 		out.Meta.Next = append(out.Meta.Next, report.Step{Purpose: "check actors", Command: s.Command("--strict-actors")})
 	}

@@ -299,6 +299,7 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 			}
 		}
 		if i == 0 {
+			command.SuggestStrictActors(s, &outcome)
 			if err := (command.Outputs{Reports: c.To.Reports}).Finish(&outcome); err != nil && outcome.ExitStatus() == 0 {
 				return why, err
 			}
