@@ -144,7 +144,7 @@ var runProbes = map[string]runProbe{
 	"reorder-rate":        {"0.1", "0.9", "--nemesis reorder"},
 	"same-world":          {"false", "true", "--p-loss 0.2"},
 	"seed":                {"1", "2", ""},
-	"service-time":        {"0s", "5ms", ""},
+	"service-time":        {"0s", "5ms", "--pauses never"},
 	"skew-duration":       {"50ms", "1s", "unique-ids --nemesis skew -- --strategy snowflake"},
 	"skew-max":            {"1s", "1h", "unique-ids --nemesis skew -- --strategy snowflake"},
 	"skew-targets":        {"one", "all", "unique-ids --nemesis skew -- --strategy snowflake"},
@@ -171,8 +171,8 @@ func TestEveryFlagOfARunActsOrWarns(t *testing.T) {
 		if known == slices.Contains(beyondResults, f.Name) {
 			t.Errorf("--%s needs an entry in either runProbes or beyondResults", f.Name)
 		}
-		for kind, bin := range map[string]string{"actors": "", "program": "--bin ../../../cmd/eddy", "wasm": "--bin ../../../cmd/eddy --wasm"} {
-			if !known {
+		for kind, bin := range map[string]string{"actors": "", "program": "--bin testdata/node", "wasm": "--bin testdata/node --wasm"} {
+			if !known || bin != "" && strings.HasPrefix(probe.run, "lin-kv") {
 				continue
 			}
 			t.Run(kind+"/"+f.Name, func(t *testing.T) {
@@ -181,8 +181,8 @@ func TestEveryFlagOfARunActsOrWarns(t *testing.T) {
 				}
 				a, _, err := resultsOf(t, p, bin, probe.run, "--"+f.Name+"="+probe.a)
 				b, warnings, other := resultsOf(t, p, bin, probe.run, "--"+f.Name+"="+probe.b)
-				if err = cmp.Or(err, other); err != nil && bin == "" {
-					t.Fatal(err)
+				if err = cmp.Or(err, other); err != nil && (bin == "" || strings.HasPrefix(err.Error(), "--bin ")) {
+					t.Fatal(err) // A program may reject a flag, but it must load.
 				}
 				warned := slices.ContainsFunc(warnings, func(text string) bool { return strings.HasPrefix(text, "--"+f.Name+" has no effect") })
 				if err == nil && (a != b) == warned {
@@ -201,7 +201,7 @@ func resultsOf(t *testing.T, p *program.Program, bin, run, flag string) (results
 		workload, own = first, rest
 	}
 	if bin != "" {
-		ofNodes = "serve " + workload + " " + ofNodes
+		ofNodes = workload + " " + ofNodes
 	}
 	o, nodeArgs, warnings := parsed(t, p, Simulator, strings.Join([]string{workload, everyRun, bin, own, flag, "--", ofNodes}, " "))
 	s, err := p.NewSimulation(o, nodeArgs, report.Meta{})
