@@ -12,7 +12,7 @@ import (
 // addValues adds the values that some node is missing, and those that took longest to reach all nodes.
 func (s *Summary) addValues(m *model.Run, values *model.Items) error {
 	var reached, unseen []*model.Item
-	s.Unseen = values.Omitted
+	s.Unseen, s.Slowest, s.Missing = values.Omitted, []Spread{}, []Spread{} // Scripts iterate over the lists in the JSON.
 	for i := range values.All {
 		item := &values.All[i]
 		if item.Void {

@@ -40,7 +40,7 @@ func TestSummaryCountsAndPointsAtWhatStandsOut(t *testing.T) {
 	if s.Missed != 1 || len(s.Missing) != 1 || s.Missing[0].Value != "7" || strings.Join(s.Missing[0].Without, " ") != "n3" {
 		t.Errorf("missing: %+v", s.Missing)
 	}
-	if j := s.Missing[0]; j.Took != 1000 || len(j.Path) != 2 || j.Path[0].Node != "n1" || j.Path[1].Node != "n2" || len(s.Slowest) > 0 {
+	if j := s.Missing[0]; j.Took != 1000 || len(j.Path) != 2 || j.Path[0].Node != "n1" || j.Path[1].Node != "n2" || len(s.Slowest) > 0 || s.Slowest == nil {
 		t.Errorf("a value that is missing on n3 has the path %+v, and the slowest values are %+v", j.Path, s.Slowest)
 	}
 	var text bytes.Buffer

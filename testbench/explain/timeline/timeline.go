@@ -42,6 +42,9 @@ func (s *Timeline) WriteText(w io.Writer) error {
 	if s.inferred && slices.ContainsFunc(s.Steps, func(step Step) bool { return step.Actor == trace.Stdout && step.Cause != "" }) {
 		p.Line(`The nodes did not trace their output. Except for a reply, "because of" is inferred: it names the last message received.`)
 	}
+	if s.inferred && len(s.Missing) > 0 && !s.ofRequests {
+		p.Line("If the nodes are built on Eddy, repeat the run with --trace full to see which actor had a lost value last.")
+	}
 	if s.unlinked {
 		p.Line("All of the node's calls to services while the request was open are shown. Some may belong to other requests.")
 	}
