@@ -100,7 +100,8 @@ func (m *manualMachines) readPage() (config string) {
 		return match[1]
 	}
 	m.export, m.server, m.node = find(`(export .*)`), find(`(nats-server .*) &`), find(`(eddy serve .*)`)
-	m.write, m.read = find(`(eddy call .*"write".*)`), find(`(eddy call .*"read".*)`)
+	m.write = find(`(eddy call .*"write".*)`) + " # " + find(`.*({"type":"write_ok"})`)
+	m.read = find(`(eddy call .*"read".*)`) + " # " + find(`.*({"type":"read_ok"[^}]*})`)
 	m.health = find(`curl .*(http://\S*)`)
 	return find("```text\n([^`]*)```")
 }
@@ -168,7 +169,7 @@ func (m *manualMachines) retry(attempt func() error) {
 	}
 }
 
-// call runs one of the page's calls with another key, until it prints the reply that the page shows in its comment.
+// call runs one of the page's calls with another key, until it prints the reply in the line's comment.
 func (m *manualMachines) call(number int, line string, key int) {
 	m.t.Helper()
 	line, want, hasReply := strings.Cut(line, " # ")

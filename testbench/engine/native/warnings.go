@@ -24,7 +24,7 @@ var warnings = map[string]string{
 }
 
 // steadyFiles matches the kernel's files that are the same in every run on one machine.
-var steadyFiles = lazy.Regexp(`^/dev/(null|zero|full|std|fd)|^/proc/(self/(fd|exe|cmdline|environ|limits|cgroup|mountinfo)|sys/(net|vm)/|version)`)
+var steadyFiles = lazy.Regexp(`^/dev/(null|zero|full|std|fd)|^/proc/(self/(fd|exe|cmdline|environ|limits|cgroup|mountinfo)|sys/(net|vm)/|version)|^/sys/kernel/mm/`)
 
 // warn adds a warning to the report. The record consists either of a key in warnings and any file name, or of the
 // word "unsupported", an error number and the feature that failed. Each key and each feature is reported only once.
