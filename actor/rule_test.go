@@ -49,7 +49,7 @@ func layer(path string) int {
 	return -1
 }
 
-// TestPackagesImportOnlyLowerLayers enforces the layering that docs/contributing.md describes.
+// TestPackagesImportOnlyLowerLayers enforces the layering that CONTRIBUTING.md describes.
 func TestPackagesImportOnlyLowerLayers(t *testing.T) {
 	ofServices, cli := slices.Index(layers, services), slices.Index(layers, "cli")
 	eachImport(t, func(path, name string) {

@@ -64,10 +64,10 @@ func TestCheckFindsTheHistoryAndTheWorkloadOfADirectory(t *testing.T) {
 	}
 }
 
-// The table in docs/verdicts.md lists the supported input formats. Each of its commands must give the verdict shown
-// next to it.
+// The table in docs/examples/histories/README.md lists the supported input formats. Each of its commands must give the
+// verdict shown next to it.
 func TestEveryFormOfThePageIsReadAndJudged(t *testing.T) {
-	page, err := os.ReadFile("../docs/verdicts.md")
+	page, err := os.ReadFile("../docs/examples/histories/README.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -91,7 +91,7 @@ func TestEveryFormOfThePageIsReadAndJudged(t *testing.T) {
 	// Every example file must have a row in the table.
 	err = filepath.WalkDir("../docs/examples/histories", func(path string, d fs.DirEntry, err error) error {
 		file := strings.TrimPrefix(filepath.ToSlash(path), "../")
-		if err == nil && !d.IsDir() && !strings.Contains(string(page), file+"`") && !strings.Contains(string(page), filepath.ToSlash(filepath.Dir(file))+"`") {
+		if err == nil && !d.IsDir() && d.Name() != "README.md" && !strings.Contains(string(page), file+"`") && !strings.Contains(string(page), filepath.ToSlash(filepath.Dir(file))+"`") {
 			t.Errorf("%s stands in no row", file)
 		}
 		return err

@@ -1,5 +1,9 @@
 package cli
 
+// This file implements eddy trace --growth. It counts plain values regardless of their length, and extrapolates from
+// the first 100 entries of a list or map. It ignores fields beyond 8 nesting levels or the first 64 KiB of a state's
+// JSON, and covers only the last incarnation of a restarted process.
+
 import (
 	"cmp"
 	"errors"

@@ -14,7 +14,7 @@ import (
 )
 
 // helpTopics names the pages in help/topics. Their flags are those of the sim command.
-var helpTopics = []string{"faults", "actors", "seeds", "actions", "sql"}
+var helpTopics = []string{"faults", "actors", "seeds", "actions", "sql", "limits"}
 
 func readTopic(name string) helpPage {
 	page := readHelpPage("topics/" + name)

@@ -130,6 +130,7 @@ func TestTheManualsQuestionsHaveTheirAnswers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	page = append(page, fileOf(t, "testdata/questions.md")...)
 	rows := regexp.MustCompile("(?m)^\\| ([\\w-]+): .*\\? \\| `(.*)` \\| `(.*)` \\|$").FindAllStringSubmatch(string(page), -1)
 	if len(rows) < 12 {
 		t.Fatalf("found only %d questions", len(rows))

@@ -47,7 +47,7 @@
 //
 // Every strategy has the actor gossip, and spawns a link when it first needs one. A node has a ticker only if it sends
 // at intervals of its own: with push-pull every node, with paced a node that has leaves, and with batch a node that has
-// several neighbours or a --leaf-interval. docs/experiments.md shows how to add a strategy.
+// several neighbours or a --leaf-interval. CONTRIBUTING.md shows how to add a strategy.
 //
 //	service.go         spawns the store, and routes messages to it
 //	replica.go         the set that the store provides, except with paced

@@ -12,7 +12,7 @@ import (
 	"eddy/internal/test/testscale"
 )
 
-// This test adds a strategy with a flag as docs/experiments.md describes, and runs the package's tests with it.
+// This test adds a strategy with a flag as CONTRIBUTING.md describes, and runs the package's tests with it.
 func TestRecipeForANewStrategyWithAFlagPassesTheTests(t *testing.T) {
 	testscale.CheckOnly(t) // It compiles the package again.
 	if _, err := os.Stat("mine.go"); err == nil {
@@ -39,7 +39,7 @@ func TestRecipeForANewStrategyWithAFlagPassesTheTests(t *testing.T) {
 	// The flag gets another name than on the page, which the clone may have used for a strategy of its own.
 	rename := strings.NewReplacer("pushPull", "mine", "PushPull", "Mine", "push-pull", "mine").Replace
 	entry := strings.NewReplacer("fanout", "recipe", "Fanout", "Recipe").
-		Replace(find(read("../docs/experiments.md"), `\{Name: "fanout".*\n`))
+		Replace(find(read("../CONTRIBUTING.md"), `\{Name: "fanout".*\n`))
 	const rowPattern = `(?s)\t\{\n\t\tStrategy: setting.Strategy\{\s+Name: +"push-pull".*?\n\t\},\n`
 	table := read("strategies.go")
 	row := insertAfter(rename(find(table, rowPattern)), `Flags: +"`, "recipe mailbox ")

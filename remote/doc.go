@@ -45,4 +45,14 @@
 //	publish                  eddy.demo.*.n1  eddy.demo.*.?  eddy.inbox.>
 //	subscribe                eddy.demo.n1  eddy.demo.n1.*  eddy.inbox.>
 //	for a key-value service  $JS.API.>  $KV.eddy_nodes.demo.>
+//
+// # Replaced nodes
+//
+// A replaced node that is cut off may still acknowledge writes, which stay on its disk. When it returns, it is only
+// sure to exit in time if:
+//
+//   - the replacement started at least 10 s after the loss, and later than the old node by the two machines' clocks;
+//   - the replacement and a peer have been in contact for 2 s, and both reply while the old node holds its messages.
+//     Until they reply, the old node keeps serving, and if it has restarted, it may keep its ID;
+//   - no node runs an earlier release. If one does, make sure that the old machine cannot return.
 package remote

@@ -44,4 +44,29 @@
 //
 // Protocol violations by nodes are reported and counted, but never stop a run. If the test bench itself is too slow,
 // [Run] reports that.
+//
+// # Thresholds and corner cases
+//
+//   - Eddy's broadcast strategies ignore the test's --topology unless they get --topology given.
+//   - A line ends with \n, \r\n or \r, and may have 64 MiB.
+//   - A restarted node may be silent for three client timeouts instead of two. A run stops early if no node replies for
+//     10 s or twice the client timeout, whichever is longer.
+//   - The engine builtin reports a node that closes its stdout but keeps running; Maelstrom and the simulator notice
+//     only its missing replies. In-process simulations miss prints to stdout, and os.Exit terminates them; eddy test
+//     and eddy sim --bin report both.
+//   - Maelstrom ignores a node's further output if it sends to one that has not started.
+//   - MACHINE TOO BUSY means that one delay exceeded the client timeout, or that 1 % exceeded 500 ms (50 ms if a target
+//     was missed). It does not change the exit status.
+//   - For a single run, "What the actors did" also quotes each other kind of warning from Eddy's runtime once.
+//   - Ctrl-C stops the nodes and prints a partial report without a verdict. go run ./cmd/eddy exits with status 1
+//     instead of 2, because go run reports every failure as 1.
+//   - go doc eddy/testbench/cluster/service lists the weaknesses of Maelstrom's services.
+//
+// Nodes count as runaway if they send over 100 messages per operation, and over 500 per second and node while clients
+// are idle (250 in total for workloads without recovery), or if the messages per operation grow fourfold. The check for
+// progress counts errors 20 to 22 and undefined error codes as served. Runs with --p-loss, exhaustive searches and
+// Maelstrom's own command line skip it.
+//
+// Partitions count as tested if they lost a message or, for nodes that send each other none, if clients were served on
+// both sides. They must also cut links for a second in total, or for a tenth of --time-limit if that is less.
 package testbench

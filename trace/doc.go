@@ -25,4 +25,25 @@
 //
 // It prints other kinds without analysing them, such as "sum 42" and "+entry k1 17", and decisions as "hub: n0 -> n1".
 // docs/log-formats.md defines all kinds that Eddy's services record, and docs/traces.md the topics of decisions.
+//
+// # Details of the records
+//
+// For a worker, waited_ns counts from the call of Do. In the simulator, took_ns at stdout is part of waited_ns. In the
+// line start, Eddy's services include the defaults that they have chosen, and omit the settings of other strategies;
+// the service of a program that calls node.Run itself is the name of its Go function. Gaps in the IDs show that another
+// tool has removed lines, and eddy trace warns about them.
+//
+// In Raft only the leader suspects peers, and in the counter's mesh no node does. A new cluster also goes through the
+// phases of catch-up.
+//
+// # Exports
+//
+// In OpenTelemetry, a request with all that it causes is a trace, a node is a service, and faults are spans too. --otlp
+// exits with status 2 if the collector rejects spans. lnav has a column for each documented field except from. A
+// profile omits the last second or the last tenth of a run, because nodes are killed when the test ends; -tagfocus
+// actor=gossip selects one actor. In go tool trace, each handler is a region named after its actor.
+//
+// In Perfetto, every slice lasts at least 1 µs and follows its cause, so simulated slices may be shifted; at_ns is the
+// recorded time. --otlp retries a batch up to six times after a disconnect or status 429, 502, 503 or 504, and honours
+// Retry-After for up to a minute.
 package trace

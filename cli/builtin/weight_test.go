@@ -38,7 +38,7 @@ func TestImportersCompileNoMailboxOfAService(t *testing.T) {
 		t.Logf("%s has %d functions", pkg, functions)
 		if ofMailboxes > 0 || functions > functionsMax {
 			t.Errorf("%s has %d functions, of which %d are methods of mailboxes; want at most %d and none. "+
-				"See the rule about generic types in docs/contributing.md", pkg, functions, ofMailboxes, functionsMax)
+				"See the rule about generic types in CONTRIBUTING.md", pkg, functions, ofMailboxes, functionsMax)
 		}
 	}
 }

@@ -3,6 +3,17 @@
 //
 // It may import package program and that package's dependencies. Package sweep decides which metrics are compared, and
 // how.
+//
+// # The load of a capacity search
+//
+// The load is open-loop: requests are scheduled at a fixed rate, and latency is measured from the scheduled time, so a
+// node cannot hide a stall by slowing its clients down. It begins once the cluster has served 16 operations in a row,
+// or after 10 s, so that a first election does not count. Every run is checked, and a configuration that loses data is
+// invalid.
+//
+// The mix of operations is Maelstrom's, with one exception. Maelstrom's kafka clients poll no key until their first,
+// rare assign, whereas in a search every poll names a key. A poll that returns messages also commits them, and both
+// requests count as one operation. The requests of the other workloads all do work.
 package configurations
 
 import (

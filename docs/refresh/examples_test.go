@@ -15,7 +15,7 @@ import (
 // their own: the bench calls them, or another example shows them.
 var withExamples = map[string][]string{
 	"actor":       {"Fixed", "OwnGoroutine", "ServiceTime", "External", "NewReplay", "Pure", "WithWatchdog", "Takes", "ToMessage", "TraceTo", "WithTracing"},
-	"actor/node":  {"NewLog", "NewTracedLog"},
+	"actor/node":  {"NewTracedLog"},
 	"cli":         nil,
 	"cli/service": {"BuildWith", "DeclareFlag"},
 	"simtest":     nil,

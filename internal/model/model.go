@@ -30,6 +30,22 @@
 // Each part is read when it is first needed, and only once. A missing or damaged file leaves its part empty. The bodies
 // of messages and the records are streamed; memory grows with the history, by 16 bytes for each message and for
 // each arrival of a value at a node, and by 32 bytes for each message between actors.
+//
+// # Values
+//
+// A node gets a value when it records learned. Without such records, it gets it with the first message that carries it:
+// in a field that the workload names, in the field in which nodes usually pass new values on, or in another list or a
+// hub's own field if the node's next read confirms that. go doc ./internal/carriers has the exact rule. A list of other
+// numbers can therefore make a value seem to arrive early, though not before the node's last read without it. A node's
+// final read decides whether it has the value in the end. The verdict calls a value lost only if the very last read
+// misses it, so it can be missing on a node of a valid run. If values travel in a store or in an encoding such as a
+// bitmap, only reads bound their times.
+//
+// # Requests
+//
+// The history has no message IDs, so a request gets its operation by their times and their order. Under Maelstrom,
+// whose clocks differ slightly, two clients of one node that each send only a few, simultaneous requests can be
+// confused. The messages of the check for progress follow the history, and its requests count nowhere.
 package model
 
 import (

@@ -182,7 +182,7 @@ func pathsInArchive(name string) []string {
 	switch {
 	case !example && notInArchives.MatchString(name):
 		return nil
-	case example || strings.HasPrefix(name, "docs/") || name == "README.md" || name == "CHANGELOG.md":
+	case example || strings.HasPrefix(name, "docs/") || name == "README.md" || name == "CHANGELOG.md" || name == "CONTRIBUTING.md":
 		return []string{name, "source/" + name}
 	}
 	return []string{"source/" + name}

@@ -28,9 +28,6 @@ func TestSourceDirectoryHasWhatTheManualsCommandsNeed(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, match := range goArgument.FindAllStringSubmatch(string(text), -1) {
-			if page == "docs/contributing.md" { // Its commands need a clone.
-				continue
-			}
 			files, _ := fs.Glob(root, path.Join(match[1], "*.go"))
 			if strings.HasSuffix(match[1], "go.mod") {
 				files = []string{match[1]}

@@ -11,4 +11,12 @@
 // workload produces an error instead of a verdict.
 //
 // The package does no I/O. Message counts come from the caller.
+//
+// differences.md lists the rare cases in which the verdicts differ from Maelstrom's.
+//
+// # Staleness
+//
+// A poll is as stale as the oldest message in the client's keys that the client still has not seen afterwards. A
+// counter's read is as stale as the oldest acknowledged add that it must have missed. For example, if the only add of 5
+// was acknowledged 300 ms before a read that returns 0, that read is 300 ms stale.
 package checker

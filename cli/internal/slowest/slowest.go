@@ -7,6 +7,10 @@
 // The parts come from the critical path: starting at the reply, the analysis goes back to the handler that sent it,
 // then to the message that this handler received, and so on, across nodes, until it reaches the time at which the
 // request arrived. Each moment belongs to exactly one part, so the parts add up to the latency.
+//
+// network includes the time inside Maelstrom's client. If one type of message caused most of a wait in a mailbox, the
+// output names it. A handler that reaches its deadline shows its calls instead of a timer. A wait that only another
+// client's request ended is unexplained. --json lists every step, and --node, --type and --between select requests.
 package slowest
 
 import (

@@ -18,13 +18,13 @@ func TestDocumentedCommandCatchesEachFalseClaim(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile(filepath.Join(root, "docs/experiments.md"))
+	page, err := os.ReadFile(filepath.Join(root, "CONTRIBUTING.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	command := regexp.MustCompile(`go test (-tags check) \./internal/test/\{(.*)\} -run '(.*/)mine'`).FindStringSubmatch(string(page))
 	if command == nil {
-		t.Fatal("docs/experiments.md has no command that tests a strategy's claims")
+		t.Fatal("CONTRIBUTING.md has no command that tests a strategy's claims")
 	}
 	overlay := filepath.Join(t.TempDir(), "overlay.json")
 	text, _ := json.Marshal(map[string]any{"Replace": map[string]string{"gossip/weak.go": "internal/test/strategies/testdata/weak.go"}})

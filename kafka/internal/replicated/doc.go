@@ -43,4 +43,10 @@
 //	records    with --data: which records are still needed; the actor journal owns the files
 //	           disk, saver
 //	           completed journal writes, a timer
+//
+// # Rollbacks
+//
+// Restoring a cluster from backups can reuse offsets. The cluster records the rollback only once some node has caught
+// up with all its peers, which cannot happen while one of them is down. Until then, a node that returns with its
+// directory from before the rollback is accepted, and its abandoned entries may share offsets with newer ones.
 package replicated

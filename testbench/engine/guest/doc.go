@@ -8,4 +8,27 @@
 //
 // A run is deterministic, byte for byte, provided that the program behaves the same way given the same input, times and
 // random numbers.
+//
+// # Costs and limits of programs
+//
+//   - A message costs about 20 µs of CPU time in native Go, 300 µs in Go as WebAssembly, 20 µs in Rust and 7 µs in C.
+//     go test -tags check ./testbench/engine/native -run NONE -bench Message measures the first.
+//   - If an unsupported Go version is installed on Linux, Eddy selects a supported one through GOTOOLCHAIN, or else
+//     falls back to WebAssembly. It then rejects a program that listens on a socket, unless it gets --wasm. Sweeps on
+//     other machines and stored runs from earlier releases use WebAssembly too.
+//   - The seed determines select, map order, scheduling, math/rand and crypto/rand. It does not determine file times or
+//     files outside the node's directory, and /proc/PID/stat is hidden. go doc eddy/testbench/engine/native describes
+//     how Eddy patches Go's runtime, and go doc ./internal/crashmodel what survives a power cut.
+//   - Native Go delivers signals immediately, and fails to start a subprocess with "permission denied". WebAssembly
+//     returns ENOSYS for sockets and subprocesses, and os/signal does nothing in the program's own packages. A C
+//     program has a 64 KiB stack without an overflow check, so its large buffers must be static.
+//   - In native Go, about 100 ms of work or 128 MiB of allocations count as 10 ms of virtual time. A busy loop is
+//     limited to 50 such slices, a million writes, or 10 s of CPU time without waiting. A loop that calls
+//     runtime.Gosched, or only repeats a select with an empty default case, may poll forever on both engines.
+//     WebAssembly allows 200,000,000 loop iterations or 20,000,000 host calls without waiting. --max-work multiplies
+//     these limits.
+//   - The bounds on storms count work, not CPU time, so a seed always stops at the same point, and a run within them
+//     can still take minutes.
+//   - At latency 0, each repeated round trip takes 0.5 ms, and up to 8 ms if it seems to serve no client. Tasks have
+//     shorter delays. A loop that keeps getting errors is stopped once a client has timed out.
 package guest

@@ -4,6 +4,13 @@
 //
 // The phases of a run are the same as in the other engines. The caller provides the nodes ([Start]). Nothing depends on
 // real time: the same options, seed and binary give the same history, byte for byte.
+//
+// # Jitter and stalls
+//
+//   - --jitter is log-normal: one message in 100 is delayed at least 20 times as long as the median. It also delays
+//     actors, which exposes races between them, and it prevents nodes from retrying in lockstep.
+//   - --stalls random stalls actors with every seed, and bursts=4 sends bursts. In an exhaustive search, time passes
+//     only while all actors are idle.
 package sim
 
 import (

@@ -1,5 +1,10 @@
 // Package overview summarises a run. It computes metrics for its actors, nodes, messages and links, and points out
 // anything unusual.
+//
+// Quantiles have a relative error of at most 12 %. The cost of logging counts towards busy, but not towards took. A
+// handler is also busy while a fault pauses its node. The workers of actor.Do are the row work/*. The load lasts until
+// the last operation before the final phase has begun or succeeded; the table of message types covers the whole run.
+// The table of requests comes from the network's messages, and only timed out needs a full trace.
 package overview
 
 import (

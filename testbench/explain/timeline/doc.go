@@ -12,4 +12,43 @@
 // internal/claim.
 //
 // The transcripts in testdata show each kind of conclusion for a small run.
+//
+// # Listings
+//
+// A listing puts a message before its effects and its log lines, and folds the values from one handler into one line.
+// Consecutive equal messages within a node become one line with the first ID and the longest times. Messages with
+// shortened bodies are never merged, because they may differ in the omitted part. --json and --tail fold nothing, and
+// do not mark lost messages. --json adds at_s, the seconds since the start of the run, because jq rounds time. The
+// event of a log line is its message. A struct with a lock or an atomic value appears as "… (shared)". The types of the
+// messages between Eddy's nodes are star or gossip, counter_state, kafka, replicate (transactions) and raft.
+//
+// # Faults
+//
+// A fault begins and ends when the nemesis has completed its operation, so a killed node is down until it has replied
+// to init. If that takes 250 ms or more, the node is restarted when its process starts, and ready when it replies.
+// Reports show eight faults, and count the rest. --tail shows none, and --json adds them only if they match the filter,
+// as records with the event fault. --type partition lists those of one kind.
+//
+// A conclusion names a fault only if that has affected the node or the link concerned: it names the node, or it has
+// lost, held or repeated one of its messages. If the nodes use their own sockets, or if the messages are sampled or
+// missing, any fault that could have done so is named. A duplicated message is lost only if no copy arrives, whereas
+// the report of a run counts each lost copy.
+//
+// The first 64 faults get lines with observations. Operations without a result are those that overlap the fault, apart
+// from errors that follow from the data, such as a missing key. The lines also say when the values that some node had
+// by the end of the fault were on all nodes. The page's brackets show the same time.
+//
+// # Following
+//
+// A value reaches an actor with a message that descends from a client's request with it, that has it and descends from
+// a peer's message, or that makes the actor send it. After a timer, it is recognised only in a list or a usual field.
+// If the records need more than 24 lines, --follow leaves out the actors' handling of messages, then the messages off
+// the path to the last node, and then the middle. For a value, it also says when a restarted node last got it again. If
+// a node has not recorded a kafka entry or another item, it lists the messages to that node that were lost after their
+// senders had recorded it; for a value, only if the messages that carried it are unknown. In kafka, a number selects
+// the sends with that message, or else that offset. The effects of a message include the replies of Maelstrom's
+// services, and stale reads from seq-kv are marked. If the nodes did not trace their output, the cause of a message
+// other than a reply is taken to be the last message that the node had received, at most 5 ms earlier. A client's
+// request then also shows its node's calls to services until the reply. With --trace-sample, a message is traced if its
+// cause is.
 package timeline
