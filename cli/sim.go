@@ -130,8 +130,8 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 		made.Meta.Warnings = append(made.Meta.Warnings, warnings...)
 	}
 	if loaded, _ := made.Programs.(programs.Programs); c.debug != "" && loaded.HaveWASM() {
-		return fmt.Errorf("--debug %s: a debugger cannot attach to WebAssembly, so this needs a Go package on Linux. "+
-			"To see the actors' states, run without --debug, and then use %s", c.debug, program.Command([]string{"trace", "--state", held.Node, "--at", held.At.String()}))
+		return fmt.Errorf("--debug %s: a debugger cannot attach to WebAssembly, so this needs a Go package on Linux. To see what the node did "+
+			"until then, run without --debug, and then use %s", c.debug, program.Command([]string{"trace", "--node", held.Node, "--between", "0s.." + held.At.String()}))
 	} else if c.debug != "" {
 		made.Programs = programs.Held{Programs: loaded, Hold: held}
 	}

@@ -78,7 +78,7 @@ func unchecked(o testbench.Options, nodeArgs []string, path string, loaded guest
 			live.Bin = "PACKAGE"
 		}
 		warnings = append(warnings, fmt.Sprintf("--race has no effect: %s runs as WebAssembly, which has no race detector. "+
-			"To look for data races, run real processes: GOFLAGS=-race %s", path, Command(append([]string{"test"}, cmdline.Arguments(live, nodeArgs)...))))
+			"To look for data races, run real processes, best with a high --rate and --concurrency: GOFLAGS=-race %s", path, Command(append([]string{"test"}, cmdline.Arguments(live, nodeArgs)...))))
 	}
 	switch {
 	case o.Pauses == "" || o.Pauses == goroutines.PausesNever:

@@ -67,7 +67,7 @@ func (t Target) Build(dir string) (program string, err error) {
 	}
 	unchanged := t
 	if t.Change != nil {
-		packages, err := t.run(dir, "list", append(slices.Clone(t.Flags), "-deps", "-json=Dir,Name,ImportPath,GoFiles,Standard,Module", "."))
+		packages, err := t.run(dir, "list", append(slices.Clone(t.Flags), "-deps", "-json=Dir,Name,ImportPath,GoFiles,Imports,Standard,Module", "."))
 		if err != nil {
 			return "", t.Failure(dir, err)
 		}

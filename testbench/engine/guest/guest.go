@@ -440,6 +440,7 @@ func (c *Cluster) Start(w *actor.Simulator, id string, out func(line []byte)) si
 func (c *Cluster) findings(run *testbench.Run) {
 	run.Pauses = c.pauses
 	run.Warnings = append(run.Warnings, c.clockWarnings(run.Problems)...)
+	run.Warnings = append(run.Warnings, c.missedPauses()...)
 	c.waits = make(map[string][]string)
 	for i, p := range run.Problems {
 		if p.Kind == cluster.KindSilence {
@@ -459,6 +460,18 @@ func (c *Cluster) findings(run *testbench.Run) {
 			}
 		}
 	}
+}
+
+// missedPauses returns a warning if a listed pause has not occurred. The run might otherwise pass for a fix.
+func (c *Cluster) missedPauses() []string {
+	listed, _ := goroutines.ParsePauses(c.config.Pauses) // The options have already been validated.
+	for _, want := range listed {
+		if !slices.ContainsFunc(c.pauses, func(p goroutines.Pause) bool { p.At = 0; return p == want }) {
+			return []string{"The pause " + want.String() + " did not occur. If you have edited the program, its lines may have moved: " +
+				"search again with --pauses often and --seeds."}
+		}
+	}
+	return nil
 }
 
 // waitingNodesMax limits the number of nodes whose goroutines are described in a report.

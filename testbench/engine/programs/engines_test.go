@@ -190,10 +190,18 @@ func TestHabitsOfGoroutines(t *testing.T) {
 		if !strings.HasPrefix(log.String(), "fatal error: concurrent map writes") {
 			t.Errorf("the log of a node that writes a map without a lock is %.200q", &log)
 		}
+		if _, failure := run(p, o, "unlocked-update"); p.HaveWASM() && failure != "a node exited" {
+			t.Errorf("a node that increments a variable without a lock fails with %q", failure)
+		}
+		o = options("unique-ids", 1)
+		o.Pauses = "n0 main.go:999#1 5ms"
+		if out, _ := run(p, o, "locked-map"); !strings.Contains(fmt.Sprint(out.Meta.Warnings), "main.go:999#1 5ms did not occur") {
+			t.Errorf("with a pause at no place, the warnings are %q", out.Meta.Warnings)
+		}
 		o = options("unique-ids", 1)
 		o.TimeLimit = 30 * time.Second
 		out, _ := run(p, o, "deadlock")
-		if got := fmt.Sprint(out.Results.Problems); !strings.Contains(got, "wait at main.go:67 [sync.Mutex.Lock]") {
+		if got := fmt.Sprint(out.Results.Problems); !strings.Contains(got, "wait at main.go:75 [sync.Mutex.Lock]") {
 			t.Errorf("the report of a deadlock is %s", got)
 		}
 	})

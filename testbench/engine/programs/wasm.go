@@ -70,17 +70,18 @@ func (b builder) wasm(path string, how Build, check func(code []byte) error) (gu
 func (b builder) wasmInstead(path string, how Build, reason error) (guest.Executable, error) {
 	program, err := b.wasm(path, how, func(code []byte) error {
 		if listens(code) {
-			return errors.New("it listens on sockets, which WebAssembly does not support; " +
-				"use eddy test or Linux, or add --wasm if the nodes do not need their sockets")
+			return errors.New(path + " listens on sockets, which the simulator has only for native programs on Linux; " +
+				"use eddy test, or add --wasm if the nodes do not need their sockets")
 		}
 		return nil
 	})
+	if runtime.GOOS != "linux" { // WebAssembly is the only engine here, so the reason is no news.
+		return program, err
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w.\nIt cannot run as WebAssembly either: %w", path, reason, err)
 	}
-	if runtime.GOOS == "linux" { // Elsewhere, WebAssembly is the only engine.
-		b.say(fmt.Sprintf("%s runs as WebAssembly, which is slower: %v.", path, reason))
-	}
+	b.say(fmt.Sprintf("%s runs as WebAssembly, which is slower: %v.", path, reason))
 	return program, nil
 }
 

@@ -5,6 +5,7 @@ package programs
 import (
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -35,7 +36,7 @@ func TestOnlyProgramsWithoutSocketsFallBackToWebAssembly(t *testing.T) {
 		_, err := b.wasmInstead(dir, Build{}, native.ErrUnsupported)
 		close(b.closed)
 		switch {
-		case accepted && (err != nil || !strings.Contains(said, "runs as WebAssembly")):
+		case accepted && (err != nil || strings.Contains(said, "runs as WebAssembly") != (runtime.GOOS == "linux")):
 			t.Errorf("%s: error %v, notice %q", statement, err, said)
 		case !accepted && (err == nil || !strings.Contains(err.Error(), "listens on sockets") || said != ""):
 			t.Errorf("%s: error %v, notice %q", statement, err, said)

@@ -22,7 +22,7 @@ func target(cache string) gobuild.Target {
 		Name: "with GOOS=wasip1 GOARCH=wasm", Env: []string{"GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0"}, Cache: cache,
 		Tags: []string{hosted.WASIBuildTag},
 		Hints: []gobuild.Hint{
-			{Complaint: `sirupsen/logrus`, Remedy: "logrus older than 1.9.3 does not build for WASI: run go get github.com/sirupsen/logrus@v1.9.3 in the module"},
+			{Complaint: `sirupsen/logrus\S*/terminal_`, Remedy: "logrus older than 1.9.4 does not build for WASI: run go get github.com/sirupsen/logrus@v1.9.4 in the module, and go mod vendor if it has that directory"},
 			{Complaint: `unsupported GOOS/GOARCH pair`, Remedy: "building for WASI requires Go 1.21 or later: install a newer version"},
 			{Complaint: `undefined: (syscall|unix)\.|undefined: os\.|build constraints exclude all Go files|golang.org/x/sys`, Remedy: "WASI has no signals, processes or sockets: move the code that needs them to files that are not built for wasip1 (//go:build !wasip1)"},
 		},

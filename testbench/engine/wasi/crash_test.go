@@ -86,6 +86,8 @@ func TestGuestReachesNothingOfTheMachine(t *testing.T) {
 	}
 }
 
+func TestTemporaryDirectoryExists(t *testing.T) { wantValid(t, misbehave(t, "temporary")) }
+
 func TestSyncedValuesOutliveKills(t *testing.T) {
 	o := options("broadcast")
 	o.NodeCount, o.Concurrency = 1, "100"

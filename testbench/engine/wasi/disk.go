@@ -115,6 +115,11 @@ func (d *disk) find(dir *file, path string) place {
 		return place{at, at, "."}
 	}
 	last := len(parts) - 1
+	if at == d.root && last > 0 && parts[0] == "tmp" && at.Lookup("tmp") == nil {
+		// Programs expect /tmp to exist. It appears at its first use, because the root is also their working directory.
+		d.create(place{in: at, name: "tmp"}, fs.ModeDir|0o700, at.Modified)
+		at.Sync()
+	}
 	for _, part := range parts[:last] {
 		if at = lookup(at, part); at == nil {
 			panic(errNoEntry)

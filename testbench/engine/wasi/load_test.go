@@ -109,7 +109,7 @@ func TestDirectoryThatDoesNotBuildIsRefusedWithItsRemedy(t *testing.T) {
 
 func TestOldLogrusIsNamedAsTheCause(t *testing.T) {
 	err := target("").Failure("node", errors.New("../sirupsen/logrus@v1.9.0/terminal_check_unix.go:13:7: undefined: ioctlReadTermios"))
-	if want := "go get github.com/sirupsen/logrus@v1.9.3"; !strings.Contains(err.Error(), want) {
+	if want := "go get github.com/sirupsen/logrus@v1.9.4"; !strings.Contains(err.Error(), want) {
 		t.Errorf("error %v, want one with %q", err, want)
 	}
 }

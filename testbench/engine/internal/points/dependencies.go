@@ -12,13 +12,12 @@ import (
 
 // module is a Go module as described by go list.
 type module struct {
-	Path     string
-	Version  string
-	Dir      string // empty if the module is vendored
-	GoMod    string
-	Main     bool
-	Indirect bool
-	Replace  *struct{ Version string }
+	Path    string
+	Version string
+	Dir     string // empty if the module is vendored
+	GoMod   string
+	Main    bool
+	Replace *struct{ Version string }
 }
 
 // isLocal reports whether the module's source is in one of the user's directories, as opposed to being downloaded.
@@ -41,12 +40,13 @@ type dependencies struct {
 }
 
 // use records that the program uses a package of a downloaded module, and reports whether the module is selected.
-func (d *dependencies) use(m *module) bool {
+// direct is true if the user's own code imports that package.
+func (d *dependencies) use(m *module, direct bool) bool {
 	if slices.Contains(d.selected, m.Path) {
 		d.linked[m.Path] = m
 		return true
 	}
-	if !m.Indirect && m.Path != maelstromLibrary && !slices.Contains(d.others, m.Path) {
+	if direct && m.Path != maelstromLibrary && !slices.Contains(d.others, m.Path) {
 		d.others = append(d.others, m.Path)
 	}
 	return false

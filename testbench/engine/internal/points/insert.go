@@ -13,9 +13,10 @@ import (
 )
 
 // These are the weights of the points at which a goroutine may pause. callWeight applies to a statement that calls
-// a function or uses a channel, and plainWeight to all other statements.
+// a function or uses a channel, and plainWeight to all other statements. writeWeight applies to the point within a write.
 const (
 	callWeight  = 16
+	writeWeight = 4
 	plainWeight = 1
 )
 
@@ -50,6 +51,7 @@ func (p *inserter) insert(name string, text []byte) []byte {
 	numbers := make(map[int]int) // place numbers, by line
 	offset := func(at token.Pos) int { return files.PositionFor(at, false).Offset }
 	lineOf := func(at token.Pos) int { return files.PositionFor(at, false).Line }
+	source := func(e ast.Expr) string { return string(text[offset(e.Pos()):offset(e.End())]) }
 	add := func(at token.Pos, text string) { all = append(all, insertion{at: offset(at), text: text}) }
 	place := func(at token.Pos) int {
 		line := lineOf(at)
@@ -68,9 +70,8 @@ func (p *inserter) insert(name string, text []byte) []byte {
 			if _, empty := s.(*ast.EmptyStmt); !empty && !polls[s] {
 				point(s.Pos(), weightOf(s))
 			}
-			if target := writtenBy(s); target != nil && p.support != "" && lineOf(target.Pos()) == lineOf(target.End()) {
-				written := text[offset(target.Pos()):offset(target.End())]
-				add(s.End(), fmt.Sprintf("; if eddyruntime.HostDue(%d, %d) { eddyruntime.HostHold(%s) }", place(s.Pos()), callWeight, written))
+			if target, hold := writtenBy(s, source); p.support != "" && isRepeatable(target) && lineOf(target.Pos()) == lineOf(target.End()) {
+				add(s.End(), fmt.Sprintf("; if eddyruntime.HostDue(%d, %d) { "+hold+" }", place(s.Pos()), writeWeight, source(target)))
 			}
 		}
 	}
@@ -163,38 +164,4 @@ func weightOf(s ast.Stmt) int {
 		return weight == plainWeight
 	})
 	return weight
-}
-
-// writtenBy returns the map that a statement may write, or nil. Without types, it also returns slices and arrays. The
-// expression can be evaluated again after the statement, without any effect.
-func writtenBy(s ast.Stmt) (target ast.Expr) {
-	var element ast.Expr
-	switch s := s.(type) {
-	case *ast.AssignStmt:
-		if len(s.Lhs) == 1 {
-			element = s.Lhs[0]
-		}
-	case *ast.IncDecStmt:
-		element = s.X
-	case *ast.ExprStmt:
-		if call, ok := s.X.(*ast.CallExpr); ok && len(call.Args) == 2 {
-			if name, _ := call.Fun.(*ast.Ident); name != nil && name.Name == "delete" {
-				target = call.Args[0]
-			}
-		}
-	}
-	if index, ok := element.(*ast.IndexExpr); ok {
-		target = index.X
-	}
-	if target == nil {
-		return nil
-	}
-	for n := range ast.Preorder(target) {
-		switch n.(type) {
-		case *ast.Ident, *ast.SelectorExpr, *ast.IndexExpr, *ast.StarExpr, *ast.ParenExpr:
-		default:
-			return nil
-		}
-	}
-	return target
 }

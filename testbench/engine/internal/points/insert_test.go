@@ -41,11 +41,13 @@ func TestOnlyWritesWithoutEffectsAreEvaluatedAgain(t *testing.T) {
 	for statement, want := range map[string]string{
 		"m[k] = v": "m", "s.acks[n][v] = true": "s.acks[n]", "(*p)[k]++": "(*p)", "delete(s.m, k)": "s.m", "m[k] += f()": "m",
 		"f()[k] = v": "", "m[<-c][k] = v": "", "m[k], m = v, nil": "", "v = m[k]": "", "s.delete(m, k)": "",
+		"n++": "nil); n = eddyUpdated", "s.n += 2": "nil); s.n = eddyUpdated", "l = append(l, v)": "nil); l = eddyUpdated",
+		"l = append(k, v)": "", "l := append(l, v)": "", "n = 1": "", "f().n++": "",
 	} {
 		for _, support := range []string{"", "node/eddypoints"} {
 			p := inserter{places: []string{""}, support: support}
 			text := string(p.insert("main.go", []byte("package main\nfunc main() {\n"+statement+"\n}")))
-			_, got, _ := strings.Cut(strings.TrimSuffix(text, ") }\n}"), "HostHold(")
+			_, got, _ := strings.Cut(strings.TrimSuffix(strings.TrimSuffix(text, " }\n}"), ")"), "HostHold(")
 			if support == "" && got != "" || support != "" && got != want {
 				t.Errorf("%s became %s", statement, text)
 			}

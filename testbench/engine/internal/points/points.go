@@ -27,7 +27,7 @@ type Program struct {
 	// code that runs before main.
 	Places       []string
 	Module       string   // path of the module that contains package main
-	Dependencies []string // the modules that the program requires directly, and that have no pause points
+	Dependencies []string // the modules that the user's code imports, and that have no pause points
 	// NoActors explains why the simulator can neither trace nor configure actors in the program, with a clause such as
 	// "it is not built on actor/node". It is empty if the simulator can.
 	NoActors string
@@ -46,6 +46,7 @@ type Options struct {
 type goPackage struct {
 	Dir, Name  string
 	GoFiles    []string
+	Imports    []string
 	Standard   bool
 	Module     *module
 	ImportPath string
@@ -68,9 +69,10 @@ func Insert(list []byte, o Options) (p Program, changed map[string][]byte, err e
 	}
 	deps := dependencies{links: o.Links, linked: make(map[string]*module)}
 	deps.selected = slices.Compact(slices.Sorted(strings.FieldsFuncSeq(o.Modules, func(r rune) bool { return r == ',' || r == ' ' })))
+	imported := importsOfUser(all)
 	for _, pkg := range all {
 		m := pkg.Module
-		if pkg.Standard || m == nil || o.WASM && isFramework(pkg) || !m.isLocal() && !deps.use(m) {
+		if pkg.Standard || m == nil || o.WASM && isFramework(pkg) || !m.isLocal() && !deps.use(m, imported[pkg.ImportPath]) {
 			continue
 		}
 		dir := pkg.Dir
@@ -114,6 +116,19 @@ func parseList(list []byte) (all []goPackage, err error) {
 		}
 		all = append(all, pkg)
 	}
+}
+
+// importsOfUser returns the packages that the user's own code imports.
+func importsOfUser(all []goPackage) map[string]bool {
+	imported := make(map[string]bool)
+	for _, pkg := range all {
+		if pkg.Module != nil && pkg.Module.isLocal() && !isFramework(pkg) {
+			for _, path := range pkg.Imports {
+				imported[path] = true
+			}
+		}
+	}
+	return imported
 }
 
 // noActors returns the value of [Program.NoActors].

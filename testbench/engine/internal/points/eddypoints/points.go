@@ -70,7 +70,7 @@ func due(place uint32, weight int64) bool {
 	return state.pause > 0
 }
 
-// hold pauses a goroutine that has just written an element. If that belongs to a map, the map stays marked as being
+// hold pauses a goroutine that has just written to a variable. If that is a map, the map stays marked as being
 // written, so the runtime detects any other goroutine that uses it meanwhile, as it would on a second core.
 //
 //go:linkname hold eddypoints.hold

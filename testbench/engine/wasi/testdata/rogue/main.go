@@ -56,6 +56,12 @@ func misbehave(do string) {
 		for range 80 {
 			os.Stdout.WriteString(text)
 		}
+	case "temporary":
+		file, err := os.CreateTemp("", "node")
+		if err != nil {
+			panic(err)
+		}
+		file.Close()
 	case "reach":
 		reach()
 	}
