@@ -3,7 +3,8 @@
 //
 // [GCounter] and [PNCounter] return the services, and a [Config] selects the strategy. Each node adds only to its own
 // part of the sum, its shard. A shard has two totals that only grow, one for additions and one for subtractions. So the
-// larger of two states of a shard is the newer one, in whatever order they arrive.
+// larger of two states of a shard is the newer one, in whatever order they arrive. With CRDT, each start of a node begins
+// a new shard.
 //
 // # The path of an add in challenge 4
 //

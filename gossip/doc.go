@@ -28,7 +28,8 @@
 //
 // If a message is lost, the set still has its values, and the sender's link has not seen them acknowledged. The link
 // retransmits them when its timer expires, or earlier if a later message makes the receiver report a gap. It adds a
-// ping, and if that gets no pong either, it tells gossip, which looks for another route.
+// ping, and if that gets no pong either, it tells gossip, which looks for another route. After three retries, the link
+// only pings. When the peer replies again, the two compare what they have, and send what is missing.
 //
 // These files contain that path:
 //

@@ -26,7 +26,8 @@
 //
 // If a message is lost, the sender's link retransmits its items after --retry, or earlier if a later message makes the
 // receiver report a gap. The receiver's link holds back the items after the gap, including their promises. So polls
-// return older entries meanwhile, while sends still succeed.
+// return older entries meanwhile, while sends still succeed. If a link's queue overflows or its peer restarts, the link
+// discards its items, and the broker sends what is missing from its logs.
 //
 // These files contain that path:
 //

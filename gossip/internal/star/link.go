@@ -28,9 +28,9 @@ type LinkConfig struct {
 // acknowledges. If the peer is the hub, the link also times the batches.
 //
 // A link whose peer becomes its hub or its leaf first exchanges version vectors with it, in a ping and a pong. When an
-// acknowledgement is overdue, the link retransmits with a ping, and it reports every ping that gets no pong. After
-// maxRetries attempts it stops retransmitting, and starts again from the exchange of vectors. Until the peer replies,
-// the link still sends each new value once, because the peer may be able to receive but not to send.
+// acknowledgement is overdue, the link retransmits with a ping, and it reports a peer that leaves pings without a
+// pong. After maxRetries attempts it stops retransmitting, and starts again from the exchange of vectors. Until the peer
+// replies, the link still sends each new value once, because the peer may be able to receive but not to send.
 type Link struct {
 	env         link.Env[Command, Report]
 	config      LinkConfig

@@ -10,7 +10,7 @@ import (
 	"os"
 )
 
-// Limits of the size of a file. docs/install.md lists them.
+// Limits of the size of a file. eddy help limits lists them.
 const (
 	ReportBytesMax  = 256 << 20 // benchmarks, sweeps and the results of a run
 	JournalBytesMax = 4 << 30   // one file of a journal
