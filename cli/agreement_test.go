@@ -176,6 +176,7 @@ type rawMessage struct {
 type rawRecord struct {
 	Time                          int64
 	Level, Event, Node, Actor, ID string
+	Cause                         string
 	Runtime                       bool
 	Took                          time.Duration `json:"took_ns"`
 }
@@ -498,13 +499,30 @@ func (a *agreement) checkValues() {
 	}
 }
 
+// isFromCheckForProgress reports whether the causes of a record lead to a request that came after the last operation.
+func (a *agreement) isFromCheckForProgress(r rawRecord) bool {
+	var end time.Duration
+	for _, op := range a.operations {
+		end = max(end, op.completed.Time)
+	}
+	end += time.Duration(time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC).UnixNano())
+	for time.Duration(r.Time) >= end && r.Cause != "" && (r.Event != "tick" || r.Actor == "rpc") {
+		i := slices.IndexFunc(a.records, func(cause rawRecord) bool { return cause.ID == r.Cause && cause.Node == r.Node })
+		if i < 0 {
+			return false
+		}
+		r = a.records[i]
+	}
+	return time.Duration(r.Time) >= end && strings.HasPrefix(r.ID, "c")
+}
+
 // checkWarnings compares what stands out with the records, the log lines and the results.
 func (a *agreement) checkWarnings() {
 	raw := make(map[string]int)
 	isTraced := slices.ContainsFunc(a.records, func(r rawRecord) bool { return r.Level == "" })
 	for _, r := range a.records {
 		switch repeatsRecord := isTraced && r.Runtime && slices.Contains(trace.Kinds(), r.Event); {
-		case r.Level == "" && r.Event == "timeout" && r.Actor == "rpc":
+		case r.Level == "" && r.Event == "timeout" && r.Actor == "rpc" && !a.isFromCheckForProgress(r):
 			raw["timeout"]++
 		case (r.Level == "warn" || r.Level == "error") && !repeatsRecord:
 			raw["warning"]++

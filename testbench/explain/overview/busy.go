@@ -15,6 +15,7 @@ import (
 // busyTime is the time that one actor spent in its handlers under load.
 type busyTime struct {
 	total  time.Duration
+	paused time.Duration // the part of total in which a fault had paused the node
 	peak   float64       // highest fraction of any one second spent in handlers
 	second int           // the second that is being counted
 	within time.Duration // busy time so far in that second
@@ -34,6 +35,17 @@ func (b *busyTime) add(at, took time.Duration, load model.Period) {
 		b.within += part
 		b.peak = max(b.peak, min(b.within.Seconds(), 1))
 	}
+}
+
+// pausedIn returns the time under load in which a fault had paused the node within a handler. A short handler may
+// only seem to overlap a pause, because the history has its times a little late.
+func (c *counting) pausedIn(e *trace.Record) (sum time.Duration) {
+	for i := 0; i < len(c.pauses) && e.Took >= waitMin; i++ {
+		if f := &c.pauses[i]; f.Touches(e.Node) {
+			sum += c.load.Overlap(max(e.At, f.From), min(e.At+e.Took, f.Until))
+		}
+	}
+	return sum
 }
 
 // addMetrics adds the busy times in a line of metrics, in proportion to the part of its interval that was under load.
@@ -66,20 +78,23 @@ func (c *counting) useMetrics() {
 }
 
 // An actor is a bottleneck if it is busy for at least bottleneckShare of the
-// time under load or bottleneckPeak of any one second.
+// time under load or bottleneckPeak of any one second. The pauses of its node do not count.
 const (
 	bottleneckShare = 0.3
 	bottleneckPeak  = 0.8
 )
 
 func isBottleneck(a *ActorSummary) bool {
-	return a.Busy >= bottleneckShare || a.BusyPeak >= bottleneckPeak
+	return a.working >= bottleneckShare || a.BusyPeak >= bottleneckPeak && a.paused == 0
 }
 
 // busier reports whether a is a better candidate for the bottleneck than b.
 func busier(a, b *ActorSummary) bool {
 	if isBottleneck(a) != isBottleneck(b) {
 		return isBottleneck(a)
+	}
+	if isBottleneck(a) && a.paused+b.paused > 0 {
+		return a.working > b.working
 	}
 	return cmp.Or(cmp.Compare(a.Busy, b.Busy), cmp.Compare(a.WaitP99, b.WaitP99)) > 0
 }
@@ -91,12 +106,14 @@ func (s *Summary) bottleneck() string {
 		return "No actor is a bottleneck: handlers take no virtual time without a service time, such as --actor '**:service-time=1ms'."
 	}
 	busy := fmt.Sprintf("busy for %s of the time under load and %s of its busiest second", percent(a.Busy), percent(a.BusyPeak))
-	if !isBottleneck(a) {
-		return fmt.Sprintf("No actor is a bottleneck: the busiest, %s %s, was %s.", a.Node, elide.Name(a.Path), busy)
-	}
 	text := fmt.Sprintf("The bottleneck is %s %s: it was %s, and its messages waited %s at p99.", a.Node, elide.Name(a.Path), busy,
 		timeline.Short(a.WaitP99))
-	if t := s.BusiestType; t != nil && t.Share < 1 {
+	if !isBottleneck(a) {
+		text = fmt.Sprintf("No actor is a bottleneck: the busiest, %s %s, was %s.", a.Node, elide.Name(a.Path), busy)
+	}
+	if a.paused > 0 { // The pause distorts the shares of the types too.
+		text += fmt.Sprintf(" That includes %s in which a fault had paused %s.", timeline.Short(a.paused), a.Node)
+	} else if t := s.BusiestType; isBottleneck(a) && t != nil && 0 < t.Share && t.Share < 1 {
 		text += fmt.Sprintf(" Messages of type %s took %s of its handler time.", elide.Name(t.Type), percent(t.Share))
 	}
 	return text

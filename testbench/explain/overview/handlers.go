@@ -7,36 +7,59 @@ import (
 	"time"
 
 	"eddy/internal/actorkit/histogram"
+	"eddy/internal/model"
 	"eddy/testbench/explain/timeline"
+	"eddy/trace"
 )
 
 // HandlerSummary describes the time that the actors with a given path spent
-// handling one type of message.
+// handling one type of message. Handled and Took are totals. The share and the
+// quantiles describe the handlers that began under load.
 type HandlerSummary struct {
 	Path    string        `json:"path"`
 	Type    string        `json:"type"`
 	Handled int64         `json:"handled"`
 	Took    time.Duration `json:"took_ns"` // total handler time
-	Share   float64       `json:"share"`   // Took as a fraction of these actors' time in all handlers
+	Share   float64       `json:"share"`   // the fraction of these actors' time in all handlers
 	TookP50 time.Duration `json:"took_p50_ns"`
 	TookP99 time.Duration `json:"took_p99_ns"`
 	TookMax time.Duration `json:"took_max_ns"`
+
+	handledUnderLoad int64
+	tookUnderLoad    time.Duration
 }
 
 // handlerTimes holds an actor's handler durations, keyed by message type.
-type handlerTimes map[string]*histogram.Histogram
+type handlerTimes map[string]*typeTimes
+
+type typeTimes struct {
+	handled   int64
+	took      time.Duration
+	underLoad histogram.Histogram
+}
+
+func (t *typeTimes) add(e *trace.Record, load model.Period) {
+	if t.handled, t.took = t.handled+1, t.took+e.Took; load.Holds(e.At) {
+		t.underLoad.Add(e.Took)
+	}
+}
+
+func (t *typeTimes) merge(other *typeTimes) {
+	t.handled, t.took = t.handled+other.handled, t.took+other.took
+	t.underLoad.Merge(&other.underLoad)
+}
 
 // typesMax limits the number of message types tracked per actor, because peers
 // and clients can choose arbitrary type names.
 const typesMax = 64
 
-func (h *handlerTimes) of(messageType string) *histogram.Histogram {
+func (h *handlerTimes) of(messageType string) *typeTimes {
 	if (*h)[messageType] == nil && len(*h) >= typesMax {
 		messageType = "(other)"
 	}
 	times := (*h)[messageType]
 	if times == nil {
-		if times = new(histogram.Histogram); *h == nil {
+		if times = new(typeTimes); *h == nil {
 			*h = make(handlerTimes)
 		}
 		(*h)[messageType] = times
@@ -49,13 +72,14 @@ func (h *handlerTimes) of(messageType string) *histogram.Histogram {
 func (h handlerTimes) summaries(path string) (all []HandlerSummary) {
 	var total time.Duration
 	for _, times := range h {
-		total += times.Sum
+		total += times.underLoad.Sum
 	}
 	for name, times := range h {
-		if times.Sum > 0 {
+		if load := &times.underLoad; times.took > 0 {
 			all = append(all, HandlerSummary{
-				Path: path, Type: name, Handled: times.Count, Took: times.Sum, Share: float64(times.Sum) / float64(total),
-				TookP50: times.Quantile(0.5), TookP99: times.Quantile(0.99), TookMax: times.Max,
+				Path: path, Type: name, Handled: times.handled, Took: times.took, Share: float64(load.Sum) / float64(max(total, 1)),
+				TookP50: load.Quantile(0.5), TookP99: load.Quantile(0.99), TookMax: load.Max,
+				handledUnderLoad: load.Count, tookUnderLoad: load.Sum,
 			})
 		}
 	}
@@ -63,19 +87,22 @@ func (h handlerTimes) summaries(path string) (all []HandlerSummary) {
 	return all
 }
 
-// compareHandlers orders summaries by total time, longest first.
+// compareHandlers orders summaries by their time under load, longest first.
 func compareHandlers(a, b HandlerSummary) int {
-	return cmp.Or(cmp.Compare(b.Took, a.Took), strings.Compare(a.Path, b.Path), strings.Compare(a.Type, b.Type))
+	return cmp.Or(cmp.Compare(b.tookUnderLoad, a.tookUnderLoad), strings.Compare(a.Path, b.Path), strings.Compare(a.Type, b.Type))
 }
 
-// handlerTable lists the types of messages that took the most time.
+// handlerTable lists the types of messages that took the most time under load.
 func (s *Summary) handlerTable(p *timeline.Printer) {
-	if len(s.Handlers) == 0 {
+	if len(s.Handlers) == 0 || s.Handlers[0].Share == 0 {
 		return
 	}
-	rows := [][]string{{"actor and message type", "handled", "time", "of actor", "took p50", "p99", "max"}}
+	rows := [][]string{{"actor and message type", "under load", "time", "of actor", "took p50", "p99", "max"}}
 	for _, h := range s.Handlers[:min(len(s.Handlers), 2*standOut)] {
-		rows = append(rows, []string{h.Path + " " + h.Type, grouped(h.Handled), timeline.Short(h.Took), percent(h.Share),
+		if h.Share == 0 {
+			break
+		}
+		rows = append(rows, []string{h.Path + " " + h.Type, grouped(h.handledUnderLoad), timeline.Short(h.tookUnderLoad), percent(h.Share),
 			timeline.Short(h.TookP50), timeline.Short(h.TookP99), timeline.Short(h.TookMax)})
 	}
 	p.Table(rows)

@@ -6,7 +6,6 @@ import (
 	"hash/crc32"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -93,10 +92,9 @@ func (c *requestCounter) addRecord(e *trace.Record) {
 	}
 }
 
-// addTimeout adds the record of a call that has timed out. Its request is added earlier if that comes from the records,
+// addTimeout adds a call that has timed out. Its request is added earlier if that comes from the records,
 // and later if it comes from the journal.
-func (c *requestCounter) addTimeout(e *trace.Record) {
-	id := requestID{e.Node, e.Peer, strconv.FormatInt(e.Last, 10)}
+func (c *requestCounter) addTimeout(id requestID) {
 	if c.timedOut[id] = true; c.pending[id].group != nil {
 		c.pending[id].group.TimedOut++
 	}
@@ -225,7 +223,7 @@ func (s *Summary) timeoutLine(p *timeline.Printer) {
 	p.Line("  %s timed out, including %s of the %s of type %s to %s", report.Plural(int(total), "call", "calls"), grouped(most.TimedOut),
 		grouped(most.Sent), most.Type, most.Dest)
 	if late > 0 {
-		p.Line("    %s of them got a late reply, so the timeout may be shorter than a round trip", grouped(late))
+		p.Line("    %s of them got a late reply", grouped(late))
 	}
 }
 

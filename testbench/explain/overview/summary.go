@@ -2,8 +2,8 @@
 // anything unusual.
 //
 // Quantiles have a relative error of at most 12 %. The cost of logging counts towards busy, but not towards took. A
-// handler is also busy while a fault pauses its node. The workers of actor.Do are the row work/*. The load lasts until
-// the last operation before the final phase has begun or succeeded; the table of message types covers the whole run.
+// handler is also busy while a fault pauses its node, but that makes no bottleneck. The workers of actor.Do are the row
+// work/*. The load lasts until the last operation before the final phase has begun or succeeded.
 // The table of requests comes from the network's messages, and only timed out needs a full trace.
 package overview
 
@@ -65,8 +65,8 @@ type Summary struct {
 	Crashes  []trace.Failure `json:"crashes,omitempty"` // crashes of whole nodes, from the run's results
 	Error    string          `json:"error,omitempty"`   // why the test could not run, if the caller has set it
 
-	// Handlers breaks down handler time by actor and message type, largest
-	// total first. BusiestType is the message type on which Busiest spent the
+	// Handlers breaks down handler time by actor and message type, with the most
+	// time under load first. BusiestType is the message type on which Busiest spent the
 	// most time.
 	Handlers    []HandlerSummary `json:"handlers,omitempty"`
 	BusiestType *HandlerSummary  `json:"busiest_type,omitempty"`
@@ -129,7 +129,9 @@ type ActorSummary struct {
 	Retries  int64 `json:"retries"`
 	Timeouts int64 `json:"timeouts"`
 
-	unanswered int64 // the calls to other actors that timed out
+	unanswered int64         // the calls to other actors that timed out
+	paused     time.Duration // the part of its busy time in which a fault had paused its node
+	working    float64       // Busy in the rest of the time
 }
 
 // Traffic counts the messages of one type or on one link.
@@ -187,6 +189,9 @@ type linkKey struct{ src, dest string }
 type counting struct {
 	from, to    time.Duration
 	load        model.Period
+	pauses      faults.List
+	end         time.Duration          // the end of the history, after which the check for progress may run
+	timeouts    []timeout              // those after end
 	measured    map[actorKey]*busyTime // by the nodes' metrics
 	nodes       map[string]*NodeSummary
 	actors      map[actorKey]*actorCount
@@ -207,6 +212,10 @@ func Summarise(r *trace.Run) (*Summary, error) {
 		from: model.Forever, nodes: make(map[string]*NodeSummary), actors: make(map[actorKey]*actorCount),
 		types: make(map[string]int64), links: make(map[linkKey]*Traffic), outgoing: newRequestCounter(),
 		load: m.Load(), measured: make(map[actorKey]*busyTime),
+		pauses: m.Faults.Where(func(f *faults.Fault) bool { return f.Kind == faults.Pause }), end: m.End(),
+	}
+	if r.Messages == "" { // Only the journal shows which requests belong to the check for progress.
+		c.end = model.Forever
 	}
 	s := &Summary{Untraced: r.Untraced(), Lost: make(map[string]int64), lostBetween: make(map[string]int64), Faults: m.Faults, Crashes: r.Crashes()}
 	if _, err := m.Requests(); err != nil { // This reads the journal, which shows whether it is sampled.
@@ -221,6 +230,9 @@ func Summarise(r *trace.Run) (*Summary, error) {
 		}
 		return nil
 	}}); err != nil {
+		return nil, err
+	}
+	if err := c.addLastTimeouts(m); err != nil {
 		return nil, err
 	}
 	if err := c.readJournal(m, s); err != nil {
@@ -339,7 +351,8 @@ func (c *counting) add(e *trace.Record) {
 	if e.Handled() {
 		n.Handled++
 		a.addTimes(e, c.load)
-		a.byType.of(e.Type).Add(e.Took)
+		a.byType.of(e.Type).add(e, c.load)
+		a.busy.paused += c.pausedIn(e)
 	}
 	switch e.Kind {
 	case trace.Spawn:
@@ -358,11 +371,8 @@ func (c *counting) add(e *trace.Record) {
 			c.link(e.Node, e.Peer).Retries++
 		}
 	case trace.Timeout:
-		if a.timeouts++; e.Handled() {
-			a.unanswered++
-		} else if e.Actor == model.RPC {
-			c.outgoing.addTimeout(e)
-		}
+		a.timeouts++
+		c.addTimeout(e, a)
 	case trace.Panic:
 		n.Deaths++
 	}
@@ -531,7 +541,7 @@ func (a *actorCount) merge(other *actorCount) {
 	a.waited.Merge(&other.waited)
 	a.took.Merge(&other.took)
 	for _, name := range slices.Sorted(maps.Keys(other.byType)) {
-		a.byType.of(name).Merge(other.byType[name])
+		a.byType.of(name).merge(other.byType[name])
 	}
 	a.deepest = max(a.deepest, other.deepest)
 	a.busy.total, a.busy.peak = max(a.busy.total, other.busy.total), max(a.busy.peak, other.busy.peak)
@@ -550,6 +560,6 @@ func (a *actorCount) summary(node, path string, actors int, span time.Duration) 
 		TookP50: a.took.Quantile(0.5), TookP99: a.took.Quantile(0.99), TookMax: a.took.Max,
 		Busy: busy, BusyPeak: max(a.busy.peak, busy),
 		Deepest: a.deepest, Drops: a.drops, Restarts: a.restarts, Retries: a.retries, Timeouts: a.timeouts,
-		unanswered: a.unanswered,
+		unanswered: a.unanswered, paused: a.busy.paused, working: float64(a.busy.total-a.busy.paused) / float64(max(span-a.busy.paused, 1)),
 	}
 }

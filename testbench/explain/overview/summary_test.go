@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -283,7 +284,7 @@ func TestCallsThatTimedOutStandOut(t *testing.T) {
 {"time":8,"type":"recv","id":2,"src":"n1","dest":"n0"}
 `} {
 		s, text := summarise(t, tracetest.Told(t, records, journal))
-		want := "  set: 1 call to other actors timed out\n  1 call timed out, including 1 of the 1 of type ping to n1\n    1 of them got a late reply"
+		want := "  set: 1 call to other actors timed out\n  1 call timed out, including 1 of the 1 of type ping to n1\n    1 of them got a late reply\n"
 		if r := s.Requests[0]; r.TimedOut != 1 || r.Late != 1 || !strings.Contains(text, want) {
 			t.Errorf("%+v\n%s", r, text)
 		}
@@ -305,5 +306,66 @@ func TestTimesDescribeTheLoadAndCountsTheWholeRun(t *testing.T) {
 	}
 	if !strings.Contains(text, "The bottleneck is n0 set") || strings.Contains(text, "waited up to") {
 		t.Error(text)
+	}
+}
+
+// oneSecondOfLoad is a history whose load lasts from 0 to 1 s.
+const oneSecondOfLoad = `{"index":0,"type":"invoke","process":0,"f":"read","time":0}
+{"index":1,"type":"ok","process":0,"f":"read","time":1000000000}
+`
+
+func TestMessageTypesDescribeTheLoadAndKeepTheirTotals(t *testing.T) {
+	s, text := summarise(t, withFiles(t, tracetest.Told(t, map[string]string{"n0": `"time":1,"event":"receive","actor":"set","type":"list","id":"c1/1","took_ns":300000000
+"time":400000000,"event":"tick","actor":"set","type":"flush","id":"n0:2.1","took_ns":100000000
+"time":2000000000,"event":"tick","actor":"set","type":"flush","id":"n0:2.2","took_ns":900000000
+"time":3000000000,"event":"tick","actor":"set","type":"sweep","id":"n0:2.3","took_ns":800000000`}, ""), map[string]string{trace.HistoryFile: oneSecondOfLoad}))
+	if h := s.Handlers[1]; len(s.Handlers) != 3 || h.Type != "flush" || h.Handled != 2 || h.Took != time.Second || h.Share != 0.25 || h.TookMax != 100*time.Millisecond {
+		t.Errorf("%+v", s.Handlers)
+	}
+	if !strings.Contains(text, "type list took 75.0 %") || !strings.Contains(strings.Join(strings.Fields(text), " "), "set flush 1 100 ms 25.0 %") || strings.Contains(text, "sweep") {
+		t.Error(text)
+	}
+}
+
+func TestPauseOfANodeMakesNoBottleneck(t *testing.T) {
+	const pause = `{"index":2,"type":"info","process":"nemesis","f":"pause","time":1000000000}
+{"index":3,"type":"info","process":"nemesis","f":"pause","value":{"n0":"paused"},"time":1000000000}
+{"index":4,"type":"info","process":"nemesis","f":"resume","time":3000000000}
+{"index":5,"type":"info","process":"nemesis","f":"resume","value":{"n0":"resumed"},"time":3000000000}
+{"index":6,"type":"invoke","process":0,"f":"read","time":4100000000}
+`
+	const handler = `"time":1,"event":"spawn","actor":"set"
+"time":999000000,"event":"receive","actor":"set","type":"add","id":"c1/1","took_ns":`
+	for want, records := range map[string]map[string]string{
+		`^No actor is a bottleneck: the busiest, n0 set, .* That includes 2.000 s in which a fault had paused n0\.$`: {"n0": handler + "2002000000"},
+		`^The bottleneck is n0 set: .* That includes 2.000 s in which a fault had paused n0\.$`:                      {"n0": handler + "3400000000", "n1": handler + "1"},
+		`^The bottleneck is n2 set`:               {"n0": handler + "2800000000", "n2": handler + "2500000000"},
+		`^The bottleneck is n1 set: .* at p99\.$`: {"n0": handler + "2002000000", "n1": handler + "1500000000"},
+	} {
+		_, text := summarise(t, withFiles(t, tracetest.Told(t, records, ""), map[string]string{trace.HistoryFile: oneSecondOfLoad + pause}))
+		if !regexp.MustCompile("(?m)" + want).MatchString(text) {
+			t.Errorf("want %s:\n%s", want, text)
+		}
+	}
+}
+
+// The request of c1 is in the history, and that of c2 belongs to the check for progress. Their calls time out later.
+func TestTimeoutsOfTheCheckForProgressCountNowhere(t *testing.T) {
+	var records, journal []string
+	for i, ms := range []int{1, 2000} {
+		fill := strings.NewReplacer("N", fmt.Sprint(i+1), "AT", fmt.Sprint(ms*1e6), "END", fmt.Sprint((ms+5000)*1e6), "R1", fmt.Sprint(2*i), "R2", fmt.Sprint(2*i+1)).Replace
+		records = append(records, fill(`"time":AT,"event":"receive","actor":"rpc","type":"call","id":"n0:3.N","cause":"cN/1","from":"set"
+"time":END,"event":"timeout","actor":"rpc","about":"silent","peer":"n1","last":N,"cause":"n0:3.N"
+"time":END,"event":"timeout","actor":"set","type":"answer","id":"n0:2.N","cause":"cN/1"`))
+		journal = append(journal, fill(`{"time":AT,"type":"send","id":R1,"src":"cN","dest":"n0","body":{"type":"read","msg_id":1}}
+{"time":AT,"type":"send","id":R2,"src":"n0","dest":"n1","body":{"type":"ping","msg_id":N}}
+`))
+	}
+	results, _ := json.Marshal(checker.Results{Valid: checker.Valid, Net: &checker.Net{All: checker.NetFigures{MsgCount: 2}}})
+	first := `"time":1,"event":"spawn","actor":"set"` + "\n"
+	s, text := summarise(t, withFiles(t, tracetest.Told(t, map[string]string{"n0": first + strings.Join(records, "\n")}, strings.Join(journal, "")),
+		map[string]string{trace.HistoryFile: oneSecondOfLoad, trace.ResultsFile: string(results)}))
+	if !strings.Contains(text, "  set: 1 call to other actors timed out\n") || !strings.Contains(text, "  1 call timed out") || s.Actors[1].Timeouts != 2 {
+		t.Errorf("%+v\n%s", s.Actors, text)
 	}
 }
