@@ -13,6 +13,7 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/actorkit/histogram"
+	"eddy/internal/model"
 	"eddy/trace"
 )
 
@@ -22,6 +23,7 @@ type History struct {
 	watcher *trace.Watcher
 	nodes   map[string]*nodeHistory
 	end     time.Duration // the end of the latest interval of any node
+	load    *model.Period // the time under load, which has no bounds if it is unknown; nil until the run has finished
 }
 
 // linesMax is the number of intervals that are kept of each node. The totals cover all.
@@ -78,6 +80,11 @@ func (h *History) End() time.Duration { return h.end }
 // Update reads what the nodes have logged since the last call.
 func (h *History) Update() error {
 	err := h.watcher.Poll(h.addRecord, h.addLine)
+	if h.load == nil && h.watcher.Finished() {
+		if run, err := trace.Open(h.watcher.Dir()); err == nil {
+			h.load = new(model.Open(run).Load())
+		}
+	}
 	if !h.Running() {
 		last := 0
 		for _, n := range h.nodes {
@@ -203,6 +210,34 @@ func (h *History) closeSeconds(name string, n *nodeHistory, until int) {
 	}
 }
 
+// loadTime returns the duration of the load, or 0 if it is unknown.
+func (h *History) loadTime() time.Duration {
+	if h.load == nil || h.load.Until == model.Forever {
+		return 0
+	}
+	return h.load.Until - h.load.From
+}
+
+// underLoad sums a node's intervals that lie mostly in the load, or that hold most of it. The counts of rejections and
+// restarts remain totals, and an actor is stuck if it is so in the end.
+func (h *History) underLoad(n *nodeHistory) map[string]*trace.ActorMetrics {
+	sums := make(map[string]*trace.ActorMetrics)
+	for path, total := range n.totals {
+		sums[path] = &trace.ActorMetrics{Node: total.Node, Metrics: actor.Metrics{Path: path}}
+	}
+	for _, line := range n.lines {
+		if within := h.load.Overlap(line.At-line.Interval, line.At); 2*within >= min(line.Interval, h.loadTime()) {
+			for _, m := range line.Actors {
+				sums[m.Path].Add(&m, within)
+			}
+		}
+	}
+	for path, total := range n.totals {
+		sums[path].Rejected, sums[path].Restarts, sums[path].Stuck = total.Rejected, total.Restarts, total.Stuck
+	}
+	return sums
+}
+
 // lateMax is how much older than requested the latest line of a node may be. Nodes log at different phases of a second.
 const lateMax = 2500 * time.Millisecond
 
@@ -214,14 +249,18 @@ func (h *History) at(when time.Duration) (actors []trace.ActorMetrics, reasons m
 	for _, name := range slices.SortedFunc(maps.Keys(h.nodes), trace.CompareNames) {
 		n := h.nodes[name]
 		if when == WholeRun {
+			totals := n.totals
+			if h.loadTime() > 0 {
+				totals = h.underLoad(n)
+			}
 			var span time.Duration // an actor that was spawned late was idle before
-			for _, total := range n.totals {
+			for _, total := range totals {
 				span = max(span, total.Span)
 			}
-			for _, total := range n.totals {
+			for _, total := range totals {
 				actors = append(actors, *total)
 				actors[len(actors)-1].Span = span
-				n.fillDepth(&actors[len(actors)-1], WholeRun)
+				n.fillDepth(&actors[len(actors)-1], WholeRun, h.load)
 			}
 			reasons[name] = n.reason
 			continue
@@ -237,7 +276,7 @@ func (h *History) at(when time.Duration) (actors []trace.ActorMetrics, reasons m
 		for _, m := range n.lines[i].Actors {
 			one := trace.ActorMetrics{Node: name, Metrics: actor.Metrics{Path: m.Path}}
 			one.Add(&m, n.lines[i].Interval)
-			n.fillDepth(&one, n.lines[i].At)
+			n.fillDepth(&one, n.lines[i].At, nil)
 			actors = append(actors, one)
 		}
 		reasons[name] = n.lines[i].Input.Reason

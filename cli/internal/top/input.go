@@ -5,6 +5,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node/wire"
+	"eddy/internal/model"
 	"eddy/internal/text/overload"
 	"eddy/trace"
 )
@@ -51,12 +52,14 @@ func (n *nodeHistory) addRejection(e *trace.Record, second int) {
 
 // fillDepth sets the depth of stdin at the given time, or over the whole run, if the metrics come from records. Those
 // reveal that a message was waiting only after the line of that second has been made.
-func (n *nodeHistory) fillDepth(a *trace.ActorMetrics, at time.Duration) {
+func (n *nodeHistory) fillDepth(a *trace.ActorMetrics, at time.Duration, load *model.Period) {
 	switch {
 	case n.logged || a.Path != trace.Stdin:
 	case at == WholeRun:
-		for _, waiting := range n.waiting {
-			a.Deepest = max(a.Deepest, waiting)
+		for second, waiting := range n.waiting {
+			if load == nil || load.Holds(time.Duration(second)*time.Second) {
+				a.Deepest = max(a.Deepest, waiting)
+			}
 		}
 	default:
 		a.Depth = n.waiting[int(at/time.Second)]

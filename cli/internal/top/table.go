@@ -57,8 +57,9 @@ type Row struct {
 	Stuck     time.Duration `json:"stuck_ns"`
 	Reason    string        `json:"reason,omitempty"` // for stdin, what limits the node
 
-	Types []actor.TypeMetrics `json:"types,omitempty"` // handler time by type of message, the largest first
-	total trace.ActorMetrics  // the sum of the row's actors
+	Types []actor.TypeMetrics `json:"types,omitempty"` // handler time by type of message, the largest first; always totals
+	total trace.ActorMetrics  // the sum of the row's actors, for Types
+	shown trace.ActorMetrics  // the same for the time that the table describes
 }
 
 // Table is the state of a cluster at one time, or over a whole run.
@@ -67,6 +68,7 @@ type Table struct {
 	Running   bool          `json:"running"`
 	WholeRun  bool          `json:"whole_run"`
 	At        time.Duration `json:"at_ns"`
+	UnderLoad time.Duration `json:"under_load_ns,omitempty"` // if set, rates, busy shares, depths and waits describe this time
 	Nodes     int           `json:"nodes"`
 	Silent    []string      `json:"silent,omitempty"` // nodes without metrics at this time
 	Rows      []Row         `json:"actors"`
@@ -78,7 +80,7 @@ func (h *History) Table(v View) *Table {
 	t := &Table{Run: h.watcher.Dir(), Running: h.Running(), At: min(v.At, h.end), Nodes: len(h.nodes), Rows: []Row{}}
 	when := t.At
 	if t.WholeRun = v.At == WholeRun || v.At == Now && !t.Running; t.WholeRun {
-		when, t.At = WholeRun, h.end
+		when, t.At, t.UnderLoad = WholeRun, h.end, h.loadTime()
 	}
 	actors, reasons, silent := h.at(when)
 	t.Silent = silent
@@ -101,7 +103,11 @@ func (h *History) Table(v View) *Table {
 			index[key], t.Rows = len(t.Rows), append(t.Rows, Row{Node: key[0], Actor: key[1]})
 		}
 		row := &t.Rows[index[key]]
-		if row.add(a); a.Path == trace.Stdin {
+		total := a
+		if t.WholeRun {
+			total = h.nodes[a.Node].totals[a.Path]
+		}
+		if row.add(a, total); a.Path == trace.Stdin {
 			row.Reason = cmp.Or(row.Reason, reasons[a.Node])
 		}
 	}
@@ -153,7 +159,7 @@ func (h *History) pattern(actorPath string) string {
 	return strings.Join(parts, "/")
 }
 
-func (r *Row) add(a *trace.ActorMetrics) {
+func (r *Row) add(a, total *trace.ActorMetrics) {
 	r.Actors++
 	r.PerSecond += a.PerSecond()
 	r.Rejected += a.Rejected
@@ -162,7 +168,8 @@ func (r *Row) add(a *trace.ActorMetrics) {
 		r.Depth, r.Deepest = max(r.Depth, a.Depth), max(r.Deepest, a.Deepest)
 	}
 	r.Busy, r.WaitP99, r.Stuck = max(r.Busy, a.BusyShare()), max(r.WaitP99, a.WaitP99), max(r.Stuck, a.Stuck)
-	r.total.Add(&a.Metrics, 0)
+	r.shown.Add(&a.Metrics, 0)
+	r.total.Add(&total.Metrics, 0)
 	if r.total.Types != nil {
 		r.Types = *r.total.Types
 	}
@@ -244,7 +251,9 @@ func (t *Table) WriteText(w io.Writer, limit int) error {
 
 func (t *Table) title() string {
 	when := fmt.Sprintf("at %.0f s", t.At.Seconds())
-	if t.WholeRun {
+	if t.UnderLoad > 0 {
+		when = fmt.Sprintf("over %g s under load, with the p99 of the worst second", math.Round(10*t.UnderLoad.Seconds())/10)
+	} else if t.WholeRun {
 		when = fmt.Sprintf("over %.0f s, with the p99 of the worst second", t.At.Seconds())
 	}
 	if t.Running {
@@ -268,6 +277,9 @@ func (t *Table) lines() []string {
 	cells := [][]string{{"node", "actor", "of", "msg/s", "busy", "depth", "max", "wait p99", "rejected", "restarts",
 		"stuck", "most time in"}}
 	for _, r := range t.Rows {
+		if r.Types = nil; r.shown.Types != nil {
+			r.Types = *r.shown.Types
+		}
 		stuck, rate := "-", fmt.Sprintf("%.1f", r.PerSecond)
 		if r.Stuck > 0 {
 			stuck = fmt.Sprintf("%.0f s", r.Stuck.Seconds())

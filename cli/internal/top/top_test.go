@@ -154,3 +154,36 @@ func TestTheInputOfARejectingNodeIsTheFirstRow(t *testing.T) {
 		}
 	}
 }
+
+// The load lasts for two seconds. A ticker and the final reads follow it.
+func TestFinishedRunIsDescribedUnderLoad(t *testing.T) {
+	dir, log := runningCluster(t)
+	const busy = `{"actor":"set","handled":40,"busy_ns":500000000,"deepest":2,"types":[{"type":"list","handled":40,"busy_ns":500000000}]}`
+	const late = `{"actor":"set","handled":1,"busy_ns":900000000,"deepest":9,"wait_p99_ns":5000000,"restarts":1,"types":[{"type":"tick","handled":1,"busy_ns":900000000}]}`
+	for second, actors := range []string{busy, busy, late, late} {
+		log("n0", metricsLine("n0", second+1, actors))
+	}
+	h, err := Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, text := range map[string]string{"results.json": "{}", "history.jsonl": `{"index":0,"type":"invoke","process":0,"f":"read","time":0}
+{"index":1,"type":"ok","process":0,"f":"read","time":2000000000}
+{"index":2,"type":"invoke","process":0,"f":"read","time":3500000000,"final?":true}
+`} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := h.Update(); err != nil {
+		t.Fatal(err)
+	}
+	table := h.Table(View{At: Now})
+	got := table.title() + ": " + strings.Join(strings.Fields(table.lines()[1]), " ")
+	if got != "1 node over 2 s under load, with the p99 of the worst second: n0 set 1 40.0 50.0% - 2 0 - 2 - 100% list" {
+		t.Error(got)
+	}
+	if types := table.Rows[0].Types; len(types) != 2 || types[0].Busy != 1800*time.Millisecond {
+		t.Errorf("the totals of the types are %+v", types)
+	}
+}
