@@ -97,7 +97,7 @@ func (a *actorTrail) add(e *trace.Record, isWanted, isLearned bool) (isFirst boo
 		if v.last.Body = bodyOf(e); e.From != e.Actor {
 			a.passers[[2]string{e.Node, e.From}] = true
 		}
-	case v != nil && len(a.missing) > 0 && e.Kind != trace.State:
+	case v != nil && len(a.missing) > 0 && e.Kind != trace.State && e.At >= v.last.At: // A handler is recorded when it returns.
 		v.addLater(e)
 	}
 	return isFirst
@@ -178,6 +178,7 @@ func (a *actorTrail) conclude(s *Timeline) {
 	}
 	for _, v := range shown {
 		s.conclude("Its trail ends at %s %s. This is that actor's last message with it, and then the next one of each kind:", v.last.Node, v.last.Actor)
+		slices.SortStableFunc(v.next, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
 		for _, step := range append([]Step{v.last}, v.next...) {
 			s.conclude("%s", entry{Step: step}.narrow(lineRunesMax))
 		}

@@ -81,13 +81,13 @@ func (s *Timeline) followEntry(m *model.Run, send *model.Exchange) error {
 		transfers[v.Transfers[i].Name] = &v.Transfers[i]
 	}
 	delete(transfers, "")
-	shown := make(map[Step]bool)
+	shown, began := make(map[Step]bool), send.Sent // The nodes' clock may be behind that of the network.
 	for _, step := range s.Steps {
-		shown[step.identity()] = true
+		shown[step.identity()], began = true, min(began, step.At)
 	}
 	if err := m.Files.Merged(func(e *trace.Record) error {
 		stored := e.About == entryFact && jsontext.Unescape(e.Value) == name+" "+offset
-		if stored {
+		if stored && e.At >= began { // An earlier record belongs to another send with the same offset.
 			v.Learned, v.hasStates = append(v.Learned, Arrival{e.Node, e.At, string(e.Cause), e.Clock}), true
 		}
 		if t := transfers[string(e.ID)]; stored || t != nil {
@@ -106,8 +106,14 @@ func (s *Timeline) followEntry(m *model.Run, send *model.Exchange) error {
 	if !v.hasStates {
 		v.Learned = v.inferLearned(func(Arrival) bool { return true })
 	}
-	if n := len(v.Learned); n > 1 && len(v.Transfers) == 0 { // The entry went through a store, or in a form that is not recognised.
-		first, last := v.Learned[0], v.Learned[n-1]
+	var firsts []Arrival // one for each node
+	for _, a := range v.Learned {
+		if !slices.ContainsFunc(firsts, func(b Arrival) bool { return b.Node == a.Node }) {
+			firsts = append(firsts, a)
+		}
+	}
+	if n := len(firsts); n > 1 && len(v.Transfers) == 0 { // The entry went through a store, or in a form that is not recognised.
+		first, last := firsts[0], firsts[n-1]
 		s.conclude("%s was the first node to record it, at %s, and %s the last, at %s.", first.Node, report.Seconds(first.At), last.Node, report.Seconds(last.At))
 	} else if err := s.addDelay(v); err != nil {
 		return err

@@ -127,7 +127,7 @@ func Follow(r *trace.Run, of string) (*Timeline, error) {
 	if s.inferred = r.Inferred(); len(s.Steps) > 0 {
 		s.Faults = m.Faults.During(s.Steps[0].At, s.Steps[len(s.Steps)-1].At)
 	}
-	return s, err
+	return s, errors.Join(err, s.addRepeat(r))
 }
 
 // These prefixes make [Follow] look only for a value, or only for a key.

@@ -58,3 +58,30 @@ func TestMessagesThatWereLostOnTheWayToAMissingItemAreListed(t *testing.T) {
 		}
 	}
 }
+
+// A drop is recorded immediately, but a handler only when it returns, so the records are not in the order of time.
+func TestTrailOfALostValueGoesForwardInTime(t *testing.T) {
+	run := tracetest.Told(t, map[string]string{"n1": `"time":1,"event":"spawn","actor":"peer"`, "n0": `"time":1,"event":"spawn","actor":"peer"
+"time":20000000,"event":"receive","actor":"stdin","type":"broadcast","id":"c1/1","src":"c1","body":{"type":"broadcast","msg_id":1,"message":9}
+"time":20000000,"event":"drop","actor":"peer","type":"enqueue","cause":"c1/1","body":{"v":9}
+"time":40000000,"event":"drop","actor":"peer","type":"flush"
+"time":10000000,"event":"receive","actor":"peer","type":"acked","id":"n0:2.1","took_ns":20000000
+"time":30000000,"event":"receive","actor":"peer","type":"enqueue","id":"n0:2.2","took_ns":20000000`},
+		`{"time":20000000,"type":"send","id":1,"src":"c1","dest":"n0","body":{"type":"broadcast","msg_id":1,"message":9}}
+{"time":20000000,"type":"recv","id":1,"src":"c1","dest":"n0"}
+`)
+	run.Values = []string{"message"}
+	story, err := timeline.Follow(run, "9")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var times []string
+	for _, line := range story.Conclusion {
+		if strings.Contains(line, " n0   peer ") {
+			times = append(times, strings.Fields(line)[0])
+		}
+	}
+	if !slices.Equal(times, []string{"0.020", "0.030", "0.040"}) {
+		t.Errorf("the conclusion is\n%s", strings.Join(story.Conclusion, "\n"))
+	}
+}
