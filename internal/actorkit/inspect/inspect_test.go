@@ -64,3 +64,30 @@ func TestOutputIsValidAndBoundedAtEverySize(t *testing.T) {
 		}
 	}
 }
+
+func TestChangesLeaveOutTheEqualEntriesOfLongListsAndMaps(t *testing.T) {
+	list := func(n int, more ...int) []int { return append(make([]int, n), more...) }
+	set := func(n, without int) map[int]bool {
+		all := make(map[int]bool)
+		for i := range n {
+			all[i] = true
+		}
+		delete(all, without)
+		return all
+	}
+	rows := func(v any) []inspect.Row {
+		return inspect.Rows(inspect.Append(nil, struct{ held any }{v}, inspect.Limits{Depth: 4, Elements: 100, Bytes: 1 << 16}))
+	}
+	for want, c := range map[string][2]any{
+		`[0,0] → [0,0,7]`:                                                                   {list(2), list(2, 7)},
+		`[] → [0] (and 40 equal entries)`:                                                   {list(40), list(41)},
+		`[1] → [2,3] (and 41 equal entries)`:                                                {list(40, 1, 9), list(40, 2, 3, 9)},
+		`["… 744 more"] → ["… 749 more"] (and 100 equal entries)`:                           {list(844), list(849)},
+		`[1,"… 1 more"] → [2,"… 1 more"] (and 99 equal entries)`:                            {list(99, 1, 0), list(99, 2, 0)},
+		`{"100":true,"…":"… 99 more"} → {"5":true,"…":"… 100 more"} (and 99 equal entries)`: {set(200, 5), set(200, -1)},
+	} {
+		if got := inspect.Changes(rows(c[0]), rows(c[1])); len(got) != 1 || got[0].Value != want {
+			t.Errorf("got  %v\nwant %s", got, want)
+		}
+	}
+}

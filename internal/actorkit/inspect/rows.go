@@ -3,8 +3,11 @@ package inspect
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
+
+	"eddy/internal/text/jsontext"
 )
 
 // Row is one field of a rendered value, for display as text.
@@ -68,7 +71,7 @@ func Changes(before, after []Row) (changed []Row) {
 			was = absent
 		}
 		if was != r.Value {
-			changed = append(changed, Row{r.Parent, r.Name, was + " → " + r.Value})
+			changed = append(changed, Row{r.Parent, r.Name, change(was, r.Value)})
 		}
 	}
 	for _, r := range before {
@@ -77,6 +80,46 @@ func Changes(before, after []Row) (changed []Row) {
 		}
 	}
 	return changed
+}
+
+// equalShown is the largest number of equal entries that the change of a list or a map repeats.
+const equalShown = 10
+
+// change returns "before → after". For a long list, it leaves out the equal entries at both ends, and for a long map all.
+func change(before, after string) string {
+	old, now := entriesOf(before), entriesOf(after)
+	if len(old) == 0 || len(now) == 0 || before[0] != after[0] || !json.Valid([]byte(before)) { // A view is any text.
+		return before + " → " + after
+	}
+	all, same := len(old), func(a, b string) bool { return a == b && !strings.HasPrefix(a, `"…`) }
+	if before[0] == '{' {
+		others := slices.Clone(old)
+		old = slices.DeleteFunc(old, func(e string) bool { return same(e, e) && slices.Contains(now, e) })
+		now = slices.DeleteFunc(now, func(e string) bool { return same(e, e) && slices.Contains(others, e) })
+	}
+	for len(old) > 0 && len(now) > 0 && same(old[0], now[0]) {
+		old, now = old[1:], now[1:]
+	}
+	for len(old) > 0 && len(now) > 0 && same(old[len(old)-1], now[len(now)-1]) {
+		old, now = old[:len(old)-1], now[:len(now)-1]
+	}
+	if all-len(old) <= equalShown {
+		return before + " → " + after
+	}
+	return fmt.Sprintf("%c%s%c → %[1]c%[4]s%[3]c (and %[5]d equal entries)", before[0], strings.Join(old, ","), before[len(before)-1],
+		strings.Join(now, ","), all-len(old))
+}
+
+// entriesOf returns the elements of a JSON list, or the members of an object with their names.
+func entriesOf(value string) (all []string) {
+	for part := jsontext.In([]byte(value)); part.Next(); {
+		if part.Name == nil {
+			all = append(all, string(part.Value))
+		} else {
+			all = append(all, fmt.Sprintf(`"%s":%s`, part.Name, part.Value))
+		}
+	}
+	return all
 }
 
 func (r Row) key() [2]string { return [2]string{r.Parent, r.Name} }
