@@ -77,4 +77,11 @@ func TestRunKeepsItsMissedTargetsAndABusyMachineForThePage(t *testing.T) {
 	}
 	made, _, _ := stored.ReadManifest(out.Meta.Dir)
 	expectMatches(t, strings.Join(made.Warnings, " "), `^The machine was too busy: .* Missed targets: server messages per op < [\d.]+\.$`)
+
+	out.Meta.ChangedFlags = []string{"--time-limit 6"}
+	if err := out.Save(); err != nil {
+		t.Fatal(err)
+	}
+	made, _, _ = stored.ReadManifest(out.Meta.Dir)
+	expectMatches(t, strings.Join(made.Warnings, " "), `Missed targets, with flags that are not official: server messages per op`)
 }

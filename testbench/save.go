@@ -41,8 +41,12 @@ func (o *Outcome) saveManifest(sizes map[string]int64) error {
 	if o.Meta.Busy != "" {
 		m.Warnings = append(m.Warnings, "The machine was too busy: "+o.Meta.Busy)
 	}
-	if sizes != nil && report.MissedTargets(o.Results, o.Meta) > 0 { // There are no results when a run begins.
-		m.Warnings = append(m.Warnings, "Missed targets: "+strings.Join(report.Missed(o.Results, o.Meta), "; ")+".")
+	if all := (report.Meta{Targets: o.Meta.Targets}); sizes != nil && report.MissedTargets(o.Results, all) > 0 { // There are no results when a run begins.
+		heading := "Missed targets: "
+		if len(o.Meta.ChangedFlags) > 0 {
+			heading = "Missed targets, with flags that are not official: "
+		}
+		m.Warnings = append(m.Warnings, heading+strings.Join(report.Missed(o.Results, all), "; ")+".")
 	}
 	if o.History.HasLists() {
 		m.Version = history.FormatVersion

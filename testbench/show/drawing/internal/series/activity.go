@@ -85,8 +85,8 @@ func (a *Activity) spread(h holder, from, until time.Duration, w work) {
 
 func (a *Activity) begin(step int) time.Duration { return a.from + time.Duration(step)*a.step }
 
-// chart shows the actors that were busiest under load. If handlers take no time, it shows their messages instead.
-func (a *Activity) chart() chart.Chart {
+// chart shows the actors that were busiest under load, up to end in µs. If handlers take no time, it shows their messages.
+func (a *Activity) chart(end int64) chart.Chart {
 	if a == nil || a.Empty() {
 		return chart.Chart{}
 	}
@@ -107,8 +107,8 @@ func (a *Activity) chart() chart.Chart {
 		}
 		r := chart.Row{Name: one.Node + " " + one.Path, Node: one.Node}
 		for _, step := range slices.Sorted(maps.Keys(one.steps)) {
-			set(&r, a.begin(step).Microseconds(), rounded(amount(one.steps[step], a.step)))
-			set(&r, a.begin(step+1).Microseconds(), 0)
+			set(&r, min(a.begin(step).Microseconds(), end), rounded(amount(one.steps[step], a.step)))
+			set(&r, min(a.begin(step+1).Microseconds(), end), 0)
 		}
 		c.Rows = append(c.Rows, r)
 	}

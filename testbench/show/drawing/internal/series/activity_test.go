@@ -37,7 +37,7 @@ func TestShardThatIsHotUnderLoadComesFirst(t *testing.T) {
 		a := NewActivity(0, 4*time.Second, model.Period{Until: time.Second})
 		handle(a, 0, took, map[string]int{"log/0": 5, "log/1": 35})
 		handle(a, 3*time.Second, took, map[string]int{"log/0": 50}) // These are the final reads.
-		c := a.chart()
+		c := a.chart(4e6)
 		if expect(t, []chart.Chart{c}, want); !strings.HasPrefix(c.Note, "n0 log/1 is much busier") {
 			t.Errorf("the note is %q", c.Note)
 		}
@@ -50,7 +50,7 @@ func TestMetricsShowBusyActorsWithoutATrace(t *testing.T) {
 		actors := []actor.Metrics{{Path: "set", Handled: 10, Busy: busy}, {Path: "idle"}}
 		_ = a.AddMetrics(&trace.MetricsLine{Node: "n0", At: time.Duration(second+1) * time.Second, Interval: time.Second, Actors: actors})
 	}
-	c := a.chart()
+	c := a.chart(4e6)
 	if expect(t, []chart.Chart{c}, "amounts actors: % of the time in handlers\nn0 set: 0=60 1000000=20 2000000=0"); !strings.Contains(c.Note, "n0 set, with 40 %") {
 		t.Errorf("the note is %q", c.Note)
 	}
@@ -64,4 +64,17 @@ func TestLatencyIsDrawnWithoutFaultsAndWithoutTheFinalPhase(t *testing.T) {
 		run.Operations = append(run.Operations, model.Operation{Invocation: done, Completion: done, Node: "n0", Began: began, Ended: ended, Outcome: model.OK, Final: final})
 	}
 	expect(t, new(Facts).Charts(run), "amounts latency: ms that each successful request took, at its reply\nn0: 3000=3")
+}
+
+func TestLastBarEndsWithTheRun(t *testing.T) {
+	a := NewActivity(0, 950*ms, model.Period{Until: time.Second})
+	a.step = 100 * ms
+	handle(a, 0, 2*ms, map[string]int{"set": 5})
+	expect(t, new(Facts).Charts(Run{Activity: a, To: 950 * ms}), "amounts actors: % of the time in handlers\nn0 set: 0=10 950000=0")
+}
+
+func TestChartOfTimeoutsHasAPlainTitle(t *testing.T) {
+	var f Facts
+	f.Add(&trace.Record{At: ms, Kind: trace.Timeout, Node: "n0", Actor: model.RPC, About: "silent", Peer: "n1", Last: 1})
+	expect(t, f.Charts(Run{To: time.Second}), "lines calls to nodes and stores that have timed out\nn0: 1000=1")
 }

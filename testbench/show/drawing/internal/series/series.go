@@ -237,6 +237,8 @@ func (f *Facts) Charts(run Run) []chart.Chart {
 			main = slices.Insert(main, 0, b.items(t, f.durable))
 		case t.shape == shapeLink:
 			links = append(links, b.links(t))
+		case t.name == "timeout: silent":
+			rest = append(rest, b.count(t, "calls to nodes and stores that have timed out"))
 		default:
 			rest = append(rest, b.count(t, t.name+": times recorded"))
 		}
@@ -246,7 +248,7 @@ func (f *Facts) Charts(run Run) []chart.Chart {
 		main, reads = append(reads, main...), nil
 	}
 	var all []chart.Chart
-	for _, c := range slices.Concat(main, []chart.Chart{b.failures()}, own, links, suspicions, []chart.Chart{b.Activity.chart(), b.latencies()}, reads, rest) {
+	for _, c := range slices.Concat(main, []chart.Chart{b.failures()}, own, links, suspicions, []chart.Chart{b.Activity.chart(b.end), b.latencies()}, reads, rest) {
 		if b.fit(&c); len(c.Rows) > 0 {
 			all = append(all, c)
 		}
