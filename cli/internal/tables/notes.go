@@ -1,6 +1,7 @@
 package tables
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,7 +11,7 @@ import (
 	"eddy/workload/report"
 )
 
-// These patterns find two mistakes that run without an error. They see a query in lower case, with single spaces.
+// These patterns find three mistakes that run without an error. Those for columns see a query in lower case, with single spaces.
 var (
 	// A text is false in SQLite, so the column lost must not stand alone as a condition, or be compared with a number.
 	lostAsBoolean = lazy.Regexp(`(\b(where|and|or|not|when|on)[ (]+|\b(sum|avg|total|iif) ?\( ?)(\w+\.)?lost ?` +
@@ -18,7 +19,9 @@ var (
 	// A query may give the names lost and outcome to results of its own.
 	renamed  = lazy.Regexp(`(\bas|\bend|null|\)) (lost|outcome)\b`)
 	outcomes = lazy.Regexp(`\boutcome ?(=|==|!=|<>|is( not)?|(not )?in) ?\(?( ?'[^']*' ?,?)+`)
-	literal  = lazy.Regexp(`'[^']*'`)
+	// The result of -> is JSON, so it never equals a bare word. The first alternatives skip strings and comments.
+	arrowAndWord = lazy.Regexp(`(?is)'[^']*'|--[^\n]*|/\*.*?\*/|->\s*'[^']*'\s*(?:==?|!=|<>|is(?:\s+not)?|(?:not\s+)?in\s*\()\s*'([a-z][^']*)'`)
+	literal      = lazy.Regexp(`'[^']*'`)
 )
 
 // Notes returns remarks on the ways in which the result of a query misleads.
@@ -30,6 +33,9 @@ func (d *Database) Notes(query string) (notes []string) {
 	isUnknown := func(name string) bool { return !slices.Contains([]string{"'ok'", "'failed'", "'unknown'"}, name) }
 	if compared := strings.Join(outcomes().FindAllString(text, -1), " "); !renamed().MatchString(text) && slices.ContainsFunc(literal().FindAllString(compared, -1), isUnknown) {
 		notes = append(notes, "The outcomes are ok, failed and unknown. The column error has names such as net-timeout.")
+	}
+	if slices.ContainsFunc(arrowAndWord().FindAllStringSubmatch(query, -1), func(m []string) bool { return m[1] != "" && !json.Valid([]byte(m[1])) }) {
+		notes = append(notes, "The operator -> gives JSON, in which a string has double quotes. Use ->> to compare it with a text.")
 	}
 	severalRows := slices.ContainsFunc(d.run.Faults, func(f faults.Fault) bool { return len(f.Nodes) > 1 })
 	if words["faults"] && severalRows && (words["count"] || words["sum"]) && !words["distinct"] && !words["node"] && !words["nodes"] {
