@@ -2,15 +2,14 @@
 // read it through any node.
 //
 // [GCounter] and [PNCounter] return the services, and a [Config] selects the strategy. Each node adds only to its own
-// part of the sum, its shard. A shard has two totals that only grow, one for additions and one for subtractions. So the
-// larger of two states of a shard is the newer one, in whatever order they arrive. With CRDT, each start of a node begins
-// a new shard.
+// part of the sum, its shard, which is data and not an actor. A shard has two totals that only grow, one for additions
+// and one for subtractions. So the larger of two states of a shard is the newer one, in whatever order they arrive.
 //
 // # The path of an add in challenge 4
 //
-// Challenge 4, which task test-counter runs, uses the default strategy [CRDT]. Every node keeps every shard. The nodes
-// form a star, in which n0 is the hub and the others are its leaves. Each node has these actors, with a link for each
-// neighbour:
+// Challenge 4, which task test-counter runs, uses the default strategy [CRDT]. Each start of a node begins a new shard,
+// and every node keeps every shard. The nodes form a star, in which n0 is the hub and the others are its leaves. Each
+// node has these actors, with a link for each neighbour:
 //
 //	stdin -> counter                 the shards; serves clients
 //	          |- counter/link/n1     which shards n1 has; sends and retransmits the others -> stdout

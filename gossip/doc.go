@@ -17,19 +17,20 @@
 // A leaf has only gossip and gossip/link/n0. It needs no ticker, because it has no schedule of its own: its link sets a
 // timer for each batch, from the times that the hub reports.
 //
-//  1. A client sends a value to the leaf n7. Its actor gossip adds the value to the set, replies, and gives the link to
-//     the hub a snapshot of the set.
+//  1. A client sends a value to the leaf n7. In one step, its actor gossip replies, adds the value to the set, and
+//     gives the link to the hub a snapshot of the set.
 //  2. That link waits until a message would arrive just before the hub's window ends. It then sends all values that the
 //     hub is missing.
 //  3. On the hub, gossip adds them to its set, and passes the rest of the message to gossip/link/n7.
 //  4. The ticker ends the window, and gossip tells all links. Each sends its leaf the values that the leaf is missing,
 //     with the acknowledgement of the leaf's own batch.
-//  5. On each leaf, gossip adds the values, and the link acknowledges them with its next batch.
+//  5. On each leaf, gossip adds the values. The link acknowledges them with its next batch, or alone after --ack-delay.
 //
-// If a message is lost, the set still has its values, and the sender's link has not seen them acknowledged. The link
-// retransmits them when its timer expires, or earlier if a later message makes the receiver report a gap. It adds a
-// ping, and if that gets no pong either, it tells gossip, which looks for another route. After three retries, the link
-// only pings. When the peer replies again, the two compare what they have, and send what is missing.
+// If a message is lost, the set still has its values, and the sender's link has not seen them acknowledged. A leaf's
+// link retransmits them soon after the hub's acknowledgement was due, and the hub's link after --retry. Either does so
+// earlier if a later message makes the receiver report a gap. The link adds a ping, and if that gets no pong either, it
+// tells gossip, which looks for another route. After three retries, the link stops retransmitting, but keeps pinging
+// and sends each new value once. When the peer replies again, the two compare what they have, and send what is missing.
 //
 // These files contain that path:
 //

@@ -13,12 +13,13 @@
 //	          |- kafka/link/n1     what n1 has acknowledged; sends and retransmits -> stdout
 //	          `- kafka/ticker      when a window, which is the batch interval, ends
 //
-// There is no hub, so every node has a ticker for its own windows.
+// There is no hub, so every node has a ticker for its own windows. Node i of n uses only the offsets that equal i
+// modulo n, so the nodes need no coordination, and a log's offsets have gaps.
 //
 //  1. A client sends a message to n0. The broker gives it an offset that only n0 may use, adds the entry to the log,
 //     queues it for each peer, and replies.
 //  2. The ticker ends the window. The broker adds a promise, which is an offset up to which n0 will assign no more
-//     entries, and hands each link the items for its peer.
+//     entries, and hands each link the items for its peer: entries, commits and promises.
 //  3. The link numbers the items, sends them, and keeps them until they are acknowledged.
 //  4. On n1, the broker passes the message to kafka/link/n0, which reports the new items back, once and in order. The
 //     broker adds the entry to its log, and answers with a promise of its own in its next window.
@@ -39,7 +40,8 @@
 //	internal/exchange/link.go            the actor kafka/link/n1
 //	internal/replicated/peers.go         the items that arrive from peers
 //
-// The package comment of eddy/internal/peer/link describes the acknowledgements and retransmissions.
+// The package comment of eddy/internal/peer/link describes the acknowledgements and retransmissions. They are
+// implemented by Receive and Due in its file link.go.
 //
 // # Storage, recovery and other strategies
 //
