@@ -78,7 +78,11 @@ func (s Sweep) split(r *Row) (settings []actorSetting, others string) {
 		switch value := r.Values[a]; {
 		case value == NotApplicable:
 		case axis.Flag == Configurations:
-			for _, arg := range strings.Split(" "+value, " --")[1:] {
+			args := strings.Split(" "+value, " --")
+			if own := strings.TrimSpace(args[0]); own != "" && own != defaultName { // A program may take -flag or a plain word.
+				rest = append(rest, own)
+			}
+			for _, arg := range args[1:] {
 				at := strings.IndexAny(arg+" ", "= ")
 				flag(arg[:at], strings.TrimLeft(arg[at:], "= "))
 			}

@@ -133,3 +133,26 @@ func TestAHeadlineBeginsWithTheRowsThatAreBeaten(t *testing.T) {
 		t.Errorf(" got %s\nwant %s", got, want)
 	}
 }
+
+func TestFewerMessagesDoNotMakeUpForFailingAFewPercentOfTheRequests(t *testing.T) {
+	for failed, want := range map[float64]string{4: "[1 2]", 0.5: "[2 1]"} {
+		s := worlds(random(), 5, 0.001, 2, 1)
+		for i, share := range []float64{0, failed} {
+			setAll(&s.Rows[i], unserved, share)
+			setAll(&s.Rows[i], served, 100-share)
+		}
+		if ranks(s) != want {
+			t.Error(s.Table())
+		}
+	}
+}
+
+func TestArgumentsWithoutTwoDashesAreProtocolSettings(t *testing.T) {
+	for _, form := range []string{"-interval ", "-interval=", ""} {
+		s := worlds(random(), 5, 0.001, 2, 1)
+		s.Axes[0].Flag, s.Rows[0].Values[0], s.Rows[1].Values[0] = Configurations, form+"100ms", form+"1s"
+		if text := s.Headline(); !strings.HasPrefix(text, "Use "+form+"1s. ") {
+			t.Error(text)
+		}
+	}
+}

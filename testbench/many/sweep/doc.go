@@ -23,10 +23,10 @@
 //  3. the requests served, of those that the load asked for, and then the objective of the goal;
 //  4. the latencies and the staleness, and then throughput, rejected messages, CPU time, memory, messages and bytes.
 //
-// A difference is clear if it is significant and at least 5 %, or 1 % in the objective of a chosen goal. Any other
-// difference orders nothing. But no later criterion decides against a row that is closer to the bounds, 25 % better in the
-// objective or twice as good, or that serves 5 % more with half the failures. Among tied rows, the default comes first,
-// and then the closest to the bounds.
+// A difference is clear if it is significant and at least 5 %. In the objective of a chosen goal, 1 % is enough, and also
+// in the requests served if the worse row has twice the failures. Any other difference orders nothing. But no later
+// criterion decides against a row that is closer to the bounds, 25 % better in the objective or twice as good, or that
+// serves 5 % more with half the failures. Among tied rows, the default comes first, and then the closest to the bounds.
 //
 // # Significance
 //

@@ -25,6 +25,9 @@ func (s Sweep) label(r *Row) string {
 	return strings.Join(parts, " ")
 }
 
+// defaultName stands for a configuration without arguments.
+const defaultName = "(default)"
+
 // rowNames names rows by the flags in which they differ, so that a sentence need not repeat what they have in common.
 type rowNames struct {
 	rows    []Row
@@ -56,7 +59,7 @@ func (n rowNames) keyed(row int) string {
 		differing.Axes = append(differing.Axes, Axis{Flag: strings.TrimPrefix(n.axes[a].Flag, n.pattern+":")})
 		r.Values = append(r.Values, n.rows[row].Values[a])
 	}
-	return strings.Replace(differing.label(&r), "(default)", "the default", 1)
+	return strings.Replace(differing.label(&r), defaultName, "the default", 1)
 }
 
 // full returns a name such as "mailbox=16 for gossip/link/*".

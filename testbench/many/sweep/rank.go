@@ -136,6 +136,11 @@ func (s Sweep) worseBy(c comparison) float64 {
 	return math.Exp(s.score(c.row, c.figure) - s.score(c.other, c.figure))
 }
 
+// failsMore reports whether a row fails at least twice the share of its requests that another does.
+func (s Sweep) failsMore(row, other int) bool {
+	return s.worseBy(comparison{row, other, unserved}) >= striking
+}
+
 // threshold returns the smallest ratio between two values of a metric that is not a tie.
 func (s Sweep) threshold(f Figure) float64 {
 	if s.Goal.Chosen && f == s.Goal.Objective {
@@ -169,7 +174,11 @@ func (r *ranking) test(groups [][]int, level float64, family ...Figure) {
 
 // clear reports whether a row is worse than another in a metric by an amount that is significant and not a tie.
 func (r *ranking) clear(c comparison) bool {
-	if r.idle[c.row] || !(r.worseBy(c) >= r.threshold(c.figure)) {
+	least := r.threshold(c.figure)
+	if c.figure == served && r.failsMore(c.row, c.other) {
+		least = alike
+	}
+	if r.idle[c.row] || !(r.worseBy(c) >= least) {
 		return false
 	}
 	p, tested := r.chances[comparison{min(c.row, c.other), max(c.row, c.other), c.figure}]
@@ -224,7 +233,7 @@ func (r *ranking) vetoed(c comparison) bool {
 		if _, isGoal := r.metric(comparison{c.row, c.other, byGoal}); isGoal && f == r.Goal.Objective && r.worseBy(gain) >= large {
 			return true
 		}
-		if f == served && r.worseBy(gain) >= matters && r.worseBy(comparison{c.other, c.row, unserved}) >= striking {
+		if f == served && r.worseBy(gain) >= matters && r.failsMore(c.other, c.row) {
 			return true
 		}
 		if !(r.worseBy(gain) >= striking) {
