@@ -91,3 +91,23 @@ func TestChangesLeaveOutTheEqualEntriesOfLongListsAndMaps(t *testing.T) {
 		}
 	}
 }
+
+// Depending on its size, a map has one row, or a row for each entry.
+func TestChangeOfAMapNeverShowsItsEqualEntriesAsNewOrGone(t *testing.T) {
+	rows := func(size int) []inspect.Row {
+		var state struct{ inner struct{ seen map[int]bool } }
+		state.inner.seen = make(map[int]bool)
+		for i := range size {
+			state.inner.seen[i] = true
+		}
+		return inspect.Rows(inspect.Append(nil, state, inspect.Limits{Depth: 4, Elements: 100, Bytes: 1 << 16}))
+	}
+	for small := range 20 {
+		for large := small + 1; large <= 20; large++ {
+			grown, shrunk := inspect.Changes(rows(small), rows(large)), inspect.Changes(rows(large), rows(small))
+			if len(grown) == 0 || len(grown) > large-small || len(shrunk) != len(grown) {
+				t.Fatalf("from %d to %d entries: %v\nand back: %v", small, large, grown, shrunk)
+			}
+		}
+	}
+}

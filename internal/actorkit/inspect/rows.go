@@ -61,6 +61,7 @@ func membersOf(value []byte) (members []Row) {
 // Changes returns a row for each field whose value differs, in the form "before → after".
 func Changes(before, after []Row) (changed []Row) {
 	const absent = "(none)"
+	before, after = unfold(before, parentsOf(after)), unfold(after, parentsOf(before))
 	old := make(map[[2]string]string)
 	for _, r := range before {
 		old[r.key()] = r.Value
@@ -80,6 +81,33 @@ func Changes(before, after []Row) (changed []Row) {
 		}
 	}
 	return changed
+}
+
+// parentsOf returns the paths of all objects whose members have rows of their own.
+func parentsOf(rows []Row) map[string]bool {
+	parents := make(map[string]bool)
+	for _, r := range rows {
+		for path := r.Parent; path != "" && !parents[path]; path = path[:max(0, strings.LastIndexByte(path, '.'))] {
+			parents[path] = true
+		}
+	}
+	return parents
+}
+
+// unfold replaces the row of each object that is among the parents with the rows of its members. An object that grows or
+// shrinks may otherwise have different rows before and after a change.
+func unfold(rows []Row, parents map[string]bool) (all []Row) {
+	for _, r := range rows {
+		path := strings.TrimPrefix(r.Parent+"."+r.Name, ".")
+		if !parents[path] || !strings.HasPrefix(r.Value, "{") {
+			all = append(all, r)
+			continue
+		}
+		for _, m := range membersOf([]byte(r.Value)) {
+			all = append(all, unfold(appendRows(nil, path, m.Name, []byte(m.Value)), parents)...)
+		}
+	}
+	return all
 }
 
 // equalShown is the largest number of equal entries that the change of a list or a map repeats.
