@@ -84,4 +84,13 @@ func TestRunKeepsItsMissedTargetsAndABusyMachineForThePage(t *testing.T) {
 	}
 	made, _, _ = stored.ReadManifest(out.Meta.Dir)
 	expectMatches(t, strings.Join(made.Warnings, " "), `Missed targets, with flags that are not official: server messages per op`)
+
+	const late = "The test bench delivered messages late: the machine is too slow or too busy for this cluster."
+	out.Meta.Busy, out.Meta.Targets, out.Meta.Warnings = "", nil, []string{"--seed has no effect.", late}
+	if err := out.Save(); err != nil {
+		t.Fatal(err)
+	}
+	if made, _, _ = stored.ReadManifest(out.Meta.Dir); !slices.Equal(made.Warnings, []string{late}) {
+		t.Errorf("after short delays, the warnings are %q", made.Warnings)
+	}
 }

@@ -51,9 +51,9 @@ func (a *Activity) Empty() bool { return len(a.actors) == 0 }
 // Reset forgets what has been added.
 func (a *Activity) Reset() { clear(a.actors) }
 
-// Add takes the next record.
+// Add takes the next record. As in the summary, writing the output counts as the work of stdout if it takes time.
 func (a *Activity) Add(e *trace.Record) {
-	if e.Handled() {
+	if e.Handled() || e.Actor == trace.Stdout && e.Took > 0 {
 		a.spread(holder{e.Node, e.Actor}, e.At, e.At+max(e.Took, 1), work{1, e.Took.Seconds()})
 	}
 }

@@ -78,3 +78,12 @@ func TestChartOfTimeoutsHasAPlainTitle(t *testing.T) {
 	f.Add(&trace.Record{At: ms, Kind: trace.Timeout, Node: "n0", Actor: model.RPC, About: "silent", Peer: "n1", Last: 1})
 	expect(t, f.Charts(Run{To: time.Second}), "lines calls to nodes and stores that have timed out\nn0: 1000=1")
 }
+
+func TestWriterOfTheOutputCanBeTheBusiestActor(t *testing.T) {
+	a := NewActivity(0, time.Second, model.Period{Until: time.Second})
+	handle(a, 0, ms, map[string]int{"set": 10})
+	a.Add(&trace.Record{Took: 300 * ms, Kind: trace.Send, Node: "n0", Actor: trace.Stdout})
+	if note := a.chart(1e6).Note; !strings.Contains(note, "n0 stdout, with 30 %") {
+		t.Errorf("the note is %q", note)
+	}
+}
