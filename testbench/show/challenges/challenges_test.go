@@ -86,7 +86,7 @@ func TestCauseOfAMissedTargetIsShownOnlyIfItAddsToTheRow(t *testing.T) {
 	}
 	out.Meta.Errors = []string{replies}
 	row = Of(workload.Challenge{Number: "5a", Targets: []report.Target{report.NotOK(500)}}, "kafka", &out)
-	cause := "30 of 40 assign operations did not succeed. The clients got " + replies + "."
+	cause := "30 of 40 assign operations (list_committed_offsets) did not succeed. The clients got " + replies + "."
 	if !strings.HasSuffix(row.Line, "missed\n  cause: "+cause+"\n  reproduce: eddy sim") || !strings.HasSuffix(row.Cause, cause) {
 		t.Errorf("the row is %+v", row)
 	}

@@ -49,11 +49,14 @@ func causeOf(c workload.Challenge, o *testbench.Outcome) (text string) {
 	return o.Meta.Cause
 }
 
+// requestsOf names the requests of kafka's operations, where a node knows them by other names.
+var requestsOf = map[string]string{"assign": " (list_committed_offsets)", "poll": " (poll, and then commit_offsets)"}
+
 // unsuccessful returns sentences about the kinds of operations that did not succeed, and about the error replies.
 func unsuccessful(o *testbench.Outcome) (text string) {
 	for _, f := range slices.Sorted(maps.Keys(o.Results.Stats.ByF)) {
 		if n := o.Results.Stats.ByF[f]; n.OKCount < n.Count && !slices.Contains(o.Results.MayFail, f) {
-			text += fmt.Sprintf("%s of %s %s operations did not succeed. ", report.Grouped(n.Count-n.OKCount), report.Grouped(n.Count), f)
+			text += fmt.Sprintf("%s of %s %s operations%s did not succeed. ", report.Grouped(n.Count-n.OKCount), report.Grouped(n.Count), f, requestsOf[f])
 		}
 	}
 	if len(o.Meta.Errors) > 0 {
