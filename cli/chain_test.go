@@ -47,6 +47,7 @@ func TestFollowingALostValueShowsTheFaultyActorWithTheDecisiveMessage(t *testing
 		"panic":       `ends at n\d peer-n\d\. .* peer-n\d \S+ answer panic .* restart`,
 		"no-ticks":    `ends at n1 peer-n0\. .* "offer":\[[\d,]*VALUE\b`,
 		"short-batch": `ends at n\d set\. [^{]* services.learn {"values":\[(\d+,){4,}VALUE\b`,
+		"trims":       `ends at n\d set\. .* since the last read .* services.learn {"values":\[(\d+,)*60\b`,
 	} {
 		flags := "--node-count 3 --latency 40 --rate 50 --time-limit 4 --recovery 3s --seed 1 --stalls off"
 		if mistake == "gives-up" {

@@ -5,11 +5,13 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"eddy/internal/actorkit/actorpath"
 	"eddy/internal/carriers"
 	"eddy/internal/lazy"
 	"eddy/internal/model"
+	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
 )
 
@@ -21,7 +23,8 @@ import (
 //   - makes the actor send the value to another node.
 //
 // A trace does not show how an actor changes its state. So if the value is missing somewhere, the conclusion shows the
-// actor at which its trail ends, and the first message of each kind that this actor handled next.
+// actor at which its trail ends, and the first message of each kind that this actor handled next. If the
+// node's reads returned the value for a while, those messages begin at the last such read.
 type actorTrail struct {
 	*ValueTrace
 	missing  []Cause              // the causes for which an actor may be to blame
@@ -32,6 +35,8 @@ type actorTrail struct {
 	visits   []*visit             // in the order in which the value reached the actors
 	byActor  map[[2]string]*visit // by node and path
 	passers  map[[2]string]bool   // the actors that have passed the value to another one, whose record may come first
+
+	lastRead map[string]time.Duration // by a node that has forgotten the value, the start of its last read with it
 }
 
 // visit describes what one actor did with a value.
@@ -55,10 +60,21 @@ func newActorTrail(v *ValueTrace, missing []Cause) *actorTrail {
 	a := &actorTrail{
 		ValueTrace: v, carriers: make(map[string]bool), sends: make(map[string]*Transfer), calls: make(map[string]bool),
 		listed: make(map[string]bool), byActor: make(map[[2]string]*visit), passers: make(map[[2]string]bool),
+		lastRead: make(map[string]time.Duration),
 	}
 	a.missing = slices.DeleteFunc(slices.Clone(missing), func(c Cause) bool {
 		return slices.Contains([]Kind{LostInKill, LostInCrash, InFlight, late, outputIgnored}, c.Kind)
 	})
+	for _, c := range a.missing {
+		if c.Kind != Ignored {
+			continue
+		}
+		for _, read := range claim.Open(v.model).SetReads(c.Node, v.Value) {
+			if read.Has {
+				a.lastRead[c.Node] = max(a.lastRead[c.Node], read.Began)
+			}
+		}
+	}
 	for i := range v.Transfers {
 		t := &v.Transfers[i]
 		a.carriers[t.Name] = false
@@ -98,7 +114,7 @@ func (a *actorTrail) add(e *trace.Record, isWanted, isLearned bool) (isFirst boo
 			a.passers[[2]string{e.Node, e.From}] = true
 		}
 	case v != nil && len(a.missing) > 0 && e.Kind != trace.State && e.At >= v.last.At: // A handler is recorded when it returns.
-		v.addLater(e)
+		v.addLater(e, a.lastRead[e.Node])
 	}
 	return isFirst
 }
@@ -125,12 +141,20 @@ func (a *actorTrail) brings(e *trace.Record) bool {
 var digits = lazy.Regexp(`\d[\d,]*`)
 
 // addLater keeps a record if it is the first of its kind. Many actors have only one type of message, so the kind
-// includes the form of the body.
-func (v *visit) addLater(e *trace.Record) {
+// includes the form of the body. If a later read still had the value, only the records since then count. Few lie between
+// that read and the loss, so each body is then a kind of its own.
+func (v *visit) addLater(e *trace.Record, lastRead time.Duration) {
+	if e.At < lastRead {
+		return
+	}
 	if v.seen++; v.seen > nextExamined || len(v.next) >= nextShown {
 		return
 	}
-	kind := strings.Join([]string{e.Kind, e.Type, e.From, digits().ReplaceAllString(string(e.Body), "0")}, " ")
+	form := string(e.Body)
+	if lastRead <= v.last.At {
+		form = digits().ReplaceAllString(form, "0")
+	}
+	kind := strings.Join([]string{e.Kind, e.Type, e.From, form}, " ")
 	if !slices.Contains(v.kinds, kind) {
 		step := stepOf(e)
 		step.Body = bodyOf(e)
@@ -177,7 +201,11 @@ func (a *actorTrail) conclude(s *Timeline) {
 		}
 	}
 	for _, v := range shown {
-		s.conclude("Its trail ends at %s %s. This is that actor's last message with it, and then the next one of each kind:", v.last.Node, v.last.Actor)
+		next := "the next one of each kind"
+		if a.lastRead[v.last.Node] > v.last.At {
+			next = "the first different ones since the last read with it"
+		}
+		s.conclude("Its trail ends at %s %s. This is that actor's last message with it, and then %s:", v.last.Node, v.last.Actor, next)
 		slices.SortStableFunc(v.next, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
 		for _, step := range append([]Step{v.last}, v.next...) {
 			s.conclude("%s", entry{Step: step}.narrow(lineRunesMax))

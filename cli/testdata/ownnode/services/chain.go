@@ -47,6 +47,9 @@ func (o *owner) Receive(c *actor.Context[learn], m learn) {
 			c.Trace(actor.RecordState, actor.Fact{About: actor.FactLearned, Value: strconv.Itoa(v)})
 		}
 	}
+	if o.mistake == "trims" && slices.Contains(fresh, 60) {
+		o.held = o.held[1:]
+	}
 	for i, l := range o.links {
 		if fresh != nil && o.peers[i] != m.from {
 			l.Send(event{offer: fresh})
@@ -88,6 +91,7 @@ func (l *link) Receive(c *actor.Context[event], e event) {
 //	crash        it panics only on n1, which then exits
 //	no-ticks     the actor of a node's first neighbour gets no ticks
 //	short-batch  the set takes only four values from a message
+//	trims        the set forgets its oldest value when it learns the value 60
 func Chain(mistake string) node.Service {
 	return func(n *node.Node) error {
 		n.UseRecommended()
