@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"eddy/cli/internal/invocation"
 	"eddy/cli/internal/runsize"
 	"eddy/cli/service"
 	"eddy/internal/text/suggest"
@@ -115,12 +116,13 @@ func (all Services) checkTimers(o *testbench.Options, args []string) (err error)
 
 // Written returns the function for the Written field of a [sim.Simulation]. It formats a run as an eddy sim command.
 func Written(program string) func(o testbench.Options, nodeArgs, more []string) (arguments []string, line string) {
+	words := invocation.Words(program)
 	return func(o testbench.Options, nodeArgs, more []string) ([]string, string) {
 		arguments := Repeat(o, nodeArgs)
 		if slices.Contains(more, "--seeds") {
 			arguments = repeatFrom(o, nodeArgs, true)
 		}
 		arguments = With(arguments, more...)
-		return arguments, Shell(append([]string{program}, arguments...))
+		return arguments, Shell(slices.Concat(words, arguments))
 	}
 }

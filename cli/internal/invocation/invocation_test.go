@@ -1,4 +1,4 @@
-package program
+package invocation
 
 import (
 	"strings"
@@ -12,7 +12,7 @@ func TestCommandsDoNotNameTheExecutablesOfGoRun(t *testing.T) {
 		"./node":                  "./node",
 		"/home/go-build/exe/node": "/home/go-build/exe/node",
 	} {
-		if got := strings.Join(invocation(name), " "); !strings.HasPrefix(got, want) {
+		if got := strings.Join(Words(name), " "); !strings.HasPrefix(got, want) {
 			t.Errorf("%s is run with %q, want %q", name, got, want)
 		}
 	}
