@@ -12,7 +12,7 @@
 //
 //	go test -tags check ./internal/test/overload -v -timeout 0 -run Drawn -runs 500
 //	go test -tags check ./internal/test/overload -v -run Drawn -seed 17
-//	EDDY_CHECK=1 go test -tags check ./internal/test/overload -v -run Table  # for docs/performance.md
+//	EDDY_CHECK=1 go test -tags check ./internal/test/overload -v -run Table  # for bench/README.md
 //
 // Another test checks the opposite. It draws programs and services whose actors are idle, with many clients, bursts,
 // faults, and late and duplicate replies, and runs each with and without rejections. Admission must not make a run

@@ -9,6 +9,9 @@
 // applies. An interrupted run has no verdict, and its metrics come from the operations in Maelstrom's log. Run returns
 // an error if an option asks for something that Maelstrom cannot do.
 //
+// If one of Maelstrom's checkers throws an exception, for example because gnuplot is missing, a warning quotes it and
+// the other checkers decide. If Maelstrom crashes after the last operation, Eddy's checker decides alone.
+//
 // Maelstrom's verdict leaves out most mistakes of nodes. A [cluster.Review] finds them afterwards: exits and rejected
 // lines in Maelstrom's log, and requests without a reply in its journal.
 package maelstrom
