@@ -139,7 +139,7 @@ func (all List) reason(row Strategy, s Setting) string {
 func (all List) CheckStrategy() error {
 	row := all.selected()
 	for _, s := range all {
-		if !s.IsZero() && !row.Accepts(s.Name) && !row.ignores(s.Name) && all.restriction(s) != nil {
+		if !s.IsZero() && !s.Common && !row.Accepts(s.Name) && !row.ignores(s.Name) && all.restriction(s) != nil {
 			return Errorf("{"+s.Name+"} %v cannot be used with {strategy} %s: %s", reflect.ValueOf(s.Field).Elem(), row.Name, all.reason(row, s))
 		}
 	}

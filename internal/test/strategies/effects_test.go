@@ -1,6 +1,7 @@
 package strategies
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -120,20 +121,23 @@ func TestEveryFlagActsOrWarns(t *testing.T) {
 				}
 				t.Run(s.Workload.Name+"/"+strategy+"/"+f.Name, func(t *testing.T) {
 					t.Parallel()
-					checkFlag(t, services, s.Workload.Name, strategy, f.Name)
+					checkFlag(t, services, s.Workload.Name, strategy, f.Name, f.Usage)
 				})
 			})
 		}
 	}
 }
 
-func checkFlag(t *testing.T, services cmdline.Services, workload, strategy, flag string) {
+func checkFlag(t *testing.T, services cmdline.Services, workload, strategy, flag, help string) {
 	p, known := probes[flag]
 	if !known {
 		t.Fatal("the flag needs an entry in probes")
 	}
 	pair, warned := accepted(services, workload, strategy, flag, p)
 	if isOff := strings.HasPrefix(p.values, "= ") || strings.HasPrefix(p.values, "false "); len(pair) == 0 || isOff && len(pair) == 1 {
+		if regexp.MustCompile(`\(([^()]* )?` + strategy + `,? [^()]*only\)`).MatchString(help) {
+			t.Errorf("the strategy rejects the flag, although its help is %q", help)
+		}
 		return // The strategy rejects the flag.
 	}
 	if isListed := slices.Contains(oneValue, workload+" "+strategy+" "+flag); isListed || len(pair) == 1 {
