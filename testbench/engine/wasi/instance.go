@@ -92,7 +92,7 @@ func (g *instance) run() error {
 	if g.pauses.enabled {
 		variant = g.program.module
 	}
-	code, err := variant()
+	code, err := variant.get()
 	if err != nil {
 		return fmt.Errorf("%w: %w", limit.ErrNoStart, err)
 	}
