@@ -98,7 +98,7 @@ var mistakes = []struct {
 func TestMistakesWithGoroutinesAreFound(t *testing.T) {
 	onBothEngines(t, mistakesDir, func(t *testing.T, p Programs) {
 		// The search stops at the first failure. About one seed in seven finds the hardest of the mistakes that are not
-		// rare.
+		// rare. Of 400 seeds, six find log-gap natively, and two as WebAssembly.
 		seeds, tried := testscale.Seeds(50, 50, 100), ""
 		if p.HaveWASM() {
 			seeds = testscale.Size(50, 50, 50, 100)
@@ -109,6 +109,10 @@ func TestMistakesWithGoroutinesAreFound(t *testing.T) {
 			}
 			tried = m.workload
 			o, failure := options(m.workload, m.nodes), ""
+			seeds := seeds
+			if m.name == "log-gap" {
+				seeds *= 10
+			}
 			for o.Seed = 1; o.Seed <= seeds && failure == ""; o.Seed++ {
 				_, failure = run(p, o, m.name)
 			}
