@@ -9,12 +9,14 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/internal/actorkit/stalls"
+	"eddy/internal/machine"
 	"eddy/testbench"
 	"eddy/testbench/engine"
 	"eddy/testbench/engine/programs"
@@ -37,7 +39,8 @@ type glomersCommand struct {
 	programs map[string][]string // command line for each challenge or workload; the key "" applies to all
 	args     []string            // the arguments after "--", for the program that serves all workloads
 	only     []string
-	topology string // empty for the official one
+	topology string   // empty for the official one
+	passed   []string // the given flags that each simulation gets too
 	to       command.Outputs
 	seed     uint64
 	seeds    int  // the most further seeds for each challenge; see glomersseeds.go
@@ -55,8 +58,9 @@ func (c *glomersCommand) cobra() *cobra.Command {
 				return errors.New("arguments after -- need --bin: eddy chooses the flags of its own nodes")
 			case c.seeds < 0:
 				return fmt.Errorf("--seeds %d: expected the number of further runs, or 0 for none", c.seeds)
-			case c.seeds > 0 && cmd.Flags().Changed("seeds") && (len(c.bins) == 0 || !c.simulated()):
-				command.Warn([]string{"--seeds has no effect: it applies only to programs from --bin in the simulator."})
+			}
+			if err := c.passFlags(cmd.Flags()); err != nil {
+				return err
 			}
 			if err := c.placeBins(); err != nil {
 				return err
@@ -65,7 +69,7 @@ func (c *glomersCommand) cobra() *cobra.Command {
 			if c.to.Reports, err = cmdline.PrepareOutputs(cmd.Flags(), "json"); err != nil {
 				return err
 			}
-			return c.run()
+			return c.run(cmd.Flags())
 		},
 	})
 	flags := cmd.Flags()
@@ -76,7 +80,9 @@ func (c *glomersCommand) cobra() *cobra.Command {
 	flags.StringVar(&c.to.JSON, "json", "", "also write the results to this `file`")
 	flags.StringVar(&c.to.Store, "store", stored.DefaultStore, "`directory` in which runs are stored; simulated runs are not stored")
 	flags.Uint64Var(&c.seed, "seed", glomersSeed, "seed, for the simulator and the built-in engine")
-	flags.IntVar(&c.seeds, "seeds", furtherSeeds, "`number` of further short runs, with goroutine pauses, for each challenge that a program solves in the simulator")
+	flags.IntVar(&c.seeds, "seeds", furtherSeeds, "`number` of further short runs, with pauses or stalls, for each challenge that your node solves in the simulator")
+	flags.Duration("jitter", 0, "median `time` that the simulator adds to a message; 0 is exact timing (default "+machine.Format(machine.Jitter)+")")
+	flags.Bool("wasm", false, "simulate the Go packages of --bin as WebAssembly, as on macOS")
 	flags.BoolVar(&c.to.Quiet, "quiet", false, "do not show progress")
 	flags.BoolVar(&c.log, "log", false, "print Maelstrom's output, which is also saved in each run's maelstrom.log")
 	return cmd
@@ -84,7 +90,27 @@ func (c *glomersCommand) cobra() *cobra.Command {
 
 func (c *glomersCommand) simulated() bool { return c.engine == "sim" }
 
-func (c *glomersCommand) run() error {
+// passFlags checks the flags that glomers shares with eddy sim, and notes those that were given.
+func (c *glomersCommand) passFlags(flags *pflag.FlagSet) error {
+	switch wasm, _ := flags.GetBool("wasm"); {
+	case wasm && (len(c.bins) == 0 || !c.simulated()):
+		command.Warn([]string{"--wasm has no effect: it applies only to programs from --bin in the simulator."})
+	case wasm:
+		c.passed = append(c.passed, "--wasm")
+	}
+	o := testbench.Defaults(c.program.Workloads)
+	o.Jitter, _ = flags.GetDuration("jitter")
+	switch {
+	case !flags.Changed("jitter"):
+	case c.simulated():
+		c.passed = append(c.passed, "--jitter", machine.Format(o.Jitter))
+	default:
+		command.Warn([]string{"--jitter has no effect: real processes have their own."})
+	}
+	return o.Settings().Check()
+}
+
+func (c *glomersCommand) run(flags *pflag.FlagSet) error {
 	attempts, err := c.attempts()
 	if err != nil {
 		return err
@@ -100,6 +126,9 @@ func (c *glomersCommand) run() error {
 				return err
 			}
 		}
+	}
+	if c.seeds > 0 && flags.Changed("seeds") && !slices.ContainsFunc(attempts, c.getsFurtherSeeds) {
+		command.Warn([]string{"--seeds has no effect: it applies only to your own nodes in the simulator."})
 	}
 	c.warnOfTopology(attempts)
 	c.build(attempts)
@@ -146,7 +175,7 @@ func (c *glomersCommand) runChallenge(a attempt, on engine.Engine, interrupts <-
 		return nil, true
 	}
 	row = new(a.row(&outcome))
-	if on.Virtual && a.options.Bin != "" && row.Solved {
+	if row.Solved && c.getsFurtherSeeds(a) {
 		isInterrupted = c.lookFurther(a, row, interrupts)
 	}
 	return row, isInterrupted
@@ -216,12 +245,12 @@ func (c *glomersCommand) attemptWith(of program.Challenge, flags, nodeArgs []str
 // flagsOf returns the flags with which eddy sim or eddy test runs a challenge, and the arguments of the user's program.
 func (c *glomersCommand) flagsOf(of program.Challenge) (flags, nodeArgs []string) {
 	flags, nodeArgs = c.selection(of)
-	// Like Maelstrom, glomers adds no delays of its own. The faults must not depend on the program.
+	// Like Maelstrom, glomers adds no pauses or stalls. The faults must not depend on the program.
 	switch {
 	case !c.simulated():
 	case c.programOf(of) != nil:
 		flags = append(flags, "--pauses", goroutines.PausesNever)
-	case len(of.Targets) == 0:
+	case !command.HasLatencyTarget(of.Targets):
 		flags = append(flags, "--stalls", stalls.Off)
 	}
 	if c.simulated() && slices.ContainsFunc(of.Flags, func(flag string) bool { return strings.HasPrefix(flag, "nemesis=") }) {
@@ -242,7 +271,7 @@ func (c *glomersCommand) selection(of program.Challenge) (flags, nodeArgs []stri
 	if words := c.programOf(of); words != nil {
 		flags, nodeArgs = append(flags, "--bin", words[0]), words[1:]
 	}
-	return flags, nodeArgs
+	return append(flags, c.passed...), nodeArgs
 }
 
 // warnOfTopology warns if --topology has no effect on any of the runs.

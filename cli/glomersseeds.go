@@ -3,21 +3,25 @@ package cli
 import (
 	"fmt"
 	"os"
+	"reflect"
+	"runtime"
 	"slices"
 	"strconv"
 
 	"eddy/cli/internal/command"
 	"eddy/cli/program"
+	"eddy/internal/actorkit/modpath"
+	"eddy/internal/actorkit/stalls"
 	"eddy/testbench"
 	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/sim"
+	"eddy/testbench/explain/again"
 	"eddy/testbench/goroutines"
 	"eddy/testbench/show/challenges"
-	"eddy/workload/report"
 )
 
-// The official run of a challenge has one seed and no pauses, so it misses races and rare failures. This file looks for
-// them in further runs, whose failures are only findings.
+// The official run of a challenge has one seed and no pauses or stalls, so it misses rare races and failures. This file
+// looks for them in further runs, whose failures are only findings.
 
 const (
 	furtherSeeds = 10 // the default of --seeds
@@ -40,46 +44,68 @@ func (c *glomersCommand) harderFlags(a attempt) []string {
 	return flags
 }
 
+// getsFurtherSeeds reports whether an attempt simulates a user's node. Eddy's own services have their own sweeps.
+func (c *glomersCommand) getsFurtherSeeds(a attempt) bool {
+	served, _ := c.program.Services.Named(a.Workload) // The challenge comes from this service.
+	return c.simulated() && (a.options.Bin != "" || !isBuiltin(served))
+}
+
+// isBuiltin reports whether package builtin builds the nodes of a service. Importing that package would link all of
+// Eddy's services into every user's program.
+func isBuiltin(s Service) bool {
+	function := runtime.FuncForPC(reflect.ValueOf(s.Flags).Pointer())
+	return modpath.PackageOf(function.Name()) == modpath.Module+"/cli/builtin"
+}
+
 // lookFurther simulates further seeds of a solved challenge, and adds the first failure to its row.
 func (c *glomersCommand) lookFurther(solved attempt, row *challenges.Row, interrupts <-chan os.Signal) (isInterrupted bool) {
 	flags, attend, messages := c.harderFlags(solved), interruptible(interrupts), int64(0)
-	if !programs.IsWASM(solved.options.Bin) { // A prebuilt module has no pause points.
+	_, nodeArgs := c.selection(solved.Challenge)
+	switch bin := solved.options.Bin; {
+	case bin == "":
+		flags = append(flags, "--stalls", stalls.On, "--strict-actors")
+	case !programs.IsWASM(bin): // A prebuilt module has no pause points.
 		flags = append(flags, "--pauses", goroutines.PausesOften)
 	}
 	for i := 0; i < c.seeds && messages/furtherMessages < int64(c.seeds); i++ {
-		a, err := c.attemptWith(solved.Challenge, command.WithSeed(flags, c.seed+1+uint64(i)), solved.nodeArgs)
+		a, err := c.attemptWith(solved.Challenge, command.WithSeed(flags, c.seed+1+uint64(i)), nodeArgs)
 		var s sim.Simulation
 		if err == nil {
 			s, err = c.program.NewSimulation(a.options, a.nodeArgs, a.meta)
 		}
 		if err != nil {
-			row.Line += "\n  warning: no further seeds were run: " + report.OneLine(err.Error())
+			row.AddFurther("no further seeds were run: "+err.Error(), "")
 			return false
 		}
 		outcome := s.Show(attend)
+		if i == 0 && a.options.StrictActors && outcome.ExitStatus() == 0 {
+			again.Recheck(s, &outcome, attend) // Determinism is one of the rules for actors.
+		}
 		if outcome.Interrupted {
 			return true
 		}
-		if messages += outcome.Run.Net.All.Sends; sim.Failure(&outcome) == "" || sim.Vacuous(&outcome) {
+		messages += outcome.Run.Net.All.Sends
+		if sim.Failure(&outcome) == "" || sim.Vacuous(&outcome) {
 			continue
 		}
 		command.ExplainRun(s, &outcome)
-		addFailure(row, a, &outcome, solved.options.NodeCount > furtherNodes)
+		failed := a.row(&outcome)
+		row.AddFurther(fmt.Sprintf("A short run with %s fails (%s). %s", differences(&solved.options, &a.options), sim.Failure(&outcome), failed.Cause), failed.Command)
 		break
 	}
 	return false
 }
 
-// addFailure adds the failure of a further run to a row. A program may rely on the official size of the cluster, so the
-// finding mentions a smaller one.
-func addFailure(row *challenges.Row, a attempt, outcome *testbench.Outcome, isSmaller bool) {
-	failed, run := a.row(outcome), "A short run with another seed"
-	if isSmaller {
-		run += fmt.Sprintf(" and only %d nodes", furtherNodes)
+// differences names the conditions of a further run. A node may rely on the official numbers of nodes and clients.
+func differences(official, further *testbench.Options) string {
+	text := "another seed"
+	if further.NodeCount < official.NodeCount {
+		text += fmt.Sprintf(" and only %d nodes", further.NodeCount)
 	}
-	finding := fmt.Sprintf("%s fails (%s). %s", run, sim.Failure(outcome), failed.Cause)
-	row.Findings, row.FindingCommand = append(row.Findings, finding), failed.Command
-	row.Line += "\n  finding: " + report.OneLine(finding) + "\n  reproduce: " + report.OneLine(failed.Command)
+	if clients := further.Workers() / len(further.Nodes()); further.Concurrency == "1n" && clients > 1 {
+		text += fmt.Sprintf(" and %d clients per node", clients)
+	}
+	return text
 }
 
 // adviceToLookFurther returns a line with a command that tests the user's programs harder than a run of processes has.

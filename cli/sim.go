@@ -79,6 +79,7 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 		o.StrictActors = o.Strict && o.Bin == "" // This must happen before a challenge sets --strict.
 	}
 	args, nodeArgs := command.SplitAtDash(cmd, args)
+	c.task.Exact = c.many.Strategy == search.AllOrders
 	nodeArgs, err := c.task.Settle(flags, args, nodeArgs, o, &meta)
 	if err != nil {
 		return err
@@ -179,10 +180,10 @@ func (c *simCommand) traceActors(flags *pflag.FlagSet, s *sim.Simulation) error 
 	return nil
 }
 
-// defaultStalls returns the default value of --stalls. Stalls are off if the run has targets, because those measure
-// timing. They are also off with an explicit --concurrency 1n, because bursts would add more clients.
+// defaultStalls returns the default value of --stalls. Stalls are off if the run has a target for latency. They are
+// also off with an explicit --concurrency 1n, because bursts would add more clients.
 func defaultStalls(flags *pflag.FlagSet, o *testbench.Options, meta report.Meta) string {
-	if len(meta.Targets) > 0 || flags.Changed("concurrency") && o.Concurrency == "1n" {
+	if command.HasLatencyTarget(meta.Targets) || flags.Changed("concurrency") && o.Concurrency == "1n" {
 		return stalls.Off
 	}
 	return o.DefaultStalls()
@@ -308,6 +309,7 @@ func (c *simCommand) runOnce(s sim.Simulation) error {
 	}
 	command.ExplainRun(s, &outcome)
 	command.SuggestStrictActors(s, &outcome)
+	command.SuggestJitter(&outcome)
 	shown.Clear()
 	return c.to.Draw(c.program.Workloads, outcome.Meta.Dir, c.to.Finish(&outcome))
 }

@@ -12,6 +12,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/lazy"
+	"eddy/internal/machine"
 	"eddy/internal/setting"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/action"
@@ -55,7 +56,7 @@ type Options struct {
 	Recovery      time.Duration // time between the last fault and the final reads
 	IdealDelivery bool          // deliver messages without head-of-line blocking; see package network
 	// Jitter is the median delay that a real process adds to the latency of a message. The simulator delays its actors
-	// by the same amount.
+	// by the same amount, and starts the nodes at different times. Zero selects exact timing.
 	Jitter        time.Duration
 	Bandwidth     int64         // bytes per second in each direction of a link between nodes; 0 for no limit
 	ClientTimeout time.Duration // timeout for a request; the default lets the workload choose
@@ -174,7 +175,7 @@ func (o *Options) Settings() setting.List {
 		{Name: "seed", Field: &o.Seed, Help: "seed for all random choices (default: random)"},
 		{Name: "recovery", Field: &o.Recovery, Default: 10 * time.Second, Min: 0, Help: "time between the last fault and the final reads", Refusal: "expected a non-negative duration, such as 10s"},
 		{Name: "ideal-delivery", Field: &o.IdealDelivery, Help: "deliver each message when it is due, even if an earlier message to the same node is still in flight"},
-		{Name: "jitter", Field: &o.Jitter, Max: jitterMax, Help: "median `time` that processes add to the latency of a message between nodes, such as 800us (docs/sim.md)", Refusal: fmt.Sprintf("expected a duration from 0 to %v, such as 1ms", jitterMax)},
+		{Name: "jitter", Field: &o.Jitter, Max: jitterMax, Help: "median `time` that processes add to a message between nodes; simulated nodes then also start at different times; 0 is exact timing (default: " + machine.Format(machine.Jitter) + " in simulated challenges and benchmarks; docs/sim.md)", Refusal: fmt.Sprintf("expected a duration from 0 to %v, such as 1ms", jitterMax)},
 		{Name: "bandwidth", Field: &o.Bandwidth, Help: "bytes per second of the messages on each link between nodes, such as 500kB or 4MB (default: unlimited)", Refusal: "expected a non-negative number of bytes per second; 0 means no limit"},
 		{Name: "p-loss", Field: &o.Loss, Max: 1, Help: "`probability` that a message between nodes is lost; applies to the whole run", Refusal: "expected a probability from 0 to 1"},
 		{Name: "strict", Field: &o.Strict, Help: "also fail a run for violations that Maelstrom's checkers ignore (docs/verdicts.md); enabled by challenges"},

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/pflag"
+
 	"eddy/cli/service"
 	"eddy/echo"
 	"eddy/internal/text/textfile"
@@ -62,5 +64,8 @@ func helpWithStrategies(page string, c configuration) string {
 
 // Echo returns the echo service.
 func Echo() service.Service {
-	return service.Service{Workload: workload.New(), Short: "Replies with the value that it receives", Flags: service.Fixed(echo.Service)}
+	return service.Service{Workload: workload.New(), Short: "Replies with the value that it receives", Flags: echoFlags}
 }
+
+// echoFlags is a function of this package, because eddy glomers recognises Eddy's own services by that.
+func echoFlags(flags *pflag.FlagSet) service.Build { return service.Fixed(echo.Service)(flags) }

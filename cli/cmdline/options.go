@@ -6,11 +6,13 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/pflag"
 
 	"eddy/actor/node"
 	"eddy/cli/service"
+	"eddy/internal/machine"
 	"eddy/internal/text/suggest"
 	"eddy/testbench"
 	"eddy/workload"
@@ -26,6 +28,7 @@ func Declare(flags *pflag.FlagSet, o *testbench.Options) {
 		"time-limit": Seconds(&o.TimeLimit), "nemesis-interval": Seconds(&o.NemesisInterval), "latency": Milliseconds(&o.LatencyMs),
 		"latency-dist": distribution(&o.LatencyDist), "store-max": mebibytes(&o.StoreBytesMax), "bandwidth": bandwidth(&o.Bandwidth),
 		"actor": actorOverrides(&o.Overrides), "actions": actions(&o.Actions), "branch": branches(&o.Branches), "order": order(&o.Order),
+		"jitter": value[time.Duration]{&o.Jitter, "duration", time.ParseDuration, machine.Format},
 	}
 	for _, s := range o.Settings() {
 		if value := own[s.Name]; value != nil {

@@ -10,6 +10,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/service"
 	"eddy/internal/actorkit/stalls"
+	"eddy/internal/machine"
 	"eddy/internal/text/suggest"
 	"eddy/testbench"
 	"eddy/workload"
@@ -80,7 +81,7 @@ func (c Challenge) Apply(flags *pflag.FlagSet) error {
 }
 
 // neutral lists the flags that can be changed without making a challenge unofficial.
-var neutral = []string{"seed", "apart", "pauses", "pause-modules", "race", "actor", "strict", "strict-actors", "no-actor-checks", "bin", "log-stderr", "log-net-send", "log-net-recv", "store-max"}
+var neutral = []string{"seed", "apart", "pauses", "pause-modules", "race", "wasm", "actor", "strict", "strict-actors", "no-actor-checks", "bin", "log-stderr", "log-net-send", "log-net-recv", "store-max"}
 
 // ApplyTo is like [Challenge.Apply], but also returns the flags that the user set to values other than the official
 // ones.
@@ -91,7 +92,8 @@ func (c Challenge) ApplyTo(flags *pflag.FlagSet, workloads workload.Workloads) (
 		return nil, err
 	}
 	flags.Visit(func(f *pflag.Flag) {
-		isNeutral := slices.Contains(neutral, f.Name) || f.Name == "stalls" && f.Value.String() == stalls.Off
+		isNeutral := slices.Contains(neutral, f.Name) || f.Name == "stalls" && f.Value.String() == stalls.Off ||
+			f.Name == "jitter" && f.Value.String() == machine.Format(machine.Jitter)
 		if other := official.Lookup(f.Name); other != nil && !isNeutral && other.Value.String() != f.Value.String() {
 			unofficial = append(unofficial, cmdline.Shell([]string{"--" + f.Name, strings.Trim(f.Value.String(), "[]")}))
 		}

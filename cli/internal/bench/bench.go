@@ -23,6 +23,7 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
+	"eddy/internal/machine"
 	"eddy/internal/text/redact"
 	"eddy/testbench"
 	"eddy/testbench/engine"
@@ -149,7 +150,7 @@ func (c *Command) showFiles(flags *pflag.FlagSet, args []string) error {
 	var text string
 	switch len(all) {
 	case 1:
-		title := program.Command(append([]string{"bench"}, all[0].Command...))
+		title := program.Command(append([]string{"bench"}, withJitter(all[0].Command)...))
 		if err := cmdline.WriteOutput(c.markdown, func(w io.Writer) error { return all[0].Markdown(w, title) }); err != nil {
 			return err
 		}
@@ -320,11 +321,14 @@ func (c *Command) settle(flags *pflag.FlagSet, args, given []string) (err error)
 		c.options.Bin = programs[0]
 	}
 	c.task.Processes = c.onProcesses()
+	c.task.Benchmark = true
+	c.task.Exact = c.capacity != nil
 	c.settlePauses(flags)
 	nodeArgs, err := c.task.Settle(flags, args, given, &c.options, &c.meta)
 	if err != nil {
 		return err
 	}
+	c.recordJitter(flags)
 	c.all = configurations.Set{Program: c.program, NodeArgs: nodeArgs, Processes: c.task.Processes, Capacity: c.capacity}
 	c.all.Maelstrom = c.engine == engine.NameMaelstrom
 	if c.capacity != nil {
@@ -365,6 +369,32 @@ func (c *Command) settlePauses(flags *pflag.FlagSet) {
 	if hadPauses {
 		c.implied = []string{"--pauses=" + goroutines.PausesNever}
 	}
+}
+
+// recordJitter makes the stored command state a default jitter. So a stored command without --jitter had exact timing,
+// and keeps it.
+func (c *Command) recordJitter(flags *pflag.FlagSet) {
+	if flags.Changed("jitter") || c.options.Jitter == 0 {
+		return
+	}
+	if c.replaying {
+		c.options.Jitter = 0
+	}
+	c.implied = append(c.implied, "--jitter="+machine.Format(c.options.Jitter))
+}
+
+// withJitter returns a stored command that gives the same timing when it is typed; see [Command.recordJitter].
+func withJitter(stored []string) []string {
+	for _, arg := range stored {
+		name, value, _ := strings.Cut(arg, "=")
+		if name == "--" {
+			break
+		}
+		if name == "--jitter" || name == "--engine" && value != command.Simulator || name == "--goal" && strings.Contains(value, "throughput") {
+			return stored
+		}
+	}
+	return cmdline.With(stored, "--jitter=0")
 }
 
 // showTargets makes the table mark those targets of the challenge that are not among the bounds of the goal.

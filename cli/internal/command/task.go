@@ -25,6 +25,8 @@ type Task struct {
 	workload  string
 	Challenge string
 	Processes bool // the nodes run as real processes
+	Benchmark bool // the command compares the metrics of runs
+	Exact     bool // the command needs exact timing, even for a challenge or a benchmark
 }
 
 // Declare declares the flags of a run, binding them to o with their default values, and the flags that select the
@@ -91,10 +93,13 @@ func (t *Task) Settle(flags *pflag.FlagSet, args, nodeArgs []string, o *testbenc
 		o.Pauses = goroutines.PausesOften
 		if overrides.HaveServiceTime(o.Overrides) { // The run measures timing.
 			o.Pauses = goroutines.PausesNever
-		} else if len(meta.ChangedFlags) == 0 && slices.ContainsFunc(meta.Targets, func(t report.Target) bool { return t.Unit == "ms" }) {
+		} else if len(meta.ChangedFlags) == 0 && HasLatencyTarget(meta.Targets) {
 			o.Pauses = goroutines.PausesRarely
 			meta.Warnings = append(meta.Warnings, "Challenge "+t.Challenge+" has latency targets, so it runs with --pauses rarely. To look for races between goroutines, add --pauses often.")
 		}
+	}
+	if !flags.Changed("jitter") {
+		o.Jitter = t.defaultJitter(o)
 	}
 	cmdline.FitConcurrency(flags, o)
 	meta.Warnings = append(meta.Warnings, t.UnusedTopology(flags, o, o.Topology, nodeArgs)...)

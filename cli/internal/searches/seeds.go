@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 
@@ -165,6 +166,14 @@ func tellRanges(to io.Writer, r *many.Result) {
 	}
 }
 
+// tellTiming prints a note if the ranges include stable latencies that exact timing may have distorted.
+func tellTiming(to io.Writer, s sim.Simulation, r *many.Result) {
+	isMeasured := func(of sweep.Sample) bool { return !math.IsNaN(of[sweep.MedianMs]) }
+	if advice := command.TimingAdvice(&s.Options); advice != "" && slices.ContainsFunc(r.Valid, isMeasured) {
+		fmt.Fprintf(to, "  %-15s %s\n", "timing", advice)
+	}
+}
+
 // tellNoWaiting prints a note if no request ever waited in a mailbox, because the sweep has then not tested how actors
 // handle a backlog.
 func tellNoWaiting(to io.Writer, s sim.Simulation, r *many.Result) {
@@ -266,6 +275,7 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 		tellOverloaded(c.To.Out(), r)
 		tellActors(c.To.Out(), r)
 		tellRanges(c.To.Out(), r)
+		tellTiming(c.To.Out(), b.Base, r)
 		TellVacuous(c.To.Out(), b, r, c.Strategy)
 		tellRuns(c.To.Out(), "finding", r.Found)
 		tellMissed(c.To.Out(), r)

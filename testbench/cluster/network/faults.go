@@ -31,10 +31,11 @@ func (n *Network) travel(m *Message, to *endpoint) Fate {
 		n.apart.begin(m, now, which)
 	}
 	usual := n.config.Latency.draw(n.rng)
+	m.jitter = n.config.Latency.drawJitter(n.rng) // It is drawn first, so that it does not depend on the faults.
 	f := n.drawFate(m, usual)
 	n.addOrdered(&f, m)
 	f.Lost = f.Lost && !n.Spares()
-	m.Due += usual + f.Late + n.config.Latency.drawJitter(n.rng)
+	m.Due += usual + f.Late
 	if n.config.OnFate != nil && !f.None() {
 		n.config.OnFate(now, m, int(which), f)
 	}

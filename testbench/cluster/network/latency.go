@@ -26,7 +26,7 @@ type Latency struct {
 	MeanMs       int64
 	Distribution Distribution // empty means Constant
 	// Jitter is the median delay that processes and the operating system add to
-	// each latency.
+	// each latency. It does not change the order of messages.
 	Jitter time.Duration
 }
 
@@ -49,10 +49,6 @@ func (l Latency) draw(rng *rand.Rand) time.Duration {
 // jitterSigma is the shape parameter of the jitter's log-normal distribution.
 // With this value, one message in 100 is delayed by at least 20 times the
 // median, as happens between processes on a busy machine.
-//
-// In challenge 3d with --strategy paced --latency-target 600ms, --jitter 800us raises the messages per operation from
-// 0.96 to 1.06, and the maximum latency from 553 to 608 ms. Processes had 0.97 and 579 ms on a quiet machine, and 1.03
-// and 649 ms with both cores busy.
 const jitterSigma = 1.3
 
 // drawJitter returns a random extra delay. If Jitter is 0, it draws no random

@@ -27,7 +27,7 @@ func (n *Network) Carry(src, dest string, shown []byte, after time.Duration, arr
 		n.stats.Packets++
 		n.journal.Sent(now, m)
 	}
-	m.Due = max(m.Due+time.Duration(n.rng.Int64N(int64(packetJitter))), after)
+	m.Due = max(m.Due+m.jitter+time.Duration(n.rng.Int64N(int64(packetJitter))), after)
 	lose := func(why string) {
 		if shown != nil {
 			n.lose(m, why)

@@ -35,13 +35,16 @@ const (
 
 // pollingBench is implemented by benches that know the state of the clients, and report the delays of retries.
 type pollingBench interface {
-	TimedOut() bool    // a client's request has timed out since the node last replied to one
-	ClientWaits() bool // a client of any node is waiting for a reply
+	TimedOut() bool           // a client's request has timed out since the node last replied to one
+	ClientWaits() bool        // a client of any node is waiting for a reply
+	RoundTrip() time.Duration // how long jitter may make a round trip at latency 0; 0 in other runs
 	Polled(delay time.Duration)
 }
 
 // retries lets virtual time pass while a program polls or retries without sleeping. At latency 0, a round trip takes no
 // time, so the loop would otherwise wait forever for a goroutine that is paused or asleep, such as a lock's holder.
+//
+// With jitter, time passes anyway. Only loops for which no client waits are delayed then, to save work.
 //
 // Clients with equal requests also cause equal messages, so this may delay a program that does not poll. The test bench
 // therefore learns of each delay.
@@ -74,12 +77,20 @@ func (r *retries) received(line []byte) {
 // If a client has waited for the node in vain, a loop whose requests are rejected is probably the cause. It takes no
 // more time, so that the bound on the run's work stops it and describes it.
 func (r *retries) nextStep(now time.Duration, lines [][]byte) time.Duration {
-	if now > r.next && now < r.survives {
+	var roundTrip time.Duration
+	if r.bench != nil {
+		roundTrip = r.bench.RoundTrip()
+	}
+	switch {
+	case now <= r.next+roundTrip:
+		r.next = max(r.next, now)
+	case now < r.survives:
 		r.next, r.extra = now, extraLines
-	} else if now > r.next {
+	default:
 		*r = retries{bench: r.bench, since: now, next: now}
 	}
-	if r.steps++; r.steps <= freeSteps {
+	r.steps++
+	if r.steps <= freeSteps {
 		return now
 	}
 	long := now-r.since >= longSeries
@@ -95,6 +106,9 @@ func (r *retries) nextStep(now time.Duration, lines [][]byte) time.Duration {
 	awaited := r.bench != nil && r.bench.ClientWaits()
 	if fresh && awaited {
 		r.progress = now
+	}
+	if awaited && roundTrip > 0 {
+		return now
 	}
 	if !repeated || long && r.steps <= r.rejected && r.bench != nil && r.bench.TimedOut() {
 		return now

@@ -23,7 +23,7 @@ func (n *host) PollExit() {
 // checkErr reports to the conductor if the process has exited with an error. A node that is built from actors gets the
 // status and the reason that its real process would have.
 func (n *host) checkErr() {
-	if n.ended {
+	if n.ended || n.process == nil {
 		return
 	}
 	err := n.process.Err()

@@ -10,6 +10,7 @@ import (
 	"eddy/actor/node"
 	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/crashmodel"
+	"eddy/internal/machine"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/cluster/network"
@@ -20,7 +21,8 @@ import (
 type host struct {
 	run     *Session
 	id      string
-	process Process
+	process Process       // nil until the node has started
+	start   machine.Start // zero with exact timing
 	ended   bool
 	ahead   time.Duration      // clock skew, which persists across restarts
 	backups []*crashmodel.Disk // copies of the node's files, latest first
@@ -98,9 +100,20 @@ type sharing interface {
 // parsing is implemented by processes that accept already parsed messages instead of lines.
 type parsing interface{ FeedMessage(node.Parsed) }
 
-// Deliver passes a message to the process: in parsed form if the process supports that, and otherwise as a line.
+// Deliver passes a message to the process, as soon as that can read it.
 func (n *host) Deliver(m *network.Message, _ time.Duration) {
-	if n.checkErr(); n.ended {
+	if until, held := n.heldUntil(m); held {
+		kept := *m // The network may reuse m.
+		n.run.simulator.At(until, func() { n.feed(&kept) })
+		return
+	}
+	n.feed(m)
+}
+
+// feed passes a message to the process: in parsed form if the process supports that, and otherwise as a line.
+func (n *host) feed(m *network.Message) {
+	n.checkErr()
+	if n.ended {
 		return
 	}
 	if p, ok := n.process.(parsing); ok {
@@ -221,6 +234,9 @@ func (n *host) TimedOut() bool { return n.run.conductor.TimedOut(n.id) }
 
 // ClientWaits reports whether any client is waiting for a reply.
 func (n *host) ClientWaits() bool { return n.run.conductor.ClientWaits() }
+
+// RoundTrip returns how long jitter may make a round trip that would otherwise take no time.
+func (n *host) RoundTrip() time.Duration { return n.run.roundTrip }
 
 // Polled notes that the node's next step is delayed, because the node seems to poll.
 func (n *host) Polled(delay time.Duration) { n.run.conductor.Delayed(n.id, delay, true) }

@@ -8,7 +8,8 @@
 // # Jitter and stalls
 //
 //   - --jitter is log-normal: one message in 100 is delayed at least 20 times as long as the median. It also delays
-//     actors, which exposes races between them, and it prevents nodes from retrying in lockstep.
+//     actors, which exposes races between them, and starts the nodes at different times, so that they neither tick nor
+//     retry in lockstep.
 //   - --stalls random stalls actors with every seed, and bursts=4 sends bursts. In an exhaustive search, time passes
 //     only while all actors are idle.
 package sim

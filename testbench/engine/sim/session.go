@@ -10,7 +10,6 @@ import (
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/actorkit/schedule"
 	"eddy/internal/actorkit/stalls"
-	"eddy/internal/crashmodel"
 	"eddy/testbench"
 	"eddy/testbench/internal/mishap"
 	"eddy/workload/checker"
@@ -31,6 +30,7 @@ type Session struct {
 	skews     int
 	powerCuts []testbench.PowerCut
 	seed      uint64
+	roundTrip time.Duration // see [host.RoundTrip]
 	load      actorLoad
 	turns     map[string]uint64 // number of steps that each node has taken in an ordered run
 
@@ -60,6 +60,9 @@ const attendEvery = 4096
 // program needs for one.
 const actorSpeed = 8
 
+// roundTripJitters is the multiple of the median jitter within which nearly all round trips at latency 0 complete.
+const roundTripJitters = 20
+
 // Begin starts a run without taking any steps. The caller must close the session.
 func Begin(options testbench.Options, config Config) (*Session, error) {
 	if options.NodeCount < 0 || options.NodeCount > testbench.NodesMax {
@@ -74,11 +77,14 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 	s := &Session{config: config, simulator: actor.NewSimulator(options.Seed), seed: options.Seed, turns: make(map[string]uint64)}
 	s.maxWork = min(max(1, options.MaxWork), 1e9) // The limits that it multiplies must not overflow.
 	s.simulator.Late(options.Jitter)
+	if options.LatencyMs == 0 {
+		s.roundTrip = roundTripJitters * options.Jitter
+	}
 	s.simulator.Busy(options.ServiceTime)
 	if s.unchecked = options.NoActorChecks; config.Actors && !s.unchecked {
 		s.simulator.CheckRules()
 	}
-	s.control, s.load = schedule.Of(s.simulator), actorLoad{span: options.TimeLimit, due: options.TimeLimit}
+	s.control, s.load = schedule.Of(s.simulator), actorLoad{span: options.TimeLimit, due: setupTime(&options) + options.TimeLimit}
 	plan := planOf(&options)
 	if s.ordersSteps = options.Ordered() && plan.Random; s.ordersSteps {
 		s.control.Order(config.Steps)
@@ -110,12 +116,7 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 	if !plan.IsZero() && !options.Ordered() {
 		s.stall(plan)
 	}
-	for _, n := range s.nodes {
-		n.begin()
-		if files := n.files(); files != nil {
-			files.Model = crashmodel.Model(options.CrashModel)
-		}
-	}
+	s.startNodes(&options)
 	for _, b := range options.Branches {
 		s.simulator.At(b.At, func() {
 			s.simulator.Reseed(b.Seed)

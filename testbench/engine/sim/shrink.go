@@ -7,9 +7,9 @@ import (
 	"eddy/testbench"
 )
 
-// Shrink searches for a smaller run that still fails, by trying a shorter time limit, no stalls, fewer faults,
-// fewer nodes and a lower rate. It continues from the first smaller run that fails, until none does or it has
-// called fails triesMax times. The seed is not changed. A shorter run starts in exactly the same way as a longer
+// Shrink searches for a smaller run that still fails, by trying a shorter time limit, exact timing, no stalls,
+// fewer faults, fewer nodes and a lower rate. It continues from the first smaller run that fails, until none does or it
+// has called fails triesMax times. The seed is not changed. A shorter run starts in exactly the same way as a longer
 // one, so lowering the time limit rarely loses the failure; it is tried first because it makes all later attempts
 // cheaper.
 //
@@ -42,7 +42,7 @@ func limited(triesMax int, tries *int, fails func(testbench.Options) bool) func(
 }
 
 // reductions lists the functions that return smaller variants of a run, with the most aggressive variant first.
-var reductions = []func(testbench.Options) []testbench.Options{shorter, fewerStalls, fewerFaults, fewerNodes, slower}
+var reductions = []func(testbench.Options) []testbench.Options{shorter, exactTiming, fewerStalls, fewerFaults, fewerNodes, slower}
 
 // timeLimitMin is the shortest time limit that shrinking tries. All limits are multiples of it, so that the
 // resulting commands stay readable.
@@ -58,6 +58,20 @@ func shorter(o testbench.Options) []testbench.Options {
 		}
 	}
 	return all
+}
+
+// exactTiming returns o without jitter. Its operations then begin sooner, so its actions move with them.
+func exactTiming(o testbench.Options) []testbench.Options {
+	if o.Jitter == 0 {
+		return nil
+	}
+	sooner := setupTime(&o)
+	o.Jitter = 0
+	o.Actions = slices.Clone(o.Actions)
+	for i := range o.Actions {
+		o.Actions[i].At = max(0, o.Actions[i].At-sooner).Truncate(time.Millisecond)
+	}
+	return []testbench.Options{o}
 }
 
 func fewerFaults(o testbench.Options) []testbench.Options {

@@ -34,7 +34,7 @@ const retracedMessagesMax = 2_000_000
 // so that `eddy trace` can show more.
 func Run(s sim.Simulation, out *testbench.Outcome, follow Follow) {
 	if inLockstep(s, out) {
-		out.Meta.Warnings = append(out.Meta.Warnings, fmt.Sprintf("The nodes block each other only because all latencies are exactly equal, so their retries always collide. When the run is repeated with --jitter %v, which is typical of real processes, they answer every request.", LockstepJitter))
+		out.Meta.Warnings = append(out.Meta.Warnings, fmt.Sprintf("The nodes block each other only because all latencies are exactly equal, so their retries always collide. When the run is repeated with --jitter %v, as on a busy machine, they answer every request.", LockstepJitter))
 	}
 	if !NeedsCause(out) || onlyBreaksRules(out) {
 		return

@@ -145,6 +145,9 @@ func (s Sweep) flagsBeyond(other Sweep) []string {
 	theirs := other.flags()
 	return slices.DeleteFunc(s.flags(), func(flag string) bool {
 		name, _, _ := strings.Cut(flag, "=")
+		if flag == "--jitter=0" { // A stored command without this flag had no jitter either.
+			return true
+		}
 		return theirs == nil || slices.Contains(theirs, flag) || slices.Contains([]string{"--vary", "--vary-test", "--config"}, name)
 	})
 }

@@ -108,10 +108,28 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 	if len(o.Meta.Next) > 0 {
 		row.Command = o.Meta.Next[0].Command
 	}
-	for _, line := range row.details(shortened(cause), o.Meta.Dir) {
-		row.Line += "\n  " + report.OneLine(line)
-	}
+	row.addLines(row.details(shortened(cause), o.Meta.Dir)...)
 	return row
+}
+
+// AddFurther adds the result of the runs with further seeds: a finding and the command that reproduces it or, if command
+// is empty, a warning.
+func (r *Row) AddFurther(text, command string) {
+	if command == "" {
+		r.Warnings = append(r.Warnings, text)
+		r.addLines("warning: " + text)
+		return
+	}
+	r.Findings = append(r.Findings, text)
+	r.FindingCommand = command
+	r.addLines("finding: "+text, "reproduce: "+command)
+}
+
+// addLines prints lines under the row.
+func (r *Row) addLines(lines ...string) {
+	for _, line := range lines {
+		r.Line += "\n  " + report.OneLine(line)
+	}
 }
 
 // form is the format string for a table row.
