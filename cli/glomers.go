@@ -33,18 +33,19 @@ import (
 const glomersSeed = 8
 
 type glomersCommand struct {
-	program  *program.Program
-	engine   string
-	bins     []string            // values of --bin: a program, challenge=program or workload=program
-	programs map[string][]string // command line for each challenge or workload; the key "" applies to all
-	args     []string            // the arguments after "--", for the program that serves all workloads
-	only     []string
-	topology string   // empty for the official one
-	passed   []string // the given flags that each simulation gets too
-	to       command.Outputs
-	seed     uint64
-	seeds    int  // the most further seeds for each challenge; see glomersseeds.go
-	log      bool // show the output of Maelstrom
+	program    *program.Program
+	engine     string
+	bins       []string            // values of --bin: a program, challenge=program or workload=program
+	programs   map[string][]string // command line for each challenge or workload; the key "" applies to all
+	args       []string            // the arguments after "--", for the program that serves all workloads
+	only       []string
+	topology   string   // empty for the official one
+	passed     []string // the given flags that each simulation gets too
+	to         command.Outputs
+	seed       uint64
+	seeds      int // the most further seeds for each challenge; see glomersseeds.go
+	seedsGiven bool
+	log        bool // show the output of Maelstrom
 }
 
 func (c *glomersCommand) cobra() *cobra.Command {
@@ -59,6 +60,7 @@ func (c *glomersCommand) cobra() *cobra.Command {
 			case c.seeds < 0:
 				return fmt.Errorf("--seeds %d: expected the number of further runs, or 0 for none", c.seeds)
 			}
+			c.seedsGiven = cmd.Flags().Changed("seeds")
 			if err := c.passFlags(cmd.Flags()); err != nil {
 				return err
 			}
@@ -69,7 +71,7 @@ func (c *glomersCommand) cobra() *cobra.Command {
 			if c.to.Reports, err = cmdline.PrepareOutputs(cmd.Flags(), "json"); err != nil {
 				return err
 			}
-			return c.run(cmd.Flags())
+			return c.run()
 		},
 	})
 	flags := cmd.Flags()
@@ -110,7 +112,7 @@ func (c *glomersCommand) passFlags(flags *pflag.FlagSet) error {
 	return o.Settings().Check()
 }
 
-func (c *glomersCommand) run(flags *pflag.FlagSet) error {
+func (c *glomersCommand) run() error {
 	attempts, err := c.attempts()
 	if err != nil {
 		return err
@@ -127,7 +129,7 @@ func (c *glomersCommand) run(flags *pflag.FlagSet) error {
 			}
 		}
 	}
-	if c.seeds > 0 && flags.Changed("seeds") && !slices.ContainsFunc(attempts, c.getsFurtherSeeds) {
+	if c.seeds > 0 && c.seedsGiven && !slices.ContainsFunc(attempts, c.getsFurtherSeeds) {
 		command.Warn([]string{"--seeds has no effect: it applies only to your own nodes in the simulator."})
 	}
 	c.warnOfTopology(attempts)

@@ -14,21 +14,23 @@ func TestStallsAreOffWhereARunMeasuresTiming(t *testing.T) {
 	run := inShell(t)
 	const short = "broadcast --time-limit 2 --seed 3 "
 	for flags, want := range map[string]bool{
-		short:                                   true,
-		short + "--latency 50 --nemesis loss":   true,
-		short + "--concurrency 2n":              true,
-		short + "--jitter 1ms --stalls on":      true,
-		short + "--seed 1 --stalls random":      true,
-		"--challenge 3b --seed 3":               true,
-		short + "--seed 1":                      false,
-		short + "--stalls off":                  false,
-		short + "--availability total":          false,
-		short + "--jitter 1ms":                  false,
-		short + "--actor '**:service-time=1ms'": false,
-		short + "--recovery 5s":                 false,
-		short + "--concurrency 1n":              false,
-		short + "--actions '1s cut n1 n2'":      false,
-		"--challenge 3e --seed 3":               false,
+		short:                                    true,
+		short + "--latency 50 --nemesis loss":    true,
+		short + "--concurrency 2n":               true,
+		short + "--jitter 1ms --stalls on":       true,
+		short + "--seed 1 --stalls random":       true,
+		"--challenge 3b --seed 3":                true,
+		"--challenge 5b --time-limit 1 --seed 3": true,
+		short + "--jitter 50us":                  true,
+		short + "--seed 1":                       false,
+		short + "--stalls off":                   false,
+		short + "--availability total":           false,
+		short + "--jitter 1ms":                   false,
+		short + "--actor '**:service-time=1ms'":  false,
+		short + "--recovery 5s":                  false,
+		short + "--concurrency 1n":               false,
+		short + "--actions '1s cut n1 n2'":       false,
+		"--challenge 3e --seed 3":                false,
 	} {
 		if out, status := run("'my tools/eddy' sim --no-store " + flags); status != 0 || strings.Contains(out, "actor stalls") != want {
 			t.Errorf("%s: exit status %d, expected stalls: %v\n%s", flags, status, want, out)

@@ -20,7 +20,7 @@ var nodes = []node{
 	{"3d, ticker of 100 ms", tree, library, "tick 100ms"},
 	{"3d, ticker of 300 ms", tree, library, "tick 300ms"},
 	{"3d, 100 ms from `topology`", tree, library, "tick-topology 100ms"},
-	{"3d, retry after 200 ms", tree, library, "retry 200ms"},
+	{"5 nodes, retry after 200 ms", tree + " --node-count 5 --rate 20", library, "retry 200ms"},
 	{"3d, retry after 210 ms", tree, library, "retry 210ms"},
 	{"3d, Eddy's `paced`", "--challenge 3d", "", "--strategy paced"},
 	{"3e, Eddy's `batch`, tree", "--challenge 3e", "", "--strategy batch --topology tree:4 --interval 100ms"},

@@ -14,8 +14,8 @@ const Jitter = 50 * time.Microsecond
 // The nodes share the machine's cores, so the periods in which they start, and in which they read the topology, grow
 // with their number. The periods stop growing at nodesMax nodes, so that no cluster misses the timeout of init.
 const (
-	startPerNode    = 8 * time.Millisecond
-	topologyPerNode = 800 * time.Microsecond
+	startPerNode    = 4 * time.Millisecond
+	topologyPerNode = 2 * time.Millisecond
 	nodesMax        = 25
 )
 

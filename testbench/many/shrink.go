@@ -13,6 +13,7 @@ import (
 const (
 	shrinkTriesMax = 200
 	decideTriesMax = 600
+	exactSeedsMax  = 20
 	ShrinkTimeMax  = time.Minute
 )
 
@@ -62,7 +63,14 @@ func Shrink(ctx context.Context, s sim.Simulation, failure string, trying func(t
 	// Each phase leaves part of the remaining time for the later phases.
 	until = deadline.Add(-time.Until(deadline) / 2)
 	smaller, _ := sim.Shrink(sim.WithoutPauses(s.Options, fails), shrinkTriesMax, fails)
-	if until = deadline; s.Programs != nil {
+	if exact, found := withoutJitter(s.Options, smaller, fails); found {
+		exact, _ = sim.Shrink(exact, shrinkTriesMax, fails)
+		if !over() { // Otherwise it may still be large.
+			smaller = exact
+		}
+	}
+	until = deadline
+	if s.Programs != nil {
 		until = deadline.Add(-time.Until(deadline) / 3)
 	}
 	smaller = sim.WithoutPauses(smaller, fails)
@@ -75,8 +83,27 @@ func Shrink(ctx context.Context, s sim.Simulation, failure string, trying func(t
 			smaller = decided
 		}
 	}
-	if until = deadline; s.Programs != nil && !over() {
+	until = deadline
+	if s.Programs != nil && !over() {
 		smaller = sim.ShrinkPauses(smaller, current, decideTriesMax, fails)
 	}
 	return s.With(smaller), tries
+}
+
+// withoutJitter looks for a seed with which the original run fails with exact timing, if the shrunk run has kept both its
+// jitter and its random faults. Without jitter, these faults hit other messages, so one seed does not show that the
+// failure needs it.
+func withoutJitter(original, shrunk testbench.Options, fails func(testbench.Options) bool) (o testbench.Options, found bool) {
+	if shrunk.Jitter == 0 || len(shrunk.Nemesis) == 0 && shrunk.Loss == 0 {
+		return o, false
+	}
+	o = original
+	o.Jitter = 0
+	for range exactSeedsMax {
+		if fails(o) {
+			return o, true
+		}
+		o.Seed++
+	}
+	return o, false
 }

@@ -215,6 +215,7 @@ func (c *Command) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	settings = append(settings, c.implied...)
+	slices.SortFunc(settings, byFlagName) // A replay lists them in this order too.
 	planned, _ := c.round(c.all.Expected)
 	ended, err := c.make()
 	if err != nil {
@@ -285,6 +286,13 @@ func givenFlags(flags *pflag.FlagSet, keep func(name string) bool) (given []stri
 		}
 	})
 	return given
+}
+
+// byFlagName compares two arguments that [givenFlags] has returned.
+func byFlagName(a, b string) int {
+	a, _, _ = strings.Cut(a, "=")
+	b, _, _ = strings.Cut(b, "=")
+	return strings.Compare(a, b)
 }
 
 // settle checks the flags, and determines the workload and the arguments of the nodes.

@@ -34,9 +34,7 @@ type change struct {
 }
 
 // intended lists the deliberate changes to what a script can see of other programs' runs.
-var intended = []change{
-	{"73d000d6", `/habits,slow-(start|init)/`, ``, "the run is valid, because a restarted node gets its peers' messages only once it has sent one"},
-}
+var intended []change
 
 // intention returns the reason for which a trial may have lost a fact since the release, or an empty string.
 func intention(list []change, release, trial, fact string) string {

@@ -296,21 +296,46 @@ func TestLatenciesFollowTheirDistribution(t *testing.T) {
 }
 
 func TestJitterIsAddedToTheLatency(t *testing.T) {
-	due := func(jitter time.Duration) (due []time.Duration) {
-		w := newWorld(Config{Latency: Latency{MeanMs: 100, Jitter: jitter}, IdealDelivery: true})
-		w.Remove("n1")
-		w.Add("n1", func(m *Message, _ time.Duration) { due = append(due, m.Due) })
-		for range 1001 {
-			w.send(t, "n0", "n1", "x")
+	const jitter = 50 * time.Microsecond
+	for exact, config := range map[time.Duration]Config{
+		0: constant(0), 99 * ms: constant(100), 100 * ms: {Latency: Latency{MeanMs: 100}, IdealDelivery: true},
+	} {
+		added := func(jitter time.Duration) (all []time.Duration) {
+			config.Latency.Jitter = jitter
+			w := newWorld(config)
+			w.Remove("n1")
+			w.Add("n1", func(*Message, time.Duration) { all = append(all, w.clock.now%time.Second-exact) })
+			for range 1001 {
+				w.send(t, "n0", "n1", "x")
+				w.clock.until(w.clock.now + time.Second)
+			}
+			slices.Sort(all)
+			return all
 		}
-		w.clock.until(time.Hour)
-		return due
+		if d := added(0); d[0] != 0 || d[1000] != 0 {
+			t.Errorf("without jitter, messages take %v to %v more than %v", d[0], d[1000], exact)
+		}
+		if d := added(jitter); d[0] <= 0 || d[500] < jitter*8/10 || d[500] > jitter*12/10 {
+			t.Errorf("a jitter of %v adds %v to %v to %v, median %v", jitter, d[0], d[1000], exact, d[500])
+		}
 	}
-	if d := due(0); d[0] != 100*ms || d[1000] != 100*ms {
-		t.Errorf("without jitter messages take %v to %v, want 100ms", d[0], d[1000])
-	}
-	d := due(ms)
-	if median := d[500] - 100*ms; d[0] <= 100*ms || median < 800*time.Microsecond || median > 1200*time.Microsecond {
-		t.Errorf("a jitter of 1 ms adds %v to %v, median %v", d[0]-100*ms, d[1000]-100*ms, median)
+}
+
+func TestJitterKeepsTheOrderAndTheThroughputOfALink(t *testing.T) {
+	const count = 5000
+	for _, config := range []Config{constant(0), constant(100), {IdealDelivery: true}, {Bandwidth: 1e6}} {
+		config.Latency.Jitter = ms
+		w := newWorld(config)
+		w.Remove("n1")
+		var ids []int64
+		w.Add("n1", func(m *Message, _ time.Duration) { ids = append(ids, m.ID) })
+		for range count {
+			w.send(t, "n0", "n1", "x")
+			w.clock.until(w.clock.now + 20*time.Microsecond)
+		}
+		w.clock.until(time.Second) // The sum of all jitters is more than 10 s.
+		if len(ids) != count || !slices.IsSorted(ids) {
+			t.Errorf("%+v: %d of %d messages have arrived; in order: %v", config, len(ids), count, slices.IsSorted(ids))
+		}
 	}
 }

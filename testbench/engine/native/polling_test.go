@@ -59,6 +59,11 @@ func TestLoopThatPollsGetsAVerdictUnlessItIsStuck(t *testing.T) {
 			t.Errorf("%s: verdict %v after %d messages, error %v, storm %q", mode, out.Results.Valid, sent, out.Err, out.Run.Storm.Text)
 		}
 	}
+	jittered := o
+	jittered.Jitter = 50 * time.Microsecond
+	if out := run(jittered, p, "one"); out.Results.Valid != checker.Valid || out.Run.Net.Servers.Sends > 10_000 {
+		t.Errorf("with jitter: verdict %v after %d messages, error %v", out.Results.Valid, out.Run.Net.Servers.Sends, out.Err)
+	}
 	o.TimeLimit = time.Minute
 	want := regexp.MustCompile(`stopped at 5\.\d+ s: n0 sent the same read of key "k" .* rejected with error 20`)
 	if out := run(o, p, "stuck"); out.Results.Valid != checker.Unknown || !want.MatchString(out.Run.Storm.Text) {
