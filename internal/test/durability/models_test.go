@@ -227,6 +227,19 @@ func (l *logs) send(c *cluster, id, key string, n int) *nodetest.Message {
 	return m
 }
 
+// reusedOffset reports whether one of the newer writes was acknowledged at the same offset of a key as an older one.
+func (l *logs) reusedOffset(newer, older writeSet) bool {
+	for _, entries := range l.entries {
+		for _, e := range entries {
+			collides := func(other [2]int64) bool { return other[0] == e[0] && older.has(int(other[1])) }
+			if newer.has(int(e[1])) && slices.ContainsFunc(entries, collides) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // poll returns all entries of a key.
 func poll(c *cluster, id, key string) (all [][2]int64) {
 	for from := int64(0); ; from = all[len(all)-1][0] + 1 {

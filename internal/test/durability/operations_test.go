@@ -55,9 +55,19 @@ type backup struct {
 
 // In this sequence, two nodes accept a write after a rollback, and the third then starts with another history.
 func TestLeaderlessPollsShowAWriteOnceTheOutsiderIsReplaced(t *testing.T) {
+	operateKafka(t, "leaderless,disk", 2410019)
+}
+
+// In this sequence, two nodes start from an older backup, and assign an offset that the third has in its newer one.
+func TestOffsetReusedBeforeTheNewestBackupStartsIsLoggedAndRepairable(t *testing.T) {
+	operateKafka(t, "owner,disk", 3170028)
+}
+
+// operateKafka runs one sequence for the named row of kafka.
+func operateKafka(t *testing.T, name string, seed uint64) {
 	services, rows := builtin.Services(), rowsOf("kafka")
 	kafka := services[slices.IndexFunc(services, func(s cliservice.Service) bool { return s.Workload.Name == "kafka" })]
-	rows[slices.IndexFunc(rows, func(r row) bool { return r.name() == "leaderless,disk" })].operate(t, kafka, 2410019, 1)
+	rows[slices.IndexFunc(rows, func(r row) bool { return r.name() == name })].operate(t, kafka, seed, 1)
 }
 
 // operate runs a random sequence of steps for each of several consecutive seeds.
@@ -273,10 +283,14 @@ func (o *operator) rollBack() {
 		o.Service = o.withRecover
 	}
 	before := upTo(o.writes)
+	var last string        // the node that starts last
+	var premature writeSet // the writes before it starts
 	for _, i := range o.rng.Perm(len(o.IDs)) {
-		o.startFrom(o.IDs[i], from[o.IDs[i]])
-		if o.Run(pause); pause > 0 && o.coin() {
-			o.tryWrite(o.IDs[i])
+		last, premature = o.IDs[i], upTo(o.writes)&^before
+		o.startFrom(last, from[last])
+		o.Run(pause)
+		if pause > 0 && o.coin() {
+			o.tryWrite(last)
 		}
 	}
 	o.Service = usual
@@ -284,10 +298,31 @@ func (o *operator) rollBack() {
 		from = nil // No node has a write that the others could have abandoned.
 	}
 	o.early = upTo(o.writes) &^ before
-	o.check("after a rollback", from)
+	o.settle()
+	if from != nil {
+		o.repairReusedOffsets(last, premature)
+	}
+	o.checkSettled("after a rollback", from)
 	o.early = 0
 	o.writeSome()
 	o.check("after a rollback and further writes", nil)
+}
+
+// repairReusedOffsets applies the limit that docs/durability.md states for kafka's backups of different ages. A write
+// that is accepted before the last node starts may get an offset that only this node's backup has. That node must then
+// log an error, and replacing it must repair the cluster. No other difference between the nodes is excused.
+func (o *operator) repairReusedOffsets(last string, premature writeSet) {
+	l, isKafka := o.model.(*logs)
+	if !isKafka || !l.reusedOffset(premature, o.abandoned) {
+		return
+	}
+	if o.errors[last].FilterMessageSnippet("an offset was assigned twice").Len() == 0 {
+		return // The node then has to agree with the others, or to reject requests.
+	}
+	o.note("%s has logged that an offset was assigned twice", last)
+	o.stop(last)
+	o.startFrom(last, nil)
+	o.settle()
 }
 
 // restoreAny restores a node from any of its backups, and prefers those of an abandoned history.
@@ -352,6 +387,11 @@ func (o *operator) useOtherCluster() {
 // history. One of these nodes may reject requests, and is then replaced.
 func (o *operator) check(when string, suspects map[string]*backup) {
 	o.settle()
+	o.checkSettled(when, suspects)
+}
+
+// checkSettled is like check, for a cluster that has settled.
+func (o *operator) checkSettled(when string, suspects map[string]*backup) {
 	for _, id := range o.IDs {
 		if suspects[id] != nil && o.errors[id].Len() > 0 && o.rejectsReads(id) {
 			o.replaceOutsider(when, id, suspects[id])

@@ -49,4 +49,9 @@
 // Restoring a cluster from backups can reuse offsets. The cluster records the rollback only once some node has caught
 // up with all its peers, which cannot happen while one of them is down. Until then, a node that returns with its
 // directory from before the rollback is accepted, and its abandoned entries may share offsets with newer ones.
+//
+// A majority that starts from older backups cannot tell that from a restart while the other nodes are down, so it
+// accepts sends. If a node then starts from a newer backup, its further writes may all belong to incarnations that the
+// majority knows and has not sealed. The histories then do not conflict, and the nodes merge their logs. If both sides
+// have assigned an offset, each keeps its own entry, and conflict.go logs an error.
 package replicated
