@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -19,6 +20,7 @@ import (
 type sabotage struct{ broker bool }
 
 func (sabotage) MessageType() string { return "sabotage" }
+func (sabotage) ForBroker()          {}
 
 // saboteur is a broker that handles sabotage.
 type saboteur struct {
@@ -100,6 +102,26 @@ func TestBrokerGetsItsLogsBackAfterAPanic(t *testing.T) {
 	for _, id := range n.IDs {
 		if got := n.pollAll(id, "a"); len(got) != 30 {
 			t.Errorf("%s has %d of 30 entries: %v", id, len(got), got)
+		}
+	}
+}
+
+func TestBrokerReportsAMessageThatItCannotHandle(t *testing.T) {
+	confused := func(c *mailbox.Context, n *node.Node, config Config, start startState) actor.Actor[mailbox.Message] {
+		c.After(time.Second, sabotage{})
+		return newBroker(c, n, config, start)
+	}
+	for _, strategy := range []Strategy{Leaderless, Fallback} {
+		n := newNetwork(t, 1, 1, Config{})
+		n.Service = func(n *node.Node) error { return serve(n, Config{Strategy: strategy}, confused) }
+		n.Restart("n0")
+		n.Run(1500 * ms)
+		var logged string
+		for _, line := range n.warnings.All() {
+			logged += fmt.Sprintln(line.Message, line.ContextMap())
+		}
+		if want := "no handler for kafka.sabotage"; !strings.Contains(logged, want) {
+			t.Errorf("%s: the log does not contain %q:\n%s", strategy, want, logged)
 		}
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"eddy/kafka/internal/protocol"
 )
 
-// Message is a message for the broker. Its method MessageType returns its name in traces.
+// Message is a message for the broker.
 type Message = kafka.Message
 
 // Context is the context of the broker.
@@ -44,6 +44,12 @@ type (
 type HandOver struct {
 	node.Request[node.None, handover.Status]
 }
+
+func (Send) ForBroker()     {}
+func (Poll) ForBroker()     {}
+func (Commit) ForBroker()   {}
+func (List) ForBroker()     {}
+func (HandOver) ForBroker() {}
 
 // Finish replies with the "offset" field, or with an error.
 func (m Send) Finish(offset wire.Appender, err error) {

@@ -38,6 +38,7 @@ type Timeout struct{}
 
 // MessageType implements [actor.MessageTyper].
 func (Timeout) MessageType() string { return "kafka.timerRequest" }
+func (Timeout) ForBroker()          {}
 
 // View describes the message in traces.
 func (Timeout) View() string { return "a waiting request may have timed out" }

@@ -28,6 +28,7 @@ func (s heldSend) Deadline() time.Duration { return s.request.Deadline() }
 type timerHeldSend struct{}
 
 func (timerHeldSend) MessageType() string { return "kafka.timerHeldSend" }
+func (timerHeldSend) ForBroker()          {}
 
 func (h *heldSends) add(c *mailbox.Context, m mailbox.Send, offset, mark int64) {
 	h.sends = append(h.sends, heldSend{m, offset, mark})

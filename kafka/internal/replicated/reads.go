@@ -68,6 +68,7 @@ type fetched struct {
 }
 
 func (fetched) MessageType() string { return "kafka.fetched" }
+func (fetched) ForBroker()          {}
 
 // finishRead completes a pendingRead with the records that the journal returned.
 func (r *replica) finishRead(c *mailbox.Context, m fetched) {

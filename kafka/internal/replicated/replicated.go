@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
@@ -44,6 +45,7 @@ type Strategy struct {
 type timerRetryTransfer struct{ peer int }
 
 func (timerRetryTransfer) MessageType() string { return "kafka.timerRetryTransfer" }
+func (timerRetryTransfer) ForBroker()          {}
 
 // New returns a strategy that takes over the state in s. It calls started, possibly more than once, when the handshake
 // with the peers has finished or timed out.
@@ -116,6 +118,8 @@ func (r *Strategy) Handle(c *mailbox.Context, m mailbox.Message) {
 		r.transfer(c, m.peer)
 	case fetched:
 		r.replica.finishRead(c, m)
+	default:
+		panic(fmt.Sprintf("kafka: the broker has no handler for %T", m))
 	}
 }
 

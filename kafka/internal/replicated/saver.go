@@ -28,6 +28,7 @@ type saver struct {
 type timerRetrySave struct{}
 
 func (timerRetrySave) MessageType() string { return "kafka.timerRetrySave" }
+func (timerRetrySave) ForBroker()          {}
 
 // newSaver returns a saver, and restores the promises of r from those in the journal.
 func newSaver(strategy Kind, nodes []string, d *disk, r *replication, journal promiseRecords) *saver {

@@ -46,6 +46,10 @@ func (timerDelayed) MessageType() string   { return "kafka.timerDelayed" }
 func (timerGreet) MessageType() string     { return "kafka.timerGreet" }
 func (timerHandshake) MessageType() string { return "kafka.timerHandshake" }
 
+func (timerDelayed) ForBroker()   {}
+func (timerGreet) ForBroker()     {}
+func (timerHandshake) ForBroker() {}
+
 const (
 	// handshakeDelay is how long a node waits for a first message before it sends one. Its peers may not be running
 	// yet.

@@ -41,6 +41,7 @@ type watchdog struct {
 type timerWatchdog struct{}
 
 func (timerWatchdog) MessageType() string { return "kafka.timerWatchdog" }
+func (timerWatchdog) ForBroker()          {}
 
 func newWatchdog(config Config, logger *zap.Logger, p *exchange.Peers, r *replication) *watchdog {
 	return &watchdog{

@@ -1,6 +1,7 @@
 package stored
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -138,6 +139,8 @@ func (s *Strategy) Handle(c *mailbox.Context, m mailbox.Message) {
 		l.handleReply(c, m)
 	case timerStoreRetry:
 		s.log(m.key).handleReply(c, storeReply{topic: m.topic})
+	default:
+		panic(fmt.Sprintf("kafka: the broker has no handler for %T", m))
 	}
 }
 

@@ -149,6 +149,9 @@ type timerStoreRetry struct {
 func (storeReply) MessageType() string      { return "kafka.storeReply" }
 func (timerStoreRetry) MessageType() string { return "kafka.timerStoreRetry" }
 
+func (storeReply) ForBroker()      {}
+func (timerStoreRetry) ForBroker() {}
+
 // handleReply passes a reply from lin-kv to its registered handler, and starts the next requests.
 func (l *storedLog) handleReply(c *mailbox.Context, m storeReply) {
 	fn := l.inFlight[m.topic]
