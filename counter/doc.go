@@ -17,13 +17,18 @@
 //
 // Leaves have a ticker too, because each node sends at its own intervals. Only a cluster of one node has none.
 //
-//  1. A client sends an add to the leaf n1. Its actor counter adds the delta to its own shard, numbers that change, and
-//     replies.
-//  2. The ticker ends the interval, and counter gives the link to the hub a snapshot of all shards.
-//  3. The link sends the shards that have changed since the last change that the hub has acknowledged.
-//  4. On the hub, counter keeps the larger state of each shard, and passes the rest of the message to counter/link/n1.
-//  5. At the hub's next tick, that link acknowledges the change, and the other links send the shard to their leaves.
-//  6. A read on any node returns the sum of the shards that this node has.
+//  1. A client sends an add to the leaf n1 (add.applyToCRDT). Its actor counter adds the delta to its own shard
+//     (saved.add), numbers that change (replica.setOwn), and replies.
+//  2. The ticker ends the interval, and counter gives the link to the hub a snapshot of all shards (replica.tick).
+//  3. The link sends the shards that have changed since the last change that the hub has acknowledged (crdtLink.send).
+//  4. On the hub, counter keeps the larger state of each shard, and passes the rest of the message to counter/link/n1
+//     (replica.receive).
+//  5. At the hub's next tick, that link acknowledges the change, and the other links send the shard to their leaves
+//     (batchDue.apply).
+//  6. A read on any node returns the sum of the shards that this node has (read.applyToCRDT).
+//
+// Without --data, saved.add only updates the shard and runs its callback immediately. Skip the rest of saved.go, and
+// crdtCounter.saveCopies.
 //
 // If a message is lost, the next one makes up for it, because each has the latest state of all unacknowledged shards.
 // If the acknowledgement is overdue, the link sends those shards again, with a ping. If that gets no reply either, it
@@ -34,7 +39,8 @@
 //	service.go     spawns the actor counter, and routes requests to it
 //	shard.go       one node's part of the sum
 //	crdt.go        the actor counter; spawns the links and the ticker
-//	replica.go     its shards
+//	saved.go       this node's own shard, with or without a journal
+//	replica.go     the shards of all nodes
 //	link.go        the actor counter/link/n1; linkstate.go names its states, and protocol.go is its wire format
 //
 // The replica and the links are deterministic state machines, and the transcripts in testdata show example exchanges.
@@ -111,4 +117,6 @@
 // relays for others forwards their shards immediately, which costs additional messages. In a majorities-ring partition,
 // an add is visible on all nodes within three intervals plus 3 s. An unreachable neighbour is tried in every second
 // interval, and a node that has never had a reply waits 5 s before it looks for another route.
+//
+// With CRDT and --data, each start of a node that then accepts an add leaves about 30 bytes in every journal.
 package counter

@@ -17,14 +17,18 @@
 // A leaf has only gossip and gossip/link/n0. It needs no ticker, because it has no schedule of its own: its link sets a
 // timer for each batch, from the times that the hub reports.
 //
-//  1. A client sends a value to the leaf n7. In one step, its actor gossip replies, adds the value to the set, and
-//     gives the link to the hub a snapshot of the set.
-//  2. That link waits until a message would arrive just before the hub's window ends. It then sends all values that the
-//     hub is missing.
-//  3. On the hub, gossip adds them to its set, and passes the rest of the message to gossip/link/n7.
-//  4. The ticker ends the window, and gossip tells all links. Each sends its leaf the values that the leaf is missing,
-//     with the acknowledgement of the leaf's own batch.
-//  5. On each leaf, gossip adds the values. The link acknowledges them with its next batch, or alone after --ack-delay.
+//  1. A client sends a value to the leaf n7. In one step, its actor gossip replies (store.add), adds the value to the
+//     set, and gives the link to the hub a snapshot of the set (Coordinator.Add).
+//  2. That link waits until a message would arrive just before the hub's window ends (Link.scheduleBatch). It then
+//     sends all values that the hub is missing (Link.sendPending).
+//  3. On the hub, gossip adds them to its set, and passes the rest of the message to gossip/link/n7
+//     (Coordinator.Receive).
+//  4. The ticker ends the window, and gossip tells all links (Coordinator.expireWindow). Each sends its leaf the values
+//     that the leaf is missing, with the acknowledgement of the leaf's own batch (flush.apply).
+//  5. On each leaf, gossip adds the values (Coordinator.Receive). The link acknowledges them with its next batch, or
+//     alone after --ack-delay (Link.scheduleAck).
+//
+// Without --data, skip the calls of storage on this path: they write nothing, and run their callbacks immediately.
 //
 // If a message is lost, the set still has its values, and the sender's link has not seen them acknowledged. A leaf's
 // link retransmits them soon after the hub's acknowledgement was due, and the hub's link after --retry. Either does so
@@ -170,5 +174,10 @@
 //     In a star of more than 256 nodes, only the first 32 nodes relay. Peers ignore a node whose list is reordered.
 //   - With the clusters topology, paced links each hub only to the first hub. With the other strategies, all hubs are
 //     linked, and the nodes of a cluster wait for their hub if it fails.
+//   - With clusters, paced looks for a relay only in the node's own cluster and among the hubs. If few links are intact,
+//     finding them can take minutes.
 //   - With the given topology, a node that restarts without a topology message sends to all others.
+//   - With --ack each, a node that resumes after a pause acknowledges every retransmission that has piled up, in one
+//     burst.
+//   - With --data, a peer's message that finds the journal's queue full is acknowledged only when it is retransmitted.
 package gossip

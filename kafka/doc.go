@@ -16,14 +16,21 @@
 // There is no hub, so every node has a ticker for its own windows. Node i of n uses only the offsets that equal i
 // modulo n, so the nodes need no coordination, and a log's offsets have gaps.
 //
-//  1. A client sends a message to n0. The broker gives it an offset that only n0 may use, adds the entry to the log,
-//     queues it for each peer, and replies.
+//  1. A client sends a message to n0 (Strategy.Send). The broker gives it an offset that only n0 may use
+//     (leaderlessAssigner.assign), adds the entry to the log, queues it for each peer, and replies (Strategy.append).
 //  2. The ticker ends the window. The broker adds a promise, which is an offset up to which n0 will assign no more
-//     entries, and hands each link the items for its peer: entries, commits and promises.
-//  3. The link numbers the items, sends them, and keeps them until they are acknowledged.
-//  4. On n1, the broker passes the message to kafka/link/n0, which reports the new items back, once and in order. The
-//     broker adds the entry to its log, and answers with a promise of its own in its next window.
-//  5. A poll on any node returns the entries up to the smallest promise of all nodes, so it never skips one.
+//     entries (replication.endWindow), and hands each link the items for its peer: entries, commits and promises
+//     (Peers.Flush).
+//  3. The link numbers the items, sends them, and keeps them until they are acknowledged (batch.apply).
+//  4. On n1, the broker passes the message to kafka/link/n0 (Peers.Receive), which reports the new items back, once and
+//     in order (receivedFrame.apply). The broker adds the entry to its log (Strategy.applyItem), and answers with a
+//     promise of its own in its next window.
+//  5. A poll on any node returns the entries up to the smallest promise of all nodes, so it never skips one
+//     (leaderlessAssigner.pollBound).
+//
+// Strategy is here the type in internal/replicated. Without --data, skip its arbiter, its saver and the stamps, which
+// concern only journals; disk.save then runs its callback immediately. Two more parts can wait for a second reading:
+// startup holds requests until a node has reached its peers, and watchdog notices absent peers.
 //
 // If a message is lost, the sender's link retransmits its items after --retry, or earlier if a later message makes the
 // receiver report a gap. The receiver's link holds back the items after the gap, including their promises. So polls
