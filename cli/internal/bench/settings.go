@@ -30,7 +30,7 @@ func (c *Command) warnOfUnused(flags *pflag.FlagSet) {
 			continue
 		}
 		p := c.all.At(r.Values)
-		ofTest = append(command.Unused(flags, &p.Options, p.NodeArgs, c.engine), c.task.UnusedTopology(flags, &p.Options, topologies, p.NodeArgs)...)
+		ofTest = append(command.UnusedInBench(flags, &p.Options, p.NodeArgs, c.engine), c.task.UnusedTopology(flags, &p.Options, topologies, p.NodeArgs)...)
 		for _, text := range ofTest {
 			unusedIn[text]++
 		}

@@ -24,14 +24,23 @@ var OnlySimulated = []string{"actions", "apart", "branch", "crash-model", "kill-
 
 // Unused returns a warning for each flag that was set, but has no effect with this kind of node, on the named engine,
 // or without another flag. [cmdline.Unused] covers the flags of workloads and of single faults.
-func Unused(flags *pflag.FlagSet, o *testbench.Options, nodeArgs []string, on string) (warnings []string) {
+func Unused(flags *pflag.FlagSet, o *testbench.Options, nodeArgs []string, on string) []string {
+	return unusedFlags(flags, o, nodeArgs, on, false)
+}
+
+// UnusedInBench is like [Unused] for a run of eddy bench, which is neither printed nor stored.
+func UnusedInBench(flags *pflag.FlagSet, o *testbench.Options, nodeArgs []string, on string) []string {
+	return unusedFlags(flags, o, nodeArgs, on, true)
+}
+
+func unusedFlags(flags *pflag.FlagSet, o *testbench.Options, nodeArgs []string, on string, isBench bool) (warnings []string) {
 	value := func(name string) string {
 		if f := flags.Lookup(name); f != nil {
 			return f.Value.String()
 		}
 		return ""
 	}
-	simulated, isBench := on == Simulator, flags.Lookup("vary") != nil
+	simulated := on == Simulator
 	kills := len(o.Actions) > 0 || slices.ContainsFunc(o.Nemesis, func(fault string) bool {
 		return slices.Contains(append(nemesis.Maintenance(), nemesis.FaultKill, nemesis.FaultDisk, nemesis.FaultMembership), fault)
 	})

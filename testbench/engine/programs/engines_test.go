@@ -71,28 +71,29 @@ const mistakesDir = "../native/testdata/mistakes"
 var mistakes = []struct {
 	workload, name string
 	nodes          int
-	rare           bool // only a few seeds expose the bug
+	rare           bool   // only a few seeds expose the bug
+	seedFactor     uint64 // multiplies the number of seeds to try
 }{
-	{"g-counter", "counter-shared-sum", 3, false},
-	{"g-counter", "counter-flush", 3, false},
-	{"g-counter", "counter-retry", 3, false},
-	{"g-counter", "counter-two-locks", 1, false},
-	{"unique-ids", "ids-two-locks", 1, false},
-	{"unique-ids", "ids-clock", 1, false},
-	{"unique-ids", "ids-lazy", 1, true},
-	{"unique-ids", "ids-reserved", 3, false},
-	{"broadcast", "broadcast-map", 1, true},
-	{"broadcast", "broadcast-append", 1, true},
-	{"broadcast", "broadcast-lazy", 1, true},
-	{"broadcast", "broadcast-batch", 3, false},
-	{"broadcast", "broadcast-sent", 2, false},
-	{"kafka", "log-two-locks", 1, false},
-	{"kafka", "log-gap", 1, true},
-	{"kafka", "log-shared-offset", 3, false},
-	{"txn-list-append", "txn-two-locks", 1, false},
-	{"txn-list-append", "txn-lock-for-each", 1, false},
-	{"lin-kv", "register-compare-then-swap", 3, false},
-	{"lin-kv", "register-early-reply", 1, false},
+	{"g-counter", "counter-shared-sum", 3, false, 1},
+	{"g-counter", "counter-flush", 3, false, 1},
+	{"g-counter", "counter-retry", 3, false, 1},
+	{"g-counter", "counter-two-locks", 1, false, 1},
+	{"unique-ids", "ids-two-locks", 1, false, 1},
+	{"unique-ids", "ids-clock", 1, false, 1},
+	{"unique-ids", "ids-lazy", 1, true, 1},
+	{"unique-ids", "ids-reserved", 3, false, 1},
+	{"broadcast", "broadcast-map", 1, true, 1},
+	{"broadcast", "broadcast-append", 1, true, 1},
+	{"broadcast", "broadcast-lazy", 1, true, 1},
+	{"broadcast", "broadcast-batch", 3, false, 1},
+	{"broadcast", "broadcast-sent", 2, false, 1},
+	{"kafka", "log-two-locks", 1, false, 1},
+	{"kafka", "log-gap", 1, true, 10},
+	{"kafka", "log-shared-offset", 3, false, 1},
+	{"txn-list-append", "txn-two-locks", 1, false, 1},
+	{"txn-list-append", "txn-lock-for-each", 1, false, 1},
+	{"lin-kv", "register-compare-then-swap", 3, false, 1},
+	{"lin-kv", "register-early-reply", 1, false, 1},
 }
 
 func TestMistakesWithGoroutinesAreFound(t *testing.T) {
@@ -109,10 +110,7 @@ func TestMistakesWithGoroutinesAreFound(t *testing.T) {
 			}
 			tried = m.workload
 			o, failure := options(m.workload, m.nodes), ""
-			seeds := seeds
-			if m.name == "log-gap" {
-				seeds *= 10
-			}
+			seeds := seeds * m.seedFactor
 			for o.Seed = 1; o.Seed <= seeds && failure == ""; o.Seed++ {
 				_, failure = run(p, o, m.name)
 			}

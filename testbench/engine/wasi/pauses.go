@@ -1,8 +1,17 @@
 package wasi
 
-// This file decides when the goroutines of a Go program pause, by the same rules as overlay/runtime/pauses.go in package
-// native. The program counts the weight of the points that it passes, and asks the host when that reaches the value that
-// the host has planned; see package eddypoints. A pause is then an ordinary sleep.
+// This file decides when the goroutines of a Go program pause. The program counts the weight of the points that it
+// passes, and asks the host when that reaches the value that the host has planned; see package eddypoints. A pause is
+// then an ordinary sleep.
+//
+// The gaps between pauses, their lengths, usualPauses, streakMax and aheadMax repeat overlay/runtime/pauses.go in
+// package native, which is part of Go's runtime and cannot import shared code. Change both files together. This engine
+// differs in these ways:
+//
+//   - No goroutine has a low priority.
+//   - The standard library has no pause points, whereas the native one pauses at locks, channels, maps and syncs.
+//   - A goroutine counts as spinning after a weight of 2 million instead of 50 million, and never for its allocations.
+//   - The random generator is another one, so a seed gives other pauses.
 
 import (
 	"math"
