@@ -131,6 +131,13 @@ func TestCommandOfAFailedRowReproducesAGoProgram(t *testing.T) {
 	}
 }
 
+func TestGlomersFindsTheLostUpdateOfTheREADME(t *testing.T) {
+	testscale.CheckOnly(t) // It builds a program for the simulator.
+	bins := []string{"4=../examples/lostupdate"}
+	_, table := glomersRows(t, glomersCommand{program: eddy, engine: "sim", seed: glomersSeed, bins: bins})
+	expectMatches(t, table, `cause: .* overwrote .* in key "sum" of seq-kv`)
+}
+
 func TestCommandOfAFailedRowOfProcessesRunsAsPrinted(t *testing.T) {
 	t.Parallel()
 	run := inShell(t)

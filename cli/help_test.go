@@ -54,6 +54,11 @@ func TestHelpFitsATerminalOf80Columns(t *testing.T) {
 	}
 }
 
+func TestOverviewDescribesGlomersAmongTheMainCommands(t *testing.T) {
+	main, _, _ := strings.Cut(printedBy(t, eddy, "--help"), groupOthers)
+	expectMatches(t, main, `glomers Test a solution of Gossip Glomers`)
+}
+
 func TestHelpOmitsEmptyDefaults(t *testing.T) {
 	for _, command := range []string{"check", "glomers", "replay", "sim", "serve broadcast"} {
 		help := strings.Join(strings.Fields(printedBy(t, eddy, "help --help-all "+command)), " ")

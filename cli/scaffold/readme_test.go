@@ -86,6 +86,10 @@ func (r reader) follow(t *testing.T, lang, workload string) {
 				if slices.Contains(linked, workload) {
 					r.run(t, dir, command)
 				}
+			case strings.Contains(command, " glomers"):
+				if workload == "echo" { // A challenge cannot be shortened, so the shortest stands for all.
+					r.run(t, dir, command)
+				}
 			case strings.Contains(command, " sim "):
 				r.run(t, dir, command+fewer)
 			case strings.HasPrefix(command, "printf "):

@@ -83,6 +83,8 @@ type workload struct {
 	Short     string            // what the node does, in one line
 	Forgets   bool              // the node keeps its state only in memory
 	Hand      []json.RawMessage // example requests to send after init
+
+	NoChallenge bool // eddy glomers has no challenge for the workload
 }
 
 var workloads = lazy.Of(func() []workload { return decoded[[]workload]("workloads.json") })
@@ -99,6 +101,7 @@ type language struct {
 	HandNote        string // additional note on running the node by hand
 	Test            string
 	Seeding, Seeds  string
+	Glomers         string // command that runs the challenges of the workload
 	Maelstrom       string
 }
 
@@ -239,7 +242,7 @@ func newPage(p Project) (*page, error) {
 			return nil, err
 		}
 	}
-	for _, text := range []*string{&s.Build, &s.Vet, &s.Run, &s.Test, &s.Seeds, &s.Maelstrom} {
+	for _, text := range []*string{&s.Build, &s.Vet, &s.Run, &s.Test, &s.Seeds, &s.Glomers, &s.Maelstrom} {
 		filled, err := s.fill(*text)
 		if err != nil {
 			return nil, err

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"eddy/workload/builtin"
 )
 
 // everyProject calls f for each workload in each language.
@@ -21,6 +23,24 @@ func everyProject(f func(lang, workload string)) {
 
 // here describes where these tests find Eddy.
 var here = Source{Module: "eddy", Checkout: "../..", Command: "eddy"}
+
+func TestREADMENamesGlomersIfTheWorkloadHasAChallenge(t *testing.T) {
+	all := builtin.Workloads()
+	everyProject(func(lang, workload string) {
+		w, err := all.Named(workload)
+		if err != nil {
+			t.Fatal(err)
+		}
+		page, err := newPage(Project{Dir: "node", Lang: lang, Workload: workload, Eddy: here})
+		if err != nil {
+			t.Fatal(err)
+		}
+		text, err := page.render(File{From: "README.md", To: "README.md"})
+		if got, want := bytes.Contains(text, []byte(" glomers")), len(w.Challenges) > 0; got != want || err != nil {
+			t.Errorf("%s, %s: the README names glomers: %t, want %t; error %v", lang, workload, got, want, err)
+		}
+	})
+}
 
 func TestEveryLanguageHasEveryWorkload(t *testing.T) {
 	everyProject(func(lang, workload string) {
