@@ -141,7 +141,7 @@ func TestOnlyASimulatedRunHasOtherFutures(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, stored.RunFile), []byte(`{"workload":"echo","engine":"built-in bench","nodes":1,"concurrency":"1n"}`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if err := (&causeCommand{program: eddy, to: command.Outputs{Quiet: true}}).run(dir); err == nil || !strings.Contains(err.Error(), "ran on built-in bench") {
+	if err := (&causeCommand{program: eddy, to: command.Outputs{Quiet: true}}).run(dir); err == nil || !strings.Contains(err.Error(), "ran on built-in engine") {
 		t.Errorf("%v", err)
 	}
 }

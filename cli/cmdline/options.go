@@ -20,7 +20,7 @@ import (
 )
 
 // Declare declares the flags of a run: Maelstrom's flags, with the same names and defaults, and the flags of the
-// built-in bench and the simulator. It also enables the sharing of long lists in the history, because all commands can
+// built-in engine and the simulator. It also enables the sharing of long lists in the history, because all commands can
 // read such histories.
 func Declare(flags *pflag.FlagSet, o *testbench.Options) {
 	o.ShareLists = history.ListBytesMin

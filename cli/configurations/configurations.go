@@ -52,7 +52,7 @@ type Set struct {
 	Options   testbench.Options // base options, which the axes override
 	NodeArgs  []string          // base node flags, to which the axes add their own
 	Processes bool              // the nodes are real processes rather than simulated
-	Maelstrom bool              // the processes run under Maelstrom, not on the built-in bench
+	Maelstrom bool              // the processes run under Maelstrom, not on the built-in engine
 	Axes      []sweep.Axis
 	Capacity  *Capacity // if it is not nil, each run is a search for the highest rate
 

@@ -12,6 +12,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/runsize"
 	"eddy/cli/internal/trust"
+	"eddy/internal/text/enginename"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/engine/guest"
@@ -108,7 +109,7 @@ func (p *Program) StoredSimulationOf(dir, bin string) (sim.Simulation, error) {
 	case !ok:
 		return sim.Simulation{}, fmt.Errorf("%s is not a run, or was written by an older version: specify the directory of a failed run of eddy sim", dir)
 	case len(made.Again) == 0:
-		return sim.Simulation{}, fmt.Errorf("%s ran on %s: eddy cause can reproduce only runs of eddy sim", dir, cmp.Or(made.Engine, "another engine"))
+		return sim.Simulation{}, fmt.Errorf("%s ran on %s: eddy cause can reproduce only runs of eddy sim", dir, cmp.Or(enginename.Display(made.Engine), "another engine"))
 	}
 	o, nodeArgs, err := cmdline.Parse(p.Workloads, made.Again)
 	if err != nil {

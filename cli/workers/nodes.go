@@ -90,7 +90,7 @@ func (r *Nodes) Settle(bin string, args []string, o *testbench.Options) error {
 
 // Engine returns an engine that runs the nodes on workers.
 func (r *Nodes) Engine() engine.Engine {
-	return engine.Engine{Name: EngineNATS, Says: "Running on the built-in bench, with nodes on workers over NATS.", Run: func(job engine.Job) testbench.Outcome {
+	return engine.Engine{Name: EngineNATS, Says: "Running on the built-in engine, with nodes on workers over NATS.", Run: func(job engine.Job) testbench.Outcome {
 		bench, work, closeBench, err := r.openBench()
 		if err != nil {
 			return testbench.Outcome{Options: job.Options, Meta: job.Meta, Err: err}

@@ -50,7 +50,7 @@ const (
 
 // Builtin returns the engine that runs nodes as processes on host, or on this machine if host is nil.
 func Builtin(host realtime.Host) Engine {
-	return Engine{Name: NameBuiltin, Says: "Running on the built-in bench.", Run: func(job Job) testbench.Outcome {
+	return Engine{Name: NameBuiltin, Says: "Running on the built-in engine.", Run: func(job Job) testbench.Outcome {
 		if job.Options.Seed == 0 {
 			job.Options.Seed = DrawSeed()
 		}
@@ -102,7 +102,7 @@ func Pick(name string, all ...Engine) (Engine, error) {
 func ForWorkload(w *workload.Workload, name string, all ...Engine) (Engine, error) {
 	switch {
 	case w.EddyOnly && name == NameMaelstrom:
-		return Engine{}, fmt.Errorf("--engine maelstrom: Maelstrom has no workload %s; remove --engine to use the built-in bench", w.Name)
+		return Engine{}, fmt.Errorf("--engine maelstrom: Maelstrom has no workload %s; remove --engine to use the built-in engine", w.Name)
 	case w.EddyOnly && name == "":
 		return Pick(NameBuiltin, all...)
 	case name != "":
@@ -111,7 +111,7 @@ func ForWorkload(w *workload.Workload, name string, all ...Engine) (Engine, erro
 	chosen, err := Pick(NameMaelstrom, all...)
 	if missing := err; errors.Is(missing, maelstrom.ErrNotFound) {
 		chosen, err = Pick(NameBuiltin, all...)
-		chosen.Says = "Running on the built-in bench: " + missing.Error()
+		chosen.Says = "Running on the built-in engine: " + missing.Error()
 	}
 	return chosen, err
 }

@@ -15,6 +15,7 @@ import (
 
 	"eddy/internal/lazy"
 	"eddy/internal/text/elide"
+	"eddy/internal/text/enginename"
 	"eddy/internal/text/overload"
 	"eddy/workload/checker"
 )
@@ -187,7 +188,7 @@ func (p *Page) headline(r checker.Results, meta Meta) {
 	}
 	run := subject(meta)
 	if meta.Engine != "" {
-		run += " on " + meta.Engine
+		run += " on " + enginename.Display(meta.Engine)
 	}
 	if len(meta.Flags) > 0 {
 		run += ", " + meta.flagLine()

@@ -54,7 +54,7 @@ func (c *Command) checkEngine() error {
 func (c *Command) where() string {
 	switch c.engine {
 	case engine.NameBuiltin:
-		return "on the built-in bench"
+		return "on the built-in engine"
 	case engine.NameMaelstrom:
 		return "under Maelstrom"
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"eddy/internal/setting"
+	"eddy/internal/text/enginename"
 	"eddy/internal/text/logtimes"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
@@ -45,7 +46,7 @@ type Host interface {
 // Meta.Warnings lists less serious problems. All nodes have exited by the time Run returns.
 func Run(options testbench.Options, config Config) testbench.Outcome {
 	meta := config.Meta
-	meta.Workload, meta.Engine = options.Workload, "built-in bench"
+	meta.Workload, meta.Engine = options.Workload, enginename.Builtin
 	if config.Host != nil {
 		meta.Engine = config.Host.String()
 	}
@@ -108,9 +109,9 @@ func run(options testbench.Options, config Config, meta report.Meta) (testbench.
 func checkFaults(options testbench.Options, remote bool) error {
 	switch {
 	case slices.Contains(options.Nemesis, nemesis.FaultSkew):
-		return setting.Errorf("{nemesis} %s: the nodes of the built-in bench are processes, which share this machine's clock; use eddy sim, which gives each node its own clock", nemesis.FaultSkew)
+		return setting.Errorf("{nemesis} %s: the nodes of the built-in engine are processes, which share this machine's clock; use eddy sim, which gives each node its own clock", nemesis.FaultSkew)
 	case slices.Contains(options.Nemesis, nemesis.FaultDisk):
-		return setting.Errorf("{nemesis} %s: the nodes of the built-in bench use this machine's real disks; use eddy sim, which gives each node a simulated disk", nemesis.FaultDisk)
+		return setting.Errorf("{nemesis} %s: the nodes of the built-in engine use this machine's real disks; use eddy sim, which gives each node a simulated disk", nemesis.FaultDisk)
 	case slices.Contains(options.Nemesis, nemesis.FaultPause) && !child.CanPause && !remote:
 		return setting.Errorf("{nemesis} %s: processes cannot be paused on this operating system", nemesis.FaultPause)
 	}

@@ -112,7 +112,7 @@ func TestRunMayEndInTheMiddleOfFaults(t *testing.T) {
 func TestSkewAndDiskFaultsAreRefused(t *testing.T) {
 	for fault, why := range map[string]string{"skew": "are processes", "disk": "use this machine's real disks"} {
 		out := runIn(t, t.TempDir(), withFaults("echo", fault))
-		if out.Err == nil || !strings.Contains(out.Err.Error(), "nemesis "+fault+": the nodes of the built-in bench "+why) || out.ExitStatus() != 2 {
+		if out.Err == nil || !strings.Contains(out.Err.Error(), "nemesis "+fault+": the nodes of the built-in engine "+why) || out.ExitStatus() != 2 {
 			t.Errorf("error %v", out.Err)
 		}
 	}

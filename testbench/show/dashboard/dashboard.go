@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"eddy/internal/text/elide"
+	"eddy/internal/text/enginename"
 	"eddy/testbench/stored"
 	"eddy/workload/report"
 )
@@ -191,6 +192,7 @@ const lineRunes = 105
 func parsePages(quote func([]string) string) *template.Template {
 	return template.Must(template.New("").Funcs(template.FuncMap{
 		"quote": func(arg string) string { return quote([]string{arg}) }, "path": escaped, "size": size, "when": when, "kind": kind,
+		"engine":  enginename.Display,
 		"line":    func(text string) string { return report.ClipRunes(text, lineRunes) },
 		"elide":   elide.Paragraph,
 		"figure":  figure,
