@@ -4,6 +4,9 @@
 // would otherwise always finish its work before the next message arrives. To prevent that, a goroutine pauses at
 // some of the pause points that it passes: statements in the program's own packages (see package
 // points), lock and channel operations, map writes, and output.
+//
+// The file pauses.go in package wasi repeats these rules for WebAssembly, and lists the differences. Change both files
+// together.
 
 package runtime
 
