@@ -58,10 +58,10 @@ func TestOnlyChallengesAndBenchmarksHaveAMachinesTiming(t *testing.T) {
 		"sim --challenge 3b --actions '0.5s heal'" + stored: false,
 		"sim --challenge 3b --operations 2" + stored:        false,
 		"sim broadcast" + stored:                            false,
-		"sim --challenge 3c --seed 1 --node-count 2 --time-limit 1 --search exhaustive -- --strategy flood --ack none | grep ' sim '": false,
+		"sim --challenge 3b --nemesis loss --seed 1 --node-count 2 --time-limit 1 --search exhaustive -- --strategy flood --ack none | grep ' sim '": false,
 		bench:                true,
 		bench + "--jitter 0": false,
-		bench + "--goal throughput --service-time 20ms --concurrency 4": false,
+		bench + "--goal 'throughput, p99 < 100ms' --service-time 20ms --concurrency 4": false,
 	} {
 		if out, status := run("'my tools/eddy' " + line); status != 0 || strings.Contains(out, "50us") != want {
 			t.Errorf("%s: exit status %d, want jitter: %v\n%s", line, status, want, out)

@@ -13,7 +13,7 @@ import (
 const (
 	shrinkTriesMax = 200
 	decideTriesMax = 600
-	exactSeedsMax  = 20
+	exactSeedsMax  = 100
 	ShrinkTimeMax  = time.Minute
 )
 
