@@ -1,0 +1,38 @@
+# Runs a new user's first commands. The full checks are in .ci/run.
+name: First run
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  first-run:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, ubuntu-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The tests of compatibility read earlier releases.
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+      - name: Run challenge 3d
+        # A shared runner may miss a latency target, which fails the task, but the run must be valid.
+        run: |
+          go tool -modfile tools/go.mod task test-broadcast || echo "::warning::The task failed; checking the verdict."
+          jq --exit-status '."valid?" == true' store/latest/results.json
+      - name: Run the tests
+        if: ${{ !cancelled() }}
+        run: go test ./...
+      - name: Simulate a Go program
+        if: ${{ !cancelled() }}
+        run: ./eddy sim g-set --bin ./examples/gset --time-limit 10 --nemesis partition --nemesis-interval 2 --seed 1
