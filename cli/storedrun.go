@@ -80,8 +80,11 @@ func withEddyFiles(p *program.Program, dir string) (files string, remove func(),
 	run := stored.New("", p.Workloads).At(resolved)
 	files = filepath.Join(temporary, filepath.FromSlash(run.Name))
 	if out := importRun(p, run, files); out.Err != nil {
-		remove()
-		return "", nil, fmt.Errorf("%s is a run of Maelstrom that Eddy cannot read: %w", dir, out.Err)
+		if _, err := os.Stat(filepath.Join(files, stored.MessagesFile)); err != nil {
+			remove()
+			return "", nil, fmt.Errorf("%s is a run of Maelstrom that Eddy cannot read: %w", dir, out.Err)
+		}
+		command.Warn([]string{fmt.Sprintf("%s has no verdict: %s.", dir, report.OneLine(out.Err.Error()))})
 	}
 	return files, remove, nil
 }

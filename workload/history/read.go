@@ -15,7 +15,8 @@ import (
 
 // ReadFile reads a history in any of the formats that docs/verdicts.md lists, optionally gzipped. It recognises the
 // format by its content. An error names the file, the line and what was expected, and is returned together with the
-// operations read before it.
+// operations read before it. For a kafka run of Maelstrom 0.2.3, it completes history.edn from the history.txt
+// next to it.
 func ReadFile(path string) (History, error) {
 	h, _, err := ReadFileAssuming(path)
 	return h, err
@@ -40,7 +41,9 @@ func readFile(path string, share bool) (h History, assumed []string, err error) 
 		return nil, nil, fmt.Errorf("read history: %w", err)
 	}
 	defer file.Close()
-	return read(file, path, share)
+	h, assumed, err = read(file, path, share)
+	restoreValues(h, path)
+	return h, assumed, err
 }
 
 // Read is like [ReadFile], but reads from src. The name is used in error messages.

@@ -115,9 +115,8 @@ func readCrashed(out *testbench.Outcome) (isCrash bool, err error) {
 		return false, nil
 	}
 	judge(out, store, testbench.Run{History: h, Warnings: []string{reason + ", so these results are from Eddy's checker."}})
-	if out.Err == nil {
-		keep(out, "current", true)
-	} else if i := slices.IndexFunc(out.Run.Problems, isExit); i >= 0 {
+	keep(out, "current", true)
+	if i := slices.IndexFunc(out.Run.Problems, isExit); i >= 0 && out.Err != nil {
 		return true, fmt.Errorf("%s %s Also, %w", out.Run.Problems[i].Node, out.Run.Problems[i].Text, out.Err)
 	}
 	return true, out.Err

@@ -32,9 +32,24 @@ func Find() (string, error) {
 		return "", notFound()
 	}
 	if err == nil {
+		program = resolveLauncher(program)
 		_, err = prerequisites.Check(program)
 	}
 	return program, err
+}
+
+// resolveLauncher follows a symlink to the script of an unpacked release, because the script of version 0.2.3 looks for
+// its jar next to the link. It leaves other links alone, since a wrapper may depend on the name that it is called by.
+func resolveLauncher(program string) string {
+	hasJar := func(script string) bool {
+		_, err := os.Stat(filepath.Join(filepath.Dir(script), "lib", "maelstrom.jar"))
+		return err == nil
+	}
+	target, err := filepath.EvalSymlinks(program)
+	if err != nil || filepath.Base(target) != "maelstrom" || !hasJar(target) || hasJar(program) {
+		return program
+	}
+	return target
 }
 
 // notFound returns an error that wraps [ErrNotFound] and gives the remedy. It mentions a release that is unpacked in

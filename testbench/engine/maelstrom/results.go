@@ -60,8 +60,10 @@ func readFinished(out *testbench.Outcome, imported bool) error {
 	if err != nil {
 		return err
 	}
+	defer keep(out, "latest", true) // Even a run that cannot be checked has messages.
 	h, err := history.ReadFile(filepath.Join(store, "history.edn"))
 	if err != nil {
+		out.History, out.Err = h, err
 		return err
 	}
 	if !imported {
@@ -91,7 +93,6 @@ func readFinished(out *testbench.Outcome, imported bool) error {
 		warn("Maelstrom's own verdict is %v. Eddy's checks are stricter; docs/verdicts.md lists the differences.", theirs.Valid)
 	}
 	out.Results.Net, out.Results.Untested = theirs.Net, out.Untested
-	keep(out, "latest", true)
 	return nil
 }
 
@@ -196,9 +197,8 @@ func readUnfinished(out *testbench.Outcome) (err error) {
 		run.Warnings = []string{"Maelstrom did not finish, so the operations are from its log, with times " +
 			"in whole milliseconds, and the messages are missing. Some operations were still pending, so values may appear to be lost."}
 	}
-	if judge(out, store, run); out.Err == nil {
-		keep(out, "current", hasJournal)
-	}
+	judge(out, store, run)
+	keep(out, "current", hasJournal)
 	return out.Err
 }
 

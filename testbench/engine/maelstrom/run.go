@@ -261,6 +261,9 @@ func writeFiles(out *testbench.Outcome, test string, hasJournal bool) error {
 		}
 	}
 	out.Meta.Warnings = append(out.Meta.Warnings, endedTraces(out)...)
+	if out.Err != nil { // There are no results, but readers of the logs need the start of the run.
+		return errors.Join(err, testbench.BeginAt(out.Options, out.Meta, out.Run.Started))
+	}
 	return errors.Join(err, out.Save())
 }
 

@@ -151,8 +151,11 @@ const pollForm = `expected [["poll"]], and in the reply [["poll", {key: [[offset
 func (r *reader) readPoll(o *operation, op history.Op) string {
 	parts, n := elements(only(op.Value), "poll")
 	switch {
-	case n < 0 || n > 1 || op.Type == history.OK && n == 0:
+	case n < 0 || n > 1:
 		return pollForm
+	case n == 0 && op.Type == history.OK:
+		return pollForm + ". Maelstrom 0.2.3 writes the results of final polls only to history.txt: " +
+			"keep the same run's history.txt next to history.edn, or check that file instead"
 	case n == 0 || string(parts[0]) == "null":
 		return ""
 	}
