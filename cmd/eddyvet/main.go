@@ -24,6 +24,11 @@
 package main
 
 import (
+	"crypto/sha256"
+	"flag"
+	"fmt"
+	"os"
+
 	"golang.org/x/tools/go/analysis"
 	"golang.org/x/tools/go/analysis/multichecker"
 
@@ -43,4 +48,23 @@ var rules = []*analysis.Analyzer{
 	locals.Analyzer, maporder.Analyzer,
 }
 
-func main() { multichecker.Main(append(rules, ignore.Analyzer)...) }
+func main() {
+	flag.BoolFunc("V", "print version and exit", printVersion)
+	multichecker.Main(append(rules, ignore.Analyzer)...)
+}
+
+// printVersion prints the line by which go vet identifies this build, and exits. The driver's own line begins with the
+// path of the executable, so go vet cannot parse it if that path has a space.
+func printVersion(string) error {
+	path, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	code, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	fmt.Printf("eddyvet version devel buildID=%x\n", sha256.Sum256(code))
+	os.Exit(0)
+	return nil
+}

@@ -1,7 +1,10 @@
 package main
 
 import (
+	"os"
+	"os/exec"
 	"path/filepath"
+	"regexp"
 	"testing"
 
 	"golang.org/x/tools/go/analysis/analysistest"
@@ -34,4 +37,19 @@ func TestCommentsSuppressReports(t *testing.T) {
 
 func TestMalformedCommentsAreReported(t *testing.T) {
 	analysistest.Run(t, testdata(t), ignore.Analyzer, "./ignore/malformed")
+}
+
+// The go command splits this line at spaces, so it must not contain the path of the executable.
+func TestVersionDoesNotDependOnThePath(t *testing.T) {
+	const variable = "EDDYVET_TEST_MAIN"
+	if os.Getenv(variable) != "" {
+		os.Args = []string{"eddyvet", "-V=full"}
+		main()
+	}
+	command := exec.Command(os.Args[0], "-test.run="+t.Name())
+	command.Env = append(os.Environ(), variable+"=1")
+	out, err := command.Output()
+	if err != nil || !regexp.MustCompile(`^eddyvet version devel buildID=[0-9a-f]{64}\n$`).Match(out) {
+		t.Errorf("got %q, %v", out, err)
+	}
 }
