@@ -40,11 +40,9 @@ func (p *Program) SimulationWith(o testbench.Options, nodeArgs []string, meta re
 	if err := o.Validate(); err != nil {
 		return sim.Simulation{}, err
 	}
-	warnings, err := runsize.Check(&o, runsize.Simulator)
-	if err != nil {
+	if _, err := runsize.Check(&o, runsize.Simulator); err != nil { // This may save a long build.
 		return sim.Simulation{}, err
 	}
-	meta.Warnings = slices.Concat(meta.Warnings, warnings)
 	loaded, err := load(o.Bin, programs.Build{WASM: o.WASM, Build: native.Build{Race: o.Race, PauseModules: strings.Join(o.PauseModules, ",")}})
 	switch {
 	case err != nil:
@@ -52,6 +50,11 @@ func (p *Program) SimulationWith(o testbench.Options, nodeArgs []string, meta re
 	case loaded.HaveWASM() && slices.Contains(o.Nemesis, nemesis.FaultDisk):
 		return sim.Simulation{}, fmt.Errorf("--nemesis %s does not support WebAssembly programs; it needs the directory of a Go package, on Linux and without --wasm. To test power cuts instead, use --nemesis kill", nemesis.FaultDisk)
 	}
+	warnings, err := runsize.Check(&o, runsize.Simulator, guestBytes(loaded)...)
+	if err != nil {
+		return sim.Simulation{}, err
+	}
+	meta.Warnings = slices.Concat(meta.Warnings, warnings)
 	for i, path := range programs.Paths(o.Bin) {
 		if len(o.Overrides) > 0 && loaded.NoActors(i) != "" {
 			return sim.Simulation{}, fmt.Errorf("--actor cannot be used with --bin %s: %s", path, loaded.NoActors(i))
@@ -62,6 +65,17 @@ func (p *Program) SimulationWith(o testbench.Options, nodeArgs []string, meta re
 		}
 	}
 	return sim.Simulation{NodeArgs: nodeArgs, Meta: meta, Written: cmdline.Written(Name()), Programs: loaded}.With(o), nil
+}
+
+// guestBytes returns the least memory of a node for each program, or 0 for one that does not run as WebAssembly.
+func guestBytes(loaded programs.Programs) []int {
+	sizes := make([]int, len(loaded))
+	for i, program := range loaded {
+		if module, isWASM := program.(*wasi.Program); isWASM {
+			sizes[i] = module.MemoryBytesMin()
+		}
+	}
+	return sizes
 }
 
 // unchecked returns a warning for each check that o requests, but that is not possible because the program at path runs

@@ -4,12 +4,14 @@
 // The estimates are lower bounds: a run that is rejected would certainly fail, and one that is accepted may still need
 // more. They assume 700 bytes per operation or fault, 300 bytes per client, and 20 KiB per node, or 256 KiB if the node
 // is a program. The sizes of an operation and a node are the peak memory of eddy sim echo at GOGC=25, rounded down.
+// A WebAssembly guest counts with the size that its module requires.
 package runsize
 
 import (
 	"fmt"
 	"math"
 	"os"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"time"
@@ -48,15 +50,16 @@ type part struct {
 }
 
 // Check returns an error if a run with valid options cannot fit into the memory of this process. If the run takes a
-// large share of it, Check makes the garbage collector respect the limit, and returns a warning.
-func Check(o *testbench.Options, engine Engine) (warnings []string, err error) {
-	return check(o, engine, available())
+// large share of it, Check makes the garbage collector respect the limit, and returns a warning. programBytes has the
+// least memory of a node for each of the run's programs, or 0 where that is unknown.
+func Check(o *testbench.Options, engine Engine, programBytes ...int) (warnings []string, err error) {
+	return check(o, engine, available(), programBytes...)
 }
 
-func check(o *testbench.Options, engine Engine, limit memory) (warnings []string, err error) {
+func check(o *testbench.Options, engine Engine, limit memory, programBytes ...int) (warnings []string, err error) {
 	var total float64
 	var largest part
-	for _, p := range parts(o, engine) {
+	for _, p := range parts(o, engine, programBytes) {
 		if total += p.bytes; p.bytes > largest.bytes {
 			largest = p
 		}
@@ -66,7 +69,8 @@ func check(o *testbench.Options, engine Engine, limit memory) (warnings []string
 	switch {
 	case total > limit.bytes:
 		return nil, setting.Errorf(needs + ": choose a smaller run")
-	case total > limit.bytes/8: // the heap of a simulation grows to five times its live data
+	case total*float64(runtime.GOMAXPROCS(0)) > limit.bytes/8:
+		// A sweep has a run on each core, and the heap of a simulation grows to five times its live data.
 		if debug.SetMemoryLimit(-1) == math.MaxInt64 {
 			debug.SetMemoryLimit(int64(0.8 * limit.bytes))
 		}
@@ -84,14 +88,18 @@ func check(o *testbench.Options, engine Engine, limit memory) (warnings []string
 	return nil, nil
 }
 
-func parts(o *testbench.Options, engine Engine) []part {
+func parts(o *testbench.Options, engine Engine, programBytes []int) []part {
 	nodes, clients, seconds := float64(len(o.Nodes())), float64(o.Workers()), o.TimeLimit.Seconds()
 	nodeBytes := float64(actorsBytes)
 	if engine == Processes || o.Bin != "" {
 		nodeBytes = processBytes
 	}
+	clusterBytes := nodes * nodeBytes
+	for i := 0; i < int(nodes) && len(programBytes) > 0; i++ { // Programs are assigned round-robin.
+		clusterBytes += max(0, float64(programBytes[i%len(programBytes)])-nodeBytes)
+	}
 	all := []part{
-		{nodes * nodeBytes, fmt.Sprintf("{node-count} %.0f is a large cluster", nodes)},
+		{clusterBytes, fmt.Sprintf("{node-count} %.0f is a large cluster", nodes)},
 		{clients * clientBytes, fmt.Sprintf("{concurrency} creates %.0f clients", clients)},
 	}
 	if o.Ordered() || len(o.Actions) > 0 { // these may end before the time limit

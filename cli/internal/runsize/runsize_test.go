@@ -55,3 +55,15 @@ func TestTimersThatFireTooOftenAreRejected(t *testing.T) {
 		}
 	}
 }
+
+func TestGuestsCountWithTheSizesOfTheirModules(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
+	o, limit := testbench.Defaults(), memory{3 << 30, "the limit"}
+	o.Bin, o.NodeCount = "a,b", 512
+	if _, err := check(&o, Simulator, limit, 8<<20, 8<<20); err == nil || !strings.Contains(err.Error(), "4.0 GiB") {
+		t.Errorf("two large modules: %v", err)
+	}
+	if _, err := check(&o, Simulator, limit, 8<<20, 0); err != nil {
+		t.Errorf("a large module and a native program: %v", err)
+	}
+}

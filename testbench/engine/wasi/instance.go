@@ -87,7 +87,11 @@ func (g *instance) Close() { g.stop() }
 
 // run runs the program until it exits, and returns the reason. The error is never nil.
 func (g *instance) run() error {
-	ctx := context.WithValue(context.Background(), guestKey{}, g)
+	ctx, release := withMemory(context.WithValue(context.Background(), guestKey{}, g))
+	defer func() {
+		g.pauses.memory, g.fuel = nil, nil // These are the only references to the module that outlive this call.
+		release()
+	}()
 	variant := g.program.plain
 	if g.pauses.enabled {
 		variant = g.program.module
@@ -154,7 +158,7 @@ func (g *instance) complain(text []byte) {
 		return
 	}
 	g.noMemory = g.noMemory || bytes.HasPrefix(text, []byte("runtime: out of memory")) || bytes.HasPrefix(text, []byte("memory allocation of "))
-	g.node.Complain(text)
+	g.node.Complain(bytes.Clone(text)) // The receiver of the log may keep it.
 }
 
 func stepLimit(most uint64, what string) error {

@@ -4,6 +4,7 @@ package wasi
 // package hosted), and the goroutines of any program at the end of a run.
 
 import (
+	"bytes"
 	"strings"
 
 	"eddy/internal/actorkit/goroutine"
@@ -44,7 +45,7 @@ func (g *instance) wakeInspector() bool {
 	return true
 }
 
-func (c call) report() { c.instance.node.Report(c.read(c.arg(0), c.arg(1))) }
+func (c call) report() { c.instance.node.Report(bytes.Clone(c.read(c.arg(0), c.arg(1)))) }
 
 // query stores the simulator's latest query, and its length.
 func (c call) query() {
