@@ -83,7 +83,7 @@ type client struct {
 	message    json.RawMessage // the message of a send
 	committing bool            // a poll succeeded, and the commit of its offsets is in flight
 	polled     json.RawMessage // the messages returned by the poll that is being committed
-	next       offsets         // the positions to adopt once the commit succeeds
+	next       []keyOffset     // the positions to adopt once the commit succeeds
 }
 
 func newClient(w *workload.Workload) workload.Client { return &client{workload: w} }
@@ -159,7 +159,7 @@ func (c *client) assign() {
 // advance handles the reply to a poll by committing the offsets that it returned. The client's positions change only
 // if the commit succeeds. Otherwise the messages do not appear in the history, so they must be polled again.
 func (c *client) advance(messages json.RawMessage) workload.Step {
-	c.polled, c.next = messages, offsets{}
+	c.polled, c.next = messages, c.next[:0]
 	var highest offsets
 	eachPolled(messages, func(key string, offset int64, any bool) {
 		next := int64(0)
@@ -167,7 +167,7 @@ func (c *client) advance(messages json.RawMessage) workload.Step {
 			next = offset + 1
 			highest.raise(key, max(0, offset))
 		}
-		c.next.raise(key, next)
+		c.next = append(c.next, keyOffset{key, next})
 	})
 	if len(highest.all) == 0 {
 		return c.showPolled()
@@ -177,7 +177,7 @@ func (c *client) advance(messages json.RawMessage) workload.Step {
 }
 
 func (c *client) showPolled() workload.Step {
-	for _, e := range c.next.all {
+	for _, e := range c.next {
 		c.positions.raise(e.key, e.offset)
 	}
 	value := emptyPollValue
