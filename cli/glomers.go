@@ -42,6 +42,7 @@ type glomersCommand struct {
 	topology   string   // empty for the official one
 	passed     []string // the given flags that each simulation gets too
 	to         command.Outputs
+	pace       command.Pace
 	seed       uint64
 	seeds      int // the most further seeds for each challenge; see glomersseeds.go
 	seedsGiven bool
@@ -293,7 +294,8 @@ func (c *glomersCommand) simulate(a attempt, interrupts <-chan os.Signal) testbe
 	if err != nil {
 		return testbench.Outcome{Options: a.options, Meta: a.meta, Err: err}
 	}
-	outcome := s.Show(interruptible(interrupts))
+	outcome := s.Show(c.pace.Watch(c.to, &s.Options, program.Name()+" glomers", interruptible(interrupts)))
+	c.to.AnnounceVerdict(&outcome)
 	command.ExplainRun(s, &outcome)
 	return outcome
 }
@@ -315,6 +317,7 @@ func (c *glomersCommand) test(a attempt, on engine.Engine, interrupts <-chan os.
 	job.Interrupts = interrupts
 	outcome := on.Run(job)
 	if !noteBlocked(&outcome) {
+		c.to.AnnounceVerdict(&outcome)
 		command.ExplainTest(&outcome, false)
 	}
 	return outcome

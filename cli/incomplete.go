@@ -11,6 +11,7 @@ import (
 
 	"eddy/internal/text/loggap"
 	"eddy/internal/text/textfile"
+	"eddy/testbench/explain/again"
 	"eddy/testbench/stored"
 	"eddy/trace"
 	"eddy/workload/checker"
@@ -28,6 +29,9 @@ func missingFromTrace(run *trace.Run) (warnings []string) {
 	}
 	if nodes := nodesWithoutLog(run); len(nodes) > 0 {
 		warnings = append(warnings, "The run has no log of "+report.Clip(strings.Join(nodes, ", "))+", so counts are too low and causes may be wrong.")
+	}
+	if filepath.Base(filepath.Dir(run.Messages)) == again.PrefixDir {
+		warnings = append(warnings, "This trace covers only the start of its run, so what never happens in it may have happened later.")
 	}
 	if how := truncation(run.Messages, "messages"); how != "" {
 		warnings = append(warnings, how+", and some requests may seem to have no reply.")

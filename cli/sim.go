@@ -292,6 +292,9 @@ func (c *simCommand) runOnce(s sim.Simulation) error {
 		}
 		end(c)
 	}
+	if c.debug == "" {
+		attend = new(command.Pace).Watch(c.to, &s.Options, program.Name()+" test", attend)
+	}
 	var outcome testbench.Outcome
 	if c.to.NoStore {
 		outcome = s.Show(attend)
@@ -307,6 +310,7 @@ func (c *simCommand) runOnce(s sim.Simulation) error {
 	if s.Options.StrictActors && !s.Options.NoActorChecks && outcome.ExitStatus() == 0 {
 		again.Recheck(s, &outcome, end)
 	}
+	c.to.AnnounceVerdict(&outcome)
 	command.ExplainRun(s, &outcome)
 	command.SuggestStrictActors(s, &outcome)
 	command.SuggestJitter(&outcome)

@@ -153,6 +153,7 @@ func (c *testCommand) run(cmd *cobra.Command, args []string) error {
 		}
 		outcome.Meta.Actors = stored.Mishaps(outcome.Meta.Dir)
 		if !noteBlocked(&outcome) { // A blocked handler already explains any failures that follow from it.
+			c.to.AnnounceVerdict(&outcome)
 			command.ExplainTest(&outcome, traced)
 		}
 		dir := outcome.Meta.Dir

@@ -79,7 +79,7 @@ func (r *Run) eachOf(messages []Message, each func(m *Message) error) error {
 	for i := range messages {
 		m := &messages[i]
 		if m.Kind == messagesSampled {
-			r.Sampled = cmp.Or(r.Sampled, m.At)
+			r.Sampled = min(cmp.Or(r.Sampled, m.At), m.At)
 			continue
 		}
 		m.untraced = r.Inferred()

@@ -56,7 +56,9 @@ func shell(commands []string, both bool) ([]string, error) {
 }
 
 // progress is what a terminal shows for a moment only: lines of `eddy test`, of a sweep, and of a search through orders.
-var progress = regexp.MustCompile(`(?m)^( *[0-9]+\.[0-9]s  .* operations: |\[[#.]+\] |[0-9]+ runs with at most ).*\n`)
+// It includes the notices that explain a wait.
+var progress = regexp.MustCompile(`(?m)^( *[0-9]+\.[0-9]s  .* operations: |\[[#.]+\] |[0-9]+ runs with at most |` +
+	`The verdict is .* Searching for the cause|This simulation is slower ).*\n`)
 
 func last(text string) string {
 	text = strings.TrimSpace(text)

@@ -9,6 +9,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/vet"
 	"eddy/cli/program"
+	"eddy/cli/progress"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain"
@@ -17,8 +18,13 @@ import (
 	"eddy/workload/report"
 )
 
-// ExplainRun adds an explanation of what went wrong first to the outcome of a failed simulation.
-func ExplainRun(s sim.Simulation, out *testbench.Outcome) { again.Run(s, out, followCommands) }
+// ExplainRun adds an explanation of what went wrong first to the outcome of a failed simulation. Ctrl-C ends the
+// search for it.
+func ExplainRun(s sim.Simulation, out *testbench.Outcome) {
+	ctx, release := progress.UntilInterrupt()
+	defer release()
+	again.RunContext(ctx, s, out, followCommands)
+}
 
 // SuggestStrictActors adds that flag to the report of a failed simulation of programs with actors, whose rules nothing
 // checks without it.
@@ -72,7 +78,7 @@ func followCommands(out *testbench.Outcome, follow string) []string {
 		return nil
 	}
 	command := []string{"trace"}
-	if run := out.Meta.Dir; run != "" && !strings.HasPrefix(run, stored.DefaultStore+string(filepath.Separator)) {
+	if run := out.Meta.Dir; run != "" && filepath.Dir(filepath.Dir(run)) != stored.DefaultStore {
 		command = append(command, run)
 	}
 	return []string{program.Command(append(command, "--follow", follow))}

@@ -2,6 +2,7 @@
 package again
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -31,8 +32,16 @@ const retracedMessagesMax = 2_000_000
 // Run adds the cause of the failure to the outcome of a simulated run. If the
 // run was not fully traced, Run repeats it from its seed with a full trace. If
 // the run has files, the rerun's logs and messages replace the original ones,
-// so that `eddy trace` can show more.
+// so that `eddy trace` can show more. A large run whose cause comes early is
+// repeated only that far, and keeps its own files.
 func Run(s sim.Simulation, out *testbench.Outcome, follow Follow) {
+	RunContext(context.Background(), s, out, follow)
+}
+
+// RunContext is like [Run], but stops when ctx is done. The outcome then keeps its verdict, and has a warning instead of
+// a cause.
+func RunContext(ctx context.Context, simulation sim.Simulation, out *testbench.Outcome, follow Follow) {
+	s := search{simulation, ctx}
 	if inLockstep(s, out) {
 		out.Meta.Warnings = append(out.Meta.Warnings, fmt.Sprintf("The nodes block each other only because all latencies are exactly equal, so their retries always collide. When the run is repeated with --jitter %v, as on a busy machine, they answer every request.", LockstepJitter))
 	}
@@ -40,6 +49,10 @@ func Run(s sim.Simulation, out *testbench.Outcome, follow Follow) {
 		return
 	}
 	findCause(s, out, follow)
+	if ctx.Err() != nil {
+		out.Meta.Cause, out.Meta.Commands = "", nil
+		out.Meta.Warnings = append(out.Meta.Warnings, "The search for the cause was interrupted.")
+	}
 	Keep(out)
 }
 
@@ -95,7 +108,7 @@ const LockstepJitter = time.Millisecond
 
 // inLockstep reports whether a run without faults has requests that never
 // complete, but that do complete once jitter is added.
-func inLockstep(s sim.Simulation, out *testbench.Outcome) bool {
+func inLockstep(s search, out *testbench.Outcome) bool {
 	o := s.Options
 	equal := o.Jitter == 0 && o.LatencyDist == network.Constant && o.LatencyMs > 0 && !o.Ordered()
 	faulty := len(o.Nemesis)+len(o.Actions)+o.Preempt > 0 || o.Loss > 0 || out.Meta.Stalls != ""
@@ -104,8 +117,8 @@ func inLockstep(s sim.Simulation, out *testbench.Outcome) bool {
 		return false
 	}
 	o.Jitter = LockstepJitter
-	again := s.With(o).Run()
-	return sim.Failure(&again) == "" && again.Results.Stats.InfoCount == 0
+	again := s.rerun(o, testbench.Discard{})
+	return !again.Interrupted && sim.Failure(&again) == "" && again.Results.Stats.InfoCount == 0
 }
 
 // Keep stores the cause with the results of the run, so that
@@ -126,21 +139,21 @@ func storeResults(out *testbench.Outcome) {
 	}
 }
 
-func findCause(s sim.Simulation, out *testbench.Outcome, follow Follow) {
-	if sim.ExplainInvariant(out, func() sim.Config { return s.Config(nil) }) {
+func findCause(s search, out *testbench.Outcome, follow Follow) {
+	if sim.ExplainInvariant(out, s.config) {
 		return
 	}
 	// A rerun of a stopped run would use up the whole limit on work again, and a valid run has no failure to reproduce.
 	if out.Results.Stopped || out.Results.Valid == checker.Valid {
 		if out.Meta.Dir != "" {
-			out.Meta.Commands = follow(out, explain.Of(out.Meta.Dir, out))
+			out.Meta.Commands = follow(out, s.diagnose(out, func(out *testbench.Outcome) string { return explain.Of(out.Meta.Dir, out) }))
 		}
 		return
 	}
 	// A trace could change the run of a program, so its explanation uses whatever was recorded.
 	traced := (s.Programs != nil || s.Actors.Trace.Mode == node.TraceFull && s.Actors.Trace.Sample <= 1) && out.Meta.Dir != ""
 	if traced {
-		if s.Programs != nil || Recheck(s, out, nil) { // Explaining the failure may repeat the run.
+		if s.Programs != nil || Recheck(s.Simulation, out, s.attend) { // Explaining the failure may repeat the run.
 			out.Meta.Commands = follow(out, because(s, out.Meta.Dir, out))
 		}
 		return
@@ -153,22 +166,25 @@ func findCause(s sim.Simulation, out *testbench.Outcome, follow Follow) {
 	if net := out.Results.Net; net != nil && net.All.MsgCount > retracedMessagesMax {
 		return
 	}
+	if explainFromPrefix(s, out, follow) || s.ctx.Err() != nil {
+		return
+	}
 	if err := retraced(s, out, follow); err != nil {
 		out.Meta.Warnings = append(out.Meta.Warnings, "The cause of the failure could not be determined: "+err.Error()+".")
 	}
 }
 
 // retraced repeats the run with a full trace and explains the failure from that.
-func retraced(s sim.Simulation, out *testbench.Outcome, follow Follow) error {
-	dir, again, err := retrace(s, out.Meta.Dir)
+func retraced(s search, out *testbench.Outcome, follow Follow) error {
+	dir, again, err := retrace(s.Simulation, out.Meta.Dir, s.attend)
 	if dir != "" {
 		defer os.RemoveAll(dir)
 	}
-	if err != nil {
+	if err != nil || again.Interrupted { // The files of a part must not replace those of the whole run.
 		return err
 	}
 	if sim.Differs(out.Run.Digest, &again) {
-		noteNondeterminism(out, sim.Nondeterminism(s.Options, func() sim.Config { return s.Config(nil) }))
+		noteNondeterminism(out, sim.Nondeterminism(s.Options, s.config))
 		return nil
 	}
 	commands := follow(out, because(s, dir, out))
@@ -191,18 +207,20 @@ func retraced(s sim.Simulation, out *testbench.Outcome, follow Follow) error {
 
 // because explains the run from the files in dir, repeating the run where the
 // files are not enough.
-func because(s sim.Simulation, dir string, out *testbench.Outcome) (follow string) {
-	return explain.OfSimulated(func() (*trace.Run, error) { return trace.Open(dir) }, s.Observed, out)
+func because(s search, dir string, out *testbench.Outcome) (follow string) {
+	return s.diagnose(out, func(out *testbench.Outcome) string {
+		return explain.OfSimulated(func() (*trace.Run, error) { return trace.Open(dir) }, s.rerun, out)
+	})
 }
 
 // Retrace repeats the run with a full trace and returns the directory of its files. It creates that directory in below,
 // or in the system's directory for temporary files if below is empty.
 func Retrace(s sim.Simulation, below string) (string, error) {
-	dir, _, err := retrace(s, below)
+	dir, _, err := retrace(s, below, nil)
 	return dir, err
 }
 
-func retrace(s sim.Simulation, below string) (dir string, again testbench.Outcome, err error) {
+func retrace(s sim.Simulation, below string, attend func(*testbench.Conductor)) (dir string, again testbench.Outcome, err error) {
 	if dir, err = os.MkdirTemp(below, "traced-"); err != nil {
 		return "", again, err
 	}
@@ -212,7 +230,7 @@ func retrace(s sim.Simulation, below string) (dir string, again testbench.Outcom
 	}
 	s.Actors.Trace = node.TraceOptions{Mode: node.TraceFull}
 	s.Options.LogStderr = false
-	config, written := s.Watched(nil, logs)
+	config, written := s.Watched(attend, logs)
 	again = sim.Record(dir, s.Options, config, nil)
 	written.Close()
 	return dir, again, again.Err

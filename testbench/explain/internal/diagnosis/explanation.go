@@ -32,7 +32,11 @@ type Again = func(o testbench.Options, to testbench.Recorder) testbench.Outcome
 // Explain explains a failed run. run is nil if it has no files, and again is nil if it cannot be repeated.
 func Explain(run *trace.Run, again Again, out *testbench.Outcome) *Explanation {
 	d := diagnose(run, again, out)
-	e := &Explanation{Cause: d.cause(), d: d}
+	return d.explain(d.cause())
+}
+
+func (d *diagnosis) explain(cause claim.Claim) *Explanation {
+	e := &Explanation{Cause: cause, d: d}
 	e.Text = d.text(&e.Cause)
 	e.addUnreadWrite()
 	e.addIncidents()

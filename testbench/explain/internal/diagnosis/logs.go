@@ -11,7 +11,7 @@ import (
 // wrongLogs proposes the first wrong reply in a kafka run as the cause, with
 // the events that led to it.
 func (d *diagnosis) wrongLogs() []claim.Claim {
-	if !slices.ContainsFunc(d.History, func(op history.Op) bool { return op.F == "send" }) {
+	if !hasSends(d.History) {
 		return nil
 	}
 	var anomalies []string
@@ -27,4 +27,8 @@ func (d *diagnosis) wrongLogs() []claim.Claim {
 		d.Symptom.At = claims[0].Events[len(claims[0].Events)-1].At
 	}
 	return claims
+}
+
+func hasSends(h history.History) bool {
+	return slices.ContainsFunc(h, func(op history.Op) bool { return op.F == "send" })
 }

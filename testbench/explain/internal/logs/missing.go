@@ -79,7 +79,7 @@ func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
 	}
 	all = append(all, t.storedAfterPoll(s, send, p)...)
 	if remote {
-		all = append(all, t.lostOnTheWay(send, p, max(p.replied, send.replied)+delayMax)...)
+		all = append(all, t.lostOnTheWay(send, p, max(p.replied, send.replied)+DelayMax)...)
 	}
 	switch {
 	case len(s.during) > 0:
@@ -96,14 +96,14 @@ func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
 	return all
 }
 
-// delayMax limits how far past the replies the search for a late write or
+// DelayMax limits how far past the replies the search for a late write or
 // message goes. It avoids reading the rest of a long run.
-const delayMax = 2 * time.Second
+const DelayMax = 2 * time.Second
 
 // storedAfterPoll proposes that the message of a send was written to a store
 // only after the poll's reply.
 func (t *traffic) storedAfterPoll(s *storage, send *request, p *poll) (all []claim.Claim) {
-	t.replay(p.replied, max(p.replied, send.replied)+delayMax, func(w *stores.Access) {
+	t.replay(p.replied, max(p.replied, send.replied)+DelayMax, func(w *stores.Access) {
 		if all != nil || !w.Wrote || !holds(w.Key, w.Value, send) || holds(w.Key, w.Replaced(), send) {
 			return
 		}

@@ -1,0 +1,72 @@
+package again
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"eddy/internal/text/elide"
+	"eddy/testbench"
+	"eddy/testbench/explain/internal/diagnosis"
+	"eddy/trace"
+	"eddy/workload/history"
+	"eddy/workload/report"
+)
+
+const (
+	// prefixEntriesMin is the length of history from which it pays to trace only a prefix. A whole trace is more useful.
+	prefixEntriesMin = 10_000
+	// PrefixDir is the directory, within that of a stored run, that has the files of its traced prefix.
+	PrefixDir = "traced-start"
+)
+
+// explainFromPrefix repeats only the beginning of a large run with a full trace, and reports whether that explains its
+// failure. If it does not, the rerun of the whole run finds the cause, or reports what prevents that.
+func explainFromPrefix(s search, out *testbench.Outcome, follow Follow) bool {
+	h := out.History
+	prefix, ok := diagnosis.PrefixOf(out)
+	if !ok || len(h) < prefixEntriesMin || prefix.Until > s.Options.TimeLimit {
+		return false
+	}
+	dir, again, err := retrace(s.Simulation, out.Meta.Dir, func(run *testbench.Conductor) {
+		if run.Status().Elapsed > prefix.Until || s.ctx.Err() != nil {
+			run.Interrupt()
+		}
+	})
+	defer os.RemoveAll(dir)
+	if err != nil || !sameUntil(prefix.Until, h, again.History) {
+		return false
+	}
+	run, err := trace.Open(dir)
+	if err != nil {
+		return false
+	}
+	subject := s.diagnose(out, func(out *testbench.Outcome) string {
+		e := prefix.Explain(run, s.rerun, out)
+		if e == nil {
+			return ""
+		}
+		out.Meta.Cause = elide.Paragraph(report.Printable(e.Text))
+		return e.Follow()
+	})
+	if out.Meta.Cause == "" {
+		return false
+	}
+	traced, kept := *out, filepath.Join(out.Meta.Dir, PrefixDir)
+	traced.Meta.Dir = ""
+	if out.Meta.Dir != "" && os.Rename(dir, kept) == nil {
+		traced.Meta.Dir, out.Meta.Commands = kept, nil // No command is needed to make the trace.
+	}
+	out.Meta.Commands = append(out.Meta.Commands, follow(&traced, subject)...)
+	return true
+}
+
+// sameUntil reports whether a rerun has reproduced a history up to a time.
+func sameUntil(until time.Duration, first, second history.History) bool {
+	n := slices.IndexFunc(first, func(op history.Op) bool { return op.Time > until })
+	return n >= 0 && n <= len(second) && slices.EqualFunc(first[:n], second[:n], func(a, b history.Op) bool {
+		return a.Time == b.Time && a.Process == b.Process && a.Type == b.Type && bytes.Equal(a.Whole(), b.Whole())
+	})
+}
