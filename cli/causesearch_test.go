@@ -27,7 +27,7 @@ func wrongKafka(t *testing.T, length time.Duration) sim.Simulation {
 }
 
 func TestLargeRunIsTracedOnlyAsFarAsItsCause(t *testing.T) {
-	s := wrongKafka(t, 9*time.Second)
+	s := wrongKafka(t, 6*time.Second)
 	out := s.Record(t.TempDir(), nil)
 	whole, messages := out, filepath.Join(out.Meta.Dir, stored.MessagesFile)
 	explain.Of(out.Meta.Dir, &whole)
@@ -48,7 +48,7 @@ func TestLargeRunIsTracedOnlyAsFarAsItsCause(t *testing.T) {
 }
 
 func TestInterruptedSearchKeepsTheVerdictAndTheFiles(t *testing.T) {
-	s := wrongKafka(t, 2*time.Second)
+	s := wrongKafka(t, time.Second)
 	out := s.Record(t.TempDir(), nil)
 	messages := filepath.Join(out.Meta.Dir, stored.MessagesFile)
 	before, serve := fileText(t, messages), s.Actors.Service

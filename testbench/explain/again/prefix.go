@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	// prefixEntriesMin is the length of history from which it pays to trace only a prefix. A whole trace is more useful.
-	prefixEntriesMin = 10_000
+	// prefixMessagesMin is the size from which only a prefix of a run is traced. Below it, a whole trace is cheap.
+	prefixMessagesMin = 20_000
 	// PrefixDir is the directory, within that of a stored run, that has the files of its traced prefix.
 	PrefixDir = "traced-start"
 )
@@ -25,9 +25,8 @@ const (
 // explainFromPrefix repeats only the beginning of a large run with a full trace, and reports whether that explains its
 // failure. If it does not, the rerun of the whole run finds the cause, or reports what prevents that.
 func explainFromPrefix(s search, out *testbench.Outcome, follow Follow) bool {
-	h := out.History
 	prefix, ok := diagnosis.PrefixOf(out)
-	if !ok || len(h) < prefixEntriesMin || prefix.Until > s.Options.TimeLimit {
+	if !ok || out.Run.Net.All.Sends < prefixMessagesMin || prefix.Until > s.Options.TimeLimit {
 		return false
 	}
 	dir, again, err := retrace(s.Simulation, out.Meta.Dir, func(run *testbench.Conductor) {
@@ -36,7 +35,7 @@ func explainFromPrefix(s search, out *testbench.Outcome, follow Follow) bool {
 		}
 	})
 	defer os.RemoveAll(dir)
-	if err != nil || !sameUntil(prefix.Until, h, again.History) {
+	if err != nil || !sameUntil(prefix.Until, out.History, again.History) {
 		return false
 	}
 	run, err := trace.Open(dir)
