@@ -20,7 +20,7 @@ func addressBytes(t *testing.T) int64 {
 	return pages * int64(os.Getpagesize())
 }
 
-// expectMappings runs a cluster, and checks how many guests have a mapping during the run, and that none has afterwards.
+// expectMappings checks how many guests have a mapping during a run, and that none has afterwards.
 func expectMappings(t *testing.T, p *Program, nodes, want int, args ...string) {
 	t.Helper()
 	o := options("echo")

@@ -38,8 +38,8 @@ func Run(s sim.Simulation, out *testbench.Outcome, follow Follow) {
 	RunContext(context.Background(), s, out, follow)
 }
 
-// RunContext is like [Run], but stops when ctx is done. The outcome then keeps its verdict, and has a warning instead of
-// a cause.
+// RunContext is like [Run], but stops when ctx is done. The outcome then keeps its verdict, and has a warning
+// instead of a cause.
 func RunContext(ctx context.Context, simulation sim.Simulation, out *testbench.Outcome, follow Follow) {
 	s := search{simulation, ctx}
 	if inLockstep(s, out) {
