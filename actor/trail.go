@@ -102,10 +102,15 @@ func (tr *trail) Sending(sig *kernel.Signal, from *kernel.Actor) *kernel.Signal 
 			return sig
 		}
 	}
-	if source == nil {
-		return tr.tagged(sig, tag{})
+	var t tag
+	if source != nil {
+		t.source = *source
 	}
-	return tr.tagged(sig, tag{source: *source})
+	// The cause of a reply is the step that received the request, but the reply may be sent in a later step.
+	if sender, known := tr.tracing.active.Current().(Scope); known {
+		t.source.Clock = max(t.source.Clock, trailOf(sender.owner()).current().Clock)
+	}
+	return tr.tagged(sig, t)
 }
 
 func (tr *trail) tagged(sig *kernel.Signal, t tag) *kernel.Signal {

@@ -64,8 +64,9 @@ func (f *folder) add(e *trace.Record) {
 	switch {
 	case e.Level == "":
 		f.lastID, f.lastClock = append(f.lastID[:0], e.ID...), e.Clock
-		if f.maxClock = max(f.maxClock, e.Clock); wire.IsClient(e.Dest) {
-			next.Clock = f.maxClock + 1 // The clock of a reply follows only its request, and not the work that it has awaited.
+		f.maxClock = max(f.maxClock, e.Clock)
+		if wire.IsClient(e.Dest) { // In the logs of earlier releases, the clock of a reply follows only its request.
+			next.Clock = f.maxClock + 1
 		}
 		if e.Kind == trace.State && e.Type != describe.DecisionType && e.Peer == "" && e.Last == 0 && len(e.Value) > 0 {
 			next.about, next.value = e.About, jsontext.Unescape(e.Value)

@@ -27,6 +27,10 @@ func (t *Tracer) NewDeparture(typ string, fields any, from *actor.Source, at tim
 	if from != nil {
 		d.cause = *from
 	}
+	// The cause of a reply is its request, but the reply also follows everything that its sender has awaited since.
+	if sender, known := t.Running().(interface{ Source() actor.Source }); known {
+		d.cause.Clock = max(d.cause.Clock, sender.Source().Clock)
+	}
 	return d
 }
 
@@ -66,7 +70,7 @@ func (st *Output) recordSend(dest string, line []byte, d *Departure, elapsed fun
 		}
 	}
 	st.lastID++
-	st.clock = max(st.clock, d.cause.Clock) + 1
+	st.clock = max(st.clock, d.cause.Clock, t.inputClock.latest()) + 1
 	id := actor.MessageID{Of: t.idPrefix, N: st.lastID}
 	_, peer := t.peers[dest]
 	if peer && t.derived != nil {
@@ -81,6 +85,7 @@ func (st *Output) recordSend(dest string, line []byte, d *Departure, elapsed fun
 	if peer {
 		return appendMark(line, id, st.clock)
 	}
+	t.outputClock.publish(st.clock)
 	return line
 }
 

@@ -48,6 +48,10 @@ type Tracer struct {
 	holding, released chan struct{} // closed when [Tracer.Hold] begins and ends
 	early             chan []byte   // carries the lines in between
 
+	// Clients and services do not return a clock, so their messages get a later one than the node's output to them.
+	// Unless the trace is full, no actor carries a clock either, so the output gets a later one than the input.
+	outputClock, inputClock clockFeed
+
 	// The following fields belong to the goroutine that reads the input.
 	stdin      *recordWriter     // writes the records of received messages
 	clock      uint64            // Lamport clock of the received messages
@@ -64,6 +68,7 @@ func New(o Options) *Tracer {
 	t := &Tracer{Options: o, nodeJSON: []byte(`""`), idPrefixes: make(map[string]string)}
 	t.routed, t.decoders = make(chan struct{}), make(map[string]func([]byte) any)
 	t.holding, t.released, t.early = make(chan struct{}), make(chan struct{}), make(chan []byte)
+	t.outputClock, t.inputClock = newClockFeed(), newClockFeed()
 	t.stdin = t.recordWriter("stdin")
 	if o.Full {
 		t.active = active.New()
@@ -141,10 +146,13 @@ func (t *Tracer) recordReceive(m *wire.Message, at, waited time.Duration) {
 		if t.rootCount++; t.Sample > 1 && (t.rootCount-1)%t.Sample != 0 {
 			return
 		}
-		t.arriving = actor.Source{ID: t.externalID(m)}
+		t.arriving = actor.Source{ID: t.externalID(m), Clock: t.outputClock.latest()}
 	}
 	t.clock = max(t.clock, t.arriving.Clock) + 1
 	t.arriving.Clock = t.clock
+	if !t.Full {
+		t.inputClock.publish(t.clock)
+	}
 	s := t.stdin
 	o := s.begin(at, actor.RecordReceive).text(`,"type":`, m.Type).id(`,"id":"`, t.arriving.ID).text(`,"src":`, m.Src).
 		wait(t.startNanos+int64(at), waited).int(`,"clock":`, int64(t.clock))
