@@ -41,6 +41,7 @@ func (r *Run) mergeLogs(kind lineKind, each func(e *Record) error) error {
 		}
 		open = append(open, c)
 		c.parser.names, c.log, c.kind = names, i, kind
+		c.clock = logClock{dir: r.Dir, node: nodeOfLog(path)}
 		more, err := c.advance()
 		if err != nil {
 			return err
@@ -134,6 +135,7 @@ type cursor struct {
 	began  int64
 	path   string
 	kind   lineKind // the kind of line at which it stops
+	clock  logClock
 }
 
 func (r *Run) openCursor(path string, buffer int) (*cursor, error) {
@@ -154,14 +156,16 @@ func (c *cursor) advance() (more bool, err error) {
 		case err != nil:
 			return false, err
 		}
+		c.clock.count(line)
 		if c.kind == lineLog && !mayHaveLevel(line) {
 			continue
 		}
 		if c.parser.parse(line) == c.kind {
+			c.parser.record.At = time.Duration(c.parser.record.Time - c.began)
 			if c.kind == lineLog {
 				c.parser.record.setLogNode(c.path)
+				c.clock.refine(&c.parser.record)
 			}
-			c.parser.record.At = time.Duration(c.parser.record.Time - c.began)
 			return true, nil
 		}
 	}

@@ -86,9 +86,10 @@ func (r *Run) LogRecords(path string, each func(e *Record) error) error {
 
 // readLog visits one log. If that is missing records, it adds the path to incomplete, unless that is nil.
 func (r *Run) readLog(path string, p *parser, t *Tally, v Visitor, incomplete map[string]bool) error {
-	node, number, ids := nodeOfLog(path), 0, make(numbering)
+	clock, ids := logClock{dir: r.Dir, node: nodeOfLog(path)}, make(numbering)
 	return r.eachLine(path, func(line []byte, whole bool) (err error) {
-		t.Bytes, number = t.Bytes+int64(len(line))+1, number+1
+		t.Bytes += int64(len(line)) + 1
+		clock.count(line)
 		kind, e := p.parse(line), &p.record
 		e.At = time.Duration(e.Time - r.began)
 		if incomplete != nil && (kind == lineRecord && ids.skips(e) || kind != lineRecord && marksGap(e.Raw)) {
@@ -101,7 +102,9 @@ func (r *Run) readLog(path string, p *parser, t *Tally, v Visitor, incomplete ma
 			}
 			return v.Record(e)
 		case kind == lineLog:
-			if t.LogLines++; v.LogLine != nil {
+			t.LogLines++
+			clock.refine(e)
+			if v.LogLine != nil {
 				e.setLogNode(path)
 				err = v.LogLine(e)
 			}
@@ -118,7 +121,7 @@ func (r *Run) readLog(path string, p *parser, t *Tally, v Visitor, incomplete ma
 		if err != nil || v.Text == nil || len(line) == 0 {
 			return err
 		}
-		return v.Text(node, number, line, e)
+		return v.Text(clock.node, clock.number, line, e)
 	})
 }
 

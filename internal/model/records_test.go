@@ -1,6 +1,7 @@
 package model
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"eddy/internal/text/logtimes"
+	"eddy/trace"
 	"eddy/trace/tracetest"
 )
 
@@ -51,5 +53,35 @@ func TestLogLinesHaveTheTimesAtWhichTheyWereWritten(t *testing.T) {
 	}
 	if got := lines(); got[0] != want[0] || got[1] != "n0:4 ?  in two pieces" {
 		t.Errorf("with a damaged file of times, got %q", got)
+	}
+}
+
+func TestTruncatedTimesOfLogLinesAreRefinedInAllViews(t *testing.T) {
+	writes := []struct {
+		text string
+		at   time.Duration
+	}{
+		{`{"time":1767225600000000000,"event":"spawn","node":"n0","actor":"set"}`, 0},
+		{"plain", 100 * ms},
+		{`{"level":"info","time":"2026-01-01T00:00:00Z","msg":"seconds"}`, 700 * ms},
+		{`{"level":"info","time":"2026-01-01T00:00:00.8Z","msg":"milliseconds"}`, 800*ms + ms/2},
+		{`{"level":"info","time":"2026-01-01T00:00:01Z","msg":"buffered"}`, 9000 * ms},
+	}
+	log := ""
+	for _, w := range writes {
+		log += w.text + "\n"
+	}
+	run := tracetest.RunOf(t, map[string]string{"n0": log}, "")
+	for _, w := range writes {
+		times := logtimes.NewWriter(run.Dir, "n0", func() time.Duration { return w.at })
+		_, _ = times.Write([]byte("\n"))
+		times.Flush()
+	}
+	var inTable, inListing []time.Duration
+	err := errors.Join(
+		Open(run).LogLines(func(l LogLine) error { inTable = append(inTable, l.At); return nil }),
+		run.MergedWithLogLines(func(e *trace.Record) error { inListing = append(inListing, e.At); return nil }))
+	if want := []time.Duration{700 * ms, 800*ms + ms/2, 2000 * ms}; err != nil || !slices.Equal(inTable[1:], want) || !slices.Equal(inListing[1:], want) {
+		t.Errorf("got %v and %v with the error %v, want both to end with %v", inTable, inListing, err, want)
 	}
 }
