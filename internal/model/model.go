@@ -15,6 +15,7 @@
 //
 //   - All times count from the start of the run.
 //   - Busy times, waits and rates describe the [Run.Load], and not the recovery or the final reads that follow it.
+//     [Work] sums the busy times and the rates for all views.
 //   - A [Request] is one message from a client, other than init and topology. Its outcome is what the client saw. A
 //     reply that came after the client had given up is late, and does not change the outcome.
 //   - The last request of an [Operation] has the outcome that the history records. Its earlier ones have succeeded.

@@ -2,7 +2,6 @@ package model
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 	"time"
 
@@ -57,13 +56,17 @@ func (m *Run) Operations() []Operation {
 		return m.operations
 	}
 	h := m.History()
+	finals := len(h)
+	if !m.Manifest.Interrupted {
+		finals = h.UnmarkedFinals()
+	}
 	m.operations = make([]Operation, 0, len(h)/2+1)
 	open := make(map[int]int) // by process, the index of its operation
 	for i := range h {
 		switch entry := &h[i]; {
 		case entry.Process == history.Nemesis:
 		case entry.Type == history.Invoke:
-			op := Operation{Invocation: entry, First: i, Last: i, Began: entry.Time, Ended: Forever, Outcome: Unknown, Error: Unfinished, Final: entry.Final}
+			op := Operation{Invocation: entry, First: i, Last: i, Began: entry.Time, Ended: Forever, Outcome: Unknown, Error: Unfinished, Final: entry.Final || i >= finals}
 			if m.NodeOf != nil {
 				op.Node = m.NodeOf(entry.Process)
 			}
@@ -74,11 +77,6 @@ func (m *Run) Operations() []Operation {
 				delete(open, entry.Process)
 			}
 		}
-	}
-	if workers, err := m.Manifest.Layout().Workers(); err == nil && len(m.Files.Values) > 0 && !m.Manifest.Interrupted {
-		markFinalReads(m.operations, workers)
-	} else if m.underMaelstrom() {
-		markFinalPolls(m.operations)
 	}
 	return m.operations
 }
@@ -120,33 +118,6 @@ func (m *Run) Load() Period {
 		return Period{-Forever, Forever}
 	}
 	return load
-}
-
-// markFinalReads marks the reads with which the workers end the test of a set. The history of g-set does not mark them.
-func markFinalReads(all []Operation, workers int) {
-	last, seen := all[max(0, len(all)-workers):], make(map[int]bool)
-	for i := range last {
-		if last[i].Invocation.F == "read" {
-			seen[last[i].Invocation.Process%workers] = true
-		}
-	}
-	for i := range last {
-		last[i].Final = last[i].Final || len(seen) == workers
-	}
-}
-
-// markFinalPolls marks the final phase of kafka, which Maelstrom's history does not mark. It follows a long pause, and
-// has no sends.
-func markFinalPolls(all []Operation) {
-	const recovery = 10 * time.Second
-	for i := len(all) - 1; i > 0 && slices.Contains([]string{"crash", "assign", "poll"}, all[i].Invocation.F); i-- {
-		if all[i].Began-all[i-1].Began >= recovery {
-			for j := i; j < len(all); j++ {
-				all[j].Final = true
-			}
-			return
-		}
-	}
 }
 
 // codeName matches the name of an error code in the text of an indeterminate error, in Eddy's and in Jepsen's spelling.

@@ -49,6 +49,17 @@ func (q *Request) Answered() bool { return q.Received != Forever }
 // Late reports whether there is a reply that the client did not see.
 func (q *Request) Late() bool { return q.Replied != Forever && !q.Answered() }
 
+// Overlaps reports whether two requests were open at the same time.
+func (q *Request) Overlaps(other *Request) bool { return !q.precedes(other) && !other.precedes(q) }
+
+// precedes uses the order of the network's messages if it can, because simulated requests may take no time.
+func (q *Request) precedes(other *Request) bool {
+	if q.Replied != Forever {
+		return q.ReplyNumber < other.Number
+	}
+	return q.Ended <= other.Sent
+}
+
 // CodeName returns Maelstrom's name for the code in the reply.
 func (q *Request) CodeName() string { return workload.RPCError{Code: []byte(q.Code)}.Name() }
 

@@ -83,3 +83,15 @@ func TestLoadEndsBeforeTimeoutsAndTheFinalPhase(t *testing.T) {
 		t.Errorf("without a history, the load is %v", load)
 	}
 }
+
+func TestLoadEndsBeforeUnmarkedFinalReads(t *testing.T) {
+	var h history.History
+	for i, f := range []string{"add", "add", "read", "read"} {
+		for _, typ := range []history.Type{history.Invoke, history.OK} {
+			h = append(h, history.Op{Index: len(h), Type: typ, Process: i % 2, F: f, Time: time.Duration(i) * time.Second})
+		}
+	}
+	if load, want := Of(new(trace.Run), h, nil, "").Load(), (Period{0, time.Second}); load != want {
+		t.Errorf("the load is %v, want %v", load, want)
+	}
+}

@@ -35,11 +35,7 @@ func LatenciesOf(h history.History) Latencies {
 func latenciesOf(h history.History, pairs history.Pairing) Latencies {
 	waits := make(map[string][]time.Duration)
 	first, last := time.Duration(math.MaxInt64), time.Duration(0)
-	end := finalPolls(h)
-	if !slices.ContainsFunc(h, func(op history.Op) bool { return op.Final }) {
-		end = min(end, h.FinalReads())
-	}
-	for i, op := range h[:end] {
+	for i, op := range h[:h.UnmarkedFinals()] {
 		if op.Process == history.Nemesis || op.Type != history.Invoke || op.Final {
 			continue
 		}
@@ -56,28 +52,6 @@ func latenciesOf(h history.History, pairs history.Pairing) Latencies {
 		all[f] = latencyOf(of, last-first)
 	}
 	return all
-}
-
-// maelstromRecovery is how long Maelstrom's clients are idle before the final phase.
-const maelstromRecovery = 10 * time.Second
-
-// finalPolls returns the index at which the final phase of Maelstrom's kafka workload begins, or len(h) if there is
-// none. Maelstrom does not mark that phase, so it is recognised by its shape: it follows the recovery period, begins
-// with a crash of each client, and contains no sends.
-func finalPolls(h history.History) int {
-	next := -1 // index of the client operation after the current one
-	for i := len(h) - 1; i >= 0; i-- {
-		switch op := &h[i]; {
-		case op.Process == history.Nemesis:
-			continue
-		case next >= 0 && h[next].F == "crash" && h[next].Type == history.Invoke && h[next].Time-op.Time >= maelstromRecovery:
-			return next
-		case !slices.Contains([]string{"crash", "assign", "poll"}, op.F):
-			return len(h)
-		}
-		next = i
-	}
-	return len(h)
 }
 
 // latencyOf summarises a non-empty list of latencies that were measured over a period of the given length. Quantiles

@@ -1,6 +1,9 @@
 package history
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // waitingForRecovery is what Maelstrom logs between the main phase and the final reads.
 const waitingForRecovery = "Waiting for recovery"
@@ -28,6 +31,37 @@ func (h History) markFinals(partial bool) (marked int, applies bool) {
 func (h History) FinalReads() int {
 	start, _, _ := h.findFinals(false)
 	return start
+}
+
+// UnmarkedFinals returns the index from which all invocations belong to the final phase, even if [Op.Final] does not
+// mark them, or len(h). Such a phase ends the histories of g-set, and Maelstrom's histories of kafka.
+func (h History) UnmarkedFinals() int {
+	if slices.ContainsFunc(h, func(op Op) bool { return op.Final }) {
+		return h.finalPolls()
+	}
+	return min(h.finalPolls(), h.FinalReads())
+}
+
+// maelstromRecovery is how long Maelstrom's clients are idle before the final phase.
+const maelstromRecovery = 10 * time.Second
+
+// finalPolls returns the index at which the final phase of Maelstrom's kafka workload begins, or len(h) if there is
+// none. Maelstrom does not mark that phase, so it is recognised by its shape: it follows the recovery period, begins
+// with a crash of each client, and contains no sends.
+func (h History) finalPolls() int {
+	next := -1 // index of the client operation after the current one
+	for i := len(h) - 1; i >= 0; i-- {
+		switch op := &h[i]; {
+		case op.Process == Nemesis:
+			continue
+		case next >= 0 && h[next].F == "crash" && h[next].Type == Invoke && h[next].Time-op.Time >= maelstromRecovery:
+			return next
+		case !slices.Contains([]string{"crash", "assign", "poll"}, op.F):
+			return len(h)
+		}
+		next = i
+	}
+	return len(h)
 }
 
 // findFinals returns the index of the first final read, or len(h), and the results of [History.markFinals].

@@ -21,9 +21,11 @@ import (
 // them from the node's trace records.
 type History struct {
 	watcher *trace.Watcher
+	logs    *trace.Watcher // reads the logs; it equals watcher until they are read again
 	nodes   map[string]*nodeHistory
 	end     time.Duration // the end of the latest interval of any node
 	load    *model.Period // the time under load, which has no bounds if it is unknown; nil until the run has finished
+	work    *model.Work   // nil while load is nil
 }
 
 // linesMax is the number of intervals that are kept of each node. The totals cover all.
@@ -32,11 +34,12 @@ const linesMax = 3600
 type nodeHistory struct {
 	lines   []*trace.MetricsLine // in the order of time
 	totals  map[string]*trace.ActorMetrics
-	logged  bool                         // the lines come from the log, not from records
-	open    map[int]map[string]*counting // without logged lines: the seconds that may still get records
-	next    int                          // the first second that has no line yet
-	waiting map[int]int                  // without logged lines: the input that waited at each full second
-	reason  string                       // the latest reason for which input waited or was rejected
+	loaded  map[string]*trace.ActorMetrics // like totals, for the intervals that lie mostly in the load or hold most of it
+	logged  bool                           // the lines come from the log, not from records
+	open    map[int]map[string]*counting   // without logged lines: the seconds that may still get records
+	next    int                            // the first second that has no line yet
+	waiting map[int]int                    // without logged lines: the input that waited at each full second
+	reason  string                         // the latest reason for which input waited or was rejected
 }
 
 // counting collects the records of one actor in one second.
@@ -53,7 +56,7 @@ func Open(paths ...string) (*History, error) {
 	if err != nil {
 		return nil, err
 	}
-	h := &History{watcher: watcher, nodes: make(map[string]*nodeHistory)}
+	h := &History{watcher: watcher, logs: watcher, nodes: make(map[string]*nodeHistory)}
 	return h, h.Update()
 }
 
@@ -79,12 +82,10 @@ func (h *History) End() time.Duration { return h.end }
 
 // Update reads what the nodes have logged since the last call.
 func (h *History) Update() error {
-	err := h.watcher.Poll(h.addRecord, h.addLine)
 	if h.load == nil && h.watcher.Finished() {
-		if run, err := trace.Open(h.watcher.Dir()); err == nil {
-			h.load = new(model.Open(run).Load())
-		}
+		h.restartWithLoad()
 	}
+	err := h.logs.Poll(h.addRecord, h.addLine)
 	if !h.Running() {
 		last := 0
 		for _, n := range h.nodes {
@@ -99,10 +100,31 @@ func (h *History) Update() error {
 	return err
 }
 
+// restartWithLoad makes the next poll read the logs from their beginning, because only a finished run shows which part
+// of them was under load. If the run cannot be opened, its load remains unknown.
+func (h *History) restartWithLoad() {
+	run, err := trace.Open(h.watcher.Dir())
+	if err != nil {
+		return
+	}
+	if logs, err := trace.Watch(h.watcher.Dir()); err == nil {
+		h.load = new(model.Open(run).Load())
+		h.logs, h.work = logs, model.NewWork(*h.load)
+		clear(h.nodes)
+	}
+}
+
+func newNodeHistory() *nodeHistory {
+	return &nodeHistory{
+		totals: make(map[string]*trace.ActorMetrics), loaded: make(map[string]*trace.ActorMetrics),
+		open: make(map[int]map[string]*counting), waiting: make(map[int]int),
+	}
+}
+
 func (h *History) node(name string) *nodeHistory {
 	n := h.nodes[name]
 	if n == nil {
-		n = &nodeHistory{totals: make(map[string]*trace.ActorMetrics), open: make(map[int]map[string]*counting), waiting: make(map[int]int)}
+		n = newNodeHistory()
 		h.nodes[name] = n
 	}
 	return n
@@ -111,22 +133,31 @@ func (h *History) node(name string) *nodeHistory {
 func (h *History) addLine(line *trace.MetricsLine) {
 	n := h.node(line.Node)
 	if !n.logged {
-		*n = nodeHistory{logged: true, totals: make(map[string]*trace.ActorMetrics)}
+		*n = *newNodeHistory()
+		n.logged = true
 	}
-	h.keep(n, withInput(line))
+	line = withInput(line)
+	if h.work != nil {
+		h.work.AddMetrics(line)
+	}
+	h.keep(n, line)
 }
 
 func (h *History) keep(n *nodeHistory, line *trace.MetricsLine) {
-	if n.lines = append(n.lines, line); len(n.lines) > linesMax {
+	n.lines = append(n.lines, line)
+	if len(n.lines) > linesMax {
 		n.lines = n.lines[1:]
 	}
+	isLoaded := h.loadTime() > 0 && 2*h.load.Overlap(line.At-line.Interval, line.At) >= min(line.Interval, h.loadTime())
 	for _, m := range line.Actors {
-		total := n.totals[m.Path]
-		if total == nil {
-			total = &trace.ActorMetrics{Node: line.Node, Metrics: actor.Metrics{Path: m.Path}}
-			n.totals[m.Path] = total
+		if n.totals[m.Path] == nil {
+			empty := trace.ActorMetrics{Node: line.Node, Metrics: actor.Metrics{Path: m.Path}}
+			n.totals[m.Path], n.loaded[m.Path] = new(empty), new(empty)
 		}
-		total.Add(&m, line.Interval)
+		n.totals[m.Path].Add(&m, line.Interval)
+		if isLoaded {
+			n.loaded[m.Path].Add(&m, line.Interval)
+		}
 	}
 	n.reason = cmp.Or(line.Input.Reason, n.reason)
 	h.end = max(h.end, line.At)
@@ -135,6 +166,9 @@ func (h *History) keep(n *nodeHistory, line *trace.MetricsLine) {
 func (h *History) addRecord(e *trace.Record) {
 	if e.Level != "" || e.Actor == trace.Stdin && e.Waited == 0 {
 		return
+	}
+	if h.work != nil {
+		h.work.Add(e)
 	}
 	n := h.node(e.Node)
 	if n.logged {
@@ -218,22 +252,15 @@ func (h *History) loadTime() time.Duration {
 	return h.load.Until - h.load.From
 }
 
-// underLoad sums a node's intervals that lie mostly in the load, or that hold most of it. The counts of rejections and
-// restarts remain totals, and an actor is stuck if it is so in the end.
+// underLoad returns the metrics of a node's actors under load. The counts of rejections and restarts remain totals.
 func (h *History) underLoad(n *nodeHistory) map[string]*trace.ActorMetrics {
 	sums := make(map[string]*trace.ActorMetrics)
 	for path, total := range n.totals {
-		sums[path] = &trace.ActorMetrics{Node: total.Node, Metrics: actor.Metrics{Path: path}}
-	}
-	for _, line := range n.lines {
-		if within := h.load.Overlap(line.At-line.Interval, line.At); 2*within >= min(line.Interval, h.loadTime()) {
-			for _, m := range line.Actors {
-				sums[m.Path].Add(&m, within)
-			}
-		}
-	}
-	for path, total := range n.totals {
-		sums[path].Rejected, sums[path].Restarts, sums[path].Stuck = total.Rejected, total.Restarts, total.Stuck
+		sum, work := *n.loaded[path], h.work.Of(total.Node, path)
+		sum.Handled, sum.Busy, sum.Span = work.Handled, work.Busy, h.work.Span()
+		sum.Rejected, sum.Restarts = total.Rejected, total.Restarts
+		sum.Stuck = 0 // It would count as busy time. A row takes it from the total.
+		sums[path] = &sum
 	}
 	return sums
 }

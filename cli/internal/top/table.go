@@ -167,7 +167,7 @@ func (r *Row) add(a, total *trace.ActorMetrics) {
 	if !actorpath.IsWorker(a.Path) {
 		r.Depth, r.Deepest = max(r.Depth, a.Depth), max(r.Deepest, a.Deepest)
 	}
-	r.Busy, r.WaitP99, r.Stuck = max(r.Busy, a.BusyShare()), max(r.WaitP99, a.WaitP99), max(r.Stuck, a.Stuck)
+	r.Busy, r.WaitP99, r.Stuck = max(r.Busy, a.BusyShare()), max(r.WaitP99, a.WaitP99), max(r.Stuck, total.Stuck)
 	r.shown.Add(&a.Metrics, 0)
 	r.total.Add(&total.Metrics, 0)
 	if r.total.Types != nil {

@@ -187,3 +187,31 @@ func TestFinishedRunIsDescribedUnderLoad(t *testing.T) {
 		t.Errorf("the totals of the types are %+v", types)
 	}
 }
+
+func TestLoadCountsInFullWhenItsIntervalsAreNoLongerKept(t *testing.T) {
+	dir, log := runningCluster(t)
+	var lines strings.Builder
+	for second := range 2 * linesMax {
+		actors := `{"actor":"set"}`
+		if second < linesMax {
+			actors = `{"actor":"set","handled":40,"busy_ns":500000000}`
+		}
+		lines.WriteString(metricsLine("n0", second+1, actors))
+	}
+	log("n0", lines.String())
+	history := fmt.Sprintf(`{"index":0,"type":"invoke","process":0,"f":"read","time":0}
+{"index":1,"type":"ok","process":0,"f":"read","time":%d}
+`, 2*linesMax*time.Second)
+	for name, text := range map[string]string{"results.json": "{}", "history.jsonl": history} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	h, err := Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := rowsOf(h.Table(View{At: Now}))[0], "n0 set x1 20/s 25%"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}

@@ -172,12 +172,13 @@ const standOut = 5
 type actorKey struct{ node, path string }
 
 type actorCount struct {
-	handled, underLoad                 int64
+	handled                            int64
 	waited, took                       histogram.Histogram
 	deepest                            int
 	queued                             bool // a message has waited at some time, even if that was not under load
 	isShard                            bool
-	busy                               busyTime
+	work                               model.ActorWork // set when all records have been read
+	paused                             time.Duration   // the part of its busy time in which a fault had paused the node
 	byType                             handlerTimes
 	drops, restarts, retries, timeouts int64
 	unanswered                         int64 // calls to other actors that timed out
@@ -190,9 +191,9 @@ type counting struct {
 	from, to    time.Duration
 	load        model.Period
 	pauses      faults.List
-	end         time.Duration          // the end of the history, after which the check for progress may run
-	timeouts    []timeout              // those after end
-	measured    map[actorKey]*busyTime // by the nodes' metrics
+	end         time.Duration // the end of the history, after which the check for progress may run
+	timeouts    []timeout     // those after end
+	work        *model.Work
 	nodes       map[string]*NodeSummary
 	actors      map[actorKey]*actorCount
 	last        actorKey
@@ -211,7 +212,7 @@ func Summarise(r *trace.Run) (*Summary, error) {
 	c := &counting{
 		from: model.Forever, nodes: make(map[string]*NodeSummary), actors: make(map[actorKey]*actorCount),
 		types: make(map[string]int64), links: make(map[linkKey]*Traffic), outgoing: newRequestCounter(),
-		load: m.Load(), measured: make(map[actorKey]*busyTime),
+		load: m.Load(), work: model.NewWork(m.Load()),
 		pauses: m.Faults.Where(func(f *faults.Fault) bool { return f.Kind == faults.Pause }), end: m.End(),
 	}
 	if r.Messages == "" { // Only the journal shows which requests belong to the check for progress.
@@ -240,7 +241,6 @@ func Summarise(r *trace.Run) (*Summary, error) {
 	}
 	s.From, s.To = min(c.from, c.to), c.to
 	s.countOperations(m, c.clientOps)
-	c.useMetrics()
 	c.conclude(s)
 	values, err := m.Values()
 	if err != nil {
@@ -336,6 +336,7 @@ func (c *counting) link(src, dest string) *Traffic {
 
 func (c *counting) add(e *trace.Record) {
 	c.from, c.to = min(c.from, e.At), max(c.to, e.At+e.Took)
+	c.work.Add(e)
 	n := c.node(e.Node)
 	n.Records++
 	if e.Actor == trace.Stdin && e.Kind == trace.Receive {
@@ -352,7 +353,7 @@ func (c *counting) add(e *trace.Record) {
 		n.Handled++
 		a.addTimes(e, c.load)
 		a.byType.of(e.Type).add(e, c.load)
-		a.busy.paused += c.pausedIn(e)
+		a.paused += c.pausedIn(e)
 	}
 	switch e.Kind {
 	case trace.Spawn:
@@ -381,9 +382,8 @@ func (c *counting) add(e *trace.Record) {
 // addTimes counts a message that the actor has handled. Its times count only if it was sent under load.
 func (a *actorCount) addTimes(e *trace.Record, load model.Period) {
 	a.handled++
-	a.busy.add(e.At, e.Took, load)
-	if a.queued = a.queued || e.Waited > 0; load.Holds(e.At - e.PausedWaiting - e.Waited) {
-		a.underLoad++
+	a.queued = a.queued || e.Waited > 0
+	if load.Holds(e.At - e.PausedWaiting - e.Waited) {
 		a.waited.Add(e.Waited)
 		a.took.Add(e.Took)
 	}
@@ -489,15 +489,16 @@ func (c *counting) conclude(s *Summary) {
 // summariseActors combines the actors with the same path across all nodes, and
 // picks out the individual actors that fell behind.
 func (c *counting) summariseActors(s *Summary) {
-	keys, span := slices.SortedFunc(maps.Keys(c.actors), compareKeys), c.load.Overlap(s.From, c.to)
+	keys, span := slices.SortedFunc(maps.Keys(c.actors), compareKeys), c.work.Span()
 	patterns := c.patterns(keys)
 	groups := make(map[string]*actorCount)
 	members := make(map[string]int)
 	var loads []imbalance.Load
 	for _, key := range keys {
 		a := c.actors[key]
+		a.work = c.work.Of(key.node, key.path)
 		if a.isShard {
-			loads = append(loads, imbalance.Load{Node: key.node, Path: key.path, Handled: a.underLoad, Busy: a.busy.total})
+			loads = append(loads, imbalance.Load{Node: key.node, Path: key.path, Handled: a.work.Handled, Busy: a.work.Busy})
 		}
 		path := patterns[key]
 		g := groups[path]
@@ -511,7 +512,7 @@ func (c *counting) summariseActors(s *Summary) {
 		if a.queued {
 			s.Behind = append(s.Behind, one)
 		}
-		if a.busy.ever && (s.Busiest == nil || busier(&one, s.Busiest)) {
+		if a.work.TookTime && (s.Busiest == nil || busier(&one, s.Busiest)) {
 			s.Busiest = &one
 		}
 	}
@@ -544,7 +545,7 @@ func (a *actorCount) merge(other *actorCount) {
 		a.byType.of(name).merge(other.byType[name])
 	}
 	a.deepest = max(a.deepest, other.deepest)
-	a.busy.total, a.busy.peak = max(a.busy.total, other.busy.total), max(a.busy.peak, other.busy.peak)
+	a.work.Share, a.work.Peak = max(a.work.Share, other.work.Share), max(a.work.Peak, other.work.Peak)
 	a.drops += other.drops
 	a.restarts += other.restarts
 	a.retries += other.retries
@@ -553,13 +554,12 @@ func (a *actorCount) merge(other *actorCount) {
 }
 
 func (a *actorCount) summary(node, path string, actors int, span time.Duration) ActorSummary {
-	busy := min(float64(a.busy.total)/float64(max(span, 1)), 1)
 	return ActorSummary{
 		Node: node, Path: path, Actors: actors, Handled: a.handled,
 		WaitP50: a.waited.Quantile(0.5), WaitP99: a.waited.Quantile(0.99), WaitMax: a.waited.Max,
 		TookP50: a.took.Quantile(0.5), TookP99: a.took.Quantile(0.99), TookMax: a.took.Max,
-		Busy: busy, BusyPeak: max(a.busy.peak, busy),
+		Busy: a.work.Share, BusyPeak: a.work.Peak,
 		Deepest: a.deepest, Drops: a.drops, Restarts: a.restarts, Retries: a.retries, Timeouts: a.timeouts,
-		unanswered: a.unanswered, paused: a.busy.paused, working: float64(a.busy.total-a.busy.paused) / float64(max(span-a.busy.paused, 1)),
+		unanswered: a.unanswered, paused: a.paused, working: float64(a.work.Busy-a.paused) / float64(max(span-a.paused, 1)),
 	}
 }

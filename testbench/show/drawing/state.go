@@ -34,8 +34,11 @@ func (d *drawing) state() (charts []chart.Chart, err error) {
 	} else {
 		run.Partial, err = m.Partial()
 	}
-	if run.Activity = d.activity; err == nil && (d.activity.Empty() || m.SaysSampled()) { // The metrics count every message.
-		d.activity.Reset()
+	run.Activity = d.activity
+	if m.SaysSampled() {
+		d.activity.DrawOnlyMetrics()
+	}
+	if err == nil {
 		err = d.run.EachMetricsLine(d.activity.AddMetrics)
 	}
 	if err != nil {

@@ -19,12 +19,9 @@ import (
 type Activity struct {
 	from, step time.Duration
 	load       model.Period
-	actors     map[holder]*activity
-}
-
-type activity struct {
-	imbalance.Load // under load
-	steps          map[int]work
+	underLoad  *model.Work
+	// These hold the work of each actor in each step. The records are more exact, so they are drawn if there are any.
+	recorded, measured map[holder]map[int]work
 }
 
 // work is what an actor did in some time. It has fractions, because a line of metrics is spread over several steps.
@@ -42,44 +39,44 @@ func NewActivity(from, until time.Duration, load model.Period) *Activity {
 	if until > from {
 		step = max(((until - from) / stepsDrawn).Round(stepMin), min(stepMin, (until-from)/10+time.Microsecond))
 	}
-	return &Activity{from: from, step: step, load: load, actors: make(map[holder]*activity)}
+	return &Activity{
+		from: from, step: step, load: load, underLoad: model.NewWork(load),
+		recorded: make(map[holder]map[int]work), measured: make(map[holder]map[int]work),
+	}
 }
 
-// Empty reports whether no actor has handled a message.
-func (a *Activity) Empty() bool { return len(a.actors) == 0 }
-
-// Reset forgets what has been added.
-func (a *Activity) Reset() { clear(a.actors) }
+// DrawOnlyMetrics removes the records from the chart. It is for a sampled trace, since the metrics count every message.
+func (a *Activity) DrawOnlyMetrics() { clear(a.recorded) }
 
 // Add takes the next record. As in the summary, writing the output counts as the work of stdout if it takes time.
 func (a *Activity) Add(e *trace.Record) {
+	a.underLoad.Add(e)
 	if e.Handled() || e.Actor == trace.Stdout && e.Took > 0 {
-		a.spread(holder{e.Node, e.Actor}, e.At, e.At+max(e.Took, 1), work{1, e.Took.Seconds()})
+		a.spread(a.recorded, holder{e.Node, e.Actor}, e.At, e.At+max(e.Took, 1), work{1, e.Took.Seconds()})
 	}
 }
 
 // AddMetrics takes the next line of metrics.
 func (a *Activity) AddMetrics(line *trace.MetricsLine) error {
+	a.underLoad.AddMetrics(line)
 	for _, m := range line.Actors {
-		a.spread(holder{line.Node, m.Path}, line.At-line.Interval, line.At, work{float64(m.Handled), m.Busy.Seconds()})
+		a.spread(a.measured, holder{line.Node, m.Path}, line.At-line.Interval, line.At, work{float64(m.Handled), m.Busy.Seconds()})
 	}
 	return nil
 }
 
 // spread divides some work evenly over a period.
-func (a *Activity) spread(h holder, from, until time.Duration, w work) {
-	one := a.actors[h]
-	if one == nil {
-		one = &activity{imbalance.Load{Node: h.node, Path: h.actor}, make(map[int]work)}
-		a.actors[h] = one
+func (a *Activity) spread(into map[holder]map[int]work, h holder, from, until time.Duration, w work) {
+	steps := into[h]
+	if steps == nil {
+		steps = make(map[int]work)
+		into[h] = steps
 	}
 	shareOf := func(p model.Period) float64 { return float64(p.Overlap(from, until)) / float64(until-from) }
-	one.Handled += int64(math.Round(shareOf(a.load) * w.handled))
-	one.Busy += time.Duration(shareOf(a.load) * w.seconds * 1e9)
 	first := max(0, int((from-a.from)/a.step))
 	for i := first; i < first+10*stepsDrawn && a.begin(i) < until; i++ {
-		share, sum := shareOf(model.Period{From: a.begin(i), Until: a.begin(i + 1)}), one.steps[i]
-		one.steps[i] = work{sum.handled + share*w.handled, sum.seconds + share*w.seconds}
+		share, sum := shareOf(model.Period{From: a.begin(i), Until: a.begin(i + 1)}), steps[i]
+		steps[i] = work{sum.handled + share*w.handled, sum.seconds + share*w.seconds}
 	}
 }
 
@@ -87,10 +84,17 @@ func (a *Activity) begin(step int) time.Duration { return a.from + time.Duration
 
 // chart shows the actors that were busiest under load, up to end in µs. If handlers take no time, it shows their messages.
 func (a *Activity) chart(end int64) chart.Chart {
-	if a == nil || a.Empty() {
+	if a == nil || len(a.recorded)+len(a.measured) == 0 {
 		return chart.Chart{}
 	}
-	all := slices.SortedFunc(maps.Values(a.actors), func(x, y *activity) int {
+	drawn := maps.Clone(a.measured)
+	maps.Copy(drawn, a.recorded)
+	var all []imbalance.Load
+	for h := range drawn {
+		sum := a.underLoad.Of(h.node, h.actor)
+		all = append(all, imbalance.Load{Node: h.node, Path: h.actor, Handled: sum.Handled, Busy: sum.Busy})
+	}
+	slices.SortFunc(all, func(x, y imbalance.Load) int {
 		return cmp.Or(cmp.Compare(y.Busy, x.Busy), cmp.Compare(y.Handled, x.Handled), trace.CompareNames(x.Node, y.Node), strings.Compare(x.Path, y.Path))
 	})
 	title, unit := "actors: % of the time in handlers", " %."
@@ -100,23 +104,23 @@ func (a *Activity) chart(end int64) chart.Chart {
 		amount = func(w work, within time.Duration) float64 { return w.handled / within.Seconds() }
 	}
 	c := chart.Chart{Kind: chart.Amounts, Title: title}
-	var loads []imbalance.Load
 	for _, one := range all {
-		if loads = append(loads, one.Load); len(c.Rows) == rowsMax || one.Busy == 0 && all[0].Busy > 0 {
+		if len(c.Rows) == rowsMax || one.Busy == 0 && all[0].Busy > 0 {
 			continue
 		}
 		r := chart.Row{Name: one.Node + " " + one.Path, Node: one.Node}
-		for _, step := range slices.Sorted(maps.Keys(one.steps)) {
-			set(&r, min(a.begin(step).Microseconds(), end), rounded(amount(one.steps[step], a.step)))
+		steps := drawn[holder{one.Node, one.Path}]
+		for _, step := range slices.Sorted(maps.Keys(steps)) {
+			set(&r, min(a.begin(step).Microseconds(), end), rounded(amount(steps[step], a.step)))
 			set(&r, min(a.begin(step+1).Microseconds(), end), 0)
 		}
 		c.Rows = append(c.Rows, r)
 	}
-	if text := imbalance.Describe(loads); text != "" {
+	if text := imbalance.Describe(all); text != "" {
 		c.Note = text + ". "
 	}
 	if a.load.Until != model.Forever {
-		mean := amount(work{float64(all[0].Handled), all[0].Busy.Seconds()}, a.load.Until-a.load.From)
+		mean := amount(work{float64(all[0].Handled), all[0].Busy.Seconds()}, a.underLoad.Span())
 		c.Note += "The busiest under load is " + c.Rows[0].Name + ", with " + words(rounded(mean)) + unit
 	}
 	if len(c.Rows) == rowsMax {

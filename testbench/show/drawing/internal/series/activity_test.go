@@ -82,7 +82,7 @@ func TestChartOfTimeoutsHasAPlainTitle(t *testing.T) {
 func TestWriterOfTheOutputCanBeTheBusiestActor(t *testing.T) {
 	a := NewActivity(0, time.Second, model.Period{Until: time.Second})
 	handle(a, 0, ms, map[string]int{"set": 10})
-	a.Add(&trace.Record{Took: 300 * ms, Kind: trace.Send, Node: "n0", Actor: trace.Stdout})
+	a.Add(&trace.Record{At: 700 * ms, Took: 300 * ms, Kind: trace.Send, Node: "n0", Actor: trace.Stdout})
 	if note := a.chart(1e6).Note; !strings.Contains(note, "n0 stdout, with 30 %") {
 		t.Errorf("the note is %q", note)
 	}
