@@ -105,12 +105,14 @@ func (a *actorTrail) add(e *trace.Record, isWanted, isLearned bool) (isFirst boo
 	case v != nil && isAnswer:
 		v.next = append(v.next[:min(len(v.next), nextShown-1)], stepOf(e))
 	case (e.Handled() || e.Kind == trace.Drop) && (isWanted || a.sends[string(e.ID)] != nil || a.brings(e)):
-		if isFirst = v == nil; isFirst {
+		isFirst = v == nil
+		if isFirst {
 			v = new(visit)
 			a.visits, a.byActor[[2]string{e.Node, e.Actor}], a.listed[string(e.ID)] = append(a.visits, v), v, true
 		}
 		v.last, v.next, v.kinds, v.seen, v.sent = stepOf(e), nil, nil, 0, cmp.Or(a.sends[string(e.ID)], v.sent)
-		if v.last.Body = bodyOf(e); e.From != e.Actor {
+		v.last.Body = bodyOf(e)
+		if e.From != e.Actor {
 			a.passers[[2]string{e.Node, e.From}] = true
 		}
 	case v != nil && len(a.missing) > 0 && e.Kind != trace.State && e.At >= v.last.At: // A handler is recorded when it returns.
@@ -162,19 +164,28 @@ func (v *visit) addLater(e *trace.Record, lastRead time.Duration) {
 	}
 }
 
-// rank orders the actors that the value has reached by how likely they are to have lost it. Lower is more likely.
+// These are the ranks of the actors that a missing value has reached, beginning with the most likely to have lost it.
+const (
+	rankAtLoss    = iota // it dropped the value, recorded it on the node without it, or sent it on the failed link
+	rankDeadEnd          // it passed the value to no one, or its last message with the value did not arrive
+	rankHolder           // it passed the value on, but also recorded it, so it could have sent it again
+	rankRelay            // it only passed the value to other actors, and may have left one out
+	rankUnrelated        // it delivered the value to another node, or it runs request handlers, which keep no state
+)
+
+// rank returns the rank of an actor as a suspect for a cause.
 func (a *actorTrail) rank(v *visit, c *Cause) int {
 	switch {
 	case v.last.Event == trace.Drop, v.last.Node == c.Node && v.learned, v.sent != nil && v.sent.Dest == c.Dest:
-		return 0
+		return rankAtLoss
 	case v.sent == nil && !a.passers[[2]string{v.last.Node, v.last.Actor}], v.sent != nil && !v.sent.Delivered:
-		return 1
+		return rankDeadEnd
 	case v.learned:
-		return 2
+		return rankHolder
 	case v.sent == nil && v.last.Actor != actorpath.Handlers:
-		return 3
+		return rankRelay
 	}
-	return 4
+	return rankUnrelated
 }
 
 // suspects returns the actors at which the trail ends, on the last node that the value reached on its way to c.Node.
