@@ -42,13 +42,24 @@
 //
 // A value reaches an actor with a message that descends from a client's request with it, that has it and descends from
 // a peer's message, or that makes the actor send it. After a timer, it is recognised only in a list or a usual field.
-// If the records need more than 24 lines, --follow leaves out the actors' handling of messages, then the messages off
-// the path to the last node, and then the middle. For a value, it also says when a restarted node last got it again. If
-// a node has not recorded a kafka entry or another item, it lists the messages to that node that were lost after their
+// If the records need more than 24 lines, --follow leaves out the runtime's handling of messages, and for a value also
+// the program's. It then leaves out the messages off the path to the last node, and at last the middle. For a value, it
+// also says when a restarted node last got it again.
+//
+// If a node has not recorded a kafka entry or another item, it lists the messages to it that were lost after their
 // senders had recorded it; for a value, only if the messages that carried it are unknown. In kafka, a number selects
 // the sends with that message, or else that offset. The effects of a message include the replies of Maelstrom's
 // services, and stale reads from seq-kv are marked. If the nodes did not trace their output, the cause of a message
 // other than a reply is taken to be the last message that the node had received, at most 5 ms earlier. A client's
 // request then also shows its node's calls to services until the reply. With --trace-sample, a message is traced if its
 // cause is.
+//
+// # Interleaving
+//
+// Each step belongs to the client's request or the timer with which its causes began, on whichever node. So if an actor
+// starts a queued request when it finishes another, the steps of both belong to the first. The text for a message lists
+// the steps of up to three others at the program's actors and the stores' keys that its timeline has. Such a request
+// was open at the same time, or its steps alternate with the followed ones; only the latter applies to a timer. Those
+// that alternate, or that have the same key, type or result, are preferred, and then the nearest. The search covers
+// five seconds and 500 steps around the followed ones. JSON and filtered listings have no such steps.
 package timeline

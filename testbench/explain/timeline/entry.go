@@ -68,7 +68,7 @@ func (s *Timeline) followEntry(m *model.Run, send *model.Exchange) error {
 		return nil
 	}
 	name := keyName(key)
-	polls, offset, err := firstPolls(m, send, name, msg)
+	polls, offset, elsewhere, err := firstPolls(m, send, name, msg)
 	v, traceErr := traceWrite(m, string(key), string(msg))
 	if err := errors.Join(err, traceErr); err != nil {
 		return err
@@ -124,12 +124,15 @@ func (s *Timeline) followEntry(m *model.Run, send *model.Exchange) error {
 		}
 	}
 	entry := "The entry of key " + report.Clip(name) + strings.TrimSuffix(" at offset "+report.Clip(offset), " at offset ")
-	if len(polls) == 0 {
+	if elsewhere != "" {
+		s.conclude("Its message was acknowledged at offset %s of key %s, but %s.", report.Clip(offset), report.Clip(name), elsewhere)
+	} else if len(polls) == 0 {
 		s.conclude("%s was never returned by a poll.", entry)
 	}
 	var polled []string
 	for i, q := range polls {
-		if polled = append(polled, q.Node); i == 0 {
+		polled = append(polled, q.Node)
+		if i == 0 {
 			s.conclude("%s was first returned by these polls:", entry)
 		}
 		if i < pollsShown {
@@ -140,16 +143,22 @@ func (s *Timeline) followEntry(m *model.Run, send *model.Exchange) error {
 		}
 	}
 	if others := slices.DeleteFunc(slices.Clone(v.Nodes), func(n string) bool { return slices.Contains(polled, n) }); len(polls) > 0 && len(others) > 0 {
-		s.conclude("  No poll on %s returned it.", faults.Names(others))
+		where := ""
+		if elsewhere != "" {
+			where = " at that offset"
+		}
+		s.conclude("  No poll on %s returned it%s.", faults.Names(others), where)
 	}
 	s.order()
 	return nil
 }
 
 // firstPolls returns each node's first poll that gave a client the message of a send, and the offset of that entry. The
-// replies have only that entry. The offset is empty if neither the send nor a poll has returned it.
-func firstPolls(m *model.Run, send *model.Exchange, key string, msg []byte) (polls []*model.Exchange, offset string, err error) {
+// replies have only that entry. The offset is empty if neither the send nor a poll has returned it. elsewhere is a
+// clause about the first poll that returned the message at another offset than the send did, or empty.
+func firstPolls(m *model.Run, send *model.Exchange, key string, msg []byte) (polls []*model.Exchange, offset, elsewhere string, err error) {
 	offset = string(jsontext.Field(send.Reply, "offset"))
+	acknowledged := offset != ""
 	pollsKey := func(q *model.Request, body []byte) bool {
 		return q.Answered() && q.Replied >= send.Sent && jsontext.Field(jsontext.Field(body, "offsets"), key) != nil
 	}
@@ -162,7 +171,14 @@ func firstPolls(m *model.Run, send *model.Exchange, key string, msg []byte) (pol
 			if !pair.Next() {
 				continue
 			}
-			if at := string(pair.Value); pair.Next() && bytes.Equal(pair.Value, msg) && (offset == "" || offset == at) {
+			at := string(pair.Value)
+			if !pair.Next() || !bytes.Equal(pair.Value, msg) {
+				continue
+			}
+			if acknowledged && at != offset && elsewhere == "" {
+				elsewhere = fmt.Sprintf("the poll %s on %s returned it at offset %s", x.ID, x.Node, report.Clip(at))
+			}
+			if offset == "" || offset == at {
 				offset, polls = at, append(polls, x)
 				x.Reply = fmt.Appendf(nil, `{"type":"poll_ok","msgs":{%s:["…",%s,"…"]}}`, jsontext.AppendString(nil, key), pairs.Value)
 				break
@@ -170,7 +186,7 @@ func firstPolls(m *model.Run, send *model.Exchange, key string, msg []byte) (pol
 		}
 		return nil
 	})
-	return polls, offset, err
+	return polls, offset, elsewhere, err
 }
 
 // identity returns the fields that distinguish the record of a step from all others.

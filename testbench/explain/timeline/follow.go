@@ -45,6 +45,8 @@ type Step struct {
 
 	fact string // the kind of state change
 	name string // the message's name in the network's journal, if it leaves the node
+
+	isWork bool // an actor of the program took this step as a cause or an effect of the followed message
 }
 
 func stepOf(e *trace.Record) Step {
@@ -101,6 +103,8 @@ type Timeline struct {
 	filter     trace.Filter
 	lines      int  // the number of lines for the steps; 0 for the default
 	unlimited  bool // all steps are written in full
+
+	interleaving *interleaving // nil unless a message is followed, and other requests ran concurrently
 
 	inferred bool // the nodes did not trace their output, so its causes come from the times of messages
 	unlinked bool // some steps are included only because they happened while the request was open
@@ -441,6 +445,7 @@ func followMessage(m *model.Run, id string) (*Timeline, error) {
 			return nil
 		}
 		step := stepOf(e)
+		step.isWork = !isRuntime(e.Actor)
 		if e.Actor == trace.Stdout {
 			sent[step.ID] = e.At
 		}
@@ -455,7 +460,7 @@ func followMessage(m *model.Run, id string) (*Timeline, error) {
 	}
 	err = errors.Join(s.addOpen(r, family), s.addLogged(r, func(cause string) bool { return family.has([]byte(cause)) }))
 	s.order()
-	return s, errors.Join(err, s.addLosses(m), s.takePausesFromFlights(m), s.addStale(r), s.concludeMessage(m))
+	return s, errors.Join(err, s.addLosses(m), s.takePausesFromFlights(m), s.addStale(r), s.addInterleaving(m, family), s.concludeMessage(m))
 }
 
 // hasPauses reports whether the simulator has paused the program in one of the steps.
@@ -505,8 +510,9 @@ func (s *Timeline) addOpen(r *trace.Run, family *family) error {
 
 // family is the set that consists of a message, its causes and its effects.
 type family struct {
-	seed    maphash.Seed
-	members map[uint64]bool // hashes of IDs
+	seed      maphash.Seed
+	members   map[uint64]bool  // hashes of IDs
+	relations []trace.Relation // the causes of all messages in the run, sorted by ID
 }
 
 // familyOf returns the family of a message. The records name a call as the cause of its answer, so the family of a
@@ -523,6 +529,8 @@ func familyOf(m *model.Run, id string) (*family, error) {
 	}
 	all, err := m.Files.Relations(f.hash)
 	f.members = relatives(all, f.hash([]byte(id)), calls)
+	slices.SortFunc(all, func(a, b trace.Relation) int { return cmp.Compare(a.ID, b.ID) })
+	f.relations = all
 	for cause := range causes.Chain(id) {
 		f.members[f.hash([]byte(cause))] = true
 	}

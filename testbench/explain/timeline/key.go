@@ -23,25 +23,28 @@ func keyName(key []byte) string {
 	return string(key)
 }
 
-// usesKey reports whether a client's request names a key in one of the positions that Maelstrom's workloads have.
-func usesKey(body []byte, key string) (uses bool) {
-	for field := jsontext.In(body); field.Next() && !uses; {
+// usesKey reports whether a client's request names a key.
+func usesKey(body []byte, key string) bool { return slices.Contains(keysOf(body), key) }
+
+// keysOf returns the keys that a client's request names in the positions that Maelstrom's workloads have.
+func keysOf(body []byte) (keys []string) {
+	for field := jsontext.In(body); field.Next(); {
 		switch name := string(field.Name); name {
 		case "key":
-			uses = keyName(field.Value) == key
+			keys = append(keys, keyName(field.Value))
 		case "offsets":
-			uses = jsontext.Field(field.Value, key) != nil
+			jsontext.EachField(field.Value, func(key string, _ []byte) { keys = append(keys, key) })
 		case "keys", "txn":
-			for list := jsontext.In(field.Value); list.Next() && !uses; {
+			for list := jsontext.In(field.Value); list.Next(); {
 				if step := jsontext.In(list.Value); name == "txn" && step.Next() && step.Next() { // [function, key, value]
-					uses = keyName(step.Value) == key
+					keys = append(keys, keyName(step.Value))
 				} else {
-					uses = keyName(list.Value) == key
+					keys = append(keys, keyName(list.Value))
 				}
 			}
 		}
 	}
-	return uses
+	return keys
 }
 
 // project returns a body without its message IDs, and without the other keys in kafka's requests and replies.

@@ -9,6 +9,7 @@ import (
 
 	"eddy/actor/node/wire"
 	"eddy/internal/faults"
+	"eddy/internal/model"
 	"eddy/internal/text/elide"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -17,6 +18,7 @@ import (
 // These constants define the screen on which a timeline should fit.
 const (
 	stepLinesDefault = 24
+	sharedLinesMax   = 30 // for the steps and the interleaving together
 	lineRunesMax     = 160
 	excerptRunesMax  = 120 // for the messages between nodes in an excerpt, and the requests for a key
 	faultsInline     = 4   // more faults are listed before the steps, and not between them
@@ -38,16 +40,46 @@ func isCrossing(s *Step) bool {
 
 func isBetweenNodes(s *Step) bool { return isCrossing(s) && wire.IsNode(s.Peer) }
 
-// condensed returns a line for each step if there is room. Otherwise it leaves out the actors' ordinary handling of
-// messages, then what the conclusion does not need, and at last the middle.
-func (s *Timeline) condensed() (lines []*entry, complete bool) {
-	limit := cmp.Or(s.lines, stepLinesDefault)
-	outer := func(step *Step) bool {
-		return isCrossing(step) || !s.ofKey && step.Event != trace.Receive && step.Event != trace.Tick
+// These are the levels of detail of a timeline. Each also leaves out what its comment names.
+const (
+	allSteps        = iota
+	withoutRPC      // the actor rpc, which only repeats the node's input and output
+	withoutRuntime  // the actors' ordinary handling of messages, except the program's work on a followed message
+	essentialSteps  // what the conclusion does not need
+	withoutArrivals // the arrival of a message from another node, which repeats its departure
+)
+
+// isSubject reports whether a step shows the followed message, or one that the reason for a missing value names.
+func (s *Timeline) isSubject(step *Step) bool {
+	if step.ID == s.Of {
+		return isCrossing(step) || !strings.Contains(s.Of, "/")
 	}
-	for level, keep := range []func(*Step) bool{
-		func(*Step) bool { return true }, outer, func(step *Step) bool { return outer(step) && s.isEssential(step) },
-	} {
+	names := func(c Cause) bool { return strings.Contains(c.Text, "(message "+step.ID+")") }
+	return step.Actor == trace.Stdout && slices.ContainsFunc(s.Missing, names)
+}
+
+// keeps reports whether a level of detail has a step.
+func (s *Timeline) keeps(level int, step *Step) bool {
+	isHandling := !isCrossing(step) && (s.ofKey || step.Event == trace.Receive || step.Event == trace.Tick)
+	switch {
+	case level == allSteps, step.isWork, s.isSubject(step):
+		return true
+	case level == withoutRPC:
+		return !isHandling || step.Actor != model.RPC
+	case level == withoutArrivals && isMessageID(s.Of) && isBetweenNodes(step) && step.Actor == trace.Stdin:
+		return false
+	}
+	return !isHandling && (level == withoutRuntime || s.isEssential(step))
+}
+
+// condensed returns the lines of the most detailed level that fits. If none does, it leaves out the middle.
+func (s *Timeline) condensed() (lines []*entry, complete bool) {
+	limit := stepLinesDefault
+	if s.showsInterleaving() {
+		limit = min(limit, sharedLinesMax-linesOf(s.interleaving.resources))
+	}
+	limit = cmp.Or(s.lines, limit)
+	for level := allSteps; level <= withoutArrivals; level++ {
 		lines = nil
 		repeated := make(map[Step]*entry) // the first of the messages on one link that had the same fate
 		for i := range s.Steps {
@@ -57,17 +89,18 @@ func (s *Timeline) condensed() (lines []*entry, complete bool) {
 				link.Peer = "" // Many clients send the same final requests.
 			}
 			switch first, last := repeated[link], len(lines)-1; {
-			case !keep(step):
+			case !s.keeps(level, step):
 			case first != nil && s.ofKey && (first.Body != step.Body || first.Reply != step.Reply):
 				repeated[link] = &entry{Step: *step}
 				lines = append(lines, repeated[link])
-			case first != nil && (level == 2 || level == 1 && step.Fate != ""):
+			case first != nil && !s.isSubject(step) && (level >= essentialSteps || level == withoutRuntime && step.Fate != ""):
 				first.repeats, first.until = first.repeats+1, step.At
-			case level == 2 && step.fact != "" && !s.onPath[step.Node] && last >= 0 && lines[last].others != nil && lines[last].Text == step.Text:
+			case level >= essentialSteps && step.fact != "" && !s.onPath[step.Node] && last >= 0 && lines[last].others != nil && lines[last].Text == step.Text:
 				lines[last].others, lines[last].until = append(lines[last].others, step.Node), step.At
 			default:
 				line := &entry{Step: *step}
-				if lines = append(lines, line); isBetweenNodes(step) || s.ofKey && level == 2 {
+				lines = append(lines, line)
+				if isBetweenNodes(step) || s.ofKey && level >= essentialSteps {
 					repeated[link] = line
 				} else if step.fact != "" && !s.onPath[step.Node] {
 					line.others = []string{step.Node}
@@ -75,12 +108,26 @@ func (s *Timeline) condensed() (lines []*entry, complete bool) {
 			}
 		}
 		if s.unlimited || len(lines) <= limit {
-			return lines, level == 0
+			return lines, level == allSteps
 		}
 	}
-	omitted := lines[limit/2 : len(lines)-(limit-1)/2]
-	gap := &entry{Step: Step{At: omitted[0].At}, omitted: len(omitted), until: omitted[len(omitted)-1].At}
-	return slices.Concat(lines[:limit/2], []*entry{gap}, lines[len(lines)-(limit-1)/2:]), false
+	head, hidden := limit/2, len(lines)-limit+1
+	// If the gap would hide the subject, it begins after that line, which then follows a gap of its own.
+	subject := slices.IndexFunc(lines, func(line *entry) bool { return s.isSubject(&line.Step) })
+	switch {
+	case subject < head || subject >= head+hidden || head < 2:
+	case subject == head+hidden-1:
+		head--
+	default:
+		return withGap(withGap(lines, subject+1, head+hidden), head-2, subject), false
+	}
+	return withGap(lines, head, head+hidden), false
+}
+
+// withGap replaces some lines with one that counts them.
+func withGap(lines []*entry, from, until int) []*entry {
+	gap := &entry{Step: Step{At: lines[from].At}, omitted: until - from, until: lines[until-1].At}
+	return slices.Concat(lines[:from], []*entry{gap}, lines[until:])
 }
 
 // writeSteps writes the steps, with the faults between them.

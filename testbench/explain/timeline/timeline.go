@@ -39,8 +39,14 @@ func (s *Timeline) WriteText(w io.Writer) error {
 		p.Line("")
 	}
 	s.writeSteps(p)
+	if s.showsInterleaving() {
+		s.interleaving.write(p)
+	}
 	if s.inferred && slices.ContainsFunc(s.Steps, func(step Step) bool { return step.Actor == trace.Stdout && step.Cause != "" }) {
 		p.Line(`The nodes did not trace their output. Except for a reply, "because of" is inferred: it names the last message received.`)
+		if s.showsInterleaving() {
+			p.Line("The request to which an interleaved step belongs is inferred in the same way.")
+		}
 	}
 	if s.inferred && len(s.Missing) > 0 && !s.ofRequests {
 		p.Line("If the nodes are built on Eddy, repeat the run with --trace full to see which actor had a lost value last.")
@@ -50,6 +56,8 @@ func (s *Timeline) WriteText(w io.Writer) error {
 	}
 	return p.Err()
 }
+
+func (s *Timeline) showsInterleaving() bool { return s.interleaving != nil && s.filter.Any() }
 
 // writeHolders writes how many nodes have the value, and why the others do not.
 func (s *Timeline) writeHolders(p *Printer) {
