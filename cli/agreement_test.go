@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"eddy/cli/internal/slowest"
+	"eddy/cli/internal/top"
 	"eddy/internal/test/testscale"
 	"eddy/testbench/explain/timeline"
 	"eddy/testbench/stored"
@@ -48,10 +49,22 @@ func TestAllViewsOfARunAgree(t *testing.T) {
 		t.Run(fmt.Sprint("chain", seed), func(t *testing.T) {
 			a := checkRun(t, chainRun(t, mistake, fmt.Sprint("--service-time 100us --seed ", seed, flags)), "broadcast", seen)
 			a.checkChains()
+			a.checkBusyShare()
+		})
+	}
+	// These nodes forward requests to shards on one node, or to a store.
+	sharded := [][2]string{{"kafka", ""}, {"g-counter", "store"}, {"g-counter", "get-put"}, {"kafka", "get-push"}}
+	for seed := range testscale.Sweep(3, 3, 4, 80) {
+		c, flags := sharded[seed%4], drawnFaults(rand.New(rand.NewPCG(seed, 151)), "partition", "pause", "loss")
+		t.Run(fmt.Sprint("shards", seed), func(t *testing.T) {
+			dir, _ := shardedRun(t, c[0], c[1], fmt.Sprint("--trace full --service-time 100us --seed ", seed, flags))
+			a := checkRun(t, dir, c[0], seen)
+			a.checkClocks()
+			a.checkBusyShare()
 		})
 	}
 	if testscale.Offset() == 0 {
-		expectSeen(t, seen, "handler", "timeout", "crash", "missing value", "trail", "hop")
+		expectSeen(t, seen, "handler", "timeout", "crash", "missing value", "trail", "hop", "reply", "awaited step")
 	}
 	if testscale.Seeds(0, 0, 1) == 1 && testscale.Offset() == 0 {
 		expectSeen(t, seen, "failed", "unknown", "late", "lost message", "missing value", "slowest value", "warning")
@@ -176,7 +189,9 @@ type rawMessage struct {
 type rawRecord struct {
 	Time                          int64
 	Level, Event, Node, Actor, ID string
-	Cause                         string
+	Cause, Src, Dest, Type        string
+	Clock                         uint64
+	Body                          json.RawMessage
 	Runtime                       bool
 	Took                          time.Duration `json:"took_ns"`
 }
@@ -596,6 +611,60 @@ func (a *agreement) checkChains() {
 	a.equal("fact without its sender", 0, a.count(`facts f where about = 'learned' and not exists (select 1 from messages m
 		where m.id = f.origin and m.src = f.src and m.dest = f.node
 		  and (m.body->>'message' = f.value or f.value in (select value from json_each(m.body, '$.messages'))))`))
+}
+
+// checkClocks checks that a record has a later clock than its cause, and a reply a later one than its request and all
+// work for it. The nodes' handlers must await all that they begin.
+func (a *agreement) checkClocks() {
+	type call struct {
+		node, peer string
+		msgID      int64
+	}
+	handled, sent, replies := make(map[[2]string]rawRecord), make(map[call]rawRecord), make(map[[2]string]rawRecord)
+	numbers := func(r rawRecord) (n struct {
+		MsgID     int64 `json:"msg_id"`
+		InReplyTo int64 `json:"in_reply_to"`
+	}) {
+		a.into(&n, string(r.Body))
+		return n
+	}
+	for _, r := range a.records {
+		switch {
+		case r.Level != "" || r.ID == "" || r.Actor == "stdin":
+		case r.Actor != "stdout":
+			handled[[2]string{r.Node, r.ID}] = r
+		case strings.HasSuffix(r.Type, "_ok"):
+			replies[[2]string{r.Node, r.Cause}] = r
+		default:
+			sent[call{r.Node, r.Dest, numbers(r).MsgID}] = r
+		}
+	}
+	expectOrder := func(what string, first, second rawRecord) {
+		if first.Clock == 0 || second.Clock == 0 {
+			return
+		}
+		a.seen[what]++
+		if first.Clock >= second.Clock {
+			a.Fatalf("%s: %s has the clock %d, and the later %s has %d", what, first.ID, first.Clock, second.ID, second.Clock)
+		}
+	}
+	for _, r := range a.records {
+		expectOrder("cause", handled[[2]string{r.Node, r.Cause}], r)
+		if r.Actor == "stdin" && strings.HasSuffix(r.Type, "_ok") {
+			request := sent[call{r.Node, r.Src, numbers(r).InReplyTo}]
+			expectOrder("reply", request, r)
+			r.Cause = request.Cause
+		}
+		for cause := r; cause.Cause != "" && r.Actor != "stdout"; cause = handled[[2]string{r.Node, cause.Cause}] {
+			if reply := replies[[2]string{r.Node, cause.Cause}]; r.Time <= reply.Time { // Otherwise, the call had timed out.
+				expectOrder("awaited step", r, reply)
+			}
+		}
+	}
+}
+
+// checkBusyShare compares the busiest actor in the records, the summary, the page and eddy top.
+func (a *agreement) checkBusyShare() {
 	var from, until, busy time.Duration = math.MaxInt64, 0, 0
 	for _, op := range a.operations {
 		if !op.invoked.Final {
@@ -614,7 +683,41 @@ func (a *agreement) checkChains() {
 	if share := float64(busy) / float64(until-from); math.Abs(share/busiest.Share-1) > 0.03 {
 		a.Errorf("the summary has %+v, and the records a share of %v", busiest, share)
 	}
-	if !slices.ContainsFunc(a.page.Charts, func(c struct{ Title, Note string }) bool { return c.Title == "actors: % of the time in handlers" }) {
-		a.Errorf("the page has the charts %v", a.page.Charts)
+	a.compareBusyShares()
+}
+
+func (a *agreement) compareBusyShares() {
+	var onPage float64
+	for _, c := range a.page.Charts {
+		if _, note, found := strings.Cut(c.Note, "The busiest under load is "); found && c.Title == "actors: % of the time in handlers" {
+			fmt.Sscanf(note, "%s %s with %f", new(string), new(string), &onPage)
+		}
+	}
+	inTop := decoded[top.Table](a.T, eddyOutput(a.T, "top --json --fold none", a.dir)).Rows[0].Busy
+	share, rounding := a.summary.Busiest.Share, 0.0051
+	if share >= 0.1 {
+		rounding = 0.51
+	}
+	if share == 0 || inTop != share || math.Abs(onPage-100*share) > rounding {
+		a.Errorf("the busiest actor has a share of %v in the summary, %v in top, and %v %% on the page", share, inTop, onPage)
+	}
+}
+
+// A live node has both records and metrics, and its metrics include the time that it takes to write the records.
+func TestBusyShareAgreesIfMetricsExceedTheRecords(t *testing.T) {
+	dir, _ := shardedRun(t, "g-counter", "", "--node-count 1 --rate 50 --time-limit 1.5 --seed 1 --trace full --service-time 100us")
+	a, log := &agreement{T: t, dir: dir}, filepath.Join(stored.LogDir, "n0.log")
+	text := a.file(log)
+	for second := range 2 {
+		text += fmt.Sprintf(`{"level":"info","time":%d,"event":"metrics","node":"n0","interval_ns":1000000000,"actors":[{"actor":"handlers","handled":99,"busy_ns":80000000}]}`+"\n",
+			time.Date(2025, 1, 1, 0, 0, second+1, 0, time.UTC).UnixNano())
+	}
+	if err := os.WriteFile(filepath.Join(dir, log), []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	a.read()
+	a.compareBusyShares()
+	if share := a.summary.Busiest.Share; math.Abs(share-0.08) > 1e-6 {
+		t.Errorf("the share is %v, want 0.08", share)
 	}
 }

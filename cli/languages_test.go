@@ -121,6 +121,7 @@ func checkNode(t *testing.T, bin string, args []string, wrong string, valid chec
 	if err := report.Terminal(&text, out.Results, out.Meta); err != nil {
 		t.Fatal(err)
 	}
+	followReport(t, out.Meta.Dir, text.String())
 	told := out.Meta.Cause
 	if valid != checker.Invalid {
 		told = strings.Join(strings.Fields(text.String()), " ")

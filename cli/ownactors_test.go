@@ -342,3 +342,10 @@ func TestProgramWithoutActorsSaysSoOnlyIfAsked(t *testing.T) {
 		expectMatches(t, eddy(2, run+" --actor a:mailbox=1"), `--actor cannot be used with --bin \S+: it [^.]*`+c.why)
 	}
 }
+
+func TestNodesThatHaveExitedAreNotSaidToHaveNoActors(t *testing.T) {
+	report := ownShell(t)(1, "sim echo --bin BIN --node-count 1 --rate 30 --time-limit 1 --seed 1 --pauses never --trace full --quiet -- crashing")
+	if strings.Contains(report, "found no actors") || !strings.Contains(report, "exited") {
+		t.Errorf("want an exit, and no warning about actors:\n%s", report)
+	}
+}

@@ -2,6 +2,8 @@ package cli
 
 import (
 	"bytes"
+	"os/exec"
+	"path/filepath"
 	"reflect"
 	"runtime"
 	"slices"
@@ -133,6 +135,7 @@ func TestASearchOverManyRunsDoesNotDependOnTheNumberOfCores(t *testing.T) {
 }
 
 // If the deliberate bugs went undetected, a service's other tests would prove less than they appear to.
+// This test also checks that reports lead to their evidence: for one bug of each service, or at the level deep for all.
 func TestConsecutiveSeedsFindEveryDeliberateBug(t *testing.T) {
 	t.Parallel()
 	testscale.CheckOnly(t)
@@ -142,10 +145,25 @@ func TestConsecutiveSeedsFindEveryDeliberateBug(t *testing.T) {
 	}
 	bugs = slices.DeleteFunc(bugs, func(b many.Bug) bool { return b.Name == many.NoBug })
 	hunts := many.Hunts{Searches: []string{search.Random}, Repetitions: 1, Seeds: 500, Limit: time.Hour, First: 1}
+	followed := make(map[string]bool)
 	for _, h := range hunts.Make(t.Context(), bugs, func(int, int) {}) {
 		if !h.Found {
 			t.Errorf("%s: %d seeds do not find %s", h.Service, h.Seeds, h.Bug)
+			continue
 		}
+		t.Run(h.Service+" "+h.Bug, func(t *testing.T) {
+			if followed[h.Service] {
+				testscale.DeepOnly(t)
+			}
+			followed[h.Service] = true
+			store := t.TempDir()
+			run := exec.Command(eddyProgram(t), cmdline.With(strings.Fields(h.Command)[1:], "--quiet", "--store", store)...)
+			report, err := run.CombinedOutput()
+			if run.ProcessState.ExitCode() != 1 {
+				t.Fatalf("%s: %v, want exit status 1:\n%s", h.Command, err, report)
+			}
+			followReport(t, filepath.Join(store, "latest"), string(report))
+		})
 	}
 }
 

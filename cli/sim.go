@@ -301,7 +301,7 @@ func (c *simCommand) runOnce(s sim.Simulation) error {
 	} else {
 		outcome = s.Record(c.to.Store, attend)
 	}
-	if c.trace.On() && s.Options.Trace.On() && outcome.Results.Stats.OKCount > 0 && outcome.Run.Actors.Handled == 0 {
+	if c.trace.On() && s.Options.Trace.On() && command.HadNoActors(&outcome) {
 		outcome.Meta.Warnings = append(outcome.Meta.Warnings, "--trace found no actors: a program must call node.Run, or give its actor system the option node.Instrument().")
 	}
 	if held, ok := s.Programs.(programs.Held); ok {

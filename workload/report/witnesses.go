@@ -15,6 +15,7 @@ func (p *Page) witnesses(r checker.Results, nodeOf func(int) string) {
 	if len(r.Witnesses) == 0 {
 		return
 	}
+	r.Witnesses = firstOfEachKind(r.Witnesses)
 	p.section()
 	p.Line("  " + p.strong(witnessTitle(r)) + p.Faint("  [index in the history]"))
 	if w, ok := r.Workload.(WitnessWriter); ok {
@@ -24,6 +25,21 @@ func (p *Page) witnesses(r checker.Results, nodeOf func(int) string) {
 	for _, w := range r.Witnesses {
 		p.Paragraph("", "", Clip(string(w.Value)), "    ")
 	}
+}
+
+// anomaliesShown is the number of anomalies of one kind that a report prints.
+const anomaliesShown = 3
+
+// firstOfEachKind limits the witnesses that list their operations. The others, such as lost values, take one line each.
+func firstOfEachKind(all []checker.Witness) (shown []checker.Witness) {
+	counts := make(map[string]int)
+	for _, w := range all {
+		counts[w.Kind]++
+		if counts[w.Kind] <= anomaliesShown || len(w.Events) == 0 {
+			shown = append(shown, w)
+		}
+	}
+	return shown
 }
 
 func witnessTitle(r checker.Results) string {

@@ -11,9 +11,12 @@ import (
 	"eddy/workload/report"
 )
 
-// Summary reports how many values were added.
+// Summary reports how many values were added. A value that was never read may have been rejected, so it does not count.
 func (s *Results) Summary() string {
 	text := fmt.Sprintf("%s added, none lost", report.Plural(s.AttemptCount, "value", "values"))
+	if s.NeverReadCount > 0 {
+		text = fmt.Sprintf("%s of %s values added and read, none lost", report.Grouped(s.StableCount), report.Grouped(s.AttemptCount))
+	}
 	if s.ForgottenCount > 0 {
 		text += fmt.Sprintf(", %s forgotten by killed nodes", report.Grouped(s.ForgottenCount))
 	}
@@ -67,8 +70,12 @@ func (s *Results) FailedValues() []json.RawMessage { return s.Lost }
 
 // WriteFigures writes the number of values with each outcome, and their latencies.
 func (s *Results) WriteFigures(p *report.Page) {
-	p.Row("values", fmt.Sprintf("%s added: %s stable, %s lost, %s never read",
-		report.Grouped(s.AttemptCount), report.Grouped(s.StableCount), report.Grouped(s.LostCount), report.Grouped(s.NeverReadCount)))
+	verb := "added"
+	if s.NeverReadCount > 0 {
+		verb = "attempted"
+	}
+	p.Row("values", fmt.Sprintf("%s %s: %s stable, %s lost, %s never read",
+		report.Grouped(s.AttemptCount), verb, report.Grouped(s.StableCount), report.Grouped(s.LostCount), report.Grouped(s.NeverReadCount)))
 	if s.ForgottenCount > 0 {
 		p.Row("forgotten", fmt.Sprintf("%s, known only to killed nodes (allowed by --kills-forget): %s",
 			report.Plural(s.ForgottenCount, "value", "values"), examples(s.Forgotten)))

@@ -15,6 +15,7 @@ import (
 	"eddy/testbench/explain"
 	"eddy/testbench/explain/again"
 	"eddy/testbench/stored"
+	"eddy/trace"
 	"eddy/workload/report"
 )
 
@@ -32,6 +33,19 @@ func SuggestStrictActors(s sim.Simulation, out *testbench.Outcome) {
 	if again.NeedsCause(out) && !s.Options.StrictActors && vet.Applies(s) {
 		out.Meta.Next = append(out.Meta.Next, report.Step{Purpose: "check actors", Command: s.Command("--strict-actors")})
 	}
+}
+
+// HadNoActors reports whether the programs of a traced simulation have served requests without actors. A program that
+// has exited or was killed reports no statistics, so its log decides.
+func HadNoActors(out *testbench.Outcome) bool {
+	if out.Results.Stats.OKCount == 0 || out.Run.Actors.Handled > 0 {
+		return false
+	}
+	if out.Meta.Dir == "" {
+		return len(out.Results.Problems)+len(out.History.Faults()) == 0
+	}
+	run, err := trace.Open(out.Meta.Dir)
+	return err == nil && run.Untraced()
 }
 
 // ExplainTest adds an explanation of what went wrong first to the outcome of a failed eddy test run, as far as the

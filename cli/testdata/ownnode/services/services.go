@@ -5,6 +5,7 @@ package services
 import (
 	"errors"
 	"math/rand/v2"
+	"os"
 	"runtime/debug"
 	"slices"
 	"strconv"
@@ -26,6 +27,11 @@ var Named = map[string]node.Service{
 			panic(errors.New("the third request"))
 		}
 	}, actor.Restarts(1000, time.Second)),
+	"crashing": echo(func(handled int) {
+		if handled == 3 {
+			os.Exit(1)
+		}
+	}),
 	"set":    set(false),
 	"unruly": set(true),
 }

@@ -102,6 +102,9 @@ func (d *diagnosis) lookUp(ops []int) {
 			shown[len(shown)-1].txn = d.nameOfTxn(index)
 		}
 	}
+	if d.witness != nil && d.witness.Kind == analysis.CommitWentBack && len(shown) == 2 {
+		shown = d.commitsBefore(shown[0], shown[1])
+	}
 	d.requests = d.requestsOf(shown...)
 	if d.witness != nil {
 		d.describeWitness()

@@ -8,7 +8,9 @@ package diagnosis
 import (
 	"cmp"
 	"slices"
+	"strings"
 
+	"eddy/internal/lazy"
 	"eddy/testbench"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/timeline"
@@ -51,12 +53,19 @@ func Mechanism(run *trace.Run, out *testbench.Outcome) claim.Mechanism {
 	return diagnose(run, nil, out).cause().Mechanism
 }
 
+// namedMessage matches the label with which a cause names a message.
+var namedMessage = lazy.Regexp(` \(message ([\w.-]+[:/][^\s)]+)\)`)
+
 // Follow returns the message name or value that shows the subject of the explanation when passed to
 // `eddy trace --follow`, or "" if there is none. If the cause rests on a message, the output must include it.
 func (e *Explanation) Follow() string {
 	d, request, decisive := e.d, e.Cause.Request, ""
 	for _, event := range e.Cause.Events {
 		decisive = cmp.Or(event.Name, decisive)
+	}
+	named := namedMessage().FindAllStringSubmatch(e.Cause.Text, -1)
+	if named != nil && !slices.ContainsFunc(named, func(label []string) bool { return label[1] == decisive }) {
+		decisive = named[0][1]
 	}
 	switch {
 	case e.unread != nil:
@@ -81,8 +90,15 @@ func (e *Explanation) Follow() string {
 	return ""
 }
 
-// shows reports whether the timeline of a message or a value has the named message, or anything if the name is empty.
+// shows reports whether the text of a timeline has the named message, or anything if the name is empty.
 func (d *diagnosis) shows(of, name string) bool {
 	t, err := timeline.Follow(d.Run, of)
-	return err == nil && !t.Empty() && (name == "" || slices.ContainsFunc(t.Steps, func(s timeline.Step) bool { return s.ID == name }))
+	if err != nil || t.Empty() {
+		return false
+	}
+	var text strings.Builder
+	_ = t.WriteText(&text) // A Builder cannot fail.
+	withoutCauses := strings.ReplaceAll(text.String(), "because of "+name, "")
+	isStep := slices.ContainsFunc(t.Steps, func(s timeline.Step) bool { return s.ID == name })
+	return name == "" || isStep && (strings.Contains(withoutCauses, " "+name+" ") || strings.Contains(withoutCauses, " "+name+")"))
 }

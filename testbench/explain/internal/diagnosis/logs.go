@@ -3,10 +3,33 @@ package diagnosis
 import (
 	"slices"
 
+	"eddy/internal/model"
+	"eddy/internal/text/jsontext"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/internal/logs"
 	"eddy/workload/history"
 )
+
+// commitsBefore returns the operations that show a committed offset going back: the one that listed the lower offset,
+// the one with the higher offset, and the last commit of the lower offset in between, if there is one. A commit is the
+// last request of a poll.
+func (d *diagnosis) commitsBefore(list, higher operation) []operation {
+	offsetIn := func(offsets []byte) string { return string(jsontext.Field(offsets, d.witness.Keys[0])) }
+	listed := offsetIn(d.History[list.last].Extra)
+	higher.byLast = true
+	all := []operation{list, higher}
+	commitsListed := func(q *model.Request, body []byte) bool {
+		return q.Type == "commit_offsets" && q.Op != nil && q.Op.Last > higher.first && q.Sent <= list.end &&
+			listed != "" && offsetIn(jsontext.Field(body, "offsets")) == listed
+	}
+	d.warn(d.model.Exchanges(commitsListed, func(x *model.Exchange) error {
+		lower := *d.operationAt(x.Op.First)
+		lower.byLast = true
+		all = append(all[:2], lower)
+		return nil
+	}))
+	return all
+}
 
 // wrongLogs proposes the first wrong reply in a kafka run as the cause, with
 // the events that led to it.

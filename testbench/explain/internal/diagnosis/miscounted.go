@@ -82,6 +82,7 @@ func (c *miscount) missing() claim.Claim {
 	found.Detail = "missing"
 	found.Text += " is missing from the sum of " + c.node
 	if why := c.whyMissing(); why != nil {
+		c.useStoredNames(why)
 		found.Reason, found.Mechanism, found.Text = why, why.Mechanism, found.Text+": "+why.Text
 	}
 	return found

@@ -35,7 +35,7 @@ func (c *miscount) repeated(times int64) claim.Claim {
 		d := received[i]
 		node, until, times, received = d.src, d.sent, d.times, received[:i]
 		evidence = c.sending(d)
-		passed = fmt.Sprintf(". The %s, sent at %s, already included it more than once", words(d), report.Seconds(d.sent))
+		passed = fmt.Sprintf(". The %s, sent at %s, already included it more than once", c.words(d), report.Seconds(d.sent))
 	}
 	arrivals := slices.DeleteFunc(slices.Clone(received), func(d delivery) bool { return d.dest != node || d.at > until })
 	switch {
@@ -49,7 +49,7 @@ func (c *miscount) repeated(times int64) claim.Claim {
 		a, b := arrivals[0], arrivals[len(arrivals)-1]
 		evidence = c.sending(b)
 		found.Text += fmt.Sprintf(". %s received it in %s at %s, and again in %s at %s",
-			node, words(a), report.Seconds(a.at, b.at), words(b), report.Seconds(b.at, a.at))
+			node, c.words(a), report.Seconds(a.at, b.at), c.words(b), report.Seconds(b.at, a.at))
 		if slices.ContainsFunc(c.seen.lost, func(r delivery) bool {
 			return r.src == a.dest && r.dest == a.src && r.answeredTo == a.request
 		}) {
@@ -59,7 +59,7 @@ func (c *miscount) repeated(times int64) claim.Claim {
 	found.Text += passed
 	found.Events = append(found.Events, evidence...)
 	slices.SortStableFunc(found.Events, func(a, b claim.Event) int { return cmp.Compare(a.At, b.At) })
-	if evidence == nil { // No message shows the second copy, so there is nothing to follow.
+	if evidence == nil && c.Run.Untraced() { // No record shows the second copy, so there is nothing to follow.
 		found.Request = ""
 	}
 	return found

@@ -84,6 +84,7 @@ type operation struct {
 	began, end    time.Duration
 	txn           string // see [request]
 	joined        *model.Operation
+	byLast        bool // its last request stands for it, and not its first
 }
 
 // operationsOf returns the operations of a run in the order in which they began.
@@ -107,7 +108,7 @@ type candidate struct {
 	addressed     bool // whether any node has sent the client a message since the request
 }
 
-// requestsOf returns the first request of each of the given operations, in the same order. It finds none if the run has
+// requestsOf returns one request for each of the given operations, in the same order. It finds none if the run has
 // no message journal. Unlike the model, it also accepts a reply that the client has ignored because of its form.
 func (d *diagnosis) requestsOf(all ...operation) (found []request) {
 	if len(all) == 0 {
@@ -117,7 +118,11 @@ func (d *diagnosis) requestsOf(all ...operation) (found []request) {
 	_, err := d.model.Requests()
 	err = cmp.Or(err, d.model.Messages(func(m *model.Message) error {
 		for i, w := range all {
-			switch c, q := candidates[i], w.joined.FirstRequest; {
+			q := w.joined.FirstRequest
+			if w.byLast {
+				q = w.joined.LastRequest
+			}
+			switch c := candidates[i]; {
 			case q != nil && q.ID != "" && q.Number == m.ID:
 				candidates[i] = &candidate{
 					request: request{name: q.ID, node: q.Node, body: jsontext.Abbreviate(m.Body, bodyBytesMax), sent: m.At, ended: w.end, txn: w.txn,

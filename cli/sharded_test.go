@@ -1,0 +1,156 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"eddy/cli/service"
+	"eddy/cli/testdata/ownnode/services"
+	"eddy/testbench/explain/timeline"
+)
+
+// shardedRun simulates [services.ShardedCounter] or [services.ShardedKafka], and returns its directory and its report.
+func shardedRun(t *testing.T, workload, mistake, flags string) (dir, report string) {
+	t.Helper()
+	w, err := eddy.Workloads.Named(workload)
+	if err != nil {
+		t.Fatal(err)
+	}
+	serve := services.ShardedCounter(mistake)
+	if workload == "kafka" {
+		serve = services.ShardedKafka(mistake)
+	}
+	store := t.TempDir()
+	args := strings.Fields("sim " + workload + " --strict --no-actor-checks --quiet " + flags)
+	var printed string
+	quietly(t, func() {
+		printed = os.Stdout.Name()
+		Run(append(args, "--store", store), Service{Workload: *w, Flags: service.Fixed(serve)})
+	})
+	text, err := os.ReadFile(printed)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return filepath.Join(store, "latest"), string(text)
+}
+
+var (
+	messageIDs       = regexp.MustCompile(`\b(c\d+/\d+|n\d+(\.\w+)?[/:][\d.]*\d|\w+-kv/n\d+-\d+)`)
+	suggestedCommand = regexp.MustCompile(`trace \S+ --follow (.*)`)
+)
+
+// followReport checks that every ID in a report is in its run, and that the suggested command shows a message that the
+// report names. It returns the output of that command, or "" if there is none.
+func followReport(t *testing.T, dir, report string) (story string) {
+	t.Helper()
+	program := eddyProgram(t)
+	for _, id := range messageIDs.FindAllString(suggestedCommand.ReplaceAllString(report, ""), -1) {
+		if out, err := exec.Command(program, "trace", dir, "--follow", id).CombinedOutput(); err != nil {
+			t.Errorf("%s\nThat ID is from this report:\n%s", out, report)
+		}
+	}
+	if found := suggestedCommand.FindStringSubmatch(report); found != nil {
+		out, err := exec.Command("sh", "-c", `"$0" `+found[0], program).CombinedOutput()
+		if err != nil {
+			t.Errorf("%s fails: %s", found[0], out)
+		}
+		story = string(out)
+	}
+	var named []string
+	for _, label := range regexp.MustCompile(`\(message\s+(\S+[/:]\S+)\)`).FindAllStringSubmatch(report, -1) {
+		named = append(named, regexp.QuoteMeta(label[1]))
+	}
+	if named != nil && !regexp.MustCompile(`(stdin|stdout) +(`+strings.Join(named, "|")+`) `).MatchString(story) {
+		t.Errorf("the suggested command shows none of %v:\n%s\n%s", named, report, story)
+	}
+	return story
+}
+
+func TestReportAndItsCommandShowTheDecisiveMessages(t *testing.T) {
+	const (
+		load   = "--node-count 2 --concurrency 3n --rate 200 --time-limit 2 --recovery 1s --seed 1 --stalls off "
+		slow   = "--service-time 1ms"
+		shared = `Interleaved at n0 shard/\d, `
+	)
+	race := func(read, write string) string {
+		step := func(who, what string) string { return `.* ` + who + ` request \S+ \w+ \S+ ` + what + ` ` }
+		reads := "(" + step("this", read) + step("other", read) + "|" + step("other", read) + step("this", read) + ")"
+		return reads + "(" + step("this", write) + step("other", write) + "|" + step("other", write) + step("this", write) + ")"
+	}
+	for _, c := range []struct{ workload, mistake, flags, want string }{
+		{"g-counter", "get-put", slow, shared + race("services.get", "services.put")},
+		{"g-counter", "get-sleep-put", "", shared + race("services.get", "services.put")},
+		{"g-counter", "store", "--latency 5 --latency-dist exponential", `Interleaved at key "sum" of lin-kv, ` + race("read", "write")},
+		{"g-counter", "twice", "", `services.push .* services.push .* add_ok`},
+		{"g-counter", "sends-once", "--p-loss 0.1", `delta to n\d .* DROPPED`},
+		{"kafka", "get-put", slow, shared + race("services.get", "services.put")},
+		{"kafka", "get-push", slow, `acknowledged at offset \d+ .* returned it at offset .*` + shared + race("services.get", "services.push")},
+		{"kafka", "last-commit-wins", "--latency 50 --concurrency 5n --time-limit 4 --key-count 1 --max-writes-per-key 1000 --seed 3", `^c\S+ commit_offsets, .* services.put`},
+	} {
+		t.Run(c.workload+" "+c.mistake, func(t *testing.T) {
+			dir, report := shardedRun(t, c.workload, c.mistake, load+c.flags)
+			story := followReport(t, dir, report)
+			t.Log(report, story)
+			expectMatches(t, story, c.want)
+			if lines := strings.Count(story, "\n"); lines > 40 {
+				t.Errorf("the command prints %d lines, want at most 40", lines)
+			}
+			for _, kind := range []string{"commit-went-back: ", "inconsistent-offsets: ", "duplicate: "} {
+				if n := strings.Count(report, kind); n > 3 {
+					t.Errorf("%s%d cases are printed, want at most 3", kind, n)
+				}
+			}
+		})
+	}
+}
+
+func TestRequestsInSequenceAreNotCalledInterleaved(t *testing.T) {
+	dir, _ := shardedRun(t, "kafka", "", "--node-count 1 --concurrency 1 --rate 30 --time-limit 1 --seed 1 --stalls off --trace full")
+	// Each commit follows its poll at the same instant.
+	commits := regexp.MustCompile(`(c\d+/\d+) commit_offsets from`).FindAllStringSubmatch(eddyOutput(t, "trace --type commit_offsets", dir), -1)
+	if len(commits) == 0 {
+		t.Fatal("the run has no commit")
+	}
+	for _, commit := range commits {
+		if story := eddyOutput(t, "trace --follow", commit[1], dir); strings.Contains(story, "Interleaved") {
+			t.Errorf("a single client has interleaved requests:\n%s", story)
+		}
+	}
+}
+
+func TestExcerptKeepsTheProgramsActorsAndJSONOmitsOtherRequests(t *testing.T) {
+	dir, report := shardedRun(t, "g-counter", "get-put", "--node-count 1 --concurrency 4 --rate 300 --time-limit 1 --seed 1 --stalls off --service-time 1ms")
+	id := suggestedCommand.FindStringSubmatch(report)[1]
+	excerpt, _, found := strings.Cut(eddyOutput(t, "trace --list 4 --follow", id, dir), "Interleaved")
+	if !found || strings.Count(excerpt, " shard/") != 2 || strings.Contains(excerpt, "handlers") {
+		t.Errorf("want the two steps of the shard, none of the runtime, and then an interleaving:\n%s", excerpt)
+	}
+	var types []string
+	for _, step := range decoded[timeline.Timeline](t, eddyOutput(t, "trace --json --follow", id, dir)).Steps {
+		types = append(types, step.Type)
+	}
+	if got, want := fmt.Sprint(types), "[add add services.get add.resume services.put add.resume add_ok]"; got != want {
+		t.Errorf("the steps are %s, want %s", got, want)
+	}
+}
+
+func TestReplyFollowsTheAwaitedOneInATraceOfMessages(t *testing.T) {
+	dir, _ := shardedRun(t, "g-counter", "", "--node-count 2 --rate 20 --time-limit 1 --seed 1 --stalls off --trace messages")
+	text, err := os.ReadFile(filepath.Join(dir, "node-logs", "n1.log"))
+	if err != nil || !strings.Contains(string(text), "add_ok") {
+		t.Fatalf("no add was recorded: %v", err)
+	}
+	var input rawRecord
+	for _, r := range jsonLines[rawRecord](t, string(text)) {
+		if r.Actor == "stdin" {
+			input = r
+		} else if r.Actor == "stdout" && r.Clock <= input.Clock {
+			t.Fatalf("%s has the clock %d, and the later %s has %d", input.ID, input.Clock, r.ID, r.Clock)
+		}
+	}
+}
