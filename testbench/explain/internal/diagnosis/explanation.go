@@ -63,9 +63,8 @@ func (e *Explanation) Follow() string {
 	for _, event := range e.Cause.Events {
 		decisive = cmp.Or(event.Name, decisive)
 	}
-	named := namedMessage().FindAllStringSubmatch(e.Cause.Text, -1)
-	if named != nil && !slices.ContainsFunc(named, func(label []string) bool { return label[1] == decisive }) {
-		decisive = named[0][1]
+	if label := namedMessage().FindStringSubmatch(e.Cause.Text); decisive == "" && label != nil {
+		decisive = label[1]
 	}
 	switch {
 	case e.unread != nil:
