@@ -2,8 +2,6 @@ package cli
 
 import (
 	"bytes"
-	"os/exec"
-	"path/filepath"
 	"reflect"
 	"runtime"
 	"slices"
@@ -14,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/command"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
@@ -21,6 +20,7 @@ import (
 	"eddy/testbench/many"
 	"eddy/testbench/many/search"
 	"eddy/workload/history"
+	"eddy/workload/report"
 )
 
 // soaked returns options with partitions, pauses, and lost, duplicated and reordered messages.
@@ -156,13 +156,22 @@ func TestConsecutiveSeedsFindEveryDeliberateBug(t *testing.T) {
 				testscale.DeepOnly(t)
 			}
 			followed[h.Service] = true
-			store := t.TempDir()
-			run := exec.Command(eddyProgram(t), cmdline.With(strings.Fields(h.Command)[1:], "--quiet", "--store", store)...)
-			report, err := run.CombinedOutput()
-			if run.ProcessState.ExitCode() != 1 {
-				t.Fatalf("%s: %v, want exit status 1:\n%s", h.Command, err, report)
+			o, nodeArgs, err := cmdline.Parse(eddy.Workloads, strings.Fields(h.Command)[2:])
+			if err != nil {
+				t.Fatal(err)
 			}
-			followReport(t, filepath.Join(store, "latest"), string(report))
+			o.NoProgressCheck = true // As in the hunt; some bugs flood the network during that check.
+			s, err := eddy.NewSimulation(o, nodeArgs, report.Meta{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			out := s.Record(t.TempDir(), nil)
+			command.ExplainRun(s, &out)
+			var text strings.Builder
+			if err := report.Terminal(&text, out.Results, out.Meta); err != nil || out.ExitStatus() == 0 {
+				t.Fatalf("%s: %v, want a failed run:\n%s", h.Command, err, &text)
+			}
+			followReport(t, out.Meta.Dir, text.String())
 		})
 	}
 }
