@@ -389,6 +389,8 @@ type Cluster struct {
 	pauses      []goroutines.Pause
 	guests      map[string]*Guest   // latest incarnation of each node
 	waits       map[string][]string // where each node's goroutines wait; a program can report that only once
+
+	holdsAtStart bool // the time of the hold has passed before its node has started
 }
 
 // NewCluster returns a cluster of nodes with the given IDs. The first node runs the first executable, and so on. If
@@ -432,6 +434,9 @@ func (c *Cluster) Start(w *actor.Simulator, id string, out func(line []byte)) si
 	g.Sockets.Begin(g.arm)
 	c.guests[id] = g
 	g.program = g.home.Start(g, seed)
+	if c.holdsAtStart && id == c.config.Hold.Node {
+		c.hold(w)
+	}
 	g.arm()
 	return g
 }
@@ -495,13 +500,18 @@ func (c *Cluster) waiting(ids []string) (lines []string) {
 
 // hold schedules the point at which the run is suspended for a debugger.
 func (c *Cluster) hold(w *actor.Simulator) {
-	if hold := c.config.Hold; hold.Node != "" {
-		w.At(hold.At, func() {
-			if g := c.guests[hold.Node]; g != nil && !g.killed && !g.ended {
-				if p, can := g.program.(Holds); can {
-					p.Hold(hold.Say)
-				}
-			}
-		})
+	hold := c.config.Hold
+	if hold.Node == "" {
+		return
 	}
+	w.At(hold.At, func() {
+		g := c.guests[hold.Node]
+		c.holdsAtStart = g == nil
+		if g == nil || g.killed || g.ended {
+			return
+		}
+		if p, can := g.program.(Holds); can {
+			p.Hold(hold.Say)
+		}
+	})
 }
