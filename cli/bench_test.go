@@ -60,7 +60,7 @@ func TestSweepCoversTheGridAndLeavesOutUselessFlags(t *testing.T) {
 
 func TestReplayedSweepIsTheSame(t *testing.T) {
 	s, text := swept(t, "broadcast", "--challenge", "3b", "--time-limit", "3", "--seeds", "2", "--vary", "topology=star,line", "--", "--interval", "70ms")
-	if strings.Join(s.Command, " ") != "broadcast --seed=1 --seeds=2 --challenge=3b --time-limit=3 --vary topology=star,line -- --interval 70ms" {
+	if strings.Join(s.Command, " ") != "broadcast --seed=1 --seeds=2 --challenge=3b --jitter=50us --time-limit=3 --vary topology=star,line -- --interval 70ms" {
 		t.Errorf("the command is %q", s.Command)
 	}
 	path := filepath.Join(t.TempDir(), "first.csv")

@@ -197,7 +197,7 @@ func TestEveryFigureOfBenchFollowsFromTheHistories(t *testing.T) {
 			eddyOutput(t, "bench "+flags+" --vary-test rate=20,40 --seeds 3 --csv b.csv --markdown b.md")
 			values := make(map[[2]string][]float64) // by rate and column
 			for _, run := range csvRecords(t, "b-seeds.csv") {
-				eddyOutput(t, fmt.Sprintf("sim %s --same-world --stalls off --rate %s --seed %s", flags, run["rate"], run["seed"]))
+				eddyOutput(t, fmt.Sprintf("sim %s --same-world --jitter 50us --stalls off --rate %s --seed %s", flags, run["rate"], run["seed"]))
 				want := requestFigures(t, "store/latest", strings.HasPrefix(flags, "txn-rw-register"))
 				addCheckedFigures(t, "store/latest", want)
 				want["served_percent"] = (100 - want["unserved_percent"]) * min(1, parsedNumber(t, run["rate_reached"])/parsedNumber(t, run["rate"]))

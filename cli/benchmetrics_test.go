@@ -72,7 +72,7 @@ func TestBenchAgreesWithTheReportOfTheSameRun(t *testing.T) {
 			for _, name := range []string{"unserved requests", "served requests", "rate reached", "fell short of the rate"} { // The report has no rows for these.
 				delete(got, name)
 			}
-			report, _ := shell("'my tools/eddy' sim --same-world " + flags)
+			report, _ := shell("'my tools/eddy' sim --same-world --jitter 50us " + flags)
 			for name, want := range reportedMetrics(t, report) {
 				// The report rounds to two decimals or three digits.
 				if value, measured := got[name]; !measured || math.Abs(value-want) > max(0.01, want/200) {

@@ -8,7 +8,7 @@ import (
 	"eddy/actor"
 )
 
-// idle is a program that only waits for input, and can be held. The embedded interfaces stand for its unused methods.
+// idle is a program that can be held, but must stay paused. The embedded interfaces stand for its unused methods.
 type (
 	idle           struct{ Program }
 	idleHome       struct{ Home }
@@ -17,7 +17,6 @@ type (
 
 func (idleExecutable) Home([]string) Home       { return idleHome{} }
 func (idleHome) Start(*Guest, [32]byte) Program { return idle{} }
-func (idle) Continue() (Wait, bool)             { return Wait{Input: true}, true }
 func (idle) Hold(say func(string))              { say("attach") }
 
 func TestHoldWaitsUntilItsNodeHasStarted(t *testing.T) {
@@ -28,8 +27,8 @@ func TestHoldWaitsUntilItsNodeHasStarted(t *testing.T) {
 		hold := Hold{Node: "n1", At: at, Say: func(string) { held = append(held, w.Elapsed()) }}
 		c := NewCluster([]string{"n0", "n1"}, []Executable{idleExecutable{}}, Config{Hold: hold})
 		c.hold(w)
-		w.At(start/2, func() { c.Start(w, "n0", nil) })
-		w.At(start, func() { c.Start(w, "n1", nil) })
+		w.At(start/2, func() { c.Start(w, "n0", nil).Pause() })
+		w.At(start, func() { c.Start(w, "n1", nil).Pause() })
 		w.Run(time.Minute)
 		if !slices.Equal(held, []time.Duration{want}) {
 			t.Errorf("a hold for %v took place at %v, want once at %v", at, held, want)

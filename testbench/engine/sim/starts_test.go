@@ -99,7 +99,9 @@ func TestMessagesAndActionsWaitUntilANodeHasStarted(t *testing.T) {
 	o.Actions = []action.Action{{Do: action.DoPause, Nodes: o.Nodes()}}
 	nodes, _ := runGreeters(o, nil)
 	for _, id := range o.Nodes() {
-		if n := nodes[id]; n.greetings != 5 || n.first["hello"] <= n.first["init"] || n.first["pause"] != setupTime(&o) {
+		n := nodes[id]
+		late := n.first["pause"] - setupTime(&o) // The topology may have waited behind a greeting.
+		if n.greetings != 5 || n.first["hello"] <= n.first["init"] || late < 0 || late > time.Millisecond {
 			t.Errorf("%s got %d of 5 greetings, and the events %v; the setup takes %v", id, n.greetings, n.first, setupTime(&o))
 		}
 	}
