@@ -18,7 +18,7 @@
 //     dissemination takes. With [Config.IdealDelivery], each message arrives when it is due.
 //   - The wait is rounded down to whole milliseconds, like the sleep of Maelstrom's receiving
 //     thread: a message may arrive up to a millisecond early.
-//   - [Latency.Jitter] extends that wait, as if the receiver had woken up late. The messages behind wait too, so
+//   - With [Latency.Jitter], the receiver wakes up after the due time instead. The messages behind wait too, so
 //     none overtakes another.
 //   - A partition drops a message when the receiver takes it, not when it is sent or due. A lost
 //     message still counts as sent.

@@ -297,9 +297,8 @@ func TestLatenciesFollowTheirDistribution(t *testing.T) {
 
 func TestJitterIsAddedToTheLatency(t *testing.T) {
 	const jitter = 50 * time.Microsecond
-	for exact, config := range map[time.Duration]Config{
-		0: constant(0), 99 * ms: constant(100), 100 * ms: {Latency: Latency{MeanMs: 100}, IdealDelivery: true},
-	} {
+	for _, config := range []Config{constant(0), constant(100), {Latency: Latency{MeanMs: 100}, IdealDelivery: true}} {
+		exact := time.Duration(config.Latency.MeanMs) * ms
 		added := func(jitter time.Duration) (all []time.Duration) {
 			config.Latency.Jitter = jitter
 			w := newWorld(config)
@@ -312,7 +311,7 @@ func TestJitterIsAddedToTheLatency(t *testing.T) {
 			slices.Sort(all)
 			return all
 		}
-		if d := added(0); d[0] != 0 || d[1000] != 0 {
+		if d := added(0); d[0] != d[1000] || d[0] > 0 {
 			t.Errorf("without jitter, messages take %v to %v more than %v", d[0], d[1000], exact)
 		}
 		if d := added(jitter); d[0] <= 0 || d[500] < jitter*8/10 || d[500] > jitter*12/10 {
