@@ -8,7 +8,11 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
+	"eddy/actor"
+	"eddy/actor/node"
+	"eddy/cli/internal/command"
 	"eddy/cli/service"
 	"eddy/cli/testdata/ownnode/services"
 	"eddy/testbench/explain/timeline"
@@ -152,5 +156,24 @@ func TestReplyFollowsTheAwaitedOneInATraceOfMessages(t *testing.T) {
 		} else if r.Actor == "stdout" && r.Clock <= input.Clock {
 			t.Fatalf("%s has the clock %d, and the later %s has %d", input.ID, input.Clock, r.ID, r.Clock)
 		}
+	}
+}
+
+func TestReportOfAnExitSuggestsTheLastInput(t *testing.T) {
+	s := simulated(t, shortOptions("kafka", 1), "")
+	s.Options.NodeCount, s.Options.Rate = 1, 50
+	s.Actors.Service = func(n *node.Node) error {
+		fail := func(*actor.Context[int]) actor.Actor[int] {
+			return actor.Func[int](func(*actor.Context[int], int) { panic("gone") })
+		}
+		actor.SpawnTicker[int](n, "ticker", 300*time.Millisecond, 0, actor.Spawn(n, "failing", fail, actor.Restarts(0, time.Minute)))
+		return services.ShardedKafka("")(n)
+	}
+	s = s.With(s.Options)
+	out := s.Record(t.TempDir(), nil)
+	command.ExplainRun(s, &out)
+	input := regexp.MustCompile(`last input .*"msg_id":(\d+).*, from (c\d+) `).FindStringSubmatch(out.Meta.Cause)
+	if input == nil || !strings.HasSuffix(strings.Join(out.Meta.Commands, "; "), "--follow "+input[2]+"/"+input[1]) {
+		t.Errorf("%q does not follow the last input of this cause: %s", out.Meta.Commands, out.Meta.Cause)
 	}
 }

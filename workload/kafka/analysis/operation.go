@@ -155,7 +155,7 @@ func (r *reader) readPoll(o *operation, op history.Op) string {
 		return pollForm
 	case n == 0 && op.Type == history.OK:
 		return pollForm + ". Maelstrom 0.2.3 writes the results of final polls only to history.txt: " +
-			"keep the same run's history.txt next to history.edn, or check that file instead"
+			"put the same run's complete history.txt next to history.edn"
 	case n == 0 || string(parts[0]) == "null":
 		return ""
 	}

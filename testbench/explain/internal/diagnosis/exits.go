@@ -22,35 +22,38 @@ const (
 )
 
 // beforeExit returns a sentence about the last messages that reached a node before it exited, or "" if there are none.
-// It describes the first exit of the run. Only a simulator knows the time of an exit exactly enough.
-func (d *diagnosis) beforeExit() string {
+// It describes the first exit of the run. Only a simulator knows the time of an exit exactly enough. name is the
+// ID of the very last message, if it has one.
+func (d *diagnosis) beforeExit() (text, name string) {
 	i := slices.IndexFunc(d.Stops, func(s claim.Stop) bool { return s.Exited })
 	if i < 0 || d.again == nil || d.usesSockets() {
-		return ""
+		return "", ""
 	}
 	exit := &d.Stops[i]
 	// The log may already quote the message, and a data race is not due to a single one.
 	if strings.Contains(exit.Logged, `"body":`) || strings.Contains(exit.Logged, "concurrent map") {
-		return ""
+		return "", ""
 	}
-	inFlight := make(map[int64]string)
+	type input struct{ body, name string }
+	inFlight := make(map[int64]input)
 	var last []string // the last message, and those that arrived together with it
 	var lastAt time.Duration
 	for m := range d.Messages(0, exit.At) {
-		body := inFlight[m.ID]
+		in := inFlight[m.ID]
 		delete(inFlight, m.ID)
 		switch {
 		case m.Kind == trace.MessageSent && m.Dest == exit.Node:
-			inFlight[m.ID] = quoted(m.Body)
-		case m.Kind == trace.MessageReceived && body != "" && m.At >= exit.At-inputDelayMax:
+			inFlight[m.ID] = input{quoted(m.Body), m.Name()}
+		case m.Kind == trace.MessageReceived && in.body != "" && m.At >= exit.At-inputDelayMax:
 			if m.At > lastAt+togetherMax {
 				last = nil
 			}
-			last, lastAt = append(last, fmt.Sprintf("%s, from %s at %s", body, m.Src, report.Seconds(m.At))), m.At
+			last, lastAt = append(last, fmt.Sprintf("%s, from %s at %s", in.body, m.Src, report.Seconds(m.At))), m.At
+			name = in.name
 		}
 	}
 	if !d.Covers(exit.At) || len(last) == 0 || len(last) > inputsShown {
-		return ""
+		return "", ""
 	}
-	return fmt.Sprintf(" The last input delivered to %s by %s was %s.", exit.Node, report.Seconds(exit.At), strings.Join(last, "; "))
+	return fmt.Sprintf(" The last input delivered to %s by %s was %s.", exit.Node, report.Seconds(exit.At), strings.Join(last, "; ")), name
 }

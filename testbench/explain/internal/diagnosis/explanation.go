@@ -26,6 +26,8 @@ type Explanation struct {
 
 	d      *diagnosis
 	unread *operation // the write with which the text begins, because no read returns it; nil if there is none
+
+	lastInput string // the ID of the last message before an exit, if the text quotes it
 }
 
 // Again repeats a run with the given options and records it.
@@ -42,7 +44,9 @@ func (d *diagnosis) explain(cause claim.Claim) *Explanation {
 	e.Text = d.text(&e.Cause)
 	e.addUnreadWrite()
 	e.addIncidents()
-	e.Text = capitalized(e.Text) + d.beforeExit() + d.loggedError()
+	var beforeExit string
+	beforeExit, e.lastInput = d.beforeExit()
+	e.Text = capitalized(e.Text) + beforeExit + d.loggedError()
 	e.addFaults()
 	d.warn(d.Err)
 	return e
@@ -67,6 +71,8 @@ func (e *Explanation) Follow() string {
 		decisive = label[1]
 	}
 	switch {
+	case e.Cause.Mechanism == claim.NodeStopped && decisive == "" && e.lastInput != "" && d.shows(e.lastInput, ""):
+		return e.lastInput
 	case e.unread != nil:
 		request = d.requestName(e.unread)
 	case e.Cause.Send != "" && d.shows(e.Cause.Send, ""):
