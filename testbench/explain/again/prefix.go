@@ -18,7 +18,7 @@ import (
 const (
 	// prefixMessagesMin is the size from which only a prefix of a run is traced. Below it, a whole trace is cheap.
 	prefixMessagesMin = 20_000
-	// PrefixDir is the directory, within that of a stored run, that has the files of its traced prefix.
+	// PrefixDir is the subdirectory of a stored run that holds the files of its traced prefix.
 	PrefixDir = "traced-start"
 )
 
