@@ -235,9 +235,9 @@ func (b *binding) resolveIn(h *heap, p Path) value {
 
 func (b *binding) translate(v value) (translated value) {
 	for _, r := range v {
-		translated = translated.union(b.resolve(r.To).change(func(t ref) ref {
-			return ref{r.At, t.To, r.Truncated || t.Truncated, r.Advanced || t.Advanced}
-		}))
+		for _, t := range b.resolve(r.To) {
+			translated = translated.add(ref{r.At, t.To, r.Truncated || t.Truncated, r.Advanced || t.Advanced})
+		}
 	}
 	return translated
 }

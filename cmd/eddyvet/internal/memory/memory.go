@@ -12,7 +12,7 @@
 package memory
 
 import (
-	"encoding/json"
+	"compress/flate"
 	"fmt"
 	"go/token"
 	"maps"
@@ -34,7 +34,7 @@ var Analyzer = &analysis.Analyzer{
 	Requires:   []*analysis.Analyzer{program.Analyzer, ignore.Analyzer},
 	Run:        run,
 	ResultType: reflect.TypeFor[[]analysis.Diagnostic](),
-	FactTypes:  []analysis.Fact{new(Summary)},
+	FactTypes:  []analysis.Fact{new(fact)},
 }
 
 // Requires are the analyzers that [Report] needs.
@@ -64,15 +64,6 @@ type Summary struct {
 	Literals    map[string]*Summary // in a fact: the function values that it returns or stores, by name
 }
 
-// AFact implements [analysis.Fact].
-func (*Summary) AFact() {}
-
-// GobEncode encodes s as JSON, because facts need a deterministic encoding and gob does not sort maps.
-func (s *Summary) GobEncode() ([]byte, error) { return json.Marshal(s) }
-
-// GobDecode is the inverse of GobEncode.
-func (s *Summary) GobDecode(data []byte) error { return json.Unmarshal(data, s) }
-
 // addWrite keeps one write for each path and its flags, and all writes of package-level variables, each of which
 // is reported.
 func (s *Summary) addWrite(w Access) {
@@ -99,6 +90,8 @@ type pkg struct {
 	sentTwice []Share
 	taskReads []Share // the captured memory that tasks read, by [stateName]
 	findings  []analysis.Diagnostic
+
+	compressor *flate.Writer // shared by all facts, because it is large
 }
 
 func run(pass *analysis.Pass) (any, error) {
@@ -120,10 +113,13 @@ func run(pass *analysis.Pass) (any, error) {
 		}
 	}
 	for _, f := range p.program.Funcs {
+		if p.ignore.InTest(f.Pos()) && !p.inActor[f] {
+			continue // Nothing is reported there, and a test that calls a whole program takes minutes to interpret.
+		}
 		if s, object := p.summaryOf(f), program.Object(f); s != nil && object != nil && object.Exported() {
-			fact := p.exported(*s, program.IsHandler(f))
-			fact.Literals = p.literalsOf(s)
-			pass.ExportObjectFact(object, fact)
+			exported := p.exported(*s, program.IsHandler(f))
+			exported.Literals = p.literalsOf(s)
+			p.exportSummary(object, exported)
 		}
 	}
 	p.checkGlobals(handlers)
@@ -154,7 +150,7 @@ func (p *pkg) summaryOf(fn *ssa.Function) *Summary {
 			pkg: p, fn: fn, summary: s, values: map[ssa.Value]value{},
 			sites: map[ssa.Instruction]int{}, released: map[token.Pos]bool{}, shared: map[Path]Path{},
 		}).run()
-	} else if object := program.Object(fn); object == nil || !p.pass.ImportObjectFact(object, s) {
+	} else if object := program.Object(fn); object == nil || !p.importSummary(object, s) {
 		return nil
 	}
 	maps.Copy(p.imported, s.Literals)

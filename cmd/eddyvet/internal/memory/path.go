@@ -117,10 +117,19 @@ const refsMax = 64
 
 func (v value) union(other value) value {
 	v = slices.Clip(v)
+	if slices.Equal(v, other) { // This is the usual case where two ways through a function join.
+		return v
+	}
 	for _, r := range other {
-		if len(v) < refsMax && !slices.Contains(v, r) {
-			v = append(v, r)
-		}
+		v = v.add(r)
+	}
+	return v
+}
+
+// add adds a reference to a value that is being built. Like append, it may use the spare capacity of v.
+func (v value) add(r ref) value {
+	if len(v) < refsMax && !slices.Contains(v, r) {
+		return append(v, r)
 	}
 	return v
 }
@@ -157,9 +166,9 @@ func (v value) as(steps string) value {
 func (v value) address(steps string) (address value) {
 	for _, r := range v {
 		if r.At == "" && r.To[0] == null {
-			address = address.union(pointerTo(Path(null)))
+			address = address.add(ref{To: Path(null)})
 		} else if r.At == "" && strings.Count(string(r.To), "/") < stepsMax {
-			address = address.union(pointerTo(r.To + Path(steps)))
+			address = address.add(ref{To: r.To + Path(steps)})
 		}
 	}
 	return address
