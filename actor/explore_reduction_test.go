@@ -1,3 +1,7 @@
+// These searches run in the simulator alone, so the race detector would only make them slower.
+
+//go:build !race
+
 package actor_test
 
 import (

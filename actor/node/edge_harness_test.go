@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -53,9 +54,13 @@ func (x *exchange) isServed() bool {
 	return x.replyType == x.typ+"_ok" && x.replied-x.sent <= 5*time.Second
 }
 
-// onBothNodes runs a test with a simulated and a live node. The test must call start.
+// onBothNodes runs a test with a simulated and a live node. The test must call start. The short form, which the gate
+// repeats under the race detector, has only the live node.
 func onBothNodes(t *testing.T, test func(r *rig)) {
-	t.Run("simulated", func(t *testing.T) { test(&rig{t: t}) })
+	debug.SetGCPercent(400) // These loads produce a lot of garbage.
+	if !testing.Short() {
+		t.Run("simulated", func(t *testing.T) { test(&rig{t: t}) })
+	}
 	t.Run("live", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) { test(&rig{t: t, isLive: true}) })
 	})

@@ -24,6 +24,9 @@ func TestPollingLetsVirtualTimePass(t *testing.T) {
 		"steps": func(t *task.Task, sum actor.Ref[add], _ int) { inSteps(t, 3, func(int) { _, _ = callAdd(t, sum, 0) }) },
 	} {
 		t.Run(name, func(t *testing.T) {
+			if testing.Short() && name != "actor" {
+				t.Skip("one loop is enough for the short form")
+			}
 			maxAttempts := 10_000
 			if name == "counted" {
 				maxAttempts = 60_000
