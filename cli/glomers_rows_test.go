@@ -190,14 +190,21 @@ func TestCommandOfAFailedRowReproducesAGoProgram(t *testing.T) {
 	testscale.CheckOnly(t) // It builds programs for the simulator.
 	const tutorial = "../docs/tutorial/"
 	bins := []string{"broadcast=" + tutorial + "2-flood", "3e=" + tutorial + "4-acknowledge", "1=" + tutorial + "2-flood", "2=" + writeNode(t) + " 'an argument'"}
+	p := *eddy
+	p.Challenges = slices.Clone(eddy.Challenges)
+	for i, c := range p.Challenges {
+		if c.Number != "3c" { // That one needs the time to meet a partition.
+			p.Challenges[i].Flags = slices.Concat([]string{"time-limit=3"}, c.Flags) // The first value counts.
+		}
+	}
 	for seed := range testscale.Sweep(1, 1, 1, 10) {
-		c := glomersCommand{program: eddy, engine: "sim", seed: glomersSeed + seed, bins: bins, topology: "tree4", only: []string{"1", "2", "3c", "3d", "3e"}}
+		c := glomersCommand{program: &p, engine: "sim", seed: glomersSeed + seed, bins: bins, topology: "tree4", only: []string{"1", "2", "3c", "3d", "3e"}}
 		rows, table := glomersRows(t, c)
 		var failed []string
 		for _, row := range rows {
 			if !row.Met || row.Failure != "" {
 				failed = append(failed, row.Challenge)
-				expectReproduced(t, eddy, row, table)
+				expectReproduced(t, &p, row, table)
 			}
 		}
 		if seed > 0 {

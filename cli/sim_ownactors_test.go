@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -32,8 +33,14 @@ func ownNode(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
+	ownNodeBuilds[isWASM(t)].Do(func() {
+		eddytest.Output(t, "sim echo --node-count 1 --time-limit 1 --seed 1 --no-store --quiet", engineFlag(t), "--bin", dir, "--", "echo")
+	})
 	return dir
 }
+
+// ownNodeBuilds lets one run on each engine fill the caches. Otherwise, parallel tests would all compile the same code.
+var ownNodeBuilds = map[bool]*sync.Once{false: {}, true: {}}
 
 // TestAsWebAssembly repeats the tests of a user's own actors on the engine that macOS has. The gate runs a sample.
 func TestAsWebAssembly(t *testing.T) {

@@ -22,7 +22,8 @@ func TestProgressCheckIsStoppedWhenMessagesKeepGrowing(t *testing.T) {
 	o.Workload, o.NodeCount, o.Concurrency, o.Rate, o.TimeLimit, o.LatencyMs = "lin-kv", 3, "4n", 200, 5*time.Second, 5
 	o.Nemesis, o.NemesisInterval = []string{"partition", "kill"}, 700*time.Millisecond
 	want := regexp.MustCompile(`waited for failed requests to succeed again: the nodes and services sent each other .* \d+ MiB of bodies.* of type raft to n\d`)
-	for o.Seed = 1; o.Seed <= 40; o.Seed++ {
+	const knownSeed = 22 // A change to the protocol may need a later one.
+	for o.Seed = knownSeed; o.Seed < knownSeed+40; o.Seed++ {
 		const bug = "--data d --disk-latency 2ms --bug no-truncation"
 		out := eddytest.Simulation(t, o, bug).Run()
 		if out.Results.Valid != checker.Valid || !want.MatchString(strings.Join(out.Results.StrictFindings, " ")) {

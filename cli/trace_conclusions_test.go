@@ -27,10 +27,10 @@ const faultless = " --node-count 3 --latency 20 --rate 60 --time-limit 1 --recov
 
 func TestConclusionsAboutEddysServicesAreTrue(t *testing.T) {
 	t.Parallel()
-	for flags, hasHolds := range map[string]bool{
-		"broadcast --trace full": true, "broadcast --trace off": true, "g-counter --trace full": false,
-		"kafka --trace full": true, "kafka --trace off": true,
-	} {
+	for _, flags := range testscale.Cases([]string{
+		"broadcast --trace off", "broadcast --trace full", "kafka --trace off", "kafka --trace full", "g-counter --trace full",
+	}, 2) {
+		hasHolds := !strings.HasPrefix(flags, "g-counter")
 		t.Run(flags, func(t *testing.T) {
 			t.Parallel()
 			if holds := followEveryRequest(t, eddytest.Executable(t), flags); (holds > 0) != hasHolds {

@@ -14,6 +14,7 @@ import (
 	"eddy/cli/internal/command"
 	"eddy/cli/testdata/ownnode/services"
 	"eddy/internal/test/eddytest"
+	"eddy/internal/test/testscale"
 	"eddy/testbench/explain/timeline"
 )
 
@@ -38,7 +39,7 @@ func TestReportAndItsCommandShowTheDecisiveMessages(t *testing.T) {
 		reads := "(" + step("this", read) + step("other", read) + "|" + step("other", read) + step("this", read) + ")"
 		return reads + "(" + step("this", write) + step("other", write) + "|" + step("other", write) + step("this", write) + ")"
 	}
-	for _, c := range []struct{ workload, mistake, flags, want string }{
+	for _, c := range testscale.Cases([]struct{ workload, mistake, flags, want string }{
 		{"g-counter", "get-put", slow, shared + race("services.get", "services.put")},
 		{"g-counter", "get-sleep-put", "", shared + race("services.get", "services.put")},
 		{"g-counter", "store", "--latency 5 --latency-dist exponential", `Interleaved at key "sum" of lin-kv, ` + race("read", "write")},
@@ -47,7 +48,7 @@ func TestReportAndItsCommandShowTheDecisiveMessages(t *testing.T) {
 		{"kafka", "get-put", slow, shared + race("services.get", "services.put")},
 		{"kafka", "get-push", slow, `acknowledged at offset \d+ .* returned it at offset .*` + shared + race("services.get", "services.push")},
 		{"kafka", "last-commit-wins", "--latency 50 --concurrency 5n --time-limit 4 --key-count 1 --max-writes-per-key 1000 --seed 3", `^c\S+ commit_offsets, .* services.put`},
-	} {
+	}, 3) {
 		t.Run(c.workload+" "+c.mistake, func(t *testing.T) {
 			dir, report := shardedRun(t, c.workload, c.mistake, load+c.flags)
 			story := eddytest.FollowReport(t, dir, report)

@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"eddy/internal/test/eddytest"
+	"eddy/internal/test/testscale"
 	"eddy/testbench/stored"
 )
 
@@ -120,12 +121,12 @@ func TestPartsOfADelayAddUpAndNameTheFault(t *testing.T) {
 		return total
 	}
 	const number = `([\d.]+ [num]?s)`
-	for _, c := range []struct{ flags, actions, fault string }{
+	for _, c := range testscale.Cases([]struct{ flags, actions, fault string }{
 		{"--trace full", "2s kill n0; 5s restart n0", "n0 killed"},
 		{"", "2s kill n0; 5s restart n0", "n0 killed"},
 		{"--trace full", "2s pause n1; 5s resume n1", "n1 paused"},
 		{"--trace full --node-count 25 --latency-dist exponential", "1s cut n7 n0,n1,n2,n3,n4,n5,n6,n8,n9,n10,n11,n12,n13,n14,n15,n16,n17,n18,n19,n20,n21,n22,n23,n24; 5s heal", "partition"},
-	} {
+	}, 2) {
 		_, dir := scriptedRun(t, "broadcast "+c.flags, c.actions)
 		slow := regexp.MustCompile(`value (\d+) took .*`).FindAllStringSubmatch(eddytest.Output(t, "trace", dir), -1)
 		if len(slow) == 0 {

@@ -13,7 +13,7 @@ import (
 
 var full = flag.Bool("full", false, "run the tests of repairs at the sizes that docs/broadcast.md reports")
 
-// scale returns a size for go test, for continuous integration, or for -full.
+// scale returns a size for go test, for the gate, or for -full.
 func scale(usual, check, large uint64) uint64 {
 	if *full {
 		return large

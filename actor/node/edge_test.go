@@ -25,10 +25,10 @@ func inBothModes(t *testing.T, test func(r *rig, o node.Options)) {
 }
 
 func TestOverloadedNodeServesAtItsCapacityAndRejectsTheRestInTime(t *testing.T) {
-	for _, c := range []struct {
+	for _, c := range testscale.Cases([]struct {
 		takes time.Duration
 		rate  int
-	}{{10 * ms, 200}, {10 * ms, 1000}, {100 * ms, 30}, {500 * ms, 4}} {
+	}{{10 * ms, 200}, {100 * ms, 30}, {500 * ms, 4}, {10 * ms, 1000}}, 3) {
 		t.Run(fmt.Sprint(c.takes, c.rate), func(t *testing.T) {
 			onBothNodes(t, func(r *rig) {
 				r.storeDelay = 5 * ms

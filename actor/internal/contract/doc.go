@@ -9,7 +9,7 @@
 //
 // # After a change to the runtime
 //
-// CI runs only a sample of the programs, so run all of these:
+// The gate runs only a sample of the programs, so run all of these:
 //
 //	go test ./actor/internal/contract -run Simulated -programs 10000
 //	go test -race ./actor/internal/contract -run 'Live$|Observed|Recorded' -programs 1000

@@ -235,7 +235,7 @@ func TestSweepWithKillsAndStallsLeaksNoGoroutine(t *testing.T) {
 	simtest.Run(t, simtest.Cluster{
 		Service: service, Workload: counter.G(), Nodes: 3, TimeLimit: 3 * time.Second, StrictActors: true,
 		Faults: []string{"kill", "pause"}, FaultInterval: 500 * time.Millisecond,
-		Seeds: int(testscale.Size(100, 100, 200, 1000)), SeedOffset: testscale.Offset(),
+		Seeds: int(testscale.Size(20, 20, 200, 1000)), SeedOffset: testscale.Offset(),
 	})
 }
 

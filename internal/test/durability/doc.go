@@ -22,7 +22,7 @@
 // backups and rollbacks of the whole cluster, and are checked with the models.
 //
 // Each row also runs at its limits: with small internal limits and faulty disks (limits_test.go), and over slow links
-// (links_test.go). Continuous integration runs a sample of their seeds.
+// (links_test.go). The gate runs a sample of their seeds.
 //
 // The rows of a service share 60 seeds in the gate, and 300 in .ci/run deep-services. These commands run more:
 //

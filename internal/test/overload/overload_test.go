@@ -113,7 +113,7 @@ var table = []struct {
 	{subject{workload: "lin-kv", flags: starter}, 2 * time.Millisecond},
 }
 
-// CI runs each row at twice its capacity. With -v, the test also runs ten times the capacity.
+// The gate runs each row at twice its capacity. With -v, the test also runs ten times the capacity.
 func TestTableKeepsMostOfItsCapacity(t *testing.T) {
 	loads := []float64{2}
 	if testing.Verbose() {

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 	"testing"
 
@@ -24,6 +25,7 @@ var starters map[string]node.Service
 func TestMain(m *testing.M) {
 	flag.Parse()
 	if starters != nil {
+		debug.SetGCPercent(400) // Simulated runs produce a lot of garbage.
 		os.Exit(m.Run())
 	}
 	if err := runWithStarters(); err != nil {

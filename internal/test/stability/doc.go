@@ -11,7 +11,7 @@
 //
 // Further seeds draw small internal limits, slow links and faulty disks, also for Raft; see limits_test.go.
 //
-// Continuous integration runs a sample. After a change to a protocol, run more:
+// The gate runs a sample. After a change to a protocol, run more:
 //
 //	go test -tags check ./internal/test/stability -runs 1000
 //	go test -tags check ./internal/test/stability -runs 1000 -v -run 'Drawn/^17$'  # one seed, with its settings and message counts

@@ -30,7 +30,7 @@ func TestOverlayAppliesToEverySupportedGo(t *testing.T) {
 	}
 }
 
-// Eddy's own module needs a newer Go, so CI cannot run this package's tests with the oldest supported version.
+// Eddy's own module needs a newer Go, so the gate cannot run this package's tests with the oldest supported version.
 func TestOldestSupportedGoRunsANode(t *testing.T) {
 	testscale.CheckOnly(t)
 	t.Setenv("GOTOOLCHAIN", "go1.25.0")
