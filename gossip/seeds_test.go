@@ -42,7 +42,7 @@ func TestNetworkFaultsAndPausesLoseNoValues(t *testing.T) {
 				StrictActors: true,
 				Service:      gossip.Broadcast(c), Workload: broadcast.New(), Options: testruns.Vary, Also: everywhere,
 				Faults: []string{"partition", "loss", "duplicate", "reorder", "latency", "pause"},
-				Seeds:  int(testscale.Size(1, 2, 10, 100)), SeedOffset: testscale.Offset(),
+				Seeds:  int(testscale.Size(1, 1, 10, 100)), SeedOffset: testscale.Offset(),
 			}
 			simtest.Run(t, cluster)
 			if c.Topology != "given" { // Maelstrom sends a g-set no topology

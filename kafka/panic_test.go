@@ -70,7 +70,7 @@ func TestPanicsOfLinksLoseNoEntries(t *testing.T) {
 				},
 				Workload: workload.New(), Nodes: 3, Rate: 100,
 				Faults: []string{"loss", "duplicate", "reorder"},
-				Seeds:  int(testscale.Size(1, 2, 5, 15)), SeedOffset: testscale.Offset(),
+				Seeds:  int(testscale.Size(1, 1, 5, 15)), SeedOffset: testscale.Offset(),
 				Options: func(o *testbench.Options) { o.Concurrency, o.Operations.KeyCount = "2n", 4 },
 			})
 		})

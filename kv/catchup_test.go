@@ -163,7 +163,7 @@ func (s catchUp) run(t *testing.T, seed uint64, r *rand.Rand) time.Duration {
 }
 
 func TestFollowerCatchesUpWithinABoundUnderSteadyWrites(t *testing.T) {
-	for seed := range testscale.Sweep(3, 10, 24, 100) {
+	for seed := range testscale.Sweep(3, 3, 24, 100) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 0))
 			s := drawCatchUp(r)

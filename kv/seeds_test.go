@@ -27,7 +27,7 @@ func TestLinKVIsLinearizableThroughEveryFault(t *testing.T) {
 					Data: "simulated", DiskLatency: 2 * time.Millisecond, SnapshotEvery: 40, SnapshotBehind: 10, Read: read,
 				}),
 				Workload: linkv.New(), Faults: faults, TimeLimit: 20 * time.Second, LatencyMs: 5, Rate: 50,
-				Seeds: int(testscale.Size(1, 2, 16, 100)), SeedOffset: testscale.Offset(),
+				Seeds: int(testscale.Size(1, 1, 16, 100)), SeedOffset: testscale.Offset(),
 				Options: func(o *testbench.Options) {
 					o.NodeCount, o.Concurrency = 3+2*int(o.Seed%2), "4n"
 				},

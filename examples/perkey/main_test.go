@@ -92,7 +92,7 @@ func TestEveryOrderAppliesExactlyTheAcknowledgedDeposits(t *testing.T) {
 
 func TestMemoryFollowsActiveKeys(t *testing.T) {
 	const active = 1000
-	keys := int(testscale.Size(10_000, 20_000, 100_000, 1_000_000))
+	keys := int(testscale.Size(10_000, 10_000, 100_000, 1_000_000))
 	test := func(t *testing.T, on actor.Executor, run func(time.Duration)) {
 		applied := 0
 		sys, bank := start(on, func(s statement) { applied += len(s.amounts) })

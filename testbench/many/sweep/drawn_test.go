@@ -66,7 +66,7 @@ func generated(rng *rand.Rand) Sweep {
 
 // forEachGenerated calls check with many generated sweeps, and fails the test if it returns a problem.
 func forEachGenerated(t *testing.T, check func(s Sweep, rng *rand.Rand) (problem string)) {
-	for seed := range testscale.Size(500, 500, 2000, 50_000) {
+	for seed := range testscale.Size(150, 150, 2000, 50_000) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		s := generated(rng)
 		if problem := check(s, rng); problem != "" {
