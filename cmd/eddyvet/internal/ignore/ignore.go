@@ -33,10 +33,7 @@ const directive = "//eddyvet:ignore"
 var rules = []string{"alias", "blocking", "capture", "clock", "decoded", "globals", "locals", "maporder"}
 
 // Set holds the parts of a package in which reports are suppressed.
-type Set struct {
-	spans []span
-	tests []*ast.File // all rules are suppressed in these
-}
+type Set struct{ spans []span }
 
 type span struct {
 	from, to token.Pos
@@ -45,14 +42,9 @@ type span struct {
 
 // Covers reports whether the rule is suppressed at pos.
 func (s *Set) Covers(rule string, pos token.Pos) bool {
-	return s.InTest(pos) || slices.ContainsFunc(s.spans, func(s span) bool {
+	return slices.ContainsFunc(s.spans, func(s span) bool {
 		return s.from <= pos && pos <= s.to && slices.Contains(s.rules, rule)
 	})
-}
-
-// InTest reports whether pos is in a test file. A file that has examples but no tests counts as ordinary code.
-func (s *Set) InTest(pos token.Pos) bool {
-	return slices.ContainsFunc(s.tests, func(f *ast.File) bool { return f.FileStart <= pos && pos <= f.FileEnd })
 }
 
 // Report reports d unless it is suppressed. The analyzer of the pass must require [Analyzer].
@@ -68,7 +60,7 @@ func run(pass *analysis.Pass) (any, error) {
 	for _, file := range pass.Files {
 		lines := pass.Fset.File(file.FileStart)
 		if strings.HasSuffix(lines.Name(), "_test.go") && (declares(file, "Test") || !declares(file, "Example")) {
-			set.tests = append(set.tests, file)
+			set.spans = append(set.spans, span{file.FileStart, file.FileEnd, rules})
 		}
 		for _, group := range file.Comments {
 			for _, comment := range group.List {

@@ -113,9 +113,6 @@ func run(pass *analysis.Pass) (any, error) {
 		}
 	}
 	for _, f := range p.program.Funcs {
-		if p.ignore.InTest(f.Pos()) && !p.inActor[f] {
-			continue // Nothing is reported there, and a test that calls a whole program takes minutes to interpret.
-		}
 		if s, object := p.summaryOf(f), program.Object(f); s != nil && object != nil && object.Exported() {
 			exported := p.exported(*s, program.IsHandler(f))
 			exported.Literals = p.literalsOf(s)
