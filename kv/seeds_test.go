@@ -14,6 +14,11 @@ import (
 func TestLinKVIsLinearizableThroughEveryFault(t *testing.T) {
 	t.Parallel()
 	every := []string{"partition", "loss", "duplicate", "reorder", "pause", "kill", "disk"}
+	// One seed is not enough, because its disks may all fail before any request has succeeded.
+	seeds := int(testscale.Size(2, 2, 16, 100))
+	if testing.Short() {
+		seeds *= 10 // Package simtest then runs a tenth of them.
+	}
 	for read, faults := range map[kv.Reads][]string{
 		kv.ReadIndex: append([]string{"skew"}, every...),
 		kv.ReadLog:   append([]string{"skew"}, every...),
@@ -27,7 +32,7 @@ func TestLinKVIsLinearizableThroughEveryFault(t *testing.T) {
 					Data: "simulated", DiskLatency: 2 * time.Millisecond, SnapshotEvery: 40, SnapshotBehind: 10, Read: read,
 				}),
 				Workload: linkv.New(), Faults: faults, TimeLimit: 20 * time.Second, LatencyMs: 5, Rate: 50,
-				Seeds: int(testscale.Size(1, 1, 16, 100)), SeedOffset: testscale.Offset(),
+				Seeds: seeds, SeedOffset: testscale.Offset(),
 				Options: func(o *testbench.Options) {
 					o.NodeCount, o.Concurrency = 3+2*int(o.Seed%2), "4n"
 				},

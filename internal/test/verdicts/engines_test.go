@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"eddy/internal/test/inputs"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/engine/maelstrom"
@@ -60,10 +61,7 @@ func simulator(t *testing.T, how programs.Build) engine {
 
 // underMaelstrom replays the run of the real Maelstrom that is stored under the name of the test.
 func underMaelstrom(t *testing.T, o testbench.Options) testbench.Outcome {
-	testdata, err := filepath.Abs("testdata")
-	if err != nil {
-		t.Fatal(err)
-	}
+	testdata := inputs.Declare("testdata")
 	archive := filepath.Join(testdata, filepath.Base(t.Name())+".tar.gz")
 	if o.Seed = 0; !*record {
 		o.Bin, o.Args = "true", []string{archive}
