@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"eddy/internal/test/eddytest"
+	"eddy/internal/test/testscale"
 	"eddy/testbench/engine/maelstrom"
 	"eddy/testbench/many/sweep"
 )
@@ -25,8 +26,12 @@ func TestALightLoadIsFollowedByACommandThatTellsTheSettingsApart(t *testing.T) {
 }
 
 func TestBenchFindsOutWhichSettingIsTheDefault(t *testing.T) {
-	// Not parallel, because its nodes run in real time.
-	for _, flags := range []string{"--vary gossip/link/*:mailbox=64,256", "--vary mailbox=64,256", "--engine builtin --vary gossip/link/*:mailbox=64,256"} {
+	// Not parallel, because the nodes of its last case run in real time.
+	for _, flags := range testscale.Cases([]string{
+		"--vary gossip/link/*:mailbox=64,256",
+		"--vary mailbox=64,256",
+		"--engine builtin --vary gossip/link/*:mailbox=64,256",
+	}, 2) {
 		t.Run(flags, func(t *testing.T) {
 			t.Parallel()
 			text, _ := eddytest.Shell(t)("set -f; 'my tools/eddy' bench broadcast --node-count 2 --time-limit 1 --recovery 1s --seeds 1 --quiet " +

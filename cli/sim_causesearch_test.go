@@ -14,6 +14,7 @@ import (
 	"eddy/cli/internal/command"
 	"eddy/internal/model"
 	"eddy/internal/test/eddytest"
+	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain"
@@ -53,6 +54,7 @@ func TestLargeRunIsTracedOnlyAsFarAsItsCause(t *testing.T) {
 }
 
 func TestViewsOfALargeRunKnowOfItsTracedPrefix(t *testing.T) {
+	testscale.CheckOnly(t) // The run has to be large, and each view reads it again.
 	t.Parallel()
 	store := t.TempDir()
 	eddytest.Output(t, "sim kafka --node-count 2 --concurrency 2n --rate 1000 --time-limit 11 --strict --seed 2 --quiet --no-actor-checks",

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"eddy/internal/test/eddytest"
+	"eddy/internal/test/testscale"
 )
 
 // needSQLite skips a test if sqlite3 is missing, except in the gate, which installs it.
@@ -44,7 +45,7 @@ func TestPlausibleQueriesAreRightOrGetANote(t *testing.T) {
 	for _, workload := range []string{"broadcast", "g-counter", "kafka", "lin-kv"} {
 		_, runs[workload] = scriptedRun(t, workload+" --rate 60 --trace full --trace-body 64", actions)
 	}
-	for _, c := range []struct{ workload, holds, note string }{
+	for _, c := range testscale.Cases([]struct{ workload, holds, note string }{
 		{"lin-kv", "(select count(*) = 1 and ended = 3.5 and ready >= ended from faults where kind = 'kill' and nodes = 'n2')", ""},
 		{"lin-kv", "(select count(*) from faults where kind = 'pause') = 2", "a row for each"},
 		{"kafka", "(select count(distinct type) from requests) = 4", ""},
@@ -79,7 +80,7 @@ func TestPlausibleQueriesAreRightOrGetANote(t *testing.T) {
 		{"lin-kv", "(select count(*) from requests where outcome in ('ok', 'timeout')) > 0", "outcomes are"},
 		{"lin-kv", "(select count(*) from requests where outcome in ('ok', 'unknown') and error is not 'info') > 0", ""},
 		{"kafka", "(select avg(ms) from requests where type = 'poll' and not final) > 0", ""},
-	} {
+	}, 8) {
 		out, notes, _ := eddytest.Run(t, "trace", "--json", "--sql", "select "+c.holds+" as holds", runs[c.workload])
 		if out != `{"holds":1}`+"\n" || !strings.Contains(notes, c.note) || c.note == "" && notes != "" {
 			t.Errorf("%s: %s\n%s%s", c.workload, c.holds, out, notes)

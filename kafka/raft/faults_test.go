@@ -28,7 +28,7 @@ func faultyCluster(config Config, nodes int, faults string) simtest.Cluster {
 	return simtest.Cluster{
 		Service: Service(config), Workload: strictWorkload(config.Refresh), Nodes: nodes, Rate: 40,
 		Faults: strings.Fields(faults), StrictActors: true,
-		Seeds: max(*runs, int(testscale.Size(2, 2, 8, 20))), SeedOffset: testscale.Offset(),
+		Seeds: max(*runs, int(testscale.Size(1, 1, 8, 20))), SeedOffset: testscale.Offset(),
 		Options: func(o *testbench.Options) { o.Concurrency = "2n" },
 	}
 }
