@@ -161,6 +161,7 @@ func (c *glomersCommand) run() error {
 			break
 		}
 	}
+	command.TellDiscardedLog(c.to.Out())
 	fmt.Fprintln(c.to.Out(), "\n"+strings.Join(wrap.Paragraph("", challenges.Summary(rows, len(attempts)), ""), "\n"))
 	if advice := c.adviceToLookFurther(attempts, rows); advice != "" {
 		fmt.Fprintln(c.to.Out(), advice)

@@ -316,6 +316,7 @@ type result struct {
 	outcome  *testbench.Outcome // only if the run has failed
 	common   testbench.CommonError
 	waited   bool // a request has waited in a mailbox
+	logged   bool // a node has used package log
 }
 
 // Run simulates the cluster once for each seed, and fails the test at the first seed that fails. If the flag -eddy.seed
@@ -358,6 +359,9 @@ func Run(t testing.TB, c Cluster) {
 	}
 	if c.Program == "" && !slices.ContainsFunc(results, func(r result) bool { return r.waited }) {
 		t.Log("not tested: no request ever waited in a mailbox; see Cluster.Stalls")
+	}
+	if i := slices.IndexFunc(results, func(r result) bool { return r.logged }); i >= 0 {
+		t.Logf("the runs were not stored, so the nodes' log lines were discarded; -eddy.seed=%d keeps those of one run", results[i].seed)
 	}
 	t.Logf("%d seeds: %d valid, %d vacuous", len(results), len(results)-vacuous, vacuous)
 }
@@ -445,7 +449,7 @@ func (c *Cluster) sweep(seeds int) []result {
 	var all []result
 	work := func(i int) result {
 		out, k := c.run(c.options(firstSeed+c.SeedOffset+uint64(i)), "")
-		r := result{out.Options.Seed, c.outcome(&out), sim.Vacuous(&out), k, out.Run.Digest, out.Results.StrictFindings, nil, out.Run.CommonError, out.Run.Actors.Waited}
+		r := result{out.Options.Seed, c.outcome(&out), sim.Vacuous(&out), k, out.Run.Digest, out.Results.StrictFindings, nil, out.Run.CommonError, out.Run.Actors.Waited, out.Meta.Logged}
 		if r.failure != "" && !r.vacuous {
 			r.outcome = &out
 		}

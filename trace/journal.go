@@ -5,12 +5,12 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 	"time"
 
 	"eddy/actor/node/wire"
 	"eddy/internal/text/jsontext"
+	"eddy/internal/text/tracemark"
 )
 
 // MessageKind is the type of an event in the network's journal.
@@ -185,24 +185,19 @@ func (p *parser) fields(m *Message, line []byte) (n int, ok bool) {
 	return n, ok && m.Kind != messagesSampled
 }
 
-// mark begins the field that tracing adds to the body of a message between nodes.
-var mark = []byte(`"eddy":"`)
-
 // WithoutMark returns body without the "eddy" field, which tracing adds to messages between nodes.
 func WithoutMark(body []byte) []byte {
-	at := bytes.LastIndex(body, mark)
-	if at < 0 {
-		return body
+	if mark, found := tracemark.Find(body); found {
+		return mark.Cut(body)
 	}
-	end := len(body)
-	if quote := bytes.IndexByte(body[at+len(mark):], '"'); quote >= 0 {
-		end = at + len(mark) + quote + 1
-	}
-	return slices.Concat(bytes.TrimSuffix(body[:at], []byte{','}), body[end:])
+	return body
 }
 
 // Named reports whether the message has an ID that trace records can refer to.
-func (m *Message) Named() bool { return m.untraced || bytes.Contains(m.Body, mark) }
+func (m *Message) Named() bool {
+	_, marked := tracemark.Find(m.Body)
+	return m.untraced || marked
+}
 
 // Name returns the message's ID in the nodes' records, such as n1/17 for a traced message between nodes, or c5/12 for a
 // client request. A message from a node to a client or a service carries no ID, so Name derives one from its body, such
@@ -240,9 +235,8 @@ func (e *Record) Name() string {
 }
 
 func messageName(src, dest string, body []byte) string {
-	if at := bytes.LastIndex(body, mark); at >= 0 {
-		name, _, _ := bytes.Cut(body[at+len(mark):], []byte{'@'})
-		return string(name)
+	if mark, found := tracemark.Find(body); found {
+		return string(mark.Prefix) + strconv.FormatInt(mark.Number, 10)
 	}
 	msgID, inReplyTo := jsontext.NonNull(body, "msg_id"), jsontext.NonNull(body, "in_reply_to")
 	own := wire.IsClient(src) || wire.IsService(src)

@@ -166,7 +166,7 @@ func (e *edge) offer(now time.Duration) admission.Decision {
 	m := &e.current
 	if m.Route = e.replies; !m.HasInReplyTo {
 		r := e.in.node.routes[m.Type]
-		m.Route = r.edgeOf(m.Body)
+		m.Route = r.edgeOf(e.in, &m.Message)
 	}
 	decision := e.Offer(m, now)
 	switch decision {

@@ -17,6 +17,7 @@ import (
 	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/peer/handover"
 	"eddy/internal/text/jsontext"
+	"eddy/internal/text/tracemark"
 )
 
 // ingress routes the messages that have left the edge to actors. It belongs to the goroutine that reads standard input,
@@ -75,6 +76,7 @@ func (in *ingress) dispatch(d *delivery) {
 	if in.node.tracer != nil {
 		in.node.tracer.RecordReceive(m, d.at, d.waited)
 	}
+	m.Body = in.unmarked(m)
 	if !in.agrees(m) {
 		return
 	}
@@ -94,6 +96,19 @@ func (in *ingress) dispatch(d *delivery) {
 		in.node.ledger.report([]entryID{d.entry})
 		in.reject(*m, toProtocolError(err))
 	}
+}
+
+// unmarked returns the body of a message as the sender's program has written it. A traced peer adds a mark, whether or
+// not this node is traced.
+func (in *ingress) unmarked(m *wire.Message) []byte {
+	mark, found := tracemark.From(m.Src, m.Body)
+	if !found {
+		return m.Body
+	}
+	if _, isPeer := in.node.Place(m.Src); !isPeer && wire.IsClient(m.Src) {
+		return m.Body
+	}
+	return mark.Cut(m.Body)
 }
 
 // callRoute passes a message to its route. It returns a panic in the route as an error, so that the panic affects only

@@ -30,7 +30,7 @@ type Options struct {
 	DrainFor time.Duration // timeout for each phase of the shutdown (hand-over, drain, stop, flush); default 5 s
 	In       io.Reader     // if nil, os.Stdin is used
 	Out      io.Writer     // if nil, os.Stdout is used
-	Log      *zap.Logger   // default: warnings and errors to standard error
+	Log      *zap.Logger   // default: warnings and errors to standard error; a full trace adds the program's lines at the level info
 	Trace    TraceOptions  // which messages to record; the zero value uses [TraceVariable]
 	Metrics  time.Duration // how often to log the actors' metrics, to Trace.To or else standard error; 0 uses [MetricsVariable]
 	Record   RecordOptions // where to record the node for a replay; the zero value uses [RecordVariable]
@@ -178,6 +178,7 @@ func (o Options) withDefaults() (Options, func()) {
 		}
 		o.Trace = fromEnv
 	}
+	hasOwnLog := o.Log != nil
 	switch {
 	case (fromEnv.On() || o.Trace.ToLog) && o.Trace.To == nil:
 		var log *zap.Logger
@@ -185,6 +186,9 @@ func (o Options) withDefaults() (Options, func()) {
 		o.Log = cmp.Or(o.Log, log)
 	case o.Log == nil:
 		o.Log, closeLog = NewLog(os.Stderr, zapcore.WarnLevel)
+	}
+	if !hasOwnLog && o.Trace.Mode == TraceFull {
+		o.Log = logcore.WithInfo(o.Log)
 	}
 	if o.Reader == nil {
 		o.Reader = o.Roster

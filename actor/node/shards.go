@@ -50,15 +50,15 @@ func HandleByKey[Q, R, M any](n *Node, typ string, to actor.Group[M], key func(Q
 	n.routes[typ] = r
 }
 
-// edgeOf returns the edge's route for a message with the given body, or nil if r is the zero route.
-func (r *route) edgeOf(body []byte) *admission.Route {
+// edgeOf returns the edge's route for a message, or nil if r is the zero route.
+func (r *route) edgeOf(in *ingress, m *wire.Message) *admission.Route {
 	switch len(r.edges) {
 	case 0:
 		return nil
 	case 1:
 		return r.edges[0]
 	}
-	return r.edges[actorpath.ShardOf(r.keyOf(body), len(r.edges))]
+	return r.edges[actorpath.ShardOf(r.keyOf(in.unmarked(m)), len(r.edges))]
 }
 
 // keyOf is like r.key, but ignores a panic, which happens again when the message is sent.

@@ -2,16 +2,14 @@ package node
 
 import (
 	"bytes"
-	"fmt"
-	"strings"
 	"time"
 
 	"go.uber.org/zap"
-	"go.uber.org/zap/zapcore"
 
 	"eddy/actor"
 	"eddy/actor/internal/kernel"
 	"eddy/actor/internal/logcore"
+	"eddy/actor/internal/sim"
 	"eddy/actor/node/internal/lines"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/internal/actorkit/nodestate"
@@ -97,6 +95,7 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 	kernel.SystemOf(s.sys).BeforeDone(s.afterActors)
 	s.in.node.disk, s.in.node.observations = s.options.Disk, newObservations()
 	s.in.node.state().LineMax = s.options.LineMax
+	kernel.SystemOf(s.sys).Executor().(*sim.Host).Log = s.logStandard
 	return s
 }
 
@@ -187,22 +186,6 @@ func (s *Simulated) exitOnError(err error) {
 		s.exitErr = err
 		s.sys.BeginStop(s.options.DrainFor)
 	}
-}
-
-// exitOnFatal terminates the node, which has logged an entry at the fatal level.
-func (s *Simulated) exitOnFatal(entry zapcore.Entry, fields []zap.Field) {
-	err := fmt.Errorf("the node logged a fatal error: %s", nodelog.Truncate(entry.Message))
-	if !s.killed {
-		s.exitErr = err
-		s.Kill()
-		if exited := nodestate.ObserversOf(s).Fatal; exited != nil {
-			var line strings.Builder
-			log := nodelog.NewJSON(zapcore.AddSync(&line), zapcore.FatalLevel).With(zap.String("node", s.nodeID()))
-			_ = log.Core().Write(entry, fields) // A Builder returns no error.
-			exited(strings.TrimSpace(line.String()))
-		}
-	}
-	panic(err) // Fatal must not return. A node that has been killed reports no panics.
 }
 
 // write passes a line of output to the caller of Simulate, unless the node has been killed.

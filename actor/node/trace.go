@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"eddy/actor/internal/logcore"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/internal/tracing"
 	"eddy/internal/actorkit/describe"
@@ -146,6 +147,7 @@ func (n *Node) startTrace(service Service) {
 	state.TraceDecision = func(d describe.Decision) { n.tracer.RecordDecision(d, n.now()) }
 	if n.tracer.Full {
 		n.nameActorInLog()
+		state.LogInfo = func() { n.setLog(logcore.WithInfo(n.log)) }
 	}
 }
 

@@ -88,7 +88,7 @@ func DeclareStrategy(flags *pflag.FlagSet, s service.Service) Strategy {
 
 // DeclareNode declares the flags that every service has.
 func DeclareNode(flags *pflag.FlagSet) (level *string, lineMax *int, trace *Trace) {
-	return flags.String("log-level", "warn", "lowest level to log: debug, info, warn or error"),
+	return flags.String("log-level", "warn", "lowest level to log: debug, info, warn or error; if it is not given, --trace full adds the program's info lines"),
 		flags.Int("line-max", node.LineMaxDefault, "maximum length of an input line, in `bytes`"),
 		DeclareTrace(flags)
 }
@@ -130,7 +130,7 @@ func (f Strategy) Build() (n Nodes, err error) {
 }
 
 // named returns a service whose trace begins with the name of the workload and the flags that are not zero. Eddy's own
-// services add the defaults that they derive.
+// services add the defaults that they derive. Without --log-level, a full trace also has the service's info lines.
 func (f Strategy) named(s node.Service) node.Service {
 	settings := make(map[string]any)
 	for _, flag := range f.own {
@@ -143,8 +143,13 @@ func (f Strategy) named(s node.Service) node.Service {
 			settings[flag.Name] = json.RawMessage(text)
 		}
 	}
+	hasLevel := f.Set.Changed("log-level")
 	return func(n *node.Node) error {
-		if state := nodestate.Of(n); state.BeginTrace != nil {
+		state := nodestate.Of(n)
+		if state.LogInfo != nil && !hasLevel {
+			state.LogInfo()
+		}
+		if state.BeginTrace != nil {
 			state.Service = f.name
 			maps.Copy(state.Settings, settings)
 		}

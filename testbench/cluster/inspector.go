@@ -14,6 +14,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/text/crash"
 	"eddy/internal/text/jsontext"
+	"eddy/internal/text/tracemark"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/cluster/service"
 	"eddy/workload"
@@ -425,7 +426,7 @@ func (i *inspector) checkID(n *Node, line, body, raw []byte) {
 	}
 	id, digest, table := string(raw), uint64(0), crc64.MakeTable(crc64.ECMA)
 	jsontext.EachField(body, func(name string, value []byte) {
-		if name != "eddy" && name != "cluster" { // Eddy's runtime adds these, and they may differ in a retransmission.
+		if name != tracemark.Key && name != "cluster" { // Eddy's runtime adds these, and they may differ in a retransmission.
 			digest = crc64.Update(crc64.Update(digest, table, []byte(name)), table, value)
 		}
 	})

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/text/tracemark"
 	"eddy/testbench"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/cluster/nemesis"
@@ -59,7 +60,7 @@ func (d *Decisions) add(at time.Duration, rank action.Weight, format string, arg
 }
 
 func messageText(m *network.Message) string {
-	return fmt.Sprintf("%s from %s (message %d, %d bytes)", cmp.Or(workload.ParseReply(m.Body).Type, "a message"), m.Src, m.ID, len(m.Body))
+	return fmt.Sprintf("%s from %s (message %d, %d bytes)", cmp.Or(workload.ParseReply(m.Body).Type, "a message"), m.Src, m.ID, tracemark.Size(m.Body))
 }
 
 const decisionsShown = 3

@@ -33,6 +33,9 @@ type Meta struct {
 	// waited for them, and about the runtime's other warnings.
 	Actors []string
 
+	// Logged is set if nodes in the simulator's own process wrote lines with package log or slog.
+	Logged bool
+
 	// PowerCuts holds a summary of the power cuts, followed by lines that list the lost writes. Disks is the directory
 	// that holds the nodes' saved files; it is empty if they were not saved.
 	PowerCuts []string

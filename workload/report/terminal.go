@@ -7,6 +7,7 @@ import (
 	"maps"
 	"math"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -74,7 +75,7 @@ func Terminal(w io.Writer, r checker.Results, meta Meta) error {
 		p.witnesses(r, meta.NodeOf)
 	}
 	p.cause(meta)
-	p.files(meta.Dir)
+	p.files(meta)
 	if meta.Disks != "" {
 		p.Row("disks", meta.Disks)
 	}
@@ -99,7 +100,7 @@ func CouldNotRun(w io.Writer, reason error, meta Meta) error {
 	}
 	p.actors(meta.Actors)
 	p.warnings(checker.Results{}, meta.Warnings, nil)
-	p.files(meta.Dir)
+	p.files(meta)
 	p.section()
 	p.Line(subject(meta) + ": " + p.Bad("could not run"))
 	return p.write(w)
@@ -437,10 +438,17 @@ func (p *Page) problems(heading string, problems []checker.Problem) {
 // stderrRunesMax limits the number of runes shown from each line of stderr.
 const stderrRunesMax = 160
 
-func (p *Page) files(dir string) {
-	if dir != "" {
+func (p *Page) files(meta Meta) {
+	logged := "discarded, because the run was not stored"
+	if meta.Dir != "" || meta.Logged {
 		p.section()
-		p.Row("files", dir)
+	}
+	if meta.Dir != "" {
+		p.Row("files", meta.Dir)
+		logged = filepath.Join(meta.Dir, "node-logs")
+	}
+	if meta.Logged {
+		p.Row("log lines", logged)
 	}
 }
 

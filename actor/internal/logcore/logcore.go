@@ -36,6 +36,10 @@ func WithOrigin(log *zap.Logger, origin Origin) *zap.Logger {
 	return change(log, func(c *core) { c.origin = origin })
 }
 
+// WithInfo makes a logger of the level warn also accept a program's lines at the level info. The runtime's lines of that
+// level stay out, because they repeat the records of a trace.
+func WithInfo(log *zap.Logger) *zap.Logger { return change(log, func(c *core) { c.info = true }) }
+
 // Shared wraps a core from [zapcore.NewCore]. It treats lines without a mark like [Program], except that the caller may
 // name the node, the actor and the cause.
 func Shared(encoding zapcore.Core) zapcore.Core { return core{Core: encoding, role: shared} }
@@ -55,6 +59,7 @@ type core struct {
 	zapcore.Core
 	role   role
 	origin Origin // may be nil
+	info   bool   // see [WithInfo]
 	// nested holds the arguments of With from the first zap.Namespace on. The wrapped core receives them with each line,
 	// because it would otherwise put the origin and the mark into the namespace too.
 	nested []zap.Field
@@ -72,6 +77,13 @@ func (c core) With(fields []zap.Field) zapcore.Core {
 	return c
 }
 
+func (c core) Enabled(l zapcore.Level) bool { return c.Core.Enabled(l) || c.addsLevel(l) }
+
+// addsLevel reports whether [WithInfo] enables a level.
+func (c core) addsLevel(l zapcore.Level) bool {
+	return c.info && c.role == program && l == zapcore.InfoLevel && c.Core.Enabled(zapcore.WarnLevel)
+}
+
 // Check lets the wrapped core select the destinations, because its hooks, levels and sampling all act in that method.
 func (c core) Check(e zapcore.Entry, to *zapcore.CheckedEntry) *zapcore.CheckedEntry {
 	if c.role == shared { // It must see a line after the cores around it have added their marks.
@@ -79,6 +91,9 @@ func (c core) Check(e zapcore.Entry, to *zapcore.CheckedEntry) *zapcore.CheckedE
 			to = to.AddCore(e, c)
 		}
 		return to
+	}
+	if c.addsLevel(e.Level) {
+		return to.AddCore(e, c)
 	}
 	if to = c.Core.Check(e, to); to == nil {
 		return nil

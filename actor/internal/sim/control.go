@@ -8,6 +8,7 @@ import (
 	"eddy/internal/actorkit/imbalance"
 	"eddy/internal/actorkit/orders"
 	"eddy/internal/actorkit/schedule"
+	"eddy/internal/actorkit/stdlog"
 )
 
 // Control returns the controls through which the test bench schedules the actors.
@@ -39,7 +40,14 @@ func (c *control) Loads(system string) (all []imbalance.Load) {
 	return all
 }
 
+func (c *control) CaptureLog() stdlog.Sink {
+	stdlog.Capture()
+	c.sim.logSink = c.sim.logLine
+	return c.sim.logSink
+}
+
 func (c *control) Close() {
+	c.sim.closed = true
 	if o := c.sim.ordering; o != nil && o.current == nil { // Otherwise a handler is still blocked.
 		o.finishSteps()
 		o.pool.close()

@@ -4,12 +4,17 @@ import "slices"
 
 // Join implements [kernel.Joiner].
 func (q *queue) Join() (leave func()) {
-	rules := q.simulator.rules
-	if rules == nil {
-		return func() {}
+	sim := q.simulator
+	rules, outer := sim.rules, sim.enterLog()
+	if rules != nil {
+		rules.coroutines.Swap(q)
 	}
-	rules.coroutines.Swap(q)
-	return func() { rules.coroutines.Swap(nil) }
+	return func() {
+		if rules != nil {
+			rules.coroutines.Swap(nil)
+		}
+		sim.leaveLog(outer)
+	}
 }
 
 // closer releases the coroutines of one actor. The garbage collector would never free them, nor their simulator.

@@ -5,12 +5,16 @@ import (
 	"time"
 
 	"eddy/actor/internal/kernel"
+	"eddy/internal/actorkit/stdlog"
 )
 
 // Host is a simulated machine: an executor that differs from its Simulator by its clock, and can be paused.
 type Host struct {
 	kernel.Executor
 	kernel.Auditor
+	// Log is the [stdlog.Sink] of the host, and may be nil. The actor is nil for the host's input.
+	Log func(*kernel.Actor, stdlog.Line) bool
+
 	simulator      *Simulator
 	clockOffset    time.Duration // offset of the host's time of day from the simulator's
 	paused         bool

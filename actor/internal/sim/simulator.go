@@ -11,6 +11,7 @@ import (
 	"eddy/internal/actorkit/eventqueue"
 	"eddy/internal/actorkit/goroutine"
 	"eddy/internal/actorkit/hosted"
+	"eddy/internal/actorkit/stdlog"
 )
 
 // Simulator is the executor that runs actors in virtual time, in the goroutine that calls Step or Run.
@@ -41,6 +42,8 @@ type Simulator struct {
 	ordering     *ordering                               // nil if the seed chooses the steps
 	stallFor     func(system, path string) time.Duration // nil unless the test bench stalls actors
 	closers      []*closer                               // see [queue.OnClose]
+	logSink      stdlog.Sink                             // nil unless the test bench captures package log
+	closed       bool                                    // the test bench has ended the run
 	waited       bool                                    // a message from outside has been queued behind another one
 	hasSlowActor bool                                    // an actor with its own service time has been spawned
 }

@@ -226,6 +226,7 @@ func (c *Command) run(cmd *cobra.Command, args []string) error {
 	c.trial.Command = c.arguments(args, settings, c.vary, given)
 	redacted := c.redactedArguments(args, settings, given)
 	status, err := c.tell(earlier, redacted)
+	command.TellDiscardedLog(c.reports)
 	switch {
 	case c.goal != "":
 		if ended != "" {

@@ -13,6 +13,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/program"
 	"eddy/cli/workers"
+	"eddy/internal/actorkit/stdlog"
 	"eddy/internal/setting"
 	"eddy/internal/text/textfile"
 	"eddy/testbench"
@@ -112,6 +113,13 @@ func KeepVerdict(verdict, err error) error {
 func TellResume(to io.Writer, of *workers.Sweep, args []string) {
 	if resume := of.Resume(args); resume != nil {
 		fmt.Fprintf(to, "  resume  %s\n", program.Command(resume))
+	}
+}
+
+// TellDiscardedLog says what has become of the lines of package log, for a command that does not store its runs.
+func TellDiscardedLog(to io.Writer) {
+	if stdlog.Used() {
+		fmt.Fprintf(to, "\nThese runs were not stored, so the nodes' log lines were discarded. A single run of %s keeps them.\n", program.Command([]string{"sim"}))
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"eddy/internal/faults"
 	"eddy/internal/model"
 	"eddy/internal/text/jsontext"
+	"eddy/internal/text/tracemark"
 	"eddy/trace"
 )
 
@@ -89,8 +90,8 @@ var messageColumns = []column[*model.Message]{
 	{"between_nodes", func(m *model.Message) any { return m.BetweenNodes() }},
 	{"after_test", func(m *model.Message) any { return m.AfterTest }},
 	{"type", func(m *model.Message) any { return m.Type() }},
-	{"bytes", func(m *model.Message) any { return int64(cmp.Or(m.Bytes, len(m.Body))) }},
-	{"body", func(m *model.Message) any { return withoutMark(m.Body) }},
+	{"bytes", func(m *model.Message) any { return int64(cmp.Or(m.Bytes, tracemark.Size(m.Body))) }},
+	{"body", func(m *model.Message) any { return trace.WithoutMark(m.Body) }},
 	{"shortened", func(m *model.Message) any { return m.Bytes > 0 }},
 }
 
@@ -128,7 +129,7 @@ var recordColumns = []column[*trace.Record]{
 		if e.Level != "" {
 			return when(json.Valid(e.Raw), e.Raw) // One invalid line would make every query of a field fail.
 		}
-		return withoutMark(e.Body)
+		return trace.WithoutMark(e.Body)
 	}},
 	{"shortened", func(e *trace.Record) any { return isShortened(e) }},
 }
@@ -222,12 +223,4 @@ func factField(e *trace.Record, name string) string {
 		return ""
 	}
 	return field(e.Raw, name)
-}
-
-// withoutMark removes the field that tracing adds to a body, unless a field of that name belongs to the program.
-func withoutMark(body []byte) []byte {
-	if plain := trace.WithoutMark(body); len(plain) < len(body) && bytes.HasSuffix(body, []byte(`"}`)) && json.Valid(plain) {
-		return plain
-	}
-	return body
 }

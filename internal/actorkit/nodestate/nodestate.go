@@ -27,6 +27,10 @@ type State struct {
 	// TraceDecision writes a decision to the trace. It is nil if the node is not traced.
 	TraceDecision func(describe.Decision)
 
+	// LogInfo makes the node's logger accept the program's lines at the level info. It is nil unless the trace is full.
+	// The command calls it before the service runs, unless the user has chosen a level.
+	LogInfo func()
+
 	// BeginTrace writes the first line of the trace, with Service and Settings. It is nil once it has been called, and if
 	// the node is not traced. The node calls it at the latest when the service returns.
 	BeginTrace func()
@@ -109,8 +113,9 @@ func Decisions(n Node) *describe.Decisions {
 
 // Observers lets the test bench observe a simulated node, whether or not the node has a log. The functions may be nil.
 type Observers struct {
-	Event func(*actor.Record) // receives the life cycle events of the node's actors, until it is killed
-	Fatal func(line string)   // receives the log line if the logger's Fatal method terminates the node
+	Event  func(*actor.Record) // receives the life cycle events of the node's actors, until it is killed
+	Fatal  func(line string)   // receives the log line if the logger's Fatal method or log.Fatal terminates the node
+	Logged func()              // called for each line that the node writes with package log
 
 	Effects overrides.Effects // set by the node; nil unless its actors have overrides
 }

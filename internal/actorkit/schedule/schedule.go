@@ -7,6 +7,7 @@ import (
 
 	"eddy/internal/actorkit/imbalance"
 	"eddy/internal/actorkit/orders"
+	"eddy/internal/actorkit/stdlog"
 )
 
 // Of returns the controls of an *actor.Simulator. Package actor sets it.
@@ -31,6 +32,10 @@ type Control interface {
 	PassTime() bool
 	// Close frees what Order has allocated. Handlers that were interrupted run to their end.
 	Close()
+
+	// CaptureLog passes the lines of package log to the nodes that write them. It must be called before the first step,
+	// and the goroutine that takes steps must set the result as its sink.
+	CaptureLog() stdlog.Sink
 
 	// Inspect makes an invariant that fails after a step of that actor at that time list the fields that have changed.
 	Inspect(at time.Duration, system, path string)

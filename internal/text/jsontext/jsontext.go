@@ -115,6 +115,9 @@ func In(text []byte) Parts {
 	return Parts{text: text, at: i + 1, named: text[i] == '{'}
 }
 
+// End returns the index in the text that follows the current value.
+func (p *Parts) End() int { return cap(p.text) - cap(p.Value) + len(p.Value) }
+
 // Next advances to the next part, and reports whether there is one.
 func (p *Parts) Next() bool {
 	i := SkipSpace(p.text, p.at)

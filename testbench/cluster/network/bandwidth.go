@@ -3,6 +3,7 @@ package network
 import (
 	"time"
 
+	"eddy/internal/text/tracemark"
 	"eddy/trace"
 )
 
@@ -13,7 +14,7 @@ func (n *Network) transmit(m *Message, to *endpoint, fate Fate) {
 		to.busyUntil = make(map[string]time.Duration)
 	}
 	now, falls := n.clock.Now(), to.falls
-	size := len(trace.WithoutMark(m.Body)) // Tracing must not change a run.
+	size := tracemark.Size(m.Body) // Tracing must not change a run.
 	takes := time.Duration(float64(size) / float64(n.config.Bandwidth) * float64(time.Second))
 	end := max(now, to.busyUntil[m.Src]) + takes
 	to.busyUntil[m.Src] = end

@@ -62,6 +62,7 @@ func (n *host) begin() {
 			n.run.mishaps.Add(n.id, n.run.Now(), r)
 			n.run.planOvertime(r)
 		}
+		observers.Logged = func() { n.run.logged = true }
 		observers.Fatal = func(line string) { n.Exited("exit status 1", []string{line}) }
 	}
 	if attached, ok := n.process.(Attached); ok {

@@ -9,6 +9,7 @@ import (
 	"eddy/actor/node"
 	"eddy/internal/actorkit/goroutine"
 	"eddy/internal/actorkit/modpath"
+	"eddy/internal/actorkit/stdlog"
 	"eddy/testbench"
 	"eddy/workload/checker"
 	"eddy/workload/report"
@@ -97,7 +98,8 @@ func (s *Session) stepAll() error {
 
 func (s *Session) stepGuarded() error {
 	steps := func() {
-		for s.Step() {
+		defer stdlog.Swap(stdlog.Swap(s.logSink))
+		for s.step() {
 		}
 	}
 	if !s.config.Actors {

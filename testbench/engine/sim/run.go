@@ -135,7 +135,7 @@ func conduct(options testbench.Options, config *Config) (testbench.Run, error) {
 		return testbench.Run{}, err
 	}
 	run, err := s.Run()
-	config.Meta.Actors = s.mishaps.Lines()
+	config.Meta.Actors, config.Meta.Logged = s.mishaps.Lines(), s.logged
 	return run, err
 }
 

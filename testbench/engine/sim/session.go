@@ -10,6 +10,7 @@ import (
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/actorkit/schedule"
 	"eddy/internal/actorkit/stalls"
+	"eddy/internal/actorkit/stdlog"
 	"eddy/testbench"
 	"eddy/testbench/internal/mishap"
 	"eddy/workload/checker"
@@ -34,6 +35,9 @@ type Session struct {
 	setupLag  time.Duration // see [host.SetupLag]
 	load      actorLoad
 	turns     map[string]uint64 // number of steps that each node has taken in an ordered run
+
+	logSink stdlog.Sink // nil unless the nodes share this process
+	logged  bool        // a node has written a line with package log
 
 	control     schedule.Control
 	staller     *stalls.Staller    // nil unless the run has stalls or bursts and is not ordered
@@ -86,6 +90,9 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 		s.simulator.CheckRules()
 	}
 	s.control, s.load = schedule.Of(s.simulator), actorLoad{span: options.TimeLimit, due: setupTime(&options) + options.TimeLimit}
+	if config.inProcess {
+		s.logSink = s.control.CaptureLog()
+	}
 	plan := planOf(&options)
 	if s.ordersSteps = options.Ordered() && plan.Random; s.ordersSteps {
 		s.control.Order(config.Steps)
@@ -133,6 +140,12 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 
 // Step takes the next step and reports whether the run continues.
 func (s *Session) Step() bool {
+	defer stdlog.Swap(stdlog.Swap(s.logSink))
+	return s.step()
+}
+
+// step is like Step for a goroutine that has set its sink already.
+func (s *Session) step() bool {
 	if !s.continues() {
 		return s.stepOvertime()
 	}
@@ -228,11 +241,12 @@ func (s *Session) continues() bool {
 
 // To advances the run to time t and reports whether the run continues.
 func (s *Session) To(t time.Duration) bool {
+	defer stdlog.Swap(stdlog.Swap(s.logSink))
 	for {
 		if at, more := s.simulator.Next(); !more || at > t {
 			return more && !s.over
 		}
-		if !s.Step() {
+		if !s.step() {
 			return false
 		}
 	}

@@ -24,6 +24,7 @@ import (
 	"fmt"
 	"time"
 
+	"eddy/internal/text/tracemark"
 	"eddy/testbench/cluster/network"
 	"eddy/workload/report"
 )
@@ -231,6 +232,10 @@ func (d *Detector) spend(measure int, amount float64) (exhausted bool) {
 
 // Sent accounts for a message that is neither from nor to a client. It returns nil if the run may continue.
 func (d *Detector) Sent(now time.Duration, m *network.Message) *Storm {
+	if mark, found := tracemark.Find(m.Body); found { // A trace must change neither the limit nor the diagnosis.
+		m = new(*m)
+		m.Body = mark.Cut(m.Body)
+	}
 	d.advance(now)
 	d.writes.sent(now, m)
 	d.count(size{messages: 1, bytes: len(m.Body)})

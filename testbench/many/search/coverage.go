@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"eddy/actor/node/wire"
+	"eddy/internal/text/tracemark"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/cluster/network"
@@ -68,7 +69,7 @@ func kindOf(m *network.Message) uint64 {
 	if _, rest, found := bytes.Cut(m.Body, []byte(`"type":"`)); found {
 		name, _, _ = bytes.Cut(rest, []byte(`"`))
 	}
-	kind := mix(network.Hash(name), uint64(bits.Len(uint(len(m.Body)))))
+	kind := mix(network.Hash(name), uint64(bits.Len(uint(tracemark.Size(m.Body)))))
 	if wire.IsClient(m.Src) {
 		kind = ^kind
 	}

@@ -7,6 +7,7 @@ import (
 	"hash/fnv"
 
 	"eddy/actor"
+	"eddy/internal/text/tracemark"
 )
 
 // derivedIDs assigns IDs to the messages between nodes when a replay is traced. If the recorded run was not traced, its
@@ -28,7 +29,7 @@ func (d *derivedIDs) idFor(src, dest string, body []byte) actor.MessageID {
 	var fields map[string]any
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	if decoder.UseNumber(); decoder.Decode(&fields) == nil {
-		delete(fields, "eddy")
+		delete(fields, tracemark.Key)
 		body, _ = json.Marshal(fields)
 	}
 	h := fnv.New64a()

@@ -7,6 +7,7 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/actorkit/hosted"
+	"eddy/internal/text/tracemark"
 )
 
 // Departure holds the trace metadata of an outgoing message.
@@ -52,7 +53,7 @@ func (t *Tracer) NewOutput() *Output {
 	return &Output{tracer: t, records: t.recordWriter("stdout")}
 }
 
-// RecordSend records a line of output, and returns it with the trace context (see markField) if its destination is
+// RecordSend records a line of output, and returns it with a mark (see package tracemark) if its destination is
 // another node.
 func (st *Output) RecordSend(dest string, line []byte, d *Departure, elapsed func() time.Duration) []byte {
 	if st == nil || d == nil || d.cause.Skipped {
@@ -99,10 +100,13 @@ func (st *Output) Flush() {
 // lineEnd is the suffix of every output line. It closes the body and the envelope.
 const lineEnd = "}}\n"
 
-// appendMark adds the trace context (see markField) as the last field of the line's body.
+// appendMark adds a mark as the last field of the line's body, unless the program uses its name.
 func appendMark(line []byte, id actor.MessageID, clock uint64) []byte {
+	if tracemark.KeyIsTaken(bodyOf(line)) {
+		return line
+	}
 	line = append(line[:len(line)-len(lineEnd)], ',')
-	line = id.AppendText(append(line, markField...))
+	line = id.AppendText(append(line, `"`+tracemark.Key+`":"`...))
 	line = strconv.AppendUint(append(line, '@'), clock, 10)
 	return append(append(line, '"'), lineEnd...)
 }

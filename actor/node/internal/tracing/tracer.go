@@ -3,7 +3,6 @@
 package tracing
 
 import (
-	"bytes"
 	"math"
 	"os"
 	"strconv"
@@ -15,6 +14,7 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/hosted"
 	"eddy/internal/text/jsontext"
+	"eddy/internal/text/tracemark"
 )
 
 // Options configure a [Tracer]; see node.TraceOptions.
@@ -33,7 +33,7 @@ type Tracer struct {
 	startNanos  int64          // start time of the executor, in nanoseconds since 1970
 	nodeJSON    []byte         // the node's ID, as a JSON string
 	idPrefix    string         // prefix of the IDs of output lines
-	peers       map[string]int // the cluster's nodes; only messages to them carry a markField
+	peers       map[string]int // the cluster's nodes; only messages to them carry a mark
 	tracing     *actor.Tracing // nil unless the trace is full
 	active      active.Actors  // the running actors; valid if tracing is not nil
 	ServiceTime time.Duration  // the virtual time that the stdout actor spends on each line
@@ -131,13 +131,13 @@ func (t *Tracer) RecordReceive(m *wire.Message, at, waited time.Duration) {
 }
 
 func (t *Tracer) recordReceive(m *wire.Message, at, waited time.Duration) {
-	mark, marked := findMark(m)
+	mark, marked := tracemark.From(m.Src, m.Body)
 	_, peer := t.peers[m.Src]
 	switch {
 	case peer && t.derived != nil && (!marked || t.derived.always):
 		t.arriving = actor.Source{ID: t.derived.idFor(m.Src, t.nodeID, m.Body)}
 	case marked:
-		t.arriving = mark
+		t.arriving = actor.Source{ID: actor.MessageID{Of: string(mark.Prefix), N: mark.Number}, Clock: mark.Clock}
 	case peer:
 		t.arriving = actor.Source{Skipped: true} // The sender did not trace this message.
 		return
@@ -198,33 +198,6 @@ func (t *Tracer) externalID(m *wire.Message) actor.MessageID {
 		return actor.MessageID{Of: prefix + m.Dest + "-", N: m.InReplyTo} // A service replies only once.
 	}
 	return actor.MessageID{Of: prefix + "?", N: int64(t.rootCount)}
-}
-
-// markField is the prefix of a mark: the body field that carries the trace context of a message between nodes. A mark
-// holds the message's ID and its sender's Lamport clock, such as "eddy":"n1/17@93".
-const markField = `"eddy":"`
-
-// findMark parses the trace context in the body of m (see markField), and reports whether it is present and valid.
-func findMark(m *wire.Message) (actor.Source, bool) {
-	if !bytes.Contains(m.Body, []byte(markField[1:])) { // This search is much faster than the one from the end.
-		return actor.Source{}, false
-	}
-	i := bytes.LastIndex(m.Body, []byte(markField))
-	if i < 0 {
-		return actor.Source{}, false
-	}
-	text, _, _ := bytes.Cut(m.Body[i+len(markField):], []byte{'"'})
-	id, clock, ok := bytes.Cut(text, []byte{'@'})
-	slash := bytes.LastIndexByte(id, '/')
-	if !ok || slash < 0 || !bytes.HasPrefix(id, []byte(m.Src)) {
-		return actor.Source{}, false
-	}
-	n, err := strconv.ParseInt(string(id[slash+1:]), 10, 64)
-	lamport, err2 := strconv.ParseUint(string(clock), 10, 64)
-	if err != nil || err2 != nil {
-		return actor.Source{}, false
-	}
-	return actor.Source{ID: actor.MessageID{Of: string(id[:slash+1]), N: n}, Clock: lamport}, true
 }
 
 // Source returns the origin of the message that is being routed, or nil if tracing is disabled.

@@ -1,0 +1,65 @@
+package node
+
+import (
+	"fmt"
+	"strings"
+
+	"go.uber.org/zap"
+	"go.uber.org/zap/zapcore"
+
+	"eddy/actor/internal/kernel"
+	"eddy/actor/internal/logcore"
+	"eddy/actor/node/internal/nodelog"
+	"eddy/internal/actorkit/nodestate"
+	"eddy/internal/actorkit/panicsite"
+	"eddy/internal/actorkit/stdlog"
+	"eddy/internal/text/crash"
+)
+
+// logStandard logs a line that the node has written with package log or slog. The actor is nil if the line comes from
+// the service function or a route.
+func (s *Simulated) logStandard(a *kernel.Actor, line stdlog.Line) (taken bool) {
+	if a != nil && a.System() != kernel.SystemOf(s.sys) { // The output calls the test bench, which is not part of the node.
+		return false
+	}
+	if logged := nodestate.ObserversOf(s).Logged; logged != nil {
+		logged()
+	}
+	// As in a process, the level of the node's logger does not apply, so the line is dropped only if there is no log.
+	if log := s.in.node.serviceLog; log.Core().Enabled(zapcore.FatalLevel) {
+		if a != nil && s.in.node.actor() == nil {
+			log = logcore.WithOrigin(log, func() []zap.Field { return []zap.Field{zap.String("actor", a.Path())} })
+		}
+		entry := zapcore.Entry{LoggerName: "log", Time: s.simulator.Now(), Message: line.Text}
+		entry.Level, _ = zapcore.ParseLevel(line.Level) // The default is info.
+		if line.FatalAt != "" {
+			entry.Level = zapcore.FatalLevel
+		}
+		_ = log.Core().Write(entry, nil) // The node works without a log.
+	}
+	if line.FatalAt != "" {
+		err := fmt.Errorf("log.Fatal at %s: %s", panicsite.Short(line.FatalAt), nodelog.Truncate(line.Text))
+		s.exitNow(err, crash.NodeFailure(err.Error(), ""))
+	}
+	return true
+}
+
+// exitOnFatal terminates the node, which has logged an entry at the fatal level.
+func (s *Simulated) exitOnFatal(entry zapcore.Entry, fields []zap.Field) {
+	var line strings.Builder
+	log := nodelog.NewJSON(zapcore.AddSync(&line), zapcore.FatalLevel).With(zap.String("node", s.nodeID()))
+	_ = log.Core().Write(entry, fields) // A Builder returns no error.
+	s.exitNow(fmt.Errorf("the node logged a fatal error: %s", nodelog.Truncate(entry.Message)), strings.TrimSpace(line.String()))
+}
+
+// exitNow terminates the node as os.Exit terminates a process, and does not return. A report shows lastLine.
+func (s *Simulated) exitNow(err error, lastLine string) {
+	if !s.killed {
+		s.exitErr = err
+		s.Kill()
+		if exited := nodestate.ObserversOf(s).Fatal; exited != nil {
+			exited(lastLine)
+		}
+	}
+	panic(err) // A node that has been killed reports no panics.
+}
