@@ -21,6 +21,7 @@ import (
 	"eddy/cli/internal/slowest"
 	"eddy/cli/program"
 	"eddy/cli/progress"
+	"eddy/internal/model"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/redact"
 	"eddy/internal/text/suggest"
@@ -120,7 +121,7 @@ func checkTraceModes(flags *pflag.FlagSet) error {
 func (c *traceCommand) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.filter.Actor, "actor", "", "show only actors whose path matches this pattern, such as gossip/link/*")
 	flags.StringVar(&c.filter.Node, "node", "", "show only these nodes, such as n1,n2")
-	flags.StringVar(&c.filter.Event, "event", "", "show only these events or log messages, such as retry,drop")
+	flags.StringVar(&c.filter.Event, "event", "", "show only these events or log messages, such as retry,drop; log selects all log lines")
 	flags.StringVar(&c.filter.Type, "type", "", "show only these types of message or state change, such as gossip,read, decision or fault")
 	flags.StringVar(&c.between, "between", "", "show only this part of the run, such as 3.2s..4s")
 	flags.StringVar(&c.follow, "follow", "", "follow a value, a message ID or a key through the run")
@@ -175,7 +176,7 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 	defer release()
 	if err := c.checkEvents(run); err != nil {
 		shown.Clear()
-		command.Warn(unlistedLines(run, c.filter))
+		command.Warn(unlistedLines(run, c.filter, false))
 		return err
 	}
 	warn := func() {
@@ -213,7 +214,7 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 	case !c.filter.Any():
 		err := c.runFilter(to, run)
 		shown.Clear()
-		command.Warn(unlistedLines(run, c.filter))
+		command.Warn(unlistedLines(run, c.filter, !c.json))
 		return err
 	}
 	s, err := overview.Summarise(run)
@@ -233,7 +234,7 @@ func (c *traceCommand) print(to io.Writer, result interface{ WriteText(io.Writer
 
 // checkEvents rejects values of --event that are neither a kind of record nor the message of a log line in the run.
 func (c *traceCommand) checkEvents(run *trace.Run) error {
-	known := append(trace.Kinds(), "fault")
+	known := append(trace.Kinds(), "fault", timeline.Logged)
 	unknown := slices.DeleteFunc(strings.Split(c.filter.Event, ","), func(name string) bool { return slices.Contains(known, name) })
 	if c.filter.Event == "" || len(unknown) == 0 {
 		return nil
@@ -308,23 +309,39 @@ func (c *traceCommand) runFilter(to io.Writer, run *trace.Run) error {
 	return timeline.List(to, run, c.filter, limit, c.json)
 }
 
-// unlistedLines returns a warning if the logs of the filter's nodes have lines that no filter can show.
-func unlistedLines(run *trace.Run, f trace.Filter) []string {
-	count, first := 0, ""
-	for _, path := range run.Logs {
-		node := strings.TrimSuffix(strings.TrimSuffix(filepath.Base(path), ".gz"), ".log")
-		if run.Dir != "" && f.Node != "" && !slices.Contains(strings.Split(f.Node, ","), node) {
-			continue
-		}
-		if tally, _ := run.LogTally(path); tally.Foreign > 0 { // The listing reports a log that cannot be read.
-			count, first = count+int(tally.Foreign), cmp.Or(first, filepath.Base(path))
-		}
+// unlistedLines returns a warning if the logs of the filter's nodes have plain lines that the output cannot show.
+// showsTimed specifies whether it shows those whose times are known.
+func unlistedLines(run *trace.Run, f trace.Filter, showsTimed bool) []string {
+	selected := *run
+	if run.Dir != "" && f.Node != "" {
+		selected.Logs = slices.DeleteFunc(slices.Clone(run.Logs), func(path string) bool {
+			node := strings.TrimSuffix(strings.TrimSuffix(filepath.Base(path), ".gz"), ".log")
+			return !slices.Contains(strings.Split(f.Node, ","), node)
+		})
 	}
-	if count == 0 {
+	timed, untimed, first := 0, 0, ""
+	_ = model.Open(&selected).LogLines(func(line model.LogLine) error { // The listing reports a log that cannot be read.
+		switch {
+		case !line.Plain:
+		case line.At == model.Forever:
+			untimed++
+			first = cmp.Or(first, line.Node)
+		default:
+			timed++
+		}
 		return nil
+	})
+	var warnings []string
+	if timed > 0 && !showsTimed {
+		warnings = append(warnings, fmt.Sprintf("Skipped %s of plain text. Use --event log without --json or --tail, "+
+			"or query the table logs with --sql.", report.Plural(timed, "line", "lines")))
 	}
-	return []string{fmt.Sprintf("Skipped %s of stderr, because only JSON with a level, a time and a message can be listed. "+
-		"Query the table logs with --sql, or read the nodes' logs, starting with %s.", report.Plural(count, "line", "lines"), report.Clip(first))}
+	if untimed > 0 {
+		warnings = append(warnings, fmt.Sprintf("Skipped %s of plain text without a recorded time. "+
+			"Query the table logs with --sql, or read the nodes' logs, starting with %s.",
+			report.Plural(untimed, "line", "lines"), report.OneLine(model.LogPath(run, first))))
+	}
+	return warnings
 }
 
 func (c *traceCommand) runFollow(to io.Writer, run *trace.Run, warn func()) error {

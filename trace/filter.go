@@ -7,13 +7,14 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/actorkit/actorpath"
+	"eddy/internal/text/logline"
 )
 
 // Filter selects records. All fields that are set must match. Type also matches [Record.About].
 type Filter struct {
 	Actor    string // pattern for the actor's path, in which * matches any part, such as gossip/link/*
 	Node     string // comma-separated node names
-	Event    string // comma-separated event names, or messages of log lines
+	Event    string // comma-separated event names, messages of log lines, or "log" for all log lines
 	Type     string // comma-separated message types or parts of them: "tcp 2380" and MsgVote match "tcp 2380 MsgVote"
 	From, To time.Duration
 	Between  bool // whether to filter by From and To
@@ -35,7 +36,7 @@ func (f *Filter) Lets(e *Record) bool {
 		return false
 	case f.Node != "" && !oneOf(f.Node, e.Node):
 		return false
-	case f.Event != "" && !oneOf(f.Event, e.Kind) && (e.Level == "" || !hasMessage(f.Event, e.Kind)):
+	case f.Event != "" && !oneOf(f.Event, e.Kind) && (e.Level == "" || !selectsLine(f.Event, e.Kind)):
 		return false
 	case f.Type != "" && !hasWords(f.Type, e.Type) && (e.About == "" || !oneOf(f.Type, e.About)):
 		return false
@@ -67,9 +68,9 @@ func oneOf(list, name string) bool {
 	return false
 }
 
-// hasMessage is like oneOf for the message of a log line, which may contain commas and JSON escapes.
-func hasMessage(list, message string) bool {
-	return strings.Contains(","+list+",", ","+unescaped([]byte(message))+",")
+// selectsLine is like oneOf for the message of a log line, which may contain commas and JSON escapes.
+func selectsLine(list, message string) bool {
+	return oneOf(list, logline.AnyEvent) || strings.Contains(","+list+",", ","+unescaped([]byte(message))+",")
 }
 
 // hasWords reports whether a message type has the words of one in a list. Packets with several messages have a + between

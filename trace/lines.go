@@ -16,9 +16,8 @@ const readBytes = 256 << 10
 
 // lines reads a file line by line. Lines may be longer than its buffer.
 type lines struct {
-	in   *bufio.Reader
-	long []byte // a line that is longer than the buffer
-	cut  bool   // the file is compressed and has ended early
+	in  *bufio.Reader
+	cut bool // the file is compressed and has ended early
 }
 
 func newLines(file io.Reader, buffer int) *lines {
@@ -31,19 +30,19 @@ func (l *lines) next() (line []byte, whole bool, err error) {
 	if l.cut {
 		return nil, false, io.EOF
 	}
-	l.long = l.long[:0]
+	var long []byte // It is not reused, because a merge would then keep the longest line of every log.
 	for {
 		part, err := l.in.ReadSlice('\n')
 		if errors.Is(err, bufio.ErrBufferFull) {
-			if len(l.long) > textfile.LineBytesMax {
+			if len(long) > textfile.LineBytesMax {
 				return nil, false, fmt.Errorf("read a trace: a line is longer than %d MiB", textfile.LineBytesMax>>20)
 			}
-			l.long = append(l.long, part...)
+			long = append(long, part...)
 			continue
 		}
-		if len(l.long) > 0 {
-			l.long = append(l.long, part...)
-			part = l.long
+		if len(long) > 0 {
+			long = append(long, part...)
+			part = long
 		}
 		switch {
 		case err == nil:

@@ -42,6 +42,9 @@ func (e *Record) setLogNode(path string) {
 
 // MergedWithLogLines is like [Run.Merged], but also passes the log lines, as [Run.EachLogLine] does. It omits those in
 // which the runtime reports an event that the trace also records, such as a panic.
+//
+// A plain line is passed as a log line with the field "logger":"log" and the text as its message, if the run has
+// recorded when it was written, and unless it only repeats a message.
 func (r *Run) MergedWithLogLines(each func(e *Record) error) error {
 	// Records are written in batches and log lines immediately, so their order within a file means nothing.
 	var failed error
@@ -170,8 +173,15 @@ func (r *Run) failures(read func(each func(e *Record) error) error) ([]Failure, 
 }
 
 // LogText returns the level and the message of a log line that is not a trace record, followed by the fields that the
-// service added.
+// service added. For a plain line, it returns the text as it was written, up to 4 KiB.
 func (e *Record) LogText() string {
+	if logline.IsPlain(e.Raw) {
+		text := unescaped([]byte(e.Kind))
+		if e.truncated {
+			return text
+		}
+		return jsontext.Abbreviate([]byte(text), logline.PlainBytesMax)
+	}
 	text := e.Level + ": " + e.Kind
 	var head logHead
 	for field := jsontext.In(e.Raw); field.Next(); {

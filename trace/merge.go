@@ -9,6 +9,9 @@ import (
 	"io"
 	"iter"
 	"time"
+
+	"eddy/internal/text/jsontext"
+	"eddy/internal/text/logline"
 )
 
 // mergeBytes is the size of the buffers of all logs together.
@@ -128,14 +131,16 @@ func (r *Run) saysLearned() (says bool, err error) {
 
 // cursor is a place in one log: the parser has the record there.
 type cursor struct {
-	file   io.Closer
-	lines  *lines
-	parser *parser
-	log    int // its index among the logs
-	began  int64
-	path   string
-	kind   lineKind // the kind of line at which it stops
-	clock  logClock
+	file    io.Closer
+	lines   *lines
+	parser  *parser
+	log     int // its index among the logs
+	began   int64
+	path    string
+	kind    lineKind // the kind of line at which it stops
+	clock   logClock
+	plain   logline.PlainFilter
+	wrapped []byte // the current plain line, as JSON
 }
 
 func (r *Run) openCursor(path string, buffer int) (*cursor, error) {
@@ -157,10 +162,14 @@ func (c *cursor) advance() (more bool, err error) {
 			return false, err
 		}
 		c.clock.count(line)
-		if c.kind == lineLog && !mayHaveLevel(line) {
+		if c.kind == lineLog && isSurelyRecord(line) {
 			continue
 		}
-		if c.parser.parse(line) == c.kind {
+		kind := c.parser.parse(line)
+		if c.kind == lineLog && kind == lineForeign && c.takePlain(line) {
+			return true, nil
+		}
+		if kind == c.kind {
 			c.parser.record.At = time.Duration(c.parser.record.Time - c.began)
 			if c.kind == lineLog {
 				c.parser.record.setLogNode(c.path)
@@ -171,9 +180,23 @@ func (c *cursor) advance() (more bool, err error) {
 	}
 }
 
-// mayHaveLevel returns false for most lines that are not log lines, and is much faster than parsing them.
-func mayHaveLevel(line []byte) bool {
-	return bytes.Contains(line, []byte("level")) || bytes.IndexByte(line, 'L') >= 0
+// takePlain makes a log line of a plain line. It returns false if the line is not worth showing, or has no known time.
+func (c *cursor) takePlain(line []byte) bool {
+	at, known := c.clock.written()
+	if !known || !c.plain.Keeps(line) {
+		return false
+	}
+	e := &c.parser.record
+	*e = Record{Time: c.began + int64(at), At: at, Node: c.clock.node, Level: "info", truncated: len(line) > logline.PlainBytesMax}
+	c.wrapped = logline.AppendPlain(c.wrapped[:0], e.Time, jsontext.Abbreviate(line, logline.PlainBytesMax))
+	e.Raw, e.Kind = c.wrapped, string(inside(jsontext.Field(c.wrapped, "event")))
+	return true
+}
+
+// isSurelyRecord returns true for most trace records, and is much faster than parsing them.
+func isSurelyRecord(line []byte) bool {
+	mayHaveLevel := bytes.Contains(line, []byte("level")) || bytes.IndexByte(line, 'L') >= 0
+	return !mayHaveLevel && bytes.HasPrefix(line, []byte(`{"time":`)) && bytes.Contains(line, []byte(`,"actor":"`))
 }
 
 // cursors is a heap of logs by their next record.

@@ -24,8 +24,11 @@ type parser struct {
 	disowned  bool          // the current line is marked as a program's; see package logline
 }
 
-// namesMax bounds the names that are kept.
-const namesMax = 1 << 16
+// These constants bound the names that are kept. The message of a log line is a name, and may have any length.
+const (
+	namesMax     = 1 << 16
+	nameBytesMax = 128
+)
 
 func newParser() *parser { return &parser{names: make(map[string]string)} }
 
@@ -255,8 +258,8 @@ func inside(value []byte) []byte {
 
 func (p *parser) name(value []byte) string {
 	text := inside(value)
-	if text == nil {
-		return ""
+	if text == nil || len(text) > nameBytesMax {
+		return string(text)
 	}
 	name, known := p.names[string(text)]
 	if !known {

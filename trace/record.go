@@ -50,7 +50,8 @@ type Record struct {
 	Level string // set for an ordinary log line, which otherwise has only Time, Kind, Node and Actor
 	Raw   []byte // the whole line
 
-	untraced bool // made from the network's journal, not by a node
+	untraced  bool // made from the network's journal, not by a node
+	truncated bool // Kind is already the abbreviation of a long plain line
 }
 
 // Values of [Record.Kind] that trace analysis uses.

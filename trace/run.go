@@ -40,6 +40,7 @@ type Run struct {
 	started    int64             // by run.json or Maelstrom's log; 0 if they do not say
 	maelstrom  bool              // Maelstrom runs the test, and announces its start only after the nodes have started
 	simulated  int64             // when a run in virtual time was made; 0 for others
+	traceFlag  bool              // the command line of the run mentions a trace
 	untraced   bool              // there is a journal, and no node recorded anything
 	actorsOnly bool              // there is a journal, and the nodes recorded their actors but not their input and output
 	held       map[string][]byte // the files of a run in memory
@@ -195,6 +196,7 @@ func (r *Run) find(dir string) error {
 		Version int       `json:"version"`
 		Values  []string  `json:"values"`
 		Started time.Time `json:"started"`
+		Flags   []string  `json:"flags"`
 		Engine  string    `json:"engine"`
 	}
 	if err == nil {
@@ -207,6 +209,7 @@ func (r *Run) find(dir string) error {
 		return fmt.Errorf("open a trace: %s has format version %d, but this program reads only up to %d: use a newer eddy", RunFile, says.Version, FormatVersion)
 	}
 	r.Values, r.maelstrom = says.Values, says.Engine == maelstrom
+	r.traceFlag = slices.ContainsFunc(says.Flags, func(flag string) bool { return strings.HasPrefix(flag, "--trace") })
 	if info, err := os.Stat(filepath.Join(r.Dir, RunFile)); err == nil && says.Engine == simulator {
 		r.simulated = info.ModTime().UnixNano()
 	}

@@ -83,10 +83,13 @@ func (r *Run) initTimes() (inits map[string]int64, first, firstMetrics int64, er
 	for _, path := range r.Logs {
 		lines := 0
 		err := r.eachLine(path, func(line []byte, _ bool) error {
+			kind, e := p.parse(line), &p.record
+			if r.traceFlag && (kind == lineForeign || kind == lineLog) {
+				return nil // Records are written in batches, so any number of log lines may precede the first.
+			}
 			if lines++; lines > startLinesMax {
 				return errStop
 			}
-			kind, e := p.parse(line), &p.record
 			if kind == lineMetrics && (firstMetrics == 0 || e.Time-int64(p.interval) < firstMetrics) {
 				firstMetrics = e.Time - int64(p.interval)
 			}

@@ -81,7 +81,7 @@ func TestTruncatedTimesOfLogLinesAreRefinedInAllViews(t *testing.T) {
 	err := errors.Join(
 		Open(run).LogLines(func(l LogLine) error { inTable = append(inTable, l.At); return nil }),
 		run.MergedWithLogLines(func(e *trace.Record) error { inListing = append(inListing, e.At); return nil }))
-	if want := []time.Duration{700 * ms, 800*ms + ms/2, 2000 * ms}; err != nil || !slices.Equal(inTable[1:], want) || !slices.Equal(inListing[1:], want) {
+	if want := []time.Duration{100 * ms, 700 * ms, 800*ms + ms/2, 2000 * ms}; err != nil || !slices.Equal(inTable, want) || !slices.Equal(inListing[1:], want) {
 		t.Errorf("got %v and %v with the error %v, want both to end with %v", inTable, inListing, err, want)
 	}
 }

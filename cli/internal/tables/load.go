@@ -16,6 +16,7 @@ import (
 
 	"eddy/internal/lazy"
 	"eddy/internal/model"
+	"eddy/internal/text/logline"
 	"eddy/trace"
 )
 
@@ -83,7 +84,7 @@ func load(to io.Writer, m *model.Run, wanted names) (shortened map[string]int, e
 	for _, err := range []error{
 		fill(l, "requests", requestColumns, func(r request) bool { return r.Shortened }, func(each func(request) error) error { return eachRequest(m, each) }),
 		fill(l, "messages", messageColumns, func(m *model.Message) bool { return m.Bytes > 0 }, m.Messages),
-		fill(l, "records", append(slices.Clip(recordColumns), origin), isShortened, m.Files.MergedWithLogLines),
+		fill(l, "records", append(slices.Clip(recordColumns), origin), isShortened, recordsOf(m.Files)),
 		fill(l, "logs", logColumns, func(model.LogLine) bool { return false }, m.LogLines),
 		fill(l, "faults", faultColumns, func(faultRow) bool { return false }, func(each func(faultRow) error) error { return eachFault(m, each) }),
 	} {
@@ -178,4 +179,16 @@ func appendText(b []byte, text string) []byte {
 		return fmt.Appendf(b, "cast(x'%x' as text)", strings.ReplaceAll(text, "\x00", "\u2400"))
 	}
 	return append(append(append(b, '\''), strings.ReplaceAll(text, "'", "''")...), '\'')
+}
+
+// recordsOf returns a function that reads the rows of the table records. Plain lines are only in the table logs.
+func recordsOf(run *trace.Run) func(each func(*trace.Record) error) error {
+	return func(each func(*trace.Record) error) error {
+		return run.MergedWithLogLines(func(e *trace.Record) error {
+			if e.Level != "" && logline.IsPlain(e.Raw) {
+				return nil
+			}
+			return each(e)
+		})
+	}
 }

@@ -66,15 +66,31 @@ func (w *Writer) Flush() {
 
 // Reader finds the times of the lines of one log.
 type Reader struct {
-	rest []byte
-	at   time.Duration
-	last int // the number of the last line that has this time
+	path   string // empty if no further line has a time
+	offset int64  // the position of rest in the file
+	rest   []byte
+	at     time.Duration
+	last   int // the number of the last line that has this time
 }
 
 // Open returns a Reader for a node of the run in runDir. If the run has no times for the node, no line has one.
 func Open(runDir, node string) *Reader {
-	text, _ := textfile.ReadFile(pathOf(runDir, node), 2*bytesMax)
-	return &Reader{rest: text}
+	if runDir == "" {
+		return &Reader{}
+	}
+	return &Reader{path: pathOf(runDir, node)}
+}
+
+// fill reads the next part of the file. It keeps no file open, because a listing reads the times of all nodes together.
+func (r *Reader) fill() {
+	file, err := textfile.OpenBinary(r.path)
+	if err != nil {
+		return
+	}
+	defer file.Close()
+	buffer := make([]byte, bufferBytes)
+	n, _ := file.ReadAt(buffer, r.offset) // An error leaves the later lines without a time.
+	r.rest = buffer[:n]
 }
 
 // Time returns the time of the line with a number, counting from 1. It must be called for every line that is not a
@@ -84,14 +100,21 @@ func (r *Reader) Time(number int, line []byte) (at time.Duration, known bool) {
 		*r = Reader{}
 	}
 	for r.last < number {
+		if r.path == "" {
+			return 0, false
+		}
+		if bytes.IndexByte(r.rest, '\n') < 0 {
+			r.fill()
+		}
 		entry, rest, whole := bytes.Cut(r.rest, []byte{'\n'})
 		first, second, _ := bytes.Cut(bytes.TrimSpace(entry), []byte{' '})
 		ns, err := strconv.ParseInt(string(first), 10, 64)
 		lines, _ := strconv.Atoi(string(second))
 		if !whole || err != nil || lines <= 0 {
+			r.path = ""
 			return 0, false
 		}
-		*r = Reader{rest, time.Duration(ns), r.last + lines}
+		*r = Reader{r.path, r.offset + int64(len(entry)) + 1, rest, time.Duration(ns), r.last + lines}
 	}
 	return r.at, true
 }

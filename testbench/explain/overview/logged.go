@@ -45,7 +45,7 @@ type logKey struct {
 func newLogCounter() *logCounter { return &logCounter{counts: make(map[logKey]*logged)} }
 
 func (c *logCounter) add(e *trace.Record) error {
-	if c.hasPanic = c.hasPanic || e.Kind == trace.Panic; !isAlarming(e.Level) {
+	if c.hasPanic = c.hasPanic || e.Kind == trace.Panic; !isAlarming(e.Level) || logline.IsPlain(e.Raw) {
 		return nil
 	}
 	k := logKey{strings.ToLower(e.Level), jsontext.Unescape([]byte(e.Kind)), slices.Contains(trace.Kinds(), e.Kind) && logline.FromRuntime(e.Raw)}
@@ -95,7 +95,7 @@ func (s *Summary) loggedLines(p *timeline.Printer) {
 	if more := len(s.Logged) - standOut; more > 0 {
 		p.Line("    and %s", report.Plural(more, "other message", "other messages"))
 	}
-	if s.Foreign > 0 {
-		p.Line("    not counted: %s without a level, a time and a message in JSON; the SQL table logs has them", report.Plural(int(s.Foreign), "line", "lines"))
+	if s.lineKinds.plain > 0 {
+		p.Line("    not counted: %s", report.Plural(s.lineKinds.plain, "plain line", "plain lines"))
 	}
 }

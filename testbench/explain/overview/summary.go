@@ -77,6 +77,7 @@ type Summary struct {
 	// Logged counts the warnings and errors in the logs by their message, with the most frequent first.
 	Logged []logged `json:"logged,omitempty"`
 
+	lineKinds      lineKinds
 	lostBetween    map[string]int64 // like Lost, but without the messages of clients
 	effects        [][]string       // by the index of a fault
 	whyUntraced    string           // see [model.WhyUntraced]
@@ -226,8 +227,9 @@ func Summarise(r *trace.Run) (*Summary, error) {
 	}
 	c.fromRecords = r.Messages == "" || r.Sampled > 0
 	logs := newLogCounter()
+	s.lineKinds = lineKinds{run: r, kinds: make(map[string]*lineKind)}
 	var err error
-	if s.Tally, err = m.Visit(trace.Visitor{LogLine: logs.add, Metrics: c.addMetrics, Record: func(e *trace.Record) error {
+	if s.Tally, err = m.Visit(trace.Visitor{LogLine: logs.add, Text: s.lineKinds.add, Metrics: c.addMetrics, Record: func(e *trace.Record) error {
 		if c.add(e); r.Messages == "" {
 			c.outgoing.addRecord(e)
 		}

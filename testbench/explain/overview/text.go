@@ -22,20 +22,8 @@ func (s *Summary) WriteText(w io.Writer) error {
 	p := timeline.NewPrinter(w)
 	p.Line("%s records of %s, %s to %s%s", grouped(s.Records), report.Plural(len(s.Nodes), "node", "nodes"), report.Seconds(s.From), report.Seconds(s.To), s.notes())
 	if len(s.Nodes) == 0 {
-		for _, f := range s.Panics[:min(len(s.Panics), standOut)] {
-			p.Line("%s", f.String())
-		}
-		if s.loggedLines(p); s.Error != "" {
-			p.Line("The test could not run: %s", s.Error)
-			return p.Err()
-		}
-		if s.Foreign > 0 {
-			p.Line("A record is a JSON object on one line. If these logs are compressed other than by gzip, or were")
-			p.Line("reformatted, restore them. Otherwise, enable tracing with --trace messages or --trace full.")
-			return p.Err()
-		}
-		p.Line("Nothing was traced; enable tracing with --trace messages or --trace full.")
-		p.Line("A program without a node needs zaplog.Trace, and a logger that accepts the level info.")
+		s.withoutRecords(p)
+		s.lineKinds.write(p)
 		return p.Err()
 	}
 	if s.Untraced {
@@ -52,10 +40,29 @@ func (s *Summary) WriteText(w io.Writer) error {
 		s.trafficTables(p)
 		s.requestTable(p)
 	}
+	s.lineKinds.write(p)
 	if len(s.Faults) == 0 {
 		s.standsOut(p)
 	}
 	return p.Err()
+}
+
+// withoutRecords writes what is known about a run that has no records.
+func (s *Summary) withoutRecords(p *timeline.Printer) {
+	for _, f := range s.Panics[:min(len(s.Panics), standOut)] {
+		p.Line("%s", f.String())
+	}
+	if s.loggedLines(p); s.Error != "" {
+		p.Line("The test could not run: %s", s.Error)
+		return
+	}
+	if s.Foreign > 0 {
+		p.Line("A record is a JSON object on one line. If these logs are compressed other than by gzip, or were")
+		p.Line("reformatted, restore them. Otherwise, enable tracing with --trace messages or --trace full.")
+		return
+	}
+	p.Line("Nothing was traced; enable tracing with --trace messages or --trace full.")
+	p.Line("A program without a node needs zaplog.Trace, and a logger that accepts the level info.")
 }
 
 // notes returns a suffix that reports the log lines that were not records, and

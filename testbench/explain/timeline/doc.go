@@ -25,6 +25,12 @@
 // event of a log line is its message. A struct with a lock or an atomic value appears as "… (shared)". The types of the
 // messages between Eddy's nodes are star or gossip, counter_state, kafka, replicate (transactions) and raft.
 //
+// A plain line has the time at which the test bench read it, and follows the records of the same instant. So it may
+// appear after a message that the node wrote later. Lines after the limit of a log have no time, and --tail shows only
+// those that the simulator has given a time of their own. A listing shows 4 KiB of a plain line, and 300 bytes of a line
+// in JSON. It removes colours, and escapes other control characters. A line repeats a message if it consists of a
+// logger's prefix, the word Received, Sent, Sending or Got, and the whole message.
+//
 // # Faults
 //
 // A fault begins and ends when the nemesis has completed its operation, so a killed node is down until it has replied

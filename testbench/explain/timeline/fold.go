@@ -41,14 +41,17 @@ type entry struct {
 const (
 	// foldWindow is the number of records within which a listing reorders and folds. It bounds the memory.
 	foldWindow = 1 << 15
+	// foldTextBytesMax narrows that window if the texts are long, as those of log lines can be.
+	foldTextBytesMax = 16 << 20
 	// foldedBytesMax is the length from which a line only counts further values.
 	foldedBytesMax = 160
 )
 
 // folder turns records into the lines of a listing.
 type folder struct {
-	emit    func(*entry)
-	pending []*entry
+	emit      func(*entry)
+	pending   []*entry
+	textBytes int // the total length of the pending texts
 
 	// The previous record, which may be the cause of a log line.
 	lastID    []byte
@@ -82,8 +85,10 @@ func (f *folder) add(e *trace.Record) {
 	default:
 		next.Clock = math.MaxUint64
 	}
-	if f.pending = append(f.pending, next); len(f.pending) == 2*foldWindow {
-		f.flush(foldWindow)
+	f.pending = append(f.pending, next)
+	f.textBytes += len(next.Text)
+	if len(f.pending) == 2*foldWindow || f.textBytes > foldTextBytesMax {
+		f.flush(len(f.pending) / 2)
 	}
 }
 
@@ -93,6 +98,7 @@ func (f *folder) flush(n int) {
 	var lines []*entry
 	recent := make(map[string][2]*entry) // by node, its last line and the one before
 	for _, e := range f.pending[:n] {
+		f.textBytes -= len(e.Text)
 		last, before := recent[e.Node][0], recent[e.Node][1]
 		// The records of a ticker alternate with those of its receiver.
 		if last != nil && last.absorb(e) || before != nil && before.Event == trace.Tick && last.From == before.Actor && before.absorb(e) {

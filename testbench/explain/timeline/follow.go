@@ -47,6 +47,9 @@ type Step struct {
 	name string // the message's name in the network's journal, if it leaves the node
 
 	isWork bool // an actor of the program took this step as a cause or an effect of the followed message
+
+	isPlain  bool // the step is a plain line of the log
+	logOrder int  // the position of a log line among those of its timeline, from 1
 }
 
 func stepOf(e *trace.Record) Step {
@@ -103,6 +106,9 @@ type Timeline struct {
 	filter    trace.Filter
 	lines     int  // the number of lines for the steps; 0 for the default
 	unlimited bool // all steps are written in full
+
+	plain     []Step // the plain lines that the steps caused, which only the text shows
+	morePlain int    // number of those omitted because of stepsMax
 
 	interleaving *interleaving // nil unless a message is followed, and other requests ran concurrently
 

@@ -15,6 +15,7 @@ import (
 	"eddy/internal/faults"
 	"eddy/internal/model"
 	"eddy/internal/text/elide"
+	"eddy/internal/text/logline"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/explain/internal/effects"
 	"eddy/trace"
@@ -84,7 +85,7 @@ func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error 
 	}}
 	err := r.MergedWithLogLines(func(e *trace.Record) error {
 		switch {
-		case !f.Lets(e):
+		case !f.Lets(e), omits(e, raw):
 		case !raw:
 			lines.add(e)
 		default:
@@ -118,11 +119,23 @@ func withSeconds(line []byte, at time.Duration) string {
 	return string(object) + `,"at_s":` + strconv.FormatFloat(float64(at)/1e9, 'f', -1, 64) + "}"
 }
 
+// omits reports whether a listing leaves out a log line. JSON has no plain lines, and text has no lines that only repeat
+// a message.
+func omits(e *trace.Record, raw bool) bool {
+	switch {
+	case e.Level == "":
+		return false
+	case raw:
+		return logline.IsPlain(e.Raw)
+	}
+	return logline.RepeatsMessage([]byte(e.Kind))
+}
+
 // listed returns the step for a record with its body, or for an ordinary log entry.
 func listed(e *trace.Record) Step {
 	step := stepOf(e)
 	if step.Body = bodyOf(e); e.Level != "" {
-		step = Step{At: e.At, Node: e.Node, Actor: e.Actor, Event: Logged, Cause: step.Cause, Text: e.LogText()}
+		step = Step{At: e.At, Node: e.Node, Actor: e.Actor, Event: Logged, Cause: step.Cause, Text: e.LogText(), isPlain: logline.IsPlain(e.Raw)}
 	}
 	return step
 }
@@ -154,6 +167,8 @@ func noMatch(f trace.Filter, r *trace.Run, injected faults.List) string {
 			scope += ". " + model.WhyUntraced(r) + ": Eddy's nodes log decisions with --trace full, or with -- --log-level info"
 		}
 		return "No actor logged a decision" + about + " " + scope + "." + unknown(others, r)
+	case f.Event == Logged:
+		return "No log line with a known time matches." + unknown(f, r)
 	case !allIn(f.Type, faultTypes) && f.Event != faultEvent:
 	case r.History == "":
 		return "Faults are read from " + trace.HistoryFile + ", which is missing: specify the directory of a run."

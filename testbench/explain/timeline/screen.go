@@ -29,9 +29,11 @@ const (
 // change.
 func (s *Timeline) Select(f trace.Filter, lines int) {
 	s.filter, s.lines, s.unlimited = f, max(lines, 0), lines == 0
-	s.Steps = slices.DeleteFunc(s.Steps, func(step Step) bool {
+	rejects := func(step Step) bool {
 		return !f.Lets(&trace.Record{At: step.At, Node: step.Node, Actor: step.Actor, Kind: step.Event, Type: step.Type, About: step.fact})
-	})
+	}
+	s.Steps = slices.DeleteFunc(s.Steps, rejects)
+	s.plain = slices.DeleteFunc(s.plain, rejects)
 }
 
 func isCrossing(s *Step) bool {
@@ -93,11 +95,12 @@ func (s *Timeline) condensed() (lines []*entry, complete bool) {
 		limit = min(limit, sharedLinesMax-linesOf(s.interleaving.resources))
 	}
 	limit = cmp.Or(s.lines, limit)
+	steps := s.withPlainLines()
 	for level := allSteps; level <= withoutArrivals; level++ {
 		lines = nil
 		repeated := make(map[Step]*entry) // the first of the messages on one link that had the same fate
-		for i := range s.Steps {
-			step := &s.Steps[i]
+		for i := range steps {
+			step := &steps[i]
 			link := Step{Node: step.Node, Actor: step.Actor, Peer: step.Peer, Type: step.Type, Fate: step.Fate}
 			if s.ofKey {
 				link.Peer = "" // Many clients send the same final requests.
@@ -177,13 +180,13 @@ func (s *Timeline) writeSteps(p *Printer) {
 	}
 	between.upTo(p, faults.Forever)
 	switch {
-	case len(s.Steps) == 0 && !s.filter.Any():
+	case len(s.Steps)+len(s.plain) == 0 && !s.filter.Any():
 		p.Line("No record matches the filter.")
 	case !complete:
-		p.Line("This is an excerpt of %s: --list 0 shows all, and --node, --type and --between select some.", report.Plural(len(s.Steps), "record", "records"))
+		p.Line("This is an excerpt of %s: --list 0 shows all, and --node, --type and --between select some.", report.Plural(len(s.Steps)+len(s.plain), "record", "records"))
 	}
-	if s.More > 0 {
-		p.Line("%s later records were not collected.", report.Grouped(s.More))
+	if more := s.More + s.morePlain; more > 0 {
+		p.Line("%s later records were not collected.", report.Grouped(more))
 	}
 }
 

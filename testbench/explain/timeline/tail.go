@@ -36,7 +36,7 @@ func Tail(ctx context.Context, w io.Writer, logs *trace.Watcher, f trace.Filter,
 		batch = slices.Delete(batch, 0, max(len(batch)-tailBacklog, 0))
 	}
 	add := func(e *trace.Record) {
-		if !f.Lets(e) || backlog && len(batch) >= tailBacklog && e.At < batch[0].step.At {
+		if !f.Lets(e) || omits(e, raw) || backlog && len(batch) >= tailBacklog && e.At < batch[0].step.At {
 			return
 		}
 		step, text := listed(e), withSeconds(e.Raw, e.At)

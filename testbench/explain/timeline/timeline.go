@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -10,13 +11,16 @@ import (
 	"eddy/actor/node/wire"
 	"eddy/internal/text/elide"
 	"eddy/internal/text/jsontext"
+	"eddy/internal/text/logline"
 	"eddy/trace"
 	"eddy/workload/report"
 )
 
 // Empty reports whether the run has no records of the value, message or key
 // that was followed.
-func (s *Timeline) Empty() bool { return len(s.Steps)+len(s.Missing)+len(s.Conclusion)+s.Has == 0 }
+func (s *Timeline) Empty() bool {
+	return len(s.Steps)+len(s.plain)+len(s.Missing)+len(s.Conclusion)+s.Has == 0
+}
 
 // WriteText writes the conclusion, and then as many steps as fit on a screen; see [Timeline.Select].
 func (s *Timeline) WriteText(w io.Writer) error {
@@ -35,7 +39,7 @@ func (s *Timeline) WriteText(w io.Writer) error {
 		}
 		p.Line("%s", line)
 	}
-	if p.Lines() > 0 && len(s.Steps) > 0 {
+	if p.Lines() > 0 && len(s.Steps)+len(s.plain) > 0 {
 		p.Line("")
 	}
 	s.writeSteps(p)
@@ -93,6 +97,8 @@ func (s *Step) String() string {
 	switch {
 	case s.Event == trace.State:
 		fmt.Fprintf(&b, "%s", s.Text)
+	case s.isPlain:
+		b.WriteString(report.NodeLine(s.Text, false))
 	case s.Event == Logged:
 		fmt.Fprintf(&b, "%s", jsontext.Abbreviate([]byte(s.Text), loggedBytesMax))
 	case s.Actor == trace.Stdin:
@@ -143,7 +149,7 @@ func (s *Step) described() bool {
 }
 
 // Logged is the event of a [Step] that represents a line in a service's log.
-const Logged = "log"
+const Logged = logline.AnyEvent
 
 // addLogged adds the lines that services logged while handling the wanted
 // messages. Each line is ordered after its message.
@@ -152,10 +158,33 @@ func (s *Timeline) addLogged(r *trace.Run, wanted func(cause string) bool) error
 	for i := range s.Steps {
 		clocks[s.Steps[i].ID] = max(clocks[s.Steps[i].ID], s.Steps[i].Clock)
 	}
+	lines := 0
 	return r.EachLogLine(func(e *trace.Record) error {
-		if cause := string(e.Cause); cause != "" && wanted(cause) {
-			s.add(Step{At: e.At, Node: e.Node, Actor: e.Actor, Event: Logged, Cause: cause, Clock: clocks[cause], Text: e.LogText()})
+		if len(e.Cause) == 0 || !wanted(string(e.Cause)) {
+			return nil
+		}
+		lines++
+		step := listed(e)
+		step.Clock, step.logOrder = clocks[step.Cause], lines
+		switch {
+		case !step.isPlain:
+			s.add(step)
+		case omits(e, false):
+		case len(s.plain) < stepsMax:
+			s.plain = append(s.plain, step)
+		default:
+			s.morePlain++
 		}
 		return nil
 	})
+}
+
+// withPlainLines returns the steps, with the plain lines among them.
+func (s *Timeline) withPlainLines() []Step {
+	if len(s.plain) == 0 {
+		return s.Steps
+	}
+	steps := slices.Concat(s.Steps, s.plain)
+	slices.SortStableFunc(steps, func(a, b Step) int { return cmp.Or(compareSteps(&a, &b), a.logOrder-b.logOrder) })
+	return steps
 }
