@@ -41,24 +41,26 @@ func Report(func(map[string]*Stats))
 `
 )
 
-func TestComparisonFollowsAliasesAndFindsBreakingChanges(t *testing.T) {
-	load := func(t *testing.T, api, kernel string) module {
-		dir := t.TempDir()
-		err := os.CopyFS(dir, fstest.MapFS{
-			"go.mod":                    {Data: []byte("module library\ngo 1.26")},
-			"api/api.go":                {Data: []byte("package api" + api)},
-			"internal/kernel/kernel.go": {Data: []byte("package kernel" + kernel)},
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-		return newLoader().load(t, dir)
+// loadLibrary returns the library with the given sources of its two packages.
+func loadLibrary(t *testing.T, api, kernel string) module {
+	dir := t.TempDir()
+	err := os.CopyFS(dir, fstest.MapFS{
+		"go.mod":                    {Data: []byte("module library\ngo 1.26")},
+		"api/api.go":                {Data: []byte("package api" + api)},
+		"internal/kernel/kernel.go": {Data: []byte("package kernel" + kernel)},
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
+	return newLoader().load(t, dir)
+}
+
+func TestComparisonFollowsAliasesAndFindsBreakingChanges(t *testing.T) {
 	api := libraryAliases + libraryFunctions
 	kernel := strings.ReplaceAll(libraryTypes, "Stats", "Counters")
 	released := map[string]module{
-		"before the move": load(t, libraryTypes+libraryFunctions, ""),
-		"after the move":  load(t, api, kernel),
+		"before the move": loadLibrary(t, libraryTypes+libraryFunctions, ""),
+		"after the move":  loadLibrary(t, api, kernel),
 	}
 	for _, c := range []struct{ name, from, to, want string }{
 		{"only moved", "", "", ""},
@@ -85,7 +87,7 @@ func TestComparisonFollowsAliasesAndFindsBreakingChanges(t *testing.T) {
 		{"not comparable", "id int", "id []int", "api.Ref"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			now := load(t, strings.ReplaceAll(api, c.from, c.to), strings.ReplaceAll(kernel, c.from, c.to))
+			now := loadLibrary(t, strings.ReplaceAll(api, c.from, c.to), strings.ReplaceAll(kernel, c.from, c.to))
 			for when, old := range released {
 				changes := incompatible(old, now, func(string) bool { return true })
 				names := slices.Collect(maps.Keys(changes))
@@ -97,5 +99,20 @@ func TestComparisonFollowsAliasesAndFindsBreakingChanges(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestComparisonFindsOnlyTheNewNamesThatProgramsCanUse(t *testing.T) {
+	api := libraryAliases + libraryFunctions
+	kernel := strings.ReplaceAll(libraryTypes, "Stats", "Counters")
+	old := loadLibrary(t, api, kernel)
+	kernel = strings.NewReplacer("Handled int", "Handled, Dropped, lost int", "Depth int", "Depth, Width int").Replace(kernel)
+	now := loadLibrary(t, api+"func Stop()\ntype Group struct{ Size int }", kernel+"func (*Counters) Add()\nfunc Internal()")
+	want := []string{"api.(*Stats).Add", "api.Group", "api.Stats.Dropped", "api.Stop", "internal/kernel.detail.Width"}
+	if got := added(old, now); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	if got := added(module{}, now); !slices.Equal(got, []string{"api"}) {
+		t.Errorf("got %q for a new package", got)
 	}
 }

@@ -30,6 +30,9 @@ type pair struct {
 	old, now   *types.Named
 }
 
+// removed is the change of a name that no longer exists.
+const removed = "removed"
+
 // incompatible describes the incompatible changes in the promised packages, by the name that each affects.
 func incompatible(old, now module, promised func(path string) bool) map[string]string {
 	c := comparison{
@@ -46,7 +49,7 @@ func incompatible(old, now module, promised func(path string) bool) map[string]s
 			continue
 		}
 		if now[path] == nil {
-			c.changes[path] = "removed"
+			c.changes[path] = removed
 			continue
 		}
 		for _, name := range pkg.Scope().Names() {
@@ -67,6 +70,14 @@ func incompatible(old, now module, promised func(path string) bool) map[string]s
 	return c.changes
 }
 
+// added returns the sorted names of the new packages, declarations, fields and methods that programs can use. They are
+// the names that a return to the old version would remove.
+func added(old, now module) []string {
+	changes := incompatible(now, old, func(string) bool { return true })
+	maps.DeleteFunc(changes, func(_, change string) bool { return change != removed })
+	return slices.Sorted(maps.Keys(changes))
+}
+
 func isInternal(path string) bool { return slices.Contains(strings.Split(path, "/"), "internal") }
 
 // rank orders defined types before aliases, and these before all other names. The first name decides a successor.
@@ -85,7 +96,7 @@ func rank(object types.Object) int {
 func (c *comparison) compareObjects(path string, old, now types.Object) {
 	name := path + "." + old.Name()
 	if now == nil {
-		c.changes[name] = "removed"
+		c.changes[name] = removed
 		return
 	}
 	_, wasFunc := old.(*types.Func)
@@ -175,7 +186,7 @@ func (c *comparison) compareFields(name string, p pair) {
 func (c *comparison) compareSets(name string, old, now map[string]types.Type) {
 	for _, member := range slices.Sorted(maps.Keys(old)) {
 		if now[member] == nil {
-			c.changes[name+"."+member] = "removed"
+			c.changes[name+"."+member] = removed
 			continue
 		}
 		c.compareTypes(name+"."+member, old[member], now[member])

@@ -2,7 +2,8 @@
 // work, stored data can still be opened, no service has got worse, and other programs get the same results. It contains
 // only tests.
 //
-// commits.txt lists the released commits. After a release, add its commit there.
+// commits.txt lists the released commits, and next.txt the names that have been exported since the last one. After a
+// release, add its commit and delete those names.
 //
 // # Comparing two programs
 //

@@ -13,7 +13,7 @@ import (
 // Programs of users compile: every exported name of the packages that a release promised is there, with a type that
 // fits. gone.txt lists the exceptions.
 func TestProgramsOfEveryReleaseCompile(t *testing.T) {
-	excepted := exceptions(t)
+	excepted := readList(t, "gone.txt")
 	loader := newLoader()
 	today := loader.load(t, "../../..")
 	for _, r := range releases(t) {
@@ -33,15 +33,31 @@ func TestProgramsOfEveryReleaseCompile(t *testing.T) {
 	}
 }
 
+// A name that has been released can never be removed, so exporting one must be a decision.
+func TestNewlyExportedNamesAreListed(t *testing.T) {
+	listed := readList(t, "next.txt")
+	all, loader := releases(t), newLoader()
+	last := all[len(all)-1]
+	for _, name := range added(loader.load(t, last.source(t)), loader.load(t, "../../..")) {
+		if !listed[name] {
+			t.Errorf("%s is newly exported: unexport it, move it to an internal package, or add it to next.txt if users need it", name)
+		}
+		delete(listed, name)
+	}
+	for _, name := range slices.Sorted(maps.Keys(listed)) {
+		t.Errorf("next.txt lists %s, which has not been added since %s: delete the line", name, last.commit)
+	}
+}
+
 // promises reports whether the release promised a package, such as actor/node.
 func (r release) promises(path string) bool {
 	return slices.Contains(r.packages, "*") || slices.Contains(r.packages, path)
 }
 
-// exceptions reads gone.txt.
-func exceptions(t *testing.T) map[string]bool {
+// readList returns the lines of a file, without its comments.
+func readList(t *testing.T, file string) map[string]bool {
 	t.Helper()
-	text, err := os.ReadFile("gone.txt")
+	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}

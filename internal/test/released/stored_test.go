@@ -55,7 +55,7 @@ func TestJournalsOfEveryReleaseOpen(t *testing.T) {
 
 // Runs and comparisons that any release stored can be checked, traced and repeated.
 func TestFilesOfEveryReleaseOpen(t *testing.T) {
-	excepted := exceptions(t)
+	excepted := readList(t, "gone.txt")
 	for _, r := range releases(t) {
 		t.Run(r.commit, func(t *testing.T) {
 			t.Parallel()
