@@ -31,16 +31,10 @@ func (w *walk) interrupted(start, deadline *event) *event {
 // latestEffect returns the last wanted message that was sent before the deadline and that cause has led to, directly or
 // indirectly, within its node. It returns cause if there is none.
 func (w *walk) latestEffect(cause, deadline *event, wanted func(*event) bool) *event {
-	latest, seen := cause, map[*event]bool{cause: true, deadline: true}
-	for open := []*event{cause}; len(open) > 0; open = open[1:] {
-		for _, e := range w.effects[place{cause.node, open[0].id}] {
-			if seen[e] || e.sent() >= deadline.at {
-				continue
-			}
-			seen[e], open = true, append(open, e)
-			if wanted(e) && cmp.Or(cmp.Compare(e.sent(), latest.sent()), cmp.Compare(e.clock, latest.clock)) > 0 {
-				latest = e
-			}
+	latest := cause
+	for _, e := range w.effectsUntil(cause.id, deadline, deadline.at-1) {
+		if wanted(e) && cmp.Or(cmp.Compare(e.sent(), latest.sent()), cmp.Compare(e.clock, latest.clock)) > 0 {
+			latest = e
 		}
 	}
 	return latest

@@ -119,6 +119,21 @@ func (all *events) add(r *trace.Record) {
 	}
 }
 
+// effectsUntil returns the direct and indirect effects of a message in the node of last, without last and its own
+// effects. It omits the messages that were sent after the given time.
+func (all *events) effectsUntil(id string, last *event, until time.Duration) (found []*event) {
+	seen := map[*event]bool{last: true}
+	for open := []string{id}; len(open) > 0; open = open[1:] {
+		for _, e := range all.effects[place{last.node, open[0]}] {
+			if !seen[e] && e.sent() <= until {
+				seen[e] = true
+				found, open = append(found, e), append(open, e.id)
+			}
+		}
+	}
+	return found
+}
+
 // spans are disjoint intervals in the order of time.
 type spans []flight
 

@@ -216,35 +216,50 @@ func (w *walk) lastArrivalBefore(e *event) *event {
 }
 
 // sender returns the handler that was running when a message was sent. That is usually its cause. But a reply has its
-// request as the cause even if a later handler, possibly of another actor, sends it.
+// request as the cause even if a later handler, possibly of another actor, sends it. The records do not name that
+// handler, so sender looks for it in the actors that the request has reached.
 func (w *walk) sender(e *event) *event {
 	sent := e.sent()
 	cause := w.byID[place{e.node, e.cause}]
 	if cause != nil && cause.at <= sent && sent <= cause.end() {
 		return cause
 	}
-	for _, actor := range []string{e.from, ""} {
-		if running := w.running(place{e.node, actor}, sent); running != nil {
-			return running
-		}
+	if e.from == "" { // The message came from outside the actors, such as a handler of Maelstrom's library.
+		return cause
+	}
+	if running := w.running(place{e.node, e.from}, sent, func(*event) bool { return true }); running != nil {
+		return running
+	}
+	effects := w.effectsUntil(e.cause, e, sent)
+	if running := w.running(place{e.node, ""}, sent, func(other *event) bool { return reaches(effects, other) }); running != nil {
+		return running
 	}
 	// An Idler sends after its last handler has returned.
 	handlers := w.handlers[place{e.node, e.from}]
-	if i := firstEndingAt(handlers, sent); i > 0 && e.from != "" && sent-handlers[i-1].end() < slack {
+	if i := firstEndingAt(handlers, sent); i > 0 && sent-handlers[i-1].end() < slack {
 		w.take(w.outsideActors(Handler), handlers[i-1].end(), e.node+" "+e.from)
 		return handlers[i-1]
 	}
 	return cause
 }
 
-// running returns a handler that was running at the given time. In virtual time there can be several at one instant.
-// The one with the lowest clock is the closest to the event that ended the wait.
-func (w *walk) running(of place, at time.Duration) *event {
+// reaches reports whether one of the messages went to the actor of a handler. A worker of actor.Do keeps nothing from
+// one job to the next, so only the job itself counts there.
+func reaches(messages []*event, handler *event) bool {
+	if actorpath.IsWorker(handler.actor) {
+		return slices.Contains(messages, handler)
+	}
+	return slices.ContainsFunc(messages, func(e *event) bool { return e.actor == handler.actor })
+}
+
+// running returns a wanted handler that was running at the given time. In virtual time there can be several at one
+// instant. The one with the lowest clock is the closest to the event that ended the wait.
+func (w *walk) running(of place, at time.Duration, wanted func(*event) bool) *event {
 	const candidatesMax = 256
 	handlers := w.handlers[of]
 	handlers = handlers[firstEndingAt(handlers, at):]
 	for _, e := range handlers[:min(len(handlers), candidatesMax)] {
-		if e.at <= at && !w.visited[e] {
+		if e.at <= at && !w.visited[e] && wanted(e) {
 			return e
 		}
 	}

@@ -6,7 +6,8 @@
 //
 // The parts come from the critical path: starting at the reply, the analysis goes back to the handler that sent it,
 // then to the message that this handler received, and so on, across nodes, until it reaches the time at which the
-// request arrived. Each moment belongs to exactly one part, so the parts add up to the latency.
+// request arrived. Each moment belongs to exactly one part, so the parts add up to the latency. The path enters
+// an actor only if recorded causes lead to it, so the time in a handler of Maelstrom's library is unexplained.
 //
 // network includes the time inside Maelstrom's client. If one type of message caused most of a wait in a mailbox, the
 // output names it. A handler that reaches its deadline shows its calls instead of a timer. A wait that only another

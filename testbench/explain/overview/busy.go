@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"eddy/internal/actorkit/actorpath"
 	"eddy/internal/text/elide"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
@@ -33,8 +34,16 @@ const (
 	bottleneckPeak  = 0.8
 )
 
-func isBottleneck(a *ActorSummary) bool {
+func isBottleneck(a *ActorSummary) bool { return isBusy(a) && !isWorkerWithoutQueue(a) }
+
+func isBusy(a *ActorSummary) bool {
 	return a.working >= bottleneckShare || a.BusyPeak >= bottleneckPeak && a.paused == 0
+}
+
+// isWorkerWithoutQueue reports whether a is a worker of actor.Do whose jobs did not queue up. A busy worker delays no
+// job while another is free. Waking a worker takes time too, so a wait counts only if it exceeds half of a typical job.
+func isWorkerWithoutQueue(a *ActorSummary) bool {
+	return actorpath.IsWorker(a.Path) && a.WaitP99 <= a.TookP50/2
 }
 
 // busier reports whether a is a better candidate for the bottleneck than b.
@@ -64,6 +73,9 @@ func (s *Summary) bottleneck() string {
 		text += fmt.Sprintf(" That includes %s in which a fault had paused %s.", timeline.Short(a.paused), a.Node)
 	} else if t := s.BusiestType; isBottleneck(a) && t != nil && 0 < t.Share && t.Share < 1 {
 		text += fmt.Sprintf(" Messages of type %s took %s of its handler time.", elide.Name(t.Type), percent(t.Share))
+	}
+	if isBusy(a) && isWorkerWithoutQueue(a) {
+		text += " It is a worker of actor.Do, and jobs rarely had to wait long for it."
 	}
 	return text
 }
