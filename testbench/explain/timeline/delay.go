@@ -9,6 +9,7 @@ import (
 
 	"eddy/internal/actorkit/actorpath"
 	"eddy/internal/faults"
+	"eddy/internal/model"
 	"eddy/testbench/explain/internal/spread"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -89,7 +90,7 @@ func (s *Timeline) addDelay(v *ValueTrace) error {
 		}
 		t = v.firstOnLink(t, since)
 		sent := min(max(t.Sent, from.At), to.At) // The clocks of the journal and of a node can differ slightly.
-		holds = append(holds, Hold{Node: t.Src, Actor: s.holder(t, from.At), To: t.Dest, From: from.At, Until: sent, shown: part(from.At, sent),
+		holds = append(holds, Hold{Node: t.Src, Actor: s.holder(v, t, from.At), To: t.Dest, From: from.At, Until: sent, shown: part(from.At, sent),
 			copies: v.lostCopies(t, from.At), faults: new(spread.Faults(m, t.Src, t.Dest, from.At, sent, total))})
 		received := to.At
 		// A wait or a pause in the receiver must not look like the network's latency.
@@ -141,14 +142,38 @@ func (s *Timeline) addDelay(v *ValueTrace) error {
 	return err
 }
 
-// holder returns the actor that sent a transfer if a step shows that it had the value from the beginning of the hold.
-// Otherwise another actor may have kept it, and holder returns "".
-func (s *Timeline) holder(t *Transfer, since time.Duration) string {
-	hadIt := func(step Step) bool { return step.Node == t.Src && step.Actor == t.actor && step.At < since+holdMin }
-	if t.actor == actorpath.Handlers || !slices.ContainsFunc(s.Steps, hadIt) { // That path stands for many handlers.
-		return ""
+// holder returns the actor that had the value from the beginning of a hold, and whose step led to the transfer. It
+// searches backwards from the sending actor along the recorded causes. It returns "" if there is no such actor, or if
+// the value moved on to another one during the hold.
+func (s *Timeline) holder(v *ValueTrace, t *Transfer, since time.Duration) string {
+	actors := []string{t.actor}
+	for _, actor := range v.causes.Chain(t.cause) {
+		actors = append(actors, actor)
 	}
-	return t.actor
+	for _, actor := range actors {
+		if actor == "" || actor == model.RPC || actor == actorpath.Handlers { // These paths stand for many callers.
+			continue
+		}
+		if s.reachedBefore(t.Src, actor, since+holdMin) {
+			return actor
+		}
+		if s.reachedBefore(t.Src, actor, t.Sent-holdMin) {
+			break
+		}
+	}
+	return ""
+}
+
+// paceType is the type of a ticker's messages. A request may start a ticker, but never gives it the value.
+const paceType = "actor.Pace"
+
+// reachedBefore reports whether a step shows that an actor or its mailbox had the value before the given time.
+func (s *Timeline) reachedBefore(node, actor string, limit time.Duration) bool {
+	return slices.ContainsFunc(s.Steps, func(step Step) bool {
+		received := step.Actor == actor && step.Type != paceType
+		sent := step.Actor == trace.Stdout && step.From == actor
+		return step.Node == node && (received || sent) && step.At-step.Waited < limit
+	})
 }
 
 // lostCopies counts the messages with the value that were lost on the link of t, from the given time until t was sent.

@@ -1,0 +1,48 @@
+package timeline_test
+
+import (
+	"strings"
+	"testing"
+
+	"eddy/testbench/explain/timeline"
+	"eddy/trace/tracetest"
+)
+
+func TestHolderIsFoundAlongTheCausesOfTheMessageThatEndedTheHold(t *testing.T) {
+	const journal = `{"time":0,"type":"send","id":1,"src":"c1","dest":"n1","body":{"type":"broadcast","msg_id":5,"message":7}}
+{"time":0,"type":"recv","id":1,"src":"c1","dest":"n1"}
+{"time":400000000,"type":"send","id":2,"src":"n1","dest":"n2","body":{"type":"gossip","values":[7],"eddy":"n1/3@3"}}
+{"time":401000000,"type":"recv","id":2,"src":"n1","dest":"n2"}
+`
+	const (
+		request = `"time":1000,"event":"receive","actor":"stdin","type":"broadcast","id":"c1/5","src":"c1","body":{"type":"broadcast","msg_id":5,"message":7}
+"time":1000,"event":"receive","actor":"set","type":"broadcast","id":"c1/5"
+"time":1000,"event":"receive","actor":"ticker","type":"actor.Pace","id":"n1:2.1","cause":"c1/5","from":"set"
+`
+		offer = `"event":"receive","actor":"link","type":"offer","id":"n1:3.1","cause":"c1/5","from":"set"` + "\n"
+		ticks = `"time":400001000,"event":"tick","actor":"ticker","type":"actor.Pace","id":"n1:2.2","cause":"n1:2.1"
+"time":400001000,"event":"receive","actor":"set","type":"due","id":"n1:1.1","cause":"n1:2.2","from":"ticker"
+`
+		flush    = `"time":400001000,"event":"receive","actor":"link","type":"flush","id":"n1:3.2",`
+		bySet    = ticks + flush + `"cause":"n1:1.1","from":"set"`
+		byTicker = ticks + flush + `"cause":"n1:2.2","from":"ticker"`
+		send     = `"time":400001000,"event":"send","actor":"stdout","type":"gossip","id":"n1/3","cause":"n1:3.2","from":"link","dest":"n2"`
+		arrival  = `"time":401001000,"event":"receive","actor":"stdin","type":"gossip","id":"n1/3","src":"n1"`
+	)
+	for _, c := range []struct{ name, records, want string }{
+		{"the set flushes the link", bySet, "n1 set held it"},
+		{"the link had it from the start", `"time":1000,` + offer + bySet, "n1 link held it"},
+		{"the link had it for half of the time", `"time":200001000,` + offer + bySet, "n1 held it"},
+		{"the flush waited for half of the time", bySet + `,"waited_ns":200000000`, "n1 held it"},
+		{"the set is no cause", byTicker, "n1 held it"},
+	} {
+		records := map[string]string{"n1": request + c.records + "\n" + send, "n2": arrival}
+		s, err := timeline.Follow(tracetest.Told(t, records, journal), "7")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if text := strings.Join(s.Conclusion, "\n"); !strings.Contains(text, c.want) {
+			t.Errorf("%s: want %q:\n%s", c.name, c.want, text)
+		}
+	}
+}
