@@ -13,6 +13,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
 	"eddy/cli/internal/scratch"
+	"eddy/cli/internal/vet"
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/internal/machine"
@@ -83,6 +84,7 @@ func (c *glomersCommand) cobra() *cobra.Command {
 	flags.IntVar(&c.seeds, "seeds", furtherSeeds, "`number` of further short runs, with pauses or stalls, for each challenge that your node solves in the simulator; 0 also skips the runs on a slower network")
 	flags.Duration("jitter", 0, "median `time` that the simulator adds to a message; 0 is exact timing (default "+machine.Format(machine.Jitter)+")")
 	flags.Bool("wasm", false, "simulate the Go packages of --bin as WebAssembly, as on macOS")
+	flags.Bool("no-actor-checks", false, "do not check the rules for actors, in the simulator or in the source")
 	flags.BoolVar(&c.to.Quiet, "quiet", false, "do not show progress")
 	flags.BoolVar(&c.log, "log", false, "print Maelstrom's output, which is also saved in each run's maelstrom.log")
 	return cmd
@@ -97,6 +99,9 @@ func (c *glomersCommand) passFlags(flags *pflag.FlagSet) error {
 		command.Warn([]string{"--wasm has no effect: it applies only to programs from --bin in the simulator."})
 	case wasm:
 		c.passed = append(c.passed, "--wasm")
+	}
+	if unchecked, _ := flags.GetBool("no-actor-checks"); unchecked && c.simulated() {
+		c.passed = append(c.passed, "--no-actor-checks")
 	}
 	o := testbench.Defaults(c.program.Workloads)
 	o.Jitter, _ = flags.GetDuration("jitter")
@@ -132,6 +137,9 @@ func (c *glomersCommand) run() error {
 	}
 	c.warnOfTopology(attempts)
 	c.build(attempts)
+	if c.simulated() && slices.ContainsFunc(attempts, func(a attempt) bool { return vet.SharesProcess(c.program, &a.options) }) {
+		c.to.Source = vet.StartOwn(c.to.Quiet, func(dir string) []string { return withBins(attempts, dir) })
+	}
 	if chosen.Name != engine.NameMaelstrom { // Maelstrom does not take a seed.
 		chosen.Says = fmt.Sprintf("%s from seed %d.", strings.TrimSuffix(chosen.Says, "."), c.seed)
 	}
@@ -162,11 +170,16 @@ func (c *glomersCommand) run() error {
 		}
 	}
 	command.TellDiscardedLog(c.to.Out())
-	fmt.Fprintln(c.to.Out(), "\n"+strings.Join(wrap.Paragraph("", challenges.Summary(rows, len(attempts)), ""), "\n"))
-	if advice := c.adviceToLookFurther(attempts, rows); advice != "" {
-		fmt.Fprintln(c.to.Out(), advice)
+	fmt.Fprintln(c.to.Out())
+	file, summary := map[string]any{"rows": rows}, wrap.Paragraph("", challenges.Summary(rows, len(attempts)), "")
+	if doubt := c.to.Source.Tell(c.to.Out()); doubt != "" {
+		file["doubt"] = doubt
+		summary[len(summary)-1] = c.to.Qualified(summary[len(summary)-1])
+	} else if advice := c.adviceToLookFurther(attempts, rows); advice != "" {
+		summary = append(summary, advice)
 	}
-	return command.KeepVerdict(command.StatusError(status), cmdline.WriteJSONFile(c.to.JSON, map[string]any{"rows": rows}))
+	fmt.Fprintln(c.to.Out(), strings.Join(summary, "\n"))
+	return command.KeepVerdict(command.StatusError(status), cmdline.WriteJSONFile(c.to.JSON, file))
 }
 
 // runChallenge performs the official run of a challenge.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/mattn/go-shellwords"
 
+	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
 	"eddy/cli/program"
 	"eddy/internal/setting"
@@ -77,6 +78,22 @@ func (c *glomersCommand) programOf(of program.Challenge) []string {
 		}
 	}
 	return nil
+}
+
+// withBins returns the arguments that repeat this command with the package in dir as the program of each challenge.
+func withBins(attempts []attempt, dir string) []string {
+	args := slices.Clone(os.Args[1:])
+	for _, a := range attempts {
+		name := a.Workload
+		if len(a.nodeArgs) > 0 {
+			name = a.Number
+		}
+		bin := name + "=" + cmdline.Shell(append([]string{dir, "serve", a.Workload}, a.nodeArgs...))
+		if !slices.Contains(args, bin) {
+			args = append(args, "--bin", bin)
+		}
+	}
+	return args
 }
 
 // chosen returns the challenges to run: all that have a program, restricted to the list in --only if that flag is set.

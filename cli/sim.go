@@ -137,6 +137,11 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 	command.Warn(made.Meta.Warnings)
 	sim.CollectLess(o)
 	defer exitSoonAfterInterrupt()()
+	if vet.SharesProcess(c.program, o) {
+		c.to.Source = vet.StartOwn(c.to.Quiet, func(dir string) []string {
+			return vet.WithBin(command.WithSeed(meta.Flags, o.Seed), dir, o.Workload, nodeArgs)
+		})
+	}
 	c.many.Challenge, c.many.To = c.task.Challenge, c.to
 	if c.many.Strategy == search.AllOrders {
 		return c.many.Exhaust(made)

@@ -56,8 +56,10 @@ func Exhaustive(t testing.TB, c Cluster) {
 	}
 	switch tried := orders.Make(context.Background(), func(*many.Tried) {}); {
 	case tried.Failure != "":
+		c.checkSource(t)
 		c.reportOrder(t, o, tried)
 	case tried.Diverged:
+		c.checkSource(t)
 		t.Error("simtest: the nodes are not deterministic: the same choices gave two different runs. Run with StrictActors finds the first step that differs")
 	case !tried.Whole:
 		t.Errorf("simtest: no failure in %d runs, but the bounds allow more than Seeds (%d). Reduce TimeLimit, OperationCount or Nodes",

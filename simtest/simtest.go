@@ -115,6 +115,7 @@ type Cluster struct {
 	Stalls string
 
 	programs programs.Programs // Program, once it has been loaded
+	doubt    string            // see [checker.Results.Doubt]; set after a failure
 }
 
 // These are the values of [Cluster.Stalls].
@@ -336,6 +337,7 @@ func Run(t testing.TB, c Cluster) {
 	results := c.sweep(c.seeds())
 	failed := slices.IndexFunc(results, func(r result) bool { return r.failure != "" && !r.vacuous })
 	if failed >= 0 {
+		c.checkSource(t)
 		c.reportFailure(t, results[failed])
 		return
 	}
@@ -350,6 +352,7 @@ func Run(t testing.TB, c Cluster) {
 		}
 	}
 	if vacuous == len(results) {
+		c.checkSource(t)
 		c.reportVacuous(t, results)
 	}
 	for _, s := range results[0].checks.sometimes {
@@ -373,7 +376,8 @@ func (c *Cluster) reportFindings(t testing.TB, results []result) {
 	if o := c.options(results[0].seed); !o.NoActorChecks {
 		switch text := sim.Recheck(results[0].digest, o, c.configs(o)); {
 		case text != "" && o.StrictActors:
-			t.Errorf("%s: %s", checker.NotDeterministic, text)
+			c.checkSource(t)
+			t.Errorf("%s: %s", checker.NotDeterministic, sim.Nondeterminism(o, c.configs(o))) // It can now name the lines.
 		case text != "":
 			t.Logf("finding: %s: %s", checker.NotDeterministic, text)
 		}

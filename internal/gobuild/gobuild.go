@@ -27,6 +27,7 @@ type Target struct {
 	Tags  []string // build tags, besides the user's
 	Paths bool     // keep the paths of the sources, for a debugger
 	Strip bool     // omit the debug information, which takes much of the time of a build
+	Quiet bool     // print no note about a long build
 	Cache string   // the directory of what was built
 	Hints []Hint   // for errors that only this target has
 	// Change returns flags that depend on the packages, which it gets as go list -deps -json describes them. After a
@@ -46,6 +47,7 @@ type Hint struct {
 // are built once. The first build that compiles something and takes over a second prints a note to standard error.
 func (t Target) Build(dir string) (program string, err error) {
 	t.notice = cmp.Or(t.notice, newNotice(dir+" "+t.Name))
+	t.notice.quiet = t.Quiet
 	defer t.notice.cancel()
 	if _, err := exec.LookPath(cmp.Or(t.Go, "go")); err != nil {
 		return "", NoGo(dir)

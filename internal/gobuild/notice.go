@@ -12,6 +12,7 @@ import (
 // be slow too.
 type notice struct {
 	what  string
+	quiet bool
 	due   time.Time
 	timer *time.Timer // nil until something is compiled
 }
@@ -26,7 +27,7 @@ func newNotice(what string) *notice { return &notice{what: what, due: time.Now()
 
 // arm is called when something is compiled or linked.
 func (n *notice) arm() {
-	if n.timer == nil {
+	if n.timer == nil && !n.quiet {
 		n.timer = time.AfterFunc(time.Until(n.due), func() {
 			select {
 			case firstNotice <- struct{}{}:

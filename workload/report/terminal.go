@@ -185,7 +185,7 @@ func (p *Page) headline(r checker.Results, meta Meta) {
 	if meta.Interrupted {
 		p.Line(p.doubt("INTERRUPTED") + ": no verdict, because the test did not finish")
 	} else {
-		p.Line(p.verdict(r.Valid, strings.ToUpper(r.Valid.String())) + ": " + Reasons(r) + beyond(r))
+		p.Line(p.verdict(r.Valid, strings.ToUpper(r.Valid.String())) + ": " + Reasons(r) + beyond(r) + p.reservation(r))
 	}
 	run := subject(meta)
 	if meta.Engine != "" {
@@ -195,6 +195,14 @@ func (p *Page) headline(r checker.Results, meta Meta) {
 		run += ", " + meta.flagLine()
 	}
 	p.Line(p.Faint(run))
+}
+
+// reservation returns a clause to append to a verdict that may be wrong. Otherwise it returns "".
+func (p *Page) reservation(r checker.Results) string {
+	if r.Doubt == "" {
+		return ""
+	}
+	return "; " + p.doubt(OneLine(r.Doubt))
 }
 
 // beyond returns a clause to append to a valid verdict if Eddy found something that Maelstrom does not check.
@@ -461,11 +469,11 @@ func (p *Page) lastLine(r checker.Results, meta Meta) {
 	}
 	switch r.Valid {
 	case checker.Valid:
-		p.Line(subject(meta) + ": " + p.good("valid") + beyond(r) + missedTargets(r, meta))
+		p.Line(subject(meta) + ": " + p.good("valid") + beyond(r) + missedTargets(r, meta) + p.reservation(r))
 	case checker.Unknown:
-		p.Line(subject(meta) + ": " + p.Bad("unknown") + ", so the test has not passed")
+		p.Line(subject(meta) + ": " + p.Bad("unknown") + ", so the test has not passed" + p.reservation(r))
 	case checker.Invalid:
-		p.Line(subject(meta) + ": " + p.Bad("invalid"))
+		p.Line(subject(meta) + ": " + p.Bad("invalid") + p.reservation(r))
 	default:
 		p.Line(subject(meta) + ": " + p.Bad("could not run"))
 	}

@@ -20,6 +20,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/configurations"
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/vet"
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
@@ -219,13 +220,18 @@ func (c *Command) run(cmd *cobra.Command, args []string) error {
 	settings = append(settings, c.implied...)
 	slices.SortFunc(settings, byFlagName) // A replay lists them in this order too.
 	planned, _ := c.round(c.all.Expected)
+	var source *vet.Own
+	if !c.onProcesses() && vet.SharesProcess(c.program, &c.options) {
+		source = vet.StartOwn(c.quiet, func(dir string) []string { return c.withBin(flags, args, settings, dir) })
+	}
 	ended, err := c.make()
+	doubt := source.Tell(c.reports)
 	if err != nil {
 		return err
 	}
 	c.trial.Command = c.arguments(args, settings, c.vary, given)
 	redacted := c.redactedArguments(args, settings, given)
-	status, err := c.tell(earlier, redacted)
+	status, err := c.tell(earlier, redacted, doubt)
 	command.TellDiscardedLog(c.reports)
 	switch {
 	case c.goal != "":
@@ -536,10 +542,27 @@ func (c *Command) arguments(args, settings []string, axes []sweep.Axis, nodeArgs
 	return all
 }
 
+// withBin returns the arguments that repeat the sweep with the package in dir as its --bin.
+func (c *Command) withBin(flags *pflag.FlagSet, args, settings []string, dir string) []string {
+	var axes []sweep.Axis
+	for _, a := range c.vary {
+		a = redactedAxis(a)
+		if !a.OfTest && a.Flag != sweep.Configurations && flags.Lookup(a.Flag) != nil { // With --bin, --vary would mean the test flag.
+			for i, value := range a.Values {
+				a.Values[i] = "--" + a.Flag + "=" + value
+			}
+			a.Flag = sweep.Configurations
+		}
+		axes = append(axes, a)
+	}
+	return vet.WithBin(append([]string{"bench"}, c.arguments(args, settings, axes, nil)...), dir, c.options.Workload, c.all.NodeArgs)
+}
+
 // tell prints the sweep and writes its output files, which record args as their command line. The --csv file also
 // includes the rows that a search abandoned.
-func (c *Command) tell(earlier sweep.Sweep, args []string) (status int, err error) {
+func (c *Command) tell(earlier sweep.Sweep, args []string, doubt string) (status int, err error) {
 	made, all := redactedSweep(c.trial.Result(), args), redactedSweep(c.trial.All(), args)
+	made.Doubt = doubt
 	targets := sweep.TargetsOf(c.meta.Targets)
 	if _, err = fmt.Fprint(c.reports, made.Table()); c.against != "" {
 		fmt.Fprintf(c.reports, "\nAgainst %s:\n\n%s", c.against, made.Against(earlier))

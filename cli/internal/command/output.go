@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/vet"
 	"eddy/cli/program"
 	"eddy/cli/workers"
 	"eddy/internal/actorkit/stdlog"
@@ -31,6 +32,7 @@ type Outputs struct {
 	NoStore bool
 	Quiet   bool
 	Reports io.Writer // the writer returned by [cmdline.PrepareOutputs]; nil means standard output
+	Source  *vet.Own  // the check of the program's source; may be nil
 }
 
 // Declare declares the flags.
@@ -46,6 +48,7 @@ func (to *Outputs) Declare(flags *pflag.FlagSet) {
 func (to Outputs) Finish(outcome *testbench.Outcome) error {
 	storeError(outcome)
 	warnOfStormFiles(outcome)
+	to.noteDoubt(outcome)
 	if outcome.Err != nil {
 		if err := report.CouldNotRun(to.Out(), setting.Flags(outcome.Err), outcome.Meta); err != nil {
 			return err
@@ -65,6 +68,22 @@ func (to Outputs) Finish(outcome *testbench.Outcome) error {
 		status = 1
 	}
 	return to.Keep(StatusError(status), outcome.Results)
+}
+
+// noteDoubt prints what the check of the source has found, and adds any doubt to the results and their file.
+func (to Outputs) noteDoubt(out *testbench.Outcome) {
+	out.Results.Doubt = to.Source.Tell(to.Out())
+	if out.Results.Doubt != "" && out.Meta.Dir != "" && out.Err == nil {
+		_ = report.WriteJSON(filepath.Join(out.Meta.Dir, stored.ResultsFile), out.Results) // The report has it too.
+	}
+}
+
+// Qualified prints what the check of the source has found, and returns the line of a verdict with any doubt added.
+func (to Outputs) Qualified(verdict string) string {
+	if doubt := to.Source.Tell(to.Out()); doubt != "" {
+		return strings.TrimSuffix(verdict, ".") + "; " + doubt
+	}
+	return verdict
 }
 
 // Keep writes the results to the --json file, if there is one, and returns the verdict.

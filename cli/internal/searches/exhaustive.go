@@ -71,6 +71,7 @@ func (c *Search) Exhaust(s sim.Simulation) error {
 		shown.Show(fmt.Sprintf("%d runs with at most %s%s", t.Runs, report.Plural(t.Faults, "fault", "faults"), about(t.Estimate)))
 	})
 	shown.Clear()
+	c.To.Source.Tell(c.To.Out())
 	switch {
 	case tried.Failure != "":
 		return c.reportOrder(s, tried.Order, tried.Failure, shown)
@@ -86,7 +87,7 @@ func (c *Search) Exhaust(s sim.Simulation) error {
 		}
 		command.TellDiscardedLog(c.To.Out())
 		fmt.Fprintf(c.To.Out(), "\n%s: valid, nothing fails within these bounds: %s, in %s\n", o.Workload,
-			report.Plural(tried.Differ, "distinct order", "distinct orders"), report.Plural(tried.Runs, "run", "runs"))
+			report.Plural(tried.Differ, "distinct order", "distinct orders"), c.To.Qualified(report.Plural(tried.Runs, "run", "runs")))
 		return nil
 	case orders.TooMany(tried.Estimate):
 		return fmt.Errorf("these bounds allow about %.1g runs, but --seeds limits the search to %d; %d randomly chosen runs are valid. "+
@@ -113,7 +114,7 @@ func (c *Search) reportOrder(s sim.Simulation, order testbench.Order, failure st
 	smallest, tries := Shrink(s.With(o), failure, shown)
 	outcome := c.runForFiles(smallest)
 	command.ExplainRun(smallest, &outcome)
-	err := (command.Outputs{Reports: c.To.Reports}).Finish(&outcome)
+	err := (command.Outputs{Reports: c.To.Reports, Source: c.To.Source}).Finish(&outcome)
 	fmt.Fprintf(c.To.Out(), "\nThe run fails (%s)%s. Smallest failing run found in %d attempts:\n  %s\n", failure, again.Decisions(smallest), tries, smallest.Command())
 	return err
 }

@@ -240,6 +240,7 @@ func (c *Search) RunSeeds(s sim.Simulation) error {
 	if err != nil {
 		return err
 	}
+	c.To.Source.Tell(c.To.Out())
 	status, failures := made.Status(), made.Failures
 	why, err := c.report(b, &made)
 	// Write the file before shrinking, which may take minutes.
@@ -284,7 +285,7 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 		tellNoWaiting(c.To.Out(), b.Base, r)
 		tellDependencies(c.To.Out(), b.Base)
 		command.TellDiscardedLog(c.To.Out())
-		_, err := fmt.Fprintf(c.To.Out(), "\n%s: %s\n", b.Base.Options.Workload, Summary(r, b.Count))
+		_, err := fmt.Fprintf(c.To.Out(), "\n%s: %s\n", b.Base.Options.Workload, c.To.Qualified(Summary(r, b.Count)))
 		return why, err
 	}
 	for i, f := range failures {
@@ -311,7 +312,7 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 		}
 		if i == 0 {
 			command.SuggestStrictActors(s, &outcome)
-			if err := (command.Outputs{Reports: c.To.Reports}).Finish(&outcome); err != nil && outcome.ExitStatus() == 0 {
+			if err := (command.Outputs{Reports: c.To.Reports, Source: c.To.Source}).Finish(&outcome); err != nil && outcome.ExitStatus() == 0 {
 				return why, err
 			}
 		} else if outcome.Meta.Dir != "" {
@@ -325,7 +326,7 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 		tellMissed(c.To.Out(), r)
 	}
 	tellSolved(c.To.Out(), b.Base.Meta, r)
-	fmt.Fprintf(c.To.Out(), "\n%s: %s\n", b.Base.Options.Workload, Summary(r, b.Count))
+	fmt.Fprintf(c.To.Out(), "\n%s: %s\n", b.Base.Options.Workload, c.To.Qualified(Summary(r, b.Count)))
 	return why, nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"eddy/internal/test/testscale"
+	"eddy/internal/vet"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 )
@@ -62,7 +63,7 @@ func TestMistakesInAllPackagesOfAProgramAreFound(t *testing.T) {
 		"go.mod": module, "go.work": "go 1.26.0\nuse (\n.\nEDDY\n)\n", "cmd/node/main.go": mainFile, "internal/handlers/handlers.go": handlersFile,
 	})
 	replaced := project(t, map[string]string{"go.mod": module, "main.go": mainFile, "internal/handlers/handlers.go": handlersFile})
-	if _, err := (source{dir: replaced}).run("mod", "tidy"); err != nil {
+	if _, err := (&vet.Source{Dir: replaced}).Go("mod", "tidy"); err != nil {
 		t.Fatal(err)
 	}
 	for _, bin := range []string{workspace, filepath.Join(workspace, "cmd", "node"), replaced, replaced + "," + replaced} {

@@ -5,6 +5,7 @@ import (
 	"hash/maphash"
 
 	"eddy/actor"
+	"eddy/internal/vet"
 	"eddy/testbench"
 	"eddy/workload/checker"
 )
@@ -35,6 +36,9 @@ func Nondeterminism(o testbench.Options, config func() Config) string {
 	}
 	if step, found := firstDifference(o, config); found {
 		text += fmt.Sprintf(" They first differ at %.3f s, where actor %s of %s handles %s.", step.At.Seconds(), step.Path, step.System, step.Message)
+	}
+	if lines := vet.Wait().Suspects(); lines != "" {
+		return text + " The source breaks the rules for actors at " + lines + "."
 	}
 	return text + " The usual causes are the iteration order of a map, time.Now instead of Context.Now, math/rand instead of " +
 		"Context.Rand, a goroutine, and a package-level variable."

@@ -272,6 +272,9 @@ type Sweep struct {
 	HeavierCommand string
 	NeverFills     bool
 
+	// Doubt is a clause that says why the results may be wrong. If it is set, the headline begins with it.
+	Doubt string
+
 	LoadBounds LoadPoint // the latency bounds of a capacity search; 0 means no bound
 
 	servedIsEstimate bool   // see [Sweep.estimateServed]

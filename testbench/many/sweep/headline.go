@@ -14,7 +14,15 @@ import (
 // which rows the first one beats, and which it does not. It is empty if there is only one row.
 func (s Sweep) Headline() string {
 	text, _ := s.rank().summary()
-	return strings.TrimSpace(text + " " + s.HeavierCommand)
+	return strings.TrimSpace(s.caution() + text + " " + s.HeavierCommand)
+}
+
+// caution returns the sentence that precedes the headline of a sweep that is in doubt, or "".
+func (s Sweep) caution() string {
+	if s.Doubt == "" {
+		return ""
+	}
+	return "Caution: " + s.Doubt + ". "
 }
 
 // These constants limit a headline. Only a verdict with its reason and reservations may need more lines. A row with a

@@ -44,9 +44,9 @@ func (r *ranking) opening() string {
 	}
 	summary, _ := r.summary()
 	if len(r.order) > 1 {
-		return cmp.Or(summary, "No two configurations ran under the same conditions.")
+		return r.caution() + cmp.Or(summary, "No two configurations ran under the same conditions.")
 	}
-	return cmp.Or(summary, "Only one configuration ran, so there is nothing to compare it with.")
+	return r.caution() + cmp.Or(summary, "Only one configuration ran, so there is nothing to compare it with.")
 }
 
 // table is the layout of a sweep's table, shared by the terminal, HTML and Markdown output.

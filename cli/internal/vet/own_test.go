@@ -1,0 +1,105 @@
+package vet
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"eddy/internal/test/testscale"
+)
+
+// habits builds testdata/habits in a module of its own, and returns its directory.
+func habits(t *testing.T, tags string) string {
+	testscale.CheckOnly(t) // It builds a program and eddyvet.
+	files := map[string]string{
+		"go.mod": "module example.org/node\ngo 1.26.0\nrequire eddy v0.0.0\nreplace eddy => EDDY\n", "go.work": "go 1.26.0\nuse (\n.\nEDDY\n)\n",
+	}
+	for _, name := range []string{"main.go", "main_test.go", "harmless.go", "misleading.go"} {
+		text, err := os.ReadFile(filepath.Join("testdata", "habits", name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		files[name] = string(text)
+	}
+	dir := project(t, files)
+	if text, status := shell(t, dir, "go build -ldflags=-w -o node -tags="+tags); status != 0 {
+		t.Fatal(text)
+	}
+	return dir
+}
+
+// shell runs a command line, and returns its output and its exit status.
+func shell(t *testing.T, dir, line string) (string, int) {
+	command := exec.Command("sh", "-c", line)
+	command.Dir = dir
+	out, err := command.CombinedOutput()
+	if command.ProcessState == nil {
+		t.Fatal(err)
+	}
+	return string(out), command.ProcessState.ExitCode()
+}
+
+const simulate = "./node sim broadcast --challenge 3c --apart --seed 8 --no-store --quiet"
+
+// verdictLines has a command of each kind, all with a long partition, and the beginning of the line with its verdict.
+var verdictLines = map[string]string{
+	simulate: "(IN)?VALID|UNKNOWN",
+	"./node glomers --only 3c --seeds 0 --quiet":                                                  `.*\bsolved`,
+	"./node bench broadcast --challenge 3c --apart --seed 8 --seeds 1 --vary latency=1,5 --quiet": "Caution",
+}
+
+func TestHarmlessHabitsGetTheVerdictOfProcesses(t *testing.T) {
+	dir := habits(t, "")
+	for habit := range strings.FieldsSeq("none mapreply mapbatch mapsend mapcall rand ids log slog stderr zap zapdev nlog fatal") {
+		for _, forget := range []bool{false, true} {
+			want := 0
+			if forget || habit == "fatal" {
+				want = 1
+			}
+			for command := range verdictLines {
+				line := fmt.Sprintf("HABIT=%s FORGET=%v %s", habit, forget, command)
+				text, status := shell(t, dir, line)
+				if status != want || strings.Contains(text, "may be wrong") || strings.Count(text, "These lines break") != 1 {
+					t.Fatalf("%s exits with %d, want %d:\n%s", line, status, want, text)
+				}
+			}
+		}
+	}
+	text, _ := shell(t, dir, simulate+" -- --habit ids --forget")
+	if !regexp.MustCompile(`main.go:\d+\s+\(random\)`).MatchString(text) || strings.Contains(text, "usual causes") {
+		t.Errorf("the lines do not replace the usual causes:\n%s", text)
+	}
+}
+
+func TestMisleadingHabitsPutTheVerdictInDoubt(t *testing.T) {
+	dir := habits(t, "misleading")
+	expect := func(line string, patterns ...string) string {
+		t.Helper()
+		text, _ := shell(t, dir, line)
+		for _, pattern := range patterns {
+			if !regexp.MustCompile("(?m)" + pattern).MatchString(text) {
+				t.Fatalf("%s does not print %s:\n%s", line, pattern, text)
+			}
+		}
+		return text
+	}
+	expect("PATH= "+simulate, "not checked.*go is not on the PATH", "^broadcast: valid$")
+
+	marks := expect("grep -n '// habit ' misleading.go", "global")
+	for _, mark := range regexp.MustCompile(`(?m)^(\d+):.* (\w+)$`).FindAllStringSubmatch(marks, -1) {
+		for command, verdict := range verdictLines {
+			expect("HABIT="+mark[2]+" "+command, "^("+verdict+").*may be wrong", `misleading.go:`+mark[1]+`\b`, `--bin .*serve broadcast`)
+		}
+	}
+	expect(simulate+" --seeds 2; echo status $?", "^broadcast: valid, 2 of 2 seeds.*may be wrong", "status 0")
+	expect(simulate+" --strict-actors; echo status $?", "may be wrong", "status 0")
+	expect(simulate+" --stalls on -- --habit global --forget", `--quiet --seed 8 --bin \. -- serve broadcast --habit global --forget$`)
+	expect(simulate+" --no-actor-checks", "^broadcast: valid$")
+	expect("PATH= "+simulate, "may be wrong") // The result has been kept.
+	expect("TMPDIR=$PWD GOTMPDIR='"+t.TempDir()+"' go test -vet=off -tags misleading", "INVALID.*may be wrong", "Cluster.Program")
+	expect("echo >>main.go; touch -t 202001010000 node; "+simulate, "not checked.*is newer than the program", "^broadcast: valid$")
+}

@@ -1,0 +1,12 @@
+package main
+
+import (
+	"testing"
+
+	"eddy/simtest"
+	"eddy/workload/broadcast"
+)
+
+func TestFails(t *testing.T) {
+	simtest.Run(t, simtest.Cluster{Service: config{forget: true}.serve, Workload: broadcast.New(), Faults: []string{"partition"}, Seeds: 5})
+}

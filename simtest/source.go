@@ -1,0 +1,27 @@
+package simtest
+
+import (
+	"context"
+	"testing"
+
+	"eddy/internal/vet"
+)
+
+// checkSource logs what eddyvet finds in the packages under test. It is called when a run has failed, because a broken
+// rule for actors may be the cause.
+func (c *Cluster) checkSource(t testing.TB) {
+	t.Helper()
+	if c.Program != "" || c.options(firstSeed).NoActorChecks {
+		return
+	}
+	vet.Start(context.Background())
+	result := vet.Wait()
+	text := result.Text()
+	c.doubt = result.Doubt()
+	if c.doubt != "" {
+		text += "The simulated nodes share one process, so the verdict may be wrong. To run each node on its own, set Cluster.Program instead of Service."
+	}
+	if text != "" {
+		t.Log(text)
+	}
+}
