@@ -28,6 +28,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"runtime/debug"
 
 	"golang.org/x/tools/go/analysis"
 	"golang.org/x/tools/go/analysis/multichecker"
@@ -49,6 +50,16 @@ var rules = []*analysis.Analyzer{
 }
 
 func main() {
+	if len(os.Args) > 1 && os.Args[1] == "-own" {
+		// This process and the go command that it starts are short-lived, so they trade memory for CPU time.
+		debug.SetGCPercent(400)
+		os.Setenv("GOGC", "400")
+		if err := checkOwn(os.Stdout, os.Args[2:]); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(2)
+		}
+		return
+	}
 	flag.BoolFunc("V", "print version and exit", printVersion)
 	multichecker.Main(append(rules, ignore.Analyzer)...)
 }
