@@ -23,6 +23,7 @@ import (
 	"eddy/cli/progress"
 	"eddy/internal/model"
 	"eddy/internal/text/jsontext"
+	"eddy/internal/text/logline"
 	"eddy/internal/text/redact"
 	"eddy/internal/text/suggest"
 	"eddy/testbench/explain/overview"
@@ -176,7 +177,7 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 	defer release()
 	if err := c.checkEvents(run); err != nil {
 		shown.Clear()
-		command.Warn(unlistedLines(run, c.filter, false))
+		command.Warn(unlistedLines(run, c.filter, true))
 		return err
 	}
 	warn := func() {
@@ -240,16 +241,24 @@ func (c *traceCommand) checkEvents(run *trace.Run) error {
 		return nil
 	}
 	filter := trace.Filter{Event: c.filter.Event}
-	err := run.EachLogLine(func(e *trace.Record) error {
+	check := func(e *trace.Record) error {
+		if e.Level == "" {
+			return nil
+		}
 		if filter.Lets(e) { // The message may itself contain commas.
 			parts := strings.Split(e.Kind+","+jsontext.Unescape([]byte(e.Kind)), ",")
 			unknown = slices.DeleteFunc(unknown, func(name string) bool { return slices.Contains(parts, name) })
 		}
-		if len(known) < eventsSuggested && len(e.Kind) <= suggestionBytesMax && !slices.Contains(known, report.OneLine(e.Kind)) {
+		isName := len(e.Kind) <= suggestionBytesMax && !logline.IsPlain(e.Raw)
+		if isName && len(known) < eventsSuggested && !slices.Contains(known, report.OneLine(e.Kind)) {
 			known = append(known, report.OneLine(e.Kind))
 		}
 		return nil
-	})
+	}
+	err := run.EachLogLine(check)
+	if err == nil && len(unknown) > 0 {
+		err = run.MergedWithLogLines(check) // This is slower, but includes the plain lines.
+	}
 	if err != nil || len(unknown) == 0 {
 		return err
 	}
@@ -312,6 +321,9 @@ func (c *traceCommand) runFilter(to io.Writer, run *trace.Run) error {
 // unlistedLines returns a warning if the logs of the filter's nodes have plain lines that the output cannot show.
 // showsTimed specifies whether it shows those whose times are known.
 func unlistedLines(run *trace.Run, f trace.Filter, showsTimed bool) []string {
+	if f.Type != "" || f.Actor != "" { // These lines have no type and no actor.
+		return nil
+	}
 	selected := *run
 	if run.Dir != "" && f.Node != "" {
 		selected.Logs = slices.DeleteFunc(slices.Clone(run.Logs), func(path string) bool {
@@ -336,7 +348,11 @@ func unlistedLines(run *trace.Run, f trace.Filter, showsTimed bool) []string {
 		warnings = append(warnings, fmt.Sprintf("Skipped %s of plain text. Use --event log without --json or --tail, "+
 			"or query the table logs with --sql.", report.Plural(timed, "line", "lines")))
 	}
-	if untimed > 0 {
+	switch {
+	case untimed > 0 && run.Dir == "":
+		warnings = append(warnings, fmt.Sprintf("Skipped %s of plain text, for which a log file has no times. "+
+			"Specify the directory of its run, or query the table logs with --sql.", report.Plural(untimed, "line", "lines")))
+	case untimed > 0:
 		warnings = append(warnings, fmt.Sprintf("Skipped %s of plain text without a recorded time. "+
 			"Query the table logs with --sql, or read the nodes' logs, starting with %s.",
 			report.Plural(untimed, "line", "lines"), report.OneLine(model.LogPath(run, first))))

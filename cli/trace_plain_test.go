@@ -118,3 +118,34 @@ func TestTraceIsFoundAfterManyLogLines(t *testing.T) {
 	}
 	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --actor set", dir), `n0 set spawn`)
 }
+
+// Eddy traces a failed simulation by itself, so the command line does not show that there is a trace.
+func TestTraceWithoutAFlagIsFoundAfterManyLogLines(t *testing.T) {
+	t.Parallel()
+	log := strings.Repeat(`{"level":"info","time":1000,"logger":"log","event":"starting","node":"n0"}`+"\n", 100) +
+		`{"time":1000,"event":"spawn","node":"n0","actor":"set"}` + "\n"
+	dir := tracetest.RunOf(t, map[string]string{"n0": log}, "\n").Dir
+	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --actor set", dir), `n0 set spawn`)
+}
+
+func TestEventSelectsAPlainLineByItsText(t *testing.T) {
+	t.Parallel()
+	dir := runWithLines(t, "gave up, sorry", "other")
+	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --event", "gave up, sorry", dir), `^0.001 s n0 gave up, sorry\s*$`)
+}
+
+func TestSkippedPlainLinesAreReportedOnlyIfTheyCouldMatch(t *testing.T) {
+	t.Parallel()
+	dir := runWithLines(t, "mine")
+	for flag, want := range map[string]bool{"--node=n0": true, "--type=echo": false, "--actor=stdin": false} {
+		if text := eddytest.Stderr(t, "trace", "--json", flag, dir); strings.Contains(text, "Skipped") != want {
+			t.Errorf("%s prints %q", flag, text)
+		}
+	}
+}
+
+func TestSingleLogWithPlainLinesPointsToItsRun(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(runWithLines(t, "mine"), trace.LogDir, "n0.log")
+	eddytest.ExpectMatches(t, eddytest.Stderr(t, "trace", "--event=log", path), `Skipped 1 line .* directory of its run`)
+}

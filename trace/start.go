@@ -84,7 +84,7 @@ func (r *Run) initTimes() (inits map[string]int64, first, firstMetrics int64, er
 		lines := 0
 		err := r.eachLine(path, func(line []byte, _ bool) error {
 			kind, e := p.parse(line), &p.record
-			if r.traceFlag && (kind == lineForeign || kind == lineLog) {
+			if kind == lineLog || kind == lineForeign && r.traceFlag {
 				return nil // Records are written in batches, so any number of log lines may precede the first.
 			}
 			if lines++; lines > startLinesMax {

@@ -2,6 +2,7 @@
 // writes them. Simulations run in parallel, so it finds the node by the calling goroutine.
 //
 // It does not see a logger or an output that the program has created itself, nor the goroutines that a node starts.
+// All nodes share the prefix and the flags of package log, so a prefix cannot identify a node.
 package stdlog
 
 import (
@@ -11,6 +12,7 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
+	"time"
 
 	"eddy/internal/actorkit/goroutine"
 )
@@ -108,12 +110,23 @@ func withoutTime(text string) string {
 		prefix = log.Prefix()
 	}
 	text = strings.TrimPrefix(text, prefix)
-	for _, flags := range []int{log.Ldate, log.Ltime | log.Lmicroseconds} {
-		if log.Flags()&flags != 0 {
-			_, text, _ = strings.Cut(text, " ")
-		}
+	if log.Flags()&log.Ldate != 0 {
+		text = trimStamp(text, "2006/01/02")
+	}
+	if log.Flags()&(log.Ltime|log.Lmicroseconds) != 0 {
+		text = trimStamp(text, time.TimeOnly)
 	}
 	return prefix + text
+}
+
+// trimStamp removes the first word of text if it is a time in the layout. The flags alone do not prove that, because a
+// program may write to [log.Writer] itself, and a parallel run may have changed them or the prefix.
+func trimStamp(text, layout string) string {
+	word, rest, _ := strings.Cut(text, " ")
+	if _, err := time.Parse(layout, word); err != nil {
+		return text
+	}
+	return rest
 }
 
 // levelOf returns the level in a line of slog, which may follow a prefix and a source position.
