@@ -76,7 +76,7 @@ func (in *ingress) startService(m wire.Message, id string, nodes *roster) error 
 	}
 	table := spawnRPC(in.node)
 	in.node.rpc, in.node.edge.replies = rpcTableRef{table}, in.node.edge.addRoute("", table)
-	in.node.anyWarning = newAnyWarning()
+	in.node.anyWarning, in.node.replyWarning = newWarningToken(), newWarningToken()
 	in.node.initReply = in.initOrigin(m)
 	if in.instruments != nil {
 		in.instruments.SetNode(id)

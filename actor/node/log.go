@@ -46,3 +46,22 @@ func (n *Node) actorFields() (fields []zap.Field) {
 	}
 	return fields
 }
+
+// warningToken is the permission to log a warning once, from any actor. A nil token cannot be taken.
+type warningToken <-chan struct{}
+
+func newWarningToken() warningToken {
+	token := make(chan struct{}, 1)
+	token <- struct{}{}
+	return token
+}
+
+// take reports whether the caller is the first to take the token.
+func (t warningToken) take() bool {
+	select {
+	case <-t:
+		return true
+	default:
+		return false
+	}
+}

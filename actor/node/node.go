@@ -1,6 +1,7 @@
 package node
 
 import (
+	"strings"
 	"time"
 
 	"go.uber.org/zap"
@@ -34,7 +35,7 @@ type Service func(n *Node) error
 
 // Node is a Maelstrom node: a system of actors with its input and output. Services spawn their actors on it.
 //
-// The goroutine that reads the input owns the routing table. Everything else is immutable, so any actor may use a Node.
+// The routing table changes only while the service runs. Everything else is immutable, so any actor may use a Node.
 type Node struct {
 	*actor.System
 	shared
@@ -58,8 +59,9 @@ type Node struct {
 	recorded     bool          // the node is being recorded or replayed
 	observations *observations // nil unless the node is simulated
 
-	anyForm    wire.AnyForm    // see DecodeAny
-	anyWarning <-chan struct{} // see newAnyWarning; nil once the service has called DecodeAny
+	anyForm      wire.AnyForm // see DecodeAny
+	anyWarning   warningToken // see warnOfRawAny; nil once the service has called DecodeAny
+	replyWarning warningToken // see warnOfDiscardedReply
 
 	statuses chan *handover.Status // carries the service's replies to an orderly stop
 
@@ -120,10 +122,13 @@ func (n *Node) HoldInit() (reply func()) {
 // written with the prefix field_, because those keys describe the line itself.
 func (n *Node) Log() *zap.Logger { return n.serviceLog }
 
-// Send sends a message to another node. It expects no reply and does not retry. See [wire.AppendMessage] for fields.
-// They may also be a whole body that has been received, whose type, msg_id and in_reply_to are then left out. Send
-// panics if dest is empty or the fields cannot be encoded.
+// Send sends a message to another node, and does not retry. The receiver discards its reply. See [wire.AppendMessage]
+// for fields. They may also be a whole body that has been received, whose type, msg_id and in_reply_to are then left
+// out. Send panics if dest is empty or the fields cannot be encoded.
 func (n *Node) Send(dest, typ string, fields any) actor.Delivery {
+	if strings.HasSuffix(typ, "_ok") {
+		n.replyWarning.take() // The program sends its own acknowledgements, so it needs no warning.
+	}
 	var from *actor.Source
 	if n.tracer != nil {
 		if sender := n.actor(); sender != nil {

@@ -48,7 +48,7 @@ type origin struct {
 	source     *actor.Source    // cause of the reply, for the trace; nil if the node is not traced
 }
 
-// WantsReply reports whether the sender waits for a reply. If it does not, Reply and Fail do nothing.
+// WantsReply reports whether the sender waits for a reply. If it does not, Reply and Fail send nothing.
 func (r Request[Q, R]) WantsReply() bool { return r.origin.wantsReply }
 
 // Reply sends a reply with the fields of body. The reply's type is the request's type followed by _ok.
@@ -110,6 +110,9 @@ func (o *origin) reply(typ string, fields any) { o.finish(tie{}, typ, fields, fa
 // finish sends a reply, unless the sender expects none. failed says whether it is an error that overload can cause.
 func (o *origin) finish(t tie, typ string, fields any, failed bool) {
 	if !o.wantsReply {
+		if typ == o.typ {
+			o.warnOfDiscardedReply()
+		}
 		return
 	}
 	n, now := o.node, time.Duration(0)
@@ -123,6 +126,19 @@ func (o *origin) finish(t tie, typ string, fields any, failed bool) {
 		now = n.now()
 	}
 	o.send(n.output, typ, fields, failed, now)
+}
+
+// warnOfDiscardedReply warns once if the program has a route for a reply that is not sent. Maelstrom's library would
+// send that reply, and pass it to the handler of its type.
+func (o *origin) warnOfDiscardedReply() {
+	n := o.node
+	if n == nil { // A test may reply to a Request that it has made itself.
+		return
+	}
+	if _, routed := n.routes[o.typ]; routed && n.replyWarning.take() {
+		n.log.Warn("the reply "+o.typ+" has a handler, but is discarded, because a message from n.Send gets no reply: "+
+			"use task.RPC, which returns the reply, or send it back with n.Send", zap.String("dest", nodelog.Truncate(o.from)))
+	}
 }
 
 // send sends a reply, unless the sender is a client that has timed out. It needs the time only for a client.
@@ -205,8 +221,8 @@ type route struct {
 // M must implement [actor.Refusable], as Request and types that embed it do, so that the sender gets an error if the
 // actor panics or terminates. If M is an interface, the values that wrap returns must implement Refusable.
 //
-// Only a [Service] may call Handle, once for each type. It panics if the type already has a route, or if to is the zero
-// Ref.
+// Only a [Service] may call Handle, once for each type. It panics if the type is init or already has a route, or if to
+// is the zero Ref.
 func Handle[Q, R, M any](n *Node, typ string, to actor.Ref[M], wrap func(Request[Q, R]) M) {
 	shape, err := wire.ShapeOf[Q]()
 	n.checkRoute(typ, err, to.IsZero(), reflect.TypeFor[M]())
@@ -274,7 +290,10 @@ func (n *Node) checkRoute(typ string, shapeErr error, zeroRef bool, message refl
 	switch {
 	case shapeErr != nil:
 		panic(fmt.Sprintf("node: route %s: %v", typ, shapeErr))
-	case taken || typ == "init":
+	case typ == "init":
+		panic("node: route init: the service itself runs on init, so move the handler's code there; " +
+			"if it must wait, use task.Spawn, and n.HoldInit to delay init_ok")
+	case taken:
 		panic("node: route " + typ + ": this type already has a route")
 	case zeroRef:
 		panic("node: route " + typ + ": the Ref is zero, or the group is empty")

@@ -248,7 +248,7 @@ func TestInvalidRoutesAreRejected(t *testing.T) {
 	same := func(r noneRequest) noneRequest { return r }
 	for want, service := range map[string]func(n *node.Node){
 		"this type already has a route": func(n *node.Node) { to := spawn(n); node.Handle(n, "x", to, same); node.Handle(n, "x", to, same) },
-		"route init":                    func(n *node.Node) { node.Handle(n, "init", spawn(n), same) },
+		"task.Spawn, and n.HoldInit":    func(n *node.Node) { node.Handle(n, "init", spawn(n), same) },
 		"the Ref is zero":               func(n *node.Node) { node.Handle(n, "x", actor.Ref[noneRequest]{}, same) },
 		"has no Refuse method": func(n *node.Node) {
 			type message struct{ request noneRequest } // does not embed it

@@ -37,23 +37,14 @@ func (n *Node) Unmarshal(data []byte, into any) error {
 	return n.anyForm.Unmarshal(data, into)
 }
 
-// newAnyWarning returns the token for the only warning of [Node.warnOfRawAny]. Any actor may take it.
-func newAnyWarning() <-chan struct{} {
-	token := make(chan struct{}, 1)
-	token <- struct{}{}
-	return token
-}
-
 // warnOfRawAny warns once if the program decodes into a type with a value of type any, and has not chosen its form.
 func (n *Node) warnOfRawAny(t reflect.Type) {
 	if len(n.anyWarning) == 0 || !anyfield.In(t) {
 		return
 	}
-	select {
-	case <-n.anyWarning:
+	if n.anyWarning.take() {
 		n.log.Warn("values of type any hold raw JSON, so comparisons with them are false: begin the service with "+
 			"n.UseRecommended() to decode them as encoding/json does, or with n.DecodeAny(wire.AnyRaw) to keep them raw",
 			zap.Stringer("go_type", t))
-	default:
 	}
 }
