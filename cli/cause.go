@@ -70,11 +70,11 @@ func (c *causeCommand) run(dir string) error {
 	if out.Err != nil {
 		return out.Err
 	}
-	if text := sim.Recheck(out.Run.Digest, s.Options, func() sim.Config { return s.Config(nil) }); text != "" {
-		return fmt.Errorf("%s is %s, so it cannot be reproduced and explained: %s", dir, checker.NotDeterministic, text)
+	if rerunDiffers(s, &out.Run) {
+		return c.fromFiles(dir, s.Options, withRemedy(s, errNotDeterministic))
 	}
 	if err := program.CheckSame(dir, out.History); errors.Is(err, program.ErrOtherRun) {
-		return c.fromFiles(dir, s.Options, err)
+		return c.fromFiles(dir, s.Options, withRemedy(s, err))
 	} else if err != nil {
 		return err
 	}
@@ -127,7 +127,7 @@ func (c *causeCommand) fromFiles(dir string, o testbench.Options, why error) err
 		return fmt.Errorf("%s is valid: specify a failed run", dir)
 	}
 	explain.Of(dir, &out)
-	fmt.Fprintf(c.to.Out(), "%s: %s\nThis analysis uses only the run's stored files, which do not show when the failure became inevitable: %v. %s.\n\nWhat went wrong first: %s\n",
-		o.Workload, report.OneLine(sim.Failure(&out)), why, useItsVersion, report.OneLine(out.Meta.Cause))
+	fmt.Fprintf(c.to.Out(), "%s: %s\nThis analysis uses only the run's stored files, which do not show when the failure became inevitable: %v\n\nWhat went wrong first: %s\n",
+		o.Workload, report.OneLine(sim.Failure(&out)), why, report.OneLine(out.Meta.Cause))
 	return nil
 }

@@ -113,7 +113,7 @@ func (c *traceCommand) replayedSamples(dir string) (times []time.Duration, state
 	if err != nil {
 		return nil, nil, err
 	} else if whole.Difference != "" {
-		return nil, nil, fmt.Errorf("the replay of %s differs from its recording, so its states are unknown: %s", c.state, whole.Difference)
+		return nil, nil, fmt.Errorf("the replay of %s differs from its recording, so its states are unknown: %s. %s", c.state, whole.Difference, run.advice())
 	}
 	var request replay.Request
 	times = sampleTimes(dir, whole.Began.Sub(run.started), whole.Reached.Sub(run.started))

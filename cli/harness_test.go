@@ -44,6 +44,8 @@ func project(name string) Service {
 		return Service{Workload: builtin.Broadcast().Workload, Flags: service.Fixed(services.Chain(mistake))}
 	case "dropping":
 		return Service{Workload: builtin.Broadcast().Workload, Flags: service.Fixed(droppingNode)}
+	case "habit":
+		return Service{Workload: builtin.Broadcast().Workload, Flags: service.Fixed(habitualNode(mistake))}
 	case "kafka":
 		return Service{Workload: builtin.Kafka().Workload, Flags: service.Fixed(services.ShardedKafka(mistake))}
 	default:

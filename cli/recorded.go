@@ -130,8 +130,12 @@ func (r *recordedRun) runner(bin string, otherBuild bool) (_ *runner.Runner, err
 			return nil, err
 		}
 	}
-	readable := max(0, slices.IndexFunc(r.recordings, func(rec runner.Recording) bool { return rec.Err == nil }))
-	return runner.New(r.recordings[readable], r.path, bin, otherBuild)
+	return runner.New(r.firstReadable(), r.path, bin, otherBuild)
+}
+
+// firstReadable returns the first recording whose header can be read, or else the first recording.
+func (r *recordedRun) firstReadable() runner.Recording {
+	return r.recordings[max(0, slices.IndexFunc(r.recordings, func(rec runner.Recording) bool { return rec.Err == nil }))]
 }
 
 // unrecorded returns the nodes of the run that have no recording.

@@ -141,7 +141,7 @@ func (c *replayCommand) run(to io.Writer, path string) error {
 	if c.json {
 		err = cmdline.WriteJSON(to, results)
 	} else {
-		writeReplays(to, results)
+		c.writeReplays(to, run, results)
 	}
 	if traces != "" && status == 0 && err == nil {
 		if err = storeTraces(path, traces, chosen, c.logBytesMax(path)); err == nil && !c.json {
@@ -201,7 +201,7 @@ func replayStatus(results []nodeReplay) (status int) {
 // early.
 const replaysShown = 3
 
-func writeReplays(to io.Writer, results []nodeReplay) {
+func (c *replayCommand) writeReplays(to io.Writer, run *recordedRun, results []nodeReplay) {
 	var differ, failed, short []string
 	steps, lines, nodes := 0, 0, map[string]bool{}
 	for _, r := range slices.SortedStableFunc(slices.Values(results), func(a, b nodeReplay) int { return cmp.Compare(a.Reached, b.Reached) }) {
@@ -222,6 +222,9 @@ func writeReplays(to io.Writer, results []nodeReplay) {
 		if more := len(sentences) - replaysShown; more > 0 {
 			fmt.Fprintf(to, "… and %d more like this; use --json to list them all.\n", more)
 		}
+	}
+	if len(differ) > 0 && !c.otherBuild { // A changed program is expected to differ.
+		fmt.Fprintln(to, "A replay differs if the program is not deterministic. "+run.advice())
 	}
 	all := report.Plural(len(results), "recording", "recordings")
 	switch {

@@ -50,6 +50,9 @@ func TestLiveRunsReplayIdentically(t *testing.T) {
 					t.Errorf("%+v", r)
 				}
 			}
+			if states, _ := run("'my tools/eddy' trace --state n0,n1,n2"); strings.Contains(states, "other values") {
+				t.Errorf("two replays gave different states:\n%s", states)
+			}
 			if lines == 0 {
 				t.Errorf("no output was compared:\n%s", text)
 			}

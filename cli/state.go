@@ -2,8 +2,8 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -52,10 +52,14 @@ type nodeStates struct {
 	Note    string        `json:"note,omitempty"`
 	Before  []actor.State `json:"before,omitempty"` // the states before the message, if the query names one
 	Actors  []actor.State `json:"actors"`
-	Faults  faults.List   `json:"faults,omitempty"` // the faults that affect the node at that time
+	Faults  faults.List   `json:"faults,omitempty"`  // the faults that affect the node at that time
+	Warning string        `json:"warning,omitempty"` // why the run may have had other states
 
-	allFields bool // the text includes the fields of actors that have a view
-	last      bool // no other node follows in the text
+	digest    uint64   // identifies the simulated run that gave the states; 0 for a replay
+	caveats   []string // warnings about the choice of the recording
+	advice    string   // see determinismAdvice
+	allFields bool     // the text includes the fields of actors that have a view
+	last      bool     // no other node follows in the text
 }
 
 // runState implements eddy trace --state.
@@ -70,7 +74,6 @@ func (c *traceCommand) runState(to io.Writer, dir string) error {
 		}
 	}
 	var all clusterStates
-	nodes := strings.Split(q.node, ",")
 	made, _, err := stored.ReadManifest(dir)
 	o, _, _ := cmdline.Parse(c.program.Workloads, made.Again) // A real run has no such arguments.
 	switch {
@@ -79,14 +82,10 @@ func (c *traceCommand) runState(to io.Writer, dir string) error {
 		return fmt.Errorf("--bin selects the program that replays a recording, but %s is a simulated run. %s", dir, useItsVersion)
 	case c.growth:
 		return c.runGrowth(to, dir, len(made.Again) > 0)
-	case len(made.Again) > 0:
-		all, err = simulatedStates(c.program, dir, c.bin, q, nodes)
+	case o.Bin != "": // The simulator controls the clock, the random numbers and the maps of such a program.
+		all, err = c.selectedStates(dir, q, true)
 	default:
-		all = make(clusterStates, len(nodes))
-		for i := 0; i < len(nodes) && err == nil; i++ {
-			q.node = nodes[i]
-			all[i], err = replayedStates(dir, c.bin, q)
-		}
+		all, err = confirmedStates(func() (clusterStates, error) { return c.selectedStates(dir, q, len(made.Again) > 0) })
 	}
 	if err != nil {
 		return err
@@ -95,16 +94,37 @@ func (c *traceCommand) runState(to io.Writer, dir string) error {
 	run := modelOf(dir)
 	for i := range all {
 		states := &all[i]
-		if err := states.keep(c.filter.Actor); err != nil {
-			return err
-		}
+		command.Warn(states.caveats)
 		states.allFields, states.last = c.filter.Actor != "", i == len(all)-1
 		states.Faults = run.Affecting(states.Node, states.At, states.At)
 	}
 	if len(all) == 1 {
-		return c.print(to, &all[0])
+		err = c.print(to, &all[0])
+	} else {
+		err = c.print(to, all)
 	}
-	return c.print(to, all)
+	if i := slices.IndexFunc(all, func(s nodeStates) bool { return s.Warning != "" }); i >= 0 {
+		command.Warn([]string{"These states may differ from those of the run. " + all[i].advice})
+	}
+	return err
+}
+
+// selectedStates simulates or replays the run, and returns the states of the nodes and actors that the flags select.
+func (c *traceCommand) selectedStates(dir string, q stateQuestion, simulated bool) (all clusterStates, err error) {
+	nodes := strings.Split(q.node, ",")
+	if simulated {
+		all, err = simulatedStates(c.program, dir, c.bin, q, nodes)
+	} else {
+		all = make(clusterStates, len(nodes))
+		for i := 0; i < len(nodes) && err == nil; i++ {
+			q.node = nodes[i]
+			all[i], err = replayedStates(dir, c.bin, q)
+		}
+	}
+	for i := 0; i < len(all) && err == nil; i++ {
+		err = all[i].keep(c.filter.Actor)
+	}
+	return all, err
 }
 
 // clusterStates holds the states of several nodes at one time.
@@ -148,9 +168,9 @@ func replayedStates(dir, bin string, q stateQuestion) (states nodeStates, err er
 	if q.message == "" {
 		rec, _ := run.at(q.node, q.at)
 		if !run.whole && len(candidates) > 1 {
-			command.Warn([]string{fmt.Sprintf("%s has %d recordings of %s, which may come from different runs. Times count from the "+
+			states.caveats = []string{fmt.Sprintf("%s has %d recordings of %s, which may come from different runs. Times count from the "+
 				"first recording in the directory, and this state is from %s. To choose another recording, specify its file or its run.",
-				dir, len(candidates), report.OneLine(q.node), report.OneLine(filepath.Base(rec.File)))})
+				dir, len(candidates), report.OneLine(q.node), report.OneLine(filepath.Base(rec.File)))}
 		}
 		candidates, request.StatesAt = append(candidates[:0], rec), []time.Time{run.started.Add(q.at)}
 	}
@@ -167,11 +187,11 @@ func replayedStates(dir, bin string, q stateQuestion) (states nodeStates, err er
 		case err != nil:
 			return states, err
 		case r.Difference != "":
-			return states, fmt.Errorf("the replay of %s differs from its recording at %.3f s, so later states are unknown: %s", q.node, reached.Seconds(), r.Difference)
+			return states, fmt.Errorf("the replay of %s differs from its recording at %.3f s, so later states are unknown: %s. %s", q.node, reached.Seconds(), r.Difference, run.advice())
 		case r.Step != nil:
-			return nodeStates{Node: q.node, At: reached, Message: q.message, Type: r.Step.Message, Handler: r.Step.Path, Before: r.States[0], Actors: r.States[1]}, nil
+			return nodeStates{Node: q.node, At: reached, Message: q.message, Type: r.Step.Message, Handler: r.Step.Path, Before: r.States[0], Actors: r.States[1], advice: run.advice()}, nil
 		case q.message == "":
-			states = nodeStates{Node: q.node, At: q.at, Actors: r.States[0]}
+			states.Node, states.At, states.Actors, states.advice = q.node, q.at, r.States[0], run.advice()
 			if r.Finished {
 				states.At, states.Note = reached, "its recording ends here"
 			}
@@ -200,13 +220,14 @@ func simulatedStates(p *program.Program, dir, bin string, q stateQuestion, nodes
 	if s.Programs != nil {
 		return programStates(s, dir, q, nodes)
 	}
-	states := nodeStates{Node: q.node, Message: q.message}
+	states := nodeStates{Node: q.node, Message: q.message, advice: determinismAdvice(s.Options.Workload, "")}
 	steps := 0
 	if q.message != "" {
 		if steps, err = stepsToMessage(s, &states); err != nil {
 			return nil, err
 		} else if states.Handler == "" {
-			return nil, errNotHandled(q)
+			out := s.Run() // The stored run may have had the message, if it differs from this one.
+			return nil, cmp.Or(out.Err, withRemedy(s, checkReproduced(s, dir, &out.Run)), errNotHandled(q))
 		}
 	}
 	session, err := sim.Begin(s.Options, s.Config(nil))
@@ -232,13 +253,13 @@ func simulatedStates(p *program.Program, dir, bin string, q stateQuestion, nodes
 	for session.Step() {
 	}
 	run, err := session.Run()
-	if err == nil {
-		err = program.CheckSame(dir, run.History)
+	if err != nil {
+		return nil, err
 	}
-	if errors.Is(err, program.ErrOtherRun) {
-		err = fmt.Errorf("%w. %s", err, useItsVersion)
+	for i := range all {
+		all[i].digest = run.Digest
 	}
-	return all, err
+	return all, withRemedy(s, checkReproduced(s, dir, &run))
 }
 
 // stepsToMessage returns the number of steps up to and including the one that handles states.Message. It also sets
@@ -298,6 +319,9 @@ func (s *nodeStates) WriteText(to io.Writer) error {
 	}
 	if len(s.Faults) > 0 {
 		line("during %s", s.Faults.Brief())
+	}
+	if s.Warning != "" {
+		line("%s", s.Warning)
 	}
 	if len(s.Actors) == 0 {
 		line("It has no actors at that moment.")

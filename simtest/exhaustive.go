@@ -83,5 +83,5 @@ func (c *Cluster) reportOrder(t testing.TB, o testbench.Options, tried many.Trie
 	if unusual := sim.UnusualSteps(smaller, c.configs(smaller)()); len(unusual) > 0 {
 		steps = "These steps differ from the usual order:\n  " + strings.Join(unusual, "\n  ")
 	}
-	t.Errorf("%s\n%s\n%s\n%s", tried.Failure, c.recordedReport(t, smaller, out.Run.Digest), steps, replayCommand(t, o, smaller))
+	t.Errorf("%s\n%s\n%s\n%s", tried.Failure, c.recordedReport(t, smaller, &out), steps, replayCommand(t, o, smaller))
 }

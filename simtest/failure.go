@@ -35,7 +35,7 @@ func (c *Cluster) reportFailure(t testing.TB, r result) {
 		return
 	}
 	if text := sim.Recheck(r.digest, o, c.configs(o)); text != "" {
-		t.Errorf("seed %d: %s\n%s\n\n%s", r.seed, r.failure, irreproducible(text), reportOf(r.outcome))
+		t.Errorf("seed %d: %s\n%s", r.seed, r.failure, c.nondeterministicReport(t, o, r.outcome, text))
 		return
 	}
 	same := explain.SameCause(o, c.again)
@@ -45,7 +45,7 @@ func (c *Cluster) reportFailure(t testing.TB, r result) {
 	smaller, _ := sim.Shrink(o, shrinkTriesMax, fails)
 	smaller = sim.ShrinkStalls(smaller, c.configs(smaller), stallTriesMax, fails)
 	out, _ := c.run(smaller, "")
-	text := c.recordedReport(t, smaller, out.Run.Digest)
+	text := c.recordedReport(t, smaller, &out)
 	if plan, _ := stalls.Parse(smaller.Stalls, smaller.Seed); len(plan.Listed) > 0 {
 		for _, stall := range out.Run.Stalls.Made {
 			text += "In this run, " + stall.Sentence() + ".\n"
@@ -75,25 +75,50 @@ func (c *Cluster) again(o testbench.Options, to testbench.Recorder) testbench.Ou
 	return out
 }
 
-func irreproducible(text string) string {
-	return checker.NotDeterministic + ": " + text + "\nEddy does not explain or shrink a run that it cannot reproduce."
+// retriesMax limits the runs that try to repeat the failure of a program that is not deterministic.
+const retriesMax = 10
+
+// nondeterministicReport returns the report for a run that its seed does not reproduce; difference describes that. The
+// run has no files, so it looks for another one with the same result, and explains that from its own files.
+func (c *Cluster) nondeterministicReport(t testing.TB, o testbench.Options, first *testbench.Outcome, difference string) string {
+	text := checker.NotDeterministic + ": " + difference + "\nEddy does not shrink a run that it cannot reproduce. "
+	for range retriesMax {
+		out := c.storedRun(t, o)
+		if out.Err != nil {
+			return text + out.Err.Error()
+		}
+		if c.outcome(&out) != c.outcome(first) {
+			continue
+		}
+		if out.Results.Valid == checker.Invalid && !sim.ExplainInvariant(&out, c.configs(o)) {
+			explain.Of(out.Meta.Dir, &out)
+		}
+		return text + "The following is from another run with the same seed and the same result.\n\n" + reportOf(&out)
+	}
+	return text + fmt.Sprintf("The run was not stored, and %d more runs with its seed had other results.\n\n", retriesMax) + reportOf(first)
 }
 
-// recordedReport reproduces the run with the given digest, stores its files, and returns its report.
-func (c *Cluster) recordedReport(t testing.TB, o testbench.Options, digest uint64) string {
+// storedRun performs a run, whose files replace those of the test's last run with that seed.
+func (c *Cluster) storedRun(t testing.TB, o testbench.Options) testbench.Outcome {
 	dir := filepath.Join(os.TempDir(), "eddy-"+unsafeInPath().ReplaceAllString(t.Name(), "-")+"-"+strconv.FormatUint(o.Seed, 10))
 	if err := os.RemoveAll(dir); err != nil {
-		return err.Error()
+		return testbench.Outcome{Options: o, Err: err}
 	}
 	out, _ := c.run(o, dir)
+	return out
+}
+
+// recordedReport reproduces a run, stores its files, and returns its report.
+func (c *Cluster) recordedReport(t testing.TB, o testbench.Options, first *testbench.Outcome) string {
+	out := c.storedRun(t, o)
 	if out.Err != nil {
 		return out.Err.Error()
 	}
-	if sim.Differs(digest, &out) {
-		return irreproducible(sim.Nondeterminism(o, c.configs(o)))
+	if sim.Differs(first.Run.Digest, &out) {
+		return c.nondeterministicReport(t, o, first, sim.Nondeterminism(o, c.configs(o)))
 	}
 	if out.Results.Valid == checker.Invalid && !sim.ExplainInvariant(&out, c.configs(o)) {
-		explain.OfSimulated(func() (*trace.Run, error) { return trace.Open(dir) }, c.again, &out)
+		explain.OfSimulated(func() (*trace.Run, error) { return trace.Open(out.Meta.Dir) }, c.again, &out)
 	}
 	return reportOf(&out)
 }
@@ -116,7 +141,7 @@ func (c *Cluster) replay(t testing.TB, o testbench.Options, smaller string) {
 		t.Fatalf("-eddy.smaller: %v", err)
 	}
 	out, _ := c.run(o, "")
-	text := c.recordedReport(t, o, out.Run.Digest)
+	text := c.recordedReport(t, o, &out)
 	if failed := c.outcome(&out); failed != "" {
 		t.Errorf("seed %d: %s\n%s", seed, failed, text)
 		return

@@ -25,7 +25,7 @@ func Fuzz(f *testing.F, c Cluster) {
 		}
 		out, _ := c.run(o, "")
 		if failed := c.outcome(&out); failed != "" && (out.Err != nil || !sim.Vacuous(&out)) {
-			t.Errorf("seed %d: %s\n%s\n%s", seed, failed, c.recordedReport(t, o, out.Run.Digest), replayCommand(t, c.options(seed), o))
+			t.Errorf("seed %d: %s\n%s\n%s", seed, failed, c.recordedReport(t, o, &out), replayCommand(t, c.options(seed), o))
 		}
 	})
 }

@@ -67,12 +67,13 @@ func anyKeyIsEven(m map[int]bool) bool {
 	return true
 }
 
-func TestAFailureThatCannotBeReproducedIsNotExplained(t *testing.T) {
+func TestAFailureThatCannotBeReproducedIsExplainedFromAnotherRun(t *testing.T) {
 	c := mistaken(func(seen map[int]bool, _ int) (bool, bool) { return anyKeyIsEven(seen), true })
 	r := record(t, func(tb testing.TB) { Run(tb, c) })
 	told := r.told.String()
 	if !r.failed || !strings.Contains(told, "values lost\nnot deterministic: seed 1 gave two different runs. They first differ at") ||
-		!strings.Contains(told, "actor set of n0") || strings.Contains(told, "\nVALID") || strings.Contains(told, "went wrong first") {
+		!strings.Contains(told, "actor set of n0") || strings.Contains(told, "\nVALID") ||
+		!strings.Contains(told, "from another run") || !strings.Contains(told, "went wrong first") {
 		t.Error(told)
 	}
 }

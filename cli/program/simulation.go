@@ -148,7 +148,7 @@ func (p *Program) StoredSimulationOf(dir, bin string) (sim.Simulation, error) {
 }
 
 // ErrOtherRun indicates that a stored run cannot be reproduced.
-var ErrOtherRun = errors.New("this version of the simulator produces a different run from the same seed")
+var ErrOtherRun = errors.New("the same seed now gives a different run: either the program or Eddy has changed, or the program is not deterministic")
 
 // CheckSame returns [ErrOtherRun] if the operations and faults in the simulated history differ from the run that is
 // stored in dir.

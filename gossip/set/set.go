@@ -19,7 +19,8 @@ type Set struct {
 	// index finds a value by its canonical form. It is a hash table with open addressing and linear probing, whose size
 	// is a power of two. An empty slot is 0. Otherwise the low bits hold the value's position in the log plus one, and
 	// the remaining bits hold part of its hash.
-	index []uint32
+	// States omit the index, because its order depends on the hash seed of the process.
+	index []uint32 `eddy:"-"`
 }
 
 // Log holds the values of a set in the order in which they were learned. It is append-only, so a copy is a snapshot

@@ -9,6 +9,7 @@ import (
 	"io"
 	"maps"
 	"math"
+	"os"
 	"slices"
 	"strings"
 
@@ -292,22 +293,26 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 		s := b.Planned(f.Seed)
 		s.Meta.Flags = nil
 		fmt.Fprintf(c.To.Out(), "\nseed %d: %s\n", f.Seed, report.OneLine(f.Failure))
-		var outcome testbench.Outcome
-		if f.Nondeterminism == "" {
-			if outcome = c.runForFiles(s); sim.Differs(f.Digest, &outcome) {
-				f.Nondeterminism = sim.Nondeterminism(s.Options, func() sim.Config { return s.Config(nil) })
-			}
-		}
-		if f.Nondeterminism != "" {
-			failures[i], why[f.Seed] = f, checker.NotDeterministic
-			tellNondeterminism(c.To.Out(), f.Nondeterminism, outcome.Meta.Dir)
+		if f.Nondeterminism != "" { // The run has no other failure.
+			why[f.Seed] = checker.NotDeterministic
+			tellNondeterminism(c.To.Out(), f.Nondeterminism)
 			continue
+		}
+		outcome := c.runForFiles(s)
+		if sim.Differs(f.Digest, &outcome) {
+			text := sim.Nondeterminism(s.Options, func() sim.Config { return s.Config(nil) })
+			failures[i].Nondeterminism, why[f.Seed] = text, checker.NotDeterministic
+			tellNondeterminism(c.To.Out(), text)
+			if !c.failAgain(s, f.Failure, &outcome) {
+				continue
+			}
+			outcome.Run.Nondeterminism = text
 		}
 		if i < reasonsMax {
 			command.ExplainRun(s, &outcome)
 			why[f.Seed] = many.Reason(cmp.Or(outcome.Meta.Cause, outcome.Run.Storm.Summary))
 			if failures[i].Nondeterminism = outcome.Run.Nondeterminism; outcome.Run.Nondeterminism != "" {
-				why[f.Seed] = checker.NotDeterministic
+				why[f.Seed] = strings.TrimSuffix(checker.NotDeterministic+": "+why[f.Seed], ": ")
 			}
 		}
 		if i == 0 {
@@ -330,13 +335,26 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 	return why, nil
 }
 
-// tellNondeterminism reports a failure that cannot be reproduced. dir is the directory of the second run, if that run
-// was stored.
-func tellNondeterminism(to io.Writer, text, dir string) {
-	fmt.Fprintf(to, "  %s: %s\n  Eddy does not explain or shrink a run that it cannot reproduce.\n", checker.NotDeterministic, report.OneLine(text))
-	if dir != "" {
-		fmt.Fprintf(to, "  The files in %s come from the second run.\n", dir)
+// tellNondeterminism reports a failure that cannot be reproduced.
+func tellNondeterminism(to io.Writer, text string) {
+	fmt.Fprintf(to, "  %s: %s\n  Eddy does not shrink a run that it cannot reproduce.\n", checker.NotDeterministic, report.OneLine(text))
+}
+
+// retriesMax limits the runs that try to repeat the failure of a program that is not deterministic.
+const retriesMax = 10
+
+// failAgain replaces a rerun, and its files, until it has the given failure. It prints and reports whether it has.
+func (c *Search) failAgain(s sim.Simulation, failure string, rerun *testbench.Outcome) bool {
+	for tries := 1; sim.Failure(rerun) != failure; tries++ {
+		if tries == retriesMax {
+			fmt.Fprintf(c.To.Out(), "  %d more runs with this seed did not fail in the same way. For an explanation, repeat this until it fails:\n  %s\n", tries, s.Command())
+			return false
+		}
+		_ = os.RemoveAll(rerun.Meta.Dir) // If it remains, it is an ordinary stored run.
+		*rerun = c.runForFiles(s)
 	}
+	fmt.Fprintln(c.To.Out(), "  The following is from another run with the same seed and the same kind of failure.")
+	return true
 }
 
 // Summary returns the last line of the report of a sweep that was to have the planned number of runs.
@@ -389,7 +407,7 @@ func shrinkAndTell(to io.Writer, s sim.Simulation, failure string, shown *progre
 	smallest, tries := Shrink(s, failure, shown)
 	if text := many.Recheck(shown.Context, smallest, 0); text != "" {
 		fmt.Fprintln(to)
-		tellNondeterminism(to, text, "")
+		tellNondeterminism(to, text)
 		return
 	}
 	if smallest.Command() == s.Command() {

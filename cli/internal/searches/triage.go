@@ -71,7 +71,7 @@ func (c *Search) triage(b many.Sweep, r *many.Result, why map[uint64]string, ear
 	defer cancel()
 	TellGroups(c.To.Out(), many.Grouped(r.Failures, why), earlier, func(g many.Group) string {
 		s := b.Planned(g.Seeds[0])
-		if c.NoShrink || why[g.Seeds[0]] == checker.NotDeterministic || ctx.Err() != nil {
+		if c.NoShrink || strings.HasPrefix(why[g.Seeds[0]], checker.NotDeterministic) || ctx.Err() != nil {
 			return s.Command()
 		}
 		smallest, _ := many.Shrink(ctx, s, g.Kind, func(tries int, _ *testbench.Options) {

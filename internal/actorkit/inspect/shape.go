@@ -45,7 +45,7 @@ func (s shapes) of(t reflect.Type) *shape {
 	}
 	for i := range t.NumField() {
 		field := t.Field(i)
-		if field.Name == "_" || field.Tag.Get("eddy") == "-" || opaque.Hidden(field.Type) {
+		if field.Name == "_" || field.Tag.Get("eddy") == "-" || opaque.Hidden(field.Type) || isRaftTimeout(field) {
 			continue
 		}
 		flat := field.Anonymous && t.NumField() == 1 && field.Type.Kind() == reflect.Struct &&
@@ -53,6 +53,12 @@ func (s shapes) of(t reflect.Type) *shape {
 		made.fields = append(made.fields, fieldShape{i, s.of(field.Type), append(jsontext.AppendString(nil, field.Name), ':'), flat})
 	}
 	return made
+}
+
+// isRaftTimeout reports whether a field is the timeout that the Raft library draws from crypto/rand. Package kv does not
+// use it and cannot tag it, and no replay has the value of the run.
+func isRaftTimeout(field reflect.StructField) bool {
+	return field.Name == "randomizedElectionTimeout" && field.PkgPath == "go.etcd.io/raft/v3"
 }
 
 // shared reports whether a value of this type is meant for several goroutines: it holds a lock or an atomic value, or

@@ -31,7 +31,8 @@ const retracedMessagesMax = 2_000_000
 // run was not fully traced, Run repeats it from its seed with a full trace. If
 // the run has files, the rerun's logs and messages replace the original ones,
 // so that `eddy trace` can show more. A large run whose cause comes early is
-// repeated only that far, and keeps its own files.
+// repeated only that far, and keeps its own files. So does a run whose nodes
+// are not deterministic, which is explained from those files.
 func Run(s sim.Simulation, out *testbench.Outcome, follow Follow) {
 	RunContext(context.Background(), s, out, follow)
 }
@@ -94,11 +95,7 @@ func Recheck(s sim.Simulation, out *testbench.Outcome, attend func(*testbench.Co
 }
 
 func noteNondeterminism(out *testbench.Outcome, text string) {
-	if Failed(out) {
-		text += " Eddy does not explain a failure that it cannot reproduce."
-	}
 	sim.NoteNondeterminism(out, text)
-	out.Meta.Commands = nil
 	storeResults(out)
 }
 
@@ -149,11 +146,17 @@ func findCause(s search, out *testbench.Outcome, follow Follow) {
 		}
 		return
 	}
+	if out.Run.Nondeterminism != "" {
+		explainNondeterministic(s, out, follow)
+		return
+	}
 	// A trace could change the run of a program, so its explanation uses whatever was recorded.
 	traced := (s.Programs != nil || s.Actors.Trace.Mode == node.TraceFull && s.Actors.Trace.Sample <= 1) && out.Meta.Dir != ""
 	if traced {
-		if s.Programs != nil || Recheck(s.Simulation, out, s.attend) { // Explaining the failure may repeat the run.
+		if s.Programs != nil || s.reproduces(out) { // Explaining the failure may repeat the run.
 			out.Meta.Commands = follow(out, s.explain(out.Meta.Dir, s.rerun, out))
+		} else {
+			reportDifference(s, out, follow)
 		}
 		return
 	}
@@ -169,8 +172,12 @@ func findCause(s search, out *testbench.Outcome, follow Follow) {
 		return
 	}
 	if err := retraced(s, out, follow); err != nil {
-		out.Meta.Warnings = append(out.Meta.Warnings, "The cause of the failure could not be determined: "+err.Error()+".")
+		warnOfNoCause(out, err)
 	}
+}
+
+func warnOfNoCause(out *testbench.Outcome, err error) {
+	out.Meta.Warnings = append(out.Meta.Warnings, "The cause of the failure could not be determined: "+err.Error()+".")
 }
 
 // retraced repeats the run with a full trace and explains the failure from that.
@@ -183,7 +190,7 @@ func retraced(s search, out *testbench.Outcome, follow Follow) error {
 		return err
 	}
 	if sim.Differs(out.Run.Digest, &again) {
-		noteNondeterminism(out, sim.Nondeterminism(s.Options, s.config))
+		reportDifference(s, out, follow)
 		return nil
 	}
 	commands := follow(out, s.explain(dir, s.rerun, out))

@@ -52,6 +52,10 @@ func explainFromPrefix(s search, out *testbench.Outcome, follow Follow) bool {
 	if e == nil {
 		return false
 	}
+	if s.Programs == nil && !s.reproduces(out) { // Equal histories do not imply equal messages between the nodes.
+		reportDifference(s, out, follow)
+		return true
+	}
 	out.Meta.Cause = elide.Paragraph(report.Printable(e.Text))
 	subject := e.Follow()
 	traced, kept := *out, filepath.Join(out.Meta.Dir, PrefixDir)

@@ -37,6 +37,12 @@ func (s search) rerun(o testbench.Options, to testbench.Recorder) testbench.Outc
 	return sim.Run(o, c)
 }
 
+// reproduces repeats a run, and reports whether it has found no difference.
+func (s search) reproduces(out *testbench.Outcome) bool {
+	again := sim.Run(s.Options, s.config())
+	return !sim.Differs(out.Run.Digest, &again)
+}
+
 // explain explains a run from the files in dir. Where they are not enough, it calls again, unless that is nil.
 func (s search) explain(dir string, again explain.Again, out *testbench.Outcome) (follow string) {
 	return explain.OfSimulated(func() (*trace.Run, error) { return trace.OpenContext(s.ctx, dir) }, again, out)
