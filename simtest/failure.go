@@ -31,7 +31,7 @@ func (c *Cluster) reportFailure(t testing.TB, r result) {
 		return
 	}
 	if r.outcome.Results.Stopped { // It is too expensive to repeat and to shrink.
-		t.Errorf("seed %d: %s\n%s\n%s", r.seed, r.failure, reportOf(r.outcome), replayCommand(t, o, o))
+		t.Errorf("seed %d: %s\n%s\n%s", r.seed, r.failure, c.reportOf(r.outcome), replayCommand(t, o, o))
 		return
 	}
 	if text := sim.Recheck(r.digest, o, c.configs(o)); text != "" {
@@ -93,9 +93,9 @@ func (c *Cluster) nondeterministicReport(t testing.TB, o testbench.Options, firs
 		if out.Results.Valid == checker.Invalid && !sim.ExplainInvariant(&out, c.configs(o)) {
 			explain.Of(out.Meta.Dir, &out)
 		}
-		return text + "The following is from another run with the same seed and the same result.\n\n" + reportOf(&out)
+		return text + "The following is from another run with the same seed and the same result.\n\n" + c.reportOf(&out)
 	}
-	return text + fmt.Sprintf("The run was not stored, and %d more runs with its seed had other results.\n\n", retriesMax) + reportOf(first)
+	return text + fmt.Sprintf("The run was not stored, and %d more runs with its seed had other results.\n\n", retriesMax) + c.reportOf(first)
 }
 
 // storedRun performs a run, whose files replace those of the test's last run with that seed.
@@ -120,10 +120,11 @@ func (c *Cluster) recordedReport(t testing.TB, o testbench.Options, first *testb
 	if out.Results.Valid == checker.Invalid && !sim.ExplainInvariant(&out, c.configs(o)) {
 		explain.OfSimulated(func() (*trace.Run, error) { return trace.Open(out.Meta.Dir) }, c.again, &out)
 	}
-	return reportOf(&out)
+	return c.reportOf(&out)
 }
 
-func reportOf(out *testbench.Outcome) string {
+func (c *Cluster) reportOf(out *testbench.Outcome) string {
+	out.Results.Doubt = c.doubt
 	var text strings.Builder
 	if err := report.Terminal(&text, out.Results, out.Meta); err != nil {
 		return err.Error()
@@ -141,12 +142,12 @@ func (c *Cluster) replay(t testing.TB, o testbench.Options, smaller string) {
 		t.Fatalf("-eddy.smaller: %v", err)
 	}
 	out, _ := c.run(o, "")
-	text := c.recordedReport(t, o, &out)
 	if failed := c.outcome(&out); failed != "" {
-		t.Errorf("seed %d: %s\n%s", seed, failed, text)
+		c.checkSource(t)
+		t.Errorf("seed %d: %s\n%s", seed, failed, c.recordedReport(t, o, &out))
 		return
 	}
-	t.Logf("seed %d is valid\n%s", seed, text)
+	t.Logf("seed %d is valid\n%s", seed, c.recordedReport(t, o, &out))
 }
 
 // replayCommand returns the command that reproduces the smaller run.
