@@ -15,12 +15,34 @@
 //
 // It is a module of its own, so that programs which import Eddy do not depend on golang.org/x/tools.
 //
+// # Checking only your own packages
+//
+//	eddyvet -own [BUILDFLAG...] PACKAGE...
+//
+// analyzes only the named packages, without their tests, and takes the types of all others from the build cache. Each
+// build flag is one word, such as -tags=a,b. It prints a JSON array of findings with the keys Rule, Category, File, Line
+// and Message, sorted by position. The exit status is 0 even with findings, and 2 if the packages cannot be loaded.
+// These categories distinguish findings within a rule; any other is empty or the name of the rule:
+//
+//	goroutine  a node's goroutine waits on the wall clock (clock)
+//	random     randomness ignores the simulation's seed (clock)
+//	service    a node modifies memory that all simulated nodes share (globals)
+//	stdout     a node uses standard output (stdout)
+//
 // # Limits
 //
 // Eddyvet follows calls from handlers and constructors, even into other packages, but reports nothing when it is
 // unsure. It knows only a fixed list of blocking functions in other modules, resolves interfaces only within one
 // package, does not follow a function through a mailbox, trusts a flag that guards a buffer, and skips tests. It can
 // miss memory that a parent passes to a child's constructor.
+//
+// A node's code consists of the functions that take a Node or a Task, and the functions and actors that they use.
+// Eddyvet assumes that a service function serves several nodes. It misses:
+//   - a goroutine that does not wait on the wall clock, or that main or init starts;
+//   - the wall clock in a function for node.Handle, and context.WithTimeoutCause and WithDeadlineCause;
+//   - a logger or writer for os.Stdout that is created outside the node's code;
+//   - shared state that reaches an actor in a message, through an interface in its fields, or through a function of
+//     another package that spawns it, and shared state in a channel, a file or a type of another module.
 package main
 
 import (
@@ -42,11 +64,12 @@ import (
 	"eddy/cmd/eddyvet/internal/ignore"
 	"eddy/cmd/eddyvet/internal/locals"
 	"eddy/cmd/eddyvet/internal/maporder"
+	"eddy/cmd/eddyvet/internal/stdout"
 )
 
 var rules = []*analysis.Analyzer{
 	alias.Analyzer, blocking.Analyzer, capture.Analyzer, clock.Analyzer, decoded.Analyzer, globals.Analyzer,
-	locals.Analyzer, maporder.Analyzer,
+	locals.Analyzer, maporder.Analyzer, stdout.Analyzer,
 }
 
 func main() {

@@ -1,10 +1,14 @@
 package main
 
 import (
+	"bytes"
+	"encoding/json"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 
 	"golang.org/x/tools/go/analysis/analysistest"
@@ -37,6 +41,46 @@ func TestCommentsSuppressReports(t *testing.T) {
 
 func TestMalformedCommentsAreReported(t *testing.T) {
 	analysistest.Run(t, testdata(t), ignore.Analyzer, "./ignore/malformed")
+}
+
+func TestOwnReportsCategoriesAndFollowsCallsBetweenPackages(t *testing.T) {
+	t.Chdir(testdata(t))
+	var out bytes.Buffer
+	if err := checkOwn(&out, []string{"-tags=unused", "./clock/...", "./globals/...", "./stdout", "./helper"}); err != nil {
+		t.Fatal(err)
+	}
+	var findings []finding
+	if err := json.Unmarshal(out.Bytes(), &findings); err != nil {
+		t.Fatal(err)
+	}
+	categories := map[string]string{
+		"a goroutine waits": "goroutine", "simulation's seed": "random", "create it in the service": "service",
+		"standard output": "stdout", "helper.Stamp at helper.go": "",
+	}
+	missing := maps.Clone(categories)
+	for _, f := range findings {
+		for text, category := range categories {
+			if !strings.Contains(f.Message, text) {
+				continue
+			}
+			delete(missing, text)
+			if f.Category != category || !filepath.IsAbs(f.File) || !strings.HasSuffix(f.Message, "("+f.Rule+")") {
+				t.Errorf("got %+v, want the category %q, an absolute path and the rule", f, category)
+			}
+		}
+	}
+	if len(missing) > 0 {
+		t.Errorf("no findings for %v", missing)
+	}
+}
+
+func TestOwnRejectsBadArguments(t *testing.T) {
+	for _, args := range [][]string{nil, {"-race"}, {"./missing"}, {"-unknown", "."}} {
+		var out bytes.Buffer
+		if err := checkOwn(&out, args); err == nil || out.Len() > 0 {
+			t.Errorf("%q: got %q, %v", args, &out, err)
+		}
+	}
 }
 
 // The go command splits this line at spaces, so it must not contain the path of the executable.

@@ -72,7 +72,7 @@ func load(buildFlags, patterns []string) ([]*packages.Package, error) {
 	}
 	for p := range packages.Postorder(own) {
 		if len(p.Errors) > 0 {
-			return nil, fmt.Errorf("package %s does not compile\n%w", p, p.Errors[0])
+			return nil, fmt.Errorf("cannot load package %s\n%w", p, p.Errors[0])
 		}
 	}
 	for _, p := range own {

@@ -141,6 +141,16 @@ func Mailbox(f *types.Signature) types.Type {
 
 func messageType(context *types.Var) types.Type { return named(context.Type()).TypeArgs().At(0) }
 
+// TakesNode reports whether f has a parameter that is a Node.
+func TakesNode(f *types.Signature) bool {
+	for param := range f.Params().Variables() {
+		if TypeName(param.Type()) == Node+".Node" {
+			return true
+		}
+	}
+	return false
+}
+
 // IsService reports whether f is the signature of a node.Service.
 func IsService(f *types.Signature) bool {
 	return f.Params().Len() == 1 && TypeName(f.Params().At(0).Type()) == Node+".Node" &&

@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/analysis"
@@ -26,14 +27,30 @@ A simulation is deterministic only if actors get time and randomness from their
 Context. The rule reports time.Now, the timers of packages time and context,
 and the global generators of math/rand and crypto/rand, in handlers,
 constructors and functions of type node.Service. With -fix, it replaces the
-calls that have an equivalent in a Context that is in scope.`,
+calls that have an equivalent in a Context that is in scope.
+
+In a node, it also reports the common libraries for unique IDs, and goroutines
+that sleep or wait for a ticker or timer. A simulation does not wait for them.`,
 	Requires:  reach.Requires,
-	FactTypes: []analysis.Fact{new(nondeterministic)},
-	Run: reach.Rule{
+	FactTypes: []analysis.Fact{new(nondeterministic), new(makesID), new(waits), new(startsWaiting)},
+	Run:       run,
+}
+
+func run(pass *analysis.Pass) (any, error) {
+	reach.Rule{
 		Root: func(f *ssa.Function) bool { return program.IsHandler(f) || api.IsService(f.Signature) },
 		Call: call, Fix: fix,
 		Fact: func() (analysis.Fact, *reach.Operation) { f := new(nondeterministic); return f, &f.Operation },
-	}.Run,
+	}.Check(pass)
+	ids.Check(pass)
+	checkGoroutines(pass)
+	return nil, nil
+}
+
+// timers are the functions that start a timer on the wall clock.
+var timers = []string{
+	"time.After", "time.AfterFunc", "time.NewTimer", "time.NewTicker", "time.Tick",
+	"context.WithTimeout", "context.WithDeadline",
 }
 
 // nondeterministic is the fact that a function uses the wall clock or global randomness.
@@ -49,12 +66,14 @@ func call(f *types.Func, _ *ssa.CallCommon) *reach.Operation {
 	switch name {
 	case "time.Now", "time.Since", "time.Until":
 		return operation("reads the wall clock", "use Context.Now or Context.Elapsed", "use Task.Now or Task.Elapsed")
-	case "time.After", "time.AfterFunc", "time.NewTimer", "time.NewTicker", "time.Tick",
-		"context.WithTimeout", "context.WithDeadline":
+	}
+	if slices.Contains(timers, name) {
 		return operation("uses the wall clock", "use Context.After or actor.SpawnTicker", "use Task.Sleep or Task.SetTimeout")
 	}
 	if isRandom(f, name) {
-		return operation("ignores the simulation's seed", "use Context.Rand", "use Task.Rand")
+		o := operation("ignores the simulation's seed", "use Context.Rand", "use Task.Rand")
+		o.Category = "random"
+		return o
 	}
 	return nil
 }

@@ -30,7 +30,7 @@ Test files are not checked, unless they contain examples and no tests.`,
 
 const directive = "//eddyvet:ignore"
 
-var rules = []string{"alias", "blocking", "capture", "clock", "decoded", "globals", "locals", "maporder"}
+var rules = []string{"alias", "blocking", "capture", "clock", "decoded", "globals", "locals", "maporder", "stdout"}
 
 // Set holds the parts of a package in which reports are suppressed.
 type Set struct{ spans []span }
@@ -59,8 +59,12 @@ func run(pass *analysis.Pass) (any, error) {
 	set := &Set{}
 	for _, file := range pass.Files {
 		lines := pass.Fset.File(file.FileStart)
-		if strings.HasSuffix(lines.Name(), "_test.go") && (declares(file, "Test") || !declares(file, "Example")) {
-			set.spans = append(set.spans, span{file.FileStart, file.FileEnd, rules})
+		if strings.HasSuffix(lines.Name(), "_test.go") {
+			suppressed := rules
+			if declares(file, "Example") && !declares(file, "Test") {
+				suppressed = []string{"stdout"} // An example has to print its output.
+			}
+			set.spans = append(set.spans, span{file.FileStart, file.FileEnd, suppressed})
 		}
 		for _, group := range file.Comments {
 			for _, comment := range group.List {

@@ -37,6 +37,9 @@ func (f *function) call(site ssa.CallInstruction) value {
 		name := api.Name(program.Callee(call))
 		f.callAny(callee, methodName(call), args)
 		f.invokeInTask(site, callee, args)
+		if call.IsInvoke() {
+			f.lendReceiver(call.Value)
+		}
 		f.passContexts(name, call.Args)
 		v = f.library(name, call.Args, results)
 	}
@@ -127,6 +130,7 @@ func (f *function) build(name string, builder ssa.Value) {
 	switch {
 	case b == nil || !ok:
 	case name == api.Spawn:
+		b.applyLoans()
 		f.send(b.resultOnly().part(index(0)), signature.Results().At(0).Type(), "the new actor", false)
 	default:
 		f.send(b.apply().part(index(0)), signature.Results().At(0).Type(), "the request", false)
@@ -269,6 +273,7 @@ func (b *binding) apply() value {
 	f := b.f
 	f.heap.forget(b.site)
 	b.applyAccesses()
+	b.applyLoans()
 	b.callBack()
 	shares := func(list []Share, h *heap, add func(Share)) {
 		if len(list) > sharesMax {

@@ -204,6 +204,7 @@ func (f *function) compute(v ssa.Value) value {
 	case *ssa.MakeClosure:
 		return f.closure(v)
 	case *ssa.MakeInterface:
+		f.lendReceiver(v.X)
 		if isReference(v.X.Type()) {
 			return f.eval(v.X)
 		}
@@ -240,6 +241,7 @@ func (f *function) closure(v *ssa.MakeClosure) value {
 	for n, binding := range v.Bindings {
 		variable := f.eval(binding)
 		f.heap.store(closure.address(index(n)), variable, binding.Type())
+		f.lend(variable, loan{borrower: fn, as: inputRoot(captured, n), pos: v.Pos()})
 		if _, declared := binding.(*ssa.Alloc); declared && len(variable) == 1 && program.IsHandler(fn) && !isConstructor(fn) {
 			f.shared[variable[0].To] = stateName(fn, inputRoot(captured, n))
 		}

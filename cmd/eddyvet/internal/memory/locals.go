@@ -92,7 +92,7 @@ func (f *function) checkCaptures(at Access, callee value, args []value, nesting 
 				w.pos = at.pos
 			}
 			w.Chain = slices.Compact(slices.Clone(w.Chain))
-			f.report("locals", w, "a task modifies "+b.describe(w.Path)+", which is not one of its local variables", remedyOfLocals)
+			f.report("locals", w, "a task modifies "+describeInput(b.callee, w.Path)+", which is not one of its local variables", remedyOfLocals)
 		}
 		for _, p := range slices.Sorted(maps.Keys(b.Reads)) {
 			for _, at.Path = range b.stateNames(p) {
@@ -107,14 +107,14 @@ func (f *function) checkCaptures(at Access, callee value, args []value, nesting 
 	}
 }
 
-// describe returns the callee's name for memory, for a report.
-func (b *binding) describe(p Path) string {
-	if b.callee == nil || input(b.callee, p) == nil {
+// describeInput returns f's name for memory, for a report.
+func describeInput(f *ssa.Function, p Path) string {
+	if f == nil || input(f, p) == nil {
 		return "memory"
 	}
-	v := input(b.callee, p)
+	v := input(f, p)
 	_, steps := p.split()
-	if b.callee.Synthetic != "" { // v is the receiver of a method value.
+	if f.Synthetic != "" { // v is the receiver of a method value.
 		return stateText(Path(typeRoot(v.Type()) + steps))
 	}
 	return stateText(Path("." + v.Name() + steps))

@@ -43,7 +43,7 @@ var Requires = []*analysis.Analyzer{Analyzer, ignore.Analyzer}
 // Report reports the findings of the rule that is named like the analyzer of the pass.
 func Report(pass *analysis.Pass) (any, error) {
 	for _, d := range pass.ResultOf[Analyzer].([]analysis.Diagnostic) {
-		if d.Category == pass.Analyzer.Name {
+		if ruleOf(d.Category) == pass.Analyzer.Name {
 			ignore.Report(pass, d)
 		}
 	}
@@ -62,6 +62,8 @@ type Summary struct {
 	Callbacks   []Callback
 	Captures    [][]string          // for each captured variable, the steps to its references
 	Literals    map[string]*Summary // in a fact: the function values that it returns or stores, by name
+
+	loans []loan // not part of a fact
 }
 
 // addWrite keeps one write for each path and its flags, and all writes of package-level variables, each of which
@@ -114,13 +116,14 @@ func run(pass *analysis.Pass) (any, error) {
 	}
 	for _, f := range p.program.Funcs {
 		if s, object := p.summaryOf(f), program.Object(f); s != nil && object != nil && object.Exported() {
-			exported := p.exported(*s, program.IsHandler(f))
+			exported := p.exported(*s, program.IsHandler(f) || api.IsService(f.Signature))
 			exported.Literals = p.literalsOf(s)
 			p.exportSummary(object, exported)
 		}
 	}
 	p.checkGlobals(handlers)
 	p.checkState(handlers)
+	p.checkServices()
 	slices.SortStableFunc(p.findings, func(a, b analysis.Diagnostic) int { return int(a.Pos - b.Pos) })
 	return p.findings, nil
 }
@@ -155,8 +158,8 @@ func (p *pkg) summaryOf(fn *ssa.Function) *Summary {
 	return s
 }
 
-// exported returns a summary for other packages, in which positions are text. The writes of a handler to package-level
-// variables have been reported in its own package.
+// exported returns a summary for other packages, in which positions are text. The writes of a handler or a service
+// function to package-level variables have been reported in its own package.
 func (p *pkg) exported(s Summary, handler bool) *Summary {
 	export := func(a *Access) {
 		a.Chain = slices.Concat([]string{p.pass.Pkg.Name() + "." + a.Chain[0]}, a.Chain[1:])

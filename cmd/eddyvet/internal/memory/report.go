@@ -25,12 +25,20 @@ func (s Share) Rule() string {
 	return "alias"
 }
 
-// report adds a finding, unless the rule has one at the same position.
-func (p *pkg) report(rule string, at Access, problem, remedy string) {
-	same := func(d analysis.Diagnostic) bool { return d.Pos == at.pos && d.Category == rule }
+// ruleOf returns the name of the rule that reports the findings of a category.
+func ruleOf(category string) string {
+	if category == serviceCategory {
+		return "globals"
+	}
+	return category
+}
+
+// report adds a finding, unless its rule has one at the same position.
+func (p *pkg) report(category string, at Access, problem, remedy string) {
+	same := func(d analysis.Diagnostic) bool { return d.Pos == at.pos && ruleOf(d.Category) == ruleOf(category) }
 	if !slices.ContainsFunc(p.findings, same) {
 		o := reach.Operation{Problem: problem, Remedy: remedy, Chain: at.Chain, Where: at.Where}
-		p.findings = append(p.findings, analysis.Diagnostic{Pos: at.pos, Category: rule, Message: o.Message()})
+		p.findings = append(p.findings, analysis.Diagnostic{Pos: at.pos, Category: category, Message: o.Message()})
 	}
 }
 
@@ -56,37 +64,42 @@ func (p *pkg) modifiesState(s Share) {
 
 // checkGlobals reports the writes of handlers to package-level variables.
 func (p *pkg) checkGlobals(handlers []*ssa.Function) {
-	var writes []Access
+	// Summaries include static calls. The search adds the calls through interfaces and stored functions.
+	p.visit(handlers, p.program.CallsAsUses, func(f *ssa.Function, callers []string) {
+		if p.summaries[f] == nil {
+			return
+		}
+		for _, w := range p.summaries[f].Writes {
+			if w.Path[0] == global && w.pos.IsValid() {
+				w.Chain = slices.Concat(callers, w.Chain)
+				name, _ := w.Path[1:].split()
+				p.report("globals", w, fmt.Sprintf("package-level variable %s is modified", string(name)),
+					"all actors share it, as do all nodes in a simulation; move it into the state of one actor")
+			}
+		}
+	})
+}
+
+// visit calls found for each function that the roots lead to, breadth first, with the functions on the way. It does not
+// follow a use at which the rule "globals" is suppressed.
+func (p *pkg) visit(roots []*ssa.Function, uses func(*ssa.Function) []program.Use, found func(*ssa.Function, []string)) {
 	seen := map[*ssa.Function]bool{}
 	type step struct {
 		f     *ssa.Function
 		chain []string
 	}
 	var queue []step
-	for _, f := range handlers {
+	for _, f := range roots {
 		queue, seen[f] = append(queue, step{f: f}), true
 	}
-	// Summaries include static calls. The search adds the calls through interfaces and stored functions.
 	for ; len(queue) > 0; queue = queue[1:] {
 		at := queue[0]
-		if s := p.summaries[at.f]; s != nil {
-			for _, w := range s.Writes {
-				if w.Path[0] == global && w.pos.IsValid() {
-					w.Chain = slices.Concat(at.chain, w.Chain)
-					writes = append(writes, w)
-				}
+		found(at.f, at.chain)
+		for _, use := range uses(at.f) {
+			if !seen[use.Func] && !p.ignore.Covers("globals", use.Pos()) {
+				seen[use.Func] = true
+				queue = append(queue, step{use.Func, append(slices.Clip(at.chain), program.Label(at.f))})
 			}
 		}
-		for _, call := range p.program.Calls(at.f) {
-			if !seen[call.Callee] && !p.ignore.Covers("globals", call.Site.Pos()) {
-				seen[call.Callee] = true
-				queue = append(queue, step{call.Callee, append(slices.Clip(at.chain), program.Label(at.f))})
-			}
-		}
-	}
-	for _, w := range writes {
-		name, _ := w.Path[1:].split()
-		p.report("globals", w, fmt.Sprintf("package-level variable %s is modified", string(name)),
-			"all actors share it, as do all nodes in a simulation; move it into the state of one actor")
 	}
 }

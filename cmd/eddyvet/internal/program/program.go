@@ -32,7 +32,9 @@ var Analyzer = &analysis.Analyzer{
 type Program struct {
 	Funcs []*ssa.Function // in source order, including function literals
 
-	calls map[*ssa.Function][]Call
+	calls  map[*ssa.Function][]Call
+	uses   map[*ssa.Function][]Use
+	inNode map[*ssa.Function]bool
 }
 
 // Call is a call that runs in the goroutine of its caller.
@@ -45,7 +47,7 @@ type Call struct {
 func (p *Program) Calls(f *ssa.Function) []Call { return p.calls[f] }
 
 func run(pass *analysis.Pass) (any, error) {
-	p := &Program{calls: map[*ssa.Function][]Call{}}
+	p := &Program{calls: map[*ssa.Function][]Call{}, uses: map[*ssa.Function][]Use{}, inNode: map[*ssa.Function]bool{}}
 	if !api.Analyzed(pass) {
 		return p, nil
 	}
@@ -63,7 +65,14 @@ func run(pass *analysis.Pass) (any, error) {
 		}
 	}
 	p.add(pkg.Func("init"))
-	newResolver(pass, p).resolveAll()
+	r := newResolver(pass, p)
+	r.resolveAll()
+	for _, f := range p.Funcs {
+		r.findUses(f)
+		if IsNodeRoot(f) {
+			p.markNode(f)
+		}
+	}
 	return p, nil
 }
 

@@ -28,12 +28,14 @@ type resolver struct {
 	passed  map[*ssa.Parameter][]ssa.Value     // arguments of static calls
 	boxed   []*ssa.MakeInterface               // conversions to interfaces with methods
 	invoked map[*ssa.Function][]*ssa.Parameter // parameters that a function calls: its own, or of enclosing functions
+	started map[*ssa.Go][]*ssa.Function        // the functions that a go statement may run
 }
 
 func newResolver(pass *analysis.Pass, p *Program) *resolver {
 	r := &resolver{
 		pass: pass, program: p, stored: map[any][]ssa.Value{}, bound: map[*ssa.FreeVar]ssa.Value{},
 		passed: map[*ssa.Parameter][]ssa.Value{}, invoked: map[*ssa.Function][]*ssa.Parameter{},
+		started: map[*ssa.Go][]*ssa.Function{},
 	}
 	for _, f := range p.Funcs { // a function precedes its literals, so their variables are bound in time
 		for instruction := range Instructions(f) {
@@ -128,17 +130,18 @@ func (r *resolver) resolve(f *ssa.Function) {
 	r.program.calls[f] = nil
 	for instruction := range Instructions(f) {
 		site, ok := instruction.(ssa.CallInstruction)
-		if _, concurrent := instruction.(*ssa.Go); !ok || concurrent {
+		if !ok {
 			continue
 		}
+		_, concurrent := instruction.(*ssa.Go)
 		call := site.Common()
 		if call.IsInvoke() {
 			r.invoke(f, site)
 		} else {
-			r.follow(f, site, call.Value, false, map[ssa.Value]bool{})
+			r.follow(f, site, call.Value, concurrent, map[ssa.Value]bool{})
 		}
 		for i, arg := range call.Args {
-			if isFunc(arg) && r.callsBack(call, i) {
+			if !concurrent && isFunc(arg) && r.callsBack(call, i) {
 				r.follow(f, site, arg, false, map[ssa.Value]bool{})
 			}
 		}
@@ -211,7 +214,7 @@ func (r *resolver) inModule(pkg *types.Package) bool {
 }
 
 // follow adds the functions that v may be. A parameter is left to the callers of f, each of which knows its own
-// argument, unless the value was kept in a field or container on the way.
+// argument, unless the value was kept in a field or container on the way, or runs in another goroutine.
 func (r *resolver) follow(f *ssa.Function, site ssa.CallInstruction, v ssa.Value, kept bool, seen map[ssa.Value]bool) {
 	if seen[v] {
 		return
@@ -263,6 +266,10 @@ func (r *resolver) follow(f *ssa.Function, site ssa.CallInstruction, v ssa.Value
 
 func (r *resolver) add(f *ssa.Function, site ssa.CallInstruction, callee *ssa.Function) {
 	if callee = Origin(callee); callee == nil {
+		return
+	}
+	if statement, ok := site.(*ssa.Go); ok {
+		r.started[statement] = append(r.started[statement], callee)
 		return
 	}
 	r.resolve(callee)

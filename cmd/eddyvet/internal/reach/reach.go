@@ -22,11 +22,12 @@ var Requires = []*analysis.Analyzer{program.Analyzer, ignore.Analyzer}
 
 // Operation is something that a handler must not do.
 type Operation struct {
-	Problem string   // such as "time.Sleep blocks the actor"
-	Remedy  string   // what to do instead
-	InTask  string   // what a task should do instead
-	Chain   []string // the functions that lead to it, outermost first
-	Where   string   // its position, if it is in another package
+	Category string   // the category of its diagnostic; it may be empty
+	Problem  string   // such as "time.Sleep blocks the actor"
+	Remedy   string   // what to do instead
+	InTask   string   // what a task should do instead, if that differs
+	Chain    []string // the functions that lead to it, outermost first
+	Where    string   // its position, if it is in another package or goroutine
 }
 
 func (o *Operation) String() string { return o.Problem }
@@ -44,24 +45,32 @@ func (o *Operation) Message() string {
 type Rule struct {
 	// Root reports whether the search starts at f.
 	Root func(f *ssa.Function) bool
+	// AllUses makes the search follow [program.Program.Uses], and not only calls.
+	AllUses bool
 	// Exempt names a function of the runtime whose function arguments the search does not enter. It may be empty.
 	Exempt string
 	// Instruction returns the operation that an instruction is, or nil. It may be nil.
 	Instruction func(ssa.Instruction) *Operation
-	// Call returns the operation that a call of f is, or nil.
+	// Call returns the operation that a call of f is, or nil. It may be nil. With AllUses, so may its argument call.
 	Call func(f *types.Func, call *ssa.CallCommon) *Operation
+	// Use returns the operation that a use of a function is, or nil. It may be nil.
+	Use func(program.Use) *Operation
 	// Fact returns a new fact of the analyzer, and the Operation inside it. Analyzers cannot share a type of fact.
 	Fact func() (analysis.Fact, *Operation)
 	// Fix returns the suggested fixes for the operation at pos. It may be nil.
 	Fix func(pass *analysis.Pass, pos token.Pos) []analysis.SuggestedFix
 }
 
-// Run reports each operation that a root reaches, once, with the shortest chain of calls. It exports a fact for each
-// other exported function that reaches one.
+// Run is [Rule.Check] as the function of an analyzer.
 func (r Rule) Run(pass *analysis.Pass) (any, error) {
-	s := search{rule: r, pass: pass}
-	s.program = pass.ResultOf[program.Analyzer].(*program.Program)
-	s.ignore = pass.ResultOf[ignore.Analyzer].(*ignore.Set)
+	r.Check(pass)
+	return nil, nil
+}
+
+// Check reports each operation that a root reaches, once, with the shortest chain of calls. It exports a fact for each
+// other exported function that reaches one.
+func (r Rule) Check(pass *analysis.Pass) {
+	s := r.search(pass)
 	var roots []*ssa.Function
 	for _, f := range s.program.Funcs {
 		if s.ignored(f.Pos()) && strings.HasSuffix(pass.Fset.Position(f.Pos()).Filename, "_test.go") {
@@ -77,7 +86,7 @@ func (r Rule) Run(pass *analysis.Pass) (any, error) {
 	s.from(roots, func(pos token.Pos, o Operation) bool {
 		if !reported[pos] {
 			reported[pos] = true
-			d := analysis.Diagnostic{Pos: pos, Message: o.Message()}
+			d := analysis.Diagnostic{Pos: pos, Category: o.Category, Message: o.Message()}
 			if r.Fix != nil {
 				d.SuggestedFixes = r.Fix(pass, pos)
 			}
@@ -85,7 +94,24 @@ func (r Rule) Run(pass *analysis.Pass) (any, error) {
 		}
 		return true
 	})
-	return nil, nil
+}
+
+// First returns the nearest operation that the used function is or reaches, or nil.
+func (r Rule) First(pass *analysis.Pass, use program.Use) (first *Operation) {
+	s := r.search(pass)
+	if use.Func.Blocks == nil {
+		return s.external(use)
+	}
+	s.from([]*ssa.Function{use.Func}, func(pos token.Pos, o Operation) bool {
+		o.Where = cmp.Or(o.Where, program.Where(pass.Fset, pos))
+		first = &o
+		return false
+	})
+	return first
+}
+
+func (r Rule) search(pass *analysis.Pass) search {
+	return search{r, pass, pass.ResultOf[program.Analyzer].(*program.Program), pass.ResultOf[ignore.Analyzer].(*ignore.Set)}
 }
 
 type search struct {
@@ -118,6 +144,10 @@ func (s search) from(roots []*ssa.Function, found func(token.Pos, Operation) boo
 		site  token.Pos // the position of the call to f; it is used for wrappers, which have no source
 		task  bool      // the chain begins in a task
 	}
+	uses := s.program.CallsAsUses
+	if s.rule.AllUses {
+		uses = s.program.Uses
+	}
 	var queue []step
 	seen := map[*ssa.Function]bool{}
 	for _, f := range roots {
@@ -131,7 +161,7 @@ func (s search) from(roots []*ssa.Function, found func(token.Pos, Operation) boo
 			}
 			o.Chain = slices.Concat(at.chain, o.Chain)
 			if at.task {
-				o.Remedy = o.InTask
+				o.Remedy = cmp.Or(o.InTask, o.Remedy)
 			}
 			return !found(cmp.Or(pos, at.site), *o)
 		}
@@ -140,29 +170,32 @@ func (s search) from(roots []*ssa.Function, found func(token.Pos, Operation) boo
 				return
 			}
 		}
-		for _, call := range s.program.Calls(at.f) {
-			if s.rule.Exempt != "" && api.Name(program.Callee(call.Site.Common())) == s.rule.Exempt {
+		for _, use := range uses(at.f) {
+			if call := use.Call(); call != nil && s.rule.Exempt != "" && api.Name(program.Callee(call)) == s.rule.Exempt {
 				continue
 			}
-			pos := call.Site.Pos()
-			if call.Callee.Blocks == nil {
-				if stop(pos, s.external(call)) {
+			pos := use.Pos()
+			if s.rule.Use != nil && stop(pos, s.rule.Use(use)) {
+				return
+			}
+			if use.Func.Blocks == nil {
+				if stop(pos, s.external(use)) {
 					return
 				}
-			} else if !seen[call.Callee] && !s.ignored(pos) {
-				seen[call.Callee] = true
+			} else if !seen[use.Func] && !s.ignored(pos) {
+				seen[use.Func] = true
 				chain := at.chain
-				if call.Callee.Synthetic == "" {
-					chain = append(slices.Clip(chain), program.Label(call.Callee))
+				if use.Func.Synthetic == "" {
+					chain = append(slices.Clip(chain), program.Label(use.Func))
 				}
-				queue = append(queue, step{call.Callee, chain, cmp.Or(pos, at.site), at.task})
+				queue = append(queue, step{use.Func, chain, cmp.Or(pos, at.site), at.task})
 			}
 		}
 	}
 }
 
 func (s search) operation(instruction ssa.Instruction) *Operation {
-	if call, ok := instruction.(*ssa.Call); ok && call.Call.IsInvoke() {
+	if call, ok := instruction.(*ssa.Call); ok && call.Call.IsInvoke() && s.rule.Call != nil {
 		return s.rule.Call(call.Call.Method, &call.Call)
 	}
 	if s.rule.Instruction == nil {
@@ -172,13 +205,16 @@ func (s search) operation(instruction ssa.Instruction) *Operation {
 }
 
 // external returns the operation that a function of another package is or reaches.
-func (s search) external(call program.Call) *Operation {
-	object := program.Object(call.Callee)
+func (s search) external(use program.Use) *Operation {
+	object := program.Object(use.Func)
 	if object == nil {
 		return nil
 	}
 	if fact, o := s.rule.Fact(); s.pass.ImportObjectFact(object, fact) {
 		return o
 	}
-	return s.rule.Call(object, call.Site.Common())
+	if s.rule.Call == nil {
+		return nil
+	}
+	return s.rule.Call(object, use.Call())
 }

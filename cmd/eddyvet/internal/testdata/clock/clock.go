@@ -17,7 +17,7 @@ func serve(*node.Node) error {
 	return nil
 }
 
-func (s *state) Receive(c *actor.Context[any], m any) {
+func (s *state) Receive(c *actor.Context[any], m any) { // want Receive:"a goroutine waits"
 	start := time.Now()            // want `time.Now reads the wall clock, in state.Receive: use Context.Now`
 	_ = time.Since(start)          // want `time.Since`
 	_ = rand.IntN(3)               // want `rand.IntN .* use Context.Rand`
