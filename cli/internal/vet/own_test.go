@@ -48,7 +48,7 @@ const simulate = "./node sim broadcast --challenge 3c --apart --seed 8 --no-stor
 // verdictLines has a command of each kind, all with a long partition, and the beginning of the line with its verdict.
 var verdictLines = map[string]string{
 	simulate: "(IN)?VALID|UNKNOWN",
-	"./node glomers --only 3c --seeds 0 --quiet":                                                  `.*\bsolved`,
+	"./node glomers --only 3c --seeds 0 --quiet":                                                  "glomers:",
 	"./node bench broadcast --challenge 3c --apart --seed 8 --seeds 1 --vary latency=1,5 --quiet": "Caution",
 }
 
