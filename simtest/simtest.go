@@ -279,7 +279,7 @@ func (c *Cluster) config(o testbench.Options, logs *sim.Logs) (sim.Config, *Chec
 	if c.Start != nil {
 		service := c.Start(k)
 		nodes.Service = func(n *node.Node) error {
-			k.node = n
+			k.node = n //eddyvet:ignore globals the checks observe all nodes of one simulation
 			return service(n)
 		}
 	}
