@@ -96,6 +96,23 @@ func TestNameIsFreeAfterAwait(t *testing.T) {
 	})
 }
 
+func TestStopDoesNotReportAFailureThatWasAwaitedBefore(t *testing.T) {
+	actor.Explore(t, actor.Bounds{}, func(sim *actor.Simulator) error {
+		sys := actor.NewSystem("s", sim, actor.WithObserver(nil))
+		ref := actor.Spawn(sys, "worker", func(*actor.Context[int]) actor.Actor[int] { return failsToStop{} })
+		ref.Stop()
+		if ref.Await(time.Second) == nil {
+			return errors.New("Await does not report the failure")
+		}
+		return sys.Stop(time.Second)
+	})
+}
+
+type failsToStop struct{}
+
+func (failsToStop) Receive(*actor.Context[int], int) {}
+func (failsToStop) Stopped()                         { panic("cannot stop") }
+
 func TestAwaitInHandlerIsReported(t *testing.T) {
 	sim := actor.NewSimulator(1)
 	sim.CheckRules()

@@ -14,7 +14,23 @@ func (a *Actor) Await(timeout time.Duration) error {
 		// immediately. Reading the reason directly would be wrong in a replay, which may not have reached it yet.
 		_, reason = a.awaitNotice(0)
 	}
+	if ended && reason != nil && a.parent != nil {
+		a.parent.inbox.Deliver(&Signal{action: childAwaited{&a.core}})
+	}
 	return reason
+}
+
+// childAwaited tells a parent that Await has returned the failure of a child. A watch that finds the child's mailbox
+// closed fires before the child has notified its parent. Without this signal, a stop that begins after Await could
+// overtake that notice, and report the failure as its own.
+type childAwaited struct{ child *core }
+
+func (childAwaited) Name() string { return "child-awaited" }
+
+func (e childAwaited) Apply(a *Actor) {
+	if a.phase == Running {
+		e.child.awaited = true
+	}
 }
 
 // awaitNotice watches the actor on behalf of a [Caller].
