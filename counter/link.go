@@ -95,7 +95,8 @@ type linkConfig struct {
 //     Until then, acked and receivedUpTo never decrease.
 //   - In contactConfirmed, peerIncarnation is not 0, and acked is at least confirmAt.
 //   - timerOverdue is set only in detectorWatching, which a link in a mesh never enters.
-//   - The link replies to a hello immediately. Any other request for a reply sets owesReply until the next call of send.
+//   - The link replies to a hello immediately, but in a mesh only once per interval. Any other request for a reply
+//     sets owesReply until the next call of send.
 type crdtLink struct {
 	env    link.Env[linkCommand, peerSilent]
 	config linkConfig `eddy:"-"`
@@ -115,8 +116,9 @@ type crdtLink struct {
 	sentShards int           // number of shards in the last message
 	sentAt     time.Duration // when the last message was sent
 
-	receivedUpTo int64 // all changes of the neighbour up to this one have arrived
-	owesReply    bool  // the neighbour must be sent a message at the end of the interval
+	receivedUpTo int64         // all changes of the neighbour up to this one have arrived
+	owesReply    bool          // the neighbour must be sent a message at the end of the interval
+	nextHelloAt  time.Duration `eddy:"-"` // when a hello without a ping gets an immediate reply again
 
 	// Failure detection.
 	detector   detectorState
@@ -281,7 +283,7 @@ func (l *crdtLink) observeIncarnation(m received) {
 	}
 	l.peerIncarnation = m.header.From
 	l.acked, l.sent, l.receivedUpTo = 0, 0, 0
-	l.peerPing = 0
+	l.peerPing, l.nextHelloAt = 0, 0
 	clear(l.covered)
 }
 
@@ -327,7 +329,10 @@ func (l *crdtLink) reply(m received) {
 	switch {
 	case h.Hello && h.Sketch != "" && h.UpTo == 0:
 		l.send(m.state, sketchMessage)
+	case h.Hello && h.Ping == 0 && h.Stop == 0 && l.env.Now() < l.nextHelloAt:
+		// A node that was paused reads many retransmitted hellos together. In a mesh, nobody times their replies.
 	case h.Hello:
+		l.nextHelloAt = l.env.Now() + l.config.interval
 		l.send(m.state, plainMessage)
 	case l.transfer == transferPartial && l.acked >= l.sent:
 		l.send(l.state, plainMessage)
