@@ -123,12 +123,14 @@ func (s catchUp) route(c *cluster, follower string, r *rand.Rand) func(*nodetest
 // run returns how long the follower takes to serve a read, or more than the bound.
 func (s catchUp) run(t *testing.T, seed uint64, r *rand.Rand) time.Duration {
 	const keys = 50
-	config := Config{SnapshotBehind: 10}
+	// The election timeout is 20 times Latency, and so lasts for at least two round trips.
+	config := Config{SnapshotBehind: 10, Latency: max(10*time.Millisecond, s.latency/5)}
 	if s.hasDisk {
 		config.Data = "simulated"
 	}
 	limits.RaftSnapshotEntries.Set(t, keys) // The usual value would only make the outage longer.
 	c := newCluster(t, seed, 3, config)
+	c.Run(100 * config.Latency) // The first election may take longer than a request may wait.
 	c.must("n1", write("0", "0"))
 	leader, follower, other := c.leads, c.Others(c.leads)[0], c.Others(c.leads)[1]
 	text := func(bytes int) string { return `"` + strings.Repeat("x", bytes) + `"` }

@@ -1,7 +1,10 @@
 package kv
 
 import (
+	"fmt"
 	"math/rand/v2"
+
+	"eddy/internal/actorkit/nodestate"
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
@@ -25,6 +28,40 @@ type election struct {
 
 	invited   bool   // the leader has requested the current campaign; see departure
 	drawnTerm uint64 // the term of the last campaign; see drawTerm
+
+	late lateVotes `eddy:"-"`
+}
+
+// lateVotes counts the campaigns since the last leader in which a reply arrived after the next campaign had begun.
+type lateVotes struct {
+	campaigns int
+	term      uint64 // the term of the last such campaign
+	warned    bool
+}
+
+// lateCampaignsMax is the number of those campaigns at which the network is taken to be too slow for the timeout.
+const lateCampaignsMax = 3
+
+// noteLateVote warns once if the election timeout keeps expiring before the votes arrive.
+func (r *replica) noteLateVote(m *pb.Message, status raft.BasicStatus) {
+	late := &r.election.late
+	if status.Lead != raft.None {
+		late.campaigns = 0
+	}
+	if m.GetType() != pb.MsgVoteResp || m.GetTerm() <= late.term || m.GetTerm() > status.GetTerm() {
+		return
+	}
+	inLaterTerm := status.RaftState == raft.StateCandidate && m.GetTerm() < status.GetTerm()
+	if status.RaftState != raft.StatePreCandidate && !inLaterTerm {
+		return
+	}
+	late.term = m.GetTerm()
+	late.campaigns++
+	if late.campaigns == lateCampaignsMax && !late.warned {
+		late.warned = true
+		nodestate.Of(r.node).Log.Warn(fmt.Sprintf("elections keep failing because the votes arrive too late: raise the node's own "+
+			"--latency from %v to the network's latency; in a test, that flag follows --", r.config.Latency))
+	}
 }
 
 // reset restarts the election timeout. It is called when the leader sends a message, when this replica grants a vote,

@@ -70,6 +70,7 @@ func (in *ingress) rejectInit(m wire.Message, err error) {
 func (in *ingress) startService(m wire.Message, id string, nodes *roster) error {
 	in.node.id, in.node.nodes, in.node.state().NodesHash = id, nodes.forNode(), nodes.fingerprint
 	in.node.setLog(in.node.log.With(zap.String("node", id)))
+	in.node.state().Log = in.node.log
 	if in.node.tracer != nil {
 		in.node.startTrace(in.service)
 		in.node.tracer.RecordReceive(&m, in.node.now(), 0)

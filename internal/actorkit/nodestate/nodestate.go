@@ -24,6 +24,8 @@ type State struct {
 	LineMax int
 	// Margin returns how long before its sender's timeout a request has its deadline.
 	Margin func(timeout time.Duration) time.Duration
+	// Log is the logger of the runtime, whose warnings appear in the report of a run.
+	Log *zap.Logger
 	// TraceDecision writes a decision to the trace. It is nil if the node is not traced.
 	TraceDecision func(describe.Decision)
 

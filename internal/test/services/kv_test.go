@@ -3,6 +3,7 @@ package services
 import (
 	"bytes"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -111,5 +112,16 @@ func TestARestartedReplicaKnowsTheMembersOfTheLastChange(t *testing.T) {
 	o.NemesisInterval, o.TimeLimit = 3*time.Second, 20*time.Second
 	if _, out := judged(t, o, "--data simulated"); out.Results.Net.Servers.MsgCount > 20_000 {
 		t.Errorf("%d messages", out.Results.Net.Servers.MsgCount)
+	}
+}
+
+func TestReportNamesTheNodesLatencyIfVotesArriveTooLate(t *testing.T) {
+	for strategy, want := range map[string]bool{"": true, "--data simulated": true, "--latency 200ms": false} {
+		o := registers(1, 3, 5)
+		o.LatencyMs = 200
+		warnings := eddytest.Simulation(t, o, strategy).Show(nil).Meta.Actors
+		if strings.Contains(fmt.Sprint(warnings), "--latency") != want {
+			t.Errorf("with %q, the warnings are %q", strategy, warnings)
+		}
 	}
 }
