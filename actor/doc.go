@@ -76,7 +76,6 @@
 //   - [AskFor]: a component of an actor handles the reply in a callback, without a message type for it.
 //   - [AskBy], with [ToMessage]: a library sends a request for an actor whose message type it does not know.
 //   - [Ref.SendFrom]: a transport passes on a message that already has an ID in a trace.
-//   - [Ref.SendBy]: a traced program must save the lookup of the sender, which is fast only on amd64, arm64 and wasm.
 //
 // # Guarantees
 //

@@ -470,18 +470,6 @@ func ExampleRef_Send() {
 	// stopped
 }
 
-// SendBy has the same effect as Send. In a traced system, it saves the lookup of the sending actor.
-func ExampleRef_SendBy() {
-	simulator := actor.NewSimulator(1)
-	sys := actor.NewSystem("house", simulator)
-	ref := actor.Spawn(sys, "thermostat", newThermostat)
-	actor.Spawn(sys, "dial", func(*actor.Context[int]) actor.Actor[int] {
-		return actor.Func[int](func(c *actor.Context[int], degrees int) { fmt.Println(ref.SendBy(c, set{degrees})) })
-	}).Send(21)
-	simulator.Run(0)
-	// Output: accepted
-}
-
 func ExampleReply_Fail() {
 	sys := actor.NewSystem("house", actor.Live())
 	ref := actor.Spawn(sys, "broken", func(*actor.Context[message]) actor.Actor[message] {

@@ -189,7 +189,7 @@ func droppingNode(n *node.Node) error {
 		return actor.Func[any](func(c *actor.Context[any], m any) {
 			switch m := m.(type) {
 			case add:
-				c.Self().SendBy(c, commit(m.Body.Message))
+				c.Self().Send(commit(m.Body.Message))
 				m.Reply(node.None{})
 			case commit:
 				if m%3 != 0 {

@@ -27,34 +27,6 @@
 // Messages from one sender reach an actor in the order in which they were read. Messages that arrive before init are
 // queued until it has been handled.
 //
-// # Overload
-//
-// A message waits at the edge while its actor's mailbox is long, or while a mailbox with the policy [actor.Grow], or the
-// calls of [actor.Do] that its actor has queued, exceed their capacity. The node goes on reading, and serves replies
-// first, then messages from peers, and then those from clients. If a backlog turns out not to grow with the input, the
-// edge ignores it. It first waits for 100 ms, or for up to half of the timeout if the backlog keeps growing by itself.
-//
-// A node that knows that its clients have timeouts ([Node.RejectOverload]) also limits the requests of one type that
-// are in progress, if they seem to wait in a queue; see [Node.MayWait]. It replies with error 11 to a client's request
-// that can no longer be served by its [Request.Deadline].
-//
-// A burst may use nearly the whole timeout. After the first rejection, requests wait for at most a
-// quarter of it, until none is waiting, and each type that finishes quickly gets its own turn. These limits apply:
-//
-//   - The edge holds 32 MiB for clients, or about 100,000 small requests. Beyond that, it rejects the oldest, unless the
-//     node has no peer or store to listen to, and the rest of a burst can wait in the pipe.
-//   - Messages from peers, and messages without a msg_id, are never rejected. If they fill the edge, the node stops
-//     reading. A node does not slow down its peers, so a strategy that sends them more than they can handle must do that.
-//   - The edge learns how long requests take from their replies. When an overload begins suddenly, those that it admits
-//     in the meantime may time out. Give an actor that takes more than 50 ms per message or call of Do a Capacity that it
-//     can work off within the timeout.
-//   - A node that cannot even reject its input as fast as it comes falls behind, and cannot tell how long a request has
-//     been in the pipe.
-//   - Slow types of request do not get equal shares. One that fills a queue by itself may leave little for the others.
-//   - If requests wait for more than a second before they add to a backlog, it may be taken for background work.
-//
-// Any other node rejects nothing. It reads 1 MiB ahead, and then stops reading until there is space.
-//
 // # Guarantees
 //
 //   - No input terminates the node. If the sender expects a reply, the node replies to a malformed or oversized line
@@ -67,6 +39,16 @@
 //     no actor has replied by then gets error 13, and one that is still waiting for init gets error 11.
 //   - After [Options.Stop], it rejects new requests, lets its service hand over its data, and exits in a bounded time.
 //     It fails the requests that remain in the same way, as it does when it exits because an actor has failed.
+//
+// # Overload
+//
+// The edge is the set of queues between the input and the mailboxes. A message waits there while the actors have a
+// backlog. The node goes on reading, and serves replies first, then peers, and then clients. If it knows that its clients
+// have timeouts ([Node.RejectOverload]), it replies with error 11 to a request that it cannot serve by its
+// [Request.Deadline]; see also [Node.MayWait]. Otherwise it slows down its input. docs/decisions/admission.md has the
+// rules and their limits.
+//
+// # Running a node
 //
 // A node runs either live, on standard input and output ([Run]), or simulated, together with other nodes in one process
 // and in virtual time ([Simulate]). Its actors are the same in both cases.

@@ -9,7 +9,6 @@ import (
 	"eddy/actor"
 	"eddy/actor/internal/kernel"
 	"eddy/actor/internal/logcore"
-	"eddy/actor/internal/sim"
 	"eddy/actor/node/internal/lines"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/internal/actorkit/nodestate"
@@ -95,7 +94,7 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 	kernel.SystemOf(s.sys).BeforeDone(s.afterActors)
 	s.in.node.disk, s.in.node.observations = s.options.Disk, newObservations()
 	s.in.node.state().LineMax = s.options.LineMax
-	kernel.SystemOf(s.sys).Executor().(*sim.Host).Log = s.logStandard
+	kernel.SystemOf(s.sys).Executor().(loggingHost).OnLog(s.logStandard)
 	return s
 }
 

@@ -16,6 +16,11 @@ import (
 	"eddy/internal/text/crash"
 )
 
+// loggingHost is the executor of a simulated node.
+type loggingHost interface {
+	OnLog(func(*kernel.Actor, stdlog.Line) bool)
+}
+
 // logStandard logs a line that the node has written with package log or slog. The actor is nil if the line comes from
 // the service function or a route.
 func (s *Simulated) logStandard(a *kernel.Actor, line stdlog.Line) (taken bool) {

@@ -12,9 +12,7 @@ import (
 type Host struct {
 	kernel.Executor
 	kernel.Auditor
-	// Log is the [stdlog.Sink] of the host, and may be nil. The actor is nil for the host's input.
-	Log func(*kernel.Actor, stdlog.Line) bool
-
+	log            func(*kernel.Actor, stdlog.Line) bool // may be nil
 	simulator      *Simulator
 	clockOffset    time.Duration // offset of the host's time of day from the simulator's
 	paused         bool

@@ -1,8 +1,12 @@
 package sim
 
 import (
+	"eddy/actor/internal/kernel"
 	"eddy/internal/actorkit/stdlog"
 )
+
+// OnLog sets the [stdlog.Sink] of the host. The actor is nil for a line that the host's input writes.
+func (h *Host) OnLog(sink func(*kernel.Actor, stdlog.Line) bool) { h.log = sink }
 
 // enterLog passes what the calling goroutine writes with package log to the host whose code is running. Each goroutine
 // that runs the code of actors calls it, and passes the result to leaveLog.
@@ -31,12 +35,12 @@ func (sim *Simulator) logLine(line stdlog.Line) bool {
 	if a != nil {
 		host, _ = a.System().Executor().(*Host)
 	}
-	if host == nil || host.Log == nil {
+	if host == nil || host.log == nil {
 		return false
 	}
 	if o := sim.ordering; o != nil && !o.indivisible { // A suspended handler would keep the lock of package log.
 		o.indivisible = true
 		defer func() { o.indivisible = false }()
 	}
-	return host.Log(a, line)
+	return host.log(a, line)
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"eddy/testbench/chart"
-	"eddy/testbench/history"
+	"eddy/workload/history"
 )
 
 type point struct {

@@ -320,9 +320,17 @@ func (e *Edge) clientsInTurn(now time.Duration) []*lane {
 	return lanes
 }
 
+// Each of these constants is the n of a fraction 1/n.
+const (
+	slowDivisor         = 64 // types of request that take more than this fraction of the timeout share one turn
+	standingWaitDivisor = 4  // in a standing queue, a request waits for at most this fraction of the timeout
+	minWaitDivisor      = 16 // every request may wait for this fraction of the timeout
+	marginDivisor       = 16 // the expected latency of a request gets this fraction as a margin
+)
+
 // lastTurn returns the variable that says when a lane that has messages last had its turn.
 func (e *Edge) lastTurn(l *lane) *uint64 {
-	if r := l.first().Route; r != nil && r.expectedLatency(e.timeout) > e.timeout/64 {
+	if r := l.first().Route; r != nil && r.expectedLatency(e.timeout) > e.timeout/slowDivisor {
 		return &e.slowServedAt
 	}
 	return &l.servedAt
@@ -361,7 +369,9 @@ func (e *Edge) expired(now time.Duration) *lane {
 	for _, l := range e.clients {
 		for l.waiting.length > 0 {
 			m := l.waiting.first()
-			if expiry := e.expiry(l, m); !e.closed && now <= expiry && (l != largest || l.waiting.length+l.overdue.length == 1) {
+			expiry := e.expiry(l, m)
+			mustFreeMemory := l == largest && l.waiting.length+l.overdue.length > 1
+			if !e.closed && now <= expiry && !mustFreeMemory {
 				e.retry = min(e.retry, expiry+1)
 				break
 			}
@@ -381,13 +391,14 @@ func (e *Edge) expired(now time.Duration) *lane {
 func (e *Edge) expiry(l *lane, m *Message) time.Duration {
 	wait := e.budget
 	if m.Route != nil {
-		wait -= m.Route.expectedLatency(e.timeout) * 17 / 16
+		latency := m.Route.expectedLatency(e.timeout)
+		wait -= latency + latency/marginDivisor
 	}
 	// Behind a tight limit, requests could otherwise be admitted just before their deadlines, and all fail, for ever.
 	if e.standing || l.rejecting || m.Route != nil && m.Route.window.state > cautious {
-		wait = min(wait, e.timeout/4)
+		wait = min(wait, e.timeout/standingWaitDivisor)
 	}
-	return m.Read + max(wait, e.timeout/16)
+	return m.Read + max(wait, e.timeout/minWaitDivisor)
 }
 
 // passes reports whether the first message of a lane may enter. If not, it notes the cause and the time of the retry.
