@@ -46,12 +46,16 @@ func ReadHunts(path string) ([]Hunt, error) {
 	}
 	var hunts []Hunt
 	for i, row := range rows[1:] {
-		h := Hunt{Service: row[0], Bug: row[1], Search: row[2], Found: row[4] == "true", Failure: row[8], Command: row[9]}
-		var wrong [4]error
+		h := Hunt{Service: row[0], Bug: row[1], Search: row[2], Failure: row[8], Command: row[9]}
+		var wrong [5]error
 		h.Repetition, wrong[0] = strconv.Atoi(row[3])
 		h.Seeds, wrong[1] = strconv.Atoi(row[5])
 		h.CPU, wrong[2] = strconv.ParseFloat(row[6], 64)
 		h.Virtual, wrong[3] = strconv.ParseFloat(row[7], 64)
+		h.Found, wrong[4] = strconv.ParseBool(row[4])
+		if wrong[4] != nil {
+			wrong[4] = fmt.Errorf("the column found has %q: expected true or false", row[4])
+		}
 		if err := errors.Join(wrong[:]...); err != nil {
 			return nil, fmt.Errorf("%s: line %d: %w", path, i+2, err)
 		}
@@ -162,7 +166,8 @@ func TellHunts(to io.Writer, hunts []Hunt) {
 		fmt.Fprintln(w)
 	}
 	_ = w.Flush()
-	fmt.Fprintf(to, "\nMedian number of seeds until a run failed, and median CPU time. \"never\" means that more than half of the searches found no failure.\n\n")
+	fmt.Fprint(to, "\nMedian number of seeds until a run failed, and median CPU time. \"never\" means that more than half of the searches\n"+
+		"reached --cpu-limit or --seeds first, at the point in parentheses. A higher limit may find the bug.\n\n")
 	for _, name := range t.searches {
 		n := 0
 		for _, r := range t.rows {
@@ -190,12 +195,14 @@ func (f found) cell(correct bool) string {
 		return "FALSE ALARM"
 	case correct:
 		return "valid"
-	case f.never:
-		return "never"
 	}
 	digits := 2
 	if f.cpu >= 10 {
 		digits = 0
 	}
-	return fmt.Sprintf("%.0f, %.*f s", math.Ceil(f.seeds), digits, cmp.Or(f.cpu, 0.01))
+	effort := fmt.Sprintf("%.0f, %.*f s", math.Ceil(f.seeds), digits, cmp.Or(f.cpu, 0.01))
+	if f.never {
+		return "never (" + effort + ")"
+	}
+	return effort
 }

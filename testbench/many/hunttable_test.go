@@ -1,7 +1,10 @@
 package many
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"eddy/testbench/many/search"
@@ -26,5 +29,27 @@ func TestATableOfHuntsComparesWithRandom(t *testing.T) {
 	}
 	if !slices.Equal(missed, []string{"s odd"}) {
 		t.Errorf("swarm misses %q", missed)
+	}
+}
+
+func TestTableNamesTheLimitThatEndedAHunt(t *testing.T) {
+	var table strings.Builder
+	TellHunts(&table, []Hunt{{Service: "s", Bug: "hard", Search: search.Random, Seeds: 40, CPU: 3}})
+	if text := table.String(); !strings.Contains(text, "never (40, 3.00 s)") || !strings.Contains(text, "--cpu-limit") {
+		t.Error(text)
+	}
+}
+
+func TestHuntsSavedByASpreadsheetAreReadOrRejected(t *testing.T) {
+	for _, found := range []string{"TRUE", "FALSE", "WAHR"} {
+		path := filepath.Join(t.TempDir(), "hunts.csv")
+		text := strings.Join(huntColumns, ",") + "\ns,b,random,0," + found + ",1,1,1,,\n"
+		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		hunts, err := ReadHunts(path)
+		if (err != nil) != (found == "WAHR") || err == nil && hunts[0].Found != (found == "TRUE") {
+			t.Errorf("%s: %+v, %v", found, hunts, err)
+		}
 	}
 }
