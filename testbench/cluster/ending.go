@@ -92,17 +92,23 @@ func (f failure) matches(node, what string) bool {
 	return exitReason(known[1:]) == exitReason(lines[1:])
 }
 
-var numbers = lazy.Regexp(`0x[0-9a-f]+|[0-9]+`)
+var (
+	numbers = lazy.Regexp(`0x[0-9a-f]+|[0-9]+`)
+	// sourceLine matches a FILE:LINE in the reason for an exit. The name of a script may have no extension.
+	sourceLine = lazy.Regexp(`\w+\.[a-z]+:\d+|, at \S+:\d+$|:\d+:in `)
+)
 
 // exitReason returns the reason for an exit without the parts that vary between nodes: numbers such as timestamps, and
-// the end of a long line, which may have been shortened at another position.
+// the end of a long line, which may have been shortened at another position. It keeps the positions in the source.
 func exitReason(stderr []string) string {
 	const comparedBytes = 100
-	reason := numbers().ReplaceAllString(crash.Reason(stderr), "0")
+	reason := crash.Reason(stderr)
+	positions := sourceLine().FindAllString(reason, -1)
+	reason = numbers().ReplaceAllString(reason, "0")
 	if strings.Contains(reason, " bytes omitted]") {
-		return reason[:min(len(reason), comparedBytes)]
+		reason = reason[:min(len(reason), comparedBytes)]
 	}
-	return reason
+	return reason + strings.Join(positions, " ")
 }
 
 func (e *ending) Err() (err error) {

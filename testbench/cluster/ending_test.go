@@ -23,3 +23,16 @@ func TestExitsAreMergedOnlyIfTheirReasonsAgree(t *testing.T) {
 		t.Error(e.Err())
 	}
 }
+
+func TestPanicsAreMergedOnlyIfTheirLinesAgree(t *testing.T) {
+	for _, reason := range []string{"nil map", strings.Repeat("long ", 400)} {
+		var e ending
+		for i, line := range []int{9, 13, 13} {
+			stderr := crash.Condense([]string{fmt.Sprint("panic: ", reason, i), "main.f()", fmt.Sprint("\t/src/main.go:", line)})
+			e.add(fmt.Sprint("n", i), "exited"+stderrIndent+strings.Join(stderr, stderrIndent))
+		}
+		if len(e.failures) != 2 || fmt.Sprint(e.failures[1].nodes) != "[n1 n2]" {
+			t.Error(e.Err())
+		}
+	}
+}
