@@ -64,26 +64,43 @@ func starting(texts []string, start string) []string {
 	return found
 }
 
-func TestSecondReplyAndReplyInThePlaceOfAnotherAreTold(t *testing.T) {
+func TestSecondReplyIsToldWhicheverNodeSendsIt(t *testing.T) {
 	out := simulate(t, lintOptions(), func(n *fakeNode, src string, b body) bool {
 		if b.Type != "echo" {
 			return false
 		}
 		n.handle(src, b)
 		n.handle(src, b)
-		if n.id == "n1" && b.MsgID > 4 {
+		if n.id == "n1" && b.MsgID == 5 { // This adds one to the 26 duplicates for n1's own client.
 			n.send("c5", `"type":"echo_ok","in_reply_to":1`)
 		}
 		return true
 	})
 	told := strings.Join(out.Warnings, "\n")
-	for _, want := range []string{" sent a duplicate reply to request 1 from c", "; the client used the first reply (26 times, first at 0.000 s); n0 did the same", "n1 replied to a request that c5 had sent to n0"} {
+	for _, want := range []string{" sent a duplicate reply to request 1 from c", "; the client used the first reply (27 times, first at 0.000 s); n0 did the same"} {
 		if !strings.Contains(told, want) {
 			t.Errorf("%q is missing in %s", want, told)
 		}
 	}
-	if !isAbout(out.Tolerated, cluster.AboutForeignReply) {
-		t.Errorf("no problem is marked as a foreign reply: %+v", out.Tolerated)
+	if isAbout(out.Tolerated, cluster.AboutForeignReply) {
+		t.Errorf("a duplicate is marked as an accepted reply: %+v", out.Tolerated)
+	}
+}
+
+func TestMessageWithoutATypeIsQuotedInAWarning(t *testing.T) {
+	for fields, warned := range map[string]bool{
+		`"part":1`: true, `"type":""`: true, `"type":null,"in_reply_to":0`: true, `"type":"share"`: false, `"in_reply_to":3`: false,
+	} {
+		out := simulate(t, lintOptions(), func(n *fakeNode, _ string, b body) bool {
+			if b.Type == "echo" && n.id == "n0" {
+				n.send("n1", fields)
+			}
+			return false
+		})
+		found := starting(out.Warnings, "n0 sent n1 a message without a type: {"+fields+"}")
+		if (len(found) == 1) != warned || len(out.Problems) > 0 {
+			t.Errorf("%s: warnings %q, problems %+v", fields, out.Warnings, out.Problems)
+		}
 	}
 }
 

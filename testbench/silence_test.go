@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"eddy/testbench/cluster"
+	"eddy/testbench/cluster/action"
 	"eddy/workload/checker"
 )
 
@@ -170,5 +171,79 @@ func TestNodeThatAnswersEverySecondRequestIsNotSilent(t *testing.T) {
 	o.Strict = true
 	if strict := Judge(o, out.Run, out.Meta); strict.Results.Valid != checker.Invalid || len(strict.Results.Problems) != 1 || !strings.Contains(strict.Results.Problems[0].Text, missing) {
 		t.Errorf("strictly: %v, %+v", strict.Results.Valid, strict.Results.Problems)
+	}
+}
+
+// linKVOptions returns the options of a run whose clients time out after a second, and that has no final reads.
+func linKVOptions() Options {
+	o := smallOptions()
+	o.Workload, o.Concurrency, o.Rate, o.LatencyMs, o.TimeLimit = "lin-kv", "2n", 100, 0, 20*time.Second
+	return o
+}
+
+const noSuchKey = `"type":"error","code":20`
+
+func silentNodes(problems []checker.Problem) string {
+	var nodes []string
+	for _, p := range problems {
+		if p.Kind == cluster.KindSilence {
+			nodes = append(append(nodes, p.Node), p.Others...)
+		}
+	}
+	return strings.Join(nodes, " ")
+}
+
+func TestReplyCountsForTheNodeThatReceivedTheRequest(t *testing.T) {
+	for _, c := range []struct{ replier, deaf string }{{"n0", ""}, {"n0", "n1"}, {"n0", "n0"}, {"lin-kv", ""}} {
+		out := simulate(t, linKVOptions(), func(n *fakeNode, src string, b body) bool {
+			switch now := n.run.clock.Now(); {
+			case b.Type == "init":
+				return false
+			case now < 4*time.Second, now > 8*time.Second && n.id == c.deaf:
+			case c.replier == "lin-kv":
+				n.run.FromNode(n.id, fmt.Appendf(nil, `{"src":%q,"dest":"lin-kv","body":{"type":"read","key":1,"msg_id":%d}}`, src, b.MsgID))
+			default:
+				leader := fakeNode{run: n.run, id: c.replier}
+				leader.reply(src, b, noSuchKey)
+			}
+			return true
+		})
+		if silentNodes(out.Problems) != c.deaf {
+			t.Errorf("%+v: problems %+v", c, out.Problems)
+		}
+		if isAbout(out.Tolerated, cluster.AboutForeignReply) != (c.replier == "n0") || strings.Contains(fmt.Sprint(out.Warnings), "ignores") {
+			t.Errorf("%+v: warnings %q", c, out.Warnings)
+		}
+	}
+}
+
+func TestSilenceFailsARunOnlyIfTheNodeHadTimeToRecover(t *testing.T) {
+	for _, c := range []struct {
+		from, until time.Duration // when n1 ignores requests
+		silent      string
+	}{
+		{12 * time.Second, 20600 * time.Millisecond, ""},
+		{12 * time.Second, 26 * time.Second, ""},
+		{12 * time.Second, time.Hour, "n1"},
+		{2 * time.Second, 26 * time.Second, "n1"}, // The silence began long before the fault.
+	} {
+		o := linKVOptions()
+		var err error
+		o.Actions, err = action.Parse("12s cut n1 n0,n2; 18.6s heal")
+		if err != nil {
+			t.Fatal(err)
+		}
+		out := simulate(t, o, func(n *fakeNode, src string, b body) bool {
+			if b.Type == "init" {
+				return false
+			}
+			if now := n.run.clock.Now(); n.id != "n1" || now < c.from || now > c.until {
+				n.reply(src, b, noSuchKey)
+			}
+			return true
+		}).judge(t, o)
+		if silentNodes(out.Results.Problems) != c.silent || len(out.Results.LaterProblems) > 0 {
+			t.Errorf("%+v: problems %+v", c, out.Run.Problems)
+		}
 	}
 }

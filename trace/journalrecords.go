@@ -34,9 +34,9 @@ type journalRecords struct {
 	types     *parser                // it keeps the types of messages
 	sent      map[int64]*sentMessage // by the network's number
 	delivered []int64
-	clocks    map[string]uint64            // Lamport's, by node
-	received  map[string]receivedMessage   // the last one, by node
-	requests  map[string]map[string]string // that a node has not replied to: their names, by their source and msg_id
+	clocks    map[string]uint64          // Lamport's, by node
+	received  map[string]receivedMessage // the last one, by node
+	requests  map[requestKey]string      // the names of the requests that have no reply yet
 	carriers  *carriers.Rule
 	learned   map[string][]bool // by node, and by the number of a value
 	searched  int64             // bytes of bodies
@@ -47,6 +47,16 @@ type sentMessage struct {
 	id        string // its msg_id; empty if it has none
 	body      []byte
 	clock     uint64
+}
+
+// requestKey pairs a request with its reply.
+type requestKey struct{ src, dest, msgID string }
+
+func newRequestKey(src, dest, msgID string) requestKey {
+	if wire.IsClient(src) {
+		dest = "" // A client accepts the reply from any node.
+	}
+	return requestKey{src, dest, msgID}
 }
 
 type receivedMessage struct {
@@ -64,7 +74,7 @@ func (r *Run) recordsOfJournal(message func(m *Message) error, each func(e *Reco
 	}
 	j := &journalRecords{
 		run: r, types: newParser(), sent: make(map[int64]*sentMessage), clocks: make(map[string]uint64), received: make(map[string]receivedMessage),
-		requests: make(map[string]map[string]string), carriers: rule, learned: make(map[string][]bool),
+		requests: make(map[requestKey]string), carriers: rule, learned: make(map[string][]bool),
 	}
 	j.each = func(e *Record) error {
 		t.Records++
@@ -138,9 +148,9 @@ func (j *journalRecords) addSent(m *Message) error {
 // causeOf is the name of the message that made a node send another; empty if a timer did.
 func (j *journalRecords) causeOf(m *Message, replyTo []byte) string {
 	if replyTo != nil {
-		key := m.Dest + "/" + string(replyTo)
-		if name, open := j.requests[m.Src][key]; open {
-			delete(j.requests[m.Src], key)
+		key := newRequestKey(m.Dest, m.Src, string(replyTo))
+		if name, open := j.requests[key]; open {
+			delete(j.requests, key)
 			return name
 		}
 	}
@@ -158,10 +168,7 @@ func (j *journalRecords) addReceived(m *Message) error {
 	j.clocks[m.Dest] = max(j.clocks[m.Dest], sent.clock) + 1
 	j.received[m.Dest] = receivedMessage{sent.name, m.At}
 	if sent.id != "" {
-		if j.requests[m.Dest] == nil {
-			j.requests[m.Dest] = make(map[string]string)
-		}
-		j.requests[m.Dest][m.Src+"/"+sent.id] = sent.name
+		j.requests[newRequestKey(m.Src, m.Dest, sent.id)] = sent.name
 	}
 	if sent.typ == "init" {
 		delete(j.learned, m.Dest)

@@ -15,6 +15,7 @@ import (
 type clients struct {
 	network *network.Network
 	clock   network.Clock
+	silence *SilenceDetector
 	opened  int
 	sent    int // number of requests that all clients have sent
 	finals  int // number of clients opened before the final reads; 0 until those begin
@@ -180,6 +181,9 @@ func (cl *Client) expire() {
 		cl.timer = true
 		cl.of.clock.At(cl.deadline, cl.expire)
 	default:
+		if n := cl.of.nodes[cl.node]; n != nil {
+			cl.of.silence.confirm(n)
+		}
 		cl.finish(workload.Reply{}, false)
 	}
 }

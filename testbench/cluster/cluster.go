@@ -60,7 +60,7 @@ type Config struct {
 
 func New(o Config) *Cluster {
 	c := &Cluster{clock: o.Clock, Network: o.Network, killProcess: o.KillProcess, ByID: make(map[string]*Node)}
-	c.Clients = clients{network: o.Network, clock: o.Clock, open: make(map[string]*Client), nodes: c.ByID, resets: o.KillProcess}
+	c.Clients = clients{network: o.Network, clock: o.Clock, silence: &c.Silence, open: make(map[string]*Client), nodes: c.ByID, resets: o.KillProcess}
 	c.Setup = setup{cluster: c, names: o.Names, topology: o.Topology, timeout: o.SetupTimeout, initTimeout: o.InitTimeout}
 	c.Inspector = inspector{cluster: c, lateReplies: o.LateReplies}
 	c.Findings = findings{clock: o.Clock}
@@ -198,6 +198,7 @@ func (c *Cluster) Retire(id string) (state json.RawMessage) {
 	}
 	n.Retired = true
 	c.Silence.Disturbed(c.clock.Now())
+	c.Silence.allowRecovery(c.clock.Now())
 	return stateKilled
 }
 

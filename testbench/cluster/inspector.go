@@ -29,6 +29,7 @@ const (
 	kindStrayReply  = "stray reply"
 	kindReusedID    = "reused msg_id"
 	kindEarly       = "early message"
+	kindUntyped     = "untyped message"
 )
 
 // inspector validates the output of nodes and passes it to the network.
@@ -68,6 +69,7 @@ func (i *inspector) line(n *Node, line []byte, borrowed bool) {
 			What: "printed a line that is not JSON, but that Maelstrom accepts: " + parsed.Tolerated})
 	}
 	i.checkUp(n, parsed.Dest)
+	i.checkType(n, parsed.Dest, parsed.Body)
 	if parsed.Src != n.ID && i.cluster.ByID[parsed.Src] != nil {
 		i.cluster.Findings.Add(n, Finding{Kind: kindForeignSource, Line: line, Warning: true, Expected: sourceForm(n),
 			What: fmt.Sprintf("sent a message with %s as its src; it is delivered, as in Maelstrom", parsed.Src)})
@@ -163,12 +165,10 @@ func (i *inspector) pass(n *Node, m network.Parsed, lacks history.Shortened, lin
 	r := workload.ParseReply(m.Body)
 	r.Lacks = lacks
 	if toClient {
-		i.cluster.Silence.replied(n)
+		i.checkReply(n, m.Dest, line, &r)
+		i.cluster.creditReply(n, m.Dest, &r)
 	} else {
 		i.checkID(n, line, m.Body, r.MsgID)
-	}
-	if cl := i.cluster.Clients.open[m.Dest]; cl != nil {
-		i.reply(n, cl, line, &r)
 	}
 	if starts && r.Type == workload.InitReply.Type {
 		i.checkInitReply(n, m.Dest, &r)
@@ -191,6 +191,23 @@ func (i *inspector) checkUp(n *Node, dest string) {
 			What:     fmt.Sprintf("sent a message to %s before %s had replied to init; if Maelstrom has not started %s by then, it ignores all further output of %s", dest, dest, dest, n.ID),
 			Expected: expectedAfterStart})
 	}
+}
+
+// checkType warns if n sends a node a message without a type. A reply needs none, because libraries dispatch it by its
+// in_reply_to, which some of them set to 0 in other messages.
+func (i *inspector) checkType(n *Node, dest string, body []byte) {
+	if i.cluster.ByID[dest] == nil {
+		return
+	}
+	if typ := jsontext.NonNull(body, "type"); typ != nil && string(typ) != `""` {
+		return
+	}
+	if id := jsontext.NonNull(body, "in_reply_to"); id != nil && string(id) != "0" {
+		return
+	}
+	i.cluster.Findings.Add(n, Finding{Kind: kindUntyped, About: "untyped", Warning: true,
+		What:     fmt.Sprintf("sent %s a message without a type: %s", dest, jsontext.Abbreviate(body, findingLineBytesMax)),
+		Expected: `a "type" in the body, by which the receiver chooses a handler`})
 }
 
 func (i *inspector) LineTooLong(n *Node, start []byte, limit int) {
@@ -328,9 +345,13 @@ func (i *inspector) checkInitReply(n *Node, dest string, r *workload.Reply) {
 	}
 }
 
-// reply checks a message to an open client. Maelstrom ignores a message that
+// checkReply checks a message to a client, if that is open. Maelstrom ignores a message that
 // does not match a request, so the client keeps waiting.
-func (i *inspector) reply(n *Node, cl *Client, line []byte, r *workload.Reply) {
+func (i *inspector) checkReply(n *Node, client string, line []byte, r *workload.Reply) {
+	cl := i.cluster.Clients.open[client]
+	if cl == nil {
+		return
+	}
 	f := Finding{Line: line, Warning: true, Ignored: true,
 		Expected: `"in_reply_to": the request's integer "msg_id", and one reply to each request`}
 	switch {
@@ -343,21 +364,18 @@ func (i *inspector) reply(n *Node, cl *Client, line []byte, r *workload.Reply) {
 	case r.InReplyTo < 1 || r.InReplyTo > cl.lastID:
 		f.Kind, f.About = kindStrayReply, "no such request"
 		f.What = fmt.Sprintf("replied to %s with \"in_reply_to\": %d, but %s sent no such request (its last msg_id is %d)", cl.id, r.InReplyTo, cl.id, cl.lastID) + i.meantFor(n, cl, r.InReplyTo)
-	case cl.node != n.ID:
-		f.Kind, f.About = kindStrayReply, AboutForeignReply
-		f.What = fmt.Sprintf("replied to a request that %s had sent to %s", cl.id, cl.node)
-		f.Expected = "a reply from the node that received the request"
 	case !slices.Contains(cl.open, r.InReplyTo):
 		f.Kind, f.About = kindSecondReply, "second reply"
 		f.What = fmt.Sprintf("sent a duplicate reply to request %d from %s; the client used the first reply", r.InReplyTo, cl.id) + i.meantFor(n, cl, r.InReplyTo)
 	default:
-		cl.open = slices.DeleteFunc(cl.open, func(id int64) bool { return id == r.InReplyTo })
-		i.cluster.Unanswered.answered(cl, r.InReplyTo)
-		n.answered(cl, r, i.cluster.clock.Now())
 		if r.Type == "error" {
 			i.Errors.count(n, *r, i.cluster.clock.Now())
 		}
-		return
+		if cl.node == n.ID {
+			return
+		}
+		f = Finding{Kind: kindStrayReply, About: AboutForeignReply, Line: line, Warning: true,
+			What: fmt.Sprintf("replied to a request that %s had sent to %s; clients accept such a reply, as in Maelstrom", cl.id, cl.node)}
 	}
 	i.cluster.Findings.Add(n, f)
 }
@@ -467,6 +485,9 @@ func (i *inspector) serve(name string, s service.Service, m *network.Message, ra
 	if err != nil {
 		i.unserved(m, err)
 		return
+	}
+	if wire.IsClient(m.Src) { // A node has forwarded the request in its client's name.
+		i.cluster.creditReply(nil, m.Src, new(workload.ParseReply(reply)))
 	}
 	// Send fails only if the node used the src of a client that has closed.
 	_ = i.cluster.Network.Send(name, m.Src, reply)

@@ -87,9 +87,12 @@ func (r *Review) Sent(m *network.Message) {
 	c := r.Cluster
 	from, to := c.ByID[m.Src], c.ByID[m.Dest]
 	if from != nil && to != nil && from.Ready {
+		c.Inspector.checkType(from, m.Dest, m.Body)
 		return
 	}
 	switch body, n := workload.ParseReply(m.Body), cmp.Or(from, to); { // A node may fail to swap src and dest.
+	case n == nil && wire.IsClient(m.Dest): // A service replies to a forwarded request.
+		r.credit(nil, m.Dest, &body)
 	case n == nil:
 	case body.Type == workload.InitReply.Type && !n.Ready && n.initClient != "" && (m.Dest != n.initClient || body.InReplyTo != 1):
 		c.Inspector.checkInitReply(n, m.Dest, &body)
@@ -105,11 +108,20 @@ func (r *Review) Sent(m *network.Message) {
 	case body.Type == "topology":
 		n.topologyClient, n.asksTopology = m.Src, true
 		r.requested(m, body)
+	case r.isForwarded(m, body):
 	default:
 		cl := r.requested(m, body)
 		r.waiting[requestID{cl.id, cl.lastID}] = m.Body
 		r.requests = append(r.requests, reviewedRequest{*cl, body.Type, r.clock.now + c.Silence.Timeout})
 	}
+}
+
+// isForwarded reports whether a node has sent a request in the name of a client. The client itself uses each msg_id
+// once, in ascending order.
+func (r *Review) isForwarded(m *network.Message, body workload.Reply) bool {
+	cl := r.Cluster.Clients.open[m.Src]
+	id, err := strconv.ParseInt(string(body.MsgID), 10, 64)
+	return cl != nil && (err != nil || id <= cl.lastID)
 }
 
 // requested updates the client that has sent a request, and returns it.
@@ -137,15 +149,19 @@ func (r *Review) replied(n *Node, m *network.Message, body workload.Reply) {
 	if err != nil {
 		c.Ending.abort(n, err.Error())
 	}
-	if cl := c.Clients.open[m.Dest]; cl != nil && r.Complete != nil {
-		c.Inspector.reply(n, cl, fmt.Appendf(nil, `{"src":%q,"dest":%q,"body":%s}`, m.Src, m.Dest, m.Body), &body)
+	if r.Complete != nil {
+		c.Inspector.checkReply(n, m.Dest, fmt.Appendf(nil, `{"src":%q,"dest":%q,"body":%s}`, m.Src, m.Dest, m.Body), &body)
 		if request := r.waiting[id]; request != nil {
 			c.Findings.AddReply(n, workload.ParseReply(request).Type, r.Complete(request, body))
 		}
 	}
-	c.Silence.replied(n)
-	c.Unanswered.answered(&Client{id: m.Dest}, body.InReplyTo)
-	delete(r.waiting, id)
+	r.credit(n, m.Dest, &body)
+}
+
+// credit is like [Cluster.creditReply], and also keeps the request from timing out.
+func (r *Review) credit(sender *Node, client string, body *workload.Reply) {
+	r.Cluster.creditReply(sender, client, body)
+	delete(r.waiting, requestID{client, body.InReplyTo})
 }
 
 // Rejected records a line after which Maelstrom ignored a node. If the operations are over, Maelstrom has closed all

@@ -17,26 +17,30 @@ import (
 // KindSilence is the kind of problem where a node stops answering.
 const KindSilence = "silence"
 
-// silenceMin is how long all nodes must be silent before the run ends early.
-// Two client timeouts are used instead if that is longer.
+// silenceMin is how long a node may take to recover from a fault, which allows for several elections. It is also how
+// long all nodes must be silent before the run ends early. Two client timeouts are used instead if that is longer.
 const silenceMin = 10 * time.Second
 
 // SilenceDetector finds nodes that stopped replying for a reason other than an
 // injected fault. A request counts only if no fault was active while its client
 // was waiting. With --p-loss, no request counts.
+//
+// After a fault, a node may need time to recover. Its silence is therefore reported only once a request has timed out
+// after that time. This may be a retry of the progress check, which follows the operations.
 type SilenceDetector struct {
 	clock   network.Clock
 	Timeout time.Duration // client timeout
 	lossy   bool          // whether any message may be lost
 
 	active    map[string]bool // active faults, and restarts in progress
-	calmSince time.Duration   // when the last fault ended
+	calmSince time.Duration   // when the last fault or stall ended
+	recovered time.Duration   // when the nodes have had time to recover from the last fault
 	lastReply time.Duration   // when any node last replied to a client
 	mute      bool            // whether every node is unable to reply
 }
 
-// unanswered summarises the requests that have timed out since a node last sent
-// anything to a client.
+// unanswered summarises the requests that have timed out since the last reply that
+// counts for a node; see [Cluster.creditReply].
 type unanswered struct {
 	requests    int
 	firstType   string        // type of the first request, if it is known
@@ -44,8 +48,9 @@ type unanswered struct {
 	firstNumber int           // see [Client.number]
 	calm        bool          // whether no fault was active during the latest request
 	since, last time.Duration // when the first was sent, and when the latest timed out
-	replied     time.Duration // when the node last sent anything to a client
+	replied     time.Duration // when that reply was sent
 	recovered   time.Duration // when a node that has not replied since its restart has had time to recover
+	confirmed   bool          // whether the silence is too long to be the recovery from a fault
 }
 
 func (s *SilenceDetector) FaultChanged(f string, now time.Duration) {
@@ -74,9 +79,18 @@ func (s *SilenceDetector) begin(fault string) {
 }
 
 func (s *SilenceDetector) end(fault string, now time.Duration) {
+	if s.active[fault] {
+		s.allowRecovery(now)
+	}
 	delete(s.active, fault)
 	s.Disturbed(now)
 }
+
+// allowRecovery gives the nodes time to recover from a fault that has just ended, or from the loss of a node.
+func (s *SilenceDetector) allowRecovery(now time.Duration) { s.recovered = now + s.limit() }
+
+// limit returns the longest silence that is tolerated; see [silenceMin].
+func (s *SilenceDetector) limit() time.Duration { return max(silenceMin, 2*s.Timeout) }
 
 // Disturbed records that a fault lasts until the given time.
 func (s *SilenceDetector) Disturbed(until time.Duration) { s.calmSince = max(s.calmSince, until) }
@@ -92,7 +106,22 @@ func (s *SilenceDetector) Overdue(since time.Duration) bool {
 	return len(s.active) == 0 && s.clock.Now()-max(since, s.calmSince) >= s.Timeout
 }
 
-// replied records that a node has sent a message to a client.
+// creditReply records a message to a client. The first reply to a request counts for the node that received the request,
+// whoever sends it. Any other message shows only that its sender is not silent. sender is nil for a service.
+func (c *Cluster) creditReply(sender *Node, client string, r *workload.Reply) {
+	n := sender
+	if cl := c.Clients.open[client]; cl != nil && r.Answers && slices.Contains(cl.open, r.InReplyTo) {
+		n = c.ByID[cl.node]
+		cl.open = slices.DeleteFunc(cl.open, func(id int64) bool { return id == r.InReplyTo })
+		c.Unanswered.answered(cl, r.InReplyTo)
+		n.answered(cl, r, c.clock.Now())
+	}
+	if n != nil {
+		c.Silence.replied(n)
+	}
+}
+
+// replied ends the silence of a node.
 func (s *SilenceDetector) replied(n *Node) {
 	s.lastReply = s.clock.Now()
 	n.unanswered = unanswered{replied: s.lastReply}
@@ -118,7 +147,7 @@ func (n *Node) setType(typ string, r typeRecord) {
 	}
 }
 
-// answered records that n has replied to one of cl's requests.
+// answered records that one of cl's requests to n has got a reply.
 func (n *Node) answered(cl *Client, r *workload.Reply, now time.Duration) {
 	typ, ok := strings.CutSuffix(r.Type, "_ok") // The client keeps only its last request.
 	if r.InReplyTo == cl.lastID && !(ok && n.requestTypes[typ].answered) {
@@ -155,7 +184,7 @@ func (n *Node) ignoredTypes() (all typeRecord, only bool) {
 	return all, all.ignored > 0
 }
 
-// joined records that a restarted node has replied to init. As after any fault, it has one client timeout to recover.
+// joined records that a restarted node has replied to init. Its silence is measured from one client timeout later.
 func (s *SilenceDetector) joined(n *Node) {
 	n.unanswered = unanswered{replied: s.clock.Now(), recovered: s.clock.Now() + s.Timeout}
 }
@@ -174,11 +203,21 @@ func (s *SilenceDetector) TimedOut(n *Node) (all bool) {
 	n.unanswered.requests++
 	n.unanswered.last = now
 	n.unanswered.calm = s.Calm(sent)
-	patience := max(silenceMin, 2*s.Timeout)
-	return s.Calm(now-patience) && now-s.lastReply >= patience
+	s.confirm(n)
+	return s.Calm(now-s.limit()) && now-s.lastReply >= s.limit()
 }
 
-// TimedOut reports whether a request to a node has timed out since the node last sent anything to a client.
+// confirm is called when any request to n times out, even one that belongs to no operation. It confirms the node's
+// silence if operations have had no reply for two client timeouts, and the node has had time to recover.
+func (s *SilenceDetector) confirm(n *Node) {
+	u, now := &n.unanswered, s.clock.Now()
+	long := u.requests > 1 && u.last-max(u.since, u.replied, u.recovered) >= 2*s.Timeout
+	if long && now >= s.recovered && s.Calm(now-s.Timeout) {
+		u.confirmed = true
+	}
+}
+
+// TimedOut reports whether a request to a node has timed out since the last reply that counts for it.
 func (n *Node) TimedOut() bool { return n.unanswered.requests > 0 }
 
 // Mute reports whether a node can never reply again: it has exited, or its output is ignored.
@@ -197,7 +236,7 @@ func (s *SilenceDetector) AllMute(nodes []*Node) bool {
 func (s *SilenceDetector) Finding(n *Node, allSilent bool) (f Finding, found bool) {
 	u := n.unanswered
 	since := max(u.since, u.replied) // The node may have replied to other requests while the first one was waiting.
-	long := allSilent && u.requests > 0 || u.requests > 1 && u.last-max(since, u.recovered) >= 2*s.Timeout
+	long := allSilent && u.requests > 0 || u.confirmed
 	if !long || !u.calm || n.exited || n.output.ignoring || n.State != NodeUp {
 		return Finding{}, false
 	}

@@ -31,11 +31,11 @@ func (all *events) explain(r *Request, injected faults.List) {
 	}
 	w := &walk{events: all, request: r, cursor: r.At + r.Latency, floor: r.delivered, visited: make(map[*event]bool)}
 	w.isHeld = len(injected.During(r.At, w.cursor).Where(func(f *faults.Fault) bool { return f.Kind == faults.Pause })) > 0
-	w.take(Network, r.replied, r.Node+" to the client")
+	w.take(Network, r.replied, r.replier+" to the client")
 	id := place{r.Node, r.ID}
 	if reply, read := cmp.Or(all.written[r.reply], all.written[r.ID]), all.read[id]; reply != nil && len(read) > 0 {
 		w.floor = max(w.floor, read[0].at)
-		w.take(w.outsideActors(Pipe), reply.at, r.Node+" stdout")
+		w.take(w.outsideActors(Pipe), reply.at, reply.node+" stdout")
 		// Until its own handler returns, the request is not waiting for anything else.
 		first := all.byID[id]
 		if first != nil {

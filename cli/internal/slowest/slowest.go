@@ -70,6 +70,7 @@ type Request struct {
 	Faults   faults.List            `json:"faults,omitempty"`   // the faults that affected the node while the request was open
 
 	reply     string // the reply's name in the network's journal
+	replier   string // the sender of the reply, which differs from Node if that has forwarded the request
 	wait      headofline.Wait
 	delivered time.Duration // when the network passed the request to the node
 	replied   time.Duration // when the network took the reply from the node
@@ -157,7 +158,7 @@ func findRequests(m *model.Run, n int, f trace.Filter) (*Report, error) {
 		case line.Kind == trace.MessageReceived && line.ID == request.of.Number:
 			request.wait = wait
 		case line.Kind == trace.MessageSent && line.ID == request.of.ReplyNumber:
-			request.reply = line.Name()
+			request.reply, request.replier = line.Name(), line.Src
 		}
 		return nil
 	})

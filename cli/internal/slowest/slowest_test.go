@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"eddy/trace"
+	"eddy/trace/tracetest"
 )
 
 func TestLatenciesUnderMaelstromAreThoseOfTheHistory(t *testing.T) {
@@ -67,5 +68,19 @@ func TestLatenciesUnderMaelstromAreThoseOfTheHistory(t *testing.T) {
 	}
 	if want := "c7/1 100ms 100ms, c8/1 110ms 50ms, c8/2 500ms 32ms, c7/2 301ms 5ms"; strings.Join(got, ", ") != want {
 		t.Errorf("got %q, want %s", got, want)
+	}
+}
+
+func TestPathEndsAtTheNodeThatReplied(t *testing.T) {
+	run := tracetest.Untraced(t,
+		`1 send 0 c1 n1 {"type":"read","msg_id":1}`, `1 recv 0 c1 n1`,
+		`8 send 1 n2 c1 {"type":"read_ok","in_reply_to":1}`, `9 recv 1 n2 c1`,
+	)
+	report, err := Find(run, 1, trace.Filter{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r := report.Requests[0]; r.Node != "n1" || r.Path[len(r.Path)-1].Where != "n2 to the client" {
+		t.Errorf("%+v", r)
 	}
 }

@@ -7,7 +7,7 @@ create table requests (
   outcome text,   -- ok, failed (had no effect), unknown (may have had one)
   error text,     -- such as net-timeout or precondition-failed
   code int,       -- the code of an error reply
-  late int,       -- 1 if the node replied after the client had given up
+  late int,       -- 1 if the reply was sent after the client had given up
   final int,      -- 1 in the final phase, which reports leave out
   op int,         -- the index of its operation in history.jsonl
   key numeric, value numeric, offset int,  -- from the body or the reply

@@ -456,7 +456,7 @@ func followMessage(m *model.Run, id string) (*Timeline, error) {
 	s := &Timeline{Of: id}
 	sent := make(map[string]time.Duration)
 	err = r.Merged(func(e *trace.Record) error {
-		if !family.includes(e) {
+		if !family.includes(e) && !repliesTo(e, id) {
 			return nil
 		}
 		step := stepOf(e)
@@ -476,6 +476,16 @@ func followMessage(m *model.Run, id string) (*Timeline, error) {
 	err = errors.Join(s.addOpen(r, family), s.addLogged(r, func(cause string) bool { return family.has([]byte(cause)) }))
 	s.order()
 	return s, errors.Join(err, s.addLosses(m), s.takePausesFromFlights(m), s.addStale(r), s.addInterleaving(m, family), s.concludeMessage(m))
+}
+
+// repliesTo reports whether a record is a reply to the client's request with the given ID. If another node sends the
+// reply, its recorded causes need not lead back to the request.
+func repliesTo(e *trace.Record, id string) bool {
+	client, msgID, _ := strings.Cut(id, "/")
+	if e.Actor != trace.Stdout || e.Dest != client || !wire.IsClient(client) {
+		return false
+	}
+	return string(jsontext.Field(e.BodyText(), "in_reply_to")) == msgID
 }
 
 // hasPauses reports whether the simulator has paused the program in one of the steps.
@@ -514,7 +524,7 @@ func (s *Timeline) addOpen(r *trace.Run, family *family) error {
 	request, reply := s.Steps[0], s.Steps[last]
 	return r.Merged(func(e *trace.Record) error {
 		switch {
-		case e.Node != request.Node || !e.Crossing() || e.Clock < request.Clock || e.Clock > reply.Clock:
+		case e.Node != request.Node || !e.Crossing() || e.Clock < request.Clock || e.Clock > reply.Clock || e.At > reply.At:
 		case !family.includes(e) && (wire.IsService(e.Src) || wire.IsService(e.Dest)):
 			s.add(stepOf(e))
 			s.unlinked = true

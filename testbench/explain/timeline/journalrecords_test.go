@@ -99,3 +99,18 @@ func TestOnlyTheCausesOfAnUntracedRunAreMarkedAsInferred(t *testing.T) {
 		}
 	}
 }
+
+func TestRequestIsFollowedToTheReplyOfAnotherNode(t *testing.T) {
+	r := tracetest.Untraced(t,
+		`1 send 0 c1 n1 {"type":"read","msg_id":1}`, `1 recv 0 c1 n1`,
+		`1 send 1 n1 n2 {"type":"forward"}`, `2 recv 1 n1 n2`,
+		`90 send 2 n2 c1 {"type":"read_ok","in_reply_to":1}`, `90 recv 2 n2 c1`,
+	)
+	story, err := timeline.Follow(r, "c1/1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if last := story.Steps[len(story.Steps)-1]; last.Type != "read_ok" || last.Node != "n2" || last.Cause != "c1/1" {
+		t.Errorf("the last step is %+v", last)
+	}
+}
