@@ -26,7 +26,7 @@ type diagnosis struct {
 	model    *model.Run
 	out      *testbench.Outcome
 	again    Again            // nil if the run cannot be repeated
-	witness  *checker.Witness // nil if the workload's checker found nothing
+	witness  *checker.Witness // nil if the workload's checker found nothing that explains the verdict
 	ops      []*operation     // the operations of the clients, in the order in which they began
 	failure  string           // describes the symptom in a sentence
 	requests []request        // requests of the operations that show the symptom

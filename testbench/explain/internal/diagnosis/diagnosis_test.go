@@ -338,3 +338,22 @@ func TestASecondReplyToAClosedClientIsNotBlamedOnADelay(t *testing.T) {
 		`3 send 1 lin-kv n0 {"type":"error","code":22,"in_reply_to":1}`, `4 send 2 n1 c2 {"type":"add_ok","in_reply_to":1}`)
 	explained(t, out).hasNoRule().states("0.002 s", "n1", "0.004 s")
 }
+
+func TestWitnessThatIsOnlyAFindingDoesNotExplainTheVerdict(t *testing.T) {
+	out := kafkaRun(t, pollWitness())
+	out.History[1].Type, out.History[1].Error = history.Fail, json.RawMessage(`"txn-conflict"`)
+	out.Results.Workload, out.Results.Availability.Valid = &checker.Unparsed{Valid: checker.Valid}, checker.Invalid
+	explained(t, out).omits(pollWitness().Note).omits("could not determine").states("availability", "txn-conflict")
+
+	out.Results.Availability.Valid = checker.Valid
+	explained(t, out).states(pollWitness().Note)
+
+	out.Results.Problems = []checker.Problem{{Node: "n0", Kind: cluster.KindSilence, Text: "stopped replying.", First: time.Second}}
+	explained(t, out).omits(pollWitness().Note).states("n0 stopped replying.")
+}
+
+func TestMessageWithoutATypeIsNamedIfNoCauseIsKnown(t *testing.T) {
+	out := kafkaRun(t, pollWitness())
+	out.Run.Tolerated = []checker.Problem{{Node: "n0", Kind: "untyped message", Text: "sent n1 a message without a type."}}
+	explained(t, out).states("n0 sent n1 a message without a type.", pollWitness().Note)
+}

@@ -15,7 +15,13 @@ import (
 	"eddy/workload/report"
 )
 
+// firstWitness returns the witness to explain, or nil. If something other than the workload's checker has made the run
+// invalid, the witnesses are only findings, which do not explain the verdict.
 func firstWitness(r checker.Results) *checker.Witness {
+	otherFailure := len(r.Problems) > 0 || r.Stats.Valid == checker.Invalid || r.Availability.Valid == checker.Invalid
+	if otherFailure && r.Workload != nil && r.Workload.Verdict() != checker.Invalid {
+		return nil
+	}
 	if w := r.FirstLost(); w != nil {
 		return w
 	}
@@ -217,7 +223,8 @@ func (d *diagnosis) firstUnsuccessful() (text string, ops []int) {
 		return d.out.Results.Stats.ByF[f].Valid == checker.Invalid && !slices.Contains(d.out.Results.MayFail, f)
 	}
 	anyStuck := d.out.Results.Stats.Valid == checker.Invalid
-	finalsFail := !anyStuck && d.out.Results.Stats.OKCount >= d.out.Results.Stats.FailCount+d.out.Results.Stats.InfoCount &&
+	unavailable := d.out.Results.Availability.Valid == checker.Invalid
+	finalsFail := !anyStuck && !unavailable && d.out.Results.Stats.OKCount >= d.out.Results.Stats.FailCount+d.out.Results.Stats.InfoCount &&
 		slices.ContainsFunc(d.History, func(op history.Op) bool { return op.Final }) &&
 		!slices.ContainsFunc(d.History, func(op history.Op) bool { return op.Final && op.Type == history.OK })
 	for _, op := range d.ops {
@@ -228,6 +235,8 @@ func (d *diagnosis) firstUnsuccessful() (text string, ops []int) {
 		switch {
 		case anyStuck:
 			format = "no %s succeeded in the whole run. The first was sent to %s at %s"
+		case unavailable:
+			format = "the required availability was missed, and every error or timeout counts against it. " + capitalized(format)
 		case finalsFail:
 			format = "no final %s succeeded. The first was sent to %s at %s"
 		}

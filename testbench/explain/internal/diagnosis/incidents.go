@@ -137,6 +137,9 @@ func (e *Explanation) incidents() (all []Incident) {
 	addFirst(d.out.Results.Problems, isAlteredReply)
 	addFirst(d.out.Results.Problems, func(p checker.Problem) bool { return p.Kind == cluster.KindSilence })
 	addFirst(d.out.Run.Tolerated, func(p checker.Problem) bool { return p.About == cluster.AboutSharedLine })
+	if e.Cause.Mechanism == "" { // Some protocols work without types, so this must not distract from a known cause.
+		addFirst(d.out.Run.Tolerated, func(p checker.Problem) bool { return p.Kind == "untyped message" })
+	}
 	if i := slices.IndexFunc(d.Stops, func(s claim.Stop) bool { return s.Exited }); i >= 0 {
 		s := &d.Stops[i]
 		text := s.Text + "."

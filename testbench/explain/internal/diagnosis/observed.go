@@ -29,7 +29,7 @@ func (d *diagnosis) lastCalls() string {
 		return ""
 	}
 	x := &d.requests[len(d.requests)-1]
-	return d.calls(claim.Span{Node: x.node, From: x.sent, Until: x.replied})
+	return d.calls(claim.Span{Node: x.replier(), From: x.sent, Until: x.replied})
 }
 
 // calls lists the last requests that a node sent to nodes and stores, and whose replies it received, while it handled

@@ -21,7 +21,7 @@ func (d *diagnosis) passedOnError() []claim.Claim {
 	x := &d.requests[0]
 	same := make(map[string]bool) // names of the messages that delivered the same error to the node
 	for m := range d.Messages(x.sent, x.replied) {
-		if m.Kind == trace.MessageSent && m.Dest == x.node && errorCode(m.Body) == x.errorCode {
+		if m.Kind == trace.MessageSent && (m.Dest == x.node || m.Dest == x.answeredBy) && errorCode(m.Body) == x.errorCode {
 			same[m.Name()] = true
 		}
 	}
@@ -38,7 +38,7 @@ func (d *diagnosis) passedOnError() []claim.Claim {
 		return nil
 	}
 	text := fmt.Sprintf("%s While that request was open, %s rejected a %s of key %s by %s with the same error, at %s.",
-		d.facts(""), rejected.Store, rejected.Type, report.Clip(rejected.Key), x.node, report.Seconds(rejected.At))
+		d.facts(""), rejected.Store, rejected.Type, report.Clip(rejected.Key), rejected.Node, report.Seconds(rejected.At))
 	c := wrongReply(text)
 	if err == nil && !written[rejected.Store+rejected.Key] && d.Covers(claim.Forever) {
 		c.Detail, c.Text = "never written", text+" No node wrote that key in the whole run."

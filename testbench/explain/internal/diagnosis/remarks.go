@@ -143,7 +143,7 @@ func (d *diagnosis) staleReply() claim.Claim {
 func (d *diagnosis) staleDuring(x *request) []*stores.Access {
 	stale, _ := stores.StaleReplies(d.Run)
 	return slices.DeleteFunc(stale, func(a *stores.Access) bool {
-		return a.Node != x.node || a.At < x.sent || x.reply != "" && a.At > x.replied
+		return a.Node != x.node && a.Node != x.answeredBy || a.At < x.sent || x.reply != "" && a.At > x.replied
 	})
 }
 

@@ -41,6 +41,9 @@ type request struct {
 // hangs reports whether the request reached its node, which then sent the client nothing for it.
 func (x request) hangs() bool { return x.reply == "" && x.lost == "" && x.unlinked == "" }
 
+// replier returns the sender of the reply.
+func (x request) replier() string { return cmp.Or(x.answeredBy, x.node) }
+
 // bodyBytesMax is the length to which quoted message bodies are truncated.
 const bodyBytesMax = 160
 
@@ -66,7 +69,7 @@ func (x request) String() string {
 		who = ", and " + x.answeredBy
 	}
 	text += fmt.Sprintf("%s replied %s at %s", who, x.reply, report.Seconds(x.replied, x.sent))
-	if x.alone && x.answeredBy == "" {
+	if x.alone {
 		text += ", without contacting another node"
 	}
 	if x.id != "" {
@@ -168,7 +171,7 @@ func (c *candidate) answer(m *trace.Message) {
 		c.id = c.msgID
 	}
 	if m.Src != c.node {
-		c.answeredBy = m.Src
+		c.answeredBy, c.alone = m.Src, false
 	}
 	c.errorCode = errorCode(m.Body)
 	_, c.overloaded = overload.FindRejection(m.Body)

@@ -29,7 +29,7 @@ type rule struct {
 // or on a second run, and describes a mistake that different programs make. A formula or a pattern that merely fits
 // the results is a guess; such a run gets the facts in observed.go instead.
 var rules = []rule{
-	{"altered reply", anomaly, (*diagnosis).alteredReply},
+	{"altered reply", failedRequest, (*diagnosis).alteredReply},
 	{"wrong log", anomaly, (*diagnosis).wrongLogs},
 	{"exited node", anomaly, (*diagnosis).exitedNode},
 	{"store error", anomaly | failedRequest, (*diagnosis).passedOnError},
