@@ -25,6 +25,7 @@
 // These categories distinguish findings within a rule; any other is empty or the name of the rule:
 //
 //	goroutine  a node's goroutine waits on the wall clock (clock)
+//	ids        a node makes IDs with a library that ignores the simulation's seed (clock)
 //	random     randomness ignores the simulation's seed (clock)
 //	service    a node modifies memory that all simulated nodes share (globals)
 //	stdout     a node uses standard output (stdout)

@@ -54,8 +54,8 @@ func TestOwnReportsCategoriesAndFollowsCallsBetweenPackages(t *testing.T) {
 		t.Fatal(err)
 	}
 	categories := map[string]string{
-		"a goroutine waits": "goroutine", "simulation's seed": "random", "create it in the service": "service",
-		"standard output": "stdout", "helper.Stamp at helper.go": "",
+		"a goroutine waits": "goroutine", "rand.Int ignores": "random", "create it in the service": "service",
+		"standard output": "stdout", "makes an ID": "ids", "helper.Stamp at helper.go": "",
 	}
 	missing := maps.Clone(categories)
 	for _, f := range findings {

@@ -31,7 +31,7 @@ type Finding struct {
 // order of a map only make a run irreproducible: processes could have had the same run.
 var (
 	seriousKinds = []string{"globals", "service", "goroutine", "stdout", "clock", "blocking", "locals", "capture", "alias"}
-	kinds        = slices.Concat(seriousKinds, []string{"decoded", "maporder", "random", "ignore"})
+	kinds        = slices.Concat(seriousKinds, []string{"decoded", "maporder", "random", "ids", "ignore"})
 )
 
 func (f Finding) kind() string { return cmp.Or(f.Category, f.Rule) }

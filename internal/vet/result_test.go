@@ -20,6 +20,13 @@ func TestFiveFindingsAreShownWithEachSeriousKindFirst(t *testing.T) {
 	}
 }
 
+func TestIDsRankAfterRandomnessAndRaiseNoDoubt(t *testing.T) {
+	r := Result{Findings: []Finding{{Category: "ids", File: "a.go", Line: 1}, {Category: "random", File: "a.go", Line: 2}}}
+	if got := r.Suspects(); got != "a.go:2 (random), a.go:1 (ids)" || r.Doubt() != "" {
+		t.Errorf("the suspects are %q, and the doubt is %q", got, r.Doubt())
+	}
+}
+
 func TestEddyItselfIsNeverChecked(t *testing.T) {
 	Start(t.Context())
 	if len(started) > 0 {

@@ -70,7 +70,7 @@ func sourceOf(s sim.Simulation, path string) (*vet.Source, error) {
 }
 
 // ofSharedProcess lists the categories of findings that mislead only a simulation whose nodes share a process.
-var ofSharedProcess = []string{"goroutine", "service", "stdout"}
+var ofSharedProcess = []string{"goroutine", "ids", "service", "stdout"}
 
 // appendFindings appends eddyvet's findings to a list.
 func appendFindings(found []checker.Problem, src *vet.Source) ([]checker.Problem, error) {

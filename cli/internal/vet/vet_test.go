@@ -77,6 +77,39 @@ func TestMistakesInAllPackagesOfAProgramAreFound(t *testing.T) {
 	}
 }
 
+const sharingFile = `package main
+
+import (
+	"fmt"
+	"time"
+
+	"eddy/actor/node"
+	"github.com/rs/xid"
+)
+
+var id string
+
+func serve(*node.Node) error {
+	id = xid.New()
+	fmt.Println()
+	go func() { time.Sleep(time.Second) }()
+	return nil
+}
+
+func main() { _ = node.Run(serve, node.Options{}) }
+`
+
+func TestFindingsAboutASharedProcessDoNotFailAProgram(t *testing.T) {
+	testscale.CheckOnly(t) // It builds eddyvet.
+	dir := project(t, map[string]string{
+		"go.mod": "module example.org/node\ngo 1.26.0\n", "go.work": "go 1.26.0\nuse (\n.\n./xid\nEDDY\n)\n", "main.go": sharingFile,
+		"xid/go.mod": "module github.com/rs/xid\ngo 1.26.0\n", "xid/xid.go": "package xid\nfunc New() (id string) { return }\n",
+	})
+	if found, warnings := Check(strictly(dir)); found != nil || warnings != nil {
+		t.Errorf("found %v, with the warnings %q", found, warnings)
+	}
+}
+
 func TestAProgramThatCannotBeCheckedGetsAWarning(t *testing.T) {
 	plain := project(t, map[string]string{"go.mod": "module node\ngo 1.26.0\n", "main.go": "package main\nfunc main() {}\n"})
 	for bin, want := range map[string]string{plain: "not built on Eddy's package actor", filepath.Join(plain, "main.go"): "it needs the source"} {

@@ -28,20 +28,15 @@ var ids = reach.Rule{
 // generators holds the functions and methods that make an ID from randomness or the time, other than those of
 // [isRandom]. The keys are import paths without a major version.
 var generators = map[string]string{
-	"uuid":                           "New NewV4 NewV7",
-	"github.com/bwmarrin/snowflake":  "Generate",
-	"github.com/gofrs/uuid":          "NewV1 NewV4 NewV6 NewV7",
-	"github.com/google/uuid":         "NewUUID NewV6",
-	"github.com/hashicorp/go-uuid":   "GenerateUUID",
-	"github.com/lithammer/shortuuid": "New",
-	"github.com/matoous/go-nanoid":   "New Must Generate MustGenerate",
-	"github.com/nats-io/nuid":        "Next",
-	"github.com/oklog/ulid":          "Make Now DefaultEntropy",
-	"github.com/pborman/uuid":        "New NewRandom NewUUID",
-	"github.com/rs/xid":              "New NewWithTime",
-	"github.com/satori/go.uuid":      "NewV1 NewV4",
-	"github.com/segmentio/ksuid":     "New NewRandom NewRandomWithTime",
-	"github.com/sony/sonyflake":      "NextID",
+	"uuid":                          "New NewV4 NewV7",
+	"github.com/bwmarrin/snowflake": "Generate",
+	"github.com/gofrs/uuid":         "NewV1 NewV4 NewV6 NewV7",
+	"github.com/google/uuid":        "NewUUID NewV6",
+	"github.com/oklog/ulid":         "Make Now DefaultEntropy",
+	"github.com/rs/xid":             "New NewWithTime",
+	"github.com/satori/go.uuid":     "NewV1 NewV4",
+	"github.com/segmentio/ksuid":    "New NewRandom NewRandomWithTime",
+	"github.com/sony/sonyflake":     "NextID",
 }
 
 var majorVersion = regexp.MustCompile(`/v\d+$`)
@@ -55,7 +50,7 @@ func generatorCall(f *types.Func, _ *ssa.CallCommon) *reach.Operation {
 		return nil
 	}
 	return &reach.Operation{
-		Category: "random",
+		Category: "ids",
 		Problem:  f.Pkg().Name() + "." + f.Name() + " makes an ID that ignores the simulation's seed",
 		Remedy:   "use Context.Rand or Task.Rand, or Node.ID and a counter",
 	}
