@@ -177,20 +177,22 @@ func TestEntriesOfALostNodeReachAllOthers(t *testing.T) {
 // n0 has no requests, so it has no reason of its own to contact n2.
 func TestIdleNodeGetsTheLastWritesOfALostNode(t *testing.T) {
 	for _, strategy := range []Strategy{Leaderless, Owner} {
-		for _, sends := range []bool{false, true} {
+		for _, last := range []struct{ sends, commit bool }{{true, false}, {false, true}, {true, true}} {
 			n := newNetwork(t, 1, 3, Config{Strategy: strategy})
 			n.sendToAllKeys("n0", "1")
 			n.Run(time.Minute)
 			n.Cut = func(src, dest string) bool { return src+dest == "n2n0" }
 			var want []string
-			if sends {
+			if last.sends {
 				want = n.sendToAllKeys("n2", "2")
 			}
-			n.call("n2", `"type":"commit_offsets","offsets":{"a":7}`)
+			if last.commit {
+				n.call("n2", `"type":"commit_offsets","offsets":{"a":7}`)
+			}
 			n.Run(300 * ms)
 			n.Kill("n2")
 			n.expectEverywhere(want)
-			if got := n.call("n0", `"type":"list_committed_offsets","keys":["a"]`).Offsets["a"]; got != 7 {
+			if got := n.call("n0", `"type":"list_committed_offsets","keys":["a"]`).Offsets["a"]; last.commit && got != 7 {
 				t.Errorf("%s: committed offset = %d, want 7", strategy, got)
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"eddy/internal/crashmodel"
+	"eddy/internal/peer/handover"
 )
 
 // stop stops a node in an orderly way, and checks its last line and the virtual time that it takes.
@@ -79,6 +80,22 @@ func TestStopNeedsOnlyOnePeer(t *testing.T) {
 			n.t.Errorf("committed offset = %d, want 7", got)
 		}
 	})
+}
+
+// A node soon gives up on a peer that is stopping too, but that must not apply to the peer's next incarnation.
+func TestStopWaitsForAPeerThatHasStoppedAndReturned(t *testing.T) {
+	n := newNetwork(t, 1, 2, Config{Strategy: Leaderless})
+	want := n.sendToAllKeys("n1", "1")
+	n.stop("n1", "Nothing remains", time.Second)
+	n.Start("n1")
+	n.Run(5 * time.Second)
+
+	n.isolate("n0")
+	want = append(want, n.sendToAllKeys("n0", "2")...)
+	n.Simulator.At(n.Simulator.Elapsed()+handover.JointStopTimeout+200*ms, func() { n.Cut = nil })
+	n.stop("n0", "Nothing remains", 5*time.Second)
+	n.Start("n0")
+	n.expectEverywhere(want)
 }
 
 func TestStopReportsWhatRemains(t *testing.T) {

@@ -93,6 +93,9 @@ const handshakeMessages = 8
 // each window of 100 ms, it sends a batch, and about one message that reports or fills a gap.
 const overtakenMessages = 2 * 10
 
+// overtakingLatencyMs is the mean latency, two windows, below which too few batches are overtaken to matter.
+const overtakingLatencyMs = 200
+
 // maxPerSecond returns how many messages the cluster may send in one second.
 func (s scenario) maxPerSecond() int {
 	nodes := float64(s.options.NodeCount)
@@ -101,21 +104,31 @@ func (s scenario) maxPerSecond() int {
 	if slices.Contains([]string{"owner", "origin", "detour"}, s.name) {
 		perNode += handshakeMessages * (nodes - 1)
 	}
-	if s.name == "leaderless" && s.options.LatencyDist != network.Constant {
+	if s.name == "leaderless" && s.options.LatencyDist != network.Constant && s.options.LatencyMs >= overtakingLatencyMs {
 		perNode = max(perNode, overtakenMessages*(nodes-1))
 	}
 	return int(nodes * perNode)
 }
 
+// watchdogTimeout is the time without a reply after which a kafka node takes a peer to be absent.
+const watchdogTimeout = 2 * time.Second
+
+// hasFalseAbsences reports whether the run is of leaderless kafka, and its round trips can reach the watchdogTimeout.
+func (s scenario) hasFalseAbsences() bool {
+	roundTrip := 2 * time.Duration(s.options.LatencyMs) * time.Millisecond
+	if s.options.LatencyDist != network.Constant {
+		roundTrip *= 2 // This is the maximum of uniform latencies. One exponential round trip in eleven takes longer.
+	}
+	return s.name == "leaderless" && roundTrip >= watchdogTimeout
+}
+
 // allowingFalseAbsences extends the recovery by the limit that docs/kafka.md states for slow networks. After the last
 // write, a node may take each peer to be absent once, and each transfer that follows may cause the next absence.
 func (s scenario) allowingFalseAbsences() scenario {
-	const timeout = 2 * time.Second // see kafka's watchdog
-	const transferLatencies = 5     // want, ask, has, sent, and the acknowledgement
+	const transferLatencies = 5 // want, ask, has, sent, and the acknowledgement
 	latency := time.Duration(s.options.LatencyMs) * time.Millisecond
-	// With exponential latencies, one round trip in eleven takes more than twice the mean.
-	if slowRoundTrip := 4 * latency; s.name == "leaderless" && slowRoundTrip >= timeout {
-		s.options.Recovery += time.Duration(s.options.NodeCount-1) * (timeout + transferLatencies*latency)
+	if s.hasFalseAbsences() {
+		s.options.Recovery += time.Duration(s.options.NodeCount-1) * (watchdogTimeout + transferLatencies*latency)
 	}
 	return s
 }
