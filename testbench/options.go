@@ -167,6 +167,7 @@ func (o *Options) Settings() setting.List {
 		{Name: "min-txn-length", Field: &ops.MinTxnLength, Default: usual.MinTxnLength, Max: max(1, ops.MaxTxnLength), Help: "transactions: minimum number of operations per transaction", Refusal: "expected an integer from 1 to {max-txn-length}"},
 		{Name: "max-txn-length", Field: &ops.MaxTxnLength, Default: usual.MaxTxnLength, Max: workload.TxnLengthMax, Help: "transactions: maximum number of operations per transaction", Refusal: fmt.Sprintf("expected an integer from 1 to %d", workload.TxnLengthMax)},
 		{Name: "max-writes-per-key", Field: &ops.MaxWritesPerKey, Default: usual.MaxWritesPerKey, Help: "transactions and kafka: number of writes to a key before a new key replaces it", Refusal: "expected a positive integer"},
+		{Name: "official-clients", Field: &ops.OfficialClients, Help: "kafka: send the requests of Maelstrom 0.2.3, as the challenges do (docs/verdicts.md)"},
 		{Name: "skip-operations", Field: &o.SkipOperations, Help: "`operations` that the nodes do not support, such as cas, comma-separated"},
 		{Name: "bin", Field: &o.Bin, Help: "`program` that runs a node (default: eddy serve <workload>)"},
 		{Name: "log-stderr", Field: &o.LogStderr, Help: "print what nodes write to stderr"},

@@ -253,6 +253,9 @@ func (ws *workers) connect(w *worker) {
 		w.client.Close()
 	}
 	w.client, w.logic, w.clientProcess = ws.cluster.Clients.Add(), ws.workload.Client(), w.process
+	if client, ok := w.logic.(interface{ Configure(workload.Options) }); ok {
+		client.Configure(ws.options.Operations)
+	}
 }
 
 // complete records the completion of a worker's operation. After an unknown outcome the worker continues as a new

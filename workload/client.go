@@ -5,6 +5,8 @@ import "slices"
 // Client performs the operations of one client process, one at a time. It returns the requests to send and interprets
 // the replies; an operation may need any number of requests, including none. A Client holds the state of its process
 // and is discarded when the process terminates.
+//
+// If a Client has a method Configure(Options), the test bench calls it before the first operation.
 type Client interface {
 	// Invoke starts an operation.
 	Invoke(inv Invocation) Step

@@ -12,6 +12,9 @@ type Options struct {
 	MinTxnLength    int // minimum number of operations in a transaction; Maelstrom has no such flag
 	MaxTxnLength    int // maximum number of operations in a transaction
 	MaxWritesPerKey int // number of writes to a key before a new key replaces it
+	// OfficialClients makes kafka's clients behave as in Maelstrom 0.2.3, the version that Fly.io's challenges name.
+	// docs/verdicts.md lists the differences. Maelstrom has no such flag.
+	OfficialClients bool
 }
 
 // DefaultOptions returns the options that apply when no flags are given.

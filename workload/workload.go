@@ -75,7 +75,7 @@ type Workload struct {
 // (https://fly.io/dist-sys).
 type Challenge struct {
 	Number  string   // identifier of the challenge, such as "3d"
-	Flags   []string // Maelstrom flags, each as name=value
+	Flags   []string // flags of the test, each as name=value
 	Targets []report.Target
 	// Lenient is set if the challenge applies only Maelstrom's checks. Other challenges are checked strictly; see
 	// [checker.Options].

@@ -88,7 +88,7 @@ func unusedByWorkload(all workload.Workloads, flags *pflag.FlagSet, w *workload.
 		"topology":           func(w *workload.Workload) bool { return w.Topology },
 		"kills-forget":       func(w *workload.Workload) bool { return len(w.Values) > 0 },
 	}
-	for _, flag := range []string{"key-count", "min-txn-length", "max-txn-length", "max-writes-per-key"} {
+	for _, flag := range []string{"key-count", "min-txn-length", "max-txn-length", "max-writes-per-key", "official-clients"} {
 		uses[flag] = func(w *workload.Workload) bool { return slices.Contains(w.Uses, flag) }
 	}
 	flags.VisitAll(func(f *pflag.Flag) {

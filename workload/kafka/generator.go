@@ -16,14 +16,15 @@ import (
 )
 
 // generator produces the same mix of operations as Jepsen's kafka generator. Sends and polls are equally likely. One
-// operation in 64 is deferred in favour of an assign of its key, and a third of these assigns also include all keys
-// that have unpolled messages. Each client crashes about twice a minute.
+// operation in assignOneIn is deferred in favour of an assign of its key, and a third of these assigns also include all
+// keys that have unpolled messages. Each client crashes about twice a minute.
 type generator struct {
-	pool      *workload.KeyPool
-	now       func() time.Duration
-	drawn     keyed // operation that an assign has delayed; zero if there is none
-	crashMean time.Duration
-	crashDue  time.Duration
+	pool        *workload.KeyPool
+	now         func() time.Duration
+	drawn       keyed // operation that an assign has delayed; zero if there is none
+	assignOneIn int
+	crashMean   time.Duration
+	crashDue    time.Duration
 
 	behind map[string]seen // keys with messages that were not polled yet
 	known  offsets         // highest known offset by key
@@ -40,16 +41,20 @@ type keyed struct {
 type seen struct{ sent, polled int64 }
 
 const (
-	crashInterval = 30 * time.Second // mean time between crashes of the same worker
-	assignOneIn   = 64
-	catchUpOneIn  = 3
+	crashInterval       = 30 * time.Second // mean time between crashes of the same worker
+	officialAssignOneIn = 8                // as in Maelstrom 0.2.3
+	laterAssignOneIn    = 64               // as in later versions
+	catchUpOneIn        = 3
 )
 
 func newGenerator(s workload.Setting, _ *rand.Rand) workload.Generator {
 	g := &generator{
-		pool: workload.NewKeyPool(s.Options), now: s.Now,
+		pool: workload.NewKeyPool(s.Options), now: s.Now, assignOneIn: laterAssignOneIn,
 		crashMean: crashInterval / time.Duration(max(1, s.Workers)), crashDue: s.Now(),
 		behind: make(map[string]seen),
+	}
+	if s.Options.OfficialClients {
+		g.assignOneIn = officialAssignOneIn
 	}
 	if s.LoadTest {
 		return newLoad(g, s)
@@ -68,7 +73,7 @@ func (g *generator) Next(rng *rand.Rand) workload.Invocation {
 		op = g.draw(rng)
 	}
 	g.drawn = keyed{}
-	if rng.IntN(assignOneIn) > 0 {
+	if rng.IntN(g.assignOneIn) > 0 {
 		return op.inv
 	}
 	g.drawn = op

@@ -34,13 +34,13 @@ func New() workload.Workload {
 		// These challenges are lenient, because a solution may let the last commit win, so that a committed offset
 		// moves backwards.
 		Challenges: []workload.Challenge{
-			{Number: "5a", Flags: []string{"node-count=1", "concurrency=2n", "time-limit=20", "rate=1000"}, Lenient: true, Targets: []report.Target{added(report.NotOK(500))}},
-			{Number: "5b", Flags: []string{"node-count=2", "concurrency=2n", "time-limit=20", "rate=1000"}, Lenient: true, Targets: []report.Target{added(report.NotOK(500))}},
-			{Number: "5c", Flags: []string{"node-count=2", "concurrency=2n", "time-limit=20", "rate=1000"}, Lenient: true, Targets: []report.Target{added(report.NotOK(500)), added(report.ServerMessagesPerOp(0.1))}},
+			{Number: "5a", Flags: []string{"node-count=1", "concurrency=2n", "time-limit=20", "rate=1000", "official-clients=true"}, Lenient: true, Targets: []report.Target{added(report.NotOK(500))}},
+			{Number: "5b", Flags: []string{"node-count=2", "concurrency=2n", "time-limit=20", "rate=1000", "official-clients=true"}, Lenient: true, Targets: []report.Target{added(report.NotOK(500))}},
+			{Number: "5c", Flags: []string{"node-count=2", "concurrency=2n", "time-limit=20", "rate=1000", "official-clients=true"}, Lenient: true, Targets: []report.Target{added(report.NotOK(500)), added(report.ServerMessagesPerOp(0.1))}},
 		},
 		Final:        finalPolls,
 		FinalLimit:   10 * time.Second,
-		Uses:         []string{"key-count", "max-writes-per-key"},
+		Uses:         []string{"key-count", "max-writes-per-key", "official-clients"},
 		NewGenerator: newGenerator,
 		NewClient:    newClient,
 		Calls: []workload.Call{
@@ -73,9 +73,14 @@ var commitReply = workload.Schema{Type: "commit_offsets_ok"}
 const rejectedCommit = "rejected a commit_offsets with a definite error; Maelstrom's client would then skip the messages" +
 	" that it has just polled, which can make the run invalid there"
 
+// skippedMessages replaces rejectedCommit for an official client.
+const skippedMessages = "rejected a commit_offsets with a definite error; as in Maelstrom, the client then skips the messages" +
+	" that it has just polled, which can make the run invalid with a poll-skip"
+
 // client keeps the position of the next poll for each of its assigned keys.
 type client struct {
 	workload  *workload.Workload
+	official  bool    // see [workload.Options.OfficialClients]
 	positions offsets // the next offset to poll for each key
 
 	inv        workload.Invocation
@@ -87,6 +92,9 @@ type client struct {
 }
 
 func newClient(w *workload.Workload) workload.Client { return &client{workload: w} }
+
+// Configure applies the options of the run.
+func (c *client) Configure(o workload.Options) { c.official = o.OfficialClients }
 
 // Invoke starts an operation. A crash completes immediately with an unknown outcome, so that a new process takes over.
 // An assign in the final phase starts at the beginning of each log and needs no request.
@@ -117,6 +125,10 @@ func (c *client) Answered(r workload.Reply) workload.Step {
 		done := c.workload.Failed(c.inv, call, workload.ParseError(r))
 		if c.committing && done.Type == history.Fail {
 			done.Remark = rejectedCommit
+			if c.official {
+				c.adoptPositions()
+				done.Remark = skippedMessages
+			}
 		}
 		return workload.Step{Done: done}
 	}
@@ -157,7 +169,8 @@ func (c *client) assign() {
 }
 
 // advance handles the reply to a poll by committing the offsets that it returned. The client's positions change only
-// if the commit succeeds. Otherwise the messages do not appear in the history, so they must be polled again.
+// if the commit succeeds. Otherwise the messages do not appear in the history, so they must be polled again. An
+// official client skips them instead.
 func (c *client) advance(messages json.RawMessage) workload.Step {
 	c.polled, c.next = messages, c.next[:0]
 	var highest offsets
@@ -176,10 +189,15 @@ func (c *client) advance(messages json.RawMessage) workload.Step {
 	return workload.Ask(highest.request("commit_offsets"))
 }
 
-func (c *client) showPolled() workload.Step {
+// adoptPositions moves the client past the messages of its last poll.
+func (c *client) adoptPositions() {
 	for _, e := range c.next {
 		c.positions.raise(e.key, e.offset)
 	}
+}
+
+func (c *client) showPolled() workload.Step {
+	c.adoptPositions()
 	value := emptyPollValue
 	if string(c.polled) != "{}" {
 		value = slices.Concat([]byte(`[["poll",`), c.polled, []byte("]]"))

@@ -57,6 +57,7 @@ func unusedFlags(flags *pflag.FlagSet, o *testbench.Options, nodeArgs []string, 
 	warn(!simulated, "on real processes; it works only in eddy sim", ofSimulator...)
 	warn(on == engine.NameMaelstrom, "under Maelstrom; use --engine builtin", "kill-process", "same-world")
 	warn(on == engine.NameMaelstrom && !isBench, "under Maelstrom, which has no seeds; use --engine builtin", "seed")
+	warn(on == engine.NameMaelstrom && value("challenge") == "", "under Maelstrom, which has its own clients; use --engine builtin", "official-clients")
 	warn(isBench, "in eddy bench, which neither prints nor keeps a run; use eddy sim or eddy test", "log-stderr", "log-net-send", "log-net-recv")
 	warn(simulated && (isBench || value("no-store") == "true"), "on a run that is not stored", "store", "store-max")
 	withDetector := program.Command([]string{"sim", o.Workload, "--race"})

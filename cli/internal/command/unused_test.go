@@ -83,6 +83,14 @@ func TestFlagsWithoutEffectAreWarnedOf(t *testing.T) {
 	}
 }
 
+func TestOfficialClientsUnderMaelstromAreWarnedOfUnlessAChallengeSetsThem(t *testing.T) {
+	for line, want := range map[string]int{"kafka --official-clients": 1, "kafka --challenge 5b": 0} {
+		if _, _, got := parsed(t, eddy(t), "maelstrom", line); len(got) != want {
+			t.Errorf("%s: got %q, want %d warnings", line, got, want)
+		}
+	}
+}
+
 // runProbe has two values of a flag, and a run in which they give different results.
 type runProbe struct{ a, b, run string }
 
@@ -128,6 +136,7 @@ var runProbes = map[string]runProbe{
 	"nemesis":             {"loss", "kill", ""},
 	"nemesis-interval":    {"0.2", "1", "--nemesis loss"},
 	"node-count":          {"2", "3", ""},
+	"official-clients":    {"false", "true", "kafka"},
 	"nodes":               {"a,b", "a,b,d", ""},
 	"operations":          {"2", "4", ""},
 	"p-loss":              {"0", "0.5", ""},

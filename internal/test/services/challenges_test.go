@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/cli/cmdline"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
@@ -36,6 +37,28 @@ func TestEveryChallengeIsMetInVirtualTime(t *testing.T) {
 					t.Errorf("challenge %s, seed %d: %s is %.4g, not below %g", number, seed, target.Name, figure, target.Below)
 				}
 			}
+		}
+	}
+}
+
+// Stored runs and remote workers have only the arguments, so the run is made from those.
+func TestKafkasChallengesAssignOnceInEightOperations(t *testing.T) {
+	t.Parallel()
+	for _, number := range []string{"5a", "5b", "5c"} {
+		official, _ := eddytest.ChallengeOptions(t, number, 1)
+		o, _, err := cmdline.Parse(eddy.Workloads, cmdline.Arguments(official, nil))
+		if err != nil {
+			t.Fatal(err)
+		}
+		o.Seed, o.TimeLimit = 1, 2*time.Second
+		h, assigns := eddytest.Simulate(t, o, "").History, 0
+		for _, op := range h {
+			if op.F == "assign" {
+				assigns++
+			}
+		}
+		if assigns < len(h)/10 || assigns > len(h)/7 {
+			t.Errorf("challenge %s: %d of %d entries are of assigns, want one in 8", number, assigns, len(h))
 		}
 	}
 }

@@ -41,6 +41,41 @@ func (t *traffic) uncountedPoll() *finding {
 		send.acknowledged(), p.node, report.Seconds(p.replied), p.commit.failure())}
 }
 
+// readers has an entry for each client that has polled a key successfully since it was assigned. The value is the first
+// poll since the last success whose commit was rejected, or nil.
+type readers map[reader]*poll
+
+type reader struct{ client, key string }
+
+// advance records a poll. If it continues past the messages of a poll whose commit was rejected, as Maelstrom's client
+// does, advance returns that earlier poll.
+func (all readers) advance(p *poll) *poll {
+	id := reader{p.client, p.key}
+	if p.from == 0 { // The key is newly assigned.
+		delete(all, id)
+	}
+	rejected, hasPolled := all[id]
+	switch {
+	case len(p.entries) == 0 || p.commit == nil:
+	case p.commit.failed && hasPolled && rejected == nil:
+		all[id] = p
+	case p.commit.failure() == "":
+		all[id] = nil
+		if rejected != nil && p.from > rejected.entries[0].offset {
+			return rejected
+		}
+	}
+	return nil
+}
+
+// skippedByClient describes a poll whose commit was rejected, and the later poll that continued past its messages.
+func skippedByClient(rejected, later *poll) *finding {
+	return &finding{kind: FailedCommit, reply: rejected.request, evident: true, text: fmt.Sprintf(
+		"%s, and returned %s. But the commit_offsets that the client then sent %s. A poll counts only if its commit"+
+			" succeeds, yet the client moves on, so the checker sees a skip: %s.",
+		rejected.asked(), rejected.returned(rejected.from), rejected.commit.failure(), later.asked())}
+}
+
 // failure returns a clause about a commit that did not succeed. It returns "" if it did, or if r is nil.
 func (r *request) failure() string {
 	switch {

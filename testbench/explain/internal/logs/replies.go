@@ -36,6 +36,7 @@ func (t *traffic) firstWrongReply() *finding {
 	if second == nil || !t.found(analysis.InconsistentOffsets) {
 		first, second = t.firstDecrease()
 	}
+	readers := make(readers)
 	for m := range t.Messages(0, t.probed) {
 		if second != nil && m.ID == second.replyID {
 			return t.wrongOffset(first, second)
@@ -44,6 +45,9 @@ func (t *traffic) firstWrongReply() *finding {
 			for _, p := range pollsOf(r, m.Body) {
 				if f := t.check(p); f != nil {
 					return f
+				}
+				if rejected := readers.advance(p); rejected != nil && t.found(analysis.PollSkip) {
+					return skippedByClient(rejected, p)
 				}
 			}
 		}

@@ -19,7 +19,7 @@ import (
 // request is a client's request to a node.
 type request struct {
 	name          string // name of the message
-	typ           string
+	client, typ   string
 	node          string        // the node that replied, or else the one that received the request
 	forwarded     bool          // whether another node than the receiver replied
 	sent, replied time.Duration // replied is [claim.Forever] if there was no reply
@@ -122,7 +122,7 @@ func (t *traffic) log(key string) *log {
 }
 
 func (t *traffic) addRequest(m *trace.Message) *request {
-	r := &request{name: m.Name(), node: m.Dest, sent: m.At, replied: claim.Forever, stay: stay{m.Dest, t.position, never}}
+	r := &request{name: m.Name(), client: m.Src, node: m.Dest, sent: m.At, replied: claim.Forever, stay: stay{m.Dest, t.position, never}}
 	switch r.typ, _ = jsontext.Text(jsontext.Field(m.Body, "type")); r.typ {
 	case "send":
 		r.key, _ = jsontext.Text(jsontext.Field(m.Body, "key"))

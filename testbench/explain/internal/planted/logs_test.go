@@ -478,6 +478,33 @@ func TestPollWhoseCommitFailsIsNotCalledEmpty(t *testing.T) {
 	}
 }
 
+func TestRejectedCommitMakesOnlyOfficialClientsSkip(t *testing.T) {
+	s := scenario{workload: "kafka", nodes: 1, program: func(n *node) func(*message) {
+		handle, commits := logNode{offsets: "memory", entries: "memory"}.program(n), 0
+		return func(m *message) {
+			if m.Type == "commit_offsets" {
+				commits++
+				if commits%4 == 0 {
+					n.fail(m, 22)
+					return
+				}
+			}
+			handle(m)
+		}
+	}}
+	o := s.options(1)
+	o.Rate, o.TimeLimit = 200, 3*time.Second
+	if both, _, failed := s.explanations(t, o); failed {
+		t.Errorf("the usual clients must poll the messages again: %s", both[0])
+	}
+	o.Operations.OfficialClients = true
+	both, _, failed := s.explanations(t, o)
+	if !failed {
+		t.Fatal("the run with official clients is valid")
+	}
+	both[0].expect(t, want{rule: "wrong log", mechanism: claim.WrongReply, detail: "failed commit", facts: `{"code":22,.* skip`})
+}
+
 func TestSendsInSequenceAreNotLeftToLookLikeARace(t *testing.T) {
 	// The node stores its messages at the offsets 0, 1, 2, …, and acknowledges one of them with a wrong offset.
 	for _, c := range []struct {
