@@ -20,7 +20,7 @@ func TestALightLoadIsFollowedByACommandThatTellsTheSettingsApart(t *testing.T) {
 	if status != 0 || !strings.Contains(text, "the load was too light") {
 		t.Fatalf("exit status %d\n%s", status, text)
 	}
-	if text, status = run(commandIn(t, text, "bench")); status != 0 || !strings.Contains(text, "Use mailbox=2 for gossip/link/*. Its maximum latency was") {
+	if text, status = run(commandIn(t, text, "bench")); status != 0 || !strings.Contains(text, "Use mailbox=2 for gossip/link/*. Its maximum latency is") {
 		t.Errorf("exit status %d\n%s", status, text)
 	}
 }

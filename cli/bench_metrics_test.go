@@ -101,7 +101,7 @@ func TestBenchShowsAndBoundsStaleness(t *testing.T) {
 		if err := s.SVG(&chart, "", sweep.Targets{}); err != nil || !strings.Contains(chart.String(), "max stale ms") {
 			t.Errorf("%s has no chart of staleness: %v", workload, err)
 		}
-		if table := s.Table(); !strings.Contains(table, "stale ms") || !strings.Contains(table, "2*    50ms") || !strings.Contains(s.Headline(), "staleness was") {
+		if table := s.Table(); !strings.Contains(table, "stale ms") || !strings.Contains(table, "2*    50ms") || !strings.Contains(s.Headline(), "staleness is") {
 			t.Errorf("%s: the longer %s appears to be free:\n%s", workload, flag, table)
 		}
 		var err error

@@ -53,16 +53,16 @@ func TestActorSettingsAreRecommendedInTheOrderOfTheCriteria(t *testing.T) {
 		ranks, want  string
 	}{
 		{linkMailbox, "1,256,16", []metrics{{RefusedMessages: 369, CPUPerThousand: 0.05}}, "[3 1 1]",
-			"mailbox=16 beats mailbox=1. Its number of rejected or dropped messages was 0 instead of 369, " +
-				"but its CPU time was 0.20 ms per op instead of 0.05 ms per op, compared with mailbox=1. No difference that matters between mailbox=16 and mailbox=256 ("},
-		{"mailbox", "4,16", []metrics{{RequestP99Ms: 40, CPUPerThousand: 0.1}}, "[2 1]", "Use mailbox=16. Its p99 request latency was "},
+			"mailbox=16 beats mailbox=1. It rejects or drops 0 messages instead of 369, " +
+				"but its CPU time is 0.20 ms per op instead of 0.05 ms per op, compared with mailbox=1. No difference that matters between mailbox=16 and mailbox=256 ("},
+		{"mailbox", "4,16", []metrics{{RequestP99Ms: 40, CPUPerThousand: 0.1}}, "[2 1]", "Use mailbox=16. Its p99 request latency is "},
 		{"**:on-demand", "false,true", []metrics{{CPUPerThousand: 0.4, PeakMiB: 10}}, "[2 1]",
-			"Use on-demand=true for all actors. Its CPU time was "},
-		{"mailbox", "4,16", []metrics{{PeakMiB: 60}}, "[2 1]", "Use mailbox=16. Its memory was "},
+			"Use on-demand=true for all actors. Its CPU time is "},
+		{"mailbox", "4,16", []metrics{{PeakMiB: 60}}, "[2 1]", "Use mailbox=16. It uses "},
 		{"mailbox", "4,16", []metrics{{PeakMiB: 30.9}}, "[1 1]", "No difference that matters between mailbox=4 and mailbox=16 ("},
 		{"mailbox", "1,2", []metrics{{RefusedMessages: 90}, {RefusedMessages: 9}}, "[2 1]",
-			"Use mailbox=2. Its number of rejected or dropped messages was 9 instead of 90, compared with mailbox=1."},
-		{Configurations, "--mailbox 1,--actor **:mailbox=8,(default)", []metrics{{RefusedMessages: 5}}, "[3 1 1]", "The default beats --mailbox 1. Its "},
+			"Use mailbox=2. It rejects or drops 9 messages instead of 90, compared with mailbox=1."},
+		{Configurations, "--mailbox 1,--actor **:mailbox=8,(default)", []metrics{{RefusedMessages: 5}}, "[3 1 1]", "The default beats --mailbox 1. It rejects "},
 		{"mailbox", "4,16", []metrics{{DeepestMailbox: 3, RequestP99Ms: 40}, light}, "[1 1]",
 			"No difference: the load was too light to fill a mailbox."},
 		{"overflow", "drop-oldest,reject", nil, "[1 1]", "No difference: no message was rejected or dropped, so the overflow policy never applied. Even in a full mailbox, it does not apply to input that waits for space."},
@@ -184,7 +184,7 @@ func TestDroppedMessagesAreNotCalledRejected(t *testing.T) {
 	} {
 		s := onProcesses(random(), 0.002, c.flag, strings.Split(c.values, ","), few, many)
 		s.Command, s.Rows[0].Seeds[0].Rejecting = strings.Fields(c.command), "rpc"
-		if !strings.Contains(s.Headline(), "rejected or dropped messages was 9 instead of 90") || !strings.Contains(s.Table(), ": rpc "+c.note+" the most messages") {
+		if !strings.Contains(s.Headline(), "It rejects or drops 9 messages instead of 90") || !strings.Contains(s.Table(), ": rpc "+c.note+" the most messages") {
 			t.Errorf("%s=%s %s:\n%s", c.flag, c.values, c.command, s.Table())
 		}
 	}
@@ -219,7 +219,7 @@ func TestARowThatFellShortOfTheRateDoesNotWinByItsLatency(t *testing.T) {
 		s.Rows[row] = Collect(s.Rows[row].Values, s.Rows[row].Seeds)
 	}
 	for _, s := range []Sweep{s, reread(t, s)} {
-		expectText(t, s.Table(), "served was 98.9 % instead of 24.9 %, compared with mailbox=1.", "≥1.0", "mailbox=1: reached only 2")
+		expectText(t, s.Table(), "It serves 98.9 % of the requests instead of 24.9 %, compared with mailbox=1.", "≥1.0", "mailbox=1: reached only 2")
 		if ranks(s) != "[3 1 1]" || strings.Count(s.Table(), "reached only") != 1 {
 			t.Error(s.Table())
 		}

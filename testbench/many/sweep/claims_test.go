@@ -61,7 +61,7 @@ func TestAServiceTimeIsNotRecommended(t *testing.T) {
 
 func TestRowsWithoutTheirSeedsAreNotCalledEqual(t *testing.T) {
 	s, err := Read(strings.NewReader(fileOf(t, worlds(random(), 5, 0.01, 1, 4))))
-	if text := s.Headline(); err != nil || !strings.HasPrefix(text, "Use interval=1ms. Its number of messages per op was") {
+	if text := s.Headline(); err != nil || !strings.HasPrefix(text, "Use interval=1ms. It sends") {
 		t.Error(err, text)
 	}
 }
@@ -127,7 +127,7 @@ func TestAHeadlineBeginsWithTheRowsThatAreBeaten(t *testing.T) {
 		withMaxima("1", 1, 700, 710, 690, 700), withMaxima("2", 1, 490, 500, 480, 490),
 		withMaxima("4", 1, 310, 330, 290, 310), withMaxima("8", 1, 320, 270, 330, 280),
 	}}
-	const want = "shards=4 beats shards=2 and shards=1. Its maximum latency was 310 ms instead of 490 ms, compared with shards=2. " +
+	const want = "shards=4 beats shards=2 and shards=1. Its maximum latency is 310 ms instead of 490 ms, compared with shards=2. " +
 		"No clear difference between shards=4 and shards=8 (maximum latency: 310 ms and 300 ms). To decide, add seeds with --budget."
 	if got := s.Headline(); got != want {
 		t.Errorf(" got %s\nwant %s", got, want)
@@ -164,8 +164,8 @@ func TestAHeadlineGivesTheGainAndTheCostOfTheWinner(t *testing.T) {
 	for i, values := range [][]string{{"paced", "1s"}, {"paced", "2s"}, {"batch", "2s"}} {
 		s.Rows[i].Values = values
 	}
-	const want = "Use strategy=paced interval=2s. Its number of messages per op was 1 instead of 2, " +
-		"but its maximum latency was 900 ms instead of 300 ms, compared with interval=1s."
+	const want = "Use strategy=paced interval=2s. It sends 1 message per op instead of 2, " +
+		"but its maximum latency is 900 ms instead of 300 ms, compared with interval=1s."
 	if got := s.Headline(); got != want {
 		t.Errorf(" got %s\nwant %s", got, want)
 	}
@@ -175,6 +175,7 @@ func TestEveryKindOfRecommendationNamesTheRunsThatMissedATarget(t *testing.T) {
 	s := Sweep{Axes: []Axis{{Flag: "interval"}}, Goal: Targets{MaxMs: 600}.Goal(), Rows: []Row{
 		withMaxima("1s", 1, 595, 596, 599), withMaxima("2s", 1, 596, 597, 601),
 	}}
+	s.Goal.Chosen = true
 	expectText(t, s.Headline(), "between interval=1s and interval=2s", "With interval=2s, 1 of 3 runs missed max < 600ms.")
 
 	s = underConditions()
@@ -182,4 +183,22 @@ func TestEveryKindOfRecommendationNamesTheRunsThatMissedATarget(t *testing.T) {
 	for line := range strings.Lines(s.Headline()) {
 		expectText(t, line, "runs missed median < 1ms and ", "runs missed max < 1ms.")
 	}
+}
+
+func TestARowThatMeetsAChallengeInEveryRunComesFirst(t *testing.T) {
+	s := Sweep{Axes: []Axis{{Flag: "interval"}}, Goal: Targets{MessagesPerOp: 30, MaxMs: 600}.Goal(), Rows: []Row{
+		withMaxima("2s", 2, 590, 595, 605), withMaxima("1s", 3, 580, 581, 582),
+	}}
+	const want = "Use interval=1s. It meets the targets in every run, but it sends 3 messages per op instead of 2, " +
+		"compared with interval=2s, where 1 of 3 runs missed max < 600ms."
+	if s.Headline() != want || ranks(s) != "[2 1]" {
+		t.Error(s.Table())
+	}
+
+	chosen := s
+	chosen.Goal.Chosen = true // The bounds of a user's goal apply to the mean.
+	expectText(t, chosen.Headline(), "Use interval=2s.")
+
+	s.Rows[1] = withMaxima("1s", 40, 580, 581, 582) // It always misses the other target.
+	expectText(t, s.Headline(), "Use interval=2s.", "1 of 3 runs missed")
 }

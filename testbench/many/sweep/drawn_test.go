@@ -153,7 +153,7 @@ func TestRanksFollowTheOrderAndTheMetricThatDecidedIsAColumn(t *testing.T) {
 var (
 	anyNumber = regexp.MustCompile(`<?\d[\d,]*(\.\d+)?(e-\d+)?`)
 	favoured  = regexp.MustCompile(`^Use (.+?)[.,]|^([^.]+?) beats |^No clear difference between (.+?) and `)
-	insteadOf = regexp.MustCompile(`(Its|but its) ([\w ]+?) was ([^,]+) instead of ([^,]+),`)
+	insteadOf = regexp.MustCompile(`(I|but i)(ts? [^,]+) instead of ([^,]+),`)
 	rivalIs   = regexp.MustCompile(`compared with ([\w= ]+)`)
 	rowCount  = regexp.MustCompile(`\d+ other rows|the best \d+|p99|\d+ of \d+ runs? missed`)
 	bestCount = regexp.MustCompile(`among the best (\d+)`)
@@ -220,8 +220,10 @@ func falseClaim(s Sweep, seen map[string]int) string {
 		return "the headline does not name the first row"
 	case claims("Use ") && s.Goal.Bounds != nil && winner.mean(MedianMs) >= s.Goal.Bounds[0].Limit:
 		return "the winner misses the bound"
-	case claims("Use ") && !claims("instead of") && !claims("invalid"):
+	case claims("Use ") && !claims("instead of") && !claims("invalid") && !claims("in every run"):
 		return "no reason is given"
+	case claims("in every run") && slices.Max(winner.measured(MedianMs)) >= s.Goal.Bounds[0].Limit:
+		return "a run of the winner misses the bound"
 	case claims("No clear difference") && !twoValues.MatchString(text):
 		return "the values of the tied rows are missing"
 	case claims("default"):
@@ -231,7 +233,7 @@ func falseClaim(s Sweep, seen map[string]int) string {
 		return !doubted && !r.ties(i, r.order[0])
 	}):
 		return "the rows that are beaten"
-	case claims("but its") && !worseThan(valid, 1.05, r.metrics()...):
+	case claims("but it") && !worseThan(valid, 1.05, r.metrics()...):
 		return "the cost is none"
 	}
 	if m := bestCount.FindStringSubmatch(text); m != nil {
@@ -251,13 +253,13 @@ func falseClaim(s Sweep, seen map[string]int) string {
 	}
 	for _, m := range insteadOf.FindAllStringSubmatch(text, -1) {
 		seen["gain or cost"]++
-		f := Figure(slices.IndexFunc(allFigures(), func(f Figure) bool { return f.subject() == m[2] }))
+		f := Figure(slices.IndexFunc(allFigures(), func(f Figure) bool { return f.clause(f.amount(winner.mean(f))) == "i"+m[2] }))
 		switch rival := changedRow(s, winner, rivalIs.FindStringSubmatch(text)[1]); {
 		case rival == nil:
 			return "the rival is not named by the settings in which it differs"
-		case m[3] != f.amount(winner.mean(f)) || m[4] != f.amount(rival.mean(f)):
+		case f < 0 || m[3] != f.amount(rival.mean(f)):
 			return "a value belongs to another row"
-		case (factor(rival, winner, f) > 1) != (m[1] == "Its"):
+		case (factor(rival, winner, f) > 1) != (m[1] == "I"):
 			return "a gain and a cost are confused"
 		}
 	}
@@ -283,7 +285,7 @@ func changedRow(s Sweep, r *Row, settings string) *Row {
 func TestHeadlinesFollowFromTheRows(t *testing.T) {
 	seen := make(map[string]int)
 	forEachGenerated(t, func(s Sweep, _ *rand.Rand) string { return falseClaim(s, seen) })
-	for _, claim := range []string{"invalid", "Use ", "No clear difference", "but its", "gain or cost", "runs missed", "configuration meets", " beats ", "the best"} {
+	for _, claim := range []string{"invalid", "Use ", "No clear difference", "but it", "gain or cost", "runs missed", "configuration meets", " beats ", "the best"} {
 		if seen[claim] == 0 {
 			t.Errorf("no headline had %s", strconv.Quote(claim))
 		}

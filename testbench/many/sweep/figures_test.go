@@ -60,14 +60,14 @@ func TestATiePassesToTheLatencyThatDiffersMost(t *testing.T) {
 			a, b metrics
 			want string
 		}{
-			{metrics{RequestP99Ms: 200}, metrics{}, "p99 request latency was 4 ms instead of 200 ms"},
-			{metrics{RequestP99Ms: 2, MaxMs: 1050}, metrics{}, "maximum latency was 50 ms instead of 1050 ms"},
-			{metrics{RequestP99Ms: 1004, MedianMs: 18}, metrics{}, "p99 request latency was 4 ms instead of 1004 ms"},
-			{metrics{MaxMs: 1050}, metrics{RefusedMessages: 900, CPUPerThousand: 0.4}, "maximum latency was 50 ms instead of 1050 ms"},
-			{metrics{unserved: 6, served: 94, RequestP99Ms: 1, MessagesPerOp: 1}, metrics{unserved: 0, served: 100}, "share of requests served was 100 % instead of 94 %"},
+			{metrics{RequestP99Ms: 200}, metrics{}, "Its p99 request latency is 4 ms instead of 200 ms"},
+			{metrics{RequestP99Ms: 2, MaxMs: 1050}, metrics{}, "Its maximum latency is 50 ms instead of 1050 ms"},
+			{metrics{RequestP99Ms: 1004, MedianMs: 18}, metrics{}, "Its p99 request latency is 4 ms instead of 1004 ms"},
+			{metrics{MaxMs: 1050}, metrics{RefusedMessages: 900, CPUPerThousand: 0.4}, "Its maximum latency is 50 ms instead of 1050 ms"},
+			{metrics{unserved: 6, served: 94, RequestP99Ms: 1, MessagesPerOp: 1}, metrics{unserved: 0, served: 100}, "It serves 100 % of the requests instead of 94 %"},
 		} {
 			s := onProcesses(random(), 0, flag, []string{"1", "2"}, c.a, c.b)
-			if expectText(t, s.Headline(), "Use "+flag+"=2. Its "+c.want, "compared with "+flag+"=1."); ranks(s) != "[2 1]" {
+			if expectText(t, s.Headline(), "Use "+flag+"=2. "+c.want, "compared with "+flag+"=1."); ranks(s) != "[2 1]" {
 				t.Error(s.Table())
 			}
 		}

@@ -19,9 +19,10 @@ type Goal struct {
 	Objective Figure
 	Bounds    []Bound
 	// Chosen is set if the user has chosen the goal. Otherwise, the objective does not apply to rows that differ only in
-	// actor settings; see the package comment.
+	// actor settings, and all bounds are a challenge's targets; see the package comment.
 	Chosen bool
-	// Shown lists further bounds, which a table marks as met or missed although they do not rank its rows.
+	// Shown lists further bounds, which a table marks as met or missed. Unlike Bounds, they never rank rows by
+	// their means.
 	Shown []Bound
 }
 
@@ -29,7 +30,7 @@ type Goal struct {
 type Targets [indexed]float64
 
 // Goal returns the goal of the challenge: the fewest messages per operation within its other limits. Its limit on
-// messages changes no rank, so it is only shown.
+// messages is in Shown, because the objective already orders the means.
 func (t Targets) Goal() (g Goal) {
 	for f, limit := range t {
 		if limit > 0 && Figure(f) != g.Objective {
@@ -324,6 +325,13 @@ func (g Goal) misses(r *Row) (clauses []string) {
 		}
 	}
 	return clauses
+}
+
+// failsChallenge reports whether the goal is a challenge's, and any of the row's runs has missed one of its targets. A
+// challenge is a single run, so a good mean is not enough.
+func (g Goal) failsChallenge(r *Row) bool {
+	isMissed := func(b Bound) bool { return b.missedBy(r) > 0 }
+	return !g.Chosen && (g.beyond(r) > 0 || slices.ContainsFunc(g.allBounds(), isMissed))
 }
 
 func (g Goal) allBounds() []Bound { return slices.Concat(g.Bounds, g.Shown) }

@@ -175,7 +175,7 @@ func (w *writer) tie(tied, behind []int) []string {
 func (w *writer) beats(behind []int) string {
 	text := w.name(w.first) + " beats " + w.others(behind) + "."
 	if strings.HasPrefix(text, "the default ") || strings.HasPrefix(text, "row ") {
-		text = strings.ToUpper(text[:1]) + text[1:]
+		text = capitalized(text)
 	}
 	return text
 }
@@ -237,11 +237,15 @@ func (w *writer) against(rival int) string {
 	case reason.figure == byFlaws && r.Failed > 0:
 		return fmt.Sprintf("With %s, %d of %s %s invalid.", name, r.Failed, runs, map[bool]string{true: "was", false: "were"}[r.Failed == 1])
 	case reason.figure == byFlaws:
-		return fmt.Sprintf("It had no finding%s, compared with %s, where %d of %s had a finding.", w.cost(rival), name, len(r.Found), runs)
+		return fmt.Sprintf("It has no finding%s, compared with %s, where %d of %s had a finding.", w.cost(rival), name, len(r.Found), runs)
+	case reason.figure == byRuns && w.Goal.misses(r) == nil: // The sweep was read without its single runs.
+		return w.missed(rival)
+	case reason.figure == byRuns:
+		return fmt.Sprintf("It meets the targets in every run%s, compared with %s, where %s.", w.cost(rival), name, listed(w.Goal.misses(r), "and"))
 	case reason.figure == byBounds:
 		name += ", which misses " + w.Goal.missed(r).String()
 	}
-	return fmt.Sprintf("Its %s%s, compared with %s.", w.fact(gain.reversed()), w.cost(rival), name)
+	return fmt.Sprintf("%s%s, compared with %s.", capitalized(w.fact(gain.reversed())), w.cost(rival), name)
 }
 
 // quote returns a row's value of a metric, with its unit.
@@ -257,9 +261,9 @@ func (w *writer) quote(row int, f Figure) string {
 	}
 }
 
-// fact compares two rows in a metric, as in "memory was 60 MiB instead of 30 MiB".
+// fact compares two rows in a metric, as in "it uses 60 MiB of memory instead of 30 MiB".
 func (w *writer) fact(c comparison) string {
-	return fmt.Sprintf("%s was %s instead of %s", c.figure.subject(), w.quote(c.row, c.figure), w.quote(c.other, c.figure))
+	return c.figure.clause(w.quote(c.row, c.figure)) + " instead of " + w.quote(c.other, c.figure)
 }
 
 // missed returns a sentence about the bounds that a row misses, or "" if there are none.
@@ -320,7 +324,7 @@ func (w *writer) shortfall() string {
 func (w *writer) losses() string {
 	for _, f := range []Figure{unserved, RefusedMessages} {
 		if w.Rows[w.first].mean(f) > 0 && !slices.Contains(w.quoted, f) {
-			return fmt.Sprintf("With %s, the %s was %s.", w.name(w.first), f.subject(), w.quote(w.first, f))
+			return fmt.Sprintf("With %s, the cluster %s.", w.name(w.first), f.predicate(w.quote(w.first, f)))
 		}
 	}
 	return ""
@@ -340,7 +344,7 @@ func (w *writer) cost(rival int) string {
 	if costs == nil {
 		return ""
 	}
-	return ", but its " + w.fact(slices.MaxFunc(costs, func(a, b comparison) int { return cmp.Compare(w.worseBy(a), w.worseBy(b)) }))
+	return ", but " + w.fact(slices.MaxFunc(costs, func(a, b comparison) int { return cmp.Compare(w.worseBy(a), w.worseBy(b)) }))
 }
 
 // noEffect explains why the settings of a group cannot have made a difference.
@@ -387,6 +391,8 @@ func (w *writer) hint() string {
 	}
 	return ""
 }
+
+func capitalized(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
 
 // listed joins words as in "a, b or c".
 func listed(words []string, conjunction string) string {

@@ -110,7 +110,7 @@ func (f Figure) noun() string {
 	return wording[f].noun
 }
 
-// subject returns the noun in the singular, as in "the … was".
+// subject returns the noun in the singular, as in "its … is".
 func (f Figure) subject() string {
 	switch f {
 	case bytesPerOp, overloadRejections, RefusedMessages:
@@ -119,6 +119,37 @@ func (f Figure) subject() string {
 		return "share of " + f.noun()
 	}
 	return f.noun()
+}
+
+// predicates says what a configuration does, for the metrics whose nouns make clumsy subjects.
+var predicates = [figures]string{
+	MessagesPerOp:      "sends %s messages per op",
+	bytesPerOp:         "sends %s bytes per op",
+	PeakMiB:            "uses %s of memory",
+	DeepestMailbox:     "queues up to %s messages",
+	RefusedMessages:    "rejects or drops %s messages",
+	overloadRejections: "has %s overload rejections",
+	failedRequests:     "fails %s of the requests",
+	unserved:           "fails to serve %s of the requests",
+	served:             "serves %s of the requests",
+	rateReached:        "reaches %s",
+}
+
+// predicate fills in the metric's entry in predicates.
+func (f Figure) predicate(amount string) string {
+	text := fmt.Sprintf(predicates[f], amount)
+	if amount == "1" || amount == "<1" {
+		return strings.NewReplacer("messages", "message", "bytes", "byte", "rejections", "rejection").Replace(text)
+	}
+	return text
+}
+
+// clause states a configuration's value of the metric, as in "it sends 2 messages per op" or "its throughput is 9 ops/s".
+func (f Figure) clause(amount string) string {
+	if predicates[f] == "" {
+		return "its " + f.subject() + " is " + amount
+	}
+	return "it " + f.predicate(amount)
 }
 
 // counts reports whether the metric is a number of messages.

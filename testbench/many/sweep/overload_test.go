@@ -33,7 +33,7 @@ func TestAnOverloadedSettingIsNotBlamedOnMailboxes(t *testing.T) {
 	s := onProcesses(random(), 0.001, "mailbox", []string{"4", "16"}, metrics{RefusedMessages: 900}, metrics{RefusedMessages: 5})
 	setAll(&s.Rows[0], overloadRejections, 900)
 	setAll(&s.Rows[1], overloadRejections, 0)
-	want := "Use mailbox=16. Its number of rejected or dropped messages was 5 instead of 900, compared with mailbox=4."
+	want := "Use mailbox=16. It rejects or drops 5 messages instead of 900, compared with mailbox=4."
 	if got := s.Headline(); !strings.HasPrefix(got, want) {
 		t.Errorf(" got %s\nwant %s", got, want)
 	}

@@ -15,8 +15,9 @@ const (
 
 // These criteria are not metrics.
 const (
-	byFlaws  Figure = -3 // invalid runs and findings
-	byBounds Figure = -2 // the bounds of the goal
+	byFlaws  Figure = -4 // invalid runs and findings
+	byBounds Figure = -3 // the bounds of the goal, applied to the means
+	byRuns   Figure = -2 // whether every run has met the targets of the challenge
 	byGoal   Figure = -1 // the objective of the goal
 )
 
@@ -87,11 +88,11 @@ func (s Sweep) ranked(guesses bool) *ranking {
 // criteria returns the criteria in the order in which they apply. Within a tier, the metric in which the rows differ by
 // the greatest amount comes first.
 func (s Sweep) criteria() [][]Figure {
-	tiers := [][]Figure{{byFlaws}, {byBounds}, {served}, {byGoal}}
+	tiers := [][]Figure{{byFlaws}, {byBounds}, {byRuns}, {served}, {byGoal}}
 	// A request that is not served causes few messages and has no latency, so it improves most metrics. A goal comes
 	// first only if it accounts for such requests itself.
 	if s.Goal.Objective == PerSecond || slices.ContainsFunc(s.Goal.figures(), Figure.countsLosses) {
-		tiers[2], tiers[3] = tiers[3], tiers[2]
+		tiers[3], tiers[4] = tiers[4], tiers[3]
 	}
 	tiers = append(tiers, s.delays())
 	for _, f := range []Figure{PerSecond, RefusedMessages, CPUPerThousand, PeakMiB, MessagesPerOp, bytesPerOp} {
@@ -119,6 +120,10 @@ func (s Sweep) score(row int, f Figure) float64 {
 		return r.flaws()
 	case f == byBounds:
 		return s.Goal.beyond(r)
+	case f == byRuns && s.Goal.failsChallenge(r):
+		return 1
+	case f == byRuns:
+		return 0
 	case f == byGoal && r.estimate(s.Goal.Objective).N == 0:
 		return math.Inf(1)
 	case f == byGoal:
@@ -204,6 +209,8 @@ func (r *ranking) counts(c comparison) bool {
 	}
 	row, other := &r.Rows[c.row], &r.Rows[c.other]
 	switch m, ok := r.metric(c); {
+	case c.figure == byRuns:
+		return !r.idle[c.row]
 	case !ok:
 		return c.figure == byFlaws // One run proves that a configuration can go wrong.
 	case row.estimate(m.figure).N == 0:
@@ -249,7 +256,7 @@ func (r *ranking) vetoed(c comparison) bool {
 // ones in which its row gains more milliseconds than it loses.
 func (r *ranking) before(c comparison) (all []Figure) {
 	loss := func(f Figure) float64 { return r.Rows[c.row].mean(f) - r.Rows[c.other].mean(f) }
-	for _, tier := range r.tiers[2:] {
+	for _, tier := range r.tiers[3:] {
 		for _, f := range tier {
 			m, ok := r.metric(comparison{c.row, c.other, f})
 			if ok && !(r.Rows[c.row].fellShort() && slices.Contains(atLoad, m.figure)) && (!slices.Contains(tier, c.figure) || len(tier) > 1 && -loss(f) > loss(c.figure)) {
@@ -266,6 +273,9 @@ func (r *ranking) before(c comparison) (all []Figure) {
 // reason returns the first criterion that puts a row behind another. behind is false if the rows tie.
 func (r *ranking) reason(row, other int) (c comparison, behind bool) {
 	for _, f := range r.inOrder([]int{row, other}) {
+		if f == byRuns && r.counts(comparison{row, other, byGoal}) { // A metric gives the same order, and explains more.
+			continue
+		}
 		if c = (comparison{row, other, f}); r.counts(c) {
 			return c, true
 		}
@@ -273,8 +283,8 @@ func (r *ranking) reason(row, other int) (c comparison, behind bool) {
 	return c, false
 }
 
-// deciding returns the metric that puts a row behind another. ok is false if the rows tie, or if invalid runs or
-// findings order them.
+// deciding returns the metric that puts a row behind another. ok is false if the rows tie, or if invalid runs,
+// findings or the targets that single runs have missed order them.
 func (r *ranking) deciding(row, other int) (f Figure, ok bool) {
 	c, behind := r.reason(row, other)
 	c, ok = r.metric(c)

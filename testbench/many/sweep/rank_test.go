@@ -171,7 +171,7 @@ func TestOfConfigurationsWithTheSameObjectiveTheOneWithFewerMessagesIsNamed(t *t
 	s := Sweep{Goal: Goal{Objective: MedianMs, Chosen: true}, Axes: []Axis{{Flag: "interval"}}, Rows: []Row{
 		sampled([]string{"1s"}, figured(2, 0, 9)), sampled([]string{"2s"}, figured(0, 0, 9)),
 	}}
-	if text := s.Headline(); !strings.HasPrefix(text, "Use interval=2s. Its number of messages per op was 0 instead of 2, compared with interval=1s.") {
+	if text := s.Headline(); !strings.HasPrefix(text, "Use interval=2s. It sends 0 messages per op instead of 2, compared with interval=1s.") {
 		t.Error(text)
 	}
 	if got := s.Rows[1].mean(MessagesPerOp); got != 0 {

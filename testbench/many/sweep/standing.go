@@ -70,7 +70,7 @@ func (r *ranking) doubt(row, earlier int) (_ Figure, doubted bool) {
 	for _, b := range r.Goal.Bounds {
 		mayMiss := r.Goal.beyond(better) == 0 && r.Goal.beyond(worse) == 0 && behind && b.surely(better) == 0
 		mayMeet := b.beyond(worse) > 0 && b.surely(worse) == 0 && !r.clear(comparison{row, earlier, r.Goal.Objective})
-		if mayMiss || mayMeet {
+		if mayMiss || mayMeet && why.figure != byRuns { // More seeds cannot undo a run that has missed a target.
 			return b.Figure, true
 		}
 	}

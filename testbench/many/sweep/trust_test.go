@@ -144,7 +144,7 @@ func TestFindingOutranksEveryMetric(t *testing.T) {
 func TestOneBurstIsNotAveragedAway(t *testing.T) {
 	s := rejecting([]float64{0, 183, 0, 0, 0}, []float64{0, 0, 0, 0, 0})
 	text := s.Table()
-	if !strings.HasPrefix(text, "Use mailbox=2.") || !strings.Contains(text, "was 0 instead of 37") || !strings.Contains(text, "183 messages rejected, in 1 of 5 runs") {
+	if !strings.HasPrefix(text, "Use mailbox=2.") || !strings.Contains(text, "drops 0 messages instead of 37") || !strings.Contains(text, "183 messages rejected, in 1 of 5 runs") {
 		t.Error(text)
 	}
 	if _, high := s.Rows[0].interval(RefusedMessages); high < 37 {
