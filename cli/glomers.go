@@ -44,7 +44,8 @@ type glomersCommand struct {
 	seed       uint64
 	seeds      int // the most further seeds for each challenge; see glomersseeds.go
 	seedsGiven bool
-	log        bool // show the output of Maelstrom
+	log        bool  // show the output of Maelstrom
+	recordErr  error // why a simulation could not be recorded
 }
 
 func (c *glomersCommand) cobra() *cobra.Command {
@@ -169,6 +170,10 @@ func (c *glomersCommand) run() error {
 			break
 		}
 	}
+	if c.recordErr != nil {
+		command.Warn([]string{fmt.Sprintf("Some causes and warnings may be missing, because the runs could not be recorded in a temporary directory (%v). "+
+			"Set TMPDIR to a writable directory.", c.recordErr)})
+	}
 	command.TellDiscardedLog(c.to.Out())
 	fmt.Fprintln(c.to.Out())
 	file, summary := map[string]any{"rows": rows}, wrap.Paragraph("", challenges.Summary(rows, len(attempts)), "")
@@ -198,13 +203,13 @@ func (c *glomersCommand) runChallenge(a attempt, on engine.Engine, interrupts <-
 type sharedRun struct {
 	outcome       testbench.Outcome
 	lookedFurther bool // the further runs have been made
-	slowerNetwork finding
-	furtherSeed   finding
+	findings      []finding
+	failedSeed    *finding // the failure that ended the further seeds, if any; it needs no kind
+	warnings      []string // why further runs could not be made
 }
 
-// finding is the result of further runs. Without a command, its text says why they could not be made. It is zero if they
-// have found nothing.
-type finding struct{ text, command string }
+// finding is the result of a further run; see [challenges.Row.Add].
+type finding struct{ kind, text, command string }
 
 // rowOf returns the row of a challenge, after making its further runs. The row is nil if the challenge's own run was
 // interrupted.
@@ -218,39 +223,39 @@ func (c *glomersCommand) rowOf(a attempt, run *sharedRun, interrupts <-chan os.S
 	}
 	if !run.lookedFurther {
 		run.lookedFurther = true
-		run.slowerNetwork, isInterrupted = c.trySlowerNetwork(a, interrupts)
-		if !isInterrupted {
-			run.furtherSeed, isInterrupted = c.tryFurtherSeeds(a, interrupts)
-		}
+		isInterrupted = c.trySlowerNetwork(a, run, interrupts) || c.tryFurtherSeeds(a, run, interrupts)
 	}
-	if found := run.slowerNetwork; found.text != "" {
-		row.AddFinding(found.text, found.command)
+	for _, found := range run.findings {
+		row.Add(found.kind, found.text, found.command)
 	}
-	if found := run.furtherSeed; found.text != "" {
-		row.AddFurther(found.text, found.command)
+	if failed := run.failedSeed; failed != nil {
+		row.AddFurther(failed.text, failed.command)
 	}
+	row.Warnings = append(row.Warnings, run.warnings...)
 	if isInterrupted {
-		row.AddFurther("The further runs were interrupted.", "")
+		row.Warnings = append(row.Warnings, "The further runs were interrupted.")
 	}
 	return row, isInterrupted
 }
 
 // simulate runs a challenge in the simulator, and explains a failure. Some causes and warnings come from a run's files,
-// so it records the run as eddy sim does, and then deletes it.
+// so it records the run as eddy sim does, and then deletes it. The verdict needs no files.
 func (c *glomersCommand) simulate(a attempt, interrupts <-chan os.Signal) testbench.Outcome {
 	s, err := c.program.NewSimulation(a.options, a.nodeArgs, a.meta)
 	if err != nil {
 		return testbench.Outcome{Options: a.options, Meta: a.meta, Err: err}
 	}
-	store, remove, err := scratch.New("glomers")
-	if err != nil {
-		return testbench.Outcome{Options: a.options, Meta: a.meta, Err: err}
-	}
-	defer remove()
 	ctx, stop := progress.UntilInterrupt()
 	defer stop()
 	end := interruptible(interrupts)
-	outcome := s.Record(store, c.pace.Watch(c.to, &s.Options, program.Name()+" glomers", end))
+	attend := c.pace.Watch(c.to, &s.Options, program.Name()+" glomers", end)
+	var outcome testbench.Outcome
+	if store, remove, err := scratch.New("glomers"); err != nil {
+		c.recordErr, outcome = err, s.Show(attend)
+	} else {
+		defer remove()
+		outcome = s.Record(store, attend)
+	}
 	conclude(ctx, s, &outcome, c.to, end)
 	outcome.Meta.Dir = ""
 	return outcome

@@ -5,10 +5,15 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/mattn/go-shellwords"
 
+	"eddy/actor/node"
+	"eddy/actor/node/task"
+	"eddy/cli/builtin"
 	"eddy/cli/internal/command"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
@@ -36,6 +41,37 @@ func TestFurtherSeedsFindARaceButKeepTheVerdict(t *testing.T) {
 	}
 	if report, _, status := eddytest.Run(t, append(words[1:], "--no-store", "--quiet")...); status != 1 || !strings.Contains(report, "concurrent map") {
 		t.Errorf("%s has status %d:\n%s", row.FindingCommand, status, report)
+	}
+}
+
+func TestFurtherSeedsContinueAfterNondeterminism(t *testing.T) {
+	t.Parallel()
+	type echo struct {
+		Echo string `json:"echo"`
+	}
+	// run returns the results of a node that is slower in each run, and wrong after the given number of runs.
+	run := func(seeds int, correctRuns int64) (row challenges.Row, table string, runs int64) {
+		var started atomic.Int64
+		p := projectOf(t, builtin.Echo(), func(n *node.Node) error {
+			number := started.Add(1)
+			task.Handle(n, "echo", func(t *task.Task, request echo) (echo, error) {
+				t.Sleep(time.Duration(number) * time.Millisecond)
+				if number > correctRuns {
+					return echo{"wrong"}, nil
+				}
+				return request, nil
+			})
+			return nil
+		})
+		rows, table := glomersRows(t, glomersCommand{program: p, engine: "sim", seed: glomersSeed, seeds: seeds})
+		return rows[0], table, started.Load()
+	}
+	_, table, runs := run(1, 1000)
+	eddytest.ExpectMatches(t, table, `finding: The node is not deterministic.* seed 9 gave two different runs`, `targets; not deterministic: 1$`)
+	row, table, _ := run(2, runs)
+	eddytest.ExpectMatches(t, table, `targets; not deterministic: 1; a further seed fails: 1$`)
+	if len(row.Findings) != 2 || len(row.Evidence) != 1 || !strings.Contains(row.FindingCommand, "--seed 10") {
+		t.Errorf("the row is %+v", row)
 	}
 }
 

@@ -10,6 +10,8 @@ import (
 
 	"eddy/cli/builtin"
 	"eddy/cli/internal/command"
+	"eddy/cli/program"
+	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
 	"eddy/testbench/show/challenges"
@@ -123,7 +125,7 @@ func TestRowSaysWhatTheRunDidNotTest(t *testing.T) {
 	const untested = "The run does not test --nemesis partition, which affected no message."
 	out := testbench.Outcome{Results: checker.Results{Valid: checker.Valid}, Untested: []string{untested}}
 	row := challenges.Of(workload.Challenge{Number: "3c"}, "broadcast", &out)
-	if row.Status != 0 || !strings.HasSuffix(row.Line, "met, but not fully tested\n  warning: "+untested) {
+	if row.Status != 0 || !strings.HasSuffix(new(challenges.Table).Format(&row), "met, but not fully tested\n  warning: "+untested) {
 		t.Errorf("the row is %+v", row)
 	}
 	if summary := challenges.Summary([]challenges.Row{row}, 1); !strings.HasSuffix(summary, "not fully tested: 3c") {
@@ -158,7 +160,7 @@ func TestEddysTargetIsMarkedAndDoesNotDecideTheOfficialChallenge(t *testing.T) {
 			t.Errorf("%s, %v:\n%s", c.number, c.verdict, got)
 		}
 		row, solved := challenges.Of(of.Challenge, of.Workload, &out), strings.HasSuffix(c.aboutOfficial, "is solved")
-		if row.Status != 1 || row.Solved != solved || strings.Contains(row.Line, "is solved") != solved || strings.Contains(row.Line, " Eddy's: ") != c.marked {
+		if row.Status != 1 || row.Solved != solved || strings.Contains(new(challenges.Table).Format(&row), "is solved") != solved || strings.Contains(new(challenges.Table).Format(&row), " Eddy's: ") != c.marked {
 			t.Errorf("%s, %v: the row is %+v", c.number, c.verdict, row)
 		}
 	}
@@ -186,4 +188,42 @@ func TestGlomersOfWorkloadsWithoutChallengesSaysSo(t *testing.T) {
 	if _, err := (&glomersCommand{program: p}).chosen(); err == nil || !strings.Contains(err.Error(), "no challenges: none of the workloads echo defines any") {
 		t.Error(err)
 	}
+}
+
+func TestStrictRunDoesNotCallTheOfficialChallengeUnsolved(t *testing.T) {
+	t.Parallel()
+	of, err := eddy.Challenge("5c")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, strict := range []bool{false, true} {
+		o := testbench.Defaults(eddy.Workloads)
+		o.Workload, o.Strict = of.Workload, strict
+		out := testbench.Judge(o, testbench.Run{}, report.Meta{Targets: of.Targets})
+		var text strings.Builder
+		if err := report.Terminal(&text, out.Results, out.Meta); err != nil || strings.Contains(text.String(), "is not solved") == strict {
+			t.Errorf("strict %t: %v\n%s", strict, err, &text)
+		}
+	}
+}
+
+func TestGlomersNeedsNoTemporaryDirectory(t *testing.T) {
+	// Not parallel, because it sets an environment variable.
+	t.Setenv("TMPDIR", filepath.Join(t.TempDir(), "missing"))
+	if rows, table := glomersRows(t, glomersCommand{program: eddy, engine: "sim", seed: glomersSeed, only: []string{"1"}}); !rows[0].Solved {
+		t.Error(table)
+	}
+}
+
+func TestRowOf5bShowsTheMessagesThat5cMustReduce(t *testing.T) {
+	t.Parallel()
+	of, err := eddy.Challenge("5b")
+	if err != nil {
+		t.Fatal(err)
+	}
+	of.Flags = append([]string{"time-limit=1", "rate=100"}, of.Flags...) // The first value counts.
+	p := *eddy
+	p.Challenges = []program.Challenge{of}
+	_, table := glomersRows(t, glomersCommand{program: &p, engine: "sim", seed: glomersSeed})
+	eddytest.ExpectMatches(t, table, ` met messages per op [\d.]+ `)
 }

@@ -94,7 +94,8 @@ func TestGlomersFindsATimeoutThatIsTooTight(t *testing.T) {
 			}
 		}
 		if isTight {
-			eddytest.ExpectMatches(t, table, `sends [\d.]+ per op at a latency of 100 ms, but [\d.]+ at 150 ms. Those of type "pass" .* --latency 150 .* 3e .* finding: as in 3d`)
+			eddytest.ExpectMatches(t, table, `sends [\d.]+ per op at a latency of 100 ms, but [\d.]+ at 150 ms. Those of type "pass" .* --latency 150 .* 3e .* finding: as in 3d`,
+				`; a slower network multiplies the messages: 3d, 3e`)
 		}
 	}
 }
@@ -113,6 +114,55 @@ func TestGlomersFindsANodeThatExitsOnASlowerNetwork(t *testing.T) {
 	p := projectOf(t, builtin.Broadcast(), impatient, shortBroadcast...)
 	_, table := glomersRows(t, glomersCommand{program: p, engine: "sim", seed: glomersSeed, seeds: 1, only: []string{"3e"}})
 	eddytest.ExpectMatches(t, table, `finding: A short run passes at a latency of 100 ms, but at 150 ms n\d exited .* --latency 150 `)
+}
+
+// puller returns a broadcast service that fetches its peers' values, and waits for backoff after a timeout of 250 ms.
+// Each timeout adds growth to the next one.
+func puller(backoff, growth time.Duration) node.Service {
+	type values struct {
+		Messages []int `json:"messages"`
+	}
+	type value struct {
+		Message int `json:"message"`
+	}
+	return func(n *node.Node) error {
+		known := []int{} // The simulator runs one task at a time.
+		task.Handle(n, "topology", func(*task.Task, node.None) (node.None, error) { return node.None{}, nil })
+		task.Handle(n, "read", func(*task.Task, node.None) (values, error) { return values{slices.Clone(known)}, nil })
+		task.Handle(n, "broadcast", func(_ *task.Task, v value) (node.None, error) {
+			known = append(known, v.Message)
+			return node.None{}, nil
+		})
+		task.Spawn(n, "puller", func(t *task.Task) {
+			for turn, timeout := 0, 250*time.Millisecond; ; turn++ {
+				t.Sleep(10 * time.Millisecond)
+				reply, err := task.RPC[values](t, node.Call{Dest: fmt.Sprint("n", turn%3), Type: "read", Within: timeout})
+				if err != nil {
+					t.Sleep(backoff)
+					timeout += growth
+				}
+				known = append(known, reply.Messages...)
+				slices.Sort(known)
+				known = slices.Compact(known)
+			}
+		})
+		return nil
+	}
+}
+
+func TestGlomersReportsValuesThatASlowerNetworkLosesForGood(t *testing.T) {
+	t.Parallel()
+	tableOf := func(nodes node.Service) string {
+		p := projectOf(t, builtin.Broadcast(), nodes, "node-count=3", "time-limit=2", "rate=20")
+		_, table := glomersRows(t, glomersCommand{program: p, engine: "sim", seed: glomersSeed, seeds: 1, only: []string{"3e"}})
+		return table
+	}
+	eddytest.ExpectMatches(t, tableOf(puller(time.Millisecond, 0)),
+		`but at 150 ms it is invalid: .* lost.* --time-limit 2 --latency 150 `, `1 of 1 .*; a run on a slower network fails: 3e`)
+	// This node catches up after the short recovery, but within the official one.
+	if table := tableOf(puller(7*time.Second, time.Second)); strings.Contains(table, "--latency 150") || !strings.Contains(table, "1 of 1") {
+		t.Error(table)
+	}
 }
 
 func TestChallengesWithEqualFlagsShareTheirRuns(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain/again"
 	"eddy/testbench/show/challenges"
+	"eddy/workload/checker"
 )
 
 // The official run of a challenge has one seed and no pauses or stalls, so it misses rare races and failures. This file
@@ -43,8 +44,8 @@ func (c *glomersCommand) getsFurtherSeeds(a attempt) bool {
 	return c.simulated() && (a.options.Bin != "" || !served.Builtin)
 }
 
-// tryFurtherSeeds simulates further seeds of a solved challenge, and returns the first failure.
-func (c *glomersCommand) tryFurtherSeeds(solved attempt, interrupts <-chan os.Signal) (found finding, isInterrupted bool) {
+// tryFurtherSeeds simulates further seeds of a solved challenge, up to the first failure, and adds its results to run.
+func (c *glomersCommand) tryFurtherSeeds(solved attempt, run *sharedRun, interrupts <-chan os.Signal) (isInterrupted bool) {
 	flags, attend, messages := harderFlags(solved), interruptible(interrupts), int64(0)
 	if solved.options.Bin == "" {
 		flags = append(flags, "--strict-actors")
@@ -56,25 +57,38 @@ func (c *glomersCommand) tryFurtherSeeds(solved attempt, interrupts <-chan os.Si
 			s, err = c.program.NewSimulation(a.options, a.nodeArgs, a.meta)
 		}
 		if err != nil {
-			return finding{text: "no further seeds were run: " + err.Error()}, false
+			run.warnings = append(run.warnings, "no further seeds were run: "+err.Error())
+			return false
 		}
 		outcome := s.Show(attend)
-		if i == 0 && a.options.StrictActors && outcome.ExitStatus() == 0 {
-			again.Recheck(s, &outcome, attend) // Determinism is one of the rules for actors.
-		}
 		if outcome.Interrupted {
-			return finding{}, true
+			return true
 		}
 		messages += outcome.Run.Net.All.Sends
-		if sim.Failure(&outcome) == "" || sim.Vacuous(&outcome) {
-			continue
+		if sim.Failure(&outcome) != "" && !sim.Vacuous(&outcome) {
+			run.failedSeed = explainSeed(solved, a, s, &outcome)
+			return false
 		}
-		command.ExplainRun(s, &outcome)
-		failed := a.row(&outcome)
-		text := fmt.Sprintf("A short run with %s fails (%s). %s", differences(&solved.options, &a.options), sim.Failure(&outcome), failed.Cause)
-		return finding{text, failed.Command}, false
+		// Determinism is one of the rules for actors. Breaking it is often harmless, so the search continues.
+		isChecked := i == 0 && a.options.StrictActors && !a.options.NoActorChecks
+		if isChecked && outcome.ExitStatus() == 0 && !again.Recheck(s, &outcome, attend) {
+			text := "The node is not deterministic, so a seed may not reproduce a failure: " + outcome.Run.Nondeterminism
+			run.findings = append(run.findings, finding{checker.NotDeterministic, text, a.row(&outcome).Command})
+		}
 	}
-	return finding{}, false
+	return false
+}
+
+// explainSeed describes the failed run of a further seed.
+func explainSeed(solved, further attempt, s sim.Simulation, outcome *testbench.Outcome) *finding {
+	failure, problems := sim.Failure(outcome), outcome.Results.Problems // The search for the cause may add a problem.
+	command.ExplainRun(s, outcome)
+	row := further.row(outcome)
+	text := fmt.Sprintf("A short run with %s fails (%s). %s", differences(&solved.options, &further.options), failure, row.Cause)
+	if outcome.Meta.Cause == "" && len(problems) > 0 { // The row's cause only counts the problems.
+		text += " " + row.Findings[0]
+	}
+	return &finding{text: text, command: row.Command}
 }
 
 // differences names the conditions of a further run. A node may rely on the official numbers of nodes and clients.

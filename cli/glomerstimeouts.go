@@ -53,8 +53,13 @@ type trafficSample struct {
 	requests map[string]int
 }
 
-func (c *glomersCommand) sampleTraffic(of program.Challenge, nodes int, latencyMs int64, attend func(*testbench.Conductor)) (sample trafficSample, err error) {
-	sample.attempt, err = c.attemptAt(of, "--node-count", strconv.Itoa(nodes), "--time-limit", "2", "--recovery", "3s", "--latency", strconv.FormatInt(latencyMs, 10))
+// shortRecovery saves most of the work of a sample, but may be too short for a correct node.
+var shortRecovery = []string{"--recovery", "3s"}
+
+// sampleTraffic makes a short run. Without flags for its recovery, it has the official one.
+func (c *glomersCommand) sampleTraffic(of program.Challenge, nodes int, latencyMs int64, recovery []string, attend func(*testbench.Conductor)) (sample trafficSample, err error) {
+	flags := slices.Concat([]string{"--node-count", strconv.Itoa(nodes), "--time-limit", "2"}, recovery, []string{"--latency", strconv.FormatInt(latencyMs, 10)})
+	sample.attempt, err = c.attemptAt(of, flags...)
 	if err != nil {
 		return sample, err
 	}
@@ -70,34 +75,60 @@ func (c *glomersCommand) sampleTraffic(of program.Challenge, nodes int, latencyM
 	return sample, nil
 }
 
-// trySlowerNetwork compares the messages of a solved challenge at its own latency and at a higher one.
-func (c *glomersCommand) trySlowerNetwork(solved attempt, interrupts <-chan os.Signal) (found finding, isInterrupted bool) {
+// trySlowerNetwork compares a solved challenge at its own latency and at a higher one, and adds its results to run.
+func (c *glomersCommand) trySlowerNetwork(solved attempt, run *sharedRun, interrupts <-chan os.Signal) (isInterrupted bool) {
 	official, attend := solved.options, interruptible(interrupts)
 	if official.LatencyMs == 0 {
-		return finding{}, false
+		return false
 	}
-	usual, err := c.sampleTraffic(solved.Challenge, min(official.NodeCount, furtherNodes), official.LatencyMs, attend)
+	usual, err := c.sampleTraffic(solved.Challenge, min(official.NodeCount, furtherNodes), official.LatencyMs, shortRecovery, attend)
 	if err == nil && usual.outcome.ExitStatus() != 0 && official.NodeCount > furtherNodes { // The node may rely on their number.
-		usual, err = c.sampleTraffic(solved.Challenge, official.NodeCount, official.LatencyMs, attend)
+		usual, err = c.sampleTraffic(solved.Challenge, official.NodeCount, official.LatencyMs, shortRecovery, attend)
 	}
 	var slower trafficSample
 	if err == nil {
-		slower, err = c.sampleTraffic(solved.Challenge, usual.options.NodeCount, int64(slowerLatency*float64(official.LatencyMs)), attend)
+		slower, err = c.sampleTraffic(solved.Challenge, usual.options.NodeCount, int64(slowerLatency*float64(official.LatencyMs)), shortRecovery, attend)
 	}
+	found := compareSamples(&usual, &slower)
+	if err == nil && found == nil && usual.outcome.ExitStatus() == 0 && slower.isInvalid() {
+		slower, err = c.sampleTraffic(solved.Challenge, slower.options.NodeCount, slower.options.LatencyMs, nil, attend)
+		if err == nil && slower.isInvalid() {
+			found = slowerFailure(&usual, &slower, fmt.Sprintf("it is invalid: %s. Check for a timeout that is barely above the round trip of %d ms.",
+				report.Reasons(slower.outcome.Results), 2*official.LatencyMs))
+		}
+	}
+	switch {
+	case err != nil:
+		run.warnings = append(run.warnings, "no slower network was tried: "+err.Error())
+	case usual.outcome.Interrupted || slower.outcome.Interrupted:
+		return true
+	case found != nil:
+		run.findings = append(run.findings, *found)
+	}
+	return false
+}
+
+func (s *trafficSample) isInvalid() bool {
+	o := &s.outcome
+	return o.Err == nil && !o.Interrupted && o.Results.Valid == checker.Invalid && !sim.Vacuous(o)
+}
+
+// compareSamples returns a finding that the short recovery cannot have caused, or nil.
+func compareSamples(usual, slower *trafficSample) *finding {
 	problems := slower.outcome.Results.Problems
 	exit := slices.IndexFunc(problems, func(p checker.Problem) bool { return p.Kind == checker.Exit })
 	switch {
-	case err != nil:
-		return finding{text: "no slower network was tried: " + err.Error()}, false
-	case usual.outcome.Interrupted || slower.outcome.Interrupted:
-		return finding{}, true
-	case usual.outcome.ExitStatus() == 0 && exit >= 0: // Other failures may be due to the short recovery.
-		text := fmt.Sprintf("A short run passes at a latency of %d ms, but at %d ms %s %s", official.LatencyMs, slower.options.LatencyMs, problems[exit].Node, problems[exit].Text)
-		return finding{text, program.Command(slower.meta.Flags)}, false
-	case usual.perOp == 0 || slower.perOp <= messageGrowthMax*usual.perOp:
-		return finding{}, false
+	case exit >= 0 && usual.outcome.ExitStatus() == 0:
+		return slowerFailure(usual, slower, problems[exit].Node+" "+problems[exit].Text)
+	case usual.perOp > 0 && slower.perOp > messageGrowthMax*usual.perOp:
+		return &finding{"a slower network multiplies the messages", describeGrowth(usual, slower), program.Command(slower.meta.Flags)}
 	}
-	return finding{describeGrowth(&usual, &slower), program.Command(slower.meta.Flags)}, false
+	return nil
+}
+
+func slowerFailure(usual, slower *trafficSample, failure string) *finding {
+	text := fmt.Sprintf("A short run passes at a latency of %d ms, but at %d ms %s", usual.options.LatencyMs, slower.options.LatencyMs, failure)
+	return &finding{"a run on a slower network fails", text, program.Command(slower.meta.Flags)}
 }
 
 func describeGrowth(usual, slower *trafficSample) string {

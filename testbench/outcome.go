@@ -67,7 +67,7 @@ const ExitCouldNot = 2
 // Judge runs the workload's checker on a run. It adds the workload and the run's warnings to meta.
 func Judge(options Options, run Run, meta report.Meta) Outcome {
 	run.diagnoseUnready()
-	meta.Workload = options.Workload
+	meta.Workload, meta.Strict = options.Workload, options.Strict
 	meta.Warnings = slices.Concat(meta.Warnings, run.Warnings)
 	stormAt := len(meta.Warnings)
 	notTested := untested(&options, &run)

@@ -109,7 +109,7 @@ func (r *Run) busy(results checker.Results, meta report.Meta) string {
 	late := max(r.Late.Max, r.Delivery.Max)
 	for _, t := range meta.Targets {
 		latency, measured := t.Measure(results)
-		if over := latency - t.Below; measured && t.Unit == "ms" && over >= 0 && over < float64(late.Milliseconds()) {
+		if over := latency - t.Below; measured && t.IsLatency() && over >= 0 && over < float64(late.Milliseconds()) {
 			return fmt.Sprintf("The %s is %.0f ms above its target, and the test bench was up to %v late: the machine was too busy to measure this reliably. Run the test again when it is idle.",
 				t.Name, over, report.Brief(late))
 		}

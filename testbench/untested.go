@@ -172,7 +172,7 @@ func unluckyCas(run *Run, results checker.Results) string {
 func pausesCost(o *Options, run *Run, results checker.Results, meta report.Meta) string {
 	missed := func(t report.Target) bool {
 		_, measured := t.Measure(results)
-		return t.Unit == "ms" && measured && !t.Met(results)
+		return t.IsLatency() && measured && !t.Met(results)
 	}
 	if len(run.Pauses) == 0 || !slices.ContainsFunc(meta.Targets, missed) {
 		return ""

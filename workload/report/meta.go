@@ -33,6 +33,9 @@ type Meta struct {
 	// waited for them, and about the runtime's other warnings.
 	Actors []string
 
+	// Strict is set if the run was checked strictly, so that it may be invalid although Maelstrom accepts it.
+	Strict bool
+
 	// Logged is set if nodes in the simulator's own process wrote lines with package log or slog.
 	Logged bool
 
@@ -92,6 +95,10 @@ func (t Target) Met(r checker.Results) bool {
 	figure, measured := t.Measure(r)
 	return measured && figure < t.Below
 }
+
+// IsLatency reports whether the target bounds a time, which pauses, stalls and a busy machine can increase. A workload
+// declares such a target by giving it the unit "ms".
+func (t Target) IsLatency() bool { return t.Unit == "ms" }
 
 // ServerMessagesPerOp returns a target for the number of messages between nodes per operation.
 func ServerMessagesPerOp(below float64) Target {

@@ -355,7 +355,7 @@ func (p *Page) targets(r checker.Results, meta Meta) {
 	case name == "" || len(meta.ChangedFlags) > 0:
 	case solved:
 		p.Row("", name+" is solved")
-	case !slices.Contains(meta.Flags, "--strict"): // That flag also fails runs which Maelstrom accepts.
+	case !meta.Strict:
 		p.Row("", name+" is not solved by this run")
 	}
 }

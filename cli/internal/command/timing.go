@@ -39,7 +39,7 @@ type Timing struct {
 // the defaults of the others. docs/sim.md has the result as a table.
 func (t *Task) Timing(purpose Purpose, flags *pflag.FlagSet, o testbench.Options, meta report.Meta) Timing {
 	var timing Timing
-	hasLatencyTarget := slices.ContainsFunc(meta.Targets, func(t report.Target) bool { return t.Unit == "ms" })
+	hasLatencyTarget := slices.ContainsFunc(meta.Targets, report.Target.IsLatency)
 
 	if !flags.Changed("jitter") {
 		o.Jitter = 0 // Only a jitter that the user has asked for is a reason to omit stalls.

@@ -16,7 +16,10 @@ const fewerShareMax = 0.18
 // under Maelstrom.
 func Warning(results checker.Results, targets []report.Target) string {
 	for _, t := range targets {
-		if figure, measured := t.Measure(results); measured && t.Unit == "" && figure < t.Below && figure >= t.Below*(1-fewerShareMax) {
+		if t.Name != report.ServerMessagesPerOp(0).Name {
+			continue
+		}
+		if figure, measured := t.Measure(results); measured && figure < t.Below && figure >= t.Below*(1-fewerShareMax) {
 			return fmt.Sprintf("The %s are close to the target. Maelstrom may start up to %.0f %% fewer operations. If the nodes send on a timer, they may miss the target there.",
 				t.Name, 100*fewerShareMax)
 		}

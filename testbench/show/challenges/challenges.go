@@ -2,17 +2,15 @@
 package challenges
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
 	"eddy/internal/setting"
 	"eddy/internal/text/elide"
 	"eddy/testbench"
-	"eddy/testbench/checker"
 	"eddy/testbench/engine/sim"
 	"eddy/workload"
+	"eddy/workload/checker"
 	"eddy/workload/report"
 )
 
@@ -42,11 +40,17 @@ type Row struct {
 	Command      string   `json:"command,omitempty"`       // reproduces the run with its full report
 	ChangedFlags []string `json:"changed-flags,omitempty"` // see [report.Meta]
 
-	Line   string `json:"-"` // the formatted table row, followed by its cause, findings, warnings and command
+	// Line is the formatted table row, followed by its cause, findings, warnings and command.
+	//
+	// Deprecated: Use [Table.Format].
+	Line   string `json:"-"`
 	Status int    `json:"-"`
 
-	cells []cells
-	notes []note
+	cells    []cells
+	findings []finding // the source of Findings, FindingCommand and Evidence
+	missed   []report.Target
+	cause    string // the part of the cause that the cells do not show
+	dir      string // the directory of the run's files, if it has any
 }
 
 // Of returns the row for a run that attempted challenge c of the named workload. The first step in o.Meta.Next, if
@@ -70,7 +74,9 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 	row.Solved, row.Untested = solved && o.Err == nil, o.Untested
 	for _, t := range c.Targets {
 		setFigure(row.Targets, t, t.Below)
-		row.Met = row.Met && t.Met(o.Results)
+		if !t.Met(o.Results) {
+			row.Met, row.missed = false, append(row.missed, t)
+		}
 	}
 	verdict := row.words(official, o.Err)
 	if len(row.ChangedFlags) > 0 {
@@ -84,20 +90,16 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 	if row.Status != 0 {
 		row.Cause = oneLine(missedTargets(c, o) + " " + cause)
 	}
-	row.Findings, row.Warnings = sentences(o.Results.Problems), warningsOf(c, o)
-	if row.Status != 0 || slices.Contains(o.Meta.Flags, "--bin") {
+	row.Warnings = warningsOf(c, o)
+	if row.Status != 0 || o.Options.Bin != "" {
 		row.Errors = o.Meta.Errors
-	}
-	for _, finding := range o.Results.StrictFindings {
-		row.Findings = append(row.Findings, finding+". Maelstrom does not check this.")
 	}
 	if len(o.Meta.Next) > 0 {
 		row.Command = o.Meta.Next[0].Command
 	}
-	if len(o.Meta.Next) > 1 && row.Valid == checker.Valid && len(row.Findings) > 0 {
-		row.Evidence = []string{o.Meta.Next[1].Command}
-	}
-	row.addNotes(row.details(oneLine(cause), o.Meta.Dir)...)
+	row.findings = findingsOf(o)
+	row.cause, row.dir = oneLine(cause), o.Meta.Dir
+	row.derive()
 	return row
 }
 
@@ -118,6 +120,9 @@ func cellsOf(c workload.Challenge, name, verdict string, o *testbench.Outcome) [
 		}
 	}
 	lines := slices.Concat(missed, others)
+	if value, known := messages.Measure(o.Results); known && showsMessages(c) && !o.Results.Stopped {
+		lines = append(lines, cells{2: metricName(messages), 3: measurement(messages, value)})
+	}
 	if len(lines) == 0 && o.Err != nil {
 		lines = []cells{{2: "valid", 3: "-"}}
 	} else if len(lines) == 0 {
@@ -127,35 +132,14 @@ func cellsOf(c workload.Challenge, name, verdict string, o *testbench.Outcome) [
 	return lines
 }
 
-// AddFinding adds the result of a further run with other flags: a finding and the command that shows it or, if
-// command is empty, a warning. Call it before [Row.AddFurther].
-func (r *Row) AddFinding(text, command string) {
-	if command != "" {
-		r.Evidence = append(r.Evidence, command)
-	}
-	r.addResult(text, command)
-}
+// messages measures the messages per operation. Its bound is not used.
+var messages = report.ServerMessagesPerOp(0)
 
-// AddFurther adds the result of the runs with further seeds: a finding and the command that reproduces it or, if command
-// is empty, a warning.
-func (r *Row) AddFurther(text, command string) {
-	r.FindingCommand = cmp.Or(command, r.FindingCommand)
-	r.addResult(text, command)
-}
-
-func (r *Row) addResult(text, command string) {
-	if command == "" {
-		r.Warnings = append(r.Warnings, text)
-		r.addNotes(note{"warning", text})
-		return
-	}
-	r.Findings = append(r.Findings, text)
-	r.addNotes(note{"finding", text}, note{"reproduce", command})
-}
-
-func (r *Row) addNotes(notes ...note) {
-	r.notes = append(r.notes, notes...)
-	r.Line = standard().Format(r)
+// showsMessages reports whether a row adds the messages per operation to its targets' metrics. It does so for a cluster,
+// because a later challenge may ask for fewer, as 5c does after 5b.
+func showsMessages(c workload.Challenge) bool {
+	isBounded := slices.ContainsFunc(c.Targets, func(t report.Target) bool { return t.Name == messages.Name })
+	return len(c.Targets) > 0 && !isBounded && !slices.Contains(c.Flags, "node-count=1")
 }
 
 // words returns the verdict of the row. official is the name that [report.Official] returns, and err is the
@@ -192,43 +176,4 @@ func setFigure(figures map[string]float64, t report.Target, value float64) {
 	if old := oldKeys[key]; old != "" {
 		figures[old] = value
 	}
-}
-
-// Summary returns a line that reports how many challenges were met. all is the
-// total number of challenges.
-func Summary(rows []Row, all int) string {
-	var wanting, untested, flaky, unofficial []string
-	for _, r := range rows {
-		if len(r.ChangedFlags) > 0 {
-			unofficial = append(unofficial, r.Challenge)
-		}
-		if r.FindingCommand != "" {
-			flaky = append(flaky, r.Challenge)
-		}
-		switch {
-		case r.Status != 0 && r.Solved:
-			wanting = append(wanting, r.Challenge+" (only an unofficial target)")
-		case r.Status != 0:
-			wanting = append(wanting, r.Challenge)
-		case len(r.Untested) > 0:
-			untested = append(untested, r.Challenge)
-		}
-	}
-	if len(rows) < all {
-		return fmt.Sprintf("glomers: interrupted after %d of %d challenges, %d of them valid and within their targets", len(rows), all, len(rows)-len(wanting))
-	}
-	text := fmt.Sprintf("glomers: %d of %d challenges valid and within their targets", len(rows)-len(wanting), len(rows))
-	if len(wanting) > 0 {
-		text += "; failed: " + strings.Join(wanting, ", ")
-	}
-	if len(flaky) > 0 {
-		text += "; a further seed fails: " + strings.Join(flaky, ", ")
-	}
-	if len(untested) > 0 {
-		text += "; not fully tested: " + strings.Join(untested, ", ")
-	}
-	if len(unofficial) > 0 {
-		text += "; differing from the official command: " + strings.Join(unofficial, ", ")
-	}
-	return text
 }

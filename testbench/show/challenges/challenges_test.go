@@ -44,7 +44,8 @@ func TestMetRowShowsWrongReplies(t *testing.T) {
 	const replies = "error 13 (crash) 7 times from n0"
 	out := testbench.Outcome{
 		Results: checker.Results{Valid: checker.Valid, Workload: &set.Results{Repeated: checker.Multiplicities{{Value: []byte("4"), Times: 2}}}},
-		Meta:    report.Meta{Flags: []string{"sim", "--bin", "node"}, Errors: []string{replies}, Warnings: []string{"n1 sent a malformed reply."}},
+		Options: testbench.Options{Bin: "node"},
+		Meta:    report.Meta{Errors: []string{replies}, Warnings: []string{"n1 sent a malformed reply."}},
 	}
 	row := Of(workload.Challenge{Number: "3a"}, "broadcast", &out)
 	lines := strings.Split(unwrapped(row), "\n  ")
@@ -108,8 +109,8 @@ func fixed(name string, value, below float64) report.Target {
 func TestRowsOfOneRunHaveTheirOwnTargetsAndShareTheirFindings(t *testing.T) {
 	out := testbench.Outcome{Results: checker.Results{Valid: checker.Valid, StrictFindings: []string{"7 is missing"}}}
 	all := []workload.Challenge{
-		{Number: "a", Targets: []report.Target{fixed("messages", 19, 20)}},
-		{Number: "b", Targets: []report.Target{fixed("messages", 19, 30), fixed("bytes", 999.9, 500)}},
+		{Number: "a", Targets: []report.Target{fixed(messages.Name, 19, 20)}},
+		{Number: "b", Targets: []report.Target{fixed(messages.Name, 19, 30), fixed("bytes", 999.9, 500)}},
 	}
 	var table Table
 	for _, c := range all {
@@ -120,18 +121,52 @@ func TestRowsOfOneRunHaveTheirOwnTargetsAndShareTheirFindings(t *testing.T) {
 		out.Meta.Next = []report.Step{{Command: "sim " + c.Number}, {Command: "sim " + c.Number + " --strict"}}
 		got += "\n" + table.Format(new(Of(c, "broadcast", &out)))
 	}
-	const want = `   workload   target         measured  verdict
-a  broadcast  messages < 20  19        met
-  warning: The messages are close to the target. Maelstrom may start up to 18 % fewer
-    operations. If the nodes send on a timer, they may miss the target there.
+	const want = `   workload   target                measured  verdict
+a  broadcast  messages per op < 20  19        met
+  warning: The server messages per op are close to the target. Maelstrom may start up to 18 %
+    fewer operations. If the nodes send on a timer, they may miss the target there.
   finding: 7 is missing. Maelstrom does not check this.
   reproduce: sim a --strict
-b  broadcast  bytes < 500    1000      valid, but missed
-              messages < 30  19        met
+b  broadcast  bytes < 500           1000      valid, but missed
+              messages per op < 30  19        met
   reproduce: sim b
   finding: as in a
   reproduce: sim b --strict`
 	if got != want {
 		t.Errorf("the table is\n%s\nwant\n%s", got, want)
+	}
+}
+
+func TestOnlyMessagesAreCalledCloseToTheirTarget(t *testing.T) {
+	out := testbench.Outcome{Results: checker.Results{Valid: checker.Valid}}
+	if row := Of(workload.Challenge{Targets: []report.Target{fixed("elections", 19, 20)}}, "lin-kv", &out); len(row.Warnings) > 0 {
+		t.Error(row.Warnings)
+	}
+}
+
+func TestEveryFindingIsInTheTextTheKeysAndTheSummary(t *testing.T) {
+	out := testbench.Outcome{Results: checker.Results{Valid: checker.Valid, StrictFindings: []string{"7 is missing", "a read is stale"}}}
+	out.Meta.Next = []report.Step{{Command: "sim"}, {Command: "sim --strict"}}
+	row := Of(workload.Challenge{Number: "3d"}, "broadcast", &out)
+	row.AddFurther("It races.", "sim --seed 9")
+	row.Add("slow", "It retries.", "sim --latency 150")
+	if len(row.Findings) != 4 || row.Findings[3] != "It races." || row.FindingCommand != "sim --seed 9" ||
+		!slices.Equal(row.Evidence, []string{"sim --strict", "sim --latency 150"}) ||
+		!strings.HasSuffix(oneLine(row.Line), "finding: It retries. reproduce: sim --latency 150 finding: It races. reproduce: sim --seed 9") {
+		t.Errorf("the row is %+v", row)
+	}
+	if got := Summary([]Row{row}, 1); !strings.HasSuffix(got, "targets; findings that Maelstrom does not check: 3d; slow: 3d; a further seed fails: 3d") {
+		t.Error(got)
+	}
+}
+
+func TestChallengeThatMissesOnlyAnAddedTargetIsCalledSolved(t *testing.T) {
+	added := fixed(messages.Name, 7, 0.1)
+	added.SetBy, added.AddedTo = "Eddy", "Fly.io's challenge"
+	out := testbench.Outcome{Results: checker.Results{Valid: checker.Valid}}
+	row := Of(workload.Challenge{Number: "5c", Targets: []report.Target{added}}, "kafka", &out)
+	const want = "glomers: 1 of 1 challenges solved; missed only an unofficial target (Eddy's: messages per op < 0.1): 5c"
+	if got := Summary([]Row{row}, 1); got != want || row.Status != 1 {
+		t.Errorf("status %d: %s", row.Status, got)
 	}
 }

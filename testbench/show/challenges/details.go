@@ -11,9 +11,9 @@ import (
 	"eddy/internal/lazy"
 	"eddy/internal/setting"
 	"eddy/testbench"
-	"eddy/testbench/checker"
 	"eddy/testbench/internal/margin"
 	"eddy/workload"
+	"eddy/workload/checker"
 	"eddy/workload/report"
 )
 
@@ -100,13 +100,6 @@ func warningsOf(c workload.Challenge, o *testbench.Outcome) []string {
 	return warnings
 }
 
-func sentences(problems []checker.Problem) (all []string) {
-	for _, p := range problems {
-		all = append(all, strings.TrimSpace(p.Node+" "+p.Text))
-	}
-	return all
-}
-
 func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 // shortened puts text on one line of at most lineRunesMax runes, and ends it after a sentence if it can.
@@ -122,24 +115,38 @@ func shortened(text string) string {
 	return text
 }
 
-// details returns the notes under the row. They omit what the cause contains. dir is the directory of the run's files,
-// if it has any.
-func (r *Row) details(cause, dir string) (notes []note) {
+// notes returns the notes under the row: those about the official run, and then the findings of further runs.
+func (r *Row) notes() []note {
+	var official []string
+	var evidence string
+	var further []note
+	for _, f := range r.findings {
+		if f.kind == ofOfficialRun {
+			official, evidence = append(official, f.text), f.command
+		} else {
+			further = append(further, note{"finding", f.text}, note{"reproduce", f.command})
+		}
+	}
+	return append(r.details(distinct(official), evidence), further...)
+}
+
+// details returns the notes about the official run. They omit what the cause contains. evidence is the command for the
+// run's findings, if they have their own.
+func (r *Row) details(findings []string, evidence string) (notes []note) {
 	add := func(label string, texts ...string) {
 		for _, text := range texts {
-			if n := (note{label, text}); text != "" && (n.isVerbatim() || !strings.Contains(cause, text)) {
+			if n := (note{label, text}); text != "" && (n.isVerbatim() || !strings.Contains(r.cause, text)) {
 				notes = append(notes, n)
 			}
 		}
 	}
-	findings := distinct(r.Findings)
 	if more := len(findings) - findingsShownMax; more > 0 {
 		findings = append(findings[:findingsShownMax], fmt.Sprintf("and %d more, which --json lists", more))
 	}
-	if cause != "" {
-		notes = append(notes, note{"cause", cause})
+	if r.cause != "" {
+		notes = append(notes, note{"cause", r.cause})
 	}
-	if r.Evidence == nil {
+	if evidence == "" {
 		add("finding", findings...)
 	}
 	add("replies", r.Errors...)
@@ -150,13 +157,13 @@ func (r *Row) details(cause, dir string) (notes []note) {
 	if len(notes)+len(findings) == 0 && r.Status == 0 {
 		return nil
 	}
-	add("files", dir)
-	if r.Status != 0 || r.Evidence == nil {
+	add("files", r.dir)
+	if r.Status != 0 || evidence == "" {
 		add("reproduce", r.Command)
 	}
-	if r.Evidence != nil { // The findings stand above their own command.
+	if evidence != "" { // The findings stand above their own command.
 		add("finding", findings...)
-		add("reproduce", r.Evidence...)
+		add("reproduce", evidence)
 	}
 	return notes
 }

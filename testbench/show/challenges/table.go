@@ -28,18 +28,15 @@ type Table struct {
 	printed map[note]string       // the challenge under which each note has first appeared
 }
 
-// standard returns a table that fits all of Eddy's challenges.
-func standard() *Table { return &Table{widths: [...]int{11, 15, 30, 11}} }
-
-// Head returns the header line for rows that are printed with [Row.Line].
-func Head() string { return standard().Head() }
-
 // Fit widens the columns for challenge c of the named workload.
 func (t *Table) Fit(c workload.Challenge, name string) {
 	const largest = 1e6 // a share of 100 % in ppm
 	lines := []cells{heading, {c.Number, name}}
 	for _, target := range c.Targets {
 		lines = append(lines, cells{2: bound(target), 3: measurement(target, largest)})
+	}
+	if showsMessages(c) {
+		lines = append(lines, cells{2: metricName(messages)})
 	}
 	for _, line := range lines {
 		for i := range t.widths {
@@ -68,7 +65,7 @@ func (t *Table) Format(r *Row) string {
 	for _, line := range r.cells {
 		lines = append(lines, t.line(line))
 	}
-	for _, n := range r.notes {
+	for _, n := range r.notes() {
 		first, isRepeated := t.printed[n]
 		switch {
 		case isRepeated && (n.isVerbatim() || first == r.Challenge):
@@ -88,9 +85,14 @@ func (t *Table) Format(r *Row) string {
 	return strings.Join(lines, "\n")
 }
 
-// bound describes a target, without the words that all targets share.
+// metricName returns the name of a target's metric, without the words that all targets share.
+func metricName(t report.Target) string {
+	return strings.NewReplacer("server ", "", " stable latency", "").Replace(t.Name)
+}
+
+// bound describes a target.
 func bound(t report.Target) string {
-	name := strings.NewReplacer("server ", "", " stable latency", "").Replace(t.Name)
+	name := metricName(t)
 	if t.SetBy != "" {
 		name = t.SetBy + "'s: " + name
 	}

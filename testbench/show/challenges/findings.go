@@ -1,0 +1,75 @@
+package challenges
+
+import (
+	"slices"
+	"strings"
+
+	"eddy/testbench"
+	"eddy/workload/checker"
+)
+
+// finding is something that a run has revealed, apart from the verdict and the metrics of a row.
+type finding struct {
+	kind    string // the words under which the summary lists the challenge
+	text    string
+	command string // shows the evidence; empty if the row's own command does
+}
+
+// These kinds of findings are treated specially. Callers of [Row.Add] name the others.
+const (
+	ofOfficialRun = "findings that Maelstrom does not check"
+	ofFurtherSeed = "a further seed fails"
+)
+
+// findingsOf returns the findings of a challenge's official run.
+func findingsOf(o *testbench.Outcome) (all []finding) {
+	command := ""
+	if len(o.Meta.Next) > 1 && o.Results.Valid == checker.Valid {
+		command = o.Meta.Next[1].Command
+	}
+	for _, p := range o.Results.Problems {
+		all = append(all, finding{ofOfficialRun, strings.TrimSpace(p.Node + " " + p.Text), command})
+	}
+	for _, text := range o.Results.StrictFindings {
+		all = append(all, finding{ofOfficialRun, text + ". Maelstrom does not check this.", command})
+	}
+	return all
+}
+
+// Add adds the finding of a further run, and the command that shows it. kind is the phrase under which [Summary] lists
+// the challenge, such as "not deterministic".
+func (r *Row) Add(kind, text, command string) {
+	at := len(r.findings)
+	if at > 0 && r.findings[at-1].kind == ofFurtherSeed && kind != ofFurtherSeed {
+		at-- // FindingCommand belongs to the last finding.
+	}
+	r.findings = slices.Insert(r.findings, at, finding{kind, text, command})
+	r.derive()
+}
+
+// AddFurther adds the result of the runs with further seeds: a finding and the command that reproduces it or, if command
+// is empty, a warning.
+func (r *Row) AddFurther(text, command string) { r.addOrWarn(ofFurtherSeed, text, command) }
+
+func (r *Row) addOrWarn(kind, text, command string) {
+	if command != "" {
+		r.Add(kind, text, command)
+		return
+	}
+	r.Warnings = append(r.Warnings, text)
+	r.derive()
+}
+
+// derive sets the exported fields that depend on the list of findings.
+func (r *Row) derive() {
+	r.Findings, r.Evidence = nil, nil
+	for _, f := range r.findings {
+		r.Findings = append(r.Findings, f.text)
+		if f.kind == ofFurtherSeed {
+			r.FindingCommand = f.command
+		} else if f.command != "" && !slices.Contains(r.Evidence, f.command) {
+			r.Evidence = append(r.Evidence, f.command)
+		}
+	}
+	r.Line = standard().Format(r)
+}
