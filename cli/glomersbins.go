@@ -175,6 +175,9 @@ func (c *glomersCommand) build(attempts []attempt) {
 			_, errs[bin] = realtime.FindProgram(bin)
 		}
 		attempts[i].buildErr = errs[bin]
+		if _, err := os.Stat(os.TempDir()); err != nil && errs[bin] != nil { // Go's own message does not name the variable.
+			attempts[i].buildErr = fmt.Errorf("%w\nA build needs a temporary directory, so set TMPDIR to one that exists", errs[bin])
+		}
 	}
 }
 

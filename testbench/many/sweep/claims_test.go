@@ -187,7 +187,8 @@ func TestEveryKindOfRecommendationNamesTheRunsThatMissedATarget(t *testing.T) {
 
 func TestARowThatMeetsAChallengeInEveryRunComesFirst(t *testing.T) {
 	s := Sweep{Axes: []Axis{{Flag: "interval"}}, Goal: Targets{MessagesPerOp: 30, MaxMs: 600}.Goal(), Rows: []Row{
-		withMaxima("2s", 2, 590, 595, 605), withMaxima("1s", 3, 580, 581, 582),
+		sampled([]string{"2s"}, figured(2, 1, 590), figured(2, 1, 595), figured(2, 1, 605)),
+		withMaxima("1s", 3, 580, 581, 582),
 	}}
 	const want = "Use interval=1s. It meets the targets in every run, but it sends 3 messages per op instead of 2, " +
 		"compared with interval=2s, where 1 of 3 runs missed max < 600ms."

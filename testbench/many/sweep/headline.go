@@ -330,8 +330,12 @@ func (w *writer) losses() string {
 	return ""
 }
 
-// cost returns a clause about the largest clear disadvantage of the first row against another, if it matters.
+// cost returns a clause about the largest clear disadvantage of the first row against another, if it matters. If the
+// rival has lost only because of single runs, its advantage in the objective comes first.
 func (w *writer) cost(rival int) string {
+	if why, _ := w.reason(rival, w.first); why.figure == byRuns && w.counts(comparison{w.first, rival, byGoal}) {
+		return ", but " + w.fact(comparison{w.first, rival, w.Goal.Objective})
+	}
 	var costs []comparison
 	for _, f := range w.metrics() {
 		if w.Rows[rival].fellShort() && slices.Contains(atLoad, f) { // The rival had a lighter load.
