@@ -127,7 +127,7 @@ func (c *traceCommand) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.between, "between", "", "show only this part of the run, such as 3.2s..4s")
 	flags.StringVar(&c.follow, "follow", "", "follow a value, a message ID or a key through the run")
 	flags.StringVar(&c.sql, "sql", "", "answer this `query` about the tables requests, messages, records, logs and faults")
-	flags.StringVar(&c.db, "db", "", "write these tables to an SQLite database in this `file`")
+	flags.StringVar(&c.db, "db", "", "write the tables of --sql to an SQLite database in this `file`")
 	flags.IntVar(&c.slowest, "slowest", 0, "break down the latency of the `n` slowest client requests")
 	flags.StringVar(&c.state, "state", "", "print the states of the actors of these `nodes`, such as n0,n1, by replaying or simulating the run")
 	flags.StringVar(&c.at, "at", "", "with --state: a time, such as 4.2s, or a message ID, to see what that message changed (default: the end of the run)")
@@ -140,7 +140,7 @@ func (c *traceCommand) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.otlp, "otlp", "", "write OpenTelemetry spans to this file, or send them to a collector: http://localhost:4318")
 	flags.StringVar(&c.html, "html", "", "write charts of state and a space-time diagram to this HTML file; --between limits it to part of the run")
 	flags.StringVar(&c.store, "store", stored.DefaultStore, "directory in which runs are stored")
-	flags.IntVar(&c.list, "list", linesShown, "with a filter or --sql: the maximum number of lines to show; 0 means no limit (with --follow, the default is 24)")
+	flags.IntVar(&c.list, "list", linesShown, "the maximum number of lines to show, or 0 for no limit; unless it is given, --follow shows only 24")
 }
 
 const linesShown = 200

@@ -103,4 +103,16 @@
 // --poll-bytes and 1 MiB. In that case, the keys take turns as the consumer advances. An entry that exceeds the limit
 // is returned alone. With cas and fallback, keys that a poll cannot read from lin-kv within a second come from the
 // node's cache. Links retransmit entries after --retry, or later if the measured round trips are longer.
+//
+// With leaderless and owner, --retry must be long enough for the round trips, because a node asks the others for the
+// entries of a peer that seems absent. Otherwise, a node may do this once for each healthy peer after the last write,
+// which takes about the timeout and five latencies each time. Nothing is lost, but 13 nodes with a mean latency of 2.5
+// s can take minutes to fall silent.
+//
+// If latencies vary by more than --window, batches overtake each other. Reporting and filling the gaps costs up to
+// about one more message per window and peer.
+//
+// After a restore, a send may reuse an offset from the newer backup of a node that is still down. The late node then
+// either rejects requests, or serves its own entry and logs "an offset was assigned twice". Replacing that node keeps
+// the send and discards the backup's entry.
 package kafka

@@ -69,4 +69,12 @@
 //
 // Partitions count as tested if they lost a message or, for nodes that send each other none, if clients were served on
 // both sides. They must also cut links for a second in total, or for a tenth of --time-limit if that is less.
+//
+// # Rare differences from Maelstrom
+//
+// What goes wrong after the history is complete is only a finding. An exit or a protocol error within a second of the
+// last operation still counts, and so does an earlier silence that outlasts the retries.
+//
+// Maelstrom has one schedule for --nemesis kill,pause, while Eddy has one for each, and so twice as many faults. Only
+// Maelstrom also targets a random set of nodes.
 package testbench

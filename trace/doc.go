@@ -46,4 +46,14 @@
 // In Perfetto, every slice lasts at least 1 µs and follows its cause, so simulated slices may be shifted; at_ns is the
 // recorded time. --otlp retries a batch up to six times after a disconnect or status 429, 502, 503 or 504, and honours
 // Retry-After for up to a minute.
+//
+// # Limits
+//
+// Lines and messages from a constructor, Idle, Stopped or another goroutine have no cause.
+//
+// A log is limited to --store-max, and its trace ends before that. If other lines exceed that limit, the middle of the
+// log is cut out. Maelstrom writes the logs itself, so there eddy test passes the limit to the nodes as EDDY_LOG_MAX.
+//
+// Gossip with --ack each or none has no sequence numbers, so its links record only retries, and Raft records none. A
+// node does not record what it loads from its own disk, unless Raft applies it.
 package trace

@@ -56,4 +56,14 @@
 // The protocol is specified in Maelstrom's doc/protocol.md and doc/services.md. The error type and the error codes come
 // from Maelstrom's Go library. That library's Node takes a lock for each send and starts a goroutine for each message,
 // so this package replaces it.
+//
+// # Limits of an exit
+//
+// Handing over data, draining mailboxes, stopping actors and flushing output each take up to Options.DrainFor (5 s). A
+// stop gives a request of a MayWait type only 250 ms from its arrival.
+//
+// The requests that remain get error 13. A peer that calls with Retry tries again after this error, but not after an
+// error 13 with another cause.
+//
+// An actor that sends a message every few milliseconds looks busy, and can delay the exit by 5 s.
 package node

@@ -2,6 +2,14 @@
 //
 // [Store.Names] lists the runs without opening their files. [Store.Run] reads one run and caches it until its files
 // change, so that a page with thousands of runs is cheap to reload.
+//
+// In run.json, started is the wall-clock start time, and sizes lets eddy trace and eddy check notice a truncated
+// history or messages.jsonl. prefix marks a traced rerun that covers only the start of its run.
+//
+// The excess latency is computed for up to 256 nodes, and leaves out the head-of-line wait.
+//
+// The directory traced-start holds such a rerun. eddy top uses it, and eddy trace shows the actors' records if it is
+// given that directory. Only the run itself shows that something never happened.
 package stored
 
 import (

@@ -3,6 +3,15 @@
 //
 // The database is always new, and in a temporary directory. A query runs in a second process that has opened it
 // read-only and in safe mode, so the query can write no file and start no program.
+//
+// It has only the tables and columns that the query names. Eddy never opens a database that it has not just built.
+//
+// # Limits
+//
+// Columns such as key and value store any text that looks like a number as a number. A NUL byte becomes ␀, because
+// SQLite's functions stop at it. body has the exact JSON.
+//
+// SQLite rounds integers from 2⁶³ on, such as Raft's IDs.
 package tables
 
 import (

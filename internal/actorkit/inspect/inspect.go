@@ -6,6 +6,9 @@
 // handles that an actor holds on the runtime and on its log; a reference to an actor appears as "actor PATH". A struct
 // with a lock or an atomic value appears as "… (shared)", because other goroutines may be modifying it; but see
 // [Limits.Once].
+//
+// Large states are truncated, to 100 entries per list or map and 8 nesting levels. The variables of an actor.Func
+// closure are not visible, and neither is a struct whose mutex is locked.
 package inspect
 
 import (

@@ -1,6 +1,8 @@
 // Package logtimes stores when the lines of a node's log were written. The log stays as the node wrote it, so the times
 // are in a file of their own. Each of its lines has a time, in ns since the start of the run, and the number of lines
 // of the log that ended then.
+//
+// The file stops at 32 MiB.
 package logtimes
 
 import (

@@ -83,4 +83,13 @@
 //  3. Run `GOTOOLCHAIN=go1.N.0 EDDY_CHECK=1 go test -tags check ./testbench/engine/native`. It runs every test
 //     program twice for each seed and compares the messages, and it checks the behaviour of sockets.
 //  4. Update fallbackToolchains and the versions in .ci/run, and eddypoints/maps.go in package points.
+//
+// # C code, time and files
+//
+// C code (cgo) needs --race and runs outside the simulator, so any socket that it opens is real.
+//
+// Time is virtual. Running code consumes virtual time only in pauses and file syncs. The clock starts at 2025-01-01,
+// but certificates issued after that date are accepted.
+//
+// ulimit -n limits open files.
 package native

@@ -12,6 +12,20 @@
 //     retry in lockstep.
 //   - --stalls random stalls actors with every seed, and bursts=4 sends bursts. In an exhaustive search, time passes
 //     only while all actors are idle.
+//
+// # Limits
+//
+// With --ideal-delivery, a message's jitter holds up only the later messages from the same sender to the same receiver.
+//
+// The runs of a capacity search, whose clients do not wait for replies, have no stalls by default.
+//
+// In --stalls, @28ms+1ms stalls an actor the first time that it handles or sends a message from 28 ms on. @28ms#2+1ms
+// lets it do that twice, and stalls it the third time.
+//
+// At latency 0, messages that a program keeps repeating get a small delay, so that time passes. The report names that
+// delay if it may have caused a timeout. An actor must poll with a timer.
+//
+// --bandwidth applies to the messages between nodes. It does not limit clients or TCP connections.
 package sim
 
 import (

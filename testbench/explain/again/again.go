@@ -1,4 +1,7 @@
 // Package again finds out why a simulated run failed by running it again with a full trace.
+//
+// Every failed run gets an explanation. A run that has not failed gets one only if most operations or all final reads
+// did not succeed, or if requests went unanswered without a fault.
 package again
 
 import (

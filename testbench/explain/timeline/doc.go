@@ -71,4 +71,14 @@
 // was open at the same time, or its steps alternate with the followed ones; only the latter applies to a timer. Those
 // that alternate, or that have the same key, type or result, are preferred, and then the nearest. The search covers
 // five seconds and 500 steps around the followed ones. JSON and filtered listings have no such steps.
+//
+// # Conclusions
+//
+// A conclusion says who held a value only if that cannot be a coincidence. For a kafka entry, the nodes' messages must
+// have fields such as key, offset and value, or k, o and v. A number in a counter or a store gets steps, but no
+// conclusion; its keys in --json describe all equal numbers. A wait is attributed to an actor if it had the value from
+// the start and its step caused the send, and otherwise to its node.
+//
+// If an actor records the same item twice, such as a kafka offset, Eddy lists the messages that it handled between the
+// two records.
 package timeline

@@ -55,4 +55,22 @@
 // that vary by 30 %. If one run in seven is slow, a twofold latency is found in half of the trials with 5 runs, and in
 // over 80 % with 8. Two simulated runs find it in one trial out of six. The winner of a single seed may be false, so
 // the headline always calls it uncertain.
+//
+// # Limits
+//
+// Clients take turns as in a challenge: if one still waits for a reply, the next free one takes its operation. So two
+// rows can send the same operation to different nodes.
+//
+// Processes run one cluster at a time, and bench alternates between the configurations, so that changes in the
+// machine's speed affect all of them. Maelstrom ignores seeds, so its runs do not get the same operations.
+//
+// In the simulator, a capacity search ends at 50,000 operations per second.
+//
+// Bench and the summary add up a shard's load over the whole run, so they miss a busy key that moves between shards.
+//
+// Bench, eddy top and the summary name a shard that is much busier than the others. They compare handler time, or the
+// number of messages if handlers are quick.
+//
+// --benchstat writes each run. It omits rows that a search has discarded, and benchstat shows medians without marks on
+// lower bounds.
 package sweep

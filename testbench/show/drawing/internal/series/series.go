@@ -31,6 +31,9 @@
 //   - The chart of actors comes from the records, or else from the metrics. If handlers take no time, it counts
 //     messages.
 //   - A page draws at most 40 topics, 2 million facts, and 200 rows in a chart.
+//
+// The charts of items and links need a complete trace without sampling. They assume that every node should have every
+// item, so a cache appears to be missing some.
 package series
 
 import (
