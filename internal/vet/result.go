@@ -78,7 +78,7 @@ func (r Result) Suspects() string {
 	var all []string
 	for _, f := range r.ranked() {
 		if len(all) < shownMax && !slices.Contains([]string{"stdout", "decoded", "ignore"}, f.kind()) {
-			all = append(all, f.position()+" ("+f.kind()+")")
+			all = append(all, f.position()+" ("+f.Rule+")")
 		}
 	}
 	return strings.Join(all, ", ")

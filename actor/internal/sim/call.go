@@ -17,6 +17,9 @@ type call struct {
 }
 
 func (sim *Simulator) BeginCall(ctx context.Context, s *kernel.System, timeout time.Duration) *kernel.Caller {
+	if sim.isStray() {
+		return beginStrayCall(ctx, s, timeout)
+	}
 	sim.checkBlocking(kernel.DescribeCall)
 	c := &call{simulator: sim, system: s, ctx: ctx}
 	c.caller = kernel.NewCaller(s, c)
@@ -24,7 +27,14 @@ func (sim *Simulator) BeginCall(ctx context.Context, s *kernel.System, timeout t
 	return c.caller
 }
 
-func (sim *Simulator) EndCall(c *kernel.Caller) { sim.events.cancel(&c.Via().(*call).timeout) }
+func (sim *Simulator) EndCall(c *kernel.Caller) {
+	switch c := c.Via().(type) {
+	case *strayCall:
+		c.end()
+	case *call:
+		sim.events.cancel(&c.timeout)
+	}
+}
 
 func (c *call) Deliver(sig *kernel.Signal) {
 	c.simulator.ordering.operate()
@@ -44,6 +54,9 @@ func checkExpiry(caller *kernel.Caller) bool {
 }
 
 func (sim *Simulator) Await(c *kernel.Caller) (got *kernel.Signal) {
+	if isStrayCall(c) {
+		return new(kernel.Live).Await(c)
+	}
 	expired := false
 	sim.runUntil(func() bool {
 		if got == nil && !expired {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"eddy/actor/internal/kernel"
+	"eddy/internal/actorkit/goroutine"
 	"eddy/internal/actorkit/imbalance"
 	"eddy/internal/actorkit/orders"
 	"eddy/internal/actorkit/schedule"
@@ -43,6 +44,7 @@ func (c *control) Loads(system string) (all []imbalance.Load) {
 func (c *control) CaptureLog() stdlog.Sink {
 	stdlog.Capture()
 	c.sim.logSink = c.sim.logLine
+	c.sim.strays = &strays{creator: goroutine.Current(), helpers: goroutine.NewLocal[Simulator]()}
 	return c.sim.logSink
 }
 

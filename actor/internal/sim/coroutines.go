@@ -1,11 +1,16 @@
 package sim
 
-import "slices"
+import (
+	"slices"
+
+	"eddy/internal/actorkit/stdlog"
+)
 
 // Join implements [kernel.Joiner].
 func (q *queue) Join() (leave func()) {
 	sim := q.simulator
-	rules, outer := sim.rules, sim.enterLog()
+	rules := sim.rules
+	sim.enterHelper()
 	if rules != nil {
 		rules.coroutines.Swap(q)
 	}
@@ -13,7 +18,24 @@ func (q *queue) Join() (leave func()) {
 		if rules != nil {
 			rules.coroutines.Swap(nil)
 		}
-		sim.leaveLog(outer)
+		sim.leaveHelper()
+	}
+}
+
+// enterHelper is called by a new goroutine that runs the code of actors while the simulator waits for it. In a run of
+// the test bench, it is then no stray, and its lines of package log reach their node.
+func (sim *Simulator) enterHelper() {
+	if sim.strays != nil {
+		sim.strays.helpers.Swap(sim)
+		stdlog.Swap(sim.logSink)
+	}
+}
+
+// leaveHelper must be called before that goroutine exits.
+func (sim *Simulator) leaveHelper() {
+	if sim.strays != nil {
+		sim.strays.helpers.Swap(nil)
+		stdlog.Swap(nil)
 	}
 }
 
@@ -46,6 +68,8 @@ func (sim *Simulator) releaseCoroutines() {
 		done := make(chan struct{})
 		go func() {
 			defer close(done)
+			sim.enterHelper()
+			defer sim.leaveHelper()
 			c.release()
 		}()
 		<-done

@@ -106,13 +106,18 @@ func (q *queue) holdings() any {
 	return all
 }
 
+// reportGoroutine reports a send by a goroutine that is not an actor.
+func (sim *Simulator) reportGoroutine(callers goroutine.Callers) {
+	position := goroutine.Origin(callers.Frames())
+	sim.rules.report(Violation{ruleGoroutine, "", position, fmt.Sprintf("a goroutine that is not an actor sent a message%s. The seed "+
+		"does not determine when it runs. Start blocking work with actor.Do, and send messages from the handler of its result.",
+		goroutine.At(position))})
+}
+
 // checkSend passes a parcel that has entered a mailbox to the ownership checker.
 func (sim *Simulator) checkSend(to *kernel.Actor, p kernel.Parcel) {
 	if sim.guard != nil && !sim.guard.IsCurrent() && sim.working == 0 && sim.rules.coroutines.Get() == nil {
-		position := goroutine.Origin(goroutine.Here().Frames())
-		sim.rules.report(Violation{ruleGoroutine, "", position, fmt.Sprintf("a goroutine that is not an actor sent a message%s. The seed "+
-			"does not determine when it runs. Start blocking work with actor.Do, and send messages from the handler of its result.",
-			goroutine.At(position))})
+		sim.reportGoroutine(goroutine.Here())
 		return
 	}
 	var sender *ownership.Actor

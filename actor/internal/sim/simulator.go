@@ -43,6 +43,7 @@ type Simulator struct {
 	stallFor     func(system, path string) time.Duration // nil unless the test bench stalls actors
 	closers      []*closer                               // see [queue.OnClose]
 	logSink      stdlog.Sink                             // nil unless the test bench captures package log
+	strays       *strays                                 // nil if logSink is
 	closed       bool                                    // the test bench has ended the run
 	waited       bool                                    // a message from outside has been queued behind another one
 	hasSlowActor bool                                    // an actor with its own service time has been spawned
@@ -236,6 +237,9 @@ func (sim *Simulator) addSystem(s *kernel.System) {
 }
 
 func (sim *Simulator) Send(to *kernel.Actor, p kernel.Parcel, s kernel.Sender) kernel.Delivery {
+	if sim.isStray() || isStrayCall(s.Caller) {
+		return sim.sendForStray(to, p)
+	}
 	if s.Blocks && to.Overflow() != kernel.Wait {
 		sim.checkBlocking(describeSendWait)
 	}

@@ -33,7 +33,8 @@ func (pool *coroutines) get() *coroutine {
 	co := &coroutine{}
 	co.resume, co.stop = iter.Pull(func(yield func(struct{}) bool) {
 		sim := co.actor.simulator // A simulator that captures package log does not share its pool.
-		defer sim.leaveLog(sim.enterLog())
+		sim.enterHelper()
+		defer sim.leaveHelper()
 		for co.yield = yield; ; {
 			co.actor.step(false)
 			co.actor = nil

@@ -70,7 +70,7 @@ func TestHarmlessHabitsGetTheVerdictOfProcesses(t *testing.T) {
 		}
 	}
 	text, _ := shell(t, dir, simulate+" -- --habit ids --forget")
-	if !regexp.MustCompile(`main.go:\d+\s+\(random\)`).MatchString(text) || strings.Contains(text, "usual causes") {
+	if !regexp.MustCompile(`main.go:\d+\s+\(maporder\)`).MatchString(text) || strings.Contains(text, "usual causes") {
 		t.Errorf("the lines do not replace the usual causes:\n%s", text)
 	}
 }

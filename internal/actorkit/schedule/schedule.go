@@ -36,6 +36,9 @@ type Control interface {
 	// CaptureLog passes the lines of package log to the nodes that write them. It must be called before the first step,
 	// and the goroutine that takes steps must set the result as its sink.
 	CaptureLog() stdlog.Sink
+	// Confine declares that the calling goroutine takes all steps. The sends of goroutines that nodes have started then
+	// arrive on the channel, and the caller must make them between steps. It requires CaptureLog.
+	Confine() (sends <-chan func())
 
 	// Inspect makes an invariant that fails after a step of that actor at that time list the fields that have changed.
 	Inspect(at time.Duration, system, path string)

@@ -99,7 +99,14 @@ func (s *Session) stepAll() error {
 func (s *Session) stepGuarded() error {
 	steps := func() {
 		defer stdlog.Swap(stdlog.Swap(s.logSink))
+		var sends <-chan func()
+		if s.config.inProcess {
+			sends = s.control.Confine()
+		}
 		for s.step() {
+			for range len(sends) {
+				(<-sends)()
+			}
 		}
 	}
 	if !s.config.Actors {

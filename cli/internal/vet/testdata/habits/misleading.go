@@ -44,7 +44,7 @@ func (c config) startTicker(links []actor.Ref[event]) bool {
 		return false
 	}
 	go func() {
-		for range time.NewTicker(4 * time.Second).C { // habit goticker
+		for range time.NewTicker(20 * time.Millisecond).C { // habit goticker
 			for _, l := range links {
 				l.Send(event{})
 			}
