@@ -49,13 +49,17 @@ func (src *Source) BuildTool(checkout string) (string, error) {
 		return "", err
 	}
 	tool := Source{Dir: dir, Env: []string{"GOWORK=off", "GOFLAGS=-buildvcs=false", "GOOS=" + runtime.GOOS, "GOARCH=" + runtime.GOARCH}, hurried: src.hurried}
+	target := gobuild.Target{
+		Name: "for this machine", Go: filepath.Join(string(bytes.TrimSpace(root)), "bin", "go"), Env: tool.offline().Env,
+		Cache: cacheDir("eddyvet"), Paths: true, Quiet: true,
+	}
+	if path, err := target.Build(dir); err == nil {
+		return path, nil
+	}
 	if _, err := tool.download("list", "-deps", "."); err != nil {
 		return "", fmt.Errorf("the modules of eddyvet could not be downloaded; run go mod download in %s", dir)
 	}
-	return gobuild.Target{
-		Name: "for this machine", Go: filepath.Join(string(bytes.TrimSpace(root)), "bin", "go"), Env: tool.Env,
-		Cache: cacheDir("eddyvet"), Paths: true, Quiet: true,
-	}.Build(dir)
+	return target.Build(dir)
 }
 
 // A check that nobody has asked for must not hold up every run on a network that does not respond.
