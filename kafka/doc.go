@@ -115,4 +115,9 @@
 // After a restore, a send may reuse an offset from the newer backup of a node that is still down. The late node then
 // either rejects requests, or serves its own entry and logs "an offset was assigned twice". Replacing that node keeps
 // the send and discards the backup's entry.
+//
+// A poll returns at most --poll-count entries and --poll-bytes bytes, divided evenly among its keys. A reply that would
+// be too large omits some keys, so poll until the reply is empty.
+//
+// A starting node must reach a majority. That takes about eight messages to and from each peer.
 package kafka

@@ -65,4 +65,8 @@
 // A message between nodes can be 64 MiB long. Client requests, replies and each value in JetStream's services are
 // limited by the server's max_payload: 8 MiB for the embedded server, and by default 1 MiB for others. A longer reply,
 // such as the read of a large set, becomes error 13.
+//
+// # Failures during a test
+//
+// If NATS loses a node's input or output, or a worker is silent for 10 seconds, the test stops with "could not run".
 package remote

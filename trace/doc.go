@@ -56,4 +56,13 @@
 //
 // Gossip with --ack each or none has no sequence numbers, so its links record only retries, and Raft records none. A
 // node does not record what it loads from its own disk, unless Raft applies it.
+//
+// A workload of your own should name the message fields that carry values in Workload.Values, or Eddy may mistake an
+// unrelated number for one.
+//
+// --bin enables a program's trace with a variable such as EDDY_TRACE=full,256,1, whose parts are the values of --trace,
+// --trace-body and --trace-sample.
+//
+// A traced node adds the field eddy to its messages for peers. A body with its own field eddy stays unchanged, and its
+// receiver does not trace it.
 package trace

@@ -66,4 +66,9 @@
 // error 13 with another cause.
 //
 // An actor that sends a message every few milliseconds looks busy, and can delay the exit by 5 s.
+//
+// # Long values in Eddy's services
+//
+// A value that cannot be replicated within --line-max, including about 600 bytes of overhead, gets error 12. Give all
+// nodes the same limit.
 package node

@@ -10,6 +10,11 @@
 //
 // The directory traced-start holds such a rerun. eddy top uses it, and eddy trace shows the actors' records if it is
 // given that directory. Only the run itself shows that something never happened.
+//
+// messages.jsonl shortens some bodies. Client requests over 64 KiB, except the first of each type, have body_bytes
+// instead of their content. Replies with a long list have body_bytes and only the new elements.
+//
+// Once the history and messages reach --store-max, only one message in 1,000 is recorded.
 package stored
 
 import (

@@ -45,4 +45,7 @@
 // In WebAssembly, goroutines pause at the statements of local modules, and within their map writes and updates such as
 // n++, but not in Eddy's runtime, and they have no priorities. A handler's time.Sleep counts as its time, but in
 // WebAssembly as a pause while another goroutine is paused.
+//
+// --service-time applies to the program as a whole, so give its actors a time with --actor ':service-time=1ms'. A
+// handler's time.Sleep and its file syncs also count as its time.
 package guest

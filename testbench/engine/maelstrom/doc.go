@@ -14,4 +14,11 @@
 //
 // Maelstrom's verdict leaves out most mistakes of nodes. A [cluster.Review] finds them afterwards: exits and rejected
 // lines in Maelstrom's log, and requests without a reply in its journal.
+//
+// # Limits
+//
+// If you copy a kafka history of 0.2.3, keep history.txt next to history.edn, which omits the results of the final
+// polls.
+//
+// A late reply after the last operation is harmless.
 package maelstrom

@@ -92,4 +92,6 @@
 // but certificates issued after that date are accepted.
 //
 // ulimit -n limits open files.
+//
+// TCP splits and joins writes at boundaries drawn from the seed.
 package native

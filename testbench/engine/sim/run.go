@@ -26,6 +26,12 @@
 // delay if it may have caused a timeout. An actor must poll with a timer.
 //
 // --bandwidth applies to the messages between nodes. It does not limit clients or TCP connections.
+//
+// eddy cause finds the moment at which a failure became inevitable. That is an estimate from 8 to 16 futures per step,
+// in which the actors' own random choices, such as election timeouts, stay the same.
+//
+// An exhaustive search varies the order of messages. It does not vary the operations, which the seed determines, or
+// packets on sockets.
 package sim
 
 import (

@@ -73,4 +73,10 @@
 //
 // --benchstat writes each run. It omits rows that a search has discarded, and benchstat shows medians without marks on
 // lower bounds.
+//
+// The load generator shares the machine with the nodes. If it is the bottleneck of a capacity search, the throughput is
+// marked as a lower bound, and the rows may get no ranks.
+//
+// Rows are also ranked by the share of the load that they served. A difference of 1 % is enough here if the worse row
+// also fails twice as often.
 package sweep
