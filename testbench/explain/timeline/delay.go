@@ -157,11 +157,23 @@ func (s *Timeline) holder(v *ValueTrace, t *Transfer, since time.Duration) strin
 		if s.reachedBefore(t.Src, actor, since+holdMin) {
 			return actor
 		}
-		if s.reachedBefore(t.Src, actor, t.Sent-holdMin) {
+		if s.reachedBefore(t.Src, actor, s.written(t, since)-holdMin) {
 			break
 		}
 	}
 	return ""
+}
+
+// written returns when the sender wrote the message of a transfer, which Maelstrom may read several milliseconds later.
+// If that delay is most of the hold, no actor is to blame for it, and the result is the time of the transfer.
+func (s *Timeline) written(t *Transfer, since time.Duration) time.Duration {
+	for _, step := range s.Steps {
+		isSend := step.Node == t.Src && step.Actor == trace.Stdout && step.Peer == t.Dest && step.Cause == t.cause
+		if isSend && step.At-since > t.Sent-step.At {
+			return min(step.At, t.Sent)
+		}
+	}
+	return t.Sent
 }
 
 // paceType is the type of a ticker's messages. A request may start a ticker, but never gives it the value.

@@ -36,13 +36,15 @@ func TestHolderIsFoundAlongTheCausesOfTheMessageThatEndedTheHold(t *testing.T) {
 		{"the flush waited for half of the time", bySet + `,"waited_ns":200000000`, "n1 held it"},
 		{"the set is no cause", byTicker, "n1 held it"},
 	} {
-		records := map[string]string{"n1": request + c.records + "\n" + send, "n2": arrival}
-		s, err := timeline.Follow(tracetest.Told(t, records, journal), "7")
-		if err != nil {
-			t.Fatal(err)
-		}
-		if text := strings.Join(s.Conclusion, "\n"); !strings.Contains(text, c.want) {
-			t.Errorf("%s: want %q:\n%s", c.name, c.want, text)
+		for _, written := range []string{"400001000", "380001000"} { // The network may read the message late.
+			records := map[string]string{"n1": strings.ReplaceAll(request+c.records+"\n"+send, "400001000", written), "n2": arrival}
+			s, err := timeline.Follow(tracetest.Told(t, records, journal), "7")
+			if err != nil {
+				t.Fatal(err)
+			}
+			if text := strings.Join(s.Conclusion, "\n"); !strings.Contains(text, c.want) {
+				t.Errorf("%s, written at %s: want %q:\n%s", c.name, written, c.want, text)
+			}
 		}
 	}
 }
