@@ -355,7 +355,6 @@ func (d *doer) send(to peer, minDepth int) {
 	case waits:
 		delivery = to.ref.SendFrom(msg, &actor.Source{ID: actor.MessageID{Of: "outside", N: 1}})
 	case d.member != nil && how == 0:
-		//lint:ignore SA1019 The contract also covers deprecated methods.
 		delivery = to.ref.SendBy(d.member.c, msg)
 	default:
 		delivery = to.ref.Send(msg)

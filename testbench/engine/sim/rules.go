@@ -98,7 +98,8 @@ func (s *Session) stepAll() error {
 
 func (s *Session) stepGuarded() error {
 	steps := func() {
-		defer stdlog.Swap(stdlog.Swap(s.logSink))
+		outer := stdlog.Swap(s.logSink)
+		defer func() { stdlog.Swap(outer) }()
 		var sends <-chan func()
 		if s.config.inProcess {
 			sends = s.control.Confine()

@@ -140,7 +140,8 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 
 // Step takes the next step and reports whether the run continues.
 func (s *Session) Step() bool {
-	defer stdlog.Swap(stdlog.Swap(s.logSink))
+	outer := stdlog.Swap(s.logSink)
+	defer func() { stdlog.Swap(outer) }()
 	return s.step()
 }
 
@@ -241,7 +242,8 @@ func (s *Session) continues() bool {
 
 // To advances the run to time t and reports whether the run continues.
 func (s *Session) To(t time.Duration) bool {
-	defer stdlog.Swap(stdlog.Swap(s.logSink))
+	outer := stdlog.Swap(s.logSink)
+	defer func() { stdlog.Swap(outer) }()
 	for {
 		if at, more := s.simulator.Next(); !more || at > t {
 			return more && !s.over
