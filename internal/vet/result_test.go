@@ -21,8 +21,8 @@ func TestFiveFindingsAreShownWithEachSeriousKindFirst(t *testing.T) {
 }
 
 func TestIDsRankAfterRandomnessAndRaiseNoDoubt(t *testing.T) {
-	r := Result{Findings: []Finding{{Category: "ids", File: "a.go", Line: 1}, {Category: "random", File: "a.go", Line: 2}}}
-	if got := r.Suspects(); got != "a.go:2 (random), a.go:1 (ids)" || r.Doubt() != "" {
+	r := Result{Findings: []Finding{{Rule: "clock", Category: "ids", File: "a.go", Line: 1}, {Rule: "clock", Category: "random", File: "a.go", Line: 2}}}
+	if got := r.Suspects(); got != "a.go:2 (clock), a.go:1 (clock)" || r.Doubt() != "" {
 		t.Errorf("the suspects are %q, and the doubt is %q", got, r.Doubt())
 	}
 }
