@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"flag"
 	"testing"
 	"time"
 
@@ -25,9 +26,19 @@ func Fuzz(f *testing.F, c Cluster) {
 		}
 		out, _ := c.run(o, "")
 		if failed := c.outcome(&out); failed != "" && (out.Err != nil || !sim.Vacuous(&out)) {
+			if !isFuzzWorker() {
+				c.checkSource(t)
+			}
 			t.Errorf("seed %d: %s\n%s\n%s", seed, failed, c.recordedReport(t, o, &out), replayCommand(t, c.options(seed), o))
 		}
 	})
+}
+
+// isFuzzWorker reports whether go test -fuzz has started this process. It allows one input only 10 s, which may be too
+// short for checking the source. The source is checked when the failing input is run again.
+func isFuzzWorker() bool {
+	f := flag.Lookup("test.fuzzworker")
+	return f != nil && f.Value.String() == "true"
 }
 
 // shaped returns the options of a run that the fuzzer chose. An empty shape changes nothing.

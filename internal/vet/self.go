@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -69,54 +68,75 @@ func Wait() Result {
 	return result
 }
 
-// cached is the stored result for one executable. It also depends on the files, because a new comment in one of them may
-// leave the executable unchanged.
-type cached struct {
-	Result Result
-	Files  []string
-	Digest []byte // the hash of the files' contents
+// progress is the stored state of the check of one executable. It also depends on the files, because a new comment in one
+// of them may leave the executable unchanged. A check that cannot finish keeps its Source, and so gives up faster next time.
+type progress struct {
+	Source   Source
+	Digest   []byte // the hash of Source.Files
+	Finished bool
+	Findings []Finding
 }
 
 // cachedMax is the number of executables whose results are kept.
 const cachedMax = 256
 
 func checkSelf(info *debug.BuildInfo, mainFile string) (Result, error) {
-	self := recording.Self("")
-	path := filepath.Join(cacheDir("vetted"), self.Build+".json")
-	var old cached
-	if text, err := os.ReadFile(path); err == nil && json.Unmarshal(text, &old) == nil && bytes.Equal(old.Digest, digest(old.Files)) {
-		return old.Result, nil
+	self, here := recording.Self(""), ""
+	if !filepath.IsAbs(mainFile) { // With -trimpath, copies of a project give the same executable.
+		here, _ = os.Getwd()
 	}
-	src, err := ownSource(info, mainFile, self.Path)
-	if err != nil || src.inEddy {
+	path := filepath.Join(cacheDir("vetted"), keyOf(self.Build, here)+".json")
+	var p progress
+	text, err := os.ReadFile(path)
+	isCurrent := err == nil && json.Unmarshal(text, &p) == nil && bytes.Equal(p.Digest, digest(p.Source.Files))
+	if isCurrent && p.Finished {
+		return Result{Dir: p.Source.Dir, Findings: p.Findings}, nil
+	}
+	if _, err := exec.LookPath("go"); err != nil {
+		return Result{}, errors.New("go is not on the PATH")
+	}
+	// Listing the source takes longer than a short simulation, so first look at the files that are known.
+	if err := unchangedSince(self.Built, append([]string{mainFile}, p.Source.Files...)); err != nil {
 		return Result{}, err
 	}
-	fresh := cached{Result: Result{Dir: src.Dir}, Files: src.files, Digest: digest(src.files)}
-	if err := src.unchangedSince(self.Built); err != nil {
-		return Result{}, err
+	if !isCurrent {
+		src, err := ownSource(info, mainFile, self.Path)
+		if err != nil || src.inEddy {
+			return Result{}, err
+		}
+		p = progress{Source: *src, Digest: digest(src.Files)}
 	}
-	tool, err := src.BuildTool("")
-	if err != nil {
-		return Result{}, err
-	}
-	out, err := src.run(exec.Command(tool, slices.Concat([]string{"-own"}, src.Flags, src.Packages)...))
-	// The first build of the tool takes long enough for an edit.
-	if err := cmp.Or(src.unchangedSince(self.Built), err, json.Unmarshal(out, &fresh.Result.Findings)); err != nil {
-		return Result{}, err
-	}
-	text, err := json.Marshal(fresh)
+	p.Findings, err = p.Source.analyse(self.Built)
+	p.Finished = err == nil
+	text, _ = json.Marshal(p) // All of its types can be encoded.
 	writeCache(path, text)
 	gobuild.KeepNewest(filepath.Dir(path), cachedMax)
-	return fresh.Result, err
+	return Result{Dir: p.Source.Dir, Findings: p.Findings}, err
+}
+
+// analyse runs eddyvet on the source of a program that was built at the given time.
+func (src Source) analyse(built time.Time) (findings []Finding, err error) {
+	if err := unchangedSince(built, src.Files); err != nil {
+		return nil, err
+	}
+	src.hurried = true
+	tool, err := src.BuildTool("")
+	if err != nil {
+		return nil, err
+	}
+	out, err := src.offline().run(exec.Command(tool, slices.Concat([]string{"-own"}, src.Flags, src.Packages)...))
+	// The first build of the tool takes long enough for an edit.
+	if err := cmp.Or(unchangedSince(built, src.Files), err); err != nil {
+		return nil, err
+	}
+	err = json.Unmarshal(out, &findings)
+	return findings, err
 }
 
 // ownSource finds the source of the running program.
 func ownSource(info *debug.BuildInfo, mainFile, executable string) (*Source, error) {
-	if _, err := exec.LookPath("go"); err != nil {
-		return nil, errors.New("go is not on the PATH")
-	}
 	// With the settings of the program's own build, the types of its dependencies are in the build cache.
-	src := &Source{Dir: filepath.Dir(mainFile), hurried: true}
+	src := &Source{Dir: filepath.Dir(mainFile)}
 	for _, s := range info.Settings {
 		switch s.Key {
 		case "-tags", "-trimpath", "-race", "-gcflags":
@@ -151,21 +171,12 @@ func (src Source) locate(importPath string, dirs ...string) string {
 	return ""
 }
 
-func (src *Source) unchangedSince(built time.Time) error {
-	for _, path := range src.files {
-		if info, err := os.Stat(path); err != nil || info.ModTime().After(built) {
+// unchangedSince returns an error if one of the files is newer than the program.
+func unchangedSince(built time.Time, files []string) error {
+	for _, path := range files {
+		if info, err := os.Stat(path); err == nil && info.ModTime().After(built) {
 			return fmt.Errorf("%s is newer than the program; build it again", Relative(path))
 		}
 	}
 	return nil
-}
-
-func digest(files []string) []byte {
-	h := sha256.New()
-	for _, path := range files {
-		text, err := os.ReadFile(path)
-		fmt.Fprintln(h, len(text), err)
-		h.Write(text)
-	}
-	return h.Sum(nil)
 }

@@ -25,12 +25,13 @@ type Source struct {
 	Env   []string // for the go command
 	Flags []string // the build flags
 
-	hurried bool // downloads have a timeout
+	command string // the go command; empty for the one on the PATH
+	hurried bool   // downloads have a timeout
 
 	// [Source.List] sets these fields.
 	Packages []string // the program's own, without Eddy's and without downloaded ones
-	files    []string // the Go files of those packages
-	eddy     string   // the directory of Eddy's module, as the program's module or workspace resolves it
+	Files    []string // the Go files of those packages
+	Eddy     string   // the directory of Eddy's module, as the program's module or workspace resolves it
 	inEddy   bool     // the program is part of that module
 }
 
@@ -51,12 +52,12 @@ func (src *Source) List(args ...string) error {
 			return fmt.Errorf("read the output of go list: %w", err)
 		}
 		if p.ImportPath == modpath.Actor {
-			hasActors, src.eddy = true, p.Module.Dir
+			hasActors, src.Eddy = true, p.Module.Dir
 		} else if p.isOwn(root) {
 			src.inEddy = src.inEddy || p.Module.Path == modpath.Module
 			src.Packages = append(src.Packages, p.ImportPath)
 			for _, name := range p.GoFiles {
-				src.files = append(src.files, filepath.Join(p.Dir, name))
+				src.Files = append(src.Files, filepath.Join(p.Dir, name))
 			}
 		}
 	}
@@ -94,7 +95,9 @@ func (p *listedPackage) isOwn(root string) bool {
 }
 
 // Go runs the go command in the program's directory. If that fails, the error has its standard error.
-func (src *Source) Go(args ...string) ([]byte, error) { return src.run(exec.Command("go", args...)) }
+func (src *Source) Go(args ...string) ([]byte, error) {
+	return src.run(exec.Command(cmp.Or(src.command, "go"), args...))
+}
 
 func (src *Source) run(command *exec.Cmd) ([]byte, error) {
 	command.Dir = src.Dir

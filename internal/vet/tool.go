@@ -2,37 +2,28 @@ package vet
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strings"
 	"time"
 
 	"eddy/internal/actorkit/modpath"
 	"eddy/internal/gobuild"
 )
 
-// cacheDir returns a directory in Eddy's cache.
-func cacheDir(name string) string {
-	cache, err := os.UserCacheDir()
-	if err != nil {
-		cache = os.TempDir()
-	}
-	return filepath.Join(cache, "eddy", name)
-}
-
 // BuildTool returns the path of eddyvet. It prefers the version that belongs to the program's copy of Eddy: the one in
 // that directory, or the one that the program's module pins. The last resort is the given checkout, which may be empty.
 func (src *Source) BuildTool(checkout string) (string, error) {
-	hasTool := func(dir string) bool {
-		_, err := os.Stat(filepath.Join(dir, "main.go"))
-		return err == nil && filepath.IsAbs(dir)
-	}
-	dir := filepath.Join(src.eddy, "cmd", "eddyvet")
+	hasTool := func(dir string) bool { return filepath.IsAbs(dir) && isFile(filepath.Join(dir, "main.go")) }
+	dir := filepath.Join(src.Eddy, "cmd", "eddyvet")
 	if !hasTool(dir) {
 		pinned, _ := src.download("list", "-f", "{{.Dir}}", modpath.Module+"/cmd/eddyvet")
 		dir = string(bytes.TrimSpace(pinned))
@@ -43,23 +34,55 @@ func (src *Source) BuildTool(checkout string) (string, error) {
 	if !hasTool(dir) {
 		return "", errors.New("the source of eddyvet was not found; eddy new --help shows how to add it to go.mod, and go mod download fetches it")
 	}
+	return src.buildToolIn(dir)
+}
+
+// buildToolIn builds the copy of eddyvet in a directory.
+func (src *Source) buildToolIn(dir string) (string, error) {
 	// Eddyvet can read a program only if it is built with the same version of Go, or a later one.
-	root, err := src.Go("env", "GOROOT")
+	toolchain, err := src.Go("env", "GOROOT", "GOVERSION")
 	if err != nil {
 		return "", err
 	}
-	tool := Source{Dir: dir, Env: []string{"GOWORK=off", "GOFLAGS=-buildvcs=false", "GOOS=" + runtime.GOOS, "GOARCH=" + runtime.GOARCH}, hurried: src.hurried}
-	target := gobuild.Target{
-		Name: "for this machine", Go: filepath.Join(string(bytes.TrimSpace(root)), "bin", "go"), Env: tool.offline().Env,
-		Cache: cacheDir("eddyvet"), Paths: true, Quiet: true,
+	// The go command needs half a second to find that the tool is current, so a file in the cache names the last build.
+	index := filepath.Join(cacheDir("eddyvet"), keyOf(toolchain, runtime.GOOS, runtime.GOARCH, digest(toolFiles(dir)))+".txt")
+	if path, err := os.ReadFile(index); err == nil && isFile(string(path)) {
+		return string(path), nil
 	}
-	if path, err := target.Build(dir); err == nil {
-		return path, nil
+	root, _, _ := strings.Cut(string(toolchain), "\n")
+	tool := Source{
+		Dir: dir, command: filepath.Join(root, "bin", "go"), hurried: src.hurried,
+		Env: []string{"GOWORK=off", "GOFLAGS=-buildvcs=false", "GOOS=" + runtime.GOOS, "GOARCH=" + runtime.GOARCH},
 	}
 	if _, err := tool.download("list", "-deps", "."); err != nil {
 		return "", fmt.Errorf("the modules of eddyvet could not be downloaded; run go mod download in %s", dir)
 	}
-	return target.Build(dir)
+	target := gobuild.Target{Name: "for this machine", Go: tool.command, Env: tool.offline().Env, Cache: cacheDir("eddyvet"), Paths: true, Quiet: true}
+	path, err := target.Build(dir)
+	if err == nil {
+		writeCache(index, []byte(path))
+	}
+	return path, err
+}
+
+// toolFiles returns the files from which the copy of eddyvet in a directory is built.
+func toolFiles(dir string) (files []string) {
+	// The build reports a directory that cannot be read.
+	_ = fs.WalkDir(os.DirFS(dir), ".", func(path string, _ fs.DirEntry, _ error) error {
+		if filepath.Base(path) == "testdata" {
+			return fs.SkipDir
+		}
+		if path == "go.mod" || strings.HasSuffix(path, ".go") {
+			files = append(files, filepath.Join(dir, path))
+		}
+		return nil
+	})
+	return files
+}
+
+func isFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && !info.IsDir()
 }
 
 // A check that nobody has asked for must not hold up every run on a network that does not respond.
@@ -80,7 +103,7 @@ func (src *Source) download(args ...string) ([]byte, error) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), downloadTimeout)
 	defer cancel()
-	command := exec.CommandContext(ctx, "go", args...)
+	command := exec.CommandContext(ctx, cmp.Or(src.command, "go"), args...)
 	command.WaitDelay = time.Second // Git may outlive the go command.
 	out, err = src.run(command)
 	if ctx.Err() != nil {
@@ -93,10 +116,4 @@ func (src *Source) download(args ...string) ([]byte, error) {
 func (src Source) offline() *Source {
 	src.Env = slices.Concat(src.Env, []string{"GOPROXY=off", "GONOPROXY=none"})
 	return &src
-}
-
-// writeCache writes a file in the cache. It ignores errors, because the check works without the cache.
-func writeCache(path string, data []byte) {
-	_ = os.MkdirAll(filepath.Dir(path), 0o755)
-	_ = os.WriteFile(path, data, 0o644)
 }

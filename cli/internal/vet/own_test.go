@@ -88,6 +88,9 @@ func TestMisleadingHabitsPutTheVerdictInDoubt(t *testing.T) {
 		return text
 	}
 	expect("PATH= "+simulate, "not checked.*go is not on the PATH", "^broadcast: valid$")
+	expect("GOMODCACHE='"+t.TempDir()+"' "+simulate, "not checked", "^broadcast: valid$")
+	// A check that was skipped is made once that is possible.
+	expect("touch -t 203701010000 misleading.go; "+simulate+"; touch -r main.go misleading.go", "not checked.*misleading.go is newer")
 
 	marks := expect("grep -n '// habit ' misleading.go", "global")
 	for _, mark := range regexp.MustCompile(`(?m)^(\d+):.* (\w+)$`).FindAllStringSubmatch(marks, -1) {
@@ -100,6 +103,7 @@ func TestMisleadingHabitsPutTheVerdictInDoubt(t *testing.T) {
 	expect(simulate+" --stalls on -- --habit global --forget", `--quiet --seed 8 --bin \. -- serve broadcast --habit global --forget$`)
 	expect(simulate+" --no-actor-checks", "^broadcast: valid$")
 	expect("PATH= "+simulate, "may be wrong") // The result has been kept.
-	expect("TMPDIR=$PWD GOTMPDIR='"+t.TempDir()+"' go test -vet=off -tags misleading", "INVALID.*may be wrong", "Cluster.Program")
+	expect("TMPDIR=$PWD GOTMPDIR='"+t.TempDir()+"' go test -vet=off -tags misleading",
+		"(?s)FAIL: TestFails.*Cluster.Program.*INVALID[^\n]*may be wrong.*FAIL: FuzzFails.*INVALID[^\n]*may be wrong")
 	expect("echo >>main.go; touch -t 202001010000 node; "+simulate, "not checked.*is newer than the program", "^broadcast: valid$")
 }
