@@ -97,9 +97,11 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 	if len(o.Meta.Next) > 0 {
 		row.Command = o.Meta.Next[0].Command
 	}
-	row.findings = findingsOf(o)
+	for _, f := range findingsOf(o) {
+		row.add(f)
+	}
 	row.cause, row.dir = oneLine(cause), o.Meta.Dir
-	row.derive()
+	row.Line = standard().Format(&row)
 	return row
 }
 

@@ -170,3 +170,14 @@ func TestChallengeThatMissesOnlyAnAddedTargetIsCalledSolved(t *testing.T) {
 		t.Errorf("status %d: %s", row.Status, got)
 	}
 }
+
+func TestRowKeepsWhatItsCallerHasSet(t *testing.T) {
+	row := Row{Challenge: "5c", Solved: true, Status: 1, Findings: []string{"It is stale."}, Evidence: []string{"sim --strict"}}
+	row.AddFurther("It races.", "sim --seed 9")
+	if !slices.Equal(row.Findings, []string{"It is stale.", "It races."}) || !slices.Equal(row.Evidence, []string{"sim --strict"}) {
+		t.Errorf("the row is %+v", row)
+	}
+	if got := Summary([]Row{row}, 1); !strings.Contains(got, "unofficial target: 5c") {
+		t.Error(got)
+	}
+}

@@ -39,12 +39,8 @@ func findingsOf(o *testbench.Outcome) (all []finding) {
 // Add adds the finding of a further run, and the command that shows it. kind is the phrase under which [Summary] lists
 // the challenge, such as "not deterministic".
 func (r *Row) Add(kind, text, command string) {
-	at := len(r.findings)
-	if at > 0 && r.findings[at-1].kind == ofFurtherSeed && kind != ofFurtherSeed {
-		at-- // FindingCommand belongs to the last finding.
-	}
-	r.findings = slices.Insert(r.findings, at, finding{kind, text, command})
-	r.derive()
+	r.add(finding{kind, text, command})
+	r.Line = standard().Format(r)
 }
 
 // AddFurther adds the result of the runs with further seeds: a finding and the command that reproduces it or, if command
@@ -57,19 +53,21 @@ func (r *Row) addOrWarn(kind, text, command string) {
 		return
 	}
 	r.Warnings = append(r.Warnings, text)
-	r.derive()
+	r.Line = standard().Format(r)
 }
 
-// derive sets the exported fields that depend on the list of findings.
-func (r *Row) derive() {
-	r.Findings, r.Evidence = nil, nil
-	for _, f := range r.findings {
-		r.Findings = append(r.Findings, f.text)
-		if f.kind == ofFurtherSeed {
-			r.FindingCommand = f.command
-		} else if f.command != "" && !slices.Contains(r.Evidence, f.command) {
-			r.Evidence = append(r.Evidence, f.command)
-		}
+// add adds a finding to the list, and to the exported fields. Those may already have entries that the list does not,
+// if the caller has set them or decoded the row from JSON.
+func (r *Row) add(f finding) {
+	following := 0
+	if r.FindingCommand != "" && f.kind != ofFurtherSeed {
+		following = 1 // FindingCommand belongs to the last finding.
 	}
-	r.Line = standard().Format(r)
+	r.findings = slices.Insert(r.findings, max(0, len(r.findings)-following), f)
+	r.Findings = slices.Insert(r.Findings, max(0, len(r.Findings)-following), f.text)
+	if f.kind == ofFurtherSeed {
+		r.FindingCommand = f.command
+	} else if f.command != "" && !slices.Contains(r.Evidence, f.command) {
+		r.Evidence = append(r.Evidence, f.command)
+	}
 }

@@ -43,8 +43,12 @@ func (r *Row) hasFailed() bool { return r.Status != 0 && !r.Solved }
 // remarks returns the phrases under which the summary lists a row, apart from its failure. It may repeat a phrase.
 func (r *Row) remarks() (all []string) {
 	if !r.hasFailed() {
+		const unofficial = "missed only an unofficial target"
 		for _, t := range r.missed {
-			all = append(all, "missed only an unofficial target ("+bound(t)+")")
+			all = append(all, unofficial+" ("+bound(t)+")")
+		}
+		if r.Status != 0 && r.missed == nil { // The caller has made the row itself.
+			all = append(all, unofficial)
 		}
 		for _, f := range r.findings {
 			all = append(all, f.kind)
