@@ -133,9 +133,4 @@
 // Outside its tests, this project imports neither sync nor sync/atomic; a test enforces that. Go implements channels
 // with locks and atomic operations, so this is a rule about how code is written and not a claim that it is lock-free.
 // docs/decisions/channels.md lists the places where the runtime goes beyond plain channels.
-//
-// # Shards with files
-//
-// Another number of shards gives most keys another owner. If your shards write files of their own instead, protect the
-// number with actor.Fixed(actor.Shards(4), reason).
 package actor

@@ -3,7 +3,6 @@ package cli
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -102,8 +101,8 @@ func TestPlainLinesWithCausesAreFollowedButAreNotRecords(t *testing.T) {
 	}
 	eddytest.ExpectMatches(t, eddytest.Output(t, "trace", dir), `on n0: mine: "a"`)
 	expectOmitted(t, "mine", dir, "trace --json", "trace --tail --event log --json")
-	if _, err := exec.LookPath("sqlite3"); err != nil {
-		t.Skip("the tables need sqlite3")
+	if !hasSQLite() {
+		return
 	}
 	query := `select (select count(*) from records where event like 'mine%') n, text from logs where level is null`
 	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --sql", query, dir), `n text 0 mine: "a"`)

@@ -119,6 +119,4 @@
 // interval, and a node that has never had a reply waits 5 s before it looks for another route.
 //
 // With CRDT and --data, each start of a node that then accepts an add leaves about 30 bytes in every journal.
-//
-// An add that would overflow 64 bits gets error 22.
 package counter

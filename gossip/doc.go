@@ -180,9 +180,7 @@
 //   - With --ack each, a node that resumes after a pause acknowledges every retransmission that has piled up, in one
 //     burst.
 //   - With --data, a peer's message that finds the journal's queue full is acknowledged only when it is retransmitted.
-//
-// paced relays only over links that work in both directions.
-//
-// With push-pull, each value crosses every link about once, so bytes and memory grow with the square of a mesh's size.
-// Above about 100 nodes, choose --topology grid. Values also spread slowly while most nodes are down.
+//   - With paced, a node relays only over links that work in both directions.
+//   - With push-pull, each value crosses every link about once, so bytes and memory grow with the square of a mesh's
+//     size. Above about 100 nodes, choose --topology grid. Values also spread slowly while most nodes are down.
 package gossip

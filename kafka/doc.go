@@ -96,18 +96,20 @@
 // the rules and their limits. So does a node whose journal is from another history; see arbiter.go there. Any other
 // request that cannot be completed before its client gives up gets error 0, a timeout, and may have taken effect.
 //
-// An empty node delays its reply to init by up to 2.2 s while it waits for its peers. If no majority of nodes shares
-// one history, all starting nodes reject requests.
+// A starting node must reach a majority, which takes about eight messages to and from each peer. An empty node delays
+// its reply to init by up to 2.2 s while it waits for them. If no majority of nodes shares one history, all starting
+// nodes reject requests.
 //
-// In a poll's reply, each key that has entries gets at least one, unless the whole reply would then exceed both
-// --poll-bytes and 1 MiB. In that case, the keys take turns as the consumer advances. An entry that exceeds the limit
-// is returned alone. With cas and fallback, keys that a poll cannot read from lin-kv within a second come from the
-// node's cache. Links retransmit entries after --retry, or later if the measured round trips are longer.
+// A poll returns at most --poll-count entries and --poll-bytes bytes, divided evenly among its keys. Each key that has
+// entries gets at least one, unless the whole reply would then exceed both --poll-bytes and 1 MiB. In that case, the
+// keys take turns as the consumer advances, so poll until the reply is empty. An entry that exceeds the limit is
+// returned alone. With cas and fallback, keys that a poll cannot read from lin-kv within a second come from the node's
+// cache. Links retransmit entries after --retry, or later if the measured round trips are longer.
 //
 // With leaderless and owner, --retry must be long enough for the round trips, because a node asks the others for the
 // entries of a peer that seems absent. Otherwise, a node may do this once for each healthy peer after the last write,
-// which takes about the timeout and five latencies each time. Nothing is lost, but 13 nodes with a mean latency of 2.5
-// s can take minutes to fall silent.
+// which takes about the timeout and five latencies each time. Nothing is lost, but 13 nodes with a mean latency of
+// 2.5 s can take minutes to fall silent.
 //
 // If latencies vary by more than --window, batches overtake each other. Reporting and filling the gaps costs up to
 // about one more message per window and peer.
@@ -115,9 +117,4 @@
 // After a restore, a send may reuse an offset from the newer backup of a node that is still down. The late node then
 // either rejects requests, or serves its own entry and logs "an offset was assigned twice". Replacing that node keeps
 // the send and discards the backup's entry.
-//
-// A poll returns at most --poll-count entries and --poll-bytes bytes, divided evenly among its keys. A reply that would
-// be too large omits some keys, so poll until the reply is empty.
-//
-// A starting node must reach a majority. That takes about eight messages to and from each peer.
 package kafka

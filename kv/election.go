@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"math/rand/v2"
 
-	"eddy/internal/actorkit/nodestate"
-
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
+
+	"eddy/internal/actorkit/nodestate"
 )
 
 // election decides when this replica campaigns, and when it withholds its vote.

@@ -48,6 +48,10 @@
 //
 // # Replaced nodes
 //
+// After a second without contact to its server, a node holds its messages for another second, to find out whether it
+// has been replaced. On a starved machine or a very slow link, such gaps can follow each other, and the node then
+// serves nothing.
+//
 // A replaced node that is cut off may still acknowledge writes, which stay on its disk. When it returns, it is only
 // sure to exit in time if:
 //
@@ -56,17 +60,11 @@
 //     Until they reply, the old node keeps serving, and if it has restarted, it may keep its ID;
 //   - no node runs an earlier release. If one does, make sure that the old machine cannot return.
 //
-// After a second without contact to its server, a node holds its messages for another second, to find out whether it
-// has been replaced. On a starved machine or a very slow link, such gaps can follow each other, and the node then
-// serves nothing.
-//
-// # Sizes
+// # Limits
 //
 // A message between nodes can be 64 MiB long. Client requests, replies and each value in JetStream's services are
 // limited by the server's max_payload: 8 MiB for the embedded server, and by default 1 MiB for others. A longer reply,
 // such as the read of a large set, becomes error 13.
 //
-// # Failures during a test
-//
-// If NATS loses a node's input or output, or a worker is silent for 10 seconds, the test stops with "could not run".
+// If NATS loses a node's input or output, or a worker is silent for 10 seconds, a test stops with "could not run".
 package remote

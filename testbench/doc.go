@@ -72,14 +72,13 @@
 //
 // # Rare differences from Maelstrom
 //
+// Eddy retries the requests that are still failing at the end of a run. These retries begin after a second. They appear
+// in traces, but not in the history or the metrics.
+//
 // What goes wrong after the history is complete is only a finding. An exit or a protocol error within a second of the
-// last operation still counts, and so does an earlier silence that outlasts the retries.
+// last operation still counts, and so does an earlier silence that outlasts the retries. A history does not show
+// crashes or most protocol errors, so eddy check only warns about a run that had them.
 //
 // Maelstrom has one schedule for --nemesis kill,pause, while Eddy has one for each, and so twice as many faults. Only
 // Maelstrom also targets a random set of nodes.
-//
-// A history does not show crashes or most protocol errors, so eddy check only warns about such a run.
-//
-// Eddy retries the requests that are still failing at the end of a run. These retries begin after a second. They appear
-// in traces, but not in the history or the metrics.
 package testbench

@@ -3,18 +3,19 @@
 // [Store.Names] lists the runs without opening their files. [Store.Run] reads one run and caches it until its files
 // change, so that a page with thousands of runs is cheap to reload.
 //
-// In run.json, started is the wall-clock start time, and sizes lets eddy trace and eddy check notice a truncated
-// history or messages.jsonl. prefix marks a traced rerun that covers only the start of its run.
+// # Details of the files
 //
-// The excess latency is computed for up to 256 nodes, and leaves out the head-of-line wait.
+// In run.json, started is the wall-clock start time, and sizes lets eddy trace and eddy check notice a truncated
+// history or messages.jsonl. The key prefix marks a traced rerun that covers only the start of its run.
 //
 // The directory traced-start holds such a rerun. eddy top uses it, and eddy trace shows the actors' records if it is
 // given that directory. Only the run itself shows that something never happened.
 //
 // messages.jsonl shortens some bodies. Client requests over 64 KiB, except the first of each type, have body_bytes
-// instead of their content. Replies with a long list have body_bytes and only the new elements.
+// instead of their content. Replies with a long list have body_bytes and only the new elements. Once the history and
+// messages reach --store-max, only one message in 1,000 is recorded.
 //
-// Once the history and messages reach --store-max, only one message in 1,000 is recorded.
+// The excess latency in the results is computed for up to 256 nodes, and leaves out the head-of-line wait.
 package stored
 
 import (

@@ -1,10 +1,9 @@
 // Package tables turns the model of a run into the tables of an SQLite database, and queries them. It runs the program
 // sqlite3, because an embedded engine would add a quarter or more to the time of the first build.
 //
-// The database is always new, and in a temporary directory. A query runs in a second process that has opened it
-// read-only and in safe mode, so the query can write no file and start no program.
-//
-// It has only the tables and columns that the query names. Eddy never opens a database that it has not just built.
+// The database is always new, and in a temporary directory. It has only the tables and columns that the query names.
+// The query runs in a second process that has opened it read-only and in safe mode, so it can write no file and start
+// no program.
 //
 // # Limits
 //

@@ -31,21 +31,14 @@
 //     can still take minutes.
 //   - At latency 0, each repeated round trip takes 0.5 ms, and up to 8 ms if it seems to serve no client. Tasks have
 //     shorter delays. A loop that keeps getting errors is stopped once a client has timed out.
-//
-// Syncs by C code or unix.Sync are not detected.
-//
-// Neither engine has subprocesses, or flips bits on disk. WebAssembly has goroutines, but no signals and no C or Rust
-// threads.
-//
-// A run may not be reproducible if a library computes for more than 5 s.
-//
-// The clock starts at 2025-01-01. If a program needs a later date, for example because it has an epoch for IDs, set the
-// clocks ahead with --actions '0s skew n0,n1,n2 87600h'.
-//
-// In WebAssembly, goroutines pause at the statements of local modules, and within their map writes and updates such as
-// n++, but not in Eddy's runtime, and they have no priorities. A handler's time.Sleep counts as its time, but in
-// WebAssembly as a pause while another goroutine is paused.
-//
-// --service-time applies to the program as a whole, so give its actors a time with --actor ':service-time=1ms'. A
-// handler's time.Sleep and its file syncs also count as its time.
+//   - Neither engine flips bits on disk, or detects the syncs of C code or unix.Sync. WebAssembly has goroutines, but
+//     no threads of C or Rust.
+//   - A run may not be reproducible if a library computes for more than 5 s.
+//   - The clock starts at 2025-01-01. If a program needs a later date, for example because it has an epoch for IDs, set
+//     the clocks ahead with --actions '0s skew n0,n1,n2 87600h'.
+//   - In WebAssembly, goroutines have no priorities. They pause at the statements of local modules, and within their
+//     map writes and updates such as n++, but not in Eddy's runtime.
+//   - --service-time applies to the program as a whole, so give its actors a time with --actor '**:service-time=1ms'. A
+//     handler's time.Sleep and its file syncs also count as its time. In WebAssembly, a sleep counts as a pause instead
+//     while another goroutine is paused.
 package guest

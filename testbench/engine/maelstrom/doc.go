@@ -20,5 +20,5 @@
 // If you copy a kafka history of 0.2.3, keep history.txt next to history.edn, which omits the results of the final
 // polls.
 //
-// A late reply after the last operation is harmless.
+// The review accepts a late reply that follows the last operation.
 package maelstrom

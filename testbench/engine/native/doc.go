@@ -63,6 +63,12 @@
 // Unlike on Linux, TCP has no congestion control, its buffers fill at slightly different sizes, and TCP_INFO holds only
 // the state. GOMAXPROCS stays 1, files have real modification times, and /proc/PID is missing.
 //
+// TCP splits and joins writes at boundaries drawn from the seed, and ulimit -n limits the open files. C code (cgo)
+// needs --race and runs outside the simulator, so any socket that it opens is real.
+//
+// Running code consumes virtual time only in pauses and file syncs. The clock starts at 2025-01-01, but certificates
+// issued after that date are accepted.
+//
 // # The protocol
 //
 // The simulator and the process take turns on two pipes. The simulator grants a step: the current time, new input and
@@ -83,15 +89,4 @@
 //  3. Run `GOTOOLCHAIN=go1.N.0 EDDY_CHECK=1 go test -tags check ./testbench/engine/native`. It runs every test
 //     program twice for each seed and compares the messages, and it checks the behaviour of sockets.
 //  4. Update fallbackToolchains and the versions in .ci/run, and eddypoints/maps.go in package points.
-//
-// # C code, time and files
-//
-// C code (cgo) needs --race and runs outside the simulator, so any socket that it opens is real.
-//
-// Time is virtual. Running code consumes virtual time only in pauses and file syncs. The clock starts at 2025-01-01,
-// but certificates issued after that date are accepted.
-//
-// ulimit -n limits open files.
-//
-// TCP splits and joins writes at boundaries drawn from the seed.
 package native

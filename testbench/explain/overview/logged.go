@@ -45,7 +45,8 @@ type logKey struct {
 func newLogCounter() *logCounter { return &logCounter{counts: make(map[logKey]*logged)} }
 
 func (c *logCounter) add(e *trace.Record) error {
-	if c.hasPanic = c.hasPanic || e.Kind == trace.Panic; !isAlarming(e.Level) || logline.IsPlain(e.Raw) {
+	c.hasPanic = c.hasPanic || e.Kind == trace.Panic
+	if !isAlarming(e.Level) || logline.IsPlain(e.Raw) {
 		return nil
 	}
 	k := logKey{strings.ToLower(e.Level), jsontext.Unescape([]byte(e.Kind)), slices.Contains(trace.Kinds(), e.Kind) && logline.FromRuntime(e.Raw)}

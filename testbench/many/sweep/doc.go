@@ -64,19 +64,14 @@
 // Processes run one cluster at a time, and bench alternates between the configurations, so that changes in the
 // machine's speed affect all of them. Maelstrom ignores seeds, so its runs do not get the same operations.
 //
-// In the simulator, a capacity search ends at 50,000 operations per second.
+// In the simulator, a capacity search ends at 50,000 operations per second. With processes, the load generator shares
+// the machine with the nodes. If it is the bottleneck, the throughput is marked as a lower bound, and the rows may get
+// no ranks.
 //
-// Bench and the summary add up a shard's load over the whole run, so they miss a busy key that moves between shards.
-//
-// Bench, eddy top and the summary name a shard that is much busier than the others. They compare handler time, or the
-// number of messages if handlers are quick.
+// Bench, eddy top and the summary of a trace name a shard that is much busier than the others. They compare handler
+// time, or the number of messages if handlers are quick. Bench and the summary add up a shard's load over the whole
+// run, so they miss a busy key that moves between shards.
 //
 // --benchstat writes each run. It omits rows that a search has discarded, and benchstat shows medians without marks on
 // lower bounds.
-//
-// The load generator shares the machine with the nodes. If it is the bottleneck of a capacity search, the throughput is
-// marked as a lower bound, and the rows may get no ranks.
-//
-// Rows are also ranked by the share of the load that they served. A difference of 1 % is enough here if the worse row
-// also fails twice as often.
 package sweep
