@@ -12,6 +12,7 @@ import (
 	"eddy/actor/node/internal/tracing"
 	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/nodestate"
+	"eddy/internal/actorkit/schedule"
 	"eddy/internal/peer/handover"
 )
 
@@ -56,8 +57,9 @@ type Node struct {
 	// now reads the same clock as Elapsed, but its results are not recorded for replay. Use it only where the time does
 	// not affect the behaviour of an actor.
 	now          func() time.Duration
-	recorded     bool          // the node is being recorded or replayed
-	observations *observations // nil unless the node is simulated
+	recorded     bool             // the node is being recorded or replayed
+	observations *observations    // nil unless the node is simulated
+	control      schedule.Control // nil unless the node is simulated
 
 	anyForm      wire.AnyForm // see DecodeAny
 	anyWarning   warningToken // see warnOfRawAny; nil once the service has called DecodeAny

@@ -116,6 +116,11 @@ func (o *origin) finish(t tie, typ string, fields any, failed bool) {
 		return
 	}
 	n, now := o.node, time.Duration(0)
+	if n.control != nil && n.control.IsStray() {
+		copied := *o
+		n.control.RelaySend(func() { copied.finish(t, typ, fields, failed) })
+		return
+	}
 	kernel.Untie(t)
 	if o.typ == handover.Type+"_ok" {
 		n.reportStatus(fields)

@@ -13,6 +13,7 @@ import (
 	"eddy/actor/node/internal/nodelog"
 	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/actorkit/overrides"
+	"eddy/internal/actorkit/schedule"
 )
 
 // Simulated represents a simulated node, which runs in an [actor.Simulator]. It parses, handles and writes messages
@@ -93,6 +94,7 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 	s.connectEdge(sink, substitutesTo(sink))
 	kernel.SystemOf(s.sys).BeforeDone(s.afterActors)
 	s.in.node.disk, s.in.node.observations = s.options.Disk, newObservations()
+	s.in.node.control = schedule.Of(w)
 	s.in.node.state().LineMax = s.options.LineMax
 	kernel.SystemOf(s.sys).Executor().(loggingHost).OnLog(s.logStandard)
 	return s

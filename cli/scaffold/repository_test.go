@@ -116,7 +116,14 @@ func TestProjectOfARepositoryBuildsOnAnotherMachine(t *testing.T) {
 	r.run(t, pinned, `! grep -rF "$CHECKOUT" . && grep -q `+testRepository+` go.sum`)
 	r.run(t, pinned, "go list -deps -test . tool") // This fetches the packages, and verifies them against go.sum.
 	if *compile {
-		r.run(t, pinned, "go build -o node . && ./node sim echo --time-limit 1 --no-store")
+		const simulate = "go build -o node . && ./node sim echo --time-limit 1 --no-store"
+		if text := r.run(t, pinned, simulate); strings.Contains(text, "rules for actors") {
+			t.Errorf("the source is not checked, or has findings:\n%s", text)
+		}
+		const habit = `package main; import ("time"; "eddy/actor/node/task"); func habit(*task.Task) { time.Now() }`
+		if text := r.run(t, pinned, "echo '"+habit+"' >habit.go && "+simulate+" && rm habit.go"); !strings.Contains(text, "because habit.go:1") {
+			t.Errorf("the verdict is not in doubt:\n%s", text)
+		}
 		r.run(t, pinned, "go build -o eddyvet eddy/cmd/eddyvet && go vet -vettool=./eddyvet ./...")
 	}
 	r.run(t, pinned, "go mod vendor && GOPROXY=off GONOPROXY=none go list -deps -test . tool && rm -r vendor")

@@ -24,7 +24,7 @@
 // and Message, sorted by position. The exit status is 0 even with findings, and 2 if the packages cannot be loaded.
 // These categories distinguish findings within a rule; any other is empty or the name of the rule:
 //
-//	goroutine  a node's goroutine waits on the wall clock (clock)
+//	goroutine  a node's goroutine waits on the wall clock or sends a message (clock)
 //	ids        a node makes IDs with a library that ignores the simulation's seed (clock)
 //	random     randomness ignores the simulation's seed (clock)
 //	service    a node modifies memory that all simulated nodes share (globals)
@@ -39,7 +39,7 @@
 //
 // A node's code consists of the functions that take a Node or a Task, and the functions and actors that they use.
 // Eddyvet assumes that a service function serves several nodes. It misses:
-//   - a goroutine that does not wait on the wall clock, or that main or init starts;
+//   - a goroutine that neither waits on the wall clock nor sends a message, or that main or init starts;
 //   - the wall clock in a function for node.Handle, and context.WithTimeoutCause and WithDeadlineCause;
 //   - a logger or writer for os.Stdout that is created outside the node's code;
 //   - shared state that reaches an actor in a message, through an interface in its fields, or through a function of

@@ -39,11 +39,26 @@ func (f Finding) kind() string { return cmp.Or(f.Category, f.Rule) }
 // isSerious reports whether the finding can change the verdict of nodes that share a process.
 func (f Finding) isSerious() bool { return slices.Contains(seriousKinds, f.kind()) }
 
+func (f Finding) isOfSharedVariable() bool { return f.Rule == "globals" }
+
 func (f Finding) position() string { return Relative(f.File) + ":" + strconv.Itoa(f.Line) }
 
-// ranked returns one finding for each line, with the serious ones first. Within either half the kinds take turns, so
-// that many uses of one variable do not hide another problem.
+// ranked returns the findings of [Result.mixed], with the serious ones first.
 func (r Result) ranked() []Finding {
+	var serious, others []Finding
+	for _, f := range r.mixed() {
+		if f.isSerious() {
+			serious = append(serious, f)
+		} else {
+			others = append(others, f)
+		}
+	}
+	return append(serious, others...)
+}
+
+// mixed returns one finding for each line. The kinds take turns, so that many uses of one variable do not hide another
+// problem.
+func (r Result) mixed() []Finding {
 	byKind := slices.SortedStableFunc(slices.Values(r.Findings), func(a, b Finding) int {
 		return cmp.Compare(slices.Index(kinds, a.kind()), slices.Index(kinds, b.kind()))
 	})
@@ -56,9 +71,6 @@ func (r Result) ranked() []Finding {
 		seen[f.position()] = true
 		counts[f.kind()]++
 		turns[f] = counts[f.kind()]
-		if !f.isSerious() {
-			turns[f] += len(byKind)
-		}
 		all = append(all, f)
 	}
 	slices.SortStableFunc(all, func(a, b Finding) int { return cmp.Compare(turns[a], turns[b]) })
@@ -76,7 +88,7 @@ func (r Result) Doubt() string {
 // Suspects names the lines that can make a run irreproducible. It returns "" if there are none.
 func (r Result) Suspects() string {
 	var all []string
-	for _, f := range r.ranked() {
+	for _, f := range r.mixed() {
 		if len(all) < shownMax && !slices.Contains([]string{"stdout", "decoded", "ignore"}, f.kind()) {
 			all = append(all, f.position()+" ("+f.Rule+")")
 		}

@@ -33,3 +33,13 @@ func TestEddyItselfIsNeverChecked(t *testing.T) {
 		t.Errorf("the check has run: %+v", Wait())
 	}
 }
+
+func TestManyLocksDoNotHideTheOrderOfAMapAmongTheSuspects(t *testing.T) {
+	r := Result{Findings: []Finding{{Rule: "maporder", File: "main.go", Line: 99}}}
+	for line := range 2 * shownMax {
+		r.Findings = append(r.Findings, Finding{Rule: "blocking", File: "main.go", Line: line})
+	}
+	if got := r.Suspects(); !strings.Contains(got, "main.go:99 (maporder)") {
+		t.Errorf("the suspects are %s", got)
+	}
+}

@@ -68,6 +68,28 @@ func Wait() Result {
 	return result
 }
 
+// InTurns wraps a function that runs simulations, so that its calls take turns during the check, and also afterwards if
+// that has found a shared variable. Parallel runs that share a map would end the process before any report.
+func InTurns[R any](run func(job int) R) func(job int) R {
+	if len(started) == 0 {
+		return run
+	}
+	turn, free := make(chan struct{}, 1), make(chan struct{})
+	go func() {
+		if !slices.ContainsFunc(Wait().Findings, Finding.isOfSharedVariable) {
+			close(free)
+		}
+	}()
+	return func(job int) R {
+		select {
+		case turn <- struct{}{}:
+			defer func() { <-turn }()
+		case <-free:
+		}
+		return run(job)
+	}
+}
+
 // progress is the stored state of the check of one executable. It also depends on the files, because a new comment in one
 // of them may leave the executable unchanged. A check that cannot finish keeps its Source, and so gives up faster next time.
 type progress struct {

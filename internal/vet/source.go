@@ -3,6 +3,9 @@
 // [Start] checks the running program, whose simulated nodes share one process and therefore get the right verdict only
 // if they keep the rules for actors. It analyses only the program's own packages, so it does not see what a downloaded
 // module does, and it skips test files.
+//
+// A sweep uses one core during the check, and if the nodes share a package-level variable; see [InTurns]. Package simtest
+// checks only after a failure, so there a shared map can end the test with Go's error about concurrent map access.
 package vet
 
 import (

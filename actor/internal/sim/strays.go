@@ -2,8 +2,8 @@ package sim
 
 // A stray is a goroutine that a node has started against the rules, such as one with a ticker. It runs concurrently with
 // the simulator, and outlives the run, so its sends and calls would corrupt the simulator's state before any report could
-// name it. In a run of the test bench, the simulator makes those sends on its behalf, between two steps. Nothing protects
-// the other operations, such as spawning an actor or replying to a client.
+// name it. In a run of the test bench, the simulator makes those sends on its behalf, between two steps, and likewise its
+// replies and the writes to its node's log. Nothing protects the other operations, such as spawning an actor.
 
 import (
 	"context"
@@ -41,20 +41,36 @@ func (sim *Simulator) isStray() bool {
 
 // sendForStray passes a send to the simulator's goroutine.
 func (sim *Simulator) sendForStray(to *kernel.Actor, p kernel.Parcel) kernel.Delivery {
+	if !sim.relaySend(func() { sim.Send(to, p, kernel.Sender{}) }) {
+		return kernel.Stopped
+	}
+	return kernel.Accepted
+}
+
+// relaySend is like relay, and also reports the send as a violation.
+func (sim *Simulator) relaySend(send func()) bool {
 	callers := goroutine.Here()
-	send := func() {
+	return sim.relay(func() {
 		if sim.rules != nil {
 			sim.reportGoroutine(callers)
 		}
-		sim.Send(to, p, kernel.Sender{})
-	}
+		send()
+	})
+}
+
+// relay passes an operation of a stray to the simulator's goroutine, and reports whether there was space for it.
+func (sim *Simulator) relay(operation func()) bool {
 	select {
-	case sim.strays.sends <- send:
-		return kernel.Accepted
+	case sim.strays.sends <- operation:
+		return true
 	default:
-		return kernel.Stopped
+		return false
 	}
 }
+
+func (c *control) IsStray() bool          { return c.sim.isStray() }
+func (c *control) Relay(operation func()) { c.sim.relay(operation) }
+func (c *control) RelaySend(send func())  { c.sim.relaySend(send) }
 
 // strayCall is a blocking request of a stray, which waits in real time.
 type strayCall struct {

@@ -98,6 +98,7 @@ func TestMisleadingHabitsPutTheVerdictInDoubt(t *testing.T) {
 			expect("HABIT="+mark[2]+" "+command, "^("+verdict+").*may be wrong", `misleading.go:`+mark[1]+`\b`, `--bin .*serve broadcast`)
 		}
 	}
+	expect("HABIT=global GOMAXPROCS=4 "+simulate+" --rate 100 --seeds 16 --no-shrink", "^broadcast: .*may be wrong") // Parallel runs would crash.
 	expect(simulate+" --seeds 2; echo status $?", "^broadcast: valid, 2 of 2 seeds.*may be wrong", "status 0")
 	expect(simulate+" --strict-actors; echo status $?", "may be wrong", "status 0")
 	expect(simulate+" --stalls on -- --habit global --forget", `--quiet --seed 8 --bin \. -- serve broadcast --habit global --forget$`)

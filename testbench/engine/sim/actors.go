@@ -9,6 +9,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/internal/actorkit/schedule"
 	"eddy/internal/crashmodel"
 	"eddy/internal/disk"
 	"eddy/testbench/cluster/nemesis"
@@ -35,7 +36,7 @@ func (a Actors) Config(meta report.Meta) Config {
 		}
 		options := node.Options{Disk: disks[id].files.Open(), LineMax: a.LineMax, Reader: reader, Actors: a.Overrides, ClientTimeout: *clientTimeout}
 		if a.Logs != nil {
-			options.Log, options.Trace = a.Logs.logger(id), a.Trace
+			options.Log, options.Trace = a.Logs.logger(id, schedule.Of(w)), a.Trace
 			options.Trace.To = a.Logs.Records(id)
 		}
 		return node.Simulate(w, id, a.Service, func(l node.Line) { out(bytes.TrimSuffix(l.Data, []byte("\n"))) }, options)

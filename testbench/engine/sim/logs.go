@@ -13,6 +13,7 @@ import (
 	"go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
 
+	"eddy/internal/actorkit/schedule"
 	"eddy/internal/text/loggap"
 	"eddy/internal/text/logtimes"
 	"eddy/internal/text/overload"
@@ -80,14 +81,29 @@ func (l *Logs) addOutput(id string, text []byte) {
 }
 
 // logger returns a logger that writes to a node's log.
-func (l *Logs) logger(id string) *zap.Logger {
+func (l *Logs) logger(id string, control schedule.Control) *zap.Logger {
 	level := l.level
 	if l.dir == "" && !l.stderr && l.to == nil {
 		level = max(level, zapcore.WarnLevel) // Only the report reads these lines.
 	}
 	config := zap.NewProductionEncoderConfig()
 	config.TimeKey, config.EncodeTime, config.MessageKey = "time", zapcore.EpochNanosTimeEncoder, "event"
-	return zap.New(zapcore.NewCore(zapcore.NewJSONEncoder(config), l.of(id), level))
+	return zap.New(zapcore.NewCore(zapcore.NewJSONEncoder(config), confinedLog{l.of(id), control}, level))
+}
+
+// confinedLog lets the simulator write the lines of the goroutines that a node has started.
+type confinedLog struct {
+	*nodeLog
+	control schedule.Control
+}
+
+func (l confinedLog) Write(line []byte) (int, error) {
+	if !l.control.IsStray() {
+		return l.nodeLog.Write(line)
+	}
+	copied := bytes.Clone(line)
+	l.control.Relay(func() { _, _ = l.nodeLog.Write(copied) })
+	return len(line), nil
 }
 
 // note looks at a line of a node's log for the report.

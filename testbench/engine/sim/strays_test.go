@@ -7,6 +7,8 @@ import (
 	"sync"
 	"testing"
 
+	"go.uber.org/zap/zapcore"
+
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/task"
@@ -41,5 +43,30 @@ func TestGoroutinesOfANodeAreReportedAndDoNotCorruptTheRun(t *testing.T) {
 	out := s.Run()
 	if found := fmt.Sprint(out.Run.Violations); sim.Failure(&out) != "" || !strings.Contains(found, "strays_test.go") {
 		t.Errorf("the failure is %q, and the violations are %s", sim.Failure(&out), found)
+	}
+}
+
+func TestGoroutinesOfANodeMayReplyAndLog(t *testing.T) {
+	type request = node.Request[echoBody, echoBody]
+	s := echoes(func(n *node.Node) error {
+		receive := func(_ *actor.Context[request], r request) {
+			var goroutines sync.WaitGroup
+			for range 2 { // The client uses the first reply.
+				goroutines.Go(func() {
+					n.Log().Warn("replying")
+					r.Reply(r.Body)
+				})
+			}
+			goroutines.Wait()
+		}
+		owner := actor.Spawn(n, "owner", func(*actor.Context[request]) actor.Actor[request] { return actor.Func[request](receive) })
+		node.Handle(n, "echo", owner, func(r request) request { return r })
+		return nil
+	})
+	s.Options.Rate = 1000
+	lines := 0
+	out := sim.Run(s.Options, s.Config(sim.LogsTo(func(_ string, text []byte) { lines += strings.Count(string(text), "replying") }, zapcore.WarnLevel)))
+	if replies, found := out.Results.Stats.OKCount, fmt.Sprint(out.Run.Violations); replies < 100 || lines != 2*replies || !strings.Contains(found, "strays_test.go") {
+		t.Errorf("there are %d replies and %d lines, and the violations are %s", replies, lines, found)
 	}
 }

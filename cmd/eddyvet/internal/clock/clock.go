@@ -30,9 +30,10 @@ constructors and functions of type node.Service. With -fix, it replaces the
 calls that have an equivalent in a Context that is in scope.
 
 In a node, it also reports the common libraries for unique IDs, and goroutines
-that sleep or wait for a ticker or timer. A simulation does not wait for them.`,
+that sleep, wait for a ticker or timer, or send messages. A simulation does not
+wait for them.`,
 	Requires:  reach.Requires,
-	FactTypes: []analysis.Fact{new(nondeterministic), new(makesID), new(waits), new(startsWaiting)},
+	FactTypes: []analysis.Fact{new(nondeterministic), new(makesID), new(waits), new(sends), new(startsStray)},
 	Run:       run,
 }
 

@@ -1,6 +1,7 @@
 package clock
 
 import (
+	"cmp"
 	"go/token"
 	"go/types"
 	"slices"
@@ -18,27 +19,38 @@ type waits struct{ reach.Operation }
 
 func (*waits) AFact() {}
 
-// startsWaiting is the fact that a function leads to a goroutine that waits on the wall clock.
-type startsWaiting struct{ reach.Operation }
+// sends is the fact that a function sends a message.
+type sends struct{ reach.Operation }
 
-func (*startsWaiting) AFact() {}
+func (*sends) AFact() {}
 
-// checkGoroutines reports the goroutines of a node that wait on the wall clock. The work of actor.Do may wait.
+// startsStray is the fact that a function leads to a goroutine that waits on the wall clock or sends a message.
+type startsStray struct{ reach.Operation }
+
+func (*startsStray) AFact() {}
+
+// checkGoroutines reports the goroutines of a node that wait on the wall clock or send messages. The work of actor.Do
+// may do both.
 func checkGoroutines(pass *analysis.Pass) {
 	waiting := reach.Rule{
 		Root: func(*ssa.Function) bool { return false }, Instruction: receivesTime, Call: waitingCall,
 		Fact: func() (analysis.Fact, *reach.Operation) { f := new(waits); return f, &f.Operation },
 	}
 	waiting.Check(pass)
+	sending := reach.Rule{
+		Root: waiting.Root, Call: sendingCall,
+		Fact: func() (analysis.Fact, *reach.Operation) { f := new(sends); return f, &f.Operation },
+	}
+	sending.Check(pass)
 	reach.Rule{
 		Root: program.IsNodeRoot, AllUses: true, Exempt: api.Actor + ".Do",
 		Use: func(use program.Use) *reach.Operation {
 			if !startsGoroutine(use.Site) {
 				return nil
 			}
-			return waiting.First(pass, use)
+			return cmp.Or(waiting.First(pass, use), sending.First(pass, use))
 		},
-		Fact: func() (analysis.Fact, *reach.Operation) { f := new(startsWaiting); return f, &f.Operation },
+		Fact: func() (analysis.Fact, *reach.Operation) { f := new(startsStray); return f, &f.Operation },
 	}.Check(pass)
 }
 
@@ -59,6 +71,18 @@ func waitingCall(f *types.Func, _ *ssa.CallCommon) *reach.Operation {
 		return wait(name)
 	}
 	return nil
+}
+
+func sendingCall(f *types.Func, _ *ssa.CallCommon) *reach.Operation {
+	name := api.Name(f)
+	if !api.Emits(name) {
+		return nil
+	}
+	return &reach.Operation{
+		Category: "goroutine",
+		Problem:  "a goroutine calls " + api.Short(name) + " at a time that the simulation does not control",
+		Remedy:   "call it directly, or use task.Each or task.Spawn",
+	}
 }
 
 // receivesTime recognizes the channel of a ticker or a timer by its type, wherever it was created.

@@ -6,6 +6,8 @@ import (
 	"context"
 	"fmt"
 	"log"
+	"maps"
+	"slices"
 	"time"
 
 	"eddy/actor"
@@ -14,21 +16,16 @@ import (
 
 // A comment marks the line that a report must name for each habit.
 
-var everything [10_000]bool
+var everything = map[int]bool{}
 
-func (c config) shared(known, added []int) (all []int) {
+func (c config) shared(known, added []int) []int {
 	if c.habit != "global" {
 		return known
 	}
 	for _, v := range added {
 		everything[v] = true // habit global
 	}
-	for v, present := range &everything {
-		if present {
-			all = append(all, v)
-		}
-	}
-	return all
+	return slices.Sorted(maps.Keys(everything))
 }
 
 func (l *link) backsOff() bool {

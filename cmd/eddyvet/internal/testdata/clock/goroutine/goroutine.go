@@ -7,15 +7,16 @@ import (
 
 	"github.com/rs/xid"
 
+	"example.org/testdata/helper"
+
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/task"
-	"example.org/testdata/helper"
 )
 
 type state struct{ ticker *time.Ticker }
 
-func (s *state) Receive(c *actor.Context[any], _ any) { // want Receive:"a goroutine waits"
+func (s *state) Receive(c *actor.Context[any], _ any) { // want Receive:"a goroutine waits" Receive:"calls actor.Do"
 	go s.loop() // want `a goroutine waits on the wall clock with a ticker or timer, in .*state.loop at goroutine.go`
 	actor.Do(c, func(context.Context) (int, error) { sleep(); return 0, nil }, func(a actor.Answer[int]) any { return a })
 }
@@ -49,6 +50,11 @@ func serve(n *node.Node) error {
 	go func() {
 		time.Sleep(time.Second) //eddyvet:ignore clock it has no effect
 	}()
+	go n.Send("n1", "hello", nil) // want `a goroutine calls node.Node.Send`
+	go func() {                   // want `a goroutine calls node.Request.Reply`
+		node.Request[int, int]{}.Reply(1)
+	}()
+	go func() { n.Log().Info("harmless") }()
 	return nil
 }
 
