@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -151,12 +152,25 @@ func compareRuns(to io.Writer, a, b *stored.Entry) error {
 		lines = append(lines, "", "warning: The runs had different faults, which may explain the changes: "+difference+".",
 			"To give two configurations the same faults, run eddy sim --same-world with the same seed.")
 	}
+	if clientsDiffer(a.Dir, b.Dir) {
+		lines = append(lines, "", "warning: The clients sent different requests, which may explain the changes: only one run had",
+			"--official-clients. Kafka's challenges set that flag, but did not in earlier releases.")
+	}
 	for _, line := range lines {
 		if _, err := fmt.Fprintln(to, line); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// clientsDiffer reports whether exactly one of two simulations had --official-clients. Other runs do not store the flags
+// that a challenge has set.
+func clientsDiffer(dirA, dirB string) bool {
+	const flag = "--official-clients"
+	a, _, _ := stored.ReadManifest(dirA)
+	b, _, _ := stored.ReadManifest(dirB)
+	return len(a.Again) > 0 && len(b.Again) > 0 && slices.Contains(a.Again, flag) != slices.Contains(b.Again, flag)
 }
 
 // faultTimeSlack is the largest time difference at which two faults still count as the same. Real-time runs never have

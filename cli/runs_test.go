@@ -136,3 +136,15 @@ func TestCommandsThatLackTheirSubjectSayWhatItIs(t *testing.T) {
 		}
 	}
 }
+
+func TestComparisonWarnsOfOtherClients(t *testing.T) {
+	t.Parallel()
+	simulate := func(flags string) string {
+		store := t.TempDir()
+		eddytest.Output(t, "sim kafka --challenge 5a --time-limit 1 --rate 50 --seed 1 "+flags+" --store", store)
+		return filepath.Join(store, "latest")
+	}
+	official, other := simulate(""), simulate("--official-clients=false")
+	eddytest.ExpectMatches(t, eddytest.Output(t, "runs compare", official, other), "different requests")
+	eddytest.ExpectNone(t, eddytest.Output(t, "runs compare", official, official), "different requests")
+}

@@ -105,9 +105,10 @@ type Conductor struct {
 	added       addedDelays
 	bursts      burster
 	progress    progress
-	measured    *Run // metrics taken before the epilogue, if there is one; see [progress]
-	extended    bool // the nodes had not failed when the extension began; see [Conductor.extend]
-	silent      bool // the run ended because all nodes had stopped replying
+	measured    *Run            // metrics taken before the epilogue, if there is one; see [progress]
+	extended    bool            // the nodes had not failed when the extension began; see [Conductor.extend]
+	suspects    []*cluster.Node // the nodes that seemed silent when the extension began
+	silent      bool            // the run ended because all nodes had stopped replying
 	interrupted bool
 }
 

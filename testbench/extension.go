@@ -1,6 +1,7 @@
 package testbench
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -43,7 +44,16 @@ func (c *Conductor) extend() {
 		return
 	}
 	c.cluster.PollExits()
-	c.extended = c.extended || !c.nodesFailed()
+	if !c.extended && !c.nodesFailed() {
+		c.extended = true
+		c.suspects = slices.DeleteFunc(slices.Clone(c.cluster.Nodes), func(n *cluster.Node) bool { return !c.cluster.Silence.Suspects(n) })
+	}
+}
+
+// onlyConfirms reports whether one of the silences began during the test, so that the extension has only shown that the
+// node does not recover.
+func (c *Conductor) onlyConfirms(silent map[*cluster.Node]bool) bool {
+	return slices.ContainsFunc(c.suspects, func(n *cluster.Node) bool { return silent[n] })
 }
 
 // nodesFailed reports whether a node has made the run invalid.

@@ -269,10 +269,7 @@ func (c *Conductor) Run() Run {
 	run := c.measure()
 	run.History, run.Interrupted, run.Elapsed = c.entries.history, c.interrupted, c.clock.Now()
 	run.Problems, run.Tolerated = c.cluster.Findings.Problems(false), c.cluster.Findings.Problems(true)
-	run.extended, run.probed = c.extended, c.Probing()
-	if len(silent) > 0 && !c.workload.Checker.OwnFinals {
-		run.extended = false // The silence began during the operations, and probes can only have confirmed it.
-	}
+	run.extended, run.probed = c.extended && !c.onlyConfirms(silent), c.Probing()
 	run.Unready.Nodes = c.cluster.Setup.Silent()
 	run.Err, run.bareErr = c.cluster.Setup.Err()
 	for i, p := range run.Problems {

@@ -247,3 +247,57 @@ func TestSilenceFailsARunOnlyIfTheNodeHadTimeToRecover(t *testing.T) {
 		}
 	}
 }
+
+// withSilence runs a test in which n1 is cut off from 5 s to 12 s, and ignores requests for a period.
+func withSilence(t *testing.T, o Options, from, until time.Duration) Outcome {
+	var err error
+	o.Actions, err = action.Parse("5s cut n1 n0,n2; 12s heal")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return simulate(t, o, func(n *fakeNode, src string, b body) bool {
+		if now := n.run.clock.Now(); b.Type != "init" && (n.id != "n1" || now < from || now > until) {
+			n.reply(src, b, noSuchKey)
+		}
+		return b.Type != "init"
+	}).judge(t, o)
+}
+
+func TestSilenceThatTheFinalReadsOnlyConfirmFailsTheRun(t *testing.T) {
+	o := linKVOptions()
+	o.Workload, o.ConsistencyModels = "txn-rw-register", []string{"read-uncommitted"}
+	for from, silent := range map[time.Duration]string{5 * time.Second: "n1", 19 * time.Second: ""} {
+		if out := withSilence(t, o, from, time.Hour); silentNodes(out.Results.Problems) != silent {
+			t.Errorf("from %v: problems %+v, findings %q", from, out.Results.Problems, out.Results.StrictFindings)
+		}
+	}
+}
+
+func TestRequestsMayGoUnansweredWhileANodeRecovers(t *testing.T) {
+	o := linKVOptions()
+	o.TimeLimit = 30 * time.Second
+	for until, reported := range map[time.Duration]bool{15 * time.Second: false, 25 * time.Second: true} {
+		if found := withSilence(t, o, 5*time.Second, until).Run.Unanswered; (found != "") != reported {
+			t.Errorf("until %v: the finding is %q", until, found)
+		}
+	}
+}
+
+func TestFollowersAreNotBlamedForForwardingOrForTheReply(t *testing.T) {
+	out := simulate(t, linKVOptions(), func(n *fakeNode, src string, b body) bool {
+		switch {
+		case b.Type == "init":
+			return false
+		case n.id == "n0":
+			n.reply(src, b, `"type":"nonsense"`)
+		default:
+			n.run.FromNode(n.id, fmt.Appendf(nil, `{"src":%q,"dest":"n0","body":{"type":%q,"msg_id":%d}}`, src, b.Type, b.MsgID))
+		}
+		return true
+	})
+	all := slices.Concat(out.Problems, out.Tolerated)
+	blamesFollower := func(p checker.Problem) bool { return p.Node != "n0" || len(p.Others) > 0 }
+	if !strings.Contains(fmt.Sprint(all), "nonsense") || slices.ContainsFunc(all, blamesFollower) {
+		t.Errorf("the findings are %+v", all)
+	}
+}

@@ -2,6 +2,7 @@ package testbench
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -266,7 +267,7 @@ func (ws *workers) complete(w *worker, done workload.Completion) {
 		Value: done.Value, List: done.List, Final: w.invocation.Final, Error: done.Error, Extra: done.Extra,
 	})
 	if done.Remark != "" || done.Malformed != nil {
-		ws.cluster.Findings.AddReply(ws.cluster.ByID[w.node], w.requestType(), done)
+		ws.cluster.Findings.AddReply(cmp.Or(w.client.Replier(), ws.cluster.ByID[w.node]), w.requestType(), done)
 	}
 	if done.Type == history.Info {
 		w.process += ws.threads.workers

@@ -92,6 +92,7 @@ type Client struct {
 	request []byte  // body of the last request
 	number  int     // position of the last request among those of all clients
 	node    string  // the node that this client sends all its requests to
+	replier string  // the sender of the last reply
 	open    []int64 // msg_ids of unanswered requests, including those that timed out
 
 	waiting  bool
@@ -104,6 +105,9 @@ type Client struct {
 
 // NodeWasKilled reports whether the last request went to a node that was down, or that was killed before it replied.
 func (cl *Client) NodeWasKilled() bool { return cl.doomed }
+
+// Replier returns the node that sent the last reply. It is nil if there is none, or if a service sent it.
+func (cl *Client) Replier() *Node { return cl.of.nodes[cl.replier] }
 
 // WasReset reports whether the last request ended because the node's process was killed or was not running.
 func (cl *Client) WasReset() bool { return cl.doomed && cl.of.resets }
@@ -166,6 +170,7 @@ func (cl *Client) receive(m *network.Message, _ time.Duration) {
 		r = &parsed
 	}
 	if cl.waiting && r.Answers && r.InReplyTo == cl.lastID {
+		cl.replier = m.Src
 		cl.finish(*r, true)
 	}
 }

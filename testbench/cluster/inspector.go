@@ -158,7 +158,7 @@ func (i *inspector) pass(n *Node, m network.Parsed, lacks history.Shortened, lin
 	toClient, starts := wire.IsClient(m.Dest), n.State == NodeUp && !n.Ready
 	if !toClient && !starts { // Most messages take this path and need no further parsing.
 		msgID := jsontext.Field(m.Body, "msg_id")
-		i.checkID(n, line, m.Body, msgID)
+		i.checkID(n, line, m, msgID)
 		i.cluster.trackPeerRequest(n, m, msgID)
 		return i.cluster.Network.Send(m.Src, m.Dest, m.Body)
 	}
@@ -168,7 +168,7 @@ func (i *inspector) pass(n *Node, m network.Parsed, lacks history.Shortened, lin
 		i.checkReply(n, m.Dest, line, &r)
 		i.cluster.creditReply(n, m.Dest, &r)
 	} else {
-		i.checkID(n, line, m.Body, r.MsgID)
+		i.checkID(n, line, m, r.MsgID)
 	}
 	if starts && r.Type == workload.InitReply.Type {
 		i.checkInitReply(n, m.Dest, &r)
@@ -436,10 +436,11 @@ type usedIDs struct {
 const usedIDsMax = 1024
 
 // checkID reports a node that uses one msg_id for two different messages. The same body may be sent repeatedly, and to
-// several nodes. Replies do not count, because nothing replies to them.
-func (i *inspector) checkID(n *Node, line, body, raw []byte) {
-	ids := &n.output.usedIDs
-	if ids.reported || raw == nil || string(raw) == "null" || jsontext.NonNull(body, "in_reply_to") != nil {
+// several nodes. Replies do not count, because nothing replies to them, and neither do requests that the node forwards
+// in a client's name.
+func (i *inspector) checkID(n *Node, line []byte, m network.Parsed, raw []byte) {
+	ids, body := &n.output.usedIDs, m.Body
+	if ids.reported || raw == nil || wire.IsClient(m.Src) || string(raw) == "null" || jsontext.NonNull(body, "in_reply_to") != nil {
 		return
 	}
 	id, digest, table := string(raw), uint64(0), crc64.MakeTable(crc64.ECMA)

@@ -211,10 +211,16 @@ func (s *SilenceDetector) TimedOut(n *Node) (all bool) {
 // silence if operations have had no reply for two client timeouts, and the node has had time to recover.
 func (s *SilenceDetector) confirm(n *Node) {
 	u, now := &n.unanswered, s.clock.Now()
-	long := u.requests > 1 && u.last-max(u.since, u.replied, u.recovered) >= 2*s.Timeout
-	if long && now >= s.recovered && s.Calm(now-s.Timeout) {
+	if s.isLong(u) && now >= s.recovered && s.Calm(now-s.Timeout) {
 		u.confirmed = true
 	}
+}
+
+// Suspects reports whether n would count as silent if it had had the time to recover from the last fault.
+func (s *SilenceDetector) Suspects(n *Node) bool { return n.unanswered.calm && s.isLong(&n.unanswered) }
+
+func (s *SilenceDetector) isLong(u *unanswered) bool {
+	return u.requests > 1 && u.last-max(u.since, u.replied, u.recovered) >= 2*s.Timeout
 }
 
 // TimedOut reports whether a request to a node has timed out since the last reply that counts for it.

@@ -29,8 +29,8 @@ type unansweredRequest struct {
 	sent time.Duration
 }
 
-// TimedOut records that the client's last request to n, of type f, timed out. After a
-// fault, nodes are given one client timeout to recover.
+// TimedOut records that the client's last request to n, of type f, timed out. After a fault, nodes get the time to
+// recover; see [silenceMin].
 func (u *unansweredRequests) TimedOut(n *Node, cl *Client, f string) {
 	if n.unanswered.requests == 0 || cl.number < n.unanswered.firstNumber { // Equal deadlines expire in any order.
 		n.unanswered.firstType, n.unanswered.firstNumber = f, cl.number
@@ -42,7 +42,7 @@ func (u *unansweredRequests) TimedOut(n *Node, cl *Client, f string) {
 	sent := s.clock.Now() - s.Timeout
 	n.ignored(f, sent)
 	calm := s.Calm(sent-s.Timeout) || s.calmSince == 0 && s.Calm(sent)
-	if !calm || n.State != NodeUp || n.Paused || n.exited || n.output.ignoring {
+	if !calm || s.clock.Now() < s.recovered || n.State != NodeUp || n.Paused || n.exited || n.output.ignoring {
 		return
 	}
 	if u.all == nil {

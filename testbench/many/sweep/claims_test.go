@@ -202,4 +202,7 @@ func TestARowThatMeetsAChallengeInEveryRunComesFirst(t *testing.T) {
 
 	s.Rows[1] = withMaxima("1s", 40, 580, 581, 582) // It always misses the other target.
 	expectText(t, s.Headline(), "Use interval=2s.", "1 of 3 runs missed")
+
+	s.Rows[1] = sampled([]string{"1s"}, figured(2, 1, 588), figured(2, 1, 601), figured(2, 1, 601))
+	expectText(t, s.Headline(), "; each misses a target in some runs.")
 }

@@ -196,6 +196,8 @@ func (w *writer) noDifference(tied []int, doubted bool) string {
 		text += "; keep " + w.choice()
 	case slices.ContainsFunc(tied, func(i int) bool { return w.Goal.beyond(&w.Rows[i]) > 0 }):
 		text += "; " + w.name(w.first) + " meets the bounds"
+	case !slices.ContainsFunc(tied, func(i int) bool { return !w.Goal.failsChallenge(&w.Rows[i]) }):
+		text += "; each misses a target in some runs"
 	case w.hasChoice() && !doubted:
 		text += "; use " + which
 	}

@@ -43,12 +43,8 @@ func (r *Row) hasFailed() bool { return r.Status != 0 && !r.Solved }
 // remarks returns the phrases under which the summary lists a row, apart from its failure. It may repeat a phrase.
 func (r *Row) remarks() (all []string) {
 	if !r.hasFailed() {
-		const unofficial = "missed only an unofficial target"
-		for _, t := range r.missed {
-			all = append(all, unofficial+" ("+bound(t)+")")
-		}
-		if r.Status != 0 && r.missed == nil { // The caller has made the row itself.
-			all = append(all, unofficial)
+		if r.Status != 0 {
+			all = append(all, r.missedUnofficial())
 		}
 		for _, f := range r.findings {
 			all = append(all, f.kind)
@@ -64,4 +60,19 @@ func (r *Row) remarks() (all []string) {
 		all = append(all, "differing from the official command")
 	}
 	return all
+}
+
+// missedUnofficial returns the remark for a solved challenge that has missed targets.
+func (r *Row) missedUnofficial() string {
+	var bounds []string
+	for _, t := range r.missed {
+		bounds = append(bounds, bound(t))
+	}
+	switch len(bounds) {
+	case 0: // The caller has made the row itself.
+		return "missed only an unofficial target"
+	case 1:
+		return "missed only an unofficial target (" + bounds[0] + ")"
+	}
+	return "missed only unofficial targets (" + strings.Join(bounds, ", ") + ")"
 }

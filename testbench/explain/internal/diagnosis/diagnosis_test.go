@@ -157,6 +157,9 @@ func TestNodesThatNeverWriteToEachOtherAreToldSo(t *testing.T) {
 	out.Results.Net, out.Results.Workload = &checker.Net{}, &checker.Unparsed{Valid: checker.Invalid}
 	out.Results.Witnesses = []checker.Witness{{Kind: checker.Lost, Value: json.RawMessage("1"), Known: &checker.Event{}}}
 	explained(t, out).claims("isolation", claim.Isolation).states("1", "0.000 s", "2 nodes")
+	forwarded := *out
+	forwarded.Run.Tolerated = []checker.Problem{{About: cluster.AboutForeignReply}}
+	explained(t, &forwarded).omits("never sent each other")
 	out.Results.Net.Packets = 1
 	explained(t, out).hasNoRule()
 	out.Results.Net.Packets, out.Results.Net.Servers.MsgCount = 0, 1
@@ -355,5 +358,5 @@ func TestWitnessThatIsOnlyAFindingDoesNotExplainTheVerdict(t *testing.T) {
 func TestMessageWithoutATypeIsNamedIfNoCauseIsKnown(t *testing.T) {
 	out := kafkaRun(t, pollWitness())
 	out.Run.Tolerated = []checker.Problem{{Node: "n0", Kind: "untyped message", Text: "sent n1 a message without a type."}}
-	explained(t, out).states("n0 sent n1 a message without a type.", pollWitness().Note)
+	explained(t, out).states(pollWitness().Note, "In addition, n0 sent n1 a message without a type.")
 }

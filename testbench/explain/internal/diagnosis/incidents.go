@@ -115,6 +115,8 @@ func (d *diagnosis) began(cause *claim.Claim) time.Duration {
 // isForeignReply reports whether a finding is about a node's reply to a request that another node had received.
 func isForeignReply(p checker.Problem) bool { return p.About == cluster.AboutForeignReply }
 
+func isUntyped(p checker.Problem) bool { return p.Kind == "untyped message" }
+
 // incidents returns the first incident of each kind.
 func (e *Explanation) incidents() (all []Incident) {
 	d, explanation := e.d, e.Text
@@ -137,8 +139,9 @@ func (e *Explanation) incidents() (all []Incident) {
 	addFirst(d.out.Results.Problems, isAlteredReply)
 	addFirst(d.out.Results.Problems, func(p checker.Problem) bool { return p.Kind == cluster.KindSilence })
 	addFirst(d.out.Run.Tolerated, func(p checker.Problem) bool { return p.About == cluster.AboutSharedLine })
-	if e.Cause.Mechanism == "" { // Some protocols work without types, so this must not distract from a known cause.
-		addFirst(d.out.Run.Tolerated, func(p checker.Problem) bool { return p.Kind == "untyped message" })
+	if i := slices.IndexFunc(d.out.Run.Tolerated, isUntyped); i >= 0 && e.Cause.Mechanism == "" {
+		p := &d.out.Run.Tolerated[i] // Some protocols work without types, so this follows the reason for the verdict.
+		all = append(all, Incident{Kind: p.Kind, Node: p.Node, At: claim.Forever, always: true, text: d.explainProblem(p), core: p.Text})
 	}
 	if i := slices.IndexFunc(d.Stops, func(s claim.Stop) bool { return s.Exited }); i >= 0 {
 		s := &d.Stops[i]

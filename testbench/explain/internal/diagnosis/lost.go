@@ -20,6 +20,9 @@ import (
 func (d *diagnosis) isolation() []claim.Claim {
 	r, nodes, kind := &d.out.Results, d.out.Options.Nodes(), d.witness.Kind
 	mayHaveInterfered := func(p checker.Problem) bool { return p.Kind != checker.Exit || p.First <= d.Symptom.At }
+	if slices.ContainsFunc(d.out.Run.Tolerated, isForeignReply) { // A forwarded request may count as its client's message.
+		return nil
+	}
 	if len(nodes) < 2 || r.Net == nil || r.Net.Servers.MsgCount > 0 || r.Net.Packets > 0 ||
 		slices.ContainsFunc(r.Problems, mayHaveInterfered) ||
 		r.Workload == nil || r.Workload.Verdict() != checker.Invalid || kind == checker.WrongEcho ||
