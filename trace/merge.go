@@ -188,7 +188,7 @@ func (c *cursor) takePlain(line []byte) bool {
 	}
 	e := &c.parser.record
 	*e = Record{Time: c.began + int64(at), At: at, Node: c.clock.node, Level: "info", truncated: len(line) > logline.PlainBytesMax}
-	c.wrapped = logline.AppendPlain(c.wrapped[:0], e.Time, jsontext.Abbreviate(line, logline.PlainBytesMax))
+	c.wrapped = logline.AppendPlain(c.wrapped[:0], logline.Stamp{Time: e.Time}, jsontext.Abbreviate(line, logline.PlainBytesMax))
 	e.Raw, e.Kind = c.wrapped, string(inside(jsontext.Field(c.wrapped, "event")))
 	return true
 }

@@ -2,10 +2,8 @@ package logline
 
 import (
 	"bytes"
-	"strconv"
 	"unicode"
 
-	"eddy/internal/text/jsontext"
 	"eddy/internal/text/loggap"
 )
 
@@ -15,21 +13,8 @@ const AnyEvent = "log"
 // PlainBytesMax is the length to which a listing truncates a plain line.
 const PlainBytesMax = 4096
 
-// plainMark is the field of a log line in JSON whose message is a plain line.
-const plainMark = `"logger":"log"`
-
 // IsPlain reports whether a log line in JSON only wraps a plain line, such as one from package log.
-func IsPlain(line []byte) bool {
-	return bytes.Contains(line, []byte(plainMark)) && string(jsontext.Field(line, "logger")) == `"log"`
-}
-
-// AppendPlain appends the log line in JSON that wraps a plain line. The time is in ns since 1970.
-func AppendPlain(dst []byte, time int64, text string) []byte {
-	dst = append(dst, `{"level":"info",`+plainMark+`,"time":`...)
-	dst = strconv.AppendInt(dst, time, 10)
-	dst = append(dst, `,"event":`...)
-	return append(jsontext.AppendString(dst, text), '}')
-}
+func IsPlain(line []byte) bool { return IsStampedText(line) || ResemblesStampedText(line) }
 
 // PlainFilter selects the plain lines of a log that are worth showing. The zero value is ready to use.
 type PlainFilter struct {
