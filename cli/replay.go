@@ -27,6 +27,7 @@ import (
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/loggap"
 	"eddy/internal/text/logline"
+	"eddy/internal/text/logtimes"
 	"eddy/testbench"
 	"eddy/testbench/stored"
 	"eddy/trace"
@@ -268,7 +269,7 @@ func storeTraces(dir, traces string, recordings []runner.Recording, bytesMax int
 			}
 		}
 		limit := loggap.Limit{BytesMax: bytesMax, Traced: true}
-		if err := storeTrace(filepath.Join(dir, stored.LogDir, filepath.Base(rec.Node)+".log"), parts, &limit); err != nil {
+		if err := storeTrace(dir, filepath.Base(rec.Node), parts, &limit); err != nil {
 			return fmt.Errorf("the trace of %s cannot be stored: %w", rec.Node, err)
 		}
 		command.Warn(limit.Warnings(report.OneLine(rec.Node)))
@@ -276,7 +277,9 @@ func storeTraces(dir, traces string, recordings []runner.Recording, bytesMax int
 	return nil
 }
 
-func storeTrace(log string, parts []string, limit *loggap.Limit) error {
+// storeTrace replaces the records in the log of a node with those in the files parts.
+func storeTrace(dir, node string, parts []string, limit *loggap.Limit) error {
+	log := filepath.Join(dir, stored.LogDir, node+".log")
 	if err := os.MkdirAll(filepath.Dir(log), 0o755); err != nil {
 		return err
 	}
@@ -285,30 +288,54 @@ func storeTrace(log string, parts []string, limit *loggap.Limit) error {
 		return err
 	}
 	defer os.Remove(log + ".new")
-	out, hadRecords := bufio.NewWriter(file), false
-	for i, path := range append([]string{log}, parts...) {
+
+	out := bufio.NewWriter(file)
+	write := func(line []byte) (written bool) {
+		n, _ := out.Write(limit.Filter(append(bytes.TrimSuffix(line, []byte("\n")), '\n')))
+		limit.Bytes += int64(n)
+		return n > 0
+	}
+
+	hadRecords := false
+	times := logtimes.NewRewriter(dir, node)
+	err = eachLineOf(log, func(line []byte) {
+		isRecord, isGap := describesTrace(line)
+		hadRecords = hadRecords || isRecord
+		if isRecord || isGap {
+			times.Add(line, false)
+		} else {
+			times.Add(line, write(line))
+		}
+	})
+	for _, path := range parts {
 		err = errors.Join(err, eachLineOf(path, func(line []byte) {
-			var fields struct{ Event string }
-			if i == 0 && json.Unmarshal(line, &fields) == nil && jsontext.Field(line, "level") == nil && slices.Contains(trace.Kinds(), fields.Event) {
-				hadRecords = true
-				return
+			if _, isGap := describesTrace(line); !isGap {
+				write(line)
 			}
-			if fields.Event == loggap.Event && logline.FromRuntime(line) { // It describes the records that are being replaced.
-				return
-			}
-			n, _ := out.Write(limit.Filter(append(bytes.TrimSuffix(line, []byte("\n")), '\n')))
-			limit.Bytes += int64(n)
 		}))
 	}
 	if err = errors.Join(err, out.Flush(), file.Close()); err != nil {
 		return err
 	}
-	if hadRecords && !exists(log+".original") {
-		if err := os.Rename(log, log+".original"); err != nil {
-			return err
+
+	return times.Replace(func() error {
+		if hadRecords && !exists(log+".original") {
+			if err := os.Rename(log, log+".original"); err != nil {
+				return err
+			}
 		}
+		return os.Rename(log+".new", log)
+	})
+}
+
+// describesTrace reports whether a line of a log is a record, or says that records are missing.
+func describesTrace(line []byte) (isRecord, isGap bool) {
+	var fields struct{ Event string }
+	if json.Unmarshal(line, &fields) != nil {
+		return false, false
 	}
-	return os.Rename(log+".new", log)
+	isRecord = jsontext.Field(line, "level") == nil && slices.Contains(trace.Kinds(), fields.Event)
+	return isRecord, fields.Event == loggap.Event && logline.FromRuntime(line)
 }
 
 func exists(path string) bool {

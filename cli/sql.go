@@ -82,7 +82,7 @@ func (c *traceCommand) useTables(ctx context.Context, to io.Writer, run *trace.R
 	command.Warn(missingFromTables(m))
 	// This reads the logs again, which takes long if they hold a trace.
 	if query := strings.ToLower(c.sql); strings.Contains(query, "records") && (run.Untraced() || strings.Contains(query, "level")) {
-		command.Warn(unlistedLines(run, trace.Filter{}, false))
+		command.Warn(skippedPlainLines(run, trace.Filter{}))
 	}
 	if strings.Contains(strings.ToLower(c.sql), "facts") && run.Untraced() {
 		command.Warn(unseenArrivals(m))

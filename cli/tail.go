@@ -37,7 +37,9 @@ func (c *traceCommand) runTail(to io.Writer, paths []string) error {
 	}
 	if run, err := trace.Open(paths...); err == nil { // Only now are all its log messages known.
 		command.Warn(prefixWarnings(run))
-		command.Warn(unlistedLines(run, c.filter, false))
+		if c.json {
+			command.Warn(skippedPlainLines(run, c.filter))
+		}
 		if lines == 0 && logs.Finished() {
 			if err := c.checkEvents(run); err != nil {
 				return err

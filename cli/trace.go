@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -21,7 +22,6 @@ import (
 	"eddy/cli/internal/slowest"
 	"eddy/cli/program"
 	"eddy/cli/progress"
-	"eddy/internal/model"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/logline"
 	"eddy/internal/text/redact"
@@ -38,6 +38,7 @@ type traceCommand struct {
 	program   *program.Program
 	filter    trace.Filter
 	between   string
+	grep      string
 	follow    string
 	diff      bool
 	json      bool
@@ -72,7 +73,7 @@ func (c *traceCommand) cobra() *cobra.Command {
 		if cmd.Flags().Changed("slowest") && (c.slowest < 1 || c.slowest > slowest.Max) {
 			return fmt.Errorf("--slowest %d: expected a number of requests from 1 to %d", c.slowest, slowest.Max)
 		}
-		if err := cmp.Or(c.checkSQL(cmd.Flags()), checkTraceModes(cmd.Flags())); err != nil {
+		if err := cmp.Or(c.parseSearch(cmd.Flags()), c.checkSQL(cmd.Flags()), checkTraceModes(cmd.Flags())); err != nil {
 			return err
 		}
 		files := []string{"html", "perfetto", "db"}
@@ -86,6 +87,31 @@ func (c *traceCommand) cobra() *cobra.Command {
 		return c.run(reports, args)
 	}
 	return cmd
+}
+
+// parseSearch checks --grep and --level, and completes the filter.
+func (c *traceCommand) parseSearch(flags *pflag.FlagSet) error {
+	for _, search := range []string{"grep", "level"} {
+		for _, mode := range []string{"slowest", "perfetto", "diff", "otlp", "html", "state", "sql", "db"} {
+			if flags.Changed(search) && flags.Changed(mode) {
+				return fmt.Errorf("--%s and --%s cannot be combined: --%[1]s selects only the lines of a listing, of --follow or of --tail", search, mode)
+			}
+		}
+	}
+
+	if flags.Changed("level") && logline.ParseLevel(c.filter.Level) == logline.NoLevel {
+		return fmt.Errorf("--level %q: unknown level; expected %s", c.filter.Level, logline.LevelNames)
+	}
+	if !flags.Changed("grep") {
+		return nil
+	}
+
+	var err error
+	if c.filter.Pattern, err = regexp.Compile(c.grep); err != nil {
+		reason := strings.TrimPrefix(err.Error(), "error parsing regexp: ")
+		return fmt.Errorf(`--grep: %s: expected a regular expression in Go's syntax; to find a character such as ( or [, put \ before it`, reason)
+	}
+	return nil
 }
 
 // checkTraceModes rejects combinations of flags that select different outputs, because one of them would be ignored.
@@ -124,6 +150,8 @@ func (c *traceCommand) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.filter.Node, "node", "", "show only these nodes, such as n1,n2")
 	flags.StringVar(&c.filter.Event, "event", "", "show only these events or log messages, such as retry,drop; log selects all log lines")
 	flags.StringVar(&c.filter.Type, "type", "", "show only these types of message or state change, such as gossip,read, decision or fault")
+	flags.StringVar(&c.grep, "grep", "", "show only the messages and log lines that match this `regexp`; begin it with (?i) to ignore case")
+	flags.StringVar(&c.filter.Level, "level", "", "show only the log lines of this `level` and above: "+logline.LevelNames)
 	flags.StringVar(&c.between, "between", "", "show only this part of the run, such as 3.2s..4s")
 	flags.StringVar(&c.follow, "follow", "", "follow a value, a message ID or a key through the run")
 	flags.StringVar(&c.sql, "sql", "", "answer this `query` about the tables requests, messages, records, logs and faults")
@@ -176,8 +204,6 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 	}
 	defer release()
 	if err := c.checkEvents(run); err != nil {
-		shown.Clear()
-		command.Warn(unlistedLines(run, c.filter, true))
 		return err
 	}
 	warn := func() {
@@ -214,8 +240,10 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 		return c.runFollow(to, run, warn)
 	case !c.filter.Any():
 		err := c.runFilter(to, run)
-		shown.Clear()
-		command.Warn(unlistedLines(run, c.filter, !c.json))
+		if c.json {
+			shown.Clear()
+			command.Warn(skippedPlainLines(run, c.filter))
+		}
 		return err
 	}
 	s, err := overview.Summarise(run)
@@ -249,7 +277,7 @@ func (c *traceCommand) checkEvents(run *trace.Run) error {
 			parts := strings.Split(e.Kind+","+jsontext.Unescape([]byte(e.Kind)), ",")
 			unknown = slices.DeleteFunc(unknown, func(name string) bool { return slices.Contains(parts, name) })
 		}
-		isName := len(e.Kind) <= suggestionBytesMax && !logline.IsPlain(e.Raw)
+		isName := len(e.Kind) <= suggestionBytesMax && e.Log.Kind != logline.Plain
 		if isName && len(known) < eventsSuggested && !slices.Contains(known, report.OneLine(e.Kind)) {
 			known = append(known, report.OneLine(e.Kind))
 		}
@@ -257,7 +285,7 @@ func (c *traceCommand) checkEvents(run *trace.Run) error {
 	}
 	err := run.EachLogLine(check)
 	if err == nil && len(unknown) > 0 {
-		err = run.MergedWithLogLines(check) // This is slower, but includes the plain lines.
+		err = run.MergedWithAllLines(check) // This is slower, but includes the plain lines.
 	}
 	if err != nil || len(unknown) == 0 {
 		return err
@@ -318,46 +346,25 @@ func (c *traceCommand) runFilter(to io.Writer, run *trace.Run) error {
 	return timeline.List(to, run, c.filter, limit, c.json)
 }
 
-// unlistedLines returns a warning if the logs of the filter's nodes have plain lines that the output cannot show.
-// showsTimed specifies whether it shows those whose times are known.
-func unlistedLines(run *trace.Run, f trace.Filter, showsTimed bool) []string {
-	if f.Type != "" || f.Actor != "" { // These lines have no type and no actor.
+// skippedPlainLines returns a warning if plain lines may match a filter, for an output that has none.
+func skippedPlainLines(run *trace.Run, f trace.Filter) []string {
+	if f.Type != "" || f.Actor != "" { // Most such lines have no type and no actor.
 		return nil
 	}
-	selected := *run
-	if run.Dir != "" && f.Node != "" {
-		selected.Logs = slices.DeleteFunc(slices.Clone(run.Logs), func(path string) bool {
-			node := strings.TrimSuffix(strings.TrimSuffix(filepath.Base(path), ".gz"), ".log")
-			return !slices.Contains(strings.Split(f.Node, ","), node)
-		})
-	}
-	timed, untimed, first := 0, 0, ""
-	_ = model.Open(&selected).LogLines(func(line model.LogLine) error { // The listing reports a log that cannot be read.
-		switch {
-		case !line.Plain:
-		case line.At == model.Forever:
-			untimed++
-			first = cmp.Or(first, line.Node)
-		default:
-			timed++
+
+	f.Between = false // It would leave out the lines without a time.
+	count := 0
+	_, _ = run.Visit(trace.Visitor{Line: func(e *trace.Record) error { // The listing reports a log that cannot be read.
+		if e.Log.Kind == logline.Plain && e.Log.IsListed() && f.Lets(e) && (f.Pattern == nil || f.Pattern.Match(e.Log.Text)) {
+			count++
 		}
 		return nil
-	})
-	var warnings []string
-	if timed > 0 && !showsTimed {
-		warnings = append(warnings, fmt.Sprintf("Skipped %s of plain text. Use --event log without --json or --tail, "+
-			"or query the table logs with --sql.", report.Plural(timed, "line", "lines")))
+	}})
+	if count == 0 {
+		return nil
 	}
-	switch {
-	case untimed > 0 && run.Dir == "":
-		warnings = append(warnings, fmt.Sprintf("Skipped %s of plain text, for which a log file has no times. "+
-			"Specify the directory of its run, or query the table logs with --sql.", report.Plural(untimed, "line", "lines")))
-	case untimed > 0:
-		warnings = append(warnings, fmt.Sprintf("Skipped %s of plain text without a recorded time. "+
-			"Query the table logs with --sql, or read the nodes' logs, starting with %s.",
-			report.Plural(untimed, "line", "lines"), report.OneLine(model.LogPath(run, first))))
-	}
-	return warnings
+	return []string{fmt.Sprintf("Skipped %s of plain text. Use --event log without --json, or query the table logs with --sql.",
+		report.Plural(count, "line", "lines"))}
 }
 
 func (c *traceCommand) runFollow(to io.Writer, run *trace.Run, warn func()) error {

@@ -2,6 +2,7 @@ package trace
 
 import (
 	"path"
+	"regexp"
 	"strings"
 	"time"
 
@@ -18,6 +19,11 @@ type Filter struct {
 	Type     string // comma-separated message types or parts of them: "tcp 2380" and MsgVote match "tcp 2380 MsgVote"
 	From, To time.Duration
 	Between  bool // whether to filter by From and To
+
+	// Level selects the log lines of this level and above, such as "warn". Records and lines without a level do not match.
+	Level string
+	// Pattern selects the lines of a listing by their text. [Filter.Lets] ignores it, because a record has no such text.
+	Pattern *regexp.Regexp
 }
 
 // Kinds lists the values of [Record.Kind] in trace records.
@@ -32,7 +38,9 @@ func Kinds() []string {
 // Lets reports whether the record e matches the filter.
 func (f *Filter) Lets(e *Record) bool {
 	switch {
-	case f.Between && (e.At < f.From || e.At > f.To):
+	case f.Between && (e.At < f.From || e.At > f.To || e.Log.Timing == logline.Untimed):
+		return false
+	case f.Level != "" && e.Log.Level < max(logline.ParseLevel(f.Level), logline.Debug):
 		return false
 	case f.Node != "" && !oneOf(f.Node, e.Node):
 		return false

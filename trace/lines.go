@@ -9,6 +9,7 @@ import (
 	"io"
 
 	"eddy/internal/text/textfile"
+	"eddy/trace/internal/plaintext"
 )
 
 // readBytes is the buffer of a file that is read alone.
@@ -18,6 +19,8 @@ const readBytes = 256 << 10
 type lines struct {
 	in  *bufio.Reader
 	cut bool // the file is compressed and has ended early
+
+	saved []byte // see [lines.lookAhead]
 }
 
 func newLines(file io.Reader, buffer int) *lines {
@@ -56,6 +59,20 @@ func (l *lines) next() (line []byte, whole bool, err error) {
 		}
 		return part, false, nil
 	}
+}
+
+// lookAhead takes the line that next has just returned. It returns that line, which may have moved, and the start of the
+// text that follows it. Both are valid until the next call of next.
+func (l *lines) lookAhead(line []byte) (moved, following []byte) {
+	if l.in.Buffered() < plaintext.LookAheadBytes { // Filling the buffer overwrites the line.
+		l.saved = append(l.saved[:0], line...)
+		line = l.saved
+	} else {
+		l.saved = nil // The line may have been long.
+	}
+
+	following, _ = l.in.Peek(plaintext.LookAheadBytes) // The next read returns the error again.
+	return line, following
 }
 
 // interruptible is a reader that fails once its context, which may be nil, is done.

@@ -5,12 +5,10 @@ import (
 	"cmp"
 	"fmt"
 	"iter"
-	"path/filepath"
 	"slices"
 	"time"
 
 	"eddy/actor"
-	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/panicsite"
 	"eddy/internal/text/elide"
 	"eddy/internal/text/jsontext"
@@ -27,29 +25,60 @@ func (r *Run) EachLogLine(each func(e *Record) error) error {
 
 // LogTally counts the lines of the log at path.
 func (r *Run) LogTally(path string) (t Tally, err error) {
-	err = r.readLog(path, newParser(), &t, Visitor{}, nil)
+	err = r.readLog(r.newLogReader(path, newParser(), nil), &t, Visitor{}, nil)
 	return t, err
-}
-
-// setLogNode sets the node of a log line from the path of its file, if the line names none. In the directory of a run
-// the path always decides, because a program with its own logger may use the key node for a peer.
-func (e *Record) setLogNode(path string) {
-	name := nodeOfLog(path)
-	if e.Node == "" || e.Node != name && filepath.Base(filepath.Dir(path)) == LogDir && wire.IsNode(name) && !logline.FromRuntime(e.Raw) {
-		e.Node = name
-	}
 }
 
 // MergedWithLogLines is like [Run.Merged], but also passes the log lines, as [Run.EachLogLine] does. It omits those in
 // which the runtime reports an event that the trace also records, such as a panic.
 //
-// A plain line is passed as a log line with the field "logger":"log" and the text as its message, if the run has
-// recorded when it was written, and unless it only repeats a message.
+// A plain line is passed as a log line with the field "logger":"log" and the text as its message, if its time is known
+// or can be inferred. Its level is info unless it states one. Stack traces and plain lines that only repeat a message
+// are omitted.
 func (r *Run) MergedWithLogLines(each func(e *Record) error) error {
+	return r.mergeWithLines(r.newLineMerge(), func(e *Record) error {
+		if e.Log.Doubles {
+			return nil
+		}
+		return each(e)
+	})
+}
+
+// MergedWithAllLines is like [Run.MergedWithLogLines], but includes the lines for which the trace also has a record, and
+// ends with the plain lines that have no time, one log after another. It is intended for Eddy's own analyses.
+func (r *Run) MergedWithAllLines(each func(e *Record) error) error {
+	merge := r.newLineMerge()
+	if err := r.mergeWithLines(merge, each); err != nil {
+		return err
+	}
+
+	untimed := Visitor{Line: func(e *Record) error {
+		if !e.Log.IsListed() || e.Log.Timing != logline.Untimed {
+			return nil
+		}
+		return each(e)
+	}}
+	for _, path := range r.Logs {
+		if !merge.untimed[path] {
+			continue
+		}
+		if err := r.readLog(r.newLogReader(path, newParser(), merge.journal), &Tally{}, untimed, nil); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *Run) newLineMerge() *lineMerge {
+	return &lineMerge{journal: r.newCrossings(), untimed: make(map[string]bool)}
+}
+
+// mergeWithLines merges the records with the log lines that have a time.
+func (r *Run) mergeWithLines(merge *lineMerge, each func(e *Record) error) error {
 	// Records are written in batches and log lines immediately, so their order within a file means nothing.
 	var failed error
 	next, stop := iter.Pull(func(yield func(*Record) bool) {
-		failed = r.mergeUnrecorded(func(e *Record) error {
+		failed = r.mergeLines(merge, func(e *Record) error {
 			if !yield(e) {
 				return errStop
 			}
@@ -84,12 +113,13 @@ func (r *Run) MergedWithLogLines(each func(e *Record) error) error {
 	return cmp.Or(err, failed)
 }
 
-// mergeUnrecorded calls each for the log lines that do not repeat records, merged by time.
-func (r *Run) mergeUnrecorded(each func(e *Record) error) error {
+// mergeLines calls each for the log lines, merged by time. It marks those for which the trace also has a record.
+func (r *Run) mergeLines(merge *lineMerge, each func(e *Record) error) error {
 	type event struct{ node, actor, kind string }
 	var recorded map[event]bool // Most runs have no line for which it must be read.
-	return r.mergeLogs(lineLog, func(line *Record) error {
-		if !slices.Contains(actor.RecordKinds, actor.RecordKind(line.Kind)) || !logline.FromRuntime(line.Raw) {
+	return r.mergeLogs(merge, func(line *Record) error {
+		hasKindOfRecord := line.Log.Kind == logline.Structured && slices.Contains(actor.RecordKinds, actor.RecordKind(line.Kind))
+		if !hasKindOfRecord || !logline.FromRuntime(line.Raw) {
 			return each(line)
 		}
 		if recorded == nil {
@@ -101,9 +131,7 @@ func (r *Run) mergeUnrecorded(each func(e *Record) error) error {
 				return err
 			}
 		}
-		if recorded[event{line.Node, line.Actor, line.Kind}] {
-			return nil
-		}
+		line.Log.Doubles = recorded[event{line.Node, line.Actor, line.Kind}]
 		return each(line)
 	})
 }
@@ -175,13 +203,10 @@ func (r *Run) failures(read func(each func(e *Record) error) error) ([]Failure, 
 // LogText returns the level and the message of a log line that is not a trace record, followed by the fields that the
 // service added. For a plain line, it returns the text as it was written, up to 4 KiB.
 func (e *Record) LogText() string {
-	if logline.IsPlain(e.Raw) {
-		text := unescaped([]byte(e.Kind))
-		if e.truncated {
-			return text
-		}
-		return jsontext.Abbreviate([]byte(text), logline.PlainBytesMax)
+	if e.Log.Kind == logline.Plain {
+		return jsontext.Abbreviate(e.Log.Text, logline.PlainBytesMax)
 	}
+
 	text := e.Level + ": " + e.Kind
 	var head logHead
 	for field := jsontext.In(e.Raw); field.Next(); {

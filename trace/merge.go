@@ -10,7 +10,6 @@ import (
 	"iter"
 	"time"
 
-	"eddy/internal/text/jsontext"
 	"eddy/internal/text/logline"
 )
 
@@ -23,11 +22,12 @@ func (r *Run) Merged(each func(e *Record) error) error {
 	if r.Inferred() {
 		return r.Together(func(*Message) error { return nil }, each)
 	}
-	return r.mergeLogs(lineRecord, each)
+	return r.mergeLogs(nil, each)
 }
 
-// mergeLogs is like Merged, but reads lines of the given kind, and makes no records from the network's journal.
-func (r *Run) mergeLogs(kind lineKind, each func(e *Record) error) error {
+// mergeLogs is like Merged, but makes no records from the network's journal. If lines is not nil, it reads the log lines
+// that have a time instead of the records.
+func (r *Run) mergeLogs(lines *lineMerge, each func(e *Record) error) error {
 	var open []*cursor
 	defer func() {
 		for _, c := range open {
@@ -43,8 +43,12 @@ func (r *Run) mergeLogs(kind lineKind, each func(e *Record) error) error {
 			return err
 		}
 		open = append(open, c)
-		c.parser.names, c.log, c.kind = names, i, kind
-		c.clock = logClock{dir: r.Dir, node: nodeOfLog(path)}
+		c.parser.names = names
+		c.log = i
+		if lines != nil {
+			c.merge = lines
+			c.reader = r.newLogReader(path, c.parser, lines.journal)
+		}
 		more, err := c.advance()
 		if err != nil {
 			return err
@@ -84,7 +88,7 @@ func (r *Run) Together(message func(m *Message) error, record func(e *Record) er
 	}
 	var failed error
 	next, stop := iter.Pull(func(yield func(*Record) bool) {
-		failed = r.mergeLogs(lineRecord, func(e *Record) error {
+		failed = r.mergeLogs(nil, func(e *Record) error {
 			if !yield(e) {
 				return errStop
 			}
@@ -129,18 +133,23 @@ func (r *Run) saysLearned() (says bool, err error) {
 	return says, err
 }
 
-// cursor is a place in one log: the parser has the record there.
+// lineMerge holds what the cursors of a merge of log lines share.
+type lineMerge struct {
+	journal *crossings
+	untimed map[string]bool // the paths of the logs in which a line has been skipped, because it has no time
+}
+
+// cursor is a position in one log. Its parser holds the record there.
 type cursor struct {
-	file    io.Closer
-	lines   *lines
-	parser  *parser
-	log     int // its index among the logs
-	began   int64
-	path    string
-	kind    lineKind // the kind of line at which it stops
-	clock   logClock
-	plain   logline.PlainFilter
-	wrapped []byte // the current plain line, as JSON
+	file   io.Closer
+	lines  *lines
+	parser *parser
+	log    int // its index among the logs
+	began  int64
+
+	// These are set if the cursor stops at log lines instead of records.
+	reader *logReader
+	merge  *lineMerge
 }
 
 func (r *Run) openCursor(path string, buffer int) (*cursor, error) {
@@ -148,10 +157,10 @@ func (r *Run) openCursor(path string, buffer int) (*cursor, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read a trace: %w", err)
 	}
-	return &cursor{file: file, lines: newLines(interruptible{r.ctx, file}, buffer), parser: newParser(), began: r.began, path: path, kind: lineRecord}, nil
+	return &cursor{file: file, lines: newLines(interruptible{r.ctx, file}, buffer), parser: newParser(), began: r.began}, nil
 }
 
-// advance moves to the next record.
+// advance moves to the next record or log line.
 func (c *cursor) advance() (more bool, err error) {
 	for {
 		line, _, err := c.lines.next()
@@ -161,42 +170,39 @@ func (c *cursor) advance() (more bool, err error) {
 		case err != nil:
 			return false, err
 		}
-		c.clock.count(line)
-		if c.kind == lineLog && isSurelyRecord(line) {
-			continue
-		}
-		kind := c.parser.parse(line)
-		if c.kind == lineLog && kind == lineForeign && c.takePlain(line) {
-			return true, nil
-		}
-		if kind == c.kind {
-			c.parser.record.At = time.Duration(c.parser.record.Time - c.began)
-			if c.kind == lineLog {
-				c.parser.record.setLogNode(c.path)
-				c.clock.refine(&c.parser.record)
+
+		if c.reader != nil {
+			if c.takeLogLine(line) {
+				return true, nil
 			}
+		} else if c.parser.parse(line) == lineRecord {
+			c.parser.record.At = time.Duration(c.parser.record.Time - c.began)
 			return true, nil
 		}
 	}
 }
 
-// takePlain makes a log line of a plain line. It returns false if the line is not worth showing, or has no known time.
-func (c *cursor) takePlain(line []byte) bool {
-	at, known := c.clock.written()
-	if !known || !c.plain.Keeps(line) {
+// takeLogLine reads a line, and reports whether it belongs in a merge.
+func (c *cursor) takeLogLine(line []byte) bool {
+	if isSurelyRecord(line) {
+		c.reader.skip()
 		return false
 	}
-	e := &c.parser.record
-	*e = Record{Time: c.began + int64(at), At: at, Node: c.clock.node, Level: "info", truncated: len(line) > logline.PlainBytesMax}
-	c.wrapped = logline.AppendPlain(c.wrapped[:0], logline.Stamp{Time: e.Time}, jsontext.Abbreviate(line, logline.PlainBytesMax))
-	e.Raw, e.Kind = c.wrapped, string(inside(jsontext.Field(c.wrapped, "event")))
-	return true
+
+	kind := c.reader.read(c.lines.lookAhead(line))
+	log := &c.parser.record.Log
+	if log.IsListed() && log.Timing == logline.Untimed {
+		c.merge.untimed[c.reader.path] = true
+		return false
+	}
+	return log.IsListed() || kind == lineLog
 }
 
 // isSurelyRecord returns true for most trace records, and is much faster than parsing them.
 func isSurelyRecord(line []byte) bool {
 	mayHaveLevel := bytes.Contains(line, []byte("level")) || bytes.IndexByte(line, 'L') >= 0
-	return !mayHaveLevel && bytes.HasPrefix(line, []byte(`{"time":`)) && bytes.Contains(line, []byte(`,"actor":"`))
+	return !mayHaveLevel && bytes.HasPrefix(line, []byte(`{"time":`)) && bytes.Contains(line, []byte(`,"actor":"`)) &&
+		!bytes.Contains(line, []byte(`"`+logline.StampKey+`":{`))
 }
 
 // cursors is a heap of logs by their next record.

@@ -9,6 +9,7 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/actorkit/describe"
+	"eddy/internal/text/logline"
 )
 
 // Record is a parsed line of a node's log. Its byte slices are valid only until the callback that received the record
@@ -50,8 +51,10 @@ type Record struct {
 	Level string // set for an ordinary log line, which otherwise has only Time, Kind, Node and Actor
 	Raw   []byte // the whole line
 
-	untraced  bool // made from the network's journal, not by a node
-	truncated bool // Kind is already the abbreviation of a long plain line
+	// Log describes a line that is not a trace record. It is intended for Eddy's own analyses.
+	Log logline.Line
+
+	untraced bool // made from the network's journal, not by a node
 }
 
 // Values of [Record.Kind] that trace analysis uses.

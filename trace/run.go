@@ -229,6 +229,11 @@ func CompareNames(a, b string) int {
 
 // eachLine calls f for the lines of a file, as [lines.next] has them.
 func (r *Run) eachLine(path string, each func(line []byte, whole bool) error) error {
+	return r.eachLogLine(path, func(line, _ []byte, whole bool) error { return each(line, whole) })
+}
+
+// eachLogLine is like eachLine, but also passes the start of the text that follows each line.
+func (r *Run) eachLogLine(path string, each func(line, following []byte, whole bool) error) error {
 	file, err := r.open(path)
 	if err != nil {
 		return fmt.Errorf("read a trace: %w", err)
@@ -243,7 +248,8 @@ func (r *Run) eachLine(path string, each func(line []byte, whole bool) error) er
 		case err != nil:
 			return err
 		}
-		if err := each(line, whole); err != nil {
+		line, following := in.lookAhead(line)
+		if err := each(line, following, whole); err != nil {
 			return err
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"path/filepath"
 	"strings"
-	"time"
 )
 
 // Tally holds statistics about the log lines that [Run.Records] read.
@@ -25,6 +24,9 @@ type Visitor struct {
 	Record  func(e *Record) error      // see [Run.Records]
 	LogLine func(e *Record) error      // see [Run.EachLogLine]
 	Metrics func(m *MetricsLine) error // see [Run.EachMetricsLine]
+	// Line gets every line that is neither a record nor empty, as [Record.Log] describes it. It is intended for Eddy's
+	// own analyses.
+	Line func(e *Record) error
 	// Text gets every line that is not a record, as it was written, with its number in the log of a node. e is nil
 	// unless the line is a log line or has metrics.
 	Text func(node string, number int, text []byte, e *Record) error
@@ -56,13 +58,19 @@ func (r *Run) Records(each func(e *Record) error) (Tally, error) {
 
 // visit reads the logs, and then makes the records that they are missing from the network's journal.
 func (r *Run) visit(v Visitor, incomplete map[string]bool) (t Tally, err error) {
-	inLogs, p := v, newParser()
+	inLogs := v
 	if r.untraced {
 		inLogs.Record = nil
 	}
+
+	p := newParser()
+	var journal *crossings
+	if v.Line != nil {
+		journal = r.newCrossings()
+	}
 	for _, path := range r.Logs {
 		before := t.Records
-		if err := r.readLog(path, p, &t, inLogs, incomplete); err != nil {
+		if err := r.readLog(r.newLogReader(path, p, journal), &t, inLogs, incomplete); err != nil {
 			return t, err
 		}
 		if t.Records == before {
@@ -81,50 +89,68 @@ func (r *Run) visit(v Visitor, incomplete map[string]bool) (t Tally, err error) 
 
 // LogRecords reads the log at path and passes every record to the callback.
 func (r *Run) LogRecords(path string, each func(e *Record) error) error {
-	return r.readLog(path, newParser(), &Tally{}, Visitor{Record: each}, nil)
+	return r.readLog(r.newLogReader(path, newParser(), nil), &Tally{}, Visitor{Record: each}, nil)
 }
 
 // readLog visits one log. If that is missing records, it adds the path to incomplete, unless that is nil.
-func (r *Run) readLog(path string, p *parser, t *Tally, v Visitor, incomplete map[string]bool) error {
-	clock, ids := logClock{dir: r.Dir, node: nodeOfLog(path)}, make(numbering)
-	return r.eachLine(path, func(line []byte, whole bool) (err error) {
-		t.Bytes += int64(len(line)) + 1
-		clock.count(line)
-		kind, e := p.parse(line), &p.record
-		e.At = time.Duration(e.Time - r.began)
-		if incomplete != nil && (kind == lineRecord && ids.skips(e) || kind != lineRecord && marksGap(e.Raw)) {
-			incomplete[path] = true
-		}
-		switch {
-		case kind == lineRecord:
-			if t.Records++; v.Record == nil {
-				return nil
+func (r *Run) readLog(reader *logReader, t *Tally, v Visitor, incomplete map[string]bool) error {
+	reader.skipsPlain = v.Line == nil
+	ids := make(numbering)
+	e := &reader.parser.record
+
+	return r.eachLogLine(reader.path, func(line, following []byte, whole bool) error {
+		kind := reader.read(line, following)
+		t.add(kind, line, whole)
+
+		if incomplete != nil {
+			skipsID := kind == lineRecord && ids.skips(e)
+			if skipsID || (kind == lineLog && marksGap(e.Raw)) {
+				incomplete[reader.path] = true
 			}
-			return v.Record(e)
-		case kind == lineLog:
-			t.LogLines++
-			clock.refine(e)
-			if v.LogLine != nil {
-				e.setLogNode(path)
-				err = v.LogLine(e)
-			}
-		case kind == lineMetrics && v.Metrics != nil:
-			if m := p.metrics(path, r.began); m != nil {
-				err = v.Metrics(m)
-			}
-		case kind == lineMetrics:
-		case !whole:
-			t.Cut, e = t.Cut+1, nil
-		case len(line) > 0:
-			t.Foreign, e = t.Foreign+1, nil
 		}
-		if err != nil || v.Text == nil || len(line) == 0 {
-			return err
-		}
-		return v.Text(clock.node, clock.number, line, e)
+		return v.pass(reader, kind, line)
 	})
 }
 
-func nodeOfLog(path string) string {
-	return strings.TrimSuffix(strings.TrimSuffix(filepath.Base(path), ".gz"), ".log")
+func (t *Tally) add(kind lineKind, line []byte, whole bool) {
+	t.Bytes += int64(len(line)) + 1
+	switch {
+	case kind == lineRecord:
+		t.Records++
+	case kind == lineLog:
+		t.LogLines++
+	case kind == lineMetrics:
+	case !whole:
+		t.Cut++
+	case len(line) > 0:
+		t.Foreign++
+	}
+}
+
+// pass calls the functions for the line that reader has just read.
+func (v *Visitor) pass(reader *logReader, kind lineKind, line []byte) (err error) {
+	e := &reader.parser.record
+	switch {
+	case kind == lineRecord && v.Record != nil:
+		return v.Record(e)
+	case kind == lineRecord || len(line) == 0:
+		return nil
+	case kind == lineLog && v.LogLine != nil:
+		err = v.LogLine(e)
+	case kind == lineMetrics && v.Metrics != nil:
+		if m := reader.parser.metrics(reader.path, reader.began); m != nil {
+			err = v.Metrics(m)
+		}
+	}
+
+	if err == nil && v.Line != nil {
+		err = v.Line(e)
+	}
+	if err != nil || v.Text == nil {
+		return err
+	}
+	if kind == lineForeign {
+		e = nil
+	}
+	return v.Text(reader.node, reader.number, line, e)
 }

@@ -18,13 +18,20 @@ import (
 
 // Watcher reads the logs of a run while its nodes write them. It is not safe for concurrent use.
 type Watcher struct {
-	paths   []string
-	dir     string           // the run's directory with links resolved; empty if individual log files are watched
-	began   int64            // the start of the run in ns since 1970; 0 until it is known
-	offsets map[string]int64 // the number of bytes consumed of each log
-	changed time.Time        // the latest modification of a log
-	pending bool             // Maelstrom has not announced the start of the run yet
-	parser  *parser
+	paths     []string
+	dir       string                 // the run's directory with links resolved; empty if individual log files are watched
+	began     int64                  // the start of the run in ns since 1970; 0 until it is known
+	logs      map[string]*watchedLog // by path
+	changed   time.Time              // the latest modification of a log
+	maelstrom bool                   // Maelstrom runs the test
+	pending   bool                   // Maelstrom has not announced the start of the run yet
+	parser    *parser
+}
+
+// watchedLog is the state of one log.
+type watchedLog struct {
+	offset int64 // the number of bytes that have been consumed
+	reader *logReader
 }
 
 // The logs of a running cluster may stay unchanged for this long. In the directory of a run, the results usually mark
@@ -37,7 +44,7 @@ const (
 // Watch returns a watcher for the directory of a run, or for log files. The logs need not exist yet. If the directory
 // is a symbolic link, such as store/latest, it is resolved once, when Watch is called.
 func Watch(paths ...string) (*Watcher, error) {
-	w := &Watcher{paths: paths, offsets: make(map[string]int64), parser: newParser()}
+	w := &Watcher{paths: paths, logs: make(map[string]*watchedLog), parser: newParser()}
 	r := &Run{}
 	if err := r.locate(paths); err != nil {
 		return nil, err
@@ -51,6 +58,7 @@ func Watch(paths ...string) (*Watcher, error) {
 				RunFile, paths[0])
 		}
 	}
+	w.maelstrom = r.maelstrom
 	w.pending = r.maelstrom && r.started == 0
 	if slices.SortFunc(r.Logs, CompareNames); len(r.Logs) > 0 && r.started == 0 {
 		if err := r.findStart(); err != nil {
@@ -113,31 +121,50 @@ func (w *Watcher) Running() bool {
 // for each trace record and each ordinary log line (one with a Level), and the metrics callback for each metrics line.
 // Under Maelstrom, it reads nothing until the history has begun.
 func (w *Watcher) Poll(record func(e *Record), metrics func(m *MetricsLine)) error {
+	return w.poll(true, func(reader *logReader, kind lineKind) {
+		switch kind {
+		case lineRecord, lineLog:
+			record(&w.parser.record)
+		case lineMetrics:
+			if m := w.parser.metrics(reader.path, w.began); m != nil {
+				metrics(m)
+			}
+		}
+	})
+}
+
+// PollAllLines is like [Watcher.Poll], but passes plain lines instead of metrics, as [Run.MergedWithAllLines] does. Such
+// a line has a time only if the test bench has already stored it. It is intended for Eddy's own analyses.
+func (w *Watcher) PollAllLines(each func(e *Record)) error {
+	return w.poll(false, func(_ *logReader, kind lineKind) {
+		if e := &w.parser.record; kind == lineRecord || kind == lineLog || e.Log.IsListed() {
+			each(e)
+		}
+	})
+}
+
+// poll calls each after the parser has read a new line.
+func (w *Watcher) poll(skipsPlain bool, each func(*logReader, lineKind)) error {
 	if w.awaitsStart() {
 		return nil
 	}
-	logs := w.paths
+	paths := w.paths
 	if w.dir != "" {
-		logs, _ = logsIn(w.dir)
-		slices.SortFunc(logs, CompareNames)
+		paths, _ = logsIn(w.dir)
+		slices.SortFunc(paths, CompareNames)
 	}
-	for _, path := range logs {
-		err := w.read(path, func(line []byte) {
-			kind, e := w.parser.parse(line), &w.parser.record
-			if kind == lineForeign {
-				return
-			}
-			if kind == lineLog {
-				e.setLogNode(path)
-			}
-			if w.began == 0 {
+
+	for _, path := range paths {
+		err := w.read(path, func(reader *logReader, line, following []byte) {
+			reader.began = w.began
+			reader.skipsPlain = skipsPlain
+			kind := reader.read(line, following)
+
+			if e := &w.parser.record; w.began == 0 && kind != lineForeign {
 				w.began = e.Time - int64(w.parser.interval)
+				e.At = w.parser.interval
 			}
-			if e.At = time.Duration(e.Time - w.began); kind != lineMetrics {
-				record(e)
-			} else if m := w.parser.metrics(path, w.began); m != nil {
-				metrics(m)
-			}
+			each(reader, kind)
 		})
 		if err != nil && !errors.Is(err, fs.ErrNotExist) { // Maelstrom moves its links at the end of a run
 			return fmt.Errorf("read a trace: %w", err)
@@ -147,7 +174,7 @@ func (w *Watcher) Poll(record func(e *Record), metrics func(m *MetricsLine)) err
 }
 
 // read calls each for the new complete lines of a log.
-func (w *Watcher) read(path string, each func(line []byte)) error {
+func (w *Watcher) read(path string, each func(reader *logReader, line, following []byte)) error {
 	file, err := textfile.OpenBinary(path)
 	if err != nil {
 		return err
@@ -160,21 +187,34 @@ func (w *Watcher) read(path string, each func(line []byte)) error {
 	if info.ModTime().After(w.changed) {
 		w.changed = info.ModTime()
 	}
-	offset := w.offsets[path]
+
+	run := &Run{Dir: w.dir, maelstrom: w.maelstrom}
+	log := w.logs[path]
+	if log == nil || info.Size() < log.offset { // The log is new, or it was truncated or replaced.
+		log = &watchedLog{reader: run.newLogReader(path, w.parser, nil)}
+		w.logs[path] = log
+	}
+	log.reader.placer.times.Refresh()
+
+	start := log.offset
 	if isGzip(file) { // It does not grow, so it is read once.
-		if w.offsets[path] = info.Size(); offset > 0 {
+		log.offset = info.Size()
+		if start > 0 {
 			return nil
 		}
-		return (&Run{}).eachLine(path, func(line []byte, _ bool) error { each(line); return nil })
+		return run.eachLogLine(path, func(line, following []byte, _ bool) error {
+			each(log.reader, line, following)
+			return nil
+		})
 	}
-	if info.Size() < offset { // the log was truncated or replaced
-		offset = 0
-	}
-	end, err := lastLineEnd(file, offset, info.Size())
-	if w.offsets[path] = end; err != nil || end == offset {
+
+	log.offset, err = lastLineEnd(file, start, info.Size())
+	size := log.offset - start
+	if err != nil || size == 0 {
 		return err
 	}
-	for in := newLines(io.NewSectionReader(file, offset, end-offset), int(min(end-offset+16, readBytes))); ; {
+	in := newLines(io.NewSectionReader(file, start, size), int(min(size+16, readBytes)))
+	for {
 		line, _, err := in.next()
 		if errors.Is(err, io.EOF) {
 			return nil
@@ -182,7 +222,8 @@ func (w *Watcher) read(path string, each func(line []byte)) error {
 		if err != nil {
 			return err
 		}
-		each(line)
+		line, following := in.lookAhead(line)
+		each(log.reader, line, following)
 	}
 }
 

@@ -84,6 +84,8 @@ type Run struct {
 	facts      *facts
 	values     *Items
 	only       string // see [Run.FollowOnly]
+
+	inferredTimes bool // see [Run.HasInferredTimes]
 }
 
 // Open returns the model of a stored run.

@@ -1,16 +1,12 @@
 package model
 
 import (
-	"cmp"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"eddy/actor/node/wire"
-	"eddy/internal/text/jsontext"
-	"eddy/internal/text/logline"
-	"eddy/internal/text/logtimes"
 	"eddy/trace"
 )
 
@@ -132,48 +128,4 @@ func (m *Run) seemsSampled() bool {
 		}
 	}
 	return 4*recorded < 3*delivered
-}
-
-// LogLine is a line of a node's log that is not a trace record.
-type LogLine struct {
-	Node   string
-	Number int           // its position in the log, from 1
-	At     time.Duration // the time in the line, or else the time at which it was written; [Forever] if both are unknown
-	Level  string        // empty unless the line is JSON with a level, a time and a message
-	Text   []byte        // valid only during the call that gets the line
-	Plain  bool          // it is plain text in the log, and worth showing; see [logline.PlainFilter]
-}
-
-// LogPath returns the path of a node's log. It resolves links, because a run in Maelstrom's own store is read through a
-// temporary directory.
-func LogPath(r *trace.Run, node string) string {
-	for _, path := range r.Logs {
-		if strings.TrimSuffix(strings.TrimSuffix(filepath.Base(path), ".gz"), ".log") == node {
-			resolved, _ := filepath.EvalSymlinks(path)
-			return cmp.Or(resolved, path)
-		}
-	}
-	return ""
-}
-
-// LogLines calls each for the lines of all logs, one log at a time.
-func (m *Run) LogLines(each func(LogLine) error) error {
-	line, times := LogLine{}, new(logtimes.Reader)
-	var filter logline.PlainFilter
-	_, err := m.Files.Visit(trace.Visitor{Text: func(node string, number int, text []byte, e *trace.Record) error {
-		if node != line.Node {
-			times = logtimes.Open(m.Files.Dir, node)
-		}
-		line = LogLine{Node: node, Number: number, At: Forever, Text: text, Plain: e == nil && filter.Keeps(text)}
-		if at, known := times.Time(number, text); e != nil {
-			line.At, line.Level = e.At, e.Level
-		} else if known {
-			line.At = at
-		}
-		if e != nil && logline.IsPlain(e.Raw) {
-			line.Level, line.Text = "", []byte(jsontext.Unescape([]byte(e.Kind)))
-		}
-		return each(line)
-	}})
-	return err
 }

@@ -193,7 +193,7 @@ func appendText(b []byte, text string) []byte {
 func recordsOf(run *trace.Run) func(each func(*trace.Record) error) error {
 	return func(each func(*trace.Record) error) error {
 		return run.MergedWithLogLines(func(e *trace.Record) error {
-			if e.Level != "" && logline.IsPlain(e.Raw) {
+			if e.Log.Kind == logline.Plain {
 				return nil
 			}
 			return each(e)

@@ -8,6 +8,7 @@ import (
 
 	"eddy/internal/faults"
 	"eddy/internal/lazy"
+	"eddy/internal/model"
 	"eddy/workload/report"
 )
 
@@ -40,6 +41,9 @@ func (d *Database) Notes(query string) (notes []string) {
 	severalRows := slices.ContainsFunc(d.run.Faults, func(f faults.Fault) bool { return len(f.Nodes) > 1 })
 	if words["faults"] && severalRows && (words["count"] || words["sum"]) && !words["distinct"] && !words["node"] && !words["nodes"] {
 		notes = append(notes, "A fault of several nodes has a row for each. To count it once, use its id with distinct.")
+	}
+	if words["logs"] && (words["t"] || strings.Contains(text, "select *")) && d.run.HasInferredTimes() {
+		notes = append(notes, model.InferredTimes)
 	}
 	for _, table := range []string{"requests", "messages", "records"} {
 		if n := d.shortened[table]; n > 0 && words[table] && (words["body"] && table != "requests" || words["reply"] && table == "requests") && !words["shortened"] && !words["level"] {

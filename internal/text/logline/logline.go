@@ -1,5 +1,8 @@
-// Package logline distinguishes the runtime's log lines from those of the program, which share one log. Whatever draws a
-// conclusion from the message of a log line must first call [FromRuntime].
+// Package logline defines what the writers and the readers of a node's log have in common: the [Line] that the reader
+// makes of each line, its [Level], the [Stamp] that a node adds to plain text, and the mark of the runtime.
+//
+// The runtime and the program share one log. Whatever draws a conclusion from the message of a log line must first call
+// [FromRuntime].
 //
 // The runtime's lines have the field "runtime":true. Earlier releases wrote no such mark, so a line without it is
 // recognised by its message and fields. To rule that out, a program's line with one of those messages has

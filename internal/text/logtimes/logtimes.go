@@ -1,13 +1,15 @@
 // Package logtimes stores when the lines of a node's log were written. The log stays as the node wrote it, so the times
 // are in a file of their own. Each of its lines has a time, in ns since the start of the run, and the number of lines
-// of the log that ended then.
+// of the log that ended then. The time -1 stands for lines whose time was not noted. The simulator adds a third number,
+// the rank of the lines among the node's messages of that instant, as package logline defines it.
 //
 // The file stops at 32 MiB.
 package logtimes
 
 import (
 	"bytes"
-	"fmt"
+	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -19,32 +21,71 @@ import (
 
 const (
 	bufferBytes = 16 << 10
-	bytesMax    = 32 << 20 // of one file; later lines have no time
+	bytesMax    = 32 << 20 // the size of one file; later lines have no time
+	unknown     = -1       // the time of lines that were skipped
 )
 
-func pathOf(runDir, node string) string { return filepath.Join(runDir, "log-times", node+".txt") }
+// Path returns the path of the file with the times of a node.
+func Path(runDir, node string) string { return filepath.Join(runDir, "log-times", node+".txt") }
+
+// Written says when a line was written.
+type Written struct {
+	At   time.Duration
+	Rank int // 0 if unknown
+}
 
 // Writer appends to the times of one node. It ignores errors, because a run must continue when the disk is full.
 type Writer struct {
-	path   string
-	now    func() time.Duration
-	buffer []byte
-	broken bool // the file is missing some times, so further ones would belong to the wrong lines
+	path    string
+	now     func() time.Duration
+	buffer  []byte
+	skipped int  // the number of lines without a time since the last entry
+	broken  bool // the file is missing some times, so further ones would belong to the wrong lines
 }
 
-// NewWriter returns a Writer for a node of the run in runDir. It creates the file only if the node logs something.
+// NewWriter returns a Writer for a node of the run in runDir. It creates the file only if a line gets a time. The
+// function now is needed only by [Writer.Write].
 func NewWriter(runDir, node string, now func() time.Duration) *Writer {
-	return &Writer{path: pathOf(runDir, node), now: now}
+	return &Writer{path: Path(runDir, node), now: now}
 }
 
 // Write notes that the node has just written text to its log.
 func (w *Writer) Write(text []byte) (int, error) {
-	if lines := bytes.Count(text, []byte{'\n'}); lines > 0 && !w.broken {
-		if w.buffer = fmt.Appendf(w.buffer, "%d %d\n", w.now(), lines); len(w.buffer) >= bufferBytes {
-			w.Flush()
-		}
+	if lines := bytes.Count(text, []byte{'\n'}); lines > 0 {
+		w.Add(lines, Written{At: w.now()})
 	}
 	return len(text), nil
+}
+
+// Add notes when the next lines of the log were written.
+func (w *Writer) Add(lines int, when Written) {
+	if lines == 0 || w.broken {
+		return
+	}
+
+	if w.skipped > 0 {
+		w.appendEntry(w.skipped, Written{At: unknown})
+		w.skipped = 0
+	}
+	w.appendEntry(lines, when)
+
+	if len(w.buffer) >= bufferBytes {
+		w.Flush()
+	}
+}
+
+// Skip notes that the next lines of the log get no time.
+func (w *Writer) Skip(lines int) { w.skipped += lines }
+
+func (w *Writer) appendEntry(lines int, when Written) {
+	w.buffer = strconv.AppendInt(w.buffer, int64(when.At), 10)
+	w.buffer = append(w.buffer, ' ')
+	w.buffer = strconv.AppendInt(w.buffer, int64(lines), 10)
+	if when.Rank > 0 {
+		w.buffer = append(w.buffer, ' ')
+		w.buffer = strconv.AppendInt(w.buffer, int64(when.Rank), 10)
+	}
+	w.buffer = append(w.buffer, '\n')
 }
 
 // Flush writes the times that have been noted.
@@ -53,13 +94,16 @@ func (w *Writer) Flush() {
 		return
 	}
 	text := w.buffer
-	w.buffer, w.broken = w.buffer[:0], true
+	w.buffer = w.buffer[:0]
+	w.broken = true
+
 	_ = os.Mkdir(filepath.Dir(w.path), 0o755) // Another node may have created it.
 	file, err := os.OpenFile(w.path, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o644)
 	if err != nil {
 		return
 	}
 	defer file.Close()
+
 	if info, err := file.Stat(); err == nil && info.Size() < bytesMax {
 		_, err = file.Write(text)
 		w.broken = err != nil
@@ -68,11 +112,12 @@ func (w *Writer) Flush() {
 
 // Reader finds the times of the lines of one log.
 type Reader struct {
-	path   string // empty if no further line has a time
-	offset int64  // the position of rest in the file
-	rest   []byte
-	at     time.Duration
-	last   int // the number of the last line that has this time
+	path    string // empty if no further line has a time
+	offset  int64  // the position of rest in the file
+	rest    []byte
+	atEnd   bool // the file has no further entry, unless it grows
+	current Written
+	last    int // the number of the last line that has the current time
 }
 
 // Open returns a Reader for a node of the run in runDir. If the run has no times for the node, no line has one.
@@ -80,7 +125,62 @@ func Open(runDir, node string) *Reader {
 	if runDir == "" {
 		return &Reader{}
 	}
-	return &Reader{path: pathOf(runDir, node)}
+	return &Reader{path: Path(runDir, node)}
+}
+
+// Refresh lets the reader find the times that have been written since it reached the end of the file.
+func (r *Reader) Refresh() { r.atEnd = false }
+
+// Observe must be called for every line of the log that is not a trace record. Once the log has been shortened to its
+// limit, its lines can no longer be counted.
+func (r *Reader) Observe(line []byte) {
+	if loggap.MarksLimit(line) {
+		*r = Reader{}
+	}
+}
+
+// Time returns when the line with a number was written, counting from 1. The numbers must not decrease.
+func (r *Reader) Time(number int) (when Written, known bool) {
+	for r.last < number {
+		if !r.advance() {
+			return Written{}, false
+		}
+	}
+	return r.current, r.current.At != unknown
+}
+
+// advance reads the next entry, and reports whether there is one.
+func (r *Reader) advance() bool {
+	if r.path == "" || r.atEnd {
+		return false
+	}
+	if bytes.IndexByte(r.rest, '\n') < 0 {
+		r.fill()
+	}
+	entry, rest, whole := bytes.Cut(r.rest, []byte{'\n'})
+	if !whole {
+		r.atEnd = true
+		return false
+	}
+
+	first, others, _ := bytes.Cut(bytes.TrimSpace(entry), []byte{' '})
+	second, third, hasRank := bytes.Cut(others, []byte{' '})
+	ns, err := strconv.ParseInt(string(first), 10, 64)
+	lines, _ := strconv.Atoi(string(second))
+	if err != nil || lines <= 0 {
+		r.path = ""
+		return false
+	}
+
+	r.offset += int64(len(entry)) + 1
+	r.rest = rest
+	r.last += lines
+	r.current = Written{At: time.Duration(ns)}
+	if hasRank {
+		rank, _ := strconv.Atoi(string(third))
+		r.current.Rank = max(rank, 0)
+	}
+	return true
 }
 
 // fill reads the next part of the file. It keeps no file open, because a listing reads the times of all nodes together.
@@ -90,33 +190,57 @@ func (r *Reader) fill() {
 		return
 	}
 	defer file.Close()
+
 	buffer := make([]byte, bufferBytes)
 	n, _ := file.ReadAt(buffer, r.offset) // An error leaves the later lines without a time.
 	r.rest = buffer[:n]
 }
 
-// Time returns the time of the line with a number, counting from 1. It must be called for every line that is not a
-// trace record, in order. Once the log has been shortened to its limit, its lines can no longer be counted.
-func (r *Reader) Time(number int, line []byte) (at time.Duration, known bool) {
-	if loggap.MarksLimit(line) {
-		*r = Reader{}
+// Rewriter makes the times for a log that is being rewritten without some of its lines.
+type Rewriter struct {
+	path   string
+	old    *Reader
+	times  *Writer
+	number int // the number of the last line of the old log
+}
+
+// NewRewriter returns a Rewriter for a node of the run in runDir.
+func NewRewriter(runDir, node string) *Rewriter {
+	path := Path(runDir, node)
+	_ = os.Remove(path + ".new") // An interrupted command may have left it.
+	return &Rewriter{path: path, old: Open(runDir, node), times: &Writer{path: path + ".new"}}
+}
+
+// Add takes the next line of the old log, and whether the new log has it too.
+func (r *Rewriter) Add(line []byte, kept bool) {
+	r.number++
+	r.old.Observe(bytes.TrimRight(line, "\r\n"))
+	if !kept {
+		return
 	}
-	for r.last < number {
-		if r.path == "" {
-			return 0, false
-		}
-		if bytes.IndexByte(r.rest, '\n') < 0 {
-			r.fill()
-		}
-		entry, rest, whole := bytes.Cut(r.rest, []byte{'\n'})
-		first, second, _ := bytes.Cut(bytes.TrimSpace(entry), []byte{' '})
-		ns, err := strconv.ParseInt(string(first), 10, 64)
-		lines, _ := strconv.Atoi(string(second))
-		if !whole || err != nil || lines <= 0 {
-			r.path = ""
-			return 0, false
-		}
-		*r = Reader{r.path, r.offset + int64(len(entry)) + 1, rest, time.Duration(ns), r.last + lines}
+
+	if when, known := r.old.Time(r.number); known {
+		r.times.Add(1, when)
+	} else {
+		r.times.Skip(1)
 	}
-	return r.at, true
+}
+
+// Replace removes the old times, calls replaceLog, and stores the new times if that succeeds. In this order, no failure
+// leaves a log with the times of another.
+func (r *Rewriter) Replace(replaceLog func() error) error {
+	r.times.Flush()
+	defer os.Remove(r.times.path)
+
+	if err := os.Remove(r.path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if err := replaceLog(); err != nil {
+		return err
+	}
+
+	if err := os.Rename(r.times.path, r.path); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
 }

@@ -354,6 +354,9 @@ func (g *Guest) Complain(text []byte) {
 	if bench, can := g.bench.(interface{ Logged(bytes int) }); can {
 		bench.Logged(len(text))
 	}
+	if bench, can := g.bench.(interface{ Unsent(messages int) }); can {
+		bench.Unsent(len(g.printed))
+	}
 	if g.cluster.config.Log != nil {
 		g.cluster.config.Log(g.id, text)
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"eddy/internal/actorkit/goroutine"
+	"eddy/internal/text/logline"
 	"eddy/testbench/engine/internal/points"
 )
 
@@ -20,7 +21,7 @@ func (p *process) Waiting() []string {
 	if dump == "" {
 		return nil
 	}
-	p.node.Complain([]byte("\nThese are the goroutines of the node at the end of the run:\n" + dump))
+	p.node.Complain([]byte("\n" + logline.StacksHeading + "\n" + dump))
 	stacks, module := goroutine.Parse(dump), p.home.program.source.Module
 	return append(locks.describe(p.node.Simulator.Elapsed(), stacks, module), points.Waiting(stacks, module)...)
 }

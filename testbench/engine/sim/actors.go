@@ -47,7 +47,10 @@ func (a Actors) Config(meta report.Meta) Config {
 		}
 		return disks[id]
 	}
-	return Config{Meta: meta, Actors: true, inProcess: true, overrides: a.Overrides, clientTimeout: clientTimeout, Start: start, Disk: diskOf}
+	return Config{
+		Meta: meta, Actors: true, Start: start, Disk: diskOf,
+		inProcess: true, overrides: a.Overrides, clientTimeout: clientTimeout, logs: a.Logs,
+	}
 }
 
 type actorDisk struct {

@@ -48,11 +48,13 @@ func (n *host) begin() {
 		if !n.run.config.Actors {
 			n.written = fold(n.written, uint64(crc32.ChecksumIEEE(line)))
 		}
+		n.run.config.logs.countMessage(n.id)
 		n.run.conductor.FromNode(n.id, line)
 	})
 	if p, ok := n.process.(sharing); ok && n.run.conductor.SharesLists() > 0 {
 		p.ShareLists(n.run.conductor.SharesLists(), func(l node.Line) {
 			n.run.printed += int64(len(l.Data) - len("\n") + len(l.List))
+			n.run.config.logs.countMessage(n.id)
 			n.run.conductor.FromNodeSharing(n.id, bytes.TrimSuffix(l.Data, []byte("\n")), l.List)
 		})
 	}
@@ -103,6 +105,7 @@ type parsing interface{ FeedMessage(node.Parsed) }
 
 // Deliver passes a message to the process, as soon as that can read it.
 func (n *host) Deliver(m *network.Message, _ time.Duration) {
+	n.run.config.logs.countMessage(n.id)
 	if until, held := n.heldUntil(m); held {
 		kept := *m // The network may reuse m.
 		n.run.simulator.At(until, func() { n.feed(&kept) })
@@ -254,7 +257,19 @@ func (n *host) Computed(place string, statements int) {
 // Logged accounts for bytes that the node wrote to its standard error.
 func (n *host) Logged(bytes int) { n.run.conductor.Logged(bytes) }
 
+// Unsent notes that the node is about to log a line, after it has printed messages that have not been sent yet.
+func (n *host) Unsent(messages int) { n.run.config.logs.noteUnsent(messages) }
+
 // Carry sends a packet of a socket connection between two nodes through the simulated network.
 func (n *host) Carry(src, dest string, shown []byte, after time.Duration, arrive func()) time.Duration {
-	return n.run.conductor.Carry(src, dest, shown, after, arrive)
+	logs := n.run.config.logs
+	if logs == nil {
+		return n.run.conductor.Carry(src, dest, shown, after, arrive)
+	}
+
+	logs.countMessage(src)
+	return n.run.conductor.Carry(src, dest, shown, after, func() {
+		logs.countMessage(dest)
+		arrive()
+	})
 }

@@ -30,17 +30,22 @@ type Logs struct {
 	level  zapcore.Level
 	limit  loggap.Limit                  // initial size limit for each file
 	to     func(id string, lines []byte) // if not nil, receives the lines instead of files
-	now    func() time.Duration          // set if the nodes are programs, whose lines may have no time of their own
+	now    func() time.Duration          // the simulator's clock; nil until a run begins
 	byID   map[string]*nodeLog
 	all    []*nodeLog // in the order in which the nodes started
 	waits  mishap.Waits
 	warned mishap.Warnings
+
+	// A handler takes no time, so only the number of earlier messages shows where in an instant a line was written.
+	instant  time.Duration  // the time of the last message
+	messages map[string]int // by node, the messages that it has received or sent at that time
+	unsent   int            // see [Logs.noteUnsent]
 }
 
 // LogsIn returns Logs that record entries at or above the given level. They are written to files in the existing
 // directory dir, unless dir is empty, and to standard error if stderr is true.
 func LogsIn(dir string, stderr bool, level zapcore.Level) *Logs {
-	return &Logs{dir: dir, stderr: stderr, level: level, byID: make(map[string]*nodeLog)}
+	return &Logs{dir: dir, stderr: stderr, level: level, byID: make(map[string]*nodeLog), messages: make(map[string]int)}
 }
 
 // LogsTo returns Logs that pass complete lines to the given function.
@@ -58,7 +63,8 @@ func (l *Logs) of(id string) *nodeLog {
 			_ = os.WriteFile(log.path, nil, 0o644) // An error here must not stop the run.
 		}
 		if l.now != nil && filepath.Base(l.dir) == stored.LogDir {
-			log.times = logtimes.NewWriter(filepath.Dir(l.dir), id, l.now)
+			_ = os.Remove(logtimes.Path(filepath.Dir(l.dir), id)) // It would describe an earlier log.
+			log.times = logtimes.NewWriter(filepath.Dir(l.dir), id, nil)
 		}
 		l.byID[id] = log
 		l.all = append(l.all, log)
@@ -67,7 +73,50 @@ func (l *Logs) of(id string) *nodeLog {
 }
 
 // Records returns a function that appends complete lines to a node's log.
-func (l *Logs) Records(id string) func(lines []byte) { return l.of(id).records }
+func (l *Logs) Records(id string) func(lines []byte) {
+	log := l.of(id)
+	return func(lines []byte) {
+		log.records(lines)
+		if log.times != nil {
+			log.times.Skip(bytes.Count(lines, []byte("\n"))) // These lines have their own times and clocks.
+		}
+	}
+}
+
+// countMessage notes that a node has just received or sent a message. The logs may be nil.
+func (l *Logs) countMessage(id string) {
+	if l == nil || l.dir == "" {
+		return
+	}
+
+	now := l.now()
+	if now != l.instant {
+		l.instant = now
+		clear(l.messages)
+	}
+	l.messages[id]++
+}
+
+// noteUnsent notes how many messages a program has printed in its current step. The logs may be nil.
+func (l *Logs) noteUnsent(messages int) {
+	if l != nil {
+		l.unsent = messages
+	}
+}
+
+// noteTime notes that a node has just written text to its log, and after which of its messages.
+func (l *Logs) noteTime(log *nodeLog, text []byte) {
+	if log.times == nil {
+		return
+	}
+
+	when := logtimes.Written{At: l.now(), Rank: l.unsent + 1}
+	if when.At == l.instant {
+		when.Rank += l.messages[log.id]
+	}
+	l.unsent = 0
+	log.times.Add(bytes.Count(text, []byte("\n")), when)
+}
 
 // addOutput appends what a program has written to its log.
 func (l *Logs) addOutput(id string, text []byte) {
@@ -75,9 +124,8 @@ func (l *Logs) addOutput(id string, text []byte) {
 		l.note(id, line)
 	}
 	log := l.of(id)
-	if log.records(text); log.times != nil {
-		_, _ = log.times.Write(text)
-	}
+	log.records(text)
+	l.noteTime(log, text)
 }
 
 // logger returns a logger that writes to a node's log.
@@ -153,7 +201,7 @@ type nodeLog struct {
 	path   string // empty if there is no file
 	buffer []byte
 	limit  loggap.Limit
-	times  *logtimes.Writer // nil unless the file belongs to a stored run of programs
+	times  *logtimes.Writer // nil unless the file belongs to a stored run
 	begun  []byte           // partial line not yet shown on standard error; programs print a stack trace in pieces
 }
 
@@ -192,6 +240,7 @@ func (l *nodeLog) show(line string) {
 func (l *nodeLog) Write(line []byte) (int, error) {
 	l.logs.note(l.id, line)
 	l.records(line)
+	l.logs.noteTime(l, line)
 	return len(line), l.flush()
 }
 

@@ -81,6 +81,9 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 	}
 	s := &Session{config: config, simulator: actor.NewSimulator(options.Seed), seed: options.Seed, turns: make(map[string]uint64)}
 	s.maxWork = min(max(1, options.MaxWork), 1e9) // The limits that it multiplies must not overflow.
+	if config.logs != nil {
+		config.logs.now = s.simulator.Elapsed
+	}
 	s.simulator.Late(options.Jitter)
 	if options.LatencyMs == 0 {
 		s.roundTrip = roundTripJitters * options.Jitter

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"eddy/actor"
 	"eddy/internal/text/loggap"
 	"eddy/testbench"
 	"eddy/testbench/engine/netlog"
@@ -67,18 +66,16 @@ func (s Simulation) Config(logs *Logs) Config {
 		return s.Actors.Config(s.Meta)
 	}
 	var log func(id string, text []byte)
-	var simulator *actor.Simulator
 	if logs != nil {
-		log, logs.warned.Unobserved = logs.addOutput, true
-		logs.now = func() time.Duration { return simulator.Elapsed() }
+		log = logs.addOutput
+		logs.warned.Unobserved = true
 	}
+
 	c := s.Programs.Config(&s.Options, s.NodeArgs, log)
-	start := c.Start
-	c.Start = func(w *actor.Simulator, id string, out func([]byte)) Process {
-		simulator = w
-		return start(w, id, out)
-	}
-	c.Meta, c.overrides, c.violations = s.Meta, s.Options.Overrides, s.Violations
+	c.Meta = s.Meta
+	c.overrides = s.Options.Overrides
+	c.violations = s.Violations
+	c.logs = logs
 	return c
 }
 

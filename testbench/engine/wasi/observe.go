@@ -9,6 +9,7 @@ import (
 
 	"eddy/internal/actorkit/goroutine"
 	"eddy/internal/actorkit/hosted"
+	"eddy/internal/text/logline"
 	"eddy/testbench/engine/internal/points"
 )
 
@@ -76,6 +77,6 @@ func (g *instance) Waiting() []string {
 		return nil
 	}
 	dump = "goroutine " + dump
-	g.node.Complain([]byte("\nThese are the goroutines of the node at the end of the run:\n" + dump))
+	g.node.Complain([]byte("\n" + logline.StacksHeading + "\n" + dump))
 	return points.Waiting(goroutine.Parse(dump), g.program.source.Module)
 }

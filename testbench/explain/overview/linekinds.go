@@ -9,9 +9,7 @@ import (
 
 	"eddy/internal/actorkit/describe"
 	"eddy/internal/faults"
-	"eddy/internal/model"
 	"eddy/internal/text/logline"
-	"eddy/internal/text/logtimes"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -35,13 +33,8 @@ type lineKind struct {
 
 // lineKinds counts the program's own log lines by their kind, except for those that a [logCounter] counts.
 type lineKinds struct {
-	run     *trace.Run
-	filter  logline.PlainFilter
-	kinds   map[string]*lineKind
-	plain   int // the number of plain lines
-	forgot  bool
-	node    string // the last node that had a line without a time of its own
-	untimed string // the path of the first log for which the run has no times
+	kinds  map[string]*lineKind
+	forgot bool
 }
 
 // kindOf returns the first words of a line, without those that contain a digit, such as times, values and node names.
@@ -52,36 +45,15 @@ func kindOf(text string) string {
 	return strings.Join(words[:min(len(words), kindWordsMax)], " ")
 }
 
-// add is a function for [trace.Visitor.Text].
-func (c *lineKinds) add(node string, number int, text []byte, e *trace.Record) error {
+// add takes a line that listings show.
+func (c *lineKinds) add(e *trace.Record) {
 	switch {
-	case e == nil:
-		if !c.filter.Keeps(text) {
-			return nil
-		}
-		c.plain++
-		c.checkTimes(node, number)
-		start := string(text[:min(len(text), kindBytesMax)])
-		c.count(node, start, start)
-	case e.Level == "" || e.Type == describe.DecisionType || logline.RepeatsMessage([]byte(e.Kind)):
-	case logline.IsPlain(e.Raw):
-		c.plain++
-		line := e.LogText()
-		c.count(node, line, line)
-	case !isAlarming(e.Level) && !logline.FromRuntime(e.Raw):
-		c.count(node, e.Kind, e.LogText())
-	}
-	return nil
-}
-
-// checkTimes notes the log of a node if its first plain line has no time.
-func (c *lineKinds) checkTimes(node string, number int) {
-	if node == c.node || c.untimed != "" {
-		return
-	}
-	c.node = node
-	if _, known := logtimes.Open(c.run.Dir, node).Time(number, nil); !known {
-		c.untimed = model.LogPath(c.run, node)
+	case e.Log.Level >= logline.Warn:
+	case e.Log.Kind == logline.Plain:
+		start := string(e.Log.Text[:min(len(e.Log.Text), kindBytesMax)])
+		c.count(e.Node, start, start)
+	case e.Type != describe.DecisionType && !logline.FromRuntime(e.Raw):
+		c.count(e.Node, e.Kind, e.LogText())
 	}
 }
 
@@ -112,7 +84,7 @@ func (c *lineKinds) sorted() []*lineKind {
 	})
 }
 
-// write writes the commonest kinds, and where all the lines are.
+// write writes the commonest kinds, and how to list all lines.
 func (c *lineKinds) write(p *timeline.Printer) {
 	if len(c.kinds) == 0 {
 		return
@@ -127,9 +99,5 @@ func (c *lineKinds) write(p *timeline.Printer) {
 		example := report.NodeLine(strings.ToValidUTF8(kind.example, "\uFFFD"), false)
 		p.Line("  %s on %s: %s", count, faults.Names(kind.nodes), report.ClipRunes(example, 120))
 	}
-	if c.untimed != "" {
-		p.Line("  Plain lines without a recorded time cannot be listed. Read the nodes' logs, starting with %s.", c.untimed)
-		return
-	}
-	p.Line("  --event log lists the lines.")
+	p.Line("  --event log lists the lines, and --grep searches them.")
 }

@@ -227,9 +227,16 @@ func Summarise(r *trace.Run) (*Summary, error) {
 	}
 	c.fromRecords = r.Messages == "" || r.Sampled > 0
 	logs := newLogCounter()
-	s.lineKinds = lineKinds{run: r, kinds: make(map[string]*lineKind)}
+	s.lineKinds = lineKinds{kinds: make(map[string]*lineKind)}
+	addLine := func(e *trace.Record) error {
+		if e.Log.IsListed() {
+			logs.add(e)
+			s.lineKinds.add(e)
+		}
+		return nil
+	}
 	var err error
-	if s.Tally, err = m.Visit(trace.Visitor{LogLine: logs.add, Text: s.lineKinds.add, Metrics: c.addMetrics, Record: func(e *trace.Record) error {
+	if s.Tally, err = m.Visit(trace.Visitor{Line: addLine, Metrics: c.addMetrics, Record: func(e *trace.Record) error {
 		if c.add(e); r.Messages == "" {
 			c.outgoing.addRecord(e)
 		}

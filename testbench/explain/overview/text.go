@@ -40,10 +40,10 @@ func (s *Summary) WriteText(w io.Writer) error {
 		s.trafficTables(p)
 		s.requestTable(p)
 	}
-	s.lineKinds.write(p)
 	if len(s.Faults) == 0 {
 		s.standsOut(p)
 	}
+	s.lineKinds.write(p)
 	return p.Err()
 }
 

@@ -16,6 +16,9 @@ import (
 // faultEvent is the event of a fault in filters and in JSON. The type is the kind of fault.
 const faultEvent = "fault"
 
+// faultLabel stands in the columns of the node and the actor.
+const faultLabel = "---- " + faultEvent
+
 // faultRunMax is the number of consecutive lines that a listing gives to faults that its filter does not select.
 const faultRunMax = 6
 
@@ -39,11 +42,18 @@ func selectsFault(f trace.Filter, kind string) bool {
 }
 
 // eventsFor returns the events of the faults that touch a filter's nodes, up to the end of its interval. A fault that
-// began earlier is included if it lasts into the interval.
+// began earlier is included if it lasts into the interval. An event has no level, and must match a pattern by its text.
 func eventsFor(all faults.List, f trace.Filter) []faults.Event {
 	return slices.DeleteFunc(all.Events(), func(e faults.Event) bool {
-		return f.Between && (e.At > f.To || e.Fault.Until < f.From) ||
-			f.Node != "" && !slices.ContainsFunc(strings.Split(f.Node, ","), e.Fault.Touches)
+		switch {
+		case f.Level != "":
+			return true
+		case f.Pattern != nil && !f.Pattern.MatchString(e.Text) && !f.Pattern.MatchString(faultLabel):
+			return true
+		case f.Between && (e.At > f.To || e.Fault.Until < f.From):
+			return true
+		}
+		return f.Node != "" && !slices.ContainsFunc(strings.Split(f.Node, ","), e.Fault.Touches)
 	})
 }
 
@@ -67,7 +77,7 @@ func (l *faultLines) upTo(p *Printer, at time.Duration) {
 
 // print writes an event as text. The last event of a fault is followed by its effects.
 func (l *faultLines) print(p *Printer, e faults.Event) {
-	p.Line("%12s  %-23s %s", report.Seconds(e.At), "---- fault", e.Text)
+	p.Line("%12s  %-23s %s", report.Seconds(e.At), faultLabel, e.Text)
 	if l.effects != nil && (e.Ends || e.Fault.End == "") {
 		for _, line := range l.effects(e.Fault) {
 			p.Line("%37s %s", "", line)

@@ -3,12 +3,10 @@ package timeline
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"time"
 
-	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/describe"
 	"eddy/internal/text/jsontext"
 	"eddy/trace"
@@ -53,24 +51,28 @@ type folder struct {
 	pending   []*entry
 	textBytes int // the total length of the pending texts
 
-	// The previous record, which may be the cause of a log line.
-	lastID    []byte
-	lastClock uint64
-
-	maxClock uint64 // the highest clock of all records so far
-
+	order   ordering
 	decided map[[4]string]time.Duration // the time of the last decision, by node, actor, topic and peer
 }
 
-func (f *folder) add(e *trace.Record) {
-	next := &entry{Step: listed(e)}
-	switch {
-	case e.Level == "":
-		f.lastID, f.lastClock = append(f.lastID[:0], e.ID...), e.Clock
-		f.maxClock = max(f.maxClock, e.Clock)
-		if wire.IsClient(e.Dest) { // In the logs of earlier releases, the clock of a reply follows only its request.
-			next.Clock = f.maxClock + 1
-		}
+// newFolder returns a folder that passes its lines to emit. The argument inferred is [trace.Run.Inferred].
+func newFolder(inferred bool, emit func(*entry)) *folder {
+	return &folder{
+		emit:    emit,
+		order:   ordering{inferred: inferred, instants: make(map[string]*instant)},
+		decided: make(map[[4]string]time.Duration),
+	}
+}
+
+// observe must be called for every record, even if the listing leaves it out.
+func (f *folder) observe(e *trace.Record) { f.order.observe(e) }
+
+// add takes the record that was last observed, and its step.
+func (f *folder) add(e *trace.Record, step Step) {
+	next := &entry{Step: step}
+	next.Clock = f.order.clockOf(e)
+
+	if e.Level == "" {
 		if e.Kind == trace.State && e.Type != describe.DecisionType && e.Peer == "" && e.Last == 0 && len(e.Value) > 0 {
 			next.about, next.value = e.About, jsontext.Unescape(e.Value)
 		}
@@ -80,11 +82,8 @@ func (f *folder) add(e *trace.Record) {
 			}
 			f.decided[topic] = e.At
 		}
-	case next.Cause != "" && next.Cause == string(f.lastID):
-		next.Clock = f.lastClock
-	default:
-		next.Clock = math.MaxUint64
 	}
+
 	f.pending = append(f.pending, next)
 	f.textBytes += len(next.Text)
 	if len(f.pending) == 2*foldWindow || f.textBytes > foldTextBytesMax {

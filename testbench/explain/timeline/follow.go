@@ -15,6 +15,7 @@ import (
 	"eddy/internal/faults"
 	"eddy/internal/model"
 	"eddy/internal/text/jsontext"
+	"eddy/internal/text/logline"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/testbench/explain/stores"
 	"eddy/trace"
@@ -48,8 +49,10 @@ type Step struct {
 
 	isWork bool // an actor of the program took this step as a cause or an effect of the followed message
 
-	isPlain  bool // the step is a plain line of the log
-	logOrder int  // the position of a log line among those of its timeline, from 1
+	isPlain  bool           // the step is a plain line of the log
+	timing   logline.Timing // how the time of a log line is known
+	level    logline.Level  // the level of a log line
+	logOrder int            // the position of a log line among those of its timeline, from 1
 }
 
 func stepOf(e *trace.Record) Step {

@@ -23,44 +23,72 @@ import (
 )
 
 // List writes the records and log lines that match a filter, ordered by time. It writes at most limit lines, or all of
-// them if limit is 0.
+// them if limit is 0. If the filter asks for log lines, those without a time follow, one node after another.
 //
 // If raw is true, it writes the records as they appear in the logs, with their seconds since the start, and the faults
 // that match the filter. Otherwise it puts a message before its effects, folds a run of similar records into one line,
 // marks lost messages, and shows the faults between the records whatever their type.
 func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error {
-	p := NewPrinter(w)
-	shown, more := 0, 0
-	fits := func() bool {
-		if shown++; limit > 0 && shown > limit {
-			more++
-		}
-		return more == 0
+	l := &listing{w: w, p: NewPrinter(w), model: model.Open(r), filter: f, limit: limit, raw: raw}
+	l.lines = newFolder(r.Inferred(), l.print)
+	foundFault := l.prepareFaults()
+
+	err := r.MergedWithAllLines(l.add)
+	l.lines.flush(len(l.lines.pending))
+	if err != nil {
+		return err
 	}
-	m := model.Open(r)
+
+	if !raw && l.shown == 0 && !foundFault {
+		l.p.Line("%s", noMatch(f, r, l.model.Faults))
+	}
+	l.faultsUpTo(faults.Forever)
+	if !raw {
+		l.writeNotes()
+	}
+	return cmp.Or(l.failed, l.p.Err())
+}
+
+// listing is the state of one call of [List].
+type listing struct {
+	w      io.Writer
+	p      *Printer
+	model  *model.Run
+	filter trace.Filter
+	limit  int
+	raw    bool
+
+	lines  *folder
+	faults faultLines
+	lost   losses // nil until it is needed
+	failed error  // an error of writing a fault as JSON
+
+	shown int // the number of lines, including those beyond the limit
+	more  int // the number of lines beyond the limit
+
+	hasInferred bool // a line with an inferred time has been written
+	hasUntimed  bool // a line without a time has been written
+	hidden      int  // the number of lines that are left out because they have no time
+}
+
+// prepareFaults selects the faults to show, and reports whether they keep the listing from being empty.
+func (l *listing) prepareFaults() (found bool) {
+	f, m := l.filter, l.model
 	selects := func(e faults.Event) bool { return selectsFault(f, e.Fault.Kind) }
-	between := faultLines{pending: eventsFor(m.Faults, f)}
+	pending := eventsFor(m.Faults, f)
+
 	// If the filter asks for faults, it selects them like records. Otherwise they are the context of the records, so
 	// all kinds are shown, and a long run of them is folded.
-	asked := f.Type+f.Event+f.Actor != "" && slices.ContainsFunc(between.pending, selects)
-	// An interval that contains a fault is not empty, even if it has no records.
-	found := asked || f.Between && slices.ContainsFunc(between.pending, func(e faults.Event) bool { return selects(e) && e.At >= f.From })
-	if between.folds = !raw && !asked; !between.folds {
-		between.pending = slices.DeleteFunc(between.pending, func(e faults.Event) bool { return !selects(e) })
+	asked := (f.Type+f.Event+f.Actor != "" || searches(f)) && slices.ContainsFunc(pending, selects)
+	isContext := !l.raw && !asked && !searches(f)
+	if !isContext {
+		pending = slices.DeleteFunc(pending, func(e faults.Event) bool { return !selects(e) })
 	}
-	var failed error
-	between.write = func(e faults.Event) {
-		switch {
-		case between.folds && more > 0, !between.folds && !fits():
-		case raw:
-			failed = cmp.Or(failed, writeFaultJSON(w, e, r.Start()))
-		default:
-			between.print(p, e)
-		}
-	}
-	if !raw && len(between.pending) > 0 {
+	l.faults = faultLines{pending: pending, folds: isContext, write: l.writeFault}
+
+	if !l.raw && !searches(f) && len(pending) > 0 {
 		described, _ := effects.Of(m, asked) // A damaged journal must not hide the nodes' records.
-		between.effects = func(f *faults.Fault) []string {
+		l.faults.effects = func(f *faults.Fault) []string {
 			for i := range described {
 				if f == &m.Faults[i] {
 					return described[i]
@@ -69,45 +97,152 @@ func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error 
 			return nil
 		}
 	}
-	var lost losses
-	lines := folder{decided: make(map[[4]string]time.Duration), emit: func(line *entry) {
-		if more == 0 || !between.folds {
-			between.upTo(p, line.At)
-		}
-		if !fits() {
-			return
-		}
-		if lost == nil && line.Actor == trace.Stdout {
-			lost, _ = readLosses(m)
-		}
-		lost.mark(&line.Step)
-		p.Line("%s", line)
-	}}
-	err := r.MergedWithLogLines(func(e *trace.Record) error {
-		switch {
-		case !f.Lets(e), omits(e, raw):
-		case !raw:
-			lines.add(e)
-		default:
-			if between.upTo(p, e.At); fits() {
-				_, err := fmt.Fprintln(w, withSeconds(e.Line(), e.At))
-				return err
-			}
-		}
-		return p.Err()
-	})
-	lines.flush(len(lines.pending))
-	if err == nil && !raw && shown == 0 && !found {
-		p.Line("%s", noMatch(f, r, m.Faults))
-	}
-	if err == nil && (more == 0 || !between.folds) {
-		between.upTo(p, faults.Forever)
-	}
-	if err == nil && !raw && more > 0 {
-		p.Line("and %s more: --list %d shows all, and --json prints the records", report.Grouped(more), shown)
-	}
-	return cmp.Or(err, failed, p.Err())
+
+	// An interval that contains a fault is not empty, even if it has no records.
+	inInterval := func(e faults.Event) bool { return selects(e) && e.At >= f.From }
+	return asked || (f.Between && slices.ContainsFunc(pending, inInterval))
 }
+
+func (l *listing) writeFault(e faults.Event) {
+	if l.faults.folds && l.more > 0 {
+		return
+	}
+	if !l.faults.folds && !l.count() {
+		return
+	}
+
+	if l.raw {
+		l.failed = cmp.Or(l.failed, writeFaultJSON(l.w, e, l.model.Files.Start()))
+	} else {
+		l.faults.print(l.p, e)
+	}
+}
+
+// faultsUpTo writes the faults until a time, unless they are only the context of lines beyond the limit.
+func (l *listing) faultsUpTo(at time.Duration) {
+	if l.more == 0 || !l.faults.folds {
+		l.faults.upTo(l.p, at)
+	}
+}
+
+// count counts a further line, and reports whether it is within the limit.
+func (l *listing) count() (fits bool) {
+	l.shown++
+	if l.limit > 0 && l.shown > l.limit {
+		l.more++
+	}
+	return l.more == 0
+}
+
+// add takes the next record or log line.
+func (l *listing) add(e *trace.Record) error {
+	l.lines.observe(e)
+	switch {
+	case omits(e, l.filter, l.raw):
+	case e.Log.Timing == logline.Untimed:
+		l.addUntimed(e)
+	case !l.filter.Lets(e):
+	case !l.raw:
+		if step, matches := l.stepOf(e); matches {
+			l.lines.add(e, step)
+		}
+	default:
+		return l.writeJSON(e)
+	}
+	return l.p.Err()
+}
+
+// stepOf returns the step for a record, and reports whether it matches the filter's pattern.
+func (l *listing) stepOf(e *trace.Record) (step Step, matches bool) {
+	step = listed(e)
+	if l.filter.Pattern == nil {
+		return step, true
+	}
+	l.markLost(&step)
+	return step, step.matches(l.filter.Pattern)
+}
+
+func (l *listing) markLost(step *Step) {
+	if l.lost == nil && step.Actor == trace.Stdout {
+		l.lost, _ = readLosses(l.model)
+	}
+	l.lost.mark(step)
+}
+
+func (l *listing) writeJSON(e *trace.Record) error {
+	if l.filter.Pattern != nil {
+		if _, matches := l.stepOf(e); !matches {
+			return nil
+		}
+	}
+
+	l.faults.upTo(l.p, e.At)
+	if !l.count() {
+		return nil
+	}
+	_, err := fmt.Fprintln(l.w, withSeconds(e.Line(), e.At))
+	return err
+}
+
+// addUntimed takes a line that has no time. Such lines come last.
+func (l *listing) addUntimed(e *trace.Record) {
+	atAnyTime := l.filter
+	atAnyTime.Between = false
+	if !atAnyTime.Lets(e) {
+		return
+	}
+	step, matches := l.stepOf(e)
+	if !matches {
+		return
+	}
+
+	// A filter by event that lets a log line pass has asked for it.
+	asked := l.filter.Event != "" || searches(l.filter)
+	if !asked || l.filter.Between {
+		l.hidden++
+		return
+	}
+
+	l.lines.flush(len(l.lines.pending))
+	step.At = faults.Forever
+	l.print(&entry{Step: step})
+}
+
+// print writes a line of text, after the faults that precede it.
+func (l *listing) print(line *entry) {
+	l.faultsUpTo(line.At)
+	if !l.count() {
+		return
+	}
+
+	l.hasInferred = l.hasInferred || line.timing == logline.Inferred
+	l.hasUntimed = l.hasUntimed || line.timing == logline.Untimed
+	l.markLost(&line.Step)
+	l.p.Line("%s", line)
+}
+
+// writeNotes says what the listing has left out, and how far its times can be trusted.
+func (l *listing) writeNotes() {
+	if l.more > 0 {
+		l.p.Line("and %s more: --list %d shows all, and --json prints the records", report.Grouped(l.more), l.shown)
+	}
+	if l.hasInferred {
+		l.p.Line("%s", model.InferredTimes)
+	}
+	if l.hasUntimed {
+		l.p.Line("Lines without a time are listed node by node, in the order in which each node wrote them.")
+	}
+	if l.hidden > 0 {
+		remedy := "--event log lists such lines"
+		if l.filter.Between {
+			remedy += ", if --between is not given"
+		}
+		l.p.Line("Not shown: %s without a time. %s.", report.Plural(l.hidden, "log line", "log lines"), remedy)
+	}
+}
+
+// searches reports whether a filter selects lines by their level or their text.
+func searches(f trace.Filter) bool { return f.Level != "" || f.Pattern != nil }
 
 // withSeconds adds the key at_s to a line of JSON. It holds the seconds since the start of the run, because jq rounds a
 // time in nanoseconds since 1970.
@@ -120,23 +255,28 @@ func withSeconds(line []byte, at time.Duration) string {
 }
 
 // omits reports whether a listing leaves out a log line. JSON has no plain lines, and text has no lines that only repeat
-// a message.
-func omits(e *trace.Record, raw bool) bool {
+// a message. If the trace also has a record of the event, only a filter by level needs the line.
+func omits(e *trace.Record, f trace.Filter, raw bool) bool {
 	switch {
-	case e.Level == "":
-		return false
+	case e.Log.Doubles && f.Level == "":
+		return true
 	case raw:
-		return logline.IsPlain(e.Raw)
+		return e.Log.Kind == logline.Plain
 	}
-	return logline.RepeatsMessage([]byte(e.Kind))
+	return e.Log.Repeats
 }
 
-// listed returns the step for a record with its body, or for an ordinary log entry.
+// listed returns the step for a record with its body, or for a log line.
 func listed(e *trace.Record) Step {
-	step := stepOf(e)
-	if step.Body = bodyOf(e); e.Level != "" {
-		step = Step{At: e.At, Node: e.Node, Actor: e.Actor, Event: Logged, Cause: step.Cause, Text: e.LogText(), isPlain: logline.IsPlain(e.Raw)}
+	if e.Level != "" {
+		return Step{
+			At: e.At, Node: e.Node, Actor: e.Actor, Event: Logged, Cause: string(e.Cause), Text: e.LogText(),
+			isPlain: e.Log.Kind == logline.Plain, level: e.Log.Level, timing: e.Log.Timing,
+		}
 	}
+
+	step := stepOf(e)
+	step.Body = bodyOf(e)
 	return step
 }
 
@@ -157,10 +297,15 @@ func noMatch(f trace.Filter, r *trace.Run, injected faults.List) string {
 		extent = "traced part of the run"
 	}
 	scope, others := "in this "+extent, trace.Filter{Node: f.Node, Actor: f.Actor}
-	if f.Node != "" || f.Between || f.Actor != "" || f.Type != "" && f.Event != "" {
+	if f.Node != "" || f.Between || f.Actor != "" || (f.Type != "" && f.Event != "") || (searches(f) && f.Type+f.Event != "") {
 		scope = "that matches the filter"
 	}
 	switch {
+	case f.Level != "":
+		return "No log line " + scope + " has the level " + logline.ParseLevel(f.Level).String() + " or above" + andPattern(f) +
+			". A line has a level only if its logger states one; --grep also finds the others." + unknown(f, r)
+	case f.Pattern != nil:
+		return "No line " + scope + " matches the pattern." + unknown(f, r)
 	case allIn(f.Type, decisionTypes):
 		about := strings.TrimSuffix(" about "+strings.ReplaceAll(f.Type, ",", " or "), " about "+describe.DecisionType)
 		if r.Untraced() {
@@ -168,7 +313,7 @@ func noMatch(f trace.Filter, r *trace.Run, injected faults.List) string {
 		}
 		return "No actor logged a decision" + about + " " + scope + "." + unknown(others, r)
 	case f.Event == Logged:
-		return "No log line with a known time matches." + unknown(f, r)
+		return "No log line matches." + unknown(f, r)
 	case !allIn(f.Type, faultTypes) && f.Event != faultEvent:
 	case r.History == "":
 		return "Faults are read from " + trace.HistoryFile + ", which is missing: specify the directory of a run."
@@ -182,6 +327,13 @@ func noMatch(f trace.Filter, r *trace.Run, injected faults.List) string {
 		why = " " + model.WhyUntraced(r) + ", so there are only messages at stdin and stdout: run with --trace full."
 	}
 	return "No record matches." + why
+}
+
+func andPattern(f trace.Filter) string {
+	if f.Pattern == nil {
+		return ""
+	}
+	return " and matches the pattern"
 }
 
 // unknown reports the nodes, message types and actors that the filter names but

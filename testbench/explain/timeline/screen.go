@@ -30,7 +30,9 @@ const (
 func (s *Timeline) Select(f trace.Filter, lines int) {
 	s.filter, s.lines, s.unlimited = f, max(lines, 0), lines == 0
 	rejects := func(step Step) bool {
-		return !f.Lets(&trace.Record{At: step.At, Node: step.Node, Actor: step.Actor, Kind: step.Event, Type: step.Type, About: step.fact})
+		e := trace.Record{At: step.At, Node: step.Node, Actor: step.Actor, Kind: step.Event, Type: step.Type, About: step.fact}
+		e.Log.Level = step.level
+		return !f.Lets(&e) || (f.Pattern != nil && !step.matches(f.Pattern))
 	}
 	s.Steps = slices.DeleteFunc(s.Steps, rejects)
 	s.plain = slices.DeleteFunc(s.plain, rejects)
@@ -151,7 +153,7 @@ func withGap(lines []*entry, from, until int) []*entry {
 func (s *Timeline) writeSteps(p *Printer) {
 	between := faultLines{pending: eventsFor(s.Faults, s.filter)}
 	between.write = func(e faults.Event) { between.print(p, e) }
-	if len(s.Faults) > faultsInline && !s.unlimited && !s.filter.Between {
+	if len(s.Faults) > faultsInline && !s.unlimited && !s.filter.Between && !searches(s.filter) {
 		between.pending = nil
 		for _, line := range s.Faults.Lines(faultsInline) {
 			p.Line("fault: %s", line)

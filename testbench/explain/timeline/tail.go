@@ -3,9 +3,11 @@ package timeline
 import (
 	"context"
 	"io"
+	"math"
 	"slices"
 	"time"
 
+	"eddy/internal/text/logline"
 	"eddy/trace"
 )
 
@@ -35,21 +37,40 @@ func Tail(ctx context.Context, w io.Writer, logs *trace.Watcher, f trace.Filter,
 		order()
 		batch = slices.Delete(batch, 0, max(len(batch)-tailBacklog, 0))
 	}
+
+	latest := make(map[string]time.Duration) // by node, the last time in its log
 	add := func(e *trace.Record) {
-		if !f.Lets(e) || omits(e, raw) || backlog && len(batch) >= tailBacklog && e.At < batch[0].step.At {
+		if e.Log.Timing == logline.Untimed { // The line is sorted after those that precede it in its log.
+			e.At = latest[e.Node]
+		} else if last, known := latest[e.Node]; !known || e.At > last {
+			latest[e.Node] = e.At
+		}
+
+		isTooOld := backlog && len(batch) >= tailBacklog && e.At < batch[0].step.At
+		if !f.Lets(e) || omits(e, f, raw) || isTooOld {
 			return
 		}
-		step, text := listed(e), withSeconds(e.Raw, e.At)
-		if !raw {
-			text = step.String()
+		step := listed(e)
+		if f.Pattern != nil && !step.matches(f.Pattern) {
+			return
 		}
-		if batch = append(batch, line{step, text}); backlog && len(batch) >= tailBacklog {
+		if step.timing == logline.Untimed {
+			step.Clock = math.MaxUint64
+		}
+
+		if raw {
+			batch = append(batch, line{step, withSeconds(e.Raw, e.At)})
+		} else {
+			batch = append(batch, line{step, step.String()})
+		}
+		if backlog && len(batch) >= tailBacklog {
 			keepLatest()
 		}
 	}
+
 	for {
 		finished := logs.Finished() // Check before polling, so that the last lines are not missed.
-		if err := logs.Poll(add, func(*trace.MetricsLine) {}); err != nil {
+		if err := logs.PollAllLines(add); err != nil {
 			return lines, err
 		}
 		order()

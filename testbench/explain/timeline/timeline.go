@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -92,8 +93,31 @@ const pausedMin = 100 * time.Microsecond
 
 // String formats the step as one line.
 func (s *Step) String() string {
+	at := ""
+	if s.timing != logline.Untimed {
+		at = report.Seconds(s.At)
+	}
+	return fmt.Sprintf("%12s  %s", at, s.withOrigin(s.message()))
+}
+
+// withOrigin puts the columns of the node and the actor before a message.
+func (s *Step) withOrigin(message string) string {
+	return fmt.Sprintf("%-4s %-18s %s", elide.Name(s.Node), elide.Name(s.Actor), message)
+}
+
+// matches reports whether a pattern matches the step's line without its time, or the message in that line. A log line
+// also matches by the part of its text that is not shown.
+func (s *Step) matches(pattern *regexp.Regexp) bool {
+	message := s.message()
+	if pattern.MatchString(message) || pattern.MatchString(s.withOrigin(message)) {
+		return true
+	}
+	return s.Event == Logged && message != s.Text && pattern.MatchString(s.Text)
+}
+
+// message returns the part of the step's line that follows the columns.
+func (s *Step) message() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%12s  %-4s %-18s ", report.Seconds(s.At), elide.Name(s.Node), elide.Name(s.Actor))
 	switch {
 	case s.Event == trace.State:
 		fmt.Fprintf(&b, "%s", s.Text)
@@ -169,7 +193,7 @@ func (s *Timeline) addLogged(r *trace.Run, wanted func(cause string) bool) error
 		switch {
 		case !step.isPlain:
 			s.add(step)
-		case omits(e, false):
+		case e.Log.Repeats:
 		case len(s.plain) < stepsMax:
 			s.plain = append(s.plain, step)
 		default:

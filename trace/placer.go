@@ -1,0 +1,218 @@
+package trace
+
+import (
+	"time"
+
+	"eddy/actor/node/wire"
+	"eddy/internal/text/logline"
+	"eddy/internal/text/logtimes"
+	"eddy/trace/internal/plaintext"
+	"eddy/trace/internal/position"
+)
+
+// placer gives the lines of one log their times, and their ranks among the node's messages. It has three sources, any of
+// which may be missing: the time in the line, the time that the test bench has noted, and the messages that the log
+// repeats. Only the simulator's notes are exact. With processes, the test bench reads the log and the output from
+// separate pipes, so the repeated messages correct its times.
+type placer struct {
+	path    string
+	node    string
+	times   *logtimes.Reader
+	journal *crossings // nil if the repeated messages are not used
+
+	tracker position.Tracker
+	seen    [2]bool  // by direction, whether the log has repeated a message so far
+	repeats *[2]bool // by direction, whether the start of the log repeats messages; nil until it is needed
+}
+
+// shiftMax limits how far a line with a time is moved. A larger difference is no inaccuracy of a clock: a logger has
+// buffered the line, or the log does not repeat every message.
+const shiftMax = time.Second
+
+// add takes a message that the log repeats.
+func (p *placer) add(r plaintext.Repeat) {
+	p.seen[r.Direction] = true
+	if p.journal != nil {
+		p.tracker.Add(r)
+	}
+}
+
+// placePlain places a line that has no time of its own.
+func (p *placer) placePlain(e *Record) {
+	written, known := p.times.Time(e.Log.Number)
+	e.At = written.At
+	e.Log.Rank = written.Rank
+	if !known {
+		e.At = 0
+		e.Log.Timing = logline.Untimed
+	}
+	if written.Rank > 0 || !e.Log.IsListed() {
+		return
+	}
+
+	bounds, found := p.bounds()
+	switch {
+	case !found:
+	case known:
+		e.At = max(e.At, bounds.After.At)
+		moveBetween(e, bounds)
+	case p.repeatsDirection(plaintext.Received): // Otherwise the line could seem to precede the request that caused it.
+		e.At = bounds.After.At
+		e.Log.Timing = logline.Inferred
+		moveBetween(e, bounds)
+	}
+}
+
+// placeTimed places a line that has a time of its own. A stamp and a cause come from the clock of the node's records,
+// so such a line stays where it is.
+func (p *placer) placeTimed(e *Record, isStamped bool) {
+	stated := e.At
+	written, known := p.times.Time(e.Log.Number)
+	isExact := isStamped || len(e.Cause) > 0
+
+	switch {
+	case known && written.At == e.At:
+		e.Log.Rank = written.Rank
+	case isExact:
+	case known && written.Rank > 0 && (written.At-e.At).Abs() <= shiftMax:
+		e.At = written.At
+		e.Log.Rank = written.Rank
+	case known && written.At > e.At:
+		e.At += min(written.At-e.At, truncation(e.Time))
+	}
+
+	if !isExact && e.Log.Rank == 0 && e.Log.IsListed() {
+		if bounds, found := p.bounds(); found {
+			moveBetween(e, bounds)
+		}
+	}
+	e.Time += int64(e.At - stated)
+}
+
+// truncation returns the unit to which a logger seems to have truncated a time, or 0.
+func truncation(ns int64) time.Duration {
+	for _, unit := range [...]time.Duration{time.Second, time.Millisecond} {
+		if ns%int64(unit) == 0 {
+			return unit
+		}
+	}
+	return 0
+}
+
+// moveBetween moves a line between the messages that bound it, and sets its rank.
+func moveBetween(e *Record, b position.Bounds) {
+	switch {
+	case e.At <= b.After.At && b.After.At-e.At <= shiftMax:
+		e.At = b.After.At
+		e.Log.Rank = b.After.Rank + 1
+	case b.HasUpper && e.At >= b.Before.At && e.At-b.Before.At <= shiftMax:
+		e.At = b.Before.At
+		e.Log.Rank = b.Before.Rank
+		if b.After.At == b.Before.At {
+			e.Log.Rank = b.After.Rank + 1
+		}
+	default:
+		e.Log.Rank = 1
+	}
+}
+
+// bounds returns the messages between which the current line was written.
+func (p *placer) bounds() (b position.Bounds, found bool) {
+	if p.journal == nil || (!p.seen[plaintext.Sent] && !p.repeatsDirection(plaintext.Received)) {
+		return b, false
+	}
+
+	b, found = p.tracker.Bounds(p.journal.of(p.node))
+	b.HasUpper = b.HasUpper && p.repeatsDirection(plaintext.Sent)
+	return b, found
+}
+
+// repeatsDirection reports whether the log repeats the messages of a direction. It looks ahead, because a program may
+// log a line before its first message.
+func (p *placer) repeatsDirection(d plaintext.Direction) bool {
+	if p.seen[d] {
+		return true
+	}
+	if p.repeats == nil {
+		p.repeats = p.journal.run.repeatedDirections(p.path)
+	}
+	return p.repeats[d]
+}
+
+// repeatLinesMax is the number of lines at the start of a log in which a message of each direction must be repeated.
+const repeatLinesMax = 1000
+
+// repeatedDirections returns, for each direction, whether the start of a log repeats such a message.
+func (r *Run) repeatedDirections(path string) *[2]bool {
+	reader := (&Run{}).newLogReader(path, newParser(), nil)
+	repeats := &reader.placer.seen
+	_ = r.eachLogLine(path, func(line, following []byte, _ bool) error { // The caller reports an unreadable log.
+		reader.read(line, following)
+		if *repeats == [2]bool{true, true} || reader.number == repeatLinesMax {
+			return errStop
+		}
+		return nil
+	})
+	return repeats
+}
+
+// crossings holds the messages of all nodes. It reads the network's journal when they are first needed.
+type crossings struct {
+	run    *Run
+	byNode map[string]*position.Messages
+}
+
+// newCrossings returns nil if the run has no journal.
+func (r *Run) newCrossings() *crossings {
+	if r.Messages == "" {
+		return nil
+	}
+	return &crossings{run: r}
+}
+
+func (c *crossings) of(node string) *position.Messages {
+	if c.byNode == nil {
+		c.read()
+	}
+	if c.byNode[node] == nil {
+		c.byNode[node] = new(position.Messages)
+	}
+	return c.byNode[node]
+}
+
+// read ignores an error, which leaves the later lines without a position. The analyses of the messages report it.
+func (c *crossings) read() {
+	c.byNode = make(map[string]*position.Messages)
+	inFlight := make(map[int64]plaintext.Fingerprint)
+	var delivered []int64 // A copy of these messages may still arrive.
+
+	_ = c.run.EachMessage(func(m *Message) error {
+		switch m.Kind {
+		case MessageSent:
+			fingerprint := plaintext.FingerprintOf(m.Src, m.Dest, m.Body)
+			if wire.IsNode(m.Dest) {
+				inFlight[m.ID] = fingerprint
+			}
+			if wire.IsNode(m.Src) {
+				c.of(m.Src).Add(plaintext.Repeat{Direction: plaintext.Sent, Fingerprint: fingerprint}, m.At)
+			}
+
+		case MessageReceived:
+			fingerprint, known := inFlight[m.ID]
+			if !known {
+				return nil
+			}
+			c.of(m.Dest).Add(plaintext.Repeat{Direction: plaintext.Received, Fingerprint: fingerprint}, m.At)
+
+			delivered = append(delivered, m.ID)
+			if len(delivered) > deliveredMax {
+				delete(inFlight, delivered[0])
+				delivered = delivered[1:]
+			}
+
+		case MessageLost:
+			delete(inFlight, m.ID)
+		}
+		return nil
+	})
+}
