@@ -354,7 +354,7 @@ func skippedPlainLines(run *trace.Run, f trace.Filter) []string {
 
 	f.Between = false // It would leave out the lines without a time.
 	count := 0
-	_, _ = run.Visit(trace.Visitor{Line: func(e *trace.Record) error { // The listing reports a log that cannot be read.
+	_, _ = run.Visit(trace.Visitor{PlaceFrom: logline.Fatal, Line: func(e *trace.Record) error { // The listing reports a log that cannot be read.
 		if e.Log.Kind == logline.Plain && e.Log.IsListed() && f.Lets(e) && (f.Pattern == nil || f.Pattern.Match(e.Log.Text)) {
 			count++
 		}

@@ -153,19 +153,6 @@ func TestLongNamesAreShortened(t *testing.T) {
 	}
 }
 
-func TestLinesThatCannotBeListedAreCounted(t *testing.T) {
-	t.Parallel()
-	dir := runOfHandler(t, node.TraceOff, func(*tasks.Task) {})
-	if err := os.WriteFile(filepath.Join(dir, stored.LogDir, "n0.log"), []byte("plain\n"+`{"level":"warn","event":"rejected"}`+"\n"), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	for flag, want := range map[string]bool{"--event=rejected": true, "--tail": true, "--node=n1": false} {
-		if text := eddytest.Stderr(t, "trace", flag, dir); strings.Contains(text, "Skipped 2 lines") != want {
-			t.Errorf("%s prints %q", flag, text)
-		}
-	}
-}
-
 func TestTailNoticesARunWithoutResults(t *testing.T) {
 	t.Parallel()
 	s := eddytest.Simulation(t, eddytest.ShortOptions("echo", 1), "")

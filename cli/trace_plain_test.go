@@ -2,8 +2,10 @@ package cli
 
 import (
 	"fmt"
+	"log"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -12,7 +14,9 @@ import (
 
 	"eddy/actor/node"
 	tasks "eddy/actor/node/task"
+	"eddy/cli/testdata/ownnode/services"
 	"eddy/internal/test/eddytest"
+	"eddy/internal/text/loggap"
 	"eddy/internal/text/logtimes"
 	"eddy/trace"
 	"eddy/trace/tracetest"
@@ -63,14 +67,33 @@ func TestPlainLinesAreListedAsTheyWereWritten(t *testing.T) {
 	}
 }
 
-func TestPlainLinesWithoutTimesAreLocated(t *testing.T) {
+func TestLinesWithoutTimesAreListedNodeByNode(t *testing.T) {
 	t.Parallel()
-	dir := runWithLines(t, "mine", `Received {c1 n0 {"type":"echo"}}`)
+	dir := runWithLines(t, "first", "WARNING:root:second")
 	if err := os.RemoveAll(filepath.Join(dir, "log-times")); err != nil {
 		t.Fatal(err)
 	}
-	eddytest.ExpectMatches(t, eddytest.Stderr(t, "trace", "--node=n0", dir), `Skipped 1 line .*node-logs/n0.log`)
-	eddytest.ExpectMatches(t, eddytest.Output(t, "trace", dir), `on n0: mine .*node-logs/n0.log`)
+	if err := os.WriteFile(filepath.Join(dir, trace.LogDir, "n1.log"), []byte("third\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+
+	for command, want := range map[string]string{
+		"trace --event log":                 `^n0 first n0 WARNING:root:second n1 third Lines without a time`,
+		"trace --event log --list 1":        `^n0 first and 2 more`,
+		"trace --event third":               `^n1 third Lines without a time`,
+		"trace --grep ir":                   `^n0 first n1 third Lines without a time`,
+		"trace --level warn":                `^n0 WARNING:root:second Lines without a time`,
+		"trace --tail --grep third":         `^n1 third$`,
+		"trace --node n0":                   `echo_ok.* Not shown: 2 log lines without a time. --event log lists`,
+		"trace --grep third --between 0s..": `^No line .* Not shown: 1 log line without a time. .* if --between is not given`,
+		"trace":                             `warn: second \(once on n0\)`,
+	} {
+		eddytest.ExpectMatches(t, strings.TrimSpace(eddytest.Output(t, command, dir)), want)
+	}
+	expectOmitted(t, "first", dir, "trace --node n0", "trace --event log --json")
+
+	single := filepath.Join(dir, trace.LogDir, "n1.log")
+	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --event log", single), `^n1 third Lines without a time`)
 }
 
 func TestSummaryCountsTheCommonestKindsOfLine(t *testing.T) {
@@ -91,7 +114,7 @@ func TestSummaryCountsTheCommonestKindsOfLine(t *testing.T) {
 func TestPlainLinesWithCausesAreFollowedButAreNotRecords(t *testing.T) {
 	t.Parallel()
 	dir := runOfHandler(t, node.TraceFull, func(t *tasks.Task) {
-		t.Log().Warn(`mine: "a"`, zap.String("logger", "log"))
+		log.Print(`mine: "a"`)
 		t.Log().Warn("second")
 	})
 	id := firstEcho(t, dir)
@@ -143,8 +166,136 @@ func TestSkippedPlainLinesAreReportedOnlyIfTheyCouldMatch(t *testing.T) {
 	}
 }
 
-func TestSingleLogWithPlainLinesPointsToItsRun(t *testing.T) {
+func TestGrepAndLevelSelectLines(t *testing.T) {
 	t.Parallel()
-	path := filepath.Join(runWithLines(t, "mine"), trace.LogDir, "n0.log")
-	eddytest.ExpectMatches(t, eddytest.Stderr(t, "trace", "--event=log", path), `Skipped 1 line .* directory of its run`)
+	dir := runWithLines(t,
+		"2025/01/02 10:20:30 INFO table opened",
+		"2025/01/02 10:20:30 WARN table is large",
+		"an error in the table",
+		`{"level":"error","time":1735689600004000000,"msg":"full","of":"`+strings.Repeat("x", 400)+` table"}`,
+		"2025/01/02 10:20:30 ERROR \x1b[31mdisk\x1b[0m failed",
+	)
+
+	for _, c := range []struct {
+		flags string
+		want  []string
+	}{
+		{"--level warn", []string{"large", "full", "failed"}},
+		{"--level ERROR", []string{"full", "failed"}},
+		{"--level info --grep table", []string{"opened", "large", "full"}},
+		{"--grep table --between 2ms..3ms", []string{"large", "an error"}},
+		{"--grep ^an", []string{"an error"}},
+		{"--grep disk.failed$", []string{"failed"}},
+		{"--grep (?i)INIT_OK|opened --node n0", []string{"init_ok", "opened"}},
+		{"--grep n0.*opened", []string{"opened"}},
+		{"--grep init --event receive", []string{"init from"}},
+		{"--level error --json", []string{`"msg":"full"`}},
+		{"--grep init_ok --json", []string{`"type":"init_ok"`}},
+	} {
+		for _, mode := range []string{"", "--tail"} {
+			if mode != "" && strings.Contains(strings.ToLower(c.flags), "init") {
+				continue // An untraced node's log has no messages.
+			}
+			lines := strings.Split(strings.TrimSpace(eddytest.Output(t, "trace "+c.flags+" "+mode, dir)), "\n")
+			if !slices.EqualFunc(lines, c.want, strings.Contains) {
+				t.Errorf("%s %s: got %q, want lines with %q", c.flags, mode, lines, c.want)
+			}
+		}
+	}
+
+	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --level fatal", dir), `^No log line in this run has the level fatal`)
+	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --grep 0.001", dir), `^No line in this run matches`)
+	eddytest.ExpectMatches(t, eddytest.Stderr(t, "trace", "--level=warn", "--json", dir), `Skipped 2 lines of plain text`)
+}
+
+func TestGrepFindsLostMessagesAndOnlyMatchingFaults(t *testing.T) {
+	t.Parallel()
+	dir := eddytest.TracedRun(t, "broadcast --nemesis partition --nemesis-interval 1", "--strategy batch")
+	for pattern, other := range map[string]string{"LOST": "---- fault", "healed": "stdout"} {
+		listing := eddytest.Output(t, "trace --list 0 --grep "+pattern, dir)
+		if lines := strings.Count(listing, "\n"); lines == 0 || strings.Count(listing, pattern) != lines || strings.Contains(listing, other) {
+			t.Errorf("--grep %s lists:\n%s", pattern, listing)
+		}
+	}
+}
+
+func TestBadSearchesAreRejected(t *testing.T) {
+	t.Parallel()
+	dir := runWithLines(t, "mine")
+	for flags, want := range map[string]string{
+		"--grep (":                 `--grep: missing closing \).*expected a regular expression`,
+		"--level loud":             `--level "loud": unknown level; expected debug, info, warn`,
+		"--level=":                 `unknown level`,
+		"--level warn --slowest 1": `--level and --slowest cannot be combined`,
+		"--grep x --sql select":    `--grep.*--sql`,
+	} {
+		_, text, status := eddytest.Run(t, append(strings.Fields("trace "+flags), dir)...)
+		if eddytest.ExpectMatches(t, text, want); status != 2 {
+			t.Errorf("%s: status %d, want 2", flags, status)
+		}
+	}
+}
+
+func TestLevelFindsAPanicThatTheTraceAlsoRecords(t *testing.T) {
+	t.Parallel()
+	log := `{"time":1000,"event":"panic","node":"n0","actor":"set","text":"boom"}` + "\n" +
+		`{"level":"error","time":1000,"event":"panic","node":"n0","actor":"set","error":"boom","runtime":true}` + "\n"
+	dir := tracetest.RunOf(t, map[string]string{"n0": log}, "").Dir
+	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --level error", dir), `n0 set error: panic error="boom"`)
+	expectOmitted(t, "error: panic", dir, "trace --node n0")
+}
+
+func TestSummaryShowsErrorsOfAnyLoggerBeforeCommonerLines(t *testing.T) {
+	t.Parallel()
+	lines := []string{"ERROR:root:the table is full", "goroutine 1 [running]:"}
+	for i := range 8 {
+		for range 3 {
+			lines = append(lines, fmt.Sprintf("2025/01/02 10:20:30 WARN slow %c", 'a'+i), "main.main()", "\t/src/main.go:9 +0x1d")
+		}
+	}
+	dir := runWithLines(t, append(lines, "progress")...)
+
+	summary := eddytest.Output(t, "trace", dir)
+	eddytest.ExpectMatches(t, summary, `24 warnings and 1 error: error: the table is full \(once on n0, from 0.001 s\) `+
+		`warn: slow a \(3 times.* and 4 other messages .*commonest kinds.* once on n0: progress --event log`)
+	expectOmitted(t, "main.", dir, "trace", "trace --event log")
+	expectOmitted(t, "table", dir, "trace --json")
+	if hasSQLite() {
+		query := `select level, count(*) from logs group by 1 order by 2`
+		eddytest.ExpectMatches(t, eddytest.Output(t, "trace --sql", query, dir), `error 1 warn 24 null 50`)
+	}
+}
+
+func TestLoggerNamedLogKeepsItsLevelsAndFields(t *testing.T) {
+	t.Parallel()
+	o := eddytest.ShortOptions("echo", 1)
+	s := eddytest.Simulation(t, o, "")
+	s.Actors.LogLevel = zap.InfoLevel
+	s.Actors.Service = func(n *node.Node) error {
+		n.Log().Named("log").Warn("offset reused", zap.Int("offset", 4711))
+		n.Log().Named("log").Info("opened")
+		return services.Named["echo"](n)
+	}
+	dir := s.Record(t.TempDir(), nil).Meta.Dir
+
+	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --event log", dir), `warn: offset reused .*offset=4711 .* info: opened`)
+	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --event log --json", dir), `"offset":4711.*"event":"opened"`)
+	eddytest.ExpectMatches(t, eddytest.Output(t, "trace", dir), `warn: offset reused`)
+}
+
+func TestReplayKeepsTheTimesOfPlainLines(t *testing.T) {
+	t.Parallel()
+	const record = `{"time":1735689600000000000,"event":"spawn","node":"n0","actor":"set"}`
+	dir := runWithLines(t, record, "second", record, record, "fifth")
+	part := filepath.Join(t.TempDir(), "trace")
+	if err := os.WriteFile(part, []byte(record+"\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+
+	for range 2 {
+		if err := storeTrace(dir, "n0", []string{part}, &loggap.Limit{}); err != nil {
+			t.Fatal(err)
+		}
+		eddytest.ExpectMatches(t, eddytest.Output(t, "trace --event log", dir), `^0.002 s n0 second 0.005 s n0 fifth\s*$`)
+	}
 }

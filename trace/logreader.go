@@ -183,8 +183,8 @@ func (l *logReader) wrap(e *Record) {
 	e.Level = e.Log.Level.OrInfo().String()
 
 	e.Kind = text
-	if message := inside(jsontext.Field(e.Raw, "event")); bytes.IndexByte(message, '\\') >= 0 {
-		e.Kind = string(message)
+	if bytes.IndexByte(e.Raw, '\\') >= 0 { // The message of a record keeps its escapes.
+		e.Kind = string(inside(jsontext.Field(e.Raw, "event")))
 	}
 }
 

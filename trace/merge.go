@@ -13,7 +13,7 @@ import (
 	"eddy/internal/text/logline"
 )
 
-// mergeBytes is the size of the buffers of all logs together.
+// mergeBytes limits the size of the buffers of all logs together.
 const mergeBytes = 32 << 20
 
 // Merged calls each for the records of all logs, merged by time and then by Lamport clock. It preserves the order
@@ -34,7 +34,7 @@ func (r *Run) mergeLogs(lines *lineMerge, each func(e *Record) error) error {
 			c.file.Close()
 		}
 	}()
-	buffer := max(mergeBytes/max(len(r.Logs), 1), 4<<10)
+	buffer := min(max(mergeBytes/max(len(r.Logs), 1), 4<<10), readBytes)
 	names := newParser().names
 	var next cursors
 	for i, path := range r.Logs {

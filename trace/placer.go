@@ -18,7 +18,8 @@ type placer struct {
 	path    string
 	node    string
 	times   *logtimes.Reader
-	journal *crossings // nil if the repeated messages are not used
+	journal *crossings    // nil if the repeated messages are not used
+	from    logline.Level // they are not used for the lines below this level
 
 	tracker position.Tracker
 	seen    [2]bool  // by direction, whether the log has repeated a message so far
@@ -50,7 +51,7 @@ func (p *placer) placePlain(e *Record) {
 		return
 	}
 
-	bounds, found := p.bounds()
+	bounds, found := p.bounds(e)
 	switch {
 	case !found:
 	case known:
@@ -82,7 +83,7 @@ func (p *placer) placeTimed(e *Record, isStamped bool) {
 	}
 
 	if !isExact && e.Log.Rank == 0 && e.Log.IsListed() {
-		if bounds, found := p.bounds(); found {
+		if bounds, found := p.bounds(e); found {
 			moveBetween(e, bounds)
 		}
 	}
@@ -117,8 +118,11 @@ func moveBetween(e *Record, b position.Bounds) {
 }
 
 // bounds returns the messages between which the current line was written.
-func (p *placer) bounds() (b position.Bounds, found bool) {
-	if p.journal == nil || (!p.seen[plaintext.Sent] && !p.repeatsDirection(plaintext.Received)) {
+func (p *placer) bounds(e *Record) (b position.Bounds, found bool) {
+	if p.journal == nil || e.Log.Level < p.from {
+		return b, false
+	}
+	if !p.seen[plaintext.Sent] && !p.repeatsDirection(plaintext.Received) {
 		return b, false
 	}
 

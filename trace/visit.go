@@ -4,6 +4,8 @@ import (
 	"errors"
 	"path/filepath"
 	"strings"
+
+	"eddy/internal/text/logline"
 )
 
 // Tally holds statistics about the log lines that [Run.Records] read.
@@ -27,6 +29,9 @@ type Visitor struct {
 	// Line gets every line that is neither a record nor empty, as [Record.Log] describes it. It is intended for Eddy's
 	// own analyses.
 	Line func(e *Record) error
+	// PlaceFrom is the lowest level of the lines for which Line needs a position among the messages. Finding one may take
+	// a pass over the network's journal.
+	PlaceFrom logline.Level
 	// Text gets every line that is not a record, as it was written, with its number in the log of a node. e is nil
 	// unless the line is a log line or has metrics.
 	Text func(node string, number int, text []byte, e *Record) error
@@ -95,6 +100,7 @@ func (r *Run) LogRecords(path string, each func(e *Record) error) error {
 // readLog visits one log. If that is missing records, it adds the path to incomplete, unless that is nil.
 func (r *Run) readLog(reader *logReader, t *Tally, v Visitor, incomplete map[string]bool) error {
 	reader.skipsPlain = v.Line == nil
+	reader.placer.from = v.PlaceFrom
 	ids := make(numbering)
 	e := &reader.parser.record
 

@@ -19,6 +19,7 @@ import (
 	"eddy/internal/actorkit/imbalance"
 	"eddy/internal/faults"
 	"eddy/internal/model"
+	"eddy/internal/text/logline"
 	"eddy/internal/text/overload"
 	"eddy/testbench/cluster/sockets"
 	"eddy/testbench/explain/internal/effects"
@@ -236,7 +237,7 @@ func Summarise(r *trace.Run) (*Summary, error) {
 		return nil
 	}
 	var err error
-	if s.Tally, err = m.Visit(trace.Visitor{Line: addLine, Metrics: c.addMetrics, Record: func(e *trace.Record) error {
+	if s.Tally, err = m.Visit(trace.Visitor{Line: addLine, PlaceFrom: logline.Warn, Metrics: c.addMetrics, Record: func(e *trace.Record) error {
 		if c.add(e); r.Messages == "" {
 			c.outgoing.addRecord(e)
 		}

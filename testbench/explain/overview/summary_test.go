@@ -160,8 +160,10 @@ func TestWarningsAndErrorsStandOutAndShortWaitsDoNot(t *testing.T) {
 		return fmt.Sprintf(`{"level":%q,"time":2000000000,"msg":%q}`+"\n", level, message)
 	}
 	for want, logs := range map[string]map[string]string{
-		"What stands out\n  nothing\n": {"n1": record + line("info", "ready")},
-		"What stands out\n  the logs have 3 warnings and 1 error:\n    warn: slow (3 times on n1, n2, from 1.000 s)\n    error: broken (once on n2, from 1.000 s)\n": {
+		"What stands out\n  nothing\n\nThe commonest kinds of log line, with an example of each\n  once on n1: info: ready\n" +
+			"  --event log lists the lines, and --grep searches them.\n": {"n1": record + line("info", "ready")},
+		"What stands out\n  the logs have 3 warnings and 1 error:\n    error: broken (once on n2, from 1.000 s)\n" +
+			"    warn: slow (3 times on n1, n2, from 1.000 s)\n    --level warn lists the lines.\n": {
 			"n1": record + line("warn", "slow") + line("warn", "slow"), "n2": line("WARN", "slow") + line("ERROR", "broken"),
 		},
 	} {

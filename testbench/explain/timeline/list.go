@@ -218,7 +218,7 @@ func (l *listing) print(line *entry) {
 	l.hasInferred = l.hasInferred || line.timing == logline.Inferred
 	l.hasUntimed = l.hasUntimed || line.timing == logline.Untimed
 	l.markLost(&line.Step)
-	l.p.Line("%s", line)
+	l.p.Line("%s", line.String())
 }
 
 // writeNotes says what the listing has left out, and how far its times can be trusted.

@@ -97,19 +97,18 @@ func (s *Step) String() string {
 	if s.timing != logline.Untimed {
 		at = report.Seconds(s.At)
 	}
-	return fmt.Sprintf("%12s  %s", at, s.withOrigin(s.message()))
+	return fmt.Sprintf("%12s  "+columns, at, elide.Name(s.Node), elide.Name(s.Actor), s.message())
 }
 
-// withOrigin puts the columns of the node and the actor before a message.
-func (s *Step) withOrigin(message string) string {
-	return fmt.Sprintf("%-4s %-18s %s", elide.Name(s.Node), elide.Name(s.Actor), message)
-}
+// columns is the format of the node, the actor and the message.
+const columns = "%-4s %-18s %s"
 
 // matches reports whether a pattern matches the step's line without its time, or the message in that line. A log line
 // also matches by the part of its text that is not shown.
 func (s *Step) matches(pattern *regexp.Regexp) bool {
 	message := s.message()
-	if pattern.MatchString(message) || pattern.MatchString(s.withOrigin(message)) {
+	line := fmt.Sprintf(columns, elide.Name(s.Node), elide.Name(s.Actor), message)
+	if pattern.MatchString(message) || pattern.MatchString(line) {
 		return true
 	}
 	return s.Event == Logged && message != s.Text && pattern.MatchString(s.Text)

@@ -59,10 +59,11 @@ func namesFunction(text, following []byte) bool {
 	return !bytes.ContainsAny(name, " \t")
 }
 
-// isRemark reports whether a line is a [remark]. Those of Python and Rust follow the message of the error, which has
-// closed the stack trace.
+// isRemark reports whether a line is a [remark]. Some are unmistakable, and may follow a line that has closed the stack
+// trace, such as the message of the error.
 func isRemark(text []byte, open bool) bool {
-	followsError := bytes.HasPrefix(text, []byte("During ")) || bytes.HasPrefix(text, []byte("The above ")) ||
-		bytes.HasPrefix(text, []byte("note: "))
-	return (open || followsError) && remark().Match(text)
+	for _, start := range [...]string{"During ", "The above ", "note: ", "..."} {
+		open = open || bytes.HasPrefix(text, []byte(start))
+	}
+	return open && remark().Match(text)
 }

@@ -32,8 +32,9 @@ var Named = map[string]node.Service{
 			os.Exit(1)
 		}
 	}),
-	"set":    set(false),
-	"unruly": set(true),
+	"logging": logging,
+	"set":     set(false),
+	"unruly":  set(true),
 }
 
 type (

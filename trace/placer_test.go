@@ -1,0 +1,113 @@
+package trace_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"eddy/internal/text/logline"
+	"eddy/internal/text/logtimes"
+	"eddy/trace"
+	"eddy/trace/tracetest"
+)
+
+// exchange is the journal of n0, in the notation of [tracetest.Untraced]. Its message to n1 is lost, as is one from n2.
+var exchange = []string{
+	`10 send 0 c1 n0 {"type":"add","msg_id":1}`, `10 recv 0 c1 n0`,
+	`20 send 1 n0 n1 {"type":"gossip"}`, `21 lost 1 n0 n1 partition`,
+	`22 send 2 n2 n0 {"type":"gossip"}`, `23 lost 2 n2 n0 partition`,
+	`30 send 3 c2 n0 {"type":"add","msg_id":1}`, `30 recv 3 c2 n0`,
+	`31 send 4 c3 n0 {"type":"add","msg_id":1}`, `31 recv 4 c3 n0`,
+	`40 send 5 n0 c2 {"type":"add_ok","in_reply_to":1}`,
+	`50 send 6 c1 n0 {"type":"add","msg_id":2}`, `50 recv 6 c1 n0`,
+	`60 send 7 n0 c1 {"type":"add_ok","in_reply_to":2}`,
+}
+
+// repetitions holds the lines in which Maelstrom's library logs those messages, by their IDs.
+var repetitions = map[string]string{
+	"0": `Received {c1 n0 {"type":"add","msg_id":1}}`,
+	"1": `Sent {"src":"n0","dest":"n1","body":{"type":"gossip"}}`,
+	"3": `Received {c2 n0 {"type":"add","msg_id":1}}`,
+	"4": `Received {c3 n0 {"type":"add","msg_id":1}}`,
+	"5": `Sent {"src":"n0","dest":"c2","body":{"in_reply_to":1,"type":"add_ok"}}`,
+	"6": `Received {c1 n0 {"type":"add","msg_id":2}}`,
+	"7": `Sent {"src":"n0","dest":"c1","body":{"in_reply_to":2,"type":"add_ok"}}`,
+	"8": `Received {c1 n0 {"type":"add","msg_id":3}}`, // The journal has ended before it.
+}
+
+// runWithLog returns a run with the journal [exchange]. Each word of log is a key of [repetitions] or a plain line. If a
+// word ends in @N, the test bench has read its line after N ms.
+func runWithLog(t *testing.T, log string) *trace.Run {
+	t.Helper()
+	dir := tracetest.Untraced(t, exchange...).Dir
+	times := logtimes.NewWriter(dir, "n0", nil)
+	var text strings.Builder
+	for word := range strings.FieldsSeq(log) {
+		word, ms, isTimed := strings.Cut(word, "@")
+		if line, known := repetitions[word]; known {
+			word = line
+		}
+		text.WriteString(word + "\n")
+
+		if at, _ := time.ParseDuration(ms + "ms"); isTimed {
+			times.Add(1, logtimes.Written{At: at})
+		} else {
+			times.Skip(1)
+		}
+	}
+	times.Flush()
+
+	_ = os.Mkdir(filepath.Join(dir, trace.LogDir), 0o755)
+	if err := os.WriteFile(filepath.Join(dir, trace.LogDir, "n0.log"), []byte(text.String()), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	run, err := trace.Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return run
+}
+
+func TestRepeatedMessagesPlaceTheOtherLines(t *testing.T) {
+	for _, c := range []struct{ name, log, want string }{
+		{"every message", "a 0 b 1 c 3 4 d 5 6 e 7 f", "a~10 b~10 c~20 d~31 e~50 f~60"},
+		{"a message waits in the input", "0 1 3 5 a 4 b", "a~40 b~40"},
+		{"concurrent handlers log out of order", "0 1 4 a 3 b 5 6 c", "a~31 b~31 c~50"},
+		{"a message is logged twice", "0 0 a 1 1 b 3 c", "a~10 b~20 c~30"},
+		{"a killed node never reads some", "0 1 a 6 b 7 c", "a~20 b~50 c~60"},
+		{"only the input is logged", "0 a 3 4 b", "a~10 b~31"},
+		{"only the output is logged", "a 1 b 5 c", "a? b? c?"},
+		{"no message is logged", "a b", "a? b?"},
+		{"the journal ends early", "0 1 3 4 5 6 7 a 8 b", "a~60 b?"},
+		{"the test bench reads the log late", "0 a@25 1 3 b@35 4 5", "a=20 b=35"},
+		{"the test bench reads the output late", "0 1 a@15", "a=20"},
+		{"a send that is not logged is no bound", "0 a@25 3", "a=25"},
+	} {
+		describe := func(to *[]string) func(e *trace.Record) error {
+			return func(e *trace.Record) error {
+				if !e.Log.IsListed() {
+					return nil
+				}
+				formats := map[logline.Timing]string{logline.Recorded: "%s=%d", logline.Inferred: "%s~%d", logline.Untimed: "%[1]s?"}
+				*to = append(*to, fmt.Sprintf(formats[e.Log.Timing], e.LogText(), e.At.Milliseconds()))
+				return nil
+			}
+		}
+
+		run := runWithLog(t, c.log)
+		var merged, visited []string
+		if err := run.MergedWithAllLines(describe(&merged)); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := run.Visit(trace.Visitor{Line: describe(&visited)}); err != nil {
+			t.Fatal(err)
+		}
+		if want := strings.Fields(c.want); !slices.Equal(merged, want) || !slices.Equal(visited, want) {
+			t.Errorf("%s: merged %v and visited %v, want %v", c.name, merged, visited, want)
+		}
+	}
+}
