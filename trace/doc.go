@@ -11,6 +11,21 @@
 // Logs can be gigabytes long, so they are streamed. Only the exports keep state in memory, a few tens of bytes per
 // record. Incomplete lines, lines that are not records, and nodes without a log are counted and skipped.
 //
+// # Log lines
+//
+// One reader gives each line of a log its kind, node, level, text and position (logreader.go). Package
+// internal/plaintext has the forms of levels, stack traces and repeated messages that it recognises. A line is placed by
+// the first of these sources that the run has (placer.go):
+//
+//  1. The stamp or the cause that a node on Eddy's runtime has added to it.
+//  2. The simulator's note of its time, and of the number of messages that preceded it in that instant.
+//  3. Its own time, or the time at which the test bench read it from a process. If the log repeats the node's messages,
+//     the line is moved by up to a second, so that it stands between the same messages as in the log.
+//  4. The messages that the log repeats, if those include the node's input; see package internal/position. The line
+//     gets the time of the last one, which is a lower bound. The first repetition must be among the first 1,000 lines.
+//
+// The test bench notes no times after the limit of a log, or after 32 MiB of them.
+//
 // # State records
 //
 // Records with the event state, retry or timeout name the kind of change in the field "about". eddy trace analyses

@@ -25,11 +25,12 @@
 // event of a log line is its message. A struct with a lock or an atomic value appears as "… (shared)". The types of the
 // messages between Eddy's nodes are star or gossip, counter_state, kafka, replicate (transactions) and raft.
 //
-// A plain line has the time at which the test bench read it, and follows the records of the same instant. So it may
-// appear after a message that the node wrote later. Lines after the limit of a log have no time, and --tail shows only
-// those that the simulator has given a time of their own. A listing shows 4 KiB of a plain line, and 300 bytes of a line
-// in JSON. It removes colours, and escapes other control characters. A line repeats a message if it consists of a
-// logger's prefix, the word Received, Sent, Sending or Got, and the whole message.
+// Among the records of one instant, a log line follows the record of its cause, or else the message of its node that
+// its rank names; package trace has the rules. A listing shows 4 KiB of a plain line, and 300 bytes of a line in JSON.
+// It removes colours, and escapes other control characters. A pattern is matched before lines are folded. It must match
+// the line without its time, the message in that line, or the whole text of a log line.
+//
+// --tail shows a plain line as soon as it has been written, and with a time only if the test bench has stored that.
 //
 // # Faults
 //

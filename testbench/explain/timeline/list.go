@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"bufio"
 	"bytes"
 	"cmp"
 	"fmt"
@@ -29,14 +30,15 @@ import (
 // that match the filter. Otherwise it puts a message before its effects, folds a run of similar records into one line,
 // marks lost messages, and shows the faults between the records whatever their type.
 func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error {
-	l := &listing{w: w, p: NewPrinter(w), model: model.Open(r), filter: f, limit: limit, raw: raw}
+	out := bufio.NewWriter(w)
+	l := &listing{w: out, p: NewPrinter(out), model: model.Open(r), filter: f, limit: limit, raw: raw}
 	l.lines = newFolder(r.Inferred(), l.print)
 	foundFault := l.prepareFaults()
 
 	err := r.MergedWithAllLines(l.add)
 	l.lines.flush(len(l.lines.pending))
 	if err != nil {
-		return err
+		return cmp.Or(err, out.Flush())
 	}
 
 	if !raw && l.shown == 0 && !foundFault {
@@ -46,7 +48,7 @@ func List(w io.Writer, r *trace.Run, f trace.Filter, limit int, raw bool) error 
 	if !raw {
 		l.writeNotes()
 	}
-	return cmp.Or(l.failed, l.p.Err())
+	return cmp.Or(l.failed, l.p.Err(), out.Flush())
 }
 
 // listing is the state of one call of [List].
