@@ -26,24 +26,29 @@ func Draw(run *trace.Run, part Span) (*picture.Page, error) {
 	return page, err
 }
 
-// draw is like Draw, and also returns the number of charts.
-func draw(run *trace.Run, part Span) (page *picture.Page, charts int, err error) {
+// draw is like Draw, and also reports whether the page has nothing to show.
+func draw(run *trace.Run, part Span) (page *picture.Page, isEmpty bool, err error) {
 	d := &drawing{page: &picture.Page{}, part: part, journal: run.Messages != "", run: run, model: model.Open(run), left: make(map[string]picture.Hop)}
+	d.logs.part = part
 	d.page.Warn(d.model.Manifest.Warnings...)
 	if d.model.Manifest.Prefix {
 		d.page.Warn(model.PrefixWarning)
 	}
 	d.activity = series.NewActivity(part.From, cmp.Or(part.To, d.model.End()), d.model.Load())
 	if err := run.Together(d.message, d.record); err != nil {
-		return nil, 0, err
+		return nil, false, err
 	}
 	d.addUnread()
 	state, err := d.state()
 	if err != nil {
-		return nil, 0, err
+		return nil, false, err
 	}
+
 	d.page.Charts(state)
-	return d.page, len(state), nil
+	if !d.logs.isEmpty() {
+		d.page.Logs(d.logs.list())
+	}
+	return d.page, d.page.Events() == 0 && len(state) == 0 && d.logs.isEmpty(), nil
 }
 
 func (d *drawing) hop(h picture.Hop) {
@@ -61,6 +66,7 @@ type drawing struct {
 
 	facts    series.Facts
 	activity *series.Activity
+	logs     logSelection
 
 	journal bool
 

@@ -22,11 +22,11 @@ import (
 
 // Of draws a run, including its verdict and the findings of `eddy cause`.
 func Of(run *trace.Run, part Span, workloads workload.Workloads) (*picture.Page, error) {
-	page, charts, err := draw(run, part)
+	page, isEmpty, err := draw(run, part)
 	if err != nil {
 		return nil, err
 	}
-	if page.Events() == 0 && charts == 0 {
+	if isEmpty {
 		return nil, errors.New("there is nothing to draw: repeat the run with --trace messages or full")
 	}
 	page.Title, page.Verdict = VerdictOf(run, workloads)

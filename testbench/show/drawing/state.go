@@ -27,23 +27,12 @@ func (d *drawing) state() (charts []chart.Chart, err error) {
 	if run.Values, err = m.Values(); err != nil {
 		return nil, err
 	}
-	if d.facts.Empty() { // Without a full trace, decisions are log lines.
-		err = d.run.EachLogLine(func(e *trace.Record) error {
-			d.facts.Add(e)
-			return nil
-		})
-	} else {
-		run.Partial, err = m.Gaps()
+	if run.Partial, err = d.readLogs(); err != nil {
+		return nil, err
 	}
 	run.Activity = d.activity
 	if m.SaysSampled() {
 		d.activity.DrawOnlyMetrics()
-	}
-	if err == nil {
-		err = d.run.EachMetricsLine(d.activity.AddMetrics)
-	}
-	if err != nil {
-		return nil, err
 	}
 	var nodes []string
 	if m.NodeOf != nil {
@@ -55,6 +44,24 @@ func (d *drawing) state() (charts []chart.Chart, err error) {
 		d.page.End += (d.page.End - d.part.From) / 50 // The final reads would otherwise be hidden at the edge.
 	}
 	return charts, nil
+}
+
+// readLogs reads the lines that are not trace records, in one pass. If the facts come from a trace that is incomplete,
+// it returns the reason.
+func (d *drawing) readLogs() (partial string, err error) {
+	visitor := trace.Visitor{Line: d.logs.add, Metrics: d.activity.AddMetrics}
+	hasFacts := !d.facts.Empty()
+	if !hasFacts { // Without a full trace, decisions are log lines.
+		visitor.LogLine = func(e *trace.Record) error {
+			d.facts.Add(e)
+			return nil
+		}
+	}
+
+	if _, err := d.run.Visit(visitor); err != nil || !hasFacts {
+		return "", err
+	}
+	return d.model.Gaps() // The visit has found the gaps.
 }
 
 // addValues adds the periods in which each node had each value. It omits a value that reached all nodes if the time of

@@ -15,6 +15,7 @@ import (
 	"github.com/klauspost/compress/gzip"
 
 	"eddy/testbench/show/internal/chart"
+	"eddy/testbench/show/internal/loglist"
 )
 
 // overview is the data that the page shows before it loads any part.
@@ -31,6 +32,7 @@ type overview struct {
 	Traffic  packedTraffic `json:"traffic"`
 	Values   packedValues  `json:"values"`
 	Charts   []chart.Chart `json:"charts"`
+	Logs     *loglist.List `json:"logs,omitzero"`
 	Parts    []partInfo    `json:"parts"`
 }
 
@@ -318,7 +320,7 @@ func isNode(name string) bool { return name != Clients && !slices.Contains(nodes
 func (p *Page) overview(parts []part) overview {
 	out := overview{
 		Title: p.Title, Verdict: p.Verdict, Warnings: p.warnings, End: max(1, us(p.End)),
-		Lanes: make([]int, len(p.order)), Traffic: p.traffic.packed(), Charts: p.charts,
+		Lanes: make([]int, len(p.order)), Traffic: p.traffic.packed(), Charts: p.charts, Logs: p.logs,
 	}
 	for _, each := range parts {
 		out.Parts = append(out.Parts, each.partInfo)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"eddy/testbench/show/internal/chart"
+	"eddy/testbench/show/internal/loglist"
 )
 
 // Page holds the content of a diagram. Times are measured from the start of the
@@ -30,6 +31,7 @@ type Page struct {
 	traffic  traffic
 	values   values
 	charts   []chart.Chart
+	logs     *loglist.List
 	warnings []string
 }
 
@@ -155,6 +157,9 @@ func (p *Page) Charts(all []chart.Chart) {
 		}
 	}
 }
+
+// Logs sets the list of the warnings and errors in the nodes' logs. Package drawing selects them.
+func (p *Page) Logs(list loglist.List) { p.logs = &list }
 
 func (p *Page) stretch(at time.Duration) { p.End = max(p.End, at) }
 

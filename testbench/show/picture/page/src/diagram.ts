@@ -15,7 +15,7 @@ export function drawDiagram(c: CanvasRenderingContext2D, s: State, theme: Theme)
   drawMoment(c, s, theme);
 }
 
-/** Marks the time and the node to which a click in a chart led. */
+/** Marks the time and the node to which a click in a chart or on a log line led. */
 function drawMoment(c: CanvasRenderingContext2D, s: State, theme: Theme): void {
   if (!s.moment) return;
   const x = s.x(s.moment.at);

@@ -7,9 +7,10 @@ import { drawDiagram, messageAt } from "./diagram";
 import { Gutter } from "./gutter";
 import { Lanes } from "./lanes";
 import { Loader } from "./load";
+import { showLogs } from "./logs";
 import { showMessage } from "./panel";
 import type { Picture } from "./picture";
-import { readRun, type Run } from "./run";
+import { type LogList, readRun, type Run } from "./run";
 import { endOf, nothingFound, search, timeOf } from "./search";
 import type { State, View } from "./state";
 import { drawStrip, faultAt, stripHeight } from "./strip";
@@ -62,6 +63,7 @@ class Page {
     });
     byId("title").textContent = run.title;
     showVerdict(run, { follow: (value) => void this.follow(value), find: (id) => void this.find(id).then(() => this.next(1)) });
+    if (run.logs) this.showLogs(run.logs);
     this.wireMouse();
     this.wireKeys();
     new ResizeObserver(() => this.resize()).observe(byId("canvas"));
@@ -74,6 +76,12 @@ class Page {
 
   private get picture(): Picture {
     return this.state.picture;
+  }
+
+  /** Shows the warnings and errors. They fill the page if the run has nothing else. */
+  private showLogs(list: LogList): void {
+    showLogs(list, this.has("messages") ? (at, node, text) => this.visitLine(at, node, text) : null);
+    document.body.classList.toggle("only-logs", !this.has("state") && !this.has("values") && !this.has("messages"));
   }
 
   /** Loads the messages that are in view, unless they are already loaded. */
@@ -288,15 +296,23 @@ class Page {
     this.clear(view);
   }
 
-  /** Shows the messages around a moment of a chart. */
+  /** Shows the messages around a log line. Unlike a chart, a line can be clicked in any view and during a search. */
+  private visitLine(at: number, node: string, text: string): void {
+    this.clear();
+    this.visit(at, node, text);
+  }
+
+  /** Shows the messages around a moment. */
   private visit(at: number, name: string, text: string): void {
     const { state } = this;
-    this.status.textContent = `${seconds(at)}, ${text}. ${this.has("messages") ? "Esc returns to the charts." : "The run has no messages to show."}`;
+    const back = { state: "Esc returns to the charts.", values: "Esc returns to the values.", messages: "Esc zooms out again." }[this.home];
+    this.status.textContent = `${seconds(at)}, ${text}. ${this.has("messages") ? back : "The run has no messages to show."}`;
     if (!this.has("messages")) return;
     const [from, to] = (this.homeSpan = state.x.domain() as [number, number]);
     const span = Math.min(to - from, momentSpan);
     const begin = Math.max(0, Math.min(this.run.end - span, at - span / 2));
-    state.moment = { at, node: this.run.nodes.findIndex((node) => node.name === name) };
+    const marked = Math.max(0, Math.min(this.run.end, at)); // A node may log before the run starts, or after it ends.
+    state.moment = { at: marked, node: this.run.nodes.findIndex((node) => node.name === name) };
     state.view = "messages";
     state.top = (state.lanes.nodeRow(state.moment.node)?.top ?? 0) - state.height / 2;
     this.show(begin, begin + span);

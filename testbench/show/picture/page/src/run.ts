@@ -55,6 +55,27 @@ export interface Span {
   class: string;
 }
 
+/** The warnings and errors in the logs. Package loglist describes its fields. */
+export interface LogList {
+  title: string;
+  kinds: LogKind[];
+  notes: string[];
+}
+
+export interface LogKind {
+  level: string;
+  count: number;
+  lines: LogLine[];
+}
+
+export interface LogLine {
+  at: number | null;
+  inferred: boolean;
+  node: string;
+  actor: string;
+  text: string;
+}
+
 interface Overview {
   title: string;
   verdict: Verdict;
@@ -70,6 +91,7 @@ interface Overview {
   // their times are kept.
   values: { total: number; cut: boolean; rows: Value[]; times: Record<string, [from: number, to: number]> };
   charts: Chart[];
+  logs?: LogList; // missing if the logs have no warnings or errors
   parts: { from: number; to: number; events: number }[];
 }
 

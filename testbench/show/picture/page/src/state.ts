@@ -21,7 +21,7 @@ export interface State {
   at: number; // index of the search result that is shown
   follow: boolean; // whether only the search results are shown
   view: View;
-  moment: { at: number; node: number } | null; // where a click in a chart led; node is -1 if there is none
+  moment: { at: number; node: number } | null; // where a click in a chart or on a log line led; node is -1 if there is none
   loaded: [number, number]; // the time range whose messages are loaded
   moving: boolean; // whether the view is moving, so that frames must be drawn quickly
 }
