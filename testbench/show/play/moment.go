@@ -103,7 +103,7 @@ func logText(fields map[string]any) string {
 	text := event
 	for _, name := range sortedKeys(fields) {
 		switch name {
-		case "event", "level", "time", "node", logline.Key:
+		case "event", "level", "time", "node", logline.Key, logline.StampKey:
 		default:
 			text += fmt.Sprintf("  %s %v", name, fields[name])
 		}

@@ -184,7 +184,8 @@ type NodeView struct {
 	ClockAhead int64       `json:"clockAhead"` // clock offset in ns
 	Actors     []ActorView `json:"actors"`
 	Log        []LogLine   `json:"log"`
-	Program    bool        `json:"program"` // whether the node is a program that does not use actors
+	LogNote    string      `json:"logNote,omitempty"` // a sentence that qualifies Log, if one is needed
+	Program    bool        `json:"program"`           // whether the node is a program that does not use actors
 }
 
 // ActorView is a snapshot of an actor at one moment.

@@ -1,24 +1,18 @@
 package play
 
 import (
-	"bufio"
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
 	"eddy/internal/faults"
-	"eddy/internal/text/logline"
 	"eddy/internal/text/suggest"
 	"eddy/testbench"
 	"eddy/testbench/cluster"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/engine/sim"
-	"eddy/testbench/stored"
 	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/history"
@@ -30,8 +24,8 @@ type Stored struct {
 	Recordings Recordings // nil if the run has none
 
 	name string
-	dir  string
 	run  *recordedRun
+	log  *storedLog // the log that was shown last; nil if there is none
 }
 
 // Recordings provides the states of a live run's actors.
@@ -86,7 +80,7 @@ func OpenStored(name, dir string, o testbench.Options, results checker.Results) 
 	c.addFaults(h)
 	c.finish(testbench.Run{History: h, Elapsed: end})
 	run.conclude()
-	return &Stored{name: name, dir: dir, run: run}, nil
+	return &Stored{name: name, run: run}, nil
 }
 
 // Start returns the scene with which the page opens the stored run.
@@ -140,9 +134,6 @@ func (b *Bench) stored(r *Request) (any, error) {
 	return nil, errOnlyShown
 }
 
-// logLineMax is the maximum length of a log line that can be shown.
-const logLineMax = 8 << 20
-
 // look returns what the run's files show about a node at the given time: its
 // state and its log.
 func (s *Stored) look(node string, at int64) (any, error) {
@@ -150,7 +141,7 @@ func (s *Stored) look(node string, at int64) (any, error) {
 	if i < 0 {
 		return nil, fmt.Errorf("unknown node %q%s", node, suggest.Among(node, s.run.film.Nodes))
 	}
-	view := NodeView{At: at, State: cluster.NodeRunning, Actors: []ActorView{}, Log: []LogLine{}, Program: true}
+	view := NodeView{At: at, State: cluster.NodeRunning, Actors: []ActorView{}, Program: true}
 	for _, state := range s.run.film.States {
 		if state.Node == i && state.At <= at {
 			view.State = state.State
@@ -163,36 +154,11 @@ func (s *Stored) look(node string, at int64) (any, error) {
 		}
 		view.Actors, view.Program = append(view.Actors, actors...), false
 	}
-	file, err := os.Open(filepath.Join(s.dir, stored.LogDir, node+".log"))
-	if err != nil {
-		return view, nil // The node logged nothing.
-	}
-	defer file.Close()
-	lines := bufio.NewScanner(file)
-	lines.Buffer(nil, logLineMax)
-	for lines.Scan() { // Scanning stops at the first line longer than logLineMax.
-		if line, isLog := s.logLine(lines.Bytes()); isLog && line.At <= at {
-			view.Log = append(view.Log, line)
-		}
-	}
-	view.Log = view.Log[max(0, len(view.Log)-logLinesShown):]
-	return view, nil
-}
 
-// logLine parses a line of a log. isLog is false for trace records and metrics
-// lines. The line's time is -1 if it is unknown.
-func (s *Stored) logLine(text []byte) (line LogLine, isLog bool) {
-	var fields map[string]any
-	if json.Unmarshal(text, &fields) != nil {
-		return LogLine{At: -1, Text: string(text)}, true
+	if s.log == nil || s.log.node != node {
+		s.log = readLog(s.run.trace, node, s.run.film.End)
 	}
-	level, _ := fields["level"].(string)
-	if level == "" || fields["event"] == "metrics" && logline.FromRuntime(text) {
-		return line, false
-	}
-	line = LogLine{At: -1, Level: level, Text: logText(fields)}
-	if when, timed := fields["time"].(float64); timed && s.run.trace.Start() > 0 {
-		line.At = int64(when) - s.run.trace.Start()
-	}
-	return line, true
+	view.Log = s.log.upTo(at)
+	view.LogNote = s.log.note
+	return view, nil
 }

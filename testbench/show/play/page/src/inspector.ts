@@ -39,11 +39,12 @@ export function showNode(home: HTMLElement, name: string, look: NodeView): void 
     parts.push(title);
     if (actor.view) parts.push(element("pre", actor.view));
   }
+  if (look.log?.length || look.logNote) parts.push(element("h3", "Log"));
+  if (look.logNote) parts.push(faint(look.logNote));
   if (look.log?.length) {
-    parts.push(element("h3", "Log"));
     const lines = document.createElement("pre");
     for (const line of look.log) {
-      const row = element("div", `${seconds(line.at)} ${line.level} ${line.text}`);
+      const row = element("div", [line.at < 0 ? "" : seconds(line.at), line.level, line.text].filter(Boolean).join(" "));
       row.className = line.level;
       lines.append(row);
     }

@@ -113,7 +113,8 @@ export interface NodeView {
   state: string;
   clockAhead: number;
   actors: { name: string; mailbox: number; handled: number; view: string }[];
-  log: { at: number; level: string; text: string }[];
+  log: { at: number; level: string; text: string }[]; // at is -1 if it is unknown
+  logNote?: string; // a sentence that qualifies the log
   program?: boolean; // whether the node does not use actors, so that its state is unknown
 }
 
