@@ -81,3 +81,14 @@ func TestStackFramesAreRecognisedAcrossBuffers(t *testing.T) {
 		t.Errorf("got %v, %v; want only the two lines of a frame, and done", counts, err)
 	}
 }
+
+func TestLogsWithoutRecordsBeginAtTheirFirstLine(t *testing.T) {
+	line := func(seconds int) []byte { return fmt.Appendf(nil, `{"level":"warn","ts":%d,"msg":"slow"}`+"\n", seconds) }
+	run, err := Held(map[string][]byte{LogDir + "/n0.log": line(1735689602), LogDir + "/n1.log": line(1735689601)}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := run.Start(), int64(1735689601e9); got != want {
+		t.Errorf("the run starts at %d, want %d", got, want)
+	}
+}

@@ -26,6 +26,9 @@ func (r *Run) findStart() error {
 	if first == math.MaxInt64 {
 		r.untraced = r.Messages != "" // there are no records
 		r.began = cmp.Or(r.started, firstMetrics)
+		if r.began == 0 && r.Messages == "" {
+			r.began = r.firstLogTime()
+		}
 		return nil
 	}
 	if len(inits) == 0 && r.Messages != "" {
@@ -59,6 +62,26 @@ func (r *Run) findStart() error {
 		r.began = least
 	}
 	return err
+}
+
+// firstLogTime returns the earliest time with which one of the logs begins, or 0 if their first lines have none.
+func (r *Run) firstLogTime() (first int64) {
+	p := newParser()
+	for _, path := range r.Logs {
+		lines := 0
+		_ = r.eachLine(path, func(line []byte, _ bool) error { // initTimes has reported a log that cannot be read.
+			lines++
+			isTimed := p.parse(line) == lineLog
+			if isTimed && (first == 0 || p.record.Time < first) {
+				first = p.record.Time
+			}
+			if isTimed || lines == startLinesMax {
+				return errStop
+			}
+			return nil
+		})
+	}
+	return first
 }
 
 // recordsMessages reports whether one of the first records is of a message that entered or left a node.

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"unicode"
 
 	"eddy/internal/actorkit/describe"
 	"eddy/internal/faults"
@@ -37,11 +36,9 @@ type lineKinds struct {
 	forgot bool
 }
 
-// kindOf returns the first words of a line, without those that contain a digit, such as times, values and node names.
+// kindOf returns the first words of a line; see [logline.Words].
 func kindOf(text string) string {
-	words := strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
-	words = slices.DeleteFunc(words, func(word string) bool { return strings.ContainsFunc(word, unicode.IsDigit) })
-	words = slices.Compact(words) // The length of a list or a map makes no difference.
+	words := logline.Words(text)
 	return strings.Join(words[:min(len(words), kindWordsMax)], " ")
 }
 

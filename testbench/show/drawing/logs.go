@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode"
 
 	"eddy/internal/model"
 	"eddy/internal/text/elide"
@@ -110,17 +109,13 @@ func (s *logSelection) kindOf(e *trace.Record) *logKind {
 	return nil
 }
 
-// wordsOf returns the first words of a line's message and of its error. It omits those that contain a digit, such as
-// times, values and node names.
+// wordsOf returns the first words of a line's message and of its error; see [logline.Words].
 func wordsOf(e *trace.Record) []string {
 	start := string(e.Log.Message[:min(len(e.Log.Message), kindBytesMax)])
 	if e.Log.Kind == logline.Structured {
 		start = e.Kind[:min(len(e.Kind), kindBytesMax)] + " " + string(e.Text[:min(len(e.Text), kindBytesMax)])
 	}
-
-	words := strings.FieldsFunc(start, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
-	words = slices.DeleteFunc(words, func(word string) bool { return strings.ContainsFunc(word, unicode.IsDigit) })
-	return slices.Compact(words) // The length of a list or a map makes no difference.
+	return logline.Words(start)
 }
 
 func (k *logKind) add(e *trace.Record) {

@@ -6,6 +6,7 @@ import (
 
 	"eddy/internal/faults"
 	"eddy/internal/model"
+	"eddy/internal/text/logline"
 	"eddy/testbench/show/drawing/internal/series"
 	"eddy/testbench/show/internal/chart"
 	"eddy/testbench/show/picture"
@@ -49,7 +50,7 @@ func (d *drawing) state() (charts []chart.Chart, err error) {
 // readLogs reads the lines that are not trace records, in one pass. If the facts come from a trace that is incomplete,
 // it returns the reason.
 func (d *drawing) readLogs() (partial string, err error) {
-	visitor := trace.Visitor{Line: d.logs.add, Metrics: d.activity.AddMetrics}
+	visitor := trace.Visitor{Line: d.logs.add, PlaceFrom: logline.Warn, Metrics: d.activity.AddMetrics}
 	hasFacts := !d.facts.Empty()
 	if !hasFacts { // Without a full trace, decisions are log lines.
 		visitor.LogLine = func(e *trace.Record) error {
