@@ -51,6 +51,7 @@ func TestAsWebAssembly(t *testing.T) {
 		sample bool
 	}{
 		{"trace changes no run", TestTraceDoesNotChangeARunWithoutPauses, true},
+		{"stamps", TestLogLinesOfAProgramAreStampedDuringTheirCauses, true},
 		{"pauses and actors", TestPausesAreNotTheTimeOfActors, true},
 		{"states", TestStatesOfAProgramCanBeInspected, true},
 		{"report", TestReportSaysWhatTheActorsOfAProgramDid, false},
@@ -155,7 +156,8 @@ func TestTracedRunsOfAProgramAreIdentical(t *testing.T) {
 	}
 }
 
-// The service unruly depends on the order of its maps and on package rand, which a trace must not disturb either.
+// The service unruly depends on the order of its maps and on package rand, which a trace must not disturb either. It
+// also logs, so a trace stamps its lines.
 func TestTraceDoesNotChangeARunWithoutPauses(t *testing.T) {
 	t.Parallel()
 	for seed := range testscale.Sweep(1, 2, 2, 30) {
@@ -169,6 +171,60 @@ func TestTraceDoesNotChangeARunWithoutPauses(t *testing.T) {
 				t.Errorf("seed %d:%s changes the history", seed+1, traced)
 			}
 		}
+	}
+}
+
+func TestLogLinesOfAProgramAreStampedDuringTheirCauses(t *testing.T) {
+	t.Parallel()
+	type entry struct {
+		Time                           int64
+		Level, Event, Actor, ID, Cause string
+		Eddy                           string
+		Took                           int64 `json:"took_ns"`
+		Paused                         int64 `json:"paused_ns"`
+	}
+	for _, flags := range []string{"--pauses never", "--pauses often --actor set:service-time=1ms"} {
+		dir := ownRun(t, faultySet+" --seed 1 --trace full "+flags, "unruly")
+
+		var stamped []entry
+		records := make(map[string]entry)
+		for text := range strings.Lines(string(fileOf(t, dir, "node-logs", "n0.log"))) {
+			e := decoded[entry](t, text)
+			if e.Eddy != "" {
+				stamped = append(stamped, e)
+			} else if strings.HasPrefix(e.Actor, "set/") {
+				records[e.ID] = e
+			}
+		}
+		if len(stamped) == 0 {
+			t.Fatalf("%s: no line is stamped", flags)
+		}
+
+		for _, line := range stamped {
+			cause := records[line.Cause]
+			if line.Level != "warn" || line.Cause == "" || line.Actor != cause.Actor {
+				t.Fatalf("%s: the line %+v has the cause %+v", flags, line, cause)
+			}
+			if line.Time < cause.Time || line.Time > cause.Time+cause.Took+cause.Paused {
+				t.Fatalf("%s: the line %+v is not within its cause %+v", flags, line, cause)
+			}
+		}
+	}
+}
+
+func TestStampsDoNotStopTheClockOfALoopThatLogs(t *testing.T) {
+	t.Parallel()
+	if isWASM(t) {
+		t.Skip("reading the clock takes no time in WebAssembly without pauses")
+	}
+
+	lines := func(trace string) int {
+		dir := ownRun(t, "echo --node-count 1 --time-limit 1 --seed 1 --pauses never --trace "+trace, "polling")
+		return bytes.Count(fileOf(t, dir, "node-logs", "n0.log"), []byte("still waiting"))
+	}
+	untraced := lines("off")
+	if traced := lines("full"); traced > 2*untraced {
+		t.Errorf("the loop logs %d lines with a trace, and %d without", traced, untraced)
 	}
 }
 

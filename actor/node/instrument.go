@@ -32,7 +32,8 @@ const ProfileVariable = "EDDY_PROFILE"
 // The system then obeys [TraceVariable], [MetricsVariable], [ActorsVariable] and [ProfileVariable], which `eddy test`,
 // `eddy sim` and `eddy bench` set. It also logs panics, rejected messages and blocked handlers, unless a later
 // [actor.WithObserver] takes over. Each actor writes its own lines to standard error, so a slow reader slows the actors
-// down. The option replaces those of package zaplog, and has no effect on an [actor.Simulator].
+// down. In a full trace, the lines that actors write with packages log and slog get their time, actor and cause. The
+// option replaces those of package zaplog, and has no effect on an [actor.Simulator].
 func Instrument() actor.SystemOption {
 	return func(s *actor.System) {
 		switch s.Executor().(type) {
@@ -50,6 +51,7 @@ func Instrument() actor.SystemOption {
 			tracer.SetNode(s.Name(), s)
 			o.Trace.To(tracer.StartLine(0, filepath.Base(os.Args[0]), make(map[string]any)))
 			tracer.SystemOption()(s)
+			stampLogOfActors(s, tracer)
 		}
 		actor.WithObserver(nodelog.Observer{Log: o.Log, NodeID: s.Name})(s)
 		actor.WithWatchdog(watchdogTimeout)(s)

@@ -33,12 +33,15 @@ func (n *Node) setLog(log *zap.Logger) {
 // nameActorInLog makes the node's log lines name the actor that [Node.actor] returns.
 func (n *Node) nameActorInLog() { n.setLog(logcore.WithOrigin(n.log, n.actorFields)) }
 
+// loggingActor is the part of an actor's context that a log line names.
+type loggingActor interface {
+	Path() string
+	Message() actor.MessageID
+}
+
 // actorFields returns the log fields that identify the running actor and the message that it is handling.
 func (n *Node) actorFields() (fields []zap.Field) {
-	if ctx, ok := n.actor().(interface {
-		Path() string
-		Message() actor.MessageID
-	}); ok {
+	if ctx, ok := n.actor().(loggingActor); ok {
 		fields = append(fields, zap.String("actor", ctx.Path()))
 		if id := ctx.Message(); id.Of != "" {
 			fields = append(fields, zap.Stringer("cause", id))

@@ -65,6 +65,10 @@ type Options struct {
 // an error if the service fails to start, an actor exhausts its restart budget, an actor hangs during the shutdown, or
 // the output is closed.
 //
+// If the node is traced, and uses standard input or output, the lines of packages log and slog become JSON lines with
+// their time, node, actor and cause, also after Run has returned. An output or a handler that the program has set is
+// left alone, and so is the log of a process that runs several nodes.
+//
 // After an error or a stop, a read of the input may still be pending. Its result is dropped.
 func Run(service Service, o Options) error {
 	if request := os.Getenv(replay.Variable); request != "" {
@@ -99,6 +103,8 @@ func Run(service Service, o Options) error {
 		return in.handleInput
 	}, instruments.IDSet, instruments.NodeID)
 	defer endRecording()
+	endStamping := o.stampLog(in.node, instruments.NodeID)
+	defer endStamping()
 	sys := in.node.System
 	read, stop := make(chan error, 1), make(chan struct{})
 	defer close(stop)

@@ -14,6 +14,7 @@ import (
 	"eddy/internal/actorkit/panicsite"
 	"eddy/internal/actorkit/stdlog"
 	"eddy/internal/text/crash"
+	"eddy/internal/text/logline"
 )
 
 // loggingHost is the executor of a simulated node.
@@ -35,15 +36,13 @@ func (s *Simulated) logStandard(a *kernel.Actor, line stdlog.Line) (taken bool) 
 		if a != nil && s.in.node.actor() == nil {
 			log = logcore.WithOrigin(log, func() []zap.Field { return []zap.Field{zap.String("actor", a.Path())} })
 		}
-		entry := zapcore.Entry{LoggerName: "log", Time: s.simulator.Now(), Message: line.Text}
-		entry.Level, _ = zapcore.ParseLevel(line.Level) // The default is info.
-		if line.FatalAt != "" {
-			entry.Level = zapcore.FatalLevel
-		}
-		_ = log.Core().Write(entry, nil) // The node works without a log.
+		entry := zapcore.Entry{LoggerName: logline.PlainLogger, Time: s.simulator.Now(), Message: line.Text}
+		entry.Level, _ = zapcore.ParseLevel(line.Level.OrInfo().String()) // zap knows all of these names.
+		mark := zap.String(logline.StampKey, logline.PlainMark)
+		_ = log.Core().Write(entry, []zap.Field{mark}) // The node works without a log.
 	}
-	if line.FatalAt != "" {
-		err := fmt.Errorf("log.Fatal at %s: %s", panicsite.Short(line.FatalAt), nodelog.Truncate(line.Text))
+	if line.Level == logline.Fatal {
+		err := fmt.Errorf("log.Fatal at %s: %s", panicsite.Short(line.At), nodelog.Truncate(line.Text))
 		s.exitNow(err, crash.NodeFailure(err.Error(), ""))
 	}
 	return true

@@ -14,6 +14,7 @@ import (
 	"eddy/actor/node"
 	"eddy/cli/cmdline"
 	"eddy/cli/service"
+	"eddy/internal/actorkit/nodestate"
 	"eddy/remote"
 	"eddy/workload"
 	"eddy/workload/report"
@@ -60,7 +61,8 @@ func (c *Cluster) Serve(ctx context.Context, flags *pflag.FlagSet, s service.Ser
 		Cluster: c.name, Service: s.Workload.Name, ID: c.id, Nodes: c.nodes, Log: func(text string) { fmt.Fprintln(os.Stderr, text) },
 		StopsItself: true,
 		Run: func(in io.Reader, out io.Writer) error {
-			options.In, options.Out = in, out
+			options.In = nodestate.ProcessInput{Reader: in}
+			options.Out = out
 			return node.Run(func(n *node.Node) error {
 				n.RejectOverload() // The clients of a cluster have timeouts.
 				return built(n)

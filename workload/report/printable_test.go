@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/text/logline"
 	"eddy/workload/checker"
 )
 
@@ -45,6 +46,13 @@ func TestLinesOfNodesKeepTheirColoursOnlyWhereTheseAreShown(t *testing.T) {
 	}
 	if got := LastLines([]byte("\x1b[31m\npanic: \x1b[1mboom\x1b[0m\n"), 9); len(got) != 1 || got[0] != "panic: boom" {
 		t.Errorf("last lines: %q", got)
+	}
+}
+
+func TestLastLinesRemovesTheColoursOfAStampedLine(t *testing.T) {
+	line := logline.AppendStamped(nil, logline.Stamp{Time: 1}, "\x1b[31mfull\x1b[0m")
+	if got := LastLines(line, 9); len(got) != 1 || got[0] != "full" {
+		t.Errorf("got %q", got)
 	}
 }
 

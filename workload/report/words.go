@@ -14,6 +14,7 @@ import (
 	"unicode/utf8"
 
 	"eddy/internal/lazy"
+	"eddy/internal/text/crash"
 	"eddy/internal/text/logline"
 	"eddy/workload/checker"
 )
@@ -239,10 +240,14 @@ func (t *Tail) Write(text []byte) (int, error) {
 // Lines returns the last lines written, limited to the given number; see [LastLines].
 func (t *Tail) Lines(most int) []string { return LastLines(t.text, most) }
 
-// LastLines returns the last lines of text, limited to the given number, with colour codes removed. It skips blank
-// lines, and the metrics that Eddy's nodes log every second.
+// LastLines returns the last lines of text, limited to the given number, with stamps and colour codes removed. It skips
+// blank lines, and the metrics that Eddy's nodes log every second.
 func LastLines(text []byte, most int) []string {
-	lines := strings.Split(colour().ReplaceAllString(strings.ToValidUTF8(string(text), "\uFFFD"), ""), "\n")
+	lines := crash.Unstamp(strings.Split(strings.ToValidUTF8(string(text), "\uFFFD"), "\n"))
+	for i, line := range lines {
+		lines[i] = colour().ReplaceAllString(line, "")
+	}
+
 	lines = slices.DeleteFunc(lines, func(l string) bool {
 		return strings.TrimSpace(l) == "" || strings.Contains(l, `,"event":"metrics","node":`) && logline.FromRuntime([]byte(l))
 	})

@@ -3,6 +3,7 @@ package sim
 import (
 	"eddy/actor/internal/kernel"
 	"eddy/internal/actorkit/stdlog"
+	"eddy/internal/text/logline"
 )
 
 // OnLog sets the [stdlog.Sink] of the host. The actor is nil for a line that the host's input writes.
@@ -11,7 +12,7 @@ func (h *Host) OnLog(sink func(*kernel.Actor, stdlog.Line) bool) { h.log = sink 
 // logLine implements [stdlog.Sink].
 func (sim *Simulator) logLine(line stdlog.Line) bool {
 	if sim.closed { // Handlers are being released. A real node would have been killed before it ran this code.
-		if line.FatalAt != "" {
+		if line.Level == logline.Fatal {
 			panic(line.Text)
 		}
 		return true

@@ -16,11 +16,23 @@ const (
 	KindCounters             // see [Counters]
 	KindEvent                // an [Event] as JSON
 	KindStates               // a list of actor.State as JSON
+	KindStamp                // see [ReportStamp]
 )
 
 // Trace reports lines of the node's trace.
 func Trace(lines []byte) {
 	Unobserved(func() { send(append([]byte{byte(KindTrace)}, lines...)) })
+}
+
+// ReportStamp reports by how many bytes a trace has lengthened a line that is about to be written to standard error.
+// Like the trace itself, these bytes must not count as the program's work. It must be the last report in a call
+// of [Unobserved], which then leaves the program's count of clock reads alone.
+func ReportStamp(bytes int) { send(binary.AppendVarint([]byte{byte(KindStamp)}, int64(bytes))) }
+
+// ParseStamp decodes the content of a report of [KindStamp].
+func ParseStamp(content []byte) (bytes int) {
+	n, _ := binary.Varint(content) // A malformed number is 0.
+	return int(n)
 }
 
 // Report reports a value as JSON.

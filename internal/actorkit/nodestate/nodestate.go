@@ -7,6 +7,7 @@ package nodestate
 
 import (
 	"fmt"
+	"io"
 	"maps"
 	"time"
 
@@ -112,6 +113,9 @@ func Decisions(n Node) *describe.Decisions {
 	}
 	return &describe.Decisions{Nodes: n.IDs(), Write: write}
 }
+
+// ProcessInput marks a node's input that takes the place of standard input, in a process that runs only this node.
+type ProcessInput struct{ io.Reader }
 
 // Observers lets the test bench observe a simulated node, whether or not the node has a log. The functions may be nil.
 type Observers struct {

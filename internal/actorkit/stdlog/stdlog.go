@@ -1,28 +1,19 @@
-// Package stdlog passes the lines of package log, and so those of slog's default logger, to the simulated node that
-// writes them. Simulations run in parallel, so it finds the node by the calling goroutine.
+// Package stdlog gives the lines of package log, and so those of slog's default logger, to the node that writes them.
+// A simulated node takes its lines with a [Sink]. Simulations run in parallel, so the package finds that node by the
+// calling goroutine. A traced node that has a process of its own stamps the remaining lines with a [Stamper].
 //
-// It does not see a logger or an output that the program has created itself, nor the goroutines that a node starts.
-// All nodes share the prefix and the flags of package log, so a prefix cannot identify a node.
+// The package does not see a logger or an output that the program has created itself, and no Sink sees the goroutines
+// that a node starts. All nodes share the prefix and the flags of package log, so a prefix cannot identify a node.
 package stdlog
 
 import (
 	"io"
 	"log"
 	"os"
-	"runtime"
-	"strconv"
-	"strings"
-	"time"
 
 	"eddy/internal/actorkit/goroutine"
+	"eddy/internal/actorkit/hosted"
 )
-
-// Line is the output of one call of package log or slog.
-type Line struct {
-	Text    string // without the wall clock's date and time
-	Level   string // the level of a line of slog, such as "WARN"; empty for package log
-	FatalAt string // the FILE:LINE of the call if it is one of log.Fatal
-}
 
 // A Sink logs a line, and reports whether a node has written it. It runs under the lock of package log, so it must not
 // wait for code that may log. If it returns from a fatal line, the process exits.
@@ -30,8 +21,10 @@ type Sink func(Line) bool
 
 // table is the state of the package.
 type table struct {
-	sinks map[goroutine.Key]Sink
-	used  bool // a sink has taken a line
+	sinks     map[goroutine.Key]Sink
+	liveNodes int     // number of live nodes that are running
+	stamper   Stamper // nil if lines stay plain
+	announcer announcer
 }
 
 // shared passes the table from one goroutine to the next. An actor or a [goroutine.Local] would need new channels, and
@@ -39,6 +32,16 @@ type table struct {
 var shared = make(chan *table, 1)
 
 func init() { shared <- &table{sinks: make(map[goroutine.Key]Sink)} }
+
+// withTable calls f with the table. The simulator of a hosted program never pauses a goroutine that holds the table, so
+// no other one has to wait for it.
+func withTable(f func(*table)) {
+	hosted.Unobserved(func() {
+		t := <-shared
+		f(t)
+		shared <- t
+	})
+}
 
 // Capture redirects package log for the rest of the process, unless the program has done so. The lines that no sink
 // takes still go to standard error.
@@ -62,80 +65,38 @@ func Swap(sink Sink) (previous Sink) {
 	return previous
 }
 
-// Used reports whether any simulated node of this process has logged a line.
-func Used() bool {
-	t := <-shared
-	defer func() { shared <- t }()
-	return t.used
-}
-
+// writer is the output of package log.
 type writer struct{ stderr io.Writer }
 
+// Write passes a line to the sink of its goroutine, or else writes it in one piece before it returns. The asynchronous
+// log of a node would lose the last lines of a process that exits or is killed.
 func (w writer) Write(p []byte) (int, error) {
-	t := <-shared
-	sink := t.sinks[goroutine.Current()]
-	shared <- t
-	if sink == nil || !sink(lineOf(string(p))) {
-		return w.stderr.Write(p)
+	var sink Sink
+	output := p
+	hosted.Unobserved(func() { // A trace must not change the run of a simulated program.
+		t := <-shared
+		sink = t.sinks[goroutine.Current()]
+		stamper := t.stamper
+		shared <- t
+
+		if sink == nil && stamper != nil {
+			output = stamper.apply(p)
+		}
+		if hosted.Active {
+			hosted.ReportStamp(len(output) - len(p))
+		}
+	})
+
+	if sink != nil {
+		line := lineOf(string(p))
+		if sink(line) {
+			withTable(func(t *table) { t.announcer.announce(line) })
+			return len(p), nil
+		}
 	}
-	t = <-shared
-	t.used = true
-	shared <- t
+
+	if _, err := w.stderr.Write(output); err != nil {
+		return 0, err
+	}
 	return len(p), nil
-}
-
-// lineOf describes the call of package log that is writing text. Only the stack shows which function that is.
-func lineOf(text string) Line {
-	line := Line{Text: withoutTime(strings.TrimSuffix(text, "\n"))}
-	var callers [8]uintptr
-	frames := runtime.CallersFrames(callers[:runtime.Callers(3, callers[:])])
-	for f, more := frames.Next(); more; f, more = frames.Next() {
-		switch name := strings.Replace(f.Function, "(*Logger).", "", 1); {
-		case strings.HasPrefix(name, "log.Fatal"):
-			caller, _ := frames.Next()
-			line.FatalAt = caller.File + ":" + strconv.Itoa(caller.Line)
-			return line
-		case strings.HasPrefix(name, "log/slog."):
-			line.Level = levelOf(line.Text)
-			return line
-		}
-	}
-	return line
-}
-
-// withoutTime removes the date and the time that the flags of package log have added to a line.
-func withoutTime(text string) string {
-	prefix := ""
-	if log.Flags()&log.Lmsgprefix == 0 && strings.HasPrefix(text, log.Prefix()) {
-		prefix = log.Prefix()
-	}
-	text = strings.TrimPrefix(text, prefix)
-	if log.Flags()&log.Ldate != 0 {
-		text = trimStamp(text, "2006/01/02")
-	}
-	if log.Flags()&(log.Ltime|log.Lmicroseconds) != 0 {
-		text = trimStamp(text, time.TimeOnly)
-	}
-	return prefix + text
-}
-
-// trimStamp removes the first word of text if it is a time in the layout. The flags alone do not prove that, because a
-// program may write to [log.Writer] itself, and a parallel run may have changed them or the prefix.
-func trimStamp(text, layout string) string {
-	word, rest, _ := strings.Cut(text, " ")
-	if _, err := time.Parse(layout, word); err != nil {
-		return text
-	}
-	return rest
-}
-
-// levelOf returns the level in a line of slog, which may follow a prefix and a source position.
-func levelOf(text string) string {
-	for word := range strings.FieldsSeq(text) {
-		switch word {
-		case "DEBUG", "INFO", "WARN", "ERROR":
-			return word
-		}
-	}
-	return ""
 }

@@ -49,6 +49,7 @@ func Report(stderr []string) string {
 // First is like [Report], but describes the first report in a log, whose program may have kept running afterwards.
 func First(log []string) string {
 	const linesMax = 200
+	log = Unstamp(log)
 	from := -1
 	for i := range log {
 		begins := beginsReport(log, i)
@@ -100,9 +101,9 @@ var routine = lazy.Regexp(`^\{("time":\d+,"event":"(receive|send|tick|state|retr
 
 // Condense prepares stderr for a report. It removes routine trace records and metrics, which would hide the program's
 // own lines, and in which a message's body could be mistaken for an error. If Eddy's runtime has logged why the node
-// failed, a [NodeFailure] replaces the runtime's lines. Long lines are shortened.
+// failed, a [NodeFailure] replaces the runtime's lines. Stamps are removed, and long lines are shortened.
 func Condense(stderr []string) []string {
-	lines := slices.DeleteFunc(slices.Clone(stderr), routine().MatchString)
+	lines := slices.DeleteFunc(Unstamp(stderr), routine().MatchString)
 	fromRuntime := func(line string) bool {
 		return json.Valid([]byte(line)) && line[0] == '{' && logline.FromRuntime([]byte(line))
 	}
@@ -113,6 +114,30 @@ func Condense(stderr []string) []string {
 	}
 	for i, line := range lines {
 		lines[i] = elide.Line(line)
+	}
+	return lines
+}
+
+// Unstamp returns a copy of stderr that has the program's own text in the place of each line that a traced node has
+// stamped. It omits the blank lines of that text.
+func Unstamp(stderr []string) []string {
+	lines := make([]string, 0, len(stderr))
+	for _, line := range stderr {
+		text, isStamped := logline.Unstamped([]byte(line))
+		if !isStamped {
+			lines = append(lines, line)
+			continue
+		}
+
+		// The stamp has replaced the date, without which a logged "panic: " would pass for the report of a runtime.
+		if opening().MatchString(text) {
+			text = logline.PlainLogger + ": " + text
+		}
+		for part := range strings.SplitSeq(text, "\n") {
+			if strings.TrimSpace(part) != "" {
+				lines = append(lines, part)
+			}
+		}
 	}
 	return lines
 }

@@ -2,8 +2,11 @@ package crash
 
 import (
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
+
+	"eddy/internal/text/logline"
 )
 
 const calls = 30 // more than a report shows
@@ -120,6 +123,32 @@ func TestTraceRecordsAreNotAReason(t *testing.T) {
 
 func TestLongLineIsShortened(t *testing.T) {
 	if got := Reason(Condense([]string{"panic: " + strings.Repeat("x", 9000) + " end"})); len(got) > 500 || !strings.HasSuffix(got, " end") {
+		t.Errorf("got %q", got)
+	}
+}
+
+func stamped(text string) string {
+	return string(logline.AppendStamped(nil, logline.Stamp{Time: 1, Node: "n0", Actor: "handlers"}, text))
+}
+
+func TestStampedLinesAreQuotedAsTheyWereLogged(t *testing.T) {
+	got := Condense([]string{stamped("one\n\n\ttwo"), stamped(`{"msg":"full"}`), stamped(`the "shelf" is full`)})
+	want := []string{"one", "\ttwo", `{"msg":"full"}`, `the "shelf" is full`}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestLoggedWordPanicIsNotTheReportOfARuntime(t *testing.T) {
+	stderr := []string{stamped("panic: recovered"), stamped("serving"), stamped("serving"), stamped("the disk is full")}
+	if got := Reason(Condense(stderr)); got != "the disk is full" {
+		t.Errorf("the reason is %q", got)
+	}
+}
+
+func TestFirstFindsAReportInAStampedLine(t *testing.T) {
+	log := []string{stamped("a worker has died:\npanic: boom\nmain.work()\n\t/src/main.go:7 +0x1f")}
+	if got := First(log); got != "panic: boom, at main.go:7" {
 		t.Errorf("got %q", got)
 	}
 }

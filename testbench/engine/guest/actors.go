@@ -27,6 +27,8 @@ func (g *Guest) Report(report []byte) {
 		if log := g.cluster.config.Log; log != nil {
 			log(g.id, content)
 		}
+	case hosted.KindStamp:
+		g.stampBytes += hosted.ParseStamp(content)
 	case hosted.KindStates:
 		var states []actor.State
 		if json.Unmarshal(content, &states) == nil && g.inspect != nil {

@@ -98,6 +98,8 @@ type Guest struct {
 	errors   report.Tail
 	refusals []refusal
 	inspect  func([]actor.State) // see Inspect
+
+	stampBytes int // bytes of the next output on standard error that belong to the trace; see hosted.ReportStamp
 }
 
 // Attach sets the test bench that the guest reports to.
@@ -351,8 +353,11 @@ func (g *Guest) Print(text []byte) {
 // Complain handles text that the program writes to its standard error.
 func (g *Guest) Complain(text []byte) {
 	_, _ = g.errors.Write(text)
+
+	stamped := min(g.stampBytes, len(text))
+	g.stampBytes -= stamped
 	if bench, can := g.bench.(interface{ Logged(bytes int) }); can {
-		bench.Logged(len(text))
+		bench.Logged(len(text) - stamped)
 	}
 	if g.cluster.config.Log != nil {
 		g.cluster.config.Log(g.id, text)

@@ -15,6 +15,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/actor/node/task"
+	"eddy/internal/text/logline"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/workload/report"
@@ -69,13 +70,16 @@ func TestLinesOfPackageLogReachTheirNodesInParallelRuns(t *testing.T) {
 				s.Actors.Trace.Mode = trace
 				out := sim.Run(s.Options, s.Config(sim.LogsTo(func(id string, text []byte) {
 					var line struct {
-						Level, Logger, Event, Node, Actor, Cause string
-						Time                                     int64
+						Level, Logger, Event, Node, Actor, Cause, Eddy string
+						Time                                           int64
 					}
 					if json.Unmarshal(text, &line) != nil || line.Logger != "log" {
 						return
 					}
 					found++
+					if line.Eddy != logline.PlainMark {
+						t.Errorf("%s has no mark", text)
+					}
 					place, isOwn := strings.CutPrefix(line.Event, strings.ToUpper(line.Level)+" "+t.Name()+" "+id+" ")
 					hasCause := trace == node.TraceFull && (place == "task" || place == "actor")
 					if !isOwn || line.Node != id || !strings.HasPrefix(line.Actor, logPlaces[place]) ||

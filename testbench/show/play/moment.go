@@ -100,6 +100,11 @@ func (m *pausedRun) log(id string, lines []byte) {
 // logText formats a structured log line as its event followed by its fields.
 func logText(fields map[string]any) string {
 	event, _ := fields["event"].(string)
+	if fields[logline.StampKey] == logline.PlainMark {
+		delete(fields, logline.StampKey)
+		delete(fields, "logger")
+	}
+
 	text := event
 	for _, name := range sortedKeys(fields) {
 		switch name {

@@ -182,6 +182,15 @@ func (s *Stored) look(node string, at int64) (any, error) {
 // logLine parses a line of a log. isLog is false for trace records and metrics
 // lines. The line's time is -1 if it is unknown.
 func (s *Stored) logLine(text []byte) (line LogLine, isLog bool) {
+	if object, stamp := logline.CutStamp(nil, text); stamp != nil {
+		var stamped struct{ Time int64 }
+		line = LogLine{At: -1, Text: string(object)}
+		if json.Unmarshal(stamp, &stamped) == nil && s.run.trace.Start() > 0 {
+			line.At = stamped.Time - s.run.trace.Start()
+		}
+		return line, true
+	}
+
 	var fields map[string]any
 	if json.Unmarshal(text, &fields) != nil {
 		return LogLine{At: -1, Text: string(text)}, true

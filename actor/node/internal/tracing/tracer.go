@@ -98,7 +98,7 @@ func (t *Tracer) SystemOption() actor.SystemOption {
 
 // SetNode sets the node's ID in records and in message IDs.
 func (t *Tracer) SetNode(id string, sys *actor.System) {
-	t.startNanos = sys.Began().UnixNano()
+	t.startNanos = startOf(sys)
 	t.nodeJSON = jsontext.AppendString(nil, id)
 	t.nodeID = id
 	incarnation := ""
@@ -108,7 +108,6 @@ func (t *Tracer) SetNode(id string, sys *actor.System) {
 	case simulated:
 	case hosted.Active: // The records look like those of a node in the simulator's own process.
 		incarnation = strings.TrimSuffix("."+os.Getenv(hosted.IncarnationVariable), ".")
-		hosted.Unobserved(func() { t.startNanos = hosted.Now().UnixNano() - int64(time.Since(sys.Began())) })
 	default:
 		incarnation = "." + strconv.FormatInt(sys.Began().UnixMilli()/100%incarnationTags, 36)
 	}
@@ -116,6 +115,24 @@ func (t *Tracer) SetNode(id string, sys *actor.System) {
 	if t.tracing != nil {
 		t.tracing.Name(id + incarnation + ":")
 	}
+}
+
+// startOf returns the time at which a system began, in nanoseconds since 1970. A live system in a simulated program uses
+// the simulator's time of day, so that the records of all nodes agree.
+func startOf(sys *actor.System) (nanos int64) {
+	if _, simulated := sys.Executor().(*actor.Host); simulated || !hosted.Active {
+		return sys.Began().UnixNano()
+	}
+	hosted.Unobserved(func() { nanos = hosted.Now().UnixNano() - int64(time.Since(sys.Began())) })
+	return nanos
+}
+
+// Clock returns the clock of a live system's records, in nanoseconds since 1970. Any goroutine may read it, and a
+// recording does not notice that.
+func Clock(sys *actor.System) (now func() int64) {
+	start := startOf(sys)
+	began := sys.Began()
+	return func() int64 { return start + int64(time.Since(began)) }
 }
 
 // SetCluster sets the IDs of all nodes, and their indexes.

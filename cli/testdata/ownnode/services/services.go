@@ -4,6 +4,8 @@ package services
 
 import (
 	"errors"
+	"log"
+	"log/slog"
 	"math/rand/v2"
 	"os"
 	"runtime/debug"
@@ -22,6 +24,11 @@ var Named = map[string]node.Service{
 	"fixed":    echo(func(int) {}, actor.Fixed(actor.Shards(2), "its data is stored by shard")),
 	"limited":  echo(func(int) { debug.SetMemoryLimit(1) }),
 	"sleeping": echo(func(int) { time.Sleep(5 * time.Millisecond) }),
+	"polling": echo(func(handled int) {
+		for start := time.Now(); handled == 1 && time.Since(start) < 10*time.Microsecond; {
+			log.Print("still waiting")
+		}
+	}),
 	"panicking": echo(func(handled int) {
 		if handled == 3 {
 			panic(errors.New("the third request"))
@@ -77,7 +84,7 @@ type (
 // shard sends its elements to one random peer on each tick, and to all peers on every fourth.
 type shard struct {
 	node   *node.Node
-	unruly bool // the shard depends on the order of a map, and on the global random numbers
+	unruly bool // the shard depends on the order of a map and on the global random numbers, and it logs
 	held   map[int]bool
 	ticks  int
 	peer   string
@@ -88,6 +95,9 @@ func (s *shard) Receive(c *actor.Context[message], m message) {
 		if !s.held[e] {
 			s.held[e] = true
 			c.Trace(actor.RecordState, actor.Fact{About: actor.FactLearned, Value: strconv.Itoa(e)})
+			if s.unruly {
+				slog.Warn("learned", "element", e)
+			}
 		}
 	}
 	if m.reply != nil {

@@ -14,7 +14,14 @@ const hostRecordReport = 14
 // hostObserved is set once the program has called [HostInspectWith].
 var hostObserved bool
 
+// hostKindStamp is hosted.KindStamp.
+const hostKindStamp = 4
+
+// hostStamping is set if the current call of [HostUnobserved] stamps a log line.
+var hostStamping bool
+
 func HostReport(report []byte) {
+	hostStamping = report[0] == hostKindStamp
 	hostSend(hostRecordReport, unsafe.Pointer(unsafe.SliceData(report)), int32(len(report)))
 }
 
@@ -23,7 +30,13 @@ func HostUnobserved(f func()) {
 	quiet, generator, cheap := gp.hostQuiet, gp.m.chacha8, gp.m.cheaprand
 	defer func() {
 		gp.hostQuiet, gp.m.chacha8, gp.m.cheaprand = quiet, generator, cheap
-		hostLooks = 0 // A traced program reads the clock more often, which must not make its time pass sooner.
+
+		// A traced program reads the clock more often, which must not make its time pass sooner. A log line causes no such
+		// reads, and a loop that logs while it waits for the clock must still see time pass.
+		if !hostStamping {
+			hostLooks = 0
+		}
+		hostStamping = false
 	}()
 	gp.hostQuiet = true
 	f()
