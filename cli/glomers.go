@@ -138,6 +138,7 @@ func (c *glomersCommand) run() error {
 	}
 	c.warnOfTopology(attempts)
 	c.build(attempts)
+	command.AnnounceLog(c.to.Quiet)
 	if c.simulated() && slices.ContainsFunc(attempts, func(a attempt) bool { return vet.SharesProcess(c.program, &a.options) }) {
 		c.to.Source = vet.StartOwn(c.to.Quiet, func(dir string) []string { return withBins(attempts, dir) })
 	}
@@ -174,7 +175,6 @@ func (c *glomersCommand) run() error {
 		command.Warn([]string{fmt.Sprintf("Some causes and warnings may be missing, because the runs could not be recorded in a temporary directory (%v). "+
 			"Set TMPDIR to a writable directory.", c.recordErr)})
 	}
-	command.TellDiscardedLog(c.to.Out())
 	fmt.Fprintln(c.to.Out())
 	file, summary := map[string]any{"rows": rows}, wrap.Paragraph("", challenges.Summary(rows, len(attempts)), "")
 	if doubt := c.to.Source.Tell(c.to.Out()); doubt != "" {

@@ -135,6 +135,10 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 		made.Programs = programs.Held{Programs: loaded, Hold: held}
 	}
 	command.Warn(made.Meta.Warnings)
+	isSweep := c.many.Seeds > 0 || c.many.Strategy == search.AllOrders
+	if isSweep || !o.LogStderr { // Only a single run prints its logs.
+		command.AnnounceLog(c.to.Quiet)
+	}
 	sim.CollectLess(o)
 	defer exitSoonAfterInterrupt()()
 	if vet.SharesProcess(c.program, o) {

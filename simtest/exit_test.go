@@ -1,6 +1,10 @@
 package simtest
 
 import (
+	"log/slog"
+	"os"
+	"os/exec"
+	"strings"
 	"testing"
 	"time"
 
@@ -22,5 +26,30 @@ func exiting(n *node.Node) error {
 func TestFindsAcceptsBothSpellingsOfAnExit(t *testing.T) {
 	for _, failure := range []string{"a node exited", "a node broke the protocol: exit"} {
 		Finds(t, Cluster{Service: exiting, Workload: workload.New(), Nodes: 1, Seeds: 1}, failure)
+	}
+}
+
+func TestErrorBeforeOSExitIsShown(t *testing.T) {
+	const childVariable = "EDDY_TEST_EXITS"
+	if os.Getenv(childVariable) != "" {
+		Run(t, Cluster{Workload: workload.New(), Nodes: 1, Seeds: 4, Service: func(*node.Node) error {
+			slog.Error("cannot open the table")
+			os.Exit(1)
+			return nil
+		}})
+		return
+	}
+
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	child := exec.CommandContext(t.Context(), self, "-test.run=^"+t.Name()+"$")
+	child.Env = append(os.Environ(), childVariable+"=1")
+	output, _ := child.CombinedOutput() // It fails by design.
+	for _, want := range []string{"cannot open the table", "exit_test.go:", "-eddy.seed"} {
+		if !strings.Contains(string(output), want) {
+			t.Errorf("%q is missing from\n%s", want, output)
+		}
 	}
 }

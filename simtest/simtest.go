@@ -58,6 +58,7 @@ import (
 	"eddy/actor"
 	"eddy/actor/node"
 	"eddy/internal/actorkit/stalls"
+	"eddy/internal/actorkit/stdlog"
 	"eddy/internal/pool"
 	"eddy/testbench"
 	"eddy/testbench/engine/native"
@@ -236,6 +237,8 @@ func (c *Cluster) check() error {
 	}
 	sim.CollectLess(&o)
 	if c.Program == "" {
+		// The log of a test would be lost if a node called os.Exit.
+		stdlog.Announce(stdlog.Announcement{To: os.Stderr, Advice: logAdvice})
 		return nil
 	}
 	cache, err := os.UserCacheDir()
@@ -249,6 +252,9 @@ func (c *Cluster) check() error {
 	}
 	return nil
 }
+
+// logAdvice says how to see the lines that nodes write with package log.
+const logAdvice = "With -eddy.seed=N, a test stores one run, which has them in " + stored.LogDir + "."
 
 // run performs one run. It stores the run's files if dir is not empty.
 func (c *Cluster) run(o testbench.Options, dir string) (testbench.Outcome, *Checks) {

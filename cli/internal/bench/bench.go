@@ -224,6 +224,7 @@ func (c *Command) run(cmd *cobra.Command, args []string) error {
 	if !c.onProcesses() && vet.SharesProcess(c.program, &c.options) {
 		source = vet.StartOwn(c.quiet, func(dir string) []string { return c.withBin(flags, args, settings, dir) })
 	}
+	command.AnnounceLog(c.quiet)
 	ended, err := c.make()
 	doubt := source.Tell(c.reports)
 	if err != nil {
@@ -232,7 +233,6 @@ func (c *Command) run(cmd *cobra.Command, args []string) error {
 	c.trial.Command = c.arguments(args, settings, c.vary, given)
 	redacted := c.redactedArguments(args, settings, given)
 	status, err := c.tell(earlier, redacted, doubt)
-	command.TellDiscardedLog(c.reports)
 	switch {
 	case c.goal != "":
 		if ended != "" {

@@ -135,11 +135,26 @@ func TellResume(to io.Writer, of *workers.Sweep, args []string) {
 	}
 }
 
-// TellDiscardedLog says what has become of the lines of package log, for a command that does not store its runs.
-func TellDiscardedLog(to io.Writer) {
-	if stdlog.Used() {
-		fmt.Fprintf(to, "\nThese runs were not stored, so the nodes' log lines were discarded. A single run of %s keeps them.\n", program.Command([]string{"sim"}))
+// AnnounceLog makes the nodes that are simulated in this process say where their lines of package log go, as soon as
+// they write one. If quiet is set, that waits for an error.
+func AnnounceLog(quiet bool) {
+	advice := fmt.Sprintf("A stored run has them in %s, and a single run of %s --log-stderr prints them.",
+		stored.LogDir, program.Command([]string{"sim"}))
+	stdlog.Announce(stdlog.Announcement{To: overProgress{}, Advice: advice, Quiet: quiet})
+}
+
+// overProgress writes lines to standard error. On a terminal they replace the progress line, which belongs to another
+// goroutine and is drawn again at its next update.
+type overProgress struct{}
+
+func (overProgress) Write(line []byte) (int, error) {
+	const clearLine = "\r\x1b[K"
+	text := string(line)
+	if isatty.IsTerminal(os.Stderr.Fd()) {
+		text = clearLine + text
 	}
+	_, err := io.WriteString(os.Stderr, text)
+	return len(line), err
 }
 
 // ErrorFile is the file in the directory of a run that gives the reason why the run has no results.

@@ -85,7 +85,6 @@ func (c *Search) Exhaust(s sim.Simulation) error {
 		} else if s.Programs == nil {
 			fmt.Fprintf(c.To.Out(), "  %-15s Each node handled one message at a time. To vary the order of its actors too, add --stalls on.\n", "not tested")
 		}
-		command.TellDiscardedLog(c.To.Out())
 		fmt.Fprintf(c.To.Out(), "\n%s: valid, nothing fails within these bounds: %s, in %s\n", o.Workload,
 			report.Plural(tried.Differ, "distinct order", "distinct orders"), c.To.Qualified(report.Plural(tried.Runs, "run", "runs")))
 		return nil

@@ -285,7 +285,6 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 		TellUntested(c.To.Out(), r)
 		tellNoWaiting(c.To.Out(), b.Base, r)
 		tellDependencies(c.To.Out(), b.Base)
-		command.TellDiscardedLog(c.To.Out())
 		_, err := fmt.Fprintf(c.To.Out(), "\n%s: %s\n", b.Base.Options.Workload, c.To.Qualified(Summary(r, b.Count)))
 		return why, err
 	}
