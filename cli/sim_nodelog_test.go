@@ -55,14 +55,16 @@ const shortEcho = "echo --time-limit 2 --seed 1 --no-actor-checks "
 func TestErrorBeforeAnExitIsShown(t *testing.T) {
 	t.Parallel()
 	for _, args := range []string{
-		"sim " + shortEcho, "sim " + shortEcho + "--seeds 4 --quiet", "bench " + shortEcho + "--vary latency=1,2", "glomers",
+		"sim " + shortEcho, "sim " + shortEcho + "--seeds 4 --quiet",
+		"bench " + shortEcho + "--vary latency=1,2", "glomers",
 	} {
 		for _, manner := range []string{"", "errors"} {
 			_, stderr, status := runExitingNode(t, manner, args)
 			if status != 1 {
 				t.Errorf("%s: exit status %d", args, status)
 			}
-			eddytest.ExpectMatches(t, stderr, `node-logs.*sim --log-stderr`, `cannot open the table" at \S*sim_nodelog_test.go:\d+`)
+			eddytest.ExpectMatches(t, stderr, `node-logs.*sim --log-stderr`,
+				`cannot open the table" at \S*sim_nodelog_test.go:\d+`)
 		}
 	}
 }

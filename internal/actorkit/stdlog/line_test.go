@@ -54,6 +54,8 @@ func (talkative) String() string {
 }
 
 func TestLevelComesOnlyFromTheCall(t *testing.T) {
+	onWriter := func() *slog.Logger { return slog.New(slog.NewTextHandler(log.Writer(), nil)) }
+	allFlags := []int{0, log.LstdFlags, log.Lmicroseconds | log.Lshortfile, log.Llongfile | log.Lmsgprefix}
 	for name, c := range map[string]struct {
 		call func()
 		want logline.Level // of the first line
@@ -68,11 +70,11 @@ func TestLevelComesOnlyFromTheCall(t *testing.T) {
 		"offset below warn": {func() { slog.Log(t.Context(), slog.LevelWarn-1, "WARN") }, logline.Info},
 		"inside slog.Error": {func() { slog.Error("no", "value", talkative{}) }, logline.NoLevel},
 		"inside log.Fatal":  {func() { log.Fatal(talkative{}) }, logline.NoLevel},
-		"handler on Writer": {func() { slog.New(slog.NewTextHandler(log.Writer(), nil)).Info("an ERROR") }, logline.NoLevel},
+		"handler on Writer": {func() { onWriter().Info("an ERROR") }, logline.NoLevel},
 		"writing to Writer": {func() { _, _ = io.WriteString(log.Writer(), "WARN\n") }, logline.NoLevel},
 	} {
 		for _, prefix := range []string{"", "n1", "ERROR ", "[a] WARN: "} {
-			for _, flags := range []int{0, log.LstdFlags, log.Lmicroseconds | log.Lshortfile, log.Llongfile | log.Lmsgprefix} {
+			for _, flags := range allFlags {
 				lines := taken(func() {
 					log.SetPrefix(prefix)
 					log.SetFlags(flags)

@@ -117,8 +117,8 @@ func (t *Tracer) SetNode(id string, sys *actor.System) {
 	}
 }
 
-// startOf returns the time at which a system began, in nanoseconds since 1970. A live system in a simulated program uses
-// the simulator's time of day, so that the records of all nodes agree.
+// startOf returns the time at which a system began, in nanoseconds since 1970. A live system in a simulated program
+// uses the simulator's time of day, so that the records of all nodes agree.
 func startOf(sys *actor.System) (nanos int64) {
 	if _, simulated := sys.Executor().(*actor.Host); simulated || !hosted.Active {
 		return sys.Began().UnixNano()

@@ -31,8 +31,8 @@ func HostUnobserved(f func()) {
 	defer func() {
 		gp.hostQuiet, gp.m.chacha8, gp.m.cheaprand = quiet, generator, cheap
 
-		// A traced program reads the clock more often, which must not make its time pass sooner. A log line causes no such
-		// reads, and a loop that logs while it waits for the clock must still see time pass.
+		// A traced program reads the clock more often, which must not make its time pass sooner. A log line causes no
+		// such reads, and a loop that logs while it waits for the clock must still see time pass.
 		if !hostStamping {
 			hostLooks = 0
 		}
