@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"eddy/actor/node/wire"
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
 	"eddy/cli/internal/runner"
@@ -304,7 +305,7 @@ func storeTrace(dir, node string, parts []string, limit *loggap.Limit) error {
 		if isRecord || isGap {
 			times.Add(line, false)
 		} else {
-			times.Add(line, write(line))
+			times.Add(line, write(withoutOldCause(line)))
 		}
 	})
 	for _, path := range parts {
@@ -326,6 +327,25 @@ func storeTrace(dir, node string, parts []string, limit *loggap.Limit) error {
 		}
 		return os.Rename(log+".new", log)
 	})
+}
+
+// withoutOldCause removes the cause from a log line, unless it is a message of a client or a service. A replay numbers all
+// other messages anew, so their old IDs would name nothing, or another message.
+func withoutOldCause(line []byte) []byte {
+	object := bytes.TrimSpace(line)
+	if _, stamp := logline.CutStamp(nil, object); stamp != nil {
+		object = stamp
+	} else if !bytes.HasPrefix(object, []byte(`{"level":`)) || jsontext.Field(object, "actor") == nil {
+		return line
+	}
+
+	cause := jsontext.Field(object, "cause")
+	id, _ := jsontext.Text(cause)
+	sender, _, _ := strings.Cut(id, "/")
+	if id == "" || wire.IsClient(sender) || wire.IsService(sender) {
+		return line
+	}
+	return bytes.Replace(line, slices.Concat([]byte(`,"cause":`), cause), nil, 1)
 }
 
 // describesTrace reports whether a line of a log is a record, or says that records are missing.

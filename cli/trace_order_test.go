@@ -59,11 +59,15 @@ func TestLogLinesAreListedInTheSameOrderOnEveryEngine(t *testing.T) {
 		{"bin", asProgram(own, "--pauses never -- logging")},
 		{"bin, messages", asProgram(own, "--trace messages -- logging")},
 		{"bin, traced", asProgram(own, "--trace full -- logging")},
+		{"bin, own loggers", asProgram(own, "-- stderr")},
+		{"bin, own loggers, traced", asProgram(own, "--trace full -- stderr")},
+		{"bin, own loggers, traced without pauses", asProgram(own, "--trace full --pauses never -- stderr")},
 		{"bin, library", asProgram(library, "--jitter 50us")},
 		{"bin, quiet library", asProgram(library, "--pauses never -- quiet")},
 
 		{"wasm", asProgram(own, "--wasm --pauses never -- logging")},
 		{"wasm, traced", asProgram(own, "--wasm --trace full -- logging")},
+		{"wasm, own loggers, traced", asProgram(own, "--wasm --trace full -- stderr")},
 		{"wasm, library", asProgram(library, "--wasm")},
 
 		{"processes, traced", onProcesses(own, "--trace full -- logging", true)},

@@ -17,6 +17,7 @@ import (
 	"eddy/cli/testdata/ownnode/services"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/text/loggap"
+	"eddy/internal/text/logline"
 	"eddy/internal/text/logtimes"
 	"eddy/trace"
 	"eddy/trace/tracetest"
@@ -297,5 +298,21 @@ func TestReplayKeepsTheTimesOfPlainLines(t *testing.T) {
 			t.Fatal(err)
 		}
 		eddytest.ExpectMatches(t, eddytest.Output(t, "trace --event log", dir), `^0.002 s n0 second 0.005 s n0 fifth\s*$`)
+	}
+}
+
+func TestReplayKeepsOnlyTheCausesThatItDoesNotRenumber(t *testing.T) {
+	t.Parallel()
+	for cause, kept := range map[string]bool{"c1/2": true, "lin-kv/n0-4": true, "n1.bwma/7": false, "n0.bwma:2.9": false} {
+		for _, text := range []string{"plain", `{"n":1}`} {
+			stamp := logline.Stamp{Time: 1, Node: "n0", Actor: "set", Cause: cause}
+			line := logline.AppendStamped(nil, stamp, text)
+			if !kept {
+				stamp.Cause = ""
+			}
+			if got, want := withoutOldCause(line), logline.AppendStamped(nil, stamp, text); string(got) != string(want) {
+				t.Errorf("got %s, want %s", got, want)
+			}
+		}
 	}
 }

@@ -44,7 +44,7 @@ func (r *Run) newLogReader(path string, p *parser, journal *crossings) *logReade
 		node:          node,
 		began:         r.began,
 		mayBeUnmarked: !r.maelstrom,
-		placer:        placer{path: path, node: node, journal: journal, times: logtimes.Open(r.Dir, node)},
+		placer:        placer{path: path, node: node, journal: journal, times: logtimes.Open(r.Dir, node), traced: !r.Inferred()},
 	}
 }
 

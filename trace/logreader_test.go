@@ -83,7 +83,9 @@ func TestStackFramesAreRecognisedAcrossBuffers(t *testing.T) {
 }
 
 func TestLogsWithoutRecordsBeginAtTheirFirstLine(t *testing.T) {
-	line := func(seconds int) []byte { return fmt.Appendf(nil, `{"level":"warn","ts":%d,"msg":"slow"}`+"\n", seconds) }
+	line := func(seconds int) []byte {
+		return fmt.Appendf(nil, `{"level":"warn","ts":%d,"msg":"slow"}`+"\n", seconds)
+	}
 	run, err := Held(map[string][]byte{LogDir + "/n0.log": line(1735689602), LogDir + "/n1.log": line(1735689601)}, nil)
 	if err != nil {
 		t.Fatal(err)

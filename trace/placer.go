@@ -1,6 +1,7 @@
 package trace
 
 import (
+	"bytes"
 	"time"
 
 	"eddy/actor/node/wire"
@@ -18,6 +19,7 @@ type placer struct {
 	path    string
 	node    string
 	times   *logtimes.Reader
+	traced  bool          // the node has recorded its messages itself
 	journal *crossings    // nil if the repeated messages are not used
 	from    logline.Level // they are not used for the lines below this level
 
@@ -38,9 +40,18 @@ func (p *placer) add(r plaintext.Repeat) {
 	}
 }
 
+// written returns what the test bench has noted about a line, on the clock of the run's records.
+func (p *placer) written(e *Record) (when logtimes.Written, known bool) {
+	when, known = p.times.Time(e.Log.Number)
+	if p.traced && when.Ahead > 0 {
+		when = logtimes.Written{At: when.At + when.Ahead, Rank: 1}
+	}
+	return when, known
+}
+
 // placePlain places a line that has no time of its own.
 func (p *placer) placePlain(e *Record) {
-	written, known := p.times.Time(e.Log.Number)
+	written, known := p.written(e)
 	e.At = written.At
 	e.Log.Rank = written.Rank
 	if !known {
@@ -64,12 +75,13 @@ func (p *placer) placePlain(e *Record) {
 	}
 }
 
-// placeTimed places a line that has a time of its own. A stamp and a cause come from the clock of the node's records,
-// so such a line stays where it is.
+// placeTimed places a line that has a time of its own. A stamp, and the log of a traced node, use the clock of the
+// node's records, so such a line stays where it is.
 func (p *placer) placeTimed(e *Record, isStamped bool) {
 	stated := e.At
-	written, known := p.times.Time(e.Log.Number)
-	isExact := isStamped || len(e.Cause) > 0
+	written, known := p.written(e)
+	isOfRuntime := p.traced && bytes.Contains(e.Raw, []byte(`,"event":`))
+	isExact := isStamped || len(e.Cause) > 0 || isOfRuntime
 
 	switch {
 	case known && written.At == e.At:

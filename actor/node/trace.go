@@ -9,6 +9,9 @@ import (
 	"strconv"
 	"strings"
 
+	"go.uber.org/zap"
+
+	"eddy/actor"
 	"eddy/actor/internal/logcore"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/internal/tracing"
@@ -145,6 +148,9 @@ func (n *Node) startTrace(service Service) {
 	n.tracer.SetNode(n.id, n.System)
 	n.tracer.SetCluster(n.nodes.ids, n.nodes.positions)
 	state.TraceDecision = func(d describe.Decision) { n.tracer.RecordDecision(d, n.now()) }
+	if _, simulated := n.System.Executor().(*actor.Host); hosted.Active && !simulated {
+		n.setLog(n.log.WithOptions(zap.WithClock(tracing.LogClock(n.System))))
+	}
 	if n.tracer.Full {
 		n.nameActorInLog()
 		state.LogInfo = func() { n.setLog(logcore.WithInfo(n.log)) }

@@ -17,6 +17,7 @@ const (
 	KindEvent                // an [Event] as JSON
 	KindStates               // a list of actor.State as JSON
 	KindStamp                // see [ReportStamp]
+	KindClock                // see [ClockReport]
 )
 
 // Trace reports lines of the node's trace.
@@ -33,6 +34,20 @@ func ReportStamp(bytes int) { send(binary.AppendVarint([]byte{byte(KindStamp)}, 
 func ParseStamp(content []byte) (bytes int) {
 	n, _ := binary.Varint(content) // A malformed number is 0.
 	return int(n)
+}
+
+// ClockReport returns the report with which an engine announces a write to standard error, at a time of the program's
+// monotonic clock. Reading the clock takes a program slightly ahead of the simulator, and its records have those times.
+func ClockReport(now time.Duration) []byte {
+	return binary.LittleEndian.AppendUint64([]byte{byte(KindClock)}, uint64(now))
+}
+
+// ParseClock decodes the content of a report of [KindClock]. It returns the time since the start of the run.
+func ParseClock(content []byte) time.Duration {
+	if len(content) < 8 {
+		return 0
+	}
+	return time.Duration(binary.LittleEndian.Uint64(content)) - ClockOrigin
 }
 
 // Report reports a value as JSON.

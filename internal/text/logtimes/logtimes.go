@@ -1,7 +1,8 @@
 // Package logtimes stores when the lines of a node's log were written. The log stays as the node wrote it, so the times
 // are in a file of their own. Each of its lines has a time, in ns since the start of the run, and the number of lines
 // of the log that ended then. The time -1 stands for lines whose time was not noted. The simulator adds a third number,
-// the rank of the lines among the node's messages of that instant, as package logline defines it.
+// the rank of the lines among the node's messages of that instant, as package logline defines it, and for a
+// program on Eddy's runtime a fourth: by how many ns its clock was ahead of the simulator's.
 //
 // The file stops at 32 MiB.
 package logtimes
@@ -30,8 +31,9 @@ func Path(runDir, node string) string { return filepath.Join(runDir, "log-times"
 
 // Written says when a line was written.
 type Written struct {
-	At   time.Duration
-	Rank int // 0 if unknown
+	At    time.Duration
+	Rank  int           // 0 if unknown
+	Ahead time.Duration // a traced program's records of that moment have the time At+Ahead
 }
 
 // Writer appends to the times of one node. It ignores errors, because a run must continue when the disk is full.
@@ -84,6 +86,10 @@ func (w *Writer) appendEntry(lines int, when Written) {
 	if when.Rank > 0 {
 		w.buffer = append(w.buffer, ' ')
 		w.buffer = strconv.AppendInt(w.buffer, int64(when.Rank), 10)
+	}
+	if when.Rank > 0 && when.Ahead > 0 {
+		w.buffer = append(w.buffer, ' ')
+		w.buffer = strconv.AppendInt(w.buffer, int64(when.Ahead), 10)
 	}
 	w.buffer = append(w.buffer, '\n')
 }
@@ -163,23 +169,27 @@ func (r *Reader) advance() bool {
 		return false
 	}
 
-	first, others, _ := bytes.Cut(bytes.TrimSpace(entry), []byte{' '})
-	second, third, hasRank := bytes.Cut(others, []byte{' '})
-	ns, err := strconv.ParseInt(string(first), 10, 64)
-	lines, _ := strconv.Atoi(string(second))
-	if err != nil || lines <= 0 {
+	var numbers [4]int64 // the time, the number of lines, the rank, and the lead of the clock
+	fields := bytes.TrimSpace(entry)
+	for i := 0; i < len(numbers) && len(fields) > 0; i++ {
+		var field []byte
+		field, fields, _ = bytes.Cut(fields, []byte{' '})
+		n, err := strconv.ParseInt(string(field), 10, 64)
+		if err != nil || n < unknown {
+			numbers[1] = 0
+			break
+		}
+		numbers[i] = n
+	}
+	if numbers[1] <= 0 { // The file is damaged.
 		r.path = ""
 		return false
 	}
 
 	r.offset += int64(len(entry)) + 1
 	r.rest = rest
-	r.last += lines
-	r.current = Written{At: time.Duration(ns)}
-	if hasRank {
-		rank, _ := strconv.Atoi(string(third))
-		r.current.Rank = max(rank, 0)
-	}
+	r.last += int(numbers[1])
+	r.current = Written{At: time.Duration(numbers[0]), Rank: int(numbers[2]), Ahead: time.Duration(numbers[3])}
 	return true
 }
 

@@ -29,6 +29,8 @@ func (g *Guest) Report(report []byte) {
 		}
 	case hosted.KindStamp:
 		g.stampBytes += hosted.ParseStamp(content)
+	case hosted.KindClock:
+		g.clock = hosted.ParseClock(content)
 	case hosted.KindStates:
 		var states []actor.State
 		if json.Unmarshal(content, &states) == nil && g.inspect != nil {

@@ -99,7 +99,8 @@ type Guest struct {
 	refusals []refusal
 	inspect  func([]actor.State) // see Inspect
 
-	stampBytes int // bytes of the next output on standard error that belong to the trace; see hosted.ReportStamp
+	stampBytes int           // bytes of the next output on standard error that belong to the trace; see hosted.ReportStamp
+	clock      time.Duration // the program's time at that output; see hosted.ClockReport
 }
 
 // Attach sets the test bench that the guest reports to.
@@ -359,8 +360,8 @@ func (g *Guest) Complain(text []byte) {
 	if bench, can := g.bench.(interface{ Logged(bytes int) }); can {
 		bench.Logged(len(text) - stamped)
 	}
-	if bench, can := g.bench.(interface{ Unsent(messages int) }); can {
-		bench.Unsent(len(g.printed))
+	if bench, can := g.bench.(interface{ Logs(int, time.Duration) }); can {
+		bench.Logs(len(g.printed), max(g.clock-g.Simulator.Elapsed(), 0))
 	}
 	if g.cluster.config.Log != nil {
 		g.cluster.config.Log(g.id, text)

@@ -11,6 +11,7 @@ import (
 	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/crashmodel"
 	"eddy/internal/machine"
+	"eddy/internal/text/logtimes"
 	"eddy/testbench"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/cluster/network"
@@ -257,8 +258,13 @@ func (n *host) Computed(place string, statements int) {
 // Logged accounts for bytes that the node wrote to its standard error.
 func (n *host) Logged(bytes int) { n.run.conductor.Logged(bytes) }
 
-// Unsent notes that the node is about to log a line, after it has printed messages that have not been sent yet.
-func (n *host) Unsent(messages int) { n.run.config.logs.noteUnsent(messages) }
+// Logs notes that a program is about to write to its log. It has printed messages that have not been sent yet, and its
+// clock may be ahead of the simulator's.
+func (n *host) Logs(unsent int, ahead time.Duration) {
+	if logs := n.run.config.logs; logs != nil {
+		logs.next = logtimes.Written{Rank: unsent, Ahead: ahead}
+	}
+}
 
 // Carry sends a packet of a socket connection between two nodes through the simulated network.
 func (n *host) Carry(src, dest string, shown []byte, after time.Duration, arrive func()) time.Duration {

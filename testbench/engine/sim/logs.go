@@ -37,9 +37,9 @@ type Logs struct {
 	warned mishap.Warnings
 
 	// A handler takes no time, so only the number of earlier messages shows where in an instant a line was written.
-	instant  time.Duration  // the time of the last message
-	messages map[string]int // by node, the messages that it has received or sent at that time
-	unsent   int            // see [Logs.noteUnsent]
+	instant  time.Duration    // the time of the last message
+	messages map[string]int   // by node, the messages that it has received or sent at that time
+	next     logtimes.Written // what a program has added to the position of its next line; see [host.Logs]
 }
 
 // LogsIn returns Logs that record entries at or above the given level. They are written to files in the existing
@@ -97,24 +97,20 @@ func (l *Logs) countMessage(id string) {
 	l.messages[id]++
 }
 
-// noteUnsent notes how many messages a program has printed in its current step. The logs may be nil.
-func (l *Logs) noteUnsent(messages int) {
-	if l != nil {
-		l.unsent = messages
-	}
-}
-
 // noteTime notes that a node has just written text to its log, and after which of its messages.
 func (l *Logs) noteTime(log *nodeLog, text []byte) {
 	if log.times == nil {
 		return
 	}
 
-	when := logtimes.Written{At: l.now(), Rank: l.unsent + 1}
+	when := l.next
+	l.next = logtimes.Written{}
+
+	when.At = l.now()
+	when.Rank++
 	if when.At == l.instant {
 		when.Rank += l.messages[log.id]
 	}
-	l.unsent = 0
 	log.times.Add(bytes.Count(text, []byte("\n")), when)
 }
 

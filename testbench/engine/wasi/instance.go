@@ -13,6 +13,7 @@ import (
 	"github.com/tetratelabs/wazero/api"
 	"github.com/tetratelabs/wazero/sys"
 
+	"eddy/internal/actorkit/hosted"
 	"eddy/internal/text/overload"
 	"eddy/testbench/engine/guest"
 	"eddy/testbench/engine/internal/limit"
@@ -158,6 +159,9 @@ func (g *instance) complain(text []byte) {
 		return
 	}
 	g.noMemory = g.noMemory || bytes.HasPrefix(text, []byte("runtime: out of memory")) || bytes.HasPrefix(text, []byte("memory allocation of "))
+	if g.inspector.file != nil {
+		g.node.Report(hosted.ClockReport(hosted.ClockOrigin + g.pauses.clock))
+	}
 	g.node.Complain(bytes.Clone(text)) // The receiver of the log may keep it.
 }
 

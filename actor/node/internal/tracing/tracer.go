@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"go.uber.org/zap/zapcore"
+
 	"eddy/actor"
 	"eddy/actor/internal/active"
 	"eddy/actor/node/wire"
@@ -134,6 +136,20 @@ func Clock(sys *actor.System) (now func() int64) {
 	began := sys.Began()
 	return func() int64 { return start + int64(time.Since(began)) }
 }
+
+// LogClock returns the same clock as [Clock], for a zap logger. Like zap's own, it calls time.Now once for each line,
+// which takes time in a simulated program.
+func LogClock(sys *actor.System) zapcore.Clock {
+	return logClock{Clock: zapcore.DefaultClock, start: startOf(sys), began: sys.Began()}
+}
+
+type logClock struct {
+	zapcore.Clock
+	start int64
+	began time.Time
+}
+
+func (c logClock) Now() time.Time { return time.Unix(0, c.start+int64(c.Clock.Now().Sub(c.began))) }
 
 // SetCluster sets the IDs of all nodes, and their indexes.
 func (t *Tracer) SetCluster(ids []string, indexes map[string]int) { t.nodeIDs, t.peers = ids, indexes }

@@ -39,7 +39,8 @@ var Named = map[string]node.Service{
 			os.Exit(1)
 		}
 	}),
-	"logging": logging,
+	"logging": logging(withLog, withSlog, withZap),
+	"stderr":  logging(withPrint, withText, withJSON),
 	"set":     set(false),
 	"unruly":  set(true),
 }

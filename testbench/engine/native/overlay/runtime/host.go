@@ -93,6 +93,10 @@ func write(fd uintptr, p unsafe.Pointer, n int32) int32 {
 //
 //go:nowritebarrierrec
 func hostSend(kind byte, p unsafe.Pointer, n int32) {
+	if kind == hostRecordStderr && hostObserved {
+		hostReportClock()
+	}
+
 	b := &hostBuffer
 	if b.size+hostRecordHead+int(n) > len(b.bytes) {
 		hostFlush()

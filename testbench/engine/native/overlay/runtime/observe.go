@@ -14,8 +14,24 @@ const hostRecordReport = 14
 // hostObserved is set once the program has called [HostInspectWith].
 var hostObserved bool
 
-// hostKindStamp is hosted.KindStamp.
-const hostKindStamp = 4
+// These constants are hosted.KindStamp and hosted.KindClock.
+const (
+	hostKindStamp = 4
+	hostKindClock = 5
+)
+
+// hostClockReport is the buffer of [hostReportClock], which must not allocate.
+var hostClockReport = [9]byte{hostKindClock}
+
+// hostReportClock reports the time at which the program is about to write to standard error.
+//
+//go:nowritebarrierrec
+func hostReportClock() {
+	for i := range 8 {
+		hostClockReport[1+i] = byte(faketime >> (8 * i))
+	}
+	hostSend(hostRecordReport, unsafe.Pointer(&hostClockReport), int32(len(hostClockReport)))
+}
 
 // hostStamping is set if the current call of [HostUnobserved] stamps a log line.
 var hostStamping bool
