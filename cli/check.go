@@ -70,30 +70,51 @@ func (c *checkCommand) run(flags *pflag.FlagSet, args []string) error {
 		return fmt.Errorf("--search-time is %v: expected a time such as 1m, or 0 for no limit", c.options.SearchTime)
 	}
 	c.options.SearchBytes = c.searchMiB << 20
-	made, known, err := stored.ReadManifest(filepath.Dir(path))
+
+	out, err := c.check(flags, name, path)
 	if err != nil {
 		return err
 	}
+	if out.Err != nil {
+		_ = report.CouldNotRun(reports, setting.Flags(out.Err), out.Meta)
+		return command.ExitStatus(testbench.ExitCouldNot)
+	}
+	if err := report.Terminal(reports, out.Results, out.Meta); err != nil {
+		return err
+	}
+	return command.Outputs{JSON: c.json}.Keep(command.StatusError(out.ExitStatus()), out.Results)
+}
+
+// check checks the history at path, with as much of its run as the directory holds.
+func (c *checkCommand) check(flags *pflag.FlagSet, workload, path string) (out testbench.Outcome, err error) {
+	shown := progress.New(false)
+	defer shown.Clear()
+	shown.Show("checking " + path)
+	defer limitMemory(path)()
+
+	if c.isReviewable(path) {
+		return c.checkMaelstromRun(flags, workload, path), nil
+	}
+
+	dir := filepath.Dir(path)
+	made, known, err := stored.ReadManifest(dir)
+	if err != nil {
+		return out, err
+	}
 	if !known {
-		made, known = cmdline.AsLogged(c.program.Workloads, filepath.Dir(path))
+		made, known = cmdline.AsLogged(c.program.Workloads, dir)
 	}
 	if known {
 		c.asChecked(flags, &made)
-		c.options.LostInPartition = model.LostInPartition(func() *model.Run { return modelOf(filepath.Dir(path)) })
+		c.options.LostInPartition = model.LostInPartition(func() *model.Run { return modelOf(dir) })
 	}
-	results, meta, err := c.checkHistory(name, path, c.options, c.availability)
-	meta.NodeOf = c.options.NodeOf
+
+	out.Results, out.Meta, out.Err = c.checkHistory(workload, path, c.options, c.availability)
+	out.Meta.NodeOf = c.options.NodeOf
 	if known {
-		meta.Actors = stored.Mishaps(filepath.Dir(path))
+		out.Meta.Actors = stored.Mishaps(dir)
 	}
-	if err != nil {
-		_ = report.CouldNotRun(reports, setting.Flags(err), meta)
-		return command.ExitStatus(testbench.ExitCouldNot)
-	}
-	if err := report.Terminal(reports, results, meta); err != nil {
-		return err
-	}
-	return command.Outputs{JSON: c.json}.Keep(command.StatusError(report.ExitStatus(results)), results)
+	return out, nil
 }
 
 // asChecked restores the options with which the run was originally checked. Flags on the command line take precedence.
@@ -116,12 +137,16 @@ func (c *checkCommand) asChecked(flags *pflag.FlagSet, made *stored.Manifest) {
 	}
 }
 
-// toCheck returns the workload and the path of the history file that the arguments specify.
+// historyFiles lists the names of a run's history, starting with the best format.
+var historyFiles = []string{"history.jsonl", "history.edn", "history.edn.gz", "history.jsonl.gz", "history.txt"}
+
+// toCheck returns the workload and the path of the history file that the arguments specify. For a run that Maelstrom
+// has left without a history, the path is the run's directory.
 func (c *checkCommand) toCheck(args []string) (workload, path string, err error) {
 	if len(args) == 0 || len(args) > 2 {
 		return "", "", fmt.Errorf("expected a workload and a history, such as broadcast history.edn, or the directory of a run; found %d arguments", len(args))
 	}
-	path = orNewest(args[len(args)-1])
+	path = chosenRuns("", args[len(args)-1:])[0]
 	info, err := os.Stat(path)
 	switch {
 	case err != nil && len(args) == 2:
@@ -133,14 +158,11 @@ func (c *checkCommand) toCheck(args []string) (workload, path string, err error)
 	case !info.IsDir():
 		return args[0], path, nil
 	}
-	dir, err := filepath.EvalSymlinks(path)
-	if err == nil {
-		dir, err = filepath.Abs(dir)
-	}
+	dir, err := resolve(path)
 	if err != nil {
 		return "", "", err
 	}
-	if workload, err = workloadOf(dir); err != nil {
+	if workload, err = c.workloadOf(dir); err != nil {
 		return "", "", fmt.Errorf("check %s: %w", path, err)
 	}
 	if len(args) == 2 {
@@ -152,25 +174,31 @@ func (c *checkCommand) toCheck(args []string) (workload, path string, err error)
 	} else if !slices.Contains(c.program.Workloads.Names(), workload) {
 		return "", "", fmt.Errorf("check %s: its parent directory %q is not the name of a workload: specify the workload first", path, workload)
 	}
-	for _, name := range []string{"history.jsonl", "history.edn", "history.edn.gz", "history.jsonl.gz", "history.txt"} {
-		if _, err := os.Stat(filepath.Join(dir, name)); err == nil {
+	for _, name := range historyFiles {
+		if exists(filepath.Join(dir, name)) {
 			return workload, filepath.Join(dir, name), nil
 		}
 	}
+	if isMaelstromRun(dir) && exists(filepath.Join(dir, stored.LogDir)) { // Other tests of Jepsen have no such directory.
+		return workload, dir, nil
+	}
 	for _, binary := range []string{"test.jepsen", "jepsen.history"} {
-		if _, err := os.Stat(filepath.Join(dir, binary)); err == nil {
+		if exists(filepath.Join(dir, binary)) {
 			return "", "", fmt.Errorf("check %s: the directory has only %s, Jepsen's binary format, which eddy cannot read: expected history.edn or history.txt, which Jepsen writes at the end of a run", path, binary)
 		}
 	}
 	return "", "", fmt.Errorf("check %s: no history in this directory: expected history.jsonl, history.edn or history.txt", path)
 }
 
-// workloadOf returns the workload that is recorded in a run's run.json. If there is no such file, it returns the name
-// of the run's parent directory.
-func workloadOf(dir string) (string, error) {
+// workloadOf returns the workload that is recorded in a run's run.json or in Maelstrom's log. Without either, it returns
+// the name of the run's parent directory.
+func (c *checkCommand) workloadOf(dir string) (string, error) {
 	made, known, err := stored.ReadManifest(dir)
 	if err != nil || known {
 		return made.Workload, err
+	}
+	if made, known := cmdline.AsLogged(c.program.Workloads, dir); known {
+		return made.Workload, nil
 	}
 	return filepath.Base(filepath.Dir(dir)), nil
 }
@@ -196,22 +224,36 @@ func (c *checkCommand) checkHistory(workload, path string, options checker.Optio
 	if err != nil {
 		return checker.Results{}, meta, err
 	}
-	shown := progress.New(false)
-	defer shown.Clear()
-	shown.Show("checking " + path)
-	defer limitMemory(path)()
-	h, assumed, err := history.ReadFileSharing(path)
-	if cut := (*history.TruncatedError)(nil); errors.As(err, &cut) && cut.Last && len(h) > 0 {
-		// A full disk or a kill truncated the file. The earlier lines are intact, but later operations may be missing.
-		assumed, err = append(assumed, "The last line of the history is truncated, so the run is treated as interrupted at that point."), nil
-		options.Interrupted = true
-	}
+	run, err := readHistory(path)
 	if err != nil {
 		return checker.Results{}, meta, err
 	}
-	meta.Faults = h.Faults().Lines(faults.LinesInReport)
+	meta.Faults = run.History.Faults().Lines(faults.LinesInReport)
+	meta.Warnings = append(run.Warnings, missingFromHistory(path)...)
+
+	record := recordOf(path, c.program.Workloads)
+	options.Problems, _ = record.problems(options.Strict)
 	options.Availability = goal
-	results, err := c.program.Workloads.Check(workload, h, options)
-	meta.Warnings = append(assumed, missingFromHistory(path, results.Problems)...)
-	return results, meta, err
+	options.Interrupted = options.Interrupted || run.Interrupted
+	results, err := c.program.Workloads.Check(workload, run.History, options)
+	if err != nil {
+		return results, meta, err
+	}
+
+	record.addTo(&results, options.Strict)
+	meta.Cause = results.Cause
+	return results, meta, nil
+}
+
+// readHistory returns a run with the history at path, and a warning for each assumption about it.
+func readHistory(path string) (run testbench.Run, err error) {
+	run.History, run.Warnings, err = history.ReadFileSharing(path)
+	if cut, ok := errors.AsType[*history.TruncatedError](err); ok && cut.Last && len(run.History) > 0 {
+		// A full disk or a kill truncated the file. The earlier lines are intact, but later operations may be missing.
+		run.Warnings = append(run.Warnings,
+			"The last line of the history is truncated, so the run is treated as interrupted at that point.")
+		run.Interrupted = true
+		return run, nil
+	}
+	return run, err
 }

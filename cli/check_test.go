@@ -153,8 +153,9 @@ func TestCheckRestoresTheMemoryLimit(t *testing.T) {
 	for _, before := range []int64{math.MaxInt64, 8 << 30} {
 		debug.SetMemoryLimit(before)
 		check := checkCommand{program: eddy}
-		if _, _, err := check.checkHistory("broadcast", "../docs/examples/histories/maelstrom.edn", checker.Options{}, ""); err != nil {
-			t.Fatal(err)
+		out, err := check.check(check.cobra().Flags(), "broadcast", "../docs/examples/histories/maelstrom.edn")
+		if err != nil || out.Err != nil {
+			t.Fatal(err, out.Err)
 		}
 		if after := debug.SetMemoryLimit(-1); after != before {
 			t.Errorf("the memory limit is %d after the check, want %d", after, before)

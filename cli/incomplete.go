@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
 	"os"
@@ -11,10 +10,8 @@ import (
 
 	"eddy/internal/model"
 	"eddy/internal/text/loggap"
-	"eddy/internal/text/textfile"
 	"eddy/testbench/stored"
 	"eddy/trace"
-	"eddy/workload/checker"
 	"eddy/workload/report"
 )
 
@@ -51,35 +48,13 @@ func prefixWarnings(run *trace.Run) []string {
 	return nil
 }
 
-// missingFromHistory returns a warning for each reason why a check of the history at path may differ from the verdict
-// of its run. found lists the problems that the history itself shows.
-func missingFromHistory(path string, found []checker.Problem) (warnings []string) {
+// missingFromHistory returns a warning for each reason why the history at path lacks operations of its run.
+func missingFromHistory(path string) (warnings []string) {
 	if how := shrinkage(path); how != "" {
 		warnings = append(warnings, how+", so operations are missing, and the verdict may differ from the run's.")
 	}
 	if model.IsPrefix(filepath.Dir(path)) {
 		warnings = append(warnings, model.PrefixWarning)
-	}
-	var results struct {
-		Valid    checker.Verdict   `json:"valid?"`
-		Problems []checker.Problem `json:"problems"`
-		Later    []checker.Problem `json:"later-problems"`
-	}
-	text, err := textfile.ReadFile(filepath.Join(filepath.Dir(path), stored.ResultsFile), textfile.ReportBytesMax)
-	if filepath.Base(path) != stored.HistoryFile || err != nil || json.Unmarshal(text, &results) != nil {
-		return warnings
-	}
-	results.Problems = slices.DeleteFunc(results.Problems, func(p checker.Problem) bool {
-		return slices.ContainsFunc(found, func(f checker.Problem) bool { return f.Kind == p.Kind })
-	})
-	if results.Valid == checker.Invalid && len(results.Problems) > 0 {
-		first := results.Problems[0]
-		warnings = append(warnings, "This check covers only the history. The run itself was invalid, and had a problem that a history does not show: "+
-			strings.TrimSpace(first.Node+" "+first.Text))
-	}
-	if len(results.Later) > 0 {
-		warnings = append(warnings, "This check covers only the history. After it was complete, the run had a problem: "+
-			strings.TrimSpace(results.Later[0].Node+" "+results.Later[0].Text))
 	}
 	return warnings
 }

@@ -186,6 +186,10 @@ func (c *playCommand) openStored(flags *pflag.FlagSet, dir string) (opened, erro
 		return opened{}, err
 	}
 	c.remove = remove
+	if files != dir && command.StoredError(files) != "" {
+		return opened{}, fmt.Errorf("%s has no results to show; for the reason, run: %s", dir,
+			program.Command([]string{"check", dir}))
+	}
 	made, ok, err := stored.ReadManifest(files)
 	switch {
 	case err != nil:

@@ -91,7 +91,10 @@ func rowsOf(all []stored.Entry) []map[string]any {
 		if r.Figures == nil {
 			r.Figures = map[string]float64{}
 		}
-		rows = append(rows, map[string]any{"run": r.Name, "directory": r.Dir, "workload": r.Workload, "verdict": r.Verdict, "figures": r.Figures, "flags": r.Flags})
+		rows = append(rows, map[string]any{
+			"run": r.Name, "directory": r.Dir, "workload": r.Workload, "verdict": r.Verdict, "reason": r.Reason,
+			"figures": r.Figures, "flags": r.Flags,
+		})
 	}
 	return rows
 }
@@ -104,7 +107,7 @@ func listRuns(to io.Writer, store string, all []stored.Entry) error {
 			flags = stored.RunFile + " is missing: the flags are unknown"
 		}
 		table = append(table, []string{
-			r.Name, r.Verdict, r.Figure(stored.Operations), r.Figure(stored.MessagesPerOp), r.Figure(stored.StableMedianMs), r.Figure(stored.StableMaxMs),
+			r.Name, verdictOf(r), r.Figure(stored.Operations), r.Figure(stored.MessagesPerOp), r.Figure(stored.StableMedianMs), r.Figure(stored.StableMaxMs),
 			r.Figure(stored.RequestMedianMs), r.Figure(stored.RequestP99Ms), flags,
 		})
 	}
@@ -113,6 +116,14 @@ func listRuns(to io.Writer, store string, all []stored.Entry) error {
 	}
 	_, err := fmt.Fprintf(to, "\n%s in %s\n", report.Plural(len(all), "run", "runs"), store)
 	return err
+}
+
+// verdictOf returns the verdict of a run for a table. If the run was aborted, it adds the reason.
+func verdictOf(r *stored.Entry) string {
+	if !r.Judged && r.Reason != "" {
+		return r.Verdict + ": " + r.Reason
+	}
+	return r.Verdict
 }
 
 func (c *runsCommand) compare() *cobra.Command {
@@ -142,7 +153,7 @@ func (c *runsCommand) named(name string) (stored.Entry, error) {
 }
 
 func compareRuns(to io.Writer, a, b *stored.Entry) error {
-	table := [][]string{{"", a.Name, b.Name, "change"}, {"verdict", a.Verdict, b.Verdict, ""}}
+	table := [][]string{{"", a.Name, b.Name, "change"}, {"verdict", verdictOf(a), verdictOf(b), ""}}
 	for _, f := range stored.Compare(a, b) {
 		table = append(table, []string{f.Name, f.Before, f.After, f.Percent})
 	}

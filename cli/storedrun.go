@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
@@ -49,17 +50,25 @@ func isMaelstromRun(dir string) bool {
 	return !known && err == nil && jepsenlog.Exists(dir)
 }
 
-// importRun converts a run in Maelstrom's store to Eddy's files, and writes them to the new directory named by to.
-func importRun(p *program.Program, run stored.Entry, to string) testbench.Outcome {
-	options := testbench.Defaults(p.Workloads)
-	options.Workload = run.Workload
-	if len(run.Flags) > 0 && run.Flags[0] == "test" {
-		if t, err := cmdline.ParseMaelstromTest(p.Workloads, run.Flags[1:]); err == nil && !t.Help {
-			options = t.Options
+// loggedOptions returns the options of a run in Maelstrom's store, given the command line in its log. If that cannot be
+// parsed, it returns the defaults for the workload.
+func loggedOptions(p *program.Program, workload string, flags []string) (options testbench.Options, known bool) {
+	if len(flags) > 0 && flags[0] == "test" {
+		if t, err := cmdline.ParseMaelstromTest(p.Workloads, flags[1:]); err == nil && !t.Help {
+			return t.Options, true
 		}
 	}
+	options = testbench.Defaults(p.Workloads)
+	options.Workload = workload
+	return options, false
+}
+
+// importRun converts a run in Maelstrom's store to Eddy's files, and writes them to the new directory named by to.
+func importRun(p *program.Program, run stored.Entry, to string) testbench.Outcome {
+	options, _ := loggedOptions(p, run.Workload, run.Flags)
 	out := maelstrom.Import(run.Dir, to, options, report.Meta{Flags: run.Flags})
 	command.ExplainTest(&out, false)
+	command.StoreError(&out)
 	return out
 }
 
@@ -80,11 +89,16 @@ func withEddyFiles(p *program.Program, dir string) (files string, remove func(),
 	run := stored.New("", p.Workloads).At(resolved)
 	files = filepath.Join(temporary, filepath.FromSlash(run.Name))
 	if out := importRun(p, run, files); out.Err != nil {
-		if _, err := os.Stat(filepath.Join(files, stored.MessagesFile)); err != nil {
+		if _, err := os.Stat(filepath.Join(files, stored.RunFile)); err != nil {
 			remove()
 			return "", nil, fmt.Errorf("%s is a run of Maelstrom that Eddy cannot read: %w", dir, out.Err)
 		}
-		command.Warn([]string{fmt.Sprintf("%s has no verdict: %s.", dir, report.OneLine(out.Err.Error()))})
+		lines := strings.SplitN(out.Err.Error(), "\n", 3) // The rest may be a node's stack trace.
+		reason := lines[0]
+		if len(lines) > 1 {
+			reason += " " + strings.TrimSpace(lines[1])
+		}
+		command.Warn([]string{fmt.Sprintf("%s has no verdict: %s.", dir, report.OneLine(reason))})
 	}
 	return files, remove, nil
 }

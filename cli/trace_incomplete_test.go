@@ -20,10 +20,6 @@ func TestCommandsSayWhatARunsFilesLack(t *testing.T) {
 		"messages cut":        {"f=store/latest/messages.jsonl; " + dropLines, "trace", "messages.jsonl has only "},
 		"history cut":         {"f=store/latest/history.jsonl; " + dropLines, "trace", "history.jsonl has only "},
 		"checked history cut": {"f=store/latest/history.jsonl; " + dropLines, "check store/latest", "history.jsonl has only "},
-		"crashed node": {`echo '{"valid?":false,"problems":[{"node":"n1","text":"exited."}]}' > store/latest/results.json`,
-			"check store/latest", "does not show: n1 exited."},
-		"later crash": {`echo '{"valid?":true,"later-problems":[{"node":"n1","text":"exited."}]}' > store/latest/results.json`,
-			"check store/latest", "had a problem: n1 exited."},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

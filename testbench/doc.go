@@ -77,7 +77,7 @@
 //
 // What goes wrong after the history is complete is only a finding. An exit or a protocol error within a second of the
 // last operation still counts, and so does an earlier silence that outlasts the retries. A history does not show
-// crashes or most protocol errors, so eddy check only warns about a run that had them.
+// crashes or most protocol errors, so eddy check takes them from the other files of the run.
 //
 // Maelstrom has one schedule for --nemesis kill,pause, while Eddy has one for each, and so twice as many faults. Only
 // Maelstrom also targets a random set of nodes.

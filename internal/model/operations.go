@@ -88,7 +88,7 @@ func (m *Run) Operations() []Operation {
 }
 
 func (op *Operation) complete(entry *history.Op, position int) {
-	op.Completion, op.Last, op.Ended, op.Error = entry, position, entry.Time, errorName(entry.Error)
+	op.Completion, op.Last, op.Ended, op.Error = entry, position, entry.Time, ErrorName(entry.Error)
 	switch entry.Type {
 	case history.OK:
 		op.Outcome, op.Error = OK, ""
@@ -129,8 +129,8 @@ func (m *Run) Load() Period {
 // codeName matches the name of an error code in the text of an indeterminate error, in Eddy's and in Jepsen's spelling.
 var codeName = lazy.Regexp(`^indeterminate: error [^(]*\(([a-z-]+)\)|:name :([a-z-]+)`)
 
-// errorName returns the name of an error in a history. That is a name, a list that begins with one, or a sentence.
-func errorName(value []byte) string {
+// ErrorName returns the name of an error in a history. That is a name, a list that begins with one, or a sentence.
+func ErrorName(value []byte) string {
 	if list := jsontext.In(value); list.Next() {
 		value = list.Value
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"eddy/internal/faults"
+	"eddy/internal/text/jepsenlog"
 	"eddy/internal/text/textfile"
 	"eddy/testbench/internal/mishap"
 	"eddy/trace"
@@ -33,7 +34,7 @@ type Entry struct {
 
 	Judged  bool   // the run has results
 	Verdict string // valid, invalid, unknown, interrupted, running, or why there are no results
-	Reason  string // explains the verdict in a few words
+	Reason  string // explains the verdict in a few words, or why Maelstrom aborted a run that has none
 	Cause   string // a sentence that describes what went wrong first; empty if unknown
 	Figures map[string]float64
 
@@ -59,13 +60,26 @@ func (s *Store) At(dir string) Entry {
 		run.judged(results)
 	case errors.Is(err, os.ErrNotExist):
 		run.Verdict = NotJudged
-		if s.goesOn(dir) {
+		run.Reason = abortReason(dir)
+		if run.Reason == "" && s.goesOn(dir) {
 			run.Verdict, run.Reached = Running, reached(dir)
 		}
 	default:
 		run.Verdict = err.Error()
 	}
 	return run
+}
+
+// abortReason says why Maelstrom has aborted the run in dir, or returns "" if it has not.
+func abortReason(dir string) string {
+	exception, _ := jepsenlog.Crash(dir)
+	if exit := jepsenlog.ExitIn(exception, dir); exit != nil {
+		return report.Clip(report.Printable(exit.Node)) + " crashed"
+	}
+	if exception != "" {
+		return "aborted by Maelstrom"
+	}
+	return ""
 }
 
 // Results reads the results of the run in dir, which may belong to any store.

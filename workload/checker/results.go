@@ -47,7 +47,7 @@ type Results struct {
 	// Cause is a sentence that describes the first thing that went wrong, if it is known.
 	Cause string `json:"cause,omitempty"`
 
-	// Doubt is a clause that says why the verdict of a simulation may be wrong. It is usually empty.
+	// Doubt is a clause that says why the verdict may be wrong. It is usually empty.
 	Doubt string `json:"doubt,omitempty"`
 
 	MayFail []string `json:"-"` // operations that need not succeed; see [Checker]

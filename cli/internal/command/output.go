@@ -46,7 +46,7 @@ func (to *Outputs) Declare(flags *pflag.FlagSet) {
 
 // Finish reports an outcome and returns its exit status as an error.
 func (to Outputs) Finish(outcome *testbench.Outcome) error {
-	storeError(outcome)
+	StoreError(outcome)
 	warnOfStormFiles(outcome)
 	to.noteDoubt(outcome)
 	if outcome.Err != nil {
@@ -145,8 +145,8 @@ func TellDiscardedLog(to io.Writer) {
 // ErrorFile is the file in the directory of a run that gives the reason why the run has no results.
 const ErrorFile = "error.txt"
 
-// storeError writes the [ErrorFile] of a run that could not run.
-func storeError(out *testbench.Outcome) {
+// StoreError writes the [ErrorFile] of a run that could not run.
+func StoreError(out *testbench.Outcome) {
 	if out.Err != nil && out.Meta.Dir != "" {
 		_ = os.WriteFile(filepath.Join(out.Meta.Dir, ErrorFile), []byte(report.Printable(setting.Flags(out.Err).Error())+"\n"), 0o644) // The report has it too.
 	}

@@ -1,5 +1,5 @@
 // Package jepsenlog reads jepsen.log, which Maelstrom writes while a run is in progress: the times of the run, its
-// operations, and the output of nodes that Maelstrom has rejected.
+// operations, the output of nodes that Maelstrom has rejected, and the crash that has aborted it.
 package jepsenlog
 
 import (

@@ -5,6 +5,8 @@
 // its own store there. Run adds the files that every engine writes, and derives messages.jsonl from Maelstrom's message
 // journal, which is in the Fressian format.
 //
+// [Import] and [Check] read a run that a user has started with Maelstrom's own command line.
+//
 // The history is checked by [testbench.Judge], as on every engine, and the worse of that verdict and Maelstrom's
 // applies. An interrupted run has no verdict, and its metrics come from the operations in Maelstrom's log. Run returns
 // an error if an option asks for something that Maelstrom cannot do.
@@ -19,6 +21,8 @@
 //
 // If you copy a kafka history of 0.2.3, keep history.txt next to history.edn, which omits the results of the final
 // polls.
+//
+// Maelstrom names only one node that has exited. A warning lists the others whose last operations timed out.
 //
 // The review accepts a late reply that follows the last operation.
 package maelstrom

@@ -115,6 +115,7 @@ type journal struct {
 	unread       map[int64]time.Duration    // send times of messages between nodes that were not received, by message ID
 	longest      time.Duration              // longest delivery time of a message between nodes
 	end          time.Duration
+	counts       messageCounts
 }
 
 func (j *journal) survey(e *journalEvent) error {
@@ -122,6 +123,7 @@ func (j *journal) survey(e *journalEvent) error {
 		j.unread, j.requests = make(map[int64]time.Duration), make(map[string][]time.Duration)
 	}
 	j.end = max(j.end, e.at)
+	j.counts.add(e)
 	m := &e.message
 	switch sent, open := j.unread[m.ID]; {
 	case m.InvolvesClient():

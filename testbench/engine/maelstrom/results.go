@@ -31,11 +31,11 @@ func judge(out *testbench.Outcome, store string, run testbench.Run) {
 		rewordErrors(w, run.History)
 		run.History = w.MarkAltered(run.History)
 	}
-	addMistakes(&run, &out.Options, store)
+	net := addMistakes(&run, &out.Options, store)
 	run.Races = goroutines.RacesIn(out.Meta.Dir)
 	run.LostInPartition = model.LostInPartition(func() *model.Run { return modelOf(store, run.History, &out.Options) })
 	*out = testbench.Judge(out.Options, run, out.Meta)
-	out.Results.Net = nil // Only Maelstrom's results have the message counts.
+	out.Results.Net = net
 }
 
 // modelOf returns the model of a test in Maelstrom's store, whose files have not been converted yet. It has no messages
@@ -92,7 +92,8 @@ func readFinished(out *testbench.Outcome, imported bool) error {
 	case checked && theirs.Valid != ours.Valid:
 		warn("Maelstrom's own verdict is %v. Eddy's checks are stricter; docs/verdicts.md lists the differences.", theirs.Valid)
 	}
-	out.Results.Net, out.Results.Untested = theirs.Net, out.Untested
+	out.Results.Net = cmp.Or(theirs.Net, ours.Net)
+	out.Results.Untested = out.Untested
 	return nil
 }
 
@@ -191,15 +192,21 @@ func readUnfinished(out *testbench.Outcome) (err error) {
 	run.History, err = history.ReadFile(filepath.Join(store, "history.edn"))
 	hasJournal := err == nil
 	if !hasJournal {
-		if run.History, err = loggedHistory(store); err != nil {
+		if run, err = loggedRun(store); err != nil {
 			return err
 		}
-		run.Warnings = []string{"Maelstrom did not finish, so the operations are from its log, with times " +
-			"in whole milliseconds, and the messages are missing. Some operations were still pending, so values may appear to be lost."}
 	}
 	judge(out, store, run)
 	keep(out, "current", hasJournal)
 	return out.Err
+}
+
+// loggedRun returns the operations of a test that Maelstrom has not finished.
+func loggedRun(store string) (testbench.Run, error) {
+	const warning = "Maelstrom did not finish, so the operations are from its log, with times in whole milliseconds, " +
+		"and the messages are missing. Some operations were still pending, so values may appear to be lost."
+	h, err := loggedHistory(store)
+	return testbench.Run{Interrupted: true, History: h, Warnings: []string{warning}}, err
 }
 
 // loggedHistory reconstructs the history from the log of a run in Maelstrom's store.

@@ -26,16 +26,19 @@ const (
 	logSkewMax  = time.Second      // how far a time in the log of a busy JVM may differ from the history's
 )
 
-// addMistakes adds the nodes' mistakes to a run, from the files of a test in Maelstrom's store.
-func addMistakes(run *testbench.Run, o *testbench.Options, store string) {
+// addMistakes adds the nodes' mistakes to a run, from the files of a test in Maelstrom's store. It returns the message
+// counts, or nil if the journal is missing or incomplete.
+func addMistakes(run *testbench.Run, o *testbench.Options, store string) *checker.Net {
 	if run.Problems = innerProblems(store); run.Problems != nil {
-		return
+		return nil
 	}
-	exit := loggedExit(store)
-	r, err := replay(o, store, run, exit)
+	exit := jepsenlog.LoggedExit(store)
+	r, counts, err := replay(o, store, run, exit)
 	c := r.Cluster
 	switch {
-	case run.Interrupted || exit != nil: // Maelstrom names only one node that has exited, so others would seem silent.
+	case run.Interrupted:
+	case exit != nil: // Maelstrom names only one node that has exited, so others would seem silent.
+		run.Warnings = append(run.Warnings, otherExits(o, store, run.History, exit.Node)...)
 	case err != nil:
 		run.Warnings = append(run.Warnings, "The replies could not be checked: "+err.Error()+".")
 	default:
@@ -44,6 +47,10 @@ func addMistakes(run *testbench.Run, o *testbench.Options, store string) {
 	}
 	run.Problems, run.Warnings = c.Findings.Problems(false), append(run.Warnings, c.Findings.Warnings()...)
 	run.Tolerated, run.Errors = c.Findings.Problems(true), c.Inspector.Errors.Rows()
+	if run.Interrupted || err != nil {
+		return nil
+	}
+	return counts.results(run.History)
 }
 
 // innerProblems returns the problems that the program has stored itself, if it is `eddy maelstrom`.
@@ -57,7 +64,8 @@ func innerProblems(store string) []checker.Problem {
 // replay passes the events of a test to a review: the faults in its history, the lines that Maelstrom rejected, the
 // messages, and an exit, which may be nil. After an error, only messages are missing from the review. It adds a warning
 // to run if its partitions have not tested the nodes.
-func replay(o *testbench.Options, store string, run *testbench.Run, exit *nodeExit) (*cluster.Review, error) {
+func replay(o *testbench.Options, store string, run *testbench.Run,
+	exit *jepsenlog.Exit) (*cluster.Review, messageCounts, error) {
 	type event struct {
 		at    time.Duration
 		apply func()
@@ -98,8 +106,8 @@ func replay(o *testbench.Options, store string, run *testbench.Run, exit *nodeEx
 	}
 	config := cluster.Config{Names: o.Nodes(), Timeout: o.RequestTimeout(), SetupTimeout: o.ClientTimeout, InitTimeout: initTimeout,
 		LateReplies: slices.Contains(o.Nemesis, nemesis.FaultPause)}
-	if exit != nil && !slices.Contains(config.Names, exit.node) { // The options of an imported run may be unknown.
-		config.Names = append(config.Names, exit.node)
+	if exit != nil && !slices.Contains(config.Names, exit.Node) { // The options of an imported run may be unknown.
+		config.Names = append(config.Names, exit.Node)
 	}
 	r = cluster.NewReview(config, len(processes))
 	if w, err := o.Workloads.Named(o.Workload); err == nil && !run.Interrupted {
@@ -126,10 +134,10 @@ func replay(o *testbench.Options, store string, run *testbench.Run, exit *nodeEx
 	}
 	advance(1<<63 - 1)
 	if exit != nil {
-		r.Advance(lastServed(h, exit.node, o.NodeOf()))
-		r.Exited(exit.node, exit.status, exit.stderr)
+		r.Advance(lastServed(h, exit.Node, o.NodeOf()))
+		r.Exited(exit.Node, exit.Status, exit.Stderr)
 	}
-	return r, err
+	return r, j.counts, err
 }
 
 // eachSent surveys the journal, and calls each for every message that was sent, with its time in the history.

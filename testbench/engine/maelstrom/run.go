@@ -34,10 +34,17 @@ const OutputFile = "maelstrom.log"
 
 // Run runs a test under Maelstrom and reads its results. If that fails, the outcome's Err field holds the reason.
 func Run(options testbench.Options, config Config) testbench.Outcome {
-	out := testbench.Outcome{Options: options, Meta: config.Meta}
-	out.Meta.Workload, out.Meta.Engine = options.Workload, "Maelstrom"
+	out := newOutcome(options, config.Meta, config.Meta.Dir)
 	out.Err = run(&out, config)
 	return out
+}
+
+// newOutcome returns an outcome without results for the run in dir.
+func newOutcome(options testbench.Options, meta report.Meta, dir string) testbench.Outcome {
+	meta.Workload = options.Workload
+	meta.Engine = "Maelstrom"
+	meta.Dir = dir
+	return testbench.Outcome{Options: options, Meta: meta}
 }
 
 func run(out *testbench.Outcome, config Config) error {
@@ -288,27 +295,4 @@ func linkMessages(dir, test string) error {
 		return nil
 	}
 	return os.Symlink(filepath.Join("store", test, stored.MessagesFile), path)
-}
-
-// Import converts a run in Maelstrom's own store into the files that Eddy's commands read, and writes them to a new
-// directory. It does not modify the original. The options should match the run's, as far as they are known. A run
-// that has no results, because it was interrupted or is still in progress, is imported as an interrupted run.
-func Import(from, to string, options testbench.Options, meta report.Meta) testbench.Outcome {
-	out := testbench.Outcome{Options: options, Meta: meta}
-	out.Meta.Workload, out.Meta.Engine, out.Meta.Dir = options.Workload, "Maelstrom", to
-	from, err := filepath.Abs(from)
-	store := filepath.Join(to, "store")
-	out.Err = errors.Join(err, os.MkdirAll(store, 0o755), os.Mkdir(filepath.Join(to, stored.LogDir), 0o755),
-		os.Symlink(from, resultsDir(to)), os.Symlink(from, currentDir(to)))
-	if out.Err != nil {
-		return out
-	}
-	if hasResults(to) {
-		out.Err = readFinished(&out, true)
-	} else if isCrash, err := readCrashed(&out); isCrash {
-		out.Err = err
-	} else {
-		out.Err = readUnfinished(&out)
-	}
-	return out
 }

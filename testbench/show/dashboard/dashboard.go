@@ -164,7 +164,8 @@ func (d *dashboard) ofRun(answer func(http.ResponseWriter, *http.Request, stored
 // withFiles returns the run in the form that Eddy's commands can read. A
 // Maelstrom run is imported on first use.
 func (d *dashboard) withFiles(run stored.Entry) stored.Entry {
-	if !run.Foreign {
+	aborted := run.Engine == "" && !run.Judged && run.Reason != ""
+	if !run.Foreign && !aborted {
 		return run
 	}
 	imported := <-d.imported
