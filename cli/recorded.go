@@ -50,6 +50,10 @@ func openRecorded(path string) (*recordedRun, error) {
 				return nil, err
 			}
 		}
+	case len(all) == 0 && jepsenlog.Exists(path): // eddy maelstrom has no flag that records the nodes either.
+		if r.recordings, err = recordingsOfMaelstrom(path); err != nil {
+			return nil, err
+		}
 	case len(all) == 0 && len(made.Again) > 0:
 		return nil, fmt.Errorf("%s was simulated, so it needs no recording; its seed reproduces it: %s", path, program.Command(append([]string{"sim"}, made.Again...)))
 	case len(all) == 0:
@@ -86,8 +90,9 @@ func recordingsOfMaelstrom(run string) ([]runner.Recording, error) {
 		}
 	}
 	if dir == "" {
-		return nil, fmt.Errorf("%s has no recordings: add --record with an absolute directory to the nodes' arguments, "+
-			`as in maelstrom test … -- serve broadcast --record "$PWD/recordings"`, run)
+		return nil, fmt.Errorf("%s has no recordings. If the nodes run the command serve, add --record with an absolute "+
+			`directory to their arguments, as in maelstrom test … -- serve broadcast --record "$PWD/recordings". `+
+			"Other nodes that call node.Run are recorded by eddy test", run)
 	}
 	first, last := jepsenlog.Span(run)
 	all, _ := runner.FindBetween(inNodeDir(dir), first, last) // A missing directory has no recordings.

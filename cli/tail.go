@@ -11,6 +11,7 @@ import (
 
 	"eddy/cli/internal/command"
 	"eddy/cli/progress"
+	"eddy/internal/model"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
 )
@@ -46,7 +47,8 @@ func (c *traceCommand) runTail(to io.Writer, paths []string) error {
 	}
 	switch {
 	case logs.Finished() && lines == 0:
-		fmt.Fprintln(os.Stderr, "The run has finished, and no line matches. Nodes record their actors with --trace full.")
+		advice := model.HowToTrace(&trace.Run{Dir: logs.Dir()})
+		fmt.Fprintf(os.Stderr, "The run has finished, and no line matches. %s to record their actors.\n", advice)
 	case logs.Finished():
 		fmt.Fprintln(os.Stderr, "The run has finished.")
 	case ctx.Err() != nil:

@@ -3,10 +3,12 @@ package cli
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -97,7 +99,7 @@ func (c *topCommand) print(ctx context.Context, to io.Writer, history *top.Histo
 		running := history.Running()
 		switch end := history.End(); {
 		case end == 0 && !running:
-			return top.ErrNoMetrics
+			return errors.New(strings.Join(history.WhyEmpty(), "\n"))
 		case end > printed || !running:
 			if printed > 0 && !c.json {
 				fmt.Fprintln(to)

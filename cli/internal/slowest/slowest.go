@@ -53,6 +53,8 @@ type Report struct {
 	Late       int        `json:"late,omitempty"` // those of them that got one later
 	Traced     bool       `json:"traced"`         // the nodes recorded what their actors did
 	Requests   []*Request `json:"requests"`
+
+	howToTrace string // see [model.HowToTrace]
 }
 
 // Request is a client request with the parts of its latency.
@@ -107,6 +109,7 @@ func Find(r *trace.Run, n int, f trace.Filter) (*Report, error) {
 		return nil, err
 	}
 	report.Traced = len(events.byID) > 0
+	report.howToTrace = model.HowToTrace(r)
 	for _, request := range report.Requests {
 		events.explain(request, m.Faults)
 		request.includeClient()

@@ -55,7 +55,8 @@ func (r *Report) WriteText(w io.Writer) error {
 		p.Line("%s had no reply.", report.Plural(r.Unanswered-r.Late, "request", "requests"))
 	}
 	if !r.Traced && len(r.Requests) > 0 {
-		p.Line("The logs have no records of actors. Run with --trace full to break down the time spent inside the nodes.")
+		p.Line("The logs have no records of actors, so the time inside the nodes is not broken down.")
+		p.Line("%s.", r.howToTrace)
 	}
 	return p.Err()
 }

@@ -2,20 +2,27 @@ package top
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 	"unicode"
 
+	"eddy/actor/node"
 	"eddy/cli/internal/terminal"
+	"eddy/internal/model"
+	"eddy/trace"
 	"eddy/workload/report"
 )
 
-// ErrNoMetrics explains an empty [History].
-var ErrNoMetrics = errors.New("the nodes have logged no metrics and no trace: " +
-	"Eddy's nodes log metrics under eddy test or with --metrics, and a simulated run needs --trace full")
+// WhyEmpty returns the lines that explain a history without metrics.
+func (h *History) WhyEmpty() []string {
+	dir := h.watcher.Dir()
+	lines := []string{"The nodes have logged no metrics and no trace.", model.HowToTrace(&trace.Run{Dir: dir}) + "."}
+	if dir == "" || model.HasMaelstromsCommandLine(dir) {
+		return append(lines, "For metrics alone, which cost less, set "+node.MetricsVariable+"=1s in the same way.")
+	}
+	return append(lines, "Under eddy test, such nodes also log metrics without a trace.")
+}
 
 // pollEvery is shorter than the interval of the metrics, so that new lines and a new window size show without a lag.
 const pollEvery = 250 * time.Millisecond
@@ -151,8 +158,9 @@ func (d *display) lines(h *History, height int) []terminal.Line {
 	case h.end == 0 && t.Running:
 		lines = append(lines, terminal.Line{Text: "Waiting for the first metrics."})
 	case h.end == 0:
-		what, remedy, _ := strings.Cut(ErrNoMetrics.Error(), ": ")
-		lines = append(lines, terminal.Line{Text: what + ":"}, terminal.Line{Text: remedy})
+		for _, text := range h.WhyEmpty() {
+			lines = append(lines, terminal.Line{Text: text})
+		}
 	}
 	for len(lines) < height-1 {
 		lines = append(lines, terminal.Line{})

@@ -81,6 +81,7 @@ type Summary struct {
 	lostBetween    map[string]int64 // like Lost, but without the messages of clients
 	effects        [][]string       // by the index of a fault
 	whyUntraced    string           // see [model.WhyUntraced]
+	howToTrace     string           // see [model.HowToTrace]
 	unserved       int              // the number of operations that got no result
 	withoutArrival int              // the number of values that reached some node in a way that was not recognised
 	imbalance      string           // describes a shard that was much busier than the others
@@ -222,6 +223,7 @@ func Summarise(r *trace.Run) (*Summary, error) {
 	}
 	s := &Summary{Untraced: r.Untraced(), Lost: make(map[string]int64), lostBetween: make(map[string]int64), Faults: m.Faults, Crashes: r.Crashes()}
 	s.whyUntraced = model.WhyUntraced(r)
+	s.howToTrace = model.HowToTrace(r)
 	if _, err := m.Requests(); err != nil { // This reads the journal, which shows whether it is sampled.
 		return nil, err
 	}

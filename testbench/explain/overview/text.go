@@ -58,10 +58,10 @@ func (s *Summary) withoutRecords(p *timeline.Printer) {
 	}
 	if s.Foreign > 0 {
 		p.Line("A record is a JSON object on one line. If these logs are compressed other than by gzip, or were")
-		p.Line("reformatted, restore them. Otherwise, enable tracing with --trace messages or --trace full.")
+		p.Line("reformatted, restore them. %s.", s.howToTrace)
 		return
 	}
-	p.Line("Nothing was traced; enable tracing with --trace messages or --trace full.")
+	p.Line("Nothing was traced. %s.", s.howToTrace)
 	p.Line("A program without a node needs zaplog.Trace, and a logger that accepts the level info.")
 }
 

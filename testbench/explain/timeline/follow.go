@@ -114,6 +114,8 @@ type Timeline struct {
 
 	inferred bool // the nodes did not trace their output, so its causes come from the times of messages
 	unlinked bool // some steps are included only because they happened while the request was open
+
+	howToTrace string // see [model.HowToTrace]
 }
 
 // stepsMax is the maximum number of steps in a timeline.
@@ -134,6 +136,7 @@ func Follow(r *trace.Run, of string) (*Timeline, error) {
 	if s == nil {
 		return nil, err
 	}
+	s.howToTrace = model.HowToTrace(r)
 	if s.inferred = r.Inferred(); len(s.Steps) > 0 {
 		s.Faults = m.Faults.During(s.Steps[0].At, s.Steps[len(s.Steps)-1].At)
 	}

@@ -76,7 +76,7 @@ func TestValueThatChangedItsTypeIsToldAsThat(t *testing.T) {
 func TestNoMatchHasAReason(t *testing.T) {
 	for filter, want := range map[trace.Filter]string{
 		{Node: "n9,n2", Event: trace.Drop}: "No record matches. The run has no node n9; it has n1, n2, n3.\n",
-		{Actor: "gossip/link/*"}:           "No record matches. The nodes recorded nothing, so there are only messages at stdin and stdout: run with --trace full.\n",
+		{Actor: "gossip/link/*"}:           "No record matches. The nodes recorded nothing, so there are only messages at stdin and stdout. If the nodes are built on Eddy, repeat the run with --trace full.\n",
 		{Between: true, From: 1e12}:        "No record matches.\n",
 		{Type: "gossip"}:                   "No record matches. The run has no message type gossip; it has ack, init, sync, init_ok, broadcast, heartbeat, broadcast_ok.\n",
 	} {

@@ -164,7 +164,7 @@ func noMatch(f trace.Filter, r *trace.Run, injected faults.List) string {
 	case allIn(f.Type, decisionTypes):
 		about := strings.TrimSuffix(" about "+strings.ReplaceAll(f.Type, ",", " or "), " about "+describe.DecisionType)
 		if r.Untraced() {
-			scope += ". " + model.WhyUntraced(r) + ": Eddy's nodes log decisions with --trace full, or with -- --log-level info"
+			scope += ". " + model.WhyUntraced(r) + ". " + model.HowToTrace(r)
 		}
 		return "No actor logged a decision" + about + " " + scope + "." + unknown(others, r)
 	case f.Event == Logged:
@@ -179,7 +179,7 @@ func noMatch(f trace.Filter, r *trace.Run, injected faults.List) string {
 	}
 	why := unknown(f, r)
 	if why == "" && r.Untraced() && f.Actor+f.Event != "" {
-		why = " " + model.WhyUntraced(r) + ", so there are only messages at stdin and stdout: run with --trace full."
+		why = " " + model.WhyUntraced(r) + ", so there are only messages at stdin and stdout. " + model.HowToTrace(r) + "."
 	}
 	return "No record matches." + why
 }

@@ -53,7 +53,7 @@ func (s *Timeline) WriteText(w io.Writer) error {
 		}
 	}
 	if s.inferred && len(s.Missing) > 0 && !s.ambiguous {
-		p.Line("If the nodes are built on Eddy, repeat the run with --trace full to see which actor had a lost value last.")
+		p.Line("%s to see which actor had a lost value last.", s.howToTrace)
 	}
 	if s.unlinked {
 		p.Line("All of the node's calls to services while the request was open are shown. Some may belong to other requests.")

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/model"
 	"eddy/internal/text/textfile"
 	"eddy/testbench/explain"
 	"eddy/testbench/show/picture"
@@ -27,7 +28,7 @@ func Of(run *trace.Run, part Span, workloads workload.Workloads) (*picture.Page,
 		return nil, err
 	}
 	if page.Events() == 0 && charts == 0 {
-		return nil, errors.New("there is nothing to draw: repeat the run with --trace messages or full")
+		return nil, errors.New("there is nothing to draw. " + model.HowToTrace(run))
 	}
 	page.Title, page.Verdict = VerdictOf(run, workloads)
 	if run.Dir != "" {
