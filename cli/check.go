@@ -179,7 +179,7 @@ func (c *checkCommand) toCheck(args []string) (workload, path string, err error)
 			return workload, filepath.Join(dir, name), nil
 		}
 	}
-	if isMaelstromRun(dir) && exists(filepath.Join(dir, stored.LogDir)) { // Other tests of Jepsen have no such directory.
+	if isMaelstromRun(dir) && exists(filepath.Join(dir, stored.LogDir)) { // Jepsen itself has no node-logs.
 		return workload, dir, nil
 	}
 	for _, binary := range []string{"test.jepsen", "jepsen.history"} {
@@ -190,8 +190,8 @@ func (c *checkCommand) toCheck(args []string) (workload, path string, err error)
 	return "", "", fmt.Errorf("check %s: no history in this directory: expected history.jsonl, history.edn or history.txt", path)
 }
 
-// workloadOf returns the workload that is recorded in a run's run.json or in Maelstrom's log. Without either, it returns
-// the name of the run's parent directory.
+// workloadOf returns the workload that is recorded in a run's run.json or in Maelstrom's log. Without either, it
+// returns the name of the run's parent directory.
 func (c *checkCommand) workloadOf(dir string) (string, error) {
 	made, known, err := stored.ReadManifest(dir)
 	if err != nil || known {

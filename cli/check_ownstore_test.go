@@ -104,7 +104,9 @@ func TestCheckNamesTheNodeThatCrashedUnderMaelstrom(t *testing.T) {
 	before := filesBelow(t, store)
 
 	for _, args := range [][]string{
-		{"check", filepath.Join(store, "latest")}, {"check", dir}, {"check", "g-counter", filepath.Join(dir, "history.edn")},
+		{"check", filepath.Join(store, "latest")},
+		{"check", dir},
+		{"check", "g-counter", filepath.Join(dir, "history.edn")},
 	} {
 		expectOutput(t, args, 1, "INVALID: 1 node exited",
 			"n1 exit: exited during the run with exit status 2 (panic: no slot for this node, at main.go:21)",
@@ -242,8 +244,9 @@ func TestCheckCountsTheProblemsOfEddysOwnRun(t *testing.T) {
 	t.Run("metrics and cause", func(t *testing.T) {
 		t.Parallel()
 		store := t.TempDir()
-		const sim = "sim broadcast --node-count 3 --time-limit 3 --p-loss 0.5 --seed 1 --quiet --no-actor-checks --store "
-		expectOutput(t, append(strings.Fields(sim+store), "--", "--strategy", "flood", "--ack", "none"), 1)
+		const sim = "sim broadcast --node-count 3 --time-limit 3 --p-loss 0.5 --seed 1 --quiet --no-actor-checks"
+		args := append(strings.Fields(sim), "--store", store, "--", "--strategy", "flood", "--ack", "none")
+		expectOutput(t, args, 1)
 		expectOutput(t, []string{"check", filepath.Join(store, "latest")}, 1, "messages per op", "What went wrong first")
 	})
 }
@@ -252,7 +255,8 @@ func TestOtherCommandsNameTheNodeThatCrashedUnderMaelstrom(t *testing.T) {
 	t.Parallel()
 	store, dir := crashedStore(t)
 	expectOutput(t, []string{"runs", "--store", store}, 0, "not judged: n1 crashed")
-	expectOutput(t, []string{"runs", "--store", store, "--json", "-"}, 0, `"verdict": "not judged"`, `"reason": "n1 crashed"`)
+	expectOutput(t, []string{"runs", "--store", store, "--json", "-"}, 0,
+		`"verdict": "not judged"`, `"reason": "n1 crashed"`)
 
 	fetch := browse(t, store)
 	status, text := fetch("/")

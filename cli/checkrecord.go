@@ -86,7 +86,9 @@ func (r *runRecord) addTo(results *checker.Results, strict bool) {
 	if results.Valid == checker.Valid {
 		results.Doubt = r.doubt
 	}
-	if r.results.Cause != "" && report.Reasons(*results) == report.Reasons(r.results) { // Other flags find other failures.
+
+	// With other flags, a check may find another failure than the one that the cause explains.
+	if r.results.Cause != "" && report.Reasons(*results) == report.Reasons(r.results) {
 		results.Cause = r.results.Cause
 	}
 }

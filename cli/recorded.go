@@ -90,8 +90,9 @@ func recordingsOfMaelstrom(run string) ([]runner.Recording, error) {
 		}
 	}
 	if dir == "" {
-		return nil, fmt.Errorf("%s has no recordings. If the nodes run the command serve, add --record with an absolute "+
-			`directory to their arguments, as in maelstrom test … -- serve broadcast --record "$PWD/recordings". `+
+		return nil, fmt.Errorf("%s has no recordings. If the nodes run the command serve, add --record "+
+			"with an absolute directory to their arguments, as in "+
+			`maelstrom test … -- serve broadcast --record "$PWD/recordings". `+
 			"Other nodes that call node.Run are recorded by eddy test", run)
 	}
 	first, last := jepsenlog.Span(run)

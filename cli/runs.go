@@ -107,7 +107,8 @@ func listRuns(to io.Writer, store string, all []stored.Entry) error {
 			flags = stored.RunFile + " is missing: the flags are unknown"
 		}
 		table = append(table, []string{
-			r.Name, verdictOf(r), r.Figure(stored.Operations), r.Figure(stored.MessagesPerOp), r.Figure(stored.StableMedianMs), r.Figure(stored.StableMaxMs),
+			r.Name, verdictOf(r), r.Figure(stored.Operations), r.Figure(stored.MessagesPerOp),
+			r.Figure(stored.StableMedianMs), r.Figure(stored.StableMaxMs),
 			r.Figure(stored.RequestMedianMs), r.Figure(stored.RequestP99Ms), flags,
 		})
 	}

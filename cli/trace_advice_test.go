@@ -51,6 +51,6 @@ func TestAdviceWorksUnderTheLinkNamedMaelstrom(t *testing.T) {
 
 	expect("mkdir bin && ln -s '../my tools/eddy' bin/eddy && ln -s 'my tools/eddy' maelstrom && echo linked", "linked")
 	expect(test+"; "+eddy+"top; "+eddy+"replay", "EDDY_TRACE=full in front", `--record "$PWD/recordings"`)
-	expect("EDDY_TRACE=full "+test+` --record "$PWD/recordings" >/dev/null 2>&1; `+eddy+"trace --actor echo; "+eddy+"replay",
-		"echo  waited", "IDENTICAL")
+	expect("EDDY_TRACE=full "+test+` --record "$PWD/recordings"`, "Everything looks good")
+	expect(eddy+"trace --actor echo; "+eddy+"replay", "echo  waited", "IDENTICAL")
 }

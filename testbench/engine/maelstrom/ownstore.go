@@ -68,8 +68,9 @@ func Check(dir string, run testbench.Run, options testbench.Options, meta report
 	}
 	out.Results.Net = cmp.Or(theirs.Net, out.Results.Net)
 	if theirs.Workload != nil && theirs.Valid != out.Results.Valid {
-		out.Meta.Warnings = append(out.Meta.Warnings, fmt.Sprintf("Maelstrom's own verdict, with the options of the run, "+
-			"is %v. docs/verdicts.md lists the differences between the checkers.", theirs.Valid))
+		const warning = "Maelstrom's own verdict, with the options of the run, is %v. " +
+			"docs/verdicts.md lists the differences between the checkers."
+		out.Meta.Warnings = append(out.Meta.Warnings, fmt.Sprintf(warning, theirs.Valid))
 	}
 	return out
 }
