@@ -12,8 +12,10 @@ import (
 	"eddy/cli/internal/command"
 	"eddy/cli/progress"
 	"eddy/internal/model"
+	"eddy/internal/text/jepsenlog"
 	"eddy/testbench/explain/timeline"
 	"eddy/trace"
+	"eddy/workload/report"
 )
 
 // abandonedAfter is how long all files of a run must stay unchanged before --tail assumes that its command was killed.
@@ -64,6 +66,8 @@ func awaitFailure(ctx context.Context, dir string) (reason error) {
 	for path := filepath.Join(dir, command.ErrorFile); reason == nil; {
 		if _, err := os.Stat(path); err == nil {
 			reason = fmt.Errorf("it could not run; see %s", path)
+		} else if exit := jepsenlog.LoggedExit(dir); exit != nil {
+			reason = fmt.Errorf("%s crashed with %s; eddy check gives the reason", report.OneLine(exit.Node), exit.Status)
 		} else if !changedSince(dir, time.Now().Add(-abandonedAfter)) {
 			reason = fmt.Errorf("it seems to have stopped, because none of its files has changed for %.0f minutes", abandonedAfter.Minutes())
 		}
