@@ -282,6 +282,9 @@ func (c *Conductor) Run() Run {
 	} else if !c.interrupted {
 		run.Unanswered, run.Stall = c.cluster.Unanswered.Finding(silent), c.progress.stall()
 		run.Hang.Nodes, run.Hang.First = c.cluster.Unanswered.Nodes(), c.cluster.Unanswered.FirstTimeout()
+		if !c.Probing() { // Otherwise the check for progress has decided.
+			run.Warnings = append(run.Warnings, c.cluster.Undecided(silent)...)
+		}
 	}
 	if c.interrupted {
 		run.Warnings = append(run.Warnings, fmt.Sprintf("The run was interrupted after %v with operations still pending, so some values may appear to be lost.", report.Brief(run.Elapsed)))

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
+	"eddy/internal/faults"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster/nemesis"
 	"eddy/testbench/cluster/network"
@@ -26,31 +28,35 @@ const silenceMin = 10 * time.Second
 // was waiting. With --p-loss, no request counts.
 //
 // After a fault, a node may need time to recover. Its silence is therefore reported only once a request has timed out
-// after that time. This may be a retry of the progress check, which follows the operations.
+// after that time. This may be a retry of the progress check, which follows the operations. A node that serves a
+// request has recovered, so that time excuses none of the requests that it gets afterwards.
 type SilenceDetector struct {
 	clock   network.Clock
 	Timeout time.Duration // client timeout
 	lossy   bool          // whether any message may be lost
 
-	active    map[string]bool // active faults, and restarts in progress
-	calmSince time.Duration   // when the last fault or stall ended
-	recovered time.Duration   // when the nodes have had time to recover from the last fault
-	lastReply time.Duration   // when any node last replied to a client
-	mute      bool            // whether every node is unable to reply
+	active     map[string]bool // active faults, and restarts in progress
+	calmSince  time.Duration   // when the last fault or stall ended
+	faultEnded time.Duration   // when the last fault ended
+	recovered  time.Duration   // when the nodes have had time to recover from the last fault
+	lastReply  time.Duration   // when any node last replied to a client
+	mute       bool            // whether every node is unable to reply
 }
 
 // unanswered summarises the requests that have timed out since the last reply that
 // counts for a node; see [Cluster.creditReply].
 type unanswered struct {
-	requests    int
-	firstType   string        // type of the first request, if it is known
-	types       []string      // the types of all these requests
-	firstNumber int           // see [Client.number]
-	calm        bool          // whether no fault was active during the latest request
-	since, last time.Duration // when the first was sent, and when the latest timed out
-	replied     time.Duration // when that reply was sent
-	recovered   time.Duration // when a node that has not replied since its restart has had time to recover
-	confirmed   bool          // whether the silence is too long to be the recovery from a fault
+	requests     int
+	firstType    string        // type of the first request, if it is known
+	types        []string      // the types of all these requests
+	firstNumber  int           // see [Client.number]
+	calm         bool          // whether no fault was active during the latest request
+	since, last  time.Duration // when the first was sent, and when the latest timed out
+	replied      time.Duration // when that reply was sent
+	recovered    time.Duration // when a node that has not replied since its restart has had time to recover
+	confirmed    bool          // whether the silence is too long to be the recovery from a fault
+	excused      int           // how many of the requests were sent after a fault, while the node could be recovering
+	firstExcused time.Duration // when the first of those was sent
 }
 
 func (s *SilenceDetector) FaultChanged(f string, now time.Duration) {
@@ -87,7 +93,23 @@ func (s *SilenceDetector) end(fault string, now time.Duration) {
 }
 
 // allowRecovery gives the nodes time to recover from a fault that has just ended, or from the loss of a node.
-func (s *SilenceDetector) allowRecovery(now time.Duration) { s.recovered = now + s.limit() }
+func (s *SilenceDetector) allowRecovery(now time.Duration) {
+	s.faultEnded = now
+	s.recovered = now + s.limit()
+}
+
+// served records that n has served a request, as opposed to rejecting it or failing.
+func (s *SilenceDetector) served(n *Node) {
+	if n.resumed <= s.faultEnded {
+		n.resumed = s.clock.Now()
+	}
+}
+
+// wasRecovering reports whether n may have been recovering from a fault when it got a request that has just timed out.
+func (s *SilenceDetector) wasRecovering(n *Node, sent time.Duration) bool {
+	hadResumed := n.resumed > s.faultEnded && n.resumed <= sent
+	return s.clock.Now() < s.recovered && !hadResumed
+}
 
 // limit returns the longest silence that is tolerated; see [silenceMin].
 func (s *SilenceDetector) limit() time.Duration { return max(silenceMin, 2*s.Timeout) }
@@ -115,10 +137,26 @@ func (c *Cluster) creditReply(sender *Node, client string, r *workload.Reply) {
 		cl.open = slices.DeleteFunc(cl.open, func(id int64) bool { return id == r.InReplyTo })
 		c.Unanswered.answered(cl, r.InReplyTo)
 		n.answered(cl, r, c.clock.Now())
+		if isServed(r) {
+			c.Silence.served(n)
+		}
 	}
 	if n != nil {
 		c.Silence.replied(n)
 	}
+}
+
+// firstDataError is the lowest of Maelstrom's error codes that follow from the data, such as a missing key. The lower
+// ones mean that a node could not serve the request.
+const firstDataError = 20
+
+// isServed reports whether a reply is the result of its request.
+func isServed(r *workload.Reply) bool {
+	if r.Type != "error" {
+		return true
+	}
+	code, _ := strconv.Atoi(string(workload.ParseError(*r).Code)) // A malformed code is 0.
+	return code >= firstDataError
 }
 
 // replied ends the silence of a node.
@@ -285,6 +323,30 @@ func (c *Cluster) AddSilences(allSilent bool) map[*Node]bool {
 		}
 	}
 	return silent
+}
+
+// Undecided returns a warning about the nodes that have not replied since a fault, if the run has ended before their
+// time to recover did. It leaves out the nodes that have a finding, such as the silent ones.
+func (c *Cluster) Undecided(silent map[*Node]bool) (warnings []string) {
+	var nodes []string
+	requests, first := 0, faults.Forever
+	reported := c.Unanswered.Nodes()
+	for _, n := range c.Nodes {
+		u := &n.unanswered
+		if u.excused == 0 || silent[n] || slices.Contains(reported, n.ID) || n.State != NodeUp || n.Mute() {
+			continue
+		}
+		nodes = append(nodes, n.ID)
+		requests += u.excused
+		first = min(first, u.firstExcused)
+	}
+	if len(nodes) == 0 {
+		return nil
+	}
+
+	return []string{fmt.Sprintf("From %.3f s on, %s to %s went unanswered although no fault was active, and no reply came after "+
+		"the last timeout. A node has %v to recover from a fault, so the run ended too early to decide. Try a longer --time-limit.",
+		first.Seconds(), report.Plural(requests, "request", "requests"), faults.Names(nodes), c.Silence.limit())}
 }
 
 func (s *SilenceDetector) Warning(limit time.Duration) string {

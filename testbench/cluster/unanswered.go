@@ -29,22 +29,35 @@ type unansweredRequest struct {
 	sent time.Duration
 }
 
-// TimedOut records that the client's last request to n, of type f, timed out. After a fault, nodes get the time to
-// recover; see [silenceMin].
+// TimedOut records that the client's last request to n, of type f, timed out. After a fault, a node gets one client
+// timeout to recover, and more until it serves a request; see [silenceMin].
 func (u *unansweredRequests) TimedOut(n *Node, cl *Client, f string) {
 	if n.unanswered.requests == 0 || cl.number < n.unanswered.firstNumber { // Equal deadlines expire in any order.
-		n.unanswered.firstType, n.unanswered.firstNumber = f, cl.number
+		n.unanswered.firstType = f
+		n.unanswered.firstNumber = cl.number
 	}
 	if !slices.Contains(n.unanswered.types, f) {
 		n.unanswered.types = append(n.unanswered.types, f)
 	}
+
 	s := u.silence
 	sent := s.clock.Now() - s.Timeout
 	n.ignored(f, sent)
-	calm := s.Calm(sent-s.Timeout) || s.calmSince == 0 && s.Calm(sent)
-	if !calm || s.clock.Now() < s.recovered || n.State != NodeUp || n.Paused || n.exited || n.output.ignoring {
+	if !s.Calm(sent) || n.State != NodeUp || n.Paused || n.Mute() {
 		return
 	}
+
+	if s.wasRecovering(n, sent) {
+		if n.unanswered.excused == 0 {
+			n.unanswered.firstExcused = sent
+		}
+		n.unanswered.excused++
+		return
+	}
+	if s.calmSince > 0 && !s.Calm(sent-s.Timeout) {
+		return
+	}
+
 	if u.all == nil {
 		u.all = make(map[requestID]unansweredRequest)
 	}

@@ -42,7 +42,9 @@ func addMistakes(run *testbench.Run, o *testbench.Options, store string) *checke
 	case err != nil:
 		run.Warnings = append(run.Warnings, "The replies could not be checked: "+err.Error()+".")
 	default:
-		run.Unanswered = c.Unanswered.Finding(c.AddSilences(false))
+		silent := c.AddSilences(false)
+		run.Warnings = append(run.Warnings, c.Undecided(silent)...)
+		run.Unanswered = c.Unanswered.Finding(silent)
 		run.Hang.Nodes, run.Hang.First = c.Unanswered.Nodes(), c.Unanswered.FirstTimeout()
 	}
 	run.Problems, run.Warnings = c.Findings.Problems(false), append(run.Warnings, c.Findings.Warnings()...)
