@@ -11,6 +11,7 @@ import (
 	"eddy/cli/internal/scratch"
 	"eddy/cli/program"
 	"eddy/internal/model"
+	"eddy/internal/text/crash"
 	"eddy/internal/text/jepsenlog"
 	"eddy/testbench"
 	"eddy/testbench/engine/maelstrom"
@@ -95,7 +96,9 @@ func withEddyFiles(p *program.Program, dir string) (files string, remove func(),
 		}
 		lines := strings.SplitN(out.Err.Error(), "\n", 3) // The rest may be a node's stack trace.
 		reason := lines[0]
-		if len(lines) > 1 {
+		if exit := jepsenlog.LoggedExit(resolved); exit != nil && len(lines) > 1 {
+			reason += " " + crash.Reason(crash.Condense(exit.Stderr))
+		} else if len(lines) > 1 {
 			reason += " " + strings.TrimSpace(lines[1])
 		}
 		command.Warn([]string{fmt.Sprintf("%s has no verdict: %s.", dir, report.OneLine(reason))})

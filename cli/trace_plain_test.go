@@ -205,7 +205,7 @@ func TestGrepAndLevelSelectLines(t *testing.T) {
 	}
 
 	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --level fatal", dir), `^No log line in this run has the level fatal`)
-	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --grep 0.001", dir), `^No line in this run matches`)
+	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --grep 0.001", dir), `^No line in this run matches.*the table logs`)
 	eddytest.ExpectMatches(t, eddytest.Stderr(t, "trace", "--level=warn", "--json", dir), `Skipped 2 lines of plain text`)
 }
 
@@ -315,4 +315,14 @@ func TestReplayKeepsOnlyTheCausesThatItDoesNotRenumber(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestSummaryGroupsSimilarErrorsAndKeepsTheCommonestWarning(t *testing.T) {
+	t.Parallel()
+	lines := []string{"WARNING:root:retry 1", "WARNING:root:retry 2"}
+	for i := range 6 {
+		lines = append(lines, fmt.Sprintf(`{"level":"error","time":5,"msg":"stored %d"}`, i), fmt.Sprintf("ERROR:root:kind %c", 'a'+i))
+	}
+	eddytest.ExpectMatches(t, eddytest.Output(t, "trace", runWithLines(t, lines...)),
+		`2 warnings and 12 errors: error: stored 0 \(6 times.* warn: retry 1 \((2 times|twice).* and 2 other messages`)
 }

@@ -155,7 +155,7 @@ func (l *logReader) noteRepeat(e *Record) {
 		return
 	}
 	if repeated, found := plaintext.RepeatIn([]byte(e.Kind)); found {
-		e.Log.Repeats = true
+		e.Log.Repeats = e.Log.Level < logline.Warn
 		l.placer.add(repeated)
 	}
 }

@@ -11,10 +11,10 @@ import (
 	"eddy/trace/internal/position"
 )
 
-// placer gives the lines of one log their times, and their ranks among the node's messages. It has three sources, any of
-// which may be missing: the time in the line, the time that the test bench has noted, and the messages that the log
-// repeats. Only the simulator's notes are exact. With processes, the test bench reads the log and the output from
-// separate pipes, so the repeated messages correct its times.
+// placer gives the lines of one log their times, and their ranks among the node's messages. It has four sources, any of
+// which may be missing: the time in the line, the time that the test bench has noted, the messages that the log repeats,
+// and the stamped lines. Only the simulator's notes are exact. With processes, the test bench reads the log and the
+// output from separate pipes, so the last two sources correct its times.
 type placer struct {
 	path    string
 	node    string
@@ -23,6 +23,7 @@ type placer struct {
 	journal *crossings    // nil if the repeated messages are not used
 	from    logline.Level // they are not used for the lines below this level
 
+	stamps  stamps // nil until they are needed
 	tracker position.Tracker
 	seen    [2]bool  // by direction, whether the log has repeated a message so far
 	repeats *[2]bool // by direction, whether the start of the log repeats messages; nil until it is needed
@@ -65,6 +66,7 @@ func (p *placer) placePlain(e *Record) {
 	bounds, found := p.bounds(e)
 	switch {
 	case !found:
+		p.moveBetweenStamps(e)
 	case known:
 		e.At = max(e.At, bounds.After.At)
 		moveBetween(e, bounds)
@@ -87,7 +89,7 @@ func (p *placer) placeTimed(e *Record, isStamped bool) {
 	case known && written.At == e.At:
 		e.Log.Rank = written.Rank
 	case isExact:
-	case known && written.Rank > 0 && (written.At-e.At).Abs() <= shiftMax:
+	case known && written.Rank > 0: // The node's own clock may be skewed.
 		e.At = written.At
 		e.Log.Rank = written.Rank
 	case known && written.At > e.At:
@@ -97,6 +99,8 @@ func (p *placer) placeTimed(e *Record, isStamped bool) {
 	if !isExact && e.Log.Rank == 0 && e.Log.IsListed() {
 		if bounds, found := p.bounds(e); found {
 			moveBetween(e, bounds)
+		} else {
+			p.moveBetweenStamps(e)
 		}
 	}
 	e.Time += int64(e.At - stated)
@@ -126,6 +130,30 @@ func moveBetween(e *Record, b position.Bounds) {
 		}
 	default:
 		e.Log.Rank = 1
+	}
+}
+
+// moveBetweenStamps keeps a line between the stamped lines around it. A line without a time gets one only within a
+// handler, because otherwise any number of messages may lie between the two.
+func (p *placer) moveBetweenStamps(e *Record) {
+	if p.journal == nil || !p.traced || e.Log.Level < p.from {
+		return
+	}
+	if p.stamps == nil {
+		p.stamps = p.journal.run.stampsOf(p.path)
+	}
+
+	before, after := p.stamps.around(e.Log.Number)
+	switch {
+	case e.Log.Timing == logline.Untimed:
+		if before != nil && after != nil && before.handler != 0 && before.handler == after.handler {
+			e.At = before.at
+			e.Log.Timing = logline.Inferred
+		}
+	case before != nil && e.At < before.at && before.at-e.At <= shiftMax:
+		e.At = before.at
+	case after != nil && e.At > after.at && e.At-after.at <= shiftMax:
+		e.At = after.at
 	}
 }
 

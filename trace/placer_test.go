@@ -111,3 +111,49 @@ func TestRepeatedMessagesPlaceTheOtherLines(t *testing.T) {
 		}
 	}
 }
+
+func TestStampedLinesBoundTheOthers(t *testing.T) {
+	stamped := func(text string, ms int64, cause string) string {
+		return string(logline.AppendStamped(nil, logline.Stamp{Time: 1e9 + ms*1e6, Actor: "a", Cause: cause}, text))
+	}
+	log := strings.Join([]string{
+		"starting",
+		`{"time":1000000000,"event":"receive","node":"n0","actor":"stdin","type":"init","src":"c0"}`,
+		stamped("a", 10, "c1/1"), "within", stamped("b", 11, "c1/1"),
+		"between",
+		stamped("c", 500, "c1/2"), `{"level":"info","time":"1970-01-01T00:00:01Z","msg":"rounded"}`,
+	}, "\n")
+	run := tracetest.RunOf(t, map[string]string{"n0": log + "\n"}, "\n")
+
+	times := logtimes.NewWriter(run.Dir, "n0", nil)
+	times.Add(1, logtimes.Written{At: 19 * time.Millisecond}) // The test bench has read the first line late.
+	times.Flush()
+
+	var got []string
+	err := run.MergedWithAllLines(func(e *trace.Record) error {
+		if e.Log.IsListed() {
+			got = append(got, fmt.Sprint(e.Kind, "@", e.At.Milliseconds()))
+		}
+		return nil
+	})
+	want := strings.Fields("starting@10 a@10 within@10 b@11 c@500 rounded@500 between@0")
+	if err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %v, %v; want %v", got, err, want)
+	}
+}
+
+func TestTheSimulatorsTimeReplacesThatOfASkewedClock(t *testing.T) {
+	run := tracetest.RunOf(t, map[string]string{"n0": `{"level":"warn","time":5,"msg":"slow"}` + "\n"}, "\n")
+	times := logtimes.NewWriter(run.Dir, "n0", nil)
+	times.Add(1, logtimes.Written{At: time.Minute, Rank: 1})
+	times.Flush()
+
+	var got time.Duration
+	err := run.MergedWithLogLines(func(e *trace.Record) error {
+		got = e.At
+		return nil
+	})
+	if err != nil || got != time.Minute {
+		t.Errorf("got %v, %v; want the time of the simulator", got, err)
+	}
+}

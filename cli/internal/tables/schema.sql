@@ -56,10 +56,10 @@ create table records (
 
 -- One row for each line of a node's log that is not a record of a trace.
 create table logs (
-  t real,         -- null for plain text under Maelstrom
+  t real,         -- null if it is neither known nor inferred
   node text,
   line int,       -- its number in node-logs/NODE.log
-  level text collate nocase,  -- null for plain text
+  level text collate nocase,  -- null unless the line states one
   text text       -- the whole line
 );
 

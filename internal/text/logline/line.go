@@ -53,7 +53,7 @@ type Timing uint8
 // The sources of a time.
 const (
 	Recorded Timing = iota // by the line itself or by the test bench
-	Inferred               // it is the time of the last message that the log has repeated
+	Inferred               // it is the time of the last message that the log has repeated, or of the last stamped line
 	Untimed
 )
 

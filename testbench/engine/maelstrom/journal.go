@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strconv"
 	"time"
 
 	"eddy/actor/node/wire"
@@ -112,6 +113,7 @@ func (j *journal) latestStart(h history.History) time.Duration {
 type journal struct {
 	firstRequest time.Duration              // when the first operation was sent to a node
 	requests     map[string][]time.Duration // send times of the clients' requests, by type
+	lastIDs      map[string]int64           // the msg_id of each client's last request
 	unread       map[int64]time.Duration    // send times of messages between nodes that were not received, by message ID
 	longest      time.Duration              // longest delivery time of a message between nodes
 	end          time.Duration
@@ -120,7 +122,9 @@ type journal struct {
 
 func (j *journal) survey(e *journalEvent) error {
 	if j.unread == nil {
-		j.unread, j.requests = make(map[int64]time.Duration), make(map[string][]time.Duration)
+		j.unread = make(map[int64]time.Duration)
+		j.requests = make(map[string][]time.Duration)
+		j.lastIDs = make(map[string]int64)
 	}
 	j.end = max(j.end, e.at)
 	j.counts.add(e)
@@ -128,8 +132,7 @@ func (j *journal) survey(e *journalEvent) error {
 	switch sent, open := j.unread[m.ID]; {
 	case m.InvolvesClient():
 		if !e.received && wire.IsClient(m.Src) && !isSetup(m.Body) {
-			typ := workload.ParseReply(m.Body).Type
-			j.firstRequest, j.requests[typ] = cmp.Or(j.firstRequest, e.at), append(j.requests[typ], e.at)
+			j.addRequest(e)
 		}
 	case !e.received:
 		j.unread[m.ID] = e.at
@@ -138,6 +141,21 @@ func (j *journal) survey(e *journalEvent) error {
 		delete(j.unread, m.ID)
 	}
 	return nil
+}
+
+// addRequest counts a client's request, unless a node has only forwarded it in the client's name. The client itself uses
+// each msg_id once, in ascending order.
+func (j *journal) addRequest(e *journalEvent) {
+	request := workload.ParseReply(e.message.Body)
+	if id, err := strconv.ParseInt(string(request.MsgID), 10, 64); err == nil {
+		if last, known := j.lastIDs[e.message.Src]; known && id <= last {
+			return
+		}
+		j.lastIDs[e.message.Src] = id
+	}
+
+	j.firstRequest = cmp.Or(j.firstRequest, e.at)
+	j.requests[request.Type] = append(j.requests[request.Type], e.at)
 }
 
 func (j *journal) isLost(e *journalEvent) bool {

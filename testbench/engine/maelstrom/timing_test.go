@@ -129,3 +129,23 @@ func TestLaterOperationsDoNotCountAgainstTheLimitOfEarlierMessages(t *testing.T)
 		t.Errorf("%d bytes of history and %d of messages: %s", len(ops), len(messages), warning)
 	}
 }
+
+func TestForwardedRequestsDoNotShiftTheJournal(t *testing.T) {
+	const start = time.Hour
+	var h history.History
+	var j journal
+	for id := 1; id <= 3; id++ {
+		invoked := time.Duration(id) * time.Second
+		h = append(h, history.Op{Type: history.Invoke, F: "read", Time: invoked})
+		for _, dest := range []string{"n1", "n0"} { // n1 forwards the request to the leader.
+			request := network.Message{Src: "c1", Dest: dest, Body: fmt.Appendf(nil, `{"type":"read","msg_id":%d}`, id)}
+			if err := j.survey(&journalEvent{at: start + invoked, message: request}); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+
+	if got := j.latestStart(h); got != start {
+		t.Errorf("the latest start is %v from the true one", got-start)
+	}
+}

@@ -75,14 +75,19 @@ func (c *logCounter) add(e *trace.Record) {
 	}
 
 	l.Count++
-	if i, found := slices.BinarySearchFunc(l.Nodes, e.Node, trace.CompareNames); !found {
-		l.Nodes = slices.Insert(l.Nodes, i, e.Node)
+	l.addLine(e.Node, e.At, e.Log.Timing, text)
+}
+
+// addLine notes the node of a line, and its time and text if it is the earliest.
+func (l *logged) addLine(node string, at time.Duration, timing logline.Timing, text string) {
+	if i, found := slices.BinarySearchFunc(l.Nodes, node, trace.CompareNames); !found {
+		l.Nodes = slices.Insert(l.Nodes, i, node)
 	}
 
-	isFirst := l.timing == logline.Untimed || e.At < l.First
-	if isFirst && e.Log.Timing != logline.Untimed {
-		l.First = e.At
-		l.timing = e.Log.Timing
+	isFirst := l.timing == logline.Untimed || at < l.First
+	if isFirst && timing != logline.Untimed {
+		l.First = at
+		l.timing = timing
 		l.text = text
 	}
 }
@@ -115,34 +120,64 @@ func (c *logCounter) summary(traced bool) (all []logged) {
 	return all
 }
 
-// loggedLines writes the number of warnings and errors, and the most frequent ones. Errors come first, so that no number
+// warningsShownMin is the number of kinds of warning that the summary shows, however many errors there are.
+const warningsShownMin = 2
+
+// loggedLines writes the number of warnings and errors, and the most frequent kinds. Errors come first, so that no number
 // of warnings hides them.
 func (s *Summary) loggedLines(p *timeline.Printer) {
 	if len(s.Logged) == 0 {
 		return
 	}
 
-	warnings, errors := 0, 0
-	for _, l := range s.Logged {
-		if l.severity == logline.Warn {
-			warnings += l.Count
-		} else {
-			errors += l.Count
-		}
+	kinds := byKind(s.Logged)
+	firstWarning := slices.IndexFunc(kinds, func(l *logged) bool { return l.severity == logline.Warn })
+	if firstWarning < 0 {
+		firstWarning = len(kinds)
 	}
-	p.Line("  the logs have %s and %s:", report.Plural(warnings, "warning", "warnings"), report.Plural(errors, "error", "errors"))
+	errors, warnings := kinds[:firstWarning], kinds[firstWarning:]
+	p.Line("  the logs have %s and %s:", report.Plural(total(warnings), "warning", "warnings"), report.Plural(total(errors), "error", "errors"))
 
-	ranked := slices.Clone(s.Logged)
-	slices.SortStableFunc(ranked, func(a, b logged) int { return cmp.Compare(b.severity, a.severity) })
-	for _, l := range ranked[:min(len(ranked), standOut)] {
+	errors = errors[:min(len(errors), standOut)]
+	warnings = warnings[:min(len(warnings), max(standOut-len(errors), warningsShownMin))]
+	for _, l := range slices.Concat(errors, warnings) {
 		text := report.NodeLine(strings.ToValidUTF8(l.text, "\uFFFD"), false)
 		p.Line("    %s: %s (%s on %s%s)", l.Level, report.ClipRunes(text, 120), times(int64(l.Count)), faults.Names(l.Nodes), l.since())
 	}
 
-	if more := len(ranked) - standOut; more > 0 {
+	if more := len(kinds) - len(errors) - len(warnings); more > 0 {
 		p.Line("    and %s", report.Plural(more, "other message", "other messages"))
 	}
 	p.Line("    --level warn lists the lines.")
+}
+
+// byKind combines the counts of similar messages; see [kindOf]. It orders them by level, and then by frequency.
+func byKind(all []logged) (kinds []*logged) {
+	known := make(map[[2]string]*logged)
+	for _, l := range all {
+		key := [2]string{l.Level, kindOf(l.text[:min(len(l.text), kindBytesMax)])}
+		kind := known[key]
+		if kind == nil {
+			kind = &logged{Level: l.Level, severity: l.severity, text: l.text, timing: logline.Untimed}
+			known[key] = kind
+			kinds = append(kinds, kind)
+		}
+
+		kind.Count += l.Count
+		for _, node := range l.Nodes {
+			kind.addLine(node, l.First, l.timing, l.text)
+		}
+	}
+
+	slices.SortStableFunc(kinds, func(a, b *logged) int { return cmp.Or(cmp.Compare(b.severity, a.severity), b.Count-a.Count) })
+	return kinds
+}
+
+func total(kinds []*logged) (lines int) {
+	for _, l := range kinds {
+		lines += l.Count
+	}
+	return lines
 }
 
 // since returns a clause with the time of the first line, or "" if that is unknown.

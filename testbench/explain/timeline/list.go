@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"eddy/actor/node/wire"
 	"eddy/internal/actorkit/describe"
 	"eddy/internal/faults"
 	"eddy/internal/model"
@@ -307,7 +309,8 @@ func noMatch(f trace.Filter, r *trace.Run, injected faults.List) string {
 		return "No log line " + scope + " has the level " + logline.ParseLevel(f.Level).String() + " or above" + andPattern(f) +
 			". A line has a level only if its logger states one; --grep also finds the others." + unknown(f, r)
 	case f.Pattern != nil:
-		return "No line " + scope + " matches the pattern." + unknown(f, r)
+		return "No line " + scope + " matches the pattern as it is listed. Stack traces and lines that only repeat a message are " +
+			"not listed; the table logs of --sql has every line as it was written." + unknown(f, r)
 	case allIn(f.Type, decisionTypes):
 		about := strings.TrimSuffix(" about "+strings.ReplaceAll(f.Type, ",", " or "), " about "+describe.DecisionType)
 		if r.Untraced() {
@@ -351,6 +354,11 @@ func unknown(f trace.Filter, r *trace.Run) string {
 		return nil
 	}); err != nil {
 		return ""
+	}
+	for _, path := range r.Logs { // A node may have exited before its first message.
+		if node, isLog := strings.CutSuffix(filepath.Base(path), ".log"); isLog && wire.IsNode(node) && r.Dir != "" {
+			nodes[node] = true
+		}
 	}
 	delete(types, "")
 	named := slices.DeleteFunc(strings.Split(f.Type, ","), func(name string) bool {

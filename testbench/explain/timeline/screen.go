@@ -184,6 +184,9 @@ func (s *Timeline) writeSteps(p *Printer) {
 	switch {
 	case len(s.Steps)+len(s.plain) == 0 && !s.filter.Any():
 		p.Line("No record matches the filter.")
+		if searches(s.filter) {
+			p.Line("--follow has only the log lines whose cause a full trace has recorded. Without it, all lines are searched.")
+		}
 	case !complete:
 		p.Line("This is an excerpt of %s: --list 0 shows all, and --node, --type and --between select some.", report.Plural(len(s.Steps)+len(s.plain), "record", "records"))
 	}

@@ -33,7 +33,12 @@ func (c *Classifier) Classify(line *logline.Line, following []byte) (repeated Re
 		return c.partial.add(text, following)
 	}
 	if repeated, found := RepeatIn(text); found {
-		line.Repeats = true
+		if level, message := LevelOf(text); level >= logline.Warn { // The program has more to say than the message.
+			line.Level = level
+			line.Message = message
+		} else {
+			line.Repeats = true
+		}
 		return repeated, true
 	}
 

@@ -55,6 +55,7 @@ func TestOnlyLinesThatRepeatAMessageAreOmitted(t *testing.T) {
 + }
 + Received
 + {'values': 3}
++ ERROR:root:Received {"src":"c1","dest":"n0","body":{"type":"read"}}
 + Received 3 values
 + Received {1 2}
 + Handling (msg 3)
