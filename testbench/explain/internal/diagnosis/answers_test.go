@@ -425,3 +425,19 @@ func TestFailureWithoutACauseIsRepeatedWithoutPauses(t *testing.T) {
 		}
 	}
 }
+
+func TestAKillAfterTheQuotedOperationsIsNotNamed(t *testing.T) {
+	var h history.History
+	generate := func(process int, at time.Duration) checker.Event {
+		h = append(h, history.Op{Index: len(h), Type: history.Invoke, Process: process, F: "generate", Time: at})
+		h = append(h, history.Op{Index: len(h), Type: history.OK, Process: process, F: "generate", Time: at, Value: json.RawMessage(`1`)})
+		return *checker.EventOf(h[len(h)-1])
+	}
+
+	first, second := generate(0, time.Millisecond), generate(1, 2*time.Millisecond)
+	h = append(h, history.Op{Index: len(h), Type: history.Info, Process: history.Nemesis, F: "kill", Value: json.RawMessage(`{"n1":"killed"}`), Time: time.Second})
+	third := generate(1, 2*time.Second)
+
+	w := checker.Witness{Kind: checker.Duplicated, Value: json.RawMessage(`1`), Events: []checker.Event{first, second, third}}
+	explained(t, outcomeOf(t, checker.Results{Witnesses: []checker.Witness{w}}, h)).omits("kill")
+}

@@ -23,13 +23,14 @@ import (
 // diagnosis holds the state of the search for the cause of one failure.
 type diagnosis struct {
 	*claim.Checker
-	model    *model.Run
-	out      *testbench.Outcome
-	again    Again            // nil if the run cannot be repeated
-	witness  *checker.Witness // nil if the workload's checker found nothing that explains the verdict
-	ops      []*operation     // the operations of the clients, in the order in which they began
-	failure  string           // describes the symptom in a sentence
-	requests []request        // requests of the operations that show the symptom
+	model      *model.Run
+	out        *testbench.Outcome
+	again      Again            // nil if the run cannot be repeated
+	witness    *checker.Witness // nil if the workload's checker found nothing that explains the verdict
+	ops        []*operation     // the operations of the clients, in the order in which they began
+	failure    string           // describes the symptom in a sentence
+	requests   []request        // requests of the operations that show the symptom
+	shownUntil time.Duration    // when the last of those operations ended; 0 if there are none
 
 	circulation *circulation   // nil if no value circulates
 	counter     *storm.Counter // the result of repeats, once it has been called
@@ -73,6 +74,7 @@ func (d *diagnosis) preferSilence() {
 	if i >= 0 && !d.readFinally("") {
 		d.failure = d.explainProblem(&problems[i]) + " No final read succeeded, so the checker went by earlier reads, and found: " + d.failure
 		d.witness, d.Reads, d.requests, d.Symptom.At = nil, nil, nil, claim.Forever
+		d.shownUntil = 0
 	}
 }
 
@@ -98,7 +100,9 @@ func (d *diagnosis) lookUp(ops []int) {
 	var shown []operation
 	for _, index := range ops {
 		if op := d.operationAt(index); op != nil {
-			shown, d.Symptom.At = append(shown, *op), max(d.Symptom.At, op.end)
+			shown = append(shown, *op)
+			d.Symptom.At = max(d.Symptom.At, op.end)
+			d.shownUntil = max(d.shownUntil, op.end)
 			shown[len(shown)-1].txn = d.nameOfTxn(index)
 		}
 	}
@@ -129,6 +133,7 @@ func (d *diagnosis) describeWitness() {
 	}
 	if w.Kind == analysis.LostWrite || w.Kind == analysis.Unseen { // Only the last poll shows that a message is lost.
 		s.At = claim.Forever
+		d.shownUntil = claim.Forever
 	}
 	if got, ok := integer(w.Value); ok && w.Kind == checker.WrongSum && w.Known != nil {
 		s.Sum = wrongSum(d.out, got)

@@ -37,7 +37,7 @@ func (e *Explanation) addFaults() {
 	if net := d.out.Results.Net; net != nil && d.again != nil && !o.Ordered() && !d.out.Results.Stopped {
 		budget = min(faultRunsMax, faultRunsMessagesMax/max(1, net.All.MsgCount+net.Packets))
 	}
-	kills := d.Kills("", 0, d.shownBy())
+	kills := d.Kills("", 0, min(d.shownBy(), cmp.Or(d.shownUntil, claim.Forever))) // A later kill cannot explain those operations.
 	var unnecessary, undecided, remarks []string
 	blamed, suspected := d.relevantFaults(cause)
 	for _, flag := range suspected {
