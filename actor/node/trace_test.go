@@ -11,6 +11,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node"
+	"eddy/actor/node/wire"
 )
 
 // parsedRecord is a trace record as parsed from the log.
@@ -279,4 +280,25 @@ func TestUntracedNodeRecordsNothing(t *testing.T) {
 			t.Errorf("--trace %q recorded %s", mode, all)
 		}
 	}
+}
+
+func TestTheMarkOfATraceIsRemovedOnlyFromAPeersMessage(t *testing.T) {
+	type marked struct {
+		Eddy string `json:"eddy"`
+	}
+	type markedRequest = node.Request[marked, echoBody]
+	service := func(n *node.Node) error {
+		to := actor.Spawn(n, "mirror", func(*actor.Context[markedRequest]) actor.Actor[markedRequest] {
+			return actor.Func[markedRequest](func(_ *actor.Context[markedRequest], r markedRequest) {
+				r.Reply(echoBody{wire.Raw(`"` + r.Body.Eddy + `"`)})
+			})
+		})
+		node.Handle(n, "echo", to, func(r markedRequest) markedRequest { return r })
+		return nil
+	}
+
+	fromPeer := `{"src":"n2","dest":"n1","body":{"type":"echo","msg_id":1,"eddy":"n2/1@2"}}`
+	got := run(t, service, node.Options{}, initLine+"\n"+request(1, "echo", `,"eddy":"c1/1@2"`)+"\n"+fromPeer+"\n")
+	wantEcho(t, got.out, "c1", 1, `"c1/1@2"`)
+	wantEcho(t, got.out, "n2", 1, `""`)
 }

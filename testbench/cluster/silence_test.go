@@ -35,3 +35,27 @@ func TestSilenceIsMeasuredFromTheLastReplyOrTheRecovery(t *testing.T) {
 		}
 	}
 }
+
+func TestSilenceIsNotConfirmedDuringAFault(t *testing.T) {
+	clock := &setClock{}
+	s := &SilenceDetector{clock: clock, Timeout: time.Second}
+	n := &Node{State: NodeUp}
+	timeOut := func(at time.Duration) (silent bool) {
+		clock.now = at
+		s.TimedOut(n)
+		_, silent = s.Finding(n, false)
+		return silent
+	}
+
+	s.begin("partition")
+	timeOut(20 * time.Second)
+	timeOut(25 * time.Second)
+	s.end("partition", 26*time.Second)
+
+	if timeOut(28 * time.Second) {
+		t.Error("the node is silent 2 s after a long fault")
+	}
+	if !timeOut(37 * time.Second) {
+		t.Error("the node is not silent after its time to recover")
+	}
+}

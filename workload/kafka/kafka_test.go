@@ -314,3 +314,18 @@ func TestPollWhoseCommitIsRefusedIsMadeAgainFromTheSamePlace(t *testing.T) {
 		t.Errorf("an indefinite error, after which both clients are replaced, has the remark %q", remark)
 	}
 }
+
+func TestOnlyAnOfficialClientSkipsMessagesAfterARejectedCommit(t *testing.T) {
+	for official, next := range map[bool]string{false: "0", true: "5"} {
+		c := kafkaClientOf(t)
+		c.(*client).Configure(workload.Options{OfficialClients: official})
+		conversation(t, c, workload.Invocation{F: "assign", Value: json.RawMessage(`["a"]`), Final: true}, nil, nil)
+
+		conversation(t, c, opOf("poll", `[["poll"]]`),
+			[]string{`{"type":"poll","offsets":{"a":0},"msg_id":7}`, `{"type":"commit_offsets","offsets":{"a":4},"msg_id":7}`},
+			[]string{`{"type":"poll_ok","msgs":{"a":[[4,"x"]]},"in_reply_to":7}`, `{"type":"error","code":11,"in_reply_to":7}`})
+		conversation(t, c, opOf("poll", `[["poll"]]`),
+			[]string{`{"type":"poll","offsets":{"a":` + next + `},"msg_id":7}`},
+			[]string{`{"type":"poll_ok","msgs":{},"in_reply_to":7}`})
+	}
+}
