@@ -37,28 +37,40 @@ func (n *Node) AnswerWithin(client time.Duration) { n.replyTimeout = client - re
 //	c.After(r.Deadline()-c.Elapsed(), expired{id})
 func (r Request[Q, R]) Deadline() time.Duration { return r.origin.deadline }
 
-// setTimeouts is called when the service has returned, in a replay too.
-func (e *edge) setTimeouts() {
+// timeLimits holds the times that a node has for requests.
+type timeLimits struct {
+	timeout time.Duration // how long the node has for a client's request
+
+	// The budgets are the times from the reading of a message to its deadline.
+	clientBudget time.Duration
+	peerBudget   time.Duration
+}
+
+// limitsOf is called when the service has returned, in a replay too. clientTimeout is [Options.ClientTimeout].
+func limitsOf(n *Node, clientTimeout time.Duration) timeLimits {
 	budget := func(timeout time.Duration) time.Duration {
-		return max(timeout-e.in.node.state().Margin(timeout), timeout/2)
+		return max(timeout-n.state().Margin(timeout), timeout/2)
 	}
-	e.timeout = e.in.node.replyTimeout
-	e.peerBudget = budget(kernel.Later(e.timeout, replyMargin))
-	e.clientBudget = e.peerBudget
-	if e.clientTimeout > 0 {
-		e.timeout = min(e.timeout, max(e.clientTimeout-replyMargin, e.clientTimeout/2))
-		e.clientBudget = min(e.clientBudget, budget(e.clientTimeout))
+
+	peerBudget := budget(kernel.Later(n.replyTimeout, replyMargin))
+	limits := timeLimits{timeout: n.replyTimeout, clientBudget: peerBudget, peerBudget: peerBudget}
+	if clientTimeout > 0 {
+		limits.timeout = min(limits.timeout, max(clientTimeout-replyMargin, clientTimeout/2))
+		limits.clientBudget = min(limits.clientBudget, budget(clientTimeout))
 	}
+	return limits
 }
 
 // deadlineOf returns the deadline of a message that has left the edge.
-func (n *Node) deadlineOf(d *delivery) time.Duration {
-	now, budget := d.at, n.edge.peerBudget
-	if n.recorded { // A replay must get the same deadline.
-		now = n.Elapsed()
+func (in *ingress) deadlineOf(d *delivery) time.Duration {
+	now := d.at
+	if in.node.recorded { // A replay must get the same deadline.
+		now = in.node.Elapsed()
 	}
+
+	budget := in.limits.peerBudget
 	if wire.IsClient(d.Src) {
-		budget = n.edge.clientBudget
+		budget = in.limits.clientBudget
 	}
 	return kernel.Later(now-d.aged, budget)
 }

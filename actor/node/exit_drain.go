@@ -21,9 +21,6 @@ import (
 //     batches, which cannot be told from heartbeats. Only after a hand-over are the batches known to have left.
 //   - Its time is up.
 type drainer struct {
-	in       *ingress
-	input    func([]byte) // passes an input to the ingress, and records it if the node is recorded
-	await    func(func()) // calls a function that waits for the actors; see [liveInput.await]
 	cause    drainCause
 	deadline time.Duration
 	warnAt   time.Duration // when to log what the drain is waiting for
@@ -61,47 +58,57 @@ const (
 	maxLoggedActors = 8
 )
 
-func newDrainer(in *ingress, input func([]byte), await func(func()), timeout time.Duration, cause drainCause) *drainer {
-	now := in.node.now()
+func newDrainer(now, timeout time.Duration, cause drainCause) *drainer {
 	return &drainer{
-		in: in, input: input, cause: cause, deadline: kernel.Later(now, timeout), warnAt: now + min(drainWarningDelay, timeout/2),
-		previous: drainPoll{at: now}, await: await,
+		cause:    cause,
+		deadline: kernel.Later(now, timeout),
+		warnAt:   now + min(drainWarningDelay, timeout/2),
+		previous: drainPoll{at: now},
 	}
 }
 
-// step polls the actors once, and reports whether they can stop. The caller must own the edge.
-func (d *drainer) step() (done bool) {
-	in, n := d.in, d.in.node
-	if n.ledger.failOverdue(n); n.now() >= d.deadline {
+// awaitFunc calls a function that waits for the actors. It is [awaitActors], except in a simulation.
+type awaitFunc func(in *ingress, f func())
+
+// step polls the actors once, and reports whether they can stop.
+func (d *drainer) step(e *edge, await awaitFunc) (done bool) {
+	in := e.in
+	in.failOverdue()
+	if in.node.now() >= d.deadline {
 		return true
 	}
 	if !in.endDelivered {
-		d.input([]byte(inputEnded))
+		in.takeInput([]byte(inputEnded))
 	}
-	isWorking, excused := d.openRequests()
-	before, p := d.previous, d.poll(excused)
+
+	isWorking, excused := d.openRequests(in)
+	before := d.previous
+	p := d.poll(in, await, excused)
 	d.previous = p
+
 	isQuiet := in.endDelivered && len(p.busy) == 0
+	isUnchanged := len(p.changed) == 0 && len(p.actors) == len(before.actors)
 	switch {
-	case isQuiet && len(p.changed) == 0 && len(p.actors) == len(before.actors):
+	case isQuiet && isUnchanged:
 		return true
-	case isWorking || p.wokenAt <= before.wokenAt || d.maySendBatches():
+	case isWorking || p.wokenAt <= before.wokenAt || d.maySendBatches(e):
 		d.ticking = 0
 	case isQuiet:
 		d.ticking += min(p.at-before.at, maxDrainPollInterval)
 	}
+
 	if p.at >= d.warnAt && !isWorking {
-		d.warn(p)
+		d.warn(in.node.log, p)
 	}
 	return d.ticking >= tickingTime
 }
 
 // openRequests reports whether a request that does not wait on purpose is open. If none is, an orderly stop does not
 // wait for the calls and sleeps of the actors that have received the others, which are returned as excused.
-func (d *drainer) openRequests() (isWorking bool, excused map[string]bool) {
-	n, excused := d.in.node, make(map[string]bool)
-	for _, e := range n.ledger.open {
-		if e.typ != "init" && !slices.Contains(n.edge.waiting, e.typ) {
+func (d *drainer) openRequests(in *ingress) (isWorking bool, excused map[string]bool) {
+	excused = make(map[string]bool)
+	for _, e := range in.ledger.open {
+		if e.typ != "init" && !in.node.declared.mayWait(e.typ) {
 			return true, nil
 		}
 		excused[e.receiver] = d.cause == afterStop
@@ -109,15 +116,21 @@ func (d *drainer) openRequests() (isWorking bool, excused map[string]bool) {
 	return false, excused
 }
 
-func (d *drainer) poll(excused map[string]bool) (p drainPoll) {
-	d.await(func() { p.actors, p.busy = d.in.node.edge.sys.Censuses() })
-	p.at = d.in.node.now()
+func (d *drainer) poll(in *ingress, await awaitFunc, excused map[string]bool) (p drainPoll) {
+	sys := kernel.SystemOf(in.node.System)
+	await(in, func() { p.actors, p.busy = sys.Censuses() })
+	p.at = in.node.now()
+
+	before := d.previous.actors
 	for i, c := range p.actors {
-		now, before := &c.Stats, d.previous.actors
-		if now.Waiting > 0 || now.Asking > 0 && !excused[now.Path] {
+		now := &c.Stats
+		awaitsReply := now.Asking > 0 && !excused[now.Path]
+		if now.Waiting > 0 || awaitsReply {
 			p.busy = append(p.busy, now.Path)
 		}
-		if i >= len(before) || before[i].Stats.Path != now.Path || before[i].Stats.Received != now.Received {
+
+		isSameActor := i < len(before) && before[i].Stats.Path == now.Path
+		if !isSameActor || before[i].Stats.Received != now.Received {
 			p.changed = append(p.changed, now.Path)
 		}
 		p.wokenAt = max(p.wokenAt, c.WokenAt)
@@ -126,11 +139,13 @@ func (d *drainer) poll(excused map[string]bool) (p drainPoll) {
 }
 
 // maySendBatches reports whether the node has written lines since the previous call, and more of them may matter.
-func (d *drainer) maySendBatches() bool {
-	if d.cause == afterStop && d.in.handOver.send != nil {
+func (d *drainer) maySendBatches(e *edge) bool {
+	if d.cause == afterStop && e.in.handOver != nil {
 		return false
 	}
-	stats, _ := d.in.node.edge.stdout.Owner().System().Stats()
+
+	output := e.queues.stdout.Owner().System()
+	stats, _ := output.Stats()
 	if len(stats) == 0 || stats[0].Received == d.lines {
 		return false
 	}
@@ -139,10 +154,15 @@ func (d *drainer) maySendBatches() bool {
 }
 
 // warn logs the actors for which the drain waits, once.
-func (d *drainer) warn(p drainPoll) {
+func (d *drainer) warn(log *zap.Logger, p drainPoll) {
 	d.warnAt = kernel.Never
-	actors := slices.Compact(slices.Sorted(slices.Values(slices.Concat(p.busy, p.changed))))
-	d.in.node.log.Warn("the exit is waiting for busy actors", zap.Strings("actors", actors[:min(len(actors), maxLoggedActors)]),
-		zap.Int("count", len(actors)), zap.Int64("remaining_ns", int64(max(d.deadline-p.at, 0))),
-		zap.String("remedy", "these actors have messages, wait for a reply, or keep sending on ticks; let them become idle, or shorten Options.DrainFor"))
+	actors := slices.Concat(p.busy, p.changed)
+	slices.Sort(actors)
+	actors = slices.Compact(actors)
+
+	const remedy = "these actors have messages, wait for a reply, or keep sending on ticks; " +
+		"let them become idle, or shorten Options.DrainFor"
+	log.Warn("the exit is waiting for busy actors",
+		zap.Strings("actors", actors[:min(len(actors), maxLoggedActors)]), zap.Int("count", len(actors)),
+		zap.Int64("remaining_ns", int64(max(d.deadline-p.at, 0))), zap.String("remedy", remedy))
 }

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"slices"
 	"time"
 
 	"go.uber.org/zap"
@@ -13,11 +12,8 @@ import (
 )
 
 // orderlyStop is the first phase of an orderly stop, in which the node rejects new requests, finishes the admitted ones
-// except those that turn out to wait on purpose, and polls its service; see package handover. Whoever owns the edge
-// calls step; livestop.go and simstop.go do that.
+// except those that turn out to wait on purpose, and polls its service; see package handover.
 type orderlyStop struct {
-	in       *ingress
-	input    func([]byte) // passes an input to the ingress, and records it if the node is recorded
 	began    time.Duration
 	deadline time.Duration
 
@@ -33,25 +29,43 @@ const (
 	waitGrace = 250 * time.Millisecond
 )
 
-func newOrderlyStop(in *ingress, input func([]byte), timeout time.Duration) *orderlyStop {
-	now := in.node.now()
-	return &orderlyStop{in: in, input: input, began: now, deadline: kernel.Later(now, timeout)}
+func newOrderlyStop(now, timeout time.Duration) *orderlyStop {
+	return &orderlyStop{began: now, deadline: kernel.Later(now, timeout)}
 }
 
 // step advances the stop, and reports whether the node can stop reading its input.
-func (s *orderlyStop) step() (done bool) {
-	n := s.in.node
-	n.edge.Close()
-	n.edge.wake()
-	n.edge.rejectPreInit()
-	n.ledger.failOverdue(n)
-	_, working := n.edge.Open(n.now())
-	isBusy, isLate := working > 0 || s.hasYoungWaiter(), n.now() >= s.deadline
-	if s.in.handOver.send == nil {
+func (s *orderlyStop) step(e *edge) (done bool) {
+	in := e.in
+	e.rules.Close()
+	e.queues.wake()
+	e.rejectPreInit()
+	in.failOverdue()
+
+	_, working := e.rules.Open(in.node.now())
+	isBusy := working > 0 || s.hasYoungWaiter(in)
+	isLate := in.node.now() >= s.deadline
+	if in.handOver == nil {
 		return !isBusy || isLate
 	}
+
+	s.receiveStatus(in.node.statuses)
+	isHandedOver := s.status != nil && s.status.Done()
+	if isLate || isHandedOver {
+		return true
+	}
+
+	if !s.isPolling {
+		s.isPolling = true
+		s.wasBusy = isBusy
+		in.takeInput([]byte(inputPoll))
+	}
+	return false
+}
+
+// receiveStatus takes the service's reply to the last poll, if that has arrived.
+func (s *orderlyStop) receiveStatus(statuses <-chan *handover.Status) {
 	select {
-	case status := <-n.statuses:
+	case status := <-statuses:
 		s.isPolling = false
 		if status != nil {
 			status.Busy = status.Busy || s.wasBusy // Those requests may have been acknowledged after the poll.
@@ -59,22 +73,14 @@ func (s *orderlyStop) step() (done bool) {
 		}
 	default:
 	}
-	if isLate || s.status != nil && s.status.Done() {
-		return true
-	}
-	if !s.isPolling {
-		s.isPolling, s.wasBusy = true, isBusy
-		s.input([]byte(inputPoll))
-	}
-	return false
 }
 
 // hasYoungWaiter reports whether a request of [Node.MayWait] is open and younger than waitGrace. Peers' requests keep
 // arriving during the stop, so none counts as younger than the stop itself.
-func (s *orderlyStop) hasYoungWaiter() bool {
-	n := s.in.node
-	for _, e := range n.ledger.open {
-		if n.now()-min(e.arrived, s.began) < waitGrace && slices.Contains(n.edge.waiting, e.typ) {
+func (s *orderlyStop) hasYoungWaiter(in *ingress) bool {
+	for _, e := range in.ledger.open {
+		isYoung := in.node.now()-min(e.arrived, s.began) < waitGrace
+		if isYoung && in.node.declared.mayWait(e.typ) {
 			return true
 		}
 	}
@@ -89,7 +95,8 @@ func (in *ingress) poll() {
 	if n.tracer != nil {
 		n.tracer.RecordReceive(m, d.at, 0)
 	}
-	if err := callRoute(in.handOver, d); err != nil {
+
+	if err := in.sendRequest(in.handOver, d); err != nil {
 		n.reportStatus(err)
 	}
 }
@@ -117,12 +124,12 @@ type stopResult struct {
 // unconfirmedText is the result of a stop whose time was up before the service could tell what remains.
 const unconfirmedText = "It could not finish its work in time, so acknowledged data may remain only on this node: keep its disk."
 
-func (s *orderlyStop) result() stopResult {
-	log := s.in.node.log
+func (s *orderlyStop) result(in *ingress) stopResult {
+	log := in.node.log
 	switch {
-	case !s.in.initialised:
+	case !in.initialised:
 		return stopResult{log, zapcore.InfoLevel, "Its service had not started."}
-	case s.in.handOver.send == nil:
+	case in.handOver == nil:
 		return stopResult{log, zapcore.InfoLevel, "Its service does not report whether data remains only on this node."}
 	case s.status != nil && s.status.Remains != "":
 		return stopResult{log, zapcore.WarnLevel, "Acknowledged data may remain only on this node, because no peer has confirmed " +

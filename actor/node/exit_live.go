@@ -1,29 +1,62 @@
 package node
 
 import (
+	"errors"
 	"time"
 
 	"go.uber.org/zap/zapcore"
 
+	"eddy/actor"
 	"eddy/actor/internal/kernel"
 )
+
+// liveExit takes a live node through its exit. It never keeps the edge in a field: each phase receives it from a
+// channel or as an argument.
+type liveExit struct {
+	node    *Node
+	output  *actor.System // the system of the stdout actor
+	slot    edgeSlot
+	signals *inputSignals
+	timeout time.Duration // for each phase; see Options.DrainFor
+
+	drained chan *edge // receives the edge when the drain has ended
+}
+
+// await waits for a reason to exit, and then takes the node through the phases that the reason allows. read receives the
+// result of [readInput]. The stopResult is zero unless the reason is [Options.Stop].
+func (x *liveExit) await(o Options, read <-chan error) (stopped stopResult, err error) {
+	select {
+	case err = <-read:
+		x.drain(x.slot.take(), afterInput)
+	case <-o.Stop:
+		stopped, err = x.stopInOrder(stopResult{o.Log, zapcore.WarnLevel, unconfirmedText}, read)
+	case <-x.node.Done():
+	case <-x.output.Done():
+	}
+	return stopped, errors.Join(err, x.stopActors())
+}
 
 // stuckMargin is how long after its deadlines an orderly stop is abandoned, because it is blocked by the output.
 const stuckMargin = time.Second
 
-// stopInOrder hands over the node's data and drains its actors. read receives the result of [liveInput.readAll].
-func (l *liveInput) stopInOrder(o Options, read <-chan error, outputDone <-chan struct{}) (stopResult, error) {
-	result := stopResult{o.Log, zapcore.WarnLevel, unconfirmedText}
-	results, inputEnded := make(chan stopResult, 1), make(chan struct{})
+// stopInOrder hands over the node's data and drains its actors. read receives the result of [readInput]. Another
+// goroutine does the work, because a full output can block it. unconfirmed is the result if it does not get far enough.
+func (x *liveExit) stopInOrder(unconfirmed stopResult, read <-chan error) (stopResult, error) {
+	results := make(chan stopResult, 1)
+	inputEnded := make(chan struct{})
 	go func() {
 		defer close(results)
-		if r, ok := l.handOver(o.DrainFor, inputEnded); ok {
-			results <- r
-			l.drain(o.DrainFor, afterStop)
+		if e, result := x.handOver(inputEnded); e != nil {
+			results <- result
+			x.drain(e, afterStop)
 		}
 	}()
-	stuck := time.NewTimer(kernel.Later(o.DrainFor, stuckMargin))
+
+	result := unconfirmed
+	stuckAfter := kernel.Later(x.timeout, stuckMargin)
+	stuck := time.NewTimer(stuckAfter)
 	defer stuck.Stop()
+
 	for {
 		select {
 		case r, more := <-results:
@@ -31,7 +64,7 @@ func (l *liveInput) stopInOrder(o Options, read <-chan error, outputDone <-chan 
 				return result, nil
 			}
 			result = r
-			stuck.Reset(kernel.Later(o.DrainFor, stuckMargin))
+			stuck.Reset(stuckAfter)
 		case err := <-read:
 			if err != nil {
 				return result, err
@@ -39,87 +72,105 @@ func (l *liveInput) stopInOrder(o Options, read <-chan error, outputDone <-chan 
 			close(inputEnded)
 		case <-stuck.C:
 			return result, nil
-		case <-l.edge.in.node.Done():
+		case <-x.node.Done():
 			return result, nil
-		case <-outputDone:
+		case <-x.output.Done():
 			return result, nil
 		}
 	}
 }
 
-// handOver takes the steps of an orderly stop. A read of the input cannot be interrupted, so it borrows the edge for each
-// step while the input's goroutine is blocked, and keeps it after the last one. ok is false if the node has exited.
-func (l *liveInput) handOver(timeout time.Duration, inputEnded <-chan struct{}) (r stopResult, ok bool) {
-	stop := newOrderlyStop(l.edge.in, l.record, timeout)
-	for l.takeEdge() {
-		l.countReplies()
-		done := stop.step()
-		l.edge.in.node.tracer.FlushInput()
-		if done || isClosed(inputEnded) && stop.status != nil { // Without input, no peer can confirm anything.
-			l.edge.serve()
-			return stop.result(), true
+// handOver takes the steps of an orderly stop. The node must go on reading meanwhile, so it borrows the edge for each
+// step. It keeps the edge after the last one, and returns it. The edge is nil if the node has exited.
+func (x *liveExit) handOver(inputEnded <-chan struct{}) (*edge, stopResult) {
+	stop := newOrderlyStop(x.node.now(), x.timeout)
+	for {
+		e := x.slot.take()
+		if e == nil {
+			return nil, stopResult{}
 		}
-		raise(l.idle)
+
+		x.signals.passReplies(e)
+		done := stop.step(e)
+		x.node.tracer.FlushInput()
+
+		isAlone := isClosed(inputEnded) && stop.status != nil // Without input, no peer can confirm anything.
+		if done || isAlone {
+			e.serve()
+			return e, stop.result(e.in)
+		}
+
+		x.slot.idle <- e // The next step checks the ledger.
 		time.Sleep(stopInterval)
 	}
-	return r, false
 }
 
-// drain runs a [drainer]. The caller must own the edge, which it leaves to [liveInput.stopActors].
-func (l *liveInput) drain(timeout time.Duration, cause drainCause) {
-	d := newDrainer(l.edge.in, l.record, l.await, timeout, cause)
-	for interval := 10 * time.Microsecond; !d.step(); interval = min(2*interval, maxDrainPollInterval) {
+// drain takes ownership of the edge, runs a [drainer], and then leaves the edge to [liveExit.stopActors].
+func (x *liveExit) drain(e *edge, cause drainCause) {
+	d := newDrainer(x.node.now(), x.timeout, cause)
+	interval := 10 * time.Microsecond
+	for !d.step(e, awaitActors) {
 		time.Sleep(interval)
+		interval = min(2*interval, maxDrainPollInterval)
 	}
-	close(l.drained)
+	x.drained <- e
 }
 
-// await calls f, which a slow actor may block, and meanwhile fails the requests that become overdue. The caller must
-// own the edge, and f must not use it.
-func (l *liveInput) await(f func()) {
-	done, ticker := make(chan struct{}), time.NewTicker(maxDrainPollInterval)
-	defer ticker.Stop()
+// awaitActors calls f, which a slow actor may block, and meanwhile fails the requests that become overdue. f runs in
+// another goroutine, so it must not use the ingress.
+func awaitActors(in *ingress, f func()) {
+	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		f()
 	}()
-	for n := l.edge.in.node; ; n.ledger.failOverdue(n) {
+
+	ticker := time.NewTicker(maxDrainPollInterval)
+	defer ticker.Stop()
+	for {
 		select {
 		case <-done:
 			return
 		case <-ticker.C:
+			in.failOverdue()
 		}
 	}
 }
 
-// stopActors stops the node's actors, and then fails the requests that remain.
-func (l *liveInput) stopActors(timeout time.Duration) (err error) {
-	stop := func() { err = l.edge.in.node.Stop(timeout) }
-	if isClosed(l.drained) {
-		l.await(stop)
-	} else {
+// stopActors stops the node's actors, fails the requests that remain, and then flushes the output.
+func (x *liveExit) stopActors() error {
+	var err error
+	stop := func() { err = x.node.Stop(x.timeout) }
+
+	select {
+	case e := <-x.drained:
+		awaitActors(e.in, stop)
+		x.drained <- e
+	default: // An actor has failed, or the drain is stuck.
 		stop()
 	}
-	l.failOpenRequests(timeout)
-	return err
+
+	x.failOpenRequests()
+	return errors.Join(err, x.output.Stop(x.timeout))
 }
 
 // failOpenRequests fails the requests that remain when the actors have stopped. It gives up if it is blocked by the
 // output, or the owner of the edge is.
-func (l *liveInput) failOpenRequests(timeout time.Duration) {
+func (x *liveExit) failOpenRequests() {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		select {
-		case <-l.idle:
-		case <-l.drained:
-		case <-l.stop:
-			return
+		case e := <-x.slot.idle:
+			e.failRemaining()
+		case e := <-x.drained:
+			e.failRemaining()
+		case <-x.slot.exited:
 		}
-		l.edge.failRemaining()
 	}()
+
 	select {
 	case <-done:
-	case <-time.After(timeout):
+	case <-time.After(x.timeout):
 	}
 }

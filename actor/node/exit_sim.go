@@ -12,16 +12,20 @@ func (s *Simulated) Stop(exited func()) {
 	if len(s.onExit) > 1 {
 		return
 	}
-	stop := newOrderlyStop(s.in, s.in.handleInput, s.options.DrainFor)
+
+	e := s.input.edge
+	stop := newOrderlyStop(s.node.now(), s.options.DrainFor)
+	handOver := func() bool { return stop.step(e) }
 	failOpen := func() bool {
-		s.in.node.edge.failRemaining()
+		e.failRemaining()
 		return true
 	}
 	report := func() bool {
-		stop.result().report(s.options.Stopped, s.simulator.Now())
+		stop.result(e.in).report(s.options.Stopped, s.simulator.Now())
 		return true
 	}
-	phases := []func() bool{stop.step, s.drainPhase(), s.stopPhase(s.sys), failOpen, s.stopPhase(s.output), report}
+
+	phases := []func() bool{handOver, s.drainPhase(), s.stopPhase(s.sys), failOpen, s.stopPhase(s.output), report}
 	s.simulator.At(s.simulator.Elapsed(), func() { s.runPhases(phases) })
 }
 
@@ -34,7 +38,7 @@ func (s *Simulated) afterActors() {
 	s.simulator.At(s.simulator.Elapsed(), func() {
 		s.host.Enter(func() {
 			if !s.killed {
-				s.in.node.edge.failRemaining()
+				s.input.edge.failRemaining()
 			}
 		})
 	})
@@ -51,6 +55,7 @@ func (s *Simulated) runPhases(phases []func() (done bool)) {
 			}
 			phases = phases[1:]
 		}
+
 		s.Kill()
 		for _, exited := range s.onExit {
 			s.simulator.At(s.simulator.Elapsed(), exited)
@@ -59,16 +64,16 @@ func (s *Simulated) runPhases(phases []func() (done bool)) {
 	})
 }
 
-// drainPhase returns the counterpart of [liveInput.drain].
+// drainPhase returns the counterpart of [liveExit.drain].
 func (s *Simulated) drainPhase() func() (done bool) {
 	var d *drainer
 	return func() bool {
 		if d == nil {
-			s.in.node.edge.serve()
+			s.input.edge.serve()
 			s.inputClosed = true
-			d = newDrainer(s.in, s.in.handleInput, func(f func()) { f() }, s.options.DrainFor, afterStop)
+			d = newDrainer(s.node.now(), s.options.DrainFor, afterStop)
 		}
-		return d.step()
+		return d.step(s.input.edge, func(_ *ingress, f func()) { f() })
 	}
 }
 

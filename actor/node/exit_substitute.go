@@ -20,23 +20,25 @@ import (
 // failOverdue fails the requests whose clients would time out before the node has exited. It must be called frequently
 // from the beginning of the exit. It acts after a request's deadline, so that an actor's own timeout comes first. It
 // leaves the requests of peers open, because a reply to a peer is never too late.
-func (l *ledger) failOverdue(n *Node) {
-	timeout := n.edge.timeout
-	overdue := n.now() - max(timeout-replyMargin/2, timeout*3/4)
-	l.fail(n, func(e *ledgerEntry) bool { return e.arrived <= overdue && wire.IsClient(e.from) })
+func (in *ingress) failOverdue() {
+	timeout := in.limits.timeout
+	overdue := in.node.now() - max(timeout-replyMargin/2, timeout*3/4)
+	in.ledger.fail(func(e *ledgerEntry) bool { return e.arrived <= overdue && wire.IsClient(e.from) })
 }
 
 // failRemaining is called when the actors have terminated. It rejects the messages that still wait at the edge, which
 // have had no effect, and fails all open requests.
 func (e *edge) failRemaining() {
-	e.Close()
+	e.rules.Close()
 	e.serve()
-	e.in.node.ledger.fail(e.in.node, func(*ledgerEntry) bool { return true })
+	e.in.ledger.fail(func(*ledgerEntry) bool { return true })
 }
 
 // fail fails the open requests that match. It only logs those whose senders have timed out.
-func (l *ledger) fail(n *Node, match func(*ledgerEntry) bool) {
-	l.expire(n, n.now()-n.replyTimeout)
+func (l *ledger) fail(match func(*ledgerEntry) bool) {
+	n := l.node
+	l.expire(n.now() - n.replyTimeout)
+
 	for id, e := range l.open {
 		if match(e) {
 			n.observations.removeRequest(e.from, e.msgID)

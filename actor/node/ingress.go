@@ -10,60 +10,72 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/internal/kernel"
+	"eddy/actor/node/internal/lines"
 	"eddy/actor/node/internal/metrics"
 	"eddy/actor/node/internal/nodelog"
-	"eddy/actor/node/internal/tracing"
+	"eddy/actor/node/internal/spelling"
 	"eddy/actor/node/wire"
-	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/peer/handover"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/tracemark"
 )
 
-// ingress routes the messages that have left the edge to actors. It belongs to the goroutine that reads standard input,
-// or to a Simulator.
+// ingress routes the messages that have left the edge to actors. It belongs to the edge, or to a replay.
 type ingress struct {
 	node          *Node
+	ledger        *ledger // nil in a replay
 	service       Service
 	reader        *Reader
-	instruments   *metrics.Instruments     // nil unless the node is live
-	handOver      route                    // leads the polls of an orderly stop to the service; zero if it has no such route
-	initialised   bool                     // init has been handled
-	loggedUnknown map[string]bool          // message types without a route that have been logged
-	disagreements map[string]*disagreement // by peer
+	clientTimeout time.Duration        // see Options.ClientTimeout
+	recorder      inputRecorder        // nil unless the node is being recorded
+	instruments   *metrics.Instruments // nil unless the node is live
 
-	rejectionBodies map[string]any // the fields of the edge's rejections by text, encoded once because a rejection must be cheap
+	// These fields are set when the service starts.
+	requestTable *kernel.Actor
+	limits       timeLimits
+	handOver     *route // leads the polls of an orderly stop to the service; nil if it has no such route
+	initialised  bool
 
-	decoded      *delivery // the decoded form of the input that is being recorded; nil in a replay
-	fatalErr     error     // non-nil if handling the most recent line terminated the node
-	endDelivered bool      // the request table has been notified that the input has ended
+	checkedRoutes   []bool                   // by index, whether the first request has been checked for mistakes
+	loggedUnknown   map[string]bool          // message types without a route that have been logged
+	disagreements   map[string]*disagreement // by peer
+	rejectionBodies map[string]any           // by text, encoded once because a rejection must be cheap
+
+	fatalErr     error // non-nil if handling the most recent line terminated the node
+	endDelivered bool  // the request table has been notified that the input has ended
 }
 
 // maxLoggedUnknownTypes is the maximum number of unknown message types that are logged.
 const maxLoggedUnknownTypes = 64
 
-func newIngress(sys *actor.System, log *zap.Logger, output output, service Service, reader *Reader, tracer *tracing.Tracer) *ingress {
-	in := &ingress{
+func newIngress(n *Node, l *ledger, service Service, reader *Reader, clientTimeout time.Duration) *ingress {
+	recorder, _ := kernel.SystemOf(n.System).Executor().(inputRecorder)
+	return &ingress{
+		node:          n,
+		ledger:        l,
 		service:       service,
 		reader:        reader,
+		clientTimeout: clientTimeout,
+		recorder:      recorder,
 		loggedUnknown: make(map[string]bool),
-		node: &Node{
-			System: sys, output: output, rpc: rpcTableRef{}, routes: make(map[string]route), tracer: tracer,
-			now: sys.Elapsed, replyTimeout: clientTimeout - replyMargin, statuses: make(chan *handover.Status, 1),
-			shared: nodestate.Share(&nodestate.State{Margin: func(time.Duration) time.Duration { return deadlineMargin }}),
-		},
 	}
-	in.node.setLog(log)
-	in.node.edge = newEdge(in)
-	return in
 }
 
-// deliver handles a message that has left the edge. If the node must exit, it sets fatalErr.
+// take handles a message that has left the edge, and records it if the node is being recorded.
+func (in *ingress) take(d *delivery) {
+	if in.recorder != nil {
+		in.recorder.BeginInput(d.encode())
+		defer in.recorder.EndInput()
+	}
+	in.deliver(d)
+}
+
+// deliver handles a message from the edge or from a recording. If the node must exit, it sets fatalErr.
 func (in *ingress) deliver(d *delivery) {
 	switch {
 	case d.rejection != "":
 		in.rejectAtEdge(d)
-	case d.Type == "init" && !d.HasInReplyTo:
+	case isInit(d.Message):
 		in.fatalErr = in.initialise(*d.Message)
 	default:
 		in.dispatch(d)
@@ -72,28 +84,33 @@ func (in *ingress) deliver(d *delivery) {
 
 // dispatch passes a reply to the request table, and any other message to its route.
 func (in *ingress) dispatch(d *delivery) {
+	n := in.node
 	m := d.Message
-	if in.node.tracer != nil {
-		in.node.tracer.RecordReceive(m, d.at, d.waited)
+	if n.tracer != nil {
+		n.tracer.RecordReceive(m, d.at, d.waited)
 	}
+
 	m.Body = in.unmarked(m)
 	if !in.agrees(m) {
 		return
 	}
+
 	if m.HasInReplyTo {
-		in.node.rpc.deliverReply(m.InReplyTo, &rpcReply{from: m.Src, typ: m.Type, body: m.Body}, in.node.tracer.Source())
+		n.rpc.deliverReply(m.InReplyTo, &rpcReply{from: m.Src, typ: m.Type, body: m.Body}, n.tracer.Source())
 		return
 	}
-	to, known := in.node.routes[m.Type]
-	if !known {
-		in.reject(*m, Errorf(maelstrom.NotSupported, "this node does not support messages of type %q", nodelog.Truncate(m.Type)))
-		in.logUnknownType(*m)
+
+	r := n.declared.routes[m.Type]
+	if r == nil {
+		in.rejectUnknownType(*m)
 		return
 	}
-	if err := callRoute(to, d); err != nil {
-		in.node.log.Warn("refused a request", zap.String("src", nodelog.Truncate(m.Src)), zap.String("type", m.Type), nodelog.Error(err), nodelog.Stack(err))
-		in.node.reportReply(d.ticket, true)
-		in.node.ledger.report([]entryID{d.entry})
+
+	if err := in.sendRequest(r, d); err != nil {
+		n.log.Warn("refused a request",
+			zap.String("src", nodelog.Truncate(m.Src)), zap.String("type", m.Type), nodelog.Error(err), nodelog.Stack(err))
+		n.reportReply(d.ticket, true)
+		n.answered.report([]entryID{d.entry})
 		in.reject(*m, toProtocolError(err))
 	}
 }
@@ -111,38 +128,106 @@ func (in *ingress) unmarked(m *wire.Message) []byte {
 	return mark.Cut(m.Body)
 }
 
-// callRoute passes a message to its route. It returns a panic in the route as an error, so that the panic affects only
-// this message.
-func callRoute(to route, d *delivery) (err error) {
+// sendRequest decodes a request, lists it in the ledger, and sends it to the actor of its route. It returns a panic in
+// the program's functions as an error, so that the panic affects only this message.
+func (in *ingress) sendRequest(r *route, d *delivery) (err error) {
 	defer func() {
 		if value := recover(); value != nil {
 			err = &actor.PanicError{Path: "route " + d.Type, Value: value, Stack: debug.Stack()}
 		}
 	}()
-	return to.send(d)
+
+	body, err := in.decode(r, d)
+	if err != nil {
+		return err
+	}
+	shard := r.shardOf(body)
+
+	o := in.originOf(r, d)
+	in.node.observations.addRequest(d.Message, r.paths[shard], o.arrived)
+
+	var t tie
+	if o.wantsReply && r.typ != handover.Type {
+		o.entry, t = in.ledger.add(&o, r.typ, r.paths[shard])
+		d.entry = o.entry
+	}
+
+	r.typed.send(shard, body, o, t)
+	return nil
+}
+
+// decode decodes the fields of a request.
+func (in *ingress) decode(r *route, d *delivery) (body any, err error) {
+	in.checkFirstRequest(r, d)
+
+	body = r.typed.newBody()
+	if _, isNone := body.(*None); isNone { // None has no fields to decode.
+		return body, nil
+	}
+	if err := r.typed.unmarshal(d.Body, body); err != nil {
+		return nil, Errorf(maelstrom.MalformedRequest, "%s: %v", r.typ, err)
+	}
+	return body, nil
+}
+
+// checkFirstRequest warns of common mistakes in the type of a route's fields, once.
+func (in *ingress) checkFirstRequest(r *route, d *delivery) {
+	for len(in.checkedRoutes) <= r.index {
+		in.checkedRoutes = append(in.checkedRoutes, false)
+	}
+	if in.checkedRoutes[r.index] {
+		return
+	}
+
+	in.checkedRoutes[r.index] = true
+	in.node.warnOfRawAny(r.body)
+	spelling.Warn(in.node.log, r.typ, r.body, d.Body)
+}
+
+// originOf returns what is needed to reply to a request.
+func (in *ingress) originOf(r *route, d *delivery) origin {
+	return origin{
+		node:       in.node,
+		from:       d.Src,
+		typ:        r.replyType,
+		id:         d.MsgID,
+		wantsReply: wantsReply(d.Message),
+		arrived:    d.at - d.aged,
+		deadline:   in.deadlineOf(d),
+		ticket:     d.ticket,
+		source:     in.node.tracer.Source(),
+	}
 }
 
 // rejectAtEdge replies with error 11 to a message that the edge has rejected.
 func (in *ingress) rejectAtEdge(d *delivery) {
-	n := in.node
 	if !in.initialised {
 		in.reject(*d.Message, Errorf(maelstrom.TemporarilyUnavailable, "%s", d.rejection))
 		return
 	}
+
+	n := in.node
 	if n.tracer != nil {
 		n.tracer.RecordReceive(d.Message, d.at, d.waited)
 	}
-	body := in.rejectionBodies[d.rejection]
-	if body == nil {
-		if in.rejectionBodies == nil || len(in.rejectionBodies) >= maxRejectionTexts {
-			in.rejectionBodies = make(map[string]any)
-		}
-		text := jsontext.AppendString(nil, nodelog.Truncate(d.rejection))
-		body = wire.Encoded(fmt.Sprintf(`"code":%d,"text":%s`, maelstrom.TemporarilyUnavailable, text))
-		in.rejectionBodies[d.rejection] = body
-	}
+
 	o := origin{node: n, from: d.Src, id: d.MsgID, arrived: d.at - d.aged, source: n.tracer.Source()}
-	o.send(rejectionOutput{n}, "error", body, true, d.at)
+	o.send(rejectionOutput{n}, "error", in.rejectionBody(d.rejection), true, d.at)
+}
+
+// rejectionBody returns the encoded fields of a rejection.
+func (in *ingress) rejectionBody(rejection string) any {
+	if body := in.rejectionBodies[rejection]; body != nil {
+		return body
+	}
+
+	if in.rejectionBodies == nil || len(in.rejectionBodies) >= maxRejectionTexts {
+		in.rejectionBodies = make(map[string]any)
+	}
+
+	text := jsontext.AppendString(nil, nodelog.Truncate(rejection))
+	in.rejectionBodies[rejection] = wire.Encoded(fmt.Sprintf(`"code":%d,"text":%s`, maelstrom.TemporarilyUnavailable, text))
+	return in.rejectionBodies[rejection]
 }
 
 // rejectionOutput marks the lines of rejections as free of service time. Otherwise a simulated rejection would cost as
@@ -154,9 +239,12 @@ func (r rejectionOutput) Send(l Line) actor.Delivery {
 	return r.node.output.Send(l)
 }
 
-// logUnknownType logs a warning the first time that a message type without a route is received.
-func (in *ingress) logUnknownType(m wire.Message) {
-	if typ := nodelog.Truncate(m.Type); !in.loggedUnknown[typ] && len(in.loggedUnknown) < maxLoggedUnknownTypes {
+// rejectUnknownType rejects a message without a route, and logs a warning for the first one of its type.
+func (in *ingress) rejectUnknownType(m wire.Message) {
+	typ := nodelog.Truncate(m.Type)
+	in.reject(m, Errorf(maelstrom.NotSupported, "this node does not support messages of type %q", typ))
+
+	if !in.loggedUnknown[typ] && len(in.loggedUnknown) < maxLoggedUnknownTypes {
 		in.loggedUnknown[typ] = true
 		in.node.log.Warn("unknown type of message", zap.String("type", typ), zap.String("src", nodelog.Truncate(m.Src)))
 	}
@@ -166,6 +254,13 @@ func (in *ingress) logUnknownType(m wire.Message) {
 func (in *ingress) rejectLine(m wire.Message, err error) {
 	in.node.log.Warn("refused a line", zap.String("src", nodelog.Truncate(m.Src)), nodelog.Error(err))
 	in.reject(m, Errorf(maelstrom.MalformedRequest, "%v", err))
+}
+
+// rejectLongLine rejects a line that exceeds the limit. If the beginning of the line names its sender, the sender gets
+// an error reply.
+func (in *ingress) rejectLongLine(tooLong *lines.TooLongError) {
+	m, _ := in.reader.decoder.Decode(tooLong.Prefix)
+	in.rejectLine(m, tooLong)
 }
 
 // reject replies to a request with an error. It does nothing for replies, or for messages whose sender expects no
@@ -178,5 +273,7 @@ func (in *ingress) reject(m wire.Message, err *Error) {
 	if !wantsReply(&m) || m.HasInReplyTo || self == "" {
 		return
 	}
-	in.node.write(wire.Header{Src: self, Dest: m.Src, Type: "error", InReplyTo: m.MsgID, HasInReplyTo: true}, errorBody(err), in.node.tracer.Source())
+
+	header := wire.Header{Src: self, Dest: m.Src, Type: "error", InReplyTo: m.MsgID, HasInReplyTo: true}
+	in.node.write(header, errorBody(err), in.node.tracer.Source())
 }

@@ -11,6 +11,7 @@ import (
 	"go.uber.org/zap"
 
 	"eddy/actor"
+	"eddy/actor/internal/kernel"
 	"eddy/actor/node/internal/admission"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/wire"
@@ -23,6 +24,8 @@ type initBody struct {
 	NodeID  string   `json:"node_id" wire:"required"`
 	NodeIDs wire.Raw `json:"node_ids" wire:"required"`
 }
+
+func isInit(m *wire.Message) bool { return m.Type == "init" && !m.HasInReplyTo }
 
 // parseInit decodes and validates an init message.
 func (in *ingress) parseInit(m wire.Message) (id string, nodes *roster, err error) {
@@ -68,49 +71,87 @@ func (in *ingress) rejectInit(m wire.Message, err error) {
 
 // startService handles the first init. If the service fails to start, the sender gets the error and the node exits.
 func (in *ingress) startService(m wire.Message, id string, nodes *roster) error {
-	in.node.id, in.node.nodes, in.node.state().NodesHash = id, nodes.forNode(), nodes.fingerprint
-	in.node.setLog(in.node.log.With(zap.String("node", id)))
-	in.node.state().Log = in.node.log
-	if in.node.tracer != nil {
-		in.node.startTrace(in.service)
-		in.node.tracer.RecordReceive(&m, in.node.now(), 0)
+	n := in.node
+	in.prepareNode(&m, id, nodes)
+
+	// The service may hold the reply, and an actor may send it before the service has returned.
+	n.initReply = in.initOrigin(m)
+	if n.initReply.wantsReply {
+		n.initReply.arrived = kernel.Never
+		n.initReply.entry, _ = in.ledger.add(n.initReply, "init", "")
 	}
-	table := spawnRPC(in.node)
-	in.node.rpc, in.node.edge.replies = rpcTableRef{table}, in.node.edge.addRoute("", table)
-	in.node.anyWarning, in.node.replyWarning = newWarningToken(), newWarningToken()
-	in.node.initReply = in.initOrigin(m)
+	entry := n.initReply.entry
+
+	if err := in.runService(); err != nil {
+		in.ledger.remove(entry)
+		in.reject(m, toProtocolError(err))
+		return err
+	}
+
+	for _, r := range n.declared.routesInOrder {
+		r.typed.decodeAnyAs(n.anyForm)
+	}
+	n.tracer.EndRoutes()
+
+	in.handOver = n.declared.routes[handover.Type]
+	delete(n.declared.routes, handover.Type) // No input may reach it.
+	in.initialised = true
+	n.state().Started = true
+
+	if !n.initHeld {
+		in.ledger.remove(entry)
+		in.acknowledgeInit(m)
+	}
+	return nil
+}
+
+// prepareNode gives the node its identity and its request table.
+func (in *ingress) prepareNode(init *wire.Message, id string, nodes *roster) {
+	n := in.node
+	n.id = id
+	n.nodes = nodes.forNode()
+	n.state().NodesHash = nodes.fingerprint
+
+	n.setLog(n.log.With(zap.String("node", id)))
+	n.state().Log = n.log
+	if n.tracer != nil {
+		n.startTrace(in.service)
+		n.tracer.RecordReceive(init, n.now(), 0)
+	}
+
+	table := spawnRPC(n)
+	n.rpc = rpcTableRef{table}
+	in.requestTable = kernel.ActorOf(table)
+
+	n.anyWarning = newWarningToken()
+	n.replyWarning = newWarningToken()
 	if in.instruments != nil {
 		in.instruments.SetNode(id)
 		in.instruments.SetLabels("stdin")
 	}
-	err := callRecovering("service", func() error { return in.service(in.node) })
-	if begin := in.node.state().BeginTrace; begin != nil {
+}
+
+// runService calls the service, and checks what it has declared.
+func (in *ingress) runService() error {
+	n := in.node
+	err := callRecovering("service", func() error { return in.service(n) })
+	if begin := n.state().BeginTrace; begin != nil {
 		begin()
 	}
+
 	if err == nil {
-		err = in.node.edge.configure()
+		in.limits = limitsOf(n, in.clientTimeout)
+		err = n.declared.check()
 	}
-	if err != nil {
-		where := ""
-		if panicked, ok := errors.AsType[*actor.PanicError](err); ok && panicked.Place != "" {
-			where = " at " + panicsite.Short(panicked.Place)
-		}
-		err = fmt.Errorf("node %s cannot start its service%s: %w", id, where, err)
-		in.node.ledger.report([]entryID{in.node.initReply.entry})
-		in.reject(m, toProtocolError(err))
-		return err
+	if err == nil {
+		return nil
 	}
-	for _, r := range in.node.routes {
-		r.prepare()
+
+	where := ""
+	if panicked, ok := errors.AsType[*actor.PanicError](err); ok && panicked.Place != "" {
+		where = " at " + panicsite.Short(panicked.Place)
 	}
-	in.node.tracer.EndRoutes()
-	in.initialised, in.handOver = true, in.node.routes[handover.Type]
-	delete(in.node.routes, handover.Type) // No input may reach it.
-	in.node.state().Started = true
-	if !in.node.initHeld {
-		in.acknowledgeInit(m)
-	}
-	return nil
+	return fmt.Errorf("node %s cannot start its service%s: %w", n.id, where, err)
 }
 
 // callRecovering calls f and returns a panic as an error. An unrecovered panic outside the actors would terminate the

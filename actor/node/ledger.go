@@ -6,22 +6,24 @@ import (
 
 	"go.uber.org/zap"
 
+	"eddy/actor"
 	"eddy/actor/internal/kernel"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/actor/node/wire"
 )
 
 // ledger lists the requests that the node has passed to its actors, so that the log can name those that never get a
-// reply, and the node can fail those that remain when it exits (substitute.go). It belongs to the owner of the
-// edge, except for the method report.
+// reply, and the node can fail those that remain when it exits (exit_substitute.go). It belongs to the ingress, and
+// learns of replies from [Node.answered].
 type ledger struct {
-	entries  []ledgerEntry
-	free     []int32        // the indexes of the entries that are not in use
-	answered chan []entryID // holds the requests that have been answered since the last call of collect
-	checked  time.Duration  // the time of the last call of check
-	serial   uint32         // identifies the latest request
-	logged   int            // the number of requests that have not been answered
-	send     func(Line)     // sends a line to the stdout actor, and never blocks
+	node *Node
+	send func(Line) // sends a line to the stdout actor, and never blocks
+
+	entries []ledgerEntry
+	free    []int32       // the indexes of the entries that are not in use
+	checked time.Duration // the time of the last call of check
+	serial  uint32        // identifies the latest request
+	logged  int           // the number of requests that have not been answered
 }
 
 // ledgerEntry is a request that waits for its reply.
@@ -49,8 +51,10 @@ const (
 	maxIdleEntries = 1024
 )
 
-func newLedger(send func(Line)) *ledger {
-	return &ledger{answered: make(chan []entryID, 1), send: send}
+// newLedger returns the ledger of a node whose output is stdout.
+func newLedger(n *Node, stdout actor.Ref[Line]) *ledger {
+	// A field with the type Ref would make every importer compile a mailbox.
+	return &ledger{node: n, send: func(l Line) { stdout.SendFrom(l, admitted{}) }}
 }
 
 // add adds a request that waits for a reply. A nil ledger, which a replay has, only makes its tie.
@@ -58,40 +62,45 @@ func (l *ledger) add(o *origin, typ, receiver string) (entryID, kernel.Tie) {
 	if l == nil {
 		return entryID{}, kernel.NextTie(kernel.Tie{})
 	}
+
+	index := l.allocate()
+	e := &l.entries[index]
+	if l.node.recorded { // Late use of an answered request must have the same effect in the replay.
+		e.tie = kernel.Tie{}
+	}
+
+	l.serial = max(l.serial+1, 1)
+	*e = ledgerEntry{
+		tie:      kernel.NextTie(e.tie),
+		serial:   l.serial,
+		from:     o.from,
+		typ:      typ,
+		msgID:    o.id,
+		receiver: receiver,
+		arrived:  o.arrived,
+	}
+	return entryID{index + 1, l.serial}, e.tie
+}
+
+// allocate returns the index of an entry that is not in use.
+func (l *ledger) allocate() int32 {
 	if len(l.free) == 0 {
 		l.collect()
 	}
 	if len(l.free) == 0 {
-		l.entries, l.free = append(l.entries, ledgerEntry{}), append(l.free, int32(len(l.entries)))
+		l.entries = append(l.entries, ledgerEntry{})
+		return int32(len(l.entries) - 1)
 	}
+
 	index := l.free[len(l.free)-1]
 	l.free = l.free[:len(l.free)-1]
-	e := &l.entries[index]
-	if o.node.recorded { // Late use of an answered request must have the same effect in the replay.
-		e.tie = kernel.Tie{}
-	}
-	l.serial = max(l.serial+1, 1)
-	e.tie, e.serial, e.from, e.typ = kernel.NextTie(e.tie), l.serial, o.from, typ
-	e.msgID, e.receiver, e.arrived = o.id, receiver, o.arrived
-	return entryID{index + 1, l.serial}, e.tie
-}
-
-// report passes answered requests to the ledger, which takes ownership of the slice. Any goroutine may call it.
-func (l *ledger) report(answered []entryID) {
-	for l != nil {
-		select {
-		case l.answered <- answered:
-			return
-		case earlier := <-l.answered:
-			answered = append(earlier, answered...)
-		}
-	}
+	return index
 }
 
 // collect removes the requests that have been reported.
 func (l *ledger) collect() {
 	select {
-	case answered := <-l.answered:
+	case answered := <-l.node.answered:
 		for _, id := range answered {
 			l.remove(id)
 		}
@@ -99,42 +108,50 @@ func (l *ledger) collect() {
 	}
 }
 
-// remove removes a request, unless it has already been removed.
+// remove removes a request, unless it has already been removed. The zero entryID is ignored, even by a nil ledger.
 func (l *ledger) remove(id entryID) {
-	if index := id.position - 1; index >= 0 && int(index) < len(l.entries) && l.entries[index].serial == id.serial {
-		l.entries[index].serial, l.free = 0, append(l.free, index)
+	index := id.position - 1
+	if index < 0 || int(index) >= len(l.entries) || l.entries[index].serial != id.serial {
+		return
 	}
+
+	l.entries[index].serial = 0
+	l.free = append(l.free, index)
 }
 
 func (l *ledger) isEmpty() bool { return len(l.free) == len(l.entries) }
 
 // check logs the requests whose senders have timed out. After a gap, it logs only those that were overdue before it,
 // which lets a node that has been paused catch up first.
-func (l *ledger) check(n *Node, now time.Duration) {
+func (l *ledger) check() {
+	now := l.node.now()
 	if now-l.checked < ledgerInterval {
 		return
 	}
+
 	if now-l.checked <= 2*ledgerInterval {
 		l.checked = now
 	}
-	l.expire(n, l.checked-kernel.Later(n.replyTimeout, replyMargin))
+	l.expire(l.checked - kernel.Later(l.node.replyTimeout, replyMargin))
 	l.checked = now
 }
 
 // expire removes the requests that arrived before the given time, and logs those of clients. A peer may retransmit a
 // request and expect only one reply.
-func (l *ledger) expire(n *Node, before time.Duration) {
+func (l *ledger) expire(before time.Duration) {
 	for id, e := range l.open {
 		if e.arrived >= before {
 			continue
 		}
 		if wire.IsClient(e.from) {
-			l.log(n, e)
+			l.log(e)
 		}
 		l.abandon(id)
 	}
+
 	if l.isEmpty() && len(l.entries) > maxIdleEntries {
-		l.entries, l.free = nil, nil
+		l.entries = nil
+		l.free = nil
 	}
 }
 
@@ -142,7 +159,8 @@ func (l *ledger) expire(n *Node, before time.Duration) {
 func (l *ledger) open(yield func(entryID, *ledgerEntry) bool) {
 	l.collect()
 	for i := range l.entries {
-		if e := &l.entries[i]; e.serial != 0 && !yield(entryID{int32(i + 1), e.serial}, e) {
+		e := &l.entries[i]
+		if e.serial != 0 && !yield(entryID{int32(i + 1), e.serial}, e) {
 			return
 		}
 	}
@@ -154,10 +172,15 @@ func (l *ledger) abandon(id entryID) {
 	l.remove(id)
 }
 
-func (l *ledger) log(n *Node, e *ledgerEntry) {
-	if l.logged++; l.logged <= maxLoggedUnanswered || bits.OnesCount(uint(l.logged)) == 1 {
-		n.log.Warn("a request got no reply in time", zap.String("type", e.typ), zap.String("src", nodelog.Truncate(e.from)),
-			zap.Int64("msg_id", e.msgID), zap.String("routed_to", e.receiver), zap.Int("count", l.logged),
-			zap.String("remedy", "reply to every request before its Deadline; Keep fails a stored request if its actor restarts or stops"))
+func (l *ledger) log(e *ledgerEntry) {
+	l.logged++
+	isPowerOfTwo := bits.OnesCount(uint(l.logged)) == 1
+	if l.logged > maxLoggedUnanswered && !isPowerOfTwo {
+		return
 	}
+
+	const remedy = "reply to every request before its Deadline; Keep fails a stored request if its actor restarts or stops"
+	l.node.log.Warn("a request got no reply in time",
+		zap.String("type", e.typ), zap.String("src", nodelog.Truncate(e.from)), zap.Int64("msg_id", e.msgID),
+		zap.String("routed_to", e.receiver), zap.Int("count", l.logged), zap.String("remedy", remedy))
 }

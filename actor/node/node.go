@@ -36,7 +36,7 @@ type Service func(n *Node) error
 
 // Node is a Maelstrom node: a system of actors with its input and output. Services spawn their actors on it.
 //
-// The routing table changes only while the service runs. Everything else is immutable, so any actor may use a Node.
+// A Node changes only until its service has returned, so any actor may use it.
 type Node struct {
 	*actor.System
 	shared
@@ -46,13 +46,11 @@ type Node struct {
 	serviceLog         *zap.Logger // see Log
 	disk               Disk        // nil if the node has no disk
 	output             output
-	rpc                rpcTable         // tracks outstanding RPCs
-	routes             map[string]route // keyed by message type
-	tracer             *tracing.Tracer  // nil if the node is not traced
-	edge               *edge            // belongs to the goroutine that reads the input
-	ledger             *ledger          // belongs to that goroutine too; nil in a replay
-	minSharedListBytes int              // size from which a list is passed in Line.List; 0 means never
-	owner              actorContext     // the actor that uses this copy of the Node; set by For
+	rpc                rpcTable // tracks outstanding RPCs
+	declared           *declarations
+	tracer             *tracing.Tracer // nil if the node is not traced
+	minSharedListBytes int             // size from which a list is passed in Line.List; 0 means never
+	owner              actorContext    // the actor that uses this copy of the Node; set by For
 
 	// now reads the same clock as Elapsed, but its results are not recorded for replay. Use it only where the time does
 	// not affect the behaviour of an actor.
@@ -65,11 +63,34 @@ type Node struct {
 	anyWarning   warningToken // see warnOfRawAny; nil once the service has called DecodeAny
 	replyWarning warningToken // see warnOfDiscardedReply
 
-	statuses chan *handover.Status // carries the service's replies to an orderly stop
+	// These fields carry reports from the actors to the owner of the edge; see signals.go.
+	listener replyListener // nil in a replay
+	answered answeredRequests
+	statuses chan *handover.Status // the service's replies to an orderly stop
 
 	replyTimeout time.Duration // replies to client requests older than this are dropped
 	initReply    *origin       // the sender of init, for HoldInit; used only while the service starts
 	initHeld     bool          // the service has called HoldInit
+}
+
+// newNode returns a node that has not received init. The caller must set its output.
+func newNode(sys *actor.System, log *zap.Logger, tracer *tracing.Tracer, lineMax int) *Node {
+	state := &nodestate.State{
+		LineMax: lineMax,
+		Margin:  func(time.Duration) time.Duration { return deadlineMargin },
+	}
+	n := &Node{
+		System:       sys,
+		shared:       nodestate.Share(state),
+		rpc:          rpcTableRef{},
+		declared:     &declarations{routes: make(map[string]*route)},
+		tracer:       tracer,
+		now:          sys.Elapsed,
+		statuses:     make(chan *handover.Status, 1),
+		replyTimeout: clientTimeout - replyMargin,
+	}
+	n.setLog(log)
+	return n
 }
 
 // shared refers to the part of a node that Eddy's other packages use; see package nodestate.
@@ -102,10 +123,6 @@ func (n *Node) Disk() Disk { return n.disk }
 // before the 10 s timeout for init expires. Calling it again does nothing. If the node exits first, init gets error 13.
 func (n *Node) HoldInit() (reply func()) {
 	o := n.initReply
-	if !n.initHeld && o.wantsReply {
-		o.arrived = kernel.Never
-		o.entry, _ = n.ledger.add(o, "init", "")
-	}
 	n.initHeld = true
 	return func() {
 		if o != nil {

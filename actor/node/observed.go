@@ -46,14 +46,14 @@ func (r OpenRequest) String() string { return fmt.Sprintf("%s %s/%d", r.Type, r.
 // OpenRequests returns the requests of clients to which the node has not replied, oldest first. A reply that the node
 // dropped because it was too late for the client counts as a reply.
 func (s *Simulated) OpenRequests() []OpenRequest {
-	return slices.SortedFunc(maps.Values(s.in.node.observations.open), func(a, b OpenRequest) int {
+	return slices.SortedFunc(maps.Values(s.node.observations.open), func(a, b OpenRequest) int {
 		return cmp.Or(cmp.Compare(a.Arrived, b.Arrived), cmp.Compare(a.Client, b.Client), cmp.Compare(a.MsgID, b.MsgID))
 	})
 }
 
 // Digest returns a checksum of the lines that the node has written so far, and of their times. It does not depend on
 // whether the node is traced.
-func (s *Simulated) Digest() uint64 { return s.in.node.observations.digest }
+func (s *Simulated) Digest() uint64 { return s.node.observations.digest }
 
 // addRequest records that m was passed to an actor, if m is a client's request.
 func (o *observations) addRequest(m *wire.Message, actor string, arrived time.Duration) {

@@ -31,24 +31,27 @@ const (
 
 // explain returns the cause that users are told.
 func (e *edge) explain(cause admission.Cause) overload.Cause {
+	suspect := e.queues.suspect
 	switch {
-	case !e.rejects && e.stdout.Length() >= e.stdout.Owner().Capacity(): // The other actors are blocked.
-		return overload.Cause{Actor: e.stdout.Owner().Path()}
+	case e.queues.isOutputBlocked():
+		return overload.Cause{Actor: e.queues.stdout.Owner().Path()}
 	case cause.Type == "":
 		return overload.Cause{Actor: cause.Actor}
-	case e.suspect != nil && 2*e.suspect.Length() >= cause.Open:
-		return overload.Cause{Actor: e.suspect.Owner().Path()}
+	case suspect != nil && 2*suspect.Length() >= cause.Open:
+		return overload.Cause{Actor: suspect.Owner().Path()}
 	}
 	return overload.Cause{Type: cause.Type}
 }
 
 // noteRejection counts the rejection of the current message, and returns the text of its error.
 func (e *edge) noteRejection(reason admission.Cause, now time.Duration) string {
-	r, cause := &e.report, e.explain(reason)
+	cause := e.explain(reason)
+	r := &e.report
 	r.rejected++
 	r.Rejected++
 	r.Cause = cause
 	e.warn(cause, now-e.current.Read, now)
+
 	if r.texts[cause] == "" {
 		if r.texts == nil || len(r.texts) >= maxRejectionTexts {
 			r.texts = make(map[overload.Cause]string)
@@ -60,22 +63,28 @@ func (e *edge) noteRejection(reason admission.Cause, now time.Duration) string {
 
 // noteWait warns if a message has been waiting for long. Otherwise it returns the time at which that will be so.
 func (e *edge) noteWait(now time.Duration) (retry time.Duration) {
-	read, reason := e.Oldest()
+	read, reason := e.rules.Oldest()
 	e.report.Cause = e.explain(reason)
-	if long := kernel.Later(read, e.timeout/4); now < long {
+	if long := kernel.Later(read, e.in.limits.timeout/4); now < long {
 		return long
 	}
+
 	e.warn(e.report.Cause, now-read, now)
 	return admission.Never
 }
 
+// warn logs a warning of overload, unless one with the same type of request was logged recently.
 func (e *edge) warn(cause overload.Cause, waited, now time.Duration) {
-	if r := &e.report; now >= r.warnsFrom[cause.Type] {
-		if r.warnsFrom == nil {
-			r.warnsFrom = make(map[string]time.Duration)
-		}
-		r.warnsFrom[cause.Type] = now + warningInterval
-		e.in.node.log.Warn(overload.Event, zap.Stringer("reason", cause), zap.String("remedy", cause.Remedy()),
-			zap.Int("waiting", e.Len()), zap.Int64("waited_ns", int64(waited)), zap.Int("rejected", r.rejected))
+	r := &e.report
+	if now < r.warnsFrom[cause.Type] {
+		return
 	}
+
+	if r.warnsFrom == nil {
+		r.warnsFrom = make(map[string]time.Duration)
+	}
+	r.warnsFrom[cause.Type] = now + warningInterval
+
+	e.in.node.log.Warn(overload.Event, zap.Stringer("reason", cause), zap.String("remedy", cause.Remedy()),
+		zap.Int("waiting", e.rules.Len()), zap.Int64("waited_ns", int64(waited)), zap.Int("rejected", r.rejected))
 }

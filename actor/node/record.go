@@ -17,6 +17,7 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/node/internal/lines"
+	"eddy/actor/node/internal/metrics"
 	"eddy/internal/actorkit/replay"
 )
 
@@ -59,23 +60,46 @@ type recordingNote struct {
 	ClientTimeout time.Duration `json:"client_timeout_ns,omitempty"`
 }
 
-// start runs a node's program, and records it if recording is enabled. It returns a function that passes input to the
-// program, and a function that stops the recording. idSet is closed once id returns the node's ID.
-func (o Options) start(program actor.Program, idSet <-chan struct{}, id func() string) (input func([]byte), end func()) {
+// inputRecorder is the executor of a node that is being recorded. What the ingress does between the two calls is one
+// step of the recording, which a replay repeats by passing data to [ingress.handleInput].
+type inputRecorder interface {
+	BeginInput(data []byte)
+	EndInput()
+}
+
+// start calls create with the executor for a live node, which records it if recording is enabled. It returns a function
+// that stops the recording.
+func (o Options) start(instruments *metrics.Instruments, create func(on actor.Executor)) (end func()) {
 	if o.Record.Dir == "" {
-		return program(actor.Live()), func() {}
+		create(actor.Live())
+		return func() {}
 	}
+
 	note := recordingNote{Actors: o.Actors, LineMax: o.LineMax, ClientTimeout: o.ClientTimeout}
 	if o.Disk != nil {
-		note.Disk, note.DiskName = true, o.Disk.Name()
+		note.Disk = true
+		note.DiskName = o.Disk.Name()
 	}
-	text, _ := json.Marshal(note)
-	file := &recordingFile{dir: o.Record.Dir, start: time.Now(), idSet: idSet, id: id, closing: make(chan struct{})}
+	text, _ := json.Marshal(note) // These fields can always be encoded.
+
+	file := &recordingFile{
+		dir:     o.Record.Dir,
+		start:   time.Now(),
+		idSet:   instruments.IDSet,
+		id:      instruments.NodeID,
+		closing: make(chan struct{}),
+	}
+	program := func(on actor.Executor) func([]byte) {
+		create(on)
+		return nil // The ingress records its inputs itself; see inputRecorder.
+	}
 	recording := actor.StartRecording(file, program, actor.RecordingOptions{
-		BytesMax: o.Record.BytesMax, Note: text,
-		Ended: func(reason error) { o.Log.Warn("the recording has ended", zap.Error(reason)) },
+		BytesMax: o.Record.BytesMax,
+		Note:     text,
+		Ended:    func(reason error) { o.Log.Warn("the recording has ended", zap.Error(reason)) },
 	})
-	return recording.Input, func() {
+
+	return func() {
 		close(file.closing)
 		_ = recording.Close() // The Ended callback has already logged the error.
 		if file.file != nil {
@@ -162,12 +186,19 @@ func encodeTooLong(e *lines.TooLongError) []byte {
 	return append(binary.LittleEndian.AppendUint64(data, uint64(e.Limit)), e.Prefix[:min(len(e.Prefix), lines.BlockBytes)]...)
 }
 
-// handleInput handles one input of a live or a replayed node.
+// takeInput is like [ingress.take] for an input that has not passed the edge: an event, or a line that is no message.
+func (in *ingress) takeInput(data []byte) {
+	if in.recorder != nil {
+		in.recorder.BeginInput(data)
+		defer in.recorder.EndInput()
+	}
+	in.handleInput(data)
+}
+
+// handleInput handles an input in the form in which a recording stores it.
 func (in *ingress) handleInput(data []byte) {
 	const header = len(inputTooLong) + 16
 	switch {
-	case in.decoded != nil:
-		in.deliver(in.decoded)
 	case len(data) == 0 || data[0] != '\n':
 		in.handleLine(delivery{line: data})
 	case bytes.HasPrefix(data, []byte(inputWaited)):

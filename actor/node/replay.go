@@ -131,12 +131,16 @@ func newReplayedNode(request replay.Request, service Service, trace TraceOptions
 			tracer.DeriveIDs(renumber)
 		}
 		r.sys = actor.NewSystem("node", on, actor.WithObserver(nil), overridesOption(note.Actors, nil, false), tracer.SystemOption())
-		in := newIngress(r.sys, zap.NewNop(), replayedOutput{tracer.NewOutput(), r.replay.Elapsed}, service, &Reader{}, tracer)
-		in.node.state().LineMax, in.node.edge.clientTimeout = note.LineMax, note.ClientTimeout
-		in.node.now, in.node.recorded = r.replay.Elapsed, true
+
+		n := newNode(r.sys, zap.NewNop(), tracer, note.LineMax)
+		n.output = replayedOutput{tracer.NewOutput(), r.replay.Elapsed}
+		n.now = r.replay.Elapsed
+		n.recorded = true
 		if note.Disk {
-			in.node.disk = recordedDisk{scope: r.sys, name: note.DiskName}
+			n.disk = recordedDisk{scope: r.sys, name: note.DiskName}
 		}
+
+		in := newIngress(n, nil, service, &Reader{}, note.ClientTimeout)
 		return in.handleInput
 	}
 	if r.replay, err = actor.NewReplay(file, program, actor.ReplayOptions{OtherBuild: request.OtherBuild}); err != nil {

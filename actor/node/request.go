@@ -1,8 +1,6 @@
 package node
 
 import (
-	"fmt"
-	"reflect"
 	"strings"
 	"time"
 
@@ -14,7 +12,6 @@ import (
 	"eddy/actor/node/internal/admission"
 	"eddy/actor/node/internal/bodies"
 	"eddy/actor/node/internal/nodelog"
-	"eddy/actor/node/internal/spelling"
 	"eddy/actor/node/wire"
 	"eddy/internal/peer/handover"
 )
@@ -140,7 +137,7 @@ func (o *origin) warnOfDiscardedReply() {
 	if n == nil { // A test may reply to a Request that it has made itself.
 		return
 	}
-	if _, routed := n.routes[o.typ]; routed && n.replyWarning.take() {
+	if _, routed := n.declared.routes[o.typ]; routed && n.replyWarning.take() {
 		n.log.Warn("the reply "+o.typ+" has a handler, but is discarded, because a message from n.Send gets no reply: "+
 			"use task.RPC, which returns the reply, or send it back with n.Send", zap.String("dest", nodelog.Truncate(o.from)))
 	}
@@ -152,7 +149,7 @@ func (o *origin) send(to output, typ string, fields any, failed bool, now time.D
 	header := wire.Header{Src: n.id, Dest: o.from, Type: typ, InReplyTo: o.id, HasInReplyTo: true}
 	if wire.IsClient(o.from) && now-o.arrived > n.replyTimeout {
 		n.dropReply(o.from, reply, zap.Int64("in_reply_to", o.id))
-		n.ledger.report([]entryID{o.entry})
+		n.answered.report([]entryID{o.entry})
 		if n.recorded { // Record the dropped reply too, because a replay compares all replies.
 			line, _ := bodies.AppendMessage(n.anyForm, nil, &header, fields)
 			n.Output(line)
@@ -179,7 +176,7 @@ type clientReply struct {
 	entry   entryID // also set in a reply to a peer
 	failed  bool    // see origin.finish
 
-	isSubstitute bool // the reply comes from the ledger; see substitute.go
+	isSubstitute bool // the reply comes from the ledger; see exit_substitute.go
 }
 
 // mayWrite is called by the stdout actor for each line, and reports whether its destination is still waiting. now need
@@ -201,7 +198,13 @@ func (n *Node) dropReply(client string, reply clientReply, request zap.Field) {
 // reportReply tells the edge that a request is no longer in progress.
 func (n *Node) reportReply(t admission.Ticket, failed bool) {
 	if t != (admission.Ticket{}) {
-		n.edge.replied(admission.Reply{Ticket: t, At: n.now(), Failed: failed})
+		n.tellEdge(admission.Reply{Ticket: t, At: n.now(), Failed: failed})
+	}
+}
+
+func (n *Node) tellEdge(r admission.Reply) {
+	if n.listener != nil {
+		n.listener.replied(r)
 	}
 }
 
@@ -210,99 +213,3 @@ func wantsReply(m *wire.Message) bool { return m.HasMsgID && m.Src != "" }
 
 // None is an empty message body, such as the body of broadcast_ok.
 type None struct{}
-
-// route leads the messages of one type to an actor, or to a group of shards.
-type route struct {
-	edges   []*admission.Route       // one for each actor
-	key     func(body []byte) string // nil unless the route leads to a group
-	send    func(*delivery) error    // decodes a message and sends it
-	prepare func()                   // applies the choices of the service, once that has returned
-}
-
-// Handle routes messages of type typ to an actor. It decodes their fields into a Q, and wrap turns the request into a
-// message for the actor. Requests whose fields cannot be decoded get error 12 and never reach the actor. Messages from
-// one sender arrive in the order in which they were read.
-//
-// M must implement [actor.Refusable], as Request and types that embed it do, so that the sender gets an error if the
-// actor panics or terminates. If M is an interface, the values that wrap returns must implement Refusable.
-//
-// Only a [Service] may call Handle, once for each type. It panics if the type is init or already has a route, or if to
-// is the zero Ref.
-func Handle[Q, R, M any](n *Node, typ string, to actor.Ref[M], wrap func(Request[Q, R]) M) {
-	shape, err := wire.ShapeOf[Q]()
-	n.checkRoute(typ, err, to.IsZero(), reflect.TypeFor[M]())
-	path, requests := to.Path(), n.newRequestDecoder(typ, reflect.TypeFor[Q](),
-		func(body []byte, into any) error { return shape.Unmarshal(body, into.(*Q)) })
-	send := func(d *delivery) (err error) {
-		body := new(Q) // Decoding into the request would move all of it to the heap.
-		if err = requests.decode(d, body); err == nil {
-			r := Request[Q, R]{From: d.Src, Body: *body}
-			r.tie = requests.open(d, path, &r.origin)
-			to.SendFrom(wrap(r), admitted{r.origin.source}) // If the actor has terminated, this rejects the request.
-		}
-		return err
-	}
-	n.routes[typ] = route{edges: []*admission.Route{n.edge.addRoute(typ, to)}, send: send, prepare: func() { shape = shape.With(n.anyForm) }}
-}
-
-// requestDecoder is the part of [Handle] that is not compiled again for each route.
-type requestDecoder struct {
-	node           *Node
-	typ, replyType string
-	body           reflect.Type
-	unmarshal      func(body []byte, into any) error
-	checked        bool // the first request has been checked for common mistakes
-}
-
-func (n *Node) newRequestDecoder(typ string, body reflect.Type, unmarshal func([]byte, any) error) *requestDecoder {
-	n.tracer.AddRoute(typ, body, unmarshal)
-	return &requestDecoder{node: n, typ: typ, replyType: typ + "_ok", body: body, unmarshal: unmarshal}
-}
-
-// decode decodes the fields of a request.
-func (r *requestDecoder) decode(d *delivery, into any) error {
-	if !r.checked {
-		r.checked = true
-		r.node.warnOfRawAny(r.body)
-		spelling.Warn(r.node.log, r.typ, r.body, d.Body)
-	}
-	if _, isNone := into.(*None); !isNone { // None has no fields to decode.
-		if err := r.unmarshal(d.Body, into); err != nil {
-			return Errorf(maelstrom.MalformedRequest, "%s: %v", r.typ, err)
-		}
-	}
-	return nil
-}
-
-// open notes that a request goes to the actor with the given path. It stores what is needed to reply in o, which must
-// be zero, and returns the request's tie.
-func (r *requestDecoder) open(d *delivery, receiver string, o *origin) (t tie) {
-	n, m := r.node, d.Message
-	o.node, o.from, o.typ, o.id, o.wantsReply = n, m.Src, r.replyType, m.MsgID, wantsReply(m)
-	o.arrived, o.deadline, o.ticket, o.source = d.at-d.aged, n.deadlineOf(d), d.ticket, n.tracer.Source()
-	n.observations.addRequest(m, receiver, o.arrived)
-	if o.wantsReply && r.typ != handover.Type {
-		o.entry, t = n.ledger.add(o, r.typ, receiver)
-		d.entry = o.entry
-	}
-	return t
-}
-
-// checkRoute panics if messages of type typ cannot be routed to an actor with the given message type. shapeErr is the
-// error from [wire.ShapeOf] for their fields, and zeroRef reports whether the actor's Ref is zero.
-func (n *Node) checkRoute(typ string, shapeErr error, zeroRef bool, message reflect.Type) {
-	_, taken := n.routes[typ]
-	switch {
-	case shapeErr != nil:
-		panic(fmt.Sprintf("node: route %s: %v", typ, shapeErr))
-	case typ == "init":
-		panic("node: route init: the service itself runs on init, so move the handler's code there; " +
-			"if it must wait, use task.Spawn, and n.HoldInit to delay init_ok")
-	case taken:
-		panic("node: route " + typ + ": this type already has a route")
-	case zeroRef:
-		panic("node: route " + typ + ": the Ref is zero, or the group is empty")
-	case message.Kind() != reflect.Interface && !message.Implements(reflect.TypeFor[actor.Refusable]()):
-		panic(fmt.Sprintf("node: route %s: %v has no Refuse method, so its sender would get no reply after a panic", typ, message))
-	}
-}

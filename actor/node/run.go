@@ -2,7 +2,6 @@ package node
 
 import (
 	"cmp"
-	"errors"
 	"io"
 	"os"
 	"slices"
@@ -13,7 +12,6 @@ import (
 
 	"eddy/actor"
 	"eddy/actor/internal/logcore"
-	"eddy/actor/node/internal/lines"
 	"eddy/actor/node/internal/metrics"
 	"eddy/actor/node/internal/nodelog"
 	"eddy/internal/actorkit/overrides"
@@ -74,20 +72,15 @@ func Run(service Service, o Options) error {
 	if request := os.Getenv(replay.Variable); request != "" {
 		return serveReplay(request, service)
 	}
-	if o.Record.Dir == "" {
-		o.Record = recordOptionsFromEnv()
-	}
+
 	o, closeLog := o.withDefaults()
 	defer closeLog()
-	o.Log = logcore.Runtime(o.Log)
-	if o.ClientTimeout == 0 {
-		o.ClientTimeout = clientTimeoutFromEnv(o.Log)
-	}
-	o.Actors = slices.Concat(o.Actors, actorsFromEnv())
+	o = o.withEnvironment()
 	if err := overrides.CheckLive(o.Actors); err != nil {
 		o.Log.Error("the node failed", nodelog.Error(err))
 		return err
 	}
+
 	var stopped stopResult
 	defer func() { // This follows the last line of the metrics.
 		if stopped.text != "" {
@@ -96,35 +89,48 @@ func Run(service Service, o Options) error {
 	}()
 	instruments := newInstruments(o)
 	defer instruments.Close()
-	var in *ingress
-	var output *actor.System
-	input, endRecording := o.start(func(on actor.Executor) func([]byte) {
-		in, output = newLive(on, service, o, instruments)
-		return in.handleInput
-	}, instruments.IDSet, instruments.NodeID)
-	defer endRecording()
-	endStamping := o.stampLog(in.node, instruments.NodeID)
-	defer endStamping()
-	sys := in.node.System
-	read, stop := make(chan error, 1), make(chan struct{})
-	defer close(stop)
-	live := newLiveInput(in, o, input, instruments, stop)
-	go func() { read <- live.run(o.LineMax) }()
-	var err error
-	select {
-	case err = <-read:
-		live.takeEdge()
-		live.drain(o.DrainFor, afterInput)
-	case <-o.Stop:
-		stopped, err = live.stopInOrder(o, read, output.Done())
-	case <-sys.Done():
-	case <-output.Done():
+
+	exited := make(chan struct{})
+	exit := &liveExit{
+		slot:    newEdgeSlot(exited),
+		signals: newInputSignals(),
+		timeout: o.DrainFor,
+		drained: make(chan *edge, 1),
 	}
-	err = errors.Join(err, live.stopActors(o.DrainFor), output.Stop(o.DrainFor))
+
+	var e *edge
+	endRecording := o.start(instruments, func(on actor.Executor) {
+		e, exit.output = newLive(on, service, o, instruments, exit.signals)
+	})
+	defer endRecording()
+
+	exit.node = e.in.node
+	endStamping := o.stampLog(exit.node, instruments.NodeID)
+	defer endStamping()
+
+	// From here on, this goroutine gets the edge only from the slot.
+	read := make(chan error, 1)
+	defer close(exited)
+	go func() { read <- readInput(e, exit.slot, exit.signals, o, instruments) }()
+
+	stopped, err := exit.await(o, read)
 	if err != nil {
 		o.Log.Error("the node failed", nodelog.Error(err), nodelog.Stack(err))
 	}
 	return err
+}
+
+// withEnvironment completes the options of a live node from its environment. They must have their defaults.
+func (o Options) withEnvironment() Options {
+	o.Log = logcore.Runtime(o.Log)
+	if o.Record.Dir == "" {
+		o.Record = recordOptionsFromEnv()
+	}
+	if o.ClientTimeout == 0 {
+		o.ClientTimeout = clientTimeoutFromEnv(o.Log)
+	}
+	o.Actors = slices.Concat(o.Actors, actorsFromEnv())
+	return o
 }
 
 // clientTimeoutFromEnv returns the value that the environment gives [Options.ClientTimeout].
@@ -142,29 +148,39 @@ func clientTimeoutFromEnv(log *zap.Logger) time.Duration {
 	return 0
 }
 
-// newLive creates the actor systems of a live node. The stdout actor runs in a separate system that stops last, so that
+// newLive creates a live node, and returns its edge. The stdout actor runs in a separate system that stops last, so that
 // services can still reply while they stop. That system is not recorded for replay.
-func newLive(on actor.Executor, service Service, o Options, instruments *metrics.Instruments) (in *ingress, output *actor.System) {
-	observer, tracer := actor.WithObserver(nodelog.Observer{Log: o.Log, NodeID: instruments.NodeID}), newTracer(o.Trace, o.Actors)
-	sys := actor.NewSystem("node", on, observer, withEdge, overridesOption(o.Actors, instruments.Effects, false), tracer.SystemOption(), instruments.SystemOption(), actor.WithWatchdog(watchdogTimeout))
-	output = actor.NewSystem("output", actor.Live(), observer, overridesOption(o.Actors, instruments.Effects, true), instruments.SystemOption())
+func newLive(
+	on actor.Executor, service Service, o Options, instruments *metrics.Instruments, signals *inputSignals,
+) (e *edge, output *actor.System) {
+	observer := actor.WithObserver(nodelog.Observer{Log: o.Log, NodeID: instruments.NodeID})
+	tracer := newTracer(o.Trace, o.Actors)
+	sys := actor.NewSystem("node", on, observer, withEdge, overridesOption(o.Actors, instruments.Effects, false),
+		tracer.SystemOption(), instruments.SystemOption(), actor.WithWatchdog(watchdogTimeout))
+	output = actor.NewSystem("output", actor.Live(), observer, overridesOption(o.Actors, instruments.Effects, true),
+		instruments.SystemOption())
+
+	n := newNode(sys, o.Log, tracer, o.LineMax)
 	began := sys.Began()
-	now := func() time.Duration { return time.Since(began) }
-	stdout := spawnWriter(output, instruments.WrapOutput(o.Out), tracer, now, func(dest string, reply clientReply, now time.Duration) bool {
-		return in.node.mayWrite(dest, reply, now)
-	}, func(answered []entryID) { in.node.ledger.report(answered) })
-	in = newIngress(sys, o.Log, stdout, service, o.Reader, tracer)
+	n.now = func() time.Duration { return time.Since(began) }
+	n.listener = signals
+	n.answered = make(answeredRequests, 1)
+
+	n.disk = o.Disk
+	n.recorded = o.Record.Dir != ""
+	if n.recorded && o.Disk != nil {
+		n.disk = recordedDisk{sys, o.Disk.Name(), o.Disk}
+	}
+	if !n.recorded { // A recording needs the hash of each whole line.
+		n.minSharedListBytes = minWriterListBytes
+	}
+
+	stdout := spawnWriter(output, instruments.WrapOutput(o.Out), n)
+	n.output = stdout
+
+	in := newIngress(n, newLedger(n, stdout), service, o.Reader, o.ClientTimeout)
 	in.instruments = instruments
-	in.node.edge.connect(stdout, substitutesTo(stdout), o.ClientTimeout)
-	in.node.now, in.node.recorded, in.node.disk = now, o.Record.Dir != "", o.Disk
-	if in.node.recorded && o.Disk != nil {
-		in.node.disk = recordedDisk{sys, o.Disk.Name(), o.Disk}
-	}
-	in.node.state().LineMax = o.LineMax
-	if !in.node.recorded { // A recording needs the hash of each whole line.
-		in.node.minSharedListBytes = minWriterListBytes
-	}
-	return in, output
+	return newEdge(in, signals.wake), output
 }
 
 // watchdogTimeout is how long an actor may be unresponsive before the node logs its stack.
@@ -217,11 +233,4 @@ func (o Options) withDefaults() (Options, func()) {
 		o.Out = os.Stdout
 	}
 	return o, closeLog
-}
-
-// rejectLongLine rejects a line that exceeds the limit. If the beginning of the line names its sender, the sender gets
-// an error reply.
-func (in *ingress) rejectLongLine(tooLong *lines.TooLongError) {
-	m, _ := in.reader.decoder.Decode(tooLong.Prefix)
-	in.rejectLine(m, tooLong)
 }

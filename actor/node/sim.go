@@ -9,8 +9,10 @@ import (
 	"eddy/actor"
 	"eddy/actor/internal/kernel"
 	"eddy/actor/internal/logcore"
+	"eddy/actor/node/internal/admission"
 	"eddy/actor/node/internal/lines"
 	"eddy/actor/node/internal/nodelog"
+	"eddy/actor/node/internal/tracing"
 	"eddy/internal/actorkit/nodestate"
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/actorkit/schedule"
@@ -28,7 +30,7 @@ type Simulated struct {
 	simulator   *actor.Simulator
 	host        *actor.Host
 	sys, output *actor.System
-	in          *ingress
+	node        *Node
 	out         func(Line) // receives each line of output
 	listOut     func(Line) // replaces out for lines with a shared list; see ShareLists
 	options     Options
@@ -61,51 +63,78 @@ func Simulate(w *actor.Simulator, name string, service Service, out func(Line), 
 	}
 	s.options, _ = o.withDefaults()
 	log := nodelog.Simulated(o.Log, w, &s.killed, s.exitOnFatal)
-	events := simObserver{nodelog.Observer{Log: logcore.Runtime(log), NodeID: s.nodeID}, s}
-	observer := actor.WithObserver(events)
-	if len(o.Actors) > 0 {
-		s.spawns = &spawnLog{Observer: events, paths: make(map[string]bool)}
-		nodestate.ObserversOf(s).Effects = overrides.NewEffects(o.Actors)
-		observer = actor.WithObserver(s.spawns)
-		_, s.exitErr = overrides.ParseAll(o.Actors)
-	}
+	observer := s.observerOption(log)
+
 	o.Trace.To = o.traceDestination()
 	tracer := newTracer(s.unlessKilled(o.Trace), o.Actors)
 	if tracer != nil {
 		tracer.ServiceTime = w.ServiceTime()
 	}
+
 	effects := nodestate.ObserversOf(s).Effects
-	s.sys = actor.NewSystem(name, s.host, observer, withEdge, tracer.SystemOption(), overridesOption(o.Actors, effects, false))
+	s.sys = actor.NewSystem(name, s.host,
+		observer, withEdge, tracer.SystemOption(), overridesOption(o.Actors, effects, false))
 	s.output = actor.NewSystem(name+"/output", s.host, observer, overridesOption(o.Actors, effects, true))
-	sends := tracer.NewOutput()
-	var filter replyFilter
-	write := func(l Line) {
-		if s.in.node.ledger.remove(l.reply.entry); !filter.passes(&l.reply) || !s.in.node.mayWrite(l.Dest, l.reply, w.Elapsed()) {
-			return
-		}
-		l.Data = sends.RecordSend(l.Dest, l.Data, l.departure, w.Elapsed)
-		sends.Flush()
-		s.write(l)
-	}
-	sink := actor.Spawn(s.output, "stdout", func(*actor.Context[Line]) actor.Actor[Line] {
-		return actor.Func[Line](func(_ *actor.Context[Line], l Line) { write(l) })
-	}, outputOptions()...)
-	s.in = newIngress(s.sys, log, sink, service, s.options.Reader, tracer)
-	s.connectEdge(sink, substitutesTo(sink))
+	stdout := spawnSimulatedWriter(s, tracer)
+
+	n := newNode(s.sys, log, tracer, s.options.LineMax)
+	n.output = stdout
+	n.listener = &s.input
+	n.answered = make(answeredRequests, 1)
+	n.disk = s.options.Disk
+	n.observations = newObservations()
+	n.control = schedule.Of(w)
+	s.node = n
+
+	in := newIngress(n, newLedger(n, stdout), service, s.options.Reader, s.options.ClientTimeout)
+	s.input = simInput{simulator: w, host: s.host, exited: s.exited, timerAt: admission.Never}
+	s.input.edge = newEdge(in, s.input.wake)
+
 	kernel.SystemOf(s.sys).BeforeDone(s.afterActors)
-	s.in.node.disk, s.in.node.observations = s.options.Disk, newObservations()
-	s.in.node.control = schedule.Of(w)
-	s.in.node.state().LineMax = s.options.LineMax
 	kernel.SystemOf(s.sys).Executor().(loggingHost).OnLog(s.logStandard)
 	return s
 }
 
+// observerOption returns the option that passes the events of the node's actors to its log and to the test bench. It
+// also prepares the node's overrides.
+func (s *Simulated) observerOption(log *zap.Logger) actor.SystemOption {
+	events := simObserver{nodelog.Observer{Log: logcore.Runtime(log), NodeID: s.nodeID}, s}
+	if len(s.options.Actors) == 0 {
+		return actor.WithObserver(events)
+	}
+
+	s.spawns = &spawnLog{Observer: events, paths: make(map[string]bool)}
+	nodestate.ObserversOf(s).Effects = overrides.NewEffects(s.options.Actors)
+	_, s.exitErr = overrides.ParseAll(s.options.Actors)
+	return actor.WithObserver(s.spawns)
+}
+
+// spawnSimulatedWriter spawns the counterpart of [writer]. It is no method, because a Ref in the signature of one would
+// make every importer compile a mailbox.
+func spawnSimulatedWriter(s *Simulated, tracer *tracing.Tracer) actor.Ref[Line] {
+	sends := tracer.NewOutput()
+	var filter replyFilter
+
+	write := func(_ *actor.Context[Line], l Line) {
+		s.input.edge.in.ledger.remove(l.reply.entry)
+		if !filter.passes(&l.reply) || !s.node.mayWrite(l.Dest, l.reply, s.simulator.Elapsed()) {
+			return
+		}
+
+		l.Data = sends.RecordSend(l.Dest, l.Data, l.departure, s.simulator.Elapsed)
+		sends.Flush()
+		s.write(l)
+	}
+	newWriter := func(*actor.Context[Line]) actor.Actor[Line] { return actor.Func[Line](write) }
+	return actor.Spawn(s.output, "stdout", newWriter, outputOptions()...)
+}
+
 // nodeID returns the ID of the node, or "" before init.
 func (s *Simulated) nodeID() string {
-	if s.in == nil {
+	if s.node == nil {
 		return ""
 	}
-	return s.in.node.id
+	return s.node.id
 }
 
 // unlessKilled returns trace options that discard all records once the node has been killed.
@@ -144,18 +173,23 @@ func (s *Simulated) FeedMessage(p Parsed) {
 
 // read handles a line of input, unless the node has exited.
 func (s *Simulated) read(line []byte) {
-	line = bytes.TrimSuffix(line, []byte{'\n'})
-	switch {
-	case s.exited():
-	case len(line) > s.options.LineMax:
-		s.in.rejectLongLine(&lines.TooLongError{Prefix: line, Length: len(line), Limit: s.options.LineMax})
-	default:
-		if m, err := s.in.reader.decoder.Decode(line); err != nil {
-			s.in.rejectLine(m, err)
-		} else {
-			s.receive(m)
-		}
+	if s.exited() {
+		return
 	}
+
+	in := s.input.edge.in
+	line = bytes.TrimSuffix(line, []byte{'\n'})
+	if len(line) > s.options.LineMax {
+		in.rejectLongLine(&lines.TooLongError{Prefix: line, Length: len(line), Limit: s.options.LineMax})
+		return
+	}
+
+	m, err := in.reader.decoder.Decode(line)
+	if err != nil {
+		in.rejectLine(m, err)
+		return
+	}
+	s.exitOnError(s.input.receive(m))
 }
 
 // These constants give an upper bound for the size of a line, given its body.
@@ -170,12 +204,13 @@ func (s *Simulated) readParsed(p Parsed) {
 		return
 	}
 	src, dest, body := p.Parts()
-	m, err := s.in.reader.decoder.DecodeBody(src, dest, body)
-	if err != nil || len(body)+maxEscapedBytes*(len(src)+len(dest))+maxEnvelopeBytes > s.options.LineMax {
+	m, err := s.options.Reader.decoder.DecodeBody(src, dest, body)
+	lineBytesMax := len(body) + maxEscapedBytes*(len(src)+len(dest)) + maxEnvelopeBytes
+	if err != nil || lineBytesMax > s.options.LineMax {
 		s.read(p.Line()) // Errors must quote the whole line.
 		return
 	}
-	s.receive(m)
+	s.exitOnError(s.input.receive(m))
 }
 
 func (s *Simulated) exited() bool { return s.killed || s.inputClosed || s.Err() != nil }
@@ -183,7 +218,7 @@ func (s *Simulated) exited() bool { return s.killed || s.inputClosed || s.Err() 
 // exitOnError logs err and stops the node, unless err is nil or the node has been killed.
 func (s *Simulated) exitOnError(err error) {
 	if err != nil && !s.killed {
-		s.in.node.log.Error("the node failed", nodelog.Error(err), nodelog.Stack(err))
+		s.node.log.Error("the node failed", nodelog.Error(err), nodelog.Stack(err))
 		s.exitErr = err
 		s.sys.BeginStop(s.options.DrainFor)
 	}
@@ -204,7 +239,7 @@ func (s *Simulated) write(l Line) {
 // is passed to out instead of the function given to [Simulate]. The list's elements are then in Line.List, and are
 // omitted from Line.Data. ShareLists must be called before the node receives its init.
 func (s *Simulated) ShareLists(bytesMin int, out func(Line)) {
-	s.in.node.minSharedListBytes, s.listOut = bytesMin, out
+	s.node.minSharedListBytes, s.listOut = bytesMin, out
 }
 
 // Kill terminates the node as SIGKILL terminates a process: it reads, writes and logs nothing more, and its state is

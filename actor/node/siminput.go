@@ -3,72 +3,85 @@ package node
 import (
 	"time"
 
+	"eddy/actor"
 	"eddy/actor/node/internal/admission"
 	"eddy/actor/node/wire"
 )
 
-// simInput is the state with which a simulated node drives its edge. It is the counterpart of liveInput.
+// simInput drives the edge of a simulated node. It is the counterpart of [liveInput]. A simulation has only one
+// goroutine, so the edge never changes its owner.
 type simInput struct {
+	edge      *edge
+	simulator *actor.Simulator
+	host      *actor.Host
+	exited    func() bool // reports whether the node no longer reads its input
+
 	pipe    []wire.Message // messages that the node has not read, because its edge is full
 	isWoken bool           // an event at the current time will serve the edge
 	timerAt time.Duration  // when a later event will do so, or admission.Never
 }
 
-func (s *Simulated) connectEdge(stdout output, substitute func(Line)) {
-	e := s.in.node.edge
-	e.connect(stdout, substitute, s.options.ClientTimeout)
-	s.input.timerAt = admission.Never
-	e.wake = func() {
-		if e.Len() > 0 && !s.input.isWoken {
-			s.input.isWoken = true
-			s.serveAt(s.simulator.Elapsed(), func() { s.input.isWoken = false })
-		}
-	}
-	e.replied = func(r admission.Reply) {
-		e.Replied(r)
-		e.wake()
+// wake makes an event at the current time serve the edge.
+func (s *simInput) wake() {
+	if s.edge.rules.Len() > 0 && !s.isWoken {
+		s.isWoken = true
+		s.serveAt(s.simulator.Elapsed(), func() { s.isWoken = false })
 	}
 }
 
+// replied implements [replyListener].
+func (s *simInput) replied(r admission.Reply) {
+	s.edge.rules.Replied(r)
+	s.wake()
+}
+
 // serveAt schedules an event that calls begin and then serves the edge.
-func (s *Simulated) serveAt(at time.Duration, begin func()) {
+func (s *simInput) serveAt(at time.Duration, begin func()) {
 	s.simulator.At(at, func() {
 		s.host.Enter(func() {
-			if begin(); !s.exited() {
+			begin()
+			if !s.exited() {
 				s.serve()
 			}
 		})
 	})
 }
 
-// receive passes a message to the edge, or leaves it in the pipe.
-func (s *Simulated) receive(m wire.Message) {
-	n, e := s.in.node, s.in.node.edge
-	n.ledger.check(n, n.now())
-	if len(s.input.pipe) > 0 || e.IsFull() {
-		s.input.pipe = append(s.input.pipe, m)
-		return
+// receive passes a message to the edge, or leaves it in the pipe. It returns an error if the node must exit.
+func (s *simInput) receive(m wire.Message) error {
+	e := s.edge
+	e.in.ledger.check()
+
+	if len(s.pipe) > 0 || e.rules.IsFull() {
+		s.pipe = append(s.pipe, m)
+		return nil
 	}
-	if e.receive(&m, nil) {
+
+	mustServe := e.receive(&m, nil)
+	if mustServe {
 		s.serve()
 	}
-	s.exitOnError(s.in.fatalErr)
+	return e.in.fatalErr
 }
 
 // serve serves the edge, and refills it from the pipe.
-func (s *Simulated) serve() {
-	e, input := s.in.node.edge, &s.input
+func (s *simInput) serve() {
+	e := s.edge
 	retry := e.serve()
-	for ; len(input.pipe) > 0 && !e.IsFull(); retry = e.serve() {
-		m := input.pipe[0]
-		input.pipe[0], input.pipe = wire.Message{}, input.pipe[1:]
+	for len(s.pipe) > 0 && !e.rules.IsFull() {
+		m := s.pipe[0]
+		s.pipe[0] = wire.Message{}
+		s.pipe = s.pipe[1:]
+
 		e.receive(&m, nil)
+		retry = e.serve()
 	}
-	if retry < input.timerAt {
-		input.timerAt = retry
+
+	if retry < s.timerAt {
+		s.timerAt = retry
 		s.serveAt(retry, func() {
-			if input.timerAt == retry {
-				input.timerAt = admission.Never
+			if s.timerAt == retry {
+				s.timerAt = admission.Never
 			}
 		})
 	}

@@ -32,8 +32,8 @@ func (s *Simulated) logStandard(a *kernel.Actor, line stdlog.Line) (taken bool) 
 		logged()
 	}
 	// As in a process, the level of the node's logger does not apply, so the line is dropped only if there is no log.
-	if log := s.in.node.serviceLog; log.Core().Enabled(zapcore.FatalLevel) {
-		if a != nil && s.in.node.actor() == nil {
+	if log := s.node.serviceLog; log.Core().Enabled(zapcore.FatalLevel) {
+		if a != nil && s.node.actor() == nil {
 			log = logcore.WithOrigin(log, func() []zap.Field { return []zap.Field{zap.String("actor", a.Path())} })
 		}
 		entry := zapcore.Entry{LoggerName: logline.PlainLogger, Time: s.simulator.Now(), Message: line.Text}

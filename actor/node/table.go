@@ -166,7 +166,7 @@ func (t *requestTable) handleReply(c *actor.Context[rpcMessage], msgID int64, r 
 	call := t.outstanding[msgID]
 	if call == nil || call.dest != r.from {
 		t.countLate(msgID, r)
-		t.node.edge.replied(admission.Reply{At: t.node.now()})
+		t.node.tellEdge(admission.Reply{At: t.node.now()})
 		return
 	}
 	if r.typ == "error" && call.retry.First > 0 && isSubstitute(r.body) {

@@ -13,14 +13,12 @@ import (
 // writes part of a line. It sends no messages, so its senders can safely block on it.
 type writer struct {
 	w         io.Writer
-	buffer    []byte                                        // complete lines that have not been written
-	sends     *tracing.Output                               // nil if tracing is disabled
-	now       func() time.Duration                          // the node's clock
-	mayWrite  func(string, clientReply, time.Duration) bool // see Node.mayWrite
-	answered  []entryID                                     // the requests whose replies have arrived since the last flush
-	report    func([]entryID)                               // see ledger.report
-	filter    replyFilter                                   // drops a reply or its substitute
-	flushedAt time.Duration                                 // when the last write ended; only a write can delay the writer for long
+	node      *Node
+	sends     *tracing.Output // nil if tracing is disabled
+	buffer    []byte          // complete lines that have not been written
+	answered  []entryID       // the requests whose replies have arrived since the last flush
+	filter    replyFilter     // drops a reply or its substitute
+	flushedAt time.Duration   // when the last write ended; only a write can delay the writer for long
 }
 
 const (
@@ -33,9 +31,9 @@ const (
 )
 
 // spawnWriter spawns the stdout actor, which writes lines to the given writer.
-func spawnWriter(s actor.Scope, to io.Writer, tracer *tracing.Tracer, now func() time.Duration, mayWrite func(string, clientReply, time.Duration) bool, report func([]entryID)) actor.Ref[Line] {
+func spawnWriter(s actor.Scope, to io.Writer, n *Node) actor.Ref[Line] {
 	return actor.Spawn(s, "stdout", func(*actor.Context[Line]) actor.Actor[Line] {
-		return &writer{w: to, sends: tracer.NewOutput(), now: now, mayWrite: mayWrite, report: report}
+		return &writer{w: to, node: n, sends: n.tracer.NewOutput()}
 	}, outputOptions()...)
 }
 
@@ -46,11 +44,11 @@ func (w *writer) Receive(_ *actor.Context[Line], line Line) {
 		}
 		w.answered = append(w.answered, line.reply.entry)
 	}
-	if !w.filter.passes(&line.reply) || !w.mayWrite(line.Dest, line.reply, w.flushedAt) {
+	if !w.filter.passes(&line.reply) || !w.node.mayWrite(line.Dest, line.reply, w.flushedAt) {
 		return
 	}
 	if line.departure != nil {
-		line.Data = w.sends.RecordSend(line.Dest, line.Data, line.departure, w.now)
+		line.Data = w.sends.RecordSend(line.Dest, line.Data, line.departure, w.node.now)
 	}
 	if line.List != nil {
 		at := len(line.Data) - len("]}}\n")
@@ -73,7 +71,7 @@ func (w *writer) Stopped() { w.flush() }
 func (w *writer) flush() {
 	w.sends.Flush()
 	if len(w.answered) > 0 {
-		w.report(slices.Clip(w.answered))
+		w.node.answered.report(slices.Clip(w.answered))
 		w.answered = w.answered[len(w.answered):]
 	}
 	if len(w.buffer) == 0 {
@@ -83,7 +81,7 @@ func (w *writer) flush() {
 		w.buffer = nil
 		panic(&writeError{err})
 	}
-	w.flushedAt = w.now()
+	w.flushedAt = w.node.now()
 	if cap(w.buffer) > 4*flushThresholdBytes {
 		w.buffer = nil // do not retain a buffer that has grown large
 	} else {

@@ -1,0 +1,133 @@
+package node
+
+import (
+	"slices"
+	"time"
+
+	"eddy/actor"
+	"eddy/actor/internal/kernel"
+	"eddy/actor/node/internal/admission"
+)
+
+// queueReader measures the queues inside a node for the rules of its edge. It implements [admission.Node], and belongs
+// to the edge.
+type queueReader struct {
+	rules   *admission.Edge
+	sys     *kernel.System
+	stdout  kernel.Gauge
+	wake    func() // see [newEdge]
+	rejects bool   // the node knows that its clients have timeouts
+
+	suspect   kernel.Gauge  // see findSuspect
+	looksFrom time.Duration // when to look for it again
+
+	// These fields hold the last results, so that those need no allocation.
+	mailbox  admission.Backlog
+	gauges   []kernel.Gauge
+	backlogs []admission.Backlog
+}
+
+// withEdge is the option for the system of a node that receives input.
+func withEdge(s *actor.System) { kernel.SystemOf(s).ListLongMailboxes() }
+
+// Mailbox implements [admission.Node].
+func (q *queueReader) Mailbox(queue any) *admission.Backlog {
+	a := queue.(*kernel.Actor)
+	b := &q.mailbox
+	if b.Queue != queue {
+		b.Queue = queue
+		b.Actor = a.Path()
+		b.Capacity = a.Capacity()
+	}
+
+	b.Length = a.Queue().Length()
+	b.Full = b.Length > b.Capacity && isLimited(a, b.Actor) && a.Queue().Messages() > b.Capacity
+	return b
+}
+
+// isLimited reports whether the capacity of an actor's mailbox is a limit for the edge. Replies are not subject to gates,
+// so the capacity of the request table is one despite its policy.
+func isLimited(a *kernel.Actor, path string) bool {
+	return a.Overflow() != kernel.Grow || path == rpcPath
+}
+
+// Watch implements [admission.Node]. It reads the queue again, because an entry may have left before the watch began.
+func (q *queueReader) Watch(b *admission.Backlog) {
+	gauge := b.Queue.(*kernel.Actor).Queue()
+	gauge.Watch(q.wake)
+	q.Mailbox(b.Queue).Taken = gauge.Taken()
+}
+
+// Shared implements [admission.Node].
+func (q *queueReader) Shared(now time.Duration) []admission.Backlog {
+	q.gauges = q.sys.Congested(q.gauges[:0])
+	if q.rejects && q.stdout.Length() >= admission.MinRoom {
+		q.gauges = append(q.gauges, q.stdout)
+	}
+
+	suspect := q.findSuspect(now)
+	if suspect != nil && !slices.Contains(q.gauges, suspect) {
+		q.gauges = append(q.gauges, suspect)
+	}
+
+	q.backlogs = q.backlogs[:0]
+	for _, g := range q.gauges {
+		q.backlogs = append(q.backlogs, q.watchShared(g, suspect))
+	}
+	return q.backlogs
+}
+
+// watchShared watches a queue to which any message may lead, and returns a reading of it.
+func (q *queueReader) watchShared(g, suspect kernel.Gauge) admission.Backlog {
+	capacity := g.Owner().Capacity()
+	_, isWork := g.(*kernel.JobQueue)
+	b := admission.Backlog{
+		Queue:     g,
+		Actor:     g.Owner().Path(),
+		Capacity:  capacity + 1,
+		IsOutput:  g == q.stdout,
+		IsWork:    isWork,
+		IsSuspect: g == suspect && g.Length() <= capacity,
+	}
+	if b.IsOutput {
+		b.Capacity = max(capacity/2, admission.MinRoom)
+	}
+
+	g.Watch(q.wake)
+	b.Length = g.Length()
+	b.Taken = g.Taken()
+	return b
+}
+
+// lookInterval is how often an edge with slow requests looks for their mailbox.
+const lookInterval = 50 * time.Millisecond
+
+// findSuspect returns the mailbox in which slow requests seem to be waiting, or nil. That is one whose length is about
+// the number of requests in progress. It remains the suspect for as long as requests are slow.
+func (q *queueReader) findSuspect(now time.Duration) kernel.Gauge {
+	if !q.rules.IsSlow(now) {
+		q.suspect = nil
+		return nil
+	}
+	if now < q.looksFrom {
+		return q.suspect
+	}
+	q.looksFrom = now + lookInterval
+
+	g := q.sys.Longest()
+	_, open := q.rules.Open(now)
+	if g == nil || q.rules.IsRoute(g.Owner()) {
+		return q.suspect
+	}
+
+	holdsRequests := open <= 2*g.Length() && g.Length() <= 2*open
+	if holdsRequests && (q.suspect == nil || g.Length() > q.suspect.Length()) {
+		q.suspect = g
+	}
+	return q.suspect
+}
+
+// isOutputBlocked reports whether the other actors are waiting for space in the mailbox of stdout.
+func (q *queueReader) isOutputBlocked() bool {
+	return !q.rejects && q.stdout.Length() >= q.stdout.Owner().Capacity()
+}

@@ -1,0 +1,85 @@
+package node
+
+import "eddy/actor/node/internal/admission"
+
+// This file has all the ways in which actors reach the owner of the edge. Any goroutine may use them, and none blocks.
+
+// replyListener is told when a request is no longer in progress, or a late reply has arrived. It is an [*inputSignals]
+// in a live node, and a [*simInput] in a simulated one, where everything runs on one goroutine.
+type replyListener interface{ replied(admission.Reply) }
+
+// inputSignals carries events to the goroutine that reads the input of a live node.
+type inputSignals struct {
+	woken       chan struct{} // holds a token if a queue that the edge watches has become shorter
+	replies     chan admission.Reply
+	lostReplies chan struct{} // holds a token if replies was full
+}
+
+// replyCapacity is the number of replies that may be reported while the input's goroutine does not run.
+const replyCapacity = 4096
+
+func newInputSignals() *inputSignals {
+	return &inputSignals{
+		woken:       make(chan struct{}, 1),
+		replies:     make(chan admission.Reply, replyCapacity),
+		lostReplies: make(chan struct{}, 1),
+	}
+}
+
+// wake makes the input's goroutine serve the edge soon.
+func (s *inputSignals) wake() { raise(s.woken) }
+
+// replied implements [replyListener].
+func (s *inputSignals) replied(r admission.Reply) {
+	select {
+	case s.replies <- r:
+	default:
+		raise(s.lostReplies)
+	}
+}
+
+// raise puts a token into a channel with one slot, unless it holds one.
+func raise(signal chan<- struct{}) {
+	select {
+	case signal <- struct{}{}:
+	default:
+	}
+}
+
+// takeWakeUp reports whether wake has been called. Only the input's goroutine may call it.
+func (s *inputSignals) takeWakeUp() bool {
+	if len(s.woken) == 0 {
+		return false
+	}
+	<-s.woken
+	return true
+}
+
+// passReplies tells the edge about the replies that the actors have sent, and reports whether there were any.
+func (s *inputSignals) passReplies(e *edge) (passed bool) {
+	for range len(s.replies) {
+		e.rules.Replied(<-s.replies)
+		passed = true
+	}
+
+	if len(s.lostReplies) > 0 {
+		<-s.lostReplies
+		e.rules.ForgetRequests()
+	}
+	return passed
+}
+
+// answeredRequests carries the requests that have had their replies to the [ledger]. It is nil in a replay.
+type answeredRequests chan []entryID
+
+// report takes ownership of the slice. If the ledger has not collected the last report, it combines the two.
+func (a answeredRequests) report(answered []entryID) {
+	for a != nil {
+		select {
+		case a <- answered:
+			return
+		case earlier := <-a:
+			answered = append(earlier, answered...)
+		}
+	}
+}
