@@ -55,11 +55,16 @@ func (s *inputSignals) takeWakeUp() bool {
 	return true
 }
 
-// passReplies tells the edge about the replies that the actors have sent, and reports whether there were any.
+// passReplies tells the edge about the replies that the actors have sent, and reports whether there were any. It never
+// waits for one: while the input's goroutine has lent the edge, it may receive a reply too.
 func (s *inputSignals) passReplies(e *edge) (passed bool) {
 	for range len(s.replies) {
-		e.rules.Replied(<-s.replies)
-		passed = true
+		select {
+		case r := <-s.replies:
+			e.rules.Replied(r)
+			passed = true
+		default:
+		}
 	}
 
 	if len(s.lostReplies) > 0 {

@@ -1,0 +1,38 @@
+package node
+
+import (
+	"runtime"
+	"testing"
+	"time"
+
+	"eddy/actor/node/internal/admission"
+)
+
+// During an orderly stop, one goroutine passes replies to the edge while the input's goroutine waits for one too.
+func TestPassingRepliesDoesNotWaitForOneThatAnotherGoroutineHasTaken(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(4))
+	signals := newInputSignals()
+	e := &edge{rules: admission.New(nil)}
+
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		for range 200 {
+			for range replyCapacity {
+				signals.replied(admission.Reply{})
+			}
+			signals.passReplies(e)
+		}
+	}()
+
+	hung := time.After(time.Minute)
+	for {
+		select {
+		case <-signals.replies:
+		case <-done:
+			return
+		case <-hung:
+			t.Fatal("passReplies is blocked")
+		}
+	}
+}
