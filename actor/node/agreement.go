@@ -35,7 +35,10 @@ func (n *Node) addFingerprint(line []byte, dest string) []byte {
 	if _, isPeer := n.Place(dest); !isPeer {
 		return line
 	}
-	return append(append(line[:len(line)-len("}}")], n.state().Suffix...), '}')
+
+	line = line[:len(line)-len("}}")]
+	line = append(line, n.state().Suffix...)
+	return append(line, '}')
 }
 
 // disagreement is the state of a peer whose fingerprint differs from this node's.
@@ -67,13 +70,17 @@ func (in *ingress) agrees(m *wire.Message) bool {
 		in.receiveDetails(m)
 		return false
 	}
-	fingerprint, found, _ := in.reader.decoder.Member(m.Body, peers.FingerprintField) // Maelstrom may reorder the fields.
+
+	// Maelstrom may reorder the fields.
+	fingerprint, found, _ := in.reader.decoder.Member(m.Body, peers.FingerprintField)
 	if !found || string(fingerprint) == own.Fingerprint {
 		return true
 	}
+
 	d := in.disagreementWith(m.Src, fingerprint)
 	safe := d.compatible || own.Terms.Compatible == nil
-	if d.messages%inquiryInterval == 0 && !(safe && d.logged) {
+	isSettled := safe && d.logged
+	if d.messages%inquiryInterval == 0 && !isSettled {
 		in.sendDetails(m.Src, true)
 	}
 	d.messages++
@@ -86,6 +93,7 @@ func (in *ingress) disagreementWith(peer string, fingerprint wire.Raw) *disagree
 	if d != nil && d.fingerprint == string(fingerprint) {
 		return d
 	}
+
 	if in.disagreements == nil || len(in.disagreements) >= maxDisagreements {
 		in.disagreements = make(map[string]*disagreement)
 	}
@@ -107,29 +115,47 @@ func (in *ingress) receiveDetails(m *wire.Message) {
 		in.rejectLine(*m, err)
 		return
 	}
-	n, terms := in.node, in.node.state().Terms
-	if string(theirs.Fingerprint) == n.state().Fingerprint {
+	if string(theirs.Fingerprint) == in.node.state().Fingerprint {
 		return // The message was meant for an earlier incarnation of this node.
 	}
+
 	if theirs.Inquiry {
 		in.sendDetails(m.Src, false)
 	}
+
 	d := in.disagreementWith(m.Src, theirs.Fingerprint)
 	if d.logged {
 		return
 	}
-	sameStrategy := theirs.Strategy == terms.Strategy
 	d.logged = true
-	d.compatible = terms.Compatible == nil || sameStrategy && terms.Compatible(n.IDs(), theirs.Nodes)
+	d.compatible = in.isCompatible(&theirs)
+	in.logDisagreement(m.Src, &theirs, d.compatible)
+}
 
-	subject, here, there := "strategy", terms.Strategy, theirs.Strategy
-	if !slices.Equal(n.IDs(), theirs.Nodes) { // The default strategy may depend on the list.
-		subject, here, there = "node list", strings.Join(n.IDs(), ","), strings.Join(theirs.Nodes, ",")
+// isCompatible reports whether the messages of a peer with the given details are safe to handle.
+func (in *ingress) isCompatible(theirs *disagreementBody) bool {
+	terms := in.node.state().Terms
+	if terms.Compatible == nil {
+		return true
 	}
+	return theirs.Strategy == terms.Strategy && terms.Compatible(in.node.IDs(), theirs.Nodes)
+}
+
+func (in *ingress) logDisagreement(peer string, theirs *disagreementBody, compatible bool) {
+	n := in.node
+	subject := "strategy"
+	here := n.state().Terms.Strategy
+	there := theirs.Strategy
+	if !slices.Equal(n.IDs(), theirs.Nodes) { // The default strategy may depend on the list.
+		subject = "node list"
+		here = strings.Join(n.IDs(), ",")
+		there = strings.Join(theirs.Nodes, ",")
+	}
+
 	effect := "its messages are ignored"
-	if d.compatible {
+	if compatible {
 		effect = "data may not reach every node"
 	}
 	n.log.Error("a peer disagrees on the "+subject+", so "+effect+": start all nodes with the same "+subject,
-		zap.String("peer", nodelog.Truncate(m.Src)), zap.String("here", here), zap.String("there", there))
+		zap.String("peer", nodelog.Truncate(peer)), zap.String("here", here), zap.String("there", there))
 }

@@ -16,13 +16,14 @@ type declarations struct {
 }
 
 // RejectOverload declares that the node's clients have timeouts. The node then replies with error 11 to a client's
-// request that it cannot serve in time, before the request has any effect, so that it goes on serving as many as it can.
-// Without this call, or [Options.ClientTimeout], an overloaded node slows down its input instead, which suits a file.
-// To pipe a long file into a node that makes this call, set EDDY_CLIENT_TIMEOUT=none. Only a [Service] may call it.
+// request that it cannot serve in time, before the request has any effect, so that it goes on serving as many as it
+// can. Without this call, or [Options.ClientTimeout], an overloaded node slows down its input instead, which suits a
+// file. To pipe a long file into a node that makes this call, set EDDY_CLIENT_TIMEOUT=none. Only a [Service] may call
+// it.
 func (n *Node) RejectOverload() { n.declared.rejectsOverload = true }
 
-// MayWait declares that requests of the given types wait on purpose, like a long poll, a barrier or the acquisition of a
-// lock. The node then never takes their latency or their timeouts for overload, and does not limit how many are in
+// MayWait declares that requests of the given types wait on purpose, like a long poll, a barrier or the acquisition of
+// a lock. The node then never takes their latency or their timeouts for overload, and does not limit how many are in
 // progress. They still wait at the edge, and may be rejected, while the node's own actors have a backlog. An orderly
 // stop waits for them only until they are 250 ms old, and fails those that remain.
 //
@@ -43,7 +44,8 @@ func (d *declarations) add(r *route) {
 func (d *declarations) check() error {
 	for _, typ := range d.waitingTypes {
 		if d.routes[typ] == nil {
-			return fmt.Errorf("MayWait names the type %q, which has no route: correct the name, or add a handler for it", typ)
+			const remedy = "correct the name, or add a handler for it"
+			return fmt.Errorf("MayWait names the type %q, which has no route: %s", typ, remedy)
 		}
 	}
 	return nil

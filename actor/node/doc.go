@@ -1,8 +1,8 @@
 // Package node runs Maelstrom nodes that consist of actors. It reads messages from standard input, decodes them with
 // package wire, and routes them by type to the mailboxes of a service's actors. One actor writes all output.
 //
-// Package [eddy/actor/node/task] adds sequential request handlers, which are the simplest way to write a node. A service
-// whose actors receive the requests directly needs only these names:
+// Package [eddy/actor/node/task] adds sequential request handlers, which are the simplest way to write a node. A
+// service whose actors receive the requests directly needs only these names:
 //
 //   - A [Service] spawns the actors of a [Node] and declares its routes. It begins with [Node.UseRecommended].
 //   - [Route] and [Handle] deliver messages of one type to an actor, each as a [Request] that the actor replies to.
@@ -43,8 +43,8 @@
 // # Overload
 //
 // The edge is the set of queues between the input and the mailboxes. A message waits there while the actors have a
-// backlog. The node goes on reading, and serves replies first, then peers, and then clients. If it knows that its clients
-// have timeouts ([Node.RejectOverload]), it replies with error 11 to a request that it cannot serve by its
+// backlog. The node goes on reading, and serves replies first, then peers, and then clients. If it knows that its
+// clients have timeouts ([Node.RejectOverload]), it replies with error 11 to a request that it cannot serve by its
 // [Request.Deadline]; see also [Node.MayWait]. Otherwise it slows down its input. docs/decisions/admission.md has the
 // rules and their limits.
 //

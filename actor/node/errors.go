@@ -61,7 +61,7 @@ func toProtocolError(cause error) *Error {
 type errorFields struct {
 	Code   int    `json:"code"`
 	Text   string `json:"text"`
-	Exited bool   `json:"exited,omitzero"` // the reply is a substitute for a peer; see substitute.go
+	Exited bool   `json:"exited,omitzero"` // the reply is a substitute for a peer; see exit_substitute.go
 }
 
 // errorBody returns the fields of err. It shortens the text, which may quote megabytes of input.

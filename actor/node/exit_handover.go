@@ -96,7 +96,7 @@ func (in *ingress) poll() {
 		n.tracer.RecordReceive(m, d.at, 0)
 	}
 
-	if err := in.sendRequest(in.handOver, d); err != nil {
+	if err := in.routeRequest(in.handOver, d); err != nil {
 		n.reportStatus(err)
 	}
 }
@@ -122,7 +122,8 @@ type stopResult struct {
 }
 
 // unconfirmedText is the result of a stop whose time was up before the service could tell what remains.
-const unconfirmedText = "It could not finish its work in time, so acknowledged data may remain only on this node: keep its disk."
+const unconfirmedText = "It could not finish its work in time, " +
+	"so acknowledged data may remain only on this node: keep its disk."
 
 func (s *orderlyStop) result(in *ingress) stopResult {
 	log := in.node.log
@@ -132,8 +133,9 @@ func (s *orderlyStop) result(in *ingress) stopResult {
 	case in.handOver == nil:
 		return stopResult{log, zapcore.InfoLevel, "Its service does not report whether data remains only on this node."}
 	case s.status != nil && s.status.Remains != "":
-		return stopResult{log, zapcore.WarnLevel, "Acknowledged data may remain only on this node, because no peer has confirmed " +
-			s.status.Remains + ". Do not discard its disk if you need that data."}
+		text := "Acknowledged data may remain only on this node, because no peer has confirmed " + s.status.Remains +
+			". Do not discard its disk if you need that data."
+		return stopResult{log, zapcore.WarnLevel, text}
 	case s.status == nil || s.status.Busy:
 		return stopResult{log, zapcore.WarnLevel, unconfirmedText}
 	}

@@ -22,8 +22,8 @@ type liveExit struct {
 	drained chan *edge // receives the edge when the drain has ended
 }
 
-// await waits for a reason to exit, and then takes the node through the phases that the reason allows. read receives the
-// result of [readInput]. The stopResult is zero unless the reason is [Options.Stop].
+// await waits for a reason to exit, and then takes the node through the phases that the reason allows. read receives
+// the result of [readInput]. The stopResult is zero unless the reason is [Options.Stop].
 func (x *liveExit) await(o Options, read <-chan error) (stopped stopResult, err error) {
 	select {
 	case err = <-read:

@@ -52,13 +52,17 @@ func (l *ledger) fail(match func(*ledgerEntry) bool) {
 func (e *ledgerEntry) substitute(n *Node, id entryID) Line {
 	err := Errorf(maelstrom.Crash, "the node exited before its service was ready")
 	if e.receiver != "" {
-		err = Errorf(maelstrom.Crash, "the node exited before actor %s had replied, so the request may or may not have taken effect", e.receiver)
+		const format = "the node exited before actor %s had replied, so the request may or may not have taken effect"
+		err = Errorf(maelstrom.Crash, format, e.receiver)
 	}
-	header := wire.Header{Src: n.id, Dest: e.from, Type: "error", InReplyTo: e.msgID, HasInReplyTo: true}
 	fields := errorBody(err)
 	fields.Exited = !wire.IsClient(e.from)
+
+	header := wire.Header{Src: n.id, Dest: e.from, Type: "error", InReplyTo: e.msgID, HasInReplyTo: true}
 	data, _ := bodies.AppendMessage(n.anyForm, nil, &header, fields) // These fields can always be encoded.
-	line := Line{Dest: e.from, Data: append(n.addFingerprint(data, e.from), '\n'), cost: kernel.Free()}
+	data = n.addFingerprint(data, e.from)
+
+	line := Line{Dest: e.from, Data: append(data, '\n'), cost: kernel.Free()}
 	line.reply = clientReply{entry: id, isSubstitute: true}
 	if wire.IsClient(e.from) {
 		line.reply.expires = n.replyExpiry(e.arrived)
@@ -82,10 +86,12 @@ func (f *replyFilter) passes(reply *clientReply) bool {
 	if id == (entryID{}) {
 		return true
 	}
+
 	for len(f.latest) < int(id.position) {
 		f.latest = append(f.latest, 0)
 	}
 	latest := &f.latest[id.position-1]
+
 	if !reply.isSubstitute {
 		// A peer may get a late reply after the position has been used again. Serial numbers wrap around.
 		if *latest == 0 || int32(id.serial-*latest) > 0 {
@@ -93,6 +99,7 @@ func (f *replyFilter) passes(reply *clientReply) bool {
 		}
 		return f.substituted == nil || !f.substituted[id]
 	}
+
 	if *latest == id.serial {
 		return false
 	}

@@ -69,7 +69,7 @@ func (n *Node) checkRoute(typ string, shapeErr error, zeroRef bool, message refl
 }
 
 // route leads the messages of one type to an actor, or to a group of shards. It does not change once the service has
-// returned. [ingress.sendRequest] follows it.
+// returned. [ingress.routeRequest] follows it.
 type route struct {
 	typ       string
 	replyType string
@@ -105,13 +105,14 @@ func (r *route) shardOf(body any) int {
 	return actorpath.ShardOf(key, len(r.receivers))
 }
 
-// guessShard is like shardOf for fields that are still encoded. It ignores an error or a panic, which happens again when
-// the request is sent.
+// guessShard is like shardOf for fields that are still encoded. It ignores an error or a panic, which happens again
+// when the request is sent.
 func (r *route) guessShard(text []byte) (shard int) {
 	shard = actorpath.ShardOf("", len(r.receivers))
 	defer func() { _ = recover() }()
 
-	if body := r.typed.newBody(); r.typed.unmarshal(text, body) == nil {
+	body := r.typed.newBody()
+	if err := r.typed.unmarshal(text, body); err == nil {
 		shard = r.shardOf(body)
 	}
 	return shard

@@ -106,9 +106,9 @@ func (in *ingress) dispatch(d *delivery) {
 		return
 	}
 
-	if err := in.sendRequest(r, d); err != nil {
-		n.log.Warn("refused a request",
-			zap.String("src", nodelog.Truncate(m.Src)), zap.String("type", m.Type), nodelog.Error(err), nodelog.Stack(err))
+	if err := in.routeRequest(r, d); err != nil {
+		n.log.Warn("refused a request", zap.String("src", nodelog.Truncate(m.Src)), zap.String("type", m.Type),
+			nodelog.Error(err), nodelog.Stack(err))
 		n.reportReply(d.ticket, true)
 		n.answered.report([]entryID{d.entry})
 		in.reject(*m, toProtocolError(err))
@@ -128,9 +128,9 @@ func (in *ingress) unmarked(m *wire.Message) []byte {
 	return mark.Cut(m.Body)
 }
 
-// sendRequest decodes a request, lists it in the ledger, and sends it to the actor of its route. It returns a panic in
+// routeRequest decodes a request, lists it in the ledger, and sends it to the actor of its route. It returns a panic in
 // the program's functions as an error, so that the panic affects only this message.
-func (in *ingress) sendRequest(r *route, d *delivery) (err error) {
+func (in *ingress) routeRequest(r *route, d *delivery) (err error) {
 	defer func() {
 		if value := recover(); value != nil {
 			err = &actor.PanicError{Path: "route " + d.Type, Value: value, Stack: debug.Stack()}
@@ -226,7 +226,8 @@ func (in *ingress) rejectionBody(rejection string) any {
 	}
 
 	text := jsontext.AppendString(nil, nodelog.Truncate(rejection))
-	in.rejectionBodies[rejection] = wire.Encoded(fmt.Sprintf(`"code":%d,"text":%s`, maelstrom.TemporarilyUnavailable, text))
+	fields := fmt.Sprintf(`"code":%d,"text":%s`, maelstrom.TemporarilyUnavailable, text)
+	in.rejectionBodies[rejection] = wire.Encoded(fields)
 	return in.rejectionBodies[rejection]
 }
 

@@ -33,9 +33,11 @@ func (in *ingress) parseInit(m wire.Message) (id string, nodes *roster, err erro
 	if err != nil {
 		return "", nil, err
 	}
-	if nodes, err = in.reader.decodeRoster(body.NodeIDs); err != nil {
+	nodes, err = in.reader.decodeRoster(body.NodeIDs)
+	if err != nil {
 		return "", nil, err
 	}
+
 	if body.NodeID == "" {
 		return "", nil, fmt.Errorf("node_id is empty")
 	}
@@ -58,7 +60,8 @@ func (in *ingress) initialise(m wire.Message) error {
 		in.node.log.Warn("received the same init again")
 		in.acknowledgeInit(m)
 	default:
-		in.rejectInit(m, fmt.Errorf("this node is already initialised as %s of %d nodes", in.node.id, len(in.node.nodes.ids)))
+		err := fmt.Errorf("this node is already initialised as %s of %d nodes", in.node.id, len(in.node.nodes.ids))
+		in.rejectInit(m, err)
 	}
 	return nil
 }
@@ -159,7 +162,8 @@ func (in *ingress) runService() error {
 func callRecovering(path string, f func() error) (err error) {
 	defer func() {
 		if value := recover(); value != nil {
-			err = &actor.PanicError{Path: path, Value: value, Stack: debug.Stack(), Place: strings.TrimPrefix(panicsite.Here(), " at ")}
+			place := strings.TrimPrefix(panicsite.Here(), " at ")
+			err = &actor.PanicError{Path: path, Value: value, Stack: debug.Stack(), Place: place}
 		}
 	}()
 	return f()
@@ -172,7 +176,14 @@ func (in *ingress) acknowledgeInit(m wire.Message) {
 
 // initOrigin returns the information that is needed to reply to the init message m.
 func (in *ingress) initOrigin(m wire.Message) *origin {
-	return &origin{node: in.node, from: m.Src, id: m.MsgID, wantsReply: wantsReply(&m), arrived: in.node.now(), source: in.node.tracer.Source()}
+	return &origin{
+		node:       in.node,
+		from:       m.Src,
+		id:         m.MsgID,
+		wantsReply: wantsReply(&m),
+		arrived:    in.node.now(),
+		source:     in.node.tracer.Source(),
+	}
 }
 
 // preInitQueue holds the messages that arrived before init, in order.
@@ -191,19 +202,23 @@ const (
 
 // add queues a message, and reports whether there was space for it.
 func (q *preInitQueue) add(m admission.Message, log *zap.Logger) bool {
-	if len(q.messages) < maxPreInitMessages && (q.bytes == 0 || q.bytes+len(m.Body) <= maxPreInitBytes) {
+	bodyFits := q.bytes == 0 || q.bytes+len(m.Body) <= maxPreInitBytes
+	if bodyFits && len(q.messages) < maxPreInitMessages {
 		q.messages = append(q.messages, m)
 		q.bytes += len(m.Body)
 		return true
 	}
+
 	if !q.overflowLogged {
 		q.overflowLogged = true
-		log.Warn("refused messages: too many wait for init", zap.Int("waiting", len(q.messages)), zap.Int("bytes", q.bytes))
+		log.Warn("refused messages: too many wait for init",
+			zap.Int("waiting", len(q.messages)), zap.Int("bytes", q.bytes))
 	}
 	return false
 }
 
 // rejection returns the text of the error for a message that the queue has no space for.
 func (q *preInitQueue) rejection() string {
-	return fmt.Sprintf("the node has not received init yet, and %d messages are already waiting for it", len(q.messages))
+	const format = "the node has not received init yet, and %d messages are already waiting for it"
+	return fmt.Sprintf(format, len(q.messages))
 }

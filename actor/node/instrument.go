@@ -40,12 +40,14 @@ func Instrument() actor.SystemOption {
 		case *actor.Simulator, *actor.Host:
 			return
 		}
+
 		o := instrumentOptions(s.Name(), os.Stderr)
 		instruments := newInstruments(o)
 		overridesOption(o.Actors, instruments.Effects, false)(s)
 		instruments.SystemOption()(s)
 		instruments.SetNode(s.Name())
 		instruments.CloseWith(s)
+
 		if o.Trace.Mode == TraceFull { // Messages between nodes are in the network's journal.
 			tracer := newTracer(o.Trace, o.Actors)
 			tracer.SetNode(s.Name(), s)
@@ -53,6 +55,7 @@ func Instrument() actor.SystemOption {
 			tracer.SystemOption()(s)
 			stampLogOfActors(s, tracer)
 		}
+
 		actor.WithObserver(nodelog.Observer{Log: o.Log, NodeID: s.Name})(s)
 		actor.WithWatchdog(watchdogTimeout)(s)
 	}
@@ -61,27 +64,37 @@ func Instrument() actor.SystemOption {
 // instrumentOptions returns the options that the environment sets for [Instrument]. A system option cannot fail, so
 // mistakes are logged.
 func instrumentOptions(name string, stderr *os.File) Options {
-	o := Options{Log: logcore.Runtime(nodelog.NewJSON(stderr, zapcore.WarnLevel)), Trace: traceOptionsFromEnv(), Actors: actorsFromEnv()}
+	o := Options{
+		Log:    logcore.Runtime(nodelog.NewJSON(stderr, zapcore.WarnLevel)),
+		Trace:  traceOptionsFromEnv(),
+		Actors: actorsFromEnv(),
+	}
 	if o.Trace.To == nil {
 		o.Trace.To = func(lines []byte) { _, _ = stderr.Write(lines) } // The node works without a log.
 	}
-	err := overrides.CheckLive(o.Actors)
-	if err != nil {
+
+	if err := overrides.CheckLive(o.Actors); err != nil {
 		o.Log.Error(ActorsVariable+" is ignored", nodelog.Error(err))
 		o.Actors = nil
 	}
 	if strings.TrimRight(name, "0123456789") != "n" { // Maelstrom names its nodes n0, n1 and so on.
-		o.Log.Warn("traces and metrics will name the wrong node: create the system after init, and name it after the node",
-			zap.String("system", name))
+		const remedy = "create the system after init, and name it after the node"
+		o.Log.Warn("traces and metrics will name the wrong node: "+remedy, zap.String("system", name))
 	}
 	return o
 }
 
 // newInstruments starts the metrics of a live node. They are written to the same output as the trace.
 func newInstruments(o Options) *metrics.Instruments {
-	m := metrics.Options{Interval: o.Metrics, To: os.Stderr, Overrides: o.Actors, ProfileDir: os.Getenv(ProfileVariable), Log: o.Log}
+	m := metrics.Options{
+		Interval:   o.Metrics,
+		To:         os.Stderr,
+		Overrides:  o.Actors,
+		ProfileDir: os.Getenv(ProfileVariable),
+		Log:        o.Log,
+	}
 	if m.Interval == 0 {
-		m.Interval, _ = time.ParseDuration(os.Getenv(MetricsVariable)) // ignore a malformed value
+		m.Interval, _ = time.ParseDuration(os.Getenv(MetricsVariable)) // A malformed value is ignored.
 	}
 	if o.Trace.To != nil {
 		m.To = linesWriter(o.Trace.To)

@@ -77,7 +77,9 @@ func wrapValue[M, V any](wrap func(actor.Answer[V]) M) func(actor.Answer[readRep
 // writes a unique value to a key that belongs to this node, which makes seq-kv reply from its latest state (see
 // Maelstrom's doc/services.md and src/maelstrom/service.clj). KVOptions.Within is the timeout for both steps together.
 func ReadFresh[M, V any](c *actor.Context[M], kv KV, key any, o KVOptions, wrap func(actor.Answer[V]) M) {
-	sendRequest(c, kv.node, kv.newCall(o, freshWrite(c, kv), kv.node.newStep("read", readFields{key})), wrapValue(wrap))
+	write := freshWrite(c, kv)
+	read := kv.node.newStep("read", readFields{key})
+	sendRequest(c, kv.node, kv.newCall(o, write, read), wrapValue(wrap))
 }
 
 // Freshen is a read barrier for seq-kv: later calls to [Read] see a state that is at least as recent as the barrier. It

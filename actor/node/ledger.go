@@ -179,7 +179,8 @@ func (l *ledger) log(e *ledgerEntry) {
 		return
 	}
 
-	const remedy = "reply to every request before its Deadline; Keep fails a stored request if its actor restarts or stops"
+	const remedy = "reply to every request before its Deadline; " +
+		"Keep fails a stored request if its actor restarts or stops"
 	l.node.log.Warn("a request got no reply in time",
 		zap.String("type", e.typ), zap.String("src", nodelog.Truncate(e.from)), zap.Int64("msg_id", e.msgID),
 		zap.String("routed_to", e.receiver), zap.Int("count", l.logged), zap.String("remedy", remedy))

@@ -27,7 +27,8 @@ func NewTracedLog(w io.Writer, level zapcore.Level) (log *zap.Logger, records fu
 
 // setLog derives the loggers of the runtime and of the service from log.
 func (n *Node) setLog(log *zap.Logger) {
-	n.log, n.serviceLog = logcore.Runtime(log), logcore.Program(log)
+	n.log = logcore.Runtime(log)
+	n.serviceLog = logcore.Program(log)
 }
 
 // nameActorInLog makes the node's log lines name the actor that [Node.actor] returns.

@@ -148,6 +148,7 @@ func (n *Node) Send(dest, typ string, fields any) actor.Delivery {
 	if strings.HasSuffix(typ, "_ok") {
 		n.replyWarning.take() // The program sends its own acknowledgements, so it needs no warning.
 	}
+
 	var from *actor.Source
 	if n.tracer != nil {
 		if sender := n.actor(); sender != nil {
@@ -189,16 +190,22 @@ func (n *Node) encode(h wire.Header, fields any, from *actor.Source) Line {
 	if h.Dest == "" {
 		panic("node: message of type " + h.Type + " has no destination") // Maelstrom would stop reading from this node.
 	}
-	var list, elements []byte
+
+	var list []byte     // the elements of a long list
+	var elements []byte // the same, if the line leaves them out
 	if _, empty := fields.(None); empty {
 		fields = nil // This is encoded without reflection.
 	} else if l, ok := fields.(wire.Lister); ok && n.minSharedListBytes > 0 {
-		if name, encoded := l.List(); len(encoded) >= n.minSharedListBytes {
-			if list = encoded; n.tracer == nil { // A trace needs the whole line.
-				elements, fields = encoded, wire.Encoded(`"`+name+`":[]`)
+		name, encoded := l.List()
+		if len(encoded) >= n.minSharedListBytes {
+			list = encoded
+			if n.tracer == nil { // A trace needs the whole line.
+				elements = encoded
+				fields = wire.Encoded(`"` + name + `":[]`)
 			}
 		}
 	}
+
 	line, err := bodies.AppendMessage(n.anyForm, make([]byte, 0, initialLineCapacity), &h, fields)
 	if err != nil {
 		panic("node: encode " + h.Type + " to " + h.Dest + ": " + err.Error())
@@ -206,10 +213,12 @@ func (n *Node) encode(h wire.Header, fields any, from *actor.Source) Line {
 	if _, isList := fields.(wire.Lister); !isList && list == nil { // A shared list must stay the last field.
 		line = n.addFingerprint(line, h.Dest)
 	}
+
 	n.Output(line)
 	if n.observations != nil {
 		n.observations.addLine(n.now(), line, list)
 	}
+
 	out := Line{Dest: h.Dest, Data: append(line, '\n'), List: elements}
 	if n.tracer != nil {
 		out.departure = n.tracer.NewDeparture(h.Type, fields, from, n.now())

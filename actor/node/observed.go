@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"maps"
+	"math/bits"
 	"slices"
 	"time"
 
@@ -79,8 +80,10 @@ func (o *observations) addLine(at time.Duration, line, list []byte) {
 	if list != nil {
 		line = list[max(0, len(list)-listTailBytes):]
 	}
+
 	sum := uint64(crc32.Checksum(line, o.crcTable)) | uint64(len(list))<<32
-	o.digest = (o.digest<<7 | o.digest>>57 ^ sum + uint64(at)) * 0x9e3779b97f4a7c15
+	mixed := bits.RotateLeft64(o.digest, 7) ^ sum
+	o.digest = (mixed + uint64(at)) * 0x9e3779b97f4a7c15
 }
 
 // simObserver passes the events of a simulated node to its log, and to the test bench.

@@ -15,5 +15,10 @@ const (
 
 // Option returns the actor option that selects this policy.
 func (o Overflow) Option() actor.Option {
-	return actor.WhenFull(map[Overflow]actor.Overflow{DropNewest: actor.DropNewest, DropOldest: actor.DropOldest, Grow: actor.Grow}[o])
+	policies := map[Overflow]actor.Overflow{
+		DropNewest: actor.DropNewest,
+		DropOldest: actor.DropOldest,
+		Grow:       actor.Grow,
+	}
+	return actor.WhenFull(policies[o])
 }

@@ -38,7 +38,11 @@ func overridesOption(specs []string, effects overrides.Effects, forOutput bool) 
 
 // outputOptions returns the options of the actor that writes a node's output.
 func outputOptions() []actor.Option {
-	return []actor.Option{actor.Capacity(writerCapacity), actor.Fixed(actor.WhenFull(actor.Wait), overrides.OutputReason), actor.Restarts(0, 0)}
+	return []actor.Option{
+		actor.Capacity(writerCapacity),
+		actor.Fixed(actor.WhenFull(actor.Wait), overrides.OutputReason),
+		actor.Restarts(0, 0),
+	}
 }
 
 // spawnLog is an observer that collects the data needed to check the overrides of a simulated node.
@@ -64,6 +68,7 @@ func (s *Simulated) Overridden() (paths, rejected []string) {
 	if s.spawns == nil {
 		return nil, nil
 	}
+
 	for path := range s.spawns.paths {
 		paths = append(paths, path)
 	}
@@ -71,6 +76,6 @@ func (s *Simulated) Overridden() (paths, rejected []string) {
 	return paths, s.spawns.rejected
 }
 
-// Defaults returns the settings in [Options.Actors] that have changed no actor so far, because they repeat the program's
-// own choice. Each has the form "gossip:mailbox=16".
+// Defaults returns the settings in [Options.Actors] that have changed no actor so far, because they repeat the
+// program's own choice. Each has the form "gossip:mailbox=16".
 func (s *Simulated) Defaults() []string { return nodestate.ObserversOf(s).Effects.Defaults() }

@@ -45,8 +45,8 @@ func (q *queueReader) Mailbox(queue any) *admission.Backlog {
 	return b
 }
 
-// isLimited reports whether the capacity of an actor's mailbox is a limit for the edge. Replies are not subject to gates,
-// so the capacity of the request table is one despite its policy.
+// isLimited reports whether the capacity of an actor's mailbox is a limit for the edge. Replies are not subject to
+// gates, so the capacity of the request table is one despite its policy.
 func isLimited(a *kernel.Actor, path string) bool {
 	return a.Overflow() != kernel.Grow || path == rpcPath
 }

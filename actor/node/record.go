@@ -128,16 +128,23 @@ func (f *recordingFile) Write(p []byte) (n int, err error) {
 		if f.id() == "" { // The node never received an init message.
 			return len(p), nil
 		}
-		if err := os.MkdirAll(f.dir, 0o755); err != nil {
-			return 0, err
-		}
-		// Like a journal, a recording holds the clients' data, so only its owner may read it.
-		name := url.PathEscape(f.id()) + "-" + f.start.UTC().Format("20060102T150405.000000Z") + replay.Suffix
-		if f.file, err = os.OpenFile(filepath.Join(f.dir, name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600); err != nil {
+
+		if err := f.create(); err != nil {
 			return 0, err
 		}
 	}
 	return f.file.Write(p)
+}
+
+// create creates the file. Like a journal, a recording holds the clients' data, so only its owner may read it.
+func (f *recordingFile) create() (err error) {
+	if err := os.MkdirAll(f.dir, 0o755); err != nil {
+		return err
+	}
+
+	name := url.PathEscape(f.id()) + "-" + f.start.UTC().Format("20060102T150405.000000Z") + replay.Suffix
+	f.file, err = os.OpenFile(filepath.Join(f.dir, name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	return err
 }
 
 // Besides input lines, a recording contains these events. They begin with a line feed, so they cannot be confused with
@@ -146,8 +153,8 @@ const (
 	inputEnded   = "\ne"
 	inputPoll    = "\np" // an orderly stop polls the service
 	inputTooLong = "\nl" // followed by the line's length (8 bytes), the limit (8 bytes) and a prefix of the line
-	// inputWaited is a line that has waited at the edge. It is followed by the fields waited and aged of its delivery and
-	// the length of the rejection, as varints, and then by the rejection and the line.
+	// inputWaited is a line that has waited at the edge. It is followed by the fields waited and aged of its delivery
+	// and the length of the rejection, as varints, and then by the rejection and the line.
 	inputWaited = "\nw"
 )
 
@@ -156,11 +163,14 @@ func (d *delivery) encode() []byte {
 	if d.waited == 0 && d.rejection == "" {
 		return d.line
 	}
-	data := append(make([]byte, 0, len(inputWaited)+3*binary.MaxVarintLen64+len(d.rejection)+len(d.line)), inputWaited...)
-	for _, n := range []int64{int64(d.waited), int64(d.aged), int64(len(d.rejection))} {
-		data = binary.AppendVarint(data, n)
-	}
-	return append(append(data, d.rejection...), d.line...)
+
+	data := make([]byte, 0, len(inputWaited)+3*binary.MaxVarintLen64+len(d.rejection)+len(d.line))
+	data = append(data, inputWaited...)
+	data = binary.AppendVarint(data, int64(d.waited))
+	data = binary.AppendVarint(data, int64(d.aged))
+	data = binary.AppendVarint(data, int64(len(d.rejection)))
+	data = append(data, d.rejection...)
+	return append(data, d.line...)
 }
 
 // decodeWaited decodes an inputWaited event, except for the message in its line.
@@ -168,22 +178,45 @@ func decodeWaited(data []byte) (d delivery, ok bool) {
 	var fields [3]int64
 	data = data[len(inputWaited):]
 	for i := range fields {
-		var size int
-		if fields[i], size = binary.Varint(data); size <= 0 {
+		field, size := binary.Varint(data)
+		if size <= 0 {
 			return d, false
 		}
+		fields[i] = field
 		data = data[size:]
 	}
-	if fields[2] < 0 || fields[2] > int64(len(data)) {
+
+	rejectionBytes := fields[2]
+	if rejectionBytes < 0 || rejectionBytes > int64(len(data)) {
 		return d, false
 	}
-	return delivery{waited: time.Duration(fields[0]), aged: time.Duration(fields[1]), rejection: string(data[:fields[2]]), line: data[fields[2]:]}, true
+	return delivery{
+		waited:    time.Duration(fields[0]),
+		aged:      time.Duration(fields[1]),
+		rejection: string(data[:rejectionBytes]),
+		line:      data[rejectionBytes:],
+	}, true
 }
+
+// tooLongHeader is the length of an inputTooLong event without the prefix of its line.
+const tooLongHeader = len(inputTooLong) + 16
 
 // encodeTooLong encodes e as an inputTooLong event for a recording.
 func encodeTooLong(e *lines.TooLongError) []byte {
-	data := binary.LittleEndian.AppendUint64([]byte(inputTooLong), uint64(e.Length))
-	return append(binary.LittleEndian.AppendUint64(data, uint64(e.Limit)), e.Prefix[:min(len(e.Prefix), lines.BlockBytes)]...)
+	data := []byte(inputTooLong)
+	data = binary.LittleEndian.AppendUint64(data, uint64(e.Length))
+	data = binary.LittleEndian.AppendUint64(data, uint64(e.Limit))
+	return append(data, e.Prefix[:min(len(e.Prefix), lines.BlockBytes)]...)
+}
+
+// decodeTooLong decodes an inputTooLong event, which must have at least tooLongHeader bytes.
+func decodeTooLong(data []byte) *lines.TooLongError {
+	fields := data[len(inputTooLong):]
+	return &lines.TooLongError{
+		Length: int(binary.LittleEndian.Uint64(fields)),
+		Limit:  int(binary.LittleEndian.Uint64(fields[8:])),
+		Prefix: data[tooLongHeader:],
+	}
 }
 
 // takeInput is like [ingress.take] for an input that has not passed the edge: an event, or a line that is no message.
@@ -197,7 +230,6 @@ func (in *ingress) takeInput(data []byte) {
 
 // handleInput handles an input in the form in which a recording stores it.
 func (in *ingress) handleInput(data []byte) {
-	const header = len(inputTooLong) + 16
 	switch {
 	case len(data) == 0 || data[0] != '\n':
 		in.handleLine(delivery{line: data})
@@ -209,10 +241,8 @@ func (in *ingress) handleInput(data []byte) {
 		in.endDelivered = in.node.rpc.endInput()
 	case string(data) == inputPoll:
 		in.poll()
-	case len(data) >= header:
-		in.rejectLongLine(&lines.TooLongError{
-			Length: int(binary.LittleEndian.Uint64(data[header-16:])), Limit: int(binary.LittleEndian.Uint64(data[header-8:])), Prefix: data[header:],
-		})
+	case len(data) >= tooLongHeader:
+		in.rejectLongLine(decodeTooLong(data))
 	}
 }
 
@@ -223,7 +253,9 @@ func (in *ingress) handleLine(d delivery) {
 		in.rejectLine(m, err)
 		return
 	}
-	d.Message, d.at = &m, in.node.now()
+
+	d.Message = &m
+	d.at = in.node.now()
 	in.deliver(&d)
 }
 

@@ -25,10 +25,13 @@ func serveReplay(value string, service Service) error {
 	if err := json.Unmarshal([]byte(value), &request); err != nil {
 		return fmt.Errorf("node: %s is malformed: %w", replay.Variable, err)
 	}
+
 	result, err := runReplay(request, service)
 	if err != nil {
-		result.Error, result.OtherBuild = err.Error(), errors.Is(err, actor.ErrOtherBuild)
+		result.Error = err.Error()
+		result.OtherBuild = errors.Is(err, actor.ErrOtherBuild)
 	}
+
 	text, err := json.Marshal(result)
 	if err != nil {
 		return err
@@ -44,13 +47,19 @@ func runReplay(request replay.Request, service Service) (replay.Result, error) {
 	case request.Trace != "":
 		return replayTraced(request, service)
 	}
+
 	r, err := newReplayedNode(request, service, TraceOptions{}, false)
 	if err != nil {
 		return replay.Result{}, err
 	}
-	if !request.Hold.IsZero() && r.runTo(request.Hold.Add(-1)) {
-		r.awaitDebugger()
+
+	if !request.Hold.IsZero() {
+		more := r.runTo(request.Hold.Add(-1))
+		if more {
+			r.awaitDebugger()
+		}
 	}
+
 	for _, at := range request.StatesAt {
 		r.runTo(at)
 		r.result.States = append(r.result.States, r.states())
@@ -68,11 +77,14 @@ func replayTraced(request replay.Request, service Service) (replay.Result, error
 		return replay.Result{}, err
 	}
 	defer file.Close()
+
 	out := bufio.NewWriter(file)
-	r, err := newReplayedNode(request, service, TraceOptions{Mode: TraceFull, To: func(lines []byte) { _, _ = out.Write(lines) }}, true)
+	write := func(lines []byte) { _, _ = out.Write(lines) } // Flush returns the error.
+	r, err := newReplayedNode(request, service, TraceOptions{Mode: TraceFull, To: write}, true)
 	if err != nil {
 		return replay.Result{}, err
 	}
+
 	r.run(func(actor.Step) bool { return true })
 	return r.result, errors.Join(r.err, out.Flush())
 }
@@ -82,17 +94,21 @@ func replayTraced(request replay.Request, service Service) (replay.Result, error
 func replayAround(request replay.Request, service Service) (replay.Result, error) {
 	var step actor.Step
 	found := false
-	first, err := newReplayedNode(request, service, TraceOptions{Mode: TraceFull, To: func(lines []byte) {
+	search := func(lines []byte) {
 		if !found {
 			step.Path, step.Message, found = replay.Handler(lines, request.Message)
 		}
-	}}, false)
+	}
+
+	first, err := newReplayedNode(request, service, TraceOptions{Mode: TraceFull, To: search}, false)
 	if err != nil {
 		return replay.Result{}, err
 	}
-	if first.run(func(actor.Step) bool { return !found }); !found {
+	first.run(func(actor.Step) bool { return !found })
+	if !found {
 		return first.result, first.err
 	}
+
 	r, err := newReplayedNode(request, service, TraceOptions{}, false)
 	if err != nil {
 		return replay.Result{}, err
@@ -116,21 +132,26 @@ type replayedNode struct {
 }
 
 // newReplayedNode opens a recording. If renumber is set, the trace ignores the ids that the recorded messages carry.
-func newReplayedNode(request replay.Request, service Service, trace TraceOptions, renumber bool) (*replayedNode, error) {
+func newReplayedNode(
+	request replay.Request, service Service, trace TraceOptions, renumber bool,
+) (*replayedNode, error) {
 	file, err := os.Open(request.File)
 	if err != nil {
 		return nil, err
 	}
 	defer file.Close()
+
 	r := &replayedNode{file: request.File}
 	program := func(on actor.Executor) func([]byte) {
 		var note recordingNote
 		_ = json.Unmarshal(r.replay.Note(), &note) // Without a note, all options have their defaults.
+
 		tracer := newTracer(trace, note.Actors)
 		if tracer != nil {
 			tracer.DeriveIDs(renumber)
 		}
-		r.sys = actor.NewSystem("node", on, actor.WithObserver(nil), overridesOption(note.Actors, nil, false), tracer.SystemOption())
+		r.sys = actor.NewSystem("node", on, actor.WithObserver(nil), overridesOption(note.Actors, nil, false),
+			tracer.SystemOption())
 
 		n := newNode(r.sys, zap.NewNop(), tracer, note.LineMax)
 		n.output = replayedOutput{tracer.NewOutput(), r.replay.Elapsed}
@@ -143,10 +164,13 @@ func newReplayedNode(request replay.Request, service Service, trace TraceOptions
 		in := newIngress(n, nil, service, &Reader{}, note.ClientTimeout)
 		return in.handleInput
 	}
-	if r.replay, err = actor.NewReplay(file, program, actor.ReplayOptions{OtherBuild: request.OtherBuild}); err != nil {
+
+	r.replay, err = actor.NewReplay(file, program, actor.ReplayOptions{OtherBuild: request.OtherBuild})
+	if err != nil {
 		return nil, err
 	}
-	r.result.Began, r.result.Reached = r.replay.Began(), r.replay.Began()
+	r.result.Began = r.replay.Began()
+	r.result.Reached = r.result.Began
 	return r, nil
 }
 
@@ -185,27 +209,42 @@ func (r *replayedNode) run(cond func(next actor.Step) bool) bool {
 	if r.hung {
 		return false
 	}
-	guard, more := goroutine.NewGuard[replayProgress](), false
-	slowStep, returned, longest := -1, false, time.Duration(0)
-	last, _, hung := guard.Run(func() { more = r.runSteps(guard, cond) }, func(p replayProgress, stall goroutine.Stall) bool {
+
+	slowStep := -1            // the last step that has been looked up in the recording
+	var returned bool         // that step ended in the recording
+	var longest time.Duration // how long it can have taken there
+	isHung := func(p replayProgress, stall goroutine.Stall) bool {
 		if stall.Elapsed >= hangTimeout && slowStep != p.result.Steps {
 			slowStep = p.result.Steps
 			returned, longest = recordedStep(r.file, slowStep, p.next.At)
 		}
 		return stall.Elapsed >= hangTimeout+2*longest
-	})
-	if !hung {
-		return more
 	}
-	r.result, r.hung = last.result, true // The blocked goroutine has read other fields, which must not change.
+
+	var more bool
+	guard := goroutine.NewGuard[replayProgress]()
+	last, _, hung := guard.Run(func() { more = r.runSteps(guard, cond) }, isHung)
+	if hung {
+		r.reportHang(last, returned)
+		return false
+	}
+	return more
+}
+
+// reportHang ends the replay at a step whose handler does not return. returned is whether it did in the recording.
+func (r *replayedNode) reportHang(last replayProgress, returned bool) {
+	// The blocked goroutine has read other fields, which must not change.
+	r.hung = true
+	r.result = last.result
 	r.result.Reached = r.result.Began.Add(last.next.At)
+
 	what := fmt.Sprintf("actor %s does not return from %s", last.next.Path, last.next.Message)
 	if returned {
-		r.result.Difference = fmt.Sprintf("%s, although it did in the recording (%s=off waits for it without a limit)", what, goroutine.WatchdogVariable)
+		const format = "%s, although it did in the recording (%s=off waits for it without a limit)"
+		r.result.Difference = fmt.Sprintf(format, what, goroutine.WatchdogVariable)
 	} else {
 		r.err = fmt.Errorf("%s, in the recording as in the replay, so later steps cannot be replayed", what)
 	}
-	return false
 }
 
 // recordedStep reports whether a step of a recording ended, and if so the longest time that it can have taken before a
@@ -220,6 +259,7 @@ func recordedStep(path string, skipped int, at time.Duration) (ended bool, longe
 	if err != nil {
 		return true, 0
 	}
+
 	for found := false; ; skipped-- {
 		step, _ := reader.Next()
 		switch {
@@ -228,7 +268,8 @@ func recordedStep(path string, skipped int, at time.Duration) (ended bool, longe
 		case found:
 			longest = max(longest, step.At-at)
 		case skipped <= 0 && step.At == at:
-			if found = true; !step.Complete {
+			found = true
+			if !step.Complete {
 				return false, 0
 			}
 		}
@@ -248,23 +289,30 @@ func (r *replayedNode) runSteps(guard *goroutine.Guard[replayProgress], cond fun
 		if ok && !cond(next) {
 			return true
 		}
+
 		guard.Begin(replayProgress{next, r.result})
 		more = r.replay.Step()
 		guard.End()
-		r.result.Outputs, r.result.Reached = r.replay.Outputs(), r.result.Began.Add(r.replay.Elapsed())
+
+		r.result.Outputs = r.replay.Outputs()
+		r.result.Reached = r.result.Began.Add(r.replay.Elapsed())
 		if !more {
 			break
 		}
 		r.result.Steps++
 	}
+
+	err := r.replay.Err()
+	ended := r.replay.Ended()
 	var diverged *actor.DivergedError
-	switch err, ended := r.replay.Err(), r.replay.Ended(); {
+	switch {
 	case errors.As(err, &diverged):
 		r.result.Difference = diverged.Error()
 	case err != nil:
 		r.err = err
 	case ended != nil && !errors.Is(ended, io.ErrUnexpectedEOF): // A kill truncates the recording.
-		r.result.Finished, r.result.Ended = true, ended.Error()
+		r.result.Finished = true
+		r.result.Ended = ended.Error()
 	default:
 		r.result.Finished = true
 	}
@@ -278,11 +326,15 @@ func (r *replayedNode) awaitDebugger() {
 	if next.Path != "" {
 		action = "lets actor " + next.Path + " handle " + next.Message
 	}
-	fmt.Fprintf(os.Stderr, "The replay is paused before it %s. Run this in another terminal, in the program's directory:\n\n  dlv attach %d\n\n"+
-		"Set a breakpoint (break main.go:31) and enter continue.\n", action, os.Getpid())
+	const format = "The replay is paused before it %s. Run this in another terminal, in the program's directory:\n\n" +
+		"  dlv attach %d\n\n" +
+		"Set a breakpoint (break main.go:31) and enter continue.\n"
+	fmt.Fprintf(os.Stderr, format, action, os.Getpid())
+
 	for !goroutine.Traced() {
 		time.Sleep(20 * time.Millisecond)
 	}
+
 	// The debugger stops threads one at a time. Wait, so that this thread does not continue before it is stopped.
 	for range 25 {
 		time.Sleep(20 * time.Millisecond)

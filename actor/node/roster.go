@@ -37,6 +37,7 @@ func parseRoster(text wire.Raw) (*roster, error) {
 	if err := wire.Unmarshal(slices.Concat([]byte(`{"node_ids":`), text, []byte{'}'}), &list); err != nil {
 		return nil, err
 	}
+
 	positions := make(map[string]int, len(list.IDs))
 	for i, id := range list.IDs {
 		if _, duplicate := positions[id]; duplicate {
@@ -71,6 +72,7 @@ func (r *Reader) decodeInit(body wire.Raw) (b initBody, err error) {
 			return b, err
 		}
 	}
+
 	err = wire.Unmarshal(body, &b)
 	return b, err
 }
@@ -80,9 +82,11 @@ func (r *Reader) decodeRoster(text wire.Raw) (*roster, error) {
 	if len(text) > 0 && bytes.Equal(text, r.rosterJSON) {
 		return r.roster, nil
 	}
+
 	list, err := parseRoster(text)
 	if err == nil {
-		r.rosterJSON, r.roster = bytes.Clone(text), list
+		r.rosterJSON = bytes.Clone(text)
+		r.roster = list
 	}
 	return list, err
 }

@@ -109,10 +109,11 @@ func (n *Node) newStep(typ string, fields any) step {
 
 // nextRetryDelay returns the delay before the next retry, without jitter, or 0 if there are no retries.
 func (p *pendingCall) nextRetryDelay() time.Duration {
-	bound := p.within // the call would time out before a longer delay expires
+	bound := p.within // The call would time out before a longer delay expires.
 	if p.retry.Max > 0 {
 		bound = min(bound, p.retry.Max)
 	}
+
 	switch {
 	case p.retry.First <= 0:
 		return 0
@@ -130,7 +131,8 @@ func (p *pendingCall) nextRetryDelay() time.Duration {
 
 // jittered applies the jitter to a delay. random is a number between 0 and 1.
 func (p *pendingCall) jittered(delay time.Duration, random float64) time.Duration {
-	return scale(delay, 1+min(max(p.retry.Jitter, 0), 1)*(2*random-1))
+	jitter := min(max(p.retry.Jitter, 0), 1)
+	return scale(delay, 1+jitter*(2*random-1))
 }
 
 // scale multiplies a duration without overflow.

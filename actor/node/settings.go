@@ -26,7 +26,10 @@ func (n *Node) UseRecommended() {
 // Without this call the form is [wire.AnyRaw], and the node warns once if it decodes into a type with such a value.
 // With [wire.AnyStandard], the tag option omitempty also works as in encoding/json in what the node sends and stores.
 // Only a [Service] may call it, before it spawns any actor.
-func (n *Node) DecodeAny(form wire.AnyForm) { n.anyForm, n.anyWarning = form, nil }
+func (n *Node) DecodeAny(form wire.AnyForm) {
+	n.anyForm = form
+	n.anyWarning = nil
+}
 
 // Unmarshal decodes JSON as the node decodes requests and replies. It is [wire.Unmarshal] with the form of
 // [Node.DecodeAny].
@@ -42,9 +45,11 @@ func (n *Node) warnOfRawAny(t reflect.Type) {
 	if len(n.anyWarning) == 0 || !anyfield.In(t) {
 		return
 	}
+
 	if n.anyWarning.take() {
-		n.log.Warn("values of type any hold raw JSON, so comparisons with them are false: begin the service with "+
-			"n.UseRecommended() to decode them as encoding/json does, or with n.DecodeAny(wire.AnyRaw) to keep them raw",
-			zap.Stringer("go_type", t))
+		const message = "values of type any hold raw JSON, so comparisons with them are false: " +
+			"begin the service with n.UseRecommended() to decode them as encoding/json does, " +
+			"or with n.DecodeAny(wire.AnyRaw) to keep them raw"
+		n.log.Warn(message, zap.Stringer("go_type", t))
 	}
 }

@@ -51,8 +51,8 @@ type observed = nodestate.Observed
 // assign.
 //
 // The node passes each line of output to out, with its line feed, one at a time and in order. A rejection for overload
-// waits for its turn like any line, but takes no service time. out is called inside a step of the simulator. It may call
-// [actor.Simulator.At] and Feed, and may keep the line, but it must not run the simulator.
+// waits for its turn like any line, but takes no service time. out is called inside a step of the simulator. It may
+// call [actor.Simulator.At] and Feed, and may keep the line, but it must not run the simulator.
 //
 // Options.In and Options.Out are ignored. If Options.Log is nil, nothing is logged; otherwise the log uses virtual
 // time. The logger's Fatal method terminates only the node; see [Simulated.Err].
@@ -203,6 +203,7 @@ func (s *Simulated) readParsed(p Parsed) {
 	if s.exited() {
 		return
 	}
+
 	src, dest, body := p.Parts()
 	m, err := s.options.Reader.decoder.DecodeBody(src, dest, body)
 	lineBytesMax := len(body) + maxEscapedBytes*(len(src)+len(dest)) + maxEnvelopeBytes
@@ -239,7 +240,8 @@ func (s *Simulated) write(l Line) {
 // is passed to out instead of the function given to [Simulate]. The list's elements are then in Line.List, and are
 // omitted from Line.Data. ShareLists must be called before the node receives its init.
 func (s *Simulated) ShareLists(bytesMin int, out func(Line)) {
-	s.node.minSharedListBytes, s.listOut = bytesMin, out
+	s.node.minSharedListBytes = bytesMin
+	s.listOut = out
 }
 
 // Kill terminates the node as SIGKILL terminates a process: it reads, writes and logs nothing more, and its state is
@@ -249,7 +251,10 @@ func (s *Simulated) Kill() {
 	if s.killed {
 		return
 	}
-	s.exitErr, s.killed = s.Err(), true
+
+	s.exitErr = s.Err()
+	s.killed = true
+
 	s.sys.BeginStop(0)
 	s.output.BeginStop(0)
 	s.host.Resume() // SIGKILL also terminates a paused process.

@@ -25,22 +25,16 @@ type loggingHost interface {
 // logStandard logs a line that the node has written with package log or slog. The actor is nil if the line comes from
 // the service function or a route.
 func (s *Simulated) logStandard(a *kernel.Actor, line stdlog.Line) (taken bool) {
-	if a != nil && a.System() != kernel.SystemOf(s.sys) { // The output calls the test bench, which is not part of the node.
+	isOutput := a != nil && a.System() != kernel.SystemOf(s.sys)
+	if isOutput { // The output calls the test bench, which is not part of the node.
 		return false
 	}
+
 	if logged := nodestate.ObserversOf(s).Logged; logged != nil {
 		logged()
 	}
-	// As in a process, the level of the node's logger does not apply, so the line is dropped only if there is no log.
-	if log := s.node.serviceLog; log.Core().Enabled(zapcore.FatalLevel) {
-		if a != nil && s.node.actor() == nil {
-			log = logcore.WithOrigin(log, func() []zap.Field { return []zap.Field{zap.String("actor", a.Path())} })
-		}
-		entry := zapcore.Entry{LoggerName: logline.PlainLogger, Time: s.simulator.Now(), Message: line.Text}
-		entry.Level, _ = zapcore.ParseLevel(line.Level.OrInfo().String()) // zap knows all of these names.
-		mark := zap.String(logline.StampKey, logline.PlainMark)
-		_ = log.Core().Write(entry, []zap.Field{mark}) // The node works without a log.
-	}
+	s.writePlain(a, line)
+
 	if line.Level == logline.Fatal {
 		err := fmt.Errorf("log.Fatal at %s: %s", panicsite.Short(line.At), nodelog.Truncate(line.Text))
 		s.exitNow(err, crash.NodeFailure(err.Error(), ""))
@@ -48,12 +42,31 @@ func (s *Simulated) logStandard(a *kernel.Actor, line stdlog.Line) (taken bool) 
 	return true
 }
 
+// writePlain writes a line of package log or slog to the node's log. As in a process, the level of the node's logger
+// does not apply, so the line is dropped only if there is no log.
+func (s *Simulated) writePlain(a *kernel.Actor, line stdlog.Line) {
+	log := s.node.serviceLog
+	if !log.Core().Enabled(zapcore.FatalLevel) {
+		return
+	}
+	if a != nil && s.node.actor() == nil {
+		log = logcore.WithOrigin(log, func() []zap.Field { return []zap.Field{zap.String("actor", a.Path())} })
+	}
+
+	entry := zapcore.Entry{LoggerName: logline.PlainLogger, Time: s.simulator.Now(), Message: line.Text}
+	entry.Level, _ = zapcore.ParseLevel(line.Level.OrInfo().String()) // zap knows all of these names.
+	mark := zap.String(logline.StampKey, logline.PlainMark)
+	_ = log.Core().Write(entry, []zap.Field{mark}) // The node works without a log.
+}
+
 // exitOnFatal terminates the node, which has logged an entry at the fatal level.
 func (s *Simulated) exitOnFatal(entry zapcore.Entry, fields []zap.Field) {
 	var line strings.Builder
 	log := nodelog.NewJSON(zapcore.AddSync(&line), zapcore.FatalLevel).With(zap.String("node", s.nodeID()))
 	_ = log.Core().Write(entry, fields) // A Builder returns no error.
-	s.exitNow(fmt.Errorf("the node logged a fatal error: %s", nodelog.Truncate(entry.Message)), strings.TrimSpace(line.String()))
+
+	err := fmt.Errorf("the node logged a fatal error: %s", nodelog.Truncate(entry.Message))
+	s.exitNow(err, strings.TrimSpace(line.String()))
 }
 
 // exitNow terminates the node as os.Exit terminates a process, and does not return. A report shows lastLine.

@@ -5,8 +5,8 @@ import "time"
 // edgeSlot passes the edge of a live node, and with it the ingress and the ledger, from one goroutine to the next. A
 // goroutine gets the edge only by receiving it here, and must drop its reference when it lends it.
 //
-// The input's goroutine lends the edge whenever it blocks. A read cannot be interrupted, so this is how the check of the
-// ledger and an exit get their turns.
+// The input's goroutine lends the edge whenever it blocks. A read cannot be interrupted, so this is how the check of
+// the ledger and an exit get their turns.
 type edgeSlot struct {
 	idle   chan *edge      // holds the edge while no goroutine uses it
 	exited <-chan struct{} // closed when Run returns

@@ -23,7 +23,8 @@ func (o Options) stampLog(n *Node, nodeID func() string) (exited func()) {
 	now := tracing.Clock(n.System)
 	stdlog.NodeStarted(func() (logline.Stamp, bool) { return stampOf(tracer, now(), nodeID()), true })
 
-	// Programs often log the error that Run returns. That stamp must not refer to the node, which would keep its memory.
+	// Programs often log the error that Run returns. That stamp must not refer to the node, which would keep its
+	// memory.
 	return func() {
 		id := nodeID()
 		stdlog.NodeExited(func() (logline.Stamp, bool) { return logline.Stamp{Time: now(), Node: id}, true })

@@ -108,8 +108,9 @@ func (t *requestTable) Receive(c *actor.Context[rpcMessage], m rpcMessage) {
 	case rpcAnswer:
 		t.handleReply(c, m.number, m.answer)
 	case rpcRetry:
-		c.Trace(actor.RecordRetry, actor.Fact{About: actor.FactSent, Peer: t.outstanding[m.number].dest, Last: m.number})
-		t.send(c, m.number, t.outstanding[m.number])
+		call := t.outstanding[m.number]
+		c.Trace(actor.RecordRetry, actor.Fact{About: actor.FactSent, Peer: call.dest, Last: m.number})
+		t.send(c, m.number, call)
 	case rpcDeadline:
 		c.Trace(actor.RecordTimeout, actor.Fact{About: "silent", Peer: t.outstanding[m.number].dest, Last: m.number})
 		t.remove(m.number).answer.Fail(actor.ErrTimeout)
@@ -125,7 +126,9 @@ func (t *requestTable) Receive(c *actor.Context[rpcMessage], m rpcMessage) {
 func (t *requestTable) startCall(c *actor.Context[rpcMessage], call *pendingCall) {
 	call.failsAt = kernel.Later(c.Elapsed(), call.within)
 	msgID := t.add(c, call)
-	switch isSimulated := t.node.observations != nil; {
+
+	isSimulated := t.node.observations != nil
+	switch {
 	case t.inputEnded && isSimulated: // A service that retries without a pause would otherwise stop virtual time.
 		c.After(stopInterval, rpcMessage{kind: rpcInputEnd})
 	case t.inputEnded:
@@ -146,9 +149,14 @@ func (t *requestTable) add(c *actor.Context[rpcMessage], call *pendingCall) int6
 // send sends the current step, and schedules its retransmission.
 func (t *requestTable) send(c *actor.Context[rpcMessage], msgID int64, call *pendingCall) {
 	from := c.Source()
-	t.node.write(wire.Header{Src: t.node.id, Dest: call.dest, Type: call.steps[0].typ, MsgID: msgID, HasMsgID: true}, call.steps[0].fields, &from)
-	if wait := call.nextRetryDelay(); wait > 0 {
-		call.retryTimer = c.After(call.jittered(wait, c.Rand().Float64()), rpcMessage{kind: rpcRetry, number: msgID})
+	current := call.steps[0]
+	header := wire.Header{Src: t.node.id, Dest: call.dest, Type: current.typ, MsgID: msgID, HasMsgID: true}
+	t.node.write(header, current.fields, &from)
+
+	wait := call.nextRetryDelay()
+	if wait > 0 {
+		wait = call.jittered(wait, c.Rand().Float64())
+		call.retryTimer = c.After(wait, rpcMessage{kind: rpcRetry, number: msgID})
 	}
 }
 
@@ -172,6 +180,7 @@ func (t *requestTable) handleReply(c *actor.Context[rpcMessage], msgID int64, r 
 	if r.typ == "error" && call.retry.First > 0 && isSubstitute(r.body) {
 		return // No handler has replied, so a retransmission may still reach the node after its restart.
 	}
+
 	t.remove(msgID)
 	switch {
 	case r.typ == "error":
@@ -179,7 +188,8 @@ func (t *requestTable) handleReply(c *actor.Context[rpcMessage], msgID int64, r 
 	case len(call.steps) == 1:
 		call.answer.Send(r.body)
 	default:
-		call.steps, call.wait = call.steps[1:], 0
+		call.steps = call.steps[1:]
+		call.wait = 0
 		t.add(c, call)
 	}
 }
@@ -187,7 +197,8 @@ func (t *requestTable) handleReply(c *actor.Context[rpcMessage], msgID int64, r 
 // countLate counts a late reply, or one from the wrong node. To limit the log volume, it logs only when the count is a
 // power of two.
 func (t *requestTable) countLate(msgID int64, r *rpcReply) {
-	if t.lateCount++; t.lateCount == t.nextLateLog {
+	t.lateCount++
+	if t.lateCount == t.nextLateLog {
 		t.nextLateLog *= 2
 		t.node.log.Info("reply dropped: late, or from the wrong node", zap.String("src", nodelog.Truncate(r.from)),
 			zap.String("type", nodelog.Truncate(r.typ)), zap.Int64("in_reply_to", msgID), zap.Int("count", t.lateCount))

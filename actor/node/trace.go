@@ -43,8 +43,9 @@ type TraceOptions struct {
 	// and may keep the bytes.
 	To func(lines []byte)
 	// ToLog sends the records and the metrics through [Options.Log] instead of To, at level info. The logger's encoder,
-	// level, fields, hooks and sinks then apply, but not its sampling, as package zaplog describes. `eddy trace` reads the
-	// output if it is JSON. This is slower, and actors wait for a slow sink. Without a Log, they go to standard error.
+	// level, fields, hooks and sinks then apply, but not its sampling, as package zaplog describes. `eddy trace` reads
+	// the output if it is JSON. This is slower, and actors wait for a slow sink. Without a Log, they go to standard
+	// error.
 	ToLog bool
 }
 
@@ -68,6 +69,7 @@ func traceOptionsFromEnv() TraceOptions {
 	var o TraceOptions
 	words := strings.Split(os.Getenv(TraceVariable), ",")
 	o.Mode = TraceMode(words[0])
+
 	for i, to := range []*int{&o.BodyMax, &o.Sample} {
 		if len(words) > i+1 {
 			n, err := strconv.Atoi(words[i+1])
@@ -80,6 +82,7 @@ func traceOptionsFromEnv() TraceOptions {
 	if o.Check() != nil {
 		return TraceOptions{}
 	}
+
 	if hosted.Active && o.On() {
 		o.To = hosted.Trace
 	}
@@ -89,9 +92,18 @@ func traceOptionsFromEnv() TraceOptions {
 // Settings returns the command-line settings for the options.
 func (o *TraceOptions) Settings() setting.List {
 	return setting.List{
-		{Name: "trace", Field: &o.Mode, Default: TraceOff, Help: "trace level for eddy trace: off, messages (between nodes) or full (also between actors)"},
-		{Name: "trace-body", Field: &o.BodyMax, Default: TraceBodyMaxDefault, Help: "`bytes` of each message body to record", Refusal: "must be at least 1"},
-		{Name: "trace-sample", Field: &o.Sample, Default: 1, Help: "record one in `n` requests and ticks, with everything they cause", Refusal: "must be at least 1"},
+		{
+			Name: "trace", Field: &o.Mode, Default: TraceOff,
+			Help: "trace level for eddy trace: off, messages (between nodes) or full (also between actors)",
+		},
+		{
+			Name: "trace-body", Field: &o.BodyMax, Default: TraceBodyMaxDefault, Refusal: "must be at least 1",
+			Help: "`bytes` of each message body to record",
+		},
+		{
+			Name: "trace-sample", Field: &o.Sample, Default: 1, Refusal: "must be at least 1",
+			Help: "record one in `n` requests and ticks, with everything they cause",
+		},
 	}
 }
 
@@ -101,7 +113,8 @@ func (o TraceOptions) Check() error {
 	case "", TraceOff, TraceMessages, TraceFull:
 		return o.Settings().Check()
 	}
-	return setting.Errorf("{trace} %s: unknown value; choose one of %s, %s, %s", o.Mode, TraceOff, TraceMessages, TraceFull)
+	return setting.Errorf("{trace} %s: unknown value; choose one of %s, %s, %s",
+		o.Mode, TraceOff, TraceMessages, TraceFull)
 }
 
 // On reports whether tracing is enabled.
@@ -116,9 +129,14 @@ func newTracer(o TraceOptions, overrides []string) (t *tracing.Tracer) {
 	if !o.On() || o.To == nil {
 		return nil
 	}
+
 	hosted.Unobserved(func() {
 		t = tracing.New(tracing.Options{
-			Full: o.Mode == TraceFull, BodyMax: cmp.Or(o.BodyMax, TraceBodyMaxDefault), Sample: o.Sample, To: o.To, Subject: subjectOf,
+			Full:      o.Mode == TraceFull,
+			BodyMax:   cmp.Or(o.BodyMax, TraceBodyMaxDefault),
+			Sample:    o.Sample,
+			To:        o.To,
+			Subject:   subjectOf,
 			Overrides: overrides,
 		})
 	})
@@ -139,15 +157,22 @@ func (o Options) traceDestination() func(lines []byte) {
 // startTrace is called when init arrives at a traced node. Records are held back until the service has announced its
 // settings or has returned, so that those come first.
 func (n *Node) startTrace(service Service) {
-	state, at, release := n.state(), n.now(), n.tracer.Hold()
-	state.Service, state.Settings = runtime.FuncForPC(reflect.ValueOf(service).Pointer()).Name(), make(map[string]any)
+	at := n.now()
+	release := n.tracer.Hold()
+
+	state := n.state()
+	state.Service = runtime.FuncForPC(reflect.ValueOf(service).Pointer()).Name()
+	state.Settings = make(map[string]any)
 	state.BeginTrace = func() {
-		state.BeginTrace, state.Settings["line-max"] = nil, state.LineMax
+		state.BeginTrace = nil
+		state.Settings["line-max"] = state.LineMax
 		hosted.Unobserved(func() { release(n.tracer.StartLine(at, state.Service, state.Settings)) })
 	}
+
 	n.tracer.SetNode(n.id, n.System)
 	n.tracer.SetCluster(n.nodes.ids, n.nodes.positions)
 	state.TraceDecision = func(d describe.Decision) { n.tracer.RecordDecision(d, n.now()) }
+
 	if _, simulated := n.System.Executor().(*actor.Host); hosted.Active && !simulated {
 		n.setLog(n.log.WithOptions(zap.WithClock(tracing.LogClock(n.System))))
 	}

@@ -25,8 +25,8 @@ const (
 	writerCapacity      = 1024      // mailbox capacity of the writer
 	flushThresholdBytes = 256 << 10 // flush when the buffer reaches this size
 	answeredChunk       = 512       // the number of requests for which writer.answered is allocated, across flushes
-	// minWriterListBytes is the size from which the writer copies a [wire.Lister]'s elements straight from the service's
-	// memory, so that a queued reply takes no memory of its own.
+	// minWriterListBytes is the size from which the writer copies a [wire.Lister]'s elements straight from the
+	// service's memory, so that a queued reply takes no memory of its own.
 	minWriterListBytes = 128
 )
 
@@ -44,18 +44,22 @@ func (w *writer) Receive(_ *actor.Context[Line], line Line) {
 		}
 		w.answered = append(w.answered, line.reply.entry)
 	}
+
 	if !w.filter.passes(&line.reply) || !w.node.mayWrite(line.Dest, line.reply, w.flushedAt) {
 		return
 	}
 	if line.departure != nil {
 		line.Data = w.sends.RecordSend(line.Dest, line.Data, line.departure, w.node.now)
 	}
+
 	if line.List != nil {
 		at := len(line.Data) - len("]}}\n")
-		w.buffer = append(append(w.buffer, line.Data[:at]...), line.List...)
+		w.buffer = append(w.buffer, line.Data[:at]...)
+		w.buffer = append(w.buffer, line.List...)
 		line.Data = line.Data[at:]
 	}
 	w.buffer = append(w.buffer, line.Data...)
+
 	if len(w.buffer) >= flushThresholdBytes {
 		w.flush()
 	}
@@ -74,6 +78,7 @@ func (w *writer) flush() {
 		w.node.answered.report(slices.Clip(w.answered))
 		w.answered = w.answered[len(w.answered):]
 	}
+
 	if len(w.buffer) == 0 {
 		return
 	}
@@ -82,8 +87,9 @@ func (w *writer) flush() {
 		panic(&writeError{err})
 	}
 	w.flushedAt = w.node.now()
+
 	if cap(w.buffer) > 4*flushThresholdBytes {
-		w.buffer = nil // do not retain a buffer that has grown large
+		w.buffer = nil // A buffer that has grown large is not retained.
 	} else {
 		w.buffer = w.buffer[:0]
 	}
