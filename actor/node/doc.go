@@ -19,26 +19,23 @@
 //		return nil
 //	}, node.Options{})
 //
-// # The path of a message
+// A node runs either live, on standard input and output, or simulated, together with other nodes in one process and in
+// virtual time. Its actors are the same in both cases.
 //
-//	stdin -> edge (may wait) -> the actor of its route -> stdout (a sink)
-//	                         -> rpc, the request table, if it is a reply
-//
-// Messages from one sender reach an actor in the order in which they were read. Messages that arrive before init are
-// queued until it has been handled.
+// The protocol is specified in Maelstrom's doc/protocol.md and doc/services.md. The error type and the error codes come
+// from Maelstrom's Go library. That library's Node takes a lock for each send and starts a goroutine for each message,
+// so this package replaces it.
 //
 // # Guarantees
 //
+//   - Messages from one sender reach an actor in the order in which they were read. Messages that arrive before init
+//     are queued until it has been handled.
 //   - No input terminates the node. If the sender expects a reply, the node replies to a malformed or oversized line
 //     with error 12, to an unknown type with error 10, and to a request whose handler panics with error 13. It logs
 //     each of these in one line.
 //   - The node never replies to a message without a msg_id, or to a client that has timed out. After such a reply,
 //     Maelstrom would ignore this node.
 //   - It encodes each line once, keeps integers exact, and never writes partial lines.
-//   - When the input ends, it handles and replies to everything that it has read before it exits. A request to which
-//     no actor has replied by then gets error 13, and one that is still waiting for init gets error 11.
-//   - After [Options.Stop], it rejects new requests, lets its service hand over its data, and exits in a bounded time.
-//     It fails the requests that remain in the same way, as it does when it exits because an actor has failed.
 //
 // # Overload
 //
@@ -48,27 +45,143 @@
 // [Request.Deadline]; see also [Node.MayWait]. Otherwise it slows down its input. docs/decisions/admission.md has the
 // rules and their limits.
 //
-// # Running a node
+// # Exit
 //
-// A node runs either live, on standard input and output ([Run]), or simulated, together with other nodes in one process
-// and in virtual time ([Simulate]). Its actors are the same in both cases.
+// When the input ends, the node handles and replies to everything that it has read before it exits. After
+// [Options.Stop], it first rejects new requests and lets its service hand over its data. Such a stop gives a request of
+// a [Node.MayWait] type only 250 ms from its arrival.
 //
-// The protocol is specified in Maelstrom's doc/protocol.md and doc/services.md. The error type and the error codes come
-// from Maelstrom's Go library. That library's Node takes a lock for each send and starts a goroutine for each message,
-// so this package replaces it.
+// Handing over data, draining mailboxes, stopping actors and flushing output each take up to [Options.DrainFor], which
+// is 5 s by default. An actor that sends a message every few milliseconds looks busy, and can make the drain last that
+// long.
 //
-// # Limits of an exit
+// However the node exits, even because an actor has failed, a request to which no actor has replied gets error 13, and
+// a client's request that still waits for init or at the edge gets error 11. A peer that calls with a [Retry] tries
+// again after this error 13, but not after one with another cause.
 //
-// Handing over data, draining mailboxes, stopping actors and flushing output each take up to Options.DrainFor (5 s). A
-// stop gives a request of a MayWait type only 250 ms from its arrival.
+// The remaining sections are for those who change this package.
 //
-// The requests that remain get error 13. A peer that calls with Retry tries again after this error, but not after an
-// error 13 with another cause.
+// # The path of a request
 //
-// An actor that sends a message every few milliseconds looks busy, and can delay the exit by 5 s.
+// References run in one direction, from left to right. The actors have only the Node.
 //
-// # Long values in Eddy's services
+//	stdin -> driver -> edge -> ingress -> Node
+//	                              |- the actor of the request's route -> the actor stdout -> stdout
+//	                              `- the actor rpc, if the message is a reply
 //
-// A value that cannot be replicated within --line-max, including about 600 bytes of overhead, gets error 12. Give all
-// nodes the same limit.
+// [Run] builds these parts, starts a goroutine for the input, and waits for a reason to exit. The first message, init,
+// calls the service (ingress.startService), which declares the routes. A client's request then takes these steps:
+//
+//  1. The input's goroutine reads a line and decodes its envelope (liveInput.readAll and receive).
+//  2. The edge offers the message to the rules of admission (edge.receive and offer). Usually it goes on immediately
+//     (edge.release). Otherwise it waits at the edge, until edge.serve releases or rejects it.
+//  3. The ingress records the message if the node is being recorded, and looks up its route (ingress.take, deliver and
+//     dispatch).
+//  4. It decodes the fields, lists the request in the ledger (ingress.routeRequest), and puts it into the actor's
+//     mailbox (typedRoute.send). The input's goroutine goes on to the next line.
+//  5. The actor calls [Request.Reply]. That encodes the reply in the actor's goroutine, and sends the line to the actor
+//     stdout (origin.finish and send).
+//  6. That actor buffers the line, and reports to the edge that the request is no longer in progress (writer.Receive).
+//     When its mailbox is empty, it reports the request to the ledger, and writes (writer.flush).
+//
+// Read the files in this order:
+//
+//	run.go           builds a live node; options.go has its options
+//	input.go         the driver of a live node
+//	slot.go          how its goroutines pass the edge to each other
+//	edge.go          connects the node to internal/admission; queues.go measures its queues for those rules
+//	ingress.go       routes messages; initialise.go handles init
+//	handle.go        a route; declarations.go has what else a service declares
+//	ledger.go        the requests that have no reply yet
+//	node.go          what the actors share
+//	request.go       a request as an actor sees it; reply.go sends its reply
+//	writer.go        the actor stdout
+//	signals.go       how actors report to the edge and the ledger
+//
+// # The path of an exit
+//
+// The goroutine that has called Run takes the node through these phases (liveExit.await in exit_live.go). An orderly
+// stop begins with the first, the end of the input with the second, and the failure of an actor with the third.
+//
+//  1. The hand-over closes the edge to new requests, and polls the service until its peers have its data
+//     (orderlyStop.step in exit_handover.go). The node must go on reading its peers' replies, so each step borrows the
+//     edge. The last step keeps it, which ends the reading.
+//  2. The drain polls the actors until they are idle (drainer.step in exit_drain.go).
+//  3. The actors stop (liveExit.stopActors).
+//  4. The ledger sends an error for each request that is still open (edge.failRemaining in exit_substitute.go). From
+//     the first phase on, it also does so for a client that would otherwise time out.
+//  5. The actor stdout flushes its lines, and stops.
+//
+// # State
+//
+// Each entry names a piece of state, the type that holds it, its owner, and how other goroutines reach it.
+//
+//	waiting     the messages that wait at the edge, and the number of requests in progress
+//	            edge, with admission.Edge
+//	            the goroutine that has received the edge from the edgeSlot
+//	            inputSignals
+//
+//	open        the requests that have reached an actor, and have no reply yet
+//	            ledger, in the ingress
+//	            the owner of the edge
+//	            answeredRequests
+//
+//	start       whether init has arrived, the time limits, and which peers disagree about the cluster
+//	            ingress
+//	            the owner of the edge
+//	            they do not
+//
+//	routes      the routes and settings that the service has declared, the node's ID and its logger
+//	            Node, with declarations
+//	            the owner of the edge, while it handles init
+//	            actors read them
+//
+//	calls       this node's own requests, with their timeouts and retries
+//	            requestTable
+//	            the actor rpc
+//	            its mailbox
+//
+//	output      the lines that have not been written, and which requests have had a reply
+//	            writer, with replyFilter
+//	            the actor stdout
+//	            its mailbox
+//
+//	exit        the progress of the hand-over, and of the drain
+//	            orderlyStop; drainer
+//	            the goroutine that runs that phase
+//	            Node.statuses, for the service's replies to polls
+//
+// The input's goroutine owns the edge while it runs. Before it blocks, it sends the edge to the edgeSlot and drops its
+// reference. A timer that checks the ledger, or a phase of the exit, can then receive the edge from there.
+//
+// # Other drivers, and the remaining files
+//
+// A simulation has one goroutine, so its driver keeps the edge. A replay has no edge and no ledger: it passes the
+// recorded inputs directly to an ingress.
+//
+//	sim.go           a simulated node; siminput.go is its driver, and exit_sim.go its exit
+//	observed.go      what it records for the test bench; simlog.go takes the lines of packages log and slog
+//	record.go        records a live node; replay.go replays it
+//	rpc.go           calls to other nodes; table.go is the actor rpc, and kv.go has the key-value services
+//	deadline.go      the time that a request has
+//	overload.go      tells users why the input waits
+//	agreement.go     compares the cluster's settings with those of peers
+//	roster.go        the list of nodes
+//	log.go           the node's logger; trace.go traces it, and stamp.go stamps the lines of log and slog
+//	instrument.go    metrics, and the same tools for a program that does not call Run
+//
+// # Terms
+//
+//	driver       reads the input and feeds the edge: liveInput or simInput
+//	edge         decides when a message may enter the actors
+//	delivery     a message that has left the edge; actor.Delivery, the result of a send, is unrelated
+//	ingress      decides where a message goes, and rejects those that cannot go anywhere
+//	route        leads the messages of one type to an actor or a group of shards
+//	lane         the edge's view of the way to one of those actors, an admission.Route
+//	ticket       identifies a request in progress to the rules of admission
+//	ledger       lists the open requests; an entryID identifies one of them
+//	origin       what is needed to reply to a request
+//	tie          connects a stored request with the actor that has called Request.Keep
+//	substitute   the error that the ledger sends in place of a reply when the node exits
+//	hand-over    the first phase of an orderly stop
 package node
