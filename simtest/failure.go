@@ -13,6 +13,7 @@ import (
 
 	"eddy/internal/actorkit/stalls"
 	"eddy/internal/lazy"
+	"eddy/internal/nondeterminism"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/explain"
@@ -75,27 +76,24 @@ func (c *Cluster) again(o testbench.Options, to testbench.Recorder) testbench.Ou
 	return out
 }
 
-// retriesMax limits the runs that try to repeat the failure of a program that is not deterministic.
-const retriesMax = 10
-
 // nondeterministicReport returns the report for a run that its seed does not reproduce; difference describes that. The
 // run has no files, so it looks for another one with the same result, and explains that from its own files.
 func (c *Cluster) nondeterministicReport(t testing.TB, o testbench.Options, first *testbench.Outcome, difference string) string {
 	text := checker.NotDeterministic + ": " + difference + "\nEddy does not shrink a run that it cannot reproduce. "
-	for range retriesMax {
-		out := c.storedRun(t, o)
-		if out.Err != nil {
-			return text + out.Err.Error()
-		}
-		if c.outcome(&out) != c.outcome(first) {
-			continue
-		}
-		if out.Results.Valid == checker.Invalid && !sim.ExplainInvariant(&out, c.configs(o)) {
-			explain.Of(out.Meta.Dir, &out)
-		}
-		return text + "The following is from another run with the same seed and the same result.\n\n" + c.reportOf(&out)
+
+	var out testbench.Outcome
+	err := nondeterminism.FailAgain(func() (isSame bool, err error) {
+		out = c.storedRun(t, o)
+		return c.outcome(&out) == c.outcome(first), out.Err
+	})
+	if err != nil {
+		return text + fmt.Sprintf("The run was not stored: %v.\n\n", err) + c.reportOf(first)
 	}
-	return text + fmt.Sprintf("The run was not stored, and %d more runs with its seed had other results.\n\n", retriesMax) + c.reportOf(first)
+
+	if out.Results.Valid == checker.Invalid && !sim.ExplainInvariant(&out, c.configs(o)) {
+		explain.Of(out.Meta.Dir, &out)
+	}
+	return text + nondeterminism.FromAnotherRun + "\n\n" + c.reportOf(&out)
 }
 
 // storedRun performs a run, whose files replace those of the test's last run with that seed.

@@ -19,6 +19,7 @@ import (
 	"eddy/cli/workers"
 	"eddy/internal/actorkit/stalls"
 	"eddy/internal/lazy"
+	"eddy/internal/nondeterminism"
 	"eddy/testbench"
 	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/sim"
@@ -339,20 +340,22 @@ func tellNondeterminism(to io.Writer, text string) {
 	fmt.Fprintf(to, "  %s: %s\n  Eddy does not shrink a run that it cannot reproduce.\n", checker.NotDeterministic, report.OneLine(text))
 }
 
-// retriesMax limits the runs that try to repeat the failure of a program that is not deterministic.
-const retriesMax = 10
-
 // failAgain replaces a rerun, and its files, until it has the given failure. It prints and reports whether it has.
 func (c *Search) failAgain(s sim.Simulation, failure string, rerun *testbench.Outcome) bool {
-	for tries := 1; sim.Failure(rerun) != failure; tries++ {
-		if tries == retriesMax {
-			fmt.Fprintf(c.To.Out(), "  %d more runs with this seed did not fail in the same way. For an explanation, repeat this until it fails:\n  %s\n", tries, s.Command())
-			return false
-		}
-		_ = os.RemoveAll(rerun.Meta.Dir) // If it remains, it is an ordinary stored run.
-		*rerun = c.runForFiles(s)
+	var err error
+	if sim.Failure(rerun) != failure {
+		err = nondeterminism.FailAgain(func() (isSame bool, err error) {
+			_ = os.RemoveAll(rerun.Meta.Dir) // If it remains, it is an ordinary stored run.
+			*rerun = c.runForFiles(s)
+			return sim.Failure(rerun) == failure, nil
+		})
 	}
-	fmt.Fprintln(c.To.Out(), "  The following is from another run with the same seed and the same kind of failure.")
+	if err != nil {
+		fmt.Fprintf(c.To.Out(), "  %v. For an explanation, repeat this until it fails:\n  %s\n", err, s.Command())
+		return false
+	}
+
+	fmt.Fprintln(c.To.Out(), "  "+nondeterminism.FromAnotherRun)
 	return true
 }
 

@@ -4,12 +4,10 @@ import (
 	"fmt"
 	"os"
 
+	"eddy/internal/nondeterminism"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 )
-
-// retriesMax limits the runs that try to repeat the failure of a program that is not deterministic.
-const retriesMax = 10
 
 // reportDifference explains a failed run from which a rerun has differed, and notes that difference. The note comes
 // last, because it may add a problem to the results, which is not the failure's cause.
@@ -26,18 +24,17 @@ func explainNondeterministic(s search, out *testbench.Outcome, follow Follow) {
 		return
 	}
 	out.Meta.Commands = []string{s.Command("--trace", "full")}
-	for range retriesMax {
-		cause, err := causeOfAnotherRun(s, sim.Failure(out))
-		if err != nil {
-			warnOfNoCause(out, err)
-			return
-		}
-		if cause != "" {
-			out.Meta.Cause = "This run was not stored, so the following is from another run with the same seed and the same kind of failure. " + cause
-			return
-		}
+
+	var cause string
+	err := nondeterminism.FailAgain(func() (isSame bool, err error) {
+		cause, err = causeOfAnotherRun(s, sim.Failure(out))
+		return cause != "", err
+	})
+	if err != nil {
+		warnOfNoCause(out, fmt.Errorf("the run was not stored: %w", err))
+		return
 	}
-	warnOfNoCause(out, fmt.Errorf("the run was not stored, and %d more runs with its seed did not fail in the same way", retriesMax))
+	out.Meta.Cause = "This run was not stored. " + nondeterminism.FromAnotherRun + " " + cause
 }
 
 // causeOfAnotherRun runs the simulation again, and explains that run. It returns "" unless the run has the given failure.
