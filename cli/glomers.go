@@ -203,13 +203,10 @@ func (c *glomersCommand) runChallenge(a attempt, on engine.Engine, interrupts <-
 type sharedRun struct {
 	outcome       testbench.Outcome
 	lookedFurther bool // the further runs have been made
-	findings      []finding
-	failedSeed    *finding // the failure that ended the further seeds, if any; it needs no kind
-	warnings      []string // why further runs could not be made
+	findings      []challenges.Finding
+	failedSeed    *challenges.Finding // the failure that ended the further seeds, if any; it needs no kind
+	warnings      []string            // why further runs could not be made
 }
-
-// finding is the result of a further run; see [challenges.Row.Add].
-type finding struct{ kind, text, command string }
 
 // rowOf returns the row of a challenge, after making its further runs. The row is nil if the challenge's own run was
 // interrupted.
@@ -226,10 +223,10 @@ func (c *glomersCommand) rowOf(a attempt, run *sharedRun, interrupts <-chan os.S
 		isInterrupted = c.trySlowerNetwork(a, run, interrupts) || c.tryFurtherSeeds(a, run, interrupts)
 	}
 	for _, found := range run.findings {
-		row.Add(found.kind, found.text, found.command)
+		row.Add(found.Kind, found.Text, found.Command)
 	}
 	if failed := run.failedSeed; failed != nil {
-		row.AddFurther(failed.text, failed.command)
+		row.AddFurther(failed.Text, failed.Command)
 	}
 	row.Warnings = append(row.Warnings, run.warnings...)
 	if isInterrupted {

@@ -73,14 +73,15 @@ func (c *glomersCommand) tryFurtherSeeds(solved attempt, run *sharedRun, interru
 		isChecked := i == 0 && a.options.StrictActors && !a.options.NoActorChecks
 		if isChecked && outcome.ExitStatus() == 0 && !again.Recheck(s, &outcome, attend) {
 			text := "The node is not deterministic, so a seed may not reproduce a failure: " + outcome.Run.Nondeterminism
-			run.findings = append(run.findings, finding{checker.NotDeterministic, text, a.row(&outcome).Command})
+			found := challenges.Finding{Kind: checker.NotDeterministic, Text: text, Command: a.row(&outcome).Command}
+			run.findings = append(run.findings, found)
 		}
 	}
 	return false
 }
 
 // explainSeed describes the failed run of a further seed.
-func explainSeed(solved, further attempt, s sim.Simulation, outcome *testbench.Outcome) *finding {
+func explainSeed(solved, further attempt, s sim.Simulation, outcome *testbench.Outcome) *challenges.Finding {
 	failure, problems := sim.Failure(outcome), outcome.Results.Problems // The search for the cause may add a problem.
 	command.ExplainRun(s, outcome)
 	row := further.row(outcome)
@@ -88,7 +89,7 @@ func explainSeed(solved, further attempt, s sim.Simulation, outcome *testbench.O
 	if outcome.Meta.Cause == "" && len(problems) > 0 { // The row's cause only counts the problems.
 		text += " " + row.Findings[0]
 	}
-	return &finding{text: text, command: row.Command}
+	return &challenges.Finding{Text: text, Command: row.Command}
 }
 
 // differences names the conditions of a further run. A node may rely on the official numbers of nodes and clients.

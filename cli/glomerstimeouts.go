@@ -14,6 +14,7 @@ import (
 	"eddy/testbench"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/engine/sim"
+	"eddy/testbench/show/challenges"
 	"eddy/workload"
 	"eddy/workload/checker"
 	"eddy/workload/report"
@@ -114,21 +115,29 @@ func (s *trafficSample) isInvalid() bool {
 }
 
 // compareSamples returns a finding that the short recovery cannot have caused, or nil.
-func compareSamples(usual, slower *trafficSample) *finding {
+func compareSamples(usual, slower *trafficSample) *challenges.Finding {
 	problems := slower.outcome.Results.Problems
 	exit := slices.IndexFunc(problems, func(p checker.Problem) bool { return p.Kind == checker.Exit })
 	switch {
 	case exit >= 0 && usual.outcome.ExitStatus() == 0:
 		return slowerFailure(usual, slower, problems[exit].Node+" "+problems[exit].Text)
 	case usual.perOp > 0 && slower.perOp > messageGrowthMax*usual.perOp:
-		return &finding{"a slower network multiplies the messages", describeGrowth(usual, slower), program.Command(slower.meta.Flags)}
+		return &challenges.Finding{
+			Kind:    "a slower network multiplies the messages",
+			Text:    describeGrowth(usual, slower),
+			Command: program.Command(slower.meta.Flags),
+		}
 	}
 	return nil
 }
 
-func slowerFailure(usual, slower *trafficSample, failure string) *finding {
+func slowerFailure(usual, slower *trafficSample, failure string) *challenges.Finding {
 	text := fmt.Sprintf("A short run passes at a latency of %d ms, but at %d ms %s", usual.options.LatencyMs, slower.options.LatencyMs, failure)
-	return &finding{"a run on a slower network fails", text, program.Command(slower.meta.Flags)}
+	return &challenges.Finding{
+		Kind:    "a run on a slower network fails",
+		Text:    text,
+		Command: program.Command(slower.meta.Flags),
+	}
 }
 
 func describeGrowth(usual, slower *trafficSample) string {

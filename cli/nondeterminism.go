@@ -22,6 +22,7 @@ import (
 	"eddy/cli/program"
 	"eddy/internal/actorkit/inspect"
 	"eddy/internal/actorkit/recording"
+	"eddy/internal/nondeterminism"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/stored"
@@ -37,8 +38,7 @@ func determinismAdvice(workload, source string) string {
 	if source != "" {
 		args = append(args, "--bin", source, "--strict-actors")
 	}
-	return "The usual causes are the iteration order of a map, the wall clock, and random numbers or IDs that do not come from " +
-		"Context.Rand. To find the line, run:\n  " + report.OneLine(program.Command(args))
+	return nondeterminism.UsualCauses + " To find the line, run:\n  " + report.OneLine(program.Command(args))
 }
 
 // advice returns the [determinismAdvice] for the program that made the recordings.

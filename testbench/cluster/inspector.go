@@ -29,8 +29,10 @@ const (
 	kindStrayReply  = "stray reply"
 	kindReusedID    = "reused msg_id"
 	kindEarly       = "early message"
-	kindUntyped     = "untyped message"
 )
+
+// KindUntyped is the kind of the finding that a node sent a message without a type.
+const KindUntyped = "untyped message"
 
 // inspector validates the output of nodes and passes it to the network.
 type inspector struct {
@@ -205,7 +207,7 @@ func (i *inspector) checkType(n *Node, dest string, body []byte) {
 	if id := jsontext.NonNull(body, "in_reply_to"); id != nil && string(id) != "0" {
 		return
 	}
-	i.cluster.Findings.Add(n, Finding{Kind: kindUntyped, About: "untyped", Warning: true,
+	i.cluster.Findings.Add(n, Finding{Kind: KindUntyped, About: "untyped", Warning: true,
 		What:     fmt.Sprintf("sent %s a message without a type: %s", dest, jsontext.Abbreviate(body, findingLineBytesMax)),
 		Expected: `a "type" in the body, by which the receiver chooses a handler`})
 }

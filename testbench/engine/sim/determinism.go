@@ -5,6 +5,7 @@ import (
 	"hash/maphash"
 
 	"eddy/actor"
+	"eddy/internal/nondeterminism"
 	"eddy/internal/vet"
 	"eddy/testbench"
 	"eddy/workload/checker"
@@ -40,8 +41,7 @@ func Nondeterminism(o testbench.Options, config func() Config) string {
 	if lines := vet.Wait().Suspects(); lines != "" {
 		return text + " The source breaks the rules for actors at " + lines + "."
 	}
-	return text + " The usual causes are the iteration order of a map, time.Now instead of Context.Now, math/rand instead of " +
-		"Context.Rand, a goroutine, and a package-level variable."
+	return text + " " + nondeterminism.UsualCauses
 }
 
 // These constants limit the search for the first step that differs.

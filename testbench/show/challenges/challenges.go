@@ -47,7 +47,7 @@ type Row struct {
 	Status int    `json:"-"`
 
 	cells    []cells
-	findings []finding // the source of Findings, FindingCommand and Evidence
+	findings []Finding // the source of Findings, FindingCommand and Evidence
 	missed   []report.Target
 	cause    string // the part of the cause that the cells do not show
 	dir      string // the directory of the run's files, if it has any

@@ -121,10 +121,10 @@ func (r *Row) notes() []note {
 	var evidence string
 	var further []note
 	for _, f := range r.findings {
-		if f.kind == ofOfficialRun {
-			official, evidence = append(official, f.text), f.command
+		if f.Kind == ofOfficialRun {
+			official, evidence = append(official, f.Text), f.Command
 		} else {
-			further = append(further, note{"finding", f.text}, note{"reproduce", f.command})
+			further = append(further, note{"finding", f.Text}, note{"reproduce", f.Command})
 		}
 	}
 	return append(r.details(distinct(official), evidence), further...)

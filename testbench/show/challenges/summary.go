@@ -47,7 +47,7 @@ func (r *Row) remarks() (all []string) {
 			all = append(all, r.missedUnofficial())
 		}
 		for _, f := range r.findings {
-			all = append(all, f.kind)
+			all = append(all, f.Kind)
 		}
 	}
 	if r.FindingCommand != "" { // A row that was decoded from JSON has no list of findings.

@@ -115,7 +115,7 @@ func (d *diagnosis) began(cause *claim.Claim) time.Duration {
 // isForeignReply reports whether a finding is about a node's reply to a request that another node had received.
 func isForeignReply(p checker.Problem) bool { return p.About == cluster.AboutForeignReply }
 
-func isUntyped(p checker.Problem) bool { return p.Kind == "untyped message" }
+func isUntyped(p checker.Problem) bool { return p.Kind == cluster.KindUntyped }
 
 // incidents returns the first incident of each kind.
 func (e *Explanation) incidents() (all []Incident) {
