@@ -242,6 +242,7 @@ func (c *glomersCommand) simulate(a attempt, interrupts <-chan os.Signal) testbe
 	if err != nil {
 		return testbench.Outcome{Options: a.options, Meta: a.meta, Err: err}
 	}
+	s.Actors.Suspects = c.to.Source.Suspects
 	ctx, stop := progress.UntilInterrupt()
 	defer stop()
 	end := interruptible(interrupts)

@@ -60,6 +60,7 @@ func (c *glomersCommand) tryFurtherSeeds(solved attempt, run *sharedRun, interru
 			run.warnings = append(run.warnings, "no further seeds were run: "+err.Error())
 			return false
 		}
+		s.Actors.Suspects = c.to.Source.Suspects
 		outcome := s.Show(attend)
 		if outcome.Interrupted {
 			return true

@@ -146,6 +146,7 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 			return vet.WithBin(command.WithSeed(meta.Flags, o.Seed), dir, o.Workload, nodeArgs)
 		})
 	}
+	made.Actors.Suspects = c.to.Source.Suspects
 	c.many.Challenge, c.many.To = c.task.Challenge, c.to
 	if c.many.Strategy == search.AllOrders {
 		return c.many.Exhaust(made)

@@ -281,7 +281,7 @@ func (c *Cluster) recorded(o testbench.Options, dir string, to testbench.Recorde
 // config returns the configuration and the checks of one run. If logs is not nil, the nodes write a full trace to it.
 func (c *Cluster) config(o testbench.Options, logs *sim.Logs) (sim.Config, *Checks) {
 	k := &Checks{Seed: o.Seed}
-	nodes := sim.Actors{Service: c.Service}
+	nodes := sim.Actors{Service: c.Service, Suspects: suspects}
 	if c.Start != nil {
 		service := c.Start(k)
 		nodes.Service = func(n *node.Node) error {

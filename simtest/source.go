@@ -25,3 +25,6 @@ func (c *Cluster) checkSource(t testing.TB) {
 		t.Log(text)
 	}
 }
+
+// suspects is a [sim.Actors.Suspects]. It names no lines until [Cluster.checkSource] has been called.
+func suspects() string { return vet.Wait().Suspects() }

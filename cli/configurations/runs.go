@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/vet"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
 	"eddy/internal/actorkit/overrides"
@@ -71,7 +72,7 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 		c := r.Of.At(r.For.Rows[i].Values)
 		all, work.Runs = append(all, c), append(work.Runs, cmdline.Arguments(c.Options, c.NodeArgs))
 	}
-	makes := many.Cores(0)
+	makes := vet.InTurns(many.Cores(0))
 	switch {
 	case r.On.Enabled():
 		makes = r.On.Pool(work, r.Shown.OfWorkers(r.stopped))

@@ -10,7 +10,6 @@ import (
 	"eddy/internal/actorkit/orders"
 	"eddy/internal/pool"
 	"eddy/internal/setting"
-	"eddy/internal/vet"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/many/search"
@@ -118,7 +117,7 @@ type Pool func(jobs int, work func(job int) Verdict, take func(job int, v Verdic
 func Cores(n int) Pool {
 	workers := cmp.Or(n, runtime.GOMAXPROCS(0))
 	return func(jobs int, work func(int) Verdict, take func(int, Verdict) bool) error {
-		pool.Do(jobs, workers, vet.InTurns(work), take)
+		pool.Do(jobs, workers, work, take)
 		return nil
 	}
 }

@@ -15,6 +15,7 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/vet"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
 	"eddy/internal/actorkit/stalls"
@@ -215,6 +216,7 @@ func (c *Search) RunSeeds(s sim.Simulation) error {
 		return err
 	}
 	b.KeepGoing = c.KeepGoing
+	b.On = vet.InTurns(many.Cores(0))
 	c.NoShrink = c.NoShrink || len(s.Violations) > 0 // Every run of such a program fails.
 	var before []many.Group                          // nil if there is no earlier sweep to compare with
 	if c.Against != "" {

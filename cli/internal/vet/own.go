@@ -11,6 +11,7 @@ import (
 	"eddy/internal/text/redact"
 	"eddy/internal/vet"
 	"eddy/testbench"
+	"eddy/testbench/many"
 	"eddy/workload/report"
 )
 
@@ -58,6 +59,22 @@ func (c *Own) Tell(to io.Writer) (doubt string) {
 	}
 	c.told = true
 	return doubt
+}
+
+// Suspects is a [sim.Actors.Suspects]. It waits for the check.
+func (c *Own) Suspects() string {
+	if c == nil {
+		return ""
+	}
+	return vet.Wait().Suspects()
+}
+
+// InTurns wraps a pool of this machine's cores, so that it runs one job at a time while the running program is being
+// checked, and also afterwards if its nodes share a variable.
+func InTurns(cores many.Pool) many.Pool {
+	return func(jobs int, work func(int) many.Verdict, take func(int, many.Verdict) bool) error {
+		return cores(jobs, vet.InTurns(work), take)
+	}
 }
 
 // WithBin returns the arguments of sim or bench for a run in which the package in dir serves the workload with the given

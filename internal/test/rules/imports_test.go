@@ -85,6 +85,16 @@ func TestFeaturesOfTheRuntimeImportOnlyTheKernel(t *testing.T) {
 	})
 }
 
+// The check of the source belongs to the whole process, and may wait for a compiler.
+func TestOnlyTheCommandAndSimtestCheckTheSource(t *testing.T) {
+	eachImport(t, func(path, name string) {
+		top, _, _ := strings.Cut(path, "/")
+		if name == "eddy/internal/vet" && top != "cli" && top != "simtest" {
+			t.Errorf("%s imports %s, which only cli and simtest may", path, name)
+		}
+	})
+}
+
 // TestTopLevelInternalIsShared checks that no package of the top-level internal directory could move to a lower one.
 func TestTopLevelInternalIsShared(t *testing.T) {
 	users := make(map[string]map[string]bool) // by package, the top-level directories that import it

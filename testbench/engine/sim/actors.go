@@ -24,6 +24,9 @@ type Actors struct {
 	Trace     node.TraceOptions // selects what is traced to Logs
 	Overrides []string          // see [node.Options.Actors]
 	Logs      *Logs             // destination for logs; nil discards them
+	// Suspects, if not nil, names the lines of the source that may make a run irreproducible, or returns "". It is
+	// called only by [Nondeterminism].
+	Suspects func() string
 }
 
 // Config returns the configuration for one run. Each run needs its own.
@@ -49,7 +52,7 @@ func (a Actors) Config(meta report.Meta) Config {
 	}
 	return Config{
 		Meta: meta, Actors: true, Start: start, Disk: diskOf,
-		inProcess: true, overrides: a.Overrides, clientTimeout: clientTimeout, logs: a.Logs,
+		inProcess: true, overrides: a.Overrides, clientTimeout: clientTimeout, logs: a.Logs, suspects: a.Suspects,
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 
 	"eddy/actor"
 	"eddy/internal/nondeterminism"
-	"eddy/internal/vet"
 	"eddy/testbench"
 	"eddy/workload/checker"
 )
@@ -38,8 +37,8 @@ func Nondeterminism(o testbench.Options, config func() Config) string {
 	if step, found := firstDifference(o, config); found {
 		text += fmt.Sprintf(" They first differ at %.3f s, where actor %s of %s handles %s.", step.At.Seconds(), step.Path, step.System, step.Message)
 	}
-	if lines := vet.Wait().Suspects(); lines != "" {
-		return text + " The source breaks the rules for actors at " + lines + "."
+	if suspects := config().suspects; suspects != nil && suspects() != "" {
+		return text + " The source breaks the rules for actors at " + suspects() + "."
 	}
 	return text + " " + nondeterminism.UsualCauses
 }

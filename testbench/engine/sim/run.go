@@ -130,6 +130,7 @@ type Config struct {
 
 	overrides     []string          // the values of --actor; each must match an actor by the end of the run
 	violations    []checker.Problem // see [Simulation.Violations]
+	suspects      func() string     // see [Actors.Suspects]
 	inProcess     bool              // the nodes are built from actors, even if Actors was cleared to skip its checks
 	logs          *Logs             // if not nil, the run tells the logs where their lines stand among the messages
 	clientTimeout *time.Duration    // if not nil, the run stores its clients' timeout there before it calls Start
