@@ -13,6 +13,7 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/vet"
 	"eddy/cli/program"
 	"eddy/internal/setting"
 	"eddy/internal/text/suggest"
@@ -88,7 +89,7 @@ func withBins(attempts []attempt, dir string) []string {
 		if len(a.nodeArgs) > 0 {
 			name = a.Number
 		}
-		bin := name + "=" + cmdline.Shell(append([]string{dir, "serve", a.Workload}, a.nodeArgs...))
+		bin := name + "=" + cmdline.Shell(append([]string{dir}, vet.ServeArgs(a.Workload, a.nodeArgs)...))
 		if !slices.Contains(args, bin) {
 			args = append(args, "--bin", bin)
 		}

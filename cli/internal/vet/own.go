@@ -88,5 +88,11 @@ func WithBin(args []string, dir, workload string, nodeArgs []string) (changed []
 			i++
 		}
 	}
-	return slices.Concat(changed, []string{"--bin", dir, "--", "serve", workload}, redact.Args(nodeArgs))
+	return slices.Concat(changed, []string{"--bin", dir, "--"}, ServeArgs(workload, nodeArgs))
+}
+
+// ServeArgs returns the arguments with which this program serves a workload as a --bin. They have no credentials,
+// because they are printed.
+func ServeArgs(workload string, nodeArgs []string) []string {
+	return append([]string{"serve", workload}, redact.Args(nodeArgs)...)
 }
