@@ -27,27 +27,14 @@ type Finding struct {
 	Message        string // the problem, its remedy and the rule
 }
 
-// These are the kinds of findings, with the most serious first. A kind is a category, or else a rule. Randomness and the
-// order of a map only make a run irreproducible: processes could have had the same run.
-var (
-	seriousKinds = []string{"globals", "service", "goroutine", "stdout", "clock", "blocking", "locals", "capture", "alias"}
-	kinds        = slices.Concat(seriousKinds, []string{"decoded", "maporder", "random", "ids", "ignore"})
-)
-
-func (f Finding) kind() string { return cmp.Or(f.Category, f.Rule) }
-
-// isSerious reports whether the finding can change the verdict of nodes that share a process.
-func (f Finding) isSerious() bool { return slices.Contains(seriousKinds, f.kind()) }
-
-func (f Finding) isOfSharedVariable() bool { return f.Rule == "globals" }
-
-func (f Finding) position() string { return Relative(f.File) + ":" + strconv.Itoa(f.Line) }
+// Position returns the finding's file and line.
+func (f Finding) Position() string { return Relative(f.File) + ":" + strconv.Itoa(f.Line) }
 
 // ranked returns the findings of [Result.mixed], with the serious ones first.
 func (r Result) ranked() []Finding {
 	var serious, others []Finding
 	for _, f := range r.mixed() {
-		if f.isSerious() {
+		if f.kind().isSerious {
 			serious = append(serious, f)
 		} else {
 			others = append(others, f)
@@ -60,17 +47,17 @@ func (r Result) ranked() []Finding {
 // problem.
 func (r Result) mixed() []Finding {
 	byKind := slices.SortedStableFunc(slices.Values(r.Findings), func(a, b Finding) int {
-		return cmp.Compare(slices.Index(kinds, a.kind()), slices.Index(kinds, b.kind()))
+		return cmp.Compare(a.rank(), b.rank())
 	})
 	var all []Finding
 	turns, counts, seen := make(map[Finding]int), make(map[string]int), make(map[string]bool)
 	for _, f := range byKind {
-		if seen[f.position()] {
+		if seen[f.Position()] {
 			continue
 		}
-		seen[f.position()] = true
-		counts[f.kind()]++
-		turns[f] = counts[f.kind()]
+		seen[f.Position()] = true
+		counts[f.kind().name]++
+		turns[f] = counts[f.kind().name]
 		all = append(all, f)
 	}
 	slices.SortStableFunc(all, func(a, b Finding) int { return cmp.Compare(turns[a], turns[b]) })
@@ -79,8 +66,8 @@ func (r Result) mixed() []Finding {
 
 // Doubt returns a clause for the line of a verdict, or "" if no finding can change that.
 func (r Result) Doubt() string {
-	if all := r.ranked(); len(all) > 0 && all[0].isSerious() {
-		return "this may be wrong, because " + all[0].position() + " breaks a rule for actors"
+	if all := r.ranked(); len(all) > 0 && all[0].kind().isSerious {
+		return "this may be wrong, because " + all[0].Position() + " breaks a rule for actors"
 	}
 	return ""
 }
@@ -89,8 +76,8 @@ func (r Result) Doubt() string {
 func (r Result) Suspects() string {
 	var all []string
 	for _, f := range r.mixed() {
-		if len(all) < shownMax && !slices.Contains([]string{"stdout", "decoded", "ignore"}, f.kind()) {
-			all = append(all, f.position()+" ("+f.Rule+")")
+		if len(all) < shownMax && f.kind().isSuspect {
+			all = append(all, f.Position()+" ("+f.Rule+")")
 		}
 	}
 	return strings.Join(all, ", ")
@@ -113,9 +100,9 @@ func (r Result) Text() string {
 	var others []string
 	for i, f := range all {
 		if i < shownMax {
-			lines = append(lines, wrap.Paragraph("", f.position()+": "+f.Message, "  ")...)
-		} else if i < namedMax && f.isSerious() {
-			others = append(others, f.position())
+			lines = append(lines, wrap.Paragraph("", f.Position()+": "+f.Message, "  ")...)
+		} else if i < namedMax && f.kind().isSerious {
+			others = append(others, f.Position())
 		}
 	}
 	if len(all) > shownMax {

@@ -76,7 +76,7 @@ func InTurns[R any](run func(job int) R) func(job int) R {
 	}
 	turn, free := make(chan struct{}, 1), make(chan struct{})
 	go func() {
-		if !slices.ContainsFunc(Wait().Findings, Finding.isOfSharedVariable) {
+		if !slices.ContainsFunc(Wait().Findings, func(f Finding) bool { return f.kind().sharesVariable }) {
 			close(free)
 		}
 	}()
@@ -146,13 +146,12 @@ func (src Source) analyse(built time.Time) (findings []Finding, err error) {
 	if err != nil {
 		return nil, err
 	}
-	out, err := src.offline().run(exec.Command(tool, slices.Concat([]string{"-own"}, src.Flags, src.Packages)...))
+	findings, err = src.offline().Findings(tool)
 	// The first build of the tool takes long enough for an edit.
 	if err := cmp.Or(unchangedSince(built, src.Files), err); err != nil {
 		return nil, err
 	}
-	err = json.Unmarshal(out, &findings)
-	return findings, err
+	return findings, nil
 }
 
 // ownSource finds the source of the running program.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -22,7 +23,8 @@ import (
 // BuildTool returns the path of eddyvet. It prefers the version that belongs to the program's copy of Eddy: the one in
 // that directory, or the one that the program's module pins. The last resort is the given checkout, which may be empty.
 func (src *Source) BuildTool(checkout string) (string, error) {
-	hasTool := func(dir string) bool { return filepath.IsAbs(dir) && isFile(filepath.Join(dir, "main.go")) }
+	// A version without own.go does not support the flag -own.
+	hasTool := func(dir string) bool { return filepath.IsAbs(dir) && isFile(filepath.Join(dir, "own.go")) }
 	dir := filepath.Join(src.Eddy, "cmd", "eddyvet")
 	if !hasTool(dir) {
 		pinned, _ := src.download("list", "-f", "{{.Dir}}", modpath.Module+"/cmd/eddyvet")
@@ -32,9 +34,22 @@ func (src *Source) BuildTool(checkout string) (string, error) {
 		dir = filepath.Join(checkout, "cmd", "eddyvet")
 	}
 	if !hasTool(dir) {
-		return "", errors.New("the source of eddyvet was not found; eddy new --help shows how to add it to go.mod, and go mod download fetches it")
+		return "", errors.New("the source of eddyvet was not found, or is too old; " +
+			"eddy new --help shows how to add it to go.mod, and go mod download fetches it")
 	}
 	return src.buildToolIn(dir)
+}
+
+// Findings runs the eddyvet that [Source.BuildTool] has returned on the program's own packages.
+func (src *Source) Findings(tool string) (findings []Finding, err error) {
+	out, err := src.run(exec.Command(tool, slices.Concat([]string{"-own"}, src.Flags, src.Packages)...))
+	if err != nil {
+		return nil, err
+	}
+	if err := json.Unmarshal(out, &findings); err != nil {
+		return nil, fmt.Errorf("read the report of eddyvet: %w", err)
+	}
+	return findings, nil
 }
 
 // buildToolIn builds the copy of eddyvet in a directory.

@@ -4,8 +4,6 @@ package vet
 
 import (
 	"bytes"
-	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -69,9 +67,6 @@ func sourceOf(s sim.Simulation, path string) (*vet.Source, error) {
 	return src, src.List("./...")
 }
 
-// ofSharedProcess lists the categories of findings that mislead only a simulation whose nodes share a process.
-var ofSharedProcess = []string{"goroutine", "ids", "service", "stdout"}
-
 // appendFindings appends eddyvet's findings to a list.
 func appendFindings(found []checker.Problem, src *vet.Source) ([]checker.Problem, error) {
 	own, _ := scaffold.FindSource("")
@@ -79,20 +74,11 @@ func appendFindings(found []checker.Problem, src *vet.Source) ([]checker.Problem
 	if err != nil {
 		return found, err
 	}
-	out, err := src.Go(append([]string{"vet", "-vettool=" + tool, "-json"}, src.Packages...)...)
-	for objects := json.NewDecoder(bytes.NewReader(out)); objects.More(); {
-		var packages map[string]map[string][]struct{ Category, Posn, Message string }
-		if wrong := objects.Decode(&packages); wrong != nil {
-			return found, cmp.Or(err, fmt.Errorf("read its report: %w", wrong))
-		}
-		for _, rules := range packages {
-			for _, all := range rules {
-				for _, f := range all {
-					if !slices.Contains(ofSharedProcess, f.Category) {
-						found = append(found, checker.Problem{Kind: "eddyvet", Text: vet.Relative(f.Posn) + ": " + f.Message})
-					}
-				}
-			}
+
+	findings, err := src.Findings(tool)
+	for _, f := range findings {
+		if !f.OnlyInProcess() {
+			found = append(found, checker.Problem{Kind: "eddyvet", Text: f.Position() + ": " + f.Message})
 		}
 	}
 	slices.SortFunc(found, func(a, b checker.Problem) int { return strings.Compare(a.Text, b.Text) })
