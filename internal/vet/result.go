@@ -30,43 +30,28 @@ type Finding struct {
 // Position returns the finding's file and line.
 func (f Finding) Position() string { return Relative(f.File) + ":" + strconv.Itoa(f.Line) }
 
-// ranked returns the findings of [Result.mixed], with the serious ones first.
-func (r Result) ranked() []Finding {
-	var serious, others []Finding
-	for _, f := range r.mixed() {
-		if f.kind().isSerious {
-			serious = append(serious, f)
-		} else {
+// sorted returns the most serious finding of each line, ordered by kind. The first finding of each kind is ahead of all
+// others, so that many uses of one variable do not hide another problem.
+func (r Result) sorted() []Finding {
+	byRank := func(a, b Finding) int { return cmp.Compare(a.rank(), b.rank()) }
+	var firsts, others []Finding
+	seen := make(map[string]bool)
+	for _, f := range slices.SortedStableFunc(slices.Values(r.Findings), byRank) {
+		switch {
+		case seen[f.Position()]:
+		case len(firsts) == 0 || firsts[len(firsts)-1].rank() != f.rank():
+			firsts = append(firsts, f)
+		default:
 			others = append(others, f)
 		}
-	}
-	return append(serious, others...)
-}
-
-// mixed returns one finding for each line. The kinds take turns, so that many uses of one variable do not hide another
-// problem.
-func (r Result) mixed() []Finding {
-	byKind := slices.SortedStableFunc(slices.Values(r.Findings), func(a, b Finding) int {
-		return cmp.Compare(a.rank(), b.rank())
-	})
-	var all []Finding
-	turns, counts, seen := make(map[Finding]int), make(map[string]int), make(map[string]bool)
-	for _, f := range byKind {
-		if seen[f.Position()] {
-			continue
-		}
 		seen[f.Position()] = true
-		counts[f.kind().name]++
-		turns[f] = counts[f.kind().name]
-		all = append(all, f)
 	}
-	slices.SortStableFunc(all, func(a, b Finding) int { return cmp.Compare(turns[a], turns[b]) })
-	return all
+	return append(firsts, others...)
 }
 
 // Doubt returns a clause for the line of a verdict, or "" if no finding can change that.
 func (r Result) Doubt() string {
-	if all := r.ranked(); len(all) > 0 && all[0].kind().isSerious {
+	if all := r.sorted(); len(all) > 0 && all[0].kind().isSerious {
 		return "this may be wrong, because " + all[0].Position() + " breaks a rule for actors"
 	}
 	return ""
@@ -75,7 +60,7 @@ func (r Result) Doubt() string {
 // Suspects names the lines that can make a run irreproducible. It returns "" if there are none.
 func (r Result) Suspects() string {
 	var all []string
-	for _, f := range r.mixed() {
+	for _, f := range r.sorted() {
 		if len(all) < shownMax && f.kind().isSuspect {
 			all = append(all, f.Position()+" ("+f.Rule+")")
 		}
@@ -83,14 +68,12 @@ func (r Result) Suspects() string {
 	return strings.Join(all, ", ")
 }
 
-const (
-	shownMax = 5  // the number of findings that are shown
-	namedMax = 15 // the number of serious findings whose positions are given
-)
+// shownMax is the number of findings that are shown.
+const shownMax = 5
 
 // Text returns the lines that report the result, or "" if the program was checked and keeps the rules.
 func (r Result) Text() string {
-	all := r.ranked()
+	all := r.sorted()
 	if r.Skipped != "" {
 		return "The source was not checked against the rules for actors: " + strings.TrimRight(r.Skipped, ".:") + ".\n"
 	} else if len(all) == 0 {
@@ -101,7 +84,7 @@ func (r Result) Text() string {
 	for i, f := range all {
 		if i < shownMax {
 			lines = append(lines, wrap.Paragraph("", f.Position()+": "+f.Message, "  ")...)
-		} else if i < namedMax && f.kind().isSerious {
+		} else if f.kind().isSerious {
 			others = append(others, f.Position())
 		}
 	}

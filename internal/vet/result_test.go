@@ -14,7 +14,7 @@ func TestFiveFindingsAreShownWithEachSeriousKindFirst(t *testing.T) {
 		r.Findings = append(r.Findings, Finding{Rule: "globals", File: "b.go", Line: line})
 	}
 	r.Findings = append(r.Findings, Finding{Rule: "clock", File: "c.go", Line: 1}, Finding{Rule: "clock", File: "b.go", Line: 0})
-	const want = "b.go:0: c.go:1: b.go:1: b.go:2: b.go:3: and 3 more, including b.go:4"
+	const want = "b.go:0: c.go:1: a.go:1: a.go:2: b.go:1: and 3 more, including b.go:2, b.go:3, b.go:4"
 	if got := strings.Join(strings.Fields(r.Text()), " "); !strings.HasSuffix(got, want) || !strings.Contains(r.Doubt(), "b.go:0") {
 		t.Errorf("the doubt is %q, and the text is %q", r.Doubt(), got)
 	}
