@@ -19,7 +19,7 @@ func (c *Cluster) checkSource(t testing.TB) {
 	text := result.Text()
 	c.doubt = result.Doubt()
 	if c.doubt != "" {
-		text += "The simulated nodes share one process, so the verdict may be wrong. To run each node on its own, set Cluster.Program instead of Service."
+		text += "To run each node on its own, set Cluster.Program instead of Service."
 	}
 	if text != "" {
 		t.Log(text)

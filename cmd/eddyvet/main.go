@@ -21,11 +21,13 @@
 //
 // analyzes only the named packages, without their tests, and takes the types of all others from the build cache. Each
 // build flag is one word, such as -tags=a,b. It prints a JSON array of findings with the keys Rule, Category, File, Line
-// and Message, sorted by position. The exit status is 0 even with findings, and 2 if the packages cannot be loaded.
+// and Message, sorted by position. The remedy and the rule follow the last ": " in a message. The exit status is 0 even
+// with findings, and 2 if the packages cannot be loaded.
 // These categories distinguish findings within a rule; any other is empty or the name of the rule:
 //
 //	goroutine  a node's goroutine waits on the wall clock or sends a message (clock)
 //	ids        a node makes IDs with a library that ignores the simulation's seed (clock)
+//	lock       a handler takes a lock (blocking)
 //	random     randomness ignores the simulation's seed (clock)
 //	service    a node modifies memory that all simulated nodes share (globals)
 //	stdout     a node uses standard output (stdout)

@@ -46,7 +46,8 @@ func TestMalformedCommentsAreReported(t *testing.T) {
 func TestOwnReportsCategoriesAndFollowsCallsBetweenPackages(t *testing.T) {
 	t.Chdir(testdata(t))
 	var out bytes.Buffer
-	if err := checkOwn(&out, []string{"-tags=unused", "./clock/...", "./globals/...", "./stdout", "./helper"}); err != nil {
+	args := []string{"-tags=unused", "./clock/...", "./globals/...", "./stdout", "./helper", "./blocking"}
+	if err := checkOwn(&out, args); err != nil {
 		t.Fatal(err)
 	}
 	var findings []finding
@@ -56,6 +57,7 @@ func TestOwnReportsCategoriesAndFollowsCallsBetweenPackages(t *testing.T) {
 	categories := map[string]string{
 		"a goroutine waits": "goroutine", "rand.Int ignores": "random", "create it in the service": "service",
 		"standard output": "stdout", "makes an ID": "ids", "helper.Stamp at helper.go": "",
+		": remove the lock; an actor": "lock",
 	}
 	missing := maps.Clone(categories)
 	for _, f := range findings {

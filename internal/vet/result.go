@@ -30,6 +30,9 @@ type Finding struct {
 // Position returns the finding's file and line.
 func (f Finding) Position() string { return Relative(f.File) + ":" + strconv.Itoa(f.Line) }
 
+// remedy returns the end of the finding's message, which is its remedy and its rule.
+func (f Finding) remedy() string { return f.Message[strings.LastIndex(f.Message, ": ")+1:] }
+
 // sorted returns the most serious finding of each line, ordered by kind. The first finding of each kind is ahead of all
 // others, so that many uses of one variable do not hide another problem.
 func (r Result) sorted() []Finding {
@@ -51,7 +54,7 @@ func (r Result) sorted() []Finding {
 
 // Doubt returns a clause for the line of a verdict, or "" if no finding can change that.
 func (r Result) Doubt() string {
-	if all := r.sorted(); len(all) > 0 && all[0].kind().isSerious {
+	if all := r.sorted(); len(all) > 0 && all[0].kind().isSerious() {
 		return "this may be wrong, because " + all[0].Position() + " breaks a rule for actors"
 	}
 	return ""
@@ -68,34 +71,81 @@ func (r Result) Suspects() string {
 	return strings.Join(all, ", ")
 }
 
-// shownMax is the number of findings that are shown.
+// shownMax limits the suspects, and the remedies that are shown. It does not apply to the remedies of serious findings.
 const shownMax = 5
 
-// Text returns the lines that report the result, or "" if the program was checked and keeps the rules.
+// Text returns the lines that report the result, or "" if the program was checked and keeps the rules. Findings with
+// the same remedy share a paragraph.
 func (r Result) Text() string {
-	all := r.sorted()
 	if r.Skipped != "" {
 		return "The source was not checked against the rules for actors: " + strings.TrimRight(r.Skipped, ".:") + ".\n"
-	} else if len(all) == 0 {
+	}
+	all := r.sorted()
+	if len(all) == 0 {
 		return ""
 	}
+
 	lines := []string{"These lines break the rules for actors. To accept one, add //eddyvet:ignore RULE reason."}
-	var others []string
-	for i, f := range all {
-		if i < shownMax {
-			lines = append(lines, wrap.Paragraph("", f.Position()+": "+f.Message, "  ")...)
-		} else if f.kind().isSerious {
-			others = append(others, f.Position())
+	hidden := 0
+	for i, group := range byRemedy(all) {
+		if i < shownMax || group[0].kind().isSerious() {
+			lines = append(lines, wrap.Paragraph("", describe(group), "  ")...)
+		} else {
+			hidden += len(group)
 		}
 	}
-	if len(all) > shownMax {
-		more := fmt.Sprintf("and %d more", len(all)-shownMax)
-		if len(others) > 0 {
-			more += ", including " + strings.Join(others, ", ")
-		}
-		lines = append(lines, wrap.Paragraph("", more, "  ")...)
+	if hidden > 0 {
+		lines = append(lines, fmt.Sprintf("  and %d more", hidden))
+	}
+
+	if reasons := reasonsOf(all); reasons != "" {
+		text := "This can change the result, because in the simulator " + reasons + "."
+		lines = append(lines, wrap.Paragraph("", text, "")...)
 	}
 	return strings.Join(lines, "\n") + "\n"
+}
+
+// byRemedy groups the findings that have the same kind and the same remedy, and keeps their order.
+func byRemedy(all []Finding) (groups [][]Finding) {
+	for _, f := range all {
+		i := slices.IndexFunc(groups, func(group []Finding) bool {
+			return group[0].rank() == f.rank() && group[0].remedy() == f.remedy()
+		})
+		if i < 0 {
+			groups = append(groups, []Finding{f})
+		} else {
+			groups[i] = append(groups[i], f)
+		}
+	}
+	return groups
+}
+
+// describe returns the message of a group's first finding, and the positions of the others.
+func describe(group []Finding) string {
+	text := group[0].Position() + ": " + group[0].Message
+	if len(group) == 1 {
+		return text
+	}
+
+	var others []string
+	for _, f := range group[1:] {
+		others = append(others, f.Position())
+	}
+	return text + ". Likewise " + strings.Join(others, ", ")
+}
+
+// reasonsOf joins the distinct reasons of the findings. It returns "" if none is serious.
+func reasonsOf(all []Finding) string {
+	var reasons []string
+	for _, f := range all {
+		if k := f.kind(); k.isSerious() && !slices.Contains(reasons, k.reason) {
+			reasons = append(reasons, k.reason)
+		}
+	}
+	if last := len(reasons) - 1; last > 0 {
+		reasons[last] = "and " + reasons[last]
+	}
+	return strings.Join(reasons, ", ")
 }
 
 // Relative returns a path relative to the working directory if it is in that directory, and otherwise unchanged.

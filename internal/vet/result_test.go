@@ -1,22 +1,73 @@
 package vet
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
 
-func TestFiveFindingsAreShownWithEachSeriousKindFirst(t *testing.T) {
-	r := Result{Findings: []Finding{{Rule: "maporder", File: "a.go", Line: 1}, {Rule: "clock", Category: "random", File: "a.go", Line: 2}}}
-	if doubt := r.Doubt(); doubt != "" {
-		t.Errorf("harmless findings give the doubt %q", doubt)
+// flatText returns the text of a result on one line.
+func flatText(findings ...Finding) string {
+	return strings.Join(strings.Fields(Result{Findings: findings}.Text()), " ")
+}
+
+func TestFindingsWithTheSameRemedyArePrintedOnce(t *testing.T) {
+	findings := []Finding{
+		{Rule: "clock", File: "a.go", Line: 1, Message: "time.Now reads it, in f: use Context.Now (clock)"},
+		{Rule: "clock", File: "a.go", Line: 2, Message: "time.After uses it, in f: use Context.After (clock)"},
+		{Rule: "clock", File: "a.go", Line: 3, Message: "time.Since reads it, in g at b.go:9: use Context.Now (clock)"},
 	}
-	for line := range 5 {
-		r.Findings = append(r.Findings, Finding{Rule: "globals", File: "b.go", Line: line})
+	var positions []string
+	for line := range 40 {
+		f := Finding{Rule: "globals", File: "b.go", Line: line, Message: fmt.Sprint("v", line, ": move it (globals)")}
+		findings = append(findings, f)
+		positions = append(positions, f.Position())
 	}
-	r.Findings = append(r.Findings, Finding{Rule: "clock", File: "c.go", Line: 1}, Finding{Rule: "clock", File: "b.go", Line: 0})
-	const want = "b.go:0: c.go:1: a.go:1: a.go:2: b.go:1: and 3 more, including b.go:2, b.go:3, b.go:4"
-	if got := strings.Join(strings.Fields(r.Text()), " "); !strings.HasSuffix(got, want) || !strings.Contains(r.Doubt(), "b.go:0") {
-		t.Errorf("the doubt is %q, and the text is %q", r.Doubt(), got)
+
+	want := "b.go:0: v0: move it (globals). Likewise " + strings.Join(positions[1:], ", ") +
+		" a.go:1: time.Now reads it, in f: use Context.Now (clock). Likewise a.go:3" +
+		" a.go:2: time.After uses it, in f: use Context.After (clock) This can"
+	if got := flatText(findings...); !strings.Contains(got, want) {
+		t.Errorf("got %q, want %q in it", got, want)
+	}
+	if doubt := (Result{Findings: findings}).Doubt(); !strings.Contains(doubt, "b.go:0") {
+		t.Errorf("the doubt is %q", doubt)
+	}
+}
+
+func TestOnlyHarmlessFindingsAreLeftOut(t *testing.T) {
+	var findings []Finding
+	for line := range shownMax + 2 {
+		findings = append(findings,
+			Finding{Rule: "maporder", File: "a.go", Line: line, Message: fmt.Sprint("harmless: remedy ", line)},
+			Finding{Rule: "clock", File: "b.go", Line: line, Message: fmt.Sprint("serious: remedy ", line)})
+	}
+
+	got := flatText(findings...)
+	if strings.Count(got, "serious") != shownMax+2 || !strings.Contains(got, "a.go:0: harmless") {
+		t.Errorf("a serious finding, or the first of its kind, is missing: %s", got)
+	}
+	if want := fmt.Sprintf("and %d more", shownMax+1); !strings.Contains(got, want) {
+		t.Errorf("got %q, want %q in it", got, want)
+	}
+}
+
+func TestADoubtGivesTheReasonsOfItsFindings(t *testing.T) {
+	for names, want := range map[string]string{
+		"globals":           "the nodes share one process.",
+		"service":           "the nodes share one process.",
+		"clock":             "time does not follow the wall clock.",
+		"lock locals":       "nothing runs in parallel.",
+		"lock random clock": "time does not follow the wall clock, and nothing runs in parallel.",
+		"maporder random":   "",
+	} {
+		var findings []Finding
+		for line, name := range strings.Fields(names) {
+			findings = append(findings, Finding{Category: name, File: "a.go", Line: line})
+		}
+		if _, got, _ := strings.Cut(flatText(findings...), "because in the simulator "); got != want {
+			t.Errorf("%s: the reason is %q, want %q", names, got, want)
+		}
 	}
 }
 

@@ -51,7 +51,7 @@ func (c *Own) Tell(to io.Writer) (doubt string) {
 	result := vet.Wait()
 	doubt, text := result.Doubt(), result.Text()
 	if doubt != "" {
-		text += "The simulated nodes share one process, so these lines can change the result. This runs each node on its own:\n  " +
+		text += "This runs each node on its own:\n  " +
 			program.Command(c.withBin(vet.Relative(result.Dir))) + "\n"
 	}
 	if text != "" && !c.told {

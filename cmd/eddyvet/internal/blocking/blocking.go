@@ -60,7 +60,6 @@ func init() {
 	add("use actor.Watch, which reports the termination as a message", api.Actor, "Ref.Await")
 	add("use System.BeginStop", api.Actor, "System.Stop")
 	add(useDo, api.Actor, "System.Stats")
-	add("give the state to one actor, and use actor.Ask", "sync", "Mutex.Lock RWMutex.Lock RWMutex.RLock Locker.Lock")
 	add(useDo, "sync", "WaitGroup.Wait Cond.Wait")
 	add(useDo, "golang.org/x/sync/errgroup", "Group.Wait")
 	add("use package journal, or actor.Do", api.Node+".Disk", "Read Append Sync Truncate Replace")
@@ -85,6 +84,9 @@ func init() {
 	}
 }
 
+// locks are the methods that take a lock.
+var locks = []string{"sync.Mutex.Lock", "sync.RWMutex.Lock", "sync.RWMutex.RLock", "sync.Locker.Lock"}
+
 // streams are functions that block if they are given a file or a connection.
 var streams = strings.Fields(`fmt.Fprint fmt.Fprintf fmt.Fprintln fmt.Fscan fmt.Fscanf fmt.Fscanln io.Copy io.CopyN
 	io.ReadAll io.ReadFull io.WriteString bufio.NewScanner bufio.NewReader encoding/json.NewEncoder
@@ -92,6 +94,14 @@ var streams = strings.Fields(`fmt.Fprint fmt.Fprintf fmt.Fprintln fmt.Fscan fmt.
 
 func call(f *types.Func, call *ssa.CallCommon) *reach.Operation {
 	name := api.Name(f)
+	if slices.Contains(locks, name) {
+		return &reach.Operation{
+			Category: "lock",
+			Problem:  name + " blocks the actor",
+			Remedy:   "remove the lock; an actor handles one message at a time, and others can use actor.Ask",
+			InTask:   "remove the lock, keep the state in an actor, and reach it with task.Call",
+		}
+	}
 	if remedy := remedies[name]; remedy != "" && !(len(call.Args) > 0 && isStandardOutput(call.Args[0])) {
 		return operation(api.Short(name), remedy)
 	}
