@@ -139,8 +139,9 @@ func (c *glomersCommand) run() error {
 	c.warnOfTopology(attempts)
 	c.build(attempts)
 	command.AnnounceLog(c.to.Quiet)
-	if c.simulated() && slices.ContainsFunc(attempts, func(a attempt) bool { return vet.SharesProcess(c.program, &a.options) }) {
-		c.to.Source = vet.StartOwn(c.to.Quiet, func(dir string) []string { return withBins(attempts, dir) })
+	if i := slices.IndexFunc(attempts, c.sharesProcess); i >= 0 {
+		withBin := func(dir string) []string { return withBins(attempts, dir) }
+		c.to.Source = vet.StartOwn(&attempts[i].options, c.to.Quiet, withBin)
 	}
 	if chosen.Name != engine.NameMaelstrom { // Maelstrom does not take a seed.
 		chosen.Says = fmt.Sprintf("%s from seed %d.", strings.TrimSuffix(chosen.Says, "."), c.seed)
@@ -183,6 +184,7 @@ func (c *glomersCommand) run() error {
 	} else if advice := c.adviceToLookFurther(attempts, rows); advice != "" {
 		summary = append(summary, advice)
 	}
+	c.to.Source.TellOffer(c.to.Out(), c.failsInProcess(attempts, rows))
 	fmt.Fprintln(c.to.Out(), strings.Join(summary, "\n"))
 	return command.KeepVerdict(command.StatusError(status), cmdline.WriteJSONFile(c.to.JSON, file))
 }

@@ -17,8 +17,11 @@ import (
 	"eddy/cli/program"
 	"eddy/internal/setting"
 	"eddy/internal/text/suggest"
+	"eddy/testbench"
 	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/realtime"
+	"eddy/testbench/show/challenges"
+	"eddy/workload/checker"
 )
 
 // placeBins parses the values of --bin and assigns each program to its challenge or workload.
@@ -79,6 +82,22 @@ func (c *glomersCommand) programOf(of program.Challenge) []string {
 		}
 	}
 	return nil
+}
+
+// sharesProcess reports whether an attempt simulates a user's own nodes in this process.
+func (c *glomersCommand) sharesProcess(a attempt) bool {
+	return c.simulated() && vet.SharesProcess(c.program, &a.options)
+}
+
+// failsInProcess reports whether such nodes were invalid in a challenge, or with a further seed.
+func (c *glomersCommand) failsInProcess(attempts []attempt, rows []challenges.Row) bool {
+	for i, row := range rows {
+		isInvalid := row.Valid == checker.Invalid && row.Status != testbench.ExitCouldNot
+		if c.sharesProcess(attempts[i]) && (isInvalid || row.FindingCommand != "") {
+			return true
+		}
+	}
+	return false
 }
 
 // withBins returns the arguments that repeat this command with the package in dir as the program of each challenge.

@@ -20,6 +20,7 @@ import (
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
+	"eddy/internal/text/redact"
 	"eddy/testbench"
 	"eddy/testbench/engine"
 	"eddy/testbench/engine/programs"
@@ -142,8 +143,8 @@ func (c *simCommand) run(cmd *cobra.Command, args []string) error {
 	sim.CollectLess(o)
 	defer exitSoonAfterInterrupt()()
 	if vet.SharesProcess(c.program, o) {
-		c.to.Source = vet.StartOwn(c.to.Quiet, func(dir string) []string {
-			return vet.WithBin(command.WithSeed(meta.Flags, o.Seed), dir, o.Workload, nodeArgs)
+		c.to.Source = vet.StartOwn(o, c.to.Quiet, func(dir string) []string {
+			return vet.WithBin(redact.Args(command.WithSeed(meta.Flags, o.Seed)), dir, o.Workload, nodeArgs)
 		})
 	}
 	made.Actors.Suspects = c.to.Source.Suspects

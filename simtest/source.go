@@ -18,8 +18,11 @@ func (c *Cluster) checkSource(t testing.TB) {
 	result := vet.Wait()
 	text := result.Text()
 	c.doubt = result.Doubt()
-	if c.doubt != "" {
+	switch {
+	case c.doubt != "":
 		text += "To run each node on its own, set Cluster.Program instead of Service."
+	case result.Dir != "" || result.Skipped != "": // Eddy's own tests have neither.
+		text += "The nodes share one process. To run each on its own, set Cluster.Program instead of Service."
 	}
 	if text != "" {
 		t.Log(text)

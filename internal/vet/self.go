@@ -68,6 +68,21 @@ func Wait() Result {
 	return result
 }
 
+// Dir returns the directory of the running program's main package, or "" if that cannot be found. It does not need the
+// check, but it must be called on the main goroutine.
+func Dir() string {
+	if dir := Wait().Dir; dir != "" {
+		return dir
+	}
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return ""
+	}
+
+	executable, _ := os.Executable() // It only adds a place to search.
+	return locateSelf(info, recording.MainFile(), executable).Dir
+}
+
 // InTurns wraps a function that runs simulations, so that its calls take turns during the check, and also afterwards if
 // that has found a shared variable. Parallel runs that share a map would end the process before any report.
 func InTurns[R any](run func(job int) R) func(job int) R {
@@ -154,8 +169,24 @@ func (src Source) analyse(built time.Time) (findings []Finding, err error) {
 	return findings, nil
 }
 
-// ownSource finds the source of the running program.
+// ownSource finds and lists the source of the running program.
 func ownSource(info *debug.BuildInfo, mainFile, executable string) (*Source, error) {
+	src := locateSelf(info, mainFile, executable)
+	if src.Dir == "" {
+		return nil, errors.New("the program's source was not found")
+	}
+
+	listed := src.offline()
+	err := listed.List("-test="+strconv.FormatBool(strings.HasSuffix(info.Path, ".test")), ".")
+	if err == nil && len(listed.Packages) == 0 {
+		err = errors.New("eddyvet skips test files, and there are no others")
+	}
+	listed.Env = src.Env
+	return listed, err
+}
+
+// locateSelf returns the build settings of the running program, and its directory if that exists.
+func locateSelf(info *debug.BuildInfo, mainFile, executable string) *Source {
 	// With the settings of the program's own build, the types of its dependencies are in the build cache.
 	src := &Source{Dir: filepath.Dir(mainFile)}
 	for _, s := range info.Settings {
@@ -166,20 +197,15 @@ func ownSource(info *debug.BuildInfo, mainFile, executable string) (*Source, err
 			src.Env = append(src.Env, s.Key+"="+s.Value)
 		}
 	}
+
 	importPath, isTest := strings.CutSuffix(info.Path, ".test")
 	if isTest || !filepath.IsAbs(mainFile) { // With -trimpath, an executable does not name its directory.
 		src.Dir = src.offline().locate(importPath, ".", filepath.Dir(executable))
 	}
 	if _, err := os.Stat(src.Dir); err != nil {
-		return nil, errors.New("the program's source was not found")
+		src.Dir = ""
 	}
-	listed := src.offline()
-	err := listed.List("-test="+strconv.FormatBool(isTest), ".")
-	if err == nil && len(listed.Packages) == 0 {
-		err = errors.New("eddyvet skips test files, and there are no others")
-	}
-	listed.Env = src.Env
-	return listed, err
+	return src
 }
 
 // locate returns the directory of a package, as the first of the given directories that has it sees it, or "".

@@ -222,7 +222,8 @@ func (c *Command) run(cmd *cobra.Command, args []string) error {
 	planned, _ := c.round(c.all.Expected)
 	var source *vet.Own
 	if !c.onProcesses() && vet.SharesProcess(c.program, &c.options) {
-		source = vet.StartOwn(c.quiet, func(dir string) []string { return c.withBin(flags, args, settings, dir) })
+		withBin := func(dir string) []string { return c.withBin(flags, args, redact.Args(settings), dir) }
+		source = vet.StartOwn(&c.options, c.quiet, withBin)
 	}
 	command.AnnounceLog(c.quiet)
 	ended, err := c.make()
@@ -233,6 +234,9 @@ func (c *Command) run(cmd *cobra.Command, args []string) error {
 	c.trial.Command = c.arguments(args, settings, c.vary, given)
 	redacted := c.redactedArguments(args, settings, given)
 	status, err := c.tell(earlier, redacted, doubt)
+	if offer := source.Offer(status != 0); offer != "" {
+		fmt.Fprintf(c.reports, "\n%s\n", offer)
+	}
 	switch {
 	case c.goal != "":
 		if ended != "" {

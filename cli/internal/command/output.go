@@ -19,6 +19,7 @@ import (
 	"eddy/internal/text/textfile"
 	"eddy/testbench"
 	"eddy/testbench/engine"
+	"eddy/testbench/explain/again"
 	"eddy/testbench/stored"
 	"eddy/workload/checker"
 	"eddy/workload/report"
@@ -48,12 +49,16 @@ func (to *Outputs) Declare(flags *pflag.FlagSet) {
 func (to Outputs) Finish(outcome *testbench.Outcome) error {
 	StoreError(outcome)
 	warnOfStormFiles(outcome)
-	to.noteDoubt(outcome)
+	to.NoteDoubt(outcome)
 	if outcome.Err != nil {
+		to.Source.TellOffer(to.Out(), false)
 		if err := report.CouldNotRun(to.Out(), setting.Flags(outcome.Err), outcome.Meta); err != nil {
 			return err
 		}
 		return ExitStatus(testbench.ExitCouldNot)
+	}
+	if offer := to.Source.Offer(again.Failed(outcome)); offer != "" {
+		outcome.Meta.Next = append(outcome.Meta.Next, report.Step{Purpose: "cross-check", Command: offer})
 	}
 	if err := report.Terminal(to.Out(), outcome.Results, outcome.Meta); err != nil {
 		return err
@@ -70,10 +75,15 @@ func (to Outputs) Finish(outcome *testbench.Outcome) error {
 	return to.Keep(StatusError(status), outcome.Results)
 }
 
-// noteDoubt prints what the check of the source has found, and adds any doubt to the results and their file.
-func (to Outputs) noteDoubt(out *testbench.Outcome) {
-	out.Results.Doubt = to.Source.Tell(to.Out())
-	if out.Results.Doubt != "" && out.Meta.Dir != "" && out.Err == nil {
+// NoteDoubt prints what the check of the source has found, and adds any doubt to the results and their file.
+func (to Outputs) NoteDoubt(out *testbench.Outcome) {
+	doubt := to.Source.Tell(to.Out())
+	if doubt == "" {
+		return
+	}
+
+	out.Results.Doubt = doubt
+	if out.Meta.Dir != "" && out.Err == nil {
 		_ = report.WriteJSON(filepath.Join(out.Meta.Dir, stored.ResultsFile), out.Results) // The report has it too.
 	}
 }

@@ -85,14 +85,21 @@ func (c *Search) Exhaust(s sim.Simulation) error {
 		} else if s.Programs == nil {
 			fmt.Fprintf(c.To.Out(), "  %-15s Each node handled one message at a time. To vary the order of its actors too, add --stalls on.\n", "not tested")
 		}
-		fmt.Fprintf(c.To.Out(), "\n%s: valid, nothing fails within these bounds: %s, in %s\n", o.Workload,
+		fmt.Fprintln(c.To.Out())
+		c.To.Source.TellOffer(c.To.Out(), false)
+		fmt.Fprintf(c.To.Out(), "%s: valid, nothing fails within these bounds: %s, in %s\n", o.Workload,
 			report.Plural(tried.Differ, "distinct order", "distinct orders"), c.To.Qualified(report.Plural(tried.Runs, "run", "runs")))
 		return nil
 	case orders.TooMany(tried.Estimate):
 		return fmt.Errorf("these bounds allow about %.1g runs, but --seeds limits the search to %d; %d randomly chosen runs are valid. "+
 			"To narrow the search, reduce --operations, --node-count, --max-faults or --time-limit", tried.Estimate, c.Seeds, many.Probes)
 	}
-	fmt.Fprintf(c.To.Out(), "\n%s: no failure in %d runs%s within these bounds\n", o.Workload, tried.Runs, about(max(tried.Estimate, float64(tried.Runs))))
+
+	fmt.Fprintln(c.To.Out())
+	c.To.Source.TellOffer(c.To.Out(), false)
+	total := about(max(tried.Estimate, float64(tried.Runs)))
+	verdict := fmt.Sprintf("no failure in %d runs%s within these bounds", tried.Runs, total)
+	fmt.Fprintf(c.To.Out(), "%s: %s\n", o.Workload, c.To.Qualified(verdict))
 	if orders.OfActors() {
 		fmt.Fprintln(c.To.Out(), "The search is not complete. Each timer multiplies the number of orders, so reduce --time-limit first, and then --operations or --node-count.")
 	}

@@ -48,11 +48,13 @@ type Search struct {
 // Outcome summarises the failures of a sweep. It returns "could not run" if none of the failed runs could run, and
 // "invalid" otherwise.
 func Outcome(r *many.Result) string {
-	if slices.ContainsFunc(r.Failures, func(f many.Verdict) bool { return f.Status != testbench.ExitCouldNot }) {
+	if slices.ContainsFunc(r.Failures, couldRun) {
 		return "invalid"
 	}
 	return "could not run"
 }
+
+func couldRun(v many.Verdict) bool { return v.Status != testbench.ExitCouldNot }
 
 // tellRuns lists the first few of the given runs, which did not fail, each with its finding.
 func tellRuns(to io.Writer, kind string, runs []many.Verdict) {
@@ -288,8 +290,7 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 		TellUntested(c.To.Out(), r)
 		tellNoWaiting(c.To.Out(), b.Base, r)
 		tellDependencies(c.To.Out(), b.Base)
-		_, err := fmt.Fprintf(c.To.Out(), "\n%s: %s\n", b.Base.Options.Workload, c.To.Qualified(Summary(r, b.Count)))
-		return why, err
+		return why, c.tellSummary(b, r)
 	}
 	for i, f := range failures {
 		s := b.Planned(f.Seed)
@@ -317,9 +318,10 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 				why[f.Seed] = strings.TrimSuffix(checker.NotDeterministic+": "+why[f.Seed], ": ")
 			}
 		}
+		c.To.NoteDoubt(&outcome)
 		if i == 0 {
 			command.SuggestStrictActors(s, &outcome)
-			if err := (command.Outputs{Reports: c.To.Reports, Source: c.To.Source}).Finish(&outcome); err != nil && outcome.ExitStatus() == 0 {
+			if err := (command.Outputs{Reports: c.To.Reports}).Finish(&outcome); err != nil && outcome.ExitStatus() == 0 {
 				return why, err
 			}
 		} else if outcome.Meta.Dir != "" {
@@ -333,8 +335,15 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 		tellMissed(c.To.Out(), r)
 	}
 	tellSolved(c.To.Out(), b.Base.Meta, r)
-	fmt.Fprintf(c.To.Out(), "\n%s: %s\n", b.Base.Options.Workload, c.To.Qualified(Summary(r, b.Count)))
-	return why, nil
+	return why, c.tellSummary(b, r)
+}
+
+// tellSummary prints the verdict of a sweep.
+func (c *Search) tellSummary(b many.Sweep, r *many.Result) error {
+	fmt.Fprintln(c.To.Out())
+	c.To.Source.TellOffer(c.To.Out(), slices.ContainsFunc(r.Failures, couldRun))
+	_, err := fmt.Fprintf(c.To.Out(), "%s: %s\n", b.Base.Options.Workload, c.To.Qualified(Summary(r, b.Count)))
+	return err
 }
 
 // tellNondeterminism reports a failure that cannot be reproduced.

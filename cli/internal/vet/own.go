@@ -15,27 +15,30 @@ import (
 	"eddy/workload/report"
 )
 
-// Own is a command's check of the running program. A nil Own checks nothing.
+// Own is a command's view of a user's nodes that are simulated in this process: it checks their source, and offers the
+// command that runs each on its own. A nil Own does neither.
 type Own struct {
 	withBin     func(dir string) []string
 	quiet, told bool
 }
 
-// SharesProcess reports whether a simulation runs a user's own nodes in this process, and may check them.
+// SharesProcess reports whether a simulation runs a user's own nodes in this process.
 func SharesProcess(p *program.Program, o *testbench.Options) bool {
 	served, err := p.Services.Named(o.Workload)
-	return err == nil && !served.Builtin && o.Bin == "" && !o.NoActorChecks
+	return err == nil && !served.Builtin && o.Bin == ""
 }
 
-// StartOwn starts the check in the background. withBin returns the arguments that repeat the command with the package in
-// dir as its --bin.
-func StartOwn(quiet bool, withBin func(dir string) []string) *Own {
-	ctx, release := progress.UntilInterrupt()
-	vet.Start(ctx)
-	go func() {
-		vet.Wait()
-		release()
-	}()
+// StartOwn starts the check in the background, unless the options disable it. withBin returns the arguments, without
+// credentials, that repeat the command with the package in dir as its --bin.
+func StartOwn(o *testbench.Options, quiet bool, withBin func(dir string) []string) *Own {
+	if !o.NoActorChecks {
+		ctx, release := progress.UntilInterrupt()
+		vet.Start(ctx)
+		go func() {
+			vet.Wait()
+			release()
+		}()
+	}
 	return &Own{withBin: withBin, quiet: quiet}
 }
 
@@ -48,17 +51,45 @@ func (c *Own) Tell(to io.Writer) (doubt string) {
 	if !c.quiet {
 		defer announce().Stop()
 	}
+
 	result := vet.Wait()
-	doubt, text := result.Doubt(), result.Text()
-	if doubt != "" {
-		text += "This runs each node on its own:\n  " +
-			program.Command(c.withBin(vet.Relative(result.Dir))) + "\n"
-	}
-	if text != "" && !c.told {
+	if text := result.Text(); text != "" && !c.told {
 		fmt.Fprintln(to, report.Printable(text))
 	}
 	c.told = true
-	return doubt
+	return result.Doubt()
+}
+
+// Offer returns one line with the command that runs each node on its own, if the verdict is in doubt or invalid. The
+// latter needs no finding, because no check of the source sees everything that a process has only once. Otherwise Offer
+// returns "".
+func (c *Own) Offer(isInvalid bool) string {
+	if c == nil {
+		return ""
+	}
+
+	var text string
+	switch {
+	case vet.Wait().Doubt() != "": // Tell has given the reason.
+		text = "To run each node on its own: "
+	case isInvalid:
+		text = "The nodes share one process. To run each on its own: "
+	default:
+		return ""
+	}
+
+	dir := "PACKAGE_DIR"
+	if found := vet.Dir(); found != "" {
+		dir = vet.Relative(found)
+	}
+	return text + program.Command(c.withBin(dir))
+}
+
+// TellOffer prints the line of [Own.Offer], if there is one.
+func (c *Own) TellOffer(to io.Writer, isInvalid bool) {
+	if offer := c.Offer(isInvalid); offer != "" {
+		fmt.Fprintln(to, offer)
+	}
 }
 
 // Suspects is a [sim.Actors.Suspects]. It waits for the check.

@@ -75,6 +75,28 @@ func TestHarmlessHabitsGetTheVerdictOfProcesses(t *testing.T) {
 	}
 }
 
+func TestTheOfferedCommandRunsInAShell(t *testing.T) {
+	dir := habits(t, "")
+	const short = " broadcast --challenge 3c --apart --seed 8 --quiet "
+	const nodeArgs = " -- --forget --habit '[no habit]' --token hunter2"
+	offer := regexp.MustCompile(`To run each on its own: (.*)`)
+	for _, line := range []string{
+		"./node sim" + short + "--no-store --stalls on --strict-actors" + nodeArgs,
+		"go run -ldflags=-w . sim" + short + "--no-store --no-actor-checks" + nodeArgs,
+		"./node bench" + short + "--seeds 1 --vary latency=1,5" + nodeArgs,
+	} {
+		text, _ := shell(t, dir, line)
+		match := offer.FindStringSubmatch(text)
+		if match == nil || strings.Contains(match[1], "hunter2") {
+			t.Fatalf("%s offers no command, or one with a credential:\n%s", line, text)
+		}
+		text, status := shell(t, dir, match[1])
+		if status != 1 || !strings.Contains(text, "lost") || offer.MatchString(text) {
+			t.Errorf("%s exits with %d, want 1, lost values and no offer:\n%s", match[1], status, text)
+		}
+	}
+}
+
 func TestMisleadingHabitsPutTheVerdictInDoubt(t *testing.T) {
 	dir := habits(t, "misleading")
 	expect := func(line string, patterns ...string) string {
