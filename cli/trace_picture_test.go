@@ -98,3 +98,20 @@ func TestRunKeepsItsMissedTargetsAndABusyMachineForThePage(t *testing.T) {
 		t.Errorf("after short delays, the warnings are %q", made.Warnings)
 	}
 }
+
+func TestThePageOfARunHasItsDoubt(t *testing.T) {
+	t.Parallel()
+	out := eddytest.Simulation(t, eddytest.ShortOptions("echo", 1), "").Record(t.TempDir(), nil)
+	out.Results.Doubt = "this may be wrong, because main.go:7 breaks a rule for actors"
+	if err := report.WriteJSON(filepath.Join(out.Meta.Dir, stored.ResultsFile), out.Results); err != nil {
+		t.Fatal(err)
+	}
+
+	run, err := trace.Open(out.Meta.Dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, v := drawing.VerdictOf(run, eddy.Workloads); v.Doubt != out.Results.Doubt {
+		t.Errorf("the doubt is %q, want %q", v.Doubt, out.Results.Doubt)
+	}
+}

@@ -93,6 +93,8 @@ type File struct {
 	// Wording is the version of the wording used in the reasons. Groups from different versions are compared only by
 	// kind.
 	Wording int `json:"wording,omitempty"`
+	// Doubt is a clause that says why the verdicts may be wrong. It is usually empty.
+	Doubt string `json:"doubt,omitempty"`
 }
 
 const currentWording = 2

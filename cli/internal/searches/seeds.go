@@ -246,11 +246,13 @@ func (c *Search) RunSeeds(s sim.Simulation) error {
 	if err != nil {
 		return err
 	}
-	c.To.Source.Tell(c.To.Out())
+	doubt := c.To.Source.Tell(c.To.Out())
 	status, failures := made.Status(), made.Failures
 	why, err := c.report(b, &made)
 	// Write the file before shrinking, which may take minutes.
-	err = errors.Join(err, cmdline.WriteJSONFile(c.To.JSON, b.File(&made, why)))
+	file := b.File(&made, why)
+	file.Doubt = doubt
+	err = errors.Join(err, cmdline.WriteJSONFile(c.To.JSON, file))
 	if c.KeepGoing && (len(failures) > 1 || before != nil) {
 		c.triage(b, &made, why, before, shown)
 	} else if len(failures) > 0 && failures[0].Nondeterminism == "" && !c.NoShrink && !shown.Interrupted() {

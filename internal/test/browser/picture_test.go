@@ -441,3 +441,13 @@ func TestTheLinkInTheCauseCoversTheWholeIDOfAMessage(t *testing.T) {
 	}
 	b.quiet()
 }
+
+func TestADoubtIsShownAsTextBesideTheVerdict(t *testing.T) {
+	p := spread(3)
+	p.Verdict.Doubt = "this may be wrong, because <b>.go:7 breaks a rule for actors"
+	b := open(t, written(t, p))
+	b.shoot("doubt")
+	if got, want := b.text("#verdict mark"), "This may be wrong, because <b>.go:7 breaks a rule for actors."; got != want {
+		t.Errorf("the page shows %q, want %q", got, want)
+	}
+}

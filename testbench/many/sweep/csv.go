@@ -125,7 +125,8 @@ func (s Sweep) WriteCSV(w io.Writer) error {
 }
 
 // WriteJSON writes {"command": [...], "answer": "...", "rows": [...]}. The rows are ordered as in the table, best
-// first, and their keys are the column names of the CSV file. A metric that was not measured is null.
+// first, and their keys are the column names of the CSV file. A metric that was not measured is null. A sweep that
+// is in doubt also has the key "doubt".
 func (s Sweep) WriteJSON(w io.Writer) error {
 	names := s.header()
 	var rows []json.RawMessage
@@ -150,8 +151,9 @@ func (s Sweep) WriteJSON(w io.Writer) error {
 	return out.Encode(struct {
 		Command []string          `json:"command"`
 		Answer  string            `json:"answer"`
+		Doubt   string            `json:"doubt,omitempty"`
 		Rows    []json.RawMessage `json:"rows"`
-	}{s.Command, s.Headline(), rows})
+	}{s.Command, s.Headline(), s.Doubt, rows})
 }
 
 // SeedsFile returns the path of the file that holds the per-seed metrics for the sweep at path. For sweep.csv it is

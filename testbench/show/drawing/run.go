@@ -49,7 +49,7 @@ func VerdictOf(run *trace.Run, workloads workload.Workloads) (title string, v pi
 	if err != nil {
 		return title, v
 	}
-	v = picture.Verdict{Word: r.Valid.String(), Reason: report.Reasons(r), Cause: r.Cause}
+	v = picture.Verdict{Word: r.Valid.String(), Reason: report.Reasons(r), Cause: r.Cause, Doubt: r.Doubt}
 	if r.Valid != checker.Invalid {
 		return title, v
 	}

@@ -44,6 +44,9 @@ type Verdict struct {
 	Heading string   `json:"heading"` // heading for the list of values
 	Total   int      `json:"total"`   // total number of values; Values may hold fewer
 	Values  []string `json:"values"`
+
+	// Doubt is a clause that says why the verdict may be wrong. It is usually empty.
+	Doubt string `json:"doubt,omitempty"`
 }
 
 // Lane is the line that represents an actor in the diagram. Actor is empty if

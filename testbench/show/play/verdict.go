@@ -21,6 +21,9 @@ func word(v checker.Verdict) string {
 func verdictOf(out *testbench.Outcome) Verdict {
 	r := out.Results
 	v := Verdict{Valid: word(r.Valid), Reasons: []string{report.Reasons(r)}, Lost: []string{}, First: r.Cause, Figures: make(Figures)}
+	if r.Doubt != "" {
+		v.Reasons[0] += "; " + r.Doubt
+	}
 	if named, names := r.Workload.(checker.FailedValuer); names {
 		for i, value := range named.FailedValues() {
 			if i == concernedMax {

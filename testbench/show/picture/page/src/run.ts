@@ -5,6 +5,8 @@
 export interface Verdict {
   word: string; // valid, invalid, unknown
   reason: string;
+  /** A clause that says why the verdict may be wrong. */
+  doubt?: string;
   cause: string; // what went wrong first, in a sentence
   heading: string; // heading for the values involved in the failure
   total: number; // total number of such values; values may hold fewer

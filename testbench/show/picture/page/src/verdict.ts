@@ -9,10 +9,11 @@ export interface Acts {
 
 /** Shows the verdict, its warnings, what went wrong first, and the values involved in the failure. */
 export function showVerdict(p: Run, acts: Acts): void {
-  const { word, reason, cause, heading, total, values } = p.verdict;
+  const { word, reason, doubt, cause, heading, total, values } = p.verdict;
   const home = document.getElementById("verdict")!;
   home.className = word;
   home.replaceChildren(element("strong", (word || "not judged").toUpperCase()), element("span", reason));
+  if (doubt) home.append(element("mark", `${doubt[0].toUpperCase()}${doubt.slice(1)}.`));
   const warnings = document.getElementById("warnings")!;
   warnings.hidden = p.warnings.length === 0;
   warnings.textContent = p.warnings.join(" ");
