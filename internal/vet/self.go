@@ -42,7 +42,7 @@ func Start(ctx context.Context) {
 	}
 	mainFile, checked := recording.MainFile(), make(chan Result, 1)
 	go func() {
-		r, err := checkSelf(info, mainFile)
+		r, err := checkSelf(recording.Self(""), info, mainFile)
 		if err != nil {
 			r = Result{}
 			r.Skipped, _, _ = strings.Cut(err.Error(), "\n")
@@ -117,8 +117,20 @@ type progress struct {
 // cachedMax is the number of executables whose results are kept.
 const cachedMax = 256
 
-func checkSelf(info *debug.BuildInfo, mainFile string) (Result, error) {
-	self, here := recording.Self(""), ""
+// processStart is close to the time at which this process started.
+var processStart = time.Now()
+
+// builtAt returns the last time at which an executable was known to match its source. Go run compares the two before
+// it starts the program, and reuses an old executable after an edit that does not change the compiled code.
+func builtAt(self recording.Program) time.Time {
+	if gobuild.IsOfGoRun(self.Path) {
+		return processStart
+	}
+	return self.Built
+}
+
+func checkSelf(self recording.Program, info *debug.BuildInfo, mainFile string) (Result, error) {
+	here := ""
 	if !filepath.IsAbs(mainFile) { // With -trimpath, copies of a project give the same executable.
 		here, _ = os.Getwd()
 	}
@@ -133,7 +145,7 @@ func checkSelf(info *debug.BuildInfo, mainFile string) (Result, error) {
 		return Result{}, errors.New("go is not on the PATH")
 	}
 	// Listing the source takes longer than a short simulation, so first look at the files that are known.
-	if err := unchangedSince(self.Built, append([]string{mainFile}, p.Source.Files...)); err != nil {
+	if err := unchangedSince(builtAt(self), append([]string{mainFile}, p.Source.Files...)); err != nil {
 		return Result{}, err
 	}
 	if !isCurrent {
@@ -143,7 +155,7 @@ func checkSelf(info *debug.BuildInfo, mainFile string) (Result, error) {
 		}
 		p = progress{Source: *src, Digest: digest(src.Files)}
 	}
-	p.Findings, err = p.Source.analyse(self.Built)
+	p.Findings, err = p.Source.analyse(builtAt(self))
 	p.Finished = err == nil
 	text, _ = json.Marshal(p) // All of its types can be encoded.
 	writeCache(path, text)

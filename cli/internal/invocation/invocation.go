@@ -7,16 +7,14 @@ import (
 	"runtime"
 	"runtime/debug"
 
-	"eddy/internal/lazy"
+	"eddy/internal/gobuild"
 )
-
-// builtByGoRun matches the executables of go run. It deletes one in its temporary directory when the program exits, and
-// one in the build cache does not follow changes to the source.
-var builtByGoRun = lazy.Regexp(`/(go-build\d+/b\d+/exe|[0-9a-f]{2}/[0-9a-f]{64}-d)/[^/]+$`)
 
 // Words returns the words that start the program with the given name again.
 func Words(name string) []string {
-	if !builtByGoRun().MatchString(filepath.ToSlash(name)) {
+	// Go run deletes an executable in its temporary directory when the program exits, and one in the build cache does
+	// not follow changes to the source.
+	if !gobuild.IsOfGoRun(name) {
 		return []string{name}
 	}
 	info, ok := debug.ReadBuildInfo()
