@@ -48,6 +48,10 @@ func project(name string) Service {
 		return Service{Workload: builtin.Echo().Workload, Flags: service.Fixed(exitingNode(mistake))}
 	case "habit":
 		return Service{Workload: builtin.Broadcast().Workload, Flags: service.Fixed(habitualNode(mistake))}
+	case "builtin-habit":
+		marked := project("habit " + mistake)
+		marked.Builtin = true
+		return marked
 	case "kafka":
 		return Service{Workload: builtin.Kafka().Workload, Flags: service.Fixed(services.ShardedKafka(mistake))}
 	default:

@@ -3,9 +3,9 @@ package cli
 // This file tells the user when a stored run cannot be reproduced because its program is not deterministic. The run may
 // come from someone else, so the source is never checked here; the advice has a command for that.
 //
-// A run stores no states, so eddy trace --state computes them twice. That misses a value that is the same both times:
-// a time that is coarser than a second, or that is in seconds but neither Unix time nor hh:mm:ss; by chance, a random
-// choice among few values; and, in a simulation, the initial value of a package-level variable.
+// A run stores no states, so eddy trace --state computes those of a user's nodes twice. That misses a value that is the
+// same both times: a time that is coarser than a second, or that is in seconds but neither Unix time nor hh:mm:ss; by
+// chance, a random choice among few values; and, in a simulation, the initial value of a package-level variable.
 
 import (
 	"cmp"
@@ -43,15 +43,31 @@ func determinismAdvice(workload, source string) string {
 
 // advice returns the [determinismAdvice] for the program that made the recordings.
 func (r *recordedRun) advice() string {
+	if r.isOfThisProgram() {
+		return determinismAdvice(r.workload(), "")
+	}
+	return determinismAdvice(r.workload(), packageDir(r.firstReadable().Header.Program))
+}
+
+// isOfThisProgram reports whether a build of this program made the recordings.
+func (r *recordedRun) isOfThisProgram() bool {
+	return r.firstReadable().Header.Program.Package == recording.Self("").Package
+}
+
+// workload returns the name of the workload that the recorded nodes served, or "" if that is unknown.
+func (r *recordedRun) workload() string {
+	args := r.firstReadable().Header.Program.Args
+	if len(args) > 1 && args[0] == "serve" && !strings.HasPrefix(args[1], "-") {
+		return args[1]
+	}
 	made, _, _ := stored.ReadManifest(r.path) // A directory of recordings has no manifest.
-	recorded := r.firstReadable().Header.Program
-	if args := recorded.Args; made.Workload == "" && len(args) > 1 && args[0] == "serve" && !strings.HasPrefix(args[1], "-") {
-		made.Workload = args[1]
-	}
-	if recorded.Package == recording.Self("").Package {
-		return determinismAdvice(made.Workload, "")
-	}
-	return determinismAdvice(made.Workload, packageDir(recorded))
+	return made.Workload
+}
+
+// isBuiltin reports whether the program serves a workload with one of Eddy's own services, which are deterministic.
+func isBuiltin(p *program.Program, workload string) bool {
+	served, err := p.Services.Named(workload)
+	return err == nil && served.Builtin
 }
 
 // packageDir returns the directory of a program's main package, or a placeholder if that is unknown.

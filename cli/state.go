@@ -22,6 +22,7 @@ import (
 	"eddy/internal/actorkit/replay"
 	"eddy/internal/faults"
 	"eddy/internal/text/suggest"
+	"eddy/testbench"
 	"eddy/testbench/engine/sim"
 	"eddy/testbench/stored"
 	"eddy/trace"
@@ -82,8 +83,8 @@ func (c *traceCommand) runState(to io.Writer, dir string) error {
 		return fmt.Errorf("--bin selects the program that replays a recording, but %s is a simulated run. %s", dir, useItsVersion)
 	case c.growth:
 		return c.runGrowth(to, dir, len(made.Again) > 0)
-	case o.Bin != "": // The simulator controls the clock, the random numbers and the maps of such a program.
-		all, err = c.selectedStates(dir, q, true)
+	case c.isDeterministic(dir, &o, len(made.Again) > 0):
+		all, err = c.selectedStates(dir, q, len(made.Again) > 0)
 	default:
 		all, err = confirmedStates(func() (clusterStates, error) { return c.selectedStates(dir, q, len(made.Again) > 0) })
 	}
@@ -107,6 +108,15 @@ func (c *traceCommand) runState(to io.Writer, dir string) error {
 		command.Warn([]string{"These states may differ from those of the run. " + all[i].advice})
 	}
 	return err
+}
+
+// isDeterministic reports whether the nodes of a run are known to have the same states whenever it is reproduced.
+func (c *traceCommand) isDeterministic(dir string, o *testbench.Options, simulated bool) bool {
+	if simulated { // The simulator controls the clock, the random numbers and the maps of a program of --bin.
+		return o.Bin != "" || isBuiltin(c.program, o.Workload)
+	}
+	run, err := openRecorded(dir)
+	return err == nil && run.isOfThisProgram() && isBuiltin(c.program, run.workload())
 }
 
 // selectedStates simulates or replays the run, and returns the states of the nodes and actors that the flags select.

@@ -127,7 +127,21 @@ func TestNondeterministicReplayNamesCauses(t *testing.T) {
 	eddytest.ExpectNone(t, runHabit(t, "message", "replay --other-build", dir), "usual causes")
 }
 
-func TestStatesOfBuiltinServicesGetNoWarning(t *testing.T) {
+// A second attempt would find another ID, so the missing warning shows that there was none.
+func TestStatesOfBuiltinServicesAreComputedOnce(t *testing.T) {
+	t.Parallel()
+	store, recordings := t.TempDir(), t.TempDir()
+	runHabit(t, "id", habitSimulation+"--store", store)
+	runHabit(t, "id", "serve broadcast --record", recordings)
+
+	for _, dir := range []string{filepath.Join(store, "latest"), recordings} {
+		text, _ := runProject(t, "builtin-habit id", "trace", "--state", "n0", dir)
+		eddytest.ExpectMatches(t, text, "keeper kept")
+		eddytest.ExpectNone(t, text, "other values")
+	}
+}
+
+func TestStatesOfBuiltinServicesAreDeterministic(t *testing.T) {
 	testscale.CheckOnly(t)
 	t.Parallel()
 	for _, flags := range liveRuns {
@@ -135,8 +149,10 @@ func TestStatesOfBuiltinServicesGetNoWarning(t *testing.T) {
 		store := t.TempDir()
 		args := []string{"sim", workload, "--node-count", "3", "--time-limit", "2", "--seed", "1", "--store", store}
 		eddytest.Run(t, append(args, strings.Fields(rest)...)...)
-		if s := decoded[nodeStates](t, eddytest.Output(t, "trace --json --state n0 --store", store)); s.Warning != "" {
-			t.Errorf("%s: %s", flags, s.Warning)
+
+		const state = "trace --json --state n0 --store"
+		if first, second := eddytest.Output(t, state, store), eddytest.Output(t, state, store); first != second {
+			t.Errorf("%s: the states differ:\n%s\n%s", flags, first, second)
 		}
 	}
 }
