@@ -43,7 +43,8 @@
 // Eddyvet assumes that a service function serves several nodes. It misses:
 //   - a goroutine that neither waits on the wall clock nor sends a message, or that main or init starts;
 //   - the wall clock in a function for node.Handle, and context.WithTimeoutCause and WithDeadlineCause;
-//   - a logger or writer for os.Stdout that is created outside the node's code;
+//   - a writer for os.Stdout that is created outside the node's code, unless a logger of log, log/slog, zap, logrus or
+//     zerolog gets it, and a logger whose output is chosen at run time, as by a configuration file;
 //   - shared state that reaches an actor in a message, through an interface in its fields, or through a function of
 //     another package that spawns it, and shared state in a channel, a file or a type of another module.
 package main

@@ -16,6 +16,9 @@ const (
 	Task  = Node + "/task"
 )
 
+// CLI is the import path of the package whose Main runs a node.
+const CLI = "eddy/cli"
+
 // InRuntime reports whether the package is package actor or one below it.
 func InRuntime(pkg *types.Package) bool {
 	return pkg != nil && (pkg.Path() == Actor || strings.HasPrefix(pkg.Path(), Actor+"/"))

@@ -35,6 +35,7 @@ type Program struct {
 	calls  map[*ssa.Function][]Call
 	uses   map[*ssa.Function][]Use
 	inNode map[*ssa.Function]bool
+	values *resolver // nil if the package is not analyzed
 }
 
 // Call is a call that runs in the goroutine of its caller.
@@ -45,6 +46,17 @@ type Call struct {
 
 // Calls returns the functions that f may call, including those that it passes to a function which calls them.
 func (p *Program) Calls(f *ssa.Function) []Call { return p.calls[f] }
+
+// Passed returns the arguments that the package's static calls pass for a parameter.
+func (p *Program) Passed(param *ssa.Parameter) []ssa.Value { return p.values.passed[param] }
+
+// Stored returns the values that the package assigns to the variable at an address.
+func (p *Program) Stored(address ssa.Value) []ssa.Value {
+	return p.values.stored[p.values.holder(address)]
+}
+
+// StoredInField returns the values that the package assigns to a field, in any struct of its type.
+func (p *Program) StoredInField(field *types.Var) []ssa.Value { return p.values.stored[field.Origin()] }
 
 func run(pass *analysis.Pass) (any, error) {
 	p := &Program{calls: map[*ssa.Function][]Call{}, uses: map[*ssa.Function][]Use{}, inNode: map[*ssa.Function]bool{}}
@@ -67,6 +79,7 @@ func run(pass *analysis.Pass) (any, error) {
 	p.add(pkg.Func("init"))
 	r := newResolver(pass, p)
 	r.resolveAll()
+	p.values = r
 	for _, f := range p.Funcs {
 		r.findUses(f)
 		if IsNodeRoot(f) {

@@ -69,9 +69,7 @@ func (r *resolver) index(instruction ssa.Instruction) {
 }
 
 func (r *resolver) store(holder any, v ssa.Value) {
-	if isFunc(v) || types.IsInterface(v.Type()) {
-		r.stored[holder] = append(r.stored[holder], v)
-	}
+	r.stored[holder] = append(r.stored[holder], v)
 }
 
 func isFunc(v ssa.Value) bool {

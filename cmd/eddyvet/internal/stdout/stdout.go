@@ -20,13 +20,25 @@ var Analyzer = &analysis.Analyzer{
 A node's standard output carries its messages, so any other line breaks the
 protocol. A simulation in one process does not notice that. The rule reports
 fmt.Print, fmt.Printf, fmt.Println and os.Stdout in a node's code. Actors that
-are not part of a node may print, and so may the examples in test files.`,
+are not part of a node may print, and so may the examples in test files.
+
+In the rest of a node's program, it reports the loggers of log, log/slog, zap,
+logrus and zerolog that write to standard output.`,
 	Requires:  reach.Requires,
-	FactTypes: []analysis.Fact{new(prints)},
-	Run: reach.Rule{
-		Root: program.IsNodeRoot, AllUses: true, Instruction: variable, Call: call,
-		Fact: func() (analysis.Fact, *reach.Operation) { f := new(prints); return f, &f.Operation },
-	}.Run,
+	FactTypes: []analysis.Fact{new(prints), new(createsLogger), new(imported), new(logsTo), new(isStdout)},
+	Run:       run,
+}
+
+func run(pass *analysis.Pass) (any, error) {
+	printing.Check(pass)
+	checkLoggers(pass)
+	return nil, nil
+}
+
+// printing reports any use of standard output in a node's code.
+var printing = reach.Rule{
+	Root: program.IsNodeRoot, AllUses: true, Instruction: variable, Call: call,
+	Fact: func() (analysis.Fact, *reach.Operation) { f := new(prints); return f, &f.Operation },
 }
 
 // prints is the fact that a function leads to a use of standard output.

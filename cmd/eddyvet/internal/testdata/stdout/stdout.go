@@ -1,4 +1,4 @@
-package stdout
+package stdout // want package:"has a node"
 
 import (
 	"fmt"
