@@ -76,6 +76,18 @@ func TestOwnReportsCategoriesAndFollowsCallsBetweenPackages(t *testing.T) {
 	}
 }
 
+// Only the compiler rejects the program, for a misplaced directive.
+func TestOwnAnalyzesAMainPackageWithoutCompilingIt(t *testing.T) {
+	t.Chdir(testdata(t))
+	var out bytes.Buffer
+	if err := checkOwn(&out, []string{"./uncompiled"}); err != nil {
+		t.Fatal(err)
+	}
+	if want := `uncompiled/main.go","Line":13,`; !strings.Contains(out.String(), want) {
+		t.Errorf("got %s, want %s in it", &out, want)
+	}
+}
+
 func TestOwnRejectsBadArguments(t *testing.T) {
 	for _, args := range [][]string{nil, {"-race"}, {"./missing"}, {"-unknown", "."}} {
 		var out bytes.Buffer

@@ -31,7 +31,10 @@ func checkOwn(out io.Writer, args []string) error {
 	if first < 0 {
 		return errors.New("no package is named: use eddyvet -own [BUILDFLAG...] PACKAGE")
 	}
-	own, err := load(args[:first], args[first:])
+	own, err := loadWithStubs(args[:first], args[first:])
+	if err != nil { // The stubs only save time. They need a temporary directory, and a source outside the module cache.
+		own, err = load(args[:first], args[first:])
+	}
 	if err != nil {
 		return err
 	}
