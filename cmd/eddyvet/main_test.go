@@ -57,7 +57,7 @@ func TestOwnReportsCategoriesAndFollowsCallsBetweenPackages(t *testing.T) {
 	categories := map[string]string{
 		"a goroutine waits": "goroutine", "rand.Int ignores": "random", "create it in the service": "service",
 		"standard output": "stdout", "makes an ID": "ids", "helper.Stamp at helper.go": "",
-		": remove the lock; an actor": "lock",
+		": remove the lock, and keep": "lock",
 	}
 	missing := maps.Clone(categories)
 	for _, f := range findings {

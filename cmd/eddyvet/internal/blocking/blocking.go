@@ -98,7 +98,7 @@ func call(f *types.Func, call *ssa.CallCommon) *reach.Operation {
 		return &reach.Operation{
 			Category: "lock",
 			Problem:  name + " blocks the actor",
-			Remedy:   "remove the lock; an actor handles one message at a time, and others can use actor.Ask",
+			Remedy:   "remove the lock, and keep the state in a field of one actor, which needs no lock",
 			InTask:   "remove the lock, keep the state in an actor, and reach it with task.Call",
 		}
 	}
