@@ -19,7 +19,8 @@ func checkedProgram(t *testing.T, self recording.Program) (mainFile string) {
 	for _, variable := range []string{"HOME", "XDG_CACHE_HOME", "PATH"} {
 		t.Setenv(variable, dir)
 	}
-	if err := os.WriteFile(filepath.Join(dir, "go"), []byte("#!/bin/sh\necho checked again >&2; exit 1\n"), 0o755); err != nil {
+	const failing = "#!/bin/sh\necho checked again >&2; exit 1\n"
+	if err := os.WriteFile(filepath.Join(dir, "go"), []byte(failing), 0o755); err != nil {
 		t.Fatal(err)
 	}
 	mainFile = filepath.Join(dir, "main.go")
@@ -27,7 +28,8 @@ func checkedProgram(t *testing.T, self recording.Program) (mainFile string) {
 
 	files := []string{mainFile}
 	text, err := json.Marshal(progress{
-		Source: Source{Dir: dir, Files: files}, Digest: digest(files), Finished: true, Findings: []Finding{{Rule: "clock"}},
+		Source: Source{Dir: dir, Files: files}, Digest: digest(files),
+		Finished: true, Findings: []Finding{{Rule: "clock"}},
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -75,7 +77,8 @@ func TestAnEditBeforeGoRunDoesNotPreventTheCheck(t *testing.T) {
 		mainFile := checkedProgram(t, self)
 		edit(t, mainFile, "package main // a comment", processStart.Add(c.editedAt))
 
-		if _, err := checkSelf(self, &debug.BuildInfo{}, mainFile); err == nil || !strings.Contains(err.Error(), c.want) {
+		_, err := checkSelf(self, &debug.BuildInfo{}, mainFile)
+		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%+v: got %v", c, err)
 		}
 	}

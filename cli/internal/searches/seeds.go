@@ -323,7 +323,9 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 		c.To.NoteDoubt(&outcome)
 		if i == 0 {
 			command.SuggestStrictActors(s, &outcome)
-			if err := (command.Outputs{Reports: c.To.Reports}).Finish(&outcome); err != nil && outcome.ExitStatus() == 0 {
+			// Without a Source, the report leaves the offer of --bin to the summary.
+			err := command.Outputs{Reports: c.To.Reports}.Finish(&outcome)
+			if err != nil && outcome.ExitStatus() == 0 {
 				return why, err
 			}
 		} else if outcome.Meta.Dir != "" {

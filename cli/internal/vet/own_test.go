@@ -124,8 +124,9 @@ func TestMisleadingHabitsPutTheVerdictInDoubt(t *testing.T) {
 	expect(simulate+" --seeds 2; echo status $?", "^broadcast: valid, 2 of 2 seeds.*may be wrong", "status 0")
 	expect(simulate+" --seeds 2 --json -", `"doubt": "this may be wrong`)
 	expect("./node bench broadcast --time-limit 1 --seeds 1 --vary latency=1,5 --json -", `"doubt": "this may be wrong`)
-	expect("./node sim broadcast --challenge 3c --apart --seed 8 --seeds 3 --keep-going --no-shrink -- --forget >report; "+
-		"grep -L doubt store/broadcast/2*/results.json | wc -l; grep -c files report; grep -c 'To run each' report",
+	expect("./node sim broadcast --challenge 3c --apart --seed 8 --seeds 3 --keep-going --no-shrink -- --forget "+
+		">report; grep -L doubt store/broadcast/2*/results.json | wc -l; "+
+		"grep -c files report; grep -c 'To run each' report",
 		`\A *0\n[23]\n1\n\z`)
 	expect(simulate+" --strict-actors; echo status $?", "may be wrong", "status 0")
 	expect(simulate+" --stalls on -- --habit global --forget", `--quiet --seed 8 --bin \. -- serve broadcast --habit global --forget$`)

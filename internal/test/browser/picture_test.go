@@ -447,7 +447,8 @@ func TestADoubtIsShownAsTextBesideTheVerdict(t *testing.T) {
 	p.Verdict.Doubt = "this may be wrong, because <b>.go:7 breaks a rule for actors"
 	b := open(t, written(t, p))
 	b.shoot("doubt")
-	if got, want := b.text("#verdict mark"), "This may be wrong, because <b>.go:7 breaks a rule for actors."; got != want {
+	const want = "This may be wrong, because <b>.go:7 breaks a rule for actors."
+	if got := b.text("#verdict mark"); got != want {
 		t.Errorf("the page shows %q, want %q", got, want)
 	}
 }

@@ -16,8 +16,8 @@ import (
 	"eddy/cmd/eddyvet/internal/reach"
 )
 
-// This file reports the loggers for standard output that a node's program creates outside the node's code. Other uses of
-// standard output are correct there, for example in a subcommand, so only the writers that reach a logger count.
+// This file reports the loggers for standard output that a node's program creates outside the node's code. Other uses
+// of standard output are correct there, for example in a subcommand, so only the writers that reach a logger count.
 
 // loggingPackages are the packages whose functions and fields take a writer only to log to it. Each includes the
 // packages below it.

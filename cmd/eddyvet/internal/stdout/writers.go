@@ -177,8 +177,8 @@ func (s *search) followLoad(load *ssa.UnOp, calls []*ssa.Call) {
 	}
 }
 
-// followVariable continues with the values of a field, in whichever struct. The fields of a logger are left out, because
-// an assignment to one has been followed already.
+// followVariable continues with the values of a field, in whichever struct. The fields of a logger are left out,
+// because an assignment to one has been followed already.
 func (s *search) followVariable(field *types.Var) {
 	if field == nil || isOfLogging(field) {
 		return
@@ -214,8 +214,8 @@ func (s *search) followParts(whole *ssa.Alloc, calls []*ssa.Call) {
 	}
 }
 
-// followResult continues in the called function. A function of another package is assumed to wrap the writers that it is
-// given, as io.MultiWriter does.
+// followResult continues in the called function. A function of another package is assumed to wrap the writers that it
+// is given, as io.MultiWriter does.
 func (s *search) followResult(call *ssa.Call, index int, calls []*ssa.Call) {
 	if callee := program.Origin(call.Call.StaticCallee()); callee != nil && callee.Blocks != nil {
 		for instruction := range program.Instructions(callee) {
