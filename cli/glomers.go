@@ -139,8 +139,9 @@ func (c *glomersCommand) run() error {
 	c.warnOfTopology(attempts)
 	c.build(attempts)
 	command.AnnounceLog(c.to.Quiet)
-	if c.simulated() && slices.ContainsFunc(attempts, func(a attempt) bool { return vet.SharesProcess(c.program, &a.options) }) {
-		c.to.Source = vet.StartOwn(c.to.Quiet, func(dir string) []string { return withBins(attempts, dir) })
+	if i := slices.IndexFunc(attempts, c.sharesProcess); i >= 0 {
+		withBin := func(dir string) []string { return withBins(attempts, dir) }
+		c.to.Source = vet.StartOwn(&attempts[i].options, c.to.Quiet, withBin)
 	}
 	if chosen.Name != engine.NameMaelstrom { // Maelstrom does not take a seed.
 		chosen.Says = fmt.Sprintf("%s from seed %d.", strings.TrimSuffix(chosen.Says, "."), c.seed)
@@ -183,6 +184,7 @@ func (c *glomersCommand) run() error {
 	} else if advice := c.adviceToLookFurther(attempts, rows); advice != "" {
 		summary = append(summary, advice)
 	}
+	c.to.Source.TellOffer(c.to.Out(), c.failsInProcess(attempts, rows))
 	fmt.Fprintln(c.to.Out(), strings.Join(summary, "\n"))
 	return command.KeepVerdict(command.StatusError(status), cmdline.WriteJSONFile(c.to.JSON, file))
 }
@@ -203,13 +205,10 @@ func (c *glomersCommand) runChallenge(a attempt, on engine.Engine, interrupts <-
 type sharedRun struct {
 	outcome       testbench.Outcome
 	lookedFurther bool // the further runs have been made
-	findings      []finding
-	failedSeed    *finding // the failure that ended the further seeds, if any; it needs no kind
-	warnings      []string // why further runs could not be made
+	findings      []challenges.Finding
+	failedSeed    *challenges.Finding // the failure that ended the further seeds, if any; it needs no kind
+	warnings      []string            // why further runs could not be made
 }
-
-// finding is the result of a further run; see [challenges.Row.Add].
-type finding struct{ kind, text, command string }
 
 // rowOf returns the row of a challenge, after making its further runs. The row is nil if the challenge's own run was
 // interrupted.
@@ -226,10 +225,10 @@ func (c *glomersCommand) rowOf(a attempt, run *sharedRun, interrupts <-chan os.S
 		isInterrupted = c.trySlowerNetwork(a, run, interrupts) || c.tryFurtherSeeds(a, run, interrupts)
 	}
 	for _, found := range run.findings {
-		row.Add(found.kind, found.text, found.command)
+		row.Add(found.Kind, found.Text, found.Command)
 	}
 	if failed := run.failedSeed; failed != nil {
-		row.AddFurther(failed.text, failed.command)
+		row.AddFurther(failed.Text, failed.Command)
 	}
 	row.Warnings = append(row.Warnings, run.warnings...)
 	if isInterrupted {
@@ -245,6 +244,7 @@ func (c *glomersCommand) simulate(a attempt, interrupts <-chan os.Signal) testbe
 	if err != nil {
 		return testbench.Outcome{Options: a.options, Meta: a.meta, Err: err}
 	}
+	s.Actors.Suspects = c.to.Source.Suspects
 	ctx, stop := progress.UntilInterrupt()
 	defer stop()
 	end := interruptible(interrupts)

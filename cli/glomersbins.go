@@ -13,11 +13,15 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/vet"
 	"eddy/cli/program"
 	"eddy/internal/setting"
 	"eddy/internal/text/suggest"
+	"eddy/testbench"
 	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/realtime"
+	"eddy/testbench/show/challenges"
+	"eddy/workload/checker"
 )
 
 // placeBins parses the values of --bin and assigns each program to its challenge or workload.
@@ -80,6 +84,22 @@ func (c *glomersCommand) programOf(of program.Challenge) []string {
 	return nil
 }
 
+// sharesProcess reports whether an attempt simulates a user's own nodes in this process.
+func (c *glomersCommand) sharesProcess(a attempt) bool {
+	return c.simulated() && vet.SharesProcess(c.program, &a.options)
+}
+
+// failsInProcess reports whether such nodes were invalid in a challenge, or with a further seed.
+func (c *glomersCommand) failsInProcess(attempts []attempt, rows []challenges.Row) bool {
+	for i, row := range rows {
+		isInvalid := row.Valid == checker.Invalid && row.Status != testbench.ExitCouldNot
+		if c.sharesProcess(attempts[i]) && (isInvalid || row.FindingCommand != "") {
+			return true
+		}
+	}
+	return false
+}
+
 // withBins returns the arguments that repeat this command with the package in dir as the program of each challenge.
 func withBins(attempts []attempt, dir string) []string {
 	args := slices.Clone(os.Args[1:])
@@ -88,7 +108,7 @@ func withBins(attempts []attempt, dir string) []string {
 		if len(a.nodeArgs) > 0 {
 			name = a.Number
 		}
-		bin := name + "=" + cmdline.Shell(append([]string{dir, "serve", a.Workload}, a.nodeArgs...))
+		bin := name + "=" + cmdline.Shell(append([]string{dir}, vet.ServeArgs(a.Workload, a.nodeArgs)...))
 		if !slices.Contains(args, bin) {
 			args = append(args, "--bin", bin)
 		}

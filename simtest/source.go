@@ -18,10 +18,16 @@ func (c *Cluster) checkSource(t testing.TB) {
 	result := vet.Wait()
 	text := result.Text()
 	c.doubt = result.Doubt()
-	if c.doubt != "" {
-		text += "The simulated nodes share one process, so the verdict may be wrong. To run each node on its own, set Cluster.Program instead of Service."
+	switch {
+	case c.doubt != "":
+		text += "To run each node on its own, set Cluster.Program instead of Service."
+	case result.Dir != "" || result.Skipped != "": // Eddy's own tests have neither.
+		text += "The nodes share one process. To run each on its own, set Cluster.Program instead of Service."
 	}
 	if text != "" {
 		t.Log(text)
 	}
 }
+
+// suspects is a [sim.Actors.Suspects]. It names no lines until [Cluster.checkSource] has been called.
+func suspects() string { return vet.Wait().Suspects() }

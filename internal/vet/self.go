@@ -42,7 +42,7 @@ func Start(ctx context.Context) {
 	}
 	mainFile, checked := recording.MainFile(), make(chan Result, 1)
 	go func() {
-		r, err := checkSelf(info, mainFile)
+		r, err := checkSelf(recording.Self(""), info, mainFile)
 		if err != nil {
 			r = Result{}
 			r.Skipped, _, _ = strings.Cut(err.Error(), "\n")
@@ -68,6 +68,21 @@ func Wait() Result {
 	return result
 }
 
+// Dir returns the directory of the running program's main package, or "" if that cannot be found. It does not need the
+// check, but it must be called on the main goroutine.
+func Dir() string {
+	if dir := Wait().Dir; dir != "" {
+		return dir
+	}
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return ""
+	}
+
+	executable, _ := os.Executable() // It only adds a place to search.
+	return locateSelf(info, recording.MainFile(), executable).Dir
+}
+
 // InTurns wraps a function that runs simulations, so that its calls take turns during the check, and also afterwards if
 // that has found a shared variable. Parallel runs that share a map would end the process before any report.
 func InTurns[R any](run func(job int) R) func(job int) R {
@@ -76,7 +91,7 @@ func InTurns[R any](run func(job int) R) func(job int) R {
 	}
 	turn, free := make(chan struct{}, 1), make(chan struct{})
 	go func() {
-		if !slices.ContainsFunc(Wait().Findings, Finding.isOfSharedVariable) {
+		if !slices.ContainsFunc(Wait().Findings, func(f Finding) bool { return f.kind().sharesVariable }) {
 			close(free)
 		}
 	}()
@@ -102,8 +117,20 @@ type progress struct {
 // cachedMax is the number of executables whose results are kept.
 const cachedMax = 256
 
-func checkSelf(info *debug.BuildInfo, mainFile string) (Result, error) {
-	self, here := recording.Self(""), ""
+// processStart is close to the time at which this process started.
+var processStart = time.Now()
+
+// builtAt returns the last time at which an executable was known to match its source. Go run compares the two before
+// it starts the program, and reuses an old executable after an edit that does not change the compiled code.
+func builtAt(self recording.Program) time.Time {
+	if gobuild.IsOfGoRun(self.Path) {
+		return processStart
+	}
+	return self.Built
+}
+
+func checkSelf(self recording.Program, info *debug.BuildInfo, mainFile string) (Result, error) {
+	here := ""
 	if !filepath.IsAbs(mainFile) { // With -trimpath, copies of a project give the same executable.
 		here, _ = os.Getwd()
 	}
@@ -118,7 +145,7 @@ func checkSelf(info *debug.BuildInfo, mainFile string) (Result, error) {
 		return Result{}, errors.New("go is not on the PATH")
 	}
 	// Listing the source takes longer than a short simulation, so first look at the files that are known.
-	if err := unchangedSince(self.Built, append([]string{mainFile}, p.Source.Files...)); err != nil {
+	if err := unchangedSince(builtAt(self), append([]string{mainFile}, p.Source.Files...)); err != nil {
 		return Result{}, err
 	}
 	if !isCurrent {
@@ -128,7 +155,7 @@ func checkSelf(info *debug.BuildInfo, mainFile string) (Result, error) {
 		}
 		p = progress{Source: *src, Digest: digest(src.Files)}
 	}
-	p.Findings, err = p.Source.analyse(self.Built)
+	p.Findings, err = p.Source.analyse(builtAt(self))
 	p.Finished = err == nil
 	text, _ = json.Marshal(p) // All of its types can be encoded.
 	writeCache(path, text)
@@ -146,17 +173,32 @@ func (src Source) analyse(built time.Time) (findings []Finding, err error) {
 	if err != nil {
 		return nil, err
 	}
-	out, err := src.offline().run(exec.Command(tool, slices.Concat([]string{"-own"}, src.Flags, src.Packages)...))
+	findings, err = src.offline().Findings(tool)
 	// The first build of the tool takes long enough for an edit.
 	if err := cmp.Or(unchangedSince(built, src.Files), err); err != nil {
 		return nil, err
 	}
-	err = json.Unmarshal(out, &findings)
-	return findings, err
+	return findings, nil
 }
 
-// ownSource finds the source of the running program.
+// ownSource finds and lists the source of the running program.
 func ownSource(info *debug.BuildInfo, mainFile, executable string) (*Source, error) {
+	src := locateSelf(info, mainFile, executable)
+	if src.Dir == "" {
+		return nil, errors.New("the program's source was not found")
+	}
+
+	listed := src.offline()
+	err := listed.List("-test="+strconv.FormatBool(strings.HasSuffix(info.Path, ".test")), ".")
+	if err == nil && len(listed.Packages) == 0 {
+		err = errors.New("eddyvet skips test files, and there are no others")
+	}
+	listed.Env = src.Env
+	return listed, err
+}
+
+// locateSelf returns the build settings of the running program, and its directory if that exists.
+func locateSelf(info *debug.BuildInfo, mainFile, executable string) *Source {
 	// With the settings of the program's own build, the types of its dependencies are in the build cache.
 	src := &Source{Dir: filepath.Dir(mainFile)}
 	for _, s := range info.Settings {
@@ -167,20 +209,15 @@ func ownSource(info *debug.BuildInfo, mainFile, executable string) (*Source, err
 			src.Env = append(src.Env, s.Key+"="+s.Value)
 		}
 	}
+
 	importPath, isTest := strings.CutSuffix(info.Path, ".test")
 	if isTest || !filepath.IsAbs(mainFile) { // With -trimpath, an executable does not name its directory.
 		src.Dir = src.offline().locate(importPath, ".", filepath.Dir(executable))
 	}
 	if _, err := os.Stat(src.Dir); err != nil {
-		return nil, errors.New("the program's source was not found")
+		src.Dir = ""
 	}
-	listed := src.offline()
-	err := listed.List("-test="+strconv.FormatBool(isTest), ".")
-	if err == nil && len(listed.Packages) == 0 {
-		err = errors.New("eddyvet skips test files, and there are no others")
-	}
-	listed.Env = src.Env
-	return listed, err
+	return src
 }
 
 // locate returns the directory of a package, as the first of the given directories that has it sees it, or "".

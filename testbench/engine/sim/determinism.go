@@ -5,7 +5,7 @@ import (
 	"hash/maphash"
 
 	"eddy/actor"
-	"eddy/internal/vet"
+	"eddy/internal/nondeterminism"
 	"eddy/testbench"
 	"eddy/workload/checker"
 )
@@ -37,11 +37,10 @@ func Nondeterminism(o testbench.Options, config func() Config) string {
 	if step, found := firstDifference(o, config); found {
 		text += fmt.Sprintf(" They first differ at %.3f s, where actor %s of %s handles %s.", step.At.Seconds(), step.Path, step.System, step.Message)
 	}
-	if lines := vet.Wait().Suspects(); lines != "" {
-		return text + " The source breaks the rules for actors at " + lines + "."
+	if suspects := config().suspects; suspects != nil && suspects() != "" {
+		return text + " The source breaks the rules for actors at " + suspects() + "."
 	}
-	return text + " The usual causes are the iteration order of a map, time.Now instead of Context.Now, math/rand instead of " +
-		"Context.Rand, a goroutine, and a package-level variable."
+	return text + " " + nondeterminism.UsualCauses
 }
 
 // These constants limit the search for the first step that differs.
