@@ -21,11 +21,13 @@
 //
 // analyzes only the named packages, without their tests, and takes the types of all others from the build cache. Each
 // build flag is one word, such as -tags=a,b. It prints a JSON array of findings with the keys Rule, Category, File, Line
-// and Message, sorted by position. The exit status is 0 even with findings, and 2 if the packages cannot be loaded.
+// and Message, sorted by position. The remedy and the rule follow the last ": " in a message. The exit status is 0 even
+// with findings, and 2 if the packages cannot be loaded.
 // These categories distinguish findings within a rule; any other is empty or the name of the rule:
 //
 //	goroutine  a node's goroutine waits on the wall clock or sends a message (clock)
 //	ids        a node makes IDs with a library that ignores the simulation's seed (clock)
+//	lock       a handler takes a lock (blocking)
 //	random     randomness ignores the simulation's seed (clock)
 //	service    a node modifies memory that all simulated nodes share (globals)
 //	stdout     a node uses standard output (stdout)
@@ -41,7 +43,8 @@
 // Eddyvet assumes that a service function serves several nodes. It misses:
 //   - a goroutine that neither waits on the wall clock nor sends a message, or that main or init starts;
 //   - the wall clock in a function for node.Handle, and context.WithTimeoutCause and WithDeadlineCause;
-//   - a logger or writer for os.Stdout that is created outside the node's code;
+//   - a writer for os.Stdout that is created outside the node's code, unless a logger of log, log/slog, zap, logrus or
+//     zerolog gets it, and a logger whose output is chosen at run time, as by a configuration file;
 //   - shared state that reaches an actor in a message, through an interface in its fields, or through a function of
 //     another package that spawns it, and shared state in a channel, a file or a type of another module.
 package main

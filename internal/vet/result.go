@@ -27,60 +27,35 @@ type Finding struct {
 	Message        string // the problem, its remedy and the rule
 }
 
-// These are the kinds of findings, with the most serious first. A kind is a category, or else a rule. Randomness and the
-// order of a map only make a run irreproducible: processes could have had the same run.
-var (
-	seriousKinds = []string{"globals", "service", "goroutine", "stdout", "clock", "blocking", "locals", "capture", "alias"}
-	kinds        = slices.Concat(seriousKinds, []string{"decoded", "maporder", "random", "ids", "ignore"})
-)
+// Position returns the finding's file and line.
+func (f Finding) Position() string { return Relative(f.File) + ":" + strconv.Itoa(f.Line) }
 
-func (f Finding) kind() string { return cmp.Or(f.Category, f.Rule) }
+// remedy returns the end of the finding's message, which is its remedy and its rule.
+func (f Finding) remedy() string { return f.Message[strings.LastIndex(f.Message, ": ")+1:] }
 
-// isSerious reports whether the finding can change the verdict of nodes that share a process.
-func (f Finding) isSerious() bool { return slices.Contains(seriousKinds, f.kind()) }
-
-func (f Finding) isOfSharedVariable() bool { return f.Rule == "globals" }
-
-func (f Finding) position() string { return Relative(f.File) + ":" + strconv.Itoa(f.Line) }
-
-// ranked returns the findings of [Result.mixed], with the serious ones first.
-func (r Result) ranked() []Finding {
-	var serious, others []Finding
-	for _, f := range r.mixed() {
-		if f.isSerious() {
-			serious = append(serious, f)
-		} else {
+// sorted returns the most serious finding of each line, ordered by kind. The first finding of each kind is ahead of all
+// others, so that many uses of one variable do not hide another problem.
+func (r Result) sorted() []Finding {
+	byRank := func(a, b Finding) int { return cmp.Compare(a.rank(), b.rank()) }
+	var firsts, others []Finding
+	seen := make(map[string]bool)
+	for _, f := range slices.SortedStableFunc(slices.Values(r.Findings), byRank) {
+		switch {
+		case seen[f.Position()]:
+		case len(firsts) == 0 || firsts[len(firsts)-1].rank() != f.rank():
+			firsts = append(firsts, f)
+		default:
 			others = append(others, f)
 		}
+		seen[f.Position()] = true
 	}
-	return append(serious, others...)
-}
-
-// mixed returns one finding for each line. The kinds take turns, so that many uses of one variable do not hide another
-// problem.
-func (r Result) mixed() []Finding {
-	byKind := slices.SortedStableFunc(slices.Values(r.Findings), func(a, b Finding) int {
-		return cmp.Compare(slices.Index(kinds, a.kind()), slices.Index(kinds, b.kind()))
-	})
-	var all []Finding
-	turns, counts, seen := make(map[Finding]int), make(map[string]int), make(map[string]bool)
-	for _, f := range byKind {
-		if seen[f.position()] {
-			continue
-		}
-		seen[f.position()] = true
-		counts[f.kind()]++
-		turns[f] = counts[f.kind()]
-		all = append(all, f)
-	}
-	slices.SortStableFunc(all, func(a, b Finding) int { return cmp.Compare(turns[a], turns[b]) })
-	return all
+	return append(firsts, others...)
 }
 
 // Doubt returns a clause for the line of a verdict, or "" if no finding can change that.
 func (r Result) Doubt() string {
-	if all := r.ranked(); len(all) > 0 && all[0].isSerious() {
-		return "this may be wrong, because " + all[0].position() + " breaks a rule for actors"
+	if all := r.sorted(); len(all) > 0 && all[0].kind().isSerious() {
+		return "this may be wrong, because " + all[0].Position() + " breaks a rule for actors"
 	}
 	return ""
 }
@@ -88,44 +63,89 @@ func (r Result) Doubt() string {
 // Suspects names the lines that can make a run irreproducible. It returns "" if there are none.
 func (r Result) Suspects() string {
 	var all []string
-	for _, f := range r.mixed() {
-		if len(all) < shownMax && !slices.Contains([]string{"stdout", "decoded", "ignore"}, f.kind()) {
-			all = append(all, f.position()+" ("+f.Rule+")")
+	for _, f := range r.sorted() {
+		if len(all) < shownMax && f.kind().isSuspect {
+			all = append(all, f.Position()+" ("+f.Rule+")")
 		}
 	}
 	return strings.Join(all, ", ")
 }
 
-const (
-	shownMax = 5  // the number of findings that are shown
-	namedMax = 15 // the number of serious findings whose positions are given
-)
+// shownMax limits the suspects, and the remedies that are shown. It does not apply to the remedies of serious findings.
+const shownMax = 5
 
-// Text returns the lines that report the result, or "" if the program was checked and keeps the rules.
+// Text returns the lines that report the result, or "" if the program was checked and keeps the rules. Findings with
+// the same remedy share a paragraph.
 func (r Result) Text() string {
-	all := r.ranked()
 	if r.Skipped != "" {
 		return "The source was not checked against the rules for actors: " + strings.TrimRight(r.Skipped, ".:") + ".\n"
-	} else if len(all) == 0 {
+	}
+	all := r.sorted()
+	if len(all) == 0 {
 		return ""
 	}
+
 	lines := []string{"These lines break the rules for actors. To accept one, add //eddyvet:ignore RULE reason."}
-	var others []string
-	for i, f := range all {
-		if i < shownMax {
-			lines = append(lines, wrap.Paragraph("", f.position()+": "+f.Message, "  ")...)
-		} else if i < namedMax && f.isSerious() {
-			others = append(others, f.position())
+	hidden := 0
+	for i, group := range byRemedy(all) {
+		if i < shownMax || group[0].kind().isSerious() {
+			lines = append(lines, wrap.Paragraph("", describe(group), "  ")...)
+		} else {
+			hidden += len(group)
 		}
 	}
-	if len(all) > shownMax {
-		more := fmt.Sprintf("and %d more", len(all)-shownMax)
-		if len(others) > 0 {
-			more += ", including " + strings.Join(others, ", ")
-		}
-		lines = append(lines, wrap.Paragraph("", more, "  ")...)
+	if hidden > 0 {
+		lines = append(lines, fmt.Sprintf("  and %d more", hidden))
+	}
+
+	if reasons := reasonsOf(all); reasons != "" {
+		text := "This can change the result, because in the simulator " + reasons + "."
+		lines = append(lines, wrap.Paragraph("", text, "")...)
 	}
 	return strings.Join(lines, "\n") + "\n"
+}
+
+// byRemedy groups the findings that have the same kind and the same remedy, and keeps their order.
+func byRemedy(all []Finding) (groups [][]Finding) {
+	for _, f := range all {
+		i := slices.IndexFunc(groups, func(group []Finding) bool {
+			return group[0].rank() == f.rank() && group[0].remedy() == f.remedy()
+		})
+		if i < 0 {
+			groups = append(groups, []Finding{f})
+		} else {
+			groups[i] = append(groups[i], f)
+		}
+	}
+	return groups
+}
+
+// describe returns the message of a group's first finding, and the positions of the others.
+func describe(group []Finding) string {
+	text := group[0].Position() + ": " + group[0].Message
+	if len(group) == 1 {
+		return text
+	}
+
+	var others []string
+	for _, f := range group[1:] {
+		others = append(others, f.Position())
+	}
+	return text + ". Likewise " + strings.Join(others, ", ")
+}
+
+// reasonsOf joins the distinct reasons of the findings. It returns "" if none is serious.
+func reasonsOf(all []Finding) string {
+	var reasons []string
+	for _, f := range all {
+		if k := f.kind(); k.isSerious() && !slices.Contains(reasons, k.reason) {
+			reasons = append(reasons, k.reason)
+		}
+	}
+	if last := len(reasons) - 1; last > 0 {
+		reasons[last] = "and " + reasons[last]
+	}
+	return strings.Join(reasons, ", ")
 }
 
 // Relative returns a path relative to the working directory if it is in that directory, and otherwise unchanged.

@@ -15,10 +15,12 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/vet"
 	"eddy/cli/progress"
 	"eddy/cli/workers"
 	"eddy/internal/actorkit/stalls"
 	"eddy/internal/lazy"
+	"eddy/internal/nondeterminism"
 	"eddy/testbench"
 	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/sim"
@@ -46,11 +48,13 @@ type Search struct {
 // Outcome summarises the failures of a sweep. It returns "could not run" if none of the failed runs could run, and
 // "invalid" otherwise.
 func Outcome(r *many.Result) string {
-	if slices.ContainsFunc(r.Failures, func(f many.Verdict) bool { return f.Status != testbench.ExitCouldNot }) {
+	if slices.ContainsFunc(r.Failures, couldRun) {
 		return "invalid"
 	}
 	return "could not run"
 }
+
+func couldRun(v many.Verdict) bool { return v.Status != testbench.ExitCouldNot }
 
 // tellRuns lists the first few of the given runs, which did not fail, each with its finding.
 func tellRuns(to io.Writer, kind string, runs []many.Verdict) {
@@ -214,6 +218,7 @@ func (c *Search) RunSeeds(s sim.Simulation) error {
 		return err
 	}
 	b.KeepGoing = c.KeepGoing
+	b.On = vet.InTurns(many.Cores(0))
 	c.NoShrink = c.NoShrink || len(s.Violations) > 0 // Every run of such a program fails.
 	var before []many.Group                          // nil if there is no earlier sweep to compare with
 	if c.Against != "" {
@@ -241,11 +246,13 @@ func (c *Search) RunSeeds(s sim.Simulation) error {
 	if err != nil {
 		return err
 	}
-	c.To.Source.Tell(c.To.Out())
+	doubt := c.To.Source.Tell(c.To.Out())
 	status, failures := made.Status(), made.Failures
 	why, err := c.report(b, &made)
 	// Write the file before shrinking, which may take minutes.
-	err = errors.Join(err, cmdline.WriteJSONFile(c.To.JSON, b.File(&made, why)))
+	file := b.File(&made, why)
+	file.Doubt = doubt
+	err = errors.Join(err, cmdline.WriteJSONFile(c.To.JSON, file))
 	if c.KeepGoing && (len(failures) > 1 || before != nil) {
 		c.triage(b, &made, why, before, shown)
 	} else if len(failures) > 0 && failures[0].Nondeterminism == "" && !c.NoShrink && !shown.Interrupted() {
@@ -285,8 +292,7 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 		TellUntested(c.To.Out(), r)
 		tellNoWaiting(c.To.Out(), b.Base, r)
 		tellDependencies(c.To.Out(), b.Base)
-		_, err := fmt.Fprintf(c.To.Out(), "\n%s: %s\n", b.Base.Options.Workload, c.To.Qualified(Summary(r, b.Count)))
-		return why, err
+		return why, c.tellSummary(b, r)
 	}
 	for i, f := range failures {
 		s := b.Planned(f.Seed)
@@ -314,9 +320,12 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 				why[f.Seed] = strings.TrimSuffix(checker.NotDeterministic+": "+why[f.Seed], ": ")
 			}
 		}
+		c.To.NoteDoubt(&outcome)
 		if i == 0 {
 			command.SuggestStrictActors(s, &outcome)
-			if err := (command.Outputs{Reports: c.To.Reports, Source: c.To.Source}).Finish(&outcome); err != nil && outcome.ExitStatus() == 0 {
+			// Without a Source, the report leaves the offer of --bin to the summary.
+			err := command.Outputs{Reports: c.To.Reports}.Finish(&outcome)
+			if err != nil && outcome.ExitStatus() == 0 {
 				return why, err
 			}
 		} else if outcome.Meta.Dir != "" {
@@ -330,8 +339,15 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 		tellMissed(c.To.Out(), r)
 	}
 	tellSolved(c.To.Out(), b.Base.Meta, r)
-	fmt.Fprintf(c.To.Out(), "\n%s: %s\n", b.Base.Options.Workload, c.To.Qualified(Summary(r, b.Count)))
-	return why, nil
+	return why, c.tellSummary(b, r)
+}
+
+// tellSummary prints the verdict of a sweep.
+func (c *Search) tellSummary(b many.Sweep, r *many.Result) error {
+	fmt.Fprintln(c.To.Out())
+	c.To.Source.TellOffer(c.To.Out(), slices.ContainsFunc(r.Failures, couldRun))
+	_, err := fmt.Fprintf(c.To.Out(), "%s: %s\n", b.Base.Options.Workload, c.To.Qualified(Summary(r, b.Count)))
+	return err
 }
 
 // tellNondeterminism reports a failure that cannot be reproduced.
@@ -339,20 +355,22 @@ func tellNondeterminism(to io.Writer, text string) {
 	fmt.Fprintf(to, "  %s: %s\n  Eddy does not shrink a run that it cannot reproduce.\n", checker.NotDeterministic, report.OneLine(text))
 }
 
-// retriesMax limits the runs that try to repeat the failure of a program that is not deterministic.
-const retriesMax = 10
-
 // failAgain replaces a rerun, and its files, until it has the given failure. It prints and reports whether it has.
 func (c *Search) failAgain(s sim.Simulation, failure string, rerun *testbench.Outcome) bool {
-	for tries := 1; sim.Failure(rerun) != failure; tries++ {
-		if tries == retriesMax {
-			fmt.Fprintf(c.To.Out(), "  %d more runs with this seed did not fail in the same way. For an explanation, repeat this until it fails:\n  %s\n", tries, s.Command())
-			return false
-		}
-		_ = os.RemoveAll(rerun.Meta.Dir) // If it remains, it is an ordinary stored run.
-		*rerun = c.runForFiles(s)
+	var err error
+	if sim.Failure(rerun) != failure {
+		err = nondeterminism.FailAgain(func() (isSame bool, err error) {
+			_ = os.RemoveAll(rerun.Meta.Dir) // If it remains, it is an ordinary stored run.
+			*rerun = c.runForFiles(s)
+			return sim.Failure(rerun) == failure, nil
+		})
 	}
-	fmt.Fprintln(c.To.Out(), "  The following is from another run with the same seed and the same kind of failure.")
+	if err != nil {
+		fmt.Fprintf(c.To.Out(), "  %v. For an explanation, repeat this until it fails:\n  %s\n", err, s.Command())
+		return false
+	}
+
+	fmt.Fprintln(c.To.Out(), "  "+nondeterminism.FromAnotherRun)
 	return true
 }
 
