@@ -90,8 +90,9 @@ func FaultsOfMessages(faults []string) (some []string) {
 // writtenFaults converts the nemesis operations in h into groups of actions. Each operation appears in the history
 // twice, as an invocation and as a completion.
 func writtenFaults(o *Options, h history.History) (groups [][]action.Action, err error) {
-	if faults := o.maintenanceFaults(); len(faults) > 0 { // Without the idle periods, even a correct service would fail.
-		return nil, setting.Errorf("{nemesis} %s cannot be converted to actions", faults[0])
+	if faults := o.maintenanceFaults(); len(faults) > 0 {
+		const reason = "because actions have no idle periods around it, without which even a correct service would fail"
+		return nil, setting.Errorf("{nemesis} %s cannot be converted to actions, %s", faults[0], reason)
 	}
 	open := make(map[string][]int) // for each fault, the indices of the groups that have no ending action yet
 	var asked *history.Op

@@ -82,7 +82,8 @@ func (p *Preparer) simulation(args []string, work *Work, loaded map[string]progr
 		return sim.Simulation{}, err
 	}
 	if here := cmdline.Arguments(o, nodeArgs); !slices.Equal(here, args) {
-		return sim.Simulation{}, fmt.Errorf("this worker interprets %s as %s", cmdline.Shell(args), cmdline.Shell(here))
+		const format = "this worker interprets %s as %s: run the same build of the program on all machines"
+		return sim.Simulation{}, fmt.Errorf(format, cmdline.Shell(args), cmdline.Shell(here))
 	}
 	if o.Bin != "" && loaded[o.Bin] == nil {
 		if loaded[o.Bin], err = p.guests(o.Bin, work.Programs); err != nil {

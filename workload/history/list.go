@@ -182,7 +182,7 @@ type Lists struct {
 // prefix.
 type source struct {
 	last   List
-	whole  []byte // the unsplit elements of the last list, used instead of last
+	whole  []byte // the elements of the last list until they have been split into last; then nil
 	bytes  int    // size of the last list's elements
 	memory *byte  // address of those elements, if they are known to be immutable
 }
