@@ -15,7 +15,8 @@
 // # Test benches
 //
 // [Conn.OpenBench] finds the workers that run nodes of a test as processes ([Conn.RunProcesses]), and connects their
-// pipes to the test bench.
+// pipes to the test bench. If NATS loses a node's input or output, or a worker is silent for 10 seconds, the test stops
+// with "could not run".
 //
 // # Clusters
 //
@@ -25,6 +26,9 @@
 // servers. In lww-kv, the last write wins, and with three servers a read may return an old value while the leader
 // changes. Each timestamp from lin-tso is greater than all earlier ones. Requests that get no reply are not retried.
 // While the server is unreachable, the services reply with error 11, which means that the request had no effect.
+//
+// Client requests, replies and each value in these services are limited by the server's max_payload, unlike the
+// messages between nodes; docs/many-machines.md has the sizes.
 //
 // # Subjects and permissions
 //
@@ -59,12 +63,4 @@
 //   - the replacement and a peer have been in contact for 2 s, and both reply while the old node holds its messages.
 //     Until they reply, the old node keeps serving, and if it has restarted, it may keep its ID;
 //   - no node runs an earlier release. If one does, make sure that the old machine cannot return.
-//
-// # Limits
-//
-// A message between nodes can be 64 MiB long. Client requests, replies and each value in JetStream's services are
-// limited by the server's max_payload: 8 MiB for the embedded server, and by default 1 MiB for others. A longer reply,
-// such as the read of a large set, becomes error 13.
-//
-// If NATS loses a node's input or output, or a worker is silent for 10 seconds, a test stops with "could not run".
 package remote

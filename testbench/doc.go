@@ -15,7 +15,15 @@
 //	outcome := testbench.Judge(options, conductor.Run(), meta)
 //
 // A run has the phases of a Maelstrom test: init, topology, operations and faults until the time limit, the end of the
-// faults, recovery, final reads. Operations, errors, processes and the history follow Maelstrom's rules.
+// faults, recovery, final reads. Operations, errors, processes and the history follow Maelstrom's rules. But Maelstrom
+// has one schedule for --nemesis kill,pause, while Eddy has one for each, and so twice as many faults. Only Maelstrom
+// also targets a random set of nodes.
+//
+// When the history is complete, Eddy retries the requests that are still failing. These retries begin after a second,
+// and appear in traces, but not in the history or the metrics. What goes wrong from then on is only a finding. An exit
+// or a protocol error within a second of the last operation still counts, and so does an earlier silence that outlasts
+// the retries. A history does not show crashes or most protocol errors, so eddy check takes them from the other files
+// of the run.
 //
 // The conductor advances through the phases (phases.go). Its parts, each in its own file, own the rest of the state:
 //
@@ -69,16 +77,4 @@
 //
 // Partitions count as tested if they lost a message or, for nodes that send each other none, if clients were served on
 // both sides. They must also cut links for a second in total, or for a tenth of --time-limit if that is less.
-//
-// # Rare differences from Maelstrom
-//
-// Eddy retries the requests that are still failing at the end of a run. These retries begin after a second. They appear
-// in traces, but not in the history or the metrics.
-//
-// What goes wrong after the history is complete is only a finding. An exit or a protocol error within a second of the
-// last operation still counts, and so does an earlier silence that outlasts the retries. A history does not show
-// crashes or most protocol errors, so eddy check takes them from the other files of the run.
-//
-// Maelstrom has one schedule for --nemesis kill,pause, while Eddy has one for each, and so twice as many faults. Only
-// Maelstrom also targets a random set of nodes.
 package testbench

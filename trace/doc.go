@@ -14,8 +14,8 @@
 // # Log lines
 //
 // One reader gives each line of a log its kind, node, level, text and position (logreader.go). Package
-// internal/plaintext has the forms of levels, stack traces and repeated messages that it recognises. A line is placed by
-// the first of these sources that the run has (placer.go):
+// internal/plaintext has the forms of levels, stack traces and repeated messages that it recognises. A line is placed
+// by the first of these sources that the run has (placer.go):
 //
 //  1. The stamp or the cause that a node on Eddy's runtime has added to it.
 //  2. The simulator's note of its time, and of the number of messages that preceded it in that instant.
@@ -26,6 +26,8 @@
 //     gets the time of the last one, which is a lower bound. The first repetition must be among the first 1,000 lines.
 //  5. Two stamped lines around it, if one call of a handler has written both.
 //
+// A log is limited to --store-max, and its trace ends before that. If other lines exceed that limit, the middle of the
+// log is cut out. Maelstrom writes the logs itself, so there eddy test passes the limit to the nodes as EDDY_LOG_MAX.
 // The test bench notes no times after the limit of a log, or after 32 MiB of them.
 //
 // # State records
@@ -43,7 +45,15 @@
 // It prints other kinds without analysing them, such as "sum 42" and "+entry k1 17", and decisions as "hub: n0 -> n1".
 // docs/log-formats.md defines all kinds that Eddy's services record, and docs/traces.md the topics of decisions.
 //
+// Gossip with --ack each or none has no sequence numbers, so its links record only retries, and Raft records none. A
+// node does not record what it loads from its own disk, unless Raft applies it. A workload of your own should name the
+// message fields that carry values in Workload.Values, or Eddy may mistake an unrelated number for one.
+//
 // # Details of the records
+//
+// The variable EDDY_TRACE enables the trace of a program, and --bin sets it; see node.TraceVariable. A traced node adds
+// the field eddy to its messages for peers. A body with its own field eddy stays unchanged, and its receiver does not
+// trace it. Lines and messages from a constructor, Idle, Stopped or another goroutine have no cause.
 //
 // For a worker, waited_ns counts from the call of Do. In the simulator, took_ns at stdout is part of waited_ns. In the
 // line start, Eddy's services include the defaults that they have chosen, and omit the settings of other strategies;
@@ -63,23 +73,4 @@
 // In Perfetto, every slice lasts at least 1 µs and follows its cause, so simulated slices may be shifted; at_ns is the
 // recorded time. --otlp retries a batch up to six times after a disconnect or status 429, 502, 503 or 504, and honours
 // Retry-After for up to a minute.
-//
-// # Limits
-//
-// Lines and messages from a constructor, Idle, Stopped or another goroutine have no cause.
-//
-// A log is limited to --store-max, and its trace ends before that. If other lines exceed that limit, the middle of the
-// log is cut out. Maelstrom writes the logs itself, so there eddy test passes the limit to the nodes as EDDY_LOG_MAX.
-//
-// Gossip with --ack each or none has no sequence numbers, so its links record only retries, and Raft records none. A
-// node does not record what it loads from its own disk, unless Raft applies it.
-//
-// A workload of your own should name the message fields that carry values in Workload.Values, or Eddy may mistake an
-// unrelated number for one.
-//
-// --bin enables a program's trace with a variable such as EDDY_TRACE=full,256,1, whose parts are the values of --trace,
-// --trace-body and --trace-sample.
-//
-// A traced node adds the field eddy to its messages for peers. A body with its own field eddy stays unchanged, and its
-// receiver does not trace it.
 package trace

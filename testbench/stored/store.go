@@ -14,8 +14,6 @@
 // messages.jsonl shortens some bodies. Client requests over 64 KiB, except the first of each type, have body_bytes
 // instead of their content. Replies with a long list have body_bytes and only the new elements. Once the history and
 // messages reach --store-max, only one message in 1,000 is recorded.
-//
-// The excess latency in the results is computed for up to 256 nodes, and leaves out the head-of-line wait.
 package stored
 
 import (

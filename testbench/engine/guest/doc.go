@@ -9,36 +9,43 @@
 // A run is deterministic, byte for byte, provided that the program behaves the same way given the same input, times and
 // random numbers.
 //
-// # Costs and limits of programs
+// # The choice of an engine
 //
 //   - A message costs about 20 µs of CPU time in native Go, 300 µs in Go as WebAssembly, 20 µs in Rust and 7 µs in C.
 //     go test -tags check ./testbench/engine/native -run NONE -bench Message measures the first.
 //   - If an unsupported Go version is installed on Linux, Eddy selects a supported one through GOTOOLCHAIN, or else
 //     falls back to WebAssembly. It then rejects a program that listens on a socket, unless it gets --wasm. Sweeps on
 //     other machines and stored runs from earlier releases use WebAssembly too.
+//
+// # What a program sees
+//
 //   - The seed determines select, map order, scheduling, math/rand and crypto/rand. It does not determine file times or
 //     files outside the node's directory, and /proc/PID/stat is hidden. go doc eddy/testbench/engine/native describes
-//     how Eddy patches Go's runtime, and go doc ./internal/crashmodel what survives a power cut.
+//     how Eddy patches Go's runtime.
 //   - Native Go delivers signals immediately, and fails to start a subprocess with "permission denied". WebAssembly
-//     returns ENOSYS for sockets and subprocesses, and os/signal does nothing in the program's own packages. A C
+//     returns ENOSYS for sockets and subprocesses, and os/signal does nothing in the program's own packages.
+//   - WebAssembly has goroutines, but no threads of C or Rust. Its goroutines have no priorities. They pause at the
+//     statements of local modules, and within their map writes and updates such as n++, but not in Eddy's runtime. A C
 //     program has a 64 KiB stack without an overflow check, so its large buffers must be static.
-//   - In native Go, about 100 ms of work or 128 MiB of allocations count as 10 ms of virtual time. A busy loop is
-//     limited to 50 such slices, a million writes, or 10 s of CPU time without waiting. A loop that calls
-//     runtime.Gosched, or only repeats a select with an empty default case, may poll forever on both engines.
-//     WebAssembly allows 200,000,000 loop iterations or 20,000,000 host calls without waiting. --max-work multiplies
-//     these limits.
-//   - The bounds on storms count work, not CPU time, so a seed always stops at the same point, and a run within them
-//     can still take minutes.
+//   - go doc ./internal/crashmodel describes what survives a power cut. Neither engine flips bits on disk, or detects
+//     the syncs of C code or unix.Sync.
+//
+// # Time
+//
+//   - --service-time applies to the program as a whole, and the key service-time of --actor to its actors. A handler's
+//     time.Sleep and its file syncs also count as its time. In WebAssembly, a sleep counts as a pause instead while
+//     another goroutine is paused.
 //   - At latency 0, each repeated round trip takes 0.5 ms, and up to 8 ms if it seems to serve no client. Tasks have
 //     shorter delays. A loop that keeps getting errors is stopped once a client has timed out.
-//   - Neither engine flips bits on disk, or detects the syncs of C code or unix.Sync. WebAssembly has goroutines, but
-//     no threads of C or Rust.
-//   - A run may not be reproducible if a library computes for more than 5 s.
-//   - The clock starts at 2025-01-01. If a program needs a later date, for example because it has an epoch for IDs, set
-//     the clocks ahead with --actions '0s skew n0,n1,n2 87600h'.
-//   - In WebAssembly, goroutines have no priorities. They pause at the statements of local modules, and within their
-//     map writes and updates such as n++, but not in Eddy's runtime.
-//   - --service-time applies to the program as a whole, so give its actors a time with --actor '**:service-time=1ms'. A
-//     handler's time.Sleep and its file syncs also count as its time. In WebAssembly, a sleep counts as a pause instead
-//     while another goroutine is paused.
+//   - In native Go, about 100 ms of work or 128 MiB of allocations count as 10 ms of virtual time. A run may not be
+//     reproducible if a library computes for more than 5 s.
+//
+// # Limits on work
+//
+//   - In native Go, a busy loop is limited to 50 of those slices of 10 ms, a million writes, or 10 s of CPU time
+//     without waiting. WebAssembly allows 200,000,000 loop iterations or 20,000,000 host calls without waiting.
+//     --max-work multiplies these limits. A loop that calls runtime.Gosched, or only repeats a select with an empty
+//     default case, may poll forever on both engines.
+//   - The bounds on storms count work, not CPU time, so a seed always stops at the same point, and a run within them
+//     can still take minutes.
 package guest

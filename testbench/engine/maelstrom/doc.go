@@ -5,7 +5,8 @@
 // its own store there. Run adds the files that every engine writes, and derives messages.jsonl from Maelstrom's message
 // journal, which is in the Fressian format.
 //
-// [Import] and [Check] read a run that a user has started with Maelstrom's own command line.
+// [Import] and [Check] read a run that a user has started with Maelstrom's own command line. For a kafka run of 0.2.3,
+// they need history.txt next to history.edn, which omits the results of the final polls.
 //
 // The history is checked by [testbench.Judge], as on every engine, and the worse of that verdict and Maelstrom's
 // applies. An interrupted run has no verdict, and its metrics come from the operations in Maelstrom's log. Run returns
@@ -15,14 +16,7 @@
 // the other checkers decide. If Maelstrom crashes after the last operation, Eddy's checker decides alone.
 //
 // Maelstrom's verdict leaves out most mistakes of nodes. A [cluster.Review] finds them afterwards: exits and rejected
-// lines in Maelstrom's log, and requests without a reply in its journal.
-//
-// # Limits
-//
-// If you copy a kafka history of 0.2.3, keep history.txt next to history.edn, which omits the results of the final
-// polls.
-//
-// Maelstrom names only one node that has exited. A warning lists the others whose last operations timed out.
-//
-// The review accepts a late reply that follows the last operation.
+// lines in Maelstrom's log, and requests without a reply in its journal. It accepts a late reply that follows the last
+// operation. Maelstrom names only one node that has exited, so a warning lists the others whose last operations timed
+// out.
 package maelstrom

@@ -12,8 +12,11 @@
 //
 //   - Scheduling. The program has one P and one thread, and is never preempted by the wall clock. When no
 //     goroutine can run, the scheduler waits for the simulator (runtime/host.go).
-//   - Time and randomness. The clock is the virtual one. All generators, including those behind map iteration and
-//     select, are seeded by the simulator (runtime/random.go).
+//   - Time. The clock is the virtual one. Running code consumes it only in pauses, in file syncs, and in long
+//     computations, for which package guest has the rule. The clock starts at 2025-01-01, but certificates issued after
+//     that date are accepted.
+//   - Randomness. All generators, including those behind map iteration and select, are seeded by the simulator
+//     (runtime/random.go).
 //   - Pauses. Channel operations, locks and map writes may pause a goroutine, to explore other interleavings
 //     (runtime/pauses.go). Package points inserts further pause points into the program's own statements.
 //   - Files. File changes are reported and syncs are simulated (syscall/disk.go). mirror.go replays them on a disk
@@ -50,24 +53,21 @@
 //   - The addresses that mmap(2) returns, the CPU's features, the page size, the user, the kernel's version, resource
 //     limits and sysinfo(2).
 //   - Signals from other processes, and anything that assembly or C code gets from the CPU or the kernel directly.
+//     C code (cgo) needs --race and runs outside the simulator, so any socket that it opens is real.
 //
 // # Limits
 //
 // A program that does not wait is stopped at the limits in process.go. The verdict is then unknown and names the limit.
 // Only the limits on CPU time and on a blocked system call depend on the machine.
 //
-// These calls are not supported: multicast, broadcast, raw and netlink sockets, urgent data, rare socket options, kernel
-// timers, CPU-time clocks, io_uring, and direct use of epoll (as in gnet), sendfile or splice on sockets. The method
-// File, net.FileConn, net.FileListener, blocking mode, poll and buffer sizes work, and Unix sockets follow unix(7).
+// These calls are not supported: multicast, broadcast, raw and netlink sockets, urgent data, rare socket options,
+// kernel timers, CPU-time clocks, io_uring, and direct use of epoll (as in gnet), sendfile or splice on sockets. The
+// method File, net.FileConn, net.FileListener, blocking mode, poll and buffer sizes work, and Unix sockets follow
+// unix(7).
 //
 // Unlike on Linux, TCP has no congestion control, its buffers fill at slightly different sizes, and TCP_INFO holds only
-// the state. GOMAXPROCS stays 1, files have real modification times, and /proc/PID is missing.
-//
-// TCP splits and joins writes at boundaries drawn from the seed, and ulimit -n limits the open files. C code (cgo)
-// needs --race and runs outside the simulator, so any socket that it opens is real.
-//
-// Running code consumes virtual time only in pauses and file syncs. The clock starts at 2025-01-01, but certificates
-// issued after that date are accepted.
+// the state. It splits and joins writes at boundaries drawn from the seed. GOMAXPROCS stays 1, files have real
+// modification times, ulimit -n limits the open files, and /proc/PID is missing.
 //
 // # The protocol
 //

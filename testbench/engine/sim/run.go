@@ -5,33 +5,29 @@
 // The phases of a run are the same as in the other engines. The caller provides the nodes ([Start]). Nothing depends on
 // real time: the same options, seed and binary give the same history, byte for byte.
 //
-// # Jitter and stalls
+// # Time and the network
 //
-//   - --jitter is log-normal: one message in 100 is delayed at least 20 times as long as the median. It also delays
-//     actors, which exposes races between them, and starts the nodes at different times, so that they neither tick nor
-//     retry in lockstep.
-//   - --stalls random stalls actors with every seed, and bursts=4 sends bursts. In an exhaustive search, time passes
-//     only while all actors are idle.
-//
-// # Limits
-//
-// With --ideal-delivery, a message's jitter holds up only the later messages from the same sender to the same receiver.
-//
-// The runs of a capacity search, whose clients do not wait for replies, have no stalls by default.
-//
-// In --stalls, @28ms+1ms stalls an actor the first time that it handles or sends a message from 28 ms on. @28ms#2+1ms
-// lets it do that twice, and stalls it the third time.
+// --jitter is log-normal: one message in 100 is delayed at least 20 times as long as the median. It also delays actors,
+// which exposes races between them, and starts the nodes at different times, so that they neither tick nor retry in
+// lockstep. With --ideal-delivery, a message's jitter holds up only the later messages from the same sender to the same
+// receiver.
 //
 // At latency 0, messages that a program keeps repeating get a small delay, so that time passes. The report names that
 // delay if it may have caused a timeout. An actor must poll with a timer.
 //
-// --bandwidth applies to the messages between nodes. It does not limit clients or TCP connections.
+// # Stalls
+//
+// --stalls random stalls actors with every seed, and bursts=4 sends bursts. @28ms+1ms stalls an actor the first time
+// that it handles or sends a message from 28 ms on. @28ms#2+1ms lets it do that twice, and stalls it the third time.
+// The runs of a capacity search, whose clients do not wait for replies, have no stalls by default.
+//
+// # Searches
+//
+// An exhaustive search varies the order of messages. It does not vary the operations, which the seed determines, or
+// packets on sockets. Time passes in it only while all actors are idle.
 //
 // eddy cause finds the moment at which a failure became inevitable. That is an estimate from 8 to 16 futures per step,
 // in which the actors' own random choices, such as election timeouts, stay the same.
-//
-// An exhaustive search varies the order of messages. It does not vary the operations, which the seed determines, or
-// packets on sockets.
 package sim
 
 import (
@@ -124,8 +120,8 @@ type Config struct {
 	// PrintedMax limits the total number of bytes that the nodes print. The run is interrupted when it exceeds the
 	// limit. Zero means no limit.
 	PrintedMax int64
-	// Attend, if not nil, is called every few thousand steps of the simulator, and sooner if a native Go program computes
-	// a lot. It can show progress or interrupt the run.
+	// Attend, if not nil, is called every few thousand steps of the simulator, and sooner if a native Go program
+	// computes a lot. It can show progress or interrupt the run.
 	Attend func(*testbench.Conductor)
 
 	overrides     []string          // the values of --actor; each must match an actor by the end of the run

@@ -11,10 +11,15 @@
 // the nodes or the messages concerned. A reason for a missing value is a claim, which must pass the check of package
 // internal/claim.
 //
-// A conclusion that says who held or lost something rests on a chain of causes, on a recorded fact, or on a match that
-// cannot be a coincidence. The steps may also include messages that merely have an equal number.
+// # Conclusions
 //
-// The transcripts in testdata show each kind of conclusion for a small run.
+// A conclusion that says who held or lost something rests on a chain of causes, on a recorded fact, or on a match that
+// cannot be a coincidence. For a kafka entry, the nodes' messages must have fields such as key, offset and value, or k,
+// o and v. The steps may also include messages that merely have an equal number. So a number in a counter or a store
+// gets steps, but no conclusion; its keys in --json describe all equal numbers.
+//
+// A wait is attributed to an actor if it had the value from the start and its step caused the send, and otherwise to
+// its node. The transcripts in testdata show each kind of conclusion for a small run.
 //
 // # Listings
 //
@@ -54,7 +59,8 @@
 // a peer's message, or that makes the actor send it. After a timer, it is recognised only in a list or a usual field.
 // If the records need more than 24 lines, --follow leaves out the runtime's handling of messages, and for a value also
 // the program's. It then leaves out the messages off the path to the last node, and at last the middle. For a value, it
-// also says when a restarted node last got it again.
+// also says when a restarted node last got it again. If an actor records the same item twice, such as a kafka offset,
+// it lists the messages that the actor handled between the two records.
 //
 // If a node has not recorded a kafka entry or another item, it lists the messages to it that were lost after their
 // senders had recorded it; for a value, only if the messages that carried it are unknown. In kafka, a number selects
@@ -72,14 +78,4 @@
 // was open at the same time, or its steps alternate with the followed ones; only the latter applies to a timer. Those
 // that alternate, or that have the same key, type or result, are preferred, and then the nearest. The search covers
 // five seconds and 500 steps around the followed ones. JSON and filtered listings have no such steps.
-//
-// # Conclusions
-//
-// A conclusion says who held a value only if that cannot be a coincidence. For a kafka entry, the nodes' messages must
-// have fields such as key, offset and value, or k, o and v. A number in a counter or a store gets steps, but no
-// conclusion; its keys in --json describe all equal numbers. A wait is attributed to an actor if it had the value from
-// the start and its step caused the send, and otherwise to its node.
-//
-// If an actor records the same item twice, such as a kafka offset, Eddy lists the messages that it handled between the
-// two records.
 package timeline

@@ -9,10 +9,27 @@
 // The exported arrays keep their lengths, so a new metric belongs to [Extra]. Add its constant, its entries in the
 // tables about, wording and benchUnits, and its value in [MeasureExtra]. Goals, tables, charts and files then have it.
 //
+// # Runs
+//
+// Clients take turns as in a challenge: if one still waits for a reply, the next free one takes its operation. So two
+// rows can send the same operation to different nodes. Maelstrom ignores seeds, so its runs do not get the same
+// operations. Processes run one cluster at a time, and bench alternates between the configurations, so that changes in
+// the machine's speed affect all of them.
+//
+// In the simulator, a capacity search ends at 50,000 operations per second. With processes, the load generator shares
+// the machine with the nodes. If it is the bottleneck, the throughput is marked as a lower bound, and the rows may get
+// no ranks.
+//
 // # Values
 //
 // A row is represented by the arithmetic mean of its valid runs: in cells, ratios, charts, files and the bounds of a
 // goal. A metric that is only a lower bound is marked, and never confirms that a row stays below a limit.
+// --benchstat writes each run instead. It omits rows that a search has discarded, and benchstat shows medians without
+// marks on lower bounds.
+//
+// Bench, eddy top and the summary of a trace name a shard that is much busier than the others. They compare handler
+// time, or the number of messages if handlers are quick. Bench and the summary add up a shard's load over the whole
+// run, so they miss a busy key that moves between shards.
 //
 // # Ranks
 //
@@ -24,10 +41,11 @@
 //  3. the requests served, of those that the load asked for, and then the objective of the goal;
 //  4. the latencies and the staleness, and then throughput, rejected messages, CPU time, memory, messages and bytes.
 //
-// A difference is clear if it is significant and at least 5 %. In the objective of a chosen goal, 1 % is enough, and also
-// in the requests served if the worse row has twice the failures. Any other difference orders nothing. But no later
-// criterion decides against a row that is closer to the bounds, 25 % better in the objective or twice as good, or that
-// serves 5 % more with half the failures. Among tied rows, the default comes first, and then the closest to the bounds.
+// A difference is clear if it is significant and at least 5 %. In the objective of a chosen goal, 1 % is enough, and
+// also in the requests served if the worse row has twice the failures. Any other difference orders nothing. But no
+// later criterion decides against a row that is closer to the bounds, 25 % better in the objective or twice as good, or
+// that serves 5 % more with half the failures. Among tied rows, the default comes first, and then the closest to the
+// bounds.
 //
 // # Significance
 //
@@ -49,29 +67,10 @@
 //
 //	go test ./testbench/many/sweep -run Rule -v -trials 500
 //
-// With 2 to 8 runs, the default stays first among three equal settings in at least 95 % of the trials, also if single runs
-// are up to ten times as slow. Four times the runs contradict a rank or a recommendation in at most 4 %. A twofold
+// With 2 to 8 runs, the default stays first among three equal settings in at least 95 % of the trials, also if single
+// runs are up to ten times as slow. Four times the runs contradict a rank or a recommendation in at most 4 %. A twofold
 // difference between processes is found in 94 % of the trials with 5 runs that vary by 15 %, and in 97 % with 15 runs
 // that vary by 30 %. If one run in seven is slow, a twofold latency is found in half of the trials with 5 runs, and in
 // over 80 % with 8. Two simulated runs find it in one trial out of six. The winner of a single seed may be false, so
 // the headline always calls it uncertain.
-//
-// # Limits
-//
-// Clients take turns as in a challenge: if one still waits for a reply, the next free one takes its operation. So two
-// rows can send the same operation to different nodes.
-//
-// Processes run one cluster at a time, and bench alternates between the configurations, so that changes in the
-// machine's speed affect all of them. Maelstrom ignores seeds, so its runs do not get the same operations.
-//
-// In the simulator, a capacity search ends at 50,000 operations per second. With processes, the load generator shares
-// the machine with the nodes. If it is the bottleneck, the throughput is marked as a lower bound, and the rows may get
-// no ranks.
-//
-// Bench, eddy top and the summary of a trace name a shard that is much busier than the others. They compare handler
-// time, or the number of messages if handlers are quick. Bench and the summary add up a shard's load over the whole
-// run, so they miss a busy key that moves between shards.
-//
-// --benchstat writes each run. It omits rows that a search has discarded, and benchstat shows medians without marks on
-// lower bounds.
 package sweep
