@@ -67,21 +67,28 @@ func (c *comparison) start(upTo int, peerRestarted bool) {
 	if upTo == 0 {
 		return
 	}
-	c.upTo, c.peerRestarted, c.auditing, c.missing = upTo, peerRestarted, false, nil
+
+	c.upTo = upTo
+	c.peerRestarted = peerRestarted
+	c.auditing = false
+	c.missing = nil
 	c.env.StopTimer(timerSecondPass{})
 	c.startPass(false, upTo)
 }
 
 // audit is like start, for a peer that is probably missing nothing. Whole logs then differ less than their beginnings.
 func (c *comparison) audit(upTo int) {
-	c.upTo, c.peerRestarted, c.auditing = upTo, false, true
+	c.upTo = upTo
+	c.peerRestarted = false
+	c.auditing = true
 	c.startPass(false, wholeLog)
 }
 
 // startPass starts a pass that sketches at most count values.
 func (c *comparison) startPass(second bool, count int) {
 	c.queries = []Query{{Count: count, Cells: initialCells}}
-	c.postponed, c.secondPass = false, second
+	c.postponed = false
+	c.secondPass = second
 	c.endQuery()
 }
 
@@ -98,22 +105,28 @@ func (c *comparison) finished() bool { return !c.querying() && !c.postponed && l
 // sendQuery sends the current query.
 func (c *comparison) sendQuery(logLen int) {
 	q := c.queries[len(c.queries)-1]
-	q.ID, q.Count = c.lastID, min(q.Count, logLen)
+	q.ID = c.lastID
+	q.Count = min(q.Count, logLen)
 	c.env.Send(QueryType, q)
 	c.retryLater()
 }
 
 func (c *comparison) retryLater() {
 	// The peer replies to every copy of a query, so a large sketch gets time to cross a slow link.
-	transmission := time.Duration(c.queries[len(c.queries)-1].Cells*sketch.CellBytes/slowBytesPerSecond) * time.Second
-	c.env.SetTimer(timerRetryQuery{}, max(rtt.Backoff(queryRetry, c.sends/2, c.config.RetryMax), c.sender.roundTrip())+transmission)
+	sketchBytes := c.queries[len(c.queries)-1].Cells * sketch.CellBytes
+	transmission := time.Duration(sketchBytes/slowBytesPerSecond) * time.Second
+	timeout := max(rtt.Backoff(queryRetry, c.sends/2, c.config.RetryMax), c.sender.roundTrip())
+
+	c.env.SetTimer(timerRetryQuery{}, timeout+transmission)
 	c.sends++
 }
 
 // assumeEmpty ends the comparison with the result that the peer is missing everything.
 func (c *comparison) assumeEmpty() {
-	c.queries, c.postponed = nil, false
+	c.queries = nil
+	c.postponed = false
 	c.endQuery()
+
 	c.missing = make([]int32, c.upTo)
 	for i := range c.missing {
 		c.missing[i] = int32(i)
@@ -124,9 +137,12 @@ func (c *comparison) assumeEmpty() {
 func (c *comparison) receive(m ReceivedSummary, carries func(set.Origin) bool) {
 	count := m.Summary.Count
 	table, err := sketch.Parse(m.Summary.Sketch)
-	if err != nil || c.sends == 0 || m.Summary.ID != c.lastID || count < 0 || count > len(m.Keys) {
+	isValid := err == nil && 0 <= count && count <= len(m.Keys)
+	isAwaited := c.sends != 0 && m.Summary.ID == c.lastID
+	if !isValid || !isAwaited {
 		return
 	}
+
 	q := c.queries[len(c.queries)-1]
 	c.queries = c.queries[:len(c.queries)-1]
 	c.endQuery()
@@ -143,6 +159,7 @@ func (c *comparison) receive(m ReceivedSummary, carries func(set.Origin) bool) {
 		c.refine(q, m.Summary)
 		return
 	}
+
 	// If the sketch was not decoded, it is cheaper to send all its values than to request a larger one.
 	var missing []int32
 	for i, key := range m.Keys[:c.upTo] {
@@ -152,6 +169,7 @@ func (c *comparison) receive(m ReceivedSummary, carries func(set.Origin) bool) {
 			missing = append(missing, int32(i))
 		}
 	}
+
 	c.collect(m.Log, missing, carries)
 	if c.postponed && !c.querying() {
 		c.env.SetTimer(timerSecondPass{}, settleTime)
@@ -165,13 +183,16 @@ func (c *comparison) refine(q Query, s Summary) {
 		c.queries = append(c.queries, q)
 		return
 	}
+
 	if growth*q.Cells <= min(maxCells, c.config.MessageBytes/sketch.CellBytes) {
 		q.Cells *= growth
 		c.queries = append(c.queries, q)
 		return
 	}
+
 	for half := range int64(2) {
-		c.queries = append(c.queries, Query{Count: q.Count, Bits: q.Bits + 1, Prefix: q.Prefix<<1 | half, Cells: q.Cells})
+		part := Query{Count: q.Count, Bits: q.Bits + 1, Prefix: q.Prefix<<1 | half, Cells: q.Cells}
+		c.queries = append(c.queries, part)
 	}
 }
 
@@ -189,6 +210,7 @@ func (c *comparison) collect(log set.Log, missing []int32, carries func(set.Orig
 			c.missing = append(c.missing, i)
 		}
 	}
+
 	if !c.secondPass && otherBytes > postponeBytes {
 		c.postponed = true
 		return

@@ -42,15 +42,22 @@ const (
 	tries = 3
 	// probeBytes limits the size of the values in a probe message.
 	probeBytes = 2 << 10
-	// maxUnacked is a number of values that limits.CumulativeBytes does not allow, so that the endpoint never overflows.
+	// maxUnacked is more values than limits.CumulativeBytes allows, so that the endpoint never overflows.
 	maxUnacked = 1 << 17
 )
 
 func newCumulative(env Env, c *Config, incarnation int64) *cumulative {
 	l := link.New(incarnation, link.Config{
-		Retry: c.Retry, RetryMax: c.RetryMax, Tries: tries, AckDelay: c.AckDelay,
-		Bytes: c.BatchBytes, ProbeBytes: probeBytes, QueueMax: maxUnacked, Bug: c.Bug,
+		Retry:      c.Retry,
+		RetryMax:   c.RetryMax,
+		Tries:      tries,
+		AckDelay:   c.AckDelay,
+		Bytes:      c.BatchBytes,
+		ProbeBytes: probeBytes,
+		QueueMax:   maxUnacked,
+		Bug:        c.Bug,
 	})
+
 	s := &cumulative{env: env, endpoint: link.NewEndpoint[Command](l, env, timerRetransmit{}, 0)}
 	if c.Durable {
 		s.diskID = 1 + incarnation%maxDiskID
@@ -76,7 +83,11 @@ func (s *cumulative) peerRestarted() {
 	s.endpoint.Schedule()
 }
 
-func (s *cumulative) awaitsReply() bool        { return s.endpoint.Queued() > 0 || s.greeting && !s.contacted }
+func (s *cumulative) awaitsReply() bool {
+	awaitsHandshake := s.greeting && !s.contacted
+	return s.endpoint.Queued() > 0 || awaitsHandshake
+}
+
 func (s *cumulative) pending() bool            { return len(s.queue) > 0 }
 func (s *cumulative) roundTrip() time.Duration { return s.endpoint.RoundTrip() }
 func (s *cumulative) maxDelay() time.Duration  { return s.rhythm.wait(s.env.Now()) }
@@ -88,6 +99,7 @@ func (s *cumulative) flush(interval time.Duration) {
 	}
 	s.pushed += int64(len(s.queue))
 	s.queue = nil
+
 	if s.full() {
 		s.endpoint.Hurry()
 	}
@@ -105,6 +117,7 @@ func (s *cumulative) send(o link.Outgoing, interval time.Duration) {
 	first, last := o.Numbers()
 	o.Note = note{diskID: s.diskID, returned: 0 < first && first <= s.returnedUpTo}.encode()
 	s.rhythm.observeSend(now, last)
+
 	if interval > 0 {
 		o.Every = interval.Microseconds()
 		if s.arrived > 0 {
@@ -112,6 +125,7 @@ func (s *cumulative) send(o link.Outgoing, interval time.Duration) {
 		}
 		s.arrived = 0
 	}
+
 	s.env.Send(MessageType, o)
 }
 
@@ -126,20 +140,28 @@ func (s *cumulative) handshake() {
 // receive handles a frame from the peer. If the result is Lost, the sender has discarded all values.
 func (s *cumulative) receive(m *link.Frame) link.Received {
 	defer s.endpoint.Schedule()
+
 	r := s.endpoint.Receive(m)
 	if !r.Present {
 		return r
 	}
+
 	if r.Lost {
-		s.pushed, s.returnedUpTo, s.rhythm = 0, 0, rhythm{}
-		s.queue, s.pushedBytes, s.discardedBytes = nil, s.queuedBytes, s.queuedBytes
+		s.queue = nil
+		s.pushed = 0
+		s.returnedUpTo = 0
+		s.pushedBytes = s.queuedBytes
+		s.discardedBytes = s.queuedBytes
+		s.rhythm = rhythm{}
 	}
+
 	if len(r.Items) > 0 {
 		s.arrived = s.env.Now()
 	}
 	if m.Every > 0 && r.Known {
 		s.rhythm.observeBatch(s.env.Now(), fromMicros(m.Every), fromMicros(m.Waited), m.Ack)
 	}
+
 	s.contacted = true
 	if abilityOf(m.From) == canCompare {
 		s.diskID = 0

@@ -18,8 +18,8 @@ import (
 // if the measured round trips require it. With [AckNone] it sends each value only once.
 //
 // If many values are in flight, or the peer has received copies that were not needed, messages may be waiting on a slow
-// link. A message is then retransmitted only after a later one has been acknowledged, and a ping ensures that there is a
-// later one.
+// link. A message is then retransmitted only after a later one has been acknowledged, and a ping ensures that there is
+// a later one.
 type each struct {
 	env        Env
 	config     *Config `eddy:"-"`
@@ -51,7 +51,8 @@ type batch struct {
 }
 
 // copies tracks the further acknowledgements of a retransmitted message. The first one may belong to any copy, so it
-// gives no round trip (Karn's rule). But if every copy is acknowledged, the last acknowledgement belongs to the last one.
+// gives no round trip (Karn's rule). But if every copy is acknowledged, the last acknowledgement belongs to the last
+// copy.
 type copies struct {
 	id            int64
 	left          int           // number of acknowledgements that have not arrived
@@ -102,7 +103,10 @@ func (s *each) peerRestarted() {
 	for _, id := range slices.Sorted(maps.Keys(s.unacked)) {
 		s.release(id)
 	}
-	s.queue, s.heldBytes, s.known = nil, 0, false
+	s.queue = nil
+	s.heldBytes = 0
+	s.known = false
+
 	s.sendNew(&batch{ping: last == nil || last.ping})
 	s.helloID = s.lastID
 }
@@ -115,6 +119,7 @@ func (s *each) flush(time.Duration) {
 		if s.returned {
 			b.returned = 1
 		}
+
 		if s.config.Ack == AckNone {
 			s.env.Send(MessageType, outgoing{values: b.values, returned: b.returned})
 			continue
@@ -151,28 +156,37 @@ func (s *each) send(id int64, b *batch) {
 	if s.config.Bug == link.SkipRetries {
 		return
 	}
+
 	s.await(id, b)
 	s.sends++
-	b.last, b.sentAt = s.sends, s.env.Now()
-	if b.sends++; b.sends == 1 {
-		b.first, b.firstAt = b.last, b.sentAt
+	b.sends++
+	b.last = s.sends
+	b.sentAt = s.env.Now()
+	if b.sends == 1 {
+		b.first = b.last
+		b.firstAt = b.sentAt
 	}
 }
 
 // await sets the retransmission timer of a message.
 func (s *each) await(id int64, b *batch) {
-	s.env.SetJitteredTimer(timerRetryBatch{id}, s.roundTrips.Retry(s.config.Retry, s.config.RetryMax, 0, b.sends), retryJitter)
+	timeout := s.roundTrips.Retry(s.config.Retry, s.config.RetryMax, 0, b.sends)
+	s.env.SetJitteredTimer(timerRetryBatch{id}, timeout, retryJitter)
 }
 
 // measure takes a round trip from an acknowledgement if it can. b is nil if the message has been acknowledged before.
 func (s *each) measure(id int64, b *batch) {
-	switch now, c := s.env.Now(), &s.copies; {
+	now := s.env.Now()
+	c := &s.copies
+
+	switch {
 	case b == nil:
 		if id != 0 {
 			s.needless++
 		}
 		if id == c.id && c.left > 0 {
-			if c.left--; c.left == 0 {
+			c.left--
+			if c.left == 0 {
 				s.roundTrips.Add(now, now-c.sentAt)
 			}
 		}
@@ -196,12 +210,15 @@ func (s *each) receive(m ReceivedBatch) (helloAcked bool) {
 		}
 		s.env.Send(MessageType, ack)
 	}
+
 	b := s.unacked[m.Acked]
 	s.measure(m.Acked, b)
 	if b == nil {
 		return false
 	}
-	s.known, s.delivered = true, max(s.delivered, b.first)
+
+	s.known = true
+	s.delivered = max(s.delivered, b.first)
 	s.release(m.Acked)
 	return m.Acked == s.helloID
 }
@@ -218,6 +235,7 @@ func (s *each) release(id int64) {
 func (t timerRetryBatch) apply(l *Link) {
 	s := l.sender.(*each)
 	b := s.unacked[t.id]
+
 	mayBeQueued := s.heldBytes > limits.BlindBytes.Get() || min(s.needless, len(s.unacked)) > fewMessages
 	if len(b.values) > 0 && b.last > s.delivered && mayBeQueued {
 		s.await(t.id, b)
@@ -227,6 +245,7 @@ func (t timerRetryBatch) apply(l *Link) {
 		}
 		return
 	}
+
 	s.env.Trace(actor.RecordRetry, actor.Fact{About: actor.FactSent, Last: t.id})
 	s.send(t.id, b)
 }

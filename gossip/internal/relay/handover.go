@@ -35,11 +35,19 @@ type HandOver struct {
 
 // NewHandOver returns the machine for a log of the given length. Its commands may carry a longer one.
 func NewHandOver(env link.Env[Command, int], logLen, messageBytes int, incarnation int64) *HandOver {
-	l := NewLink(handOverEnv{env}, &Config{
-		Rules: Rules{Forwards: true}, Index: noOrigin, Role: Role{Neighbour: true}, Restored: logLen,
-		MessageBytes: messageBytes, BatchBytes: min(handOverBatchBytes, messageBytes),
-		Ack: AckEach, Retry: handOverRetry, RetryMax: handOverRetryMax,
-	}, incarnation, false)
+	config := &Config{
+		Rules:        Rules{Forwards: true},
+		Index:        noOrigin,
+		Role:         Role{Neighbour: true},
+		Restored:     logLen,
+		MessageBytes: messageBytes,
+		Ack:          AckEach,
+		Retry:        handOverRetry,
+		RetryMax:     handOverRetryMax,
+		BatchBytes:   min(handOverBatchBytes, messageBytes),
+	}
+
+	l := NewLink(handOverEnv{env}, config, incarnation, false)
 	l.ability = canCompare
 	return &HandOver{Link: l, owner: env}
 }

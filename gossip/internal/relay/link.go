@@ -70,15 +70,22 @@ type sender interface {
 func NewLink(env Env, config *Config, incarnation int64, restarted bool) *Link {
 	incarnation += comparesBase
 	l := &Link{
-		env: env, config: config, role: config.Role, selected: config.Restored, idle: true, unsure: restarted,
+		env:        env,
+		config:     config,
+		role:       config.Role,
+		selected:   config.Restored,
+		idle:       true,
+		unsure:     restarted,
 		comparison: comparison{env: env, config: config, lastID: incarnation},
 	}
+
 	if config.Ack == AckCumulative {
 		l.sender = newCumulative(env, config, incarnation)
 	} else {
 		l.sender = newEach(env, config, incarnation)
 	}
 	l.comparison.sender = l.sender
+
 	if l.role.used(config.Rules) {
 		l.comparison.start(config.Restored, false)
 	}
@@ -128,10 +135,12 @@ func (m Resync) apply(l *Link) {
 		l.unsure = l.unsure || l.role.used(l.config.Rules)
 	}
 	if l.peerRestarts != m.PeerRestarts {
-		l.peerRestarts, l.unsure = m.PeerRestarts, true
+		l.peerRestarts = m.PeerRestarts
+		l.unsure = true
 		l.sender.peerRestarted()
 	}
 	l.auditUpTo = m.AuditUpTo
+
 	if m.Greet {
 		Handshake{m.Log}.apply(l)
 	} else {
@@ -141,16 +150,20 @@ func (m Resync) apply(l *Link) {
 
 func (m ReceivedFrame) apply(l *Link) {
 	l.heard()
+
 	r := l.sender.(*cumulative).receive(&m.Frame)
 	if r.Present {
 		l.ability = abilityOf(m.Frame.From)
 	}
-	l.unsure, l.challenging = l.unsure || r.Lost, !r.Present
+	l.unsure = l.unsure || r.Lost
+	l.challenging = !r.Present
+
 	Offer{m.Log}.apply(l)
 }
 
 func (m ReceivedBatch) apply(l *Link) {
 	l.heard()
+
 	helloAcked := l.sender.(*each).receive(m)
 	if m.SenderID != 0 || helloAcked {
 		l.ability = abilityOf(m.SenderID)
@@ -158,6 +171,7 @@ func (m ReceivedBatch) apply(l *Link) {
 	if helloAcked && l.ability == cannotCompare {
 		l.env.Report(PeerOutdated)
 	}
+
 	Offer{m.Log}.apply(l)
 }
 
@@ -192,6 +206,7 @@ func (l *Link) carries(from set.Origin) bool {
 func (l *Link) selectFrom(log set.Log) {
 	l.logLen = log.Len()
 	l.compare()
+
 	c := &l.comparison
 	for ; len(c.missing) > 0 && !l.sender.full(); c.missing = c.missing[1:] {
 		i := int(c.missing[0])
@@ -200,6 +215,7 @@ func (l *Link) selectFrom(log set.Log) {
 	if len(c.missing) == 0 {
 		c.missing = nil // Let the garbage collector free the array.
 	}
+
 	for ; l.selected < log.Len() && !l.sender.full(); l.selected++ {
 		if l.carries(log.Origin(l.selected)) {
 			l.sender.enqueue(log.At(l.selected), false)
@@ -212,11 +228,13 @@ func (l *Link) compare() {
 	c := &l.comparison
 	switch {
 	case l.unsure:
-		l.unsure, l.selected = false, l.logLen
+		l.unsure = false
+		l.selected = l.logLen
 		c.start(l.logLen, l.peerRestarts > 0)
 	case l.auditUpTo > c.upTo && c.finished() && l.ability != cannotCompare:
 		c.audit(l.auditUpTo)
 	}
+
 	switch {
 	case !c.querying():
 	case l.ability == abilityUnknown:
@@ -232,9 +250,11 @@ func (l *Link) compare() {
 
 // flushIfDue sends the queued values, unless they should wait for the end of the interval or for timerBatch.
 func (l *Link) flushIfDue() {
-	if !l.sender.pending() || l.role.Interval > 0 && !l.idle {
+	waitsForInterval := l.role.Interval > 0 && !l.idle
+	if !l.sender.pending() || waitsForInterval {
 		return
 	}
+
 	if l.role.Interval == 0 && l.config.Rules.Batches {
 		if slack := l.sender.maxDelay(); slack > 0 {
 			if !l.batchPending {
@@ -244,6 +264,7 @@ func (l *Link) flushIfDue() {
 			return
 		}
 	}
+
 	l.idle = false
 	l.sender.flush(0)
 }
@@ -263,7 +284,8 @@ func (l *Link) detectSilence() {
 	case !l.sender.awaitsReply() && !l.comparison.querying():
 		l.waiting = false
 	case !l.waiting:
-		l.waiting, l.waitingSince = true, now
+		l.waiting = true
+		l.waitingSince = now
 	case !l.silent && now-l.waitingSince >= l.config.AckDelay+silentAfter:
 		l.silent = true
 		l.env.Report(PeerSilent)

@@ -36,7 +36,10 @@ type RestartDetector struct {
 // Frame reports whether a frame shows a restart. The peer's first frame matters only if other nodes were to deliver
 // some values, because the link still holds all that it carries itself.
 func (d *RestartDetector) Frame(f *link.Frame, rules Rules) bool {
-	restarted := d.last != f.From && (d.last != 0 || f.Hello != 0 && rules.Direct())
+	isFirst := d.last == 0
+	helloMatters := f.Hello != 0 && rules.Direct()
+	restarted := d.last != f.From && (!isFirst || helloMatters)
+
 	d.last = f.From
 	return restarted
 }
@@ -47,7 +50,12 @@ func (d *RestartDetector) Batch(b *Body) bool {
 	if id == 0 {
 		return false
 	}
-	restarted := d.last != 0 && max(id-d.last, d.last-id) > maxIDDistance || b.IsHello() && !d.greeted
-	d.last, d.greeted = id, d.greeted || restarted
+
+	idJumped := d.last != 0 && max(id-d.last, d.last-id) > maxIDDistance
+	isNewHello := b.IsHello() && !d.greeted
+	restarted := idJumped || isNewHello
+
+	d.last = id
+	d.greeted = d.greeted || restarted
 	return restarted
 }

@@ -39,7 +39,8 @@ const (
 // observeSend records a message whose last value has the given number.
 func (r *rhythm) observeSend(now time.Duration, last int64) {
 	if last > r.last {
-		r.last, r.sentAt = last, now
+		r.last = last
+		r.sentAt = now
 	}
 }
 
@@ -47,8 +48,11 @@ func (r *rhythm) observeSend(now time.Duration, last int64) {
 // and waited is how long that value waited there, or 0 if an earlier batch has reported that.
 func (r *rhythm) observeBatch(now, interval, waited time.Duration, ack int64) {
 	if interval != r.interval {
-		r.interval, r.arrivals, r.deadlines = interval, nil, nil
+		r.interval = interval
+		r.arrivals = nil
+		r.deadlines = nil
 	}
+
 	r.arrivals.add(now)
 	if waited == 0 || ack != r.last {
 		return
@@ -67,7 +71,8 @@ func (m *phases) add(at time.Duration) {
 func (m phases) spread(interval time.Duration) (least, most time.Duration) {
 	for _, at := range m {
 		d := modulo(at-m[0]+interval/2, interval) - interval/2
-		least, most = min(least, d), max(most, d)
+		least = min(least, d)
+		most = max(most, d)
 	}
 	return least, most
 }
@@ -75,12 +80,17 @@ func (m phases) spread(interval time.Duration) (least, most time.Duration) {
 // wait returns the time until new values should be sent. It returns 0 if the neighbour is not known to be sending
 // batches, or if latencies vary too much.
 func (r *rhythm) wait(now time.Duration) time.Duration {
-	if r.interval < minInterval || len(r.deadlines) < minSamples || now-r.arrivals[len(r.arrivals)-1] > r.interval*3/2 {
+	if r.interval < minInterval || len(r.deadlines) < minSamples {
 		return 0
 	}
+	if lastBatch := r.arrivals[len(r.arrivals)-1]; now-lastBatch > r.interval*3/2 {
+		return 0
+	}
+
 	least, most := r.deadlines.spread(r.interval)
 	first, last := r.arrivals.spread(r.interval)
-	if max(most-least, last-first) > r.interval/jitterDivisor*time.Duration(len(r.deadlines)) {
+	jitter := max(most-least, last-first)
+	if jitter > r.interval/jitterDivisor*time.Duration(len(r.deadlines)) {
 		return 0
 	}
 	return modulo(r.deadlines[0]+least-(most-least)/4-safetyMargin-now, r.interval)
