@@ -67,8 +67,13 @@ type Coordinator struct {
 // [IncarnationMax].
 func NewCoordinator(host Host, config Config, layout route.Layout, self int, incarnation int64) *Coordinator {
 	c := &Coordinator{
-		host: host, config: config, layout: layout, self: self, incarnation: incarnation,
-		members: make(map[int]*member), windows: newWindows(config),
+		host:        host,
+		config:      config,
+		layout:      layout,
+		self:        self,
+		incarnation: incarnation,
+		members:     make(map[int]*member),
+		windows:     newWindows(config),
 	}
 	c.router = route.New(routerHost{c}, route.Config{
 		Layout: layout, Self: self, Window: config.Window, Thrifty: true,
@@ -82,11 +87,16 @@ func (c *Coordinator) LinkConfig(peer int) LinkConfig {
 	// A failed hub of a group must be noticed quickly, because its leaves rarely send and will not notice it
 	// themselves.
 	if saved := config.AckDelay - config.Window; saved > 0 && c.layout.IsHub(c.self) && c.layout.IsHub(peer) {
-		config.AckDelay, config.Retry = config.Window, max(config.Retry-saved, config.Window)
+		config.AckDelay = config.Window
+		config.Retry = max(config.Retry-saved, config.Window)
 	}
+
 	return LinkConfig{
-		Config: config, self: c.self, peer: peer, incarnation: c.incarnation,
-		peerEmpty: c.newCluster && c.router.Advert().Version == 0 && c.adjacent(peer),
+		Config:      config,
+		self:        c.self,
+		peer:        peer,
+		incarnation: c.incarnation,
+		peerEmpty:   c.newCluster && c.router.Advert().Version == 0 && c.adjacent(peer),
 	}
 }
 
@@ -139,9 +149,14 @@ func (c *Coordinator) learn(p Part) bool {
 // Receive handles a message from a peer. It ignores malformed messages, and those that come from an earlier
 // incarnation.
 func (c *Coordinator) Receive(from int, b *Body) {
-	if from == c.self || !b.valid(from, c.layout.Nodes) || !c.observeIncarnation(from, b) {
+	if from == c.self || !b.valid(from, c.layout.Nodes) {
 		return
 	}
+	isCurrent := c.observeIncarnation(from, b)
+	if !isCurrent {
+		return
+	}
+
 	fresh := c.learn(Part{From: from, IDs: b.IDs, Values: b.Values})
 	c.member(from).inbound.receive(b)
 	c.passToRouter(from, b)
@@ -161,11 +176,15 @@ func (c *Coordinator) passToRouter(from int, b *Body) {
 
 // passToLink gives a message without its values to the link that acknowledges it, and returns the role of its sender.
 func (c *Coordinator) passToLink(from int, b *Body) role {
-	m, body := c.member(from), *b
-	body.IDs, body.Values = nil, nil
+	body := *b
+	body.IDs = nil
+	body.Values = nil
+
+	m := c.member(from)
 	m.messages++
 	r := received{numbered{&body, m.messages}, c.snapshot(from)}
 	m.keep(r.numbered)
+
 	c.host.Tell(from, r)
 	return r.role
 }
@@ -178,6 +197,7 @@ func (c *Coordinator) spread(from int, sender role, b *Body, fresh bool) {
 			c.forwardIfLate(b)
 		}
 	}
+
 	switch {
 	case fresh && sender == peerIsHub && !c.router.IsRoot():
 		c.followHub(fromMicros(b.Window))
@@ -235,17 +255,25 @@ func (c *Coordinator) member(index int) *member {
 func (c *Coordinator) snapshot(peer int) snapshot {
 	m := c.member(peer)
 	s := snapshot{
-		items: slices.Clip(c.history.items), inbound: m.inbound, recent: m.recent, checks: m.checks,
-		advert: c.router.AdvertFor(peer), timing: c.router.Timing(peer), signals: c.router.Signals(peer),
+		items:   slices.Clip(c.history.items),
+		inbound: m.inbound,
+		recent:  m.recent,
+		checks:  m.checks,
+		advert:  c.router.AdvertFor(peer),
+		timing:  c.router.Timing(peer),
+		signals: c.router.Signals(peer),
 	}
+
 	switch {
 	case peer == c.router.Parent():
 		s.role = peerIsHub
 	case c.router.IsChild(peer):
 		s.role = peerIsLeaf
 	}
+
 	if c.windows.running {
-		s.closes, s.window = c.windows.closed+c.windows.length, c.windows.length
+		s.closes = c.windows.closed + c.windows.length
+		s.window = c.windows.length
 	}
 	return s
 }

@@ -67,8 +67,8 @@ func (f *flight) resize(took time.Duration) {
 // sentBefore reports whether an unacknowledged message was sent before the given time.
 func (f *flight) sentBefore(t time.Duration) bool { return len(f.parts) > 0 && f.parts[0].at < t }
 
-// mayBeQueued reports whether many bytes are in flight, and may still be waiting on a slow link although a ping that was
-// sent at the given time has arrived.
+// mayBeQueued reports whether many bytes are in flight, and may still be waiting on a slow link although a ping that
+// was sent at the given time has arrived.
 func (f *flight) mayBeQueued(pingedAt time.Duration) bool {
 	return f.bytes > limits.BlindBytes.Get() && f.parts[len(f.parts)-1].at >= pingedAt
 }

@@ -32,6 +32,7 @@ func (h *history) learn(p Part) (fresh [][]byte) {
 		if err != nil {
 			continue // cannot happen: the sender has parsed the value too
 		}
+
 		isNew := h.values.Learn(v, set.Origin{})
 		raw := h.values.Last()
 		if isNew {
@@ -39,6 +40,7 @@ func (h *history) learn(p Part) (fresh [][]byte) {
 		} else {
 			raw = slices.Clone(v.Text)
 		}
+
 		h.versions.addRange(id.incarnation, id.seq, id.seq)
 		h.items = append(h.items, item{id, raw, int32(p.From)})
 	}
@@ -48,14 +50,18 @@ func (h *history) learn(p Part) (fresh [][]byte) {
 // parts returns the history starting at index first, in parts of about maxBytes bytes.
 func (h *history) parts(first, maxBytes int) (parts []Part) {
 	items := h.items
-	for end := first; first < len(items); first = end {
-		p := Part{From: int(items[first].from)}
-		for bytes := 0; end < len(items) && items[end].from == items[first].from && bytes < maxBytes; end++ {
+	for first < len(items) {
+		from := items[first].from
+		p := Part{From: int(from)}
+		end := first
+		for bytes := 0; end < len(items) && items[end].from == from && bytes < maxBytes; end++ {
 			bytes += len(items[end].raw)
 			p.Values = append(p.Values, items[end].raw)
 		}
 		p.IDs = runsOf(items[first:end])
+
 		parts = append(parts, p)
+		first = end
 	}
 	return parts
 }

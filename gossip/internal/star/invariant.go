@@ -13,14 +13,21 @@ func (l *Link) WatchAcks() func() (incarnation int64, values iter.Seq[[]byte]) {
 	return func() (int64, iter.Seq[[]byte]) {
 		p := &l.progress
 		if p.epoch != epoch {
-			epoch, checked = p.epoch, 0
+			epoch = p.epoch
+			checked = 0
 		}
+
 		fresh := l.snapshot.items[checked:p.acked]
-		if checked = p.acked; len(fresh) == 0 || p.ownOnly { // With ownOnly, the link skips values until its next epoch.
+		checked = p.acked
+		if len(fresh) == 0 || p.ownOnly { // With ownOnly, the link skips values until its next epoch.
 			return 0, nil
 		}
+
 		return p.incarnation, func(yield func([]byte) bool) {
-			for i := 0; i < len(fresh) && yield(fresh[i].raw); i++ {
+			for i := range fresh {
+				if !yield(fresh[i].raw) {
+					return
+				}
 			}
 		}
 	}

@@ -29,8 +29,8 @@ type LinkConfig struct {
 //
 // A link whose peer becomes its hub or its leaf first exchanges version vectors with it, in a ping and a pong. When an
 // acknowledgement is overdue, the link retransmits with a ping, and it reports a peer that leaves pings without a
-// pong. After maxRetries attempts it stops retransmitting, and starts again from the exchange of vectors. Until the peer
-// replies, the link still sends each new value once, because the peer may be able to receive but not to send.
+// pong. After maxRetries attempts it stops retransmitting, and starts again from the exchange of vectors. Until the
+// peer replies, the link still sends each new value once, because the peer may be able to receive but not to send.
 type Link struct {
 	env         link.Env[Command, Report]
 	config      LinkConfig
@@ -126,33 +126,43 @@ func (l *Link) Acknowledged() (position int, heardFrom bool) {
 
 // View implements [link.Machine].
 func (l *Link) View() string {
-	p, items := &l.progress, l.snapshot.items
-	inFlight, queued := p.missing(items, p.acked, p.sent), p.missing(items, p.sent, len(items))
+	p := &l.progress
+	items := l.snapshot.items
+	inFlight := p.missing(items, p.acked, p.sent)
+	queued := p.missing(items, p.sent, len(items))
 	return fmt.Sprintf("acknowledged up to %d, %d in flight, %d queued; received up to %d%s",
 		p.acked, len(inFlight), len(queued), l.snapshot.inbound.upTo, preview.Queued(queued))
 }
 
 // observe adopts a snapshot, and handles what has changed since the previous one.
 func (l *Link) observe(s snapshot) {
-	before, p := l.snapshot, &l.progress
-	l.snapshot, p.lostBefore = s, s.inbound.lostBefore
+	p := &l.progress
+	before := l.snapshot
+	l.snapshot = s
+	p.lostBefore = s.inbound.lostBefore
+
 	if !l.started {
-		l.started, before.role = true, s.role
+		l.started = true
+		before.role = s.role
 		if n := len(s.recent); n > 0 { // an earlier link may have handled these long ago
 			l.messages = s.recent[n-1].number
 		}
 	}
+
 	replaced := p.incarnation != s.inbound.incarnation || before.inbound.lostBefore != p.lostBefore
 	if p.incarnation != 0 && replaced {
 		l.peerRestarted()
 		before.inbound = inbound{}
 	}
 	p.incarnation = s.inbound.incarnation
+
 	if s.role != before.role {
 		l.stopAwaiting()
 		timerSendAll{}.apply(l)
-		l.pacer, p.synced = pacer{}, false
+		l.pacer = pacer{}
+		p.synced = false
 	}
+
 	if s.inbound.parts != before.inbound.parts {
 		l.scheduleAck(before.inbound)
 	}
@@ -163,14 +173,19 @@ func (l *Link) observe(s snapshot) {
 
 // scheduleAck schedules the acknowledgement of the values that have just arrived. A leaf gets it when a window closes.
 func (l *Link) scheduleAck(before inbound) {
-	if in := l.snapshot.inbound; in.epoch != before.epoch && in.upTo > 0 || in.upTo > before.upTo {
+	in := l.snapshot.inbound
+	beganEpoch := in.epoch != before.epoch && in.upTo > 0
+	if beganEpoch || in.upTo > before.upTo {
 		l.trace(actor.RecordState, actor.FactHas, 0, in.upTo)
 	}
+
 	if !l.owesAck {
 		l.owesAck = true
 		l.env.SetTimer(timerAck{}, max(l.config.AckDelay, l.config.Window))
 	}
-	if l.snapshot.inbound.hasGap() && !l.gapPending && l.snapshot.role != peerIsNeither && !l.detector.silent() {
+
+	reportsGaps := l.snapshot.role != peerIsNeither && !l.detector.silent()
+	if reportsGaps && in.hasGap() && !l.gapPending {
 		l.gapPending = true
 		l.env.SetTimer(timerGap{}, gapTimeout)
 	}
@@ -183,15 +198,20 @@ func (r received) apply(l *Link) {
 
 // receive handles the ping, the pong, the versions and the acknowledgement in a message.
 func (l *Link) receive(m numbered) {
-	b, p := m.body, &l.progress
-	l.messages, l.detector.heardLately = m.number, l.detector.awaiting
+	b := m.body
+	p := &l.progress
+	l.messages = m.number
+	l.detector.heardLately = l.detector.awaiting
+
 	if b.pingsLink() {
-		l.next.Pong, l.next.WantsVersions = b.Ping, max(l.next.WantsVersions, b.WantsVersions)
+		l.next.Pong = b.Ping
+		l.next.WantsVersions = max(l.next.WantsVersions, b.WantsVersions)
 	}
 	p.versions.merge(b.Versions)
 	if b.AckIncarnation == l.config.incarnation {
 		l.receiveAck(b)
 	}
+
 	switch {
 	case l.snapshot.role == peerIsNeither:
 	case l.detector.silent():
@@ -199,7 +219,8 @@ func (l *Link) receive(m numbered) {
 			l.ping() // only a pong proves that the peer can hear this node again
 		}
 	case b.WantsVersions != 0 && !p.synced:
-		p.synced, p.known = true, true
+		p.synced = true
+		p.known = true
 		if p.flight.mayBeQueued(fromMicros(b.Pong)) {
 			l.ping() // the pong will show whether the values are lost
 		} else {
@@ -217,6 +238,7 @@ func (l *Link) receiveTimes(b *Body) {
 		l.arrival = arrival{at: l.env.Now(), sentAt: b.SentAt}
 		return
 	}
+
 	if b.Window > 0 {
 		l.pacer.observeHub(l.env.Now(), fromMicros(b.SentAt), fromMicros(b.Closes), fromMicros(b.Window))
 	}
@@ -226,12 +248,18 @@ func (l *Link) receiveTimes(b *Body) {
 }
 
 func (f flush) apply(l *Link) {
-	// A silent leaf probably receives nothing, so it gets a batch only in every third window.
-	if l.snapshot.role != peerIsLeaf || l.detector.silent() && l.env.Now()-l.sentAt < l.config.Window*5/2 {
+	if l.snapshot.role != peerIsLeaf {
 		return
 	}
+	// A silent leaf probably receives nothing, so it gets a batch only in every third window.
+	if l.detector.silent() && l.env.Now()-l.sentAt < l.config.Window*5/2 {
+		return
+	}
+
 	l.sendPending()
-	if !l.detector.silent() && (f.acks && l.owesAck || l.snapshot.advert.Differs(l.advertised)) {
+
+	ackIsDue := f.acks && l.owesAck
+	if !l.detector.silent() && (ackIsDue || l.snapshot.advert.Differs(l.advertised)) {
 		l.send(Outgoing{})
 	}
 }
@@ -248,6 +276,7 @@ func (l *Link) sendSignals() {
 	if s == (route.Signals{}) {
 		return
 	}
+
 	m := Outgoing{Body: Body{Ping: s.Probe, Pong: s.Pong}}
 	if s.Probe != 0 {
 		m.HubSilent = 1
@@ -277,7 +306,8 @@ func (timerGap) apply(l *Link) {
 
 // pending reports whether there are values that the link may send.
 func (l *Link) pending() bool {
-	return (l.progress.synced && !l.progress.flight.full() || l.detector.silent()) && l.progress.pending(l.snapshot.items)
+	windowIsOpen := l.progress.synced && !l.progress.flight.full()
+	return (windowIsOpen || l.detector.silent()) && l.progress.pending(l.snapshot.items)
 }
 
 // scheduleBatch sends the hub what it is missing, at the time that the pacer chooses.
@@ -285,10 +315,12 @@ func (l *Link) scheduleBatch() {
 	if l.snapshot.role != peerIsHub || l.batchPending || !l.pending() {
 		return
 	}
+
 	wait := l.pacer.wait(l.env.Now())
 	if l.detector.silent() {
 		wait = l.sentAt + l.config.Window - l.env.Now()
 	}
+
 	if wait > 0 {
 		l.batchPending = true
 		l.env.SetTimer(timerBatch{}, wait)
@@ -310,11 +342,13 @@ func (l *Link) sendPending() {
 		if !l.detector.silent() {
 			l.progress.flight.add(l.sentAt, &m)
 		}
+
 		more = l.pending()
 		if more {
 			l.transmit(m)
 			continue
 		}
+
 		// A ping saves the separate message that timerRetry would send a silent peer, and its pong opens a full window.
 		if l.detector.silent() || l.progress.flight.full() {
 			l.ping()
@@ -326,8 +360,11 @@ func (l *Link) sendPending() {
 
 // send sends m with the ping and the pong that are due.
 func (l *Link) send(m Outgoing) {
-	m.Ping, m.Pong, m.WantsVersions = l.next.Ping, l.next.Pong, l.next.WantsVersions
+	m.Ping = l.next.Ping
+	m.Pong = l.next.Pong
+	m.WantsVersions = l.next.WantsVersions
 	l.next = Body{}
+
 	if m.WantsVersions != 0 {
 		m.setVersions(l.ownVersions.list(l.snapshot.items), l.config.MessageBytes)
 	}
@@ -336,25 +373,41 @@ func (l *Link) send(m Outgoing) {
 
 // transmit fills in the fields that are common to all messages, and sends m to the peer.
 func (l *Link) transmit(m Outgoing) {
-	a, in, now := &l.snapshot.advert, &l.snapshot.inbound, l.env.Now()
-	m.Incarnation, m.Hub, m.Moves, m.Path = l.config.incarnation, int64(a.Parent), a.Version, a.Path
-	m.AckIncarnation, m.AckEpoch, m.Ack = in.incarnation, in.epoch, in.upTo
-	l.advertised = *a
+	now := l.env.Now()
+	m.Incarnation = l.config.incarnation
+
+	advert := &l.snapshot.advert
+	m.Hub = int64(advert.Parent)
+	m.Moves = advert.Version
+	m.Path = advert.Path
+	l.advertised = *advert
+
+	in := &l.snapshot.inbound
+	m.AckIncarnation = in.incarnation
+	m.AckEpoch = in.epoch
+	m.Ack = in.upTo
 	if l.owesAck {
 		l.owesAck = false
 		l.env.StopTimer(timerAck{})
 	}
+
 	switch l.snapshot.role {
 	case peerIsHub:
-		m.SentAt, m.Lead, m.Closes = route.Stamp(now), l.pacer.lead().Microseconds(), l.pacer.aim(now).Microseconds()
+		m.SentAt = route.Stamp(now)
+		m.Lead = l.pacer.lead().Microseconds()
+		m.Closes = l.pacer.aim(now).Microseconds()
 	case peerIsLeaf:
-		m.SentAt, m.Missing = route.Stamp(now), a.Missing
-		m.Closes, m.Window = l.snapshot.closes.Microseconds(), l.snapshot.window.Microseconds()
+		m.SentAt = route.Stamp(now)
+		m.Missing = advert.Missing
+		m.Closes = l.snapshot.closes.Microseconds()
+		m.Window = l.snapshot.window.Microseconds()
 		if l.snapshot.window != 0 && l.arrival.sentAt != 0 {
-			m.Arrived, m.ArrivedOf = l.arrival.at.Microseconds(), l.arrival.sentAt
+			m.Arrived = l.arrival.at.Microseconds()
+			m.ArrivedOf = l.arrival.sentAt
 			l.arrival.sentAt = 0
 		}
 	}
+
 	l.env.Send(MessageType, m)
 }
 

@@ -30,12 +30,19 @@ type numbered struct {
 func (m *member) keep(latest numbered) {
 	recent := make([]numbered, 0, len(m.recent)+1)
 	for _, old := range m.recent {
-		a, b := old.body, latest.body
-		if a.pingsLink() && !b.pingsLink() || a.Pong != 0 && b.Pong == 0 || a.WantsVersions > b.WantsVersions {
+		if !latest.body.supersedes(old.body) {
 			recent = append(recent, old)
 		}
 	}
 	m.recent = append(recent, latest)
+}
+
+// supersedes reports whether b replaces the ping, the pong and the versions of an earlier message.
+func (b *Body) supersedes(old *Body) bool {
+	losesPing := old.pingsLink() && !b.pingsLink()
+	losesPong := old.Pong != 0 && b.Pong == 0
+	losesVersions := old.WantsVersions > b.WantsVersions
+	return !losesPing && !losesPong && !losesVersions
 }
 
 // inbound tracks how much of a peer's history this node has. It belongs to the coordinator, which sees every message,
@@ -76,7 +83,9 @@ func (m *member) findRetiree(incarnation int64) int {
 func (m *member) reconsider(now time.Duration, b *Body, local int64) {
 	if i := m.findRetiree(b.Incarnation); i >= 0 {
 		r := &m.retired[i]
-		r.alive = b.AckIncarnation == local && b.Pong >= route.Stamp(r.since) || now-r.since > retirement
+		repliesToLaterPing := b.AckIncarnation == local && b.Pong >= route.Stamp(r.since)
+		keepsSending := now-r.since > retirement
+		r.alive = repliesToLaterPing || keepsSending
 	}
 }
 
@@ -84,24 +93,30 @@ func (m *member) reconsider(now time.Duration, b *Body, local int64) {
 // and whether it replaces another one.
 func (m *member) observe(now time.Duration, incarnation int64, historyLen int) (current, restarted bool) {
 	i := m.findRetiree(incarnation)
+	isRetired := i >= 0 && !m.retired[i].alive
 	switch {
-	case incarnation == 0 || i >= 0 && !m.retired[i].alive:
+	case incarnation == 0 || isRetired:
 		return false, false
 	case incarnation == m.inbound.incarnation || m.inbound.incarnation == 0:
 		m.inbound.incarnation = incarnation
 		return true, false
 	}
+
 	next := inbound{incarnation: incarnation}
 	if i >= 0 {
 		next = m.retired[i].inbound // the peer does not retransmit what this node has acknowledged
 		m.retired = slices.Delete(m.retired, i, i+1)
 	}
+	next.lostBefore = historyLen
+
 	if len(m.retired) == maxRetirees {
 		m.retired = slices.Delete(m.retired, 0, 1)
 	}
-	next.lostBefore = historyLen
 	m.retired = append(m.retired, retiree{inbound: m.inbound, since: now})
-	m.inbound, m.lead, m.recent = next, 0, nil
+
+	m.inbound = next
+	m.lead = 0
+	m.recent = nil
 	return true, true
 }
 
@@ -111,8 +126,11 @@ func (in *inbound) receive(b *Body) {
 		return
 	}
 	if b.Epoch > in.epoch {
-		in.epoch, in.upTo, in.highest = b.Epoch, 0, 0
+		in.epoch = b.Epoch
+		in.upTo = 0
+		in.highest = 0
 	}
+
 	if b.First <= in.upTo {
 		in.upTo = max(in.upTo, b.To)
 	}

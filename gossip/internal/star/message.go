@@ -57,15 +57,17 @@ type Body struct {
 // valid reports whether a body from the given sender is consistent, in a cluster with the given number of nodes.
 func (b *Body) valid(from, nodes int) bool {
 	h := b.header()
-	return len(b.Versions)%3 == 0 && b.Hub == int64(h.Parent) && h.Valid(from, nodes) && b.First >= 0 &&
-		b.To >= b.First && validRuns(b.IDs, len(b.Values), nodes)
+	validHeader := b.Hub == int64(h.Parent) && h.Valid(from, nodes)
+	validValues := 0 <= b.First && b.First <= b.To && validRuns(b.IDs, len(b.Values), nodes)
+	return validHeader && validValues && len(b.Versions)%3 == 0
 }
 
 // header returns the part of the body that concerns the router.
 func (b *Body) header() route.Header {
 	h := route.Header{
-		Advert: route.Advert{Version: b.Moves, Parent: int(b.Hub), Path: b.Path, Missing: b.Missing},
-		Pong:   b.Pong, Confirms: b.ArrivedOf != 0,
+		Advert:   route.Advert{Version: b.Moves, Parent: int(b.Hub), Path: b.Path, Missing: b.Missing},
+		Pong:     b.Pong,
+		Confirms: b.ArrivedOf != 0,
 	}
 	if b.isProbe() {
 		h.Probe = b.Ping

@@ -37,7 +37,9 @@ const (
 // observeHub records a message from the hub: when it was sent, when the hub's window closes, and how long it is.
 func (p *pacer) observeHub(now, sent, closes, window time.Duration) {
 	p.downDelays = appendRecent(p.downDelays, now-sent)
-	p.lastHeardAt, p.closes, p.window = now, closes, window
+	p.lastHeardAt = now
+	p.closes = closes
+	p.window = window
 }
 
 // observeArrival records when a message was sent, by this node's clock, and when it arrived, by the hub's.
@@ -50,6 +52,7 @@ func appendRecent(recent []time.Duration, d time.Duration) []time.Duration {
 		recent = slices.Delete(recent, 0, 1)
 	}
 	recent = append(recent, d)
+
 	if last := recent[max(0, len(recent)-recentSamples):]; spread(last)*outlierFactor < spread(recent) {
 		recent = slices.Clone(last)
 	}
@@ -88,6 +91,7 @@ func (p *pacer) ackWait(now, window time.Duration) time.Duration {
 	if !p.synchronized(now - p.window) { // the batch may have been scheduled a window ago
 		return max(window, p.window)
 	}
+
 	wait := p.untilClose(now) + p.allowance()
 	if wait < p.allowance()/2 {
 		wait += p.window

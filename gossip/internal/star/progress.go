@@ -38,32 +38,51 @@ const epochsPerStart = 1 << 20
 func newProgress(c LinkConfig, restarts int) progress {
 	empty := c.peerEmpty && restarts == 0
 	return progress{
-		self: c.self, peer: c.peer, synced: empty, known: empty, epoch: 1 + int64(restarts)*epochsPerStart,
+		self:          c.self,
+		peer:          c.peer,
+		synced:        empty,
+		known:         empty,
+		epoch:         1 + int64(restarts)*epochsPerStart,
 		lastGapResent: -1,
 	}
 }
 
 func (p *progress) startEpoch() {
 	p.epoch++
-	p.acked, p.sent, p.sentMax, p.scanned, p.lastGapResent = 0, 0, 0, 0, -1
+	p.acked = 0
+	p.sent = 0
+	p.sentMax = 0
+	p.scanned = 0
+	p.lastGapResent = -1
 	p.flight = flight{}
 }
 
 // rewind restarts sending from the last acknowledged position, with the smallest send window.
-func (p *progress) rewind() { p.sent, p.scanned, p.flight = p.acked, p.acked, flight{} }
+func (p *progress) rewind() {
+	p.sent = p.acked
+	p.scanned = p.acked
+	p.flight = flight{}
+}
 
 // forget discards what is known about a peer that has restarted.
 func (p *progress) forget() {
-	p.versions, p.synced, p.known = nil, false, false
+	p.versions = nil
+	p.synced = false
+	p.known = false
 	p.startEpoch()
 }
 
 // skipTo makes the link send only the values from a position on, until the next rewind.
-func (p *progress) skipTo(position int) { p.sent, p.scanned = position, position }
+func (p *progress) skipTo(position int) {
+	p.sent = position
+	p.scanned = position
+}
 
 // needs reports whether the item at a position of the history must be sent to the peer.
 func (p *progress) needs(position int, it *item) bool {
-	if int(it.from) == p.peer && position >= p.lostBefore || p.ownOnly && int(it.node) != p.self {
+	peerHasIt := int(it.from) == p.peer && position >= p.lostBefore
+	isWithheld := p.ownOnly && int(it.node) != p.self
+	if peerHasIt || isWithheld {
 		return false
 	}
 	return !p.versions.covers(it.valueID)
@@ -104,10 +123,12 @@ func (p *progress) next(items []item, maxBytes, maxEncoded int) Outgoing {
 		}
 		m.items = append(m.items, *it)
 	}
+	m.To = int64(p.sent)
+	p.scanned = max(p.scanned, p.sent)
+
 	slices.SortFunc(m.items, func(a, b item) int {
 		return cmp.Or(a.incarnation.compare(b.incarnation), cmp.Compare(a.seq, b.seq))
 	})
-	p.scanned, m.To = max(p.scanned, p.sent), int64(p.sent)
 	return m
 }
 
@@ -127,7 +148,8 @@ func (p *progress) unacked() bool { return p.acked < p.sent }
 // reportsGap reports whether the peer is missing the values that directly follow the last ones it acknowledged. It is
 // true only once for each gap, because the peer may have sent a second report before the retransmission arrived.
 func (p *progress) reportsGap(b *Body) bool {
-	if b.Gap == 0 || b.AckEpoch != p.epoch || int(b.Ack) != p.acked || p.lastGapResent == p.acked {
+	followsAcked := b.AckEpoch == p.epoch && int(b.Ack) == p.acked
+	if b.Gap == 0 || !followsAcked || p.lastGapResent == p.acked {
 		return false
 	}
 	p.lastGapResent = p.acked

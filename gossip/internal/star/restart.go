@@ -24,7 +24,9 @@ func (c *Coordinator) Greet(topology bool) {
 	if c.started {
 		return
 	}
-	c.started, c.newCluster = true, topology && c.Len() == 0
+	c.started = true
+
+	c.newCluster = topology && c.Len() == 0
 	if !c.newCluster {
 		c.checkNeighbours()
 	}
@@ -63,6 +65,7 @@ func (c *Coordinator) Adopt(values []set.Value) {
 			p.Values = append(p.Values, v.Text)
 		}
 	}
+
 	if count := int64(len(p.Values)); count > 0 {
 		p.IDs = appendRun(nil, idRun{
 			node: int64(c.self), incarnation: c.incarnation%IncarnationMax + 1, first: c.lastAdopted + 1, count: count,
@@ -90,18 +93,22 @@ const settleWindows = 3
 func (l *Link) peerRestarted() {
 	l.trace(actor.RecordState, actor.FactForgot, 0, 0)
 	l.progress.forget()
+
 	// If the hub was back before it was missed, it still has all its leaves, and each would send it the whole history.
 	if l.snapshot.role == peerIsHub && !l.detector.silent() {
 		l.progress.ownOnly = true
 		l.env.SetTimer(timerSendAll{}, settleWindows*l.config.Window+l.retryTimeout())
 	}
+
 	l.stopAwaiting()
-	l.pacer, l.owesAck = pacer{}, false // the new process has a different clock
+	l.pacer = pacer{} // the new process has a different clock
+	l.owesAck = false
 }
 
 func (timerSendAll) apply(l *Link) {
 	if p := &l.progress; p.ownOnly {
-		p.ownOnly, p.synced = false, false
+		p.ownOnly = false
+		p.synced = false
 		p.startEpoch()
 	}
 }

@@ -51,9 +51,11 @@ func (l *Link) pongMayStillCome() bool {
 // countTimeout reports a peer that has missed a ping, and stops retransmitting to one that has become silent.
 func (l *Link) countTimeout() {
 	wasSilent := l.detector.silent()
-	if l.detector.countTimeout(l.snapshot.timing.Samples > 0) {
+	suspect := l.detector.countTimeout(l.snapshot.timing.Samples > 0)
+	if suspect {
 		l.env.Report(peerSilent)
 	}
+
 	if l.detector.silent() && !wasSilent {
 		// Send only what is new if the peer may have any part of the history, or if there is a backlog.
 		if !l.progress.known || l.progress.flight.full() {
@@ -94,10 +96,12 @@ func (l *Link) ping() {
 	if !l.progress.synced {
 		l.next.WantsVersions = 1
 	}
+
 	if l.detector.silent() {
 		l.await(l.snapshot.timing.Round)
 	} else {
-		l.await(rtt.Backoff(l.retryTimeout(), l.detector.missedPings, max(l.snapshot.timing.Round, l.retryTimeout())))
+		timeout := l.retryTimeout()
+		l.await(rtt.Backoff(timeout, l.detector.missedPings, max(l.snapshot.timing.Round, timeout)))
 	}
 }
 
@@ -110,12 +114,14 @@ func (l *Link) awaitAck() {
 	case l.snapshot.role == peerIsHub:
 		l.await(l.pacer.ackWait(l.env.Now(), l.config.Window) + l.retryTimeout())
 	case l.snapshot.role == peerIsLeaf:
-		l.await(l.config.Retry + max(l.retryTimeout()-max(l.config.Retry-l.config.AckDelay, route.MinTimeout), 0))
+		usualRoundTrip := max(l.config.Retry-l.config.AckDelay, route.MinTimeout)
+		l.await(l.config.Retry + max(l.retryTimeout()-usualRoundTrip, 0))
 	}
 }
 
 func (l *Link) await(timeout time.Duration) {
-	l.detector.awaiting, l.detector.awaitedWith = true, l.retryTimeout()
+	l.detector.awaiting = true
+	l.detector.awaitedWith = l.retryTimeout()
 	l.env.SetJitteredTimer(timerRetry{}, timeout, retryJitter)
 }
 
@@ -126,7 +132,9 @@ func (l *Link) stopAwaiting() {
 
 // receiveAck handles the acknowledgement and the pong in a message for this incarnation.
 func (l *Link) receiveAck(b *Body) {
-	p, now := &l.progress, l.env.Now()
+	p := &l.progress
+	now := l.env.Now()
+
 	wasFull := p.flight.full()
 	advanced := p.ack(b, len(l.snapshot.items))
 	if advanced {
@@ -134,23 +142,32 @@ func (l *Link) receiveAck(b *Body) {
 		l.detector.ackedLately = true
 		l.trace(actor.RecordState, actor.FactAcked, 0, int64(p.acked))
 	}
+
 	ponged := l.detector.pinging() && l.detector.pingedAt <= b.Pong && b.Pong <= route.Stamp(now)
-	if ponged || advanced && !l.detector.pinging() {
+	if ponged || (advanced && !l.detector.pinging()) {
 		l.stopAwaiting()
 		if p.synced {
 			l.awaitAck()
 		}
 	}
+
+	if !p.synced || l.snapshot.role == peerIsNeither {
+		return
+	}
+
 	// Values are lost if a later ping has arrived without them. While more are being sent, allow for reordering.
 	overtaken := ponged && p.unacked() &&
 		(route.Stamp(l.sentAt) < b.Pong || p.flight.sentBefore(fromMicros(b.Pong)-l.retryTimeout()))
-	switch {
-	case !p.synced || l.snapshot.role == peerIsNeither:
-	case !overtaken && b.Gap != 0 && p.flight.mayBeQueued(0): // The gap's values may be on their way.
+	if !overtaken && b.Gap != 0 && p.flight.mayBeQueued(0) { // The gap's values may be in flight.
 		if !l.detector.pinging() {
 			l.ping()
 		}
-	case (overtaken || p.reportsGap(b)) && !l.config.SkipRetries:
+		return
+	}
+
+	lost := overtaken || p.reportsGap(b)
+	switch {
+	case lost && !l.config.SkipRetries:
 		l.retransmit()
 	case wasFull:
 		l.sendPending()

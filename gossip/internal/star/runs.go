@@ -26,10 +26,13 @@ func validRuns(runs []int64, values, nodes int) bool {
 	if len(runs)%runLen != 0 {
 		return false
 	}
+
 	counted := int64(0)
 	for ; len(runs) > 0; runs = runs[runLen:] {
 		r := firstRun(runs)
-		if r.node < 0 || r.node >= int64(nodes) || r.first < 1 || r.count < 1 || r.count > int64(values) {
+		validNode := 0 <= r.node && r.node < int64(nodes)
+		validCount := 1 <= r.count && r.count <= int64(values)
+		if !validNode || !validCount || r.first < 1 {
 			return false
 		}
 		counted += r.count
@@ -51,7 +54,8 @@ func idsOf(runs []int64) (ids []valueID) {
 // runsOf returns the IDs of items as a list of runs.
 func runsOf(items []item) (runs []int64) {
 	for len(items) > 0 {
-		it, n := items[0], 1
+		it := items[0]
+		n := 1
 		for n < len(items) && items[n].valueID == (valueID{it.incarnation, it.seq + int64(n)}) {
 			n++
 		}

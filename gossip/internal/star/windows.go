@@ -52,7 +52,8 @@ func (w *windows) start() bool {
 	if w.running {
 		return false
 	}
-	w.running, w.idle = true, 0
+	w.running = true
+	w.idle = 0
 	return true
 }
 
@@ -60,8 +61,10 @@ func (w *windows) start() bool {
 func (w *windows) close(now time.Duration) bool {
 	w.idle++
 	if w.dirty {
-		w.dirty, w.idle = false, 0
+		w.dirty = false
+		w.idle = 0
 	}
+
 	w.running = w.idle < maxIdleWindows
 	if w.running {
 		w.closed = now
@@ -89,19 +92,22 @@ func (w *windows) adapt(leads []time.Duration) {
 }
 
 // late reports whether a batch meant for the window that ends at closes is the first to arrive too late for that
-// window. If so, the caller must forward its values after gatherTime, together with any others that are late.
+// window. If so, the caller must set gathering, and forward its values after gatherTime, together with any others that
+// are late.
 func (w *windows) late(closes time.Duration) bool {
-	if w.gathering || !w.running || closes == 0 || closes > w.closed+w.length/4 {
-		return false
-	}
-	w.gathering = true
-	return true
+	missedLastWindow := closes != 0 && closes <= w.closed+w.length/4
+	return missedLastWindow && w.running && !w.gathering
 }
 
 // wakeWindows schedules a batch, restarting the batch timer if necessary, so that the leaves get the values that they
 // are missing.
 func (c *Coordinator) wakeWindows() {
-	if len(c.router.Children()) > 0 && c.windows.start() {
+	if len(c.router.Children()) == 0 {
+		return
+	}
+
+	wasStopped := c.windows.start()
+	if wasStopped {
 		c.closeWindow(0)
 		c.tellLeaves(flush{})
 	}
@@ -112,6 +118,7 @@ func (c *Coordinator) followHub(length time.Duration) {
 	if len(c.router.Children()) == 0 {
 		return
 	}
+
 	c.windows.start()
 	if c.windows.target != 0 && length > 0 {
 		c.windows.length = min(length, c.windows.max)
@@ -126,6 +133,7 @@ func (c *Coordinator) expireWindow() {
 		c.host.SetTimer(TimerWindow, wait)
 		return
 	}
+
 	if c.windows.target != 0 {
 		c.windows.adapt(c.leafLeads())
 	}
@@ -142,6 +150,7 @@ func (c *Coordinator) leafLeads() (known []time.Duration) {
 			known = append(known, lead)
 		}
 	}
+
 	if 2*len(known) < len(leaves) {
 		return nil
 	}
@@ -151,7 +160,9 @@ func (c *Coordinator) leafLeads() (known []time.Duration) {
 
 // closeWindow starts the next window, unless the hub has been idle for long. The timer fires slack after its end.
 func (c *Coordinator) closeWindow(slack time.Duration) {
-	if now := c.host.Now(); c.windows.close(now) {
+	now := c.host.Now()
+	continues := c.windows.close(now)
+	if continues {
 		c.windows.due = now + c.windows.length + slack
 		c.host.SetTimer(TimerWindow, c.windows.due-now)
 	}
@@ -164,14 +175,17 @@ func (c *Coordinator) forwardIfLate(b *Body) {
 	catchesUp := b.Ping != 0 && c.self != 0 && c.router.IsRoot()
 	switch {
 	case catchesUp && w.late(w.closed):
+		w.gathering = true
 		c.host.SetTimer(timerForward, max(w.gatherTime(), w.forwarded+w.length*2/3-c.host.Now()))
 	case w.late(fromMicros(b.Closes)):
+		w.gathering = true
 		c.host.SetTimer(timerForward, w.gatherTime())
 	}
 }
 
 func (c *Coordinator) forwardLateValues() {
-	c.windows.gathering, c.windows.forwarded = false, c.host.Now()
+	c.windows.gathering = false
+	c.windows.forwarded = c.host.Now()
 	c.tellLeaves(flush{})
 }
 
