@@ -29,25 +29,32 @@ const shownRanges = 30
 func viewOf(s *set.Set) string {
 	numbers := make([]int64, s.Len())
 	for i := range numbers {
-		var err error
-		if numbers[i], err = strconv.ParseInt(string(s.At(i)), 10, 64); err != nil {
+		number, err := strconv.ParseInt(string(s.At(i)), 10, 64)
+		if err != nil {
 			return s.String()
 		}
+		numbers[i] = number
 	}
 	slices.Sort(numbers)
-	view, separator := s.String(), "\nsorted: "
+
+	view := s.String()
+	separator := "\nsorted: "
 	for ranges := 0; len(numbers) > 0; ranges++ {
 		if ranges == shownRanges {
 			return view + fmt.Sprintf(", and %d more", len(numbers))
 		}
+
 		n := 1
 		for n < len(numbers) && numbers[n] == numbers[n-1]+1 {
 			n++
 		}
-		if view += fmt.Sprint(separator, numbers[0]); n > 1 {
+		view += fmt.Sprint(separator, numbers[0])
+		if n > 1 {
 			view += fmt.Sprint("..", numbers[n-1])
 		}
-		numbers, separator = numbers[n:], ", "
+
+		numbers = numbers[n:]
+		separator = ", "
 	}
 	return view
 }

@@ -72,8 +72,8 @@ const (
 	widenAfter        = 400 * time.Millisecond
 )
 
-// handOver is the part of the store that hands the set to other nodes during an orderly stop, and accepts their sets. It
-// is the same for all strategies. It ignores the topology, because a node's only neighbour may be down, and contacts
+// handOver is the part of the store that hands the set to other nodes during an orderly stop, and accepts their sets.
+// It is the same for all strategies. It ignores the topology, because a node's only neighbour may be down, and contacts
 // the next nodes in the node list. They spread the values that they were missing as if clients had added them.
 type handOver struct {
 	c     *actor.Context[message]
@@ -98,7 +98,8 @@ type recipient struct {
 }
 
 func (r *recipient) noteReply(transient bool) {
-	r.replied, r.transient = true, r.transient || transient
+	r.replied = true
+	r.transient = r.transient || transient
 }
 
 // isReceiving reports whether the peer can be expected to confirm the set.
@@ -110,7 +111,8 @@ func (h *handOver) receive(m message) bool {
 	case handOverSummary:
 		if key, ok := h.keyOf(m.From); ok {
 			h.recipients[key].noteReply(m.Body.Transient)
-			h.links.Send(key, relay.ReceivedSummary{Log: h.log, Keys: h.store.sketchKeys()[:h.log.Len()], Summary: m.Body.Summary})
+			keys := h.store.sketchKeys()[:h.log.Len()]
+			h.links.Send(key, relay.ReceivedSummary{Log: h.log, Keys: keys, Summary: m.Body.Summary})
 		}
 	case handOverAck:
 		if key, ok := h.keyOf(m.From); ok {
@@ -121,9 +123,11 @@ func (h *handOver) receive(m message) bool {
 		h.links.Retry()
 	case handOverQuery:
 		keys := h.store.sketchKeys()
-		h.accept(m.From, nil, relay.HandOverSummaryType, handOverSummaryBody{keys.Summarize(m.Body, len(keys)), h.isTransient()})
+		reply := handOverSummaryBody{Summary: keys.Summarize(m.Body, len(keys)), Transient: h.isTransient()}
+		h.accept(m.From, nil, relay.HandOverSummaryType, reply)
 	case handOverValues:
-		h.accept(m.From, m.Body.Values, relay.HandOverAckType, handOverAckBody{m.Body.ID, h.isTransient()})
+		reply := handOverAckBody{Acked: m.Body.ID, Transient: h.isTransient()}
+		h.accept(m.From, m.Body.Values, relay.HandOverAckType, reply)
 	default:
 		return false
 	}
@@ -138,7 +142,9 @@ func (h *handOver) accept(peer string, values []wire.Raw, replyType string, repl
 	if _, listed := h.node.Place(peer); !listed {
 		return
 	}
-	h.outdated = true // If this node is stopping too, it must pass on what the peer relies on it for.
+
+	// The peer relies on this node's copy, so if this node is stopping too, it must hand over its current set.
+	h.outdated = true
 	h.store.ensureStarted()
 	h.store.replica.adopt(values, func(err error) {
 		if err == nil {
@@ -165,15 +171,19 @@ func (h *handOver) poll() handover.Status {
 			Resync:   func(key, _ int) { h.links.Send(key, relay.Offer{Log: h.log}) },
 		})
 	}
+
 	// A peer's gossip does not extend the log, or the hand-over would never end under load.
 	if h.outdated {
-		h.outdated, h.log = false, h.store.replica.values().Log
+		h.outdated = false
+		h.log = h.store.replica.values().Log
 		for key := range h.recipients {
 			h.links.Send(key, relay.Offer{Log: h.log})
 		}
 	}
-	others, now := len(h.node.IDs())-1, h.c.Elapsed()
-	copies, transient, receiving := 0, 0, false
+
+	now := h.c.Elapsed()
+	var copies, transient int
+	receiving := false
 	for _, r := range h.recipients {
 		switch {
 		case r.transient:
@@ -183,13 +193,18 @@ func (h *handOver) poll() handover.Status {
 		}
 		receiving = receiving || r.isReceiving()
 	}
+
 	switch {
 	case h.log.Len() == 0:
 		return handover.Status{}
 	case copies > 0:
-		return handover.Status{Busy: copies < min(initialRecipients, len(h.recipients)-transient) && now-h.remainingAt < handover.Grace}
+		wanted := min(initialRecipients, len(h.recipients)-transient)
+		return handover.Status{Busy: copies < wanted && now-h.remainingAt < handover.Grace}
 	}
+
+	// No peer has confirmed the log, so further peers may be needed.
 	h.remainingAt = now
+	others := len(h.node.IDs()) - 1
 	limit := others
 	if receiving {
 		limit = min(limit, maxSlowRecipients)
@@ -197,14 +212,17 @@ func (h *handOver) poll() handover.Status {
 	if transient == len(h.recipients) || now-h.widenedAt >= widenAfter {
 		h.widen(limit)
 	}
+
 	// If other nodes are stopping, those that stay silent have probably exited.
-	futile := transient == others || transient > 0 && !receiving && now-h.widenedAt >= handover.JointStopTimeout
+	restHaveExited := transient > 0 && !receiving && now-h.widenedAt >= handover.JointStopTimeout
+	futile := transient == others || restHaveExited
 	return handover.Status{Remains: fmt.Sprintf("the whole set (size %d)", h.log.Len()), Futile: futile}
 }
 
 // widen doubles the number of recipients, up to a limit.
 func (h *handOver) widen(limit int) {
-	for wanted := min(max(2*len(h.recipients), initialRecipients), limit); len(h.recipients) < wanted; {
+	wanted := min(max(2*len(h.recipients), initialRecipients), limit)
+	for len(h.recipients) < wanted {
 		h.widenedAt = h.c.Elapsed()
 		h.recipients = append(h.recipients, recipient{})
 		h.links.Send(len(h.recipients)-1, relay.Offer{Log: h.log})
@@ -213,8 +231,12 @@ func (h *handOver) widen(limit int) {
 
 func (h *handOver) openLink(key int) (string, link.Constructor[relay.Command, int]) {
 	self, _ := h.node.Place(h.node.ID())
-	ids, logLen, limit := h.node.IDs(), h.log.Len(), peers.PayloadMax(h.node)
-	return ids[(self+1+key)%len(ids)], func(env link.Env[relay.Command, int], start link.Start) link.Machine[relay.Command] {
+	ids := h.node.IDs()
+	peer := ids[(self+1+key)%len(ids)]
+
+	logLen := h.log.Len()
+	limit := peers.PayloadMax(h.node)
+	return peer, func(env link.Env[relay.Command, int], start link.Start) link.Machine[relay.Command] {
 		return relay.NewHandOver(env, logLen, limit, start.Incarnation())
 	}
 }

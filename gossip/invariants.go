@@ -19,17 +19,20 @@ func (l relayLink) Invariant(peer link.Peer) func() error {
 	if l.Connection() == nil {
 		return func() error { return nil }
 	}
-	return l.Connection().Invariant(peer.ID, func() *link.Link {
+
+	peerConnection := func() *link.Link {
 		if other, ok := peer.Machine().(relayLink); ok {
 			return other.Connection()
 		}
 		return nil
-	}, func(value []byte) error {
+	}
+	peerHas := func(value []byte) error {
 		if other, ok := peer.Owner().(*store); ok {
 			return checkHas(other.replica.values(), peer.ID, value)
 		}
 		return nil
-	})
+	}
+	return l.Connection().Invariant(peer.ID, peerConnection, peerHas)
 }
 
 // pacedLink adds the invariant to the machine of a link of the strategy paced.
@@ -43,6 +46,7 @@ func (l pacedLink) Invariant(peer link.Peer) func() error {
 		if values == nil {
 			return nil
 		}
+
 		other, _ := peer.Owner().(*store)
 		if other == nil {
 			return nil
@@ -51,6 +55,7 @@ func (l pacedLink) Invariant(peer link.Peer) func() error {
 		if !isPaced || s.coordinator.Incarnation() != incarnation {
 			return nil
 		}
+
 		for value := range values {
 			if err := checkHas(s.values(), peer.ID, value); err != nil {
 				return err
@@ -60,10 +65,11 @@ func (l pacedLink) Invariant(peer link.Peer) func() error {
 	}
 }
 
-// checkHas returns an error if the set of a peer lacks a value that the peer is said to have acknowledged.
+// checkHas returns an error if the set of a peer is missing a value that the link counts as acknowledged.
 func checkHas(values *set.Set, peer string, value []byte) error {
 	if v, err := set.ValueOf(value); err == nil && !values.Knows(v) {
-		return fmt.Errorf("the link counts the value %s as acknowledged, but %s does not have it", jsontext.Abbreviate(value, 60), peer)
+		return fmt.Errorf("the link counts the value %s as acknowledged, but %s does not have it",
+			jsontext.Abbreviate(value, 60), peer)
 	}
 	return nil
 }

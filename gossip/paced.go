@@ -50,9 +50,14 @@ func routePaced(n *node.Node, _ Config, to actor.Ref[message]) {
 }
 
 func newPacedStar(owner *store) strategy {
-	c, n, config := owner.c, owner.node, owner.config
+	c := owner.c
+	n := owner.node
+	config := owner.config
+
 	s := &pacedStar{
-		c: c, node: n, store: owner,
+		c:      c,
+		node:   n,
+		store:  owner,
 		ticker: ticks.New[message](c, "ticker", tick{}),
 		timers: make(map[star.Timer]actor.Timer),
 	}
@@ -61,11 +66,19 @@ func newPacedStar(owner *store) strategy {
 		OnReport: func(peer int, r star.Report) { s.coordinator.Report(peer, r) },
 		Resync:   func(peer, _ int) { s.coordinator.Resync(peer) },
 	})
+
+	starConfig := star.Config{
+		Window:        config.Interval,
+		LatencyTarget: config.LatencyTarget,
+		AckDelay:      config.AckDelay,
+		Retry:         config.Retry,
+		BatchBytes:    config.BatchBytes,
+		SkipRetries:   config.Bug == SkipRetries,
+	}
+	layout := route.Layout{Nodes: len(n.IDs()), Width: owner.topology.width}
 	self, _ := n.Place(n.ID())
-	s.coordinator = star.NewCoordinator(s, star.Config{
-		Window: config.Interval, LatencyTarget: config.LatencyTarget, AckDelay: config.AckDelay, Retry: config.Retry,
-		BatchBytes: config.BatchBytes, SkipRetries: config.Bug == SkipRetries,
-	}, route.Layout{Nodes: len(n.IDs()), Width: owner.topology.width}, self, 1+c.Rand().Int64N(star.IncarnationMax))
+	incarnation := 1 + c.Rand().Int64N(star.IncarnationMax)
+	s.coordinator = star.NewCoordinator(s, starConfig, layout, self, incarnation)
 	s.coordinator.LogTo(nodestate.Decisions(n))
 	return s
 }
@@ -156,7 +169,8 @@ func (s *pacedStar) view() string {
 func (s *pacedStar) openLink(peer int) (string, link.Constructor[star.Command, star.Report]) {
 	config := s.coordinator.LinkConfig(peer)
 	config.MessageBytes = peers.PayloadMax(s.node)
-	return s.node.IDs()[peer], func(env link.Env[star.Command, star.Report], start link.Start) link.Machine[star.Command] {
+	id := s.node.IDs()[peer]
+	return id, func(env link.Env[star.Command, star.Report], start link.Start) link.Machine[star.Command] {
 		return pacedLink{star.NewLink(env, config, start.Restarts)}
 	}
 }

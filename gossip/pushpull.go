@@ -73,7 +73,8 @@ func (p *pushPull) receive(m message) {
 		p.ticker.Done()
 		p.requestTick()
 	default:
-		if grown := p.exchanger.receive(m); grown {
+		grown := p.exchanger.receive(m)
+		if grown {
 			p.spread()
 		}
 	}

@@ -81,6 +81,7 @@ func (e *exchanger) receive(m message) (grown bool) {
 	if _, listed := e.store.node.Place(received.From); !listed {
 		return false
 	}
+
 	// The link acknowledges the values, so it gets the message only when they are durable.
 	return e.store.set.learn(received.Body.Values, set.Origin{}, func(err error) {
 		if err == nil {
@@ -102,16 +103,23 @@ func (e *exchanger) instruct(peer string, received *pushPullBody) {
 
 // link returns the link to a peer, and spawns it on first use.
 func (e *exchanger) link(peer string) actor.Ref[pushPullCommand] {
-	if e.links[peer].IsZero() {
-		n, typ, window, config := e.store.node, e.typ, e.store.batchBytes(), e.store.config
-		create := func(c *actor.Context[pushPullCommand]) actor.Actor[pushPullCommand] {
-			l := &pushPullLink{node: n.For(c), typ: typ, peer: peer, window: window, config: &config}
-			l.incarnation = 1 + c.Rand().Int64N(1<<48)
-			l.reset()
-			return l
-		}
-		e.links[peer] = actor.Spawn(e.store.c, "link/"+peer, create, config.mailboxOptions()...)
+	if !e.links[peer].IsZero() {
+		return e.links[peer]
 	}
+
+	// The constructor runs in the link's actor, so it must not read the store.
+	n := e.store.node
+	typ := e.typ
+	window := e.store.batchBytes()
+	config := e.store.config
+	create := func(c *actor.Context[pushPullCommand]) actor.Actor[pushPullCommand] {
+		l := &pushPullLink{node: n.For(c), typ: typ, peer: peer, window: window, config: &config}
+		l.incarnation = 1 + c.Rand().Int64N(1<<48)
+		l.reset()
+		return l
+	}
+
+	e.links[peer] = actor.Spawn(e.store.c, "link/"+peer, create, config.mailboxOptions()...)
 	return e.links[peer]
 }
 
@@ -177,8 +185,11 @@ func (l *pushPullLink) isUpToDate(log set.Log) bool { return l.confirmed && l.ac
 // reset forgets what the peer has, because a restart may have lost any of it.
 func (l *pushPullLink) reset() {
 	l.attempt++
-	l.acked, l.sent, l.confirmed = 0, 0, false
-	l.fromPeer, l.ack = make(map[string]bool), pushPullAck{}
+	l.acked = 0
+	l.sent = 0
+	l.confirmed = false
+	l.fromPeer = make(map[string]bool)
+	l.ack = pushPullAck{}
 }
 
 // handle processes a peer's message, whose values are in the log already, and replies to a request.
@@ -188,12 +199,15 @@ func (l *pushPullLink) handle(b *pushPullBody, log set.Log) {
 		l.reset()
 	}
 	l.peerIncarnation = b.Sender
+
 	l.handleValues(b)
 	l.handleAck(b, log)
+
 	if b.Pull {
 		l.send(log, false)
 	} else {
-		l.retryAt, l.unanswered = 0, 0
+		l.retryAt = 0
+		l.unanswered = 0
 	}
 }
 
@@ -202,6 +216,7 @@ func (l *pushPullLink) handleValues(b *pushPullBody) {
 	for _, v := range b.Values {
 		l.fromPeer[string(v)] = true
 	}
+
 	// A message to an earlier incarnation omits values that this one may have lost, so it does not count.
 	toEarlier := b.Receiver != 0 && b.Receiver != l.incarnation
 	contiguous := b.First <= l.ack.Count
@@ -221,10 +236,12 @@ func (l *pushPullLink) handleAck(b *pushPullBody, log set.Log) {
 	if ack.Count < 0 || ack.Count > log.Len() {
 		return // No correct peer sends this.
 	}
+
 	l.confirmed = true
 	if ack.Gap { // A timeout alone retransmits no values, so a slow link carries each only once.
 		l.attempt++
-		l.acked, l.sent = ack.Count, ack.Count
+		l.acked = ack.Count
+		l.sent = ack.Count
 		return
 	}
 	l.acked = max(l.acked, ack.Count)
@@ -234,9 +251,16 @@ func (l *pushPullLink) handleAck(b *pushPullBody, log set.Log) {
 // send sends the acknowledgement, and as many new values as the window allows.
 func (l *pushPullLink) send(log set.Log, pull bool) {
 	b := pushPullBody{
-		Pull: pull, Sender: l.incarnation, Receiver: l.peerIncarnation, Attempt: l.attempt, First: l.sent, Ack: l.ack,
+		Pull:     pull,
+		Sender:   l.incarnation,
+		Receiver: l.peerIncarnation,
+		Attempt:  l.attempt,
+		First:    l.sent,
+		Ack:      l.ack,
 	}
-	for end := batchEnd(log, l.acked, l.window); l.sent < end; l.sent++ {
+
+	end := batchEnd(log, l.acked, l.window)
+	for ; l.sent < end; l.sent++ {
 		if v := log.At(l.sent); !l.fromPeer[string(v)] {
 			b.Values = append(b.Values, v)
 		}
@@ -245,11 +269,13 @@ func (l *pushPullLink) send(log set.Log, pull bool) {
 	if b.End == log.Len() { // All values from the peer are in the log, so each has been skipped.
 		l.fromPeer = make(map[string]bool)
 	}
+
 	l.node.Send(l.peer, l.typ, b)
 }
 
 func (l *pushPullLink) View() string {
-	return fmt.Sprintf("sent %d values, of which %s has acknowledged %d; received %d", l.sent, l.peer, l.acked, l.ack.Count)
+	return fmt.Sprintf("sent %d values, of which %s has acknowledged %d; received %d",
+		l.sent, l.peer, l.acked, l.ack.Count)
 }
 
 // traceChanges records the progress of the link since an earlier copy of it, as docs/log-formats.md defines the facts.
@@ -259,6 +285,7 @@ func (l *pushPullLink) traceChanges(c *actor.Context[pushPullCommand], before pu
 			c.Trace(kind, actor.Fact{About: about, Peer: l.peer, First: int64(first), Last: int64(last)})
 		}
 	}
+
 	restarted := before.peerIncarnation != 0 && before.peerIncarnation != l.peerIncarnation
 	if restarted {
 		before.reset()
@@ -266,7 +293,9 @@ func (l *pushPullLink) traceChanges(c *actor.Context[pushPullCommand], before pu
 	traceIf(restarted, actor.RecordState, actor.FactForgot, 0, 0)
 	traceIf(l.ack.Count > before.ack.Count, actor.RecordState, actor.FactHas, 0, l.ack.Count)
 	traceIf(l.acked > before.acked, actor.RecordState, actor.FactAcked, 0, l.acked)
-	traceIf(l.attempt > before.attempt && l.acked < before.sent, actor.RecordRetry, actor.FactSent, l.acked+1, before.sent)
+
+	rewound := l.attempt > before.attempt && l.acked < before.sent
+	traceIf(rewound, actor.RecordRetry, actor.FactSent, l.acked+1, before.sent)
 	sent := max(before.sent, l.acked)
 	traceIf(l.sent > sent, actor.RecordState, actor.FactSent, sent+1, l.sent)
 }

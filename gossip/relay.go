@@ -86,7 +86,13 @@ type relayer struct {
 
 func newRelayer(s *store) strategy {
 	r := &relayer{
-		store: s, c: s.c, node: s.node, config: &s.config, set: s.set, rules: s.config.rules(), byID: make(map[string]*peer),
+		store:     s,
+		c:         s.c,
+		node:      s.node,
+		config:    &s.config,
+		set:       s.set,
+		rules:     s.config.rules(),
+		byID:      make(map[string]*peer),
 		ticker:    ticks.New[message](s.c, "ticker", tick{}),
 		hubTicker: ticks.New[message](s.c, "ticker/hubs", hubTick{}),
 	}
@@ -94,6 +100,7 @@ func newRelayer(s *store) strategy {
 		Node: s.node, Options: s.config.mailboxOptions(), Open: r.openLink, Resync: r.resyncLink,
 		OnReport: r.handleReport,
 	})
+
 	r.connect(s.neighbours())
 	return r
 }
@@ -106,6 +113,7 @@ func (r *relayer) handshake(topology bool) {
 		return
 	}
 	r.started = true
+
 	if r.store.topology.kind == "given" && !topology {
 		r.connect(r.node.IDs()) // a restarted node may never get its topology, so any node may be a neighbour
 	}
@@ -118,9 +126,11 @@ func (r *relayer) handshake(topology bool) {
 }
 
 func (r *relayer) announce() {
-	if r.greeting || r.contacted && r.set.Len() > 0 {
+	hasExchangedValues := r.contacted && r.set.Len() > 0
+	if r.greeting || hasExchangedValues {
 		return
 	}
+
 	r.greeting = true
 	for _, p := range r.peers {
 		r.tell(p, relay.Handshake{Log: r.set.Log})
@@ -191,6 +201,7 @@ func (r *relayer) tickerOf(p *peer) *ticks.Ticker {
 // endInterval passes a tick to the active links of a ticker. The ticker pauses when there are none.
 func (r *relayer) endInterval(ticker *ticks.Ticker) {
 	ticker.Done()
+
 	var command relay.Command = relay.BatchDue{Log: r.set.Log}
 	for _, p := range r.peers {
 		if p.pendingTicks == 0 || p.role.Interval == 0 || r.tickerOf(p) != ticker {

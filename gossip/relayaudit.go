@@ -40,12 +40,15 @@ func (r *relayer) scheduleAudit() {
 
 func (r *relayer) startAudit(upTo int) {
 	r.auditPending = false
+
 	busy := r.set.Len() > upTo
 	anySilent := slices.ContainsFunc(r.peers, func(p *peer) bool { return p.silent })
 	if !busy || anySilent || r.c.Elapsed()-r.auditedAt >= auditEvery {
-		r.auditUpTo, r.auditedAt = upTo, r.c.Elapsed()
+		r.auditUpTo = upTo
+		r.auditedAt = r.c.Elapsed()
 		r.audit()
 	}
+
 	if busy {
 		r.scheduleAudit()
 	}
@@ -55,7 +58,9 @@ func (r *relayer) startAudit(upTo int) {
 func (r *relayer) audit() {
 	ids := r.node.IDs()
 	self, _ := r.node.Place(r.node.ID())
-	for i, replying := 1, 0; i < len(ids) && replying < 2 && r.auditUpTo > 0; i++ {
+
+	replying := 0
+	for i := 1; i < len(ids) && replying < 2 && r.auditUpTo > 0; i++ {
 		p := r.byID[ids[(self+i)%len(ids)]]
 		if p.auditUpTo < r.auditUpTo {
 			p.auditUpTo = r.auditUpTo
@@ -71,6 +76,7 @@ func (r *relayer) audit() {
 func (r *relayer) handleReport(index int, report relay.Report) {
 	p := r.peers[index]
 	p.silent = report == relay.PeerSilent
+
 	switch {
 	case report == relay.PeerOutdated:
 		r.node.Log().Warn("a peer runs an earlier version, which does not return values that this node may have lost; "+

@@ -28,11 +28,13 @@ type peer struct {
 
 func (r *relayer) applyTopology(m topologyRequest) {
 	r.handshake(true)
+
 	neighbours, err := givenTo(r.node.ID(), m.Body.Topology)
 	if err != nil {
 		m.Fail(node.Errorf(maelstrom.MalformedRequest, "topology: %v", err))
 		return
 	}
+
 	r.connect(slices.DeleteFunc(neighbours, func(id string) bool {
 		_, listed := r.node.Place(id)
 		return !listed
@@ -49,6 +51,7 @@ func (r *relayer) connect(neighbours []string) {
 	if len(neighbours) == 1 {
 		r.interval = r.config.LeafInterval
 	}
+
 	ids := neighbours
 	if r.rules.SendsToAll {
 		ids = r.node.IDs()
@@ -58,6 +61,7 @@ func (r *relayer) connect(neighbours []string) {
 			r.addPeer(id)
 		}
 	}
+
 	for _, p := range r.peers {
 		p.role = r.role(p.id, neighbours)
 		if r.greeting || r.links.Has(int(p.index)) {
@@ -74,7 +78,8 @@ func (r *relayer) role(id string, neighbours []string) relay.Role {
 	self, _ := r.node.Place(r.node.ID())
 	other, _ := r.node.Place(id)
 	role := relay.Role{
-		Neighbour: slices.Contains(neighbours, id), Interval: r.interval,
+		Neighbour:   slices.Contains(neighbours, id),
+		Interval:    r.interval,
 		BetweenHubs: r.store.topology.betweenHubs(self, other),
 	}
 	if role.BetweenHubs && r.config.HubInterval > 0 && role.Interval > 0 {
@@ -85,16 +90,26 @@ func (r *relayer) role(id string, neighbours []string) relay.Role {
 
 func (r *relayer) addPeer(id string) *peer {
 	p := &peer{id: id, index: int32(len(r.peers))}
-	r.peers, r.byID[id] = append(r.peers, p), p
+	r.peers = append(r.peers, p)
+	r.byID[id] = p
 	return p
 }
 
 func (r *relayer) openLink(index int) (string, link.Constructor[relay.Command, relay.Report]) {
-	p, limit := r.peers[index], peers.PayloadMax(r.node)
+	p := r.peers[index]
 	config := relay.Config{
-		Rules: r.rules, Index: p.index, Role: p.role, Durable: r.store.storage.hasJournal(), Restored: r.set.restored,
-		Ack: relay.Ack(r.config.Ack), AckDelay: r.config.AckDelay, Retry: r.config.Retry, RetryMax: r.config.RetryMax,
-		BatchBytes: r.store.batchBytes(), MessageBytes: limit, Bug: r.config.Bug,
+		Rules:        r.rules,
+		Index:        p.index,
+		Role:         p.role,
+		Durable:      r.store.storage.hasJournal(),
+		Restored:     r.set.restored,
+		MessageBytes: peers.PayloadMax(r.node),
+		Ack:          relay.Ack(r.config.Ack),
+		AckDelay:     r.config.AckDelay,
+		Retry:        r.config.Retry,
+		RetryMax:     r.config.RetryMax,
+		BatchBytes:   r.store.batchBytes(),
+		Bug:          r.config.Bug,
 	}
 	return p.id, func(env relay.Env, start link.Start) link.Machine[relay.Command] {
 		return relayLink{relay.NewLink(env, &config, start.Incarnation(), start.Restarts > 0)}

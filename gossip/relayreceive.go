@@ -28,11 +28,13 @@ func (r *relayer) receiveFrame(from string, frame link.Frame) {
 	if p == nil {
 		return
 	}
+
 	r.receiveValues(p, frame.Items, relay.Returned(&frame), func(err error) {
 		if err != nil {
 			frame.Items = nil
 		}
 		r.tell(p, relay.ReceivedFrame{Log: r.set.Log, Frame: frame})
+
 		restarted := p.detector.Frame(&frame, r.rules)
 		r.noteContact(p, restarted)
 	})
@@ -43,6 +45,7 @@ func (r *relayer) receiveBatch(from string, b relay.Body) {
 	if p == nil {
 		return
 	}
+
 	r.receiveValues(p, b.Values, b.Returned != 0, func(err error) {
 		m := relay.ReceivedBatch{
 			Log: r.set.Log, ID: b.ID, Acked: b.Acked, SenderID: b.SenderID(), Empty: len(b.Values) == 0,
@@ -51,6 +54,7 @@ func (r *relayer) receiveBatch(from string, b relay.Body) {
 			m.ID = 0
 		}
 		r.tell(p, m)
+
 		restarted := p.detector.Batch(&b)
 		r.noteContact(p, restarted)
 	})
@@ -61,7 +65,8 @@ const catchUpTime = 3 * time.Second
 
 // summarize replies to a peer's query.
 func (r *relayer) summarize(p *peer, q relay.Query) {
-	keys, restored := r.store.sketchKeys(), r.set.restored
+	keys := r.store.sketchKeys()
+	restored := r.set.restored
 	if r.contacted && r.c.Elapsed()-r.contactedAt > catchUpTime {
 		restored = len(keys)
 	}
@@ -71,7 +76,8 @@ func (r *relayer) summarize(p *peer, q relay.Query) {
 // noteContact records that a peer has sent a message. If the peer has restarted, its link compares the sets.
 func (r *relayer) noteContact(p *peer, restarted bool) {
 	if !r.contacted {
-		r.contacted, r.contactedAt = true, r.c.Elapsed()
+		r.contacted = true
+		r.contactedAt = r.c.Elapsed()
 	}
 	if restarted {
 		p.restarts++
@@ -87,7 +93,9 @@ func (r *relayer) receiveValues(p *peer, values []wire.Raw, returned bool, saved
 	if returned && r.rules.Direct() {
 		origin = fromClient
 	}
-	if r.set.learn(values, origin, saved) {
+
+	grown := r.set.learn(values, origin, saved)
+	if grown {
 		r.offerAll(origin)
 		r.scheduleAudit()
 	}

@@ -14,7 +14,8 @@ type replica interface {
 	recall(r record)
 	// add adds a client's new value, and calls done when it may be acknowledged: with --data, once it is durable.
 	add(v set.Value, done func(error))
-	// adopt adds the values of a stopping peer as if they came from clients, and calls done when the whole set is durable.
+	// adopt adds the values of a stopping peer as if they came from clients, and calls done when the whole set is
+	// durable.
 	adopt(values []wire.Raw, done func(error))
 	view() string
 }
@@ -34,11 +35,17 @@ var fromClient = set.Origin{Link: set.FromClient}
 // nodes may see the values earlier, because the node that received them from a client has them on its own disk.
 func (s *journaledSet) learn(values []wire.Raw, origin set.Origin, saved func(error)) (grown bool) {
 	for _, text := range values {
-		if v, err := set.ValueOf(text); err == nil && s.Learn(v, origin) {
+		v, err := set.ValueOf(text)
+		if err != nil {
+			continue
+		}
+		isNew := s.Learn(v, origin)
+		if isNew {
 			traceLearned(s.store.c, s.Last())
 			grown = true
 		}
 	}
+
 	s.store.storage.save(saved)
 	return grown
 }
@@ -58,7 +65,12 @@ func (s *journaledSet) recall(r record) {
 func (s *journaledSet) add(v set.Value, done func(error)) {
 	s.store.storage.saveFromClient(record{Values: []wire.Raw{v.Text}}, func(err error) {
 		done(err)
-		if err == nil && s.Learn(v, fromClient) {
+		if err != nil {
+			return
+		}
+
+		isNew := s.Learn(v, fromClient)
+		if isNew {
 			traceLearned(s.store.c, s.Last())
 			s.store.strategy.spread()
 		}
@@ -66,7 +78,8 @@ func (s *journaledSet) add(v set.Value, done func(error)) {
 }
 
 func (s *journaledSet) adopt(values []wire.Raw, done func(error)) {
-	if s.learn(values, fromClient, done) {
+	grown := s.learn(values, fromClient, done)
+	if grown {
 		s.store.strategy.spread()
 	}
 }
@@ -87,7 +100,8 @@ func (s *journaledSet) records(first int) (records [][]byte) {
 // value forms a batch of its own.
 func batchEnd(log set.Log, first, bytes int) int {
 	for end := first; end < log.Len(); end++ {
-		if bytes -= len(log.At(end)) + len(","); bytes < 0 {
+		bytes -= len(log.At(end)) + len(",")
+		if bytes < 0 {
 			return max(end, first+1)
 		}
 	}

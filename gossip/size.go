@@ -32,6 +32,7 @@ func (c Config) withSizeDefaults(nodes int) Config {
 	if !batches || nodes <= maxStarNodes || c.Topology != "" {
 		return c
 	}
+
 	c.Topology = fmt.Sprintf("clusters:%d", clusterWidth(nodes))
 	if c.Dissemination == Paced {
 		return c

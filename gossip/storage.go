@@ -33,7 +33,13 @@ func (timerRetrySave) isMessage() {}
 // newStorage returns the storage of a log that holds exactly the values in the journal.
 func newStorage(c *actor.Context[message], j *journal.Journal[message], log storedLog) *storage {
 	j.SnapshotBy(func() [][]byte { return log.records(0) })
-	return &storage{c: c, journal: j, writer: durable.NewWriter[message](j, timerRetrySave{}), log: log, written: log.logLen()}
+	return &storage{
+		c:       c,
+		journal: j,
+		writer:  durable.NewWriter[message](j, timerRetrySave{}),
+		log:     log,
+		written: log.logLen(),
+	}
 }
 
 // saveFromClient writes a value that is not in the log yet. Unless done gets an error, it must add the value.

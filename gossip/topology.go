@@ -56,11 +56,13 @@ func (t topology) row() topologyRow {
 func parseTopology(spec string) (t topology, err error) {
 	kind, width, hasWidth := strings.Cut(spec, ":")
 	t.kind = kind
+
 	switch name := t.row().name; {
 	case name == "":
 		return t, setting.Errorf("{topology} %s: unknown topology%s", spec, suggest.Among(spec, topologyNames()))
 	case strings.HasSuffix(name, ":k"):
-		if t.width, err = strconv.Atoi(width); err != nil || t.width < 1 {
+		t.width, err = strconv.Atoi(width)
+		if err != nil || t.width < 1 {
 			return t, setting.Errorf("{topology} %s: write %s with a whole number k of at least 1", spec, name)
 		}
 	case hasWidth:
@@ -71,7 +73,8 @@ func parseTopology(spec string) (t topology, err error) {
 
 // neighbours returns the neighbours of node i among n nodes, in ascending order.
 func (t topology) neighbours(i, n int) []int {
-	near := slices.DeleteFunc(t.row().links(i, n, min(t.width, n)), func(j int) bool { return j < 0 || j >= n || j == i })
+	near := t.row().links(i, n, min(t.width, n))
+	near = slices.DeleteFunc(near, func(j int) bool { return j < 0 || j >= n || j == i })
 	slices.Sort(near)
 	return slices.Compact(near)
 }
@@ -118,6 +121,7 @@ func givenTo(id string, topology wire.Raw) ([]string, error) {
 	if err != nil || !found {
 		return nil, err
 	}
+
 	var own struct {
 		Peers []string `json:"peers"`
 	}

@@ -62,7 +62,8 @@ type Node struct {
 // from 1 to [IncarnationMax].
 func New(config Config, self, nodes int, incarnation int64) *Node {
 	n := &Node{links: make([]*star.Link, nodes), timers: make(map[Timer]bool)}
-	n.coordinator = star.NewCoordinator(coordinatorHost{n}, star.Config(config), route.Layout{Nodes: nodes}, self, incarnation)
+	layout := route.Layout{Nodes: nodes}
+	n.coordinator = star.NewCoordinator(coordinatorHost{n}, star.Config(config), layout, self, incarnation)
 	return n
 }
 
@@ -122,6 +123,7 @@ func (n *Node) Expire(now time.Duration, t Timer) {
 func (n *Node) step(now time.Duration, input func()) {
 	n.now = now
 	input()
+
 	for i := 0; i < len(n.internal); i++ {
 		n.internal[i]()
 	}

@@ -95,6 +95,7 @@ func (s *Set) Learn(v Value, from Origin) bool {
 	if known {
 		return false
 	}
+
 	if len(s.encoded) > 0 {
 		s.encoded = append(s.encoded, ',')
 	}
@@ -103,6 +104,7 @@ func (s *Set) Learn(v Value, from Origin) bool {
 		text = wire.Compact(text)
 	}
 	s.encoded = append(s.encoded, text...) // copied, so that the input line can be freed
+
 	s.locations = append(s.locations, newLocation(len(s.encoded), from))
 	s.index[slot] = tag | uint32(s.Len())
 	return true
@@ -125,6 +127,7 @@ func (s *Set) find(canonical []byte) (slot int, tag uint32, known bool) {
 	positions := uint32(len(s.index) - 1) // mask of the bits that hold a position
 	hash := maphash.Bytes(hashSeed, canonical)
 	tag = uint32(hash>>32) &^ positions
+
 	for slot = int(uint32(hash) & positions); s.index[slot] != 0; slot = (slot + 1) & int(positions) {
 		if s.index[slot]&^positions != tag {
 			continue
@@ -157,8 +160,11 @@ func (s *Set) Reply(field string) Reply { return Reply{field, s.encoded} }
 
 // AppendFields appends "field":[...].
 func (r Reply) AppendFields(dst []byte) []byte {
-	dst = append(append(append(dst, '"'), r.field...), `":[`...)
-	return append(append(dst, r.encoded...), ']')
+	dst = append(dst, '"')
+	dst = append(dst, r.field...)
+	dst = append(dst, `":[`...)
+	dst = append(dst, r.encoded...)
+	return append(dst, ']')
 }
 
 // List implements [wire.Lister].
@@ -173,6 +179,7 @@ func (s *Set) String() string {
 	if n == 0 {
 		return "no values"
 	}
+
 	var latest [][]byte
 	for i := max(0, n-viewed); i < n; i++ {
 		latest = append(latest, s.At(i))
