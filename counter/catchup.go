@@ -46,6 +46,7 @@ func (r *replica) coveredBy(text string) (covered []version) {
 	if err != nil {
 		return nil
 	}
+
 	keys := toggleShards(table, r.shards, r.roster.IDs())
 	differs, decoded := table.Decode()
 	for i, key := range keys {
@@ -59,25 +60,32 @@ func (r *replica) coveredBy(text string) (covered []version) {
 // selectShards returns the shards for the next message. If it leaves out any that the neighbour may be missing, it
 // makes the header claim less, and request an immediate reply.
 func (l *crdtLink) selectShards(s snapshot, h *stateHeader, withSketch bool) []entry {
-	shards, cells := l.missingShards(s, l.acked), l.config.sketchCells()
+	shards := l.missingShards(s, l.acked)
+
 	withholds := l.transfer == transferWithheld
 	if withholds || withSketch {
-		table := sketch.New(cells)
+		table := sketch.New(l.config.sketchCells())
 		toggleShards(table, s.shards, l.config.ids)
 		h.Sketch = table.String()
 	}
 	if withholds {
 		shards = slices.DeleteFunc(shards, func(e entry) bool { return e.changed <= l.config.restored })
-		h.UpTo, h.Hello, h.Bare = 0, true, true
+		h.UpTo = 0
+		h.Hello = true
+		h.Bare = true
 	}
+
 	space := l.config.messageBytes - len(h.Sketch)
 	next := transferWhole
 	if l.fitting(shards, space) < len(shards) {
 		slices.SortFunc(shards, func(a, b entry) int { return cmp.Compare(a.changed, b.changed) })
 		shards = shards[:l.fitting(shards, space)]
-		h.UpTo, h.Hello, h.Bare = min(h.UpTo, shards[len(shards)-1].changed), true, true
+		h.UpTo = min(h.UpTo, shards[len(shards)-1].changed)
+		h.Hello = true
+		h.Bare = true
 		next = transferPartial
 	}
+
 	if !withholds {
 		l.transfer = next
 	}

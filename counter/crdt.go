@@ -69,6 +69,7 @@ func startCRDT(n *node.Node, config Config) error {
 				"keep every node in the list, even one that is lost", n.ID(), name)
 		}
 	}
+
 	to := spawn(n, config, s, newCRDTCounter)
 	node.Route[stateMessage](n, stateType, to)
 	node.Route[savedMessage](n, savedType, to)
@@ -79,7 +80,11 @@ func newCRDTCounter(
 	c *actor.Context[crdtMessage], n *node.Node, config Config, s *saved[crdtMessage],
 ) actor.Actor[crdtMessage] {
 	r := &crdtCounter{
-		c: c, config: config, node: n, saved: s, timers: make(map[route.Timer]actor.Timer),
+		c:         c,
+		config:    config,
+		node:      n,
+		saved:     s,
+		timers:    make(map[route.Timer]actor.Timer),
 		departure: departure{ledger: handover.NewLedger(n.ID(), n.IDs())},
 	}
 	r.links = link.NewSet[crdtMessage](c, timerRetryLinks{}, link.Spec[linkCommand, peerSilent]{
@@ -87,6 +92,7 @@ func newCRDTCounter(
 		OnReport: func(peer int, _ peerSilent) { r.replica.silent(peer) },
 		Resync:   func(peer, _ int) { r.replica.resync(peer) },
 	})
+
 	self, _ := n.Place(n.ID())
 	own := owner{self, c.Rand().Uint64()}
 	s.own(own.name(n.IDs()))
@@ -94,8 +100,10 @@ func newCRDTCounter(
 	if r.replica.router != nil {
 		r.replica.router.LogTo(nodestate.Decisions(n))
 	}
+
 	r.replica.restore(s.others)
 	r.savedUpTo = r.replica.lastChange
+
 	if len(n.IDs()) > 1 {
 		actor.SpawnTicker[crdtMessage](c, "ticker", config.Interval, tick{}, c.Self())
 	}
@@ -115,6 +123,7 @@ func (r *crdtCounter) View() string {
 
 func (m add) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
 	r.startHandshake(c)
+
 	sum := new(big.Int).Set(r.replica.total())
 	r.saved.inFlight.addTo(sum)
 	if !admit(r.config, m, sum) {
@@ -124,6 +133,7 @@ func (m add) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
 		m.Reply(node.None{})
 		return
 	}
+
 	r.saved.add(c, shard{}.withDelta(m.Body.Delta), func(err error) {
 		if err != nil {
 			m.Fail(err)
@@ -154,6 +164,7 @@ func (m stateMessage) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage])
 		r.node.Log().Warn("ignoring an invalid message from a neighbour", zap.String("src", m.From), zap.Error(err))
 		return
 	}
+
 	if changed {
 		r.saveCopies()
 		traceSum(c, r.replica.total)
@@ -184,6 +195,7 @@ func (r *crdtCounter) writeCopies() {
 		return
 	}
 	r.savedUpTo = r.replica.lastChange
+
 	if states := r.replica.copiesSince(since); len(states) > 0 {
 		r.copyWrites++
 		r.saved.saveCopies(r.c, states, func() {
@@ -211,8 +223,10 @@ func (r *crdtCounter) startHandshake(c *actor.Context[crdtMessage]) {
 		return
 	}
 	r.handshakeStarted = true
+
 	r.replica.startHandshake()
-	if r.holdingReads = !r.replica.caughtUp(); r.holdingReads {
+	r.holdingReads = !r.replica.caughtUp()
+	if r.holdingReads {
 		c.After(r.config.Patience, timerHandshake{})
 	}
 }
@@ -222,7 +236,8 @@ func (r *crdtCounter) releaseReads() {
 	for _, m := range r.heldReads {
 		replySum(m, r.replica.total())
 	}
-	r.holdingReads, r.heldReads = false, nil
+	r.holdingReads = false
+	r.heldReads = nil
 	r.alarm.Stop()
 }
 
@@ -238,8 +253,12 @@ func (r *crdtCounter) setTimer(t route.Timer, after time.Duration) {
 
 func (r *crdtCounter) openLink(peer int) (string, link.Constructor[linkCommand, peerSilent]) {
 	config := linkConfig{
-		ids: r.node.IDs(), incarnation: r.replica.incarnation, interval: r.config.Interval, bug: r.config.Bug,
-		restored: r.replica.restored, messageBytes: peers.PayloadMax(r.node),
+		ids:          r.node.IDs(),
+		incarnation:  r.replica.incarnation,
+		interval:     r.config.Interval,
+		bug:          r.config.Bug,
+		restored:     r.replica.restored,
+		messageBytes: peers.PayloadMax(r.node),
 	}
 	return config.ids[peer], func(env link.Env[linkCommand, peerSilent], _ link.Start) link.Machine[linkCommand] {
 		return newCRDTLink(env, config)

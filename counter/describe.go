@@ -34,10 +34,14 @@ func (t replicaTimer) Describe(d *describe.Description) {
 func (b *stateBody) Describe(d *describe.Description) {
 	var names []string
 	var states []wire.Raw
-	jsontext.EachField(b.State, func(name string, state []byte) { names, states = append(names, name), append(states, state) })
+	jsontext.EachField(b.State, func(name string, state []byte) {
+		names = append(names, name)
+		states = append(states, state)
+	})
+
 	d.Each("state", len(names), func(i int) {
 		var s shard
-		if s.UnmarshalJSON(states[i]) == nil {
+		if err := s.UnmarshalJSON(states[i]); err == nil {
 			states[i] = s.number()
 		}
 		d.Add("shard {shard} = {value}", names[i], states[i])

@@ -37,22 +37,32 @@ type departure struct {
 
 func (m handOver) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage]) {
 	r.releaseReads()
-	d, writing := &r.departure, !r.saved.inFlight.empty()
+	d := &r.departure
 	d.polled = true
+
+	writing := !r.saved.inFlight.empty()
 	if len(r.replica.shards) == 0 {
 		m.Reply(handover.Status{Busy: writing})
 		return
 	}
+
 	if !d.ledger.Begun() || !d.own.equal(r.saved.durable) {
 		r.replica.lastChange++
-		r.replica.stopChange, d.own = r.replica.lastChange, r.saved.durable
+		r.replica.stopChange = r.replica.lastChange
+		d.own = r.saved.durable
 		d.ledger.Require(r.replica.stopChange, c.Elapsed())
 	}
+
 	for peer, id := range r.node.IDs() {
-		if id != r.node.ID() && d.ledger.Request(id, c.Elapsed()) {
+		if id == r.node.ID() {
+			continue
+		}
+		isDue := d.ledger.Request(id, c.Elapsed())
+		if isDue {
 			r.sendToLink(peer, deliver{r.replica.snapshot(peer)})
 		}
 	}
+
 	status := d.ledger.Status("its state of the counter", c.Elapsed())
 	status.Busy = status.Busy || writing
 	m.Reply(status)
@@ -63,17 +73,26 @@ func (r *crdtCounter) confirmHandOver(peer string, h stateHeader) {
 	if !r.isPeer(peer) {
 		return
 	}
+
 	ledger := r.departure.ledger
 	ledger.Observe(peer, h.From)
 	if h.Stop == 0 {
 		return
 	}
 	ledger.MarkStopping(peer)
-	if !h.addressedTo(r.replica.incarnation) || h.UpTo < h.Stop || r.saved.writer.Err() != nil {
+
+	hasAllChanges := h.addressedTo(r.replica.incarnation) && h.UpTo >= h.Stop
+	if !hasAllChanges || r.saved.writer.Err() != nil {
 		return
 	}
+
 	r.writeCopies()
-	reply := savedBody{From: r.replica.incarnation, To: h.From, UpTo: h.Stop, Transient: r.saved.journal == nil && r.departure.polled}
+	reply := savedBody{
+		From:      r.replica.incarnation,
+		To:        h.From,
+		UpTo:      h.Stop,
+		Transient: r.saved.journal == nil && r.departure.polled,
+	}
 	r.saved.writer.Sync(ledger.Serve(peer, func() { r.node.Send(peer, savedType, reply) }))
 }
 
@@ -100,9 +119,12 @@ func (m handOver) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) 
 		tick{}.applyToStore(s, c)
 	}
 	s.write(c)
+
 	drains := c.Elapsed() < s.drainEnds && len(s.waiting)+len(s.inWrite)+len(s.others.pendingReads) > 0
 	status := handover.Status{Busy: drains || len(s.held) > 0 || !s.saved.inFlight.empty(), Futile: s.foreign}
-	if s.config.Write == Behind && (!s.pending.empty() || !s.loaded && !s.saved.durable.empty()) {
+
+	mayBeUnstored := !s.pending.empty() || (!s.loaded && !s.saved.durable.empty())
+	if s.config.Write == Behind && mayBeUnstored {
 		status.Remains = "that its latest adds are in seq-kv"
 	}
 	m.Reply(status)

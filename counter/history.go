@@ -65,6 +65,7 @@ func (a markLoaded) applyToStore(s *storeCounter, c *actor.Context[storeMessage]
 		s.finishLoad(c, ownLoaded{Err: a.Err})
 		return
 	}
+
 	var earlier []string
 	if i := slices.Index(s.saved.marks, a.Value); i >= 0 {
 		earlier = slices.Delete(slices.Clone(s.saved.marks), i, i+1)
@@ -72,14 +73,17 @@ func (a markLoaded) applyToStore(s *storeCounter, c *actor.Context[storeMessage]
 	own := strconv.FormatUint(c.Rand().Uint64(), 36)
 	marks := append(earlier, a.Value, own)
 	s.history = history{stored: a.Value, own: own, marks: marks[max(0, len(marks)-marksMax):]}
+
 	s.readOwn(c)
 }
 
 // checkHistory reports whether the journal can be used with the stored shard. If not, the node stops serving.
 func (s *storeCounter) checkHistory(stored shard) bool {
-	if s.history.stored == "" || slices.Contains(s.saved.marks, s.history.stored) || stored.covers(s.inherited) {
+	sameHistory := s.history.stored == "" || slices.Contains(s.saved.marks, s.history.stored)
+	if sameHistory || stored.covers(s.inherited) {
 		return true
 	}
+
 	s.foreign = true
 	s.node.Log().Error(foreignText, zap.Stringer("journal", s.inherited), zap.Stringer("stored", stored))
 	s.rejectHeld(node.Errorf(maelstrom.TemporarilyUnavailable, foreignText))
@@ -93,11 +97,13 @@ func (s *storeCounter) saveMarks(c *actor.Context[storeMessage]) error {
 	if s.saved.journal == nil || h.saving {
 		return nil
 	}
+
 	var failure error
 	h.saving = true
 	s.saved.writer.Append(c, encodeRecord(h.marks), func(_ journal.Position, err error) {
 		if err != nil {
-			h.saving, failure = false, err
+			h.saving = false
+			failure = err
 			return
 		}
 		s.saved.marks = h.marks

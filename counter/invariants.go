@@ -21,9 +21,11 @@ func (r *crdtCounter) declareInvariant() {
 	ids := r.node.IDs()
 	actor.Invariant(r.c, "no copy of a shard is ahead of its owner", func() error {
 		since := checked
-		if checked = r.replica.lastChange; checked == since {
+		checked = r.replica.lastChange
+		if checked == since {
 			return nil
 		}
+
 		for i := range r.replica.shards {
 			e := &r.replica.shards[i]
 			if e.changed <= since || e.owner == r.replica.own {
@@ -35,7 +37,8 @@ func (r *crdtCounter) declareInvariant() {
 				continue
 			}
 			if original := other.replica.shardOf(e.owner); !original.covers(e.shard) {
-				return fmt.Errorf("this node's copy of the shard of %s is %s, but %[1]s has only %[3]s", ids[e.node], e.appendJSON(nil), original.appendJSON(nil))
+				return fmt.Errorf("this node's copy of the shard of %s is %s, but %[1]s has only %[3]s",
+					ids[e.node], e.appendJSON(nil), original.appendJSON(nil))
 			}
 		}
 		return nil
@@ -47,16 +50,20 @@ func (l *crdtLink) Invariant(peer link.Peer) func() error {
 	var checked int64
 	return func() error {
 		since := min(checked, l.acked) // A new incarnation of the peer starts from 0.
-		if checked = l.acked; checked == since {
+		checked = l.acked
+		if checked == since {
 			return nil
 		}
+
 		if l.peerIncarnation == 0 {
-			return fmt.Errorf("the link counts the changes up to %d as acknowledged, but has never heard from %s", l.acked, peer.ID)
+			return fmt.Errorf("the link counts the changes up to %d as acknowledged, but has never heard from %s",
+				l.acked, peer.ID)
 		}
 		other, _ := peer.Owner().(*crdtCounter)
 		if other == nil || other.replica.incarnation != l.peerIncarnation {
 			return nil
 		}
+
 		for i := range l.state.shards {
 			e := &l.state.shards[i]
 			if e.changed <= since || e.changed > l.acked {

@@ -84,7 +84,8 @@ func newPeerShards(counter *storeCounter) *peerShards {
 			p.peers = append(p.peers, id)
 		}
 	}
-	p.shards, p.skipUntil = make([]shard, len(p.peers)), make([]time.Duration, len(p.peers))
+	p.shards = make([]shard, len(p.peers))
+	p.skipUntil = make([]time.Duration, len(p.peers))
 	return p
 }
 
@@ -99,8 +100,11 @@ func (p *peerShards) sum() *big.Int {
 // read replies from the cache if the cache is fresh enough, and otherwise after the next round.
 func (p *peerShards) read(c *actor.Context[storeMessage], m read) {
 	now := c.Elapsed()
+	maxAge := p.counter.config.MaxAge
+	isFresh := p.fetched && maxAge > 0 && now-p.freshAsOf <= maxAge
+
 	switch {
-	case len(p.peers) == 0 || p.fetched && p.counter.config.MaxAge > 0 && now-p.freshAsOf <= p.counter.config.MaxAge:
+	case len(p.peers) == 0 || isFresh:
 		p.reply(m)
 	case len(p.pendingReads) >= p.counter.config.WaitingMax:
 		m.Fail(actor.ErrFull)
@@ -118,9 +122,15 @@ func (p *peerShards) startRound(c *actor.Context[storeMessage]) {
 	if p.active {
 		return
 	}
-	p.active, p.startedAt, p.err, p.outstanding = true, c.Elapsed(), nil, len(p.peers)
-	p.absent, p.fallingBack = nil, false
+
 	p.round++
+	p.active = true
+	p.startedAt = c.Elapsed()
+	p.outstanding = len(p.peers)
+	p.absent = nil
+	p.fallingBack = false
+	p.err = nil
+
 	if p.counter.config.Read == FromOwners {
 		p.askOwners(c)
 	} else {
@@ -131,15 +141,19 @@ func (p *peerShards) startRound(c *actor.Context[storeMessage]) {
 // readAfterWrite reads from the store once a recent write has made it serve current values.
 func (p *peerShards) readAfterWrite(c *actor.Context[storeMessage]) {
 	counter := p.counter
-	switch {
-	case counter.config.MaxAge > 0 && counter.wroteWithin(c.Elapsed(), counter.config.MaxAge):
+	if counter.config.MaxAge > 0 && counter.wroteWithin(c.Elapsed(), counter.config.MaxAge) {
 		p.startedAt = min(p.startedAt, counter.writeStartedAt)
-		if p.awaitsWrite = counter.writing; !p.awaitsWrite {
+		p.awaitsWrite = counter.writing
+		if !p.awaitsWrite {
 			p.readStore(c)
 		}
-	case counter.write(c):
+		return
+	}
+
+	started := counter.write(c)
+	if started {
 		p.awaitsWrite = true
-	default:
+	} else {
 		p.freshen(c)
 	}
 }
@@ -206,7 +220,8 @@ func (p *peerShards) advance(c *actor.Context[storeMessage]) {
 	switch {
 	case p.outstanding > 0:
 	case len(p.absent) > 0 && !p.fallingBack:
-		p.fallingBack, p.outstanding = true, len(p.absent)
+		p.fallingBack = true
+		p.outstanding = len(p.absent)
 		p.readAfterWrite(c)
 	default:
 		p.endRound(c)
@@ -215,7 +230,10 @@ func (p *peerShards) advance(c *actor.Context[storeMessage]) {
 
 // fetch requests one peer's shard for the current round.
 func (p *peerShards) fetch(c *actor.Context[storeMessage], index int) {
-	round, config, peer := p.round, p.counter.config, p.peers[index]
+	round := p.round
+	peer := p.peers[index]
+	config := p.counter.config
+
 	if config.Read == FromOwners && !p.fallingBack {
 		call := node.Call{Dest: peer, Type: shardType, Within: config.Patience,
 			Retry: node.Retry{First: config.Retry, Factor: 2, Jitter: 0.2}}
@@ -224,6 +242,7 @@ func (p *peerShards) fetch(c *actor.Context[storeMessage], index int) {
 		})
 		return
 	}
+
 	node.Read(c, p.counter.kv, shardKey(peer), p.counter.kvOptions(), func(a actor.Answer[shard]) storeMessage {
 		if node.HasCode(a.Err, maelstrom.KeyDoesNotExist) {
 			a = actor.Answer[shard]{} // the peer has not stored any adds yet
@@ -242,7 +261,9 @@ func (timerRetryFetch) applyToStore(s *storeCounter, c *actor.Context[storeMessa
 	for _, index := range p.rejected[:n] {
 		p.fetch(c, index)
 	}
-	if p.rejected = p.rejected[n:]; len(p.rejected) > 0 {
+
+	p.rejected = p.rejected[n:]
+	if len(p.rejected) > 0 {
 		c.After(fetchRetryDelay, timerRetryFetch{})
 	}
 }
@@ -252,15 +273,19 @@ const skipFactor = 3
 
 // recordShard stores a fetched shard. It replaces the cached one, because it was requested later.
 func (p *peerShards) recordShard(c *actor.Context[storeMessage], m shardFetched) {
-	switch {
-	case errors.Is(m.Err, actor.ErrFull): // the request has not left this node, so it shows nothing about the peer
-		if p.rejected = append(p.rejected, m.index); len(p.rejected) == 1 {
+	if errors.Is(m.Err, actor.ErrFull) { // the request has not left this node, so it shows nothing about the peer
+		p.rejected = append(p.rejected, m.index)
+		if len(p.rejected) == 1 {
 			c.After(fetchRetryDelay, timerRetryFetch{})
 		}
 		return
+	}
+
+	switch {
 	case m.Err == nil:
 		changed := c.Traced() && !p.shards[m.index].equal(m.Value)
-		if p.shards[m.index] = m.Value; changed {
+		p.shards[m.index] = m.Value
+		if changed {
 			traceSum(c, p.counter.visibleSum)
 		}
 		if !p.fallingBack {
@@ -275,6 +300,7 @@ func (p *peerShards) recordShard(c *actor.Context[storeMessage], m shardFetched)
 	default:
 		p.err = m.Err
 	}
+
 	p.outstanding--
 	p.advance(c)
 }
@@ -283,8 +309,10 @@ func (p *peerShards) recordShard(c *actor.Context[storeMessage], m shardFetched)
 func (p *peerShards) endRound(c *actor.Context[storeMessage]) {
 	p.active = false
 	if p.err == nil {
-		p.freshAsOf, p.fetched = p.startedAt, true
+		p.freshAsOf = p.startedAt
+		p.fetched = true
 	}
+
 	served := 0
 	for served < len(p.pendingReads) && p.pendingReads[served].arrived <= p.startedAt+p.counter.config.MaxAge {
 		if m := p.pendingReads[served].read; p.err != nil {
@@ -295,6 +323,7 @@ func (p *peerShards) endRound(c *actor.Context[storeMessage]) {
 		served++
 	}
 	p.pendingReads = append(p.pendingReads[:0], p.pendingReads[served:]...)
+
 	if len(p.pendingReads) > 0 {
 		p.startRound(c)
 	}

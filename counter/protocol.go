@@ -54,11 +54,21 @@ type stateHeader struct {
 
 func (b *stateBody) header() stateHeader {
 	return stateHeader{
-		From: b.From, To: b.To, UpTo: b.UpTo, Ack: b.Ack, WantsAck: b.WantsAck, Hello: b.Hello,
-		Ping: b.Ping, Bare: b.Bare, Sketch: b.Sketch, Stop: b.Stop,
+		From:     b.From,
+		To:       b.To,
+		UpTo:     b.UpTo,
+		Ack:      b.Ack,
+		WantsAck: b.WantsAck,
+		Hello:    b.Hello,
+		Sketch:   b.Sketch,
+		Stop:     b.Stop,
+		Ping:     b.Ping,
+		Bare:     b.Bare,
 		Header: route.Header{
 			Advert: route.Advert{Version: b.Version, Parent: b.Parent, Path: b.Path, Missing: b.Missing},
-			Probe:  b.Probe, Pong: b.Pong, Advice: time.Duration(b.Advice) * time.Millisecond,
+			Probe:  b.Probe,
+			Pong:   b.Pong,
+			Advice: time.Duration(b.Advice) * time.Millisecond,
 		},
 	}
 }
@@ -91,6 +101,7 @@ func (o outgoing) AppendFields(dst []byte) []byte {
 	dst = jsontext.Object(dst).Int("parent", int64(o.Parent)).Int("move", o.Version).Ints("path", o.Path).
 		Ints("missing", o.Missing).Int("probe", o.Probe).Int("ping", o.Ping).Int("pong", o.Pong).
 		Int("timeout", o.Advice.Milliseconds()).Text("sketch", o.Sketch).Int("stop", o.Stop)
+
 	if o.Bare {
 		dst = append(jsontext.Object(dst).Name("bare"), "true"...)
 	}
@@ -100,6 +111,7 @@ func (o outgoing) AppendFields(dst []byte) []byte {
 	if o.Hello {
 		dst = append(jsontext.Object(dst).Name("hello"), "true"...)
 	}
+
 	if len(o.shards) == 0 {
 		return dst
 	}
@@ -108,7 +120,9 @@ func (o outgoing) AppendFields(dst []byte) []byte {
 		if i > 0 {
 			dst = append(dst, ',')
 		}
-		dst = e.appendJSON(append(jsontext.AppendString(dst, e.name(o.ids)), ':'))
+		dst = jsontext.AppendString(dst, e.name(o.ids))
+		dst = append(dst, ':')
+		dst = e.appendJSON(dst)
 	}
 	return append(dst, '}')
 }

@@ -36,7 +36,7 @@ type replica struct {
 	usualNeighbours []int                // node indices of the neighbours when there are no faults, in ascending order
 	awaited         map[int]bool         // peers that have not sent this incarnation their state yet
 	histories       map[int]*linkHistory `eddy:"-"` // by peer
-	stopChange      int64                // the change that a peer must confirm before this node exits; 0 before the stop
+	stopChange      int64                // the change that a peer must confirm before the exit; 0 before the stop
 
 	router       *route.Router // chooses the neighbours in a star; nil in a mesh
 	incarnations map[int]int64 // by peer, the incarnation that sent the last message
@@ -68,20 +68,32 @@ type entry struct {
 
 func newReplica(host replicaHost, nodes roster, config Config, own owner, incarnation int64) *replica {
 	r := &replica{
-		host: host, roster: nodes, incarnation: incarnation, own: own, joinAdds: config.Bug == JoinAdds,
-		positions: make(map[owner]int), awaited: make(map[int]bool), incarnations: make(map[int]int64),
-		histories: make(map[int]*linkHistory),
+		host:         host,
+		roster:       nodes,
+		incarnation:  incarnation,
+		own:          own,
+		joinAdds:     config.Bug == JoinAdds,
+		positions:    make(map[owner]int),
+		awaited:      make(map[int]bool),
+		incarnations: make(map[int]int64),
+		histories:    make(map[int]*linkHistory),
 	}
+
 	if config.Topology != Mesh {
 		r.router = route.New(routerHost{r}, route.Config{
-			Layout: route.Layout{Nodes: len(nodes.IDs())}, Self: own.node, Window: min(config.Interval, maxRouterWindow),
+			Layout:         route.Layout{Nodes: len(nodes.IDs())},
+			Self:           own.node,
+			Window:         min(config.Interval, maxRouterWindow),
 			InitialTimeout: initialTimeout,
 		})
 		r.flushed = r.router.Advert()
 	}
+
 	for peer := range nodes.IDs() {
-		if peer != own.node && (config.Topology == Mesh || peer == hub || own.node == hub) {
-			r.usualNeighbours, r.awaited[peer] = append(r.usualNeighbours, peer), true
+		adjacent := config.Topology == Mesh || peer == hub || own.node == hub
+		if adjacent && peer != own.node {
+			r.usualNeighbours = append(r.usualNeighbours, peer)
+			r.awaited[peer] = true
 		}
 	}
 	return r
@@ -135,15 +147,17 @@ func (r *replica) receive(from string, m *stateBody) (changed bool, err error) {
 	if !known || neighbour == r.own.node {
 		return false, nil
 	}
+
 	if m.From <= 0 {
 		return false, fmt.Errorf("invalid \"from\" field %d: expected a positive incarnation number", m.From)
 	}
-	before := r.lastChange
 	command := received{header: m.header()}
 	if nodes := len(r.roster.IDs()); !command.header.Valid(neighbour, nodes) {
 		return false, fmt.Errorf("invalid \"parent\", \"path\" or \"missing\" field: expected node indices below %d, "+
 			"and a path that ends with the sender", nodes)
 	}
+
+	before := r.lastChange
 	for p := jsontext.In(m.State); p.Next(); {
 		o, known := parseOwner(jsontext.Unescape(p.Name), r.roster)
 		if !known {
@@ -153,19 +167,23 @@ func (r *replica) receive(from string, m *stateBody) (changed bool, err error) {
 		if err := state.UnmarshalJSON(p.Value); err != nil {
 			return false, err
 		}
-		if i, covers := r.merge(o, state); covers {
+		i, covers := r.merge(o, state)
+		if covers {
 			command.covered = append(command.covered, version{i, r.shards[i].changed})
 		}
 	}
 	command.covered = append(command.covered, r.coveredBy(m.Sketch)...)
 	changed = r.lastChange > before
+
 	r.observe(neighbour, &command.header, changed)
-	r.lastChange++ // use a change number that no earlier message has carried; see received.state
-	if command.state = r.position(neighbour); m.Hello {
-		command.state = r.snapshot(neighbour)
-	}
 	if command.header.addressedTo(r.incarnation) && !m.Bare {
 		delete(r.awaited, neighbour)
+	}
+
+	r.lastChange++ // use a change number that no earlier message has carried; see received.state
+	command.state = r.position(neighbour)
+	if m.Hello {
+		command.state = r.snapshot(neighbour)
 	}
 	command.number = r.historyOf(neighbour).add(command)
 	r.host.sendToLink(neighbour, command)
@@ -178,20 +196,26 @@ func (r *replica) merge(o owner, state shard) (position int, covers bool) {
 	position, known := r.positions[o]
 	if !known {
 		position = len(r.shards)
-		r.positions[o], r.shards = position, append(r.shards, entry{owner: o})
+		r.positions[o] = position
+		r.shards = append(r.shards, entry{owner: o})
 	}
+
 	e := &r.shards[position]
 	covers = state.covers(e.shard)
 	if e.covers(state) {
 		return position, covers
 	}
+
 	if r.joinAdds {
 		e.shard = e.plus(state)
 	} else {
 		e.shard = e.join(state)
 	}
+
 	r.lastChange++
-	e.changed, r.cachedCopy, r.sum = r.lastChange, nil, nil
+	e.changed = r.lastChange
+	r.cachedCopy = nil
+	r.sum = nil
 	return position, covers
 }
 
@@ -199,11 +223,15 @@ func (r *replica) merge(o owner, state shard) (position int, covers bool) {
 func (r *replica) position(peer int) snapshot {
 	s := snapshot{lastChange: r.lastChange, stopChange: r.stopChange, neighbour: r.isNeighbour(peer)}
 	if h := r.histories[peer]; h != nil {
-		s.greets, s.checks, s.recent = h.greets, h.checks, h.recent
+		s.greets = h.greets
+		s.checks = h.checks
+		s.recent = h.recent
 	}
 	if r.router != nil {
-		s.advert, s.timing = r.router.AdvertFor(peer), r.router.Timing(peer)
-		s.signals, s.to = r.router.Signals(peer), r.incarnations[peer]
+		s.advert = r.router.AdvertFor(peer)
+		s.timing = r.router.Timing(peer)
+		s.signals = r.router.Signals(peer)
+		s.to = r.incarnations[peer]
 	}
 	return s
 }

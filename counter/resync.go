@@ -28,7 +28,9 @@ type linkHistory struct {
 // add records the command for a message, and returns its number.
 func (h *linkHistory) add(latest received) int {
 	h.messages++
-	latest.number, latest.state.recent = h.messages, nil
+	latest.number = h.messages
+	latest.state.recent = nil
+
 	recent := []received{latest}
 	for _, old := range slices.Backward(h.recent) {
 		if old.header.From == latest.header.From && kindsOf(old)&^kindsOf(recent...) != 0 {
@@ -36,6 +38,7 @@ func (h *linkHistory) add(latest received) int {
 		}
 	}
 	slices.Reverse(recent)
+
 	h.recent = recent
 	return h.messages
 }

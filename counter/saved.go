@@ -39,10 +39,14 @@ func (timerRetrySave) applyToCRDT(r *crdtCounter, c *actor.Context[crdtMessage])
 // openSaved opens the journal of a node's service.
 func openSaved[M any](n *node.Node, config Config) (*saved[M], error) {
 	o := config.Journal
-	o.Holds, o.OldestFormat, o.Format = config.journalLabel(), 1, 2
+	o.Holds = config.journalLabel()
+	o.OldestFormat = 1
+	o.Format = 2
+
 	s := &saved[M]{others: make(map[string]shard)}
 	var err error
 	s.journal, err = journal.Load[M](n, o, s.replay)
+
 	retry, _ := any(timerRetrySave{}).(M) // Only CRDT writes in the background.
 	s.writer = durable.NewWriter(s.journal, retry)
 	s.journal.SnapshotBy(s.snapshot)
@@ -56,6 +60,7 @@ func (s *saved[M]) replay(_ journal.Position, text []byte) error {
 		}
 		return nil
 	}
+
 	if bytes.HasPrefix(text, []byte("[")) {
 		var record []map[string]shard
 		if err := json.Unmarshal(text, &record); err != nil || len(record) != 1 {
@@ -64,6 +69,7 @@ func (s *saved[M]) replay(_ journal.Position, text []byte) error {
 		s.join(record[0])
 		return nil
 	}
+
 	var record map[string]shard
 	if err := json.Unmarshal(text, &record); err != nil || len(record) != 1 {
 		return fmt.Errorf("invalid record %.80s: expected an object with exactly one shard", text)
@@ -100,7 +106,8 @@ func encodeRecord(record any) []byte {
 
 // own selects the shard that takes this node's adds. It must be called once, before anything is saved.
 func (s *saved[M]) own(name string) {
-	s.name, s.durable = name, s.others[name]
+	s.name = name
+	s.durable = s.others[name]
 	delete(s.others, name)
 }
 
@@ -123,6 +130,7 @@ func (s *saved[M]) add(c *actor.Context[M], added shard, done func(error)) {
 		done(nil)
 		return
 	}
+
 	s.inFlight = s.inFlight.plus(added)
 	s.writer.Append(c, encodeRecord(map[string]shard{s.name: added}), func(_ journal.Position, err error) {
 		s.inFlight = s.inFlight.minus(added)

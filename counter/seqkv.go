@@ -101,8 +101,10 @@ func shardKey(node string) string { return "eddy-counter-" + node }
 const storeTimeout = 4 * time.Second
 
 func (s *storeCounter) kvOptions() node.KVOptions {
-	return node.KVOptions{Within: storeTimeout, Retry: node.Retry{First: s.config.Retry, Factor: 2,
-		Max: 2 * s.config.Retry, Jitter: 0.2}}
+	return node.KVOptions{
+		Within: storeTimeout,
+		Retry:  node.Retry{First: s.config.Retry, Factor: 2, Max: 2 * s.config.Retry, Jitter: 0.2},
+	}
 }
 
 func (s *storeCounter) Receive(c *actor.Context[storeMessage], m storeMessage) {
@@ -111,7 +113,9 @@ func (s *storeCounter) Receive(c *actor.Context[storeMessage], m storeMessage) {
 		s.hold(c, request)
 		return
 	}
+
 	m.applyToStore(s, c)
+
 	if len(s.held)+len(s.waiting)+len(s.inWrite)+len(s.others.pendingReads) == 0 {
 		s.alarm.Stop()
 	} else if deadline.IsDue(c, &s.alarm) {
@@ -157,8 +161,9 @@ func (s *storeCounter) readOwn(c *actor.Context[storeMessage]) {
 // applyToStore adopts the stored shard, at the start or after a compare-and-set has found an unexpected value.
 func (a ownLoaded) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) {
 	if node.HasCode(a.Err, maelstrom.KeyDoesNotExist) {
-		a.Value, a.Err = shard{}, nil
+		a = ownLoaded{}
 	}
+
 	switch {
 	case !s.loaded:
 		s.finishLoad(c, a)
@@ -173,7 +178,8 @@ func (a ownLoaded) applyToStore(s *storeCounter, c *actor.Context[storeMessage])
 				return
 			}
 			s.writing = false
-			s.waiting, s.inWrite = append(s.inWrite, s.waiting...), nil
+			s.waiting = append(s.inWrite, s.waiting...)
+			s.inWrite = nil
 			s.write(c)
 		})
 	}
@@ -193,6 +199,7 @@ func (s *storeCounter) adopt(c *actor.Context[storeMessage], value shard, done f
 		})
 		return
 	}
+
 	s.stored = value
 	if s.saved.journal != nil {
 		s.pending = s.saved.durable.minus(value)
@@ -208,16 +215,21 @@ func (s *storeCounter) finishLoad(c *actor.Context[storeMessage], a ownLoaded) {
 			"cannot read this node's shard from seq-kv: %v", a.Err))
 		return
 	}
-	if !s.checkHistory(a.Value) {
+	usable := s.checkHistory(a.Value)
+	if !usable {
 		return
 	}
+
 	s.adopt(c, a.Value, func(err error) {
 		if err != nil {
 			s.rejectHeld(err)
 			return
 		}
+
 		held := s.held
-		s.held, s.loading, s.loaded = nil, false, true
+		s.held = nil
+		s.loading = false
+		s.loaded = true
 		for _, m := range held {
 			m.applyToStore(s, c)
 		}
@@ -227,7 +239,8 @@ func (s *storeCounter) finishLoad(c *actor.Context[storeMessage], a ownLoaded) {
 // rejectHeld fails the requests that were waiting for the shard to be loaded.
 func (s *storeCounter) rejectHeld(err error) {
 	held := s.held
-	s.held, s.loading = nil, false
+	s.held = nil
+	s.loading = false
 	for _, m := range held {
 		m.Refuse(err)
 	}
@@ -237,29 +250,42 @@ func (m add) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) {
 	if !admit(s.config, m, s.total(s.pending.plus(s.saved.inFlight))) {
 		return
 	}
+
 	switch {
 	case m.Body.Delta == 0:
 		m.Reply(node.None{})
-		return
 	case s.config.Write == Behind:
-		if err := s.saveMarks(c); err != nil {
+		s.addBehind(c, m)
+	default:
+		s.addThrough(c, m)
+	}
+}
+
+// addBehind acknowledges an add once it is saved on this node. A later tick writes it to seq-kv.
+func (s *storeCounter) addBehind(c *actor.Context[storeMessage], m add) {
+	if err := s.saveMarks(c); err != nil {
+		m.Fail(err)
+		return
+	}
+
+	s.saved.add(c, shard{}.withDelta(m.Body.Delta), func(err error) {
+		if err != nil {
 			m.Fail(err)
 			return
 		}
-		s.saved.add(c, shard{}.withDelta(m.Body.Delta), func(err error) {
-			if err != nil {
-				m.Fail(err)
-				return
-			}
-			s.pending = s.pending.withDelta(m.Body.Delta)
-			traceSum(c, s.visibleSum)
-			m.Reply(node.None{})
-		})
-		return
-	case len(s.waiting)+len(s.inWrite) >= s.config.WaitingMax:
+		s.pending = s.pending.withDelta(m.Body.Delta)
+		traceSum(c, s.visibleSum)
+		m.Reply(node.None{})
+	})
+}
+
+// addThrough queues an add for the next write to seq-kv, whose completion acknowledges it.
+func (s *storeCounter) addThrough(c *actor.Context[storeMessage], m add) {
+	if len(s.waiting)+len(s.inWrite) >= s.config.WaitingMax {
 		m.Fail(actor.ErrFull)
 		return
 	}
+
 	s.pending = s.pending.withDelta(m.Body.Delta)
 	if s.config.Bug == AckBeforeStore {
 		m.Reply(node.None{})
@@ -297,15 +323,22 @@ func (s *storeCounter) write(c *actor.Context[storeMessage]) bool {
 	if s.writing || !s.loaded || s.pending.empty() {
 		return false
 	}
-	s.writing, s.writeStartedAt, s.sent, s.target = true, c.Elapsed(), s.pending, s.stored.plus(s.pending)
-	s.inWrite, s.waiting = s.waiting, nil
+
+	s.writing = true
+	s.writeStartedAt = c.Elapsed()
+	s.sent = s.pending
+	s.target = s.stored.plus(s.pending)
+	s.inWrite = s.waiting
+	s.waiting = nil
+
 	s.sendWrite(c)
 	return true
 }
 
 // sendWrite sends the compare-and-set of the current write, once seq-kv has the mark of its adds.
 func (s *storeCounter) sendWrite(c *actor.Context[storeMessage]) {
-	if s.writeMark(c) {
+	writingMark := s.writeMark(c)
+	if writingMark {
 		return
 	}
 	node.CompareAndSet(c, s.kv, s.key, s.stored, s.target, true, s.kvOptions(),
@@ -327,15 +360,19 @@ func (m written) applyToStore(s *storeCounter, c *actor.Context[storeMessage]) {
 // finishWrite completes a successful write: it acknowledges the adds in the write and, with Through, starts the next
 // write.
 func (s *storeCounter) finishWrite(c *actor.Context[storeMessage]) {
-	s.stored, s.pending, s.writing = s.target, s.pending.minus(s.sent), false
+	s.stored = s.target
+	s.pending = s.pending.minus(s.sent)
+	s.writing = false
 	s.wrote = true
 	if s.config.Write == Through {
 		traceSum(c, s.visibleSum)
 	}
+
 	for _, m := range s.inWrite {
 		m.Reply(node.None{})
 	}
 	s.inWrite = nil
+
 	s.others.resume(c)
 	if s.config.Write == Through {
 		s.write(c)

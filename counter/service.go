@@ -54,12 +54,14 @@ func service(config Config, signed bool) node.Service {
 			return err
 		}
 		config.signed = signed
+
 		name := "g-counter"
 		if signed {
 			name = "pn-counter"
 		}
 		nodestate.Announce(n, name, config.Settings)
 		deadline.AllowFor(n, 0)
+
 		r := config.row()
 		peers.Declare(n, peers.Terms{Strategy: "counter --strategy " + r.Name, Compatible: r.compatible})
 		return r.start(n, config)
@@ -77,6 +79,7 @@ func spawn[M any](n *node.Node, config Config, s *saved[M], strategy constructor
 		}
 		return strategy(c, n.For(c), config, s)
 	}, actor.Capacity(limits.CounterMailbox.Get()), actor.WhenFull(actor.Reject), s.journal.Restarts())
+
 	node.Route[read](n, "read", to)
 	node.Route[add](n, "add", to)
 	node.Route[handOver](n, handover.Type, to)

@@ -76,8 +76,11 @@ func (s shard) String() string { return new(big.Int).Sub(orZero(s.up), orZero(s.
 func (s shard) MarshalJSON() ([]byte, error) { return s.appendJSON(nil), nil }
 
 func (s shard) appendJSON(dst []byte) []byte {
-	dst = append(orZero(s.up).Append(append(dst, '['), 10), ',')
-	return append(orZero(s.down).Append(dst, 10), ']')
+	dst = append(dst, '[')
+	dst = orZero(s.up).Append(dst, 10)
+	dst = append(dst, ',')
+	dst = orZero(s.down).Append(dst, 10)
+	return append(dst, ']')
 }
 
 // maxShardBytes limits the size of an encoded shard. It is enough for two totals of 2^64 adds of 64 bits each. Without
@@ -89,6 +92,7 @@ func (s *shard) UnmarshalJSON(data []byte) error {
 	if len(data) > maxShardBytes {
 		return fmt.Errorf("the shard has %d bytes: expected at most %d", len(data), maxShardBytes)
 	}
+
 	first, second, _ := bytes.Cut(data, []byte{','})
 	up, upOK := parseSum(bytes.TrimPrefix(first, []byte{'['}))
 	down, downOK := parseSum(bytes.TrimSuffix(second, []byte{']'}))

@@ -19,11 +19,14 @@ type row struct {
 var strategyTable = setting.Table[row]{
 	{
 		Strategy: setting.Strategy{
-			Name:     string(CRDT),
-			Summary:  "every node has all shards, and gossips changes to its neighbours",
-			Flags:    "topology interval patience data",
-			Ignores:  "retry",
-			Reasons:  map[string]string{"max-age": "its interval sets the staleness", "retry": "it retransmits at a later interval"},
+			Name:    string(CRDT),
+			Summary: "every node has all shards, and gossips changes to its neighbours",
+			Flags:   "topology interval patience data",
+			Ignores: "retry",
+			Reasons: map[string]string{
+				"max-age": "its interval sets the staleness",
+				"retry":   "it retransmits at a later interval",
+			},
 			Survives: setting.NetworkFaults | setting.DiskLoss | setting.NodeLoss,
 		},
 		interval: 1500 * time.Millisecond, start: startCRDT,

@@ -43,10 +43,12 @@ func (r *replica) observe(peer int, h *stateHeader, changed bool) {
 	if r.router == nil {
 		return
 	}
+
 	if known := r.incarnations[peer]; known != 0 && known != h.From {
 		r.router.Restarted(peer)
 	}
 	r.incarnations[peer] = h.From
+
 	switch {
 	case h.To != r.incarnation:
 		h.Pong = 0 // the ping came from an earlier incarnation
@@ -56,6 +58,7 @@ func (r *replica) observe(peer int, h *stateHeader, changed bool) {
 		h.RoundTrip = route.RoundTrip(r.host.now(), h.Pong)
 	}
 	r.router.Receive(peer, h.Header)
+
 	if changed && r.relays() {
 		r.flushSoon() // a relay adds no interval of its own
 	}
@@ -71,16 +74,20 @@ func (r *replica) expire(t route.Timer) {
 		return
 	}
 	r.flushPending = false
+
 	// Children need a new path or a newly missing node immediately. That a node has returned can wait for a tick.
-	advert, old := r.router.Advert(), r.flushed
-	urgent := !slices.Equal(advert.Path, old.Path) ||
-		slices.ContainsFunc(advert.Missing, func(node int64) bool { return !slices.Contains(old.Missing, node) })
+	advert := r.router.Advert()
+	old := r.flushed
+	newlyMissing := func(node int64) bool { return !slices.Contains(old.Missing, node) }
+	urgent := !slices.Equal(advert.Path, old.Path) || slices.ContainsFunc(advert.Missing, newlyMissing)
 	r.flushed = advert
 	if !urgent && !r.relays() {
 		return
 	}
+
 	for _, peer := range r.linkedPeers() {
-		r.host.sendToLink(peer, flush{r.own, urgent && r.router.IsChild(peer), r.snapshot(peer)})
+		advertises := urgent && r.router.IsChild(peer)
+		r.host.sendToLink(peer, flush{own: r.own, advert: advertises, state: r.snapshot(peer)})
 	}
 }
 
