@@ -109,7 +109,8 @@ func (a *arbiter) announceToAll() {
 	}
 }
 
-// receive takes a delivery from a peer, which release returns if the peer is accepted. The caller must then call decide.
+// receive takes a delivery from a peer, which release returns if the peer is accepted. The caller must then call
+// decide.
 func (a *arbiter) receive(d exchange.Delivery) (err error) {
 	p := a.peers[d.From]
 	isNew := d.Incarnation != 0 && d.Incarnation != p.incarnation
@@ -120,6 +121,7 @@ func (a *arbiter) receive(d exchange.Delivery) (err error) {
 		a.announce(d.From)
 	}
 	p.known = p.known || d.Known
+
 	for i := range d.Items {
 		it := &d.Items[i]
 		p.keepsHistory = p.keepsHistory || it.Type == itemHistory || it.Type == itemStanding
@@ -132,19 +134,26 @@ func (a *arbiter) receive(d exchange.Delivery) (err error) {
 				err = invalid
 			}
 		case it.Type == itemStanding && p.partial != nil:
-			p.history, p.partial, p.unchecked = p.partial, nil, true
-			p.standing, p.opposes = standing(it.Offset), it.Flag()
+			p.history = p.partial
+			p.partial = nil
+			p.unchecked = true
+			p.standing = standing(it.Offset)
+			p.opposes = it.Flag()
 		case !p.keepsHistory:
 			p.verdict = accepted
 		}
 	}
+
 	if !a.ignores(d.From) {
 		if len(p.waiting.Items) > 0 {
 			d.Items = append(p.waiting.Items, d.Items...)
 		}
 		p.waiting = exchange.Delivery{
-			From: d.From, Incarnation: p.incarnation, Items: d.Items,
-			Clock: max(p.waiting.Clock, d.Clock), Known: p.waiting.Known || d.Known,
+			From:        d.From,
+			Incarnation: p.incarnation,
+			Items:       d.Items,
+			Clock:       max(p.waiting.Clock, d.Clock),
+			Known:       p.waiting.Known || d.Known,
 		}
 	}
 	return err
@@ -156,7 +165,8 @@ func (a *arbiter) release(peer int) (d exchange.Delivery, ok bool) {
 	if p.verdict == held {
 		return d, false
 	}
-	d, p.waiting = p.waiting, exchange.Delivery{}
+	d = p.waiting
+	p.waiting = exchange.Delivery{}
 	return d, d.Incarnation != 0 && !a.ignores(peer)
 }
 
@@ -165,30 +175,39 @@ func (a *arbiter) decide() (rejected []int) {
 	if a.standing == foreign {
 		return nil
 	}
-	before, changed := a.standing, false
+	before := a.standing
+	changed := false
+
 	// Confirmed peers go first, so that a node whose history fits both sides of a conflict joins the cluster's side.
 	for _, onlyConfirmed := range []bool{true, false} {
 		for i, p := range a.peers {
 			if !p.unchecked || !p.known || p.verdict == ignored {
 				continue
 			}
-			if p.standing != confirmed && (onlyConfirmed || a.standing == undecided || a.disputed) {
+			awaitsConfirmed := onlyConfirmed || a.standing == undecided || a.disputed
+			if awaitsConfirmed && p.standing != confirmed {
 				continue
 			}
+
 			p.unchecked = false
 			if a.conflictsWith(p) {
 				if p.verdict == accepted && p.opposes && p.standing == confirmed {
 					a.standing = foreign // Only the peer has found the conflict, which arose during the handshake.
 				}
-				p.verdict, rejected = ignored, append(rejected, i)
+				p.verdict = ignored
+				rejected = append(rejected, i)
 				continue
 			}
-			changed = a.accept(p) || changed
+			ownChanged := a.accept(p)
+			changed = changed || ownChanged
 		}
-		if a.updateStanding(); a.standing == foreign {
+
+		a.updateStanding()
+		if a.standing == foreign {
 			break
 		}
 	}
+
 	for peer := range a.peers {
 		if changed || a.standing != before || slices.Contains(rejected, peer) {
 			a.announce(peer)
@@ -205,6 +224,7 @@ func (a *arbiter) accept(p *applicant) bool {
 		return false
 	}
 	a.unsaved = true
+
 	// A peer does not announce the restarts of other nodes, so the copy of its history would become too old to compare.
 	for _, other := range a.peers {
 		if other.verdict == accepted && other.history != nil && !other.unchecked {
@@ -216,10 +236,15 @@ func (a *arbiter) accept(p *applicant) bool {
 
 // conflictsWith reports whether a peer's data must not be mixed with the data that this node has or is receiving.
 func (a *arbiter) conflictsWith(p *applicant) bool {
-	return p.verdict == ignored || p.opposes || p.standing == foreign || p.conflicts(a.history, a.standing) ||
-		p.verdict == held && slices.ContainsFunc(a.peers, func(other *applicant) bool {
-			return other.verdict == accepted && p.conflicts(other.history, max(other.standing, a.standing))
-		})
+	if p.verdict == ignored || p.opposes || p.standing == foreign {
+		return true
+	}
+	if p.conflicts(a.history, a.standing) {
+		return true
+	}
+	return p.verdict == held && slices.ContainsFunc(a.peers, func(other *applicant) bool {
+		return other.verdict == accepted && p.conflicts(other.history, max(other.standing, a.standing))
+	})
 }
 
 func (a *arbiter) isMajority(nodes int) bool { return 2*nodes > len(a.peers)+1 }
@@ -231,8 +256,10 @@ func (a *arbiter) updateStanding() {
 			against++
 		}
 	}
+
+	overruled := a.isMajority(against) || (against > 0 && a.standing != confirmed)
 	switch {
-	case a.standing == foreign || a.isMajority(against) || against > 0 && a.standing != confirmed:
+	case a.standing == foreign || overruled:
 		a.standing = foreign
 	case a.standing != confirmed:
 		a.seekConfirmation()
@@ -242,7 +269,8 @@ func (a *arbiter) updateStanding() {
 // seekConfirmation raises the standing as far as the histories of the peers allow.
 func (a *arbiter) seekConfirmation() {
 	var compatible, opponents []*applicant
-	joined, complete := false, true
+	joined := false  // a compatible peer is confirmed
+	complete := true // no peer's history is awaited
 	for _, p := range a.peers {
 		switch {
 		case p.verdict == held && (p.history == nil || !p.known):
@@ -255,8 +283,10 @@ func (a *arbiter) seekConfirmation() {
 			joined = joined || p.standing == confirmed
 		}
 	}
+
 	// A history from before the fork, such as an empty one, is compatible with both sides and supports neither.
-	supporters, split := 1, false
+	supporters := 1
+	split := false
 	for _, p := range compatible {
 		conflicts := func(other *applicant) bool { return p.conflicts(other.history, other.standing) }
 		if slices.ContainsFunc(opponents, conflicts) {
@@ -264,10 +294,14 @@ func (a *arbiter) seekConfirmation() {
 		}
 		split = split || slices.ContainsFunc(compatible, conflicts)
 	}
+
 	majority := a.isMajority(1 + len(compatible))
-	a.disputed = !joined && (split || len(opponents) > 0 && (!majority || supporters <= len(opponents)))
+	contested := len(opponents) > 0 && (!majority || supporters <= len(opponents))
+	a.disputed = !joined && (split || contested)
+
+	awaitsHistories := !joined && !complete && !a.overdue
 	switch {
-	case a.disputed || !joined && !complete && !a.overdue:
+	case a.disputed || awaitsHistories:
 	case majority:
 		a.standing = confirmed
 	default:
@@ -278,12 +312,17 @@ func (a *arbiter) seekConfirmation() {
 // seal seals the predecessors of this incarnation, unless it has done so. All peers must have completed a transfer. A
 // peer without a history returns writes without their stamps, and so prevents a seal.
 func (a *arbiter) seal() {
-	if a.history == nil || a.sealed || a.standing != confirmed ||
-		slices.ContainsFunc(a.peers, func(p *applicant) bool { return p.verdict != accepted || p.history == nil }) {
+	if a.history == nil || a.sealed || a.standing != confirmed {
 		return
 	}
+	preventsSeal := func(p *applicant) bool { return p.verdict != accepted || p.history == nil }
+	if slices.ContainsFunc(a.peers, preventsSeal) {
+		return
+	}
+
 	a.history.Seal(a.self, a.incarnation)
-	a.sealed, a.unsaved = true, true
+	a.sealed = true
+	a.unsaved = true
 	a.announceToAll()
 }
 
@@ -299,7 +338,7 @@ func (a *arbiter) nextStamp() history.Stamp {
 
 // mayServe reports whether the node may serve clients.
 func (a *arbiter) mayServe() bool {
-	return a.standing == confirmed || a.standing == unconfirmed && !a.disputed
+	return a.standing == confirmed || (a.standing == unconfirmed && !a.disputed)
 }
 
 // ignores reports whether this node exchanges no data with a peer.
@@ -309,6 +348,9 @@ func (a *arbiter) ignores(peer int) bool {
 
 // acceptedBy reports whether a peer applies the items that its link acknowledges.
 func (a *arbiter) acceptedBy(peer int) bool {
+	if a.history == nil {
+		return true
+	}
 	p := a.peers[peer]
-	return a.history == nil || p.verdict == accepted && (p.history == nil || p.standing != undecided)
+	return p.verdict == accepted && (p.history == nil || p.standing != undecided)
 }

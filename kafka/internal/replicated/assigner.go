@@ -52,10 +52,12 @@ func (a ownerAssigner) author(key string, _ int64) int { return a.owner(key) }
 // pollBound allows all entries, because they arrive in order. The exception is the time after a restart, while peers
 // are transferring the entries that this node had before.
 func (a ownerAssigner) pollBound(key string, r *replication) int64 {
-	switch owner := a.owner(key); {
+	owner := a.owner(key)
+	mayMissOwnEntries := a.offsets.recovering && !r.recovery.trusted && !r.mayAssign()
+	switch {
 	case owner != exchange.ThisNode && !r.progress[owner].caughtUp:
 		return r.progress[owner].received
-	case owner == exchange.ThisNode && a.offsets.recovering && !r.recovery.trusted && !r.mayAssign():
+	case owner == exchange.ThisNode && mayMissOwnEntries:
 		return a.offsets.complete
 	}
 	return math.MaxInt64

@@ -38,15 +38,22 @@ func (r *Strategy) Send(c *mailbox.Context, m mailbox.Send) {
 		return
 	}
 	r.watchdog.writes++
+
 	if owner := r.assigner.owner(m.Body.Key); owner != exchange.ThisNode {
 		r.forward(c, m, owner)
 		return
 	}
+
 	r.append(c, item{Key: m.Body.Key, Value: m.Body.Msg}, m.Deadline(), func(offset, mark int64, err error) {
+		awaitsPeers := r.config.AcksAll && len(r.replication.progress) > 0
+		if r.config.Bugs.AckOneForAll {
+			awaitsPeers = false
+		}
+
 		switch {
 		case err != nil:
 			m.Fail(err)
-		case r.config.AcksAll && len(r.replication.progress) > 0 && !r.config.Bugs.AckOneForAll:
+		case awaitsPeers:
 			r.held.add(c, m, offset, mark)
 		default:
 			m.ReplyWith(protocol.Offset(offset))
@@ -57,11 +64,14 @@ func (r *Strategy) Send(c *mailbox.Context, m mailbox.Send) {
 // forward sends a message to the owner of its key, and passes that node's reply on to the client.
 func (r *Strategy) forward(c *mailbox.Context, m mailbox.Send, owner int) {
 	if r.arbiter.ignores(owner) {
-		m.Fail(node.Errorf(maelstrom.TemporarilyUnavailable, "the key belongs to %s, which has the wrong data directory: "+
-			"restart that node empty", r.replication.progress[owner].id))
+		m.Fail(node.Errorf(maelstrom.TemporarilyUnavailable,
+			"the key belongs to %s, which has the wrong data directory: restart that node empty",
+			r.replication.progress[owner].id))
 		return
 	}
-	w, reply := r.forwarder.NewWrite(m.Body.Key, m.Body.Msg), m.Finish
+
+	w := r.forwarder.NewWrite(m.Body.Key, m.Body.Msg)
+	reply := m.Finish
 	if r.config.Bugs.ForwardedTwice {
 		reply = r.forwardAgainAfterFailure(c, owner, m, w)
 	}
@@ -70,7 +80,9 @@ func (r *Strategy) forward(c *mailbox.Context, m mailbox.Send, owner int) {
 
 // append assigns an offset to a message, saves the entry, adds it to the log and publishes it. Then it calls done with
 // the offset and the result of [replication.publish].
-func (r *Strategy) append(c *mailbox.Context, m item, deadline time.Duration, done func(offset, mark int64, err error)) {
+func (r *Strategy) append(
+	c *mailbox.Context, m item, deadline time.Duration, done func(offset, mark int64, err error),
+) {
 	r.prepare(c)
 	if !r.replication.mayAssign() {
 		r.startup.submit(c, delayedRequest{
@@ -81,8 +93,12 @@ func (r *Strategy) append(c *mailbox.Context, m item, deadline time.Duration, do
 		})
 		return
 	}
-	key, value, offset := m.Key, m.Value, r.assigner.assign(m.Key)
+
+	key := m.Key
+	value := m.Value
+	offset := r.assigner.assign(key)
 	r.offsets.beginWrite(offset)
+
 	saved := item{Type: itemEntry, Key: key, Offset: offset, Value: value, By: m.By, Seq: m.Seq}
 	stamp := r.arbiter.nextStamp()
 	r.writing++
@@ -93,12 +109,14 @@ func (r *Strategy) append(c *mailbox.Context, m item, deadline time.Duration, do
 		if err == nil || r.disk.journal.Failed() == nil {
 			r.offsets.endWrite(offset)
 		}
+
 		var mark int64
 		if err == nil {
 			r.replica.insert(c, key, at.entryOr(offset, value))
 			r.replication.recordWrite(stamp)
 			mark = r.replication.publish(key, offset, value)
 		}
+
 		done(offset, mark, err)
 		r.replication.schedulePromises()
 	})
@@ -116,7 +134,10 @@ func (r *Strategy) List(c *mailbox.Context, m mailbox.List) {
 		return
 	}
 	r.startup.submit(c, delayedRequest{
-		allowed: r.replication.mayList, run: func() { r.replica.list(m) }, fail: m.Fail, deadline: m.Deadline(),
+		allowed:  r.replication.mayList,
+		run:      func() { r.replica.list(m) },
+		deadline: m.Deadline(),
+		fail:     m.Fail,
 	})
 }
 
@@ -125,6 +146,7 @@ func (r *Strategy) Commit(c *mailbox.Context, m mailbox.Commit) {
 		return
 	}
 	r.watchdog.writes++
+
 	stamp := r.arbiter.nextStamp()
 	r.writing++
 	r.replica.commit(c, m.Body.Offsets, stamp, func(advanced []string, written bool, err error) {
@@ -132,12 +154,14 @@ func (r *Strategy) Commit(c *mailbox.Context, m mailbox.Commit) {
 		if written {
 			r.replication.recordWrite(stamp)
 		}
+
 		if written && len(advanced) == 0 { // The peers need the stamp nevertheless, to recognize a backup that has it.
 			r.replication.publishCommit(slices.Min(slices.Collect(maps.Keys(m.Body.Offsets))))
 		}
 		for _, key := range advanced {
 			r.replication.publishCommit(key)
 		}
+
 		m.Finish(err)
 	})
 }

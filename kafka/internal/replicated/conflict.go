@@ -28,12 +28,14 @@ func (d *conflictDetector) check(c *mailbox.Context, r *replica, peer string, th
 	if d.logged || d.reading >= maxComparisons {
 		return
 	}
+
 	d.reading++
 	r.read(c, r.logs[theirs.Key], theirs.Offset, theirs.Offset, oneEntry, func(ours []msglog.Entry, err error) {
 		d.reading--
 		if d.logged || err != nil || len(ours) == 0 || sameValue(ours[0].Value, theirs.Value) {
 			return
 		}
+
 		d.logged = true
 		r.logger.Error("an offset was assigned twice, because a node started from an empty or older disk while "+
 			"the nodes with newer data were unreachable: "+

@@ -87,6 +87,7 @@ func (d *disk) save(c *mailbox.Context, m item, done func(r record, err error)) 
 		done(record{}, nil)
 		return
 	}
+
 	text := m.Encode()
 	m.Value = nil
 	d.writer.Append(c, text, func(at journal.Position, err error) {
@@ -104,6 +105,7 @@ func (d *disk) saveAll(c *mailbox.Context, items []item, done func(error)) {
 		done(nil)
 		return
 	}
+
 	texts := make([][]byte, len(items))
 	for i := range items {
 		texts[i] = items[i].Encode()
@@ -117,14 +119,17 @@ func (d *disk) saveLater(c *mailbox.Context, m item, stored func()) {
 	if d.journal == nil {
 		return
 	}
+
 	text := m.Encode()
 	m.Value = nil
 	d.writer.Background(c, text, func(at journal.Position, err error) {
 		if err != nil {
 			return
 		}
+
 		r := recordOf(at, text)
-		if d.track(&m, r); m.Type == itemEntry {
+		d.track(&m, r)
+		if m.Type == itemEntry {
 			d.logs.getOrCreate(m.Key).Relocate(r.entry(m.Offset))
 		}
 		if stored != nil {
@@ -145,6 +150,7 @@ func (d *disk) track(m *item, r record) {
 	if m.Type == itemEntry {
 		return
 	}
+
 	id := recordIDOf(m)
 	unneeded := r
 	if old := d.newest[id]; m.Offset >= old.offset {
@@ -184,40 +190,54 @@ func (d *disk) clean(c *mailbox.Context) {
 	if !d.mayClean || d.cleaningWaits || d.writer.Err() != nil {
 		return
 	}
+
 	sealed := d.journal.Sealed()
 	for _, s := range sealed {
 		if 2*d.liveBytes[s.Segment] > s.Bytes {
 			continue
 		}
+
 		if d.history != nil && s.Segment >= d.historyCovers {
 			covers := sealed[len(sealed)-1].Segment + 1
 			d.cleaningWaits = true
-			d.saveHistory(c, func() { d.historyCovers, d.cleaningWaits = covers, false })
+			d.saveHistory(c, func() {
+				d.historyCovers = covers
+				d.cleaningWaits = false
+			})
 			return
 		}
-		started := d.journal.Clean(c, s.Segment, func(at journal.Position, text []byte) bool {
-			m := mustDecodeHeader(text)
-			if m.Type == itemEntry {
-				// After a restart, the log would have a gap if its start were not durable.
-				return m.Offset >= d.newest[recordID{typ: itemStart, key: m.Key}].offset
-			}
-			return d.newest[recordIDOf(&m)].at == at
-		}, func(from, to journal.Position, text []byte) {
-			m, r := mustDecodeHeader(text), recordOf(to, text)
-			d.liveBytes[from.Segment()] -= int64(r.size)
-			d.liveBytes[to.Segment()] += int64(r.size)
-			if m.Type == itemEntry {
-				d.logs.getOrCreate(m.Key).Relocate(r.entry(m.Offset))
-			} else if id := recordIDOf(&m); d.newest[id].at == from {
-				d.newest[id] = stateRecord{r, m.Offset}
-			}
-		})
+
+		started := d.journal.Clean(c, s.Segment, d.isNeeded, d.trackMove)
 		if started {
 			d.liveBytes[s.Segment] = math.MaxInt64 / 4 // do not retry before a restart, even if the disk is full
 		}
 		return
 	}
 	d.mayClean = false
+}
+
+// isNeeded reports whether cleaning must keep a record.
+func (d *disk) isNeeded(at journal.Position, text []byte) bool {
+	m := mustDecodeHeader(text)
+	if m.Type == itemEntry {
+		// After a restart, the log would have a gap if its start were not durable.
+		return m.Offset >= d.newest[recordID{typ: itemStart, key: m.Key}].offset
+	}
+	return d.newest[recordIDOf(&m)].at == at
+}
+
+// trackMove records the new position of a record that cleaning has kept.
+func (d *disk) trackMove(from, to journal.Position, text []byte) {
+	m := mustDecodeHeader(text)
+	r := recordOf(to, text)
+	d.liveBytes[from.Segment()] -= int64(r.size)
+	d.liveBytes[to.Segment()] += int64(r.size)
+
+	if m.Type == itemEntry {
+		d.logs.getOrCreate(m.Key).Relocate(r.entry(m.Offset))
+	} else if id := recordIDOf(&m); d.newest[id].at == from {
+		d.newest[id] = stateRecord{r, m.Offset}
+	}
 }
 
 // mustDecodeHeader decodes a record that has been read or written successfully before.

@@ -17,13 +17,15 @@ import (
 // arbitrate acts on the decisions of the arbiter, and applies the items of the peers that it has accepted.
 func (r *Strategy) arbitrate(c *mailbox.Context) {
 	a := r.arbiter
-	for _, peer := range a.decide() {
+	rejected := a.decide()
+	for _, peer := range rejected {
 		if p := r.replication.progress[peer]; a.standing != foreign {
 			r.node.Log().Error("ignoring a peer whose data directory is from another history, as if it were down: "+
 				"move its directory away, and restart it empty", zap.String("peer", p.id))
 			r.replication.exclude(p)
 		}
 	}
+
 	if err := r.historyError(); err != nil {
 		if err.Text != r.loggedRejection {
 			r.loggedRejection = err.Text
@@ -32,6 +34,7 @@ func (r *Strategy) arbitrate(c *mailbox.Context) {
 		r.startup.rejectAll(err)
 	}
 	r.saveHistory(c)
+
 	for peer := range a.peers {
 		if d, ok := a.release(peer); ok {
 			r.apply(c, d)
@@ -63,16 +66,22 @@ func (r *Strategy) delay(c *mailbox.Context, deadline time.Duration, run func(),
 
 // historyError returns the error for all requests if a conflict of histories keeps the node from serving, or nil.
 func (r *Strategy) historyError() *node.Error {
-	a := r.arbiter
-	if r.foreignError != nil || a.standing != foreign && !(a.disputed && a.overdue) {
+	if r.foreignError != nil {
 		return r.foreignError
 	}
+	a := r.arbiter
+	staysDisputed := a.disputed && a.overdue
+	if a.standing != foreign && !staysDisputed {
+		return nil
+	}
+
 	var ids []string
 	for i, p := range a.peers {
-		if p.verdict == ignored || a.standing != foreign && p.history != nil {
+		if p.verdict == ignored || (a.standing != foreign && p.history != nil) {
 			ids = append(ids, r.replication.progress[i].id)
 		}
 	}
+
 	if a.standing != foreign {
 		return node.Errorf(maelstrom.TemporarilyUnavailable, "among %s, %s, a data directory is from another history "+
 			"than the others, and no history has a majority. Start all nodes; if that does not help, move away the "+
@@ -80,6 +89,7 @@ func (r *Strategy) historyError() *node.Error {
 	}
 	r.foreignError = node.Errorf(maelstrom.TemporarilyUnavailable, "the data directory of %s is from another history "+
 		"than that of %s: it belongs to another cluster, has writes that were rolled back or lost, or is more than %d "+
-		"restarts old. Move the directory away, and restart %[1]s empty", a.self, strings.Join(ids, ", "), history.MaxSealed)
+		"restarts old. Move the directory away, and restart %[1]s empty",
+		a.self, strings.Join(ids, ", "), history.MaxSealed)
 	return r.foreignError
 }

@@ -21,11 +21,13 @@ func (f forwardedSeqs) add(s *item) bool {
 	if s.Type == itemForwarded {
 		to = s.Offset
 	}
+
 	byIncarnation := f[s.Key]
 	if byIncarnation == nil {
 		byIncarnation = make(map[string]spans.Set)
 		f[s.Key] = byIncarnation
 	}
+
 	if byIncarnation[s.By].Has(s.Seq) {
 		return false
 	}

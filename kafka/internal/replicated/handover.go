@@ -2,6 +2,7 @@ package replicated
 
 import (
 	"fmt"
+	"time"
 
 	"eddy/internal/peer/handover"
 	"eddy/kafka/internal/mailbox"
@@ -30,31 +31,48 @@ type handOverProgress struct {
 // from there. That takes seconds, so the node also waits for every peer that is responsive.
 func (r *Strategy) HandOver(c *mailbox.Context) handover.Status {
 	r.prepare(c)
-	ledger, now, version := r.stop.ledger, c.Elapsed(), 1+r.replication.published
+
+	ledger := r.stop.ledger
+	now := c.Elapsed()
+	version := 1 + r.replication.published
 	if !ledger.Begun() {
 		r.stop.syncing = true
 		r.disk.writer.Sync(func(error) { r.stop.syncing = false })
 	}
 	ledger.Require(version, now)
+
 	writing := r.writing > 0 || len(r.replication.dirty) > 0
-	status, alone := ledger.Status(describeKeys(r.offsets.keyCount()), now), true
+	status := ledger.Status(describeKeys(r.offsets.keyCount()), now)
+	alone := true
 	for _, p := range r.replication.progress {
 		if r.arbiter.ignores(p.peer) {
 			continue
 		}
 		alone = false
+
+		maySync := p.handOver.transferred && p.transfer == nil && !writing
 		switch {
-		case p.handOver.holds == nil && ledger.Request(p.id, now):
-			r.replication.push(p, item{Type: itemStop})
-		case p.handOver.transferred && p.transfer == nil && !writing && ledger.Request(p.id, now):
-			r.replication.push(p, item{Type: itemSync, Offset: version})
+		case p.handOver.holds == nil:
+			r.requestIfDue(p, item{Type: itemStop}, now)
+		case maySync:
+			r.requestIfDue(p, item{Type: itemSync, Offset: version}, now)
 		}
-		status.Busy = status.Busy || r.isBehind(p) && r.peers.Responsive(p.peer)
+		status.Busy = status.Busy || (r.isBehind(p) && r.peers.Responsive(p.peer))
 	}
+
+	usesDisk := writing || r.stop.syncing || len(r.replica.reads) > 0
+	holdsRequests := len(r.startup.delayed) > 0 || len(r.held.sends) > 0
+	status.Busy = status.Busy || usesDisk || holdsRequests
 	status.Futile = status.Futile || alone
-	status.Busy = status.Busy || writing || r.stop.syncing || len(r.replica.reads) > 0 || len(r.startup.delayed) > 0 ||
-		len(r.held.sends) > 0
 	return status
+}
+
+// requestIfDue sends a peer a request of the hand-over, unless it has confirmed or was sent one recently.
+func (r *Strategy) requestIfDue(p *progress, request item, now time.Duration) {
+	isDue := r.stop.ledger.Request(p.id, now)
+	if isDue {
+		r.replication.push(p, request)
+	}
 }
 
 // describeKeys returns the [handover.Status.Remains] for a number of keys.
@@ -71,7 +89,8 @@ func describeKeys(count int) string {
 // isBehind reports whether a peer has yet to acknowledge a transfer, or one of this node's writes.
 func (r *Strategy) isBehind(p *progress) bool {
 	items, mark := r.peers.Acknowledged(p.peer)
-	return p.transfer != nil || items < p.transferEnd || mark < r.replication.published || !r.arbiter.acceptedBy(p.peer)
+	awaitsTransfer := p.transfer != nil || items < p.transferEnd
+	return awaitsTransfer || mark < r.replication.published || !r.arbiter.acceptedBy(p.peer)
 }
 
 // receiveHandOver handles an item that serves the stop of this node or of the peer p.

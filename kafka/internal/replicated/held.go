@@ -45,6 +45,7 @@ func (h *heldSends) release(reached int64) {
 
 // expire fails the sends whose deadline has passed. Their entries have offsets, but some node may not have them.
 func (h *heldSends) expire(c *mailbox.Context) {
-	next := deadline.Expire(&h.sends, h.alarm.Rang(c.Elapsed()), func(s heldSend) { s.request.Fail(actor.ErrTimeout) })
+	due := h.alarm.Rang(c.Elapsed())
+	next := deadline.Expire(&h.sends, due, func(s heldSend) { s.request.Fail(actor.ErrTimeout) })
 	deadline.Set[mailbox.Message](c, &h.alarm, next, timerHeldSend{})
 }

@@ -70,7 +70,7 @@ func encodePromises(promises map[string]int64) wire.Raw {
 
 // decodePromises is the inverse of encodePromises. A missing or invalid value promises nothing.
 func decodePromises(text wire.Raw) (promises map[string]int64) {
-	if json.Unmarshal(text, &promises) != nil {
+	if err := json.Unmarshal(text, &promises); err != nil {
 		return nil
 	}
 	return promises

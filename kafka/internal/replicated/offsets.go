@@ -102,6 +102,7 @@ func (o *offsets) promise() int64 {
 	if o.recovering {
 		return o.complete
 	}
+
 	upTo := o.clock
 	if len(o.unsynced) > 0 {
 		upTo = min(upTo, o.unsynced[0]-1)

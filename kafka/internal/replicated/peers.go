@@ -20,10 +20,12 @@ func (r *Strategy) Receive(c *mailbox.Context, d exchange.Delivery) {
 	if d.Incarnation != 0 {
 		r.stop.ledger.Observe(r.replication.progress[d.From].id, d.Incarnation)
 	}
+
 	if r.arbiter.history == nil {
 		r.apply(c, d)
 		return
 	}
+
 	if err := r.arbiter.receive(d); err != nil {
 		r.node.Log().Error("ignoring an invalid item from a peer", zap.String("src", r.replication.progress[d.From].id),
 			zap.Error(err))
@@ -36,15 +38,19 @@ func (r *Strategy) Receive(c *mailbox.Context, d exchange.Delivery) {
 func (r *Strategy) apply(c *mailbox.Context, d exchange.Delivery) {
 	r.replication.receiveHeader(d.From, d.Clock, d.Known, d.Lost)
 	r.held.release(r.peers.Reached())
+
 	for i := range d.Items {
 		r.receiveItem(c, d.From, &d.Items[i])
 	}
 	r.replication.finishFrame()
+
 	r.saveHistory(c)
 	r.saver.savePromises(c)
+
 	r.startup.release()
 	r.transfer(c, d.From)
 	r.sendSamples(c, r.replication.progress[d.From])
+
 	if len(d.Items) > 0 && r.stop.ledger.Stopping(r.replication.progress[d.From].id) {
 		r.peers.Hurry()
 	}
@@ -57,7 +63,9 @@ func (r *Strategy) receiveItem(c *mailbox.Context, from int, it *item) {
 		author = it.Key
 	}
 	newStamp := it.Writer != 0 && r.arbiter.history.Observe(author, it.Stamp())
-	if isNew := r.applyItem(c, from, it); newStamp && (!isNew || it.Type == itemStamp) { // No other record has the stamp.
+
+	isNew := r.applyItem(c, from, it)
+	if newStamp && (!isNew || it.Type == itemStamp) { // No other record has the stamp.
 		r.disk.saveLater(c, item{Type: itemStamp}.WithStamp(it.Stamp()), nil)
 	}
 }
@@ -66,14 +74,16 @@ func (r *Strategy) receiveItem(c *mailbox.Context, from int, it *item) {
 func (r *Strategy) applyItem(c *mailbox.Context, from int, it *item) (isNew bool) {
 	switch it.Type {
 	case itemEntry:
-		if !r.replica.insert(c, it.Key, msglog.MemoryEntry(it.Offset, it.Value)) {
+		inserted := r.replica.insert(c, it.Key, msglog.MemoryEntry(it.Offset, it.Value))
+		if !inserted {
 			r.conflicts.check(c, r.replica, r.replication.progress[from].id, *it)
 			return false
 		}
 		r.watchdog.received()
 		r.disk.saveLater(c, *it, nil)
 	case itemCommit:
-		if !r.replica.advanceCommitted(c, it.Key, it.Offset) {
+		advanced := r.replica.advanceCommitted(c, it.Key, it.Offset)
+		if !advanced {
 			return false
 		}
 		r.watchdog.received()
@@ -95,6 +105,7 @@ func (r *Strategy) applyItem(c *mailbox.Context, from int, it *item) (isNew bool
 	default:
 		r.forwarder.ReceiveReply(it)
 	}
+
 	r.replication.receive(from, it)
 	return true
 }
@@ -102,7 +113,11 @@ func (r *Strategy) applyItem(c *mailbox.Context, from int, it *item) (isNew bool
 // appendForwarded appends a message that a peer has forwarded. The link delivers it only once to each incarnation, but
 // the journal outlives the incarnation, so it stores the message's number with the entry.
 func (r *Strategy) appendForwarded(c *mailbox.Context, from int, request item) {
-	if !r.replica.forwarded.add(&request) && !r.config.Bugs.ForwardedTwice {
+	isNew := r.replica.forwarded.add(&request)
+	if r.config.Bugs.ForwardedTwice {
+		isNew = true
+	}
+	if !isNew {
 		r.forwarder.Reply(from, request.ID, 0, actor.ErrTimeout) // an earlier incarnation appended the message
 		return
 	}
@@ -110,6 +125,7 @@ func (r *Strategy) appendForwarded(c *mailbox.Context, from int, request item) {
 		r.forwarder.Reject(from, request.ID)
 		return
 	}
+
 	r.append(c, request, c.Elapsed()+forwardedDelay, func(offset, _ int64, err error) {
 		r.forwarder.Reply(from, request.ID, offset, err)
 	})
@@ -121,6 +137,7 @@ func (r *Strategy) transfer(c *mailbox.Context, peer int) {
 	if !ok {
 		return
 	}
+
 	l := r.replica.logs.getOrCreate(next.key)
 	limit := msglog.Budget{Count: math.MaxInt, Bytes: limits.KafkaPartBytes.Get()}
 	r.replica.read(c, l, next.from, math.MaxInt64, limit, func(entries []msglog.Entry, err error) {
@@ -130,6 +147,7 @@ func (r *Strategy) transfer(c *mailbox.Context, peer int) {
 			c.After(r.config.Retry, timerRetryTransfer{peer})
 			return
 		}
+
 		r.reportOverlong(next.key, entries)
 		r.replication.sendPart(peer, next, l.Start(), entries)
 		r.transfer(c, peer)
@@ -140,10 +158,12 @@ func (r *Strategy) transfer(c *mailbox.Context, peer int) {
 // a higher limit.
 func (r *Strategy) reportOverlong(key string, entries []msglog.Entry) {
 	for _, e := range entries {
-		if !r.loggedOverlong && len(key)+len(e.Value) > cluster.PayloadMax(r.node) {
+		size := len(key) + len(e.Value)
+		if !r.loggedOverlong && size > cluster.PayloadMax(r.node) {
 			r.loggedOverlong = true
-			r.node.Log().Error("a stored entry may be too long for the peers, which then receive nothing more from this node: "+
-				"raise --line-max on every node", zap.Int64("offset", e.Offset), zap.Int("bytes", len(key)+len(e.Value)))
+			r.node.Log().Error("a stored entry may be too long for the peers, "+
+				"which then receive nothing more from this node: raise --line-max on every node",
+				zap.Int64("offset", e.Offset), zap.Int("bytes", size))
 		}
 	}
 }

@@ -35,12 +35,14 @@ func (r *replica) fetch(c *mailbox.Context, q pendingRead) {
 		r.queuedReads = append(r.queuedReads, q)
 		return
 	}
+
 	var at []journal.Position
 	for _, e := range q.entries {
 		if e.InJournal() {
 			at = append(at, e.At)
 		}
 	}
+
 	q.alone = len(r.reads) == 0
 	r.lastReadID++
 	id := r.lastReadID
@@ -74,6 +76,7 @@ func (fetched) ForBroker()          {}
 func (r *replica) finishRead(c *mailbox.Context, m fetched) {
 	q := r.reads[m.id]
 	delete(r.reads, m.id)
+
 	if errors.Is(m.err, actor.ErrFull) { // --actor may have made the reader's mailbox smaller.
 		switch {
 		case len(r.reads) > 0:
@@ -84,11 +87,14 @@ func (r *replica) finishRead(c *mailbox.Context, m fetched) {
 			return
 		}
 	}
+
 	if len(r.queuedReads) > 0 {
 		next := r.queuedReads[0]
-		r.queuedReads[0], r.queuedReads = pendingRead{}, r.queuedReads[1:]
+		r.queuedReads[0] = pendingRead{}
+		r.queuedReads = r.queuedReads[1:]
 		r.fetch(c, next)
 	}
+
 	if errors.Is(m.err, journal.ErrGone) { // journal compaction moved an entry during the read
 		r.read(c, q.log, q.from, q.bound, q.limit, q.done)
 		return
@@ -104,12 +110,14 @@ func fillValues(entries []msglog.Entry, records [][]byte, err error) error {
 			continue
 		}
 		if e := entries[i]; recordOf(e.At, records[0]).sum != e.Sum {
-			return fmt.Errorf("the record of offset %d in segment %d of the journal is damaged: its checksum has changed "+
-				"since it was written", e.Offset, e.At.Segment())
+			return fmt.Errorf("the record of offset %d in segment %d of the journal is damaged: "+
+				"its checksum has changed since it was written", e.Offset, e.At.Segment())
 		}
+
 		var s item
 		s, err = exchange.DecodeItem(records[0])
-		entries[i].Value, records = s.Value, records[1:]
+		entries[i].Value = s.Value
+		records = records[1:]
 	}
 	return err
 }

@@ -35,11 +35,16 @@ const restartSkip = 1 << 12
 
 // restore initializes the state from the promises in the journal.
 func (r *replication) restore(saved restoredPromises) {
-	r.offsets.reserved, r.offsets.complete = saved.reserved, saved.own
-	r.recovery.reserved, r.recovery.trusted = saved.reserved, saved.sameNodes
+	r.offsets.reserved = saved.reserved
+	r.offsets.complete = saved.own
+
+	r.recovery.reserved = saved.reserved
+	r.recovery.trusted = saved.sameNodes
 	r.recovery.restarted = saved.reserved > 0
+
 	for i, p := range r.progress {
-		p.received, p.hasRun = saved.peers[i], saved.reserved > 0
+		p.received = saved.peers[i]
+		p.hasRun = saved.reserved > 0
 		if saved.reserved > 0 {
 			p.resendAbove = saved.own
 		}
@@ -76,7 +81,8 @@ func (r *replication) learnOfPredecessor(offset int64) {
 // regain handles an entry of an earlier incarnation that this node was missing.
 func (r *replication) regain(offset int64) {
 	r.learnOfPredecessor(offset)
-	r.recovery.trusted, r.recovery.regained = false, true
+	r.recovery.trusted = false
+	r.recovery.regained = true
 }
 
 // finishCatchUp handles the end of a transfer from a peer. If entries were regained, it starts new transfers to all
@@ -90,6 +96,7 @@ func (r *replication) finishCatchUp(from *progress) {
 			r.requestTransfer(p)
 		}
 	}
+
 	if r.offsets.recovering && !slices.ContainsFunc(r.progress, func(p *progress) bool { return !p.caughtUp }) {
 		r.offsets.recovering = false
 		r.lastOffset = r.offsets.clock
@@ -102,6 +109,7 @@ func (r *replication) advanceRecovery() {
 	if s.ready || !r.hasQuorum() {
 		return
 	}
+
 	if s.restarted && s.skippedTo == 0 {
 		s.skippedTo = r.offsets.clock + restartSkip
 		r.offsets.observe(s.skippedTo)
@@ -110,6 +118,7 @@ func (r *replication) advanceRecovery() {
 		}
 		return
 	}
+
 	s.ready = true
 	for _, p := range r.progress {
 		if !s.restarted && !p.replied { // This peer may know of an earlier incarnation after all.
@@ -120,14 +129,20 @@ func (r *replication) advanceRecovery() {
 
 // hasQuorum reports whether all peers have replied, or a majority has confirmed the journal or the first start.
 func (r *replication) hasQuorum() bool {
+	if len(r.awaited()) == 0 {
+		return true
+	}
+
 	confirmed := 1 // this node
 	for _, p := range r.progress {
 		if r.hasReplied(p) && p.caughtUp {
 			confirmed++
 		}
 	}
+
 	s := &r.recovery
-	return len(r.awaited()) == 0 || s.overdue && (s.trusted || !s.restarted) && 2*confirmed > len(r.progress)+1
+	majoritySuffices := s.overdue && (s.trusted || !s.restarted)
+	return majoritySuffices && 2*confirmed > len(r.progress)+1
 }
 
 // hasReplied reports whether a peer has sent everything that this node needs to assign offsets. If polls do not wait
@@ -152,6 +167,9 @@ func (r *replication) mayAssign() bool { return r.recovery.ready }
 // mayList reports whether the committed offsets may be listed: all peers have sent theirs or, after the timeout, the
 // journal or one peer has provided them.
 func (r *replication) mayList() bool {
+	if !r.offsets.recovering {
+		return true
+	}
 	fromPeer := slices.ContainsFunc(r.progress, func(p *progress) bool { return p.caughtUp })
-	return !r.offsets.recovering || r.recovery.overdue && (r.recovery.trusted || fromPeer)
+	return r.recovery.overdue && (r.recovery.trusted || fromPeer)
 }

@@ -62,15 +62,22 @@ func (l logs) getOrCreate(key string) *log {
 
 func newReplica(config Config, logger *zap.Logger, d *disk, restored *restoredState) *replica {
 	return &replica{
-		config: config, logger: logger, logs: restored.logs, offsets: restored.offsets, disk: d, forwarded: restored.seen,
-		late: make(map[string]int), reads: make(map[int64]pendingRead),
+		config:    config,
+		logger:    logger,
+		logs:      restored.logs,
+		offsets:   restored.offsets,
+		disk:      d,
+		forwarded: restored.seen,
+		late:      make(map[string]int),
+		reads:     make(map[int64]pendingRead),
 	}
 }
 
 // insert adds an entry to the log of key, and reports whether it is new. With retention, it may also drop old committed
 // entries.
 func (r *replica) insert(c *mailbox.Context, key string, e msglog.Entry) bool {
-	l, isNew := r.logs.getOrCreate(key), false
+	l := r.logs.getOrCreate(key)
+	var isNew bool
 	if r.disk.journal != nil && e.At == 0 {
 		isNew = l.PutUnsaved(e)
 	} else {
@@ -79,15 +86,18 @@ func (r *replica) insert(c *mailbox.Context, key string, e msglog.Entry) bool {
 	if !isNew {
 		return false
 	}
+
 	if e.Offset < l.maxPolled {
 		if r.skipped == nil {
-			r.logger.Error("an entry arrived after a poll had returned a later one, because only an unreachable node had it: "+
-				"readers must poll again from the beginning", zap.String("key", key), zap.Int64("offset", e.Offset))
+			r.logger.Error("an entry arrived after a poll had returned a later one, "+
+				"because only an unreachable node had it: readers must poll again from the beginning",
+				zap.String("key", key), zap.Int64("offset", e.Offset))
 		}
 		r.skipped = &skippedEntry{key, e.Offset, l.maxPolled}
 	}
 	protocol.TraceEntry(c, key, e.Offset)
 	r.offsets.extend(key, e.Offset)
+
 	keep := r.config.Retention
 	if committed, found := r.offsets.committed[key]; keep == 0 || !found || e.Offset > committed {
 		return true
@@ -108,6 +118,7 @@ func (r *replica) drop(c *mailbox.Context, key string, below int64, keep int) {
 		return
 	}
 	r.disk.drop(key, gone)
+
 	// Once the start is durable, cleaning discards the entries, and with them their sequence numbers.
 	for _, m := range r.forwarded.records(key) {
 		r.disk.saveLater(c, m, nil)
@@ -122,29 +133,45 @@ func (r *replica) poll(c *mailbox.Context, m mailbox.Poll, bound func(key string
 		m.Fail(errReadsQueued)
 		return
 	}
+
 	polled := r.polled[:0]
 	for key, from := range m.Body.Offsets {
 		if l := r.logs[key]; l != nil && l.Reaches(from) { // Most logs have nothing new.
 			polled = append(polled, polledLog{key, l, from})
 		}
 	}
-	if r.polled = polled; len(polled) == 0 {
+	r.polled = polled
+	if len(polled) == 0 {
 		m.Finish(nil, r.config.Poll.Bytes)
 		return
 	}
 	slices.SortFunc(polled, func(a, b polledLog) int { return strings.Compare(a.key, b.key) })
-	p := &pollReply{request: m, bytesMax: r.config.Poll.Bytes, logger: r.logger, pages: make([]mailbox.KeyValue, len(polled)), left: len(polled)}
+
+	p := &pollReply{
+		request:  m,
+		bytesMax: r.config.Poll.Bytes,
+		logger:   r.logger,
+		pages:    make([]mailbox.KeyValue, len(polled)),
+		left:     len(polled),
+	}
 	limit := r.config.Poll.Share(len(m.Body.Offsets))
 	for i, each := range polled {
 		p.pages[i].Key = each.key
-		l, upTo := each.log, max(bound(each.key), each.log.maxPolled)
-		if r.page = l.ReadInto(r.page[:0], each.from, upTo, limit); !slices.ContainsFunc(r.page, msglog.Entry.InJournal) {
+		l := each.log
+		upTo := max(bound(each.key), l.maxPolled)
+		r.page = l.ReadInto(r.page[:0], each.from, upTo, limit)
+		if !slices.ContainsFunc(r.page, msglog.Entry.InJournal) {
 			p.add(i, l, r.page, nil)
 			continue
 		}
+
 		r.fetch(c, pendingRead{
-			log: l, from: each.from, bound: upTo, limit: limit, entries: slices.Clone(r.page),
-			done: func(entries []msglog.Entry, err error) { p.add(i, l, entries, err) },
+			log:     l,
+			from:    each.from,
+			bound:   upTo,
+			limit:   limit,
+			entries: slices.Clone(r.page),
+			done:    func(entries []msglog.Entry, err error) { p.add(i, l, entries, err) },
 		})
 	}
 }
@@ -178,12 +205,15 @@ func (p *pollReply) add(i int, l *log, entries []msglog.Entry, err error) {
 		l.maxPolled = max(l.maxPolled, entries[len(entries)-1].Offset)
 		p.pages[i].Value = msglog.EncodePage(entries)
 	}
-	switch p.left--; {
+
+	p.left--
+	switch {
 	case p.left > 0:
 	case p.rejected:
 		p.request.Fail(errReadsQueued)
 	default:
-		p.request.Finish(slices.DeleteFunc(p.pages, func(page mailbox.KeyValue) bool { return page.Value == nil }), p.bytesMax)
+		pages := slices.DeleteFunc(p.pages, func(page mailbox.KeyValue) bool { return page.Value == nil })
+		p.request.Finish(pages, p.bytesMax)
 	}
 }
 
@@ -200,6 +230,7 @@ func (r *replica) commit(
 			items = append(items, item{Type: itemCommit, Key: key, Offset: offsets[key]}.WithStamp(stamp))
 		}
 	}
+
 	r.disk.saveAll(c, items, func(err error) {
 		if err != nil {
 			done(nil, false, err)
@@ -213,11 +244,18 @@ func (r *replica) commit(
 // advanceCommitted commits an offset and reports whether it is higher than the previous one.
 func (r *replica) advanceCommitted(c *mailbox.Context, key string, offset int64) bool {
 	last, found := r.offsets.committed[key]
-	if found && (last == offset || last > offset && !r.config.Bugs.CommitGoesBack) {
+	outdated := found && offset <= last
+	if r.config.Bugs.CommitGoesBack {
+		outdated = found && offset == last
+	}
+	if outdated {
 		return false
 	}
-	r.offsets.committed[key], r.commits = offset, r.commits+1
+
+	r.offsets.committed[key] = offset
+	r.commits++
 	protocol.TraceCommitted(c, key, offset)
+
 	if r.config.Retention > 0 && r.logs[key] != nil {
 		r.drop(c, key, offset+1, r.config.Retention)
 	}

@@ -52,13 +52,23 @@ func (timerRetryTransfer) ForBroker()          {}
 func New(
 	c *mailbox.Context, n *node.Node, s *Storage, p *exchange.Peers, f *exchange.Forwarder, started func(),
 ) *Strategy {
-	config, d, restored := s.config, s.disk, s.restored
+	config := s.config
+	d := s.disk
+	restored := s.restored
+
 	r := &Strategy{
-		config: config, node: n, peers: p, forwarder: f, disk: d, offsets: restored.offsets,
-		replica: newReplica(config, n.Log(), d, restored), stop: stopState{ledger: handover.NewLedger(n.ID(), n.IDs())},
-		sampler: newSampler(d, restored.offsets),
+		config:    config,
+		node:      n,
+		peers:     p,
+		forwarder: f,
+		disk:      d,
+		offsets:   restored.offsets,
+		replica:   newReplica(config, n.Log(), d, restored),
+		stop:      stopState{ledger: handover.NewLedger(n.ID(), n.IDs())},
+		sampler:   newSampler(d, restored.offsets),
 	}
 	r.replica.declareInvariants(c)
+
 	switch config.Strategy {
 	case Local:
 		r.assigner = localAssigner{r.offsets}
@@ -66,18 +76,26 @@ func New(
 		r.assigner = ownerAssigner{exchange.NewOwnership(n.ID(), p.IDs()), r.offsets}
 	default:
 		self, _ := n.Place(n.ID())
-		r.assigner = leaderlessAssigner{r.offsets, int64(self), int64(len(n.IDs())), config.Bugs.ClosedTooEarly}
+		r.assigner = leaderlessAssigner{
+			offsets:        r.offsets,
+			self:           int64(self),
+			nodes:          int64(len(n.IDs())),
+			closedTooEarly: config.Bugs.ClosedTooEarly,
+		}
 	}
 	r.replication = newReplication(config, p, n.ID(), p.IDs(), r.offsets, r.assigner)
 	r.replication.history = d.history
+
 	var incarnation int64
 	if d.history != nil {
 		incarnation = 1 + c.Rand().Int64N(history.MaxID)
 	}
 	r.arbiter = newArbiter(p, n.ID(), len(p.IDs()), d.history, incarnation)
+
 	r.startup = &startup{logger: n.Log(), replication: r.replication, started: started}
 	r.saver = newSaver(config.Strategy, n.IDs(), d, r.replication, restored.promises)
 	r.watchdog = newWatchdog(config, n.Log(), p, r.replication)
+
 	if len(n.IDs()) > 1 {
 		c.After(handshakeDelay, timerGreet{})
 	}

@@ -74,11 +74,17 @@ type progress struct {
 
 func newReplication(config Config, links peerLinks, self string, peers []string, o *offsets, a assigner) *replication {
 	r := &replication{
-		links: links, offsets: o, assigner: a, self: self, eagerPromises: config.Strategy == Leaderless,
-		bugs: config.Bugs, isDirty: make(map[string]bool),
+		links:         links,
+		offsets:       o,
+		assigner:      a,
+		self:          self,
+		eagerPromises: config.Strategy == Leaderless,
+		bugs:          config.Bugs,
+		isDirty:       make(map[string]bool),
 	}
 	r.recovery.ready = len(peers) == 0 || config.Bugs.EagerStart
 	o.recovering = len(peers) > 0
+
 	highest := o.highest()
 	for peer, id := range peers {
 		r.progress = append(r.progress, &progress{
@@ -102,11 +108,14 @@ func (r *replication) receiveHeader(from int, clock int64, known, lost bool) {
 	p := r.progress[from]
 	r.offsets.observe(clock)
 	if known { // an older frame's clock may be below the offsets of this node's previous incarnation
-		p.known, p.absent = true, false
+		p.known = true
+		p.absent = false
 		p.clock = max(p.clock, clock)
 	}
+
 	if lost {
-		p.hasRun, p.handOver = true, handOverProgress{}
+		p.hasRun = true
+		p.handOver = handOverProgress{}
 		clear(p.queued)
 		r.requestTransfer(p)
 	}
@@ -123,7 +132,8 @@ func (r *replication) receive(from int, it *item) {
 			r.regain(it.Offset)
 		} else if it.Offset >= 0 {
 			author := r.progress[index]
-			author.highest, author.relayed = max(author.highest, it.Offset), author.relayed || author != p
+			author.highest = max(author.highest, it.Offset)
+			author.relayed = author.relayed || author != p
 		}
 	case itemCommit:
 		if !p.caughtUp { // An earlier incarnation may have sent it only to this peer.
@@ -159,7 +169,8 @@ func (r *replication) finishFrame() {
 
 // recordWrite records that the write with a stamp, which may be zero, is durable.
 func (r *replication) recordWrite(s history.Stamp) {
-	if r.history.Observe(r.self, s) {
+	changed := r.history.Observe(r.self, s)
+	if changed {
 		r.stamp = s
 	}
 }
@@ -171,6 +182,7 @@ func (r *replication) publish(key string, offset int64, value []byte) (mark int6
 	if len(r.progress) == 0 {
 		return r.published
 	}
+
 	r.pushWrite(item{Type: itemEntry, Key: key, Offset: offset, Value: value})
 	r.lastOffset = max(r.lastOffset, offset)
 	r.links.FlushSoon()
@@ -182,10 +194,13 @@ func (r *replication) publish(key string, offset int64, value []byte) (mark int6
 func (r *replication) pushWrite(it item) {
 	data := it.WithStamp(r.stamp).Encode()
 	for _, p := range r.progress {
-		switch {
-		case p.transfer == nil:
+		if p.transfer == nil {
 			r.links.Push(p.peer, data, r.published)
-		case it.Type == itemCommit || !p.transfer.includes(it.Key, it.Offset):
+			continue
+		}
+
+		included := it.Type != itemCommit && p.transfer.includes(it.Key, it.Offset)
+		if !included {
 			r.push(p, it)
 		}
 	}
@@ -208,6 +223,7 @@ func (r *replication) endWindow() {
 		delete(r.isDirty, key)
 	}
 	r.dirty = r.dirty[:0]
+
 	for _, p := range r.progress {
 		if r.owesPromise(p) {
 			r.pushPromise(p)
@@ -234,8 +250,16 @@ func (r *replication) schedulePromises() {
 // owesPromise reports whether a new promise must be sent to the peer at the end of the window. A window may end
 // before the handshake has started, and a promise must not precede the first transfer.
 func (r *replication) owesPromise(p *progress) bool {
-	return r.recovery.started && r.offsets.promise() > p.promised && (p.transfer == nil || r.bugs.PromiseInTransfer) &&
-		(r.eagerPromises || p.promised < r.lastOffset)
+	awaitsTransfer := p.transfer != nil
+	if r.bugs.PromiseInTransfer {
+		awaitsTransfer = false
+	}
+	if !r.recovery.started || awaitsTransfer {
+		return false
+	}
+
+	isNeeded := r.eagerPromises || p.promised < r.lastOffset
+	return isNeeded && r.offsets.promise() > p.promised
 }
 
 // push queues an item with mark 0, so its acknowledgement does not imply that the peer has any entry.

@@ -41,6 +41,7 @@ func newSampler(d *disk, o *offsets) sampler {
 	if d.history == nil || d.historyVersion > 0 {
 		return s
 	}
+
 	keys := slices.SortedFunc(maps.Keys(d.logs), func(a, b string) int {
 		return cmp.Or(cmp.Compare(o.end[b], o.end[a]), cmp.Compare(a, b))
 	})
@@ -65,10 +66,12 @@ func (r *Strategy) sendSamples(c *mailbox.Context, p *progress) {
 		return
 	}
 	r.sampler.sent[p.peer] = true
+
 	for _, s := range r.sampler.samples {
 		r.replica.read(c, r.replica.logs[s.key], s.offset, s.offset, oneEntry, func(found []msglog.Entry, err error) {
 			if err == nil && len(found) > 0 {
-				r.replication.push(p, item{Type: itemSample, Key: s.key, Offset: s.offset}.WithChecksum(checksum(found[0].Value)))
+				it := item{Type: itemSample, Key: s.key, Offset: s.offset}
+				r.replication.push(p, it.WithChecksum(checksum(found[0].Value)))
 			}
 		})
 	}
@@ -79,7 +82,8 @@ func (r *Strategy) checkSample(c *mailbox.Context, p *progress, s item) {
 	l := cmp.Or(r.replica.logs[s.Key], new(log))
 	r.replica.read(c, l, s.Offset, s.Offset, oneEntry, func(found []msglog.Entry, err error) {
 		differs := len(found) > 0 && err == nil && checksum(found[0].Value) != s.Checksum()
-		if differs || len(found) == 0 && r.wouldHave(l, s.Key, s.Offset) {
+		isMissing := len(found) == 0 && r.wouldHave(l, s.Key, s.Offset)
+		if differs || isMissing {
 			r.logDifference(p, p.id, s)
 			r.replication.push(p, item{Type: itemDiffers, Key: s.Key, Offset: s.Offset})
 		}
@@ -89,9 +93,11 @@ func (r *Strategy) checkSample(c *mailbox.Context, p *progress, s item) {
 // wouldHave reports whether an entry of this node's history must be in its log: a promise covers the entry, and it
 // cannot have been dropped.
 func (r *Strategy) wouldHave(l *log, key string, offset int64) bool {
-	if offset < l.Start() || r.config.Retention > 0 && !r.offsets.advancesCommit(key, offset) {
+	mayBeDropped := r.config.Retention > 0 && !r.offsets.advancesCommit(key, offset)
+	if offset < l.Start() || mayBeDropped {
 		return false
 	}
+
 	if author := r.assigner.author(key, offset); author != exchange.ThisNode {
 		return offset <= r.replication.progress[author].received
 	}
@@ -104,7 +110,8 @@ func (r *Strategy) logDifference(p *progress, source string, s item) {
 		return
 	}
 	r.sampler.logged[p.peer] = true
-	r.node.Log().Error("two nodes serve different messages: the data directory of "+source+" was written by an earlier "+
-		"version, and may belong to another cluster or have writes that were rolled back. Move the wrong directory away, "+
-		"and restart its node empty", zap.String("peer", p.id), zap.String("key", s.Key), zap.Int64("offset", s.Offset))
+	r.node.Log().Error("two nodes serve different messages: the data directory of "+source+
+		" was written by an earlier version, and may belong to another cluster or have writes that were rolled back. "+
+		"Move the wrong directory away, and restart its node empty",
+		zap.String("peer", p.id), zap.String("key", s.Key), zap.Int64("offset", s.Offset))
 }

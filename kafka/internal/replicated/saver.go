@@ -9,7 +9,8 @@ import (
 	"eddy/kafka/internal/mailbox"
 )
 
-// saver writes the promises of the nodes and this node's reservation to the journal. Without a journal, it does nothing.
+// saver writes the promises of the nodes and this node's reservation to the journal. Without a journal, it does
+// nothing.
 //
 // A promise of offset P in the journal follows all entries at or below P of the node that made it, and all those of
 // this node too. So however much of the journal's end is missing, its promises show which entries the peers must send
@@ -36,9 +37,11 @@ func newSaver(strategy Kind, nodes []string, d *disk, r *replication, journal pr
 		nodes = slices.Sorted(slices.Values(nodes)) // The owner of a key does not depend on the order.
 	}
 	s := &saver{disk: d, replication: r, nodes: cluster.Fingerprint(nodes)}
+
 	restored := journal.restore(strategy, s.nodes, r)
 	r.restore(restored)
-	s.promises, s.highest = restored.peers, restored.own
+	s.promises = restored.peers
+	s.highest = restored.own
 	return s
 }
 
@@ -47,11 +50,13 @@ func (s *saver) savePromises(c *mailbox.Context) {
 	if s.disk.journal == nil {
 		return
 	}
+
 	r := s.replication
 	s.reserve(c)
 	if len(r.progress) == 0 {
 		return
 	}
+
 	for i, p := range r.progress {
 		promise := p.received
 		if r.offsets.recovering {
@@ -62,6 +67,7 @@ func (s *saver) savePromises(c *mailbox.Context) {
 			s.savePromise(c, p.id, promise)
 		}
 	}
+
 	if own := r.offsets.promise(); own > s.highest+int64(limits.KafkaUnsavedPromise.Get()) {
 		s.savePromise(c, r.self, own)
 	}
@@ -80,6 +86,7 @@ func (s *saver) reserve(c *mailbox.Context) {
 	if !due || s.reserving || !r.mayAssign() {
 		return
 	}
+
 	s.reserving = true
 	s.disk.saveLater(c, item{Type: itemPromise, Key: s.nodes, Offset: upTo}, func() {
 		s.reserving = false
@@ -112,10 +119,14 @@ func (p promiseRecords) restore(strategy Kind, nodes string, r *replication) (ou
 	// Earlier versions did not record the list. Their lowest promise is valid for the entries of every node, whatever
 	// the list was. With owners, each promise stays valid unless a node was removed, whose keys have moved to the
 	// others.
-	earlier, lowest, removed := p[""], p[""][""], false
+	earlier := p[""]
+	lowest := earlier[""]
+	removed := false
 	for _, id := range slices.Sorted(maps.Keys(earlier)) {
 		lowest = min(lowest, earlier[id])
-		removed = removed || id != "" && r.progressOf(id) == nil
+		if id != "" && r.progressOf(id) == nil {
+			removed = true
+		}
 	}
 	for _, peer := range r.progress {
 		lowest = min(lowest, earlier[peer.id])
@@ -130,9 +141,12 @@ func (p promiseRecords) restore(strategy Kind, nodes string, r *replication) (ou
 		out.peers = append(out.peers, promise)
 		out.own = max(out.own, promise)
 	}
+
 	for _, promises := range p {
 		out.reserved = max(out.reserved, promises[""])
 	}
-	out.sameNodes = out.reserved > 0 && (p[nodes][""] == out.reserved || earlier[""] == out.reserved && !removed)
+	forThisList := p[nodes][""] == out.reserved
+	forEarlierList := earlier[""] == out.reserved && !removed
+	out.sameNodes = out.reserved > 0 && (forThisList || forEarlierList)
 	return out
 }

@@ -62,7 +62,8 @@ const (
 
 // begin starts the handshake, unless it has started.
 func (s *startup) begin(c *mailbox.Context) {
-	if s.replication.startHandshake() && len(s.replication.progress) > 0 {
+	first := s.replication.startHandshake()
+	if first && len(s.replication.progress) > 0 {
 		c.After(handshakeTimeout, timerHandshake{})
 	}
 }
@@ -89,6 +90,7 @@ func (s *startup) release() {
 	if !s.replication.offsets.recovering && s.replication.mayAssign() {
 		s.started()
 	}
+
 	delayed := s.delayed
 	s.delayed = nil
 	for _, q := range delayed {
@@ -110,7 +112,8 @@ func (s *startup) rejectAll(err error) {
 
 // expireDelayed handles a timerDelayed.
 func (s *startup) expireDelayed(c *mailbox.Context) {
-	next := deadline.Expire(&s.delayed, s.alarm.Rang(c.Elapsed()), func(q delayedRequest) {
+	due := s.alarm.Rang(c.Elapsed())
+	next := deadline.Expire(&s.delayed, due, func(q delayedRequest) {
 		reason := s.reason()
 		if !s.warned {
 			s.warned = true
@@ -126,7 +129,8 @@ func (s *startup) reason() *node.Error {
 	r := s.replication
 	awaited := r.awaited()
 	if len(awaited) == 0 {
-		return node.Errorf(maelstrom.TemporarilyUnavailable, "%s is still copying the logs from its peers: try again", r.self)
+		return node.Errorf(maelstrom.TemporarilyUnavailable,
+			"%s is still copying the logs from its peers: try again", r.self)
 	}
 	return node.Errorf(maelstrom.TemporarilyUnavailable, "%s has not caught up with %s since it started, so it cannot "+
 		"tell which offsets it has used before. Start or reconnect every node, with the same node list and strategy; "+

@@ -36,12 +36,17 @@ type restoredState struct {
 // NewStorage returns the storage of a node that has stored nothing.
 func NewStorage(config Config) *Storage {
 	s := &restoredState{
-		logs: make(logs), offsets: newOffsets(config.Journal.Dir != ""),
-		promises: make(promiseRecords), seen: make(forwardedSeqs),
+		logs:     make(logs),
+		offsets:  newOffsets(config.Journal.Dir != ""),
+		promises: make(promiseRecords),
+		seen:     make(forwardedSeqs),
 	}
 	d := &disk{
-		liveBytes: make(map[uint32]int64), newest: make(map[recordID]stateRecord),
-		start: make(map[string]int64), logs: s.logs, writer: durable.NewWriter[mailbox.Message](nil, nil),
+		writer:    durable.NewWriter[mailbox.Message](nil, nil),
+		liveBytes: make(map[uint32]int64),
+		newest:    make(map[recordID]stateRecord),
+		start:     make(map[string]int64),
+		logs:      s.logs,
 	}
 	return &Storage{config, d, s}
 }
@@ -52,9 +57,13 @@ func Open(n *node.Node, config Config) (*Storage, error) {
 	if config.Journal.Dir == "" {
 		return storage, nil
 	}
-	d, o := storage.disk, config.Journal
+
+	o := config.Journal
 	o.Holds = "kafka --strategy " + string(config.Strategy)
-	o.Format, o.OldestFormat = currentFormat, oldestFormat
+	o.Format = currentFormat
+	o.OldestFormat = oldestFormat
+
+	d := storage.disk
 	if config.Strategy != Local {
 		d.history = make(history.History)
 	}
@@ -65,9 +74,11 @@ func Open(n *node.Node, config Config) (*Storage, error) {
 		if err != nil {
 			return err
 		}
+
 		r := recordOf(at, text)
 		d.track(&m, r)
 		storage.restored.apply(d, &m, r)
+
 		if m.Writer != 0 {
 			writes[m.Writer] = max(writes[m.Writer], m.Stamp().Writes)
 		}
@@ -76,11 +87,13 @@ func Open(n *node.Node, config Config) (*Storage, error) {
 		}
 		return nil
 	})
+
 	for id := range d.history {
 		for _, s := range d.history.Open(id) {
 			d.history.Observe(id, history.Stamp{Incarnation: s.Incarnation, Writes: writes[s.Incarnation]})
 		}
 	}
+
 	d.writer = durable.NewWriter[mailbox.Message](d.journal, timerRetrySave{})
 	d.journal.OnWrite(d.clean)
 	return storage, err
@@ -92,7 +105,8 @@ func (d *disk) restoreHistory(text []byte) error {
 	if err != nil {
 		return err
 	}
-	d.history, d.historyVersion = make(history.History), m.Offset
+	d.history = make(history.History)
+	d.historyVersion = m.Offset
 	return d.history.Decode(m.Value)
 }
 
@@ -106,14 +120,16 @@ func (s *Storage) Restarts() actor.Option { return s.disk.journal.Restarts() }
 func (s *restoredState) apply(d *disk, m *item, r record) {
 	switch m.Type {
 	case itemEntry:
-		if old := s.logs.getOrCreate(m.Key).Relocate(r.entry(m.Offset)); old.InJournal() {
+		old := s.logs.getOrCreate(m.Key).Relocate(r.entry(m.Offset))
+		if old.InJournal() {
 			d.free(old.At.Segment(), int64(old.Size))
 		}
 		s.offsets.clock = max(s.offsets.clock, m.Offset)
 		s.offsets.extend(m.Key, m.Offset)
 		s.seen.add(m)
 	case itemStart:
-		d.drop(m.Key, s.logs.getOrCreate(m.Key).Drop(m.Offset, 0))
+		gone := s.logs.getOrCreate(m.Key).Drop(m.Offset, 0)
+		d.drop(m.Key, gone)
 		s.offsets.extend(m.Key, m.Offset-1)
 	case itemCommit:
 		s.offsets.committed[m.Key] = max(s.offsets.committed[m.Key], m.Offset)

@@ -53,8 +53,10 @@ func (t *transfer) includes(key string, offset int64) bool {
 	if t.asking {
 		return true
 	}
+
 	i, found := slices.BinarySearch(t.keys, key)
-	if found && i == 0 && (t.missed == 0 || offset < t.missed) {
+	inCurrentLog := found && i == 0
+	if inCurrentLog && (t.missed == 0 || offset < t.missed) {
 		t.missed = offset
 	}
 	return found
@@ -66,18 +68,22 @@ func (t *transfer) advance(sent []msglog.Entry) {
 	if len(sent) > 0 {
 		t.from = sent[len(sent)-1].Offset + 1
 	}
+
 	switch {
 	case t.missed > 0:
-		t.from, t.missed = min(t.from, t.missed), 0
+		t.from = min(t.from, t.missed)
+		t.missed = 0
 	case len(sent) == 0:
-		t.keys, t.from = t.keys[1:], t.peerHas+1
+		t.keys = t.keys[1:]
+		t.from = t.peerHas + 1
 	}
 }
 
 // requestTransfer starts a new transfer by asking the peer which entries it has. The peer is usually about to ask the
 // same, so this node's reply goes first.
 func (r *replication) requestTransfer(p *progress) {
-	p.promised, p.transfer = 0, &transfer{asking: true}
+	p.promised = 0
+	p.transfer = &transfer{asking: true}
 	r.pushHas(p)
 	r.push(p, item{Type: itemAsk})
 }
@@ -185,20 +191,26 @@ func (r *replication) receiveSent(p *progress, sent *item) {
 func (r *replication) startTransfer(p *progress, has *item) {
 	own := min(max(has.Offset, p.queued[r.self]), p.resendAbove)
 	t := &transfer{
-		wanted: map[int]offsetRange{exchange.ThisNode: {own, math.MaxInt64}}, covered: make(map[string]int64),
-		peerHas: own, commits: slices.Sorted(maps.Keys(r.offsets.committed)), handOver: has.Type == itemHolds,
+		handOver: has.Type == itemHolds,
+		wanted:   map[int]offsetRange{exchange.ThisNode: {own, math.MaxInt64}},
+		covered:  make(map[string]int64),
+		peerHas:  own,
+		commits:  slices.Sorted(maps.Keys(r.offsets.committed)),
 	}
+
 	// A stop has little time, so an idle author's old promise must not make it read the logs from there.
-	if t.handOver && !r.offsets.recovering && len(r.offsets.unsynced) == 0 && r.lastOffset <= own {
+	hasAllOwn := !r.offsets.recovering && len(r.offsets.unsynced) == 0 && r.lastOffset <= own
+	if t.handOver && hasAllOwn {
 		t.peerHas = r.offsets.clock
 	}
+
 	others := decodePromises(has.Value)
 	wantsAll := has.Value == nil && has.Offset == 0 // An earlier version that has lost its memory expects every entry.
 	for _, author := range r.progress {
 		above, wanted := others[author.id]
 		above = max(above, p.queued[author.id])
 		switch {
-		case wantsAll || wanted && author == p:
+		case wantsAll || (wanted && author == p):
 			t.wanted[author.peer] = offsetRange{above, math.MaxInt64}
 		case wanted && t.handOver:
 			t.wanted[author.peer] = offsetRange{above, author.highest}
@@ -207,13 +219,16 @@ func (r *replication) startTransfer(p *progress, has *item) {
 		default:
 			continue
 		}
+
 		t.covered[author.id] = author.received
 		t.stamps = append(t.stamps, r.stampsOf(author.id)...)
 		if !t.handOver || above < author.highest {
 			t.peerHas = min(t.peerHas, above)
 		}
 	}
-	t.from, t.keys = t.peerHas+1, r.offsets.keysAbove(t.peerHas)
+
+	t.from = t.peerHas + 1
+	t.keys = r.offsets.keysAbove(t.peerHas)
 	p.transfer = t
 }
 
@@ -228,8 +243,10 @@ func (r *replication) nextPart(peer int) (next transferPart, ok bool) {
 	if t == nil || t.asking || t.reading {
 		return transferPart{}, false
 	}
+
 	for len(t.keys) > 0 || len(t.commits) > 0 {
-		if items, bytes := r.links.Backlog(peer); items > limits.KafkaBacklogItems.Get() || bytes > limits.KafkaBacklogBytes.Get() {
+		items, bytes := r.links.Backlog(peer)
+		if items > limits.KafkaBacklogItems.Get() || bytes > limits.KafkaBacklogBytes.Get() {
 			return transferPart{}, false
 		}
 		if len(t.keys) > 0 {
@@ -239,35 +256,50 @@ func (r *replication) nextPart(peer int) (next transferPart, ok bool) {
 		r.push(p, item{Type: itemCommit, Key: t.commits[0], Offset: r.offsets.committed[t.commits[0]]})
 		t.commits = t.commits[1:]
 	}
-	p.transfer, p.resendAbove = nil, math.MaxInt64
+
+	r.endTransfer(p)
+	return r.nextPart(peer) // A hand-over may have waited for this transfer.
+}
+
+// endTransfer sends the items that follow the entries and commits of a transfer, and starts another one if the peer
+// wants it.
+func (r *replication) endTransfer(p *progress) {
+	t := p.transfer
+	p.transfer = nil
+	p.resendAbove = math.MaxInt64
 	maps.Copy(p.queued, t.covered)
+
 	for _, it := range append(t.stamps, r.stampsOf(r.self)...) {
 		r.push(p, it)
 	}
 	r.push(p, item{Type: itemSent, Value: encodePromises(t.covered)})
 	r.pushPromise(p)
-	p.transferEnd = r.links.Pushed(peer)
+
+	p.transferEnd = r.links.Pushed(p.peer)
 	p.handOver.transferred = p.handOver.transferred || t.handOver
 	if t.repeat {
 		r.requestTransfer(p)
 	}
-	return r.nextPart(peer) // A hand-over may have waited for this transfer.
 }
 
 // sendPart sends the entries of a part. start is the offset at which their log starts.
 func (r *replication) sendPart(peer int, read transferPart, start int64, entries []msglog.Entry) {
-	p, t := r.progress[peer], read.transfer
+	p := r.progress[peer]
+	t := read.transfer
 	if p.transfer != t {
 		return // a new transfer has replaced this one
 	}
+
 	if t.from == t.peerHas+1 && start > t.from {
 		r.push(p, item{Type: itemStart, Key: read.key, Offset: start})
 	}
 	for _, e := range entries {
-		if wanted := t.wanted[r.assigner.author(read.key, e.Offset)]; wanted.above < e.Offset && e.Offset <= wanted.upTo {
+		wanted := t.wanted[r.assigner.author(read.key, e.Offset)]
+		if wanted.above < e.Offset && e.Offset <= wanted.upTo {
 			r.push(p, item{Type: itemEntry, Key: read.key, Offset: e.Offset, Value: e.Value})
 		}
 	}
+
 	t.reading = false
 	if r.bugs.MissedInTransfer {
 		t.missed = 0

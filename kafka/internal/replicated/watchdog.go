@@ -48,15 +48,21 @@ func (timerWatchdog) ForBroker()          {}
 
 func newWatchdog(config Config, logger *zap.Logger, p *exchange.Peers, r *replication) *watchdog {
 	return &watchdog{
-		logger: logger, peers: p, replication: r, timeout: max(2*time.Second, 3*config.Retry),
-		holding: make([]bool, len(r.progress)), writes: 1, markedAt: make([]int64, len(r.progress)),
+		logger:      logger,
+		peers:       p,
+		replication: r,
+		timeout:     max(2*time.Second, 3*config.Retry),
+		holding:     make([]bool, len(r.progress)),
+		writes:      1,
+		markedAt:    make([]int64, len(r.progress)),
 	}
 }
 
 // watch sets the timer, unless it is pending.
 func (w *watchdog) watch(c *mailbox.Context) {
 	if !w.timerSet {
-		w.timerSet, w.clock = true, w.replication.offsets.clock
+		w.timerSet = true
+		w.clock = w.replication.offsets.clock
 		w.writesBefore = w.writes
 		c.After(w.timeout, timerWatchdog{})
 	}
@@ -64,31 +70,42 @@ func (w *watchdog) watch(c *mailbox.Context) {
 
 // expire handles a timerWatchdog.
 func (w *watchdog) expire(c *mailbox.Context) {
-	r, waiting := w.replication, false
+	r := w.replication
 	// A node that has heard from no peer yet is probably cut off itself. If it marked them all, each would later send
 	// it the entries of all the others.
 	cutOff := len(r.progress) > 1 && !slices.ContainsFunc(r.progress, func(p *progress) bool { return p.known })
+
 	if !slices.Contains(w.markedAt, w.writes) {
 		w.rounds = 0
 	}
 	rounds := w.rounds
 	timeout := rtt.Backoff(w.timeout, max(rounds-1, 0), 8*w.timeout)
+
+	waiting := false
 	for i, p := range r.progress {
 		since, awaited := w.peers.Awaited(i)
 		suspect := !p.absent && awaited && w.markedAt[i] < w.writes
 		if suspect && !cutOff && c.Elapsed()-since >= timeout {
-			w.markedAt[i], w.rounds = w.writes, rounds+1
+			w.markedAt[i] = w.writes
+			w.rounds = rounds + 1
 			r.markAbsent(p)
 			if !r.eagerPromises {
-				w.logger.Warn("a peer does not reply, so sends to its keys fail until it is back", zap.String("peer", p.id))
+				w.logger.Warn("a peer does not reply, so sends to its keys fail until it is back",
+					zap.String("peer", p.id))
 			}
 		}
+		if suspect && !p.absent {
+			waiting = true
+		}
+
 		if r.eagerPromises {
 			w.checkPromise(p)
-			waiting = waiting || !w.holding[i] && p.received < r.offsets.clock
+			if !w.holding[i] && p.received < r.offsets.clock {
+				waiting = true
+			}
 		}
-		waiting = waiting || suspect && !p.absent
 	}
+
 	w.auditIfDue()
 	w.timerSet = false
 	if waiting || w.unaudited {
@@ -111,7 +128,8 @@ func (w *watchdog) auditIfDue() {
 	case w.writes > w.writesBefore && w.busyPeriods < maxBusyPeriods:
 		w.busyPeriods++
 	default:
-		w.unaudited, w.busyPeriods = false, 0
+		w.unaudited = false
+		w.busyPeriods = 0
 		w.replication.audit()
 	}
 }
