@@ -75,6 +75,7 @@ func (c *chain) markSeen(by string, from, to int64) {
 	} else if len(c.seen) >= maxIncarnations {
 		c.seen = slices.Delete(c.seen, 0, 1)
 	}
+
 	seqs.At = seqs.At.Add(from, to)
 	c.seen = append(c.seen, seqs)
 }
@@ -116,10 +117,14 @@ func (c *chain) skipToStart(s startRecord) error {
 	if s.Chunk <= c.chunk {
 		return droppedTooEarly(c.chunk, s)
 	}
+
 	c.setStart(s)
-	c.chunk, c.text, c.ends = s.Chunk, "", nil
+	c.chunk = s.Chunk
+	c.text = ""
+	c.ends = nil
 	c.gaps = nil
-	c.log, c.next = msglog.StartingAt(s.Offset), s.Offset
+	c.log = msglog.StartingAt(s.Offset)
+	c.next = s.Offset
 	c.markAllSeen(s.Seen)
 	return nil
 }
@@ -147,6 +152,7 @@ func (c *chain) setStart(s startRecord) {
 // whether that is later than its current start.
 func (c *chain) trim(keep int) (s startRecord, later bool) {
 	c.log.Drop(c.committed+1, keep)
+
 	n := len(c.ends) - 1
 	for n >= 0 && (c.ends[n].next > c.committed+1 || c.next-c.ends[n].next < int64(keep)) {
 		n--
@@ -158,12 +164,14 @@ func (c *chain) trim(keep int) (s startRecord, later bool) {
 	if c.ends[0].chunk <= c.start.Chunk {
 		return c.start, false
 	}
+
 	s = startRecord{Chunk: c.ends[0].chunk, Offset: c.ends[0].next, Cleared: c.start.Cleared, Seen: c.seen}
 	text, err := json.Marshal(s)
 	if err != nil {
 		panic("kafka: " + err.Error()) // cannot happen with strings and numbers
 	}
-	s.text, s.Seen = string(text), nil
+	s.text = string(text)
+	s.Seen = nil
 	return s, true
 }
 
@@ -185,7 +193,8 @@ func (c *chain) appendEndLine(dst []byte) []byte {
 	dst = append(dst, `{"end":1`...)
 	if c.needsSeen && len(c.seen) > 0 {
 		seen, _ := json.Marshal(c.seen) // cannot fail with strings and numbers
-		dst = append(append(dst, `,"seen":`...), seen...)
+		dst = append(dst, `,"seen":`...)
+		dst = append(dst, seen...)
 	}
 	return append(dst, "}\n"...)
 }
@@ -198,7 +207,8 @@ func parseChunk(chunk int64, text string) (lines []chunkLine, err error) {
 		if err := chunkLineShape.Unmarshal(rest[:max(end, 0)], &l); err != nil {
 			return nil, fmt.Errorf("decode line of chunk %d: %w", chunk, err)
 		}
-		lines, rest = append(lines, l), rest[end+1:]
+		lines = append(lines, l)
+		rest = rest[end+1:]
 	}
 	return lines, nil
 }
@@ -215,23 +225,34 @@ func committedKey(key string) string { return "kafka/committed/" + key }
 // It includes as many as fit in maxBytes, but at least one.
 func (c *chain) textWithWrites(writes []exchange.Write, maxBytes int) (text string, n int) {
 	dst := []byte(c.text)
-	at := c.next
 	for n < len(writes) && (n == 0 || len(dst) < maxBytes) {
 		w := writes[n]
-		if n > 0 && w.By == writes[n-1].By && w.Seq == writes[n-1].Seq+1 {
+		continuesLine := n > 0 && w.By == writes[n-1].By && w.Seq == writes[n-1].Seq+1
+		if continuesLine {
 			dst = append(dst[:len(dst)-len("]}\n")], ',')
 		} else {
-			dst = append(jsontext.AppendString(append(dst, `{"by":`...), w.By), `,"seq":`...)
-			dst = append(strconv.AppendInt(dst, w.Seq, 10), `,"at":`...)
-			dst = append(strconv.AppendInt(dst, at+int64(n), 10), `,"vals":[`...)
+			dst = appendLineStart(dst, w, c.next+int64(n))
 		}
-		dst = append(append(dst, w.Value...), "]}\n"...)
+		dst = append(dst, w.Value...)
+		dst = append(dst, "]}\n"...)
 		n++
 	}
+
 	if len(dst) >= maxBytes {
 		dst = c.appendEndLine(dst)
 	}
 	return string(dst), n
+}
+
+// appendLineStart appends the part of a [chunkLine] that precedes its first value, which is that of w.
+func appendLineStart(dst []byte, w exchange.Write, offset int64) []byte {
+	dst = append(dst, `{"by":`...)
+	dst = jsontext.AppendString(dst, w.By)
+	dst = append(dst, `,"seq":`...)
+	dst = strconv.AppendInt(dst, w.Seq, 10)
+	dst = append(dst, `,"at":`...)
+	dst = strconv.AppendInt(dst, offset, 10)
+	return append(dst, `,"vals":[`...)
 }
 
 // update adds the new lines in text, the contents of the current chunk, to the cache. It calls found for each new
@@ -245,6 +266,7 @@ func (c *chain) update(text string, found func(by string, seq, offset int64)) (e
 	if err != nil {
 		return false, err
 	}
+
 	for _, l := range lines {
 		for i, value := range l.Values {
 			c.log.Put(msglog.MemoryEntry(l.At+int64(i), value))
@@ -256,9 +278,11 @@ func (c *chain) update(text string, found func(by string, seq, offset int64)) (e
 		}
 		ended = l.End != 0
 	}
+
 	c.text = text
 	if ended {
-		c.chunk, c.text = c.chunk+1, ""
+		c.chunk++
+		c.text = ""
 		c.ends = append(c.ends, chunkEnd{c.chunk, c.next})
 	}
 	return ended, nil

@@ -14,8 +14,8 @@ import (
 const (
 	// pollTimeout is the time after which a poll takes its missing pages from the cache.
 	pollTimeout = time.Second
-	// firstFetches is the number of keys that a poll fetches first. Each page that arrives allows two more, so a poll of
-	// many keys adds little to a long queue for lin-kv.
+	// firstFetches is the number of keys that a poll fetches first. Each page that arrives allows two more, so a poll
+	// of many keys adds little to a long queue for lin-kv.
 	firstFetches = 32
 )
 
@@ -40,9 +40,14 @@ func (s *Strategy) Poll(c *mailbox.Context, m mailbox.Poll) {
 			return cmp.Compare(s.log(a).refreshedAt, s.log(b).refreshedAt)
 		})
 	}
+
 	p := &poll{
-		strategy: s, request: m, limit: s.config.Poll.Share(len(keys)), keys: keys,
-		hasArrived: make([]bool, len(keys)), allowed: firstFetches,
+		strategy:   s,
+		request:    m,
+		limit:      s.config.Poll.Share(len(keys)),
+		keys:       keys,
+		hasArrived: make([]bool, len(keys)),
+		allowed:    firstFetches,
 	}
 	p.waiting = s.pending.Gather(c, len(keys), min(pollTimeout, mailbox.TimeLeft(c, m)), p.finish)
 	p.fetchMore(c)
@@ -53,12 +58,14 @@ func (p *poll) fetchMore(c *mailbox.Context) {
 	if p.isFetching {
 		return
 	}
+
 	p.isFetching = true
 	for p.fetched < min(p.allowed, len(p.keys)) {
 		i := p.fetched
 		p.fetched++
 		p.strategy.log(p.keys[i]).fetch(c, p.part(i, func(pages []mailbox.KeyValue) {
-			p.hasArrived[i], p.allowed = true, p.allowed+2
+			p.hasArrived[i] = true
+			p.allowed += 2
 			p.waiting.Deliver(i, pages, nil)
 			p.fetchMore(c)
 		}))
@@ -82,7 +89,8 @@ func (p *poll) finish(pages []mailbox.KeyValue, _ error) {
 	p.fetched = len(p.keys)
 	for i, key := range p.keys {
 		if !p.hasArrived[i] {
-			p.part(i, func(cached []mailbox.KeyValue) { pages = append(pages, cached...) }).serve(p.strategy.log(key).chain)
+			part := p.part(i, func(cached []mailbox.KeyValue) { pages = append(pages, cached...) })
+			part.serve(p.strategy.log(key).chain)
 		}
 	}
 	p.request.Finish(pages, p.strategy.config.Poll.Bytes)

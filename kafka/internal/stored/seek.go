@@ -35,6 +35,7 @@ func (l *storedLog) seek(c *mailbox.Context, s endSearch) {
 		l.skipTo(c, s.complete, s.text)
 		return
 	}
+
 	chunk := s.complete + s.step
 	if s.open != 0 {
 		chunk = (s.complete + s.open) / 2
@@ -69,11 +70,15 @@ func (l *storedLog) skipTo(c *mailbox.Context, chunk int64, text string) {
 			return
 		}
 		k.markAllSeen(seen)
+
 		to := chunkEnd{chunk, lines[0].At}
-		k.gaps, k.ends = append(k.gaps, gap{chunkEnd{k.chunk, k.next}, to}), append(k.ends, to)
-		k.chunk, k.next = to.chunk, to.next
+		k.gaps = append(k.gaps, gap{chunkEnd{k.chunk, k.next}, to})
+		k.ends = append(k.ends, to)
+		k.chunk = to.chunk
+		k.next = to.next
 		l.moveGapPolls()
 	}
+
 	l.passed = 0
 	if text != "" {
 		l.handleChunk(c, text)
@@ -126,6 +131,7 @@ func (c *chain) fillGap(chunk int64, text string, found func(offset int64)) erro
 	if !isComplete(lines) {
 		return fmt.Errorf("chunk %d is incomplete, but later chunks exist: another program writes to lin-kv", chunk)
 	}
+
 	next := lines[0].At
 	for _, line := range lines {
 		for _, value := range line.Values {
@@ -148,6 +154,7 @@ func (c *chain) dropBefore(text string, dropped int64) error {
 	if s.Chunk <= dropped {
 		return droppedTooEarly(dropped, s)
 	}
+
 	c.log.Drop(s.Offset, 0)
 	c.closeGaps(gap{to: chunkEnd{s.Chunk, s.Offset}})
 	return nil
@@ -177,12 +184,14 @@ func (l *storedLog) advanceGaps(c *mailbox.Context) {
 	if len(l.gapPolls) == 0 || l.inFlight[topicGaps] != nil {
 		return
 	}
+
 	from := max(l.gapPolls[0].from, l.chain.log.Start())
 	g := l.chain.gaps[l.chain.gapAt(from)]
 	chunk := g.from.chunk
 	if from > g.from.next {
 		chunk = (g.from.chunk + g.to.chunk) / 2
 	}
+
 	l.readForGap(c, chunkKey(l.key, chunk), func(text string) error {
 		if text != tombstone {
 			return l.chain.fillGap(chunk, text, func(offset int64) { protocol.TraceEntry(c, l.key, offset) })
@@ -202,6 +211,7 @@ func (l *storedLog) readForGap(c *mailbox.Context, key string, use func(text str
 			}
 			l.node.Log().Error("invalid log data in lin-kv", zap.String("key", l.key), zap.Error(err))
 		}
+
 		for _, p := range l.gapPolls {
 			p.reply(nil)
 		}

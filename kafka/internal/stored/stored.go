@@ -48,8 +48,14 @@ type Strategy struct {
 // New returns a strategy with an empty cache.
 func New(n *node.Node, config Config, p *exchange.Peers, f *exchange.Forwarder, q *pending.Table) *Strategy {
 	return &Strategy{
-		config: config, node: n, peers: p, owners: exchange.NewOwnership(n.ID(), p.IDs()), pending: q, forwarder: f,
-		logs: make(map[string]*storedLog), decisions: nodestate.Decisions(n),
+		config:    config,
+		node:      n,
+		peers:     p,
+		owners:    exchange.NewOwnership(n.ID(), p.IDs()),
+		pending:   q,
+		forwarder: f,
+		logs:      make(map[string]*storedLog),
+		decisions: nodestate.Decisions(n),
 	}
 }
 
@@ -58,8 +64,12 @@ func (s *Strategy) log(key string) *storedLog {
 	l := s.logs[key]
 	if l == nil {
 		l = &storedLog{
-			config: s.config, node: s.node, incarnation: s.forwarder.Incarnation(), key: key, chain: newChain(),
-			timing: &s.timing,
+			config:      s.config,
+			node:        s.node,
+			incarnation: s.forwarder.Incarnation(),
+			key:         key,
+			chain:       newChain(),
+			timing:      &s.timing,
 		}
 		l.chain.needsSeen = s.config.Fallback || s.config.Retention > 0
 		s.logs[key] = l
@@ -70,13 +80,16 @@ func (s *Strategy) log(key string) *storedLog {
 func (s *Strategy) Send(c *mailbox.Context, m mailbox.Send) {
 	key := m.Body.Key
 	w := s.forwarder.NewWrite(key, m.Body.Msg)
+
 	to := s.owners.Owner(key)
 	if to == exchange.ThisNode || !s.config.Fallback || s.peers.Unresponsive(to, s.config.Patience) {
 		s.logBypass(to, true)
 		s.append(c, key, w, mailbox.TimeLeft(c, m), m.Finish)
 		return
 	}
-	s.forwarder.Send(c, to, key, w, min(s.config.Patience, mailbox.TimeLeft(c, m)), func(offset wire.Appender, err error) {
+
+	timeout := min(s.config.Patience, mailbox.TimeLeft(c, m))
+	s.forwarder.Send(c, to, key, w, timeout, func(offset wire.Appender, err error) {
 		s.logBypass(to, err != nil)
 		if err != nil {
 			s.append(c, key, w, mailbox.TimeLeft(c, m), func(offset wire.Appender, err error) {
@@ -154,6 +167,7 @@ func (s *Strategy) Receive(c *mailbox.Context, d exchange.Delivery) {
 			s.forwarder.Reject(d.From, it.ID)
 			continue
 		}
+
 		s.forwarded++
 		s.log(it.Key).append(c, exchange.Write{By: it.By, Seq: it.Seq, Value: it.Value}, func(offset int64, err error) {
 			s.forwarded--

@@ -75,18 +75,22 @@ const maxOwnOffsets = 4096
 
 // append appends a message, unless the log already has it.
 func (l *storedLog) append(c *mailbox.Context, w exchange.Write, reply offsetReply) {
-	switch offset, known := l.chain.ownOffsets[w.Seq]; {
-	case l.chain.has(w.By, w.Seq) && known && w.By == l.incarnation:
+	appended := l.chain.has(w.By, w.Seq)
+	offset, known := l.chain.ownOffsets[w.Seq]
+	switch {
+	case appended && known && w.By == l.incarnation:
 		delete(l.chain.ownOffsets, w.Seq)
 		reply(offset, nil)
-	case l.chain.has(w.By, w.Seq):
+	case appended:
 		reply(0, actor.ErrTimeout) // the message was appended, but its offset is no longer known
 	case len(l.writes) >= limits.KafkaPendingWrites.Get():
 		reply(0, node.Errorf(maelstrom.TemporarilyUnavailable,
 			"key %q: %d messages are already waiting for lin-kv", l.key, len(l.writes)))
 	default:
-		l.writes, l.replies = append(l.writes, w), append(l.replies, reply)
+		l.writes = append(l.writes, w)
+		l.replies = append(l.replies, reply)
 	}
+
 	l.advance(c)
 }
 
@@ -156,9 +160,12 @@ func (timerStoreRetry) ForBroker() {}
 func (l *storedLog) handleReply(c *mailbox.Context, m storeReply) {
 	fn := l.inFlight[m.topic]
 	l.inFlight[m.topic] = nil
+
 	if c.Traced() && m.topic != topicTrim && node.HasCode(m.err, maelstrom.PreconditionFailed) {
-		c.Trace(actor.RecordRetry, actor.Fact{About: "conflict", Value: "on the " + topicNames[m.topic] + " of key " + l.key})
+		subject := "on the " + topicNames[m.topic] + " of key " + l.key
+		c.Trace(actor.RecordRetry, actor.Fact{About: "conflict", Value: subject})
 	}
+
 	fn(c, m)
 	l.advance(c)
 }
@@ -200,35 +207,52 @@ func (l *storedLog) pause(c *mailbox.Context, t topic) {
 
 // advanceLog starts the next request for the chunks, if one is needed.
 func (l *storedLog) advanceLog(c *mailbox.Context) {
-	key := chunkKey(l.key, l.chain.chunk)
 	switch {
 	case l.inFlight[topicChunks] != nil:
 	case len(l.polls) > 0, len(l.writes) > 0 && !l.upToDate:
-		l.readText(c, topicChunks, key, func(c *mailbox.Context, m storeReply) {
-			switch {
-			case errors.Is(m.err, actor.ErrFull): // lin-kv has not been asked, so the polls keep waiting.
-				l.pause(c, topicChunks)
-			case m.err != nil:
-				l.retry(c)
-			default:
-				l.handleChunk(c, m.text)
-			}
-		})
+		l.readChunk(c)
 	case len(l.writes) > 0:
-		text, _ := l.chain.textWithWrites(l.writes, l.config.ChunkBytes)
-		done := l.whenWritten(topicChunks, func(c *mailbox.Context, m storeReply) {
-			if l.upToDate = m.err == nil; l.upToDate {
-				chunk := l.chain.chunk
-				l.handleChunk(c, text)
-				l.trimDue = l.trimDue || l.chain.chunk > chunk && l.config.Retention > 0
-			}
-		})
-		if l.config.BlindAppend {
-			node.Write(c, l.node.LinKV(), key, text, l.options(c, topicChunks), done)
+		l.writeChunk(c)
+	}
+}
+
+// readChunk reads the current chunk.
+func (l *storedLog) readChunk(c *mailbox.Context) {
+	l.readText(c, topicChunks, chunkKey(l.key, l.chain.chunk), func(c *mailbox.Context, m storeReply) {
+		switch {
+		case errors.Is(m.err, actor.ErrFull): // lin-kv has not been asked, so the polls keep waiting.
+			l.pause(c, topicChunks)
+		case m.err != nil:
+			l.retry(c)
+		default:
+			l.handleChunk(c, m.text)
+		}
+	})
+}
+
+// writeChunk appends as many of the waiting messages as fit to the current chunk.
+func (l *storedLog) writeChunk(c *mailbox.Context) {
+	key := chunkKey(l.key, l.chain.chunk)
+	text, _ := l.chain.textWithWrites(l.writes, l.config.ChunkBytes)
+
+	done := l.whenWritten(topicChunks, func(c *mailbox.Context, m storeReply) {
+		l.upToDate = m.err == nil
+		if !l.upToDate {
 			return
 		}
-		node.CompareAndSet(c, l.node.LinKV(), key, l.chain.text, text, l.chain.text == "", l.options(c, topicChunks), done)
+		chunk := l.chain.chunk
+		l.handleChunk(c, text)
+		if l.chain.chunk > chunk && l.config.Retention > 0 {
+			l.trimDue = true
+		}
+	})
+
+	options := l.options(c, topicChunks)
+	if l.config.BlindAppend {
+		node.Write(c, l.node.LinKV(), key, text, options, done)
+		return
 	}
+	node.CompareAndSet(c, l.node.LinKV(), key, l.chain.text, text, l.chain.text == "", options, done)
 }
 
 // retry rereads the chunk after a pause. Waiting polls are served from the cache, because a poll may return stale data.
@@ -250,6 +274,7 @@ func (l *storedLog) handleChunk(c *mailbox.Context, text string) {
 		l.skipDropped(c)
 		return
 	}
+
 	ended, err := l.chain.update(text, func(by string, seq, offset int64) {
 		protocol.TraceEntry(c, l.key, offset)
 		l.completeWrite(by, seq, offset)
@@ -258,15 +283,20 @@ func (l *storedLog) handleChunk(c *mailbox.Context, text string) {
 		l.reportInvalid(c, err)
 		return
 	}
+
 	l.upToDate = !ended // the next chunk has not been read yet
-	l.committedStale = l.committedStale || ended && l.config.Retention > 0
+	if ended && l.config.Retention > 0 {
+		l.committedStale = true
+	}
 	if l.upToDate {
 		l.passed = 0
 		l.failDropped()
-		l.loaded, l.refreshedAt = true, c.Elapsed()
+		l.loaded = true
+		l.refreshedAt = c.Elapsed()
 		l.replyToPolls()
 		return
 	}
+
 	l.passed++
 	l.polls = slices.DeleteFunc(l.polls, func(f pendingPoll) bool {
 		enough := f.from < l.chain.next // many chunks may follow, so a partial reply is better than waiting
@@ -278,6 +308,7 @@ func (l *storedLog) handleChunk(c *mailbox.Context, text string) {
 		}
 		return enough
 	})
+
 	if l.passed == seekAfterChunks {
 		l.seek(c, endSearch{complete: l.chain.chunk - 1, step: 1})
 	}
@@ -289,14 +320,21 @@ func (l *storedLog) completeWrite(by string, seq, offset int64) {
 	for i, w := range l.writes {
 		if w.By == by && w.Seq == seq {
 			l.replies[i](offset, nil)
-			l.writes, l.replies = slices.Delete(l.writes, i, i+1), slices.Delete(l.replies, i, i+1)
+			l.removeWrite(i)
 			return
 		}
 	}
+
 	if by == l.incarnation {
 		l.chain.ownOffsets[seq] = offset
 		delete(l.chain.ownOffsets, seq-maxOwnOffsets)
 	}
+}
+
+// removeWrite removes the pending write with index i, together with its callback.
+func (l *storedLog) removeWrite(i int) {
+	l.writes = slices.Delete(l.writes, i, i+1)
+	l.replies = slices.Delete(l.replies, i, i+1)
 }
 
 // serve replies to the poll with the cached entries.
@@ -323,7 +361,8 @@ func (l *storedLog) advanceCommitted(c *mailbox.Context) {
 		target = max(target, m.offset)
 		return false
 	})
-	wantsRead := len(l.lists) > 0 || l.committedStale && l.inFlight[topicChunks] == nil
+
+	wantsRead := len(l.lists) > 0 || (l.committedStale && l.inFlight[topicChunks] == nil)
 	switch {
 	case l.inFlight[topicCommitted] != nil:
 	case wantsRead && (len(l.commits) == 0 || !l.justRead):
@@ -353,7 +392,9 @@ func (l *storedLog) readCommitted(c *mailbox.Context) {
 	lists := l.lists // Later requests must see commits that this read may miss.
 	l.lists = nil
 	l.inFlight[topicCommitted] = func(c *mailbox.Context, m storeReply) { l.handleCommitted(c, m, lists) }
-	node.Read(c, l.node.LinKV(), committedKey(l.key), l.options(c, topicCommitted), func(a actor.Answer[int64]) mailbox.Message {
+
+	options := l.options(c, topicCommitted)
+	node.Read(c, l.node.LinKV(), committedKey(l.key), options, func(a actor.Answer[int64]) mailbox.Message {
 		if a.Err != nil {
 			a.Value = -1
 		}
@@ -366,11 +407,13 @@ func (l *storedLog) handleCommitted(c *mailbox.Context, m storeReply, lists []of
 	for _, reply := range lists {
 		reply(l.chain.committed, m.err)
 	}
+
 	l.justRead = true
 	if m.err != nil {
 		l.pause(c, topicCommitted)
 		return
 	}
+
 	l.committedStale = false
 	if l.config.Retention > 0 {
 		l.chain.trim(l.config.Retention)

@@ -12,8 +12,8 @@ import (
 // timing sets the timeouts of a node's requests to lin-kv. All logs share it, because their requests wait in the same
 // queues, and together could keep those full with retransmissions alone.
 //
-// A reply to a request that was retransmitted gives no round trip, so the backoff stays in effect for new requests until
-// one gets its reply in time (Karn's algorithm).
+// A reply to a request that was retransmitted gives no round trip, so the backoff stays in effect for new requests
+// until one gets its reply in time (Karn's algorithm).
 type timing struct {
 	roundTrips rtt.Estimator
 	failures   int // number of consecutive rounds of requests that have timed out
@@ -33,7 +33,8 @@ const (
 )
 
 func (t *timing) begin(now time.Duration) attempt {
-	return attempt{now, t.roundTrips.Retry(minTimeout, maxTimeout, 0, t.failures/2), t.failures}
+	timeout := t.roundTrips.Retry(minTimeout, maxTimeout, 0, t.failures/2)
+	return attempt{sentAt: now, timeout: timeout, failures: t.failures}
 }
 
 // options returns the options of the request. A retransmission repeats the same compare-and-set, so it can fail because

@@ -1,8 +1,6 @@
 package stored
 
 import (
-	"slices"
-
 	"go.uber.org/zap"
 
 	"eddy/actor"
@@ -18,35 +16,45 @@ func (l *storedLog) advanceTrim(c *mailbox.Context) {
 	switch {
 	case l.inFlight[topicTrim] != nil:
 	case l.chain.start.Cleared < l.chain.start.Chunk && l.chain.start.writtenHere:
-		chunk := l.chain.start.Cleared
-		node.Write(c, l.node.LinKV(), chunkKey(l.key, chunk), tombstone, l.options(c, topicTrim),
-			l.whenWritten(topicTrim, func(c *mailbox.Context, m storeReply) {
-				if m.err != nil {
-					l.pause(c, topicTrim)
-					return
-				}
-				l.chain.start.Cleared = max(l.chain.start.Cleared, chunk+1)
-			}))
+		l.dropChunk(c, l.chain.start.Cleared)
 	case l.trimDue && !l.committedStale:
-		next, later := l.chain.trim(l.config.Retention)
-		if !later {
-			l.trimDue = false
+		l.advanceStart(c)
+	}
+}
+
+// dropChunk replaces a chunk by a tombstone.
+func (l *storedLog) dropChunk(c *mailbox.Context, chunk int64) {
+	done := l.whenWritten(topicTrim, func(c *mailbox.Context, m storeReply) {
+		if m.err != nil {
+			l.pause(c, topicTrim)
 			return
 		}
-		node.CompareAndSet(c, l.node.LinKV(), startKey(l.key), l.chain.start.text, next.text,
-			l.chain.start.text == "", l.options(c, topicTrim),
-			l.whenWritten(topicTrim, func(c *mailbox.Context, m storeReply) {
-				if m.err != nil {
-					l.readStart(c) // another node may have written the start record, or the reply was lost
-					return
-				}
-				l.trimDue = false
-				if next.Chunk > l.chain.start.Chunk {
-					l.chain.start = next
-					l.chain.start.writtenHere = true
-				}
-			}))
+		l.chain.start.Cleared = max(l.chain.start.Cleared, chunk+1)
+	})
+	node.Write(c, l.node.LinKV(), chunkKey(l.key, chunk), tombstone, l.options(c, topicTrim), done)
+}
+
+// advanceStart trims the cached log, and writes a new start record if that makes a chunk unnecessary.
+func (l *storedLog) advanceStart(c *mailbox.Context) {
+	next, later := l.chain.trim(l.config.Retention)
+	if !later {
+		l.trimDue = false
+		return
 	}
+
+	done := l.whenWritten(topicTrim, func(c *mailbox.Context, m storeReply) {
+		if m.err != nil {
+			l.readStart(c) // another node may have written the start record, or the reply was lost
+			return
+		}
+		l.trimDue = false
+		if next.Chunk > l.chain.start.Chunk {
+			l.chain.start = next
+			l.chain.start.writtenHere = true
+		}
+	})
+	old := l.chain.start.text
+	node.CompareAndSet(c, l.node.LinKV(), startKey(l.key), old, next.text, old == "", l.options(c, topicTrim), done)
 }
 
 // readStart reads where the log starts, so that the trim can be retried from there.
@@ -56,6 +64,7 @@ func (l *storedLog) readStart(c *mailbox.Context) {
 			l.pause(c, topicTrim)
 			return
 		}
+
 		s, err := parseStart(m.text)
 		if err != nil {
 			l.node.Log().Error("cannot trim log", zap.String("key", l.key), zap.Error(err))
@@ -74,6 +83,7 @@ func (l *storedLog) skipDropped(c *mailbox.Context) {
 			l.retry(c)
 			return
 		}
+
 		s, err := parseStart(m.text)
 		if err == nil {
 			err = l.chain.skipToStart(s)
@@ -92,6 +102,6 @@ func (l *storedLog) failDropped() {
 			continue
 		}
 		l.replies[i](0, actor.ErrTimeout)
-		l.writes, l.replies = slices.Delete(l.writes, i, i+1), slices.Delete(l.replies, i, i+1)
+		l.removeWrite(i)
 	}
 }
