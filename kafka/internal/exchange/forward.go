@@ -66,14 +66,17 @@ func (f *Forwarder) Send(
 	c *mailbox.Context, to int, key string, w Write, timeout time.Duration,
 	done func(offset wire.Appender, err error),
 ) {
-	addressed := f.peers.all[to].incarnation != 0 // Otherwise several incarnations of the owner may receive the message.
+	// If the owner's incarnation is unknown, several of its incarnations may receive the message.
+	addressed := f.peers.all[to].incarnation != 0
 	q := f.pending.AwaitOffset(c, timeout, func(offset wire.Appender, err error) {
 		if err == errOwnerStopping && !addressed {
 			err = node.Errorf(maelstrom.Timeout, "%s", errOwnerStopping.Text)
 		}
 		done(offset, err)
 	})
-	f.peers.Push(to, Item{Type: ItemAppend, ID: q.ID(), Key: key, Value: w.Value, By: w.By, Seq: w.Seq}.Encode(), 0)
+
+	request := Item{Type: ItemAppend, ID: q.ID(), Key: key, Value: w.Value, By: w.By, Seq: w.Seq}
+	f.peers.Push(to, request.Encode(), 0)
 }
 
 // Reply sends a peer the result of a message that it forwarded. After an error, the message may or may not have been
@@ -91,7 +94,8 @@ func (f *Forwarder) Reply(to int, id, offset int64, err error) {
 
 // Reject replies to a forwarded message that this node does not append because it is stopping.
 func (f *Forwarder) Reject(to int, id int64) {
-	f.peers.Push(to, Item{Type: itemIndefinite, ID: id, Offset: ownerStopping, Value: wire.Raw(`"it is stopping"`)}.Encode(), 0)
+	reply := Item{Type: itemIndefinite, ID: id, Offset: ownerStopping, Value: wire.Raw(`"it is stopping"`)}
+	f.peers.Push(to, reply.Encode(), 0)
 }
 
 // ReceiveReply handles the owner's reply to a forwarded message. It ignores all other items.
@@ -99,6 +103,7 @@ func (f *Forwarder) ReceiveReply(s *Item) {
 	if s.Type != itemAppended && s.Type != itemIndefinite {
 		return
 	}
+
 	q := f.pending.Find(s.ID)
 	switch {
 	case q == nil: // the request has timed out
@@ -108,7 +113,8 @@ func (f *Forwarder) ReceiveReply(s *Item) {
 		q.Deliver(0, nil, errOwnerStopping)
 	case s.Value != nil:
 		// The error stays indefinite, because an earlier incarnation of the owner may have appended the message.
-		q.Deliver(0, nil, node.Errorf(maelstrom.Timeout, "the owner of the key failed to append the message: %s", s.Value))
+		err := node.Errorf(maelstrom.Timeout, "the owner of the key failed to append the message: %s", s.Value)
+		q.Deliver(0, nil, err)
 	default:
 		q.Deliver(0, nil, actor.ErrTimeout)
 	}

@@ -49,7 +49,8 @@ func (s Item) Stamp() history.Stamp { return history.Stamp{Incarnation: s.Writer
 
 // WithStamp returns the item with the stamp of a write.
 func (s Item) WithStamp(stamp history.Stamp) Item {
-	s.Writer, s.ID = stamp.Incarnation, stamp.Writes
+	s.Writer = stamp.Incarnation
+	s.ID = stamp.Writes
 	return s
 }
 
@@ -64,11 +65,15 @@ func DecodeItem(text []byte) (s Item, err error) {
 // Encode returns an item as JSON, without its empty fields.
 func (s Item) Encode() []byte {
 	dst := make([]byte, 0, 48+len(s.Key)+len(s.Value))
-	dst = append(append(append(dst, `{"t":"`...), s.Type...), '"')
+	dst = append(dst, `{"t":"`...)
+	dst = append(dst, s.Type...)
+	dst = append(dst, '"')
+
 	dst = jsontext.Object(dst).Int("id", s.ID).Int("o", s.Offset).Int("seq", s.Seq).Text("k", s.Key).Text("by", s.By)
 	dst = jsontext.Object(dst).Int("w", s.Writer)
 	if s.Value != nil {
-		dst = append(append(dst, `,"v":`...), s.Value...)
+		dst = append(dst, `,"v":`...)
+		dst = append(dst, s.Value...)
 	}
 	return append(dst, '}')
 }

@@ -96,12 +96,17 @@ func newPeerLink(
 	env link.Env[linkCommand, linkReport], incarnation int64, restarts, batchBytes int, window, retry time.Duration,
 ) *peerLink {
 	l := link.New(incarnation, link.Config{
-		Retry: retry, RetryMax: 2 * retry, AckDelay: 2 * window, Bytes: batchBytes,
-		QueueMax: limits.KafkaQueueItems.Get(), QueueBytes: limits.KafkaQueueBytes.Get(),
+		Retry:      retry,
+		RetryMax:   2 * retry,
+		AckDelay:   2 * window,
+		Bytes:      batchBytes,
+		QueueMax:   limits.KafkaQueueItems.Get(),
+		QueueBytes: limits.KafkaQueueBytes.Get(),
 	})
 	return &peerLink{
-		env: env, endpoint: link.NewEndpoint[linkCommand](l, env, timerRetransmit{}, window),
-		gen: generation{restarts: restarts},
+		env:      env,
+		endpoint: link.NewEndpoint[linkCommand](l, env, timerRetransmit{}, window),
+		gen:      generation{restarts: restarts},
 	}
 }
 
@@ -113,6 +118,7 @@ func (l *peerLink) View() string { return l.endpoint.Describe(0) }
 
 func (b batch) apply(l *peerLink) {
 	l.clock = max(l.clock, b.clock)
+
 	repeated := max(l.taken-b.first, 0)
 	l.taken = b.first + int64(len(b.items))
 	if b.gen == l.gen {
@@ -120,11 +126,15 @@ func (b batch) apply(l *peerLink) {
 			l.endpoint.Push(it.data, it.mark)
 		}
 	}
+
 	l.hurry = b.hurry
-	if b.greet && !l.known || b.hurry && l.endpoint.Queued() > 0 {
+	needsHandshake := b.greet && !l.known
+	needsAckNow := b.hurry && l.endpoint.Queued() > 0
+	if needsHandshake || needsAckNow {
 		l.endpoint.Greet()
 	}
 	l.endpoint.Flush(l.send)
+
 	if repeated > 0 { // no frame from the peer has caused a report, and the broker still holds these items
 		l.report(linkReport{})
 	}
@@ -137,11 +147,14 @@ func (m receivedFrame) apply(l *peerLink) {
 	if !r.Present {
 		return
 	}
-	l.clock, l.known = max(l.clock, m.frame.Note), l.known || r.Known
+
+	l.clock = max(l.clock, m.frame.Note)
+	l.known = l.known || r.Known
 	if r.Lost {
 		l.gen.losses++
 	}
 	l.report(linkReport{Received: r, peerClock: m.frame.Note, peerIncarnation: m.frame.From})
+
 	if m.frame.Every == hurriedInterval {
 		l.endpoint.Flush(l.send)
 	}
@@ -165,8 +178,11 @@ func (l *peerLink) send(o link.Outgoing) {
 // report adds the link's status to a report, and sends it.
 func (l *peerLink) report(r linkReport) {
 	l.stalled = l.endpoint.Stalled()
-	r.taken, r.settled = l.taken, l.taken-int64(l.endpoint.Queued())
-	r.reached, r.stalled = l.endpoint.Reached(), l.stalled
+
+	r.reached = l.endpoint.Reached()
+	r.taken = l.taken
+	r.settled = l.taken - int64(l.endpoint.Queued())
+	r.stalled = l.stalled
 	r.queuedBytes = l.endpoint.QueuedBytes()
 	l.env.Report(r)
 }

@@ -23,12 +23,20 @@ func (o *Ownership) Owner(key string) int {
 	if best, found := o.cache[key]; found {
 		return best
 	}
-	best, bestID, highest := ThisNode, o.self, Hash(o.self, key)
+
+	best := ThisNode
+	bestID := o.self
+	highest := Hash(o.self, key)
 	for i, id := range o.peers {
-		if w := Hash(id, key); w > highest || w == highest && id < bestID {
-			best, bestID, highest = i, id, w
+		w := Hash(id, key)
+		winsTie := w == highest && id < bestID
+		if w > highest || winsTie {
+			best = i
+			bestID = id
+			highest = w
 		}
 	}
+
 	o.cache[key] = best
 	return best
 }
@@ -39,6 +47,7 @@ func Hash(id, key string) uint64 {
 	_, _ = h.Write([]byte(id))
 	_, _ = h.Write([]byte{0})
 	_, _ = h.Write([]byte(key))
+
 	// The last byte hardly changes FNV's high bits, so mix them with MurmurHash3's finalizer.
 	w := h.Sum64()
 	w = (w ^ w>>33) * 0xff51afd7ed558ccd

@@ -7,7 +7,8 @@ import "eddy/internal/peer/handover"
 // BeginStop ends the current window and all later ones immediately, and asks the peers not to delay their
 // acknowledgements.
 func (p *Peers) BeginStop() {
-	p.stopping, p.stoppingSince = true, p.c.Elapsed()
+	p.stopping = true
+	p.stoppingSince = p.c.Elapsed()
 	p.Hurry()
 }
 
