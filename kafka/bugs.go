@@ -18,8 +18,12 @@ const (
 
 func (b Bug) replicated() replicated.Bugs {
 	return replicated.Bugs{
-		CommitGoesBack: b == CommitGoesBack, ClosedTooEarly: b == ClosedTooEarly, EagerStart: b == EagerStart,
-		AckOneForAll: b == AckOneForAll, ForwardedTwice: b == ForwardedTwice, PromiseInTransfer: b == PromiseInTransfer,
-		MissedInTransfer: b == MissedInTransfer,
+		CommitGoesBack:    b == CommitGoesBack,
+		ClosedTooEarly:    b == ClosedTooEarly,
+		EagerStart:        b == EagerStart,
+		AckOneForAll:      b == AckOneForAll,
+		ForwardedTwice:    b == ForwardedTwice,
+		PromiseInTransfer: b == PromiseInTransfer,
+		MissedInTransfer:  b == MissedInTransfer,
 	}
 }

@@ -91,7 +91,8 @@ func (b *broker) submitOffsets(c *actor.Context[message], verb string, m node.Re
 }
 
 func (b *broker) submit(c *actor.Context[message], r request, command []byte) {
-	kv.Execute(c, b.replica.Until(r.Deadline()), kv.Transaction{Body: command}, b.timeout, func(fields wire.Raw, err error) message {
+	replica := b.replica.Until(r.Deadline())
+	kv.Execute(c, replica, kv.Transaction{Body: command}, b.timeout, func(fields wire.Raw, err error) message {
 		return executed{r, wire.Encoded(fields), err}
 	})
 }

@@ -26,8 +26,10 @@ const (
 
 func sendCommand(b protocol.Send) []byte {
 	command := make([]byte, 0, len(verbSend+` {"":}`)+len(b.Key)+len(b.Msg))
-	command = protocol.AppendKey(append(command, verbSend+" {"...), b.Key)
-	return append(append(command, wire.Compact(b.Msg)...), '}')
+	command = append(command, verbSend+" {"...)
+	command = protocol.AppendKey(command, b.Key)
+	command = append(command, wire.Compact(b.Msg)...)
+	return append(command, '}')
 }
 
 func offsetsCommand(verb string, offsets map[string]int64) []byte {

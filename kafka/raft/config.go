@@ -28,8 +28,10 @@ func (c *Config) Settings() setting.List {
 		WithDefault("snapshot-every", setting.Words("when the logs have grown by an eighth"))
 	batch := slices.IndexFunc(replica, func(s setting.Setting) bool { return s.Name == "batch" })
 	replica[batch].Help = "time between batches to a peer, which a high rate of requests shortens"
+
 	return slices.Concat(protocol.Settings(&c.PollCount, &c.PollBytes, &c.Retention), setting.List{
-		{Name: "refresh", Field: &c.Refresh, Default: 20 * time.Millisecond, Help: "maximum age of the data for a poll"},
+		{Name: "refresh", Field: &c.Refresh, Default: 20 * time.Millisecond,
+			Help: "maximum age of the data for a poll"},
 	}, replica)
 }
 

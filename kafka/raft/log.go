@@ -42,7 +42,9 @@ func (l *log) append(value []byte) int64 {
 		l.startBlock()
 	}
 	last := &l.blocks[len(l.blocks)-1]
-	last.data = append(append(last.data, separator...), value...)
+	last.data = append(last.data, separator...)
+	last.data = append(last.data, value...)
+
 	l.header = nil
 	l.end++
 	return l.end - 1
@@ -69,7 +71,8 @@ func (l *log) commit(offset int64) bool {
 	if offset <= l.committed {
 		return false
 	}
-	l.committed, l.header = offset, nil
+	l.committed = offset
+	l.header = nil
 	return true
 }
 
@@ -79,7 +82,10 @@ func (l *log) trim(keep int64) {
 	if keep == 0 || (l.end-l.start)/2 < keep {
 		return
 	}
-	l.start, l.header = max(l.start, min(l.committed, l.end-keep-1)+1), nil
+
+	l.start = max(l.start, min(l.committed, l.end-keep-1)+1)
+	l.header = nil
+
 	dropped := l.blockOf(l.start)
 	clear(l.blocks[:dropped])
 	l.blocks = l.blocks[dropped:]
@@ -93,7 +99,9 @@ func (l *log) blockOf(offset int64) int {
 // appendPage appends the entries from an offset below end, as many as the limits allow, but at least one.
 func (l *log) appendPage(dst []byte, from int64, countMax, bytesMax int) []byte {
 	from = max(from, l.start)
-	begin, count := len(dst), 0
+	begin := len(dst)
+	count := 0
+
 	for _, b := range l.blocks[l.blockOf(from):] {
 		_, values, _ := bytes.Cut(b.data, []byte(separator))
 		for offset := b.first; len(values) > 0; offset++ {
@@ -102,6 +110,7 @@ func (l *log) appendPage(dst []byte, from int64, countMax, bytesMax int) []byte 
 			if offset < from {
 				continue
 			}
+
 			if count > 0 && (count >= countMax || len(dst)-begin+len(value) > bytesMax) {
 				return append(dst, ']')
 			}

@@ -99,6 +99,7 @@ func (m *machine) poll(offsets []keyOffset) []byte {
 			pages = append(pages, protocol.KeyValue{Key: o.key, Value: l.appendPage(nil, o.offset, countMax, bytesMax)})
 		}
 	}
+
 	reply := []byte(`"msgs":{`)
 	for _, p := range protocol.Fit(pages, m.config.PollBytes) {
 		reply = append(protocol.AppendKey(reply, p.Key), p.Value...)

@@ -19,14 +19,17 @@ func (c Config) serve(n *node.Node) error {
 	nodestate.Announce(n, "kafka", func() setting.List {
 		return append(c.Settings(), setting.Setting{Name: "strategy", Field: new("raft")})
 	})
+
 	c.Raft.Owner = "kafka --strategy raft"
 	replica, err := kv.Replicate(n, c.Raft, newMachine(c))
 	if err != nil {
 		return err
 	}
+
 	to := actor.Spawn(n, "kafka", func(*actor.Context[message]) actor.Actor[message] {
 		return &broker{replica: replica, timeout: c.Raft.ClientTimeout}
 	}, actor.Capacity(mailboxCapacity))
+
 	node.Route[send](n, "send", to)
 	node.Route[poll](n, "poll", to)
 	node.Route[commit](n, "commit_offsets", to)

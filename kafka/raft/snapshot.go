@@ -51,25 +51,31 @@ func (m *machine) Snapshot() stateful.Blocks {
 // Restore implements [stateful.Machine]. It neither copies nor reads the entries.
 func (m *machine) Restore(blocks stateful.Blocks) error {
 	before := m.byKey
-	m.logs, m.byKey = nil, make(map[string]*log)
+	m.logs = nil
+	m.byKey = make(map[string]*log)
+
 	for len(blocks) > 0 {
 		var h logHeader
 		if err := headerShape.Unmarshal(blocks[0][1:], &h); err != nil {
 			return fmt.Errorf("the header of a log in a snapshot is invalid: %w", err)
 		}
 		if h.Blocks < 0 || h.Blocks >= len(blocks) {
-			return fmt.Errorf("the log of key %q has %d blocks, but the snapshot ends after %d", h.Key, h.Blocks, len(blocks)-1)
+			return fmt.Errorf("the log of key %q has %d blocks, but the snapshot ends after %d",
+				h.Key, h.Blocks, len(blocks)-1)
 		}
+
 		l := m.logOf(h.Key)
 		*l = log{key: h.Key, start: h.Start, end: h.End, committed: h.Committed, header: blocks[0]}
 		for _, data := range blocks[1 : 1+h.Blocks] {
 			digits, _, _ := bytes.Cut(data[1:], []byte(separator))
 			first, err := strconv.ParseInt(string(digits), 10, 64)
 			if err != nil {
-				return fmt.Errorf("a block of key %q in a snapshot begins with %.20q, expected an offset", h.Key, digits)
+				return fmt.Errorf("a block of key %q in a snapshot begins with %.20q, expected an offset",
+					h.Key, digits)
 			}
 			l.blocks = append(l.blocks, block{first, slices.Clip(data)})
 		}
+
 		blocks = blocks[1+h.Blocks:]
 		m.traceRestored(before[h.Key], l)
 	}
@@ -81,6 +87,7 @@ func (m *machine) traceRestored(before, after *log) {
 	if m.tracer == nil || !m.tracer.Traced() {
 		return
 	}
+
 	before = cmp.Or(before, &log{committed: noCommit})
 	for offset := max(before.end, after.start); offset < after.end; offset++ {
 		protocol.TraceEntry(m.tracer, after.key, offset)

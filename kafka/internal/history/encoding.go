@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// A history is encoded as a JSON object that has a list of rows for each node. A row holds the ID of an incarnation, its
-// number of writes, and its state.
+// A history is encoded as a JSON object that has a list of rows for each node. A row holds the ID of an incarnation,
+// its number of writes, and its state.
 type row [3]int64
 
 // The states of an incarnation in a row.
@@ -62,14 +62,17 @@ func (h History) Decode(text []byte) error {
 	if err := json.Unmarshal(text, &all); err != nil {
 		return fmt.Errorf("invalid history: %w", err)
 	}
+
 	for node, rows := range all {
 		l := h.getOrCreate(node)
 		for _, r := range rows {
-			switch s := (Stamp{r[0], r[1]}); r[2] {
+			s := Stamp{Incarnation: r[0], Writes: r[1]}
+			switch r[2] {
 			case stateSealed:
 				l.sealed = append(l.sealed, s)
 			case stateSealer:
-				l.open, l.sealer = append(l.open, s), s.Incarnation
+				l.open = append(l.open, s)
+				l.sealer = s.Incarnation
 			default:
 				l.open = append(l.open, s)
 			}

@@ -90,7 +90,9 @@ func (h History) Open(node string) []Stamp {
 // Seal declares that the other incarnations of a node have no further writes. sealer must have been added.
 func (h History) Seal(node string, sealer int64) {
 	l := h[node]
-	l.sealer, l.sealed = sealer, l.sealed[max(len(l.sealed)-MaxSealed, 0):]
+	l.sealer = sealer
+
+	l.sealed = l.sealed[max(len(l.sealed)-MaxSealed, 0):]
 	for _, s := range l.open {
 		if s.Incarnation != sealer {
 			l.sealed = append(l.sealed, s)
@@ -104,8 +106,8 @@ func (h History) Conflicts(other History) bool {
 	return h.excludes(other, false) || other.excludes(h, false)
 }
 
-// MayJoin reports whether a node that starts with h may join a running cluster. That is the case without a conflict, but
-// also if the cluster has started from older backups, and only incarnations without writes exclude its new writes.
+// MayJoin reports whether a node that starts with h may join a running cluster. That is the case without a conflict,
+// but also if the cluster has started from older backups, and only incarnations without writes exclude its new writes.
 func (h History) MayJoin(cluster History) bool {
 	return !h.excludes(cluster, true) && !cluster.excludes(h, false)
 }
@@ -145,15 +147,22 @@ func (l *lineage) hasWriterUnknownTo(other *lineage) bool {
 // added any. It does not add the writes of open incarnations, whose data may never arrive.
 func (h History) Merge(other History) (changed []string) {
 	for _, node := range slices.Sorted(maps.Keys(other)) {
-		ours, theirs, added := h.getOrCreate(node), other[node], false
+		ours := h.getOrCreate(node)
+		theirs := other[node]
+		added := false
+
 		if theirs.sealer != 0 && theirs.sealer != ours.sealer && find(ours.sealed, theirs.sealer) == nil {
-			ours.sealer, ours.sealed = theirs.sealer, slices.Clone(theirs.sealed)
-			ours.open = slices.DeleteFunc(ours.open, func(s Stamp) bool { return find(ours.sealed, s.Incarnation) != nil })
+			ours.sealer = theirs.sealer
+			ours.sealed = slices.Clone(theirs.sealed)
+			isSealed := func(s Stamp) bool { return find(ours.sealed, s.Incarnation) != nil }
+			ours.open = slices.DeleteFunc(ours.open, isSealed)
 			added = true
 		}
 		for _, s := range theirs.open {
-			added = h.Add(node, s.Incarnation) || added
+			isNew := h.Add(node, s.Incarnation)
+			added = added || isNew
 		}
+
 		if added {
 			changed = append(changed, node)
 		}

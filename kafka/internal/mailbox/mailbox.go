@@ -99,7 +99,9 @@ type objectField struct {
 
 // AppendFields appends "name":{"key":value,...}.
 func (f objectField) AppendFields(dst []byte) []byte {
-	dst = append(append(append(dst, '"'), f.name...), `":{`...)
+	dst = append(dst, '"')
+	dst = append(dst, f.name...)
+	dst = append(dst, `":{`...)
 	for _, p := range f.pairs {
 		dst = append(protocol.AppendKey(dst, p.Key), p.Value...)
 	}

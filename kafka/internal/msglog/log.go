@@ -39,10 +39,13 @@ type block struct {
 }
 
 const (
-	minBlockBytes       = 256
-	maxBlockBytes       = 8 << 10                   // small enough that a half-empty block wastes little
-	maxIndexBlockBytes  = 1 << 10                   // limit for blocks of journal positions; small, because lookups scan a block
-	maxEntryHeaderBytes = 3 * binary.MaxVarintLen64 // A size is far shorter, which leaves room for the checksum.
+	minBlockBytes = 256
+	// maxBlockBytes is small enough that a half-empty block wastes little.
+	maxBlockBytes = 8 << 10
+	// maxIndexBlockBytes limits the blocks of journal positions. It is small, because a lookup scans a block.
+	maxIndexBlockBytes = 1 << 10
+	// maxEntryHeaderBytes allows for three numbers. A size is far shorter, which leaves space for the checksum.
+	maxEntryHeaderBytes = 3 * binary.MaxVarintLen64
 )
 
 // Entry is a message in a log.
@@ -68,19 +71,24 @@ func compareOffset(e Entry, offset int64) int { return cmp.Compare(e.Offset, off
 func (b *block) encode(dst []byte, e Entry) []byte {
 	dst = binary.AppendUvarint(dst, uint64(e.Offset-b.origin))
 	if e.At != 0 {
-		dst = binary.AppendVarint(binary.AppendUvarint(dst, uint64(e.Size)<<1|1), int64(e.At-b.base))
+		dst = binary.AppendUvarint(dst, uint64(e.Size)<<1|1)
+		dst = binary.AppendVarint(dst, int64(e.At-b.base))
 		return append(dst, e.Sum)
 	}
-	return append(binary.AppendUvarint(dst, uint64(len(e.Value))<<1), e.Value...)
+	dst = binary.AppendUvarint(dst, uint64(len(e.Value))<<1)
+	return append(dst, e.Value...)
 }
 
 // decode returns the entry that starts at b.data[at], and the index of the next one. The value aliases the block.
 func (b *block) decode(at int) (e Entry, next int) {
 	distance, n := binary.Uvarint(b.data[at:])
 	at += n
+	e.Offset = b.origin + int64(distance)
+
 	size, n := binary.Uvarint(b.data[at:])
 	at += n
-	e.Offset, e.Size = b.origin+int64(distance), int(size>>1)
+	e.Size = int(size >> 1)
+
 	if size&1 != 0 {
 		back, n := binary.Varint(b.data[at:])
 		e.At = b.base + journal.Position(back)
@@ -116,7 +124,10 @@ func (l *Log) blockOf(offset int64) int {
 
 // Reaches reports whether the log may have an entry at or above an offset.
 func (l *Log) Reaches(offset int64) bool {
-	return len(l.unsaved) > 0 || len(l.blocks) > 0 && l.blocks[len(l.blocks)-1].last >= offset
+	if len(l.unsaved) > 0 {
+		return true
+	}
+	return len(l.blocks) > 0 && l.blocks[len(l.blocks)-1].last >= offset
 }
 
 // Put adds an entry. It reports false if the log already has an entry at that offset, or has dropped the offset.
@@ -124,6 +135,10 @@ func (l *Log) Put(e Entry) bool {
 	if e.Offset < l.start {
 		return false
 	}
+	needed := maxEntryHeaderBytes + len(e.Value)
+
+	// If the entry precedes others in its block, insert it there. Without space for that, split the block, so that the
+	// entry belongs at the end of block i.
 	i := l.blockOf(e.Offset)
 	if i >= 0 && e.Offset <= l.blocks[i].last {
 		b := &l.blocks[i]
@@ -133,12 +148,13 @@ func (l *Log) Put(e Entry) bool {
 			if next.Offset == e.Offset {
 				return false
 			}
-			if len(b.data)+maxEntryHeaderBytes+len(e.Value) <= cap(b.data) {
+			if len(b.data)+needed <= cap(b.data) {
 				b.data = slices.Insert(b.data, at, b.encode(nil, e)...)
 				b.count++
 				l.count++
 				return true
 			}
+
 			if before > 0 {
 				l.split(i, at, before)
 				l.blocks[i].last = e.Offset - 1
@@ -148,8 +164,10 @@ func (l *Log) Put(e Entry) bool {
 			}
 		}
 	}
+
+	// Start a new block, unless block i has space.
 	l.blocks = slices.Grow(l.blocks, 1)
-	if i < 0 || cap(l.blocks[i].data)-len(l.blocks[i].data) < maxEntryHeaderBytes+len(e.Value) {
+	if i < 0 || cap(l.blocks[i].data)-len(l.blocks[i].data) < needed {
 		size := minBlockBytes
 		if i >= 0 && e.At != 0 {
 			size = min(2*cap(l.blocks[i].data), maxIndexBlockBytes)
@@ -159,10 +177,12 @@ func (l *Log) Put(e Entry) bool {
 		if i >= 0 {
 			l.blocks[i].last = min(l.blocks[i].last, e.Offset-1) // The bounds of blocks must not overlap.
 		}
+
 		i++
-		data := make([]byte, 0, max(size, maxEntryHeaderBytes+len(e.Value)))
+		data := make([]byte, 0, max(size, needed))
 		l.blocks = slices.Insert(l.blocks, i, block{first: e.Offset, origin: e.Offset, base: e.At, data: data})
 	}
+
 	b := &l.blocks[i]
 	b.data = b.encode(b.data, e)
 	b.last = e.Offset
@@ -175,10 +195,15 @@ func (l *Log) Put(e Entry) bool {
 // l.blocks[i].last.
 func (l *Log) split(i, at, before int) {
 	b := &l.blocks[i]
-	next := *b
 	first, _ := b.decode(at)
-	next.first, next.count, next.data = first.Offset, b.count-before, slices.Clone(b.data[at:])
-	b.count, b.data = before, b.data[:at]
+
+	next := *b
+	next.first = first.Offset
+	next.count = b.count - before
+	next.data = slices.Clone(b.data[at:])
+
+	b.count = before
+	b.data = b.data[:at]
 	l.blocks = slices.Insert(l.blocks, i+1, next)
 }
 
@@ -220,7 +245,9 @@ func (l *Log) Relocate(e Entry) (old Entry) {
 			}
 		}
 	}
-	if !l.Put(e) {
+
+	added := l.Put(e)
+	if !added {
 		return e
 	}
 	return old
@@ -232,6 +259,7 @@ func (l *Log) scan(from int64, yield func(Entry) bool) {
 	from = max(from, l.start)
 	i, _ := slices.BinarySearchFunc(l.unsaved, from, compareOffset)
 	unsaved := l.unsaved[i:]
+
 	for i := max(l.blockOf(from), 0); i < len(l.blocks); i++ {
 		for at := 0; at < len(l.blocks[i].data); {
 			var e Entry
@@ -239,6 +267,7 @@ func (l *Log) scan(from int64, yield func(Entry) bool) {
 			if e.Offset < from {
 				continue
 			}
+
 			for len(unsaved) > 0 && unsaved[0].Offset < e.Offset {
 				if !yield(unsaved[0]) {
 					return
@@ -250,6 +279,7 @@ func (l *Log) scan(from int64, yield func(Entry) bool) {
 			}
 		}
 	}
+
 	for _, e := range unsaved {
 		if !yield(e) {
 			return
@@ -277,7 +307,8 @@ func (l *Log) Read(from, bound int64, limit Budget) []Entry {
 func (l *Log) ReadInto(entries []Entry, from, bound int64, limit Budget) []Entry {
 	var digits [20]byte
 	l.scan(from, func(e Entry) bool {
-		if e.Offset > bound || len(entries) > 0 && (len(entries) >= limit.Count || e.Size > limit.Bytes) {
+		exceedsLimit := len(entries) > 0 && (len(entries) >= limit.Count || e.Size > limit.Bytes)
+		if e.Offset > bound || exceedsLimit {
 			return false
 		}
 		entries = append(entries, e)
@@ -294,6 +325,7 @@ func EncodePage(entries []Entry) (page []byte) {
 		size += len("[123456,],") + len(e.Value)
 	}
 	page = slices.Grow(page, size)
+
 	for i, e := range entries {
 		page = protocol.AppendEntry(page, i, e.Offset, e.Value)
 	}
@@ -312,10 +344,13 @@ type Dropped struct {
 // Drop removes the entries below an offset, except for the newest keep entries. To amortize its cost, it does nothing
 // until the log has twice that many.
 func (l *Log) Drop(below int64, keep int) Dropped {
-	left, freed := l.count+len(l.unsaved), make(map[uint32]int64)
+	left := l.count + len(l.unsaved)
 	if left < 2*keep {
 		return Dropped{l.start, nil}
 	}
+
+	// Advance the start.
+	freed := make(map[uint32]int64)
 	l.scan(l.start, func(e Entry) bool {
 		if left <= keep || e.Offset >= below {
 			return false
@@ -330,6 +365,8 @@ func (l *Log) Drop(below int64, keep int) Dropped {
 	if keep == 0 {
 		l.start = max(l.start, below)
 	}
+
+	// Remove the unsaved entries and the whole blocks before it.
 	i, _ := slices.BinarySearchFunc(l.unsaved, l.start, compareOffset)
 	l.unsaved = slices.Delete(l.unsaved, 0, i)
 	n := 0
@@ -338,10 +375,13 @@ func (l *Log) Drop(below int64, keep int) Dropped {
 		n++
 	}
 	l.blocks = slices.Delete(l.blocks, 0, n)
+
+	// The first of the remaining blocks may begin before it too.
 	if len(l.blocks) > 0 {
 		b := &l.blocks[0]
 		at, before := b.find(l.start)
-		b.data, b.count = b.data[at:], b.count-before
+		b.data = b.data[at:]
+		b.count -= before
 		l.count -= before
 	}
 	return Dropped{l.start, freed}

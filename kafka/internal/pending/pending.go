@@ -53,6 +53,7 @@ func (p *Table) Expire(c *mailbox.Context) {
 	if !deadline.IsDue(c, &p.alarm) {
 		return
 	}
+
 	due := p.alarm.Rang(c.Elapsed())
 	for _, id := range slices.Sorted(maps.Keys(p.byID)) {
 		switch q := p.byID[id]; {
@@ -82,6 +83,7 @@ func (p *Table) Gather(
 		done(nil, nil)
 		return q
 	}
+
 	p.byID[q.id] = q
 	q.expires = c.Elapsed() + timeout
 	deadline.Set[mailbox.Message](c, &p.alarm, q.expires, Timeout{})
@@ -110,11 +112,14 @@ func (q *Request) Deliver(index int, pairs []mailbox.KeyValue, err error) {
 	if q.done == nil {
 		return // the request has timed out
 	}
+
 	q.pairs[index] = pairs
 	if q.err == nil {
 		q.err = err
 	}
-	if q.missing--; q.missing == 0 {
+
+	q.missing--
+	if q.missing == 0 {
 		q.finish(q.err)
 	}
 }
@@ -137,10 +142,12 @@ func (q *Request) finish(err error) {
 	if q.table.Len() == 0 {
 		q.table.alarm.Stop()
 	}
+
 	var all []mailbox.KeyValue
 	for _, pairs := range q.pairs {
 		all = append(all, pairs...)
 	}
+
 	done := q.done
 	q.done = nil
 	done(all, err)

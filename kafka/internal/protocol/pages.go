@@ -30,13 +30,16 @@ func Fit(pages []KeyValue, bytesMax int) []KeyValue {
 
 // fit is Fit for first entries that may exceed bytesMax by excess bytes in total.
 func fit(pages []KeyValue, bytesMax, excess int) []KeyValue {
-	space, needed := bytesMax-envelopeBytes, 0
+	space := bytesMax - envelopeBytes
+	needed := 0
 	for _, p := range pages {
 		needed += keyBytes(p.Key) + len(p.Value)
 	}
 	if needed <= space || len(pages) == 0 {
 		return pages
 	}
+
+	// Reserve space for the first entry of each page, and omit the pages for which there is none.
 	first := favoured(pages)
 	for i := range pages {
 		p := &pages[(first+i)%len(pages)]
@@ -47,6 +50,8 @@ func fit(pages []KeyValue, bytesMax, excess int) []KeyValue {
 		}
 	}
 	kept := slices.DeleteFunc(pages, func(p KeyValue) bool { return p.Value == nil })
+
+	// Give the remaining space to further entries.
 	for i, p := range kept {
 		space += pageBytes(p.Value, 0)
 		if len(p.Value) > space {

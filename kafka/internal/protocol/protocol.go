@@ -40,6 +40,7 @@ func (b *Offsets) Check() error {
 	if len(negative) == 0 {
 		return nil
 	}
+
 	key := slices.Min(negative)
 	return node.Errorf(maelstrom.MalformedRequest, "offsets: the offset of key %q is %d, expected a "+
 		"non-negative integer", key, b.Offsets[key])
@@ -64,8 +65,16 @@ func AppendKey(dst []byte, key string) []byte {
 // AppendEntry appends entry number i of a page, which has the form [[offset,value],...]. The caller appends the closing
 // bracket after the last entry.
 func AppendEntry(page []byte, i int, offset int64, value []byte) []byte {
-	page = strconv.AppendInt(append(page, "[,"[min(i, 1)], '['), offset, 10)
-	return append(append(append(page, ','), value...), ']')
+	separator := byte(',')
+	if i == 0 {
+		separator = '['
+	}
+
+	page = append(page, separator, '[')
+	page = strconv.AppendInt(page, offset, 10)
+	page = append(page, ',')
+	page = append(page, value...)
+	return append(page, ']')
 }
 
 // Share returns each key's equal share of one of a poll's limits.
