@@ -110,13 +110,17 @@
 // With CRDT, a simulation checks after every step that no copy of a shard is ahead of its owner, and that a neighbour
 // has what its link counts as acknowledged (invariants.go).
 //
+// # Limits
+//
 // A delta that is not a 64-bit integer, or is negative for a g-counter, gets error 12. If more than [Config.WaitingMax]
 // requests wait for the store, further ones get error 11. docs/counters.md describes what each strategy costs.
 //
-// With CRDT, a star of n nodes sends at most 2(n-1) messages per interval, regardless of the request rate. A node that
-// relays for others forwards their shards immediately, which costs additional messages. In a majorities-ring partition,
-// an add is visible on all nodes within three intervals plus 3 s. An unreachable neighbour is tried in every second
-// interval, and a node that has never had a reply waits 5 s before it looks for another route.
+// With CRDT:
 //
-// With CRDT and --data, each start of a node that then accepts an add leaves about 30 bytes in every journal.
+//   - A star of n nodes sends at most 2(n-1) messages per interval, regardless of the request rate. A node that relays
+//     for others forwards their shards immediately, which costs additional messages.
+//   - In a majorities-ring partition, an add is visible on all nodes within three intervals plus 3 s.
+//   - An unreachable neighbour is tried in every second interval, and a node that has never had a reply waits 5 s
+//     before it looks for another route.
+//   - With --data, each start of a node that then accepts an add leaves about 30 bytes in every journal.
 package counter

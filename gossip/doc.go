@@ -158,29 +158,41 @@
 // With cumulative acknowledgements, a simulation checks after every step that whatever a link counts as acknowledged,
 // its peer has or had (invariants.go).
 //
+// # Limits
+//
 // Values are any JSON, compared by canonical form. A read copies the encoded set. The cost of adding a value does not
 // depend on the size of the set.
 //
-// # Limits
+// Values for an absent peer wait in the set. A link has at most 16 MiB of them in flight, and messages stay within
+// --line-max. If more than 16 KiB are unacknowledged, they may still be in flight on a slow link, so the sender pings
+// its peer before it retransmits. The retransmission timeout follows the measured round trips if they are steadily
+// longer. With --data, a peer's message that finds the journal's queue full is acknowledged only when it is
+// retransmitted.
 //
-//   - The retransmission timeout follows the measured round trips if they are steadily longer. If more than 16 KiB are
-//     unacknowledged, they may still be in flight on a slow link, so the sender pings its peer before it retransmits.
-//   - Values for an absent peer wait in the set. A link has at most 16 MiB of them in flight, and messages stay within
-//     --line-max.
-//   - With push-pull, a node contacts only two neighbours per interval, even if they are unreachable, so values spread
-//     slowly through the hub of a large star. A link has at most --batch-bytes in flight. Its timeout does not follow
-//     the round trips, and values are retransmitted only when the peer reports a gap.
-//   - With paced, timeouts are at least 300 ms. Over a one-way link, values pass only between a node and its usual hub.
-//     In a star of more than 256 nodes, only the first 32 nodes relay. Peers ignore a node whose list is reordered.
-//   - With the clusters topology, paced links each hub only to the first hub. With the other strategies, all hubs are
-//     linked, and the nodes of a cluster wait for their hub if it fails.
-//   - With clusters, paced looks for a relay only in the node's own cluster and among the hubs. If few links are intact,
-//     finding them can take minutes.
+// Some limits depend on the topology or the acknowledgements:
+//
+//   - With the clusters topology, except with paced, all hubs are linked, and the nodes of a cluster wait for their hub
+//     if it fails.
 //   - With the given topology, a node that restarts without a topology message sends to all others.
 //   - With --ack each, a node that resumes after a pause acknowledges every retransmission that has piled up, in one
 //     burst.
-//   - With --data, a peer's message that finds the journal's queue full is acknowledged only when it is retransmitted.
-//   - With paced, a node relays only over links that work in both directions.
-//   - With push-pull, each value crosses every link about once, so bytes and memory grow with the square of a mesh's
-//     size. Above about 100 nodes, choose --topology grid. Values also spread slowly while most nodes are down.
+//
+// With paced:
+//
+//   - Timeouts are at least 300 ms.
+//   - A node relays only over links that work in both directions. Over a one-way link, values pass only between a node
+//     and its usual hub.
+//   - In a star of more than 256 nodes, only the first 32 nodes relay.
+//   - With the clusters topology, each hub is linked only to the first hub, and a node looks for a relay only in its
+//     own cluster and among the hubs. If few links are intact, finding them can take minutes.
+//   - Peers ignore a node whose node list is reordered.
+//
+// With push-pull:
+//
+//   - A node contacts only two neighbours per interval, even if they are unreachable. So values spread slowly through
+//     the hub of a large star, and while most nodes are down.
+//   - Each value crosses every link about once, so bytes and memory grow with the square of a mesh's size. Above about
+//     100 nodes, choose --topology grid.
+//   - A link has at most --batch-bytes in flight. Its timeout does not follow the round trips, and values are
+//     retransmitted only when the peer reports a gap.
 package gossip

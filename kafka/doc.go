@@ -55,8 +55,8 @@
 // service.go opens the journal and spawns the broker. Links and the ticker are spawned when they are first needed, so
 // the local and cas strategies have neither.
 //
-// A link's full mailbox loses a peer's message, which the peer retransmits, or delays a batch by a window. After a panic
-// in a link, the two nodes send each other what they are missing, as after a restart, and sends that were being
+// A link's full mailbox loses a peer's message, which the peer retransmits, or delays a batch by a window. After a
+// panic in a link, the two nodes send each other what they are missing, as after a restart, and sends that were being
 // forwarded over that link may time out. After a panic in the broker, it restarts empty or, with a journal, the node
 // exits.
 //
@@ -92,29 +92,31 @@
 // # Limits
 //
 // Negative offsets, requests that are missing a field, and values that do not fit into a message to a peer get error
-// 12. A node that has started and cannot reach enough peers replies with error 11; internal/replicated/recovery.go has
-// the rules and their limits. So does a node whose journal is from another history; see arbiter.go there. Any other
-// request that cannot be completed before its client gives up gets error 0, a timeout, and may have taken effect.
-//
-// A starting node must reach a majority, which takes about eight messages to and from each peer. An empty node delays
-// its reply to init by up to 2.2 s while it waits for them. If no majority of nodes shares one history, all starting
-// nodes reject requests.
+// 12. A node that cannot serve after its start, as described below, replies with error 11. Any other request that
+// cannot be completed before its client gives up gets error 0, a timeout, and may have taken effect.
 //
 // A poll returns at most --poll-count entries and --poll-bytes bytes, divided evenly among its keys. Each key that has
 // entries gets at least one, unless the whole reply would then exceed both --poll-bytes and 1 MiB. In that case, the
 // keys take turns as the consumer advances, so poll until the reply is empty. An entry that exceeds the limit is
 // returned alone. With cas and fallback, keys that a poll cannot read from lin-kv within a second come from the node's
-// cache. Links retransmit entries after --retry, or later if the measured round trips are longer.
+// cache.
 //
-// With leaderless and owner, --retry must be long enough for the round trips, because a node asks the others for the
-// entries of a peer that seems absent. Otherwise, a node may do this once for each healthy peer after the last write,
-// which takes about the timeout and five latencies each time. Nothing is lost, but 13 nodes with a mean latency of
-// 2.5 s can take minutes to fall silent.
+// A starting node must reach a majority, which takes about eight messages to and from each peer, and rejects requests
+// if it cannot reach enough peers; internal/replicated/recovery.go has the rules and their limits. An empty node delays
+// its reply to init by up to 2.2 s while it waits for its peers.
 //
-// If latencies vary by more than --window, batches overtake each other. Reporting and filling the gaps costs up to
-// about one more message per window and peer.
+// A node whose journal is from another history rejects requests too, and so do all starting nodes if no majority shares
+// one history; see internal/replicated/arbiter.go. After a restore, a send may reuse an offset from the newer backup of
+// a node that is still down. The late node then either rejects requests, or serves its own entry and logs "an offset
+// was assigned twice". Replacing that node keeps the send and discards the backup's entry.
 //
-// After a restore, a send may reuse an offset from the newer backup of a node that is still down. The late node then
-// either rejects requests, or serves its own entry and logs "an offset was assigned twice". Replacing that node keeps
-// the send and discards the backup's entry.
+// Links retransmit entries after --retry, or later if the measured round trips are longer. If latencies vary by more
+// than --window, batches overtake each other. Reporting and filling the gaps costs up to about one more message per
+// window and peer.
+//
+// With leaderless and owner, a node asks the others for the entries of a peer that seems absent. That timeout is three
+// times --retry and at least 2 s, and does not follow the round trips, so --retry must be long enough for them.
+// Otherwise, a node may take each healthy peer for absent once after the last write, which costs about the timeout and
+// five latencies each time. Nothing is lost, but the time until the cluster falls silent grows with the number of nodes
+// and with the latency, and can reach minutes.
 package kafka
