@@ -11,8 +11,8 @@ import (
 
 // Node gives an [Edge] readings of the queues inside a node.
 type Node interface {
-	// Mailbox returns a reading of a queue that was passed to [Edge.AddRoute], except for the field Taken. The edge does
-	// not keep the result.
+	// Mailbox returns a reading of a queue that was passed to [Edge.AddRoute], except for the field Taken. The edge
+	// does not keep the result.
 	Mailbox(queue any) *Backlog
 	// Watch completes that reading if the queue may hold up a message.
 	Watch(*Backlog)
@@ -81,7 +81,10 @@ type Edge struct {
 }
 
 // The indexes of Edge.admitted.
-const fromClient, fromPeer = 0, 1
+const (
+	fromClient = 0
+	fromPeer   = 1
+)
 
 // sender describes the waiting messages of one client or peer. They are all in one lane, so that they keep their order.
 type sender struct {
@@ -108,16 +111,23 @@ type mailbox struct {
 // New returns an edge without routes.
 func New(node Node) *Edge {
 	return &Edge{
-		node: node, clients: []*lane{{}}, retry: Never,
-		mailboxes: make(map[any]*mailbox), senders: make(map[string]sender),
+		node:      node,
+		mailboxes: make(map[any]*mailbox),
+		clients:   []*lane{{}},
+		senders:   make(map[string]sender),
+		retry:     Never,
 	}
 }
 
 // AddRoute returns a new route to a queue.
 func (e *Edge) AddRoute(typ string, queue any) *Route {
 	if e.mailboxes[queue] == nil {
-		e.mailboxes[queue] = &mailbox{queue: queue, gates: gates{clients: gate{direct: true}, peers: gate{direct: true}}}
+		e.mailboxes[queue] = &mailbox{
+			queue: queue,
+			gates: gates{clients: gate{direct: true}, peers: gate{direct: true}},
+		}
 	}
+
 	r := &Route{typ: typ, index: len(e.routes), mailbox: e.mailboxes[queue], lane: e.clients[0]}
 	e.routes = append(e.routes, r)
 	return r
@@ -136,11 +146,14 @@ func (e *Edge) IsRoute(queue any) bool {
 // knows that its clients have such a timeout.
 func (e *Edge) Start(timeout, budget time.Duration, rejects bool) {
 	const longest = 24 * time.Hour // keeps the arithmetic on times from overflowing
-	e.timeout, e.rejects = min(max(timeout, time.Millisecond), longest), rejects
+	e.timeout = min(max(timeout, time.Millisecond), longest)
 	e.budget = min(budget, e.timeout)
-	for _, r := range e.routes {
-		if rejects {
-			r.lane, r.mailbox.gates.clients.hasDeadline = &lane{}, true
+	e.rejects = rejects
+
+	if rejects {
+		for _, r := range e.routes {
+			r.mailbox.gates.clients.hasDeadline = true
+			r.lane = &lane{}
 			e.clients = append(e.clients, r.lane)
 		}
 	}
@@ -156,14 +169,22 @@ type clock struct {
 }
 
 func (e *Edge) clock(now time.Duration, admitted int64) clock {
-	return clock{now, e.timeout, admitted, e.budget, e.heardAt == 0 || now-e.heardAt >= e.timeout}
+	return clock{
+		now:      now,
+		timeout:  e.timeout,
+		admitted: admitted,
+		budget:   e.budget,
+		isAlone:  e.heardAt == 0 || now-e.heardAt >= e.timeout,
+	}
 }
 
 // Close makes the edge reject all requests of clients, including those that are waiting.
 func (e *Edge) Close() { e.closed = true }
 
-// Len returns the number of waiting messages, and Bytes their size.
-func (e *Edge) Len() int   { return e.length }
+// Len returns the number of waiting messages.
+func (e *Edge) Len() int { return e.length }
+
+// Bytes returns the size of the waiting messages.
 func (e *Edge) Bytes() int { return e.clientBytes + e.replies.bytes + e.peers.bytes }
 
 // IsFull reports whether the node must stop reading. It is valid after Next has returned Wait.
@@ -178,8 +199,8 @@ func (e *Edge) maxBytes() int {
 	return maxSlowedBytes
 }
 
-// Retry returns when to call Next at the latest, after it has returned Wait. It must also be called when an entry leaves
-// a watched or shared queue, after a reply, and after Offer has returned [Wait].
+// Retry returns when to call Next at the latest, after it has returned Wait. Next must also be called when an entry
+// leaves a watched or shared queue, after a reply, and after Offer has returned [Wait].
 func (e *Edge) Retry() time.Duration { return e.retry }
 
 // Oldest returns when the node read the message that has waited longest, and what holds it up. There must be one.
@@ -187,9 +208,11 @@ func (e *Edge) Oldest() (read time.Duration, cause Cause) {
 	read = Never
 	consider := func(l *lane) {
 		if !l.isEmpty() && l.first().Read < read {
-			read, cause = l.first().Read, l.cause
+			read = l.first().Read
+			cause = l.cause
 		}
 	}
+
 	consider(&e.replies)
 	consider(&e.peers)
 	for _, l := range e.clients {
@@ -210,18 +233,26 @@ func (e *Edge) Offer(m *Message, now time.Duration) Decision {
 		m.Read = e.stalledAt // It may have been in the pipe since then.
 	}
 	m.Since = m.Read
-	if isFirst := e.length == 0 || l.isEmpty() && !e.isForClients(l); isFirst && m.Read == now && e.passes(l, m, now) {
+
+	isFirst := e.length == 0 || (l.isEmpty() && !e.isForClients(l))
+	if isFirst && m.Read == now && e.passes(l, m, now) {
 		e.admit(l, m, now)
 		return Admit
 	}
-	isBehind, hadGuests := !l.isEmpty(), l.guests > 0
-	if e.serial++; l.cause == (Cause{}) && m.Route != nil {
+
+	isBehind := !l.isEmpty()
+	hadGuests := l.guests > 0
+	if l.cause == (Cause{}) && m.Route != nil {
 		l.cause.Actor = e.node.Mailbox(m.Route.mailbox.queue).Actor
 	}
+
+	e.serial++
 	m.serial = e.serial
 	l.waiting.push(m)
 	e.count(l, m, 1)
-	if isBehind && now < e.retry && !e.IsFull() && hadGuests == (l.guests > 0) {
+
+	hasGuests := l.guests > 0
+	if isBehind && now < e.retry && !e.IsFull() && hadGuests == hasGuests {
 		return Behind
 	}
 	return Wait
@@ -234,6 +265,7 @@ func (e *Edge) laneOf(m *Message) *lane {
 			return s.lane
 		}
 	}
+
 	switch {
 	case m.HasInReplyTo:
 		return &e.replies
@@ -257,17 +289,25 @@ func (e *Edge) count(l *lane, m *Message, change int) {
 			l.guests += change
 		}
 	}
-	if l == &e.peers || e.rejects && l != &e.replies {
+
+	tracksSender := l == &e.peers || (e.rejects && l != &e.replies)
+	if tracksSender {
 		if waiting := e.senders[m.Src].waiting + change; waiting > 0 {
 			e.senders[m.Src] = sender{l, waiting}
 		} else {
 			delete(e.senders, m.Src)
 		}
 	}
+
 	if e.clientBytes < MaxBytes/2 {
 		e.stalledAt = 0
 	}
-	l.rejecting, e.standing = l.rejecting && !l.isEmpty(), e.standing && e.clientBytes > 0
+	if l.isEmpty() {
+		l.rejecting = false
+	}
+	if e.clientBytes <= 0 {
+		e.standing = false
+	}
 }
 
 // Next moves a waiting message to m if it is admitted or rejected now. For a rejection, it also returns the cause.
@@ -276,11 +316,16 @@ func (e *Edge) Next(m *Message, now time.Duration) (Decision, Cause) {
 	if e.length == 0 {
 		return Wait, Cause{}
 	}
+
 	if e.takeFrom(&e.replies, m, now) || e.takeFrom(&e.peers, m, now) {
 		return Admit, Cause{}
 	}
+
 	if l := e.expired(now); l != nil {
-		l.rejecting, e.standing, e.slowAt = true, e.standing || l.cause.Type == "", now
+		l.rejecting = true
+		e.standing = e.standing || l.cause.Type == ""
+		e.slowAt = now
+
 		l.waiting.pop(m)
 		e.count(l, m, -1)
 		if e.closed {
@@ -288,8 +333,10 @@ func (e *Edge) Next(m *Message, now time.Duration) (Decision, Cause) {
 		}
 		return Reject, l.cause
 	}
+
 	for _, l := range e.clientsInTurn(now) {
-		if turn := e.lastTurn(l); e.takeFrom(l, m, now) {
+		turn := e.lastTurn(l) // This depends on the first message, which takeFrom removes.
+		if e.takeFrom(l, m, now) {
 			e.serial++
 			*turn = e.serial
 			return Admit, Cause{}
@@ -298,24 +345,31 @@ func (e *Edge) Next(m *Message, now time.Duration) (Decision, Cause) {
 	return Wait, Cause{}
 }
 
-// clientsInTurn returns the clients' lanes that have messages, in the order of those. Under overload, each type of
-// request that finishes quickly gets its own turn instead, so that a frequent type does not shut it out. The slow types
-// share one turn, in the order of their expiry, because a rare one could otherwise take all of the node's time.
+// clientsInTurn returns the clients' lanes that have messages, in the order in which their first messages arrived.
+// Under overload, each type of request that finishes quickly gets its own turn instead, so that a frequent type does
+// not shut it out. The slow types share one turn, in the order of their expiry, because a rare one could otherwise take
+// all of the node's time.
 func (e *Edge) clientsInTurn(now time.Duration) []*lane {
-	lanes, takeTurns := e.turns[:0], e.standing
+	lanes := e.turns[:0]
+	takeTurns := e.standing
 	for _, l := range e.clients {
 		if !l.isEmpty() {
-			lanes, takeTurns = append(lanes, l), takeTurns || now-l.first().Read > e.timeout/4
+			lanes = append(lanes, l)
+			takeTurns = takeTurns || now-l.first().Read > e.timeout/4
 		}
 	}
 	e.turns = lanes
+
 	slices.SortFunc(lanes, func(a, b *lane) int {
 		x, y := a.first(), b.first()
 		byArrival := cmp.Compare(x.serial, y.serial)
 		if !takeTurns {
 			return byArrival
 		}
-		return cmp.Or(cmp.Compare(*e.lastTurn(a), *e.lastTurn(b)), cmp.Compare(e.expiry(a, x), e.expiry(b, y)), byArrival)
+
+		byTurn := cmp.Compare(*e.lastTurn(a), *e.lastTurn(b))
+		byExpiry := cmp.Compare(e.expiry(a, x), e.expiry(b, y))
+		return cmp.Or(byTurn, byExpiry, byArrival)
 	})
 	return lanes
 }
@@ -328,7 +382,7 @@ const (
 	marginDivisor       = 16 // the expected latency of a request gets this fraction as a margin
 )
 
-// lastTurn returns the variable that says when a lane that has messages last had its turn.
+// lastTurn returns the variable that records when a lane last had its turn. The lane must not be empty.
 func (e *Edge) lastTurn(l *lane) *uint64 {
 	if r := l.first().Route; r != nil && r.expectedLatency(e.timeout) > e.timeout/slowDivisor {
 		return &e.slowServedAt
@@ -341,9 +395,11 @@ func (e *Edge) takeFrom(l *lane, m *Message, now time.Duration) bool {
 	if l.isEmpty() || !e.passes(l, l.first(), now) {
 		return false
 	}
+
 	l.front().pop(m)
 	e.count(l, m, -1)
 	e.admit(l, m, now)
+
 	if !e.isForClients(l) || !m.HasMsgID {
 		m.Since = now // No client is waiting for it.
 	}
@@ -358,6 +414,7 @@ func (e *Edge) expired(now time.Duration) *lane {
 	if !e.rejects && !e.closed {
 		return nil
 	}
+
 	var largest *lane
 	switch {
 	case e.clientBytes <= MaxBytes:
@@ -366,6 +423,7 @@ func (e *Edge) expired(now time.Duration) *lane {
 	case e.stalledAt == 0: // Nothing has to overtake the rest of a large burst, so it can wait in the pipe.
 		e.stalledAt = max(now, 1)
 	}
+
 	for _, l := range e.clients {
 		for l.waiting.length > 0 {
 			m := l.waiting.first()
@@ -375,9 +433,11 @@ func (e *Edge) expired(now time.Duration) *lane {
 				e.retry = min(e.retry, expiry+1)
 				break
 			}
+
 			if m.HasMsgID && m.Route != nil {
 				return l
 			}
+			// This message cannot be rejected, so it waits until it is admitted.
 			var kept Message
 			l.waiting.pop(&kept)
 			l.overdue.push(&kept)
@@ -386,16 +446,18 @@ func (e *Edge) expired(now time.Duration) *lane {
 	return nil
 }
 
-// expiry returns until when a client's request may wait. A burst may use the whole timeout, but a standing queue only adds
-// latency.
+// expiry returns until when a client's request may wait. A burst may use the whole timeout, but a standing queue only
+// adds latency.
 func (e *Edge) expiry(l *lane, m *Message) time.Duration {
 	wait := e.budget
 	if m.Route != nil {
 		latency := m.Route.expectedLatency(e.timeout)
 		wait -= latency + latency/marginDivisor
 	}
-	// Behind a tight limit, requests could otherwise be admitted just before their deadlines, and all fail, for ever.
-	if e.standing || l.rejecting || m.Route != nil && m.Route.window.state > cautious {
+
+	// Behind a tight limit, all requests could otherwise keep being admitted just before their deadlines, and fail.
+	hasTightLimit := m.Route != nil && m.Route.window.state > cautious
+	if e.standing || l.rejecting || hasTightLimit {
 		wait = min(wait, e.timeout/standingWaitDivisor)
 	}
 	return m.Read + max(wait, e.timeout/minWaitDivisor)
@@ -408,31 +470,39 @@ func (e *Edge) passes(l *lane, m *Message, now time.Duration) bool {
 		return true
 	}
 	hold := func(cause Cause, retry time.Duration) bool {
-		l.cause, e.retry = cause, min(e.retry, retry)
+		l.cause = cause
+		e.retry = min(e.retry, retry)
 		return false
 	}
-	b, from := e.node.Mailbox(r.mailbox.queue), e.classOf(l)
+
+	b := e.node.Mailbox(r.mailbox.queue)
+	from := e.classOf(l)
 	c := e.clock(now, r.mailbox.admitted[from])
 	limit := e.limitOf(r.mailbox, b, from, c)
 	if b.Full || b.Length >= limit {
 		e.node.Watch(b)
 	}
+
 	if b.Full {
 		return hold(Cause{Actor: b.Actor}, Never)
 	}
 	if m.HasInReplyTo {
 		return true
 	}
+
 	if ok, retry := r.mailbox.gates.passes(from, b, limit, c); !ok {
-		if e.rejects && from == fromClient && e.isHeldByShared(now) && l.cause.Actor != "" {
+		sharedLowersLimit := e.rejects && from == fromClient && e.isHeldByShared(now)
+		if sharedLowersLimit && l.cause.Actor != "" {
 			return hold(l.cause, retry) // The limit is low only because of the shared queue.
 		}
 		return hold(Cause{Actor: b.Actor}, retry)
 	}
+
 	if q, retry := e.closedQueue(from, r, now); q != nil {
 		e.sharedHeldAt = now
 		return hold(Cause{Actor: q.Actor}, retry)
 	}
+
 	// If the requests in progress wait for no peer or store, they may wait for a guest, such as the release of a lock.
 	if e.hasTicket(from, m) && (l.guests == 0 || !c.isAlone) {
 		if ok, retry := r.passes(c, l.rejecting, e.standing); !ok {
@@ -478,18 +548,23 @@ func (e *Edge) limitOf(box *mailbox, b *Backlog, from int, c clock) int {
 
 // admit counts a message that passes has just allowed.
 func (e *Edge) admit(l *lane, m *Message, now time.Duration) {
-	if r, from := m.Route, e.classOf(l); r != nil && !m.HasInReplyTo {
-		e.admitted[from]++
-		r.mailbox.admitted[from]++
-		if e.hasTicket(from, m) {
-			m.Ticket = r.admit(r.index, m.Since, e.clock(now, 0))
-		}
+	r := m.Route
+	if r == nil || m.HasInReplyTo {
+		return
+	}
+
+	from := e.classOf(l)
+	e.admitted[from]++
+	r.mailbox.admitted[from]++
+	if e.hasTicket(from, m) {
+		m.Ticket = r.admit(r.index, m.Since, e.clock(now, 0))
 	}
 }
 
 // Replied tells the edge about a reply.
 func (e *Edge) Replied(reply Reply) {
-	c, t := e.clock(reply.At, 0), reply.Ticket
+	c := e.clock(reply.At, 0)
+	t := reply.Ticket
 	if t == (Ticket{}) {
 		for _, r := range e.routes {
 			r.advance(c)
@@ -497,26 +572,33 @@ func (e *Edge) Replied(reply Reply) {
 		}
 		return
 	}
-	r, latency := e.routes[t.route-1], reply.At-t.admitted
+
+	r := e.routes[t.route-1]
+	latency := reply.At - t.admitted
 	// If the request has waited in a queue, the next one will take longer in proportion to those in progress.
 	next := latency / time.Duration(t.open) * time.Duration(r.open)
-	if r.window.state != exempt && latency > e.timeout/4 && (max(latency, next) >= e.budget || e.IsSlow(reply.At)) {
+	tookLong := r.window.state != exempt && latency > e.timeout/4
+	if tookLong && (max(latency, next) >= e.budget || e.IsSlow(reply.At)) {
 		e.slowAt = reply.At
 	}
+
 	r.replied(reply, c)
 }
 
 // IsSlow reports whether requests have recently been limited, rejected or about to time out.
 func (e *Edge) IsSlow(now time.Duration) bool { return e.slowAt > 0 && now-e.slowAt < e.timeout }
 
-// Open returns the number of clients' requests that are in progress and have not timed out, and how many of those do not
-// wait on purpose.
+// Open returns the number of clients' requests that are in progress and have not timed out, and how many of those do
+// not wait on purpose.
 func (e *Edge) Open(now time.Duration) (all, working int) {
 	for _, r := range e.routes {
-		if r.advance(e.clock(now, 0)); now > r.expires {
+		r.advance(e.clock(now, 0))
+		if now > r.expires {
 			continue
 		}
-		if all += r.open; r.window.state != exempt {
+
+		all += r.open
+		if r.window.state != exempt {
 			working += r.open
 		}
 	}
@@ -526,6 +608,7 @@ func (e *Edge) Open(now time.Duration) (all, working int) {
 // ForgetRequests must be called if some replies could not be passed to Replied.
 func (e *Edge) ForgetRequests() {
 	for _, r := range e.routes {
-		r.open, r.cohorts = 0, [epochs]int{}
+		r.open = 0
+		r.cohorts = [epochs]int{}
 	}
 }

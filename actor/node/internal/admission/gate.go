@@ -48,7 +48,9 @@ func (g *gates) passes(from int, b *Backlog, limit int, c clock) (ok bool, retry
 		}
 		return g.clients.passes(b, limit, c)
 	}
-	if ok, retry = g.peers.passes(b, max(limit, g.clients.trial.ceiling+peerRoom), c); g.peers.isClosed() {
+
+	ok, retry = g.peers.passes(b, max(limit, g.clients.trial.ceiling+peerRoom), c)
+	if g.peers.isClosed() {
 		g.heldPeersAt = c.now
 	}
 	return ok, retry
@@ -93,13 +95,13 @@ type trial struct {
 	began   int // the length at the beginning
 	ceiling int // the length at which the gate closes; it follows the backlog down
 	slack   int // the distance between the ceiling and the backlog's lowest point
-	// persistent is set if the queue was being refilled while the input waited. Reaching the ceiling does not end such a
-	// trial, because the backlog would never drain.
+	// persistent is set if the queue was being refilled while the input waited. Reaching the ceiling does not end such
+	// a trial, because the backlog would never drain.
 	persistent bool
 }
 
-// overshoot describes the waits in which a queue has grown far beyond its limit. Such a queue either gets the effects of
-// the input late, or has periodic background work. In the second case, its peak does not rise.
+// overshoot describes the waits in which a queue has grown far beyond its limit. Such a queue either gets the effects
+// of the input late, or has periodic background work. In the second case, its peak does not rise.
 type overshoot struct {
 	peak      int  // the largest length in the last such wait
 	isRising  bool // a peak has exceeded the previous one, so the gate reopens with a pace
@@ -111,23 +113,31 @@ type overshoot struct {
 // passes reports whether a message may enter, given the length at which the gate normally closes. If not, it returns
 // when to ask again even if the queue has not changed.
 func (g *gate) passes(b *Backlog, limit int, c clock) (ok bool, retry time.Duration) {
-	if b.Length < limit && !g.isClosed() && g.trial.ceiling == 0 && g.pace.quota == 0 && g.patience == 0 {
+	isAtRest := !g.isClosed() && g.trial.ceiling == 0 && g.pace.quota == 0 && g.patience == 0
+	if isAtRest && b.Length < limit {
 		return true, 0
 	}
-	if c.now-g.heldAt > c.timeout/2 && !g.isClosed() && b.Length <= max(limit, g.trial.began/2) {
-		g.patience = 0 // The input has flowed freely for long, so it is not what has filled the queue.
+
+	hasFlowedFreely := c.now-g.heldAt > c.timeout/2 && !g.isClosed()
+	if hasFlowedFreely && b.Length <= max(limit, g.trial.began/2) {
+		g.patience = 0 // The input is not what has filled the queue.
 	}
 	if o := &g.overshoot; o.tolerated > 0 && b.Length >= o.tolerated {
-		o.tolerated, o.repeats, o.doubts = 0, 0, 2*o.doubts+1
+		o.tolerated = 0
+		o.repeats = 0
+		o.doubts = 2*o.doubts + 1
 	}
 	limit = max(limit, g.overshoot.tolerated)
 	g.followTrial(b.Length, limit)
-	if ok, retry = g.decide(b, limit, c); !ok {
+
+	ok, retry = g.decide(b, limit, c)
+	if !ok {
 		g.heldAt = c.now
 	}
 	return ok, retry
 }
 
+// decide moves the gate through its states, and returns the results of passes.
 func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Duration) {
 	if b.Length < max(limit, g.trial.ceiling) {
 		if g.isClosed() {
@@ -135,41 +145,52 @@ func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 		}
 		return g.pace.allows(c.now, c.admitted)
 	}
+
 	if !g.isClosed() {
 		g.peak = 0
 		g.restartWait(c.now)
 		if g.trial.persistent {
-			g.trial.ceiling-- // If the backlog was temporary, admitted messages would otherwise keep it up for ever.
+			// The backlog may have been temporary. With a fixed ceiling, an admitted message would then replace each
+			// entry that leaves, and the queue would never get shorter.
+			g.trial.ceiling--
 		}
 	}
 	g.peak = max(g.peak, b.Length)
+
 	if t := &g.trial; t.persistent && b.Length <= t.began+trialTolerance { // The trial has already accepted this much.
 		if end := g.closedAt + initialPatience; c.now < end {
 			return false, end
 		}
-		g.state, t.ceiling = flowing, b.Length+t.slack
+		g.state = flowing
+		t.ceiling = b.Length + t.slack
 		return true, 0
 	}
+
 	patience := max(g.patience, initialPatience)
 	if g.state == settling {
 		if middle := g.closedAt + patience/2; c.now < middle {
 			return false, middle
 		}
-		g.midway, g.state = *b, measuring
+		g.state = measuring
+		g.midway = *b
 	}
 	if end := g.closedAt + patience; c.now < end {
 		return false, end
 	}
+
 	taken := b.Taken - g.midway.Taken
 	refilled := taken + b.Length - g.midway.Length
 	isTooSlow := time.Duration(b.Length)*patience/2 > time.Duration(taken)*c.timeout/8
-	if (b.IsOutput || g.hasDeadline) && isTooSlow || g.direct && refilled <= 0 { // A message would only wait in this queue instead.
+	wouldBeLate := (b.IsOutput || g.hasDeadline) && isTooSlow
+	holdsOnlyInput := g.direct && refilled <= 0
+	if wouldBeLate || holdsOnlyInput { // A message would only wait in this queue instead.
 		g.restartWait(c.now)
 		if taken == 0 {
 			return false, Never // The next entry that leaves the queue continues the wait.
 		}
 		return false, c.now + patience/2
 	}
+
 	if b.IsWork && taken == 0 && patience >= workPatience {
 		refilled = b.Length
 	}
@@ -178,19 +199,26 @@ func (g *gate) decide(b *Backlog, limit int, c clock) (ok bool, retry time.Durat
 	return true, 0
 }
 
-func (g *gate) restartWait(now time.Duration) { g.closedAt, g.state = now, settling }
+func (g *gate) restartWait(now time.Duration) {
+	g.state = settling
+	g.closedAt = now
+}
 
-// beginTrial opens a gate whose patience has run out. refilled is the number of entries that have arrived by themselves.
+// beginTrial opens a gate whose patience has run out. refilled is the number of entries that have arrived by
+// themselves.
 func (g *gate) beginTrial(b *Backlog, refilled int, patience time.Duration, c clock) {
 	slack := 1 + max(min(refilled, b.Length/2), trialTolerance)
 	if patience >= growthPatience { // The backlog may be growing by itself. Check that again after several such waits.
 		slack = max(slack, 16*(b.Length-g.midway.Length))
 	}
-	g.state, g.trial = flowing, trial{began: b.Length, ceiling: b.Length + slack, slack: slack, persistent: refilled > 0}
+	g.state = flowing
+	g.trial = trial{began: b.Length, ceiling: b.Length + slack, slack: slack, persistent: refilled > 0}
+
 	g.patience = 2 * patience
 	if g.trial.persistent { // A backlog that keeps growing by itself must not make requests miss their timeouts.
 		g.patience = min(g.patience, max(c.timeout/2, growthPatience))
 	}
+
 	if !g.direct {
 		g.pace = pace{began: c.now, period: patience / 4, quota: int64(slack / 2), admitted: c.admitted}
 	}
@@ -202,7 +230,8 @@ func (g *gate) followTrial(length, limit int) {
 	switch {
 	case t.ceiling == 0:
 	case length >= t.ceiling && !t.persistent:
-		g.trial, g.pace = trial{}, pace{}
+		g.trial = trial{}
+		g.pace = pace{}
 	default:
 		t.ceiling = min(t.ceiling, length+t.slack)
 		if length < limit {
@@ -216,9 +245,12 @@ func (g *gate) noteOvershoot(limit int) {
 	if g.direct || g.peak <= max(limit, g.trial.ceiling)+2*MinRoom {
 		return
 	}
+
 	o := &g.overshoot
-	if o.repeats++; g.peak > o.peak*5/4 {
-		o.repeats, o.isRising = 0, o.isRising || o.peak > 0
+	o.repeats++
+	if g.peak > o.peak*5/4 {
+		o.repeats = 0
+		o.isRising = o.isRising || o.peak > 0
 	} else if o.repeats > o.doubts && g.peak > o.peak*3/4 {
 		o.tolerated = max(g.peak, o.peak) * 5 / 4
 	}
@@ -232,6 +264,7 @@ func (g *gate) reopen(limit int, c clock) {
 	if g.direct {
 		return
 	}
+
 	// A wait lasts at least as long as messages take to reach the queue.
 	g.lag = max(g.lag, min(c.now-g.closedAt, c.timeout/4), minPacePeriod)
 	g.noteOvershoot(limit)
@@ -239,7 +272,10 @@ func (g *gate) reopen(limit int, c clock) {
 		quota := g.older.per(g.lag, c)*9/8 + 1
 		g.pace = pace{began: c.now, period: g.lag, quota: quota, admitted: c.admitted}
 	}
+
 	if !g.newer.valid || c.now-g.newer.began >= 2*g.lag {
-		g.older, g.newer, g.lag = cmp.Or(g.newer, c.tally()), c.tally(), g.lag*3/4
+		g.older = cmp.Or(g.newer, c.tally())
+		g.newer = c.tally()
+		g.lag = g.lag * 3 / 4
 	}
 }

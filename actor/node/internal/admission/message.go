@@ -31,24 +31,31 @@ type fifo struct {
 	head, length int
 }
 
-// The ring of an empty fifo is released if it is larger than maxIdleRing.
-const minRing, maxIdleRing = 8, 1024
+const (
+	minRing     = 8
+	maxIdleRing = 1024 // the ring of an empty fifo is released if it is larger
+)
 
 func (q *fifo) first() *Message { return &q.ring[q.head] }
 
 func (q *fifo) push(m *Message) {
 	if q.length == len(q.ring) {
-		q.ring, q.head = slices.Concat(q.ring[q.head:], q.ring[:q.head], make([]Message, max(q.length, minRing))), 0
+		q.ring = slices.Concat(q.ring[q.head:], q.ring[:q.head], make([]Message, max(q.length, minRing)))
 		q.ring = q.ring[:max(2*q.length, minRing)]
+		q.head = 0
 	}
+
 	q.ring[(q.head+q.length)&(len(q.ring)-1)] = *m
 	q.length++
 }
 
 // pop moves the first message to m.
 func (q *fifo) pop(m *Message) {
-	*m, q.ring[q.head] = q.ring[q.head], Message{}
-	q.head, q.length = (q.head+1)&(len(q.ring)-1), q.length-1
+	*m = q.ring[q.head]
+	q.ring[q.head] = Message{}
+	q.head = (q.head + 1) & (len(q.ring) - 1)
+	q.length--
+
 	if q.length == 0 && len(q.ring) > maxIdleRing {
 		*q = fifo{}
 	}

@@ -24,15 +24,19 @@ type meter struct {
 // that it takes that many messages in a quarter of the timeout.
 func (m *meter) shortLimit(b *Backlog, c clock) int {
 	if c.now-m.rate.began >= roomPeriod {
-		m.room, m.rate = int(m.rate.per(roomPeriod, c)), c.tally()
+		m.room = int(m.rate.per(roomPeriod, c))
+		m.rate = c.tally()
 	}
-	if span := c.timeout / 8; c.now-m.recent[1].began >= 2*span {
+
+	span := c.timeout / 8
+	if c.now-m.recent[1].began >= 2*span {
 		m.recent = [2]tally{c.tally(), c.tally()}
 		m.recentLength = [2]int{b.Length, b.Length}
 	} else if c.now-m.recent[1].began >= span {
 		m.recent = [2]tally{m.recent[1], c.tally()}
 		m.recentLength = [2]int{m.recentLength[1], b.Length}
 	}
+
 	taken := int(min(c.admitted-m.recent[0].admitted, 1<<30)) + m.recentLength[0] - b.Length
 	return min(max(m.room, min(taken+minSlowRoom, MinRoom)), b.Capacity)
 }
@@ -49,4 +53,4 @@ func (t tally) per(period time.Duration, c clock) int64 {
 	return (c.admitted - t.admitted) * int64(period) / int64(max(c.now-t.began, 1))
 }
 
-func (c clock) tally() tally { return tally{c.now, c.admitted, true} }
+func (c clock) tally() tally { return tally{began: c.now, admitted: c.admitted, valid: true} }

@@ -25,11 +25,13 @@ func (p *pace) isActive(now time.Duration) bool {
 	return p.quota > 0 && now-p.began < maxDoublings*p.period
 }
 
-// allows reports whether another message may follow those that have been admitted. If not, it returns when to ask again.
+// allows reports whether another message may follow those that have been admitted. If not, it returns when to ask
+// again.
 func (p *pace) allows(now time.Duration, admitted int64) (ok bool, retry time.Duration) {
 	if !p.isActive(now) {
 		return true, 0
 	}
+
 	step := p.period / paceSteps
 	steps := int64((now - p.began) / step)
 	current := p.quota << (steps / paceSteps)

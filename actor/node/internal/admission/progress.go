@@ -9,8 +9,8 @@ type Ticket struct {
 	open     int32 // the number of requests in progress when this one was admitted, including it
 }
 
-// Reply describes the reply to a client's request. If it has no ticket, it describes a reply from a peer or a store that
-// the node was no longer waiting for.
+// Reply describes the reply to a client's request. If it has no ticket, it describes a reply from a peer or a store
+// that the node was no longer waiting for.
 type Reply struct {
 	Ticket Ticket
 	At     time.Duration
@@ -34,8 +34,13 @@ type counts struct {
 }
 
 func (n *counts) add(m counts) {
-	n.admitted, n.quick, n.slow, n.slowTime = n.admitted+m.admitted, n.quick+m.quick, n.slow+m.slow, n.slowTime+m.slowTime
-	n.overtaken, n.misses, n.late = n.overtaken+m.overtaken, n.misses+m.misses, n.late+m.late
+	n.admitted += m.admitted
+	n.quick += m.quick
+	n.slow += m.slow
+	n.slowTime += m.slowTime
+	n.overtaken += m.overtaken
+	n.misses += m.misses
+	n.late += m.late
 }
 
 // epochResult is what a window learns from one epoch.
@@ -67,11 +72,12 @@ type progress struct {
 }
 
 // passes reports whether the window lets another request start. If not, it returns when to ask again even if no reply
-// has come. isRejecting says whether the edge is rejecting such requests, and byGate whether a gate has caused that.
+// has come. isRejecting is set if the edge is rejecting such requests, and byGate if a gate has caused that.
 func (p *progress) passes(c clock, isRejecting, byGate bool) (ok bool, retry time.Duration) {
 	p.advance(c)
 	if isRejecting && (byGate || p.window.hasLimit()) { // The rejections of a past limit must not start the next one.
-		p.current.isRejecting, p.window.isMeasured = true, p.window.isMeasured || byGate
+		p.current.isRejecting = true
+		p.window.isMeasured = p.window.isMeasured || byGate
 	}
 	return p.window.allows(p.open), time.Duration(p.epoch+1) * c.epoch()
 }
@@ -89,16 +95,22 @@ func (p *progress) admit(route int, read time.Duration, c clock) Ticket {
 // replied counts a reply. c.now is the time of the reply.
 func (p *progress) replied(r Reply, c clock) {
 	p.advance(c)
-	epoch, latency := int64(r.Ticket.admitted/c.epoch()), r.At-r.Ticket.admitted
+	epoch := int64(r.Ticket.admitted / c.epoch())
 	if p.epoch-epoch >= epochs || p.cohorts[epoch%epochs] == 0 { // The request has already been counted.
 		return
 	}
 	p.open--
 	p.cohorts[epoch%epochs]--
+
+	latency := r.At - r.Ticket.admitted
 	if !r.Failed {
-		p.latency, p.hasReply = max(latency, (15*p.latency+latency)/16), true
+		p.latency = max(latency, (15*p.latency+latency)/16)
+		p.hasReply = true
 	}
-	switch e, isQuick := &p.current, latency < c.epoch()/2; {
+
+	e := &p.current
+	isQuick := latency < c.epoch()/2
+	switch {
 	case isQuick && r.Failed:
 	case isQuick:
 		e.quick++
@@ -108,33 +120,46 @@ func (p *progress) replied(r Reply, c clock) {
 		if e.slow == 0 || latency < e.sample.latency {
 			e.sample = sample{latency, int(r.Ticket.open)}
 		}
-		if p.newest = max(p.newest, r.Ticket.admitted); r.Ticket.admitted < p.newest {
+		p.newest = max(p.newest, r.Ticket.admitted)
+		if r.Ticket.admitted < p.newest {
 			e.overtaken++
 		}
-		e.slow, e.slowTime = e.slow+1, e.slowTime+latency
+		e.slow++
+		e.slowTime += latency
 	}
 }
 
 // advance ends the epochs that are over.
 func (p *progress) advance(c clock) {
-	for now, length := c.now, c.epoch(); time.Duration(p.epoch+1)*length <= now; {
+	now := c.now
+	length := c.epoch()
+	for time.Duration(p.epoch+1)*length <= now {
 		c.now = time.Duration(p.epoch+1) * length
+
+		// Count the requests in progress that are much older than the sample.
+		sampleEpoch := int64((c.now - p.current.sample.latency) / length)
 		older := 0
-		for i := max(p.epoch-epochs+1, 0); i < int64((c.now-p.current.sample.latency)/length)-2; i++ {
+		for i := max(p.epoch-epochs+1, 0); i < sampleEpoch-2; i++ {
 			older += p.cohorts[i%epochs]
 		}
 		p.current.isInOrder = 4*older <= p.open
 		p.window.endEpoch(&p.current, c)
-		if p.epoch++; p.open == 0 && !p.window.hasLimit() {
+
+		p.epoch++
+		if p.open == 0 && !p.window.hasLimit() {
 			p.epoch = int64(now / length)
 		}
-		expired := &p.cohorts[p.epoch%epochs]
-		p.open, p.current, *expired = p.open-*expired, epochResult{counts: counts{misses: *expired}}, 0
+
+		// The new epoch reuses the cohort of the requests that have now timed out.
+		expired := p.cohorts[p.epoch%epochs]
+		p.cohorts[p.epoch%epochs] = 0
+		p.open -= expired
+		p.current = epochResult{counts: counts{misses: expired}}
 	}
 }
 
-// expectedLatency returns how long the next request may take once it is admitted. Unless the window has found a queue, a
-// long latency may have been a deliberate wait, which says little about the next request.
+// expectedLatency returns how long the next request may take once it is admitted. Unless the window has found a queue,
+// a long latency may have been a deliberate wait, which says little about the next request.
 func (p *progress) expectedLatency(timeout time.Duration) time.Duration {
 	if p.window.hasLimit() {
 		return time.Duration(min(p.open+1, p.window.size)) * p.window.perRequest
