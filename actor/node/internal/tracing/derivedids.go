@@ -18,7 +18,9 @@ type derivedIDs struct {
 }
 
 // DeriveIDs makes the tracer of a replay derive the IDs that messages do not carry, or all IDs if always is set.
-func (t *Tracer) DeriveIDs(always bool) { t.derived = &derivedIDs{always, make(map[uint64]uint64)} }
+func (t *Tracer) DeriveIDs(always bool) {
+	t.derived = &derivedIDs{always: always, seen: make(map[uint64]uint64)}
+}
 
 // maxDerivedID is the upper bound of a derived ID's number. It keeps IDs short enough to type.
 const maxDerivedID = 1_000_000_000
@@ -28,10 +30,12 @@ func (d *derivedIDs) idFor(src, dest string, body []byte) actor.MessageID {
 	// Maelstrom re-encodes each message, so the sender and the receiver see different bytes. Hash the decoded body.
 	var fields map[string]any
 	decoder := json.NewDecoder(bytes.NewReader(body))
-	if decoder.UseNumber(); decoder.Decode(&fields) == nil {
+	decoder.UseNumber()
+	if err := decoder.Decode(&fields); err == nil {
 		delete(fields, tracemark.Key)
 		body, _ = json.Marshal(fields)
 	}
+
 	h := fnv.New64a()
 	fmt.Fprintf(h, "%q %q %s", src, dest, body)
 	d.seen[h.Sum64()]++

@@ -17,13 +17,16 @@ import (
 // AddRoute lets the trace decode the messages of a type into a body, if that can describe itself. unmarshal is called
 // from any goroutine with a pointer to a new body, but not before EndRoutes.
 func (t *Tracer) AddRoute(typ string, body reflect.Type, unmarshal func(data []byte, into any) error) {
-	if t != nil && describe.Supports(reflect.New(body).Interface()) {
-		t.decoders[typ] = func(data []byte) any {
-			if decoded := reflect.New(body).Interface(); unmarshal(data, decoded) == nil {
-				return decoded
-			}
+	if t == nil || !describe.Supports(reflect.New(body).Interface()) {
+		return
+	}
+
+	t.decoders[typ] = func(data []byte) any {
+		decoded := reflect.New(body).Interface()
+		if err := unmarshal(data, decoded); err != nil {
 			return nil
 		}
+		return decoded
 	}
 }
 
@@ -42,6 +45,7 @@ func (t *Tracer) decode(typ string, body []byte) any {
 	default:
 		return nil
 	}
+
 	if decode := t.decoders[typ]; decode != nil {
 		defer func() { _ = recover() }() // The route reports a decoder that panics.
 		return decode(body)
@@ -64,7 +68,8 @@ func (w *recordWriter) withBody(o openRecord, party, typ string, body []byte) op
 
 // describe sets w.description, and returns its text.
 func (w *recordWriter) describe(subject any) string {
-	w.description.Nodes, w.description.Limit = w.tracer.nodeIDs, w.tracer.BodyMax
+	w.description.Nodes = w.tracer.nodeIDs
+	w.description.Limit = w.tracer.BodyMax
 	w.description.Set(subject)
 	return w.description.Text()
 }
@@ -75,6 +80,7 @@ func (t *Tracer) RecordDecision(d describe.Decision, at time.Duration) {
 		c.Trace(actor.RecordState, d)
 		return
 	}
+
 	// The node's logger may not accept this level.
 	line := jsontext.Object(`{"level":"info"`).Int("time", t.startNanos+int64(at)).
 		Text("event", describe.DecisionType).Text("node", t.nodeID).Text("type", describe.DecisionType).

@@ -25,6 +25,7 @@ func (t *Tracer) NewDeparture(typ string, fields any, from *actor.Source, at tim
 	if n, numbered := fields.(interface{ Numbers() (first, last int64) }); numbered {
 		d.first, d.last = n.Numbers()
 	}
+
 	if from != nil {
 		d.cause = *from
 	}
@@ -66,10 +67,12 @@ func (st *Output) RecordSend(dest string, line []byte, d *Departure, elapsed fun
 func (st *Output) recordSend(dest string, line []byte, d *Departure, elapsed func() time.Duration) []byte {
 	t := st.tracer
 	if d.cause.ID.Of == "" {
-		if st.rootCount++; t.Sample > 1 && (st.rootCount-1)%t.Sample != 0 {
+		st.rootCount++
+		if t.Sample > 1 && (st.rootCount-1)%t.Sample != 0 {
 			return line
 		}
 	}
+
 	st.lastID++
 	st.clock = max(st.clock, d.cause.Clock, t.inputClock.latest()) + 1
 	id := actor.MessageID{Of: t.idPrefix, N: st.lastID}
@@ -77,12 +80,21 @@ func (st *Output) recordSend(dest string, line []byte, d *Departure, elapsed fun
 	if peer && t.derived != nil {
 		id = t.derived.idFor(t.nodeID, dest, bodyOf(line))
 	}
-	s, now := st.records, elapsed()
-	r := s.begin(now, actor.RecordSend).text(`,"type":`, d.typ).id(`,"id":"`, id).id(`,"cause":"`, d.cause.ID).
-		text(`,"from":`, d.cause.From).text(`,"dest":`, dest).int(`,"first":`, d.first).int(`,"last":`, d.last).
-		wait(t.startNanos+int64(now), now-d.at).int(`,"took_ns":`, int64(min(t.ServiceTime, now-d.at))).
+
+	now := elapsed()
+	r := st.records.begin(now, actor.RecordSend).
+		text(`,"type":`, d.typ).
+		id(`,"id":"`, id).
+		id(`,"cause":"`, d.cause.ID).
+		text(`,"from":`, d.cause.From).
+		text(`,"dest":`, dest).
+		int(`,"first":`, d.first).
+		int(`,"last":`, d.last).
+		wait(t.startNanos+int64(now), now-d.at).
+		int(`,"took_ns":`, int64(min(t.ServiceTime, now-d.at))).
 		int(`,"clock":`, int64(st.clock))
-	s.end(s.withBody(r, dest, d.typ, bodyOf(line)))
+	st.records.end(st.records.withBody(r, dest, d.typ, bodyOf(line)))
+
 	if peer {
 		return appendMark(line, id, st.clock)
 	}
@@ -105,6 +117,7 @@ func appendMark(line []byte, id actor.MessageID, clock uint64) []byte {
 	if tracemark.KeyIsTaken(bodyOf(line)) {
 		return line
 	}
+
 	line = append(line[:len(line)-len(lineEnd)], ',')
 	line = id.AppendText(append(line, `"`+tracemark.Key+`":"`...))
 	line = strconv.AppendUint(append(line, '@'), clock, 10)

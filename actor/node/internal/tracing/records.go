@@ -57,24 +57,38 @@ func (w *recordWriter) render(message any) {
 
 // Pauses sets the time for which the simulator has paused the message of the next record, before and in its handler.
 func (w *recordWriter) Pauses(waiting, handling time.Duration) {
-	w.pausedWaiting, w.paused = waiting, handling
+	w.pausedWaiting = waiting
+	w.paused = handling
 }
 
 // Record encodes the trace record r and appends it to the buffer.
 func (w *recordWriter) Record(r *actor.Record) { hosted.Unobserved(func() { w.record(r) }) }
 
 func (w *recordWriter) record(r *actor.Record) {
-	o := w.begin(r.At, r.Kind).text(`,"type":`, r.Type).id(`,"id":"`, r.ID).id(`,"cause":"`, r.Cause).text(`,"from":`, r.From).
-		int(`,"depth":`, int64(r.Depth)).int(`,"waited_ns":`, int64(r.Waited)).int(`,"took_ns":`, int64(r.Took)).
+	o := w.begin(r.At, r.Kind).
+		text(`,"type":`, r.Type).
+		id(`,"id":"`, r.ID).
+		id(`,"cause":"`, r.Cause).
+		text(`,"from":`, r.From).
+		int(`,"depth":`, int64(r.Depth)).
+		int(`,"waited_ns":`, int64(r.Waited)).
+		int(`,"took_ns":`, int64(r.Took)).
 		int(`,"clock":`, int64(r.Clock))
 	if hosted.Active {
 		o = o.int(`,"paused_waiting_ns":`, int64(w.pausedWaiting)).int(`,"paused_ns":`, int64(w.paused))
 		w.Pauses(0, 0)
 	}
+
 	if r.Count != 0 || r.Text != "" || r.Fact != (actor.Fact{}) {
-		o = o.int(`,"count":`, int64(r.Count)).text(`,"text":`, nodelog.Truncate(r.Text)).text(`,"about":`, r.About).
-			text(`,"peer":`, r.Peer).int(`,"first":`, r.First).int(`,"last":`, r.Last).text(`,"value":`, nodelog.Truncate(r.Value))
+		o = o.int(`,"count":`, int64(r.Count)).
+			text(`,"text":`, nodelog.Truncate(r.Text)).
+			text(`,"about":`, r.About).
+			text(`,"peer":`, r.Peer).
+			int(`,"first":`, r.First).
+			int(`,"last":`, r.Last).
+			text(`,"value":`, nodelog.Truncate(r.Value))
 	}
+
 	value := r.Value
 	if r.Kind == actor.RecordState && r.Type == describe.DecisionType {
 		before, after, _ := strings.Cut(r.Value, describe.Arrow)
@@ -87,6 +101,7 @@ func (w *recordWriter) record(r *actor.Record) {
 		o = jsontext.AppendString(append(o, `,"key":`...), nodelog.Truncate(key))
 		o = strconv.AppendInt(append(o, `,"offset":`...), offset, 10)
 	}
+
 	if r.ID.Of != "" || r.Kind == actor.RecordDrop {
 		if r.Text == "" {
 			o = o.text(`,"text":`, w.text)
@@ -94,8 +109,10 @@ func (w *recordWriter) record(r *actor.Record) {
 		if len(w.body) > 0 {
 			o = append(append(o, `,"body":`...), w.body...)
 		}
-		w.text, w.body = "", w.body[:0]
+		w.text = ""
+		w.body = w.body[:0]
 	}
+
 	w.end(o)
 }
 
@@ -104,17 +121,31 @@ func (w *recordWriter) begin(at time.Duration, event actor.RecordKind) openRecor
 	if w.buffer == nil {
 		w.buffer = make([]byte, 0, recordBatchBytes)
 	}
+
 	nanos := w.tracer.startNanos + int64(at)
-	if w.headMillis != nanos/1e6 || w.headEvent != event || len(w.head) == 0 || nanos < 1e6 {
-		w.head = strconv.AppendInt(append(w.head[:0], `{"time":`...), nanos, 10)
-		w.headMillis, w.headEvent, w.timeEnd = nanos/1e6, event, len(w.head)
-		w.head = append(append(append(w.head, `,"event":"`...), event...), `","node":`...)
-		w.head = append(append(append(w.head, w.tracer.nodeJSON...), `,"actor":`...), w.actorJSON...)
+	isAlike := w.headMillis == nanos/1e6 && w.headEvent == event && len(w.head) > 0
+	if !isAlike || nanos < 1e6 {
+		w.head = append(w.head[:0], `{"time":`...)
+		w.head = strconv.AppendInt(w.head, nanos, 10)
+		w.timeEnd = len(w.head)
+		w.head = append(w.head, `,"event":"`...)
+		w.head = append(w.head, event...)
+		w.head = append(w.head, `","node":`...)
+		w.head = append(w.head, w.tracer.nodeJSON...)
+		w.head = append(w.head, `,"actor":`...)
+		w.head = append(w.head, w.actorJSON...)
+
+		w.headMillis = nanos / 1e6
+		w.headEvent = event
 		return append(w.buffer, w.head...)
 	}
+
+	// Copy the previous head, and overwrite the last six digits of its time.
 	b := append(w.buffer, w.head...)
-	for digits, i := uint32(nanos%1e6), 1; i <= 6; digits, i = digits/10, i+1 {
+	digits := uint32(nanos % 1e6)
+	for i := 1; i <= 6; i++ {
 		b[len(w.buffer)+w.timeEnd-i] = byte('0' + digits%10)
+		digits /= 10
 	}
 	return b
 }
@@ -135,6 +166,7 @@ func (w *recordWriter) Flush() {
 	if len(w.buffer) == 0 {
 		return
 	}
+
 	if len(w.buffer) < recordBatchBytes/2 { // copy a short batch and keep the buffer
 		w.tracer.emit(append([]byte(nil), w.buffer...))
 		w.buffer = w.buffer[:0]
@@ -144,8 +176,8 @@ func (w *recordWriter) Flush() {
 	w.buffer = nil
 }
 
-// openRecord is a buffer that ends with an unfinished record. Its methods append a field unless the value is zero. Their
-// first argument is all the text that precedes the value, because one copy is much faster than four.
+// openRecord is a buffer that ends with an unfinished record. Its methods append a field unless the value is zero.
+// Their first argument is all the text that precedes the value, because one copy is much faster than four.
 type openRecord []byte
 
 func (o openRecord) int(prefix string, value int64) openRecord {

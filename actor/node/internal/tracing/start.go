@@ -19,24 +19,31 @@ import (
 func (t *Tracer) StartLine(at time.Duration, service string, settings map[string]any) []byte {
 	strategy, _ := settings["strategy"].(string)
 	delete(settings, "strategy")
-	settings["trace"], settings["trace-body"], settings["trace-sample"] = "messages", t.BodyMax, max(t.Sample, 1)
+
+	settings["trace"] = "messages"
 	if t.Full {
 		settings["trace"] = "full"
 	}
+	settings["trace-body"] = t.BodyMax
+	settings["trace-sample"] = max(t.Sample, 1)
 	if len(t.Overrides) > 0 {
 		settings["actor"] = t.Overrides
 	}
-	for _, name := range slices.Sorted(maps.Keys(settings)) { // People share logs, so they must not contain credentials.
+
+	// People share logs, so those must not contain credentials.
+	for _, name := range slices.Sorted(maps.Keys(settings)) {
 		flag := "--" + name + "="
 		arg := flag + fmt.Sprint(settings[name])
 		if clean := redact.Args([]string{arg})[0]; clean != arg {
 			settings[name] = strings.TrimPrefix(clean, flag)
 		}
 	}
+
 	encoded, _ := json.Marshal(settings) // The values are strings, integers, booleans and lists of strings.
 	line := jsontext.Object(`{"level":"info"`).Int("time", t.startNanos+int64(at)).Text("event", "start").
 		Text("node", t.nodeID).Text("service", service).Text("strategy", strategy).Name("settings")
-	return append(jsontext.Object(append(line, encoded...)).Name(logline.Key), "true}\n"...)
+	line = append(line, encoded...)
+	return append(line.Name(logline.Key), "true}\n"...)
 }
 
 // Hold holds back all records until release is called with the line that must precede them. The node's actors already
@@ -45,6 +52,7 @@ func (t *Tracer) Hold() (release func(first []byte)) {
 	if hosted.Active { // That goroutine would change the order in which the simulator runs the others.
 		return t.To
 	}
+
 	collected := make(chan [][]byte)
 	go func() {
 		var held [][]byte
@@ -58,6 +66,7 @@ func (t *Tracer) Hold() (release func(first []byte)) {
 		}
 	}()
 	close(t.holding)
+
 	return func(first []byte) {
 		defer close(t.released)
 		t.To(first)

@@ -67,11 +67,20 @@ type Tracer struct {
 // New returns a tracer. Most of its methods also accept a nil tracer, which records nothing.
 func New(o Options) *Tracer {
 	o.BodyMax = min(o.BodyMax, math.MaxInt/4) // Other limits are multiples of it.
-	t := &Tracer{Options: o, nodeJSON: []byte(`""`), idPrefixes: make(map[string]string)}
-	t.routed, t.decoders = make(chan struct{}), make(map[string]func([]byte) any)
-	t.holding, t.released, t.early = make(chan struct{}), make(chan struct{}), make(chan []byte)
-	t.outputClock, t.inputClock = newClockFeed(), newClockFeed()
+	t := &Tracer{
+		Options:     o,
+		nodeJSON:    []byte(`""`),
+		routed:      make(chan struct{}),
+		decoders:    make(map[string]func([]byte) any),
+		holding:     make(chan struct{}),
+		released:    make(chan struct{}),
+		early:       make(chan []byte),
+		outputClock: newClockFeed(),
+		inputClock:  newClockFeed(),
+		idPrefixes:  make(map[string]string),
+	}
 	t.stdin = t.recordWriter("stdin")
+
 	if o.Full {
 		t.active = active.New()
 		t.tracing = actor.TraceTo(t, o.Sample)
@@ -103,8 +112,10 @@ func (t *Tracer) SetNode(id string, sys *actor.System) {
 	t.startNanos = startOf(sys)
 	t.nodeJSON = jsontext.AppendString(nil, id)
 	t.nodeID = id
+
 	incarnation := ""
-	switch _, simulated := sys.Executor().(*actor.Host); {
+	_, simulated := sys.Executor().(*actor.Host)
+	switch {
 	case simulated && sys.Incarnation() > 0:
 		incarnation = "." + strconv.Itoa(sys.Incarnation())
 	case simulated:
@@ -113,6 +124,7 @@ func (t *Tracer) SetNode(id string, sys *actor.System) {
 	default:
 		incarnation = "." + strconv.FormatInt(sys.Began().UnixMilli()/100%incarnationTags, 36)
 	}
+
 	t.idPrefix = id + incarnation + "/"
 	if t.tracing != nil {
 		t.tracing.Name(id + incarnation + ":")
@@ -152,7 +164,10 @@ type logClock struct {
 func (c logClock) Now() time.Time { return time.Unix(0, c.start+int64(c.Clock.Now().Sub(c.began))) }
 
 // SetCluster sets the IDs of all nodes, and their indexes.
-func (t *Tracer) SetCluster(ids []string, indexes map[string]int) { t.nodeIDs, t.peers = ids, indexes }
+func (t *Tracer) SetCluster(ids []string, indexes map[string]int) {
+	t.nodeIDs = ids
+	t.peers = indexes
+}
 
 // incarnationTags is the number of tags that distinguish the incarnations of a live node. A tag is four base-36 digits
 // that count tenths of a second, so tags repeat after two days.
@@ -176,22 +191,30 @@ func (t *Tracer) recordReceive(m *wire.Message, at, waited time.Duration) {
 		return
 	default:
 		t.arriving = actor.Source{Skipped: true}
-		if t.rootCount++; t.Sample > 1 && (t.rootCount-1)%t.Sample != 0 {
+		t.rootCount++
+		if t.Sample > 1 && (t.rootCount-1)%t.Sample != 0 {
 			return
 		}
 		t.arriving = actor.Source{ID: t.externalID(m), Clock: t.outputClock.latest()}
 	}
+
 	t.clock = max(t.clock, t.arriving.Clock) + 1
 	t.arriving.Clock = t.clock
 	if !t.Full {
 		t.inputClock.publish(t.clock)
 	}
-	s := t.stdin
-	o := s.begin(at, actor.RecordReceive).text(`,"type":`, m.Type).id(`,"id":"`, t.arriving.ID).text(`,"src":`, m.Src).
-		wait(t.startNanos+int64(at), waited).int(`,"clock":`, int64(t.clock))
-	s.end(s.withBody(o, m.Src, m.Type, m.Body))
-	if t.sinceRead++; !t.batching || t.sinceRead <= unbatchedLines {
-		s.Flush()
+
+	o := t.stdin.begin(at, actor.RecordReceive).
+		text(`,"type":`, m.Type).
+		id(`,"id":"`, t.arriving.ID).
+		text(`,"src":`, m.Src).
+		wait(t.startNanos+int64(at), waited).
+		int(`,"clock":`, int64(t.clock))
+	t.stdin.end(t.stdin.withBody(o, m.Src, m.Type, m.Body))
+
+	t.sinceRead++
+	if !t.batching || t.sinceRead <= unbatchedLines {
+		t.stdin.Flush()
 	}
 }
 
@@ -210,7 +233,8 @@ func (t *Tracer) FlushInput() {
 // DidRead is called after each read of the input, with its error.
 func (t *Tracer) DidRead(err error) {
 	if t != nil {
-		t.sinceRead, t.batching = 0, err == nil
+		t.sinceRead = 0
+		t.batching = err == nil
 	}
 }
 
@@ -224,6 +248,7 @@ func (t *Tracer) externalID(m *wire.Message) actor.MessageID {
 		prefix = m.Src + "/"
 		t.idPrefixes[m.Src] = prefix
 	}
+
 	switch {
 	case m.HasMsgID:
 		return actor.MessageID{Of: prefix, N: m.MsgID}
