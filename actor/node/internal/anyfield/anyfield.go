@@ -9,7 +9,7 @@ import (
 // In reports whether a type is an empty interface, or has one in a field or an element that the JSON library decodes.
 func In(t reflect.Type) bool { return in(t, make([]reflect.Type, 0, 8)) }
 
-// in is [In] for a type inside the enclosing ones, at which a recursive type ends.
+// in is [In] for a type inside the enclosing ones. The search stops if a recursive type leads back to one of those.
 func in(t reflect.Type, enclosing []reflect.Type) (found bool) {
 	switch t.Kind() {
 	case reflect.Interface:
@@ -19,7 +19,8 @@ func in(t reflect.Type, enclosing []reflect.Type) (found bool) {
 	case reflect.Struct:
 		for i := 0; i < t.NumField() && !found; i++ {
 			f := t.Field(i)
-			found = (f.IsExported() || f.Anonymous) && in(f.Type, enclosing) && f.Tag.Get("json") != "-"
+			isVisible := f.IsExported() || f.Anonymous
+			found = isVisible && in(f.Type, enclosing) && f.Tag.Get("json") != "-"
 		}
 	}
 	return found && !reflect.PointerTo(t).Implements(reflect.TypeFor[interface{ UnmarshalJSON([]byte) error }]())

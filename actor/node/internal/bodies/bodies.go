@@ -15,12 +15,14 @@ func AppendMessage(form wire.AnyForm, dst []byte, h *wire.Header, fields any) ([
 	if err != nil {
 		return dst, fmt.Errorf("message of type %q cannot be encoded: %w", h.Type, err)
 	}
+
 	line, err := wire.AppendMessage(dst, *h, fields)
 	if err == nil {
 		return line, nil
 	}
+
 	payload, typ, ok := withoutHeader(fields)
-	if !ok || typ == "" && !h.HasInReplyTo {
+	if !ok || (typ == "" && !h.HasInReplyTo) {
 		return line, err
 	}
 	if typ == `"error"` && h.HasInReplyTo {
@@ -35,6 +37,7 @@ func Encode(form wire.AnyForm, fields any) (wire.Encoded, error) {
 	if err != nil {
 		return nil, fmt.Errorf("fields cannot be encoded: %w", err)
 	}
+
 	encoded, err := wire.Encode(fields)
 	if err != nil {
 		if payload, typ, _ := withoutHeader(fields); typ != "" {
@@ -66,6 +69,7 @@ func withoutHeader(body any) (payload wire.Raw, typ string, ok bool) {
 	if err != nil {
 		return nil, "", false
 	}
+
 	payload = wire.Raw("{")
 	ok = jsontext.Fields(object, func(name, value []byte) bool {
 		switch jsontext.Unquote(name) {
@@ -76,7 +80,9 @@ func withoutHeader(body any) (payload wire.Raw, typ string, ok bool) {
 			if len(payload) > 1 {
 				payload = append(payload, ',')
 			}
-			payload = append(append(append(payload, name...), ':'), value...)
+			payload = append(payload, name...)
+			payload = append(payload, ':')
+			payload = append(payload, value...)
 		}
 		return true
 	})

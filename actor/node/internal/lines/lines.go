@@ -51,6 +51,7 @@ func (r *Reader) Next() ([]byte, error) {
 			return r.checkLength(line)
 		}
 		searched = len(pending)
+
 		if r.err != nil {
 			return r.lastLine(pending)
 		}
@@ -89,10 +90,12 @@ func (r *Reader) fill(pending []byte) {
 		r.block = append(make([]byte, 0, size), pending...)
 		r.consumed = 0
 	}
+
 	for range maxEmptyReads {
 		n, err := r.src.Read(r.block[len(r.block):cap(r.block)])
 		r.block = r.block[:len(r.block)+n]
-		if r.err = err; n > 0 || err != nil {
+		r.err = err
+		if n > 0 || err != nil {
 			return
 		}
 	}
@@ -101,17 +104,25 @@ func (r *Reader) fill(pending []byte) {
 
 // skipLine skips the rest of a line that is too long.
 func (r *Reader) skipLine(pending []byte) error {
-	tooLong := &TooLongError{Prefix: bytes.Clone(pending[:min(len(pending), BlockBytes)]), Length: len(pending), Limit: r.limit}
-	r.block, r.consumed = make([]byte, 0, BlockBytes), 0
+	tooLong := &TooLongError{
+		Prefix: bytes.Clone(pending[:min(len(pending), BlockBytes)]),
+		Length: len(pending),
+		Limit:  r.limit,
+	}
+
+	r.block = make([]byte, 0, BlockBytes)
+	r.consumed = 0
 	for {
 		r.block = r.block[:0] // Reuse is safe: no line was returned from this block.
 		r.fill(nil)
+
 		i := bytes.IndexByte(r.block, '\n')
 		if i >= 0 {
 			tooLong.Length += i
 			r.consumed = i + 1
 			return tooLong
 		}
+
 		tooLong.Length += len(r.block)
 		if r.err != nil {
 			r.consumed = len(r.block)

@@ -23,7 +23,11 @@ type ReaderMeter struct {
 const readerReportsMax = 100
 
 func newReaderMeter(interval time.Duration) *ReaderMeter {
-	return &ReaderMeter{unit: interval / readerReportsMax, reports: make(chan time.Duration, 2*readerReportsMax), began: time.Now()}
+	return &ReaderMeter{
+		unit:    interval / readerReportsMax,
+		reports: make(chan time.Duration, 2*readerReportsMax),
+		began:   time.Now(),
+	}
 }
 
 // Pause is called before a call that may block, and Resume after it. They do nothing on a nil meter.
@@ -31,7 +35,9 @@ func (m *ReaderMeter) Pause() {
 	if m == nil {
 		return
 	}
-	if m.busy += time.Since(m.began) - m.resumed; m.busy >= m.unit {
+
+	m.busy += time.Since(m.began) - m.resumed
+	if m.busy >= m.unit {
 		select {
 		case m.reports <- m.busy:
 			m.busy = 0
@@ -71,17 +77,22 @@ type InputMeter chan Input
 // Publish adds latest, which is what has happened at the edge since the previous call, and resets it. The other
 // arguments describe the messages that are waiting. It does nothing on a nil meter.
 func (m InputMeter) Publish(latest *Input, waiting, waitingBytes int) {
-	if m == nil || *latest == (Input{}) && waiting == 0 {
+	if m == nil || (*latest == (Input{}) && waiting == 0) {
 		return
 	}
+
 	sum := Input{}
 	select {
 	case sum = <-m:
 	default:
 	}
-	sum.Waiting, sum.WaitingBytes, sum.Cause = waiting, waitingBytes, cmp.Or(latest.Cause, sum.Cause)
-	sum.Rejected, sum.WaitMax = sum.Rejected+latest.Rejected, max(sum.WaitMax, latest.WaitMax)
+	sum.Waiting = waiting
+	sum.WaitingBytes = waitingBytes
+	sum.Rejected += latest.Rejected
+	sum.WaitMax = max(sum.WaitMax, latest.WaitMax)
+	sum.Cause = cmp.Or(latest.Cause, sum.Cause)
 	m <- sum
+
 	*latest = Input{Waiting: sum.Waiting}
 }
 
@@ -94,6 +105,7 @@ func (m InputMeter) next(previous Input) (sum Input) {
 			sum = Input{Waiting: previous.Waiting, WaitingBytes: previous.WaitingBytes, Cause: previous.Cause}
 		}
 	}
+
 	if sum.Cause != (overload.Cause{}) {
 		sum.Reason = sum.Cause.String()
 	}

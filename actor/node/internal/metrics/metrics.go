@@ -46,35 +46,48 @@ func New(o Options) *Instruments {
 	if o.Interval <= 0 {
 		return inst
 	}
+
 	log := logcore.Runtime(nodelog.NewJSON(zapcore.AddSync(o.To), zapcore.InfoLevel))
 	applied := zap.Skip()
 	if len(o.Overrides) > 0 {
 		applied = zap.Strings("overrides", o.Overrides)
 	}
-	inst.Reader, inst.Input = newReaderMeter(o.Interval), make(InputMeter, 1)
+
+	inst.Reader = newReaderMeter(o.Interval)
+	inst.Input = make(InputMeter, 1)
 	var input Input
 	inst.metering = actor.MeterTo(o.Interval, func(interval time.Duration, actors []actor.Metrics) {
-		if id := inst.NodeID(); id != "" {
-			edge, defaults, groups := zap.Skip(), zap.Skip(), zap.Skip()
-			if settings := inst.Effects.Defaults(); settings != nil {
-				defaults = zap.Strings("defaults", settings)
-			}
-			if patterns := inst.Effects.Groups(); patterns != nil {
-				groups = zap.Strings("groups", patterns)
-			}
-			if input = inst.Input.next(input); input != (Input{}) {
-				edge = zap.Reflect("input", input)
-			}
-			log.Info("metrics", zap.String("node", id), zap.Int64("interval_ns", int64(interval)),
-				zap.Int64("reader_busy_ns", int64(inst.Reader.take())), edge, zap.Reflect("actors", actors), applied, defaults, groups)
+		id := inst.NodeID()
+		if id == "" {
+			return
 		}
+
+		defaults := zap.Skip()
+		if settings := inst.Effects.Defaults(); settings != nil {
+			defaults = zap.Strings("defaults", settings)
+		}
+		groups := zap.Skip()
+		if patterns := inst.Effects.Groups(); patterns != nil {
+			groups = zap.Strings("groups", patterns)
+		}
+
+		edge := zap.Skip()
+		input = inst.Input.next(input)
+		if input != (Input{}) {
+			edge = zap.Reflect("input", input)
+		}
+
+		log.Info("metrics", zap.String("node", id), zap.Int64("interval_ns", int64(interval)),
+			zap.Int64("reader_busy_ns", int64(inst.Reader.take())), edge, zap.Reflect("actors", actors),
+			applied, defaults, groups)
 	})
 	return inst
 }
 
 // SetNode sets the id of the node, and starts the profiler.
 func (inst *Instruments) SetNode(id string) {
-	inst.id, inst.profiler = id, startProfiler(inst.options.ProfileDir, id, inst.options.Log)
+	inst.id = id
+	inst.profiler = startProfiler(inst.options.ProfileDir, id, inst.options.Log)
 	close(inst.IDSet)
 	hosted.Reseed() // The service runs next.
 }

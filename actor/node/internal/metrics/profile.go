@@ -23,11 +23,13 @@ func startProfiler(dir, node string, log *zap.Logger) *profiler {
 	if dir == "" {
 		return nil
 	}
+
 	p := &profiler{stopping: make(chan struct{}), stopped: make(chan struct{})}
 	go func() {
 		defer close(p.stopped)
 		// Include the process ID, so that a restarted node does not overwrite earlier profiles.
-		if err := p.run(filepath.Join(dir, fmt.Sprintf("%s-%d", url.PathEscape(node), os.Getpid()))); err != nil {
+		prefix := filepath.Join(dir, fmt.Sprintf("%s-%d", url.PathEscape(node), os.Getpid()))
+		if err := p.run(prefix); err != nil {
 			log.Warn("cannot write a CPU profile", nodelog.Error(err))
 		}
 	}()
@@ -37,7 +39,8 @@ func startProfiler(dir, node string, log *zap.Logger) *profiler {
 // run writes numbered profiles whose paths begin with prefix, until the profiler is stopped.
 func (p *profiler) run(prefix string) error {
 	began := time.Now()
-	for part, last := 1, false; !last; part++ {
+	last := false
+	for part := 1; !last; part++ {
 		var profile bytes.Buffer
 		if err := pprof.StartCPUProfile(&profile); err != nil {
 			return err
@@ -48,6 +51,7 @@ func (p *profiler) run(prefix string) error {
 			last = true
 		}
 		pprof.StopCPUProfile()
+
 		path := fmt.Sprintf("%s-%03d.pprof", prefix, part)
 		if err := os.WriteFile(path+".new", profile.Bytes(), 0o644); err != nil {
 			return err

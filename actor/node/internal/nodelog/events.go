@@ -30,6 +30,7 @@ func (o Observer) Record(e *actor.Record) {
 	if entry == nil {
 		return
 	}
+
 	var fields []zap.Field
 	if id := o.NodeID(); id != "" {
 		fields = append(fields, zap.String("node", id))
@@ -51,8 +52,10 @@ func (o Observer) Record(e *actor.Record) {
 		fields = append(fields, Stack(e.Err))
 	}
 	if blocked, ok := e.Err.(*actor.BlockedError); ok {
-		fields = append(fields, zap.String("state", blocked.State), zap.String("at", blocked.Position), zap.String("stack", blocked.Stack))
+		fields = append(fields,
+			zap.String("state", blocked.State), zap.String("at", blocked.Position), zap.String("stack", blocked.Stack))
 	}
+
 	entry.Write(fields...)
 }
 
@@ -76,6 +79,7 @@ func Truncate(text string) string {
 	if len(text) <= maxTextBytes {
 		return text
 	}
+
 	end := maxTextBytes
 	for end > 0 && !utf8.RuneStart(text[end]) {
 		end--

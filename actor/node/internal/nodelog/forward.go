@@ -12,8 +12,8 @@ import (
 	"eddy/internal/text/logline"
 )
 
-// Forward returns a function that logs JSON lines of a trace and of metrics through log, in the form that package zaplog
-// writes. Decoding the lines is slower than building their fields directly, but the two outputs cannot differ.
+// Forward returns a function that logs JSON lines of a trace and of metrics through log, in the form that package
+// zaplog writes. Decoding the lines is slower than building their fields directly, but the two outputs cannot differ.
 func Forward(log *zap.Logger) func(lines []byte) {
 	core := logcore.Unsampled(log.Core())
 	return func(lines []byte) {
@@ -40,12 +40,15 @@ func decode(line []byte) (entry zapcore.Entry, fields []zap.Field) {
 		case logline.Key:
 			return
 		}
+
 		f := logcore.JSON(key, value)
-		switch fields = append(fields, f); key {
+		fields = append(fields, f)
+		switch key {
 		case "time":
 			entry.Time = time.Unix(0, f.Integer)
 		case "event":
-			if entry.Message = f.String; isRecord {
+			entry.Message = f.String
+			if isRecord {
 				fields = append(fields, zap.Bool("record", true))
 			}
 		}

@@ -64,10 +64,12 @@ func (s *logSink) flush() {
 	if len(s.buffer) == 0 {
 		return
 	}
+
 	if kept := s.limit.Filter(s.buffer); len(kept) > 0 {
 		_, _ = s.w.Write(kept)
 		s.limit.Bytes += int64(len(kept))
 	}
+
 	s.buffer = s.buffer[:0]
 	if cap(s.buffer) > 4*blockBytes {
 		s.buffer = nil // do not retain a buffer that has grown large
@@ -99,11 +101,14 @@ func (w logWriter) send(lines []byte) {
 // Sync waits until everything has been written. zap calls it before a line of level panic or fatal terminates the
 // process.
 func (w logWriter) Sync() error {
-	for deadline := time.Now().Add(syncTimeout); ; time.Sleep(time.Millisecond) {
-		_, err := actor.Call(w.sink, syncTimeout, func(written actor.Reply[struct{}]) logLines { return logLines{written: written} })
+	flush := func(written actor.Reply[struct{}]) logLines { return logLines{written: written} }
+	deadline := time.Now().Add(syncTimeout)
+	for {
+		_, err := actor.Call(w.sink, syncTimeout, flush)
 		if !errors.Is(err, actor.ErrFull) || time.Now().After(deadline) {
 			return err
 		}
+		time.Sleep(time.Millisecond)
 	}
 }
 
@@ -112,11 +117,13 @@ const syncTimeout = time.Second
 
 // Start starts the sink of a log; see node.NewTracedLog.
 func Start(w io.Writer, level zapcore.Level) (log *zap.Logger, records func(lines []byte), end func()) {
-	sys, dropped := actor.NewSystem("log", actor.Live()), make(chan struct{}, 1)
+	sys := actor.NewSystem("log", actor.Live())
+	dropped := make(chan struct{}, 1)
 	bytesMax, _ := strconv.ParseInt(os.Getenv(loggap.LimitVariable), 10, 64) // A malformed value means no limit.
 	sink := actor.Spawn(sys, "stderr", func(*actor.Context[logLines]) actor.Actor[logLines] {
 		return &logSink{w: w, limit: loggap.Limit{BytesMax: bytesMax, Traced: true}, dropped: dropped}
 	}, actor.Capacity(logCapacity), actor.WhenFull(actor.DropNewest))
+
 	writer := logWriter{sink, dropped}
 	log = NewJSON(writer, level)
 	return log, writer.send, func() {
@@ -136,7 +143,8 @@ func Start(w io.Writer, level zapcore.Level) (log *zap.Logger, records func(line
 // NewJSON returns a logger that writes JSON lines in the format described in docs/log-formats.md.
 func NewJSON(to zapcore.WriteSyncer, level zapcore.Level) *zap.Logger {
 	config := zap.NewProductionEncoderConfig()
-	config.TimeKey, config.EncodeTime = "time", zapcore.EpochNanosTimeEncoder
+	config.TimeKey = "time"
+	config.EncodeTime = zapcore.EpochNanosTimeEncoder
 	config.MessageKey = "event"
 	return zap.New(logcore.Shared(zapcore.NewCore(zapcore.NewJSONEncoder(config), to, level)))
 }

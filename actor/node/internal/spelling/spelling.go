@@ -29,10 +29,14 @@ func untaggedFields(t reflect.Type) (names []string) {
 // were written for encoding/json often have no tags, because that package ignores case.
 func Warn(log *zap.Logger, typ string, t reflect.Type, body []byte) {
 	untagged := untaggedFields(t)
-	var fields map[string]wire.Raw
-	if len(untagged) == 0 || wire.Unmarshal(body, &fields) != nil {
+	if len(untagged) == 0 {
 		return
 	}
+	var fields map[string]wire.Raw
+	if err := wire.Unmarshal(body, &fields); err != nil {
+		return
+	}
+
 	keys := slices.Sorted(maps.Keys(fields))
 	for _, name := range untagged {
 		i := slices.IndexFunc(keys, func(key string) bool { return strings.EqualFold(key, name) })
