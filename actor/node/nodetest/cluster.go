@@ -122,8 +122,13 @@ func New(t testing.TB, seed uint64, service node.Service, size int) *Cluster {
 func Empty(t testing.TB, seed uint64, service node.Service) *Cluster {
 	debug.SetGCPercent(400) // runs are short and produce much garbage
 	return &Cluster{
-		t: t, Simulator: actor.NewSimulator(seed), Service: service, Nodes: map[string]*node.Simulated{}, Disks: map[string]*disk.Simulated{},
-		Stores: map[string]Store{}, replies: map[int64]*Message{},
+		Simulator: actor.NewSimulator(seed),
+		Service:   service,
+		Nodes:     map[string]*node.Simulated{},
+		Disks:     map[string]*disk.Simulated{},
+		Stores:    map[string]Store{},
+		t:         t,
+		replies:   map[int64]*Message{},
 	}
 }
 
@@ -142,8 +147,10 @@ func (c *Cluster) Start(id string) {
 	options := c.Options
 	options.Disk = c.Disks[id].Open()
 	c.Nodes[id] = node.Simulate(c.Simulator, id, c.Service, func(l node.Line) { c.carry(l.Data) }, options)
+
+	const initFormat = `{"src":"c0","dest":%q,"body":{"type":"init","msg_id":0,"node_id":%q,"node_ids":%s}}`
 	ids, _ := json.Marshal(c.IDs)
-	c.Nodes[id].Feed(fmt.Appendf(nil, `{"src":"c0","dest":%q,"body":{"type":"init","msg_id":0,"node_id":%q,"node_ids":%s}}`, id, id, ids))
+	c.Nodes[id].Feed(fmt.Appendf(nil, initFormat, id, id, ids))
 }
 
 // Kill terminates a node as SIGKILL does. Messages to it are lost until it starts again, and its disk may lose data
@@ -173,6 +180,7 @@ func (c *Cluster) carry(line []byte) {
 	if err := json.Unmarshal(line, m); err != nil {
 		c.t.Fatalf("a node wrote %s: %v", line, err)
 	}
+
 	if strings.HasPrefix(m.Dest, "c") {
 		c.reply(m)
 		return
@@ -189,6 +197,7 @@ func (c *Cluster) reply(m *Message) {
 	if id == 0 {
 		return // init_ok
 	}
+
 	c.replies[id] = m
 	if c.OnReply != nil {
 		c.OnReply(id, m)
@@ -242,20 +251,24 @@ func (c *Cluster) arrive(m *Message) {
 // serve executes a request against a store and sends the reply.
 func (c *Cluster) serve(store Store, m *Message) {
 	key := m.Text("key")
-	held, there := store[key]
+	held, exists := store[key]
+	matches := exists && held == string(m.Body["from"])
+	mayCreate := !exists && m.Text("create_if_not_exists") == "true"
+
 	body := `"type":"error","code":22,"text":"another value"`
 	switch typ := m.Type(); {
 	case typ == "write":
 		store[key] = string(m.Body["value"])
 		body = `"type":"write_ok"`
-	case typ == "read" && there:
+	case typ == "read" && exists:
 		body = `"type":"read_ok","value":` + held
-	case typ == "cas" && (there && held == string(m.Body["from"]) || !there && m.Text("create_if_not_exists") == "true"):
+	case typ == "cas" && (matches || mayCreate):
 		store[key] = string(m.Body["to"])
 		body = `"type":"cas_ok"`
-	case !there:
+	case !exists:
 		body = `"type":"error","code":20,"text":"no such key"`
 	}
+
 	c.answer(m, fmt.Appendf(nil, `{%s,"in_reply_to":%d}`, body, m.Int("msg_id")))
 }
 
