@@ -1,10 +1,10 @@
 package wire
 
 import (
+	"bytes"
+
 	"eddy/internal/text/jsontext"
 )
-
-import "bytes"
 
 // AppendCompact appends a JSON value to dst with the white space between its tokens removed. All other bytes are kept.
 // If value is not valid JSON, AppendCompact returns dst unchanged and a *SyntaxError.
@@ -61,6 +61,7 @@ func appendWithoutSpace(dst, value []byte) []byte {
 	if !hasSpace(value) {
 		return append(dst, value...)
 	}
+
 	start := 0
 	for i := 0; i < len(value); {
 		switch value[i] {

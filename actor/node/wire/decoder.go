@@ -61,9 +61,11 @@ func (d *Decoder) Decode(line []byte) (Message, error) {
 func (d *Decoder) DecodeBody(src, dest string, body []byte) (Message, error) {
 	e := envelope{decoder: d}
 	at, f := e.scanBody(body, 0)
-	if at, f = atEnd(body, at, f); f != noFault {
+	at, f = atEnd(body, at, f)
+	if f != noFault {
 		return Message{Src: src, Dest: dest}, syntaxError(body, at, f)
 	}
+
 	e.body = body
 	m := Message{Src: src, Dest: dest}
 	err := d.body(&m, &e)
@@ -75,6 +77,7 @@ func (e *envelope) scan(line []byte) (int, fault) {
 	if i >= len(line) || line[i] != '{' {
 		return i, wantMessage
 	}
+
 	i, f := eachMember(line, i, func(key []byte, start int) (end int, f fault) {
 		part := e.part(key)
 		if part == &e.body {
@@ -93,10 +96,14 @@ func (e *envelope) scan(line []byte) (int, fault) {
 // scanBody finds the reserved fields of the body that starts at line[i], and discards those of any earlier body in the
 // line. It skips a body that is not an object, which Decoder.message then rejects.
 func (e *envelope) scanBody(line []byte, i int) (int, fault) {
-	e.typ, e.msgID, e.inReplyTo = nil, nil, nil
+	e.typ = nil
+	e.msgID = nil
+	e.inReplyTo = nil
+
 	if i >= len(line) || line[i] != '{' {
 		return skipValue(line, i, 1)
 	}
+
 	return eachMember(line, i, func(key []byte, start int) (int, fault) {
 		end, f := e.decoder.skipField(line, start, 2)
 		// A number at the very end of a truncated line may have lost digits.
@@ -116,8 +123,10 @@ func (d *Decoder) skipField(line []byte, i, depth int) (int, fault) {
 	if len(d.checked) > 0 && bytes.HasPrefix(line[i:], d.checked) {
 		return i + len(d.checked), noFault
 	}
+
 	end, f := skipValue(line, i, depth)
-	if d.Repeats && f == noFault && end-i >= checkedBytesMin && (line[i] == '[' || line[i] == '{') {
+	isLong := f == noFault && end-i >= checkedBytesMin
+	if d.Repeats && isLong && (line[i] == '[' || line[i] == '{') {
 		d.checked = line[i:end]
 	}
 	return end, f
@@ -179,6 +188,7 @@ func (d *Decoder) message(e *envelope) (Message, error) {
 	m.Src, src = d.name("src", e.src, &d.src)
 	m.Dest, dest = d.name("dest", e.dest, &d.dest)
 	body := d.body(&m, e)
+
 	switch {
 	case src != nil:
 		return m, src
@@ -199,6 +209,7 @@ func (d *Decoder) body(m *Message, e *envelope) error {
 	m.Type, faults[1] = d.name("type", e.typ, &d.typ)
 	m.MsgID, m.HasMsgID, faults[2] = integerField("msg_id", e.msgID)
 	m.InReplyTo, m.HasInReplyTo, faults[3] = integerField("in_reply_to", e.inReplyTo)
+
 	for _, f := range faults {
 		if f != nil {
 			return f
@@ -216,13 +227,16 @@ func (d *Decoder) name(field string, value []byte, last *string) (string, *Field
 	if string(spelling) == *last {
 		return *last, nil
 	}
+
 	name, known := d.names[string(spelling)]
 	if !known {
-		if name = jsontext.Unescape(spelling); !utf8.ValidString(name) {
+		name = jsontext.Unescape(spelling)
+		if !utf8.ValidString(name) {
 			return "", fieldError(field, value, wholeString)
 		}
 		d.intern(string(spelling), name)
 	}
+
 	if name == string(spelling) {
 		*last = name
 	}
@@ -254,17 +268,20 @@ func integerField(field string, value []byte) (n int64, present bool, _ *FieldEr
 
 // parseInteger parses a JSON number that is an integer in the range of int64.
 func parseInteger(value []byte) (int64, bool) {
-	digits, negative := value, false
-	if len(digits) > 0 && digits[0] == '-' {
-		digits, negative = digits[1:], true
+	digits := value
+	negative := len(digits) > 0 && digits[0] == '-'
+	if negative {
+		digits = digits[1:]
 	}
 	if len(digits) == 0 {
 		return 0, false
 	}
+
 	if len(digits) > 18 {
 		n, err := strconv.ParseInt(string(value), 10, 64)
 		return n, err == nil
 	}
+
 	var n int64
 	for _, c := range digits {
 		if !isDigit(c) {

@@ -58,6 +58,7 @@ func appendHeader(dst []byte, h Header) []byte {
 	dst = jsontext.AppendString(dst, h.Dest)
 	dst = append(dst, `,"body":{"type":`...)
 	dst = jsontext.AppendString(dst, h.Type)
+
 	if h.HasMsgID {
 		dst = append(dst, `,"msg_id":`...)
 		dst = strconv.AppendInt(dst, h.MsgID, 10)
@@ -95,6 +96,7 @@ func appendEncoded(dst []byte, fields Appender) ([]byte, error) {
 	if len(dst) == comma+1 {
 		return dst[:comma], nil
 	}
+
 	for _, lineEnd := range []byte{'\n', '\r'} {
 		if at := bytes.IndexByte(dst[comma:], lineEnd); at >= 0 {
 			return dst, fmt.Errorf("the fields of %T have %s near `%s`, expected a single line",
@@ -110,19 +112,24 @@ func appendObject(dst, object []byte) ([]byte, error) {
 	if i >= len(object) || object[i] != '{' {
 		return dst, syntaxError(object, i, wantObject)
 	}
+
 	var reserved []byte
 	i, f := eachMember(object, i, func(key []byte, start int) (end int, f fault) {
 		if isReserved(key) {
 			reserved = key
 		}
-		dst = append(append(append(dst, ',', '"'), key...), '"', ':')
+		dst = append(dst, ',', '"')
+		dst = append(dst, key...)
+		dst = append(dst, '"', ':')
 		dst, end, f = appendCompact(dst, object, start, 2)
 		return end, f
 	})
 	if reserved != nil {
 		return dst, fmt.Errorf("the fields include %q, which is reserved for the header", reserved)
 	}
-	if i, f = atEnd(object, i, f); f != noFault {
+
+	i, f = atEnd(object, i, f)
+	if f != noFault {
 		return dst, syntaxError(object, i, f)
 	}
 	return dst, nil

@@ -29,9 +29,10 @@ const (
 	wantEnd            fault = "nothing after the end of the value"
 	wantObject         fault = "a JSON object, which starts with '{'"
 	digitAfterZero     fault = "no digit after a leading 0"
-	controlInString    fault = `it to be escaped: a string cannot contain control characters (a line feed is written \n)`
 	notUTF8            fault = "UTF-8 text"
 	tooDeep            fault = "at most 1000 levels of nested arrays and objects" // MaxDepth
+
+	controlInString fault = `it to be escaped: a string cannot contain control characters (a line feed is written \n)`
 )
 
 // SyntaxError describes input that is not valid JSON, or a line that is not an object.
@@ -62,6 +63,7 @@ func describeByte(data []byte, at int) string {
 	if at >= len(data) {
 		return "the end"
 	}
+
 	r, size := utf8.DecodeRune(data[at:])
 	switch {
 	case r == utf8.RuneError && size <= 1:
@@ -78,10 +80,12 @@ const nearBytes = 24
 
 // near quotes the bytes around data[at] on one line. Unprintable bytes are written as \xNN.
 func near(data []byte, at int) string {
-	from, to := max(at-nearBytes, 0), min(at+nearBytes, len(data))
+	from := max(at-nearBytes, 0)
+	to := min(at+nearBytes, len(data))
 	for back := 0; from > 0 && back < utf8.UTFMax-1 && !utf8.RuneStart(data[from]); back++ {
 		from--
 	}
+
 	var out []byte
 	if from > 0 {
 		out = append(out, "..."...)
@@ -136,6 +140,7 @@ func describeValue(value []byte) string {
 	default:
 		kind = "the number"
 	}
+
 	switch {
 	case value[0] == '{' || value[0] == '[':
 		return kind

@@ -65,10 +65,12 @@ func readStandard(d *jsontext.Decoder) (any, error) {
 		text, err := d.ReadValue()
 		return standardNumber(text), err
 	}
+
 	token, err := d.ReadToken()
 	if err != nil {
 		return nil, err
 	}
+
 	switch token.Kind() {
 	case '"':
 		return token.String(), nil
@@ -128,6 +130,7 @@ func unmarshalWithLibrary(name string, value []byte, v reflect.Value, form AnyFo
 	if err == nil {
 		return nil
 	}
+
 	var semantic *json.SemanticError
 	if errors.As(err, &semantic) {
 		return semanticError(name, value, semantic, v.Type())
@@ -135,7 +138,11 @@ func unmarshalWithLibrary(name string, value []byte, v reflect.Value, form AnyFo
 	var syntactic *jsontext.SyntacticError
 	if errors.As(err, &syntactic) {
 		// The value has been validated, so the only syntax that the library can still reject is an unpaired surrogate.
-		return &FieldError{Field: dotted(name, syntactic.JSONPointer), Found: "a string with an unpaired surrogate", Expected: wholeString}
+		return &FieldError{
+			Field:    dotted(name, syntactic.JSONPointer),
+			Found:    "a string with an unpaired surrogate",
+			Expected: wholeString,
+		}
 	}
 	return &FieldError{Field: name, Found: "a value rejected with " + err.Error(), Expected: expectedFor(v.Type())}
 }
@@ -145,6 +152,7 @@ func semanticError(name string, value []byte, e *json.SemanticError, t reflect.T
 	if e.GoType != nil {
 		t = e.GoType
 	}
+
 	found := kindNames[e.JSONKind]
 	switch {
 	case e.JSONPointer == "":
@@ -152,6 +160,7 @@ func semanticError(name string, value []byte, e *json.SemanticError, t reflect.T
 	case len(e.JSONValue) > 0:
 		found = describeValue(e.JSONValue)
 	}
+
 	expected := expectedFor(t)
 	if e.Err != nil && decodesItself(t) && t != numberType {
 		expected = fmt.Sprintf("a value for %s (%v)", t, e.Err)
@@ -161,7 +170,14 @@ func semanticError(name string, value []byte, e *json.SemanticError, t reflect.T
 
 // kindNames describes the library's kinds of JSON values.
 var kindNames = map[jsontext.Kind]string{
-	0: "a value of another kind", 'n': "null", 't': "true", 'f': "false", '"': "a string", '0': "a number", '{': "an object", '[': "an array",
+	0:   "a value of another kind",
+	'n': "null",
+	't': "true",
+	'f': "false",
+	'"': "a string",
+	'0': "a number",
+	'{': "an object",
+	'[': "an array",
 }
 
 // dotted returns the dotted path of a position inside the named field.
@@ -180,6 +196,7 @@ func expectedFor(t reflect.Type) string {
 	case numberType:
 		return "a number"
 	}
+
 	switch t.Kind() {
 	case reflect.Bool:
 		return "true or false"
@@ -210,13 +227,14 @@ func decodesItself(t reflect.Type) bool {
 		p.Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
 }
 
-// Marshal encodes a struct or a map as compact JSON, by the rules of [AppendMessage], but accepts reserved fields. In the
-// form [AnyStandard], the tag option omitempty omits what it does in encoding/json, which includes 0 and false.
+// Marshal encodes a struct or a map as compact JSON, by the rules of [AppendMessage], but accepts reserved fields. In
+// the form [AnyStandard], the tag option omitempty omits what it does in encoding/json, which includes 0 and false.
 func (form AnyForm) Marshal(fields any) (Raw, error) {
 	options := marshalOptions
 	if form == AnyStandard {
 		options = standardMarshalOptions
 	}
+
 	encoded, err := json.Marshal(fields, options)
 	if err != nil {
 		return nil, fmt.Errorf("fields of type %T: %w", fields, err)

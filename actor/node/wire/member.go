@@ -1,10 +1,10 @@
 package wire
 
 import (
+	"bytes"
+
 	"eddy/internal/text/jsontext"
 )
-
-import "bytes"
 
 // Member returns the raw value of one key of an object. It skips the other values without decoding them. If the key is
 // duplicated, the last value wins. Member returns the same errors as [Unmarshal].
@@ -22,14 +22,18 @@ func (d *Decoder) Member(object Raw, key string) (value Raw, found bool, err err
 		}
 		return nil, false, err
 	}
+
 	i, f := eachMember(object, i, func(name []byte, start int) (int, fault) {
 		end, f := d.skipField(object, start, 1)
 		if f == noFault && isKey(name, key) {
-			value, found = Raw(object[start:end:end]), true
+			value = Raw(object[start:end:end])
+			found = true
 		}
 		return end, f
 	})
-	if i, f = atEnd(object, i, f); f != noFault {
+
+	i, f = atEnd(object, i, f)
+	if f != noFault {
 		return nil, false, syntaxError(object, i, f)
 	}
 	return value, found, nil

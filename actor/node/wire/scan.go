@@ -23,6 +23,7 @@ func skipValue(data []byte, i, depth int) (int, fault) {
 	if i >= len(data) {
 		return i, wantValue
 	}
+
 	switch c := data[i]; c {
 	case '"':
 		return skipString(data, i)
@@ -62,18 +63,23 @@ func eachMember(data []byte, i int, value func(key []byte, start int) (end int, 
 	case i >= len(data) || data[i] != '"':
 		return i, wantKeyOrBrace
 	}
+
 	for {
 		end, f := skipString(data, i)
 		if f != noFault {
 			return end, f
 		}
 		key := data[i+1 : end-1]
-		if i = jsontext.SkipSpace(data, end); i >= len(data) || data[i] != ':' {
+
+		i = jsontext.SkipSpace(data, end)
+		if i >= len(data) || data[i] != ':' {
 			return i, wantColon
 		}
-		if i, f = value(key, jsontext.SkipSpace(data, i+1)); f != noFault {
+		i, f = value(key, jsontext.SkipSpace(data, i+1))
+		if f != noFault {
 			return i, f
 		}
+
 		i = jsontext.SkipSpace(data, i)
 		switch {
 		case i < len(data) && data[i] == '}':
@@ -81,7 +87,8 @@ func eachMember(data []byte, i int, value func(key []byte, start int) (end int, 
 		case i >= len(data) || data[i] != ',':
 			return i, wantCommaOrBrace
 		}
-		if i = jsontext.SkipSpace(data, i+1); i >= len(data) || data[i] != '"' {
+		i = jsontext.SkipSpace(data, i+1)
+		if i >= len(data) || data[i] != '"' {
 			return i, wantKey
 		}
 	}
@@ -92,6 +99,7 @@ func skipArray(data []byte, i, depth int) (int, fault) {
 	if depth >= MaxDepth {
 		return i, tooDeep
 	}
+
 	i = jsontext.SkipSpace(data, i+1)
 	switch {
 	case i >= len(data):
@@ -99,11 +107,14 @@ func skipArray(data []byte, i, depth int) (int, fault) {
 	case data[i] == ']':
 		return i + 1, noFault
 	}
+
 	for {
 		var f fault
-		if i, f = skipValue(data, skipIntegers(data, i), depth+1); f != noFault {
+		i, f = skipValue(data, skipIntegers(data, i), depth+1)
+		if f != noFault {
 			return i, f
 		}
+
 		i = jsontext.SkipSpace(data, i)
 		switch {
 		case i < len(data) && data[i] == ']':
@@ -118,6 +129,8 @@ func skipArray(data []byte, i, depth int) (int, fault) {
 // skipString reads a string whose quote is data[i].
 func skipString(data []byte, i int) (next int, f fault) {
 	i++
+
+	// Examine eight bytes at a time, for as long as that many remain.
 	for i+8 <= len(data) {
 		special := specialBytes(binary.LittleEndian.Uint64(data[i:]))
 		if special == 0 {
@@ -128,10 +141,12 @@ func skipString(data []byte, i int) (next int, f fault) {
 		if data[i] == '"' {
 			return i + 1, noFault
 		}
-		if i, f = skipSpecial(data, i); f != noFault {
+		i, f = skipSpecial(data, i)
+		if f != noFault {
 			return i, f
 		}
 	}
+
 	for i < len(data) {
 		switch {
 		case data[i] == '"':
@@ -139,7 +154,8 @@ func skipString(data []byte, i int) (next int, f fault) {
 		case plain[data[i]]:
 			i++
 		default:
-			if i, f = skipSpecial(data, i); f != noFault {
+			i, f = skipSpecial(data, i)
+			if f != noFault {
 				return i, f
 			}
 		}
@@ -178,6 +194,7 @@ func skipEscape(data []byte, i int) (int, fault) {
 	if i >= len(data) {
 		return i, wantEscape
 	}
+
 	switch data[i] {
 	case '"', '\\', '/', 'b', 'f', 'n', 'r', 't':
 		return i + 1, noFault
@@ -202,25 +219,30 @@ func skipNumber(data []byte, i int) (int, fault) {
 			return i, wantDigit
 		}
 	}
+
 	leadingZero := data[i] == '0'
 	i++
 	if leadingZero && i < len(data) && isDigit(data[i]) {
 		return i, digitAfterZero
 	}
 	i = skipDigits(data, i)
+
 	if i < len(data) && data[i] == '.' {
 		start := i + 1
-		if i = skipDigits(data, start); i == start {
+		i = skipDigits(data, start)
+		if i == start {
 			return i, wantDigit
 		}
 	}
+
 	if i < len(data) && (data[i] == 'e' || data[i] == 'E') {
 		i++
 		if i < len(data) && (data[i] == '+' || data[i] == '-') {
 			i++
 		}
 		start := i
-		if i = skipDigits(data, start); i == start {
+		i = skipDigits(data, start)
+		if i == start {
 			return i, wantDigit
 		}
 	}
@@ -247,7 +269,8 @@ func atEnd(data []byte, i int, f fault) (int, fault) {
 	if f != noFault {
 		return i, f
 	}
-	if i = jsontext.SkipSpace(data, i); i < len(data) {
+	i = jsontext.SkipSpace(data, i)
+	if i < len(data) {
 		return i, wantEnd
 	}
 	return i, noFault

@@ -81,7 +81,8 @@ func (s Shape[T]) With(form AnyForm) Shape[T] {
 // setForm selects the form for decoding into a type. The standard one makes the library slower for all values, so it is
 // used only where it matters.
 func (s *shape) setForm(form AnyForm, t reflect.Type) {
-	if s.form = AnyRaw; form == AnyStandard && anyfield.In(t) {
+	s.form = AnyRaw
+	if form == AnyStandard && anyfield.In(t) {
 		s.form = form
 	}
 }
@@ -107,6 +108,7 @@ func (f AnyForm) Unmarshal(body []byte, into any) error {
 	case v.IsNil():
 		return errors.New("a body cannot be decoded into a nil pointer")
 	}
+
 	s, err := shapeOf(v.Type().Elem())
 	if err != nil {
 		return err
@@ -122,6 +124,7 @@ func shapeOf(t reflect.Type) (shape, error) {
 	if t.Kind() != reflect.Struct || decodesItself(t) {
 		return shape{}, nil
 	}
+
 	s := shape{plain: true}
 	tagged := false
 	for i := range t.NumField() {
@@ -135,6 +138,7 @@ func shapeOf(t reflect.Type) (shape, error) {
 		if f.Anonymous || hasUnusualOption(options) {
 			s.plain = false
 		}
+
 		if !f.IsExported() || name == "-" {
 			continue
 		}
@@ -142,15 +146,20 @@ func shapeOf(t reflect.Type) (shape, error) {
 			name = f.Name
 		}
 		s.fields = append(s.fields, field{
-			name: name, index: i, as: placementOf(f.Type),
-			expected: expectedFor(f.Type), required: required,
+			name:     name,
+			index:    i,
+			as:       placementOf(f.Type),
+			expected: expectedFor(f.Type),
+			required: required,
 		})
 	}
+
 	switch {
 	case s.plain && len(s.fields) <= maxFields:
 		return s, nil
 	case tagged:
-		return shape{}, fmt.Errorf("cannot decode %s: a struct with required fields must not have embedded fields, json options other than omitempty and omitzero, or more than %d fields", t, maxFields)
+		return shape{}, fmt.Errorf("cannot decode %s: a struct with required fields must not have embedded fields, "+
+			"json options other than omitempty and omitzero, or more than %d fields", t, maxFields)
 	default:
 		return shape{}, nil
 	}
@@ -168,9 +177,11 @@ func requiredTag(t reflect.Type, f reflect.StructField) (bool, error) {
 	case tag == "":
 		return false, nil
 	case tag != "required":
-		return false, fmt.Errorf("field %s of %s has the tag wire:%q, expected wire:\"required\" or none", f.Name, t, tag)
+		return false, fmt.Errorf("field %s of %s has the tag wire:%q, expected wire:\"required\" or none",
+			f.Name, t, tag)
 	case !f.IsExported() || f.Tag.Get("json") == "-":
-		return false, fmt.Errorf("field %s of %s is required but never decoded, expected an exported field with a name", f.Name, t)
+		return false, fmt.Errorf("field %s of %s is required but never decoded, expected an exported field with a name",
+			f.Name, t)
 	default:
 		return true, nil
 	}
@@ -194,6 +205,7 @@ func placementOf(t reflect.Type) placement {
 	case decodesItself(t):
 		return byLibrary
 	}
+
 	switch t.Kind() {
 	case reflect.String:
 		return asString

@@ -34,7 +34,10 @@ func notDigits(w uint64) uint64 {
 func skipIntegers(data []byte, i int) int {
 	for i+8 <= len(data) {
 		digits := bits.TrailingZeros64(notDigits(binary.LittleEndian.Uint64(data[i:]))) >> 3
-		if digits == 0 || digits == 8 || data[i+digits] != ',' || data[i] == '0' && digits > 1 {
+		if digits == 0 || digits == 8 || data[i+digits] != ',' {
+			return i
+		}
+		if data[i] == '0' && digits > 1 {
 			return i
 		}
 		i += digits + 1

@@ -16,19 +16,23 @@ func (s *shape) unmarshal(body []byte, v reflect.Value) error {
 	if !s.plain || i >= len(body) || body[i] != '{' {
 		return s.unmarshalWhole(body, v)
 	}
+
 	var seen uint64
 	var fieldErr error // the first field error; reported only if the whole body is valid JSON
 	i, f := eachMember(body, i, func(key []byte, start int) (int, fault) {
 		end, f := skipValue(body, start, 1)
 		if n := s.find(key); f == noFault && n >= 0 {
-			if err := s.fields[n].place(body[start:end], v, s.form); err != nil && fieldErr == nil {
+			err := s.fields[n].place(body[start:end], v, s.form)
+			if fieldErr == nil {
 				fieldErr = err
 			}
 			seen |= 1 << n
 		}
 		return end, f
 	})
-	if i, f = atEnd(body, i, f); f != noFault {
+
+	i, f = atEnd(body, i, f)
+	if f != noFault {
 		return syntaxError(body, i, f)
 	}
 	if fieldErr != nil {
@@ -82,6 +86,7 @@ func (f *field) place(value []byte, into reflect.Value, form AnyForm) error {
 		}
 		return nil
 	}
+
 	switch f.as {
 	case asRaw:
 		v.SetBytes(bytes.Clone(value))
@@ -122,6 +127,7 @@ func (f *field) placeString(value []byte, v reflect.Value) error {
 	if value[0] != '"' {
 		return fieldError(f.name, value, f.expected)
 	}
+
 	text := jsontext.Unquote(value)
 	if !utf8.ValidString(text) {
 		return fieldError(f.name, value, wholeString)
@@ -135,6 +141,7 @@ func (f *field) placeRaws(value []byte, v reflect.Value) error {
 	if value[0] != '[' {
 		return fieldError(f.name, value, f.expected)
 	}
+
 	text := bytes.Clone(value)
 	raws := make([]Raw, 0, bytes.Count(text, []byte{','})+1)
 	// The array has already been validated.
@@ -146,6 +153,7 @@ func (f *field) placeRaws(value []byte, v reflect.Value) error {
 		i, _ = skipValue(text, start, 0)
 		raws = append(raws, Raw(text[start:i:i]))
 	}
+
 	v.Set(reflect.ValueOf(raws))
 	return nil
 }
@@ -154,12 +162,13 @@ func (f *field) placeRaws(value []byte, v reflect.Value) error {
 func parseIntegers(value []byte) (map[string]int64, bool) {
 	const reservedMax = 1024 // The colons may be inside keys.
 	integers := make(map[string]int64, min(bytes.Count(value, []byte{':'}), reservedMax))
-	return integers, jsontext.Fields(value, func(quoted, number []byte) bool {
+	ok := jsontext.Fields(value, func(quoted, number []byte) bool {
 		key := jsontext.Unquote(quoted)
 		n, ok := parseInteger(number)
 		integers[key] = n
 		return ok && utf8.ValidString(key)
 	})
+	return integers, ok
 }
 
 // wholeString is the value of FieldError.Expected if a string that is decoded into a Go string contains an unpaired
