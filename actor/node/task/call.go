@@ -12,16 +12,18 @@ import (
 )
 
 // Call sends a request to an actor and waits for the reply. The function build puts the [actor.Reply] into the message,
-// as for [actor.Ask], and the errors are those of an [actor.Answer]. Call has no timeout other than the task's deadline,
-// unless [Task.SetTimeout] has set one.
+// as for [actor.Ask], and the errors are those of an [actor.Answer]. Call has no timeout other than the task's
+// deadline, unless [Task.SetTimeout] has set one.
 func Call[M, A any](t *Task, to actor.Ref[M], build func(actor.Reply[A]) M) (A, error) {
 	s := t.running()
 	if s.series.compares() {
 		build = comparing(s, build)
 	}
+
 	result := s.expect()
 	actor.Ask(t.host.context, to, s.limit(s.timeout, never), build, withAnswer[A](result))
 	s.await(result, func() string { return "a reply from the actor " + to.Path() })
+
 	value, _ := result.Value.(A) // The assertion fails for a nil interface value.
 	return value, result.Err
 }
@@ -51,15 +53,19 @@ func (s *strand) await(result *resumption, describe func() string) {
 		result.Err = errOverdue
 		return
 	}
-	if !errors.Is(result.Err, actor.ErrStopped) && !errors.Is(result.Err, nodestate.ErrInputEnded) {
+
+	isFutile := errors.Is(result.Err, actor.ErrStopped) || errors.Is(result.Err, nodestate.ErrInputEnded)
+	if !isFutile {
 		s.futileCalls = 0
 		s.pace(result, describe)
 		return
 	}
+
 	s.futileCalls++
 	if s.futileCalls == maxFutileCalls {
 		s.task.escalate(&futileError{result.Err})
-		if s.suspend(describe); s.stage == overdue {
+		s.suspend(describe)
+		if s.stage == overdue {
 			s.unwind(describe)
 		}
 	}
@@ -73,6 +79,7 @@ func RPC[A any](t *Task, call node.Call) (A, error) {
 	if s.series.compares() {
 		s.series.request = digest(call.Fields)
 	}
+
 	result := s.expect()
 	node.RPC(t.host.context, t.host.node, call, withAnswer[wire.Raw](result))
 	s.await(result, func() string { return "a reply to " + call.Type + " from " + call.Dest })
@@ -82,7 +89,8 @@ func RPC[A any](t *Task, call node.Call) (A, error) {
 // withAnswer returns a function that completes m with the outcome of a request.
 func withAnswer[A any](m *resumption) func(actor.Answer[A]) message {
 	return func(a actor.Answer[A]) message {
-		m.Value, m.Err = a.Value, a.Err
+		m.Value = a.Value
+		m.Err = a.Err
 		return m
 	}
 }

@@ -2,7 +2,9 @@
 // an error. In between, it may wait for an actor, a peer or a store:
 //
 //	task.Handle(n, "send", func(t *task.Task, e entry) (position, error) {
-//		log, err := task.Update(t, n.LinKV(), e.Key, func(log []int) ([]int, error) { return append(log, e.Msg), nil })
+//		log, err := task.Update(t, n.LinKV(), e.Key, func(log []int) ([]int, error) {
+//			return append(log, e.Msg), nil
+//		})
 //		return position{len(log) - 1}, err
 //	})
 //
@@ -55,15 +57,15 @@
 //
 // A termination does not replace a panic. While deferred functions run for a panic, their calls return errors instead
 // when the time is up, so that the panic continues and is logged. If they still wait 100 times, only its stack is
-// logged. If a deferred function panics during a panic, Go discards the earlier value. The log then has the later value,
-// and a stack that shows where each of the panics began.
+// logged. If a deferred function panics during a panic, Go discards the earlier value. The log then has the later
+// value, and a stack that shows where each of the panics began.
 //
-// A waiting task occupies a goroutine. The test bench, simtest and [actor.Explore] release these when a run ends. A test
-// that steps an [actor.Simulator] itself releases them by killing its nodes and running the simulator.
+// A waiting task occupies a goroutine. The test bench, simtest and [actor.Explore] release these when a run ends. A
+// test that steps an [actor.Simulator] itself releases them by killing its nodes and running the simulator.
 //
 // # Ownership
 //
-// The handlers of a node are coroutines of one actor, named handlers, which owns the table of waiting tasks. It is woken
-// by requests, by the replies that tasks wait for, and by their timers. Only one task runs at a time, so long
+// The handlers of a node are coroutines of one actor, named handlers, which owns the table of waiting tasks. It is
+// woken by requests, by the replies that tasks wait for, and by their timers. Only one task runs at a time, so long
 // computations belong in other actors. Each background task has an actor of its own.
 package task

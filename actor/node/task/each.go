@@ -19,7 +19,8 @@ const maxSteps = 20_000
 // At most 20,000 steps of a node's handlers wait at a time, plus one for each call. A call that has reached this limit
 // starts further steps whenever one of its own returns.
 func Each[I, R any](t *Task, items []I, step func(item I) (R, error)) ([]R, error) {
-	results, errs := make([]R, len(items)), make([]error, len(items))
+	results := make([]R, len(items))
+	errs := make([]error, len(items))
 	t.running().each(len(items), func(i int) {
 		errs[i] = errStepAborted
 		results[i], errs[i] = step(items[i])
@@ -32,21 +33,31 @@ var errStepAborted = errors.New("task: the step was terminated")
 
 // each calls step for the indexes up to count. A new strand is needed only when all earlier ones are waiting.
 func (s *strand) each(count int, step func(i int)) {
-	t, h, next, returned := s.task, s.task.host, 0, 0
+	t := s.task
+	h := t.host
+	next := 0     // the index of the next step to start
+	returned := 0 // the number of steps that have returned
 	remains := func() bool { return next < count && s.stage == t.stage && !s.interrupted }
+
 	before := s.series
 	work := func() {
-		for child := h.running; remains(); {
-			child.timeout, child.futileCalls, child.series = s.timeout, 0, before
+		child := h.running
+		for remains() {
+			child.timeout = s.timeout
+			child.futileCalls = 0
+			child.series = before
+
 			next++
 			step(next - 1)
 			returned++
+
 			s.series.join(&child.series)
 			if s.throttled && h.steps < maxSteps {
 				return // The caller can now start more steps than this strand could.
 			}
 		}
 	}
+
 	describe := func() string { return "its steps, " + strconv.Itoa(count) + " in all" }
 	s.calls++
 	s.steps = make(map[uint64]*strand)
@@ -59,14 +70,17 @@ func (s *strand) each(count int, step func(i int)) {
 			h.steps++
 			child.resume()
 		}
+
 		if len(s.steps) == 0 && s.stage == t.stage {
 			break
 		}
 		s.throttled = remains()
 		s.suspend(describe)
 	}
+
 	interrupted := s.interrupted
-	s.steps, s.interrupted = nil, false
+	s.steps = nil
+	s.interrupted = false
 	if interrupted {
 		s.beginUnwinding()
 	}

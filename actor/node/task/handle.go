@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// maxWaiting limits the waiting handlers of each request type. Each type has its own limit, so that waiting requests
-	// cannot keep out the requests that would release them.
+	// maxWaiting limits the waiting handlers of each request type. Each type has its own limit, so that waiting
+	// requests cannot keep out the requests that would release them.
 	maxWaiting = 10_000
 	// mailboxCapacity is the capacity of the actor that runs the handlers.
 	mailboxCapacity = 256
@@ -31,8 +31,8 @@ const (
 //
 //   - The handler returns a [*node.Error], which keeps its code. Most codes promise that the request had no effect (see
 //     [node.Definite]), so a handler that has already changed something must not pass such an error on.
-//   - The handler returns [actor.ErrTimeout], or is still waiting at its deadline: code 0. The deadline is 200 ms before
-//     a client's timeout (see [node.Request.Deadline]), also for messages from other nodes.
+//   - The handler returns [actor.ErrTimeout], or is still waiting at its deadline: code 0. The deadline is 200 ms
+//     before a client's timeout (see [node.Request.Deadline]), also for messages from other nodes.
 //   - The handler returns any other error, panics, or is waiting when the node stops: code 13. A panic is logged, and
 //     does not affect other requests.
 //   - 10,000 handlers of this type are already waiting: code 11. The handler is not called.
@@ -56,6 +56,7 @@ func handlersOf(n *node.Node) actor.Ref[message] {
 	if state.Started {
 		panic("task: Handle was called after the service had returned: declare all handlers in the service")
 	}
+
 	if state.Handlers == nil {
 		state.Handlers = actor.Spawn(n, actorpath.Handlers, func(c *actor.Context[message]) actor.Actor[message] {
 			return newHost(c, n)
@@ -112,20 +113,23 @@ func (r *request[Q, R]) fail(h *host, err error) {
 func replyError(err error) error {
 	switch {
 	case errors.Is(err, actor.ErrFull):
-		return node.Errorf(maelstrom.Crash, "%v; a service whose actors should absorb bursts calls UseRecommended or DefaultOverflow(actor.Grow)", err)
+		return node.Errorf(maelstrom.Crash,
+			"%v; a service whose actors should absorb bursts calls UseRecommended or DefaultOverflow(actor.Grow)", err)
 	case errors.Is(err, actor.ErrStopped):
 		return node.Errorf(maelstrom.Crash, "%v", err)
 	}
 	return err
 }
 
-// reject counts a request beyond the limit, and returns the error for it. To limit the log volume, it logs only when the
-// count is a power of two.
+// reject counts a request beyond the limit, and returns the error for it. To limit the log volume, it logs only when
+// the count is a power of two.
 func (h *host) reject(k *kind) error {
 	k.rejected++
 	if bits.OnesCount(k.rejected) == 1 {
 		logcore.Runtime(h.log).Warn("rejected a request: too many handlers are waiting",
 			zap.String("type", k.name), zap.Int("waiting", k.waiting), zap.Uint("count", k.rejected))
 	}
-	return node.Errorf(maelstrom.TemporarilyUnavailable, "%d handlers of %s are already waiting; retry later", k.waiting, k.name)
+
+	return node.Errorf(maelstrom.TemporarilyUnavailable,
+		"%d handlers of %s are already waiting; retry later", k.waiting, k.name)
 }

@@ -69,8 +69,10 @@ type host struct {
 func newHost(c *actor.Context[message], n *node.Node) *host {
 	h := &host{context: c, node: n, log: n.Log(), actor: kernel.ActorOf(c), tasks: make(map[uint64]*Task)}
 	if !h.isLive() {
-		h.waiting, h.positions = make(map[uint64]*status), make(positions)
+		h.waiting = make(map[uint64]*status)
+		h.positions = make(positions)
 	}
+
 	c.Cleanup(h.release)
 	if simulated, ok := h.actor.Queue().(kernel.Closable); ok {
 		h.simulated = true
@@ -113,6 +115,7 @@ func (h *host) start(t *Task) {
 	if t.main.finished {
 		return
 	}
+
 	h.tasks[t.main.id] = t
 	t.kind.waiting++
 	if t.stage == working && t.deadline != never {
@@ -124,10 +127,16 @@ func (h *host) start(t *Task) {
 func (h *host) advance(s *strand) {
 	t := s.task
 	s.resume()
-	for t.main.stage == t.stage && s.finished && s.parent != nil && (len(s.parent.steps) == 0 || s.parent.throttled) {
+
+	for t.main.stage == t.stage && s.finished && s.parent != nil {
+		parentCanContinue := len(s.parent.steps) == 0 || s.parent.throttled
+		if !parentCanContinue {
+			break
+		}
 		s = s.parent
 		s.resume()
 	}
+
 	h.settle(t)
 }
 
@@ -137,6 +146,7 @@ func (h *host) settle(t *Task) {
 	if !t.main.finished && t.main.stage != t.stage {
 		h.announceStage(t)
 	}
+
 	if t.main.finished {
 		t.timer.Cancel()
 		if h.tasks[t.main.id] != nil {
@@ -144,8 +154,10 @@ func (h *host) settle(t *Task) {
 			t.kind.waiting--
 		}
 	}
-	isRequest := t.from != "" // Its sender need not wait for the deferred functions.
-	if !t.reported && (t.main.finished || t.cause != nil && isRequest) {
+
+	// The sender of a terminated request need not wait for the deferred functions.
+	isTerminatedRequest := t.cause != nil && t.from != ""
+	if !t.reported && (t.main.finished || isTerminatedRequest) {
 		t.reported = true
 		t.job.ended(h, t.cause)
 	}
@@ -155,9 +167,11 @@ func (h *host) settle(t *Task) {
 func (h *host) release() {
 	for _, id := range slices.Sorted(maps.Keys(h.tasks)) {
 		t := h.tasks[id]
-		t.cause, t.stage = errStopped, overdue
+		t.stage = overdue
+		t.cause = errStopped
 		h.settle(t)
 	}
+
 	for _, w := range h.idle {
 		w.exit()
 	}

@@ -50,7 +50,8 @@ func Freshen(t *Task, kv node.KV) error {
 //
 // Update reads the key and then uses [CompareAndSet]. It starts again only after a definite conflict (error 22), so
 // change may be called several times, but at most one result is stored. It returns any other error, with the zero V.
-// After a timeout, the new value may or may not have been stored. On lww-kv, which has no atomic update, the error is 10.
+// After a timeout, the new value may or may not have been stored. On lww-kv, which has no atomic update, the error is
+// 10.
 //
 // Update assumes that the network does not duplicate messages to the store, as Maelstrom's does not. Under the fault
 // duplicate, a copy of the request can conflict with the original, so change must recognise a value that already
@@ -63,10 +64,12 @@ func Update[V any](t *Task, kv node.KV, key any, change func(old V) (V, error)) 
 		if err != nil && !node.HasCode(err, maelstrom.KeyDoesNotExist) {
 			return zero, err
 		}
+
 		value, err := change(old)
 		if err != nil {
 			return zero, err
 		}
+
 		// The comparison uses the stored JSON, because old may have been modified, or may encode differently.
 		err = CompareAndSet(t, kv, key, stored.Value, value, true)
 		if err == nil {

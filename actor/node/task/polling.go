@@ -21,11 +21,12 @@ const (
 	// maxDistinctCalls is the number of different calls after which all take time. A loop may count its attempts.
 	maxDistinctCalls = 50_000
 
-	// A delayed call first takes about as long as a live one, so that a finite loop ends in time. That is minPollDelay for
-	// each strand that polls, because they share one actor. Later it takes a fraction of the time that its loop has taken
-	// so far, up to maxPollDelay. That keeps the simulation of a long wait cheap.
-	minPollDelay, maxPollDelay = 5 * time.Microsecond, 5 * time.Millisecond
-	pollDelayDivisor           = 2048
+	// A delayed call first takes about as long as a live one, so that a finite loop ends in time. That is minPollDelay
+	// for each strand that polls, because they share one actor. Later it takes a fraction of the time that its loop has
+	// taken so far, up to maxPollDelay. That keeps the simulation of a long wait cheap.
+	minPollDelay     = 5 * time.Microsecond
+	maxPollDelay     = 5 * time.Millisecond
+	pollDelayDivisor = 2048
 )
 
 // series describes the consecutive calls of a strand between which no time has passed, apart from their own delays.
@@ -43,12 +44,15 @@ func (p *series) add(now time.Duration, others int, call func() uint64) (delay t
 	if now != p.next {
 		*p = series{next: now}
 	}
-	if p.calls++; p.calls <= freeCalls {
+
+	p.calls++
+	if p.calls <= freeCalls {
 		return 0
 	}
 	if len(p.seen) < maxDistinctCalls && !p.isRepetition(call()) {
 		return 0
 	}
+
 	delay = min(max(p.delayed/pollDelayDivisor, time.Duration(others+1)*minPollDelay), maxPollDelay)
 	p.next += delay
 	p.delayed += delay
@@ -61,10 +65,12 @@ func (p *series) isRepetition(call uint64) bool {
 		p.repeats++
 		return p.repeats > freeCalls || p.delayed > 0
 	}
+
 	if p.seen == nil {
 		p.seen = make(map[uint64]bool)
 	}
-	p.seen[call], p.repeats = true, 0
+	p.seen[call] = true
+	p.repeats = 0
 	return false
 }
 
@@ -73,7 +79,7 @@ func (p *series) compares() bool { return p.calls >= freeCalls }
 
 // join continues the series of a caller of Each with that of a step, if the step has got further.
 func (p *series) join(step *series) {
-	if step.next > p.next || step.next == p.next && step.calls > p.calls {
+	if step.next > p.next || (step.next == p.next && step.calls > p.calls) {
 		*p = *step
 	}
 }
@@ -85,6 +91,7 @@ func (s *strand) pace(result *resumption, describe func() string) {
 	if !h.simulated || s.futileCalls > 0 {
 		return
 	}
+
 	call := func() uint64 {
 		reply := result.Value
 		if body, isJSON := reply.(wire.Raw); isJSON {
@@ -94,6 +101,7 @@ func (s *strand) pace(result *resumption, describe func() string) {
 	}
 	delay := s.series.add(h.actor.System().Executor().Elapsed(), h.polling, call)
 	s.series.request = 0
+
 	if delay > 0 {
 		h.polling++
 		defer func() { h.polling-- }()

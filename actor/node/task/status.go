@@ -29,7 +29,13 @@ func (s *strand) status(waitsFor string) *status {
 	if s.parent != nil {
 		handles += ", as a step of waiting." + strconv.FormatUint(s.parent.id, 10)
 	}
-	return &status{handles: handles, request: t.job.body(), at: t.host.positions.of(goroutine.Here()), waitsFor: waitsFor}
+
+	return &status{
+		handles:  handles,
+		request:  t.job.body(),
+		at:       t.host.positions.of(goroutine.Here()),
+		waitsFor: waitsFor,
+	}
 }
 
 // logStage logs where the calling strand was waiting when its task was terminated at its deadline or after futile
@@ -38,20 +44,24 @@ func (s *strand) status(waitsFor string) *status {
 func (s *strand) logStage(describe func() string) {
 	t := s.task
 	_, futile := t.cause.(*futileError)
-	text, count := "terminated a task", &t.kind.terminated
+	text := "terminated a task"
+	count := &t.kind.terminated
 	switch {
 	case t.logged == s.stage:
 		return
 	case s.stage == overdue:
-		text, count = "cut a deferred function short", &t.kind.cutShort
+		text = "cut a deferred function short"
+		count = &t.kind.cutShort
 	case t.cause != errDeadline && !futile:
 		return
 	}
+
 	t.logged = s.stage
 	*count++
 	if bits.OnesCount(*count) == 1 {
-		t.withRequest(logcore.Runtime(t.host.log)).Warn(text, zap.Error(t.cause), zap.String("at", position(goroutine.Here())),
-			zap.String("waits_for", describe()), zap.Uint("count", *count))
+		t.withRequest(logcore.Runtime(t.host.log)).Warn(text, zap.Error(t.cause),
+			zap.String("at", position(goroutine.Here())), zap.String("waits_for", describe()),
+			zap.Uint("count", *count))
 	}
 }
 

@@ -28,7 +28,11 @@ type strand struct {
 
 func (s *strand) init(t *Task) {
 	t.host.lastID++
-	s.task, s.id, s.worker, s.stage = t, t.host.lastID, t.host.takeWorker(), t.stage
+	s.id = t.host.lastID
+	s.task = t
+	s.stage = t.stage
+
+	s.worker = t.host.takeWorker()
 	s.worker.strand = s
 }
 
@@ -37,13 +41,15 @@ func (s *strand) run() {
 	returned := false
 	defer func() {
 		s.finished = true
-		switch value := recover(); {
+		value := recover()
+		switch {
 		case value != nil && value != errUnwind:
 			s.task.panicked(value)
 		case !returned && !s.unwinding:
 			s.task.panicked("runtime.Goexit was called")
 		}
 	}()
+
 	if s.work != nil {
 		s.work()
 	} else {
@@ -62,6 +68,7 @@ func (s *strand) resume() {
 	if !s.finished {
 		return
 	}
+
 	if alive {
 		h.returnWorker(s.worker)
 	}

@@ -73,7 +73,9 @@ func (t *Task) Sleep(d time.Duration) {
 	if d > 0 {
 		s.futileCalls = 0
 	}
-	if s.sleep(d, describe) && d <= 0 {
+
+	resumed := s.sleep(d, describe)
+	if resumed && d <= 0 {
 		s.pace(&resumption{}, describe)
 	}
 }
@@ -83,6 +85,7 @@ func (s *strand) sleep(d time.Duration, describe func() string) (resumed bool) {
 	h := s.task.host
 	timer := h.context.After(d, s.expect())
 	defer timer.Cancel()
+
 	if s.task.deadline != never {
 		h.sleeping++
 		defer func() { h.sleeping-- }()

@@ -14,8 +14,8 @@ import (
 	"eddy/internal/actorkit/modpath"
 )
 
-// stage says how far the termination of a task has got. The task enters a stage first. The host then resumes the main
-// strand, which enters the stage and resumes its steps, so that they do too. Until then, strands start no further
+// stage is how far the termination of a task has progressed. The task enters a stage first. The host then resumes the
+// main strand, which enters the stage and resumes its steps, so that they do too. Until then, strands start no further
 // steps.
 type stage uint8
 
@@ -53,7 +53,8 @@ func (e *futileError) Error() string {
 // escalate takes a task into its next stage. A task that is already terminated keeps its cause.
 func (t *Task) escalate(cause error) {
 	if t.stage == working {
-		t.stage, t.cause = terminated, cause
+		t.stage = terminated
+		t.cause = cause
 	} else {
 		t.stage = overdue
 	}
@@ -61,7 +62,8 @@ func (t *Task) escalate(cause error) {
 
 // panicked records the panic that is being recovered, and terminates the task unless it is terminated already.
 func (t *Task) panicked(value any) {
-	if err := t.host.actor.ReportPanic(t.kind.name, value); t.stage == working {
+	err := t.host.actor.ReportPanic(t.kind.name, value)
+	if t.stage == working {
 		t.escalate(err)
 	}
 }
@@ -72,6 +74,7 @@ func (h *host) announceStage(t *Task) {
 	if t.stage == terminated {
 		t.deadline = kernel.Later(t.Elapsed(), cleanupTime)
 	}
+
 	t.main.resume()
 	if !t.main.finished {
 		t.timer = h.context.After(t.deadline-t.Elapsed(), expiry{t})
@@ -81,20 +84,24 @@ func (h *host) announceStage(t *Task) {
 // enterStage takes the calling strand, which was waiting, and its steps into the stage of their task. That interrupts
 // the wait, except in a deferred function of a panic. A caller of Each must still wait for its steps to unwind.
 func (s *strand) enterStage(describe func() string) {
-	wasWorking, isCaller := s.stage == working, s.steps != nil
-	s.stage, s.futileCalls = s.task.stage, 0
-	s.spared = s.parent != nil && s.parent.spared || isPanicking()
-	if isCaller {
-		s.interrupted = s.interrupted || wasWorking && !s.spared
+	wasWorking := s.stage == working
+	s.stage = s.task.stage
+	s.futileCalls = 0
+	s.spared = (s.parent != nil && s.parent.spared) || isPanicking()
+	interrupts := wasWorking && !s.spared
+
+	if isCaller := s.steps != nil; isCaller {
+		s.interrupted = s.interrupted || interrupts
 		for _, id := range slices.Sorted(maps.Keys(s.steps)) {
 			s.steps[id].resume()
 		}
 		return
 	}
+
 	if s.stage == terminated {
 		s.logStage(describe)
 	}
-	if wasWorking && !s.spared {
+	if interrupts {
 		s.beginUnwinding()
 	}
 }
@@ -107,6 +114,7 @@ func (s *strand) unwind(describe func() string) {
 	if s.stage == overdue {
 		s.logStage(describe)
 	}
+
 	switch panicking := isPanicking(); {
 	case panicking && s.skipped < maxSkippedWaits:
 		s.skipped++
@@ -116,6 +124,7 @@ func (s *strand) unwind(describe func() string) {
 	case !s.unwinding:
 		s.beginUnwinding()
 	}
+
 	s.unwinding = true
 	runtime.Goexit() // The strand may recover from errUnwind in a loop, but it cannot recover from this.
 }
@@ -131,15 +140,20 @@ func (s *strand) beginUnwinding() {
 func isPanicking() bool {
 	callers := make([]uintptr, 64)
 	count := runtime.Callers(0, callers)
-	for ; count == len(callers); count = runtime.Callers(0, callers) {
+	for count == len(callers) {
 		callers = make([]uintptr, 4*count)
+		count = runtime.Callers(0, callers)
 	}
-	for frames, more := runtime.CallersFrames(callers[:count]), true; more; {
+
+	frames := runtime.CallersFrames(callers[:count])
+	for more := true; more; {
 		var f runtime.Frame
-		if f, more = frames.Next(); f.Function == "runtime.gopanic" || f.Function == "runtime.Goexit" {
-			f, _ = frames.Next()
-			method, ours := strings.CutPrefix(f.Function, modpath.Task+".(*strand).")
-			return !ours || method != "unwind" && method != "beginUnwinding"
+		f, more = frames.Next()
+		if f.Function == "runtime.gopanic" || f.Function == "runtime.Goexit" {
+			caller, _ := frames.Next()
+			method, ours := strings.CutPrefix(caller.Function, modpath.Task+".(*strand).")
+			isUnwinding := ours && (method == "unwind" || method == "beginUnwinding")
+			return !isUnwinding
 		}
 	}
 	return false

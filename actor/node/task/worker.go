@@ -19,6 +19,7 @@ func (h *host) takeWorker() *worker {
 		h.idle = h.idle[:last]
 		return w
 	}
+
 	w := &worker{}
 	w.coroutine = goroutine.NewCoroutine(func() {
 		leave := h.actor.Enter()
