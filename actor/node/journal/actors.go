@@ -28,7 +28,8 @@ func spawnActors(n *node.Node, o Options, d volume, h Header) refs {
 	users := newUsers(d, 3)
 	return refs{
 		writer: actor.Spawn(n, "journal", func(*actor.Context[job]) actor.Actor[job] {
-			return &writer{node: n, volume: d, users: users, latency: cmp.Or(o.SyncLatency, syncLatencyDefault), bug: o.Bug}
+			latency := cmp.Or(o.SyncLatency, syncLatencyDefault)
+			return &writer{node: n, volume: d, users: users, latency: latency, bug: o.Bug}
 		}, actor.Restarts(0, 0)),
 		keeper: actor.Spawn(n, "journal-segments", func(*actor.Context[changeRequest]) actor.Actor[changeRequest] {
 			return &keeper{node: n, volume: d, users: users, header: h}
@@ -45,7 +46,8 @@ func (r refs) write(owner actor.Scope, w write, then func(error)) {
 }
 
 func (r refs) change(owner actor.Scope, c change, then func(int64, error)) {
-	actor.AskFor(owner, r.keeper, diskTimeout, func(done actor.Reply[int64]) changeRequest { return changeRequest{c, done} },
+	actor.AskFor(owner, r.keeper, diskTimeout,
+		func(done actor.Reply[int64]) changeRequest { return changeRequest{c, done} },
 		func(a actor.Answer[int64]) { then(a.Value, a.Err) })
 }
 

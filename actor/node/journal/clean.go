@@ -22,23 +22,33 @@ func (j *Journal[M]) Sealed() []Sealed {
 // records, such as a summary. The function moved is called with the new position once the copy is durable. The record
 // is valid only during these calls.
 //
-// Clean returns false if the segment is not sealed, or another segment is being cleaned. If the disk is full, or a record
-// that alive appends is rejected, cleaning stops and the segment is kept.
-func (j *Journal[M]) Clean(c *actor.Context[M], segment uint32, alive func(at Position, record []byte) bool, moved func(from, to Position, record []byte)) bool {
+// Clean returns false if the segment is not sealed, or another segment is being cleaned. If the disk is full, or a
+// record that alive appends is rejected, cleaning stops and the segment is kept.
+func (j *Journal[M]) Clean(
+	c *actor.Context[M], segment uint32,
+	alive func(at Position, record []byte) bool, moved func(from, to Position, record []byte),
+) bool {
 	return j.untyped().clean(c, segment, alive, moved)
 }
 
-func (j *journal) clean(owner actor.Scope, segment uint32, alive func(at Position, record []byte) bool, moved func(from, to Position, record []byte)) bool {
+func (j *journal) clean(
+	owner actor.Scope, segment uint32,
+	alive func(at Position, record []byte) bool, moved func(from, to Position, record []byte),
+) bool {
 	if j == nil || j.cleaning || j.core.failed != nil || !j.table.isSealed(segment) {
 		return false
 	}
+
 	j.cleaning = true
 	j.cleanBy(owner, segment, j.actors.scan(owner, segment), alive, moved)
 	return true
 }
 
 // cleanBy reads the next piece of a segment and cleans it.
-func (j *journal) cleanBy(owner actor.Scope, segment uint32, read func(func(piece, error)), alive func(Position, []byte) bool, moved func(from, to Position, record []byte)) {
+func (j *journal) cleanBy(
+	owner actor.Scope, segment uint32, read func(func(piece, error)),
+	alive func(Position, []byte) bool, moved func(from, to Position, record []byte),
+) {
 	read(func(next piece, failed error) {
 		j.handle(owner, func() {
 			before := j.core.rejected
@@ -53,6 +63,7 @@ func (j *journal) cleanBy(owner actor.Scope, segment uint32, read func(func(piec
 				})
 			}
 			rejected := j.core.rejected > before // The function alive has appended a record to a full queue.
+
 			j.core.drained(func(err error) {
 				switch {
 				case rejected || cmp.Or(failed, err) != nil:

@@ -51,13 +51,17 @@ func (s *core) add(record []byte, then then) {
 	var err error
 	switch {
 	case s.failed != nil:
-		err = node.Errorf(maelstrom.TemporarilyUnavailable, "%s failed (%v): writes are rejected until the node restarts", s.name, s.failed)
+		err = node.Errorf(maelstrom.TemporarilyUnavailable,
+			"%s failed (%v): writes are rejected until the node restarts", s.name, s.failed)
 	case len(s.waiting) >= s.waitingMax:
-		err = node.Errorf(maelstrom.TemporarilyUnavailable, "%d records are already waiting to be written", len(s.waiting))
+		err = node.Errorf(maelstrom.TemporarilyUnavailable,
+			"%d records are already waiting to be written", len(s.waiting))
 	default:
 		s.waiting = append(s.waiting, entry{record: record, then: then, number: s.added})
 	}
-	if s.lastErr = err; err != nil {
+
+	s.lastErr = err
+	if err != nil {
 		s.rejected++
 		then(0, err)
 	}
@@ -119,6 +123,7 @@ func (s *core) next() (write, bool) {
 	}
 	s.busy = true
 	s.writing, s.waiting = s.batch()
+
 	var records [][]byte
 	at := s.size + headBytes
 	for i, e := range s.writing {
@@ -126,7 +131,8 @@ func (s *core) next() (write, bool) {
 		at += int64(lengthBytes(len(e.record)) + len(e.record))
 		records = append(records, e.record)
 	}
-	w := write{AppendBatch(nil, s.size, records), s.segment, s.size}
+
+	w := write{data: AppendBatch(nil, s.size, records), segment: s.segment, size: s.size}
 	s.end = s.size + int64(len(w.data))
 	return w, true
 }
@@ -135,7 +141,8 @@ func (s *core) next() (write, bool) {
 func (s *core) batch() (next, rest []entry) {
 	bytes := 0
 	for i, e := range s.waiting {
-		if bytes += len(e.record); bytes > limits.JournalBatchBytes.Get() && i > 0 {
+		bytes += len(e.record)
+		if bytes > limits.JournalBatchBytes.Get() && i > 0 {
 			return s.waiting[:i:i], s.waiting[i:]
 		}
 	}
@@ -160,18 +167,27 @@ func (s *core) done(err error) {
 		writtenErr = node.Errorf(maelstrom.Crash, "%v: the pending write may or may not survive a restart", err)
 		queuedErr = node.Errorf(maelstrom.TemporarilyUnavailable, "%v: nothing was written", err)
 	}
+
 	if err != nil { // Queued records may depend on the ones that were not written, so they fail too.
-		s.writing, s.waiting = append(s.writing, s.waiting...), nil
+		s.writing = append(s.writing, s.waiting...)
+		s.waiting = nil
 	}
+
 	for i := 0; len(s.writing) > 0; i++ {
-		e, result := s.writing[0], writtenErr
-		if s.writing = s.writing[1:]; i >= written {
+		e := s.writing[0]
+		s.writing = s.writing[1:]
+
+		result := writtenErr
+		if i >= written {
 			result = queuedErr
 		}
+
 		if e.number != 0 && e.number == s.added {
 			s.lastErr = result
 		}
 		e.then(e.at, result)
 	}
-	s.busy, s.writing = false, nil
+
+	s.busy = false
+	s.writing = nil
 }

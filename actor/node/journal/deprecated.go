@@ -27,7 +27,9 @@ func Open[M any](n *node.Node, o Options, wrap func(Written) M) (j *Journal[M], 
 // must pass it to [Journal.Written].
 //
 // Deprecated: use [Load].
-func Replay[M any](n *node.Node, o Options, replay func(at Position, record []byte) error, wrap func(Written) M) (*Journal[M], error) {
+func Replay[M any](
+	n *node.Node, o Options, replay func(at Position, record []byte) error, wrap func(Written) M,
+) (*Journal[M], error) {
 	j, err := Load[M](n, o, replay)
 	if j != nil {
 		j.bare.deliver = func(owner actor.Scope, do func()) { owner.(*actor.Context[M]).After(0, wrap(Written{do})) }
@@ -63,6 +65,7 @@ func (j *journal) all() (records [][]byte) {
 		records = append(records, bytes.Clone(record))
 		return nil
 	}}
+
 	for _, s := range j.table.sealed {
 		if _, err := o.segment(s.Segment); err != nil {
 			panic("journal: " + err.Error())
@@ -79,7 +82,9 @@ type Segments[M any] struct{ *Journal[M] }
 // OpenSegments opens a journal. If o.Dir is empty, the returned journal stores nothing.
 //
 // Deprecated: use [Replay].
-func OpenSegments[M any](n *node.Node, o Options, replay func(at Position, record []byte) error, wrap func(Written) M) (*Segments[M], error) {
+func OpenSegments[M any](
+	n *node.Node, o Options, replay func(at Position, record []byte) error, wrap func(Written) M,
+) (*Segments[M], error) {
 	j, err := Replay(n, o, replay, wrap)
 	return &Segments[M]{j}, err
 }

@@ -28,17 +28,22 @@ func (e *Earlier) read(dir, id string) (records [][]byte, err error) {
 	if err != nil {
 		return nil, err
 	}
+
 	for _, entry := range entries {
 		suffix, own := strings.CutPrefix(entry.Name(), id)
 		path := filepath.Join(dir, entry.Name())
 		switch {
 		case !own || !strings.HasPrefix(suffix, ".") || !entry.Type().IsRegular():
 		case strings.HasPrefix(suffix, disk.Suffix):
-			if info, err := entry.Info(); err == nil && segmentOf(strings.TrimPrefix(suffix, disk.Suffix)) > 0 && info.Size() > headerMax {
-				return nil, fmt.Errorf("the node has no journal, but %s is a segment of one: restore all files of the node as they were when it stopped, or move them to another directory", path)
+			isSegment := segmentOf(strings.TrimPrefix(suffix, disk.Suffix)) > 0
+			if info, err := entry.Info(); err == nil && isSegment && info.Size() > headerMax {
+				return nil, fmt.Errorf("the node has no journal, but %s is a segment of one: "+
+					"restore all files of the node as they were when it stopped, "+
+					"or move them to another directory", path)
 			}
 		case e != nil && suffix == e.Suffix:
-			if records, err = e.Read(path); err != nil {
+			records, err = e.Read(path)
+			if err != nil {
 				return nil, fmt.Errorf("the data of an earlier eddy in %s cannot be read: %w", path, err)
 			}
 		default:
@@ -61,15 +66,19 @@ func foreign(path string) error {
 		return err
 	}
 	defer f.Close()
+
 	begin := make([]byte, 512)
 	n, err := io.ReadFull(f, begin)
 	if err != nil && !errors.Is(err, io.ErrUnexpectedEOF) && !errors.Is(err, io.EOF) {
 		return err
 	}
+
 	begin = begin[:n]
 	text := !bytes.ContainsRune(begin, 0) && utf8.Valid(begin[:max(0, n-utf8.UTFMax)])
 	if text && !bytes.HasPrefix(begin, []byte("eddy ")) {
 		return nil
 	}
-	return fmt.Errorf("the node has no journal yet, and %s may hold its data, which this service cannot read: start the service and the eddy that wrote it. If the node is to start without data, move the file to another directory", path)
+	return fmt.Errorf("the node has no journal yet, and %s may hold its data, which this service cannot read: "+
+		"start the service and the eddy that wrote it. "+
+		"If the node is to start without data, move the file to another directory", path)
 }

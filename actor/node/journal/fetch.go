@@ -70,6 +70,7 @@ func (r *recordReader) file(segment uint32) (*disk.File, error) {
 	if f := r.open[segment]; f != nil {
 		return f, nil
 	}
+
 	if len(r.open) >= limits.JournalOpenFiles.Get() || r.open == nil {
 		r.close()
 	}
@@ -94,7 +95,8 @@ func (f fetching) read(r *recordReader) {
 	records := make([][]byte, len(f.at))
 	for i, at := range f.at {
 		var err error
-		if records[i], err = r.record(at); err != nil {
+		records[i], err = r.record(at)
+		if err != nil {
 			f.done.Fail(err)
 			return
 		}
@@ -111,18 +113,21 @@ func (r *recordReader) record(at Position) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	begin := make([]byte, guessBytes)
 	n, err := f.ReadAt(begin, at.offset())
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, err
 	}
-	size, length := binary.Uvarint(begin[:n])
 	if n == 0 {
 		return nil, ErrGone // A segment is truncated before it is removed.
 	}
+
+	size, length := binary.Uvarint(begin[:n])
 	if length <= 0 || size >= 1<<offsetBits {
 		return nil, fmt.Errorf("%s has no record at byte %d", f.Name(), at.offset())
 	}
+
 	if uint64(n-length) >= size {
 		return begin[length : length+int(size) : length+int(size)], nil
 	}
@@ -166,12 +171,15 @@ func (s *scan) next(r *recordReader) (p piece, err error) {
 		return p, err
 	}
 	defer f.Close()
+
 	if s.reader == nil {
-		if s.reader, err = readSegment(f, s.segment, Header{}, Options{}); err != nil {
+		s.reader, err = readSegment(f, s.segment, Header{}, Options{})
+		if err != nil {
 			return p, err
 		}
 	}
 	s.reader.from = f
+
 	for bytes := 0; bytes < limits.JournalPieceBytes.Get(); {
 		at, record, err := s.reader.read()
 		if err != nil {

@@ -70,25 +70,34 @@ type listing struct {
 // nil.
 func parseListing(file string, all []byte) (l listing, size int, err error) {
 	if !bytes.HasPrefix(all, []byte(magic)) {
-		return l, 0, fmt.Errorf("%s is not an eddy journal: it does not begin with %q. Name another file or directory", file, magic)
+		return l, 0, fmt.Errorf("%s is not an eddy journal: it does not begin with %q. Name another file or directory",
+			file, magic)
 	}
 	end := bytes.IndexByte(all, '\n')
 	if end < 0 {
 		return l, 0, damaged(file, 0, "its first line is not terminated")
 	}
 	line := string(all[:end])
+
 	var v int
 	if _, err := fmt.Sscanf(line[len(magic):], "%d ", &v); err == nil && v > versionList {
-		return l, 0, fmt.Errorf("%s is a journal of version %d, but this eddy reads versions up to %d: use the version of eddy that wrote it", file, v, versionList)
+		return l, 0, fmt.Errorf("%s is a journal of version %d, but this eddy reads versions up to %d: "+
+			"use the version of eddy that wrote it", file, v, versionList)
 	}
-	text, sum := line, ""
+
+	text := line
+	sum := ""
 	if i := strings.LastIndexByte(line, ' '); i >= 0 {
-		text, sum = line[:i], line[i+1:]
+		text = line[:i]
+		sum = line[i+1:]
 	}
-	if want := fmt.Sprintf("%08x", crc32.Checksum([]byte(text), crc32.MakeTable(crc32.Castagnoli))); sum != want {
+	want := fmt.Sprintf("%08x", crc32.Checksum([]byte(text), crc32.MakeTable(crc32.Castagnoli)))
+	if sum != want {
 		return l, 0, damaged(file, 0, fmt.Sprintf("the checksum of the first line is %q, expected %s", sum, want))
 	}
-	if err := json.Unmarshal([]byte(strings.TrimPrefix(text, fmt.Sprintf("%s%d ", magic, v))), &l); err != nil {
+
+	header := strings.TrimPrefix(text, fmt.Sprintf("%s%d ", magic, v))
+	if err := json.Unmarshal([]byte(header), &l); err != nil {
 		return l, 0, damaged(file, 0, "the first line cannot be read: "+err.Error())
 	}
 	return l, end + 1, nil
@@ -99,17 +108,22 @@ func parseListing(file string, all []byte) (l listing, size int, err error) {
 func (h Header) check(file string, want Header, oldest int) error {
 	switch {
 	case h.Node != want.Node:
-		return fmt.Errorf("%s holds the data of node %s, and this is %s: use the directory of %s", file, h.Node, want.Node, want.Node)
+		return fmt.Errorf("%s holds the data of node %s, and this is %s: use the directory of %s",
+			file, h.Node, want.Node, want.Node)
 	case h.Holds != want.Holds:
-		return fmt.Errorf("%s holds the data of %s, and this is %s: start that, or use another directory", file, h.Holds, want.Holds)
+		return fmt.Errorf("%s holds the data of %s, and this is %s: start that, or use another directory",
+			file, h.Holds, want.Holds)
 	case h.Format < oldest || h.Format > want.Format:
-		return fmt.Errorf("%s has records of %s in format %d, but this eddy reads format %d: use the version of eddy that wrote them", file, h.Holds, h.Format, want.Format)
+		return fmt.Errorf("%s has records of %s in format %d, but this eddy reads format %d: "+
+			"use the version of eddy that wrote them", file, h.Holds, h.Format, want.Format)
 	}
 	return nil
 }
 
 func damaged(file string, at int64, what string) error {
-	return fmt.Errorf("%s is damaged at byte %d: %s. Restore all files of the node from a backup, or move them to another directory. Either loses what only this node held; Eddy's services copy the rest from the other nodes", file, at, what)
+	return fmt.Errorf("%s is damaged at byte %d: %s. "+
+		"Restore all files of the node from a backup, or move them to another directory. "+
+		"Either loses what only this node held; Eddy's services copy the rest from the other nodes", file, at, what)
 }
 
 // AppendBatch appends a batch of records to dst. at is the batch's offset in the file, which its checksum covers.
@@ -117,10 +131,13 @@ func AppendBatch(dst []byte, at int64, records [][]byte) []byte {
 	begin := len(dst)
 	dst = append(dst, make([]byte, headBytes)...)
 	for _, r := range records {
-		dst = append(binary.AppendUvarint(dst, uint64(len(r))), r...)
+		dst = binary.AppendUvarint(dst, uint64(len(r)))
+		dst = append(dst, r...)
 	}
 	dst = append(dst, mark)
-	head, body := dst[begin:begin+headBytes], dst[begin+headBytes:]
+
+	head := dst[begin : begin+headBytes]
+	body := dst[begin+headBytes:]
 	head[0] = mark
 	binary.LittleEndian.PutUint32(head[1:], uint32(len(body)))
 	binary.LittleEndian.PutUint32(head[5:], crc32.Checksum(body, crc32.MakeTable(crc32.Castagnoli)))
@@ -132,5 +149,7 @@ func AppendBatch(dst []byte, at int64, records [][]byte) []byte {
 func lengthBytes(record int) int { return (bits.Len64(uint64(record)|1) + 6) / 7 }
 
 func headSum(head []byte, at int64) uint32 {
-	return crc32.Checksum(binary.LittleEndian.AppendUint64(append([]byte(nil), head[:9]...), uint64(at)), crc32.MakeTable(crc32.Castagnoli))
+	covered := append([]byte(nil), head[:9]...)
+	covered = binary.LittleEndian.AppendUint64(covered, uint64(at))
+	return crc32.Checksum(covered, crc32.MakeTable(crc32.Castagnoli))
 }

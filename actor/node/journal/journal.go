@@ -83,23 +83,32 @@ func load(n *node.Node, o Options, replay func(at Position, record []byte) error
 		return nil, nil
 	}
 	if first := nodestate.Of(n).Journal; first != "" {
-		return nil, fmt.Errorf("a node can have only one journal, and %s has already loaded %s: let one actor own that journal "+
-			"and write for the others, as the example of journal.Load shows for shards", n.ID(), first)
+		return nil, fmt.Errorf("a node can have only one journal, and %s has already loaded %s: "+
+			"let one actor own that journal and write for the others, as the example of journal.Load shows for shards",
+			n.ID(), first)
 	}
+
 	d, err := o.volume(n)
 	if err != nil {
 		return nil, err
 	}
 	j := &journal{
-		volume: d, header: Header{Node: n.ID(), Holds: o.Holds, Format: o.Format},
+		volume:      d,
+		header:      Header{Node: n.ID(), Holds: o.Holds, Format: o.Format},
 		table:       table{limit: cmp.Or(o.SegmentBytes, int64(limits.SegmentBytes.Get()))},
 		snapshotMin: cmp.Or(o.SnapshotBytes, int64(limits.SnapshotBytes.Get())),
 	}
-	number := 0
+
 	opening := opening{
-		scope: n, volume: d, header: j.header, options: o, real: n.Disk() == nil,
-		nodes: storedNodes(n), compatible: nodestate.Of(n).Terms.Compatible,
+		scope:      n,
+		volume:     d,
+		header:     j.header,
+		options:    o,
+		real:       n.Disk() == nil,
+		nodes:      storedNodes(n),
+		compatible: nodestate.Of(n).Terms.Compatible,
 	}
+	number := 0
 	opening.replay = func(at Position, record []byte) error {
 		number++
 		if err := replay(at, record); err != nil {
@@ -111,8 +120,10 @@ func load(n *node.Node, o Options, replay func(at Position, record []byte) error
 	if err != nil {
 		return nil, errors.Join(err, d.Close())
 	}
+
 	j.core = core{name: d.Name(), segment: j.table.active, size: size, waitingMax: limits.JournalQueue.Get()}
-	j.actors, nodestate.Of(n).Journal = spawnActors(n, o, d, j.header), cmp.Or(d.Name(), o.Dir)
+	j.actors = spawnActors(n, o, d, j.header)
+	nodestate.Of(n).Journal = cmp.Or(d.Name(), o.Dir)
 	return j, nil
 }
 
@@ -219,6 +230,7 @@ func (j *journal) handle(owner actor.Scope, result func()) {
 		j.deliver(owner, result)
 		return
 	}
+
 	result()
 	j.begin(owner)
 	if j.written != nil {
@@ -231,21 +243,34 @@ func (j *journal) begin(owner actor.Scope) {
 	if j.core.failed != nil {
 		return
 	}
-	due := j.state != nil && !j.table.busy && j.table.size(j.core.size) > max(j.snapshotMin, 2*j.floor)
-	if !j.core.busy && (due || j.core.size >= j.table.limit) && j.table.rotate(j.core.size) {
-		j.core.segment, j.core.size = j.table.active, int64(len(j.header.segment(j.table.active)))
-		if due {
-			j.change(owner, j.table.snapshot(j.state()))
-		}
+
+	snapshotDue := j.state != nil && !j.table.busy && j.table.size(j.core.size) > max(j.snapshotMin, 2*j.floor)
+	if !j.core.busy && (snapshotDue || j.core.size >= j.table.limit) {
+		j.rotate(owner, snapshotDue)
 	}
-	if next, any := j.table.change(j.core.size, due); any {
+
+	if next, ok := j.table.change(j.core.size, snapshotDue); ok {
 		j.change(owner, next)
 	}
-	w, any := j.core.next()
-	if !any {
+
+	if w, ok := j.core.next(); ok {
+		j.actors.write(owner, w, func(err error) {
+			j.handle(owner, func() { j.core.done(err) })
+		})
+	}
+}
+
+// rotate moves on to the next segment, if that is ready, and then starts a snapshot if one is due.
+func (j *journal) rotate(owner actor.Scope, snapshotDue bool) {
+	if !j.table.rotate(j.core.size) {
 		return
 	}
-	j.actors.write(owner, w, func(err error) { j.handle(owner, func() { j.core.done(err) }) })
+	j.core.segment = j.table.active
+	j.core.size = int64(len(j.header.segment(j.table.active)))
+
+	if snapshotDue {
+		j.change(owner, j.table.snapshot(j.state()))
+	}
 }
 
 func (j *journal) change(owner actor.Scope, next change) {

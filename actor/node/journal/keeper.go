@@ -79,6 +79,7 @@ func (k *keeper) change(c change) (size int64, err error) {
 			return 0, err
 		}
 	}
+
 	if c.snapshot != 0 {
 		size, err = k.writeSnapshot(c.snapshot, c.records)
 		if err != nil {
@@ -91,6 +92,7 @@ func (k *keeper) change(c change) (size int64, err error) {
 			}
 		}
 	}
+
 	if err := k.volume.Replace(listing{k.header, c.list, storedNodes(k.node)}.line()); err != nil {
 		return 0, err
 	}
@@ -128,19 +130,23 @@ func (k *keeper) freeSpace(suffix string) {
 
 // writeSnapshot creates a segment with the given records, without holding a copy of them all, and returns its length.
 func (k *keeper) writeSnapshot(segment uint32, records [][]byte) (size int64, err error) {
-	suffix, batches := suffixOf(segment), pieces(records, limits.JournalBatchBytes.Get())
+	suffix := suffixOf(segment)
+	batches := pieces(records, limits.JournalBatchBytes.Get())
 	fill := func(buffer []byte) []byte {
-		for ; len(batches) > 0 && len(buffer) < limits.SnapshotWriteBytes.Get(); batches = batches[1:] {
+		for len(batches) > 0 && len(buffer) < limits.SnapshotWriteBytes.Get() {
 			buffer = AppendBatch(buffer, size+int64(len(buffer)), batches[0])
+			batches = batches[1:]
 		}
 		size += int64(len(buffer))
 		return buffer
 	}
+
 	buffer := fill(k.header.segment(segment))
 	err = k.volume.Create(suffix, buffer)
 	if err != nil || len(batches) == 0 {
 		return size, err
 	}
+
 	f, err := k.volume.Beside(suffix)
 	if err != nil {
 		return 0, errors.Join(err, k.volume.Remove(suffix))
@@ -170,11 +176,13 @@ func empty(d volume, segment uint32) error {
 
 // pieces splits records into groups of about the given size in bytes.
 func pieces(records [][]byte, bytes int) (groups [][][]byte) {
-	begin, sum := 0, 0
+	var begin, sum int
 	for i, r := range records {
-		if sum += len(r); sum >= bytes || i == len(records)-1 {
+		sum += len(r)
+		if sum >= bytes || i == len(records)-1 {
 			groups = append(groups, records[begin:i+1])
-			begin, sum = i+1, 0
+			begin = i + 1
+			sum = 0
 		}
 	}
 	return groups

@@ -54,7 +54,9 @@ func (o *opening) open(t *table) (size int64, err error) {
 	if err != nil {
 		return 0, err
 	}
-	newest, end := new(reader), int64(0)
+
+	newest := new(reader)
+	var end int64
 	for _, n := range list {
 		r, err := o.segment(n)
 		if err != nil {
@@ -66,23 +68,28 @@ func (o *opening) open(t *table) (size int64, err error) {
 		if r.at < r.size || r.last > 0 {
 			newest = r
 		}
+
 		end = r.at
 		t.sealed = append(t.sealed, Sealed{n, r.at})
 		if r.size == 0 {
 			t.drop(n) // A kill interrupted the deletion before the new list was written.
 		}
 	}
-	t.active, t.sealed = list[len(list)-1], t.sealed[:len(t.sealed)-1]
+	t.active = list[len(list)-1]
+	t.sealed = t.sealed[:len(t.sealed)-1]
+
 	if newest.file != "" {
 		if err := o.settle(newest); err != nil {
 			return 0, err
 		}
 	}
 	if !o.any && o.real {
-		if end, err = o.earlier(t.active, end); err != nil {
+		end, err = o.earlier(t.active, end)
+		if err != nil {
 			return 0, err
 		}
 	}
+
 	if o.outdated {
 		return end, o.volume.Replace(listing{o.header, list, o.nodes}.line())
 	}
@@ -96,6 +103,7 @@ func (o *opening) settle(r *reader) error {
 	if err != nil {
 		return err
 	}
+
 	if r.at < r.size {
 		err = f.Truncate(r.at)
 	}
@@ -109,14 +117,17 @@ func (o *opening) settle(r *reader) error {
 func (o *opening) segment(n uint32) (*reader, error) {
 	f, err := o.volume.Beside(suffixOf(n))
 	if err != nil {
-		return nil, fmt.Errorf("a segment that %s lists is missing: %w. Restore all files of the node as they were when it stopped", o.volume.Name(), err)
+		return nil, fmt.Errorf("a segment that %s lists is missing: %w. "+
+			"Restore all files of the node as they were when it stopped", o.volume.Name(), err)
 	}
 	defer f.Close()
+
 	r, err := readSegment(f, n, o.header, o.options)
 	for err == nil {
 		var at int64
 		var record []byte
-		if at, record, err = r.read(); err == nil {
+		at, record, err = r.read()
+		if err == nil {
 			err = o.replayRecord(positionOf(n, at), record)
 		}
 	}
@@ -129,6 +140,7 @@ func (o *opening) replayRecord(at Position, record []byte) error {
 	if o.options.Bug != SkipLast {
 		return o.replay(at, record)
 	}
+
 	before := o.held
 	record = append([]byte(nil), record...)
 	o.held = func() error { return o.replay(at, record) }
@@ -145,19 +157,24 @@ func readSegment(f *disk.File, n uint32, want Header, o Options) (*reader, error
 	if r.size == 0 {
 		return r, nil
 	}
+
 	begin, err := r.bytes(0, min(r.size, windowBytes))
 	if err != nil {
 		return r, err
 	}
 	l, size, err := parseListing(r.file, begin)
+	isThisSegment := l.Segment == n || (l.Segment == 0 && n == 1) // A single-file journal has become segment 1.
 	switch {
 	case err != nil:
-	case l.Segments != nil || l.Segment != n && (l.Segment != 0 || n != 1):
-		err = fmt.Errorf("%s is not segment %d of a journal. Restore all files of the node as they were when it stopped", r.file, n)
+	case l.Segments != nil || !isThisSegment:
+		err = fmt.Errorf("%s is not segment %d of a journal. "+
+			"Restore all files of the node as they were when it stopped", r.file, n)
 	case want != Header{}:
 		err = l.check(r.file, want, o.oldestFormat())
 	}
-	r.begin, r.at = int64(size), int64(size)
+
+	r.begin = int64(size)
+	r.at = r.begin
 	return r, err
 }
 
@@ -182,6 +199,7 @@ func (o *opening) list() (list []uint32, err error) {
 			return l.Segments, o.removeUnlisted(l.Segments)
 		}
 	}
+
 	list = []uint32{1}
 	if err := o.removeUnlisted(nil); err != nil {
 		return nil, err
@@ -217,6 +235,7 @@ func (o *opening) removeUnlisted(list []uint32) error {
 	if err != nil {
 		return err
 	}
+
 	for _, suffix := range suffixes {
 		n := segmentOf(suffix)
 		if n == 0 || slices.Contains(list, n) {
@@ -226,12 +245,17 @@ func (o *opening) removeUnlisted(list []uint32) error {
 		if err != nil {
 			return err
 		}
+
 		newer := len(list) == 0 || n > list[len(list)-1]
 		// An interrupted migration may have left a link to the single file.
 		linked := len(list) == 0 && n == 1 && o.volume.Size() > 0
 		if newer && !linked && f.Size() > int64(len(o.header.segment(n))) {
-			return errors.Join(fmt.Errorf("%s has records, but %s does not list it: restore all files of the node as they were when it stopped, or move them to another directory", f.Name(), o.volume.Name()), f.Close())
+			err := fmt.Errorf("%s has records, but %s does not list it: "+
+				"restore all files of the node as they were when it stopped, or move them to another directory",
+				f.Name(), o.volume.Name())
+			return errors.Join(err, f.Close())
 		}
+
 		if err := errors.Join(f.Close(), o.volume.Remove(suffix)); err != nil {
 			return err
 		}
@@ -242,18 +266,23 @@ func (o *opening) removeUnlisted(list []uint32) error {
 // earlier imports the data of an earlier version into the active segment, and replays it. It returns the segment's new
 // length.
 func (o *opening) earlier(active uint32, size int64) (int64, error) {
-	records, err := actor.External(o.scope, func() ([][]byte, error) { return o.options.Earlier.read(o.options.Dir, o.header.Node) })
+	records, err := actor.External(o.scope, func() ([][]byte, error) {
+		return o.options.Earlier.read(o.options.Dir, o.header.Node)
+	})
 	if err != nil || len(records) == 0 {
 		return size, err
 	}
+
 	f, err := o.volume.Beside(suffixOf(active))
 	if err != nil {
 		return 0, err
 	}
 	batch := AppendBatch(nil, size, records)
-	if err = f.Append(batch); err == nil {
+	err = f.Append(batch)
+	if err == nil {
 		err = f.Sync()
 	}
+
 	at := size + headBytes
 	for _, r := range records {
 		if err == nil {

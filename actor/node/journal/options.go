@@ -16,8 +16,9 @@ type Options struct {
 	// each new file, and must match the Header of an existing one.
 	Holds  string
 	Format int
-	// OldestFormat is the oldest record format that the owner can still read. If it is 0, that is Format. A journal in an
-	// older format keeps its records, and is marked with Format when it is opened, so that earlier versions reject it.
+	// OldestFormat is the oldest record format that the owner can still read. If it is 0, that is Format. A journal in
+	// an older format keeps its records, and is marked with Format when it is opened, so that earlier versions reject
+	// it.
 	OldestFormat int
 	// Earlier imports the data of an earlier version if the journal has no records. It may be nil.
 	Earlier *Earlier
@@ -38,8 +39,19 @@ func (o Options) oldestFormat() int { return cmp.Or(o.OldestFormat, o.Format) }
 // what describes the journal's contents in the help text.
 func Settings(dir *string, syncLatency *time.Duration, what string) setting.List {
 	return setting.List{
-		{Name: "data", Field: dir, Help: "`directory` for " + what + " (default: use only memory). In the simulator any value gives each node a disk"},
-		{Name: "disk-latency", Field: syncLatency, Default: syncLatencyDefault, Common: true, Help: "simulator: mean time of a sync"},
+		{
+			Name:  "data",
+			Field: dir,
+			Help: "`directory` for " + what +
+				" (default: use only memory). In the simulator any value gives each node a disk",
+		},
+		{
+			Name:    "disk-latency",
+			Field:   syncLatency,
+			Default: syncLatencyDefault,
+			Common:  true,
+			Help:    "simulator: mean time of a sync",
+		},
 	}
 }
 

@@ -36,6 +36,7 @@ func Read(file string, all []byte) (Contents, error) {
 	if _, missing := os.Stat(file); err != nil || missing != nil {
 		return c, err // The bytes may come from a simulated disk.
 	}
+
 	for _, number := range c.Segments {
 		path := fmt.Sprintf("%s.%d", file, number)
 		data, err := os.ReadFile(path)
@@ -45,8 +46,10 @@ func Read(file string, all []byte) (Contents, error) {
 		if len(data) == 0 {
 			continue // The node was about to delete this segment.
 		}
+
 		segment, err := Parse(path, data)
-		if c.Batches = append(c.Batches, segment.Batches...); err != nil {
+		c.Batches = append(c.Batches, segment.Batches...)
+		if err != nil {
 			return c, err
 		}
 	}
@@ -72,6 +75,7 @@ func readBatches(file string, all []byte, at int, bug Bug) (batches []Batch, end
 		if err != nil {
 			return batches, int(r.at), ignoreEOF(err)
 		}
+
 		b := Batch{Offset: int(r.last)}
 		for r.more() {
 			_, record, err := r.nextRecord()
@@ -114,7 +118,8 @@ func (r *reader) bytes(at, n int64) ([]byte, error) {
 		if int64(cap(r.window)) < size {
 			r.window = make([]byte, size)
 		}
-		r.window, r.windowAt = r.window[:size], at
+		r.window = r.window[:size]
+		r.windowAt = at
 		if _, err := r.from.ReadAt(r.window, at); err != nil {
 			return nil, err
 		}
@@ -128,11 +133,15 @@ func (r *reader) next() error {
 	if r.size-r.at < headBytes {
 		return io.EOF
 	}
+
+	// Verify the head.
 	head, err := r.bytes(r.at, headBytes)
 	if err != nil {
 		return err
 	}
-	if sum, want := binary.LittleEndian.Uint32(head[9:]), headSum(head, r.at); sum != want && r.bug != NoChecksum {
+	sum := binary.LittleEndian.Uint32(head[9:])
+	want := headSum(head, r.at)
+	if sum != want && r.bug != NoChecksum {
 		rest, err := r.bytes(r.at, r.size-r.at)
 		switch {
 		case err != nil:
@@ -142,15 +151,20 @@ func (r *reader) next() error {
 		}
 		return r.damage(fmt.Sprintf("the checksum of its header is %08x, expected %08x", sum, want))
 	}
-	size, want := int64(binary.LittleEndian.Uint32(head[1:])), binary.LittleEndian.Uint32(head[5:])
-	body, next := r.at+headBytes, r.at+headBytes+size
+
+	size := int64(binary.LittleEndian.Uint32(head[1:]))
+	body := r.at + headBytes
+	next := body + size
 	if next > r.size {
 		return io.EOF
 	}
 	if size == 0 {
 		return r.damage("its length is 0")
 	}
-	sum := uint32(0)
+
+	// Verify the body. Reading it invalidates head.
+	want = binary.LittleEndian.Uint32(head[5:])
+	sum = 0
 	for at := body; at < next; at += windowBytes {
 		part, err := r.bytes(at, min(windowBytes, next-at))
 		if err != nil {
@@ -166,8 +180,12 @@ func (r *reader) next() error {
 		}
 		return r.damage(fmt.Sprintf("its checksum is %08x, expected %08x", sum, want))
 	}
-	r.batches, r.records = r.batches+1, 0
-	r.last, r.record, r.at = r.at, body, next
+
+	r.batches++
+	r.records = 0
+	r.last = r.at
+	r.record = body
+	r.at = next
 	return nil
 }
 
@@ -187,8 +205,10 @@ func (r *reader) more() bool { return r.batches > 0 && r.record < r.at-1 }
 // nextRecord returns the next record of the batch and the offset of its length prefix. The record is valid until the
 // next call.
 func (r *reader) nextRecord() (at int64, record []byte, err error) {
-	at, end := r.record, r.at-1
+	at = r.record
+	end := r.at - 1
 	r.records++
+
 	length, err := r.bytes(at, min(binary.MaxVarintLen64, end-at))
 	if err != nil {
 		return 0, nil, err
@@ -196,8 +216,10 @@ func (r *reader) nextRecord() (at int64, record []byte, err error) {
 	size, n := binary.Uvarint(length)
 	if n <= 0 || uint64(end-at)-uint64(n) < size {
 		r.batches--
-		return 0, nil, damaged(r.file, r.last, fmt.Sprintf("batch %d: record %d has an invalid length", r.batches+1, r.records))
+		what := fmt.Sprintf("batch %d: record %d has an invalid length", r.batches+1, r.records)
+		return 0, nil, damaged(r.file, r.last, what)
 	}
+
 	r.record = at + int64(n) + int64(size)
 	record, err = r.bytes(at+int64(n), int64(size))
 	return at, record, err
@@ -223,7 +245,8 @@ func torn(part []byte, at int64) bool {
 		if len(bytes.Trim(part[:n], "\x00")) == 0 {
 			return true
 		}
-		part, at = part[n:], at+n
+		part = part[n:]
+		at += n
 	}
 	return false
 }
@@ -237,10 +260,12 @@ func tornHead(rest []byte, at int64) bool {
 
 // anyHead reports whether a valid batch head occurs anywhere in rest, which starts at offset at.
 func anyHead(rest []byte, at int64) bool {
-	for ; len(rest) >= headBytes; rest, at = rest[1:], at+1 {
+	for len(rest) >= headBytes {
 		if rest[0] == mark && binary.LittleEndian.Uint32(rest[9:]) == headSum(rest, at) {
 			return true
 		}
+		rest = rest[1:]
+		at++
 	}
 	return false
 }

@@ -46,10 +46,13 @@ func (t *table) change(size int64, turns bool) (change, bool) {
 	if t.next == 0 && (turns || size >= t.limit/2) {
 		c.create = t.active + 2
 	}
-	if t.busy || size < t.later || c.create == 0 && len(c.drop) == 0 {
+	isEmpty := c.create == 0 && len(c.drop) == 0
+	if t.busy || size < t.later || isEmpty {
 		return change{}, false
 	}
-	t.busy, t.unwanted = true, nil
+
+	t.busy = true
+	t.unwanted = nil
 	c.list = t.list(c)
 	return c, true
 }
@@ -83,7 +86,8 @@ func (t *table) list(c change) (all []uint32) {
 
 // changed handles the result of a change. bytes is the length of the snapshot.
 func (t *table) changed(c change, bytes, size int64, err error) {
-	t.busy, t.later = false, 0
+	t.busy = false
+	t.later = 0
 	if err != nil {
 		t.later = size + t.limit/4
 		if !errors.Is(err, node.ErrDiskFull) {
@@ -97,6 +101,7 @@ func (t *table) changed(c change, bytes, size int64, err error) {
 		}
 		return
 	}
+
 	if c.create != 0 {
 		t.next = c.create
 	}
@@ -111,8 +116,10 @@ func (t *table) rotate(size int64) bool {
 	if t.next == 0 {
 		return false
 	}
+
 	t.sealed = append(t.sealed, Sealed{t.active, size})
-	t.active, t.next = t.next, 0
+	t.active = t.next
+	t.next = 0
 	return true
 }
 

@@ -53,6 +53,7 @@ func (w *writer) Receive(c *actor.Context[job], j job) {
 			return
 		}
 	}
+
 	if err := w.file.Sync(); err != nil && w.bug != IgnoreSyncError {
 		w.fail(j, err)
 		return
@@ -77,10 +78,12 @@ func (w *writer) rotate(segment uint32) error {
 	if err != nil {
 		return errors.New(err.Error()) // Hide ErrDiskFull, because this error is permanent.
 	}
+
 	if w.file != nil {
 		err = w.file.Close()
 	}
-	w.file, w.segment = f, segment
+	w.file = f
+	w.segment = segment
 	return err
 }
 
