@@ -21,6 +21,7 @@ func (sim *Simulator) BeginCall(ctx context.Context, s *kernel.System, timeout t
 		return beginStrayCall(ctx, s, timeout)
 	}
 	sim.checkBlocking(kernel.DescribeCall)
+
 	c := &call{simulator: sim, system: s, ctx: ctx}
 	c.caller = kernel.NewCaller(s, c)
 	sim.cancellableAt(kernel.Later(sim.time, timeout), &c.timeout, c.caller.Expire)
@@ -57,6 +58,7 @@ func (sim *Simulator) Await(c *kernel.Caller) (got *kernel.Signal) {
 	if isStrayCall(c) {
 		return new(kernel.Live).Await(c)
 	}
+
 	expired := false
 	sim.runUntil(func() bool {
 		if got == nil && !expired {
@@ -68,8 +70,8 @@ func (sim *Simulator) Await(c *kernel.Caller) (got *kernel.Signal) {
 	return got
 }
 
-// runUntil runs the simulation for a caller that is blocked until done returns true. Once it has, it must keep doing
-// so.
+// runUntil runs the simulation for a caller that is blocked until done returns true. From then on, done must always
+// return true.
 func (sim *Simulator) runUntil(done func() bool) {
 	sim.sender().flush(sim) // A handler that blocks cannot leave its request held back.
 	if o := sim.ordering; o.inHandler() {

@@ -35,8 +35,17 @@ func (c *control) Loads(system string) (all []imbalance.Load) {
 	if s == nil {
 		return nil
 	}
-	for next := s.Root().Children(); len(next) > 0; next = append(next[1:], next[0].Children()...) {
-		all = append(all, imbalance.Load{Node: system, Path: next[0].Path(), Handled: int64(next[0].Received()), Busy: queueOf(next[0]).busy})
+
+	pending := s.Root().Children()
+	for len(pending) > 0 {
+		a := pending[0]
+		all = append(all, imbalance.Load{
+			Node:    system,
+			Path:    a.Path(),
+			Handled: int64(a.Received()),
+			Busy:    queueOf(a).busy,
+		})
+		pending = append(pending[1:], a.Children()...)
 	}
 	return all
 }
@@ -64,15 +73,26 @@ func (c *control) Inspect(at time.Duration, system, path string) {
 func (c *control) Steps() []schedule.Step {
 	o := c.sim.ordering
 	automatic := func(c choice) bool {
-		return c.kind == eventRuns || c.kind == actorSteps && c.actor.actor.Overflow() == kernel.Wait
+		return c.kind == eventRuns || (c.kind == actorSteps && c.actor.actor.Overflow() == kernel.Wait)
 	}
-	for o.list(); slices.ContainsFunc(o.choices, automatic); o.list() {
-		o.take(o.choices[slices.IndexFunc(o.choices, automatic)])
+	for {
+		o.list()
+		i := slices.IndexFunc(o.choices, automatic)
+		if i < 0 {
+			break
+		}
+		o.take(o.choices[i])
 	}
+
 	c.steps = c.steps[:0]
 	for _, next := range o.choices {
 		a := next.actor.actor
-		c.steps = append(c.steps, schedule.Step{ID: o.offer(next).ID, System: a.System().Name(), Path: a.Path(), What: next.describe(false)})
+		c.steps = append(c.steps, schedule.Step{
+			ID:     o.offer(next).ID,
+			System: a.System().Name(),
+			Path:   a.Path(),
+			What:   next.describe(false),
+		})
 	}
 	return c.steps
 }

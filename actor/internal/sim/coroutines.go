@@ -14,6 +14,7 @@ func (q *queue) Join() (leave func()) {
 	if rules != nil {
 		rules.coroutines.Swap(q)
 	}
+
 	return func() {
 		if rules != nil {
 			rules.coroutines.Swap(nil)
@@ -48,7 +49,7 @@ type closer struct {
 // OnClose implements [kernel.Closable].
 func (q *queue) OnClose(release func()) (cancel func()) {
 	sim := q.simulator
-	c := &closer{release, sim.guard != nil}
+	c := &closer{release: release, guarded: sim.guard != nil}
 	sim.closers = append(sim.closers, c)
 	return func() {
 		sim.closers = slices.DeleteFunc(sim.closers, func(other *closer) bool { return other == c })
@@ -64,6 +65,7 @@ func (sim *Simulator) releaseCoroutines() {
 			c.release()
 			continue
 		}
+
 		// Guard's goroutine was not locked to a thread. The caller may be, and then it cannot resume these coroutines.
 		done := make(chan struct{})
 		go func() {

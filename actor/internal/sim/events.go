@@ -18,7 +18,9 @@ type simWaker struct {
 func (s *simWaker) Wake(to kernel.Inbox, at time.Duration) {
 	s.owner = queueOf(to.(*kernel.Actor))
 	token := &cancelToken{timerOf: s.owner}
-	s.next, s.at = token, at
+	s.next = token
+	s.at = at
+
 	if out := s.simulator.sender(); !out.isEmpty() {
 		out.after(func() { s.schedule(token, at) })
 	} else {
@@ -95,6 +97,7 @@ func (e *eventQueue) cancel(token *cancelToken) {
 	if e.cancelled < 64 || 2*e.cancelled < len(e.queue) {
 		return
 	}
+
 	e.cancelled = 0
 	eventqueue.DeleteFunc(&e.queue, isCancelled)
 }

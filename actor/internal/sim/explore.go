@@ -41,21 +41,31 @@ type Exploration struct {
 func Explore(t Tester, bounds Bounds, test func(*Simulator) error) Exploration {
 	t.Helper()
 	if bounds.Runs < 0 || bounds.Steps < 0 {
-		t.Errorf("actor.Explore: Bounds.Runs is %d and Bounds.Steps is %d: expected positive numbers, or 0 for the default", bounds.Runs, bounds.Steps)
+		t.Errorf("actor.Explore: Bounds.Runs is %d and Bounds.Steps is %d: "+
+			"expected positive numbers, or 0 for the default", bounds.Runs, bounds.Steps)
 		return Exploration{}
 	}
-	bounds.Runs, bounds.Steps = cmp.Or(bounds.Runs, defaultRuns), cmp.Or(bounds.Steps, defaultSteps)
+
+	bounds.Runs = cmp.Or(bounds.Runs, defaultRuns)
+	bounds.Steps = cmp.Or(bounds.Steps, defaultSteps)
 	bounds.Delay = max(cmp.Or(bounds.Delay, defaultDelay), 0)
+
 	e := &explorer{t: t, bounds: bounds, test: test, failedBefore: t.Failed()}
 	defer e.pool.close()
 	if text := os.Getenv(orderVariable); text != "" {
 		e.replay(text)
-	} else if !e.checkDeterminism() || !e.search() {
+		return e.result
+	}
+
+	passed := e.checkDeterminism() && e.search()
+	switch {
+	case !passed:
 		e.result.NotCovered = ""
-	} else if e.result.NotCovered != "" {
+	case e.result.NotCovered != "":
 		t.Logf("no order failed (%d in all), but the search is not complete: %s", e.result.Orders, e.result.NotCovered)
-	} else if !e.failedBefore { // Otherwise an order may have failed t unnoticed.
-		t.Logf("every order passed (%d in all), with timers overtaking a message by up to %v", e.result.Orders, bounds.Delay)
+	case !e.failedBefore: // Otherwise an order may have failed t unnoticed.
+		t.Logf("every order passed (%d in all), with timers overtaking a message by up to %v",
+			e.result.Orders, bounds.Delay)
 	}
 	return e.result
 }
@@ -89,10 +99,13 @@ func (e *explorer) run(r *exploredRun) *exploredRun {
 	defer func() {
 		if !e.failedBefore && e.t.Failed() {
 			e.t.Helper()
-			e.failedBefore, r.failedTest = true, true
-			e.t.Logf("The test has failed in one order. To see its steps and the simplest such order, return an error instead.\n%s", e.replayLine(r.order))
+			e.failedBefore = true
+			r.failedTest = true
+			e.t.Logf("The test has failed in one order. "+
+				"To see its steps and the simplest such order, return an error instead.\n%s", e.replayLine(r.order))
 		}
 	}()
+
 	e.result.Runs++
 	r.bounds = e.bounds
 	r.run(e.test, &e.pool)
@@ -105,10 +118,13 @@ func (e *explorer) passes(r *exploredRun) bool {
 	if r.err == nil || r.failedTest {
 		return !r.failedTest
 	}
-	if again := e.run(following(r.order)); again.err == nil {
+
+	again := e.run(following(r.order))
+	if again.err == nil {
 		e.notDeterministic(fmt.Sprintf("an order has failed with %q, and has then passed", r.err))
 		return false
 	}
+
 	simplest, proven := orders.Simplest(r.order, e.bounds.Runs/r.cost(), func(o orders.Order) ([]int, bool) {
 		r := e.run(following(o))
 		return r.choices, r.err != nil
@@ -121,6 +137,7 @@ func (e *explorer) passes(r *exploredRun) bool {
 func (e *explorer) report(order orders.Order, simplest bool) {
 	e.t.Helper()
 	r := e.describe(order)
+
 	which := "the default order"
 	if n := len(order); n > 0 {
 		which = fmt.Sprintf("an order that deviates from the default at %d of its steps, marked with *", n)
@@ -137,9 +154,11 @@ func (e *explorer) describe(order orders.Order) *exploredRun {
 	r := following(order)
 	r.story = &story{}
 	e.run(r)
+
 	if broken := r.ordering.sim.broken(); broken != nil {
 		r = following(order)
-		r.story, r.inspected = &story{}, &broken.Step
+		r.story = &story{}
+		r.inspected = &broken.Step
 		e.run(r)
 	}
 	return r
@@ -161,16 +180,20 @@ func (e *explorer) replay(text string) {
 		e.t.Errorf("%s: %v", orderVariable, err)
 		return
 	}
+
 	r := following(order)
 	r.story = &story{}
 	e.run(r)
 	if !slices.Equal(r.order, order) {
-		e.t.Logf("%s=%v does not fit this test, which may have changed since, so it runs in the order %v", orderVariable, order, r.order)
+		e.t.Logf("%s=%v does not fit this test, which may have changed since, so it runs in the order %v",
+			orderVariable, order, r.order)
 	}
+
 	if r.err != nil {
 		e.report(order, false)
 		return
 	}
+
 	e.result.NotCovered = "only the order of " + orderVariable + " was run"
 	if !r.failedTest {
 		e.result.Orders = 1
@@ -190,6 +213,7 @@ func (e *explorer) checkDeterminism() bool {
 		if r.failedTest {
 			return false
 		}
+
 		first = cmp.Or(first, r)
 		if difference := first.differenceFrom(r); difference != "" {
 			e.notDeterministic(difference)
@@ -204,6 +228,7 @@ func (e *explorer) checkDeterminism() bool {
 
 func (e *explorer) notDeterministic(evidence string) {
 	e.t.Helper()
-	e.t.Errorf("the test is not deterministic: %s. The usual reasons are a variable that is kept from one call to the next, "+
-		"the iteration order of a map, time.Now instead of Context.Now, math/rand instead of Context.Rand, and a goroutine.", evidence)
+	e.t.Errorf("the test is not deterministic: %s. "+
+		"The usual reasons are a variable that is kept from one call to the next, the iteration order of a map, "+
+		"time.Now instead of Context.Now, math/rand instead of Context.Rand, and a goroutine.", evidence)
 }

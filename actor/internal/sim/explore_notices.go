@@ -48,7 +48,8 @@ func (q *queue) interestID(interest kernel.Interest) orders.ID {
 
 // assumedInterest returns the highest interest that the actor has had in the current period of any run.
 func (q *queue) assumedInterest() kernel.Interest {
-	o, interest := q.simulator.ordering, kernel.DistinguishesNotices
+	o := q.simulator.ordering
+	interest := kernel.DistinguishesNotices
 	for o.reducesNotices() && interest > kernel.IgnoresNotices && !o.search.Marked(q.interestID(interest)) {
 		interest--
 	}
@@ -61,6 +62,7 @@ func (q *queue) noteInterest(least kernel.Interest) {
 	if !o.reducesNotices() {
 		return
 	}
+
 	n := q.currentNotices()
 	n.interest = max(n.interest, least, q.actor.Interest())
 	if q.ordered.ready != nil || q.pausedHost() != nil { // Its notices may stay queued until a later period.
@@ -69,6 +71,7 @@ func (q *queue) noteInterest(least kernel.Interest) {
 	if o.exploring.countsSteps {
 		n.interest = kernel.DistinguishesNotices
 	}
+
 	if n.arrived && n.interest > q.assumedInterest() {
 		o.search.Mark(q.interestID(n.interest))
 	}
@@ -82,6 +85,7 @@ func (q *queue) noticeArrived(notice *kernel.Signal) (hidden bool) {
 	} else { // The notice of an abandoned child does not count like the others.
 		q.noteInterest(kernel.DistinguishesNotices)
 	}
+
 	switch q.assumedInterest() {
 	case kernel.IgnoresNotices:
 		return true

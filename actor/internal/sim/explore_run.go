@@ -54,15 +54,22 @@ var errRunFailed = errors.New("actor: this order has failed")
 func (r *exploredRun) run(test func(*Simulator) error, pool *coroutines) {
 	sim := New(1)
 	r.ordering = newOrdering(sim, r.search, pool)
-	sim.ordering, r.ordering.exploring = r.ordering, r
+	r.ordering.exploring = r
+	sim.ordering = r.ordering
 	defer sim.releaseCoroutines()
 	defer r.ordering.finishSteps()
+
 	if r.inspected != nil {
-		sim.ensureInvariants().inspected = &kernel.Step{At: r.inspected.At, System: r.inspected.System, Path: r.inspected.Path}
+		sim.ensureInvariants().inspected = &kernel.Step{
+			At:     r.inspected.At,
+			System: r.inspected.System,
+			Path:   r.inspected.Path,
+		}
 	}
 	if r.checksums != nil {
 		sim.OnStep(func(s kernel.Step) { r.checksums = append(r.checksums, s) })
 	}
+
 	defer func() {
 		value := recover()
 		if err, ok := value.(error); ok && sim.broken() != nil {
@@ -73,7 +80,8 @@ func (r *exploredRun) run(test func(*Simulator) error, pool *coroutines) {
 	}()
 	r.fail(test(sim))
 	if r.ordering.systems == 0 || r.waits == 0 {
-		r.fail(errors.New("the test has not run any actor. Create its system on the Simulator that it is given, and wait with Run or Call"))
+		r.fail(errors.New("the test has not run any actor. " +
+			"Create its system on the Simulator that it is given, and wait with Run or Call"))
 	}
 }
 
@@ -87,7 +95,8 @@ func (r *exploredRun) fail(err error) {
 // observe fails the run if an actor panics. It replaces the default observer of a system.
 func (r *exploredRun) observe(event kernel.Event) {
 	if failure := event.Panic; failure != nil {
-		r.fail(fmt.Errorf("actor %s panicked at %s: %v\nIf the test expects panics, create its system with actor.WithObserver(nil)",
+		r.fail(fmt.Errorf("actor %s panicked at %s: %v\n"+
+			"If the test expects panics, create its system with actor.WithObserver(nil)",
 			event.Path, failure.Place, failure.Value))
 	}
 }
@@ -95,7 +104,10 @@ func (r *exploredRun) observe(event kernel.Event) {
 // drive takes steps on behalf of the test, which waits. The test continues when nothing is left to do before the time
 // until, or at any point after resumable, which may be nil, has begun to return true.
 func (r *exploredRun) drive(until time.Duration, resumable func() bool) {
-	r.resumableAt, r.ordering.replied, r.waits = kernel.Never, 0, r.waits+1
+	r.resumableAt = kernel.Never
+	r.ordering.replied = 0
+	r.waits++
+
 	for r.step(until, resumable) {
 	}
 }
@@ -103,14 +115,17 @@ func (r *exploredRun) drive(until time.Duration, resumable func() bool) {
 // pause takes steps until the test makes its next operation, which it does immediately in the default order.
 func (r *exploredRun) pause() {
 	o := r.ordering
-	for paused := o.sim.time; ; {
+	paused := o.sim.time
+	for {
 		o.list()
 		since := min(o.waitingSince(), paused)
 		o.choices = slices.Insert(o.choices, 0, choice{kind: testOperates})
 		if at, found := o.nextTime(); found && at <= kernel.Later(since, r.bounds.Delay) {
 			o.choices = append(o.choices, choice{kind: timePasses})
 		}
-		if r.take() == testOperates {
+
+		taken := r.take()
+		if taken == testOperates {
 			return
 		}
 	}
@@ -118,8 +133,10 @@ func (r *exploredRun) pause() {
 
 // stepOnce implements [Simulator.Step]. The test may look at anything afterwards.
 func (r *exploredRun) stepOnce() bool {
-	r.resumableAt, r.waits = kernel.Never, r.waits+1
+	r.resumableAt = kernel.Never
+	r.waits++
 	r.countsSteps = true
+
 	stepped := r.step(kernel.Never, nil)
 	if stepped && r.ordering.inTest() {
 		r.ordering.choices = append(r.ordering.choices[:0], choice{kind: testContinues})
@@ -132,19 +149,24 @@ func (r *exploredRun) stepOnce() bool {
 func (r *exploredRun) step(until time.Duration, resumable func() bool) bool {
 	o := r.ordering
 	o.list()
-	idle, since := len(o.choices) == 0, o.waitingSince()
+	idle := len(o.choices) == 0
+	since := o.waitingSince()
 	if resumable != nil && resumable() {
 		r.resumableAt = min(r.resumableAt, o.sim.time)
-		idle, since = false, min(since, r.resumableAt)
+		idle = false
+		since = min(since, r.resumableAt)
 		o.choices = append(o.choices, choice{kind: testContinues})
 	}
+
 	at, found := o.nextTime()
-	soon := found && at <= until && at <= kernel.Later(since, r.bounds.Delay)
-	if soon || idle && found && at <= until {
+	isDue := found && at <= until
+	soon := isDue && at <= kernel.Later(since, r.bounds.Delay)
+	if soon || (idle && isDue) {
 		o.choices = append(o.choices, choice{kind: timePasses})
 	} else if idle {
 		o.choices = append(o.choices, choice{kind: testContinues})
 	}
+
 	taken := r.take()
 	if taken == testContinues && !idle {
 		o.search.After(o.replied)
@@ -166,11 +188,14 @@ func (r *exploredRun) take() choiceKind {
 		}
 		return c.kind
 	}
+
 	i := r.choose()
-	r.steps, r.choices = r.steps+1, append(r.choices, len(o.choices))
+	r.steps++
+	r.choices = append(r.choices, len(o.choices))
 	if i > 0 {
 		r.order = append(r.order, orders.Deviation{Step: r.steps, Choice: i})
 	}
+
 	c := o.choices[i]
 	r.story.add(o, c, i > 0)
 	search := o.search
@@ -179,6 +204,7 @@ func (r *exploredRun) take() choiceKind {
 	}
 	o.take(c)
 	o.search = search
+
 	if r.steps > maxSteps {
 		r.fail(fmt.Errorf("the test has not ended after %d steps, at %v of virtual time", maxSteps, o.sim.time))
 	}
@@ -197,6 +223,7 @@ func (r *exploredRun) choose() int {
 	if r.priorities != nil {
 		return r.priorities.choose(o.choices)
 	}
+
 	if r.steps >= r.bounds.Steps {
 		o.touchAll()
 		o.search = nil
@@ -205,11 +232,13 @@ func (r *exploredRun) choose() int {
 	if i := slices.IndexFunc(o.choices, choice.isHidden); i >= 0 {
 		return i
 	}
+
 	r.offers = r.offers[:0]
 	for _, c := range o.choices {
 		offer := o.offer(c)
 		if r.bounds.Unreduced {
-			offer.Eager, offer.Mask = true, orders.Everything
+			offer.Eager = true
+			offer.Mask = orders.Everything
 		}
 		r.offers = append(r.offers, offer)
 	}
@@ -220,9 +249,11 @@ func (r *exploredRun) choose() int {
 func (r *exploredRun) differenceFrom(other *exploredRun) string {
 	for i, s := range r.checksums {
 		if i >= len(other.checksums) || s != other.checksums[i] {
-			return fmt.Sprintf("two runs of the same order first differ where %s handles %s, at %v", s.Path, s.Message, s.At)
+			return fmt.Sprintf("two runs of the same order first differ where %s handles %s, at %v",
+				s.Path, s.Message, s.At)
 		}
 	}
+
 	switch {
 	case len(r.checksums) != len(other.checksums):
 		return fmt.Sprintf("two runs of the same order took %d and %d steps", r.steps, other.steps)
@@ -242,7 +273,11 @@ type priorities struct {
 }
 
 func newPriorities(random *rand.Rand, steps int) *priorities {
-	return &priorities{random: random, of: make(map[choice]float64), redraw: float64(int(1)<<random.IntN(6)) / float64(steps+1)}
+	return &priorities{
+		random: random,
+		of:     make(map[choice]float64),
+		redraw: float64(int(1)<<random.IntN(6)) / float64(steps+1),
+	}
 }
 
 func (p *priorities) choose(choices []choice) int {
@@ -251,12 +286,14 @@ func (p *priorities) choose(choices []choice) int {
 			p.of[c] = p.random.Float64()
 		}
 	}
+
 	first := slices.MaxFunc(choices, func(a, b choice) int {
 		if p.of[a] < p.of[b] {
 			return -1
 		}
 		return 1
 	})
+
 	if p.random.Float64() < p.redraw {
 		p.of[first] *= p.random.Float64()
 	}

@@ -49,10 +49,12 @@ func (e *explorer) sample(s *samples) bool {
 		s.simple.Advance(r.choices)
 		s.simpleLeft -= r.cost()
 	}
+
 	if s.randomLeft <= 0 {
 		return true
 	}
-	r := e.run(&exploredRun{priorities: newPriorities(rand.New(rand.NewPCG(uint64(s.random), 0)), e.longest)})
+	random := rand.New(rand.NewPCG(uint64(s.random), 0))
+	r := e.run(&exploredRun{priorities: newPriorities(random, e.longest)})
 	s.random++
 	s.randomLeft -= r.cost()
 	return e.passes(r)
@@ -64,36 +66,59 @@ func (e *explorer) search() bool {
 	var search orders.Search
 	var r exploredRun
 	var gaps []string
-	samples, races := newSamples(e.bounds.Runs/sampleShare+1), make(timerRaces)
-	for spent, more := 0, true; more; {
-		for again := spent >= smallSearch; again; again = samples.hasSimple() && samples.simple.Covered() < 1 {
+	samples := newSamples(e.bounds.Runs/sampleShare + 1)
+	races := make(timerRaces)
+	spent := 0
+	for {
+		mustSample := spent >= smallSearch
+		for mustSample {
 			if !e.sample(samples) {
 				return false
 			}
+			mustSample = samples.hasSimple() && samples.simple.Covered() < 1
 		}
-		r = exploredRun{search: &search, timerRaces: races, order: r.order[:0], choices: r.choices[:0], offers: r.offers, actors: r.actors[:0]}
+
+		r = exploredRun{
+			search:     &search,
+			timerRaces: races,
+			actors:     r.actors[:0],
+			offers:     r.offers,
+			order:      r.order[:0],
+			choices:    r.choices[:0],
+		}
 		if !e.searchOnce(&r) {
 			return false
 		}
-		spent, more = spent+r.cost(), search.Next()
-		if more && spent >= e.bounds.Runs {
-			gaps = append(gaps, fmt.Sprintf("Bounds.Runs (%d) ended it before it had tried the alternatives at step %d of %d%s",
-				e.bounds.Runs, search.FirstOpen()+1, r.steps, r.contention()))
+		spent += r.cost()
+
+		more := search.Next()
+		if !more {
+			break
+		}
+		if spent >= e.bounds.Runs {
+			gap := fmt.Sprintf("Bounds.Runs (%d) ended it before it had tried the alternatives at step %d of %d%s",
+				e.bounds.Runs, search.FirstOpen()+1, r.steps, r.contention())
+			gaps = append(gaps, gap)
 			break
 		}
 	}
+
 	if e.longest > e.bounds.Steps {
-		gaps = append(gaps, fmt.Sprintf("runs took up to %d steps, and only the first %d (Bounds.Steps) were varied", e.longest, e.bounds.Steps))
+		gap := fmt.Sprintf("runs took up to %d steps, and only the first %d (Bounds.Steps) were varied",
+			e.longest, e.bounds.Steps)
+		gaps = append(gaps, gap)
 	}
 	if len(gaps) == 0 {
 		e.result.NotCovered = races.gap() // No sample can close this gap.
 		return true
 	}
+
 	for samples.hasSimple() || samples.randomLeft > 0 {
 		if !e.sample(samples) {
 			return false
 		}
 	}
+
 	e.result.NotCovered = fmt.Sprintf("%s. %v", strings.Join(gaps, ", and "), samples)
 	if gap := races.gap(); gap != "" {
 		e.result.NotCovered += ". Also, " + gap
@@ -115,12 +140,15 @@ func (r *exploredRun) contention() string {
 // searchOnce makes one run of the systematic search.
 func (e *explorer) searchOnce(r *exploredRun) bool {
 	e.t.Helper()
-	if !e.passes(e.run(r)) {
+	e.run(r)
+	if !e.passes(r) {
 		return false
 	}
+
 	switch {
 	case r.search.Diverged():
-		e.notDeterministic(fmt.Sprintf("two runs took the same %d steps, and then different steps were possible", r.search.Depth()))
+		e.notDeterministic(fmt.Sprintf("two runs took the same %d steps, and then different steps were possible",
+			r.search.Depth()))
 		return false
 	case r.search.Restarts():
 		e.result.Orders = 0

@@ -25,21 +25,26 @@ func (s *story) add(o *ordering, c choice, deviates bool) {
 	if s == nil || len(s.lines) > maxRecordedLines {
 		return
 	}
+
 	line := storyLine{text: c.describe(true), deviates: deviates}
-	continues := c.kind == testOperates || c.kind == actorSteps && c.actor.stepping
+	continues := c.kind == testOperates || (c.kind == actorSteps && c.actor.stepping)
 	wasTest := s.latest.kind == testContinues || s.latest.kind == testOperates || len(s.lines) == 0
+	isUninterrupted := s.latest == c || (c.kind == testOperates && wasTest)
 	switch {
-	case continues && !deviates && (s.latest == c || c.kind == testOperates && wasTest):
+	case continues && !deviates && isUninterrupted:
 		return
 	case c.kind == timePasses:
 		at, _ := o.nextTime()
 		line.text = fmt.Sprintf("time passes until %v", at)
 	case c.actor != nil:
 		a := c.actor.actor
-		line.dull = c.kind == timerExpires || line.text == noTimerDue || !continues && (a.Parent() == nil || a.Phase() == kernel.Starting)
+		isRoutine := !continues && (a.Parent() == nil || a.Phase() == kernel.Starting)
+		line.dull = c.kind == timerExpires || line.text == noTimerDue || isRoutine
 		line.text = nameOf(a) + " " + line.text
 	}
-	s.lines, s.latest = append(s.lines, line), c
+
+	s.lines = append(s.lines, line)
+	s.latest = c
 }
 
 // sent adds a send that takes effect to the current line.
@@ -48,12 +53,16 @@ func (s *story) sent(e effect) {
 		return
 	}
 	if len(s.lines) == 0 {
-		s.lines, s.latest = []storyLine{{text: "the test begins"}}, choice{kind: testContinues}
+		s.lines = []storyLine{{text: "the test begins"}}
+		s.latest = choice{kind: testContinues}
 	}
-	to, line := "the test", &s.lines[len(s.lines)-1]
+
+	to := "the test"
 	if e.to != nil {
 		to = nameOf(e.to.actor)
 	}
+
+	line := &s.lines[len(s.lines)-1]
 	if sig := e.parcel.Signal; sig.IsMessage() {
 		line.sends = append(line.sends, "sends "+e.to.actor.MessageName(e.parcel.Message)+" to "+to)
 	} else if sig.IsReply() {
@@ -68,12 +77,14 @@ const (
 
 func (s *story) String() string {
 	var text strings.Builder
-	number, skipped := 0, false
+	number := 0
+	skipped := false
 	for i, line := range s.lines {
 		if line.dull && !line.deviates && len(line.sends) == 0 {
 			continue
 		}
 		number++
+
 		if !line.deviates && number > maxStoryLines/2 && i < len(s.lines)-maxStoryLines/2 {
 			if !skipped {
 				text.WriteString("       …\n")
@@ -81,13 +92,16 @@ func (s *story) String() string {
 			skipped = true
 			continue
 		}
-		mark := ' '
 		skipped = false
+
+		mark := ' '
 		if line.deviates {
 			mark = '*'
 		}
-		fmt.Fprintf(&text, "%c %3d. %s\n", mark, number, strings.Join(append([]string{line.text}, line.sends...), "; "))
+		parts := append([]string{line.text}, line.sends...)
+		fmt.Fprintf(&text, "%c %3d. %s\n", mark, number, strings.Join(parts, "; "))
 	}
+
 	if len(s.lines) > maxRecordedLines {
 		text.WriteString("       …\n")
 	}
@@ -138,18 +152,18 @@ func (q *queue) describeNext(withContents bool) string {
 	default:
 		return "finds its mailbox empty"
 	}
+
 	contents := func(p kernel.Parcel) string {
 		if !withContents {
 			return ""
 		}
 		return strings.TrimSuffix(" "+p.Brief(), " ")
 	}
-	if a.IsWorker() && (p.Signal.IsMessage() || p.Signal == kernel.WakeSignal) {
-		return "does its work"
-	} else if p.Signal.IsMessage() {
-		return "handles " + a.MessageName(p.Message) + contents(p)
-	}
 	switch {
+	case a.IsWorker() && (p.Signal.IsMessage() || p.Signal == kernel.WakeSignal):
+		return "does its work"
+	case p.Signal.IsMessage():
+		return "handles " + a.MessageName(p.Message) + contents(p)
 	case p.Signal == kernel.WakeSignal:
 		switch timer, isDue := q.dueTimer(); {
 		case !isDue:

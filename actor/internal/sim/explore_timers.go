@@ -56,27 +56,35 @@ type timerRaces map[timerRace]*raceCoverage
 
 // SettingTimer lets time pass before an actor sets a timer, if that changes the order of its timers.
 func (sim *Simulator) SettingTimer(actor *kernel.Actor, length time.Duration) {
-	r, q := sim.explored(), queueOf(actor)
+	r := sim.explored()
+	q := queueOf(actor)
 	if r == nil || r.bounds.Delay == 0 {
 		return
 	}
+
 	length = max(length, 0)
 	if r.ordering.inHandler() && r.ordering.current == q {
 		r.delayTimer(q, length)
 	}
+
 	r.addTimerRaces(q, length)
 	a := q.ordered
-	a.timers = append(a.timers, setTimer{length, r.steps, a.handlers})
+	a.timers = append(a.timers, setTimer{length: length, step: r.steps, handler: a.handlers})
 }
 
 // delayTimer suspends a handler that is about to set a timer, once for each timer that could overtake the new one. If
 // all of them have, the handler may wait for the rest of Bounds.Delay, which lets later timers come in between. As
 // elsewhere, no time passes within a step, so the timers that the current step has set do not count.
 func (r *exploredRun) delayTimer(q *queue, length time.Duration) {
-	o, a, step := r.ordering, q.ordered, r.steps
-	start, limit := o.sim.time, min(kernel.Later(o.sim.time, r.bounds.Delay), kernel.Never-1)
+	o := r.ordering
+	a := q.ordered
+	step := r.steps
+	start := o.sim.time
+	limit := min(kernel.Later(start, r.bounds.Delay), kernel.Never-1)
+
 	for o.sim.time < limit && !o.finished {
-		now, tie := o.sim.time, kernel.Never // At the time tie, the new timer gets the same deadline as another one.
+		now := o.sim.time
+		tie := kernel.Never // At this time, the new timer gets the same deadline as another one.
 		for i, at := range q.actor.PendingTimers {
 			if a.timers[i].step != step && at != kernel.Never && at-length > now {
 				tie = min(tie, at-length)
@@ -85,6 +93,7 @@ func (r *exploredRun) delayTimer(q *queue, length time.Duration) {
 		if tie > limit && now == start {
 			return
 		}
+
 		a.delayedUntil = min(kernel.Later(tie, 1), limit) // Unlike a tie, this lets a message come between the timers.
 		o.suspend(nil)
 		a.delayedUntil = 0
@@ -100,7 +109,8 @@ func (o *ordering) nextTime() (at time.Duration, found bool) {
 	at, found = o.sim.events.next()
 	for _, q := range o.sim.ready {
 		if until := q.ordered.delayedUntil; until > o.sim.time && (!found || until < at) {
-			at, found = until, true
+			at = until
+			found = true
 		}
 	}
 	return at, found
@@ -111,13 +121,16 @@ func (r *exploredRun) addTimerRaces(q *queue, length time.Duration) {
 	if r.timerRaces == nil {
 		return
 	}
-	a, due := q.ordered, kernel.Later(q.simulator.time, length)
+
+	a := q.ordered
+	due := kernel.Later(q.simulator.time, length)
 	previous := -1 // the latest pending timer of the same length
 	for i := range q.actor.PendingTimers {
 		if a.timers[i].length == length {
 			previous = max(previous, i)
 		}
 	}
+
 	for i, at := range q.actor.PendingTimers {
 		first := a.timers[i]
 		swappable := first.length > length && at-due <= r.bounds.Delay && due-at < r.bounds.Delay
@@ -125,7 +138,14 @@ func (r *exploredRun) addTimerRaces(q *queue, length time.Duration) {
 		if !swappable && !separable {
 			continue
 		}
-		race := timerRace{nameOf(q.actor), i, len(a.timers), first.length, length}
+
+		race := timerRace{
+			actor:        nameOf(q.actor),
+			first:        i,
+			second:       len(a.timers),
+			firstLength:  first.length,
+			secondLength: length,
+		}
 		c := r.timerRaces[race]
 		if c == nil {
 			c = &raceCoverage{}
@@ -143,11 +163,13 @@ func (r *exploredRun) checkTimerRaces(q *queue) {
 	a := q.ordered
 	a.handlers++
 	if a.firedIn != r.ordering.idles {
-		a.fired, a.firedIn = nil, r.ordering.idles
+		a.fired = nil
+		a.firedIn = r.ordering.idles
 	}
 	if len(a.arrivals) == 0 || a.arrivals[0].notice {
 		return
 	}
+
 	if a.arrivals[0].signal != kernel.WakeSignal {
 		for _, c := range a.fired {
 			c.followed = true
@@ -155,11 +177,14 @@ func (r *exploredRun) checkTimerRaces(q *queue) {
 		a.fired = nil
 		return
 	}
+
 	a.races = slices.DeleteFunc(a.races, func(race timerRace) bool {
-		pending, earliest := 0, kernel.Never
+		pending := 0
+		earliest := kernel.Never
 		for i, at := range q.actor.PendingTimers {
 			if i == race.first || i == race.second {
-				pending, earliest = pending+1, min(earliest, at)
+				pending++
+				earliest = min(earliest, at)
 			}
 		}
 		if c := r.timerRaces[race]; pending == 2 && earliest <= q.simulator.time {
@@ -177,12 +202,15 @@ func (races timerRaces) gap() string {
 		switch equal := race.firstLength == race.secondLength; {
 		case equal && c.followed && !c.apart:
 			open = append(open, fmt.Sprintf("%s sets two timers of %v, which always fired together, "+
-				"although a wait between their handlers might let a message come between them", race.actor, race.firstLength))
+				"although a wait between their handlers might let a message come between them",
+				race.actor, race.firstLength))
 		case !equal && c.matters && c.firstWon != c.secondWon:
-			open = append(open, fmt.Sprintf("%s sets a timer of %v and later one of %v, which fired in only one order, "+
-				"although a wait of up to Bounds.Delay might swap them", race.actor, race.firstLength, race.secondLength))
+			open = append(open, fmt.Sprintf("%s sets a timer of %v and later one of %v, "+
+				"which fired in only one order, although a wait of up to Bounds.Delay might swap them",
+				race.actor, race.firstLength, race.secondLength))
 		}
 	}
+
 	switch len(open) {
 	case 0:
 		return ""

@@ -13,7 +13,9 @@ func (sim *Simulator) Guard(run func()) *kernel.Blocked {
 		run()
 		return nil
 	}
-	guard, rules := goroutine.NewGuard[kernel.StepInProgress](), sim.rules
+
+	guard := goroutine.NewGuard[kernel.StepInProgress]()
+	rules := sim.rules
 	step, stack, gaveUp := guard.Run(func() {
 		sim.guard = guard
 		defer func() { sim.guard = nil }()
@@ -23,10 +25,13 @@ func (sim *Simulator) Guard(run func()) *kernel.Blocked {
 			return false
 		}
 		if stall.Elapsed == 0 && stall.Stack.State == "sleep" && rules != nil {
-			rules.report(blockingCall(s.Actor, "time.Sleep", goroutine.Origin(stall.Stack.Frames()), "Use Context.After, which sends a message later, or Task.Sleep"))
+			position := goroutine.Origin(stall.Stack.Frames())
+			const remedy = "Use Context.After, which sends a message later, or Task.Sleep"
+			rules.report(blockingCall(s.Actor, "time.Sleep", position, remedy))
 		}
 		return stall.Blocked >= 3*time.Second || stall.Elapsed >= 10*time.Second
 	})
+
 	if gaveUp {
 		return describeBlocked(step, stack)
 	}

@@ -45,8 +45,10 @@ func (h *Host) Resume() {
 	if !h.paused {
 		return
 	}
+
 	h.paused = false
 	h.simulator.pausedHosts--
+
 	h.simulator.ready = append(h.simulator.ready, h.deferredActors...)
 	h.deferredActors = nil
 	h.enterDeferred()
@@ -56,7 +58,8 @@ func (h *Host) Resume() {
 func (h *Host) enterDeferred() {
 	for len(h.deferredCalls) > 0 && !h.paused && h.blockedOn == 0 {
 		call := h.deferredCalls[0]
-		h.deferredCalls[0], h.deferredCalls = nil, h.deferredCalls[1:]
+		h.deferredCalls[0] = nil
+		h.deferredCalls = h.deferredCalls[1:]
 		h.Enter(call)
 	}
 }
@@ -70,6 +73,7 @@ func (h *Host) Enter(f func()) {
 		h.deferredCalls = append(h.deferredCalls, f)
 		return
 	}
+
 	sim := h.simulator
 	defer func(outer *Host) { sim.entering = outer }(sim.entering)
 	sim.entering = h

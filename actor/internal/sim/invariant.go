@@ -20,12 +20,14 @@ func Invariant(sys *kernel.System, owner *kernel.Actor, name string, check func(
 	if root.simulator.reportBroken == nil {
 		return
 	}
+
 	root.simulator.ensureInvariants()
 	inv := &invariant{name: name, check: check, sys: sys, owner: owner}
 	if inv.owner == nil {
 		rootOf(sys).systemInvariants = append(rootOf(sys).systemInvariants, inv)
 		return
 	}
+
 	inv.incarnation = inv.owner.Restarts()
 	q := queueOf(inv.owner)
 	q.invariants = append(q.invariants, inv)
@@ -78,7 +80,8 @@ type reading struct {
 func (r *reading) list() {
 	r.check = r.invariant.checks
 	if !r.listed {
-		r.listed, r.watched.readers = true, append(r.watched.readers, r)
+		r.watched.readers = append(r.watched.readers, r)
+		r.listed = true
 	}
 }
 
@@ -94,7 +97,10 @@ type invariant struct {
 }
 
 func (inv *invariant) hasEnded() bool {
-	return inv.owner != nil && (inv.owner.Restarts() != inv.incarnation || !inv.owner.Phase().Active()) || !isCurrent(inv.sys)
+	if inv.owner != nil && (inv.owner.Restarts() != inv.incarnation || !inv.owner.Phase().Active()) {
+		return true
+	}
+	return !isCurrent(inv.sys)
 }
 
 // isSuspended reports whether a handler of the invariant's actor or system is suspended, and may have changed only a
@@ -108,6 +114,7 @@ func (inv *invariant) isSuspended(sim *Simulator) bool {
 	if sim.ordering == nil {
 		return false
 	}
+
 	rootOf(inv.sys).touch(aspectInvariant)
 	return slices.ContainsFunc(sim.ready, func(q *queue) bool { return q.stepping && q.actor.System() == inv.sys })
 }
@@ -155,6 +162,7 @@ func (sim *Simulator) find(a address) *kernel.Actor {
 	if sys == nil {
 		return nil
 	}
+
 	for next := []*kernel.Actor{sys.Root()}; len(next) > 0; next = next[1:] {
 		for _, child := range next[0].Children() {
 			switch path := child.Path(); {
@@ -177,15 +185,17 @@ func StateOf(sys *kernel.System, system, path string) any {
 	}
 	sim := root.simulator
 	if sim.running != nil {
-		panic("actor: a handler has called StateOf, which works only between the steps of a simulation. Use Ask instead")
+		panic("actor: a handler has called StateOf, which works only between the steps of a simulation. " +
+			"Use Ask instead")
 	}
+
 	var actor *kernel.Actor
 	if inv := sim.ensureInvariants().checking; inv == nil {
 		actor = sim.find(a)
 	} else {
 		r := inv.reads[a]
 		if r == nil {
-			r = (&reading{invariant: inv, watched: sim.watch(a)})
+			r = &reading{invariant: inv, watched: sim.watch(a)}
 			if inv.reads == nil {
 				inv.reads = make(map[address]*reading)
 			}
@@ -198,6 +208,7 @@ func StateOf(sys *kernel.System, system, path string) any {
 		sim.ordering.touchAll() // Any step might spawn it.
 		return nil
 	}
+
 	q := queueOf(actor)
 	if o := sim.ordering; q.stepping && o.inTest() {
 		o.exploring.drive(sim.time, func() bool { return !q.stepping })
@@ -207,6 +218,7 @@ func StateOf(sys *kernel.System, system, path string) any {
 		sim.invariants.postponed = true
 		return nil
 	}
+
 	if !actor.Phase().Active() || !isCurrent(actor.System()) {
 		return nil
 	}
@@ -222,19 +234,21 @@ func (all *invariants) beginStep(s kernel.StepInProgress) {
 }
 
 func (all *invariants) inspects(s kernel.StepInProgress) bool {
-	return all.inspected != nil && *all.inspected == kernel.Step{At: s.At, System: s.Actor.System().Name(), Path: s.Actor.Path()}
+	return all.inspected != nil &&
+		*all.inspected == kernel.Step{At: s.At, System: s.Actor.System().Name(), Path: s.Actor.Path()}
 }
 
 func fieldsOf(a *kernel.Actor) []inspect.Row {
 	return inspect.Rows(inspect.Append(nil, a.Incarnation(), kernel.StateLimits))
 }
 
-// endStep checks the invariants that a step may have broken. After a step that was nested in a handler, that waits for
-// the end of the handler.
+// endStep checks the invariants that a step may have broken. If the step was nested in a handler, the checks wait for
+// the end of that handler.
 func (all *invariants) endStep(q *queue, s kernel.StepInProgress, nested bool) {
 	if all == nil || q.simulator.reportBroken == nil || all.broken != nil {
 		return
 	}
+
 	sys := q.actor.System()
 	if len(rootOf(sys).systemInvariants) > 0 {
 		rootOf(sys).touch(aspectInvariant)
@@ -245,13 +259,15 @@ func (all *invariants) endStep(q *queue, s kernel.StepInProgress, nested bool) {
 	}
 	if w := q.watched; w != nil && len(w.readers) > 0 {
 		w.readers = slices.DeleteFunc(w.readers, func(r *reading) bool {
-			r.listed = r.check == r.invariant.checks && all.schedule(r.invariant) // Only the latest check depends on the actor.
+			isLatest := r.check == r.invariant.checks // Only the latest check depends on the actor.
+			r.listed = isLatest && all.schedule(r.invariant)
 			return !r.listed
 		})
 	}
 	if nested {
 		return
 	}
+
 	for _, inv := range all.due {
 		inv.isDue = false
 		if all.broken != nil || inv.hasEnded() {
@@ -280,7 +296,8 @@ func (all *invariants) schedule(inv *invariant) bool {
 		return false
 	}
 	if !inv.isDue {
-		inv.isDue, all.due = true, append(all.due, inv)
+		all.due = append(all.due, inv)
+		inv.isDue = true
 	}
 	return true
 }
@@ -304,6 +321,7 @@ func (all *invariants) describe(inv *invariant, err error, s kernel.StepInProgre
 		if s.Parcel.Signal == kernel.WakeSignal && all.timer.Message != nil {
 			e.Contents = strings.TrimSpace(s.Actor.MessageName(all.timer.Message) + " " + all.timer.Brief())
 		}
+
 		rows := inspect.Changes(all.before, fieldsOf(s.Actor))
 		for i, row := range rows {
 			switch text := row.Name + ": " + row.Value; {
@@ -321,7 +339,12 @@ func (all *invariants) describe(inv *invariant, err error, s kernel.StepInProgre
 
 // raiseBroken reports a broken invariant, unless a handler or an event is running, which might recover the panic.
 func (sim *Simulator) raiseBroken() {
-	if all := sim.invariants; all != nil && all.broken != nil && sim.reportBroken != nil && sim.running == nil && !sim.inEvent {
+	all := sim.invariants
+	if all == nil || all.broken == nil || sim.reportBroken == nil {
+		return
+	}
+
+	if sim.running == nil && !sim.inEvent {
 		report := sim.reportBroken
 		sim.reportBroken = nil
 		report(all.broken)

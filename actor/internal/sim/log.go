@@ -17,13 +17,16 @@ func (sim *Simulator) logLine(line stdlog.Line) bool {
 		}
 		return true
 	}
-	host, a := sim.entering, sim.acting()
+
+	host := sim.entering
+	a := sim.acting()
 	if a != nil {
 		host, _ = a.System().Executor().(*Host)
 	}
 	if host == nil || host.log == nil {
 		return false
 	}
+
 	if o := sim.ordering; o != nil && !o.indivisible { // A suspended handler would keep the lock of package log.
 		o.indivisible = true
 		defer func() { o.indivisible = false }()

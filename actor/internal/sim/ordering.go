@@ -101,8 +101,13 @@ const (
 
 func newOrdering(sim *Simulator, search *orders.Search, pool *coroutines) *ordering {
 	return &ordering{
-		sim: sim, search: search, pool: pool,
-		testID: search.Name(0, -1), eventID: search.Name(0, -2), clockID: search.Name(0, -3), outsideID: search.Name(0, -4),
+		sim:          sim,
+		search:       search,
+		pool:         pool,
+		testID:       search.Name(0, -1),
+		eventID:      search.Name(0, -2),
+		clockID:      search.Name(0, -3),
+		outsideID:    search.Name(0, -4),
 		congestionID: search.Name(0, -5),
 	}
 }
@@ -127,18 +132,25 @@ func (o *ordering) offer(c choice) orders.Choice {
 // collectDue moves the events that are due out of the simulator's queue.
 func (o *ordering) collectDue() {
 	sim := o.sim
-	for at, found := sim.events.next(); found && at <= sim.time; at, found = sim.events.next() {
+	for {
+		at, found := sim.events.next()
+		if !found || at > sim.time {
+			break
+		}
+
 		e := eventqueue.Pop(&sim.events.queue).Value
 		if e.token == nil || e.token.timerOf == nil {
 			o.events = append(o.events, e)
 			continue
 		}
 		q := e.token.timerOf
-		q.ordered.timer, q.ordered.timerAt = e, at
+		q.ordered.timer = e
+		q.ordered.timerAt = at
 		if !slices.Contains(o.timers, q) {
 			o.timers = append(o.timers, q)
 		}
 	}
+
 	o.events = slices.DeleteFunc(o.events, event.isCancelled)
 	o.timers = slices.DeleteFunc(o.timers, func(q *queue) bool { return q.ordered.timer.isCancelled() })
 }
@@ -156,9 +168,10 @@ func (o *ordering) hasDue() bool {
 // is not interrupted, actors take turns, and timers wait for them.
 func (o *ordering) list() {
 	o.collectDue()
+
 	o.choices = o.choices[:0]
 	for _, q := range o.sim.ready {
-		if a := q.ordered; q != o.current && (a.coroutine != nil || !q.stepping) && (a.ready == nil || a.ready()) && q.pausedHost() == nil {
+		if o.canStep(q) {
 			o.choices = append(o.choices, choice{actorSteps, q})
 		}
 	}
@@ -170,6 +183,18 @@ func (o *ordering) list() {
 	}
 }
 
+// canStep reports whether an actor in the simulator's ready list can begin or continue a step now.
+func (o *ordering) canStep(q *queue) bool {
+	a := q.ordered
+	isRunning := q == o.current || (q.stepping && a.coroutine == nil)
+	if isRunning {
+		return false
+	}
+
+	isWaiting := a.ready != nil && !a.ready()
+	return !isWaiting && q.pausedHost() == nil
+}
+
 // waitingSince returns the time since which the oldest of the listed steps has been possible.
 func (o *ordering) waitingSince() time.Duration {
 	since := o.sim.time
@@ -178,12 +203,14 @@ func (o *ordering) waitingSince() time.Duration {
 		case c.kind == timerExpires:
 			since = min(since, c.actor.ordered.timerAt)
 		case c.kind == actorSteps:
-			a, phase := c.actor.ordered, c.actor.actor.Phase()
+			a := c.actor.ordered
+			phase := c.actor.actor.Phase()
 			if phase == kernel.Starting {
 				since = min(since, a.launched.at)
 			} else if a.coroutine != nil || c.actor.Kept.Len() > 0 {
 				since = min(since, a.stepped)
 			}
+
 			// Whether a notice is queued behind a running handler depends on an order that the search does not vary.
 			oldest := slices.IndexFunc(a.arrivals, func(e arrival) bool { return !e.notice || a.coroutine == nil })
 			if oldest >= 0 && phase != kernel.Restarting {
@@ -220,6 +247,7 @@ func (o *ordering) take(c choice) {
 	case timePasses:
 		sim.time, _ = o.nextTime()
 	}
+
 	sim.raiseBroken()
 }
 
@@ -228,7 +256,9 @@ func (o *ordering) identify(q *queue) {
 	if o == nil {
 		return
 	}
-	actor, a := q.actor, q.ordered
+
+	actor := q.actor
+	a := q.ordered
 	if actor.Parent() == nil {
 		o.systems++
 		a.id = o.search.Name(0, o.systems)
@@ -237,6 +267,7 @@ func (o *ordering) identify(q *queue) {
 		queueOf(actor.Parent()).spawned(actor)
 	}
 	a.timerID = o.search.Name(a.id, 0)
+
 	if r := o.exploring; r != nil {
 		r.actors = append(r.actors, q)
 	}
@@ -286,7 +317,10 @@ func (o *ordering) touchCaller() {
 // cancelling notes that the current step cancels a timer that is due at the given time. If that timer could expire
 // before this step, no run that makes this step early would show it.
 func (o *ordering) cancelling(at time.Duration) {
-	if o != nil && o.exploring != nil && at > o.sim.time && at <= kernel.Later(o.sim.time, o.exploring.bounds.Delay) {
+	if o == nil || o.exploring == nil {
+		return
+	}
+	if at > o.sim.time && at <= kernel.Later(o.sim.time, o.exploring.bounds.Delay) {
 		o.touchAll()
 	}
 }
@@ -299,18 +333,22 @@ func (q *queue) touchLength() {
 	}
 }
 
-// admitting notes that the current step is about to send a message to the actor. With the policy Grow, the length of the
-// mailbox matters only to a tick, and to a sender that is throttled.
+// admitting notes that the current step is about to send a message to the actor. With the policy Grow, the length of
+// the mailbox matters only to a tick, and to a sender that is throttled.
 func (q *queue) admitting(isTick bool) {
-	a, o := q.ordered, q.simulator.ordering
+	a := q.ordered
+	o := q.simulator.ordering
 	if a == nil {
 		return
 	}
+
 	q.read(aspectLife)
 	if a.idles != o.idles {
-		a.idles, a.load = o.idles, q.queued
+		a.idles = o.idles
+		a.load = q.queued
 	}
 	a.load++
+
 	if a.load > q.actor.Capacity() {
 		grows := q.actor.Overflow() == kernel.Grow
 		if grows {
@@ -348,12 +386,14 @@ func (q *queue) resumeSend() {
 // arrived notes that the current step has put p into the mailbox.
 func (q *queue) arrived(p kernel.Parcel) {
 	entry := q.simulator.ordering.now()
-	entry.signal, entry.notice = p.Signal, p.Signal.IsNotice()
+	entry.signal = p.Signal
+	entry.notice = p.Signal.IsNotice()
 	if entry.notice {
 		entry.hidden = q.noticeArrived(p.Signal)
 	} else {
 		q.touch(aspectTail)
 	}
+
 	if p.Signal.IsMessage() {
 		q.touchLength()
 	}
@@ -373,17 +413,20 @@ func (q *queue) left(p kernel.Parcel) {
 
 // beginOrderedStep notes what a step of the actor touches, whatever its handler does.
 func (q *queue) beginOrderedStep() {
-	a, o := q.actor, q.simulator.ordering
+	a := q.actor
+	o := q.simulator.ordering
+
 	q.touch(aspectState)
 	if a.Parent() == nil && a.Phase() != kernel.Starting {
 		q.touch(aspectFamily)
 	}
-	if a.Phase() != kernel.Starting && a.Capacity() < kernel.DefaultCapacity { // Another sender may need the slot that this step frees.
-		o.acted = true
+	if a.Phase() != kernel.Starting && a.Capacity() < kernel.DefaultCapacity {
+		o.acted = true // Another sender may need the slot that this step frees.
 	}
 	if o.exploring != nil {
 		o.exploring.checkTimerRaces(q)
 	}
+
 	switch {
 	case a.Phase() == kernel.Starting:
 		o.search.After(q.ordered.launched.depth)

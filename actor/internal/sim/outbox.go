@@ -21,7 +21,7 @@ type outbox struct {
 
 // effect is a send that is held back.
 type effect struct {
-	to     *queue // nil for the reply to a actor.Call
+	to     *queue // nil for the reply to an actor.Call
 	caller *kernel.Caller
 	parcel kernel.Parcel
 	then   []func() // what the step did after this send and before the next, such as setting a timer
@@ -63,12 +63,14 @@ func (e effect) apply(sim *Simulator) {
 	if o := sim.ordering; o != nil && o.exploring != nil {
 		o.exploring.story.sent(e)
 	}
+
 	if e.to != nil {
 		e.to.enqueue(e.parcel)
 	} else {
 		sim.ordering.touchCaller()
 		e.caller.Receive(e.parcel.Signal)
 	}
+
 	for _, f := range e.then {
 		f()
 	}
@@ -80,13 +82,17 @@ func (out *outbox) after(f func()) {
 	last.then = append(last.then, f)
 }
 
-// flush lets all effects happen. Whatever they send, such as a refusal, is not held back.
+// flush lets all effects happen. Whatever they send, such as a rejection, is not held back.
 func (out *outbox) flush(sim *Simulator) {
 	if out.isEmpty() {
 		return
 	}
-	effects, running := out.effects, sim.running
-	out.effects, sim.running = nil, nil
+
+	effects := out.effects
+	out.effects = nil
+
+	running := sim.running
+	sim.running = nil
 	for _, e := range effects {
 		e.apply(sim)
 	}

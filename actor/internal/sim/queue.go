@@ -60,6 +60,7 @@ func (q *queue) Put(p kernel.Parcel) bool {
 	if q.actor.HasEnded() {
 		return false
 	}
+
 	sim := q.simulator
 	if sim.checksMemory() {
 		sim.checkSend(q.actor, p)
@@ -67,9 +68,11 @@ func (q *queue) Put(p kernel.Parcel) bool {
 	if sim.steps != nil && sim.running != nil {
 		sim.steps.addSend(q.actor, p.Contents())
 	}
-	if q.queued > 0 && sim.running == nil && p.Signal.IsMessage() && q.actor.Phase() != kernel.Starting && q.actor.Overflow() != kernel.Wait {
+	isFromOutside := sim.running == nil && p.Signal.IsMessage()
+	if isFromOutside && q.queued > 0 && q.actor.Phase() != kernel.Starting && q.actor.Overflow() != kernel.Wait {
 		sim.waited = true
 	}
+
 	effect{to: q, parcel: p}.send(sim)
 	return true
 }
@@ -81,6 +84,7 @@ func (q *queue) enqueue(p kernel.Parcel) {
 		q.actor.Discard(p, kernel.ErrStopped)
 		return
 	}
+
 	if p.Signal.IsMessage() {
 		q.queued++
 		q.listIfCongested()
@@ -89,6 +93,7 @@ func (q *queue) enqueue(p kernel.Parcel) {
 	if q.ordered != nil {
 		q.arrived(p)
 	}
+
 	q.makeReady()
 }
 
@@ -134,8 +139,10 @@ func (q *queue) Close() {
 	q.touch(aspectLife)
 	q.touch(aspectTail)
 	q.actor.MarkEnded()
+
 	rest := q.Backlog
-	q.Backlog, q.queued = kernel.Backlog{}, 0
+	q.Backlog = kernel.Backlog{}
+	q.queued = 0
 	q.releaseInput()
 	q.wakeWatcher()
 	q.actor.DiscardAll(rest.Kept.All())
@@ -149,9 +156,15 @@ func (q *queue) Close() {
 func (q *queue) Wait(p kernel.Parcel, s kernel.Sender) (queued bool) {
 	sim := q.simulator
 	if o := sim.ordering; o.inHandler() || o.inTest() {
-		return !o.awaitSpace(q, s) && q.Put(p)
+		mayRetry := o.awaitSpace(q, s)
+		if mayRetry {
+			return false
+		}
+		return q.Put(p)
 	}
+
 	sim.ordering.touchAll()
+	isHostInput := sim.entering != nil && sim.running == nil && sim.ordering == nil
 	switch {
 	case checkExpiry(s.Caller):
 	case q.stepping:
@@ -159,7 +172,7 @@ func (q *queue) Wait(p kernel.Parcel, s kernel.Sender) (queued bool) {
 		return q.Put(p)
 	case q.pausedHost() != nil:
 		return q.Put(p)
-	case s.Blocks && sim.entering != nil && sim.running == nil && sim.ordering == nil && q.timePerMessage() > 0:
+	case s.Blocks && isHostInput && q.timePerMessage() > 0:
 		q.blockInput(sim.entering, func() bool { return q.queued <= q.actor.Capacity() })
 		return q.Put(p)
 	case !q.outbox.isEmpty():
@@ -169,8 +182,13 @@ func (q *queue) Wait(p kernel.Parcel, s kernel.Sender) (queued bool) {
 		if q.hasWork() {
 			q.makeReady()
 		}
-	case sim.inEvent || sim.running != nil || !sim.Step(): // The receiver is restarting, and time must not pass inside a step.
+	case sim.inEvent || sim.running != nil: // The receiver is restarting, and time must not pass inside a step.
 		return q.Put(p)
+	default:
+		stepped := sim.Step()
+		if !stepped {
+			return q.Put(p)
+		}
 	}
 	return false
 }
@@ -189,7 +207,11 @@ func (q *queue) timePerMessage() time.Duration {
 
 // hasWork reports whether the actor can take a step.
 func (q *queue) hasWork() bool {
-	return q.actor.Phase() == kernel.Starting || q.actor.Phase() == kernel.Finishing || q.Entries.Len() > 0 || q.Kept.Len() > 0 && q.actor.Phase() != kernel.Restarting
+	phase := q.actor.Phase()
+	if phase == kernel.Starting || phase == kernel.Finishing {
+		return true
+	}
+	return q.Entries.Len() > 0 || (q.Kept.Len() > 0 && phase != kernel.Restarting)
 }
 
 // makeReady schedules the actor to take a step, unless it is already scheduled.
@@ -206,6 +228,7 @@ func (q *queue) advance() {
 		q.ready = false
 		return
 	}
+
 	q.step(true)
 	if q.outbox.isEmpty() {
 		q.endTurn()
@@ -224,16 +247,19 @@ func (q *queue) endTurn() {
 	}
 }
 
-// step starts the actor, makes it handle its next entry, or terminates it. splits says whether sends may be held back.
+// step starts the actor, makes it handle its next entry, or terminates it. If splits is set, sends may be held back.
 func (q *queue) step(splits bool) {
-	sim, a := q.simulator, q.actor
-	q.outbox.splits, q.outbox.hasSent = splits, false
+	sim := q.simulator
+	a := q.actor
+	q.outbox.splits = splits
+	q.outbox.hasSent = false
 	if q.ordered != nil {
 		q.beginOrderedStep()
 	}
 	if sim.checksMemory() {
 		sim.rules.memory.Before(holderOf(a))
 	}
+
 	s := kernel.StepInProgress{Actor: a, Parcel: kernel.Parcel{Signal: kernel.StartSignal}, At: sim.time}
 	if a.Phase() == kernel.Finishing {
 		s.Parcel.Signal = finishSignal
@@ -246,6 +272,7 @@ func (q *queue) step(splits bool) {
 		}
 		q.removed(s.Parcel)
 	}
+
 	sim.observe(s)
 	if q.ordered != nil {
 		q.ordered.step = s
@@ -255,10 +282,12 @@ func (q *queue) step(splits bool) {
 	if sim.guard != nil && sim.running == nil {
 		sim.guard.Begin(s)
 	}
-	sim.running, q.stepping = a, true
+	sim.running = a
+	q.stepping = true
 	if a.IsWorker() {
 		sim.working++
 	}
+
 	if a.Phase() != kernel.Finishing {
 		a.Step(s.Parcel)
 	}
@@ -279,11 +308,14 @@ func (finish) Name() string        { return "finish" }
 
 // endStep runs the checks that follow a step. outer is the actor in whose handler the step was nested, or nil.
 func (q *queue) endStep(s kernel.StepInProgress, outer *kernel.Actor) {
-	sim, a := q.simulator, q.actor
-	sim.running, q.stepping = outer, false
+	sim := q.simulator
+	a := q.actor
+	sim.running = outer
+	q.stepping = false
 	if a.IsWorker() {
 		sim.working--
 	}
+
 	if sim.checksMemory() {
 		sim.rules.memory.After(holderOf(a))
 		if a.Phase() == kernel.Terminated {
@@ -296,6 +328,7 @@ func (q *queue) endStep(s kernel.StepInProgress, outer *kernel.Actor) {
 	if q.actor.Phase() == kernel.Restarting {
 		q.releaseInput()
 	}
+
 	sim.invariants.endStep(q, s, outer != nil)
 	if sim.guard != nil && outer == nil { // The guard covers the checks of invariants too.
 		sim.guard.End()
@@ -307,17 +340,24 @@ func (sim *Simulator) observe(s kernel.StepInProgress) {
 	if sim.trace == nil {
 		return
 	}
-	a, kind, typ, text := s.Actor, "spawn", "", ""
+
+	a := s.Actor
+	kind := "spawn"
+	var typ, text string
 	if s.Parcel.Signal.IsMessage() {
-		kind, typ = "receive", a.TypeName()
+		kind = "receive"
+		typ = a.TypeName()
 		if m, ok := s.Parcel.Message.(fmt.Stringer); ok {
 			text = m.String()
 		}
 	} else if s.Parcel.Signal != kernel.StartSignal {
-		kind, typ = "signal", s.Parcel.Signal.Name()
+		kind = "signal"
+		typ = s.Parcel.Signal.Name()
 	}
 	if text != "" {
 		text = " " + text
 	}
-	_, _ = fmt.Fprintf(sim.trace, "%d %s %s %s %s%s\n", sim.time, a.System().Name(), a.Path(), kind, typ, text) // An error must not stop the simulator.
+
+	// An error must not stop the simulator.
+	_, _ = fmt.Fprintf(sim.trace, "%d %s %s %s %s%s\n", sim.time, a.System().Name(), a.Path(), kind, typ, text)
 }

@@ -22,8 +22,11 @@ const (
 // CheckRules makes the simulator look for actors that break the rules.
 func (sim *Simulator) CheckRules() {
 	if sim.rules == nil {
-		sim.rules = &ruleChecker{memory: ownership.NewChecker(), reported: make(chan Violation, maxPendingViolations)}
-		sim.rules.coroutines = goroutine.NewLocal[queue]()
+		sim.rules = &ruleChecker{
+			memory:     ownership.NewChecker(),
+			reported:   make(chan Violation, maxPendingViolations),
+			coroutines: goroutine.NewLocal[queue](),
+		}
 	}
 }
 
@@ -33,6 +36,7 @@ func (sim *Simulator) Violations() []Violation {
 	if r == nil {
 		return nil
 	}
+
 	r.collect()
 	all := slices.Clone(r.found)
 	for _, v := range r.memory.Violations() {
@@ -76,7 +80,8 @@ func (r *ruleChecker) collect() {
 
 // add adds v, unless the same rule was already violated at the same position.
 func (r *ruleChecker) add(v Violation) {
-	if !slices.ContainsFunc(r.found, func(known Violation) bool { return known.Rule == v.Rule && known.Position == v.Position }) {
+	isSame := func(known Violation) bool { return known.Rule == v.Rule && known.Position == v.Position }
+	if !slices.ContainsFunc(r.found, isSame) {
 		r.found = append(r.found, v)
 	}
 }
@@ -109,9 +114,9 @@ func (q *queue) holdings() any {
 // reportGoroutine reports a send by a goroutine that is not an actor.
 func (sim *Simulator) reportGoroutine(callers goroutine.Callers) {
 	position := goroutine.Origin(callers.Frames())
-	sim.rules.report(Violation{ruleGoroutine, "", position, fmt.Sprintf("a goroutine that is not an actor sent a message%s. The seed "+
-		"does not determine when it runs. Start blocking work with actor.Do, and send messages from the handler of its result.",
-		goroutine.At(position))})
+	text := fmt.Sprintf("a goroutine that is not an actor sent a message%s. The seed does not determine when it runs. "+
+		"Start blocking work with actor.Do, and send messages from the handler of its result.", goroutine.At(position))
+	sim.rules.report(Violation{Rule: ruleGoroutine, Position: position, Text: text})
 }
 
 // checkSend passes a parcel that has entered a mailbox to the ownership checker.
@@ -120,6 +125,7 @@ func (sim *Simulator) checkSend(to *kernel.Actor, p kernel.Parcel) {
 		sim.reportGoroutine(goroutine.Here())
 		return
 	}
+
 	var sender *ownership.Actor
 	// Skip sends to a sink of another system, such as a node's output. It receives only encoded lines.
 	if from := sim.acting(); from != nil && (from.System() == to.System() || to.Overflow() != kernel.Wait) {
@@ -131,22 +137,29 @@ func (sim *Simulator) checkSend(to *kernel.Actor, p kernel.Parcel) {
 // UsingContext reports a violation if an actor is using the Context of another one. Any actor may spawn under the root
 // of a system.
 func (sim *Simulator) UsingContext(owner *kernel.Actor, purpose string) {
-	if user := sim.acting(); sim.rules != nil && user != nil && user != owner && owner.Parent() != nil {
+	user := sim.acting()
+	isForeign := user != nil && user != owner
+	if sim.rules != nil && isForeign && owner.Parent() != nil {
 		sim.rules.add(foreignContext(user, owner, purpose))
 	}
 }
 
 // foreignContext returns the violation for a step of user that uses the Context of owner.
 func foreignContext(user, owner *kernel.Actor, purpose string) Violation {
-	who, remedy := "a handler of "+user.Path(), "Use the handler's own Context, or send a message to "+owner.Path()
+	who := "a handler of " + user.Path()
+	remedy := "Use the handler's own Context, or send a message to " + owner.Path()
 	switch {
 	case user.IsWorker():
-		who, remedy = "a function that was passed to actor.Do", "Return a result, and use the Context in the handler of that result"
+		who = "a function that was passed to actor.Do"
+		remedy = "Return a result, and use the Context in the handler of that result"
 	case user.Incarnation() == nil:
-		who, remedy = "the constructor of "+user.Path(), "Use the Context that is the constructor's parameter"
+		who = "the constructor of " + user.Path()
+		remedy = "Use the Context that is the constructor's parameter"
 	}
+
 	position := goroutine.Origin(goroutine.Here().Frames())
-	text := fmt.Sprintf("%s used the Context of %s to %s%s. It runs in another goroutine, so in a live system this is a data race. %s.",
+	text := fmt.Sprintf("%s used the Context of %s to %s%s. "+
+		"It runs in another goroutine, so in a live system this is a data race. %s.",
 		who, owner.Path(), purpose, goroutine.At(position), remedy)
 	return Violation{ruleGoroutine, owner.System().Name(), position, text}
 }
@@ -158,16 +171,19 @@ func (sim *Simulator) Forwarded(request any, to *kernel.Actor, isPassedOn bool) 
 	if sim.rules == nil || a == nil {
 		return
 	}
+
 	f := &queueOf(a).forwards
 	if f.receivers == nil || f.handler != a.Received() {
 		*f = forwards{a.Received(), make(map[any]string)}
 	}
+
 	if first, found := f.receivers[request]; found {
 		position := goroutine.Origin(goroutine.Here().Frames())
-		sim.rules.add(Violation{ruleForward, a.System().Name(), position, fmt.Sprintf("a handler of %s forwarded a request to %s, and "+
-			"then again to %s%s. Only one actor may own a request, because each receiver would answer it or fail it. To ask several "+
-			"actors, call Keep on the request, send each actor its own request with actor.AskFor, and reply once.",
-			a.Path(), first, to.Path(), goroutine.At(position))})
+		text := fmt.Sprintf("a handler of %s forwarded a request to %s, and then again to %s%s. "+
+			"Only one actor may own a request, because each receiver would answer it or fail it. "+
+			"To ask several actors, call Keep on the request, send each actor its own request with actor.AskFor, "+
+			"and reply once.", a.Path(), first, to.Path(), goroutine.At(position))
+		sim.rules.add(Violation{ruleForward, a.System().Name(), position, text})
 	} else if isPassedOn {
 		f.receivers[request] = to.Path()
 	}
@@ -180,6 +196,7 @@ func (sim *Simulator) checkBlocking(describe func([]goroutine.Frame) (call, reme
 	if sim.rules == nil || a == nil || a.IsWorker() {
 		return
 	}
+
 	frames := goroutine.Here().Frames()
 	call, remedy := describe(frames)
 	sim.rules.add(blockingCall(a, call, goroutine.Origin(frames), remedy))
@@ -191,38 +208,53 @@ func describeSendWait([]goroutine.Frame) (call, remedy string) {
 
 // blockingCall returns the violation for a handler of the actor that made a blocking call.
 func blockingCall(a *kernel.Actor, call, position, remedy string) Violation {
-	text := fmt.Sprintf("a handler of %s calls %s%s. An actor handles no messages while it waits. %s.", a.Path(), call, goroutine.At(position), remedy)
+	text := fmt.Sprintf("a handler of %s calls %s%s. An actor handles no messages while it waits. %s.",
+		a.Path(), call, goroutine.At(position), remedy)
 	return Violation{ruleBlockingCall, a.System().Name(), position, text}
 }
 
 // reportDeadlock reports a handler that waits for space in the mailbox of an actor that is itself waiting.
 func (sim *Simulator) reportDeadlock(to *kernel.Actor) {
-	if a := sim.acting(); sim.rules != nil && a != nil && to.Overflow() == kernel.Wait {
-		sim.rules.add(blockingCall(a, "Send", goroutine.Origin(goroutine.Here().Frames()), fmt.Sprintf("The mailbox of %s is full and has the policy "+
-			"Wait, but that actor is waiting too, so live actors would deadlock. Use Wait only for actors that send no messages", to.Path())))
+	a := sim.acting()
+	if sim.rules == nil || a == nil || to.Overflow() != kernel.Wait {
+		return
 	}
+
+	position := goroutine.Origin(goroutine.Here().Frames())
+	remedy := fmt.Sprintf("The mailbox of %s is full and has the policy Wait, but that actor is waiting too, "+
+		"so live actors would deadlock. Use Wait only for actors that send no messages", to.Path())
+	sim.rules.add(blockingCall(a, "Send", position, remedy))
 }
 
 // describeSharing returns the text of a shared-memory violation.
 func describeSharing(v ownership.Violation) string {
-	modifier, holder := "another actor or goroutine", "one of them still held it"
+	modifier := "another actor or goroutine"
+	holder := "one of them still held it"
 	switch v.Modifier {
 	case v.Sender:
-		modifier, holder = v.Sender.Name, v.Receiver.Name+" still held it"
+		modifier = v.Sender.Name
+		holder = v.Receiver.Name + " still held it"
 	case v.Receiver:
-		modifier, holder = v.Receiver.Name, v.Sender.Name+" still held it"
+		modifier = v.Receiver.Name
+		holder = v.Sender.Name + " still held it"
 	}
-	change, remedy := "modified", "Send a copy, or let only one of the actors keep it"
+
+	change := "modified"
+	remedy := "Send a copy, or let only one of the actors keep it"
 	switch {
 	case v.Appended:
-		change, remedy = "overwrote an element beyond the length of", "Send a copy, or limit the capacity with slices.Clip"
+		change = "overwrote an element beyond the length of"
+		remedy = "Send a copy, or limit the capacity with slices.Clip"
 	case v.Queued:
 		holder = "the message was still in the mailbox"
 	}
+
 	object := "the " + v.Kind
 	if v.Kind == "pointer" {
 		object = "the pointer's target"
 	}
-	return fmt.Sprintf("%s sent the %s %s to %s%s. Then %s %s %s while %s. %s.", v.Sender.Name, v.Kind, v.Field, v.Receiver.Name,
-		goroutine.At(v.Position), modifier, change, object, holder, remedy)
+
+	return fmt.Sprintf("%s sent the %s %s to %s%s. Then %s %s %s while %s. %s.",
+		v.Sender.Name, v.Kind, v.Field, v.Receiver.Name, goroutine.At(v.Position),
+		modifier, change, object, holder, remedy)
 }

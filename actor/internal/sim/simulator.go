@@ -32,7 +32,7 @@ type Simulator struct {
 	running      *kernel.Actor                           // the actor that is taking a step; nil between steps
 	waiting      *kernel.Actor                           // the actor whose blocked handler is running an event, or nil
 	entering     *Host                                   // the host whose [Host.Enter] is running, or nil
-	working      int                                     // number of calls of actor.Do whose work is running, each in a goroutine of its own
+	working      int                                     // number of goroutines that are running the work of actor.Do
 	inEvent      bool                                    // an event is running
 	rules        *ruleChecker                            // nil without CheckRules
 	guard        *goroutine.Guard[kernel.StepInProgress] // nil outside of Guard
@@ -57,8 +57,11 @@ const simulatorStream = 0x9e3779b97f4a7c15
 func New(seed uint64) *Simulator {
 	source := rand.NewPCG(seed, simulatorStream)
 	return &Simulator{
-		seed: seed, source: source, random: rand.New(source),
-		epoch: hosted.Epoch, systems: make(map[string]*kernel.System),
+		seed:    seed,
+		random:  rand.New(source),
+		source:  source,
+		epoch:   hosted.Epoch,
+		systems: make(map[string]*kernel.System),
 	}
 }
 
@@ -114,6 +117,7 @@ func (sim *Simulator) Step() bool {
 	if sim.ordering != nil {
 		return sim.ordering.exploring != nil && sim.ordering.exploring.stepOnce()
 	}
+
 	if len(sim.ready) > 0 && !sim.eventRunsFirst() {
 		sim.stepActor()
 	} else if at, found := sim.events.next(); found {
@@ -122,6 +126,7 @@ func (sim *Simulator) Step() bool {
 	} else {
 		return false
 	}
+
 	sim.raiseBroken()
 	return true
 }
@@ -135,10 +140,15 @@ func (sim *Simulator) explored() *exploredRun {
 }
 
 func (sim *Simulator) runEvent(e event) {
-	inEvent, waiting := sim.inEvent, sim.waiting
-	sim.inEvent, sim.waiting = true, sim.running
+	inEvent := sim.inEvent
+	waiting := sim.waiting
+
+	sim.inEvent = true
+	sim.waiting = sim.running
 	e.run()
-	sim.inEvent, sim.waiting = inEvent, waiting
+
+	sim.inEvent = inEvent
+	sim.waiting = waiting
 }
 
 // acting returns the actor whose own code is executing, or nil. A handler that blocks runs the simulation meanwhile,
@@ -152,14 +162,17 @@ func (sim *Simulator) acting() *kernel.Actor {
 
 // stepActor picks a ready actor at random, and runs one of its steps after its service time and its stall.
 func (sim *Simulator) stepActor() {
-	i, last := sim.random.IntN(len(sim.ready)), len(sim.ready)-1
+	i := sim.random.IntN(len(sim.ready))
+	last := len(sim.ready) - 1
 	actor := sim.ready[i]
 	sim.ready[i] = sim.ready[last]
 	sim.ready[last] = nil
 	sim.ready = sim.ready[:last]
+
 	if sim.pausedHosts > 0 && sim.deferIfPaused(actor) {
 		return
 	}
+
 	actor.busy = kernel.Later(actor.busy, actor.timePerMessage())
 	busy := kernel.Later(actor.timePerMessage(), sim.stallOf(actor.actor))
 	if busy == 0 {
@@ -179,7 +192,12 @@ func (sim *Simulator) Run(d time.Duration) {
 	if r := sim.explored(); r != nil {
 		r.drive(until, nil)
 	}
-	for at, found := sim.Next(); found && at <= until && sim.ordering == nil; at, found = sim.Next() {
+
+	for {
+		at, found := sim.Next()
+		if !found || at > until || sim.ordering != nil {
+			break
+		}
 		sim.Step()
 	}
 	sim.time = max(sim.time, until)
@@ -215,6 +233,7 @@ func (sim *Simulator) Launch(a *kernel.Actor) {
 	}
 	sim.ordering.identify(q)
 	sim.invariants.launch(q)
+
 	out := sim.sender()
 	if !out.isEmpty() {
 		out.after(q.launch)
@@ -246,12 +265,15 @@ func (sim *Simulator) Send(to *kernel.Actor, p kernel.Parcel, s kernel.Sender) k
 	if sim.invariants != nil && sim.invariants.checking != nil {
 		panic("it has sent a message, but may only read")
 	}
+
 	sim.ordering.operate()
 	s.Admitted = s.Admitted && sim.ordering == nil // In a search, an edge sees no backlog; see queue.Length.
-	if q := queueOf(to); p.Signal.IsMessage() && (sim.ordering != nil || sim.stallFor != nil) {
+	q := queueOf(to)
+	if p.Signal.IsMessage() && (sim.ordering != nil || sim.stallFor != nil) {
 		q.admitting(p.Signal.IsTick())
 		sim.sender().makeExact(q)
 	}
+
 	return to.Admit(p, s)
 }
 
@@ -296,9 +318,11 @@ func (sim *Simulator) Adopt(root, child *kernel.Actor) error {
 }
 
 func (sim *Simulator) Census(target *kernel.Actor) *kernel.Census {
+	q := queueOf(target)
 	sim.ordering.touchAll()
-	queueOf(target).noteInterest(kernel.DistinguishesNotices)
-	c, q := target.CensusWithView(), queueOf(target)
+	q.noteInterest(kernel.DistinguishesNotices)
+
+	c := target.CensusWithView()
 	c.Unsettled = c.Unsettled || q.stepping || !q.outbox.isEmpty() // A live actor would respond only after its step.
 	return c
 }

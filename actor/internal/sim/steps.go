@@ -22,12 +22,14 @@ type stepLog struct {
 
 // addSend adds a message and its receiver to the checksum of the current step.
 func (s *stepLog) addSend(to *kernel.Actor, message any) {
-	s.buf = inspect.Append(append(s.buf[:0], to.Path()...), message, inspect.Limits{Depth: 8, Elements: 4096, Bytes: 1 << 16})
+	s.buf = append(s.buf[:0], to.Path()...)
+	s.buf = inspect.Append(s.buf, message, inspect.Limits{Depth: 8, Elements: 4096, Bytes: 1 << 16})
 	s.checksum = crc64.Update(s.checksum, s.table, s.buf)
 }
 
 // finishStep passes a step, with its checksum, to the callback.
 func (s *stepLog) finishStep(step kernel.Step) {
-	step.Sent, s.checksum = s.checksum, 0
+	step.Sent = s.checksum
+	s.checksum = 0
 	s.onStep(step)
 }

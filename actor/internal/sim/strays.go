@@ -1,9 +1,10 @@
 package sim
 
-// A stray is a goroutine that a node has started against the rules, such as one with a ticker. It runs concurrently with
-// the simulator, and outlives the run, so its sends and calls would corrupt the simulator's state before any report could
-// name it. In a run of the test bench, the simulator makes those sends on its behalf, between two steps, and likewise its
-// replies and the writes to its node's log. Nothing protects the other operations, such as spawning an actor.
+// A stray is a goroutine that a node has started against the rules, such as one with a ticker. It runs concurrently
+// with the simulator, and outlives the run, so its sends and calls would corrupt the simulator's state before any
+// report could name it. In a run of the test bench, the simulator makes those sends on its behalf, between two steps,
+// and likewise its replies and the writes to its node's log. Nothing protects the other operations, such as spawning an
+// actor.
 
 import (
 	"context"
@@ -13,7 +14,7 @@ import (
 	"eddy/internal/actorkit/goroutine"
 )
 
-// strays tells the simulator's own goroutines from the others.
+// strays distinguishes the simulator's own goroutines from the others.
 type strays struct {
 	creator, stepper goroutine.Key              // the goroutines that have begun the run, and that take its steps
 	helpers          goroutine.Local[Simulator] // set for the goroutines that run only while one of those waits
@@ -25,7 +26,8 @@ const maxStraySends = 1024
 
 func (c *control) Confine() (sends <-chan func()) {
 	s := c.sim.strays
-	s.stepper, s.sends = goroutine.Current(), make(chan func(), maxStraySends)
+	s.stepper = goroutine.Current()
+	s.sends = make(chan func(), maxStraySends)
 	return s.sends
 }
 

@@ -30,12 +30,15 @@ func (pool *coroutines) get() *coroutine {
 		*pool = (*pool)[:n-1]
 		return co
 	}
+
 	co := &coroutine{}
 	co.resume, co.stop = iter.Pull(func(yield func(struct{}) bool) {
 		sim := co.actor.simulator // A simulator that captures package log does not share its pool.
 		sim.enterHelper()
 		defer sim.leaveHelper()
-		for co.yield = yield; ; {
+
+		co.yield = yield
+		for {
 			co.actor.step(false)
 			co.actor = nil
 			if !yield(struct{}{}) {
@@ -61,17 +64,31 @@ func (o *ordering) run(q *queue) {
 		a.coroutine = o.pool.get()
 		a.coroutine.actor = q
 	}
-	current, running, acted := o.current, o.sim.running, o.acted
-	o.current, o.sim.running, o.acted, a.stepped = q, nil, false, o.sim.time
+
+	current := o.current
+	running := o.sim.running
+	acted := o.acted
+	o.current = q
+	o.sim.running = nil
+	o.acted = false
+
+	a.stepped = o.sim.time
 	q.touch(aspectState)
 	q.noteInterest(kernel.IgnoresNotices)
 	restarts := q.actor.Restarts()
-	if _, alive := a.coroutine.resume(); !alive {
+
+	_, alive := a.coroutine.resume()
+	if !alive {
 		a.coroutine = nil // A call of runtime.Goexit has ended it.
 	} else if a.coroutine.actor == nil {
-		*o.pool, a.coroutine = append(*o.pool, a.coroutine), nil
+		*o.pool = append(*o.pool, a.coroutine)
+		a.coroutine = nil
 	}
-	o.current, o.sim.running, o.acted = current, running, acted
+
+	o.current = current
+	o.sim.running = running
+	o.acted = acted
+
 	if q.actor.Restarts() == restarts {
 		q.noteInterest(kernel.IgnoresNotices)
 	} else { // The restart may be over already, but would have waited for any notice that was still to come.
@@ -81,8 +98,11 @@ func (o *ordering) run(q *queue) {
 
 // finishSteps lets all suspended handlers run to their end, so that their coroutines can be reused. No step can follow.
 func (o *ordering) finishSteps() {
-	o.search, o.exploring, o.finished = nil, nil, true
+	o.search = nil
+	o.exploring = nil
+	o.finished = true
 	o.sim.CheckInvariants(nil)
+
 	for i := 0; i < len(o.sim.ready); i++ {
 		if q := o.sim.ready[i]; q.ordered.coroutine != nil {
 			o.run(q)
@@ -117,7 +137,8 @@ func (o *ordering) operate() {
 // suspend suspends the running handler until its actor is chosen again, which is possible only while ready, if not nil,
 // returns true.
 func (o *ordering) suspend(ready func() bool) {
-	sim, q := o.sim, o.current
+	sim := o.sim
+	q := o.current
 	a := q.ordered
 	if len(rootOf(q.actor.System()).systemInvariants) > 0 { // They are not checked while a handler is suspended.
 		rootOf(q.actor.System()).touch(aspectInvariant)
@@ -125,9 +146,12 @@ func (o *ordering) suspend(ready func() bool) {
 	if sim.guard != nil {
 		sim.guard.End()
 	}
+
 	a.ready = ready
 	a.coroutine.yield(struct{}{})
-	a.ready, sim.running = nil, q.actor
+	a.ready = nil
+
+	sim.running = q.actor
 	if sim.guard != nil {
 		sim.guard.Begin(a.step)
 	}
@@ -142,6 +166,7 @@ func (o *ordering) awaitSpace(q *queue, s kernel.Sender) bool {
 	ready := func() bool {
 		return q.queued < a.Capacity() || a.HasEnded() || checkExpiry(s.Caller) || admits()
 	}
+
 	q.read(aspectState)
 	if o.inTest() {
 		o.exploring.drive(kernel.Never, ready)
@@ -150,6 +175,7 @@ func (o *ordering) awaitSpace(q *queue, s kernel.Sender) bool {
 		o.suspend(ready)
 		o.current.ordered.awaits = nil
 	}
+
 	o.acted = true
 	q.read(aspectState)
 	q.read(aspectLife)
@@ -168,9 +194,10 @@ func (o *ordering) reportCycle(to *queue) bool {
 		}
 		paths = append(paths, q.actor.Path())
 	}
+
 	if o.exploring != nil {
-		o.exploring.fail(fmt.Errorf("deadlock: %s waits for space in the mailbox of %s. Use the policy Wait only for actors that send no messages",
-			strings.Join(paths, " waits for "), paths[0]))
+		o.exploring.fail(fmt.Errorf("deadlock: %s waits for space in the mailbox of %s. "+
+			"Use the policy Wait only for actors that send no messages", strings.Join(paths, " waits for "), paths[0]))
 	}
 	return true
 }

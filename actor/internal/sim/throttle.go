@@ -16,13 +16,15 @@ func (q *queue) isCongested() bool {
 func (q *queue) listIfCongested() {
 	if !q.listed && q.isCongested() {
 		root := rootOf(q.actor.System())
-		q.listed, root.congested = true, append(root.congested, q)
+		root.congested = append(root.congested, q)
+		q.listed = true
 	}
 }
 
 // startLap returns a function that reports whether a sender to receiver has waited long enough for q.
 func (q *queue) startLap(receiver *queue) (isOver func() bool) {
-	end, over := q.taken+uint64(q.queued), false
+	end := q.taken + uint64(q.queued)
+	over := false
 	return func() bool {
 		isExempt := q.actor.Phase() == kernel.Restarting && (q != receiver || !q.actor.BacksOff())
 		over = over || q.taken >= end || !q.isCongested() || isExempt
@@ -39,11 +41,13 @@ func (q *queue) Throttle(caller *kernel.Caller) (expired bool) {
 	if len(congested) == 0 || sim.running != nil || q.pausedHost() != nil || q.actor.HasEnded() {
 		return false
 	}
+
 	sim.ordering.touchAll()
 	var laps []func() bool
 	for _, other := range congested {
 		other.throttling()
-		switch isOver := other.startLap(q); {
+		isOver := other.startLap(q)
+		switch {
 		case isOver():
 		case sim.entering != nil && sim.ordering == nil:
 			other.blockInput(sim.entering, isOver)
@@ -51,6 +55,7 @@ func (q *queue) Throttle(caller *kernel.Caller) (expired bool) {
 			laps = append(laps, isOver)
 		}
 	}
+
 	for _, isOver := range laps {
 		if !isOver() {
 			sim.runUntil(func() bool { return isOver() || checkExpiry(caller) })
