@@ -101,6 +101,16 @@ func (o *owner) fetch(at journal.Position) error {
 // second returns the suffix of the second segment.
 func (o *owner) second() string { return fmt.Sprint(".", o.journal.Sealed()[1].Segment) }
 
+// newest returns the suffix of the newest segment. Without snapshots, segments have consecutive odd numbers.
+func (o *owner) newest() string {
+	root := o.Disks["n0"].Files().Root()
+	n := 1
+	for root.Lookup(fmt.Sprint(disk.Suffix, ".", n+2)) != nil {
+		n += 2
+	}
+	return fmt.Sprint(".", n)
+}
+
 func removed([]byte) []byte { return nil }
 
 func TestMixedUpFilesStopTheStart(t *testing.T) {
@@ -108,6 +118,7 @@ func TestMixedUpFilesStopTheStart(t *testing.T) {
 		"is missing":          func(o *owner) { o.rewrite(o.second(), removed) },
 		"is not segment":      func(o *owner) { o.rewrite(o.second(), func([]byte) []byte { return o.contents(".1") }) },
 		"later batches exist": func(o *owner) { o.rewrite(o.second(), func(data []byte) []byte { return data[:len(data)-3] }) },
+		"is empty":            func(o *owner) { o.rewrite(o.newest(), func([]byte) []byte { return []byte{} }) },
 		"does not list it": func(o *owner) {
 			old := o.contents("")
 			for range 30 {

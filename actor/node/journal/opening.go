@@ -55,12 +55,17 @@ func (o *opening) open(t *table) (size int64, err error) {
 		return 0, err
 	}
 
+	t.active = list[len(list)-1]
 	newest := new(reader)
 	var end int64
 	for _, n := range list {
 		r, err := o.segment(n)
 		if err != nil {
 			return 0, err
+		}
+		if n == t.active && r.size == 0 { // It had its header before it was listed, and it is never deleted.
+			return 0, fmt.Errorf("%s is empty, but it is the newest segment of a journal. "+
+				"Restore all files of the node as they were when it stopped", r.file)
 		}
 		if r.last > 0 && newest.at < newest.size {
 			return 0, newest.damage("it is incomplete, but later batches exist")
@@ -75,7 +80,6 @@ func (o *opening) open(t *table) (size int64, err error) {
 			t.drop(n) // A kill interrupted the deletion before the new list was written.
 		}
 	}
-	t.active = list[len(list)-1]
 	t.sealed = t.sealed[:len(t.sealed)-1]
 
 	if newest.file != "" {
