@@ -38,7 +38,7 @@ func taken(f func()) (lines []Line) {
 		}
 		return true
 	})
-	defer Swap(outer)
+	defer func() { Swap(outer) }()
 	defer func() { _ = recover() }()
 
 	f()
