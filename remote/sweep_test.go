@@ -440,3 +440,40 @@ func TestOnlyWorkersThatAcceptProgramsGetTheirSweeps(t *testing.T) {
 	}
 	eachOnce(t, got.taken, jobs)
 }
+
+func TestWorkerContinuesASweepWhileItPreparesAnother(t *testing.T) {
+	t.Parallel()
+	s := serve(t)
+	running, preparing, firstDone := make(chan struct{}), make(chan struct{}), make(chan struct{})
+	first := &counting{done: make([]atomic.Int32, 20), hold: func(job int) {
+		if job == 0 {
+			close(running)
+		}
+		until(t, preparing)
+	}}
+	work(t, connect(t, s), "w", nil, func(w *Worker) {
+		w.Prepare = func(work json.RawMessage) (Jobs, error) {
+			if string(work) == "1" {
+				return first, nil
+			}
+			close(preparing)
+			until(t, firstDone)
+			return &counting{done: make([]atomic.Int32, 3)}, nil
+		}
+	})
+
+	firstConn := connect(t, s)
+	go func() {
+		defer close(firstDone)
+		if _, err := ask(t, firstConn, NewSweep(testBuild, 20, json.RawMessage("1")), "", nil, nil); err != nil {
+			t.Errorf("the first sweep: %v", err)
+		}
+	}()
+	receive(t, running)
+
+	got, err := ask(t, connect(t, s), NewSweep(testBuild, 3, json.RawMessage("2")), "", nil, nil)
+	receive(t, firstDone)
+	if err != nil || len(got.taken) != 3 {
+		t.Errorf("the second sweep has the results %v and the error %v", got.taken, err)
+	}
+}

@@ -18,7 +18,8 @@ type Worker struct {
 	Cores int
 	// Programs is set if the worker accepts sweeps that run uploaded programs.
 	Programs bool
-	// Prepare creates the jobs of a sweep. If it returns an error, the worker rejects the sweep.
+	// Prepare creates the jobs of a sweep. If it returns an error, the worker rejects the sweep. Its calls do not
+	// overlap, and other sweeps continue during them.
 	Prepare func(work json.RawMessage) (Jobs, error)
 	// Log receives messages for the user. It is called on the goroutine of [Conn.Work].
 	Log func(string)
@@ -48,7 +49,8 @@ const (
 // Work runs ranges of sweeps until the context is done or the server closes the connection.
 func (c *Conn) Work(ctx context.Context, config Worker) (WorkerStats, error) {
 	w := &worker{conn: c, Worker: config, id: rand.Text(), notices: make(chan *nats.Msg, 256), idle: make(chan struct{}, config.Cores),
-		finished: make(chan int), left: make(chan struct{}), sweeps: map[string]*knownSweep{}}
+		finished: make(chan int), left: make(chan struct{}), prepared: make(chan preparation),
+		sweeps: map[string]*knownSweep{}}
 	subscription, err := c.nc.ChanSubscribe(noticeSubjects, w.notices)
 	if err != nil {
 		return WorkerStats{}, c.explain(err)
@@ -74,26 +76,40 @@ type worker struct {
 	finished chan int      // receives the number of jobs in each range whose results were sent
 	left     chan struct{} // receives one value from each takeRanges goroutine that exits
 	takers   int
-	sweeps   map[string]*knownSweep
-	stats    WorkerStats
+	prepared chan preparation // receives the result of Prepare
+	// preparing is the ID of the sweep for which Prepare is running, or empty.
+	preparing string
+	sweeps    map[string]*knownSweep
+	stats     WorkerStats
 }
 
 // knownSweep is a running sweep.
 type knownSweep struct {
-	refusal error         // why the worker does not take part
-	heard   time.Time     // time of the last notice
-	over    chan struct{} // closed when the sweep is over
+	isDecided bool          // the worker has accepted or rejected the sweep
+	refusal   error         // why the worker does not take part
+	heard     time.Time     // time of the last notice
+	over      chan struct{} // closed when the sweep is over
+}
+
+// preparation is the result of [Worker.Prepare].
+type preparation struct {
+	announcement *nats.Msg
+	sweep        Sweep
+	jobs         Jobs
+	err          error
 }
 
 func (w *worker) run(ctx context.Context) {
 	check := time.NewTicker(w.conn.waits.silence / signsPerSilence)
 	defer check.Stop()
-	for done := ctx.Done(); done != nil || w.takers > 0; {
+	for done := ctx.Done(); done != nil || w.takers > 0 || w.preparing != ""; {
 		select {
 		case m := <-w.notices:
 			if done != nil {
 				w.notice(ctx, m)
 			}
+		case p := <-w.prepared:
+			w.begin(ctx, p)
 		case jobs := <-w.finished:
 			w.stats.Ranges++
 			w.stats.Jobs += jobs
@@ -128,56 +144,93 @@ func (w *worker) notice(ctx context.Context, m *nats.Msg) {
 		w.forget(id)
 		return
 	}
-	k := w.sweeps[id]
-	if k == nil {
-		if k = w.join(ctx, id, got); k == nil {
-			return // the next notice tries again
-		}
-		w.sweeps[id] = k
+	if w.sweeps[id] == nil {
+		w.join(id, got, m)
 	}
-	k.heard = time.Now()
+	if k := w.sweeps[id]; k != nil {
+		k.heard = time.Now()
+		w.present(k, m)
+	}
+}
+
+// present tells the coordinator of a sweep whether the worker takes part.
+func (w *worker) present(k *knownSweep, announcement *nats.Msg) {
 	reply := presence{ID: w.id, Name: w.Name, Build: w.Build, Cores: w.Cores}
 	if k.refusal != nil {
 		reply.Refusal = k.refusal.Error()
 	}
-	if m.Reply != "" {
-		text, _ := json.Marshal(reply)       // cannot fail
-		_ = w.conn.nc.Publish(m.Reply, text) // notices are repeated
+	if announcement.Reply != "" && k.isDecided {
+		text, _ := json.Marshal(reply)                  // cannot fail
+		_ = w.conn.nc.Publish(announcement.Reply, text) // notices are repeated
 	}
 }
 
-// join starts work on a sweep, or rejects it. It returns nil if the coordinator does not send the sweep's description.
-func (w *worker) join(ctx context.Context, id string, n notice) *knownSweep {
-	k := &knownSweep{over: make(chan struct{})}
+// join starts to prepare a sweep, or rejects it. The sweep remains unknown if another one is being prepared, or if the
+// coordinator does not send its description. The next notice then tries again.
+func (w *worker) join(id string, n notice, announcement *nats.Msg) {
+	var sweep Sweep
+	var refusal error
 	switch {
 	case n.Build != w.Build:
-		k.refusal = fmt.Errorf("the worker runs build %s, but the sweep was started by build %s: run the same program on all machines", w.Build, n.Build)
+		refusal = fmt.Errorf("the worker runs build %s, but the sweep was started by build %s: "+
+			"run the same program on all machines", w.Build, n.Build)
 	case n.Programs && !w.Programs:
-		k.refusal = errors.New("it does not run uploaded programs: start it with --allow-wasm")
+		refusal = errors.New("it does not run uploaded programs: start it with --allow-wasm")
+	case w.preparing != "":
+		return
 	default:
 		m, err := w.conn.nc.Request(turnSubject(id), nil, requestTimeout)
 		if err != nil {
-			return nil
+			return
 		}
-		var sweep Sweep
-		var jobs Jobs
-		if k.refusal = json.Unmarshal(m.Data, &sweep); k.refusal == nil {
-			k.refusal = sweep.validate()
-		}
-		if k.refusal == nil {
-			jobs, k.refusal = w.Prepare(sweep.Work)
-		}
-		if k.refusal == nil {
-			w.Log(fmt.Sprintf("Working on sweep %s.", id))
-			for number := range w.Cores {
-				w.takers++
-				go w.takeRanges(ctx, id, &sweep, jobs, number, k.over)
-			}
-			return k
+		refusal = json.Unmarshal(m.Data, &sweep)
+		if refusal == nil {
+			refusal = sweep.validate()
 		}
 	}
-	w.Log(fmt.Sprintf("Rejected sweep %s: %v.", id, k.refusal))
-	return k
+
+	w.sweeps[id] = &knownSweep{over: make(chan struct{})}
+	if refusal != nil {
+		w.reject(id, refusal)
+		return
+	}
+
+	// Prepare may wait for the jobs of other sweeps, whose coordinators would take that silence for the worker's death.
+	w.preparing = id
+	go func() {
+		jobs, err := w.Prepare(sweep.Work)
+		w.prepared <- preparation{announcement, sweep, jobs, err}
+	}()
+}
+
+// begin starts work on the sweep that has been prepared, or rejects it.
+func (w *worker) begin(ctx context.Context, p preparation) {
+	id := w.preparing
+	w.preparing = ""
+	k := w.sweeps[id]
+	if k == nil || ctx.Err() != nil { // The sweep or the worker has stopped in the meantime.
+		return
+	}
+
+	defer w.present(k, p.announcement)
+	if p.err != nil {
+		w.reject(id, p.err)
+		return
+	}
+
+	k.isDecided = true
+	w.Log(fmt.Sprintf("Working on sweep %s.", id))
+	for number := range w.Cores {
+		w.takers++
+		go w.takeRanges(ctx, id, &p.sweep, p.jobs, number, k.over)
+	}
+}
+
+func (w *worker) reject(id string, refusal error) {
+	k := w.sweeps[id]
+	k.isDecided = true
+	k.refusal = refusal
+	w.Log(fmt.Sprintf("Rejected sweep %s: %v.", id, refusal))
 }
 
 // forget stops work on a sweep.

@@ -38,7 +38,7 @@ func SweepWorker(p *program.Program, conn *remote.Conn, name, build string, core
 	return remote.Worker{Name: name, Build: build, Cores: cores, Programs: allowWASM, Log: log, Prepare: prepare.Jobs}
 }
 
-// Preparer converts sweep descriptions into simulations. It belongs to the worker's goroutine.
+// Preparer converts sweep descriptions into simulations. It is not safe for concurrent use.
 type Preparer struct {
 	Program   *program.Program
 	AllowWASM bool
