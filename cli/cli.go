@@ -23,6 +23,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/bench"
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/flagstate"
 	"eddy/cli/internal/searches"
 	"eddy/cli/internal/serve"
 	"eddy/cli/internal/stdin"
@@ -140,7 +141,7 @@ func (l commandLine) unknownFlag(cmd *cobra.Command, err error) error {
 	name := missing.GetSpecifiedName()
 	nodeFlags, workload := cmdline.NewFlagSet("nodes"), "..."
 	if s, err := l.program.Services.Named(cmd.Flags().Arg(0)); err == nil {
-		s.Flags(nodeFlags)
+		flagstate.Declare(s, nodeFlags)
 		workload = s.Workload.Name
 	}
 	if slices.Contains([]string{"sim", "test", "bench"}, cmd.Name()) {

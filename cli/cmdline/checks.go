@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"eddy/cli/internal/flagstate"
 	"eddy/cli/service"
 	"eddy/internal/actorkit/overrides"
 	"eddy/internal/actorkit/stalls"
@@ -35,12 +36,20 @@ func Check(s service.Service, others workload.Workloads) error {
 
 // CheckFlags validates the flags of a service. The function more declares any additional flags that all services share.
 func CheckFlags(s service.Service, more func(*pflag.FlagSet)) error {
-	w := s.Workload
 	if s.Flags == nil {
 		return nil
 	}
+
+	_, _, err := flagstate.Load(s, nil, func(declare flagstate.Flags) (struct{}, error) {
+		return struct{}{}, checkDefaults(s.Workload, declare, more)
+	})
+	return err
+}
+
+// checkDefaults builds the service of a workload without arguments.
+func checkDefaults(w workload.Workload, declare flagstate.Flags, more func(*pflag.FlagSet)) error {
 	flags := NewFlagSet(w.Name)
-	build, err := declared(s, flags)
+	build, err := declared(w.Name, declare, flags)
 	if err != nil {
 		return err
 	}
@@ -61,13 +70,13 @@ func CheckFlags(s service.Service, more func(*pflag.FlagSet)) error {
 
 // declared calls the Flags function of a service. If that panics, as pflag does when a flag is declared twice, declared
 // returns an error.
-func declared(s service.Service, flags *pflag.FlagSet) (build service.Build, err error) {
+func declared(name string, declare flagstate.Flags, flags *pflag.FlagSet) (build service.Build, err error) {
 	defer func() {
 		if value := recover(); value != nil {
-			err = fmt.Errorf("service %s cannot declare its flags: %v", s.Workload.Name, value)
+			err = fmt.Errorf("service %s cannot declare its flags: %v", name, value)
 		}
 	}()
-	return s.Flags(flags), nil
+	return declare(flags), nil
 }
 
 // CheckDashes rejects flags that begin with a typographic dash, which web pages often substitute for hyphens. Arguments

@@ -9,5 +9,5 @@ import (
 //
 // Deprecated: Use [sim.Actors.Config].
 func (n Nodes) Config(meta report.Meta, logs *sim.Logs) sim.Config {
-	return sim.Actors{Service: n.Service, LineMax: n.LineMax, Trace: n.Trace, Logs: logs}.Config(meta)
+	return sim.Actors{Service: n.Service, LineMax: n.LineMax, Trace: n.Trace, Logs: logs, Hold: n.hold}.Config(meta)
 }

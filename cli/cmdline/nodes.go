@@ -6,11 +6,13 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/pflag"
 	"go.uber.org/zap/zapcore"
 
 	"eddy/actor/node"
+	"eddy/cli/internal/flagstate"
 	"eddy/cli/service"
 	"eddy/internal/actorkit/nodestate"
 	"eddy/testbench"
@@ -28,11 +30,24 @@ type Nodes struct {
 	Warnings  []string // warnings about flags that have no effect
 	Members   []string // initial members of the cluster; empty means all nodes
 	Overrides []string // see [node.Options.Actors]
+	Topology  *string  // value of the service's flag --topology; nil if it has no such flag
+
+	intervals []interval     // the intervals that the flags set
+	hold      flagstate.Hold // see [sim.Actors]
+}
+
+// interval is the value of a flag that sets the period of a timer.
+type interval struct {
+	flag   string
+	period time.Duration
 }
 
 // Actors returns the description of the nodes that the simulator needs.
 func (n Nodes) Actors() sim.Actors {
-	return sim.Actors{Service: n.Service, LineMax: n.LineMax, LogLevel: n.LogLevel, Trace: n.Trace, Overrides: n.Overrides}
+	return sim.Actors{
+		Service: n.Service, LineMax: n.LineMax, LogLevel: n.LogLevel, Trace: n.Trace, Overrides: n.Overrides,
+		Hold: n.hold,
+	}
 }
 
 // CheckDisks returns an error if the run has disk faults and the nodes have no disks.
@@ -70,11 +85,18 @@ type Strategy struct {
 	own     []*pflag.Flag // the service's flags and --log-level, which a trace lists
 }
 
-// DeclareStrategy declares the service's own flags and the flags that all services share.
+// DeclareStrategy declares the service's own flags and the flags that all services share. A service may keep its flags
+// in package-level variables, so a process that simulates it must parse them with [Services.Parse] instead.
 func DeclareStrategy(flags *pflag.FlagSet, s service.Service) Strategy {
+	return declareStrategy(flags, s.Workload.Name, func(flags *pflag.FlagSet) service.Build {
+		return flagstate.Declare(s, flags)
+	})
+}
+
+func declareStrategy(flags *pflag.FlagSet, name string, declare flagstate.Flags) Strategy {
 	others := make(map[*pflag.Flag]bool)
 	flags.VisitAll(func(flag *pflag.Flag) { others[flag] = true })
-	f := Strategy{name: s.Workload.Name, Set: flags, build: s.Flags(flags)}
+	f := Strategy{name: name, Set: flags, build: declare(flags)}
 	flags.VisitAll(func(flag *pflag.Flag) {
 		if !others[flag] {
 			f.own = append(f.own, flag)
@@ -101,7 +123,18 @@ func (f Strategy) Parse(args []string) (Nodes, error) {
 	if f.Set.NArg() > 0 {
 		return Nodes{}, fmt.Errorf("strategy flags of %s: %q is not a flag", f.name, f.Set.Arg(0))
 	}
-	return f.Build()
+
+	var intervals []interval
+	f.Set.Visit(func(flag *pflag.Flag) {
+		period, err := time.ParseDuration(flag.Value.String())
+		if err == nil && strings.HasSuffix(flag.Name, "interval") {
+			intervals = append(intervals, interval{flag.Name, period})
+		}
+	})
+
+	nodes, err := f.Build()
+	nodes.intervals = intervals
+	return nodes, err
 }
 
 // Build builds the service from flags that have already been parsed.
@@ -124,6 +157,9 @@ func (f Strategy) Build() (n Nodes, err error) {
 	}
 	if data := f.Set.Lookup("data"); data != nil {
 		n.Data = data.Value.String()
+	}
+	if topology := f.Set.Lookup("topology"); topology != nil {
+		n.Topology = new(topology.Value.String())
 	}
 	n.Members, _ = f.Set.GetStringSlice("members") // Not every service has this flag.
 	return n, nil

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"eddy/cli/internal/flagstate"
 	"eddy/cli/service"
 	"eddy/testbench"
 	"eddy/testbench/show/play"
@@ -62,6 +63,6 @@ func WatchedFlags(w workload.Workload) map[string]string {
 // flagUsages returns the help text for the service's own flags.
 func flagUsages(s service.Service) string {
 	flags := NewFlagSet(s.Workload.Name)
-	s.Flags(flags)
+	flagstate.Declare(s, flags)
 	return flags.FlagUsages()
 }

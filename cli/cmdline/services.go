@@ -4,11 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
-	"time"
 
-	"github.com/spf13/pflag"
-
+	"eddy/cli/internal/flagstate"
 	"eddy/cli/internal/invocation"
 	"eddy/cli/internal/runsize"
 	"eddy/cli/service"
@@ -54,22 +51,37 @@ func (all Services) Named(name string) (service.Service, error) {
 	return service.Service{}, fmt.Errorf("there is no service %q%s", name, suggest.Among(name, all.Names()))
 }
 
-// Strategy declares the flags of `eddy serve` for a workload.
-func (all Services) Strategy(workload string) (Strategy, error) {
+// served is like [Services.Named], but its error suggests an alternative.
+func (all Services) served(workload string) (service.Service, error) {
 	s, err := all.Named(workload)
 	if err != nil {
-		return Strategy{}, fmt.Errorf("%w; to run your own program, use --bin", err)
+		return s, fmt.Errorf("%w; to run your own program, use --bin", err)
+	}
+	return s, nil
+}
+
+// Strategy declares the flags of `eddy serve` for a workload, as [DeclareStrategy] does.
+func (all Services) Strategy(workload string) (Strategy, error) {
+	s, err := all.served(workload)
+	if err != nil {
+		return Strategy{}, err
 	}
 	return DeclareStrategy(NewFlagSet("serve "+workload), s), nil
 }
 
 // Parse returns the nodes that the flags after "--" describe. If a flag is invalid, the error names it.
 func (all Services) Parse(workload string, args []string) (Nodes, error) {
-	strategy, err := all.Strategy(workload)
+	s, err := all.served(workload)
 	if err != nil {
 		return Nodes{}, err
 	}
-	return strategy.Parse(args)
+
+	args = slices.Clone(args) // Each run may parse them again.
+	nodes, hold, err := flagstate.Load(s, args, func(declare flagstate.Flags) (Nodes, error) {
+		return declareStrategy(NewFlagSet("serve "+workload), workload, declare).Parse(args)
+	})
+	nodes.hold = hold
+	return nodes, err
 }
 
 // Nodes is like [Services.Parse], but also checks the initial members against the nodes of the run.
@@ -92,26 +104,14 @@ func (all Services) Simulation(program string, o testbench.Options, nodeArgs []s
 		return sim.Simulation{}, err
 	}
 	warnings, err := runsize.Check(&o, runsize.Simulator)
-	if err = cmp.Or(err, all.checkTimers(&o, nodeArgs)); err != nil {
+	for _, i := range nodes.intervals {
+		err = cmp.Or(err, runsize.CheckTimer(&o, i.flag, i.period))
+	}
+	if err != nil {
 		return sim.Simulation{}, err
 	}
 	meta.Warnings = slices.Concat(meta.Warnings, nodes.Warnings, warnings)
 	return sim.Simulation{NodeArgs: nodeArgs, Meta: meta, Written: Written(program), Actors: nodes.Actors()}.With(o), nodes.CheckDisks(&o)
-}
-
-// checkTimers rejects node flags that set an interval too short to simulate. The flags in args must be valid.
-func (all Services) checkTimers(o *testbench.Options, args []string) (err error) {
-	strategy, err := all.Strategy(o.Workload)
-	if err != nil {
-		return err
-	}
-	_ = strategy.Set.Parse(args) // The caller has already validated args.
-	strategy.Set.Visit(func(f *pflag.Flag) {
-		if period, invalid := time.ParseDuration(f.Value.String()); invalid == nil && strings.HasSuffix(f.Name, "interval") {
-			err = cmp.Or(err, runsize.CheckTimer(o, f.Name, period))
-		}
-	})
-	return err
 }
 
 // Written returns the function for the Written field of a [sim.Simulation]. It formats a run as an eddy sim command.

@@ -28,6 +28,7 @@ import (
 	"eddy/actor/node"
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/flagstate"
 	"eddy/cli/internal/liveactors"
 	"eddy/cli/internal/runsize"
 	"eddy/cli/internal/scratch"
@@ -59,6 +60,8 @@ type Set struct {
 	known  map[string]Configuration     // cache of configurations, keyed by their axis values
 	vetted map[string][]checker.Problem // what eddyvet has found, by the value of --bin
 	warned []string                     // the values of --bin whose warnings have been printed
+
+	defaults *string // the result of flagDefaults; nil before its first call
 }
 
 // Configuration is one combination of axis values.
@@ -95,13 +98,18 @@ func (s *Set) At(values []string) Configuration {
 // flagDefaults returns the defaults of the service's own flags --mailbox and --overflow, if the sweep varies them. Each
 // has the form of an actor setting, and follows a separator.
 func (s *Set) flagDefaults() (settings string) {
+	if s.defaults != nil { // Declaring the flags again would wait for the runs that are in flight.
+		return *s.defaults
+	}
+
+	s.defaults = &settings
 	for _, a := range s.Axes {
 		if a.Flag != "mailbox" && a.Flag != "overflow" || s.Options.Bin != "" {
 			continue
 		}
 		flags := cmdline.NewFlagSet("service")
 		if of, err := s.Program.Services.Named(s.Options.Workload); err == nil && of.Flags != nil {
-			of.Flags(flags)
+			flagstate.Declare(of, flags)
 		}
 		if f := flags.Lookup(a.Flag); f != nil {
 			value := f.DefValue

@@ -66,11 +66,16 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 		r.until = time.Now().Add(r.Budget)
 	}
 	work := workers.Work{First: r.Of.Options.Seed + uint64(first), Seeds: count}
+	if r.Of.takesTurns() {
+		rows = r.groupedByFlags(rows)
+		work.Together = r.seedsPerTurn(first)
+	}
 	var all []Configuration
 	for _, i := range rows {
 		c := r.Of.At(r.For.Rows[i].Values)
 		all, work.Runs = append(all, c), append(work.Runs, cmdline.Arguments(c.Options, c.NodeArgs))
 	}
+	r.checkFlags(all)
 	makes := many.Cores(0)
 	switch {
 	case r.On.Enabled():

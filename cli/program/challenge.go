@@ -41,7 +41,7 @@ func (c Challenge) StrategyOn(processes bool, given ...string) []string {
 // changesProtocol reports whether there are node flags other than those for logs, traces and actors.
 func changesProtocol(args []string) bool {
 	flags := cmdline.NewFlagSet("node")
-	cmdline.DeclareStrategy(flags, service.Service{Flags: service.Fixed(nil)})
+	cmdline.DeclareStrategy(flags, service.Service{Flags: service.Fixed(nil), Builtin: true})
 	return flags.Parse(args) != nil
 }
 

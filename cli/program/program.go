@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/flagstate"
 	"eddy/cli/service"
 	"eddy/testbench/engine/programs"
 	"eddy/workload"
@@ -36,6 +37,7 @@ func New(services []service.Service, serves string, more func(*pflag.FlagSet)) (
 		return nil, errors.New("cli.Main needs at least one service")
 	}
 	p := &Program{Services: services, Loader: programs.NewLoader(CacheDir(), func(text string) { fmt.Fprintln(os.Stderr, text) })}
+	flagstate.BeginCommand()
 	all := !slices.ContainsFunc(services, func(s service.Service) bool { return s.Workload.Name == serves })
 	var wrong []error
 	for _, s := range services {

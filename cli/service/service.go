@@ -24,6 +24,17 @@ type Service struct {
 	// Flags declares the service's flags and returns a function that builds the service once they are parsed. That
 	// function returns an error that names any invalid flag; the defaults must be valid. Flags is nil for a workload
 	// that has no service and only tests other programs, given with --bin.
+	//
+	// A command calls both functions many times, but never while a simulated node executes. The flags may be in local
+	// or package-level variables. In either case, each simulated run gets its own values: runs with different flags
+	// take turns, and before each turn, Eddy restores the flags' variables, calls Flags, parses the arguments and
+	// builds the service. It cannot restore any other variable, so a function that assigns one must do so for all
+	// arguments.
+	//
+	// Nor can it reset a flag that stores its value out of sight, as flag.Func does, unless the value belongs to one
+	// call of Flags. A run that omits such a flag fails with an error if the process has parsed it for another run.
+	// Runs that give it different values get a warning. Its function gets the arguments again before each turn, so it
+	// must replace the previous value rather than append to it.
 	Flags func(*pflag.FlagSet) Build
 	// Best maps the number of a challenge to the best flags for it, where they differ from the defaults.
 	Best map[string]Strategy
@@ -38,7 +49,7 @@ type Service struct {
 	// Record returns a readable description of a record in the service's journal. It is nil if the records are JSON.
 	Record func(record []byte) string
 	// Builtin marks a service in the list of Eddy's own. Those have their own sweeps, so eddy glomers gives them no
-	// further runs. Clear it if you replace Flags.
+	// further runs, and their runs take no turns. Clear it if you replace Flags.
 	Builtin bool
 }
 

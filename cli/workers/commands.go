@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"eddy/cli/program"
@@ -21,6 +22,7 @@ type Commands struct {
 	AllowWASM  bool
 	Fetch      func(hash string) ([]byte, error)
 	downloaded map[string]string // paths of uploaded programs, by hash
+	accepted   []string          // the workload and the flags of the last valid node of a service
 }
 
 // Command returns the command that starts the node described by work. Uploaded programs are stored in dir.
@@ -44,15 +46,8 @@ func (n *Commands) Command(work json.RawMessage, dir string) (*exec.Cmd, error) 
 }
 
 func (n *Commands) service(node nodeWork) (*exec.Cmd, error) {
-	f, err := n.Program.Services.Strategy(node.Workload)
-	if err != nil {
+	if err := n.checkFlags(node); err != nil {
 		return nil, err
-	}
-	if _, err := f.Parse(node.Args); err != nil {
-		return nil, err
-	}
-	if data := f.Set.Lookup("data"); data != nil && data.Value.String() != "" && !filepath.IsLocal(data.Value.String()) {
-		return nil, fmt.Errorf("--data %s: expected a relative path, inside the directory that the worker gives to the node", data.Value)
 	}
 	self, err := os.Executable()
 	if err != nil {
@@ -60,6 +55,27 @@ func (n *Commands) service(node nodeWork) (*exec.Cmd, error) {
 	}
 	node.Args = append([]string{"serve", node.Workload}, node.Args...)
 	return nodeCommand(self, node), nil
+}
+
+// checkFlags validates the flags of a service's node. Parsing them waits for the simulations that are in flight, so the
+// further nodes of a test reuse the result.
+func (n *Commands) checkFlags(node nodeWork) error {
+	words := append([]string{node.Workload}, node.Args...)
+	if slices.Equal(words, n.accepted) {
+		return nil
+	}
+
+	nodes, err := n.Program.Services.Parse(node.Workload, node.Args)
+	if err != nil {
+		return err
+	}
+	if nodes.Data != "" && !filepath.IsLocal(nodes.Data) {
+		return fmt.Errorf("--data %s: expected a relative path, inside the directory that the worker gives to the node",
+			nodes.Data)
+	}
+
+	n.accepted = words
+	return nil
 }
 
 // allowed returns the command for a program in the --allow-bin directory. It does not follow symbolic links in that

@@ -90,6 +90,8 @@ type Work struct {
 	Runs  [][]string `json:"runs"` // each run's arguments, as [cmdline.Arguments] returns them
 	First uint64     `json:"first"`
 	Seeds int        `json:"seeds"`
+	// Together is the number of seeds that a run gets before the next run gets any; 0 means 1.
+	Together int `json:"together,omitempty"`
 	// Search is the strategy that plans the runs; empty for consecutive seeds with the given options.
 	Search string `json:"search,omitempty"`
 	// Challenge is the challenge whose targets the runs must meet. It may be empty.
@@ -98,9 +100,19 @@ type Work struct {
 	Programs map[string]string `json:"programs,omitempty"`
 }
 
-// Job returns the indices of the run and the seed that a job executes. Every run gets a seed before any run gets the
-// next one, so a sweep that stops early has about the same number of seeds for each run.
-func (w *Work) Job(job int) (run, seed int) { return job % len(w.Runs), job / len(w.Runs) }
+// Job returns the indices of the run and the seed that a job executes. Every run gets [Work.Together] seeds before any
+// run gets the next ones, so a sweep that stops early has about the same number of seeds for each run.
+func (w *Work) Job(job int) (run, seed int) {
+	run, seed = job%len(w.Runs), job/len(w.Runs)
+	if w.Together <= 1 || seed >= w.Seeds {
+		return run, seed
+	}
+
+	first := seed - seed%w.Together        // the first seed of the job's round
+	size := min(w.Together, w.Seeds-first) // The last round may be shorter.
+	index := job - first*len(w.Runs)
+	return index / size, first + index%size
+}
 
 // Seed returns the seed of a job.
 func (w *Work) Seed(job int) uint64 {

@@ -188,7 +188,7 @@ func (n *goNames) looksLikeGo(name string) bool {
 }
 
 // foreignNames are the names from other projects that pages mention and that no Go file of this project uses.
-var foreignNames = []string{"core.autocrlf", "maelstrom.tar.bz2", "test.jepsen", "tickElection"}
+var foreignNames = []string{"core.autocrlf", "flag.Func", "maelstrom.tar.bz2", "test.jepsen", "tickElection"}
 
 func TestGoNamesInPagesExist(t *testing.T) {
 	names := indexGoNames(t, filesOf(t, ".go"))

@@ -96,10 +96,16 @@ func (t *Task) Settle(flags *pflag.FlagSet, args, nodeArgs []string, o *testbenc
 // WithStrategyName adds the default --strategy to node flags that have none, so that a report names what ran.
 func (t *Task) WithStrategyName(nodeArgs []string) []string {
 	strategy, err := t.Program.Services.Strategy(t.workload)
-	if err != nil || strategy.Set.Parse(nodeArgs) != nil {
+	if err != nil {
 		return nodeArgs
 	}
-	if f := strategy.Set.Lookup("strategy"); f != nil && !f.Changed {
+
+	isGiven := false
+	err = strategy.Set.ParseAll(nodeArgs, func(f *pflag.Flag, _ string) error { // Unlike Parse, this sets no variable.
+		isGiven = isGiven || f.Name == "strategy"
+		return nil
+	})
+	if f := strategy.Set.Lookup("strategy"); err == nil && f != nil && !isGiven {
 		_, described, _ := strings.Cut(f.Usage, "(default ") // A setting's default is not the value of its flag.
 		if name := cmp.Or(f.DefValue, strings.TrimSuffix(described, ")")); name != "" {
 			return append([]string{"--strategy", name}, nodeArgs...)
@@ -114,11 +120,8 @@ func (t *Task) UnusedTopology(flags *pflag.FlagSet, o *testbench.Options, value 
 	if o.Bin != "" || !flags.Changed("topology") {
 		return nil
 	}
-	strategy, err := t.Program.Services.Strategy(t.workload)
-	if err == nil {
-		_, err = strategy.Parse(nodeArgs)
-	}
-	if err != nil || strategy.Set.Lookup("topology") == nil || strategy.Set.Lookup("topology").Value.String() == "given" {
+	nodes, err := t.Program.Services.Parse(t.workload, nodeArgs)
+	if err != nil || nodes.Topology == nil || *nodes.Topology == "given" {
 		return nil
 	}
 	return []string{"--topology " + value + " has no effect: with this strategy, the nodes choose their own neighbours. To use the test's topology, add -- --topology given."}

@@ -24,6 +24,10 @@ type Actors struct {
 	Trace     node.TraceOptions // selects what is traced to Logs
 	Overrides []string          // see [node.Options.Actors]
 	Logs      *Logs             // destination for logs; nil discards them
+	// Hold, if not nil, prepares state of the process that the nodes read, such as flags in package-level variables. A
+	// run lets its nodes execute only between Hold and release. It calls release even after an error, which ends the
+	// run.
+	Hold func() (release func(), err error)
 }
 
 // Config returns the configuration for one run. Each run needs its own.
@@ -49,7 +53,7 @@ func (a Actors) Config(meta report.Meta) Config {
 	}
 	return Config{
 		Meta: meta, Actors: true, Start: start, Disk: diskOf,
-		inProcess: true, overrides: a.Overrides, clientTimeout: clientTimeout, logs: a.Logs,
+		inProcess: true, overrides: a.Overrides, clientTimeout: clientTimeout, logs: a.Logs, hold: a.Hold,
 	}
 }
 

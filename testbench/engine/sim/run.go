@@ -133,6 +133,8 @@ type Config struct {
 	inProcess     bool              // the nodes are built from actors, even if Actors was cleared to skip its checks
 	logs          *Logs             // if not nil, the run tells the logs where their lines stand among the messages
 	clientTimeout *time.Duration    // if not nil, the run stores its clients' timeout there before it calls Start
+
+	hold func() (release func(), err error) // see [Actors.Hold]
 }
 
 // Run executes a run and checks it. If the run could not be executed, the outcome's Err field holds the reason.
@@ -147,6 +149,15 @@ func Run(options testbench.Options, config Config) testbench.Outcome {
 
 // conduct steps the simulator until the run is over, and adds the mishaps of the actors to config.Meta.
 func conduct(options testbench.Options, config *Config) (testbench.Run, error) {
+	if config.hold != nil { // Holding once for the whole run keeps other runs from interrupting it.
+		release, err := config.hold()
+		defer release()
+		if err != nil {
+			return testbench.Run{}, err
+		}
+		config.hold = nil
+	}
+
 	s, err := Begin(options, *config)
 	if err != nil {
 		return testbench.Run{}, err

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"hash/fnv"
@@ -45,6 +46,9 @@ type Session struct {
 	actorSteps  []testbench.Choice // buffer that is reused for each choice
 	unchosen    bool               // the most recent step was not a choice
 
+	isHolding bool  // a method of the session has called [Actors.Hold], and has not returned yet
+	holdErr   error // the error of [Actors.Hold], which ends the run
+
 	steps     int
 	maxWork   int   // see [host.MaxWork]
 	attendDue bool  // enough work has been done since the last call to Attend
@@ -80,6 +84,11 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 		*config.clientTimeout = options.RequestTimeout()
 	}
 	s := &Session{config: config, simulator: actor.NewSimulator(options.Seed), seed: options.Seed, turns: make(map[string]uint64)}
+	defer s.hold()()
+	if s.holdErr != nil {
+		return nil, s.holdErr
+	}
+
 	s.maxWork = min(max(1, options.MaxWork), 1e9) // The limits that it multiplies must not overflow.
 	if config.logs != nil {
 		config.logs.now = s.simulator.Elapsed
@@ -141,8 +150,29 @@ func Begin(options testbench.Options, config Config) (*Session, error) {
 	return s, nil
 }
 
+// hold calls [Actors.Hold] for a method that executes the nodes' code. A session holds nothing between such methods, so
+// that its caller can keep it open during other runs.
+func (s *Session) hold() (release func()) {
+	if s.config.hold == nil || s.isHolding {
+		return func() {}
+	}
+
+	end, err := s.config.hold()
+	s.isHolding = true
+	s.holdErr = cmp.Or(s.holdErr, err)
+	return func() {
+		s.isHolding = false
+		end()
+	}
+}
+
 // Step takes the next step and reports whether the run continues.
 func (s *Session) Step() bool {
+	defer s.hold()()
+	if s.holdErr != nil {
+		return false
+	}
+
 	outer := stdlog.Swap(s.logSink)
 	defer func() { stdlog.Swap(outer) }()
 	return s.step()
@@ -245,6 +275,11 @@ func (s *Session) continues() bool {
 
 // To advances the run to time t and reports whether the run continues.
 func (s *Session) To(t time.Duration) bool {
+	defer s.hold()()
+	if s.holdErr != nil {
+		return false
+	}
+
 	outer := stdlog.Swap(s.logSink)
 	defer func() { stdlog.Swap(outer) }()
 	for {
@@ -256,6 +291,9 @@ func (s *Session) To(t time.Duration) bool {
 		}
 	}
 }
+
+// Err returns the error of [Actors.Hold] that has ended the run, if any.
+func (s *Session) Err() error { return s.holdErr }
 
 // Nodes returns the names of the nodes.
 func (s *Session) Nodes() []string {
@@ -280,6 +318,7 @@ func (s *Session) Changes() int { return s.conductor.Changes() + s.skews }
 
 // Stats returns the counters and views of a node's actors. If the node is not built from actors, ok is false.
 func (s *Session) Stats(node int) (all []actor.Stats, ok bool) {
+	defer s.hold()()
 	process, ok := s.nodes[node].process.(interface{ Stats() []actor.Stats })
 	if !ok {
 		return nil, false
@@ -289,6 +328,7 @@ func (s *Session) Stats(node int) (all []actor.Stats, ok bool) {
 
 // States returns the states of a node's actors, or nil if the node is not built from actors.
 func (s *Session) States(node int) []actor.State {
+	defer s.hold()()
 	if process, ok := s.nodes[node].process.(interface{ States() []actor.State }); ok {
 		return process.States()
 	}
@@ -297,7 +337,10 @@ func (s *Session) States(node int) []actor.State {
 
 // Run returns the result of a finished run. It returns an error if the run has not finished.
 func (s *Session) Run() (testbench.Run, error) {
+	defer s.hold()()
 	switch {
+	case s.holdErr != nil:
+		return testbench.Run{}, s.holdErr
 	case s.broken != nil:
 		run := s.result()
 		text := fmt.Sprintf("at %.3f s: %v", s.simulator.Elapsed().Seconds(), s.broken)
@@ -355,6 +398,7 @@ func fold(sum, value uint64) uint64 { return (sum<<7 | sum>>57 ^ value + 1) * 0x
 
 // Close frees the resources of the nodes.
 func (s *Session) Close() {
+	defer s.hold()()
 	s.control.Close()
 	for _, n := range s.nodes {
 		n.close()

@@ -125,6 +125,9 @@ func (b *Bench) look(r *Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := m.session.Err(); err != nil {
+		return nil, err
+	}
 	nodes := m.session.Nodes()
 	i := slices.Index(nodes, r.Node)
 	if i < 0 {
