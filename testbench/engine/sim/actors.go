@@ -27,6 +27,10 @@ type Actors struct {
 	// Suspects, if not nil, names the lines of the source that may make a run irreproducible, or returns "". It is
 	// called only by [Nondeterminism].
 	Suspects func() string
+	// Hold, if not nil, prepares state of the process that the nodes read, such as flags in package-level variables. A
+	// run lets its nodes execute only between Hold and release. It calls release even after an error, which ends the
+	// run.
+	Hold func() (release func(), err error)
 }
 
 // Config returns the configuration for one run. Each run needs its own.
@@ -52,7 +56,8 @@ func (a Actors) Config(meta report.Meta) Config {
 	}
 	return Config{
 		Meta: meta, Actors: true, Start: start, Disk: diskOf,
-		inProcess: true, overrides: a.Overrides, clientTimeout: clientTimeout, logs: a.Logs, suspects: a.Suspects,
+		inProcess: true, overrides: a.Overrides, clientTimeout: clientTimeout, logs: a.Logs,
+		suspects: a.Suspects, hold: a.Hold,
 	}
 }
 
