@@ -75,7 +75,7 @@ func (c *Cell[M, C]) Send(m M, sig *Signal, from *Actor, call *Caller) Delivery 
 	if a.hooks != nil {
 		sig = a.hooks.sending(sig, from)
 	}
-	if len(c.channel) < int(a.box.capacity) && len(a.box.held) == 0 && (call == nil || len(a.id.sys.congested) == 0) {
+	if len(c.channel) < int(a.box.capacity) && len(a.box.held) == 0 && (call == nil || len(a.id.sys.congested.size) == 0) {
 		select {
 		case c.channel <- envelope[M]{m, sig}: // An actor that is not live has a nil channel, which is never ready.
 			a.afterSend()
@@ -93,7 +93,7 @@ func (c *Cell[M, C]) SendWait(m M, sig *Signal, admitted bool) Delivery {
 	if a.hooks != nil {
 		sig = a.hooks.sending(sig, nil)
 	}
-	if len(a.box.held) == 0 && (admitted || len(a.id.sys.congested) == 0) {
+	if len(a.box.held) == 0 && (admitted || len(a.id.sys.congested.size) == 0) {
 		select { // A blocking select takes three times as long.
 		case c.channel <- envelope[M]{m, sig}:
 			a.afterSend()

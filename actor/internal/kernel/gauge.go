@@ -133,10 +133,7 @@ func (q liveQueue) Watch(wake func()) {
 }
 
 func (q liveQueue) Congested(to []Gauge) []Gauge {
-	if len(q.id.sys.congested) == 0 {
-		return to
-	}
-	for s := range q.id.sys.congestedSpillways {
+	for _, s := range q.id.sys.congested.read(make([]*spillway, 0, 8)) {
 		if !s.backsOff.isSet() && !s.awaitsOthers.isSet() {
 			to = append(to, s.queue)
 		}

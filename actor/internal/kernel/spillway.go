@@ -28,8 +28,8 @@ type spillway struct {
 	awaitsOthers flag // the actor's restart is waiting for other actors
 	backsOff     flag // the actor's restart is waiting for its backoff
 
-	listed   flag     // the spillway is in System.congested
-	lap      chan lap // holds the most recent lap
+	listed   flag     // the spillway is in System.congested, or has been announced there
+	lap      chan lap // holds the most recent lap, or nil, while no sender is looking at it
 	relieved flag     // wakes one sender that waits for the end of a congestion
 
 	watcher chan func() // see [Gauge.Watch]
@@ -58,6 +58,7 @@ func newSpillway(q liveQueue) *spillway {
 		relieved: newFlag(), watcher: make(chan func(), 1), taken: newCounter(),
 	}
 	s.store <- &batches{}
+	s.lap <- nil
 	return s
 }
 

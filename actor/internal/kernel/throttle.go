@@ -4,13 +4,18 @@ package kernel
 // holds more than its capacity. A sender at the edge of the system waits for every congested mailbox, because its
 // message may lead to any of them.
 //
-// It waits until the congestion ends, but for no more than one lap: until the actor has taken the entries that are queued
-// now. Actors can keep any number of messages in circulation, perhaps until the next input arrives, whereas a lap needs
-// no further input, so it cannot deadlock. And each lap removes the whole backlog while it admits one message for each
-// sender, so the backlog does not grow.
-
-// maxCongested is the number of congested mailboxes that a system lists. Any other one is listed by a later send to it.
-const maxCongested = 256
+// It waits until the congestion ends, but for no more than one lap: until the actor has taken the entries that are
+// queued now. Actors can keep any number of messages in circulation, perhaps until the next input arrives, whereas a
+// lap needs no further input, so it cannot deadlock.
+//
+// So when a sender's message is admitted, each mailbox still holds at most capacity+1 of the messages that it held when
+// the send began. That bounds the backlog. Of the admitted messages, take the one whose send began last. Since then,
+// each sender has added at most one message, so a mailbox that only these senders feed holds at most capacity+1+senders.
+// A mailbox further down may also have received everything that was upstream at that time, including one message in
+// each handler. By induction, a mailbox and those upstream of it together hold at most the sum of their values of
+// capacity+2+senders, provided that a handler passes on one message for each that it takes.
+//
+// The argument needs every sender to see every congested mailbox, which [congestedList] ensures.
 
 // lap is a signal that is closed when its actor reaches it.
 type lap chan struct{}
@@ -34,50 +39,25 @@ type awaitedLap struct {
 // isCongested does not count the marker.
 func (s *spillway) isCongested() bool { return s.queue.Len() > s.queue.Capacity()+1 }
 
-// listIfCongested makes a congested mailbox known to the edge.
-func (s *spillway) listIfCongested() {
-	if !s.listed.isSet() && s.isCongested() && s.listed.set() {
-		select {
-		case s.queue.id.sys.congested <- s:
-		default:
-			s.listed.clear()
-		}
-	}
+// delaysEdge reports whether senders at the edge must wait for the mailbox.
+func (s *spillway) delaysEdge() bool {
+	return s.isCongested() && !s.queue.HasEnded() && !s.queue.IsAbandoned()
 }
 
-// currentLap returns a lap that has not ended. Senders share it, so that those which give up leave nothing behind.
+// currentLap returns a lap that has not ended. Senders share it, so that those which give up leave nothing behind. A
+// mailbox has one lap at a time, so the lap after an older one covers all entries that the sender must wait for.
 func (s *spillway) currentLap() awaitedLap {
-	var current lap
-	select {
-	case current = <-s.lap:
-	default:
-	}
+	current := <-s.lap
 	isOlder := current != nil && !isClosed(current)
 	if !isOlder {
 		current = make(lap)
+	}
+	s.lap <- current
+
+	if !isOlder {
 		s.queue.Deliver(&Signal{action: current})
 	}
-	select {
-	case s.lap <- current:
-	default:
-	}
 	return awaitedLap{s, current, isOlder}
-}
-
-// congestedSpillways yields the congested mailboxes, and removes the others from the list.
-func (sys *System) congestedSpillways(yield func(*spillway) bool) {
-	for range len(sys.congested) {
-		select {
-		case s := <-sys.congested:
-			s.listed.clear()
-			if s.isCongested() && !s.queue.HasEnded() && !s.queue.IsAbandoned() {
-				if s.listIfCongested(); !yield(s) {
-					return
-				}
-			}
-		default:
-		}
-	}
 }
 
 // await blocks until the lap or the congestion ends, or the sender need no longer wait.
@@ -105,7 +85,7 @@ func (l awaitedLap) await(caller *Caller) {
 
 func (q liveQueue) Throttle(caller *Caller) (expired bool) {
 	var laps []awaitedLap
-	for s := range q.id.sys.congestedSpillways {
+	for _, s := range q.id.sys.congested.read(make([]*spillway, 0, 8)) {
 		laps = append(laps, s.currentLap())
 	}
 	if len(laps) == 0 || q.HasEnded() {

@@ -1,0 +1,92 @@
+package kernel
+
+import "slices"
+
+// congestedList lists the mailboxes of a live system that may be congested; see throttle.go. It has no maximum length,
+// because senders would slip past any mailbox that it left out.
+//
+// A handler that makes a mailbox congested must not wait for the list. So it only announces an entry, by raising size,
+// and starts a goroutine that brings the entry. A reader waits for every entry that has been announced. Whichever
+// goroutine is descheduled, a mailbox therefore cannot look listed to its senders while a reader misses it.
+type congestedList struct {
+	size     counter          // number of entries, including those that are only announced
+	entries  chan []*spillway // holds the entries while nobody uses them; an entry may be nil
+	arrivals chan *spillway   // passes an announced entry to the reader that has taken the entries
+}
+
+func newCongestedList() congestedList {
+	l := congestedList{
+		size:     newCounter(),
+		entries:  make(chan []*spillway, 1),
+		arrivals: make(chan *spillway),
+	}
+	l.entries <- nil
+	return l
+}
+
+// listIfCongested makes a congested mailbox known to the edge. It does not block.
+func (s *spillway) listIfCongested() {
+	if s.listed.isSet() || !s.isCongested() {
+		return
+	}
+
+	// The announcement comes first, because other senders rely on it as soon as they find the flag set.
+	list := &s.queue.id.sys.congested
+	list.size.increment()
+	isFirst := s.listed.set()
+	if isFirst {
+		go list.add(s)
+	} else {
+		go list.add(nil) // Another sender lists the mailbox, but a reader may be waiting for this entry too.
+	}
+}
+
+// add brings an entry that has been announced.
+func (l *congestedList) add(s *spillway) {
+	select {
+	case l.arrivals <- s:
+	case entries := <-l.entries:
+		// A system may have no reader, and its list must not keep every actor that was ever congested. Leaving as much
+		// free space as there are entries keeps the average cost of this constant.
+		if len(entries) == cap(entries) {
+			entries = l.prune(entries)
+			entries = slices.Grow(entries, len(entries))
+		}
+		l.entries <- append(entries, s)
+	}
+}
+
+// read appends the mailboxes that delay the edge, and removes the others from the list. It is for goroutines outside
+// the actors, which take turns.
+func (l *congestedList) read(to []*spillway) []*spillway {
+	if len(l.size) == 0 {
+		return to
+	}
+
+	entries := <-l.entries
+	for len(entries) < len(l.size) {
+		entries = append(entries, <-l.arrivals)
+	}
+	entries = l.prune(entries)
+	to = append(to, entries...)
+	l.entries <- entries
+	return to
+}
+
+// prune removes the entries that do not delay the edge.
+func (l *congestedList) prune(entries []*spillway) []*spillway {
+	return slices.DeleteFunc(entries, func(s *spillway) bool {
+		if s != nil && s.delaysEdge() {
+			return false
+		}
+
+		if s != nil {
+			s.listed.clear()
+			if s.delaysEdge() { // A sender has filled the mailbox just now, and may have found it listed.
+				s.listIfCongested()
+			}
+		}
+		l.size.decrement()
+		return true
+	})
+}

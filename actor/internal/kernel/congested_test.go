@@ -1,0 +1,106 @@
+package kernel
+
+import (
+	"slices"
+	"testing"
+	"testing/synctest"
+)
+
+// newIdleMailbox returns a live mailbox with the policy Grow and a capacity of 1, whose actor takes no entries.
+func newIdleMailbox(sys *System) *Cell[int, struct{}] {
+	o := DefaultOptions()
+	o.Capacity = 1
+	o.Overflow = Grow
+
+	c := &Cell[int, struct{}]{}
+	c.Init(struct{}{}, nil, sys, "a", o)
+	return c
+}
+
+func send(c *Cell[int, struct{}], messages int) {
+	for range messages {
+		c.Send(0, nil, nil, nil)
+	}
+}
+
+func congestedActors(sys *System) (all []*Actor) {
+	for _, s := range sys.congested.read(nil) {
+		all = append(all, s.queue.Actor)
+	}
+	return all
+}
+
+// While one reader is descheduled, a handler can list a mailbox without waiting, and other readers wait their turn.
+func TestDescheduledReaderHidesNoMailbox(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys := NewSystem("s", NewLive(), nil)
+		c := newIdleMailbox(sys)
+		defer c.actor.box.queue.Close()
+
+		entries := <-sys.congested.entries
+		send(c, 3)
+		found := make(chan []*Actor, 1)
+		go func() { found <- congestedActors(sys) }()
+		synctest.Wait()
+		sys.congested.entries <- entries
+
+		if got := <-found; !slices.Equal(got, []*Actor{&c.actor}) {
+			t.Errorf("the second reader finds %d mailboxes, want the congested one", len(got))
+		}
+	})
+}
+
+// One sender has set the flag listed, and is descheduled before it lists the mailbox. The others do not list it.
+func TestDescheduledSenderHidesNoMailbox(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys := NewSystem("s", NewLive(), nil)
+		c := newIdleMailbox(sys)
+		defer c.actor.box.queue.Close()
+
+		s := liveQueue{&c.actor}.spillway()
+		sys.congested.size.increment()
+		s.listed.set()
+		send(c, 3)
+		found := make(chan []*Actor, 1)
+		go func() { found <- congestedActors(sys) }()
+		synctest.Wait()
+		sys.congested.add(s)
+
+		if got := <-found; !slices.Equal(got, []*Actor{&c.actor}) {
+			t.Errorf("the reader finds %d mailboxes, want the congested one", len(got))
+		}
+	})
+}
+
+// A sender has seen an unused spillway, and puts its message into the channel only after others have used it.
+func TestLateMessageInTheChannelListsTheMailbox(t *testing.T) {
+	sys := NewSystem("s", NewLive(), nil)
+	c := newIdleMailbox(sys)
+	defer c.actor.box.queue.Close()
+
+	c.actor.box.held.increment()
+	c.actor.box.held.increment()
+	c.offer(Parcel{Message: 0})
+	c.actor.afterSend()
+
+	if got := congestedActors(sys); len(got) != 1 {
+		t.Errorf("%d mailboxes are listed, want 1", len(got))
+	}
+}
+
+func TestListWithoutAReaderForgetsTerminatedActors(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys := NewSystem("s", NewLive(), nil)
+		sys.Observe(nil)
+		for range 1000 {
+			c := newIdleMailbox(sys)
+			send(c, 3)
+			synctest.Wait()
+			c.actor.box.queue.Close()
+		}
+
+		if n := len(sys.congested.size); n > 8 {
+			t.Errorf("the list has %d entries, although only one mailbox was congested at a time", n)
+		}
+	})
+}
