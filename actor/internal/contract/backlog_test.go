@@ -161,7 +161,7 @@ func TestSenderWaitsForAnyNumberOfMailboxes(t *testing.T) {
 
 // Senders wait in several places: for a lap, or for space in the receiver's channel.
 func TestStopsReleaseAllWaitingSenders(t *testing.T) {
-	stopActors := func(_ *actor.System, first actor.Ref[job]) { first.Stop() }
+	stopFirst := func(_ *actor.System, first actor.Ref[job]) { first.Stop() }
 	stopSystem := func(sys *actor.System, _ actor.Ref[job]) { _ = sys.Stop(time.Second) }
 
 	for name, c := range map[string]struct {
@@ -169,10 +169,11 @@ func TestStopsReleaseAllWaitingSenders(t *testing.T) {
 		step   time.Duration // the time of a handler in the last stage
 		stop   func(*actor.System, actor.Ref[job])
 	}{
-		"the receiver stops":              {[]int{1}, time.Millisecond, stopActors},
-		"the first stage stops":           {[]int{1, 1}, time.Millisecond, stopActors},
-		"the system stops":                {[]int{1, 1}, time.Millisecond, stopSystem},
-		"the system abandons a later one": {[]int{1, 1}, time.Hour, stopSystem},
+		"the receiver stops":                {[]int{1}, time.Millisecond, stopFirst},
+		"the first stage stops":             {[]int{1, 1}, time.Millisecond, stopFirst},
+		"the system stops":                  {[]int{1, 1}, time.Millisecond, stopSystem},
+		"the system abandons a later stage": {[]int{1, 1}, time.Hour, stopSystem},
+		"the system abandons the receiver":  {[]int{1}, time.Hour, stopSystem},
 	} {
 		for entrance, enter := range entrances {
 			t.Run(name+"/"+entrance, func(t *testing.T) {

@@ -100,7 +100,7 @@ func (c *Cell[M, C]) SendWait(m M, sig *Signal, admitted bool) Delivery {
 			return Accepted
 		default:
 		}
-		if !admitted && cap(c.channel) >= int(a.box.capacity) && put(c, envelope[M]{m, sig}, nil) {
+		if !admitted && cap(c.channel) >= int(a.box.capacity) && put(c, envelope[M]{m, sig}, nil, a.endOfBackPressure()) {
 			return Accepted
 		}
 	}
@@ -245,16 +245,17 @@ func (c *Cell[M, C]) offer(p Parcel) bool {
 }
 
 func (c *Cell[M, C]) wait(p Parcel, interrupt <-chan *Signal) bool {
-	return put(c, unpack[M](p), interrupt)
+	return put(c, unpack[M](p), interrupt, nil)
 }
 
-// put is the typed form of wait.
-func put[M, C any](c *Cell[M, C], env envelope[M], interrupt <-chan *Signal) (sent bool) {
+// put is the typed form of wait. It also gives up when stopped is closed.
+func put[M, C any](c *Cell[M, C], env envelope[M], interrupt <-chan *Signal, stopped <-chan struct{}) (sent bool) {
 	select {
 	case c.channel <- env:
 		c.actor.afterSend()
 		return true
 	case <-interrupt:
+	case <-stopped:
 	case idle, parked := <-c.actor.box.done:
 		if parked {
 			go idle.runFunc()
