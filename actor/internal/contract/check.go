@@ -228,35 +228,87 @@ func (x *index) checkWasOldest(f *fate, at int) {
 // reservedSlots is the number of messages by which senders that wait can exceed a mailbox's capacity.
 const reservedSlots = 4
 
-// checkCapacity checks that a mailbox never accepts more messages than it can hold. The mailbox may exceed its capacity
-// by one message for each send that is concurrent with another, by the message that the actor is just taking, and by
-// one that takes the place of a signal that is in transit.
+// checkCapacity checks that a mailbox never accepts more messages than it can hold. A live mailbox may exceed its
+// capacity by one message for each send that is concurrent with another, by the message that the actor is just taking,
+// and by one for each signal that is in transit: the mailbox's own marker, and those of [index.signalsInTransit].
 func (x *index) checkCapacity(l *life) {
 	if l.overflow == actor.Grow {
 		x.checkThrottle(l)
 		return
 	}
+
 	for _, f := range l.inbox {
 		if d, known := x.delivery(f); !known || d != actor.Accepted || x.cannotWait(f) {
 			continue
 		}
-		limit, waiting := max(l.capacity, 1)+2, 0
-		if slices.ContainsFunc(l.inbox, func(other *fate) bool { return other.waits && other.first(invoked) < f.first(returned) }) {
-			limit += reservedSlots
-		}
-		if x.sequential {
-			limit = max(l.capacity, 1)
-		}
 		now := f.first(returned)
+
+		// These messages were sent one after the other, so the last one has found all others in the mailbox.
+		var last *fate
+		waiting := 0
 		for _, other := range l.inbox {
-			if h := other.first(handled); other.sent() <= now && h > now && h != absent && !x.overlapsAnother(l, other) && !x.mayHaveLostPatience(l, other) && !x.cannotWait(other) {
+			h := other.first(handled)
+			isQueued := other.sent() <= now && h > now && h != absent
+			if isQueued && !x.overlapsAnother(l, other) && !x.mayHaveLostPatience(l, other) && !x.cannotWait(other) {
+				last = other
 				waiting++
+			}
+		}
+
+		limit := max(l.capacity, 1)
+		if !x.sequential && waiting > limit {
+			limit += 2 + x.signalsInTransit(l, last)
+			hasWaited := func(other *fate) bool { return other.waits && other.first(invoked) < now }
+			if slices.ContainsFunc(l.inbox, hasWaited) {
+				limit += reservedSlots
 			}
 		}
 		if waiting > limit {
 			x.report(backPressure, "a mailbox holds more messages than its capacity", now)
 		}
 	}
+}
+
+// signalsInTransit returns how many signals may have been counted by a live mailbox, but not queued in it, during a
+// send. Each goroutine can hold one, and it makes the mailbox seem shorter by one message. If the history does not show
+// when a signal was queued, it counts for as long as it can have been in transit.
+func (x *index) signalsInTransit(l *life, send *fate) int {
+	n := 0
+	count := func(from, until int) {
+		if from < send.sent() && until > send.first(invoked) {
+			n++
+		}
+	}
+
+	firstCall := absent
+	for _, f := range x.items {
+		if f.to == l.spec && (f.kind == stop || f.kind == watch || f.kind == await) {
+			count(f.first(invoked), f.first(returned))
+		}
+		if f.from != l.spec {
+			continue
+		}
+		firstCall = min(firstCall, f.first(invoked))
+		switch to := x.lives[f.to]; {
+		case f.kind == ask && f.first(repeated) != absent:
+			count(f.first(replying), f.first(repeated))
+		case f.kind == ask && f.first(replying) != absent:
+			count(f.first(replying), f.first(replied))
+		case f.kind == ask: // The runtime may fail the request at any time.
+			count(f.first(invoked), f.first(resolved))
+		case f.kind == work:
+			count(f.first(worked), f.first(resolved))
+		case f.kind == watch && to != nil:
+			count(to.terminated, f.first(resolved))
+		}
+	}
+	count(firstCall, absent) // the actor's own goroutine, or that of its timer
+
+	for _, child := range l.children {
+		count(min(x.mayStopAt(child), child.escalated), absent)
+	}
+	count(x.mayStopAt(l), absent) // the parent's order to stop
+	return n
 }
 
 // cannotWait reports whether a sender may have exceeded the capacity, because it would have had to wait inside a step.

@@ -99,7 +99,7 @@ const (
 	returned  eventKind = "returned"  // that call has returned
 	replying  eventKind = "replying"  // the first reply to a request is about to be sent
 	replied   eventKind = "replied"   // that reply has been sent
-	repeated  eventKind = "repeated"  // a second reply is about to be sent
+	repeated  eventKind = "repeated"  // a second reply has been sent
 	kept      eventKind = "kept"      // the receiver of a request has called Reply.Keep
 	cancelled eventKind = "cancelled" // Timer.Cancel or Unwatch has returned
 

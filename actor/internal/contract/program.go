@@ -448,8 +448,8 @@ func (d *doer) serve(request message) {
 		d.delegate(request)
 	case n < 7:
 		d.answer(request)
-		d.log(event{kind: repeated, item: request.item})
 		request.reply.Send(0)
+		d.log(event{kind: repeated, item: request.item})
 	case n < 10 && request.item.from != nil && !m.spec.isSink(): // A message and a reply must keep their order.
 		for _, requester := range d.peers {
 			if requester.spec == request.item.from {
