@@ -211,8 +211,8 @@ func (x *index) checkWasFull(f *fate, at int) {
 	}
 }
 
-// checkWasOldest checks that no older message was waiting when a message was dropped. The actor may have taken one
-// message whose handler has not begun yet.
+// checkWasOldest checks that no older message was waiting when a message was dropped. A live actor may have taken
+// one message whose handler has not begun yet, and no history can tell that message from one that is still queued.
 func (x *index) checkWasOldest(f *fate, at int) {
 	var older []any
 	for _, other := range x.lives[f.to].inbox {
@@ -451,7 +451,8 @@ func (x *index) checkAwait(f *fate) {
 			x.report(endedIsFinal, "Await has the wrong error", at)
 		}
 	case e.err == actor.ErrTimeout:
-		if e.at-x.time(f.first(invoked)) < f.delay && to.abandoned > at || x.sequential && to.terminated < at {
+		isEarly := e.at-x.time(f.first(invoked)) < f.delay && to.abandoned > at
+		if isEarly || x.mustFindTerminated(f, to) {
 			x.report(endedIsFinal, "Await times out early, or after the termination", f.first(invoked), at)
 		}
 	case to.terminated > at:
@@ -461,6 +462,38 @@ func (x *index) checkAwait(f *fate) {
 	default:
 		x.checkAcceptsNothing(to, at)
 	}
+}
+
+// mustFindTerminated reports whether an actor has terminated in time for a call of Await. A live actor records its
+// termination before it closes its mailbox, so there the record alone proves nothing.
+func (x *index) mustFindTerminated(f *fate, l *life) bool {
+	at := f.first(returned)
+	switch {
+	case l.terminated > at:
+		return false
+	case x.sequential:
+		return true
+	case x.punctual && x.time(l.terminated) < x.time(at):
+		return true
+	}
+
+	return slices.ContainsFunc(x.items, func(other *fate) bool {
+		return other.to == l.spec && x.sawTermination(other) < f.first(invoked)
+	})
+}
+
+// sawTermination returns the position at which a watch, a call of Await or a send has found its target terminated.
+func (x *index) sawTermination(f *fate) int {
+	at := f.first(returned)
+	switch d, known := x.delivery(f); {
+	case f.kind == watch:
+		return f.first(resolved)
+	case f.kind == await && at != absent && x.events[at].err != actor.ErrTimeout:
+		return at
+	case known && d == actor.Stopped:
+		return at
+	}
+	return absent
 }
 
 // lastStep returns the position of the end of an actor's last step.
@@ -512,7 +545,7 @@ func (x *index) checkTimers(l *life) {
 func (x *index) checkPunctual(f *fate, at int) {
 	l := x.lives[f.from]
 	previous := l.steps[slices.Index(l.steps, at)-1]
-	if x.punctual && l.serviceTime == 0 && x.time(at) > max(x.time(f.first(invoked))+max(f.delay, 0), x.time(previous)) {
+	if x.punctual && !x.hasServiceTime(l) && x.time(at) > max(x.time(f.first(invoked))+max(f.delay, 0), x.time(previous)) {
 		x.report(progress, "a deadline expires late", f.first(invoked), at)
 	}
 }
@@ -520,7 +553,7 @@ func (x *index) checkPunctual(f *fate, at int) {
 // checkNoTimelyReply checks that a request which has timed out had no reply queued before its deadline. A simulated
 // reply is queued only when the step that sends it has taken its service time.
 func (x *index) checkNoTimelyReply(f *fate, at int) {
-	if i := f.first(replied); i < at && x.lives[f.lastHop().to].serviceTime == 0 && x.time(i)-x.time(f.first(invoked)) < f.delay {
+	if i := f.first(replied); i < at && !x.hasServiceTime(x.lives[f.lastHop().to]) && x.time(i)-x.time(f.first(invoked)) < f.delay {
 		x.report(requestsEnd, "a request times out although its reply was queued in time", i, at)
 	}
 }
@@ -634,7 +667,7 @@ func (x *index) checkBackoff(l *life, failed, next *incarnation, quick int) {
 		x.report(supervision, "an actor restarts before its backoff has passed", delay, from, next.constructed)
 	}
 	waitsForOthers := l.oneForAll || len(l.children) > 0 || slices.ContainsFunc(x.items, func(f *fate) bool { return f.from == l.spec && (f.kind == work || f.waits) })
-	if x.punctual && l.serviceTime == 0 && !waitsForOthers && x.time(next.constructed)-x.time(failed.restarted) > max(delay, 0) {
+	if x.punctual && !x.hasServiceTime(l) && !waitsForOthers && x.time(next.constructed)-x.time(failed.restarted) > max(delay, 0) {
 		x.report(supervision, "an actor restarts later than its backoff requires", delay, failed.restarted, next.constructed)
 	}
 }
@@ -704,7 +737,7 @@ func (x *index) checkDeadlines(l *life) {
 		x.report(stopping, "a stop succeeds although an actor was abandoned", l.abandoned, parent.terminated)
 	}
 	began, gone := min(parent.incarnations[l.spawn.incarnation].restarted, parent.escalated), min(l.terminated, l.abandoned)
-	if x.punctual && parent.serviceTime == 0 && began < gone && gone != absent && x.time(gone)-x.time(began) > max(parent.stopWithin, 0) {
+	if x.punctual && !x.hasServiceTime(parent) && began < gone && gone != absent && x.time(gone)-x.time(began) > max(parent.stopWithin, 0) {
 		x.report(stopping, "an actor waits for its child beyond the deadline", began, gone)
 	}
 }
@@ -801,6 +834,7 @@ func (x *index) checkCounters(l *life) {
 	}
 	var late struct{ least, most int }
 	asking := 0
+	wasRunning := len(l.incarnations) > 0 && min(l.ended(0), x.mayStopAt(l)) > l.stats // Only then do late replies count.
 	for _, f := range x.items {
 		if f.kind != ask || f.from != l.spec {
 			continue
@@ -808,7 +842,7 @@ func (x *index) checkCounters(l *life) {
 		if f.first(handled) != absent || f.first(resolved) == absent || x.events[f.first(resolved)].err == actor.ErrTimeout {
 			late.most += 2 + len(f.route) // two replies and a panic on each hop, all after the timeout
 		}
-		if at := f.first(resolved); x.sequential && len(l.incarnations) == 1 && l.ended(0) == absent && l.serviceTime == 0 && at < quiet &&
+		if at := f.first(resolved); wasRunning && !x.hasServiceTime(l) && at < quiet &&
 			(f.first(repeated) < quiet || at < f.first(replying) && f.first(replied) < quiet) {
 			late.least++
 		}
@@ -816,7 +850,11 @@ func (x *index) checkCounters(l *life) {
 			asking++
 		}
 	}
-	if int(stats.Late) < late.least || int(stats.Late) > late.most || stats.Asking > asking || x.sequential && stats.Restarts != x.restarts(l) {
+	restarts := struct{ least, most int }{x.restarts(l, l.stats), x.restarts(l, l.stats)}
+	if !x.sequential { // A live actor may restart after it has reported its counters, and before they are logged.
+		restarts.least = x.restarts(l, quiet)
+	}
+	if int(stats.Late) < late.least || int(stats.Late) > late.most || stats.Asking > asking || stats.Restarts < restarts.least || stats.Restarts > restarts.most {
 		x.report(requestsEnd, "Stats does not agree with the requests and restarts", l.path, *stats, late)
 	}
 	if int(stats.Received) < received.least || int(stats.Received) > received.most || stats.Rejected < rejected.least || stats.Rejected > rejected.most {
@@ -824,10 +862,10 @@ func (x *index) checkCounters(l *life) {
 	}
 }
 
-// restarts returns the number of restarts of an actor before its counters were read.
-func (x *index) restarts(l *life) (n int) {
+// restarts returns the number of restarts of an actor before a position.
+func (x *index) restarts(l *life, before int) (n int) {
 	for _, i := range l.incarnations {
-		if i.restarted < l.stats {
+		if i.restarted < before {
 			n++
 		}
 	}

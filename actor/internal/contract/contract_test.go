@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"eddy/actor/internal/contract"
@@ -23,13 +24,35 @@ var (
 )
 
 // The sample of the gate must include seed 314, in which an abandoned actor has a backlog.
-func TestSimulated(t *testing.T) { check(t, contract.Simulated, testscale.Size(100, 150, 1000, 3000)) }
-func TestLive(t *testing.T)      { check(t, contract.Live, testscale.Size(30, 100, 500, 2000)) }
-func TestObserved(t *testing.T)  { check(t, contract.Observed, testscale.Size(10, 30, 200, 500)) }
-func TestRecorded(t *testing.T)  { check(t, contract.Recorded, testscale.Size(10, 30, 200, 500)) }
+func TestSimulated(t *testing.T) {
+	check(t, runIn(contract.Simulated), testscale.Size(100, 150, 1000, 3000))
+}
+func TestLive(t *testing.T)     { check(t, runIn(contract.Live), testscale.Size(30, 100, 500, 2000)) }
+func TestObserved(t *testing.T) { check(t, runIn(contract.Observed), testscale.Size(10, 30, 200, 500)) }
+func TestRecorded(t *testing.T) { check(t, runIn(contract.Recorded), testscale.Size(10, 30, 200, 500)) }
+
+// On the wall clock, a late deadline may be the operating system's fault. In virtual time, it is the runtime's.
+func TestPunctualLive(t *testing.T) {
+	check(t, func(seed uint64) (history *contract.History, err error) {
+		synctest.Test(t, func(*testing.T) {
+			history, err = contract.Run(seed, contract.Options{Mode: contract.Live, Patience: *patience, VirtualTime: true})
+			time.Sleep(time.Second) // Abandoned actors may still be running.
+		})
+		return history, err
+	}, testscale.Size(30, 100, 500, 2000))
+}
+
+// runner runs the program with a seed.
+type runner func(seed uint64) (*contract.History, error)
+
+func runIn(mode contract.Mode) runner {
+	return func(seed uint64) (*contract.History, error) {
+		return contract.Run(seed, contract.Options{Mode: mode, Patience: *patience, Memory: seed%5 == 0})
+	}
+}
 
 // check runs n programs, and checks their histories.
-func check(t *testing.T, mode contract.Mode, n uint64) {
+func check(t *testing.T, run runner, n uint64) {
 	first, goroutines := 1+testscale.Offset(), runtime.NumGoroutine()
 	if *programs > 0 {
 		n = *programs
@@ -39,7 +62,7 @@ func check(t *testing.T, mode contract.Mode, n uint64) {
 	}
 	events, broken := 0, make(map[string]int)
 	for s := first; s < first+n; s++ {
-		history, err := contract.Run(s, contract.Options{Mode: mode, Patience: *patience, Memory: s%5 == 0})
+		history, err := run(s)
 		violations := history.Check()
 		if err != nil {
 			violations = append(violations, contract.Violation{Rule: "the replay differs", Detail: err.Error()})

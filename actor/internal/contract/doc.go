@@ -4,6 +4,10 @@
 // it is allowed, with random options, and writes a [History] of what it did and saw. [History.Check] then verifies each
 // numbered guarantee. The checker sees only the history, so it holds all executors to the same rules.
 //
+// A history cannot show the moment at which a live actor takes a message, or a signal enters its mailbox. The checks of
+// capacities allow for that, and each says by how much. The checks that nothing happens late need virtual time, so the
+// live executor also runs under package testing/synctest.
+//
 // The package is not a test file because the program in testdata/node imports it. That program runs the live executor
 // inside the simulator for Go programs, where a seed decides how the runtime's own goroutines interleave.
 //

@@ -171,7 +171,8 @@ type History struct {
 	root    spec // holds the settings of the system; its address is not used as a parent
 	hurried bool // some stop timeouts are so short that actors may be abandoned
 
-	// An executor may promise more than all executors do.
+	// An executor may promise more than all executors do. On the wall clock, no run is punctual, because the operating
+	// system can delay any goroutine. The live executor's punctuality is checked in virtual time instead.
 	sequential bool // nothing is concurrent, so capacities are exact
 	punctual   bool // no time passes while an actor without a service time has something to do
 

@@ -188,6 +188,9 @@ func (l *life) addEvent(i int, e *event) {
 // time returns the time of the event at a position.
 func (x *index) time(position int) time.Duration { return x.events[position].at }
 
+// hasServiceTime reports whether the steps of an actor take a service time. Only the simulator applies that option.
+func (x *index) hasServiceTime(l *life) bool { return x.sequential && l.serviceTime > 0 }
+
 // report adds a violation. Arguments of type int are positions of events.
 func (x *index) report(g Guarantee, rule string, evidence ...any) {
 	detail := ""

@@ -61,28 +61,49 @@ func (x *index) checkWorkIsNotLost(f *fate) {
 	}
 }
 
-// checkThrottle checks that SendWait, to any actor, does not return while the messages that were queued before it
-// still exceed the capacity of a mailbox with the policy Grow, unless its actor has been abandoned. Live senders race for
-// the list of such mailboxes, so one of them can miss an entry.
+// checkThrottle checks that SendWait and Call, to any actor, do not send while the messages that were queued before
+// them still exceed the capacity of a mailbox with the policy Grow, unless its actor has been abandoned. The bound on a
+// backlog follows from this; see throttle.go in the kernel.
 func (x *index) checkThrottle(l *life) {
-	if !x.sequential || !x.neverFailed(l) {
+	if !x.neverFailed(l) {
 		return
 	}
+	limit := max(l.capacity, 1)
+	if !x.sequential {
+		// A live mailbox allows one entry for its marker, and its actor may have taken a message whose handler has not
+		// begun yet.
+		limit += 2
+	}
+
 	for _, f := range x.items {
-		if d, known := x.delivery(f); !known || d != actor.Accepted || !f.waits || f.to.isSink() || x.cannotWait(f) {
+		if !x.wasThrottled(f) {
 			continue
 		}
-		if l.abandoned < f.first(returned) {
+		// A live parent releases the senders before it records that it has abandoned the actor.
+		sent := f.sent()
+		mayBeAbandoned := !x.sequential && x.mayBeOverdue(l, sent)
+		if l.abandoned < sent || mayBeAbandoned {
 			continue
 		}
+
 		waiting := 0
 		for _, other := range l.inbox {
-			if h := other.first(handled); other.sent() < f.first(invoked) && h > f.first(returned) && h != absent {
+			if h := other.first(handled); other.sent() < f.first(invoked) && h > sent && h != absent {
 				waiting++
 			}
 		}
-		if waiting > max(l.capacity, 1) {
-			x.report(backPressure, "SendWait does not wait for a backlog", l.path, f.first(returned))
+		if waiting > limit {
+			x.report(backPressure, "SendWait or Call does not wait for a backlog", l.path, f.first(invoked), sent)
 		}
 	}
+}
+
+// wasThrottled reports whether an item has entered a mailbox, and had to wait for the system's backlog first. For a send
+// to a sink, the history does not show whether the program has called SendWait.
+func (x *index) wasThrottled(f *fate) bool {
+	if f.kind == call {
+		return f.first(handled) != absent
+	}
+	d, known := x.delivery(f)
+	return known && d == actor.Accepted && f.waits && !f.to.isSink() && !x.cannotWait(f)
 }

@@ -29,6 +29,9 @@ type Options struct {
 	Mode Mode
 	// Patience is how long the run waits for something that must happen. It is virtual time in a simulation.
 	Patience time.Duration
+	// VirtualTime declares that a live run is in a bubble of package testing/synctest, where time passes only while all
+	// goroutines wait. The run then also checks that deadlines do not expire late.
+	VirtualTime bool
 	// Memory makes the run check that incarnations are released. It runs the garbage collector, which is slow.
 	Memory bool
 }
@@ -119,7 +122,7 @@ func Run(seed uint64, o Options) (*History, error) {
 }
 
 func newRun(seed uint64, o Options) *run {
-	h := &History{hurried: seed%7 >= 5}
+	h := &History{hurried: seed%7 >= 5, punctual: o.VirtualTime}
 	h.root.reverse = seed%3 == 2
 	return &run{Options: o, seed: seed, events: make(chan *event, maxEvents), history: h, transient: make(chan weak.Pointer[actor.Context[step]], 1)}
 }
@@ -321,7 +324,7 @@ func (simulatedWorld) workMaySend() bool                 { return true }
 func (simulatedWorld) hasContexts() bool                 { return true }
 
 // liveWorld uses goroutines and the wall clock. A recording ends at calls that it cannot replay, so a recorded program
-// does without them.
+// does without them. The other live modes make those calls.
 type liveWorld struct{ recorded, replayed bool }
 
 func (liveWorld) start(f func())                  { go f() }
