@@ -5,8 +5,9 @@ package kernel
 //
 // The owner parks the loop and then checks for messages again. A sender queues its message and then checks for a parked
 // loop. So either the owner finds the message, or the sender finds the loop, provided that neither check is reordered
-// with the operation before it. Go's runtime provides that ordering, but Go's memory model does not promise it for
-// operations on two different channels (docs/decisions/channels.md).
+// with the operation before it. Go's memory model does not promise that for operations on two different channels. Its
+// runtime provides it where unlocking a channel is a full barrier, and elsewhere by the atomic load in a receive that
+// does not block (docs/decisions/channels.md).
 
 // park publishes the idle actor in box.done, so that the sender of the next message can wake it.
 func (a *Actor) park() {
