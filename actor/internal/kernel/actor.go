@@ -12,7 +12,9 @@ type Actor struct {
 	box   mailbox
 	core
 
-	runFunc  func()     // for an actor.OnDemand actor: the method run, which a go statement can start without allocating
+	// runFunc is the method run of an actor.OnDemand actor. A go statement can start it without allocating.
+	runFunc func()
+
 	random   *rand.Rand // nil until the actor calls actor.Context.Rand
 	received uint64     // number of messages handled
 	late     int32      // number of outcomes that arrived for requests that were no longer pending
@@ -29,8 +31,13 @@ type Actor struct {
 
 // init initialises an actor that has not started yet.
 func (a *Actor) init(c typed, sys *System, path string, o Options) {
-	a.id, a.inbox, a.limits = identity{sys: sys, path: path}, a, o.Limits.shared()
-	a.typed, a.isWorker, a.isShard = c, o.Worker, o.Shard
+	a.id = identity{sys: sys, path: path}
+	a.inbox = a
+	a.limits = o.Limits.shared()
+	a.typed = c
+	a.isWorker = o.Worker
+	a.isShard = o.Shard
+
 	a.box.init(o)
 	a.addHooks(o)
 	a.box.queue = sys.exec.Prepare(a, o)

@@ -14,6 +14,7 @@ func (a *Actor) Await(timeout time.Duration) error {
 		// immediately. Reading the reason directly would be wrong in a replay, which may not have reached it yet.
 		_, reason = a.awaitNotice(0)
 	}
+
 	if ended && reason != nil && a.parent != nil {
 		a.parent.inbox.Deliver(&Signal{action: childAwaited{&a.core}})
 	}
@@ -38,10 +39,13 @@ func (a *Actor) awaitNotice(timeout time.Duration) (ended bool, reason error) {
 	exec := a.id.sys.exec
 	c := exec.BeginCall(context.Background(), a.id.sys, timeout)
 	defer exec.EndCall(c)
+
 	w := &watch{target: a, call: &Request[struct{}]{}}
 	c.begin(a, &w.call.head, w.call)
 	a.Deliver(&Signal{action: w})
-	if exec.Await(c) == nil {
+
+	outcome := exec.Await(c)
+	if outcome == nil {
 		w.cancel()
 		return false, ErrTimeout
 	}

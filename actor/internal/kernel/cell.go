@@ -29,7 +29,8 @@ type Constructor[M, C any] interface {
 
 // Init initialises an actor, which [System.Spawn] or [System.Start] then starts.
 func (c *Cell[M, C]) Init(context C, constructor Constructor[M, C], sys *System, path string, o Options) {
-	c.context, c.constructor = context, constructor
+	c.context = context
+	c.constructor = constructor
 	c.actor.init(c, sys, path, o)
 }
 
@@ -75,7 +76,9 @@ func (c *Cell[M, C]) Send(m M, sig *Signal, from *Actor, call *Caller) Delivery 
 	if a.hooks != nil {
 		sig = a.hooks.sending(sig, from)
 	}
-	if len(c.channel) < int(a.box.capacity) && len(a.box.held) == 0 && (call == nil || len(a.id.sys.congested.size) == 0) {
+
+	hasSpace := len(c.channel) < int(a.box.capacity) && len(a.box.held) == 0
+	if hasSpace && (call == nil || len(a.id.sys.congested.size) == 0) {
 		select {
 		case c.channel <- envelope[M]{m, sig}: // An actor that is not live has a nil channel, which is never ready.
 			a.afterSend()
@@ -93,6 +96,7 @@ func (c *Cell[M, C]) SendWait(m M, sig *Signal, admitted bool) Delivery {
 	if a.hooks != nil {
 		sig = a.hooks.sending(sig, nil)
 	}
+
 	if len(a.box.held) == 0 && (admitted || len(a.id.sys.congested.size) == 0) {
 		select { // A blocking select takes three times as long.
 		case c.channel <- envelope[M]{m, sig}:
@@ -100,7 +104,10 @@ func (c *Cell[M, C]) SendWait(m M, sig *Signal, admitted bool) Delivery {
 			return Accepted
 		default:
 		}
-		if !admitted && cap(c.channel) >= int(a.box.capacity) && put(c, envelope[M]{m, sig}, nil, a.endOfBackPressure()) {
+
+		// If the channel can hold the whole capacity, the mailbox is full, and the sender can wait on the channel.
+		mayBlock := !admitted && cap(c.channel) >= int(a.box.capacity)
+		if mayBlock && put(c, envelope[M]{m, sig}, nil, a.endOfBackPressure()) {
 			return Accepted
 		}
 	}
@@ -111,20 +118,26 @@ func (c *Cell[M, C]) SendWait(m M, sig *Signal, admitted bool) Delivery {
 // returns any other entry to [Actor.run]. It also returns when the actor must settle, and when it has been parked, in
 // which case another goroutine may already own it.
 func (c *Cell[M, C]) pump() (Parcel, source) {
-	a, handling := &c.actor, false
+	a := &c.actor
+	q := liveQueue{a}
+	handling := false
 	var env envelope[M]
 	defer func() {
 		if handling { // After a panic, pump returns zero values, which mean that there is no entry.
 			a.failStep(recover(), pack(&env))
 		}
 	}()
-	for q := (liveQueue{a}); ; env = (envelope[M]{}) { // An idle actor must not retain its last message.
+
+	for {
 		if a.spills {
-			if p, found := a.box.annex.spillway.next(); found {
+			p, found := a.box.annex.spillway.next()
+			if found {
 				q.took()
 				return p, fromSpillway
 			}
 		}
+
+		// Before the actor waits, it tells its hooks, and gives up its goroutine if it runs on demand.
 		for (a.box.onDemand || a.hooks != nil) && len(c.channel) == 0 {
 			a.hooks.idle()
 			if !a.box.onDemand {
@@ -135,15 +148,17 @@ func (c *Cell[M, C]) pump() (Parcel, source) {
 				return Parcel{}, fromParking
 			}
 		}
-		env = <-c.channel
+
 		// Messages are handled in bursts, because reading the channel's length for each would slow the senders down.
-		for burst := q.burst(len(c.channel)); ; env, burst = <-c.channel, burst-1 {
+		env = <-c.channel
+		for burst := q.burst(len(c.channel)); ; burst-- {
 			if a.box.hasAnnex() {
 				q.took()
 			}
 			if !env.sig.IsMessage() || a.phase != Running {
 				return pack(&env), fromChannel
 			}
+
 			handling = true
 			if a.hooks == nil {
 				a.received++
@@ -152,13 +167,17 @@ func (c *Cell[M, C]) pump() (Parcel, source) {
 				handleObserved(c, &env)
 			}
 			handling = false
+
 			if burst == 0 || a.stopRequested {
 				break
 			}
+			env = <-c.channel
 		}
+
 		if a.stopRequested || a.isIdler {
 			return Parcel{}, fromNowhere
 		}
+		env = envelope[M]{} // An idle actor must not retain its last message.
 	}
 }
 
@@ -211,7 +230,8 @@ func (c *Cell[M, C]) construct() any {
 
 func (c *Cell[M, C]) release() any {
 	last := c.receiver
-	c.receiver, c.constructor = nil, nil
+	c.receiver = nil
+	c.constructor = nil
 	return last
 }
 
@@ -222,7 +242,7 @@ func (c *Cell[M, C]) makeChannel(slots int)     { c.channel = make(chan envelope
 func (c *Cell[M, C]) len() int                  { return len(c.channel) }
 
 func (c *Cell[M, C]) receive(message any) {
-	m, _ := message.(M) // a message may be nil
+	m, _ := message.(M) // A message may be nil.
 	c.handle(m)
 }
 

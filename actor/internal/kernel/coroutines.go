@@ -17,10 +17,12 @@ func (a *Actor) Enter() (leave func()) {
 			joined = append(joined, j.Join())
 		}
 	}
+
 	join(a.box.queue)
 	for _, hook := range a.hooks.list() {
 		join(hook)
 	}
+
 	return func() {
 		for _, leave := range joined {
 			leave()

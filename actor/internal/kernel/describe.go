@@ -105,7 +105,8 @@ func (p Parcel) Brief() string {
 	if contents == nil {
 		return ""
 	}
-	return strings.TrimPrefix(string(inspect.Append(nil, contents, inspect.Limits{Depth: 4, Elements: 8, Bytes: 160})), "{}")
+	text := inspect.Append(nil, contents, inspect.Limits{Depth: 4, Elements: 8, Bytes: 160})
+	return strings.TrimPrefix(string(text), "{}")
 }
 
 // Effect returns what an actor does when it takes the signal, as a predicate such as "begins to stop".

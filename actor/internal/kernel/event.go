@@ -56,6 +56,7 @@ func (s *System) printFailure(e *Event) {
 	if e.Path != "" {
 		name += "/" + e.Path
 	}
+
 	line := ""
 	switch e.Kind {
 	case EventPanic:
@@ -79,5 +80,6 @@ func (s *System) printFailure(e *Event) {
 	default:
 		return
 	}
+
 	_, _ = fmt.Fprintln(os.Stderr, line)
 }

@@ -25,10 +25,12 @@ func forward(to *Actor, message any, hop *Signal, s Sender) Delivery {
 	if hop != nil {
 		kept = hop.request.keeping
 	}
+
 	d := Stopped
 	if to != nil {
 		d = to.id.sys.exec.Send(to, Parcel{message, to.hooks.sending(hop, nil)}, s)
 	}
+
 	isPassedOn := d == Accepted || !s.Tries
 	if kept != nil && isPassedOn {
 		kept.passOn()

@@ -1,6 +1,7 @@
 package kernel
 
-// This file lets the edge of a node see the backlog of a system. The edge waits by itself, so that it can go on reading.
+// This file lets the edge of a node see the backlog of a system. The edge does its own waiting, so that it can go on
+// reading its input.
 
 // Admitted is implemented by the origin of a message for which an edge has already waited. Such a message enters its
 // mailbox immediately.
@@ -35,7 +36,8 @@ func (sys *System) Congested(to []Gauge) []Gauge {
 		select {
 		case q := <-sys.jobQueues:
 			q.listed.clear()
-			if q.listIfCongested(); len(q.excess) > 0 && !q.owner.IsAbandoned() {
+			q.listIfCongested()
+			if len(q.excess) > 0 && !q.owner.IsAbandoned() {
 				to = append(to, q)
 			}
 		default:
@@ -50,7 +52,8 @@ func (sys *System) ListLongMailboxes() { sys.long = make(chan *Actor, maxLong) }
 // Longest returns the longest of the first mailboxes that their actors have found long since the previous call, or nil.
 func (sys *System) Longest() (longest Gauge) {
 	for range len(sys.long) {
-		if q := (<-sys.long).box.queue; longest == nil || q.Length() > longest.Length() {
+		q := (<-sys.long).box.queue
+		if longest == nil || q.Length() > longest.Length() {
 			longest = q
 		}
 	}
@@ -148,10 +151,12 @@ func (q liveQueue) took() {
 		q.box.ensureAnnex()
 		q.knowsAnnex = true
 	}
+
 	s := q.box.annex.spillway
 	if len(s.watcher) > 0 {
 		s.taken.increment()
-		(<-s.watcher)()
+		wake := <-s.watcher
+		wake()
 	}
 	if !s.relieved.isSet() && !s.isCongested() {
 		s.relieved.set()

@@ -40,7 +40,7 @@ func (NoHook) Event(Event)                           {}
 // Note holds what hooks attach to an entry of a mailbox.
 type Note struct {
 	sig    Signal        // the signal that is queued: a copy of the original, which refers to this note
-	SentAt time.Duration // when the entry was sent, since the executor started; valid if timed is set
+	SentAt time.Duration // when the entry was sent, since the executor started; valid if Timed is set
 	Timed  bool
 	Tag    any // belongs to the tracer; nil unless the entry is traced
 	Ticket any // belongs to the executor
@@ -212,7 +212,7 @@ func (h *hooks) event(r *Event) {
 	}
 }
 
-// tracer returns the actor's trail, or nil.
+// tracer returns the actor's tracer, or nil.
 func (h *hooks) tracer() Tracer {
 	if h == nil {
 		return nil
@@ -222,7 +222,7 @@ func (h *hooks) tracer() Tracer {
 
 // wantMessages reports whether receive must be called before the next handler. Passing it the message allocates.
 func (h *hooks) wantMessages() bool {
-	return h != nil && (h.trail != nil || h.types != nil && h.types.IsDue())
+	return h != nil && (h.trail != nil || (h.types != nil && h.types.IsDue()))
 }
 
 func (h *hooks) receive(message any) {

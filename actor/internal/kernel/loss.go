@@ -59,12 +59,14 @@ func refuse(p Parcel, cause error) {
 func (a *Actor) countRejected(p Parcel, reason, warning string) {
 	rejections := a.box.ensureAnnex().rejections
 	rejections.increment()
+
 	if n := len(rejections); bits.OnesCount(uint(n)) == 1 || warning != "" {
 		kind := EventRejected
 		if a.HasEnded() {
 			kind = EventDeadLetter
 		}
-		a.id.sys.Report(&Event{Kind: kind, Path: a.id.path, Type: a.SafeMessageName(p.Message), Count: n, Text: warning})
+		name := a.SafeMessageName(p.Message)
+		a.id.sys.Report(&Event{Kind: kind, Path: a.id.path, Type: name, Count: n, Text: warning})
 	}
 	a.hooks.dropped(p, reason)
 }
@@ -82,11 +84,13 @@ func (a *Actor) Rejections() int {
 func (a *Actor) warnFull(p Parcel) string {
 	switch warned := a.box.ensureAnnex().warned; {
 	case a.box.overflow == Grow && warned.set():
-		return fmt.Sprintf("its mailbox has grown to the limit of %d messages, and rejects further ones. Look for a loop that keeps "+
-			"sending. A producer that is faster than this actor should wait for its replies, or use SendWait from outside the actors", a.box.limit)
+		return fmt.Sprintf("its mailbox has grown to the limit of %d messages, and rejects further ones. "+
+			"Look for a loop that keeps sending. A producer that is faster than this actor should wait for its "+
+			"replies, or use SendWait from outside the actors", a.box.limit)
 	case !a.box.chosen && p.Signal.Request() == nil && warned.set():
-		return fmt.Sprintf("its mailbox is full at a capacity of %d. To lose no messages, call DefaultOverflow(actor.Grow) on the system "+
-			"or the node. If senders handle rejections, spawn the actor with actor.WhenFull(actor.Reject)", a.box.capacity)
+		return fmt.Sprintf("its mailbox is full at a capacity of %d. "+
+			"To lose no messages, call DefaultOverflow(actor.Grow) on the system or the node. "+
+			"If senders handle rejections, spawn the actor with actor.WhenFull(actor.Reject)", a.box.capacity)
 	}
 	return ""
 }
@@ -99,12 +103,18 @@ const maxStopWarnings = 8
 // otherwise "".
 func (a *Actor) warnStopped(p Parcel) string {
 	_, isRefusable := p.Message.(refusable)
-	if isRefusable || p.Signal.Request() != nil || p.Signal.IsTick() || !a.box.ensureAnnex().warnedOfStop.set() {
+	if isRefusable || p.Signal.Request() != nil || p.Signal.IsTick() {
 		return ""
 	}
+	isFirst := a.box.ensureAnnex().warnedOfStop.set()
+	if !isFirst {
+		return ""
+	}
+
 	select {
 	case a.id.sys.stopWarnings <- struct{}{}:
-		return "it has stopped. If it was stopped together with its sender, see actor.WithStopInReverse and actor.StopInReverse"
+		return "it has stopped. If it was stopped together with its sender, " +
+			"see actor.WithStopInReverse and actor.StopInReverse"
 	default:
 		return ""
 	}

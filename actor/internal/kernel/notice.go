@@ -14,7 +14,7 @@ func (s *Signal) IsNotice() bool {
 		return true
 	case childExit:
 		f := action.child.failure
-		return f == nil || !f.escalates && f.stopCause == nil && len(f.hung) == 0
+		return f == nil || (!f.escalates && f.stopCause == nil && len(f.hung) == 0)
 	}
 	return false
 }
@@ -30,7 +30,8 @@ const (
 
 // Interest returns the actor's interest in notices in its current state.
 func (a *Actor) Interest() Interest {
-	f, stops := a.family, a.phase > Running
+	f := a.family
+	stops := a.phase > Running
 	switch {
 	case f == nil:
 		return IgnoresNotices

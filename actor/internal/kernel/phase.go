@@ -10,11 +10,11 @@ package kernel
 //	running     a failure beyond the budget                              ending
 //	draining    the queue is handled, the deadline passes, or a failure  ending
 //	restarting  the children are gone, the backoff is over, and the
-//	            siblings of actor.OneForAll are ready                        renewing
+//	            siblings of actor.OneForAll are ready                    renewing
 //	restarting  stop                                                     ending
 //	renewing    the constructor is called                                running
 //	ending      the children are gone                                    finishing
-//	finishing   actor.Stopper.Stopped has run                                ended
+//	finishing   actor.Stopper.Stopped has run                            terminated
 //
 // An actor that is told to stop and has no messages, children or timers goes from running directly to finishing.
 // Children are gone when they have terminated, or were abandoned at the deadline of the stop.
@@ -25,8 +25,8 @@ package kernel
 //   - While restarting, the actor takes only signals, so messages stay in the mailbox for the next incarnation. From
 //     ending on they are rejected.
 //   - core.order is set while draining, restarting and ending.
-//   - An actor has no children while renewing, finishing or ended. It does not wait in the first two of these phases:
-//     the loop leaves them before the actor takes another message.
+//   - An actor has no children while renewing, finishing or terminated. It does not wait in the first two of these
+//     phases: the loop leaves them before the actor takes another message.
 type Phase uint8
 
 const (
@@ -44,8 +44,8 @@ const (
 func (p Phase) Active() bool { return p == Running || p == Draining }
 
 // receives reports whether the actor takes messages and signals from its mailbox, which it does in every phase except
-// renewing, finishing and ended. The phases are ordered so that this check, which runs for each message, is a single
-// comparison.
+// renewing, finishing and terminated. The phases are ordered so that this check, which runs for each message, is a
+// single comparison.
 func (p Phase) receives() bool { return p < Renewing }
 
 // acceptsChildren reports whether the actor may still get new children.

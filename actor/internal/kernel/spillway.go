@@ -12,8 +12,8 @@ import (
 //
 // Senders put entries into the intake, and a marker into the typed channel. When the actor reaches the marker, it
 // empties the intake into batches, and takes these one at a time. If the intake fills up first, the sender starts a
-// goroutine that empties it. The right to do so, with the batches, rests in the channel store while neither that
-// goroutine nor the actor has it. No code of a user runs while it is taken.
+// goroutine that empties it. Only the holder of the batches may empty the intake. They are in the channel store while
+// neither that goroutine nor the actor holds them, and no user code runs while they are held.
 //
 // The oldest entries are those in front, followed by the typed channel, the batches and the intake. A sender may have
 // seen an unused spillway, and put its message into the typed channel only after the marker. What it sends next must
@@ -53,9 +53,18 @@ type batches struct {
 
 func newSpillway(q liveQueue) *spillway {
 	s := &spillway{
-		queue: q, intake: make(chan Parcel, batchSize), store: make(chan *batches, 1), lap: make(chan lap, 1),
-		marked: newFlag(), progress: newFlag(), awaitsOthers: newFlag(), backsOff: newFlag(), listed: newFlag(),
-		relieved: newFlag(), watcher: make(chan func(), 1), taken: newCounter(),
+		queue:        q,
+		intake:       make(chan Parcel, batchSize),
+		store:        make(chan *batches, 1),
+		marked:       newFlag(),
+		progress:     newFlag(),
+		awaitsOthers: newFlag(),
+		backsOff:     newFlag(),
+		listed:       newFlag(),
+		lap:          make(chan lap, 1),
+		relieved:     newFlag(),
+		watcher:      make(chan func(), 1),
+		taken:        newCounter(),
 	}
 	s.store <- &batches{}
 	s.lap <- nil
@@ -99,10 +108,12 @@ func (s *spillway) push(p Parcel) {
 	default:
 		s.pushToFull(p)
 	}
+
 	if q.HasEnded() {
 		s.discardBatches()
 		return
 	}
+
 	s.mark()
 	if q.box.overflow == Grow && p.Signal.IsMessage() {
 		s.listIfCongested()
@@ -165,24 +176,30 @@ func (s *spillway) giveBack(b *batches) {
 
 // keep sets aside a message that a restarting actor has taken from its typed channel.
 func (s *spillway) keep(p Parcel) {
-	defer s.giveBack(s.borrowFront())
+	b := s.borrowFront()
+	defer s.giveBack(b)
+
 	s.queue.box.held.increment()
 	s.front.Kept.Push(p)
 }
 
 // passedOver returns the number of messages that are set aside.
 func (s *spillway) passedOver() int {
-	defer s.giveBack(s.borrowFront())
+	b := s.borrowFront()
+	defer s.giveBack(b)
+
 	return s.front.Kept.Len()
 }
 
 // next returns the actor's next entry, unless that must come from the typed channel.
 func (s *spillway) next() (p Parcel, found bool) {
 	q := s.queue
-	restarting, wasAtMarker := q.phase == Restarting, s.atMarker
+	restarting := q.phase == Restarting
+	wasAtMarker := s.atMarker
 	if restarting || s.restarting {
 		s.publishRestart()
 	}
+
 	b := s.borrowFront()
 	p, found = s.front.Pop(restarting)
 	for !found && s.atMarker {
@@ -197,6 +214,7 @@ func (s *spillway) next() (p Parcel, found bool) {
 	}
 	q.spills = restarting || s.atMarker || s.front.Kept.Len()+s.front.Entries.Len() > 0
 	s.giveBack(b)
+
 	if !found && wasAtMarker { // The marker has counted as an entry, so the actor must notice if nothing follows it.
 		return Parcel{Signal: PokeSignal}, true
 	}
@@ -213,9 +231,12 @@ func (s *spillway) takeBatch(b *batches) {
 		q.mark()
 		return
 	}
+
 	if len(b.all) > 0 {
-		b.spare, s.front.Entries = s.front.Entries, b.shift()
+		b.spare = s.front.Entries
+		s.front.Entries = b.shift()
 	}
+
 	if len(b.all) == 0 {
 		s.atMarker = false
 		s.marked.clear()
@@ -259,15 +280,19 @@ func (s *spillway) await(interrupt <-chan *Signal, ready func() bool) {
 
 // evict removes the oldest message of a mailbox that is still full. That message may be in the typed channel.
 func (s *spillway) evict() (p Parcel, found bool) {
-	q, b := s.queue, <-s.store
+	q := s.queue
+	b := <-s.store
 	defer s.giveBack(b)
 	if q.HasEnded() || q.Messages() < q.Capacity() {
 		return p, false
 	}
+
+	// Look in the order of age: the front, the typed channel, and then the batches.
 	b.collect(s.intake)
 	p, found = s.front.Evict()
 	if !found {
-		if p, found := q.evictFromChannel(); found {
+		p, found := q.evictFromChannel()
+		if found {
 			return p, true
 		}
 	}
@@ -277,6 +302,7 @@ func (s *spillway) evict() (p Parcel, found bool) {
 			b.all = slices.Delete(b.all, i, i+1)
 		}
 	}
+
 	if found {
 		s.removed(p)
 	}
@@ -286,10 +312,12 @@ func (s *spillway) evict() (p Parcel, found bool) {
 // close discards all entries of an actor that has terminated, including those in its typed channel.
 func (s *spillway) close() {
 	b := s.borrowFront()
-	q, front := s.queue, s.front
+	front := s.front
 	s.front = Backlog{}
 	s.giveBack(b)
 	s.progress.set()
+
+	q := s.queue
 	q.DiscardAll(front.Kept.All())
 	q.DiscardAll(front.Entries.All())
 	q.seal()
@@ -301,6 +329,7 @@ func (s *spillway) discardBatches() {
 	b := <-s.store
 	b.collect(s.intake)
 	s.store <- &batches{}
+
 	for _, batch := range b.all {
 		s.queue.DiscardAll(batch.All())
 	}

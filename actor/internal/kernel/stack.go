@@ -25,7 +25,8 @@ func FindActor(stack goroutine.Stack) (running, waitsFor string) {
 // that has hooks.
 func CallsHandlers(f goroutine.Frame) bool {
 	// A Cell has a method with the same name as Actor.handle.
-	isHandle := strings.HasPrefix(f.Function, modpath.Kernel+".") && path.Ext(f.Function) == path.Ext(functionName((*Actor).handle))
+	isHandle := strings.HasPrefix(f.Function, modpath.Kernel+".") &&
+		path.Ext(f.Function) == path.Ext(functionName((*Actor).handle))
 	return isHandle || f.Function == functionName((*Actor).protect)
 }
 
@@ -59,5 +60,11 @@ func BlockedIn(step Step, stack goroutine.Stack) *Blocked {
 		inside = inside || goroutine.Origin([]goroutine.Frame{f}) != ""
 		lines = append(lines, f.Function+" "+f.Position)
 	}
-	return &Blocked{Step: step, State: stack.State, Position: goroutine.Origin(stack.Frames()), Stack: strings.Join(lines, "\n")}
+
+	return &Blocked{
+		Step:     step,
+		State:    stack.State,
+		Position: goroutine.Origin(stack.Frames()),
+		Stack:    strings.Join(lines, "\n"),
+	}
 }

@@ -10,10 +10,10 @@ package kernel
 //
 // So when a sender's message is admitted, each mailbox still holds at most capacity+1 of the messages that it held when
 // the send began. That bounds the backlog. Of the admitted messages, take the one whose send began last. Since then,
-// each sender has added at most one message, so a mailbox that only these senders feed holds at most capacity+1+senders.
-// A mailbox further down may also have received everything that was upstream at that time, including one message in
-// each handler. By induction, a mailbox and those upstream of it together hold at most the sum of their values of
-// capacity+2+senders, provided that a handler passes on one message for each that it takes.
+// each sender has added at most one message, so a mailbox that only these senders feed holds at most
+// capacity+1+senders. A mailbox further down may also have received everything that was upstream at that time,
+// including one message in each handler. By induction, a mailbox and those upstream of it together hold at most the sum
+// of their values of capacity+2+senders, provided that a handler passes on one message for each that it takes.
 //
 // The argument needs every sender to see every congested mailbox, which [congestedList] ensures.
 
@@ -72,15 +72,18 @@ func (s *spillway) currentLap() awaitedLap {
 
 // await blocks until the lap or the congestion ends, or the sender need no longer wait.
 func (l awaitedLap) await(caller *Caller) {
-	s, sys := l.spillway, l.spillway.queue.id.sys
+	s := l.spillway
+	sys := s.queue.id.sys
 	abandoned := s.queue.box.ensureAnnex().abandoned
+
 	for s.isCongested() && !isClosed(abandoned) && !caller.HasGivenUp() && !sys.HasStopped() {
 		select {
 		case <-l.done:
 			if !l.isOlder || s.queue.HasEnded() {
 				return
 			}
-			l.done, l.isOlder = s.currentLap().done, false
+			l.done = s.currentLap().done
+			l.isOlder = false
 		case <-s.relieved:
 			if !s.isCongested() {
 				s.relieved.set() // Wake the next sender.
@@ -101,9 +104,11 @@ func (q liveQueue) Throttle(caller *Caller) (expired bool) {
 	if len(laps) == 0 || q.HasEnded() {
 		return false
 	}
+
 	for _, lap := range laps {
 		lap.await(caller)
 	}
+
 	// A restarting actor takes signals, so its laps end immediately. Only its own senders wait for its backoff.
 	if q.box.overflow == Grow && q.box.hasAnnex() {
 		s := q.spillway()

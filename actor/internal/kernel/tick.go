@@ -18,10 +18,12 @@ func Tick[M, C any](t *Ticks, from *Actor, to *Cell[M, C], m M) {
 		return
 	}
 	if to.actor.box.overflow != DropOldest { // That policy could drop every tick before its turn.
-		if d := to.Send(m, tickSignal, from, nil); d == Accepted || d == Stopped {
+		d := to.Send(m, tickSignal, from, nil)
+		if d == Accepted || d == Stopped {
 			return
 		}
 	}
+
 	t.pending = true
 	to.actor.Deliver(&Signal{action: &urgentTick{t, from, func() { to.HandleDerived(m) }}})
 }

@@ -29,6 +29,7 @@ func Keep(t Tie, keeper *Actor, request interface{ Fail(error) }) {
 		return
 	}
 	Untie(t)
+
 	head := ForeignHop(request).request
 	keeper.keep(head)
 	head.keeping.serial = t.serial
@@ -37,7 +38,8 @@ func Keep(t Tie, keeper *Actor, request interface{ Fail(error) }) {
 
 // Untie makes the actor that has kept a request, if there is one, forget it. Any goroutine may call it.
 func Untie(t Tie) {
-	if k := t.take(); k != nil {
+	k := t.take()
+	if k != nil {
 		k.passOn()
 	}
 }
