@@ -119,8 +119,9 @@ func newInvariantError(b *sim.Broken) *InvariantError {
 }
 
 func (e *InvariantError) Error() string {
+	message := strings.TrimSpace(e.Message + " " + e.Contents)
 	text := fmt.Sprintf("invariant %q is broken at %.3f s, after %s of %s has handled %s: %v",
-		e.Name, e.At.Seconds(), cmp.Or(e.Path, "the root"), e.System, strings.TrimSpace(e.Message+" "+e.Contents), e.Err)
+		e.Name, e.At.Seconds(), cmp.Or(e.Path, "the root"), e.System, message, e.Err)
 	if len(e.Changes) > 0 {
 		text += "\nThe step has changed:\n  " + strings.Join(e.Changes, "\n  ")
 	}

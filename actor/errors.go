@@ -73,8 +73,9 @@ type BlockedError struct {
 }
 
 func (e *BlockedError) Error() string {
-	return fmt.Sprintf("actor %s of %s has not returned from %s (%s%s)", e.Path, e.System, strings.TrimSpace(e.Message+" "+e.Contents),
-		e.State, goroutine.At(e.Position))
+	message := strings.TrimSpace(e.Message + " " + e.Contents)
+	return fmt.Sprintf("actor %s of %s has not returned from %s (%s%s)",
+		e.Path, e.System, message, e.State, goroutine.At(e.Position))
 }
 
 func newBlockedError(b *kernel.Blocked) error {

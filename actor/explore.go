@@ -78,5 +78,6 @@ type Exploration struct {
 // memory. A handler that never returns runs into the timeout of go test.
 func Explore(t Tester, bounds Bounds, test func(*Simulator) error) Exploration {
 	t.Helper()
-	return Exploration(sim.Explore(t, sim.Bounds(bounds), func(s *sim.Simulator) error { return test(wrapSimulator(s)) }))
+	run := func(s *sim.Simulator) error { return test(wrapSimulator(s)) }
+	return Exploration(sim.Explore(t, sim.Bounds(bounds), run))
 }

@@ -32,7 +32,8 @@ func (g Group[M]) Owner(key string) Ref[M] {
 // A pattern of [WithOverride] that matches the group's path, such as log, can change the number of shards, and applies
 // its other options to all of them. The number then stays the same for the life of the group.
 func SpawnShards[M any](s Scope, name string, construct Constructor[M], opts ...Option) Group[M] {
-	sys, path := s.system(), childPath(s, name)
+	sys := s.system()
+	path := childPath(s, name)
 	group := make(Group[M], sys.shardsFor(path, opts))
 	for i := range group {
 		shard := path + "/" + strconv.Itoa(i)
@@ -49,7 +50,10 @@ func Shards(n int) Option {
 	if n < 1 || n > actorpath.MaxShards {
 		panic(fmt.Sprintf("actor: Shards(%d): a group has between 1 and %d shards", n, actorpath.MaxShards))
 	}
-	return func(o options) options { o.shards = n; return o }
+	return func(o options) options {
+		o.shards = n
+		return o
+	}
 }
 
 // shardsFor returns the number of shards of a new group.

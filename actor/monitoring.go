@@ -58,9 +58,19 @@ func MeterTo(every time.Duration, report func(interval time.Duration, actors []M
 
 func metricsOf(m monitor.Metrics) Metrics {
 	out := Metrics{
-		Path: m.Path, Handled: m.Handled, Busy: m.Busy, Depth: m.Depth, Deepest: m.Deepest,
-		WaitP50: m.WaitP50, WaitP99: m.WaitP99, WaitMax: m.WaitMax, Rejected: m.Rejected, Restarts: m.Restarts, Stuck: m.Stuck,
+		Path:     m.Path,
+		Handled:  m.Handled,
+		Busy:     m.Busy,
+		Depth:    m.Depth,
+		Deepest:  m.Deepest,
+		WaitP50:  m.WaitP50,
+		WaitP99:  m.WaitP99,
+		WaitMax:  m.WaitMax,
+		Rejected: m.Rejected,
+		Restarts: m.Restarts,
+		Stuck:    m.Stuck,
 	}
+
 	if len(m.Types) > 0 {
 		types := make([]TypeMetrics, len(m.Types))
 		for i, t := range m.Types {

@@ -30,22 +30,32 @@ type Option func(options) options
 // the runtime do not count. With the policy [Grow], it is the number above which back-pressure begins. A live mailbox
 // reserves memory for at most 1,024 messages, and takes the rest only while it needs it.
 func Capacity(messages int) Option {
-	return func(o options) options { o.Capacity = min(max(messages, 1), math.MaxInt32); return o }
+	return func(o options) options {
+		o.Capacity = min(max(messages, 1), math.MaxInt32)
+		return o
+	}
 }
 
 // WhenFull sets the overflow policy, which determines what happens to a message that is sent to a full mailbox.
 func WhenFull(policy Overflow) Option {
-	return func(o options) options { o.Overflow, o.HasOverflow = kernel.Overflow(policy), true; return o }
+	return func(o options) options {
+		o.Overflow = kernel.Overflow(policy)
+		o.HasOverflow = true
+		return o
+	}
 }
 
 // OnDemand gives a live actor a goroutine only while it has messages. An idle actor then needs about a third of the
 // memory, and a message to it takes longer, because the sender starts a goroutine. It has no effect on a [Simulator].
 //
-// OnDemand depends on more than Go's memory model: it assumes that the runtime does
-// not reorder a goroutine's operations on two different channels. If a Go release did, a message could wait in the
-// mailbox until the next one arrives. A stress test checks the assumption.
+// OnDemand depends on more than Go's memory model: it assumes that the runtime does not reorder a goroutine's
+// operations on two different channels. If a Go release did, a message could wait in the mailbox until the next one
+// arrives. A stress test checks the assumption.
 func OnDemand() Option {
-	return func(o options) options { o.OnDemand = true; return o }
+	return func(o options) options {
+		o.OnDemand = true
+		return o
+	}
 }
 
 // Restarts sets the restart budget. An actor that panics restarts: its constructor runs again, and its mailbox is kept.
@@ -53,7 +63,11 @@ func OnDemand() Option {
 // and so on up to the root, which stops the system. With Restarts(0, 0) the first panic escalates.
 func Restarts(limit int, within time.Duration) Option {
 	limit = min(max(limit, 0), math.MaxInt32)
-	return func(o options) options { o.MaxRestarts, o.RestartWindow = int32(limit), within; return o }
+	return func(o options) options {
+		o.MaxRestarts = int32(limit)
+		o.RestartWindow = within
+		return o
+	}
 }
 
 // Backoff delays the actor's restarts with exponential backoff. The first argument is the delay after one failure, and
@@ -78,18 +92,27 @@ func Backoff(first, most time.Duration) Option {
 // A restart counts only against the budget of the actor that failed. It waits for siblings that are busy, so none of
 // them may hang. An actor that terminates permanently does not restart the others.
 func OneForAll() Option {
-	return func(o options) options { o.SetOneForAll(); return o }
+	return func(o options) options {
+		o.SetOneForAll()
+		return o
+	}
 }
 
 // EndsAlone disables escalation: when the actor exhausts its restart budget, it terminates but its parent does not
 // fail. Use [Watch] to be notified of the termination.
 func EndsAlone() Option {
-	return func(o options) options { o.EndsAlone = true; return o }
+	return func(o options) options {
+		o.EndsAlone = true
+		return o
+	}
 }
 
 // Workers sets the maximum number of calls of [Do] that the actor runs concurrently, at least 1.
 func Workers(most int) Option {
-	return func(o options) options { o.MaxWorkers = uint16(min(max(most, 1), math.MaxUint16)); return o }
+	return func(o options) options {
+		o.MaxWorkers = uint16(min(max(most, 1), math.MaxUint16))
+		return o
+	}
 }
 
 // StopInReverse makes the actor stop its children one at a time, in the reverse order of their spawning. A child can
@@ -97,25 +120,38 @@ func Workers(most int) Option {
 // The children share one timeout; if it is about to expire, the remaining ones are told to stop together.
 // [WithStopInReverse] does the same for the top-level actors of a system.
 func StopInReverse() Option {
-	return func(o options) options { o.StopInReverse = true; return o }
+	return func(o options) options {
+		o.StopInReverse = true
+		return o
+	}
 }
 
 // StopWithin sets the timeout for the actor's stop, in which it must handle its queued messages and stop its children.
 // It counts from when the actor reaches the stop in its mailbox. If the parent is stopping, the parent's deadline
 // applies too.
 func StopWithin(d time.Duration) Option {
-	return func(o options) options { o.StopTimeout = d; return o }
+	return func(o options) options {
+		o.StopTimeout = d
+		return o
+	}
 }
 
 // OwnGoroutine gives a live actor a goroutine for its whole life. This is the default, so it is only useful to override
 // [OnDemand].
 func OwnGoroutine() Option {
-	return func(o options) options { o.OnDemand = false; return o }
+	return func(o options) options {
+		o.OnDemand = false
+		return o
+	}
 }
 
 // ServiceTime sets the virtual time that the actor takes for each message on a [Simulator], in place of
 // [Simulator.Busy]. A reply that comes too late takes no time. The option has no effect on a live actor, unless
 // eddy sim --bin runs its node.
 func ServiceTime(d time.Duration) Option {
-	return func(o options) options { o.ServiceTime, o.HasServiceTime = max(d, 0), true; return o }
+	return func(o options) options {
+		o.ServiceTime = max(d, 0)
+		o.HasServiceTime = true
+		return o
+	}
 }

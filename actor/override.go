@@ -35,16 +35,18 @@ func (o override) matches(name string) bool {
 	return name != "" && (matches || o.pattern == "**")
 }
 
-// Fixed applies an option that sets the capacity, the overflow policy, [OnDemand] or [Shards], and protects that setting
-// from [WithOverride]. The reason appears in the error for an attempt to override it. An override with the catch-all
-// pattern ** skips fixed settings without an error.
+// Fixed applies an option that sets the capacity, the overflow policy, [OnDemand] or [Shards], and protects that
+// setting from [WithOverride]. The reason appears in the error for an attempt to override it. An override with the
+// catch-all pattern ** skips fixed settings without an error.
 func Fixed(option Option, reason string) Option {
 	// Find out which fields the option sets: apply it to two different values, and see which fields become equal.
 	a := option(options{Options: kernel.Options{Capacity: -1, Overflow: kernel.Reject}})
 	b := option(options{Options: kernel.Options{Capacity: -2, Overflow: kernel.Wait, OnDemand: true}})
+
 	return func(o options) options {
-		fixed := fixedOptions{}
 		o = option(o)
+
+		fixed := fixedOptions{}
 		if o.fixed != nil {
 			fixed = *o.fixed
 		}
@@ -74,14 +76,18 @@ func (s *System) applyOverrides(actor, group string, o options) options {
 		if !override.matches(actor) && !override.matches(group) {
 			continue
 		}
+
 		original := o
 		for _, option := range override.options {
 			o = option(o)
 		}
-		fixed, reject := cmp.Or(original.fixed, &fixedOptions{}), s.rejecter(override, actor)
+
+		fixed := cmp.Or(original.fixed, &fixedOptions{})
+		reject := s.rejecter(override, actor)
 		restoreFixed(&o.Capacity, original.Capacity, "mailbox", fixed.capacity, reject)
 		restoreFixed(&o.Overflow, original.Overflow, "overflow policy", fixed.overflow, reject)
 		restoreFixed(&o.OnDemand, original.OnDemand, "on-demand option", fixed.onDemand, reject)
+
 		s.noteOverride(override, "mailbox", o.Capacity != original.Capacity)
 		s.noteOverride(override, "overflow", o.Overflow != original.Overflow)
 		s.noteOverride(override, "on-demand", o.OnDemand != original.OnDemand)
@@ -95,10 +101,12 @@ func (s *System) overrideShards(group string, o options) int {
 		if !override.matches(group) {
 			continue
 		}
+
 		original := o
 		for _, option := range override.options {
 			o = option(o)
 		}
+
 		reason := cmp.Or(original.fixed, &fixedOptions{}).shards
 		restoreFixed(&o.shards, original.shards, "number of shards", reason, s.rejecter(override, group))
 		s.noteOverride(override, "shards", o.shards != original.shards)
@@ -111,7 +119,8 @@ func (s *System) overrideShards(group string, o options) int {
 func (s *System) rejecter(o override, actor string) func(setting, reason string) {
 	return func(setting, reason string) {
 		if o.pattern != "**" {
-			s.inner.Report(&kernel.Event{Kind: kernel.EventOverrideRejected, Path: actor, Err: fmt.Errorf("the %s of %s is fixed: %s", setting, actor, reason)})
+			err := fmt.Errorf("the %s of %s is fixed: %s", setting, actor, reason)
+			s.inner.Report(&kernel.Event{Kind: kernel.EventOverrideRejected, Path: actor, Err: err})
 		}
 	}
 }

@@ -42,7 +42,8 @@ const (
 // RecordKinds lists the kinds that can appear in a log.
 var RecordKinds = []RecordKind{
 	RecordReceive, RecordSend, RecordTick, RecordTimeout, RecordRetry, RecordDrop, RecordState,
-	RecordSpawn, RecordRestart, RecordStop, RecordPanic, RecordEscalate, RecordHung, RecordRejected, RecordDeadLetter, RecordLate,
+	RecordSpawn, RecordRestart, RecordStop, RecordPanic, RecordEscalate, RecordHung,
+	RecordRejected, RecordDeadLetter, RecordLate,
 	RecordBlocked, RecordUnblocked, RecordBlockingCall, RecordOverrideRejected,
 }
 

@@ -49,8 +49,8 @@ type State struct {
 	Queued  int    `json:"queued"`         // the messages and signals that were sent to it and have not been handled
 	View    string `json:"view,omitempty"` // the actor's own description; see [Viewer]
 	// Fields is the actor's state as JSON, obtained by reflection. Map keys are sorted, and values that are too deeply
-	// nested or too long are replaced by a string that begins with "…". Fields with the tag `eddy:"-"` are omitted. It
-	// is null for a [Func].
+	// nested or too long are replaced by a string that begins with "…". Fields with the tag `eddy:"-"` are omitted.
+	// It is null for a [Func].
 	Fields json.RawMessage `json:"fields"`
 }
 
@@ -60,13 +60,21 @@ func (s *System) States() (all []State) {
 	if kernel.IsLive(s.inner.Executor()) && hosted.Query() == "" { // During a query, the other goroutines stand still.
 		return nil
 	}
+
 	for next := []*kernel.Actor{s.inner.Root()}; len(next) > 0; next = next[1:] {
 		actor := next[0]
 		next = append(next, actor.Children()...)
 		if actor != s.inner.Root() && !actor.IsWorker() && actor.Phase() != kernel.Terminated {
-			all = append(all, State{actor.Path(), actor.Received(), actor.Queue().Len(), actor.CensusWithView().Stats.View, inspect.Append(nil, actor.Incarnation(), kernel.StateLimits)})
+			all = append(all, State{
+				Path:    actor.Path(),
+				Handled: actor.Received(),
+				Queued:  actor.Queue().Len(),
+				View:    actor.CensusWithView().Stats.View,
+				Fields:  inspect.Append(nil, actor.Incarnation(), kernel.StateLimits),
+			})
 		}
 	}
+
 	slices.SortFunc(all, func(a, b State) int { return cmp.Compare(a.Path, b.Path) })
 	return all
 }

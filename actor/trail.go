@@ -69,7 +69,12 @@ func newTrail(a *kernel.Actor, tracing *Tracing) *trail {
 	to := tracing.tracer.Trail(a.Path())
 	bodies, _ := to.(BodyTrail)
 	return &trail{
-		actor: a, context: a.Context().(active.Actor), tracing: tracing, out: to, bodies: bodies, typeName: kernel.ShortTypeName(messages),
+		actor:       a,
+		context:     a.Context().(active.Actor),
+		tracing:     tracing,
+		out:         to,
+		bodies:      bodies,
+		typeName:    kernel.ShortTypeName(messages),
 		dynamicType: messages.Kind() == reflect.Interface || messages.Implements(reflect.TypeFor[MessageTyper]()),
 	}
 }
@@ -102,6 +107,7 @@ func (tr *trail) Sending(sig *kernel.Signal, from *kernel.Actor) *kernel.Signal 
 			return sig
 		}
 	}
+
 	var t tag
 	if source != nil {
 		t.source = *source
@@ -119,7 +125,9 @@ func (tr *trail) tagged(sig *kernel.Signal, t tag) *kernel.Signal {
 		own tag
 	}{own: t}
 	n := both.AttachTo(sig)
-	n.Tag, n.SentAt, n.Timed = &both.own, tr.now(), true
+	n.Tag = &both.own
+	n.SentAt = tr.now()
+	n.Timed = true
 	return n.Signal()
 }
 
@@ -128,6 +136,7 @@ func (tr *trail) entering(from interface{ origin() *Source }) *kernel.Signal {
 	if tr == nil {
 		return nil
 	}
+
 	source, _ := from.(*Source)
 	if from, isAdmitted := from.(kernel.Admitted); isAdmitted {
 		source = from.Admitted().(*Source)
@@ -138,13 +147,19 @@ func (tr *trail) entering(from interface{ origin() *Source }) *kernel.Signal {
 	if source == nil {
 		return nil
 	}
-	return tr.tagged(nil, tag{id: source.ID, source: Source{Clock: source.Clock, Skipped: source.Skipped}, replySource: source})
+
+	return tr.tagged(nil, tag{
+		id:          source.ID,
+		source:      Source{Clock: source.Clock, Skipped: source.Skipped},
+		replySource: source,
+	})
 }
 
-// Activate makes the actor the sender of whatever the calling goroutine sends, until idle is called.
+// Activate makes the actor the sender of whatever the calling goroutine sends, until Idle is called.
 func (tr *trail) Activate() {
 	if !tr.awake {
-		tr.awake, tr.outer = true, tr.tracing.active.Swap(&tr.context)
+		tr.outer = tr.tracing.active.Swap(&tr.context)
+		tr.awake = true
 	}
 }
 
@@ -154,7 +169,8 @@ func (tr *trail) Join() (leave func()) {
 	return func() { tr.tracing.active.Swap(nil) }
 }
 
-// Begin opens the record of a signal. That of a message waits for receive, because the actor may reject it instead.
+// Begin opens the record of a signal. The record of a message waits for Receive, because the actor may reject the
+// message instead.
 func (tr *trail) Begin(sig *kernel.Signal) {
 	tr.Activate()
 	switch n := sig.Note(); {
@@ -168,7 +184,7 @@ func (tr *trail) Begin(sig *kernel.Signal) {
 
 // Receive is called with each message before its handler.
 func (tr *trail) Receive(message any) {
-	switch n, due := tr.next, tr.due; {
+	switch n := tr.next; {
 	case n != nil:
 		tr.open(tagOf(n), RecordReceive, tr.typeName, n.SentAt)
 		switch source := tr.current(); { // This step is the origin of the reply.
@@ -177,14 +193,16 @@ func (tr *trail) Receive(message any) {
 		case n.Signal().Request() != nil:
 			n.Signal().Request().Cause = &source
 		}
-	case due != nil:
-		t := &tag{source: *due}
-		t.source.From, t.source.Skipped = tr.actor.Path(), !tr.sampleRoot()
+	case tr.due != nil:
+		t := &tag{source: *tr.due}
+		t.source.From = tr.actor.Path()
+		t.source.Skipped = !tr.sampleRoot()
 		tr.open(t, tr.dueKind, tr.typeName, kernel.Never)
 	}
 	if tr.tag == nil || tr.tag.source.Skipped {
 		return
 	}
+
 	if tr.dynamicType { // Otherwise the name of a signal says more than the actor's only message type.
 		tr.record.Type = kernel.MessageTypeName(message, tr.typeName)
 	}
@@ -207,12 +225,17 @@ func (tr *trail) hostingHook() *hosting.Hook {
 // retime gives the record of the handler that has just returned its times in the simulator: with the service time, and
 // without the pauses. A Trail that wants the pauses gets them before the record.
 func (tr *trail) retime(hook *hosting.Hook) {
-	r, now := &tr.record, tr.now()
+	r := &tr.record
+	now := tr.now()
 	t := hook.Times(now - r.At + r.Waited)
-	r.At, r.Waited, r.Took = now-t.Paused-t.Took, t.Waited, t.Took
-	if out, wants := tr.out.(interface {
+	r.At = now - t.Paused - t.Took
+	r.Waited = t.Waited
+	r.Took = t.Took
+
+	type pauseTrail interface {
 		Pauses(waiting, handling time.Duration)
-	}); wants {
+	}
+	if out, wants := tr.out.(pauseTrail); wants {
 		out.Pauses(t.PausedWaiting, t.Paused)
 	}
 }
@@ -231,23 +254,37 @@ func (tr *trail) answered(value any, err error) {
 	}
 }
 
-// open begins the record of a message, which is the cause of everything the actor does until end is called. sentAt is
-// never for a message that was not in the mailbox.
+// open begins the record of a message, which is the cause of everything the actor does until End is called. sentAt is
+// [kernel.Never] for a message that was not in the mailbox.
 func (tr *trail) open(t *tag, kind RecordKind, typ string, sentAt time.Duration) {
 	tr.assignID(t)
-	tr.tag, tr.clock = t, max(tr.clock, t.source.Clock)+1
-	r, queued := &tr.record, kernel.Never
+	tr.tag = t
+	tr.clock = max(tr.clock, t.source.Clock) + 1
+
+	r := &tr.record
 	*r = Record{
-		At: tr.now(), Kind: kind, Path: tr.actor.Path(), Type: typ, ID: t.id, Cause: t.source.ID, From: t.source.From,
-		Depth: tr.actor.Queue().Len(), Clock: tr.clock,
+		At:    tr.now(),
+		Kind:  kind,
+		Path:  tr.actor.Path(),
+		Type:  typ,
+		ID:    t.id,
+		Cause: t.source.ID,
+		From:  t.source.From,
+		Depth: tr.actor.Queue().Len(),
+		Clock: tr.clock,
 	}
+	queued := kernel.Never
 	if sentAt != kernel.Never {
 		queued = r.At - sentAt
-		r.Depth, r.Waited = r.Depth+1, queued
+		r.Depth++
+		r.Waited = queued
 	}
-	if serviceTime, simulated := sim.ServiceTimeOf(tr.actor); simulated { // The service time has elapsed before the handler runs.
+
+	// In a simulation, the service time has elapsed before the handler runs.
+	if serviceTime, simulated := sim.ServiceTimeOf(tr.actor); simulated {
 		spent := min(serviceTime, queued, r.At-tr.idleSince)
-		r.At, r.Waited = r.At-spent, max(r.Waited-spent, 0)
+		r.At -= spent
+		r.Waited = max(r.Waited-spent, 0)
 	}
 }
 
@@ -260,6 +297,7 @@ func (tr *trail) assignID(t *tag) {
 		t.source.Skipped = true
 		return
 	}
+
 	if tr.idPrefix == "" {
 		position := "" // the actor's position in the supervision tree, such as "2.1."
 		for c := tr.actor; c.Parent() != nil; c = c.Parent() {
@@ -279,10 +317,13 @@ func (tr *trail) sampleRoot() bool {
 
 func (tr *trail) End(failed bool) {
 	t := tr.tag
-	tr.next, tr.due, tr.tag = nil, nil, nil
+	tr.next = nil
+	tr.due = nil
+	tr.tag = nil
 	if t == nil {
 		return
 	}
+
 	tr.idleSince = tr.now()
 	if !t.source.Skipped {
 		tr.record.Took = tr.idleSince - tr.record.At
@@ -294,11 +335,13 @@ func (tr *trail) End(failed bool) {
 		}
 		tr.out.Record(&tr.record)
 	}
+
 	for i := range tr.effects {
 		tr.out.Record(&tr.effects[i])
 	}
 	clear(tr.effects)
-	if tr.effects = tr.effects[:0]; cap(tr.effects) > maxIdleEffects {
+	tr.effects = tr.effects[:0]
+	if cap(tr.effects) > maxIdleEffects {
 		tr.effects = nil
 	}
 }
@@ -309,7 +352,8 @@ const maxIdleEffects = 256
 func (tr *trail) Idle() {
 	if tr.awake {
 		tr.tracing.active.Swap(tr.outer)
-		tr.awake, tr.outer = false, nil
+		tr.outer = nil
+		tr.awake = false
 	}
 	tr.out.Flush()
 }
@@ -328,7 +372,8 @@ func (tr *trail) cause() *Source {
 }
 
 func (tr *trail) BeginDue(cause any, isRequest bool) {
-	tr.due, tr.dueKind = cause.(*Source), RecordTick
+	tr.due = cause.(*Source)
+	tr.dueKind = RecordTick
 	if isRequest {
 		tr.dueKind = RecordTimeout
 	}
@@ -347,7 +392,11 @@ func (tr *trail) write(r Record) {
 	if tr.clock > 0 && tr.clock == tr.record.Clock {
 		tr.clock++
 	}
-	r.At, r.Path, r.Type, r.Clock = tr.now(), tr.actor.Path(), kernel.CutTypeArguments(r.Type), tr.clock
+
+	r.At = tr.now()
+	r.Path = tr.actor.Path()
+	r.Type = kernel.CutTypeArguments(r.Type)
+	r.Clock = tr.clock
 	r.Cause = tr.current().ID
 	if r.Err != nil {
 		r.Text = r.Err.Error()
@@ -355,6 +404,7 @@ func (tr *trail) write(r Record) {
 	if panicked, ok := r.Err.(*PanicError); ok && r.Kind == RecordPanic {
 		r.Text = panicsite.Insert(r.Text, panicked.Place)
 	}
+
 	if tr.tag != nil {
 		tr.effects = append(tr.effects, r)
 		return
@@ -372,6 +422,7 @@ func (tr *trail) trace(kind RecordKind, what any) {
 	if !tr.enabled() {
 		return
 	}
+
 	r := Record{Kind: kind}
 	switch what := what.(type) {
 	case Fact:
@@ -390,22 +441,34 @@ func (tr *trail) trace(kind RecordKind, what any) {
 
 // Dropped records a message that will never be handled. Any goroutine may call it, so it uses a separate Trail.
 func (tr *trail) Dropped(p kernel.Parcel, reason string) {
-	a, lost := tr.actor, tagOf(p.Signal.Note())
+	a := tr.actor
+	lost := tagOf(p.Signal.Note())
 	known := lost.id.Of != "" || lost.source.ID.Of != ""
-	if a.Overflow() == kernel.Wait || lost.source.Skipped || !known && tr.tracing.sampleInterval > 1 {
+	isUnsampled := lost.source.Skipped || (!known && tr.tracing.sampleInterval > 1)
+	if a.Overflow() == kernel.Wait || isUnsampled {
 		return
 	}
+
 	to := tr.tracing.tracer.Trail(a.Path())
 	if bodies, ok := to.(BodyTrail); ok {
 		bodies.Body(p.Message)
 	}
+
 	depth := 0
 	if !a.HasEnded() {
 		depth = a.Queue().Len()
 	}
 	to.Record(&Record{
-		At: tr.now(), Kind: RecordDrop, Path: a.Path(), Type: a.MessageName(p.Message),
-		ID: lost.id, Cause: lost.source.ID, From: lost.source.From, Depth: depth, Clock: lost.source.Clock + 1, Text: reason,
+		At:    tr.now(),
+		Kind:  RecordDrop,
+		Path:  a.Path(),
+		Type:  a.MessageName(p.Message),
+		ID:    lost.id,
+		Cause: lost.source.ID,
+		From:  lost.source.From,
+		Depth: depth,
+		Clock: lost.source.Clock + 1,
+		Text:  reason,
 	})
 	to.Flush()
 }

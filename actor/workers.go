@@ -35,10 +35,13 @@ func newWorkerPool(owner *kernel.Actor) kernel.Work {
 // add queues a job.
 func (w *workerPool) add(j job) {
 	if !w.owner.Phase().Active() {
-		w.reportLoss(1, "actor.Do was called after the end of the incarnation. In Stopped and in a cleanup, do the work directly")
+		w.reportLoss(1, "actor.Do was called after the end of the incarnation. "+
+			"In Stopped and in a cleanup, do the work directly")
 		return
 	}
-	j.pool, j.cause = w, trailOf(w.owner).cause()
+
+	j.pool = w
+	j.cause = trailOf(w.owner).cause()
 	if w.owner.HasHooks() {
 		j.queuedAt = w.owner.System().Executor().Elapsed()
 	}
@@ -56,18 +59,24 @@ func (w *workerPool) End(deadline time.Duration) {
 	if len(w.idle) == len(w.workers) {
 		return
 	}
+
 	if deadline == 0 {
 		w.reportUncalled(len(queue))
 		queue = nil
 	}
+
 	last := &lastJobs{pool: w, jobs: queue, left: make(chan int, len(queue)), deadline: deadline}
 	for i := range queue {
 		queue[i].wasQueued = true
 		last.left <- i
 	}
 	if len(queue) > 0 {
-		w.owner.Cleanup(func() { w.reportUncalled(w.owner.System().Executor().Value(func() int { return len(last.left) })) })
+		w.owner.Cleanup(func() {
+			uncalled := w.owner.System().Executor().Value(func() int { return len(last.left) })
+			w.reportUncalled(uncalled)
+		})
 	}
+
 	for _, worker := range w.workers {
 		worker.Deliver(kernel.NewSignal(last))
 	}
@@ -92,19 +101,23 @@ func (w *workerPool) discard(j *job) {
 	if cancelled && !j.wasQueued {
 		return
 	}
+
 	w.discarded++
 	warns := panicked
 	switch {
 	case panicked:
 		w.owner.FailStop(err)
 	case cancelled:
-		warns, w.skipped = !w.skipped, true
+		warns = !w.skipped
+		w.skipped = true
 	case err != nil:
 		w.failed++
 		warns = bits.OnesCount(uint(w.failed)) == 1
 	}
+
 	if warns {
-		w.reportLoss(w.discarded, "a function that was passed to actor.Do has failed after the end of the incarnation: "+err.Error())
+		w.reportLoss(w.discarded,
+			"a function that was passed to actor.Do has failed after the end of the incarnation: "+err.Error())
 	} else if bits.OnesCount(uint(w.discarded)) == 1 {
 		w.reportLoss(w.discarded, "")
 	}
@@ -113,12 +126,19 @@ func (w *workerPool) discard(j *job) {
 // reportUncalled reports a number of jobs that will never run. Any goroutine may call it.
 func (w *workerPool) reportUncalled(n int) {
 	if n > 0 {
-		w.reportLoss(n, fmt.Sprintf("a failure or the deadline of a stop has left %d of the functions that were passed to actor.Do uncalled", n))
+		w.reportLoss(n, fmt.Sprintf("a failure or the deadline of a stop has left %d of the functions "+
+			"that were passed to actor.Do uncalled", n))
 	}
 }
 
 func (w *workerPool) reportLoss(count int, warning string) {
-	w.owner.System().Report(&kernel.Event{Kind: kernel.EventDeadLetter, Path: w.owner.Path(), Type: job{}.MessageType(), Count: count, Text: warning})
+	w.owner.System().Report(&kernel.Event{
+		Kind:  kernel.EventDeadLetter,
+		Path:  w.owner.Path(),
+		Type:  job{}.MessageType(),
+		Count: count,
+		Text:  warning,
+	})
 }
 
 // spawnWorker starts another worker.
@@ -126,11 +146,15 @@ func (w *workerPool) spawnWorker(sys *System) worker {
 	path := w.owner.Path() + "/work/" + strconv.Itoa(len(w.workers)+1)
 	c := newContext(sys, path, newWorker, sys.optionsFor(path, "", []Option{
 		Fixed(Capacity(1), "a worker gets one job at a time"),
-		func(o options) options { o.Worker = true; return o },
+		func(o options) options {
+			o.Worker = true
+			return o
+		},
 	}))
 	if c.owner().HasHooks() {
 		c.owner().AddHook(jobWait{pool: w})
 	}
+
 	sys.inner.Spawn(w.owner, c.owner())
 	w.workers = append(w.workers, c.owner())
 	return c.Self()
@@ -139,6 +163,7 @@ func (w *workerPool) spawnWorker(sys *System) worker {
 // dispatch hands queued jobs to workers, as far as the option [Workers] allows.
 func (w *workerPool) dispatch() {
 	defer w.updateGauge()
+
 	s := w.owner.Context().(Scope)
 	for len(w.queue) > 0 {
 		if len(w.idle) == 0 {
@@ -147,9 +172,11 @@ func (w *workerPool) dispatch() {
 			}
 			w.idle = append(w.idle, w.spawnWorker(s.system()))
 		}
+
 		last := len(w.idle) - 1
 		worker := w.idle[last]
 		w.idle = w.idle[:last]
+
 		worker.SendBy(s, w.queue[0])
 		w.queue[0] = job{}
 		w.queue = w.queue[1:]
@@ -168,7 +195,8 @@ func (h jobWait) Sending(sig *kernel.Signal, from *kernel.Actor) *kernel.Signal 
 		j := &h.pool.queue[0]
 		n.SentAt = j.queuedAt
 		if t := tagOf(n); j.cause != nil && t != nil {
-			t.source.ID, t.source.Skipped = j.cause.ID, j.cause.Skipped
+			t.source.ID = j.cause.ID
+			t.source.Skipped = j.cause.Skipped
 		}
 	}
 	return sig
@@ -184,13 +212,19 @@ func newWorker(*Context[job]) Actor[job] { return &workerState{} }
 
 func (s *workerState) Receive(c *Context[job], j job) {
 	if _, simulated := sim.ServiceTimeOf(c.owner()); simulated && j.takes > 0 && s.delayed == nil {
-		s.delayed, s.timer = &j, c.After(j.takes, j)
+		s.timer = c.After(j.takes, j)
+		s.delayed = &j
 		return
 	}
-	if tr := trailOf(c.owner()); tr != nil && s.delayed != nil { // In a trace, the worker has been busy while its timer ran.
+
+	// In a trace, the worker has been busy while its timer ran.
+	if tr := trailOf(c.owner()); tr != nil && s.delayed != nil {
 		tr.record.At -= j.takes
 	}
-	s.delayed, s.timer, j.worker = nil, Timer{}, c.Self()
+	s.delayed = nil
+	s.timer = Timer{}
+
+	j.worker = c.Self()
 	j.run(c.owner())
 }
 
@@ -213,13 +247,16 @@ func (*lastJobs) Name() string { return "last-work" }
 
 func (l *lastJobs) Apply(worker *kernel.Actor) {
 	e := worker.System().Executor()
-	if s := worker.Incarnation().(*workerState); s.timer.Cancel() {
+	s := worker.Incarnation().(*workerState)
+	wasDelayed := s.timer.Cancel()
+	if wasDelayed {
 		if e.Elapsed() < l.deadline {
 			s.delayed.run(worker)
 		} else {
 			l.pool.reportUncalled(1)
 		}
 	}
+
 	for j := l.take(e); j != nil; j = l.take(e) {
 		j.run(worker)
 	}
@@ -230,6 +267,7 @@ func (l *lastJobs) take(e kernel.Executor) *job {
 	if len(l.jobs) == 0 {
 		return nil
 	}
+
 	index := -1
 	err := e.External(&index, func() {
 		if e.Elapsed() < l.deadline {
@@ -255,6 +293,7 @@ func (j *job) Apply(a *kernel.Actor) {
 		w.discard(j)
 		return
 	}
+
 	w.idle = append(w.idle, j.worker)
 	w.dispatch()
 	j.task.finish()

@@ -54,6 +54,7 @@ func Metrics(log *zap.Logger) actor.SystemOption {
 		case *actor.Simulator, *actor.Host:
 			return
 		}
+
 		core := logcore.Unsampled(log.Core())
 		metering := actor.MeterTo(time.Second, func(interval time.Duration, actors []actor.Metrics) {
 			select {
@@ -66,6 +67,7 @@ func Metrics(log *zap.Logger) actor.SystemOption {
 				})
 			}
 		})
+
 		metering.CloseWith(s)
 		actor.WithMetering(metering)(s)
 		actor.WithProfileLabels(s.Name)(s)
@@ -94,15 +96,19 @@ func (t *trail) Flush() {}
 func (t *trail) Body(message any) {
 	d := describe.Description{Limit: bodyMax}
 	d.Set(message)
-	t.text, t.body = d.Text(), t.bodies.Append(nil, message, bodyMax)
+	t.text = d.Text()
+	t.body = t.bodies.Append(nil, message, bodyMax)
 }
 
 func (t *trail) Record(r *actor.Record) {
-	at, text := t.began.Add(r.At), r.Text
+	at := t.began.Add(r.At)
+	text := r.Text
 	ofMessage := r.ID.Of != "" || r.Kind == actor.RecordDrop
 	if ofMessage {
-		text, t.text = cmp.Or(text, t.text), ""
+		text = cmp.Or(text, t.text)
+		t.text = ""
 	}
+
 	// "record" distinguishes these lines from ordinary ones, which also have a level.
 	f := fields{
 		zap.Int64("time", at.UnixNano()), zap.String("event", string(r.Kind)), zap.Bool("record", true),
@@ -113,17 +119,20 @@ func (t *trail) Record(r *actor.Record) {
 		number("clock", int64(r.Clock)).number("count", int64(r.Count)).text("text", text).
 		text("about", r.About).text("peer", r.Peer).number("first", r.First).number("last", r.Last).
 		text("value", r.Value)
+
 	if fact.IsNumber(r.About, r.Value) {
 		f = append(f, logcore.JSON("number", []byte(r.Value)))
 	} else if key, offset, ok := fact.Position(r.About, r.Value); ok {
 		f = append(f, zap.String("key", key), zap.Int64("offset", offset))
 	}
 	if len(t.body) > 0 && ofMessage {
-		f, t.body = append(f, zap.Reflect("body", json.RawMessage(t.body))), nil
+		f = append(f, zap.Reflect("body", json.RawMessage(t.body)))
+		t.body = nil
 	}
 	if panicked, ok := errors.AsType[*actor.PanicError](r.Err); ok && r.Kind == actor.RecordPanic {
 		f = f.text("stack", string(panicked.Stack))
 	}
+
 	logcore.WriteUnsampled(t.core, zapcore.Entry{Time: at, Message: string(r.Kind)}, f)
 }
 
