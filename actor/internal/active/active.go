@@ -1,5 +1,5 @@
-// Package active tells which traced actor the calling goroutine is running. It gives a cause to messages and log lines
-// for which the program has not named one. No behaviour of an actor depends on it.
+// Package active records which traced actor the calling goroutine is running. It gives a cause to messages and log
+// lines for which the program has not named one. No behaviour of an actor depends on it.
 package active
 
 import "eddy/internal/actorkit/goroutine"

@@ -21,13 +21,15 @@ func Parse(text string) (Fact, bool) {
 	if about == "+value" {
 		return Fact{About: "learned", Value: rest}, true
 	}
+
 	peer, items, _ := strings.Cut(rest, " ")
 	f := Fact{About: about, Peer: peer}
 	switch about {
 	case "sent":
 		first, last, ranges := strings.Cut(items, "..")
 		if !ranges {
-			first, last = "0", items
+			first = "0"
+			last = items
 		}
 		return f, number(first, &f.First) && number(last, &f.Last)
 	case "acked", "has":
@@ -63,6 +65,7 @@ func Position(about, value string) (key string, offset int64, ok bool) {
 	if about != "+entry" && about != "committed" {
 		return "", 0, false
 	}
+
 	space := strings.LastIndexByte(value, ' ')
 	ok = space >= 0 && number(value[space+1:], &offset)
 	return value[:max(space, 0)], offset, ok

@@ -1,6 +1,6 @@
-// Package hosting gives live actors what the simulator gives its own, when it runs their program: a
-// service time, counters, and times that leave out the simulator's pauses. Package hosted describes the connection. Of
-// the runtime's packages, this one imports only the kernel.
+// Package hosting serves live actors whose program the simulator runs as a process. It gives them what simulated actors
+// have: a service time, counters, and times that leave out the simulator's pauses. Package hosted describes the
+// connection. Of the runtime's packages, this one imports only the kernel.
 package hosting
 
 import (
@@ -16,6 +16,7 @@ import (
 func Observe(s *kernel.System, states func() any) {
 	reportStates := func() { hosted.Report(hosted.KindStates, states()) }
 	hosted.InspectWith(reportStates)
+
 	s.Reported = reportEvent
 	if changed := s.OverrideChanged; changed != nil {
 		s.OverrideChanged = func(pattern, key string) {
@@ -23,8 +24,14 @@ func Observe(s *kernel.System, states func() any) {
 			hosted.Report(hosted.KindEvent, hosted.Event{Kind: hosted.Changed, Path: pattern, Text: key})
 		}
 	}
+
 	s.ObserveLiveWithOptions("hosting", func(a *kernel.Actor, o kernel.Options) {
-		a.AddHook(&Hook{actor: a, serviceTime: o.ServiceTime, counters: hosted.Counters{Path: a.Path()}, reportStates: reportStates})
+		a.AddHook(&Hook{
+			actor:        a,
+			serviceTime:  o.ServiceTime,
+			counters:     hosted.Counters{Path: a.Path()},
+			reportStates: reportStates,
+		})
 	})
 }
 
@@ -32,7 +39,8 @@ func reportEvent(e kernel.Event) {
 	hosted.Unobserved(func() {
 		event := hosted.Event{Kind: string(e.Kind), Path: e.Path, Count: e.Count}
 		if e.Panic != nil {
-			event.Text, event.Place = fmt.Sprint(e.Panic.Value), e.Panic.Place
+			event.Text = fmt.Sprint(e.Panic.Value)
+			event.Place = e.Panic.Place
 		} else if e.Err != nil {
 			event.Text = e.Err.Error()
 		}
@@ -82,6 +90,7 @@ func (h *Hook) Begin(sig *kernel.Signal) {
 			h.slept -= h.serviceTime
 		}
 	}
+
 	hosted.Reseed()
 	if sig != kernel.StartSignal {
 		h.counters.Deepest = max(h.counters.Deepest, int64(h.actor.Queue().Len()+1))
@@ -98,8 +107,11 @@ func (h *Hook) End(bool) {
 			}
 			h.counters.Busy += took
 		}
-		h.began, h.slept = now, slept
-		h.counters.Handled, h.counters.Rejected = int64(h.actor.Received()), int64(h.actor.Rejections())
+		h.began = now
+		h.slept = slept
+
+		h.counters.Handled = int64(h.actor.Received())
+		h.counters.Rejected = int64(h.actor.Rejections())
 		h.buffer = h.counters.Report(h.buffer)
 		if h.queried {
 			h.queried = false
@@ -109,13 +121,17 @@ func (h *Hook) End(bool) {
 }
 
 // Idle forgets the steps so far, because no message is waiting for them.
-func (h *Hook) Idle() { h.inStep, h.steps = false, h.steps[:0] }
+func (h *Hook) Idle() {
+	h.inStep = false
+	h.steps = h.steps[:0]
+}
 
 // Receive is called with the ID of a traced message, before its handler. It must allocate the same with and without a
 // query. Otherwise a garbage collection would move, and the run would differ before it reaches the queried message.
 func (h *Hook) Receive(id interface{ AppendText([]byte) []byte }) {
 	hosted.Unobserved(func() {
-		if h.buffer = id.AppendText(h.buffer[:0]); len(h.buffer) > 0 && hosted.Query() == string(h.buffer) {
+		h.buffer = id.AppendText(h.buffer[:0])
+		if len(h.buffer) > 0 && hosted.Query() == string(h.buffer) {
 			h.queried = true
 			h.reportStates()
 		}
@@ -137,6 +153,7 @@ func (h *Hook) Times(age time.Duration) (t Times) {
 	if sent >= h.began {
 		return t
 	}
+
 	for len(h.steps) > 0 && h.steps[0].end <= sent {
 		h.steps = h.steps[1:]
 	}

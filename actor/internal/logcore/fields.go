@@ -48,11 +48,13 @@ func (r role) reserves(key string) bool {
 func (r role) rename(fields []zap.Field) []zap.Field {
 	for i, f := range outerFields(fields) {
 		if f.Type == zapcore.InlineMarshalerType { // Its keys are known only once it has been encoded.
-			if inner := encode(f); slices.ContainsFunc(inner, func(f zap.Field) bool { return r.reserves(f.Key) }) {
+			inner := encode(f)
+			if slices.ContainsFunc(inner, func(f zap.Field) bool { return r.reserves(f.Key) }) {
 				return r.rename(slices.Concat(fields[:i], inner, fields[i+1:]))
 			}
 		}
 	}
+
 	for i, f := range fields {
 		if r.reserves(f.Key) {
 			fields = slices.Clone(fields)
@@ -87,9 +89,13 @@ func snapshot(fields []zap.Field) (fixed []zap.Field) {
 
 // encode returns a field of raw JSON for each key that f adds to a line.
 func encode(f zap.Field) (fields []zap.Field) {
-	config := zapcore.EncoderConfig{EncodeTime: zapcore.EpochNanosTimeEncoder, EncodeDuration: zapcore.SecondsDurationEncoder}
+	config := zapcore.EncoderConfig{
+		EncodeTime:     zapcore.EpochNanosTimeEncoder,
+		EncodeDuration: zapcore.SecondsDurationEncoder,
+	}
 	line, _ := zapcore.NewJSONEncoder(config).EncodeEntry(zapcore.Entry{}, []zap.Field{f}) // An error becomes a field.
 	defer line.Free()
+
 	jsontext.EachField(bytes.Clone(line.Bytes()), func(key string, value []byte) {
 		fields = append(fields, zap.Reflect(key, json.RawMessage(value)))
 	})

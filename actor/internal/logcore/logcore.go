@@ -36,8 +36,8 @@ func WithOrigin(log *zap.Logger, origin Origin) *zap.Logger {
 	return change(log, func(c *core) { c.origin = origin })
 }
 
-// WithInfo makes a logger of the level warn also accept a program's lines at the level info. The runtime's lines of that
-// level stay out, because they repeat the records of a trace.
+// WithInfo makes a logger of the level warn also accept a program's lines at the level info. The runtime's lines of
+// that level stay out, because they repeat the records of a trace.
 func WithInfo(log *zap.Logger) *zap.Logger { return change(log, func(c *core) { c.info = true }) }
 
 // Shared wraps a core from [zapcore.NewCore]. It treats lines without a mark like [Program], except that the caller may
@@ -60,8 +60,8 @@ type core struct {
 	role   role
 	origin Origin // may be nil
 	info   bool   // see [WithInfo]
-	// nested holds the arguments of With from the first zap.Namespace on. The wrapped core receives them with each line,
-	// because it would otherwise put the origin and the mark into the namespace too.
+	// nested holds the arguments of With from the first zap.Namespace on. The wrapped core receives them with each
+	// line, because it would otherwise put the origin and the mark into the namespace too.
 	nested []zap.Field
 }
 
@@ -69,7 +69,8 @@ func (c core) With(fields []zap.Field) zapcore.Core {
 	if c.nested == nil {
 		fields = c.role.rename(fields)
 		outer := outerFields(fields)
-		c.Core, fields = c.Core.With(outer), fields[len(outer):]
+		c.Core = c.Core.With(outer)
+		fields = fields[len(outer):]
 	}
 	if len(fields) > 0 {
 		c.nested = slices.Concat(c.nested, snapshot(fields))
@@ -95,7 +96,9 @@ func (c core) Check(e zapcore.Entry, to *zapcore.CheckedEntry) *zapcore.CheckedE
 	if c.addsLevel(e.Level) {
 		return to.AddCore(e, c)
 	}
-	if to = c.Core.Check(e, to); to == nil {
+
+	to = c.Core.Check(e, to)
+	if to == nil {
 		return nil
 	}
 	return to.Before(e, c.complete)
@@ -108,11 +111,13 @@ func (c core) Write(e zapcore.Entry, fields []zap.Field) error {
 // complete returns the fields of a line as they are written. It does not modify its argument.
 func (c core) complete(e zapcore.Entry, fields []zap.Field) (zapcore.Entry, []zap.Field) {
 	if slices.ContainsFunc(fields, isMark) {
-		if fields = slices.Concat(c.nested, fields); c.role == shared { // Its encoder writes these keys of a record itself.
+		fields = slices.Concat(c.nested, fields)
+		if c.role == shared { // Its encoder writes these keys of a record itself.
 			fields = slices.DeleteFunc(fields, func(f zap.Field) bool { return f.Key == "time" || f.Key == "event" })
 		}
 		return e, fields
 	}
+
 	var head []zap.Field
 	if c.origin != nil {
 		head = c.origin()
@@ -120,6 +125,7 @@ func (c core) complete(e zapcore.Entry, fields []zap.Field) (zapcore.Entry, []za
 	if c.role == runtime {
 		return e, slices.Concat(head, fields, []zap.Field{Mark()})
 	}
+
 	if logline.IsAmbiguous(e.Message) {
 		head = append(head, mark(false))
 	}

@@ -50,8 +50,14 @@ const (
 )
 
 func newMeter(a *kernel.Actor, interval time.Duration) *meter {
-	m := &meter{actor: a, interval: interval, stamps: make(chan struct{}, maxStamps), resting: make(chan *sample, 1)}
-	m.types.meter, m.sample = m, &sample{}
+	m := &meter{
+		actor:    a,
+		interval: interval,
+		stamps:   make(chan struct{}, maxStamps),
+		resting:  make(chan *sample, 1),
+		sample:   &sample{},
+	}
+	m.types.meter = m
 	m.offerStamps(maxStamps)
 	return m
 }
@@ -78,6 +84,7 @@ func (m *meter) stamp(sig *kernel.Signal) *kernel.Signal {
 	if n := sig.Note(); n != nil && n.Timed {
 		return sig
 	}
+
 	select {
 	case <-m.stamps:
 	default:
@@ -85,8 +92,10 @@ func (m *meter) stamp(sig *kernel.Signal) *kernel.Signal {
 			return sig
 		}
 	}
+
 	n := kernel.WithNote(sig)
-	n.SentAt, n.Timed = m.now(), true
+	n.SentAt = m.now()
+	n.Timed = true
 	return n.Signal()
 }
 
@@ -99,7 +108,8 @@ func (m *meter) wake() {
 	select {
 	case m.sample = <-m.resting:
 	default:
-		m.sample, m.takenAt = &sample{}, m.busyUntil
+		m.sample = &sample{}
+		m.takenAt = m.busyUntil
 		m.beginInterval()
 	}
 }
@@ -130,6 +140,7 @@ func (m *meter) begin(sig *kernel.Signal) {
 		depth++
 	}
 	m.sample.maxDepth = max(m.sample.maxDepth, depth)
+
 	if n := sig.Note(); n != nil && n.Timed {
 		weight := int(m.actor.Received() + 1 - m.lastTimed)
 		if n.Tag == nil || weight >= m.stride() { // A trace times every message, so skip those between samples.
@@ -152,11 +163,16 @@ func (m *meter) end(watched bool) bool {
 
 // count adds the messages handled and the busy time since the previous call to the progress.
 func (m *meter) count() {
-	now, handled := m.now(), int(m.actor.Received()-m.handled)
+	now := m.now()
 	m.busy += now - m.busyUntil
 	m.types.reconcile(now - m.busyUntil)
-	m.busyUntil, m.handled = now, m.actor.Received()
-	m.sample.progress, m.sample.restarts = m.progress, m.actor.Restarts()
+	m.busyUntil = now
+
+	handled := int(m.actor.Received() - m.handled)
+	m.handled = m.actor.Received()
+	m.sample.progress = m.progress
+	m.sample.restarts = m.actor.Restarts()
+
 	m.inInterval += handled
 	m.unstamped += handled
 	m.offerStamps(m.unstamped / m.stride())
@@ -167,7 +183,8 @@ func (m *meter) count() {
 // it, which means that an interval ends.
 func (m *meter) take(requested bool) *sample {
 	s := m.sample
-	m.sample, m.takenAt = &sample{progress: m.progress}, m.busyUntil
+	m.sample = &sample{progress: m.progress}
+	m.takenAt = m.busyUntil
 	if requested {
 		m.beginInterval()
 	}
@@ -176,6 +193,7 @@ func (m *meter) take(requested bool) *sample {
 
 // beginInterval makes the meter time every message again.
 func (m *meter) beginInterval() {
-	m.inInterval, m.types.inInterval = 0, 0
+	m.inInterval = 0
+	m.types.inInterval = 0
 	m.offerStamps(maxStamps)
 }

@@ -19,7 +19,7 @@ const (
 	// exactTimings is the number of handlers per interval that are all timed. After that, a random sample is timed,
 	// which becomes sparser as the number grows.
 	exactTimings = 4096
-	// maxTypes limits the number of types of an actor in one interval, because a actor.MessageTyper may return any
+	// maxTypes limits the number of types of an actor in one interval, because an actor.MessageTyper may return any
 	// text. Further types are counted as otherTypes.
 	maxTypes   = 32
 	otherTypes = "(other)"
@@ -38,7 +38,7 @@ type typeTimer struct {
 	current    *TypeMetrics  // the totals for the handler that is being timed, or nil
 	weight     int64         // the number of messages that this handler stands for
 	explained  time.Duration // the time that has been added to types since the last call of reconcile
-	startedAt  time.Duration // when it was called
+	startedAt  time.Duration // when the handler that is being timed was called
 }
 
 // IsDue reports whether the next handler is to be timed.
@@ -47,13 +47,17 @@ func (t *typeTimer) IsDue() bool { return t.meter.actor.Received() >= t.next }
 // Start is called before a handler that is to be timed.
 func (t *typeTimer) Start(message any) {
 	skipped := t.meter.actor.Received() - t.last
-	t.last, t.inInterval = t.meter.actor.Received(), t.inInterval+skipped
+	t.last = t.meter.actor.Received()
+	t.inInterval += skipped
+
 	t.next = t.last + 1
 	if t.inInterval >= exactTimings {
 		stride := min(8*t.inInterval/exactTimings, maxStride)
 		t.next += rand.Uint64N(2*stride - 1) // A fixed stride could always hit the same type.
 	}
-	t.current, t.weight = t.meter.sample.byType.of(t.meter.actor.SafeMessageName(message)), int64(skipped)
+
+	t.current = t.meter.sample.byType.of(t.meter.actor.SafeMessageName(message))
+	t.weight = int64(skipped)
 	t.startedAt = t.meter.now()
 }
 
@@ -73,7 +77,8 @@ func (t *typeTimer) Stop() {
 func (t *typeTimer) reconcile(busy time.Duration) {
 	if missed := busy - t.explained; t.inInterval >= exactTimings && missed >= unexplainedMin {
 		t.meter.sample.byType.of(notTimed).Busy += missed
-		t.inInterval, t.next = 0, 0
+		t.inInterval = 0
+		t.next = 0
 	}
 	t.explained = 0
 }

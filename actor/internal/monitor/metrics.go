@@ -37,8 +37,14 @@ type Metering struct {
 
 // MeterTo starts a Metering that calls report once per interval.
 func MeterTo(every time.Duration, report func(interval time.Duration, actors []Metrics)) *Metering {
-	m := &Metering{closing: make(chan struct{}, 1), closed: make(chan struct{}), interval: max(every, time.Millisecond), start: time.Now()}
+	m := &Metering{
+		closing:  make(chan struct{}, 1),
+		closed:   make(chan struct{}),
+		interval: max(every, time.Millisecond),
+		start:    time.Now(),
+	}
 	m.monitor = newMonitor(m.closed)
+
 	c := &collector{Metering: m, totals: make(map[string]*pathTotals), since: m.start}
 	go c.run(time.NewTicker(m.interval), report)
 	return m
@@ -100,7 +106,8 @@ type intervalReport struct {
 // run collects samples until the Metering is closed. It never blocks for long, because actors wait for it when they
 // send samples. Another goroutine calls report.
 func (c *collector) run(ticker *time.Ticker, report func(time.Duration, []Metrics)) {
-	reports, idle := make(chan intervalReport), make(chan struct{}, 1)
+	reports := make(chan intervalReport)
+	idle := make(chan struct{}, 1) // holds a token while report is not running
 	idle <- struct{}{}
 	go func() {
 		defer close(c.closed)
@@ -111,6 +118,7 @@ func (c *collector) run(ticker *time.Ticker, report func(time.Duration, []Metric
 	}()
 	defer close(reports)
 	defer ticker.Stop()
+
 	var replyDeadline <-chan time.Time
 	var requestedAt time.Time
 	finish := func() {
@@ -119,13 +127,16 @@ func (c *collector) run(ticker *time.Ticker, report func(time.Duration, []Metric
 			reports <- c.finishInterval(requestedAt)
 		}
 	}
+
 	for {
 		select {
 		case u := <-c.monitor.updates:
 			c.add(u)
 		case <-ticker.C:
-			requestedAt, replyDeadline = time.Now(), nil
-			if c.requestSamples(requestedAt) {
+			requestedAt = time.Now()
+			replyDeadline = nil
+			anyBusy := c.requestSamples(requestedAt)
+			if anyBusy {
 				replyDeadline = time.After(c.interval / 10)
 			} else {
 				finish()
@@ -146,17 +157,20 @@ func (c *collector) run(ticker *time.Ticker, report func(time.Duration, []Metric
 // that its sensor has been read, and sends its sample after the handler.
 func (c *collector) requestSamples(now time.Time) (anyBusy bool) {
 	c.drainUpdates()
+
 	for p := range c.monitor.probes {
 		p.depth = p.actor.Queue().Messages()
 		woke, rounds := p.sensor.Sample()
 		p.running = false
 		if rounds == 0 {
-			if s := p.meter.collect(); s != nil {
+			s := p.meter.collect()
+			if s != nil {
 				c.add(update{from: p, sample: s})
 			} else { // The actor may just have woken up.
 				woke, rounds = p.sensor.Sample()
 			}
 		}
+
 		if rounds <= 1 {
 			p.stuckSince = now
 		}
@@ -176,11 +190,15 @@ func (c *collector) add(u update) {
 	if u.sample == nil {
 		return
 	}
-	p, s, t := u.from, u.sample, c.totalsFor(u.from.actor)
+
+	p := u.from
+	s := u.sample
 	p.known.handled = max(p.known.handled, s.handled)
 	if !p.running || u.final {
 		p.known.busy = max(p.known.busy, s.busy)
 	}
+
+	t := c.totalsFor(p.actor)
 	t.Deepest = max(t.Deepest, s.maxDepth)
 	t.Restarts += int64(max(s.restarts-p.restarts, 0))
 	t.waits.Merge(&s.waits)
@@ -213,7 +231,9 @@ func (p *probe) credit(t *pathTotals) {
 	t.Rejected += int64(rejected - p.rejected)
 	t.Handled += int64(p.known.handled - p.credited.handled)
 	t.Busy += p.known.busy - p.credited.busy
-	p.rejected, p.credited = rejected, p.known
+
+	p.rejected = rejected
+	p.credited = p.known
 }
 
 // finishInterval returns the metrics of the interval that ends at the given time, and starts the next one.
@@ -227,16 +247,23 @@ func (c *collector) finishInterval(end time.Time) intervalReport {
 			t.Stuck = stuck
 		}
 	}
+
 	r := intervalReport{interval: end.Sub(c.since), actors: make([]Metrics, 0, len(c.totals))}
 	for _, t := range c.totals {
 		if t.Handled == 0 && t.Busy < r.interval/1000 {
-			t.Busy, t.Deepest = 0, 0 // The actor has only handled signals of the runtime.
+			// The actor has only handled signals of the runtime.
+			t.Busy = 0
+			t.Deepest = 0
 		}
-		t.Deepest, t.Types = max(t.Deepest, t.Depth), t.byType.sorted()
-		t.WaitP50, t.WaitP99, t.WaitMax = t.waits.Quantile(0.5), t.waits.Quantile(0.99), t.waits.Max
+		t.Deepest = max(t.Deepest, t.Depth)
+		t.Types = t.byType.sorted()
+		t.WaitP50 = t.waits.Quantile(0.5)
+		t.WaitP99 = t.waits.Quantile(0.99)
+		t.WaitMax = t.waits.Max
 		r.actors = append(r.actors, t.Metrics)
 	}
 	slices.SortFunc(r.actors, func(a, b Metrics) int { return strings.Compare(a.Path, b.Path) })
+
 	clear(c.totals)
 	c.since = end
 	return r

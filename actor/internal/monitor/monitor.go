@@ -96,13 +96,17 @@ func (p *probe) End(bool) {
 	if !p.awake { // The actor has failed after its goroutine had exited.
 		return
 	}
-	watched, current := p.sensor.IsWatched(), progress{}
+
+	watched := p.sensor.IsWatched()
+	var current progress
 	if p.meter != nil {
-		if p.meter.end(watched) {
+		isDue := p.meter.end(watched)
+		if isDue {
 			p.send(update{sample: p.meter.take(watched)})
 		}
 		current = p.meter.progress
 	}
+
 	if watched {
 		p.sensor.End()
 		p.sensor.Begin(current)
@@ -118,9 +122,12 @@ func (p *probe) Idle() {
 		p.sensor.End()
 		return
 	}
+
 	p.meter.rest()
-	if p.sensor.End() {
-		if s := p.meter.collect(); s != nil {
+	watched := p.sensor.End()
+	if watched {
+		s := p.meter.collect()
+		if s != nil {
 			p.send(update{sample: s})
 		}
 	}
@@ -130,6 +137,7 @@ func (p *probe) Event(r kernel.Event) {
 	if r.Kind != kernel.EventStop {
 		return
 	}
+
 	u := update{final: true}
 	if p.meter != nil {
 		if !p.awake {

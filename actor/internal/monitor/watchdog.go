@@ -22,6 +22,7 @@ func StartWatchdog(s *kernel.System, timeout time.Duration, origin time.Time, ne
 	if !kernel.IsLive(s.Executor()) {
 		return
 	}
+
 	w := &watchdog{s, newMonitor(s.Done()), newError}
 	s.SampleCalls(checkCall)
 	s.ObserveLive("watchdog", func(a *kernel.Actor) {
@@ -38,21 +39,22 @@ const roundsPerTimeout = 3
 // run is the watchdog's goroutine. It returns when the system has terminated. A round that is on time takes
 // place a whole number of intervals after origin, unless that is zero.
 func (w *watchdog) run(origin time.Time, interval time.Duration) {
-	s, m := w.system, w.monitor
 	untilRound := func() time.Duration {
 		if late := time.Since(origin) % interval; !origin.IsZero() && late < interval/10 {
 			return interval - late
 		}
 		return interval
 	}
-	for timer := time.NewTimer(untilRound()); ; {
+
+	timer := time.NewTimer(untilRound())
+	for {
 		select {
-		case <-m.closed:
+		case <-w.monitor.closed:
 			return
-		case u := <-m.updates:
-			m.apply(u)
+		case u := <-w.monitor.updates:
+			w.monitor.apply(u)
 			if u.final && u.from.reported {
-				s.Report(&kernel.Event{Kind: kernel.EventUnblocked, Path: u.from.actor.Path()})
+				w.system.Report(&kernel.Event{Kind: kernel.EventUnblocked, Path: u.from.actor.Path()})
 			}
 		case <-timer.C:
 			w.round()
@@ -63,10 +65,11 @@ func (w *watchdog) run(origin time.Time, interval time.Duration) {
 
 // round reports the actors that have become blocked or have recovered.
 func (w *watchdog) round() {
-	s, m := w.system, w.monitor
+	s := w.system
 	var suspects []*probe
-	for p := range m.probes {
-		if _, rounds := p.sensor.Sample(); rounds > roundsPerTimeout && !p.reported {
+	for p := range w.monitor.probes {
+		_, rounds := p.sensor.Sample()
+		if rounds > roundsPerTimeout && !p.reported {
 			suspects = append(suspects, p)
 		} else if rounds <= 1 && p.reported {
 			p.reported = false
@@ -76,21 +79,26 @@ func (w *watchdog) round() {
 	if len(suspects) == 0 || goroutine.Debugged() {
 		return
 	}
+
 	slices.SortFunc(suspects, func(a, b *probe) int { return strings.Compare(a.actor.Path(), b.actor.Path()) })
 	stacks := readActorStacks()
 	for _, p := range suspects {
 		address := fmt.Sprintf("%p", p.actor)
 		found, ok := stacks[address]
-		if !p.sensor.IsStuck() || found.waitsFor != "" && !stacks.isInCycle(address) {
+		waitsForProgress := found.waitsFor != "" && !stacks.isInCycle(address) // That is back-pressure, not a deadlock.
+		if !p.sensor.IsStuck() || waitsForProgress {
 			continue
 		}
-		blocked := &kernel.Blocked{Step: kernel.Step{At: s.Executor().Elapsed(), System: s.Name(), Path: p.actor.Path(), Message: "its handler"}, State: "stack not found"}
+
+		step := kernel.Step{At: s.Executor().Elapsed(), System: s.Name(), Path: p.actor.Path(), Message: "its handler"}
+		blocked := &kernel.Blocked{Step: step, State: "stack not found"}
 		if ok {
-			blocked = kernel.BlockedIn(blocked.Step, found.Stack)
+			blocked = kernel.BlockedIn(step, found.Stack)
 		}
 		if found.waitsFor != "" {
 			blocked.State = "deadlock of full mailboxes with the policy Wait"
 		}
+
 		p.reported = true
 		s.Report(&kernel.Event{Kind: kernel.EventBlocked, Path: p.actor.Path(), Err: w.newError(blocked)})
 	}
@@ -133,7 +141,8 @@ func checkCall(a *kernel.Actor) {
 	frames := goroutine.Here().Frames()
 	if slices.ContainsFunc(frames, kernel.CallsHandlers) || goroutine.InTask(frames) {
 		name, remedy := kernel.DescribeCall(frames)
-		err := fmt.Errorf("a handler calls %s%s, and handles no messages while it waits. %s", name, goroutine.At(goroutine.Origin(frames)), remedy)
+		at := goroutine.At(goroutine.Origin(frames))
+		err := fmt.Errorf("a handler calls %s%s, and handles no messages while it waits. %s", name, at, remedy)
 		a.System().Report(&kernel.Event{Kind: kernel.EventBlockingCall, Path: a.Path(), Err: err})
 	}
 }

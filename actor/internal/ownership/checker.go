@@ -23,7 +23,8 @@ type Violation struct {
 // Actor is the checker's record of one actor.
 type Actor struct {
 	Group, Name string
-	// State returns what the actor holds: its state and the messages of its timers. It is nil after the actor has terminated.
+	// State returns what the actor holds: its state and the messages of its timers. It is nil after the actor has
+	// terminated.
 	State func() any
 
 	queued, taken uint64  // the numbers of envelopes that have entered and left its mailbox
@@ -35,7 +36,11 @@ type Actor struct {
 func (a *Actor) Took() { a.taken++ }
 
 // Terminated records that the actor has terminated, and no longer holds any memory.
-func (a *Actor) Terminated() { a.State, a.leases, a.taken = nil, nil, a.queued }
+func (a *Actor) Terminated() {
+	a.State = nil
+	a.leases = nil
+	a.taken = a.queued
+}
 
 // loan is a region of memory that was sent in a message.
 type loan struct {
@@ -102,17 +107,27 @@ func (c *Checker) Sent(sender, receiver *Actor, message any) {
 	if sender == nil || sender == receiver || message == nil {
 		return
 	}
+
 	v := reflect.ValueOf(message)
 	shape := c.shapes.of(v.Type())
-	if shape.sent++; !shape.refers || shape.sent > alwaysChecked && c.hasher.work > c.earned {
+	shape.sent++
+	isOutOfCredit := shape.sent > alwaysChecked && c.hasher.work > c.earned
+	if !shape.refers || isOutOfCredit {
 		return
 	}
+
 	var sent *send
 	loans := 0
 	s := search{shapes: c.shapes, left: messageValues, wide: loansMax}
 	s.visit = func(r region) bool {
 		if sent == nil {
-			sent = &send{message: v.Type(), sender: sender, receiver: receiver, number: receiver.queued - 1, callers: goroutine.Here()}
+			sent = &send{
+				message:  v.Type(),
+				sender:   sender,
+				receiver: receiver,
+				number:   receiver.queued - 1,
+				callers:  goroutine.Here(),
+			}
 			c.hasher.work += costOfSend
 		}
 		c.lend(sent, r.detached(), slices.Clone(s.path))
@@ -125,10 +140,12 @@ func (c *Checker) Sent(sender, receiver *Actor, message any) {
 
 func (c *Checker) lend(sent *send, r region, path []field) {
 	if r.to > r.from {
-		l, hash := &loan{region: r, send: sent, path: path}, c.hasher.hash(r)
+		l := &loan{region: r, send: sent, path: path}
+		hash := c.hasher.hash(r)
 		c.lease(sent.sender, l, hash)
 		c.lease(sent.receiver, l, hash)
 	}
+
 	if v := r.value; !r.pointee && v.Kind() == reflect.Slice && v.Cap() > v.Len() {
 		spare := regionOf(v.Slice(v.Len(), min(v.Cap(), v.Len()+spareElements)))
 		c.lease(sent.receiver, &loan{region: spare, send: sent, path: path, spare: true}, c.hasher.hash(spare))
@@ -137,7 +154,8 @@ func (c *Checker) lend(sent *send, r region, path []field) {
 
 func (c *Checker) lease(a *Actor, l *loan, hash uint64) {
 	if !a.listed {
-		a.listed, c.holders = true, append(c.holders, a)
+		a.listed = true
+		c.holders = append(c.holders, a)
 	}
 	if len(a.leases) == leasesMax {
 		a.leases = slices.Delete(a.leases, 0, leasesMax/4)
@@ -162,17 +180,20 @@ func (c *Checker) Before(a *Actor) {
 func (c *Checker) After(a *Actor) {
 	kept := a.leases[:0]
 	for _, l := range a.leases {
-		if l.current = l.due(); l.current && c.changed(&l) {
+		l.current = l.due()
+		if l.current && c.changed(&l) {
 			c.changedBy(a, l.loan)
 		}
 		if !l.send.queued() {
 			l.age++
 		}
+
 		// Without credit, a loan is followed only until both actors have had a step with it.
 		if l.open() && l.age <= lastStep && (l.age < 2 || c.hasher.work <= c.earned+creditAtFirst) {
 			kept = append(kept, l)
 		}
 	}
+
 	clear(a.leases[len(kept):])
 	a.leases = kept
 }
@@ -219,6 +240,7 @@ func (c *Checker) reaches(a *Actor, r region) (found bool) {
 	if a.State == nil {
 		return false
 	}
+
 	s := search{shapes: c.shapes, left: stateValues, wide: stateValues / 4}
 	s.visit = func(other region) bool {
 		found = r.overlaps(other)
@@ -231,6 +253,7 @@ func (c *Checker) reaches(a *Actor, r region) (found bool) {
 
 func (c *Checker) report(l *loan, modifier *Actor) {
 	l.closed = true
+
 	name := l.send.message.String()
 	if l.send.message.Name() != "" {
 		name, _, _ = strings.Cut(name, "[") // Leave out type arguments.
@@ -238,17 +261,26 @@ func (c *Checker) report(l *loan, modifier *Actor) {
 	for _, f := range l.path {
 		name += "." + f.of.Field(f.index).Name
 	}
+
 	known := slices.IndexFunc(c.violations, func(v Violation) bool { return v.Field == name })
 	if known >= 0 && (modifier == nil || c.violations[known].Modifier != nil) {
 		return
 	}
+
 	v := Violation{
-		Field: name, Kind: l.value.Kind().String(), Sender: l.send.sender, Receiver: l.send.receiver, Modifier: modifier,
-		Position: goroutine.Origin(l.send.callers.Frames()), Queued: l.send.queued(), Appended: l.spare,
+		Field:    name,
+		Kind:     l.value.Kind().String(),
+		Sender:   l.send.sender,
+		Receiver: l.send.receiver,
+		Modifier: modifier,
+		Position: goroutine.Origin(l.send.callers.Frames()),
+		Queued:   l.send.queued(),
+		Appended: l.spare,
 	}
 	if l.pointee {
 		v.Kind = "pointer"
 	}
+
 	if known >= 0 {
 		c.violations[known] = v // This occurrence tells who modified the memory.
 		return

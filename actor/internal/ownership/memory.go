@@ -20,7 +20,8 @@ func regionOf(v reflect.Value) region {
 	r := region{value: v, from: v.Pointer()}
 	switch v.Kind() {
 	case reflect.Pointer:
-		r.value, r.pointee = v.Elem(), true
+		r.value = v.Elem()
+		r.pointee = true
 		r.to = r.from + v.Type().Elem().Size()
 	case reflect.Slice:
 		r.to = r.from + uintptr(v.Len())*v.Type().Elem().Size()
@@ -58,11 +59,13 @@ type hasher struct {
 func (h *hasher) hash(r region) (sum uint64) {
 	v := r.value
 	h.work += 2
+
 	switch {
 	case r.pointee:
 		return h.shallow(v)
 	case v.Kind() == reflect.Map:
-		if sum = uint64(v.Len()); v.Len() <= elementsMax {
+		sum = uint64(v.Len())
+		if v.Len() <= elementsMax {
 			h.work += 8 * v.Len()
 			for it := v.MapRange(); it.Next(); {
 				sum += mix(mix(0, h.shallow(it.Key())), h.shallow(it.Value()))
@@ -72,7 +75,8 @@ func (h *hasher) hash(r region) (sum uint64) {
 	case v.Type().Elem().Kind() == reflect.Uint8:
 		b := v.Bytes()
 		if len(b) > bytesMax {
-			sum, b = maphash.Bytes(h.seed, b[len(b)-bytesMax/2:]), b[:bytesMax/2]
+			sum = maphash.Bytes(h.seed, b[len(b)-bytesMax/2:])
+			b = b[:bytesMax/2]
 		}
 		h.work += len(b) / 32
 		return mix(sum, maphash.Bytes(h.seed, b))
@@ -95,6 +99,7 @@ func (h *hasher) elements(v reflect.Value) (sum uint64) {
 
 func (h *hasher) shallow(v reflect.Value) (sum uint64) {
 	h.work++
+
 	switch kind := v.Kind(); {
 	case v.CanInt():
 		return uint64(v.Int())
@@ -128,7 +133,7 @@ func mix(a, b uint64) uint64 { return ((a<<5 | a>>59) ^ b + 1) * 0x9e3779b97f4a7
 // shape is what a search needs to know about a type.
 type shape struct {
 	refers bool  // a value may contain maps, slices or pointers that are of interest
-	fields []int // for a struct, the fields that may
+	fields []int // for a struct, the indexes of the fields that may contain them
 	sent   int   // the number of messages of this type so far
 }
 
@@ -140,6 +145,7 @@ func (all shapes) of(t reflect.Type) *shape {
 	if s != nil {
 		return s
 	}
+
 	s = &shape{}
 	switch t.Kind() {
 	case reflect.Map, reflect.Slice, reflect.Interface:
@@ -156,6 +162,7 @@ func (all shapes) of(t reflect.Type) *shape {
 		}
 		s.refers = len(s.fields) > 0
 	}
+
 	all[t] = s
 	return s
 }
@@ -178,9 +185,11 @@ type field struct {
 
 // value searches v, and reports whether the search is over.
 func (s *search) value(v reflect.Value) (stop bool) {
-	if s.left--; s.left < 0 {
+	s.left--
+	if s.left < 0 {
 		return true
 	}
+
 	if v.Kind() == reflect.Interface {
 		v = v.Elem()
 	}
@@ -191,12 +200,14 @@ func (s *search) value(v reflect.Value) (stop bool) {
 	if !shape.refers {
 		return false
 	}
+
 	switch v.Kind() {
 	case reflect.Struct:
 		for _, i := range shape.fields {
 			s.path = append(s.path, field{v.Type(), i})
 			stop = s.value(v.Field(i))
-			if s.path = s.path[:len(s.path)-1]; stop {
+			s.path = s.path[:len(s.path)-1]
+			if stop {
 				return true
 			}
 		}
@@ -206,6 +217,8 @@ func (s *search) value(v reflect.Value) (stop bool) {
 	case reflect.Slice:
 		return v.Cap() > 0 && (s.visit(regionOf(v)) || s.elements(v))
 	}
+
+	// The value is a map or a pointer.
 	if v.IsNil() || s.followed(v) {
 		return false
 	}
@@ -243,12 +256,17 @@ func (s *search) elements(v reflect.Value) (stop bool) {
 }
 
 func (s *search) entries(v reflect.Value) (stop bool) {
-	keys, values := s.shapes.of(v.Type().Key()).refers, s.shapes.of(v.Type().Elem()).refers
-	if !keys && !values || v.Len() > s.wide {
+	keysRefer := s.shapes.of(v.Type().Key()).refers
+	valuesRefer := s.shapes.of(v.Type().Elem()).refers
+	if (!keysRefer && !valuesRefer) || v.Len() > s.wide {
 		return false
 	}
+
 	for it := v.MapRange(); it.Next(); {
-		if keys && s.value(it.Key()) || values && s.value(it.Value()) {
+		if keysRefer && s.value(it.Key()) {
+			return true
+		}
+		if valuesRefer && s.value(it.Value()) {
 			return true
 		}
 	}
