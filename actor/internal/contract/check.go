@@ -11,6 +11,7 @@ import (
 // Check returns the violations of the guarantees in the history.
 func (h *History) Check() []Violation {
 	x := h.index()
+
 	for _, l := range x.actors {
 		x.checkSteps(l)
 		x.checkOrder(l)
@@ -25,6 +26,7 @@ func (h *History) Check() []Violation {
 		x.checkCleanups(l)
 		x.checkStopResult(l)
 	}
+
 	for _, f := range x.items {
 		x.checkOutcome(f)
 		switch f.kind {
@@ -36,9 +38,7 @@ func (h *History) Check() []Violation {
 			x.checkWatch(f)
 			x.checkUnwatch(f)
 		case hop:
-			if d, _ := x.delivery(f); f.first(refused) != absent || d != actor.Accepted && f.first(handled) != absent {
-				x.report(noSilentLoss, "a forwarded request is refused, or handled although it was not accepted", f.first(returned))
-			}
+			x.checkHop(f)
 		case await:
 			x.checkAwait(f)
 		case work:
@@ -50,8 +50,18 @@ func (h *History) Check() []Violation {
 			}
 		}
 	}
+
 	x.checkSystemStop()
 	return slices.Concat(x.violations, h.overdue)
+}
+
+// checkHop checks that a request which is passed on is never refused, and is handled only if it was accepted.
+func (x *index) checkHop(f *fate) {
+	d, _ := x.delivery(f)
+	if f.first(refused) != absent || (d != actor.Accepted && f.first(handled) != absent) {
+		x.report(noSilentLoss, "a forwarded request is refused, or handled although it was not accepted",
+			f.first(returned))
+	}
 }
 
 // checkSteps checks that the steps of an actor do not overlap, and belong to its current incarnation.
@@ -68,7 +78,8 @@ func (x *index) checkSteps(l *life) {
 		case i > l.stopped || i > l.terminated:
 			x.report(oneAtATime, "an actor takes a step after Stopped", i)
 		case e.kind == constructed:
-			if current++; e.incarnation != current {
+			current++
+			if e.incarnation != current {
 				x.report(supervision, "Context.Restarts is wrong", i)
 			}
 		case e.kind != stopped && (e.incarnation != current || i > l.ended(current)):
@@ -98,10 +109,12 @@ func (x *index) checkOrder(l *life) {
 			all = append(all, arrival{x.lives[f.to].terminated, i, i})
 		}
 	}
+
 	latest := arrival{from: -1} // the most recently sent arrival that has been handled
 	for _, a := range all {
 		if a.until < latest.from {
-			x.report(order, "something is overtaken by what was sent later", a.until, latest.from, latest.handled, a.handled)
+			x.report(order, "something is overtaken by what was sent later",
+				a.until, latest.from, latest.handled, a.handled)
 		}
 		if a.from > latest.from {
 			latest = a
@@ -111,17 +124,20 @@ func (x *index) checkOrder(l *life) {
 
 // checkSend checks that what happened to a message agrees with the result of its send.
 func (x *index) checkSend(f *fate) {
-	d, known := x.delivery(f)
-	handledAt, refusals := f.first(handled), f.positions[refused]
+	refusals := f.positions[refused]
 	if len(refusals) > 1 {
 		x.report(noSilentLoss, "a message is refused twice", refusals[0], refusals[1])
 	}
+
+	d, known := x.delivery(f)
+	handledAt := f.first(handled)
 	refusedAt := f.first(refused)
 	var cause error
 	if refusedAt != absent {
 		cause = x.events[refusedAt].err
 	}
 	panicked := f.left != absent && !x.events[f.left].ok
+
 	switch {
 	case !known:
 	case f.to == nil:
@@ -139,7 +155,8 @@ func (x *index) checkSend(f *fate) {
 		} else if !f.forwards && refusedAt != absent {
 			x.report(noSilentLoss, "a message is refused although it was left with its sender", refusedAt)
 		}
-		if f.waits || f.to.overflow == actor.DropOldest || f.to.overflow == actor.Grow || (d == actor.Rejected) != (f.to.overflow == actor.Reject) {
+		mustAccept := f.waits || f.to.overflow == actor.DropOldest || f.to.overflow == actor.Grow
+		if mustAccept || (d == actor.Rejected) != (f.to.overflow == actor.Reject) {
 			x.report(backPressure, "the result of a send does not match the policy", f.first(returned))
 		}
 		x.checkWasFull(f, f.first(returned))
@@ -168,7 +185,8 @@ func (x *index) checkRefusal(f *fate, at int, cause error) {
 	to := x.lives[f.to]
 	switch {
 	case errors.Is(cause, actor.ErrFull):
-		if f.to.isSink() || f.to.overflow == actor.Grow || f.kind == send && f.to.overflow != actor.DropOldest {
+		losesNothing := f.to.isSink() || f.to.overflow == actor.Grow
+		if losesNothing || (f.kind == send && f.to.overflow != actor.DropOldest) {
 			x.report(backPressure, "an accepted message is thrown away", at)
 		}
 		x.checkWasFull(f, at)
@@ -186,23 +204,30 @@ func (x *index) checkRefusal(f *fate, at int, cause error) {
 
 // neverFailed reports whether an actor has started, and neither it nor one of its children has failed.
 func (x *index) neverFailed(l *life) bool {
-	return len(l.incarnations) == 1 && min(l.incarnations[0].failed, l.incarnations[0].restarted, l.escalated) == absent &&
-		!slices.ContainsFunc(l.children, func(child *life) bool { return child.escalated != absent })
+	if len(l.incarnations) != 1 {
+		return false
+	}
+	only := l.incarnations[0]
+	return min(only.failed, only.restarted, l.escalated, x.childFailed(l)) == absent
 }
 
 // checkWasFull checks that the mailbox can have been full when a message was rejected or dropped, at or before the
 // position at.
 func (x *index) checkWasFull(f *fate, at int) {
 	to := x.lives[f.to]
-	since, others := f.first(invoked), 0
+	since := f.first(invoked)
 	for _, other := range to.inbox {
 		if to.overflow == actor.DropOldest && other.first(returned) > f.first(invoked) {
 			since = min(since, other.first(invoked)) // This send may have found the mailbox full, and evicted f later.
 		}
 	}
+
+	others := 0
 	for _, other := range to.inbox {
 		d, _ := x.delivery(other)
-		if other != f && (d == actor.Accepted || d == actor.Stopped) && other.first(invoked) < at && min(other.first(handled), other.first(refused)) > since {
+		mayHaveEntered := (d == actor.Accepted || d == actor.Stopped) && other.first(invoked) < at
+		hadLeft := min(other.first(handled), other.first(refused)) <= since
+		if other != f && mayHaveEntered && !hadLeft {
 			others++
 		}
 	}
@@ -220,7 +245,7 @@ func (x *index) checkWasOldest(f *fate, at int) {
 			older = append(older, h)
 		}
 	}
-	if len(older) > 1 || len(older) > 0 && x.sequential {
+	if len(older) > 1 || (len(older) > 0 && x.sequential) {
 		x.report(backPressure, "DropOldest drops a message that is not the oldest", append(older, at)...)
 	}
 }
@@ -318,14 +343,25 @@ func (x *index) cannotWait(f *fate) bool {
 
 // mayHaveLostPatience reports whether a sender has waited for so long that a restart can have let its message in.
 func (x *index) mayHaveLostPatience(l *life, f *fate) bool {
-	hasOthers := l.oneForAll || len(l.children) > 0 || slices.ContainsFunc(x.items, func(f *fate) bool { return f.from == l.spec && f.kind == work })
-	return f.waits && hasOthers && !x.sequential && len(l.incarnations) > 0 && l.incarnations[0].restarted < f.sent() && x.time(f.sent())-x.time(f.first(invoked)) >= time.Millisecond
+	if !f.waits || x.sequential || len(l.incarnations) == 0 || l.incarnations[0].restarted >= f.sent() {
+		return false
+	}
+	return x.restartMayAwaitOthers(l) && x.time(f.sent())-x.time(f.first(invoked)) >= time.Millisecond
+}
+
+// restartMayAwaitOthers reports whether a restart of an actor may have to wait for siblings, children or workers.
+func (x *index) restartMayAwaitOthers(l *life) bool {
+	isOwnWork := func(f *fate) bool { return f.from == l.spec && f.kind == work }
+	return l.oneForAll || len(l.children) > 0 || slices.ContainsFunc(x.items, isOwnWork)
 }
 
 // overlapsAnother reports whether a send was concurrent with another send to the same actor.
 func (x *index) overlapsAnother(l *life, f *fate) bool {
-	from, until := f.first(invoked), f.sent()
-	return slices.ContainsFunc(l.inbox, func(other *fate) bool { return other != f && other.first(invoked) < until && other.sent() > from })
+	from := f.first(invoked)
+	until := f.sent()
+	return slices.ContainsFunc(l.inbox, func(other *fate) bool {
+		return other != f && other.first(invoked) < until && other.sent() > from
+	})
 }
 
 // checkOutcome checks that an item has at most one outcome, which reaches the incarnation that created it.
@@ -335,7 +371,9 @@ func (x *index) checkOutcome(f *fate) {
 			x.report(noSilentLoss, "something is delivered twice", all[0], all[1])
 		}
 	}
-	if i := f.first(resolved); i != absent && (x.events[i].actor != f.from || x.events[i].incarnation != f.incarnation) {
+
+	i := f.first(resolved)
+	if i != absent && (x.events[i].actor != f.from || x.events[i].incarnation != f.incarnation) {
 		x.report(supervision, "an outcome reaches a later incarnation", f.first(invoked), i)
 	}
 }
@@ -346,16 +384,23 @@ func (x *index) checkRequest(f *fate) {
 	if at == absent {
 		return
 	}
+
 	last := f.lastHop()
-	e, to := x.events[at], x.lives[last.to]
-	keeperEnded := f.first(kept) != absent && min(to.ended(x.events[f.first(kept)].incarnation), x.mayStopAt(to), x.childFailed(to)) < at
+	e := x.events[at]
+	to := x.lives[last.to]
+	keeperEnds := absent // the first position at which the incarnation that has kept the request may have ended
+	if i := f.first(kept); i != absent {
+		keeperEnds = min(to.ended(x.events[i].incarnation), x.mayStopAt(to), x.childFailed(to))
+	}
+
 	switch {
 	case f.to == nil:
 		if !errors.Is(e.err, actor.ErrStopped) && !errors.Is(e.err, actor.ErrTimeout) {
 			x.report(requestsEnd, "a request to the zero Ref does not fail", at)
 		}
 	case e.err == nil || e.err == errDeclined:
-		if f.first(replying) > at || (e.err == nil) == (f.seed%8 == 0) || e.err == nil && e.value != f.seed {
+		isWrong := (e.err == nil) == (f.seed%8 == 0) || (e.err == nil && e.value != f.seed)
+		if f.first(replying) > at || isWrong {
 			x.report(requestsEnd, "a request gets a reply that was not sent", at)
 		}
 	case e.err == actor.ErrTimeout:
@@ -368,8 +413,8 @@ func (x *index) checkRequest(f *fate) {
 		}
 	case f.kind == call && e.err == actor.ErrStopped && x.systemStops < at:
 	case errors.As(e.err, new(*actor.PanicError)) && last != f && x.panicked(f) < at:
-	case keeperEnded:
-		if f.first(replied) < min(to.ended(x.events[f.first(kept)].incarnation), x.mayStopAt(to), x.childFailed(to)) {
+	case keeperEnds < at:
+		if f.first(replied) < keeperEnds {
 			x.report(requestsEnd, "a kept request fails although it was answered", f.first(replied), at)
 		}
 	case errors.As(e.err, new(*actor.PanicError)):
@@ -377,7 +422,8 @@ func (x *index) checkRequest(f *fate) {
 			x.report(requestsEnd, "a request fails with a panic that did not happen", at)
 		}
 	case last.first(handled) != absent || last.first(invoked) > at:
-		x.report(requestsEnd, "a request is handled or passed on, and yet fails", last.first(invoked), last.first(handled), at)
+		x.report(requestsEnd, "a request is handled or passed on, and yet fails",
+			last.first(invoked), last.first(handled), at)
 	case to == nil:
 		if e.err != actor.ErrStopped {
 			x.report(requestsEnd, "a request to the zero Ref does not fail", at)
@@ -403,7 +449,9 @@ func (x *index) checkWatch(f *fate) {
 	if at == absent {
 		return
 	}
-	e, to := x.events[at], x.lives[f.to]
+
+	e := x.events[at]
+	to := x.lives[f.to]
 	switch {
 	case e.value != f.seed:
 		x.report(endedIsFinal, "Ended has the wrong path", at)
@@ -416,7 +464,8 @@ func (x *index) checkWatch(f *fate) {
 	case e.err != actor.ErrStopped && (e.err == nil) != (x.events[to.terminated].err == nil):
 		x.report(endedIsFinal, "Ended has the wrong error", to.terminated, at)
 	case e.err == actor.ErrStopped && (f.withSpawn || f.first(returned) < x.lastStep(to)):
-		x.report(endedIsFinal, "Ended has ErrStopped for an actor that was alive or had just been spawned", f.first(returned), at)
+		x.report(endedIsFinal, "Ended has ErrStopped for an actor that was alive or had just been spawned",
+			f.first(returned), at)
 	default:
 		x.checkAcceptsNothing(to, at)
 	}
@@ -433,8 +482,14 @@ func (x *index) checkAcceptsNothing(l *life, at int) {
 
 // checkUnwatch checks that Unwatch finds a pending watch, which then reports nothing.
 func (x *index) checkUnwatch(f *fate) {
-	at, fired := f.first(cancelled), f.first(resolved)
-	if at < fired && (fired != absent || !x.events[at].ok && x.callerEnded(f) > at) {
+	at := f.first(cancelled)
+	fired := f.first(resolved)
+	if at >= fired {
+		return
+	}
+
+	wasNotFound := !x.events[at].ok && x.callerEnded(f) > at
+	if fired != absent || wasNotFound {
 		x.report(endedIsFinal, "Unwatch does not cancel a watch", at, fired)
 	}
 }
@@ -445,7 +500,10 @@ func (x *index) checkAwait(f *fate) {
 	if at == absent {
 		return
 	}
-	switch e, to := x.events[at], x.lives[f.to]; {
+
+	e := x.events[at]
+	to := x.lives[f.to]
+	switch {
 	case to == nil:
 		if e.err != actor.ErrStopped {
 			x.report(endedIsFinal, "Await has the wrong error", at)
@@ -507,18 +565,20 @@ func (x *index) checkTimers(l *life) {
 			fired = append(fired, x.fates[e.item])
 		}
 	}
+
 	for n, f := range fired {
 		at := f.first(resolved)
 		if x.time(at)-x.time(f.first(invoked)) < f.delay {
 			x.report(progress, "a timer fires early", f.first(invoked), at)
 		}
 		x.checkPunctual(f, at)
+
 		for _, later := range fired[n+1:] {
-			if later.first(invoked) < f.first(invoked) && later.delay <= f.delay ||
-				later.first(invoked) < at && x.time(later.first(returned))+max(later.delay, 0) < x.time(f.first(invoked))+max(f.delay, 0) {
+			if x.isDueBefore(later, f) {
 				x.report(progress, "timers fire out of order", at, later.first(resolved))
 			}
 		}
+
 		if f.after == nil || f.after.after == nil {
 			continue
 		}
@@ -528,15 +588,37 @@ func (x *index) checkTimers(l *life) {
 			}
 		}
 	}
+
 	for _, f := range x.items {
-		for n, i := range f.positions[cancelled] {
-			if f.from != l.spec || f.kind != timer {
-				continue
-			}
-			pending := n == 0 && f.first(resolved) > i
-			if ok := x.events[i].ok; ok && (!pending || f.first(resolved) != absent) || !ok && pending && x.callerEnded(f) > i {
-				x.report(progress, "the result of Timer.Cancel is wrong", i, f.first(resolved))
-			}
+		if f.from == l.spec && f.kind == timer {
+			x.checkCancel(f)
+		}
+	}
+}
+
+// isDueBefore reports whether the timer a was certainly due before b, which has fired.
+func (x *index) isDueBefore(a, b *fate) bool {
+	if a.first(invoked) < b.first(invoked) && a.delay <= b.delay {
+		return true
+	}
+	if a.first(invoked) >= b.first(resolved) {
+		return false
+	}
+	return x.time(a.first(returned))+max(a.delay, 0) < x.time(b.first(invoked))+max(b.delay, 0)
+}
+
+// checkCancel checks that Timer.Cancel succeeds exactly for a timer that is pending, which then does not fire.
+func (x *index) checkCancel(f *fate) {
+	for n, i := range f.positions[cancelled] {
+		pending := n == 0 && f.first(resolved) > i
+		var isWrong bool
+		if x.events[i].ok {
+			isWrong = !pending || f.first(resolved) != absent
+		} else {
+			isWrong = pending && x.callerEnded(f) > i
+		}
+		if isWrong {
+			x.report(progress, "the result of Timer.Cancel is wrong", i, f.first(resolved))
 		}
 	}
 }
@@ -545,7 +627,12 @@ func (x *index) checkTimers(l *life) {
 func (x *index) checkPunctual(f *fate, at int) {
 	l := x.lives[f.from]
 	previous := l.steps[slices.Index(l.steps, at)-1]
-	if x.punctual && !x.hasServiceTime(l) && x.time(at) > max(x.time(f.first(invoked))+max(f.delay, 0), x.time(previous)) {
+	if !x.punctual || x.hasServiceTime(l) {
+		return
+	}
+
+	deadline := x.time(f.first(invoked)) + max(f.delay, 0)
+	if x.time(at) > max(deadline, x.time(previous)) {
 		x.report(progress, "a deadline expires late", f.first(invoked), at)
 	}
 }
@@ -553,7 +640,11 @@ func (x *index) checkPunctual(f *fate, at int) {
 // checkNoTimelyReply checks that a request which has timed out had no reply queued before its deadline. A simulated
 // reply is queued only when the step that sends it has taken its service time.
 func (x *index) checkNoTimelyReply(f *fate, at int) {
-	if i := f.first(replied); i < at && !x.hasServiceTime(x.lives[f.lastHop().to]) && x.time(i)-x.time(f.first(invoked)) < f.delay {
+	i := f.first(replied)
+	if i >= at || x.hasServiceTime(x.lives[f.lastHop().to]) {
+		return
+	}
+	if x.time(i)-x.time(f.first(invoked)) < f.delay {
 		x.report(requestsEnd, "a request times out although its reply was queued in time", i, at)
 	}
 }
@@ -561,7 +652,8 @@ func (x *index) checkNoTimelyReply(f *fate, at int) {
 // checkWork checks the result of a call of Do.
 func (x *index) checkWork(f *fate) {
 	if at := f.first(working); at != absent {
-		l, e := x.lives[f.from], x.events[at]
+		l := x.lives[f.from]
+		e := x.events[at]
 		if e.ok && min(x.callerEnded(f), x.mayStopAt(l)) > at {
 			x.report(requestsEnd, "work is cancelled although its actor is running", at)
 		}
@@ -569,9 +661,12 @@ func (x *index) checkWork(f *fate) {
 			x.report(memory, "work is not cancelled when its incarnation ends", at)
 		}
 	}
+
 	if at := f.first(resolved); at != absent {
 		e := x.events[at]
-		if fails := f.seed%8 < 2; f.first(worked) > at || fails != errors.As(e.err, new(*actor.PanicError)) || !fails && e.value != f.seed {
+		fails := f.seed%8 < 2
+		isWrong := fails != errors.As(e.err, new(*actor.PanicError)) || (!fails && e.value != f.seed)
+		if f.first(worked) > at || isWrong {
 			x.report(requestsEnd, "work has the wrong result", at)
 		}
 	}
@@ -586,7 +681,8 @@ func (x *index) checkWorkers(l *life) {
 		case e.kind == worked:
 			running[e.item.incarnation]--
 		case e.kind == working:
-			if running[e.item.incarnation]++; running[e.item.incarnation] > max(l.workers, 1) {
+			running[e.item.incarnation]++
+			if running[e.item.incarnation] > max(l.workers, 1) {
 				x.report(backPressure, "more work runs than Workers allows", i)
 			}
 		}
@@ -605,6 +701,7 @@ func (x *index) checkRestarts(l *life) {
 		if end == absent {
 			continue
 		}
+
 		if i.failed > end && x.childFailed(l) > end && !l.oneForAll {
 			x.report(supervision, "an incarnation ends without a failure", end)
 		}
@@ -612,19 +709,26 @@ func (x *index) checkRestarts(l *life) {
 			quick = 0 // The history does not say whether a sibling or a child has caused the restart.
 			continue
 		}
+
 		own = append(own, i)
 		x.checkBudget(l, own, end)
-		if quick++; i.started != absent && x.time(end)-x.time(i.constructed) > max(l.window, 0) {
+
+		quick++
+		if i.started != absent && x.time(end)-x.time(i.constructed) > max(l.window, 0) {
 			quick = 1
 		}
 		if n+1 < len(l.incarnations) {
 			x.checkBackoff(l, i, l.incarnations[n+1], quick)
 		}
 	}
+
 	for _, child := range l.children {
-		if next := child.spawn.incarnation + 1; next < len(l.incarnations) && !x.neverStarts(child) &&
-			min(child.terminated, child.abandoned) > l.incarnations[next].constructed {
-			x.report(supervision, "an actor restarts before its child has terminated", child.path, l.incarnations[next].constructed)
+		next := child.spawn.incarnation + 1
+		if next >= len(l.incarnations) || x.neverStarts(child) {
+			continue
+		}
+		if at := l.incarnations[next].constructed; min(child.terminated, child.abandoned) > at {
+			x.report(supervision, "an actor restarts before its child has terminated", child.path, at)
 		}
 	}
 }
@@ -639,7 +743,10 @@ func (x *index) checkBudget(l *life, failures []*incarnation, end int) {
 		}
 		return x.time(i.constructed)
 	}
-	certain, possible := 1, 1 // numbers of failures within the window
+
+	// Count the failures that certainly lie within the window, and those that possibly do.
+	certain := 1
+	possible := 1
 	for _, i := range failures[:len(failures)-1] {
 		if x.time(end)-earliest(i) <= l.window {
 			certain++
@@ -648,6 +755,7 @@ func (x *index) checkBudget(l *life, failures []*incarnation, end int) {
 			possible++
 		}
 	}
+
 	if end == last.restarted && certain > l.restarts {
 		x.report(supervision, "an actor restarts beyond its budget", end)
 	}
@@ -662,40 +770,63 @@ func (x *index) checkBackoff(l *life, failed, next *incarnation, quick int) {
 		x.report(supervision, "an actor restarts before its backoff has passed", next.constructed)
 		return
 	}
+
 	delay := min(max(l.firstBackoff, 0)<<min(quick-1, 20), l.maxBackoff)
-	if from := min(failed.failed, failed.restarted); failed.failed == from && x.time(next.constructed)-x.time(from) < delay {
+	from := min(failed.failed, failed.restarted)
+	if failed.failed == from && x.time(next.constructed)-x.time(from) < delay {
 		x.report(supervision, "an actor restarts before its backoff has passed", delay, from, next.constructed)
 	}
-	waitsForOthers := l.oneForAll || len(l.children) > 0 || slices.ContainsFunc(x.items, func(f *fate) bool { return f.from == l.spec && (f.kind == work || f.waits) })
-	if x.punctual && !x.hasServiceTime(l) && !waitsForOthers && x.time(next.constructed)-x.time(failed.restarted) > max(delay, 0) {
-		x.report(supervision, "an actor restarts later than its backoff requires", delay, failed.restarted, next.constructed)
+
+	isOwnWait := func(f *fate) bool { return f.from == l.spec && f.waits }
+	waitsForOthers := x.restartMayAwaitOthers(l) || slices.ContainsFunc(x.items, isOwnWait)
+	if !x.punctual || x.hasServiceTime(l) || waitsForOthers {
+		return
+	}
+	if x.time(next.constructed)-x.time(failed.restarted) > max(delay, 0) {
+		x.report(supervision, "an actor restarts later than its backoff requires",
+			delay, failed.restarted, next.constructed)
 	}
 }
 
 // checkRounds checks that an actor with the option OneForAll starts again only after its siblings have ended their
 // incarnations, and that it restarts only if one of them has failed.
 func (x *index) checkRounds(l *life) {
+	if !l.oneForAll {
+		return
+	}
 	siblings := slices.DeleteFunc(slices.Clone(x.actors), func(other *life) bool {
-		return !l.oneForAll || !other.oneForAll || other == l || other.parent != l.parent || other.spawn.incarnation != l.spawn.incarnation
+		return !other.oneForAll || other == l || other.parent != l.parent ||
+			other.spawn.incarnation != l.spawn.incarnation
 	})
+
 	for n, i := range l.incarnations {
-		if l.oneForAll && i.restarted < min(i.failed, x.childFailed(l)) && !slices.ContainsFunc(siblings, func(other *life) bool {
-			return x.childFailed(other) < i.restarted || slices.ContainsFunc(other.incarnations, func(o *incarnation) bool { return o.failed < i.restarted })
-		}) {
+		hasFailed := func(other *life) bool { return x.firstFailure(other) < i.restarted }
+		if i.restarted < min(i.failed, x.childFailed(l)) && !slices.ContainsFunc(siblings, hasFailed) {
 			x.report(supervision, "an incarnation ends without a failure", i.restarted)
 		}
 		if i.failed == absent || n+1 == len(l.incarnations) {
 			continue
 		}
+
 		next := l.incarnations[n+1].constructed
 		for _, other := range siblings {
 			for m, o := range other.incarnations {
 				if o.constructed < i.failed && other.ended(m) > next && other.abandoned > next {
-					x.report(supervision, "an actor starts again before its sibling's incarnation has ended", other.path, i.failed, next)
+					x.report(supervision, "an actor starts again before its sibling's incarnation has ended",
+						other.path, i.failed, next)
 				}
 			}
 		}
 	}
+}
+
+// firstFailure returns the first position at which an actor has panicked, or a child has exhausted its budget.
+func (x *index) firstFailure(l *life) int {
+	at := x.childFailed(l)
+	for _, i := range l.incarnations {
+		at = min(at, i.failed)
+	}
+	return at
 }
 
 // mayBeOverdue reports whether the deadline of an actor's stop can have passed at a position. The deadline is nine
@@ -733,11 +864,19 @@ func (x *index) checkDeadlines(l *life) {
 	if parent == nil || x.neverStarts(l) {
 		return
 	}
-	if l.abandoned != absent && l.spawn.incarnation == len(parent.incarnations)-1 && parent.terminated != absent && x.events[parent.terminated].err == nil {
+
+	isOfLastIncarnation := l.spawn.incarnation == len(parent.incarnations)-1
+	parentSucceeded := parent.terminated != absent && x.events[parent.terminated].err == nil
+	if l.abandoned != absent && isOfLastIncarnation && parentSucceeded {
 		x.report(stopping, "a stop succeeds although an actor was abandoned", l.abandoned, parent.terminated)
 	}
-	began, gone := min(parent.incarnations[l.spawn.incarnation].restarted, parent.escalated), min(l.terminated, l.abandoned)
-	if x.punctual && !x.hasServiceTime(parent) && began < gone && gone != absent && x.time(gone)-x.time(began) > max(parent.stopWithin, 0) {
+
+	began := min(parent.incarnations[l.spawn.incarnation].restarted, parent.escalated)
+	gone := min(l.terminated, l.abandoned)
+	if !x.punctual || x.hasServiceTime(parent) {
+		return
+	}
+	if began < gone && gone != absent && x.time(gone)-x.time(began) > max(parent.stopWithin, 0) {
 		x.report(stopping, "an actor waits for its child beyond the deadline", began, gone)
 	}
 }
@@ -752,12 +891,15 @@ func (x *index) checkStop(l *life) {
 	if l.terminated == absent {
 		return
 	}
+
 	if min(x.mayStopAt(l), l.escalated) > l.terminated {
 		x.report(stopping, "an actor terminates without a reason", l.terminated)
 	}
-	if started := slices.ContainsFunc(l.incarnations, func(i *incarnation) bool { return i.started != absent }); started != (l.stopped != absent) {
+	started := slices.ContainsFunc(l.incarnations, func(i *incarnation) bool { return i.started != absent })
+	if started != (l.stopped != absent) {
 		x.report(stopping, "Stopped is not called exactly for actors that have started", l.terminated)
 	}
+
 	for _, child := range l.children {
 		if !x.neverStarts(child) && min(child.terminated, child.abandoned) > min(l.stopped, l.terminated) {
 			x.report(stopping, "an actor terminates before its child", child.path, l.terminated)
@@ -776,9 +918,12 @@ func (x *index) checkReverse(siblings []*life) {
 			continue
 		}
 		for _, younger := range siblings[n+1:] {
-			if older.spawn.first(returned) < younger.spawn.first(invoked) && younger.spawn.incarnation == older.spawn.incarnation &&
-				younger.spawn.first(returned) < x.mayStopAt(older) && older.stopped < younger.terminated {
-				x.report(stopping, "siblings do not stop in reverse order", older.stopped, younger.path, younger.terminated)
+			isYounger := older.spawn.first(returned) < younger.spawn.first(invoked)
+			stopTogether := younger.spawn.incarnation == older.spawn.incarnation &&
+				younger.spawn.first(returned) < x.mayStopAt(older)
+			if isYounger && stopTogether && older.stopped < younger.terminated {
+				x.report(stopping, "siblings do not stop in reverse order",
+					older.stopped, younger.path, younger.terminated)
 			}
 		}
 	}
@@ -789,6 +934,7 @@ func (x *index) checkSystemStop() {
 	if x.systemStopped == absent {
 		return
 	}
+
 	var top []*life
 	for _, l := range x.actors {
 		if l.parent == nil && !x.neverStarts(l) {
@@ -801,7 +947,10 @@ func (x *index) checkSystemStop() {
 	if x.root.reverse {
 		x.checkReverse(slices.DeleteFunc(top, func(l *life) bool { return l.spawn.first(returned) > x.systemStops }))
 	}
-	if err := x.events[x.systemStopped].err; err != nil && !errors.As(err, new(*actor.PanicError)) && (!x.hurried || !errors.As(err, new(*actor.HungError))) {
+
+	err := x.events[x.systemStopped].err
+	isExpected := errors.As(err, new(*actor.PanicError)) || (x.hurried && errors.As(err, new(*actor.HungError)))
+	if err != nil && !isExpected {
 		x.report(stopping, "an ordinary stop returns an error", x.systemStopped)
 	}
 }
@@ -816,50 +965,78 @@ func (x *index) checkCounters(l *life) {
 	if l.spawn.kind == respawn && l.spawn.first(returned) > quiet {
 		return // Counters are identified by a path, so these may have been read from the actor's predecessor.
 	}
+
 	stats := x.events[l.stats].stats
-	var received, rejected struct{ least, most int }
+	late, asking := x.countRequests(l, quiet)
+	restarts := span{x.restarts(l, l.stats), x.restarts(l, l.stats)}
+	if !x.sequential { // A live actor may restart after it has reported its counters, and before they are logged.
+		restarts.least = x.restarts(l, quiet)
+	}
+	if !late.contains(int(stats.Late)) || stats.Asking > asking || !restarts.contains(stats.Restarts) {
+		x.report(requestsEnd, "Stats does not agree with the requests and restarts", l.path, *stats, late)
+	}
+
+	received, rejected := x.countMessages(l, quiet)
+	if !received.contains(int(stats.Received)) || !rejected.contains(stats.Rejected) {
+		x.report(noSilentLoss, "Stats does not agree with the history", l.path, *stats, received, rejected)
+	}
+}
+
+// span is the range of the values that a counter may have.
+type span struct{ least, most int }
+
+func (s span) contains(n int) bool { return s.least <= n && n <= s.most }
+
+// countMessages returns how many messages an actor had handled and rejected when its counters were read. That was
+// after the position quiet.
+func (x *index) countMessages(l *life, quiet int) (received, rejected span) {
 	for _, i := range l.steps {
 		if kind := x.events[i].kind; (kind == handled || kind == resolved) && i < l.stats {
-			if received.most++; i < quiet {
+			received.most++
+			if i < quiet {
 				received.least++
 			}
 		}
 	}
+
 	for _, f := range l.inbox {
-		if d, _ := x.delivery(f); f.first(handled) > l.stats && f.first(invoked) < l.stats && (!f.tries || d != actor.Stopped) {
-			if rejected.most++; d != actor.Accepted && f.first(returned) < quiet || f.first(refused) < quiet {
+		d, _ := x.delivery(f)
+		isUnhandled := f.first(invoked) < l.stats && f.first(handled) > l.stats
+		isLeftWithSender := f.tries && d == actor.Stopped
+		if isUnhandled && !isLeftWithSender {
+			rejected.most++
+			if (d != actor.Accepted && f.first(returned) < quiet) || f.first(refused) < quiet {
 				rejected.least++
 			}
 		}
 	}
-	var late struct{ least, most int }
-	asking := 0
-	wasRunning := len(l.incarnations) > 0 && min(l.ended(0), x.mayStopAt(l)) > l.stats // Only then do late replies count.
+	return received, rejected
+}
+
+// countRequests returns how many late replies an actor had received when its counters were read, and the most requests
+// that were outstanding then.
+func (x *index) countRequests(l *life, quiet int) (late span, asking int) {
+	// Only an actor that is running counts late replies.
+	wasRunning := len(l.incarnations) > 0 && min(l.ended(0), x.mayStopAt(l)) > l.stats
+
 	for _, f := range x.items {
 		if f.kind != ask || f.from != l.spec {
 			continue
 		}
-		if f.first(handled) != absent || f.first(resolved) == absent || x.events[f.first(resolved)].err == actor.ErrTimeout {
+
+		at := f.first(resolved)
+		if f.first(handled) != absent || at == absent || x.events[at].err == actor.ErrTimeout {
 			late.most += 2 + len(f.route) // two replies and a panic on each hop, all after the timeout
 		}
-		if at := f.first(resolved); wasRunning && !x.hasServiceTime(l) && at < quiet &&
-			(f.first(repeated) < quiet || at < f.first(replying) && f.first(replied) < quiet) {
+		hasLateReply := f.first(repeated) < quiet || (at < f.first(replying) && f.first(replied) < quiet)
+		if wasRunning && !x.hasServiceTime(l) && at < quiet && hasLateReply {
 			late.least++
 		}
-		if f.delay != forever && f.first(invoked) < l.stats && min(f.first(resolved), x.callerEnded(f)) > quiet {
+		if f.delay != forever && f.first(invoked) < l.stats && min(at, x.callerEnded(f)) > quiet {
 			asking++
 		}
 	}
-	restarts := struct{ least, most int }{x.restarts(l, l.stats), x.restarts(l, l.stats)}
-	if !x.sequential { // A live actor may restart after it has reported its counters, and before they are logged.
-		restarts.least = x.restarts(l, quiet)
-	}
-	if int(stats.Late) < late.least || int(stats.Late) > late.most || stats.Asking > asking || stats.Restarts < restarts.least || stats.Restarts > restarts.most {
-		x.report(requestsEnd, "Stats does not agree with the requests and restarts", l.path, *stats, late)
-	}
-	if int(stats.Received) < received.least || int(stats.Received) > received.most || stats.Rejected < rejected.least || stats.Rejected > rejected.most {
-		x.report(noSilentLoss, "Stats does not agree with the history", l.path, *stats, received, rejected)
-	}
+	return late, asking
 }
 
 // restarts returns the number of restarts of an actor before a position.

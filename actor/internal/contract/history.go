@@ -140,7 +140,7 @@ type event struct {
 	delivery    actor.Delivery
 	err         error
 	value       uint64 // the value of a reply or of work
-	ok          bool   // the result of Ref.Stop or a cancellation, whether a step has returned, or whether work was cancelled
+	ok          bool   // the result of a stop or a cancellation, or that a step has returned or work was cancelled
 	stats       *actor.Stats
 	ctx         context.Context       // for working: the context of the work
 	state       weak.Pointer[ballast] // for constructed: the memory of the new incarnation
@@ -154,6 +154,7 @@ func (e *event) String() string {
 	if e.item != nil {
 		text += ": " + e.item.String()
 	}
+
 	switch {
 	case e.kind == returned && (e.item.kind == send || e.item.kind == hop):
 		text += " " + e.delivery.String()

@@ -89,12 +89,20 @@ func (l *life) isDown() bool {
 }
 
 func (h *History) index() *index {
-	x := &index{History: h, fates: make(map[*item]*fate), lives: make(map[*spec]*life), systemStops: absent, systemStopped: absent}
+	x := &index{
+		History:       h,
+		fates:         make(map[*item]*fate),
+		lives:         make(map[*spec]*life),
+		systemStops:   absent,
+		systemStopped: absent,
+	}
+
 	byPath := make(map[string]*life) // A path that is reused stands for the actor that started last.
 	for i, e := range h.events {
 		if e.item != nil {
 			x.addItemEvent(i, e)
 		}
+
 		l := x.lives[e.actor]
 		if e.path != "" {
 			l = byPath[e.path]
@@ -121,15 +129,27 @@ func (x *index) addItemEvent(i int, e *event) {
 	f := x.fates[e.item]
 	if f == nil {
 		f = &fate{item: e.item, positions: make(map[eventKind][]int), left: absent}
-		x.fates[e.item], x.items = f, append(x.items, f)
+		x.fates[e.item] = f
+		x.items = append(x.items, f)
+
 		f.route = []*fate{f}
 		if request := x.fates[f.request]; request != nil {
 			request.route = append(request.route, f)
 		}
+
 		switch to := x.lives[f.to]; {
 		case f.kind == spawn || f.kind == respawn:
-			l := &life{spec: f.to, spawn: f, stats: absent, stopped: absent, terminated: absent, escalated: absent, abandoned: absent}
-			x.lives[f.to], x.actors = l, append(x.actors, l)
+			l := &life{
+				spec:       f.to,
+				spawn:      f,
+				stats:      absent,
+				stopped:    absent,
+				terminated: absent,
+				escalated:  absent,
+				abandoned:  absent,
+			}
+			x.lives[f.to] = l
+			x.actors = append(x.actors, l)
 			if parent := x.lives[l.parent]; parent != nil {
 				parent.children = append(parent.children, l)
 			}
@@ -140,6 +160,7 @@ func (x *index) addItemEvent(i int, e *event) {
 			to.inbox = append(to.inbox, f)
 		}
 	}
+
 	f.positions[e.kind] = append(f.positions[e.kind], i)
 	if e.kind == left && f.left == absent && e.actor == f.to && f.first(handled) < i {
 		f.left = i
@@ -148,12 +169,14 @@ func (x *index) addItemEvent(i int, e *event) {
 
 func (l *life) addEvent(i int, e *event) {
 	if e.kind == constructed {
-		l.incarnations = append(l.incarnations, &incarnation{constructed: i, started: absent, failed: absent, restarted: absent})
+		next := &incarnation{constructed: i, started: absent, failed: absent, restarted: absent}
+		l.incarnations = append(l.incarnations, next)
 	}
 	current := &incarnation{}
 	if len(l.incarnations) > 0 {
 		current = l.incarnations[len(l.incarnations)-1]
 	}
+
 	switch e.kind {
 	case stopped:
 		l.stopped = min(l.stopped, i)

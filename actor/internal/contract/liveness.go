@@ -20,6 +20,8 @@ func (h *History) outstanding() []Violation {
 func (x *index) itemOutstanding(f *fate) {
 	to := x.lives[f.lastHop().to]
 	down := to != nil && to.isDown()
+	hasTerminated := f.kind == watch && (to == nil || to.terminated != absent || x.neverStarts(to))
+
 	switch {
 	case f.first(returned) == absent:
 		x.report(progress, "a call of the runtime does not return", f.first(invoked))
@@ -35,7 +37,7 @@ func (x *index) itemOutstanding(f *fate) {
 		x.report(progress, "a timer does not fire", f.first(invoked))
 	case f.kind == work:
 		x.report(requestsEnd, "work has no result", f.first(invoked))
-	case f.kind == watch && f.first(cancelled) == absent && (to == nil || to.terminated != absent || x.neverStarts(to)):
+	case hasTerminated && f.first(cancelled) == absent:
 		x.report(endedIsFinal, "a watch does not report the termination", f.first(invoked))
 	case f.kind != ask:
 	case f.delay != forever:
@@ -61,7 +63,9 @@ func (x *index) actorOutstanding(l *life) {
 	if l.terminated != absent {
 		return
 	}
-	last, step := l.incarnations[len(l.incarnations)-1], l.steps[len(l.steps)-1]
+
+	last := l.incarnations[len(l.incarnations)-1]
+	step := l.steps[len(l.steps)-1]
 	switch {
 	case x.events[step].kind != left:
 		x.report(progress, "a step does not end", step)
@@ -73,13 +77,17 @@ func (x *index) actorOutstanding(l *life) {
 	case l.idler && x.events[l.steps[len(l.steps)-2]].kind != idled && len(l.steps) > 2:
 		x.report(progress, "Idle is not called for an empty mailbox", step)
 	}
+
 	for _, child := range l.children {
-		if child.escalated != absent && !child.endsAlone && child.abandoned == absent && l.ended(child.spawn.incarnation) == absent {
+		escalates := child.escalated != absent && !child.endsAlone && child.abandoned == absent
+		if escalates && l.ended(child.spawn.incarnation) == absent {
 			x.report(supervision, "a failure does not escalate to the parent", child.escalated)
 		}
 	}
+
 	for _, sibling := range x.actors {
-		if !l.oneForAll || !sibling.oneForAll || sibling.parent != l.parent || sibling == l || x.mayStopAt(sibling) != absent {
+		restartTogether := l.oneForAll && sibling.oneForAll && sibling.parent == l.parent && sibling != l
+		if !restartTogether || x.mayStopAt(sibling) != absent {
 			continue
 		}
 		for _, i := range sibling.incarnations {

@@ -6,15 +6,20 @@ import "eddy/actor"
 // children, and before the next incarnation or the termination.
 func (x *index) checkCleanups(l *life) {
 	for n, i := range l.incarnations {
-		if isOver := n+1 < len(l.incarnations) || l.terminated != absent; isOver && len(i.cleanups) != l.cleanups {
+		isOver := n+1 < len(l.incarnations) || l.terminated != absent
+		if isOver && len(i.cleanups) != l.cleanups {
 			x.report(memory, "the cleanups of an incarnation do not all run once", i.constructed)
 		}
+
 		for k, at := range i.cleanups {
-			if e := x.events[at]; e.incarnation != n || int(e.value) != l.cleanups-1-k || at < l.ended(n) || at > l.terminated {
+			e := x.events[at]
+			isNext := e.incarnation == n && int(e.value) == l.cleanups-1-k
+			if !isNext || at < l.ended(n) || at > l.terminated {
 				x.report(memory, "a cleanup runs out of order", at)
 			}
 			for _, child := range l.children {
-				if child.spawn.incarnation == n && !x.neverStarts(child) && min(child.terminated, child.abandoned) > at {
+				gone := min(child.terminated, child.abandoned)
+				if child.spawn.incarnation == n && !x.neverStarts(child) && gone > at {
 					x.report(memory, "a cleanup runs before a child has terminated", child.path, at)
 				}
 			}
@@ -35,6 +40,7 @@ func (x *index) checkStopResult(l *life) {
 		}
 		return
 	}
+
 	for _, i := range l.steps {
 		if e := x.events[i]; i > l.stopped && e.kind == left && !e.ok {
 			x.report(stopping, "a termination hides a panic", i, l.terminated)
@@ -53,6 +59,7 @@ func (x *index) checkWorkIsNotLost(f *fate) {
 	if f.first(resolved) != absent || l.terminated == absent || x.hurried {
 		return
 	}
+
 	if !l.lostWork {
 		x.report(noSilentLoss, "work is discarded without a report", f.first(invoked))
 	}
@@ -98,8 +105,8 @@ func (x *index) checkThrottle(l *life) {
 	}
 }
 
-// wasThrottled reports whether an item has entered a mailbox, and had to wait for the system's backlog first. For a send
-// to a sink, the history does not show whether the program has called SendWait.
+// wasThrottled reports whether an item has entered a mailbox, and had to wait for the system's backlog first. For a
+// send to a sink, the history does not show whether the program has called SendWait.
 func (x *index) wasThrottled(f *fate) bool {
 	if f.kind == call {
 		return f.first(handled) != absent

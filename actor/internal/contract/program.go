@@ -124,6 +124,7 @@ func (r *run) constructor(s *spec, peers []peer) actor.Constructor[message] {
 		m := &member{run: r, spec: s, c: c, incarnation: c.Restarts(), state: new(ballast), idleActions: 2}
 		m.peers = append(slices.Clip(peers), peer{s, c.Self()})
 		m.random = rand.New(rand.NewPCG(s.seed, uint64(m.incarnation)))
+
 		m.step(event{kind: constructed, state: weak.Make(m.state)}, func() {
 			c.Rand().Uint64()
 			c.Now()
@@ -137,6 +138,7 @@ func (r *run) constructor(s *spec, peers []peer) actor.Constructor[message] {
 				m.doer(m.random, s.depth+1, m.peers, nil).actSome()
 			}
 		})
+
 		if m.incarnation >= 4 {
 			m.idleActions = 0
 		}
@@ -151,6 +153,7 @@ func (r *run) constructor(s *spec, peers []peer) actor.Constructor[message] {
 func (m *member) step(begin event, f func()) {
 	m.steps++
 	m.log(begin)
+
 	ok := false
 	defer func() { m.log(event{kind: left, item: begin.item, ok: ok}) }()
 	f()
@@ -158,7 +161,8 @@ func (m *member) step(begin event, f func()) {
 }
 
 func (m *member) log(e event) {
-	e.actor, e.incarnation = m.spec, m.incarnation
+	e.actor = m.spec
+	e.incarnation = m.incarnation
 	m.run.log(e)
 }
 
@@ -167,10 +171,14 @@ func (m *member) Receive(_ *actor.Context[message], msg message) {
 	if it == nil {
 		return
 	}
+
 	begin := event{kind: handled, item: it}
 	if msg.outcome {
-		begin.kind, begin.err, begin.value = resolved, msg.answer.Err, msg.answer.Value
+		begin.kind = resolved
+		begin.err = msg.answer.Err
+		begin.value = msg.answer.Value
 	}
+
 	m.step(begin, func() {
 		d := m.doer(rand.New(rand.NewPCG(it.seed, uint64(len(begin.kind)))), it.depth+1, it.peers, it)
 		switch {
@@ -220,10 +228,15 @@ func (d *doer) log(e event) {
 
 // invoke completes an item, and logs that its call is about to be made.
 func (d *doer) invoke(it item) *item {
-	it.seed, it.depth, it.peers = d.random.Uint64(), max(it.depth, d.depth), d.peers
-	if it.inWork = !d.mayBlock && d.member == nil; d.member != nil {
-		it.from, it.incarnation = d.member.spec, d.member.incarnation
+	it.seed = d.random.Uint64()
+	it.depth = max(it.depth, d.depth)
+	it.peers = d.peers
+	it.inWork = !d.mayBlock && d.member == nil
+	if d.member != nil {
+		it.from = d.member.spec
+		it.incarnation = d.member.incarnation
 	}
+
 	d.log(event{kind: invoked, item: &it})
 	return &it
 }
@@ -258,6 +271,7 @@ func (d *doer) actSome() {
 func (d *doer) act() {
 	m := d.member
 	n := d.random.IntN(100)
+
 	switch {
 	case m == nil:
 		d.actOutside(n)
@@ -284,7 +298,8 @@ func (d *doer) act() {
 		d.answerDeferred()
 	case n < 88:
 		d.useContext()
-		if d.run.world.stall(briefly); d.run.history.hurried && n == 87 {
+		d.run.world.stall(briefly)
+		if d.run.history.hurried && n == 87 {
 			d.run.world.stall(2 * shortTime)
 		}
 	case n < 91:
@@ -341,11 +356,18 @@ func (d *doer) send(to peer, minDepth int) {
 	how := d.random.IntN(6)
 	waits := d.mayBlock && (how == 2 || how == 3) && (to.spec == nil || !to.staysDown())
 	it := d.invoke(item{
-		kind: send, to: to.spec, waits: waits || to.spec != nil && to.isSink(), depth: minDepth, forwards: how == 4, tries: how == 5,
+		kind:     send,
+		to:       to.spec,
+		waits:    waits || (to.spec != nil && to.isSink()),
+		depth:    minDepth,
+		forwards: how == 4,
+		tries:    how == 5,
 	})
+
 	msg := message{run: d.run, item: it}
 	var delivery actor.Delivery
-	switch request := pick[interface{ Fail(error) }](d.random, nil, foreignRequest{msg}); {
+	request := pick[interface{ Fail(error) }](d.random, nil, foreignRequest{msg})
+	switch {
 	case it.forwards:
 		delivery = to.ref.Forward(msg, request)
 	case it.tries:
@@ -363,13 +385,16 @@ func (d *doer) send(to peer, minDepth int) {
 }
 
 func (d *doer) ask(to peer, minDepth int) {
-	m, timeout := d.member, d.duration()
+	m := d.member
+	timeout := d.duration()
 	if minDepth > 0 {
 		timeout = forever
 	}
 	it := d.invoke(item{kind: ask, to: to.spec, delay: timeout, waits: to.spec != nil && to.isSink(), depth: minDepth})
+
 	build := func(r actor.Reply[uint64]) message { return message{run: m.run, item: it, reply: r} }
-	switch wrap := m.wrap(it); d.random.IntN(3) {
+	wrap := m.wrap(it)
+	switch d.random.IntN(3) {
 	case 0:
 		actor.Ask(m.c, to.ref, timeout, build, wrap)
 	case 1:
@@ -408,15 +433,18 @@ func (d *doer) call(to peer, timeout time.Duration) {
 		timeout = min(timeout, 3*shortTime)
 	}
 	it := d.invoke(item{kind: call, to: to.spec, delay: timeout, waits: to.spec != nil && to.isSink()})
+
 	build := func(r actor.Reply[uint64]) message { return message{run: d.run, item: it, reply: r} }
 	var a actor.Answer[uint64]
-	switch withContext := d.random.IntN(2) == 0; {
+	withContext := d.random.IntN(2) == 0
+	switch {
 	case withContext && last:
 		a.Value, a.Err = actor.CallContext(context.Background(), to.ref, build)
 	case withContext && timeout > 0 && d.run.world.hasContexts():
 		ctx, cancel := context.WithCancelCause(context.Background())
 		d.run.world.after(timeout, func() { cancel(errTired) })
-		if a.Value, a.Err = actor.CallContext(ctx, to.ref, build); a.Err == errTired {
+		a.Value, a.Err = actor.CallContext(ctx, to.ref, build)
+		if a.Err == errTired {
 			a.Err = actor.ErrTimeout
 		}
 	default:
@@ -431,7 +459,9 @@ var errDeclined = errors.New("declined")
 // serve decides what to do with a request.
 func (d *doer) serve(request message) {
 	m := d.member
-	switch n := d.random.IntN(20); {
+	n := d.random.IntN(20)
+
+	switch {
 	case request.item.depth > maxDepth || n == 0: // Never reply.
 	case n >= 15 && !m.spec.isSink():
 		if n >= 18 { // Forwarding undoes this, so the history does not show it.
@@ -467,14 +497,24 @@ func (d *doer) serve(request message) {
 
 // forward passes a request on. If it has only tried a receiver that does not accept it, it draws another one.
 func (d *doer) forward(request message) {
-	to, tries := d.target(), d.random.IntN(2) == 0
-	it := d.invoke(item{kind: hop, to: to.spec, request: request.item, waits: to.spec != nil && to.isSink(), forwards: !tries, tries: tries})
+	to := d.target()
+	tries := d.random.IntN(2) == 0
+	it := d.invoke(item{
+		kind:     hop,
+		to:       to.spec,
+		request:  request.item,
+		waits:    to.spec != nil && to.isSink(),
+		forwards: !tries,
+		tries:    tries,
+	})
+
 	pass := to.ref.Forward
 	if tries {
 		pass = to.ref.TryForward
 	}
 	delivery := pass(message{run: d.run, item: it, reply: request.reply}, request.reply)
 	d.log(event{kind: returned, item: it, delivery: delivery})
+
 	if tries && delivery != actor.Accepted {
 		d.forward(request)
 	}
@@ -502,7 +542,8 @@ func (d *doer) answerDeferred() {
 // delegate passes a Reply to a short-lived top-level actor, which replies after a while.
 func (d *doer) delegate(request message) {
 	r := d.run
-	actor.Spawn(r.sys, fmt.Sprintf("delegate-%x", d.random.Uint64()), func(c *actor.Context[struct{}]) actor.Actor[struct{}] {
+	name := fmt.Sprintf("delegate-%x", d.random.Uint64())
+	actor.Spawn(r.sys, name, func(c *actor.Context[struct{}]) actor.Actor[struct{}] {
 		c.After(shortTime/4, struct{}{})
 		return actor.Func[struct{}](func(c *actor.Context[struct{}], _ struct{}) {
 			(&doer{run: r}).answer(request)
@@ -520,20 +561,25 @@ func (d *doer) setTimer(delay time.Duration) {
 }
 
 func (d *doer) startTimer(it item) {
-	m, t := d.member, d.invoke(it)
-	m.timers = append(m.timers, pendingTimer{t, m.c.After(t.delay, m.wrap(t)(actor.Answer[uint64]{}))})
+	m := d.member
+	t := d.invoke(it)
+	handle := m.c.After(t.delay, m.wrap(t)(actor.Answer[uint64]{}))
+	m.timers = append(m.timers, pendingTimer{t, handle})
 	d.log(event{kind: returned, item: t})
 }
 
 func (d *doer) cancelTimer() {
 	if m := d.member; len(m.timers) > 0 {
 		t := pick(d.random, m.timers...)
-		d.log(event{kind: cancelled, item: t.item, ok: t.timer.Cancel()})
+		ok := t.timer.Cancel()
+		d.log(event{kind: cancelled, item: t.item, ok: ok})
 	}
 }
 
 func (d *doer) watch(target peer, withSpawn bool) {
-	m, it := d.member, d.invoke(item{kind: watch, to: target.spec, withSpawn: withSpawn})
+	m := d.member
+	it := d.invoke(item{kind: watch, to: target.spec, withSpawn: withSpawn})
+
 	wrap := m.wrap(it)
 	m.watches = append(m.watches, pendingWatch{it, target.ref})
 	actor.Watch(m.c, target.ref, func(e actor.Ended) message {
@@ -552,6 +598,7 @@ func (d *doer) unwatch() {
 	if len(m.watches) == 0 {
 		d.watch(d.target(), false)
 	}
+
 	target := pick(d.random, m.watches...).target
 	ok := actor.Unwatch(m.c, target)
 	for _, w := range m.watches {
@@ -567,25 +614,31 @@ func (d *doer) await(target peer) {
 		d.stop(target)
 	}
 	it := d.invoke(item{kind: await, to: target.spec, delay: min(d.duration(), shortTime)})
-	d.log(event{kind: returned, item: it, err: target.ref.Await(it.delay)})
+	err := target.ref.Await(it.delay)
+	d.log(event{kind: returned, item: it, err: err})
 }
 
 func (d *doer) stop(target peer) {
 	it := d.invoke(item{kind: stop, to: target.spec})
-	d.log(event{kind: returned, item: it, ok: target.ref.Stop()})
+	ok := target.ref.Stop()
+	d.log(event{kind: returned, item: it, ok: ok})
 }
 
 // startWork calls Do a few times. The work returns its seed, panics, exits, or takes a while.
 func (d *doer) startWork() {
+	m := d.member
+	r := d.run
 	for range 1 + d.random.IntN(3) {
-		m, r, it := d.member, d.run, d.invoke(item{kind: work})
+		it := d.invoke(item{kind: work})
 		options := []actor.WorkOption{actor.Takes(min(d.duration(), shortTime))}
 		if it.seed%8 == 3 && !r.world.workMaySend() {
 			options = append(options, actor.Pure())
 		}
+
 		actor.Do(m.c, func(ctx context.Context) (uint64, error) {
 			r.log(event{kind: working, item: it, ctx: ctx, ok: ctx.Err() != nil})
 			defer r.log(event{kind: worked, item: it})
+
 			random := rand.New(rand.NewPCG(it.seed, 0))
 			if r.world.workMaySend() && it.depth < maxDepth {
 				(&doer{run: r, random: random, depth: maxDepth, peers: it.peers}).act()
@@ -624,8 +677,10 @@ func (d *doer) respawn(old *spec) {
 			m.respawned = make(map[*spec]bool)
 		}
 		m.respawned[old] = true
+
 		s := d.run.newSpec(d.random, m.spec, maxDepth)
-		s.name, s.path = old.name, old.path
+		s.name = old.name
+		s.path = old.path
 		d.spawn(m.c, s, respawn)
 	}
 }
@@ -648,9 +703,12 @@ func (d *doer) spawn(scope actor.Scope, s *spec, kind itemKind) {
 // newSpec draws the settings of a new actor.
 func (r *run) newSpec(random *rand.Rand, parent *spec, depth int) *spec {
 	s := &spec{
-		seed: random.Uint64(), parent: parent, depth: depth,
-		capacity:   pick(random, 1, 1, 1, 2, 3, 8, 64, 0, -1),
-		overflow:   pick(random, actor.Reject, actor.Reject, actor.DropNewest, actor.DropOldest, actor.DropOldest, actor.Wait, actor.Grow, actor.Grow, actor.Grow),
+		seed:     random.Uint64(),
+		parent:   parent,
+		depth:    depth,
+		capacity: pick(random, 1, 1, 1, 2, 3, 8, 64, 0, -1),
+		overflow: pick(random, actor.Reject, actor.Reject, actor.DropNewest, actor.DropOldest, actor.DropOldest,
+			actor.Wait, actor.Grow, actor.Grow, actor.Grow),
 		restarts:   pick(random, 0, 1, 2, 3, 20, 20, -1, math.MaxInt, math.MaxInt),
 		window:     pick(random, time.Hour, time.Hour, forever, shortTime, shortTime/4, 0, -1),
 		workers:    pick(random, 1, 1, 2, 0, -1, math.MaxInt),
@@ -661,10 +719,13 @@ func (r *run) newSpec(random *rand.Rand, parent *spec, depth int) *spec {
 		cleanups:   pick(random, 0, 0, 1, 3),
 		reverse:    random.IntN(3) == 0,
 	}
+
 	s.name = fmt.Sprintf("%x", s.seed>>16)
-	if s.path = s.name; parent != nil {
+	s.path = s.name
+	if parent != nil {
 		s.path = parent.path + "/" + s.name
 	}
+
 	if random.IntN(5) == 0 {
 		s.serviceTime = time.Duration(random.Int64N(int64(shortTime / 8)))
 	}
@@ -672,12 +733,15 @@ func (r *run) newSpec(random *rand.Rand, parent *spec, depth int) *spec {
 		s.stopWithin = pick(random, time.Hour, shortTime, shortTime, shortTime, 0, -1, math.MinInt64)
 		s.serviceTime = pick(random, 0, 0, s.serviceTime, shortTime/2, 2*shortTime)
 	}
+
 	s.oneForAll = random.IntN(4) == 0
 	switch n := random.IntN(20); {
 	case n < 7:
-		s.firstBackoff, s.maxBackoff = pick(random, shortTime/8, shortTime/8, shortTime, 0, -1), pick(random, shortTime/4, shortTime, 4*shortTime, 0, -1)
+		s.firstBackoff = pick(random, shortTime/8, shortTime/8, shortTime, 0, -1)
+		s.maxBackoff = pick(random, shortTime/4, shortTime, 4*shortTime, 0, -1)
 	case n == 7 && !s.isSink() && !s.oneForAll:
-		s.firstBackoff, s.maxBackoff = forever, forever
+		s.firstBackoff = forever
+		s.maxBackoff = forever
 	}
 	return s
 }
@@ -690,6 +754,7 @@ func (s *spec) options() []actor.Option {
 	if s.seed%4 == 0 {
 		options[0] = actor.Fixed(options[0], "the checker relies on it")
 	}
+
 	if s.serviceTime > 0 {
 		options = append(options, actor.ServiceTime(s.serviceTime))
 	}

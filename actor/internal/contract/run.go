@@ -69,7 +69,10 @@ func (r *run) log(e event) {
 // Record implements [actor.Observer].
 func (r *run) Record(record *actor.Record) {
 	kind := map[actor.RecordKind]eventKind{
-		actor.RecordRestart: restarted, actor.RecordEscalate: escalated, actor.RecordStop: terminated, actor.RecordHung: abandoned,
+		actor.RecordRestart:  restarted,
+		actor.RecordEscalate: escalated,
+		actor.RecordStop:     terminated,
+		actor.RecordHung:     abandoned,
 	}[record.Kind]
 	if record.Kind == actor.RecordDeadLetter && record.Type == "work" {
 		kind = lostWork
@@ -97,10 +100,13 @@ func Run(seed uint64, o Options) (*History, error) {
 		options = append(options, actor.WithMetering(metering), actor.WithWatchdog(10*time.Millisecond),
 			actor.WithProfileLabels(func() string { return "node" }))
 	}
+
 	switch o.Mode {
 	case Simulated:
 		simulator := actor.NewSimulator(seed)
-		if r.history.sequential, r.history.punctual = true, seed%4 > 0; !r.history.punctual {
+		r.history.sequential = true
+		r.history.punctual = seed%4 > 0
+		if !r.history.punctual {
 			simulator.Late(shortTime)
 		}
 		r.world = simulatedWorld{simulator}
@@ -108,7 +114,8 @@ func Run(seed uint64, o Options) (*History, error) {
 	case Recorded:
 		var file bytes.Buffer
 		r.world = liveWorld{recorded: true}
-		recording := actor.StartRecording(&file, func(on actor.Executor) func([]byte) { return r.start(on, options) }, actor.RecordingOptions{})
+		program := func(on actor.Executor) func([]byte) { return r.start(on, options) }
+		recording := actor.StartRecording(&file, program, actor.RecordingOptions{})
 		r.drive(recording.Input)
 		if err := recording.Close(); err != nil {
 			return r.history, err
@@ -124,16 +131,24 @@ func Run(seed uint64, o Options) (*History, error) {
 func newRun(seed uint64, o Options) *run {
 	h := &History{hurried: seed%7 >= 5, punctual: o.VirtualTime}
 	h.root.reverse = seed%3 == 2
-	return &run{Options: o, seed: seed, events: make(chan *event, maxEvents), history: h, transient: make(chan weak.Pointer[actor.Context[step]], 1)}
+	return &run{
+		Options:   o,
+		seed:      seed,
+		events:    make(chan *event, maxEvents),
+		history:   h,
+		transient: make(chan weak.Pointer[actor.Context[step]], 1),
+	}
 }
 
 // replay executes a recording again, with a new run of the same program.
 func replay(file *bytes.Buffer, r *run) error {
 	r.world = liveWorld{recorded: true, replayed: true}
-	replay, err := actor.NewReplay(file, func(on actor.Executor) func([]byte) { return r.start(on, nil) }, actor.ReplayOptions{OtherBuild: true})
+	program := func(on actor.Executor) func([]byte) { return r.start(on, nil) }
+	replay, err := actor.NewReplay(file, program, actor.ReplayOptions{OtherBuild: true})
 	if err != nil {
 		return err
 	}
+
 	for replay.Step() {
 	}
 	return errors.Join(replay.Err(), replay.Ended())
@@ -157,13 +172,14 @@ func input(kind byte, seed uint64) []byte {
 // start creates the system and its first actors, and returns the function that handles the program's inputs.
 func (r *run) start(on actor.Executor, options []actor.SystemOption) func([]byte) {
 	options = append(options, actor.WithObserver(r))
-	if r.Mode >= Observed || r.Mode == Simulated && r.seed%11 < 3 {
+	if r.Mode >= Observed || (r.Mode == Simulated && r.seed%11 < 3) {
 		options = append(options, actor.WithTracing(actor.TraceTo(discard{}, 1+int(r.seed%2))))
 	}
 	if r.history.root.reverse {
 		options = append(options, actor.WithStopInReverse())
 	}
 	r.sys = actor.NewSystem("contract", on, options...)
+
 	d := &doer{run: r, random: rand.New(rand.NewPCG(r.seed, 1))}
 	for range 2 + d.random.IntN(3) {
 		d.spawn(r.sys, r.newSpec(d.random, nil, 0), spawn)
@@ -172,9 +188,11 @@ func (r *run) start(on actor.Executor, options []actor.SystemOption) func([]byte
 	r.startTicker(d)
 	r.startFlaky(d)
 	r.startTransient()
+
 	var jam *jam
 	return func(data []byte) {
-		d := &doer{run: r, mayBlock: true, random: rand.New(rand.NewPCG(binary.LittleEndian.Uint64(data[1:]), 2)), peers: r.peers}
+		seed := binary.LittleEndian.Uint64(data[1:])
+		d := &doer{run: r, mayBlock: true, random: rand.New(rand.NewPCG(seed, 2)), peers: r.peers}
 		switch data[0] {
 		case inputAction:
 			d.act()
@@ -205,6 +223,7 @@ func (r *run) drive(handle func([]byte)) {
 	if early {
 		r.world.after(time.Duration(random.Int64N(int64(shortTime))), stop)
 	}
+
 	for client := range clients {
 		seed := random.Uint64()
 		r.world.start(func() {
@@ -221,12 +240,16 @@ func (r *run) drive(handle func([]byte)) {
 			finished <- struct{}{}
 		})
 	}
+
 	ok := r.await(func() []Violation { return unless(len(finished) == clients, "a call from outside does not return") })
 	if ok && !early {
-		if ok = r.await(r.history.outstanding); ok {
+		ok = r.await(r.history.outstanding)
+		if ok {
 			r.inspect()
 		}
 	}
+
+	// Stop the system while a call without a deadline is in flight.
 	if !early {
 		r.world.after(shortTime, stop)
 	}
@@ -236,12 +259,16 @@ func (r *run) drive(handle func([]byte)) {
 			finished <- struct{}{}
 		})
 	}
-	if r.await(func() []Violation { return unless(isClosed(r.sys.Done()), "the system does not stop") }) && ok {
+	hasStopped := r.await(func() []Violation { return unless(isClosed(r.sys.Done()), "the system does not stop") })
+
+	if hasStopped && ok {
 		r.log(event{kind: systemStopped, err: r.sys.Err()})
-		_ = r.await(func() []Violation {
+		haveReturned := r.await(func() []Violation {
 			return unless(len(finished) > clients, "a caller waits after the system has stopped")
-		}) &&
+		})
+		if haveReturned {
 			r.await(r.history.outstanding)
+		}
 	}
 	r.collect()
 }
@@ -255,6 +282,7 @@ func (r *run) inspect() {
 	if !r.Memory {
 		return
 	}
+
 	var transient weak.Pointer[actor.Context[step]]
 	r.await(func() []Violation { // A goroutine that is about to exit may still refer to an incarnation.
 		if len(r.transient) > 0 {
@@ -270,7 +298,9 @@ func (r *run) inspect() {
 
 // await waits until missing returns nothing, and reports whether that happened in time.
 func (r *run) await(missing func() []Violation) bool {
-	for waited, pause := time.Duration(0), shortTime/4; ; waited, pause = waited+pause, min(2*pause, r.Patience/16) {
+	var waited time.Duration
+	pause := shortTime / 4
+	for {
 		r.collect()
 		overdue := missing()
 		if len(overdue) == 0 {
@@ -280,7 +310,10 @@ func (r *run) await(missing func() []Violation) bool {
 			r.history.overdue = append(r.history.overdue, overdue...)
 			return false
 		}
+
 		r.world.sleep(pause)
+		waited += pause
+		pause = min(2*pause, r.Patience/16)
 	}
 }
 

@@ -15,15 +15,20 @@ import (
 // plainSpec returns the settings of a top-level actor that does nothing by itself.
 func (r *run) plainSpec(random *rand.Rand) *spec {
 	s := r.newSpec(random, nil, maxDepth)
-	s.overflow, s.oneForAll, s.idler, s.quiet = actor.Reject, false, false, true
+	s.overflow = actor.Reject
+	s.oneForAll = false
+	s.idler = false
+	s.quiet = true
 	return s
 }
 
 // startTicker adds an actor that receives ticks for a while.
 func (r *run) startTicker(d *doer) {
 	s := r.newSpec(d.random, nil, 0)
-	s.ticker, s.overflow = true, pick(d.random, actor.Reject, actor.DropNewest, actor.DropOldest, actor.Grow)
+	s.ticker = true
+	s.overflow = pick(d.random, actor.Reject, actor.DropNewest, actor.DropOldest, actor.Grow)
 	d.spawn(r.sys, s, spawn)
+
 	ticker := actor.SpawnTicker(r.sys, "ticker", d.duration(), message{}, d.peers[len(d.peers)-1].ref)
 	ticker.Send(actor.Pace{Every: pick(d.random, shortTime, forever, 0, -1)})
 	actor.Spawn(r.sys, "ticker-stopper", func(c *actor.Context[struct{}]) actor.Actor[struct{}] {
@@ -35,9 +40,12 @@ func (r *run) startTicker(d *doer) {
 // startFlaky adds an actor whose incarnations fail by themselves, some within the budget's window and some after it.
 func (r *run) startFlaky(d *doer) {
 	s := r.plainSpec(d.random)
-	s.flaky, s.serviceTime = true, 0
-	s.restarts, s.window = pick(d.random, 1, 2, 3, math.MaxInt), shortTime/4
-	s.firstBackoff, s.maxBackoff = pick(d.random, 0, shortTime/32, shortTime/16), pick(d.random, shortTime/5, shortTime)
+	s.flaky = true
+	s.serviceTime = 0
+	s.restarts = pick(d.random, 1, 2, 3, math.MaxInt)
+	s.window = shortTime / 4
+	s.firstBackoff = pick(d.random, 0, shortTime/32, shortTime/16)
+	s.maxBackoff = pick(d.random, shortTime/5, shortTime)
 	d.spawn(r.sys, s, spawn)
 }
 
@@ -58,17 +66,29 @@ type jam struct {
 const jamCalls = 2*reservedSlots + 1
 
 func (r *run) startJam(d *doer) *jam {
-	s, release := r.plainSpec(d.random), make(chan struct{})
-	s.capacity, s.overflow, s.restarts, s.window = 1, actor.Wait, 1, forever
-	s.firstBackoff, s.maxBackoff = 0, 0
+	s := r.plainSpec(d.random)
+	s.capacity = 1
+	s.overflow = actor.Wait
+	s.restarts = 1
+	s.window = forever
+	s.firstBackoff = 0
+	s.maxBackoff = 0
+
+	// The first message either keeps the actor busy, or makes it fail.
+	release := make(chan struct{})
 	first := item{kind: send, to: s, waits: true, depth: maxDepth, holds: release}
 	if d.random.IntN(2) == 0 {
-		s.firstBackoff, s.maxBackoff, first.holds, first.fails = forever, forever, nil, true
+		s.firstBackoff = forever
+		s.maxBackoff = forever
+		first.holds = nil
+		first.fails = true
 	}
+
 	d.peers = nil
 	d.spawn(r.sys, s, spawn)
 	it := d.invoke(first)
-	d.log(event{kind: returned, item: it, delivery: d.peers[0].ref.Send(message{run: r, item: it})})
+	delivery := d.peers[0].ref.Send(message{run: r, item: it})
+	d.log(event{kind: returned, item: it, delivery: delivery})
 	return &jam{d.peers[0], release}
 }
 
@@ -82,8 +102,10 @@ func (r *run) startTransient() {
 		return actor.Func[step](func(c *actor.Context[step], m step) { m(c) })
 	}
 	nothing := func(*actor.Context[step]) {}
+
 	actor.Spawn(r.sys, "anchor", construct).Send(func(c *actor.Context[step]) {
-		anchor, transient := c.Self(), actor.Spawn(c, "transient", construct)
+		anchor := c.Self()
+		transient := actor.Spawn(c, "transient", construct)
 		actor.Watch(c, transient, func(actor.Ended) step { return nothing })
 		transient.Send(func(c *actor.Context[step]) {
 			r.transient <- weak.Make(c)
