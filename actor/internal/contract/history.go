@@ -99,7 +99,7 @@ const (
 	returned  eventKind = "returned"  // that call has returned
 	replying  eventKind = "replying"  // the first reply to a request is about to be sent
 	replied   eventKind = "replied"   // that reply has been sent
-	repeated  eventKind = "repeated"  // a second reply is about to be sent
+	repeated  eventKind = "repeated"  // a second reply has been sent
 	kept      eventKind = "kept"      // the receiver of a request has called Reply.Keep
 	cancelled eventKind = "cancelled" // Timer.Cancel or Unwatch has returned
 
@@ -140,7 +140,7 @@ type event struct {
 	delivery    actor.Delivery
 	err         error
 	value       uint64 // the value of a reply or of work
-	ok          bool   // the result of Ref.Stop or a cancellation, whether a step has returned, or whether work was cancelled
+	ok          bool   // the result of a stop or a cancellation, or that a step has returned or work was cancelled
 	stats       *actor.Stats
 	ctx         context.Context       // for working: the context of the work
 	state       weak.Pointer[ballast] // for constructed: the memory of the new incarnation
@@ -154,6 +154,7 @@ func (e *event) String() string {
 	if e.item != nil {
 		text += ": " + e.item.String()
 	}
+
 	switch {
 	case e.kind == returned && (e.item.kind == send || e.item.kind == hop):
 		text += " " + e.delivery.String()
@@ -171,7 +172,8 @@ type History struct {
 	root    spec // holds the settings of the system; its address is not used as a parent
 	hurried bool // some stop timeouts are so short that actors may be abandoned
 
-	// An executor may promise more than all executors do.
+	// An executor may promise more than all executors do. On the wall clock, no run is punctual, because the operating
+	// system can delay any goroutine. The live executor's punctuality is checked in virtual time instead.
 	sequential bool // nothing is concurrent, so capacities are exact
 	punctual   bool // no time passes while an actor without a service time has something to do
 

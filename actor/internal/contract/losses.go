@@ -6,15 +6,20 @@ import "eddy/actor"
 // children, and before the next incarnation or the termination.
 func (x *index) checkCleanups(l *life) {
 	for n, i := range l.incarnations {
-		if isOver := n+1 < len(l.incarnations) || l.terminated != absent; isOver && len(i.cleanups) != l.cleanups {
+		isOver := n+1 < len(l.incarnations) || l.terminated != absent
+		if isOver && len(i.cleanups) != l.cleanups {
 			x.report(memory, "the cleanups of an incarnation do not all run once", i.constructed)
 		}
+
 		for k, at := range i.cleanups {
-			if e := x.events[at]; e.incarnation != n || int(e.value) != l.cleanups-1-k || at < l.ended(n) || at > l.terminated {
+			e := x.events[at]
+			isNext := e.incarnation == n && int(e.value) == l.cleanups-1-k
+			if !isNext || at < l.ended(n) || at > l.terminated {
 				x.report(memory, "a cleanup runs out of order", at)
 			}
 			for _, child := range l.children {
-				if child.spawn.incarnation == n && !x.neverStarts(child) && min(child.terminated, child.abandoned) > at {
+				gone := min(child.terminated, child.abandoned)
+				if child.spawn.incarnation == n && !x.neverStarts(child) && gone > at {
 					x.report(memory, "a cleanup runs before a child has terminated", child.path, at)
 				}
 			}
@@ -35,6 +40,7 @@ func (x *index) checkStopResult(l *life) {
 		}
 		return
 	}
+
 	for _, i := range l.steps {
 		if e := x.events[i]; i > l.stopped && e.kind == left && !e.ok {
 			x.report(stopping, "a termination hides a panic", i, l.terminated)
@@ -53,6 +59,7 @@ func (x *index) checkWorkIsNotLost(f *fate) {
 	if f.first(resolved) != absent || l.terminated == absent || x.hurried {
 		return
 	}
+
 	if !l.lostWork {
 		x.report(noSilentLoss, "work is discarded without a report", f.first(invoked))
 	}
@@ -61,28 +68,49 @@ func (x *index) checkWorkIsNotLost(f *fate) {
 	}
 }
 
-// checkThrottle checks that SendWait, to any actor, does not return while the messages that were queued before it
-// still exceed the capacity of a mailbox with the policy Grow, unless its actor has been abandoned. Live senders race for
-// the list of such mailboxes, so one of them can miss an entry.
+// checkThrottle checks that SendWait and Call, to any actor, do not send while the messages that were queued before
+// them still exceed the capacity of a mailbox with the policy Grow, unless its actor has been abandoned. The bound on a
+// backlog follows from this; see throttle.go in the kernel.
 func (x *index) checkThrottle(l *life) {
-	if !x.sequential || !x.neverFailed(l) {
+	if !x.neverFailed(l) {
 		return
 	}
+	limit := max(l.capacity, 1)
+	if !x.sequential {
+		// A live mailbox allows one entry for its marker, and its actor may have taken a message whose handler has not
+		// begun yet.
+		limit += 2
+	}
+
 	for _, f := range x.items {
-		if d, known := x.delivery(f); !known || d != actor.Accepted || !f.waits || f.to.isSink() || x.cannotWait(f) {
+		if !x.wasThrottled(f) {
 			continue
 		}
-		if l.abandoned < f.first(returned) {
+		// A live parent releases the senders before it records that it has abandoned the actor.
+		sent := f.sent()
+		mayBeAbandoned := !x.sequential && x.mayBeOverdue(l, sent)
+		if l.abandoned < sent || mayBeAbandoned {
 			continue
 		}
+
 		waiting := 0
 		for _, other := range l.inbox {
-			if h := other.first(handled); other.sent() < f.first(invoked) && h > f.first(returned) && h != absent {
+			if h := other.first(handled); other.sent() < f.first(invoked) && h > sent && h != absent {
 				waiting++
 			}
 		}
-		if waiting > max(l.capacity, 1) {
-			x.report(backPressure, "SendWait does not wait for a backlog", l.path, f.first(returned))
+		if waiting > limit {
+			x.report(backPressure, "SendWait or Call does not wait for a backlog", l.path, f.first(invoked), sent)
 		}
 	}
+}
+
+// wasThrottled reports whether an item has entered a mailbox, and had to wait for the system's backlog first. For a
+// send to a sink, the history does not show whether the program has called SendWait.
+func (x *index) wasThrottled(f *fate) bool {
+	if f.kind == call {
+		return f.first(handled) != absent
+	}
+	d, known := x.delivery(f)
+	return known && d == actor.Accepted && f.waits && !f.to.isSink() && !x.cannotWait(f)
 }
