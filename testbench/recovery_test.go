@@ -12,7 +12,7 @@ import (
 
 // afterPartition runs a test of lin-kv in which n0 is cut off from 1 s to 2 s. From then on, the function after returns
 // the fields of a node's reply, or "" to drop the request.
-func afterPartition(t *testing.T, o Options, after func(node string, now time.Duration) string) Outcome {
+func afterPartition(t *testing.T, o Options, after func(node, typ string, now time.Duration) string) Outcome {
 	t.Helper()
 	var err error
 	if o.Actions, err = action.Parse("1s cut n0 n1,n2; 2s heal"); err != nil {
@@ -25,7 +25,7 @@ func afterPartition(t *testing.T, o Options, after func(node string, now time.Du
 		}
 		fields := noSuchKey
 		if now := n.run.clock.Now(); now > time.Second {
-			fields = after(n.id, now)
+			fields = after(n.id, b.Type, now)
 		}
 		if fields != "" {
 			n.reply(src, b, fields)
@@ -48,7 +48,7 @@ func TestOnlyTheTimeUntilANodeServesARequestIsExcused(t *testing.T) {
 		elected := 2*time.Second + time.Duration(rng.Int64N(int64(7*time.Second)))
 
 		// Without a leader, a node rejects some requests, and forwards the others in vain.
-		correct := afterPartition(t, o, func(_ string, now time.Duration) string {
+		correct := afterPartition(t, o, func(_, _ string, now time.Duration) string {
 			if now >= elected {
 				return noSuchKey
 			}
@@ -58,7 +58,7 @@ func TestOnlyTheTimeUntilANodeServesARequestIsExcused(t *testing.T) {
 			t.Errorf("seed %d: an election until %v gives %q, %v, %q", seed, elected, correct.Run.Unanswered, correct.Run.Problems, correct.Run.Warnings)
 		}
 
-		dropping := afterPartition(t, o, func(string, time.Duration) string {
+		dropping := afterPartition(t, o, func(_, _ string, _ time.Duration) string {
 			if rng.IntN(5) == 0 {
 				return ""
 			}
@@ -70,8 +70,49 @@ func TestOnlyTheTimeUntilANodeServesARequestIsExcused(t *testing.T) {
 	}
 }
 
+func TestRepliesDuringARecoveryDoNotEndIt(t *testing.T) {
+	for name, drops := range map[string]func(typ string, now time.Duration) bool{
+		"notices the fault late": func(_ string, now time.Duration) bool {
+			return now > 2500*time.Millisecond && now < 6*time.Second
+		},
+		"serves reads first": func(typ string, now time.Duration) bool { return typ != "read" && now < 6*time.Second },
+	} {
+		for seed := range uint64(10) {
+			o := linKVOptions()
+			o.Seed = seed
+			o.TimeLimit = 11 * time.Second
+
+			out := afterPartition(t, o, func(_, typ string, now time.Duration) string {
+				if drops(typ, now) {
+					return ""
+				}
+				return noSuchKey
+			})
+			if out.Run.Unanswered != "" {
+				t.Errorf("seed %d: a node that %s gets %q", seed, name, out.Run.Unanswered)
+			}
+		}
+	}
+}
+
+func TestARunThatEndsEarlyWarnsIfOnlyReadsWereAnswered(t *testing.T) {
+	o := linKVOptions()
+	o.TimeLimit = 9 * time.Second
+	o.NoProgressCheck = true
+
+	out := afterPartition(t, o, func(_, typ string, _ time.Duration) string {
+		if typ == "read" {
+			return noSuchKey
+		}
+		return ""
+	})
+	if out.Run.Unanswered != "" || !saysUndecided(out) {
+		t.Errorf("finding %q, warnings %q", out.Run.Unanswered, out.Run.Warnings)
+	}
+}
+
 func TestARunThatEndsDuringTheRecoverySaysWhatWasUnanswered(t *testing.T) {
-	deadFollowers := func(node string, _ time.Duration) string {
+	deadFollowers := func(node, _ string, _ time.Duration) string {
 		if node == "n0" {
 			return noSuchKey
 		}

@@ -98,7 +98,6 @@ type Node struct {
 	requestTypes map[string]typeRecord // by the type of the clients' requests
 
 	unanswered unanswered
-	resumed    time.Duration // when the node first served a request after the last fault; see [SilenceDetector.served]
 	awaited    []peerRequest // this node's unanswered requests to other nodes, oldest first
 }
 

@@ -28,8 +28,8 @@ const silenceMin = 10 * time.Second
 // was waiting. With --p-loss, no request counts.
 //
 // After a fault, a node may need time to recover. Its silence is therefore reported only once a request has timed out
-// after that time. This may be a retry of the progress check, which follows the operations. A node that serves a
-// request has recovered, so that time excuses none of the requests that it gets afterwards.
+// after that time. This may be a retry of the progress check, which follows the operations. That time no longer
+// excuses a type of request once the node has served one; see [SilenceDetector.hasResumed].
 type SilenceDetector struct {
 	clock   network.Clock
 	Timeout time.Duration // client timeout
@@ -46,17 +46,15 @@ type SilenceDetector struct {
 // unanswered summarises the requests that have timed out since the last reply that
 // counts for a node; see [Cluster.creditReply].
 type unanswered struct {
-	requests     int
-	firstType    string        // type of the first request, if it is known
-	types        []string      // the types of all these requests
-	firstNumber  int           // see [Client.number]
-	calm         bool          // whether no fault was active during the latest request
-	since, last  time.Duration // when the first was sent, and when the latest timed out
-	replied      time.Duration // when that reply was sent
-	recovered    time.Duration // when a node that has not replied since its restart has had time to recover
-	confirmed    bool          // whether the silence is too long to be the recovery from a fault
-	excused      int           // how many of the requests were sent after a fault, while the node could be recovering
-	firstExcused time.Duration // when the first of those was sent
+	requests    int
+	firstType   string        // type of the first request, if it is known
+	types       []string      // the types of all these requests
+	firstNumber int           // see [Client.number]
+	calm        bool          // whether no fault was active during the latest request
+	since, last time.Duration // when the first was sent, and when the latest timed out
+	replied     time.Duration // when that reply was sent
+	recovered   time.Duration // when a node that has not replied since its restart has had time to recover
+	confirmed   bool          // whether the silence is too long to be the recovery from a fault
 }
 
 func (s *SilenceDetector) FaultChanged(f string, now time.Duration) {
@@ -98,16 +96,14 @@ func (s *SilenceDetector) allowRecovery(now time.Duration) {
 	s.recovered = now + s.limit()
 }
 
-// served records that n has served a request, as opposed to rejecting it or failing.
-func (s *SilenceDetector) served(n *Node) {
-	if n.resumed <= s.faultEnded {
-		n.resumed = s.clock.Now()
-	}
-}
+// hasResumed reports whether a node has served a type of request since the last fault. A node notices a short fault
+// only when its own calls time out, so the replies in the first client timeout after a fault prove nothing.
+func (s *SilenceDetector) hasResumed(r typeRecord) bool { return r.resumed > s.faultEnded+s.Timeout }
 
-// wasRecovering reports whether n may have been recovering from a fault when it got a request that has just timed out.
-func (s *SilenceDetector) wasRecovering(n *Node, sent time.Duration) bool {
-	hadResumed := n.resumed > s.faultEnded && n.resumed <= sent
+// wasRecovering reports whether a node may have been recovering from a fault when it got a request that has just timed
+// out. r is its record for the type of that request.
+func (s *SilenceDetector) wasRecovering(r typeRecord, sent time.Duration) bool {
+	hadResumed := s.hasResumed(r) && r.resumed <= sent
 	return s.clock.Now() < s.recovered && !hadResumed
 }
 
@@ -136,10 +132,7 @@ func (c *Cluster) creditReply(sender *Node, client string, r *workload.Reply) {
 		n = c.ByID[cl.node]
 		cl.open = slices.DeleteFunc(cl.open, func(id int64) bool { return id == r.InReplyTo })
 		c.Unanswered.answered(cl, r.InReplyTo)
-		n.answered(cl, r, c.clock.Now())
-		if isServed(r) {
-			c.Silence.served(n)
-		}
+		c.Silence.answered(n, cl, r)
 	}
 	if n != nil {
 		c.Silence.replied(n)
@@ -171,6 +164,10 @@ type typeRecord struct {
 	replied  time.Duration // when it last did
 	ignored  int           // number of the requests sent since then that have timed out
 	since    time.Duration // when the first of those was sent
+
+	resumed      time.Duration // when the node first served one after a fault; see [SilenceDetector.hasResumed]
+	excused      int           // how many have timed out since its last reply, while it could be recovering
+	firstExcused time.Duration // when the first of those was sent
 }
 
 // requestTypesMax limits the types that are kept for a node, which may invent any number of them.
@@ -186,12 +183,18 @@ func (n *Node) setType(typ string, r typeRecord) {
 }
 
 // answered records that one of cl's requests to n has got a reply.
-func (n *Node) answered(cl *Client, r *workload.Reply, now time.Duration) {
+func (s *SilenceDetector) answered(n *Node, cl *Client, r *workload.Reply) {
 	typ, ok := strings.CutSuffix(r.Type, "_ok") // The client keeps only its last request.
 	if r.InReplyTo == cl.lastID && !(ok && n.requestTypes[typ].answered) {
 		typ, _ = jsontext.Text(jsontext.Field(cl.request, "type"))
 	}
-	n.setType(typ, typeRecord{answered: true, replied: now})
+
+	now := s.clock.Now()
+	record := typeRecord{answered: true, replied: now, resumed: n.requestTypes[typ].resumed}
+	if isServed(r) && !s.hasResumed(record) {
+		record.resumed = now
+	}
+	n.setType(typ, record)
 }
 
 // ignored records that a request to n, which was sent at the given time, has timed out.
@@ -225,6 +228,10 @@ func (n *Node) ignoredTypes() (all typeRecord, only bool) {
 // joined records that a restarted node has replied to init. Its silence is measured from one client timeout later.
 func (s *SilenceDetector) joined(n *Node) {
 	n.unanswered = unanswered{replied: s.clock.Now(), recovered: s.clock.Now() + s.Timeout}
+	for typ, r := range n.requestTypes {
+		r.excused = 0
+		n.requestTypes[typ] = r
+	}
 }
 
 // TimedOut records that a request to n timed out. It reports whether all nodes
@@ -325,27 +332,36 @@ func (c *Cluster) AddSilences(allSilent bool) map[*Node]bool {
 	return silent
 }
 
-// Undecided returns a warning about the nodes that have not replied since a fault, if the run has ended before their
+// Undecided returns a warning about the nodes that have not replied to a type of request since a fault, if the run has ended before their
 // time to recover did. It leaves out the nodes that have a finding, such as the silent ones.
 func (c *Cluster) Undecided(silent map[*Node]bool) (warnings []string) {
 	var nodes []string
 	requests, first := 0, faults.Forever
 	reported := c.Unanswered.Nodes()
 	for _, n := range c.Nodes {
-		u := &n.unanswered
-		if u.excused == 0 || silent[n] || slices.Contains(reported, n.ID) || n.State != NodeUp || n.Mute() {
+		if silent[n] || slices.Contains(reported, n.ID) || n.State != NodeUp || n.Mute() {
 			continue
 		}
-		nodes = append(nodes, n.ID)
-		requests += u.excused
-		first = min(first, u.firstExcused)
+
+		before := requests
+		for _, r := range n.requestTypes {
+			if r.excused > 0 {
+				requests += r.excused
+				first = min(first, r.firstExcused)
+			}
+		}
+		if requests > before {
+			nodes = append(nodes, n.ID)
+		}
 	}
 	if len(nodes) == 0 {
 		return nil
 	}
 
-	return []string{fmt.Sprintf("From %.3f s on, %s to %s went unanswered although no fault was active, and no reply came after "+
-		"the last timeout. A node has %v to recover from a fault, so the run ended too early to decide. Try a longer --time-limit.",
+	const format = "From %.3f s on, %s to %s went unanswered although no fault was active, and no later request of " +
+		"the same type got a reply. A node has %v to recover from a fault, so the run ended too early to decide. " +
+		"Try a longer --time-limit."
+	return []string{fmt.Sprintf(format,
 		first.Seconds(), report.Plural(requests, "request", "requests"), faults.Names(nodes), c.Silence.limit())}
 }
 

@@ -30,7 +30,7 @@ type unansweredRequest struct {
 }
 
 // TimedOut records that the client's last request to n, of type f, timed out. After a fault, a node gets one client
-// timeout to recover, and more until it serves a request; see [silenceMin].
+// timeout to recover, and more until it serves a request of that type; see [silenceMin].
 func (u *unansweredRequests) TimedOut(n *Node, cl *Client, f string) {
 	if n.unanswered.requests == 0 || cl.number < n.unanswered.firstNumber { // Equal deadlines expire in any order.
 		n.unanswered.firstType = f
@@ -47,11 +47,14 @@ func (u *unansweredRequests) TimedOut(n *Node, cl *Client, f string) {
 		return
 	}
 
-	if s.wasRecovering(n, sent) {
-		if n.unanswered.excused == 0 {
-			n.unanswered.firstExcused = sent
+	if r := n.requestTypes[f]; s.wasRecovering(r, sent) {
+		if r.excused == 0 {
+			r.firstExcused = sent
 		}
-		n.unanswered.excused++
+		if sent >= r.replied {
+			r.excused++
+			n.setType(f, r)
+		}
 		return
 	}
 	if s.calmSince > 0 && !s.Calm(sent-s.Timeout) {
