@@ -304,6 +304,11 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 			continue
 		}
 		outcome := c.runForFiles(s)
+		if c.Remote.Enabled() && f.Trouble != "" && outcome.Err == nil {
+			fmt.Fprintf(c.To.Out(), "  On a worker: %s\n", report.OneLine(f.Trouble))
+			fmt.Fprintln(c.To.Out(), "  The seed can run on this machine, so a restart of the workers may help.")
+			continue
+		}
 		if sim.Differs(f.Digest, &outcome) {
 			text := sim.Nondeterminism(s.Options, func() sim.Config { return s.Config(nil) })
 			failures[i].Nondeterminism, why[f.Seed] = text, checker.NotDeterministic
