@@ -126,6 +126,10 @@ var flagForms = map[string]flagForm{
 		f.Func("interval", "", globalValue{}.Set)
 		return readGlobalOrDefault
 	})},
+	"conditional copy": {declare: func(f *pflag.FlagSet) (func(), func() time.Duration) {
+		interval := f.Duration("interval", 0, "")
+		return func() { globalInterval = cmp.Or(*interval, globalInterval) }, readGlobalOrDefault
+	}},
 	"Func in a local set": {declare: declaredLocally(func(f *pflag.FlagSet) func() time.Duration {
 		f.Func("interval", "", setGlobal)
 		return readGlobalOrDefault

@@ -121,8 +121,8 @@ func expectResultsOfLocalVariables(t *testing.T, commands []flagCommand) {
 func TestFlagThatCannotBeResetIsRejectedOnlyIfARunWouldGetAnothersValue(t *testing.T) {
 	t.Parallel()
 	const (
-		cause   = `--interval keeps its value in a package-level variable that Eddy cannot reset`
-		remedy  = `inside the service's function Flags, or run the nodes with --bin`
+		cause   = `--interval seems to keep its value in a package-level variable that Eddy cannot reset`
+		remedy  = `inside the service's function Flags, give the flag to every run, or run the nodes with --bin`
 		bench   = "bench" + smallCluster + "--seeds 2 "
 		warning = `(?m)^warning: ` + cause + `.*` + remedy + `\.\n`
 	)
@@ -159,6 +159,26 @@ func TestFlagThatCannotBeResetIsRejectedOnlyIfARunWouldGetAnothersValue(t *testi
 				}
 			}
 		})
+	}
+}
+
+func TestBenchmarkWarnsIfRowsWithDifferentFlagsHaveEqualRuns(t *testing.T) {
+	t.Parallel()
+	const bench = "bench" + smallCluster + "--seeds 2 "
+	for _, c := range []struct {
+		form, line string
+		warns      bool
+	}{
+		{"conditional copy", bench + "--config= --config --interval=LONG", true},
+		{"local", bench + "--config= --config --interval=LONG", false},
+		{"local", bench + "--vary interval=SHORT,LONG --vary mailbox=64,128", false},
+	} {
+		got, _ := runForm(t, c.form, t.TempDir(), c.line)
+		eddytest.ExpectMatches(t, got, `rank`)
+		const warning = "warning: the nodes sent exactly the same messages with no flags as with --interval=2s."
+		if strings.Contains(got, "exactly the same") != c.warns || strings.Contains(got, warning) != c.warns {
+			t.Errorf("%s, %s: want a warning: %v; got\n%s", c.form, c.line, c.warns, got)
+		}
 	}
 }
 
@@ -241,7 +261,7 @@ func TestPausedRunOfThePageReportsAFlagThatCannotBeReset(t *testing.T) {
 	asking[play.NodeView](t, b, lookAt(time.Second, "--interval=2s"))
 
 	request, _ := json.Marshal(lookAt(2 * time.Second))
-	eddytest.ExpectMatches(t, string(b.Answer(request)), `^{"error":"--interval keeps its value`)
+	eddytest.ExpectMatches(t, string(b.Answer(request)), `^{"error":"--interval seems to keep its value`)
 }
 
 func TestPausedRunOfThePageKeepsItsFlagsDuringOtherRuns(t *testing.T) {

@@ -43,6 +43,8 @@ type Runs struct {
 	failures bool // a warning about panics and restarts has been printed
 	untested bool // a warning about a fault that did not act has been printed
 	resolved bool // the goal has been resolved against the metrics that the runs measure
+
+	equalRuns bool // a warning about rows with equal runs has been printed
 }
 
 // Interrupted is the value of [Runs.Ended] after Ctrl-C.
@@ -90,6 +92,10 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 	jobs, done := len(rows)*count, 0
 	searches := make([]capacitySearch, jobs) // the state of the capacity search at the end of each job
 	late, unstarted := make([]bool, jobs), make([]startError, jobs)
+	digests := make([][]uint64, len(rows))
+	for row := range digests {
+		digests[row] = make([]uint64, count)
+	}
 	failed := makes(jobs, func(job int) many.Verdict {
 		row, _ := work.Job(job)
 		seed := work.Seed(job)
@@ -106,6 +112,7 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 		if err := unstarted[job]; err.error != nil {
 			r.Err = r.inConfiguration(rows[row], err)
 		}
+		digests[row][work.Seed(job)-work.First] = v.Digest
 		r.checkPatterns(&all[row], &v)
 		r.warnOfFailures(rows[row], &v)
 		r.warnOfUntested(rows[row], &v)
@@ -116,6 +123,7 @@ func (r *Runs) Make(rows []int, first, count int) (goOn bool) {
 		return !r.stopped()
 	})
 	r.Shown.Clear()
+	r.warnOfEqualRuns(all, digests)
 	r.Err = cmp.Or(r.Err, failed)
 	return !r.stopped()
 }

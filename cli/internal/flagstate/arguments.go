@@ -54,6 +54,21 @@ func eachUse(flags *pflag.FlagSet, args []string, visit func(name, value string)
 // ofActors lists the flags with which Eddy overrides the options of actors, unless the service declares them itself.
 var ofActors = []string{"actor", "mailbox", "overflow"}
 
+// WithoutActorFlags returns the arguments of a node without those that override the options of actors.
+func WithoutActorFlags(args []string) (rest []string) {
+	for i := 0; i < len(args); i++ {
+		name, _, hasValue := strings.Cut(args[i], "=")
+		name, isFlag := strings.CutPrefix(name, "--")
+		switch {
+		case !isFlag || !slices.Contains(ofActors, name):
+			rest = append(rest, args[i])
+		case !hasValue:
+			i++ // The next argument is the value.
+		}
+	}
+	return rest
+}
+
 // valuesOf returns a text that is equal for arguments between which a service cannot distinguish. The set all has every
 // flag of a node, and own has those of the service.
 func valuesOf(all, own *pflag.FlagSet, args []string) string {

@@ -45,8 +45,9 @@ func (all lastingFlags) reset(d declared) {
 }
 
 const (
-	lastingCause  = "keeps its value in a package-level variable that Eddy cannot reset"
-	lastingRemedy = "Declare the flag and its variable inside the service's function Flags, or run the nodes with --bin"
+	lastingCause  = "seems to keep its value in a package-level variable that Eddy cannot reset"
+	lastingRemedy = "Declare the flag and its variable inside the service's function Flags, " +
+		"give the flag to every run, or run the nodes with --bin"
 )
 
 // check returns an error if a run with the given flags would get the value of another run. If the run sets the flag
