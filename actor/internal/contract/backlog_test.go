@@ -173,7 +173,6 @@ func TestStopsReleaseAllWaitingSenders(t *testing.T) {
 		"the first stage stops":             {[]int{1, 1}, time.Millisecond, stopFirst},
 		"the system stops":                  {[]int{1, 1}, time.Millisecond, stopSystem},
 		"the system abandons a later stage": {[]int{1, 1}, time.Hour, stopSystem},
-		"the system abandons the receiver":  {[]int{1}, time.Hour, stopSystem},
 	} {
 		for entrance, enter := range entrances {
 			t.Run(name+"/"+entrance, func(t *testing.T) {
@@ -205,4 +204,42 @@ func TestStopsReleaseAllWaitingSenders(t *testing.T) {
 			})
 		}
 	}
+}
+
+// The end of the system releases a Call to an actor that hangs. SendWait has no result for an actor that is still alive,
+// so it must go on waiting: a loop that feeds the actor would otherwise fill the memory.
+func TestSendersToAnAbandonedActorAfterTheSystemHasStopped(t *testing.T) {
+	const capacity = 2
+	synctest.Test(t, func(t *testing.T) {
+		sys := actor.NewSystem("s", actor.Live(), actor.WithObserver(nil))
+		sys.DefaultOverflow(actor.Grow)
+		release := make(chan struct{})
+		defer close(release)
+		to := spawnPipeline(sys, []int{1}, func() { <-release }, actor.Capacity(capacity))[0]
+
+		var accepted atomic.Int64
+		go func() {
+			for accepted.Load() < 1000 && to.SendWait(job{}) == actor.Accepted {
+				accepted.Add(1)
+			}
+		}()
+		synctest.Wait()
+		before := accepted.Load()
+
+		called := make(chan error, 1)
+		go func() {
+			_, err := actor.Call(to, time.Hour, func(r actor.Reply[int]) job { return job{reply: r} })
+			called <- err
+		}()
+		synctest.Wait()
+		_ = sys.Stop(time.Second)
+
+		if err := <-called; err != actor.ErrStopped {
+			t.Errorf("Call has returned %v, want ErrStopped", err)
+		}
+		synctest.Wait()
+		if n := accepted.Load() - before; n > 0 {
+			t.Errorf("SendWait has queued %d more messages", n)
+		}
+	})
 }

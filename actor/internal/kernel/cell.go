@@ -107,7 +107,7 @@ func (c *Cell[M, C]) SendWait(m M, sig *Signal, admitted bool) Delivery {
 
 		// If the channel can hold the whole capacity, the mailbox is full, and the sender can wait on the channel.
 		mayBlock := !admitted && cap(c.channel) >= int(a.box.capacity)
-		if mayBlock && put(c, envelope[M]{m, sig}, nil, a.endOfBackPressure()) {
+		if mayBlock && put(c, envelope[M]{m, sig}, nil) {
 			return Accepted
 		}
 	}
@@ -265,17 +265,16 @@ func (c *Cell[M, C]) offer(p Parcel) bool {
 }
 
 func (c *Cell[M, C]) wait(p Parcel, interrupt <-chan *Signal) bool {
-	return put(c, unpack[M](p), interrupt, nil)
+	return put(c, unpack[M](p), interrupt)
 }
 
-// put is the typed form of wait. It also gives up when stopped is closed.
-func put[M, C any](c *Cell[M, C], env envelope[M], interrupt <-chan *Signal, stopped <-chan struct{}) (sent bool) {
+// put is the typed form of wait.
+func put[M, C any](c *Cell[M, C], env envelope[M], interrupt <-chan *Signal) (sent bool) {
 	select {
 	case c.channel <- env:
 		c.actor.afterSend()
 		return true
 	case <-interrupt:
-	case <-stopped:
 	case idle, parked := <-c.actor.box.done:
 		if parked {
 			go idle.runFunc()

@@ -29,16 +29,6 @@ func (a *Actor) IsAbandoned() bool {
 	return a.box.hasAnnex() && isClosed(a.box.ensureAnnex().abandoned)
 }
 
-// endOfBackPressure returns a channel that is closed when senders need no longer wait for space in the actor's channel,
-// although the actor may hang. It is nil unless the policy is [Grow], because no other mailbox could take their
-// messages.
-func (a *Actor) endOfBackPressure() <-chan struct{} {
-	if a.box.overflow != Grow {
-		return nil
-	}
-	return a.id.sys.Done()
-}
-
 // awaitedLap is a lap of a mailbox.
 type awaitedLap struct {
 	spillway *spillway
