@@ -57,20 +57,38 @@ func (l *congestedList) add(s *spillway) {
 }
 
 // read appends the mailboxes that delay the edge, and removes the others from the list. It is for goroutines outside
-// the actors, which take turns.
-func (l *congestedList) read(to []*spillway) []*spillway {
+// the actors, which take turns. It fails if caller, which may be nil, gives up before its turn.
+func (l *congestedList) read(to []*spillway, caller *Caller) (_ []*spillway, expired bool) {
 	if len(l.size) == 0 {
-		return to
+		return to, false
 	}
 
-	entries := <-l.entries
+	entries, expired := l.take(caller)
+	if expired {
+		return to, true
+	}
+
 	for len(entries) < len(l.size) {
 		entries = append(entries, <-l.arrivals)
 	}
 	entries = l.prune(entries)
 	to = append(to, entries...)
 	l.entries <- entries
-	return to
+	return to, false
+}
+
+// take waits for the entries. With a long list and many readers, that can take longer than the timeout of a call.
+func (l *congestedList) take(caller *Caller) (entries []*spillway, expired bool) {
+	for {
+		select {
+		case entries = <-l.entries:
+			return entries, false
+		case <-caller.wakeUps():
+			if caller.HasGivenUp() {
+				return nil, true
+			}
+		}
+	}
 }
 
 // prune removes the entries that do not delay the edge.

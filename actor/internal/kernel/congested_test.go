@@ -1,9 +1,11 @@
 package kernel
 
 import (
+	"context"
 	"slices"
 	"testing"
 	"testing/synctest"
+	"time"
 )
 
 // newIdleMailbox returns a live mailbox with the policy Grow and a capacity of 1, whose actor takes no entries.
@@ -24,7 +26,8 @@ func send(c *Cell[int, struct{}], messages int) {
 }
 
 func congestedActors(sys *System) (all []*Actor) {
-	for _, s := range sys.congested.read(nil) {
+	congested, _ := sys.congested.read(nil, nil)
+	for _, s := range congested {
 		all = append(all, s.queue.Actor)
 	}
 	return all
@@ -101,6 +104,30 @@ func TestListWithoutAReaderForgetsTerminatedActors(t *testing.T) {
 
 		if n := len(sys.congested.size); n > 8 {
 			t.Errorf("the list has %d entries, although only one mailbox was congested at a time", n)
+		}
+	})
+}
+
+// With thousands of congested mailboxes and many callers, a caller's turn can come long after its deadline.
+func TestCallTimesOutWhileItWaitsForTheList(t *testing.T) {
+	const timeout = 50 * time.Millisecond
+	synctest.Test(t, func(t *testing.T) {
+		sys := NewSystem("s", NewLive(), nil)
+		c := newIdleMailbox(sys)
+		defer c.actor.box.queue.Close()
+		send(c, 3)
+		synctest.Wait()
+
+		entries := <-sys.congested.entries
+		time.AfterFunc(time.Second, func() { sys.congested.entries <- entries })
+		began := time.Now()
+		_, err := Call(context.Background(), c, timeout, func(*Request[int]) int { return 0 })
+
+		if took := time.Since(began); err != ErrTimeout || took != timeout {
+			t.Errorf("Call has returned %v after %v, want ErrTimeout after %v", err, took, timeout)
+		}
+		if n := c.actor.box.queue.Len(); n > 4 {
+			t.Errorf("the mailbox has %d entries, want only the 3 messages and the marker", n)
 		}
 	})
 }

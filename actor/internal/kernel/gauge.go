@@ -136,7 +136,8 @@ func (q liveQueue) Watch(wake func()) {
 }
 
 func (q liveQueue) Congested(to []Gauge) []Gauge {
-	for _, s := range q.id.sys.congested.read(make([]*spillway, 0, 8)) {
+	congested, _ := q.id.sys.congested.read(make([]*spillway, 0, 8), nil)
+	for _, s := range congested {
 		if !s.backsOff.isSet() && !s.awaitsOthers.isSet() {
 			to = append(to, s.queue)
 		}

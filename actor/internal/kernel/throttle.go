@@ -87,16 +87,28 @@ func (l awaitedLap) await(caller *Caller) {
 }
 
 func (q liveQueue) Throttle(caller *Caller) (expired bool) {
-	var laps []awaitedLap
-	for _, s := range q.id.sys.congested.read(make([]*spillway, 0, 8)) {
-		laps = append(laps, s.currentLap())
-	}
-	if len(laps) == 0 || q.HasEnded() {
+	congested, expired := q.id.sys.congested.read(make([]*spillway, 0, 8), caller)
+	if q.HasEnded() {
 		return false
+	}
+	if len(congested) == 0 {
+		return expired
+	}
+
+	// All laps begin before the sender waits for one, so that they run concurrently.
+	laps := make([]awaitedLap, len(congested))
+	for i, s := range congested {
+		if caller.HasGivenUp() {
+			return true
+		}
+		laps[i] = s.currentLap()
 	}
 
 	for _, lap := range laps {
 		lap.await(caller)
+		if caller.HasGivenUp() {
+			return true
+		}
 	}
 
 	// A restarting actor takes signals, so its laps end immediately. Only its own senders wait for its backoff.
