@@ -243,3 +243,51 @@ func TestSendersToAnAbandonedActorAfterTheSystemHasStopped(t *testing.T) {
 		}
 	})
 }
+
+// A restart waits for a child, whose cleanup waits for the goroutine that feeds the parent.
+func TestRestartThatAwaitsAChildSlowsItsSenders(t *testing.T) {
+	const capacity, messages = 8, 100
+	synctest.Test(t, func(t *testing.T) {
+		sys := actor.NewSystem("s", actor.Live(), actor.WithObserver(nil))
+		sys.DefaultOverflow(actor.Grow)
+
+		fed := make(chan struct{})
+		newChild := func(c *actor.Context[int]) actor.Actor[int] {
+			c.Cleanup(func() { <-fed })
+			return actor.Func[int](func(*actor.Context[int], int) {})
+		}
+		var handled atomic.Int64
+		parent := actor.Spawn(sys, "parent", func(c *actor.Context[int]) actor.Actor[int] {
+			actor.Spawn(c, "child", newChild)
+			return actor.Func[int](func(_ *actor.Context[int], n int) {
+				if n < 0 {
+					panic("negative")
+				}
+				handled.Add(1)
+			})
+		}, actor.Capacity(capacity))
+		parent.Send(-1)
+		synctest.Wait()
+
+		var accepted atomic.Int64
+		go func() {
+			defer close(fed)
+			for i := range messages {
+				parent.SendWait(i)
+				accepted.Add(1)
+			}
+		}()
+		time.Sleep(20 * time.Millisecond)
+		if n, most := accepted.Load(), int64(capacity+3+20); n > most {
+			t.Errorf("%d messages were accepted in 20 ms, want at most %d", n, most)
+		}
+
+		time.Sleep(time.Second)
+		if n := handled.Load(); n != messages {
+			t.Errorf("the new incarnation has handled %d messages, want %d", n, messages)
+		}
+		if err := sys.Stop(time.Second); err != nil {
+			t.Error(err)
+		}
+	})
+}

@@ -1,5 +1,7 @@
 package kernel
 
+import "time"
+
 // This file holds the back-pressure of live mailboxes with the policy [Grow]. Such a mailbox is congested while it
 // holds more than its capacity. A sender at the edge of the system waits for every congested mailbox, because its
 // message may lead to any of them.
@@ -15,7 +17,8 @@ package kernel
 // including one message in each handler. By induction, a mailbox and those upstream of it together hold at most the sum
 // of their values of capacity+2+senders, provided that a handler passes on one message for each that it takes.
 //
-// The argument needs every sender to see every congested mailbox, which [congestedList] ensures.
+// The argument needs every sender to see every congested mailbox, which [congestedList] ensures. It does not hold
+// while an actor restarts; see [spillway.awaitRestart].
 
 // lap is a signal that is closed when its actor reaches it.
 type lap chan struct{}
@@ -111,13 +114,25 @@ func (q liveQueue) Throttle(caller *Caller) (expired bool) {
 		}
 	}
 
-	// A restarting actor takes signals, so its laps end immediately. Only its own senders wait for its backoff.
 	if q.box.overflow == Grow && q.box.hasAnnex() {
-		s := q.spillway()
-		ready := func() bool { return !s.backsOff.isSet() || !s.isCongested() }
-		for !ready() && !q.HasEnded() && !caller.HasGivenUp() {
-			s.await(caller.wakeUps(), ready)
-		}
+		q.spillway().awaitRestart(caller)
 	}
 	return caller.HasGivenUp()
+}
+
+// awaitRestart delays a sender to a congested mailbox whose actor is restarting. Such an actor takes signals, so its
+// laps end immediately.
+func (s *spillway) awaitRestart(caller *Caller) {
+	// The restart may be waiting for this very sender, which can therefore only be slowed down.
+	if s.awaitsOthers.isSet() && s.isCongested() {
+		select {
+		case <-caller.wakeUps():
+		case <-time.After(restartPatience):
+		}
+	}
+
+	ready := func() bool { return !s.backsOff.isSet() || !s.isCongested() }
+	for !ready() && !s.queue.HasEnded() && !caller.HasGivenUp() {
+		s.await(caller.wakeUps(), ready)
+	}
 }
