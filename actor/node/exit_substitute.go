@@ -26,9 +26,10 @@ func (in *ingress) failOverdue() {
 	in.ledger.fail(func(e *ledgerEntry) bool { return e.arrived <= overdue && wire.IsClient(e.from) })
 }
 
-// failRemaining is called when the actors have terminated. It rejects the messages that still wait at the edge, which
-// have had no effect, and fails all open requests.
+// failRemaining is called when the actors have terminated. It rejects the messages that still wait for init or at the
+// edge, which have had no effect, and fails all open requests.
 func (e *edge) failRemaining() {
+	e.rejectPreInit()
 	e.rules.Close()
 	e.serve()
 	e.in.ledger.fail(func(*ledgerEntry) bool { return true })

@@ -89,6 +89,17 @@ func TestReadErrorIsReturnedAfterInputIsDrained(t *testing.T) {
 	wantEcho(t, read(t, out.Bytes()), "c1", 2, `1`)
 }
 
+func TestReadErrorBeforeInitRejectsTheQueuedRequests(t *testing.T) {
+	var out bytes.Buffer
+	broken := errors.New("the pipe is broken")
+	from := io.MultiReader(strings.NewReader(echo(2, `1`)+"\n"), iotest.ErrReader(broken))
+	log, _ := logged(zapcore.WarnLevel)
+	if err := node.Run(echoService, node.Options{In: from, Out: &out, Log: log}); !errors.Is(err, broken) {
+		t.Errorf("Run returned %v", err)
+	}
+	wantError(t, read(t, out.Bytes()), "c1", 2, 11)
+}
+
 // stalledReader is a reader that returns neither data nor an error.
 type stalledReader struct{}
 
