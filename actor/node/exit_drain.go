@@ -6,6 +6,7 @@ import (
 
 	"go.uber.org/zap"
 
+	"eddy/actor"
 	"eddy/actor/internal/kernel"
 )
 
@@ -21,6 +22,7 @@ import (
 //     batches, which cannot be told from heartbeats. Only after a hand-over are the batches known to have left.
 //   - Its time is up.
 type drainer struct {
+	output   *actor.System // the system of the stdout actor
 	cause    drainCause
 	deadline time.Duration
 	warnAt   time.Duration // when to log what the drain is waiting for
@@ -58,8 +60,9 @@ const (
 	maxLoggedActors = 8
 )
 
-func newDrainer(now, timeout time.Duration, cause drainCause) *drainer {
+func newDrainer(output *actor.System, now, timeout time.Duration, cause drainCause) *drainer {
 	return &drainer{
+		output:   output,
 		cause:    cause,
 		deadline: kernel.Later(now, timeout),
 		warnAt:   now + min(drainWarningDelay, timeout/2),
@@ -91,7 +94,7 @@ func (d *drainer) step(e *edge, await awaitFunc) (done bool) {
 	switch {
 	case isQuiet && isUnchanged:
 		return true
-	case isWorking || p.wokenAt <= before.wokenAt || d.maySendBatches(e):
+	case isWorking || p.wokenAt <= before.wokenAt || d.maySendBatches(in):
 		d.ticking = 0
 	case isQuiet:
 		d.ticking += min(p.at-before.at, maxDrainPollInterval)
@@ -139,13 +142,12 @@ func (d *drainer) poll(in *ingress, await awaitFunc, excused map[string]bool) (p
 }
 
 // maySendBatches reports whether the node has written lines since the previous call, and more of them may matter.
-func (d *drainer) maySendBatches(e *edge) bool {
-	if d.cause == afterStop && e.in.handOver != nil {
+func (d *drainer) maySendBatches(in *ingress) bool {
+	if d.cause == afterStop && in.handOver != nil {
 		return false
 	}
 
-	output := e.queues.stdout.Owner().System()
-	stats, _ := output.Stats()
+	stats := d.output.Stats()
 	if len(stats) == 0 || stats[0].Received == d.lines {
 		return false
 	}

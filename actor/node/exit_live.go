@@ -107,7 +107,7 @@ func (x *liveExit) handOver(inputEnded <-chan struct{}) (*edge, stopResult) {
 
 // drain takes ownership of the edge, runs a [drainer], and then leaves the edge to [liveExit.stopActors].
 func (x *liveExit) drain(e *edge, cause drainCause) {
-	d := newDrainer(x.node.now(), x.timeout, cause)
+	d := newDrainer(x.output, x.node.now(), x.timeout, cause)
 	interval := 10 * time.Microsecond
 	for !d.step(e, awaitActors) {
 		time.Sleep(interval)

@@ -71,7 +71,7 @@ func (s *Simulated) drainPhase() func() (done bool) {
 		if d == nil {
 			s.input.edge.serve()
 			s.inputClosed = true
-			d = newDrainer(s.node.now(), s.options.DrainFor, afterStop)
+			d = newDrainer(s.output, s.node.now(), s.options.DrainFor, afterStop)
 		}
 		return d.step(s.input.edge, func(_ *ingress, f func()) { f() })
 	}
