@@ -49,7 +49,8 @@
 //
 // When the input ends, the node handles and replies to everything that it has read before it exits. After
 // [Options.Stop], it first rejects new requests and lets its service hand over its data. Such a stop gives a request of
-// a [Node.MayWait] type only 250 ms from its arrival.
+// a [Node.MayWait] type only 250 ms from its arrival. Run handles no signals itself; the command serve of package
+// [eddy/cli] closes Options.Stop on SIGTERM.
 //
 // Handing over data, draining mailboxes, stopping actors and flushing output each take up to [Options.DrainFor], which
 // is 5 s by default. An actor that sends a message every few milliseconds looks busy, and can make the drain last that
@@ -81,7 +82,7 @@
 //     mailbox (typedRoute.send). The input's goroutine goes on to the next line.
 //  5. The actor calls [Request.Reply]. That encodes the reply in the actor's goroutine, and sends the line to the actor
 //     stdout (origin.finish and send).
-//  6. That actor buffers the line, and reports to the edge that the request is no longer in progress (writer.Receive).
+//  6. That actor reports to the edge that the request is no longer in progress, and buffers the line (writer.Receive).
 //     When its mailbox is empty, it reports the request to the ledger, and writes (writer.flush).
 //
 // Read the files in this order:
@@ -91,7 +92,8 @@
 //	slot.go          how its goroutines pass the edge to each other
 //	edge.go          connects the node to internal/admission; queues.go measures its queues for those rules
 //	ingress.go       routes messages; initialise.go handles init
-//	handle.go        a route; declarations.go has what else a service declares
+//	handle.go        the type route, and Handle, which declares one; route.go has its shorthand Route
+//	declarations.go  what a service declares about its input
 //	ledger.go        the requests that have no reply yet
 //	node.go          what the actors share
 //	request.go       a request as an actor sees it; reply.go sends its reply
@@ -134,7 +136,7 @@
 //	routes      the routes and settings that the service has declared, the node's ID and its logger
 //	            Node, with declarations
 //	            the owner of the edge, while it handles init
-//	            actors read them
+//	            actors read them; nothing stops an actor from declaring a route, which is a data race
 //
 //	calls       this node's own requests, with their timeouts and retries
 //	            requestTable
@@ -152,12 +154,14 @@
 //	            Node.statuses, for the service's replies to polls
 //
 // The input's goroutine owns the edge while it runs. Before it blocks, it sends the edge to the edgeSlot and drops its
-// reference. A timer that checks the ledger, or a phase of the exit, can then receive the edge from there.
+// reference. A timer that checks the ledger, or a phase of the exit, can then receive the edge from there. The
+// drain passes it on to the later phases through a second channel, liveExit.drained.
 //
 // # Other drivers, and the remaining files
 //
-// A simulation has one goroutine, so its driver keeps the edge. A replay has no edge and no ledger: it passes the
-// recorded inputs directly to an ingress.
+// A simulation has one goroutine, so its driver keeps the edge. That driver is also the Node's replyListener, and
+// passes each reply directly to the edge, whereas a live node's listener has only channels. A replay has no edge and no
+// ledger: it passes the recorded inputs directly to an ingress.
 //
 //	sim.go           a simulated node; siminput.go is its driver, and exit_sim.go its exit
 //	observed.go      what it records for the test bench; simlog.go takes the lines of packages log and slog
@@ -166,9 +170,14 @@
 //	deadline.go      the time that a request has
 //	overload.go      tells users why the input waits
 //	agreement.go     compares the cluster's settings with those of peers
+//	settings.go      the service's other settings; overflow.go has the policies of mailboxes as a setting
+//	overrides.go     applies --actor to the node's actors
+//	errors.go        the protocol's errors
+//	disk.go          the file that survives a kill
 //	roster.go        the list of nodes
 //	log.go           the node's logger; trace.go traces it, and stamp.go stamps the lines of log and slog
 //	instrument.go    metrics, and the same tools for a program that does not call Run
+//	deprecated.go    old names that released programs use
 //
 // # Terms
 //
