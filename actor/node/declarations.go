@@ -9,7 +9,7 @@ import (
 // ingress and the edge read it when the service has returned. The copies of a Node share it.
 type declarations struct {
 	routes        map[string]*route // by message type
-	routesInOrder []*route          // in the order of their declaration, which is that of their indexes
+	routesInOrder []*route          // in the order in which they were declared; route.index is the position
 
 	rejectsOverload bool     // see [Node.RejectOverload]
 	waitingTypes    []string // the arguments of [Node.MayWait]

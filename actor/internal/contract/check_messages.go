@@ -282,7 +282,7 @@ func (x *index) signalsInTransit(l *life, send *fate) int {
 			count(to.terminated, f.first(resolved))
 		}
 	}
-	count(firstCall, absent) // the actor's own goroutine, or that of its timer
+	count(firstCall, absent) // the actor's own goroutine, or its timer's
 
 	for _, child := range l.children {
 		count(min(x.mayStopAt(child), child.escalated), absent)

@@ -3,7 +3,7 @@ package flagstate
 // turns admits any number of goroutines that have the same key, or a single one that has the zero key. Turns follow the
 // order of arrival, so that a long sweep cannot starve another.
 type turns struct {
-	key     key // of the current turn
+	key     key // the key of the current turn
 	holders int
 	waiting []waiter
 }

@@ -58,7 +58,7 @@ func TestLevelComesOnlyFromTheCall(t *testing.T) {
 	allFlags := []int{0, log.LstdFlags, log.Lmicroseconds | log.Lshortfile, log.Llongfile | log.Lmsgprefix}
 	for name, c := range map[string]struct {
 		call func()
-		want logline.Level // of the first line
+		want logline.Level // the level of the first line
 	}{
 		"log.Print":         {func() { log.Print("ERROR is only a word") }, logline.NoLevel},
 		"log.Fatalf":        {func() { log.Fatalf("INFO %d", 1) }, logline.Fatal},

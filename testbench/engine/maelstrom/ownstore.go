@@ -38,7 +38,7 @@ func Import(from, to string, options testbench.Options, meta report.Meta) testbe
 }
 
 // Check checks the run in dir, which is in Maelstrom's own store, as [Run] checks its runs. It writes no files. The
-// verdict is that of Eddy's checker alone, so the options may ask for other checks than the run's did.
+// verdict comes from Eddy's checker alone, so the options may ask for other checks than the run's did.
 //
 // run holds the history, which is nil if Maelstrom has written none. The outcome is then that of an interrupted run,
 // or has the reason why Maelstrom aborted the run.

@@ -24,7 +24,7 @@ type logged struct {
 	First   time.Duration `json:"first_ns"` // 0 if none of the lines has a time
 
 	severity logline.Level
-	text     string         // the message, or that of the first plain line of this kind
+	text     string         // the message, or the text of the first plain line of this kind
 	timing   logline.Timing // how First is known
 }
 

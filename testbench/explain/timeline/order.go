@@ -10,7 +10,7 @@ import (
 )
 
 // ordering finds the clocks by which a listing sorts the records and log lines of one instant. In virtual time, a whole
-// exchange of messages can happen in an instant. A log line has no clock, so it gets that of the record that it follows.
+// exchange of messages can happen in an instant. A log line has no clock, so it gets the preceding record's.
 type ordering struct {
 	inferred bool   // the records of the nodes' input and output are made from the network's journal
 	maxClock uint64 // the highest clock of all records so far
