@@ -112,15 +112,30 @@ func (s stalledStore) run(seed uint64) (took []time.Duration) {
 	return took
 }
 
+func (s stalledStore) check(t *testing.T, seed uint64) {
+	took := s.run(seed)
+	t.Logf("%v: the nodes recover after %v", s, took)
+
+	last := len(took) - 1
+	if limit := s.recovery(s.stalls[last]); took[last] > limit {
+		t.Errorf("after a stall of %v, they do not recover within %v", s.stalls[last], limit)
+	}
+}
+
 func TestNodesRecoverAfterEachStallOfAStore(t *testing.T) {
 	for _, seed := range seeds(1, 2, 4, 30) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			s := drawStalledStore(rand.New(rand.NewPCG(seed, 5)))
-			took := s.run(seed)
-			t.Logf("%v: the nodes recover after %v", s, took)
-			if last := len(took) - 1; took[last] > s.recovery(s.stalls[last]) {
-				t.Errorf("after a stall of %v, they do not recover within %v", s.stalls[last], s.recovery(s.stalls[last]))
-			}
+			drawStalledStore(rand.New(rand.NewPCG(seed, 5))).check(t, seed)
 		})
 	}
+}
+
+// The first calls that succeed after a backlog are slow. If the nodes take their latency for normal, they keep the
+// store's queue longer than the delay of a retry, and the duplicates take half of its capacity for minutes.
+func TestRetriesDoNotKeepAStoreOverloadedAfterItsBacklog(t *testing.T) {
+	s := stalledStore{
+		nodes: 3, capacity: 29, within: time.Second, retry: node.DefaultRetry,
+		stalls: []time.Duration{39 * time.Second, 56 * time.Second, 36 * time.Second},
+	}
+	s.check(t, 20)
 }
