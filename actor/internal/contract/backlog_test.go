@@ -244,9 +244,10 @@ func TestSendersToAnAbandonedActorAfterTheSystemHasStopped(t *testing.T) {
 	})
 }
 
-// A restart waits for a child, whose cleanup waits for the goroutine that feeds the parent.
-func TestRestartThatAwaitsAChildSlowsItsSenders(t *testing.T) {
-	const capacity, messages = 8, 100
+// A restart waits for a child, whose cleanup waits for the goroutine that feeds the parent. Any delay for each
+// message would add up until the child is abandoned.
+func TestRestartThatAwaitsAChildDoesNotDelayItsSenders(t *testing.T) {
+	const capacity, messages = 8, 10_000
 	synctest.Test(t, func(t *testing.T) {
 		sys := actor.NewSystem("s", actor.Live(), actor.WithObserver(nil))
 		sys.DefaultOverflow(actor.Grow)
@@ -269,20 +270,14 @@ func TestRestartThatAwaitsAChildSlowsItsSenders(t *testing.T) {
 		parent.Send(-1)
 		synctest.Wait()
 
-		var accepted atomic.Int64
 		go func() {
 			defer close(fed)
 			for i := range messages {
 				parent.SendWait(i)
-				accepted.Add(1)
 			}
 		}()
-		time.Sleep(20 * time.Millisecond)
-		if n, most := accepted.Load(), int64(capacity+3+20); n > most {
-			t.Errorf("%d messages were accepted in 20 ms, want at most %d", n, most)
-		}
+		synctest.Wait()
 
-		time.Sleep(time.Second)
 		if n := handled.Load(); n != messages {
 			t.Errorf("the new incarnation has handled %d messages, want %d", n, messages)
 		}

@@ -1,7 +1,5 @@
 package kernel
 
-import "time"
-
 // This file holds the back-pressure of live mailboxes with the policy [Grow]. Such a mailbox is congested while it
 // holds more than its capacity. A sender at the edge of the system waits for every congested mailbox, because its
 // message may lead to any of them.
@@ -18,7 +16,7 @@ import "time"
 // of their values of capacity+2+senders, provided that a handler passes on one message for each that it takes.
 //
 // The argument needs every sender to see every congested mailbox, which [congestedList] ensures. It does not hold
-// while an actor restarts; see [spillway.awaitRestart].
+// while an actor restarts; see [spillway.awaitBackoff].
 
 // lap is a signal that is closed when its actor reaches it.
 type lap chan struct{}
@@ -115,22 +113,14 @@ func (q liveQueue) Throttle(caller *Caller) (expired bool) {
 	}
 
 	if q.box.overflow == Grow && q.box.hasAnnex() {
-		q.spillway().awaitRestart(caller)
+		q.spillway().awaitBackoff(caller)
 	}
 	return caller.HasGivenUp()
 }
 
-// awaitRestart delays a sender to a congested mailbox whose actor is restarting. Such an actor takes signals, so its
-// laps end immediately.
-func (s *spillway) awaitRestart(caller *Caller) {
-	// The restart may be waiting for this very sender, which can therefore only be slowed down.
-	if s.awaitsOthers.isSet() && s.isCongested() {
-		select {
-		case <-caller.wakeUps():
-		case <-time.After(restartPatience):
-		}
-	}
-
+// awaitBackoff delays a sender to a congested mailbox whose actor backs off. A restarting actor takes signals, so its
+// laps end immediately. A restart that waits for other actors delays nobody, as they may be waiting for the sender.
+func (s *spillway) awaitBackoff(caller *Caller) {
 	ready := func() bool { return !s.backsOff.isSet() || !s.isCongested() }
 	for !ready() && !s.queue.HasEnded() && !caller.HasGivenUp() {
 		s.await(caller.wakeUps(), ready)

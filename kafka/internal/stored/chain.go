@@ -244,7 +244,7 @@ func (c *chain) textWithWrites(writes []exchange.Write, maxBytes int) (text stri
 	return string(dst), n
 }
 
-// appendLineStart appends the part of a [chunkLine] that precedes its first value, which is that of w.
+// appendLineStart appends the part of a [chunkLine] that precedes its first value, which comes from w.
 func appendLineStart(dst []byte, w exchange.Write, offset int64) []byte {
 	dst = append(dst, `{"by":`...)
 	dst = jsontext.AppendString(dst, w.By)
