@@ -3,11 +3,15 @@ package cli
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"eddy/cli/internal/command"
+	"eddy/cli/program"
+	"eddy/cli/service"
 	"eddy/internal/setting"
+	"eddy/internal/test/eddytest"
 	"eddy/internal/test/inputs"
 	"eddy/testbench/engine/maelstrom"
 )
@@ -32,12 +36,12 @@ func calledWith(t *testing.T, store string) string {
 	return line
 }
 
-func TestAChallengeUnderMaelstromTakesItsStrategyForMaelstrom(t *testing.T) {
+func TestAChallengeUnderMaelstromTakesItsStrategy(t *testing.T) {
 	// Not parallel, because it sets an environment variable.
 	for number, strategy := range map[string]string{
 		"3c": "serve broadcast --strategy paced",
-		"3d": "serve broadcast --strategy paced --latency-target 560ms",
-		"3e": "serve broadcast --strategy paced --latency-target 2s",
+		"3d": "serve broadcast --strategy paced --interval 150ms",
+		"3e": "serve broadcast --strategy paced --interval 1s",
 	} {
 		store := standIn(t)
 		cmd := (&testCommand{program: eddy}).cobra()
@@ -74,8 +78,9 @@ func TestGivenFlagsOverrideThoseOfAChallengeAndAGivenStrategyReplacesThem(t *tes
 	for given, want := range map[string]string{
 		"--strategy flood":                "--strategy flood",
 		"--ack each --strategy=flood":     "--ack each --strategy=flood",
-		"--mailbox 99":                    "--strategy paced --latency-target 560ms --mailbox 99",
-		"--latency-target 1s --retry 10s": "--strategy paced --latency-target 560ms --latency-target 1s --retry 10s",
+		"--mailbox 99":                    "--strategy paced --interval 150ms --mailbox 99",
+		"--latency-target 1s --retry 10s": "--strategy paced --latency-target 1s --retry 10s",
+		"--interval=300ms":                "--strategy paced --interval=300ms",
 	} {
 		store := standIn(t)
 		cmd := (&testCommand{program: eddy}).cobra()
@@ -98,13 +103,56 @@ func TestAnyGivenFlagReplacesADefaultStrategy(t *testing.T) {
 	}
 }
 
-func TestSimulatorTakesTheDefaultWindow(t *testing.T) {
+func TestEddysChallengesHaveOneStrategyOnEveryEngine(t *testing.T) {
 	t.Parallel()
-	c, err := eddy.Challenge("3d")
-	if err != nil {
-		t.Fatal(err)
+	for _, c := range eddy.Challenges {
+		if simulated, onProcesses := c.StrategyOn(false), c.StrategyOn(true); !slices.Equal(simulated, onProcesses) {
+			t.Errorf("challenge %s has %q in the simulator, and %q on processes", c.Number, simulated, onProcesses)
+		}
 	}
-	if strategy := strings.Join(c.StrategyOn(false), " "); strategy != "--strategy paced" {
-		t.Errorf("3d in the simulator: %s", strategy)
+}
+
+func TestAServiceMayHaveAnotherStrategyForProcesses(t *testing.T) {
+	t.Parallel()
+	c := program.Challenge{Best: service.Strategy{
+		Flags:     []string{"--fanout", "2", "--interval", "1s"},
+		Processes: []string{"--interval=500ms", "--fanout", "3"},
+		Timing:    []string{"interval", "deadline"},
+	}}
+	for _, test := range []struct {
+		processes   bool
+		given, want string
+	}{
+		{false, "", "--fanout 2 --interval 1s"},
+		{true, "", "--interval=500ms --fanout 3"},
+		{false, "--deadline 2s", "--fanout 2 --deadline 2s"},
+		{true, "--deadline=2s", "--fanout 3 --deadline=2s"},
+	} {
+		got := strings.Join(c.StrategyOn(test.processes, strings.Fields(test.given)...), " ")
+		if got != test.want {
+			t.Errorf("processes %v, given %q: got %q, want %q", test.processes, test.given, got, test.want)
+		}
+	}
+}
+
+func TestARowsStrategyOrTimingReplacesTheTimingOfAChallenge(t *testing.T) {
+	t.Parallel()
+	const bench = "bench --challenge 3d --node-count 3 --time-limit 3 --seeds 1 --quiet"
+	for row, want := range map[string]string{
+		"--vary=latency-target=2s":  "-- --strategy paced --latency-target=2s",
+		"--vary=interval=1s":        "-- --strategy paced --interval=1s",
+		"--vary=strategy=flood":     "-- --strategy=flood",
+		"--config=--strategy=batch": "-- --strategy=batch",
+		"--vary=mailbox=16":         "-- --strategy paced --interval 150ms --mailbox=16",
+	} {
+		output := eddytest.Output(t, bench, row)
+		if !strings.Contains(output, want+"\n") {
+			t.Errorf("%s: want a command that ends with %q:\n%s", row, want, output)
+		}
+
+		isNoted := strings.Contains(output, "omits --interval 150ms")
+		if wantsNote := !strings.Contains(want, "--interval"); isNoted != wantsNote {
+			t.Errorf("%s: the omitted interval is noted: %v, want %v:\n%s", row, isNoted, wantsNote, output)
+		}
 	}
 }

@@ -20,9 +20,18 @@ func Broadcast() service.Service {
 		Bugs: gossipBugs, Hunt: gossipHunt, Search: gossipSearch,
 		Best: map[string]service.Strategy{
 			"3c": {Flags: []string{"--strategy", "paced"}, Default: true},
-			"3d": {Flags: []string{"--strategy", "paced"}, Processes: []string{"--strategy", "paced", "--latency-target", "560ms"}},
-			"3e": {Flags: []string{"--strategy", "paced", "--interval", "1700ms"}, Processes: []string{"--strategy", "paced", "--latency-target", "2s"}},
+			"3d": pacedEvery("150ms"),
+			"3e": pacedEvery("1s"),
 		},
+	}
+}
+
+// pacedEvery returns the strategy paced with the given interval. A challenge's interval is far below the longest one that
+// meets its latency targets, because a busy machine adds a few hundred milliseconds to the maximum.
+func pacedEvery(interval string) service.Strategy {
+	return service.Strategy{
+		Flags:  []string{"--strategy", "paced", "--interval", interval},
+		Timing: []string{"interval", "latency-target"},
 	}
 }
 

@@ -3,8 +3,8 @@ package cmdline
 import (
 	"slices"
 	"strconv"
-	"strings"
 
+	"eddy/cli/internal/flagargs"
 	"eddy/internal/actorkit/stalls"
 	"eddy/testbench"
 )
@@ -39,20 +39,12 @@ func With(args []string, flags ...string) []string {
 
 // LastOfEach returns args without the flags that are overridden by a later flag of the same name.
 func LastOfEach(args []string) (kept []string) {
-	name := func(arg string) string {
-		flag, _, _ := strings.Cut(arg, "=")
-		return flag
-	}
-	for i := 0; i < len(args); i++ {
-		end := i + 1
-		if strings.HasPrefix(args[i], "--") && !strings.Contains(args[i], "=") && end < len(args) && !strings.HasPrefix(args[end], "-") {
-			end++
+	flags := flagargs.Split(args)
+	for i, f := range flags {
+		overrides := func(later flagargs.Flag) bool { return later.Name != "" && later.Name == f.Name }
+		if !slices.ContainsFunc(flags[i+1:], overrides) {
+			kept = append(kept, f.Args...)
 		}
-		again := func(arg string) bool { return strings.HasPrefix(arg, "--") && name(arg) == name(args[i]) }
-		if !slices.ContainsFunc(args[end:], again) {
-			kept = append(kept, args[i:end]...)
-		}
-		i = end - 1
 	}
 	return kept
 }

@@ -57,6 +57,10 @@ type Set struct {
 	Axes      []sweep.Axis
 	Capacity  *Capacity // if it is not nil, each run is a search for the highest rate
 
+	// Combine returns the node flags of a configuration, given those that its axes set. If it is nil, the axes' flags
+	// are appended to NodeArgs.
+	Combine func(ofAxes []string) []string
+
 	known  map[string]Configuration     // cache of configurations, keyed by their axis values
 	vetted map[string][]checker.Problem // what eddyvet has found, by the value of --bin
 	warned []string                     // the values of --bin whose warnings have been printed
@@ -127,18 +131,24 @@ func (s *Set) settled(values []string) (c Configuration, err error) {
 	set := pflag.NewFlagSet("point", pflag.ContinueOnError)
 	cmdline.Declare(set, &c.Options)
 	c.Options = s.Options // The flags point into c.Options, so setting them modifies this copy.
-	c.NodeArgs = slices.Clone(s.NodeArgs)
+
+	var ofAxes []string
 	for i, a := range s.Axes {
 		if values[i] == sweep.NotApplicable {
 			continue
 		}
 		if !a.OfTest {
-			c.NodeArgs = append(c.NodeArgs, cmdline.AxisArguments(a, values[i])...)
+			ofAxes = append(ofAxes, cmdline.AxisArguments(a, values[i])...)
 			continue
 		}
 		if err := set.Set(cmdline.TestFlag(a, values[i])); err != nil {
 			return c, cmdline.ExplainInvalid(err)
 		}
+	}
+
+	c.NodeArgs = slices.Concat(s.NodeArgs, ofAxes)
+	if s.Combine != nil {
+		c.NodeArgs = s.Combine(ofAxes)
 	}
 	return c, cmdline.CheckValues(set, &c.Options)
 }

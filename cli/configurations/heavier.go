@@ -31,7 +31,10 @@ func (s *Set) HeavierLoad(light *sweep.LightLoad, interrupts <-chan os.Signal) (
 	neverFills = true
 	deadline := time.Now().Add(heavierTimeMax)
 	for _, load := range s.heavierLoads(light) {
-		trial := Set{Program: s.Program, Options: s.Options, NodeArgs: s.NodeArgs, Processes: s.Processes, Axes: slices.Concat(s.Axes, load)}
+		trial := Set{
+			Program: s.Program, Options: s.Options, NodeArgs: s.NodeArgs, Combine: s.Combine, Processes: s.Processes,
+			Axes: slices.Concat(s.Axes, load),
+		}
 		values, flags := slices.Clone(light.Values), []string(nil)
 		if s.Maelstrom { // Maelstrom is slow to start and cannot generate such a load.
 			flags = append(flags, "--engine="+engine.NameBuiltin)

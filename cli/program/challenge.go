@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"eddy/cli/cmdline"
+	"eddy/cli/internal/flagargs"
 	"eddy/cli/service"
 	"eddy/internal/actorkit/stalls"
 	"eddy/internal/machine"
@@ -25,15 +26,18 @@ type Challenge struct {
 
 // StrategyOn returns the node flags for the challenge. processes specifies whether the nodes are real processes or
 // simulated. The given flags come last, so that they override the challenge's strategy. If they include --strategy,
-// they replace the challenge's flags entirely.
+// they replace the challenge's flags entirely, and if they include a flag of [service.Strategy.Timing], its timing.
 func (c Challenge) StrategyOn(processes bool, given ...string) []string {
-	isStrategy := func(arg string) bool { return arg == "--strategy" || strings.HasPrefix(arg, "--strategy=") }
-	if slices.ContainsFunc(given, isStrategy) || c.Best.Default && changesProtocol(given) {
+	if flagargs.Has(given, "strategy") || c.Best.Default && changesProtocol(given) {
 		return given
 	}
+
 	best := c.Best.Flags
 	if processes && c.Best.Processes != nil {
 		best = c.Best.Processes
+	}
+	if flagargs.Has(given, c.Best.Timing...) {
+		best = flagargs.Without(best, c.Best.Timing...)
 	}
 	return slices.Concat(best, given)
 }

@@ -93,6 +93,9 @@ type Strategy struct {
 	// Default restricts the strategy to runs in which the user gives no strategy flags. If it is false, the user's
 	// flags are added to the strategy's.
 	Default bool
+	// Timing lists the names of flags, without hyphens, that are alternative ways to time the strategy, such as an
+	// interval and a latency target. If the user gives one of them, the strategy's own values for all of them are omitted.
+	Timing []string
 }
 
 // Fixed returns a value for [Service.Flags] that declares no flags and always builds s.

@@ -20,6 +20,7 @@ import (
 	"eddy/cli/cmdline"
 	"eddy/cli/configurations"
 	"eddy/cli/internal/command"
+	"eddy/cli/internal/flagargs"
 	"eddy/cli/internal/vet"
 	"eddy/cli/program"
 	"eddy/cli/progress"
@@ -355,6 +356,7 @@ func (c *Command) settle(flags *pflag.FlagSet, args, given []string) (err error)
 		c.implied = append(c.implied, "--jitter="+machine.Format(c.options.Jitter))
 	}
 	c.all = configurations.Set{Program: c.program, NodeArgs: nodeArgs, Processes: c.task.Processes, Capacity: c.capacity}
+	c.all.Combine = c.combineWithChallenge(given)
 	c.all.Maelstrom = c.engine == engine.NameMaelstrom
 	if c.capacity != nil {
 		c.trial.Goal = sweep.Goal{Objective: sweep.PerSecond, Chosen: true}
@@ -559,7 +561,7 @@ func (c *Command) withBin(flags *pflag.FlagSet, args, settings []string, dir str
 		}
 		axes = append(axes, a)
 	}
-	return vet.WithBin(append([]string{"bench"}, c.arguments(args, settings, axes, nil)...), dir, c.options.Workload, c.all.NodeArgs)
+	return vet.WithBin(append([]string{"bench"}, c.arguments(args, settings, axes, nil)...), dir, c.options.Workload, c.commonNodeArgs())
 }
 
 // tell prints the sweep and writes its output files, which record args as their command line. The --csv file also
@@ -599,8 +601,7 @@ func (c *Command) varySearched(given []string) error {
 	of, err := c.program.Services.Named(c.options.Workload)
 	for _, text := range of.Search {
 		flag, _, _ := strings.Cut(text, "=")
-		set := func(arg string) bool { return arg == "--"+flag || strings.HasPrefix(arg, "--"+flag+"=") }
-		if err == nil && c.options.Bin == "" && !slices.ContainsFunc(given, set) {
+		if err == nil && c.options.Bin == "" && !flagargs.Has(given, flag) {
 			err = cmdline.Axes{To: &c.vary}.Set(text)
 		}
 	}

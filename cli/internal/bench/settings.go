@@ -8,7 +8,6 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
-	"eddy/internal/text/redact"
 )
 
 // warnOfUnused prints the warnings of the benchmark. A flag of the test gets one if it has no effect on any row. A flag
@@ -45,13 +44,4 @@ func (c *Command) warnOfUnused(flags *pflag.FlagSet) {
 // appendNew appends the texts that a list does not contain yet.
 func appendNew(list, texts []string) []string {
 	return append(list, slices.DeleteFunc(texts, func(text string) bool { return slices.Contains(list, text) })...)
-}
-
-// strategyNote returns a line with the flags that all rows start from, which include the strategy of a challenge.
-func (c *Command) strategyNote() string {
-	args := c.task.WithStrategyName(c.all.NodeArgs)
-	if c.options.Bin != "" || len(args) == 0 {
-		return ""
-	}
-	return "Unless a row sets otherwise, the nodes run with " + cmdline.Shell(redact.Args(args)) + ".\n"
 }

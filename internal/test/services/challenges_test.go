@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"eddy/cli/cmdline"
+	"eddy/internal/machine"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
@@ -17,16 +18,11 @@ import (
 
 func TestEveryChallengeIsMetInVirtualTime(t *testing.T) {
 	t.Parallel()
-	eddytest.Long(t)
-	seeds := testscale.Size(0, 1, 1, 3)
+	testscale.DeepOnly(t) // TestEveryChallengeHasARowAndMeetsItsTargets tries one seed.
 	for _, number := range eddy.ChallengeNumbers() {
-		for seed := range seeds {
+		for seed := range uint64(3) {
 			o, c := eddytest.ChallengeOptions(t, number, seed)
-			processes := seed == 0 // The strategy for real processes must meet the same targets.
-			if seeds == 1 && c.Best.Processes == nil {
-				continue // TestEveryChallengeHasARowAndMeetsItsTargets covers this case.
-			}
-			outcome := eddytest.Simulate(t, o, strings.Join(c.StrategyOn(processes), " "))
+			outcome := eddytest.Simulate(t, o, strings.Join(c.StrategyOn(false), " "))
 			if outcome.Results.Valid != checker.Valid {
 				t.Errorf("challenge %s, seed %d: %+v", number, seed, outcome.Results)
 			}
@@ -35,6 +31,33 @@ func TestEveryChallengeIsMetInVirtualTime(t *testing.T) {
 				t.Logf("challenge %s, seed %d: %s %.4g", number, seed, target.Name, figure)
 				if !target.Met(outcome.Results) {
 					t.Errorf("challenge %s, seed %d: %s is %.4g, not below %g", number, seed, target.Name, figure, target.Below)
+				}
+			}
+		}
+	}
+}
+
+// A busy machine adds a few hundred milliseconds to the maximum latency, so meeting the targets is not enough.
+func TestEfficientBroadcastKeepsItsMargin(t *testing.T) {
+	t.Parallel()
+	eddytest.Long(t)
+	for number, bounds := range map[string][]float64{ // in the order of the targets: messages per op, median, maximum
+		"3d": {3, 270, 300},
+		"3e": {1, 700, 1400},
+	} {
+		for seed := range testscale.Sweep(1, 1, 3, 100) {
+			o, c := eddytest.ChallengeOptions(t, number, seed)
+			o.Jitter = machine.Jitter // The command gives a challenge a machine's timing.
+			results := eddytest.Simulate(t, o, strings.Join(c.StrategyOn(false), " ")).Results
+			if results.Valid != checker.Valid {
+				t.Errorf("challenge %s, seed %d: %+v", number, seed, results)
+			}
+
+			for i, bound := range bounds {
+				target := c.Targets[i]
+				metric, measured := target.Measure(results)
+				if !measured || metric >= bound {
+					t.Errorf("challenge %s, seed %d: %s is %.4g, want less than %g", number, seed, target.Name, metric, bound)
 				}
 			}
 		}
