@@ -12,6 +12,7 @@ import (
 	"eddy/internal/setting"
 	"eddy/testbench"
 	"eddy/testbench/engine/sim"
+	"eddy/testbench/internal/margin"
 	"eddy/testbench/many/search"
 	"eddy/testbench/many/sweep"
 	"eddy/workload/checker"
@@ -36,6 +37,9 @@ type Verdict struct {
 	Types       map[string]int64 `json:"types,omitempty"` // see [testbench.Run]
 	Interrupted bool             `json:"-"`
 	Elapsed     time.Duration    `json:"-"` // virtual time, or real time for processes
+
+	// Narrow holds the simulated latencies that only just met their targets, in milliseconds, by the targets' names.
+	Narrow map[string]float64 `json:"narrow,omitempty"`
 
 	Error testbench.CommonError `json:"error,omitzero"` // set only for a vacuous run
 
@@ -68,11 +72,13 @@ func Judge(seed uint64, out *testbench.Outcome) Verdict {
 		Interrupted: out.Interrupted, Elapsed: out.Run.Elapsed, Digest: out.Run.Digest, Untested: out.Untested,
 		Stalled: out.Meta.Stalls != "", Waited: out.Run.Actors.Waited, Actors: out.Meta.Actors,
 	}
-	if v.Unmatched = unmatchedOf(out.Err); v.Failure == "" || v.Unmatched != nil {
+	v.Unmatched = unmatchedOf(out.Err)
+	if v.Failure == "" || v.Unmatched != nil {
 		if len(out.Results.StrictFindings) > 0 {
 			v.Finding = out.Results.StrictFindings[0]
 		}
 		v.Missed = report.Missed(out.Results, out.Meta)
+		v.Narrow = narrowOf(out)
 	}
 	if v.Vacuous {
 		v.Error = out.Run.CommonError
@@ -87,6 +93,20 @@ func Judge(seed uint64, out *testbench.Outcome) Verdict {
 		v.Trouble, _, _ = strings.Cut(text, "\n")
 	}
 	return v
+}
+
+// narrowOf returns the value of [Verdict.Narrow].
+func narrowOf(out *testbench.Outcome) map[string]float64 {
+	latencies := margin.Narrow(out.Results, out.Meta, out.Meta.Targets)
+	if len(latencies) == 0 || len(out.Meta.ChangedFlags) > 0 { // With other flags, a sweep ignores the targets.
+		return nil
+	}
+
+	byName := make(map[string]float64)
+	for _, l := range latencies {
+		byName[l.Name] = l.Value
+	}
+	return byName
 }
 
 // Recheck reruns a simulation and describes the difference if the run does not have the given digest. If digest is 0,

@@ -123,7 +123,7 @@ func (c *Command) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&c.csv, "csv", "", "write the metrics to this `file`, and each seed's metrics to a second file; --replay can rerun the sweep from this file")
 	flags.StringVar(&c.html, "html", "", "write a page with a chart and the table to this `file`")
 	flags.StringVar(&c.svg, "svg", "", "write the chart to this `file`")
-	flags.StringVar(&c.markdown, "markdown", "", "write the headline, the table and the command to this `file`, in Markdown")
+	flags.StringVar(&c.markdown, "markdown", "", "write the headline, the table, any comparison and the command to this `file`, in Markdown")
 	flags.StringVar(&c.benchstat, "benchstat", "", "write each run to this `file` in Go's benchmark format, for benchstat; raises the default of --seeds to 6")
 	flags.StringVar(&c.against, "against", "", "compare with the earlier sweep in this `file`, written by --csv")
 	flags.StringVar(&c.goal, "goal", "", "find the best configuration for a `goal`: a metric to minimise, and bounds for others, such as 'messages-per-op, median < 300ms'; or find each one's capacity: 'throughput, p99 < 20ms'")
@@ -133,10 +133,10 @@ func (c *Command) declare(flags *pflag.FlagSet) {
 	flags.BoolVar(&c.quiet, "quiet", false, "do not show progress")
 }
 
-// showFiles prints a stored sweep, or compares two. One sweep can also be written as Markdown.
+// showFiles prints a stored sweep, or compares two. Either result can also be written as Markdown.
 func (c *Command) showFiles(flags *pflag.FlagSet, args []string) error {
 	flags.Visit(func(f *pflag.Flag) {
-		if f.Name != "quiet" && (f.Name != "markdown" || len(args) > 1) {
+		if f.Name != "quiet" && f.Name != "markdown" {
 			command.Warn([]string{fmt.Sprintf("--%s has no effect when bench prints or compares stored files.", f.Name)})
 		}
 	})
@@ -148,24 +148,38 @@ func (c *Command) showFiles(flags *pflag.FlagSet, args []string) error {
 		}
 		all = append(all, s)
 	}
-	var text string
-	switch len(all) {
-	case 1:
-		title := program.Command(append([]string{"bench"}, all[0].Command...))
-		if err := cmdline.WriteOutput(c.markdown, func(w io.Writer) error { return all[0].Markdown(w, title) }); err != nil {
-			return err
-		}
-		if c.markdown != cmdline.ToStdout {
-			text = all[0].Table()
-		}
-	case 2:
-		text = all[1].Against(all[0])
-	default:
+	if len(all) > 2 {
 		return fmt.Errorf("%s: expected one file written by --csv, or two files to compare, with the earlier one first", strings.Join(args, " and "))
 	}
-	_, err := fmt.Fprint(os.Stdout, text)
+
+	later, against := all[len(all)-1], ""
+	if len(all) == 2 {
+		against = args[0]
+	}
+	err := c.writeMarkdown(later, all[0], against)
+	switch {
+	case err != nil || c.markdown == cmdline.ToStdout:
+	case against == "":
+		_, err = fmt.Fprint(os.Stdout, later.Table())
+	default:
+		_, err = fmt.Fprint(os.Stdout, later.Against(all[0]))
+	}
 	return err
 }
+
+// writeMarkdown writes the file of --markdown, if there is one. Unless against is empty, it names the file of the
+// earlier sweep, with which s is compared.
+func (c *Command) writeMarkdown(s, earlier sweep.Sweep, against string) error {
+	return cmdline.WriteOutput(c.markdown, func(w io.Writer) error {
+		if against == "" {
+			return s.Markdown(w, commandOf(s))
+		}
+		return s.MarkdownAgainst(w, commandOf(s), earlier, against)
+	})
+}
+
+// commandOf returns the command line that reproduces a sweep.
+func commandOf(s sweep.Sweep) string { return program.Command(append([]string{"bench"}, s.Command...)) }
 
 // outputs lists the flags that name output files.
 var outputs = []string{"json", "csv", "html", "svg", "markdown", "benchstat"}
@@ -362,14 +376,8 @@ func (c *Command) settle(flags *pflag.FlagSet, args, given []string) (err error)
 		c.trial.Goal = sweep.Goal{Objective: sweep.PerSecond, Chosen: true}
 		c.trial.LoadBounds = sweep.LoadPoint{Median: c.capacity.Median, P99: c.capacity.P99, Max: c.capacity.Max}
 		c.loadDefaults(flags)
-	} else if c.goal == "" && len(c.meta.ChangedFlags) == 0 {
-		c.trial.Goal = sweep.TargetsOf(c.meta.Targets).Goal()
-	} else if goal := sweep.TargetsOf(c.meta.Targets).Goal(); c.goal == "" && goal.Bounds != nil {
-		c.meta.Warnings = append(c.meta.Warnings, fmt.Sprintf("The targets of challenge %s do not apply, because its flags were changed (%s). To rank by them anyway, add --goal '%s'.",
-			c.task.Challenge, strings.Join(c.meta.ChangedFlags, " "), goal))
-	}
-	if len(c.meta.ChangedFlags) == 0 {
-		c.showTargets()
+	} else {
+		c.applyTargets()
 	}
 	switch {
 	case c.seeds < 1:
@@ -396,19 +404,6 @@ func (c *Command) recordPauses(flags *pflag.FlagSet) {
 	case hadPauses:
 		c.implied = append(c.implied, "--pauses="+c.options.Pauses)
 	}
-}
-
-// showTargets makes the table mark those targets of the challenge that are not among the bounds of the goal.
-func (c *Command) showTargets() {
-	goal, targets := &c.trial.Goal, sweep.TargetsOf(c.meta.Targets).Goal()
-	all := slices.Concat(targets.Bounds, targets.Shown)
-	for _, t := range c.meta.Targets {
-		if t.Name == report.NotOK(0).Name {
-			failures, _ := sweep.ParseGoal(fmt.Sprint("failed-requests < ", t.Below/1e4)) // The target is in ppm.
-			all = append(all, failures.Bounds...)
-		}
-	}
-	goal.Shown = slices.DeleteFunc(all, func(b sweep.Bound) bool { return slices.Contains(goal.Bounds, b) })
 }
 
 // place determines the axes of the sweep, that is, the flags that vary and their values.
@@ -570,10 +565,11 @@ func (c *Command) tell(earlier sweep.Sweep, args []string, doubt string) (status
 	made, all := redactedSweep(c.trial.Result(), args), redactedSweep(c.trial.All(), args)
 	made.Doubt = doubt
 	targets := sweep.TargetsOf(c.meta.Targets)
-	if _, err = fmt.Fprint(c.reports, made.Table()); c.against != "" {
+	_, err = fmt.Fprint(c.reports, made.Table())
+	if c.against != "" {
 		fmt.Fprintf(c.reports, "\nAgainst %s:\n\n%s", c.against, made.Against(earlier))
 	}
-	title, seeds := program.Command(append([]string{"bench"}, made.Command...)), ""
+	title, seeds := commandOf(made), ""
 	if c.csv != "" && c.csv != cmdline.ToStdout {
 		seeds = sweep.SeedsFile(c.csv)
 	}
@@ -589,7 +585,7 @@ func (c *Command) tell(earlier sweep.Sweep, args []string, doubt string) (status
 		cmdline.WriteOutput(c.csv, all.WriteCSV),
 		cmdline.WriteOutput(seeds, all.WriteSeeds),
 		cmdline.WriteOutput(c.benchstat, func(w io.Writer) error { return made.WriteBenchstat(w, c.options.Workload) }),
-		cmdline.WriteOutput(c.markdown, func(w io.Writer) error { return made.Markdown(w, title) }),
+		c.writeMarkdown(made, earlier, c.against),
 		cmdline.WriteOutput(c.html, func(w io.Writer) error { return made.HTML(w, title, targets) }),
 		cmdline.WriteOutput(c.svg, func(w io.Writer) error { return made.SVG(w, title, targets) }),
 	)

@@ -20,7 +20,9 @@ import (
 	"eddy/cli/workers"
 	"eddy/internal/actorkit/stalls"
 	"eddy/internal/lazy"
+	"eddy/internal/narrow"
 	"eddy/internal/nondeterminism"
+	"eddy/internal/text/wrap"
 	"eddy/testbench"
 	"eddy/testbench/engine/programs"
 	"eddy/testbench/engine/sim"
@@ -108,6 +110,32 @@ func tellMissed(to io.Writer, r *many.Result) {
 	}
 }
 
+// tellNarrow prints a warning with the highest narrow latency for each target that no seed has missed.
+func tellNarrow(to io.Writer, meta report.Meta, r *many.Result) {
+	var all []narrow.Latency
+	for _, t := range meta.Targets {
+		highest := narrow.Latency{Name: t.Name, Target: t.Below}
+		isMissed := false
+		for _, v := range r.All {
+			isMissed = isMissed || slices.ContainsFunc(v.Missed, func(text string) bool { return describes(text, t) })
+			if v.Narrow[t.Name] > highest.Value {
+				highest.Value = v.Narrow[t.Name]
+				highest.Where = fmt.Sprint(" in seed ", v.Seed)
+			}
+		}
+		if highest.Value > 0 && !isMissed {
+			all = append(all, highest)
+		}
+	}
+
+	if len(all) > 0 {
+		fmt.Fprintln(to, strings.Join(wrap.Paragraph("warning: ", narrow.Warning(all), "  "), "\n"))
+	}
+}
+
+// describes reports whether a text of [report.Missed] is about the target.
+func describes(missed string, t report.Target) bool { return strings.HasPrefix(missed, t.Name+" <") }
+
 // tellSolved prints how many runs have solved the official challenge, if targets were added to it.
 func tellSolved(to io.Writer, meta report.Meta, r *many.Result) {
 	name, _ := report.Official(checker.Results{}, meta.Targets)
@@ -115,7 +143,7 @@ func tellSolved(to io.Writer, meta report.Meta, r *many.Result) {
 		return
 	}
 	isOfficial := func(missed string) bool {
-		return slices.ContainsFunc(meta.Targets, func(t report.Target) bool { return t.AddedTo == "" && strings.HasPrefix(missed, t.Name+" <") })
+		return slices.ContainsFunc(meta.Targets, func(t report.Target) bool { return t.AddedTo == "" && describes(missed, t) })
 	}
 	solved := 0
 	for _, v := range r.All {
@@ -288,6 +316,7 @@ func (c *Search) report(b many.Sweep, r *many.Result) (why map[uint64]string, er
 		TellVacuous(c.To.Out(), b, r, c.Strategy)
 		tellRuns(c.To.Out(), "finding", r.Found)
 		tellMissed(c.To.Out(), r)
+		tellNarrow(c.To.Out(), b.Base.Meta, r)
 		tellSolved(c.To.Out(), b.Base.Meta, r)
 		TellUntested(c.To.Out(), r)
 		tellNoWaiting(c.To.Out(), b.Base, r)

@@ -4,6 +4,7 @@ package margin
 import (
 	"fmt"
 
+	"eddy/internal/narrow"
 	"eddy/workload/checker"
 	"eddy/workload/report"
 )
@@ -25,4 +26,21 @@ func Warning(results checker.Results, targets []report.Target) string {
 		}
 	}
 	return ""
+}
+
+// Narrow returns the latencies that are narrow, if the run was simulated and is valid.
+func Narrow(results checker.Results, meta report.Meta, targets []report.Target) (all []narrow.Latency) {
+	if meta.Engine != "simulator" || meta.Interrupted || results.Valid != checker.Valid {
+		return nil
+	}
+	for _, t := range targets {
+		if !t.IsLatency() || !t.Met(results) {
+			continue
+		}
+		value, _ := t.Measure(results)
+		if narrow.Is(value, t.Below) {
+			all = append(all, narrow.Latency{Name: t.Name, Value: value, Target: t.Below})
+		}
+	}
+	return all
 }

@@ -191,7 +191,9 @@ func TestARowThatMeetsAChallengeInEveryRunComesFirst(t *testing.T) {
 		withMaxima("1s", 3, 580, 581, 582),
 	}}
 	const want = "Use interval=1s. It meets the targets in every run, but it sends 3 messages per op instead of 2, " +
-		"compared with interval=2s, where 1 of 3 runs missed max < 600ms."
+		"compared with interval=2s, where 1 of 3 runs missed max < 600ms. With interval=1s, the margin is narrow: " +
+		"the simulated maximum latency (581 of 600 ms) is less than 15 % below its target; " +
+		"no row meets the targets with more margin, so try sending sooner, or confirm the result with --engine builtin."
 	if s.Headline() != want || ranks(s) != "[2 1]" {
 		t.Error(s.Table())
 	}

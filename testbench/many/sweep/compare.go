@@ -69,6 +69,29 @@ func incomparable(a, b *Row, f Figure) bool {
 // show every metric that has changed. The probability that any of the significant differences is spurious is at most 5%.
 // If the sweeps have different models of timing or clients, the text says so, and calls no change worse or better.
 func (s Sweep) Against(earlier Sweep) string {
+	c := s.changesSince(earlier, tableWidth)
+	var text strings.Builder
+	for _, line := range c.summary {
+		text.WriteString(wrapped(line, "  "))
+	}
+	for _, columns := range c.tables {
+		text.WriteString("\n" + aligned(columns))
+	}
+	for _, line := range c.notes {
+		text.WriteString(wrapped(line, "  "))
+	}
+	return text.String()
+}
+
+// changes is the content of a comparison of two sweeps, shared by the terminal and Markdown output.
+type changes struct {
+	summary []string // the sentences above the tables
+	tables  [][]column
+	notes   []string
+}
+
+// changesSince compares s with an earlier sweep. The notes on single rows are shortened to fit width.
+func (s Sweep) changesSince(earlier Sweep, width int) (c changes) {
 	both, added := s.matching(earlier)
 	_, removed := earlier.matching(s)
 	var metrics []revision
@@ -81,12 +104,12 @@ func (s Sweep) Against(earlier Sweep) string {
 			metrics = append(metrics, m)
 		}
 	}
+
 	var nouns [trends][]string
-	var notes string
 	for _, rows := range both {
 		before, now := rows[0], rows[1]
 		for _, n := range validity(before, now) {
-			notes += wrapped(n.line(s.label(now), tableWidth), "  ")
+			c.notes = append(c.notes, n.line(s.label(now), width))
 		}
 		if now.flaws() > before.flaws() {
 			nouns[worse] = []string{"correctness"}
@@ -95,35 +118,64 @@ func (s Sweep) Against(earlier Sweep) string {
 	for _, m := range metrics {
 		nouns[m.trend] = append(nouns[m.trend], m.figure.noun())
 	}
-	list := func(title string, items []string) string {
-		if len(items) == 0 {
-			return ""
-		}
-		return wrapped(report.OneLine(title+": "+listed(items, "and")+"."), "  ")
-	}
-	text, tables := "Nothing was compared, because no configuration is in both benchmarks.\n", ""
+
+	c.summary = []string{"Nothing was compared, because no configuration is in both benchmarks."}
 	if len(both) > 0 {
-		text = cmp.Or(list("Got worse", nouns[worse]), "Nothing got significantly worse.\n") +
-			list("Looks worse, but more --seeds are needed to tell", nouns[doubtful]) + list("Got better", nouns[better])
-		if !sameModel {
-			text = otherModel + cmp.Or(list("Changed", slices.Concat(nouns[worse], nouns[better])), "Nothing changed significantly.\n")
-		}
 		var omitted []string
-		tables, omitted = s.revisionTables(both, metrics)
-		if strings.Contains(tables, markAtLeast) {
-			notes += markAtLeast + ": a lower bound; the true values may be higher\n"
+		c.summary = trendSentences(nouns, sameModel)
+		c.tables, omitted = s.revisionTables(both, metrics)
+		if c.shows(markAtLeast) {
+			c.notes = append(c.notes, markAtLeast+": a lower bound; the true values may be higher")
 		}
-		if strings.Contains(tables, markIncomparable) {
-			notes += wrapped(markIncomparable+": an earlier release computed this value in another way, which can explain the difference", "  ")
+		if c.shows(markIncomparable) {
+			c.notes = append(c.notes,
+				markIncomparable+": an earlier release computed this value in another way, which can explain the difference")
 		}
-		notes += list("Not shown, and without a significant change", omitted) + list("Not measured in the earlier benchmark", unmeasured)
+		c.notes = appendList(c.notes, "Not shown, and without a significant change", omitted)
+		c.notes = appendList(c.notes, "Not measured in the earlier benchmark", unmeasured)
 	}
+
 	const warning = "Warning: the flags differ, and only the %s benchmark had"
-	return text + list(fmt.Sprintf(warning, "earlier"), earlier.flagsBeyond(s)) + list(fmt.Sprintf(warning, "later"), s.flagsBeyond(earlier)) +
-		tables + notes + list("Only in the earlier benchmark", removed) + list("Only in the later benchmark", added)
+	c.summary = appendList(c.summary, fmt.Sprintf(warning, "earlier"), earlier.flagsBeyond(s))
+	c.summary = appendList(c.summary, fmt.Sprintf(warning, "later"), s.flagsBeyond(earlier))
+	c.notes = appendList(c.notes, "Only in the earlier benchmark", removed)
+	c.notes = appendList(c.notes, "Only in the later benchmark", added)
+	return c
 }
 
-const otherModel = "Eddy's model of timing or clients differs, so a change may not be the node's.\n"
+// shows reports whether any cell of the tables contains a mark.
+func (c changes) shows(mark string) bool {
+	hasMark := func(of column) bool { return strings.Contains(strings.Join(of.cells, "\n"), mark) }
+	return slices.ContainsFunc(slices.Concat(c.tables...), hasMark)
+}
+
+// trendSentences says which metrics got worse, and then which got better.
+func trendSentences(nouns [trends][]string, sameModel bool) []string {
+	if !sameModel {
+		changed := slices.Concat(nouns[worse], nouns[better])
+		if len(changed) == 0 {
+			return []string{otherModel, "Nothing changed significantly."}
+		}
+		return appendList([]string{otherModel}, "Changed", changed)
+	}
+
+	lines := appendList(nil, "Got worse", nouns[worse])
+	if lines == nil {
+		lines = []string{"Nothing got significantly worse."}
+	}
+	lines = appendList(lines, "Looks worse, but more --seeds are needed to tell", nouns[doubtful])
+	return appendList(lines, "Got better", nouns[better])
+}
+
+// appendList appends a sentence that lists items after a title, unless there are none.
+func appendList(lines []string, title string, items []string) []string {
+	if len(items) == 0 {
+		return lines
+	}
+	return append(lines, report.OneLine(title+": "+listed(items, "and")+"."))
+}
+
+const otherModel = "Eddy's model of timing or clients differs, so a change may not be the node's."
 
 // unmatchedMax is the number of configurations that a comparison names if only one of the sweeps has them.
 const unmatchedMax = 20
@@ -223,7 +275,7 @@ func (s Sweep) revisions(both [][2]*Row, sameModel bool) (all []revision) {
 
 // revisionTables returns as many tables as the metrics that have changed need. The other metrics fill the last one, and
 // omitted names those that do not fit.
-func (s Sweep) revisionTables(both [][2]*Row, metrics []revision) (text string, omitted []string) {
+func (s Sweep) revisionTables(both [][2]*Row, metrics []revision) (tables [][]column, omitted []string) {
 	var columns []column
 	for a, axis := range s.Axes {
 		c := column{heading: axis.Flag, left: true, wraps: true}
@@ -239,11 +291,11 @@ func (s Sweep) revisionTables(both [][2]*Row, metrics []revision) (text string, 
 		case m.trend == flat:
 			omitted = append(omitted, m.figure.noun())
 		default:
-			text += "\n" + aligned(columns)
-			columns = append(columns[:len(s.Axes)], m.column)
+			tables = append(tables, columns)
+			columns = append(slices.Clone(columns[:len(s.Axes)]), m.column)
 		}
 	}
-	return text + "\n" + aligned(columns), omitted
+	return append(tables, columns), omitted
 }
 
 const markIncomparable = "n/a"

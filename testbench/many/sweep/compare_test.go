@@ -121,9 +121,21 @@ func TestComparisonDoesNotBlameTheNodeForAnotherModel(t *testing.T) {
 			t.Fatalf("%s was read as %q: %v", c.stored, released.Command, err)
 		}
 		text := after.Against(released)
-		if strings.HasPrefix(text, otherModel+"Changed: number of messages") != c.differs ||
+		if strings.HasPrefix(text, otherModel+"\nChanged: number of messages") != c.differs ||
 			strings.Contains(text, "worse") == c.differs || strings.Contains(text, "Warning") {
 			t.Errorf("%s:\n%s", c.stored, text)
 		}
 	}
+}
+
+func TestMarkdownHasTheComparisonAndKeepsNamesAsText(t *testing.T) {
+	before := challenged(withMaxima("a|b", 1, 200, 201, 202, 203), withMaxima("<gone>", 2, 200, 201, 202, 203))
+	after := challenged(withMaxima("a|b", 1, 400, 401, 402, 403))
+	var text strings.Builder
+	if err := after.MarkdownAgainst(&text, "eddy bench", before, "*old*.csv"); err != nil {
+		t.Fatal(err)
+	}
+
+	expectText(t, text.String(), `Against \*old\*.csv: Got worse: maximum latency. | interval | max latency ms |`,
+		`| a\|b | 202 → 402 worse |`, `- Only in the earlier benchmark: interval=\<gone\>.`+" ```sh eddy bench ```")
 }

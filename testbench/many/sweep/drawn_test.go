@@ -151,13 +151,14 @@ func TestRanksFollowTheOrderAndTheMetricThatDecidedIsAColumn(t *testing.T) {
 }
 
 var (
-	anyNumber = regexp.MustCompile(`<?\d[\d,]*(\.\d+)?(e-\d+)?`)
-	favoured  = regexp.MustCompile(`^Use (.+?)[.,]|^([^.]+?) beats |^No clear difference between (.+?) and `)
-	insteadOf = regexp.MustCompile(`(I|but i)(ts? [^,]+) instead of ([^,]+),`)
-	rivalIs   = regexp.MustCompile(`compared with ([\w= ]+)`)
-	rowCount  = regexp.MustCompile(`\d+ other rows|the best \d+|p99|\d+ of \d+ runs? missed`)
-	bestCount = regexp.MustCompile(`among the best (\d+)`)
-	twoValues = regexp.MustCompile(`No clear difference[^(]* \((.+: .+ (and|to) .+|all ranked metrics are equal)\)`)
+	anyNumber  = regexp.MustCompile(`<?\d[\d,]*(\.\d+)?(e-\d+)?`)
+	favoured   = regexp.MustCompile(`^Use (.+?)[.,]|^([^.]+?) beats |^No clear difference between (.+?) and `)
+	insteadOf  = regexp.MustCompile(`(I|but i)(ts? [^,]+) instead of ([^,]+),`)
+	rivalIs    = regexp.MustCompile(`compared with ([\w= ]+)`)
+	rowCount   = regexp.MustCompile(`\d+ other rows|the best \d+|p99|\d+ of \d+ runs? missed`)
+	narrowness = regexp.MustCompile(` With [\w= ]+, the margin is narrow: .*`)
+	bestCount  = regexp.MustCompile(`among the best (\d+)`)
+	twoValues  = regexp.MustCompile(`No clear difference[^(]* \((.+: .+ (and|to) .+|all ranked metrics are equal)\)`)
 )
 
 // falseClaim returns a description of the first claim in the headline that the table contradicts, or "". It counts the
@@ -166,6 +167,13 @@ func falseClaim(s Sweep, seen map[string]int) string {
 	r, text := s.rank(), s.Headline()
 	headline, table, _ := strings.Cut(s.Table(), "\n\n")
 	lines := 4
+	if margin := narrowness.FindString(text); margin != "" { // It is never omitted, and adds to the other sentences.
+		seen["narrow"]++
+		if slices.Max(s.Rows[r.order[0]].measured(MedianMs)) <= 0.85*s.Goal.Bounds[0].Limit {
+			return "the first row is not narrow"
+		}
+		headline = strings.TrimSuffix(wrapped(strings.TrimSuffix(text, margin), ""), "\n")
+	}
 	if strings.Contains(text, " missed ") || strings.Contains(text, "not certain") { // These are never omitted.
 		lines++
 	}
@@ -285,7 +293,7 @@ func changedRow(s Sweep, r *Row, settings string) *Row {
 func TestHeadlinesFollowFromTheRows(t *testing.T) {
 	seen := make(map[string]int)
 	forEachGenerated(t, func(s Sweep, _ *rand.Rand) string { return falseClaim(s, seen) })
-	for _, claim := range []string{"invalid", "Use ", "No clear difference", "but it", "gain or cost", "runs missed", "configuration meets", " beats ", "the best"} {
+	for _, claim := range []string{"invalid", "Use ", "No clear difference", "but it", "gain or cost", "runs missed", "configuration meets", " beats ", "the best", "narrow"} {
 		if seen[claim] == 0 {
 			t.Errorf("no headline had %s", strconv.Quote(claim))
 		}

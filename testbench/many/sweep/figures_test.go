@@ -194,7 +194,7 @@ func TestTheChangeOfStatisticIsNoRegressionAndNoImprovement(t *testing.T) {
 		now := sweepOf(maxima...)
 		before := releasedFile(t, now.Rows[0], 24)
 		for _, text := range []string{now.Against(before), before.Against(now)} {
-			if !strings.HasPrefix(text, otherModel+"Nothing changed significantly.\n\n") {
+			if !strings.HasPrefix(text, otherModel+"\nNothing changed significantly.\n\n") {
 				t.Error(text)
 			}
 		}

@@ -314,7 +314,15 @@ func (b Bound) mark(r *Row) string {
 
 // missedBy returns the number of a row's valid runs that miss the bound.
 func (b Bound) missedBy(r *Row) int {
-	return len(slices.DeleteFunc(r.measured(b.Figure), func(x float64) bool { return x == b.Limit && b.Equal || x != b.Limit && x > b.Limit == b.Above }))
+	return len(slices.DeleteFunc(r.measured(b.Figure), func(x float64) bool { return !b.isMissedBy(x) }))
+}
+
+// isMissedBy reports whether a value of the metric misses the bound.
+func (b Bound) isMissedBy(x float64) bool {
+	if x == b.Limit {
+		return !b.Equal
+	}
+	return x > b.Limit != b.Above
 }
 
 // misses returns a clause for each bound that some of a row's runs have missed.

@@ -11,7 +11,8 @@ import (
 )
 
 // Headline says which configuration is clearly the best and why, in which case it begins with "Use". Otherwise it says
-// which rows the first one beats, and which it does not. It is empty if there is only one row.
+// which rows the first one beats, and which it does not. If the first row only just meets a bound on a simulated
+// latency, it ends with the best row that has a margin. It is empty if there is only one row.
 func (s Sweep) Headline() string {
 	text, _ := s.rank().summary()
 	return strings.TrimSpace(s.caution() + text + " " + s.HeavierCommand)
@@ -49,14 +50,19 @@ func (r *ranking) summary() (text string, quoted []Figure) {
 		sentences := slices.DeleteFunc(w.sentences(), func(text string) bool { return text == "" })
 		line := sentences[0]
 		if w.brief {
-			line, sentences = r.conditions(w.first)+": "+line, sentences[:1]
+			line = r.conditions(w.first) + ": " + line
+			sentences = sentences[:1]
 		}
 		for _, next := range sentences[1:] { // The table and its notes have whatever does not fit.
 			if fits(line + " " + next) {
 				line += " " + next
 			}
 		}
-		lines, quoted = append(lines, line), append(quoted, w.quoted...)
+		if r.HeavierCommand == "" { // Otherwise the line introduces that command.
+			line = joined(line, w.margin())
+		}
+		lines = append(lines, line)
+		quoted = append(quoted, w.quoted...)
 	}
 	return strings.Join(lines, "\n"), distinct(quoted)
 }

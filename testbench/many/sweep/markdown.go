@@ -12,40 +12,89 @@ import (
 
 // Markdown writes the headline, the table with its notes, and the command, in GitHub Flavored Markdown.
 func (s Sweep) Markdown(w io.Writer, command string) error {
+	var text markdown
+	text.results(s)
+	text.command(command)
+	_, err := io.WriteString(w, text.String())
+	return err
+}
+
+// MarkdownAgainst is like [Sweep.Markdown], but adds the comparison of [Sweep.Against] before the command. name
+// identifies the earlier sweep, for example by its file.
+func (s Sweep) MarkdownAgainst(w io.Writer, command string, earlier Sweep, name string) error {
+	var text markdown
+	text.results(s)
+
+	c := s.changesSince(earlier, math.MaxInt)
+	text.paragraphs("Against " + name + ":")
+	text.paragraphs(c.summary...)
+	for _, columns := range c.tables {
+		text.table(columns)
+	}
+	text.list(c.notes)
+
+	text.command(command)
+	_, err := io.WriteString(w, text.String())
+	return err
+}
+
+// markdown builds a document from blocks of plain text, which it escapes.
+type markdown struct{ strings.Builder }
+
+// results writes the headline of a sweep, and its table with the notes.
+func (m *markdown) results(s Sweep) {
 	r := s.rank()
-	var text strings.Builder
-	for line := range strings.SplitSeq(r.opening(), "\n") {
-		text.WriteString(markdownText(line) + "\n\n")
+	m.paragraphs(strings.Split(r.opening(), "\n")...)
+	if len(r.order) == 0 {
+		return
 	}
-	if t := r.table(math.MaxInt, false); len(r.order) > 0 {
-		line := func(cell func(c column) string) {
-			for _, c := range t.columns {
-				text.WriteString("| " + cell(c) + " ")
+
+	t := r.table(math.MaxInt, false)
+	m.table(t.columns)
+	m.list(slices.Concat(t.legend, s.notes(t.order, math.MaxInt), s.skipped()))
+}
+
+func (m *markdown) paragraphs(texts ...string) {
+	for _, text := range texts {
+		m.WriteString(markdownText(text) + "\n\n")
+	}
+}
+
+func (m *markdown) table(columns []column) {
+	line := func(cell func(c column) string) {
+		for _, c := range columns {
+			m.WriteString("| " + cell(c) + " ")
+		}
+		m.WriteString("|\n")
+	}
+	line(func(c column) string { return markdownText(strings.ReplaceAll(c.heading, "\n", " ")) })
+	line(func(c column) string { return map[bool]string{true: ":--", false: "--:"}[c.left] })
+	for n := range columns[0].cells {
+		line(func(c column) string {
+			if c.left {
+				return markdownText(c.cells[n])
 			}
-			text.WriteString("|\n")
-		}
-		line(func(c column) string { return markdownText(strings.ReplaceAll(c.heading, "\n", " ")) })
-		line(func(c column) string { return map[bool]string{true: ":--", false: "--:"}[c.left] })
-		for n := range t.order {
-			line(func(c column) string {
-				if c.left {
-					return markdownText(c.cells[n])
-				}
-				return markdownText(strings.Join(strings.Fields(c.cells[n]), " ")) // The spread is on a second line.
-			})
-		}
-		text.WriteString("\n")
-		for _, note := range slices.Concat(t.legend, s.notes(t.order, math.MaxInt), s.skipped()) {
-			text.WriteString("- " + markdownText(note) + "\n")
-		}
-		text.WriteString("\n")
+			return markdownText(strings.Join(strings.Fields(c.cells[n]), " ")) // The spread is on a second line.
+		})
 	}
+	m.WriteString("\n")
+}
+
+func (m *markdown) list(items []string) {
+	for _, item := range items {
+		m.WriteString("- " + markdownText(item) + "\n")
+	}
+	if len(items) > 0 {
+		m.WriteString("\n")
+	}
+}
+
+func (m *markdown) command(command string) {
 	fence := "```"
 	for strings.Contains(command, fence) {
 		fence += "`"
 	}
-	_, err := io.WriteString(w, text.String()+fence+"sh\n"+report.Printable(command)+"\n"+fence+"\n")
-	return err
+	m.WriteString(fence + "sh\n" + report.Printable(command) + "\n" + fence + "\n")
 }
 
 // markup matches the characters that have a meaning anywhere in a line, and the starts of lists and rules.

@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"eddy/internal/actorkit/overrides"
+	"eddy/internal/narrow"
 	"eddy/workload/report"
 )
 
@@ -35,8 +36,8 @@ func (r *Row) mistakes() (notes []note) {
 }
 
 // notesOn returns the notes about a row: its invalid runs and findings, a rate that it did not reach, the runs that missed
-// a bound which its mean meets, and an uneven group of shards. They are followed by either its bottleneck or the runs
-// and the actor in which mailboxes overflowed.
+// a bound which its mean meets, its narrow latencies, and an uneven group of shards. They are followed by either its
+// bottleneck or the runs and the actor in which mailboxes overflowed.
 func (s Sweep) notesOn(r *Row) []note {
 	notes := r.mistakes()
 	if r.fellShort() {
@@ -47,6 +48,9 @@ func (s Sweep) notesOn(r *Row) []note {
 		if n := b.missedBy(r); n > 0 && b.beyond(r) == 0 {
 			notes = append(notes, note{whole: true, text: fmt.Sprintf("%d of %d runs missed %s", n, len(r.measured(b.Figure)), b)})
 		}
+	}
+	if latencies := s.narrowLatencies(r); latencies != nil {
+		notes = append(notes, note{text: "narrow " + narrow.List(latencies), whole: true})
 	}
 	if text := r.imbalance(); text != "" {
 		notes = append(notes, note{text: text, whole: true})

@@ -81,7 +81,7 @@ const notRun = "bench stopped before its first run"
 // neighbouring rows until no better row can lie between them, assuming that each metric is monotonic between
 // neighbours. Only then does it give the promising rows more seeds, until the leader is the best with confidence. If
 // the additional seeds change the results, it tries further intermediate values. More time therefore makes the result
-// more certain, rather than changing it.
+// more certain, rather than changing it. If the leader is narrow, the search also keeps the best row that is not.
 func (t *Trial) Find() {
 	t.searching, t.field = true, t.made()
 	slices.SortStableFunc(t.field, func(i, j int) int { return cmp.Compare(t.eccentric(i), t.eccentric(j)) })
@@ -93,14 +93,21 @@ func (t *Trial) Find() {
 			t.field = append(t.field, added...)
 		}
 		t.Looks++
+		if !t.restoreMargin() {
+			return
+		}
+
 		final := t.Result()
 		standings, order := final.rank().standings, final.guess().order
 		if t.seeds == t.SeedsMax || t.seeds >= max(2, t.SeedsMin) && standings[order[0]].Last == 1 {
 			return
 		}
+
 		var kept []int
+		safest, needed := t.bestWithMargin()
 		for n, i := range order {
-			if n < fieldMin || standings[i].First == 1 && !t.Goal.hopeless(&final.Rows[i], &final.Rows[order[0]]) {
+			mayWin := standings[i].First == 1 && !t.Goal.hopeless(&final.Rows[i], &final.Rows[order[0]])
+			if n < fieldMin || mayWin || needed && t.field[i] == safest {
 				kept = append(kept, t.field[i])
 			}
 		}

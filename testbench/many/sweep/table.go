@@ -272,6 +272,7 @@ func (r *ranking) explain(t *table, ranked bool, shown []Figure, noisy, omitted 
 		{strings.Contains(headings, "failed"), "failed: got any error, such as a missing key; request latencies leave these out"},
 		{strings.Contains(headings, goodput.heading()), "2× load: requests served in time while twice the capacity was offered"},
 		{strings.Contains(figures, markUnsure), "maybe: a lower bound cannot confirm the bound in the heading"},
+		{slices.ContainsFunc(t.order, r.isNarrow), narrowLegend()},
 		{len(noisy) > 0, "The differences in " + listed(noisy, "and") + " are small or may be noise."},
 		{len(omitted) > 0 && len(t.order) > 1, "Also in --csv and --html: " + strings.Join(omitted, ", ")},
 	} {

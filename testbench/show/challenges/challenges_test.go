@@ -181,3 +181,19 @@ func TestRowKeepsWhatItsCallerHasSet(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestASimulatedRowWarnsOnceOfANarrowLatency(t *testing.T) {
+	latency := fixed("max latency", 590, 600)
+	latency.Unit = "ms"
+	c := workload.Challenge{Number: "3d", Targets: []report.Target{latency}}
+	out := testbench.Outcome{Meta: report.Meta{Engine: "simulator"}, Results: checker.Results{Valid: checker.Valid}}
+	out.Meta.Warnings = Of(c, "broadcast", &out).Warnings // A run that has the targets itself has the warning too.
+
+	row := Of(c, "broadcast", &out)
+	if n := strings.Count(unwrapped(row), "narrow: the simulated max latency (590 of 600 ms)"); n != 1 {
+		t.Errorf("got %d warnings, want 1:\n%s", n, row.Line)
+	}
+	if !row.Met || row.Status != 0 {
+		t.Errorf("got met %t and status %d, want true and 0", row.Met, row.Status)
+	}
+}

@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"eddy/internal/lazy"
+	"eddy/internal/narrow"
 	"eddy/internal/setting"
 	"eddy/testbench"
 	"eddy/testbench/internal/margin"
@@ -91,8 +92,11 @@ func warningsOf(c workload.Challenge, o *testbench.Outcome) []string {
 	if o.Meta.Busy != "" {
 		warnings = slices.Insert(warnings, 0, "The machine was too busy: "+o.Meta.Busy)
 	}
-	if text := margin.Warning(o.Results, c.Targets); text != "" && !slices.Contains(warnings, text) {
-		warnings = append(warnings, text)
+	latencies := margin.Narrow(o.Results, o.Meta, c.Targets)
+	for _, text := range []string{margin.Warning(o.Results, c.Targets), narrow.Warning(latencies)} {
+		if text != "" && !slices.Contains(warnings, text) {
+			warnings = append(warnings, text)
+		}
 	}
 	if w, ok := o.Results.Workload.(report.Warner); ok {
 		warnings = slices.Concat(warnings, w.Warnings(report.Locator{NodeOf: o.Meta.NodeOf}))

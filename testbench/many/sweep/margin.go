@@ -1,0 +1,108 @@
+package sweep
+
+import (
+	"fmt"
+	"slices"
+
+	"eddy/internal/narrow"
+)
+
+// This file finds the rows whose simulated latencies are narrow, and the best row that leaves a margin instead. Neither
+// affects the ranks.
+
+// limitsLatency reports whether the bound is an upper limit on a time.
+func (b Bound) limitsLatency() bool { return about[b.Figure].unit == "ms" && !b.Above }
+
+// narrowLatencies returns the latencies of a row that meet their bounds, but are narrow on average or in any run. A
+// challenge is a single run, so a good mean is not enough.
+func (s Sweep) narrowLatencies(r *Row) (all []narrow.Latency) {
+	for _, b := range s.Goal.allBounds() {
+		if !b.limitsLatency() || r.Failed > 0 || b.mark(r) != markMet {
+			continue
+		}
+
+		l := narrow.Latency{Name: b.noun(), Value: r.mean(b.Figure), Target: b.Limit}
+		met := slices.DeleteFunc(r.measured(b.Figure), b.isMissedBy)
+		if !narrow.Is(l.Value, l.Target) && len(met) > 0 { // The mean is preferred, because the table shows it.
+			l.Value = slices.Max(met)
+			l.Where = " in one run"
+		}
+		if narrow.Is(l.Value, l.Target) {
+			l.Text = b.format(l.Value)
+			all = append(all, l)
+		}
+	}
+	if all == nil || s.onProcesses() {
+		return nil
+	}
+	return all
+}
+
+func (s Sweep) isNarrow(row int) bool { return s.narrowLatencies(&s.Rows[row]) != nil }
+
+// hasMargin reports whether a row is correct, meets all bounds in every run, and is not narrow.
+func (s Sweep) hasMargin(row int) bool {
+	r := &s.Rows[row]
+	mayMiss := func(b Bound) bool { return b.mark(r) != markMet || b.missedBy(r) > 0 }
+	return r.flaws() == 0 && !slices.ContainsFunc(s.Goal.allBounds(), mayMiss) && !s.isNarrow(row)
+}
+
+// margin returns the last sentence of a headline whose first row meets the bounds, but is narrow. Otherwise it
+// returns "".
+func (w *writer) margin() string {
+	first := &w.Rows[w.first]
+	latencies := w.narrowLatencies(first)
+	if latencies == nil || w.Goal.beyond(first) > 0 {
+		return ""
+	}
+
+	advice := "no row meets the targets with more margin, so " + adviceIfNarrow
+	if n := slices.IndexFunc(w.rows, w.hasMargin); n >= 0 {
+		advice = "try " + w.name(w.rows[n]) + ", the best row that is not narrow"
+	}
+	if w.brief { // The notes have the latencies.
+		return "The margin is narrow; " + advice + "."
+	}
+	return fmt.Sprintf("With %s, the %s; %s.", w.name(w.first), narrow.Clause(latencies), advice)
+}
+
+const adviceIfNarrow = "try sending sooner, or confirm the result with --engine builtin"
+
+// narrowLegend explains the notes on narrow rows.
+func narrowLegend() string {
+	return fmt.Sprintf("narrow: a simulated latency is less than %d %% below its target; %s", narrow.Percent, adviceIfNarrow)
+}
+
+// bestWithMargin returns the best row that has a margin, among all that a search has tried. needed is false if there is
+// none, or if the best row is not narrow.
+func (t *Trial) bestWithMargin() (row int, needed bool) {
+	final := t.Result()
+	if !final.isNarrow(final.rank().order[0]) {
+		return 0, false
+	}
+
+	all := t.All()
+	order := all.guess().order
+	n := slices.IndexFunc(order, all.hasMargin)
+	if n < 0 {
+		return 0, false
+	}
+	return order[n], true
+}
+
+// restoreMargin returns the best row with a margin to the field, if the search has discarded it and the headline needs
+// it. The row first makes up the seeds that it has missed, which may show that it is narrow too.
+func (t *Trial) restoreMargin() (goOn bool) {
+	for {
+		row, needed := t.bestWithMargin()
+		if !needed || slices.Contains(t.field, row) {
+			return true
+		}
+
+		done := len(t.Rows[row].Seeds)
+		if done < t.seeds && !t.Run([]int{row}, done, t.seeds-done) {
+			return false
+		}
+		t.field = append(t.field, row)
+	}
+}
