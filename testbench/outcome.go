@@ -163,7 +163,8 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 		}
 		for _, warning := range []string{
 			run.busy(out.Results, meta), margin.Warning(out.Results, meta.Targets), pausesCost(&options, &run, out.Results, meta), unluckyCas(&run, out.Results),
-			run.timeoutWarning(&options, out.Results.Valid), narrow.Warning(margin.Narrow(out.Results, meta, meta.Targets)),
+			run.timeoutWarning(&options, out.Results.Valid),
+			narrow.Warning(margin.Narrow(out.Results, meta, meta.Targets)),
 		} {
 			if warning != "" {
 				out.Meta.Warnings = append(out.Meta.Warnings, warning)

@@ -128,8 +128,8 @@ func (s Sweep) changesSince(earlier Sweep, width int) (c changes) {
 			c.notes = append(c.notes, markAtLeast+": a lower bound; the true values may be higher")
 		}
 		if c.shows(markIncomparable) {
-			c.notes = append(c.notes,
-				markIncomparable+": an earlier release computed this value in another way, which can explain the difference")
+			c.notes = append(c.notes, markIncomparable+
+				": an earlier release computed this value in another way, which can explain the difference")
 		}
 		c.notes = appendList(c.notes, "Not shown, and without a significant change", omitted)
 		c.notes = appendList(c.notes, "Not measured in the earlier benchmark", unmeasured)

@@ -49,9 +49,10 @@
 //
 // # Margins
 //
-// A simulated row is narrow if its mean meets a bound on a latency or on staleness, but the mean or any run is less than
-// 15 % below that bound. This changes no rank. If the first row is narrow, the headline also names the best row that is
-// correct, meets every bound in every run, and is not narrow. A search keeps that row, but does not look for one.
+// A simulated row is narrow if its mean meets a bound on a latency or on staleness, but the mean or any run is less
+// than 15 % below that bound. This changes no rank. If the first row is narrow, the headline also names the best row
+// that is correct, meets every bound in every run, and is not narrow. A search keeps that row, but does not
+// look for one.
 //
 // # Significance
 //

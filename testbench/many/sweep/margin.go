@@ -70,7 +70,8 @@ const adviceIfNarrow = "try sending sooner, or confirm the result with --engine 
 
 // narrowLegend explains the notes on narrow rows.
 func narrowLegend() string {
-	return fmt.Sprintf("narrow: a simulated latency is less than %d %% below its target; %s", narrow.Percent, adviceIfNarrow)
+	return fmt.Sprintf("narrow: a simulated latency is less than %d %% below its target; %s",
+		narrow.Percent, adviceIfNarrow)
 }
 
 // bestWithMargin returns the best row that has a margin, among all that a search has tried. needed is false if there is
