@@ -177,6 +177,9 @@ func (c *glomersCommand) run() error {
 			"Set TMPDIR to a writable directory.", c.recordErr)})
 	}
 	fmt.Fprintln(c.to.Out())
+	if c.simulated() && slices.ContainsFunc(rows, ranAndFailed) {
+		fmt.Fprintln(c.to.Out(), "These runs are not stored. To inspect one with eddy trace, reproduce it first.")
+	}
 	file, summary := map[string]any{"rows": rows}, wrap.Paragraph("", challenges.Summary(rows, len(attempts)), "")
 	if doubt := c.to.Source.Tell(c.to.Out()); doubt != "" {
 		file["doubt"] = doubt
@@ -187,6 +190,11 @@ func (c *glomersCommand) run() error {
 	c.to.Source.TellOffer(c.to.Out(), c.failsInProcess(attempts, rows))
 	fmt.Fprintln(c.to.Out(), strings.Join(summary, "\n"))
 	return command.KeepVerdict(command.StatusError(status), cmdline.WriteJSONFile(c.to.JSON, file))
+}
+
+// ranAndFailed reports whether a challenge could run, but was not valid or missed a target.
+func ranAndFailed(row challenges.Row) bool {
+	return row.Status != 0 && row.Status != testbench.ExitCouldNot
 }
 
 // runChallenge performs the official run of a challenge.
@@ -245,6 +253,7 @@ func (c *glomersCommand) simulate(a attempt, interrupts <-chan os.Signal) testbe
 		return testbench.Outcome{Options: a.options, Meta: a.meta, Err: err}
 	}
 	s.Actors.Suspects = c.to.Source.Suspects
+	s.Options.StopEarly = true // A row needs no metrics of an invalid run.
 	ctx, stop := progress.UntilInterrupt()
 	defer stop()
 	end := interruptible(interrupts)
@@ -256,6 +265,9 @@ func (c *glomersCommand) simulate(a attempt, interrupts <-chan os.Signal) testbe
 		defer remove()
 		outcome = s.Record(store, attend)
 	}
+	// The search for the cause must use the same options as the command that reproduces the run.
+	s.Options.StopEarly = outcome.Run.Storm.Early
+	outcome.Options.StopEarly = outcome.Run.Storm.Early
 	conclude(ctx, s, &outcome, c.to, end)
 	outcome.Meta.Dir = ""
 	return outcome

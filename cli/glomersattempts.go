@@ -42,6 +42,9 @@ func setsFlag(c program.Challenge, name string) bool {
 func (a attempt) row(outcome *testbench.Outcome) challenges.Row {
 	// The built-in engine replaces the seed 0 with a random one.
 	repeat := command.WithSeed(a.meta.Flags, outcome.Options.Seed)
+	if outcome.Run.Storm.Early {
+		repeat = cmdline.With(repeat, "--stop-early")
+	}
 	outcome.Meta.Next = []report.Step{
 		{Purpose: "reproduce", Command: program.Command(repeat)},
 		{Purpose: "evidence", Command: program.Command(cmdline.With(repeat, "--strict"))},

@@ -200,7 +200,7 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 	shown.Show("reading " + strings.Join(args, ", "))
 	run, release, err := openRun(c.program, args...)
 	if err != nil {
-		return err
+		return explainMissingLatest(err, args)
 	}
 	defer release()
 	if err := c.checkEvents(run); err != nil {
@@ -251,7 +251,7 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 		return err
 	}
 	s.Error = command.StoredError(run.Dir)
-	return c.print(to, s)
+	return c.print(to, namedSummary{nameRun(args, run), s})
 }
 
 func (c *traceCommand) print(to io.Writer, result interface{ WriteText(io.Writer) error }) error {

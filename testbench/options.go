@@ -94,6 +94,10 @@ type Options struct {
 	// MaxWork multiplies the bound on the messages, bytes and steps of a simulated run. A run that exceeds the bound is
 	// stopped; see [Run.Storm]. Zero means 1.
 	MaxWork int
+	// StopEarly checks the history of a simulated run now and then, and stops the run if no later operation could make
+	// it valid. Otherwise only an expensive run is stopped for that reason. It has no effect unless the workload sets
+	// [checker.Checker.ChecksUnfinished].
+	StopEarly bool
 	// ShareLists is the minimum size in bytes at which a list that a client reads is stored as a [history.List]; a
 	// typical value is [history.ListBytesMin]. If it is 0, the history stores every list in full and grows
 	// quadratically with the number of operations.
@@ -188,6 +192,7 @@ func (o *Options) Settings() setting.List {
 		{Name: "kill-process", Field: &o.KillProcess, Help: "kill only the process, as kill -9 does: unsynced writes survive, and peers see a connection reset (default: a power cut)"},
 		o.crashModelSetting(),
 		{Name: "max-work", Field: &o.MaxWork, Help: "`factor` by which to raise the limit on messages and steps in a simulated run (docs/sim.md)", Refusal: "expected a positive integer, such as 10"},
+		{Name: "stop-early", Field: &o.StopEarly, Help: "simulator, kafka and transactions: stop a run that is already invalid, as eddy glomers does (docs/sim.md)"},
 		{Name: "store-max", Field: &o.StoreBytesMax, Default: storeBytesMaxDefault, Min: 0, Help: "size limit for the recorded history and messages together, and for each node's recording and stderr (under Maelstrom, only the trace records in stderr); 0 means no limit", Refusal: "expected a non-negative size; 0 means no limit"},
 		{Name: "service-time", Field: &o.ServiceTime, Help: "virtual time that an actor, or a program of --bin, takes to handle a message", Refusal: "expected a non-negative duration, such as 1ms"},
 		{Name: "wasm", Field: &o.WASM, Help: "with {bin}: build Go packages as WebAssembly instead of native code (docs/sim.md)"},

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"eddy/actor/node/wire"
 	"eddy/internal/setting"
 	"eddy/internal/text/jsontext"
 	"eddy/testbench/cluster"
@@ -17,12 +18,14 @@ import (
 )
 
 // A Storm describes a simulated run that was stopped because its nodes did too much work (see [Options.MaxWork]), or
-// reached another limit of the simulator.
+// reached another limit of the simulator, or because its history was already invalid.
 type Storm struct {
 	Summary string   // what the nodes kept doing, without counts and times, so that it can be compared between runs
 	Text    string   // when the run was stopped and what was observed; empty if it was not stopped
 	Nodes   []string // the node that did the most work or that spun last, or all nodes if none stands out
 	Stack   []string // stack locations of these nodes' goroutines, if the engine reports them
+	// Early is set if the run was stopped only because of [Options.StopEarly]. Such a run is cheap to repeat.
+	Early bool
 
 	warning    string // set if a node reached a limit of its engine
 	example    string // the message that was sent repeatedly, if any
@@ -50,8 +53,9 @@ func newWorkBound(c *Conductor, speed float64) workBound {
 	return workBound{conductor: c, detector: storm.New(storm.Config{
 		Nodes: len(c.options.Nodes()), Speed: speed, Factor: float64(max(1, c.options.MaxWork)), Remaining: c.remaining,
 		Loading: c.loading, Recovery: c.recovery(), Invalid: c.alreadyInvalid, NoLatency: c.options.LatencyMs == 0,
-		Exited: func() bool { return slices.ContainsFunc(c.cluster.Nodes, (*cluster.Node).Mute) },
-		Calm:   func(since time.Duration) bool { return c.cluster.Silence.Calm(since) },
+		StopEarly: c.options.StopEarly,
+		Exited:    func() bool { return slices.ContainsFunc(c.cluster.Nodes, (*cluster.Node).Mute) },
+		Calm:      func(since time.Duration) bool { return c.cluster.Silence.Calm(since) },
 	})}
 }
 
@@ -115,7 +119,17 @@ func (b *workBound) current() *storm.Detector {
 	return b.detector
 }
 
-func (b *workBound) sent(at time.Duration, m *network.Message) { b.stop(b.current().Sent(at, m)) }
+// sent accounts for a message, and ends the run if the detector asks for that.
+func (b *workBound) sent(at time.Duration, m *network.Message) {
+	switch {
+	case wire.IsClient(m.Src):
+		b.detector.Requested(m)
+	case wire.IsClient(m.Dest):
+		b.stop(b.detector.Replied(m))
+	default:
+		b.stop(b.current().Sent(at, m))
+	}
+}
 
 // Stepped reports that the simulator has taken n more steps. It ends the run if the nodes have done too much work.
 func (c *Conductor) Stepped(n int) {
@@ -191,7 +205,7 @@ func (b *workBound) stop(s *storm.Storm) {
 	b.found = Storm{
 		Text: fmt.Sprintf("the run was stopped at %s: %s%s", when, s.Text, failures), Summary: s.Summary, Nodes: []string{s.Node},
 		example: s.Example, instant: s.Instant, spins: s.Spins, computes: s.Computes,
-		decided: s.Decided, unfinished: !c.Probing(), inExtension: extension != "" && !s.Decided,
+		decided: s.Decided, Early: s.Early, unfinished: !c.Probing(), inExtension: extension != "" && !s.Decided,
 		tooLong: (s.PerOperation || s.Computes && c.phase == phaseMain) && failures == "" && !c.Probing() && c.clock.Now() >= shortRun,
 	}
 	if s.Node == "" {
@@ -238,9 +252,12 @@ func (r *Run) stormWarning(o *Options, hasSymptoms bool) string {
 		return s.warning
 	}
 	raised := 10 * max(1, o.MaxWork)
+	const decided = "Eddy stopped the run early to save time, because no later operation could make it valid. "
+	if s.Early {
+		return decided + "To let it run for longer, reproduce it without --stop-early."
+	}
 	if s.decided {
-		return fmt.Sprintf("Eddy stopped the run early to save time, because no later operation could make it valid. "+
-			"To let it run for longer, add --max-work %d.", raised)
+		return fmt.Sprintf(decided+"To let it run for longer, add --max-work %d.", raised)
 	}
 	text := "The nodes did too much work for the simulator to finish the run."
 	if s.example != "" {

@@ -195,12 +195,11 @@ type counted struct {
 
 func (c counted) Sent(at time.Duration, m *network.Message) {
 	c.Observer.Sent(at, m)
-	if m.InvolvesClient() {
-		return
-	}
-	c.traffic.talked = c.traffic.talked || partitions.CanCut(m)
-	if !m.Packet && !c.traffic.suspended {
-		c.traffic.message(at, m.Body)
+	if !m.InvolvesClient() {
+		c.traffic.talked = c.traffic.talked || partitions.CanCut(m)
+		if !m.Packet && !c.traffic.suspended {
+			c.traffic.message(at, m.Body)
+		}
 	}
 	c.work.sent(at, m)
 }

@@ -20,7 +20,7 @@ const Simulator = "sim"
 
 // OnlySimulated lists the run flags that only the simulator supports. [cmdline.CheckProcesses] rejects those that would
 // change the meaning of a test.
-var OnlySimulated = []string{"actions", "apart", "branch", "crash-model", "kill-process", "max-work", "no-actor-checks", "operations", "order", "pause-modules", "pauses", "preempt", "race", "service-time", "strict-actors", "wasm"}
+var OnlySimulated = []string{"actions", "apart", "branch", "crash-model", "kill-process", "max-work", "no-actor-checks", "operations", "order", "pause-modules", "pauses", "preempt", "race", "service-time", "stop-early", "strict-actors", "wasm"}
 
 // Unused returns a warning for each flag that was set, but has no effect with this kind of node, on the named engine,
 // or without another flag. [cmdline.Unused] covers the flags of workloads and of single faults.

@@ -142,8 +142,9 @@ func findCause(s search, out *testbench.Outcome, follow Follow) {
 	if sim.ExplainInvariant(out, s.config) {
 		return
 	}
-	// A rerun of a stopped run would use up the whole limit on work again, and a valid run has no failure to reproduce.
-	if out.Results.Stopped || out.Results.Valid == checker.Valid {
+	// A rerun of an expensive run would do all its work again, and a valid run has no failure to reproduce.
+	wasExpensive := out.Results.Stopped && !out.Run.Storm.Early
+	if wasExpensive || out.Results.Valid == checker.Valid {
 		if out.Meta.Dir != "" {
 			out.Meta.Commands = follow(out, s.explain(out.Meta.Dir, nil, out))
 		}

@@ -11,8 +11,10 @@
 // and their rate would use up the reserve before the end of the run, it stops the run immediately. Requests to
 // stores that are repeated at most once per operation are exempt. Fewer repetitions suffice if the nodes log a lot
 // meanwhile. Outside faults, every retry of a request that is always rejected counts as a repetition. The detector
-// also stops an expensive run whose history is already invalid, and a run whose messages or statements keep
-// growing so fast that they would use up their reserve.
+// also stops a run whose messages or statements keep growing so fast that they would use up their reserve.
+//
+// A run whose history is already invalid is stopped once it is expensive, or sooner with [Config.StopEarly]. The
+// clients' messages count towards that cost, but not towards any reserve.
 //
 // The detector sees only part of the messages in detail, so the counts in its descriptions are lower bounds.
 //
@@ -24,7 +26,6 @@ import (
 	"fmt"
 	"time"
 
-	"eddy/internal/text/tracemark"
 	"eddy/testbench/cluster/network"
 	"eddy/workload/report"
 )
@@ -67,13 +68,6 @@ const (
 	// spinsAfterExit replaces the reserve of spins once a node has exited. Each spin takes up to 300 ms of CPU
 	// time, and the run already has its verdict.
 	spinsAfterExit = 20
-
-	// An invalid run is stopped early once its cost exceeds these fractions of the reserve and of its operations'
-	// allowance of messages. In that cost, bytesPerMessage bytes of messages or logs count as one more message, because
-	// a Go program needs about as much CPU time to encode and decode them.
-	expensiveReserve = 1.0 / 3
-	expensiveShare   = 1.0 / 16
-	bytesPerMessage  = 512
 )
 
 // Config describes a run.
@@ -96,6 +90,8 @@ type Config struct {
 	Recovery time.Duration
 	// Invalid reports whether the history is invalid in a way that no later operation can repair. It may be nil.
 	Invalid func() bool
+	// StopEarly is set if an invalid run may be stopped before it has become expensive.
+	StopEarly bool
 	// Exited reports whether a node has exited or violated the protocol, which makes the run invalid. It may be nil.
 	Exited func() bool
 }
@@ -117,6 +113,8 @@ type Storm struct {
 	Computes bool
 	// Decided is set if the run is within its bound, and stops only because its history is already invalid.
 	Decided bool
+	// Early is set, in addition to Decided, if the run stops only because of [Config.StopEarly].
+	Early bool
 }
 
 // size holds the number of some messages, the bytes of their bodies, and the bytes that were logged meanwhile.
@@ -142,8 +140,9 @@ type Detector struct {
 	recent work          // like excess, but unused allowances do not accumulate
 	tally  *tally        // nil unless the run is overspending
 
-	phase, run size    // totals of this phase and of all phases
-	checked    float64 // the cost of the run when Config.Invalid was last called
+	phase, run size    // totals of this phase and of all phases, without the clients' messages
+	clients    size    // total of the messages from and to clients
+	checked    checked // the state of the run when Config.Invalid was called
 
 	writes  writes
 	profile profile
@@ -199,7 +198,10 @@ func (d *Detector) advance(now time.Duration) {
 	d.now = now
 	if d.config.Speed == 0 {
 		d.began, d.used, d.excess, d.recent, d.tally = now, work{}, work{}, work{}, nil
-		d.phase, d.run, d.checked, d.profile, d.growth = size{}, size{}, 0, profile{}, growth{}
+		d.phase, d.run, d.clients = size{}, size{}, size{}
+		d.checked.cost = 0
+		d.profile = profile{}
+		d.growth = growth{}
 		return
 	}
 	d.grant(seconds*messages, seconds*messages/10, seconds*spinsPerSecond, seconds*statementsPerSecond)
@@ -232,18 +234,13 @@ func (d *Detector) spend(measure int, amount float64) (exhausted bool) {
 
 // Sent accounts for a message that is neither from nor to a client. It returns nil if the run may continue.
 func (d *Detector) Sent(now time.Duration, m *network.Message) *Storm {
-	if mark, found := tracemark.Find(m.Body); found { // A trace must change neither the limit nor the diagnosis.
-		m = new(*m)
-		m.Body = mark.Cut(m.Body)
-	}
+	m = withoutMark(m)
 	d.advance(now)
 	d.writes.sent(now, m)
 	d.count(size{messages: 1, bytes: len(m.Body)})
 	tooMany, tooLarge := d.spend(messages, 1), d.spend(extraBytes, float64(max(0, len(m.Body)-plainBytes)))
-	if d.notWorthFinishing() {
-		return &Storm{Decided: true, Text: fmt.Sprintf(
-			"the history was already invalid, and the nodes and services had sent each other %s for %s operations",
-			d.run, report.Grouped(int(d.operations)))}
+	if s := d.notWorthFinishing(); s != nil {
+		return s
 	}
 	outgrows := d.outgrows()
 	if d.tally == nil {
@@ -282,18 +279,6 @@ func (d *Detector) Logged(n int) {
 	if d.tally != nil {
 		d.tally.logged += n
 	}
-}
-
-// notWorthFinishing reports whether an expensive run already has its verdict. It checks the history when the run first
-// counts as expensive, and again whenever its cost has doubled.
-func (d *Detector) notWorthFinishing() bool {
-	cost := float64(d.run.messages) + float64(d.run.bytes+d.run.logged)/bytesPerMessage
-	if d.config.Invalid == nil || cost <= max(expensiveReserve*d.reserve[messages], 2*d.checked) ||
-		cost < expensiveShare*d.config.Factor*d.operations*d.messagesPerOperation() {
-		return false
-	}
-	d.checked = cost
-	return d.config.Invalid()
 }
 
 // Stepped accounts for n steps of the simulator. It returns nil if the run may continue.

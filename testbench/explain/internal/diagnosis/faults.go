@@ -34,8 +34,9 @@ const (
 func (e *Explanation) addFaults() {
 	d, cause := e.d, &e.Cause
 	o, budget := d.out.Options, 0
-	if net := d.out.Results.Net; net != nil && d.again != nil && !o.Ordered() && !d.out.Results.Stopped {
-		budget = min(faultRunsMax, faultRunsMessagesMax/max(1, net.All.MsgCount+net.Packets))
+	wasExpensive := d.out.Results.Stopped && !d.out.Run.Storm.Early
+	if d.out.Results.Net != nil && d.again != nil && !o.Ordered() && !wasExpensive {
+		budget = min(faultRunsMax, faultRunsMessagesMax/d.messagesOfRerun())
 	}
 	kills := d.Kills("", 0, min(d.shownBy(), cmp.Or(d.shownUntil, claim.Forever))) // A later kill cannot explain those operations.
 	var unnecessary, undecided, remarks []string

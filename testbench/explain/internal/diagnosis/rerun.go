@@ -27,8 +27,8 @@ const (
 // faults, or nil if that is impossible or too expensive.
 func (d *diagnosis) newRerun() *claim.Rerun {
 	budget := rerunsMax
-	if net := d.out.Results.Net; net != nil {
-		budget = min(budget, rerunMessagesMax/max(1, net.All.MsgCount+net.Packets))
+	if d.out.Results.Net != nil {
+		budget = min(budget, rerunMessagesMax/d.messagesOfRerun())
 	}
 	if d.again == nil || d.witness == nil || budget < rerunsMin || d.out.Options.Ordered() {
 		return nil
@@ -40,6 +40,17 @@ func (d *diagnosis) newRerun() *claim.Rerun {
 		}
 		return d.showsIn(&second)
 	}}
+}
+
+// messagesOfRerun estimates the messages of a rerun with fewer faults. If the run was stopped early, that rerun may
+// be valid, and then continues until its time limit.
+func (d *diagnosis) messagesOfRerun() int {
+	net := d.out.Results.Net
+	messages := float64(net.All.MsgCount + net.Packets)
+	if d.out.Run.Storm.Early {
+		messages *= max(1, float64(d.out.Options.TimeLimit)/float64(max(1, d.out.Run.Elapsed)))
+	}
+	return max(1, int(messages))
 }
 
 // spared returns o with message losses and kills suspended during the given
