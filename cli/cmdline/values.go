@@ -7,12 +7,11 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/spf13/pflag"
 
 	"eddy/internal/actorkit/overrides"
+	"eddy/internal/text/shell"
 	"eddy/testbench"
 	"eddy/testbench/cluster/action"
 	"eddy/testbench/cluster/network"
@@ -153,42 +152,5 @@ func branches(to *[]testbench.Branch) pflag.Value {
 	}}
 }
 
-// plain reports whether c can appear in a shell word without quoting.
-func plain(c rune) bool {
-	return 'A' <= c && c <= 'Z' || 'a' <= c && c <= 'z' || '0' <= c && c <= '9' || strings.ContainsRune("_@%+=:,./-", c)
-}
-
 // Shell quotes arguments for a shell.
-func Shell(args []string) string {
-	words := make([]string, len(args))
-	for i, arg := range args {
-		words[i] = arg
-		if strings.ContainsFunc(arg, unprintable) {
-			words[i] = escaped(arg)
-		} else if arg == "" || arg[0] == '=' || strings.ContainsFunc(arg, func(c rune) bool { return !plain(c) }) { // In zsh, =name is a path.
-			words[i] = "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
-		}
-	}
-	return strings.Join(words, " ")
-}
-
-// unprintable reports whether c would be altered when it is printed in a report or on a terminal.
-func unprintable(c rune) bool { return !unicode.IsPrint(c) || c == utf8.RuneError }
-
-// escaped quotes an argument as $'...', with octal escapes for its unprintable bytes. Bash, zsh and POSIX.1-2024 shells
-// support this syntax.
-func escaped(arg string) string {
-	text := []byte("$'")
-	for len(arg) > 0 {
-		c, size := utf8.DecodeRuneInString(arg)
-		if unprintable(c) || c == '\'' || c == '\\' {
-			for _, b := range []byte(arg[:size]) {
-				text = fmt.Appendf(text, `\%03o`, b)
-			}
-		} else {
-			text = append(text, arg[:size]...)
-		}
-		arg = arg[size:]
-	}
-	return string(append(text, '\''))
-}
+func Shell(args []string) string { return shell.Join(args) }
