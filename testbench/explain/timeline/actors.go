@@ -3,6 +3,7 @@ package timeline
 import (
 	"bytes"
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"eddy/internal/carriers"
 	"eddy/internal/lazy"
 	"eddy/internal/model"
+	"eddy/internal/text/shell"
 	"eddy/testbench/explain/internal/claim"
 	"eddy/trace"
 )
@@ -23,8 +25,7 @@ import (
 //   - makes the actor send the value to another node.
 //
 // A trace does not show how an actor changes its state. So if the value is missing somewhere, the conclusion shows the
-// actor at which its trail ends, and the first message of each kind that this actor handled next. If the
-// node's reads returned the value for a while, those messages begin at the last such read.
+// actor at which its trail ends, and the messages that this actor handled next; see [visit.addLater].
 type actorTrail struct {
 	*ValueTrace
 	missing  []Cause              // the causes for which an actor may be to blame
@@ -42,17 +43,26 @@ type actorTrail struct {
 // visit describes what one actor did with a value.
 type visit struct {
 	last    Step      // the last message with which the value reached it
-	next    []Step    // the first later record of each kind, and the answer to its call
-	kinds   []string  // the kinds of those records
-	seen    int       // the number of later records
+	later   later     // what it handled after that message
 	sent    *Transfer // its last transfer, or nil
 	learned bool      // it has recorded the value as a fact
+}
+
+// later selects from the records that follow an actor's last message with a value.
+type later struct {
+	shown    []Step          // the selected records, and the answer to the actor's call
+	kinds    map[string]bool // the kinds of the selected records
+	inRound  int             // the number of selected records up to the next tick; they do not count towards nextShown
+	seen     int             // the number of all records
+	examined int             // the number of records since the last read with the value
+	tick     string          // the kind of the message that last made the actor send the value, until the next of that kind
 }
 
 // These constants limit the actors in a conclusion, the later records shown for each, and those that are examined.
 const (
 	suspectsShown = 2
 	nextShown     = 6
+	roundShown    = 12 // further records between two ticks
 	nextExamined  = 2000
 )
 
@@ -103,15 +113,23 @@ func (a *actorTrail) add(e *trace.Record, isWanted, isLearned bool) (isFirst boo
 	case v != nil && isLearned:
 		v.learned = true
 	case v != nil && isAnswer:
-		v.next = append(v.next[:min(len(v.next), nextShown-1)], stepOf(e))
+		v.later.addAnswer(e)
 	case (e.Handled() || e.Kind == trace.Drop) && (isWanted || a.sends[string(e.ID)] != nil || a.brings(e)):
 		isFirst = v == nil
 		if isFirst {
 			v = new(visit)
-			a.visits, a.byActor[[2]string{e.Node, e.Actor}], a.listed[string(e.ID)] = append(a.visits, v), v, true
+			a.visits = append(a.visits, v)
+			a.byActor[[2]string{e.Node, e.Actor}] = v
+			a.listed[string(e.ID)] = true
 		}
-		v.last, v.next, v.kinds, v.seen, v.sent = stepOf(e), nil, nil, 0, cmp.Or(a.sends[string(e.ID)], v.sent)
+
+		v.last = stepOf(e)
 		v.last.Body = bodyOf(e)
+		v.later = later{kinds: make(map[string]bool)}
+		if a.sends[string(e.ID)] != nil && !isWanted && !a.brings(e) {
+			v.later.tick = generalKind(e)
+		}
+		v.sent = cmp.Or(a.sends[string(e.ID)], v.sent)
 		if e.From != e.Actor {
 			a.passers[[2]string{e.Node, e.From}] = true
 		}
@@ -143,25 +161,61 @@ func (a *actorTrail) brings(e *trace.Record) bool {
 var digits = lazy.Regexp(`\d[\d,]*`)
 
 // addLater keeps a record if it is the first of its kind. Many actors have only one type of message, so the kind
-// includes the form of the body. If a later read still had the value, only the records since then count. Few lie between
-// that read and the loss, so each body is then a kind of its own.
+// includes the form of the body, without its numbers.
+//
+// If the loss is known to lie in a short period, each body is a kind of its own. That period begins at the last read
+// that still had the value, if there is one. If a message without the value, such as a tick, has last made the actor
+// send it, the period lasts until the next such message.
 func (v *visit) addLater(e *trace.Record, lastRead time.Duration) {
-	if e.At < lastRead {
+	l := &v.later
+	l.seen++
+	if e.At < lastRead || l.examined >= nextExamined {
 		return
 	}
-	if v.seen++; v.seen > nextExamined || len(v.next) >= nextShown {
+	l.examined++
+
+	sinceRead := lastRead > v.last.At
+	inRound := l.tick != "" && !sinceRead && l.inRound < roundShown
+	if !inRound && l.isFull() {
 		return
 	}
-	form := string(e.Body)
-	if lastRead <= v.last.At {
-		form = digits().ReplaceAllString(form, "0")
+
+	general := generalKind(e)
+	if general == l.tick {
+		l.tick = ""
 	}
-	kind := strings.Join([]string{e.Kind, e.Type, e.From, form}, " ")
-	if !slices.Contains(v.kinds, kind) {
-		step := stepOf(e)
-		step.Body = bodyOf(e)
-		v.kinds, v.next = append(v.kinds, kind), append(v.next, step)
+	kind := general
+	if sinceRead || inRound {
+		kind = strings.Join([]string{e.Kind, e.Type, e.From, string(e.Body)}, " ")
 	}
+	if l.kinds[kind] {
+		return
+	}
+
+	l.kinds[kind] = true
+	if inRound {
+		l.kinds[general] = true
+		l.inRound++
+	}
+	step := stepOf(e)
+	step.Body = bodyOf(e)
+	l.shown = append(l.shown, step)
+}
+
+// generalKind returns a text that is equal for records that differ only in the numbers of their bodies.
+func generalKind(e *trace.Record) string {
+	return strings.Join([]string{e.Kind, e.Type, e.From, digits().ReplaceAllString(string(e.Body), "0")}, " ")
+}
+
+func (l *later) isFull() bool { return len(l.shown)-l.inRound >= nextShown }
+
+// addAnswer keeps the answer to a call that sent the value, if necessary in the place of the last record.
+func (l *later) addAnswer(e *trace.Record) {
+	l.seen++
+	if l.isFull() {
+		l.shown = l.shown[:len(l.shown)-1]
+	}
+	l.shown = append(l.shown, stepOf(e))
 }
 
 // These are the ranks of the actors that a missing value has reached, beginning with the most likely to have lost it.
@@ -212,17 +266,34 @@ func (a *actorTrail) conclude(s *Timeline) {
 		}
 	}
 	for _, v := range shown {
-		next := "the next one of each kind"
-		if a.lastRead[v.last.Node] > v.last.At {
-			next = "the first different ones since the last read with it"
-		}
-		s.conclude("Its trail ends at %s %s. This is that actor's last message with it, and then %s:", v.last.Node, v.last.Actor, next)
-		slices.SortStableFunc(v.next, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
-		for _, step := range append([]Step{v.last}, v.next...) {
-			s.conclude("%s", entry{Step: step}.narrow(lineRunesMax))
-		}
+		a.concludeVisit(s, v)
 	}
 	if shown != nil {
 		s.conclude("--state NODE --at ID shows what one of these messages changed.")
+	}
+}
+
+// concludeVisit adds an actor's last message with the value, and those that may have made it forget the value.
+func (a *actorTrail) concludeVisit(s *Timeline, v *visit) {
+	next := "the next one of each kind"
+	switch {
+	case a.lastRead[v.last.Node] > v.last.At:
+		next = "the first different ones since the last read with it"
+	case v.later.inRound > 0 && v.later.inRound < roundShown:
+		next = "the different ones up to the next of that kind, and the first of each other kind"
+	case v.later.inRound > 0:
+		next = "the first different ones"
+	}
+	s.conclude("Its trail ends at %s %s. This is that actor's last message with it, and then %s:", v.last.Node, v.last.Actor, next)
+
+	slices.SortStableFunc(v.later.shown, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
+	for _, step := range append([]Step{v.last}, v.later.shown...) {
+		s.conclude("%s", entry{Step: step}.narrow(lineRunesMax))
+	}
+
+	if v.later.seen > len(v.later.shown) {
+		filter := []string{"--node", v.last.Node, "--actor", v.last.Actor,
+			"--between", fmt.Sprintf("%.3fs..", v.last.At.Truncate(time.Millisecond).Seconds())}
+		s.conclude("%s lists all of its later messages.", shell.Join(filter))
 	}
 }

@@ -231,6 +231,8 @@ func (d *ValueTrace) timeline() (*Timeline, error) {
 		s.conclude("These steps have a number equal to %s, which may mean different things. To see what became of a request, follow its ID.", report.Clip(d.Value))
 		return s, d.addSteps(s, newActorTrail(d, nil))
 	}
+
+	d.concludeErrors(s)
 	actors := newActorTrail(d, s.Missing)
 	if err := d.addSteps(s, actors); err != nil {
 		return nil, err
@@ -334,7 +336,8 @@ func (d *ValueTrace) addSteps(s *Timeline, actors *actorTrail) error {
 		learned, isLearned := e.Learned()
 		// The network also delivers messages to a node that has exited, but that node learns nothing from them.
 		isLearned = isLearned && learned == d.Value && !(r.Inferred() && recording.ExitBefore(e.Node, e.At) != nil)
-		if reached := actors.add(e, wanted, isLearned); reached || wanted || isLearned || inFamily(e) {
+		reached := actors.add(e, wanted, isLearned)
+		if reached || wanted || isLearned || inFamily(e) || d.isErrorReply(e) {
 			step := stepOf(e)
 			if transfer != nil {
 				step.addFlight(transfer)
@@ -353,7 +356,15 @@ func (d *ValueTrace) addSteps(s *Timeline, actors *actorTrail) error {
 	if !d.logged {
 		return nil
 	}
-	return s.addLogged(r, func(cause string) bool { _, wanted := ids[cause]; return wanted || actors.listed[cause] })
+
+	isOfRequest, err := d.causedByRequests()
+	if err != nil {
+		return err
+	}
+	return s.addLogged(r, func(cause string) bool {
+		_, hasValue := ids[cause]
+		return hasValue || actors.listed[cause] || isOfRequest(cause)
+	})
 }
 
 // addUnrecorded adds the messages with the value that are in the network's journal, but not in the nodes' records.
