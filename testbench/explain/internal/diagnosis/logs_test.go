@@ -52,8 +52,12 @@ func TestSkippedEntryIsExplainedByItsOwnSend(t *testing.T) {
 		}, rest)...)
 	}
 	const accepted, rejected = `"type":"cas_ok"`, `"type":"error","code":22`
-	explained(t, run(accepted, "12")).claims("wrong log", "").states(`"next"`, "12", "11", "0.002 s").follows("c1/1")
-	explained(t, run(rejected, "11")).claims("wrong log", "").states(`"next"`, "11", "12", "0.002 s")
+	explained(t, run(accepted, "12")).claims("wrong log", claim.Isolation).states("n0", "not sent").follows("c1/1")
+
+	// The message may be in data of an unknown format, so only the facts remain.
+	const encoded = `9 send 11 n0 n1 {"type":"sync","data":"WzFd"}`
+	explained(t, run(accepted, "12", encoded)).claims("wrong log", "").states(`"next"`, "12", "11", "0.002 s").follows("c1/1")
+	explained(t, run(rejected, "11", encoded)).claims("wrong log", "").states(`"next"`, "11", "12", "0.002 s")
 	copied := func(fields string) *testbench.Outcome {
 		return run(accepted, "12", `9 send 11 n0 n1 {"type":"copy","key":"7",`+fields+`}`, `10 recv 11 n0 n1`)
 	}

@@ -81,6 +81,8 @@ func (t *traffic) notStored(s *storage, send *request, p *poll) []claim.Claim {
 	if remote {
 		all = append(all, t.lostOnTheWay(send, p, max(p.replied, send.replied)+DelayMax)...)
 	}
+	all = append(all, t.unshared(send, p)...)
+
 	switch {
 	case len(s.during) > 0:
 		shown := s.during[max(0, len(s.during)-accessesShown):]

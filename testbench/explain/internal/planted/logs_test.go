@@ -197,7 +197,7 @@ func TestClassicKafkaMistakesAreNamed(t *testing.T) {
 		{logNode{offsets: "write"}, 2, "", "no cas"},
 		{logNode{offsets: "no retry"}, 2, "", "rejected cas"},
 		{logNode{offsets: "commits"}, 2, "", "collision"},
-		{logNode{entries: "memory"}, 2, "", ""},
+		{logNode{entries: "memory"}, 2, "", "no communication"},
 		{logNode{entries: "joined"}, 2, "", ""},
 		{logNode{entries: "offset first"}, 2, "", ""},
 		{logNode{entries: "last"}, 2, "", "overwritten"},
