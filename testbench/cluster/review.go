@@ -26,6 +26,8 @@ type Review struct {
 	// Complete returns the completion that a reply gives the request with the given body. If it is nil, replies to
 	// operations are not checked, which is necessary if messages may be missing.
 	Complete func(request []byte, r workload.Reply) workload.Completion
+	// LastStderr returns the last lines of a node's log, without blank ones. It may be nil.
+	LastStderr func(node string) []string
 
 	clock    reviewClock
 	requests []reviewedRequest    // requests of the last client timeout, oldest first
@@ -46,6 +48,20 @@ type reviewClock struct {
 
 func (c *reviewClock) Now() time.Duration { return c.now }
 
+// reviewPort is the port of a node under review, to which nothing is delivered.
+type reviewPort struct {
+	Port
+	review *Review
+	node   string
+}
+
+func (p reviewPort) LastStderr() []string {
+	if p.review.LastStderr == nil {
+		return nil
+	}
+	return p.review.LastStderr(p.node)
+}
+
 // NewReview begins the review of a run whose history has the given number of client processes. A run without any has
 // not completed its setup.
 func NewReview(config Config, processes int) *Review {
@@ -54,7 +70,7 @@ func NewReview(config Config, processes int) *Review {
 	r.Cluster = New(config)
 	r.Cluster.Clients.opened = 2*len(config.Names) + processes // Each node has two clients for its setup.
 	for _, id := range config.Names {
-		n := &Node{ID: id, Ready: processes > 0, output: output{printed: true}}
+		n := &Node{ID: id, Port: reviewPort{review: r, node: id}, Ready: processes > 0, output: output{printed: true}}
 		r.Cluster.Nodes, r.Cluster.ByID[id] = append(r.Cluster.Nodes, n), n
 	}
 	return r
@@ -208,10 +224,10 @@ func (r *Review) SetupTimedOut() {
 			err = c.Setup.checkSetup("topology", n, workload.Reply{}, false, workload.TopologyReply, c.Setup.timeout.String())
 		} else if n.initClient != "" && !n.Ready && !n.Mute() {
 			err = c.Setup.checkSetup("init", n, workload.Reply{}, false, workload.InitReply, c.Setup.initTimeout.String())
-			err = fmt.Errorf("%w; write a newline after each message, and flush stdout", err)
+			err = fmt.Errorf("%w; if the node did print that, it must add a newline and flush stdout", err)
 		}
 		if err != nil {
-			c.Ending.abort(n, err.Error())
+			c.Setup.abort(n, err)
 		}
 	}
 }

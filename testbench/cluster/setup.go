@@ -56,13 +56,22 @@ func (s *setup) SendInit(next func()) {
 		cl.Request(n.ID, body, s.initTimeout, func(r workload.Reply, answered bool) {
 			cl.Close()
 			if err := s.checkSetup("init", n, r, answered, workload.InitReply, s.initTimeout.String()); err != nil {
-				s.cluster.Ending.abort(n, err.Error())
+				s.abort(n, err)
 				return
 			}
 			n.Ready, n.initReply = true, r.Body()
 			s.nodeReady(next)
 		})
 	})
+}
+
+// abort ends the run because of an error of [setup.checkSetup]. A node that has not replied may have logged why.
+func (s *setup) abort(n *Node, err error) {
+	what := err.Error()
+	if lines := n.stderrIfSilent(); len(lines) > 0 {
+		what += "; last lines on stderr:" + stderrIndent + strings.Join(lines, stderrIndent)
+	}
+	s.cluster.Ending.abort(n, what)
 }
 
 // nodeReady records that a node has replied to a setup request, and calls next
@@ -103,7 +112,7 @@ func (s *setup) SendTopology(wanted bool, next func()) {
 		cl.Request(n.ID, s.topologyBody, s.timeout, func(r workload.Reply, answered bool) {
 			n.asksTopology = false
 			if err := s.checkSetup("topology", n, r, answered, workload.TopologyReply, s.timeout.String()); err != nil {
-				s.cluster.Ending.abort(n, err.Error())
+				s.abort(n, err)
 				return
 			}
 			s.nodeReady(next)
@@ -228,7 +237,7 @@ func (s *setup) Restart(n *Node, done func(state json.RawMessage)) {
 				s.cluster.Network.Down(n.ID)
 				s.cluster.Changes++
 				s.cluster.Findings.Add(n, Finding{Kind: KindNoInit, Expected: "a reply to init after every restart",
-					What: fmt.Sprintf("was restarted after a kill and %v", err)})
+					What: fmt.Sprintf("was restarted after a kill and %v", err), stderr: n.stderrIfSilent()})
 				done(stateMute)
 				return
 			}
@@ -249,7 +258,7 @@ func (s *setup) resendTopology(n *Node) {
 		disturbed := n.stopping || !answered && (s.cluster.Changes > changes || s.cluster.Silence.lossy)
 		if err := s.checkSetup("topology", n, r, answered, workload.TopologyReply, s.timeout.String()); err != nil && !disturbed {
 			s.cluster.Findings.Add(n, Finding{Kind: KindNoInit, Expected: "a reply to topology after maintenance",
-				What: fmt.Sprintf("was restarted and %v", err)})
+				What: fmt.Sprintf("was restarted and %v", err), stderr: n.stderrIfSilent()})
 		}
 	})
 }

@@ -87,6 +87,12 @@ func serve(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 				delay = time.Minute // The engines wait longer for a reply to init.
 			}
 			defer time.AfterFunc(delay, reply).Stop()
+		case "stuck":
+			fmt.Fprintln(os.Stderr, "cannot load the settings")
+			for attempt := range 20 {
+				fmt.Fprintln(os.Stderr, "retrying, attempt", attempt)
+			}
+			_, _ = io.Copy(io.Discard, stdin)
 		case "silence":
 			_, _ = io.Copy(io.Discard, stdin)
 		}

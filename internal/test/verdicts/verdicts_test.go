@@ -67,6 +67,7 @@ func TestMistakeHasTheSameVerdictOnEveryEngine(t *testing.T) {
 		{"late", middle, 1, protocol + "unknown address", "n1 replied to client c", `"in_reply_to":2`},
 		{"late", last, 1, protocol + "no reply", noReply, "/2 to n1"},
 		{"silence", beforeInit, 2, sim.CouldNotRun, "node n1 did not reply to init within", "flush stdout"},
+		{"stuck", beforeInit, 2, sim.CouldNotRun, "node n1 did not reply to init within", "cannot load the settings"},
 		{"silence", middle, 1, protocol + "silence", "n1 stopped replying to clients at", "of type echo, got no reply within 5s"},
 		{"silence", last, 1, protocol + "no reply", noReply, "/2 to n1"},
 	}

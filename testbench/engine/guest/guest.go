@@ -328,7 +328,7 @@ func (g *Guest) end() {
 	case stops && refused != "":
 		bench.Limited("supported system calls", "; it needs "+refused+" ("+reason+")", "To run it as a real process, use eddy test.")
 	default:
-		g.bench.Exited(failure.Error(), g.errors.Lines(math.MaxInt))
+		g.bench.Exited(failure.Error(), g.LastStderr())
 	}
 }
 
@@ -367,6 +367,9 @@ func (g *Guest) Complain(text []byte) {
 		g.cluster.config.Log(g.id, text)
 	}
 }
+
+// LastStderr returns the last lines that the program has written to its standard error, without blank ones.
+func (g *Guest) LastStderr() []string { return g.errors.Lines(math.MaxInt) }
 
 // Executable is the code that a node runs: a WebAssembly module or a native binary. It is safe for concurrent use.
 type Executable interface {

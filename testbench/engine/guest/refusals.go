@@ -1,7 +1,6 @@
 package guest
 
 import (
-	"math"
 	"slices"
 	"strings"
 
@@ -21,7 +20,7 @@ func (g *Guest) Refused(feature string, err error) {
 // fatalRefusal returns the reason that the program printed for its exit, and the refused feature whose error it quotes,
 // if any. Many libraries merely probe for a feature, so a refusal alone does not excuse an exit.
 func (g *Guest) fatalRefusal() (feature, reason string) {
-	reason = crash.Reason(crash.Condense(g.errors.Lines(math.MaxInt)))
+	reason = crash.Reason(crash.Condense(g.LastStderr()))
 	for _, r := range g.refusals {
 		if strings.Contains(reason, r.err) {
 			return r.feature, reason

@@ -112,6 +112,10 @@ func replay(o *testbench.Options, store string, run *testbench.Run,
 		config.Names = append(config.Names, exit.Node)
 	}
 	r = cluster.NewReview(config, len(processes))
+	r.LastStderr = func(node string) []string {
+		lines, _ := jepsenlog.LastStderr(store, node) // A missing log has no lines.
+		return lines
+	}
 	if w, err := o.Workloads.Named(o.Workload); err == nil && !run.Interrupted {
 		r.Complete = func(request []byte, reply workload.Reply) workload.Completion { return complete(w, request, reply) }
 	}

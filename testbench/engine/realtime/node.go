@@ -2,10 +2,13 @@ package realtime
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
+	"eddy/internal/text/jepsenlog"
 	"eddy/testbench"
 	"eddy/testbench/cluster/network"
+	"eddy/workload/report"
 )
 
 // node is a member of the cluster. The nemesis can kill its process and start another, so a node has one process
@@ -28,6 +31,13 @@ func (n *node) Deliver(m *network.Message, planned time.Duration) {
 	e := n.engine
 	e.line = network.AppendLine(e.line[:0], m)
 	n.process.input.put(e.line, planned)
+}
+
+// LastStderr returns the last lines of the node's log. It reads the file, because the lines in memory belong to the
+// goroutine that copies them.
+func (n *node) LastStderr() []string {
+	lines, _ := jepsenlog.LastStderr(n.engine.dir, n.id) // A missing log has no lines.
+	return report.LastLines([]byte(strings.Join(lines, "\n")), len(lines))
 }
 
 // Kill sends SIGKILL to the process and everything it has started. Output that has not been read yet is discarded,

@@ -134,6 +134,14 @@ type parsed struct{ network.Message }
 func (p parsed) Parts() (src, dest string, body []byte) { return p.Src, p.Dest, p.Body }
 func (p parsed) Line() []byte                           { return bytes.TrimSuffix(network.Line(&p.Message), []byte("\n")) }
 
+// LastStderr returns the last lines of a program's standard error, or those that a node in this process has logged.
+func (n *host) LastStderr() []string {
+	if program, ok := n.process.(interface{ LastStderr() []string }); ok {
+		return program.LastStderr()
+	}
+	return n.run.config.logs.lastLines(n.id)
+}
+
 // disk returns the node's disk, or nil if it has none.
 func (n *host) disk() Disk {
 	if n.run.config.Disk == nil {

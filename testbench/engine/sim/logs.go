@@ -3,6 +3,7 @@ package sim
 import (
 	"bytes"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -95,6 +96,14 @@ func (l *Logs) countMessage(id string) {
 		clear(l.messages)
 	}
 	l.messages[id]++
+}
+
+// lastLines returns the last lines of a node's zap logger. The logs may be nil.
+func (l *Logs) lastLines(id string) []string {
+	if l == nil || l.byID[id] == nil {
+		return nil
+	}
+	return l.byID[id].last.Lines(math.MaxInt)
 }
 
 // noteTime notes that a node has just written text to its log, and after which of its messages.
@@ -199,6 +208,7 @@ type nodeLog struct {
 	limit  loggap.Limit
 	times  *logtimes.Writer // nil unless the file belongs to a stored run
 	begun  []byte           // partial line not yet shown on standard error; programs print a stack trace in pieces
+	last   report.Tail      // the last lines of the zap logger
 }
 
 // nodeLogBytes is the buffer size at which lines are flushed to the file.
@@ -234,6 +244,7 @@ func (l *nodeLog) show(line string) {
 
 // Write appends a line from the zap logger, and flushes it immediately.
 func (l *nodeLog) Write(line []byte) (int, error) {
+	_, _ = l.last.Write(line)
 	l.logs.note(l.id, line)
 	l.records(line)
 	l.logs.noteTime(l, line)

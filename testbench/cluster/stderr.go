@@ -1,0 +1,36 @@
+package cluster
+
+import (
+	"slices"
+
+	"eddy/internal/text/crash"
+)
+
+// logging is the port of a node whose standard error can be read while the node is running.
+type logging interface {
+	// LastStderr returns the last lines that the node has written to its standard error, without blank ones.
+	LastStderr() []string
+}
+
+// stderrIfSilent returns the end of a node's standard error, if the node is running but has not replied to init or
+// topology. Among lines that differ only in their numbers, it keeps the last, so that the lines of a retry loop do not
+// displace the error that preceded them.
+func (n *Node) stderrIfSilent() []string {
+	port, ok := n.Port.(logging)
+	if !ok || !n.setupSilent {
+		return nil
+	}
+
+	var distinct []string
+	seen := make(map[string]bool)
+	for _, line := range slices.Backward(crash.Condense(port.LastStderr())) {
+		form := numbers().ReplaceAllString(line, "0")
+		if !seen[form] {
+			seen[form] = true
+			distinct = append(distinct, line)
+		}
+	}
+
+	slices.Reverse(distinct)
+	return crash.Excerpt(distinct, stderrLines)
+}
