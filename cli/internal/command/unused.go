@@ -67,6 +67,9 @@ func unusedFlags(flags *pflag.FlagSet, o *testbench.Options, nodeArgs []string, 
 	warn(o.Bin == "", fmt.Sprintf("without --bin, because the simulator runs this program's actors in one goroutine. "+
 		"To use the race detector, run in the directory of the program's source: %s --bin . -- serve %s, "+
 		"followed by the flags of the service", withDetector, o.Workload), "race")
+	if w, err := o.Workloads.Named(o.Workload); err == nil {
+		warn(!w.Checker.ChecksUnfinished, "on this workload, whose history is checked only at the end", "stop-early")
+	}
 	warn(o.Bin == "", "without --bin", "wasm", "pauses", "pause-modules")
 	warn(o.Pauses == goroutines.PausesNever, "with --pauses never", "pause-modules")
 	warn(o.Bin == "" && o.NoActorChecks, "with --no-actor-checks", "strict-actors")

@@ -71,6 +71,7 @@ func TestFlagsWithoutEffectAreWarnedOf(t *testing.T) {
 		{"sim", "-- --data x --disk-latency 5ms", ""},
 		{"builtin", "-- --data x --disk-latency 5ms", "--disk-latency has no effect on real processes"},
 		{"builtin", "--rate 7 --max-work 10", "--max-work has no effect on real processes; it works only in eddy sim."},
+		{"sim", "--stop-early", "--stop-early has no effect on this workload"},
 		{"builtin", "--race", "--race has no effect on real processes"},
 		{"builtin", "--seed 1 --nemesis kill --kill-process", ""},
 		{"maelstrom", "--seed 1", "--seed has no effect under Maelstrom"},
@@ -168,7 +169,7 @@ var runProbes = map[string]runProbe{
 // test of its own.
 var beyondResults = []string{
 	"bin", "crash-model", "log-net-recv", "log-net-send", "log-stderr", "max-work", "no-actor-checks", "order", "pause-modules", "race",
-	"store-max", "strict", "strict-actors",
+	"stop-early", "store-max", "strict", "strict-actors",
 }
 
 // With each kind of node, a flag of a run is rejected, or has a warning and no effect, or has an effect and no warning.
