@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -18,13 +19,10 @@ import (
 	"eddy/cli/internal/command"
 	"eddy/cli/program"
 	"eddy/cli/progress"
-	"eddy/internal/faults"
-	"eddy/internal/model"
 	"eddy/internal/setting"
+	"eddy/internal/storedrun"
 	"eddy/testbench"
 	"eddy/testbench/stored"
-	"eddy/workload/checker"
-	"eddy/workload/history"
 	"eddy/workload/report"
 )
 
@@ -33,10 +31,12 @@ const searchMiBMax = 1 << 20
 
 type checkCommand struct {
 	program      *program.Program
-	options      checker.Options
 	availability string
-	json         string
+	models       []string
+	strict       bool
 	searchMiB    int
+	searchTime   time.Duration
+	json         string
 }
 
 func (c *checkCommand) cobra() *cobra.Command {
@@ -46,19 +46,20 @@ func (c *checkCommand) cobra() *cobra.Command {
 	})
 	flags := cmd.Flags()
 	flags.StringVar(&c.availability, "availability", "", "`fraction` of operations that must succeed, such as 0.99, or total")
-	flags.StringSliceVar(&c.options.ConsistencyModels, "consistency-models", nil, "transactions: `models` to check, comma-separated")
-	flags.BoolVar(&c.options.Strict, "strict", false, "also fail for violations that Maelstrom's checkers ignore (docs/verdicts.md)")
+	flags.StringSliceVar(&c.models, "consistency-models", nil, "transactions: `models` to check, comma-separated")
+	flags.BoolVar(&c.strict, "strict", false, "also fail for violations that Maelstrom's checkers ignore (docs/verdicts.md)")
 	flags.IntVar(&c.searchMiB, "search-memory", 1024, "lin-kv: memory limit in `MiB` for checking one key; beyond it, the verdict is unknown")
-	flags.DurationVar(&c.options.SearchTime, "search-time", 0, "lin-kv: `time` limit for checking one key; 0 means no limit")
+	flags.DurationVar(&c.searchTime, "search-time", 0, "lin-kv: `time` limit for checking one key; 0 means no limit")
 	flags.StringVar(&c.json, "json", "", "also write the results to this `file`; use - for standard output")
 	return cmd
 }
 
 func (c *checkCommand) run(flags *pflag.FlagSet, args []string) error {
-	name, path, err := c.toCheck(args)
+	run, err := c.toCheck(args)
 	if err != nil {
 		return err
 	}
+	defer run.Close()
 	reports, err := cmdline.PrepareOutputs(flags, "json")
 	if err != nil {
 		return err
@@ -66,15 +67,12 @@ func (c *checkCommand) run(flags *pflag.FlagSet, args []string) error {
 	if c.searchMiB < 1 || c.searchMiB > searchMiBMax {
 		return fmt.Errorf("--search-memory is %d: expected a size from 1 to %d MiB", c.searchMiB, searchMiBMax)
 	}
-	if c.options.SearchTime < 0 {
-		return fmt.Errorf("--search-time is %v: expected a time such as 1m, or 0 for no limit", c.options.SearchTime)
+	if c.searchTime < 0 {
+		return fmt.Errorf("--search-time is %v: expected a time such as 1m, or 0 for no limit", c.searchTime)
 	}
-	c.options.SearchBytes = c.searchMiB << 20
 
-	out, err := c.check(flags, name, path)
-	if err != nil {
-		return err
-	}
+	c.override(flags, run)
+	out := checkStored(run)
 	if out.Err != nil {
 		_ = report.CouldNotRun(reports, setting.Flags(out.Err), out.Meta)
 		return command.ExitStatus(testbench.ExitCouldNot)
@@ -85,122 +83,114 @@ func (c *checkCommand) run(flags *pflag.FlagSet, args []string) error {
 	return command.Outputs{JSON: c.json}.Keep(command.StatusError(out.ExitStatus()), out.Results)
 }
 
-// check checks the history at path, with as much of its run as the directory holds.
-func (c *checkCommand) check(flags *pflag.FlagSet, workload, path string) (out testbench.Outcome, err error) {
+// override applies the flags of the command to a run. They take precedence over its own options.
+func (c *checkCommand) override(flags *pflag.FlagSet, run *storedrun.Run) {
+	if flags.Changed("consistency-models") {
+		run.Options.ConsistencyModels = c.models
+	}
+	if flags.Changed("availability") {
+		run.Options.Availability = c.availability
+	}
+	if flags.Changed("strict") {
+		run.Options.Strict = c.strict
+	}
+	run.SearchBytes = c.searchMiB << 20
+	run.SearchTime = c.searchTime
+}
+
+// checkStored checks a run with Eddy's checker alone, and completes the outcome for a report.
+func checkStored(run *storedrun.Run) testbench.Outcome {
 	shown := progress.New(false)
 	defer shown.Clear()
-	shown.Show("checking " + path)
-	defer limitMemory(path)()
+	shown.Show("checking " + cmp.Or(run.HistoryFile, run.Dir))
+	defer limitMemory(run.HistoryFile)()
 
-	if c.isReviewable(path) {
-		return c.checkMaelstromRun(flags, workload, path), nil
-	}
-
-	dir := filepath.Dir(path)
-	made, known, err := stored.ReadManifest(dir)
-	if err != nil {
-		return out, err
-	}
-	if !known {
-		made, known = cmdline.AsLogged(c.program.Workloads, dir)
-	}
-	if known {
-		c.asChecked(flags, &made)
-		c.options.LostInPartition = model.LostInPartition(func() *model.Run { return modelOf(dir) })
+	out := run.Judge(storedrun.EddysVerdict)
+	follow := addCause(run, &out)
+	if out.Meta.Dir == "" {
+		return out
 	}
 
-	out.Results, out.Meta, out.Err = c.checkHistory(workload, path, c.options, c.availability)
-	out.Meta.NodeOf = c.options.NodeOf
-	if known {
-		out.Meta.Actors = stored.Mishaps(dir)
+	dir := fromWorkingDir(out.Meta.Dir)
+	out.Meta.Dir = dir
+	out.Meta.Actors = stored.Mishaps(dir)
+	if follow != "" {
+		out.Meta.Commands = []string{program.Command([]string{"trace", dir, "--follow", follow})}
 	}
-	return out, nil
+	if run.HasJournal() {
+		out.Meta.Next = []report.Step{{Purpose: "messages", Command: program.Command([]string{"trace", dir})}}
+	}
+	return out
 }
 
-// asChecked restores the options with which the run was originally checked. Flags on the command line take precedence.
-func (c *checkCommand) asChecked(flags *pflag.FlagSet, made *stored.Manifest) {
-	if !flags.Changed("consistency-models") {
-		c.options.ConsistencyModels = made.ConsistencyModels
-	}
-	if !flags.Changed("availability") {
-		c.availability = made.Availability
-	}
-	if !flags.Changed("strict") {
-		c.options.Strict = made.Strict
-	}
-	c.options.Interrupted = made.Interrupted
-	c.options.Stopped, c.options.Unfinished = made.Stopped, made.Unfinished
-	c.options.NodeOf = made.Layout().NodeOf()
-	c.options.Latency = time.Duration(made.LatencyMs) * time.Millisecond
-	if made.KillsForget {
-		c.options.KillsForget = c.options.NodeOf
-	}
-}
-
-// historyFiles lists the names of a run's history, starting with the best format.
-var historyFiles = []string{"history.jsonl", "history.edn", "history.edn.gz", "history.jsonl.gz", "history.txt"}
-
-// toCheck returns the workload and the path of the history file that the arguments specify. For a run that Maelstrom
-// has left without a history, the path is the run's directory.
-func (c *checkCommand) toCheck(args []string) (workload, path string, err error) {
+// toCheck opens the run or the history that the arguments specify.
+func (c *checkCommand) toCheck(args []string) (*storedrun.Run, error) {
 	if len(args) == 0 || len(args) > 2 {
-		return "", "", fmt.Errorf("expected a workload and a history, such as broadcast history.edn, or the directory of a run; found %d arguments", len(args))
+		return nil, fmt.Errorf("expected a workload and a history, such as broadcast history.edn, "+
+			"or the directory of a run; found %d arguments", len(args))
 	}
-	path = chosenRuns("", args[len(args)-1:])[0]
+	path := chosenRuns("", args[len(args)-1:])[0]
+	hasWorkload := len(args) == 2
+
 	info, err := os.Stat(path)
+	isDir := err == nil && info.IsDir()
 	switch {
-	case err != nil && len(args) == 2:
-		return args[0], path, nil // The error is reported when the file is read.
+	case hasWorkload: // A missing file is reported when it is read.
 	case err != nil:
-		return "", "", fmt.Errorf("there is no run or history %s: eddy runs lists the stored runs", path)
-	case !info.IsDir() && len(args) == 1:
-		return "", "", fmt.Errorf("check %s: specify the workload before the history, one of %s", path, strings.Join(c.program.Workloads.Names(), ", "))
-	case !info.IsDir():
-		return args[0], path, nil
+		return nil, fmt.Errorf("there is no run or history %s: eddy runs lists the stored runs", path)
+	case !isDir:
+		workloads := strings.Join(c.program.Workloads.Names(), ", ")
+		return nil, fmt.Errorf("check %s: specify the workload before the history, one of %s", path, workloads)
 	}
-	dir, err := resolve(path)
+
+	location := path
+	if isDir {
+		location = fromWorkingDir(path)
+	}
+	run, err := openStored(c.program, location)
+	if err == nil && hasWorkload {
+		run.Options.Workload = args[0]
+	} else if err == nil {
+		err = c.requireOneRun(path, run)
+	}
+	if err == nil && isDir {
+		err = requireHistory(run)
+	}
 	if err != nil {
-		return "", "", err
+		return nil, fmt.Errorf("check %s: %w", path, err)
 	}
-	if workload, err = c.workloadOf(dir); err != nil {
-		return "", "", fmt.Errorf("check %s: %w", path, err)
-	}
-	if len(args) == 2 {
-		workload = args[0]
-	} else if runs, _ := filepath.Glob(filepath.Join(dir, "latest")); len(runs) > 0 {
-		return "", "", fmt.Errorf("check %s: this is a store of runs: specify one of them, such as %s", path, filepath.Join(path, "latest"))
-	} else if runs, _ := filepath.Glob(filepath.Join(dir, "*", "history.*")); len(runs) > 0 {
-		return "", "", fmt.Errorf("check %s: this is a directory of runs: specify one of them, such as %s", path, filepath.Join(path, filepath.Base(filepath.Dir(runs[len(runs)-1]))))
-	} else if !slices.Contains(c.program.Workloads.Names(), workload) {
-		return "", "", fmt.Errorf("check %s: its parent directory %q is not the name of a workload: specify the workload first", path, workload)
-	}
-	for _, name := range historyFiles {
-		if exists(filepath.Join(dir, name)) {
-			return workload, filepath.Join(dir, name), nil
-		}
-	}
-	if isMaelstromRun(dir) && exists(filepath.Join(dir, stored.LogDir)) { // Jepsen itself has no node-logs.
-		return workload, dir, nil
-	}
-	for _, binary := range []string{"test.jepsen", "jepsen.history"} {
-		if exists(filepath.Join(dir, binary)) {
-			return "", "", fmt.Errorf("check %s: the directory has only %s, Jepsen's binary format, which eddy cannot read: expected history.edn or history.txt, which Jepsen writes at the end of a run", path, binary)
-		}
-	}
-	return "", "", fmt.Errorf("check %s: no history in this directory: expected history.jsonl, history.edn or history.txt", path)
+	return run, nil
 }
 
-// workloadOf returns the workload that is recorded in a run's run.json or in Maelstrom's log. Without either, it
-// returns the name of the run's parent directory.
-func (c *checkCommand) workloadOf(dir string) (string, error) {
-	made, known, err := stored.ReadManifest(dir)
-	if err != nil || known {
-		return made.Workload, err
+// requireOneRun returns an error unless the directory at path is a single run of a known workload.
+func (c *checkCommand) requireOneRun(path string, run *storedrun.Run) error {
+	if links, _ := filepath.Glob(filepath.Join(run.Dir, "latest")); len(links) > 0 {
+		return fmt.Errorf("this is a store of runs: specify one of them, such as %s", filepath.Join(path, "latest"))
 	}
-	if made, known := cmdline.AsLogged(c.program.Workloads, dir); known {
-		return made.Workload, nil
+	if histories, _ := filepath.Glob(filepath.Join(run.Dir, "*", "history.*")); len(histories) > 0 {
+		last := filepath.Base(filepath.Dir(histories[len(histories)-1]))
+		return fmt.Errorf("this is a directory of runs: specify one of them, such as %s", filepath.Join(path, last))
 	}
-	return filepath.Base(filepath.Dir(dir)), nil
+	if name := run.Options.Workload; !slices.Contains(c.program.Workloads.Names(), name) {
+		return fmt.Errorf("its parent directory %q is not the name of a workload: specify the workload first", name)
+	}
+	return nil
+}
+
+// requireHistory returns an error if a directory has no history, unless Maelstrom's log can say why.
+func requireHistory(run *storedrun.Run) error {
+	hasLogs := run.IsIncomplete() && exists(filepath.Join(run.Dir, stored.LogDir)) // Jepsen itself has no node-logs.
+	if run.HistoryFile != "" || hasLogs {
+		return nil
+	}
+
+	for _, binary := range []string{"test.jepsen", "jepsen.history"} {
+		if exists(filepath.Join(run.Dir, binary)) {
+			return fmt.Errorf("the directory has only %s, Jepsen's binary format, which eddy cannot read: "+
+				"expected history.edn or history.txt, which Jepsen writes at the end of a run", binary)
+		}
+	}
+	return errors.New("no history in this directory: expected history.jsonl, history.edn or history.txt")
 }
 
 // memoryMin is the memory that a check may use before it collects garbage more often. It suffices for a million
@@ -218,42 +208,28 @@ func limitMemory(path string) (lift func()) {
 	return func() { debug.SetMemoryLimit(math.MaxInt64) }
 }
 
-func (c *checkCommand) checkHistory(workload, path string, options checker.Options, availability string) (checker.Results, report.Meta, error) {
-	meta := report.Meta{Workload: workload}
-	goal, err := checker.ParseAvailability(availability)
+// fromWorkingDir returns a path relative to the working directory if it lies below that. It resolves links, because
+// store/latest may name another run by the time that a suggested command is used.
+func fromWorkingDir(path string) string {
+	resolved, err := resolve(path)
 	if err != nil {
-		return checker.Results{}, meta, err
+		return path
 	}
-	run, err := readHistory(path)
+	working, err := resolve(".")
 	if err != nil {
-		return checker.Results{}, meta, err
+		return resolved
 	}
-	meta.Faults = run.History.Faults().Lines(faults.LinesInReport)
-	meta.Warnings = append(run.Warnings, missingFromHistory(path)...)
-
-	record := recordOf(path, c.program.Workloads)
-	options.Problems, _ = record.problems(options.Strict)
-	options.Availability = goal
-	options.Interrupted = options.Interrupted || run.Interrupted
-	results, err := c.program.Workloads.Check(workload, run.History, options)
-	if err != nil {
-		return results, meta, err
+	if relative, err := filepath.Rel(working, resolved); err == nil && filepath.IsLocal(relative) {
+		return relative
 	}
-
-	record.addTo(&results, options.Strict)
-	meta.Cause = results.Cause
-	return results, meta, nil
+	return resolved
 }
 
-// readHistory returns a run with the history at path, and a warning for each assumption about it.
-func readHistory(path string) (run testbench.Run, err error) {
-	run.History, run.Warnings, err = history.ReadFileSharing(path)
-	if cut, ok := errors.AsType[*history.TruncatedError](err); ok && cut.Last && len(run.History) > 0 {
-		// A full disk or a kill truncated the file. The earlier lines are intact, but later operations may be missing.
-		run.Warnings = append(run.Warnings,
-			"The last line of the history is truncated, so the run is treated as interrupted at that point.")
-		run.Interrupted = true
-		return run, nil
+// resolve returns the absolute path without links.
+func resolve(path string) (string, error) {
+	absolute, err := filepath.Abs(path)
+	if err != nil {
+		return "", err
 	}
-	return run, err
+	return filepath.EvalSymlinks(absolute)
 }

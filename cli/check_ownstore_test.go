@@ -111,7 +111,7 @@ func TestCheckNamesTheNodeThatCrashedUnderMaelstrom(t *testing.T) {
 		expectOutput(t, args, 1, "INVALID: 1 node exited",
 			"n1 exit: exited during the run with exit status 2 (panic: no slot for this node, at main.go:21)",
 			"messages per op 2.40 between nodes (36 messages), 4.53 in total",
-			"What went wrong first n1 panicked some time after 1.013 s", crashedName, "g-counter: invalid")
+			"What went wrong first n1 panicked some time after 1.593 s", crashedName, "g-counter: invalid")
 	}
 	expectOutput(t, []string{"check", "g-counter", filepath.Join(dir, "jepsen.log")}, 1, "(panic: no slot for this node")
 
@@ -146,7 +146,7 @@ func TestCheckReadsWhatIsLeftOfARunOfMaelstrom(t *testing.T) {
 			"g-counter: valid; a node may have crashed"},
 		"unknown options": {func(t *testing.T, dir string) {
 			rewrite(t, dir, "jepsen.log", strings.NewReplacer("--rate", "--new-flag").Replace)
-		}, 1, "n1 exit: exited with exit status 2 (panic: no slot"},
+		}, 1, "n1 exit: exited during the run with exit status 2 (panic: no slot"},
 		"second exit": {func(t *testing.T, dir string) {
 			rewrite(t, dir, "jepsen.log", strings.NewReplacer("Node n1 crashed", "Node n0 crashed").Replace)
 		}, 1, `n1 stopped replying, and may have exited too. The log of n1 ends with "panic: no slot`},
@@ -226,7 +226,7 @@ func TestCheckCountsTheProblemsOfEddysOwnRun(t *testing.T) {
 		status             int
 		want               string
 	}{
-		"exit":            {"", `"problems":` + exit, "", 1, "n1 exit: exited. echo: invalid"},
+		"exit":            {"", `"problems":` + exit, "", 1, "Node failures n1 exit: exited."},
 		"later exit":      {"", `"later-problems":` + exit, "", 0, "echo: valid, but with 1 finding"},
 		"strict":          {"", `"later-problems":` + exit, "--strict", 1, "n1 exit: exited."},
 		"strict run":      {"--strict", `"problems":` + silence, "", 1, "no reply: 2 requests"},
@@ -254,13 +254,13 @@ func TestCheckCountsTheProblemsOfEddysOwnRun(t *testing.T) {
 func TestOtherCommandsNameTheNodeThatCrashedUnderMaelstrom(t *testing.T) {
 	t.Parallel()
 	store, dir := crashedStore(t)
-	expectOutput(t, []string{"runs", "--store", store}, 0, "not judged: n1 crashed")
+	expectOutput(t, []string{"runs", "--store", store}, 0, "invalid: n1 crashed")
 	expectOutput(t, []string{"runs", "--store", store, "--json", "-"}, 0,
-		`"verdict": "not judged"`, `"reason": "n1 crashed"`)
+		`"verdict": "invalid"`, `"reason": "n1 crashed"`)
 
 	fetch := browse(t, store)
 	status, text := fetch("/")
-	want(t, "the list", status, text, "(n1 crashed)")
+	want(t, "the list", status, text, "invalid", "n1 crashed")
 	status, text = fetch("/runs/" + crashedName + "/")
 	want(t, "the run", status, text, "1 node exited", "no slot for this node")
 

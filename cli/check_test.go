@@ -12,10 +12,8 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/internal/test/eddytest"
-
 	"eddy/testbench"
 	"eddy/testbench/stored"
-	"eddy/workload/checker"
 )
 
 func TestCheckFindsTheHistoryAndTheWorkloadOfADirectory(t *testing.T) {
@@ -24,7 +22,7 @@ func TestCheckFindsTheHistoryAndTheWorkloadOfADirectory(t *testing.T) {
 	if err := os.MkdirAll(run, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := (&checkCommand{program: eddy}).toCheck([]string{run}); err == nil || !strings.Contains(err.Error(), "no history in this directory: expected history.jsonl, history.edn or history.txt") {
+	if _, err := (&checkCommand{program: eddy}).toCheck([]string{run}); err == nil || !strings.Contains(err.Error(), "no history in this directory: expected history.jsonl, history.edn or history.txt") {
 		t.Errorf("an empty directory: %v", err)
 	}
 	file := filepath.Join(run, "history.edn")
@@ -50,7 +48,7 @@ func TestCheckFindsTheHistoryAndTheWorkloadOfADirectory(t *testing.T) {
 		{[]string{t.TempDir()}, "", "", "is not the name of a workload"},
 		{[]string{"nowhere"}, "", "", "there is no run or history nowhere"},
 	} {
-		workload, path, err := (&checkCommand{program: eddy}).toCheck(c.args)
+		opened, err := (&checkCommand{program: eddy}).toCheck(c.args)
 		if c.no != "" {
 			if err == nil || !strings.Contains(err.Error(), c.no) {
 				t.Errorf("check %q: %v; want %s", c.args, err, c.no)
@@ -58,10 +56,26 @@ func TestCheckFindsTheHistoryAndTheWorkloadOfADirectory(t *testing.T) {
 			continue
 		}
 		real, _ := filepath.EvalSymlinks(c.path)
-		if err != nil || workload != c.workload || path != c.path && path != real {
-			t.Errorf("check %q: %s, %s, %v; want %s, %s", c.args, workload, path, err, c.workload, c.path)
+		if err != nil {
+			t.Fatalf("check %q: %v", c.args, err)
+		}
+		workload := opened.Options.Workload
+		path := opened.HistoryFile
+		if workload != c.workload || path != c.path && path != real {
+			t.Errorf("check %q: %s, %s; want %s, %s", c.args, workload, path, c.workload, c.path)
 		}
 	}
+}
+
+// checked returns the outcome of eddy check with the given arguments.
+func checked(t *testing.T, args ...string) testbench.Outcome {
+	t.Helper()
+	run, err := (&checkCommand{program: eddy}).toCheck(args)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer run.Close()
+	return checkStored(run)
 }
 
 func TestWhatIsTakenForGrantedIsSaid(t *testing.T) {
@@ -69,9 +83,9 @@ func TestWhatIsTakenForGrantedIsSaid(t *testing.T) {
 	for file, want := range map[string]string{
 		"maelstrom.edn": "", "no-times.edn": "no indices and no times", "no-processes.edn": "no processes", "elle.edn": "only completions", "etcd.log": "not operations: 1",
 	} {
-		_, meta, err := (&checkCommand{program: eddy}).checkHistory(workloadOfFile[file], "../docs/examples/histories/"+file, checker.Options{}, "")
-		if said := strings.Join(meta.Warnings, " "); err != nil || !strings.Contains(said, want) || want == "" && said != "" {
-			t.Errorf("%s: %v, %q", file, err, said)
+		out := checked(t, workloadOfFile[file], "../docs/examples/histories/"+file)
+		if said := strings.Join(out.Meta.Warnings, " "); out.Err != nil || !strings.Contains(said, want) || want == "" && said != "" {
+			t.Errorf("%s: %v, %q", file, out.Err, said)
 		}
 	}
 }
@@ -81,10 +95,10 @@ var workloadOfFile = map[string]string{"maelstrom.edn": "broadcast", "no-times.e
 func TestBinaryHistoriesAreRefusedWithTheRemedy(t *testing.T) {
 	t.Parallel()
 	dir := "../docs/examples/histories/echo/20261130T100000.000Z"
-	if _, _, err := (&checkCommand{program: eddy}).toCheck([]string{dir}); err == nil || !strings.Contains(err.Error(), "Jepsen's binary format, which eddy cannot read: expected history.edn or history.txt") {
+	if _, err := (&checkCommand{program: eddy}).toCheck([]string{dir}); err == nil || !strings.Contains(err.Error(), "Jepsen's binary format, which eddy cannot read: expected history.edn or history.txt") {
 		t.Errorf("the directory: %v", err)
 	}
-	if _, _, err := (&checkCommand{program: eddy}).checkHistory("echo", dir+"/test.jepsen", checker.Options{}, ""); err == nil || !strings.Contains(err.Error(), "Jepsen's binary format") {
+	if err := checked(t, "echo", dir+"/test.jepsen").Err; err == nil || !strings.Contains(err.Error(), "Jepsen's binary format") {
 		t.Errorf("the file: %v", err)
 	}
 }
@@ -100,11 +114,13 @@ func TestARunOfMaelstromIsJudgedAgainWithTheOptionsOfItsLog(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	made, known := cmdline.AsLogged(eddy.Workloads, dir)
-	c := &checkCommand{program: eddy}
-	c.asChecked(c.cobra().Flags(), &made)
-	if !known || c.availability != "0.9" || !slices.Equal(c.options.ConsistencyModels, []string{"read-committed"}) || c.options.NodeOf(3) != "n1" {
-		t.Errorf("known %v, availability %q, models %q", known, c.availability, c.options.ConsistencyModels)
+	out := checked(t, dir)
+	o := out.Options
+	if o.Availability != "0.9" || !slices.Equal(o.ConsistencyModels, []string{"read-committed"}) || out.Meta.NodeOf(3) != "n1" {
+		t.Errorf("availability %q, models %q", o.Availability, o.ConsistencyModels)
+	}
+	if made, known := cmdline.AsLogged(eddy.Workloads, dir); !known || made.Availability != o.Availability {
+		t.Errorf("AsLogged returns %+v, %v", made, known)
 	}
 	if _, known := cmdline.AsLogged(eddy.Workloads, t.TempDir()); known {
 		t.Error("options of a run without a log")
@@ -133,14 +149,14 @@ func TestRunIsJudgedAgainAsItWas(t *testing.T) {
 	if err := os.Rename(out.Meta.Dir, other); err != nil {
 		t.Fatal(err)
 	}
-	if workload, _, err := (&checkCommand{program: eddy}).toCheck([]string{other}); err != nil || workload != "echo" {
-		t.Errorf("away from its place: workload %q, %v", workload, err)
+	if workload := checked(t, other).Options.Workload; workload != "echo" {
+		t.Errorf("away from its place: workload %q", workload)
 	}
 	for _, wrong := range []string{`{"workload":"echo","concurrency":"x"}`, `{"nodes":-1,"concurrency":"1n"}`, `half`} {
 		if err := os.WriteFile(filepath.Join(other, stored.RunFile), []byte(wrong), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		if _, _, err := (&checkCommand{program: eddy}).toCheck([]string{other}); err == nil || !strings.Contains(err.Error(), "read ") {
+		if _, err := (&checkCommand{program: eddy}).toCheck([]string{other}); err == nil || !strings.Contains(err.Error(), "read ") {
 			t.Errorf("%s: %v", wrong, err)
 		}
 	}
@@ -152,10 +168,8 @@ func TestCheckRestoresTheMemoryLimit(t *testing.T) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
 	for _, before := range []int64{math.MaxInt64, 8 << 30} {
 		debug.SetMemoryLimit(before)
-		check := checkCommand{program: eddy}
-		out, err := check.check(check.cobra().Flags(), "broadcast", "../docs/examples/histories/maelstrom.edn")
-		if err != nil || out.Err != nil {
-			t.Fatal(err, out.Err)
+		if err := checked(t, "broadcast", "../docs/examples/histories/maelstrom.edn").Err; err != nil {
+			t.Fatal(err)
 		}
 		if after := debug.SetMemoryLimit(-1); after != before {
 			t.Errorf("the memory limit is %d after the check, want %d", after, before)

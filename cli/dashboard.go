@@ -83,13 +83,19 @@ func (c *runsServer) play(dir string) (dashboard.Player, error) {
 }
 
 // imported converts a Maelstrom run to Eddy's files, including the cause of any failure. It returns their directory, or
-// "" if the conversion fails.
-func (c *runsServer) imported(run stored.Entry) (dir string) {
-	dir = filepath.Join(c.scratch, filepath.FromSlash(run.Name))
-	if importRun(c.program, run, dir).Err != nil {
+// "" if the conversion fails or would hide Maelstrom's verdict.
+func (c *runsServer) imported(entry stored.Entry) (dir string) {
+	run, err := openStored(c.program, entry.Dir)
+	if err != nil || !run.IsForeign() {
 		return ""
 	}
-	return dir
+	run.Target = filepath.Join(c.scratch, filepath.FromSlash(entry.Name))
+
+	out, err := convertRun(run, true)
+	if err != nil || out.Err != nil && entry.Judged {
+		return ""
+	}
+	return out.Meta.Dir
 }
 
 // serveRuns implements `maelstrom serve`.

@@ -12,11 +12,11 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
-	"eddy/cli/internal/scratch"
 	"eddy/cli/internal/vet"
 	"eddy/cli/program"
 	"eddy/cli/progress"
 	"eddy/internal/machine"
+	"eddy/internal/scratch"
 	"eddy/internal/text/wrap"
 	"eddy/testbench"
 	"eddy/testbench/engine"

@@ -181,7 +181,7 @@ func (c *playCommand) openStored(flags *pflag.FlagSet, dir string) (opened, erro
 	if given != "" {
 		return opened{}, fmt.Errorf("--%s cannot be used with %s: a stored run keeps its own flags", given, dir)
 	}
-	files, remove, err := withEddyFiles(c.program, dir)
+	files, remove, err := withEddyFiles(c.program, dir, true)
 	if err != nil {
 		return opened{}, err
 	}

@@ -119,9 +119,9 @@ func listRuns(to io.Writer, store string, all []stored.Entry) error {
 	return err
 }
 
-// verdictOf returns the verdict of a run for a table. If the run was aborted, it adds the reason.
+// verdictOf returns the verdict of a run for a table. If the run has no metrics, it adds the reason.
 func verdictOf(r *stored.Entry) string {
-	if !r.Judged && r.Reason != "" {
+	if r.Figures == nil && r.Reason != "" {
 		return r.Verdict + ": " + r.Reason
 	}
 	return r.Verdict

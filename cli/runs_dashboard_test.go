@@ -139,7 +139,7 @@ func TestRunsOfMaelstromAreShownWithTheirCause(t *testing.T) {
 	status, text := fetch("/")
 	want(t, "the list", status, text, "invalid", "72 of 104 values lost", "<span>--node-count</span>")
 	status, text = fetch("/runs/" + name + "/")
-	want(t, "the run", status, text, "never reached", "broadcast latency", "n0.log")
+	want(t, "the run", status, text, "is missing on n2: n2 received it at 0.131 s", "broadcast latency", "n0.log")
 	status, text = fetch("/runs/" + name + "/log/n0.log")
 	want(t, "the log", status, text, "n0 began")
 	status, _ = fetch("/runs/" + name + "/messages")

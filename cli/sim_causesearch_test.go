@@ -13,6 +13,7 @@ import (
 	"eddy/actor/node"
 	"eddy/cli/internal/command"
 	"eddy/internal/model"
+	"eddy/internal/storedrun"
 	"eddy/internal/test/eddytest"
 	"eddy/internal/test/testscale"
 	"eddy/testbench"
@@ -72,7 +73,7 @@ func TestViewsOfALargeRunKnowOfItsTracedPrefix(t *testing.T) {
 	if partial, _ := prefix.Partial(); partial == "" || !prefix.EndsEarly() || modelOf(run).EndsEarly() {
 		t.Error("the prefix, and only the prefix, should be partial")
 	}
-	eddytest.ExpectMatches(t, strings.Join(missingFromTrace(prefix.Files), " "), "only the start of its run")
+	eddytest.ExpectMatches(t, strings.Join(storedrun.MissingFromTrace(prefix.Files), " "), "only the start of its run")
 	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --state n0 --at 1s", renamed), "kafka/link")
 
 	requests, _ := prefix.Requests()

@@ -8,13 +8,14 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/internal/command"
-	"eddy/cli/internal/scratch"
 	"eddy/cli/program"
 	"eddy/internal/model"
+	"eddy/internal/storedrun"
 	"eddy/internal/text/crash"
 	"eddy/internal/text/jepsenlog"
 	"eddy/testbench"
-	"eddy/testbench/engine/maelstrom"
+	"eddy/testbench/explain"
+	"eddy/testbench/explain/again"
 	"eddy/testbench/stored"
 	"eddy/trace"
 	"eddy/workload/report"
@@ -44,6 +45,20 @@ func orNewest(path string) string {
 	return path
 }
 
+// openStored opens the run in a directory, or the run of a history file.
+func openStored(p *program.Program, path string) (*storedrun.Run, error) {
+	return storedrun.Open(path, p.Workloads, func(flags []string) (options testbench.Options, known bool) {
+		if len(flags) == 0 || flags[0] != "test" {
+			return options, false
+		}
+		t, err := cmdline.ParseMaelstromTest(p.Workloads, flags[1:])
+		if err != nil || t.Help {
+			return options, false
+		}
+		return t.Options, true
+	})
+}
+
 // isMaelstromRun reports whether dir holds a run that was started directly with Maelstrom, and so has none of Eddy's
 // files.
 func isMaelstromRun(dir string) bool {
@@ -51,67 +66,71 @@ func isMaelstromRun(dir string) bool {
 	return !known && err == nil && jepsenlog.Exists(dir)
 }
 
-// loggedOptions returns the options of a run in Maelstrom's store, given the command line in its log. If that cannot be
-// parsed, it returns the defaults for the workload.
-func loggedOptions(p *program.Program, workload string, flags []string) (options testbench.Options, known bool) {
-	if len(flags) > 0 && flags[0] == "test" {
-		if t, err := cmdline.ParseMaelstromTest(p.Workloads, flags[1:]); err == nil && !t.Help {
-			return t.Options, true
-		}
+// addCause adds what went wrong first to the outcome of a failed run in Maelstrom's store. Eddy's own runs have it in
+// their results. It returns an argument for eddy trace --follow, or "".
+func addCause(run *storedrun.Run, out *testbench.Outcome) (follow string) {
+	if !run.HasJournal() || !again.NeedsCause(out) {
+		return ""
 	}
-	options = testbench.Defaults(p.Workloads)
-	options.Workload = workload
-	return options, false
+	if err := run.Convert(out); err != nil {
+		out.Meta.Warnings = append(out.Meta.Warnings,
+			"The cause is unknown, because the run cannot be converted: "+report.OneLine(err.Error())+".")
+		return ""
+	}
+
+	follow = explain.Of(run.Target, out)
+	out.Results.Cause = out.Meta.Cause
+	return follow
 }
 
-// importRun converts a run in Maelstrom's store to Eddy's files, and writes them to the new directory named by to.
-func importRun(p *program.Program, run stored.Entry, to string) testbench.Outcome {
-	options, _ := loggedOptions(p, run.Workload, run.Flags)
-	out := maelstrom.Import(run.Dir, to, options, report.Meta{Flags: run.Flags})
-	command.ExplainTest(&out, false)
+// convertRun writes Eddy's files for a run in Maelstrom's store, with Maelstrom's verdict. Their directory is that of the
+// outcome, unless the error says why there are none. Finding the cause takes time, and only the pages show it.
+func convertRun(run *storedrun.Run, withCause bool) (testbench.Outcome, error) {
+	out := run.Judge(storedrun.MaelstromsVerdict)
+	if withCause {
+		addCause(run, &out)
+	}
+	run.Keep(&out)
+
+	if out.Err != nil && !exists(filepath.Join(run.Target, stored.RunFile)) {
+		return out, fmt.Errorf("%s is a run of Maelstrom that Eddy cannot read: %w", run.Dir, out.Err)
+	}
 	command.StoreError(&out)
-	return out
+	return out, nil
 }
 
 // withEddyFiles returns a directory that holds Eddy's files for the run in dir. This is usually dir itself. A run that
 // was started directly with Maelstrom is converted into a temporary directory, which remove deletes.
-func withEddyFiles(p *program.Program, dir string) (files string, remove func(), err error) {
-	if !isMaelstromRun(dir) {
+func withEddyFiles(p *program.Program, dir string, withCause bool) (files string, remove func(), err error) {
+	run, err := openStored(p, dir)
+	if err != nil || run.Dir != dir || !run.IsForeign() { // The reader of Eddy's files reports a damaged manifest.
 		return dir, func() {}, nil
 	}
-	resolved, err := filepath.EvalSymlinks(dir)
+
+	out, err := convertRun(run, withCause)
 	if err != nil {
+		run.Close()
 		return "", nil, err
 	}
-	temporary, remove, err := scratch.New("import")
-	if err != nil {
-		return "", nil, err
-	}
-	run := stored.New("", p.Workloads).At(resolved)
-	files = filepath.Join(temporary, filepath.FromSlash(run.Name))
-	if out := importRun(p, run, files); out.Err != nil {
-		if _, err := os.Stat(filepath.Join(files, stored.RunFile)); err != nil {
-			remove()
-			return "", nil, fmt.Errorf("%s is a run of Maelstrom that Eddy cannot read: %w", dir, out.Err)
-		}
+	if out.Err != nil {
 		lines := strings.SplitN(out.Err.Error(), "\n", 3) // The rest may be a node's stack trace.
 		reason := lines[0]
-		if exit := jepsenlog.LoggedExit(resolved); exit != nil && len(lines) > 1 {
+		if exit := jepsenlog.LoggedExit(dir); exit != nil && len(lines) > 1 {
 			reason += " " + crash.Reason(crash.Condense(exit.Stderr))
 		} else if len(lines) > 1 {
 			reason += " " + strings.TrimSpace(lines[1])
 		}
-		command.Warn([]string{fmt.Sprintf("%s has no verdict: %s.", dir, report.OneLine(reason))})
+		command.Warn([]string{fmt.Sprintf("%s has no verdict: %s.", dir, strings.TrimSuffix(report.OneLine(reason), "."))})
 	}
-	return files, remove, nil
+	return out.Meta.Dir, run.Close, nil
 }
 
 // openRun is like [trace.Open], but also reads the history and the messages of a run in Maelstrom's own store. The
 // caller must call release when it has finished reading.
-func openRun(p *program.Program, paths ...string) (run *trace.Run, release func(), err error) {
+func openRun(p *program.Program, withCause bool, paths ...string) (run *trace.Run, release func(), err error) {
 	release = func() {}
 	if len(paths) == 1 {
-		if files, remove, err := withEddyFiles(p, paths[0]); err != nil {
+		if files, remove, err := withEddyFiles(p, paths[0], withCause); err != nil {
 			fmt.Fprintf(os.Stderr, "warning: Only the node logs are shown. %s.\n", report.OneLine(err.Error()))
 		} else {
 			paths, release = []string{files}, remove

@@ -12,8 +12,10 @@ import (
 	"eddy/cli/internal/command"
 	"eddy/cli/progress"
 	"eddy/internal/model"
+	"eddy/internal/storedrun"
 	"eddy/internal/text/jepsenlog"
 	"eddy/testbench/explain/timeline"
+	"eddy/testbench/stored"
 	"eddy/trace"
 	"eddy/workload/report"
 )
@@ -39,7 +41,7 @@ func (c *traceCommand) runTail(to io.Writer, paths []string) error {
 		return err
 	}
 	if run, err := trace.Open(paths...); err == nil { // Only now are all its log messages known.
-		command.Warn(prefixWarnings(run))
+		command.Warn(storedrun.PrefixWarnings(run))
 		if c.json {
 			command.Warn(skippedPlainLines(run, c.filter))
 		}
@@ -63,7 +65,7 @@ func (c *traceCommand) runTail(to io.Writer, paths []string) error {
 
 // awaitFailure waits until the run in dir has stopped without results, or ctx is cancelled, and returns the reason.
 func awaitFailure(ctx context.Context, dir string) (reason error) {
-	for path := filepath.Join(dir, command.ErrorFile); reason == nil; {
+	for path := filepath.Join(dir, stored.ErrorFile); reason == nil; {
 		if _, err := os.Stat(path); err == nil {
 			reason = fmt.Errorf("it could not run; see %s", path)
 		} else if exit := jepsenlog.LoggedExit(dir); exit != nil {

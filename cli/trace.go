@@ -22,6 +22,7 @@ import (
 	"eddy/cli/internal/slowest"
 	"eddy/cli/program"
 	"eddy/cli/progress"
+	"eddy/internal/storedrun"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/logline"
 	"eddy/internal/text/redact"
@@ -198,7 +199,7 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 		return c.runState(to, args[0])
 	}
 	shown.Show("reading " + strings.Join(args, ", "))
-	run, release, err := openRun(c.program, args...)
+	run, release, err := openRun(c.program, c.html != "", args...)
 	if err != nil {
 		return explainMissingLatest(err, args)
 	}
@@ -207,7 +208,7 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 		return err
 	}
 	warn := func() {
-		if warnings := missingFromTrace(run); len(warnings) > 0 {
+		if warnings := storedrun.MissingFromTrace(run); len(warnings) > 0 {
 			shown.Clear()
 			command.Warn(warnings)
 		}
@@ -388,12 +389,12 @@ func (c *traceCommand) runDiff(to io.Writer, args []string) error {
 	}
 	var runs [2]*trace.Run
 	for i, path := range args {
-		run, release, err := openRun(c.program, path)
+		run, release, err := openRun(c.program, false, path)
 		if err != nil {
 			return err
 		}
 		defer release()
-		command.Warn(prefixWarnings(run))
+		command.Warn(storedrun.PrefixWarnings(run))
 		runs[i] = run
 	}
 	parting, err := timeline.Diff(runs[0], runs[1])

@@ -12,10 +12,10 @@ import (
 	"eddy/internal/actorkit/stalls"
 	"eddy/internal/faults"
 	"eddy/internal/narrow"
+	"eddy/internal/partitions"
 	"eddy/testbench/cluster/network"
 	"eddy/testbench/goroutines"
 	"eddy/testbench/internal/margin"
-	"eddy/testbench/internal/partitions"
 	"eddy/trace"
 	"eddy/workload/checker"
 	"eddy/workload/history"
@@ -113,7 +113,7 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 		ConsistencyModels: options.ConsistencyModels,
 		Net:               netStats(run.Net),
 		Problems:          problems,
-		NodeOf:            options.NodeOf(),
+		NodeOf:            run.nodeOf(&options),
 		LostInPartition:   run.LostInPartition,
 		Strict:            options.Strict,
 		Latency:           time.Duration(options.LatencyMs) * time.Millisecond,
@@ -125,7 +125,11 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 		checks.Problems = slices.Concat(checks.Problems, run.beyond())
 	}
 	if options.KillsForget {
-		checks.KillsForget = options.NodeOf()
+		checks.KillsForget = checks.NodeOf
+	}
+	if run.Stored != nil {
+		checks.SearchBytes = run.Stored.SearchBytes
+		checks.SearchTime = run.Stored.SearchTime
 	}
 	out.Results, err = options.Workloads.Check(options.Workload, run.History, checks)
 	if err != nil {
@@ -175,7 +179,7 @@ func Judge(options Options, run Run, meta report.Meta) Outcome {
 		out.NoteLateness(run.Late)
 	}
 	out.Meta.PowerCuts = describePowerCuts(run.PowerCuts, options.CrashModel, out.ExitStatus() != 0)
-	if silent := silentFinally(run.History, options.NodeOf()); silent != "" {
+	if silent := silentFinally(run.History, checks.NodeOf); silent != "" {
 		out.Meta.Warnings = append(out.Meta.Warnings, silent)
 	}
 	if unmatched != nil && out.Err == nil {
@@ -214,8 +218,12 @@ func describeStalls(o *Options, made Stalls) string {
 	return strings.Join(parts, ", and ") + "; to measure latencies, add --stalls off"
 }
 
-// silentFinally returns a warning if some, but not all, of the final reads succeeded.
+// silentFinally returns a warning if some, but not all, of the final reads succeeded. nodeOf may be nil.
 func silentFinally(h history.History, nodeOf func(process int) string) string {
+	if nodeOf == nil {
+		return ""
+	}
+
 	type reads struct{ asked, answered int }
 	all, of := reads{}, map[string]*reads{}
 	for _, op := range h {

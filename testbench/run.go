@@ -81,6 +81,8 @@ type Run struct {
 	CommonError CommonError
 	// Err is the reason why the run could not be executed, such as a node that did not reply to init.
 	Err error
+	// Stored is nil unless the run has been read from its files.
+	Stored *Stored `json:"-"`
 
 	blockedByKills time.Duration // how long all clients were waiting for killed nodes
 	maintained     []string      // the maintenance faults that were performed
@@ -91,10 +93,30 @@ type Run struct {
 	bareErr        error // Err without the advice that guesses why a node is silent
 }
 
+// Stored holds the options of the checker that [Judge] cannot derive for a run that has been read from its files. The
+// fields have the same meaning as in [checker.Options].
+type Stored struct {
+	NodeOf      func(process int) string // nil if the run does not say
+	Stopped     string
+	Unfinished  bool
+	SearchBytes int
+	SearchTime  time.Duration
+}
+
+// nodeOf returns a function that maps a client process to its node, or nil if that is unknown.
+func (r *Run) nodeOf(o *Options) func(process int) string {
+	if r.Stored != nil {
+		return r.Stored.NodeOf
+	}
+	return o.NodeOf()
+}
+
 // stopped returns the reason why the test bench stopped the run, or "" if it did not or if that does not affect the
 // verdict. It also reports whether the run's operations were incomplete at that point.
 func (r *Run) stopped(strict bool) (reason string, unfinished bool) {
 	switch {
+	case r.Stored != nil:
+		return r.Stored.Stopped, r.Stored.Unfinished
 	case r.Broken != nil && r.extended && !strict:
 		return "", !r.probed
 	case r.Broken != nil:

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -40,9 +39,8 @@ func (o *Outcome) saveManifest(sizes map[string]int64) error {
 	m.Stopped, m.Unfinished = o.Run.stopped(o.Options.Strict)
 	if o.Meta.Busy != "" {
 		m.Warnings = append(m.Warnings, "The machine was too busy: "+o.Meta.Busy)
-	} else if i := slices.IndexFunc(o.Meta.Warnings, blamesMachine); i >= 0 {
-		m.Warnings = append(m.Warnings, o.Meta.Warnings[i])
 	}
+	m.Warnings = append(m.Warnings, o.Meta.Warnings...)
 	if all := (report.Meta{Targets: o.Meta.Targets}); sizes != nil && report.MissedTargets(o.Results, all) > 0 { // There are no results when a run begins.
 		heading := "Missed targets: "
 		if len(o.Meta.ChangedFlags) > 0 {
@@ -117,9 +115,4 @@ func (o *Outcome) savePictures() error {
 		}
 	}
 	return errors.Join(failed...)
-}
-
-// blamesMachine reports whether a warning is one of the engines' about late operations or messages.
-func blamesMachine(warning string) bool {
-	return strings.Contains(warning, ": the machine is too slow or too busy")
 }

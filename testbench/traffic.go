@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"eddy/internal/partitions"
 	"eddy/testbench/cluster/network"
-	"eddy/testbench/internal/partitions"
 	"eddy/trace"
 	"eddy/workload"
 )

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"eddy/internal/partitions"
 	"eddy/testbench/cluster/nemesis"
-	"eddy/testbench/internal/partitions"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 	"eddy/workload/report"

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"eddy/testbench/internal/partitions"
+	"eddy/internal/partitions"
 	"eddy/workload/checker"
 	"eddy/workload/history"
 )

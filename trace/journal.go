@@ -146,6 +146,10 @@ func (p *parser) message(line []byte) (m Message, ok bool) {
 	if !bytes.HasSuffix(line, []byte{'}'}) {
 		return m, false
 	}
+	if usual, ok := p.usualMessage(line); ok {
+		return usual, true
+	}
+
 	head, body, last := bytes.Cut(line, []byte(`,"body":`))
 	fields, ok := p.fields(&m, head)
 	if !last {

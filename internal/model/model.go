@@ -145,9 +145,15 @@ func (m *Run) readResults() *results {
 }
 
 // Problems returns the violations of the protocol that the run's results list, including the exits of nodes, whether
-// or not they have decided the verdict.
+// or not they have decided the verdict. An exit has the same time as in [trace.Run.Crashes].
 func (m *Run) Problems() []checker.Problem {
-	return slices.Concat(m.readResults().Problems, m.readResults().Later)
+	all := slices.Concat(m.readResults().Problems, m.readResults().Later)
+	for i, p := range all {
+		if p.Kind == checker.Exit && p.AfterFirst {
+			all[i].First = max(p.First, m.Files.LastActive(p.Node))
+		}
+	}
+	return all
 }
 
 // AfterTest reports whether the message with a number in the network was sent after the last operation, while the test
@@ -157,7 +163,7 @@ func (m *Run) AfterTest(number int64) bool {
 	return net != nil && !m.underMaelstrom() && number >= int64(net.All.MsgCount+net.Packets)
 }
 
-// Stops returns the times at which each node was killed or exited. It omits exits whose time is unknown.
+// Stops returns the times at which each node was killed or exited.
 func (m *Run) Stops() map[string][]time.Duration {
 	stops := make(map[string][]time.Duration)
 	for _, f := range m.Faults {
@@ -167,14 +173,8 @@ func (m *Run) Stops() map[string][]time.Duration {
 			}
 		}
 	}
-	for _, p := range m.Problems() {
-		if p.Kind != checker.Exit || p.AfterFirst {
-			continue
-		}
-		stops[p.Node] = append(stops[p.Node], p.First)
-		for i, at := range p.OthersFirst[:min(len(p.OthersFirst), len(p.Others))] {
-			stops[p.Others[i]] = append(stops[p.Others[i]], at)
-		}
+	for _, exit := range m.Files.Crashes() {
+		stops[exit.Node] = append(stops[exit.Node], exit.At)
 	}
 	return stops
 }

@@ -14,8 +14,8 @@ import (
 	"os"
 	"strings"
 
+	"eddy/internal/prerequisites"
 	"eddy/testbench"
-	"eddy/testbench/engine/internal/prerequisites"
 	"eddy/testbench/engine/maelstrom"
 	"eddy/testbench/engine/realtime"
 	"eddy/workload"

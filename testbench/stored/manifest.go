@@ -42,7 +42,7 @@ type Manifest struct {
 	Values            []string  `json:"values,omitempty"` // see [workload.Workload]
 	// Prefix is set if the files come from a traced rerun that covers only the beginning of the run.
 	Prefix bool `json:"prefix,omitempty"`
-	// Warnings has the sentences that qualify the verdict: the machine was too busy, or targets were missed.
+	// Warnings has the warnings of the run's report, and says if the machine was too busy or targets were missed.
 	Warnings []string `json:"warnings,omitempty"`
 	// Sizes holds the sizes of the history and the messages at the end of the run, by file name. It shows whether a copy
 	// of the run is complete.

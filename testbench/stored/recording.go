@@ -24,6 +24,7 @@ const (
 	MessagesFile = trace.MessagesFile
 	ResultsFile  = trace.ResultsFile
 	PlotFile     = "latency.svg"
+	ErrorFile    = "error.txt" // the reason why the run has no results
 	LogDir       = trace.LogDir
 )
 

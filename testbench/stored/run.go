@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"eddy/internal/faults"
-	"eddy/internal/text/jepsenlog"
+	"eddy/internal/storedrun/jepsenstore"
 	"eddy/internal/text/textfile"
 	"eddy/testbench/internal/mishap"
 	"eddy/trace"
@@ -30,12 +30,12 @@ type Entry struct {
 	Began    time.Time // zero if the directory's name does not contain a time
 	Engine   string    // empty for a run that was started directly with Maelstrom
 	Flags    []string  // the command line that started the run; nil if unknown
-	Foreign  bool      // the run has Maelstrom's results file, but not Eddy's
+	Foreign  bool      // the verdict is from Maelstrom's files, because the run has no results of Eddy
 
-	Judged  bool   // the run has results
+	Judged  bool   // the run has results, or a node has exited under Maelstrom
 	Verdict string // valid, invalid, unknown, interrupted, running, or why there are no results
 	Reason  string // explains the verdict in a few words, or why Maelstrom aborted a run that has none
-	Cause   string // a sentence that describes what went wrong first; empty if unknown
+	Cause   string // a sentence that describes what went wrong first, or why the run could not run; empty if unknown
 	Figures map[string]float64
 
 	Reached time.Duration // time of the last recorded operation of a run that is [Running]
@@ -59,27 +59,44 @@ func (s *Store) At(dir string) Entry {
 	case err == nil:
 		run.judged(results)
 	case errors.Is(err, os.ErrNotExist):
-		run.Verdict = NotJudged
-		run.Reason = abortReason(dir)
-		if run.Reason == "" && s.goesOn(dir) {
-			run.Verdict, run.Reached = Running, reached(dir)
-		}
+		s.describeEnding(&run)
 	default:
 		run.Verdict = err.Error()
 	}
 	return run
 }
 
-// abortReason says why Maelstrom has aborted the run in dir, or returns "" if it has not.
-func abortReason(dir string) string {
-	exception, _ := jepsenlog.Crash(dir)
-	if exit := jepsenlog.ExitIn(exception, dir); exit != nil {
-		return report.Clip(report.Printable(exit.Node)) + " crashed"
+// causeRunesMax limits the length of the error of a run in [Entry.Cause].
+const causeRunesMax = 400
+
+// describeEnding completes the entry of a run that has no results.
+func (s *Store) describeEnding(run *Entry) {
+	run.Verdict = NotJudged
+	run.Cause = report.ClipRunes(strings.Join(strings.Fields(storedError(run.Dir)), " "), causeRunesMax)
+
+	test := jepsenstore.Test{Dir: run.Dir}
+	switch {
+	case test.Exit() != nil:
+		run.Reason = report.Clip(report.Printable(test.Exit().Node)) + " crashed"
+	case test.Exception() != "":
+		run.Reason = "aborted by Maelstrom"
+	case run.Cause == "" && s.goesOn(run.Dir):
+		run.Verdict = Running
+		run.Reached = reached(run.Dir)
 	}
-	if exception != "" {
-		return "aborted by Maelstrom"
+
+	// An exit makes a run invalid whatever its history says, so that need not be read.
+	if run.Engine == "" && test.Ending() == jepsenstore.NodeExited {
+		run.Judged = true
+		run.Foreign = true
+		run.Verdict = checker.Invalid.String()
 	}
-	return ""
+}
+
+// storedError returns the content of the run's [ErrorFile], or "" if it has none.
+func storedError(dir string) string {
+	text, _ := textfile.ReadFile(filepath.Join(dir, ErrorFile), textfile.ReportBytesMax)
+	return report.Printable(strings.TrimSpace(string(text)))
 }
 
 // Results reads the results of the run in dir, which may belong to any store.
@@ -111,10 +128,18 @@ func (s *Store) read(dir string) (run Entry, results checker.Results, err error)
 	if len(bytes.TrimSpace(text)) == 0 {
 		return run, results, errors.New(ResultsFile + " is empty: run eddy check to check the history again")
 	}
-	if w, unknown := s.workloads.Named(run.Workload); unknown == nil {
-		results, err = w.Decode(text)
-	} else {
+
+	w, err := s.workloads.Named(run.Workload)
+	if err != nil {
 		results, err = (&checker.Checker{}).Decode(run.Workload, text)
+		return run, results, err
+	}
+	results, err = w.Decode(text)
+	if run.Foreign && results.Valid == checker.Unknown { // A checker that only draws plots may have failed.
+		others, _, err := jepsenstore.DecodeResults(w, text)
+		if err == nil && others.Workload != nil {
+			return run, others, nil
+		}
 	}
 	return run, results, err
 }
@@ -133,17 +158,25 @@ func Mishaps(dir string) []string { return mishap.InRun(dir) }
 // Report writes the report of a run, in the form in which it was printed when the run finished.
 func (s *Store) Report(to io.Writer, dir string) error {
 	run, results, err := s.read(dir)
-	if err != nil {
+	reason := storedError(dir)
+	if err != nil && reason == "" {
 		return err
 	}
-	meta := report.Meta{Workload: run.Workload, Engine: run.Engine, Flags: run.Flags, Cause: results.Cause, Interrupted: results.Interrupted}
-	meta.Actors = Mishaps(dir)
+
+	meta := report.Meta{Workload: run.Workload, Engine: run.Engine, Flags: run.Flags, Actors: Mishaps(dir)}
+	if made, known, _ := ReadManifest(dir); known {
+		meta.NodeOf = made.Layout().NodeOf()
+		meta.Warnings = made.Warnings
+	}
+	if err != nil {
+		return report.CouldNotRun(to, errors.New(reason), meta)
+	}
+
+	meta.Cause = results.Cause
+	meta.Interrupted = results.Interrupted
 	// The results do not depend on the history, so they are shown even if it is missing or damaged.
 	ops, _ := (&trace.Run{History: filepath.Join(dir, HistoryFile)}).Faults()
 	meta.Faults = ops.Faults().Lines(faults.LinesInReport)
-	if made, known, err := ReadManifest(dir); err == nil && known {
-		meta.NodeOf = made.Layout().NodeOf()
-	}
 	return report.Terminal(to, results, meta)
 }
 

@@ -26,6 +26,8 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/storedrun/jepsenstore"
+	"eddy/internal/text/jepsenlog"
 	"eddy/workload"
 )
 
@@ -99,9 +101,9 @@ func startOf(name string) time.Time {
 
 // These are the names of the files that Jepsen writes.
 const (
-	jepsenResults = "results.edn"
-	jepsenHistory = "history.edn"
-	jepsenLog     = "jepsen.log"
+	jepsenResults = jepsenstore.ResultsFile
+	jepsenHistory = jepsenstore.HistoryFile
+	jepsenLog     = jepsenlog.File
 )
 
 // IsRun reports whether dir contains any of the files of a run.

@@ -167,22 +167,19 @@ func (overProgress) Write(line []byte) (int, error) {
 	return len(line), err
 }
 
-// ErrorFile is the file in the directory of a run that gives the reason why the run has no results.
-const ErrorFile = "error.txt"
-
-// StoreError writes the [ErrorFile] of a run that could not run.
+// StoreError writes the [stored.ErrorFile] of a run that could not run.
 func StoreError(out *testbench.Outcome) {
 	if out.Err != nil && out.Meta.Dir != "" {
-		_ = os.WriteFile(filepath.Join(out.Meta.Dir, ErrorFile), []byte(report.Printable(setting.Flags(out.Err).Error())+"\n"), 0o644) // The report has it too.
+		_ = os.WriteFile(filepath.Join(out.Meta.Dir, stored.ErrorFile), []byte(report.Printable(setting.Flags(out.Err).Error())+"\n"), 0o644) // The report has it too.
 	}
 }
 
-// StoredError returns the first line of the [ErrorFile] in the directory of a run, or "" if there is none.
+// StoredError returns the first line of the [stored.ErrorFile] in the directory of a run, or "" if there is none.
 func StoredError(dir string) string {
 	if dir == "" {
 		return ""
 	}
-	text, err := textfile.ReadFile(filepath.Join(dir, ErrorFile), textfile.ReportBytesMax)
+	text, err := textfile.ReadFile(filepath.Join(dir, stored.ErrorFile), textfile.ReportBytesMax)
 	if err != nil {
 		return ""
 	}

@@ -13,9 +13,9 @@ import (
 	"slices"
 	"strings"
 
-	"eddy/cli/internal/scratch"
 	"eddy/internal/lazy"
 	"eddy/internal/model"
+	"eddy/internal/scratch"
 	"eddy/workload/report"
 )
 

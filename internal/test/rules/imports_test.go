@@ -36,7 +36,7 @@ var layers = []string{
 	"workload/checker workload/history workload/reach workload/report",
 	"workload",
 	"trace",
-	"testbench actor/node/nodetest internal/model",
+	"testbench actor/node/nodetest internal/model internal/partitions internal/storedrun",
 	"remote simtest",
 	"cli",
 	"cmd",

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"eddy/internal/lazy"
 	"eddy/internal/text/textfile"
 )
 
@@ -81,8 +82,11 @@ func scan(dir string, each func(line []byte, at time.Time) bool) error {
 		return err
 	}
 	defer file.Close()
-	zone := zoneOf(dir)
-	for in := bufio.NewReader(file); ; {
+
+	in := bufio.NewReaderSize(file, headBytes)
+	head, _ := in.Peek(headBytes) // A shorter log is returned whole, and the loop reports an error.
+	zone := zoneOf(head, dir)
+	for {
 		line, err := in.ReadBytes('\n')
 		if errors.Is(err, io.EOF) {
 			return nil
@@ -96,9 +100,22 @@ func scan(dir string, each func(line []byte, at time.Time) bool) error {
 	}
 }
 
-// zoneOf returns the time zone of a run. The log has local times, although it labels them "{GMT}". Only the name of the
-// run's directory has the offset.
-func zoneOf(dir string) *time.Location {
+// headBytes is the length of the start of a log that is searched for the options of the test.
+const headBytes = 64 << 10
+
+// startTime matches the value of the option :start-time. Its group captures the time, which ends with its offset.
+var startTime = lazy.Regexp(`^\s*#object\[[^\]]*?"(\d{4}-\d\d-\d\dT[^"]+)"`)
+
+// zoneOf returns the time zone of the run in dir, whose log begins with head. The log has local times, although it
+// labels them "{GMT}". The offset is in the options that it prints, and in the name that Maelstrom gave the directory.
+func zoneOf(head []byte, dir string) *time.Location {
+	_, option, _ := bytes.Cut(head, []byte(" :start-time"))
+	if found := startTime().FindSubmatch(option); found != nil {
+		if at, err := time.Parse(time.RFC3339, string(found[1])); err == nil {
+			return at.Location()
+		}
+	}
+
 	if resolved, err := filepath.EvalSymlinks(dir); err == nil {
 		dir = resolved
 	}

@@ -6,7 +6,8 @@
 // journal, which is in the Fressian format.
 //
 // [Import] and [Check] read a run that a user has started with Maelstrom's own command line. For a kafka run of 0.2.3,
-// they need history.txt next to history.edn, which omits the results of the final polls.
+// they need history.txt next to history.edn, which omits the results of the final polls. All three read and check a
+// test with the same code, the internal package storedrun, and differ only in whose verdict counts.
 //
 // The history is checked by [testbench.Judge], as on every engine, and the worse of that verdict and Maelstrom's
 // applies. An interrupted run has no verdict, and its metrics come from the operations in Maelstrom's log. Run returns
@@ -15,7 +16,7 @@
 // If one of Maelstrom's checkers throws an exception, for example because gnuplot is missing, a warning quotes it and
 // the other checkers decide. If Maelstrom crashes after the last operation, Eddy's checker decides alone.
 //
-// Maelstrom's verdict leaves out most mistakes of nodes. A [cluster.Review] finds them afterwards: exits and rejected
+// Maelstrom's verdict leaves out most mistakes of nodes. A cluster.Review finds them afterwards: exits and rejected
 // lines in Maelstrom's log, and requests without a reply in its journal. It accepts a late reply that follows the last
 // operation. Maelstrom names only one node that has exited, so a warning lists the others whose last operations timed
 // out.

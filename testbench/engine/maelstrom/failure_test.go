@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"eddy/internal/storedrun"
 	"eddy/testbench"
 	"eddy/workload/checker"
 	"eddy/workload/report"
@@ -36,7 +37,9 @@ func TestRunWithoutResultsNamesItsCause(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, OutputFile), []byte(log), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		got := noResults(&testbench.Outcome{Options: o, Meta: report.Meta{Dir: dir}}, ending{status: "exit status 255", lastLines: "the last lines"}).Error()
+		out := testbench.Outcome{Options: o, Meta: report.Meta{Dir: dir}}
+		test := storedrun.OfTest(currentDir(dir), o, out.Meta)
+		got := noResults(&out, test, ending{status: "exit status 255", lastLines: "the last lines"}).Error()
 		if !strings.Contains(got, want) || strings.Contains(got, "core.clj") {
 			t.Errorf("got %q, want %q without the stack", got, want)
 		}

@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"eddy/internal/lazy"
+	"eddy/internal/prerequisites"
 	"eddy/internal/text/textfile"
-	"eddy/testbench/engine/internal/prerequisites"
 )
 
 // Variable is the environment variable that holds the path of the Maelstrom executable or its directory.

@@ -287,10 +287,3 @@ func TestMessagesComeFromTheJournal(t *testing.T) {
 		t.Errorf("%d were sent, %d received, %d lost", sent, got, lost)
 	}
 }
-
-func TestNumbersOfTheJournalKeepTheirPoint(t *testing.T) {
-	got := string(appendJSON(nil, []any{int64(1), 1.0, -2.5, 0.0, 1e30, 1.5e-9}))
-	if want := "[1,1.0,-2.5,0.0,1e+30,1.5e-09]"; got != want {
-		t.Errorf("%s, want %s", got, want)
-	}
-}

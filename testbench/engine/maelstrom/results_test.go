@@ -88,7 +88,7 @@ func TestDataRaceFailsAStrictRun(t *testing.T) {
 		out := finished(t, o, broadcastHistory("[7]", "[7]"), validResults)
 		writeFile(t, filepath.Join(out.Meta.Dir, "node-logs", "n0.log"), race)
 		out.Options.Strict = strict
-		if err := readFinished(&out, false); err != nil || out.ExitStatus() != want || len(out.Results.StrictFindings)+len(out.Results.Problems) != 1 {
+		if err := readTest(&out, o.Bin, ending{}); err != nil || out.ExitStatus() != want || len(out.Results.StrictFindings)+len(out.Results.Problems) != 1 {
 			t.Errorf("strict %v: exit status %d, %v, %+v", strict, out.ExitStatus(), err, out.Results)
 		}
 	}

@@ -11,10 +11,11 @@ import (
 	"strings"
 	"time"
 
+	"eddy/internal/prerequisites"
+	"eddy/internal/storedrun"
 	"eddy/internal/text/loggap"
 	"eddy/testbench"
 	"eddy/testbench/engine/child"
-	"eddy/testbench/engine/internal/prerequisites"
 	"eddy/testbench/engine/realtime"
 	"eddy/testbench/stored"
 	"eddy/workload/report"
@@ -34,17 +35,11 @@ const OutputFile = "maelstrom.log"
 
 // Run runs a test under Maelstrom and reads its results. If that fails, the outcome's Err field holds the reason.
 func Run(options testbench.Options, config Config) testbench.Outcome {
-	out := newOutcome(options, config.Meta, config.Meta.Dir)
+	out := testbench.Outcome{Options: options, Meta: config.Meta}
+	out.Meta.Workload = options.Workload
+	out.Meta.Engine = storedrun.Engine
 	out.Err = run(&out, config)
 	return out
-}
-
-// newOutcome returns an outcome without results for the run in dir.
-func newOutcome(options testbench.Options, meta report.Meta, dir string) testbench.Outcome {
-	meta.Workload = options.Workload
-	meta.Engine = "Maelstrom"
-	meta.Dir = dir
-	return testbench.Outcome{Options: options, Meta: meta}
 }
 
 func run(out *testbench.Outcome, config Config) error {
@@ -78,7 +73,10 @@ func run(out *testbench.Outcome, config Config) error {
 	}
 	// Jepsen points store/current at the running test. Link to it, so that the logs can be followed during the run
 	// and read after a crash.
-	if err := errors.Join(linkLogs(out.Meta.Dir, "current"), testbench.BeginAt(out.Options, out.Meta, time.Time{})); err != nil {
+	err = errors.Join(
+		storedrun.LinkLogs(out.Meta.Dir, storedrun.CurrentLink),
+		testbench.BeginAt(out.Options, out.Meta, time.Time{}))
+	if err != nil {
 		return err
 	}
 	if err := stored.PointLatest(config.Store, out.Meta.Dir); err != nil {
@@ -94,19 +92,29 @@ func run(out *testbench.Outcome, config Config) error {
 	if err != nil {
 		return err
 	}
-	if ended.interrupted {
-		return readUnfinished(out)
+	return readTest(out, bin, ended)
+}
+
+// readTest replaces out with the outcome of the test that Maelstrom has left in the run's directory, and adds the files
+// that every engine writes.
+func readTest(out *testbench.Outcome, bin string, ended ending) error {
+	link := storedrun.CurrentLink
+	if !ended.interrupted && hasResults(out.Meta.Dir) {
+		link = storedrun.LatestLink
 	}
-	if hasResults(out.Meta.Dir) {
-		return readFinished(out, false)
+	test := storedrun.Within(out.Meta.Dir, link, out.Options, out.Meta)
+	test.Interrupted = ended.interrupted
+
+	if !ended.interrupted && test.IsIncomplete() {
+		if err := tryStart(bin, out.Options.Args); err != nil {
+			return err
+		}
+		return noResults(out, test, ended)
 	}
-	if isCrash, err := readCrashed(out); isCrash {
-		return err
-	}
-	if err := tryStart(bin, out.Options.Args); err != nil {
-		return err
-	}
-	return noResults(out, ended)
+
+	*out = test.Judge(storedrun.WorseVerdict)
+	test.Keep(out)
+	return out.Err
 }
 
 // tryStart returns an error if the operating system cannot start a node's program, and otherwise kills it immediately.
@@ -219,80 +227,7 @@ func hasResults(dir string) bool {
 }
 
 // currentDir returns the directory of Maelstrom's current or most recent test, within the run directory dir.
-func currentDir(dir string) string { return filepath.Join(dir, "store", "current") }
+func currentDir(dir string) string { return filepath.Join(dir, storedrun.CurrentLink) }
 
 // resultsDir returns the directory that holds Maelstrom's results, within the run directory dir.
-func resultsDir(dir string) string { return filepath.Join(dir, "store", "latest") }
-
-// linkLogs replaces the run's log directory with a symlink to the logs of the given test in Maelstrom's store.
-func linkLogs(dir, test string) error {
-	logs := filepath.Join(dir, stored.LogDir)
-	if err := os.Remove(logs); err != nil {
-		return err
-	}
-	return os.Symlink(filepath.Join("store", test, stored.LogDir), logs)
-}
-
-// keep writes the files that are common to all engines for the given test in Maelstrom's store. It reports an error
-// as a warning.
-func keep(out *testbench.Outcome, test string, hasJournal bool) {
-	if err := writeFiles(out, test, hasJournal); err != nil {
-		out.Meta.Warnings = append(out.Meta.Warnings, "Some of the run's files could not be written: "+err.Error()+".")
-	}
-}
-
-func writeFiles(out *testbench.Outcome, test string, hasJournal bool) error {
-	if err := linkLogs(out.Meta.Dir, test); err != nil {
-		return err
-	}
-	recording, err := stored.NewRecording(out.Meta.Dir, out.Options.StoreBytesMax)
-	if err != nil {
-		return err
-	}
-	store := filepath.Join(out.Meta.Dir, "store", test)
-	var journal []string
-	if hasJournal {
-		if journal, err = journalFiles(store); err != nil {
-			return errors.Join(err, recording.Close())
-		}
-	}
-	latency := time.Duration(out.Options.LatencyMs) * time.Millisecond
-	out.Run.Started, err = recordTest(recording, journal, out.History, latency, announcedStart(store))
-	err = errors.Join(err, recording.Close())
-	if len(journal) == 0 {
-		err = errors.Join(err, linkMessages(out.Meta.Dir, test))
-	}
-	for _, warning := range []string{recording.Warning(), busyWarning(out)} {
-		if warning != "" {
-			out.Meta.Warnings = append(out.Meta.Warnings, warning)
-		}
-	}
-	out.Meta.Warnings = append(out.Meta.Warnings, endedTraces(out)...)
-	if out.Err != nil { // There are no results, but readers of the logs need the start of the run.
-		return errors.Join(err, testbench.BeginAt(out.Options, out.Meta, out.Run.Started))
-	}
-	return errors.Join(err, out.Save())
-}
-
-// endedTraces returns a warning for each node that stopped tracing because its log reached the size limit.
-func endedTraces(out *testbench.Outcome) (warnings []string) {
-	for _, node := range out.Options.Nodes() {
-		limit := loggap.Limit{BytesMax: out.Options.StoreBytesMax}
-		limit.Inspect(filepath.Join(out.Meta.Dir, stored.LogDir, node+".log"))
-		warnings = append(warnings, limit.Warnings(node)...)
-	}
-	return warnings
-}
-
-// linkMessages removes the empty message file of a run that has no journal. If the executable was `eddy maelstrom`,
-// which writes a message file instead of a journal, linkMessages creates a symlink to that file.
-func linkMessages(dir, test string) error {
-	path := filepath.Join(dir, stored.MessagesFile)
-	if err := os.Remove(path); err != nil {
-		return err
-	}
-	if _, err := os.Stat(filepath.Join(dir, "store", test, stored.MessagesFile)); err != nil {
-		return nil
-	}
-	return os.Symlink(filepath.Join("store", test, stored.MessagesFile), path)
-}
+func resultsDir(dir string) string { return filepath.Join(dir, storedrun.LatestLink) }

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"eddy/internal/gobuild"
+	"eddy/internal/prerequisites"
 	"eddy/internal/setting"
-	"eddy/testbench/engine/internal/prerequisites"
 )
 
 // Process is a program running on this or another machine, together with the test bench's ends of its pipes. It is

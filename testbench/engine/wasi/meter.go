@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"eddy/testbench/engine/internal/damage"
+	"eddy/internal/damage"
 )
 
 // fuelExport is the name of the exported global that holds the number of loop iterations left.

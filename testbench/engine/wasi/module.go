@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"eddy/testbench/engine/internal/damage"
+	"eddy/internal/damage"
 )
 
 // These constants come from the binary format specification at https://webassembly.github.io/spec/core/binary/.

@@ -313,7 +313,8 @@ var errEnough = errors.New("enough records have been read")
 
 // addSteps adds the records and the log lines about the value.
 func (d *ValueTrace) addSteps(s *Timeline, actors *actorTrail) error {
-	r, ids, recording := d.model.Files, d.messageIDs(), claim.Open(d.model)
+	r := d.model.Files
+	ids := d.messageIDs()
 	until := d.lastRecord
 	for _, a := range d.Learned {
 		if _, isListed := ids[a.Cause]; isListed || a.Cause == "" {
@@ -334,8 +335,7 @@ func (d *ValueTrace) addSteps(s *Timeline, actors *actorTrail) error {
 		}
 		transfer, wanted := ids[string(e.ID)]
 		learned, isLearned := e.Learned()
-		// The network also delivers messages to a node that has exited, but that node learns nothing from them.
-		isLearned = isLearned && learned == d.Value && !(r.Inferred() && recording.ExitBefore(e.Node, e.At) != nil)
+		isLearned = isLearned && learned == d.Value
 		reached := actors.add(e, wanted, isLearned)
 		if reached || wanted || isLearned || inFamily(e) || d.isErrorReply(e) {
 			step := stepOf(e)

@@ -83,7 +83,11 @@ func (v *ValueTrace) explain(r *claim.Recording, node string) (Cause, error) {
 				report.Seconds(a.At))}, nil
 	}
 	if exit := v.exitBeforeArrival(r, node); exit != nil {
-		return Cause{Value: v.Value, Node: node, Kind: LostInCrash, At: exit.At, Text: exit.Text + ", before the value arrived"}, nil
+		text := exit.Text + ", before the value arrived"
+		if exit.Vague {
+			text = exit.Text + ", and showed no sign of life after the value arrived"
+		}
+		return Cause{Value: v.Value, Node: node, Kind: LostInCrash, At: exit.At, Text: text}, nil
 	}
 	for c, err := range v.Claims(&k, node) {
 		if err != nil {

@@ -43,9 +43,10 @@ type Player interface {
 type dashboard struct {
 	Options
 	store    chan *stored.Store
-	dir      string                 // the store's directory
-	imported chan map[string]string // directories of imported runs, keyed by run name
-	plays    chan []*openPlay       // least recently used first
+	dir      string                       // the store's directory
+	imported chan map[string]string       // directories of imported runs, keyed by run name
+	opened   chan map[string]stored.Entry // what their files say, keyed by run name
+	plays    chan []*openPlay             // least recently used first
 	pages    *template.Template
 }
 
@@ -61,6 +62,8 @@ func New(o Options) Player {
 	d.store <- o.Store
 	d.plays <- nil
 	d.imported <- make(map[string]string)
+	d.opened = make(chan map[string]stored.Entry, 1)
+	d.opened <- make(map[string]stored.Entry)
 	d.pages = parsePages(o.Quote)
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /{$}", d.list)
@@ -179,8 +182,27 @@ func (d *dashboard) withFiles(run stored.Entry) stored.Entry {
 		return run // The import failed, so only Maelstrom's own files are available.
 	}
 	store := <-d.store
-	defer func() { d.store <- store }()
-	return store.At(dir)
+	converted := store.At(dir)
+	d.store <- store
+
+	opened := <-d.opened
+	opened[run.Name] = converted
+	d.opened <- opened
+	return converted
+}
+
+// completeOpened adds to the rows of Maelstrom's runs what their pages have found, such as the cause. The list itself
+// imports no run, because that takes too long.
+func (d *dashboard) completeOpened(rows []stored.Entry) {
+	opened := <-d.opened
+	defer func() { d.opened <- opened }()
+
+	for i, row := range rows {
+		if converted, known := opened[row.Name]; known {
+			rows[i] = converted
+			rows[i].Dir = row.Dir
+		}
+	}
 }
 
 // pagePolicy is the Content-Security-Policy for the dashboard's pages. It

@@ -55,6 +55,7 @@ func (d *dashboard) list(w http.ResponseWriter, r *http.Request) {
 		d.fail(w, http.StatusInternalServerError, err)
 		return
 	}
+	d.completeOpened(p.Runs)
 	d.show(w, http.StatusOK, "list", p)
 }
 

@@ -25,7 +25,7 @@ func (d *dashboard) run(w http.ResponseWriter, _ *http.Request, run stored.Entry
 	p := runPage{Run: run, Live: run.Verdict == stored.Running}
 	var text bytes.Buffer
 	store := <-d.store
-	if run.Judged && store.Report(&text, run.Dir) == nil {
+	if (run.Judged || run.Cause != "") && store.Report(&text, run.Dir) == nil {
 		p.Report = text.String()
 	}
 	names, _ := store.Names()

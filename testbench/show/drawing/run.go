@@ -27,10 +27,12 @@ func Of(run *trace.Run, part Span, workloads workload.Workloads) (*picture.Page,
 	if err != nil {
 		return nil, err
 	}
-	if isEmpty {
+
+	page.Title, page.Verdict = VerdictOf(run, workloads)
+	couldNotRun := page.Verdict.Word == "" && page.Verdict.Cause != "" // The page then at least says why.
+	if isEmpty && !couldNotRun {
 		return nil, errors.New("there is nothing to draw. " + model.HowToTrace(run))
 	}
-	page.Title, page.Verdict = VerdictOf(run, workloads)
 	if run.Dir != "" {
 		err = MarkFutures(page, run.Dir, part)
 	}
@@ -47,6 +49,7 @@ func VerdictOf(run *trace.Run, workloads workload.Workloads) (title string, v pi
 	title = name + " " + filepath.Base(run.Dir)
 	r, err := stored.Results(run.Dir, workloads)
 	if err != nil {
+		v.Cause = stored.New("", workloads).At(run.Dir).Cause
 		return title, v
 	}
 	v = picture.Verdict{Word: r.Valid.String(), Reason: report.Reasons(r), Cause: r.Cause, Doubt: r.Doubt}

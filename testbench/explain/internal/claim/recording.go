@@ -138,9 +138,10 @@ func (r *Recording) StopOf(node string, from, until time.Duration) *Stop {
 	return nil
 }
 
-// ExitBefore returns the exit of a node that was certainly no longer running at the given time, or nil.
+// ExitBefore returns the exit of a node that was no longer running at the given time, or nil. If the exit is
+// [Stop.Vague], the node has only shown no sign of life since.
 func (r *Recording) ExitBefore(node string, at time.Duration) *Stop {
-	if s := r.StopOf(node, at, at); s != nil && s.Exited && !s.Vague && s.At < at-Slack {
+	if s := r.StopOf(node, at, at); s != nil && s.Exited && s.At < at {
 		return s
 	}
 	return nil

@@ -1,0 +1,33 @@
+// Package storedrun turns the files of a run into one value, a [Run], and checks it with one function, [Run.Judge]. The
+// commands and package maelstrom only select from these and print, so they all say the same about a run.
+//
+// A Run has one of three sources:
+//
+//	source                        options from         mistakes of the nodes from
+//	a directory of Eddy           run.json             results.json (earlier.go)
+//	a test in Maelstrom's store   jepsen.log, caller   jepsen.log and the journal (review.go)
+//	a history on its own          the defaults         nowhere
+//
+// Opening a run reads only its options. Everything else is read when it is first needed, and only once:
+//
+//	history (history.go) ─────┬─▶ mistakes and exits ─▶ Judge (judge.go) ─▶ whose verdict counts (verdict.go)
+//	journal (jepsenstore) ────┤                           ▲
+//	                          ├─▶ warnings (warnings.go) ─┘
+//	                          └─▶ Eddy's files (convert.go)
+//
+// Packages trace and model read only Eddy's files, so the views of a test in Maelstrom's store read the copy that
+// [Run.Convert] writes. The original is never modified. The warnings of a run are stored in its run.json, where the
+// pages and a later check find them.
+//
+// The callers differ only in their [Rule]. They add the cause of a failure themselves, because package explain is above
+// the engines, which use this package.
+//
+// A list of runs cannot afford a history or a journal for each row. It uses [stored.Store], which takes the ending and
+// the results of a test from package jepsenstore, as this package does. So it has the verdict of [MaelstromsVerdict]
+// whenever that needs no checker.
+//
+// # Exits
+//
+// Maelstrom does not record when a node exited. The time of such an exit is the node's last sign of life: its last
+// successful operation, message or log line. It is marked as only the earliest that is possible.
+package storedrun

@@ -1,0 +1,71 @@
+package storedrun
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+
+	"eddy/internal/storedrun/jepsenstore"
+	"eddy/workload/history"
+)
+
+// loadedHistory is the history of a run, as far as it can be read.
+type loadedHistory struct {
+	ops      history.History
+	warnings []string // the assumptions that were needed to read it
+	isCut    bool     // later operations may be missing
+	err      error
+}
+
+// UseHistory makes the run use h instead of reading its history. A nil h means that Maelstrom has written none.
+func (r *Run) UseHistory(h history.History) {
+	r.HistoryFile = ""
+	if h != nil {
+		r.HistoryFile = filepath.Join(r.Dir, jepsenstore.HistoryFile)
+		r.history = &loadedHistory{ops: r.asEddyRecords(h)}
+	}
+}
+
+// readHistory returns the history of the run.
+func (r *Run) readHistory() *loadedHistory {
+	if r.history != nil {
+		return r.history
+	}
+
+	h := new(loadedHistory)
+	switch {
+	case r.HistoryFile == "" && r.test != nil && r.test.Ending() != jepsenstore.Checked:
+		h.ops, h.err = r.test.LoggedHistory()
+		h.isCut = true
+		h.warnings = []string{"Maelstrom did not finish, so the operations are from its log, with times in whole " +
+			"milliseconds, and the messages are missing. Some operations were still pending, so values may appear to be lost."}
+	case r.HistoryFile == "":
+		h.err = fmt.Errorf("%s has no history: expected history.jsonl, history.edn or history.txt", r.Dir)
+	case r.wholeLists:
+		h.ops, h.warnings, h.err = history.ReadFileAssuming(r.HistoryFile)
+	default:
+		h.ops, h.warnings, h.err = history.ReadFileSharing(r.HistoryFile)
+	}
+
+	if cut, ok := errors.AsType[*history.TruncatedError](h.err); ok && cut.Last && len(h.ops) > 0 {
+		// A full disk or a kill truncated the file. The earlier lines are intact, but later operations may be missing.
+		h.warnings = append(h.warnings,
+			"The last line of the history is truncated, so the run is treated as interrupted at that point.")
+		h.isCut = true
+		h.err = nil
+	}
+
+	h.ops = r.asEddyRecords(h.ops)
+	r.history = h
+	return h
+}
+
+// asEddyRecords gives the operations of a test of Maelstrom the errors and outcomes that Eddy's clients would record.
+func (r *Run) asEddyRecords(h history.History) history.History {
+	w, err := r.Options.Workloads.Named(r.Options.Workload)
+	if err != nil || r.test == nil || r.Meta.Engine != Engine {
+		return h
+	}
+	rewordErrors(w, h)
+	return w.MarkAltered(h)
+}

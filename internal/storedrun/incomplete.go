@@ -1,0 +1,116 @@
+package storedrun
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"eddy/internal/model"
+	"eddy/internal/text/loggap"
+	"eddy/testbench/stored"
+	"eddy/trace"
+	"eddy/workload/report"
+)
+
+// MissingFromTrace returns a warning for each kind of evidence that the files of a run lack.
+func MissingFromTrace(run *trace.Run) (warnings []string) {
+	if logs, _ := run.Incomplete(); len(logs) > 0 { // The analysis reports a log that cannot be read.
+		for i, path := range logs {
+			logs[i] = filepath.Base(path)
+		}
+		warnings = append(warnings, "Records are missing from "+report.Clip(strings.Join(logs, ", "))+", so counts are too low and causes may be "+
+			`wrong. Unless another tool has removed them, the line "`+loggap.Event+`" in the log gives the reason.`)
+	}
+	if nodes := nodesWithoutLog(run); len(nodes) > 0 {
+		warnings = append(warnings, "The run has no log of "+report.Clip(strings.Join(nodes, ", "))+", so counts are too low and causes may be wrong.")
+	}
+	warnings = append(warnings, PrefixWarnings(run)...)
+	if how := truncation(run.Messages, "messages"); how != "" {
+		warnings = append(warnings, how+", and some requests may seem to have no reply.")
+	}
+	if how := truncation(run.History, "operations"); how != "" {
+		warnings = append(warnings, how+".")
+	}
+	return warnings
+}
+
+// PrefixWarnings returns a warning if a run is a traced prefix, or if its only trace is in one.
+func PrefixWarnings(run *trace.Run) []string {
+	if dir := model.TracedPrefix(run); dir != "" {
+		return []string{"Only the start of this run was traced. For the actors' records, specify the directory " + dir + "."}
+	}
+	if model.IsPrefix(run.Dir) {
+		return []string{model.PrefixWarning}
+	}
+	return nil
+}
+
+// missingOperations returns a warning for each reason why operations of the run are missing from its history.
+func (r *Run) missingOperations() (warnings []string) {
+	if how := shrinkage(r.HistoryFile); how != "" {
+		warnings = append(warnings, how+", so operations are missing, and the verdict may differ from the run's.")
+	}
+	if model.IsPrefix(r.Dir) {
+		warnings = append(warnings, model.PrefixWarning)
+	}
+	return warnings
+}
+
+// truncation returns a clause that says why a file of a run is known to lack some of its entries, or "" if it is not.
+func truncation(path, entries string) string {
+	if endsInMidLine(path) {
+		return fmt.Sprintf("%s ends in the middle of a line, so later %s are missing", filepath.Base(path), entries)
+	}
+	if how := shrinkage(path); how != "" {
+		return fmt.Sprintf("%s, so %s are missing", how, entries)
+	}
+	return ""
+}
+
+// shrinkage says how much smaller a file is than at the end of its run, or returns "" if it is not known to be smaller.
+// A file that has only lost its final line feed is still complete.
+func shrinkage(path string) string {
+	made, _, _ := stored.ReadManifest(filepath.Dir(path))
+	name := filepath.Base(path)
+	info, err := os.Stat(path)
+	if err != nil || info.Size() >= made.Sizes[name]-1 {
+		return ""
+	}
+	return fmt.Sprintf("%s has only %s of the %s bytes that the run wrote", name, report.Grouped(int(info.Size())), report.Grouped(int(made.Sizes[name])))
+}
+
+// endsInMidLine reports whether a file lacks its final line feed. It is false for an empty or unreadable file.
+func endsInMidLine(path string) bool {
+	file, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	var last [1]byte
+	if _, err = file.Seek(-1, io.SeekEnd); err == nil {
+		_, err = file.Read(last[:])
+	}
+	return err == nil && last[0] != '\n'
+}
+
+// nodesWithoutLog returns the nodes of a traced run whose log file is missing.
+func nodesWithoutLog(run *trace.Run) []string {
+	if run.Dir == "" || len(run.Logs) == 0 || run.Untraced() {
+		return nil
+	}
+	made, known, _ := stored.ReadManifest(run.Dir)
+	if !known {
+		return nil
+	}
+	nodes := made.Layout().Nodes()
+	missing := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool {
+		return slices.ContainsFunc(run.Logs, func(log string) bool { return strings.HasPrefix(filepath.Base(log), node+".") })
+	})
+	if len(missing) == len(nodes) { // The manifest does not describe these logs.
+		return nil
+	}
+	return missing
+}

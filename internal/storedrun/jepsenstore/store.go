@@ -1,0 +1,118 @@
+// Package jepsenstore decodes the files that Maelstrom leaves for one test: how the test ended, its results, and the
+// journal of its messages. It runs no checker and needs none of the test's options, so a list of runs can afford it.
+// Package storedrun builds on it.
+package jepsenstore
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"eddy/internal/text/jepsenlog"
+	"eddy/internal/text/textfile"
+	"eddy/trace"
+	"eddy/workload/checker"
+	"eddy/workload/history"
+)
+
+// These are the names of the files in the directory of a test.
+const (
+	ResultsFile = "results.edn"
+	HistoryFile = "history.edn"
+)
+
+// Ending says how far Maelstrom got with a test.
+type Ending int
+
+// These are the endings of a test.
+const (
+	Checked     Ending = iota // it has results
+	NodeExited                // it has a history, which Maelstrom has not checked because a node exited
+	CrashedLate               // it has a history, but Maelstrom itself crashed after the last operation
+	Aborted                   // an exception ended it before its operations were complete
+	Unchecked                 // it has a history, and Maelstrom was interrupted or is still checking it
+	Unfinished                // it has no history, because Maelstrom was interrupted or is still running
+)
+
+// Test is the directory of one test in Maelstrom's store. It is not safe for concurrent use.
+type Test struct {
+	Dir string
+
+	crash *loggedCrash // nil until it is needed
+}
+
+// loggedCrash is what the log of a test says about an exception that has ended it.
+type loggedCrash struct {
+	exception string
+	afterRun  bool
+	exit      *jepsenlog.Exit
+}
+
+// Ending returns how the test ended. It reads the log only if the test has no results.
+func (t *Test) Ending() Ending {
+	if t.has(ResultsFile) {
+		return Checked
+	}
+
+	logged := t.readCrash()
+	hasHistory := t.has(HistoryFile) || t.has(HistoryFile+".gz")
+	isExit := func(p checker.Problem) bool { return p.Kind == checker.Exit }
+	switch {
+	case hasHistory && (logged.exit != nil || slices.ContainsFunc(t.InnerProblems(), isExit)):
+		return NodeExited
+	case hasHistory && logged.afterRun:
+		return CrashedLate
+	case logged.exception != "":
+		return Aborted
+	case hasHistory:
+		return Unchecked
+	}
+	return Unfinished
+}
+
+// Exception returns the exception that has ended the test, or "".
+func (t *Test) Exception() string { return t.readCrash().exception }
+
+// Exit returns the exit of a node that the exception reports, or nil.
+func (t *Test) Exit() *jepsenlog.Exit { return t.readCrash().exit }
+
+func (t *Test) readCrash() *loggedCrash {
+	if t.crash == nil {
+		exception, afterRun := jepsenlog.Crash(t.Dir)
+		t.crash = &loggedCrash{exception, afterRun, jepsenlog.ExitIn(exception, t.Dir)}
+	}
+	return t.crash
+}
+
+// InnerProblems returns the problems that the program in Maelstrom's place has stored, if that is `eddy maelstrom`.
+func (t *Test) InnerProblems() []checker.Problem {
+	var results struct{ Problems []checker.Problem }
+	text, _ := textfile.ReadFile(filepath.Join(t.Dir, trace.ResultsFile), textfile.ReportBytesMax)
+	_ = json.Unmarshal(text, &results) // The real Maelstrom writes no such file.
+	return results.Problems
+}
+
+// LoggedHistory reconstructs the history from the log, for a test that has none.
+func (t *Test) LoggedHistory() (history.History, error) {
+	entries, first, err := jepsenlog.Operations(t.Dir)
+	if errors.Is(err, os.ErrNotExist) || err == nil && first.IsZero() {
+		return nil, nil // Maelstrom was still starting.
+	} else if err != nil {
+		return nil, err
+	}
+	h, err := history.Read(bytes.NewReader(entries), filepath.Join(t.Dir, jepsenlog.File))
+	if start := jepsenlog.Start(t.Dir); !start.IsZero() {
+		for i := range h {
+			h[i].Time += first.Sub(start)
+		}
+	}
+	return h, err
+}
+
+func (t *Test) has(name string) bool {
+	_, err := os.Stat(filepath.Join(t.Dir, name))
+	return err == nil
+}

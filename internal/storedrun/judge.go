@@ -1,0 +1,86 @@
+package storedrun
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"eddy/internal/model"
+	"eddy/internal/storedrun/jepsenstore"
+	"eddy/internal/text/jepsenlog"
+	"eddy/testbench"
+	"eddy/trace"
+	"eddy/workload/checker"
+)
+
+// Judge checks the run with its options, as every engine checks a run that has just ended. If there is no verdict, for
+// example because Maelstrom has aborted the run, the outcome's Err field holds the reason.
+func (r *Run) Judge(rule Rule) testbench.Outcome {
+	out := testbench.Outcome{Options: r.Options, Meta: r.Meta}
+	out.Meta.Workload = r.Options.Workload
+	h := r.readHistory()
+	out.History = h.ops
+
+	// Eddy's checker can decide alone about any history that Maelstrom has written.
+	isIncomplete := r.IsIncomplete() && (rule != EddysVerdict || r.HistoryFile == "")
+	if isIncomplete && !r.Interrupted && r.test.Ending() == jepsenstore.Aborted {
+		out.Err = r.abortError(&out)
+		return out
+	}
+	if h.err != nil {
+		out.Err = h.err
+		return out
+	}
+
+	run := testbench.Run{History: h.ops, Interrupted: r.Interrupted || h.isCut || isIncomplete}
+	run.LostInPartition = model.LostInPartition(r.openModel)
+	run.Stored = &testbench.Stored{NodeOf: r.Meta.NodeOf, SearchBytes: r.SearchBytes, SearchTime: r.SearchTime}
+	theirs := r.readMaelstromsResults()
+	run.Warnings = r.warnings(&run, theirs)
+
+	var earlier earlierCheck
+	var counts *checker.Net
+	if r.test != nil {
+		counts = r.addMistakes(&run)
+	} else {
+		earlier = r.readEarlierCheck()
+		earlier.addMistakes(&run, r.Options.Strict)
+	}
+
+	out = testbench.Judge(r.Options, run, out.Meta)
+	out.Results.Net = counts
+	if r.test == nil && out.Err == nil {
+		earlier.addTo(&out)
+	}
+	rule.apply(&out, theirs)
+
+	if out.Err == nil {
+		r.warnOfLateness(&out)
+	} else if rule == EddysVerdict {
+		out.Meta.Warnings = r.Meta.Warnings // The others assume that the workload and the options are right.
+	} else if i := slices.IndexFunc(run.Problems, isExit); i >= 0 {
+		out.Err = fmt.Errorf("%s %s Also, %w", run.Problems[i].Node, run.Problems[i].Text, out.Err)
+	}
+	out.Meta.Warnings = withoutRepeats(out.Meta.Warnings)
+	return out
+}
+
+func isExit(p checker.Problem) bool { return p.Kind == checker.Exit }
+
+// openModel returns the model of the run. It is empty if the run has no messages that can be read.
+func (r *Run) openModel() *model.Run {
+	files, err := r.openFiles()
+	if err != nil || !r.hasOptions() {
+		files = new(trace.Run)
+	}
+	return model.Of(files, r.readHistory().ops, r.Meta.NodeOf, r.Meta.Engine)
+}
+
+// abortError returns the reason why Maelstrom has aborted the test, and adds the warnings about its nodes to out.
+func (r *Run) abortError(out *testbench.Outcome) error {
+	cause, err := r.ReviewAbort(out, r.test.Exception())
+	if err != nil {
+		return err
+	}
+	return fmt.Errorf("the test was aborted (its log is %s):\n%s", filepath.Join(r.Dir, jepsenlog.File), cause)
+}

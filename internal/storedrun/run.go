@@ -1,0 +1,205 @@
+package storedrun
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"eddy/internal/storedrun/jepsenstore"
+	"eddy/internal/text/jepsenlog"
+	"eddy/testbench"
+	"eddy/testbench/stored"
+	"eddy/workload"
+	"eddy/workload/report"
+)
+
+// Engine is the name of the real Maelstrom in reports and in run.json.
+const Engine = "Maelstrom"
+
+// historyFiles lists the names of a run's history, starting with the best format.
+var historyFiles = []string{"history.jsonl", "history.edn", "history.edn.gz", "history.jsonl.gz", "history.txt"}
+
+// Run is a stored run. The caller may change the exported fields before it calls a method, and must call [Run.Close].
+// A Run is not safe for concurrent use.
+type Run struct {
+	Dir         string
+	HistoryFile string            // the path of the history; empty if the run has none
+	Options     testbench.Options // the defaults, as far as the run does not say
+	// Meta describes the run for a report. Its NodeOf is nil unless the options are known, and its Dir is empty for a
+	// history on its own.
+	Meta report.Meta
+
+	Interrupted bool          // the run is known to have been stopped early, whatever its files say
+	SearchBytes int           // see [checker.Options]
+	SearchTime  time.Duration // see [checker.Options]
+	// Target is the new directory to which [Run.Convert] writes. If it is empty, a temporary one is used.
+	Target string
+
+	manifest   *stored.Manifest  // nil unless the run is Eddy's
+	test       *jepsenstore.Test // nil unless the run is in Maelstrom's store
+	isSeparate bool              // the history is none of the run's files, although it may lie among them
+	wholeLists bool              // the history must not use [history.Op.List]
+
+	// The other fields are set on first use.
+	history    *loadedHistory
+	journal    *jepsenstore.Journal
+	conversion conversion
+}
+
+// ParseFlags returns the options that a command line of Maelstrom gives a test, and whether it is valid.
+type ParseFlags func(flags []string) (options testbench.Options, known bool)
+
+// Open opens the run in a directory, or the run to which a history file belongs. It reads only the options. If they do
+// not name the workload, it is the name of the run's parent directory, as in a store.
+func Open(path string, workloads workload.Workloads, parse ParseFlags) (*Run, error) {
+	r := &Run{Dir: path, Options: testbench.Defaults(workloads)}
+	if info, err := os.Stat(path); err == nil && info.IsDir() {
+		r.HistoryFile = firstIn(path, historyFiles...)
+	} else {
+		name := filepath.Base(path)
+		r.Dir = filepath.Dir(path)
+		r.HistoryFile = path
+		r.isSeparate = !slices.Contains(historyFiles, name) && name != jepsenlog.File
+	}
+	r.Options.Workload = parentName(r.Dir)
+
+	made, known, err := stored.ReadManifest(r.Dir)
+	if err != nil {
+		return nil, err
+	}
+	if known {
+		r.takeManifest(&made)
+	} else {
+		r.takeLog(parse)
+	}
+
+	if r.isSeparate {
+		r.Meta = report.Meta{NodeOf: r.Meta.NodeOf}
+	}
+	return r, nil
+}
+
+// takeManifest takes the options of a run of Eddy.
+func (r *Run) takeManifest(made *stored.Manifest) {
+	r.manifest = made
+	r.Interrupted = made.Interrupted
+	r.Meta = report.Meta{Engine: made.Engine, Flags: made.Flags, Dir: r.Dir, NodeOf: made.Layout().NodeOf()}
+
+	o := &r.Options
+	o.Workload = made.Workload
+	o.NodeCount = made.Nodes
+	o.NodeNames = made.NodeNames
+	o.Concurrency = made.Concurrency
+	o.Availability = made.Availability
+	o.ConsistencyModels = made.ConsistencyModels
+	o.Strict = made.Strict
+	o.KillsForget = made.KillsForget
+	o.LatencyMs = made.LatencyMs
+}
+
+// takeLog takes the options of a run without a manifest from Maelstrom's log, if there is one.
+func (r *Run) takeLog(parse ParseFlags) {
+	r.Meta.Flags = stored.LoggedFlags(r.Dir)
+	options, known := parse(r.Meta.Flags)
+	if known {
+		r.Options = options
+		r.Meta.NodeOf = options.NodeOf()
+	}
+
+	onlyJepsensResults := firstIn(r.Dir, stored.ResultsFile) == "" && firstIn(r.Dir, jepsenstore.ResultsFile) != ""
+	if r.isSeparate || !jepsenlog.Exists(r.Dir) && !onlyJepsensResults {
+		return
+	}
+	r.test = &jepsenstore.Test{Dir: r.Dir}
+	if known || firstIn(r.Dir, stored.LogDir) != "" { // Jepsen itself has the same files, but no node-logs.
+		r.Meta.Engine = Engine
+		r.Meta.Dir = r.Dir
+	}
+}
+
+// OfTest returns the run in dir, which is a test in Maelstrom's store that has the given options.
+func OfTest(dir string, options testbench.Options, meta report.Meta) *Run {
+	meta.Engine = Engine
+	meta.Dir = dir
+	if meta.NodeOf == nil {
+		meta.NodeOf = options.NodeOf()
+	}
+
+	r := &Run{Dir: dir, Options: options, Meta: meta, test: &jepsenstore.Test{Dir: dir}, wholeLists: true}
+	r.HistoryFile = firstIn(dir, jepsenstore.HistoryFile, jepsenstore.HistoryFile+".gz")
+	return r
+}
+
+// Within is like [OfTest] for a test that Eddy has started in the run directory dir. link is the path of the test
+// relative to dir. [Run.Convert] adds Eddy's files to dir.
+func Within(dir, link string, options testbench.Options, meta report.Meta) *Run {
+	r := OfTest(filepath.Join(dir, link), options, meta)
+	r.Meta.Dir = dir
+	r.Target = dir
+	r.conversion.link = link
+	return r
+}
+
+// IsForeign reports whether the run is in Maelstrom's store, and so has none of Eddy's files.
+func (r *Run) IsForeign() bool { return r.test != nil }
+
+// IsIncomplete reports whether the run is a test that Maelstrom has aborted, or has not finished for another reason than
+// a crash after its operations.
+func (r *Run) IsIncomplete() bool {
+	if r.test == nil {
+		return false
+	}
+	ending := r.test.Ending()
+	return ending == jepsenstore.Aborted || ending == jepsenstore.Unchecked || ending == jepsenstore.Unfinished
+}
+
+// HasJournal reports whether the run is a test of Maelstrom whose journal can be related to its history. Maelstrom
+// buffers most of the journal until it writes the history, and only history.edn has exact times.
+func (r *Run) HasJournal() bool {
+	return r.test != nil && r.Meta.Engine == Engine && strings.HasPrefix(filepath.Base(r.HistoryFile), jepsenstore.HistoryFile)
+}
+
+// hasOptions reports whether the options are the run's own, and not just the defaults.
+func (r *Run) hasOptions() bool { return r.Meta.NodeOf != nil }
+
+// readJournal returns the journal of a test in Maelstrom's store.
+func (r *Run) readJournal() *jepsenstore.Journal {
+	if r.journal == nil {
+		latency := time.Duration(r.Options.LatencyMs) * time.Millisecond
+		r.journal = r.test.ReadJournal(r.readHistory().ops, latency, AnnouncedStart(r.Dir))
+	}
+	return r.journal
+}
+
+// AnnouncedStart returns the wall-clock time at which the history of a run in Maelstrom's store starts, or the zero
+// time if the history has not started.
+func AnnouncedStart(dir string) time.Time {
+	if inner, ok, err := stored.ReadManifest(dir); ok && err == nil {
+		return inner.Started // The program is `eddy maelstrom`.
+	}
+	return jepsenlog.Start(dir)
+}
+
+// firstIn returns the path of the first of the named files that exists in dir, or "".
+func firstIn(dir string, names ...string) string {
+	for _, name := range names {
+		path := filepath.Join(dir, name)
+		if _, err := os.Stat(path); err == nil {
+			return path
+		}
+	}
+	return ""
+}
+
+// parentName returns the name of the directory that holds dir, after resolving links.
+func parentName(dir string) string {
+	if absolute, err := filepath.Abs(dir); err == nil {
+		dir = absolute
+	}
+	if resolved, err := filepath.EvalSymlinks(dir); err == nil {
+		dir = resolved
+	}
+	return filepath.Base(filepath.Dir(dir))
+}

@@ -1,8 +1,0 @@
-//go:build !linux
-
-package maelstrom
-
-import "time"
-
-// jvmOrigin returns the zero time, because the clock behind System.nanoTime is known only on Linux.
-func jvmOrigin() time.Time { return time.Time{} }
