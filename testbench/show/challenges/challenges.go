@@ -20,7 +20,7 @@ type Row struct {
 	Challenge string             `json:"challenge"`
 	Workload  string             `json:"workload"`
 	Valid     checker.Verdict    `json:"valid?"`
-	Met       bool               `json:"met"`     // whether every target was met; true if there are none
+	Met       bool               `json:"met"`     // whether every target is known to be met; true if there are none
 	Targets   map[string]float64 `json:"targets"` // exclusive upper bounds
 	Measured  map[string]float64 `json:"measured"`
 	Failure   string             `json:"failure,omitempty"`
@@ -65,8 +65,11 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 	if o.Err != nil {
 		row.Failure = setting.Flags(o.Err).Error()
 	}
+
+	hasMetrics := !o.Run.Storm.Early // The requests that were open at an early stop would count as failed.
 	for _, figure := range figuresShown {
-		if value, known := figure.Measure(o.Results); known && o.Err == nil {
+		value, known := figure.Measure(o.Results)
+		if known && hasMetrics && o.Err == nil {
 			setFigure(row.Measured, figure, value)
 		}
 	}
@@ -74,10 +77,15 @@ func Of(c workload.Challenge, name string, o *testbench.Outcome) Row {
 	row.Solved, row.Untested = solved && o.Err == nil, o.Untested
 	for _, t := range c.Targets {
 		setFigure(row.Targets, t, t.Below)
-		if !t.Met(o.Results) {
-			row.Met, row.missed = false, append(row.missed, t)
+		switch {
+		case !hasMetrics:
+			row.Met = false
+		case !t.Met(o.Results):
+			row.Met = false
+			row.missed = append(row.missed, t)
 		}
 	}
+
 	verdict := row.words(official, o.Err)
 	if len(row.ChangedFlags) > 0 {
 		verdict += " (with " + strings.Join(row.ChangedFlags, " ") + ")"

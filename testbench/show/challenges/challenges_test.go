@@ -197,3 +197,20 @@ func TestASimulatedRowWarnsOnceOfANarrowLatency(t *testing.T) {
 		t.Errorf("got met %t and status %d, want true and 0", row.Met, row.Status)
 	}
 }
+
+func TestRowOfARunThatStoppedEarlyHasNoMetrics(t *testing.T) {
+	var out testbench.Outcome
+	out.Results.Valid = checker.Invalid
+	out.Results.Stats.Count = 1000
+	out.Results.Stats.OKCount = 999
+	c := workload.Challenge{Number: "5a", Targets: []report.Target{report.NotOK(500)}}
+	if row := Of(c, "kafka", &out); len(row.Measured) == 0 {
+		t.Fatal("the whole run has no metrics")
+	}
+
+	out.Run.Storm.Early = true
+	row := Of(c, "kafka", &out)
+	if len(row.Measured) > 0 || len(row.missed) > 0 {
+		t.Errorf("the row has the metrics %v, and misses %d targets", row.Measured, len(row.missed))
+	}
+}
