@@ -12,6 +12,7 @@ import (
 
 	"eddy/cli/cmdline"
 	"eddy/cli/program"
+	"eddy/internal/storedrun"
 	"eddy/testbench"
 	"eddy/testbench/show/dashboard"
 	"eddy/testbench/show/drawing"
@@ -86,7 +87,7 @@ func (c *runsServer) play(dir string) (dashboard.Player, error) {
 // "" if the conversion fails or would hide Maelstrom's verdict.
 func (c *runsServer) imported(entry stored.Entry) (dir string) {
 	run, err := openStored(c.program, entry.Dir)
-	if err != nil || !run.IsForeign() {
+	if err != nil || !storedrun.IsForeign(entry.Dir) {
 		return ""
 	}
 	run.Target = filepath.Join(c.scratch, filepath.FromSlash(entry.Name))

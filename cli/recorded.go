@@ -12,6 +12,7 @@ import (
 	"eddy/cli/internal/runner"
 	"eddy/cli/internal/trust"
 	"eddy/cli/program"
+	"eddy/internal/storedrun"
 	"eddy/internal/text/jepsenlog"
 	"eddy/internal/text/suggest"
 	"eddy/testbench/engine/realtime"
@@ -43,7 +44,7 @@ func openRecorded(path string) (*recordedRun, error) {
 	made, known, _ := stored.ReadManifest(path) // A directory of recordings has no manifest.
 	r := &recordedRun{path: path, recordings: all, started: made.Started, whole: known}
 	switch {
-	case isMaelstromRun(path):
+	case storedrun.IsForeign(path):
 		r.started, r.whole = jepsenlog.Start(path), true
 		if len(all) == 0 {
 			if r.recordings, err = recordingsOfMaelstrom(path); err != nil {

@@ -59,13 +59,6 @@ func openStored(p *program.Program, path string) (*storedrun.Run, error) {
 	})
 }
 
-// isMaelstromRun reports whether dir holds a run that was started directly with Maelstrom, and so has none of Eddy's
-// files.
-func isMaelstromRun(dir string) bool {
-	_, known, err := stored.ReadManifest(dir)
-	return !known && err == nil && jepsenlog.Exists(dir)
-}
-
 // addCause adds what went wrong first to the outcome of a failed run in Maelstrom's store. Eddy's own runs have it in
 // their results. It returns an argument for eddy trace --follow, or "".
 func addCause(run *storedrun.Run, out *testbench.Outcome) (follow string) {
@@ -83,8 +76,8 @@ func addCause(run *storedrun.Run, out *testbench.Outcome) (follow string) {
 	return follow
 }
 
-// convertRun writes Eddy's files for a run in Maelstrom's store, with Maelstrom's verdict. Their directory is that of the
-// outcome, unless the error says why there are none. Finding the cause takes time, and only the pages show it.
+// convertRun writes Eddy's files for a run in Maelstrom's store, with Maelstrom's verdict. They are in the outcome's
+// directory, unless the error says why there are none. Finding the cause takes time, and only the pages show it.
 func convertRun(run *storedrun.Run, withCause bool) (testbench.Outcome, error) {
 	out := run.Judge(storedrun.MaelstromsVerdict)
 	if withCause {
@@ -102,9 +95,12 @@ func convertRun(run *storedrun.Run, withCause bool) (testbench.Outcome, error) {
 // withEddyFiles returns a directory that holds Eddy's files for the run in dir. This is usually dir itself. A run that
 // was started directly with Maelstrom is converted into a temporary directory, which remove deletes.
 func withEddyFiles(p *program.Program, dir string, withCause bool) (files string, remove func(), err error) {
-	run, err := openStored(p, dir)
-	if err != nil || run.Dir != dir || !run.IsForeign() { // The reader of Eddy's files reports a damaged manifest.
+	if !storedrun.IsForeign(dir) {
 		return dir, func() {}, nil
+	}
+	run, err := openStored(p, dir)
+	if err != nil {
+		return "", nil, err
 	}
 
 	out, err := convertRun(run, withCause)
@@ -120,7 +116,8 @@ func withEddyFiles(p *program.Program, dir string, withCause bool) (files string
 		} else if len(lines) > 1 {
 			reason += " " + strings.TrimSpace(lines[1])
 		}
-		command.Warn([]string{fmt.Sprintf("%s has no verdict: %s.", dir, strings.TrimSuffix(report.OneLine(reason), "."))})
+		reason = strings.TrimSuffix(report.OneLine(reason), ".")
+		command.Warn([]string{fmt.Sprintf("%s has no verdict: %s.", dir, reason)})
 	}
 	return out.Meta.Dir, run.Close, nil
 }

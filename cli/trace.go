@@ -223,7 +223,7 @@ func (c *traceCommand) run(to io.Writer, args []string) error {
 		return c.runSQL(to, run)
 	case c.otlp != "":
 		// Span IDs are derived from the directory, so use the run's own directory rather than the temporary copy.
-		if len(args) == 1 && isMaelstromRun(args[0]) {
+		if len(args) == 1 && storedrun.IsForeign(args[0]) {
 			run.Dir, _ = filepath.EvalSymlinks(args[0])
 		}
 		return c.writeOTLP(to, run)

@@ -37,16 +37,17 @@ type Run struct {
 
 	ctx        context.Context // see [OpenContext]; may be nil
 	began      int64
-	started    int64                    // by run.json or Maelstrom's log; 0 if they do not say
-	maelstrom  bool                     // Maelstrom runs the test, and announces its start only after the nodes have started
-	simulated  int64                    // when a run in virtual time was made; 0 for others
-	traceFlag  bool                     // the command line of the run mentions a trace
-	untraced   bool                     // there is a journal, and no node recorded anything
-	actorsOnly bool                     // there is a journal, and the nodes recorded their actors but not their input and output
-	held       map[string][]byte        // the files of a run in memory
-	carriers   *carriers.Rule           // nil until it is needed
+	started    int64             // by run.json or Maelstrom's log; 0 if they do not say
+	maelstrom  bool              // Maelstrom runs the test, and announces its start only after the nodes have started
+	simulated  int64             // when a run in virtual time was made; 0 for others
+	traceFlag  bool              // the command line of the run mentions a trace
+	untraced   bool              // there is a journal, and no node recorded anything
+	actorsOnly bool              // there is a journal, and the nodes recorded their actors but not their input and output
+	held       map[string][]byte // the files of a run in memory
+	carriers   *carriers.Rule    // nil until it is needed
+	incomplete map[string]bool   // the logs that are missing records; nil until [Run.Visit] has read all logs
+
 	lastActive map[string]time.Duration // the results of [Run.LastActive], by node
-	incomplete map[string]bool          // the logs that are missing records; nil until [Run.Visit] has read all logs
 }
 
 // FormatVersion is the format version of a run's files, which is stored in run.json. A run has version 1 if run.json

@@ -16,8 +16,8 @@ import (
 	"eddy/workload/history"
 )
 
-// These are the paths of Maelstrom's links to its tests, in the directory of a run of Eddy. Maelstrom sets the first when
-// a test starts, and the second when the test has results.
+// These are the paths of Maelstrom's links to its tests, in the directory of a run of Eddy. Maelstrom sets the first
+// when a test starts, and the second when the test has results.
 var (
 	CurrentLink = filepath.Join("store", "current")
 	LatestLink  = filepath.Join("store", "latest")
@@ -140,7 +140,8 @@ func (r *Run) createTarget() error {
 	return err
 }
 
-// LinkLogs replaces the log directory of the run in dir with a link to the logs of a test, whose path is relative to dir.
+// LinkLogs replaces the log directory of the run in dir with a link to the logs of a test. The path of the test is
+// relative to dir.
 func LinkLogs(dir, test string) error {
 	logs := filepath.Join(dir, stored.LogDir)
 	if err := os.Remove(logs); err != nil {

@@ -38,7 +38,8 @@ func (r *Run) readHistory() *loadedHistory {
 		h.ops, h.err = r.test.LoggedHistory()
 		h.isCut = true
 		h.warnings = []string{"Maelstrom did not finish, so the operations are from its log, with times in whole " +
-			"milliseconds, and the messages are missing. Some operations were still pending, so values may appear to be lost."}
+			"milliseconds, and the messages are missing. Some operations were still pending, " +
+			"so values may appear to be lost."}
 	case r.HistoryFile == "":
 		h.err = fmt.Errorf("%s has no history: expected history.jsonl, history.edn or history.txt", r.Dir)
 	case r.wholeLists:

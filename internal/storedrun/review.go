@@ -171,7 +171,9 @@ func (v *review) replay(journal *jepsenstore.Journal, interrupted bool) error {
 	v.addRejections()
 	slices.SortStableFunc(v.pending, func(a, b reviewEvent) int { return cmp.Compare(a.at, b.at) })
 	if w, err := v.options.Workloads.Named(v.options.Workload); err == nil && !interrupted {
-		v.Complete = func(request []byte, reply workload.Reply) workload.Completion { return complete(w, request, reply) }
+		v.Complete = func(request []byte, reply workload.Reply) workload.Completion {
+			return complete(w, request, reply)
+		}
 	}
 
 	err := journal.Each(v.addMessage)

@@ -108,8 +108,7 @@ func (r *Run) takeLog(parse ParseFlags) {
 		r.Meta.NodeOf = options.NodeOf()
 	}
 
-	onlyJepsensResults := firstIn(r.Dir, stored.ResultsFile) == "" && firstIn(r.Dir, jepsenstore.ResultsFile) != ""
-	if r.isSeparate || !jepsenlog.Exists(r.Dir) && !onlyJepsensResults {
+	if r.isSeparate || !IsForeign(r.Dir) {
 		return
 	}
 	r.test = &jepsenstore.Test{Dir: r.Dir}
@@ -142,11 +141,17 @@ func Within(dir, link string, options testbench.Options, meta report.Meta) *Run 
 	return r
 }
 
-// IsForeign reports whether the run is in Maelstrom's store, and so has none of Eddy's files.
-func (r *Run) IsForeign() bool { return r.test != nil }
+// IsForeign reports whether dir is a test in Maelstrom's store, and so has none of Eddy's files.
+func IsForeign(dir string) bool {
+	if firstIn(dir, stored.RunFile) != "" {
+		return false
+	}
+	onlyJepsensResults := firstIn(dir, stored.ResultsFile) == "" && firstIn(dir, jepsenstore.ResultsFile) != ""
+	return jepsenlog.Exists(dir) || onlyJepsensResults
+}
 
-// IsIncomplete reports whether the run is a test that Maelstrom has aborted, or has not finished for another reason than
-// a crash after its operations.
+// IsIncomplete reports whether the run is a test of Maelstrom that was aborted or interrupted, or is still running.
+// A crash after the last operation leaves a test complete.
 func (r *Run) IsIncomplete() bool {
 	if r.test == nil {
 		return false
@@ -158,7 +163,8 @@ func (r *Run) IsIncomplete() bool {
 // HasJournal reports whether the run is a test of Maelstrom whose journal can be related to its history. Maelstrom
 // buffers most of the journal until it writes the history, and only history.edn has exact times.
 func (r *Run) HasJournal() bool {
-	return r.test != nil && r.Meta.Engine == Engine && strings.HasPrefix(filepath.Base(r.HistoryFile), jepsenstore.HistoryFile)
+	hasExactTimes := strings.HasPrefix(filepath.Base(r.HistoryFile), jepsenstore.HistoryFile)
+	return r.test != nil && r.Meta.Engine == Engine && hasExactTimes
 }
 
 // hasOptions reports whether the options are the run's own, and not just the defaults.

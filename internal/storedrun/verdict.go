@@ -39,7 +39,8 @@ func (r *Run) readMaelstromsResults() *maelstromsResults {
 	}
 	path := firstIn(dir, jepsenstore.ResultsFile)
 	w, err := r.Options.Workloads.Named(r.Options.Workload)
-	if path == "" || err != nil || r.Interrupted || r.test == nil && r.Meta.Engine != Engine {
+	ranUnderMaelstrom := r.test != nil || r.Meta.Engine == Engine
+	if path == "" || err != nil || r.Interrupted || !ranUnderMaelstrom {
 		return nil
 	}
 
@@ -56,7 +57,8 @@ func (r *Run) readMaelstromsResults() *maelstromsResults {
 
 // apply combines the outcome of Eddy's checker with Maelstrom's results, which may be nil. It warns if they differ.
 func (rule Rule) apply(out *testbench.Outcome, maelstroms *maelstromsResults) {
-	if maelstroms == nil || rule == EddysVerdict && (out.Err != nil || out.Interrupted) {
+	staysWithoutVerdict := rule == EddysVerdict && (out.Err != nil || out.Interrupted)
+	if maelstroms == nil || staysWithoutVerdict {
 		return
 	}
 	warn := func(format string, args ...any) {
@@ -83,8 +85,9 @@ func (rule Rule) apply(out *testbench.Outcome, maelstroms *maelstromsResults) {
 		warn(whoseVerdict+"only Maelstrom's. According to Eddy's checker, %v.", out.Err)
 		theirs.Latencies = checker.LatenciesOf(out.History)
 		replaceResults(out, theirs)
-	case theirs.Valid > ours.Valid || differs && rule == MaelstromsVerdict:
-		warn(whoseVerdict+"Maelstrom's. That of Eddy's checker is %v; docs/verdicts.md lists the differences.", ours.Valid)
+	case theirs.Valid > ours.Valid, differs && rule == MaelstromsVerdict:
+		warn(whoseVerdict+"Maelstrom's. That of Eddy's checker is %v; docs/verdicts.md lists the differences.",
+			ours.Valid)
 		theirs.Latencies = ours.Latencies
 		theirs.Problems = ours.Problems
 		theirs.StrictFindings = ours.StrictFindings

@@ -39,8 +39,8 @@ func (r *Run) warnings(run *testbench.Run, theirs *maelstromsResults) []string {
 	)
 }
 
-// withoutRepeats returns the warnings without those that are equal to an earlier one. A check finds some of the warnings
-// again that are stored with the run.
+// withoutRepeats returns the warnings without those that are equal to an earlier one. A check may find a
+// stored warning again.
 func withoutRepeats(warnings []string) (unique []string) {
 	for _, warning := range warnings {
 		if !slices.Contains(unique, warning) {
@@ -136,7 +136,8 @@ func (r *Run) rateWarning(run *testbench.Run) []string {
 	return []string{fmt.Sprintf(warning, report.Grouped(started), report.Figure(math.Round(expected)), reason)}
 }
 
-// endedTraces returns a warning for each node under Maelstrom that stopped tracing because its log reached the size limit.
+// endedTraces returns a warning for each node under Maelstrom that stopped tracing because its log reached the size
+// limit.
 func (r *Run) endedTraces() (warnings []string) {
 	if r.test == nil {
 		return nil
@@ -191,7 +192,9 @@ func (l *lateness) add(e *jepsenstore.Event) {
 	m := &e.Message
 	isSent := e.Kind == trace.MessageSent
 	isReceived := e.Kind == trace.MessageReceived
-	wait := l.waits.Add(headofline.Event{ID: m.ID, At: e.At, Src: m.Src, Dest: m.Dest, Sent: isSent, Received: isReceived})
+	wait := l.waits.Add(headofline.Event{
+		ID: m.ID, At: e.At, Src: m.Src, Dest: m.Dest, Sent: isSent, Received: isReceived,
+	})
 
 	switch {
 	case !isSent:

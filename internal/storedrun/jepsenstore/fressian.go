@@ -331,12 +331,14 @@ func (f *fressian) text(code byte) string {
 	var raw []byte
 	for more := true; more; {
 		n := int64(code) - codeShortString
-		if more = code == codeStringChunk; more || code == codeString {
+		more = code == codeStringChunk
+		if more || code == codeString {
 			n = f.number()
 		}
 		raw = append(raw, f.bytes(n)...)
 		if more {
-			if code = f.byte(); code < codeShortString || code > codeString {
+			code = f.byte()
+			if code < codeShortString || code > codeString {
 				panic(damage.Errorf("unexpected code %#x within a string", code))
 			}
 		}
@@ -383,7 +385,8 @@ func appendJSON(to []byte, value any) []byte {
 		return strconv.AppendInt(to, v, 10)
 	case float64:
 		at := len(to)
-		if to = strconv.AppendFloat(to, v, 'g', -1, 64); !bytes.ContainsAny(to[at:], ".e") {
+		to = strconv.AppendFloat(to, v, 'g', -1, 64)
+		if !bytes.ContainsAny(to[at:], ".e") {
 			to = append(to, ".0"...)
 		}
 		return to
