@@ -113,7 +113,7 @@ func withEddyFiles(p *program.Program, dir string, withCause bool) (files string
 		reason := lines[0]
 		if exit := jepsenlog.LoggedExit(dir); exit != nil && len(lines) > 1 {
 			reason += " " + crash.Reason(crash.Condense(exit.Stderr))
-		} else if len(lines) > 1 {
+		} else if len(lines) > 1 && strings.HasSuffix(reason, ":") {
 			reason += " " + strings.TrimSpace(lines[1])
 		}
 		reason = strings.TrimSuffix(report.OneLine(reason), ".")

@@ -83,7 +83,7 @@ func TestEveryCommandSaysTheSameAboutAStoreOfMaelstrom(t *testing.T) {
 			out := checked(t, dir)
 			cause := out.Meta.Cause
 			if out.Err != nil {
-				cause = wordsOf(out.Err.Error())
+				cause, _, _ = strings.Cut(out.Err.Error(), "\n")
 			}
 			warnings := out.Meta.Warnings
 			if got := out.Results.Valid.String(); got != c.verdict {

@@ -72,7 +72,7 @@ const causeRunesMax = 400
 // describeEnding completes the entry of a run that has no results.
 func (s *Store) describeEnding(run *Entry) {
 	run.Verdict = NotJudged
-	run.Cause = report.ClipRunes(strings.Join(strings.Fields(storedError(run.Dir)), " "), causeRunesMax)
+	run.Cause = errorInBrief(storedError(run.Dir))
 
 	test := jepsenstore.Test{Dir: run.Dir}
 	switch {
@@ -91,6 +91,14 @@ func (s *Store) describeEnding(run *Entry) {
 		run.Foreign = true
 		run.Verdict = checker.Invalid.String()
 	}
+}
+
+// errorInBrief returns the first line of an error, together with the later lines if it introduces them.
+func errorInBrief(text string) string {
+	if first, _, _ := strings.Cut(text, "\n"); !strings.HasSuffix(first, ":") {
+		text = first
+	}
+	return report.ClipRunes(strings.Join(strings.Fields(text), " "), causeRunesMax)
 }
 
 // storedError returns the content of the run's [ErrorFile], or "" if it has none.
