@@ -189,11 +189,18 @@ var (
 		`/(site|dist)-packages/|/lib/python[\d.]+/|^\./(csu|nptl|misc)/`)
 	// goLibrary matches a function of Go's standard library. A trace names it in the line before its file, whose path
 	// depends on where Go is installed and on -trimpath.
-	goLibrary = lazy.Regexp(`^(created by )?(panic\(|(archive|bufio|bytes|cmp|compress|container|context|crypto|database|` +
-		`debug|embed|encoding|errors|expvar|flag|fmt|go|hash|html|image|index|internal|io|iter|log|maps|math|mime|net|os|` +
-		`path|plugin|reflect|regexp|runtime|slices|sort|strconv|strings|structs|sync|syscall|testing|text|time|unicode|` +
-		`unique|unsafe|uuid|vendor|weak)(/[^ (]*)?\.[^/ (]*(\(| in goroutine|$))`)
+	goLibrary = lazy.Regexp(`^(created by )?(panic\(|` + goRoots + `(/[^ (]*)?\.[^/ (]*(\(| in goroutine|$))`)
+	// goInlined matches a closure within an exported function that Go has inlined, such as the iterator of maps.Keys. A
+	// trace names it after the caller, as in main.read.Keys[...].func1, so only its file shows whose code it is.
+	goInlined = lazy.Regexp(`\.\w[^/]*\.[A-Z]\w*(\[\.\.\.\])?[^/ ]*(\.|\.func|-range)\d+(\(| in goroutine|$)`)
+	// goFile matches a file that may belong to Go's standard library. A program's directory may have such a name too.
+	goFile = lazy.Regexp(`(^|/src/)` + goRoots + `(/\w+)+\.go$`)
 )
+
+// goRoots matches the top-level directories of Go's standard library.
+const goRoots = `(archive|bufio|bytes|cmp|compress|container|context|crypto|database|debug|embed|encoding|errors|` +
+	`expvar|flag|fmt|go|hash|html|image|index|internal|io|iter|log|maps|math|mime|net|os|path|plugin|reflect|regexp|` +
+	`runtime|slices|sort|strconv|strings|structs|sync|syscall|testing|text|time|unicode|unique|unsafe|uuid|vendor|weak)`
 
 // begin finds the last report of an error. It is -1 without one.
 func begin(lines []string) int {
@@ -275,9 +282,14 @@ func reported(lines []string, at int) string {
 func firstOwnCall(lines []string) int {
 	for i, line := range lines {
 		found := place().FindStringSubmatch(line)
-		if found != nil && !library().MatchString(found[1]) && (i == 0 || !goLibrary().MatchString(lines[i-1])) {
+		if found != nil && !library().MatchString(found[1]) && (i == 0 || !isOfGo(lines[i-1], found[1])) {
 			return i
 		}
 	}
 	return -1
+}
+
+// isOfGo reports whether a frame belongs to Go's standard library, given the line that names its function, and its file.
+func isOfGo(function, file string) bool {
+	return goLibrary().MatchString(function) || (goInlined().MatchString(function) && goFile().MatchString(file))
 }

@@ -30,6 +30,18 @@ var reports = map[string]struct{ text, reason string }{
 		"panic: bad [recovered], at main.go:7"},
 	"Go, in a module that is named like a library": {"panic: full\ngoroutine 9 [running]:\ngo.example.org/log.Append()\n\tgo.example.org/log/append.go:5 +0x1\n",
 		"panic: full, at append.go:5"},
+	"Go, in an inlined iterator": {"fatal error: concurrent map iteration and map write\ngoroutine 9 [running]:\n" +
+		"internal/runtime/maps.fatal({0x1?, 0x2?})\n\t/opt/go/src/runtime/panic.go:1058 +0x18\n" +
+		"main.main.func2.Keys[...].1(...)\n\t/opt/go/src/maps/iter.go:27\n" +
+		"slices.AppendSeq[...](...)\n\t/opt/go/src/slices/iter.go:50\nslices.Collect[...](...)\n\t/opt/go/src/slices/iter.go:59\n" +
+		"main.main.func2({0x1})\n\t/home/me/node/main.go:21 +0x1\n",
+		"fatal error: concurrent map iteration and map write, at main.go:21"},
+	"Go, in inlined closures with -trimpath": {"panic: bad\ngoroutine 9 [running]:\n" +
+		"example.org/node.(*store).read.Collect[...].AppendSeq[...]-range1(...)\n\tslices/iter.go:51\n" +
+		"example.org/node.(*store).read.OnceFunc.func2()\n\tsync/oncefunc.go:33 +0x1\n" +
+		"example.org/node.(*store).read.All.func3()\n\texample.org/node/store.go:8 +0x1\n", "panic: bad, at store.go:8"},
+	"Go, in a closure in a directory that is named like a library": {"panic: bad\ngoroutine 9 [running]:\n" +
+		"main.(*Server).Run.func1()\n\t/home/me/src/database/server.go:7 +0x2\n", "panic: bad, at server.go:7"},
 	"Python, in its library": {"Traceback (most recent call last):\n  File \"/srv/node.py\", line 12, in <module>\n    json.loads(line)\n" +
 		"  File \"/usr/lib/python3.11/json/decoder.py\", line 355, in raw_decode\n    raise JSONDecodeError()\nJSONDecodeError: Expecting value\n",
 		"JSONDecodeError: Expecting value, at node.py:12"},
