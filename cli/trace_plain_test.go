@@ -108,7 +108,7 @@ func TestSummaryCountsTheCommonestKindsOfLine(t *testing.T) {
 	}
 	dir := runWithLines(t, lines...)
 	eddytest.ExpectMatches(t, eddytest.Output(t, "trace", dir),
-		`at least 1,200 times on n0: n0 has lost \[\] 3 times on n0: early 1 (2 times|twice) on n0: info: own n=1 --event log`)
+		`1,200 times on n0: n0 has lost \[\] 3 times on n0: early 1 (2 times|twice) on n0: info: own n=1 --event log`)
 	eddytest.ExpectMatches(t, eddytest.Output(t, "trace --event log --between 12.205s..", dir), `^12.205 s n0 n1199 has lost`)
 }
 

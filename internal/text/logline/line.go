@@ -1,11 +1,5 @@
 package logline
 
-import (
-	"slices"
-	"strings"
-	"unicode"
-)
-
 // AnyEvent is the event by which a filter selects all log lines.
 const AnyEvent = "log"
 
@@ -60,12 +54,4 @@ const (
 // IsListed reports whether the line is one that listings show and summaries count.
 func (l *Line) IsListed() bool {
 	return (l.Kind == Structured || l.Kind == Plain) && !l.Repeats
-}
-
-// Words returns the words of a message by which similar lines are grouped. It omits those that contain a digit, such as
-// times, values and node names.
-func Words(message string) []string {
-	words := strings.FieldsFunc(message, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
-	words = slices.DeleteFunc(words, func(word string) bool { return strings.ContainsFunc(word, unicode.IsDigit) })
-	return slices.Compact(words) // The length of a list or a map makes no difference.
 }

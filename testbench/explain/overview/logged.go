@@ -1,192 +1,170 @@
 package overview
 
 import (
-	"cmp"
-	"maps"
 	"slices"
 	"strings"
-	"time"
+	"unicode/utf8"
 
+	"eddy/internal/actorkit/describe"
 	"eddy/internal/faults"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/logline"
 	"eddy/testbench/explain/timeline"
+	"eddy/testbench/internal/loggroup"
 	"eddy/trace"
 	"eddy/workload/report"
 )
 
-// logged counts the warnings or errors in the logs that have the same message.
-type logged struct {
-	Level   string        `json:"level"`
-	Message string        `json:"message"` // empty for plain lines, and for the lines beyond loggedMax
-	Count   int           `json:"count"`
-	Nodes   []string      `json:"nodes"`
-	First   time.Duration `json:"first_ns"` // 0 if none of the lines has a time
+const (
+	kindsShown       = 3 // the number of kinds of line that are shown below the level warn
+	warningsShownMin = 2 // the number of kinds of warning that are shown, however many errors there are
 
-	severity logline.Level
-	text     string         // the message, or the text of the first plain line of this kind
-	timing   logline.Timing // how First is known
-}
+	exampleBytesMax = 1024 // the part of a line that is kept
+	exampleRunesMax = 120  // the part of a line that is shown
+)
 
-// loggedMax limits the different messages of a level that are counted apart, because a program may put variable text
-// into them.
-const loggedMax = 1000
+// logLines sorts the lines of the logs into the sections of the summary.
+type logLines struct {
+	problems loggroup.Groups // the warnings and errors
+	recorded loggroup.Groups // those of the runtime that a trace would also record, such as a panic
+	others   loggroup.Groups // the program's other lines
 
-// logCounter counts the warnings and errors in the logs.
-type logCounter struct {
-	counts   map[logKey]*logged
-	kinds    map[logline.Level]int // the number of keys with each level
+	messages messageCounts
 	hasPanic bool
 }
 
-type logKey struct {
-	level    string
-	message  string // for a plain line, its kind; see [kindOf]
-	isPlain  bool
-	isRecord bool // the runtime also records this event in a trace, as it does a panic
-	isRest   bool // the key stands for the lines beyond loggedMax
-}
+var recordKinds = trace.Kinds()
 
-func newLogCounter() *logCounter {
-	return &logCounter{counts: make(map[logKey]*logged), kinds: make(map[logline.Level]int)}
-}
-
-// add takes a line that listings show.
-func (c *logCounter) add(e *trace.Record) {
-	c.hasPanic = c.hasPanic || e.Kind == trace.Panic
-	if e.Log.Level < logline.Warn {
-		return
+// add takes the next line that is not a trace record.
+func (l *logLines) add(e *trace.Record) error {
+	if !e.Log.IsListed() {
+		return nil
 	}
+	l.hasPanic = l.hasPanic || e.Kind == trace.Panic
+	isPlain := e.Log.Kind == logline.Plain
 
-	key, text := keyOf(e)
-	if c.counts[key] == nil && c.kinds[e.Log.Level] >= loggedMax {
-		key = logKey{level: key.level, isRecord: key.isRecord, isRest: true}
-		text = "other messages"
-	}
-
-	l := c.counts[key]
-	if l == nil {
-		l = &logged{Level: key.level, severity: e.Log.Level, text: text, timing: logline.Untimed}
-		if !key.isPlain {
-			l.Message = key.message
+	if e.Log.Level >= logline.Warn {
+		isRecorded := !isPlain && slices.Contains(recordKinds, e.Kind) && logline.FromRuntime(e.Raw)
+		groups := &l.problems
+		if isRecorded {
+			groups = &l.recorded
 		}
-		c.counts[key] = l
-		c.kinds[e.Log.Level]++
-	}
 
-	l.Count++
-	l.addLine(e.Node, e.At, e.Log.Timing, text)
+		kind := groups.AddRecord(e, loggroup.OriginOf(e), func(x *loggroup.Example) { x.Text = startOf(messageOf(e)) })
+		l.messages.add(e, kind, isRecorded)
+	} else if isPlain || (e.Type != describe.DecisionType && !logline.FromRuntime(e.Raw)) {
+		l.others.AddRecord(e, loggroup.OnNode(e.Node), func(x *loggroup.Example) { x.Text = startOf(e.LogText()) })
+	}
+	return nil
 }
 
-// addLine notes the node of a line, and its time and text if it is the earliest.
-func (l *logged) addLine(node string, at time.Duration, timing logline.Timing, text string) {
-	if i, found := slices.BinarySearchFunc(l.Nodes, node, trace.CompareNames); !found {
-		l.Nodes = slices.Insert(l.Nodes, i, node)
-	}
-
-	isFirst := l.timing == logline.Untimed || at < l.First
-	if isFirst && timing != logline.Untimed {
-		l.First = at
-		l.timing = timing
-		l.text = text
-	}
-}
-
-// keyOf returns the key by which a line is counted, and the text that stands for the line. A plain line has its values
-// in its text, so it is counted by its kind.
-func keyOf(e *trace.Record) (key logKey, text string) {
+// messageOf returns the part of a line that determines its kind.
+func messageOf(e *trace.Record) string {
 	if e.Log.Kind == logline.Plain {
-		text = string(e.Log.Message[:min(len(e.Log.Message), kindBytesMax)])
-		return logKey{level: e.Log.Level.String(), message: kindOf(text), isPlain: true}, text
+		return string(e.Log.Message[:min(len(e.Log.Message), exampleBytesMax)])
 	}
 
-	text = jsontext.Unescape([]byte(e.Kind))
-	isRecord := slices.Contains(trace.Kinds(), e.Kind) && logline.FromRuntime(e.Raw)
-	return logKey{level: strings.ToLower(e.Level), message: text, isRecord: isRecord}, text
+	message := jsontext.Unescape([]byte(e.Kind))
+	if len(e.Text) > 0 {
+		message += ": " + jsontext.Unescape(e.Text)
+	}
+	return message
 }
 
-// summary returns the counts, with the most frequent first. If the nodes were traced, it omits the lines that repeat
-// records.
-func (c *logCounter) summary(traced bool) (all []logged) {
-	maps.DeleteFunc(c.counts, func(key logKey, _ *logged) bool { return traced && key.isRecord })
-	for _, l := range c.counts {
-		all = append(all, *l)
+// startOf returns a copy of the start of a text, so that a long line can be freed.
+func startOf(text string) string { return strings.Clone(text[:min(len(text), exampleBytesMax)]) }
+
+// addTo completes a summary. If the nodes were traced, it omits the lines that repeat records.
+func (l *logLines) addTo(s *Summary, traced bool) {
+	s.Logged = l.messages.sorted(traced)
+
+	s.problems = l.problems.Kinds()
+	if !traced {
+		s.problems = append(s.problems, l.recorded.Kinds()...)
+		slices.SortStableFunc(s.problems, loggroup.Compare)
 	}
 
-	slices.SortFunc(all, func(a, b logged) int {
-		return cmp.Or(b.Count-a.Count, cmp.Compare(a.First, b.First), cmp.Compare(a.text, b.text),
-			cmp.Compare(a.Level, b.Level), cmp.Compare(a.Message, b.Message))
-	})
-	return all
+	s.otherLines = slices.DeleteFunc(l.others.Kinds(), func(kind *loggroup.Kind) bool { return kind.IsRest })
+	slices.SortStableFunc(s.otherLines, loggroup.CompareCounts)
 }
 
-// warningsShownMin is the number of kinds of warning that the summary shows, however many errors there are.
-const warningsShownMin = 2
-
-// loggedLines writes the number of warnings and errors, and the most frequent kinds. Errors come first, so that no number
-// of warnings hides them.
+// loggedLines writes the number of warnings and errors, and some of their kinds. Errors come first, so that no number of
+// warnings hides them.
 func (s *Summary) loggedLines(p *timeline.Printer) {
-	if len(s.Logged) == 0 {
+	if len(s.problems) == 0 {
 		return
 	}
 
-	kinds := byKind(s.Logged)
-	firstWarning := slices.IndexFunc(kinds, func(l *logged) bool { return l.severity == logline.Warn })
+	firstWarning := slices.IndexFunc(s.problems, func(kind *loggroup.Kind) bool { return kind.Level == logline.Warn })
 	if firstWarning < 0 {
-		firstWarning = len(kinds)
+		firstWarning = len(s.problems)
 	}
-	errors, warnings := kinds[:firstWarning], kinds[firstWarning:]
-	p.Line("  the logs have %s and %s:", report.Plural(total(warnings), "warning", "warnings"), report.Plural(total(errors), "error", "errors"))
+	errors, warnings := s.problems[:firstWarning], s.problems[firstWarning:]
+	p.Line("  the logs have %s and %s:",
+		report.Plural(total(warnings), "warning", "warnings"), report.Plural(total(errors), "error", "errors"))
 
-	errors = errors[:min(len(errors), standOut)]
-	warnings = warnings[:min(len(warnings), max(standOut-len(errors), warningsShownMin))]
-	for _, l := range slices.Concat(errors, warnings) {
-		text := report.NodeLine(strings.ToValidUTF8(l.text, "\uFFFD"), false)
-		p.Line("    %s: %s (%s on %s%s)", l.Level, report.ClipRunes(text, 120), times(int64(l.Count)), faults.Names(l.Nodes), l.since())
+	errors = loggroup.Select(errors, standOut)
+	warnings = loggroup.Select(warnings, max(standOut-len(errors), warningsShownMin))
+	for _, kind := range slices.Concat(errors, warnings) {
+		p.Line("    %s: %s (%s%s)", kind.Level, exampleOf(kind), countOf(kind), since(kind.First))
 	}
 
-	if more := len(kinds) - len(errors) - len(warnings); more > 0 {
+	if more := len(s.problems) - len(errors) - len(warnings); more > 0 {
 		p.Line("    and %s", report.Plural(more, "other message", "other messages"))
 	}
 	p.Line("    --level warn lists the lines.")
 }
 
-// byKind combines the counts of similar messages; see [kindOf]. It orders them by level, and then by frequency.
-func byKind(all []logged) (kinds []*logged) {
-	known := make(map[[2]string]*logged)
-	for _, l := range all {
-		key := [2]string{l.Level, kindOf(l.text[:min(len(l.text), kindBytesMax)])}
-		kind := known[key]
-		if kind == nil {
-			kind = &logged{Level: l.Level, severity: l.severity, text: l.text, timing: logline.Untimed}
-			known[key] = kind
-			kinds = append(kinds, kind)
-		}
-
-		kind.Count += l.Count
-		for _, node := range l.Nodes {
-			kind.addLine(node, l.First, l.timing, l.text)
-		}
+// commonestLines writes the commonest kinds of the other lines, and how to list them all.
+func (s *Summary) commonestLines(p *timeline.Printer) {
+	if len(s.otherLines) == 0 {
+		return
 	}
 
-	slices.SortStableFunc(kinds, func(a, b *logged) int { return cmp.Or(cmp.Compare(b.severity, a.severity), b.Count-a.Count) })
-	return kinds
+	p.Line("")
+	p.Line("The commonest kinds of log line, with an example of each")
+	for _, kind := range s.otherLines[:min(len(s.otherLines), kindsShown)] {
+		p.Line("  %s: %s", countOf(kind), exampleOf(kind))
+	}
+	p.Line("  --event log lists the lines, and --grep searches them.")
 }
 
-func total(kinds []*logged) (lines int) {
-	for _, l := range kinds {
-		lines += l.Count
+// exampleOf returns the text that stands for a kind.
+func exampleOf(kind *loggroup.Kind) string {
+	if kind.IsRest {
+		return "other messages"
+	}
+
+	text := report.NodeLine(strings.ToValidUTF8(kind.Examples[0].Text, "\uFFFD"), false)
+	if utf8.RuneCountInString(text) > exampleRunesMax {
+		text = loggroup.WithoutDirectories(text)
+	}
+	return report.ClipRunes(text, exampleRunesMax)
+}
+
+// countOf says how often a kind occurs, and on which nodes.
+func countOf(kind *loggroup.Kind) string {
+	count := times(int64(kind.Count))
+	if kind.Varies {
+		count = report.Grouped(kind.Count) + " similar lines"
+	}
+	return count + " on " + faults.Names(kind.Nodes())
+}
+
+func total(kinds []*loggroup.Kind) (lines int) {
+	for _, kind := range kinds {
+		lines += kind.Count
 	}
 	return lines
 }
 
 // since returns a clause with the time of the first line, or "" if that is unknown.
-func (l *logged) since() string {
-	switch l.timing {
+func since(first loggroup.Origin) string {
+	switch first.Timing {
 	case logline.Untimed:
 		return ""
 	case logline.Inferred:
-		return ", from an inferred time of " + report.Seconds(l.First)
+		return ", from an inferred time of " + report.Seconds(first.At)
 	}
-	return ", from " + report.Seconds(l.First)
+	return ", from " + report.Seconds(first.At)
 }

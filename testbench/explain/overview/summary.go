@@ -24,6 +24,7 @@ import (
 	"eddy/testbench/cluster/sockets"
 	"eddy/testbench/explain/internal/effects"
 	"eddy/testbench/explain/timeline"
+	"eddy/testbench/internal/loggroup"
 	"eddy/trace"
 )
 
@@ -78,7 +79,8 @@ type Summary struct {
 	// Logged counts the warnings and errors in the logs by their message, with the most frequent first.
 	Logged []logged `json:"logged,omitempty"`
 
-	lineKinds      lineKinds
+	problems       []*loggroup.Kind // the kinds of warning and error, by descending level and then by frequency
+	otherLines     []*loggroup.Kind // the kinds of the other log lines, by frequency
 	lostBetween    map[string]int64 // like Lost, but without the messages of clients
 	effects        [][]string       // by the index of a fault
 	whyUntraced    string           // see [model.WhyUntraced]
@@ -229,17 +231,9 @@ func Summarise(r *trace.Run) (*Summary, error) {
 		return nil, err
 	}
 	c.fromRecords = r.Messages == "" || r.Sampled > 0
-	logs := newLogCounter()
-	s.lineKinds = lineKinds{kinds: make(map[string]*lineKind)}
-	addLine := func(e *trace.Record) error {
-		if e.Log.IsListed() {
-			logs.add(e)
-			s.lineKinds.add(e)
-		}
-		return nil
-	}
+	logs := new(logLines)
 	var err error
-	if s.Tally, err = m.Visit(trace.Visitor{Line: addLine, PlaceFrom: logline.Warn, Metrics: c.addMetrics, Record: func(e *trace.Record) error {
+	if s.Tally, err = m.Visit(trace.Visitor{Line: logs.add, PlaceFrom: logline.Warn, Metrics: c.addMetrics, Record: func(e *trace.Record) error {
 		if c.add(e); r.Messages == "" {
 			c.outgoing.addRecord(e)
 		}
@@ -301,8 +295,9 @@ func (s *Summary) countOperations(m *model.Run, recorded int64) {
 }
 
 // addLogLines adds the panics, and the other errors and warnings in the logs. Only a panic makes it read them again.
-func (s *Summary) addLogLines(r *trace.Run, logs *logCounter) (err error) {
-	if s.Logged = logs.summary(s.Records > 0 && !s.Untraced); logs.hasPanic {
+func (s *Summary) addLogLines(r *trace.Run, logs *logLines) (err error) {
+	logs.addTo(s, s.Records > 0 && !s.Untraced)
+	if logs.hasPanic {
 		s.Panics, err = r.Panics()
 	}
 	if err == nil && len(s.Panics) == 0 && slices.ContainsFunc(s.Nodes, func(n NodeSummary) bool { return n.Deaths > 0 }) {

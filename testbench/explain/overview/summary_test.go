@@ -154,6 +154,44 @@ func TestRequestWithoutReplyStandsOut(t *testing.T) {
 	}
 }
 
+func TestSummaryCountsFormattedErrorsAndShowsARareOne(t *testing.T) {
+	const source = "source=/home/user/go/src/github.com/someone/solutions/of/gossip-glomers/challenges/unique-ids/main.go:9"
+	line := func(message string) string { return fmt.Sprintf(`{"level":"ERROR","time":5,"msg":%q}`+"\n", message) }
+	var log strings.Builder
+	for i := range 1200 {
+		log.WriteString(line(fmt.Sprint("could not reserve block ", i)))
+	}
+	for _, word := range strings.Fields("one two three four five") {
+		log.WriteString(strings.Repeat("level=ERROR "+source+` msg="the peer is slow in step `+word+`"`+"\n", 2))
+	}
+	log.WriteString(line("the table is corrupt"))
+
+	run, err := trace.Held(map[string][]byte{trace.LogDir + "/n0.log": []byte(log.String())}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, text := summarise(t, run)
+	for _, want := range []string{
+		"0 warnings and 1,211 errors", "error: could not reserve block 0 (1,200 times on n0",
+		`error: source=main.go:9 msg="the peer is slow in step five" (twice on n0)`, "error: the table is corrupt (once",
+		"and 2 other messages",
+	} {
+		if !strings.Contains(text, want) {
+			t.Errorf("the summary does not have %q:\n%s", want, text)
+		}
+	}
+
+	counts := make(map[string]int)
+	for _, row := range s.Logged {
+		counts[row.Message] += row.Count
+	}
+	for message, want := range map[string]int{"could not reserve block 7": 1, "the table is corrupt": 1, "": 210} {
+		if counts[message] != want {
+			t.Errorf("the summary in JSON counts %q %d times, want %d", message, counts[message], want)
+		}
+	}
+}
+
 func TestWarningsAndErrorsStandOutAndShortWaitsDoNot(t *testing.T) {
 	const record = `{"time":1000000000,"event":"receive","node":"n1","actor":"set","type":"add","id":"c1/1","depth":2,"waited_ns":31000}` + "\n"
 	line := func(level, message string) string {

@@ -23,7 +23,7 @@ func (s *Summary) WriteText(w io.Writer) error {
 	p.Line("%s records of %s, %s to %s%s", grouped(s.Records), report.Plural(len(s.Nodes), "node", "nodes"), report.Seconds(s.From), report.Seconds(s.To), s.notes())
 	if len(s.Nodes) == 0 {
 		s.withoutRecords(p)
-		s.lineKinds.write(p)
+		s.commonestLines(p)
 		return p.Err()
 	}
 	if s.Untraced {
@@ -43,7 +43,7 @@ func (s *Summary) WriteText(w io.Writer) error {
 	if len(s.Faults) == 0 {
 		s.standsOut(p)
 	}
-	s.lineKinds.write(p)
+	s.commonestLines(p)
 	return p.Err()
 }
 

@@ -2,9 +2,9 @@ package mishap
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -15,7 +15,7 @@ import (
 	"eddy/internal/text/loggap"
 	"eddy/internal/text/logline"
 	"eddy/internal/text/overload"
-	"eddy/trace"
+	"eddy/testbench/internal/loggroup"
 	"eddy/workload/report"
 )
 
@@ -24,14 +24,11 @@ import (
 type Warnings struct {
 	// Unobserved is set if nothing else reports the life cycle events of the actors, so that they are included.
 	Unobserved bool
-	kinds      map[string]*warning
-}
 
-// warning is the first line of its kind on the node with the lowest name. That choice does not depend on the order in
-// which logs are read, so a stored run has the same report as its simulation.
-type warning struct {
-	node, text string
-	nodes      map[string]bool
+	// The example of a kind is its first line on the node with the lowest name, so a stored run has the same report as
+	// its simulation.
+	counted loggroup.Groups // the events that a [Log] may count too
+	others  loggroup.Groups
 }
 
 // kindsMax exceeds the number of kinds that the runtime has. It bounds the report of a log that imitates the runtime.
@@ -44,46 +41,57 @@ func (w *Warnings) Add(node string, line []byte) {
 	if !bytes.Contains(line, runtimeMark) || line[0] != '{' || !json.Valid(line) || !logline.FromRuntime(line) {
 		return
 	}
-	var level, event string
+
+	level := logline.ParseLevel(fieldText(line, "level"))
+	event := fieldText(line, "event")
+	kind, _, _ := strings.Cut(event, ": ") // The text of an error may follow.
+	if (level != logline.Warn && level != logline.Error) || w.reportedElsewhere(kind, line) {
+		return
+	}
+
+	groups := &w.others
+	switch actor.RecordKind(kind) {
+	case actor.RecordPanic, actor.RecordRestart, actor.RecordRejected:
+		groups = &w.counted
+	}
+	groups.Add(level, []byte(kind), loggroup.OnNode(node), func(example *loggroup.Example) {
+		example.Text = elide.Line(event + detailsOf(line))
+	})
+}
+
+// fieldText returns the string in the field of a line that has the given name for [logline.Canonical].
+func fieldText(line []byte, name string) string {
+	for field := jsontext.In(line); field.Next(); {
+		if logline.Canonical(string(field.Name)) == name {
+			text, _ := jsontext.Text(field.Value)
+			return text
+		}
+	}
+	return ""
+}
+
+// detailsOf returns the fields that are particular to a line in parentheses, or "" if it has none.
+func detailsOf(line []byte) string {
 	var details []string
 	jsontext.EachField(line, func(name string, value []byte) {
 		text, isString := jsontext.Text(value)
 		if !isString {
 			text = string(value)
 		}
+
 		switch logline.Canonical(name) {
-		case "level":
-			level = strings.ToLower(text)
-		case "event":
-			event = text
-		case "time", "node", "cause", "count", "caller", "stack", "stacktrace", logline.Key:
+		case "level", "event", "time", "node", "cause", "count", "caller", "stack", "stacktrace", logline.Key:
 		case "type", "src", "dest", "actor":
 			details = append(details, name+": "+elide.Name(text))
 		default:
 			details = append(details, name+": "+report.ClipRunes(text, textRunesMax))
 		}
 	})
-	kind, _, _ := strings.Cut(event, ": ") // The text of an error may follow.
-	if level != "warn" && level != "error" || w.reportedElsewhere(kind, line) {
-		return
+
+	if len(details) == 0 {
+		return ""
 	}
-	if w.kinds == nil {
-		w.kinds = make(map[string]*warning)
-	}
-	first := w.kinds[kind]
-	if first == nil {
-		if len(w.kinds) == kindsMax {
-			return
-		}
-		first = &warning{nodes: make(map[string]bool)}
-		w.kinds[kind] = first
-	}
-	if first.nodes[node] = true; first.node == "" || trace.CompareNames(node, first.node) < 0 {
-		if len(details) > 0 {
-			event += " (" + strings.Join(details, ", ") + ")"
-		}
-		first.node, first.text = node, elide.Line(event)
-	}
+	return " (" + strings.Join(details, ", ") + ")"
 }
 
 func (w *Warnings) reportedElsewhere(kind string, line []byte) bool {
@@ -100,20 +108,20 @@ func (w *Warnings) reportedElsewhere(kind string, line []byte) bool {
 }
 
 // DropCounted removes the kinds that a [Log] counts, for nodes that turn out to report those events too.
-func (w *Warnings) DropCounted() {
-	for _, kind := range []actor.RecordKind{actor.RecordPanic, actor.RecordRestart, actor.RecordRejected} {
-		delete(w.kinds, string(kind))
-	}
-}
+func (w *Warnings) DropCounted() { w.counted = loggroup.Groups{} }
 
 // Lines returns a sentence for each kind.
 func (w *Warnings) Lines() (lines []string) {
-	for _, kind := range slices.Sorted(maps.Keys(w.kinds)) {
-		first, others := w.kinds[kind], ""
-		if len(first.nodes) > 1 {
-			others = " and " + report.Plural(len(first.nodes)-1, "other node", "other nodes")
+	kinds := slices.Concat(w.counted.Kinds(), w.others.Kinds())
+	slices.SortFunc(kinds, func(a, b *loggroup.Kind) int { return cmp.Compare(a.Examples[0].Text, b.Examples[0].Text) })
+
+	for _, kind := range kinds[:min(len(kinds), kindsMax)] {
+		example := kind.Examples[0]
+		where := example.Node
+		if others := len(kind.Nodes()) - 1; others > 0 {
+			where += " and " + report.Plural(others, "other node", "other nodes")
 		}
-		lines = append(lines, report.OneLine(fmt.Sprintf("The runtime warned on %s%s: %s.", first.node, others, first.text)))
+		lines = append(lines, report.OneLine(fmt.Sprintf("The runtime warned on %s: %s.", where, example.Text)))
 	}
 	return lines
 }

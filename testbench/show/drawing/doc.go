@@ -4,7 +4,7 @@
 // If there is a journal, an arrow between nodes shows when the message was sent and received, or why it was lost.
 // Otherwise it shows what the two nodes recorded, and an arrow that stops halfway is a message that was never read.
 //
-// The page also lists the warnings and errors in the logs. Lines are of one kind if they have the same level and their
-// messages begin with the same words, apart from those with digits. The page keeps at most 50 kinds of each level, and
-// 10 lines of each kind, beginning with the first line of each node.
+// The page also lists the warnings and errors in the logs, in the same kinds as the summary of a run. It keeps at most
+// 50 kinds of each level, the commonest and the rarest, and 10 lines of each kind, beginning with the first line of each
+// node.
 package drawing

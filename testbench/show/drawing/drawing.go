@@ -29,7 +29,7 @@ func Draw(run *trace.Run, part Span) (*picture.Page, error) {
 // draw is like Draw, and also reports whether the page has nothing to show.
 func draw(run *trace.Run, part Span) (page *picture.Page, isEmpty bool, err error) {
 	d := &drawing{page: &picture.Page{}, part: part, journal: run.Messages != "", run: run, model: model.Open(run), left: make(map[string]picture.Hop)}
-	d.logs.part = part
+	d.logs = newLogList(part)
 	d.page.Warn(d.model.Manifest.Warnings...)
 	if d.model.Manifest.Prefix {
 		d.page.Warn(model.PrefixWarning)
@@ -66,7 +66,7 @@ type drawing struct {
 
 	facts    series.Facts
 	activity *series.Activity
-	logs     logSelection
+	logs     logList
 
 	journal bool
 

@@ -4,65 +4,38 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"eddy/internal/model"
 	"eddy/internal/text/elide"
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/logline"
+	"eddy/testbench/internal/loggroup"
 	"eddy/testbench/show/internal/loglist"
 	"eddy/trace"
 	"eddy/workload/report"
 )
 
 const (
-	kindLinesMax = 10  // the number of lines that are kept of one kind
-	kindBytesMax = 512 // the part of a message that determines its kind
+	kindsMax     = 50 // the number of kinds that are listed of one level
+	kindLinesMax = 10 // the number of lines that are listed of one kind
 )
 
-// kindSteps limits the kinds of one level, and sets the number of words that distinguish them. Fewer words count as the
-// list fills up, so that a message with a variable word in it leaves capacity for other messages.
-var kindSteps = [...]struct{ kindsMax, words int }{{20, 12}, {30, 4}, {40, 2}, {50, 1}}
-
-// logSelection selects the warnings and errors that the page lists. Each level and each kind of message has a limit of
-// its own, so that warnings do not displace errors, and a common message does not displace a rare one.
-type logSelection struct {
-	part Span
-
-	kinds   []*logKind
-	byWords [logline.Fatal + 1]map[string]*logKind // for each level, its kinds by their first words
+// logList makes the page's list of warnings and errors. Each level and each kind has a limit of its own, so that
+// warnings do not displace errors, and a common message does not displace a rare one.
+type logList struct {
+	part   Span
+	groups loggroup.Groups
 
 	errors, warnings int // the number of lines in the part
 	untimed          int // the number of lines that cannot be assigned to a part of the run
 }
 
-// logKind holds some of the lines whose messages begin with the same words.
-type logKind struct {
-	level logline.Level
-	count int
-	lines []keptLine // ordered by [priority.compare]
-
-	node   string // the node of the latest line; the logs are read one at a time
-	ofNode int    // the number of lines of that node
-}
-
-type keptLine struct {
-	priority
-	loglist.Line
-}
-
-// priority decides which lines of a kind are kept. The first line of every node precedes the second line of any.
-type priority struct {
-	ofNode int           // the position among the node's lines of this kind
-	at     time.Duration // [model.Forever] if it is unknown
-}
-
-func (p priority) compare(q priority) int {
-	return cmp.Or(cmp.Compare(p.ofNode, q.ofNode), cmp.Compare(p.at, q.at))
+func newLogList(part Span) logList {
+	return logList{part: part, groups: loggroup.Groups{Examples: kindLinesMax}}
 }
 
 // add takes the next line that is not a trace record.
-func (s *logSelection) add(e *trace.Record) error {
+func (s *logList) add(e *trace.Record) error {
 	if !e.Log.IsListed() || e.Log.Level < logline.Warn {
 		return nil
 	}
@@ -81,77 +54,12 @@ func (s *logSelection) add(e *trace.Record) error {
 	} else {
 		s.errors++
 	}
-	if kind := s.kindOf(e); kind != nil {
-		kind.add(e)
-	}
+
+	s.groups.AddRecord(e, loggroup.OriginOf(e), func(example *loggroup.Example) {
+		example.Actor = elide.Name(printable(e.Actor))
+		example.Text = elide.Line(printable(messageOf(e)))
+	})
 	return nil
-}
-
-// kindOf returns the kind of a line, or nil if that is new and its level has no capacity left.
-func (s *logSelection) kindOf(e *trace.Record) *logKind {
-	level := e.Log.Level
-	if s.byWords[level] == nil {
-		s.byWords[level] = make(map[string]*logKind)
-	}
-	kinds := s.byWords[level]
-
-	words := wordsOf(e)
-	for _, step := range kindSteps {
-		key := strings.Join(words[:min(len(words), step.words)], " ")
-		if kinds[key] == nil && len(kinds) < step.kindsMax {
-			kinds[key] = &logKind{level: level}
-			s.kinds = append(s.kinds, kinds[key])
-		}
-		if kinds[key] != nil {
-			return kinds[key]
-		}
-	}
-	return nil
-}
-
-// wordsOf returns the first words of a line's message and of its error; see [logline.Words].
-func wordsOf(e *trace.Record) []string {
-	start := string(e.Log.Message[:min(len(e.Log.Message), kindBytesMax)])
-	if e.Log.Kind == logline.Structured {
-		start = e.Kind[:min(len(e.Kind), kindBytesMax)] + " " + string(e.Text[:min(len(e.Text), kindBytesMax)])
-	}
-	return logline.Words(start)
-}
-
-func (k *logKind) add(e *trace.Record) {
-	if e.Node != k.node {
-		k.node = e.Node
-		k.ofNode = 0
-	}
-	k.ofNode++
-	k.count++
-
-	p := priority{ofNode: k.ofNode, at: e.At}
-	if e.Log.Timing == logline.Untimed {
-		p.at = model.Forever
-	}
-
-	i := len(k.lines)
-	for i > 0 && p.compare(k.lines[i-1].priority) < 0 {
-		i--
-	}
-	if i < kindLinesMax {
-		k.lines = slices.Insert(k.lines[:min(len(k.lines), kindLinesMax-1)], i, keptLine{p, lineOf(e)})
-	}
-}
-
-// lineOf returns a line as the page shows it.
-func lineOf(e *trace.Record) loglist.Line {
-	line := loglist.Line{
-		Inferred: e.Log.Timing == logline.Inferred,
-		Node:     elide.Name(printable(e.Node)),
-		Actor:    elide.Name(printable(e.Actor)),
-		Text:     elide.Line(printable(messageOf(e))),
-	}
-	if e.Log.Timing != logline.Untimed {
-		line.At = new(e.At.Microseconds())
-	}
-	return line
 }
 
 // messageOf returns the text of a line without its level and its time, which have their own columns.
@@ -170,28 +78,52 @@ func printable(text string) string {
 }
 
 // isEmpty reports whether the page has nothing to say about the logs.
-func (s *logSelection) isEmpty() bool { return s.errors+s.warnings+s.untimed == 0 }
+func (s *logList) isEmpty() bool { return s.errors+s.warnings+s.untimed == 0 }
 
-// list returns the selected lines. No line may be added afterwards.
-func (s *logSelection) list() loglist.List {
-	for _, kind := range s.kinds {
-		slices.SortStableFunc(kind.lines, func(a, b keptLine) int { return cmp.Compare(a.at, b.at) })
+// kinds returns the kinds that are listed, by descending level and then by the time of their first line.
+func (s *logList) kinds() (listed []*loggroup.Kind) {
+	var byLevel [logline.Fatal + 1][]*loggroup.Kind
+	for _, kind := range s.groups.Kinds() {
+		byLevel[kind.Level] = append(byLevel[kind.Level], kind)
 	}
-	slices.SortStableFunc(s.kinds, func(a, b *logKind) int {
-		return cmp.Or(cmp.Compare(b.level, a.level), cmp.Compare(a.lines[0].at, b.lines[0].at))
-	})
+	for _, kinds := range byLevel {
+		listed = append(listed, loggroup.Select(kinds, kindsMax)...)
+	}
 
+	slices.SortStableFunc(listed, func(a, b *loggroup.Kind) int {
+		return cmp.Or(cmp.Compare(b.Level, a.Level), cmp.Compare(a.First.Time(), b.First.Time()))
+	})
+	return listed
+}
+
+// linesOf returns the examples of a kind as the page shows them, ordered by time.
+func linesOf(kind *loggroup.Kind) (lines []loglist.Line) {
+	byTime := func(a, b loggroup.Example) int { return cmp.Compare(a.Time(), b.Time()) }
+	for _, example := range slices.SortedStableFunc(slices.Values(kind.Examples), byTime) {
+		line := loglist.Line{
+			Inferred: example.Timing == logline.Inferred,
+			Node:     elide.Name(printable(example.Node)),
+			Actor:    example.Actor,
+			Text:     example.Text,
+		}
+		if example.Timing != logline.Untimed {
+			line.At = new(example.At.Microseconds())
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+// list returns the selected lines.
+func (s *logList) list() loglist.List {
 	list := loglist.List{Title: s.title()}
 	omitted := s.errors + s.warnings
 	hasInferred := false
-	for _, kind := range s.kinds {
-		listed := loglist.Kind{Level: kind.level.String(), Count: kind.count}
-		for _, line := range kind.lines {
-			listed.Lines = append(listed.Lines, line.Line)
-			hasInferred = hasInferred || line.Inferred
-		}
-		list.Kinds = append(list.Kinds, listed)
-		omitted -= len(kind.lines)
+	for _, kind := range s.kinds() {
+		lines := linesOf(kind)
+		list.Kinds = append(list.Kinds, loglist.Kind{Level: kind.Level.String(), Count: kind.Count, Lines: lines})
+		omitted -= len(lines)
+		hasInferred = hasInferred || slices.ContainsFunc(lines, func(line loglist.Line) bool { return line.Inferred })
 	}
 
 	if omitted > 0 {
@@ -206,7 +138,7 @@ func (s *logSelection) list() loglist.List {
 	return list
 }
 
-func (s *logSelection) title() string {
+func (s *logList) title() string {
 	counts := report.Plural(s.errors, "error", "errors") + " and " + report.Plural(s.warnings, "warning", "warnings")
 	if s.part == (Span{}) {
 		return "The logs have " + counts
