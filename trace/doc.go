@@ -14,14 +14,15 @@
 // # Log lines
 //
 // One reader gives each line of a log its kind, node, level, text and position (logreader.go). Package
-// internal/plaintext has the forms of levels, stack traces and repeated messages that it recognises. A line is placed
+// internal/plaintext has the rules for levels, times, stack traces and repeated messages. A line is placed
 // by the first of these sources that the run has (placer.go):
 //
 //  1. The stamp or the cause that a node on Eddy's runtime has added to it.
 //  2. The simulator's note of its time, and of the number of messages that preceded it in that instant.
 //  3. Its own time, or the time at which the test bench read it from a process. If the log repeats the node's messages,
 //     the line is moved by up to a second, so that it stands between the same messages as in the log. In a traced
-//     log, the stamped lines bound it in the same way.
+//     log, the stamped lines bound it in the same way. Plain text has its own time only if it begins with a date,
+//     milliseconds and a zone. That time counts if the test bench has noted none, and the messages do not contradict it.
 //  4. The messages that the log repeats, if those include the node's input; see package internal/position. The line
 //     gets the time of the last one, which is a lower bound. The first repetition must be among the first 1,000 lines.
 //  5. Two stamped lines around it, if one call of a handler has written both.

@@ -75,10 +75,10 @@ func (l *logReader) read(line, following []byte) lineKind {
 
 	switch {
 	case stamp != nil:
-		l.takeStampedObject(kind, line, stamp)
+		l.takeStampedObject(kind, line, stamp, following)
 		return lineLog
 	case kind == lineLog:
-		l.takeLogLine(line)
+		l.takeLogLine(line, following)
 	case kind == lineMetrics:
 		e.Log = logline.Line{Kind: logline.Metrics, Number: l.number, Level: logline.ParseLevel(e.Level), Text: line}
 		l.setNode(e)
@@ -89,7 +89,7 @@ func (l *logReader) read(line, following []byte) lineKind {
 }
 
 // takeLogLine completes a log line in JSON, which may wrap plain text.
-func (l *logReader) takeLogLine(line []byte) {
+func (l *logReader) takeLogLine(line, following []byte) {
 	e := &l.parser.record
 	e.Log = logline.Line{Kind: logline.Structured, Number: l.number, Level: logline.ParseLevel(e.Level), Text: line}
 	l.setNode(e)
@@ -100,14 +100,14 @@ func (l *logReader) takeLogLine(line []byte) {
 		e.Log.Kind = logline.Plain
 		e.Log.Text = l.unstamped
 
-		stated, message := plaintext.LevelOfStamped(e.Log.Text)
+		stated, message := plaintext.LevelOf(e.Log.Text)
 		e.Log.Message = message
 		if e.Log.Level == logline.Info { // A stamp has this level if the call had none.
 			e.Log.Level = stated
 		}
 	}
 
-	l.noteRepeat(e)
+	l.noteRepeat(e, following)
 	l.placer.placeTimed(e, isStamped)
 }
 
@@ -126,7 +126,7 @@ func (l *logReader) isStampedText(line []byte) bool {
 
 // takeStampedObject completes a JSON object that the program has logged through package log. It has the kind that it
 // would have without its stamp.
-func (l *logReader) takeStampedObject(kind lineKind, object, stamp []byte) {
+func (l *logReader) takeStampedObject(kind lineKind, object, stamp, following []byte) {
 	e := &l.parser.record
 	if kind == lineLog {
 		e.Log = logline.Line{Kind: logline.Structured, Number: l.number, Level: logline.ParseLevel(e.Level), Text: object}
@@ -146,16 +146,17 @@ func (l *logReader) takeStampedObject(kind lineKind, object, stamp []byte) {
 	if kind != lineLog {
 		l.wrap(e)
 	}
-	l.noteRepeat(e)
+	l.noteRepeat(e, following)
 }
 
 // noteRepeat finds out whether the message of a log line in JSON only repeats a message of the node.
-func (l *logReader) noteRepeat(e *Record) {
+func (l *logReader) noteRepeat(e *Record, following []byte) {
 	if !strings.Contains(e.Kind, " {") {
 		return
 	}
-	if repeated, found := plaintext.RepeatIn([]byte(e.Kind)); found {
-		e.Log.Repeats = e.Log.Level < logline.Warn
+
+	repeated, found := l.classifier.ClassifyMessage(&e.Log, []byte(e.Kind), e.Raw, following)
+	if found {
 		l.placer.add(repeated)
 	}
 }
@@ -168,7 +169,7 @@ func (l *logReader) takePlain(line, following []byte) {
 		l.placer.add(repeated)
 	}
 
-	l.placer.placePlain(e)
+	l.placer.placePlain(e, l.began)
 	e.Time = l.began + int64(e.At)
 	if e.Log.IsListed() {
 		l.wrap(e)

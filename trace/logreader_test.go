@@ -94,3 +94,35 @@ func TestLogsWithoutRecordsBeginAtTheirFirstLine(t *testing.T) {
 		t.Errorf("the run starts at %d, want %d", got, want)
 	}
 }
+
+func TestPlainLogsAreMergedByTheTimesThatTheyState(t *testing.T) {
+	run, err := Held(map[string][]byte{
+		LogDir + "/n0.log": []byte("2025-01-02T10:00:01.500Z second\n"),
+		LogDir + "/n1.log": []byte("2025-01-02T11:00:01.000+01:00 first\n"),
+	}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var got []string
+	err = run.MergedWithLogLines(func(e *Record) error {
+		got = append(got, fmt.Sprint(e.Node, "@", e.At))
+		return nil
+	})
+	if want := "n1@0s n0@500ms"; err != nil || strings.Join(got, " ") != want {
+		t.Errorf("got %v, %v; want %s", got, err, want)
+	}
+}
+
+func TestAMessageInJSONIsListedIfItHasFieldsOfItsOwn(t *testing.T) {
+	line := func(message, fields string) string {
+		const format = `{"time":5,"level":"INFO","caller":"node.go:%d","msg":%q,"service":"ids"%s}` + "\n"
+		return fmt.Sprintf(format, len(message), message, fields)
+	}
+	const received, sent = `Received {c1 n0 {"type":"read"}}`, `Sent {"dest":"c1","body":{"type":"read_ok"}}`
+
+	got := linesOf(t, line(received, "")+line(received, `,"reason":"stale"`)+line(sent, "")+line(received+" in {1}", ""))
+	if len(got) != 2 || !strings.Contains(got[0], "stale") || !strings.Contains(got[1], "in {1}") {
+		t.Errorf("got %q, want only the two lines that add to their message", got)
+	}
+}

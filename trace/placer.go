@@ -25,8 +25,35 @@ type placer struct {
 
 	stamps  stamps // nil until they are needed
 	tracker position.Tracker
-	seen    [2]bool  // by direction, whether the log has repeated a message so far
-	repeats *[2]bool // by direction, whether the start of the log repeats messages; nil until it is needed
+	stated  statedTime // the last time that a plain line has stated
+	seen    [2]bool    // by direction, whether the log has repeated a message so far
+	repeats *[2]bool   // by direction, whether the start of the log repeats messages; nil until it is needed
+}
+
+// statedTime is the time with which a plain line begins, on the clock of the run's records.
+type statedTime struct {
+	at    time.Duration
+	known bool
+}
+
+// timeStatedIn returns the time of a line in a run that began at the given time, which is 0 if it is unknown.
+func timeStatedIn(text []byte, began int64) statedTime {
+	t, found := plaintext.TimeOf(text)
+	if !found || began == 0 {
+		return statedTime{}
+	}
+
+	// Nodes start before the run does. A time far from the run is not that of the line, or comes from another clock.
+	const earliest, latest = -10 * time.Minute, 365 * 24 * time.Hour
+	at := t.Sub(time.Unix(0, began))
+	return statedTime{at: at, known: earliest <= at && at <= latest}
+}
+
+// fits reports whether the time is known, and agrees with the messages around a line as well as clocks can.
+func (s statedTime) fits(b position.Bounds) bool {
+	isLate := b.HasUpper && s.at > b.Before.At+shiftMax
+	isEarly := b.After.Rank > 0 && s.at < b.After.At-shiftMax
+	return s.known && !isLate && !isEarly
 }
 
 // shiftMax limits how far a line with a time is moved. A larger difference is no inaccuracy of a clock: a logger has
@@ -50,14 +77,22 @@ func (p *placer) written(e *Record) (when logtimes.Written, known bool) {
 	return when, known
 }
 
-// placePlain places a line that has no time of its own.
-func (p *placer) placePlain(e *Record) {
+// placePlain places a line of plain text, in a run that began at the given time.
+func (p *placer) placePlain(e *Record, began int64) {
 	written, known := p.written(e)
 	e.At = written.At
 	e.Log.Rank = written.Rank
+
+	var stated statedTime
 	if !known {
+		stated = timeStatedIn(e.Log.Text, began)
 		e.At = 0
 		e.Log.Timing = logline.Untimed
+	}
+	if stated.known {
+		e.At = stated.at
+		e.Log.Timing = logline.Recorded
+		p.stated = stated
 	}
 	if written.Rank > 0 || !e.Log.IsListed() {
 		return
@@ -70,8 +105,13 @@ func (p *placer) placePlain(e *Record) {
 	case known:
 		e.At = max(e.At, bounds.After.At)
 		moveBetween(e, bounds)
+	case stated.fits(bounds):
+		moveBetween(e, bounds)
 	case p.repeatsDirection(plaintext.Received): // Otherwise the line could seem to precede the request that caused it.
 		e.At = bounds.After.At
+		if p.stated.fits(bounds) { // The line does not precede an earlier one.
+			e.At = max(e.At, p.stated.at)
+		}
 		e.Log.Timing = logline.Inferred
 		moveBetween(e, bounds)
 	}

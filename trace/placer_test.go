@@ -72,6 +72,11 @@ func runWithLog(t *testing.T, log string) *trace.Run {
 	return run
 }
 
+// timingFormats describes a line by its text, and its time in ms.
+var timingFormats = map[logline.Timing]string{
+	logline.Recorded: "%s=%d", logline.Inferred: "%s~%d", logline.Untimed: "%[1]s?",
+}
+
 func TestRepeatedMessagesPlaceTheOtherLines(t *testing.T) {
 	for _, c := range []struct{ name, log, want string }{
 		{"every message", "a 0 b 1 c 3 4 d 5 6 e 7 f", "a~10 b~10 c~20 d~31 e~50 f~60"},
@@ -92,8 +97,7 @@ func TestRepeatedMessagesPlaceTheOtherLines(t *testing.T) {
 				if !e.Log.IsListed() {
 					return nil
 				}
-				formats := map[logline.Timing]string{logline.Recorded: "%s=%d", logline.Inferred: "%s~%d", logline.Untimed: "%[1]s?"}
-				*to = append(*to, fmt.Sprintf(formats[e.Log.Timing], e.LogText(), e.At.Milliseconds()))
+				*to = append(*to, fmt.Sprintf(timingFormats[e.Log.Timing], e.LogText(), e.At.Milliseconds()))
 				return nil
 			}
 		}
@@ -108,6 +112,42 @@ func TestRepeatedMessagesPlaceTheOtherLines(t *testing.T) {
 		}
 		if want := strings.Fields(c.want); !slices.Equal(merged, want) || !slices.Equal(visited, want) {
 			t.Errorf("%s: merged %v and visited %v, want %v", c.name, merged, visited, want)
+		}
+	}
+}
+
+func TestALineIsPlacedByTheTimeThatItStates(t *testing.T) {
+	const start = `{"started":"2025-01-02T10:00:00Z"}`
+	times := strings.NewReplacer("<", "2025-01-02T11:00:0", ">", "+01:00|")
+	for _, c := range []struct{ name, log, run, want string }{
+		{"no message is logged", "<0.015>a b <0.055>c", start, "a=15 c=55 b?"},
+		{"between the messages", "0 <0.015>a 1 3 4 5 <0.045>b", start, "a=15 b=45"},
+		{"the messages correct it", "0 <0.009>a <0.021>b 1", start, "a=10 b=20"},
+		{"a later line does not precede it", "0 <0.015>a b 1 c", start, "a=15 b~15 c~20"},
+		{"the messages contradict it", "0 <5.000>a b 1", start, "a~10 b~10"},
+		{"the test bench has noted the time", "<0.015>a@17", start, "a=17"},
+		{"it is long before the run", "<0.015>a", `{"started":"2025-01-02T11:00:00Z"}`, "a?"},
+		{"the start is unknown", "<0.015>a", "{}", "a?"},
+	} {
+		dir := runWithLog(t, times.Replace(c.log)).Dir
+		if err := os.WriteFile(filepath.Join(dir, trace.RunFile), []byte(c.run), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		run, err := trace.Open(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		var got []string
+		err = run.MergedWithAllLines(func(e *trace.Record) error {
+			if e.Log.IsListed() {
+				text := e.LogText()
+				got = append(got, fmt.Sprintf(timingFormats[e.Log.Timing], text[len(text)-1:], e.At.Milliseconds()))
+			}
+			return nil
+		})
+		if want := strings.Fields(c.want); err != nil || !slices.Equal(got, want) {
+			t.Errorf("%s: got %v, %v; want %v", c.name, got, err, want)
 		}
 	}
 }

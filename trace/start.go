@@ -6,6 +6,7 @@ import (
 	"math"
 
 	"eddy/internal/text/jsontext"
+	"eddy/trace/internal/plaintext"
 )
 
 // Of each log so many lines, and of the journal so many messages, are read to find the start: a node's init comes
@@ -71,9 +72,9 @@ func (r *Run) firstLogTime() (first int64) {
 		lines := 0
 		_ = r.eachLine(path, func(line []byte, _ bool) error { // initTimes has reported a log that cannot be read.
 			lines++
-			isTimed := p.parse(line) == lineLog
-			if isTimed && (first == 0 || p.record.Time < first) {
-				first = p.record.Time
+			at, isTimed := timeOfLine(p, line)
+			if isTimed && (first == 0 || at < first) {
+				first = at
 			}
 			if isTimed || lines == startLinesMax {
 				return errStop
@@ -82,6 +83,15 @@ func (r *Run) firstLogTime() (first int64) {
 		})
 	}
 	return first
+}
+
+// timeOfLine returns the time that a log line states, in JSON or in plain text.
+func timeOfLine(p *parser, line []byte) (ns int64, found bool) {
+	if p.parse(line) == lineLog {
+		return p.record.Time, true
+	}
+	t, found := plaintext.TimeOf(line)
+	return t.UnixNano(), found
 }
 
 // recordsMessages reports whether one of the first records is of a message that entered or left a node.

@@ -31,23 +31,31 @@ func (l Level) OrInfo() Level {
 	return l
 }
 
-// ParseLevel returns the level for its name in any common logger, in upper or lower case. It ignores an offset such as
-// that of slog's "ERROR+2", and returns NoLevel for an unknown name.
+// ParseLevel returns the level for its name in any common logger, in full or abbreviated, and in upper or lower case. It
+// ignores an offset such as that of slog's "ERROR+2", and returns NoLevel for an unknown name.
 func ParseLevel(name string) Level {
-	if i := strings.IndexAny(name, "+-"); i > 0 && isNumber(name[i+1:]) {
-		name = name[:i]
+	var lower [len("critical")]byte // The first word of every line comes here, so it is not copied to the heap.
+	n := 0
+	for ; n < len(name) && name[n] != '+' && name[n] != '-'; n++ {
+		if n == len(lower) || name[n] < 'A' {
+			return NoLevel
+		}
+		lower[n] = name[n] | ('a' - 'A')
+	}
+	if n < len(name) && !isNumber(name[n+1:]) {
+		return NoLevel
 	}
 
-	switch strings.ToLower(name) {
-	case "trace", "debug":
+	switch string(lower[:n]) {
+	case "trace", "trac", "trce", "trc", "debug", "debu", "dbug", "dbg", "fine", "finer", "finest":
 		return Debug
-	case "info":
+	case "info", "inf", "notice":
 		return Info
-	case "warn", "warning":
+	case "warning", "warn", "wrn":
 		return Warn
-	case "error", "dpanic":
+	case "error", "erro", "eror", "err", "severe", "fail", "dpanic":
 		return Error
-	case "fatal", "panic", "critical":
+	case "fatal", "fata", "ftl", "panic", "pani", "pnc", "critical", "crit":
 		return Fatal
 	}
 	return NoLevel

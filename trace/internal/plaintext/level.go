@@ -2,209 +2,203 @@ package plaintext
 
 import (
 	"bytes"
-	"strings"
 
 	"eddy/internal/text/jsontext"
 	"eddy/internal/text/logline"
 )
 
-// LevelOf returns the level of a line that has one of these forms, and the text that follows the level:
+// LevelOf returns the level of a line, and the message that follows it, without colours. The level is a word that
+// [logline.ParseLevel] knows, after nothing but a [header]:
 //
-//	2025/01/02 10:20:30 WARN slow                 slog's default logger
-//	time=2025-01-02T10:20:30Z level=WARN msg=slow slog's text handler, and logrus
-//	WARN[0003] slow                               logrus with colours
-//	2025-01-02T10:20:30.000Z<tab>WARN<tab>slow    zap's console encoder
-//	WARNING:root:slow                             Python's logging
-//	[2025-01-02T10:20:30Z WARN  node] slow        env_logger
-//	{"level":"warn","msg":"slow"}                 a JSON object without a time
+//	2025/01/02 10:20:30 main.go:9: WARN slow
+//	10:20:30.123 [main] WARN Node - slow
+//	[2025-01-02T10:20:30Z WARN  node] slow
+//	time=2025-01-02T10:20:30Z level=warning msg=slow
+//	n1: warning: slow
 //
-// For any other line, it returns no level and the whole text.
+// Unless the word is in capitals, punctuation or a colour must set it off, because "error count is 0" is only a message.
+// A JSON object has its level in a field.
+//
+// For any other line, LevelOf returns no level and the whole text.
 func LevelOf(text []byte) (level logline.Level, message []byte) {
 	bare := withoutColours(text)
-	for _, cut := range formats {
-		if name, message := cut(bare); len(name) > 0 && len(name) <= levelBytesMax {
-			if level := logline.ParseLevel(string(name)); level != logline.NoLevel {
-				return level, bytes.TrimSpace(message)
-			}
-		}
+	var found statedLevel
+	if bytes.HasPrefix(bare, []byte(`{"`)) && bytes.HasSuffix(bare, []byte("}")) {
+		name := bytes.Trim(jsontext.Field(bare, "level"), `"`)
+		found = statedLevel{level: logline.ParseLevel(string(name)), message: bare}
+	} else {
+		found = levelInText(bare, text)
 	}
-	return logline.NoLevel, text
+
+	isCrash := bytes.HasPrefix(bare, []byte("panic: ")) || bytes.HasPrefix(bare, []byte("fatal error: "))
+	if isCrash && !found.inCapitals { // Users know the crashes of Go by these words, so the message keeps them.
+		return logline.Fatal, bare
+	}
+
+	isKeyOfDump := isIndented(bare) && !found.inCapitals // A value that is printed on several lines may have any key.
+	if found.level == logline.NoLevel || isKeyOfDump {
+		return logline.NoLevel, text
+	}
+	return found.level, bytes.TrimSpace(found.message)
 }
 
-// LevelOfStamped is like [LevelOf] for stamped text, from which the node has removed the date and the time.
-func LevelOfStamped(text []byte) (level logline.Level, message []byte) {
-	if name, message := cutSlogLevel(text); name != nil {
-		return logline.ParseLevel(string(name)), message
-	}
-	return LevelOf(text)
+// statedLevel is the level that a line states. Its zero value stands for none.
+type statedLevel struct {
+	level      logline.Level
+	message    []byte
+	inCapitals bool
 }
 
-// levelBytesMax exceeds the length of every level's name.
-const levelBytesMax = 12
+// levelInText takes a line without and with its colours.
+func levelInText(bare, coloured []byte) statedLevel {
+	first := findLevel(header{rest: bare}, coloured)
+	rest, hasPrefix := cutLogPrefix(bare)
+	if !hasPrefix {
+		return first
+	}
 
-// formats has a function for each form of line. It returns the word that stands where that form has the level, or nil.
-var formats = [...]func(text []byte) (name, message []byte){
-	cutSlog, cutKeyValue, cutLogrus, cutZap, cutPython, cutEnvLogger, cutJSON,
+	// The prefix of package log may name a level, but slog writes that of each call after the time.
+	second := findLevel(header{rest: rest}, coloured)
+	if second.inCapitals || first.level == logline.NoLevel {
+		return second
+	}
+	return first
 }
 
-// cutSlog also accepts the variations that package log offers: a prefix, microseconds, and a source position.
-func cutSlog(text []byte) (name, message []byte) {
-	if time, rest, _ := bytes.Cut(text, []byte(" ")); isTimeOfDay(time) {
-		return cutSlogLevel(rest)
-	}
+// headerPartsMax is the number of parts of a line among which its level must be.
+const headerPartsMax = 12
 
-	const prefixWordsMax = 2
-	for range prefixWordsMax + 1 {
-		var word []byte
-		word, text, _ = bytes.Cut(text, []byte(" "))
-		if !endsWithDate(word) {
-			continue
-		}
-
-		time, rest, _ := bytes.Cut(text, []byte(" "))
-		if !isTimeOfDay(time) {
-			return nil, nil
-		}
-		return cutSlogLevel(rest)
-	}
-	return nil, nil
-}
-
-// cutSlogLevel takes the text that follows the time in a line of package log.
-func cutSlogLevel(text []byte) (name, message []byte) {
-	name, message, _ = bytes.Cut(text, []byte(" "))
-	if bytes.HasSuffix(name, []byte(":")) && bytes.Contains(name, []byte(".go:")) {
-		name, message, _ = bytes.Cut(message, []byte(" "))
-	}
-
-	base := name
-	if i := bytes.IndexAny(name, "+-"); i >= 0 {
-		base = name[:i]
-	}
-	switch string(base) {
-	case "DEBUG", "INFO", "WARN", "ERROR":
-		if logline.ParseLevel(string(name)) != logline.NoLevel {
-			return name, message
-		}
-	}
-	return nil, nil
-}
-
-// endsWithDate reports whether a word ends with a date such as 2025/01/02. A prefix may come directly before it.
-func endsWithDate(word []byte) bool {
-	date := word[max(len(word)-len("2025/01/02"), 0):]
-	return len(date) == len("2025/01/02") && date[4] == '/' && date[7] == '/' && len(bytes.Trim(date, "0123456789/")) == 0
-}
-
-// isTimeOfDay reports whether a word is a time such as 10:20:30, with or without a fraction.
-func isTimeOfDay(word []byte) bool {
-	return len(word) >= len("10:20:30") && word[2] == ':' && word[5] == ':' && len(bytes.Trim(word, "0123456789:.")) == 0
-}
-
-func cutKeyValue(text []byte) (name, message []byte) {
-	if rest, found := bytes.CutPrefix(text, []byte("time=")); found {
-		separator := " "
-		if bytes.HasPrefix(rest, []byte(`"`)) {
-			separator = `" `
-		}
-		_, text, _ = bytes.Cut(rest, []byte(separator))
-	}
-
-	rest, found := bytes.CutPrefix(text, []byte("level="))
-	if !found {
-		return nil, nil
-	}
-	name, message, _ = bytes.Cut(rest, []byte(" "))
-	if !bytes.Contains(message, []byte("msg=")) { // It is a program's own variable.
-		return nil, nil
-	}
-	return name, message
-}
-
-// cutLogrus expands the level, which logrus truncates to four letters.
-func cutLogrus(text []byte) (name, message []byte) {
-	if len(text) < len("WARN[0]") || text[4] != '[' || !isDigit(text[5]) {
-		return nil, nil
-	}
-
-	_, message, _ = bytes.Cut(text, []byte("]"))
-	for _, level := range [...]string{"TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL", "PANIC"} {
-		if strings.HasPrefix(level, string(text[:4])) {
-			return []byte(level), message
-		}
-	}
-	return nil, nil
-}
-
-func cutZap(text []byte) (name, message []byte) {
-	if len(text) == 0 || !isDigit(text[0]) {
-		return nil, nil
-	}
-
-	time, rest, _ := bytes.Cut(text, []byte("\t"))
-	if len(time) < len("1735689600") || len(bytes.Trim(time, "0123456789-+:.eTZ")) > 0 {
-		return nil, nil
-	}
-	name, message, _ = bytes.Cut(rest, []byte("\t"))
-	return name, message
-}
-
-func cutPython(text []byte) (name, message []byte) {
-	name, rest, _ := bytes.Cut(text[:min(len(text), levelBytesMax)], []byte(":"))
-	switch string(name) {
-	case "DEBUG", "INFO", "WARNING", "ERROR", "CRITICAL":
-	default:
-		return nil, nil
-	}
-	if rest == nil {
-		return nil, nil
-	}
-
-	message = text[len(name)+1:]
-	logger, _, found := bytes.Cut(message, []byte(":"))
-	if !found || len(logger) == 0 || bytes.ContainsAny(logger, " \t") {
-		return nil, nil
-	}
-	return name, bytes.TrimPrefix(message, []byte("root:"))
-}
-
-func cutEnvLogger(text []byte) (name, message []byte) {
-	if len(text) < 2 || text[0] != '[' || !isDigit(text[1]) {
-		return nil, nil
-	}
-
-	header, message, _ := bytes.Cut(text[1:], []byte("]"))
-	time, rest, _ := bytes.Cut(header, []byte(" "))
-	if len(time) < len("2025-01-02T10:20:30Z") || time[10] != 'T' {
-		return nil, nil
-	}
-	name, _, _ = bytes.Cut(rest, []byte(" "))
-	return name, message
-}
-
-func cutJSON(text []byte) (name, message []byte) {
-	if !bytes.HasPrefix(text, []byte(`{"`)) || !bytes.HasSuffix(text, []byte("}")) {
-		return nil, nil
-	}
-	return bytes.Trim(jsontext.Field(text, "level"), `"`), text
-}
-
-// withoutColours removes the codes that set the colours of a terminal.
-func withoutColours(text []byte) []byte {
-	const escape = "\x1b["
-	var bare []byte
-	for {
-		before, code, found := bytes.Cut(text, []byte(escape))
-		after := bytes.TrimLeft(code, "0123456789;")
-		if !found || !bytes.HasPrefix(after, []byte("m")) {
+// findLevel reads a header up to its level.
+func findLevel(h header, coloured []byte) statedLevel {
+	for range headerPartsMax {
+		if !h.skipPunctuation() {
 			break
 		}
-		bare = append(bare, before...)
-		text = after[1:]
+
+		found := levelAt(&h, coloured)
+		if found.level == logline.NoLevel && !h.inBrackets {
+			found = levelInBrackets(h.rest, coloured)
+		}
+		if found.level != logline.NoLevel {
+			return found
+		}
+
+		if h.skipPart() != headerPart {
+			break
+		}
+	}
+	return statedLevel{}
+}
+
+// levelInBrackets returns the level within the brackets with which text begins.
+func levelInBrackets(text, coloured []byte) statedLevel {
+	inside, after, isPair := cutBrackets(text)
+	if !isPair {
+		return statedLevel{}
 	}
 
-	if bare == nil {
-		return text
+	found := findLevel(header{rest: inside, inBrackets: true}, coloured)
+	mayBeName := !bytes.Contains(bytes.TrimSpace(found.message), []byte(" ")) && len(after) > 0
+	if mayBeName || len(found.message) == 0 {
+		found.message = trimSeparators(after)
+	} else {
+		found.message = text[1+len(inside)-len(found.message):]
 	}
-	return append(bare, text...)
+	return found
+}
+
+// levelAt returns the level that is the next part of a header.
+func levelAt(h *header, coloured []byte) statedLevel {
+	word, after := cutLevelWord(h.rest)
+	switch {
+	case len(word) == 0:
+		return statedLevel{}
+	case len(word) == 1:
+		return levelOfInitial(word[0], after)
+	case bytes.HasPrefix(after, []byte("=")):
+		return levelOfField(word, after[1:])
+	}
+
+	level := logline.ParseLevel(string(word))
+	if level == logline.NoLevel {
+		return statedLevel{}
+	}
+
+	inCapitals := !bytes.ContainsFunc(word, func(r rune) bool { return r >= 'a' })
+	isWhole := len(after) == 0 || bytes.IndexByte([]byte(" \t:|,;![(>"), after[0]) >= 0
+	if !isWhole || !(inCapitals || isSetOff(h, word, after, coloured)) {
+		return statedLevel{}
+	}
+
+	if _, rest, found := bytes.Cut(after, []byte("]")); found && hasShape(after, "[0") { // logrus attaches the time.
+		after = rest
+	}
+	after = bytes.TrimPrefix(after, []byte(":root:")) // It is the name of Python's default logger.
+	return statedLevel{level: level, message: trimSeparators(after), inCapitals: inCapitals}
+}
+
+// cutLevelWord splits text after its first letters, and after an offset such as that of slog's ERROR+2.
+func cutLevelWord(text []byte) (word, after []byte) {
+	n := lettersAt(text)
+	if n > 1 && (hasShape(text[n:], "+0") || hasShape(text[n:], "-0")) {
+		n += 1 + digitsAt(text[n+1:])
+	}
+	return text[:n], text[n:]
+}
+
+// isSetOff reports whether the next word of a header stands apart from the message.
+func isSetOff(h *header, word, after, coloured []byte) bool {
+	if len(bytes.TrimLeft(after, " ")) == 0 {
+		return !h.hasName // In "status: error", the word is a value.
+	}
+	if after[0] == '\t' || beginsSeparator(after) || (h.inBrackets && h.hasTime) {
+		return true
+	}
+
+	before, rest, _ := bytes.Cut(coloured, word)
+	return bytes.HasSuffix(before, []byte("m")) && bytes.HasPrefix(bytes.TrimLeft(rest, " "), []byte("\x1b["))
+}
+
+// levelOfField returns the level in a field such as level=warn, given its key and the text after the equals sign.
+func levelOfField(key, value []byte) statedLevel {
+	switch string(key) {
+	case "level", "lvl", "severity":
+	default:
+		return statedLevel{}
+	}
+
+	name, message, _ := bytes.Cut(value, []byte(" "))
+	if !bytes.Contains(message, []byte("=")) { // Without further fields, it is a program's own variable.
+		return statedLevel{}
+	}
+	return statedLevel{level: logline.ParseLevel(string(bytes.Trim(name, `"`))), message: message}
+}
+
+// levelOfInitial returns the level for a single letter, which counts only if the date and the time follow immediately.
+// That is how glog and klog begin a line: W0102 10:20:30.000000 12 main.go:9] slow.
+func levelOfInitial(letter byte, after []byte) statedLevel {
+	i := bytes.IndexByte([]byte("IWEF"), letter)
+	date := digitsAt(after)
+	if i < 0 || date < len("0102") || !hasShape(after[date:], " 00:00:00") {
+		return statedLevel{}
+	}
+
+	_, message, found := bytes.Cut(after, []byte("] "))
+	if !found {
+		message = after
+	}
+	return statedLevel{level: logline.Info + logline.Level(i), message: message, inCapitals: true}
+}
+
+// trimSeparators removes the punctuation between a level and its message.
+func trimSeparators(text []byte) []byte {
+	text = bytes.TrimLeft(text, ":|,;!>")
+	for {
+		text = bytes.TrimLeft(text, " \t")
+		n := fieldLength(text)
+		if n == 0 || len(bytes.TrimLeft(text[:n], ":|->")) > 0 {
+			return text
+		}
+		text = text[n:]
+	}
 }

@@ -1,6 +1,6 @@
 // Package plaintext recognises what the plain lines of a log are: parts of a stack trace, repetitions of the node's
-// messages, or lines of a logger that state their level. It knows only the default formats of a few loggers, runtimes
-// and libraries, and treats all other text as an ordinary line without a level.
+// messages, or lines of a logger that state their level and their time. Its rules describe what loggers have in common,
+// and it treats all other text as an ordinary line without a level.
 package plaintext
 
 import (
@@ -17,6 +17,7 @@ const LookAheadBytes = 1024
 type Classifier struct {
 	stack   stack
 	partial partialRepeat
+	logger  loggerFields
 }
 
 // Classify sets the kind, the level and the message of the next line from its text. The argument following holds the
@@ -29,17 +30,20 @@ func (c *Classifier) Classify(line *logline.Line, following []byte) (repeated Re
 	line.Message = text
 
 	if c.partial.continues(text) || c.partial.begins(text, following) {
-		line.Repeats = true
+		line.Repeats = !c.partial.adds
+		if c.partial.adds {
+			line.Level, line.Message = LevelOf(text)
+		}
 		return c.partial.add(text, following)
 	}
-	if repeated, found := RepeatIn(text); found {
-		if level, message := LevelOf(text); level >= logline.Warn { // The program has more to say than the message.
+	if q, found := quotationIn(text); found {
+		level, message := LevelOf(text)
+		line.Repeats = level < logline.Warn && !q.adds && c.logger.explain(q, following)
+		if !line.Repeats {
 			line.Level = level
 			line.Message = message
-		} else {
-			line.Repeats = true
 		}
-		return repeated, true
+		return q.Repeat, q.places
 	}
 
 	switch {
@@ -51,6 +55,21 @@ func (c *Classifier) Classify(line *logline.Line, following []byte) (repeated Re
 		line.Level, line.Message = LevelOf(text)
 	}
 	return Repeat{}, false
+}
+
+// ClassifyMessage is like [Classifier.Classify] for a log line in JSON, whose level is known. It only finds out whether
+// the line repeats a message. It takes the line's message with its escapes, and the whole object.
+func (c *Classifier) ClassifyMessage(line *logline.Line, message, object, following []byte) (r Repeat, found bool) {
+	q, found := quotationIn(message)
+	if !found {
+		return r, false
+	}
+
+	if line.Kind == logline.Structured {
+		q.object = object
+	}
+	line.Repeats = line.Level < logline.Warn && !q.adds && c.logger.explain(q, following)
+	return q.Repeat, q.places
 }
 
 // isFiller reports whether a line is blank or was not written by the program.
@@ -68,9 +87,24 @@ func firstLine(text []byte) []byte {
 
 func isDigit(c byte) bool { return '0' <= c && c <= '9' }
 
-func isWordByte(c byte) bool {
-	isLetter := 'a' <= c|0x20 && c|0x20 <= 'z'
-	return isLetter || isDigit(c) || c == '_' || c == '-'
+func isLetter(c byte) bool { return 'a' <= c|0x20 && c|0x20 <= 'z' }
+
+func isWordByte(c byte) bool { return isLetter(c) || isDigit(c) || c == '_' || c == '-' }
+
+// digitsAt returns the number of digits with which text begins.
+func digitsAt(text []byte) (n int) {
+	for n < len(text) && isDigit(text[n]) {
+		n++
+	}
+	return n
+}
+
+// lettersAt returns the number of ASCII letters with which text begins.
+func lettersAt(text []byte) (n int) {
+	for n < len(text) && isLetter(text[n]) {
+		n++
+	}
+	return n
 }
 
 func isIndented(text []byte) bool { return len(text) > 0 && (text[0] == ' ' || text[0] == '\t') }

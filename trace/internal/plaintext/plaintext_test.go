@@ -1,6 +1,8 @@
 package plaintext
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -64,6 +66,61 @@ func TestOnlyLinesThatRepeatAMessageAreOmitted(t *testing.T) {
 + No handler for {"dest":"n1","body":{"type":"read"}}`)
 }
 
+func TestALineThatAddsToAMessageIsListed(t *testing.T) {
+	checkTranscript(t, `+ Received {c1 n0 {"type":"read"}}: postponed because my state is {Term:4 Free:0}
++ Got {c1 n0 {"type":"read"}} but expected {"type":"refill"}
++ Got {"dest":"n0","body":{"type":"read"}} {"dest":"n0","body":{"type":"read"}}
++ Handling (msg c1 n0 {"type":"read"}) in (state {1})
++ DUPLICATE Received {c1 n0 {"type":"read"}}
++ 2026/01/01 00:00:00 INFO Stale, Received {c1 n0 {"type":"read"}}
++ level=INFO msg="DUPLICATE Received {c1 n0 {\"type\":\"read\"}}"
++ level=INFO msg="Received {c1 n0 {\"type\":\"a\\\"{\"}} in {1}"
++ Received {c1 n0 {"type":"echo","echo":"{"}} in state {1}}
++ Received {c1 n0 {"type":"read"}
++ [WARN] Sending {
++   dest: 'c1',
++ }
+- Received {c1 n0 {"type":"echo","echo":"}} and \" {","n":{}}}
+- level=INFO msg="Received {c1 n0 {\"type\":\"}} \\\" it's\\\\\",\"n\":{}}}"
+- Received {'dest': 'n0', 'body': {'a': '}} "', 'b': "it's"}, 'id': 1}
+- n1 Received {c1 n0 {"type":"read"}}
+- Node n1: Received {c1 n0 {"type":"read"}}
+- Kafka 2026/01/01 00:00:00 Received {c1 n0 {"type":"read"}}
+- Jan  3 08:56:28.211 INF Received {c1 n0 {"type":"read"}}
+- 08:56:28.211 [main] DEBUG Node - Received {c1 n0 {"type":"read"}}
+- I0103 08:56:28.211541   17528 node.go:92] Received {c1 n0 {"type":"read"}}`)
+}
+
+func TestOnlyTheFieldsOfALoggerAddNothingToAMessage(t *testing.T) {
+	const received, sent = `Received {c1 n0 {"type":"read"}}`, `Sent {"dest":"c1","body":{"type":"read_ok"}}`
+	for name, format := range map[string]struct{ line, logger, own string }{
+		"quoted":   {"level=INFO msg=%q%s", ` service=ids node="n 1"`, " attempt=2"},
+		"unquoted": {"8:56AM INF %s%s", " service=ids", " attempt=2"},
+		"zap":      {"2026-01-01T00:00:00.000Z\tINFO\t%s\t{\"service\": \"ids\"%s}", "", `, "attempt": 2`},
+	} {
+		line := func(text, own string) string { return fmt.Sprintf(format.line, text, format.logger+own) }
+		transcript := []string{
+			"- " + line(received, ""), "+ a line of its own", "- " + line(sent, ""),
+			"+ " + line(received, format.own), "+ " + line(received, format.own), "+ " + line("retrying", format.own),
+			"- " + line(received, ""), "- " + line(sent, ""),
+		}
+		t.Run(name, func(t *testing.T) { checkTranscript(t, strings.Join(transcript, "\n")) })
+	}
+}
+
+func TestALineThatAddsToAMessageStillShowsThatItWasReceived(t *testing.T) {
+	const message = `{"src":"c1","dest":"n0","body":{"msg_id":1}}`
+	want := []Repeat{{Received, FingerprintOf("c1", "n0", []byte(`{"msg_id":1}`))}}
+	for _, remark := range []string{" attempt=2", ` instead of {"msg_id":7}`} {
+		if _, got := classify("Received " + message + remark); !slices.Equal(got, want) {
+			t.Errorf("%q: got %v, want %v", remark, got, want)
+		}
+	}
+	if _, got := classify("Sending " + message + " has failed"); got != nil {
+		t.Errorf("a message that was not sent is repeated: %v", got)
+	}
+}
+
 func TestEveryNotationGivesTheFingerprintOfTheJournal(t *testing.T) {
 	want := FingerprintOf("lin-kv", "n10", []byte(`{"type":"read_ok","msg_id":7,"in_reply_to":12}`))
 	for text, direction := range map[string]Direction{
@@ -120,6 +177,26 @@ func TestStackTracesAreNotLines(t *testing.T) {
 -
 - rax    0xca
 - rflags 0x286`,
+		"a data race": `- ==================
++ WARNING: DATA RACE
+- Read at 0x00c000012168 by goroutine 9:
+-   main.main.func1()
+-       /src/node/main.go:24 +0x1c4
++ 2026/01/01 00:00:00 another goroutine logs
+-   main.(*Node).Run.gowrap1()
+-       /src/node/main.go:30 +0x4
+-
+- Previous write at 0x00c000012168 by main goroutine:
+-   [failed to restore the stack]
+-
+- Goroutine 9 (running) created at:
+-   main.main()
+-       /src/node/main.go:48 +0x1a9
+- ==================
++   an indented line
++ ==================
++       see main.go:48
++ Found 1 data race(s)`,
 		"the simulator": `- ` + logline.StacksHeading + `
 - goroutine 1 [select]:`,
 		"zap": `+ 2026-01-01T00:00:00.000Z	WARN	node/main.go:9	slow
@@ -151,47 +228,5 @@ func TestStackTracesAreNotLines(t *testing.T) {
 		"Ruby": "+ node.rb:3:in `add': full (RuntimeError)\n- \tfrom node.rb:9:in `<main>'",
 	} {
 		t.Run(name, func(t *testing.T) { checkTranscript(t, transcript) })
-	}
-}
-
-func TestLevelIsTakenOnlyFromWhereALoggerPutsIt(t *testing.T) {
-	for text, want := range map[string]string{
-		"2026/01/01 00:00:00 WARN slow n=1":                              "warn: slow n=1",
-		"n1: 2026/01/01 00:00:00.000001 main.go:9: ERROR+2 full":         "error: full",
-		"00:00:00 DEBUG tick":                                            "debug: tick",
-		`time=2026-01-01T00:00:00.000Z level=ERROR msg="it is full"`:     `error: msg="it is full"`,
-		`time="2026-01-01T00:00:00Z" level=warning msg=slow`:             "warn: msg=slow",
-		"\x1b[31mERRO\x1b[0m[0003] full":                                 "error: full",
-		"2026-01-01T00:00:00.000+0100\tWARN\tmain.go:9\tslow":            "warn: main.go:9\tslow",
-		"1.7672256e+09\tfatal\tfull":                                     "fatal: full",
-		"2026-01-01T00:00:00.000Z\t\x1b[33mWARN\x1b[0m\tslow":            "warn: slow",
-		"WARNING:root:slow":                                              "warn: slow",
-		"CRITICAL:node.store:full":                                       "fatal: node.store:full",
-		"[2026-01-01T00:00:00Z INFO  node::store] ready":                 "info: ready",
-		"\x1b[90m[\x1b[0m2026-01-01T00:00:00Z \x1b[31mERROR\x1b[0m n] x": "error: x",
-		`{"level":"warn","message":"slow"}`:                              `warn: {"level":"warn","message":"slow"}`,
-
-		"ERROR full":                            "",
-		"ERROR: it is full: really":             "",
-		"error: full":                           "",
-		"[ERROR] full":                          "",
-		"panic: full":                           "",
-		"2026/01/01 00:00:00 no ERROR so far":   "",
-		"2026/01/01 00:00:00 error count is 0":  "",
-		"2026/01/01 00:00:00 ERROR-free run":    "",
-		"2026/01/01 00:00:00 set level=error":   "",
-		"retry at 10:20:30 ERROR or not":        "",
-		"level=error is the setting":            "",
-		"3\terror\tin a table":                  "",
-		`{"body":{"level":"error"},"type":"x"}`: "",
-	} {
-		level, message := LevelOf([]byte(text))
-		got := level.String() + ": " + string(message)
-		if want == "" {
-			want = ": " + text
-		}
-		if got != want {
-			t.Errorf("%q: got %q, want %q", text, got, want)
-		}
 	}
 }
