@@ -191,6 +191,10 @@ func isCalendarWord(token []byte) bool {
 // cutLogPrefix removes the prefix that package log writes before its date and time. It may be any two words.
 func cutLogPrefix(text []byte) (rest []byte, found bool) {
 	const wordsMax, date = 2, "0000/00/00"
+	if hasShape(text, "00:00:00") { // The logger writes no date, so a date belongs to the message.
+		return text, false
+	}
+
 	end := -1
 	for range wordsMax + 1 {
 		n := bytes.IndexByte(text[end+1:], ' ')

@@ -26,6 +26,7 @@ func TestTheLevelsOfPopularLoggersAreRead(t *testing.T) {
 			{"my node2026/01/01 00:00:00 /a(b)/main.go:9: DEBUG-4 tick", "debug: tick"},
 			{"INFO 2026/01/01 00:00:00 ERROR full", "error: full"},
 			{"00:00:00 DEBUG tick", "debug: tick"},
+			{"00:00:00 DEBUG 2026/01/01 00:00:00 WARN quoted", "debug: 2026/01/01 00:00:00 WARN quoted"},
 			{`time=2026-01-01T00:00:00.000Z level=ERROR msg="it is full"`, `error: msg="it is full"`},
 		},
 		"log with a prefix": {
