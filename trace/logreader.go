@@ -155,7 +155,7 @@ func (l *logReader) noteRepeat(e *Record, following []byte) {
 		return
 	}
 
-	repeated, found := l.classifier.ClassifyMessage(&e.Log, []byte(e.Kind), e.Raw, following)
+	repeated, found := l.classifier.ClassifyMessage(&e.Log, []byte(e.Kind), following)
 	if found {
 		l.placer.add(repeated)
 	}

@@ -57,8 +57,8 @@ func appendFields(dst []byte, q quotation) []byte {
 func hasOtherVerb(line []byte, d Direction) bool {
 	head, _, found := bytes.Cut(line, []byte(" {"))
 	head, _, _ = bytes.Cut(head, []byte(" (msg "))
-	direction, adds, hasVerb := verbOf(head[bytes.LastIndexByte(head, '"')+1:])
-	return found && hasVerb && !adds && direction != d
+	lead, hasVerb := leadOf(head[bytes.LastIndexByte(head, '"')+1:])
+	return found && hasVerb && !lead.adds && lead.direction != d
 }
 
 // hasFields reports whether a line has all the fields. One that reaches the end of the text may have been cut off.

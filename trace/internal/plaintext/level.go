@@ -23,7 +23,7 @@ import (
 func LevelOf(text []byte) (level logline.Level, message []byte) {
 	bare := withoutColours(text)
 	var found statedLevel
-	if bytes.HasPrefix(bare, []byte(`{"`)) && bytes.HasSuffix(bare, []byte("}")) {
+	if isObject(bare) {
 		name := bytes.Trim(jsontext.Field(bare, "level"), `"`)
 		found = statedLevel{level: logline.ParseLevel(string(name)), message: bare}
 	} else {

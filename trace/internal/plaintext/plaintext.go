@@ -6,6 +6,7 @@ package plaintext
 import (
 	"bytes"
 
+	"eddy/internal/text/jsontext"
 	"eddy/internal/text/loggap"
 	"eddy/internal/text/logline"
 )
@@ -17,6 +18,7 @@ const LookAheadBytes = 1024
 type Classifier struct {
 	stack   stack
 	partial partialRepeat
+	leads   leadCache
 	logger  loggerFields
 }
 
@@ -36,12 +38,12 @@ func (c *Classifier) Classify(line *logline.Line, following []byte) (repeated Re
 		}
 		return c.partial.add(text, following)
 	}
-	if q, found := quotationIn(text); found {
-		level, message := LevelOf(text)
-		line.Repeats = level < logline.Warn && !q.adds && c.logger.explain(q, following)
+	if isObject(text) && bytes.Contains(text, []byte(" {")) { // Its level does not precede the verb.
+		line.Level, _ = LevelOf(text)
+	}
+	if q, found := c.quotationOf(line, text, following); found {
 		if !line.Repeats {
-			line.Level = level
-			line.Message = message
+			line.Level, line.Message = LevelOf(text)
 		}
 		return q.Repeat, q.places
 	}
@@ -58,18 +60,40 @@ func (c *Classifier) Classify(line *logline.Line, following []byte) (repeated Re
 }
 
 // ClassifyMessage is like [Classifier.Classify] for a log line in JSON, whose level is known. It only finds out whether
-// the line repeats a message. It takes the line's message with its escapes, and the whole object.
-func (c *Classifier) ClassifyMessage(line *logline.Line, message, object, following []byte) (r Repeat, found bool) {
-	q, found := quotationIn(message)
-	if !found {
-		return r, false
+// the line repeats a message, given the line's own message with its escapes.
+func (c *Classifier) ClassifyMessage(line *logline.Line, message, following []byte) (r Repeat, found bool) {
+	q, found := c.quotationOf(line, message, following)
+	return q.Repeat, found && q.places
+}
+
+// quotationOf returns the message that a line quotes, and sets [logline.Line.Repeats] if the line says nothing else. The
+// argument text is the line's own message, unless the line is a JSON object that has not been parsed.
+func (c *Classifier) quotationOf(line *logline.Line, text, following []byte) (q quotation, found bool) {
+	hasObject := isObject(line.Text)
+	if hasObject && line.Kind == logline.Plain {
+		text = messageIn(line.Text)
 	}
 
-	if line.Kind == logline.Structured {
-		q.object = object
+	q, found = c.quotationIn(text)
+	if hasObject {
+		q.object = line.Text
 	}
-	line.Repeats = line.Level < logline.Warn && !q.adds && c.logger.explain(q, following)
-	return q.Repeat, q.places
+	line.Repeats = found && !q.adds && line.Level < logline.Warn && c.logger.explain(q, following)
+	return q, found
+}
+
+func isObject(text []byte) bool {
+	return bytes.HasPrefix(text, []byte(`{"`)) && bytes.HasSuffix(text, []byte("}"))
+}
+
+// messageIn returns the message in a JSON object, with its escapes.
+func messageIn(object []byte) []byte {
+	for field := jsontext.In(object); field.Next(); {
+		if logline.Canonical(string(field.Name)) == "event" {
+			return bytes.TrimPrefix(field.Value, []byte(`"`))
+		}
+	}
+	return nil
 }
 
 // isFiller reports whether a line is blank or was not written by the program.

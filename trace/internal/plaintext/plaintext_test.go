@@ -83,6 +83,12 @@ func TestALineThatAddsToAMessageIsListed(t *testing.T) {
 - Received {c1 n0 {"type":"echo","echo":"}} and \" {","n":{}}}
 - level=INFO msg="Received {c1 n0 {\"type\":\"}} \\\" it's\\\\\",\"n\":{}}}"
 - Received {'dest': 'n0', 'body': {'a': '}} "', 'b': "it's"}, 'id': 1}
+- {"level":"info","message":"Received {c1 n0 {\"type\":\"read\"}}"}
++ {"message":"Received {c1 n0 {\"type\":\"read\"}}","level":"warn"}
++ {"message":"Received {c1 n0 {\"type\":\"read\"}}","reason":"stale"}
++ 10:20:30 WARN Received {c1 n0 {"type":"read"}}
+- 10:20:31 INFO Received {c1 n0 {"type":"read"}}
+- 10:20:32 INFO Received {c1 n0 {"type":"read"}}
 - n1 Received {c1 n0 {"type":"read"}}
 - Node n1: Received {c1 n0 {"type":"read"}}
 - Kafka 2026/01/01 00:00:00 Received {c1 n0 {"type":"read"}}

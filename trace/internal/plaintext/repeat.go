@@ -1,11 +1,6 @@
 package plaintext
 
-import (
-	"bytes"
-	"unicode"
-
-	"eddy/internal/text/logline"
-)
+import "bytes"
 
 // Direction says whether a node has received or sent a message.
 type Direction uint8
@@ -22,17 +17,11 @@ type Repeat struct {
 	Fingerprint Fingerprint
 }
 
-// verbs are the words with which Maelstrom's libraries and demos log a message.
-var verbs = [...]struct {
-	word      string
-	direction Direction
-}{{"Received", Received}, {"Sent", Sent}, {"Sending", Sent}, {"Got", Received}, {"Handling", Received}}
-
 // quotation describes a line that has a logger's header, a verb, and a whole message with its addresses.
 type quotation struct {
 	Repeat
 	places bool // the line shows that the message has been received or sent
-	adds   bool // the line has words of its own, before the verb or after the message
+	adds   bool // the line has more to say, before the verb or after the message
 
 	// Fields may be the logger's or the line's own; see [loggerFields].
 	fields []byte // the fields that follow the message in the text
@@ -40,17 +29,18 @@ type quotation struct {
 }
 
 // quotationIn returns the message that a line quotes. The text may have the escapes of JSON.
-func quotationIn(text []byte) (q quotation, found bool) {
+func (c *Classifier) quotationIn(text []byte) (q quotation, found bool) {
 	start := bytes.Index(text, []byte(" {")) + 1
 	if start == 0 {
 		return q, false
 	}
 
 	head, addresses, isJava := bytes.Cut(text[:start-1], []byte(" (msg "))
-	q.Direction, q.adds, found = verbOf(head)
+	lead, found := c.leads.of(head)
 	if !found {
 		return q, false
 	}
+	q.Direction = lead.direction
 
 	end := start + objectLength(text[start:])
 	if end == start {
@@ -62,11 +52,11 @@ func quotationIn(text []byte) (q quotation, found bool) {
 	if isJava {
 		rest = bytes.TrimPrefix(rest, []byte(")"))
 	}
-	rest = bytes.TrimLeft(rest, `\"`) // The logger has quoted the text.
+	rest = bytes.TrimPrefix(bytes.TrimPrefix(rest, []byte(`\`)), []byte(`"`)) // The logger has quoted the text.
 
 	q.fields = bytes.TrimSpace(rest)
 	hasRemark := len(q.fields) > 0 && !beginsFields(rest)
-	q.adds = q.adds || hasRemark
+	q.adds = lead.adds || hasRemark
 	q.places = !hasRemark || q.Direction == Received // A remark may say that the message could not be sent.
 	return q, found
 }
@@ -94,7 +84,7 @@ func fingerprintIn(message, addresses []byte, isJava bool) (f Fingerprint, isMes
 // do not count.
 func objectLength(text []byte) int {
 	// Most lines end with all their closing braces, and need no closer look.
-	bare := bytes.TrimRight(text, `")`)
+	bare := bytes.TrimSuffix(text, []byte(`"`))
 	if open := bytes.TrimRight(bare, "}"); bytes.IndexByte(open, '}') < 0 {
 		if bytes.Count(open, []byte("{")) == len(bare)-len(open) {
 			return len(bare)
@@ -137,42 +127,6 @@ func backslashesBefore(text []byte, i int) (n int) {
 	return n
 }
 
-// verbOf returns the direction of the verb with which text ends, unless that is part of a sentence. It also reports
-// whether a word precedes the verb that is no part of a logger's header.
-func verbOf(text []byte) (d Direction, adds, found bool) {
-	text = bytes.TrimRight(text, " ")
-	for _, verb := range verbs {
-		prefix, found := bytes.CutSuffix(text, []byte(verb.word))
-		if found && !hasProse(prefix) {
-			return verb.direction, hasOwnWord(prefix), true
-		}
-	}
-	return d, false, false
-}
-
-// hasOwnWord reports whether text has a word that is neither a level nor a part of a [header].
-func hasOwnWord(text []byte) bool {
-	text, _ = cutLogPrefix(withoutColours(text))
-	h := header{rest: text}
-	for h.skipPunctuation() {
-		word, _ := cutLevelWord(h.rest)
-		if h.skipPart() == wordPart && logline.ParseLevel(string(word)) == logline.NoLevel {
-			return true
-		}
-	}
-	return false
-}
-
-// hasProse reports whether text has a word in lower case, as opposed to a time, a level, a file name or a label.
-func hasProse(text []byte) bool {
-	for word := range bytes.FieldsSeq(text) {
-		if unicode.IsLower(rune(word[0])) && len(bytes.TrimFunc(bytes.TrimRight(word, ",.;!"), unicode.IsLower)) == 0 {
-			return true
-		}
-	}
-	return false
-}
-
 func isName(text []byte) bool { return len(text) > 0 && len(wordAt(text)) == len(text) }
 
 // partialRepeat follows a message that is printed on several lines, by JavaScript's console or by Python's pprint:
@@ -185,7 +139,7 @@ type partialRepeat struct {
 	Repeat
 	open     bool
 	isPython bool
-	adds     bool // the first line has words of its own, or a level that makes it more than a repetition
+	adds     bool // see [lead]
 }
 
 // begins reports whether text is the first line of such a message, and then starts to follow it.
@@ -198,10 +152,8 @@ func (p *partialRepeat) begins(text, following []byte) bool {
 		return false
 	}
 
-	direction, adds, found := verbOf(head)
-	level, _ := LevelOf(text)
-	adds = adds || level >= logline.Warn
-	*p = partialRepeat{Repeat: Repeat{Direction: direction}, open: found, isPython: isPython, adds: adds}
+	lead, found := leadOf(head)
+	*p = partialRepeat{Repeat: Repeat{Direction: lead.direction}, open: found, isPython: isPython, adds: lead.adds}
 	return found
 }
 
