@@ -31,8 +31,8 @@ func (l Level) OrInfo() Level {
 	return l
 }
 
-// ParseLevel returns the level for its name in any common logger, in full or abbreviated, and in upper or lower case. It
-// ignores an offset such as that of slog's "ERROR+2", and returns NoLevel for an unknown name.
+// ParseLevel returns the level for its name in any common logger, in full or abbreviated, and in upper or lower case.
+// It ignores an offset such as that of slog's "ERROR+2", and returns NoLevel for an unknown name.
 func ParseLevel(name string) Level {
 	var lower [len("critical")]byte // The first word of every line comes here, so it is not copied to the heap.
 	n := 0

@@ -88,8 +88,8 @@ func (l *logLines) addTo(s *Summary, traced bool) {
 	slices.SortStableFunc(s.otherLines, loggroup.CompareCounts)
 }
 
-// loggedLines writes the number of warnings and errors, and some of their kinds. Errors come first, so that no number of
-// warnings hides them.
+// loggedLines writes the number of warnings and errors, and some of their kinds. Errors come first, so that no number
+// of warnings hides them.
 func (s *Summary) loggedLines(p *timeline.Printer) {
 	if len(s.problems) == 0 {
 		return
@@ -99,7 +99,8 @@ func (s *Summary) loggedLines(p *timeline.Printer) {
 	if firstWarning < 0 {
 		firstWarning = len(s.problems)
 	}
-	errors, warnings := s.problems[:firstWarning], s.problems[firstWarning:]
+	errors := s.problems[:firstWarning]
+	warnings := s.problems[firstWarning:]
 	p.Line("  the logs have %s and %s:",
 		report.Plural(total(warnings), "warning", "warnings"), report.Plural(total(errors), "error", "errors"))
 

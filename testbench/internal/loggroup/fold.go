@@ -154,9 +154,9 @@ func (t *table) fold(shared int, isForced bool) {
 	t.kinds = slices.DeleteFunc(t.kinds, func(kind *Kind) bool { return t.byWords[kind.words.sum()] != kind })
 }
 
-// merge moves the lines of some kinds to the kind of their pattern, which has the given constant words. That is also the
-// kind of the lines whose values have digits. A kind that is much commoner than the others is a message of its own, and
-// stays.
+// merge moves the lines of some kinds to the kind of their pattern, which has the given constant words. That is also
+// the kind of the lines whose values have digits. A kind that is much commoner than the others is a message of its own,
+// and stays.
 func (t *table) merge(kinds []*Kind, p pattern, constants words) {
 	counts := make([]int, len(kinds))
 	for i, kind := range kinds {

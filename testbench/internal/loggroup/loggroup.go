@@ -46,8 +46,8 @@ func (g *Groups) Add(level logline.Level, message []byte, from Origin, describe 
 	return kind
 }
 
-// AddRecord is like [Groups.Add] for a line that package trace has read. If the line is in JSON, the error in its fields
-// counts as a part of its message.
+// AddRecord is like [Groups.Add] for a line that package trace has read. If the line is in JSON, the error in its
+// fields counts as a part of its message.
 func (g *Groups) AddRecord(e *trace.Record, from Origin, describe func(*Example)) *Kind {
 	if e.Log.Kind == logline.Plain {
 		return g.Add(e.Log.Level, e.Log.Message, from, describe)

@@ -5,6 +5,6 @@
 // Otherwise it shows what the two nodes recorded, and an arrow that stops halfway is a message that was never read.
 //
 // The page also lists the warnings and errors in the logs, in the same kinds as the summary of a run. It keeps at most
-// 50 kinds of each level, the commonest and the rarest, and 10 lines of each kind, beginning with the first line of each
-// node.
+// 50 kinds of each level, the commonest and the rarest, and 10 lines of each kind, beginning with the first line of
+// each node.
 package drawing

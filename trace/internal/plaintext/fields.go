@@ -30,7 +30,8 @@ func (l *loggerFields) explain(q quotation, following []byte) bool {
 	return false
 }
 
-// appendFields appends the fields of a line as they are written, apart from those that say when and where it was logged.
+// appendFields appends the fields of a line as they are written, apart from those that say when and where it was
+// logged.
 func appendFields(dst []byte, q quotation) []byte {
 	if len(q.fields) > 0 {
 		dst = append(dst, q.fields...)

@@ -16,8 +16,8 @@ import (
 //	time=2025-01-02T10:20:30Z level=warning msg=slow
 //	n1: warning: slow
 //
-// Unless the word is in capitals, punctuation or a colour must set it off, because "error count is 0" is only a message.
-// A JSON object has its level in a field.
+// Unless the word is in capitals, punctuation or a colour must set it off, because "error count is 0" is only a
+// message. A JSON object has its level in a field.
 //
 // For any other line, LevelOf returns no level and the whole text.
 func LevelOf(text []byte) (level logline.Level, message []byte) {

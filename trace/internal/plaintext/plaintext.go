@@ -66,8 +66,8 @@ func (c *Classifier) ClassifyMessage(line *logline.Line, message, following []by
 	return q.Repeat, found && q.places
 }
 
-// quotationOf returns the message that a line quotes, and sets [logline.Line.Repeats] if the line says nothing else. The
-// argument text is the line's own message, unless the line is a JSON object that has not been parsed.
+// quotationOf returns the message that a line quotes, and sets [logline.Line.Repeats] if the line says nothing else.
+// The argument text is the line's own message, unless the line is a JSON object that has not been parsed.
 func (c *Classifier) quotationOf(line *logline.Line, text, following []byte) (q quotation, found bool) {
 	hasObject := isObject(line.Text)
 	if hasObject && line.Kind == logline.Plain {

@@ -31,10 +31,14 @@ func TimeOf(text []byte) (t time.Time, found bool) {
 		return t, false
 	}
 
-	month, day := time.Month(number(text[5:7])), number(text[8:10])
-	hour, minute, second := number(text[11:13]), number(text[14:16]), number(text[17:19])
-	t = time.Date(number(text[:4]), month, day, hour, minute, second, ns, time.UTC)
-	isValid := t.Month() == month && hour < 24 && minute < 60 && second <= 60
+	var date [6]int // from the year to the second
+	date[0] = number(text[:4])
+	for i := 1; i < len(date); i++ {
+		date[i] = number(text[3*i+2 : 3*i+4])
+	}
+
+	t = time.Date(date[0], time.Month(date[1]), date[2], date[3], date[4], date[5], ns, time.UTC)
+	isValid := int(t.Month()) == date[1] && t.Hour() == date[3] && t.Minute() == date[4] // Nothing has overflowed.
 	return t.Add(-offset), isValid
 }
 

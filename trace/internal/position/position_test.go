@@ -10,12 +10,13 @@ import (
 // A node may log a message that it never sends. Without an ID, that looks like any later message to the same peer.
 func TestOnlyAMessageWithAnIDSkipsOthers(t *testing.T) {
 	sent := func(dest, body string) plaintext.Repeat {
-		return plaintext.Repeat{Direction: plaintext.Sent, Fingerprint: plaintext.FingerprintOf("n0", dest, []byte(body))}
+		fingerprint := plaintext.FingerprintOf("n0", dest, []byte(body))
+		return plaintext.Repeat{Direction: plaintext.Sent, Fingerprint: fingerprint}
 	}
 	request := plaintext.Repeat{Fingerprint: plaintext.FingerprintOf("c1", "n0", []byte(`{"msg_id":1}`))}
 
 	for body, want := range map[string]Bounds{
-		`{"type":"gossip"}`:            {After: Crossing{time.Second, 1}, Before: Crossing{2 * time.Second, 1}, HasUpper: true},
+		`{"type":"gossip"}`:            {Crossing{time.Second, 1}, Crossing{2 * time.Second, 1}, true},
 		`{"type":"gossip","msg_id":7}`: {After: Crossing{9 * time.Second, 1}},
 	} {
 		var messages Messages
