@@ -45,59 +45,59 @@ func eachSeed(t *testing.T, sample uint64, test func(t *testing.T, r row, built 
 
 // TestSmallLimits sends bursts of requests to nodes with small limits, uneven latencies, and disks that are slow,
 // stalled, full or failing. Afterwards every acknowledged write must exist, and no write that got a definite error.
-func TestSmallLimits(t *testing.T) {
-	eachSeed(t, testscale.Size(1, 1, 4, 12), func(t *testing.T, r row, built node.Service, seed uint64) {
-		t.Log(limits.Shrink(t, seed))
-		random := rand.New(rand.NewPCG(seed, 2))
-		c := newCluster(t, seed, r, built)
-		if r.has(disk) && random.IntN(4) == 0 {
-			c.Options.Actors = []string{"journal-records:mailbox=1"}
-			c.restartAll()
-		}
-		c.Latency = func() time.Duration { return time.Duration(random.ExpFloat64() * float64(nodetest.HopUsual)) }
-		c.Run(time.Second)
+func TestSmallLimits(t *testing.T) { eachSeed(t, testscale.Size(1, 1, 4, 12), trySmallLimits) }
 
-		b := &burst{cluster: c, load: loads[r.service]}
-		for range 8 {
-			c.drawFaults(random)
-			for range random.IntN(24) {
-				b.send(c.IDs[random.IntN(len(c.IDs))])
-				c.Run(time.Duration(random.IntN(2)*random.IntN(10)) * time.Millisecond)
-			}
-			c.Run(time.Duration(random.IntN(700)) * time.Millisecond)
-			for _, id := range c.IDs {
-				if r.has(disk) && (c.Disks[id].Failed() || random.IntN(16) == 0) {
-					c.Healthy()
-					c.Disks[id].Faults = simulated.Faults{}
-					c.Restart(id)
-					c.Run(time.Millisecond) // A node does not start on a faulty disk.
-				}
-			}
+func trySmallLimits(t *testing.T, r row, built node.Service, seed uint64) {
+	t.Log(limits.Shrink(t, seed))
+	random := rand.New(rand.NewPCG(seed, 2))
+	c := newCluster(t, seed, r, built)
+	if r.has(disk) && random.IntN(4) == 0 {
+		c.Options.Actors = []string{"journal-records:mailbox=1"}
+		c.restartAll()
+	}
+	c.Latency = func() time.Duration { return time.Duration(random.ExpFloat64() * float64(nodetest.HopUsual)) }
+	c.Run(time.Second)
+
+	b := &burst{cluster: c, load: loads[r.service]}
+	for range 8 {
+		c.drawFaults(random)
+		for range random.IntN(24) {
+			b.send(c.IDs[random.IntN(len(c.IDs))])
+			c.Run(time.Duration(random.IntN(2)*random.IntN(10)) * time.Millisecond)
 		}
-		c.Cut, c.Latency = nil, nil
+		c.Run(time.Duration(random.IntN(700)) * time.Millisecond)
 		for _, id := range c.IDs {
-			c.Disks[id].Faults = simulated.Faults{}
-		}
-		c.Run(4 * time.Second) // A stalled sync ends.
-		for _, id := range c.IDs {
-			if c.Disks[id].Failed() {
+			if r.has(disk) && (c.Disks[id].Failed() || random.IntN(16) == 0) {
+				c.Healthy()
+				c.Disks[id].Faults = simulated.Faults{}
 				c.Restart(id)
+				c.Run(time.Millisecond) // A node does not start on a faulty disk.
 			}
 		}
-		c.settle()
-		b.verify("after the faults")
-		if r.has(disk) {
-			// Each node must have its copies on its own disk. Raft and kafka serve nothing without their peers.
-			if !r.has(heartbeats|needsAll) && !strings.Contains(r.flags, "seq-kv") {
-				c.Cut = func(string, string) bool { return true }
-			}
-			c.restartAll()
-			c.Run(3 * time.Second)
-			b.verify("after a restart of all nodes")
-			c.Cut = nil
+	}
+	c.Cut, c.Latency = nil, nil
+	for _, id := range c.IDs {
+		c.Disks[id].Faults = simulated.Faults{}
+	}
+	c.Run(4 * time.Second) // A stalled sync ends.
+	for _, id := range c.IDs {
+		if c.Disks[id].Failed() {
+			c.Restart(id)
 		}
-		c.verifySilence()
-	})
+	}
+	c.settle()
+	b.verify("after the faults")
+	if r.has(disk) {
+		// Each node must have its copies on its own disk. Raft and kafka serve nothing without their peers.
+		if !r.has(heartbeats|needsAll) && !strings.Contains(r.flags, "seq-kv") {
+			c.Cut = func(string, string) bool { return true }
+		}
+		c.restartAll()
+		c.Run(3 * time.Second)
+		b.verify("after a restart of all nodes")
+		c.Cut = nil
+	}
+	c.verifySilence()
 }
 
 // drawFaults sets the faults of the disks and of the network for the next burst.

@@ -79,6 +79,15 @@ func (h History) Observe(node string, s Stamp) bool {
 	return true
 }
 
+// ObserveAll is like Observe for the last writes of some incarnations of any nodes, by incarnation.
+func (h History) ObserveAll(writes map[int64]int64) {
+	for _, node := range slices.Sorted(maps.Keys(h)) {
+		for _, s := range h.Open(node) {
+			h.Observe(node, Stamp{Incarnation: s.Incarnation, Writes: writes[s.Incarnation]})
+		}
+	}
+}
+
 // Open returns the last write of each incarnation of a node that is not sealed. The result aliases the history.
 func (h History) Open(node string) []Stamp {
 	if l := h[node]; l != nil {

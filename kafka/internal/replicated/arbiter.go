@@ -28,6 +28,10 @@ type arbiter struct {
 	sealed      bool // this incarnation has sealed its predecessors
 	unsaved     bool // the history has changes that no record in the journal implies
 	peers       []*applicant
+
+	// loadedWrites holds the highest stamp of each incarnation in the journal. A client's write does not wait for the
+	// record of the history, so the journal may have stamps of an incarnation that only the peers know.
+	loadedWrites map[int64]int64
 }
 
 // standing is what a node has concluded about its own history. It only increases. The values are sent to peers.
@@ -224,6 +228,9 @@ func (a *arbiter) accept(p *applicant) bool {
 		return false
 	}
 	a.unsaved = true
+
+	// A seal that left out these writes would exclude this node's own journal at a later start.
+	a.history.ObserveAll(a.loadedWrites)
 
 	// A peer does not announce the restarts of other nodes, so the copy of its history would become too old to compare.
 	for _, other := range a.peers {

@@ -30,6 +30,7 @@ type disk struct {
 	// The history is restored from its last record and the stamps of entries and commits. Cleaning discards stamps, so
 	// the history is written first.
 	history        history.History // nil without a journal, and with the strategy local
+	loadedWrites   map[int64]int64 // by incarnation, the highest stamp that the journal had at the start
 	historyVersion int64           // the Offset of the last itemHistory
 	historyCovers  uint32          // the journal's history includes the stamps of the segments below this one
 	cleaningWaits  bool            // the history is being written for that purpose

@@ -91,6 +91,7 @@ func New(
 		incarnation = 1 + c.Rand().Int64N(history.MaxID)
 	}
 	r.arbiter = newArbiter(p, n.ID(), len(p.IDs()), d.history, incarnation)
+	r.arbiter.loadedWrites = d.loadedWrites
 
 	r.startup = &startup{logger: n.Log(), replication: r.replication, started: started}
 	r.saver = newSaver(config.Strategy, n.IDs(), d, r.replication, restored.promises)

@@ -67,7 +67,7 @@ func Open(n *node.Node, config Config) (*Storage, error) {
 	if config.Strategy != Local {
 		d.history = make(history.History)
 	}
-	writes := make(map[int64]int64) // the highest stamp, by incarnation
+	d.loadedWrites = make(map[int64]int64)
 	var err error
 	d.journal, err = journal.Load[mailbox.Message](n, o, func(at journal.Position, text []byte) error {
 		m, err := decodeItemHeader(text)
@@ -80,7 +80,7 @@ func Open(n *node.Node, config Config) (*Storage, error) {
 		storage.restored.apply(d, &m, r)
 
 		if m.Writer != 0 {
-			writes[m.Writer] = max(writes[m.Writer], m.Stamp().Writes)
+			d.loadedWrites[m.Writer] = max(d.loadedWrites[m.Writer], m.Stamp().Writes)
 		}
 		if m.Type == itemHistory && m.Offset > d.historyVersion {
 			return d.restoreHistory(text)
@@ -88,11 +88,7 @@ func Open(n *node.Node, config Config) (*Storage, error) {
 		return nil
 	})
 
-	for id := range d.history {
-		for _, s := range d.history.Open(id) {
-			d.history.Observe(id, history.Stamp{Incarnation: s.Incarnation, Writes: writes[s.Incarnation]})
-		}
-	}
+	d.history.ObserveAll(d.loadedWrites)
 
 	d.writer = durable.NewWriter[mailbox.Message](d.journal, timerRetrySave{})
 	d.journal.OnWrite(d.clean)
