@@ -1,6 +1,7 @@
 package contract_test
 
 import (
+	"fmt"
 	"io"
 	"testing"
 	"testing/synctest"
@@ -66,4 +67,55 @@ func TestSendersWaitOnlyWhileAMailboxExceedsItsCapacity(t *testing.T) {
 			_ = recording.Close()
 		})
 	}
+}
+
+// Each busy actor keeps its messages in circulation, so its mailbox stays congested. A lap is the time in which it
+// handles them once.
+func TestConcurrentSendersWaitForAtMostTwoLaps(t *testing.T) {
+	const (
+		busyActors = 8
+		backlog    = 50
+		step       = time.Millisecond
+		lap        = backlog * step
+	)
+	synctest.Test(t, func(t *testing.T) {
+		sys := actor.NewSystem("s", actor.Live())
+		defer sys.Stop(time.Hour)
+		sys.DefaultOverflow(actor.Grow)
+
+		type request = actor.Reply[int]
+		idle := actor.Spawn(sys, "idle", func(*actor.Context[request]) actor.Actor[request] {
+			return actor.Func[request](func(_ *actor.Context[request], r request) { r.Send(0) })
+		})
+		for i := range busyActors {
+			busy := actor.Spawn(sys, fmt.Sprint("busy", i), func(*actor.Context[int]) actor.Actor[int] {
+				return actor.Func[int](func(c *actor.Context[int], n int) {
+					time.Sleep(step)
+					c.Self().Send(n)
+				})
+			}, actor.Capacity(8))
+			for n := range backlog {
+				busy.Send(n)
+			}
+		}
+
+		const senders = 3
+		waits := make(chan time.Duration, senders)
+		for range senders {
+			time.Sleep(lap / 5)
+			go func() {
+				began := time.Now()
+				if _, err := actor.Call(idle, time.Hour, func(r request) request { return r }); err != nil {
+					t.Error(err)
+				}
+				waits <- time.Since(began)
+			}()
+		}
+
+		for range senders {
+			if waited := <-waits; waited < lap/2 || waited > 2*lap+3*step {
+				t.Errorf("a sender has waited for %v, want one or two laps of %v", waited, lap)
+			}
+		}
+	})
 }

@@ -131,3 +131,26 @@ func TestCallTimesOutWhileItWaitsForTheList(t *testing.T) {
 		}
 	})
 }
+
+// Every call reads the list, so it must not grow with the actors that delay only the senders to themselves.
+func TestMailboxIsListedOnlyOutsideItsActorsBackoff(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sys := NewSystem("s", NewLive(), nil)
+		c := newIdleMailbox(sys)
+		defer c.actor.box.queue.Close()
+		s := liveQueue{&c.actor}.spillway()
+		send(c, 3)
+
+		s.backsOff.set()
+		congestedActors(sys) // A reader removes the entry.
+		send(c, 1)
+		if n := len(sys.congested.size); n != 0 {
+			t.Errorf("the list has %d entries during the backoff, want none", n)
+		}
+
+		s.publishRestart() // The actor is not restarting, so this ends the backoff.
+		if got := congestedActors(sys); len(got) != 1 {
+			t.Errorf("%d mailboxes are listed after the backoff, want 1", len(got))
+		}
+	})
+}
