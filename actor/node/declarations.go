@@ -5,11 +5,10 @@ import (
 	"slices"
 )
 
-// declarations holds what a service declares about its node's input. Only the service writes it, while it runs. The
-// ingress and the edge read it when the service has returned. The copies of a Node share it.
+// declarations holds what a service declares about its node's input. Apart from the routes, only the service writes it,
+// while it runs. The ingress and the edge read it when the service has returned. The copies of a Node share it.
 type declarations struct {
-	routes        map[string]*route // by message type
-	routesInOrder []*route          // in the order in which they were declared; route.index is the position
+	routes declaredRoutes
 
 	rejectsOverload bool     // see [Node.RejectOverload]
 	waitingTypes    []string // the arguments of [Node.MayWait]
@@ -34,16 +33,10 @@ func (n *Node) MayWait(types ...string) {
 
 func (d *declarations) mayWait(typ string) bool { return slices.Contains(d.waitingTypes, typ) }
 
-func (d *declarations) add(r *route) {
-	r.index = len(d.routesInOrder)
-	d.routesInOrder = append(d.routesInOrder, r)
-	d.routes[r.typ] = r
-}
-
 // check is called when the service has returned.
 func (d *declarations) check() error {
 	for _, typ := range d.waitingTypes {
-		if d.routes[typ] == nil {
+		if !d.routes.has(typ) {
 			const remedy = "correct the name, or add a handler for it"
 			return fmt.Errorf("MayWait names the type %q, which has no route: %s", typ, remedy)
 		}

@@ -93,6 +93,7 @@
 //	edge.go          connects the node to internal/admission; queues.go measures its queues for those rules
 //	ingress.go       routes messages; initialise.go handles init
 //	handle.go        the type route, and Handle, which declares one; route.go has its shorthand Route
+//	routetable.go    the routes of a node, and how Handle passes one to them
 //	declarations.go  what a service declares about its input
 //	ledger.go        the requests that have no reply yet
 //	node.go          what the actors share
@@ -133,10 +134,15 @@
 //	            the owner of the edge
 //	            they do not
 //
-//	routes      the routes and settings that the service has declared, the node's ID and its logger
+//	settings    what the service has declared apart from its routes, the node's ID and its logger
 //	            Node, with declarations
 //	            the owner of the edge, while it handles init
-//	            actors read them; nothing stops an actor from declaring a route, which is a data race
+//	            actors read them
+//
+//	routes      the actors to which each type of message leads
+//	            routeTable, in the ingress
+//	            the owner of the edge
+//	            declaredRoutes, through which Handle passes a new one
 //
 //	calls       this node's own requests, with their timeouts and retries
 //	            requestTable

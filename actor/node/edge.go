@@ -88,7 +88,8 @@ func (e *edge) receiveInit(m *wire.Message, line []byte, now time.Duration) {
 // start applies the declarations of the service, and then offers the messages that arrived before init.
 func (e *edge) start() {
 	declared := e.in.node.declared
-	e.addLanes(declared)
+	e.replies = e.rules.AddRoute("", e.in.requestTable)
+	e.addLanes()
 
 	e.queues.rejects = declared.rejectsOverload
 	if timeout := e.in.clientTimeout; timeout != 0 {
@@ -104,18 +105,16 @@ func (e *edge) start() {
 	e.preInit = preInitQueue{}
 }
 
-// addLanes tells the rules about the mailboxes to which messages lead.
-func (e *edge) addLanes(declared *declarations) {
-	e.replies = e.rules.AddRoute("", e.in.requestTable)
-
-	for _, r := range declared.routesInOrder {
+// addLanes tells the rules about the mailboxes of the routes that have no lanes yet.
+func (e *edge) addLanes() {
+	for _, r := range e.in.routes.inOrder[len(e.lanes):] {
 		var lanes []*admission.Route
 		for _, receiver := range r.receivers {
 			lanes = append(lanes, e.rules.AddRoute(r.typ, receiver))
 		}
 		e.lanes = append(e.lanes, lanes)
 
-		if declared.mayWait(r.typ) {
+		if e.in.node.declared.mayWait(r.typ) {
 			for _, lane := range lanes {
 				lane.Exempt()
 			}
@@ -147,15 +146,18 @@ func (e *edge) offer(now time.Duration) admission.Decision {
 	return decision
 }
 
-// laneOf returns the way by which a message leads to a mailbox, or nil if the service has declared none.
+// laneOf returns the way by which a message leads to a mailbox, or nil if its type has no route.
 func (e *edge) laneOf(m *wire.Message) *admission.Route {
 	if m.HasInReplyTo {
 		return e.replies
 	}
 
-	r := e.in.node.declared.routes[m.Type]
-	if r == nil || r.index >= len(e.lanes) {
+	r := e.in.routes.find(m.Type)
+	if r == nil {
 		return nil
+	}
+	if r.index >= len(e.lanes) { // An actor has declared the route.
+		e.addLanes()
 	}
 
 	lanes := e.lanes[r.index]

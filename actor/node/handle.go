@@ -17,14 +17,20 @@ import (
 // M must implement [actor.Refusable], as Request and types that embed it do, so that the sender gets an error if the
 // actor panics or terminates. If M is an interface, the values that wrap returns must implement Refusable.
 //
-// Only a [Service] may call Handle, once for each type. It panics if the type is init or already has a route, or if to
-// is the zero Ref.
+// Handle panics if the type is init or already has a route, or if to is the zero Ref.
+//
+// A [Service] usually calls it. An actor may do so later, for example while the reply to init is held (see
+// [Node.HoldInit]). Until then, messages of that type get error 10. Such a late route has the same back-pressure, but
+// [Node.MayWait] and the service's way of decoding fields of type any do not apply to it, and a trace shows its
+// messages as JSON instead of their descriptions.
 func Handle[Q, R, M any](n *Node, typ string, to actor.Ref[M], wrap func(Request[Q, R]) M) {
 	shape, err := wire.ShapeOf[Q]()
-	n.checkRoute(typ, err, to.IsZero(), reflect.TypeFor[M]())
+	checkRoute(typ, err, to.IsZero(), reflect.TypeFor[M]())
 
 	typed := &typedRoute[Q, R, M]{shape: shape, to: []actor.Ref[M]{to}, wrap: wrap}
-	n.addRoute(typ, reflect.TypeFor[Q](), typed).addReceiver(to, to.Path())
+	r := newRoute(typ, reflect.TypeFor[Q](), typed)
+	r.addReceiver(to, to.Path())
+	n.declared.routes.add(r)
 }
 
 // HandleByKey is like [Handle] for a group of shards. It sends each request directly to the [actor.Group.Owner] of the
@@ -38,28 +44,27 @@ func Handle[Q, R, M any](n *Node, typ string, to actor.Ref[M], wrap func(Request
 // request. The result of key must therefore depend only on its argument. A panic in key fails only that request.
 func HandleByKey[Q, R, M any](n *Node, typ string, to actor.Group[M], key func(Q) string, wrap func(Request[Q, R]) M) {
 	shape, err := wire.ShapeOf[Q]()
-	n.checkRoute(typ, err, len(to) == 0, reflect.TypeFor[M]())
+	checkRoute(typ, err, len(to) == 0, reflect.TypeFor[M]())
 	if key == nil {
 		panic("node: route " + typ + ": the function that returns the key is nil")
 	}
 
-	r := n.addRoute(typ, reflect.TypeFor[Q](), &typedRoute[Q, R, M]{shape: shape, to: to, key: key, wrap: wrap})
+	r := newRoute(typ, reflect.TypeFor[Q](), &typedRoute[Q, R, M]{shape: shape, to: to, key: key, wrap: wrap})
 	for _, shard := range to {
 		r.addReceiver(shard, shard.Path())
 	}
+	n.declared.routes.add(r)
 }
 
 // checkRoute panics if messages of type typ cannot be routed to an actor with the given message type. shapeErr is the
 // error from [wire.ShapeOf] for their fields, and zeroRef reports whether the actor's Ref is zero.
-func (n *Node) checkRoute(typ string, shapeErr error, zeroRef bool, message reflect.Type) {
+func checkRoute(typ string, shapeErr error, zeroRef bool, message reflect.Type) {
 	switch {
 	case shapeErr != nil:
 		panic(fmt.Sprintf("node: route %s: %v", typ, shapeErr))
 	case typ == "init":
 		panic("node: route init: the service itself runs on init, so move the handler's code there; " +
 			"if it must wait, use task.Spawn, and n.HoldInit to delay init_ok")
-	case n.declared.routes[typ] != nil:
-		panic("node: route " + typ + ": this type already has a route")
 	case zeroRef:
 		panic("node: route " + typ + ": the Ref is zero, or the group is empty")
 	case message.Kind() != reflect.Interface && !message.Implements(reflect.TypeFor[actor.Refusable]()):
@@ -68,12 +73,12 @@ func (n *Node) checkRoute(typ string, shapeErr error, zeroRef bool, message refl
 	}
 }
 
-// route leads the messages of one type to an actor, or to a group of shards. It does not change once the service has
-// returned. [ingress.routeRequest] follows it.
+// route leads the messages of one type to an actor, or to a group of shards. Once it has been declared, it belongs
+// to the [routeTable]. [ingress.routeRequest] follows it.
 type route struct {
 	typ       string
 	replyType string
-	index     int          // see [declarations.routesInOrder]
+	index     int          // its position in the routeTable
 	body      reflect.Type // the type of a request's fields
 	typed     routeSteps
 
@@ -82,12 +87,9 @@ type route struct {
 	paths     []string
 }
 
-// addRoute declares a route, which has no receivers yet.
-func (n *Node) addRoute(typ string, body reflect.Type, typed routeSteps) *route {
-	r := &route{typ: typ, replyType: typ + "_ok", body: body, typed: typed}
-	n.declared.add(r)
-	n.tracer.AddRoute(typ, body, typed.unmarshal)
-	return r
+// newRoute returns a route that has no receivers yet.
+func newRoute(typ string, body reflect.Type, typed routeSteps) *route {
+	return &route{typ: typ, replyType: typ + "_ok", body: body, typed: typed}
 }
 
 // addReceiver takes an actor.Ref.

@@ -31,6 +31,7 @@ type ingress struct {
 	instruments   *metrics.Instruments // nil unless the node is live
 
 	// These fields are set when the service starts.
+	routes       routeTable
 	requestTable *kernel.Actor
 	limits       timeLimits
 	handOver     *route // leads the polls of an orderly stop to the service; nil if it has no such route
@@ -57,6 +58,7 @@ func newIngress(n *Node, l *ledger, service Service, reader *Reader, clientTimeo
 		reader:        reader,
 		clientTimeout: clientTimeout,
 		recorder:      recorder,
+		routes:        newRouteTable(n.declared.routes),
 		loggedUnknown: make(map[string]bool),
 	}
 }
@@ -100,7 +102,7 @@ func (in *ingress) dispatch(d *delivery) {
 		return
 	}
 
-	r := n.declared.routes[m.Type]
+	r := in.routes.find(m.Type)
 	if r == nil {
 		in.rejectUnknownType(*m)
 		return

@@ -91,13 +91,15 @@ func (in *ingress) startService(m wire.Message, id string, nodes *roster) error 
 		return err
 	}
 
-	for _, r := range n.declared.routesInOrder {
+	in.routes.update()
+	for _, r := range in.routes.inOrder {
 		r.typed.decodeAnyAs(n.anyForm)
+		n.tracer.AddRoute(r.typ, r.body, r.typed.unmarshal)
 	}
 	n.tracer.EndRoutes()
 
-	in.handOver = n.declared.routes[handover.Type]
-	delete(n.declared.routes, handover.Type) // No input may reach it.
+	in.handOver = in.routes.byType[handover.Type]
+	delete(in.routes.byType, handover.Type) // No input may reach it.
 	in.initialised = true
 	n.state().Started = true
 

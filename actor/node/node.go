@@ -31,7 +31,8 @@ type Line struct {
 type cost = kernel.Cost
 
 // Service spawns the actors of a node and declares its routes. It runs when init arrives, before any other message is
-// handled. If it returns an error, the node sends that as its reply to init and exits.
+// handled, so it must return: leave periodic or endless work to an actor. If it returns an error, the node sends that
+// as its reply to init and exits.
 type Service func(n *Node) error
 
 // Node is a Maelstrom node: a system of actors with its input and output. Services spawn their actors on it.
@@ -83,7 +84,7 @@ func newNode(sys *actor.System, log *zap.Logger, tracer *tracing.Tracer, lineMax
 		System:       sys,
 		shared:       nodestate.Share(state),
 		rpc:          rpcTableRef{},
-		declared:     &declarations{routes: make(map[string]*route)},
+		declared:     &declarations{routes: newDeclaredRoutes()},
 		tracer:       tracer,
 		now:          sys.Elapsed,
 		statuses:     make(chan *handover.Status, 1),

@@ -75,7 +75,7 @@ func (o *origin) warnOfDiscardedReply() {
 	if n == nil { // A test may reply to a Request that it has made itself.
 		return
 	}
-	if n.declared.routes[o.typ] == nil {
+	if !n.declared.routes.has(o.typ) {
 		return
 	}
 

@@ -119,7 +119,7 @@ func New(node Node) *Edge {
 	}
 }
 
-// AddRoute returns a new route to a queue.
+// AddRoute returns a new route to a queue. It may also be called after Start.
 func (e *Edge) AddRoute(typ string, queue any) *Route {
 	if e.mailboxes[queue] == nil {
 		e.mailboxes[queue] = &mailbox{
@@ -130,7 +130,17 @@ func (e *Edge) AddRoute(typ string, queue any) *Route {
 
 	r := &Route{typ: typ, index: len(e.routes), mailbox: e.mailboxes[queue], lane: e.clients[0]}
 	e.routes = append(e.routes, r)
+	if e.rejects {
+		e.giveOwnLane(r)
+	}
 	return r
+}
+
+// giveOwnLane prepares a route of a node that rejects requests.
+func (e *Edge) giveOwnLane(r *Route) {
+	r.mailbox.gates.clients.hasDeadline = true
+	r.lane = &lane{}
+	e.clients = append(e.clients, r.lane)
 }
 
 // Exempt removes the window of a route.
@@ -141,9 +151,9 @@ func (e *Edge) IsRoute(queue any) bool {
 	return e.mailboxes[queue] != nil && e.mailboxes[queue].admitted[fromClient] > 0
 }
 
-// Start must be called once, after the last call of AddRoute and before the first message. timeout is how long the node
-// has for a client's request, and budget is the part of it before the request's deadline. rejects says whether the node
-// knows that its clients have such a timeout.
+// Start must be called once, before the first message. timeout is how long the node has for a client's request, and
+// budget is the part of it before the request's deadline. rejects says whether the node knows that its clients have
+// such a timeout.
 func (e *Edge) Start(timeout, budget time.Duration, rejects bool) {
 	const longest = 24 * time.Hour // keeps the arithmetic on times from overflowing
 	e.timeout = min(max(timeout, time.Millisecond), longest)
@@ -152,9 +162,7 @@ func (e *Edge) Start(timeout, budget time.Duration, rejects bool) {
 
 	if rejects {
 		for _, r := range e.routes {
-			r.mailbox.gates.clients.hasDeadline = true
-			r.lane = &lane{}
-			e.clients = append(e.clients, r.lane)
+			e.giveOwnLane(r)
 		}
 	}
 }

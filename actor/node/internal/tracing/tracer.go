@@ -43,7 +43,7 @@ type Tracer struct {
 	derived     *derivedIDs    // nil except in a replay
 	nodeIDs     []string       // the IDs of all nodes
 
-	// The service's routes add decoders while its actors are already running. They may be read once routed is closed.
+	// The decoders are added while the service's actors are already running. They may be read once routed is closed.
 	routed   chan struct{}
 	decoders map[string]func(body []byte) any // by message type
 
