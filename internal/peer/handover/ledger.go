@@ -59,7 +59,9 @@ func (l *Ledger) Require(version int64, now time.Duration) {
 	if version == l.version {
 		return
 	}
-	l.version, l.since = version, now
+
+	l.version = version
+	l.since = now
 	for _, id := range l.ids {
 		if id != l.self {
 			l.account(id).nextRequest = 0
@@ -87,7 +89,8 @@ func (l *Ledger) Expedite(peer string) { l.account(peer).nextRequest = 0 }
 // stops waiting for that peer, but does not count its copy.
 func (l *Ledger) Confirm(peer string, version int64, transient bool) {
 	a := l.account(peer)
-	a.confirmed, a.transient = max(a.confirmed, version), a.transient || transient
+	a.confirmed = max(a.confirmed, version)
+	a.transient = a.transient || transient
 }
 
 // MarkStopping records that a peer has begun its own stop.
@@ -100,8 +103,10 @@ func (l *Ledger) Stopping(peer string) bool { return l.account(peer).stopping }
 // sync has failed or the peer has restarted in the meantime.
 func (l *Ledger) Serve(peer string, confirm func()) func(error) {
 	a := l.account(peer)
-	a.stopping, a.served = true, false
+	a.stopping = true
+	a.served = false
 	incarnation := a.incarnation
+
 	return func(err error) {
 		if err == nil && a.incarnation == incarnation {
 			a.served = true
@@ -110,19 +115,28 @@ func (l *Ledger) Serve(peer string, confirm func()) func(error) {
 	}
 }
 
-// Status returns the state of this node's stop. data describes all that the node holds, as in [Status.Remains]. The stop
-// must have begun.
+// Status returns the state of this node's stop. data describes all that the node holds, as in [Status.Remains]. The
+// stop must have begun.
 func (l *Ledger) Status(data string, now time.Duration) Status {
-	status, waited := Status{Remains: data, Futile: true}, now-l.since
+	waited := now - l.since
+	inGrace := waited < Grace
+	inJointStop := waited < JointStopTimeout
+
+	status := Status{Remains: data, Futile: true}
 	for _, a := range l.peers {
 		confirmed := a.confirmed >= l.version
 		if confirmed && !a.transient {
 			status.Remains = ""
 		}
-		if !confirmed && waited < Grace || a.stopping && !a.served && waited < JointStopTimeout {
+
+		awaitsPeer := !confirmed && inGrace
+		owesPeer := a.stopping && !a.served && inJointStop
+		if awaitsPeer || owesPeer {
 			status.Busy = true
 		}
-		if !confirmed && (!a.stopping || waited < JointStopTimeout) {
+
+		mayStillConfirm := !confirmed && (!a.stopping || inJointStop)
+		if mayStillConfirm {
 			status.Futile = false
 		}
 	}

@@ -90,8 +90,10 @@ func newLinkActor[C, R any](
 func (a *linkActor[C, R]) Receive(c *actor.Context[envelope[C, R]], e envelope[C, R]) {
 	a.now = c.Elapsed()
 	if e.kind != kindTimer && e.after != a.commands {
-		a.commands, a.next.missed = e.after, true
+		a.commands = e.after
+		a.next.missed = true
 	}
+
 	switch e.kind {
 	case kindCommand:
 		a.commands++
@@ -100,16 +102,22 @@ func (a *linkActor[C, R]) Receive(c *actor.Context[envelope[C, R]], e envelope[C
 		delete(a.timers, e.command)
 		a.machine.Handle(e.command)
 	case kindWatch:
-		a.watcher, a.watched = e.reply, true
+		a.watcher = e.reply
+		a.watched = true
 		a.watcher.Keep(c)
 	}
+
 	if a.decisions != nil {
 		a.machine.(Decider).LogDecisions(a.decisions, a.peer)
 	}
+
 	if a.watched && (a.next.missed || len(a.next.reports) > 0) {
-		a.next.peer, a.next.restarts = a.peer, c.Restarts()
+		a.next.peer = a.peer
+		a.next.restarts = c.Restarts()
 		a.watcher.Send(a.next)
-		a.next, a.watcher, a.watched = status[R]{}, actor.Reply[status[R]]{}, false
+		a.next = status[R]{}
+		a.watcher = actor.Reply[status[R]]{}
+		a.watched = false
 	}
 }
 

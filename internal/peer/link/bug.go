@@ -29,11 +29,16 @@ func (l *Link) mayRetransmit() bool {
 // retransmit starts a retransmission of all unacknowledged items, or of only one message if the peer is unresponsive.
 func (l *Link) retransmit(now time.Duration) {
 	l.tries++
-	l.sent, l.probing, l.gapEnd = l.acked, l.tries > l.config.Tries, 0
+	l.sent = l.acked
+	l.probing = l.tries > l.config.Tries
+	l.gapEnd = 0
+
 	switch l.config.Bug {
 	case GivesUp:
 		l.probing = false
 	case SkipsTheFirst:
-		l.sent, l.probing, l.retryAt = l.acked+1, false, now+l.config.Retry
+		l.sent = l.acked + 1
+		l.probing = false
+		l.retryAt = now + l.config.Retry
 	}
 }

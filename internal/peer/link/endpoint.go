@@ -31,7 +31,8 @@ func (e *Endpoint[C, R]) Receive(m *Frame) Received { return e.ReceiveTraced(e.e
 
 // Flush calls send for each message that is due, and sets the timer for the next message.
 func (e *Endpoint[C, R]) Flush(send func(Outgoing)) {
-	if now := e.env.Now(); e.FlushTraced(now, e.env, send) {
+	now := e.env.Now()
+	if e.FlushTraced(now, e.env, send) {
 		e.notBefore = now + e.minInterval
 	}
 	e.Schedule()
@@ -48,6 +49,7 @@ func (e *Endpoint[C, R]) Schedule() {
 	now := e.env.Now()
 	at, wanted := e.Next(now)
 	at = max(at, e.notBefore, now)
+
 	switch {
 	case wanted && (!e.timerSet || at != max(e.timerAt, now)):
 		e.timerAt = at
@@ -60,8 +62,11 @@ func (e *Endpoint[C, R]) Schedule() {
 
 // FlushTraced calls send for each message that is due, and reports whether it sent any messages.
 func (l *Link) FlushTraced(now time.Duration, t Tracer, send func(Outgoing)) bool {
-	acked, tries, retransmitted := l.acked, l.tries, false
+	acked := l.acked
+	tries := l.tries
+	retransmitted := false
 	due := l.Due(now)
+
 	for _, o := range due {
 		retransmitted = retransmitted || o.retransmission
 		if first, last := o.Numbers(); first > 0 {
@@ -69,6 +74,7 @@ func (l *Link) FlushTraced(now time.Duration, t Tracer, send func(Outgoing)) boo
 		}
 		send(o)
 	}
+
 	if l.tries > tries && !retransmitted && l.config.Bug != "" { // an injected Bug suppressed the retransmission
 		last := l.acked + int64(len(l.queue))
 		t.Trace(actor.RecordRetry, actor.Fact{About: actor.FactSent, First: l.sent + 1, Last: last})
@@ -79,8 +85,12 @@ func (l *Link) FlushTraced(now time.Duration, t Tracer, send func(Outgoing)) boo
 
 // ReceiveTraced calls [Link.Receive] and traces what changed.
 func (l *Link) ReceiveTraced(now time.Duration, m *Frame, t Tracer) Received {
-	epoch, acked := l.epoch, l.acked
-	current, peerEpoch, received := l.peer.current, l.peerEpoch, l.receivedUpTo
+	epoch := l.epoch
+	acked := l.acked
+	current := l.peer.current
+	peerEpoch := l.peerEpoch
+	received := l.receivedUpTo
+
 	r := l.Receive(now, m)
 	if l.peer.current != current || l.peerEpoch != peerEpoch {
 		received = 0

@@ -49,12 +49,15 @@ func (i *incarnations) classify(m *Frame) (senderStatus, []Frame) {
 		i.current = m.From
 		return senderFirst, nil
 	}
+
 	index := i.find(m.From)
 	if index < 0 || m.To != i.local || m.Echo != i.candidates[index].challenge {
 		return senderUnproven, nil
 	}
+
 	buffered := i.candidates[index].buffered
-	i.current, i.candidates = m.From, nil
+	i.current = m.From
+	i.candidates = nil
 	return senderSuccessor, buffered
 }
 
@@ -69,6 +72,7 @@ func (i *incarnations) challenge(m *Frame) int64 {
 		i.candidates = append(i.candidates, candidate{incarnation: m.From, challenge: i.lastChallenge})
 		index = len(i.candidates) - 1
 	}
+
 	if c := &i.candidates[index]; len(c.buffered) < limits.BufferedFrames.Get() && len(m.Items) > 0 {
 		c.buffered = append(c.buffered, *m)
 	}

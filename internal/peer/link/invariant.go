@@ -58,23 +58,32 @@ func (l *Link) Invariant(id string, peer func() *Link, has func(item []byte) err
 		if isNew && l.epoch == epoch {
 			fresh = queue[:min(int(l.acked-acked), len(queue))]
 		}
-		if epoch, acked, queue = l.epoch, l.acked, l.queue; !isNew {
+		epoch = l.epoch
+		acked = l.acked
+		queue = l.queue
+		if !isNew {
 			return nil
 		}
+
 		if l.peer.current == 0 {
-			return fmt.Errorf("the link counts the items up to %d as acknowledged, but has never heard from %s", l.acked, id)
+			return fmt.Errorf("the link counts the items up to %d as acknowledged, but has never heard from %s",
+				l.acked, id)
 		}
 		other := peer()
-		if other == nil || other.peer.local != l.peer.current || other.peer.current != 0 && other.peer.current != l.peer.local {
+		if other == nil || !l.isConnectedTo(other) {
 			return nil
 		}
+
 		received := other.receivedUpTo
 		if other.peerEpoch != l.epoch {
 			received = 0
 		}
 		if received < l.acked {
-			return fmt.Errorf("the link counts the items up to %d as acknowledged, but %s has received them only up to %d", l.acked, id, received)
+			return fmt.Errorf(
+				"the link counts the items up to %d as acknowledged, but %s has received them only up to %d",
+				l.acked, id, received)
 		}
+
 		for i := 0; i < len(fresh) && has != nil; i++ {
 			if err := has(fresh[i].data); err != nil {
 				return err
@@ -82,4 +91,10 @@ func (l *Link) Invariant(id string, peer func() *Link, has func(item []byte) err
 		}
 		return nil
 	}
+}
+
+// isConnectedTo reports whether other belongs to the peer's current incarnation, and is not connected to another
+// incarnation of this node.
+func (l *Link) isConnectedTo(other *Link) bool {
+	return other.peer.local == l.peer.current && (other.peer.current == 0 || other.peer.current == l.peer.local)
 }

@@ -21,33 +21,18 @@ type Link struct {
 	config Config `eddy:"-"`
 	peer   incarnations
 
-	// Receiving.
-	peerEpoch       int64   // the peer's current epoch; receivedUpTo counts items within it
-	receivedUpTo    int64   // all items from the peer up to this number have arrived
-	outOfOrder      []Frame // frames that follow a gap, in order
-	outOfOrderItems int     // the number of items in outOfOrder
-	gapPending      bool    // missing items will be reported to the peer at gapAt
-	gapAt           time.Duration
-	ackPending      bool // an acknowledgement is pending; it is sent alone at ackAt unless piggybacked earlier
-	ackAt           time.Duration
-	repeats         int // hellos without new items in the period that ends at repeatsUntil
-	repeatsUntil    time.Duration
+	receiving
+	ackPending   bool // an acknowledgement is pending; it is sent alone at ackAt unless piggybacked earlier
+	ackAt        time.Duration
+	repeats      int // hellos without new items in the period that ends at repeatsUntil
+	repeatsUntil time.Duration
 
-	// Sending.
-	epoch       int64         // incremented whenever the numbering of items restarts
-	queue       []item        // unacknowledged items
-	longest     int           // size of the longest item since the queue was last empty
-	acked       int64         // number of the last acknowledged item
-	sent        int64         // number of the last item in flight
-	highestSent int64         // highest sequence number sent in this epoch
-	retryAt     time.Duration // when to retransmit, if sent > acked
-	probing     bool          // the peer is unresponsive, so only one message is in flight
-	tries       int           // retransmissions since the last acknowledgement
-	gapEnd      int64         // last item of the gap that the peer has reported; 0 for none
-	lastGapAck  int64         // value of acked when a gap was last retransmitted; -1 for none
-	reached     int64         // highest item.mark that the peer has acknowledged
-	awaited     int64         // the item that is to be acknowledged immediately; 0 for none
-	overflowed  bool          // the queue grew too long and was cleared, and Receive has not reported that yet
+	sending
+	epoch      int64         // incremented whenever the numbering of items restarts
+	longest    int           // size of the longest item since the queue was last empty
+	retryAt    time.Duration // when to retransmit, if sent > acked
+	reached    int64         // highest item.mark that the peer has acknowledged
+	overflowed bool          // the queue grew too long and was cleared, and Receive has not reported that yet
 
 	// Round trips. One item at a time is timed, and not if it is retransmitted (Karn's rule).
 	roundTrips rtt.Estimator // without AckDelay
@@ -59,6 +44,29 @@ type Link struct {
 	helloPending bool          // the peer has not confirmed this incarnation yet
 	helloAt      time.Duration // when to send the next hello
 	replies      []Outgoing    // challenges and their echoes, waiting to be sent
+}
+
+// receiving is the state of a [Link] that lasts for one epoch of the peer.
+type receiving struct {
+	peerEpoch       int64   // the peer's current epoch; receivedUpTo counts items within it
+	receivedUpTo    int64   // all items from the peer up to this number have arrived
+	outOfOrder      []Frame // frames that follow a gap, in order
+	outOfOrderItems int     // the number of items in outOfOrder
+	gapPending      bool    // missing items will be reported to the peer at gapAt
+	gapAt           time.Duration
+}
+
+// sending is the state of a [Link] that lasts for one of its own epochs.
+type sending struct {
+	queue       []item // unacknowledged items
+	acked       int64  // number of the last acknowledged item
+	sent        int64  // number of the last item in flight
+	highestSent int64  // highest sequence number sent in this epoch
+	probing     bool   // the peer is unresponsive, so only one message is in flight
+	tries       int    // retransmissions since the last acknowledgement
+	gapEnd      int64  // last item of the gap that the peer has reported; 0 for none
+	lastGapAck  int64  // value of acked when a gap was last retransmitted; -1 for none
+	awaited     int64  // the item that is to be acknowledged immediately; 0 for none
 }
 
 // item is an encoded value in the send queue.
@@ -82,8 +90,8 @@ type Config struct {
 	// is sent those items twice.
 	ProbeBytes int
 	QueueMax   int // maximum number of unacknowledged items
-	// QueueBytes is the maximum size of the unacknowledged items while the peer is unresponsive. A responsive peer may lag
-	// by four times as much. If it is 0, only QueueMax applies.
+	// QueueBytes is the maximum size of the unacknowledged items while the peer is unresponsive. A responsive peer may
+	// lag by four times as much. If it is 0, only QueueMax applies.
 	QueueBytes int
 	Bug        Bug // bug to inject; only for tests
 }
@@ -106,7 +114,7 @@ const IncarnationMax = 1 << 52
 // New returns a link. incarnation distinguishes this run of the node from earlier ones, and must be a random number
 // from 1 to [IncarnationMax].
 func New(incarnation int64, config Config) *Link {
-	return &Link{config: config, peer: incarnations{local: incarnation}, epoch: 1, lastGapAck: -1}
+	return &Link{config: config, peer: incarnations{local: incarnation}, epoch: 1, sending: sending{lastGapAck: -1}}
 }
 
 // Push queues an encoded item for the peer. mark is a caller-defined progress value; [Link.Reached] returns the highest
@@ -129,7 +137,9 @@ func (l *Link) full() bool {
 	if !l.probing {
 		limit *= burstFactor
 	}
-	return len(l.queue) >= l.config.QueueMax || limit > 0 && l.QueuedBytes()-l.longest >= limit
+
+	tooLarge := limit > 0 && l.QueuedBytes()-l.longest >= limit
+	return len(l.queue) >= l.config.QueueMax || tooLarge
 }
 
 func (l *Link) enqueue(it item) {
@@ -200,32 +210,30 @@ func (l *Link) Receive(now time.Duration, m *Frame) (r Received) {
 	if m.From == 0 {
 		return r
 	}
+
 	status, buffered := l.peer.classify(m)
-	var challenge, echo int64
-	if status == senderUnproven {
-		challenge = l.peer.challenge(m)
-	}
-	if m.To == l.peer.local {
-		echo = m.Challenge
-	}
-	if (challenge != 0 || echo != 0) && len(l.replies) < maxReplies {
-		l.replies = append(l.replies, Outgoing{from: l.peer.local, epoch: l.epoch, to: m.From, challenge: challenge,
-			echo: echo})
-	}
+	l.exchangeChallenges(m, status)
 	if status == senderUnproven {
 		return r
 	}
+
 	if status == senderSuccessor {
 		l.startEpoch()
-		l.overflowed, r.Lost = false, true
-		l.scheduleAck(now, true) // acknowledge the peer's response to the challenge
+		l.overflowed = false
+		r.Lost = true
+		l.scheduleAck(now, true) // Acknowledge the peer's response to the challenge.
 	}
-	if status == senderFirst && m.Hello != 0 && m.To == 0 {
-		l.sent, l.probing, l.tries = l.acked, false, 0 // the peer has just started, so the items sent earlier are lost
+
+	peerIsStarting := m.Hello != 0 && m.To == 0
+	if peerIsStarting && status == senderFirst { // The items that were sent earlier are lost.
+		l.sent = l.acked
+		l.probing = false
+		l.tries = 0
 	}
-	if l.probing && m.Hello != 0 && m.To == 0 {
-		l.retryAt = now // the peer is running, but no message has reached it yet
+	if peerIsStarting && l.probing {
+		l.retryAt = now // The peer is running, but no message has reached it yet.
 	}
+
 	if status != senderCurrent {
 		l.startPeerEpoch(0)
 	}
@@ -236,60 +244,95 @@ func (l *Link) Receive(now time.Duration, m *Frame) (r Received) {
 	return r
 }
 
+// exchangeChallenges queues a reply that challenges the sender of m if it is unproven, and that echoes the sender's own
+// challenge if there is one.
+func (l *Link) exchangeChallenges(m *Frame, status senderStatus) {
+	var challenge, echo int64
+	if status == senderUnproven {
+		challenge = l.peer.challenge(m)
+	}
+	if m.To == l.peer.local {
+		echo = m.Challenge
+	}
+
+	if (challenge != 0 || echo != 0) && len(l.replies) < maxReplies {
+		reply := Outgoing{from: l.peer.local, epoch: l.epoch, to: m.From, challenge: challenge, echo: echo}
+		l.replies = append(l.replies, reply)
+	}
+}
+
 // receive handles a message from the current incarnation.
 func (l *Link) receive(now time.Duration, m *Frame, r *Received) {
 	r.Present = true
-	if m.To == l.peer.local && m.Challenge == 0 {
-		l.helloPending, r.Known = false, true
+	addressed := m.To == l.peer.local
+	if addressed && m.Challenge == 0 {
+		l.helloPending = false
+		r.Known = true
 	}
 	if m.Hello != 0 {
 		l.answerHello(now, m)
 	}
+
 	switch {
-	case m.To != 0 && m.To != l.peer.local:
-		l.scheduleAck(now, false) // the frame is for an earlier incarnation, so announce this one
+	case m.To != 0 && !addressed:
+		l.scheduleAck(now, false) // The frame is for an earlier incarnation, so announce this one.
 		return
 	case m.Epoch < l.peerEpoch:
 		return
 	case m.Epoch > l.peerEpoch:
 		l.startPeerEpoch(m.Epoch)
 	}
-	if m.To == l.peer.local && m.Echo < 0 {
+
+	if addressed && m.Echo < 0 {
 		l.receiveEcho(now, m.Echo)
 	}
-	if m.To == l.peer.local && l.overflowed {
-		l.overflowed, r.Lost = false, true
+	if addressed && l.overflowed {
+		l.overflowed = false
+		r.Lost = true
 	}
-	if m.To == l.peer.local && m.Of == l.epoch {
+	if addressed && m.Of == l.epoch {
 		l.handleAck(now, m.Ack)
-		if m.Ack == l.acked && m.Gap > l.acked+1 && m.Gap <= l.sent && l.lastGapAck != l.acked &&
-			(!l.probing || l.acked < l.pings.upTo) && l.mayRetransmit() && !l.gapMayBeQueued() {
-			l.gapEnd = m.Gap - 1
-			l.pings.upTo, l.pings.lostUpTo = 0, 0 // Earlier pings do not follow this retransmission.
-			l.tries++
-		}
+		l.handleGap(m)
 	}
+
 	if len(m.Items) > 0 {
 		l.scheduleAck(now, false)
 		r.Items = append(r.Items, l.reassemble(m)...)
 		if len(l.outOfOrder) == 0 {
 			l.gapPending = false
 		} else if !l.gapPending {
-			l.gapPending, l.gapAt = true, now+gapTimeout
+			l.gapPending = true
+			l.gapAt = now + gapTimeout
 		}
 	}
 }
 
-// startPeerEpoch starts receiving the items of a new epoch of the peer.
-func (l *Link) startPeerEpoch(epoch int64) {
-	l.peerEpoch, l.receivedUpTo, l.outOfOrder, l.outOfOrderItems, l.gapPending = epoch, 0, nil, 0, false
+// handleGap schedules the retransmission of the items that m reports as missing. Each gap is retransmitted only once.
+func (l *Link) handleGap(m *Frame) {
+	reportsCurrentGap := m.Ack == l.acked && m.Gap > l.acked+1 && m.Gap <= l.sent
+	if !reportsCurrentGap || l.lastGapAck == l.acked {
+		return
+	}
+
+	probesWithItems := l.probing && l.acked >= l.pings.upTo // rather than with pings
+	if probesWithItems || !l.mayRetransmit() || l.gapMayBeQueued() {
+		return
+	}
+
+	l.gapEnd = m.Gap - 1
+	l.pings.forget()
+	l.tries++
 }
+
+// startPeerEpoch starts receiving the items of a new epoch of the peer.
+func (l *Link) startPeerEpoch(epoch int64) { l.receiving = receiving{peerEpoch: epoch} }
 
 // startEpoch starts a new epoch with an empty queue.
 func (l *Link) startEpoch() {
 	l.epoch++
-	l.timed, l.awaited, l.pings = 0, 0, pings{}
-	l.queue, l.acked, l.sent, l.highestSent, l.probing, l.tries, l.gapEnd, l.lastGapAck = nil, 0, 0, 0, false, 0, 0, -1
+	l.sending = sending{lastGapAck: -1}
+	l.timed = 0
+	l.pings = pings{}
 }
 
 // reassemble returns the new items of a frame, followed by the items of any buffered out-of-order frames that are now
@@ -304,6 +347,7 @@ func (l *Link) reassemble(m *Frame) (fresh []wire.Raw) {
 		}
 		return nil
 	}
+
 	fresh = l.appendFresh(fresh, m)
 	for len(l.outOfOrder) > 0 && l.outOfOrder[0].First <= l.receivedUpTo+1 {
 		fresh = l.appendFresh(fresh, &l.outOfOrder[0])
@@ -325,7 +369,8 @@ func (l *Link) appendFresh(fresh []wire.Raw, m *Frame) []wire.Raw {
 // scheduleAck schedules an acknowledgement, immediately or after AckDelay.
 func (l *Link) scheduleAck(now time.Duration, immediately bool) {
 	if !l.ackPending {
-		l.ackPending, l.ackAt = true, now+l.config.AckDelay
+		l.ackPending = true
+		l.ackAt = now + l.config.AckDelay
 	}
 	if immediately {
 		l.ackAt = min(l.ackAt, now)
@@ -339,8 +384,10 @@ func (l *Link) answerHello(now time.Duration, m *Frame) {
 		l.scheduleAck(now, true)
 		return
 	}
+
 	if now >= l.repeatsUntil {
-		l.repeats, l.repeatsUntil = 0, now+repeatPeriod
+		l.repeats = 0
+		l.repeatsUntil = now + repeatPeriod
 	}
 	l.repeats++
 	l.scheduleAck(now, l.repeats <= maxRepeats)
@@ -353,15 +400,20 @@ func (l *Link) handleAck(now time.Duration, upTo int64) {
 	if n <= 0 || n > len(l.queue) {
 		return
 	}
+
 	for _, i := range l.queue[:n] {
 		l.reached = max(l.reached, i.mark)
 	}
 	l.measure(now, upTo)
+
 	l.queue = l.queue[n:]
 	if len(l.queue) == 0 {
 		l.queue = nil
 	}
-	l.acked, l.probing, l.tries = upTo, false, 0
+
+	l.acked = upTo
+	l.probing = false
+	l.tries = 0
 	l.sent = max(l.sent, upTo)
 	l.retryAt = now + l.retryDelay()
 }
@@ -371,16 +423,19 @@ func (l *Link) Due(now time.Duration) []Outgoing {
 	if l.sent > l.acked && now >= l.retryAt && l.mayRetransmit() {
 		l.expire(now)
 	}
+
 	var out []Outgoing
 	bytes := 0
-	for from := l.acked; from < l.gapEnd && bytes < limits.BurstBytes.Get(); l.lastGapAck = l.acked {
+	for from := l.acked; from < l.gapEnd && bytes < limits.BurstBytes.Get(); {
 		o := l.newOutgoing(from, l.gapEnd)
 		out = append(out, o)
 		from += int64(len(o.items))
 		bytes += o.itemBytes()
 		l.retryAt = now + l.retryDelay()
+		l.lastGapAck = l.acked
 	}
 	l.gapEnd = 0
+
 	for l.canSend() && bytes < limits.BurstBytes.Get() {
 		if l.sent == l.acked {
 			l.retryAt = now + l.retryDelay()
@@ -388,7 +443,8 @@ func (l *Link) Due(now time.Duration) []Outgoing {
 		o := l.newOutgoing(l.sent, l.acked+int64(len(l.queue)))
 		l.sent += int64(len(o.items))
 		if l.timed == 0 && !o.retransmission {
-			l.timed, l.timedAt = l.sent, now
+			l.timed = l.sent
+			l.timedAt = now
 		}
 		if l.flightBytes() >= int64(limits.FlightBytes.Get())/2 || l.sent == l.awaited {
 			o.hello = 1 // a delayed acknowledgement would let the window fill
@@ -396,20 +452,26 @@ func (l *Link) Due(now time.Duration) []Outgoing {
 		out = append(out, o)
 		bytes += o.itemBytes()
 	}
+
 	if l.config.Bug == TrustsTheNetwork {
 		l.handleAck(now, l.sent)
 	}
-	gap := l.gapPending && now >= l.gapAt // a gap is reported again only if more frames arrive
-	if len(out) == 0 && (l.ackPending && now >= l.ackAt || l.helloPending && now >= l.helloAt || gap) {
+
+	ackDue := l.ackPending && now >= l.ackAt
+	helloDue := l.helloPending && now >= l.helloAt
+	gapDue := l.gapPending && now >= l.gapAt // A gap is reported again only if more frames arrive.
+	if len(out) == 0 && (ackDue || helloDue || gapDue) {
 		out = append(out, l.newOutgoing(0, 0))
 	}
 	if len(out) > 0 {
 		l.ackPending = false
 		l.helloAt = now + max(l.config.Retry, l.RoundTrip())
 	}
-	if gap {
-		l.gapPending, out[0].gap = false, l.outOfOrder[0].First
+	if gapDue {
+		l.gapPending = false
+		out[0].gap = l.outOfOrder[0].First
 	}
+
 	out = append(out, l.replies...)
 	l.replies = nil
 	return out
@@ -437,21 +499,26 @@ func (l *Link) flightBytes() int64 {
 
 // canSend reports whether there are items to send. While probing, only one message is in flight.
 func (l *Link) canSend() bool {
-	return l.sent-l.acked < int64(len(l.queue)) && !(l.probing && l.sent > l.acked) && l.flightBytes() < int64(limits.FlightBytes.Get())
+	hasUnsent := l.sent-l.acked < int64(len(l.queue))
+	return hasUnsent && !l.Stalled() && l.flightBytes() < int64(limits.FlightBytes.Get())
 }
 
 // newOutgoing returns a message with the items whose sequence numbers are in the range (from, to], or as many of them
 // as fit.
 func (l *Link) newOutgoing(from, to int64) Outgoing {
 	o := Outgoing{from: l.peer.local, epoch: l.epoch, to: l.peer.current, of: l.peerEpoch, ack: l.receivedUpTo}
-	if l.helloPending || l.probing && from < to {
+	isProbe := l.probing && from < to
+	if l.helloPending || isProbe {
 		o.hello = 1
 	}
 	if from == to {
 		return o
 	}
-	o.first, o.items = from+1, l.queue[from-l.acked:to-l.acked]
-	bytes, limit := 0, l.config.Bytes
+
+	o.first = from + 1
+	o.items = l.queue[from-l.acked : to-l.acked]
+	bytes := 0
+	limit := l.config.Bytes
 	if l.probing && l.config.ProbeBytes > 0 {
 		limit = min(limit, l.config.ProbeBytes)
 	}
@@ -462,10 +529,13 @@ func (l *Link) newOutgoing(from, to int64) Outgoing {
 			break
 		}
 	}
+
 	_, last := o.Numbers()
-	o.retransmission, l.highestSent = o.first <= l.highestSent, max(l.highestSent, last)
+	o.retransmission = o.first <= l.highestSent
+	l.highestSent = max(l.highestSent, last)
 	if o.retransmission {
-		l.timed, l.pings.resentUpTo = 0, last
+		l.timed = 0
+		l.pings.resentUpTo = last
 	}
 	return o
 }
@@ -474,9 +544,11 @@ func (l *Link) newOutgoing(from, to int64) Outgoing {
 func (l *Link) Next(now time.Duration) (at time.Duration, wanted bool) {
 	consider := func(t time.Duration) {
 		if !wanted || t < at {
-			at, wanted = t, true
+			at = t
+			wanted = true
 		}
 	}
+
 	if l.canSend() || l.gapEnd > 0 || len(l.replies) > 0 {
 		consider(now)
 	}

@@ -6,7 +6,7 @@ import (
 	"eddy/internal/limits"
 )
 
-// pings is the part of a [Link] that tells a slow link from a lossy one.
+// pings is the part of a [Link] that distinguishes a slow link from a lossy one.
 //
 // A ping is a challenge to the peer's current incarnation, which every release echoes immediately. Its number is the
 // negated time of sending, so it differs from all other challenges, and its echo gives a round trip that a
@@ -18,6 +18,12 @@ type pings struct {
 	lostUpTo   int64 // an echo has shown that the unacknowledged items up to this number are lost
 	resentUpTo int64 // the last item of the latest retransmission
 	unmeasured int   // consecutive acknowledgements that gave no round trip because of retransmissions
+}
+
+// forget discards the evidence of earlier pings when a retransmission begins, because they do not follow it.
+func (p *pings) forget() {
+	p.upTo = 0
+	p.lostUpTo = 0
 }
 
 // maxUnmeasured is the number of consecutive retransmissions, each acknowledged, that suggest too short a timeout.
@@ -35,13 +41,17 @@ func (l *Link) ping(now time.Duration, wantsAck bool) {
 // expire handles a retransmission timeout. It retransmits if that is cheap, or if the items are known to be lost.
 func (l *Link) expire(now time.Duration) {
 	p := &l.pings
-	if l.flightBytes() <= int64(limits.BlindBytes.Get()) || l.acked < p.lostUpTo || l.peer.current == 0 {
-		p.upTo, p.lostUpTo = 0, 0
+	isCheap := l.flightBytes() <= int64(limits.BlindBytes.Get())
+	knownLost := l.acked < p.lostUpTo
+	if isCheap || knownLost || l.peer.current == 0 {
+		p.forget()
 		l.retransmit(now)
 		return
 	}
+
 	if l.acked >= p.upTo {
-		p.at, p.upTo = now.Truncate(time.Microsecond), l.sent
+		p.at = now.Truncate(time.Microsecond)
+		p.upTo = l.sent
 	}
 	l.ping(now, true)
 	l.tries++
@@ -60,10 +70,13 @@ func (l *Link) receiveEcho(now time.Duration, echo int64) {
 	if micros > now.Microseconds() {
 		return
 	}
-	p, sentAt := &l.pings, time.Duration(micros)*time.Microsecond
+
+	p := &l.pings
+	sentAt := time.Duration(micros) * time.Microsecond
 	l.roundTrips.Add(now, now-sentAt)
 	if sentAt >= p.at && l.acked < p.upTo && p.lostUpTo != p.upTo {
-		p.lostUpTo, l.retryAt = p.upTo, now+gapTimeout // The echo may have overtaken the acknowledgement.
+		p.lostUpTo = p.upTo
+		l.retryAt = now + gapTimeout // The echo may have overtaken the acknowledgement.
 	}
 }
 
@@ -72,9 +85,11 @@ func (l *Link) measure(now time.Duration, upTo int64) {
 	switch {
 	case l.timed != 0 && l.timed <= upTo:
 		l.roundTrips.Add(now, now-l.timedAt-l.config.AckDelay)
-		l.timed, l.pings.unmeasured = 0, 0
+		l.timed = 0
+		l.pings.unmeasured = 0
 	case l.tries > 0:
-		if l.pings.unmeasured++; l.pings.unmeasured == maxUnmeasured {
+		l.pings.unmeasured++
+		if l.pings.unmeasured == maxUnmeasured {
 			l.pings.unmeasured = 0
 			l.ping(now, false)
 		}

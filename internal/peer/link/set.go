@@ -81,6 +81,7 @@ func (s *Set[M, C, R]) Send(key int, command C) {
 	if h == nil {
 		h = s.spawn(key)
 	}
+
 	// A request for reports that did not fit into the mailbox has priority, so that reports cannot pile up in the link.
 	yields := h.blocked && !h.watching
 	if yields || h.ref.Send(envelope[C, R]{kind: kindCommand, command: command, after: h.sent}) != actor.Accepted {
@@ -88,16 +89,21 @@ func (s *Set[M, C, R]) Send(key int, command C) {
 		s.block(h)
 		return
 	}
+
 	h.sent++
 	s.watch(h)
 }
 
 func (s *Set[M, C, R]) spawn(key int) *handle[C, R] {
 	peer, newMachine := s.spec.Open(key)
-	n, restarts := s.spec.Node, s.c.Restarts()
-	ref := actor.Spawn(s.c, cmp.Or(s.spec.Name, "link")+"/"+peer, func(c *actor.Context[envelope[C, R]]) actor.Actor[envelope[C, R]] {
+	n := s.spec.Node
+	restarts := s.c.Restarts()
+	newActor := func(c *actor.Context[envelope[C, R]]) actor.Actor[envelope[C, R]] {
 		return newLinkActor(c, n, peer, newMachine, restarts)
-	}, slices.Concat(supervision, s.spec.Options)...)
+	}
+
+	name := cmp.Or(s.spec.Name, "link") + "/" + peer
+	ref := actor.Spawn(s.c, name, newActor, slices.Concat(supervision, s.spec.Options)...)
 	s.links[key] = &handle[C, R]{key: key, ref: ref}
 	return s.links[key]
 }
@@ -107,6 +113,7 @@ func (s *Set[M, C, R]) watch(h *handle[C, R]) {
 	if h.watching {
 		return
 	}
+
 	h.watching = true
 	actor.AskFor(s.c, h.ref, noDeadline, func(reply actor.Reply[status[R]]) envelope[C, R] {
 		return envelope[C, R]{kind: kindWatch, after: h.sent, reply: reply}
@@ -136,14 +143,15 @@ func (s *Set[M, C, R]) deliver(h *handle[C, R], reply status[R]) {
 
 func (s *Set[M, C, R]) block(h *handle[C, R]) {
 	if !h.blocked {
-		h.blocked, s.blocked = true, append(s.blocked, h)
+		h.blocked = true
+		s.blocked = append(s.blocked, h)
 		if len(s.blocked) == 1 {
 			s.c.After(retryDelay, s.retry)
 		}
 	}
 }
 
-// Retry sends each blocked link what it could not take.
+// Retry requests the reports of each blocked link again, and calls [Spec.Resync] for those that have missed a command.
 func (s *Set[M, C, R]) Retry() {
 	blocked := s.blocked
 	s.blocked = nil

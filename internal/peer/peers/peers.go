@@ -25,7 +25,8 @@ const FingerprintField = "cluster"
 // differ. Only a service may call it, before it opens its journal or spawns an actor.
 func Declare(n nodestate.Node, t Terms) {
 	s := nodestate.Of(n)
-	s.Terms, s.Fingerprint = t, `"`+Fingerprint([]string{t.Strategy, s.NodesHash})+`"`
+	s.Terms = t
+	s.Fingerprint = `"` + Fingerprint([]string{t.Strategy, s.NodesHash}) + `"`
 	s.Suffix = []byte(`,"` + FingerprintField + `":` + s.Fingerprint + "}")
 }
 

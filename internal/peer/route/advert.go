@@ -47,8 +47,10 @@ func (a *Advert) Differs(old Advert) bool {
 // Valid reports whether an advert from the given sender is consistent, in a cluster with the given number of nodes.
 func (a *Advert) Valid(from, nodes int) bool {
 	unknown := func(node int64) bool { return node < 0 || node >= int64(nodes) }
-	return !unknown(int64(a.Parent)) && !slices.ContainsFunc(a.Path, unknown) &&
-		!slices.ContainsFunc(a.Missing, unknown) && (len(a.Path) == 0 || a.Path.last() == from)
+	if unknown(int64(a.Parent)) || slices.ContainsFunc(a.Path, unknown) || slices.ContainsFunc(a.Missing, unknown) {
+		return false
+	}
+	return len(a.Path) == 0 || a.Path.last() == from
 }
 
 // Signals holds the latest probe and the latest pong for a peer. A host passes them to the link with every command,

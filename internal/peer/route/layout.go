@@ -16,7 +16,12 @@ func (l Layout) Home(node int) int {
 }
 
 // IsHub reports whether a node is the first of its group.
-func (l Layout) IsHub(node int) bool { return node == 0 || l.Width != 0 && node%l.Width == 0 }
+func (l Layout) IsHub(node int) bool {
+	if l.Width == 0 {
+		return node == 0
+	}
+	return node%l.Width == 0
+}
 
 // children returns the nodes whose home is the given node.
 func (l Layout) children(node int) (children []int) {

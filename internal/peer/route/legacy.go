@@ -25,7 +25,13 @@ func (r *Router) noteLegacy(from int) {
 // the peer or its home is a legacy node that does not know about groups.
 func (r *Router) suppliesForLegacy(node int) bool {
 	home := r.layout.Home(node)
-	return home != 0 && (r.self == home && r.isLegacy(node) || r.self == 0 && r.isLegacy(home))
+	if home == 0 {
+		return false
+	}
+
+	isHomeOfLegacy := r.self == home && r.isLegacy(node)
+	replacesLegacyHome := r.self == 0 && r.isLegacy(home)
+	return isHomeOfLegacy || replacesLegacyHome
 }
 
 func (r *Router) isLegacy(node int) bool { return r.peers[node] != nil && r.peers[node].legacy }

@@ -22,7 +22,9 @@ type lossHistory struct {
 // not show that it was too small.
 func (h *lossHistory) falseSuspicion(suspectedAt, now time.Duration) {
 	if suspectedAt > h.raisedAt {
-		h.retries, h.raisedAt, h.successes = min(2*h.retries+1, maxRetries), now, 0
+		h.retries = min(2*h.retries+1, maxRetries)
+		h.raisedAt = now
+		h.successes = 0
 	}
 }
 
@@ -30,6 +32,7 @@ func (h *lossHistory) falseSuspicion(suspectedAt, now time.Duration) {
 func (h *lossHistory) success() {
 	h.successes++
 	if h.successes == successesPerRetry {
-		h.retries, h.successes = max(h.retries-1, 0), 0
+		h.retries = max(h.retries-1, 0)
+		h.successes = 0
 	}
 }

@@ -36,7 +36,9 @@ func (r *Router) newlySilent(node int64) bool {
 // assignHelpers assigns each newly silent child to the next fanout children that are not missing.
 func (r *Router) assignHelpers() {
 	r.helpers = make(map[int][]int64)
-	present := slices.DeleteFunc(slices.Clone(r.Children()), func(node int) bool { return has(r.advert.Missing, int64(node)) })
+	isMissing := func(node int) bool { return has(r.advert.Missing, int64(node)) }
+	present := slices.DeleteFunc(slices.Clone(r.Children()), isMissing)
+
 	for _, node := range r.advert.Missing {
 		if has(r.longMissing, node) {
 			continue
@@ -109,15 +111,22 @@ func (r *Router) round() {
 		r.quietRounds = 0
 		return
 	}
+
 	interval := r.roundInterval()
 	r.host.SetTimer(timerRound, interval)
-	if !r.IsRoot() && r.host.Now()-r.peer(r.advert.Parent).heardAt > min(r.longSilence(r.advert.Parent), searchRounds*interval) {
-		r.host.Check(r.advert.Parent) // it may have failed, or an advert from it may have been lost
+	if !r.IsRoot() {
+		parent := r.advert.Parent
+		silence := r.host.Now() - r.peer(parent).heardAt
+		if silence > min(r.longSilence(parent), searchRounds*interval) {
+			r.host.Check(parent) // It may have failed, or an advert from it may have been lost.
+		}
 	}
+
 	// A home whose index is lower than the root's is not in this tree, and it is for the root to find it.
 	if home := r.layout.Home(r.self); r.isAway() && r.advert.Path.root() <= home {
 		r.probe(r.peer(home))
 	}
+
 	searches := r.quietRounds%searchRounds == 0
 	r.quietRounds++
 	if p := r.heard; p != nil && (searches || p.offeredAt != 0) {
@@ -137,6 +146,7 @@ func (r *Router) probeMissing() {
 			r.host.Check(node) // a late link may have reported the child after its pong had arrived
 		}
 	}
+
 	count := min(len(r.inherited), fanout)
 	if r.thrifty && len(r.candidates()) > maxSmallCluster {
 		count = min(count, 1)
@@ -144,6 +154,7 @@ func (r *Router) probeMissing() {
 	for i := range count { // neighbours start at different nodes
 		r.probe(r.peer(int(r.inherited[(r.self+r.turn*count+i)%len(r.inherited)])))
 	}
+
 	targets := r.roundTargets()
 	for i := range min(len(targets), maxRoundProbes) {
 		r.probe(r.peer(targets[(r.turn*maxRoundProbes+i)%len(targets)]))
@@ -155,10 +166,12 @@ func (r *Router) probeMissing() {
 func (r *Router) roundTargets() (targets []int) {
 	for _, node := range r.ownMissing(r.advert.Path) {
 		targets = append(targets, node)
-		if heardAt := r.peer(node).heardAt; heardAt == 0 || r.host.Now()-heardAt > searchRounds*r.roundInterval() {
+		heardAt := r.peer(node).heardAt
+		if heardAt == 0 || r.host.Now()-heardAt > searchRounds*r.roundInterval() {
 			targets = append(targets, r.layout.children(node)...)
 		}
 	}
+
 	slices.Sort(targets)
 	return slices.DeleteFunc(slices.Compact(targets), func(node int) bool { return node == r.self || r.IsChild(node) })
 }

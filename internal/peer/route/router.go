@@ -58,7 +58,7 @@ type Router struct {
 	childrenKnown bool
 
 	searchUntil   time.Duration // until then, the node has recently lost its parent, and takes any better path
-	suspect       *peer         // the parent whose loss has caused the search; nil once it has replied with a usable path
+	suspect       *peer         // the lost parent that caused the search; nil once it has replied with a usable path
 	unprobed      []int         // the candidates that the current search may still probe
 	doubtedAt     time.Duration // when timerVerify was set
 	movedAt       time.Duration // when the node last chose a parent
@@ -114,9 +114,14 @@ type Config struct {
 // New returns a router that assumes that all nodes are at home.
 func New(host Host, c Config) *Router {
 	return &Router{
-		host: host, layout: c.Layout, self: c.Self, window: c.Window, initialTimeout: c.InitialTimeout,
-		thrifty: c.Thrifty, peers: make(map[int]*peer),
-		advert: Advert{Parent: c.Layout.Home(c.Self), Path: c.Layout.path(c.Self)},
+		host:           host,
+		layout:         c.Layout,
+		self:           c.Self,
+		window:         c.Window,
+		thrifty:        c.Thrifty,
+		advert:         Advert{Parent: c.Layout.Home(c.Self), Path: c.Layout.path(c.Self)},
+		peers:          make(map[int]*peer),
+		initialTimeout: c.InitialTimeout,
 	}
 }
 
@@ -145,7 +150,8 @@ func (r *Router) IsChild(node int) bool {
 // result.
 func (r *Router) Children() []int {
 	if !r.childrenKnown {
-		r.children, r.childrenKnown = nil, true
+		r.children = nil
+		r.childrenKnown = true
 		for node := range r.layout.Nodes {
 			if r.IsChild(node) {
 				r.children = append(r.children, node)
@@ -163,7 +169,8 @@ func (r *Router) Restarted(node int) {
 
 // Receive handles the header of a message from a peer. Its advert must be valid.
 func (r *Router) Receive(from int, h Header) {
-	now, p := r.host.Now(), r.peer(from)
+	now := r.host.Now()
+	p := r.peer(from)
 	p.heardAt = now
 	r.record(p, h.Advert)
 	if h.RoundTrip > 0 {
@@ -172,6 +179,7 @@ func (r *Router) Receive(from int, h Header) {
 	if from == r.layout.Home(r.self) {
 		r.advised = h.Advice
 	}
+
 	replied := h.Pong != 0
 	if replied || h.Confirms {
 		p.confirmedAt = now
@@ -183,15 +191,18 @@ func (r *Router) Receive(from int, h Header) {
 	if p.silent && (replied || !r.IsChild(from)) {
 		p.silent = false // the next round publishes this, together with the other children that return
 	}
+
+	unfitLegacy := p.legacy && from > r.self // A legacy node sends no data to nodes with a lower index.
 	switch {
 	case from == r.advert.Parent && !r.IsRoot():
 		r.follow(p, h)
-	case !r.prefers(r.self, r.advert.Parent, r.advert.Path, p.path) || p.legacy && from > r.self:
+	case !r.prefers(r.self, r.advert.Parent, r.advert.Path, p.path) || unfitLegacy:
 	case replied:
 		r.considerOffer(p)
 	default:
 		r.court(p)
 	}
+
 	if h.Probe != 0 {
 		r.receiveProbe(p, h.Probe)
 	}
@@ -200,8 +211,10 @@ func (r *Router) Receive(from int, h Header) {
 // receiveProbe handles a probe. The failure that made the peer probe may have cut this node off too, so it checks its
 // parent: immediately, or when the parent's last message is no longer recent.
 func (r *Router) receiveProbe(p *peer, probe int64) {
-	p.probe, p.probeAt = probe, r.host.Now()
+	p.probe = probe
+	p.probeAt = r.host.Now()
 	answered := r.answer(p)
+
 	switch parent := r.peer(r.advert.Parent); {
 	case r.IsRoot() || p == parent:
 	case !answered && (r.couldAdopt(p) || !r.recent(parent.heardAt)):
@@ -222,9 +235,12 @@ func (r *Router) Silent(node int) {
 		r.search()
 	case !r.IsChild(node) || p.silent:
 	case p.parent == r.self && r.layout.Home(node) != r.self: // a guest, which checks its parent in every round
-		p.parent, r.childrenKnown = r.layout.Home(node), false
+		p.parent = r.layout.Home(node)
+		r.childrenKnown = false
 	default:
-		p.silent, p.silentAt, p.suspectedAt = true, r.host.Now(), r.host.Now()
+		p.silent = true
+		p.silentAt = r.host.Now()
+		p.suspectedAt = r.host.Now()
 		leaves := r.layout.children(node)
 		r.probeAll(leaves[:min(len(leaves), fanout)]) // they wake the others
 		r.publish(r.advert.Parent, r.advert.Path)
@@ -268,8 +284,12 @@ func (r *Router) record(p *peer, a Advert) {
 	if a.Version < p.version {
 		return
 	}
+
 	r.childrenKnown = r.childrenKnown && a.Parent == p.parent
-	p.version, p.parent, p.path = a.Version, a.Parent, a.Path
+	p.version = a.Version
+	p.parent = a.Parent
+	p.path = a.Path
+
 	if len(a.Path) == 0 {
 		p.path = legacyPath(p.index, a.Parent)
 		if !p.legacy {
@@ -314,19 +334,24 @@ func (r *Router) pathThrough(parent *peer) Path {
 
 // publish updates the advert, and keeps the rounds running for as long as the tree needs repair.
 func (r *Router) publish(parent int, path Path) {
-	old, missing := r.advert, r.missing(path)
+	old := r.advert
+	missing := r.missing(path)
 	if slices.ContainsFunc(missing, func(node int64) bool { return !has(old.Missing, node) }) {
 		r.quietRounds = 0
 	}
+
 	long := slices.DeleteFunc(slices.Clone(missing), r.newlySilent)
-	if parent != old.Parent || !slices.Equal(path, old.Path) || !slices.Equal(missing, old.Missing) ||
-		!slices.Equal(long, r.longMissing) {
-		r.longMissing, r.helpers = long, nil
-		r.advert = Advert{old.Version + 1, parent, path, missing}
+	moved := parent != old.Parent || !slices.Equal(path, old.Path)
+	missingChanged := !slices.Equal(missing, old.Missing) || !slices.Equal(long, r.longMissing)
+	if moved || missingChanged {
+		r.longMissing = long
+		r.helpers = nil
+		r.advert = Advert{Version: old.Version + 1, Parent: parent, Path: path, Missing: missing}
 		r.childrenKnown = r.childrenKnown && parent == old.Parent
 		r.logMove(old.Path, path)
 		r.host.Changed(old.Parent)
 	}
+
 	if !r.roundPending && r.needsRounds() {
 		r.roundPending = true
 		r.host.SetTimer(timerRound, r.retryInterval())

@@ -21,9 +21,11 @@ const (
 // search makes the node a root after it has lost its parent, and probes some candidates for a new one.
 func (r *Router) search() {
 	r.suspect = r.peer(r.advert.Parent)
-	r.searchUntil, r.inherited = r.host.Now()+r.roundInterval(), nil
+	r.searchUntil = r.host.Now() + r.roundInterval()
+	r.inherited = nil
 	r.publish(r.layout.Home(r.self), Path{int64(r.self)})
 	r.answerWaiting()
+
 	r.unprobed = r.searchOrder()
 	r.probe(r.peer(r.layout.Home(r.self)))
 	r.probeNext(fanout)
@@ -45,12 +47,14 @@ func (r *Router) searchOrder() (order []int) {
 			rest = append(rest, node)
 		}
 	}
+
 	next := r.self * (fanout * 2 / 3) % max(len(rest), 1)
 	for len(rest) > 0 && len(order) < fanout+wideFanout {
 		next %= len(rest)
 		i := next
 		if len(order)%3 == 0 {
-			i, next = 0, max(next-1, 0)
+			i = 0
+			next = max(next-1, 0)
 		}
 		order = append(order, rest[i])
 		rest = slices.Delete(rest, i, i+1)
@@ -100,7 +104,8 @@ func (r *Router) probeAll(nodes []int) {
 // probe probes a peer, unless the reply to an earlier probe may still arrive.
 func (r *Router) probe(p *peer) {
 	if now := r.host.Now(); !r.awaits(p) {
-		p.probedAt, p.signals.Probe = now, Stamp(now)
+		p.probedAt = now
+		p.signals.Probe = Stamp(now)
 		r.host.Send(p.index)
 	}
 }
@@ -118,16 +123,23 @@ func (r *Router) couldAdopt(p *peer) bool {
 	return !settling && r.prefers(p.index, p.parent, p.path, r.advert.Path)
 }
 
+// hasFreshPath reports whether the node is a root, or has a recent confirmation from its parent.
+func (r *Router) hasFreshPath() bool {
+	return r.IsRoot() || r.recent(r.peer(r.advert.Parent).confirmedAt)
+}
+
 // answer replies to a peer's probe if this node would be a better parent for it, and has recently confirmed its own
 // path. It reports whether it has replied.
 func (r *Router) answer(p *peer) bool {
-	if !r.couldAdopt(p) || !r.IsRoot() && !r.recent(r.peer(r.advert.Parent).confirmedAt) {
+	if !r.couldAdopt(p) || !r.hasFreshPath() {
 		r.probesWaiting = true
 		return false
 	}
+
 	p.signals.Pong = Echo(p.probe, r.host.Now()-p.probeAt)
 	r.host.Send(p.index)
-	p.probe, p.probedAt = 0, r.host.Now() // the reply makes a probe unnecessary
+	p.probe = 0
+	p.probedAt = r.host.Now() // The reply makes a probe unnecessary.
 	return true
 }
 
@@ -163,10 +175,14 @@ func (r *Router) court(p *peer) {
 // heals, the root of the separate tree therefore moves first, and the data that either side has missed crosses over
 // only once.
 func (r *Router) considerOffer(p *peer) {
-	now, interval := r.host.Now(), r.roundInterval()
-	switch since := now - p.offeredAt; {
-	case r.searching() && p.path.root() < r.advert.Path.root(),
-		p.offeredAt != 0 && interval/2 <= since && since <= 3*interval:
+	now := r.host.Now()
+	interval := r.roundInterval()
+	since := now - p.offeredAt
+	urgent := r.searching() && p.path.root() < r.advert.Path.root()
+	repliedLastRound := p.offeredAt != 0 && interval/2 <= since && since <= 3*interval
+
+	switch {
+	case urgent || repliedLastRound:
 		if r.best == nil {
 			r.host.SetTimer(timerChoose, chooseDelay)
 		}
@@ -188,7 +204,9 @@ func (r *Router) ranksHigher(p, other *peer) bool {
 }
 
 func (r *Router) join(p *peer) {
-	p.offeredAt, r.inherited, r.movedAt = 0, nil, r.host.Now()
+	p.offeredAt = 0
+	r.inherited = nil
+	r.movedAt = r.host.Now()
 	if p.path.root() != 0 {
 		// The nodes whose probes are waiting are electing a root too. If each node told all others its choice, that
 		// would double the cost of an election.

@@ -32,7 +32,14 @@ func (r *Router) Timing(node int) Timing {
 	if own.Samples() < TrustedSamples {
 		timeout = max(own.Floor(), r.timeout())
 	}
-	return Timing{Timeout: timeout, Round: r.roundInterval(), Samples: own.Samples(), Retries: r.losses.retries, Advice: r.advice()}
+
+	return Timing{
+		Timeout: timeout,
+		Round:   r.roundInterval(),
+		Samples: own.Samples(),
+		Retries: r.losses.retries,
+		Advice:  r.advice(),
+	}
 }
 
 // measure records a round trip to a peer that has just ended.
@@ -51,6 +58,7 @@ func (r *Router) measure(p *peer, roundTrip time.Duration) {
 	if p.roundTrips.Samples() == 0 && r.roundTrips.Samples() > 0 {
 		own = min(own, r.roundTrips.Limit()) // An estimator cannot tell whether its first sample is an outlier.
 	}
+
 	p.roundTrips.Add(now, own)
 	r.roundTrips.Add(now, roundTrip)
 }
@@ -69,7 +77,9 @@ func (r *Router) timeout() time.Duration {
 
 // advice returns a hub's timeout, if it is well founded and above the minimum.
 func (r *Router) advice() time.Duration {
-	if timeout := r.timeout(); r.layout.IsHub(r.self) && r.roundTrips.Samples() >= TrustedSamples && timeout > MinTimeout {
+	timeout := r.timeout()
+	wellFounded := r.roundTrips.Samples() >= TrustedSamples
+	if r.layout.IsHub(r.self) && wellFounded && timeout > MinTimeout {
 		return timeout
 	}
 	return 0

@@ -6,7 +6,7 @@ import "time"
 // Estimator tracks the mean and the mean deviation of round-trip times. The zero value has no samples.
 type Estimator struct {
 	averages
-	outlier outlier       // the most recent one
+	outlier outlier       // the most recent outlier
 	wasTiny bool          // the last sample was less than a tinyFraction of the timeout
 	fastest time.Duration `eddy:"-"`
 }
@@ -17,10 +17,10 @@ type averages struct {
 	samples         int
 }
 
-// An outlier is a sample above [Estimator.Limit]. It counts only as much as that limit, and further outliers are ignored
-// for one timeout, because a node that resumes after a pause replies to all its pings together. If the first round trip
-// that begins after the outlier is as short as before, the outlier is forgotten. In a network that has become slow,
-// outliers keep arriving, and the timeout grows exponentially.
+// An outlier is a sample above [Estimator.Limit]. It counts only as much as that limit, and further outliers are
+// ignored for one timeout, because a node that resumes after a pause replies to all its pings together. If the first
+// round trip that begins after the outlier is as short as before, the outlier is forgotten. In a network that has
+// become slow, outliers keep arriving, and the timeout grows exponentially.
 type outlier struct {
 	at, until time.Duration // when it arrived, and until when further ones are ignored
 	before    averages      // the averages without it
@@ -41,9 +41,11 @@ const (
 
 // Add records a round trip that has ended at the time now.
 func (e *Estimator) Add(now, sample time.Duration) {
-	if sample = max(sample, 0); e.samples == 0 || sample < e.fastest {
+	sample = max(sample, 0)
+	if e.samples == 0 || sample < e.fastest {
 		e.fastest = sample
 	}
+
 	o := &e.outlier
 	if now < o.until && sample > o.before.limit() {
 		return
@@ -54,16 +56,19 @@ func (e *Estimator) Add(now, sample time.Duration) {
 			e.averages = o.before
 		}
 	}
+
 	isTiny := sample < e.Timeout()/tinyFraction
 	if isTiny && e.wasTiny {
 		e.mean /= shrinkFactor
 		e.deviation /= shrinkFactor
 	}
 	e.wasTiny = isTiny
+
 	if e.samples == 0 || sample <= e.limit() {
 		e.add(sample)
 		return
 	}
+
 	*o = outlier{at: now, before: e.averages, undecided: true}
 	e.add(e.limit())
 	o.until = now + e.Timeout()
@@ -74,7 +79,8 @@ func (a *averages) add(sample time.Duration) {
 	if a.samples == 1 {
 		// RFC 6298 assumes a deviation of half the sample. An idle link may never get a second sample, and would then
 		// take three round trips to notice a failure.
-		a.mean, a.deviation = sample, sample/8
+		a.mean = sample
+		a.deviation = sample / 8
 		return
 	}
 	// The first samples have equal weights, so that the very first one does not dominate.
@@ -89,7 +95,8 @@ func (a *averages) limit() time.Duration   { return max(maxGrowth*a.timeout(), m
 // Samples returns the number of round trips in the averages.
 func (e *Estimator) Samples() int { return e.samples }
 
-// Fastest returns the shortest round trip so far, which is mostly latency rather than queueing. It is 0 without samples.
+// Fastest returns the shortest round trip so far, which is mostly latency rather than queueing. It is 0 without
+// samples.
 func (e *Estimator) Fastest() time.Duration { return e.fastest }
 
 // Floor returns the value that [Estimator.Timeout] would have if round trips did not vary.
@@ -105,8 +112,8 @@ func (e *Estimator) Timeout() time.Duration { return e.timeout() }
 func (e *Estimator) Limit() time.Duration { return e.limit() }
 
 // Retry returns the retransmission timeout after a number of failed attempts. It begins at least, or at
-// [Estimator.Timeout] plus the time for which the peer may delay its reply, and doubles up to most. That maximum does not
-// apply if round trips are steadily longer, because every message would then be sent twice.
+// [Estimator.Timeout] plus the time for which the peer may delay its reply, and doubles up to most. That maximum does
+// not apply if round trips are steadily longer, because every message would then be sent twice.
 func (e *Estimator) Retry(least, most, replyDelay time.Duration, failures int) time.Duration {
 	return Backoff(max(least, replyDelay+e.Timeout()), failures, max(least, most, replyDelay+e.Floor()))
 }

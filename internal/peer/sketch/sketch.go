@@ -58,6 +58,7 @@ func (s Sketch) Decode() (keys map[uint64]bool, ok bool) {
 	for i := range unvisited {
 		unvisited[i] = i
 	}
+
 	for len(unvisited) > 0 {
 		c := s[unvisited[0]]
 		unvisited = unvisited[1:]
@@ -67,12 +68,14 @@ func (s Sketch) Decode() (keys map[uint64]bool, ok bool) {
 		if keys[c.keys] || len(keys) == len(s) { // Toggle cannot have built this table
 			return nil, false
 		}
+
 		keys[c.keys] = true
 		s.Toggle(c.keys)
 		for part := range parts {
 			unvisited = append(unvisited, s.index(c.keys, part))
 		}
 	}
+
 	if slices.ContainsFunc(s, func(c cell) bool { return c != cell{} }) {
 		return nil, false
 	}
@@ -98,7 +101,8 @@ func hash(key uint64, i int) uint64 {
 func (s Sketch) String() string {
 	raw := make([]byte, 0, len(s)*rawCellBytes)
 	for _, c := range s {
-		raw = binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint64(raw, c.keys), c.checksums)
+		raw = binary.BigEndian.AppendUint64(raw, c.keys)
+		raw = binary.BigEndian.AppendUint32(raw, c.checksums)
 	}
 	return base64.URLEncoding.EncodeToString(raw)
 }
