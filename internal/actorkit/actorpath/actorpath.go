@@ -10,7 +10,8 @@ import (
 // Jobs wait in a queue of the worker's parent, so the depth of a worker's mailbox says nothing about them.
 func IsWorker(actor string) bool {
 	parent, name := path.Split(actor)
-	return strings.HasSuffix(parent, "/work/") && (name == "*" || name != "" && strings.Trim(name, "0123456789") == "")
+	isNumber := name != "" && strings.Trim(name, "0123456789") == ""
+	return strings.HasSuffix(parent, "/work/") && (name == "*" || isNumber)
 }
 
 // Handlers is the path of the actor that runs a node's request handlers; see package task.

@@ -15,7 +15,8 @@ const ShardText = "as a shard"
 // group.
 const MatchedGroup = "group"
 
-// ShardOf returns the index of the shard that owns a key. Programs store data by shard, so the result must never change.
+// ShardOf returns the index of the shard that owns a key. Programs store data by shard, so the result must never
+// change.
 //
 // All bytes but the last go through FNV-1a and the finalizer of MurmurHash3. Without the finalizer, the low bits would
 // depend only on the low bits of the bytes, and keys such as user7/cart7 would all have an even index. The last byte is
@@ -24,10 +25,12 @@ func ShardOf(key string, shards int) int {
 	if key == "" {
 		return 0
 	}
-	last, h := len(key)-1, uint32(2166136261)
+	last := len(key) - 1
+	h := uint32(2166136261)
 	for i := range last {
 		h = (h ^ uint32(key[i])) * 16777619
 	}
+
 	h = (h ^ h>>16) * 0x85ebca6b
 	h = (h ^ h>>13) * 0xc2b2ae35
 	return int((uint64(h^h>>16) + uint64(key[last])) % uint64(shards))
@@ -39,7 +42,8 @@ func GroupOf(actor string) (group string, index int, ok bool) {
 	slash := strings.LastIndexByte(actor, '/')
 	name := actor[slash+1:]
 	index, err := strconv.Atoi(name)
-	if slash <= 0 || err != nil || index < 0 || index >= MaxShards || strconv.Itoa(index) != name || IsWorker(actor) {
+	isIndex := err == nil && index >= 0 && index < MaxShards && strconv.Itoa(index) == name
+	if slash <= 0 || !isIndex || IsWorker(actor) {
 		return "", 0, false
 	}
 	return actor[:slash], index, true

@@ -41,10 +41,14 @@ func (d *Decisions) Suspect(peer string, silent bool) {
 	if d == nil {
 		return
 	}
-	about, state := "back", "replying"
+
+	about := "back"
+	state := "replying"
 	if silent {
-		about, state = "suspected", "silent"
+		about = "suspected"
+		state = "silent"
 	}
+
 	d.Change(about, peer, d.swap(topic{"suspected", peer}, "replying", state), state)
 }
 
@@ -80,7 +84,8 @@ func (d *Decisions) Abandon(peer string) {
 }
 
 func (d *Decisions) swap(t topic, initial, value string) (previous string) {
-	if previous = cmp.Or(d.last[t], initial); previous != value {
+	previous = cmp.Or(d.last[t], initial)
+	if previous != value {
 		if d.last == nil {
 			d.last = make(map[topic]string)
 		}

@@ -41,10 +41,14 @@ type Description struct {
 // Set replaces the description with that of a message. A panic of the message becomes part of the text, because tracing
 // must not change what an actor does.
 func (d *Description) Set(message any) {
-	d.text, d.facts, d.Encoded = d.text[:0], append(d.facts[:0], '{'), false
+	d.text = d.text[:0]
+	d.facts = append(d.facts[:0], '{')
+	d.Encoded = false
+
 	defer func() {
 		if value := recover(); value != nil {
-			d.text, d.facts = fmt.Appendf(d.text[:0], "the message's View panicked: %v", value), d.facts[:1]
+			d.text = fmt.Appendf(d.text[:0], "the message's View panicked: %v", value)
+			d.facts = d.facts[:1]
 		}
 	}()
 	d.Include(message)
@@ -72,21 +76,25 @@ func (d *Description) AppendFacts(dst []byte) []byte {
 	return jsontext.AppendShortened(dst, append(d.facts, '}'), d.Limit)
 }
 
-// Add adds a clause, such as "[vote] for {candidate} in term {term}". A name in braces is replaced by the next argument,
-// which also becomes the fact of that name. A word in brackets stays in the text, and becomes a fact that is true. A
-// clause that ends with a colon introduces the next one.
+// Add adds a clause, such as "[vote] for {candidate} in term {term}". A name in braces is replaced by the next
+// argument, which also becomes the fact of that name. A word in brackets stays in the text, and becomes a fact that is
+// true. A clause that ends with a colon introduces the next one.
 func (d *Description) Add(format string, args ...any) {
 	d.beginClause()
 	for {
-		start, end := strings.IndexAny(format, "{["), strings.IndexAny(format, "}]")
+		start := strings.IndexAny(format, "{[")
+		end := strings.IndexAny(format, "}]")
 		if start < 0 {
 			d.text = append(d.text, format...)
 			return
 		}
+
 		name := format[start+1 : end]
-		d.text, d.facts = append(d.text, format[:start]...), d.facts.Name(name)
+		d.text = append(d.text, format[:start]...)
+		d.facts = d.facts.Name(name)
 		if format[start] == '[' {
-			d.text, d.facts = append(d.text, name...), append(d.facts, "true"...)
+			d.text = append(d.text, name...)
+			d.facts = append(d.facts, "true"...)
 		} else {
 			d.value(args[0])
 			args = args[1:]
@@ -114,6 +122,7 @@ func (d *Description) Each(name string, n int, part func(i int)) {
 	if n == 0 {
 		return
 	}
+
 	d.facts = append(d.facts.Name(name), '[')
 	for i := range n {
 		if len(d.text) > d.Limit {
@@ -173,18 +182,22 @@ func (d *Description) value(arg any) {
 		d.list(len(v), func(i int) any { return Node(v[i]) })
 	default:
 		text := clip(fmt.Sprint(v), d.Limit/2)
-		d.text, d.facts = append(d.text, text...), jsontext.AppendString(d.facts, text)
+		d.text = append(d.text, text...)
+		d.facts = jsontext.AppendString(d.facts, text)
 	}
 }
 
 func (d *Description) list(n int, element func(i int) any) {
 	d.facts = append(d.facts, '[')
-	for i, start := 0, len(d.text); i < n; i++ {
+	start := len(d.text)
+	for i := range n {
 		if i > 0 {
-			d.text, d.facts = append(d.text, ", "...), append(d.facts, ',')
+			d.text = append(d.text, ", "...)
+			d.facts = append(d.facts, ',')
 		}
 		if len(d.text)-start > d.Limit/2 {
-			d.text, d.facts = fmt.Appendf(d.text, "and %d more", n-i), append(d.facts, jsontext.More(n-i)...)
+			d.text = fmt.Appendf(d.text, "and %d more", n-i)
+			d.facts = append(d.facts, jsontext.More(n-i)...)
 			break
 		}
 		d.value(element(i))

@@ -16,7 +16,12 @@ type Event[T any] struct {
 	Value T
 }
 
-func before[T any](a, b *Event[T]) bool { return a.At < b.At || a.At == b.At && a.Order < b.Order }
+func before[T any](a, b *Event[T]) bool {
+	if a.At != b.At {
+		return a.At < b.At
+	}
+	return a.Order < b.Order
+}
 
 // Queue is a binary heap of events, the next one at index 0. It holds values, not pointers, because a simulator uses no
 // structure more often.
@@ -41,7 +46,8 @@ func Push[T any](q *Queue[T], e Event[T]) {
 // Pop removes and returns the next event. The queue must not be empty.
 func Pop[T any](q *Queue[T]) Event[T] {
 	h := *q
-	next, last := h[0], len(h)-1
+	next := h[0]
+	last := len(h) - 1
 	moved := h[last]
 	h[last] = Event[T]{} // lets the garbage collector free what it refers to
 	h = h[:last]
@@ -49,6 +55,7 @@ func Pop[T any](q *Queue[T]) Event[T] {
 	if last == 0 {
 		return next
 	}
+
 	hole := 0
 	for {
 		child := 2*hole + 1

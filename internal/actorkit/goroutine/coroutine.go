@@ -70,6 +70,7 @@ func joinCoroutines(all []Stack) []Stack {
 			coroutines[address] = s
 		}
 	}
+
 	for i, inner := range all {
 		for range coroutines { // A coroutine may have resumed another one.
 			next, found := coroutines[inner.Receiver(coroutineType+".Resume")]
@@ -78,7 +79,8 @@ func joinCoroutines(all []Stack) []Stack {
 			}
 			inner = next
 			_, outerCalls, _ := strings.Cut(all[i].Text, "\n")
-			all[i].State, all[i].Text = inner.State, inner.Text+"\n"+outerCalls
+			all[i].State = inner.State
+			all[i].Text = inner.Text + "\n" + outerCalls
 		}
 	}
 	return all

@@ -88,7 +88,8 @@ func (s Stack) Frames() (frames []Frame) {
 	lines := strings.Split(s.Text, "\n")
 	for i := 2; i < len(lines); i++ {
 		position, isPosition := strings.CutPrefix(lines[i], "\t")
-		if open := strings.LastIndexByte(lines[i-1], '('); isPosition && open > 0 && !strings.HasPrefix(lines[i-1], "created by ") {
+		open := strings.LastIndexByte(lines[i-1], '(')
+		if isPosition && open > 0 && !strings.HasPrefix(lines[i-1], "created by ") {
 			position, _, _ = strings.Cut(position, " +0x")
 			frames = append(frames, Frame{lines[i-1][:open], position})
 		}
@@ -112,7 +113,9 @@ func (c Callers) Frames() (all []Frame) {
 	for n < len(c) && c[n] != 0 {
 		n++
 	}
-	for frames, more := runtime.CallersFrames(c[:n]), n > 0; more; {
+
+	frames := runtime.CallersFrames(c[:n])
+	for more := n > 0; more; {
 		var f runtime.Frame
 		f, more = frames.Next()
 		all = append(all, Frame{f.Function, f.File + ":" + strconv.Itoa(f.Line)})
@@ -147,19 +150,18 @@ func At(position string) string {
 // libraries are Eddy's packages, apart from the runtime, that lie between a user's code and a call of [Here].
 var libraries = []string{modpath.Actor + "/internal/ownership", reflect.TypeFor[Key]().PkgPath()}
 
+// libraryPrefixes match the names of the functions in other packages that are not a user's code.
+var libraryPrefixes = []string{
+	"go.uber.org/zap", "runtime.", "runtime/", "internal/", "time.", "sync.", "os.", "os/", "syscall.", "io.",
+	"bufio.", "net.", "net/", modpath.Task + ".", "iter.",
+}
+
 func isLibrary(function string) bool {
-	if path := modpath.PackageOf(function); modpath.IsRuntime(path) || modpath.IsNode(path) || slices.Contains(libraries, path) {
+	path := modpath.PackageOf(function)
+	if modpath.IsRuntime(path) || modpath.IsNode(path) || slices.Contains(libraries, path) {
 		return true
 	}
-	for _, prefix := range []string{
-		"go.uber.org/zap", "runtime.", "runtime/", "internal/", "time.", "sync.", "os.", "os/", "syscall.", "io.", "bufio.", "net.", "net/",
-		modpath.Task + ".", "iter.",
-	} {
-		if strings.HasPrefix(function, prefix) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(libraryPrefixes, func(prefix string) bool { return strings.HasPrefix(function, prefix) })
 }
 
 // WatchdogVariable is the environment variable that switches off the search for blocked handlers, with the value "off".

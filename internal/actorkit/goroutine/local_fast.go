@@ -6,7 +6,8 @@ package goroutine
 // because a later goroutine may get the same [Key].
 //
 // It is a hash trie that only grows. An entry is published by closing a channel, so a lookup takes no lock and never
-// waits. Go reuses the descriptors of goroutines, so there are no more entries than goroutines have existed at one time.
+// waits. Go reuses the descriptors of goroutines, so there are no more entries than goroutines have existed at one
+// time.
 type Local[T any] struct{ roots *[1 << rootBits]entry[T] }
 
 const rootBits = 3
@@ -30,7 +31,8 @@ func NewLocal[T any]() Local[T] {
 
 func initEntries[T any](all []entry[T]) {
 	for i := range all {
-		all[i].claimed, all[i].filled = make(chan struct{}, 1), make(chan struct{})
+		all[i].claimed = make(chan struct{}, 1)
+		all[i].filled = make(chan struct{})
 	}
 }
 
@@ -52,7 +54,8 @@ func (l Local[T]) Get() *T {
 //go:norace
 func (l Local[T]) Swap(p *T) (previous *T) {
 	e := l.find(true)
-	previous, e.value = e.value, p
+	previous = e.value
+	e.value = p
 	return previous
 }
 
@@ -61,7 +64,9 @@ func (l Local[T]) find(add bool) *entry[T] {
 	key := Current()
 	hash := uint64(key) * 0x9e3779b97f4a7c15 // The factor is odd, so different keys have different hashes.
 	e := &l.roots[hash>>(64-rootBits)]
-	for hash <<= rootBits; ; e, hash = &e.children[hash>>63], hash<<1 {
+	hash <<= rootBits
+
+	for {
 		select {
 		case <-e.filled:
 		default:
@@ -73,6 +78,9 @@ func (l Local[T]) find(add bool) *entry[T] {
 		if e.key == key {
 			return e
 		}
+
+		e = &e.children[hash>>63]
+		hash <<= 1
 	}
 }
 
@@ -80,7 +88,8 @@ func (l Local[T]) find(add bool) *entry[T] {
 func (e *entry[T]) fill(key Key) {
 	select {
 	case e.claimed <- struct{}{}:
-		e.key, e.children = key, new([2]entry[T])
+		e.key = key
+		e.children = new([2]entry[T])
 		initEntries(e.children[:])
 		close(e.filled)
 	default:

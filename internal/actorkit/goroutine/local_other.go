@@ -16,7 +16,8 @@ func NewLocal[T any]() Local[T] {
 
 // Get returns the pointer of the calling goroutine.
 func (l Local[T]) Get() *T {
-	key, values := Current(), <-l.values
+	key := Current()
+	values := <-l.values
 	p := values[key]
 	l.values <- values
 	return p
@@ -24,8 +25,10 @@ func (l Local[T]) Get() *T {
 
 // Swap sets the pointer of the calling goroutine, and returns its previous value.
 func (l Local[T]) Swap(p *T) (previous *T) {
-	key, values := Current(), <-l.values
-	if previous = values[key]; p == nil {
+	key := Current()
+	values := <-l.values
+	previous = values[key]
+	if p == nil {
 		delete(values, key)
 	} else {
 		values[key] = p

@@ -51,7 +51,9 @@ func (s *Sensor[Step]) Sample() (step Step, rounds int) {
 	if s.rounds > 0 {
 		<-s.ended
 	}
-	s.step, s.rounds = step, 0
+
+	s.step = step
+	s.rounds = 0
 	select {
 	case s.step = <-s.current:
 		s.rounds = 1
@@ -94,7 +96,8 @@ func (g *Guard[Step]) IsCurrent() bool { return Current() == g.key }
 // the step and its stack without waiting any longer. Should the step end after all, End then blocks for ever, so that
 // the function has no further effects.
 func (g *Guard[Step]) Run(run func(), giveUp func(Step, Stall) bool) (step Step, stack Stack, gaveUp bool) {
-	started, exited := make(chan uint64, 1), make(chan func(), 1)
+	started := make(chan uint64, 1)
+	exited := make(chan func(), 1)
 	go func() {
 		exit := runtime.Goexit
 		defer func() {
@@ -108,7 +111,9 @@ func (g *Guard[Step]) Run(run func(), giveUp func(Step, Stall) bool) (step Step,
 		run()
 		exit = func() {}
 	}()
-	number, interval := <-started, sampleInterval
+
+	number := <-started
+	interval := sampleInterval
 	var stall Stall
 	for delay := interval; ; {
 		select {
@@ -117,26 +122,33 @@ func (g *Guard[Step]) Run(run func(), giveUp func(Step, Stall) bool) (step Step,
 			return step, stack, false
 		case <-time.After(delay):
 		}
+
 		current, rounds := g.Sample()
+		endedQuickly := rounds == 1 && delay == slowStepDelay // The previous step has ended, and this is another one.
 		switch {
-		case rounds == 0 || rounds == 1 && delay == slowStepDelay:
+		case rounds == 0 || endedQuickly:
 			delay = interval
 			continue
 		case rounds == 1:
 			delay = slowStepDelay
 			continue
 		case delay != stackInterval:
-			stall, interval = Stall{}, min(2*interval, time.Second) // Reading a stack stops the world, so do it less and less often.
+			stall = Stall{}
+			interval = min(2*interval, time.Second) // Reading a stack stops the world, so do it less and less often.
 		default:
-			stall.Elapsed, stall.Blocked = stall.Elapsed+delay, stall.Blocked+delay
+			stall.Elapsed += delay
+			stall.Blocked += delay
 		}
+
 		delay = stackInterval
 		all := All()
 		i := slices.IndexFunc(all, func(s Stack) bool { return s.Number == number })
 		if i < 0 || !g.IsStuck() {
 			continue
 		}
-		if stall.Stack = all[i]; stall.Stack.Computing() {
+
+		stall.Stack = all[i]
+		if stall.Stack.Computing() {
 			stall.Blocked = 0
 		}
 		if giveUp(current, stall) && !Debugged() {

@@ -6,13 +6,13 @@ import (
 	"time"
 )
 
-// Histogram counts durations in buckets whose width is a sixteenth of their size, so quantiles are right within 6 %. The
-// zero value is empty.
+// Histogram counts durations in buckets whose width is a sixteenth of their size, so quantiles are right within 6 %.
+// The zero value is empty.
 type Histogram struct {
 	Count   int64
 	Sum     time.Duration
 	Max     time.Duration
-	buckets []uint32 // grown to what is needed
+	buckets []uint32 // grows on demand
 }
 
 // subBits is how many bits below the highest one select the bucket.
@@ -27,7 +27,7 @@ func bucketOf(d time.Duration) int {
 	return (shift+1)<<subBits + int(n>>shift)&(1<<subBits-1)
 }
 
-// floorOf is the least duration of a bucket.
+// floorOf returns the shortest duration in a bucket.
 func floorOf(bucket int) time.Duration {
 	if bucket < 1<<subBits {
 		return time.Duration(bucket)
@@ -68,7 +68,7 @@ func (h *Histogram) Merge(other *Histogram) {
 	h.Max = max(h.Max, other.Max)
 }
 
-// Quantile is the duration that a fraction q of all durations does not exceed.
+// Quantile returns the duration that a fraction q of all durations does not exceed.
 func (h *Histogram) Quantile(q float64) time.Duration {
 	rank := uint64(float64(h.Count) * q)
 	for b, n := range h.buckets {

@@ -21,7 +21,8 @@ func BySecond(start, length time.Duration) iter.Seq2[int, time.Duration] {
 			if !yield(int(second), part) {
 				return
 			}
-			start, length = start+part, length-part
+			start += part
+			length -= part
 		}
 	}
 }

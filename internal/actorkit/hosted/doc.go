@@ -3,8 +3,8 @@
 // functions that the WebAssembly host provides (wasi.go). Package actor/internal/hosting makes the reports, and the
 // simulator's engine reads them.
 //
-// The simulator builds programs with [BuildTag] or [WASIBuildTag]. In every other build, [Active] is the constant false,
-// so the compiler removes the code that depends on it.
+// The simulator builds programs with [BuildTag] or [WASIBuildTag]. In every other build, [Active] is the constant
+// false, so the compiler removes the code that depends on it.
 //
 // Observing a node must not change its run, except that the additional statements move the simulator's pauses. Reports
 // therefore bypass standard error and the goroutine that writes it, and the code that makes them runs in [Unobserved].

@@ -94,5 +94,11 @@ func (c *Counters) Report(buffer []byte) []byte {
 // ParseCounters decodes the content of a report of [KindCounters].
 func ParseCounters(content []byte) Counters {
 	field := func(i int) int64 { return int64(binary.LittleEndian.Uint64(content[8*i:])) }
-	return Counters{string(content[40:][:field(4)]), field(0), field(1), field(2), time.Duration(field(3))}
+	return Counters{
+		Path:     string(content[40:][:field(4)]),
+		Handled:  field(0),
+		Rejected: field(1),
+		Deepest:  field(2),
+		Busy:     time.Duration(field(3)),
+	}
 }

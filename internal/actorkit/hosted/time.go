@@ -29,8 +29,11 @@ var hasSlowSteps = Active && os.Getenv(SlowStepsVariable) != ""
 func Split(from, until, work time.Duration) (own, paused time.Duration) {
 	length := max(until-from, 0)
 	work = min(work, length)
+
 	anyPaused := pausedBefore(until) - pausedBefore(from)
-	if own = length - anyPaused; own < work+clockReadsMax || hasSlowSteps && anyPaused > 0 {
+	own = length - anyPaused
+	mayAwaitStep := hasSlowSteps && anyPaused > 0 // see SlowStepsVariable
+	if own < work+clockReadsMax || mayAwaitStep {
 		own = work
 	}
 	return own, length - own

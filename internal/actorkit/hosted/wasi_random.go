@@ -44,6 +44,5 @@ var seeds = rand.NewPCG(rand.Uint64(), rand.Uint64())
 
 // Reseed leaves the buffer empty, so that the runtime fills it from the new seed when it is next used.
 func Reseed() {
-	random.seed, random.cheap = [4]uint64{seeds.Uint64(), seeds.Uint64()}, seeds.Uint64()
-	random.next, random.filled, random.counter = 0, 0, 0
+	*random = generators{seed: [4]uint64{seeds.Uint64(), seeds.Uint64()}, cheap: seeds.Uint64()}
 }

@@ -31,23 +31,32 @@ type Load struct {
 
 // Describe returns a clause about the most uneven group among the actors, or "" if all groups are balanced.
 func Describe(loads []Load) (text string) {
-	groups, sizes := make(map[[2]string][]Load), make(map[[2]string]int)
+	groups := make(map[[2]string][]Load)
+	sizes := make(map[[2]string]int)
 	for _, l := range loads {
 		if group, index, ok := actorpath.GroupOf(l.Path); ok {
 			key := [2]string{l.Node, group}
-			groups[key], sizes[key] = append(groups[key], l), max(sizes[key], index+1)
+			groups[key] = append(groups[key], l)
+			sizes[key] = max(sizes[key], index+1)
 		}
 	}
+
 	worst := 0.0
-	for _, key := range slices.SortedFunc(maps.Keys(groups), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) }) {
+	compare := func(a, b [2]string) int { return slices.Compare(a[:], b[:]) }
+	for _, key := range slices.SortedFunc(maps.Keys(groups), compare) {
 		shards := groups[key]
 		if len(shards) < 2 || len(shards) != sizes[key] {
 			continue
 		}
+
 		// The ratio of the busiest shard to the mean of the others is share*others/(1-share).
-		n, others := float64(len(shards)), max(len(slices.DeleteFunc(slices.Clone(shards), func(l Load) bool { return l.Handled == 0 }))-1, 1)
-		if l, share, unit := busiest(shards); share*float64(others) >= minRatio*(1-share) && share*n > worst {
-			worst = share * n
+		active := slices.DeleteFunc(slices.Clone(shards), func(l Load) bool { return l.Handled == 0 })
+		others := max(len(active)-1, 1)
+		l, share, unit := busiest(shards)
+		isMuchBusier := share*float64(others) >= minRatio*(1-share)
+		unevenness := share * float64(len(shards))
+		if isMuchBusier && unevenness > worst {
+			worst = unevenness
 			text = fmt.Sprintf("%s %s is much busier than the rest of %s/*, with %.0f %% of the %s of all %d",
 				elide.Name(l.Node), elide.Name(l.Path), elide.Name(key[1]), 100*share, unit, len(shards))
 		}
@@ -58,11 +67,18 @@ func Describe(loads []Load) (text string) {
 // busiest returns the shard with the highest load, its share of the group's load, and the name of that load. The share
 // is 0 if the load is too small to compare.
 func busiest(shards []Load) (most Load, share float64, unit string) {
-	of, least, unit := func(l Load) int64 { return l.Handled }, int64(minHandled), "messages"
+	of := func(l Load) int64 { return l.Handled }
+	least := int64(minHandled)
+	unit = "messages"
 	if slices.ContainsFunc(shards, func(l Load) bool { return l.Busy >= minBusy }) {
-		of, least, unit = func(l Load) int64 { return int64(l.Busy) }, int64(minBusy), "handler time"
+		of = func(l Load) int64 { return int64(l.Busy) }
+		least = int64(minBusy)
+		unit = "handler time"
 	}
-	most = slices.MaxFunc(shards, func(a, b Load) int { return cmp.Or(cmp.Compare(of(a), of(b)), cmp.Compare(b.Path, a.Path)) })
+
+	most = slices.MaxFunc(shards, func(a, b Load) int {
+		return cmp.Or(cmp.Compare(of(a), of(b)), cmp.Compare(b.Path, a.Path))
+	})
 	var total int64
 	for _, l := range shards {
 		total += of(l)

@@ -24,11 +24,16 @@ func (b *Bodies) Append(dst []byte, message any, limit int) []byte {
 	}
 	limit = min(limit, math.MaxInt/(2*draftFactor))
 	r := renderer{
-		out: b.draft[:0], limits: Limits{Depth: 8, Elements: limit, Bytes: limit}, shapes: b.shapes,
-		end: limit, bodyEnd: draftFactor * limit,
+		out:     b.draft[:0],
+		limits:  Limits{Depth: 8, Elements: limit, Bytes: limit},
+		shapes:  b.shapes,
+		end:     limit,
+		bodyEnd: draftFactor * limit,
 	}
 	r.value(reflect.ValueOf(message), 0)
-	if b.draft = r.out; string(b.draft) == "{}" || string(b.draft) == "null" {
+
+	b.draft = r.out
+	if string(b.draft) == "{}" || string(b.draft) == "null" {
 		return dst
 	}
 	return jsontext.AppendShortened(dst, b.draft, limit)

@@ -1,5 +1,5 @@
-// Package inspect renders any Go value as JSON of bounded size, by reflection. Traces use it for the bodies of messages,
-// and the debugger for the state of actors, so a service needs no code for either.
+// Package inspect renders any Go value as JSON of bounded size, by reflection. Traces use it for the bodies of
+// messages, and the debugger for the state of actors, so a service needs no code for either.
 //
 // Unexported fields are included, and no method of the value is called. The output is deterministic: map keys are
 // sorted, and addresses never appear. A field with the tag `eddy:"-"` is left out. So are functions, channels, and the
@@ -92,6 +92,7 @@ func (r *renderer) shaped(v reflect.Value, s *shape, depth int) {
 		r.out = append(r.out, "null"...)
 	case s.of == reflect.TypeFor[time.Duration]():
 		r.text(time.Duration(v.Int()).String())
+
 	case kind == reflect.Bool:
 		r.out = strconv.AppendBool(r.out, v.Bool())
 	case v.CanInt():
@@ -104,16 +105,19 @@ func (r *renderer) shaped(v reflect.Value, s *shape, depth int) {
 		r.text(strconv.FormatComplex(v.Complex(), 'g', -1, v.Type().Bits()))
 	case kind == reflect.String:
 		r.text(v.String())
+
 	case kind == reflect.Interface:
 		r.value(v.Elem(), depth)
 	case kind == reflect.Pointer:
 		r.pointer(v, depth)
+
 	case s.special && r.special(v):
 	case s.shared && !r.limits.Once:
 		r.text("… (shared)")
 	case kind == reflect.Slice && v.Type().Elem().Kind() == reflect.Uint8 && r.bytes(v.Bytes()):
 	case depth >= r.limits.Depth:
 		r.text("…")
+
 	case kind == reflect.Struct:
 		r.object(v, s, depth)
 	case kind == reflect.Map:
@@ -131,6 +135,7 @@ func (r *renderer) object(v reflect.Value, s *shape, depth int) {
 			return
 		}
 	}
+
 	r.out = append(r.out, '{')
 	r.fields(v, s, depth)
 	r.out = append(r.out, '}')
@@ -183,6 +188,7 @@ func (r *renderer) pointer(v reflect.Value, depth int) {
 		r.text("… (cycle)")
 		return
 	}
+
 	if r.limits.Once && v.Elem().Kind() == reflect.Struct && v.Type().Elem().Size() > 0 && depth < r.limits.Depth {
 		if r.seen[here] {
 			r.text("… (shown above)")
@@ -193,6 +199,7 @@ func (r *renderer) pointer(v reflect.Value, depth int) {
 		}
 		r.seen[here] = true
 	}
+
 	r.path = append(r.path, here)
 	r.value(v.Elem(), depth)
 	r.path = r.path[:len(r.path)-1]
@@ -206,9 +213,11 @@ func (r *renderer) bytes(b []byte) bool {
 		r.out = jsontext.AppendShortened(r.out, bytes.TrimSpace(b), space)
 		return true
 	}
+
 	head := b[:min(len(b), space+utf8.UTFMax)]
 	for i, c := range string(head) {
-		if i < space && (c == utf8.RuneError || c < ' ' && c != '\n' && c != '\r' && c != '\t') {
+		isControl := c < ' ' && c != '\n' && c != '\r' && c != '\t'
+		if i < space && (c == utf8.RuneError || isControl) {
 			return false
 		}
 	}
@@ -225,10 +234,13 @@ func (r *renderer) special(v reflect.Value) bool {
 		if context := v.Field(0); context.IsNil() {
 			r.out = append(r.out, "null"...)
 		} else {
-			r.text("actor " + context.Elem().FieldByName("cell").FieldByName("actor").FieldByName("id").FieldByName("path").String())
+			id := context.Elem().FieldByName("cell").FieldByName("actor").FieldByName("id")
+			r.text("actor " + id.FieldByName("path").String())
 		}
 	case t.PkgPath() == modpath.Disk && t.Name() == "File":
-		r.text("file " + cmp.Or(v.FieldByName("name").String(), "(first)") + ", " + strconv.FormatInt(v.FieldByName("size").Int(), 10) + " bytes")
+		name := cmp.Or(v.FieldByName("name").String(), "(first)")
+		size := v.FieldByName("size").Int()
+		r.text("file " + name + ", " + strconv.FormatInt(size, 10) + " bytes")
 	case t.PkgPath() == "errors" && t.Name() == "errorString", t.PkgPath() == "fmt" && t.Name() == "wrapError":
 		r.text(v.Field(0).String())
 	default:
@@ -263,10 +275,12 @@ func (r *renderer) separate() {
 func (r *renderer) fields(v reflect.Value, s *shape, depth int) {
 	for i := range s.fields {
 		field := &s.fields[i]
-		value, shape := v.Field(field.index), field.shape
+		value := v.Field(field.index)
+		shape := field.shape
 		if value.Kind() == reflect.Interface && !value.IsNil() {
 			value = value.Elem()
-			if shape = r.shapes.of(value.Type()); shape.omitted {
+			shape = r.shapes.of(value.Type())
+			if shape.omitted {
 				continue
 			}
 		}
@@ -274,6 +288,7 @@ func (r *renderer) fields(v reflect.Value, s *shape, depth int) {
 			r.fields(value, shape, depth)
 			continue
 		}
+
 		r.separate()
 		end := r.end
 		if r.bodyEnd > 0 {
@@ -283,6 +298,7 @@ func (r *renderer) fields(v reflect.Value, s *shape, depth int) {
 			r.out = append(r.out, `"…":"…"`...)
 			return
 		}
+
 		r.out = append(r.out, field.key...)
 		r.shaped(value, shape, depth+1)
 		r.end = end
@@ -324,6 +340,7 @@ func (r *renderer) entries(v reflect.Value, depth int) {
 		}
 		return strings.Compare(a.name, b.name)
 	})
+
 	r.out = append(r.out, '{')
 	for i, e := range all {
 		r.separate()

@@ -20,21 +20,26 @@ type Row struct {
 // inlineBytes is the size up to which an object stays in one row.
 const inlineBytes = 60
 
-// Rows flattens the output of [Append] into a row for each field, in order. Small objects and maps of plain values stay in
-// one row, and pointers back to an enclosing struct are left out.
+// Rows flattens the output of [Append] into a row for each field, in order. Small objects and maps of plain values stay
+// in one row, and pointers back to an enclosing struct are left out.
 func Rows(rendered []byte) []Row { return appendRows(nil, "", "", rendered) }
 
 func appendRows(rows []Row, parent, name string, value []byte) []Row {
 	members := membersOf(value)
-	nested := slices.ContainsFunc(members, func(m Row) bool { return strings.HasPrefix(m.Value, "{") || strings.HasPrefix(m.Value, "[") })
+	nested := slices.ContainsFunc(members, func(m Row) bool {
+		return strings.HasPrefix(m.Value, "{") || strings.HasPrefix(m.Value, "[")
+	})
+	isPlainMap := !nested && len(members) > 16
+
 	switch {
 	case name == "" && string(value) == "null", string(value) == `"… (cycle)"`:
 		return rows
 	case name == "" && len(members) == 0:
 		return append(rows, Row{"", "(value)", string(value)})
-	case name != "" && (len(members) == 0 || len(value) <= inlineBytes || !nested && len(members) > 16):
+	case name != "" && (len(members) == 0 || len(value) <= inlineBytes || isPlainMap):
 		return append(rows, Row{parent, name, string(value)})
 	}
+
 	for _, m := range members {
 		rows = appendRows(rows, strings.TrimPrefix(parent+"."+name, "."), m.Name, []byte(m.Value))
 	}
@@ -61,20 +66,27 @@ func membersOf(value []byte) (members []Row) {
 // Changes returns a row for each field whose value differs, in the form "before → after".
 func Changes(before, after []Row) (changed []Row) {
 	const absent = "(none)"
-	before, after = unfold(before, parentsOf(after)), unfold(after, parentsOf(before))
+	parentsBefore := parentsOf(before)
+	parentsAfter := parentsOf(after)
+	before = unfold(before, parentsAfter)
+	after = unfold(after, parentsBefore)
+
 	old := make(map[[2]string]string)
 	for _, r := range before {
 		old[r.key()] = r.Value
 	}
+
 	for _, r := range after {
 		was, existed := old[r.key()]
-		if delete(old, r.key()); !existed {
+		delete(old, r.key())
+		if !existed {
 			was = absent
 		}
 		if was != r.Value {
 			changed = append(changed, Row{r.Parent, r.Name, change(was, r.Value)})
 		}
 	}
+
 	for _, r := range before {
 		if _, gone := old[r.key()]; gone {
 			changed = append(changed, Row{r.Parent, r.Name, r.Value + " → " + absent})
@@ -94,8 +106,8 @@ func parentsOf(rows []Row) map[string]bool {
 	return parents
 }
 
-// unfold replaces the row of each object that is among the parents with the rows of its members. An object that grows or
-// shrinks may otherwise have different rows before and after a change.
+// unfold replaces the row of each object that is among the parents with the rows of its members. An object that grows
+// or shrinks may otherwise have different rows before and after a change.
 func unfold(rows []Row, parents map[string]bool) (all []Row) {
 	for _, r := range rows {
 		path := strings.TrimPrefix(r.Parent+"."+r.Name, ".")
@@ -113,29 +125,38 @@ func unfold(rows []Row, parents map[string]bool) (all []Row) {
 // equalShown is the largest number of equal entries that the change of a list or a map repeats.
 const equalShown = 10
 
-// change returns "before → after". For a long list, it leaves out the equal entries at both ends, and for a long map all.
+// change returns "before → after". For a long list, it leaves out the equal entries at both ends, and for a long map
+// all.
 func change(before, after string) string {
-	old, now := entriesOf(before), entriesOf(after)
-	if len(old) == 0 || len(now) == 0 || before[0] != after[0] || !json.Valid([]byte(before)) { // A view is any text.
+	old := entriesOf(before)
+	now := entriesOf(after)
+	sameKind := len(old) > 0 && len(now) > 0 && before[0] == after[0]
+	if !sameKind || !json.Valid([]byte(before)) { // A view is any text.
 		return before + " → " + after
 	}
-	all, same := len(old), func(a, b string) bool { return a == b && !strings.HasPrefix(a, `"…`) }
+
+	all := len(old)
+	same := func(a, b string) bool { return a == b && !strings.HasPrefix(a, `"…`) }
 	if before[0] == '{' {
 		others := slices.Clone(old)
 		old = slices.DeleteFunc(old, func(e string) bool { return same(e, e) && slices.Contains(now, e) })
 		now = slices.DeleteFunc(now, func(e string) bool { return same(e, e) && slices.Contains(others, e) })
 	}
+
 	for len(old) > 0 && len(now) > 0 && same(old[0], now[0]) {
-		old, now = old[1:], now[1:]
+		old = old[1:]
+		now = now[1:]
 	}
 	for len(old) > 0 && len(now) > 0 && same(old[len(old)-1], now[len(now)-1]) {
-		old, now = old[:len(old)-1], now[:len(now)-1]
+		old = old[:len(old)-1]
+		now = now[:len(now)-1]
 	}
+
 	if all-len(old) <= equalShown {
 		return before + " → " + after
 	}
-	return fmt.Sprintf("%c%s%c → %[1]c%[4]s%[3]c (and %[5]d equal entries)", before[0], strings.Join(old, ","), before[len(before)-1],
-		strings.Join(now, ","), all-len(old))
+	return fmt.Sprintf("%c%s%c → %[1]c%[4]s%[3]c (and %[5]d equal entries)",
+		before[0], strings.Join(old, ","), before[len(before)-1], strings.Join(now, ","), all-len(old))
 }
 
 // entriesOf returns the elements of a JSON list, or the members of an object with their names.

@@ -10,13 +10,13 @@ import (
 	"eddy/internal/text/jsontext"
 )
 
-// shape is what the renderer needs to know about a type. Asking package reflect for it takes longer than rendering a
-// value, so a trace keeps the shapes of the messages that it has seen.
+// shape holds the facts about a type that the renderer needs. Asking package reflect for them takes longer than
+// rendering a value, so a trace keeps the shapes of the messages that it has seen.
 type shape struct {
 	of      reflect.Type
 	omitted bool
 	shared  bool // see [shared]
-	special bool // the type may be one that renderer.special knows
+	special bool // renderer.special may handle the type
 	fields  []fieldShape
 }
 
@@ -35,14 +35,17 @@ func (s shapes) of(t reflect.Type) *shape {
 		return known
 	}
 	made := &shape{of: t, omitted: opaque.Hidden(t)}
-	if s[t] = made; t.Kind() != reflect.Struct {
+	s[t] = made
+	if t.Kind() != reflect.Struct {
 		return made
 	}
+
 	made.shared = shared(t)
 	switch t.PkgPath() {
 	case "time", modpath.Actor, "errors", "fmt", modpath.Disk:
 		made.special = true
 	}
+
 	for i := range t.NumField() {
 		field := t.Field(i)
 		if field.Name == "_" || field.Tag.Get("eddy") == "-" || opaque.Hidden(field.Type) || isRaftTimeout(field) {
@@ -50,13 +53,14 @@ func (s shapes) of(t reflect.Type) *shape {
 		}
 		flat := field.Anonymous && t.NumField() == 1 && field.Type.Kind() == reflect.Struct &&
 			strings.HasPrefix(field.Type.Name(), "Request[")
-		made.fields = append(made.fields, fieldShape{i, s.of(field.Type), append(jsontext.AppendString(nil, field.Name), ':'), flat})
+		key := append(jsontext.AppendString(nil, field.Name), ':')
+		made.fields = append(made.fields, fieldShape{index: i, shape: s.of(field.Type), key: key, flat: flat})
 	}
 	return made
 }
 
-// isRaftTimeout reports whether a field is the timeout that the Raft library draws from crypto/rand. Package kv does not
-// use it and cannot tag it, and no replay has the value of the run.
+// isRaftTimeout reports whether a field is the timeout that the Raft library draws from crypto/rand. Package kv does
+// not use it and cannot tag it, and no replay has the value of the run.
 func isRaftTimeout(field reflect.StructField) bool {
 	return field.Name == "randomizedElectionTimeout" && field.PkgPath == "go.etcd.io/raft/v3"
 }
@@ -101,7 +105,8 @@ func onlyLocks(t reflect.Type, depth int) bool {
 		found := false
 		for i := range t.NumField() {
 			if field := t.Field(i); field.Name != "_" { // The blank fields are padding.
-				if found = onlyLocks(field.Type, depth-1); !found {
+				found = onlyLocks(field.Type, depth-1)
+				if !found {
 					return false
 				}
 			}

@@ -7,11 +7,12 @@ import (
 	"strings"
 )
 
-// Size returns the number of plain values, such as numbers and strings, in the output of [Append]. The entries that were
-// left out of a long list or map are assumed to be as large as the average of the others.
+// Size returns the number of plain values, such as numbers and strings, in the output of [Append]. The entries that
+// were left out of a long list or map are assumed to be as large as the average of the others.
 func Size(rendered []byte) int {
+	rendered = bytes.TrimSpace(rendered)
 	var entries []json.RawMessage
-	switch rendered = bytes.TrimSpace(rendered); {
+	switch {
 	case len(rendered) == 0 || string(rendered) == "null":
 		return 0
 	case rendered[0] == '{':
@@ -21,7 +22,9 @@ func Size(rendered []byte) int {
 	case rendered[0] != '[' || json.Unmarshal(rendered, &entries) != nil:
 		return 1
 	}
-	size, omitted := 0, 0
+
+	size := 0
+	omitted := 0
 	if last := len(entries) - 1; last >= 0 {
 		if _, err := fmt.Sscanf(string(entries[last]), `"… %d more"`, &omitted); err == nil {
 			entries = entries[:last]
@@ -44,19 +47,27 @@ func Growing(before, after []byte) string {
 		for _, m := range membersOf(before) {
 			earlier[m.Name] = m.Value
 		}
-		most, largest := Row{}, 0
+
+		most := Row{}
+		largest := 0
 		for _, m := range membersOf(after) {
 			// A member that is new is the entry of a map, unless the whole value is new.
 			if old, existed := earlier[m.Name]; existed || len(path) == 0 {
 				if grown := Size([]byte(m.Value)) - Size([]byte(old)); grown > largest {
-					most, largest = m, grown
+					most = m
+					largest = grown
 				}
 			}
 		}
-		if largest == 0 || len(path) > 0 && 2*largest <= growth {
+
+		isMinorPart := len(path) > 0 && 2*largest <= growth
+		if largest == 0 || isMinorPart {
 			return strings.Join(path, ".")
 		}
-		path, growth = append(path, most.Name), largest
-		before, after = []byte(earlier[most.Name]), []byte(most.Value)
+
+		path = append(path, most.Name)
+		growth = largest
+		before = []byte(earlier[most.Name])
+		after = []byte(most.Value)
 	}
 }

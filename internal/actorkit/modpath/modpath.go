@@ -21,7 +21,14 @@ var (
 	Hosted = Module + "/internal/actorkit/hosted"
 )
 
-var runtime = []string{Actor, Kernel, Actor + "/internal/sim", Actor + "/internal/replay", Actor + "/internal/monitor", Actor + "/internal/hosting"}
+var runtime = []string{
+	Actor,
+	Kernel,
+	Actor + "/internal/sim",
+	Actor + "/internal/replay",
+	Actor + "/internal/monitor",
+	Actor + "/internal/hosting",
+}
 
 // IsRuntime reports whether an import path names package actor or one of the packages that implement it.
 func IsRuntime(path string) bool { return slices.Contains(runtime, path) }

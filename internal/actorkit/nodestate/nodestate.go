@@ -34,8 +34,8 @@ type State struct {
 	// The command calls it before the service runs, unless the user has chosen a level.
 	LogInfo func()
 
-	// BeginTrace writes the first line of the trace, with Service and Settings. It is nil once it has been called, and if
-	// the node is not traced. The node calls it at the latest when the service returns.
+	// BeginTrace writes the first line of the trace, with Service and Settings. It is nil once it has been called, and
+	// if the node is not traced. The node calls it at the latest when the service returns.
 	BeginTrace func()
 	Service    string
 	Settings   map[string]any // by the names of their flags
@@ -55,9 +55,9 @@ type Terms struct {
 	// Strategy names the service and the flags that select its protocol, such as "kafka --strategy owner". Nodes of
 	// different versions compare it, so its spelling must not change.
 	Strategy string
-	// Compatible reports whether two nodes with the same strategy and different lists of nodes can safely work together.
-	// The node ignores the messages of all other peers that disagree with it. If Compatible is nil, a disagreement
-	// cannot corrupt data, and the node ignores no messages.
+	// Compatible reports whether two nodes with the same strategy and different lists of nodes can safely work
+	// together. The node ignores the messages of all other peers that disagree with it. If Compatible is nil, a
+	// disagreement cannot corrupt data, and the node ignores no messages.
 	Compatible func(a, b []string) bool
 	// Stored reports whether the records of the journal depend on the list of nodes. The journal then records the list,
 	// and can be opened only with a compatible one.
@@ -85,8 +85,8 @@ func Share(s *State) Shared { return Shared{s} }
 // Of returns the state of a node.
 func Of(n Node) *State { return n.shared() }
 
-// Announce begins the trace of a node with the name of its service, and with settings whose defaults have been filled in.
-// A service calls it before it logs anything. Only the first call counts, so one service may build on another.
+// Announce begins the trace of a node with the name of its service, and with settings whose defaults have been filled
+// in. A service calls it before it logs anything. Only the first call counts, so one service may build on another.
 func Announce(n Node, service string, settings func() setting.List) {
 	if s := Of(n); s.BeginTrace != nil {
 		s.Service = service
@@ -97,10 +97,12 @@ func Announce(n Node, service string, settings func() setting.List) {
 
 // Decisions returns a new log of decisions for an actor of a node, or nil if nobody would read it.
 func Decisions(n Node) *describe.Decisions {
-	write, log := Of(n).TraceDecision, n.Log()
+	write := Of(n).TraceDecision
+	log := n.Log()
 	if write == nil && !log.Core().Enabled(zap.InfoLevel) {
 		return nil
 	}
+
 	if write == nil {
 		write = func(d describe.Decision) {
 			peer := zap.Skip()

@@ -52,7 +52,8 @@ func isData(t reflect.Type) bool {
 	name, _, _ := strings.Cut(t.Name(), "[")
 	switch t.PkgPath() {
 	case modpath.Actor:
-		return slices.Contains([]string{"Ref", "Answer", "Ended", "Pace", "Fact", "PanicError", "BudgetError", "HungError"}, name)
+		data := []string{"Ref", "Answer", "Ended", "Pace", "Fact", "PanicError", "BudgetError", "HungError"}
+		return slices.Contains(data, name)
 	case modpath.Node:
 		return !slices.Contains([]string{"Node", "origin", "KV"}, name)
 	case modpath.Disk:

@@ -41,8 +41,12 @@ func ParseOrder(text string) (o Order, err error) {
 		var d Deviation
 		d.Step, _ = strconv.Atoi(step)
 		d.Choice, _ = strconv.Atoi(choice)
-		if d.Step < 1 || d.Choice < 1 || len(o) > 0 && d.Step <= o[len(o)-1].Step {
-			return nil, fmt.Errorf("%q is not an order: expected the text that a failure has printed, such as 3:1,8:2 or %s", text, defaultOrder)
+
+		outOfOrder := len(o) > 0 && d.Step <= o[len(o)-1].Step
+		if d.Step < 1 || d.Choice < 1 || outOfOrder {
+			return nil, fmt.Errorf(
+				"%q is not an order: expected the text that a failure has printed, such as 3:1,8:2 or %s",
+				text, defaultOrder)
 		}
 		o = append(o, d)
 	}
@@ -51,7 +55,8 @@ func ParseOrder(text string) (o Order, err error) {
 
 // At returns the choice to make at a step. It returns 0 if the order names a choice that the step does not have.
 func (o Order) At(step, choices int) int {
-	if i, found := slices.BinarySearchFunc(o, step, func(d Deviation, step int) int { return d.Step - step }); found && o[i].Choice < choices {
+	i, found := slices.BinarySearchFunc(o, step, func(d Deviation, step int) int { return d.Step - step })
+	if found && o[i].Choice < choices {
 		return o[i].Choice
 	}
 	return 0
@@ -67,6 +72,7 @@ func Simplest(failing Order, maxRuns int, run func(Order) (choices []int, fails 
 			failing = shorter
 		}
 	}
+
 	all := NewBreadthFirst(maxRuns)
 	for all.More() && len(all.Order()) < len(failing) {
 		choices, fails := run(all.Order())
@@ -101,8 +107,11 @@ func (b *BreadthFirst) Covered() int { return b.covered }
 
 // Advance moves to the next order. choices holds the number of choices at each step of the current one.
 func (b *BreadthFirst) Advance(choices []int) {
-	o, last := b.Order(), 0
-	b.queue, b.left = b.queue[1:], b.left-1
+	o := b.Order()
+	b.queue = b.queue[1:]
+	b.left--
+
+	last := 0
 	if len(o) > 0 {
 		last = o[len(o)-1].Step
 	}
@@ -111,6 +120,7 @@ func (b *BreadthFirst) Advance(choices []int) {
 			b.queue = append(b.queue, append(slices.Clip(o), Deviation{step, choice}))
 		}
 	}
+
 	if len(b.queue) == 0 || len(b.Order()) > len(o) {
 		b.covered = len(o)
 	}

@@ -22,10 +22,14 @@ type access struct {
 
 func (f *footprint) isEmpty() bool { return f.mask == 0 && len(f.accesses) == 0 }
 
+// overlapsAll reports whether f has the mask [Everything], and g touches anything.
+func (f *footprint) overlapsAll(g *footprint) bool { return f.mask == Everything && !g.isEmpty() }
+
 // dependsOn reports whether the order of two steps may matter.
 func (o *option) dependsOn(other *option) bool {
-	f, g := &o.touched, &other.touched
-	if o.id == other.id || f.mask&g.mask != 0 || f.mask == Everything && !g.isEmpty() || g.mask == Everything && !f.isEmpty() {
+	f := &o.touched
+	g := &other.touched
+	if o.id == other.id || f.mask&g.mask != 0 || f.overlapsAll(g) || g.overlapsAll(f) {
 		return true
 	}
 	_, found := f.conflict(g)
@@ -94,11 +98,14 @@ func (s *Search) endStep(next []Choice) {
 	s.open = false
 	n := s.depth - 1
 	p := &s.path[n]
+
 	for i := range p.options { // A choice that the step has removed would otherwise never be tried.
-		if o := &p.options[i]; o.status == unwanted && !slices.ContainsFunc(next, func(c Choice) bool { return c.ID == o.id }) {
+		o := &p.options[i]
+		if o.status == unwanted && !slices.ContainsFunc(next, func(c Choice) bool { return c.ID == o.id }) {
 			o.want()
 		}
 	}
+
 	p.before = p.before.reset(n)
 	var few [8]int
 	races := few[:0]
@@ -109,17 +116,23 @@ func (s *Search) endStep(next []Choice) {
 		if p.before.has(i) {
 			continue
 		}
-		dependent, caused := p.step().dependsOn(earlier.step()), p.last || slices.Contains(p.causes, i)
-		// A cause is a race too if the source had another step on offer and has not taken it, because the cause may
-		// have replaced that step.
-		if dependent && earlier.step().id != p.step().id && !p.last && (!caused || !stepped && earlier.find(p.step().id) != nil) {
-			races = append(races, i)
+
+		dependent := p.step().dependsOn(earlier.step())
+		caused := p.last || slices.Contains(p.causes, i)
+		if dependent && earlier.step().id != p.step().id && !p.last {
+			// A cause is a race too if the source had another step on offer and has not taken it, because the cause may
+			// have replaced that step.
+			mayHaveReplaced := caused && !stepped && earlier.find(p.step().id) != nil
+			if !caused || mayHaveReplaced {
+				races = append(races, i)
+			}
 		}
 		if dependent || caused {
 			p.before.add(i)
 			p.before.addAll(earlier.before)
 		}
 	}
+
 	for _, i := range races {
 		s.reverse(i, n)
 	}
@@ -148,6 +161,7 @@ func (s *Search) reverse(i, j int) {
 		}
 		moved.add(k)
 	}
+
 	if first != nil {
 		first.want()
 		id, _ := s.path[i].step().touched.conflict(&s.path[j].step().touched)
@@ -162,7 +176,8 @@ func (s *Search) reverse(i, j int) {
 // more, or if there were no races.
 func (s *Search) MostContended() (most ID) {
 	for id, n := range s.contention {
-		if n > s.contention[most] || n == s.contention[most] && id < most {
+		winsTie := n == s.contention[most] && id < most
+		if n > s.contention[most] || winsTie {
 			most = id
 		}
 	}

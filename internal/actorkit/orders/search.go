@@ -95,19 +95,25 @@ func (s *Search) Choose(choices []Choice) int {
 	if s.blocked || s.diverged {
 		return -1
 	}
+
 	s.endStep(choices)
 	if s.depth == len(s.path) && !s.extend(choices) {
 		s.blocked = true
 		return -1
 	}
+
 	p := &s.path[s.depth]
 	if !slices.EqualFunc(p.options, choices, func(o option, c Choice) bool { return o.id == c.ID }) {
 		s.diverged = true
 		return -1
 	}
-	if s.open = s.depth >= s.replayed; s.open {
-		p.step().status, p.step().touched = covered, footprint{mask: choices[p.taken].Mask}
-		p.causes, p.last = p.causes[:0], false
+
+	s.open = s.depth >= s.replayed
+	if s.open {
+		p.step().status = covered
+		p.step().touched = footprint{mask: choices[p.taken].Mask}
+		p.causes = p.causes[:0]
+		p.last = false
 	}
 	s.depth++
 	return p.taken
@@ -117,13 +123,19 @@ func (s *Search) Choose(choices []Choice) int {
 func (s *Search) extend(choices []Choice) bool {
 	s.path = slices.Grow(s.path, 1)
 	p := &s.path[:s.depth+1][s.depth] // This reuses the memory of an earlier run's point.
-	p.options, p.ways, p.taken = p.options[:0], 0, -1
+	p.options = p.options[:0]
+	p.ways = 0
+	p.taken = -1
+
 	for i, c := range choices {
 		o := option{id: c.ID}
 		if earlier := s.asleep(c.ID); earlier != nil {
 			o = *earlier
-		} else if p.ways++; p.taken < 0 || s.random != nil && s.random.IntN(p.ways) == 0 {
-			p.taken = i
+		} else {
+			p.ways++
+			if s.takesLatest(p) {
+				p.taken = i
+			}
 		}
 		if c.Eager {
 			o.want()
@@ -133,16 +145,29 @@ func (s *Search) extend(choices []Choice) bool {
 	if p.taken < 0 {
 		return false
 	}
-	if i := slices.IndexFunc(p.options, func(o option) bool { return o.status == unwanted }); i >= 0 && choices[p.taken].Eager && s.random == nil {
+
+	i := slices.IndexFunc(p.options, func(o option) bool { return o.status == unwanted })
+	if i >= 0 && choices[p.taken].Eager && s.random == nil {
 		p.options[i].want() // Some run must postpone all eager choices, because others may be offered only then.
 	}
+
 	for i := range p.options[:p.taken] { // A probe skips the runs that the search would have made first.
 		if o := &p.options[i]; o.status == wanted {
-			o.status, o.touched = covered, footprint{mask: choices[i].Mask}
+			o.status = covered
+			o.touched = footprint{mask: choices[i].Mask}
 		}
 	}
 	s.path = s.path[:s.depth+1]
 	return true
+}
+
+// takesLatest reports whether the run takes the latest option of p that is not asleep, instead of an earlier one. A
+// search takes the first such option, and a probe takes each with the same probability.
+func (s *Search) takesLatest(p *point) bool {
+	if p.taken < 0 {
+		return true
+	}
+	return s.random != nil && s.random.IntN(p.ways) == 0
 }
 
 // asleep returns the option with that ID at the previous point, if it is covered there and independent of the step that
@@ -171,7 +196,10 @@ func (s *Search) Blocked() bool { return s.blocked }
 
 // Diverged reports whether the program, given the same choices as in an earlier run, has behaved differently. It is
 // valid after the run. The search cannot continue then.
-func (s *Search) Diverged() bool { return s.diverged || !s.blocked && s.depth < len(s.path) }
+func (s *Search) Diverged() bool {
+	stoppedEarly := !s.blocked && s.depth < len(s.path)
+	return s.diverged || stoppedEarly
+}
 
 // Depth returns the number of steps so far in the current run.
 func (s *Search) Depth() int {
@@ -184,15 +212,21 @@ func (s *Search) Depth() int {
 // Next ends the current run, and reports whether another one is needed.
 func (s *Search) Next() bool {
 	s.endStep(nil)
-	s.depth, s.blocked, s.diverged = 0, false, false
+	s.depth = 0
+	s.blocked = false
+	s.diverged = false
 	if s.restart {
-		s.path, s.replayed, s.restart = s.path[:0], 0, false
+		s.path = s.path[:0]
+		s.replayed = 0
+		s.restart = false
 		return true
 	}
+
 	for ; len(s.path) > 0; s.path = s.path[:len(s.path)-1] {
 		last := &s.path[len(s.path)-1]
 		if i := slices.IndexFunc(last.options, func(o option) bool { return o.status == wanted }); i >= 0 {
-			last.taken, s.replayed = i, len(s.path)-1
+			last.taken = i
+			s.replayed = len(s.path) - 1
 			return true
 		}
 	}
@@ -218,6 +252,7 @@ func (s *Search) Name(parent ID, n int) ID {
 	if s == nil {
 		return 0
 	}
+
 	key := [2]ID{parent, ID(n)}
 	id, known := s.names[key]
 	if !known {
@@ -239,7 +274,8 @@ func (s *Search) Mark(id ID) {
 	if s.marked == nil {
 		s.marked = make(map[ID]bool)
 	}
-	s.marked[id], s.restart = true, true
+	s.marked[id] = true
+	s.restart = true
 }
 
 // Marked reports whether any run has called [Search.Mark] for id.

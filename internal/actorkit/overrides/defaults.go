@@ -26,7 +26,10 @@ func NewEffects(texts []string) Effects {
 		effects[[2]string{o.Pattern, actorpath.MatchedGroup}] = effect{changed: make(chan struct{}, 1)}
 		for setting := range strings.SplitSeq(o.Text[strings.LastIndexByte(o.Text, ':')+1:], ",") {
 			if key, value, _ := strings.Cut(strings.TrimSpace(setting), "="); key != "service-time" {
-				effects[[2]string{o.Pattern, key}] = effect{o.Pattern + ":" + key + "=" + cmp.Or(value, "true"), make(chan struct{}, 1)}
+				effects[[2]string{o.Pattern, key}] = effect{
+					setting: o.Pattern + ":" + key + "=" + cmp.Or(value, "true"),
+					changed: make(chan struct{}, 1),
+				}
 			}
 		}
 	}
@@ -43,7 +46,8 @@ func (e Effects) Changed(pattern, key string) {
 
 // Defaults returns the settings that have changed no actor so far, sorted.
 func (e Effects) Defaults() (settings []string) {
-	for _, key := range slices.SortedFunc(maps.Keys(e), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) }) {
+	compare := func(a, b [2]string) int { return slices.Compare(a[:], b[:]) }
+	for _, key := range slices.SortedFunc(maps.Keys(e), compare) {
 		if key[1] != actorpath.MatchedGroup && len(e[key].changed) == 0 {
 			settings = append(settings, e[key].setting)
 		}
@@ -65,7 +69,8 @@ func (e Effects) Groups() (patterns []string) {
 // AddDefaults adds a node's result of [Effects.Defaults].
 func (s *Seen) AddDefaults(settings []string) {
 	if !s.hasDefaults {
-		s.hasDefaults, s.defaults = true, slices.Clone(settings)
+		s.hasDefaults = true
+		s.defaults = slices.Clone(settings)
 	}
 	s.defaults = slices.DeleteFunc(s.defaults, func(x string) bool { return !slices.Contains(settings, x) })
 }

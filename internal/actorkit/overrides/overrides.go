@@ -36,7 +36,12 @@ type Override struct {
 
 var keys = []string{"mailbox", "overflow", "on-demand", "shards", "service-time"}
 
-var policies = map[string]actor.Overflow{"grow": actor.Grow, "reject": actor.Reject, "drop-newest": actor.DropNewest, "drop-oldest": actor.DropOldest}
+var policies = map[string]actor.Overflow{
+	"grow":        actor.Grow,
+	"reject":      actor.Reject,
+	"drop-newest": actor.DropNewest,
+	"drop-oldest": actor.DropOldest,
+}
 
 // ParseAll parses a list of overrides. Its errors begin with the flag.
 func ParseAll(texts []string) (all []Override, err error) {
@@ -55,27 +60,32 @@ func parse(text string) (Override, error) {
 	if colon <= 0 {
 		return Override{}, errors.New("expected PATTERN:KEY=VALUE, such as 'gossip/link/*:mailbox=16'")
 	}
+
 	o := Override{Text: text, Pattern: strings.TrimSpace(text[:colon])}
 	if _, err := path.Match(o.Pattern, ""); err != nil {
 		return o, errors.New("the pattern is malformed; * matches any part of a name, and ** matches every actor")
 	}
+
 	for setting := range strings.SplitSeq(text[colon+1:], ",") {
 		key, value, _ := strings.Cut(strings.TrimSpace(setting), "=")
 		option, err := optionOf(key, value)
 		if err != nil {
 			return o, err
 		}
-		o.Keys, o.Options = append(o.Keys, key), append(o.Options, option)
+		o.Keys = append(o.Keys, key)
+		o.Options = append(o.Options, option)
 	}
+
 	if o.Matches("stdout") && slices.Contains(o.Keys, "overflow") {
 		return o, errors.New("the overflow policy of stdout is fixed: " + OutputReason + "; the pattern ** excludes it")
 	}
 	return o, nil
 }
 
-// OutputReason says why the overflow policy of a node's writer is fixed.
+// OutputReason explains why the overflow policy of a node's writer is fixed.
 const OutputReason = "a line of output must never be dropped"
 
+// optionOf returns the option for one setting of an override.
 func optionOf(key, value string) (actor.Option, error) {
 	switch key {
 	case "mailbox":
@@ -84,12 +94,14 @@ func optionOf(key, value string) (actor.Option, error) {
 			return nil, fmt.Errorf("mailbox=%s: expected a number of messages from 1 to %d", value, MailboxMax)
 		}
 		return actor.Capacity(n), nil
+
 	case "overflow":
 		policy, known := policies[value]
 		if !known {
 			return nil, fmt.Errorf("overflow=%s: expected grow, reject, drop-newest or drop-oldest", value)
 		}
 		return actor.WhenFull(policy), nil
+
 	case "on-demand":
 		switch value {
 		case "", "true":
@@ -98,12 +110,14 @@ func optionOf(key, value string) (actor.Option, error) {
 			return actor.OwnGoroutine(), nil
 		}
 		return nil, fmt.Errorf("on-demand=%s: expected true or false", value)
+
 	case "shards":
 		n, err := strconv.Atoi(value)
 		if err != nil || n < 1 || n > actorpath.MaxShards {
 			return nil, fmt.Errorf("shards=%s: expected a number of actors from 1 to %d", value, actorpath.MaxShards)
 		}
 		return actor.Shards(n), nil
+
 	case "service-time":
 		d, err := time.ParseDuration(value)
 		if err != nil || d < 0 || d > time.Hour {
@@ -111,13 +125,17 @@ func optionOf(key, value string) (actor.Option, error) {
 		}
 		return actor.ServiceTime(d), nil
 	}
+
 	return nil, fmt.Errorf("there is no setting %q%s", key, suggest.Among(key, keys))
 }
 
 // Matches reports whether the override names the actor with the given path, or the group to which it seems to belong.
 func (o Override) Matches(actor string) bool {
+	if o.names(actor) {
+		return true
+	}
 	group, _, isShard := actorpath.GroupOf(actor)
-	return o.names(actor) || isShard && o.names(group)
+	return isShard && o.names(group)
 }
 
 func (o Override) names(actor string) bool {
@@ -143,13 +161,14 @@ func CheckLive(texts []string) error {
 	all, err := ParseAll(texts)
 	for _, o := range all {
 		if slices.Contains(o.Keys, "service-time") && !hosted.Active {
-			return fmt.Errorf("--actor %s: service-time works only in the simulator; it cannot change how long real handlers take", o.Text)
+			return fmt.Errorf("--actor %s: service-time works only in the simulator; "+
+				"it cannot change how long real handlers take", o.Text)
 		}
 	}
 	return err
 }
 
-// Seen is what the nodes of a run have reported about their actors.
+// Seen holds the reports of a run's nodes about their actors.
 type Seen struct {
 	Paths    []string // the paths of all actors that were spawned, with duplicates
 	Groups   []string // the patterns that have matched a group of shards, with duplicates
@@ -160,8 +179,8 @@ type Seen struct {
 }
 
 // ErrNotApplied reports that no node of a run had actors that overrides can reach.
-var ErrNotApplied = errors.New("no node has applied this setting; a node must call node.Run, or give its actor system " +
-	"the option node.Instrument(), and run for at least a second")
+var ErrNotApplied = errors.New("no node has applied this setting; a node must call node.Run, " +
+	"or give its actor system the option node.Instrument(), and run for at least a second")
 
 // pathsShown bounds the list of paths in an error.
 const pathsShown = 40
@@ -178,15 +197,19 @@ func (e *UnmatchedError) Error() string {
 	if len(paths) > pathsShown {
 		paths = append(slices.Clone(paths[:pathsShown]), "…")
 	}
-	o, cause := e.Overrides[0], "no actor on any node"
+
+	o := e.Overrides[0]
+	cause := "no actor on any node"
 	if slices.Contains(o.Keys, "shards") {
-		cause = "no group of shards on any node. A program creates one with actor.SpawnShards, and its path has no number: " +
-			"the group of log/0 and log/1 is log"
+		cause = "no group of shards on any node. A program creates one with actor.SpawnShards, " +
+			"and its path has no number: the group of log/0 and log/1 is log"
 		if o.Pattern == Everything {
 			cause = "no group of shards whose number is not fixed. A program creates a group with actor.SpawnShards"
 		}
 	}
-	return fmt.Sprintf("--actor %s: the pattern matched %s. The actors are: %s", o.Text, cause, strings.Join(paths, ", "))
+
+	return fmt.Sprintf("--actor %s: the pattern matched %s. The actors are: %s",
+		o.Text, cause, strings.Join(paths, ", "))
 }
 
 // Check returns an error if an override was rejected, or an [UnmatchedError] if one has matched no actor on any node.
@@ -195,8 +218,13 @@ func (s Seen) Check(texts []string) error {
 	if len(s.Rejected) > 0 {
 		return errors.New("--actor: " + s.Rejected[0])
 	}
+
 	all = slices.DeleteFunc(all, func(o Override) bool {
-		return slices.Contains(s.Groups, o.Pattern) || !slices.Contains(o.Keys, "shards") && slices.ContainsFunc(s.Paths, o.names)
+		if slices.Contains(s.Groups, o.Pattern) {
+			return true
+		}
+		needsGroup := slices.Contains(o.Keys, "shards")
+		return !needsGroup && slices.ContainsFunc(s.Paths, o.names)
 	})
 	switch {
 	case len(all) == 0:

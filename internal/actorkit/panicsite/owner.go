@@ -61,11 +61,14 @@ func ownerInModule(place string) owner {
 		return program
 	case isBelow(place, "actor internal/actorkit internal/text"):
 		return eddyRuntime
-	case isBelow(place, "cli counter echo gossip internal kafka kv lock remote simtest testbench trace txn uniqueids workload"):
+	case isBelow(place, otherDirs):
 		return eddyOther
 	}
 	return program
 }
+
+// otherDirs lists the top-level directories of Eddy's services and tools.
+const otherDirs = "cli counter echo gossip internal kafka kv lock remote simtest testbench trace txn uniqueids workload"
 
 // standardDirs lists the top-level directories of the standard library. With -trimpath, nothing else distinguishes its
 // files from those of a module whose path has no dot.

@@ -16,8 +16,8 @@ import (
 
 const framesMax = 64
 
-// Here returns " at FILE:LINE" for the current panic or call of runtime.Goexit, or "" if the line is unknown. It must be
-// called, directly or indirectly, by a deferred function.
+// Here returns " at FILE:LINE" for the current panic or call of runtime.Goexit, or "" if the line is unknown. It must
+// be called, directly or indirectly, by a deferred function.
 func Here() string {
 	callers := make([]uintptr, framesMax)
 	frames := runtime.CallersFrames(callers[:runtime.Callers(1, callers)])
@@ -65,15 +65,20 @@ func find(stack []frame) string {
 	if start < 0 {
 		return ""
 	}
-	dirs, place, highest := sourcesOf(stack, start), "", library
+
+	dirs := sourcesOf(stack, start)
+	place := ""
+	highest := library
 	for _, f := range stack[start+1:] {
 		if o := dirs.owner(f); o > highest {
-			place, highest = f.place, o
+			place = f.place
+			highest = o
 		}
 		if start > 0 && strings.HasPrefix(stack[start-1].function, f.function+".") { // f has deferred that closure.
 			break
 		}
 	}
+
 	if highest == eddyRuntime || highest == eddyOther { // [Short] must recognise it, wherever the node was built.
 		return moduleDir() + "/" + strings.TrimPrefix(place, dirs.eddy)
 	}

@@ -39,7 +39,8 @@ func (q *readerQueue) Push(r any)        { *q = append(*q, r.(*logReader)) }
 func (q *readerQueue) Pop() any {
 	last := len(*q) - 1
 	r := (*q)[last]
-	(*q)[last], *q = nil, (*q)[:last]
+	(*q)[last] = nil
+	*q = (*q)[:last]
 	return r
 }
 
@@ -64,13 +65,17 @@ type encoder struct {
 // run encodes the logs until the recording ends.
 //
 // On a node with little to do, waking the process for a timer costs more than all the rest. So the encoder first
-// follows each change of a log, and flushes as soon as no step is open. Only if that happens too often, or a step lasts,
-// does it wait for its timer.
+// follows each change of a log, and flushes as soon as no step is open. Only if that happens too often, or a step
+// lasts, does it wait for its timer.
 func (e *encoder) run() {
-	w, timer := e.w, time.NewTimer(flushEvery)
+	w := e.w
+	timer := time.NewTimer(flushEvery)
 	var periodEnd, flushDue time.Duration
+
 	for rounds := 0; !e.closed; {
-		changed, due, closing := w.changed, timer.C, false
+		changed := w.changed
+		due := timer.C
+		closing := false
 		if rounds >= eagerRounds && flushDue != 0 {
 			changed = nil
 		}
@@ -79,6 +84,7 @@ func (e *encoder) run() {
 		} else {
 			timer.Reset(flushDue - w.clock())
 		}
+
 		var first *eventLog
 		select {
 		case first = <-changed:
@@ -88,17 +94,23 @@ func (e *encoder) run() {
 		case <-w.closing:
 			closing = true
 		}
+
 		now := w.clock()
-		if rounds++; now >= periodEnd {
-			rounds, periodEnd = 0, now+flushEvery
+		rounds++
+		if now >= periodEnd {
+			rounds = 0
+			periodEnd = now + flushEvery
 		}
 		e.round(first, now)
+
 		isQuiet := e.openSteps == 0 && len(e.queue) == 0 && rounds < eagerRounds
+		isFlushDue := flushDue != 0 && now >= flushDue
 		switch {
 		case closing:
 			e.close("")
-		case isQuiet || flushDue != 0 && now >= flushDue:
-			if e.flush(); len(e.queue) == 0 {
+		case isQuiet || isFlushDue:
+			e.flush()
+			if len(e.queue) == 0 {
 				flushDue = 0
 			}
 		case flushDue == 0:
@@ -122,6 +134,7 @@ func (e *encoder) round(first *eventLog, now time.Duration) {
 	if len(e.w.overflowed) > 0 {
 		e.close(tooSlow)
 	}
+
 	for len(e.queue) > 0 && e.queue[0].at <= int64(now) && !e.closed {
 		r := e.queue[0]
 		for r.encoded < r.readable && !e.closed {
@@ -131,7 +144,8 @@ func (e *encoder) round(first *eventLog, now time.Duration) {
 			}
 			e.encodeNext(r)
 		}
-		if r.queued = r.encoded < r.readable; r.queued {
+		r.queued = r.encoded < r.readable
+		if r.queued {
 			heap.Fix(&e.queue, 0)
 		} else {
 			heap.Pop(&e.queue)
@@ -145,7 +159,8 @@ const tooSlow = "the recorder could not keep up with the actors"
 // enqueue takes what a changed log has published. The log's owner may be replacing that number, which takes no time.
 func (e *encoder) enqueue(l *eventLog) {
 	r := l.reader
-	if r.readable = <-l.published; !r.queued {
+	r.readable = <-l.published
+	if !r.queued {
 		r.queued = true
 		heap.Push(&e.queue, r)
 	}
@@ -154,7 +169,9 @@ func (e *encoder) enqueue(l *eventLog) {
 // peek returns the next event of a log, which must exist.
 func (e *encoder) peek(r *logReader) *event {
 	if done := r.chunk; r.index == len(done.events) {
-		r.chunk, r.index, done.next = done.next, 0, nil
+		r.chunk = done.next
+		r.index = 0
+		done.next = nil
 		if len(done.events) == e.w.chunkEvents {
 			<-e.w.waiting
 			offer(e.w.free, done)
@@ -169,6 +186,7 @@ func (e *encoder) encodeNext(r *logReader) {
 	if ev.op == Receive || ev.op == Reject {
 		e.encodeSend(ev.ticket)
 	}
+
 	switch {
 	case e.closed:
 		return
@@ -183,7 +201,11 @@ func (e *encoder) encodeNext(r *logReader) {
 		e.switchTo(r.open[len(r.open)-1])
 		e.effect(ev)
 	}
-	ev.ticket, ev.data = nil, nil // A chunk must not keep messages and inputs in memory.
+
+	// A chunk must not keep messages and inputs in memory.
+	ev.ticket = nil
+	ev.data = nil
+
 	r.index++
 	r.encoded++
 	if len(e.payload) >= e.limits.FlushBytes {
@@ -226,12 +248,15 @@ func (e *encoder) flush() {
 
 // close ends the recording. The reason is empty for an orderly end.
 func (e *encoder) close(reason string) {
-	if e.flush(); e.closed {
+	e.flush()
+	if e.closed {
 		return
 	}
-	if e.closed = true; reason != "" {
+	e.closed = true
+	if reason != "" {
 		e.err = errors.New(reason)
 	}
+
 	reason = reason[:min(len(reason), closeBytes/2)]
 	e.op(opClose, uint64(len(reason)))
 	e.flushes <- appendBlocks(nil, append(e.payload, reason...)) // The channel has one slot more than flush uses.
@@ -260,6 +285,7 @@ func (e *encoder) begin(r *logReader, ev *event) {
 	if len(r.open) > 0 && ev.op != Reject && ev.op != Input {
 		e.end(r)
 	}
+
 	switch ev.op {
 	case Receive:
 		e.op(Receive, e.tickets-1-ev.ticket.number)
@@ -275,8 +301,10 @@ func (e *encoder) begin(r *logReader, ev *event) {
 	default:
 		e.op(ev.op, ev.ticket.To.number)
 	}
+
 	micros := ev.value / 1000
-	e.payload, e.micros = binary.AppendVarint(e.payload, micros-e.micros), micros
+	e.payload = binary.AppendVarint(e.payload, micros-e.micros)
+	e.micros = micros
 	r.open = append(r.open, e.steps)
 	e.steps++
 	e.openSteps++
@@ -286,7 +314,8 @@ func (e *encoder) begin(r *logReader, ev *event) {
 func (e *encoder) effect(ev *event) {
 	switch t := ev.ticket; ev.op {
 	case Spawn:
-		t.To.number, t.number = e.actors, e.tickets
+		t.To.number = e.actors
+		t.number = e.tickets
 		e.actors++
 		e.tickets++
 		e.op(Spawn, uint64(Checksum([]byte(t.To.Path))))

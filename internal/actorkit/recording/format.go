@@ -30,10 +30,10 @@ type Op uint8
 const (
 	opSwitch  Op = iota // the following operations belong to the open step that began arg steps before the latest
 	opEnd               // ends the current step
-	Receive             // begins a step that handles the message sent arg sends before the latest, or starts a new actor
+	Receive             // begins a step that handles the message sent arg sends before the latest, or starts an actor
 	Wake                // begins a step in which actor arg checks its deadlines
 	Poke                // begins a step in which actor arg handles a signal that has no effect on it
-	Reject              // begins a step that rejects a message: arg is as for Receive, times 2, plus 1 if it was evicted
+	Reject              // begins a step that rejects a message: arg is as for Receive, times 2, plus 1 if evicted
 	Input               // begins a step that handles the arg bytes that follow
 	Send                // sends a message to actor arg
 	Spawn               // creates the next actor, and counts as a send to it; arg is a checksum of its path
@@ -41,7 +41,7 @@ const (
 	Value               // the runtime has read the number arg
 	Data                // the step has read the arg bytes that follow
 	Output              // the step has written a line, whose CRC-32C follows in four bytes
-	Clock               // the step has read the monotonic clock; arg is zigzag-encoded nanoseconds since the latest step
+	Clock               // the step has read the monotonic clock; arg is nanoseconds since the latest step, in zigzag
 	WallClock           // the same for the time of day, whose origin is Header.Began
 	opClose             // ends the recording; a reason of arg bytes follows, which is empty for an orderly end
 
@@ -58,9 +58,12 @@ func Checksum(data []byte) uint32 { return crc32.Checksum(data, crc32.MakeTable(
 func appendBlocks(to, payload []byte) []byte {
 	for len(payload) > 0 {
 		n := min(len(payload), blockBytesMax)
-		a, b, c := byte(n), byte(n>>8), byte(n>>16)
-		to = binary.LittleEndian.AppendUint32(append(to, a, b, c, ^(a^b^c)), Checksum(payload[:n]))
-		to, payload = append(to, payload[:n]...), payload[n:]
+		length := [...]byte{byte(n), byte(n >> 8), byte(n >> 16)}
+		to = append(to, length[:]...)
+		to = append(to, ^(length[0] ^ length[1] ^ length[2]))
+		to = binary.LittleEndian.AppendUint32(to, Checksum(payload[:n]))
+		to = append(to, payload[:n]...)
+		payload = payload[n:]
 	}
 	return to
 }

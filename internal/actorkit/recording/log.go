@@ -35,7 +35,10 @@ type event struct {
 
 // isTimed reports whether the event has a position of its own among the events of other logs. All other events follow
 // their predecessor immediately.
-func (e *event) isTimed() bool { return e.op >= Receive && e.op <= Input || e.op >= opClose }
+func (e *event) isTimed() bool {
+	beginsStep := e.op >= Receive && e.op <= Input
+	return beginsStep || e.op >= opClose
+}
 
 // chunk is a part of an eventLog. The owner of the log writes each event once, and the encoder reads it later.
 type chunk struct {
@@ -64,7 +67,8 @@ type eventLog struct {
 }
 
 func (w *Writer) newLog() *eventLog {
-	l := &eventLog{published: make(chan int, 1), last: &chunk{events: make([]event, min(firstChunkEvents, w.chunkEvents))}}
+	first := &chunk{events: make([]event, min(firstChunkEvents, w.chunkEvents))}
+	l := &eventLog{published: make(chan int, 1), last: first}
 	l.reader = &logReader{chunk: l.last}
 	return l
 }
@@ -84,6 +88,7 @@ func (w *Writer) extend(l *eventLog) bool {
 	if l.lost {
 		return false
 	}
+
 	w.publish(l)
 	if l.used == w.chunkEvents {
 		if !offer(w.waiting, struct{}{}) {
@@ -95,8 +100,11 @@ func (w *Writer) extend(l *eventLog) bool {
 			offer(w.urgent, struct{}{})
 		}
 	}
+
 	next := w.newChunk(min(2*l.used, w.chunkEvents))
-	l.last.next, l.last, l.used = next, next, 0
+	l.last.next = next
+	l.last = next
+	l.used = 0
 	return true
 }
 
@@ -118,7 +126,9 @@ func (w *Writer) publish(l *eventLog) {
 	case <-l.published:
 		l.published <- l.count
 	default:
-		if l.published <- l.count; !offer(w.changed, l) {
+		l.published <- l.count
+		announced := offer(w.changed, l)
+		if !announced {
 			w.overflow()
 		} else if len(w.changed) >= urgentLogs {
 			offer(w.urgent, struct{}{})
@@ -153,6 +163,7 @@ func (w *Writer) Begin(op Op, t *Ticket) {
 		l.depth = 1
 		w.current.Swap(l)
 	}
+
 	w.add(l, event{op: op, ticket: t, value: int64(w.clock())})
 	w.publish(l) // The handler may never return.
 }
@@ -185,6 +196,7 @@ func (w *Writer) interrupt(begin event) {
 		}
 		w.current.Swap(l)
 	}
+
 	l.depth++
 	begin.value = int64(w.clock())
 	w.add(l, begin)
@@ -196,12 +208,16 @@ func (w *Writer) End() {
 	if l == nil {
 		return
 	}
+
 	w.add(l, event{op: opEnd})
-	if l.depth--; l.depth > 0 {
+	l.depth--
+	if l.depth > 0 {
 		return
 	}
+
 	w.publish(l)
-	if w.current.Swap(nil); l.spare {
+	w.current.Swap(nil)
+	if l.spare {
 		w.awaitTick()
 	} else if l == w.outsideLog {
 		w.outside <- l
@@ -252,7 +268,8 @@ func (w *Writer) LogSend(op Op, t *Ticket, stops bool) {
 	l := w.current.Get()
 	switch {
 	case l != nil:
-		if w.add(l, event{op: op, ticket: t}); op == Spawn {
+		w.add(l, event{op: op, ticket: t})
+		if op == Spawn {
 			w.publish(l) // Later sends to the new actor need its number.
 		}
 	case stops:
@@ -262,7 +279,9 @@ func (w *Writer) LogSend(op Op, t *Ticket, stops bool) {
 	default:
 		l = w.logEnd(stranger + " sent a message to actor " + strconv.Quote(t.To.Path))
 	}
-	t.log, t.events = l, l.count
+
+	t.log = l
+	t.events = l.count
 }
 
 // Outside calls f, whose effects are not part of the calling goroutine's step.
@@ -282,6 +301,7 @@ func (w *Writer) logEnd(reason string) *eventLog {
 	if own := w.current.Get(); own != nil {
 		w.publish(own)
 	}
+
 	w.awaitTick()
 	l := w.newLog()
 	w.add(l, event{op: opClose, value: int64(w.clock()), data: []byte(reason)})

@@ -47,6 +47,7 @@ func Self(mainFile string) (p Program) {
 		_, _ = io.CopyN(h, f, buildIDBytes)
 		p.Build = fmt.Sprintf("%016x", h.Sum64())
 	}
+
 	if filepath.IsAbs(mainFile) {
 		p.Source = moduleOf(filepath.Dir(mainFile))
 	}
@@ -60,13 +61,15 @@ func (p *Program) addModules(info *debug.BuildInfo) {
 	h := fnv.New64a()
 	fmt.Fprintln(h, info.GoVersion)
 	for _, m := range info.Deps {
-		if fmt.Fprintln(h, m.Path, m.Version, m.Sum); m.Replace != nil && m.Replace.Sum == "" {
+		fmt.Fprintln(h, m.Path, m.Version, m.Sum)
+		if m.Replace != nil && m.Replace.Sum == "" {
 			p.Local = append(p.Local, m.Replace.Path)
 		} else if m.Path == modpath.Module && m.Version == "(devel)" { // In a workspace.
 			_, file, _, _ := runtime.Caller(0)
 			p.Local = append(p.Local, moduleOf(filepath.Dir(file)))
 		}
 	}
+
 	modified := false
 	for _, s := range info.Settings {
 		switch s.Key {
@@ -78,18 +81,22 @@ func (p *Program) addModules(info *debug.BuildInfo) {
 			modified = s.Value == "true"
 		}
 	}
+
 	if modified || len(p.Local) > 0 {
 		p.Commit = ""
 	}
-	p.Package, p.Modules = info.Path, fmt.Sprintf("%016x", h.Sum64())
+	p.Package = info.Path
+	p.Modules = fmt.Sprintf("%016x", h.Sum64())
 }
 
 // MainFile returns the source file of main.main if the calling goroutine is the main one, and otherwise "".
 func MainFile() string {
 	callers := make([]uintptr, 64)
-	for frames, more := runtime.CallersFrames(callers[:runtime.Callers(2, callers)]), true; more; {
+	frames := runtime.CallersFrames(callers[:runtime.Callers(2, callers)])
+	for more := true; more; {
 		var f runtime.Frame
-		if f, more = frames.Next(); f.Function == "main.main" {
+		f, more = frames.Next()
+		if f.Function == "main.main" {
 			return f.File
 		}
 	}
@@ -107,9 +114,9 @@ func moduleOf(dir string) string {
 }
 
 // SameSources returns nil if p is known to be built from the same sources as the recorded program, and otherwise the
-// reason for doubt. That is known if the executables are equal, if both were built from the same commit, or if both were
-// built from one directory in which no Go file has changed since the earlier build. So a build without optimisations
-// counts as the same.
+// reason for doubt. That is known if the executables are equal, if both were built from the same commit, or if both
+// were built from one directory in which no Go file has changed since the earlier build. So a build without
+// optimisations counts as the same.
 func (p Program) SameSources(recorded Program) error {
 	switch {
 	case p.Build == recorded.Build:
@@ -121,8 +128,10 @@ func (p Program) SameSources(recorded Program) error {
 	case p.Commit != "" && p.Commit == recorded.Commit:
 		return nil
 	case p.Source == "" || p.Source != recorded.Source:
-		return fmt.Errorf("it was made by another build of %s, whose sources cannot be compared with this build's", p.Package)
+		return fmt.Errorf("it was made by another build of %s, whose sources cannot be compared with this build's",
+			p.Package)
 	}
+
 	since := slices.MinFunc([]time.Time{p.Built, recorded.Built}, time.Time.Compare)
 	for _, dir := range append([]string{"."}, p.Local...) {
 		if !filepath.IsAbs(dir) {
@@ -135,12 +144,18 @@ func (p Program) SameSources(recorded Program) error {
 	return nil
 }
 
+// isSkippedDir reports whether a directory with the given name is assumed to hold no sources of the program.
+func isSkippedDir(name string) bool {
+	return strings.HasPrefix(name, ".") || slices.Contains([]string{"testdata", "store", "node_modules"}, name)
+}
+
+// unchangedSince returns an error if a Go file below dir, other than a test, has changed since the given time.
 func unchangedSince(dir string, since time.Time) error {
 	return filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return fmt.Errorf("its sources cannot be read: %w", err)
-		case d.IsDir() && path != dir && (strings.HasPrefix(d.Name(), ".") || slices.Contains([]string{"testdata", "store", "node_modules"}, d.Name())):
+		case d.IsDir() && path != dir && isSkippedDir(d.Name()):
 			return filepath.SkipDir
 		case !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go"):
 			return nil

@@ -38,8 +38,8 @@ type Effect struct {
 // Reader reads the steps of a recording in the order in which they began.
 type Reader struct {
 	Header Header
-	// Closed reports whether the recording has an end, which that of a killed process lacks. Reason is why it ended
-	// early, or empty. Both are set when Next has returned nil.
+	// Closed reports whether the recording has an end, which is missing if the process was killed. Reason is why it
+	// ended early, or empty. Both are set when Next has returned nil.
 	Closed bool
 	Reason string
 	// Bytes is the length of the whole blocks. A file that is longer was truncated in the middle of a block.
@@ -67,13 +67,16 @@ func NewReader(from io.Reader) (*Reader, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	r := &Reader{Header: header}
 	for len(r.stream) < sizeMax {
 		before := len(r.stream)
-		if r.stream, err = readBlock(in, r.stream, offset); errors.Is(err, io.EOF) {
+		r.stream, err = readBlock(in, r.stream, offset)
+		if errors.Is(err, io.EOF) {
 			r.Bytes = int64(offset)
 			return r, nil
-		} else if err != nil {
+		}
+		if err != nil {
 			return nil, err
 		}
 		offset += blockHeadBytes + len(r.stream) - before
@@ -98,12 +101,16 @@ func readHeader(in *bufio.Reader) (h Header, size int, err error) {
 	case !isRecording || err != nil:
 		return h, 0, errors.New("this is not a recording: it does not begin with the line \"" + magic + version + "\"")
 	case found != version:
-		return h, 0, fmt.Errorf("the recording has format %.20q, but this program reads format %s: use the program that wrote it", found, version)
+		return h, 0, fmt.Errorf(
+			"the recording has format %.20q, but this program reads format %s: use the program that wrote it",
+			found, version)
 	}
+
 	text, err := readBlock(in, nil, len(line))
 	if errors.Is(err, io.EOF) {
 		return h, 0, fmt.Errorf("%w: it ends inside its header", ErrDamaged)
-	} else if err != nil {
+	}
+	if err != nil {
 		return h, 0, err
 	}
 	if err := json.Unmarshal(text, &h); err != nil {
@@ -118,10 +125,12 @@ func readBlock(in io.Reader, to []byte, offset int) ([]byte, error) {
 	if _, err := io.ReadFull(in, head[:]); err != nil {
 		return to, cutOff(err)
 	}
+
 	n := int(head[0]) | int(head[1])<<8 | int(head[2])<<16
 	if head[3] != ^(head[0]^head[1]^head[2]) || n == 0 || n > blockBytesMax {
 		return to, fmt.Errorf("%w: the block at byte %d has an invalid length", ErrDamaged, offset)
 	}
+
 	all := append(to, make([]byte, n)...)
 	if _, err := io.ReadFull(in, all[len(to):]); err != nil {
 		return to, cutOff(err)
@@ -154,7 +163,8 @@ func (r *Reader) Peek() (*Step, error) {
 func (r *Reader) Next() (*Step, error) {
 	step, err := r.Peek()
 	if step != nil {
-		r.ahead[0], r.ahead = nil, r.ahead[1:]
+		r.ahead[0] = nil
+		r.ahead = r.ahead[1:]
 	}
 	return step, err
 }
@@ -165,7 +175,8 @@ func (r *Reader) bytes(n uint64) (data []byte, whole bool) {
 		r.stream = nil
 		return nil, false
 	}
-	data, r.stream = r.stream[:n:n], r.stream[n:]
+	data = r.stream[:n:n]
+	r.stream = r.stream[n:]
 	return data, true
 }
 
@@ -179,17 +190,25 @@ func (r *Reader) uvarint() (v uint64, whole bool) {
 	return v, true
 }
 
-func (r *Reader) fail(what string) { r.stream, r.err = nil, fmt.Errorf("%w: %s", ErrDamaged, what) }
+func (r *Reader) fail(what string) {
+	r.stream = nil
+	r.err = fmt.Errorf("%w: %s", ErrDamaged, what)
+}
 
 func (r *Reader) decode() {
 	head, whole := r.uvarint()
-	switch op, arg := Op(head&15), head>>4; {
+	op := Op(head & 15)
+	arg := head >> 4
+
+	switch {
 	case !whole:
 	case op >= Receive && op <= Input:
 		r.begin(op, arg)
 	case op == opClose:
 		reason, _ := r.bytes(arg)
-		r.stream, r.Closed, r.Reason = nil, true, string(reason)
+		r.stream = nil
+		r.Closed = true
+		r.Reason = string(reason)
 	case op == opSwitch && arg < uint64(len(r.ahead)):
 		r.current = r.ahead[uint64(len(r.ahead))-1-arg]
 	case op == opSwitch || r.current == nil || r.current.Complete:
@@ -202,12 +221,14 @@ func (r *Reader) decode() {
 }
 
 func (r *Reader) begin(op Op, arg uint64) {
-	s, whole := &Step{Op: op, Number: arg}, true
+	s := &Step{Op: op, Number: arg}
+	whole := true
 	switch op {
 	case Input:
 		s.Input, whole = r.bytes(arg)
 	case Reject:
-		s.Evicted, arg = arg&1 == 1, arg>>1
+		s.Evicted = arg&1 == 1
+		arg >>= 1
 		fallthrough
 	case Receive:
 		if arg >= r.tickets {
@@ -216,15 +237,19 @@ func (r *Reader) begin(op Op, arg uint64) {
 		}
 		s.Number = r.tickets - 1 - arg
 	}
+
 	if delta, timed := r.uvarint(); whole && timed {
 		r.micros += unzigzag(delta)
 		s.At = time.Duration(r.micros) * time.Microsecond
-		r.current, r.ahead = s, append(r.ahead, s)
+		r.current = s
+		r.ahead = append(r.ahead, s)
 	}
 }
 
 func (r *Reader) effect(op Op, arg uint64) {
-	s, e, whole := r.current, Effect{Op: op, Value: arg}, true
+	s := r.current
+	e := Effect{Op: op, Value: arg}
+	whole := true
 	switch op {
 	case Clock:
 		s.Clock = append(s.Clock, 1000*r.micros+unzigzag(arg))
@@ -233,18 +258,22 @@ func (r *Reader) effect(op Op, arg uint64) {
 		s.Wall = append(s.Wall, 1000*r.micros+unzigzag(arg))
 		return
 	case Send, Spawn:
-		e.Number, e.Actor = r.tickets, r.actors
-		if r.tickets++; op == Spawn {
+		e.Number = r.tickets
+		e.Actor = r.actors
+		r.tickets++
+		if op == Spawn {
 			r.actors++
 		}
 	case Data:
 		e.Data, whole = r.bytes(arg)
 	case Output:
 		var sum []byte
-		if sum, whole = r.bytes(4); whole {
+		sum, whole = r.bytes(4)
+		if whole {
 			e.Value = uint64(binary.LittleEndian.Uint32(sum))
 		}
 	}
+
 	if whole {
 		s.Effects = append(s.Effects, e)
 	}

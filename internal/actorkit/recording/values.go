@@ -27,7 +27,8 @@ func Encode(pointer any) ([]byte, error) {
 // Decode is the inverse of [Encode].
 func Decode(data []byte, pointer any) error {
 	d := valueDecoder{in: data}
-	if d.value(reflect.ValueOf(pointer).Elem(), 0); d.failed || len(d.in) > 0 {
+	d.value(reflect.ValueOf(pointer).Elem(), 0)
+	if d.failed || len(d.in) > 0 {
 		return fmt.Errorf("the recorded value is not a %v", reflect.TypeOf(pointer).Elem())
 	}
 	return nil
@@ -38,8 +39,16 @@ const depthMax = 100
 
 // dynamicTypes are the types that an interface may hold. Their order is part of the format.
 var dynamicTypes = []reflect.Type{
-	nil, reflect.TypeFor[bool](), reflect.TypeFor[string](), reflect.TypeFor[float64](), reflect.TypeFor[int](), reflect.TypeFor[int64](),
-	reflect.TypeFor[uint64](), reflect.TypeFor[[]byte](), reflect.TypeFor[[]any](), reflect.TypeFor[map[string]any](),
+	nil,
+	reflect.TypeFor[bool](),
+	reflect.TypeFor[string](),
+	reflect.TypeFor[float64](),
+	reflect.TypeFor[int](),
+	reflect.TypeFor[int64](),
+	reflect.TypeFor[uint64](),
+	reflect.TypeFor[[]byte](),
+	reflect.TypeFor[[]any](),
+	reflect.TypeFor[map[string]any](),
 }
 
 // writable returns an addressable value without the restrictions of an unexported field.
@@ -67,6 +76,7 @@ func (e *valueEncoder) value(v reflect.Value, depth int) error {
 	switch kind := v.Kind(); {
 	case depth > depthMax:
 		return fmt.Errorf("a %v is cyclic or nested too deeply", v.Type())
+
 	case v.Type() == reflect.TypeFor[error]():
 		err, _ := v.Interface().(error)
 		return e.value(addressable(reflect.ValueOf(flatten(err))), depth+1)
@@ -74,6 +84,7 @@ func (e *valueEncoder) value(v reflect.Value, depth int) error {
 		text, err := v.Interface().(time.Time).MarshalBinary()
 		e.text(string(text))
 		return err
+
 	case kind == reflect.Bool:
 		e.out = append(e.out, map[bool]byte{true: 1}[v.Bool()])
 	case v.CanInt():
@@ -84,6 +95,7 @@ func (e *valueEncoder) value(v reflect.Value, depth int) error {
 		e.number(math.Float64bits(v.Float()))
 	case kind == reflect.String:
 		e.text(v.String())
+
 	case kind == reflect.Struct:
 		for i := range v.NumField() {
 			if err := e.value(writable(v.Field(i)), depth+1); err != nil {
@@ -92,6 +104,7 @@ func (e *valueEncoder) value(v reflect.Value, depth int) error {
 		}
 	case kind == reflect.Array:
 		return e.elements(v, depth)
+
 	case v.IsZero():
 		e.number(0)
 	default:
@@ -104,11 +117,13 @@ func (e *valueEncoder) value(v reflect.Value, depth int) error {
 func (e *valueEncoder) reference(v reflect.Value, depth int) error {
 	switch v.Kind() {
 	case reflect.Slice:
-		if e.number(uint64(v.Len()) + 1); v.Type().Elem().Kind() == reflect.Uint8 {
+		e.number(uint64(v.Len()) + 1)
+		if v.Type().Elem().Kind() == reflect.Uint8 {
 			e.out = append(e.out, v.Bytes()...)
 			return nil
 		}
 		return e.elements(v, depth)
+
 	case reflect.Map:
 		e.number(uint64(v.Len()) + 1)
 		for it := v.MapRange(); it.Next(); {
@@ -120,11 +135,13 @@ func (e *valueEncoder) reference(v reflect.Value, depth int) error {
 			}
 		}
 		return nil
+
 	case reflect.Pointer:
 		if !opaque.Live(v.Type().Elem()) {
 			e.number(1)
 			return e.value(v.Elem(), depth+1)
 		}
+
 	case reflect.Interface:
 		if i := slices.Index(dynamicTypes, v.Elem().Type()); i > 0 {
 			e.number(uint64(i))
@@ -149,10 +166,16 @@ type valueDecoder struct {
 	failed bool
 }
 
+// fail discards the rest of the input, because it is malformed.
+func (d *valueDecoder) fail() {
+	d.in = nil
+	d.failed = true
+}
+
 func (d *valueDecoder) number() uint64 {
 	v, n := binary.Uvarint(d.in)
 	if n <= 0 {
-		d.in, d.failed = nil, true
+		d.fail()
 		return 0
 	}
 	d.in = d.in[n:]
@@ -161,10 +184,11 @@ func (d *valueDecoder) number() uint64 {
 
 func (d *valueDecoder) bytes(n uint64) (data []byte) {
 	if n > uint64(len(d.in)) {
-		d.in, d.failed = nil, true
+		d.fail()
 		return nil
 	}
-	data, d.in = d.in[:n], d.in[n:]
+	data = d.in[:n]
+	d.in = d.in[n:]
 	return data
 }
 
@@ -172,13 +196,16 @@ func (d *valueDecoder) value(v reflect.Value, depth int) {
 	switch kind := v.Kind(); {
 	case depth > depthMax+1 || d.failed:
 		d.failed = true
+
 	case v.Type() == reflect.TypeFor[error]():
 		var flat *recordedError
-		if d.value(reflect.ValueOf(&flat).Elem(), depth+1); flat != nil {
+		d.value(reflect.ValueOf(&flat).Elem(), depth+1)
+		if flat != nil {
 			v.Set(reflect.ValueOf(flat.restore()))
 		}
 	case v.Type() == reflect.TypeFor[time.Time]():
 		d.failed = v.Addr().Interface().(*time.Time).UnmarshalBinary(d.bytes(d.number())) != nil
+
 	case kind == reflect.Bool:
 		v.SetBool(d.number() == 1)
 	case v.CanInt():
@@ -189,6 +216,7 @@ func (d *valueDecoder) value(v reflect.Value, depth int) {
 		v.SetFloat(math.Float64frombits(d.number()))
 	case kind == reflect.String:
 		v.SetString(string(d.bytes(d.number())))
+
 	case kind == reflect.Struct:
 		for i := range v.NumField() {
 			d.value(writable(v.Field(i)), depth+1)
@@ -197,6 +225,7 @@ func (d *valueDecoder) value(v reflect.Value, depth int) {
 		for i := range v.Len() {
 			d.value(v.Index(i), depth+1)
 		}
+
 	default:
 		if n := d.number(); n > 0 {
 			d.reference(v, n, depth)
@@ -210,15 +239,26 @@ func (d *valueDecoder) fresh(t reflect.Type, depth int) reflect.Value {
 	return v
 }
 
+// mayHold reports whether the rest of the input is long enough for a slice of type t, whose length is encoded as n.
+// Elements of size 0 need no input, so their number has a fixed limit.
+func (d *valueDecoder) mayHold(t reflect.Type, n uint64) bool {
+	if n-1 <= uint64(len(d.in)) {
+		return true
+	}
+	return t.Elem().Size() == 0 && n < 1<<24
+}
+
+// reference decodes a value that is not nil, and whose encoding has begun with the number n.
 func (d *valueDecoder) reference(v reflect.Value, n uint64, depth int) {
 	switch t := v.Type(); {
 	case t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.Uint8:
 		v.SetBytes(append([]byte{}, d.bytes(n-1)...))
-	case t.Kind() == reflect.Slice && (n-1 <= uint64(len(d.in)) || t.Elem().Size() == 0 && n < 1<<24):
+	case t.Kind() == reflect.Slice && d.mayHold(t, n):
 		v.Set(reflect.MakeSlice(t, int(n-1), int(n-1)))
 		for i := range v.Len() {
 			d.value(v.Index(i), depth+1)
 		}
+
 	case t.Kind() == reflect.Map && n-1 <= uint64(len(d.in))+1:
 		v.Set(reflect.MakeMap(t))
 		for range n - 1 {
@@ -227,6 +267,7 @@ func (d *valueDecoder) reference(v reflect.Value, n uint64, depth int) {
 				v.SetMapIndex(key, value)
 			}
 		}
+
 	case t.Kind() == reflect.Pointer:
 		v.Set(d.fresh(t.Elem(), depth).Addr())
 	case t.Kind() == reflect.Interface && n < uint64(len(dynamicTypes)) && dynamicTypes[n].Implements(t):
@@ -246,8 +287,8 @@ type recordedError struct {
 // sentinels are errors that programs compare with ==, or that others match through an Is method. Tests for the rest
 // work by type and text.
 var sentinels = []error{
-	io.EOF, io.ErrUnexpectedEOF, context.Canceled, context.DeadlineExceeded, fs.ErrNotExist, fs.ErrExist, fs.ErrPermission, fs.ErrClosed,
-	errors.ErrUnsupported,
+	io.EOF, io.ErrUnexpectedEOF, context.Canceled, context.DeadlineExceeded,
+	fs.ErrNotExist, fs.ErrExist, fs.ErrPermission, fs.ErrClosed, errors.ErrUnsupported,
 }
 
 func identify(err error) string { return fmt.Sprintf("%T %v", err, err) }
@@ -257,6 +298,7 @@ func flatten(err error) *recordedError {
 		return nil
 	}
 	flat := &recordedError{text: err.Error()}
+
 	for queue := []error{err}; len(queue) > 0 && len(flat.chain) < depthMax; queue = queue[1:] {
 		if queue[0] == nil {
 			continue
@@ -269,6 +311,7 @@ func flatten(err error) *recordedError {
 			queue = append(queue, wrapper.Unwrap()...)
 		}
 	}
+
 	for _, sentinel := range sentinels {
 		if errors.Is(err, sentinel) {
 			flat.chain = append(flat.chain, identify(sentinel))

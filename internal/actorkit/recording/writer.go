@@ -47,7 +47,9 @@ const (
 // NewWriter starts a recording of at most bytesMax bytes, whose steps get their times from clock. If it ends early, the
 // Writer calls ended with the reason, from a goroutine of its own, after its last write. The queues have the default
 // [Limits], unless to is from [WithLimits].
-func NewWriter(to io.Writer, header func() Header, clock func() time.Duration, bytesMax int64, ended func(error)) *Writer {
+func NewWriter(
+	to io.Writer, header func() Header, clock func() time.Duration, bytesMax int64, ended func(error),
+) *Writer {
 	limited, ok := to.(*Limited)
 	if !ok {
 		limited = WithLimits(to, Limits{})
@@ -61,15 +63,30 @@ func newWriter(to *Limited, clock func() time.Duration, bytesMax int64) *Writer 
 	limits := to.limits
 	chunkEvents := min(maxChunkEvents, limits.Events)
 	w := &Writer{
-		clock: clock, current: goroutine.NewLocal[eventLog](), outside: make(chan *eventLog, 1), chunkEvents: chunkEvents,
-		changed: make(chan *eventLog, limits.Events/firstChunkEvents+1), waiting: make(chan struct{}, limits.Events/chunkEvents-1),
-		free: make(chan *chunk, 16*urgentChunks), writtenBlocks: make(chan []byte, 2),
-		urgent: make(chan struct{}, 1), overflowed: make(chan struct{}, 1), closing: make(chan struct{}, 1),
-		stopped: to.stopped, written: make(chan struct{}), notified: make(chan struct{}),
+		clock:         clock,
+		current:       goroutine.NewLocal[eventLog](),
+		outside:       make(chan *eventLog, 1),
+		chunkEvents:   chunkEvents,
+		changed:       make(chan *eventLog, limits.Events/firstChunkEvents+1),
+		waiting:       make(chan struct{}, limits.Events/chunkEvents-1),
+		free:          make(chan *chunk, 16*urgentChunks),
+		writtenBlocks: make(chan []byte, 2),
+		urgent:        make(chan struct{}, 1),
+		overflowed:    make(chan struct{}, 1),
+		closing:       make(chan struct{}, 1),
+		stopped:       to.stopped,
+		written:       make(chan struct{}),
+		notified:      make(chan struct{}),
 	}
+
 	w.outsideLog = w.newLog()
 	w.outside <- w.outsideLog
-	w.encoder = &encoder{w: w, limits: limits, left: bytesMax - closeBytes, flushes: make(chan []byte, limits.Flushes+1)}
+	w.encoder = &encoder{
+		w:       w,
+		limits:  limits,
+		left:    bytesMax - closeBytes,
+		flushes: make(chan []byte, limits.Flushes+1),
+	}
 	return w
 }
 
@@ -111,7 +128,8 @@ func (w *Writer) writeFile(to io.Writer, header Header) error {
 // finish publishes the result of the recording, and only then calls ended, so that ended may call Close.
 func (w *Writer) finish(writeErr error, ended func(error)) {
 	defer close(w.notified)
-	if w.err = w.stopEncoder(); writeErr != nil {
+	w.err = w.stopEncoder()
+	if writeErr != nil {
 		w.err = fmt.Errorf("the recording cannot be written: %w", writeErr)
 	}
 	close(w.written)
@@ -138,6 +156,7 @@ func (w *Writer) Close() error {
 		return w.err
 	default:
 	}
+
 	err := w.stopEncoder()
 	if goroutine.Current() == w.fileGoroutine {
 		select {
@@ -147,6 +166,7 @@ func (w *Writer) Close() error {
 			return err
 		}
 	}
+
 	<-w.written
 	select {
 	case <-w.notified:

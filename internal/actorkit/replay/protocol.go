@@ -1,6 +1,6 @@
-// Package replay is the protocol by which the recordings of a run's nodes are replayed. Only the program that made a recording has the code to replay
-// it, so each one is replayed in a process of that program: with [Variable] in its environment, node.Run reads a
-// [Request] from it, replays instead of serving, and writes a [Result].
+// Package replay is the protocol by which the recordings of a run's nodes are replayed. Only the program that made a
+// recording has the code to replay it, so each one is replayed in a process of that program: with [Variable] in its
+// environment, node.Run reads a [Request] from it, replays instead of serving, and writes a [Result].
 //
 // Package actor/node imports this package for those types, so it may import no more than package actor.
 package replay
@@ -26,8 +26,8 @@ type Request struct {
 	OtherBuild bool   `json:"other_build,omitempty"`
 	// Trace is a file to which a full trace is written, or empty.
 	Trace string `json:"trace,omitempty"`
-	// StatesAt asks for the actors' states at each of these times, which must be in ascending order. The replay stops at
-	// the last one.
+	// StatesAt asks for the actors' states at each of these times, which must be in ascending order. The replay stops
+	// at the last one.
 	StatesAt []time.Time `json:"states_at,omitempty"`
 	// Message asks for the states before and after the step that handles the message with this id.
 	Message string `json:"message,omitempty"`
@@ -49,8 +49,8 @@ type Result struct {
 	Finished   bool   `json:"finished,omitempty"` // all steps of the recording have been replayed
 	Ended      string `json:"ended,omitempty"`    // why the recording ended early
 
-	// States has an entry for each time in StatesAt. For a Message it has two, before and after Step, or none if no actor
-	// has handled the message.
+	// States has an entry for each time in StatesAt. For a Message it has two, before and after Step, or none if no
+	// actor has handled the message.
 	States [][]actor.State `json:"states,omitempty"`
 	Step   *actor.Step     `json:"step,omitempty"`
 }
@@ -59,9 +59,16 @@ type Result struct {
 // trace record that.
 func Handler(lines []byte, id string) (path, typ string, found bool) {
 	for line := range bytes.Lines(lines) {
+		if !bytes.Contains(line, []byte(id)) {
+			continue
+		}
 		var record struct{ Event, Actor, Type, ID string }
-		if bytes.Contains(line, []byte(id)) && json.Unmarshal(line, &record) == nil && record.ID == id && record.Actor != "stdin" &&
-			record.Event != string(actor.RecordSend) && record.Event != string(actor.RecordDrop) {
+		if json.Unmarshal(line, &record) != nil || record.ID != id {
+			continue
+		}
+
+		isHandling := record.Event != string(actor.RecordSend) && record.Event != string(actor.RecordDrop)
+		if isHandling && record.Actor != "stdin" {
 			return record.Actor, record.Type, true
 		}
 	}

@@ -39,8 +39,8 @@ type Control interface {
 	// Confine declares that the calling goroutine takes all steps. The sends of goroutines that nodes have started then
 	// arrive on the channel, and the caller must make them between steps. It requires CaptureLog.
 	Confine() (sends <-chan func())
-	// IsStray reports whether the caller is such a goroutine. Only then may it call Relay, which puts an operation on that
-	// channel unless it is full, or RelaySend, which also reports the operation as a violation.
+	// IsStray reports whether the caller is such a goroutine. Only then may it call Relay, which puts an operation on
+	// that channel unless it is full, or RelaySend, which also reports the operation as a violation.
 	IsStray() bool
 	Relay(operation func())
 	RelaySend(send func())

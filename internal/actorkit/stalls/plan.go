@@ -91,12 +91,14 @@ func HasStalls(seed uint64) bool { return bits.OnesCount64(seed)%2 == 0 }
 
 // Parse returns the plan that a value of the option describes for a seed. The empty string means [Off].
 func Parse(text string, seed uint64) (p Plan, err error) {
+	seedHasNone := text == On && !HasStalls(seed)
 	switch {
-	case text == "" || text == Off || text == On && !HasStalls(seed):
+	case text == "" || text == Off || seedHasNone:
 		return p, nil
 	case text == On:
 		return Plan{Random: true, Burst: [...]int{2, 4, 4, 16}[mix(seed, 0)%4]}, nil
 	}
+
 	for item := range strings.SplitSeq(text, ",") {
 		item = strings.TrimSpace(item)
 		size, isBurst := strings.CutPrefix(item, bursts)
@@ -104,13 +106,15 @@ func Parse(text string, seed uint64) (p Plan, err error) {
 		case item == random:
 			p.Random = true
 		case isBurst:
-			if p.Burst, err = strconv.Atoi(size); err != nil || p.Burst < 2 || p.Burst > maxBurst {
+			p.Burst, err = strconv.Atoi(size)
+			if err != nil || p.Burst < 2 || p.Burst > maxBurst {
 				return Plan{}, fmt.Errorf("%s followed by a number from 2 to %d", bursts, maxBurst)
 			}
 		default:
 			s, ok := parseStall(item)
 			if !ok {
-				return Plan{}, fmt.Errorf("%s, %s, or a comma-separated list of %s, %s4 and stalls of up to an hour such as n0:store@410ms+2ms", On, Off, random, bursts)
+				return Plan{}, fmt.Errorf("%s, %s, or a comma-separated list of %s, %s4 and stalls of up to an hour "+
+					"such as n0:store@410ms+2ms", On, Off, random, bursts)
 			}
 			p.Listed = append(p.Listed, s)
 		}
@@ -123,9 +127,11 @@ func parseStall(text string) (s Stall, ok bool) {
 	if at < 0 {
 		return s, false
 	}
+
 	node, path, _ := strings.Cut(text[:at], ":")
 	begins, lasts, _ := strings.Cut(text[at+1:], "+")
 	from, skip, skips := strings.Cut(begins, "#")
+
 	var errs [4]error
 	s.Node = node
 	s.Path, errs[0] = url.PathUnescape(path)
@@ -134,7 +140,9 @@ func parseStall(text string) (s Stall, ok bool) {
 	if skips {
 		s.Skip, errs[3] = strconv.Atoi(skip)
 	}
-	return s, errs == [4]error{} && s.Path != "" && s.From >= 0 && s.Skip >= 0 && s.For > 0 && s.For <= maxStall
+
+	inRange := s.From >= 0 && s.Skip >= 0 && s.For > 0 && s.For <= maxStall
+	return s, errs == [4]error{} && s.Path != "" && inRange
 }
 
 // ForEveryOrder returns the value of the option for an exhaustive search, in which no seed decides. There, random

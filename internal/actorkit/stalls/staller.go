@@ -32,7 +32,7 @@ const MaxMade = 100_000
 // stalls leave little time for short ones, so each seed keeps to a part of the range.
 type style struct {
 	longest time.Duration
-	oneIn   uint64 // a slow actor is stalled at one in so many opportunities
+	oneIn   uint64 // a slow actor is stalled at an opportunity with the probability 1/oneIn
 }
 
 type node struct {
@@ -53,9 +53,9 @@ type actor struct {
 func NewStaller(p Plan, seed uint64, longest time.Duration) *Staller {
 	s := &Staller{random: p.Random, longest: longest, nodes: make(map[string]*node), actors: make(map[[2]string]*actor)}
 	s.Reseed(seed)
-	for _, stall := range slices.SortedStableFunc(slices.Values(p.Listed), func(a, b Stall) int {
-		return cmp.Or(cmp.Compare(a.From, b.From), a.Skip-b.Skip)
-	}) {
+
+	byBeginning := func(a, b Stall) int { return cmp.Or(cmp.Compare(a.From, b.From), a.Skip-b.Skip) }
+	for _, stall := range slices.SortedStableFunc(slices.Values(p.Listed), byBeginning) {
 		a := s.actor(stall.Node, stall.Path)
 		a.listed = append(a.listed, stall)
 	}
@@ -64,7 +64,10 @@ func NewStaller(p Plan, seed uint64, longest time.Duration) *Staller {
 
 // Reseed makes the later random stalls those of another seed.
 func (s *Staller) Reseed(seed uint64) {
-	longest := [...]time.Duration{time.Millisecond, 10 * time.Millisecond, 100 * time.Millisecond, 100 * time.Millisecond, time.Second, time.Second}
+	longest := [...]time.Duration{
+		time.Millisecond, 10 * time.Millisecond, 100 * time.Millisecond, 100 * time.Millisecond,
+		time.Second, time.Second,
+	}
 	s.seed = seed
 	s.style = style{longest: min(longest[mix(seed, 1)%uint64(len(longest))], s.longest), oneIn: 2 << (mix(seed, 2) % 3)}
 }
@@ -92,17 +95,23 @@ func (s *Staller) Delay(now time.Duration, name, path string, allowed time.Durat
 		n.since = now
 	}
 	if a.since != n.since {
-		a.since, a.passed = n.since, 0
+		a.since = n.since
+		a.passed = 0
 	}
+
 	stall := Stall{Node: name, Path: path, From: a.since, Skip: a.passed, For: a.nextListed(now), Began: now}
 	if stall.For == 0 && s.random {
 		stall.For = s.draw(a, now, allowed)
 	}
-	if a.passed++; stall.For == 0 {
+	a.passed++
+	if stall.For == 0 {
 		return 0
 	}
+
 	n.until = max(n.until, now+stall.For)
-	if s.Count, s.Longest = s.Count+1, max(s.Longest, stall.For); len(s.Made) < MaxMade {
+	s.Count++
+	s.Longest = max(s.Longest, stall.For)
+	if len(s.Made) < MaxMade {
 		s.Made = append(s.Made, stall)
 	}
 	return stall.For
@@ -117,7 +126,8 @@ func (a *actor) nextListed(now time.Duration) (d time.Duration) {
 		} else if d == 0 {
 			d = s.For
 			copy(a.listed[1:i+1], a.listed[:i]) // This removes the stall in time proportional to i.
-			a.listed, i = a.listed[1:], i-1
+			a.listed = a.listed[1:]
+			i--
 		}
 	}
 	return d
@@ -137,11 +147,14 @@ func (s *Staller) draw(a *actor, now, allowed time.Duration) time.Duration {
 	if now < a.rests || mix(key, uint64(now/period))%3 != 0 {
 		return 0
 	}
+
 	r := mix(mix(key, uint64(now)), uint64(a.passed))
 	d := s.style.longest / [...]time.Duration{1, 2, 5, 10}[r>>32%4]
-	if r%s.style.oneIn != 0 || d > allowed || d >= longFrom && now < a.node.rests {
+	nodeRests := d >= longFrom && now < a.node.rests
+	if r%s.style.oneIn != 0 || d > allowed || nodeRests {
 		return 0
 	}
+
 	if d >= restsFrom {
 		a.rests = now + 2*d
 	}

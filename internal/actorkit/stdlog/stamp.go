@@ -2,8 +2,8 @@ package stdlog
 
 import "eddy/internal/text/logline"
 
-// A Stamper says when and where the calling goroutine is logging, or returns false if the line should stay plain. Any
-// goroutine may call it. It must neither block nor log.
+// A Stamper reports when and where the calling goroutine is logging, or returns false if the line should stay plain.
+// Any goroutine may call it. It must neither block nor log.
 type Stamper func() (logline.Stamp, bool)
 
 // NodeStarted records that a live node is running, and stamps the lines of the process with s from now on. If s is nil,

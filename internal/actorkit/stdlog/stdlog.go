@@ -54,7 +54,8 @@ func Capture() {
 // Swap sets the sink of the calling goroutine, and returns the previous one. The goroutine must restore that before it
 // exits.
 func Swap(sink Sink) (previous Sink) {
-	key, t := goroutine.Current(), <-shared
+	key := goroutine.Current()
+	t := <-shared
 	previous = t.sinks[key]
 	if sink == nil {
 		delete(t.sinks, key)
