@@ -3,8 +3,8 @@
 // A write fails if the journal's queue is full, if the disk is full, or if a sync has failed. The first two are
 // temporary, and the last is permanent. A [Writer] has one operation for each way to handle them:
 //
-//   - A record that a client waits for is written with [Writer.Append] or [Writer.AppendAll]. A failure is reported, and
-//     the service passes it to the client.
+//   - A record that a client waits for is written with [Writer.Append] or [Writer.AppendAll]. A failure is reported,
+//     and the service passes it to the client.
 //   - A record whose effect the service has already applied, such as a copy from a peer, is written with
 //     [Writer.Background]. It is retried until it is durable, and never overtakes an earlier background record.
 //
@@ -79,6 +79,7 @@ func (w *Writer[M]) AppendAll(
 		done(nil)
 		return
 	}
+
 	w.submit(c)
 	g := &group[M]{writer: w, c: c, records: records, stored: stored, done: done}
 	for i, data := range records {
@@ -113,7 +114,8 @@ func (g *group[M]) written(i int, at journal.Position, err error) {
 	case g.failed:
 	case err == nil:
 		g.stored(i, at)
-		if g.durable++; g.durable == len(g.records) {
+		g.durable++
+		if g.durable == len(g.records) {
 			g.done(nil)
 		}
 		for rest := g.queued; i == 0 && rest < len(g.records); rest++ {
@@ -146,6 +148,7 @@ func (w *Writer[M]) Background(c *actor.Context[M], data []byte, done func(journ
 		done(0, nil)
 		return
 	}
+
 	w.backlog = append(w.backlog, record{data: data, done: done})
 	w.submit(c)
 }
@@ -179,21 +182,26 @@ func (w *Writer[M]) enqueue(c *actor.Context[M], data []byte, done func(journal.
 		returned  bool
 		rejection error
 	}
+
 	epoch := w.epoch
 	w.journal.AppendAt(c, data, func(at journal.Position, err error) {
 		if !result.returned {
 			result.rejection = err
 			return
 		}
+
 		// A failed write fails the whole queue. That is recorded first, because done may add a background record.
 		if err != nil && epoch == w.epoch {
-			if w.epoch++; w.sent > 0 {
-				w.sent, w.diskFull = 0, w.journal.Failed() == nil
+			w.epoch++
+			if w.sent > 0 {
+				w.sent = 0
+				w.diskFull = w.journal.Failed() == nil
 				w.fail(c, err)
 			}
 		}
 		done(at, err)
 	})
+
 	result.returned = true
 	return result.rejection
 }
@@ -218,11 +226,16 @@ func (w *Writer[M]) submit(c *actor.Context[M]) {
 func (w *Writer[M]) succeed(c *actor.Context[M], at journal.Position) {
 	first := w.backlog[0]
 	w.backlog[0] = record{}
-	w.backlog, w.sent = w.backlog[1:], w.sent-1
-	w.diskFull, w.failures = false, 0
-	if w.submit(c); w.sent == len(w.backlog) {
+	w.backlog = w.backlog[1:]
+	w.sent--
+	w.diskFull = false
+	w.failures = 0
+
+	w.submit(c)
+	if w.sent == len(w.backlog) {
 		w.err = nil
 	}
+
 	first.done(at, nil)
 	for _, done := range first.waiters {
 		done(nil)
@@ -234,19 +247,25 @@ func (w *Writer[M]) fail(c *actor.Context[M], err error) {
 	var waiters []func(error)
 	if w.err == nil { // Otherwise Sync has added none.
 		for i := range w.backlog {
-			waiters, w.backlog[i].waiters = append(waiters, w.backlog[i].waiters...), nil
+			waiters = append(waiters, w.backlog[i].waiters...)
+			w.backlog[i].waiters = nil
 		}
 	}
 	w.err = err
+
 	var lost []record
 	switch {
 	case w.journal.Failed() != nil:
-		lost, w.backlog, w.sent, w.diskFull = w.backlog, nil, 0, false
+		lost = w.backlog
+		w.backlog = nil
+		w.sent = 0
+		w.diskFull = false
 	case w.sent == 0 && !w.timerSet: // Otherwise the next success continues with the backlog.
 		w.timerSet = true
 		c.After(rtt.Backoff(minRetryDelay, w.failures, maxRetryDelay), w.retry)
 		w.failures++
 	}
+
 	for _, done := range waiters {
 		done(err)
 	}
