@@ -10,8 +10,8 @@ const (
 	kindsMax = 1000 // the number of kinds of one level at which they are folded
 	foldsMax = 50   // how often a full table is folded; it bounds the time, and the memory for patterns
 
-	// A program may have several messages that differ in one word, and more that differ in a few. So many kinds are
-	// needed to conclude that those words are values.
+	// A program may have dozens of messages that differ in a word or two, so it takes wideVariantsMin kinds to conclude
+	// that those words are values. For a single word, variantsMin kinds suffice if most of them have only one line.
 	variantsMin     = 10
 	wideVariantsMin = 100
 )
@@ -146,7 +146,8 @@ func (t *table) fold(shared int, isForced bool) {
 		}
 
 		t.patternOf(kinds[0].words, isConstant)
-		isClear := len(t.buffer) > 0 && (p.values == 1 || len(kinds) >= wideVariantsMin)
+		looksLikeIDs := p.values == 1 && medianCount(kinds) == 1
+		isClear := len(t.buffer) > 0 && (looksLikeIDs || len(kinds) >= wideVariantsMin)
 		if isClear || isForced {
 			t.merge(kinds, p, t.buffer)
 		}
@@ -158,12 +159,7 @@ func (t *table) fold(shared int, isForced bool) {
 // the kind of the lines whose values have digits. A kind that is much commoner than the others is a message of its own,
 // and stays.
 func (t *table) merge(kinds []*Kind, p pattern, constants words) {
-	counts := make([]int, len(kinds))
-	for i, kind := range kinds {
-		counts[i] = kind.Count
-	}
-	slices.Sort(counts)
-	countMax := counts[len(counts)/2]
+	countMax := medianCount(kinds)
 
 	into := t.rest
 	if len(constants) > 0 {
@@ -185,4 +181,14 @@ func (t *table) merge(kinds []*Kind, p pattern, constants words) {
 			delete(t.byWords, kind.words.sum())
 		}
 	}
+}
+
+// medianCount returns the median of the kinds' numbers of lines.
+func medianCount(kinds []*Kind) int {
+	counts := make([]int, len(kinds))
+	for i, kind := range kinds {
+		counts[i] = kind.Count
+	}
+	slices.Sort(counts)
+	return counts[len(counts)/2]
 }

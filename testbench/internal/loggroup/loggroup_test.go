@@ -73,7 +73,7 @@ func TestCommonLinesAreCountedAndHideNoRareOne(t *testing.T) {
 		"a number":       {func(i int) string { return fmt.Sprint("the block ", i) }, "the block 0"},
 		"a last word":    {func(i int) string { return "the table is " + letters(i) + " now" }, "the table is xa now (varies)"},
 		"a first word":   {func(i int) string { return letters(i) + " is slow" }, "xa is slow (varies)"},
-		"a few words":    {func(i int) string { return "no key " + letters(i%20) }, "no key xa (varies)"},
+		"repeated words": {func(i int) string { return "no key " + letters(i%200) }, "no key xa (varies)"},
 		"two words":      {func(i int) string { return letters(i) + " to y" + letters(i) }, "xa to yxa (varies)"},
 		"word or number": {func(i int) string { return "id " + letters(i) + strings.Repeat("7", i%2) }, "id xa (varies)"},
 		"nothing else":   {letters, "others"},
@@ -102,6 +102,24 @@ func TestDifferentMessagesAreNotFolded(t *testing.T) {
 	}
 	if got := len(g.Kinds()); got != 80 {
 		t.Errorf("got %d kinds, want 80", got)
+	}
+}
+
+func TestRepeatedMessagesThatDifferInOneWordKeepTheirCounts(t *testing.T) {
+	var g Groups
+	var want []string
+	for i := range 20 {
+		for range 50 {
+			add(&g, OnNode("n0"), letters(i)+" failed")
+		}
+		want = append(want, "50 "+letters(i)+" failed")
+	}
+	add(&g, OnNode("n0"), "fsync failed")
+
+	slices.Sort(want)
+	want = append(want, "1 fsync failed")
+	if got := rowsOf(g.Kinds()); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
