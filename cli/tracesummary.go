@@ -18,7 +18,7 @@ import (
 // runName identifies the run that eddy trace has read, which may be older than the last one that the user has seen.
 type runName struct {
 	Paths     []string `json:"paths"`               // the run's directory, or the log files
-	Arguments []string `json:"arguments,omitempty"` // of the command that made the run, if they are known
+	Arguments []string `json:"arguments,omitempty"` // the arguments that made the run, if known
 }
 
 // nameRun returns the name of a run that was opened from the given paths. The directory of run itself may be a

@@ -85,6 +85,10 @@ func TestEveryJqCommandOfTheManualWorks(t *testing.T) {
 			manual = append(manual, text...)
 		}
 	}
+
+	// The tool docs/refresh runs the pipelines in console blocks, and compares their output.
+	manual = regexp.MustCompile(`(?m)^\$ eddy .*\| jq .*$`).ReplaceAll(manual, nil)
+
 	used := make(map[string]bool)
 	for _, command := range regexp.MustCompile("\\bjq [-'\".][^`\n]*").FindAllString(string(manual), -1) {
 		shell := exec.Command("sh", "-c", command)

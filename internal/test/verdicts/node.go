@@ -88,9 +88,9 @@ func serve(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 			}
 			defer time.AfterFunc(delay, reply).Stop()
 		case "stuck":
-			fmt.Fprintln(os.Stderr, "cannot load the settings")
+			fmt.Fprintln(stderr, "cannot load the settings")
 			for attempt := range 20 {
-				fmt.Fprintln(os.Stderr, "retrying, attempt", attempt)
+				fmt.Fprintln(stderr, "retrying, attempt", attempt)
 			}
 			_, _ = io.Copy(io.Discard, stdin)
 		case "silence":

@@ -47,7 +47,8 @@ func (t *traffic) stayed(send *request, p *poll) bool {
 			continue
 		}
 		asksSender := m.Src == p.node && m.Dest == send.node && p.open(m.At) // The sender's reply is then the mistake.
-		if asksSender || m.Src == send.node && bodyMayHold(m.Body, send) {
+		mayCarry := m.Src == send.node && bodyMayHold(m.Body, send)
+		if asksSender || mayCarry {
 			return false
 		}
 	}
