@@ -93,7 +93,10 @@ func (c *runsServer) imported(entry stored.Entry) (dir string) {
 	run.Target = filepath.Join(c.scratch, filepath.FromSlash(entry.Name))
 
 	out, err := convertRun(run, true)
-	if err != nil || out.Err != nil && entry.Judged {
+	if err != nil {
+		return ""
+	}
+	if out.Err != nil && entry.Judged {
 		return ""
 	}
 	return out.Meta.Dir

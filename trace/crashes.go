@@ -15,7 +15,7 @@ import (
 
 // Crashes returns the time and cause of each node crash. It reads them from the run's results, because a node's log
 // does not record when the node exited. It returns nil if the run has no results. If the results have only the earliest
-// possible time, as under Maelstrom, the time is that of the node's last activity.
+// possible time, as under Maelstrom, Crashes uses the time of the node's last activity.
 func (r *Run) Crashes() (all []Failure) {
 	if r.Dir == "" {
 		return nil

@@ -28,7 +28,8 @@ type Challenge struct {
 // simulated. The given flags come last, so that they override the challenge's strategy. If they include --strategy,
 // they replace the challenge's flags entirely, and if they include a flag of [service.Strategy.Timing], its timing.
 func (c Challenge) StrategyOn(processes bool, given ...string) []string {
-	if flagargs.Has(given, "strategy") || c.Best.Default && changesProtocol(given) {
+	replacesDefault := c.Best.Default && changesProtocol(given)
+	if replacesDefault || flagargs.Has(given, "strategy") {
 		return given
 	}
 

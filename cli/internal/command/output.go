@@ -169,9 +169,12 @@ func (overProgress) Write(line []byte) (int, error) {
 
 // StoreError writes the [stored.ErrorFile] of a run that could not run.
 func StoreError(out *testbench.Outcome) {
-	if out.Err != nil && out.Meta.Dir != "" {
-		_ = os.WriteFile(filepath.Join(out.Meta.Dir, stored.ErrorFile), []byte(report.Printable(setting.Flags(out.Err).Error())+"\n"), 0o644) // The report has it too.
+	if out.Err == nil || out.Meta.Dir == "" {
+		return
 	}
+
+	text := report.Printable(setting.Flags(out.Err).Error()) + "\n"
+	_ = os.WriteFile(filepath.Join(out.Meta.Dir, stored.ErrorFile), []byte(text), 0o644) // The report has it too.
 }
 
 // StoredError returns the first line of the [stored.ErrorFile] in the directory of a run, or "" if there is none.

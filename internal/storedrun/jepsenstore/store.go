@@ -98,9 +98,11 @@ func (t *Test) InnerProblems() []checker.Problem {
 // LoggedHistory reconstructs the history from the log, for a test that has none.
 func (t *Test) LoggedHistory() (history.History, error) {
 	entries, first, err := jepsenlog.Operations(t.Dir)
-	if errors.Is(err, os.ErrNotExist) || err == nil && first.IsZero() {
+	isEmpty := err == nil && first.IsZero()
+	if isEmpty || errors.Is(err, os.ErrNotExist) {
 		return nil, nil // Maelstrom was still starting.
-	} else if err != nil {
+	}
+	if err != nil {
 		return nil, err
 	}
 	h, err := history.Read(bytes.NewReader(entries), filepath.Join(t.Dir, jepsenlog.File))

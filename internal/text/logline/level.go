@@ -32,7 +32,7 @@ func (l Level) OrInfo() Level {
 }
 
 // ParseLevel returns the level for its name in any common logger, in full or abbreviated, and in upper or lower case.
-// It ignores an offset such as that of slog's "ERROR+2", and returns NoLevel for an unknown name.
+// It ignores an offset, as in slog's "ERROR+2", and returns NoLevel for an unknown name.
 func ParseLevel(name string) Level {
 	var lower [len("critical")]byte // The first word of every line comes here, so it is not copied to the heap.
 	n := 0

@@ -1,8 +1,8 @@
 // Package loggroup groups similar log lines into kinds, for the report, the summary and the page of a run.
 //
 // Two lines are of one kind if they have the same level, and their messages have the same words. Values and source
-// positions are not words (words.go). A value that consists of letters cannot be recognised in a single line, so many
-// kinds that differ only in such a word are folded into one (fold.go).
+// positions are not words (words.go). A value that consists of letters cannot be recognised in a single line, so kinds
+// that differ only in such a word are folded into one when they become numerous (fold.go).
 //
 // Every line is counted in exactly one kind, and no kind is ever forgotten, so the counts are true. Memory is bounded,
 // because the lines that fit no kind in a full table are counted together.

@@ -57,7 +57,7 @@ func levelInText(bare, coloured []byte) statedLevel {
 		return first
 	}
 
-	// The prefix of package log may name a level, but slog writes that of each call after the time.
+	// The prefix of package log may name a level, but slog writes the level of each call after the time.
 	second := findLevel(header{rest: rest}, coloured)
 	if second.inCapitals || first.level == logline.NoLevel {
 		return second
@@ -137,7 +137,7 @@ func levelAt(h *header, coloured []byte) statedLevel {
 	return statedLevel{level: level, message: trimSeparators(after), inCapitals: inCapitals}
 }
 
-// cutLevelWord splits text after its first letters, and after an offset such as that of slog's ERROR+2.
+// cutLevelWord splits text after its first letters, and after an offset, as in slog's ERROR+2.
 func cutLevelWord(text []byte) (word, after []byte) {
 	n := lettersAt(text)
 	if n > 1 && (hasShape(text[n:], "+0") || hasShape(text[n:], "-0")) {

@@ -84,7 +84,8 @@ func writeMayHold(a *stores.Access, send *request) bool {
 
 	// The key itself may hold the message, next to the log's key or the offset.
 	inKey := numbersIn(a.Key)
-	return mayHold([]byte(a.Value), send) || len(inKey) > 1 && slices.Contains(inKey, send.message)
+	keyHolds := len(inKey) > 1 && slices.Contains(inKey, send.message)
+	return keyHolds || mayHold([]byte(a.Value), send)
 }
 
 // mayHold reports whether a JSON value contains the message of a send, or a string that might be an encoding of it.
