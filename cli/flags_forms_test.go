@@ -126,6 +126,7 @@ var flagForms = map[string]flagForm{
 		f.Func("interval", "", globalValue{}.Set)
 		return readGlobalOrDefault
 	})},
+	"growing Value": {declare: declareGrowing},
 	"conditional copy": {declare: func(f *pflag.FlagSet) (func(), func() time.Duration) {
 		interval := f.Duration("interval", 0, "")
 		return func() { globalInterval = cmp.Or(*interval, globalInterval) }, readGlobalOrDefault
@@ -224,6 +225,24 @@ type globalValue struct{}
 
 func (globalValue) String() string        { return globalInterval.String() }
 func (globalValue) Set(text string) error { return setGlobal(text) }
+
+// growingValue shows its values, but cannot return to its default.
+type growingValue struct{}
+
+var globalGrowing []string
+
+func (growingValue) String() string { return strings.Join(globalGrowing, ",") }
+func (growingValue) Type() string   { return "list" }
+
+func (growingValue) Set(text string) error {
+	globalGrowing = append(globalGrowing, text)
+	return nil
+}
+
+func declareGrowing(f *pflag.FlagSet) (func(), func() time.Duration) {
+	f.Var(growingValue{}, "interval", "")
+	return nil, readGlobalOrDefault
+}
 
 // service returns a broadcast service with the form's flag. Its challenge 3b has a long interval.
 func (form flagForm) service() Service {

@@ -118,13 +118,11 @@ func expectResultsOfLocalVariables(t *testing.T, commands []flagCommand) {
 	}
 }
 
-func TestFlagThatCannotBeResetIsRejectedOnlyIfARunWouldGetAnothersValue(t *testing.T) {
+func TestFlagThatHidesItsValueGetsAWarningIfRunsDiffer(t *testing.T) {
 	t.Parallel()
 	const (
-		cause   = `--interval seems to keep its value in a package-level variable that Eddy cannot reset`
-		remedy  = `inside the service's function Flags, give the flag to every run, or run the nodes with --bin`
 		bench   = "bench" + smallCluster + "--seeds 2 "
-		warning = `(?m)^warning: ` + cause + `.*` + remedy + `\.\n`
+		warning = `(?m)^warning: Eddy cannot reset --interval between runs.*or run the nodes with --bin\.\n`
 	)
 	for _, form := range []string{"Func", "Func of package flag", "Func in a local set"} {
 		t.Run(form, func(t *testing.T) {
@@ -152,13 +150,22 @@ func TestFlagThatCannotBeResetIsRejectedOnlyIfARunWouldGetAnothersValue(t *testi
 				"glomers --only 3b,3c --seeds 0 --quiet",
 			} {
 				got, status := runForm(t, form, dir, line)
-				eddytest.ExpectMatches(t, got, cause+`, so a run without this flag`, remedy)
-				eddytest.ExpectNone(t, got, `rank`)
-				if status != 2 {
-					t.Errorf("%s exits with %d, want 2", line, status)
+				eddytest.ExpectMatches(t, got, `warning: Eddy cannot reset --interval`, `rank|3c`)
+				if status == 2 {
+					t.Errorf("%s could not run:\n%s", line, got)
 				}
 			}
 		})
+	}
+}
+
+func TestFlagThatShowsTheValueOfAnotherRunIsRejected(t *testing.T) {
+	t.Parallel()
+	got, status := runForm(t, "growing Value", t.TempDir(), "bench"+smallCluster+"--config= --config --interval=LONG")
+	eddytest.ExpectMatches(t, got, `--interval keeps its value in a package-level variable`, `Give the flag to every run`)
+	eddytest.ExpectNone(t, got, `rank`)
+	if status != 2 {
+		t.Errorf("the exit status is %d, want 2", status)
 	}
 }
 
@@ -255,13 +262,13 @@ func lookAt(at time.Duration, nodeArgs ...string) play.Request {
 
 // The test is not parallel, because another command in this process would clear the record of the flag.
 func TestPausedRunOfThePageReportsAFlagThatCannotBeReset(t *testing.T) {
-	b := (&playCommand{program: programWithFlag(t, declaredOnce(declareFunc))}).bench(opened{})
+	b := (&playCommand{program: programWithFlag(t, declareGrowing)}).bench(opened{})
 	defer b.Close()
 	asking[play.NodeView](t, b, lookAt(time.Second))
 	asking[play.NodeView](t, b, lookAt(time.Second, "--interval=2s"))
 
 	request, _ := json.Marshal(lookAt(2 * time.Second))
-	eddytest.ExpectMatches(t, string(b.Answer(request)), `^{"error":"--interval seems to keep its value`)
+	eddytest.ExpectMatches(t, string(b.Answer(request)), `^{"error":"--interval keeps its value`)
 }
 
 func TestPausedRunOfThePageKeepsItsFlagsDuringOtherRuns(t *testing.T) {

@@ -6,13 +6,16 @@ import (
 	"slices"
 )
 
-// lastingFlag is a flag whose Set method has stored a value in a place that undo does not reach.
+// lastingFlag is a flag whose Set method may have stored a value in a place that undo does not reach.
 type lastingFlag struct {
 	first     *variable // the flag before its first value
 	values    []string  // the values of the last load that gave it any
 	isMixed   bool      // loads have given it different values
 	hasWarned bool
 }
+
+// showsValue reports whether the flag's method String reveals the stored value.
+func (f *lastingFlag) showsValue() bool { return f.first.final != f.first.initial }
 
 type lastingFlags map[flagID]*lastingFlag
 
@@ -31,7 +34,7 @@ func (all lastingFlags) note(d declared, v *variable) {
 // a flag that shows its value can confirm that.
 func (all lastingFlags) reset(d declared) {
 	f := all[d.id]
-	if f == nil || f.first.final == f.first.initial || slices.Equal(d.values, f.values) {
+	if f == nil || !f.showsValue() || slices.Equal(d.values, f.values) {
 		return
 	}
 
@@ -44,25 +47,28 @@ func (all lastingFlags) reset(d declared) {
 	}
 }
 
-const (
-	lastingCause  = "seems to keep its value in a package-level variable that Eddy cannot reset"
-	lastingRemedy = "Declare the flag and its variable inside the service's function Flags, " +
-		"give the flag to every run, or run the nodes with --bin"
-)
+const lastingRemedy = "declare the flag and its variable inside the service's function Flags, or run the nodes with --bin"
 
-// check returns an error if a run with the given flags would get the value of another run. If the run sets the flag
-// too, its result is right unless Set adds to the earlier values. Nothing reveals that, so check only warns.
+// check returns an error if a run with the given flags would certainly get the value of another run, because the flag
+// shows that value. It only warns if the flag hides its value, because its function may store nothing. It also warns if
+// the run sets the flag too: the result is then right unless Set adds to the earlier values, and nothing reveals that.
 func (all lastingFlags) check(flags []declared) error {
 	for _, d := range flags {
-		switch f := all[d.id]; {
-		case f == nil:
-		case len(d.values) == 0:
-			return fmt.Errorf("--%s %s, so a run without this flag would get the value of another run. %s",
-				d.id.name, lastingCause, lastingRemedy)
-		case f.isMixed && !f.hasWarned:
+		f := all[d.id]
+		if f == nil {
+			continue
+		}
+
+		isOmitted := len(d.values) == 0
+		if isOmitted && f.showsValue() {
+			return fmt.Errorf("--%s keeps its value in a package-level variable that Eddy cannot reset, so a run without "+
+				"this flag would get the value of another run. Give the flag to every run, %s", d.id.name, lastingRemedy)
+		}
+
+		if (isOmitted || f.isMixed) && !f.hasWarned {
 			f.hasWarned = true
-			fmt.Fprintf(os.Stderr, "warning: --%s %s. Unless each value replaces the previous one, "+
-				"the results are wrong. %s.\n", d.id.name, lastingCause, lastingRemedy)
+			fmt.Fprintf(os.Stderr, "warning: Eddy cannot reset --%s between runs. If the flag stores its value in a "+
+				"package-level variable, a run may get the value of another run. In that case, %s.\n", d.id.name, lastingRemedy)
 		}
 	}
 	return nil

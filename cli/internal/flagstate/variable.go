@@ -125,8 +125,8 @@ func (v *variable) restore() {
 	}
 }
 
-// hasEscaped reports whether the values of the flag have gone to shared memory that restore does not reach. It must
-// follow noteChanges.
+// hasEscaped reports whether the values of the flag may have gone to shared memory that restore does not reach. It
+// must follow noteChanges.
 func (v *variable) hasEscaped(d declared) bool {
 	if len(d.values) == 0 || v.differs() {
 		return false
