@@ -63,7 +63,8 @@ func (e *HungError) Error() string {
 	return fmt.Sprintf("actor: still busy %v after being asked to stop: %s", e.Within, strings.Join(e.Paths, ", "))
 }
 
-// BlockedError describes a handler that has not returned; see [Simulator.Guard] and [WithWatchdog].
+// BlockedError describes a handler that has not returned; see [Simulator.Guard] and [WithWatchdog]. If Path is empty,
+// it describes the service of a simulated node instead.
 type BlockedError struct {
 	Step            // the step that has not finished
 	Contents string // the message being handled, as truncated JSON; empty if unknown
@@ -73,6 +74,10 @@ type BlockedError struct {
 }
 
 func (e *BlockedError) Error() string {
+	if e.Path == "" {
+		return fmt.Sprintf("the service of %s has not returned (%s%s)", e.System, e.State, goroutine.At(e.Position))
+	}
+
 	message := strings.TrimSpace(e.Message + " " + e.Contents)
 	return fmt.Sprintf("actor %s of %s has not returned from %s (%s%s)",
 		e.Path, e.System, message, e.State, goroutine.At(e.Position))

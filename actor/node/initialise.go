@@ -139,7 +139,11 @@ func (in *ingress) prepareNode(init *wire.Message, id string, nodes *roster) {
 // runService calls the service, and checks what it has declared.
 func (in *ingress) runService() error {
 	n := in.node
-	err := callRecovering("service", func() error { return in.service(n) })
+	err := callRecovering("service", func() error {
+		returned := in.watchService()
+		defer returned()
+		return in.service(n)
+	})
 	if begin := n.state().BeginTrace; begin != nil {
 		begin()
 	}

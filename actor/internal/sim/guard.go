@@ -24,7 +24,8 @@ func (sim *Simulator) Guard(run func()) *kernel.Blocked {
 		if s.Actor.IsWorker() { // Work started by Do is allowed to block, even though it stalls the simulation.
 			return false
 		}
-		if stall.Elapsed == 0 && stall.Stack.State == "sleep" && rules != nil {
+		beginsToSleep := stall.Elapsed == 0 && stall.Stack.State == "sleep"
+		if beginsToSleep && rules != nil && s.Parcel.Signal != serviceSignal {
 			position := goroutine.Origin(stall.Stack.Frames())
 			const remedy = "Use Context.After, which sends a message later, or Task.Sleep"
 			rules.report(blockingCall(s.Actor, "time.Sleep", position, remedy))
@@ -38,9 +39,49 @@ func (sim *Simulator) Guard(run func()) *kernel.Blocked {
 	return nil
 }
 
+// beginGuarded shows a step to the guard, if there is one. The steps for which a service waits are part of its own.
+func (sim *Simulator) beginGuarded(s kernel.StepInProgress) {
+	if sim.guard != nil && !sim.inService {
+		sim.guard.Begin(s)
+	}
+}
+
+// endGuarded ends the step that was passed to beginGuarded.
+func (sim *Simulator) endGuarded() {
+	if sim.guard != nil && !sim.inService {
+		sim.guard.End()
+	}
+}
+
+// serviceSignal stands for the call of a node's service, which runs in an event rather than in an actor.
+var serviceSignal = kernel.NewSignal(startService{})
+
+type startService struct{}
+
+func (startService) Apply(*kernel.Actor) {}
+func (startService) Name() string        { return "init" }
+
+// GuardService makes the guard watch the service of a node like a handler, until the node calls returned.
+func (h *Host) GuardService(of *kernel.System) (returned func()) {
+	sim := h.simulator
+	if sim.running != nil || sim.inService { // The guard already watches the step that is waiting for this event.
+		return func() {}
+	}
+
+	sim.beginGuarded(kernel.StepInProgress{Actor: of.Root(), Parcel: kernel.Parcel{Signal: serviceSignal}, At: sim.time})
+	sim.inService = true
+	return func() {
+		sim.inService = false
+		sim.endGuarded()
+	}
+}
+
 // describeBlocked describes a step whose handler has not returned, given the handler's stack.
 func describeBlocked(s kernel.StepInProgress, stack goroutine.Stack) *kernel.Blocked {
 	e := kernel.BlockedIn(s.Describe(), stack)
+	if s.Parcel.Signal == serviceSignal {
+		e.Path = ""
+	}
 	if !stack.Computing() && s.Parcel.Message != nil { // A running handler could be modifying the message.
 		e.Contents = s.Parcel.Brief()
 	}

@@ -279,8 +279,8 @@ func (q *queue) step(splits bool) {
 	}
 	sim.invariants.beginStep(s)
 	defer q.endStep(s, sim.running)
-	if sim.guard != nil && sim.running == nil {
-		sim.guard.Begin(s)
+	if sim.running == nil {
+		sim.beginGuarded(s)
 	}
 	sim.running = a
 	q.stepping = true
@@ -330,8 +330,8 @@ func (q *queue) endStep(s kernel.StepInProgress, outer *kernel.Actor) {
 	}
 
 	sim.invariants.endStep(q, s, outer != nil)
-	if sim.guard != nil && outer == nil { // The guard covers the checks of invariants too.
-		sim.guard.End()
+	if outer == nil { // The guard covers the checks of invariants too.
+		sim.endGuarded()
 	}
 }
 

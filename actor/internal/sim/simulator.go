@@ -34,6 +34,7 @@ type Simulator struct {
 	entering     *Host                                   // the host whose [Host.Enter] is running, or nil
 	working      int                                     // number of goroutines that are running the work of actor.Do
 	inEvent      bool                                    // an event is running
+	inService    bool                                    // a node's service is running; see [Host.GuardService]
 	rules        *ruleChecker                            // nil without CheckRules
 	guard        *goroutine.Guard[kernel.StepInProgress] // nil outside of Guard
 	steps        *stepLog                                // nil without OnStep

@@ -143,18 +143,14 @@ func (o *ordering) suspend(ready func() bool) {
 	if len(rootOf(q.actor.System()).systemInvariants) > 0 { // They are not checked while a handler is suspended.
 		rootOf(q.actor.System()).touch(aspectInvariant)
 	}
-	if sim.guard != nil {
-		sim.guard.End()
-	}
+	sim.endGuarded()
 
 	a.ready = ready
 	a.coroutine.yield(struct{}{})
 	a.ready = nil
 
 	sim.running = q.actor
-	if sim.guard != nil {
-		sim.guard.Begin(a.step)
-	}
+	sim.beginGuarded(a.step)
 }
 
 // awaitSpace suspends a sender until the full mailbox of q has space. It returns false if the message must be

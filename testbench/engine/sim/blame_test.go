@@ -2,12 +2,14 @@ package sim
 
 import (
 	"errors"
+	"regexp"
 	"runtime"
 	"strings"
 	"testing"
 	"time"
 
 	"eddy/actor"
+	"eddy/actor/node"
 	"eddy/internal/actorkit/modpath"
 	"eddy/testbench"
 	"eddy/workload/builtin"
@@ -62,6 +64,28 @@ func TestGoexitInAHandlerFailsTheRun(t *testing.T) {
 	}
 }
 
+func TestServiceThatNeverReturnsIsReportedWithItsLine(t *testing.T) {
+	t.Parallel()
+	o := testbench.Defaults(builtin.Workloads())
+	o.Workload = "echo"
+	service := func(n *node.Node) error {
+		// The steps for which the service waits must not end the watch.
+		pinged := actor.Spawn(n, "pinged", func(*actor.Context[actor.Reply[int]]) actor.Actor[actor.Reply[int]] {
+			return actor.Func[actor.Reply[int]](func(_ *actor.Context[actor.Reply[int]], r actor.Reply[int]) { r.Send(1) })
+		})
+		if _, err := actor.Call(pinged, time.Second, func(r actor.Reply[int]) actor.Reply[int] { return r }); err != nil {
+			return err
+		}
+		select {}
+	}
+
+	out := Simulation{Actors: Actors{Service: service}}.With(o).Run()
+	want := regexp.MustCompile(`(?s)the service of n\d has not returned \(select .* at \S*blame_test.go:\d+\).*task.Spawn`)
+	if out.Err == nil || !want.MatchString(out.Err.Error()) {
+		t.Errorf("the error is %v, want a match of %s", out.Err, want)
+	}
+}
+
 func TestAbandonedHandlerIsReportedWithTheLimitThatItReached(t *testing.T) {
 	for state, limit := range map[string]string{"running": "limit of 10 s", "chan receive": "limit of 3 s"} {
 		handler := &actor.BlockedError{State: state}
@@ -73,7 +97,7 @@ func TestAbandonedHandlerIsReportedWithTheLimitThatItReached(t *testing.T) {
 
 func TestAdviceForABlockedTaskFitsATask(t *testing.T) {
 	for _, state := range []string{"running", "sync.Mutex.Lock"} {
-		err := abandoned(&actor.BlockedError{State: state, Stack: "main.read main.go:7\n" + modpath.Task + ".(*strand).run strand.go:9"})
+		err := abandoned(&actor.BlockedError{Step: actor.Step{Path: "handlers"}, State: state, Stack: "main.read main.go:7\n" + modpath.Task + ".(*strand).run strand.go:9"})
 		if !strings.Contains(err.Error(), "task.Call") || strings.Contains(err.Error(), "actor.Ask") {
 			t.Errorf("%s: %v", state, err)
 		}

@@ -121,22 +121,43 @@ func (s *Session) stepGuarded() error {
 	return abandoned(blocked)
 }
 
-// abandoned describes a handler for which the simulator has stopped waiting. That handler may still be using the
+// abandoned describes a handler or a service for which the simulator has stopped waiting. It may still be using the
 // session, so the run cannot be checked.
-func abandoned(handler *actor.BlockedError) error {
-	limit, advice := "3 s of real time for a handler that waits", "A handler must not block: use actor.Do for work that waits, and actor.Ask for a reply"
-	computing := goroutine.Stack{State: handler.State}.Computing()
+func abandoned(blocked *actor.BlockedError) error {
+	kind := "handler"
+	if isService(blocked) {
+		kind = "service"
+	}
+
+	limit := "3 s of real time for a " + kind + " that waits"
+	computing := goroutine.Stack{State: blocked.State}.Computing()
 	if computing {
-		limit, advice = "10 s of real time for a handler that computes", "If the work is intended, move it into actor.Do"
+		limit = "10 s of real time for a " + kind + " that computes"
 	}
-	if strings.Contains(handler.Stack, "\n"+modpath.Task+".") {
-		advice = "A task waits only in package task, as in Task.Sleep and task.Call. A lock, a sync.Once, a channel or I/O " +
-			"stops all tasks, so leave shared state and I/O to an actor"
-		if computing {
-			advice = "A loop in a task must wait, as in Task.Sleep. If the work is intended, use task.Call to pass it to an actor that calls actor.Do"
-		}
-	}
+
+	stack := strings.ReplaceAll(blocked.Stack, "\n", "\n  ")
 	return fmt.Errorf("at %.3f s, %w.\nThe result is unknown, because the run reached the simulator's limit of %s; "+
-		"EDDY_WATCHDOG=off removes that limit.\n%s. The handler is in:\n  %s",
-		handler.At.Seconds(), handler, limit, advice, strings.ReplaceAll(handler.Stack, "\n", "\n  "))
+		"EDDY_WATCHDOG=off removes that limit.\n%s. The %s is in:\n  %s",
+		blocked.At.Seconds(), blocked, limit, adviceFor(blocked, computing), kind, stack)
+}
+
+func isService(blocked *actor.BlockedError) bool { return blocked.Path == "" }
+
+// adviceFor says how to avoid that a handler or a service blocks the node.
+func adviceFor(blocked *actor.BlockedError, computing bool) string {
+	inTask := strings.Contains(blocked.Stack, "\n"+modpath.Task+".")
+	switch {
+	case isService(blocked):
+		return "A service only spawns actors and declares handlers, and the node keeps running after it has returned. " +
+			"For a loop, use actor.SpawnTicker or task.Spawn"
+	case inTask && computing:
+		return "A loop in a task must wait, as in Task.Sleep. If the work is intended, use task.Call to pass it to an " +
+			"actor that calls actor.Do"
+	case inTask:
+		return "A task waits only in package task, as in Task.Sleep and task.Call. A lock, a sync.Once, a channel or I/O " +
+			"stops all tasks, so leave shared state and I/O to an actor"
+	case computing:
+		return "If the work is intended, move it into actor.Do"
+	}
+	return "A handler must not block: use actor.Do for work that waits, and actor.Ask for a reply"
 }

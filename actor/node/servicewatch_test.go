@@ -1,0 +1,36 @@
+package node_test
+
+import (
+	"io"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"go.uber.org/zap/zapcore"
+
+	"eddy/actor/node"
+	"eddy/internal/test/testscale"
+)
+
+func TestLiveNodeLogsThePositionOfAServiceThatHasNotReturned(t *testing.T) {
+	testscale.CheckOnly(t) // It waits for 5 s.
+	log, seen := logged(zapcore.ErrorLevel)
+	waitForLog := func(*node.Node) error {
+		for deadline := time.Now().Add(time.Minute); seen.Len() == 0 && time.Now().Before(deadline); {
+			time.Sleep(100 * time.Millisecond)
+		}
+		return nil
+	}
+
+	err := node.Run(waitForLog, node.Options{In: strings.NewReader(initLine + "\n"), Out: io.Discard, Log: log})
+	entries := seen.FilterMessage("the service has not returned").All()
+	if err != nil || len(entries) != 1 {
+		t.Fatalf("the node returned %v, and logged %v", err, seen.All())
+	}
+
+	text, _ := entries[0].ContextMap()["error"].(string)
+	if want := regexp.MustCompile(`servicewatch_test\.go:\d+`); !want.MatchString(text) {
+		t.Errorf("the log says %q, want a match of %s", text, want)
+	}
+}
