@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"eddy/actor"
@@ -244,6 +246,13 @@ func (g *Guest) WarnOnce(kind, subject, what string) {
 	}
 }
 
+// Withheld notes that the program has read an environment variable that the user has set, but the program does not get.
+func (g *Guest) Withheld(variable string) {
+	if c := g.cluster; !slices.Contains(c.withheld, variable) {
+		c.withheld = append(c.withheld, variable)
+	}
+}
+
 // arm schedules the next step: immediately if the program is ready to run, and otherwise when its timer is due.
 func (g *Guest) arm() {
 	if g.killed || g.ended || g.paused {
@@ -396,6 +405,7 @@ type Cluster struct {
 	executables map[string]Executable // keyed by node ID
 	homes       map[string]Home
 	warned      map[string]bool // subjects that have already been warned about
+	withheld    []string        // see [Guest.Withheld]
 	starts      map[string]int
 	offsets     map[string]time.Duration
 	pauses      []goroutines.Pause
@@ -453,11 +463,19 @@ func (c *Cluster) Start(w *actor.Simulator, id string, out func(line []byte)) si
 	return g
 }
 
-// findings adds the nodes' pauses, goroutine stacks and data races to run, and a warning about the clock.
+// findings adds the nodes' pauses, goroutine stacks and data races to run, and the warnings about the clock and the
+// environment.
 func (c *Cluster) findings(run *testbench.Run) {
 	run.Pauses = c.pauses
 	run.Warnings = append(run.Warnings, c.clockWarnings(run.Problems)...)
 	run.Warnings = append(run.Warnings, c.missedPauses()...)
+	if len(c.withheld) > 0 {
+		text := fmt.Sprintf("The program reads %s, but the simulator withholds your environment variables, so that runs "+
+			"are reproducible. Pass such a setting as a flag, after --.", "$"+strings.Join(c.withheld, ", $"))
+		run.Ineffective = append(run.Ineffective, text)
+		run.Warnings = append(run.Warnings, text)
+	}
+
 	c.waits = make(map[string][]string)
 	for i, p := range run.Problems {
 		if p.Kind == cluster.KindSilence {

@@ -290,6 +290,36 @@ func TestAFileOutsideOfTheNodesDirectoryIsNamed(t *testing.T) {
 	}
 }
 
+func TestAFileThatCannotBeOpenedIsNotSaidToBeWritten(t *testing.T) {
+	p := loadText(t, strings.Replace(keeper, `"values"`, "os.ExpandEnv(os.Args[2])", 1))
+	path := filepath.Join(t.TempDir(), "missing", "values")
+
+	warnings := strings.Join(run(options("broadcast"), p, "sync", path).Meta.Warnings, "\n")
+	if want := "(" + path + ": no such file or directory)"; !strings.Contains(warnings, want) {
+		t.Errorf("the warnings do not contain %q: %s", want, warnings)
+	}
+	if strings.Contains(warnings, "wrote to a file") {
+		t.Errorf("the warnings claim a write: %s", warnings)
+	}
+}
+
+func TestAWithheldVariableIsNamedIfItIsSetAndRead(t *testing.T) {
+	t.Setenv("NODE_SUFFIX", "secret")
+	t.Setenv("NODE_UNREAD", "1")
+	t.Setenv("TERM", "xterm")
+	p := loadText(t, strings.Replace(keeper, `"values"`, "os.ExpandEnv(os.Args[2])", 1))
+
+	for path, want := range map[string]int{"values$NODE_SUFFIX": 1, "values$NODE_UNSET": 0, "$HOME/values$TERM": 0} {
+		out := run(options("broadcast"), p, "sync", path)
+		for _, texts := range [][]string{out.Meta.Warnings, out.Untested} {
+			all := strings.Join(texts, "\n")
+			if strings.Count(all, "withholds") != want || strings.Count(all, "reads $NODE_SUFFIX, but") != want {
+				t.Errorf("%s: got %q, want %d about NODE_SUFFIX (%v)", path, all, want, out.Err)
+			}
+		}
+	}
+}
+
 // A terminal sends Ctrl-C to eddy's whole process group, and a node that was killed by it would make the run
 // invalid. The files that eddy has open differ between terminals and tests, and must not affect the run.
 func TestNodesShareNeitherGroupNorFilesWithEddy(t *testing.T) {

@@ -11,7 +11,7 @@ var netEdits = []edit{
 	{"runtime/netpoll_epoll.go", "func netpollopen(fd uintptr, pd *pollDesc) uintptr {\n", "func netpollopen(fd uintptr, pd *pollDesc) uintptr {\n\tif hostPollOpen(fd, pd) {\n\t\treturn 0\n\t}\n"},
 	{"runtime/netpoll_epoll.go", "func netpollclose(fd uintptr) uintptr {\n", "func netpollclose(fd uintptr) uintptr {\n\tif hostPollClose(fd) {\n\t\treturn 0\n\t}\n"},
 	{"runtime/netpoll_epoll.go", "func netpoll(delay int64) (gList, int32) {\n\tif epfd == -1 {\n", "func netpoll(delay int64) (gList, int32) {\n\tif epfd == -1 || hostRealPolls == 0 {\n"},
-	{"syscall/syscall_linux.go", "func Open(path string, mode int, perm uint32) (fd int, err error) {\n", "func Open(path string, mode int, perm uint32) (fd int, err error) {\n\tif text, ok := hostFile(path); ok {\n\t\treturn hostOpenText(text)\n\t}\n\thostOpens(path, mode)\n"},
+	{"syscall/syscall_linux.go", "func Open(path string, mode int, perm uint32) (fd int, err error) {\n", "func Open(path string, mode int, perm uint32) (fd int, err error) {\n\tif text, ok := hostFile(path); ok {\n\t\treturn hostOpenText(text)\n\t}\n"},
 	// Package net duplicates descriptors with the runtime's fcntl, which would bypass the interception.
 	{"internal/syscall/unix/fcntl_unix.go", "\tval, errno := fcntl(int32(fd), int32(cmd), int32(arg))\n",
 		"\tr, _, errno := syscall.RawSyscall(syscall.SYS_FCNTL, uintptr(fd), uintptr(cmd), uintptr(arg))\n\tval := int32(r)\n"},

@@ -49,21 +49,34 @@ func faketimeWrite(fd int, p []byte) int {
 	return len(p)
 }
 
-// hostReports reports to the simulator that the program did something unsupported with a file. It returns true.
+// hostReports reports to the simulator that the program did something unsupported with a file or a variable. It
+// returns true.
 func hostReports(what, name string) bool {
-	what += " " + name
-	hostSend(hostRecordWarn, unsafe.Pointer(unsafe.StringData(what)), len(what))
+	var buffer [128]byte // A short record needs no allocation.
+	record := append(buffer[:0], what...)
+	record = append(record, ' ')
+	record = append(record, name...)
+	hostSend(hostRecordWarn, unsafe.Pointer(&record[0]), len(record))
 	return true
 }
 
-// hostOpens reports a warning if the program opens a file for writing outside its directory, because other nodes
-// and runs can see such a file. It also reports the files through which the kernel shows the state of the machine.
-func hostOpens(path string, mode int) {
+// hostOpened reports a warning if the program has tried to open a file for writing outside its directory, because other
+// nodes and runs can see such a file. It also reports the files through which the kernel shows the state of the machine.
+func hostOpened(path string, mode int, err error) {
 	home, _ := Getenv("HOME")
 	begins := func(with string) bool { return len(path) >= len(with) && path[:len(with)] == with }
-	if mode&(O_WRONLY|O_RDWR|O_CREAT) != 0 && begins("/") && !begins(home) && !begins("/dev/") {
+	if !begins("/") || begins(home) {
+		return
+	}
+
+	writes := mode&(O_WRONLY|O_RDWR|O_CREAT) != 0 && !begins("/dev/")
+	isOfKernel := begins("/dev/") || begins("/proc/") || begins("/sys/")
+	switch {
+	case writes && err == nil:
 		hostReports("file", path)
-	} else if (begins("/dev/") || begins("/proc/") || begins("/sys/")) && !begins(home) && !hostIsUsage(path) {
+	case writes && err != EINTR: // Package os retries after EINTR.
+		hostReports("unopened", path+": "+err.Error())
+	case isOfKernel && err == nil:
 		hostReports("kernel", path)
 	}
 }
@@ -136,7 +149,10 @@ func hostOpen(path string, mode int, do func(mode int) (int, error)) (fd int, er
 	if hostIsUsage(path) {
 		return -1, ENOENT
 	}
-	return hostOpenPipe(path, mode, do)
+
+	fd, err = hostOpenPipe(path, mode, do)
+	hostOpened(path, mode, err)
+	return fd, err
 }
 
 // hostIsUsage reports whether path is /proc/PID/stat, which shows a process's memory and CPU usage. These values
